@@ -54,7 +54,7 @@ scenarios: tree ## cluster scenarios; T=name chooses, ALL=1 takes the long ones,
 	@ALL=$(ALL) LAB_KERNEL=$(KERNEL) scripts/scenarios $(T)
 
 bench: tree ## speed as ratios, measured in one run
-	@scripts/build-kernel uml-release
+	@scripts/build-kernel uml-release release
 	@scripts/bench
 
 mbox: tree ## one threaded mbox a part, accepted by b4 and git am

@@ -507,6 +507,7 @@ HOSTILE_CASES = {
     "protocol-too-long": "P_PROTOCOL",
     "unknown-packet": "bad",
     "state-of-no-such-disk": "P_STATE",
+    "limits-of-no-such-disk": "bad limits",
     "control-garbage": "bad magic",
     "control-too-long": "bad",
     "data-while-connecting": "P_DATA|writes before|PingAck did not arrive",   # nor does it answer pings
@@ -569,7 +570,7 @@ def packet(sock):
 
 data, control = stream(0xfff2), stream(0xfff1)
 packet(data)
-FEATURES, PROTOCOL, STATE, DATA = 0xfffe, 0x0b, 0x0e, 0x00
+FEATURES, PROTOCOL, SIZES, STATE, DATA = 0xfffe, 0x0b, 0x0d, 0x0e, 0x00
 shaken = h80(FEATURES, features())
 protocol = h100(PROTOCOL, struct.pack(">IIIIII", 3, 0, 0, 0, 0, 0) + b"\0")
 bad = {
@@ -581,6 +582,8 @@ bad = {
     "protocol-too-long": shaken + h100(PROTOCOL, b"", length=0x7fffffff),
     "unknown-packet": shaken + protocol + h100(0x7abc, bytes(8)),
     "state-of-no-such-disk": shaken + protocol + h100(STATE, b"\xff\xff\xff\xff", volume=0),
+    "limits-of-no-such-disk": shaken + protocol + h100(
+        SIZES, struct.pack(">24xI4xII16x", 1 << 20, 1 << 16, 1 << 16), volume=0),
     "control-garbage": shaken + protocol,
     "control-too-long": shaken + protocol,
     "data-while-connecting": shaken + protocol + h100(DATA, bytes(24 + 512), volume=0),

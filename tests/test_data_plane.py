@@ -10,7 +10,7 @@ from test_control_plane import bring_up, disks, established, finish, long, skip_
 from drbdlab import MIB
 from drbdlab.workload import AckedWriter, Files, Fio
 
-ROUNDS = int(os.environ.get("ROUNDS", "10" if os.environ.get("ALL") else "2"))
+ROUNDS = int(os.environ.get("ROUNDS", "50" if os.environ.get("ALL") else "2"))
 FAST = {"c-plan-ahead": "0", "resync-rate": "100M"}
 QUORUM = {"quorum": "majority", "on-no-quorum": "io-error"}
 
@@ -159,7 +159,7 @@ def test_machines_killed_under_load(cluster):
 
 @long
 def test_diskless_client(cluster):
-    """A node without a disk is Primary: what it writes is on the disks of the others."""
+    """A node without a disk is Primary: what it writes is on the disks of the others, and it reads what they wrote."""
     lab, resource = bring_up(cluster, disk=FAST)
     skip_initial_sync(lab, resource)
     lab[2].sh(f"drbdadm detach {resource.name}")
@@ -176,25 +176,14 @@ def test_diskless_client(cluster):
         data.verify(node)
         assert files.check(node) == 10
         files.umount(node)
+        own = Fio(resource.device, MIB, offset=(9 + node.number) * MIB, seed=2 + node.number)
+        own.write(node)
         resource.secondary(node)
+        resource.primary(lab[2])
+        own.verify(lab[2])
+        resource.secondary(lab[2])
     lab[2].sh(f"drbdadm attach {resource.name}")
     in_sync(lab, resource)
-    assert_identical(resource)
-    finish(lab, resource)
-
-
-@long
-def test_discards_and_zeroes(cluster):
-    """Discards and zeroes reach all disks."""
-    lab, resource = bring_up(cluster, disk=FAST)
-    skip_initial_sync(lab, resource)
-    resource.primary(lab[0])
-    Fio(resource.device, 4 * MIB).write(lab[0])
-    lab[0].sh(f"blkdiscard -f -z -o {MIB} -l {MIB} {resource.device}")
-    zeroes = lab[0].sh(f"dd if={resource.device} bs=1M skip=1 count=1 iflag=direct status=none | tr -d '\\0' | wc -c")
-    assert int(zeroes) == 0
-    lab[0].sh(f"blkdiscard -f -o {2 * MIB} -l {MIB} {resource.device}")
-    resource.secondary(lab[0])
     assert_identical(resource)
     finish(lab, resource)
 

@@ -12,6 +12,8 @@ import time
 
 import pytest
 from test_control_plane import disks, established, wait_view
+from test_data_plane import FAST, in_sync
+from test_verify import verify
 
 from drbdlab import MIB, Resource
 from drbdlab.capture import TRACE
@@ -330,6 +332,20 @@ def test_other_protocols(cluster, protocol):
     begin(lab, resource, lab.nodes)
     player = Player(lab, resource)
     player.play(f"writes-protocol-{protocol}", {"a": writes_a, "b": writes_b}[protocol])
+    resource.down()
+    player.finish()
+
+
+def test_online_verify(cluster):
+    """Node 1 compares all blocks with node 0; node 2 is only asked whether it may."""
+    lab, resource = make(cluster, options={"auto-promote": "no"}, net={"protocol": "C", "verify-alg": "crc32c"}, disk=FAST)
+    resource.up()
+    established(resource, resource.members)
+    lab[0].sh(f"drbdadm -- --clear-bitmap new-current-uuid {resource.name}/0")
+    in_sync(lab, resource)
+    player = Player(lab, resource)
+    player.settle()
+    player.play("online-verify", lambda *_: verify(resource, lab[1], lab[0]))
     resource.down()
     player.finish()
 

@@ -1,6 +1,5 @@
 """Online verify, and resyncs that do not send all data: what differs is found and repaired, and nothing else."""
 
-import json
 import random
 import time
 
@@ -17,9 +16,7 @@ ALGS = {"verify-alg": "crc32c", "csums-alg": "crc32c"}
 
 def peer_device(resource, node, peer):
     """What a node says of a volume at a peer, with its counters."""
-    text = node.sh(f"drbdsetup status {resource.name} --json --statistics")
-    conn = next(c for c in json.loads(text)[0]["connections"] if c["name"] == peer.name)
-    return conn["peer_devices"][0]
+    return resource.peer_devices(node, peer)[0]
 
 
 def out_of_sync(resource, a, b):

@@ -3,6 +3,7 @@
 Everything here talks to the machines through Debian's unmodified drbd-utils.
 """
 
+import json
 import re
 import time
 
@@ -85,6 +86,11 @@ class Resource:
         self.cluster.parallel(lambda node: node.sh(f"drbdadm down {self.name}"),
                               self.members if nodes is None else nodes)
 
+    def reconnect(self, node):
+        """drbdadm connect, after a disconnect: that waits only a second for the end of the connections."""
+        self.wait(node, cstate="StandAlone")
+        node.sh(f"drbdadm connect {self.name}")
+
     # -- states ----------------------------------------------------------------------------------
 
     def states(self, node):
@@ -135,9 +141,17 @@ class Resource:
         found = re.search(r"sync'ed:\s*([\d.]+)%|done:([\d.]+)", node.run(ask).out)
         return float(found.group(1) or found.group(2)) if found else None
 
-    def out_of_sync(self, node):
-        """KiB that are not in sync, by /proc/drbd."""
-        return sum(int(n) for n in re.findall(r"\boos:(\d+)", node.sh("cat /proc/drbd")))
+    def peer_devices(self, node, peer=None):
+        """What a node of DRBD 9 says of each volume at a peer (at all of them), with its counters."""
+        seen = json.loads(node.sh(f"drbdsetup status {self.name} --json --statistics"))[0]
+        return [volume for conn in seen["connections"] if not peer or conn["name"] == peer.name
+                for volume in conn["peer_devices"]]
+
+    def out_of_sync(self, node, peer=None):
+        """KiB that a node holds to be different at a peer, or the sum for all of them."""
+        if node.engine == "84":
+            return sum(int(n) for n in re.findall(r"\boos:(\d+)", node.sh("cat /proc/drbd")))
+        return sum(volume["out-of-sync"] for volume in self.peer_devices(node, peer))
 
     # -- data ------------------------------------------------------------------------------------
 

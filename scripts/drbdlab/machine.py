@@ -67,7 +67,7 @@ class Machine:
     def _argv(self):
         port = self.directory / "agent.sock"
         qmp = self.directory / "qmp.sock"
-        accel = "kvm" if self.accel == "kvm" else "tcg,thread=multi,tb-size=256"
+        accel = {"kvm": "kvm", "tcg": "tcg,thread=multi,tb-size=256", "icount": "tcg,tb-size=256"}[self.accel]
         argv = [
             "qemu-system-x86_64", "-name", self.name, "-nodefaults", "-no-user-config",
             "-display", "none", "-no-reboot", "-machine", "q35", "-accel", accel,
@@ -88,6 +88,8 @@ class Machine:
             "-virtfs", "local,path=/,mount_tag=hostroot,security_model=none,readonly=on,"
                        "multidevs=remap",
         ]
+        if self.accel == "icount":
+            argv += ["-icount", "shift=0"]
         for nic, tap in enumerate(self.taps):
             argv += ["-netdev", f"tap,id=net{nic},ifname={tap},script=no,downscript=no",
                      "-device", f"virtio-net-pci,netdev=net{nic},mac={mac(self.number, nic)},romfile="]
@@ -179,6 +181,10 @@ class Machine:
                 raise MachineError(f"{self.name}: QMP {command}: {answer['error']}")
             if "return" in answer:
                 return answer["return"]
+
+    def instructions(self):
+        """How many the machine has carried out so far; only with accel="icount"."""
+        return self._qmp("query-replay")["icount"]
 
     def pause(self):
         """Stop the machine's processors (it neither answers nor notices)."""
