@@ -323,6 +323,10 @@ static const struct early_row early_rows[] = {
 	{ "one sector, lower maximum", { true, false, 1, 1, 60, 1000, 11378, 1024 }, 29 },
 	{ "one sector, maximum 1", { true, false, 1, 1, 0, 1000, 1, 1024 }, -EAGAIN },
 	{ "more than any device", { true, false, U32_MAX, 0, 0, 1000, 1, U32_MAX }, -EAGAIN },
+	/* 100 KiB are all of a turn at 1000 KiB per second */
+	{ "fixed rate", { true, false, 200, 0, 1, 1000, 102400, 1024, 1000 }, -EAGAIN },
+	{ "fixed rate, no maximum", { true, false, 200, 0, 1, 1000, 0, 1024, 1000 }, -EAGAIN },
+	{ "fixed rate, not reached", { true, false, 10240, 0, 20, 1000, 0, 1024, 102400 }, 30 },
 	{ "slow clock", { true, false, 10240, 10240, 2, 100, 102400, 1024 }, 3 },
 };
 

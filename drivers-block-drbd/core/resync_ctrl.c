@@ -209,11 +209,15 @@ EXPORT_SYMBOL_GPL(drbd_resync_next_turn);
  * until the next one. Requests of less than the maximum size count as more than
  * they are: many of them cost more than their sectors.
  *
+ * A fixed rate is a limit as well. Each turn asks for a tenth of it, so it would mean
+ * nothing if turns followed each other as fast as the peer answers.
+ *
  * Return: ticks from now until the next turn, or -EAGAIN to leave it when it is.
  * Source: spec/resync.md 5.3
  */
 int drbd_resync_early_turn(const struct drbd_resync_early *early)
 {
+	u32 rate = min_not_zero(early->c_max_rate, early->fixed_rate);
 	u32 turn = early->hz / TURNS_PER_SECOND;
 	/* Half a KiB is not nothing. */
 	u32 kib = DIV_ROUND_UP(min(early->answered, MOST_SECTORS), 2);
@@ -224,11 +228,11 @@ int drbd_resync_early_turn(const struct drbd_resync_early *early)
 		return -EAGAIN;
 	if (early->target && early->unsuccessful)
 		return -EAGAIN;
-	if (kib < early->c_max_rate / TURNS_PER_SECOND / 2 && early->elapsed < turn / 2)
+	if (kib < rate / TURNS_PER_SECOND / 2 && early->elapsed < turn / 2)
 		return 0;
 	cost = kib * max(1U, early->max_bio_size / kib);
-	if (early->c_max_rate)
-		interval = div_u64((u64)cost * early->hz, early->c_max_rate);
+	if (rate)
+		interval = div_u64((u64)cost * early->hz, rate);
 	if (interval <= early->elapsed)
 		return 0;
 	if (interval < turn)

@@ -116,6 +116,7 @@ struct drbd_resync_budget {
  * @hz: clock ticks per second
  * @c_max_rate: option
  * @max_bio_size: largest request, in KiB
+ * @fixed_rate: option resync-rate if the controller is off, else 0
  */
 struct drbd_resync_early {
 	bool target;
@@ -126,6 +127,7 @@ struct drbd_resync_early {
 	u32 hz;
 	u32 c_max_rate;
 	u32 max_bio_size;
+	u32 fixed_rate;
 };
 
 /**

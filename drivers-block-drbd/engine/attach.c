@@ -651,6 +651,7 @@ void drbd_volume_release_disk(struct work_struct *work)
 	drbd_actlog_detach(dev);
 	drop_bitmap(dev);
 	drbd_backing_close(backing);
+	drbd_volume_limits(dev);
 	wake_up_all(&dev->res->st.wait);
 }
 

@@ -783,6 +783,7 @@ static int disconnect_once(struct drbd_connection *conn, bool force, struct drbd
 
 	/* Others may be waiting for that very peer. */
 	if (force) {
+		set_bit(DRBD_CONN_FORCED, &conn->flags);
 		drbd_change_begin(&chg, &res->st, own.flags);
 		modify_disconnect(res, &own, true);
 		return drbd_change_end(&chg);

@@ -32,7 +32,8 @@ struct crypto_shash;
 #define DRBD_CONN_RECONNECT	3	/* it was Connected before */
 #define DRBD_CONN_STOP		4	/* the receiver has to end */
 #define DRBD_CONN_LEAVING	5	/* the peer disconnects in order */
-#define DRBD_CONN_CPUS		6	/* cpu-mask changed */
+#define DRBD_CONN_FORCED	6	/* the administrator has ended it by force */
+#define DRBD_CONN_CPUS		7	/* cpu-mask changed */
 
 /**
  * struct drbd_connection - a peer of a resource

@@ -36,6 +36,8 @@ static void release_device(struct kref *refs)
 {
 	struct drbd_device *dev = container_of(refs, struct drbd_device, refs);
 
+	/* Whoever has a reference may look at its size and limits. */
+	put_disk(dev->disk);
 	xa_erase(&minors, dev->minor);
 	call_rcu(&dev->rcu, free_device);
 }
@@ -444,7 +446,7 @@ struct drbd_device *drbd_device_create(struct drbd_resource *res, u32 minor, int
 		goto del_state;
 	err = xa_err(xa_store(&res->devices, volume, dev, GFP_NOIO));
 	if (err)
-		goto put_disk;
+		goto del_state;
 	err = drbd_peer_devices_add(res, NULL, dev);
 	if (err)
 		goto unlist;
@@ -457,8 +459,6 @@ struct drbd_device *drbd_device_create(struct drbd_resource *res, u32 minor, int
 unlist:
 	drbd_peer_devices_del(res, NULL, dev);
 	xa_erase(&res->devices, volume);
-put_disk:
-	put_disk(dev->disk);
 del_state:
 	drbd_states_del_dev(&res->st, volume);
 put:
@@ -510,6 +510,5 @@ void drbd_device_unregister(struct drbd_device *dev)
 	cancel_delayed_work_sync(&dev->ask_work);
 	drbd_states_del_dev(&res->st, dev->volume);
 	mutex_unlock(&res->conf);
-	put_disk(dev->disk);
 	drbd_device_put(dev);
 }

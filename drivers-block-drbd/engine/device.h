@@ -37,8 +37,8 @@
  * @attached: when the disk was attached, in jiffies
  * @works: changes whose consequences still need @backing; under the state lock
  * @openers: how often it is open; under &drbd_resource.open and the state lock
- * @writable: somebody opened it for writing, and it was not closed by all since: the
- *	block layer does not tell whether who closes it is a writer; likewise
+ * @writable: somebody opened it for writing or wrote, and it was not closed by all since:
+ *	the block layer does not tell whether who closes it is a writer; under the state lock
  * @opened_by: &struct drbd_opener; under the state lock
  * @frozen: bit 0: its file system was frozen by suspend-io
  * @uuids: UUID set; under the state lock

@@ -333,7 +333,7 @@ int drbd_got_sizes(struct drbd_peer_device *pd, const struct drbd_wire_sizes *si
 	struct drbd_size_received r;
 	int rv;
 
-	rv = drbd_volume_peer_sizes(pd, sizes, &r);
+	rv = drbd_volume_check_limits(pd, sizes) ?: drbd_volume_peer_sizes(pd, sizes, &r);
 	if (rv)
 		return rv;
 	switch (r.verdict) {

@@ -35,13 +35,14 @@ static void limits_of_peer(const struct drbd_peer_device *pd, struct drbd_limits
 {
 	const struct drbd_connection *conn = pd->conn;
 	struct drbd_states *st = &conn->res->st;
-	struct drbd_state_pd *sp = drbd_states_pd(st, conn->node_id, pd->dev->volume);
 	int c = drbd_states_conn(st, conn->node_id);
+	enum drbd_cstate cstate = c < 0 ? DRBD_C_STANDALONE : st->s.conn[c].old.cstate;
+	bool told = conn->out.up && pd->sizes_valid;
 	u32 features = conn->link.features;
 
 	*peer = (struct drbd_limits_peer) {
-		.considered = pd->sizes_valid || (sp && sp->old.repl >= DRBD_R_ESTABLISHED),
-		.connected = c >= 0 && st->s.conn[c].old.cstate == DRBD_C_CONNECTED,
+		.considered = told,
+		.connected = told || cstate == DRBD_C_CONNECTED,
 		.trim = features & DRBD_FF_TRIM,
 		.wsame = features & DRBD_FF_WSAME,
 		.wzeroes = features & DRBD_FF_WZEROES,
@@ -73,27 +74,47 @@ static unsigned int collect(struct drbd_device *dev, struct drbd_limits_peer *pe
 	return n;
 }
 
-static int apply(struct gendisk *disk, const struct drbd_limits *to)
+static void apply(struct queue_limits *lim, const struct drbd_limits *to)
 {
-	struct queue_limits lim = queue_limits_start_update(disk->queue);
-
-	lim.max_hw_sectors = to->max_bio_size >> SECTOR_SHIFT;
-	lim.max_sectors = lim.max_hw_sectors;
-	lim.logical_block_size = to->logical_block_size;
-	lim.physical_block_size = to->physical_block_size;
-	lim.io_min = to->io_min;
-	lim.max_hw_discard_sectors = to->max_discard;
-	lim.discard_granularity = to->discard_granularity;
-	lim.max_write_zeroes_sectors = to->max_write_zeroes;
-	lim.features &= ~(BLK_FEAT_ROTATIONAL | BLK_FEAT_WRITE_CACHE | BLK_FEAT_FUA);
-	lim.features |= BLK_FEAT_STABLE_WRITES;
+	lim->max_hw_sectors = to->max_bio_size >> SECTOR_SHIFT;
+	lim->max_sectors = lim->max_hw_sectors;
+	lim->logical_block_size = to->logical_block_size;
+	lim->physical_block_size = to->physical_block_size;
+	lim->io_min = to->io_min;
+	lim->max_hw_discard_sectors = to->max_discard;
+	lim->discard_granularity = to->discard_granularity;
+	lim->max_write_zeroes_sectors = to->max_write_zeroes;
+	lim->features &= ~(BLK_FEAT_ROTATIONAL | BLK_FEAT_WRITE_CACHE | BLK_FEAT_FUA);
+	lim->features |= BLK_FEAT_STABLE_WRITES;
 	if (to->rotational)
-		lim.features |= BLK_FEAT_ROTATIONAL;
+		lim->features |= BLK_FEAT_ROTATIONAL;
 	if (to->write_cache)
-		lim.features |= BLK_FEAT_WRITE_CACHE;
+		lim->features |= BLK_FEAT_WRITE_CACHE;
 	if (to->fua)
-		lim.features |= BLK_FEAT_FUA;
-	return queue_limits_commit_update(disk->queue, &lim);
+		lim->features |= BLK_FEAT_FUA;
+}
+
+/**
+ * drbd_volume_check_limits() - check the limits that a peer announces
+ * @pd: which peer, of which volume
+ * @sizes: what it says
+ *
+ * Return: 0, or -EPROTO if no device can have them.
+ */
+int drbd_volume_check_limits(struct drbd_peer_device *pd, const struct drbd_wire_sizes *sizes)
+{
+	const struct drbd_limits_peer peer = {
+		.max_bio_size = sizes->max_bio_size,
+		.logical_block_size = sizes->logical_block_size,
+		.physical_block_size = sizes->physical_block_size,
+	};
+
+	if (drbd_peer_limits_check(&peer) == DRBD_LIMITS_OK)
+		return 0;
+	drbd_err(pd->dev->res, "peer %d: volume %d: bad limits: blocks of %u/%u, bios of %u\n",
+		 pd->conn->node_id, pd->dev->volume, peer.logical_block_size,
+		 peer.physical_block_size, peer.max_bio_size);
+	return -EPROTO;
 }
 
 /**
@@ -115,11 +136,14 @@ void drbd_volume_limits(struct drbd_device *dev)
 	struct drbd_limits_disk disk;
 	struct drbd_limits_peer *peers;
 	struct drbd_limits limits;
+	struct queue_limits lim;
 	bool has_disk;
 	unsigned int n;
 	int err;
 
 	peers = kzalloc_objs(*peers, DRBD_NODES, GFP_NOIO | __GFP_NOFAIL);
+	/* Of two that do this at the same time, the one that has seen more is the last. */
+	lim = queue_limits_start_update(dev->disk->queue);
 	has_disk = drbd_volume_get_disk(dev);
 	if (has_disk) {
 		limits_of_disk(dev, &disk);
@@ -127,7 +151,8 @@ void drbd_volume_limits(struct drbd_device *dev)
 	}
 	n = collect(dev, peers);
 	drbd_limits_agree(&options, has_disk ? &disk : NULL, peers, n, &limits);
-	err = apply(dev->disk, &limits);
+	apply(&lim, &limits);
+	err = queue_limits_commit_update(dev->disk->queue, &lim);
 	if (err)
 		drbd_err(dev->res, "volume %d: the block layer refuses limits (%u/%u/%u): %d\n",
 			 dev->volume, limits.logical_block_size, limits.physical_block_size,

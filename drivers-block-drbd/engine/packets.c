@@ -306,6 +306,14 @@ int drbd_send_sync_param(struct drbd_peer_device *pd)
 	return drbd_send_packet(conn, DRBD_P_SYNC_PARAM89, pd->dev->volume, &body, NULL, 0);
 }
 
+static void put_limits(struct drbd_wire_sizes *sizes, const struct queue_limits *lim)
+{
+	sizes->physical_block_size = lim->physical_block_size;
+	sizes->logical_block_size = lim->logical_block_size;
+	sizes->io_min = lim->io_min;
+	sizes->io_opt = lim->io_opt;
+}
+
 /**
  * drbd_send_sizes() - send P_SIZES
  * @pd: to whom, about which volume
@@ -316,7 +324,6 @@ int drbd_send_sync_param(struct drbd_peer_device *pd)
 int drbd_send_sizes(struct drbd_peer_device *pd, unsigned int flags)
 {
 	struct drbd_device *dev = pd->dev;
-	struct queue_limits *lim = &dev->disk->queue->limits;
 	union drbd_wire_body body = {};
 	struct drbd_wire_sizes *sizes = &body.sizes;
 
@@ -324,6 +331,8 @@ int drbd_send_sizes(struct drbd_peer_device *pd, unsigned int flags)
 	sizes->max_bio_size = DRBD_MAX_BIO_SIZE;
 	sizes->dds_flags = flags;
 	if (drbd_volume_get_disk(dev)) {
+		/* Not those of the device: nodes would keep telling each other what is over. */
+		put_limits(sizes, bdev_limits(drbd_data_bdev(dev->backing)));
 		sizes->d_size = drbd_volume_max_size(dev);
 		sizes->u_size = dev->disk_conf.disk_size;
 		sizes->discard_enabled =
@@ -331,11 +340,9 @@ int drbd_send_sizes(struct drbd_peer_device *pd, unsigned int flags)
 		sizes->bm_block_shift = ilog2(dev->sb.layout.bm_bytes_per_bit) -
 					DRBD_BM_SHIFT_MIN;
 		drbd_volume_put_disk(dev);
+	} else {
+		put_limits(sizes, &dev->disk->queue->limits);
 	}
-	sizes->physical_block_size = lim->physical_block_size;
-	sizes->logical_block_size = lim->logical_block_size;
-	sizes->io_min = lim->io_min;
-	sizes->io_opt = lim->io_opt;
 	return drbd_send_packet(pd->conn, DRBD_P_SIZES, dev->volume, &body, NULL, 0);
 }
 

@@ -355,6 +355,7 @@ static int shake_hands(struct drbd_connection *conn)
 	conn->control_len = 0;
 	clear_bit(DRBD_CONN_PING_SENT, &conn->flags);
 	clear_bit(DRBD_CONN_LEAVING, &conn->flags);
+	clear_bit(DRBD_CONN_FORCED, &conn->flags);
 	set_timeouts(conn, 4);
 	drbd_transport_set_rcvtimeo(conn->transport, DRBD_CONTROL_STREAM,
 				    READ_ONCE(conn->conf.ping_int) * HZ);
@@ -750,6 +751,9 @@ static void clean_up(struct drbd_connection *conn)
 		linger = msecs_to_jiffies(100 * READ_ONCE(conn->conf.timeout));
 	else if (cstate_of(conn) == DRBD_C_DISCONNECTING || cstate_of(conn) == DRBD_C_TEAR_DOWN)
 		linger = msecs_to_jiffies(100 * READ_ONCE(conn->conf.ping_timeo));
+	/* Force is for peers that do not answer; writes wait until this is over. */
+	if (test_bit(DRBD_CONN_FORCED, &conn->flags))
+		linger = min(linger, HZ / 4);
 	drbd_transport_close(conn->transport, linger);
 	/* Whoever waits for the peer, to get connected among others, need not any more. */
 	spin_lock_irq(&res->st.lock);
@@ -769,8 +773,10 @@ static void clean_up(struct drbd_connection *conn)
 	drbd_incoming_down(conn);
 	drbd_integrity_end(conn);
 	drbd_volumes_write_bitmap(res);
-	drbd_for_each_peer_device(conn, pd)
+	drbd_for_each_peer_device(conn, pd) {
 		drbd_volume_sync(pd->dev);
+		drbd_volume_limits(pd->dev);
+	}
 	wake_up_all(&conn->wait);
 }
 

@@ -179,6 +179,7 @@ void drbd_req_end_master(struct drbd_req *req, blk_status_t status)
 
 	trace_drbd_request_complete(req, blk_status_to_errno(status));
 	req->master->bi_status = status;
+	bio_end_io_acct(req->master, req->begun);
 	bio_list_add(&dev->res->finished, req->master);
 	req->master = NULL;
 }
@@ -196,6 +197,8 @@ static u32 complete_req(struct drbd_req *req)
 
 	drbd_req_uncount(req);
 	if (verdict.outcome == DRBD_REQ_RESTART) {
+		/* Its sectors count with the next try. */
+		bdev_end_io_acct(req->master->bi_bdev, bio_op(req->master), 0, req->begun);
 		bio_list_add(&dev->waiting, req->master);
 		req->master = NULL;
 		drbd_req_let_in(dev);

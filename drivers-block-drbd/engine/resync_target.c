@@ -286,6 +286,7 @@ void drbd_rs_answered(struct drbd_rs *rs)
 		.hz = HZ,
 		.c_max_rate = READ_ONCE(pd->conf.c_max_rate),
 		.max_bio_size = DRBD_RESYNC_MAX_SIZE >> 10,
+		.fixed_rate = pd->conf.c_plan_ahead ? 0 : pd->conf.resync_rate,
 	};
 	delay = drbd_resync_early_turn(&early);
 	if (delay >= 0)

@@ -16,6 +16,7 @@
 #include "../core/admission.h"
 #include "../core/discard.h"
 #include "../core/gate.h"
+#include "../core/limits.h"
 #include "../core/read_path.h"
 #include "../report/trace.h"
 #include "discard.h"
@@ -73,6 +74,19 @@ static bool fails_at_once(struct drbd_device *dev, bool write)
 	       (write && dev->res->st.s.old.role != DRBD_ROLE_PRIMARY);
 }
 
+/* Logical blocks may have grown since the block layer has looked, with a new peer. */
+static bool fits(const struct drbd_req *req)
+{
+	struct drbd_device *dev = req->dev;
+	u32 block = queue_logical_block_size(dev->disk->queue);
+
+	if (!req->r.size || drbd_bio_is_good(block, req->sector, req->r.size))
+		return true;
+	pr_err_ratelimited("drbd %s: volume %d: bad bio: %llus +%u, logical blocks of %u\n",
+			   dev->res->name, dev->volume, req->sector, req->r.size, block);
+	return false;
+}
+
 static enum drbd_admission gate_of(struct drbd_device *dev, bool write)
 {
 	struct drbd_state_dev *sd = drbd_req_state(dev);
@@ -113,6 +127,13 @@ static enum drbd_request_event local_error(const struct drbd_req *req)
 		return DRBD_REQ_EV_LOCAL_WRITE_ERROR;
 	return req->op & REQ_RAHEAD ? DRBD_REQ_EV_LOCAL_READ_AHEAD_ERROR :
 				      DRBD_REQ_EV_LOCAL_READ_ERROR;
+}
+
+static enum drbd_fault fault_of(blk_opf_t op)
+{
+	if (op_is_write(op))
+		return DRBD_FAULT_WRITE;
+	return op & REQ_RAHEAD ? DRBD_FAULT_READ_AHEAD : DRBD_FAULT_READ;
 }
 
 static void local_done(struct bio *bio)
@@ -286,8 +307,8 @@ static void cover_flush(struct drbd_req *req)
 	}
 }
 
-/* Locked. Returns the bio for the disk, if there is one to be submitted. */
-static struct bio *begin_write(struct drbd_req *req)
+/* Locked. Returns whether the disk is to get it. */
+static bool begin_write(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
 	struct bio *local = req->local;
@@ -301,16 +322,18 @@ static struct bio *begin_write(struct drbd_req *req)
 	if ((drbd_req_suspended(dev) && !drbd_req_error_io(dev)) ||
 	    (req->r.size && !local && drbd_req_disk(dev) >= DRBD_D_INCONSISTENT)) {
 		drbd_req_event(req, DRBD_REQ_EV_POSTPONE, DRBD_NO_NODE, false);
-		return NULL;
+		return false;
 	}
 	if (!data_accessible(dev) || fails_at_once(dev, true)) {
 		req->r.error = -EIO;
 		drbd_req_event(req, DRBD_REQ_EV_SUBMITTED, DRBD_NO_NODE, false);
-		return NULL;
+		return false;
 	}
 	rcu_read_lock();
 	take_place(req);
 	if (req->r.size) {
+		/* A file system that is remounted for writing does not open the device anew. */
+		dev->writable = dev->openers;
 		drbd_log_append(req);
 		assign_legs(req);
 		if (drbd_req_held(dev, req->epoch))
@@ -333,22 +356,34 @@ static void drop_local(struct drbd_device *dev, struct bio *local)
 	drbd_volume_put_disk(dev);
 }
 
+/*
+ * A request has begun, and is not locked any more. @local is its bio for the disk, if any.
+ * Unless that is to be @submitted, the request may be gone.
+ */
+static void hand_over(struct drbd_device *dev, struct bio *local, bool submitted)
+{
+	/* Peers need not wait until the disk takes it. */
+	drbd_req_finish(dev->res);
+	if (!local)
+		return;
+	if (!submitted)
+		drop_local(dev, local);
+	else if (is_batch(local->bi_opf))
+		queue_batch(local->bi_private);
+	else
+		drbd_submit(dev->minor, fault_of(local->bi_opf), local);
+}
+
 static void write_now(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
-	struct bio *local = req->local, *submit;
+	struct bio *local = req->local;
+	bool submit;
 
 	spin_lock_irq(&dev->res->st.lock);
 	submit = begin_write(req);
 	spin_unlock_irq(&dev->res->st.lock);
-	/* Peers need not wait until the disk takes it. */
-	drbd_req_finish(dev->res);
-	if (submit && is_batch(req->op))
-		queue_batch(req);
-	else if (submit)
-		drbd_submit(dev->minor, DRBD_FAULT_WRITE, submit);
-	else if (local)
-		drop_local(dev, local);
+	hand_over(dev, local, submit);
 }
 
 static void unblocked(struct drbd_interval *iv)
@@ -359,54 +394,48 @@ static void unblocked(struct drbd_interval *iv)
 	drbd_submit_kick(req->dev);
 }
 
-/* It has its extents. */
-static void go_on(struct drbd_req *req)
+/* Locked. It has its extents. Returns false if it has to wait for what overlaps it. */
+static bool claim_interval(struct drbd_req *req)
 {
-	struct drbd_device *dev = req->dev;
-	bool blocked = false;
-
-	if (req->r.size) {
-		spin_lock_irq(&dev->res->st.lock);
-		drbd_interval_insert(dev, &req->iv);
-		blocked = drbd_interval_blocked(dev, &req->iv);
-		spin_unlock_irq(&dev->res->st.lock);
-	}
-	if (!blocked)
-		write_now(req);
+	drbd_interval_insert(req->dev, &req->iv);
+	return !drbd_interval_blocked(req->dev, &req->iv);
 }
 
 static void got_extents(struct drbd_extents *ex, bool ok)
 {
 	struct drbd_req *req = container_of(ex, struct drbd_req, ex);
+	struct drbd_states *st = &req->dev->res->st;
+	bool ready;
 
 	/* Without them the disk is given up, and has no part in this. */
 	if (!ok) {
 		drop_local(req->dev, req->local);
 		req->local = NULL;
 	}
+	spin_lock_irq(&st->lock);
 	req->r.state |= DRBD_REQ_IN_AL;
-	go_on(req);
+	ready = claim_interval(req);
+	spin_unlock_irq(&st->lock);
+	if (ready)
+		write_now(req);
 }
 
-static void start_write(struct drbd_req *req)
+/* Locked. Returns false if it has to wait; what it waits for lets it begin. */
+static bool prepare_write(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
-	u32 state = DRBD_REQ_WRITE | (is_batch(req->op) ? DRBD_REQ_BATCH : 0);
-	bool wait = false;
 
-	drbd_request_init(&req->r, state, req->master->bi_iter.bi_size);
-	if (req->r.size && req->local) {
+	if (!req->r.size)
+		return true;
+	if (req->local) {
 		req->ex.got = got_extents;
-		spin_lock_irq(&dev->res->st.lock);
-		wait = !drbd_extents_try(dev, &req->ex, req->sector, req->r.size);
-		if (wait)
+		if (!drbd_extents_try(dev, &req->ex, req->sector, req->r.size)) {
 			drbd_extents_wait(dev, &req->ex, false);
-		else
-			req->r.state |= DRBD_REQ_IN_AL;
-		spin_unlock_irq(&dev->res->st.lock);
+			return false;
+		}
+		req->r.state |= DRBD_REQ_IN_AL;
 	}
-	if (!wait)
-		go_on(req);
+	return claim_interval(req);
 }
 
 /* ---- reads ---- */
@@ -433,7 +462,7 @@ static bool readable(struct drbd_req *req)
 }
 
 /* Locked. */
-static int candidate(struct drbd_device *dev)
+static int candidate(struct drbd_device *dev, u64 *left)
 {
 	struct drbd_read_peers peers = {};
 	struct drbd_connection *conn;
@@ -454,24 +483,27 @@ static int candidate(struct drbd_device *dev)
 			peers.c |= drbd_node_mask(i);
 	}
 	rcu_read_unlock();
-	return drbd_read_candidate(&peers, &dev->read_left);
+	return drbd_read_candidate(&peers, left);
 }
 
 /* Locked. Returns whether the disk is to be read. */
 static bool begin_read(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
-	int peer = candidate(dev);
 	struct drbd_read_choice choice = {
 		.local = readable(req),
-		.candidate = peer != DRBD_NO_NODE,
 		.policy = dev->disk_conf.read_balancing,
 		.sector = req->sector,
 		.local_count = dev->in_flight[0],
 	};
 	struct drbd_connection *conn;
+	u64 left = dev->read_left;
+	int peer = DRBD_NO_NODE;
 	bool local = false;
 
+	if (!choice.local || choice.policy != DRBD_READ_PREFER_LOCAL)
+		peer = candidate(dev, &left);
+	choice.candidate = peer != DRBD_NO_NODE;
 	rcu_read_lock();
 	conn = peer == DRBD_NO_NODE ? NULL : xa_load(&dev->res->connections, peer);
 	if (conn)
@@ -488,6 +520,7 @@ static bool begin_read(struct drbd_req *req)
 		drbd_req_event(req, DRBD_REQ_EV_LOCAL_SUBMIT, DRBD_NO_NODE, false);
 		break;
 	case DRBD_READ_REMOTE:
+		dev->read_left = left;
 		drbd_log_append(req);
 		drbd_req_event(req, DRBD_REQ_EV_NET_READ, peer, false);
 		drbd_req_event(req, DRBD_REQ_EV_READY, peer, false);
@@ -497,35 +530,25 @@ static bool begin_read(struct drbd_req *req)
 	return local;
 }
 
-static void start_read(struct drbd_req *req)
-{
-	struct drbd_device *dev = req->dev;
-	struct bio *local = req->local;
-	bool submit;
-
-	drbd_request_init(&req->r, req->op & REQ_RAHEAD ? DRBD_REQ_READ_AHEAD : 0,
-			  req->master->bi_iter.bi_size);
-	spin_lock_irq(&dev->res->st.lock);
-	submit = begin_read(req);
-	spin_unlock_irq(&dev->res->st.lock);
-	if (submit)
-		drbd_submit(dev->minor, req->op & REQ_RAHEAD ? DRBD_FAULT_READ_AHEAD :
-							       DRBD_FAULT_READ, local);
-	else if (local)
-		drop_local(dev, local);
-	drbd_req_finish(dev->res);
-}
-
 /* ---- from the block layer ---- */
+
+static u32 first_state(blk_opf_t op)
+{
+	if (op_is_write(op))
+		return DRBD_REQ_WRITE | (is_batch(op) ? DRBD_REQ_BATCH : 0);
+	return op & REQ_RAHEAD ? DRBD_REQ_READ_AHEAD : 0;
+}
 
 static struct drbd_req *make_req(struct drbd_device *dev, struct bio *bio)
 {
 	struct drbd_req *req = drbd_req_alloc();
 
+	drbd_request_init(&req->r, first_state(bio->bi_opf), bio->bi_iter.bi_size);
 	req->dev = dev;
 	req->master = bio;
 	req->op = bio->bi_opf;
 	req->begun = get_jiffies_64();
+	bdev_start_io_acct(bio->bi_bdev, bio_op(bio), req->begun);
 	req->sector = bio->bi_iter.bi_sector;
 	drbd_interval_init(&req->iv, req->sector, bio->bi_iter.bi_size,
 			   DRBD_INTERVAL_LOCAL_WRITE, DRBD_NO_NODE, unblocked);
@@ -570,11 +593,12 @@ static void get_local(struct drbd_req *req)
 	req->local = bio;
 }
 
-/* Locked by the caller for the decision to admit it; it is counted. */
+/* It has passed the gate, and is counted. If it need not wait, it begins under one lock. */
 static void admit(struct drbd_device *dev, struct bio *bio)
 {
+	bool write = op_is_write(bio->bi_opf), submit = false;
 	struct drbd_req *req = make_req(dev, bio);
-	bool write = op_is_write(bio->bi_opf), fails;
+	struct bio *local;
 
 	get_local(req);
 	spin_lock_irq(&dev->res->st.lock);
@@ -586,22 +610,21 @@ static void admit(struct drbd_device *dev, struct bio *bio)
 		drop_local(dev, req->local);
 		req->local = NULL;
 	}
+	local = req->local;
 	/* What was started over has to pass the checks at the entry again. */
-	fails = fails_at_once(dev, write);
-	if (fails) {
-		if (req->local)
-			drop_local(dev, req->local);
+	if (fails_at_once(dev, write) || !fits(req)) {
 		drbd_req_uncount(req);
 		drbd_req_end_master(req, BLK_STS_IOERR);
 		drbd_req_free(req);
+	} else if (!write) {
+		submit = begin_read(req);
+	} else if (prepare_write(req)) {
+		submit = begin_write(req);
+	} else {
+		local = NULL;
 	}
 	spin_unlock_irq(&dev->res->st.lock);
-	if (fails)
-		drbd_req_finish(dev->res);
-	else if (write)
-		start_write(req);
-	else
-		start_read(req);
+	hand_over(dev, local, submit);
 }
 
 static void count_in(struct drbd_device *dev, bool write)

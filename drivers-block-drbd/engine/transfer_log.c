@@ -39,7 +39,8 @@ void drbd_log_append(struct drbd_req *req)
 	list_add_tail(&req->log, &res->log);
 	if (req->r.state & DRBD_REQ_WRITE)
 		list_add_tail(&req->writes, &res->writes);
-	queue_delayed_work(drbd_wq, &res->timeout_work, HZ);
+	if (!delayed_work_pending(&res->timeout_work))
+		queue_delayed_work(drbd_wq, &res->timeout_work, HZ);
 	drbd_request_log(&req->r, last && !(last->r.state & DRBD_REQ_SETTLED), last);
 }
 
@@ -77,7 +78,7 @@ void drbd_log_remove(struct drbd_req *req)
 	rcu_read_unlock();
 	list_del_init(&req->log);
 	list_del_init(&req->writes);
-	if (list_empty(&res->writes))
+	if (req->r.state & DRBD_REQ_WRITE && list_empty(&res->writes))
 		wake_up_all(&res->st.wait);
 }
 

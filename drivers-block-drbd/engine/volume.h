@@ -51,6 +51,7 @@ void drbd_volume_io_error(struct drbd_device *dev);
 void drbd_volume_release_disk(struct work_struct *work);
 bool drbd_volume_abort_disk(struct drbd_device *dev);
 void drbd_volume_give_up(struct drbd_device *dev);
+int drbd_volume_check_limits(struct drbd_peer_device *pd, const struct drbd_wire_sizes *sizes);
 void drbd_volume_limits(struct drbd_device *dev);
 int drbd_bitmap_alloc(struct drbd_bm_buffer *buffer, unsigned int from, unsigned int pages);
 void drbd_bitmap_free(struct drbd_bm_buffer *buffer, unsigned int from, unsigned int pages);

@@ -160,6 +160,11 @@ static void drbd_tcp_control_read(struct drbd_tcp_sock *s)
 	struct drbd_transport *t = &s->tcp->transport;
 	read_descriptor_t desc = { .count = 1, .arg.data = t };
 
+	/*
+	 * TCP answers each small segment at once if it is read at once, for the sake of
+	 * senders that wait for that. No peer does, so every second one is enough.
+	 */
+	inet_csk_enter_pingpong_mode(s->sock->sk);
 	if (tcp_read_sock(s->sock->sk, &desc, drbd_tcp_control_skb) > 0)
 		drbd_transport_timer_rearm(t);
 	if (!drbd_tcp_alive(s))
