@@ -89,7 +89,7 @@ class Machine:
                        "multidevs=remap",
         ]
         if self.accel == "icount":
-            argv += ["-icount", "shift=0"]
+            argv += ["-icount", "shift=3"]     # 8 ns each: a faster one spins for minutes to calibrate its clocks
         for nic, tap in enumerate(self.taps):
             argv += ["-netdev", f"tap,id=net{nic},ifname={tap},script=no,downscript=no",
                      "-device", f"virtio-net-pci,netdev=net{nic},mac={mac(self.number, nic)},romfile="]
