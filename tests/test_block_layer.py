@@ -209,7 +209,8 @@ def test_two_primaries(cluster):
     write = f"dd if=/dev/urandom of={resource.device} bs=4k count=1 oflag=direct"
     lab[0].sh("dmsetup suspend --nolockfs lower")
     first = lab[0].spawn(write)
-    lab[0].wait_until("grep -q ' 1$' /sys/block/drbd0/inflight")
+    while not statistics(lab[0])["in flight"]:
+        assert not first.done.is_set(), "written without a disk"
     lab.disturbed = True
     second = lab[1].spawn(write)
     lab[0].wait_until("dmesg | grep 'Concurrent writes detected: local=0s +4096, remote=0s +4096'")
