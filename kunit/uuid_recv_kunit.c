@@ -474,6 +474,11 @@ static void recv_while_target_test(struct kunit *test)
 	drbd_uuid_received_new_current(&f->ids, &f->env, B, ~0ULL, 9, FRESH, &result);
 	KUNIT_EXPECT_TRUE(test, result.views_only);
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, A);
+	/* It is being attached, and the Primary does not count it as weak any more. */
+	f->env.disk = DRBD_D_NEGOTIATING;
+	drbd_uuid_received_new_current(&f->ids, &f->env, B, ~1ULL, 9, FRESH, &result);
+	KUNIT_EXPECT_TRUE(test, result.views_only);
+	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, A);
 	/* Neither has one that just gave up a weak source what it stands for. */
 	f->env.disk = DRBD_D_INCONSISTENT;
 	drbd_uuid_received_new_current(&f->ids, &f->env, B, ~1ULL, 9, FRESH, &result);

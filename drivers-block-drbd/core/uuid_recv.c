@@ -421,7 +421,8 @@ static u64 follow_strong_nodes(struct drbd_uuids *ids, const struct drbd_uuid_en
  *
  * A node that is weak itself does not get what is written, so it must not take
  * the name for it. Nor must one that is Inconsistent, which the Primary tracks under
- * the name of what it had.
+ * the name of what it had. Nor one that is Negotiating: it may be of any age, and the
+ * name is what its peers are about to find that out by.
  *
  * The old generation has to go to the history at any rate: a node outside of
  * @weak that has not been told yet must still find it.
@@ -437,7 +438,7 @@ void drbd_uuid_received_new_current(struct drbd_uuids *ids, const struct drbd_uu
 
 	memset(result, 0, sizeof(*result));
 	result->views_only = (weak & drbd_node_mask(ids->self)) ||
-			     env->disk == DRBD_D_INCONSISTENT;
+			     env->disk <= DRBD_D_INCONSISTENT;
 	for (n = 0; n < DRBD_NODES; n++) {
 		if (!takes_data(&env->peer[n]))
 			continue;
