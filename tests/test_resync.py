@@ -141,6 +141,7 @@ def test_chain(cluster):
     finish(lab, resource)
 
 
+@long
 def test_pauses_and_progress(cluster):
     """A resync waits for the administrator, for another volume, and for its turn; and it tells how far it is."""
     lab, resource = bring_up(cluster, 2, disk=SLOW, volumes=TWO)

@@ -11,7 +11,7 @@ import re
 import time
 
 import pytest
-from test_control_plane import disks, established, wait_view
+from test_control_plane import disks, established, long, wait_view
 from test_data_plane import FAST, in_sync
 from test_verify import verify
 
@@ -336,6 +336,7 @@ def test_other_protocols(cluster, protocol):
     player.finish()
 
 
+@long
 def test_online_verify(cluster):
     """Node 1 compares all blocks with node 0; node 2 is only asked whether it may."""
     lab, resource = make(cluster, options={"auto-promote": "no"}, net={"protocol": "C", "verify-alg": "crc32c"}, disk=FAST)
