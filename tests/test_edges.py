@@ -65,7 +65,9 @@ def test_writer_is_killed(cluster):
     skip_initial_sync(lab, resource)
     for signal in ("TERM", "KILL"):
         for node in lab:
-            writer = node.spawn(f"exec dd if=/dev/zero of={resource.device} bs=64k count=100 oflag=direct; sleep 9")
+            # Its input does not end: however late we look, it has the device open.
+            writer = node.spawn("{ head -c 6M /dev/zero; while echo; do sleep 0.2; done; } | "
+                                f"dd of={resource.device} bs=64k iflag=fullblock oflag=direct")
             wait_view(resource, node, lambda seen: seen[0] == "Primary", "is not promoted")
             node.sh(f"while pkill -{signal} -x dd; do sleep 0.1; done")
             writer.done.wait(60)
