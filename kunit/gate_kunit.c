@@ -47,8 +47,24 @@ static void gate_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_gate(&row->gate), row->admission);
 }
 
+static void gate_sends_back_test(struct kunit *test)
+{
+	/* Who suspends for a moment waits for those that are in, and the limit counts them. */
+	struct drbd_gate gate = { .suspend_count = 1, .in_flight = 8, .limit = 8 };
+
+	KUNIT_EXPECT_FALSE(test, drbd_gate_sends_back(&gate));
+	gate = (struct drbd_gate) { .suspended = true };
+	KUNIT_EXPECT_TRUE(test, drbd_gate_sends_back(&gate));
+	gate = (struct drbd_gate) { .want_new_uuid = true };
+	KUNIT_EXPECT_TRUE(test, drbd_gate_sends_back(&gate));
+	/* The gate would let it in again at once. */
+	gate.io_error = true;
+	KUNIT_EXPECT_FALSE(test, drbd_gate_sends_back(&gate));
+}
+
 static struct kunit_case gate_cases[] = {
 	KUNIT_CASE_PARAM(gate_test, gate_gen_params),
+	KUNIT_CASE(gate_sends_back_test),
 	{}
 };
 

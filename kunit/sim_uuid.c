@@ -373,6 +373,7 @@ void sim_compare_setup(struct sim_node *n, int peer, int v, struct drbd_handshak
 	if (h->own_disk == DRBD_D_NEGOTIATING)
 		h->own_disk = drbd_state_disk_from_md(&n->s, v);
 	h->stable = drbd_uuid_stable(&env);
+	h->last_disk = drbd_uuid_last_disk(&env);
 	h->other_source = DRBD_NO_NODE;
 	for (i = 0; i < cfg->nodes; i++) {
 		if (i != peer && env.peer[i].configured &&

@@ -322,6 +322,8 @@ static void unstable_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_state_unstable(&w->s, 1, DRBD_NEW), row->unstable);
 	KUNIT_EXPECT_FALSE(test, drbd_state_unstable(&w->s, 0, DRBD_NEW));
 	KUNIT_EXPECT_FALSE(test, drbd_state_unstable(&w->s, 1, DRBD_OLD));
+	drbd_state_pd(&w->s, 1, 0)->new.disk = DRBD_D_NEGOTIATING;
+	KUNIT_EXPECT_TRUE(test, drbd_state_unstable(&w->s, 1, DRBD_NEW));
 }
 
 struct replicates_row {

@@ -29,6 +29,12 @@ static const struct rule_row rule_rows[] = {
 	  DRBD_CHG_FORCE_RECALC, "" },
 	{ "SZ4 peers without disk do not count", 2, "disk=Negotiating p0.neg=NO_RESULT\n"
 	  "p1.pdsk=Diskless", "", DRBD_CHG_FORCE_RECALC, "disk=Detaching" },
+	{ "SZ4 no result with another target", 2, "disk=Negotiating p0.neg=NO_RESULT\n"
+	  "p0.pdsk=Inconsistent p1.neg=WFBitMapT", "", DRBD_CHG_FORCE_RECALC,
+	  "disk=Inconsistent p1.repl=WFBitMapT" },
+	{ "SZ4 no result with a target, no source", 2, "disk=Negotiating p0.neg=NO_RESULT\n"
+	  "p0.pdsk=Inconsistent p1.neg=Established", "", DRBD_CHG_FORCE_RECALC,
+	  "disk=Detaching" },
 	{ "SZ4 one has no result", 2, "disk=Negotiating p0.neg=NO_RESULT p0.pdsk=Outdated\n"
 	  "p1.neg=Established p1.pdsk=UpToDate", "", DRBD_CHG_FORCE_RECALC,
 	  "disk=Detaching" },

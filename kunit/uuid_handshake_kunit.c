@@ -286,6 +286,48 @@ static void handshake_peer_disk_test(struct kunit *test)
 	}
 }
 
+/* Nobody is alarmed by a split brain that will be none when a resync is over. */
+static void handshake_attach_meets_target_test(struct kunit *test)
+{
+	static const struct hs_row row = { "", XD, .attach = true, .disk = { INC, CON } };
+	struct drbd_handshake *h = make_handshake(test, &row);
+	struct drbd_handshake_result r;
+
+	h->c.connecting = false;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.notices, SB_NOTICE);
+	h->c.flags |= DRBD_UUID_FLAG_SYNC_TARGET;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, RETRY);
+	KUNIT_EXPECT_EQ(test, r.notices, 0);
+}
+
+static void handshake_last_disk_test(struct kunit *test)
+{
+	struct drbd_uuid_env *env = kunit_kzalloc(test, sizeof(*env), GFP_KERNEL);
+	unsigned int i;
+
+	KUNIT_ASSERT_NOT_NULL(test, env);
+	env->role = SEC;
+	env->disk = UTD;
+	/* Any of these, and they connect: no Primary, one with a disk, one that the peer sees. */
+	for (i = 0; i < 8; i++) {
+		const struct hs_row row = { "", "C=a", "C=a", .crash = { 0, 1 },
+					    .peer_unstable = i & 4 };
+		struct drbd_handshake *h = make_handshake(test, &row);
+		struct drbd_handshake_result r;
+
+		env->peer[2] = (struct drbd_uuid_peer) {
+			.configured = true, .repl = EST, .role = i & 1 ? SEC : PRI,
+			.disk = i & 2 ? UTD : DRBD_D_DISKLESS,
+		};
+		h->c.connecting = true;
+		h->last_disk = drbd_uuid_last_disk(env);
+		drbd_uuid_handshake(h, &r);
+		KUNIT_EXPECT_EQ_MSG(test, r.outcome, i ? GO : RETRY, "case %u", i);
+	}
+}
+
 static void handshake_repl_test(struct kunit *test)
 {
 	const enum drbd_strategy sf = DRBD_SOURCE_IF_BOTH_FAILED, tf = DRBD_TARGET_IF_BOTH_FAILED;
@@ -736,6 +778,8 @@ static void handshake_garbage_test(struct kunit *test)
 static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE_PARAM(handshake_test, hs_gen_params),
 	KUNIT_CASE(handshake_peer_disk_test),
+	KUNIT_CASE(handshake_attach_meets_target_test),
+	KUNIT_CASE(handshake_last_disk_test),
 	KUNIT_CASE(handshake_repl_test),
 	KUNIT_CASE(handshake_preference_test),
 	KUNIT_CASE(handshake_bitmap_test),

@@ -5,7 +5,7 @@ import random
 import time
 
 import pytest
-from test_control_plane import bring_up, finish, long, skip_initial_sync
+from test_control_plane import bring_up, finish, generations, long, skip_initial_sync, wait_view
 from test_data_plane import FAST, in_sync
 
 from drbdlab.workload import AckedWriter
@@ -14,7 +14,7 @@ ROUNDS = int(os.environ.get("ROUNDS", "12" if os.environ.get("ALL") else "2"))
 # So that a cut link is noticed soon.
 NET = {"ping-int": "3", "ping-timeout": "30", "timeout": "25", "connect-int": "3"}
 LOAD = ("exec fio --name=load --filename={device} --rw=randwrite --bs=4k --size={size}k --offset=1m --direct=1 --thread "
-        "--ioengine=psync --numjobs=16 --time_based --runtime=3600 --randseed={seed}")
+        "--ioengine=psync --numjobs=16 --rate_iops={iops} --time_based --runtime=3600 --randseed={seed}")
 
 
 def seeded():
@@ -38,10 +38,10 @@ def assert_same(lab, resource, nodes):
 class Load:
     """Random writes that keep many blocks in flight, and a writer whose acknowledged blocks must stay."""
 
-    def __init__(self, resource, node, rng):
+    def __init__(self, resource, node, rng, kib=6000, iops=0):
         self.writer = AckedWriter(resource.device, 0, 200)
         self.writer.begin(node)
-        self.random = node.spawn(LOAD.format(device=resource.device, size=6000, seed=rng.randrange(1 << 20)))
+        self.random = node.spawn(LOAD.format(device=resource.device, size=kib, iops=iops // 16, seed=rng.randrange(1 << 20)))
 
     def wait(self, blocks):
         """Wait until so many more blocks were acknowledged."""
@@ -127,4 +127,32 @@ def test_links_cut_under_load(cluster, quorum):
         load.writer.check(primary)
         resource.secondary(primary)
         assert_same(lab, resource, lab.nodes)
+    finish(lab, resource)
+
+
+def test_no_generation_in_the_minority(cluster):
+    """A Primary that is cut off loses its peers one by one; in between it must not take itself for the majority."""
+    lab, resource = bring_up(cluster, disk=FAST, options={"quorum": "majority", "on-no-quorum": "suspend-io"})
+    skip_initial_sync(lab, resource)
+    node, write = lab[0], f"dd if=/dev/urandom of={resource.device} bs=4k count=1 oflag=direct"
+    resource.primary(node)
+    node.sh(write)
+    before = generations(resource, node)
+    for peer in 1, 2:
+        lab.cut(0, peer)
+    writers = [node.spawn(write)]
+    node.wait_until("grep -qw 1 /sys/block/drbd0/inflight")
+    leaving = node.spawn(f"drbdsetup disconnect {resource.name} 1 --force")
+    wait_view(resource, node, lambda seen: seen[2]["node1"][0] != "Connected", "keeps the peer")
+    writers.append(node.spawn(f"{write} seek=1"))
+    node.wait_until(f"drbdsetup status {resource.name} | grep -q quorum:no")
+    leaving.check(120)
+    assert generations(resource, node) == before
+    for peer in 1, 2:
+        lab.heal(0, peer)
+    node.sh(f"drbdadm connect {resource.name}:node1")
+    for writer in writers:
+        writer.check(300)
+    resource.secondary(node)
+    assert_same(lab, resource, lab.nodes)
     finish(lab, resource)

@@ -5,10 +5,13 @@ import time
 
 from test_control_plane import bring_up, finish, long, skip_initial_sync, view, wait_view
 from test_data_plane import FAST, in_sync
-from test_lost_primary import Load, assert_same, seeded
+from test_lost_primary import NET, Load, assert_same, seeded
+
+from drbdlab import MIB
 
 MINUTES = float(os.environ.get("MINUTES", "30"))
 NODES = 5
+SIZE = 48 * MIB
 DEAD = 2        # so many machines at a time: the others have quorum
 
 
@@ -36,7 +39,9 @@ class Trouble:
             self.say("Primary:", node.name)
             if self.load and self.load.writer.acknowledged:
                 self.load.writer.check(node)
-            self.primary, self.load = node, Load(self.resource, node, self.rng)
+            # Fast, so that writes meet each other; or so that one that a disk has missed is not overwritten soon.
+            shape = self.rng.choice([{}, *({"kib": (SIZE - 2 * MIB) // 1024, "iops": n} for n in (160, 480))])
+            self.primary, self.load = node, Load(self.resource, node, self.rng, **shape)
             return True
         return False
 
@@ -123,6 +128,18 @@ class Trouble:
             wait_view(self.resource, node, lambda seen: all(p[0] == "Connected" for p in seen[2].values()),
                       "not connected")
 
+    def verify_in_peace(self):
+        """Disks that are UpToDate all the time do not differ, while the Primary writes. In trouble they may, rightly."""
+        in_sync(self.lab, self.resource)
+        marks = [len(node.console.read_bytes()) for node in self.lab]
+        in_sync(self.lab, self.resource)        # another resync may have begun in between
+        self.verify()
+        in_sync(self.lab, self.resource)
+        said = b"".join(node.console.read_bytes()[mark:] for node, mark in zip(self.lab, marks))
+        if b" disk( " not in said:
+            assert b"Out of sync: start=" not in said, "a verify found differences"
+            self.say("no differences")
+
 
 def test_invalidated_under_load(cluster):
     """A disk is synced anew while the Primary writes: it has all when that is over, whichever node it is synced from."""
@@ -144,7 +161,8 @@ def test_invalidated_under_load(cluster):
 def test_everything_at_once(cluster):
     """Five nodes under load; again and again all is restored, and then all disks are equal and nothing is lost."""
     rng = seeded()
-    lab, resource = bring_up(cluster, NODES, disk=FAST, net={"verify-alg": "crc32c"}, capture=False,
+    lab, resource = bring_up(cluster, NODES, disks=(SIZE,), capture=False,
+                             disk={**FAST, "c-min-rate": "0"}, net={**NET, "verify-alg": "crc32c"},
                              options={"quorum": "majority", "on-no-quorum": "suspend-io",
                                       "on-no-data-accessible": "suspend-io"})
     skip_initial_sync(lab, resource)
@@ -160,10 +178,12 @@ def test_everything_at_once(cluster):
             rng.choice(events)()
             time.sleep(rng.choice([0, 0.2, 1, 5]))
         trouble.restore()
+        for node in lab:
+            assert b"split brain" not in node.console.read_bytes(), f"{node.name} sees a split brain"
         if trouble.primary:
             trouble.load.wait(20)
             if rng.random() < 0.5:
-                in_sync(lab, resource)      # while it writes
+                trouble.verify_in_peace()
             trouble.demote()
         if rng.random() < 0.5:
             assert_same(lab, resource, lab.nodes)
@@ -173,7 +193,5 @@ def test_everything_at_once(cluster):
     assert trouble.promote()
     trouble.load.wait(20)
     trouble.demote()
-    found = [node.name for node in lab if "Out of sync: start=" in node.console.read_text(errors="replace")]
-    assert not found, f"a verify found differences on {found}"
     print(f"{rounds + 1} times all disks were equal")
     finish(lab, resource)

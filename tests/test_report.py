@@ -93,6 +93,8 @@ def test_what_hangs(cluster):
     skip_initial_sync(lab, resource)
     resource.primary(lab[0])
     res = f"resources/{resource.name}"
+    # The first request of a Primary would wait for a ping.
+    lab[0].sh(f"dd if={resource.device} of=/dev/null bs=4k count=1 iflag=direct")
     lab.cut(0, 2)
     write = lab[0].spawn(f"dd if=/dev/zero of={resource.device} bs=4k count=1 seek=100 oflag=direct conv=notrunc")
     try:

@@ -39,3 +39,19 @@ enum drbd_admission drbd_gate(const struct drbd_gate *gate)
 	return gate->in_flight < gate->limit ? DRBD_ADMIT : DRBD_ADMIT_WAIT;
 }
 EXPORT_SYMBOL_GPL(drbd_gate);
+
+/**
+ * drbd_gate_sends_back() - whether a write that was admitted has to queue up again
+ * @gate: as it is now that the write is about to begin
+ *
+ * It may have waited for long, for the activity log or for another write. If a copy of the
+ * data was lost meanwhile, it must not be missed under the old UUID.
+ *
+ * Return: true if it has to.
+ * Source: spec/io.md 1.2 (G10)
+ */
+bool drbd_gate_sends_back(const struct drbd_gate *gate)
+{
+	return !gate->io_error && (gate->suspended || gate->want_new_uuid);
+}
+EXPORT_SYMBOL_GPL(drbd_gate_sends_back);

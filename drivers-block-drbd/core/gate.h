@@ -46,5 +46,6 @@ struct drbd_gate {
 };
 
 enum drbd_admission drbd_gate(const struct drbd_gate *gate);
+bool drbd_gate_sends_back(const struct drbd_gate *gate);
 
 #endif

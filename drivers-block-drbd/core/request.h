@@ -298,6 +298,9 @@ struct drbd_request_bitmap {
 };
 
 void drbd_request_init(struct drbd_request *req, u32 state, u32 size);
+u32 drbd_request_read_here(struct drbd_request *req);
+bool drbd_request_read_is_over(const struct drbd_request *req,
+			       const struct drbd_request_verdict *verdict);
 void drbd_request_log(struct drbd_request *req, bool unsettled, bool logged);
 u32 drbd_request_payload(const struct drbd_request *req);
 bool drbd_request_receive(struct drbd_request *req, int node, bool begin);

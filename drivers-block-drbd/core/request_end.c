@@ -253,3 +253,40 @@ u32 drbd_request_settle(struct drbd_request *req)
 	return drbd_request_apply(req, DRBD_NO_NODE, &to);
 }
 EXPORT_SYMBOL_GPL(drbd_request_settle);
+
+#define READ_AT_DISK	(DRBD_REQ_ON_LOG | DRBD_REQ_LOCAL_PENDING)
+
+/**
+ * drbd_request_read_here() - submit a read to the local disk
+ * @req: a read, right after drbd_request_init()
+ *
+ * Does in one step what drbd_request_log(), %DRBD_REQ_EV_LOCAL_SUBMIT and
+ * %DRBD_REQ_EV_SUBMITTED do in three. No count changes: the disk holds it instead of
+ * the submission.
+ *
+ * Return: &enum drbd_request_effects.
+ */
+u32 drbd_request_read_here(struct drbd_request *req)
+{
+	if ((req->state & ~DRBD_REQ_READ_AHEAD) != DRBD_REQ_SUBMITTING)
+		return DRBD_REQ_FX_MISUSE;
+	req->state = (req->state & DRBD_REQ_READ_AHEAD) | READ_AT_DISK;
+	return DRBD_REQ_FX_LOCAL_ADD;
+}
+EXPORT_SYMBOL_GPL(drbd_request_read_here);
+
+/**
+ * drbd_request_read_is_over() - whether the success of the disk is all there is to a request
+ * @req: a request that the disk has just done
+ * @verdict: conditions, as for drbd_request_complete()
+ *
+ * Return: true if %DRBD_REQ_EV_LOCAL_OK and all that follows from it would come to no more
+ * than that the master bio succeeds and the request is freed.
+ */
+bool drbd_request_read_is_over(const struct drbd_request *req,
+			       const struct drbd_request_verdict *verdict)
+{
+	return (req->state & ~DRBD_REQ_READ_AHEAD) == READ_AT_DISK && !verdict->error_all &&
+	       !verdict->no_quorum;
+}
+EXPORT_SYMBOL_GPL(drbd_request_read_is_over);

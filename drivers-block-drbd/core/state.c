@@ -487,8 +487,9 @@ EXPORT_SYMBOL_GPL(drbd_state_data_access);
  * @when: which copy
  *
  * While bitmaps are on their way, or it is not known what the disk is worth, it
- * is not known either which blocks a write makes out of sync. Source:
- * spec/state.md 2.1.
+ * is not known either which blocks a write makes out of sync. So it is with the
+ * disk of a peer: it gets no writes yet, and may have been found equal already.
+ * Source: spec/state.md 2.1.
  *
  * Return: true if so.
  */
@@ -500,7 +501,11 @@ bool drbd_state_unstable(const struct drbd_state *s, unsigned int d, enum drbd_s
 	if (disk == DRBD_D_ATTACHING || disk == DRBD_D_NEGOTIATING)
 		return true;
 	for (c = 0; c < s->nconn; c++) {
-		switch (drbd_state_pd_vals(drbd_state_pd(s, d, c), when)->repl) {
+		const struct drbd_pd_vals *pd = drbd_state_pd_vals(drbd_state_pd(s, d, c), when);
+
+		if (pd->disk == DRBD_D_NEGOTIATING)
+			return true;
+		switch (pd->repl) {
 		case DRBD_R_WF_BITMAP_T:
 		case DRBD_R_WF_SYNC_UUID:
 			return true;

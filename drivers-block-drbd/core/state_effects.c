@@ -409,16 +409,21 @@ static void disk_gone(const struct scene *at)
 		todo_arg(at, DRBD_DO_RESYNC_COMPARE, at->dev->new.try_resync_from);
 }
 
+/* Writes that were on their way are missed, and no request may follow that would begin a
+ * generation before the disk is back. A suspension ends with one.
+ */
 static bool data_failed(const struct scene *at)
 {
 	unsigned int c;
 
+	if (drbd_state_suspended(at->s, DRBD_NEW))
+		return false;
 	if (at->s->new.role == DRBD_ROLE_PRIMARY && disk_enters(at, DRBD_D_FAILED))
 		return true;
 	for (c = 0; c < at->s->nconn; c++) {
 		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
 
-		if (pd->old.disk == DRBD_D_UP_TO_DATE && (pd->new.disk == DRBD_D_FAILED ||
+		if (pd->old.disk == DRBD_D_UP_TO_DATE && (pd->new.disk <= DRBD_D_FAILED ||
 							  pd->new.disk == DRBD_D_INCONSISTENT))
 			return true;
 	}

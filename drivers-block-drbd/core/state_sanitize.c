@@ -83,11 +83,11 @@ static bool takes_part(const struct drbd_state_pd *pd)
 
 /* What all peers together make of a disk, or Negotiating if one has not decided. If it
  * does not go together with the data of one of them, it is given up: that one, and this
- * node, would take each other's data for the same.
+ * node, would take each other's data for the same. Unless both are going to be synced.
  */
 static enum drbd_disk negotiated_disk(const struct place *at)
 {
-	bool target = false, up_to_date = false, without = false;
+	bool target = false, up_to_date = false, without = false, unclear = false;
 	unsigned int c;
 
 	for (c = 0; c < at->s->nconn; c++) {
@@ -97,14 +97,16 @@ static enum drbd_disk negotiated_disk(const struct place *at)
 			continue;
 		if (pd->new.neg == DRBD_NEG_PENDING)
 			return DRBD_D_NEGOTIATING;
-		if (pd->new.neg == DRBD_NEG_NO_RESULT)
+		if (pd->new.neg == DRBD_NEG_NO_RESULT && pd->new.disk == DRBD_D_INCONSISTENT)
+			unclear = true;
+		else if (pd->new.neg == DRBD_NEG_NO_RESULT)
 			without = true;
 		if (pd->new.neg == DRBD_R_WF_BITMAP_T)
 			target = true;
 		if (pd->new.disk == DRBD_D_UP_TO_DATE)
 			up_to_date = true;
 	}
-	if (without)
+	if (without || (unclear && !target))
 		return DRBD_D_DETACHING;
 	if (target)
 		return DRBD_D_INCONSISTENT;

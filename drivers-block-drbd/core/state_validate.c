@@ -14,6 +14,7 @@
 #include <linux/array_size.h>
 #include <linux/export.h>
 #include <linux/kernel.h>
+#include <linux/minmax.h>
 
 #include "quorum_enforce.h"
 #include "state_predicates.h"
@@ -359,6 +360,21 @@ static enum drbd_rv resync_order(const struct spot *at)
 	return DRBD_SS_SUCCESS;
 }
 
+/* Good data, perhaps the last, is not given up for data that is known to be bad. Both ends
+ * look, as each knows its own disk best.
+ */
+static enum drbd_rv good_source(const struct spot *at)
+{
+	enum drbd_disk source = at->dev->old.disk, target = at->pd->old.disk;
+
+	if (!starts_sync(at->pd->new.repl) || at->pd->old.repl == at->pd->new.repl)
+		return DRBD_SS_SUCCESS;
+	if (at->pd->new.repl == DRBD_R_STARTING_SYNC_T)
+		swap(source, target);
+	return target == DRBD_D_UP_TO_DATE && source <= DRBD_D_OUTDATED ?
+	       DRBD_SS_NO_UP_TO_DATE_DISK : DRBD_SS_SUCCESS;
+}
+
 /* V27 */
 static enum drbd_rv has_bitmap(const struct spot *at)
 {
@@ -461,7 +477,7 @@ enum drbd_rv drbd_state_check_soft(const struct drbd_state *s, unsigned int flag
 					    keeps_quorum };
 	static const check pd_checks[] = { one_negotiates, fenced, has_disks,
 					   connected_outdates, can_verify, resync_order,
-					   has_bitmap };
+					   good_source, has_bitmap };
 	struct spot at = { .s = s, .flags = flags, .why = why };
 	enum drbd_rv rv;
 

@@ -16,6 +16,7 @@
 
 #include "uuid_gen.h"
 #include "uuid_handshake.h"
+#include "uuid_tell.h"
 
 /**
  * drbd_strategy_repl() - the replication state that a strategy leads to
@@ -307,6 +308,42 @@ static void apply_user_and_primary(const struct drbd_handshake *h, bool discard,
 		r->notices |= DRBD_HS_PRI_LOST;
 }
 
+/* A sync target has the name of what it gets, and the history of what it had. A disk of a
+ * generation in between finds itself in neither, as when they connect.
+ */
+static bool too_early(const struct drbd_handshake *h, enum drbd_strategy strategy)
+{
+	return h->attach && (h->c.flags | h->c.view->flags) & DRBD_UUID_FLAG_SYNC_TARGET &&
+	       (is_split_brain(strategy) || strategy == DRBD_UNRELATED_DATA);
+}
+
+/**
+ * drbd_uuid_last_disk() - may this disk be the only good one that a Primary has?
+ * @env: states of the peers
+ *
+ * Return: whether a neighbour is Primary, and no disk in sight is UpToDate but the own one.
+ */
+bool drbd_uuid_last_disk(const struct drbd_uuid_env *env)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (drbd_uuid_connected(&env->peer[n]) && env->peer[n].disk == DRBD_D_UP_TO_DATE)
+			return false;
+	}
+	return env->disk == DRBD_D_UP_TO_DATE && !drbd_uuid_stable(env);
+}
+EXPORT_SYMBOL_GPL(drbd_uuid_last_disk);
+
+/* A peer that does not see the Primary is outdated by connecting. With this node as its
+ * target, no good disk would be left, for ever. It has to get to the Primary first.
+ */
+static bool leaves_no_disk(const struct drbd_handshake *h, enum drbd_strategy strategy)
+{
+	return h->last_disk && h->c.connecting && strategy == DRBD_TARGET_IF_BOTH_FAILED &&
+	       h->peer_role != DRBD_ROLE_PRIMARY && h->c.view->flags & DRBD_UUID_FLAG_STABLE;
+}
+
 static void decide(const struct drbd_handshake *h, struct drbd_handshake_result *r)
 {
 	bool discard = h->c.flags & DRBD_UUID_FLAG_DISCARD_MY_DATA;
@@ -315,6 +352,8 @@ static void decide(const struct drbd_handshake *h, struct drbd_handshake_result 
 
 	drbd_uuid_compare(&h->c, &r->d);
 	drbd_uuid_missed_without_bits(&h->c, h->role, &r->d);
+	if (too_early(h, r->d.strategy))
+		r->d.strategy = DRBD_RETRY_CONNECT;
 	if (!drbd_strategy_determined(r->d.strategy) && !is_split_brain(r->d.strategy))
 		return;
 	drbd_uuid_disk_override(&h->c, h->disk, h->peer_disk, &r->d);
@@ -330,6 +369,8 @@ static void decide(const struct drbd_handshake *h, struct drbd_handshake_result 
 	}
 	apply_user_and_primary(h, discard, peer_discard, r);
 	filter_missed_finish(h, r);
+	if (leaves_no_disk(h, r->d.strategy))
+		r->d.strategy = DRBD_RETRY_CONNECT;
 }
 
 /**

@@ -93,6 +93,7 @@ struct drbd_bitmap_todo {
  * @own_disk: own disk state: nobody uses one that is being negotiated. Only what the
  *	peer does not decide by is decided by this one.
  * @stable: this node is stable
+ * @last_disk: see drbd_uuid_last_disk()
  * @attach: a disk is being attached while the nodes are connected
  * @dry_run: one of them only wants to know
  * @demotion: what the last outcome asked for
@@ -112,6 +113,7 @@ struct drbd_handshake {
 	enum drbd_disk peer_disk;
 	enum drbd_disk own_disk;
 	bool stable;
+	bool last_disk;
 	bool attach;
 	bool dry_run;
 	enum drbd_demotion demotion;
@@ -208,6 +210,7 @@ void drbd_strategy_bitmap(const struct drbd_handshake *h, const struct drbd_deci
 			  struct drbd_bitmap_todo *todo);
 void drbd_bitmap_todo_check(struct drbd_bitmap_todo *todo, const struct drbd_uuids *ids,
 			    u64 partial);
+bool drbd_uuid_last_disk(const struct drbd_uuid_env *env);
 void drbd_uuid_handshake(const struct drbd_handshake *h, struct drbd_handshake_result *r);
 void drbd_uuid_compare_now(const struct drbd_handshake *h, enum drbd_compare_kind kind,
 			   struct drbd_compare_now *r);

@@ -637,6 +637,7 @@ void drbd_volume_release_disk(struct work_struct *work)
 	/* What is still at the disk has its say about the bitmap. */
 	if (!percpu_ref_is_dying(&dev->local))
 		percpu_ref_kill(&dev->local);
+	drbd_submit_spare_disk(dev);
 	wait_for_completion(&dev->local_idle);
 	if (disk != DRBD_D_DISKLESS) {
 		if (disk == DRBD_D_DETACHING)

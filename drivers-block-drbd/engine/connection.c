@@ -316,6 +316,7 @@ struct drbd_connection *drbd_connection_create(struct drbd_resource *res, int no
 	err = drbd_states_add_conn(&res->st, node_id);
 	if (err)
 		goto destroy;
+	WRITE_ONCE(res->last_peer, max(res->last_peer, node_id));
 	err = xa_err(xa_store(&res->connections, node_id, conn, GFP_NOIO));
 	if (err)
 		goto del_state;

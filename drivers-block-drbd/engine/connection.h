@@ -205,6 +205,10 @@ struct drbd_peer_device *drbd_peer_device_next(struct drbd_connection *conn,
 					       struct drbd_peer_device *prev);
 void drbd_peer_device_put(struct drbd_peer_device *pd);
 
+/* For what is done with each request: xa_for_each() would look at 64 slots to find the end. */
+#define drbd_for_each_connection_rcu(res, node, conn)			\
+	xa_for_each_range(&(res)->connections, node, conn, 0, READ_ONCE((res)->last_peer))
+
 /* Walks that may sleep; who leaves one early has to drop the reference. */
 #define drbd_for_each_connection(res, conn)				\
 	for (conn = drbd_connection_next(res, NULL); conn;		\

@@ -454,6 +454,29 @@ bool drbd_extents_cancel(struct drbd_device *dev, struct drbd_extents *ex)
 }
 
 /**
+ * drbd_extents_refuse() - tell own writes that wait for extents that they get none
+ * @dev: the device, whose disk is given up
+ *
+ * Context: may sleep.
+ */
+void drbd_extents_refuse(struct drbd_device *dev)
+{
+	struct drbd_actlog *log = &dev->actlog;
+	struct drbd_extents *ex, *next;
+	LIST_HEAD(refused);
+
+	spin_lock_irq(&dev->res->st.lock);
+	list_for_each_entry(ex, &log->own, entry)
+		log->wanted -= count(ex);
+	list_splice_init(&log->own, &refused);
+	spin_unlock_irq(&dev->res->st.lock);
+	list_for_each_entry_safe(ex, next, &refused, entry) {
+		list_del_init(&ex->entry);
+		ex->got(ex, false);
+	}
+}
+
+/**
  * drbd_extents_put() - a write does not need its extents any more
  * @dev: the device, locked
  * @ex: the extents; the bitmap already has what follows from the write

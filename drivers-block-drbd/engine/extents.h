@@ -68,6 +68,7 @@ int drbd_actlog_rewrite(struct drbd_device *dev, const struct drbd_al_ring *ring
 bool drbd_extents_try(struct drbd_device *dev, struct drbd_extents *ex, u64 sector, u32 bytes);
 void drbd_extents_wait(struct drbd_device *dev, struct drbd_extents *ex, bool peer);
 bool drbd_extents_cancel(struct drbd_device *dev, struct drbd_extents *ex);
+void drbd_extents_refuse(struct drbd_device *dev);
 bool drbd_extents_put(struct drbd_device *dev, struct drbd_extents *ex);
 bool drbd_extents_active(struct drbd_device *dev, u64 sector, u32 bytes);
 

@@ -411,6 +411,7 @@ static void setup(struct drbd_peer_device *pd, struct drbd_handshake *h)
 	h->own_disk = pd->told_disk;
 	h->peer_disk = drbd_uuid_negotiated_disk(pd->state.disk, pd->uuids.flags);
 	h->stable = drbd_uuid_stable(&env);
+	h->last_disk = drbd_uuid_last_disk(&env);
 	h->dry_run = test_bit(DRBD_CONN_TENTATIVE, &conn->flags);
 	h->other_source = DRBD_NO_NODE;
 	for (i = 0; i < DRBD_NODES; i++) {
@@ -665,7 +666,6 @@ static int later_state(struct drbd_peer_device *pd, const struct drbd_wire_state
 		return 0;
 	}
 	own = st->s.dev[d].old.disk;
-	disk = believed_disk(pd, sp, state, pd->last_conn);
 	before = sp->old.repl;
 	follows = drbd_behind(before, state->conn) == DRBD_BEHIND_LEAVE;
 	repl = sp->old.repl == DRBD_R_OFF ? DRBD_R_ESTABLISHED : sp->old.repl;
@@ -691,6 +691,7 @@ static int later_state(struct drbd_peer_device *pd, const struct drbd_wire_state
 		return 0;
 	}
 	sp = drbd_state_pd(&st->s, d, c);
+	disk = believed_disk(pd, sp, state, last);
 	/* New data may come before the old. */
 	if (follows)
 		st->s.dev[d].new.disk = DRBD_D_INCONSISTENT;
@@ -698,7 +699,8 @@ static int later_state(struct drbd_peer_device *pd, const struct drbd_wire_state
 		if (neg != DRBD_NEG_PENDING)
 			sp->new.neg = neg;
 		chg.flags |= DRBD_CHG_FORCE_RECALC;
-	} else {
+	} else if (repl != before) {
+		/* Else a resync that has begun or ended since would be taken back. */
 		sp->new.repl = repl;
 	}
 	st->s.conn[c].new.peer_role = state->role;
@@ -732,6 +734,7 @@ static int later_state(struct drbd_peer_device *pd, const struct drbd_wire_state
 	return 0;
 }
 
+/* Until the peer was told what the disk has, the two would not compare the same. */
 static bool still_attaching(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
@@ -741,9 +744,11 @@ static bool still_attaching(struct drbd_peer_device *pd)
 	spin_lock_irq(&st->lock);
 	c = drbd_states_conn(st, pd->conn->node_id);
 	d = drbd_states_dev(st, pd->dev->volume);
-	if (c >= 0 && d >= 0)
-		attaching = st->s.conn[c].old.cstate == DRBD_C_CONNECTED &&
-			    st->s.dev[d].old.disk == DRBD_D_ATTACHING;
+	if (c >= 0 && d >= 0 && st->s.conn[c].old.cstate == DRBD_C_CONNECTED)
+		attaching = st->s.dev[d].old.disk == DRBD_D_ATTACHING ||
+			    (st->s.dev[d].old.disk == DRBD_D_NEGOTIATING &&
+			     drbd_state_pd(&st->s, d, c)->old.repl >= DRBD_R_ESTABLISHED &&
+			     READ_ONCE(pd->told_disk) != DRBD_D_NEGOTIATING);
 	spin_unlock_irq(&st->lock);
 	return attaching;
 }

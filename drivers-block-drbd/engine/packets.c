@@ -470,6 +470,7 @@ int drbd_send_state(struct drbd_peer_device *pd, const struct drbd_state *s,
 	state.role = role;
 	body.state = drbd_wire_state_encode(&state, pd->conn->link.version);
 	WRITE_ONCE(pd->told_disk, state.disk);
+	wake_up_all(&pd->dev->res->st.wait);
 	return drbd_send_packet(pd->conn, DRBD_P_STATE, pd->dev->volume, &body, NULL, 0);
 }
 

@@ -150,8 +150,10 @@ void drbd_send_peer_ack(struct drbd_resource *res)
 void drbd_delay_peer_ack(struct drbd_resource *res)
 {
 	struct delayed_work *work = &res->peer_ack_work;
+	unsigned long delay = msecs_to_jiffies(res->opts.peer_ack_delay);
 
-	if (delayed_work_pending(work) && !timer_pending(&work->timer))
+	if (delayed_work_pending(work) &&
+	    (!timer_pending(&work->timer) || READ_ONCE(work->timer.expires) == jiffies + delay))
 		return;
-	mod_delayed_work(drbd_wq, work, msecs_to_jiffies(res->opts.peer_ack_delay));
+	mod_delayed_work(drbd_wq, work, delay);
 }

@@ -184,15 +184,21 @@ void drbd_req_end_master(struct drbd_req *req, blk_status_t status)
 	req->master = NULL;
 }
 
+static struct drbd_request_verdict conditions(struct drbd_device *dev)
+{
+	const struct drbd_state *s = &dev->res->st.s;
+
+	return (struct drbd_request_verdict) {
+		.error_all = drbd_req_error_io(dev),
+		.no_quorum = !s->suspend_on_no_quorum && !drbd_state_all_quorate(s, DRBD_OLD),
+	};
+}
+
 static u32 complete_req(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
 	struct drbd_resource *res = dev->res;
-	struct drbd_request_verdict verdict = {
-		.error_all = drbd_req_error_io(dev),
-		.no_quorum = !res->st.s.suspend_on_no_quorum &&
-			     !drbd_state_all_quorate(&res->st.s, DRBD_OLD),
-	};
+	struct drbd_request_verdict verdict = conditions(dev);
 	u32 fx = drbd_request_complete(&req->r, &verdict);
 
 	drbd_req_uncount(req);
@@ -205,7 +211,7 @@ static u32 complete_req(struct drbd_req *req)
 	} else {
 		if (req->r.state & DRBD_REQ_WRITE &&
 		    drbd_epoch_completed(&res->epoch, req->epoch, req->r.size))
-			res->senders_due = ~0ULL;
+			drbd_senders_barrier(dev);
 		drbd_interval_advance(dev, &req->iv, DRBD_INTERVAL_COMPLETED);
 		drbd_req_end_master(req, errno_to_blk_status(verdict.error));
 	}
@@ -248,7 +254,7 @@ static u32 announce_out_of_sync(struct drbd_req *req, u32 newly)
 	u32 fx = 0;
 
 	rcu_read_lock();
-	xa_for_each(&res->connections, i, conn) {
+	drbd_for_each_connection_rcu(res, i, conn) {
 		int slot = req->dev->uuids.slots[i].bitmap_index;
 		enum drbd_request_event event;
 		struct drbd_state_pd *sp;
@@ -339,7 +345,7 @@ void drbd_req_free(struct drbd_req *req)
 	if (req->table != req->few)
 		kfree(req->table);
 	mempool_free(req, pool);
-	if (!--dev->requests)
+	if (!--dev->requests && wq_has_sleeper(&dev->res->st.wait))
 		wake_up_all(&dev->res->st.wait);
 }
 
@@ -461,13 +467,14 @@ static void carry_out(struct drbd_req *req, u32 fx, int node, struct req_steps *
 void drbd_req_event(struct drbd_req *req, enum drbd_request_event event, int node, bool hold)
 {
 	struct drbd_device *dev = req->dev;
-	struct req_steps steps = {};
+	struct req_steps steps __uninitialized;
 	struct req_step *step;
 	u32 fx;
 
 	lockdep_assert_held(&dev->res->st.lock);
-	add_step(&steps, req, event, node);
-	steps.step[0].hold = hold;
+	steps.step[0] = (struct req_step) { req, event, node, hold };
+	steps.first = 0;
+	steps.n = 1;
 	while (steps.n) {
 		step = &steps.step[steps.first];
 		req = step->req;
@@ -481,6 +488,39 @@ void drbd_req_event(struct drbd_req *req, enum drbd_request_event event, int nod
 		else
 			carry_out(req, fx, node, &steps);
 	}
+}
+
+/**
+ * drbd_req_read_begin() - a read goes to the disk
+ * @req: the read, locked; nothing has happened to it yet
+ *
+ * It concerns no peer, so it need not be in the list of the transfer log.
+ */
+void drbd_req_read_begin(struct drbd_req *req)
+{
+	note(req, drbd_request_read_here(&req->r), DRBD_NO_NODE);
+}
+
+/**
+ * drbd_req_read_end() - the short way to end a request that the disk has done
+ * @req: the request, locked
+ *
+ * Return: the bio of the application, for bio_endio() without the lock; the request is gone.
+ * NULL if there is more to do: it has to be told %DRBD_REQ_EV_LOCAL_OK.
+ */
+struct bio *drbd_req_read_end(struct drbd_req *req)
+{
+	const struct drbd_request_verdict verdict = conditions(req->dev);
+	struct bio *master = req->master;
+
+	if (!drbd_request_read_is_over(&req->r, &verdict))
+		return NULL;
+	trace_drbd_request_complete(req, 0);
+	req->dev->sectors[READ] += req->r.size >> SECTOR_SHIFT;
+	bio_end_io_acct(master, req->begun);
+	drbd_req_uncount(req);
+	drbd_req_free(req);
+	return master;
 }
 
 /* Whether references to the pages are possible: memory of the slab has none. */
@@ -641,7 +681,6 @@ void drbd_req_finish(struct drbd_resource *res)
 	senders = res->senders_due;
 	res->senders_due = 0;
 	spin_unlock_irqrestore(&res->st.lock, irq);
-	/* Peers flush while the application thinks about what to write next. */
 	drbd_senders_wake(res, senders);
 	while ((bio = bio_list_pop(&done)))
 		bio_endio(bio);
@@ -703,7 +742,7 @@ void drbd_req_confirm(struct drbd_device *dev)
 	if (!dev->exposed.unconfirmed || !sd)
 		return;
 	rcu_read_lock();
-	xa_for_each(&res->connections, i, conn) {
+	drbd_for_each_connection_rcu(res, i, conn) {
 		if (conn->conf.wire_protocol == DRBD_PROTOCOL_C)
 			peers |= drbd_node_mask(i);
 	}
@@ -726,7 +765,7 @@ void drbd_req_published(struct drbd_resource *res)
 	unsigned long i;
 
 	rcu_read_lock();
-	xa_for_each(&res->connections, i, conn) {
+	drbd_for_each_connection_rcu(res, i, conn) {
 		if (conn->out.walk_due)
 			drbd_req_walk(res, conn->out.walk, i);
 		conn->out.walk_due = false;

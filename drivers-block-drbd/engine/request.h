@@ -79,6 +79,7 @@ struct drbd_req {
 int drbd_submit_init(void);
 void drbd_submit_exit(void);
 void drbd_submit_kick(struct drbd_device *dev);
+void drbd_submit_spare_disk(struct drbd_device *dev);
 void drbd_submit_bio(struct bio *bio);
 void drbd_request_work(struct work_struct *work);
 void drbd_batch_work(struct work_struct *work);
@@ -106,6 +107,8 @@ enum drbd_disk drbd_req_disk(struct drbd_device *dev);
 void drbd_req_let_in(struct drbd_device *dev);
 void drbd_req_uncount(struct drbd_req *req);
 void drbd_req_end_master(struct drbd_req *req, blk_status_t status);
+void drbd_req_read_begin(struct drbd_req *req);
+struct bio *drbd_req_read_end(struct drbd_req *req);
 void drbd_req_hold_pages(struct drbd_req *req, bool hold);
 void drbd_req_abort(struct drbd_device *dev);
 void drbd_req_event(struct drbd_req *req, enum drbd_request_event event, int node, bool hold);

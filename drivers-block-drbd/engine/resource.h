@@ -85,6 +85,7 @@ struct drbd_req;
  * @parked: resync requests of peers that wait for writes of third nodes; likewise
  * @devices: &struct drbd_device by volume number
  * @connections: &struct drbd_connection by node id of the peer
+ * @last_peer: no node id in @connections is larger; grows under @conf
  * @debugfs: its directories; under @conf
  */
 struct drbd_resource {
@@ -129,6 +130,7 @@ struct drbd_resource {
 	struct list_head parked;
 	struct xarray devices;
 	struct xarray connections;
+	int last_peer;
 	struct drbd_debugfs debugfs;
 };
 

@@ -459,6 +459,14 @@ static void ack_work(struct work_struct *work)
 	mutex_unlock(&conn->out.acking);
 }
 
+static void send_alone(struct timer_list *timer)
+{
+	struct drbd_outgoing *out = timer_container_of(out, timer, soon);
+
+	queue_work(wq, &out->ack_work);
+	queue_work(wq, &out->work);
+}
+
 /**
  * drbd_acks_send() - send what was queued with drbd_acks_add()
  * @conn: the connection
@@ -467,6 +475,15 @@ static void ack_work(struct work_struct *work)
  */
 void drbd_acks_send(struct drbd_connection *conn)
 {
+	struct drbd_transport_stats stats;
+
+	/* If more has come already, a barrier ack can go with the ack of that. */
+	drbd_transport_stats(conn->transport, DRBD_DATA_STREAM, &stats);
+	if (stats.unread_received && READ_ONCE(conn->conf.tcp_cork) &&
+	    READ_ONCE(conn->conf.wire_protocol) != DRBD_PROTOCOL_A) {
+		timer_reduce(&conn->out.soon, jiffies + 1);
+		return;
+	}
 	/* Whoever sends now may have looked for the last time. */
 	if (!mutex_trylock(&conn->out.acking)) {
 		queue_work(wq, &conn->out.ack_work);
@@ -566,8 +583,37 @@ void drbd_senders_kick(struct drbd_resource *res)
 	unsigned long i;
 
 	rcu_read_lock();
-	xa_for_each(&res->connections, i, conn)
+	drbd_for_each_connection_rcu(res, i, conn)
 		drbd_sender_kick(conn);
+	rcu_read_unlock();
+}
+
+/**
+ * drbd_senders_barrier() - the completion of a write has closed an epoch
+ * @dev: whose write, locked; drbd_req_finish() has to follow
+ *
+ * With the barrier, peers flush while the application thinks about what to write next.
+ * When epochs follow each other within a tick, neither takes long, and a packet of its own
+ * costs more than that gains: the barrier goes with the next write then. But not if that
+ * may be waiting for it, to get room in the activity log.
+ *
+ * Context: any.
+ */
+void drbd_senders_barrier(struct drbd_device *dev)
+{
+	struct drbd_resource *res = dev->res;
+	unsigned long now = jiffies, i;
+	struct drbd_connection *conn;
+
+	rcu_read_lock();
+	drbd_for_each_connection_rcu(res, i, conn) {
+		if (conn->out.up && conn->conf.tcp_cork && conn->out.closed == now &&
+		    list_empty(&dev->actlog.own))
+			timer_reduce(&conn->out.soon, now + 1);
+		else
+			res->senders_due |= drbd_node_mask(i);
+		conn->out.closed = now;
+	}
 	rcu_read_unlock();
 }
 
@@ -586,7 +632,7 @@ void drbd_senders_wake(struct drbd_resource *res, u64 nodes)
 	if (!nodes)
 		return;
 	rcu_read_lock();
-	xa_for_each(&res->connections, i, conn) {
+	drbd_for_each_connection_rcu(res, i, conn) {
 		if (nodes & drbd_node_mask(i) && READ_ONCE(conn->out.up))
 			queue_work(wq, &conn->out.work);
 	}
@@ -606,6 +652,7 @@ void drbd_outgoing_init(struct drbd_connection *conn)
 	mutex_init(&conn->out.acking);
 	INIT_WORK(&conn->out.work, send_work);
 	INIT_WORK(&conn->out.ack_work, ack_work);
+	timer_setup(&conn->out.soon, send_alone, 0);
 	INIT_WORK(&conn->out.ahead_work, drbd_ahead_work);
 }
 
@@ -655,6 +702,7 @@ void drbd_outgoing_stop(struct drbd_connection *conn)
 	spin_unlock_irq(&res->st.lock);
 	/* Who is in drbd_senders_wake() may still queue the work. */
 	synchronize_rcu();
+	timer_delete_sync(&conn->out.soon);
 	cancel_work_sync(&conn->out.work);
 	cancel_work_sync(&conn->out.ack_work);
 	cancel_work_sync(&conn->out.ahead_work);

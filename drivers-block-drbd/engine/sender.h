@@ -42,6 +42,8 @@ struct drbd_job {
  * @acks: to be sent on the control stream
  * @acking: held by who does
  * @ack_work: sends them
+ * @soon: has sent what waits for another packet to go with, if none came
+ * @closed: when the completion of a write closed an epoch last, in jiffies
  * @epoch: epochs
  * @mix: out-of-sync entries
  * @sent: dagtags
@@ -67,6 +69,8 @@ struct drbd_outgoing {
 	struct list_head acks;
 	struct mutex acking; /* sending acks */
 	struct work_struct ack_work;
+	struct timer_list soon;
+	unsigned long closed;
 	struct drbd_epoch_sender epoch;
 	struct drbd_epoch_mix mix;
 	struct drbd_dagtag_sent sent;
@@ -97,6 +101,7 @@ void drbd_acks_kick(struct drbd_connection *conn);
 void drbd_acks_send(struct drbd_connection *conn);
 void drbd_sender_kick(struct drbd_connection *conn);
 void drbd_senders_kick(struct drbd_resource *res);
+void drbd_senders_barrier(struct drbd_device *dev);
 void drbd_senders_wake(struct drbd_resource *res, u64 nodes);
 
 int drbd_send_block(struct drbd_connection *conn, u32 number, int volume,

@@ -21,6 +21,7 @@
 #include "../report/trace.h"
 #include "discard.h"
 #include "faults.h"
+#include "receiver.h"
 #include "request.h"
 #include "volume.h"
 
@@ -87,7 +88,7 @@ static bool fits(const struct drbd_req *req)
 	return false;
 }
 
-static enum drbd_admission gate_of(struct drbd_device *dev, bool write)
+static struct drbd_gate look_at_gate(struct drbd_device *dev, bool write)
 {
 	struct drbd_state_dev *sd = drbd_req_state(dev);
 	struct drbd_gate gate = {
@@ -103,6 +104,13 @@ static enum drbd_admission gate_of(struct drbd_device *dev, bool write)
 						    DRBD_OLD);
 		gate.want_new_uuid = sd->old.want_new_uuid;
 	}
+	return gate;
+}
+
+static enum drbd_admission gate_of(struct drbd_device *dev, bool write)
+{
+	const struct drbd_gate gate = look_at_gate(dev, write);
+
 	return drbd_gate(&gate);
 }
 
@@ -142,6 +150,7 @@ static void local_done(struct bio *bio)
 	struct drbd_device *dev = req->dev;
 	struct drbd_resource *res = dev->res;
 	int error = blk_status_to_errno(bio->bi_status);
+	struct bio *master = NULL;
 	unsigned long irq;
 
 	if (error && !may_fail(req))
@@ -156,10 +165,17 @@ static void local_done(struct bio *bio)
 		drbd_req_hold_pages(req, false);
 	if (req->r.state & DRBD_REQ_WRITE)
 		drbd_interval_advance(dev, &req->iv, DRBD_INTERVAL_BACKING_COMPLETED);
-	drbd_req_event(req, error ? local_error(req) : DRBD_REQ_EV_LOCAL_OK, DRBD_NO_NODE, false);
+	else if (!error)
+		master = drbd_req_read_end(req);
+	if (!master)
+		drbd_req_event(req, error ? local_error(req) : DRBD_REQ_EV_LOCAL_OK, DRBD_NO_NODE,
+			       false);
 	spin_unlock_irqrestore(&res->st.lock, irq);
 	drbd_volume_put_disk(dev);
-	drbd_req_finish(res);
+	if (master)
+		bio_endio(master);
+	else
+		drbd_req_finish(res);
 	rcu_read_unlock();
 }
 
@@ -256,7 +272,7 @@ static void assign_legs(struct drbd_req *req)
 	struct drbd_connection *conn;
 	unsigned long i;
 
-	xa_for_each(&res->connections, i, conn) {
+	drbd_for_each_connection_rcu(res, i, conn) {
 		if (!conn->out.up)
 			continue;
 		switch (decide(dev, i)) {
@@ -287,7 +303,7 @@ static void take_place(struct drbd_req *req)
 
 	if (req->r.size) {
 		req->dagtag = drbd_dagtag_write(&res->dagtag, req->r.size);
-		xa_for_each(&res->connections, i, conn) {
+		drbd_for_each_connection_rcu(res, i, conn) {
 			if (conn->out.up && decide(dev, i) == DRBD_SEND_DATA)
 				drbd_epoch_close_before_data(&res->epoch, &conn->out.mix);
 		}
@@ -311,6 +327,7 @@ static void cover_flush(struct drbd_req *req)
 static bool begin_write(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
+	const struct drbd_gate gate = look_at_gate(dev, true);
 	struct bio *local = req->local;
 
 	/* Nobody takes back what a disk gets that was given up. */
@@ -319,7 +336,7 @@ static bool begin_write(struct drbd_req *req)
 		local = NULL;
 	}
 	/* A disk that was attached since is to get it as well. */
-	if ((drbd_req_suspended(dev) && !drbd_req_error_io(dev)) ||
+	if (drbd_gate_sends_back(&gate) ||
 	    (req->r.size && !local && drbd_req_disk(dev) >= DRBD_D_INCONSISTENT)) {
 		drbd_req_event(req, DRBD_REQ_EV_POSTPONE, DRBD_NO_NODE, false);
 		return false;
@@ -401,6 +418,37 @@ static bool claim_interval(struct drbd_req *req)
 	return !drbd_interval_blocked(req->dev, &req->iv);
 }
 
+/* Locked. What has not begun will not go to a disk that is given up. */
+static void spare_disk(struct drbd_req *req)
+{
+	if (!req->local || drbd_req_disk(req->dev) >= DRBD_D_INCONSISTENT)
+		return;
+	drop_local(req->dev, req->local);
+	req->local = NULL;
+}
+
+/**
+ * drbd_submit_spare_disk() - let writes that have not begun do without the disk
+ * @dev: the device, whose disk is given up
+ *
+ * They may wait for other writes, and these for the end of a suspension.
+ *
+ * Context: may sleep.
+ */
+void drbd_submit_spare_disk(struct drbd_device *dev)
+{
+	struct drbd_req *req;
+	unsigned int bucket;
+
+	spin_lock_irq(&dev->res->st.lock);
+	hash_for_each(dev->res->requests, bucket, req, hash) {
+		if (req->dev == dev && req->iv.waiting)
+			spare_disk(req);
+	}
+	spin_unlock_irq(&dev->res->st.lock);
+	drbd_extents_refuse(dev);
+}
+
 static void got_extents(struct drbd_extents *ex, bool ok)
 {
 	struct drbd_req *req = container_of(ex, struct drbd_req, ex);
@@ -413,6 +461,7 @@ static void got_extents(struct drbd_extents *ex, bool ok)
 		req->local = NULL;
 	}
 	spin_lock_irq(&st->lock);
+	spare_disk(req);
 	req->r.state |= DRBD_REQ_IN_AL;
 	ready = claim_interval(req);
 	spin_unlock_irq(&st->lock);
@@ -469,7 +518,7 @@ static int candidate(struct drbd_device *dev, u64 *left)
 	unsigned long i;
 
 	rcu_read_lock();
-	xa_for_each(&dev->res->connections, i, conn) {
+	drbd_for_each_connection_rcu(dev->res, i, conn) {
 		struct drbd_state_pd *sp = drbd_states_pd(&dev->res->st, i, dev->volume);
 
 		if (!conn->out.up || !sp || sp->old.disk != DRBD_D_UP_TO_DATE ||
@@ -499,26 +548,21 @@ static bool begin_read(struct drbd_req *req)
 	struct drbd_connection *conn;
 	u64 left = dev->read_left;
 	int peer = DRBD_NO_NODE;
-	bool local = false;
 
 	if (!choice.local || choice.policy != DRBD_READ_PREFER_LOCAL)
 		peer = candidate(dev, &left);
 	choice.candidate = peer != DRBD_NO_NODE;
-	rcu_read_lock();
-	conn = peer == DRBD_NO_NODE ? NULL : xa_load(&dev->res->connections, peer);
+	conn = choice.candidate ? xa_load(&dev->res->connections, peer) : NULL;
 	if (conn)
 		choice.remote_count = conn->out.pending;
-	rcu_read_unlock();
 	req->epoch = dev->res->epoch.nr;
 	switch (drbd_read_choose(&choice, &dev->read_toggle)) {
 	case DRBD_READ_FAIL:
 		req->r.error = -EIO;
 		break;
 	case DRBD_READ_LOCAL:
-		local = true;
-		drbd_log_append(req);
-		drbd_req_event(req, DRBD_REQ_EV_LOCAL_SUBMIT, DRBD_NO_NODE, false);
-		break;
+		drbd_req_read_begin(req);
+		return true;
 	case DRBD_READ_REMOTE:
 		dev->read_left = left;
 		drbd_log_append(req);
@@ -527,7 +571,7 @@ static bool begin_read(struct drbd_req *req)
 		break;
 	}
 	drbd_req_event(req, DRBD_REQ_EV_SUBMITTED, DRBD_NO_NODE, false);
-	return local;
+	return false;
 }
 
 /* ---- from the block layer ---- */
@@ -606,10 +650,7 @@ static void admit(struct drbd_device *dev, struct bio *bio)
 	req->iv.id = ++dev->res->serial;
 	hash_add(dev->res->requests, &req->hash, req->iv.id);
 	trace_drbd_request_queue(req);
-	if (req->local && drbd_req_disk(dev) < DRBD_D_INCONSISTENT) {
-		drop_local(dev, req->local);
-		req->local = NULL;
-	}
+	spare_disk(req);
 	local = req->local;
 	/* What was started over has to pass the checks at the entry again. */
 	if (fails_at_once(dev, write) || !fits(req)) {
@@ -631,6 +672,19 @@ static void count_in(struct drbd_device *dev, bool write)
 {
 	dev->in_flight[write]++;
 	dev->requests++;
+}
+
+/* Peers that are lost together are missed one by one; quorum may be gone with the next. */
+static bool new_generation(struct drbd_device *dev, bool write)
+{
+	bool due;
+
+	if (!drbd_ping_peers(dev->res))
+		return false;
+	spin_lock_irq(&dev->res->st.lock);
+	due = gate_of(dev, write) == DRBD_ADMIT_NEW_UUID;
+	spin_unlock_irq(&dev->res->st.lock);
+	return !due || drbd_volume_new_uuid(dev, false);
 }
 
 /* Returns true if there may be more. */
@@ -659,7 +713,7 @@ static bool run_waiting(struct drbd_device *dev)
 		return true;
 	case DRBD_ADMIT_NEW_UUID:
 		spin_unlock_irq(&dev->res->st.lock);
-		return drbd_volume_new_uuid(dev, false);
+		return new_generation(dev, write);
 	case DRBD_ADMIT_WAIT:
 		break;
 	}

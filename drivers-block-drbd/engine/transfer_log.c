@@ -71,7 +71,7 @@ void drbd_log_remove(struct drbd_req *req)
 	if (res->walk == req)
 		res->walk = next;
 	rcu_read_lock();
-	xa_for_each(&res->connections, i, conn) {
+	drbd_for_each_connection_rcu(res, i, conn) {
 		if (conn->out.next == req)
 			conn->out.next = next;
 	}

@@ -17,6 +17,7 @@
 #include "../core/uuid_tell.h"
 #include "handshake.h"
 #include "packets.h"
+#include "receiver.h"
 #include "request.h"
 #include "volume.h"
 
@@ -387,19 +388,11 @@ bool drbd_volume_new_uuid(struct drbd_device *dev, bool forced)
 	return true;
 }
 
-/**
- * drbd_volume_need_event() - something happened that may make a generation begin
- * @dev: the device
- * @event: what
- *
- * Context: may sleep.
- */
-void drbd_volume_need_event(struct drbd_device *dev, enum drbd_need_event event)
+static noinline_for_stack unsigned int need(struct drbd_device *dev, enum drbd_need_event event)
 {
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_need_state state = {};
 	struct drbd_uuid_env env;
-	unsigned int todo;
 	int d;
 
 	spin_lock_irq(&st->lock);
@@ -416,7 +409,24 @@ void drbd_volume_need_event(struct drbd_device *dev, enum drbd_need_event event)
 		};
 	}
 	spin_unlock_irq(&st->lock);
-	todo = drbd_uuid_need_consume(event, &state);
+	return drbd_uuid_need_consume(event, &state);
+}
+
+/**
+ * drbd_volume_need_event() - something happened that may make a generation begin
+ * @dev: the device
+ * @event: what
+ *
+ * Context: may sleep.
+ */
+void drbd_volume_need_event(struct drbd_device *dev, enum drbd_need_event event)
+{
+	unsigned int todo = need(dev, event);
+
+	if (todo & DRBD_NEED_PING) {
+		drbd_ping_peers(dev->res);
+		todo = need(dev, event);
+	}
 	if (todo & DRBD_NEED_CREATE)
 		drbd_volume_new_uuid(dev, false);
 	else if (todo & (DRBD_NEED_CLEAR | DRBD_NEED_CLEAR_FIRST))

@@ -315,7 +315,8 @@ static void drbd_tcp_hint(struct drbd_transport *t, enum drbd_stream stream, enu
 		tcp_sock_set_cork(sk, false);
 		break;
 	case DRBD_HINT_PUSH:
-		tcp_sock_set_nodelay(sk);
+		if (READ_ONCE(tcp_sk(sk)->write_seq) != READ_ONCE(tcp_sk(sk)->snd_nxt))
+			tcp_sock_set_nodelay(sk);
 		break;
 	case DRBD_HINT_NOSPACE:
 		set_bit(SOCK_NOSPACE, &s->sock->flags);

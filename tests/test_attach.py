@@ -1,0 +1,79 @@
+"""Disks that go and come while a Primary writes: each write that one of them misses is synced later."""
+
+from test_control_plane import bring_up, finish, long, skip_initial_sync
+from test_data_plane import FAST, assert_identical, in_sync
+
+from drbdlab import MIB
+
+DELAY_MS = 700      # of a link: long enough for a command in between two packets
+WRITE = "dd if=/dev/urandom of=/dev/drbd0 bs=4k count=1 oflag=direct"
+
+
+def end_identical(lab, resource):
+    """Without the delay, the disks find to the same data."""
+    lab.shape(0, 1)
+    in_sync(lab, resource)
+    resource.secondary(lab[0])
+    assert_identical(resource)
+    finish(lab, resource)
+
+
+def test_first_write_meets_attach(cluster):
+    """The disks were compared and found equal, and the Primary has not heard yet that the other one is in use."""
+    lab, resource = bring_up(cluster, 2, disk=FAST)
+    skip_initial_sync(lab, resource)
+    lab[1].sh("drbdadm detach r0")
+    resource.primary(lab[0])
+    lab.shape(0, 1, delay_ms=DELAY_MS)
+    writer = lab[0].spawn(f"while drbdsetup status r0 | grep -q peer-disk:Diskless; do :; done; {WRITE}")
+    lab[1].sh("drbdadm attach r0")
+    writer.check(120)
+    end_identical(lab, resource)
+
+
+def test_last_write_meets_detach(cluster):
+    """A disk is gone, and the Primary has not heard of that yet; no request follows before the disk is back."""
+    lab, resource = bring_up(cluster, 2, disk=FAST)
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
+    lab[0].sh(WRITE)
+    lab.shape(0, 1, delay_ms=DELAY_MS)
+    lab[1].sh("drbdadm detach r0")
+    lab[0].sh(WRITE)
+    lab[1].sh("drbdadm attach r0")
+    end_identical(lab, resource)
+
+
+@long
+def test_detach_while_frozen(cluster):
+    """A Primary without quorum lets its disk go, whatever its writes wait for, and takes it back."""
+    extents = 67
+    lab, resource = bring_up(cluster, disks=(300 * MIB,), capture=False, net={"ping-timeout": "300"},
+                             options={"quorum": "all", "on-no-quorum": "suspend-io"},
+                             disk={**FAST, "al-extents": str(extents)})
+    skip_initial_sync(lab, resource)
+    node = lab[0]
+    resource.primary(node)
+    node.sh(WRITE)
+    lab[2].kill()
+    # One write waits for another one to the same place, and some for room in the activity log.
+    fio = f"fio --name=w --filename={resource.device} --rw=write:4092k --bs=4k --thread --direct=1 --ioengine=libaio"
+    writers, writes = [], 0
+    for count in 1, extents + 3:
+        writers.append(node.spawn(f"{fio} --io_size={4 * count}k --iodepth={count}"))
+        writes += count
+        node.wait_until(f"grep -qw {writes} /sys/block/drbd0/inflight")
+    node.wait_until(f"drbdsetup status r0 --statistics | grep -qw written:{4 * (extents + 1)}")
+    for other in lab[0], lab[1]:
+        other.sh("drbdadm disconnect --force r0:node2 && drbdadm connect r0:node2")
+    node.sh("drbdadm detach r0", timeout=120)
+    node.sh("drbdadm attach r0")
+    lab[2].start()
+    resource.install([lab[2]])
+    resource.up([lab[2]])
+    for writer in writers:
+        writer.check(300)
+    in_sync(lab, resource)
+    resource.secondary(node)
+    assert not resource.differences(lab.nodes)
+    finish(lab, resource)
