@@ -140,6 +140,9 @@ static void modify_connect(struct drbd_connection *conn, bool apply)
 		sp->new.peer_replication = true;
 		sp->new.repl = dev->old.disk == DRBD_D_NEGOTIATING ? DRBD_R_ESTABLISHED :
 								     pd->hs.repl;
+		/* The handshake was the comparison that such a disk waits for. */
+		if (dev->old.disk == DRBD_D_NEGOTIATING)
+			sp->new.neg = pd->hs.repl;
 		sp->new.disk = pd->hs_disk;
 		sp->new.resync_susp_peer = pd->state.aftr_isp || pd->state.user_isp;
 		sp->new.reconcile_running = pd->hs.d.reconcile;
