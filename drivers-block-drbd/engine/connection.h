@@ -206,8 +206,14 @@ struct drbd_peer_device *drbd_peer_device_next(struct drbd_connection *conn,
 void drbd_peer_device_put(struct drbd_peer_device *pd);
 
 /* For what is done with each request: xa_for_each() would look at 64 slots to find the end. */
+static inline struct drbd_connection *drbd_connection_from(struct drbd_resource *res,
+							   unsigned long *node)
+{
+	return xa_find(&res->connections, node, READ_ONCE(res->last_peer), XA_PRESENT);
+}
+
 #define drbd_for_each_connection_rcu(res, node, conn)			\
-	xa_for_each_range(&(res)->connections, node, conn, 0, READ_ONCE((res)->last_peer))
+	for (node = 0; (conn = drbd_connection_from(res, &node)); node++)
 
 /* Walks that may sleep; who leaves one early has to drop the reference. */
 #define drbd_for_each_connection(res, conn)				\

@@ -151,9 +151,10 @@ void drbd_delay_peer_ack(struct drbd_resource *res)
 {
 	struct delayed_work *work = &res->peer_ack_work;
 	unsigned long delay = msecs_to_jiffies(res->opts.peer_ack_delay);
+	unsigned long due = jiffies + delay;
 
 	if (delayed_work_pending(work) &&
-	    (!timer_pending(&work->timer) || READ_ONCE(work->timer.expires) == jiffies + delay))
+	    (!timer_pending(&work->timer) || READ_ONCE(work->timer.expires) == due))
 		return;
 	mod_delayed_work(drbd_wq, work, delay);
 }
