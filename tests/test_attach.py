@@ -33,13 +33,14 @@ def test_first_write_meets_attach(cluster):
 
 def test_first_write_meets_connect(cluster):
     """An Outdated disk has missed nothing, and is UpToDate as soon as it connects: before the Primary hears of that."""
-    lab, resource = bring_up(cluster, 2, disk=FAST, net={"socket-check-timeout": "30"})
+    lab, resource = bring_up(cluster, 2, disk=FAST, net={"socket-check-timeout": "30"},
+                             options={"quorum": "majority", "on-no-quorum": "suspend-io"})
     skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
     lab.all("drbdadm disconnect --force r0")
     lab[1].sh("drbdsetup outdate 0")
-    resource.primary(lab[0])
+    writer = lab[0].spawn(WRITE)        # begins with the quorum
     lab.shape(0, 1, delay_ms=DELAY_MS // 2)
-    writer = lab[0].spawn(f"until drbdsetup status r0 | grep -q peer-disk; do :; done; {WRITE}")
     lab[1].sh("drbdadm connect r0")
     lab[0].sh("sleep 2; drbdadm connect r0")
     writer.check(300)
