@@ -70,6 +70,10 @@ DEMOTED = (
     Known(r"n1->n2 D 1: (uuid_flags is RECONNECT\S*, recorded STABLE|node_mask is \{0\}, recorded \{\})",
           "whether node 1 had heard that node 0 is no Primary any more"),
 )
+FORESEEN = (
+    Known(r"n0->n1 D 2: pdsk is UpToDate, recorded Outdated, in: P_STATE .*conn=Established",
+          "a disk that gets good by connecting counts as that at once, or it misses writes (test_first_write_meets_connect)"),
+)
 DETACHED = (
     Known(r"n0->n2 D 1: missing: P_UUIDS110 .*uuid_flags=INCONSISTENT", "told twice by the recorded node"),
     Known(r"n2->n0 D 1: missing: P_SIZES", "the size has not changed (wire.md 5.4)"),
@@ -319,7 +323,7 @@ def test_diskless_client(cluster):
     player = Player(lab, resource)
     player.play("diskless-node-remote-read-write-integrity", diskless_client, SETTLED)
     player.play("plain-bitmap-exchange", plain_bitmap, (*IN_VAIN, *NO_DISK, *COUNTED))
-    player.play("promote-refused-and-forced-disconnect", promotion_refused, (*IN_VAIN, *DEMOTED))
+    player.play("promote-refused-and-forced-disconnect", promotion_refused, (*IN_VAIN, *DEMOTED, *FORESEEN))
     resource.down()
     player.finish()
 
