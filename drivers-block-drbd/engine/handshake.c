@@ -538,22 +538,6 @@ static void compare_exposed(struct drbd_peer_device *pd)
 	spin_unlock_irq(&st->lock);
 }
 
-/* A disk that gets good by connecting says so only later. It has to get writes at once. */
-static noinline_for_stack void foresee_disk(struct drbd_peer_device *pd)
-{
-	struct drbd_device *dev = pd->dev;
-	struct drbd_uuid_env env;
-
-	if (pd->state.disk != DRBD_D_OUTDATED && pd->state.disk != DRBD_D_CONSISTENT)
-		return;
-	spin_lock_irq(&dev->res->st.lock);
-	drbd_volume_uuid_env(dev, &env);
-	if (env.peer[pd->conn->node_id].uuids)
-		pd->hs_disk = drbd_diskless_peer_disk(&dev->uuids, &env, pd->conn->node_id,
-						      max(pd->hs_disk, pd->hs.peer_disk));
-	spin_unlock_irq(&dev->res->st.lock);
-}
-
 static bool all_reported(struct drbd_connection *conn)
 {
 	struct drbd_peer_device *pd;
@@ -594,7 +578,7 @@ static void first_state(struct drbd_peer_device *pd, const struct drbd_wire_stat
 		compare(pd, false, &pd->hs);
 	else if (disk == DRBD_D_DISKLESS && state->disk == DRBD_D_UP_TO_DATE)
 		compare_exposed(pd);
-	foresee_disk(pd);
+	drbd_volume_foresee_disk(pd);
 	pd->missed = DRBD_MISSED_NONE;
 	mutex_lock(&res->cluster.mutex);
 	pd->hs_state = true;

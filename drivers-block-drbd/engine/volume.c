@@ -172,6 +172,29 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 }
 
 /**
+ * drbd_volume_foresee_disk() - find out what the disk of a peer is once it is Connected
+ * @pd: which peer, of which volume; the handshake has compared
+ *
+ * A disk that gets good by connecting says so only later. It has to get writes at once.
+ *
+ * Context: the receiver.
+ */
+void drbd_volume_foresee_disk(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_uuid_env env;
+
+	if (pd->state.disk != DRBD_D_OUTDATED && pd->state.disk != DRBD_D_CONSISTENT)
+		return;
+	spin_lock_irq(&dev->res->st.lock);
+	drbd_volume_uuid_env(dev, &env);
+	if (env.peer[pd->conn->node_id].uuids)
+		pd->hs_disk = drbd_diskless_peer_disk(&dev->uuids, &env, pd->conn->node_id,
+						      max(pd->hs_disk, pd->hs.peer_disk));
+	spin_unlock_irq(&dev->res->st.lock);
+}
+
+/**
  * drbd_volume_partial() - nodes whose bitmaps are not complete
  * @dev: the device, locked
  *

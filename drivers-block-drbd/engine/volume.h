@@ -33,6 +33,7 @@ u64 drbd_volume_out_of_sync(struct drbd_device *dev, int node_id);
 
 void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env);
 u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd);
+void drbd_volume_foresee_disk(struct drbd_peer_device *pd);
 u64 drbd_volume_partial(const struct drbd_device *dev);
 void drbd_volume_settled(struct drbd_peer_device *pd, bool got_stable);
 void drbd_volume_published(struct drbd_device *dev);
