@@ -163,3 +163,9 @@ def test_growth_fails(cluster):
     resource.secondary(node)
     resource.down([node])
     node.sh("modprobe -r drbd")
+
+
+def test_module_goes_right_after_down(cluster):
+    """Nothing that is freed late keeps the module in use, or is left behind by it."""
+    cluster(1, engine="9")[0].sh("set -e; for i in $(seq 20); do modprobe drbd; drbdsetup new-resource r 0; "
+                                 "drbdsetup new-minor r 0 0; drbdsetup down r; rmmod drbd; done")

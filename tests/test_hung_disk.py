@@ -74,3 +74,25 @@ def test_dying_disk(cluster, how):
     resource.secondary(lab[0])
     assert_identical(resource)
     finish(lab, resource)
+
+
+def test_peer_is_lost_while_a_generation_begins(cluster):
+    """The new UUID is on its way to the disk when a second peer goes: that one needs a generation in its slot, too."""
+    lab, resource = bring_up(cluster)
+    node, write = lab[0], f"dd if=/dev/urandom of={resource.device} bs=4k count=1 oflag=direct"
+    lab[1].sh("drbdadm detach r0")
+    resource.primary(node)
+    node.sh("dmsetup suspend --nolockfs lower")
+    writer = node.spawn(write)
+    assert not writer.done.wait(3), "written without a disk"
+    lab[2].sh("drbdadm disconnect --force r0")
+    wait_view(resource, node, lambda seen: seen[2]["node2"][0] != "Connected", "keeps the peer")
+    node.sh("dmsetup resume lower")
+    writer.check(120)
+    assert int(node.sh("drbdadm get-gi r0:node2/0").split(":")[1], 16), "no generation that its bitmap counts from"
+    lab[1].sh("drbdadm attach r0")
+    lab[2].sh("drbdadm connect r0")
+    in_sync(lab, resource)
+    resource.secondary(node)
+    assert_identical(resource)
+    finish(lab, resource)

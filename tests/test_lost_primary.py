@@ -5,7 +5,8 @@ import random
 import time
 
 import pytest
-from test_control_plane import bring_up, finish, generations, long, skip_initial_sync, wait_view
+from test_attach import WRITE
+from test_control_plane import bring_up, disks, finish, generations, long, skip_initial_sync, view, wait_view
 from test_data_plane import FAST, in_sync
 
 from drbdlab.workload import AckedWriter
@@ -155,4 +156,53 @@ def test_no_generation_in_the_minority(cluster):
         writer.check(300)
     resource.secondary(node)
     assert_same(lab, resource, lab.nodes)
+    finish(lab, resource)
+
+
+def test_promotion_meets_dead_peers(cluster):
+    """Peers that are gone without a word count for nothing: there is quorum without one of two, and none without both."""
+    # Left alone, it would notice them after two minutes, and a transaction would wait for one.
+    lab, resource = bring_up(cluster, net={**NET, "ping-int": "120"},
+                             options={"quorum": "majority", "twopc-timeout": "600"})
+    skip_initial_sync(lab, resource)
+    lab[2].kill()
+    lab[0].sh("drbdadm primary r0", timeout=55)
+    assert view(resource, lab[0])[2]["node2"][0] != "Connected"
+    resource.secondary(lab[0])
+    lab[1].kill()
+    refused = lab[0].run("drbdadm primary r0")
+    assert refused.rc and "No quorum" in refused.err
+
+
+def test_primary_is_lost_by_one_after_the_other(cluster):
+    """What the first survivor told of its loss, the second one had no use for then; it does not wait for it later."""
+    lab, resource = bring_up(cluster, disk=FAST, net=NET)
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
+    lab[0].sh(WRITE)
+    lab.cut(0, 1)
+    disks(resource, lab[1], "Outdated")
+    lab[0].kill()
+    wait_view(resource, lab[2], lambda seen: seen[2]["node0"][0] != "Connected", "keeps the Primary")
+    assert_same(lab, resource, lab.nodes[1:])
+    resource.primary(lab[2])
+
+
+def test_source_loses_touch_with_the_primary(cluster):
+    """A target meets a Primary that its source does not reach: what that source has is of no use any more."""
+    lab, resource = bring_up(cluster, disk={"c-plan-ahead": "0", "resync-rate": "40k"}, net=NET)
+    skip_initial_sync(lab, resource)
+    lab[0].sh("drbdadm disconnect r0")
+    lab[2].sh("drbdadm invalidate r0")
+    wait_view(resource, lab[2], lambda seen: seen[2]["node1"][2] == ["SyncTarget"], "is not synced")
+    resource.primary(lab[0])
+    lab[0].sh(f"{WRITE} && drbdadm connect r0:node2")
+    wait_view(resource, lab[2], lambda seen: seen[2]["node0"][2] == ["SyncTarget"] and
+              seen[2]["node1"][2] != ["PausedSyncT"], "keeps its source", timeout=120)
+    for node in lab:
+        for peer in {0, 1, 2} - {node.number}:
+            node.sh(f"drbdsetup peer-device-options r0 {peer} 0 --resync-rate=100M")
+    lab[0].sh("drbdadm connect r0:node1")
+    assert_same(lab, resource, lab.nodes)
+    resource.secondary(lab[0])
     finish(lab, resource)

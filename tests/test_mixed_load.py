@@ -94,15 +94,15 @@ class Trouble:
         self.command(self.rng.choice(self.running()), "invalidate", self.resource.name)
 
     def verify(self):
-        """Two disks are compared."""
+        """Two disks are compared; returns whether they are."""
         node, peer = self.rng.sample(self.lab.nodes, 2)
-        if node.running:
-            self.command(node, "verify", f"{self.resource.name}:{peer.name}/0")
+        return node.running and self.command(node, "verify", f"{self.resource.name}:{peer.name}/0")
 
     def command(self, node, verb, *arguments):
-        """A command, which may be refused as things are."""
+        """A command, which may be refused as things are; returns whether it was carried out."""
         done = node.run(f"drbdadm {verb} {' '.join(arguments)}", timeout=900)
         self.say(node.name, verb, *arguments, "" if done.rc == 0 else "refused: " + done.err.strip().replace("\n", " "))
+        return done.rc == 0
 
     # -- and its end -----------------------------------------------------------------------------
 
@@ -133,10 +133,10 @@ class Trouble:
         in_sync(self.lab, self.resource)
         marks = [len(node.console.read_bytes()) for node in self.lab]
         in_sync(self.lab, self.resource)        # another resync may have begun in between
-        self.verify()
+        compared = self.verify()
         in_sync(self.lab, self.resource)
         said = b"".join(node.console.read_bytes()[mark:] for node, mark in zip(self.lab, marks))
-        if b" disk( " not in said:
+        if compared and b" disk( " not in said:
             assert b"Out of sync: start=" not in said, "a verify found differences"
             self.say("no differences")
 

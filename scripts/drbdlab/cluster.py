@@ -186,8 +186,10 @@ class Cluster:
         for node in self.nodes:
             if not node.running and not node.expect_death and node.process is not None:
                 raise Splat(f"{node.name} ended by itself, console: {node.console}")
+        # Who leaves during a resync does not send the rest of a block.
+        left = any(b"repl( SyncSource -> Off )" in node.console.read_bytes() for node in self.nodes if node.process)
         for capture in self.captures:
-            check_capture(capture.stop(), capture.dropped, self.disturbed)
+            check_capture(capture.stop(), capture.dropped, self.disturbed or left)
 
     def _collect(self):
         """After a failure: what each machine can still say about itself."""
