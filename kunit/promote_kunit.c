@@ -342,11 +342,36 @@ static void promote_peer_disk_test(struct kunit *test)
 	}
 }
 
+/* Nothing is forced, nobody fenced and no try used up, before dead peers are known. */
+static void promote_unpinged_test(struct kunit *test)
+{
+	static const enum drbd_rv doubtful[] = {
+		DRBD_SS_NO_UP_TO_DATE_DISK, DRBD_SS_NO_QUORUM, DRBD_SS_PRIMARY_NOP,
+		DRBD_SS_TWO_PRIMARIES, DRBD_SS_CONCURRENT_ST_CHG, DRBD_SS_IN_TRANSIENT_STATE,
+	};
+	const struct drbd_role_change first = { .primary = true, .force = true, .unpinged = true };
+	struct drbd_role_change change;
+	unsigned int i;
+
+	for (i = 0; i < ARRAY_SIZE(doubtful); i++) {
+		change = first;
+		KUNIT_EXPECT_EQ(test, drbd_role_next(&change, doubtful[i]), DRBD_ROLE_BACK_OFF);
+		KUNIT_EXPECT_EQ(test, change.flags, 0);
+		KUNIT_EXPECT_EQ(test, change.tries, 0);
+		KUNIT_EXPECT_EQ(test, drbd_role_next(&change, DRBD_SS_NO_QUORUM), DRBD_ROLE_RETRY);
+	}
+	change = first;
+	KUNIT_EXPECT_EQ(test, drbd_role_next(&change, DRBD_SS_SUCCESS), DRBD_ROLE_DONE);
+	change = first;
+	KUNIT_EXPECT_EQ(test, drbd_role_next(&change, DRBD_SS_CW_FAILED_BY_PEER), DRBD_ROLE_FAIL);
+}
+
 static struct kunit_case promote_cases[] = {
 	KUNIT_CASE_PARAM(promote_score_test, score_gen_params),
 	KUNIT_CASE(promote_score_limit_test),
 	KUNIT_CASE_PARAM(promote_script_test, script_gen_params),
 	KUNIT_CASE(promote_bounded_test),
+	KUNIT_CASE(promote_unpinged_test),
 	KUNIT_CASE_PARAM(promote_settled_test, settle_gen_params),
 	KUNIT_CASE(promote_own_disk_test),
 	KUNIT_CASE(promote_peer_disk_test),

@@ -133,6 +133,13 @@ enum drbd_role_step drbd_role_next(struct drbd_role_change *change, enum drbd_rv
 {
 	if (rv >= DRBD_SS_SUCCESS)
 		return DRBD_ROLE_DONE;
+	if (change->unpinged) {
+		change->unpinged = false;
+		/* Any other reason may be due to a peer that is dead. */
+		if (rv != DRBD_SS_CW_FAILED_BY_PEER && rv != DRBD_SS_PRIMARY_READER &&
+		    rv != DRBD_SS_INTERRUPTED)
+			return DRBD_ROLE_BACK_OFF;
+	}
 	if (rv == DRBD_SS_IN_TRANSIENT_STATE)
 		return DRBD_ROLE_WAIT_CHANGE;
 	if (++change->tries >= DRBD_ROLE_TRIES)

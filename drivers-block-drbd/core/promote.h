@@ -83,6 +83,7 @@ enum drbd_role_step {
  * @force: by force
  * @unused: to become Secondary unless an administrator has promoted the node meanwhile
  * @flags: &enum drbd_role_flags for the next try
+ * @unpinged: the try is the first one, and peers were not pinged for it
  * @tries: number of tries that failed
  * @nop_seen: a try failed with DRBD_SS_PRIMARY_NOP before
  * @two_primaries_seen: a try failed with DRBD_SS_TWO_PRIMARIES before
@@ -98,6 +99,7 @@ struct drbd_role_change {
 	bool force;
 	bool unused;
 	unsigned int flags;
+	bool unpinged;
 	unsigned int tries;
 	bool nop_seen;
 	bool two_primaries_seen;

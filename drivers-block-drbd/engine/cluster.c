@@ -31,6 +31,9 @@
 #include "resize.h"
 #include "volume.h"
 
+/* A peer that has not answered a PREPARE by then is pinged, to find out whether it is dead. */
+#define PROBE_MS	20
+
 struct reply {
 	struct llist_node node;
 	int from;
@@ -310,8 +313,12 @@ static enum drbd_rv apply(struct drbd_resource *res, const struct drbd_twopc_msg
 		drbd_handshake_prepare(res, msg->initiator);
 	if (apply->recalc || drbd_twopc_is_empty(msg))
 		flags |= DRBD_CHG_FORCE_RECALC;
+	/* Who has agreed cannot refuse any more: the others go on. */
+	if (!apply->initiator || drbd_twopc_is_connect(msg))
+		flags |= DRBD_CHG_HARD;
 	drbd_change_begin(&chg, &res->st, flags);
 	propose(res, msg, apply);
+	drbd_handshake_attaches(res);
 	rv = drbd_change_end(&chg);
 	if (rv < DRBD_SS_SUCCESS)
 		drbd_err(res, "a change that the cluster agreed on fails here: %s %s\n",
@@ -340,7 +347,7 @@ static u64 send_all(struct drbd_resource *res, u64 nodes, const struct drbd_twop
 		if (!conn || drbd_send_twopc(conn, msg))
 			unsent |= drbd_node_mask(node);
 		else if (msg->cmd == DRBD_TWOPC_PREPARE)
-			queue_work(drbd_wq, &conn->ping_work);
+			queue_delayed_work(drbd_wq, &conn->probe_work, msecs_to_jiffies(PROBE_MS));
 		if (conn)
 			drbd_connection_put(conn);
 	}
@@ -603,6 +610,7 @@ void drbd_cluster_reply(struct drbd_connection *conn, const struct drbd_twopc_ms
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 		return;
 	}
+	cancel_delayed_work(&conn->probe_work);
 	reply->from = conn->node_id;
 	reply->msg = *msg;
 	llist_add(&reply->node, &conn->res->cluster.replies);
@@ -758,8 +766,14 @@ static void readers_expired(struct work_struct *work)
  */
 void drbd_cluster_expire(struct drbd_resource *res)
 {
-	if (drbd_cluster_active(res))
+	struct drbd_twopc_env env;
+
+	spin_lock_irq(&res->st.lock);
+	fill_env(res, &env);
+	/* The change that made it so may be long ago. */
+	if (drbd_cluster_active(res) && !env.connected && !env.connecting)
 		mod_delayed_work(drbd_wq, &res->cluster.timer[DRBD_TWOPC_TIMER_MAIN], 0);
+	spin_unlock_irq(&res->st.lock);
 }
 
 /* ---- own changes ---- */

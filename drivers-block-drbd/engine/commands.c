@@ -166,8 +166,6 @@ static int unlink_resource(struct drbd_resource *res)
 		drbd_resource_unlink(res);
 	}
 	mutex_unlock(&drbd_resources_mutex);
-	if (rv == DRBD_NO_ERROR)
-		rcu_barrier();
 	return rv;
 }
 

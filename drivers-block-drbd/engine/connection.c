@@ -298,6 +298,7 @@ struct drbd_connection *drbd_connection_create(struct drbd_resource *res, int no
 	complete_all(&conn->receiver_done);
 	INIT_WORK(&conn->ping_work, drbd_ping_work);
 	INIT_WORK(&conn->pong_work, drbd_pong_work);
+	INIT_DELAYED_WORK(&conn->probe_work, drbd_probe_work);
 	INIT_DELAYED_WORK(&conn->connect_work, drbd_connect_work);
 	INIT_WORK(&conn->fence_work, drbd_fence_work);
 	drbd_outgoing_init(conn);
@@ -355,6 +356,7 @@ void drbd_connection_unregister(struct drbd_connection *conn)
 	xa_erase(&res->connections, conn->node_id);
 	drbd_states_del_conn(&res->st, conn->node_id);
 	cancel_delayed_work_sync(&conn->connect_work);
+	disable_delayed_work_sync(&conn->probe_work);
 	cancel_work_sync(&conn->ping_work);
 	cancel_work_sync(&conn->pong_work);
 	synchronize_rcu();

@@ -36,6 +36,18 @@ struct crypto_shash;
 #define DRBD_CONN_CPUS		7	/* cpu-mask changed */
 
 /**
+ * struct drbd_survivor_peer - a peer that has lost a Primary
+ * @answered: mask of lost nodes about which it has got an answer
+ * @lost: node id of the last one that it has more writes of
+ * @dagtag: how far it has them
+ */
+struct drbd_survivor_peer {
+	u64 answered;
+	int lost;
+	u64 dagtag;
+};
+
+/**
  * struct drbd_connection - a peer of a resource
  * @refs: references
  * @rcu: to free it
@@ -52,12 +64,14 @@ struct crypto_shash;
  *	receiver while nobody sends
  * @ping_work: sends P_PING
  * @pong_work: sends P_PING_ACK
+ * @probe_work: has the peer pinged, unless it answers a PREPARE before
  * @pings: answered pings
  * @ping_until: how long an answer that is outstanding is waited for, in jiffies
  * @wait: woken when @pings changes
  * @buffer: DRBD_WIRE_BUFFER bytes for packets on the data stream
  * @control: start of a packet on the control stream
  * @control_len: bytes of it
+ * @survivor: what the peer and this node have lost; under the state lock
  * @hs: what the handshake found out; with &drbd_cluster.mutex
  * @connect_work: tries a transaction to connect
  * @fence_work: fences the peer after it was lost
@@ -88,12 +102,14 @@ struct drbd_connection {
 	struct drbd_wire_link link;
 	struct work_struct ping_work;
 	struct work_struct pong_work;
+	struct delayed_work probe_work;
 	unsigned int pings;
 	unsigned long ping_until;
 	wait_queue_head_t wait;
 	u8 *buffer;
 	u8 control[DRBD_CONTROL_PACKET];
 	unsigned int control_len;
+	struct drbd_survivor_peer survivor;
 	struct drbd_twopc_handshake hs;
 	struct delayed_work connect_work;
 	struct work_struct fence_work;
@@ -125,6 +141,7 @@ struct drbd_connection {
  * @uuids_valid: it did
  * @told: what the peer was told last, while @told_valid
  * @told_valid: it was told
+ * @attach_untold: an attach began here or there, and it was not told since
  * @told_disk: own disk state that the peer was told last
  * @questions: what the peer was told when this node got stable, and did not answer yet
  * @quorate: the peer said that it has quorum
@@ -132,6 +149,7 @@ struct drbd_connection {
  * @last_conn: connection or replication state that it told then
  * @sizes: the last that the peer told of its sizes
  * @sizes_valid: it did on this connection
+ * @catches_up: the resync from the peer is for &drbd_connection.survivor
  * @detect_due: look for resyncs that ended while the peer was away
  * @consider_resync: compare UUIDs when the peer's state comes
  * @degraded: the peer was away before this node, then Primary, was restarted
@@ -162,6 +180,7 @@ struct drbd_peer_device {
 	bool uuids_valid;
 	struct drbd_uuid_comm told;
 	bool told_valid;
+	bool attach_untold;
 	enum drbd_disk told_disk;
 	struct drbd_questions questions;
 	bool quorate;
@@ -169,6 +188,7 @@ struct drbd_peer_device {
 	u8 last_conn;
 	struct drbd_wire_sizes sizes;
 	bool sizes_valid;
+	bool catches_up;
 	bool detect_due;
 	bool consider_resync;
 	bool degraded;

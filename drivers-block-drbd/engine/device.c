@@ -402,6 +402,7 @@ struct drbd_device *drbd_device_create(struct drbd_resource *res, u32 minor, int
 	if (!dev)
 		return ERR_PTR(-ENOMEM);
 	kref_init(&dev->refs);
+	mutex_init(&dev->generation);
 	kref_get(&res->refs);
 	dev->res = res;
 	dev->minor = minor;

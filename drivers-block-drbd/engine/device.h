@@ -43,6 +43,10 @@
  * @frozen: bit 0: its file system was frozen by suspend-io
  * @uuids: UUID set; under the state lock
  * @exposed: generation that a node without a disk began; under the state lock
+ * @exposed_later: to be exposed when the two-phase commit ends, 0 for none; likewise
+ * @generation: held until a new generation is on disk and told, and by who relies on
+ *	that none begins
+ * @generating: one was due, and is not that far yet; under the state lock
  * @sb: the rest of the superblock; under the state lock
  * @md_dirty: what the superblock has is out of date; under the state lock
  * @md_changes: counts changes of its flags; likewise
@@ -112,6 +116,9 @@ struct drbd_device {
 	unsigned long frozen;
 	struct drbd_uuids uuids;
 	struct drbd_exposed exposed;
+	u64 exposed_later;
+	struct mutex generation; /* new generations */
+	bool generating;
 	struct drbd_sb sb;
 	bool md_dirty;
 	u32 md_changes;

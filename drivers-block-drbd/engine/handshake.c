@@ -43,6 +43,7 @@ static void reset_pd(struct drbd_peer_device *pd)
 	pd->told_valid = false;
 	pd->sizes_valid = false;
 	pd->consider_resync = false;
+	pd->catches_up = false;
 	pd->missed = DRBD_MISSED_NONE;
 	pd->hs = (struct drbd_handshake_result) {};
 	pd->lost = (struct drbd_lost_primary) {};
@@ -65,6 +66,7 @@ void drbd_handshake_reset(struct drbd_connection *conn)
 	xa_for_each(&conn->peer_devices, i, pd)
 		reset_pd(pd);
 	conn->hs = (struct drbd_twopc_handshake) {};
+	conn->survivor.answered = 0;
 	spin_unlock_irq(&conn->res->st.lock);
 }
 
@@ -125,8 +127,6 @@ static void modify_connect(struct drbd_connection *conn, bool apply)
 	drbd_state_set_cstate(&st->s, c, DRBD_C_CONNECTED);
 	if (!apply)
 		return;
-	conn->connects++;
-	clear_bit(DRBD_CONN_DISCARD, &conn->flags);
 	for (d = 0; d < st->s.ndev; d++) {
 		struct drbd_state_dev *dev = &st->s.dev[d];
 		struct drbd_state_pd *sp = drbd_state_pd(&st->s, d, c);
@@ -146,10 +146,25 @@ static void modify_connect(struct drbd_connection *conn, bool apply)
 		sp->new.disk = pd->hs_disk;
 		sp->new.resync_susp_peer = pd->state.aftr_isp || pd->state.user_isp;
 		sp->new.reconcile_running = pd->hs.d.reconcile;
-		pd->detect_due = true;
 		if (pd->hs_outdate && dev->new.disk > DRBD_D_OUTDATED)
 			dev->new.disk = DRBD_D_OUTDATED;
 	}
+}
+
+/* The same change, when it is not just tried out. */
+static void commit_connect(struct drbd_connection *conn)
+{
+	struct drbd_connection *other;
+	struct drbd_peer_device *pd;
+	unsigned long i;
+
+	modify_connect(conn, true);
+	conn->connects++;
+	clear_bit(DRBD_CONN_DISCARD, &conn->flags);
+	xa_for_each(&conn->peer_devices, i, pd)
+		pd->detect_due = pd->hs_state;
+	xa_for_each(&conn->res->connections, i, other)
+		other->survivor.answered &= ~drbd_node_mask(conn->node_id);
 }
 
 /**
@@ -170,6 +185,29 @@ void drbd_handshake_consider(struct drbd_resource *res, int node_id)
 }
 
 /**
+ * drbd_handshake_attaches() - note where an attach makes the ends tell their UUIDs anew
+ * @res: the resource, with the state lock held and a change proposed
+ */
+void drbd_handshake_attaches(struct drbd_resource *res)
+{
+	struct drbd_states *st = &res->st;
+	struct drbd_connection *conn;
+	struct drbd_peer_device *pd;
+	unsigned long node, volume;
+
+	xa_for_each(&res->connections, node, conn) {
+		xa_for_each(&conn->peer_devices, volume, pd) {
+			const struct drbd_state_pd *sp = drbd_states_pd(st, node, volume);
+
+			/* For the own disk, drbd_got_state() waits until it is told. */
+			if (sp && sp->new.disk == DRBD_D_NEGOTIATING &&
+			    sp->old.disk != sp->new.disk)
+				pd->attach_untold = true;
+		}
+	}
+}
+
+/**
  * drbd_handshake_modify() - propose the result of a handshake
  * @res: the resource, with the state lock held
  * @node_id: of the peer
@@ -179,7 +217,7 @@ void drbd_handshake_modify(struct drbd_resource *res, int node_id)
 	struct drbd_connection *conn = xa_load(&res->connections, node_id);
 
 	if (conn)
-		modify_connect(conn, true);
+		commit_connect(conn);
 }
 
 /**
@@ -206,7 +244,10 @@ void drbd_handshake_prepare(struct drbd_resource *res, int node_id)
 
 static void modify_own(struct drbd_resource *res, struct drbd_own_change *own, bool apply)
 {
-	modify_connect(own->arg, apply);
+	if (apply)
+		commit_connect(own->arg);
+	else
+		modify_connect(own->arg, false);
 }
 
 static void prepare_own(struct drbd_resource *res, struct drbd_own_change *own)
@@ -476,6 +517,11 @@ static void compare(struct drbd_peer_device *pd, bool attach, struct drbd_handsh
 	spin_lock_irq(&dev->res->st.lock);
 	setup(pd, h);
 	h->attach = attach;
+	/* The peer decides by what it was told, and unlike a connect this is not tried again. */
+	if (attach && pd->told_valid && !pd->attach_untold) {
+		h->c.self = pd->told.current_uuid;
+		h->c.flags = pd->told.flags;
+	}
 	drbd_uuid_handshake(h, r);
 	if (r->outcome == DRBD_OUTCOME_DEMOTE) {
 		notices = r->notices;
@@ -494,6 +540,22 @@ static void compare(struct drbd_peer_device *pd, bool attach, struct drbd_handsh
 	log_decision(pd, h, &r->d);
 	kfree(h);
 	act_on(pd, notices | r->notices);
+}
+
+/**
+ * drbd_handshake_strategy() - compare with a peer by UUIDs alone
+ * @pd: with which peer, of which volume; locked, and its UUIDs are known
+ * @h: memory to do it in
+ *
+ * Return: what it would take to make the data equal.
+ */
+enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd, struct drbd_handshake *h)
+{
+	struct drbd_decision d;
+
+	setup(pd, h);
+	drbd_uuid_compare(&h->c, &d);
+	return d.strategy;
 }
 
 /* A node without a disk has seen a generation, and the peer has one, too. */
@@ -553,6 +615,28 @@ static bool all_reported(struct drbd_connection *conn)
 	return any && all;
 }
 
+/* Is it possible what the handshake has come to? A commit cannot be refused. */
+static void try_out(struct drbd_connection *conn)
+{
+	struct drbd_change chg;
+	enum drbd_rv rv;
+
+	drbd_change_begin(&chg, &conn->res->st, DRBD_CHG_PREPARE);
+	modify_connect(conn, true);
+	rv = drbd_change_check(&chg);
+	drbd_change_cancel(&chg);
+	if (rv >= DRBD_SS_SUCCESS)
+		return;
+	drbd_info(conn->res, "peer %d: cannot connect: %s %s\n", conn->node_id, drbd_rv_text(rv),
+		  chg.why.text);
+	/* Other reasons pass, such as a resync with a third node. */
+	if ((rv == DRBD_SS_NO_UP_TO_DATE_DISK || rv == DRBD_SS_TWO_PRIMARIES) &&
+	    conn->conf.rr_conflict != DRBD_ASB_RETRY_CONNECT)
+		conn->hs.disconnect = true;
+	else
+		conn->hs.retry = true;
+}
+
 /* The first state of the peer in this attempt. */
 static void first_state(struct drbd_peer_device *pd, const struct drbd_wire_state *state)
 {
@@ -585,6 +669,8 @@ static void first_state(struct drbd_peer_device *pd, const struct drbd_wire_stat
 	conn->hs.retry |= pd->hs.outcome == DRBD_OUTCOME_RETRY;
 	conn->hs.disconnect |= pd->hs.outcome == DRBD_OUTCOME_DISCONNECT;
 	conn->hs.complete = all_reported(conn);
+	if (conn->hs.complete && !conn->hs.retry && !conn->hs.disconnect)
+		try_out(conn);
 	mutex_unlock(&res->cluster.mutex);
 	drbd_cluster_shaken(conn);
 }
@@ -722,6 +808,8 @@ static int later_state(struct drbd_peer_device *pd, const struct drbd_wire_state
 			 drbd_rv_text(rv), chg.why.text);
 		return -ECONNREFUSED;
 	}
+	if (disk < DRBD_D_UP_TO_DATE)
+		drbd_check_sources(pd->dev, 0);
 	drbd_volume_sync(pd->dev);
 	if (follows) {
 		spin_lock_irq(&st->lock);
@@ -822,7 +910,14 @@ static void outdate(struct drbd_device *dev)
 	drbd_change_end(&chg);
 }
 
-static void abort_weak(struct drbd_device *dev, u64 weak)
+/**
+ * drbd_check_sources() - end resyncs from peers that do not get what a Primary writes
+ * @dev: the device
+ * @weak: mask of such peers, in addition to those that Primaries have told of before
+ *
+ * Context: any.
+ */
+void drbd_check_sources(struct drbd_device *dev, u64 weak)
 {
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_uuid_env env;
@@ -833,7 +928,7 @@ static void abort_weak(struct drbd_device *dev, u64 weak)
 
 	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
 	drbd_volume_uuid_env(dev, &env);
-	nodes = drbd_uuid_weak_sources(&env, weak);
+	nodes = drbd_uuid_weak_sources(&env, weak | drbd_uuid_told_weak(&env));
 	d = drbd_states_dev(st, dev->volume);
 	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
 		struct drbd_state_pd *sp = drbd_state_pd(&st->s, d, c);
@@ -883,7 +978,8 @@ static void new_current(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 
 	spin_lock_irq(&st->lock);
 	drbd_volume_uuid_env(dev, &env);
-	drbd_uuid_received_new_current(&dev->uuids, &env, uuid, weak, 0, get_random_u64(), &r);
+	drbd_uuid_received_new_current(&dev->uuids, &env, uuid, weak, pd->conn->in.dagtag.last,
+				       get_random_u64(), &r);
 	if (!r.views_only) {
 		drbd_uuid_set_exposed(&dev->uuids, dev->uuids.current_uuid, st->s.old.role);
 		dev->md_dirty = true;
@@ -899,6 +995,7 @@ static void set_exposed(struct drbd_device *dev, u64 uuid)
 
 	spin_lock_irq(&st->lock);
 	drbd_uuid_set_exposed(&dev->uuids, uuid, st->s.old.role);
+	dev->exposed_later = 0;
 	spin_unlock_irq(&st->lock);
 }
 
@@ -933,7 +1030,16 @@ static bool wait_for_uuids(struct drbd_peer_device *pd)
 	return !wait_event_interruptible(st->wait, !drbd_volume_uuids_held(pd->dev));
 }
 
-static bool in_handshake(struct drbd_connection *conn, bool *connecting)
+/**
+ * drbd_handshake_listens() - does it count what a peer tells of its data?
+ * @conn: connection to the peer
+ * @connecting: gets whether it is not Connected yet
+ *
+ * Context: the receiver.
+ *
+ * Return: false if it is left over from a try to connect that has ended.
+ */
+bool drbd_handshake_listens(struct drbd_connection *conn, bool *connecting)
 {
 	struct drbd_states *st = &conn->res->st;
 	int c;
@@ -969,7 +1075,7 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	unsigned int todo;
 	bool connecting;
 
-	if (!in_handshake(pd->conn, &connecting))
+	if (!drbd_handshake_listens(pd->conn, &connecting))
 		return 0;
 	if (!connecting && !wait_for_uuids(pd))
 		return -EINTR;
@@ -985,7 +1091,7 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	pd->hs_outdate |= !!(todo & DRBD_RECV_OUTDATE_CONNECT);
 	spin_unlock_irq(&st->lock);
 	if (todo & DRBD_RECV_ABORT_WEAK)
-		abort_weak(dev, weak);
+		drbd_check_sources(dev, weak);
 	if (todo & DRBD_RECV_NEW_CURRENT)
 		new_current(pd, uuid, weak);
 	if (todo & DRBD_RECV_OUTDATE)
@@ -1099,17 +1205,20 @@ static void detect_if_due(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
 	struct drbd_state_pd *sp;
-	bool due = false;
+	bool connected, due = false;
 
 	spin_lock_irq(&st->lock);
 	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
-	if (sp && pd->detect_due)
+	connected = sp && pd->detect_due;
+	if (connected)
 		due = pd->uuids_valid && sp->old.repl == DRBD_R_ESTABLISHED &&
 		      st->s.dev[drbd_states_dev(st, pd->dev->volume)].old.disk >= DRBD_D_OUTDATED;
 	pd->detect_due = false;
 	spin_unlock_irq(&st->lock);
 	if (due)
 		detect(pd);
+	if (connected)
+		drbd_check_sources(pd->dev, 0);
 }
 
 /**
@@ -1147,17 +1256,19 @@ int drbd_got_uuids(struct drbd_peer_device *pd, const struct drbd_peer_uuids *uu
 	unsigned int todo;
 	bool connecting;
 
-	if (!in_handshake(pd->conn, &connecting))
+	if (!drbd_handshake_listens(pd->conn, &connecting))
 		return 0;
 	if (!connecting && !wait_for_uuids(pd))
 		return -EINTR;
 	spin_lock_irq(&dev->res->st.lock);
 	todo = store(pd, uuids, connecting);
+	if (todo & DRBD_RECV_EXPOSE_LATER)
+		dev->exposed_later = uuids->current_uuid;
 	spin_unlock_irq(&dev->res->st.lock);
 	if (todo & DRBD_RECV_DROP)
 		return -ECONNREFUSED;
 	if (todo & DRBD_RECV_ABORT_WEAK)
-		abort_weak(dev, uuids->node_mask);
+		drbd_check_sources(dev, uuids->node_mask);
 	if (todo & DRBD_RECV_UNSTABLE)
 		WRITE_ONCE(pd->resync.unstable, true);
 	if (todo & DRBD_RECV_SKIP_SYNC)
@@ -1352,146 +1463,4 @@ void drbd_find_source(struct drbd_device *dev)
 		drbd_compare_now(from, DRBD_COMPARE_DISKLESS_PRIMARY);
 	}
 	drbd_peer_device_put(from);
-}
-
-/* ---- survivors of a lost Primary ---- */
-
-/* Offset: how much more this node has got of the writes of the Primary, in sectors. */
-static void reconcile(struct drbd_peer_device *pd, s64 offset)
-{
-	struct drbd_states *st = &pd->dev->res->st;
-	const struct drbd_handshake_result clear = { .bitmap = { .op = DRBD_BITMAP_CLEAR } };
-	enum drbd_survivor what = DRBD_SURVIVOR_END;
-	struct drbd_volume_compare vc;
-	struct drbd_state_pd *sp;
-	struct drbd_decision d;
-	struct drbd_handshake *h;
-	struct drbd_change chg;
-
-	h = kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
-	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
-	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
-	if (sp && sp->old.repl >= DRBD_R_ESTABLISHED && pd->uuids_valid) {
-		setup(pd, h);
-		drbd_uuid_compare(&h->c, &d);
-		vc = (struct drbd_volume_compare) {
-			.strategy = d.strategy, .repl = sp->old.repl,
-			.disk = st->s.dev[drbd_states_dev(st, pd->dev->volume)].old.disk,
-		};
-		what = drbd_survivor_compare(&vc, 1, offset);
-	}
-	if (sp)
-		sp->old.reconcile_owed = false;
-	if (sp)
-		sp->new.reconcile_owed = false;
-	if (what == DRBD_SURVIVOR_SOURCE || what == DRBD_SURVIVOR_TARGET) {
-		sp->new.repl = what == DRBD_SURVIVOR_SOURCE ? DRBD_R_WF_BITMAP_S :
-							      DRBD_R_WF_BITMAP_T;
-		sp->new.reconcile_running = true;
-	}
-	drbd_change_end(&chg);
-	kfree(h);
-	if (what == DRBD_SURVIVOR_CLEAR)
-		drbd_volume_apply_handshake(pd, &clear);
-}
-
-/* Consistent disks that nobody has to be waited for any more. */
-static void confirm(struct drbd_resource *res)
-{
-	struct drbd_states *st = &res->st;
-	unsigned int d;
-
-	spin_lock_irq(&st->lock);
-	drbd_state_begin(&st->s);
-	for (d = 0; d < st->s.ndev; d++) {
-		if (st->s.dev[d].old.disk == DRBD_D_CONSISTENT && !drbd_state_hold_active(&st->s))
-			drbd_cluster_lost_peer(res);
-	}
-	spin_unlock_irq(&st->lock);
-}
-
-enum whereabouts { STILL_THERE, GOES, GONE };
-
-static enum whereabouts look_for(struct drbd_states *st, int node)
-{
-	enum whereabouts where = GONE;
-	int c;
-
-	spin_lock_irq(&st->lock);
-	c = drbd_states_conn(st, node);
-	if (c >= 0 && st->s.conn[c].old.cstate == DRBD_C_CONNECTED)
-		where = STILL_THERE;
-	else if (c >= 0 && (st->s.conn[c].old.lost_primary_notice ||
-			    (st->s.conn[c].old.cstate >= DRBD_C_TIMEOUT &&
-			     st->s.conn[c].old.cstate <= DRBD_C_TEAR_DOWN)))
-		where = GOES;
-	spin_unlock_irq(&st->lock);
-	return where;
-}
-
-/* Is a node that a peer has lost gone for this one as well? If only one of two survivors
- * thought so, it would wait for the other one for ever; so make sure. What was written by
- * the node is accounted for when all is cleaned up.
- */
-static bool is_gone(struct drbd_connection *lost, struct drbd_connection *teller)
-{
-	struct drbd_states *st = &lost->res->st;
-
-	return drbd_ping_peer(lost) &&
-	       !wait_event_interruptible(st->wait, look_for(st, lost->node_id) != GOES ||
-					 look_for(st, teller->node_id) != STILL_THERE) &&
-	       look_for(st, lost->node_id) == GONE;
-}
-
-static void hear_of_lost(struct drbd_connection *conn, struct drbd_connection *from, u64 dagtag)
-{
-	struct drbd_states *st = &conn->res->st;
-	u64 own = READ_ONCE(from->in.dagtag.last);
-	struct drbd_peer_device *pd;
-	unsigned long i;
-
-	spin_lock_irq(&st->lock);
-	xa_for_each(&conn->peer_devices, i, pd) {
-		pd->lost.received = true;
-		pd->lost.received_node = from->node_id;
-		pd->lost.offset_known = own;
-		pd->lost.offset = own - dagtag;
-	}
-	spin_unlock_irq(&st->lock);
-}
-
-/**
- * drbd_got_peer_dagtag() - a peer has lost a Primary
- * @conn: which peer
- * @lost: node id of the Primary
- * @dagtag: how far the peer received from it
- *
- * Source: spec/resync.md 2.7, 3.10.
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno for the reason to drop the connection.
- */
-int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag)
-{
-	struct drbd_connection *from;
-	struct drbd_peer_device *pd;
-	bool connecting;
-
-	if (!in_handshake(conn, &connecting))
-		return 0;
-	from = drbd_connection_find(conn->res, lost);
-	if (!from || from == conn)
-		goto out;
-	if (connecting) {
-		hear_of_lost(conn, from, dagtag);
-	} else if (is_gone(from, conn)) {
-		drbd_for_each_peer_device(conn, pd)
-			reconcile(pd, READ_ONCE(from->in.dagtag.last) - dagtag);
-		confirm(conn->res);
-	}
-out:
-	if (from)
-		drbd_connection_put(from);
-	return 0;
 }

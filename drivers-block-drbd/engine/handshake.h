@@ -14,10 +14,13 @@ void drbd_handshake_prepare(struct drbd_resource *res, int node_id);
 void drbd_handshake_consider(struct drbd_resource *res, int node_id);
 void drbd_handshake_applied(struct drbd_resource *res);
 void drbd_handshake_modify(struct drbd_resource *res, int node_id);
+void drbd_handshake_attaches(struct drbd_resource *res);
+enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd, struct drbd_handshake *h);
+bool drbd_handshake_listens(struct drbd_connection *conn, bool *connecting);
+void drbd_check_sources(struct drbd_device *dev, u64 weak);
 void drbd_connect_work(struct work_struct *work);
 
 int drbd_got_sizes(struct drbd_peer_device *pd, const struct drbd_wire_sizes *sizes);
-int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag);
 int drbd_got_uuids(struct drbd_peer_device *pd, const struct drbd_peer_uuids *uuids);
 int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak);
 int drbd_got_state(struct drbd_peer_device *pd, const struct drbd_wire_state *state);

@@ -138,7 +138,6 @@ static void __exit drbd_exit(void)
 	drbd_debugfs_exit();
 	unregister_blkdev(DRBD_MAJOR, "drbd");
 	drbd_netns_exit();
-	rcu_barrier();
 	drbd_resync_module_exit();
 	drbd_peer_pool_exit();
 	drbd_submit_exit();
@@ -146,6 +145,7 @@ static void __exit drbd_exit(void)
 	drbd_payload_exit();
 	drbd_sender_exit();
 	destroy_workqueue(drbd_wq);
+	rcu_barrier();
 }
 
 module_init(drbd_init);

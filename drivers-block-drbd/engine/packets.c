@@ -394,6 +394,7 @@ static noinline_for_stack bool tell(struct drbd_peer_device *pd, u64 flags,
 		pd->told = (struct drbd_uuid_comm) { .current_uuid = out->current_uuid };
 	}
 	pd->told_valid = true;
+	pd->attach_untold = false;
 	spin_unlock_irq(&dev->res->st.lock);
 	return disk;
 }
@@ -470,7 +471,8 @@ int drbd_send_state(struct drbd_peer_device *pd, const struct drbd_state *s,
 	state.role = role;
 	body.state = drbd_wire_state_encode(&state, pd->conn->link.version);
 	WRITE_ONCE(pd->told_disk, state.disk);
-	wake_up_all(&pd->dev->res->st.wait);
+	if (state.disk == DRBD_D_NEGOTIATING)
+		wake_up_all(&pd->dev->res->st.wait);
 	return drbd_send_packet(pd->conn, DRBD_P_STATE, pd->dev->volume, &body, NULL, 0);
 }
 

@@ -16,8 +16,6 @@
 #include <linux/unaligned.h>
 
 #include "../core/conn_lost.h"
-#include "../core/uuid_source.h"
-#include "../core/uuid_tell.h"
 #include "../core/wire_compat.h"
 #include "../core/wire_features.h"
 #include "../core/wire_table.h"
@@ -33,6 +31,7 @@
 #include "payload.h"
 #include "receiver.h"
 #include "request.h"
+#include "survivors.h"
 #include "volume.h"
 
 /* ---- state of the connection ---- */
@@ -661,84 +660,6 @@ static void take_packets(struct drbd_connection *conn)
 
 /* ---- the end of a connection ---- */
 
-/* Returns whether disks waited for that. */
-static bool notify_survivors(struct drbd_connection *lost)
-{
-	struct drbd_resource *res = lost->res;
-	struct drbd_state_conn *sc;
-	struct drbd_connection *conn;
-	struct drbd_peer_device *pd;
-	struct drbd_uuid_env env;
-	u64 owed, current_uuid, weak = 0;
-	int c;
-
-	spin_lock_irq(&res->st.lock);
-	c = drbd_states_conn(&res->st, lost->node_id);
-	sc = c < 0 ? NULL : &res->st.s.conn[c];
-	if (!sc || !sc->old.lost_primary_notice) {
-		spin_unlock_irq(&res->st.lock);
-		return false;
-	}
-	spin_unlock_irq(&res->st.lock);
-
-	drbd_for_each_connection(res, conn) {
-		bool told = false;
-
-		if (conn == lost)
-			continue;
-		drbd_for_each_peer_device(conn, pd) {
-			spin_lock_irq(&res->st.lock);
-			drbd_volume_uuid_env(pd->dev, &env);
-			owed = drbd_survivors_owed(&env, lost->node_id);
-			weak = drbd_uuid_weak_nodes(&env, res->node_id);
-			current_uuid = pd->dev->uuids.current_uuid;
-			if (owed & drbd_node_mask(conn->node_id))
-				drbd_states_pd(&res->st, conn->node_id,
-					       pd->dev->volume)->old.reconcile_owed = true;
-			spin_unlock_irq(&res->st.lock);
-			if (!(owed & drbd_node_mask(conn->node_id)))
-				continue;
-			drbd_send_current_uuid(pd, current_uuid, weak);
-			told = true;
-		}
-		if (told)
-			drbd_send_peer_dagtag(conn, lost->node_id, READ_ONCE(lost->in.dagtag.last));
-	}
-	spin_lock_irq(&res->st.lock);
-	c = drbd_states_conn(&res->st, lost->node_id);
-	if (c >= 0)
-		res->st.s.conn[c].old.lost_primary_notice = false;
-	spin_unlock_irq(&res->st.lock);
-	wake_up_all(&res->st.wait);
-	return true;
-}
-
-/* What a peer that is gone owed, no disk waits for any more; nor if it was @released. */
-static void settle_debts(struct drbd_connection *conn, bool released)
-{
-	struct drbd_resource *res = conn->res;
-	struct drbd_state *s = &res->st.s;
-	unsigned int d;
-	int c;
-
-	spin_lock_irq(&res->st.lock);
-	c = drbd_states_conn(&res->st, conn->node_id);
-	for (d = 0; c >= 0 && d < s->ndev; d++) {
-		struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
-
-		released |= pd->old.reconcile_owed || pd->old.reconcile_running;
-		pd->old.reconcile_owed = false;
-		pd->old.reconcile_running = false;
-		pd->predecessor_armed = false;
-	}
-	drbd_state_begin(s);
-	for (d = 0; released && !drbd_state_hold_active(s) && d < s->ndev; d++) {
-		if (s->dev[d].old.disk == DRBD_D_CONSISTENT)
-			drbd_cluster_lost_peer(res);
-	}
-	spin_unlock_irq(&res->st.lock);
-}
-
 /* State is below Connected, and nobody else does anything about it. */
 static void clean_up(struct drbd_connection *conn)
 {
@@ -761,6 +682,7 @@ static void clean_up(struct drbd_connection *conn)
 	spin_unlock_irq(&res->st.lock);
 	flush_work(&res->cluster.work);
 	cancel_delayed_work_sync(&conn->connect_work);
+	cancel_delayed_work_sync(&conn->probe_work);
 	flush_work(&conn->ping_work);
 	flush_work(&conn->pong_work);
 	drbd_outgoing_stop(conn);
@@ -791,7 +713,7 @@ static bool conclude(struct drbd_connection *conn, bool met)
 	if (again)
 		again = set_cstate(conn, DRBD_C_UNCONNECTED, DRBD_CHG_HARD) >= DRBD_SS_SUCCESS &&
 			cstate_of(conn) == DRBD_C_UNCONNECTED;
-	settle_debts(conn, notify_survivors(conn));
+	drbd_survivors_lost(conn);
 	if (!again)
 		set_cstate(conn, DRBD_C_STANDALONE, DRBD_CHG_HARD);
 	return again;
@@ -1101,6 +1023,18 @@ void drbd_ping_work(struct work_struct *work)
 		set_bit(DRBD_CONN_PING_SENT, &conn->flags);
 	}
 	drbd_send_packet(conn, DRBD_P_PING, DRBD_NO_VOLUME, &body, NULL, 0);
+}
+
+/**
+ * drbd_probe_work() - a peer is late with an answer
+ * @work: that of the connection
+ */
+void drbd_probe_work(struct work_struct *work)
+{
+	struct drbd_connection *conn = container_of(to_delayed_work(work), struct drbd_connection,
+						    probe_work);
+
+	queue_work(drbd_wq, &conn->ping_work);
 }
 
 /**

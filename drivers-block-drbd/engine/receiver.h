@@ -33,6 +33,7 @@ int drbd_receiver_start(struct drbd_connection *conn);
 void drbd_receiver_stop(struct drbd_connection *conn);
 void drbd_conn_lost(struct drbd_connection *conn, enum drbd_cstate why);
 void drbd_ping_work(struct work_struct *work);
+void drbd_probe_work(struct work_struct *work);
 void drbd_pong_work(struct work_struct *work);
 bool drbd_ping_peer(struct drbd_connection *conn);
 bool drbd_ping_peers(struct drbd_resource *res);

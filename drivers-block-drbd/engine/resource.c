@@ -17,19 +17,11 @@ DEFINE_MUTEX(drbd_resources_mutex);
 LIST_HEAD(drbd_resources);
 static DECLARE_RWSEM(names);
 
-static void free_resource(struct rcu_head *rcu)
-{
-	struct drbd_resource *res = container_of(rcu, struct drbd_resource, rcu);
-
-	kfree(res);
-	module_put(THIS_MODULE);
-}
-
 static void last_put(struct kref *refs)
 {
 	struct drbd_resource *res = container_of(refs, struct drbd_resource, refs);
 
-	call_rcu(&res->rcu, free_resource);
+	kfree_rcu(res, rcu);
 }
 
 /**
@@ -131,7 +123,8 @@ void drbd_resource_rename(struct drbd_resource *res, const char *name)
  * @res: the resource, without devices and connections, marked as unlinked;
  *	drbd_resources_mutex is held
  *
- * Drops the reference of the list.
+ * Drops the reference of the list. The module can be removed from now on: its exit waits for
+ * those who have other references, the caller among them.
  */
 void drbd_resource_unlink(struct drbd_resource *res)
 {
@@ -147,6 +140,7 @@ void drbd_resource_unlink(struct drbd_resource *res)
 	drbd_states_flush(&res->st);
 	drbd_states_destroy(&res->st);
 	drbd_resource_put(res);
+	module_put(THIS_MODULE);
 }
 
 /**

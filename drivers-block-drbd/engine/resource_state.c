@@ -263,12 +263,24 @@ static bool reachable(struct drbd_resource *res, const struct drbd_effect *e)
 
 static void clear_bitmap(struct drbd_peer_device *pd)
 {
-	const struct drbd_handshake_result clear = {
-		.clear_slot = true, .bitmap = { .op = DRBD_BITMAP_CLEAR },
-	};
+	struct drbd_handshake_result clear = { .bitmap = { .op = DRBD_BITMAP_CLEAR } };
 	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_state_pd *sp;
 
-	if (!wait_event_interruptible(dev->res->st.wait, !drbd_volume_uuids_held(dev)))
+	if (wait_event_interruptible(st->wait, !drbd_volume_uuids_held(dev)))
+		return;
+	guard(mutex)(&dev->generation);
+	spin_lock_irq(&st->lock);
+	sp = drbd_states_pd(st, pd->conn->node_id, dev->volume);
+	/* Since the change, the peer may have missed a generation. */
+	clear.clear_slot = sp && sp->old.repl == DRBD_R_ESTABLISHED &&
+			   drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.current_uuid);
+	/* It was told that it lacks these blocks: others must not hear that it has them. */
+	if (pd->told.flags & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM)
+		clear.bitmap.op = DRBD_BITMAP_KEEP;
+	spin_unlock_irq(&st->lock);
+	if (clear.clear_slot)
 		drbd_volume_apply_handshake(pd, &clear);
 }
 
@@ -325,7 +337,7 @@ static bool due(struct drbd_device *dev)
 
 	spin_lock_irq(&st->lock);
 	d = drbd_states_dev(st, dev->volume);
-	due = d >= 0 && st->s.dev[d].old.want_new_uuid;
+	due = d >= 0 && (st->s.dev[d].old.want_new_uuid || dev->generating);
 	spin_unlock_irq(&st->lock);
 	return due;
 }

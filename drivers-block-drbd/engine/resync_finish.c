@@ -19,6 +19,7 @@
 #include "packets.h"
 #include "receiver.h"
 #include "resync_io.h"
+#include "survivors.h"
 #include "volume.h"
 
 /* Locked. */
@@ -170,8 +171,10 @@ static bool change(struct drbd_peer_device *pd, enum drbd_disk reported, u64 out
 		dev->crash_owed = ~drbd_node_mask(pd->conn->node_id);
 	if (result.flags & DRBD_FINISH_CRASHED)
 		st->s.dev[d].new.crashed_primary = true;
-	if (over->target)
+	if (over->target) {
 		sp->new.reconcile_running = false;
+		drbd_survivor_synced(pd);
+	}
 	if (over->target && !over->failed && over->stable)
 		dev->resync_stable = true;
 	if (result.flags & DRBD_FINISH_CLEAR_SLOT) {

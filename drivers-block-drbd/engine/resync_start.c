@@ -16,6 +16,7 @@
 #include "../core/state_predicates.h"
 #include "../core/uuid_gen.h"
 #include "../core/uuid_source.h"
+#include "handshake.h"
 #include "helper.h"
 #include "receiver.h"
 #include "resync.h"
@@ -252,6 +253,8 @@ static void begin(struct drbd_peer_device *pd, bool target)
 	spin_unlock_irq(&st->lock);
 	drbd_volume_sync(dev);
 	log_start(pd, target);
+	if (target)
+		drbd_check_sources(dev, 0);
 	drbd_resync_after(true);
 	if (over)
 		drbd_resync_source_over(pd, pd->resync.reported);

@@ -306,7 +306,9 @@ static enum drbd_rv set_role(struct drbd_resource *res, struct drbd_role_change 
 	unsigned long changes;
 	unsigned int before;
 
-	if (!prepare(res, role->primary))
+	/* It succeeds only if all peers vote, which shows as well as a ping that they live. */
+	role->unpinged = role->primary && settled(res);
+	if (!role->unpinged && !prepare(res, role->primary))
 		return rv;
 	for (;;) {
 		before = up_to_date_disks(res);

@@ -102,7 +102,7 @@ static struct drbd_gate look_at_gate(struct drbd_device *dev, bool write)
 	if (sd) {
 		gate.unstable = drbd_state_unstable(&dev->res->st.s, sd - dev->res->st.s.dev,
 						    DRBD_OLD);
-		gate.want_new_uuid = sd->old.want_new_uuid;
+		gate.want_new_uuid = sd->old.want_new_uuid || dev->generating;
 	}
 	return gate;
 }
@@ -552,9 +552,11 @@ static bool begin_read(struct drbd_req *req)
 	if (!choice.local || choice.policy != DRBD_READ_PREFER_LOCAL)
 		peer = candidate(dev, &left);
 	choice.candidate = peer != DRBD_NO_NODE;
-	conn = choice.candidate ? xa_load(&dev->res->connections, peer) : NULL;
+	rcu_read_lock();
+	conn = peer == DRBD_NO_NODE ? NULL : xa_load(&dev->res->connections, peer);
 	if (conn)
 		choice.remote_count = conn->out.pending;
+	rcu_read_unlock();
 	req->epoch = dev->res->epoch.nr;
 	switch (drbd_read_choose(&choice, &dev->read_toggle)) {
 	case DRBD_READ_FAIL:

@@ -382,9 +382,12 @@ static void new_uuid_disk(struct drbd_device *dev, bool forced)
 }
 
 /**
- * drbd_volume_new_uuid() - begin a new data generation
+ * drbd_volume_new_uuid() - begin a new data generation, if one is due
  * @dev: the device
- * @forced: because of a promotion by force
+ * @forced: because of a promotion by force, and in any case
+ *
+ * Waits for one that somebody else has begun. A peer or disk that is lost meanwhile makes the
+ * next one due.
  *
  * Context: may sleep.
  *
@@ -393,21 +396,29 @@ static void new_uuid_disk(struct drbd_device *dev, bool forced)
 bool drbd_volume_new_uuid(struct drbd_device *dev, bool forced)
 {
 	struct drbd_states *st = &dev->res->st;
-	enum drbd_disk disk = DRBD_D_DISKLESS;
+	bool own_data;
 	int d;
 
 	if (wait_event_interruptible(st->wait, !drbd_volume_uuids_held(dev)))
 		return false;
+	guard(mutex)(&dev->generation);
 	spin_lock_irq(&st->lock);
 	d = drbd_states_dev(st, dev->volume);
-	if (d >= 0)
-		disk = st->s.dev[d].old.disk;
+	if (d < 0 || !(forced || st->s.dev[d].old.want_new_uuid)) {
+		spin_unlock_irq(&st->lock);
+		return true;
+	}
+	st->s.dev[d].old.want_new_uuid = false;
+	dev->generating = true;
+	own_data = st->s.dev[d].old.disk == DRBD_D_UP_TO_DATE;
 	spin_unlock_irq(&st->lock);
-	if (disk == DRBD_D_UP_TO_DATE)
+	if (own_data)
 		new_uuid_disk(dev, forced);
 	else
 		new_uuid_diskless(dev);
-	drbd_volume_not_due(dev);
+	spin_lock_irq(&st->lock);
+	dev->generating = false;
+	spin_unlock_irq(&st->lock);
 	return true;
 }
 
@@ -423,7 +434,7 @@ static noinline_for_stack unsigned int need(struct drbd_device *dev, enum drbd_n
 	if (d >= 0) {
 		drbd_volume_uuid_env(dev, &env);
 		state = (struct drbd_need_state) {
-			.due = st->s.dev[d].old.want_new_uuid,
+			.due = st->s.dev[d].old.want_new_uuid || dev->generating,
 			.suspended = drbd_state_suspended(&st->s, DRBD_OLD),
 			.quorum = st->s.dev[d].old.have_quorum,
 			.accessible = drbd_uuid_data_accessible(&env),
@@ -670,8 +681,20 @@ void drbd_volumes_write_bitmap(struct drbd_resource *res)
  */
 void drbd_volumes_twopc_ended(struct drbd_resource *res)
 {
+	struct drbd_state *s = &res->st.s;
+	unsigned int d;
+
 	spin_lock_irq(&res->st.lock);
 	res->cluster.outdate = false;
+	for (d = 0; d < s->ndev; d++) {
+		struct drbd_device *dev = xa_load(&res->devices, s->dev[d].volume);
+
+		if (!dev || !dev->exposed_later)
+			continue;
+		if (s->dev[d].old.disk < DRBD_D_INCONSISTENT)
+			drbd_uuid_set_exposed(&dev->uuids, dev->exposed_later, s->old.role);
+		dev->exposed_later = 0;
+	}
 	spin_unlock_irq(&res->st.lock);
 }
 

@@ -1,0 +1,312 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Survivors of a lost Primary
+ *
+ * They have the same generation, and may each have got another part of its last writes. They
+ * tell each other how far they got; who has less is synced from who has more.
+ *
+ * Source: spec/resync.md 2.7, 3.10.
+ */
+
+#include <linux/slab.h>
+
+#include "../core/state_predicates.h"
+#include "../core/uuid_source.h"
+#include "../core/uuid_tell.h"
+#include "handshake.h"
+#include "packets.h"
+#include "receiver.h"
+#include "survivors.h"
+#include "volume.h"
+
+/* ---- telling ---- */
+
+/* Returns whether the peer has a disk to compare with. */
+static bool notify_volume(struct drbd_peer_device *pd, int lost, bool is_answer)
+{
+	struct drbd_resource *res = pd->dev->res;
+	int node = pd->conn->node_id;
+	struct drbd_uuid_env env;
+	u64 current_uuid, weak;
+	bool owed;
+
+	spin_lock_irq(&res->st.lock);
+	drbd_volume_uuid_env(pd->dev, &env);
+	owed = drbd_survivors_owed(&env, lost) & drbd_node_mask(node);
+	weak = drbd_uuid_weak_nodes(&env, res->node_id);
+	current_uuid = pd->dev->uuids.current_uuid;
+	/* During a resync, this node does not compare: nor must the peer, after its end. */
+	if (is_answer)
+		owed &= env.peer[node].repl == DRBD_R_ESTABLISHED;
+	else if (owed)
+		drbd_states_pd(&res->st, node, pd->dev->volume)->old.reconcile_owed = true;
+	spin_unlock_irq(&res->st.lock);
+	if (owed)
+		drbd_send_current_uuid(pd, current_uuid, weak);
+	return owed;
+}
+
+static void notify(struct drbd_connection *conn, struct drbd_connection *lost, bool is_answer)
+{
+	struct drbd_peer_device *pd;
+	bool told = false;
+
+	drbd_for_each_peer_device(conn, pd)
+		told |= notify_volume(pd, lost->node_id, is_answer);
+	if (told)
+		drbd_send_peer_dagtag(conn, lost->node_id, READ_ONCE(lost->in.dagtag.last));
+}
+
+/* Returns whether disks waited for that. */
+static bool notify_survivors(struct drbd_connection *lost)
+{
+	struct drbd_resource *res = lost->res;
+	struct drbd_state_conn *sc;
+	struct drbd_connection *conn;
+	int c;
+
+	spin_lock_irq(&res->st.lock);
+	c = drbd_states_conn(&res->st, lost->node_id);
+	sc = c < 0 ? NULL : &res->st.s.conn[c];
+	if (!sc || !sc->old.lost_primary_notice) {
+		spin_unlock_irq(&res->st.lock);
+		return false;
+	}
+	spin_unlock_irq(&res->st.lock);
+
+	drbd_for_each_connection(res, conn) {
+		if (conn != lost)
+			notify(conn, lost, false);
+	}
+	spin_lock_irq(&res->st.lock);
+	c = drbd_states_conn(&res->st, lost->node_id);
+	if (c >= 0)
+		res->st.s.conn[c].old.lost_primary_notice = false;
+	spin_unlock_irq(&res->st.lock);
+	wake_up_all(&res->st.wait);
+	return true;
+}
+
+/* What a peer that is gone owed, no disk waits for any more; nor if it was @released. */
+static void settle_debts(struct drbd_connection *conn, bool released)
+{
+	struct drbd_resource *res = conn->res;
+	struct drbd_state *s = &res->st.s;
+	unsigned int d;
+	int c;
+
+	spin_lock_irq(&res->st.lock);
+	c = drbd_states_conn(&res->st, conn->node_id);
+	for (d = 0; c >= 0 && d < s->ndev; d++) {
+		struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+
+		released |= pd->old.reconcile_owed || pd->old.reconcile_running;
+		pd->old.reconcile_owed = false;
+		pd->old.reconcile_running = false;
+		pd->predecessor_armed = false;
+	}
+	drbd_state_begin(s);
+	for (d = 0; released && !drbd_state_hold_active(s) && d < s->ndev; d++) {
+		if (s->dev[d].old.disk == DRBD_D_CONSISTENT)
+			drbd_cluster_lost_peer(res);
+	}
+	spin_unlock_irq(&res->st.lock);
+}
+
+/**
+ * drbd_survivors_lost() - a peer is gone, which may have been a Primary or a survivor
+ * @lost: connection to it; all that it wrote is accounted for
+ *
+ * Context: its receiver.
+ */
+void drbd_survivors_lost(struct drbd_connection *lost)
+{
+	settle_debts(lost, notify_survivors(lost));
+}
+
+/* ---- comparing ---- */
+
+/* The peer has the writes of @lost up to @dagtag. */
+static void reconcile(struct drbd_peer_device *pd, struct drbd_connection *lost, u64 dagtag)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	const struct drbd_handshake_result clear = { .bitmap = { .op = DRBD_BITMAP_CLEAR } };
+	enum drbd_survivor what = DRBD_SURVIVOR_END;
+	struct drbd_volume_compare vc;
+	struct drbd_state_pd *sp;
+	struct drbd_handshake *h;
+	struct drbd_change chg;
+
+	h = kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	if (sp && sp->old.repl >= DRBD_R_ESTABLISHED && pd->uuids_valid) {
+		int d = drbd_states_dev(st, pd->dev->volume);
+
+		vc = (struct drbd_volume_compare) {
+			.strategy = drbd_handshake_strategy(pd, h), .repl = sp->old.repl,
+			/* Both have to come to the same result. */
+			.disk = min(st->s.dev[d].old.disk, sp->old.disk),
+		};
+		what = drbd_survivor_compare(&vc, 1, lost->in.dagtag.last - dagtag);
+	}
+	if (sp) {
+		sp->old.reconcile_owed = false;
+		sp->new.reconcile_owed = false;
+	}
+	if (what == DRBD_SURVIVOR_TARGET) {
+		pd->catches_up = true;
+		pd->conn->survivor.lost = lost->node_id;
+		pd->conn->survivor.dagtag = dagtag;
+	}
+	if (what == DRBD_SURVIVOR_SOURCE || what == DRBD_SURVIVOR_TARGET) {
+		sp->new.repl = what == DRBD_SURVIVOR_SOURCE ? DRBD_R_WF_BITMAP_S :
+							      DRBD_R_WF_BITMAP_T;
+		sp->new.reconcile_running = true;
+	}
+	drbd_change_end(&chg);
+	kfree(h);
+	if (what == DRBD_SURVIVOR_CLEAR)
+		drbd_volume_apply_handshake(pd, &clear);
+}
+
+/* Consistent disks that nobody has to be waited for any more. */
+static void confirm(struct drbd_resource *res)
+{
+	struct drbd_states *st = &res->st;
+	unsigned int d;
+
+	spin_lock_irq(&st->lock);
+	drbd_state_begin(&st->s);
+	for (d = 0; d < st->s.ndev; d++) {
+		if (st->s.dev[d].old.disk == DRBD_D_CONSISTENT && !drbd_state_hold_active(&st->s))
+			drbd_cluster_lost_peer(res);
+	}
+	spin_unlock_irq(&st->lock);
+}
+
+enum whereabouts { STILL_THERE, GOES, GONE };
+
+static enum whereabouts look_for(struct drbd_states *st, int node)
+{
+	enum whereabouts where = GONE;
+	int c;
+
+	spin_lock_irq(&st->lock);
+	c = drbd_states_conn(st, node);
+	if (c >= 0 && st->s.conn[c].old.cstate == DRBD_C_CONNECTED)
+		where = STILL_THERE;
+	else if (c >= 0 && (st->s.conn[c].old.lost_primary_notice ||
+			    (st->s.conn[c].old.cstate >= DRBD_C_TIMEOUT &&
+			     st->s.conn[c].old.cstate <= DRBD_C_TEAR_DOWN)))
+		where = GOES;
+	spin_unlock_irq(&st->lock);
+	return where;
+}
+
+/* Is a node that a peer has lost gone for this one as well? If only one of two survivors
+ * thought so, it would wait for the other one for ever; so make sure. What was written by
+ * the node is accounted for when all is cleaned up.
+ */
+static bool is_gone(struct drbd_connection *lost, struct drbd_connection *teller)
+{
+	struct drbd_states *st = &lost->res->st;
+
+	return drbd_ping_peer(lost) &&
+	       !wait_event_interruptible(st->wait, look_for(st, lost->node_id) != GOES ||
+					 look_for(st, teller->node_id) != STILL_THERE) &&
+	       look_for(st, lost->node_id) == GONE;
+}
+
+/* The peer has ignored what it was told while it still had the Primary, and would wait for it. */
+static void answer(struct drbd_connection *conn, struct drbd_connection *lost)
+{
+	u64 node = drbd_node_mask(lost->node_id);
+	bool first;
+
+	spin_lock_irq(&conn->res->st.lock);
+	first = !(conn->survivor.answered & node);
+	conn->survivor.answered |= node;
+	spin_unlock_irq(&conn->res->st.lock);
+	if (first)
+		notify(conn, lost, true);
+}
+
+static void hear_of_lost(struct drbd_connection *conn, struct drbd_connection *from, u64 dagtag)
+{
+	struct drbd_states *st = &conn->res->st;
+	u64 own = READ_ONCE(from->in.dagtag.last);
+	struct drbd_peer_device *pd;
+	unsigned long i;
+
+	spin_lock_irq(&st->lock);
+	xa_for_each(&conn->peer_devices, i, pd) {
+		pd->lost.received = true;
+		pd->lost.received_node = from->node_id;
+		pd->lost.offset_known = own;
+		pd->lost.offset = own - dagtag;
+	}
+	spin_unlock_irq(&st->lock);
+}
+
+/**
+ * drbd_got_peer_dagtag() - a peer has lost a Primary
+ * @conn: which peer
+ * @lost: node id of the Primary
+ * @dagtag: how far the peer received from it
+ *
+ * Context: the receiver.
+ *
+ * Return: 0, or a negative errno for the reason to drop the connection.
+ */
+int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag)
+{
+	struct drbd_connection *from;
+	struct drbd_peer_device *pd;
+	bool connecting;
+
+	if (!drbd_handshake_listens(conn, &connecting))
+		return 0;
+	from = drbd_connection_find(conn->res, lost);
+	if (!from || from == conn)
+		goto out;
+	if (connecting) {
+		hear_of_lost(conn, from, dagtag);
+	} else if (is_gone(from, conn)) {
+		answer(conn, from);
+		drbd_for_each_peer_device(conn, pd)
+			reconcile(pd, from, dagtag);
+		confirm(conn->res);
+	}
+out:
+	if (from)
+		drbd_connection_put(from);
+	return 0;
+}
+
+/**
+ * drbd_survivor_synced() - a resync as target is over
+ * @pd: from which peer, of which volume; locked
+ *
+ * If it was for the writes of a lost Primary, this node has them as far as the peer now. It must
+ * not go back to what a third survivor has.
+ */
+void drbd_survivor_synced(struct drbd_peer_device *pd)
+{
+	struct drbd_connection *conn = pd->conn, *lost;
+	struct drbd_states *st = &conn->res->st;
+	int c = drbd_states_conn(st, conn->survivor.lost);
+	struct drbd_peer_device *other;
+	unsigned long i;
+
+	if (!pd->catches_up)
+		return;
+	pd->catches_up = false;
+	xa_for_each(&conn->peer_devices, i, other) {
+		if (other->catches_up)
+			return;
+	}
+	lost = xa_load(&conn->res->connections, conn->survivor.lost);
+	if (lost && c >= 0 && st->s.conn[c].old.cstate != DRBD_C_CONNECTED)
+		WRITE_ONCE(lost->in.dagtag.last, conn->survivor.dagtag);
+}
