@@ -1,6 +1,6 @@
 """Disks that go and come while a Primary writes: each write that one of them misses is synced later."""
 
-from test_control_plane import bring_up, finish, long, skip_initial_sync
+from test_control_plane import bring_up, disks, finish, long, skip_initial_sync
 from test_data_plane import FAST, assert_identical, in_sync
 
 from drbdlab import MIB
@@ -93,3 +93,21 @@ def test_detach_while_frozen(cluster):
     resource.secondary(node)
     assert not resource.differences(lab.nodes)
     finish(lab, resource)
+
+
+def test_bitmap_of_another_disk_lacks_a_write(cluster):
+    """Two disks stay behind in one generation, only one with its last write: its bitmap does not do for the other."""
+    lab, resource = bring_up(cluster, 4, disk=FAST)
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
+    lab[0].sh(WRITE)
+    lab.cut(0, 3)
+    writer = lab[0].spawn(f"{WRITE} seek=2")
+    lab[2].wait_until("drbdsetup status r0 --statistics | grep -qw written:8")
+    lab[2].sh("drbdadm detach r0")
+    writer.check(300)
+    lab[0].sh(f"{WRITE} seek=1")
+    disks(resource, lab[3], "Outdated")
+    resource.secondary(lab[0])
+    in_sync(lab, resource, [lab[1], lab[3]])
+    assert not resource.differences([lab[1], lab[3]])
