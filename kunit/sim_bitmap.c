@@ -169,7 +169,7 @@ void sim_data_bitmap_todo(struct sim_node *n, int v, int peer,
 	case DRBD_BITMAP_KEEP:
 		break;
 	case DRBD_BITMAP_COPY:
-		drbd_bm_copy(&d->bm, slots[todo->from].bitmap_index, slot, sim_all_bits(d));
+		todo->merge |= drbd_node_mask(todo->from);
 		break;
 	case DRBD_BITMAP_COPY_FREE:
 		drbd_bm_copy(&d->bm, todo->from, slot, sim_all_bits(d));

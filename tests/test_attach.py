@@ -1,6 +1,6 @@
 """Disks that go and come while a Primary writes: each write that one of them misses is synced later."""
 
-from test_control_plane import bring_up, disks, finish, long, skip_initial_sync
+from test_control_plane import bring_up, disks, established, finish, long, skip_initial_sync
 from test_data_plane import FAST, assert_identical, in_sync
 
 from drbdlab import MIB
@@ -111,3 +111,18 @@ def test_bitmap_of_another_disk_lacks_a_write(cluster):
     resource.secondary(lab[0])
     in_sync(lab, resource, [lab[1], lab[3]])
     assert not resource.differences([lab[1], lab[3]])
+
+
+def test_source_is_lost_during_attach(cluster):
+    """A Primary went on without its disk. The peer that would bring that up to date goes: it must not be read from."""
+    lab, resource = bring_up(cluster, 2, disk=FAST, options={"on-no-data-accessible": "suspend-io"})
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
+    lab[0].sh(f"drbdadm detach r0 && {WRITE}")
+    lab.cut(0, 1)
+    assert lab[0].run("drbdadm attach r0", timeout=300).rc, "old data is in use"
+    disks(resource, lab[0], "Diskless")
+    lab.heal(0, 1)
+    established(resource, lab.nodes)
+    lab[0].sh("drbdadm attach r0")
+    end_identical(lab, resource)

@@ -110,7 +110,13 @@ static enum drbd_disk negotiated_disk(const struct place *at)
 		return DRBD_D_DETACHING;
 	if (target)
 		return DRBD_D_INCONSISTENT;
-	return up_to_date ? DRBD_D_UP_TO_DATE : drbd_state_disk_from_md(at->s, at->d);
+	if (up_to_date)
+		return DRBD_D_UP_TO_DATE;
+	/* The peer is gone that it was to get from what applications have written since. */
+	if (at->s->new.role == DRBD_ROLE_PRIMARY && at->dev->exposed_uuid &&
+	    !drbd_uuid_equal(at->dev->current_uuid, at->dev->exposed_uuid))
+		return DRBD_D_DETACHING;
+	return drbd_state_disk_from_md(at->s, at->d);
 }
 
 /* A source that is not complete itself exchanges bitmaps as any other, and pauses then,
@@ -123,7 +129,9 @@ static void take_negotiated_repl(struct drbd_state_pd *pd)
 		pd->new.repl = DRBD_R_ESTABLISHED;
 }
 
-/* SZ4: an attach while connected ends when all peers have compared UUIDs. */
+/* SZ4: an attach while connected ends when all peers have compared UUIDs. Unlike in SZ29, the
+ * loss of one does not end it: the others may have newer data.
+ */
 static void finish_negotiation(const struct place *at)
 {
 	enum drbd_disk disk;
@@ -610,20 +618,6 @@ static void enforce_quorum(const struct place *at)
 						&restore);
 }
 
-/* SZ29 */
-static void end_negotiation(const struct place *at)
-{
-	unsigned int c;
-
-	if (at->dev->new.disk != DRBD_D_NEGOTIATING)
-		return;
-	for (c = 0; c < at->s->nconn; c++) {
-		if (at->s->conn[c].old.cstate == DRBD_C_CONNECTED &&
-		    at->s->conn[c].new.cstate < DRBD_C_CONNECTED)
-			at->dev->new.disk = drbd_state_disk_from_md(at->s, at->d);
-	}
-}
-
 /* SZ30: another survivor may have got more of the last writes. */
 static void doubt_after_lost_primary(const struct place *at)
 {
@@ -723,7 +717,6 @@ static void fail_after_demote(struct drbd_state *s, unsigned int flags)
 void drbd_state_sanitize_io(struct drbd_state *s, unsigned int flags)
 {
 	apply_to_devs(s, flags, enforce_quorum);
-	apply_to_devs(s, flags, end_negotiation);
 	apply_to_devs(s, flags, doubt_after_lost_primary);
 	freeze_without_data(s);
 	/* SZ32 */

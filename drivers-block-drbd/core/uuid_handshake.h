@@ -48,7 +48,8 @@ enum drbd_demotion {
 /**
  * enum drbd_bitmap_op - what to do with a bitmap before a resync
  * @DRBD_BITMAP_KEEP: nothing
- * @DRBD_BITMAP_COPY: copy it from the one of a node
+ * @DRBD_BITMAP_COPY: add the one of a node to it; its own bits stay, since the peer may
+ *	lack the last writes of that node's generation
  * @DRBD_BITMAP_COPY_FREE: copy it from one that belongs to no node
  * @DRBD_BITMAP_CLEAR: clear it
  * @DRBD_BITMAP_SET: set all of it, the intent on stable storage first

@@ -159,6 +159,20 @@ void drbd_backing_abort(struct drbd_backing *backing)
 	wake_up_all(&backing->wait);
 }
 
+static int flush(struct drbd_backing *backing, struct block_device *bdev)
+{
+	struct drbd_disk_io *io = &backing->flush;
+	int err = -EIO;
+
+	mutex_lock(&backing->flush_io);
+	if (!READ_ONCE(backing->aborted)) {
+		bio_init(&io->bio, bdev, NULL, 0, REQ_OP_WRITE | REQ_PREFLUSH);
+		err = run_io(backing, io);
+	}
+	mutex_unlock(&backing->flush_io);
+	return err;
+}
+
 /**
  * drbd_data_flush() - make durable what was written to the disk
  * @backing: the disk
@@ -169,17 +183,7 @@ void drbd_backing_abort(struct drbd_backing *backing)
  */
 int drbd_data_flush(struct drbd_backing *backing)
 {
-	struct drbd_disk_io *io = &backing->flush;
-	int err = -EIO;
-
-	mutex_lock(&backing->flush_io);
-	if (!READ_ONCE(backing->aborted)) {
-		bio_init(&io->bio, drbd_data_bdev(backing), NULL, 0,
-			 REQ_OP_WRITE | REQ_PREFLUSH);
-		err = run_io(backing, io);
-	}
-	mutex_unlock(&backing->flush_io);
-	return err;
+	return flush(backing, drbd_data_bdev(backing));
 }
 
 /* ---- life ---- */
@@ -314,6 +318,19 @@ int drbd_md_read(struct drbd_backing *backing, u64 sector)
 	if (drbd_fault(backing->minor, DRBD_FAULT_MD_READ))
 		return -EIO;
 	return block_io(backing, sector, REQ_OP_READ | REQ_META | REQ_PRIO);
+}
+
+/**
+ * drbd_md_flush() - make durable what was written of the bitmap
+ * @backing: the disk
+ *
+ * Context: may sleep.
+ *
+ * Return: 0, or a negative errno.
+ */
+int drbd_md_flush(struct drbd_backing *backing)
+{
+	return backing->no_flush ? 0 : flush(backing, drbd_meta_bdev(backing));
 }
 
 /**

@@ -109,6 +109,7 @@ void drbd_backing_abort(struct drbd_backing *backing);
 int drbd_data_flush(struct drbd_backing *backing);
 
 int drbd_md_read(struct drbd_backing *backing, u64 sector);
+int drbd_md_flush(struct drbd_backing *backing);
 int drbd_md_write(struct drbd_backing *backing, u64 sector);
 int drbd_bm_load(struct drbd_backing *backing, struct drbd_bitmap *bm);
 int drbd_bm_write_held(struct drbd_backing *backing, struct drbd_bitmap *bm, spinlock_t *lock,

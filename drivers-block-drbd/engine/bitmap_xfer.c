@@ -29,9 +29,10 @@
  */
 bool drbd_bitmap_write(struct drbd_device *dev)
 {
-	u32 set = READ_ONCE(dev->bits_set);
+	u32 set = atomic_read_acquire(&dev->bits_set);
 
-	if (drbd_bm_write(dev->backing, &dev->bm, &dev->bm_lock, DRBD_BM_WRITE_CHANGED)) {
+	if (drbd_bm_write(dev->backing, &dev->bm, &dev->bm_lock, DRBD_BM_WRITE_CHANGED) ||
+	    (set != READ_ONCE(dev->bits_saved) && drbd_md_flush(dev->backing))) {
 		drbd_volume_disk_error(dev);
 		return false;
 	}
@@ -229,7 +230,6 @@ static int merge(struct drbd_peer_device *pd, struct drbd_packet *p, int slot)
 static bool may_take(struct drbd_peer_device *pd)
 {
 	struct drbd_resource *res = pd->dev->res;
-	enum drbd_repl repl = DRBD_R_OFF;
 	struct drbd_state_pd *sp;
 	bool ready = true;
 	int d;
@@ -238,10 +238,7 @@ static bool may_take(struct drbd_peer_device *pd)
 	sp = drbd_states_pd(&res->st, pd->conn->node_id, pd->dev->volume);
 	d = drbd_states_dev(&res->st, pd->dev->volume);
 	if (sp && pd->conn->out.up) {
-		repl = sp->old.repl;
-		ready = res->st.s.dev[d].old.disk != DRBD_D_NEGOTIATING &&
-			(repl == DRBD_R_WF_BITMAP_S || repl == DRBD_R_WF_BITMAP_T ||
-			 res->cluster.tp.state == DRBD_TWOPC_IDLE);
+		ready = res->st.s.dev[d].old.disk != DRBD_D_NEGOTIATING;
 		ready |= res->st.s.conn[drbd_states_conn(&res->st, pd->conn->node_id)].old.cstate <
 			 DRBD_C_CONNECTING;
 	}
@@ -302,10 +299,13 @@ static void got_all(struct drbd_peer_device *pd)
  */
 int drbd_bitmap_got(struct drbd_peer_device *pd, struct drbd_packet *p)
 {
+	struct drbd_cluster *cl = &pd->dev->res->cluster;
 	struct drbd_device *dev = pd->dev;
 	int rv = 0, slot;
 
-	if (wait_event_interruptible(dev->res->st.wait, may_take(pd)))
+	/* An own commit has to take effect. That of a peer may be behind this in the stream. */
+	if (wait_event_interruptible(cl->wait, READ_ONCE(cl->tp.state) != DRBD_TWOPC_APPLYING) ||
+	    wait_event_interruptible(dev->res->st.wait, may_take(pd)))
 		return -EINTR;
 	if (!drbd_volume_get_disk(dev))
 		return 0;

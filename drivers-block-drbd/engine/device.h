@@ -84,7 +84,7 @@
  * @bm_sending: slots that are being sent to a peer, no bits are cleared in them; under
  *	@bm_lock
  * @bits_set: counts how often bits were set towards one peer
- * @bits_saved: what @bits_set was when all of the bitmap was written
+ * @bits_saved: what @bits_set was when all of the bitmap was on stable storage
  * @synced_sectors: that resyncs and verifies read and wrote
  * @busy_at: what others had read and written when they were busy last; under the state lock
  * @resync_stable: a resync as target ended stable, and no data of an unstable source was
@@ -151,7 +151,7 @@ struct drbd_device {
 	struct rw_semaphore bm_size;
 	struct mutex resizing; /* changes of the size */
 	u32 bm_sending;
-	u32 bits_set;
+	atomic_t bits_set;
 	u32 bits_saved;
 	atomic64_t synced_sectors;
 	s64 busy_at;

@@ -625,10 +625,48 @@ void drbd_bits_peer(struct drbd_device *dev, int node, u64 sector, u32 bytes, bo
 {
 	int slot = READ_ONCE(dev->uuids.slots[node].bitmap_index);
 
-	if (set)
-		WRITE_ONCE(dev->bits_set, dev->bits_set + 1);
 	if (slot >= 0)
 		drbd_bits_change(dev, set ? BIT(slot) : 0, set ? 0 : BIT(slot), sector, bytes);
+	/* Who has read the new count writes the new bits: see drbd_bitmap_write(). */
+	if (set)
+		atomic_inc_return_release(&dev->bits_set);
+}
+
+/**
+ * drbd_bits_unsaved() - has what a resync writes to be durable before it is acknowledged?
+ * @dev: the device
+ *
+ * The source forgets that a block is out of sync when it is acknowledged. Should the cache
+ * of the disk be lost, the bitmap there has to know, or the data be safe.
+ *
+ * Context: any.
+ *
+ * Return: true if bits were set that are not on stable storage.
+ */
+bool drbd_bits_unsaved(struct drbd_device *dev)
+{
+	return READ_ONCE(dev->disk_conf.disk_flushes) &&
+	       atomic_read(&dev->bits_set) != READ_ONCE(dev->bits_saved);
+}
+
+/**
+ * drbd_bits_spared() - a write sets no bits towards some nodes, since they have got it
+ * @dev: the device, locked
+ * @nodes: mask of them
+ *
+ * Others of the generation in their slots may lack it: their bitmaps do not do for these.
+ *
+ * Context: any.
+ */
+void drbd_bits_spared(struct drbd_device *dev, u64 nodes)
+{
+	unsigned long mask = nodes;
+	int node;
+
+	for_each_set_bit(node, &mask, DRBD_NODES) {
+		if (dev->uuids.slots[node].uuid)
+			dev->partial[node] = dev->uuids.slots[node].uuid;
+	}
 }
 
 /**

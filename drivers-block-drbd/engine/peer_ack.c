@@ -57,7 +57,10 @@ static bool next_held(struct drbd_resource *res, u64 *dagtag, u64 *nodes, u64 *s
 	bool found = false;
 
 	spin_lock_irq(&res->st.lock);
-	if (drbd_flush_waits(&res->flush_rounds, res->covered)) {
+	if (res->peer_ack.pending || !list_empty(&res->peer_acks)) {
+		/* It would count for older writes as well: theirs go first, in another run. */
+		drbd_peer_ack_held(res);
+	} else if (drbd_flush_waits(&res->flush_rounds, res->covered)) {
 		list_for_each_entry(req, &res->writes, writes) {
 			if (drbd_dagtag_newer_or_equal(res->covered, req->dagtag))
 				continue;

@@ -506,6 +506,7 @@ static void settle(struct drbd_peer_req *req, bool acked, u64 nodes, struct targ
 	else
 		drbd_peer_ack_lost_plan(&write, targets->nodes, slot_node, DRBD_NODES, &plan);
 	drbd_bits_change(dev, plan.set, plan.clear, req->sector, req->bytes);
+	drbd_bits_spared(dev, nodes & ~drbd_node_mask(write.sender));
 	for (node = 0; plan.tell && node < DRBD_NODES; node++) {
 		if (plan.tell & drbd_node_mask(node))
 			tell(req, node);

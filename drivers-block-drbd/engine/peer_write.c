@@ -619,7 +619,9 @@ static int got_out_of_sync(struct drbd_peer_device *pd, const struct drbd_packet
 	    !drbd_incoming_wait(conn, &conn->in.unsent))
 		return -ECONNRESET;
 	drbd_rs_overwritten(pd, w->sector, w->blksize);
+	spin_lock_irq(&conn->res->st.lock);
 	drbd_bits_peer(pd->dev, conn->node_id, w->sector, w->blksize, true);
+	spin_unlock_irq(&conn->res->st.lock);
 	return 0;
 }
 

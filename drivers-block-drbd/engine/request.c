@@ -271,17 +271,6 @@ static u32 announce_out_of_sync(struct drbd_req *req, u32 newly)
 	return fx;
 }
 
-/* Nodes that got it, while others are missing blocks of the same generation. */
-static void note_sent(struct drbd_req *req)
-{
-	struct drbd_device *dev = req->dev;
-	int i;
-
-	for (i = 0; i < DRBD_NODES; i++)
-		if (req->r.leg[i] & DRBD_LEG_OK && dev->uuids.slots[i].uuid)
-			dev->partial[i] = dev->uuids.slots[i].uuid;
-}
-
 static u32 settle(struct drbd_req *req, bool *al_wanted, struct req_steps *steps)
 {
 	struct drbd_device *dev = req->dev;
@@ -299,7 +288,7 @@ static u32 settle(struct drbd_req *req, bool *al_wanted, struct req_steps *steps
 			newly = drbd_bits_change(dev, plan.set, plan.clear, req->sector,
 						 req->r.size);
 		if (!list_empty(&req->log)) {
-			note_sent(req);
+			drbd_bits_spared(dev, drbd_request_ok_nodes(&req->r, dev->res->node_id));
 			fx |= announce_out_of_sync(req, newly);
 		}
 	}

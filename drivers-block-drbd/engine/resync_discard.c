@@ -62,6 +62,8 @@ static void run(struct drbd_rs *first)
 		bytes += rs->bytes;
 	if (drbd_volume_get_disk(dev)) {
 		ok = !discard(dev, sector, bytes);
+		if (ok && drbd_bits_unsaved(dev))
+			ok = !drbd_data_flush(dev->backing);
 		atomic64_add(bytes >> SECTOR_SHIFT, &dev->synced_sectors);
 		drbd_volume_put_disk(dev);
 	}

@@ -206,16 +206,11 @@ static void write_done(struct bio *bio)
 	drbd_volume_put_disk(dev);
 }
 
-/* The source forgets that the block is out of sync when it is acknowledged. Should the
- * cache of the disk be lost, the bitmap there has to know, or the data be safe.
- */
 static void submit_write(struct drbd_rs *rs)
 {
-	struct drbd_device *dev = rs->pd->dev;
 	blk_opf_t opf = REQ_OP_WRITE;
 
-	if (READ_ONCE(dev->disk_conf.disk_flushes) &&
-	    READ_ONCE(dev->bits_set) != READ_ONCE(dev->bits_saved))
+	if (drbd_bits_unsaved(rs->pd->dev))
 		opf |= REQ_FUA;
 	if (!drbd_rs_submit(rs, opf, write_done))
 		written(rs, false);

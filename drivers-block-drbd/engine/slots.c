@@ -150,9 +150,8 @@ int drbd_volume_clear_bitmap(struct drbd_device *dev)
 /* The slot of a node is what another one misses as well, unless that node got some of it in
  * the meantime: then the bits are gone that the other one needs.
  */
-static void copy_bitmap(struct drbd_device *dev, struct drbd_bitmap_todo *todo, int to)
+static void check_copy(struct drbd_device *dev, struct drbd_bitmap_todo *todo, int to)
 {
-	drbd_slot_copy(dev, dev->uuids.slots[todo->from].bitmap_index, to);
 	spin_lock_irq(&dev->res->st.lock);
 	drbd_bitmap_todo_check(todo, &dev->uuids, drbd_volume_partial(dev));
 	spin_unlock_irq(&dev->res->st.lock);
@@ -186,7 +185,8 @@ void drbd_volume_move_bitmaps(struct drbd_device *dev, const struct drbd_uuid_mo
 			.from_uuid = to->uuid,
 		};
 
-		copy_bitmap(dev, &todo, to->bitmap_index);
+		drbd_slot_copy(dev, slots[todo.from].bitmap_index, to->bitmap_index);
+		check_copy(dev, &todo, to->bitmap_index);
 	}
 	drbd_bitmap_write(dev);
 	drbd_volume_put_disk(dev);
@@ -216,7 +216,8 @@ void drbd_volume_apply_handshake(struct drbd_peer_device *pd,
 	case DRBD_BITMAP_KEEP:
 		break;
 	case DRBD_BITMAP_COPY:
-		copy_bitmap(dev, &todo, slot);
+		drbd_slot_merge(dev, dev->uuids.slots[todo.from].bitmap_index, slot);
+		check_copy(dev, &todo, slot);
 		break;
 	case DRBD_BITMAP_COPY_FREE:
 		drbd_slot_copy(dev, todo.from, slot);
