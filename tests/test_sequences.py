@@ -81,6 +81,8 @@ DETACHED = (
     Known(r"HAS_UNALLOC", "the recorded nodes had had more generations"),
 )
 SURVIVED = (
+    Known(r"not recorded: P_(CURRENT_UUID|PEER_DAGTAG) ",
+          "told once more, as the other one may have ignored it (test_primary_is_lost_by_one_after_the_other)"),
     Known(r"(dirty_bits|encoding|set|count|runs|code_bytes|sectors) is ",
           "which writes of the lost Primary each survivor has got"),
     Known(r"(missing|not recorded): P_(UUIDS110|STATE (?!.*WFBitMap))|(disk|pdsk|conn|uuid_flags) is ",
