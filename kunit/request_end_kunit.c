@@ -143,6 +143,70 @@ static void request_eio_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, verdict.error, -EIO);
 }
 
+/* A write that the own disk has, and that is on its way to a peer. */
+static void write_to_both(struct drbd_request *req)
+{
+	drbd_request_init(req, WR, 4096);
+	drbd_request_log(req, false, false);
+	ev(req, N1, EV(NET_WRITE_C));
+	ev(req, N1, EV(READY));
+	ev(req, N1, EV(SENT_OK));
+	local(req, EV(LOCAL_SUBMIT));
+	local(req, EV(LOCAL_OK));
+	local(req, EV(SUBMITTED));
+}
+
+/* What only disks have that are going to be synced, is not written. */
+static void request_stale_test(struct kunit *test)
+{
+	static const struct {
+		bool stale_here;
+		u64 good;
+		enum drbd_request_event answer;
+		enum drbd_request_outcome outcome;
+	} rows[] = {
+		{ false, 0, EV(CONN_LOST), DRBD_REQ_SUCCESS },
+		{ true, BIT(N1), EV(WRITE_ACK), DRBD_REQ_SUCCESS },
+		{ true, 0, EV(WRITE_ACK), DRBD_REQ_RESTART },
+		{ true, 0, EV(NEG_ACK), DRBD_REQ_RESTART },
+		/* The peer is back by now, or another one has come. */
+		{ true, BIT(N1), EV(CONN_LOST), DRBD_REQ_RESTART },
+		{ true, BIT(N1) | BIT(N2), EV(WRITE_ACK), DRBD_REQ_RESTART },
+		/* Another try would end the same. */
+		{ true, BIT(N1), EV(NEG_ACK), DRBD_REQ_ERROR },
+	};
+	struct drbd_request req;
+	int i;
+
+	for (i = 0; i < ARRAY_SIZE(rows); i++) {
+		struct drbd_request_verdict verdict = {
+			.stale_here = rows[i].stale_here, .stale = ~rows[i].good,
+		};
+
+		write_to_both(&req);
+		KUNIT_ASSERT_TRUE(test, ev(&req, N1, rows[i].answer) & FX(COMPLETE));
+		drbd_request_complete(&req, &verdict);
+		KUNIT_EXPECT_EQ_MSG(test, verdict.outcome, rows[i].outcome, "row %d", i);
+	}
+}
+
+static void request_durable_test(struct kunit *test)
+{
+	struct drbd_request req;
+
+	write_to_both(&req);
+	ev(&req, N1, EV(WRITE_ACK));
+	KUNIT_EXPECT_FALSE(test, drbd_request_durable(&req, 0));
+	KUNIT_EXPECT_TRUE(test, drbd_request_durable(&req, BIT(N1)));
+	ev(&req, N1, EV(BARRIER_ACK));
+	KUNIT_EXPECT_TRUE(test, drbd_request_durable(&req, 0));
+
+	/* It may be sent again. */
+	write_to_both(&req);
+	ev(&req, N1, EV(CONN_LOST_SUSPENDED));
+	KUNIT_EXPECT_FALSE(test, drbd_request_durable(&req, BIT(N1)));
+}
+
 enum { WAIT, OK, EIO_ERROR };
 
 /**
@@ -538,6 +602,8 @@ static void request_read_here_test(struct kunit *test)
 static struct kunit_case request_end_cases[] = {
 	KUNIT_CASE_PARAM(request_outcome_test, outcome_gen_params),
 	KUNIT_CASE(request_eio_test),
+	KUNIT_CASE(request_stale_test),
+	KUNIT_CASE(request_durable_test),
 	KUNIT_CASE(request_read_here_test),
 	KUNIT_CASE_PARAM(request_legs_test, legs_gen_params),
 	KUNIT_CASE_PARAM(request_bitmap_test, bitmap_gen_params),

@@ -203,9 +203,9 @@ static void failures_peer_ack_test(struct kunit *test)
 	drbd_peer_ack_plan(&write, BIT(P) | BIT(S2), 0, slots_s2, 2, &plan);
 	KUNIT_EXPECT_EQ(test, plan.set, 2);
 	KUNIT_EXPECT_EQ(test, plan.clear, 0);
-	/* P failed: its slot is not touched */
+	/* P failed: it lacks the write like any other node */
 	drbd_peer_ack_plan(&write, BIT(S1) | BIT(S2), 0, slots_s1, 2, &plan);
-	KUNIT_EXPECT_EQ(test, plan.set, 0);
+	KUNIT_EXPECT_EQ(test, plan.set, 1);
 	KUNIT_EXPECT_EQ(test, plan.clear, 2);
 }
 

@@ -125,7 +125,7 @@ static const struct over_row overs[] = {
 	  { R(ESTABLISHED), D(UP_TO_DATE), D(UP_TO_DATE), DRBD_FINISH_CLEAR_SLOT } },
 	{ "source, failures",
 	  { false, R(PAUSED_SYNC_S), D(OUTDATED), D(UP_TO_DATE), 1, true, false, true, 101 },
-	  { R(ESTABLISHED), D(UP_TO_DATE), D(INCONSISTENT), 0 } },
+	  { R(ESTABLISHED), D(OUTDATED), D(INCONSISTENT), 0 } },
 	{ "verify",
 	  { true, R(VERIFY_T), D(UP_TO_DATE), D(OUTDATED), 0, true, true, true, 122 },
 	  { R(ESTABLISHED), D(UP_TO_DATE), D(OUTDATED), 0 } },

@@ -40,6 +40,8 @@ static void start_step_test(struct kunit *test)
 		{ { false, R(ESTABLISHED), true, false, true }, DRBD_START_IGNORE },
 		{ { false, R(ESTABLISHED), true, false, false }, DRBD_START_GO },
 		{ { false, R(WF_BITMAP_S), true, false, true }, DRBD_START_GO },
+		/* a disk is gone meanwhile */
+		{ { true, R(ESTABLISHED), true, true, false, true }, DRBD_START_IGNORE },
 	};
 	int i;
 
@@ -60,6 +62,7 @@ static void start_joins_test(struct kunit *test)
 		{ R(ESTABLISHED), DRBD_ROLE_SECONDARY, D(INCONSISTENT), true },
 		{ R(ESTABLISHED), DRBD_ROLE_SECONDARY, D(FAILED), false },
 		{ R(ESTABLISHED), DRBD_ROLE_PRIMARY, D(UP_TO_DATE), false },
+		{ R(ESTABLISHED), DRBD_ROLE_PRIMARY, D(INCONSISTENT), true },
 		{ R(WF_BITMAP_T), DRBD_ROLE_SECONDARY, D(OUTDATED), false },
 		{ R(WF_BITMAP_S), DRBD_ROLE_SECONDARY, D(UP_TO_DATE), false },
 		{ R(SYNC_TARGET), DRBD_ROLE_SECONDARY, D(INCONSISTENT), false },
@@ -70,6 +73,36 @@ static void start_joins_test(struct kunit *test)
 		KUNIT_EXPECT_EQ_MSG(test, drbd_resync_joins(rows[i].repl, rows[i].role,
 							    rows[i].disk), rows[i].joins,
 				    "row %d", i);
+}
+
+static void start_refuses_test(struct kunit *test)
+{
+	const enum drbd_node_role primary = DRBD_ROLE_PRIMARY, secondary = DRBD_ROLE_SECONDARY;
+
+	KUNIT_EXPECT_TRUE(test, drbd_resync_refuses(R(ESTABLISHED), primary, D(UP_TO_DATE)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_refuses(R(ESTABLISHED), primary, D(OUTDATED)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_refuses(R(WF_BITMAP_S), primary, D(UP_TO_DATE)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_refuses(R(ESTABLISHED), secondary, D(UP_TO_DATE)));
+}
+
+static void start_follows_test(struct kunit *test)
+{
+	KUNIT_EXPECT_TRUE(test, drbd_resync_follows(R(SYNC_SOURCE), R(WF_BITMAP_S)));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_follows(R(SYNC_TARGET), R(WF_BITMAP_T)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_follows(R(SYNC_SOURCE), R(OFF)));
+	/* Reminders that come late */
+	KUNIT_EXPECT_FALSE(test, drbd_resync_follows(R(WF_BITMAP_S), R(WF_BITMAP_S)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_follows(R(WF_BITMAP_T), R(WF_BITMAP_T)));
+	/* That of a peer which gives way */
+	KUNIT_EXPECT_FALSE(test, drbd_resync_follows(R(WF_BITMAP_T), R(WF_BITMAP_S)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_follows(R(PAUSED_SYNC_T), R(WF_BITMAP_S)));
+}
+
+static void start_crossed_test(struct kunit *test)
+{
+	KUNIT_EXPECT_TRUE(test, drbd_resync_crossed(R(SYNC_SOURCE), R(PAUSED_SYNC_S)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_crossed(R(SYNC_SOURCE), R(PAUSED_SYNC_T)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_crossed(R(WF_BITMAP_S), R(SYNC_SOURCE)));
 }
 
 /* Who fetches something has to hear of it, whoever the full resync was ordered with. */
@@ -169,6 +202,9 @@ static void start_stable_test(struct kunit *test)
 static struct kunit_case start_cases[] = {
 	KUNIT_CASE(start_step_test),
 	KUNIT_CASE(start_joins_test),
+	KUNIT_CASE(start_refuses_test),
+	KUNIT_CASE(start_follows_test),
+	KUNIT_CASE(start_crossed_test),
 	KUNIT_CASE(serves_test),
 	KUNIT_CASE(start_helper_test),
 	KUNIT_CASE_PARAM(start_first_test, first_gen_params),

@@ -570,6 +570,7 @@ bool sim_uuid_held(struct sim_node *n, int v); /* a handshake runs: UUIDs must n
 void sim_md_dirty(struct sim_node *n, int v);
 void sim_md_sync(struct sim_node *n, int v);
 void sim_send_uuids(struct sim_node *n, int peer, int v, u64 flags);
+void sim_tell_uuids(struct sim_node *n, int peer, int v, bool got_stable);
 void sim_send_state(struct sim_node *n, int peer, int v);
 void sim_disk_error(struct sim_node *n, int v, bool write);	/* local I/O failed */
 void sim_conn_lose(struct sim_node *n, int peer, enum drbd_cstate why); /* HARD */

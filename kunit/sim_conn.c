@@ -7,6 +7,7 @@
 
 #include "../core/names.h"
 #include "../core/resync_finish.h"
+#include "../core/resync_start.h"
 #include "../core/state_predicates.h"
 #include "../core/uuid_override.h"
 #include "../core/uuid_source.h"
@@ -239,7 +240,7 @@ void sim_handshake_state(struct sim_node *n, int from, int v, const struct drbd_
 	p->hs_result.repl = DRBD_R_ESTABLISHED;
 	if (n->dev[v].old.disk >= DRBD_D_NEGOTIATING && st->disk >= DRBD_D_NEGOTIATING)
 		compare_disks(n, from, v, false, &p->hs_result);
-	else if (n->dev[v].old.disk == DRBD_D_DISKLESS && st->disk == DRBD_D_UP_TO_DATE)
+	else if (drbd_diskless_compares(n->s.old.role, n->dev[v].old.disk, st->disk))
 		compare_exposed(n, from, v);
 	else if (n->dev[v].old.disk == DRBD_D_DISKLESS)
 		p->hs_disk = exposed_disk(n, from, v, st->disk);
@@ -285,8 +286,10 @@ void sim_conn_modify(struct sim_node *n, int peer, bool apply)
 		pd->new.replication = true;
 		pd->new.peer_replication = true;
 		pd->new.repl = p->hs_result.repl;
-		if (n->dev[v].old.disk == DRBD_D_NEGOTIATING)
+		if (n->dev[v].old.disk == DRBD_D_NEGOTIATING) {
 			pd->new.repl = DRBD_R_ESTABLISHED;
+			pd->new.neg = p->hs_result.repl;
+		}
 		pd->new.disk = p->hs_disk;
 		pd->new.resync_susp_peer = p->hs_resync_susp_peer;
 		if (p->hs_outdate && n->dev[v].new.disk > DRBD_D_OUTDATED)
@@ -619,6 +622,8 @@ static void take_state(struct sim_node *n, int from, int v, const struct drbd_wi
 	pd->new.resync_susp_peer = st->aftr_isp || st->user_isp;
 	if (pd->old.repl < DRBD_R_ESTABLISHED && repl >= DRBD_R_ESTABLISHED)
 		flags = DRBD_CHG_HARD | (flags & DRBD_CHG_FORCE_RECALC);
+	if (disk < pd->old.disk)
+		flags |= DRBD_CHG_HARD;
 	rv = sim_change_end(n, flags);
 	if (rv < DRBD_SS_SUCCESS) {
 		sim_trace(n->sim, "node %d: state of %d is refused: %d", n->id, from, rv);
@@ -665,6 +670,10 @@ void sim_got_state(struct sim_node *n, int from, struct sim_msg *msg)
 	pd = sim_pd(n, v, from);
 	if (st.disk > DRBD_D_DISKLESS && !pd->bitmap) {
 		sim_conn_lose(n, from, DRBD_C_DISCONNECTING);
+		return;
+	}
+	if (drbd_resync_crossed(pd->old.repl, st.conn)) {
+		sim_conn_lose(n, from, DRBD_C_NETWORK_FAILURE);
 		return;
 	}
 	before = p->last_conn;

@@ -512,6 +512,7 @@ void sim_data_conn_up(struct sim_node *n, int peer)
 	p->in_flight = 0;
 	p->seq = 0;
 	drbd_flush_came(&n->data->rounds, peer);
+	sim_flush_acks(n, peer);
 }
 
 static void stop(struct sim_node *n, int peer)

@@ -320,6 +320,7 @@ struct sim_sync {
  * @sender: epochs of the sender
  * @mix: out-of-sync entries
  * @sent: dagtags
+ * @flush_ack: sequence that is still to be answered, by Primary; 0 for none
  * @want_dagtag: P_DAGTAG goes first
  * @seq: sequence number of packets
  * @in_flight: sectors
@@ -342,6 +343,7 @@ struct sim_dpeer {
 	struct drbd_epoch_sender sender;
 	struct drbd_epoch_mix mix;
 	struct drbd_dagtag_sent sent;
+	u64 flush_ack[SIM_NODES];
 	bool want_dagtag;
 	u32 seq;
 	u32 in_flight;
@@ -563,6 +565,7 @@ void sim_senders_run(struct sim_node *n);
 void sim_senders_cancel(struct sim_node *n, int peer);
 void sim_log_walk(struct sim_node *n, enum drbd_request_event event, int node);
 bool sim_write_deliver(struct sim_node *n, int from, struct sim_msg *msg);
+void sim_flush_acks(struct sim_node *n, int target);
 void sim_flush_answer(struct sim_node *n);
 void sim_mark_in_flight(struct sim_node *n, int peer);
 void sim_confirm_check(struct sim_node *n);

@@ -3,6 +3,7 @@
  * Data side of a simulated node: writes that peers sent
  */
 
+#include "../core/state_predicates.h"
 #include "sim_data.h"
 
 static struct sim_preq *preq_alloc(struct sim_data *d)
@@ -437,6 +438,9 @@ static void apply_plan(struct sim_node *n, struct sim_preq *p, bool lost, u64 no
 			d->partial[peer] = n->vol[0].ids.slots[peer].uuid;
 		if (plan.tell & drbd_node_mask(peer) && !d->peer[peer].down)
 			sim_send_out_of_sync(n, peer, p->iv.block);
+		if (!lost && drbd_state_compared(&n->s, 0) & ~nodes & drbd_node_mask(peer) &&
+		    !n->peer[peer].settled)
+			sim_tell_uuids(n, peer, 0, true);
 	}
 }
 

@@ -243,7 +243,7 @@ static void finish(struct sim_node *n, int peer)
 		judge_peers(n);
 	if (over.target)
 		sim_survivor_synced(n, peer);
-	rv = sim_change_end(n, DRBD_CHG_LOCAL_ONLY);
+	rv = sim_change_end(n, DRBD_CHG_LOCAL_ONLY | (over.target ? 0 : DRBD_CHG_HARD));
 	if (rv < DRBD_SS_SUCCESS)
 		sim_fail(n->sim, "node %d: end of the resync with %d refused: %d", n->id, peer, rv);
 	if (over.target && !over.failed && over.stable)
@@ -340,6 +340,7 @@ void sim_resync_stage(struct sim_node *n, const struct drbd_effect *e)
 	case DRBD_DO_CLEAR_SYNC_MARKS:
 		s->remember = false;
 		s->rx_open = false;
+		s->start_side = 0;
 		break;
 	case DRBD_DO_RESYNC_INIT:
 		s->scan.cursor = 0;
@@ -385,8 +386,7 @@ static void send_flush_requests(struct sim_node *n)
 	for (peer = -1; sim_next_peer(n, &peer);) {
 		struct sim_msg *msg;
 
-		if (!sim_connected(n, peer) || d->peer[peer].down ||
-		    sim_conn(n, peer)->new.peer_role != DRBD_ROLE_PRIMARY)
+		if (!sim_connected(n, peer) || d->peer[peer].down || !d->flush.pending[peer])
 			continue;
 		msg = sim_msg(n, DRBD_P_FLUSH_REQUESTS, DRBD_NO_VOLUME);
 		msg->body.flush.flush_sequence = d->flush.sequence;
@@ -438,17 +438,41 @@ void sim_resync_effect(struct sim_node *n, const struct drbd_effect *e)
 	d->again = true;
 }
 
+/**
+ * sim_flush_acks() - answer what Primaries have forwarded
+ * @n: the node
+ * @target: for whom
+ */
+void sim_flush_acks(struct sim_node *n, int target)
+{
+	u64 *due = n->data->peer[target].flush_ack;
+	struct sim_msg *out;
+	int from;
+
+	for (from = 0; from < SIM_NODES; from++) {
+		if (!due[from])
+			continue;
+		out = sim_msg(n, DRBD_P_FLUSH_REQUESTS_ACK, DRBD_NO_VOLUME);
+		out->body.flush.flush_sequence = due[from];
+		out->body.flush.node_id = from;
+		due[from] = 0;
+		sim_send(n, target, SIM_DATA, out);
+	}
+}
+
 static void forward_flush(struct sim_node *n, int from, const struct sim_msg *msg)
 {
-	int to = msg->body.flush.node_id;
-	struct sim_msg *out;
+	u64 connected = sim_data_connected(n), shaking = 0;
+	int to = msg->body.flush.node_id, peer;
 
-	if (!drbd_flush_forwards(to, n->id, sim_data_connected(n)))
+	for (peer = -1; sim_next_peer(n, &peer);)
+		if (sim_pd(n, 0, peer)->handshake_running && !n->peer[peer].teardown)
+			shaking |= drbd_node_mask(peer);
+	if (!drbd_flush_forwards(to, n->id, connected | shaking))
 		return;
-	out = sim_msg(n, DRBD_P_FLUSH_REQUESTS_ACK, DRBD_NO_VOLUME);
-	out->body.flush.flush_sequence = msg->body.flush.flush_sequence;
-	out->body.flush.node_id = from;
-	sim_send(n, to, SIM_DATA, out);
+	n->data->peer[to].flush_ack[from] = msg->body.flush.flush_sequence;
+	if (connected & drbd_node_mask(to))
+		sim_flush_acks(n, to);
 }
 
 static void enable_replication(struct sim_node *n, int from, bool enable)

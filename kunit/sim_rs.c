@@ -86,7 +86,7 @@ bool sim_take_dagtag(struct sim_node *n, int source, struct drbd_resync_dagtag *
 	int peer;
 
 	if (drbd_state_source_follows(&n->s, 0, sim_conn(n, source) - n->conn, DRBD_NEW))
-		own = d->dagtag.now;
+		own = drbd_dagtag_to_flush(&d->dagtag);
 
 	for (peer = -1; sim_next_peer(n, &peer);) {
 		if (!sim_connected(n, peer))
@@ -521,6 +521,7 @@ void sim_resync_down(struct sim_node *n, int peer)
 	sim_rs_forget(n, peer);
 	drbd_flush_lost(&d->flush, peer, true);
 	drbd_flush_gone(&d->rounds, peer);
+	memset(d->peer[peer].flush_ack, 0, sizeof(d->peer[peer].flush_ack));
 }
 
 /**

@@ -3,6 +3,7 @@
  * Data side of a simulated node: senders, and answers to what they sent
  */
 
+#include "../core/state_predicates.h"
 #include "../core/uuid_diskless.h"
 #include "../core/uuid_tell.h"
 #include "sim_data.h"
@@ -260,14 +261,12 @@ static bool all_durable(struct sim_node *n, int peer)
 /* No write is left that some peer has to make durable. */
 static bool all_written(struct sim_node *n)
 {
+	u64 stale = drbd_state_stale_peers(&n->s, 0);
 	struct sim_req *q;
-	int peer;
 
 	list_for_each_entry(q, &n->data->log, log) {
-		for (peer = -1; q->r.state & DRBD_REQ_WRITE && sim_next_peer(n, &peer);)
-			if (q->r.leg[peer] & DRBD_LEG_EXPECT_BARRIER_ACK &&
-			    !(q->r.leg[peer] & DRBD_LEG_DONE))
-				return false;
+		if (q->r.state & DRBD_REQ_WRITE && !drbd_request_durable(&q->r, stale))
+			return false;
 	}
 	return true;
 }

@@ -86,6 +86,10 @@ bool sim_got_bitmap(struct sim_node *n, int from, const struct sim_msg *msg)
 	if (!merge_bitmap(n, from, msg))
 		return true;
 	s->rx_open = false;
+	if (drbd_resync_refuses(sim_repl(n, from), n->s.old.role, sim_own_disk(n))) {
+		sim_conn_lose(n, from, DRBD_C_NETWORK_FAILURE);
+		return true;
+	}
 	if (drbd_resync_joins(sim_repl(n, from), n->s.old.role, sim_own_disk(n))) {
 		sim_change_begin(n);
 		sim_pd(n, 0, from)->new.repl = DRBD_R_WF_BITMAP_T;
@@ -219,6 +223,7 @@ bool sim_start_resync(struct sim_node *n, int peer)
 		.repl = sim_repl(n, peer),
 		.helper_done = true,
 		.state_busy = sim_transaction(n),
+		.no_disk = min(sim_own_disk(n), sim_pd(n, 0, peer)->new.disk) < DRBD_D_INCONSISTENT,
 	};
 	enum drbd_resync_start_step step = drbd_resync_start_step(&at);
 

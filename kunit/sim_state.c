@@ -358,7 +358,7 @@ void sim_md_sync(struct sim_node *n, int v)
 	md->current_uuid = vol->ids.current_uuid;
 	md->members = n->s.old.members;
 	md->flags = n->dev[v].md_flags;
-	for (i = 0; i < n->sim->cfg.nodes; i++) {
+	for (i = 0; i < DRBD_NODES; i++) {
 		md->peers[i].bitmap_uuid = vol->ids.slots[i].uuid;
 		md->peers[i].bitmap_dagtag = vol->ids.slots[i].dagtag;
 		md->peers[i].flags = vol->ids.slots[i].flags & ~DRBD_MDF_HAVE_BITMAP;
@@ -493,7 +493,7 @@ static void relabel(struct sim_node *n, int peer, int v)
 	sim_send_uuids(n, peer, v, 0);
 }
 
-static void send_uuids(struct sim_node *n, int peer, int v, bool got_stable)
+void sim_tell_uuids(struct sim_node *n, int peer, int v, bool got_stable)
 {
 	struct drbd_uuid_env env;
 
@@ -533,7 +533,7 @@ static bool do_effect(struct sim_node *n, const struct drbd_effect *e, struct si
 	case DRBD_DO_SEND_UUIDS:
 		n->peer[peer].attach_untold = false;
 		if (reachable(n, peer, v))
-			send_uuids(n, peer, v, e->arg == DRBD_EFFECT_GOT_STABLE);
+			sim_tell_uuids(n, peer, v, e->arg == DRBD_EFFECT_GOT_STABLE);
 		break;
 	case DRBD_DO_SEND_STATE:
 		if (reachable(n, peer, v))

@@ -11,6 +11,7 @@
 #include "../core/uuid_tell.h"
 #include "../core/state_predicates.h"
 #include "../core/resync_finish.h"
+#include "../core/resync_start.h"
 #include "sim.h"
 
 void sim_uuid_env(struct sim_node *n, int v, struct drbd_uuid_env *env)
@@ -80,6 +81,9 @@ u64 sim_own_uuid_flags(struct sim_node *n, int v, int peer)
 	const struct drbd_state_dev *dev = &n->dev[v];
 	/* what is owed to a peer is dealt with when it connects */
 	bool connecting = sim_conn(n, peer)->old.cstate < DRBD_C_CONNECTED;
+	bool attach = !connecting &&
+		      drbd_uuid_peer_attaches(dev->old.disk, sim_pd(n, v, peer)->old.disk,
+					      n->peer[peer].state.disk);
 	const struct drbd_own_flags own = {
 		.discard = n->peer[peer].discard,
 		.inconsistent = !(dev->md_flags & DRBD_MDF_CONSISTENT),
@@ -89,7 +93,9 @@ u64 sim_own_uuid_flags(struct sim_node *n, int v, int peer)
 		.primary = n->s.old.role == DRBD_ROLE_PRIMARY,
 		.unstable = !is_stable(n, v),
 		.was_connected = n->peer[peer].reconnect,
-		.missing = connecting && (sim_data_oos(n, v, peer) || sim_data_missed(n, peer)),
+		.missing = (connecting || attach) &&
+			   (sim_data_oos(n, v, peer) || sim_data_missed(n, peer)),
+		.attach = attach,
 		.orphaned = sim_data_orphaned(n, peer) && !n->peer[peer].lost.sent,
 		.synced = sim_data_synced(n, peer),
 		.settled = n->peer[peer].settled,
@@ -370,9 +376,9 @@ void sim_compare_setup(struct sim_node *n, int peer, int v, struct drbd_handshak
 	h->disk = drbd_uuid_negotiated_disk(p->comm_disk, p->comm.flags);
 	h->peer_disk = drbd_uuid_negotiated_disk(p->state.disk, p->uuids.flags);
 	h->own_disk = p->comm_disk;
-	if (h->own_disk == DRBD_D_NEGOTIATING)
-		h->own_disk = drbd_state_disk_from_md(&n->s, v);
 	h->stable = drbd_uuid_stable(&env);
+	h->peer_lags = drbd_diskless_lags(&n->vol[v].ids, &p->uuids, &n->vol[v].exposed,
+					  !n->s.suspend_on_no_quorum);
 	h->last_disk = drbd_uuid_last_disk(&env);
 	h->other_source = DRBD_NO_NODE;
 	for (i = 0; i < cfg->nodes; i++) {
@@ -440,9 +446,8 @@ bool sim_compare_now(struct sim_node *n, int peer, int v, enum drbd_compare_kind
 		sim_conn_lose(n, peer, DRBD_C_NETWORK_FAILURE);
 	if (r.repl == DRBD_R_OFF)
 		return false;
-	/* A reminder may come when the bitmap is on its way already. */
 	if (pd->old.repl > DRBD_R_ESTABLISHED) {
-		if (pd->old.repl != r.repl)
+		if (drbd_resync_follows(pd->old.repl, r.repl))
 			n->vol[v].again[peer] = r.repl;
 		return true;
 	}
@@ -780,7 +785,7 @@ void sim_got_uuids(struct sim_node *n, int from, int v, struct sim_msg *msg)
 		.reconcile = sim_pd(n, v, from)->old.reconcile_running,
 		.reported = p->state.disk,
 	};
-	if (p->uuids.flags & DRBD_UUID_FLAG_GOT_STABLE && !connecting)
+	if (p->uuids.flags & DRBD_UUID_FLAG_GOT_STABLE && !p->uuids.dirty_bits && !connecting)
 		sim_pd(n, v, from)->old.got_stable = true;
 	todo = drbd_uuid_received(&n->vol[v].ids, &env, from, &ctx);
 	if (todo & DRBD_RECV_ABORT_WEAK)

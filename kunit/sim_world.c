@@ -14,7 +14,7 @@
 #include "sim_world.h"
 
 #define WORLD_CHOICES	192
-#define WORLD_TRACE	400	/* lines */
+#define WORLD_TRACE	2000	/* lines */
 #define WORLD_LINE	176
 
 /* Steps that a run may need to come to rest, how long that may take, and how often the
@@ -42,7 +42,7 @@ enum world_choice {
  * @print: prints a line
  * @ctx: for it
  * @lines: number of lines of trace so far
- * @trace: the last ones
+ * @trace: the first and the last ones
  * @own: plan of sim_run()
  */
 struct sim_world {
@@ -54,7 +54,7 @@ struct sim_world {
 	void (*print)(void *ctx, const char *line);
 	void *ctx;
 	unsigned int lines;
-	char trace[WORLD_TRACE][WORLD_LINE];
+	char trace[2 * WORLD_TRACE][WORLD_LINE];
 	struct sim_plan own;
 };
 
@@ -112,6 +112,12 @@ void sim_fail(struct sim *sim, const char *fmt, ...)
 	sim_trace(sim, "FAILED %s", sim->why);
 }
 
+/* The beginning is kept, too: the end of a run that does not come to rest tells little. */
+static char *trace_line(struct sim_world *w, unsigned int i)
+{
+	return w->trace[i < WORLD_TRACE ? i : WORLD_TRACE + i % WORLD_TRACE];
+}
+
 void sim_trace(struct sim *sim, const char *fmt, ...)
 {
 	struct sim_world *w = sim->world;
@@ -123,7 +129,7 @@ void sim_trace(struct sim *sim, const char *fmt, ...)
 
 	if (!sim->verbose)
 		return;
-	line = w->trace[w->lines++ % WORLD_TRACE];
+	line = trace_line(w, w->lines++);
 	seconds = div_u64_rem(sim->now, 1000, &ms);
 	len = scnprintf(line, WORLD_LINE, "%5u %6llu.%03u  ", sim->step, seconds, ms);
 	va_start(args, fmt);
@@ -149,10 +155,12 @@ void sim_print(struct sim *sim, const char *fmt, ...)
 void sim_print_trace(struct sim *sim)
 {
 	struct sim_world *w = sim->world;
-	unsigned int i = w->lines > WORLD_TRACE ? w->lines - WORLD_TRACE : 0;
+	unsigned int i;
 
-	for (; i < w->lines; i++)
-		sim_print(sim, "%s", w->trace[i % WORLD_TRACE]);
+	for (i = 0; i < w->lines; i++) {
+		if (i < WORLD_TRACE || w->lines - i <= WORLD_TRACE)
+			sim_print(sim, "%s", trace_line(w, i));
+	}
 }
 
 void sim_set_print(struct sim *sim, void (*print)(void *ctx, const char *line), void *ctx)

@@ -5,6 +5,7 @@
 
 #include "../core/actlog.h"
 #include "../core/gate.h"
+#include "../core/state_predicates.h"
 #include "../core/uuid_diskless.h"
 #include "../core/uuid_tell.h"
 #include "sim_data.h"
@@ -229,10 +230,14 @@ static u32 complete(struct sim_node *n, struct sim_req *q)
 	struct drbd_request_verdict verdict = {
 		.error_all = drbd_state_error_io(&n->s, 0, DRBD_NEW),
 		.no_quorum = !n->s.suspend_on_no_quorum && !drbd_state_all_quorate(&n->s, DRBD_NEW),
+		.stale_here = sim_own_disk(n) != DRBD_D_UP_TO_DATE,
+		.stale = drbd_state_stale_peers(&n->s, 0),
 	};
 	u32 fx = drbd_request_complete(&q->r, &verdict);
 
 	uncount(n, q);
+	if (q->bio.kind == SIM_BIO_WRITE && q->r.state & DRBD_REQ_ON_LOG)
+		drbd_epoch_completed(&d->epoch, q->epoch, q->r.size);
 	if (verdict.outcome == DRBD_REQ_RESTART) {
 		bool park = drbd_state_suspended(&n->s, DRBD_NEW);
 
@@ -240,8 +245,6 @@ static u32 complete(struct sim_node *n, struct sim_req *q)
 			sim_fail(n->sim, "node %d: a request is started over forever", n->id);
 		bio_queue(n, &q->bio, park ? &d->parked : &d->gate);
 	} else {
-		if (q->bio.kind == SIM_BIO_WRITE)
-			drbd_epoch_completed(&d->epoch, q->epoch, q->r.size);
 		sim_iv_flags(n, &q->iv, DRBD_INTERVAL_COMPLETED);
 		bio_end(n, &q->bio, q->content, verdict.error);
 	}

@@ -143,6 +143,9 @@ static const struct effect_row effect_rows[] = {
 	{ "the peer detaches", 1, 1, "role=Pri", "p0.pdsk=Detaching", 0,
 	  "CLOSE_EPOCH FORGET_FLUSH/0@1 WAKE", "want_new_uuid=1",
 	  "EVENT_PEER_DEVICE/0@1 SAVE_SIZE/0 MD_SYNC/0 NEW_UUID/0 COMPLETE" },
+	{ "the last disk fails", 1, 1, "role=Pri disk=Diskless", "p0.pdsk=Failed", DRBD_CHG_HARD,
+	  "CLOSE_EPOCH FORGET_FLUSH/0@1 WAKE", "want_new_uuid=1",
+	  "EVENT_PEER_DEVICE/0@1 HELPER_PRI_ON_INCON/0@1 MD_SYNC/0 COMPLETE" },
 	{ "the peer's disk fails, frozen", 1, 1, "role=Pri susp_user=1", "p0.pdsk=Failed", 0,
 	  "CLOSE_EPOCH FORGET_FLUSH/0@1 WAKE", "want_new_uuid=1",
 	  "EVENT_PEER_DEVICE/0@1 SAVE_SIZE/0 MD_SYNC/0 COMPLETE" },
@@ -180,6 +183,9 @@ static const struct effect_row effect_rows[] = {
 	  "p0.repl=WFBitMapS", 0,
 	  "CLEAR_SYNC_MARKS/0@1 PEER_WRITES_OOS/0@2 WAKE", "",
 	  "EVENT_PEER_DEVICE/0@1 SEND_BITMAP/0@1 SAVE_SIZE/0 MD_SYNC/0 COMPLETE" },
+	{ "to be a source, a Primary is just lost", 2, 1, "OFF0 c0.notice=1 p1.pdsk=Outdated",
+	  "p1.repl=WFBitMapS", 0, "CLEAR_SYNC_MARKS/0@2 PEER_WRITES_OOS/0@1 WAKE", "",
+	  "EVENT_PEER_DEVICE/0@2 SEND_BITMAP/0@2 SAVE_SIZE/0 MD_SYNC/0 COMPLETE" },
 	{ "resync as source, a Primary writes", 2, 1,
 	  "c1.peer=Pri p0.repl=WFBitMapS p0.pdsk=Inconsistent", "p0.repl=SyncSource", 0,
 	  "SEND_DAGTAG@1 CLOSE_EPOCH CLEAR_SYNC_MARKS/0@1 RESYNC_INIT/0@1 WAKE", "",
@@ -209,6 +215,10 @@ static const struct effect_row effect_rows[] = {
 	  "CLEAR_SYNC_MARKS/0@1 RESYNC_INIT/0@1 MD_DIRTY/0 WAKE", "p0.peer_replication=0",
 	  "EVENT_DEVICE/0=1 EVENT_PEER_DEVICE/0@1 SEND_STATE/0@1 RESYNC_START/0@1\n"
 	  "SAVE_SIZE/0 MD_SYNC/0 COMPLETE" },
+	{ "the source gets good", 1, 1, "c0.peer=Pri p0.pdsk=Consistent\n"
+	  "p0.repl=SyncTarget p0.resync_active=1 disk=Inconsistent", "p0.pdsk=UpToDate", 0,
+	  "SEND_DAGTAG@1 CLOSE_EPOCH FLUSH_ROUND/0 EXPECT_FLUSH/0@1=2 WAKE", "",
+	  "EVENT_PEER_DEVICE/0@1 SAVE_SIZE/0 MD_SYNC/0 FLUSH_REQUESTS/0 COMPLETE" },
 	{ "replication comes on", 2, 1, "c1.peer=Pri p1.rs_susp_other_c=1\n"
 	  "p0.peer_replication=0 p0.repl=SyncTarget p0.resync_active=1 disk=Inconsistent",
 	  "p0.peer_replication=1", 0, "FLUSH_ROUND/0 EXPECT_FLUSH/0@2=6 WAKE", "",
@@ -408,8 +418,14 @@ static const struct effect_row effect_rows[] = {
 	  "WAKE", "",
 	  "EVENT_PEER_DEVICE/0@1 SUSPEND_DEPENDANTS/0@1 SEND_STATE/0@1 SAVE_SIZE/0 MD_SYNC/0\n"
 	  "COMPLETE" },
+	{ "nor if a second one is only allowed", 1, 1,
+	  "role=Pri disk=Diskless exposed=0x2000 p0.peer_uuid=0x1000 c0.two-primaries=1",
+	  "p0.rs_susp_user=1", 0, "WAKE", "",
+	  "EVENT_PEER_DEVICE/0@1 SUSPEND_DEPENDANTS/0@1 SEND_STATE/0@1 SAVE_SIZE/0 MD_SYNC/0\n"
+	  "COMPLETE" },
 	{ "diskless, two Primaries", 1, 1,
-	  "role=Pri disk=Diskless exposed=0x1000 p0.peer_uuid=0x2000 c0.two-primaries=1",
+	  "role=Pri disk=Diskless exposed=0x1000 p0.peer_uuid=0x2000 c0.two-primaries=1\n"
+	  "c0.peer=Pri",
 	  "p0.rs_susp_user=1", 0, "SET_EXPOSED/0=8192 WAKE", "",
 	  "EVENT_PEER_DEVICE/0@1 SUSPEND_DEPENDANTS/0@1 SEND_STATE/0@1 SAVE_SIZE/0 MD_SYNC/0\n"
 	  "COMPLETE" },
@@ -646,8 +662,19 @@ static void effect_test(struct kunit *test)
 	rows_expect(test, w, want);
 }
 
+static void primary_comes_test(struct kunit *test)
+{
+	struct rows_world *w = rows_world(test, 2, 1, "OFF0 disk=Inconsistent p1.repl=SyncTarget");
+
+	rows_read(test, w, DRBD_NEW, "c0.cs=Connected c0.peer=Sec");
+	KUNIT_EXPECT_FALSE(test, drbd_state_starts_flush_round(&w->s, 0));
+	rows_read(test, w, DRBD_NEW, "c0.peer=Pri");
+	KUNIT_EXPECT_TRUE(test, drbd_state_starts_flush_round(&w->s, 0));
+}
+
 static struct kunit_case effects_cases[] = {
 	KUNIT_CASE_PARAM(effect_test, effect_gen_params),
+	KUNIT_CASE(primary_comes_test),
 	{}
 };
 

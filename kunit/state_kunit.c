@@ -375,6 +375,9 @@ static void source_follows_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_state_source_follows(&w->s, 1, 0, DRBD_NEW));
 	/* another one has good data: there may be writes that this source must not undo */
 	KUNIT_EXPECT_TRUE(test, drbd_state_source_follows(&w->s, 1, 1, DRBD_NEW));
+	/* a verify undoes nothing */
+	drbd_state_pd(&w->s, 1, 1)->new.repl = DRBD_R_VERIFY_S;
+	KUNIT_EXPECT_FALSE(test, drbd_state_source_follows(&w->s, 1, 1, DRBD_NEW));
 }
 
 static void error_io_test(struct kunit *test)

@@ -145,11 +145,22 @@ static void outdate_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_state_may_be_outdated(&w->s, 0), row->may);
 }
 
+static void peer_masks_test(struct kunit *test)
+{
+	struct rows_world *w = rows_world(test, 2, 1, "p1.pdsk=Consistent");
+
+	KUNIT_EXPECT_EQ(test, drbd_state_stale_peers(&w->s, 0), ~BIT_ULL(1));
+	KUNIT_EXPECT_EQ(test, drbd_state_compared(&w->s, 0), BIT_ULL(1));
+	KUNIT_EXPECT_EQ(test, drbd_state_compared(&rows_world(test, 2, 1, "c1.peer=Pri")->s, 0), 0);
+	KUNIT_EXPECT_EQ(test, drbd_state_compared(&rows_world(test, 2, 1, "role=Pri")->s, 0), 0);
+}
+
 static struct kunit_case predicates_cases[] = {
 	KUNIT_CASE_PARAM(clamp_test, clamp_gen_params),
 	KUNIT_CASE_PARAM(rival_test, rival_gen_params),
 	KUNIT_CASE(own_slot_test),
 	KUNIT_CASE_PARAM(outdate_test, outdate_gen_params),
+	KUNIT_CASE(peer_masks_test),
 	{}
 };
 

@@ -370,6 +370,38 @@ static void diskless_peer_disk_test(struct kunit *test)
 			DRBD_D_OUTDATED);
 }
 
+static void diskless_compares_test(struct kunit *test)
+{
+	const enum drbd_node_role primary = DRBD_ROLE_PRIMARY, secondary = DRBD_ROLE_SECONDARY;
+	const enum drbd_disk good = DRBD_D_UP_TO_DATE;
+
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_compares(secondary, DRBD_D_DISKLESS, good));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_compares(secondary, DRBD_D_ATTACHING, good));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_compares(primary, DRBD_D_FAILED, good));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_compares(primary, DRBD_D_NEGOTIATING, good));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_compares(primary, DRBD_D_FAILED, DRBD_D_OUTDATED));
+}
+
+static void diskless_lags_test(struct kunit *test)
+{
+	struct drbd_exposed held = { .unconfirmed = true, .predecessors = { B } }, confirmed = {};
+	struct fixture *f = setup(test, 0, A);
+	struct drbd_peer_uuids *view = &f->view[1];
+
+	f->ids.exposed = C;
+	view->current_uuid = C;
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_lags(&f->ids, view, &confirmed, false));
+	view->current_uuid = B;
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_lags(&f->ids, view, &confirmed, false));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_lags(&f->ids, view, &held, false));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_lags(&f->ids, view, &held, true));
+	view->current_uuid = A;
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_lags(&f->ids, view, &held, false));
+	/* It is ahead. */
+	view->history[0] = C;
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_lags(&f->ids, view, &confirmed, false));
+}
+
 static struct kunit_case diskless_cases[] = {
 	KUNIT_CASE_PARAM(diskless_bump_test, bump_gen_params),
 	KUNIT_CASE(diskless_bump_unknown_test),
@@ -379,6 +411,8 @@ static struct kunit_case diskless_cases[] = {
 	KUNIT_CASE(diskless_unconfirmed_test),
 	KUNIT_CASE_PARAM(diskless_compare_test, compare_gen_params),
 	KUNIT_CASE(diskless_peer_disk_test),
+	KUNIT_CASE(diskless_compares_test),
+	KUNIT_CASE(diskless_lags_test),
 	{}
 };
 

@@ -34,6 +34,7 @@ static void finish_target_test(struct kunit *test)
 	f->view[1].bitmap[2] = A;
 	f->view[1].history[0] = D;
 	f->view[1].history[1] = E;
+	f->view[1].dirty_bits = 7;
 	f->view[2].current_uuid = A;
 	f->view[3].current_uuid = C;
 	f->ids.slots[1].uuid = B;
@@ -54,6 +55,7 @@ static void finish_target_test(struct kunit *test)
 	KUNIT_EXPECT_MEMEQ(test, f->view[1].history, f->ids.history, sizeof(f->ids.history));
 	KUNIT_EXPECT_EQ(test, f->view[1].bitmap[0], 0);
 	KUNIT_EXPECT_EQ(test, f->view[1].bitmap[2], T);
+	KUNIT_EXPECT_EQ(test, f->view[1].dirty_bits, 0);
 
 	/* Node 2 has got on since node 1 saw it last, and told node 0. */
 	f->view[1].bitmap[2] = A;
@@ -365,6 +367,13 @@ static void finish_elsewhere_primary_test(struct kunit *test)
 	f->ids.slots[2].uuid = B;
 	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
 	KUNIT_EXPECT_EQ(test, moves.clear, 4);
+
+	/* The sender has lost the Primary. */
+	f->env.peer[1].disk = DRBD_D_OUTDATED;
+	f->ids.slots[2].uuid = B;
+	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
+	KUNIT_EXPECT_EQ(test, moves.clear, 0);
+	f->env.peer[1].disk = DRBD_D_UP_TO_DATE;
 
 	/* What is on such a disk need not be all of this generation. */
 	f->env.disk = DRBD_D_OUTDATED;

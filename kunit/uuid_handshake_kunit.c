@@ -526,6 +526,23 @@ static void handshake_now_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r.repl, row->diskless_repl);
 }
 
+/* Newer than the disk of a Primary is not enough. */
+static void handshake_goes_back_test(struct kunit *test)
+{
+	const struct hs_row hs = {
+		.self = "C=a", .peer = "C=b B=a", .disk = { DRBD_D_INCONSISTENT, UTD },
+		.role = { DRBD_ROLE_PRIMARY, DRBD_ROLE_SECONDARY },
+	};
+	struct drbd_handshake *h = make_handshake(test, &hs);
+	struct drbd_handshake_result r;
+
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, DRBD_OUTCOME_CONNECT);
+	h->peer_lags = true;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, DRBD_OUTCOME_RETRY);
+}
+
 /* A Primary in sight knows better than a peer that is in doubt. */
 static void handshake_take_disk_test(struct kunit *test)
 {
@@ -541,6 +558,10 @@ static void handshake_take_disk_test(struct kunit *test)
 	h->peer_disk = UTD;
 	drbd_uuid_compare_now(h, DRBD_COMPARE_AFTER_UNSTABLE, &r);
 	KUNIT_EXPECT_TRUE(test, r.take_disk);
+	/* Its last source may have had other data of that generation. */
+	h->c.comm.bits = 1;
+	drbd_uuid_compare_now(h, DRBD_COMPARE_AFTER_UNSTABLE, &r);
+	KUNIT_EXPECT_FALSE(test, r.take_disk);
 }
 
 /* Both are Outdated, and the peer claims to have lost quorum. Who asks gets a source. */
@@ -784,6 +805,7 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE(handshake_preference_test),
 	KUNIT_CASE(handshake_bitmap_test),
 	KUNIT_CASE_PARAM(handshake_now_test, now_gen_params),
+	KUNIT_CASE(handshake_goes_back_test),
 	KUNIT_CASE(handshake_take_disk_test),
 	KUNIT_CASE(handshake_asked_test),
 	KUNIT_CASE(handshake_now_crashed_test),

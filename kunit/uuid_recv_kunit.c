@@ -108,6 +108,11 @@ static void recv_keep_test(struct kunit *test)
 	f->view[1].current_uuid = row->view;
 	drbd_uuid_store(&f->ids, &f->env, 1, packet(f, T, 3), row->told, row->unconfirmed);
 	KUNIT_EXPECT_EQ(test, f->view[1].current_uuid, row->after);
+
+	/* A disk that is being attached has what it says. */
+	f->env.peer[1].disk = DRBD_D_NEGOTIATING;
+	drbd_uuid_store(&f->ids, &f->env, 1, packet(f, T, 3), row->told, row->unconfirmed);
+	KUNIT_EXPECT_EQ(test, f->view[1].current_uuid, T);
 }
 
 /**
@@ -181,6 +186,8 @@ static const struct received_row receiveds[] = {
 	{ "diskless, no data there", SEC, 0, A, SEC, 9, 10, 0, STABLE, 0 },
 	{ "diskless, new data, not UpToDate", SEC, 0, A, SEC, 8, 10, B, STABLE, 0 },
 	{ "diskless Primary, new data", PRI, 0, A, SEC, 9, 10, B, STABLE, 0, { .due = true } },
+	{ "diskless Primary, another one is only allowed", PRI, 0, A, SEC, 9, 10, B, STABLE, 0,
+		{ .due = true, .two_primaries = true } },
 	{ "diskless Primary, of another one", PRI, 0, A, PRI, 9, 10, B, STABLE,
 		DRBD_RECV_EXPOSE | DRBD_RECV_USE_NEED,
 		{ .due = true, .two_primaries = true } },
@@ -418,6 +425,10 @@ static void recv_unserved_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_unserved(&f->env, 1), 0);
 	f->env.peer[1].role = DRBD_ROLE_PRIMARY;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_unserved(&f->env, 1), 4);
+	/* It is just connecting. */
+	f->env.peer[1].role = DRBD_ROLE_UNKNOWN;
+	f->env.peer[1].repl = DRBD_R_OFF;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_unserved(&f->env, 1), 4);
 	/* It is in touch with the Primary since. */
 	f->view[2].current_uuid = A;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_unserved(&f->env, 1), 0);
@@ -535,6 +546,8 @@ static const struct current_row currents[] = {
 	{ "Secondary, weak node is a source", DRBD_ROLE_SECONDARY, 10, 5, U, C, 0 },
 	{ "diskless here", DRBD_ROLE_PRIMARY, 10, 0, U, C, 0 },
 	{ "diskless Primary here", DRBD_ROLE_PRIMARY, 10, 0, U, C, DRBD_RECV_EXPOSE,
+		DRBD_ROLE_PRIMARY },
+	{ "diskless Primary here, of a Secondary", DRBD_ROLE_SECONDARY, 10, 0, U, C, 0,
 		DRBD_ROLE_PRIMARY },
 	{ "diskless Primary here, nothing exposed", DRBD_ROLE_PRIMARY, 10, 0, U, 0, 0,
 		DRBD_ROLE_PRIMARY },

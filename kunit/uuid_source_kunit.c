@@ -347,6 +347,9 @@ static void source_follow_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_may_follow(&f->ids, &f->env));
 	f->env.peer[2].role = DRBD_ROLE_PRIMARY;
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_may_follow(&f->ids, &f->env));
+	f->env.peer[2].disk = DRBD_D_UP_TO_DATE;
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_may_follow(&f->ids, &f->env));
+	f->env.peer[2].disk = DRBD_D_DISKLESS;
 	f->view[2].current_uuid = P(A);
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_may_follow(&f->ids, &f->env));
 	f->view[2].current_uuid = 0;

@@ -245,6 +245,8 @@ static const struct own_row own_rows[] = {
 	{ "lost quorum", { .lost_quorum = true, .was_connected = true }, LOST | RECONNECT },
 	{ "lost quorum, bits", { .lost_quorum = true, .was_connected = true, .missing = true },
 	  LOST },
+	{ "attach", { .was_connected = true, .attach = true }, RECONNECT },
+	{ "attach, bits", { .was_connected = true, .attach = true, .missing = true }, LOST },
 	{ "synced", { .was_connected = true, .synced = true }, RECONNECT },
 	{ "synced, bits", { .was_connected = true, .synced = true, .missing = true }, LOST },
 	{ "settled with bits", { .was_connected = true, .settled = true }, LOST },
@@ -261,6 +263,19 @@ static void own_flags_test(struct kunit *test)
 	const struct own_row *row = test->param_value;
 
 	KUNIT_EXPECT_EQ(test, drbd_uuid_own_flags(&row->own), row->flags);
+}
+
+static void peer_attaches_test(struct kunit *test)
+{
+	const enum drbd_disk good = DRBD_D_UP_TO_DATE, bad = DRBD_D_INCONSISTENT;
+	const enum drbd_disk none = DRBD_D_DISKLESS, comes = DRBD_D_NEGOTIATING;
+
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_peer_attaches(good, none, none));
+	/* Agreed to, compared here, compared there */
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_peer_attaches(good, comes, none));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_peer_attaches(good, bad, comes));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_peer_attaches(good, bad, bad));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_peer_attaches(bad, comes, comes));
 }
 
 /* Of two nodes of one generation that have bits for each other, one claims to know more. */
@@ -280,6 +295,11 @@ static void claims_test(struct kunit *test)
 	f->view[3].dirty_bits = 7;
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims(&f->ids, &f->env, 1, true));
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_claims(&f->ids, &f->env, 3, true));
+	/* Its turn is over. */
+	f->view[1].flags = DRBD_UUID_FLAG_STABLE;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_claims(&f->ids, &f->env, 1, true));
+	f->view[1].flags |= LOST;
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims(&f->ids, &f->env, 1, true));
 }
 
 /* Nobody knows more than one with other data, or about a disk that is not good. */
@@ -304,6 +324,7 @@ static void claims_nothing_test(struct kunit *test)
 
 static struct kunit_case uuid_tell_cases[] = {
 	KUNIT_CASE_PARAM(own_flags_test, own_gen_params),
+	KUNIT_CASE(peer_attaches_test),
 	KUNIT_CASE(claims_test),
 	KUNIT_CASE(claims_nothing_test),
 	KUNIT_CASE_PARAM(uuid_weak_test, weak_gen_params),

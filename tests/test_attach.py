@@ -1,7 +1,8 @@
 """Disks that go and come while a Primary writes: each write that one of them misses is synced later."""
 
-from test_control_plane import bring_up, disks, established, finish, long, skip_initial_sync
+from test_control_plane import bring_up, disks, established, finish, long, skip_initial_sync, view, wait_view
 from test_data_plane import FAST, assert_identical, in_sync
+from test_verify import damage
 
 from drbdlab import MIB
 
@@ -126,3 +127,73 @@ def test_source_is_lost_during_attach(cluster):
     established(resource, lab.nodes)
     lab[0].sh("drbdadm attach r0")
     end_identical(lab, resource)
+
+
+def test_detached_while_a_crashed_primary_returns(cluster):
+    """The others are synced from it, and the generation stays: a disk that was away meanwhile has to follow."""
+    lab, resource = bring_up(cluster, disk=FAST, capture=False)
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
+    lab[0].sh(WRITE)
+    damage(lab[0], [1])     # a last write, which no peer gets
+    lab[0].kill()
+    for node in lab[1], lab[2]:
+        wait_view(resource, node, lambda seen: seen[2]["node0"][0] == "Connecting", "has not lost the Primary")
+    in_sync(lab, resource, [lab[1], lab[2]])
+    lab[2].sh("drbdadm detach r0")
+    lab[0].start()
+    resource.install([lab[0]])
+    resource.up([lab[0]])
+    established(resource, lab.nodes)
+    lab[2].sh("drbdadm attach r0")
+    in_sync(lab, resource)
+    assert not resource.differences(lab.nodes)
+
+
+def test_outdated_disk_meets_newer_data(cluster):
+    """The Primary attaches a disk that is as old, and gets it synced. That does not make the Outdated one good."""
+    lab, resource = bring_up(cluster, disk=FAST)
+    skip_initial_sync(lab, resource)
+    lab[2].sh("drbdsetup outdate 0")
+    lab[0].sh("drbdadm detach r0")
+    resource.primary(lab[0])
+    lab[0].sh(f"{WRITE} && drbdadm attach r0")
+    in_sync(lab, resource, [lab[0], lab[1]])
+    wait_view(resource, lab[2], lambda seen: seen[2]["node0"][3] == ["UpToDate"], "has not heard of the resync")
+    assert view(resource, lab[2])[1] != ["UpToDate"] or not resource.differences(lab.nodes)
+    lab[2].sh("drbdadm disconnect r0 && drbdadm connect r0")
+    end_identical(lab, resource)
+
+
+def test_write_reaches_no_good_disk(cluster):
+    """A Primary is being synced, and its source goes under a write. The next resync must not take back a success."""
+    lab, resource = bring_up(cluster, 2, disk=FAST, options={"on-no-data-accessible": "suspend-io"})
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
+    lab[0].sh(f"drbdadm pause-sync r0 && drbdadm detach r0 && {WRITE} && drbdadm attach r0")
+    wait_view(resource, lab[1], lambda seen: seen[2]["node0"][2] == ["PausedSyncS"], "is no source")
+    lab.shape(0, 1, delay_ms=DELAY_MS)
+    lab[1].sh("drbdsetup detach 0 --force")
+    writer = lab[0].spawn("echo precious | dd of=/dev/drbd0 bs=4k conv=sync oflag=direct")
+    wait_view(resource, lab[0], lambda seen: seen[2]["node1"][3] == ["Diskless"], "has not heard of the detach")
+    lab[1].sh("drbdadm attach r0")
+    lab[0].sh("drbdadm resume-sync r0")
+    writer.check(300)
+    end_identical(lab, resource)
+    assert lab[0].disks[0].path.read_bytes()[:8] == b"precious"
+
+
+def test_attach_raises_the_dagtag(cluster):
+    """The metadata has the position of an earlier Primary. The source must not wait for this one to write that much."""
+    lab, resource = bring_up(cluster, disk=FAST)
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[1])
+    lab[1].sh(f"{WRITE} count=16")
+    lab[2].sh("drbdadm down r0")
+    lab[1].sh(WRITE)
+    resource.secondary(lab[1])
+    lab[0].sh("drbdadm detach r0")
+    resource.primary(lab[0])
+    lab[0].sh(f"{WRITE} && drbdadm attach r0")
+    in_sync(lab, resource, [lab[0], lab[1]])
+    assert not resource.differences([lab[0], lab[1]])

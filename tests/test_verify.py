@@ -139,6 +139,17 @@ def test_verify_in_parts(cluster):
     finish(lab, resource)
 
 
+def test_verify_of_an_outdated_disk(cluster):
+    """It does not get what the Primary writes, so it must not wait for that."""
+    lab, resource = bring_up(cluster, 2, net=ALGS, disk=FAST)
+    skip_initial_sync(lab, resource)
+    lab[1].sh("drbdsetup outdate 0")
+    resource.primary(lab[0])
+    lab[0].sh(f"dd if=/dev/urandom of={resource.device} bs={BLOCK} count=1 oflag=direct")
+    verify(resource, lab[0], lab[1])
+    assert out_of_sync(resource, lab[0], lab[1]) == 1
+
+
 @long
 def test_verify_is_refused(cluster):
     """Without an algorithm, or with two different ones, there is no verify; and why is said."""

@@ -312,7 +312,8 @@ EXPORT_SYMBOL_GPL(drbd_peer_ack_covers);
  * @plan: result; bits are changed in one atomic step, then activity log
  *	references are put
  *
- * The slot of the sender is not touched, it has settled that with this node. A
+ * The slot of the sender is not touched, it has settled that with this node. Unless it
+ * lacks the write itself: a disk that it had for a moment, when the write came, has no bit. A
  * sync target that misses the write was told by nobody else.
  *
  * A source of a resync that has lost the Primary may not have the write. What came
@@ -336,7 +337,7 @@ void drbd_peer_ack_plan(const struct drbd_received_write *write, u64 nodes,
 	for (slot = 0; slot < slots; slot++) {
 		int node = slot_node[slot];
 
-		if (node == write->sender)
+		if (node == write->sender && (!nodes || nodes & drbd_node_mask(node)))
 			continue;
 		if (write->failed || node == DRBD_NO_NODE || !(nodes & drbd_node_mask(node)))
 			plan->set |= BIT_ULL(slot);

@@ -195,7 +195,8 @@ EXPORT_SYMBOL_GPL(drbd_flush_gone);
  * drbd_flush_forwards() - P_FLUSH_FORWARD came in
  * @target: node id from the packet
  * @own_id: node id of this node
- * @connected: mask of the nodes that are connected
+ * @connected: mask of the nodes that are connected, or shake hands: such a one may have
+ *	committed already, and is answered when this node has
  *
  * If it is true, the caller lets the sender of the connection to @target send
  * P_FLUSH_REQUESTS_ACK with the sequence of the packet and the node id of whom it came

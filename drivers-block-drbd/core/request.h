@@ -277,12 +277,16 @@ enum drbd_request_outcome {
  * struct drbd_request_verdict - the end of a master bio
  * @error_all: the device fails all I/O
  * @no_quorum: on-no-quorum is io-error, and a device of the resource has none
+ * @stale_here: for a write: the own disk is not UpToDate
+ * @stale: for a write: mask of all nodes but the peers whose disks are
  * @outcome: result: what to do with the bio
  * @error: result: negative errno, 0 unless @outcome is an error
  */
 struct drbd_request_verdict {
 	bool error_all;
 	bool no_quorum;
+	bool stale_here;
+	u64 stale;
 	enum drbd_request_outcome outcome;
 	int error;
 };
@@ -309,6 +313,7 @@ u32 drbd_request_event(struct drbd_request *req, enum drbd_request_event event,
 u64 drbd_request_ok_nodes(const struct drbd_request *req, int own_id);
 u64 drbd_request_sent_nodes(const struct drbd_request *req);
 bool drbd_request_tell_held(struct drbd_request *req, int own_id, u64 *nodes, u64 *sent);
+bool drbd_request_durable(const struct drbd_request *req, u64 stale);
 u32 drbd_request_complete(struct drbd_request *req,
 			  struct drbd_request_verdict *verdict);
 void drbd_request_bitmap_plan(const struct drbd_request *req, enum drbd_disk disk,

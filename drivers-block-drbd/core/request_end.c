@@ -104,6 +104,32 @@ bool drbd_request_tell_held(struct drbd_request *req, int own_id, u64 *nodes, u6
 }
 EXPORT_SYMBOL_GPL(drbd_request_tell_held);
 
+/**
+ * drbd_request_durable() - is a write on stable storage at all peers that count?
+ * @req: a write in the transfer log
+ * @stale: mask of the peers whose disks are not UpToDate
+ *
+ * Those do not count while they are in reach. What is for them may wait behind the
+ * P_OUT_OF_SYNC of an older write, which goes out only when that has completed.
+ *
+ * Return: whether it is.
+ * Source: spec/resync.md 1.10
+ */
+bool drbd_request_durable(const struct drbd_request *req, u64 stale)
+{
+	int node;
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		u16 leg = req->leg[node];
+
+		if ((leg & (LEG_X | LEG_D)) == LEG_X &&
+		    (leg & DRBD_LEG_LOST || !(stale & drbd_node_mask(node))))
+			return false;
+	}
+	return true;
+}
+EXPORT_SYMBOL_GPL(drbd_request_durable);
+
 static bool any_ok(const struct drbd_request *req)
 {
 	int node;
@@ -113,6 +139,35 @@ static bool any_ok(const struct drbd_request *req)
 			return true;
 	}
 	return req->state & DRBD_REQ_LOCAL_OK;
+}
+
+/* Some disks have the write. If none of them is good, the next resync takes it back. And
+ * without a good one here, no resync brings it to a peer that got good while it was held.
+ */
+static enum drbd_request_outcome written(const struct drbd_request *req,
+					 const struct drbd_request_verdict *verdict)
+{
+	bool good = false, refused = false;
+	int node;
+
+	if (!verdict->stale_here) {
+		if (req->state & DRBD_REQ_LOCAL_OK)
+			return DRBD_REQ_SUCCESS;
+		refused = req->state & DRBD_REQ_LOCAL_COMPLETED;
+	}
+	for (node = 0; node < DRBD_NODES; node++) {
+		if (verdict->stale & drbd_node_mask(node))
+			continue;
+		if (req->leg[node] & LEG_K)
+			good = true;
+		else if ((req->leg[node] & (LEG_X | DRBD_LEG_LOST)) == LEG_X)
+			refused = true;
+		else if (verdict->stale_here)
+			return DRBD_REQ_RESTART;
+	}
+	if (good)
+		return DRBD_REQ_SUCCESS;
+	return refused ? DRBD_REQ_ERROR : DRBD_REQ_RESTART;
 }
 
 static enum drbd_request_outcome outcome(const struct drbd_request *req,
@@ -125,9 +180,11 @@ static enum drbd_request_outcome outcome(const struct drbd_request *req,
 		return DRBD_REQ_ERROR;
 	if (req->state & DRBD_REQ_POSTPONED)
 		return DRBD_REQ_RESTART;
-	if (any_ok(req))
-		return verdict->no_quorum ? DRBD_REQ_ERROR : DRBD_REQ_SUCCESS;
-	return retries ? DRBD_REQ_RESTART : DRBD_REQ_ERROR;
+	if (!any_ok(req))
+		return retries ? DRBD_REQ_RESTART : DRBD_REQ_ERROR;
+	if (verdict->no_quorum)
+		return DRBD_REQ_ERROR;
+	return req->state & DRBD_REQ_WRITE && req->size ? written(req, verdict) : DRBD_REQ_SUCCESS;
 }
 
 /**
@@ -135,8 +192,8 @@ static enum drbd_request_outcome outcome(const struct drbd_request *req,
  * @req: a request of which %DRBD_REQ_FX_COMPLETE was just told
  * @verdict: conditions in, result out
  *
- * A write is never tried again once it has been started: whoever has it, has
- * it. A read is tried again as long as there are paths.
+ * A write is tried again only if some disk has it, and the good ones are no longer those
+ * that it was meant for. A read is tried again as long as there are paths.
  *
  * Return: &enum drbd_request_effects.
  *

@@ -170,8 +170,9 @@ void drbd_resync_finish(const struct drbd_resync_over *over, struct drbd_resync_
 	if (over->repl == DRBD_R_VERIFY_S || over->repl == DRBD_R_VERIFY_T)
 		return;
 	if (over->failed) {
-		result->disk = over->target ? DRBD_D_INCONSISTENT : DRBD_D_UP_TO_DATE;
-		result->peer_disk = over->target ? DRBD_D_UP_TO_DATE : DRBD_D_INCONSISTENT;
+		/* A source gets no better by that. */
+		result->disk = over->target ? DRBD_D_INCONSISTENT : over->disk;
+		result->peer_disk = over->target ? over->peer_disk : DRBD_D_INCONSISTENT;
 	} else if (over->target) {
 		finish_target(over, result);
 	} else if (has_generation(over)) {

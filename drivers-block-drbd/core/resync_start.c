@@ -37,10 +37,65 @@
  */
 bool drbd_resync_joins(enum drbd_repl repl, enum drbd_node_role role, enum drbd_disk disk)
 {
-	return repl == DRBD_R_ESTABLISHED && role == DRBD_ROLE_SECONDARY &&
-	       disk >= DRBD_D_INCONSISTENT;
+	return repl == DRBD_R_ESTABLISHED && disk >= DRBD_D_INCONSISTENT &&
+	       !drbd_resync_refuses(repl, role, disk);
 }
 EXPORT_SYMBOL_GPL(drbd_resync_joins);
+
+/**
+ * drbd_resync_refuses() - whether a source that was not expected must not be one
+ * @repl: replication state, now that the bitmap of a peer is there
+ * @role: own role
+ * @disk: own disk state
+ *
+ * Users of a Primary are not to lose what they see. No packet tells that to the peer, which
+ * would wait for ever.
+ *
+ * Return: true if the connection has to go down, so that a handshake decides.
+ * Source: spec/resync.md 3.2 (3)
+ */
+bool drbd_resync_refuses(enum drbd_repl repl, enum drbd_node_role role, enum drbd_disk disk)
+{
+	return repl == DRBD_R_ESTABLISHED && role == DRBD_ROLE_PRIMARY &&
+	       disk >= DRBD_D_CONSISTENT;
+}
+EXPORT_SYMBOL_GPL(drbd_resync_refuses);
+
+/**
+ * drbd_resync_follows() - whether another resync comes after the one that is under way
+ * @repl: replication state, beyond %DRBD_R_ESTABLISHED
+ * @wanted: what a comparison with that peer came to, %DRBD_R_OFF for nothing
+ *
+ * The one under way may not bring what the other has to. But a reminder can come late, and
+ * ask for the same. And a target will have nothing that its source lacks: that one has asked
+ * while each waited for the other, and given way since.
+ *
+ * Return: true if @wanted is to be entered when the nodes are Established again.
+ * Source: spec/resync.md 2.12
+ */
+bool drbd_resync_follows(enum drbd_repl repl, enum drbd_repl wanted)
+{
+	if (repl == DRBD_R_WF_BITMAP_T || drbd_repl_is_target(repl))
+		return wanted == DRBD_R_WF_BITMAP_T && wanted != repl;
+	return wanted != DRBD_R_OFF && wanted != repl;
+}
+EXPORT_SYMBOL_GPL(drbd_resync_follows);
+
+/**
+ * drbd_resync_crossed() - has each of two nodes become the source of the other?
+ * @repl: replication state
+ * @told: connection or replication state that the peer tells
+ *
+ * They compared at different moments, and took each other's bitmap for the answer.
+ *
+ * Return: true if the connection has to go down, so that a handshake decides.
+ * Source: spec/resync.md 2.12, 3.2
+ */
+bool drbd_resync_crossed(enum drbd_repl repl, u8 told)
+{
+	return drbd_repl_is_source(repl) && drbd_repl_is_source(told);
+}
+EXPORT_SYMBOL_GPL(drbd_resync_crossed);
 
 /**
  * drbd_resync_serves() - does a peer get from here what it misses?
@@ -73,7 +128,7 @@ EXPORT_SYMBOL_GPL(drbd_resync_serves);
  */
 enum drbd_resync_start_step drbd_resync_start_step(const struct drbd_resync_starting *at)
 {
-	if (at->repl < DRBD_R_ESTABLISHED ||
+	if (at->repl < DRBD_R_ESTABLISHED || at->no_disk ||
 	    (at->repl >= DRBD_R_SYNC_SOURCE && at->repl <= DRBD_R_PAUSED_SYNC_T))
 		return DRBD_START_IGNORE;
 	if (!at->target && at->repl == DRBD_R_ESTABLISHED && at->over)

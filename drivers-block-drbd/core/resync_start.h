@@ -21,6 +21,7 @@
  * @helper_done: the helper was called for this start, and had no objection
  * @state_busy: a cluster-wide state change is under way
  * @over: source: the target has reported the end already
+ * @no_disk: one of the two disks is less than Inconsistent: it was lost while this waited
  */
 struct drbd_resync_starting {
 	bool target;
@@ -28,6 +29,7 @@ struct drbd_resync_starting {
 	bool helper_done;
 	bool state_busy;
 	bool over;
+	bool no_disk;
 };
 
 /**
@@ -89,6 +91,9 @@ enum drbd_resync_start_flags {
 };
 
 bool drbd_resync_joins(enum drbd_repl repl, enum drbd_node_role role, enum drbd_disk disk);
+bool drbd_resync_refuses(enum drbd_repl repl, enum drbd_node_role role, enum drbd_disk disk);
+bool drbd_resync_follows(enum drbd_repl repl, enum drbd_repl wanted);
+bool drbd_resync_crossed(enum drbd_repl repl, u8 told);
 bool drbd_resync_serves(enum drbd_repl repl, u8 told);
 enum drbd_resync_start_step drbd_resync_start_step(const struct drbd_resync_starting *at);
 bool drbd_resync_helper_agrees(bool target, int exit_code);

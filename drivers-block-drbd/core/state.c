@@ -592,6 +592,7 @@ EXPORT_SYMBOL_GPL(drbd_state_replicates);
  *
  * A Primary asks that its source first has all writes up to the present one. One that is
  * Outdated gets none, so this would never end. If nobody can write, there is no need.
+ * Nor is there for a verify, which changes no data.
  *
  * Return: false if such a request must not depend on them.
  * Source: spec/resync.md 4.3, 4.4
@@ -599,7 +600,9 @@ EXPORT_SYMBOL_GPL(drbd_state_replicates);
 bool drbd_state_source_follows(const struct drbd_state *s, unsigned int d, unsigned int c,
 			       enum drbd_state_when when)
 {
-	return drbd_state_replicates(drbd_state_pd_vals(drbd_state_pd(s, d, c), when)) ||
-	       drbd_state_data_access(s, d, when);
+	const struct drbd_pd_vals *pd = drbd_state_pd_vals(drbd_state_pd(s, d, c), when);
+
+	return drbd_state_replicates(pd) ||
+	       (!drbd_repl_is_verify(pd->repl) && drbd_state_data_access(s, d, when));
 }
 EXPORT_SYMBOL_GPL(drbd_state_source_follows);

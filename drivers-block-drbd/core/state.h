@@ -125,8 +125,8 @@ struct drbd_dev_vals {
  * @replication: writes go to the peer although it is Inconsistent
  * @peer_replication: the peer sends writes although this node is Inconsistent
  * @replication_early: it asked for writes before this node began as its source
- * @got_stable: the peer's last UUIDs said that it just became stable. This and
- * what follows is not part of the state tuple.
+ * @got_stable: the peer's last UUIDs said that it just became stable, and has no bits.
+ * This and what follows is not part of the state tuple.
  * @reconcile_owed: the peer is owed reconciliation after the loss of a Primary
  * @reconcile_running: a resync for that is running
  * @neg: result of the UUID comparison for an attach: DRBD_NEG_* or &enum

@@ -249,18 +249,29 @@ static void stage_dev(struct drbd_state *s, unsigned int d, struct drbd_effects 
 		add_dev(list, DRBD_DO_BECOME_UP_TO_DATE, dev);
 }
 
-/* UUID of the data that users can see, 0 if there is none in reach. */
+static bool other_primary(const struct drbd_state *s)
+{
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY)
+			return true;
+	}
+	return false;
+}
+
 /* A Primary that goes on has begun the last generation itself. What a peer told that was
  * connected all the time may be from before it had heard of that.
  */
 static bool may_lag(const struct drbd_state *s, unsigned int d, unsigned int c)
 {
 	return s->old.role == DRBD_ROLE_PRIMARY && s->new.role == DRBD_ROLE_PRIMARY &&
-	       s->dev[d].exposed_uuid && !s->conn[c].two_primaries &&
+	       s->dev[d].exposed_uuid && !other_primary(s) &&
 	       drbd_state_pd(s, d, c)->old.repl >= DRBD_R_ESTABLISHED &&
 	       drbd_state_data_access(s, d, DRBD_OLD);
 }
 
+/* UUID of the data that users can see, 0 if there is none in reach. */
 static u64 exposable_uuid(const struct drbd_state *s, unsigned int d)
 {
 	unsigned int c;
@@ -299,6 +310,13 @@ static bool becomes_target(const struct drbd_state_pd *pd)
 	return drbd_repl_is_target(pd->new.repl) && !drbd_repl_is_target(pd->old.repl);
 }
 
+/* No answer was expected from it so far, though it may have got writes. */
+static bool source_gets_good(const struct drbd_state_pd *pd)
+{
+	return drbd_repl_is_target(pd->new.repl) && pd->old.disk != DRBD_D_UP_TO_DATE &&
+	       pd->new.disk == DRBD_D_UP_TO_DATE;
+}
+
 static bool becomes_source(const struct drbd_state_pd *pd)
 {
 	return drbd_repl_is_source(pd->new.repl) && !drbd_repl_is_source(pd->old.repl);
@@ -316,7 +334,7 @@ static bool becomes_source(const struct drbd_state_pd *pd)
  */
 bool drbd_state_starts_flush_round(const struct drbd_state *s, unsigned int d)
 {
-	bool starts = false, all_before = true, target = false;
+	bool starts = false, all_before = true, target = false, primary_comes = false;
 	unsigned int c;
 
 	for (c = 0; c < s->nconn; c++) {
@@ -326,9 +344,12 @@ bool drbd_state_starts_flush_round(const struct drbd_state *s, unsigned int d)
 			return false;
 		all_before = all_before && pd->old.peer_replication;
 		target = target || drbd_repl_is_target(pd->new.repl);
-		starts = starts || becomes_target(pd);
+		starts = starts || becomes_target(pd) || source_gets_good(pd);
+		/* It may have written to the source before. */
+		primary_comes |= s->conn[c].old.peer_role == DRBD_ROLE_UNKNOWN &&
+				 s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY;
 	}
-	return starts || (target && !all_before);
+	return starts || (target && (!all_before || primary_comes));
 }
 EXPORT_SYMBOL_GPL(drbd_state_starts_flush_round);
 
@@ -401,7 +422,8 @@ static bool is_handing_on(enum drbd_repl repl)
 }
 
 /* A25: unacknowledged writes of a Primary may be missing in what is handed on, and
- * so their bits have to be in the bitmap that is sent first.
+ * so their bits have to be in the bitmap that is sent first. The clean-up after a lost
+ * one may come too late for that.
  */
 static void stage_new_source(const struct drbd_state *s, unsigned int d,
 			     struct drbd_effects *list)
@@ -415,7 +437,8 @@ static void stage_new_source(const struct drbd_state *s, unsigned int d,
 		source = source || (is_handing_on(pd->new.repl) && !is_handing_on(pd->old.repl));
 	}
 	for (c = 0; source && c < s->nconn; c++) {
-		if (s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY)
+		if (s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY ||
+		    s->conn[c].new.lost_primary_notice)
 			drbd_effects_add(list, DRBD_DO_PEER_WRITES_OOS, s->dev[d].volume,
 					 s->conn[c].node_id, 0);
 	}

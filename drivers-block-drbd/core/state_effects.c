@@ -410,13 +410,15 @@ static void disk_gone(const struct scene *at)
 }
 
 /* Writes that were on their way are missed, and no request may follow that would begin a
- * generation before the disk is back. A suspension ends with one.
+ * generation before the disk is back. A suspension ends with one. Without data in reach, no
+ * disk would take the name: it stays due.
  */
 static bool data_failed(const struct scene *at)
 {
 	unsigned int c;
 
-	if (drbd_state_suspended(at->s, DRBD_NEW))
+	if (drbd_state_suspended(at->s, DRBD_NEW) ||
+	    !drbd_state_data_access(at->s, at->d, DRBD_NEW))
 		return false;
 	if (at->s->new.role == DRBD_ROLE_PRIMARY && disk_enters(at, DRBD_D_FAILED))
 		return true;

@@ -242,6 +242,45 @@ bool drbd_state_sole_authority(const struct drbd_state *s, unsigned int d, unsig
 EXPORT_SYMBOL_GPL(drbd_state_sole_authority);
 
 /**
+ * drbd_state_stale_peers() - whose disks are not known to be UpToDate
+ * @s: the state, as it is published
+ * @d: index of the device
+ *
+ * Return: mask of node ids.
+ */
+u64 drbd_state_stale_peers(const struct drbd_state *s, unsigned int d)
+{
+	u64 good = 0;
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		if (drbd_state_pd(s, d, c)->old.disk == DRBD_D_UP_TO_DATE)
+			good |= drbd_node_mask(s->conn[c].node_id);
+	}
+	return ~good;
+}
+EXPORT_SYMBOL_GPL(drbd_state_stale_peers);
+
+/**
+ * drbd_state_compared() - with whom disks were compared after the last Primary
+ * @s: the state, as it is published
+ * @d: index of the device
+ *
+ * The peer ack of a write that was held until a demotion comes after that. If it leaves out
+ * one of these, the two have to compare once more.
+ *
+ * Return: mask of node ids.
+ */
+u64 drbd_state_compared(const struct drbd_state *s, unsigned int d)
+{
+	if (s->old.role == DRBD_ROLE_PRIMARY || s->dev[d].old.disk != DRBD_D_UP_TO_DATE ||
+	    !drbd_state_device_stable(s, d, DRBD_OLD))
+		return 0;
+	return ~drbd_state_stale_peers(s, d);
+}
+EXPORT_SYMBOL_GPL(drbd_state_compared);
+
+/**
  * drbd_state_disk_from_md() - state of a disk for which no peer decides
  * @s: state vector; the new copies count
  * @d: index of the device

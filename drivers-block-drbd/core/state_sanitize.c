@@ -196,7 +196,11 @@ static void abort_resync(const struct place *at)
 
 	if (pd->new.repl > DRBD_R_ESTABLISHED &&
 	    (at->dev->new.disk <= DRBD_D_FAILED || pd->new.disk <= DRBD_D_FAILED)) {
-		pd->new.repl = DRBD_R_ESTABLISHED;
+		/* A handshake has found its data to be old, and then the own disk failed. */
+		if (pd->new.repl == DRBD_R_WF_BITMAP_S && pd->new.disk == DRBD_D_UP_TO_DATE)
+			pd->new.disk = DRBD_D_OUTDATED;
+		pd->new.repl = at->conn->new.cstate == DRBD_C_CONNECTED ? DRBD_R_ESTABLISHED :
+									  DRBD_R_OFF;
 		pd->new.resync_active = false;
 		pd->new.reconcile_running = false;
 	}
@@ -387,7 +391,8 @@ static void follow_neighbour(const struct place *at)
 	     (pd->new.disk == DRBD_D_CONSISTENT && in_doubt(at))) &&
 	    pd->uuids_received && pd->stable &&
 	    (pd->old.repl < DRBD_R_ESTABLISHED ||
-	     (!pd->oos_bits && (pd->old.got_stable || pd->old.disk == DRBD_D_OUTDATED)) ||
+	     (!pd->oos_bits && (pd->old.got_stable || pd->old.disk == DRBD_D_OUTDATED) &&
+	      drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid)) ||
 	     attaches_same(at)))
 		raise_disk(at, pd->new.disk);
 }

@@ -288,6 +288,25 @@ static bool others_are_newer(const struct drbd_uuid_env *env, int peer, u64 uuid
 }
 
 /**
+ * drbd_diskless_compares() - does a handshake go by what is exposed?
+ * @role: own role
+ * @disk: own disk state
+ * @peer_disk: that of the peer
+ *
+ * A Primary reads from its peers while its disk is going or coming, too.
+ *
+ * Return: whether drbd_diskless_compare() has to be asked.
+ * Source: spec/resync.md 1.14
+ */
+bool drbd_diskless_compares(enum drbd_node_role role, enum drbd_disk disk, enum drbd_disk peer_disk)
+{
+	if (peer_disk != DRBD_D_UP_TO_DATE)
+		return false;
+	return role == DRBD_ROLE_PRIMARY ? disk < DRBD_D_NEGOTIATING : disk == DRBD_D_DISKLESS;
+}
+EXPORT_SYMBOL_GPL(drbd_diskless_compares);
+
+/**
  * drbd_diskless_compare() - compare an UpToDate peer with what is exposed
  * @ids: the UUID set, of which only the exposed one counts
  * @env: states of the peers
@@ -325,6 +344,32 @@ enum drbd_exposed_verdict drbd_diskless_compare(const struct drbd_uuids *ids,
 	return DRBD_EXPOSED_DISCONNECT;
 }
 EXPORT_SYMBOL_GPL(drbd_diskless_compare);
+
+/**
+ * drbd_diskless_lags() - may a peer lack writes that were completed here?
+ * @ids: the UUID set, of which only the exposed one counts
+ * @view: what the peer told
+ * @exposed: the exposed generation
+ * @io_error: as of &struct drbd_diskless_opts
+ *
+ * A Primary that is being synced begins generations like one without a disk, but shakes hands
+ * by what its disk had. A generation whose writes are still held may be given up: possibly no
+ * disk has it.
+ *
+ * Return: for @peer_lags of &struct drbd_handshake.
+ * Source: spec/resync.md 1.10, 1.14
+ */
+bool drbd_diskless_lags(const struct drbd_uuids *ids, const struct drbd_peer_uuids *view,
+			const struct drbd_exposed *exposed, bool io_error)
+{
+	if (drbd_uuid_unset(ids->exposed) || drbd_uuid_equal(view->current_uuid, ids->exposed) ||
+	    in_bitmaps(view->bitmap, ids->exposed) ||
+	    drbd_uuid_in_history(view->history, ids->exposed))
+		return false;
+	return !exposed->unconfirmed || io_error ||
+	       (exposed->predecessors[0] && !is_predecessor(exposed, view->current_uuid));
+}
+EXPORT_SYMBOL_GPL(drbd_diskless_lags);
 
 /**
  * drbd_diskless_peer_disk() - what the disk of a peer is worth once connected

@@ -70,12 +70,16 @@ bool drbd_diskless_confirm(struct drbd_exposed *exposed, const struct drbd_uuid_
 bool drbd_diskless_written(struct drbd_exposed *exposed, bool durable, bool real_quorum);
 bool drbd_diskless_hold(const struct drbd_exposed *exposed,
 			const struct drbd_diskless_opts *opts, u32 epoch);
+bool drbd_diskless_compares(enum drbd_node_role role, enum drbd_disk disk,
+			    enum drbd_disk peer_disk);
 enum drbd_exposed_verdict drbd_diskless_compare(const struct drbd_uuids *ids,
 						const struct drbd_uuid_env *env, int peer,
 						const struct drbd_exposed *exposed,
 						const struct drbd_diskless_opts *opts,
 						bool can_replay);
 
+bool drbd_diskless_lags(const struct drbd_uuids *ids, const struct drbd_peer_uuids *view,
+			const struct drbd_exposed *exposed, bool io_error);
 enum drbd_disk drbd_diskless_peer_disk(const struct drbd_uuids *ids,
 				       const struct drbd_uuid_env *env, int peer,
 				       enum drbd_disk disk);

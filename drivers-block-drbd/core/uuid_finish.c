@@ -89,6 +89,7 @@ u64 drbd_uuid_resync_finished(struct drbd_uuids *ids, const struct drbd_uuid_env
 
 	for (n = 0; n < DRBD_NODES; n++)
 		view->bitmap[n] = n == ids->self ? 0 : ids->slots[n].uuid;
+	view->dirty_bits = 0;
 	memcpy(view->history, ids->history, sizeof(view->history));
 	return outdated;
 }
@@ -244,6 +245,7 @@ static bool said_in_sync(const struct drbd_peer_uuids *view, int from, int self,
  * node does not have it, although it got this very generation from others meanwhile. So it
  * is with the last writes of one that crashed. And a disk that is Inconsistent, or Outdated
  * as its source was, may lack parts of this generation, which only its own bitmaps tell.
+ * So may a sender that has lost the Primary, and whoever was synced from it.
  */
 static void finished_node(struct drbd_uuids *ids, const struct drbd_uuid_env *env, int from,
 			  int n, bool same, u64 partial, struct drbd_uuid_moves *moves)
@@ -254,7 +256,8 @@ static void finished_node(struct drbd_uuids *ids, const struct drbd_uuid_env *en
 		drbd_uuid_replace_slot(ids, n, 0, 0);
 		moves->changed |= drbd_node_mask(n);
 		if (n != from && env->role != DRBD_ROLE_PRIMARY &&
-		    env->disk > DRBD_D_OUTDATED &&
+		    env->disk > DRBD_D_OUTDATED && env->peer[from].disk != DRBD_D_OUTDATED &&
+		    env->peer[from].disk != DRBD_D_CONSISTENT &&
 		    !(env->owed & drbd_node_mask(n)))
 			moves->clear |= drbd_node_mask(n);
 		return;

@@ -344,6 +344,14 @@ static bool leaves_no_disk(const struct drbd_handshake *h, enum drbd_strategy st
 	       h->peer_role != DRBD_ROLE_PRIMARY && h->c.view->flags & DRBD_UUID_FLAG_STABLE;
 }
 
+/* A Primary would read from that peer, and be synced from it. Others have to sync it first. */
+static bool goes_back(const struct drbd_handshake *h, enum drbd_strategy strategy)
+{
+	return h->peer_lags && h->c.connecting && h->role == DRBD_ROLE_PRIMARY &&
+	       h->disk == DRBD_D_INCONSISTENT && h->peer_disk == DRBD_D_UP_TO_DATE &&
+	       drbd_strategy_is_target(strategy);
+}
+
 static void decide(const struct drbd_handshake *h, struct drbd_handshake_result *r)
 {
 	bool discard = h->c.flags & DRBD_UUID_FLAG_DISCARD_MY_DATA;
@@ -369,7 +377,7 @@ static void decide(const struct drbd_handshake *h, struct drbd_handshake_result 
 	}
 	apply_user_and_primary(h, discard, peer_discard, r);
 	filter_missed_finish(h, r);
-	if (leaves_no_disk(h, r->d.strategy))
+	if (leaves_no_disk(h, r->d.strategy) || goes_back(h, r->d.strategy))
 		r->d.strategy = DRBD_RETRY_CONNECT;
 }
 
@@ -491,8 +499,10 @@ void drbd_uuid_compare_now(const struct drbd_handshake *h, enum drbd_compare_kin
 		r->repl = DRBD_R_OFF;
 		r->discharge = h->peer_disk == DRBD_D_UP_TO_DATE &&
 			       h->disk == DRBD_D_CONSISTENT;
+		/* With bits it may differ, and is going to ask for a resync. */
 		r->take_disk = h->disk == DRBD_D_OUTDATED &&
-			       (h->peer_disk == DRBD_D_UP_TO_DATE ||
+			       ((h->peer_disk == DRBD_D_UP_TO_DATE && !h->c.comm.bits &&
+				 !h->c.view->dirty_bits) ||
 				(h->peer_disk == DRBD_D_CONSISTENT && h->stable));
 		return;
 	}

@@ -94,6 +94,7 @@ struct drbd_bitmap_todo {
  * @own_disk: own disk state: nobody uses one that is being negotiated. Only what the
  *	peer does not decide by is decided by this one.
  * @stable: this node is stable
+ * @peer_lags: the peer may lack what users of this node have seen, drbd_diskless_lags()
  * @last_disk: see drbd_uuid_last_disk()
  * @attach: a disk is being attached while the nodes are connected
  * @dry_run: one of them only wants to know
@@ -114,6 +115,7 @@ struct drbd_handshake {
 	enum drbd_disk peer_disk;
 	enum drbd_disk own_disk;
 	bool stable;
+	bool peer_lags;
 	bool last_disk;
 	bool attach;
 	bool dry_run;

@@ -85,7 +85,9 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env, in
 	u64 keep = 0;
 	int n;
 
-	if (!unconfirmed && is_behind(ids, env, view, told_current))
+	/* A disk that was not there has not taken the name. */
+	if (!unconfirmed && env->peer[from].disk >= DRBD_D_INCONSISTENT &&
+	    is_behind(ids, env, view, told_current))
 		keep = view->current_uuid;
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_uuid_peer *other = &env->peer[n];
@@ -186,7 +188,8 @@ u64 drbd_uuid_unserved(const struct drbd_uuid_env *env, int primary)
 	u64 mask = 0;
 	int n;
 
-	if (!tells_weak(&env->peer[primary]))
+	/* In the change that connects it, @env does not have its role yet. */
+	if (!told || (drbd_uuid_connected(&env->peer[primary]) && !tells_weak(&env->peer[primary])))
 		return 0;
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_peer_uuids *view = env->peer[n].uuids;
@@ -222,7 +225,8 @@ static unsigned int received_diskless(const struct drbd_uuids *ids,
 				      const struct drbd_uuid_peer *peer,
 				      const struct drbd_recv_ctx *ctx)
 {
-	bool due = ctx->two_primaries && ctx->due;
+	/* Without another Primary, a generation that differs is an older one. */
+	bool due = ctx->two_primaries && ctx->due && drbd_uuid_authoritative(env);
 	unsigned int todo;
 
 	/* It was not trusted, see SZ24. If it is in doubt itself, it stays so. */
@@ -536,7 +540,9 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids, struct drbd_uuid
 		else if (moved_on)
 			todo |= DRBD_RECV_OUTDATE;
 	}
-	if (env->disk == DRBD_D_DISKLESS && env->role == DRBD_ROLE_PRIMARY)
+	/* A Secondary tells what it saw last, which may be long ago. */
+	if (env->disk == DRBD_D_DISKLESS && env->role == DRBD_ROLE_PRIMARY &&
+	    peer->role == DRBD_ROLE_PRIMARY)
 		todo |= DRBD_RECV_EXPOSE;
 	return todo;
 }

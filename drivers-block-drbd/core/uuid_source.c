@@ -84,7 +84,8 @@ static bool gets_nothing(const struct drbd_uuid_peer *peer)
  * @env: states of the peers
  *
  * What the peer told may be from before it heard of the last generation of a Primary
- * without a disk, which told this node. If that has another one, it takes a resync.
+ * without a disk, which told this node. If that has another one, it takes a resync;
+ * also when the Primary has got a good disk since.
  *
  * Return: whether it may.
  * Source: spec/resync.md 1.14, 2.12
@@ -97,7 +98,8 @@ bool drbd_uuid_may_follow(const struct drbd_uuids *ids, const struct drbd_uuid_e
 		const struct drbd_uuid_peer *peer = &env->peer[n];
 
 		if (peer->configured && drbd_uuid_connected(peer) &&
-		    peer->role == DRBD_ROLE_PRIMARY && peer->disk == DRBD_D_DISKLESS &&
+		    peer->role == DRBD_ROLE_PRIMARY &&
+		    (peer->disk == DRBD_D_DISKLESS || peer->disk == DRBD_D_UP_TO_DATE) &&
 		    peer->uuids && peer->uuids->current_uuid &&
 		    !drbd_uuid_equal(peer->uuids->current_uuid, ids->current_uuid))
 			return false;

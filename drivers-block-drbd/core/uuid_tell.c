@@ -15,6 +15,24 @@
 #include "uuid_tell.h"
 
 /**
+ * drbd_uuid_peer_attaches() - is a disk that a connected peer attaches compared with this one?
+ * @disk: own disk state
+ * @peer_disk: that of the peer
+ * @reported: what the peer has told of it last
+ *
+ * It stays so when this node has come to its result, which may be before it tells its UUIDs.
+ *
+ * Return: for @attach of &struct drbd_own_flags.
+ * Source: spec/resync.md 2.2
+ */
+bool drbd_uuid_peer_attaches(enum drbd_disk disk, enum drbd_disk peer_disk, enum drbd_disk reported)
+{
+	return disk > DRBD_D_INCONSISTENT && peer_disk >= DRBD_D_NEGOTIATING &&
+	       reported <= DRBD_D_NEGOTIATING;
+}
+EXPORT_SYMBOL_GPL(drbd_uuid_peer_attaches);
+
+/**
  * drbd_uuid_own_flags() - flags that a node tells a peer, before others are added
  * @own: what decides about them
  *
@@ -37,6 +55,8 @@
  * was lost. Bits that are left then, as nobody said that these blocks are in sync, are
  * what those peers may lack.
  *
+ * A disk that was detached has missed all of that, without a connection being lost.
+ *
  * Return: the flags.
  * Source: spec/resync.md 1.2, 1.9, 2.3
  */
@@ -44,7 +64,7 @@ u64 drbd_uuid_own_flags(const struct drbd_own_flags *own)
 {
 	bool owes = own->settled || (own->missing &&
 				     (own->primary || own->lost_quorum || own->synced ||
-				      own->unstable || own->orphaned));
+				      own->unstable || own->orphaned || own->attach));
 	u64 flags = 0;
 
 	if (own->discard)
@@ -71,7 +91,7 @@ EXPORT_SYMBOL_GPL(drbd_uuid_own_flags);
  * If each has bits towards the other, nobody knows who is right. Who of two that claim it is
  * the source depends on their connection: of three nodes each could be synced from the next
  * one, and no good data would be left meanwhile. So the one with the higher id leaves it to
- * the other.
+ * the other; unless that has been stable before, and has not done it.
  *
  * Return: true to set &drbd_own_flags.settled.
  * Source: spec/resync.md 2.3, 2.12
@@ -84,7 +104,9 @@ bool drbd_uuid_claims(const struct drbd_uuids *ids, const struct drbd_uuid_env *
 	if (!bits || env->disk != DRBD_D_UP_TO_DATE || peer->disk != DRBD_D_UP_TO_DATE ||
 	    !peer->uuids || !drbd_uuid_equal(peer->uuids->current_uuid, ids->current_uuid))
 		return false;
-	return ids->self < to || !peer->uuids->dirty_bits;
+	return ids->self < to || !peer->uuids->dirty_bits ||
+	       (peer->uuids->flags & DRBD_UUID_FLAG_STABLE &&
+		!(peer->uuids->flags & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM));
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_claims);
 

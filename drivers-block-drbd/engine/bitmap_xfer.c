@@ -252,6 +252,7 @@ static void join(struct drbd_peer_device *pd)
 	struct drbd_states *st = &pd->dev->res->st;
 	struct drbd_state_pd *sp;
 	struct drbd_change chg;
+	bool refuse;
 	int d;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
@@ -259,7 +260,14 @@ static void join(struct drbd_peer_device *pd)
 	d = drbd_states_dev(st, pd->dev->volume);
 	if (sp && d >= 0 && drbd_resync_joins(sp->old.repl, st->s.old.role, st->s.dev[d].old.disk))
 		sp->new.repl = DRBD_R_WF_BITMAP_T;
+	refuse = sp && d >= 0 &&
+		 drbd_resync_refuses(sp->old.repl, st->s.old.role, st->s.dev[d].old.disk);
 	drbd_change_end(&chg);
+	if (!refuse)
+		return;
+	drbd_warn(pd->dev->res, "volume %d, peer %d: wants to sync a Primary; reconnecting\n",
+		  pd->dev->volume, pd->conn->node_id);
+	drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
 }
 
 static void got_all(struct drbd_peer_device *pd)

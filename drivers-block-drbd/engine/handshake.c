@@ -17,6 +17,7 @@
 #include "../core/ahead.h"
 #include "../core/names.h"
 #include "../core/resync_finish.h"
+#include "../core/resync_start.h"
 #include "../core/sizes.h"
 #include "../core/state_predicates.h"
 #include "../core/uuid_recv.h"
@@ -455,6 +456,8 @@ static void setup(struct drbd_peer_device *pd, struct drbd_handshake *h)
 	h->own_disk = pd->told_disk;
 	h->peer_disk = drbd_uuid_negotiated_disk(pd->state.disk, pd->uuids.flags);
 	h->stable = drbd_uuid_stable(&env);
+	h->peer_lags = drbd_diskless_lags(&dev->uuids, &pd->uuids, &dev->exposed,
+					  !st->s.suspend_on_no_quorum);
 	h->last_disk = drbd_uuid_last_disk(&env);
 	h->dry_run = test_bit(DRBD_CONN_TENTATIVE, &conn->flags);
 	h->other_source = DRBD_NO_NODE;
@@ -660,7 +663,7 @@ static void first_state(struct drbd_peer_device *pd, const struct drbd_wire_stat
 	spin_unlock_irq(&res->st.lock);
 	if (disk >= DRBD_D_NEGOTIATING && state->disk >= DRBD_D_NEGOTIATING)
 		compare(pd, false, &pd->hs);
-	else if (disk == DRBD_D_DISKLESS && state->disk == DRBD_D_UP_TO_DATE)
+	else if (drbd_diskless_compares(READ_ONCE(res->st.s.old.role), disk, state->disk))
 		compare_exposed(pd);
 	drbd_volume_foresee_disk(pd);
 	pd->missed = DRBD_MISSED_NONE;
@@ -763,6 +766,12 @@ static int later_state(struct drbd_peer_device *pd, const struct drbd_wire_state
 	pd->quorate = state->quorum;
 	pd->last_conn = state->conn;
 	spin_unlock_irq(&st->lock);
+	if (drbd_resync_crossed(before, state->conn)) {
+		drbd_warn(conn->res, "volume %d, peer %d: is a source, too; reconnecting\n",
+			  pd->dev->volume, conn->node_id);
+		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+		return 0;
+	}
 	if (own >= DRBD_D_INCONSISTENT && drbd_resync_learned(pd, last, state, &err))
 		return err;
 	/* The peer has the volume only now, and ignored what it was told of it before. */
@@ -1132,7 +1141,7 @@ static unsigned int store(struct drbd_peer_device *pd, const struct drbd_peer_uu
 						    pd->conn->conf.two_primaries ? ~0ULL : 0);
 	ctx.reconcile = sp->old.reconcile_running;
 	ctx.reported = pd->state.disk;
-	if (pd->uuids.flags & DRBD_UUID_FLAG_GOT_STABLE && !connecting)
+	if (pd->uuids.flags & DRBD_UUID_FLAG_GOT_STABLE && !pd->uuids.dirty_bits && !connecting)
 		sp->old.got_stable = true;
 	return drbd_uuid_received(&dev->uuids, &env, node, &ctx);
 }
@@ -1336,12 +1345,9 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	h->peer_disk = sp->old.disk;
 	h->peer_role = st->s.conn[c].old.peer_role;
 	drbd_uuid_compare_now(h, kind, &r);
-	/* What is being synced needs no other bitmap: writes are told only if they set bits. But
-	 * the running resync may not bring what this one has to, so that it comes next; unless
-	 * it is the same, and this is a reminder that comes late.
-	 */
+	/* What is being synced needs no other bitmap: writes are told only if they set bits. */
 	if (sp->old.repl != DRBD_R_ESTABLISHED) {
-		if (r.repl != DRBD_R_OFF && r.repl != sp->old.repl)
+		if (drbd_resync_follows(sp->old.repl, r.repl))
 			pd->resync.again = r.repl;
 		r.repl = DRBD_R_OFF;
 	}

@@ -8,6 +8,7 @@
 #include <linux/mempool.h>
 
 #include "../core/resync_start.h"
+#include "../core/state_predicates.h"
 #include "incoming.h"
 #include "packets.h"
 #include "volume.h"
@@ -478,6 +479,24 @@ static bool has_its_disk(const struct drbd_peer_req *req)
 	       (req->r.stage < DRBD_PEER_REQ_DONE || req->ex.incarnation == log->incarnation);
 }
 
+/* Locked. */
+static void compare_left_out(struct drbd_device *dev, u64 nodes)
+{
+	int d = drbd_states_dev(&dev->res->st, dev->volume), node;
+	unsigned long left_out = d < 0 ? 0 : drbd_state_compared(&dev->res->st.s, d) & ~nodes;
+
+	for_each_set_bit(node, &left_out, DRBD_NODES) {
+		struct drbd_connection *conn = xa_load(&dev->res->connections, node);
+		struct drbd_peer_device *pd;
+
+		pd = conn ? xa_load(&conn->peer_devices, dev->volume) : NULL;
+		if (!pd)
+			continue;
+		pd->resync.todo |= DRBD_RESYNC_COMPARE;
+		drbd_resync_kick(pd, 0);
+	}
+}
+
 /* Who is synced from here: the same for all writes of a device while the lock is held. */
 struct targets {
 	const struct drbd_device *dev;
@@ -498,15 +517,18 @@ static void settle(struct drbd_peer_req *req, bool acked, u64 nodes, struct targ
 	s8 slot_node[DRBD_NODES];
 	int node;
 
-	if (targets->dev != dev)
+	if (targets->dev != dev) {
 		*targets = (struct targets) { dev, sync_targets(dev->res, dev->volume) };
+		drbd_bits_spared(dev, nodes & ~drbd_node_mask(write.sender));
+		if (acked)
+			compare_left_out(dev, nodes);
+	}
 	drbd_bits_nodes(dev, slot_node);
 	if (acked)
 		drbd_peer_ack_plan(&write, nodes, targets->nodes, slot_node, DRBD_NODES, &plan);
 	else
 		drbd_peer_ack_lost_plan(&write, targets->nodes, slot_node, DRBD_NODES, &plan);
 	drbd_bits_change(dev, plan.set, plan.clear, req->sector, req->bytes);
-	drbd_bits_spared(dev, nodes & ~drbd_node_mask(write.sender));
 	for (node = 0; plan.tell && node < DRBD_NODES; node++) {
 		if (plan.tell & drbd_node_mask(node))
 			tell(req, node);

@@ -12,6 +12,7 @@
 #include <linux/slab.h>
 #include <linux/string_choices.h>
 
+#include "../core/state_predicates.h"
 #include "../core/uuid_diskless.h"
 #include "../report/trace.h"
 #include "fence.h"
@@ -199,9 +200,18 @@ static u32 complete_req(struct drbd_req *req)
 	struct drbd_device *dev = req->dev;
 	struct drbd_resource *res = dev->res;
 	struct drbd_request_verdict verdict = conditions(dev);
-	u32 fx = drbd_request_complete(&req->r, &verdict);
+	int d = drbd_states_dev(&res->st, dev->volume);
+	u32 fx;
 
+	if (d >= 0) {
+		verdict.stale_here = res->st.s.dev[d].old.disk != DRBD_D_UP_TO_DATE;
+		verdict.stale = drbd_state_stale_peers(&res->st.s, d);
+	}
+	fx = drbd_request_complete(&req->r, &verdict);
 	drbd_req_uncount(req);
+	if (req->r.state & DRBD_REQ_WRITE && req->r.state & DRBD_REQ_ON_LOG &&
+	    drbd_epoch_completed(&res->epoch, req->epoch, req->r.size))
+		drbd_senders_barrier(dev);
 	if (verdict.outcome == DRBD_REQ_RESTART) {
 		/* Its sectors count with the next try. */
 		bdev_end_io_acct(req->master->bi_bdev, bio_op(req->master), 0, req->begun);
@@ -209,9 +219,6 @@ static u32 complete_req(struct drbd_req *req)
 		req->master = NULL;
 		drbd_req_let_in(dev);
 	} else {
-		if (req->r.state & DRBD_REQ_WRITE &&
-		    drbd_epoch_completed(&res->epoch, req->epoch, req->r.size))
-			drbd_senders_barrier(dev);
 		drbd_interval_advance(dev, &req->iv, DRBD_INTERVAL_COMPLETED);
 		drbd_req_end_master(req, errno_to_blk_status(verdict.error));
 	}
@@ -702,14 +709,13 @@ void drbd_req_finish_work(struct work_struct *work)
 /* Locked. No write is left that some peer has to make durable. */
 static bool all_written(struct drbd_device *dev)
 {
+	struct drbd_states *st = &dev->res->st;
+	u64 stale = drbd_state_stale_peers(&st->s, drbd_states_dev(st, dev->volume));
 	struct drbd_req *req;
-	int peer;
 
 	list_for_each_entry(req, &dev->res->writes, writes) {
-		for (peer = 0; req->dev == dev && peer < DRBD_NODES; peer++)
-			if (req->r.leg[peer] & DRBD_LEG_EXPECT_BARRIER_ACK &&
-			    !(req->r.leg[peer] & DRBD_LEG_DONE))
-				return false;
+		if (req->dev == dev && !drbd_request_durable(&req->r, stale))
+			return false;
 	}
 	return true;
 }

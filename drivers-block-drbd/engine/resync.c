@@ -155,6 +155,24 @@ static void drained(struct drbd_peer_device *pd)
 	drbd_change_end(&chg);
 }
 
+static void compare_once_more(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	bool due;
+	int d;
+
+	spin_lock_irq(&st->lock);
+	d = drbd_states_dev(st, dev->volume);
+	due = d >= 0 &&
+	      drbd_state_compared(&st->s, d) & ~dev->settled & drbd_node_mask(pd->conn->node_id);
+	spin_unlock_irq(&st->lock);
+	if (!due)
+		return;
+	drbd_volume_settled(pd, true);
+	drbd_send_uuids(pd, DRBD_UUID_FLAG_GOT_STABLE);
+}
+
 static void write_lazily(struct drbd_peer_device *pd)
 {
 	if (!time_after(jiffies, pd->resync.written + 2 * HZ) || !drbd_volume_get_disk(pd->dev))
@@ -193,6 +211,8 @@ static void run(struct work_struct *work)
 		drbd_resync_begin(pd);
 	if (todo & DRBD_RESYNC_VERIFIED)
 		drbd_ov_done(pd);
+	if (todo & DRBD_RESYNC_COMPARE)
+		compare_once_more(pd);
 	drained(pd);
 	drbd_rs_undelay(pd);
 	spin_lock_irq(&st->lock);

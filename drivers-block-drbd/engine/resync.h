@@ -38,6 +38,7 @@ struct drbd_states;
 #define DRBD_RESYNC_FULL_SOURCE	BIT(3)	/* set all bits towards the peer, start as source */
 #define DRBD_RESYNC_START	BIT(4)	/* start, as @start_target says */
 #define DRBD_RESYNC_VERIFIED	BIT(5)	/* tell that a verify is over */
+#define DRBD_RESYNC_COMPARE	BIT(6)	/* see drbd_state_compared() */
 
 /**
  * struct drbd_resync - resync with a peer; under the state lock

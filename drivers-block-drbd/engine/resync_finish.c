@@ -185,6 +185,9 @@ static bool change(struct drbd_peer_device *pd, enum drbd_disk reported, u64 out
 		end_paused(dev, d);
 	if (result.flags & DRBD_FINISH_TAKE_UUIDS)
 		judge_peers(dev, d, outdated);
+	/* What a target reports is a fact, even if one more voter costs the quorum. */
+	if (!over->target)
+		chg.flags |= DRBD_CHG_HARD;
 	rv = drbd_change_end(&chg);
 	if (rv < DRBD_SS_SUCCESS)
 		drbd_err(dev->res, "volume %d, peer %d: the end of a resync is refused: %d %s\n",

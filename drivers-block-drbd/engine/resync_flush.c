@@ -133,7 +133,7 @@ static void queue_ack(struct drbd_connection *conn, int primary, u64 sequence)
 	out->ack_sequence[primary] = sequence;
 	out->ack_due |= drbd_node_mask(primary);
 	out->ack.run = send_acks;
-	if (list_empty(&out->ack.entry))
+	if (out->came && list_empty(&out->ack.entry))
 		drbd_sender_queue(conn, &out->ack);
 }
 
@@ -236,6 +236,8 @@ void drbd_resync_published(struct drbd_resource *res)
 			continue;
 		conn->flush.came = true;
 		drbd_flush_came(&res->flush_rounds, node);
+		if (conn->flush.ack_due && list_empty(&conn->flush.ack.entry))
+			drbd_sender_queue(conn, &conn->flush.ack);
 	}
 	answer(res);
 	drbd_peer_ack_held(res);
@@ -271,6 +273,21 @@ int drbd_flush_packet_got(struct drbd_connection *conn, struct drbd_packet *p)
 
 /* ---- this node as one that passes on ---- */
 
+/* Locked. */
+static u64 shaking_hands(struct drbd_resource *res)
+{
+	const struct drbd_state *s = &res->st.s;
+	unsigned int c;
+	u64 nodes = 0;
+
+	for (c = 0; s->ndev && c < s->nconn; c++) {
+		if (s->conn[c].old.cstate == DRBD_C_CONNECTING &&
+		    drbd_state_pd(s, 0, c)->handshake_running)
+			nodes |= drbd_node_mask(s->conn[c].node_id);
+	}
+	return nodes;
+}
+
 /**
  * drbd_flush_forward_got() - P_FLUSH_FORWARD
  * @conn: from which Primary; locked
@@ -287,7 +304,7 @@ int drbd_flush_forward_got(struct drbd_connection *conn, const struct drbd_wire_
 	struct drbd_resource *res = conn->res;
 	struct drbd_connection *target;
 
-	if (!drbd_flush_forwards(flush->node_id, res->node_id, connected(res)))
+	if (!drbd_flush_forwards(flush->node_id, res->node_id, connected(res) | shaking_hands(res)))
 		return 0;
 	target = xa_load(&res->connections, flush->node_id);
 	if (target)

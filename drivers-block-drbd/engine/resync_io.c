@@ -398,7 +398,7 @@ bool drbd_rs_take_dagtag(struct drbd_peer_device *pd, struct drbd_resync_dagtag 
 
 	if (device >= 0 && source >= 0 &&
 	    drbd_state_source_follows(s, device, source, DRBD_OLD))
-		own = res->dagtag.now;
+		own = drbd_dagtag_to_flush(&res->dagtag);
 
 	for (c = 0; c < s->nconn; c++) {
 		const struct drbd_state_conn *sc = &s->conn[c];

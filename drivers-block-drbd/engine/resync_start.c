@@ -196,12 +196,15 @@ static enum drbd_resync_start_step next_step(struct drbd_peer_device *pd)
 	struct drbd_resource *res = pd->dev->res;
 	struct drbd_resync *r = &pd->resync;
 	struct drbd_state_pd *sp = drbd_states_pd(&res->st, pd->conn->node_id, pd->dev->volume);
+	int d = drbd_states_dev(&res->st, pd->dev->volume);
 	const struct drbd_resync_starting at = {
 		.target = r->start_target,
 		.repl = sp && pd->conn->out.up ? sp->old.repl : DRBD_R_OFF,
 		.helper_done = r->helper_done,
 		.state_busy = res->cluster.tp.state != DRBD_TWOPC_IDLE,
 		.over = r->remember,
+		.no_disk = !sp ||
+			   min(res->st.s.dev[d].old.disk, sp->old.disk) < DRBD_D_INCONSISTENT,
 	};
 
 	return drbd_resync_start_step(&at);

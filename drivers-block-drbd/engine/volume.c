@@ -151,6 +151,9 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 	u64 peer = drbd_node_mask(pd->conn->node_id);
 	/* What is owed to a peer is dealt with when it connects. */
 	bool connecting = st->s.conn[c].old.cstate < DRBD_C_CONNECTED;
+	bool attach = !connecting &&
+		      drbd_uuid_peer_attaches(sd->old.disk, drbd_state_pd(&st->s, d, c)->old.disk,
+					      pd->state.disk);
 	const struct drbd_own_flags own = {
 		.discard = test_bit(DRBD_CONN_DISCARD, &pd->conn->flags),
 		.inconsistent = !(sd->md_flags & DRBD_MDF_CONSISTENT),
@@ -160,9 +163,10 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 		.primary = st->s.old.role == DRBD_ROLE_PRIMARY,
 		.unstable = !is_stable(pd->dev),
 		.was_connected = test_bit(DRBD_CONN_RECONNECT, &pd->conn->flags),
-		.missing = connecting &&
+		.missing = (connecting || attach) &&
 			   (drbd_volume_out_of_sync(pd->dev, pd->conn->node_id) ||
 			    drbd_req_missed(pd->dev, pd->conn->node_id)),
+		.attach = attach,
 		.orphaned = pd->dev->orphaned & peer && !pd->lost.sent,
 		.synced = pd->dev->synced & peer,
 		.settled = pd->dev->settled & peer,
