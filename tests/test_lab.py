@@ -3,6 +3,8 @@
 import pathlib
 import re
 import shutil
+import subprocess
+import sys
 
 import pytest
 
@@ -10,6 +12,7 @@ from conftest import KERNEL
 
 from drbdlab import MIB, Cluster, MachineError, Splat
 from drbdlab.capture import BadCapture, check_capture
+from drbdlab.net import Net
 from drbdlab.splat import find_splats
 
 TRACES = pathlib.Path(__file__).resolve().parents[2] / "shared" / "traces"
@@ -64,6 +67,20 @@ def test_captures_are_judged(tmp_path):
     bad.write_bytes(data)
     with pytest.raises(BadCapture):
         check_capture(bad)
+
+
+def test_captures_have_the_last_packets(tmp_path):
+    """What passed right before the end is in the file: else a conversation would seem to be cut off."""
+    net = Net()
+    try:
+        wire = net.add_wire(0, 0)
+        capture = net.capture(tmp_path / "last.pcap", expression="ether proto 0x88b5")
+        frame = bytes.fromhex("ffffffffffff 525400770000 88b5") + b"the last words".ljust(46)
+        subprocess.run(net.argv(sys.executable, "-c", "import socket; s = socket.socket(socket.AF_PACKET, socket.SOCK_RAW); "
+                                f"s.bind(({wire!r}, 0)); [s.send({frame!r}) for _ in range(20)]"), check=True)
+        assert capture.stop().read_bytes().count(frame) == 20
+    finally:
+        net.close()
 
 
 def test_machines_links_and_disks(cluster):

@@ -148,6 +148,7 @@ def test_verify_of_an_outdated_disk(cluster):
     lab[0].sh(f"dd if=/dev/urandom of={resource.device} bs={BLOCK} count=1 oflag=direct")
     verify(resource, lab[0], lab[1])
     assert out_of_sync(resource, lab[0], lab[1]) == 1
+    finish(lab, resource)
 
 
 @long

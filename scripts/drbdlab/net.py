@@ -1,12 +1,14 @@
 """The private network of a lab: a namespace with one bridge a network, taps, cuts, captures."""
 
-import itertools
 import os
 import pathlib
 import re
 import signal
 import subprocess
 import time
+
+# What tcpdump says at its end, and for SIGUSR1.
+COUNTS = re.compile(r"(\d+) packets? captured\W+(\d+) packets? received by filter\W+(\d+) packets? dropped by kernel")
 
 
 class NetError(Exception):
@@ -133,17 +135,24 @@ class Capture:
             time.sleep(0.02)
         raise NetError(f"tcpdump does not run: {pathlib.Path(self.errors.name).read_text()}")
 
+    def _drain(self):
+        """Wait for what the kernel has for tcpdump: it hands over a block that is not full only after a second."""
+        due, deadline = None, time.monotonic() + 10
+        while self.process.poll() is None and time.monotonic() < deadline:
+            self.process.send_signal(signal.SIGUSR1)
+            time.sleep(0.1)
+            counts = COUNTS.findall(pathlib.Path(self.errors.name).read_text())
+            if counts:
+                written, received, dropped = map(int, counts[-1])
+                due = received if due is None else due
+                if written + dropped >= due:
+                    return
+
     def stop(self):
         """End the capture; returns its path. Fails when the kernel dropped packets."""
         if self.process is None:
             return self.path
-        size = -1
-        for _ in itertools.repeat(None, 50):    # what is still on its way through the ring
-            now = self.path.stat().st_size
-            if now == size:
-                break
-            size = now
-            time.sleep(0.1)
+        self._drain()
         self.process.send_signal(signal.SIGINT)
         self.process.wait()
         self.process = None
@@ -151,6 +160,6 @@ class Capture:
         text = self.errors.read()
         self.errors.close()
         os.unlink(self.errors.name)
-        found = re.search(r"(\d+) packets dropped by kernel", text)
-        self.dropped = int(found.group(1)) if found else 0
+        counts = COUNTS.findall(text)
+        self.dropped = int(counts[-1][2]) if counts else 0
         return self.path
