@@ -37,6 +37,7 @@ static const struct send_row {
 	{ "Inconsistent PausedSyncT", DRBD_D_INCONSISTENT, DRBD_R_PAUSED_SYNC_T, 1, DATA },
 	{ "Inconsistent SyncTarget", DRBD_D_INCONSISTENT, DRBD_R_SYNC_TARGET, 1, DATA },
 	{ "Inconsistent Ahead", DRBD_D_INCONSISTENT, DRBD_R_AHEAD, 1, OOS },
+	{ "Consistent PausedSyncS", DRBD_D_CONSISTENT, DRBD_R_PAUSED_SYNC_S, 1, OOS },
 	{ "Consistent Ahead", DRBD_D_CONSISTENT, DRBD_R_AHEAD, 1, OOS },
 	{ "Inconsistent Behind", DRBD_D_INCONSISTENT, DRBD_R_BEHIND, 1, NONE },
 	{ "Outdated Established", DRBD_D_OUTDATED, DRBD_R_ESTABLISHED, 1, OOS },

@@ -467,6 +467,46 @@ static void request_tell_held_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_request_sent_nodes(&req), BIT_ULL(N2));
 }
 
+/* N1 has the write, and may be synced from N2, which was lost before it got it. */
+static enum drbd_request_outcome thawed(bool told, bool resent)
+{
+	struct drbd_request_verdict verdict = { .stale_here = true, .stale = ~BIT_ULL(N1) };
+	struct drbd_request req;
+	u64 nodes, sent;
+
+	drbd_request_init(&req, WR, 4096);
+	drbd_request_log(&req, false, false);
+	ev(&req, N1, EV(NET_WRITE_C));
+	ev(&req, N2, EV(NET_WRITE_C));
+	ev(&req, N1, EV(READY));
+	ev(&req, N2, EV(READY));
+	local(&req, EV(SUBMITTED));
+	ev(&req, N1, EV(SENT_OK));
+	ev(&req, N2, EV(SENT_OK));
+	ev(&req, N2, EV(CONN_LOST_SUSPENDED));
+	ev(&req, N1, EV(WRITE_ACK));
+	ev(&req, N1, EV(BARRIER_ACK));
+	if (told)
+		drbd_request_tell_held(&req, OWN, &nodes, &sent);
+	if (resent) {
+		ev(&req, N2, EV(RESEND));
+		ev(&req, N2, EV(SENT_OK));
+		ev(&req, N2, EV(WRITE_ACK));
+	} else {
+		ev(&req, N2, EV(SUSPEND_CANCEL));
+	}
+	local(&req, EV(COMPLETION_RESUME));
+	drbd_request_complete(&req, &verdict);
+	return verdict.outcome;
+}
+
+static void request_doubt_test(struct kunit *test)
+{
+	KUNIT_EXPECT_EQ(test, thawed(false, false), DRBD_REQ_SUCCESS);
+	KUNIT_EXPECT_EQ(test, thawed(true, false), DRBD_REQ_RESTART);
+	KUNIT_EXPECT_EQ(test, thawed(false, true), DRBD_REQ_RESTART);
+}
+
 /* Step by step through the chart of spec 18, protocols A and C. */
 static void request_chart_test(struct kunit *test)
 {
@@ -611,6 +651,7 @@ static struct kunit_case request_end_cases[] = {
 	KUNIT_CASE(request_announce_test),
 	KUNIT_CASE(request_order_test),
 	KUNIT_CASE(request_tell_held_test),
+	KUNIT_CASE(request_doubt_test),
 	KUNIT_CASE(request_chart_test),
 	KUNIT_CASE_PARAM(request_crash_test, crash_gen_params),
 	{}

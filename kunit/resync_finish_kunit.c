@@ -103,6 +103,10 @@ static const struct over_row overs[] = {
 	{ "source is Outdated",
 	  { true, R(SYNC_TARGET), D(INCONSISTENT), D(OUTDATED), 0, true, false, true, 122 },
 	  { R(ESTABLISHED), D(OUTDATED), D(OUTDATED), DRBD_FINISH_TAKE_UUIDS } },
+	{ "source lacks what a Primary without a disk wrote",
+	  { true, R(SYNC_TARGET), D(INCONSISTENT), D(UP_TO_DATE), 0, true, false, true, 122,
+	    .source_lags = true },
+	  { R(ESTABLISHED), D(OUTDATED), D(UP_TO_DATE), DRBD_FINISH_TAKE_UUIDS } },
 	{ "unstable",
 	  { true, R(SYNC_TARGET), D(INCONSISTENT), D(UP_TO_DATE), 0, false, true, true, 122 },
 	  { R(ESTABLISHED), D(INCONSISTENT), D(UP_TO_DATE), 0 } },
@@ -166,10 +170,11 @@ static void finish_over_test(struct kunit *test)
 
 static void finish_others_test(struct kunit *test)
 {
-	KUNIT_EXPECT_TRUE(test, drbd_resync_not_needed(R(PAUSED_SYNC_T), false));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_not_needed(R(PAUSED_SYNC_T), true));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_not_needed(R(PAUSED_SYNC_S), false));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_not_needed(R(WF_BITMAP_T), false));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_not_needed(R(PAUSED_SYNC_T), false, D(OUTDATED)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_not_needed(R(PAUSED_SYNC_T), true, D(OUTDATED)));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_not_needed(R(PAUSED_SYNC_T), true, D(INCONSISTENT)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_not_needed(R(PAUSED_SYNC_S), false, D(OUTDATED)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_not_needed(R(WF_BITMAP_T), false, D(OUTDATED)));
 }
 
 static void finish_learn_test(struct kunit *test)

@@ -679,11 +679,11 @@ void sim_data_bm_clear(struct sim_node *n, int v, int peer);
 u64 sim_data_partial(struct sim_node *n, int v);	/* drbd_handshake.partial */
 bool sim_data_peer_requests(struct sim_node *n);	/* for drbd_state.peer_requests */
 void sim_data_write_bitmap(struct sim_node *n);	/* whole, now: a neighbour demotes */
-void sim_data_source_over(struct sim_node *n, int v, int peer, enum drbd_disk reported);
+void sim_data_source_over(struct sim_node *n, int v, int peer);
 		/* the target reported the end: drbd_resync_learn() said FINISH */
 bool sim_data_finishing(struct sim_node *n, int peer);
 u64 sim_data_bitmaps_begun(struct sim_node *n); /* mask of peers whose bitmap arrives */
-void sim_data_source_remember(struct sim_node *n, int v, int peer, enum drbd_disk reported);
+void sim_data_source_remember(struct sim_node *n, int v, int peer);
 void sim_data_state_seen(struct sim_node *n, int v, int peer,
 			 const struct drbd_wire_state *state);	/* P_STATE was handled */
 bool sim_data_can_replay(struct sim_node *n, int peer);

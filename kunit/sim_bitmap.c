@@ -172,7 +172,10 @@ void sim_data_bitmap_todo(struct sim_node *n, int v, int peer,
 		todo->merge |= drbd_node_mask(todo->from);
 		break;
 	case DRBD_BITMAP_COPY_FREE:
-		drbd_bm_copy(&d->bm, todo->from, slot, sim_all_bits(d));
+		for (i = 0; i < SIM_BLOCKS; i++) {
+			if (drbd_bm_test(&d->bm, todo->from, i))
+				drbd_bm_set(&d->bm, slot, (struct drbd_bm_range) { i, i + 1 });
+		}
 		break;
 	case DRBD_BITMAP_CLEAR:
 		drbd_bm_clear(&d->bm, slot, sim_all_bits(d));

@@ -238,12 +238,18 @@ void sim_handshake_state(struct sim_node *n, int from, int v, const struct drbd_
 	p->hs_connect = true;
 	p->hs_result.outcome = DRBD_OUTCOME_CONNECT;
 	p->hs_result.repl = DRBD_R_ESTABLISHED;
+	sim_pd(n, v, from)->predecessor_armed = false;
 	if (n->dev[v].old.disk >= DRBD_D_NEGOTIATING && st->disk >= DRBD_D_NEGOTIATING)
 		compare_disks(n, from, v, false, &p->hs_result);
 	else if (drbd_diskless_compares(n->s.old.role, n->dev[v].old.disk, st->disk))
 		compare_exposed(n, from, v);
 	else if (n->dev[v].old.disk == DRBD_D_DISKLESS)
 		p->hs_disk = exposed_disk(n, from, v, st->disk);
+	if (!drbd_diskless_offer(&n->vol[v].exposed, from, sim_pd(n, v, from)->predecessor_armed,
+				 p->uuids.current_uuid)) {
+		sim_conn_lose(n, from, DRBD_C_NETWORK_FAILURE);
+		return;
+	}
 	/* the peer does not stay Outdated */
 	if (n->dev[v].old.disk >= DRBD_D_NEGOTIATING &&
 	    st->disk != DRBD_D_NEGOTIATING && p->hs_result.outcome == DRBD_OUTCOME_CONNECT &&
@@ -570,11 +576,11 @@ static void learn(struct sim_node *n, int from, int v, const struct drbd_wire_st
 
 	switch (drbd_resync_learn(pd->old.repl, pd->old.disk, st->conn, false)) {
 	case DRBD_LEARN_FINISH:
-		sim_data_source_over(n, v, from, st->disk);
+		sim_data_source_over(n, v, from);
 		*done = true;
 		break;
 	case DRBD_LEARN_REMEMBER:
-		sim_data_source_remember(n, v, from, st->disk);
+		sim_data_source_remember(n, v, from);
 		*done = true;
 		break;
 	case DRBD_LEARN_OVER:

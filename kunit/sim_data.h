@@ -281,12 +281,10 @@ struct sim_serve {
  * @finishing: all is done, the peer is asked whether it is there
  * @pinged: it was asked
  * @ponged: it is
- * @reported: as source: disk state of the target
  * @rx: bitmap that is being received
  * @rx_open: it has begun
  * @start_side: a resync that is to be started when there is no transaction, else 0
  * @remember: drbd_resync_learn() said so, before the start
- * @remembered: the disk state then
  * @send_bitmap: the bitmap has to be sent when no writes are in flight
  * @full_sync: the same with setting it
  */
@@ -304,12 +302,10 @@ struct sim_sync {
 	bool finishing;
 	bool pinged;
 	bool ponged;
-	enum drbd_disk reported;
 	struct drbd_bm_xfer rx;
 	bool rx_open;
 	enum drbd_repl start_side;
 	bool remember;
-	enum drbd_disk remembered;
 	bool send_bitmap;
 	u8 full_sync;
 };

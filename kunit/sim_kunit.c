@@ -68,7 +68,7 @@ static void cluster_runs(struct kunit *test)
 		KUNIT_FAIL_AND_ABORT(test, "no memory");
 	}
 	for (i = 0; i < row->seeds; i++) {
-		sim_plan_random(plan, row->seed + i, row->lo, row->hi, false);
+		sim_plan_random(plan, row->seed + i, row->lo, row->hi, SIM_TAME);
 		sim_run_plan(sim, plan);
 		if (!sim->failed)
 			continue;

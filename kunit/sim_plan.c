@@ -215,6 +215,14 @@ static void tame(struct sim_config *cfg)
 	cfg->initial_sync = true;
 }
 
+/* What those choose who must not lose a write. */
+static void make_safe(struct sim_config *cfg)
+{
+	cfg->protocol = 'C';
+	cfg->quorum.quorum = DRBD_QUORUM_MAJORITY;
+	cfg->quorum.redundancy = 0;
+}
+
 void sim_config_random(struct sim_config *cfg, u64 seed)
 {
 	draw_config(cfg, &seed, 2, 5);
@@ -413,10 +421,9 @@ static u32 draw_profile(u64 *r)
  * @seed: the seed
  * @lo: fewest nodes
  * @hi: most nodes
- * @wild: besides crashes, cut links and changes of role, disks fail and come back, the
- *	admin does everything, and the configuration is of any kind
+ * @scope: what may happen, and to which clusters
  */
-void sim_plan_random(struct sim_plan *plan, u64 seed, int lo, int hi, bool wild)
+void sim_plan_random(struct sim_plan *plan, u64 seed, int lo, int hi, enum sim_scope scope)
 {
 	u64 state = seed * 0xda942042e4dd58b5ULL + 0x1234567, *r = &state;
 	u32 profile, groups, start, span, blocks, i;
@@ -426,13 +433,18 @@ void sim_plan_random(struct sim_plan *plan, u64 seed, int lo, int hi, bool wild)
 	plan->seed = seed;
 	plan->n = 0;
 	draw_config(&plan->cfg, r, lo, hi);
-	if (!wild)
+	if (scope != SIM_WILD)
 		tame(&plan->cfg);
+	if (scope == SIM_MIXED)
+		make_safe(&plan->cfg);
 	plan->clean = cfg->quorum.quorum && cfg->protocol == 'C' && !cfg->two_primaries &&
 		      cfg->initial_sync;
 	profile = draw_profile(r);
-	if (!wild)
+	if (scope == SIM_TAME)
 		profile &= PROFILE_CRASH | PROFILE_POWER | PROFILE_CUT | PROFILE_ROLES;
+	if (scope == SIM_MIXED)
+		profile = (profile & ~PROFILE_FORCE) | PROFILE_CRASH | PROFILE_CUT | PROFILE_DISK |
+			  PROFILE_ADMIN;
 	/* most runs begin when all are connected */
 	start = 70 * cfg->nodes * (cfg->nodes - 1) / 2;
 	start = draw(r, 6) ? start + draw(r, start) : draw(r, start);

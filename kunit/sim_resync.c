@@ -5,6 +5,7 @@
 
 #include "../core/state_sanitize.h"
 #include "../core/uuid_recv.h"
+#include "../core/uuid_source.h"
 #include "sim_data.h"
 
 #define TURN_MS	20
@@ -155,7 +156,8 @@ static void end_paused(struct sim_node *n)
 
 	for (peer = -1; sim_next_peer(n, &peer);)
 		if (drbd_resync_not_needed(sim_pd(n, 0, peer)->new.repl,
-					   sim_sync_of(n, peer)->crashed_source))
+					   sim_sync_of(n, peer)->crashed_source,
+					   sim_pd(n, 0, peer)->new.disk))
 			sim_pd(n, 0, peer)->new.repl = DRBD_R_ESTABLISHED;
 }
 
@@ -189,6 +191,14 @@ static void leave_split_peers(struct sim_node *n)
 	n->vol[0].split_peers = 0;
 }
 
+static bool source_lags(struct sim_node *n, int peer)
+{
+	struct drbd_uuid_env env;
+
+	sim_uuid_env(n, 0, &env);
+	return drbd_uuid_lags(&env, peer);
+}
+
 /* The peer has answered the ping. */
 static void finish(struct sim_node *n, int peer)
 {
@@ -203,6 +213,7 @@ static void finish(struct sim_node *n, int peer)
 		.failed = s->failed,
 		.stable = drbd_resync_ends_stable(s->unstable, d->stable),
 		.source_crashed = s->crashed_source,
+		.source_lags = source_lags(n, peer),
 		.has_uuids = n->peer[peer].uuids_valid,
 		.protocol = SIM_PROTOCOL,
 		.flushing = drbd_flush_pending(&d->flush),
@@ -213,7 +224,7 @@ static void finish(struct sim_node *n, int peer)
 
 	s->finishing = false;
 	if (!over.target && over.repl != DRBD_R_VERIFY_S)
-		over.peer_disk = s->reported;
+		over.peer_disk = n->peer[peer].state.disk;
 	drbd_resync_finish(&over, &result);
 	if (result.flags & DRBD_FINISH_IGNORE)
 		return;
@@ -552,11 +563,9 @@ bool sim_resync_deliver(struct sim_node *n, int from, struct sim_msg *msg, bool 
  * @n: the node
  * @v: the volume
  * @peer: the target
- * @reported: its disk state
  */
-void sim_data_source_over(struct sim_node *n, int v, int peer, enum drbd_disk reported)
+void sim_data_source_over(struct sim_node *n, int v, int peer)
 {
-	sim_sync_of(n, peer)->reported = reported;
 	sim_begin_finish(n, peer);
 	sim_data_run(n);
 }
@@ -578,14 +587,10 @@ bool sim_data_finishing(struct sim_node *n, int peer)
  * @n: the node
  * @v: the volume
  * @peer: the target
- * @reported: its disk state
  */
-void sim_data_source_remember(struct sim_node *n, int v, int peer, enum drbd_disk reported)
+void sim_data_source_remember(struct sim_node *n, int v, int peer)
 {
-	struct sim_sync *s = sim_sync_of(n, peer);
-
-	s->remember = true;
-	s->remembered = reported;
+	sim_sync_of(n, peer)->remember = true;
 }
 
 /**
@@ -598,9 +603,6 @@ void sim_data_source_remember(struct sim_node *n, int v, int peer, enum drbd_dis
 void sim_data_state_seen(struct sim_node *n, int v, int peer, const struct drbd_wire_state *state)
 {
 	n->data->busy++;
-	/* What it tells last counts, if this resync begins only when that is long ago. */
-	if (sim_sync_of(n, peer)->remember)
-		sim_sync_of(n, peer)->remembered = state->disk;
 	sim_ov_state(n, peer, state->conn);
 	n->data->busy--;
 	sim_data_run(n);

@@ -3,6 +3,8 @@
  * Data side of a simulated node: how a resync starts
  */
 
+#include <linux/minmax.h>
+
 #include "../core/uuid_source.h"
 #include "sim_data.h"
 
@@ -202,7 +204,6 @@ static void start(struct sim_node *n, int peer, bool target)
 		sim_uuid_check_sources(n, 0);
 	}
 	if (flags & DRBD_START_FINISH && drbd_repl_is_source(sim_repl(n, peer))) {
-		s->reported = s->remembered;
 		s->remember = false;
 		sim_begin_finish(n, peer);
 	}

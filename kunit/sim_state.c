@@ -46,6 +46,9 @@ static void refresh(struct sim_node *n)
 			pd->bitmap_uuid = ids->slots[peer].uuid;
 			pd->oos_bits = sim_data_oos(n, d, peer);
 			pd->uuids_received = p->uuids_valid;
+			pd->lags = p->uuids_valid &&
+				   drbd_diskless_lags(ids, &p->uuids, &n->vol[d].exposed,
+						      !s->suspend_on_no_quorum);
 			pd->stable = p->uuids_valid &&
 				     (p->uuids.flags & DRBD_UUID_FLAG_STABLE);
 		}
@@ -446,7 +449,7 @@ static void clear_susp_uuid(struct sim_node *n)
 	unsigned int d;
 
 	for (d = 0; d < n->s.ndev; d++) {
-		if (n->dev[d].old.want_new_uuid)
+		if (n->dev[d].old.want_new_uuid && drbd_state_data_access(&n->s, d, DRBD_OLD))
 			return;
 	}
 	sim_change_begin(n);
@@ -489,7 +492,8 @@ static void relabel(struct sim_node *n, int peer, int v)
 	if (!reachable(n, peer, v) || !sim_pd(n, v, peer)->predecessor_armed)
 		return;
 	sim_pd(n, v, peer)->predecessor_armed = false;
-	n->peer[peer].uuids.current_uuid = n->vol[v].ids.exposed;
+	n->vol[v].exposed.offers[peer] = 0;
+	drbd_uuid_view_advance(&n->peer[peer].uuids, n->vol[v].ids.exposed);
 	sim_send_uuids(n, peer, v, 0);
 }
 

@@ -82,8 +82,8 @@ u64 sim_own_uuid_flags(struct sim_node *n, int v, int peer)
 	/* what is owed to a peer is dealt with when it connects */
 	bool connecting = sim_conn(n, peer)->old.cstate < DRBD_C_CONNECTED;
 	bool attach = !connecting &&
-		      drbd_uuid_peer_attaches(dev->old.disk, sim_pd(n, v, peer)->old.disk,
-					      n->peer[peer].state.disk);
+		      drbd_uuid_either_attaches(dev->old.disk, sim_pd(n, v, peer)->old.disk,
+						n->peer[peer].state.disk);
 	const struct drbd_own_flags own = {
 		.discard = n->peer[peer].discard,
 		.inconsistent = !(dev->md_flags & DRBD_MDF_CONSISTENT),
@@ -111,7 +111,8 @@ static void send_current(struct sim_node *n, int peer, int v, const struct drbd_
 
 	/* A Primary whose disk is being synced begins generations like one without. */
 	msg->uuids.current_uuid = env->disk >= DRBD_D_NEGOTIATING && !exposed ?
-				  n->vol[v].ids.current_uuid : n->vol[v].ids.exposed;
+				  n->vol[v].ids.current_uuid :
+				  drbd_diskless_tell(&n->vol[v].ids, env, &n->vol[v].exposed, peer);
 	msg->uuids.node_mask = drbd_uuid_weak_nodes(env, n->id);
 	n->peer[peer].comm.current_uuid = msg->uuids.current_uuid;
 	n->peer[peer].comm.bitmap_uuid = 0;
@@ -240,6 +241,8 @@ static bool make_new_uuid(struct sim_node *n, int v, bool forced)
 	if (sim_uuid_held(n, v))
 		return false;
 	sim_uuid_env(n, v, &env);
+	if (!drbd_uuid_data_accessible(&env))
+		return true;
 	if (env.disk != DRBD_D_UP_TO_DATE)
 		new_uuid_diskless(n, v, &env);
 	else if (!new_uuid_disk(n, v, &env, forced))
@@ -318,8 +321,9 @@ void sim_uuid_start_target(struct sim_node *n, int v, int source)
 	n->vol[v].resync_start = n->vol[v].ids.current_uuid;
 	if (!env.peer[source].uuids)
 		return;
-	drbd_uuid_set_exposed(&n->vol[v].ids, n->peer[source].uuids.current_uuid,
-			      n->s.old.role);
+	if (!drbd_state_goes_back(&n->s, v, sim_conn_index(n, source)))
+		drbd_uuid_set_exposed(&n->vol[v].ids, n->peer[source].uuids.current_uuid,
+				      n->s.old.role);
 	drbd_uuid_start_target(&n->vol[v].ids, &env, source, n->dagtag, sim_rand64(n->sim));
 	n->vol[v].resync_start = n->vol[v].ids.current_uuid;
 	sim_md_dirty(n, v);
@@ -564,9 +568,9 @@ void sim_uuid_ask(struct sim_node *n, int v)
 
 /* ---- receiving ---- */
 
-static void outdate(struct sim_node *n, int v)
+static void outdate(struct sim_node *n, int v, bool may_wait)
 {
-	if (n->tp.state != DRBD_TWOPC_IDLE) {
+	if (may_wait && n->tp.state != DRBD_TWOPC_IDLE) {
 		n->outdate_on_commit |= BIT(v);
 		return;
 	}
@@ -618,6 +622,8 @@ static void new_current(struct sim_node *n, int from, int v, u64 uuid, u64 weak)
 				      n->s.old.role);
 		sim_md_dirty(n, v);
 	}
+	if (result.outdate)
+		outdate(n, v, false);
 	sim_md_sync(n, v);
 	send_to(n, v, result.tell, 0);
 }
@@ -734,7 +740,7 @@ static void got_current(struct sim_node *n, int from, int v, const struct drbd_p
 	if (todo & DRBD_RECV_NEW_CURRENT)
 		new_current(n, from, v, got->current_uuid, weak);
 	if (todo & DRBD_RECV_OUTDATE)
-		outdate(n, v);
+		outdate(n, v, true);
 	if (todo & DRBD_RECV_EXPOSE)
 		expose(n, v, got->current_uuid);
 }

@@ -393,7 +393,7 @@ void sim_run_plan(struct sim *sim, const struct sim_plan *plan)
  */
 void sim_run(struct sim *sim, u64 seed)
 {
-	sim_plan_random(&sim->world->own, seed, 2, 5, false);
+	sim_plan_random(&sim->world->own, seed, 2, 5, SIM_TAME);
 	sim_run_plan(sim, &sim->world->own);
 }
 

@@ -82,6 +82,19 @@ struct sim_event {
 };
 
 /**
+ * enum sim_scope - what is drawn for a run
+ * @SIM_TAME: crashes, cut links and changes of role, in clusters like most are
+ * @SIM_MIXED: disks go and come as well, and the admin does all that needs no force; with
+ *	protocol C and quorum, so that no write that was acknowledged may be lost
+ * @SIM_WILD: everything, in clusters of any kind
+ */
+enum sim_scope {
+	SIM_TAME,
+	SIM_MIXED,
+	SIM_WILD,
+};
+
+/**
  * struct sim_plan - all that determines a run
  * @seed: of the scheduler
  * @cfg: configuration
@@ -180,7 +193,7 @@ bool sim_apps_strict(struct sim *sim);
 
 /* sim_plan.c */
 const char *sim_cmd_name(enum sim_cmd cmd);
-void sim_plan_random(struct sim_plan *plan, u64 seed, int lo, int hi, bool wild);
+void sim_plan_random(struct sim_plan *plan, u64 seed, int lo, int hi, enum sim_scope scope);
 bool sim_plan_outdates(struct sim *sim);
 int sim_event_text(char *buf, size_t size, const struct sim_event *ev);
 int sim_config_text(char *buf, size_t size, const struct sim_config *cfg, bool clean);

@@ -245,6 +245,8 @@ static u32 complete(struct sim_node *n, struct sim_req *q)
 			sim_fail(n->sim, "node %d: a request is started over forever", n->id);
 		bio_queue(n, &q->bio, park ? &d->parked : &d->gate);
 	} else {
+		if (q->r.state & DRBD_REQ_WRITE && !verdict.error)
+			drbd_diskless_used(&n->vol[0].exposed);
 		sim_iv_flags(n, &q->iv, DRBD_INTERVAL_COMPLETED);
 		bio_end(n, &q->bio, q->content, verdict.error);
 	}

@@ -448,7 +448,8 @@ static const struct effect_row effect_rows[] = {
 	{ "comparison is due already", 1, 1, "try_resync_from=1 disk=Consistent\n"
 	  "p0.pdsk=Consistent", "p0.rs_susp_user=1", 0, "WAKE", "try_resync_from=1",
 	  "EVENT_PEER_DEVICE/0@1 SUSPEND_DEPENDANTS/0@1 SEND_STATE/0@1 MD_SYNC/0 COMPLETE" },
-	{ "predecessor", 1, 1, "disk=Diskless p0.pdsk=Consistent p0.+predecessor",
+	{ "predecessor", 1, 1, "disk=Diskless p0.pdsk=Consistent p0.+predecessor\n"
+	  "p0.peer_uuid=0x2000",
 	  "p0.pdsk=UpToDate", 0, "SEND_DAGTAG@1 CLOSE_EPOCH WAKE", "",
 	  "EVENT_PEER_DEVICE/0@1 RELABEL_PREDECESSOR/0@1 SAVE_SIZE/0 MD_SYNC/0 COMPLETE" },
 	{ "quorum lost", 1, 1, "role=Pri quorum=majority", "c0.cs=NetworkFailure p0.repl=Off",

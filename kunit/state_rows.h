@@ -120,6 +120,7 @@ static const struct rows_field rows_fields[] = {
 	ROWS_CONF("replicate_next", 'P', 'B', drbd_state_pd, replicate_next),
 	ROWS_CONF("peer_replicate_next", 'P', 'B', drbd_state_pd, peer_replicate_next),
 	ROWS_CONF("predecessor", 'P', 'B', drbd_state_pd, predecessor_armed),
+	ROWS_CONF("lags", 'P', 'B', drbd_state_pd, lags),
 };
 
 /* The base state of spec/state.md 2.8. */

@@ -56,6 +56,11 @@ static const struct rule_row rule_rows[] = {
 	{ "SZ4 a Primary has shown other data", 1,
 	  "role=Pri disk=Negotiating p0.pdsk=Diskless exposed=0x7770", "", DRBD_CHG_FORCE_RECALC,
 	  "disk=Detaching" },
+	{ "SZ4 a Primary without a disk has other data", 2, "disk=Negotiating p0.neg=Established\n"
+	  "c1.peer=Pri p1.pdsk=Attaching p1.peer_uuid=0x2000", "", DRBD_CHG_FORCE_RECALC,
+	  "disk=Outdated" },
+	{ "SZ4 a Primary with a disk has", 1, "disk=Negotiating p0.neg=Established c0.peer=Pri\n"
+	  "p0.peer_uuid=0x2000", "", DRBD_CHG_FORCE_RECALC, "disk=Outdated" },
 	{ "SZ4 nobody to ask", 2, "disk=Negotiating p0.pdsk=Diskless p1.pdsk=Diskless md_flags=1",
 	  "", DRBD_CHG_FORCE_RECALC, "disk=Outdated" },
 	{ "SZ6 keeps Inconsistent", 1, "p0.pdsk=Inconsistent", "c0.cs=TearDown p0.repl=Off", 0,
@@ -119,6 +124,12 @@ static const struct rule_row rule_rows[] = {
 	  "disk=Outdated p0.rs_susp_peer=1 p1.pdsk=Inconsistent",
 	  "p0.repl=SyncTarget p1.repl=SyncTarget", 0,
 	  "p0.repl=PausedSyncT p1.repl=PausedSyncT disk=Inconsistent" },
+	{ "SZ11 a Primary does not go back", 2, "role=Pri exposed=0x7770 disk=Inconsistent\n"
+	  "p0.repl=WFBitMapT p0.pdsk=Outdated p0.+lags", "p0.repl=SyncTarget", 0,
+	  "p0.repl=PausedSyncT" },
+	{ "SZ11 unless it gives up what its disk has", 2, "role=Pri disk=Inconsistent\n"
+	  "p0.repl=WFBitMapT p0.pdsk=Outdated p0.+lags", "p0.repl=SyncTarget", 0,
+	  "p0.resync_active=1 p1.rs_susp_other_c=1" },
 	{ "SZ13 pause", 1, "p0.repl=SyncSource p0.pdsk=Inconsistent", "p0.rs_susp_peer=1", 0,
 	  "p0.repl=PausedSyncS" },
 	{ "SZ13 go on", 1, "p0.repl=PausedSyncS p0.rs_susp_user=1", "p0.rs_susp_user=0", 0,
@@ -165,6 +176,9 @@ static const struct rule_row rule_rows[] = {
 	{ "SZ18 not behind a Primary without a disk", 2, "OFF0 disk=Outdated c1.peer=Pri\n"
 	  "p1.pdsk=Diskless p1.peer_uuid=0x2000",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", 0, "" },
+	{ "SZ18 not behind one with a disk", 2, "OFF0 disk=Outdated c1.peer=Pri\n"
+	  "p1.peer_uuid=0x2000",
+	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", 0, "" },
 	{ "SZ18 has all that a Primary has", 2, "disk=Outdated p0.pdsk=Outdated c1.peer=Pri",
 	  "p0.pdsk=UpToDate", 0, "disk=UpToDate" },
 	{ "SZ18 not without writes of a Primary", 2, "disk=Outdated p0.pdsk=Outdated\n"
@@ -187,7 +201,11 @@ static const struct rule_row rule_rows[] = {
 	  "try_resync_from=1" },
 	{ "SZ23 while another is paused", 2, "OFF0 disk=Inconsistent p1.repl=PausedSyncT\n"
 	  "p1.rs_susp_user=1",
-	  "c0.cs=Connected c0.peer=Pri p0.repl=Established p0.pdsk=Diskless", 0, "" },
+	  "c0.cs=Connected c0.peer=Pri p0.repl=Established p0.pdsk=Diskless", 0,
+	  "try_resync_from=1" },
+	{ "SZ23 after a resync was cut off", 1, "OFF0 disk=Inconsistent",
+	  "c0.cs=Connected c0.peer=Pri p0.repl=Established p0.pdsk=Diskless", 0,
+	  "try_resync_from=1" },
 	{ "SZ23 not for a Secondary", 1, "OFF0 p0.peer_uuid=0x2000",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=Diskless", 0, "" },
 	{ "SZ23 not if it promotes later", 1, "p0.peer_uuid=0x2000 p0.pdsk=Diskless",
@@ -196,7 +214,10 @@ static const struct rule_row rule_rows[] = {
 	  "c0.cs=Connected c0.peer=Pri p0.repl=Established p0.pdsk=Diskless", 0, "" },
 	{ "SZ23 while negotiating", 2, "OFF0 disk=Negotiating p1.neg=pending",
 	  "c0.cs=Connected c0.peer=Pri p0.repl=Established p0.pdsk=Diskless", 0,
-	  "disk=UpToDate" },
+	  "try_resync_from=1" },
+	{ "SZ24 while the disk of a Primary is bad", 2, "role=Pri exposed=0x7770\n"
+	  "disk=Inconsistent p1.peer_uuid=0x7770 p0.pdsk=Consistent p0.+lags",
+	  "p0.pdsk=UpToDate", 0, "p0.pdsk=Consistent" },
 	{ "SZ24 armed", 1, "OFF0 role=Pri disk=Diskless p0.peer_uuid=0x2000 p0.+predecessor",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", DRBD_CHG_HARD,
 	  "" },

@@ -402,6 +402,60 @@ static void diskless_lags_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_lags(&f->ids, view, &confirmed, false));
 }
 
+/* Peer 1 missed the name B, and can get the writes again: it must not hear of B before. */
+static void diskless_offer_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, 0);
+	struct drbd_exposed exposed = {};
+
+	add_peer(f, 1, DRBD_D_UNKNOWN, DRBD_R_OFF);
+	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
+	f->ids.exposed = P(B);
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_offer(&exposed, 1, false, A));
+	KUNIT_EXPECT_EQ(test, drbd_diskless_tell(&f->ids, &f->env, &exposed, 1), P(B));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_offer(&exposed, 1, true, A));
+	KUNIT_EXPECT_EQ(test, drbd_diskless_tell(&f->ids, &f->env, &exposed, 1), A);
+	KUNIT_EXPECT_EQ(test, drbd_diskless_tell(&f->ids, &f->env, &exposed, 2), P(B));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_offer(&exposed, 1, true, A));
+	f->env.peer[1].repl = DRBD_R_ESTABLISHED;
+	KUNIT_EXPECT_EQ(test, drbd_diskless_tell(&f->ids, &f->env, &exposed, 1), P(B));
+
+	/* Lost again, and the writes were given up: A would make its disk UpToDate. */
+	f->env.peer[1].repl = DRBD_R_OFF;
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_offer(&exposed, 1, false, A));
+	KUNIT_EXPECT_EQ(test, drbd_diskless_tell(&f->ids, &f->env, &exposed, 1), P(B));
+}
+
+static void diskless_views_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, 0);
+	struct drbd_exposed exposed = {};
+
+	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
+	add_peer(f, 2, DRBD_D_CONSISTENT, DRBD_R_ESTABLISHED);
+	add_peer(f, 3, DRBD_D_OUTDATED, DRBD_R_ESTABLISHED);
+	f->env.role = DRBD_ROLE_PRIMARY;
+	f->ids.exposed = P(B);
+	f->view[1].current_uuid = B;
+	f->view[2].current_uuid = A;
+	f->view[3].current_uuid = A;
+	KUNIT_EXPECT_EQ(test, drbd_diskless_begin(&f->ids, &f->env, &exposed, C, 1), 0xe);
+	KUNIT_EXPECT_EQ(test, f->view[1].current_uuid, P(C));
+	KUNIT_EXPECT_EQ(test, f->view[1].history[0], B);
+	KUNIT_EXPECT_EQ(test, f->view[2].current_uuid, A);
+	KUNIT_EXPECT_EQ(test, f->view[3].current_uuid, A);
+
+	/* Who has B lacks nothing until a write succeeds, however many generations begin. */
+	f->view[4].current_uuid = B;
+	drbd_diskless_begin(&f->ids, &f->env, &exposed, D, 2);
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_lags(&f->ids, &f->view[4], &exposed, true));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_lags(&f->ids, &f->view[2], &exposed, true));
+	drbd_diskless_used(&exposed);
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_lags(&f->ids, &f->view[4], &exposed, true));
+	drbd_diskless_begin(&f->ids, &f->env, &exposed, E, 3);
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_lags(&f->ids, &f->view[4], &exposed, true));
+}
+
 static struct kunit_case diskless_cases[] = {
 	KUNIT_CASE_PARAM(diskless_bump_test, bump_gen_params),
 	KUNIT_CASE(diskless_bump_unknown_test),
@@ -413,6 +467,8 @@ static struct kunit_case diskless_cases[] = {
 	KUNIT_CASE(diskless_peer_disk_test),
 	KUNIT_CASE(diskless_compares_test),
 	KUNIT_CASE(diskless_lags_test),
+	KUNIT_CASE(diskless_views_test),
+	KUNIT_CASE(diskless_offer_test),
 	{}
 };
 

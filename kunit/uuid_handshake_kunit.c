@@ -541,6 +541,11 @@ static void handshake_goes_back_test(struct kunit *test)
 	h->peer_lags = true;
 	drbd_uuid_handshake(h, &r);
 	KUNIT_EXPECT_EQ(test, r.outcome, DRBD_OUTCOME_RETRY);
+	/* That disk is being attached. */
+	h->disk = DRBD_D_CONSISTENT;
+	h->own_disk = DRBD_D_NEGOTIATING;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, DRBD_OUTCOME_RETRY);
 }
 
 /* A Primary in sight knows better than a peer that is in doubt. */

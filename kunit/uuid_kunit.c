@@ -61,7 +61,10 @@ static void uuid_push_test(struct kunit *test)
 	bool changed;
 	int i;
 
+	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
 	f->ids.slots[2].uuid = row->slot;
+	/* No peer hears of a node that does not exist. */
+	f->ids.slots[9].uuid = row->uuid;
 	memcpy(f->ids.history, row->before, sizeof(row->before));
 	for (i = 0; row->full && i < DRBD_HISTORY_UUIDS; i++)
 		f->ids.history[i] = 0x1000 + 2 * i;
@@ -118,8 +121,35 @@ static void uuid_equal_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_equal(0x8000000000001000ULL, 0x1000));
 }
 
+static void uuid_view_test(struct kunit *test)
+{
+	struct drbd_peer_uuids *view = setup(test, 0, C)->view;
+
+	view->current_uuid = P(B);
+	view->history[0] = A;
+	view->bitmap[3] = D;
+	view->bitmap[4] = DRBD_UUID_UNKNOWN;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_view_knows(view, P(A)));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_view_knows(view, B));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_view_knows(view, D));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_view_knows(view, C));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_view_knows(view, DRBD_UUID_UNKNOWN));
+
+	drbd_uuid_view_advance(view, P(C));
+	drbd_uuid_view_advance(view, C);
+	KUNIT_EXPECT_EQ(test, view->current_uuid, C);
+	KUNIT_EXPECT_EQ(test, view->history[0], B);
+	KUNIT_EXPECT_EQ(test, view->history[1], A);
+	KUNIT_EXPECT_EQ(test, view->history[2], 0);
+
+	view->current_uuid = DRBD_UUID_JUST_CREATED;
+	drbd_uuid_view_advance(view, E);
+	KUNIT_EXPECT_EQ(test, view->history[0], B);
+}
+
 static struct kunit_case uuid_cases[] = {
 	KUNIT_CASE(uuid_equal_test),
+	KUNIT_CASE(uuid_view_test),
 	KUNIT_CASE_PARAM(uuid_push_test, push_gen_params),
 	KUNIT_CASE(uuid_set_test),
 	{}

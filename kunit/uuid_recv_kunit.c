@@ -468,7 +468,8 @@ static void recv_while_target_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, U);
 	KUNIT_EXPECT_EQ(test, f->view[1].current_uuid, A);
 	f->env.peer[1].repl = DRBD_R_STARTING_SYNC_T;
-	drbd_uuid_received_new_current(&f->ids, &f->env, A, ~1ULL, 9, FRESH, &result);
+	drbd_uuid_received_new_current(&f->ids, &f->env, B, ~1ULL, 9, FRESH, &result);
+	KUNIT_EXPECT_EQ(test, f->view[1].history[0], A);
 	KUNIT_EXPECT_TRUE(test, result.views_only);
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, U);
 
@@ -662,6 +663,23 @@ static void recv_behind_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_is_behind(&f->ids, D));
 }
 
+static void recv_weak_here_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, B);
+	struct drbd_new_current result;
+
+	add_peer(f, 1, DRBD_D_DISKLESS, DRBD_R_ESTABLISHED);
+	f->ids.history[0] = A;
+	drbd_uuid_received_new_current(&f->ids, &f->env, C, ~0ULL, 9, FRESH, &result);
+	KUNIT_EXPECT_TRUE(test, result.outdate);
+	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, B);
+	/* A resync has overtaken that packet. */
+	drbd_uuid_received_new_current(&f->ids, &f->env, A, ~0ULL, 9, FRESH, &result);
+	KUNIT_EXPECT_FALSE(test, result.outdate);
+	drbd_uuid_received_new_current(&f->ids, &f->env, C, ~1ULL, 9, FRESH, &result);
+	KUNIT_EXPECT_FALSE(test, result.outdate);
+}
+
 static struct kunit_case recv_cases[] = {
 	KUNIT_CASE(recv_store_test),
 	KUNIT_CASE_PARAM(recv_keep_test, keep_gen_params),
@@ -677,6 +695,7 @@ static struct kunit_case recv_cases[] = {
 	KUNIT_CASE(recv_while_target_test),
 	KUNIT_CASE_PARAM(recv_current_test, current_gen_params),
 	KUNIT_CASE(recv_behind_test),
+	KUNIT_CASE(recv_weak_here_test),
 	KUNIT_CASE(recv_garbage_test),
 	{}
 };

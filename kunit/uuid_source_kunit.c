@@ -385,12 +385,35 @@ static void source_silent_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_yields(DRBD_R_WF_BITMAP_S, OUT, 1, 2));
 }
 
+/* Node 1 has A, and the Primary 2 without a disk has gone on to B. */
+static void source_lags_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, A);
+
+	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
+	add_peer(f, 2, DRBD_D_DISKLESS, DRBD_R_ESTABLISHED);
+	f->env.disk = DRBD_D_OUTDATED;
+	f->view[1].current_uuid = A;
+	f->view[1].flags = STABLE;
+	f->view[2].current_uuid = P(B);
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_lags(&f->env, 1));
+	f->env.peer[2].role = DRBD_ROLE_PRIMARY;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_lags(&f->env, 1));
+	KUNIT_EXPECT_EQ(test, drbd_uuid_ask_source(&f->ids, &f->env, 0), DRBD_NO_NODE);
+	/* It has told of a later one before the Primary has. */
+	f->view[1].current_uuid = C;
+	f->view[1].history[0] = B;
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_lags(&f->env, 1));
+	KUNIT_EXPECT_EQ(test, drbd_uuid_ask_source(&f->ids, &f->env, 0), 1);
+}
+
 static struct kunit_case source_cases[] = {
 	KUNIT_CASE_PARAM(source_stable_test, stable_gen_params),
 	KUNIT_CASE(source_lost_test),
 	KUNIT_CASE_PARAM(source_ask_test, ask_gen_params),
 	KUNIT_CASE(source_ask_unstable_test),
 	KUNIT_CASE(source_follow_test),
+	KUNIT_CASE(source_lags_test),
 	KUNIT_CASE(source_silent_test),
 	KUNIT_CASE_PARAM(source_survivor_test, survivor_gen_params),
 	KUNIT_CASE(source_behind_test),

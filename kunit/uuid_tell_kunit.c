@@ -265,17 +265,18 @@ static void own_flags_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_own_flags(&row->own), row->flags);
 }
 
-static void peer_attaches_test(struct kunit *test)
+static void either_attaches_test(struct kunit *test)
 {
 	const enum drbd_disk good = DRBD_D_UP_TO_DATE, bad = DRBD_D_INCONSISTENT;
 	const enum drbd_disk none = DRBD_D_DISKLESS, comes = DRBD_D_NEGOTIATING;
 
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_peer_attaches(good, none, none));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_either_attaches(good, none, none));
 	/* Agreed to, compared here, compared there */
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_peer_attaches(good, comes, none));
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_peer_attaches(good, bad, comes));
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_peer_attaches(good, bad, bad));
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_peer_attaches(bad, comes, comes));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_either_attaches(good, comes, none));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_either_attaches(good, bad, comes));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_either_attaches(good, bad, bad));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_either_attaches(bad, comes, comes));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_either_attaches(comes, good, good));
 }
 
 /* Of two nodes of one generation that have bits for each other, one claims to know more. */
@@ -322,13 +323,27 @@ static void claims_nothing_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims(&f->ids, &f->env, 1, true));
 }
 
+/* A Primary that reads from its peers calls a disk Consistent that has other data. */
+static void uuid_weak_distrusted_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, C);
+
+	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
+	add_peer(f, 2, DRBD_D_CONSISTENT, DRBD_R_ESTABLISHED);
+	f->env.role = DRBD_ROLE_PRIMARY;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_weak_nodes(&f->env, 0), ~7ULL);
+	f->env.disk = DRBD_D_DISKLESS;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_weak_nodes(&f->env, 0), ~2ULL);
+}
+
 static struct kunit_case uuid_tell_cases[] = {
 	KUNIT_CASE_PARAM(own_flags_test, own_gen_params),
-	KUNIT_CASE(peer_attaches_test),
+	KUNIT_CASE(either_attaches_test),
 	KUNIT_CASE(claims_test),
 	KUNIT_CASE(claims_nothing_test),
 	KUNIT_CASE_PARAM(uuid_weak_test, weak_gen_params),
 	KUNIT_CASE(uuid_weak_gone_test),
+	KUNIT_CASE(uuid_weak_distrusted_test),
 	KUNIT_CASE(uuid_stable_test),
 	KUNIT_CASE(uuid_exposable_test),
 	KUNIT_CASE(uuid_resolved_test),

@@ -36,7 +36,9 @@ enum drbd_send drbd_send_decision(enum drbd_disk peer_disk, enum drbd_repl repl,
 	    (repl == DRBD_R_ESTABLISHED || resyncs))
 		return DRBD_SEND_DATA;
 
-	if (repl == DRBD_R_AHEAD || repl == DRBD_R_WF_BITMAP_S)
+	/* A source that pauses may not have heard yet that its target is Inconsistent. */
+	if (repl == DRBD_R_AHEAD || repl == DRBD_R_WF_BITMAP_S ||
+	    (repl == DRBD_R_PAUSED_SYNC_S && peer_disk == DRBD_D_CONSISTENT))
 		return DRBD_SEND_OUT_OF_SYNC;
 	if (repl >= DRBD_R_ESTABLISHED &&
 	    (peer_disk == DRBD_D_OUTDATED ||

@@ -263,8 +263,11 @@ static void on_loss(struct drbd_request_change *to, enum drbd_request_event even
 	give_up(to);
 }
 
-static void on_resend(struct drbd_request_change *to)
+/* Another peer that got the write may have been synced from this one since. */
+static void on_resend(struct drbd_request_change *to, const struct drbd_request *req, int node)
 {
+	int other;
+
 	if (!drbd_request_leg_unconfirmed(to->leg) || !(to->leg & DRBD_LEG_LOST))
 		return;
 	if (!(to->leg & LEG_P)) {
@@ -274,6 +277,10 @@ static void on_resend(struct drbd_request_change *to)
 	to->leg &= ~(LEG_S | DRBD_LEG_LOST);
 	to->leg |= LEG_Q | LEG_R;
 	to->fx |= DRBD_REQ_FX_WAKE_SENDER;
+	for (other = 0; other < DRBD_NODES; other++) {
+		if (other != node && req->leg[other] & LEG_K)
+			to->state |= DRBD_REQ_IN_DOUBT;
+	}
 }
 
 static void on_request(struct drbd_request_change *to, enum drbd_request_event event)
@@ -447,7 +454,7 @@ u32 drbd_request_event(struct drbd_request *req, enum drbd_request_event event,
 	else if (event == DRBD_REQ_EV_SUSPEND_CANCEL)
 		give_up(&to);
 	else
-		on_resend(&to);
+		on_resend(&to, req, node);
 
 	return drbd_request_apply(req, node, &to);
 }

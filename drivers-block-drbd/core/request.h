@@ -69,6 +69,7 @@ enum drbd_leg_bits {
  * @DRBD_REQ_SETTLED: bitmaps and activity log are settled
  * @DRBD_REQ_BEHIND_UNSETTLED: an older write is not settled
  * @DRBD_REQ_BEHIND_LOGGED: an older write is still on the transfer log
+ * @DRBD_REQ_IN_DOUBT: a resync may have undone it on a disk that has acknowledged it
  * @DRBD_REQ_AFTER_RIVAL: to be started over when a write of the peer is done
  */
 enum drbd_request_bits {
@@ -89,7 +90,8 @@ enum drbd_request_bits {
 	DRBD_REQ_SETTLED = BIT(14),
 	DRBD_REQ_BEHIND_UNSETTLED = BIT(15),
 	DRBD_REQ_BEHIND_LOGGED = BIT(16),
-	DRBD_REQ_AFTER_RIVAL = BIT(17),
+	DRBD_REQ_IN_DOUBT = BIT(17),
+	DRBD_REQ_AFTER_RIVAL = BIT(18),
 };
 
 /**

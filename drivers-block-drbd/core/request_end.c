@@ -75,6 +75,9 @@ static bool leg_may_resend(u16 leg)
  * have it, and so the peer ack stays away. But the target of a resync waits for it, see
  * drbd_flush_waits(), and I/O may be suspended for want of that very target.
  *
+ * Its source may be a peer that was lost before it got the write. To send it there again
+ * does not bring it back to the target, so a node without a good disk starts it over.
+ *
  * Return: false if the disk or a peer in reach is not through with it.
  *
  * Source: spec/resync.md 3.7
@@ -95,8 +98,10 @@ bool drbd_request_tell_held(struct drbd_request *req, int own_id, u64 *nodes, u6
 	*nodes = drbd_request_ok_nodes(req, own_id);
 	*sent = drbd_request_sent_nodes(req);
 	for (node = 0; node < DRBD_NODES; node++) {
-		if (leg_may_resend(req->leg[node]))
+		if (leg_may_resend(req->leg[node])) {
 			*nodes &= ~drbd_node_mask(node);
+			req->state |= DRBD_REQ_IN_DOUBT;
+		}
 		if (*sent & drbd_node_mask(node))
 			req->leg[node] &= ~LEG_S;
 	}
@@ -150,6 +155,8 @@ static enum drbd_request_outcome written(const struct drbd_request *req,
 	bool good = false, refused = false;
 	int node;
 
+	if (verdict->stale_here && req->state & DRBD_REQ_IN_DOUBT)
+		return DRBD_REQ_RESTART;
 	if (!verdict->stale_here) {
 		if (req->state & DRBD_REQ_LOCAL_OK)
 			return DRBD_REQ_SUCCESS;
@@ -193,7 +200,8 @@ static enum drbd_request_outcome outcome(const struct drbd_request *req,
  * @verdict: conditions in, result out
  *
  * A write is tried again only if some disk has it, and the good ones are no longer those
- * that it was meant for. A read is tried again as long as there are paths.
+ * that it was meant for, or a resync may have undone it. A read is tried again as long as
+ * there are paths.
  *
  * Return: &enum drbd_request_effects.
  *

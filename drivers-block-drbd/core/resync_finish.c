@@ -121,7 +121,7 @@ static void finish_target(const struct drbd_resync_over *over,
 	/* A source that lacks recent writes makes nothing better. */
 	if (!over->stable)
 		return;
-	result->disk = over->peer_disk;
+	result->disk = over->source_lags ? DRBD_D_OUTDATED : over->peer_disk;
 	if (over->source_crashed)
 		result->flags |= DRBD_FINISH_INHERIT;
 	if (over->peer_disk < DRBD_D_UP_TO_DATE && over->source_crashed)
@@ -185,17 +185,19 @@ EXPORT_SYMBOL_GPL(drbd_resync_finish);
  * drbd_resync_not_needed() - is a resync given up, as one from another peer made the disk UpToDate?
  * @repl: replication state of the one
  * @source_crashed: its source was a crashed Primary
+ * @source_disk: disk state of that source
  *
  * Disks that are UpToDate are the same, but for that of a crashed Primary. What it had
  * written, or lost, at the end differs, and the others are synced from it when it comes
- * back. So is this one.
+ * back. So is this one; unless that disk is being synced itself, possibly from here.
  *
  * Return: true if it becomes Established.
  * Source: spec/resync.md 4.9
  */
-bool drbd_resync_not_needed(enum drbd_repl repl, bool source_crashed)
+bool drbd_resync_not_needed(enum drbd_repl repl, bool source_crashed, enum drbd_disk source_disk)
 {
-	return repl == DRBD_R_PAUSED_SYNC_T && !source_crashed;
+	return repl == DRBD_R_PAUSED_SYNC_T &&
+	       (!source_crashed || source_disk <= DRBD_D_INCONSISTENT);
 }
 EXPORT_SYMBOL_GPL(drbd_resync_not_needed);
 

@@ -82,6 +82,7 @@ struct drbd_flush {
  * @flushing: target: a Primary has connected since the last pass ended, and what it wrote
  *	before is not known yet, see drbd_flush_pending()
  * @primary: source: this node is Primary
+ * @source_lags: target: see drbd_uuid_lags()
  */
 struct drbd_resync_over {
 	bool target;
@@ -95,6 +96,7 @@ struct drbd_resync_over {
 	unsigned int protocol;
 	bool flushing;
 	bool primary;
+	bool source_lags;
 };
 
 /**
@@ -131,7 +133,7 @@ void drbd_flush_ack(struct drbd_flush *flush, u64 sequence, int primary, int sen
 void drbd_flush_lost(struct drbd_flush *flush, int node, bool disconnected);
 bool drbd_flush_pending(const struct drbd_flush *flush);
 void drbd_resync_finish(const struct drbd_resync_over *over, struct drbd_resync_result *result);
-bool drbd_resync_not_needed(enum drbd_repl repl, bool source_crashed);
+bool drbd_resync_not_needed(enum drbd_repl repl, bool source_crashed, enum drbd_disk source_disk);
 enum drbd_resync_learn drbd_resync_learn(enum drbd_repl repl, enum drbd_disk peer_disk,
 					 enum drbd_repl reported, bool starting);
 

@@ -241,6 +241,7 @@ struct drbd_state_dev {
  * @peer_replicate_next: value that @new.peer_replication takes when this node
  * becomes Inconsistent
  * @predecessor_armed: a diskless node relabels its UUID once this peer settled
+ * @lags: see drbd_diskless_lags()
  */
 struct drbd_state_pd {
 	struct drbd_pd_vals old;
@@ -256,6 +257,7 @@ struct drbd_state_pd {
 	bool replicate_next;
 	bool peer_replicate_next;
 	bool predecessor_armed;
+	bool lags;
 };
 
 /**

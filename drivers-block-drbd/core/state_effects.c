@@ -320,7 +320,7 @@ static void start_and_end(const struct scene *at)
 {
 	const struct drbd_pd_vals *old = &at->pd->old, *new = &at->pd->new;
 
-	if (at->pd->predecessor_armed && at->dev->new.disk == DRBD_D_DISKLESS &&
+	if (at->pd->predecessor_armed && at->dev->new.disk < DRBD_D_NEGOTIATING &&
 	    old->disk != DRBD_D_UP_TO_DATE && new->disk == DRBD_D_UP_TO_DATE)
 		todo(at, DRBD_DO_RELABEL_PREDECESSOR);
 	if (enters(at, DRBD_R_VERIFY_S))

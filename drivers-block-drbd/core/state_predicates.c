@@ -65,7 +65,7 @@ static struct drbd_state_conn *conn_of_node(const struct drbd_state *s, int node
 }
 
 /**
- * drbd_state_foreign_primary() - whether a Diskless Primary has other data
+ * drbd_state_foreign_primary() - whether a Primary without a disk has other data
  * @s: state vector; the new copies count
  * @d: index of the device
  *
@@ -83,7 +83,7 @@ bool drbd_state_foreign_primary(const struct drbd_state *s, unsigned int d)
 		const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
 
 		if (s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY &&
-		    pd->new.disk == DRBD_D_DISKLESS && pd->current_uuid &&
+		    pd->new.disk < DRBD_D_NEGOTIATING && pd->current_uuid &&
 		    !drbd_uuid_equal(pd->current_uuid, s->dev[d].current_uuid))
 			return true;
 	}
@@ -240,6 +240,24 @@ bool drbd_state_sole_authority(const struct drbd_state *s, unsigned int d, unsig
 	return lost;
 }
 EXPORT_SYMBOL_GPL(drbd_state_sole_authority);
+
+/**
+ * drbd_state_goes_back() - would the data of a peer take back what this Primary wrote?
+ * @s: state vector; the new copies count
+ * @d: index of the device
+ * @c: index of the connection
+ *
+ * A disk that is attached to a Primary may be older than that of a peer which is itself
+ * behind. The resync from there has to wait until that peer has caught up, or is not needed.
+ *
+ * Return: true if so.
+ */
+bool drbd_state_goes_back(const struct drbd_state *s, unsigned int d, unsigned int c)
+{
+	return s->new.role == DRBD_ROLE_PRIMARY && drbd_state_pd(s, d, c)->lags &&
+	       !drbd_uuid_equal(s->dev[d].current_uuid, s->dev[d].exposed_uuid);
+}
+EXPORT_SYMBOL_GPL(drbd_state_goes_back);
 
 /**
  * drbd_state_stale_peers() - whose disks are not known to be UpToDate

@@ -81,6 +81,22 @@ static bool takes_part(const struct drbd_state_pd *pd)
 	return pd->new.disk >= DRBD_D_NEGOTIATING && pd->new.repl != DRBD_R_OFF;
 }
 
+/* A Primary in sight writes to another generation than this disk has. */
+static bool primary_differs(const struct place *at)
+{
+	unsigned int c;
+
+	for (c = 0; c < at->s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
+
+		if (at->s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY &&
+		    pd->new.disk == DRBD_D_UP_TO_DATE &&
+		    !drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid))
+			return true;
+	}
+	return drbd_state_foreign_primary(at->s, at->d);
+}
+
 /* What all peers together make of a disk, or Negotiating if one has not decided. If it
  * does not go together with the data of one of them, it is given up: that one, and this
  * node, would take each other's data for the same. Unless both are going to be synced.
@@ -110,8 +126,9 @@ static enum drbd_disk negotiated_disk(const struct place *at)
 		return DRBD_D_DETACHING;
 	if (target)
 		return DRBD_D_INCONSISTENT;
+	/* They have the same, but may not have heard yet what a Primary wrote. */
 	if (up_to_date)
-		return DRBD_D_UP_TO_DATE;
+		return primary_differs(at) ? DRBD_D_OUTDATED : DRBD_D_UP_TO_DATE;
 	/* The peer is gone that it was to get from what applications have written since. */
 	if (at->s->new.role == DRBD_ROLE_PRIMARY && at->dev->exposed_uuid &&
 	    !drbd_uuid_equal(at->dev->current_uuid, at->dev->exposed_uuid))
@@ -241,7 +258,7 @@ static struct drbd_state_pd *desired_source(const struct place *at)
 
 		if (pd->new.resync_active)
 			active = pd;
-		if (!target_candidate(pd))
+		if (!target_candidate(pd) || drbd_state_goes_back(at->s, at->d, c))
 			continue;
 		if (pd->old.repl == DRBD_R_SYNC_TARGET)
 			current_pd = pd;
@@ -386,7 +403,7 @@ static void follow_neighbour(const struct place *at)
 	const struct drbd_state_pd *pd = at->pd;
 
 	if (pd->new.repl == DRBD_R_ESTABLISHED && at->dev->new.disk == DRBD_D_OUTDATED &&
-	    !drbd_state_foreign_primary(at->s, at->d) && !misses_writes(at) &&
+	    !primary_differs(at) && !misses_writes(at) &&
 	    (pd->new.disk == DRBD_D_UP_TO_DATE ||
 	     (pd->new.disk == DRBD_D_CONSISTENT && in_doubt(at))) &&
 	    pd->uuids_received && pd->stable &&
@@ -461,32 +478,32 @@ static void consume_got_stable(const struct place *at)
 	at->pd->new.got_stable = false;
 }
 
-static bool target_of_other(const struct place *at)
-{
-	unsigned int c;
-
-	for (c = 0; c < at->s->nconn; c++) {
-		if (c != at->c &&
-		    drbd_state_pd(at->s, at->d, c)->new.repl == DRBD_R_SYNC_TARGET)
-			return true;
-	}
-	return false;
-}
-
-/* SZ23: a Diskless Primary came, and knows which data is the newest. */
+/* SZ23: a Diskless Primary came, and knows which data is the newest. A resync need not change
+ * the generation, so that says nothing of a disk that is, or may be, in the middle of one.
+ */
 static void follow_diskless_primary(const struct place *at)
 {
 	if (at->conn->old.peer_role != DRBD_ROLE_UNKNOWN ||
 	    at->conn->new.peer_role != DRBD_ROLE_PRIMARY ||
 	    at->pd->new.disk != DRBD_D_DISKLESS || at->dev->new.disk < DRBD_D_NEGOTIATING)
 		return;
-	if (drbd_uuid_equal(at->pd->current_uuid, at->dev->current_uuid) && !target_of_other(at)) {
+	if (drbd_uuid_equal(at->pd->current_uuid, at->dev->current_uuid) &&
+	    at->dev->new.disk >= DRBD_D_OUTDATED) {
 		raise_disk(at, DRBD_D_UP_TO_DATE);
 		return;
 	}
 	at->dev->new.try_resync_from = at->conn->node_id;
 	if (at->dev->new.disk == DRBD_D_UP_TO_DATE)
 		at->dev->new.disk = DRBD_D_CONSISTENT;
+}
+
+/* A Primary does so until its own disk is good. With peers that connect, the handshake decides. */
+static bool reads_from_peers(const struct place *at)
+{
+	return at->dev->new.disk == DRBD_D_DISKLESS ||
+	       (at->dev->new.disk <= DRBD_D_INCONSISTENT &&
+		at->pd->old.repl >= DRBD_R_ESTABLISHED &&
+		drbd_state_goes_back(at->s, at->d, at->c));
 }
 
 /*
@@ -498,7 +515,7 @@ static void distrust_peer(const struct place *at)
 	struct drbd_state_pd *pd = at->pd;
 	bool other = !drbd_uuid_equal(pd->current_uuid, at->dev->exposed_uuid);
 
-	if (at->dev->new.disk != DRBD_D_DISKLESS || pd->new.disk != DRBD_D_UP_TO_DATE ||
+	if (!reads_from_peers(at) || pd->new.disk != DRBD_D_UP_TO_DATE ||
 	    pd->predecessor_armed || !other)
 		return;
 	if (at->conn->features & DRBD_STATE_FF_RS_SKIP_UUID) {

@@ -370,7 +370,7 @@ static void fill_apply(const struct drbd_twopc *tp, const struct drbd_twopc_env 
 	/* Without data in reach of the Primary, that of this node may be all that is left. */
 	apply->outdate = apply->primary_nodes &
 			 ~(neighbours_after(tp, env) | drbd_node_mask(tp->me)) &&
-			 !((far || empty) && incapable);
+			 !incapable;
 	apply->peer_outdated = far && empty && env->primary && !incapable;
 }
 

@@ -51,15 +51,24 @@ bool drbd_uuid_in_history(const u64 *history, u64 uuid)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_in_history);
 
+/* Slots of nodes that do not exist are never emptied, and peers are not told of them. */
 static bool in_slots(const struct drbd_uuids *ids, u64 uuid)
 {
 	int n;
 
 	for (n = 0; n < DRBD_NODES; n++) {
-		if (n != ids->self && drbd_uuid_equal(ids->slots[n].uuid, uuid))
+		if (n != ids->self && drbd_uuid_equal(ids->slots[n].uuid, uuid) &&
+		    ids->slots[n].flags & (DRBD_MDF_HAVE_BITMAP | DRBD_MDF_NODE_EXISTS))
 			return true;
 	}
 	return false;
+}
+
+static void prepend(u64 *history, u64 uuid)
+{
+	if (history[0])
+		memmove(&history[1], &history[0], (DRBD_HISTORY_UUIDS - 1) * sizeof(*history));
+	history[0] = uuid;
 }
 
 /**
@@ -67,7 +76,7 @@ static bool in_slots(const struct drbd_uuids *ids, u64 uuid)
  * @ids: the UUID set
  * @uuid: the generation
  *
- * What is found anyway, as current UUID or in a slot, does not take an entry.
+ * What peers find anyway, as current UUID or in a slot, does not take an entry.
  * The first one does even then: it is the generation that all disks had on the
  * day they were created, and has to be found for ever.
  *
@@ -80,16 +89,53 @@ bool drbd_uuid_push_history(struct drbd_uuids *ids, u64 uuid)
 	if (drbd_uuid_unset(uuid) || drbd_uuid_equal(uuid, DRBD_UUID_UNKNOWN) ||
 	    drbd_uuid_equal(uuid, ids->current_uuid))
 		return false;
-	if (ids->history[0]) {
-		if (in_slots(ids, uuid) || drbd_uuid_in_history(ids->history, uuid))
-			return false;
-		memmove(&ids->history[1], &ids->history[0],
-			(DRBD_HISTORY_UUIDS - 1) * sizeof(ids->history[0]));
-	}
-	ids->history[0] = uuid;
+	if (ids->history[0] && (in_slots(ids, uuid) || drbd_uuid_in_history(ids->history, uuid)))
+		return false;
+	prepend(ids->history, uuid);
 	return true;
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_push_history);
+
+/**
+ * drbd_uuid_view_knows() - has a peer a generation, or one that descends from it?
+ * @view: what it told
+ * @uuid: the generation
+ *
+ * Return: whether it is its current one, in one of its slots, or in its history.
+ */
+bool drbd_uuid_view_knows(const struct drbd_peer_uuids *view, u64 uuid)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (drbd_uuid_real(view->bitmap[n]) && drbd_uuid_equal(view->bitmap[n], uuid))
+			return true;
+	}
+	return drbd_uuid_equal(view->current_uuid, uuid) ||
+	       drbd_uuid_in_history(view->history, uuid);
+}
+EXPORT_SYMBOL_GPL(drbd_uuid_view_knows);
+
+/**
+ * drbd_uuid_view_advance() - a peer takes a new generation, and has not told that yet
+ * @view: what it told last
+ * @uuid: the generation
+ *
+ * The one before goes to its history, as it does there. A resync from that peer may end
+ * before it tells, and this node would not know what its own data descends from.
+ *
+ * Source: spec/resync.md 1.10, 1.11, 1.12
+ */
+void drbd_uuid_view_advance(struct drbd_peer_uuids *view, u64 uuid)
+{
+	u64 old = view->current_uuid & ~DRBD_UUID_PRIMARY;
+
+	view->current_uuid = uuid;
+	if (!drbd_uuid_unset(old) && !drbd_uuid_equal(old, uuid) &&
+	    !drbd_uuid_in_history(view->history, old))
+		prepend(view->history, old);
+}
+EXPORT_SYMBOL_GPL(drbd_uuid_view_advance);
 
 /**
  * drbd_uuid_set_slot() - set the bitmap UUID of a node

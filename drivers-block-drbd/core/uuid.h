@@ -183,6 +183,8 @@ static inline bool drbd_uuid_connected(const struct drbd_uuid_peer *peer)
 
 bool drbd_uuid_push_history(struct drbd_uuids *ids, u64 uuid);
 bool drbd_uuid_in_history(const u64 *history, u64 uuid);
+bool drbd_uuid_view_knows(const struct drbd_peer_uuids *view, u64 uuid);
+void drbd_uuid_view_advance(struct drbd_peer_uuids *view, u64 uuid);
 void drbd_uuid_set_slot(struct drbd_uuids *ids, int node, u64 uuid, u64 dagtag);
 void drbd_uuid_replace_slot(struct drbd_uuids *ids, int node, u64 uuid, u64 dagtag);
 void drbd_uuid_set_current(struct drbd_uuids *ids, u64 uuid, enum drbd_node_role role);

@@ -138,13 +138,18 @@ u64 drbd_diskless_begin(struct drbd_uuids *ids, struct drbd_uuid_env *env,
 		(DRBD_PREDECESSORS - 1) * sizeof(u64));
 	exposed->predecessors[0] = ids->exposed;
 	exposed->epoch = epoch;
+	if (!drbd_uuid_equal(exposed->unused, ids->exposed))
+		exposed->last_used = ids->exposed;
 	drbd_uuid_set_exposed(ids, uuid, env->role);
+	exposed->unused = ids->exposed;
 	for (n = 0; n < DRBD_NODES; n++) {
 		if (!drbd_uuid_connected(&env->peer[n]))
 			continue;
 		mask |= drbd_node_mask(n);
-		if (env->peer[n].uuids)
-			env->peer[n].uuids->current_uuid = ids->exposed;
+		/* These get no writes: they are weak, and keep the name that they have. */
+		if (env->peer[n].uuids && env->peer[n].disk != DRBD_D_OUTDATED &&
+		    env->peer[n].disk != DRBD_D_CONSISTENT)
+			drbd_uuid_view_advance(env->peer[n].uuids, ids->exposed);
 	}
 	exposed->marks |= mask;
 	excuse_targets(exposed, env);
@@ -260,17 +265,6 @@ static bool is_predecessor(const struct drbd_exposed *exposed, u64 uuid)
 	return false;
 }
 
-static bool in_bitmaps(const u64 *bitmap, u64 uuid)
-{
-	int n;
-
-	for (n = 0; n < DRBD_NODES; n++) {
-		if (drbd_uuid_real(bitmap[n]) && drbd_uuid_equal(bitmap[n], uuid))
-			return true;
-	}
-	return false;
-}
-
 /* Does some other peer know the generation of this one as an older one? */
 static bool others_are_newer(const struct drbd_uuid_env *env, int peer, u64 uuid)
 {
@@ -280,8 +274,8 @@ static bool others_are_newer(const struct drbd_uuid_env *env, int peer, u64 uuid
 		const struct drbd_uuid_peer *other = &env->peer[n];
 
 		if (n != peer && other->configured && other->uuids &&
-		    (in_bitmaps(other->uuids->bitmap, uuid) ||
-		     drbd_uuid_in_history(other->uuids->history, uuid)))
+		    !drbd_uuid_equal(other->uuids->current_uuid, uuid) &&
+		    drbd_uuid_view_knows(other->uuids, uuid))
 			return true;
 	}
 	return false;
@@ -331,8 +325,7 @@ enum drbd_exposed_verdict drbd_diskless_compare(const struct drbd_uuids *ids,
 		return DRBD_EXPOSED_ADOPT;
 	if (drbd_uuid_equal(view->current_uuid, ids->exposed))
 		return DRBD_EXPOSED_SAME;
-	if (in_bitmaps(view->bitmap, ids->exposed) ||
-	    drbd_uuid_in_history(view->history, ids->exposed))
+	if (drbd_uuid_view_knows(view, ids->exposed))
 		return env->role == DRBD_ROLE_PRIMARY ? DRBD_EXPOSED_RETRY : DRBD_EXPOSED_ADOPT;
 	if (others_are_newer(env, peer, view->current_uuid))
 		return DRBD_EXPOSED_OUTDATED;
@@ -346,6 +339,47 @@ enum drbd_exposed_verdict drbd_diskless_compare(const struct drbd_uuids *ids,
 EXPORT_SYMBOL_GPL(drbd_diskless_compare);
 
 /**
+ * drbd_diskless_tell() - the generation that a node without a disk names to a peer
+ * @ids: the UUID set, of which only the exposed one counts
+ * @env: states of the peers
+ * @exposed: the exposed generation
+ * @peer: id of the peer
+ *
+ * Return: the exposed one, or in a handshake that of drbd_diskless_offer().
+ */
+u64 drbd_diskless_tell(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
+		       const struct drbd_exposed *exposed, int peer)
+{
+	if (exposed->offers[peer] && !drbd_uuid_connected(&env->peer[peer]))
+		return exposed->offers[peer];
+	return ids->exposed;
+}
+EXPORT_SYMBOL_GPL(drbd_diskless_tell);
+
+/**
+ * drbd_diskless_offer() - does what a peer was told go with what is to be done with it?
+ * @exposed: the exposed generation
+ * @peer: id of the peer
+ * @relabel: this handshake has come to %DRBD_EXPOSED_RELABEL; false if nothing was compared
+ * @uuid: current UUID of the peer
+ *
+ * A disk gets Consistent when a Primary without one names another generation (SZ23). It is
+ * sent no writes then, and takes no new name. So one that is to be relabelled has to hear
+ * its own, in the next handshake; and no other one may, as it would get UpToDate by that.
+ *
+ * Return: false if the connection has to go down for another handshake.
+ * Source: spec/resync.md 1.14, spec/state.md 2.2 SZ23
+ */
+bool drbd_diskless_offer(struct drbd_exposed *exposed, int peer, bool relabel, u64 uuid)
+{
+	u64 before = exposed->offers[peer];
+
+	exposed->offers[peer] = relabel ? uuid : 0;
+	return drbd_uuid_equal(before, exposed->offers[peer]);
+}
+EXPORT_SYMBOL_GPL(drbd_diskless_offer);
+
+/**
  * drbd_diskless_lags() - may a peer lack writes that were completed here?
  * @ids: the UUID set, of which only the exposed one counts
  * @view: what the peer told
@@ -353,8 +387,8 @@ EXPORT_SYMBOL_GPL(drbd_diskless_compare);
  * @io_error: as of &struct drbd_diskless_opts
  *
  * A Primary that is being synced begins generations like one without a disk, but shakes hands
- * by what its disk had. A generation whose writes are still held may be given up: possibly no
- * disk has it.
+ * by what its disk had. A generation whose writes are still held, or have all failed, may be
+ * given up: possibly no disk has it.
  *
  * Return: for @peer_lags of &struct drbd_handshake.
  * Source: spec/resync.md 1.10, 1.14
@@ -362,9 +396,10 @@ EXPORT_SYMBOL_GPL(drbd_diskless_compare);
 bool drbd_diskless_lags(const struct drbd_uuids *ids, const struct drbd_peer_uuids *view,
 			const struct drbd_exposed *exposed, bool io_error)
 {
-	if (drbd_uuid_unset(ids->exposed) || drbd_uuid_equal(view->current_uuid, ids->exposed) ||
-	    in_bitmaps(view->bitmap, ids->exposed) ||
-	    drbd_uuid_in_history(view->history, ids->exposed))
+	if (drbd_uuid_unset(ids->exposed) || drbd_uuid_view_knows(view, ids->exposed))
+		return false;
+	if (drbd_uuid_equal(exposed->unused, ids->exposed) &&
+	    drbd_uuid_view_knows(view, exposed->last_used))
 		return false;
 	return !exposed->unconfirmed || io_error ||
 	       (exposed->predecessors[0] && !is_predecessor(exposed, view->current_uuid));

@@ -20,6 +20,9 @@
  * @unconfirmed: it is not known that all peers that matter have data of it;
  *	to be published after @marks
  * @marks: mask of the peers without evidence that they have
+ * @unused: the generation that began here, as long as no write has succeeded since
+ * @last_used: the one before it in which one may have
+ * @offers: by node id, the predecessor to name in a handshake instead, or 0
  */
 struct drbd_exposed {
 	u64 predecessors[DRBD_PREDECESSORS];
@@ -27,6 +30,9 @@ struct drbd_exposed {
 	u32 held;
 	bool unconfirmed;
 	u64 marks;
+	u64 unused;
+	u64 last_used;
+	u64 offers[DRBD_NODES];
 };
 
 /**
@@ -59,6 +65,15 @@ enum drbd_exposed_verdict {
 	DRBD_EXPOSED_DISCONNECT,
 };
 
+/**
+ * drbd_diskless_used() - an application is told that a write has succeeded
+ * @exposed: the exposed generation
+ */
+static inline void drbd_diskless_used(struct drbd_exposed *exposed)
+{
+	exposed->unused = 0;
+}
+
 bool drbd_diskless_bump(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 			const struct drbd_diskless_opts *opts);
 u64 drbd_diskless_begin(struct drbd_uuids *ids, struct drbd_uuid_env *env,
@@ -77,7 +92,9 @@ enum drbd_exposed_verdict drbd_diskless_compare(const struct drbd_uuids *ids,
 						const struct drbd_exposed *exposed,
 						const struct drbd_diskless_opts *opts,
 						bool can_replay);
-
+u64 drbd_diskless_tell(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
+		       const struct drbd_exposed *exposed, int peer);
+bool drbd_diskless_offer(struct drbd_exposed *exposed, int peer, bool relabel, u64 uuid);
 bool drbd_diskless_lags(const struct drbd_uuids *ids, const struct drbd_peer_uuids *view,
 			const struct drbd_exposed *exposed, bool io_error);
 enum drbd_disk drbd_diskless_peer_disk(const struct drbd_uuids *ids,

@@ -348,8 +348,8 @@ static bool leaves_no_disk(const struct drbd_handshake *h, enum drbd_strategy st
 static bool goes_back(const struct drbd_handshake *h, enum drbd_strategy strategy)
 {
 	return h->peer_lags && h->c.connecting && h->role == DRBD_ROLE_PRIMARY &&
-	       h->disk == DRBD_D_INCONSISTENT && h->peer_disk == DRBD_D_UP_TO_DATE &&
-	       drbd_strategy_is_target(strategy);
+	       h->own_disk <= DRBD_D_INCONSISTENT && h->peer_disk == DRBD_D_UP_TO_DATE &&
+	       (drbd_strategy_is_target(strategy) || strategy == DRBD_NO_SYNC);
 }
 
 static void decide(const struct drbd_handshake *h, struct drbd_handshake_result *r)

@@ -99,7 +99,7 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env, in
 	}
 	*view = *got;
 	if (keep)
-		view->current_uuid = keep;
+		drbd_uuid_view_advance(view, keep);
 	if (env->peer[from].proto < 110)
 		view->flags = (view->flags & DRBD_UUID_FLAGS_84) | DRBD_UUID_FLAG_STABLE;
 	return has_disk(env) && env->peer[from].proto >= 110 && mark_nodes(ids, got);
@@ -428,6 +428,9 @@ static u64 follow_strong_nodes(struct drbd_uuids *ids, const struct drbd_uuid_en
  * the name of what it had. Nor one that is Negotiating: it may be of any age, and the
  * name is what its peers are about to find that out by.
  *
+ * A weak node may be UpToDate: its disk was attached since, and compared with peers that
+ * had not heard of this generation either. It must not stay so, or it would take the next.
+ *
  * The old generation has to go to the history at any rate: a node outside of
  * @weak that has not been told yet must still find it.
  *
@@ -443,12 +446,14 @@ void drbd_uuid_received_new_current(struct drbd_uuids *ids, const struct drbd_uu
 	memset(result, 0, sizeof(*result));
 	result->views_only = (weak & drbd_node_mask(ids->self)) ||
 			     env->disk <= DRBD_D_INCONSISTENT;
+	result->outdate = (weak & drbd_node_mask(ids->self)) && env->disk == DRBD_D_UP_TO_DATE &&
+			  env->role == DRBD_ROLE_SECONDARY && drbd_uuid_is_behind(ids, uuid);
 	for (n = 0; n < DRBD_NODES; n++) {
 		if (!takes_data(&env->peer[n]))
 			continue;
 		result->views_only = true;
 		if (env->peer[n].uuids)
-			env->peer[n].uuids->current_uuid = uuid;
+			drbd_uuid_view_advance(env->peer[n].uuids, uuid);
 	}
 	if (!result->views_only) {
 		if (env->disk == DRBD_D_UP_TO_DATE)

@@ -50,11 +50,13 @@ struct drbd_recv_ctx {
 /**
  * struct drbd_new_current - what a received generation changed
  * @views_only: nothing but views of peers
+ * @outdate: this disk is Outdated, from now on
  * @slots: mask of nodes whose slots changed
  * @tell: mask of peers to send UUIDs to
  */
 struct drbd_new_current {
 	bool views_only;
+	bool outdate;
 	u64 slots;
 	u64 tell;
 };

@@ -108,13 +108,42 @@ bool drbd_uuid_may_follow(const struct drbd_uuids *ids, const struct drbd_uuid_e
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_may_follow);
 
+/**
+ * drbd_uuid_lags() - does a peer lack what a Primary without a disk has written?
+ * @env: states of the peers
+ * @node: id of the peer
+ *
+ * Out of the Primary's reach, it may well take itself for UpToDate. Whoever is synced from it
+ * must not, or it would take the name of the next generation without the data of this one.
+ *
+ * Return: whether such a neighbour exposes a generation that the peer does not know.
+ * Source: spec/resync.md 1.14
+ */
+bool drbd_uuid_lags(const struct drbd_uuid_env *env, int node)
+{
+	const struct drbd_peer_uuids *view = env->peer[node].uuids;
+	int n;
+
+	for (n = 0; view && n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (drbd_uuid_connected(peer) && peer->role == DRBD_ROLE_PRIMARY &&
+		    peer->disk == DRBD_D_DISKLESS && peer->uuids &&
+		    !drbd_uuid_unset(peer->uuids->current_uuid) &&
+		    !drbd_uuid_view_knows(view, peer->uuids->current_uuid))
+			return true;
+	}
+	return false;
+}
+EXPORT_SYMBOL_GPL(drbd_uuid_lags);
+
 static bool can_be_asked(const struct drbd_uuid_env *env, int self, int n, u64 two_primaries)
 {
 	const struct drbd_uuid_peer *peer = &env->peer[n];
 
 	if (!peer->configured || peer->repl != DRBD_R_ESTABLISHED ||
 	    peer->disk != DRBD_D_UP_TO_DATE || !peer->uuids ||
-	    (peer->uuids->flags & DRBD_UUID_FLAG_SYNC_TARGET))
+	    (peer->uuids->flags & DRBD_UUID_FLAG_SYNC_TARGET) || drbd_uuid_lags(env, n))
 		return false;
 	return (peer->uuids->flags & DRBD_UUID_FLAG_STABLE) ||
 	       drbd_sync_stable_source(env, self, n, two_primaries);

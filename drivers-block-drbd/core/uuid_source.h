@@ -43,6 +43,7 @@ enum drbd_survivor {
 
 bool drbd_sync_stable_source(const struct drbd_uuid_env *env, int self, int source,
 			     u64 two_primaries);
+bool drbd_uuid_lags(const struct drbd_uuid_env *env, int node);
 bool drbd_uuid_may_follow(const struct drbd_uuids *ids, const struct drbd_uuid_env *env);
 int drbd_uuid_ask_source(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 			 u64 two_primaries);

@@ -15,7 +15,7 @@
 #include "uuid_tell.h"
 
 /**
- * drbd_uuid_peer_attaches() - is a disk that a connected peer attaches compared with this one?
+ * drbd_uuid_either_attaches() - are the disks of connected nodes compared for an attach?
  * @disk: own disk state
  * @peer_disk: that of the peer
  * @reported: what the peer has told of it last
@@ -25,12 +25,14 @@
  * Return: for @attach of &struct drbd_own_flags.
  * Source: spec/resync.md 2.2
  */
-bool drbd_uuid_peer_attaches(enum drbd_disk disk, enum drbd_disk peer_disk, enum drbd_disk reported)
+bool drbd_uuid_either_attaches(enum drbd_disk disk, enum drbd_disk peer_disk,
+			       enum drbd_disk reported)
 {
-	return disk > DRBD_D_INCONSISTENT && peer_disk >= DRBD_D_NEGOTIATING &&
-	       reported <= DRBD_D_NEGOTIATING;
+	return disk == DRBD_D_NEGOTIATING ||
+	       (disk > DRBD_D_INCONSISTENT && peer_disk >= DRBD_D_NEGOTIATING &&
+		reported <= DRBD_D_NEGOTIATING);
 }
-EXPORT_SYMBOL_GPL(drbd_uuid_peer_attaches);
+EXPORT_SYMBOL_GPL(drbd_uuid_either_attaches);
 
 /**
  * drbd_uuid_own_flags() - flags that a node tells a peer, before others are added
@@ -55,7 +57,8 @@ EXPORT_SYMBOL_GPL(drbd_uuid_peer_attaches);
  * was lost. Bits that are left then, as nobody said that these blocks are in sync, are
  * what those peers may lack.
  *
- * A disk that was detached has missed all of that, without a connection being lost.
+ * A disk that was detached has missed all of that, without a connection being lost. Its own
+ * bits may be those of a crash, which a node that has seen data since does not tell of.
  *
  * Return: the flags.
  * Source: spec/resync.md 1.2, 1.9, 2.3
@@ -269,8 +272,12 @@ u64 drbd_uuid_weak_nodes(const struct drbd_uuid_env *env, int self)
 			if (drbd_uuid_connected(&env->peer[n]))
 				strong |= drbd_node_mask(n);
 			break;
-		case DRBD_D_NEGOTIATING:
 		case DRBD_D_CONSISTENT:
+			/* It may take itself for UpToDate, with other data than is exposed. */
+			if (env->role != DRBD_ROLE_PRIMARY || env->disk == DRBD_D_UP_TO_DATE)
+				strong |= drbd_node_mask(n);
+			break;
+		case DRBD_D_NEGOTIATING:
 		case DRBD_D_UP_TO_DATE:
 			strong |= drbd_node_mask(n);
 			break;

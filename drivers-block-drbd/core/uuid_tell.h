@@ -21,7 +21,7 @@
  * @was_connected: there was an established connection to the peer since this node runs
  * @missing: bits are set towards the peer, or writes are in flight that it missed and
  *	that cannot be sent to it again
- * @attach: the peer is connected, and attaches a disk, see drbd_uuid_peer_attaches()
+ * @attach: one of the two attaches a disk, see drbd_uuid_either_attaches()
  * @orphaned: this node got writes of a Primary that was lost before it told who has them,
  *	and did not name that Primary to the peer; until the peer is found to have the same
  * @synced: bits towards the peer are from before this node started, or was demoted; or
@@ -46,8 +46,8 @@ struct drbd_own_flags {
 	bool settled;
 };
 
-bool drbd_uuid_peer_attaches(enum drbd_disk disk, enum drbd_disk peer_disk,
-			     enum drbd_disk reported);
+bool drbd_uuid_either_attaches(enum drbd_disk disk, enum drbd_disk peer_disk,
+			       enum drbd_disk reported);
 u64 drbd_uuid_own_flags(const struct drbd_own_flags *own);
 bool drbd_uuid_claims(const struct drbd_uuids *ids, const struct drbd_uuid_env *env, int to,
 		      bool bits);

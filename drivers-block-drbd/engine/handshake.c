@@ -561,8 +561,10 @@ enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd, struct d
 	return d.strategy;
 }
 
-/* A node without a disk has seen a generation, and the peer has one, too. */
-static void compare_exposed(struct drbd_peer_device *pd)
+/* A node without a disk has seen a generation, and the peer has one, too. Returns whether
+ * that is to be relabelled.
+ */
+static bool compare_exposed(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
@@ -570,13 +572,11 @@ static void compare_exposed(struct drbd_peer_device *pd)
 		.intentional = dev->conf.intentional_diskless,
 		.io_error = dev->res->opts.on_no_quorum == DRBD_NO_DATA_IO_ERROR,
 	};
-	struct drbd_state_pd *sp;
+	bool can_replay, relabel = false;
 	struct drbd_uuid_env env;
-	bool can_replay;
 
 	spin_lock_irq(&st->lock);
 	drbd_volume_uuid_env(dev, &env);
-	sp = drbd_states_pd(st, pd->conn->node_id, dev->volume);
 	can_replay = drbd_state_suspended(&st->s, DRBD_OLD) &&
 		     drbd_req_can_replay(dev, pd->conn->node_id);
 	switch (drbd_diskless_compare(&dev->uuids, &env, pd->conn->node_id, &dev->exposed, &opts,
@@ -593,14 +593,28 @@ static void compare_exposed(struct drbd_peer_device *pd)
 		pd->hs_disk = min(pd->hs_disk, DRBD_D_OUTDATED);
 		break;
 	case DRBD_EXPOSED_RELABEL:
-		if (sp)
-			sp->predecessor_armed = true;
+		relabel = true;
 		break;
 	case DRBD_EXPOSED_DISCONNECT:
 		pd->conn->hs.disconnect = true;
 		break;
 	}
 	spin_unlock_irq(&st->lock);
+	return relabel;
+}
+
+/* Returns false if the peer was told what does not go with that. */
+static bool arm_relabel(struct drbd_peer_device *pd, bool relabel)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	int node = pd->conn->node_id;
+	struct drbd_state_pd *sp;
+
+	guard(spinlock_irq)(&st->lock);
+	sp = drbd_states_pd(st, node, pd->dev->volume);
+	if (sp)
+		sp->predecessor_armed = relabel;
+	return drbd_diskless_offer(&pd->dev->exposed, node, relabel, pd->uuids.current_uuid);
 }
 
 static bool all_reported(struct drbd_connection *conn)
@@ -646,6 +660,7 @@ static void first_state(struct drbd_peer_device *pd, const struct drbd_wire_stat
 	struct drbd_connection *conn = pd->conn;
 	struct drbd_resource *res = conn->res;
 	enum drbd_disk disk = DRBD_D_DISKLESS;
+	bool relabel = false;
 	int d;
 
 	if (pd->hs_state || !pd->hs_uuids)
@@ -664,7 +679,13 @@ static void first_state(struct drbd_peer_device *pd, const struct drbd_wire_stat
 	if (disk >= DRBD_D_NEGOTIATING && state->disk >= DRBD_D_NEGOTIATING)
 		compare(pd, false, &pd->hs);
 	else if (drbd_diskless_compares(READ_ONCE(res->st.s.old.role), disk, state->disk))
-		compare_exposed(pd);
+		relabel = compare_exposed(pd);
+	if (!arm_relabel(pd, relabel)) {
+		drbd_info(res, "volume %d, peer %d: needs another generation named; reconnecting\n",
+			  pd->dev->volume, conn->node_id);
+		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+		return;
+	}
 	drbd_volume_foresee_disk(pd);
 	pd->missed = DRBD_MISSED_NONE;
 	mutex_lock(&res->cluster.mutex);
@@ -901,7 +922,8 @@ int drbd_got_state(struct drbd_peer_device *pd, const struct drbd_wire_state *st
 
 /* ---- UUIDs ---- */
 
-static void outdate(struct drbd_device *dev)
+/* @may_wait: for the end of a transaction that is under way. */
+static void outdate(struct drbd_device *dev, bool may_wait)
 {
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_change chg;
@@ -909,7 +931,7 @@ static void outdate(struct drbd_device *dev)
 
 	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
 	d = drbd_states_dev(st, dev->volume);
-	if (dev->res->cluster.tp.state != DRBD_TWOPC_IDLE) {
+	if (may_wait && dev->res->cluster.tp.state != DRBD_TWOPC_IDLE) {
 		dev->res->cluster.outdate = true;
 		drbd_change_cancel(&chg);
 		return;
@@ -994,6 +1016,8 @@ static void new_current(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 		dev->md_dirty = true;
 	}
 	spin_unlock_irq(&st->lock);
+	if (r.outdate)
+		outdate(dev, false);
 	drbd_volume_sync(dev);
 	tell_others(dev, r.tell);
 }
@@ -1104,7 +1128,7 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	if (todo & DRBD_RECV_NEW_CURRENT)
 		new_current(pd, uuid, weak);
 	if (todo & DRBD_RECV_OUTDATE)
-		outdate(dev);
+		outdate(dev, true);
 	if (todo & DRBD_RECV_EXPOSE)
 		set_exposed(dev, uuid);
 	return 0;

@@ -389,7 +389,8 @@ static noinline_for_stack bool tell(struct drbd_peer_device *pd, u64 flags,
 			drbd_uuid_ask(&pd->questions, &dev->uuids, &env.peer[pd->conn->node_id],
 				      out, pd->told_disk);
 	} else {
-		out->current_uuid = dev->uuids.exposed;
+		out->current_uuid = drbd_diskless_tell(&dev->uuids, &env, &dev->exposed,
+						       pd->conn->node_id);
 		out->node_mask = drbd_uuid_weak_nodes(&env, dev->res->node_id);
 		pd->told = (struct drbd_uuid_comm) { .current_uuid = out->current_uuid };
 	}

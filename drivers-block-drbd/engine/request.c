@@ -219,6 +219,8 @@ static u32 complete_req(struct drbd_req *req)
 		req->master = NULL;
 		drbd_req_let_in(dev);
 	} else {
+		if (req->r.state & DRBD_REQ_WRITE && !verdict.error)
+			drbd_diskless_used(&dev->exposed);
 		drbd_interval_advance(dev, &req->iv, DRBD_INTERVAL_COMPLETED);
 		drbd_req_end_master(req, errno_to_blk_status(verdict.error));
 	}

@@ -40,6 +40,8 @@ static void refresh_pd(struct drbd_states *st, struct drbd_device *dev, unsigned
 	sp->bitmap = pd->conf.bitmap;
 	sp->uuids_received = pd->uuids_valid;
 	sp->current_uuid = pd->uuids_valid ? pd->uuids.current_uuid : 0;
+	sp->lags = pd->uuids_valid && drbd_diskless_lags(&dev->uuids, &pd->uuids, &dev->exposed,
+							 !st->s.suspend_on_no_quorum);
 	sp->stable = pd->uuids_valid && pd->uuids.flags & DRBD_UUID_FLAG_STABLE;
 }
 
@@ -295,7 +297,8 @@ static void relabel(struct drbd_peer_device *pd)
 	armed = sp && sp->predecessor_armed;
 	if (armed) {
 		sp->predecessor_armed = false;
-		pd->uuids.current_uuid = pd->dev->uuids.exposed;
+		pd->dev->exposed.offers[pd->conn->node_id] = 0;
+		drbd_uuid_view_advance(&pd->uuids, pd->dev->uuids.exposed);
 	}
 	spin_unlock_irq(&st->lock);
 	if (armed)
@@ -309,7 +312,7 @@ static void clear_susp_uuid(struct drbd_states *st)
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	for (d = 0; d < st->s.ndev; d++) {
-		if (st->s.dev[d].old.want_new_uuid) {
+		if (st->s.dev[d].old.want_new_uuid && drbd_state_data_access(&st->s, d, DRBD_OLD)) {
 			drbd_change_cancel(&chg);
 			return;
 		}

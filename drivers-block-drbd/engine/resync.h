@@ -85,7 +85,6 @@ struct drbd_states;
  *	and was no target since
  * @again: another resync has to follow the running one: replication state to begin it with,
  *	0 if there is none
- * @reported: disk state that it reported then
  * @start_uuid: own current UUID at the start
  * @written: when the bitmap was written last, in jiffies
  * @rx: the peer's bitmap; of the receiver
@@ -134,7 +133,6 @@ struct drbd_resync {
 	bool remember;
 	bool was_source;
 	enum drbd_repl again;
-	enum drbd_disk reported;
 	u64 start_uuid;
 	unsigned long written;
 	struct drbd_bm_xfer rx;
@@ -200,7 +198,7 @@ void drbd_resync_direct(struct drbd_peer_device *pd, bool target, unsigned int m
 /* resync_finish.c */
 bool drbd_verify_over(struct drbd_peer_device *pd);
 void drbd_resync_target_over(struct drbd_peer_device *pd);
-int drbd_resync_source_over(struct drbd_peer_device *pd, enum drbd_disk reported);
+int drbd_resync_source_over(struct drbd_peer_device *pd);
 bool drbd_resync_learned(struct drbd_peer_device *pd, u8 before,
 			 const struct drbd_wire_state *state, int *err);
 

@@ -15,6 +15,7 @@
 #include "../core/resync_start.h"
 #include "../core/uuid_finish.h"
 #include "../core/uuid_recv.h"
+#include "../core/uuid_source.h"
 #include "helper.h"
 #include "packets.h"
 #include "receiver.h"
@@ -29,8 +30,17 @@ static struct drbd_state_pd *state_of(struct drbd_peer_device *pd)
 }
 
 /* Locked. */
-static bool outcome(struct drbd_peer_device *pd, enum drbd_disk reported, bool flushing,
-		    struct drbd_resync_over *over, struct drbd_resync_result *result)
+static noinline_for_stack bool source_lags(struct drbd_peer_device *pd)
+{
+	struct drbd_uuid_env env;
+
+	drbd_volume_uuid_env(pd->dev, &env);
+	return drbd_uuid_lags(&env, pd->conn->node_id);
+}
+
+/* Locked. */
+static bool outcome(struct drbd_peer_device *pd, bool flushing, struct drbd_resync_over *over,
+		    struct drbd_resync_result *result)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
@@ -48,13 +58,15 @@ static bool outcome(struct drbd_peer_device *pd, enum drbd_disk reported, bool f
 		.failed = r->failed,
 		.stable = drbd_resync_ends_stable(r->unstable, dev->resync_stable),
 		.source_crashed = r->crashed_source,
+		.source_lags = source_lags(pd),
 		.has_uuids = pd->uuids_valid,
 		.protocol = pd->conn->link.version,
 		.flushing = flushing,
 		.primary = st->s.old.role == DRBD_ROLE_PRIMARY,
 	};
+	/* What the target told last: it may have got good by another source meanwhile. */
 	if (!over->target && !drbd_repl_is_verify(over->repl))
-		over->peer_disk = reported;
+		over->peer_disk = pd->state.disk;
 	drbd_resync_finish(over, result);
 	return !(result->flags & DRBD_FINISH_IGNORE);
 }
@@ -96,7 +108,8 @@ static void end_paused(struct drbd_device *dev, int d)
 		struct drbd_peer_device *pd = conn ? xa_load(&conn->peer_devices, dev->volume) :
 						     NULL;
 
-		if (pd && drbd_resync_not_needed(sp->new.repl, pd->resync.crashed_source))
+		if (pd && drbd_resync_not_needed(sp->new.repl, pd->resync.crashed_source,
+						 sp->new.disk))
 			sp->new.repl = DRBD_R_ESTABLISHED;
 	}
 }
@@ -141,8 +154,7 @@ static void log_end(struct drbd_peer_device *pd, const struct drbd_resync_over *
 }
 
 /* Makes one change of it, in which nothing else can come in between. */
-static bool change(struct drbd_peer_device *pd, enum drbd_disk reported, u64 outdated,
-		   struct drbd_resync_over *over)
+static bool change(struct drbd_peer_device *pd, u64 outdated, struct drbd_resync_over *over)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
@@ -153,7 +165,7 @@ static bool change(struct drbd_peer_device *pd, enum drbd_disk reported, u64 out
 	int d;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
-	if (!outcome(pd, reported, false, over, &result)) {
+	if (!outcome(pd, false, over, &result)) {
 		drbd_change_cancel(&chg);
 		return false;
 	}
@@ -213,8 +225,7 @@ static bool prepare(struct drbd_peer_device *pd, struct found *found)
 
 	drbd_bitmap_write(dev);
 	spin_lock_irq(&st->lock);
-	go = outcome(pd, DRBD_D_UNKNOWN, waits(pd), &over, &result) &&
-	     over.target;
+	go = outcome(pd, waits(pd), &over, &result) && over.target;
 	if (go && result.flags & DRBD_FINISH_TAKE_UUIDS)
 		take_uuids(pd, found);
 	spin_unlock_irq(&st->lock);
@@ -264,7 +275,7 @@ void drbd_resync_target_over(struct drbd_peer_device *pd)
 	if (drbd_volume_uuids_held(dev) || !drbd_ping_peer(pd->conn) ||
 	    drbd_volume_uuids_held(dev) || !prepare(pd, &found))
 		return;
-	if (!change(pd, DRBD_D_UNKNOWN, found.outdated, &over))
+	if (!change(pd, found.outdated, &over))
 		return;
 	log_end(pd, &over);
 	leave(dev->res, found.split);
@@ -276,13 +287,12 @@ void drbd_resync_target_over(struct drbd_peer_device *pd)
 /**
  * drbd_resync_source_over() - the target has reported the end
  * @pd: which target, of which volume
- * @reported: its disk state
  *
  * Context: the receiver, which takes nothing meanwhile, or the work of the resync.
  *
  * Return: 0, or a negative errno for the reason to drop the connection.
  */
-int drbd_resync_source_over(struct drbd_peer_device *pd, enum drbd_disk reported)
+int drbd_resync_source_over(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_resync_over over;
@@ -293,7 +303,7 @@ int drbd_resync_source_over(struct drbd_peer_device *pd, enum drbd_disk reported
 		    !drbd_ping_peer(pd->conn))
 			return -EINTR;
 	} while (drbd_volume_uuids_held(dev));
-	if (!change(pd, reported, 0, &over))
+	if (!change(pd, 0, &over))
 		return 0;
 	log_end(pd, &over);
 	if (drbd_volume_get_disk(dev)) {
@@ -316,7 +326,7 @@ bool drbd_verify_over(struct drbd_peer_device *pd)
 {
 	struct drbd_resync_over over;
 
-	return change(pd, DRBD_D_UNKNOWN, 0, &over);
+	return change(pd, 0, &over);
 }
 
 /* The node that compares has come to its end, which may be anywhere. */
@@ -370,11 +380,8 @@ bool drbd_resync_learned(struct drbd_peer_device *pd, u8 before,
 					  pd->resync.start_direct && !pd->resync.start_target);
 	if (learn == DRBD_LEARN_REMEMBER || learn == DRBD_LEARN_OVER)
 		pd->resync.remember = true;
-	/* What it tells last counts, if this resync begins only when that is long ago. */
-	if (pd->resync.remember)
-		pd->resync.reported = state->disk;
 	spin_unlock_irq(&st->lock);
 	if (learn == DRBD_LEARN_FINISH)
-		*err = drbd_resync_source_over(pd, state->disk);
+		*err = drbd_resync_source_over(pd);
 	return learn == DRBD_LEARN_FINISH || learn == DRBD_LEARN_REMEMBER;
 }

@@ -173,7 +173,9 @@ static void became_target(struct drbd_peer_device *pd, u32 flags)
 	if (!pd->uuids_valid)
 		return;
 	drbd_volume_uuid_env(dev, &env);
-	drbd_uuid_set_exposed(&dev->uuids, pd->uuids.current_uuid, st->s.old.role);
+	if (!drbd_state_goes_back(&st->s, drbd_states_dev(st, dev->volume),
+				  drbd_states_conn(st, pd->conn->node_id)))
+		drbd_uuid_set_exposed(&dev->uuids, pd->uuids.current_uuid, st->s.old.role);
 	drbd_uuid_start_target(&dev->uuids, &env, pd->conn->node_id, dev->res->dagtag.now,
 			       get_random_u64());
 	r->start_uuid = dev->uuids.current_uuid;
@@ -260,7 +262,7 @@ static void begin(struct drbd_peer_device *pd, bool target)
 		drbd_check_sources(dev, 0);
 	drbd_resync_after(true);
 	if (over)
-		drbd_resync_source_over(pd, pd->resync.reported);
+		drbd_resync_source_over(pd);
 }
 
 /* Returns false if the helper objects. */

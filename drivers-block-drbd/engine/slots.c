@@ -220,7 +220,7 @@ void drbd_volume_apply_handshake(struct drbd_peer_device *pd,
 		check_copy(dev, &todo, slot);
 		break;
 	case DRBD_BITMAP_COPY_FREE:
-		drbd_slot_copy(dev, todo.from, slot);
+		drbd_slot_merge(dev, todo.from, slot);
 		break;
 	case DRBD_BITMAP_CLEAR:
 		drbd_slot_fill(dev, slot, false);

@@ -152,8 +152,8 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 	/* What is owed to a peer is dealt with when it connects. */
 	bool connecting = st->s.conn[c].old.cstate < DRBD_C_CONNECTED;
 	bool attach = !connecting &&
-		      drbd_uuid_peer_attaches(sd->old.disk, drbd_state_pd(&st->s, d, c)->old.disk,
-					      pd->state.disk);
+		      drbd_uuid_either_attaches(sd->old.disk, drbd_state_pd(&st->s, d, c)->old.disk,
+						pd->state.disk);
 	const struct drbd_own_flags own = {
 		.discard = test_bit(DRBD_CONN_DISCARD, &pd->conn->flags),
 		.inconsistent = !(sd->md_flags & DRBD_MDF_CONSISTENT),
@@ -391,7 +391,7 @@ static void new_uuid_disk(struct drbd_device *dev, bool forced)
  * @forced: because of a promotion by force, and in any case
  *
  * Waits for one that somebody else has begun. A peer or disk that is lost meanwhile makes the
- * next one due.
+ * next one due. Without data in reach it stays due: no disk would take its name.
  *
  * Context: may sleep.
  *
@@ -408,7 +408,8 @@ bool drbd_volume_new_uuid(struct drbd_device *dev, bool forced)
 	guard(mutex)(&dev->generation);
 	spin_lock_irq(&st->lock);
 	d = drbd_states_dev(st, dev->volume);
-	if (d < 0 || !(forced || st->s.dev[d].old.want_new_uuid)) {
+	if (d < 0 || !(forced || st->s.dev[d].old.want_new_uuid) ||
+	    !drbd_state_data_access(&st->s, d, DRBD_OLD)) {
 		spin_unlock_irq(&st->lock);
 		return true;
 	}

@@ -29,16 +29,19 @@ struct job {
 
 static struct options {
 	u64 schedules, seed;
-	int lo, hi, jobs, all, trace, no_shrink, budget, wild, busy;
+	int lo, hi, jobs, all, trace, no_shrink, budget, busy;
+	enum sim_scope scope;
 	const char *failures, *skip;
 	double tolerate;
 } o = { .schedules = 10000, .seed = 1, .lo = 2, .hi = 5, .budget = 4000 };
+
+static const char *const scope_option[] = { [SIM_TAME] = "", [SIM_MIXED] = " --mixed", [SIM_WILD] = " --wild" };
 
 static struct job *jobs, *mine;
 
 static void draw(struct sim_plan *plan, u64 seed)
 {
-	sim_plan_random(plan, seed, o.lo, o.hi, o.wild);
+	sim_plan_random(plan, seed, o.lo, o.hi, o.scope);
 	plan->cfg.busy = o.busy;
 }
 
@@ -156,7 +159,7 @@ static void explain(u64 seed)
 	draw(plan, seed);
 	sim_run_plan(sim, plan);
 	snprintf(why, sizeof(why), "%s", sim->why);
-	printf("seed %llu (--nodes %d-%d%s%s): %s\n", seed, o.lo, o.hi, o.wild ? " --wild" : "", o.busy ? " --busy" : "",
+	printf("seed %llu (--nodes %d-%d%s%s): %s\n", seed, o.lo, o.hi, scope_option[o.scope], o.busy ? " --busy" : "",
 	       sim->failed ? why : "passes");
 	if (sim->failed && !o.no_shrink) {
 		spent = sim_shrink(sim, plan, o.budget);
@@ -176,8 +179,9 @@ static void explain(u64 seed)
 static int usage(void)
 {
 	fprintf(stderr, "cluster [--schedules N] [--seed S] [--nodes A-B] [--jobs N] [--all] [--trace] [--no-shrink]\n"
-		"        [--failures FILE] [--skip FILE] [--wild] [--busy] [--tolerate PERCENT]\n"
-		"  --wild: besides crashes, cuts and changes of role, disk errors and all commands, any configuration\n"
+		"        [--failures FILE] [--skip FILE] [--mixed | --wild] [--busy] [--tolerate PERCENT]\n"
+		"  --mixed: besides crashes, cuts and changes of role, disk errors and commands; protocol C and quorum\n"
+		"  --wild: commands by force, too, and any configuration\n"
 		"  --busy: nobody tells third nodes what a resync has made equal before the events end\n"
 		"  --tolerate: list failures, and fail only if there are more than that\n"
 		"  --failures: write the seeds that fail; --skip: leave these out\n"
@@ -192,7 +196,7 @@ static int parse(int argc, char **argv)
 		{ "jobs", 1, NULL, 'j' }, { "all", 0, NULL, 'a' }, { "trace", 0, NULL, 't' },
 		{ "no-shrink", 0, NULL, 'k' }, { "budget", 1, NULL, 'b' }, { "failures", 1, NULL, 'f' },
 		{ "wild", 0, NULL, 'w' }, { "busy", 0, NULL, 'y' }, { "tolerate", 1, NULL, 't' + 128 },
-		{ "skip", 1, NULL, 'x' }, { 0 },
+		{ "skip", 1, NULL, 'x' }, { "mixed", 0, NULL, 'm' }, { 0 },
 	};
 	int c;
 
@@ -211,7 +215,8 @@ static int parse(int argc, char **argv)
 		case 'k': o.no_shrink = 1; break;
 		case 'b': o.budget = atoi(optarg); break;
 		case 't' + 128: o.tolerate = atof(optarg); o.all = 1; break;
-		case 'w': o.wild = 1; break;
+		case 'm': o.scope = SIM_MIXED; break;
+		case 'w': o.scope = SIM_WILD; break;
 		case 'y': o.busy = 1; break;
 		case 'f': o.failures = optarg; break;
 		case 'x': o.skip = optarg; break;
