@@ -41,6 +41,16 @@ static enum drbd_repl repl_of(struct drbd_peer_device *pd)
 	return repl;
 }
 
+static bool has_disk(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_state_pd *sp;
+
+	guard(spinlock_irq)(&st->lock);
+	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	return sp && sp->old.disk > DRBD_D_FAILED;
+}
+
 static bool starting(struct drbd_peer_device *pd)
 {
 	enum drbd_repl repl = repl_of(pd);
@@ -67,6 +77,9 @@ static int begin_resync(struct drbd_cmd *cmd, struct drbd_peer_device *pd, bool 
 		return DRBD_SS_NEED_CONNECTION;
 	if (repl_of(pd) > DRBD_R_ESTABLISHED)
 		return DRBD_SS_RESYNC_RUNNING;
+	/* The state would drop such a resync, not refuse it. */
+	if (!has_disk(pd))
+		return DRBD_SS_NO_REMOTE_DISK;
 	if (!all && pd->conn->link.version < PROTO_KEEP_BITS) {
 		drbd_cmd_text(cmd, "Need protocol level 120 to initiate bitmap based resync");
 		return DRBD_ERR_APV_TOO_LOW;
