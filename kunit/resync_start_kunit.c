@@ -83,6 +83,10 @@ static void start_refuses_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_resync_refuses(R(ESTABLISHED), primary, D(OUTDATED)));
 	KUNIT_EXPECT_FALSE(test, drbd_resync_refuses(R(WF_BITMAP_S), primary, D(UP_TO_DATE)));
 	KUNIT_EXPECT_FALSE(test, drbd_resync_refuses(R(ESTABLISHED), secondary, D(UP_TO_DATE)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_refuses(R(WF_BITMAP_T), secondary, D(OUTDATED)));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_refuses(R(SYNC_TARGET), secondary, D(INCONSISTENT)));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_refuses(R(PAUSED_SYNC_T), secondary, D(INCONSISTENT)));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_refuses(R(VERIFY_T), secondary, D(CONSISTENT)));
 }
 
 static void start_follows_test(struct kunit *test)

@@ -9,6 +9,7 @@
 #include "../core/resync_finish.h"
 #include "../core/resync_start.h"
 #include "../core/state_predicates.h"
+#include "../core/state_tell.h"
 #include "../core/uuid_override.h"
 #include "../core/uuid_source.h"
 #include "../core/uuid_tell.h"
@@ -696,8 +697,7 @@ void sim_got_state(struct sim_node *n, int from, struct sim_msg *msg)
 	}
 	p->last_conn = st.conn;
 	if (!done) {
-		if (pd->old.disk == DRBD_D_UP_TO_DATE && disk == DRBD_D_INCONSISTENT &&
-		    pd->old.repl == DRBD_R_ESTABLISHED && st.conn > DRBD_R_SYNC_SOURCE)
+		if (drbd_state_told_late(&n->s, v, sim_conn_index(n, from), before, st.conn, disk))
 			disk = DRBD_D_UP_TO_DATE;
 		take_state(n, from, v, &st, disk);
 	}

@@ -67,9 +67,31 @@ static void tell_new_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, wire.susp);
 }
 
+static bool late(struct rows_world *w, u8 before, u8 told)
+{
+	return drbd_state_told_late(&w->s, 0, 0, before, told, DRBD_D_INCONSISTENT);
+}
+
+static void told_late_test(struct kunit *test)
+{
+	struct rows_world *w = rows_world(test, 2, 1, "");
+
+	KUNIT_EXPECT_TRUE(test, late(w, DRBD_R_SYNC_TARGET, DRBD_R_PAUSED_SYNC_T));
+	KUNIT_EXPECT_TRUE(test, late(w, DRBD_R_PAUSED_SYNC_T, DRBD_R_SYNC_TARGET));
+	/* Invalidated, with a third node as the source */
+	KUNIT_EXPECT_FALSE(test, late(w, DRBD_R_ESTABLISHED, DRBD_R_PAUSED_SYNC_T));
+	/* A write has failed there */
+	KUNIT_EXPECT_FALSE(test, late(w, DRBD_R_SYNC_TARGET, DRBD_R_ESTABLISHED));
+	w->s.conn[0].protocol = DRBD_PROTO_84_MAX;
+	KUNIT_EXPECT_TRUE(test, late(w, DRBD_R_ESTABLISHED, DRBD_R_PAUSED_SYNC_T));
+	w = rows_world(test, 2, 1, "p0.pdsk=Inconsistent");
+	KUNIT_EXPECT_FALSE(test, late(w, DRBD_R_SYNC_TARGET, DRBD_R_PAUSED_SYNC_T));
+}
+
 static struct kunit_case tell_cases[] = {
 	KUNIT_CASE_PARAM(tell_test, tell_gen_params),
 	KUNIT_CASE(tell_new_test),
+	KUNIT_CASE(told_late_test),
 	{}
 };
 

@@ -188,6 +188,26 @@ def test_primary_is_lost_by_one_after_the_other(cluster):
     resource.primary(lab[2])
 
 
+def test_lost_while_a_survivor_is_invalidated(cluster):
+    """Also those that were not asked for the data know that disk to be bad, and do not try to reconcile it."""
+    lab, resource = bring_up(cluster, 4, disk={"c-plan-ahead": "0", "resync-rate": "40k"}, net=NET)
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
+    lab[3].sh("drbdadm invalidate --sync-from-peer-node-id=1 r0")
+    for node in lab[0], lab[2]:
+        node.wait_until("drbdsetup events2 --now r0 | grep -q 'conn-name:node3 .*peer-disk:Inconsistent'", timeout=120)
+    lab[0].sh(WRITE)
+    lab.cut(0, 3)
+    lab[0].spawn(WRITE)
+    lab[0].kill()
+    for node in lab.nodes[1:]:
+        wait_view(resource, node, lambda seen: seen[2]["node0"][0] != "Connected", "keeps the Primary")
+    for peer in 1, 2:
+        lab[3].sh(f"drbdsetup peer-device-options r0 {peer} 0 --resync-rate=100M")
+        lab[peer].sh("drbdsetup peer-device-options r0 3 0 --resync-rate=100M")
+    assert_same(lab, resource, lab.nodes[1:])
+
+
 def test_source_loses_touch_with_the_primary(cluster):
     """A target meets a Primary that its source does not reach: what that source has is of no use any more."""
     lab, resource = bring_up(cluster, disk={"c-plan-ahead": "0", "resync-rate": "40k"}, net=NET)

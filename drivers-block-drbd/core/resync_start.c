@@ -48,14 +48,18 @@ EXPORT_SYMBOL_GPL(drbd_resync_joins);
  * @role: own role
  * @disk: own disk state
  *
- * Users of a Primary are not to lose what they see. No packet tells that to the peer, which
- * would wait for ever.
+ * Users of a Primary are not to lose what they see. And what is under way with the peer
+ * cannot begin again: a verify that is over there, or a resync that it has not heard of yet,
+ * as it was ordered with a third node. No packet tells that to the peer, which would wait
+ * for ever.
  *
  * Return: true if the connection has to go down, so that a handshake decides.
  * Source: spec/resync.md 3.2 (3)
  */
 bool drbd_resync_refuses(enum drbd_repl repl, enum drbd_node_role role, enum drbd_disk disk)
 {
+	if (drbd_repl_is_target(repl) || drbd_repl_is_verify(repl))
+		return true;
 	return repl == DRBD_R_ESTABLISHED && role == DRBD_ROLE_PRIMARY &&
 	       disk >= DRBD_D_CONSISTENT;
 }

@@ -45,3 +45,33 @@ void drbd_state_tell(const struct drbd_state *s, unsigned int d, unsigned int c,
 	};
 }
 EXPORT_SYMBOL_GPL(drbd_state_tell);
+
+/**
+ * drbd_state_told_late() - does a peer speak of a resync that is over?
+ * @s: state vector
+ * @d: index of the device
+ * @c: index of the connection to the peer
+ * @before: connection or replication state that the peer told last
+ * @told: the one that it tells now
+ * @disk: the state of its disk that it tells now
+ *
+ * A source may be through while a state of its target is on the way. But a peer whose disk
+ * is invalidated becomes the target of all that are Established with it (SZ14), and this is
+ * the only way that they hear of it. It has told no resync before; nor need 8.4, which has
+ * no third node, though.
+ *
+ * Return: true if the peer's disk stays UpToDate.
+ * Source: spec/state.md 3.5 (5), 2.2 SZ14
+ */
+bool drbd_state_told_late(const struct drbd_state *s, unsigned int d, unsigned int c, u8 before,
+			  u8 told, enum drbd_disk disk)
+{
+	const struct drbd_pd_vals *pd = &drbd_state_pd(s, d, c)->old;
+
+	if (pd->disk != DRBD_D_UP_TO_DATE || pd->repl != DRBD_R_ESTABLISHED ||
+	    disk != DRBD_D_INCONSISTENT || told <= DRBD_R_SYNC_SOURCE)
+		return false;
+	return s->conn[c].protocol <= DRBD_PROTO_84_MAX || before == DRBD_R_SYNC_TARGET ||
+	       before == DRBD_R_PAUSED_SYNC_T;
+}
+EXPORT_SYMBOL_GPL(drbd_state_told_late);

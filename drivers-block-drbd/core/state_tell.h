@@ -10,5 +10,7 @@
 
 void drbd_state_tell(const struct drbd_state *s, unsigned int d, unsigned int c,
 		     enum drbd_state_when when, struct drbd_wire_state *wire);
+bool drbd_state_told_late(const struct drbd_state *s, unsigned int d, unsigned int c, u8 before,
+			  u8 told, enum drbd_disk disk);
 
 #endif

@@ -265,7 +265,7 @@ static void join(struct drbd_peer_device *pd)
 	drbd_change_end(&chg);
 	if (!refuse)
 		return;
-	drbd_warn(pd->dev->res, "volume %d, peer %d: wants to sync a Primary; reconnecting\n",
+	drbd_warn(pd->dev->res, "volume %d, peer %d: cannot be a source now; reconnecting\n",
 		  pd->dev->volume, pd->conn->node_id);
 	drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
 }

@@ -20,6 +20,7 @@
 #include "../core/resync_start.h"
 #include "../core/sizes.h"
 #include "../core/state_predicates.h"
+#include "../core/state_tell.h"
 #include "../core/uuid_recv.h"
 #include "../core/uuid_source.h"
 #include "../core/uuid_tell.h"
@@ -746,13 +747,15 @@ static enum drbd_disk believed_disk(const struct drbd_peer_device *pd,
 				    const struct drbd_wire_state *state, u8 before)
 {
 	enum drbd_disk disk = drbd_uuid_negotiated_disk(state->disk, pd->uuids.flags);
+	struct drbd_states *st = &pd->dev->res->st;
 
 	if (was_target(before) && sp->old.repl > DRBD_R_ESTABLISHED &&
 	    (sp->old.disk == DRBD_D_INCONSISTENT || sp->old.disk == DRBD_D_CONSISTENT) &&
 	    state->conn > DRBD_R_ESTABLISHED && state->conn < DRBD_R_SYNC_SOURCE)
 		return DRBD_D_INCONSISTENT;
-	if (sp->old.disk == DRBD_D_UP_TO_DATE && disk == DRBD_D_INCONSISTENT &&
-	    sp->old.repl == DRBD_R_ESTABLISHED && state->conn > DRBD_R_SYNC_SOURCE)
+	if (drbd_state_told_late(&st->s, drbd_states_dev(st, pd->dev->volume),
+				 drbd_states_conn(st, pd->conn->node_id), before, state->conn,
+				 disk))
 		return DRBD_D_UP_TO_DATE;
 	return disk;
 }
