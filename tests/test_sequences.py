@@ -79,6 +79,8 @@ DETACHED = (
     Known(r"n2->n0 D 1: missing: P_SIZES", "the size has not changed (wire.md 5.4)"),
     Known(r"P_PEERS_IN_SYNC", "what node 1 gets when it is back"),
     Known(r"HAS_UNALLOC", "the recorded nodes had had more generations"),
+    Known(r"n2->n0 D 1: not recorded: P_TWOPC_ABORT .*initiator_node_id=1 target_node_id=2",
+          "node 1 connects to both at once, and has to try again if one transaction meets the other"),
 )
 SURVIVED = (
     Known(r"not recorded: P_(CURRENT_UUID|PEER_DAGTAG) ",
@@ -295,6 +297,7 @@ def begin(lab, resource, diskful):
     for node in diskful:
         disks(resource, node, "UpToDate")
     resource.primary(lab[0])
+    Player(lab, resource).settle()      # the others tell each other of it, and that is not part of what follows
 
 
 def test_life_of_a_resource(cluster):
