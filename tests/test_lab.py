@@ -15,7 +15,7 @@ from drbdlab.capture import BadCapture, check_capture
 from drbdlab.net import Net
 from drbdlab.splat import find_splats
 
-TRACES = pathlib.Path(__file__).resolve().parents[2] / "shared" / "traces"
+TRACES = pathlib.Path(__file__).resolve().parent / "traces"
 
 
 def reaches(node, address, seconds=8):

@@ -1,6 +1,6 @@
 """The engine says what existing DRBD 9 nodes say, in the same order.
 
-Each recorded conversation of ../shared/traces is played again with the commands that led to it, in the
+Each recorded conversation of tests/traces is played again with the commands that led to it, in the
 order of the recordings: what one of them leaves behind is where the next one begins. What differs fails,
 unless a list says why it may.
 """
@@ -19,7 +19,7 @@ from drbdlab import MIB, Resource
 from drbdlab.capture import TRACE
 from drbdlab.sequence import Known, compare, read, unexplained
 
-TRACES = pathlib.Path(os.environ.get("TRACES", TRACE.parent.parent / "traces"))
+TRACES = pathlib.Path(os.environ.get("TRACES", TRACE.parent / "traces"))
 
 # What the disks of a machine are like, and what happened to a resource before.
 IGNORED = r"(physical|logical)_block_size|io_min|io_opt|alignment_offset|discard_enabled|history.*"

@@ -1,13 +1,12 @@
 """Captures judged by two decoders that are not ours to please: tshark and drbd-trace.py."""
 
 import os
-import pathlib
 import re
 import subprocess
 
 from .image import TOP
 
-TRACE = pathlib.Path(os.environ.get("SHARED", TOP.parent / "shared")) / "tools" / "drbd-trace.py"
+TRACE = TOP / "tests" / "drbd-trace.py"
 TSHARK = ["tshark", "--enable-heuristic", "drbd_tcp", "-o", "tcp.try_heuristic_first:TRUE",
           # a capture of both ends of a virtual link: checksums are left to the other end
           "-o", "tcp.check_checksum:FALSE"]
