@@ -2,63 +2,75 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-T ?=
 KERNEL ?= uml
-ALL ?=
+BUILD ?= $(CURDIR)/build
 
-.PHONY: help demo check setup base tree export series kernels kunit sim lint bisect scenarios bench mbox clean
+.PHONY: help demo quick check check-long export series tree import kernels kunit sim lint cross bisect scenarios bench mbox clean
 
 help: ## this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /\1\t/' | expand -t 12
-	@echo; echo 'Variables: KSRC=DIR (kernel tree instead of the pinned base), TREE=DIR, JOBS=N, T=name (scenarios)'
+	@echo; echo 'Variables: KSRC=DIR (kernel tree instead of the pinned base), JOBS=N. See also scripts/series --help.'
 
-demo: tree ## boot a cluster, replicate, kill the primary, verify every byte, resynchronise
-	@scripts/build-kernel uml-release
-	@scripts/demo
+# These end with the cause of a failure, which scripts write to the file WHY. $(error) makes it make's own last line.
+why = $(BUILD)/logs/$(1).why
+demo quick check check-long: %: run-%
+	@$(if $(wildcard $(call why,$@)),$(error $(shell head -n 1 $(call why,$@))))
+run-%:
+	@mkdir -p $(BUILD)/logs; export WHY=$(call why,$*); rm -f $$WHY; \
+	if $(command_$*); then rm -f $$WHY; else echo "make $* failed; logs: $(BUILD)/logs" >>$$WHY; fi
 
-check: ## every test, one summary at the end
-	@scripts/check
+demo: ## boot a cluster, replicate, kill the primary, verify every byte, resynchronise
+command_demo = scripts/build-kernel uml-release && scripts/demo
 
-setup: ## install the Debian packages that are missing
-	@scripts/setup
+quick: ## incremental build, KUnit suites, lint of what is not committed; T=name adds scenarios
+command_quick = scripts/check --quick
 
-base: setup ## fetch the base kernel, verified
-	@scripts/fetch-base
+check: ## what CI runs, with one summary at the end
+command_check = scripts/check
 
-tree: base ## git work tree build/linux: the base and one commit a patch
-	@scripts/tree
+check-long: ## long scenarios, KASAN, kmemleak, emulated x86, other architectures, every patch: hours
+command_check-long = scripts/check --long
 
-export: ## work tree -> patches, series, snapshots
-	@scripts/export
+export: ## edits of the sources -> patches; PATCH=name [MSG=why AFTER=patch] [FILES=...]
+	@scripts/series export $${PATCH:+--patch "$$PATCH"} $${MSG:+--message "$$MSG"} $${AFTER:+--after "$$AFTER"} $(FILES)
 
-series: tree ## patches, series, snapshots and tree agree; the series applies
+series: ## patches and sources agree; quilt and git am apply the series
 	@scripts/check-series
 
-kernels: tree ## all kernels of the lab, with their modules
+tree: ## git work tree build/linux: the base and one commit a patch
+	@scripts/series tree
+
+import: ## the commits of build/linux -> patches and sources
+	@scripts/series import
+
+kernels: ## all kernels of the lab, with their modules
 	@scripts/build-kernel uml uml-release release debug
 
-kunit: tree ## KUnit suites on UML
-	@scripts/kunit
+kunit: ## KUnit suites; T='drbd-quorum*' chooses
+	@scripts/kunit $${T:+"$$T"}
 
-sim: tree ## core/ as a program: suites, coverage, packets, fuzzing, clusters; N=100000: just that many cluster schedules
+sim: ## core/ as a program: suites, coverage, packets, fuzzing, clusters; N=100000: just that many cluster schedules
 	@$(if $(N),scripts/sim/cluster --schedules $(N) --all,scripts/sim/check)
 
-lint: tree ## checkpatch, sparse, coccinelle, kernel-doc, codespell, YNL, shellcheck, pyflakes
+lint: ## checkpatch, sparse, coccinelle, kernel-doc, codespell, YNL, shellcheck, pyflakes
 	@scripts/lint
 
-bisect: tree ## build every patch in every configuration that it offers
+cross: ## compile with W=1 for other architectures, compilers and configurations; T=i386 chooses
+	@scripts/cross $(T)
+
+bisect: ## compile the state after every patch
 	@scripts/bisect
 
-scenarios: tree ## cluster scenarios; T=name chooses, ALL=1 takes the long ones, too; KERNEL=debug emulates processors
+scenarios: ## cluster scenarios; T=name chooses, ALL=1 takes the long ones, too; KERNEL=debug emulates x86
 	@scripts/build-kernel $(KERNEL)
-	@ALL=$(ALL) LAB_KERNEL=$(KERNEL) scripts/scenarios $(T)
+	@LAB_KERNEL=$(KERNEL) scripts/scenarios $${T:+"$$T"}
 
-bench: tree ## speed as ratios, measured in one run
+bench: ## speed as ratios, measured in one run
 	@scripts/build-kernel uml-release release
 	@scripts/bench
 
-mbox: tree ## one threaded mbox a part, accepted by b4 and git am
+mbox: ## one threaded mbox a part, accepted by b4 and git am
 	@scripts/mbox --check
 
-clean: ## remove all that can be made again (not the compiler's cache)
-	@rm -rf build
+clean: ## remove build/, with the compiler's cache and the work tree of make tree
+	@rm -rf $(BUILD)

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Sourced by every script of the workshop: places, and how a long step shows itself.
 #
-# TOP    the repository               TREE  git work tree, one commit per patch
+# TOP    the repository               TREE  the base kernel with the sources as they are now
 # BUILD  everything that can be made again (never committed)
 # LOGS   one log file per step        PY    Debian's python3 (its modules come as packages)
 
@@ -9,25 +9,43 @@ set -euo pipefail
 
 TOP=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 BUILD=${BUILD:-$TOP/build}
-TREE=${TREE:-$BUILD/linux}
+TREE=$BUILD/src
 LOGS=$BUILD/logs
 PY=/usr/bin/python3
 JOBS=${JOBS:-$(nproc)}
-SHARED=${SHARED:-$TOP/../shared}
-export TOP BUILD TREE LOGS PY JOBS SHARED
+export TOP BUILD TREE LOGS PY JOBS
+unset MAKEFLAGS MAKELEVEL	# variables given to our Makefile are not for the kernel's
 mkdir -p "$LOGS"
 
 # Debian's tools first: an interpreter of another make may stand in front of them.
 export PATH="/usr/sbin:/usr/bin:/sbin:/bin:$PATH"
 # The same object for the same source, whoever builds it and when (ccache, deterministic export).
 export KBUILD_BUILD_TIMESTAMP="1970-01-01 00:00:00" KBUILD_BUILD_USER=drbd KBUILD_BUILD_HOST=lab
-export CCACHE_BASEDIR="$BUILD" CCACHE_NOHASHDIR=1 CCACHE_SLOPPINESS=time_macros CCACHE_DEPEND=1
+export CCACHE_DIR=${CCACHE_DIR:-$BUILD/ccache} CCACHE_BASEDIR="$BUILD" CCACHE_NOHASHDIR=1 CCACHE_SLOPPINESS=time_macros CCACHE_DEPEND=1
 export GIT_CONFIG_COUNT=2 GIT_CONFIG_KEY_0=gc.auto GIT_CONFIG_VALUE_0=0 \
 	GIT_CONFIG_KEY_1=advice.detachedHead GIT_CONFIG_VALUE_1=false
 
 say()  { printf '%s\n' "$*"; }
 note() { printf 'NOTICE: %s\n' "$*" >&2; }
-die()  { printf 'ERROR: %s\n' "$*" >&2; exit 1; }
+die()  { blame "$*"; printf 'ERROR: %s\n' "$*" >&2; exit 1; }
+
+# blame TEXT: record the cause of a failure in the file $WHY, whose first line the Makefile prints last
+blame() { [ -z "${WHY:-}" ] || printf '%s\n' "${1%%$'\n'*}" >>"$WHY"; }
+
+in_repository() { # filter: paths of the copies in TREE become those of the files that one edits
+	sed -E "s#($TREE|(\.\./)+src)/drivers/block/drbd/tests/#kunit/#g; s#($TREE|(\.\./)+src)/drivers/block/drbd/#drivers-block-drbd/#g"
+}
+
+first_error() { # first_error LOG: its most telling line
+	{ grep -aiE -m1 '(error|warning|failed):|^E: ' "$1" || grep -av '^\s*$' "$1" | tail -n 1 || true; } | in_repository | cut -c1-200
+}
+
+need_tree() { # bring TREE up to date with the sources, once for a script and all that it starts
+	[ -z "${TREE_READY:-}" ] || return 0
+	"$TOP/scripts/base"
+	"$TOP/scripts/series" sync 2>"$LOGS/sync.log" || die "$(tail -n 1 "$LOGS/sync.log" | sed 's/^ERROR: //'); log: $LOGS/sync.log"
+	export TREE_READY=1
+}
 
 elapsed() { # elapsed SECONDS -> "1m05s"
 	printf '%dm%02ds' $(($1 / 60)) $(($1 % 60))
@@ -44,7 +62,7 @@ step() {
 		done ) & ticker=$!
 	fi
 	set -m	# a process group of its own: an interrupt ends all that the step has started
-	"$@" >"$log" 2>&1 </dev/null & pid=$!
+	WHY='' "$@" >"$log" 2>&1 </dev/null & pid=$!
 	set +m
 	# shellcheck disable=SC2064  # the ids of now are meant
 	trap "kill -- -$pid $ticker 2>/dev/null; wait $pid 2>/dev/null; exit 130" INT TERM
@@ -56,7 +74,8 @@ step() {
 	else
 		printf '%-58s %8s  FAILED (%s)\n' "$title" "$(elapsed $((SECONDS - start)))" "$rc"
 		printf '  log: %s, last lines:\n' "$log"
-		tail -n "${STEP_TAIL:-25}" "$log" | sed 's/^/  | /'
+		tail -n "${STEP_TAIL:-25}" "$log" | in_repository | sed 's/^/  | /'
+		blame "$title: $(first_error "$log"); log: $log"
 	fi
 	return "$rc"
 }

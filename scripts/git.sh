@@ -1,10 +1,8 @@
 # shellcheck shell=bash
-# Sourced: what the scripts that read and write the series have in common.
+# Sourced: what the scripts that apply the stored patches with git have in common.
 
 PATCHES=${PATCHES:-$TOP/patches}
 SERIES=${SERIES:-$TOP/series}
-# shellcheck disable=SC2034  # used by those who source this
-AUTHOR='"DRBD for-7.x" <drbd-dev@lists.linux.dev>'
 
 # git in a directory, independent of anybody's configuration
 git_in() { # git_in DIR ARGUMENTS...
@@ -46,16 +44,6 @@ graft() { # graft DIR REF: what was committed in DIR since its base becomes REF 
 
 series_patches() { # the patch files in order, as paths
 	[ ! -e "$SERIES" ] || sed "s|^|$PATCHES/|" "$SERIES"
-}
-
-series_id() { # identifies series and patches
-	# shellcheck disable=SC2046
-	{ cat "$SERIES" 2>/dev/null; cat $(series_patches) /dev/null; } | sha256sum | cut -d' ' -f1
-}
-
-remember_series() { # the tree's branch and the series are the same from here on
-	tree_git config drbdlab.series "$(series_id)"
-	tree_git config drbdlab.head "$(tree_git rev-parse refs/heads/drbd)"
 }
 
 subject_of() { # subject of a patch file, unfolded, without [PATCH]

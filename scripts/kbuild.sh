@@ -1,0 +1,66 @@
+# shellcheck shell=bash
+# Sourced: configuring and building the kernel in SRC (default TREE) into OUT, with the make variables of the array KBUILD.
+
+DRIVER=drivers/block/drbd
+KCONFIG=$TOP/scripts/kconfig
+KBUILD=()
+
+kmake() {
+	make -s -C "${SRC:-$TREE}" O="$OUT" -j"$JOBS" CC="ccache gcc" HOSTCC="ccache gcc" LOCALVERSION= "${KBUILD[@]}" "$@" </dev/null
+}
+
+# configure TARGET FRAGMENT...: "make TARGET", then the fragments; fails unless Kconfig grants the last word of each on
+# every symbol. Does nothing when neither they nor the driver's Kconfig files have changed.
+configure() {
+	local target=$1 wishes stamp line bad=0
+	shift
+	wishes=$(cat /dev/null "$@" | awk -F= '/^CONFIG_/ { wish[$1] = $0 } END { for (name in wish) print wish[name] }' | sort)
+	stamp=$({ say "$target ${KBUILD[*]} $wishes"; find "${SRC:-$TREE}/$DRIVER" -name 'Kconfig*' | sort | xargs cat; } | sha256sum)
+	[ "$(cat "$OUT/stamp" 2>/dev/null)" != "$stamp" ] || return 0
+	mkdir -p "$OUT"
+	rm -f "$OUT/stamp"
+	kmake "$target"
+	say "$wishes" >"$OUT/wishes"
+	(cd "$OUT" && "$TREE/scripts/kconfig/merge_config.sh" -Q -m .config wishes >/dev/null)
+	kmake olddefconfig
+	for line in $wishes; do
+		case $line in
+		*=n) ! grep -q "^${line%=n}=" "$OUT/.config" ;;
+		*) grep -qxF "$line" "$OUT/.config" ;;
+		esac || { say "error: Kconfig does not grant $line"; bad=1; }
+	done
+	[ $bad = 0 ] || return 1
+	say "$stamp" >"$OUT/stamp"
+}
+
+# compile_driver ARCH: compile the driver with W=1, and nothing else. Fails on a warning, and on a symbol that neither
+# the driver defines nor the kernel exports on ARCH (a directory of arch/).
+compile_driver() {
+	kmake prepare
+	# With -Werror an object that has a warning is compiled again by the next run.
+	kmake -k W=1 "KCFLAGS=-Werror" "$DRIVER/"
+	"$TOP/scripts/undefined-symbols" "$OUT" "$1"
+}
+
+# use_lab_kernel CONFIG: set OUT and KBUILD for a kernel of the lab
+use_lab_kernel() {
+	local file
+	OUT=$BUILD/k/$1 KBUILD=()
+	[[ $1 != uml* ]] || KBUILD=(ARCH=um "CFLAGS_vector_kern.o=-include $KCONFIG/uml-vector.h" "CFLAGS_irq.o=-include $KCONFIG/uml-irq.h")
+	[ "$1" = uml-kasan ] || return 0
+	# KASAN would slow down the whole kernel and its build: it watches only the driver.
+	KBUILD+=(KASAN_SANITIZE=n)
+	for file in "$TREE/$DRIVER"/{core,transport,netlink}/*.c "$TREE/$DRIVER"/drbd_*.c; do
+		KBUILD+=("KASAN_SANITIZE_$(basename "$file" .c).o=y")
+	done
+	for file in "$TREE/$DRIVER"/{engine,report}/*.c; do
+		KBUILD+=("KASAN_SANITIZE_$(basename "$(dirname "$file")")/$(basename "$file" .c).o=y")
+	done
+}
+
+# kmake_84 ARGUMENT...: make for drbd.ko with the 8.4 engine, into OUT-84. As an external module it needs no second
+# configuration of the kernel.
+kmake_84() {
+	kmake M="$TREE/$DRIVER" MO="$OUT-84" CONFIG_DRBD_ENGINE_84=y \
+		CONFIG_DRBD_{ENGINE_9,CORE,NETLINK,TRANSPORT,KUNIT_TEST,TRANSPORT_KUNIT_TEST}= "$@"
+}
