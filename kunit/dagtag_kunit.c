@@ -232,7 +232,7 @@ static void dagtag_peer_ack_stream_test(struct kunit *test)
 	struct drbd_dagtag primary = { .now = 0 - 3000ULL };
 	struct drbd_peer_ack ack = {};
 	static const u64 sets[] = { 7, 7, 7, 7, 3, 5 };
-	u64 held[64], dagtags[64];
+	u64 held[34], dagtags[34];
 	struct rnd_state rnd;
 	int i, n = 0;
 

@@ -302,6 +302,7 @@ struct sim_peer {
 struct sim_vol {
 	bool attached;
 	struct drbd_uuids ids;
+	struct drbd_uuids ids_before;	/* restored if a new current UUID cannot be written */
 	struct drbd_exposed exposed;
 	struct drbd_sb md;
 	bool md_dirty;

@@ -216,8 +216,8 @@ static bool new_uuid_disk(struct sim_node *n, int v, struct drbd_uuid_env *env, 
 	struct sim_vol *vol = &n->vol[v];
 	u64 random[2] = { sim_rand64(n->sim), sim_rand64(n->sim) };
 	u64 weak = forced ? drbd_uuid_forced_mask(env) : 0, old = vol->ids.current_uuid;
-	struct drbd_uuids before = vol->ids;
 
+	vol->ids_before = vol->ids;
 	if (!drbd_uuid_new_generation(&vol->ids, env, weak, n->dagtag, random))
 		return true;
 	drbd_uuid_set_exposed(&vol->ids, vol->ids.current_uuid, n->s.old.role);
@@ -225,7 +225,7 @@ static bool new_uuid_disk(struct sim_node *n, int v, struct drbd_uuid_env *env, 
 	sim_md_sync(n, v);
 	/* G5: nothing is announced that is not on disk; the lost disk makes it due again. */
 	if (n->dev[v].old.disk <= DRBD_D_FAILED) {
-		vol->ids = before;
+		vol->ids = vol->ids_before;
 		return false;
 	}
 	sim_check_new_uuid(n, v, old, vol->ids.current_uuid);

@@ -74,7 +74,7 @@ step() {
 	else
 		printf '%-58s %8s  FAILED (%s)\n' "$title" "$(elapsed $((SECONDS - start)))" "$rc"
 		printf '  log: %s, last lines:\n' "$log"
-		tail -n "${STEP_TAIL:-25}" "$log" | in_repository | sed 's/^/  | /'
+		sed -E '/^make(\[[0-9]+\])?: (Target|\*\*\* \[)/d' "$log" | tail -n "${STEP_TAIL:-25}" | in_repository | sed 's/^/  | /'
 		blame "$title: $(first_error "$log"); log: $log"
 	fi
 	return "$rc"

@@ -4,6 +4,9 @@
 DRIVER=drivers/block/drbd
 KCONFIG=$TOP/scripts/kconfig
 KBUILD=()
+# Options for 32 bits. With -O2, gcc hides a 64-bit division by a constant behind a multiplication.
+# shellcheck disable=SC2034  # used by those who source this
+BITS_32=(CC_OPTIMIZE_FOR_PERFORMANCE=n CC_OPTIMIZE_FOR_SIZE=y FRAME_WARN=1024)
 
 kmake() {
 	make -s -C "${SRC:-$TREE}" O="$OUT" -j"$JOBS" CC="ccache gcc" HOSTCC="ccache gcc" LOCALVERSION= "${KBUILD[@]}" "$@" </dev/null

@@ -58,7 +58,7 @@ static s32 wanted(const struct drbd_resync_plan *plan,
 	u64 want;
 
 	if (!answered && !in_flight)
-		want = (u64)options->resync_rate * 2 / TURNS_PER_SECOND * plan->nr;
+		want = div_u64((u64)options->resync_rate * 2, TURNS_PER_SECOND) * plan->nr;
 	else if (options->c_fill_target)
 		want = options->c_fill_target;
 	else
@@ -106,7 +106,7 @@ void drbd_resync_plan_turn(struct drbd_resync_plan *plan,
 	/* KiB per second are 2 sectors in ten turns. */
 	if (options->c_max_rate)
 		step->request = min(step->request,
-				    (u32)((u64)options->c_max_rate * 2 / TURNS_PER_SECOND));
+				    (u32)div_u64((u64)options->c_max_rate * 2, TURNS_PER_SECOND));
 }
 EXPORT_SYMBOL_GPL(drbd_resync_plan_turn);
 

@@ -101,21 +101,23 @@ struct drbd_peer_uuids {
  * @configured: there is such a peer; nothing else counts if not
  * @remote_read: data of this peer may be read by this node
  * @no_bitmap: configured to never have a disk
+ * @role: role of the peer, &enum drbd_node_role
+ * @disk: disk state of the peer, &enum drbd_disk
+ * @repl: replication state, &enum drbd_repl
  * @proto: agreed protocol version
- * @role: role of the peer
- * @disk: disk state of the peer
- * @repl: replication state
  * @told: current UUID that this node told it last, 0 if none
  * @uuids: what it told last; NULL if nothing so far
+ *
+ * Keep this small: &struct drbd_uuid_env has 32 of them and lives on the stack.
  */
 struct drbd_uuid_peer {
 	bool configured:1;
 	bool remote_read:1;
 	bool no_bitmap:1;
+	u8 role;
+	u8 disk;
+	u8 repl;
 	u16 proto;
-	enum drbd_node_role role;
-	enum drbd_disk disk;
-	enum drbd_repl repl;
 	u64 told;
 	struct drbd_peer_uuids *uuids;
 };

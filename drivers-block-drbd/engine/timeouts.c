@@ -5,6 +5,8 @@
  * Source: spec/io.md 10.
  */
 
+#include <linux/math64.h>
+
 #include "../core/admission.h"
 #include "receiver.h"
 #include "request.h"
@@ -31,7 +33,7 @@ static enum drbd_timeout look(struct drbd_connection *conn, int *volume)
 	struct drbd_req *req = oldest(conn, true);
 	struct drbd_net_timeout t = {
 		.now = get_jiffies_64(),
-		.limit = (u64)conn->conf.timeout * conn->conf.ko_count * HZ / 10,
+		.limit = div_u64((u64)conn->conf.timeout * conn->conf.ko_count * HZ, 10),
 		.connected = conn->out.since,
 		.barrier = conn->out.barrier_sent,
 		.pending = req,
@@ -96,7 +98,7 @@ static u64 oldest_at_disk(struct drbd_device *dev)
 /* Returns whether to look again. */
 static bool check_disk(struct drbd_device *dev)
 {
-	u64 limit = (u64)READ_ONCE(dev->disk_conf.disk_timeout) * HZ / 10, begun;
+	u64 limit = div_u64((u64)READ_ONCE(dev->disk_conf.disk_timeout) * HZ, 10), begun;
 
 	if (!limit)
 		return false;

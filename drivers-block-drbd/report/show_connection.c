@@ -150,11 +150,14 @@ static void show_progress(struct seq_file *m, const struct line *line, unsigned 
 		   "verified" : "sync'ed", permille / 10, permille % 10, left << (shift - 10),
 		   p->total << (shift - 10));
 	eta = drbd_progress_eta(p, left, now);
-	if (eta == DRBD_PROGRESS_NEVER)
+	if (eta == DRBD_PROGRESS_NEVER) {
 		seq_puts(m, "finish: never");
-	else
-		seq_printf(m, "finish: %llu:%02u:%02u", eta / 3600, (unsigned int)(eta / 60 % 60),
-			   (unsigned int)(eta % 60));
+	} else {
+		u32 seconds;
+		u64 hours = div_u64_rem(eta, 3600, &seconds);
+
+		seq_printf(m, "finish: %llu:%02u:%02u", hours, seconds / 60, seconds % 60);
+	}
 	seq_printf(m, " speed: %lld (%lld)", drbd_progress_speed(p, left, now, shift),
 		   drbd_progress_average(p, left, now, shift));
 	if (line->conn == DRBD_R_SYNC_TARGET)
