@@ -3,10 +3,14 @@
 A scenario asks for `cluster` (a factory) and gets machines that are taken down and judged when it
 ends: splats, leaks and malformed packets fail it even when all its own assertions held. What a
 failed scenario leaves behind (consoles, status, captures) stays in a directory whose path is printed.
+
+A scenario that asks for engine="9" and disks=DISKS, and no other options of Cluster, gets machines that
+are already running. They are reset when it ends (scripts/drbdlab/reset.sh), and that is judged with it.
 """
 
 import os
 import pathlib
+import re
 import sys
 
 import pytest
@@ -16,10 +20,29 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, str(TOP / "scripts"))
 os.environ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin:" + os.environ.get("PATH", "")
 
-from drbdlab import Cluster, terminate_in_order  # noqa: E402
+from drbdlab import MIB, Pool, terminate_in_order  # noqa: E402
 
 # "uml" (User Mode Linux) is many times faster than "debug" (emulated processors, KASAN and kmemleak for all of it)
 KERNEL = os.environ.get("LAB_KERNEL", "uml")
+# The disks of shared machines.
+DISKS = (12 * MIB, 12 * MIB)
+
+
+def pytest_configure(config):
+    """Declare the markers."""
+    config.addinivalue_line("markers", "long: takes too long for every check; runs with ALL=1, or when it is named")
+
+
+@pytest.hookimpl(trylast=True)
+def pytest_collection_modifyitems(config, items):
+    """Skip long scenarios, unless -k has their full name or selects nothing else."""
+    long = [item for item in items if item.get_closest_marker("long")]
+    if os.environ.get("ALL") or len(long) == len(items):
+        return
+    named = {word.removeprefix("test_") for word in re.findall(r"[^\s()]+", config.option.keyword)}
+    for item in long:
+        if not named & {item.name.removeprefix("test_"), item.originalname.removeprefix("test_")}:
+            item.add_marker(pytest.mark.skip(reason="only with ALL=1"))
 
 
 def pytest_sessionstart(session):
@@ -40,14 +63,22 @@ def last_lines(console, count=30):
     return [line[:160] for line in lines if "] drbd" in line][-count:]
 
 
+@pytest.fixture(scope="session")
+def pool():
+    """The machines that the scenarios of one worker share."""
+    machines = Pool(KERNEL, "9", DISKS)
+    yield machines
+    machines.close()
+
+
 @pytest.fixture
-def cluster(request):
+def cluster(request, pool):
     """cluster(nodes=..., ...) -> a started Cluster with a capture of everything between its nodes."""
     made = []
 
     def make(nodes=2, *, kernel=KERNEL, capture=True, start=True, **options):
         name = request.node.name.replace("[", "-").rstrip("]")
-        lab = Cluster(nodes, kernel, name=name, **options)
+        lab = pool.cluster(nodes, name, kernel=kernel, **options)
         made.append(lab)
         if capture:
             lab.capture()

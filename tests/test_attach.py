@@ -8,6 +8,7 @@ from drbdlab import MIB
 
 DELAY_MS = 700      # of a link: long enough for a command in between two packets
 WRITE = "dd if=/dev/urandom of=/dev/drbd0 bs=4k count=1 oflag=direct"
+FAILED_CONNECTS = "awk '/^Tcp: [0-9]/ { print $8 }' /proc/net/snmp"
 
 
 def end_identical(lab, resource):
@@ -41,9 +42,13 @@ def test_first_write_meets_connect(cluster):
     lab.all("drbdadm disconnect --force r0")
     lab[1].sh("drbdsetup outdate 0")
     writer = lab[0].spawn(WRITE)        # begins with the quorum
+    resource.wait_held_back(lab[0])
     lab.shape(0, 1, delay_ms=DELAY_MS // 2)
-    lab[1].sh("drbdadm connect r0")
-    lab[0].sh("sleep 2; drbdadm connect r0")
+    # Node 1 is refused first, so it is the Primary that opens the connection.
+    before = lab[1].sh(FAILED_CONNECTS).strip()
+    resource.reconnect(lab[1])
+    lab[1].wait_until(f"[ $({FAILED_CONNECTS}) -gt {before} ]")
+    resource.reconnect(lab[0])
     writer.check(300)
     end_identical(lab, resource)
 

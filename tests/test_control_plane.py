@@ -10,14 +10,14 @@ import re
 import time
 
 import pytest
+from conftest import DISKS
 
-from drbdlab import MIB, Resource
+from drbdlab import Resource
 
-DISKS = (12 * MIB, 12 * MIB)
 NET = {"protocol": "C", "ping-timeout": "100", "socket-check-timeout": "10", "timeout": "60", "connect-int": "5"}
 ROUNDS = int(os.environ.get("ROUNDS", "100" if os.environ.get("ALL") else "12"))
-# What would make a check of everything last too long; `make scenarios ALL=1` runs these as well.
-long = pytest.mark.skipif(not os.environ.get("ALL"), reason="only with ALL=1")
+HAMMER_SECONDS = os.environ.get("HAMMER", "60" if os.environ.get("ALL") else "30")
+long = pytest.mark.long
 
 
 def view(resource, node):
@@ -38,13 +38,11 @@ def view(resource, node):
 
 def wait_view(resource, node, wanted, what, timeout=600):
     """Wait until wanted(view) is true."""
-    deadline = time.monotonic() + timeout
-    while True:
+    for _ in node.polls(timeout):
         seen = view(resource, node)
         if seen and wanted(seen):
             return seen
-        assert time.monotonic() < deadline, f"{node.name}: {what}; still {seen}"
-        time.sleep(0.5)
+    raise AssertionError(f"{node.name}: {what}; still {seen}")
 
 
 def established(resource, nodes, peers=None):
@@ -336,7 +334,7 @@ def test_many_at_once(cluster, others):
     lab = cluster(1, engine="9", disks=DISKS, capture=False)
     node = lab[0]
     node.sh("modprobe drbd")
-    script = HAMMER.replace("SECONDS_TO_RUN", os.environ.get("HAMMER", "60"))
+    script = HAMMER.replace("SECONDS_TO_RUN", HAMMER_SECONDS)
     node.write_file("/tmp/hammer", script.replace("OTHERS", others))
     done = node.run("bash /tmp/hammer", timeout=1800)
     assert done.out.count("worker done") == 4, done.out + done.err

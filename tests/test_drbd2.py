@@ -9,10 +9,10 @@ import os
 import pathlib
 import socket
 
-from drbdlab import MIB
+from conftest import DISKS
 
 HERE = pathlib.Path(__file__).resolve().parent
-TREE = pathlib.Path(os.environ.get("TREE", HERE.parent / "build" / "linux")).resolve()
+TREE = pathlib.Path(os.environ.get("TREE", HERE.parent / "build" / "src")).resolve()
 NAME, MINOR = "ynl", 5
 INTERNAL = -1
 
@@ -24,7 +24,8 @@ class Ynl:
         self.node, self.disk, self.fifos = node, disk, "/run/drbd2"
         self.peers = peers                      # node id -> (name, address)
         node.sh(f"rm -rf {self.fifos}; mkdir -p {self.fifos}; mkfifo {self.fifos}/in {self.fifos}/out")
-        self.process = node.spawn(f"exec /usr/bin/python3 -B {HERE}/drbd2_agent.py {TREE} {self.fifos}")
+        self.process = node.spawn(f"exec /usr/bin/python3 -B {node.host_path(HERE)}/drbd2_agent.py "
+                                  f"{node.host_path(TREE)} {self.fifos}")
 
     def ask(self, timeout=300, **request):
         """One request of the agent."""
@@ -180,7 +181,7 @@ def live(nodes, addresses, disks, parallel):
 
 def test_life_by_ynl(cluster):
     """Create, connect, promote, change, detach, rename and remove, and see all of it as notifications."""
-    lab = cluster(3, engine="9", disks=(12 * MIB,))
+    lab = cluster(3, engine="9", disks=DISKS)
     lab.all("modprobe drbd && drbdmeta --force 5 v09 /dev/vda internal create-md 3")
     live(list(lab), [lab.address(n) for n in range(3)], ["/dev/vda"] * 3, lab.parallel)
     lab.all("modprobe -r drbd")

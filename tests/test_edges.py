@@ -1,7 +1,5 @@
 """Between two ordinary situations: no volume yet, one survivor, a killed writer, a disk that fails some of its work."""
 
-import time
-
 from test_control_plane import DISKS, NET, bring_up, established, finish, skip_initial_sync, view, wait_view
 from test_data_plane import FAST, assert_identical, in_sync
 from test_resize import SMALL, lower, size
@@ -117,7 +115,7 @@ def test_detach_is_forced_later(cluster):
     data.write(lab[0])
     lab[0].sh("dmsetup suspend --nolockfs data")
     writing = Fio(resource.device, MIB, seed=2).spawn(lab[0])
-    time.sleep(2)
+    lab[0].wait_until("drbdsetup status r0 --json | grep -q 'upper-pending.: 8,'")     # as many as fio keeps in flight
     detach = lab[0].spawn("drbdadm detach r0")
     wait_view(resource, lab[0], lambda seen: seen[1] != ["UpToDate"], "keeps the disk")
     assert not writing.done.wait(2), "written without a disk"
@@ -167,5 +165,6 @@ def test_growth_fails(cluster):
 
 def test_module_goes_right_after_down(cluster):
     """Nothing that is freed late keeps the module in use, or is left behind by it."""
-    cluster(1, engine="9")[0].sh("set -e; for i in $(seq 20); do modprobe drbd; drbdsetup new-resource r 0; "
-                                 "drbdsetup new-minor r 0 0; drbdsetup down r; rmmod drbd; done")
+    node, = cluster(1, engine="9", disks=DISKS)
+    node.sh("set -e; for i in $(seq 20); do modprobe drbd; drbdsetup new-resource r 0; "
+            "drbdsetup new-minor r 0 0; drbdsetup down r; rmmod drbd; done")

@@ -1,7 +1,5 @@
 """Helpers: the exit code decides what a lost peer's disk is worth, and when I/O goes on; who has failed is told."""
 
-import time
-
 from test_control_plane import bring_up, disks, finish, skip_initial_sync, wait_view
 from test_resize import DISK
 from test_resize import bring_up as bring_up_on_mapper
@@ -40,7 +38,7 @@ def test_lost_peer(cluster):
     other.sh(f"drbdsetup disconnect {resource.name} {primary.number} --force")
     primary.wait_until(f"drbdsetup status {resource.name} | grep -q suspended:fencing")
     writer = primary.spawn(f"dd if=/dev/urandom of={resource.device} bs=4k count=1 oflag=direct")
-    time.sleep(2)
+    resource.wait_held_back(primary)
     assert writer.rc is None, "a write ended while the peer was being fenced"
     primary.sh("rm /run/helper.hold")
     writer.check(300)

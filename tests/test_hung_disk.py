@@ -84,7 +84,9 @@ def test_peer_is_lost_while_a_generation_begins(cluster):
     resource.primary(node)
     node.sh("dmsetup suspend --nolockfs lower")
     writer = node.spawn(write)
-    assert not writer.done.wait(3), "written without a disk"
+    resource.wait_held_back(node)
+    node.wait_until("grep -q 'superblock.*: in use' /sys/kernel/debug/drbd/minors/0/md_io")
+    assert writer.rc is None, "written without a disk"
     lab[2].sh("drbdadm disconnect --force r0")
     wait_view(resource, node, lambda seen: seen[2]["node2"][0] != "Connected", "keeps the peer")
     node.sh("dmsetup resume lower")

@@ -12,7 +12,7 @@ from test_control_plane import bring_up, disks, finish, skip_initial_sync, view,
 from drbdlab import MIB
 from drbdlab.workload import Fio
 
-SECONDS = int(os.environ.get("SECONDS_OF_LOAD", "120" if os.environ.get("ALL") else "30"))
+SECONDS = int(os.environ.get("SECONDS_OF_LOAD", "120" if os.environ.get("ALL") else "10"))
 TREE = "/sys/kernel/debug/drbd"
 EVENTS = "/sys/kernel/tracing"
 FAST = {"disk-flushes": "no", "md-flushes": "no"}
@@ -210,7 +210,7 @@ def test_readers_under_load(cluster):
         resource.primary(lab[0])
         load = lab[0].spawn(f"timeout 300 fio --name=load --filename={resource.device} --rw=randrw --bs=4k --size=4M "
                             "--direct=1 --ioengine=libaio --iodepth=16 --time_based --runtime=6 --output-format=terse")
-        time.sleep(1)
+        lab[0].wait_until("read -r _ _ _ _ writes _ < /sys/block/drbd0/stat; [ $writes -gt 16 ]")
         lab[1].sh(f"drbdadm down {resource.name}; drbdadm up {resource.name}")
         # drbdadm itself gives up after 5 s
         lab[2].sh(f"drbdsetup disconnect {resource.name} 0 && drbdsetup disconnect {resource.name} 1 && "

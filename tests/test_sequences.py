@@ -8,10 +8,9 @@ unless a list says why it may.
 import os
 import pathlib
 import re
-import time
 
 import pytest
-from test_control_plane import disks, established, long, wait_view
+from test_control_plane import DISKS, disks, established, long, wait_view
 from test_data_plane import FAST, in_sync
 from test_verify import verify
 
@@ -127,8 +126,8 @@ class Player:
         self.report += [f"{name}: {difference}" for difference in left]
 
     def settle(self):
-        """Wait until nobody sends anything but pings any more."""
-        time.sleep(2)
+        """Wait until nobody sends anything any more. The driver puts off some packets for up to a second."""
+        self.lab.net.wait_quiet(1.2)
 
     def finish(self):
         """Everything was as recorded."""
@@ -280,7 +279,7 @@ class OneDiskless(Resource):
 
 def make(cluster, kind=Resource, size=16, **sections):
     """Three nodes with fresh metadata, as in the recordings; `size` of their disks is in MiB."""
-    lab = cluster(3, engine="9", disks=())
+    lab = cluster(3, engine="9", disks=DISKS)
     lab.all(f"truncate -s {size * MIB} /run/disk && losetup /dev/loop0 /run/disk")
     resource = kind(lab, options=sections, volumes=((0, "/dev/loop0"),))
     resource.install()
@@ -385,7 +384,7 @@ def write_and_die(lab, resource):
     others = lab.nodes[1:]
     for node in others:
         wait_view(resource, node, lambda seen: seen[2][lab[0].name][0] != "Connected", "still connected")
-    time.sleep(3)
+    lab[1].wait_until("dmesg | grep -q 'SyncTarget -> Established'")
     for node in others:
         disks(resource, node, "UpToDate")
 

@@ -3,8 +3,6 @@
 And a Primary that has no data at hand for a while.
 """
 
-import time
-
 import pytest
 from test_control_plane import bring_up, disks, finish, long, skip_initial_sync, view, wait_view
 from test_data_plane import in_sync
@@ -139,7 +137,7 @@ def test_no_data_accessible(cluster, policy):
     users = [primary.spawn(f"exec 9<> {resource.device}; until [ -e /run/go ]; do sleep 0.1; done; {command}")
              for command in (read.replace(f"if={resource.device}", "<&9"),
                              write.replace(f"of={resource.device}", ">&9"))]
-    time.sleep(1)
+    primary.wait_until("[ $(grep -c ^bash /sys/kernel/debug/drbd/minors/0/openers) = 2 ]")
     lab.cut(0, 1)
     if policy == "io-error":
         wait_view(resource, primary, lambda seen: seen[2][peer.name][0] != "Connected", "still connected")
@@ -150,7 +148,9 @@ def test_no_data_accessible(cluster, policy):
     else:
         primary.wait_until(f"drbdsetup status {resource.name} | grep -q suspended:no-data")
         primary.sh("touch /run/go")
-        time.sleep(3)
+        resource.wait_held_back(primary)
+        primary.wait_until("[ $(pgrep -c -r D -x dd) = 2 ] && "
+                           "grep -qx 'in flight: 0' /sys/kernel/debug/drbd/minors/0/io_frozen", timeout=60)
         assert [user.rc for user in users] == [None, None], "\n".join(user.out + user.err for user in users)
         lab.heal(0, 1)
         for user in users:

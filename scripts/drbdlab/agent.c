@@ -4,7 +4,7 @@
  * virtio-serial port or a serial line, many at a time, and sends back their output and exit status.
  *
  * A frame is a byte of type, a 32-bit id of the command, a 32-bit length (both big-endian) and that
- * many bytes. From the host: 'R' run the text with bash, 'T' the same on a pseudo terminal, 'I' input
+ * many bytes. From the host: 'R' run the text as bash would, 'T' the same on a pseudo terminal, 'I' input
  * (length 0: end of input), 'K' a signal number in one byte for the command's process group, 'A' the
  * beginning of the next frame's contents, 'P' asks for a hello.
  * To the host: 'H' hello, 'O' and 'E' output, 'X' a wait status as four bytes, after all output.
@@ -130,6 +130,23 @@ static void send_exit(uint32_t id, int status)
 	send_frame('X', id, &v, sizeof(v));
 }
 
+/* Starting bash costs as much as most commands do: a plain list of words is run without it. */
+static void exec_without_shell(const char *text)
+{
+	static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789 _./:=,+-";
+	char copy[512], *words[sizeof(copy) / 2 + 1];
+	size_t len = strspn(text, plain);
+	int n = 0;
+
+	if (text[len] || len >= sizeof(copy))
+		return;
+	words[0] = strtok(strcpy(copy, text), " ");
+	while (words[n])
+		words[++n] = strtok(NULL, " ");
+	if (n)
+		execvp(words[0], words);
+}
+
 static void child_exec(char *text)
 {
 	sigset_t none;
@@ -137,6 +154,7 @@ static void child_exec(char *text)
 	sigemptyset(&none);
 	sigprocmask(SIG_SETMASK, &none, NULL);
 	signal(SIGPIPE, SIG_DFL);
+	exec_without_shell(text);
 	execl("/bin/bash", "bash", "-c", text, NULL);
 	_exit(127);
 }
@@ -171,7 +189,7 @@ static void run(uint32_t id, char *text, int tty)
 	}
 	if (pipe2(i, O_CLOEXEC) || pipe2(o, O_CLOEXEC) || pipe2(e, O_CLOEXEC))
 		fatal("pipe");
-	c->pid = fork();
+	c->pid = vfork();	/* each address space is a process of the host for User Mode Linux */
 	if (c->pid == 0) {
 		setsid();
 		dup2(i[0], 0);

@@ -31,6 +31,14 @@ def terminate_in_order():
     signal.signal(signal.SIGTERM, handler)
 
 
+def run_directory(name):
+    """A new, empty directory under build/lab/runs."""
+    directory = image.BUILD / "lab" / "runs" / f"{name}-{os.getpid()}-{next(_serial)}"
+    shutil.rmtree(directory, ignore_errors=True)
+    directory.mkdir(parents=True)
+    return directory
+
+
 class Link:
     """What a node's traffic to a peer suffers on one network."""
 
@@ -53,12 +61,10 @@ class Cluster:
     def __init__(self, nodes=2, kernel="release", engine="84", disks=(64 * MIB,), nics=1,
                  name="lab", keep=False, append="", accel=None, disks_in=None):
         count = nodes
-        self.directory = image.BUILD / "lab" / "runs" / f"{name}-{os.getpid()}-{next(_serial)}"
-        shutil.rmtree(self.directory, ignore_errors=True)
-        self.directory.mkdir(parents=True)
+        self.directory = run_directory(name)
         self.nics, self.append, self.keep, self.disks_in = nics, append, keep, disks_in
         self.links = {}
-        self.net = Net(nics)
+        self.net = self._make_net()
         self.captures = []
         self.disturbed = False
         self.nodes = []
@@ -67,14 +73,18 @@ class Cluster:
                 from .kvm import usable
                 accel = "kvm" if usable() else "tcg"
             for number in range(count):
-                wanted = kernel if isinstance(kernel, str) else kernel[number]
-                self.nodes.append((UmlMachine if image.is_uml(wanted) else Machine)(
-                    self, number, wanted,
-                    engine if isinstance(engine, str) else engine[number],
-                    disks, accel=accel))
+                self.nodes.append(self._make_node(
+                    number, kernel if isinstance(kernel, str) else kernel[number],
+                    engine if isinstance(engine, str) else engine[number], disks, accel))
         except BaseException:
-            self.net.close()
+            self._release()
             raise
+
+    def _make_net(self):
+        return Net(self.nics)
+
+    def _make_node(self, number, kernel, engine, disks, accel):
+        return (UmlMachine if image.is_uml(kernel) else Machine)(self, number, kernel, engine, disks, accel=accel)
 
     def __getitem__(self, number):
         return self.nodes[number]
@@ -178,6 +188,12 @@ class Cluster:
 
     def finish(self):
         """The end of a good run: nothing leaked, no splat, well-formed captures; machines go down."""
+        for capture in self.captures:
+            capture.stop()
+        # Who leaves during a resync does not send the rest of a block.
+        left = any(b"repl( SyncSource -> Off )" in node.console.read_bytes() for node in self.nodes if node.process)
+        self.check_splats()
+        self._tear_down()
         leaks = self.parallel(lambda node: node.kmemleak()) if self.nodes else []
         for node, text in zip(self.nodes, leaks):
             if text.strip():
@@ -186,10 +202,11 @@ class Cluster:
         for node in self.nodes:
             if not node.running and not node.expect_death and node.process is not None:
                 raise Splat(f"{node.name} ended by itself, console: {node.console}")
-        # Who leaves during a resync does not send the rest of a block.
-        left = any(b"repl( SyncSource -> Off )" in node.console.read_bytes() for node in self.nodes if node.process)
         for capture in self.captures:
-            check_capture(capture.stop(), capture.dropped, self.disturbed or left)
+            check_capture(capture.path, capture.dropped, self.disturbed or left)
+
+    def _tear_down(self):
+        """Undo what the run did to the machines; not needed for those that end with it."""
 
     def _collect(self):
         """After a failure: what each machine can still say about itself."""
@@ -205,11 +222,14 @@ class Cluster:
             except Exception as error:  # pylint: disable=broad-except
                 (node.directory / "status.txt").write_text(f"{error}\n")
 
-    def close(self):
-        """Take everything down. The directory stays when the run failed or `keep` says so."""
+    def _release(self):
         for node in self.nodes:
             node.kill()
         self.net.close()
+
+    def close(self):
+        """Take everything down. The directory stays when the run failed or `keep` says so."""
+        self._release()
         if self.keep:
             for node in self.nodes:
                 for disk in node.disks:

@@ -5,7 +5,7 @@ Everything here talks to the machines through Debian's unmodified drbd-utils.
 
 import json
 import re
-import time
+import shlex
 
 GLOBAL = """global { usage-count no; }
 common { }
@@ -64,11 +64,9 @@ class Resource:
 
     def install(self, nodes=None):
         """Write the configuration and load the module."""
-        def one(node):
-            node.write_file("/etc/drbd.conf", GLOBAL)
-            node.write_file(f"/etc/drbd.d/{self.name}.res", self.config())
-            node.sh("modprobe drbd")
-        self.cluster.parallel(one, self.members if nodes is None else nodes)
+        command = (f"printf %s {shlex.quote(GLOBAL)} > /etc/drbd.conf && "
+                   f"printf %s {shlex.quote(self.config())} > /etc/drbd.d/{self.name}.res && modprobe drbd")
+        self.cluster.parallel(lambda node: node.sh(command), self.members if nodes is None else nodes)
 
     def create_md(self, nodes=None):
         """Fresh metadata on every member."""
@@ -110,25 +108,26 @@ class Resource:
     def wait(self, node, cstate=None, dstate=None, role=None, timeout=600, poll=None):
         """Wait until every volume of `node` is in these states (regular expressions)."""
         wanted = {"role": role, "cstate": cstate, "dstate": dstate}
-        deadline = time.monotonic() + timeout
-        while True:
+        for _ in node.polls(timeout, 0.3):
             seen = dict(zip(("role", "cstate", "dstate"), self.states(node)))
             if all(want is None or (seen[what] and all(re.fullmatch(want, s) for s in seen[what]))
                    for what, want in wanted.items()):
                 return seen
             if poll:
                 poll(node)
-            if time.monotonic() > deadline:
-                raise DrbdError(f"{self.name} on {node.name}: wanted "
-                                f"{ {k: v for k, v in wanted.items() if v} }, still {seen} "
-                                f"after {timeout} s\n{self.status(node)}")
-            time.sleep(0.3)
+        raise DrbdError(f"{self.name} on {node.name}: wanted "
+                        f"{ {k: v for k, v in wanted.items() if v} }, still {seen} "
+                        f"after {timeout} s\n{self.status(node)}")
 
     def wait_synced(self, timeout=900, poll=None, nodes=None):
         """Wait until all given members are connected and UpToDate on both sides."""
         for node in self.members if nodes is None else nodes:
             self.wait(node, cstate="Connected", dstate="UpToDate(/UpToDate)+", timeout=timeout,
                       poll=poll)
+
+    def wait_held_back(self, node):
+        """Wait until a node of DRBD 9 has a request for the first volume that it does not let in yet."""
+        node.wait_until(f"grep -q back:.yes /sys/kernel/debug/drbd/resources/{self.name}/volumes/0/io_frozen")
 
     def status(self, node):
         """Text of drbdadm status."""

@@ -43,16 +43,26 @@ def modules_dir(kernel, engine):
     return path
 
 
+def build(name, *flags):
+    """Compile NAME.c when it is newer than the result; return the path of that."""
+    source, result = HERE / f"{name}.c", BUILD / "lab" / name
+    if not result.exists() or result.stat().st_mtime < source.stat().st_mtime:
+        result.parent.mkdir(parents=True, exist_ok=True)
+        temporary = result.with_suffix(".tmp%d" % os.getpid())   # others may build it at the same time
+        subprocess.run(["gcc", "-O2", "-Wall", "-Wno-unused-result",
+                        "-o", str(temporary), str(source), *flags], check=True)
+        os.replace(temporary, result)
+    return result
+
+
 def build_agent():
-    """Compile the agent when its source is newer; return its path."""
-    source, agent = HERE / "agent.c", BUILD / "lab" / "agent"
-    if not agent.exists() or agent.stat().st_mtime < source.stat().st_mtime:
-        agent.parent.mkdir(parents=True, exist_ok=True)
-        temporary = agent.with_suffix(".tmp%d" % os.getpid())   # others may build it at the same time
-        subprocess.run(["gcc", "-O2", "-static", "-Wall", "-Wno-unused-result",
-                        "-o", str(temporary), str(source), "-lutil"], check=True)
-        os.replace(temporary, agent)
-    return agent
+    """Path of the first process of a machine."""
+    return build("agent", "-static", "-lutil")
+
+
+def build_lazy_ipi():
+    """Path of the library that is preloaded into User Mode Linux."""
+    return build("lazy-ipi", "-shared", "-fPIC")
 
 
 def cpio_entry(name, mode, data=b"", rdev=(0, 0)):

@@ -28,7 +28,7 @@ cd /mnt/new || exit 1
 mkdir -p old usr/lib/modules
 # shellcheck source=scripts/drbdlab/init-common.sh
 . "$here/init-common.sh"
-cp -a "$modules"/lib/modules/* usr/lib/modules/
+mount --bind "$modules/lib/modules" usr/lib/modules
 cp "$agent" run/lab/agent
 mount --make-rprivate /
 pivot_root . old

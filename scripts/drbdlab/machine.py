@@ -3,6 +3,7 @@
 import json
 import os
 import pathlib
+import shlex
 import socket
 import subprocess
 import time
@@ -15,6 +16,7 @@ from .splat import find_splats
 # Megabytes; KASAN takes an eighth of it for its shadow and quarantines freed memory.
 MEMORY = {"release": 512, "debug": 1024}
 BOOT_TIMEOUT = 300
+CONSOLE_INTERVAL = 0.05
 
 
 class MachineError(Exception):
@@ -34,6 +36,11 @@ class Disk:
         self.size = size
         os.truncate(self.path, size)
 
+    def erase(self):
+        """Fill the disk with zeroes."""
+        os.truncate(self.path, 0)
+        os.truncate(self.path, self.size)
+
 
 class Machine:
     """A node: its disks, its kernel and module set, and the process while it runs.
@@ -52,11 +59,20 @@ class Machine:
         self.directory.mkdir(parents=True, exist_ok=True)
         where = pathlib.Path(lab.disks_in or lab.directory)
         self.disks = [Disk(where / f"{self.name}-disk{n}.raw", size) for n, size in enumerate(disks)]
-        self.console = self.directory / "console.log"
         self.console.touch()
+        self.used_by = []       # earlier runs, if it comes from a pool
         self.process = self.channel = self.qmp = None
         self.expect_death = False
         self.taps = [self.add_card(nic) for nic in range(lab.nics)]
+
+    @property
+    def console(self):
+        """Path of the file with the kernel's messages."""
+        return self.directory / "console.log"
+
+    def move(self, lab, directory):
+        """Become a node of another cluster (None: of none), and take the log files to its directory."""
+        self.lab, self.directory = lab, self.directory.rename(directory / self.name)
 
     def add_card(self, nic):
         """The host's end of a network card: its name."""
@@ -145,7 +161,9 @@ class Machine:
     def kill(self):
         """Pull the plug."""
         if self.process:
-            self.expect_death = self.lab.disturbed = True
+            self.expect_death = True
+            if self.lab:
+                self.lab.disturbed = True
             self.process.kill()
             self.process.wait()
             self._gone()
@@ -210,25 +228,45 @@ class Machine:
         """Run a command that must succeed; returns its standard output."""
         return self.spawn(command, stdin).check(timeout).out
 
+    def host_path(self, path):
+        """Where the machine sees a file of the host."""
+        return str(path)
+
     def write_file(self, path, text):
         """Write a file in the machine."""
-        self.sh(f"mkdir -p $(dirname {path}) && cat > {path}", stdin=text.encode())
+        parent = os.path.dirname(path)
+        self.sh(f"[ -d {parent} ] || mkdir -p {parent} && printf %s {shlex.quote(text)} > {path}")
 
     def read_file(self, path):
         """Read a file of the machine, as bytes."""
         return self.spawn(f"cat {path}").check().raw
 
-    def wait_until(self, command, timeout=300, interval=0.3):
-        """Repeat a command until it succeeds; returns its output."""
+    def polls(self, timeout, interval=1):
+        """Yield whenever it is worth asking the machine again, until the timeout.
+
+        That is at once, after each burst of messages on the console (DRBD logs its state changes), and
+        at least once per interval. Watching the console costs next to nothing, unlike a command.
+        """
         deadline = time.monotonic() + timeout
         while True:
+            asked = size = self.console.stat().st_size
+            yield
+            if time.monotonic() > deadline:
+                return
+            for _ in range(round(interval / CONSOLE_INTERVAL)):
+                time.sleep(CONSOLE_INTERVAL)
+                before, size = size, self.console.stat().st_size
+                if asked != size == before:
+                    break
+
+    def wait_until(self, command, timeout=300, interval=0.3):
+        """Repeat a command until it succeeds; returns its output."""
+        for _ in self.polls(timeout, interval):
             last = self.run(command)
             if last.rc == 0:
                 return last.out
-            if time.monotonic() > deadline:
-                raise MachineError(f"{self.name}: '{command}' still fails ({last.rc}) after "
-                                   f"{timeout} s: {last.out[-2000:]} {last.err[-2000:]}")
-            time.sleep(interval)
+        raise MachineError(f"{self.name}: '{command}' still fails ({last.rc}) after "
+                           f"{timeout} s: {last.out[-2000:]} {last.err[-2000:]}")
 
     # -- faults of disks ---------------------------------------------------------------------------
 
@@ -261,7 +299,7 @@ class Machine:
 
     def kmemleak(self):
         """Unreferenced objects (text), "" when none or when the kernel has no kmemleak."""
-        if not self.running or self.kernel == "release":
+        if not self.running or self.kernel in ("release", "uml"):
             return ""
         # A scan overlooks what is only in a register or on its way between two lists, and an object
         # younger than 5 s is not judged: what three scans miss is leaked.

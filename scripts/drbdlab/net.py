@@ -32,6 +32,7 @@ class Net:
         self.nets = nets
         self.captures = []
         self.cuts = set()
+        self.wires = set()
         # Ctrl-C is for the lab, which takes things down in order: not for the holder.
         self.holder = subprocess.Popen(
             dies_with_us(["unshare", "--net", "sh", "-c", "echo up; exec sleep infinity"]),
@@ -78,10 +79,13 @@ class Net:
 
     def add_wire(self, node, nic):
         """A pair of virtual cards, one on the bridge; returns the name of the other one, for raw sockets."""
-        self.ip(f"link add u{node}n{nic} type veth peer name t{node}n{nic}")
-        self.ip(f"link set t{node}n{nic} master br{nic} up")
-        self.ip(f"link set u{node}n{nic} promisc on up")
-        return f"u{node}n{nic}"
+        name = f"u{node}n{nic}"
+        if name not in self.wires:
+            self.ip(f"link add {name} type veth peer name t{node}n{nic}")
+            self.ip(f"link set t{node}n{nic} master br{nic} up")
+            self.ip(f"link set {name} promisc on up")
+            self.wires.add(name)
+        return name
 
     def cut(self, a, b, nic=None):
         """Drop every frame between two nodes (on one network or all)."""
@@ -100,6 +104,19 @@ class Net:
             self.nft(f"{verb} element bridge lab cut {{ {pairs} }}")
             self.cuts ^= {key}
 
+    def wait_quiet(self, seconds, timeout=120):
+        """Wait until no packet has passed for that long."""
+        counters = pathlib.Path(f"/proc/{self.holder.pid}/net/dev")
+        last, since, deadline = None, None, time.monotonic() + timeout
+        while (now := time.monotonic()) < deadline:
+            seen = counters.read_text()
+            if seen != last:
+                last, since = seen, now
+            elif now - since >= seconds:
+                return
+            time.sleep(0.05)
+        raise NetError(f"the network is not quiet after {timeout} s")
+
     def capture(self, path, addresses=(), nic=0, expression=None):
         """Record what passes between addresses (all of it when none is given) into a file."""
         hosts = " and ".join(f"host {a}" for a in addresses)
@@ -108,6 +125,13 @@ class Net:
         capture = Capture(self, path, argv)
         self.captures.append(capture)
         return capture
+
+    def reset(self):
+        """End captures and restore all links."""
+        while self.captures:
+            self.captures.pop().stop()
+        for cut in list(self.cuts):
+            self.heal(*cut)
 
     def close(self):
         """End captures and the namespace."""

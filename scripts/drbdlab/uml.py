@@ -16,6 +16,7 @@ from .net import dies_with_us, mac
 from .splat import find_splats
 
 MEMORY = 800    # megabytes; KASAN takes an eighth of it for its shadow
+SMP_KERNELS = ("uml", "uml-kasan")
 SLABS = {"uml": ["slab_debug=FZP"], "uml-kasan": ["slab_debug=-"]}
 
 
@@ -28,8 +29,19 @@ class UmlMachine(Machine):
         """The kernel's transport for taps crashes with spin lock debugging (7.3): raw sockets instead."""
         return self.lab.net.add_wire(self.number, nic)
 
+    def _wrappers(self):
+        """Commands that make a kernel with several processors cheaper to run.
+
+        A processor that wakes another one often holds a spin lock. With the host's normal policy the woken
+        one preempts it, and then spins for a whole time slice; SCHED_BATCH does not preempt on wake-up.
+        """
+        if self.kernel not in SMP_KERNELS:
+            return []
+        return ["chrt", "--batch", "0", "env", f"LD_PRELOAD={image.build_lazy_ipi()}"]
+
     def _argv(self, agent=None):
-        argv = [str(image.uml_kernel(self.kernel)), f"mem={MEMORY}M", f"ncpus={self.smp}", "seccomp=on",
+        argv = [*self._wrappers(), str(image.uml_kernel(self.kernel)), f"mem={MEMORY}M", f"ncpus={self.smp}", "seccomp=on",
+                "lpj=10000000",     # saves the calibration of the delay loop
                 *SLABS.get(self.kernel, []),
                 f"umid={self.lab.net.holder.pid}-{self.name}",
                 "root=/dev/root", "rootfstype=hostfs", "rootflags=/", "ro", "panic=-1", "oops=panic",
@@ -66,10 +78,15 @@ class UmlMachine(Machine):
                 pass
         super().kill()
 
+    def host_path(self, path):
+        """Below /old, it also sees what its own /tmp and /run hide."""
+        return f"/old{path}"
+
     def splats(self):
         """As for every machine, but what this architecture complains of while it boots is no fault of ours."""
-        boots = self.console.read_text(errors="replace").split("] Linux version ")
-        ours = "\n".join(boot.partition(" as init process\n")[2] for boot in boots[1:])
+        # The console of a machine from a pool does not begin with a boot.
+        first, *boots = self.console.read_text(errors="replace").split("] Linux version ")
+        ours = "\n".join([first, *(boot.partition(" as init process\n")[2] for boot in boots)])
         return [f"{self.name} ({self.console}):\n{s}" for s in find_splats(ours)]
 
     def pause(self):
