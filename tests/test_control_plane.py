@@ -16,7 +16,6 @@ from drbdlab import Resource
 
 NET = {"protocol": "C", "ping-timeout": "100", "socket-check-timeout": "10", "timeout": "60", "connect-int": "5"}
 ROUNDS = int(os.environ.get("ROUNDS", "100" if os.environ.get("ALL") else "12"))
-HAMMER_SECONDS = os.environ.get("HAMMER", "60" if os.environ.get("ALL") else "30")
 long = pytest.mark.long
 
 
@@ -334,7 +333,7 @@ def test_many_at_once(cluster, others):
     lab = cluster(1, engine="9", disks=DISKS, capture=False)
     node = lab[0]
     node.sh("modprobe drbd")
-    script = HAMMER.replace("SECONDS_TO_RUN", HAMMER_SECONDS)
+    script = HAMMER.replace("SECONDS_TO_RUN", os.environ.get("HAMMER", "60"))
     node.write_file("/tmp/hammer", script.replace("OTHERS", others))
     done = node.run("bash /tmp/hammer", timeout=1800)
     assert done.out.count("worker done") == 4, done.out + done.err
@@ -363,10 +362,10 @@ peer() {
     quiet connect n$1 $2
 }
 # A slow machine may need longer for that.
-connected() { [ $SECONDS -ge $((end + 300)) ] || dmesg | grep -q 'conn( Connecting -> Connected )'; }
+logged() { [ $SECONDS -ge $((end + 300)) ] || dmesg | grep -q "$1"; }
 worker() {
     local other step
-    while [ $SECONDS -lt $end ] || ! connected; do
+    while [ $SECONDS -lt $end ] || ! logged 'conn( Connecting -> Connected )' || ! logged 'role( Secondary -> Primary )'; do
         quiet new-resource n$1 $1
         quiet new-minor n$1 $1 0
         [ $((RANDOM % 4)) = 0 ] || attach $1

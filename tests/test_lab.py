@@ -8,10 +8,11 @@ import sys
 
 import pytest
 
-from conftest import KERNEL
+from conftest import DISKS, KERNEL
 
-from drbdlab import MIB, Cluster, MachineError, Splat
+from drbdlab import MIB, Cluster, MachineError, Pool, Resource, Splat
 from drbdlab.capture import BadCapture, check_capture
+from drbdlab.image import is_uml
 from drbdlab.net import Net
 from drbdlab.splat import find_splats
 
@@ -151,6 +152,42 @@ def test_a_splat_fails_a_run():
             lab[0].sh("echo 'BUG: this is only a test' > /dev/kmsg")
     assert "node0" in str(caught.value) and "this is only a test" in str(caught.value)
     shutil.rmtree(lab.directory)
+
+
+@pytest.mark.skipif(not is_uml(KERNEL), reason="only machines under User Mode Linux are shared")
+def test_shared_machines():
+    """A machine is used again once it is clean, and not otherwise. A splat in the reset fails the run that caused it."""
+    pool = Pool(KERNEL, "9", DISKS)
+    try:
+        with pool.cluster(1, "first", **pool.kind) as lab:
+            lab.start()
+            node, process = lab[0], lab[0].process
+            resource = Resource(lab, volumes=((0, node.dm_create("lower", "/dev/vda")),))
+            resource.install()
+            node.sh("drbdsetup new-resource r0 0 && drbdsetup new-minor r0 0 0 && losetup /dev/loop0 /dev/vdb && "
+                    "drbdmeta --force 0 v09 /dev/mapper/lower internal create-md 1 && "
+                    "drbdsetup attach 0 /dev/mapper/lower /dev/mapper/lower internal && drbdsetup primary --force r0 && "
+                    "mkfs.ext4 -q /dev/drbd0 && mount /dev/drbd0 /mnt && dmsetup suspend --nolockfs lower && "
+                    "tc qdisc add dev eth0 root netem && touch /run/left && echo 1 > /sys/kernel/tracing/events/drbd/enable")
+            node.spawn("cd /mnt; sleep 1000")
+            lab.cut(0, 1)
+        with pool.cluster(1, "second", **pool.kind) as lab:
+            lab.start()
+            assert lab[0].process is process and not lab.net.cuts
+            assert b"drbd" not in lab[0].console.read_bytes()
+            assert not lab[0].sh("dmesg | grep drbd; cat /proc/modules; pgrep sleep; ls /etc/drbd.d; ls /run/left; true")
+            assert not any(any(disk.path.read_bytes()) for disk in lab[0].disks)
+            lab[0].sh("touch /etc/unknown-to-the-reset")
+        with pytest.raises(Splat, match="only a test"):
+            with pool.cluster(1, "third", **pool.kind) as lab:
+                lab.start()
+                assert lab[0].process is not process
+                lab[0].write_file("/usr/local/sbin/tc", "#!/bin/sh\necho 'BUG: only a test' > /dev/kmsg\n")
+                lab[0].sh("chmod +x /usr/local/sbin/tc")
+        assert not pool.idle
+        shutil.rmtree(lab.directory)
+    finally:
+        pool.close()
 
 
 def test_nothing_is_left_behind():

@@ -73,7 +73,7 @@ def test_primary_is_not_synced_backwards(cluster):
     lab[0].sh("drbdadm attach r0")
     wait_view(resource, lab[0], lambda seen: seen[2]["node1"][2] != ["WFBitMapT"] and seen[1] != ["Negotiating"],
               "no resync begins")
-    time.sleep(5)       # for one that must not run
+    time.sleep(5)       # no event tells that a resync will not start
     seen = view(resource, lab[0])
     assert seen[1] == ["Inconsistent"] and seen[2]["node2"][2] != ["SyncTarget"]
     assert lab[0].sh("dd if=/dev/drbd0 bs=4k count=1 iflag=direct status=none | head -c 8") == "precious"

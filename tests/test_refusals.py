@@ -8,7 +8,7 @@ one of family drbd2, with the errno of spec/netlink.md 5, the text and the attri
 import errno
 import re
 
-from conftest import DISKS
+from conftest import DISKS as SHARED_DISKS
 from test_drbd2 import Ynl, address
 
 from drbdlab import MIB
@@ -280,6 +280,6 @@ modprobe -r drbd
 
 def test_namespace_goes(cluster):
     """Connections end with their network namespace, and can have paths of another one after that."""
-    done = cluster(1, engine="9", disks=DISKS, capture=False)[0].run(NAMESPACE, timeout=900)
+    done = cluster(1, engine="9", disks=SHARED_DISKS, capture=False)[0].run(NAMESPACE, timeout=900)
     assert not done.rc and not done.out.strip(), done.out + done.err
     assert "assigned to a different network namespace" in done.err, done.err

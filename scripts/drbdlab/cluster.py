@@ -193,17 +193,22 @@ class Cluster:
         # Who leaves during a resync does not send the rest of a block.
         left = any(b"repl( SyncSource -> Off )" in node.console.read_bytes() for node in self.nodes if node.process)
         self.check_splats()
-        self._tear_down()
+        try:
+            self._tear_down()
+        except Exception:
+            self._collect()
+            self.check_splats()
+            raise
         leaks = self.parallel(lambda node: node.kmemleak()) if self.nodes else []
         for node, text in zip(self.nodes, leaks):
             if text.strip():
                 raise Splat(f"{node.name}: kmemleak:\n{text}")
-        self.check_splats()
         for node in self.nodes:
             if not node.running and not node.expect_death and node.process is not None:
                 raise Splat(f"{node.name} ended by itself, console: {node.console}")
         for capture in self.captures:
             check_capture(capture.path, capture.dropped, self.disturbed or left)
+        self.check_splats()
 
     def _tear_down(self):
         """Undo what the run did to the machines; not needed for those that end with it."""

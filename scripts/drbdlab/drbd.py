@@ -3,6 +3,7 @@
 Everything here talks to the machines through Debian's unmodified drbd-utils.
 """
 
+import hashlib
 import json
 import re
 import shlex
@@ -178,6 +179,9 @@ class Resource:
 
         def one(node):
             count = 512 * int(node.sh(f"cat /sys/block/drbd{minor}/size"))
+            if re.fullmatch("/dev/vd[a-z]", disk):      # much cheaper on the host
+                with open(node.disks[ord(disk[-1]) - ord("a")].path, "rb") as image:
+                    return hashlib.md5(image.read(count)).hexdigest()
             return node.sh(f"blockdev --flushbufs {disk}; "
                            f"dd if={disk} bs=64k iflag=direct,count_bytes count={count} status=none"
                            " | md5sum", timeout=900).split()[0]

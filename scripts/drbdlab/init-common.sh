@@ -40,5 +40,8 @@ while [ $nic -lt "$nics" ]; do
 	ip link set "eth$nic" up
 	nic=$((nic + 1))
 done
-export PATH=/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root TERM=linux LANG=C.UTF-8
+# No locale: loading one makes every short command a quarter slower.
+export PATH=/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root TERM=linux
 export DM_DISABLE_UDEV=1
+# bash looks these up when it starts, and would block on a frozen file system that is mounted there.
+unset PWD OLDPWD

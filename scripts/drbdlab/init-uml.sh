@@ -19,7 +19,7 @@ mount -t overlay -o lowerdir=/,upperdir=/mnt/upper,workdir=/mnt/work overlay /mn
 	echo "lab: cannot mount the overlay"
 # disks and network cards have the names that they have under QEMU
 for disk in /dev/ubd[a-z]; do
-	[ -b "$disk" ] && mknod "/dev/vd${disk#/dev/ubd}" b "$(printf %d "0x$(stat -c %t "$disk")")" "$(printf %d "0x$(stat -c %T "$disk")")"
+	[ -b "$disk" ] && ln "$disk" "/dev/vd${disk#/dev/ubd}"
 done
 for nic in /sys/class/net/vec*; do
 	[ -e "$nic" ] && ip link set "${nic##*/}" name "eth${nic##*/vec}"

@@ -241,7 +241,7 @@ class Machine:
         """Read a file of the machine, as bytes."""
         return self.spawn(f"cat {path}").check().raw
 
-    def polls(self, timeout, interval=1):
+    def polls(self, timeout, interval=2):
         """Yield whenever it is worth asking the machine again, until the timeout.
 
         That is at once, after each burst of messages on the console (DRBD logs its state changes), and
@@ -299,7 +299,7 @@ class Machine:
 
     def kmemleak(self):
         """Unreferenced objects (text), "" when none or when the kernel has no kmemleak."""
-        if not self.running or self.kernel in ("release", "uml"):
+        if not self.running or self.kernel == "release":
             return ""
         # A scan overlooks what is only in a register or on its way between two lists, and an object
         # younger than 5 s is not judged: what three scans miss is leaked.

@@ -88,7 +88,8 @@ class SharedCluster(Cluster):
     def _release(self):
         for node in self.nodes:
             node.used_by.append(self.directory.name)
-            if node in self.clean and not self.keep and len(node.used_by) < MAX_USES:
+            kind = {"kernel": node.kernel, "engine": node.engine, "disks": tuple(disk.size for disk in node.disks)}
+            if node in self.clean and not self.keep and kind == self.pool.kind and len(node.used_by) < MAX_USES:
                 os.truncate(node.console, 0)
                 node.move(None, self.pool.directory)
                 self.pool.idle[node.number] = node

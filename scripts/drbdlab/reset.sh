@@ -35,8 +35,9 @@ undo() {
 		remove_resources
 		modprobe -r drbd || sleep 0.1
 	done
+	# With lockdep, a socket that is still closing keeps the transport module in use.
 	while read -r name _ </proc/modules; do
-		modprobe -r "$name" || exit
+		modprobe -r "$name" || break
 	done
 	for device in /sys/block/dm-*; do
 		[ ! -e "$device" ] || dmsetup remove_all
