@@ -10,14 +10,13 @@ import re
 import time
 
 import pytest
+from conftest import DISKS
 
-from drbdlab import MIB, Resource
+from drbdlab import Resource
 
-DISKS = (12 * MIB, 12 * MIB)
 NET = {"protocol": "C", "ping-timeout": "100", "socket-check-timeout": "10", "timeout": "60", "connect-int": "5"}
 ROUNDS = int(os.environ.get("ROUNDS", "100" if os.environ.get("ALL") else "12"))
-# What would make a check of everything last too long; `make scenarios ALL=1` runs these as well.
-long = pytest.mark.skipif(not os.environ.get("ALL"), reason="only with ALL=1")
+long = pytest.mark.long
 
 
 def view(resource, node):
@@ -38,13 +37,11 @@ def view(resource, node):
 
 def wait_view(resource, node, wanted, what, timeout=600):
     """Wait until wanted(view) is true."""
-    deadline = time.monotonic() + timeout
-    while True:
+    for _ in node.polls(timeout):
         seen = view(resource, node)
         if seen and wanted(seen):
             return seen
-        assert time.monotonic() < deadline, f"{node.name}: {what}; still {seen}"
-        time.sleep(0.5)
+    raise AssertionError(f"{node.name}: {what}; still {seen}")
 
 
 def established(resource, nodes, peers=None):
@@ -365,10 +362,10 @@ peer() {
     quiet connect n$1 $2
 }
 # A slow machine may need longer for that.
-connected() { [ $SECONDS -ge $((end + 300)) ] || dmesg | grep -q 'conn( Connecting -> Connected )'; }
+logged() { [ $SECONDS -ge $((end + 300)) ] || dmesg | grep -q "$1"; }
 worker() {
     local other step
-    while [ $SECONDS -lt $end ] || ! connected; do
+    while [ $SECONDS -lt $end ] || ! logged 'conn( Connecting -> Connected )' || ! logged 'role( Secondary -> Primary )'; do
         quiet new-resource n$1 $1
         quiet new-minor n$1 $1 0
         [ $((RANDOM % 4)) = 0 ] || attach $1
