@@ -285,6 +285,7 @@ struct sim_peer {
  * struct sim_vol - what a node has for each volume, besides the state vector
  * @attached: the metadata was read, the disk may be used
  * @ids: UUIDs
+ * @ids_before: restored if a new current UUID cannot be written
  * @exposed: of a diskless node
  * @md: the superblock, as it is, or is to be, on disk
  * @md_dirty: it has to be written
@@ -302,7 +303,7 @@ struct sim_peer {
 struct sim_vol {
 	bool attached;
 	struct drbd_uuids ids;
-	struct drbd_uuids ids_before;	/* restored if a new current UUID cannot be written */
+	struct drbd_uuids ids_before;
 	struct drbd_exposed exposed;
 	struct drbd_sb md;
 	bool md_dirty;

@@ -109,7 +109,7 @@ static int bulk_recv(struct test_node *node)
 	u64 pos;
 
 	for (pos = 0; pos < node->bytes; pos += BULK) {
-		unsigned int header = 1 + pos / BULK % 63;
+		unsigned int header = 1 + (unsigned int)(pos / BULK) % 63;
 
 		drbd_transport_hint(node->t, DRBD_DATA_STREAM, DRBD_HINT_QUICKACK);
 		n = test_expect(node, pos, header);

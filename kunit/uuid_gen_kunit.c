@@ -142,6 +142,7 @@ static const struct day0_row day0s[] = {
 	{ "just created, primary", 5, 0, 0, 0, false },
 	{ "history", U, A, 0, 0, false },
 	{ "slot", U, 0, A, 0, false },
+	{ "slot with the current UUID", P(U), 0, U, 0, true },
 	{ "own slot", U, 0, 0, A, true },
 };
 

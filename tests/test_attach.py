@@ -1,5 +1,6 @@
 """Disks that go and come while a Primary writes: each write that one of them misses is synced later."""
 
+import pytest
 from test_control_plane import bring_up, disks, established, finish, long, skip_initial_sync, view, wait_view
 from test_data_plane import FAST, assert_identical, in_sync
 from test_verify import damage
@@ -202,3 +203,13 @@ def test_attach_raises_the_dagtag(cluster):
     lab[0].sh(f"{WRITE} && drbdadm attach r0")
     in_sync(lab, resource, [lab[0], lab[1]])
     assert not resource.differences([lab[0], lab[1]])
+
+
+@pytest.mark.parametrize("options, client", [("--force --diskless", "yes"), ("--force", "no"), ("--diskless", "yes")])
+def test_detach_as_a_client(cluster, options, client):
+    """--diskless makes a node an intentionally diskless one, with or without --force."""
+    lab, resource = bring_up(cluster, 2)
+    skip_initial_sync(lab, resource)
+    lab[0].sh(f"drbdsetup detach 0 {options}")
+    assert f" client:{client}" in lab[0].wait_until(f"drbdsetup status -v {resource.name} | grep ' disk:Diskless'")
+    finish(lab, resource)

@@ -78,3 +78,20 @@ def test_failed_disk(cluster):
     node.wait_until(f"grep -qx 'local-io-error {DISK}' /run/helper.log", timeout=60)
     resource.secondary(node)
     finish(lab, resource)
+
+
+def test_helper_environment(cluster):
+    """fence-peer is told of every volume, and still of the nodes that are UpToDate."""
+    count = 48
+    lab, resource = bring_up(cluster, 2, net={"fencing": "resource-only"})
+    skip_initial_sync(lab, resource)
+    primary, other = lab
+    primary.write_file("/run/helper", '#!/bin/sh\n[ $1 != fence-peer ] || { env > /run/env.new; mv /run/env.new /run/env; }\nexit 4\n')
+    primary.sh("chmod +x /run/helper; echo /run/helper > /sys/module/drbd/parameters/usermode_helper")
+    resource.primary(primary)
+    primary.sh(f"for n in $(seq {count - 1}); do drbdsetup new-minor {resource.name} $n $n || exit; done")
+    other.sh(f"drbdsetup disconnect {resource.name} {primary.number} --force")
+    env = dict(line.split("=", 1) for line in primary.wait_until("cat /run/env").splitlines())
+    assert [env.get(f"DRBD_MINOR_{n}") for n in range(count)] == [str(n) for n in range(count)]
+    assert env["DRBD_BACKING_DEV_0"] == "/dev/vda" and "UP_TO_DATE_NODES" in env
+    finish(lab, resource)

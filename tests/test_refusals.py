@@ -191,6 +191,8 @@ BY_NETLINK = [
      ".net-conf.integrity-alg"),
     ("connection-set", "r peer 1", {"net-conf": {"cram-hmac-alg": "crc17"}}, "EINVAL", "crc17 for hmac",
      ".net-conf.cram-hmac-alg"),
+    ("connection-new", "t peer 2", net(tls=1), "EINVAL", "tls: not supported", None),
+    ("connection-set", "r peer 1", {"net-conf": {"tls": 1}}, "EINVAL", "tls: not supported", None),
     ("connection-set", "r peer 7", {"net-conf": {"timeout": 60}}, "EINVAL", "unknown connection", None),
     ("resource-set", "r", {"resource-opts": {"cpu-mask": "xyz"}}, "EINVAL", "cpu-mask: \"xyz\"", None),
     ("resource-set", "r", {"resource-opts": {"node-id": 3}}, "EINVAL", "invariant", ".resource-opts.node-id"),

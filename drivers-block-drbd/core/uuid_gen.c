@@ -122,8 +122,9 @@ EXPORT_SYMBOL_GPL(drbd_uuid_rotate);
  * @ids: the UUID set
  *
  * Management software may give all disks the same UUID when it creates them.
+ * A resync copies the current UUID into vacant slots, which does not end day 0.
  *
- * Return: whether there is a current UUID and nothing else.
+ * Return: whether there is a current UUID and no other one.
  * Source: spec/resync.md 1.3
  */
 bool drbd_uuid_is_day0(const struct drbd_uuids *ids)
@@ -134,7 +135,9 @@ bool drbd_uuid_is_day0(const struct drbd_uuids *ids)
 	    memchr_inv(ids->history, 0, sizeof(ids->history)))
 		return false;
 	for (n = 0; n < DRBD_NODES; n++) {
-		if (n != ids->self && ids->slots[n].uuid)
+		u64 uuid = ids->slots[n].uuid;
+
+		if (n != ids->self && uuid && !drbd_uuid_equal(uuid, ids->current_uuid))
 			return false;
 	}
 	return true;

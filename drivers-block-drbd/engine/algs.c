@@ -56,7 +56,7 @@ static int check(struct drbd_cmd *cmd, const char *name, const char *what, bool 
 }
 
 /**
- * drbd_algs_check() - are there the algorithms that a connection shall use?
+ * drbd_algs_check() - check that the crypto a connection asks for is available
  * @cmd: the command, gets a text
  * @conf: options of the connection
  *
@@ -66,8 +66,13 @@ static int check(struct drbd_cmd *cmd, const char *name, const char *what, bool 
  */
 int drbd_algs_check(struct drbd_cmd *cmd, const struct drbd_net_conf *conf)
 {
-	int rv = check(cmd, conf->csums_alg, "csums", false, DRBD_ERR_CSUMS_ALG);
+	int rv;
 
+	if (conf->tls) {
+		drbd_cmd_text(cmd, "tls: not supported, data would be sent in clear text");
+		return DRBD_ERR_INVALID_REQUEST;
+	}
+	rv = check(cmd, conf->csums_alg, "csums", false, DRBD_ERR_CSUMS_ALG);
 	if (rv == DRBD_NO_ERROR)
 		rv = check(cmd, conf->verify_alg, "verify", false, DRBD_ERR_VERIFY_ALG);
 	if (rv == DRBD_NO_ERROR)

@@ -397,6 +397,28 @@ static void merge_resynced(struct drbd_device *dev)
 	}
 }
 
+/*
+ * Metadata that has a current UUID before its first attach was prepared by
+ * management software for backing devices that read as zeroes. The area by
+ * which a device in use has grown may hold anything, and is always resynced.
+ */
+static bool new_blocks_are_clean(const struct attaching *a)
+{
+	const struct drbd_sb *sb = &a->dev->sb;
+	struct drbd_attach_area area = {
+		.reads_zeroes = a->conf.discard_zeroes_if_aligned,
+		.just_created = drbd_uuid_unset(sb->current_uuid),
+		.was_up_to_date = sb->flags & DRBD_MDF_WAS_UP_TO_DATE,
+		.rs_granularity = a->conf.rs_discard_granularity,
+		.no_uuids = !memchr_inv(sb->history, 0, sizeof(sb->history)),
+	};
+	int i;
+
+	for (i = 0; i < DRBD_NODES; i++)
+		area.no_uuids &= !sb->peers[i].bitmap_uuid;
+	return !sb->effective_size && drbd_attach_area_is_clean(&area);
+}
+
 /* What the bitmap has not tracked, nobody has: blocks that the device has got since. */
 static int mark_new_blocks(struct attaching *a, u64 size)
 {
@@ -406,10 +428,11 @@ static int mark_new_blocks(struct attaching *a, u64 size)
 	struct drbd_bm_range fresh = { old >> shift, dev->bm.layout.bits };
 	struct drbd_bm_range all = { 0, dev->bm.layout.bits };
 	bool nobodys = drbd_md_bits_lost(dev->sb.flags);
+	bool mark = old < size && !new_blocks_are_clean(a);
 	unsigned int slot;
 	int i;
 
-	for (slot = 0; old < size && slot < dev->bm.layout.slots; slot++)
+	for (slot = 0; mark && slot < dev->bm.layout.slots; slot++)
 		drbd_slot_set(dev, slot, fresh);
 	merge_resynced(dev);
 	for (i = 0; i < DRBD_NODES; i++) {
@@ -697,8 +720,10 @@ int drbd_detach(struct drbd_device *dev, const struct drbd_detach_parms *parms,
 	bool intentional = dev->conf.intentional_diskless;
 	enum drbd_rv rv;
 
-	if (parms->force)
+	if (parms->force) {
+		dev->conf.intentional_diskless |= parms->intentional_diskless;
 		return detach_by_force(dev, cmd);
+	}
 	if (down_interruptible(&res->change))
 		return DRBD_ERR_INTR;
 	dev->conf.intentional_diskless |= parms->intentional_diskless;

@@ -10,6 +10,7 @@
 
 #include "../core/uuid_gen.h"
 #include "commands.h"
+#include "handshake.h"
 #include "packets.h"
 #include "volume.h"
 
@@ -53,10 +54,7 @@ static void begin_generation(struct drbd_device *dev, const u64 *random, bool cl
 	dev->md_dirty = true;
 	xa_for_each(&dev->res->connections, i, conn) {
 		pd = xa_load(&conn->peer_devices, dev->volume);
-		if (!pd || !(peers & drbd_node_mask(i)))
-			continue;
-		pd->consider_resync |= !clear_bitmap;
-		if (!clear_bitmap)
+		if (!pd || !clear_bitmap || !(peers & drbd_node_mask(i)))
 			continue;
 		/* It will not tell that it has taken it over. */
 		drbd_uuid_replace_slot(&dev->uuids, i, 0, 0);
@@ -82,7 +80,7 @@ static void become_up_to_date(struct drbd_device *dev, u64 peers)
 	drbd_change_end(&chg);
 }
 
-static void tell_peers(struct drbd_device *dev, u64 peers, u64 flags, bool state)
+static void tell_peers(struct drbd_device *dev, u64 peers, u64 flags)
 {
 	struct drbd_peer_device *pd;
 	struct drbd_connection *conn;
@@ -94,8 +92,11 @@ static void tell_peers(struct drbd_device *dev, u64 peers, u64 flags, bool state
 		if (!pd)
 			continue;
 		drbd_send_uuids(pd, flags);
-		if (state)
+		if (flags & DRBD_UUID_FLAG_RESYNC) {
+			/* The peer becomes WFBitMapT without sending its state. */
 			drbd_send_current_state(pd);
+			drbd_compare_now(pd, DRBD_COMPARE_AFTER_UNSTABLE);
+		}
 		drbd_peer_device_put(pd);
 	}
 }
@@ -141,12 +142,12 @@ int drbd_admin_generation(struct drbd_cmd *cmd, const struct drbd_new_uuid_parms
 		goto out;
 	drbd_volume_sync(dev);
 	if (parms->clear_bitmap) {
-		tell_peers(dev, all, DRBD_UUID_FLAG_SKIP_INITIAL_SYNC, false);
+		tell_peers(dev, all, DRBD_UUID_FLAG_SKIP_INITIAL_SYNC);
 		become_up_to_date(dev, diskful);
 	} else if (parms->force_resync) {
 		become_up_to_date(dev, 0);
-		tell_peers(dev, diskful, DRBD_UUID_FLAG_RESYNC, true);
-		tell_peers(dev, all & ~diskful, 0, false);
+		tell_peers(dev, diskful, DRBD_UUID_FLAG_RESYNC);
+		tell_peers(dev, all & ~diskful, 0);
 	}
 	drbd_volume_sync(dev);
 out:

@@ -1378,6 +1378,7 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 			pd->resync.again = r.repl;
 		r.repl = DRBD_R_OFF;
 	}
+	pd->consider_resync &= r.repl == DRBD_R_OFF;	/* not a second time */
 	if (r.d.fix)
 		drbd_uuid_compare_fix(&dev->uuids, &pd->uuids, pd->conn->node_id, r.d.fix,
 				      dev->res->dagtag.now);

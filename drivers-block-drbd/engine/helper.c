@@ -17,32 +17,46 @@
 
 #define HELPER_SIZE	80
 
+/* Upper bounds for the environment: a fixed part, and two variables per volume */
+#define ENV_FIXED_VARS	16
+#define ENV_VAR_SIZE	(32 + sizeof_field(struct drbd_disk_conf, backing_dev))
+
 static char usermode_helper[HELPER_SIZE] = "/sbin/drbdadm";
 module_param_string(usermode_helper, usermode_helper, sizeof(usermode_helper), 0644);
 MODULE_PARM_DESC(usermode_helper, "Program to call, or \"disabled\"");
 
-/* Variables of the environment; the strings are in one buffer. */
+/* The helper's arguments and environment; the strings follow @var in memory. */
 struct environment {
 	char program[HELPER_SIZE];
 	char resource[DRBD_NAME_SIZE];
-	char *var[40];
+	char *text;
+	unsigned int size;
 	unsigned int n;
-	char text[4096];
-	size_t len;
+	char *var[];
 };
+
+static struct environment *alloc_environment(unsigned int vars)
+{
+	struct environment *env;
+
+	env = kvzalloc(struct_size(env, var, vars + 1) + vars * ENV_VAR_SIZE, GFP_NOIO);
+	if (env) {
+		env->text = (char *)&env->var[vars + 1];
+		env->size = vars;
+	}
+	return env;
+}
 
 static __printf(2, 3) void set(struct environment *env, const char *format, ...)
 {
 	va_list args;
-	int len;
 
-	if (env->n + 1 >= ARRAY_SIZE(env->var))
+	if (WARN_ON_ONCE(env->n == env->size))
 		return;
+	env->var[env->n++] = env->text;
 	va_start(args, format);
-	len = vscnprintf(env->text + env->len, sizeof(env->text) - env->len, format, args);
+	env->text += vscnprintf(env->text, ENV_VAR_SIZE, format, args) + 1;
 	va_end(args);
-	env->var[env->n++] = env->text + env->len;
-	env->len = min(env->len + len + 1, sizeof(env->text) - 1);
 }
 
 static const char *family(const struct sockaddr_storage *addr)
@@ -82,7 +96,7 @@ static void set_connection(struct environment *env, struct drbd_connection *conn
 		set(env, "DRBD_CSTATE=%s", drbd_conn_name(st->s.conn[c].old.cstate));
 	spin_unlock_irq(&st->lock);
 	/* The transport goes with the connection, which may be deleted by now. */
-	mutex_lock(&conn->res->conf);
+	lockdep_assert_held(&conn->res->conf);
 	rcu_read_lock();
 	if (!conn->unregistered)
 		path = list_first_or_null_rcu(&conn->transport->paths, struct drbd_path, list);
@@ -91,7 +105,6 @@ static void set_connection(struct environment *env, struct drbd_connection *conn
 		set_address(env, "PEER", &path->peer_addr);
 	}
 	rcu_read_unlock();
-	mutex_unlock(&conn->res->conf);
 }
 
 static void set_backing_dev(struct environment *env, struct drbd_device *dev, const char *name)
@@ -161,12 +174,17 @@ bool drbd_helper_disabled(void)
 	return sysfs_streq(usermode_helper, "disabled");
 }
 
-/* What the helper is told, as it is now. Returns NULL if there is none. */
-static struct environment *describe(struct drbd_resource *res, struct drbd_device *dev,
-				    struct drbd_connection *conn, const char *name)
+static struct environment *make_environment(struct drbd_resource *res, struct drbd_device *dev,
+					    struct drbd_connection *conn, const char *name)
 {
-	struct environment *env = kzalloc_obj(*env, GFP_NOIO);
+	unsigned int vars = ENV_FIXED_VARS;
+	struct environment *env;
 
+	if (conn && !dev) {
+		lockdep_assert_held(&res->conf);
+		vars += 2 * res->st.s.ndev;
+	}
+	env = alloc_environment(vars);
 	if (!env)
 		return NULL;
 	/* It may be changed at any time, and who writes to sysfs adds a newline. */
@@ -175,7 +193,7 @@ static struct environment *describe(struct drbd_resource *res, struct drbd_devic
 	strim(env->program);
 	env->program[strcspn(env->program, "\n")] = '\0';
 	if (!strcmp(env->program, "disabled")) {
-		kfree(env);
+		kvfree(env);
 		return NULL;
 	}
 	strscpy(env->resource, res->name);
@@ -198,6 +216,21 @@ static struct environment *describe(struct drbd_resource *res, struct drbd_devic
 	return env;
 }
 
+/* What the helper is told, as it is now. Returns NULL if there is none. */
+static struct environment *describe(struct drbd_resource *res, struct drbd_device *dev,
+				    struct drbd_connection *conn, const char *name)
+{
+	struct environment *env;
+
+	/* Keeps the transport and the number of volumes as they are. */
+	if (conn)
+		mutex_lock(&res->conf);
+	env = make_environment(res, dev, conn, name);
+	if (conn)
+		mutex_unlock(&res->conf);
+	return env;
+}
+
 /* Frees @env; returns the exit code. */
 static int invoke(struct environment *env, struct drbd_resource *res, struct drbd_device *dev,
 		  struct drbd_connection *conn, const char *name)
@@ -217,7 +250,7 @@ static int invoke(struct environment *env, struct drbd_resource *res, struct drb
 			  rv >> 8 & 0xff, rv);
 	else
 		drbd_info(res, "helper command: %s %s exit code 0\n", env->program, name);
-	kfree(env);
+	kvfree(env);
 	return rv < 0 ? 0 : rv >> 8 & 0xff;
 }
 

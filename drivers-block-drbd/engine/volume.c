@@ -485,7 +485,8 @@ void drbd_volume_skip_initial_sync(struct drbd_peer_device *pd)
 	struct drbd_uuid_env env;
 	struct drbd_state_pd *sp;
 	struct drbd_change chg;
-	int d;
+	u64 diskless = 0;
+	int d, node;
 
 	if (drbd_volume_get_disk(dev)) {
 		if (drbd_volume_clear_bitmap(dev))
@@ -504,6 +505,13 @@ void drbd_volume_skip_initial_sync(struct drbd_peer_device *pd)
 	}
 	drbd_change_end(&chg);
 	drbd_volume_sync(dev);
+
+	/* A diskless peer trusts this disk only once it knows the new current UUID. */
+	for (node = 0; node < DRBD_NODES; node++) {
+		if (env.peer[node].configured && env.peer[node].disk == DRBD_D_DISKLESS)
+			diskless |= drbd_node_mask(node);
+	}
+	tell_connected(dev, diskless, DRBD_UUID_FLAG_SKIP_INITIAL_SYNC, 0, 0);
 }
 
 /* ---- the superblock ---- */

@@ -23,15 +23,16 @@ class Resource:
 
     volumes        list of (device minor, backing device) or of (minor, backing device, meta-disk)
     options        section name -> {option: value}, e.g. {"net": {"protocol": "C"}}
+    diskless       members that are configured without backing devices
     """
 
     def __init__(self, cluster, name="r0", volumes=((0, "/dev/vda"),), port=7000, options=None,
-                 nodes=None, family=4):
+                 nodes=None, family=4, diskless=()):
         self.cluster, self.name, self.port = cluster, name, port
         self.volumes = [(*v, "internal") if len(v) == 2 else tuple(v) for v in volumes]
         self.options = options or {}
         self.members = list(cluster.nodes if nodes is None else nodes)
-        self.family = family
+        self.family, self.diskless = family, list(diskless)
 
     @property
     def device(self):
@@ -53,8 +54,8 @@ class Resource:
             if not old:
                 out.append(f"    node-id {node.number};")
             for number, (minor, disk, meta) in enumerate(self.volumes):
-                out.append(f"    volume {number} {{ device /dev/drbd{minor} minor {minor}; "
-                           f"disk {disk}; meta-disk {meta}; }}")
+                backing = "disk none;" if node in self.diskless else f"disk {disk}; meta-disk {meta};"
+                out.append(f"    volume {number} {{ device /dev/drbd{minor} minor {minor}; {backing} }}")
             out.append(f"    address {address};")
             out.append("  }")
         if not old:
