@@ -14,7 +14,7 @@ BASE = {
     f"{DRIVER}/old.c": "// old\nint old(void)\n{\n\treturn 8;\n}\n",
     f"{DRIVER}/Makefile": "# objects\ndrbd-y += old.o\n",
 }
-HEADER = "/* io */\n\nstruct request {\n\tint sector;\n};\n\nint submit(struct request *req);\n"
+HEADER = "/* io */\n\n/**\n * struct request - I/O\n * @sector: start\n */\nstruct request {\n\tint sector;\n};\n\nint submit(struct request *req);\n"
 SOURCE = """\
 // io
 #include "io.h"
@@ -159,6 +159,14 @@ def test_new_function_and_variable_go_to_their_first_user(repo):
     repo.edit("io.c", "+= req->flags", "+= twice(req->flags) * factor")
     repo.series("export")
     assert repo.having("+static int twice") == repo.having("+\tint factor") == ["add flags"]
+
+
+def test_kernel_doc_goes_with_its_member(repo):
+    repo.edit("io.h", " */\nstruct", " * @flags: how\n * @size: bytes\n */\nstruct")
+    repo.edit("io.h", "\tint flags;\n", "\tint flags;\n\tint size;\n")
+    repo.edit("verify.c", "+ flush()", "+ req->size")
+    repo.series("export")
+    assert repo.having("+ * @size") == repo.having("+\tint size") == ["add verify"]
 
 
 def test_braces_stay_together(repo):

@@ -184,6 +184,15 @@ class Absorption:
         users = collections.defaultdict(set)
         for hunk in self.hunks:
             for line in hunk.added:
+                # A new line of kernel-doc goes with the member or parameter that it describes.
+                described = None if hunk.removed else re.match(r" \* @(\w+):", line.text)
+                target = described and next((other for other in hunk.unit.content
+                                             if described[1] in re.findall(r"\w+", line_code(other.text))), None)
+                if target in hunk_of:
+                    hunk.owner = hunk.earliest
+                    hunk.needs.add(hunk_of[target])
+                elif target:
+                    hunk.owner = target.first
                 for name in used_names(hunk.path, line.text):
                     lines = symbols.definitions(hunk.path, hunk.unit, name)
                     known = [other.first for other in lines if other not in hunk_of]
