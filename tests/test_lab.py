@@ -168,14 +168,15 @@ def test_shared_machines():
                     "drbdmeta --force 0 v09 /dev/mapper/lower internal create-md 1 && "
                     "drbdsetup attach 0 /dev/mapper/lower /dev/mapper/lower internal && drbdsetup primary --force r0 && "
                     "mkfs.ext4 -q /dev/drbd0 && mount /dev/drbd0 /mnt && dmsetup suspend --nolockfs lower && "
-                    "tc qdisc add dev eth0 root netem && touch /run/left && echo 1 > /sys/kernel/tracing/events/drbd/enable")
+                    "tc qdisc add dev eth0 root netem && touch /run/left /dev/drbd1 && "
+                    "echo 1 > /sys/kernel/tracing/events/drbd/enable")
             node.spawn("cd /mnt; sleep 1000")
             lab.cut(0, 1)
         with pool.cluster(1, "second", **pool.kind) as lab:
             lab.start()
             assert lab[0].process is process and not lab.net.cuts
             assert b"drbd" not in lab[0].console.read_bytes()
-            assert not lab[0].sh("dmesg | grep drbd; cat /proc/modules; pgrep sleep; ls /etc/drbd.d; ls /run/left; true")
+            assert not lab[0].sh("dmesg | grep drbd; cat /proc/modules; pgrep sleep; ls /etc/drbd.d; ls /run/left /dev/drbd1; true")
             assert not any(any(disk.path.read_bytes()) for disk in lab[0].disks)
             lab[0].sh("touch /etc/unknown-to-the-reset")
         with pytest.raises(Splat, match="only a test"):

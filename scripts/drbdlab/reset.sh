@@ -50,7 +50,8 @@ undo() {
 		echo local >$tracing/trace_clock # also empties the buffer
 	fi
 	tc qdisc del dev eth0 root
-	rm -rf /run/!(lab|lock) /run/lock/* /tmp/* /etc/drbd.conf /etc/drbd.d/* /var/lib/drbd/*
+	# Writing to a device that does not exist leaves a regular file of its name.
+	rm -rf /dev/drbd* /run/!(lab|lock) /run/lock/* /tmp/* /etc/drbd.conf /etc/drbd.d/* /var/lib/drbd/*
 	dmesg --clear
 }
 
@@ -67,7 +68,7 @@ describe() {
 	show /proc/modules /proc/mounts /proc/sys/kernel/tainted $tracing/{set_event,trace_clock,tracing_on}
 	tc qdisc show
 	# /old/mnt/upper has all that was changed in the root file system.
-	for file in /sys/block/!(loop*) /sys/block/loop*/loop /{run,tmp,dev/shm,var/lib/drbd,old/mnt/upper}/**; do
+	for file in /sys/block/!(loop*) /sys/block/loop*/loop /{dev,run,tmp,var/lib/drbd,old/mnt/upper}/**; do
 		echo "file $file"
 	done
 	# Kernel threads are children of process 2.
