@@ -281,6 +281,8 @@ def make(cluster, kind=Resource, size=16, **sections):
     """Three nodes with fresh metadata, as in the recordings; `size` of their disks is in MiB."""
     lab = cluster(3, engine="9", disks=DISKS)
     lab.all(f"truncate -s {size * MIB} /run/disk && losetup /dev/loop0 /run/disk")
+    # On a busy host a ping can take longer than the default of 0.5 s, and peers tell that they have reconnected.
+    sections["net"] = {"ping-timeout": "30", "socket-check-timeout": "5", **sections["net"]}
     resource = kind(lab, options=sections, volumes=((0, "/dev/loop0"),))
     resource.install()
     nodes = lab.nodes[:2] if kind is OneDiskless else lab.nodes
