@@ -31,8 +31,11 @@ command_check = scripts/check
 check-long: ## long scenarios, KASAN, kmemleak, emulated x86, other architectures, every patch: hours
 command_check-long = scripts/check --long
 
+# As they were typed: make would expand a $ in them.
+export: export subject := $(value PATCH)
+export: export message := $(value MSG)
 export: ## edits of the sources -> patches; PATCH=name [MSG=why AFTER=patch] [FILES=...]
-	@scripts/series export $${PATCH:+--patch "$$PATCH"} $${MSG:+--message "$$MSG"} $${AFTER:+--after "$$AFTER"} $(FILES)
+	@scripts/series export $${subject:+--patch "$$subject"} $${message:+--message "$$message"} $${AFTER:+--after "$$AFTER"} $(FILES)
 
 series: ## patches and sources agree; quilt and git am apply the series
 	@scripts/check-series

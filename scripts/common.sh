@@ -43,8 +43,8 @@ first_error() { # first_error LOG: its most telling line
 need_tree() { # bring TREE up to date with the sources, once for a script and all that it starts
 	[ -z "${TREE_READY:-}" ] || return 0
 	"$TOP/scripts/base"
-	"$TOP/scripts/series" sync 2>"$LOGS/sync.log" || die "$(tail -n 1 "$LOGS/sync.log" | sed 's/^ERROR: //'); log: $LOGS/sync.log"
 	export TREE_READY=1
+	"$TOP/scripts/series" sync 2>"$LOGS/sync.log" || die "$(tail -n 1 "$LOGS/sync.log" | sed 's/^ERROR: //'); log: $LOGS/sync.log"
 }
 
 elapsed() { # elapsed SECONDS -> "1m05s"

@@ -58,7 +58,7 @@ class Repository:
                               stdout=subprocess.PIPE).stdout
 
     def series(self, *arguments, fails=False):
-        env = {**os.environ, "SERIES_TOP": str(self.top), "BUILD": str(self.top / "build")}
+        env = {**os.environ, "TREE_READY": "1", "SERIES_TOP": str(self.top), "BUILD": str(self.top / "build")}
         done = subprocess.run([SERIES, *arguments], env=env, text=True, check=False,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         assert done.returncode == fails and "Traceback" not in done.stdout, done.stdout
@@ -167,6 +167,33 @@ def test_kernel_doc_goes_with_its_member(repo):
     repo.edit("verify.c", "+ flush()", "+ req->size")
     repo.series("export")
     assert repo.having("+ * @size") == repo.having("+\tint size") == ["add verify"]
+
+
+def test_rename_by_editing_reaches_removed_lines(repo):
+    repo.edit("io.c", "err += req->flags;", "err += look(req);")
+    repo.series("export")
+    repo.edit("io.c", "err += look(req);", "err += 7;")
+    repo.series("export", "--patch", "add verify")
+    repo.edit("io.c", "int look(", "int peek(")
+    repo.edit("io.c", "= look(", "= peek(")
+    assert "NOTICE" not in repo.series("export")
+    assert repo.having("+\terr += peek(req);") == ["add flags"]
+    repo.edit("io.c", "peek(struct", "peek(const struct")
+    assert "whose declaration has changed" in repo.series("export")
+
+
+def test_nothing_in_patches_is_lost(repo):
+    stray = repo.top / "patches/01-io/0009-mine.patch"
+    stray.write_text("mine\n")
+    assert "0009-mine.patch is not in" in repo.refused("export")
+    stray.unlink()
+    name = next(iter(repo.patches()))
+    repo.edit(name, "\n---\n", "\n---\nv2: better\n\n", repo.top / "patches")
+    assert "v2: better" in repo.refused("export")
+    repo.edit(name, "v2: better\n\n", "", repo.top / "patches")
+    repo.edit("a b.c", "", "// blank\n")
+    assert "a b.c" in repo.refused("export", "--patch", "add flush")
+    (repo.sources / "a b.c").unlink()
 
 
 def test_braces_stay_together(repo):

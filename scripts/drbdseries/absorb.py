@@ -140,6 +140,8 @@ class Absorption:
                 around = [line.first for line in removed if not line.blank]
                 neighbours = [line.first for line in before[-1:] + after[:1]]
                 hunk.owner = max(around) if around else min(neighbours, default=old.birth)
+                if added and around:
+                    hunk.earliest = max(hunk.earliest, hunk.owner)
                 if not added:
                     hunk.earliest = hunk.owner = max(self.births[path], min(line.first for line in removed))
                 hunks.append(hunk)
@@ -233,8 +235,30 @@ class Absorption:
                             hunk.owner, changed = line.last, True
                             assign(hunk)
 
+    def follow_renames(self, files):
+        """If the edits replace a name everywhere, do that also in the lines that a later patch removes."""
+        renames = collections.defaultdict(set)
+        for hunk in self.hunks:
+            old, new = (re.findall(r"\w+|\S", "".join(texts(lines))) for lines in (hunk.removed, hunk.added))
+            for name, other in zip(old, new) if len(old) == len(new) else ():
+                if name != other and name.isidentifier():
+                    renames[name].add(other)
+        deleted = {line for hunk in self.hunks for line in hunk.removed}
+        for path in files if renames else ():
+            lines = [line for unit in files[path] for line in unit.lines if line not in deleted]
+            for name in renames.keys() & set(re.findall(r"\w+", "".join(line.text for line in lines if not line.final))):
+                others = [line.text for other in files if other == path or other.endswith(".h")
+                          for unit in files[other] for line in unit.lines if line.final and line not in deleted]
+                if len(renames[name]) == 1 and not any(name in re.findall(r"\w+", line_code(text))
+                                                       for text in others if name in text):
+                    for line in lines:
+                        if not line.final and line.first is not BASE:
+                            line.text = re.sub(rf"\b{name}\b", min(renames[name]), line.text)
+
     def run(self):
         files = self.merge()
+        if not self.named:
+            self.follow_renames(files)
         symbols = Symbols(files)
         if self.named:
             for hunk in self.hunks:

@@ -52,6 +52,11 @@ class Line:
         return self.text == "\n"
 
 
+def now():
+    """The date of a new patch."""
+    return email.utils.formatdate(usegmt=True).replace("GMT", "+0000")
+
+
 def is_c(path):
     return path.endswith((".c", ".h"))
 
@@ -114,7 +119,7 @@ class Series:
             subject = f"drbd: {subject}"
         if any(patch.subject == subject for patch in self.patches):
             raise SeriesError(f"there is a patch '{subject}' already")
-        patch = Patch(subject, message, email.utils.formatdate(usegmt=True).replace("GMT", "+0000"))
+        patch = Patch(subject, message, now())
         self.place(patch, after)
         return patch
 

@@ -139,10 +139,14 @@ def begin_part(series, part, patch):
             other.part = part
 
 
+def replace_name(text, old, new):
+    return re.sub(rf"(?:\b|(?<=\bCONFIG_)){old}\b", new, text)
+
+
 def rename_in_prose(text, old, new):
     """In comments and messages, a name that is also a plain word counts only where it is marked as a name."""
     if "_" in old:
-        return re.sub(rf"\b{old}\b", new, text)
+        return replace_name(text, old, new)
     return re.sub(rf"(?<=[@&%]){old}\b|(?<=struct ){old}\b|\b{old}(?=\(\))", new, text)
 
 
@@ -152,7 +156,7 @@ def rename_in_line(path, text, old, new):
     if not is_c(path) or re.match(r"\s*\*(\s|/)", text):
         return rename_in_prose(text, old, new)
     pieces = re.split(f"({NOT_CODE.pattern}|/\\*.*)", text)
-    return "".join(rename_in_prose(piece, old, new) if number % 2 else re.sub(rf"\b{old}\b", new, piece)
+    return "".join(rename_in_prose(piece, old, new) if number % 2 else replace_name(piece, old, new)
                    for number, piece in enumerate(pieces))
 
 

@@ -10,7 +10,7 @@ import shutil
 import subprocess
 import tempfile
 
-from .model import BASE, Line, Patch, Series, SeriesError, split_lines
+from .model import BASE, Line, Patch, Series, SeriesError, now, split_lines
 
 AUTHOR = "DRBD for-7.x <drbd-dev@lists.linux.dev>"
 # Directory of the repository -> directory of the kernel tree; the first match counts.
@@ -111,9 +111,11 @@ class Store:
         head, _, rest = text.partition("\n\n")
         headers = email.message_from_string(head, policy=email.policy.default)
         described, *diffs = re.split(r"^diff --git a/(\S+) b/\S+\n", rest, flags=re.M)
-        message = re.split(r"^---\n(?= \S+ +\| )", described, flags=re.M)[0].strip("\n")
-        patch = Patch(str(headers["Subject"]).removeprefix("[PATCH] "), message, str(headers["Date"]),
-                      name.partition("/")[0], name, len(series.patches))
+        message, _, below = f"\n{described}".partition("\n---\n")
+        patch = Patch(re.sub(r"^\[PATCH[^]]*\] *", "", str(headers["Subject"])), message.strip("\n"),
+                      str(headers["Date"] or now()), name.partition("/")[0], name, len(series.patches))
+        for note in re.findall(r"^\S.*", below, re.M):
+            raise SeriesError(f"{patch}: '{note}' is below the line '---', where only the diffstat is kept")
         series.patches.append(patch)
         for path, diff in zip(diffs[::2], diffs[1::2]):
             if re.match(r"old mode|new file mode (?!100644)", diff) or "\n@@ " not in diff:
@@ -131,7 +133,12 @@ class Store:
     def load(self):
         """The series of patches/."""
         series = self.new_series()
-        for name in read(self.top / "series").split():
+        names = read(self.top / "series").split()
+        for path in self.top.glob("patches/*/*"):
+            if f"{path.parent.name}/{path.name}" not in (*names, f"{path.parent.name}/cover.txt") \
+                    and not path.name.startswith("0000-") and not LITTER.fullmatch(path.name):
+                raise SeriesError(f"{path.relative_to(self.top)} is not in the file series: list it there, or remove it")
+        for name in names:
             path = self.top / "patches" / name
             if not path.exists():
                 raise SeriesError(f"series names a missing patch: {name}")
@@ -152,7 +159,10 @@ class Store:
         for place in PLACES:
             for file in (self.top / place).rglob("*"):
                 if file.is_file() and not LITTER.fullmatch(file.name):
-                    found[kernel_path(str(file.relative_to(self.top)))] = read(file)
+                    name = str(file.relative_to(self.top))
+                    if not re.fullmatch(r"[\w./+-]+", name, re.A) or not file.stat().st_size:
+                        raise SeriesError(f"'{name}' is empty, or its name has other characters than A-Z a-z 0-9 . _ + -")
+                    found[kernel_path(name)] = read(file)
         snippet = read(self.top / SNIPPET)
         self.track(series, "MAINTAINERS")
         found["MAINTAINERS"] = ENTRY.sub(lambda _: snippet, series.final_text("MAINTAINERS"))
@@ -241,7 +251,7 @@ class Store:
     def stored(self):
         """What render() gave when the series was last saved."""
         return {str(path.relative_to(self.top)): read(path)
-                for path in [self.top / "series", *self.top.glob("patches/*/*")]}
+                for path in [self.top / "series", *self.top.glob("patches/*/*")] if not LITTER.fullmatch(path.name)}
 
     def save(self, rendered):
         for name in {*self.stored(), *rendered}:

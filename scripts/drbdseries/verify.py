@@ -5,8 +5,8 @@ from .model import BASE, is_c
 
 
 def inspect(series):
-    """(errors, warnings): each maps a key that survives an operation to a sentence, so that new ones can be told."""
-    errors, warnings = {}, {}
+    """(errors, warnings, uses). Their keys survive an operation, so that compare() can tell what is new."""
+    errors, warnings, uses = {}, {}, {}
     files = {path: units(path, lines) for path, lines in series.files.items() if series.birth(path) is not BASE}
     symbols = Symbols(files)
     for path, file_units in files.items():
@@ -21,13 +21,30 @@ def inspect(series):
                 elif closing and line.first < closing[-1].first and line.final:
                     errors[line] = f"{line.first} would change {unit.name} in {path} before {closing[-1].first} adds it"
                 for name in used_names(path, line.text):
-                    birth = min((other.first for other in symbols.definitions(path, unit, name)), default=BASE)
+                    lines = symbols.definitions(path, unit, name)
+                    birth = min((other.first for other in lines), default=BASE)
+                    # The compiler checks the final lines; nothing checks the others against a changed declaration.
+                    uses[line, path, name] = bool(lines) if line.final else {
+                        other.text.partition("=")[0] for other in lines if other.first <= line.first < other.last}
                     if line.first < birth:
                         warnings[line] = f"{line.first} uses {name.lstrip('.')} in {path} before {birth} adds it"
         for patch, text in series.versions(path) if is_c(path) else ():
             if braces(code_of(text)) != braces(code_of(series.final_text(path))):
                 errors[path, patch] = f"{patch} would leave unbalanced braces in {path}"
-    return errors, warnings
+    return errors, warnings, uses
+
+
+def compare(before, after):
+    """(errors, warnings) that an operation has caused, as sentences."""
+    errors, warnings = ([text for key, text in new.items() if key not in old] for old, new in zip(before[:2], after))
+    for (line, path, name), now in after[2].items():
+        was = before[2].get((line, path, name))
+        if was and not now:
+            warnings.append(f"{line.first} uses {name.lstrip('.')} in {path}, which does not exist at that point")
+        elif was and was != now:
+            warnings.append(f"{line.first} uses {name.lstrip('.')}, whose declaration has changed, in a line of "
+                            f"{path} that {line.last} removes: check with scripts/bisect --parts")
+    return errors, list(dict.fromkeys(warnings))
 
 
 def inversions(series):
