@@ -10,7 +10,7 @@ NOT_CODE = re.compile(r'''/\*.*?\*/|//[^\n]*|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n
 INCLUDE = re.compile(r'#\s*include\s+"([^"]+)"')
 OBJECT = re.compile(r"(?:(?<=\s)|(?<=CFLAGS_))[\w./-]+\.o\b")
 TRAILER = re.compile(r"EXPORT_SYMBOL|module_param|MODULE_PARM_DESC")
-DECLARATION = re.compile(r"\t+(?!(?:return|goto|else|case|do)\b)(?:\w+ +|\w+\t+)+[*(]*\w")
+DECLARATION = re.compile(r"\t+(?!(?:return|goto|else|case|do|if|for|while|switch)\b)(?:\w+ +|\w+\t+)+[*(]*\w")
 NAMES = (
     ("config", re.compile(r"\s*config (\w+)\n")),
     ("macro", re.compile(r"\s*#\s*define\s+(\w+)")),

@@ -41,7 +41,7 @@ def compare(before, after):
         was = before[2].get((line, path, name))
         if was and not now:
             warnings.append(f"{line.first} uses {name.lstrip('.')} in {path}, which does not exist at that point")
-        elif was and was != now:
+        elif isinstance(was, set) and was and was != now:
             warnings.append(f"{line.first} uses {name.lstrip('.')}, whose declaration has changed, in a line of "
                             f"{path} that {line.last} removes: check with scripts/bisect --parts")
     return errors, list(dict.fromkeys(warnings))
