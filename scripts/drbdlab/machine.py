@@ -246,8 +246,9 @@ class Machine:
 
         That is at once, after each burst of messages on the console (DRBD logs its state changes), and
         at least once per interval. Watching the console costs next to nothing, unlike a command.
+        PATIENCE=seconds in the environment caps the timeout, to see a scenario fail without a long wait.
         """
-        deadline = time.monotonic() + timeout
+        deadline = time.monotonic() + min(timeout, float(os.environ.get("PATIENCE", timeout)))
         while True:
             asked = size = self.console.stat().st_size
             yield

@@ -1,0 +1,432 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Handling of the UUIDs that a peer sends, in P_UUIDS110 and P_CURRENT_UUID
+ */
+
+#include "../core/names.h"
+#include "../core/resync_finish.h"
+#include "../core/resync_start.h"
+#include "../core/state_predicates.h"
+#include "../core/state_tell.h"
+#include "../core/uuid_recv.h"
+#include "../core/uuid_source.h"
+#include "../core/uuid_tell.h"
+#include "commands.h"
+#include "handshake.h"
+#include "helper.h"
+#include "packets.h"
+#include "request.h"
+#include "receiver.h"
+#include "volume.h"
+
+/* @may_wait: for the end of a transaction that is under way. */
+static void outdate(struct drbd_device *dev, bool may_wait)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_change chg;
+	int d;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	d = drbd_states_dev(st, dev->volume);
+	if (may_wait && dev->res->cluster.tp.state != DRBD_TWOPC_IDLE) {
+		dev->res->cluster.outdate = true;
+		drbd_change_cancel(&chg);
+		return;
+	}
+	if (d >= 0 && st->s.dev[d].new.disk > DRBD_D_OUTDATED)
+		st->s.dev[d].new.disk = DRBD_D_OUTDATED;
+	drbd_change_end(&chg);
+}
+
+/**
+ * drbd_check_sources() - end resyncs from peers that do not get what a Primary writes
+ * @dev: the device
+ * @weak: mask of such peers, in addition to those that Primaries have told of before
+ *
+ * Context: any.
+ */
+void drbd_check_sources(struct drbd_device *dev, u64 weak)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_uuid_env env;
+	struct drbd_change chg;
+	unsigned int c;
+	u64 nodes;
+	int d;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	drbd_volume_uuid_env(dev, &env);
+	nodes = drbd_uuid_weak_sources(&env, weak | drbd_uuid_told_weak(&env));
+	d = drbd_states_dev(st, dev->volume);
+	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
+		struct drbd_state_pd *sp = drbd_state_pd(&st->s, d, c);
+
+		if (!(nodes & drbd_node_mask(st->s.conn[c].node_id)))
+			continue;
+		sp->new.repl = DRBD_R_ESTABLISHED;
+	}
+	drbd_change_end(&chg);
+}
+
+/* In a handshake, UUIDs have their place. */
+static void tell_others(struct drbd_device *dev, u64 nodes)
+{
+	struct drbd_states *st = &dev->res->st;
+	int node;
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		struct drbd_connection *conn;
+		struct drbd_peer_device *pd;
+		struct drbd_state_pd *sp;
+		bool connected;
+
+		if (!(nodes & drbd_node_mask(node)))
+			continue;
+		spin_lock_irq(&st->lock);
+		sp = drbd_states_pd(st, node, dev->volume);
+		connected = sp && sp->old.repl >= DRBD_R_ESTABLISHED;
+		spin_unlock_irq(&st->lock);
+		conn = connected ? drbd_connection_find(dev->res, node) : NULL;
+		pd = conn ? drbd_peer_device_find(conn, dev->volume) : NULL;
+		if (pd) {
+			drbd_send_uuids(pd, 0);
+			drbd_peer_device_put(pd);
+		}
+		if (conn)
+			drbd_connection_put(conn);
+	}
+}
+
+static void new_current(struct drbd_peer_device *pd, u64 uuid, u64 weak)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_new_current r;
+	struct drbd_uuid_env env;
+
+	spin_lock_irq(&st->lock);
+	drbd_volume_uuid_env(dev, &env);
+	drbd_uuid_received_new_current(&dev->uuids, &env, uuid, weak, pd->conn->in.dagtag.last,
+				       get_random_u64(), &r);
+	if (!r.views_only) {
+		drbd_uuid_set_exposed(&dev->uuids, dev->uuids.current_uuid, st->s.old.role);
+		dev->md_dirty = true;
+	}
+	spin_unlock_irq(&st->lock);
+	if (r.outdate)
+		outdate(dev, false);
+	drbd_volume_sync(dev);
+	tell_others(dev, r.tell);
+}
+
+static void set_exposed(struct drbd_device *dev, u64 uuid)
+{
+	struct drbd_states *st = &dev->res->st;
+
+	spin_lock_irq(&st->lock);
+	drbd_uuid_set_exposed(&dev->uuids, uuid, st->s.old.role);
+	dev->exposed_later = 0;
+	spin_unlock_irq(&st->lock);
+}
+
+static void raise_peer(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_state_pd *sp;
+	struct drbd_change chg;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	if (sp)
+		sp->new.disk = DRBD_D_UP_TO_DATE;
+	drbd_change_end(&chg);
+}
+
+/* Whatever the UUIDs make possible for a disk that waits. */
+static void reconsider(struct drbd_peer_device *pd)
+{
+	struct drbd_change chg;
+
+	drbd_change_begin(&chg, &pd->dev->res->st, DRBD_CHG_LOCAL_ONLY);
+	drbd_change_end(&chg);
+	drbd_ask_told(pd->dev);
+}
+
+/* UUIDs must not change while they are frozen for a handshake with another peer. */
+static bool wait_for_uuids(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+
+	return !wait_event_interruptible(st->wait, !drbd_volume_uuids_held(pd->dev));
+}
+
+/**
+ * drbd_handshake_listens() - does it count what a peer tells of its data?
+ * @conn: connection to the peer
+ * @connecting: gets whether it is not Connected yet
+ *
+ * Context: the receiver.
+ *
+ * Return: false if it is left over from a try to connect that has ended.
+ */
+bool drbd_handshake_listens(struct drbd_connection *conn, bool *connecting)
+{
+	struct drbd_states *st = &conn->res->st;
+	int c;
+
+	spin_lock_irq(&st->lock);
+	c = drbd_states_conn(st, conn->node_id);
+	*connecting = c >= 0 && st->s.conn[c].old.cstate < DRBD_C_CONNECTED;
+	spin_unlock_irq(&st->lock);
+	if (!*connecting)
+		return true;
+	/* Whoever initiates the change tells the peer last, and only then there is something that
+	 * the peer's answer can be compared with.
+	 */
+	guard(mutex)(&conn->res->cluster.mutex);
+	return drbd_twopc_connects(&conn->res->cluster.tp, conn->node_id);
+}
+
+/**
+ * drbd_got_current_uuid() - take the current UUID of a peer
+ * @pd: whose, of which volume
+ * @uuid: the UUID
+ * @weak: nodes that have no stable data
+ *
+ * Context: the receiver.
+ *
+ * Return: 0, or a negative errno for the reason to drop the connection.
+ */
+int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_uuid_env env;
+	unsigned int todo;
+	bool connecting;
+
+	if (!drbd_handshake_listens(pd->conn, &connecting))
+		return 0;
+	if (!connecting && !wait_for_uuids(pd))
+		return -EINTR;
+	spin_lock_irq(&st->lock);
+	if (!pd->uuids_valid) {
+		memset(&pd->uuids, 0, sizeof(pd->uuids));
+		memset(pd->uuids.bitmap, 0xff, sizeof(pd->uuids.bitmap));
+		pd->uuids_valid = true;
+	}
+	drbd_volume_uuid_env(dev, &env);
+	todo = drbd_uuid_received_current(&dev->uuids, &env, pd->conn->node_id, uuid, &weak);
+	pd->hs_uuids |= connecting || todo & DRBD_RECV_GOT_CURRENT;
+	pd->hs_outdate |= !!(todo & DRBD_RECV_OUTDATE_CONNECT);
+	spin_unlock_irq(&st->lock);
+	if (todo & DRBD_RECV_ABORT_WEAK)
+		drbd_check_sources(dev, weak);
+	if (todo & DRBD_RECV_NEW_CURRENT)
+		new_current(pd, uuid, weak);
+	if (todo & DRBD_RECV_OUTDATE)
+		outdate(dev, true);
+	if (todo & DRBD_RECV_EXPOSE)
+		set_exposed(dev, uuid);
+	return 0;
+}
+
+static unsigned int store(struct drbd_peer_device *pd, const struct drbd_peer_uuids *got,
+			  bool connecting)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	int node = pd->conn->node_id, d = drbd_states_dev(st, dev->volume);
+	struct drbd_recv_ctx ctx = {};
+	struct drbd_uuid_env env;
+	struct drbd_state_pd *sp;
+
+	drbd_volume_uuid_env(dev, &env);
+	env.peer[node].uuids = &pd->uuids;
+	if (!pd->uuids_valid)
+		memset(&pd->uuids, 0, sizeof(pd->uuids));
+	pd->uuids_valid = true;
+	if (drbd_uuid_store(&dev->uuids, &env, node, got, pd->told.current_uuid,
+			    connecting && dev->exposed.marks & drbd_node_mask(node)))
+		dev->md_dirty = true;
+	if (!(pd->uuids.flags & DRBD_UUID_FLAG_STABLE))
+		pd->questions.n = 0;
+	pd->hs_uuids = true;
+	sp = drbd_states_pd(st, node, dev->volume);
+	if (!sp || d < 0)
+		return 0;
+	ctx.due = st->s.dev[d].old.want_new_uuid;
+	ctx.two_primaries = pd->conn->conf.two_primaries;
+	ctx.twopc = dev->res->cluster.tp.state != DRBD_TWOPC_IDLE;
+	ctx.stable_source = drbd_sync_stable_source(&env, dev->res->node_id, node,
+						    pd->conn->conf.two_primaries ? ~0ULL : 0);
+	ctx.reconcile = sp->old.reconcile_running;
+	ctx.reported = pd->state.disk;
+	if (pd->uuids.flags & DRBD_UUID_FLAG_GOT_STABLE && !pd->uuids.dirty_bits && !connecting)
+		sp->old.got_stable = true;
+	return drbd_uuid_received(&dev->uuids, &env, node, &ctx);
+}
+
+/* Peers out of sight got synced by others: what was known of them is not true any more. */
+static void forget_outdated(struct drbd_device *dev, u64 nodes)
+{
+	struct drbd_states *st = &dev->res->st;
+	int d, c, node;
+	struct drbd_change chg;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	d = drbd_states_dev(st, dev->volume);
+	for (node = 0; d >= 0 && node < DRBD_NODES; node++) {
+		struct drbd_state_pd *sp;
+
+		if (!(nodes & drbd_node_mask(node)) || node == dev->res->node_id)
+			continue;
+		dev->uuids.slots[node].flags &= ~DRBD_MDF_PEER_OUTDATED;
+		st->s.dev[d].slot_flags[node] &= ~DRBD_MDF_PEER_OUTDATED;
+		c = drbd_states_conn(st, node);
+		if (c < 0)
+			continue;
+		sp = drbd_state_pd(&st->s, d, c);
+		if (sp->old.repl == DRBD_R_OFF && (sp->old.disk == DRBD_D_INCONSISTENT ||
+						   sp->old.disk == DRBD_D_OUTDATED))
+			sp->new.disk = DRBD_D_UNKNOWN;
+	}
+	drbd_change_end(&chg);
+}
+
+/* Those who ended a resync without this node knowing. */
+static void detect(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_uuid_moves *moves;
+	struct drbd_peer_device *other;
+	struct drbd_connection *conn;
+	int from = pd->conn->node_id;
+	struct drbd_uuid_env env;
+	unsigned long i;
+
+	moves = kzalloc_obj(*moves, GFP_NOIO | __GFP_NOFAIL);
+	spin_lock_irq(&st->lock);
+	drbd_volume_uuid_env(dev, &env);
+	if (env.peer[from].repl == DRBD_R_OFF) {
+		pd->missed = drbd_uuid_detect_missed(&dev->uuids, &env, from, &pd->told);
+		dev->md_dirty = true;
+	}
+	drbd_uuid_detect_finished(&dev->uuids, &env, from, drbd_volume_partial(dev), moves);
+	dev->md_dirty |= moves->changed || moves->clear;
+	xa_for_each(&dev->res->connections, i, conn) {
+		other = xa_load(&conn->peer_devices, dev->volume);
+		/* So that a handshake does not begin anew. */
+		if (other && other->told_valid && moves->changed & drbd_node_mask(i))
+			other->told.bitmap_uuid = dev->uuids.slots[i].uuid;
+	}
+	spin_unlock_irq(&st->lock);
+	drbd_volume_move_bitmaps(dev, moves);
+	if (moves->clear)
+		forget_outdated(dev, moves->clear);
+	/* The sender need not hear what it just told, unless copies were made. */
+	if (moves->changed || moves->clear || moves->nr_copies)
+		tell_others(dev, moves->nr_copies ? ~0ULL : ~drbd_node_mask(from));
+	kfree(moves);
+}
+
+static void detect_if_due(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_state_pd *sp;
+	bool connected, due = false;
+
+	spin_lock_irq(&st->lock);
+	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	connected = sp && pd->detect_due;
+	if (connected)
+		due = pd->uuids_valid && sp->old.repl == DRBD_R_ESTABLISHED &&
+		      st->s.dev[drbd_states_dev(st, pd->dev->volume)].old.disk >= DRBD_D_OUTDATED;
+	pd->detect_due = false;
+	spin_unlock_irq(&st->lock);
+	if (due)
+		detect(pd);
+	if (connected)
+		drbd_check_sources(pd->dev, 0);
+}
+
+/**
+ * drbd_handshake_applied() - do what was put off until a peer is Connected
+ * @res: the resource
+ *
+ * Who was away does not know of resyncs between the others. In the handshake only the
+ * ends of those with the peer itself were looked for.
+ *
+ * Context: may sleep.
+ */
+void drbd_handshake_applied(struct drbd_resource *res)
+{
+	struct drbd_connection *conn;
+	struct drbd_peer_device *pd;
+
+	drbd_for_each_connection(res, conn) {
+		drbd_for_each_peer_device(conn, pd)
+			detect_if_due(pd);
+	}
+}
+
+/**
+ * drbd_got_uuids() - take the UUIDs of a peer
+ * @pd: whose, of which volume
+ * @uuids: the UUIDs
+ *
+ * Context: the receiver.
+ *
+ * Return: 0, or a negative errno for the reason to drop the connection.
+ */
+int drbd_got_uuids(struct drbd_peer_device *pd, const struct drbd_peer_uuids *uuids)
+{
+	struct drbd_device *dev = pd->dev;
+	unsigned int todo;
+	bool connecting;
+
+	if (!drbd_handshake_listens(pd->conn, &connecting))
+		return 0;
+	if (!connecting && !wait_for_uuids(pd))
+		return -EINTR;
+	spin_lock_irq(&dev->res->st.lock);
+	todo = store(pd, uuids, connecting);
+	if (todo & DRBD_RECV_EXPOSE_LATER)
+		dev->exposed_later = uuids->current_uuid;
+	spin_unlock_irq(&dev->res->st.lock);
+	if (todo & DRBD_RECV_DROP)
+		return -ECONNREFUSED;
+	if (todo & DRBD_RECV_ABORT_WEAK)
+		drbd_check_sources(dev, uuids->node_mask);
+	if (todo & DRBD_RECV_UNSTABLE)
+		WRITE_ONCE(pd->resync.unstable, true);
+	if (todo & DRBD_RECV_SKIP_SYNC)
+		drbd_volume_skip_initial_sync(pd);
+	if (todo & DRBD_RECV_NEW_CURRENT)
+		new_current(pd, uuids->current_uuid, uuids->node_mask);
+	if (todo & DRBD_RECV_DETECT)
+		detect(pd);
+	drbd_volume_sync(dev);
+	if (todo & DRBD_RECV_EXPOSE)
+		set_exposed(dev, uuids->current_uuid);
+	if (todo & DRBD_RECV_USE_NEED)
+		drbd_volume_not_due(dev);
+	if (todo & DRBD_RECV_RAISE_PEER && !connecting)
+		raise_peer(pd);
+	if (todo & DRBD_RECV_ANSWER)
+		drbd_send_uuids(pd, DRBD_UUID_FLAG_RESYNC);
+	if (todo & (DRBD_RECV_ANSWER | DRBD_RECV_COMPARE))
+		drbd_compare_now(pd, DRBD_COMPARE_AFTER_UNSTABLE);
+	if (todo & DRBD_RECV_ANSWER_DISKS) {
+		drbd_send_uuids(pd, DRBD_UUID_FLAG_RESYNC | DRBD_UUID_FLAG_DISKLESS_PRIMARY);
+		drbd_compare_now(pd, DRBD_COMPARE_DISKLESS_PRIMARY);
+	}
+	if (todo & DRBD_RECV_COMPARE)
+		drbd_volume_settled(pd, false);
+	if (todo & DRBD_RECV_COMPARE_DISKLESS && !drbd_ask_yields(pd))
+		drbd_compare_now(pd, DRBD_COMPARE_ASKED);
+	if (!connecting)
+		reconsider(pd);
+	return 0;
+}
