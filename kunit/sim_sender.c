@@ -243,7 +243,7 @@ static void got_ack(struct sim_node *n, int from, const struct sim_msg *msg,
 	sim_req_event(n, q, event, from, sim_req_held(n, q->epoch));
 }
 
-/* No write of the exposed generation is left that the peer has to make durable. */
+/* All writes of the exposed generation that the peer has acknowledged are durable there. */
 static bool all_durable(struct sim_node *n, int peer)
 {
 	struct sim_req *q;
@@ -252,7 +252,7 @@ static bool all_durable(struct sim_node *n, int peer)
 		if (q->r.state & DRBD_REQ_WRITE &&
 		    drbd_epoch_reached(q->epoch, n->vol[0].exposed.epoch) &&
 		    q->r.leg[peer] & DRBD_LEG_EXPECT_BARRIER_ACK &&
-		    !(q->r.leg[peer] & DRBD_LEG_DONE))
+		    !(q->r.leg[peer] & (DRBD_LEG_PENDING | DRBD_LEG_DONE)))
 			return false;
 	}
 	return true;

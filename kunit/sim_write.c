@@ -371,16 +371,20 @@ void sim_peer_ack_flush(struct sim_node *n)
 void sim_peer_ack_held(struct sim_node *n)
 {
 	struct sim_data *d = n->data;
+	bool waits = drbd_flush_waits(&d->rounds, d->covered);
 	u64 nodes, sent;
 	struct sim_req *q;
 
-	if (!drbd_flush_waits(&d->rounds, d->covered))
-		return;
-	flush_pending(n);
+	if (waits)
+		flush_pending(n);
 	list_for_each_entry(q, &d->log, log) {
 		if (!(q->r.state & DRBD_REQ_WRITE) ||
 		    drbd_dagtag_newer_or_equal(d->covered, q->dagtag))
 			continue;
+		if (!waits &&
+		    !(q->r.state & DRBD_REQ_UNCONFIRMED && drbd_request_durable(&q->r, 0)))
+			break;
+		flush_pending(n);
 		if (!drbd_request_tell_held(&q->r, n->id, &nodes, &sent))
 			break;
 		send_peer_ack(n, nodes, q->dagtag, sent);

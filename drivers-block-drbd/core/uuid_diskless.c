@@ -163,8 +163,8 @@ EXPORT_SYMBOL_GPL(drbd_diskless_begin);
  * @exposed: the exposed generation
  * @peer: id of the peer
  * @epoch: number of the epoch, may wrap
- * @all_durable: no write of this generation is left that the peer has to make
- *	durable
+ * @all_durable: all writes of this generation that the peer has acknowledged are
+ *	durable there
  *
  * Source: spec/resync.md 1.10
  */

@@ -72,15 +72,20 @@ static int got_write_ack(struct drbd_connection *conn, u32 number, int volume,
 	}
 }
 
-/* Locked. No write of the exposed generation is left that the peer has to make durable. */
+/*
+ * Whether every write of the exposed generation that @peer has acknowledged is also on its
+ * stable storage. Writes that it has not acknowledged cannot complete yet anyway, and may be
+ * waiting there for activity log slots that only the completion of held writes releases.
+ */
 static bool all_durable(struct drbd_device *dev, int peer)
 {
 	struct drbd_req *req;
 
+	lockdep_assert_held(&dev->res->st.lock);
 	list_for_each_entry(req, &dev->res->writes, writes) {
 		if (req->dev == dev && drbd_epoch_reached(req->epoch, dev->exposed.epoch) &&
 		    req->r.leg[peer] & DRBD_LEG_EXPECT_BARRIER_ACK &&
-		    !(req->r.leg[peer] & DRBD_LEG_DONE))
+		    !(req->r.leg[peer] & (DRBD_LEG_PENDING | DRBD_LEG_DONE)))
 			return false;
 	}
 	return true;
@@ -116,8 +121,9 @@ static void deliver_barrier_ack(struct drbd_connection *conn,
 	}
 	res->walk = NULL;
 	xa_for_each(&res->devices, i, dev) {
-		drbd_diskless_barrier_ack(&dev->exposed, peer, check->epoch,
-					  all_durable(dev, peer));
+		if (dev->exposed.marks & drbd_node_mask(peer))
+			drbd_diskless_barrier_ack(&dev->exposed, peer, check->epoch,
+						  all_durable(dev, peer));
 		drbd_req_confirm(dev);
 	}
 	drbd_peer_ack_held(res);

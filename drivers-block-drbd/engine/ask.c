@@ -76,7 +76,8 @@ void drbd_ask_later(struct drbd_device *dev)
 	}
 	if (st->s.dev[d].old.disk >= DRBD_D_INCONSISTENT && dev->asked < DRBD_UUID_ASKS &&
 	    !delayed_work_pending(&dev->ask_work) && whom_to_ask(dev, &remind) != DRBD_NO_NODE)
-		queue_delayed_work(drbd_wq, &dev->ask_work, msecs_to_jiffies(DRBD_UUID_ASK_MS));
+		queue_delayed_work(drbd_wait_wq, &dev->ask_work,
+				   msecs_to_jiffies(DRBD_UUID_ASK_MS));
 }
 
 /**

@@ -436,7 +436,7 @@ static void act(struct drbd_resource *res, const struct drbd_twopc_action *a, st
 		break;
 	case DRBD_TWOPC_START_TIMER:
 		cl->timer_tid[a->timer] = drbd_twopc_active(&cl->tp).tid;
-		mod_delayed_work(drbd_wq, &cl->timer[a->timer], msecs_to_jiffies(a->ms));
+		mod_delayed_work(drbd_twopc_wq, &cl->timer[a->timer], msecs_to_jiffies(a->ms));
 		break;
 	case DRBD_TWOPC_STOP_TIMER:
 		cancel_delayed_work(&cl->timer[a->timer]);
@@ -614,7 +614,7 @@ void drbd_cluster_reply(struct drbd_connection *conn, const struct drbd_twopc_ms
 	reply->from = conn->node_id;
 	reply->msg = *msg;
 	llist_add(&reply->node, &conn->res->cluster.replies);
-	queue_work(drbd_wq, &conn->res->cluster.work);
+	queue_work(drbd_twopc_wq, &conn->res->cluster.work);
 }
 
 static void take_reply(struct drbd_resource *res, struct reply *reply)
@@ -683,7 +683,7 @@ static void do_work(struct work_struct *work)
 void drbd_cluster_lost(struct drbd_resource *res, int node_id)
 {
 	res->cluster.lost |= drbd_node_mask(node_id);
-	queue_work(drbd_wq, &res->cluster.work);
+	queue_work(drbd_twopc_wq, &res->cluster.work);
 }
 
 /**
@@ -772,7 +772,7 @@ void drbd_cluster_expire(struct drbd_resource *res)
 	fill_env(res, &env);
 	/* The change that made it so may be long ago. */
 	if (drbd_cluster_active(res) && !env.connected && !env.connecting)
-		mod_delayed_work(drbd_wq, &res->cluster.timer[DRBD_TWOPC_TIMER_MAIN], 0);
+		mod_delayed_work(drbd_twopc_wq, &res->cluster.timer[DRBD_TWOPC_TIMER_MAIN], 0);
 	spin_unlock_irq(&res->st.lock);
 }
 
@@ -987,7 +987,7 @@ static void do_empty(struct work_struct *work)
 
 	/* Whoever changes something else waits for its end anyway. */
 	if (down_trylock(&res->change)) {
-		queue_delayed_work(drbd_wq, &cl->empty_work, msecs_to_jiffies(20));
+		queue_delayed_work(drbd_wait_wq, &cl->empty_work, msecs_to_jiffies(20));
 		return;
 	}
 	spin_lock_irq(&res->st.lock);
@@ -1023,7 +1023,7 @@ static void do_empty(struct work_struct *work)
 	spin_unlock_irq(&res->st.lock);
 	wake_up_all(&res->st.wait);
 	if (again)
-		queue_delayed_work(drbd_wq, &cl->empty_work, msecs_to_jiffies(delay));
+		queue_delayed_work(drbd_wait_wq, &cl->empty_work, msecs_to_jiffies(delay));
 }
 
 /**
@@ -1033,7 +1033,7 @@ static void do_empty(struct work_struct *work)
 void drbd_cluster_lost_peer(struct drbd_resource *res)
 {
 	res->cluster.empty_due = true;
-	mod_delayed_work(drbd_wq, &res->cluster.empty_work, 0);
+	mod_delayed_work(drbd_wait_wq, &res->cluster.empty_work, 0);
 }
 
 /**
@@ -1043,7 +1043,7 @@ void drbd_cluster_lost_peer(struct drbd_resource *res)
 void drbd_cluster_resume(struct drbd_resource *res)
 {
 	res->cluster.resume_due = true;
-	mod_delayed_work(drbd_wq, &res->cluster.empty_work, 0);
+	mod_delayed_work(drbd_wait_wq, &res->cluster.empty_work, 0);
 }
 
 /**

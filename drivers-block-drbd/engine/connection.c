@@ -294,6 +294,7 @@ struct drbd_connection *drbd_connection_create(struct drbd_resource *res, int no
 	xa_init(&conn->peer_devices);
 	init_waitqueue_head(&conn->wait);
 	init_rwsem(&conn->algs.lock);
+	init_rwsem(&conn->transport_sem);
 	init_completion(&conn->receiver_done);
 	complete_all(&conn->receiver_done);
 	INIT_WORK(&conn->ping_work, drbd_ping_work);
@@ -350,7 +351,9 @@ void drbd_connection_unregister(struct drbd_connection *conn)
 	struct drbd_resource *res = conn->res;
 
 	lockdep_assert_held(&res->conf);
+	down_write(&conn->transport_sem);
 	conn->unregistered = true;
+	up_write(&conn->transport_sem);
 	drbd_peer_devices_del(res, conn, NULL);
 	drbd_debugfs_del_connection(conn);
 	xa_erase(&res->connections, conn->node_id);

@@ -57,6 +57,8 @@ struct drbd_survivor_peer {
  * @flags: DRBD_CONN_*
  * @conf: options; written with &drbd_resource.conf and the state lock held
  * @transport: how to reach the peer
+ * @transport_sem: read-held while a packet is sent: a reference to the connection does not
+ *	keep @transport, which is freed once @unregistered is set
  * @net: network namespace of the paths, NULL without; with &drbd_resource.conf
  * @receiver: thread that connects and receives, NULL if there is none
  * @receiver_done: completed when it has ended
@@ -96,6 +98,7 @@ struct drbd_connection {
 	unsigned long flags;
 	struct drbd_net_conf conf;
 	struct drbd_transport *transport;
+	struct rw_semaphore transport_sem;
 	struct net *net;
 	struct task_struct *receiver;
 	struct completion receiver_done;

@@ -269,7 +269,7 @@ int drbd_actlog_resize(struct drbd_device *dev, u32 extents)
 		drbd_al_unlock(&log->al);
 	}
 	spin_unlock_irq(&dev->res->st.lock);
-	queue_work(drbd_wq, &log->work);
+	queue_work(drbd_disk_wq, &log->work);
 	kvfree(memory);
 	drbd_volume_sync(dev);
 	return err;
@@ -427,7 +427,7 @@ void drbd_extents_wait(struct drbd_device *dev, struct drbd_extents *ex, bool pe
 	if (!peer)
 		log->wanted += count(ex);
 	list_add_tail(&ex->entry, peer ? &log->peers : &log->own);
-	queue_work(drbd_wq, &log->work);
+	queue_work(drbd_disk_wq, &log->work);
 }
 
 /**
@@ -449,7 +449,7 @@ bool drbd_extents_cancel(struct drbd_device *dev, struct drbd_extents *ex)
 	/* It may have some of them; and others wait behind it. */
 	ex->incarnation = log->incarnation;
 	drbd_extents_put(dev, ex);
-	queue_work(drbd_wq, &log->work);
+	queue_work(drbd_disk_wq, &log->work);
 	return true;
 }
 
@@ -494,7 +494,7 @@ bool drbd_extents_put(struct drbd_device *dev, struct drbd_extents *ex)
 		return false;
 	if (list_empty(&log->own) && list_empty(&log->peers))
 		return false;
-	queue_work(drbd_wq, &log->work);
+	queue_work(drbd_disk_wq, &log->work);
 	return !list_empty(&log->own);
 }
 

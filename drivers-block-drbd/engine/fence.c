@@ -215,6 +215,6 @@ void drbd_fence_lost(struct drbd_connection *conn)
 	if (!due)
 		return;
 	kref_get(&conn->refs);
-	if (!queue_work(drbd_wq, &conn->fence_work))
+	if (!queue_work(drbd_helper_wq, &conn->fence_work))
 		drbd_connection_put(conn);
 }

@@ -313,11 +313,11 @@ static void connect_over(struct drbd_connection *conn, enum drbd_rv rv)
 	case DRBD_TWOPC_CONNECTED:
 		break;
 	case DRBD_TWOPC_CONNECT_AGAIN:
-		queue_delayed_work(drbd_wq, &conn->connect_work,
+		queue_delayed_work(drbd_wait_wq, &conn->connect_work,
 				   msecs_to_jiffies(next.delay_ms + get_random_u32_below(20)));
 		break;
 	case DRBD_TWOPC_CONNECT_READERS:
-		queue_delayed_work(drbd_wq, &conn->connect_work, HZ / 10);
+		queue_delayed_work(drbd_wait_wq, &conn->connect_work, HZ / 10);
 		break;
 	case DRBD_TWOPC_CONNECT_GIVE_UP:
 		set_bit(DRBD_CONN_LEAVING, &conn->flags);
@@ -349,7 +349,7 @@ void drbd_connect_work(struct work_struct *work)
 	int c;
 
 	if (down_trylock(&res->change)) {
-		queue_delayed_work(drbd_wq, &conn->connect_work, msecs_to_jiffies(50));
+		queue_delayed_work(drbd_wait_wq, &conn->connect_work, msecs_to_jiffies(50));
 		return;
 	}
 	spin_lock_irq(&res->st.lock);

@@ -329,5 +329,5 @@ void drbd_helper_later(struct drbd_resource *res, struct drbd_device *dev,
 	if (conn)
 		kref_get(&conn->refs);
 	INIT_WORK(&call->work, run_call);
-	queue_work(drbd_wq, &call->work);
+	queue_work(drbd_helper_wq, &call->work);
 }

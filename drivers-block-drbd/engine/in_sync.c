@@ -42,9 +42,9 @@ static void add_note(struct drbd_device *dev, int node, const struct drbd_in_syn
 	note->range = *range;
 	list_add_tail(&note->entry, &dev->in_sync);
 	if (delay)
-		queue_delayed_work(drbd_wq, &dev->in_sync_work, delay);
+		queue_delayed_work(drbd_wait_wq, &dev->in_sync_work, delay);
 	else
-		mod_delayed_work(drbd_wq, &dev->in_sync_work, 0);
+		mod_delayed_work(drbd_wait_wq, &dev->in_sync_work, 0);
 }
 
 /**

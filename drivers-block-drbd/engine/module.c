@@ -14,7 +14,6 @@
 #include "peer_write.h"
 #include "request.h"
 #include "resync.h"
-#include "sender.h"
 #include "../report/debugfs.h"
 #include "../report/proc.h"
 
@@ -23,6 +22,44 @@
 #define MAX_MINORS	255
 
 struct workqueue_struct *drbd_wq;
+struct workqueue_struct *drbd_ping_wq;
+struct workqueue_struct *drbd_ack_wq;
+struct workqueue_struct *drbd_send_wq;
+struct workqueue_struct *drbd_disk_wq;
+struct workqueue_struct *drbd_twopc_wq;
+struct workqueue_struct *drbd_wait_wq;
+struct workqueue_struct *drbd_detach_wq;
+struct workqueue_struct *drbd_helper_wq;
+
+/*
+ * A workqueue runs a limited number of items at a time, under memory pressure only one.
+ * An item must therefore never wait for another item of its own workqueue. Work is
+ * sorted by what it sleeps on, and depends only on workqueues further up in this table.
+ */
+static const struct {
+	struct workqueue_struct **wq;
+	const char *name;
+	unsigned int flags;
+} workqueues[] = {
+	/* nothing */
+	{ &drbd_wq, "drbd", WQ_MEM_RECLAIM },
+	/* the control socket; a late P_PING_ACK costs the connection */
+	{ &drbd_ping_wq, "drbd_ping", WQ_MEM_RECLAIM | WQ_HIGHPRI },
+	/* the control socket */
+	{ &drbd_ack_wq, "drbd_ack", WQ_MEM_RECLAIM },
+	/* the data socket */
+	{ &drbd_send_wq, "drbd_send", WQ_MEM_RECLAIM },
+	/* the backing device */
+	{ &drbd_disk_wq, "drbd_disk", WQ_MEM_RECLAIM },
+	/* &drbd_cluster.mutex, which is held across sends and metadata writes */
+	{ &drbd_twopc_wq, "drbd_twopc", WQ_MEM_RECLAIM },
+	/* the end of a two-phase commit, or other work of a connection */
+	{ &drbd_wait_wq, "drbd_wait", WQ_MEM_RECLAIM },
+	/* all users of a backing device, which may never complete their I/O */
+	{ &drbd_detach_wq, "drbd_detach", WQ_MEM_RECLAIM },
+	/* a usermode helper, which may run any command */
+	{ &drbd_helper_wq, "drbd_helper", 0 },
+};
 
 static unsigned int minor_count = MINORS;
 module_param(minor_count, uint, 0444);
@@ -60,6 +97,28 @@ static int check_parameters(void)
 	return -EINVAL;
 }
 
+static void destroy_workqueues(unsigned int count)
+{
+	while (count--)
+		destroy_workqueue(*workqueues[count].wq);
+}
+
+static int __init alloc_workqueues(void)
+{
+	unsigned int i;
+
+	for (i = 0; i < ARRAY_SIZE(workqueues); i++) {
+		*workqueues[i].wq = alloc_workqueue("%s",
+						    WQ_UNBOUND | WQ_SYSFS | workqueues[i].flags,
+						    WQ_UNBOUND_MAX_ACTIVE, workqueues[i].name);
+		if (!*workqueues[i].wq) {
+			destroy_workqueues(i);
+			return -ENOMEM;
+		}
+	}
+	return 0;
+}
+
 static int __init drbd_init(void)
 {
 	int err;
@@ -67,15 +126,12 @@ static int __init drbd_init(void)
 	err = check_parameters();
 	if (err)
 		return err;
-	drbd_wq = alloc_workqueue("drbd", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
-	if (!drbd_wq)
-		return -ENOMEM;
-	err = drbd_sender_init();
+	err = alloc_workqueues();
 	if (err)
-		goto free_wq;
+		return err;
 	err = drbd_payload_init();
 	if (err)
-		goto sender_exit;
+		goto free_wq;
 	err = drbd_request_pool_init();
 	if (err)
 		goto payload_exit;
@@ -122,10 +178,8 @@ pool_exit:
 	drbd_request_pool_exit();
 payload_exit:
 	drbd_payload_exit();
-sender_exit:
-	drbd_sender_exit();
 free_wq:
-	destroy_workqueue(drbd_wq);
+	destroy_workqueues(ARRAY_SIZE(workqueues));
 	return err;
 }
 
@@ -133,7 +187,7 @@ static void __exit drbd_exit(void)
 {
 	drbd_proc_exit();
 	/* Helpers for what is gone may still be running. */
-	flush_workqueue(drbd_wq);
+	flush_workqueue(drbd_helper_wq);
 	drbd_nl_unregister();
 	drbd_debugfs_exit();
 	unregister_blkdev(DRBD_MAJOR, "drbd");
@@ -143,8 +197,7 @@ static void __exit drbd_exit(void)
 	drbd_submit_exit();
 	drbd_request_pool_exit();
 	drbd_payload_exit();
-	drbd_sender_exit();
-	destroy_workqueue(drbd_wq);
+	destroy_workqueues(ARRAY_SIZE(workqueues));
 	rcu_barrier();
 }
 

@@ -55,6 +55,9 @@ static int send_packet(struct drbd_connection *conn, u32 number, int volume,
 	u8 buf[PACKET_SIZE];
 	int len, fixed, rv;
 
+	guard(rwsem_read)(&conn->transport_sem);
+	if (READ_ONCE(conn->unregistered))
+		return -ENOTCONN;
 	if (drbd_wire_announce(&conn->link, packet, volume, tail_len, &head, &err)) {
 		drbd_err(conn->res, "peer %d: cannot send %s: %s 0x%llx\n", conn->node_id,
 			 err.packet, err.field, err.value);

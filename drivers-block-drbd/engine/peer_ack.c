@@ -50,24 +50,40 @@ static bool send_kept(struct drbd_resource *res)
 	return true;
 }
 
-/* The next write that a suspension holds, if a target waits for its peer ack. */
+/*
+ * The oldest write without a peer ack, if that must not wait for its completion: a SyncTarget
+ * needs it, or the write is only held for an unconfirmed current UUID. The confirmation may
+ * take later writes, for which peers need the activity log slots of this one.
+ */
+static struct drbd_req *held_write_due(struct drbd_resource *res)
+{
+	struct drbd_req *req;
+
+	lockdep_assert_held(&res->st.lock);
+	list_for_each_entry(req, &res->writes, writes) {
+		if (drbd_dagtag_newer_or_equal(res->covered, req->dagtag))
+			continue;
+		if (drbd_flush_waits(&res->flush_rounds, res->covered) ||
+		    (req->r.state & DRBD_REQ_UNCONFIRMED && drbd_request_durable(&req->r, 0)))
+			return req;
+		break;
+	}
+	return NULL;
+}
+
 static bool next_held(struct drbd_resource *res, u64 *dagtag, u64 *nodes, u64 *sent)
 {
 	struct drbd_req *req;
 	bool found = false;
 
 	spin_lock_irq(&res->st.lock);
+	req = held_write_due(res);
 	if (res->peer_ack.pending || !list_empty(&res->peer_acks)) {
 		/* It would count for older writes as well: theirs go first, in another run. */
 		drbd_peer_ack_held(res);
-	} else if (drbd_flush_waits(&res->flush_rounds, res->covered)) {
-		list_for_each_entry(req, &res->writes, writes) {
-			if (drbd_dagtag_newer_or_equal(res->covered, req->dagtag))
-				continue;
-			*dagtag = req->dagtag;
-			found = drbd_request_tell_held(&req->r, res->node_id, nodes, sent);
-			break;
-		}
+	} else if (req) {
+		*dagtag = req->dagtag;
+		found = drbd_request_tell_held(&req->r, res->node_id, nodes, sent);
 	}
 	spin_unlock_irq(&res->st.lock);
 	return found;
@@ -120,14 +136,14 @@ void drbd_peer_ack_lost(struct drbd_resource *res, int node)
 }
 
 /**
- * drbd_peer_ack_held() - have peer acks of held writes sent if a target waits for them
+ * drbd_peer_ack_held() - have peer acks of held writes sent if peers wait for them
  * @res: the resource, locked
  *
  * Context: any.
  */
 void drbd_peer_ack_held(struct drbd_resource *res)
 {
-	if (drbd_flush_waits(&res->flush_rounds, res->covered))
+	if (drbd_flush_waits(&res->flush_rounds, res->covered) || held_write_due(res))
 		drbd_send_peer_ack(res);
 }
 
@@ -139,7 +155,7 @@ void drbd_peer_ack_held(struct drbd_resource *res)
  */
 void drbd_send_peer_ack(struct drbd_resource *res)
 {
-	mod_delayed_work(drbd_wq, &res->peer_ack_work, 0);
+	mod_delayed_work(drbd_ack_wq, &res->peer_ack_work, 0);
 }
 
 /**
@@ -159,5 +175,5 @@ void drbd_delay_peer_ack(struct drbd_resource *res)
 	if (delayed_work_pending(work) &&
 	    (!timer_pending(&work->timer) || READ_ONCE(work->timer.expires) == due))
 		return;
-	mod_delayed_work(drbd_wq, work, delay);
+	mod_delayed_work(drbd_ack_wq, work, delay);
 }

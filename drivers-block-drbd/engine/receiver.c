@@ -371,7 +371,7 @@ static int shake_hands(struct drbd_connection *conn)
 	drbd_handshake_reset(conn);
 	rv = drbd_send_protocol(conn);
 	if (!rv && conn->res->node_id < conn->node_id)
-		queue_delayed_work(drbd_wq, &conn->connect_work, 0);
+		queue_delayed_work(drbd_wait_wq, &conn->connect_work, 0);
 	return rv;
 }
 
@@ -864,7 +864,7 @@ static int control_packet(struct drbd_connection *conn, const struct drbd_wire_p
 
 	switch (kind->number) {
 	case DRBD_P_PING:
-		queue_work(drbd_wq, &conn->pong_work);
+		queue_work(drbd_ping_wq, &conn->pong_work);
 		return 0;
 	case DRBD_P_PING_ACK:
 		got_ping_ack(conn);
@@ -966,7 +966,7 @@ static void control_event(struct drbd_transport *transport, enum drbd_control_ev
 	pinged = test_bit_acquire(DRBD_CONN_PING_SENT, &conn->flags);
 	switch (drbd_peer_silent(pinged, READ_ONCE(conn->ping_until) - jiffies)) {
 	case DRBD_SILENCE_PING:
-		queue_work(drbd_wq, &conn->ping_work);
+		queue_work(drbd_ping_wq, &conn->ping_work);
 		break;
 	case DRBD_SILENCE_WAIT:
 		drbd_transport_timer_rearm(transport);
@@ -981,14 +981,19 @@ static bool send_timed_out(struct drbd_transport *transport, enum drbd_stream st
 			   unsigned int times)
 {
 	struct drbd_connection *conn = transport->owner;
+	u32 ko_count = READ_ONCE(conn->conf.ko_count);
 
+	spin_lock_irq(&conn->res->st.lock);
+	if (drbd_waits_for_other_peer(conn))
+		ko_count = 0;
+	spin_unlock_irq(&conn->res->st.lock);
 	if (cstate_of(conn) < DRBD_C_CONNECTING ||
 	    drbd_peer_takes_nothing(stream == DRBD_CONTROL_STREAM, times,
-				    READ_ONCE(conn->conf.ko_count)) == DRBD_SILENCE_LOST)
+				    ko_count) == DRBD_SILENCE_LOST)
 		return true;
 	drbd_info(conn->res, "peer %d: takes no data for %u times %u.%u s\n", conn->node_id,
 		  times, conn->conf.timeout / 10, conn->conf.timeout % 10);
-	queue_work(drbd_wq, &conn->ping_work);
+	queue_work(drbd_ping_wq, &conn->ping_work);
 	return false;
 }
 
@@ -1034,7 +1039,7 @@ void drbd_probe_work(struct work_struct *work)
 	struct drbd_connection *conn = container_of(to_delayed_work(work), struct drbd_connection,
 						    probe_work);
 
-	queue_work(drbd_wq, &conn->ping_work);
+	queue_work(drbd_ping_wq, &conn->ping_work);
 }
 
 /**
@@ -1070,7 +1075,7 @@ bool drbd_ping_peer(struct drbd_connection *conn)
 
 	if (cstate_of(conn) != DRBD_C_CONNECTED)
 		return true;
-	queue_work(drbd_wq, &conn->ping_work);
+	queue_work(drbd_ping_wq, &conn->ping_work);
 	return ping_answered(conn, before);
 }
 
@@ -1094,7 +1099,7 @@ bool drbd_ping_peers(struct drbd_resource *res)
 			continue;
 		before[conn->node_id] = READ_ONCE(conn->pings);
 		asked |= drbd_node_mask(conn->node_id);
-		queue_work(drbd_wq, &conn->ping_work);
+		queue_work(drbd_ping_wq, &conn->ping_work);
 	}
 	drbd_for_each_connection(res, conn) {
 		if (asked & drbd_node_mask(conn->node_id))

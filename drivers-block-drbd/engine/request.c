@@ -368,7 +368,7 @@ static void unlog(struct drbd_req *req, bool al_wanted, struct req_steps *steps)
 	hash_del(&req->hash);
 	INIT_HLIST_NODE(&req->hash);
 	list_add_tail(&req->entry, &res->peer_acks);
-	mod_delayed_work(drbd_wq, &res->peer_ack_work, 0);
+	mod_delayed_work(drbd_ack_wq, &res->peer_ack_work, 0);
 }
 
 static void count_leg(struct drbd_req *req, u32 fx, struct drbd_connection *conn)

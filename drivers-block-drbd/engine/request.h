@@ -121,6 +121,7 @@ void drbd_req_published(struct drbd_resource *res);
 void drbd_req_confirm(struct drbd_device *dev);
 
 /* timeouts.c */
+bool drbd_waits_for_other_peer(struct drbd_connection *conn);
 void drbd_timeout_work(struct work_struct *work);
 
 /* peer_ack.c */

@@ -136,7 +136,17 @@ struct drbd_resource {
 
 unsigned int drbd_reserve(unsigned int n);
 
+/* See workqueues[] in module.c for the work that each of these may run. */
 extern struct workqueue_struct *drbd_wq;
+extern struct workqueue_struct *drbd_ping_wq;
+extern struct workqueue_struct *drbd_ack_wq;
+extern struct workqueue_struct *drbd_send_wq;
+extern struct workqueue_struct *drbd_disk_wq;
+extern struct workqueue_struct *drbd_twopc_wq;
+extern struct workqueue_struct *drbd_wait_wq;
+extern struct workqueue_struct *drbd_detach_wq;
+extern struct workqueue_struct *drbd_helper_wq;
+
 extern struct mutex drbd_resources_mutex;
 extern struct list_head drbd_resources;
 

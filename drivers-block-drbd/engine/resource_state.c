@@ -329,7 +329,7 @@ static void put_work(struct drbd_device *dev)
 	last = !--dev->works;
 	spin_unlock_irq(&dev->res->st.lock);
 	if (last)
-		queue_work(drbd_wq, &dev->release_work);
+		queue_work(drbd_detach_wq, &dev->release_work);
 }
 
 static bool due(struct drbd_device *dev)

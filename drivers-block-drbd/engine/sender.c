@@ -4,7 +4,7 @@
  *
  * A work item that sends what is there to be sent on the data stream: first jobs, then
  * requests of the transfer log, in their order. Another one sends acks on the control
- * stream. Both run on a queue of their own: what they do lets others free memory.
+ * stream. They run on separate workqueues: a peer may need acks before it takes more data.
  *
  * Source: spec/io.md 4.
  */
@@ -16,27 +16,6 @@
 #include "receiver.h"
 #include "request.h"
 #include "sender.h"
-
-static struct workqueue_struct *wq;
-
-/**
- * drbd_sender_init() - make the queue
- *
- * Return: 0, or -ENOMEM.
- */
-int drbd_sender_init(void)
-{
-	wq = alloc_workqueue("drbd_send", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
-	return wq ? 0 : -ENOMEM;
-}
-
-/**
- * drbd_sender_exit() - undo drbd_sender_init()
- */
-void drbd_sender_exit(void)
-{
-	destroy_workqueue(wq);
-}
 
 /* ---- packets ---- */
 
@@ -463,8 +442,8 @@ static void send_alone(struct timer_list *timer)
 {
 	struct drbd_outgoing *out = timer_container_of(out, timer, soon);
 
-	queue_work(wq, &out->ack_work);
-	queue_work(wq, &out->work);
+	queue_work(drbd_ack_wq, &out->ack_work);
+	queue_work(drbd_send_wq, &out->work);
 }
 
 /**
@@ -486,7 +465,7 @@ void drbd_acks_send(struct drbd_connection *conn)
 	}
 	/* Whoever sends now may have looked for the last time. */
 	if (!mutex_trylock(&conn->out.acking)) {
-		queue_work(wq, &conn->out.ack_work);
+		queue_work(drbd_ack_wq, &conn->out.ack_work);
 		return;
 	}
 	send_acks(conn);
@@ -501,7 +480,7 @@ static bool queue(struct drbd_connection *conn, struct drbd_job *job, struct lis
 		return false;
 	list_add_tail(&job->entry, jobs);
 	if (work)
-		queue_work(wq, work);
+		queue_work(work == &conn->out.ack_work ? drbd_ack_wq : drbd_send_wq, work);
 	return true;
 }
 
@@ -556,7 +535,7 @@ bool drbd_acks_add(struct drbd_connection *conn, struct drbd_job *job)
 void drbd_acks_kick(struct drbd_connection *conn)
 {
 	if (conn->out.up && !list_empty(&conn->out.acks))
-		queue_work(wq, &conn->out.ack_work);
+		queue_work(drbd_ack_wq, &conn->out.ack_work);
 }
 
 /**
@@ -568,7 +547,7 @@ void drbd_acks_kick(struct drbd_connection *conn)
 void drbd_sender_kick(struct drbd_connection *conn)
 {
 	if (conn->out.up)
-		queue_work(wq, &conn->out.work);
+		queue_work(drbd_send_wq, &conn->out.work);
 }
 
 /**
@@ -634,7 +613,7 @@ void drbd_senders_wake(struct drbd_resource *res, u64 nodes)
 	rcu_read_lock();
 	drbd_for_each_connection_rcu(res, i, conn) {
 		if (nodes & drbd_node_mask(i) && READ_ONCE(conn->out.up))
-			queue_work(wq, &conn->out.work);
+			queue_work(drbd_send_wq, &conn->out.work);
 	}
 	rcu_read_unlock();
 }
@@ -706,6 +685,8 @@ void drbd_outgoing_stop(struct drbd_connection *conn)
 	cancel_work_sync(&conn->out.work);
 	cancel_work_sync(&conn->out.ack_work);
 	cancel_work_sync(&conn->out.ahead_work);
+	/* A P_PEER_ACK that was picked for this connection must not go out on the next one. */
+	flush_work(&res->peer_ack_work.work);
 	run_jobs(conn, &conn->out.jobs, true);
 	run_jobs(conn, &conn->out.acks, true);
 }

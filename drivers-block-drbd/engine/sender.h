@@ -51,7 +51,8 @@ struct drbd_job {
  * @next: where the sender is in the transfer log, NULL at its end
  * @walk: what requests are told with the next state
  * @walk_due: they are
- * @since: when the handshake was through, in jiffies
+ * @since: start of request timeouts, in jiffies: the end of the handshake, or the last time
+ *	that drbd_waits_for_other_peer() was true
  * @barrier_sent: when the last barrier was sent, in jiffies
  * @pending: writes and reads that an answer is expected to
  * @in_flight: sectors of writes
@@ -87,8 +88,6 @@ struct drbd_outgoing {
 	struct work_struct ahead_work;
 };
 
-int drbd_sender_init(void);
-void drbd_sender_exit(void);
 void drbd_outgoing_init(struct drbd_connection *conn);
 void drbd_outgoing_up(struct drbd_connection *conn);
 void drbd_outgoing_stop(struct drbd_connection *conn);

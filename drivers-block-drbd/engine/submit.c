@@ -187,7 +187,7 @@ static void queue_batch(struct drbd_req *req)
 	spin_lock_irq(&dev->res->st.lock);
 	list_add_tail(&req->entry, &dev->batches);
 	spin_unlock_irq(&dev->res->st.lock);
-	queue_work(drbd_wq, &dev->batch_work);
+	queue_work(drbd_disk_wq, &dev->batch_work);
 }
 
 static struct drbd_req *next_batch(struct drbd_device *dev)

@@ -27,6 +27,34 @@ static struct drbd_req *oldest(struct drbd_connection *conn, bool pending)
 	return NULL;
 }
 
+/**
+ * drbd_waits_for_other_peer() - may a peer be stalled through no fault of its own?
+ * @conn: connection to it
+ *
+ * It keeps the activity log extents of a write until P_PEER_ACK, which takes the barrier
+ * acks of all peers. So one slow peer can fill the activity logs of the others.
+ *
+ * Context: any, with the state lock held.
+ *
+ * Return: true if it has confirmed the oldest write, and another connected peer has not.
+ */
+bool drbd_waits_for_other_peer(struct drbd_connection *conn)
+{
+	const u16 mask = DRBD_LEG_EXPECT_BARRIER_ACK | DRBD_LEG_DONE | DRBD_LEG_LOST;
+	struct drbd_req *req;
+	int node;
+
+	lockdep_assert_held(&conn->res->st.lock);
+	req = list_first_entry_or_null(&conn->res->writes, struct drbd_req, writes);
+	if (!req || !(req->r.leg[conn->node_id] & DRBD_LEG_DONE))
+		return false;
+	for (node = 0; node < DRBD_NODES; node++) {
+		if ((req->r.leg[node] & mask) == DRBD_LEG_EXPECT_BARRIER_ACK)
+			return true;
+	}
+	return false;
+}
+
 /* Locked. */
 static enum drbd_timeout look(struct drbd_connection *conn, int *volume)
 {
@@ -55,6 +83,8 @@ static void check(struct drbd_connection *conn)
 	int volume = 0;
 
 	spin_lock_irq(&conn->res->st.lock);
+	if (drbd_waits_for_other_peer(conn))
+		conn->out.since = get_jiffies_64();
 	if (conn->out.up)
 		what = look(conn, &volume);
 	spin_unlock_irq(&conn->res->st.lock);

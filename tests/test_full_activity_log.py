@@ -1,0 +1,73 @@
+"""A Primary has writes in flight to more extents than the activity log of a peer holds."""
+
+import pytest
+from conftest import DISKS
+from test_control_plane import NET, disks, established, finish, long, view, wait_view
+
+from drbdlab import MIB, Resource
+
+PLACES, APART, SLOTS = 200, 4 * MIB, 67
+DISK = "/dev/mapper/sparse"
+SCATTER = (f"fio --name=scatter --filename=/dev/drbd0 --rw=write:{APART - 4096} --bs=4k --size={PLACES * APART} "
+           f"--io_size={PLACES * 4096} --verify=pattern --verify_pattern=%o --verify_state_save=0")
+
+
+def bring_up(cluster, slots, net=None):
+    """Node N has an activity log of slots[N] extents, or no disk for None."""
+    lab = cluster(len(slots), engine="9", disks=DISKS)
+    diskful = [node for node in lab if slots[node.number]]
+    size = (PLACES + 1) * APART
+    lab.parallel(lambda node: node.sh(
+        f"truncate -s {size} /tmp/sparse && "
+        f"echo 0 {size // 512} linear $(losetup -f --show /tmp/sparse) 0 | dmsetup create sparse"), diskful)
+    resource = Resource(lab, volumes=((0, DISK),), diskless=[node for node in lab if node not in diskful],
+                        options={"options": {"auto-promote": "no"}, "net": {**NET, **(net or {})}})
+    resource.install()
+    resource.create_md(diskful)
+    resource.up()
+    established(resource, resource.members)
+    diskful[0].sh("drbdadm -- --clear-bitmap new-current-uuid r0/0")
+    for node in diskful:
+        disks(resource, node, "UpToDate")
+        node.sh(f"drbdsetup disk-options 0 --al-extents={slots[node.number]}")
+    for node in lab:
+        wait_view(resource, node, lambda seen, me=node: all(
+            seen[2][other.name][3] == ["UpToDate"] for other in diskful if other is not me), "no UpToDate peers")
+    return lab, resource
+
+
+def losses(node):
+    """How many connections a node has lost."""
+    return node.sh("dmesg").count("conn( Connected ->")
+
+
+@pytest.mark.parametrize("slots, writer", [
+    pytest.param((SLOTS, None), 1, id="diskless"),
+    pytest.param((None, 1237, SLOTS), 0, id="diskless-two-peers"),
+    pytest.param((1237, SLOTS), 0, id="larger-log", marks=long)])
+def test_scattered_writes(cluster, slots, writer):
+    """Buffered writes and fdatasync, as the first I/O after the promotion: no connection times out."""
+    lab, resource = bring_up(cluster, slots, {"ko-count": "3"})
+    writer = lab[writer]
+    resource.primary(writer)
+    writer.sh(f"{SCATTER} --do_verify=0 --end_fsync=1")
+    assert not losses(writer)
+    writer.sh(f"{SCATTER} --verify_only --direct=1")
+    resource.secondary(writer)
+    finish(lab, resource)
+
+
+@long
+def test_hung_peer_fills_the_log_of_another(cluster):
+    """Without the acks of the hung peer there are no peer acks for the good one; only the hung one is dropped."""
+    lab, resource = bring_up(cluster, (SLOTS, 1237, None), {"ko-count": "2"})
+    good, hung, writer = lab
+    resource.primary(writer)
+    writer.sh("dd if=/dev/zero of=/dev/drbd0 bs=4k count=1 oflag=direct conv=nocreat")
+    hung.sh("dmsetup suspend --nolockfs sparse")
+    writer.sh(f"{SCATTER} --do_verify=0 --end_fsync=1")
+    assert view(resource, writer)[2][good.name][0] == "Connected" and losses(writer) == 1
+    writer.sh(f"{SCATTER} --verify_only --direct=1")
+    hung.sh("dmsetup resume sparse")
+    resource.secondary(writer)
+    finish(lab, resource)
