@@ -15,6 +15,7 @@ drbd-$(CONFIG_DRBD_ENGINE_9) += engine/states.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/cluster.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/device.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/connection.o
+drbd-$(CONFIG_DRBD_ENGINE_9) += engine/log.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/volume.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/slots.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/limits.o

@@ -329,7 +329,8 @@ static void connect_errors_test(struct kunit *test)
 	struct drbd_path *path;
 	struct socket *taken;
 
-	KUNIT_EXPECT_TRUE(test, IS_ERR(drbd_transport_create("none", NULL, &a->t->conf, "", NULL)));
+	KUNIT_EXPECT_TRUE(test,
+			  IS_ERR(drbd_transport_create("none", NULL, &a->t->conf, "", "", NULL)));
 	test_start(a, test_connect_fn);
 	KUNIT_EXPECT_EQ(test, test_join(a), -EDESTADDRREQ);
 

@@ -192,7 +192,7 @@ struct test_node *test_node(struct kunit *test, int nr)
 struct test_node *test_node_create(struct kunit *test, int nr)
 {
 	struct test_node *node = test_node(test, nr);
-	struct drbd_transport *t = drbd_transport_create("tcp", &test_engine, &test_conf,
+	struct drbd_transport *t = drbd_transport_create("tcp", &test_engine, &test_conf, "test",
 							 node->name, node);
 
 	KUNIT_ASSERT_NOT_ERR_OR_NULL(test, t);

@@ -11,6 +11,7 @@
 
 #include "../core/admission.h"
 #include "../core/ahead.h"
+#include "../core/names.h"
 #include "receiver.h"
 #include "request.h"
 #include "sender.h"
@@ -57,11 +58,11 @@ void drbd_ahead_check(struct drbd_connection *conn, struct drbd_device *dev)
 	if (why == DRBD_CONGESTED_NOT && !conn->out.congested)
 		return;
 	if (why == DRBD_CONGESTED_FILL)
-		drbd_info(conn->res, "peer %d: Congestion-fill threshold reached (%u >= %u)\n",
-			  conn->node_id, now.in_flight, now.fill);
+		drbd_info(conn, "Congestion-fill threshold reached (%u >= %u)\n", now.in_flight,
+			  now.fill);
 	else if (why == DRBD_CONGESTED_EXTENTS)
-		drbd_info(conn->res, "peer %d: Congestion-extents threshold reached (%u >= %u)\n",
-			  conn->node_id, now.hot_extents, now.extents);
+		drbd_info(conn, "Congestion-extents threshold reached (%u >= %u)\n",
+			  now.hot_extents, now.extents);
 	conn->out.congested = true;
 	pd->congested = true;
 	queue_work(drbd_wq, &conn->out.ahead_work);
@@ -107,9 +108,11 @@ void drbd_ahead_work(struct work_struct *work)
 	enum drbd_on_congestion action;
 	struct drbd_peer_device *pd;
 	struct drbd_change chg;
+	enum drbd_rv rv;
 	unsigned long i;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "congestion";
 	action = drbd_congestion_action(conn->conf.on_congestion, conn->out.in_flight);
 	if (!conn->out.up || action != DRBD_CONGESTION_PULL_AHEAD) {
 		conn->out.congested = false;
@@ -130,9 +133,9 @@ void drbd_ahead_work(struct work_struct *work)
 	}
 	conn->out.congested = true;
 	take_congested(conn);
-	if (drbd_change_end(&chg) < DRBD_SS_SUCCESS)
-		drbd_warn(conn->res, "peer %d: cannot go ahead: %s\n", conn->node_id,
-			  chg.why.text);
+	rv = drbd_change_end(&chg);
+	if (rv < DRBD_SS_SUCCESS)
+		drbd_warn_ratelimited(conn, "cannot go ahead: %s\n", drbd_rv_text(rv));
 }
 
 /**

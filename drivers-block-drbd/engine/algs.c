@@ -88,7 +88,7 @@ static int set(struct drbd_connection *conn, struct crypto_shash **at, const cha
 	struct crypto_shash *tfm = alloc(name);
 
 	if (IS_ERR(tfm)) {
-		drbd_err(conn->res, "peer %d: cannot use %s: %pe\n", conn->node_id, name, tfm);
+		drbd_err(conn, "cannot use %s: %pe\n", name, tfm);
 		return PTR_ERR(tfm);
 	}
 	down_write(&conn->algs.lock);

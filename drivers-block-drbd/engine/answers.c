@@ -19,8 +19,7 @@
 
 static int bad_answer(struct drbd_connection *conn, const char *what, u64 sector, u64 id)
 {
-	drbd_err(conn->res, "peer %d: %s for an unknown request: sector %llu, id 0x%llx\n",
-		 conn->node_id, what, sector, id);
+	drbd_err(conn, "%s for an unknown request: sector %llu, id 0x%llx\n", what, sector, id);
 	return -EPROTO;
 }
 
@@ -151,8 +150,8 @@ static int got_barrier_ack(struct drbd_connection *conn, struct drbd_barrier_che
 	drbd_req_finish(res);
 	if (verdict == DRBD_BARRIER_OK)
 		return 0;
-	drbd_err(res, "peer %d: bad barrier ack %u with %u writes, expected %u with %u (%d)\n",
-		 conn->node_id, check->nr, check->claimed, check->epoch, check->count, verdict);
+	drbd_err(conn, "bad barrier ack %u with %u writes, expected %u with %u (%d)\n", check->nr,
+		 check->claimed, check->epoch, check->count, verdict);
 	return -EPROTO;
 }
 

@@ -109,6 +109,7 @@ bool drbd_ask_yields(struct drbd_peer_device *pd)
 	struct drbd_change chg;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "resync-request";
 	sp = drbd_states_pd(st, node, pd->dev->volume);
 	if (!sp || !drbd_uuid_yields(sp->old.repl, sp->old.disk, pd->dev->res->node_id, node)) {
 		drbd_change_cancel(&chg);
@@ -153,8 +154,7 @@ void drbd_ask_work(struct work_struct *work)
 
 	pd = drbd_volume_uuids_held(dev) ? NULL : find(dev, &remind);
 	if (pd) {
-		drbd_info(dev->res, "volume %d: asking peer %d for a resync\n", dev->volume,
-			  pd->conn->node_id);
+		drbd_info(pd, "asking for a resync\n");
 		drbd_send_uuids(pd, DRBD_UUID_FLAG_RESYNC | DRBD_UUID_FLAG_DISKLESS_PRIMARY);
 		if (!remind)
 			drbd_compare_now(pd, DRBD_COMPARE_DISKLESS_PRIMARY);

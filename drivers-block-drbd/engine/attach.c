@@ -221,7 +221,7 @@ static int read_metadata(struct attaching *a, struct drbd_sb *sb)
 }
 
 static int change_disk(struct drbd_device *dev, enum drbd_disk disk, unsigned int flags,
-		       struct drbd_cmd *cmd)
+		       const char *cause, struct drbd_cmd *cmd)
 {
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_change chg;
@@ -229,6 +229,7 @@ static int change_disk(struct drbd_device *dev, enum drbd_disk disk, unsigned in
 	int d;
 
 	drbd_change_begin(&chg, st, flags);
+	chg.cause = cause;
 	d = drbd_states_dev(st, dev->volume);
 	if (d < 0) {
 		drbd_change_cancel(&chg);
@@ -489,7 +490,7 @@ static int use_disk(struct attaching *a)
 		drbd_volume_sync(dev);
 	drbd_volume_limits(dev);
 	if (set_capacity_and_notify(dev->disk, size))
-		drbd_info(dev->res, "volume %d: size is %llu KiB\n", dev->volume, size / 2);
+		drbd_info(dev, "size is %llu KiB\n", size / 2);
 	return DRBD_NO_ERROR;
 }
 
@@ -513,7 +514,9 @@ static bool try_again(int rv)
 static int negotiate(struct attaching *a)
 {
 	struct drbd_resource *res = a->dev->res;
-	struct drbd_own_change own = { .modify = modify_negotiating, .arg = a->dev };
+	struct drbd_own_change own = {
+		.modify = modify_negotiating, .arg = a->dev, .cause = "attach",
+	};
 	enum drbd_rv rv;
 
 	do {
@@ -522,6 +525,8 @@ static int negotiate(struct attaching *a)
 		rv = drbd_change_cluster(res, &own);
 		up(&res->change);
 	} while (try_again(rv));
+	if (rv < DRBD_SS_SUCCESS)
+		drbd_change_refused(res, &own, rv, a->cmd);
 	if (rv == DRBD_SS_CW_FAILED_BY_PEER)
 		drbd_cmd_text(a->cmd,
 			      "Probably this node is marked as intentional diskless on a peer");
@@ -547,7 +552,7 @@ static int prepare(struct attaching *a)
 	if (rv != DRBD_NO_ERROR)
 		return rv;
 	do {
-		rv = change_disk(dev, DRBD_D_ATTACHING, DRBD_CHG_LOCAL_ONLY, a->cmd);
+		rv = change_disk(dev, DRBD_D_ATTACHING, DRBD_CHG_LOCAL_ONLY, "attach", a->cmd);
 	} while (try_again(rv));
 	if (rv < DRBD_SS_SUCCESS)
 		return rv;
@@ -622,7 +627,8 @@ int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf)
 		rv = prepare(a);
 	mutex_unlock(&dev->res->admin);
 	if (rv != DRBD_NO_ERROR && a->attaching)
-		change_disk(dev, a->backing ? DRBD_D_DISKLESS : DRBD_D_FAILED, DRBD_CHG_HARD, NULL);
+		change_disk(dev, a->backing ? DRBD_D_DISKLESS : DRBD_D_FAILED, DRBD_CHG_HARD,
+			    "attach", NULL);
 	if (a->backing)
 		drbd_backing_close(a->backing);
 	kfree(a);
@@ -666,7 +672,7 @@ void drbd_volume_release_disk(struct work_struct *work)
 		if (disk == DRBD_D_DETACHING)
 			drbd_bm_write(backing, &dev->bm, &dev->bm_lock, DRBD_BM_WRITE_CHANGED);
 		drbd_volume_write_sb(dev, backing);
-		change_disk(dev, DRBD_D_DISKLESS, DRBD_CHG_HARD, NULL);
+		change_disk(dev, DRBD_D_DISKLESS, DRBD_CHG_HARD, "go-diskless", NULL);
 		return;
 	}
 	spin_lock_irq(&dev->res->st.lock);
@@ -697,7 +703,7 @@ static int detach_by_force(struct drbd_device *dev, struct drbd_cmd *cmd)
 		return DRBD_SS_NOTHING_TO_DO;
 	/* It may be waited for already. */
 	if (disk_of(dev) > DRBD_D_FAILED)
-		rv = change_disk(dev, DRBD_D_DETACHING, DRBD_CHG_HARD, cmd);
+		rv = change_disk(dev, DRBD_D_DETACHING, DRBD_CHG_HARD, "detach", cmd);
 	drbd_req_abort(dev);
 	return rv == DRBD_SS_IS_DISKLESS ? DRBD_SS_NOTHING_TO_DO : rv;
 }
@@ -716,7 +722,9 @@ int drbd_detach(struct drbd_device *dev, const struct drbd_detach_parms *parms,
 		struct drbd_cmd *cmd)
 {
 	struct drbd_resource *res = dev->res;
-	struct drbd_own_change own = { .modify = modify_detaching, .arg = dev };
+	struct drbd_own_change own = {
+		.modify = modify_detaching, .arg = dev, .cause = drbd_cmd_cause(res, "detach"),
+	};
 	bool intentional = dev->conf.intentional_diskless;
 	enum drbd_rv rv;
 
@@ -733,8 +741,7 @@ int drbd_detach(struct drbd_device *dev, const struct drbd_detach_parms *parms,
 		rv = DRBD_SS_NOTHING_TO_DO;
 	if (rv < DRBD_SS_SUCCESS) {
 		dev->conf.intentional_diskless = intentional;
-		if (cmd && own.why.text[0])
-			drbd_cmd_text(cmd, "%s", own.why.text);
+		drbd_change_refused(res, &own, rv, cmd);
 		return rv;
 	}
 	if (wait_event_interruptible(res->st.wait, disk_of(dev) != DRBD_D_DETACHING &&

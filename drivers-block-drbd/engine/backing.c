@@ -19,6 +19,7 @@
 
 #include "backing.h"
 #include "faults.h"
+#include "log.h"
 
 /* Pages of the bitmap that are written at the same time */
 #define BITMAP_BATCH	16
@@ -116,7 +117,8 @@ static int wait_for_io(struct drbd_backing *backing, const bool *done)
 	if (is_over(done))
 		return 0;
 	if (!READ_ONCE(backing->aborted))
-		pr_err("drbd: %pg: meta-data IO operation timed out\n", drbd_meta_bdev(backing));
+		drbd_err(backing->minor, "meta-data IO operation timed out on %pg\n",
+			 drbd_meta_bdev(backing));
 	drbd_backing_abort(backing);
 	return -ETIMEDOUT;
 }

@@ -90,11 +90,9 @@ static int send_part(struct drbd_peer_device *pd, enum drbd_bm_packet packet, co
 
 static void log_sent(struct drbd_peer_device *pd, const struct drbd_bm_xfer *tx)
 {
-	drbd_info(pd->dev->res,
-		  "volume %d, peer %d: sent bitmap [packets plain(bytes) %llu(%llu), RLE %llu(%llu)]\n",
-		  pd->dev->volume, pd->conn->node_id, tx->packets[DRBD_BM_SEND_PLAIN],
-		  tx->bytes[DRBD_BM_SEND_PLAIN], tx->packets[DRBD_BM_SEND_RLE],
-		  tx->bytes[DRBD_BM_SEND_RLE]);
+	drbd_info(pd, "sent bitmap [packets plain(bytes) %llu(%llu), RLE %llu(%llu)]\n",
+		  tx->packets[DRBD_BM_SEND_PLAIN], tx->bytes[DRBD_BM_SEND_PLAIN],
+		  tx->packets[DRBD_BM_SEND_RLE], tx->bytes[DRBD_BM_SEND_RLE]);
 }
 
 /* With a reference to the disk. Sets of bits meanwhile reach the peer some other way. */
@@ -171,8 +169,7 @@ void drbd_bitmap_send(struct drbd_peer_device *pd)
 static int bad_part(struct drbd_peer_device *pd, struct drbd_packet *p,
 		    const struct drbd_bm_fault *fault)
 {
-	drbd_err(pd->dev->res, "peer %d: %s of volume %d: %s: %llu, and not %llu\n",
-		 pd->conn->node_id, p->kind->name, pd->dev->volume,
+	drbd_err(pd, "%s: %s: %llu, and not %llu\n", p->kind->name,
 		 drbd_bm_fault_text(fault->kind), fault->got, fault->want);
 	return -EPROTO;
 }
@@ -256,6 +253,7 @@ static void join(struct drbd_peer_device *pd)
 	int d;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "receive-bitmap";
 	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
 	d = drbd_states_dev(st, pd->dev->volume);
 	if (sp && d >= 0 && drbd_resync_joins(sp->old.repl, st->s.old.role, st->s.dev[d].old.disk))
@@ -265,8 +263,7 @@ static void join(struct drbd_peer_device *pd)
 	drbd_change_end(&chg);
 	if (!refuse)
 		return;
-	drbd_warn(pd->dev->res, "volume %d, peer %d: cannot be a source now; reconnecting\n",
-		  pd->dev->volume, pd->conn->node_id);
+	drbd_warn(pd, "cannot be a source now; reconnecting\n");
 	drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
 }
 
@@ -291,8 +288,7 @@ static void got_all(struct drbd_peer_device *pd)
 	}
 	drbd_resync_kick(pd, 0);
 	spin_unlock_irq(&res->st.lock);
-	drbd_info(res, "volume %d, peer %d: received bitmap, %llu bits are set now\n",
-		  pd->dev->volume, pd->conn->node_id,
+	drbd_info(pd, "received bitmap, %llu bits are set now\n",
 		  drbd_volume_out_of_sync(pd->dev, pd->conn->node_id));
 }
 

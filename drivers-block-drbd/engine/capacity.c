@@ -212,12 +212,10 @@ static int change_disk(struct resizing *z)
 	}
 	drbd_actlog_release(dev);
 	if (err) {
-		drbd_err(dev->res, "volume %d: cannot write metadata for the new size: %d\n",
-			 dev->volume, err);
+		drbd_err(dev, "cannot write metadata for the new size: %d\n", err);
 		drbd_volume_disk_error(dev);
 	} else if (moving) {
-		drbd_info(dev->res, "volume %d: metadata moved to sector %lld\n", dev->volume,
-			  z->area.first);
+		drbd_info(dev, "metadata moved to sector %lld\n", z->area.first);
 	}
 	return err;
 }
@@ -279,7 +277,6 @@ int drbd_volume_resize(struct drbd_device *dev, const struct drbd_new_size *to)
 		set_capacity_and_notify(dev->disk, to->sectors);
 	mutex_unlock(&dev->resizing);
 	if (!err && to->sectors != before)
-		drbd_info(dev->res, "volume %d: size is %llu KiB\n", dev->volume,
-			  to->sectors / 2);
+		drbd_info(dev, "size is %llu KiB\n", to->sectors / 2);
 	return err;
 }

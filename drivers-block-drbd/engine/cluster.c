@@ -21,6 +21,8 @@
 #include "../core/state_predicates.h"
 #include "../core/uuid_recv.h"
 #include "../core/wire_state.h"
+#include "../netlink/command.h"
+#include "../report/statelog.h"
 #include "../report/trace.h"
 #include "cluster.h"
 #include "../core/names.h"
@@ -192,17 +194,19 @@ static enum drbd_rv apply_word(struct drbd_states *st, const struct drbd_twopc_m
 
 static enum drbd_rv check(struct drbd_resource *res, const struct drbd_twopc_msg *msg)
 {
+	static DEFINE_RATELIMIT_STATE(declined, DEFAULT_RATELIMIT_INTERVAL,
+				      DEFAULT_RATELIMIT_BURST);
 	struct drbd_change chg;
 	enum drbd_rv rv;
 
 	drbd_change_begin(&chg, &res->st, DRBD_CHG_PREPARE);
+	chg.cause = "remote";
 	rv = apply_word(&res->st, msg);
 	if (rv == DRBD_SS_SUCCESS)
 		rv = drbd_change_check(&chg);
+	if (rv < DRBD_SS_SUCCESS && __ratelimit(&declined))
+		drbd_log_refusal(&chg, rv, DRBD_NO_NODE);
 	drbd_change_cancel(&chg);
-	if (rv < DRBD_SS_SUCCESS)
-		drbd_info(res, "declined a change of node %d: %s%s%s\n", msg->initiator,
-			  drbd_rv_text(rv), chg.why.text[0] ? ": " : "", chg.why.text);
 	return rv == DRBD_SS_NOTHING_TO_DO ? DRBD_SS_SUCCESS : rv;
 }
 
@@ -297,6 +301,11 @@ static void propose(struct drbd_resource *res, const struct drbd_twopc_msg *msg,
 		confirm_disks(st);
 }
 
+static const char *remote_cause(struct drbd_resource *res, const struct drbd_twopc_msg *msg)
+{
+	return drbd_twopc_is_connect(msg) && msg->target == res->node_id ? "connected" : "remote";
+}
+
 static enum drbd_rv apply(struct drbd_resource *res, const struct drbd_twopc_msg *msg,
 			  const struct drbd_twopc_apply *apply)
 {
@@ -317,12 +326,13 @@ static enum drbd_rv apply(struct drbd_resource *res, const struct drbd_twopc_msg
 	if (!apply->initiator || drbd_twopc_is_connect(msg))
 		flags |= DRBD_CHG_HARD;
 	drbd_change_begin(&chg, &res->st, flags);
+	chg.cause = apply->initiator ? own->cause : remote_cause(res, msg);
 	propose(res, msg, apply);
 	drbd_handshake_attaches(res);
 	rv = drbd_change_end(&chg);
 	if (rv < DRBD_SS_SUCCESS)
-		drbd_err(res, "a change that the cluster agreed on fails here: %s %s\n",
-			 drbd_rv_text(rv), chg.why.text);
+		drbd_err(res, "a change that the cluster agreed on fails here: %s%s%s\n",
+			 drbd_rv_text(rv), chg.why.text[0] ? ": " : "", chg.why.text);
 	if (rv >= DRBD_SS_SUCCESS)
 		drbd_handshake_applied(res);
 	drbd_volumes_sync(res);
@@ -559,8 +569,7 @@ void drbd_cluster_packet(struct drbd_connection *conn, const struct drbd_twopc_m
 		waited = true;
 	} while (f.defer);
 	if (f.bad_field) {
-		drbd_err(res, "peer %d: two-phase commit with bad %s %lld\n", conn->node_id,
-			 f.bad_field, f.bad_value);
+		drbd_err(conn, "two-phase commit with bad %s %lld\n", f.bad_field, f.bad_value);
 		drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
 	}
 }
@@ -876,6 +885,7 @@ static bool begin_try(struct drbd_resource *res, struct drbd_own_change *own)
 		.no_retry = own->no_retry, .attempt = attempt,
 	};
 	drbd_change_begin(&chg, &res->st, own->flags);
+	chg.cause = own->cause;
 	fill_env(res, &env);
 	if (own->resize) {
 		drbd_resize_ask(own->resize, &own->req);
@@ -967,6 +977,42 @@ enum drbd_rv drbd_change_cluster(struct drbd_resource *res, struct drbd_own_chan
 	return own->again ? DRBD_SS_INTERRUPTED : own->rv;
 }
 
+/**
+ * drbd_change_refused() - report why a change failed
+ * @res: the resource
+ * @own: the change, after its last drbd_change_cluster()
+ * @rv: result of that
+ * @cmd: gets the reason as text, or NULL
+ *
+ * Context: may sleep.
+ */
+void drbd_change_refused(struct drbd_resource *res, struct drbd_own_change *own, enum drbd_rv rv,
+			 struct drbd_cmd *cmd)
+{
+	struct drbd_connection *conn;
+	struct drbd_change chg;
+
+	/* Propose it once more, so that the log shows what was asked for. */
+	drbd_change_begin(&chg, &res->st, own->flags);
+	chg.cause = own->cause;
+	chg.why = own->why;
+	if (own->modify)
+		own->modify(res, own, false);
+	drbd_log_refusal(&chg, rv, own->refused_by);
+	drbd_change_cancel(&chg);
+	if (!cmd)
+		return;
+	if (own->why.text[0])
+		drbd_cmd_text(cmd, "%s", own->why.text);
+	if (rv != DRBD_SS_CW_FAILED_BY_PEER || own->refused_by == DRBD_NO_NODE)
+		return;
+	conn = drbd_connection_find(res, own->refused_by);
+	if (conn) {
+		drbd_cmd_text(cmd, DRBD_TEXT_DECLINED, conn->conf.name, conn->node_id);
+		drbd_connection_put(conn);
+	}
+}
+
 /* ---- empty transactions ---- */
 
 static void modify_resume(struct drbd_resource *res, struct drbd_own_change *own, bool apply)
@@ -1002,6 +1048,7 @@ static void do_empty(struct work_struct *work)
 		cl->resume_due = false;
 	cl->empty_due = false;
 	spin_unlock_irq(&res->st.lock);
+	own.cause = own.resume ? "primary-resume" : "lost-peer";
 	own.req.attempt = cl->attempt;
 	rv = drbd_change_cluster(res, &own);
 	up(&res->change);

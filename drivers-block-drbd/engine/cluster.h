@@ -17,6 +17,7 @@
 #include "../core/state_validate.h"
 #include "../core/twopc.h"
 
+struct drbd_cmd;
 struct drbd_connection;
 struct drbd_resize_request;
 struct drbd_resource;
@@ -28,6 +29,7 @@ struct drbd_resource;
  * @prepare: optional; from a context that may sleep, before the last call of
  *	@modify
  * @arg: for the caller
+ * @cause: what triggered it, for the log
  * @resize: what is wanted is another size, and not a change of the state: @modify and
  *	@prepare are not called
  * @flags: DRBD_CHG_*
@@ -49,6 +51,7 @@ struct drbd_own_change {
 	void (*modify)(struct drbd_resource *res, struct drbd_own_change *own, bool apply);
 	void (*prepare)(struct drbd_resource *res, struct drbd_own_change *own);
 	void *arg;
+	const char *cause;
 	struct drbd_resize_request *resize;
 	unsigned int flags;
 	bool resume;
@@ -105,6 +108,8 @@ void drbd_cluster_stop(struct drbd_resource *res);
 bool drbd_cluster_active(struct drbd_resource *res);
 
 enum drbd_rv drbd_change_cluster(struct drbd_resource *res, struct drbd_own_change *own);
+void drbd_change_refused(struct drbd_resource *res, struct drbd_own_change *own, enum drbd_rv rv,
+			 struct drbd_cmd *cmd);
 void drbd_cluster_packet(struct drbd_connection *conn, const struct drbd_twopc_msg *msg);
 void drbd_cluster_wait_connected(struct drbd_connection *conn);
 void drbd_cluster_reply(struct drbd_connection *conn, const struct drbd_twopc_msg *msg);

@@ -207,6 +207,7 @@ static int resource_options(struct drbd_cmd *cmd, const struct drbd_option_chang
 	res->opts = *opts;
 	drbd_change_cancel(&chg);
 	drbd_change_begin(&chg, &res->st, DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC);
+	chg.cause = "resource-options";
 	drbd_change_end(&chg);
 	drbd_cpus_changed(res);
 	mutex_unlock(&res->conf);
@@ -335,6 +336,7 @@ static int do_suspend(struct drbd_cmd *cmd, struct drbd_resource *res, void *arg
 	if (rv != DRBD_NO_ERROR)
 		return rv;
 	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "suspend-io";
 	res->st.s.new.susp_user = true;
 	rv = drbd_change_end(&chg);
 	reason(cmd, &chg.why);
@@ -382,6 +384,7 @@ static int do_resume(struct drbd_cmd *cmd, struct drbd_resource *res, void *arg)
 	drbd_for_each_device(res, dev)
 		drbd_volume_need_event(dev, DRBD_NEED_RESUME_IO);
 	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "resume-io";
 	res->st.s.new.susp_user = false;
 	res->st.s.new.susp_nod = false;
 	res->st.s.new.susp_quorum = false;
@@ -474,7 +477,9 @@ static void modify_off(struct drbd_resource *res, struct drbd_own_change *own, b
 static int delete_device(struct drbd_device *dev)
 {
 	struct drbd_resource *res = dev->res;
-	struct drbd_own_change own = { .modify = modify_off, .arg = dev };
+	struct drbd_own_change own = {
+		.modify = modify_off, .arg = dev, .cause = drbd_cmd_cause(res, "del-minor"),
+	};
 	bool diskless, mine;
 	int d;
 
@@ -601,6 +606,8 @@ static int do_outdate(struct drbd_cmd *cmd, struct drbd_resource *res, void *arg
 	int d;
 
 	drbd_change_begin(&chg, &res->st, 0);
+	chg.cause = "outdate";
+	chg.verbose = true;
 	d = drbd_states_dev(&res->st, cmd->device->volume);
 	if (d < 0) {
 		drbd_change_cancel(&chg);
@@ -769,11 +776,12 @@ static void modify_disconnect(struct drbd_resource *res, struct drbd_own_change 
 	drbd_state_set_cstate(s, c, DRBD_C_DISCONNECTING);
 }
 
-static int disconnect_once(struct drbd_connection *conn, bool force, struct drbd_cmd *cmd)
+static int disconnect_once(struct drbd_connection *conn, bool force, const char *cause,
+			   struct drbd_cmd *cmd)
 {
 	struct drbd_resource *res = conn->res;
 	struct drbd_own_change own = {
-		.modify = modify_disconnect, .arg = conn,
+		.modify = modify_disconnect, .arg = conn, .cause = cause,
 		.flags = force ? DRBD_CHG_HARD : DRBD_CHG_IGN_OUTD,
 	};
 	struct drbd_change chg;
@@ -783,6 +791,7 @@ static int disconnect_once(struct drbd_connection *conn, bool force, struct drbd
 	if (force) {
 		set_bit(DRBD_CONN_FORCED, &conn->flags);
 		drbd_change_begin(&chg, &res->st, own.flags);
+		chg.cause = cause;
 		modify_disconnect(res, &own, true);
 		return drbd_change_end(&chg);
 	}
@@ -790,8 +799,10 @@ static int disconnect_once(struct drbd_connection *conn, bool force, struct drbd
 		return DRBD_SS_INTERRUPTED;
 	rv = drbd_change_cluster(res, &own);
 	up(&res->change);
-	if (rv == DRBD_SS_NO_QUORUM)
-		reason(cmd, &own.why);
+	/* In the other cases, do_disconnect() gets there another way. */
+	if (rv < DRBD_SS_SUCCESS && rv != DRBD_SS_IS_DISKLESS &&
+	    rv != DRBD_SS_LOWER_THAN_OUTDATED && cstate_of(conn) == DRBD_C_CONNECTED)
+		drbd_change_refused(res, &own, rv, cmd);
 	return rv;
 }
 
@@ -800,14 +811,15 @@ static bool is_primary(struct drbd_resource *res)
 	return READ_ONCE(res->st.s.old.role) == DRBD_ROLE_PRIMARY;
 }
 
-static int do_disconnect(struct drbd_connection *conn, bool force, struct drbd_cmd *cmd)
+static int do_disconnect(struct drbd_connection *conn, bool force, const char *cause,
+			 struct drbd_cmd *cmd)
 {
 	struct drbd_resource *res = conn->res;
 	bool waited = false;
 	int rv;
 
 	for (;;) {
-		rv = disconnect_once(conn, force, cmd);
+		rv = disconnect_once(conn, force, cause, cmd);
 		switch (rv) {
 		case DRBD_SS_CW_FAILED_BY_PEER:
 		case DRBD_SS_NEED_CONNECTION:
@@ -855,7 +867,7 @@ static int disconnect_cmd(struct drbd_cmd *cmd, struct drbd_resource *res, void 
 	const bool *force = arg;
 	int rv = same_net(cmd);
 
-	return rv == DRBD_NO_ERROR ? do_disconnect(cmd->connection, *force, cmd) : rv;
+	return rv == DRBD_NO_ERROR ? do_disconnect(cmd->connection, *force, "disconnect", cmd) : rv;
 }
 
 static int disconnect(struct drbd_cmd *cmd, bool force)
@@ -871,7 +883,7 @@ static int delete_connection(struct drbd_connection *conn, bool force, struct dr
 
 	if (conn->unregistered)
 		return DRBD_NO_ERROR;
-	rv = do_disconnect(conn, force, cmd);
+	rv = do_disconnect(conn, force, drbd_cmd_cause(res, "del-peer"), cmd);
 	if (rv < DRBD_SS_SUCCESS)
 		return rv;
 	/* The worker may be about to start a receiver. */
@@ -927,6 +939,7 @@ static int do_connect(struct drbd_cmd *cmd, struct drbd_resource *res, void *arg
 	}
 	drbd_states_flush(&res->st);
 	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "connect";
 	if (parms->discard_my_data && res->st.s.old.role == DRBD_ROLE_PRIMARY) {
 		drbd_change_cancel(&chg);
 		return DRBD_ERR_DISCARD_IMPOSSIBLE;
@@ -1181,6 +1194,7 @@ static int do_pd_options(struct drbd_cmd *cmd, struct drbd_resource *res, void *
 		rv = change_bitmap(cmd, pd, conf.bitmap);
 	if (rv == DRBD_NO_ERROR) {
 		drbd_change_begin(&chg, &res->st, DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC);
+		chg.cause = "peer-device-options";
 		pd->conf = conf;
 		drbd_change_end(&chg);
 	}
@@ -1233,12 +1247,114 @@ static int timeout_type(struct drbd_cmd *cmd, u32 *type)
 
 /* ---- down ---- */
 
+/* A volume that is open for reading and would lose access to good data, or -1. */
+static int volume_being_read(struct drbd_resource *res)
+{
+	const struct drbd_state *s = &res->st.s;
+	struct drbd_device *dev;
+	unsigned int d;
+
+	guard(spinlock_irq)(&res->st.lock);
+	for (d = 0; d < s->ndev; d++) {
+		dev = xa_load(&res->devices, s->dev[d].volume);
+		if (dev && dev->openers && !dev->writable && drbd_state_data_access(s, d, DRBD_OLD))
+			return dev->volume;
+	}
+	return -1;
+}
+
+/* Primary peers that may need this node, for quorum or as the only UpToDate copy. */
+static u64 dependent_primaries(struct drbd_resource *res)
+{
+	const struct drbd_state *s = &res->st.s;
+	unsigned int c, d;
+	u64 nodes = 0;
+	bool needed;
+
+	guard(spinlock_irq)(&res->st.lock);
+	needed = s->quorum_on;
+	for (d = 0; d < s->ndev; d++) {
+		bool only = s->dev[d].old.disk == DRBD_D_UP_TO_DATE;
+
+		for (c = 0; c < s->nconn; c++)
+			only &= drbd_state_pd(s, d, c)->old.disk != DRBD_D_UP_TO_DATE;
+		needed |= only;
+	}
+	for (c = 0; needed && c < s->nconn; c++) {
+		if (s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY)
+			nodes |= drbd_node_mask(s->conn[c].node_id);
+	}
+	return nodes;
+}
+
+/* Undo the disconnects from @left, and wait until those in @connected are back. */
+static void reconnect(struct drbd_resource *res, u64 left, u64 connected)
+{
+	struct drbd_connection *conn;
+	struct drbd_change chg;
+	long timeout;
+
+	drbd_for_each_connection(res, conn) {
+		timeout = READ_ONCE(conn->conf.timeout) * HZ / 10;
+		if (!(left & drbd_node_mask(conn->node_id)))
+			continue;
+		/* The receiver may still be cleaning up. */
+		wait_event_timeout(res->st.wait, cstate_of(conn) == DRBD_C_STANDALONE, timeout);
+		drbd_states_flush(&res->st);
+		drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
+		chg.cause = "down-failed";
+		drbd_state_set_cstate(&res->st.s, drbd_states_conn(&res->st, conn->node_id),
+				      DRBD_C_UNCONNECTED);
+		drbd_change_end(&chg);
+	}
+	drbd_for_each_connection(res, conn) {
+		timeout = READ_ONCE(conn->conf.connect_int) * HZ;
+		if (left & connected & drbd_node_mask(conn->node_id))
+			wait_event_interruptible_timeout(res->st.wait,
+							 cstate_of(conn) == DRBD_C_CONNECTED,
+							 timeout);
+	}
+}
+
+/*
+ * Disconnect from all peers or from none. The protocol can only ask one peer at a time, so
+ * those that are likely to refuse go first; a later refusal takes a reconnect.
+ */
+static int disconnect_all(struct drbd_cmd *cmd, struct drbd_resource *res)
+{
+	u64 first = dependent_primaries(res), left = 0, connected = 0;
+	const u64 passes[] = { first, ~first };
+	struct drbd_connection *conn;
+	unsigned int i;
+	int rv;
+
+	for (i = 0; i < ARRAY_SIZE(passes); i++) {
+		drbd_for_each_connection(res, conn) {
+			enum drbd_cstate before = cstate_of(conn);
+			u64 node = drbd_node_mask(conn->node_id);
+
+			if (!(passes[i] & node) || before <= DRBD_C_DISCONNECTING)
+				continue;
+			rv = do_disconnect(conn, false, "down", cmd);
+			if (rv != DRBD_NO_ERROR) {
+				drbd_connection_put(conn);
+				reconnect(res, left, connected);
+				return rv;
+			}
+			left |= node;
+			if (before == DRBD_C_CONNECTED)
+				connected |= node;
+		}
+	}
+	return DRBD_NO_ERROR;
+}
+
 static int take_down(struct drbd_cmd *cmd, struct drbd_resource *res)
 {
 	const struct drbd_detach_parms parms = {};
 	struct drbd_connection *conn;
 	struct drbd_device *dev;
-	int rv;
+	int rv, volume;
 
 	rv = drbd_set_role(res, false, false, cmd);
 	if (rv < DRBD_SS_SUCCESS) {
@@ -1247,6 +1363,19 @@ static int take_down(struct drbd_cmd *cmd, struct drbd_resource *res)
 			drbd_openers_tell(res, cmd);
 		return rv;
 	}
+	/* Most likely it is udev that reads. With @going_down set, no new reader comes. */
+	wait_event_interruptible_timeout(res->st.wait, volume_being_read(res) < 0, HZ);
+	volume = volume_being_read(res);
+	if (volume >= 0) {
+		drbd_err(res, "State change failed: %s (%d)\n",
+			 drbd_rv_text(DRBD_SS_NO_UP_TO_DATE_DISK), DRBD_SS_NO_UP_TO_DATE_DISK);
+		drbd_cmd_text(cmd, "failed to detach: volume %d is open for reading", volume);
+		drbd_openers_tell(res, cmd);
+		return DRBD_SS_NO_UP_TO_DATE_DISK;
+	}
+	rv = disconnect_all(cmd, res);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
 	drbd_for_each_connection(res, conn) {
 		rv = delete_connection(conn, false, cmd);
 		if (rv != DRBD_NO_ERROR) {

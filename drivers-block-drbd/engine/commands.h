@@ -10,9 +10,17 @@
 
 extern const struct drbd_commands drbd_engine_commands;
 
+/* The cause to log for a command that "down" runs as one of its steps, too. */
+static inline const char *drbd_cmd_cause(struct drbd_resource *res, const char *command)
+{
+	lockdep_assert_held(&res->admin);
+	return res->going_down ? "down" : command;
+}
+
 enum drbd_rv drbd_demote_here(struct drbd_resource *res);
 enum drbd_rv drbd_set_role(struct drbd_resource *res, bool primary, bool force,
 			   struct drbd_cmd *cmd);
+enum drbd_rv drbd_promote_for_open(struct drbd_resource *res, int *refused_by);
 void drbd_demote_unused(struct drbd_resource *res);
 int drbd_admin_generation(struct drbd_cmd *cmd, const struct drbd_new_uuid_parms *parms);
 int drbd_invalidate(struct drbd_cmd *cmd, const struct drbd_invalidate_parms *parms);

@@ -309,8 +309,8 @@ struct drbd_connection *drbd_connection_create(struct drbd_resource *res, int no
 	to_transport_conf(conf, &tc);
 	conn->transport = drbd_transport_create(drbd_transport_choose(conf->transport_name,
 								      conf->load_balance_paths),
-						&drbd_transport_callbacks, &tc, conn->conf.name,
-						conn);
+						&drbd_transport_callbacks, &tc, res->name,
+						conn->conf.name, conn);
 	if (IS_ERR(conn->transport)) {
 		err = PTR_ERR(conn->transport);
 		goto put;

@@ -9,6 +9,7 @@
 
 #include "../core/limits.h"
 #include "../core/open.h"
+#include "../report/statelog.h"
 #include "commands.h"
 #include "connection.h"
 #include "handshake.h"
@@ -88,6 +89,12 @@ struct drbd_device *drbd_minor_find(u32 minor)
 		dev = NULL;
 	rcu_read_unlock();
 	return dev;
+}
+
+/* For drbd_printk(); the caller keeps the device from being freed. */
+struct drbd_log_object drbd_log_minor(u32 minor)
+{
+	return drbd_log_device(xa_load(&minors, minor));
 }
 
 /**
@@ -201,22 +208,24 @@ static bool auto_promote(struct drbd_device *dev, const struct drbd_open *open)
 	unsigned long end = jiffies + open_timeout(dev->res);
 	struct drbd_open now = *open;
 	enum drbd_rv rv;
+	int refused_by;
 	u32 promised;
 
 	for (;;) {
-		rv = drbd_set_role(dev->res, true, false, NULL);
+		rv = drbd_promote_for_open(dev->res, &refused_by);
 		look(dev, &now, &promised);
 		switch (drbd_auto_promote_next(rv, open->nonblock, now.read.may_improve)) {
 		case DRBD_AUTO_PROMOTE_DONE:
 		case DRBD_AUTO_PROMOTE_GIVE_UP:
-			return !signal_pending(current);
+			break;
 		default:
-			if (time_after_eq(jiffies, end))
-				return true;
 			/* Whatever is in the way may be at a peer, which does not tell. */
-			if (schedule_timeout_interruptible(HZ / 10))
-				return false;
+			if (time_before(jiffies, end) && !schedule_timeout_interruptible(HZ / 10))
+				continue;
 		}
+		if (rv < DRBD_SS_SUCCESS)
+			drbd_log_auto_failed(dev->res, "promote", rv, refused_by);
+		return !signal_pending(current);
 	}
 }
 
@@ -296,6 +305,7 @@ static void last_closed(struct drbd_resource *res)
 	bool open = false;
 
 	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "release";
 	for (d = 0; d < res->st.s.ndev; d++)
 		open |= res->st.s.dev[d].open;
 	if (!open)

@@ -26,11 +26,11 @@ static struct crypto_shash *get_alg(struct drbd_connection *conn, const char *na
 		return NULL;
 	tfm = crypto_alloc_shash(name, 0, 0);
 	if (IS_ERR(tfm)) {
-		drbd_err(conn->res, "peer %d: cannot use %s: %pe\n", conn->node_id, name, tfm);
+		drbd_err(conn, "cannot use %s: %pe\n", name, tfm);
 		return ERR_PTR(-ECONNREFUSED);
 	}
 	if (crypto_shash_digestsize(tfm) > DRBD_WIRE_MAX_DIGEST) {
-		drbd_err(conn->res, "peer %d: digests of %s are too large\n", conn->node_id, name);
+		drbd_err(conn, "digests of %s are too large\n", name);
 		crypto_free_shash(tfm);
 		return ERR_PTR(-ECONNREFUSED);
 	}
@@ -186,8 +186,8 @@ int drbd_integrity_check(struct drbd_connection *conn, const struct drbd_packet 
 	err = drbd_digest_bio(conn->integrity, bio, ours);
 	if (!err && !memcmp(digest, ours, size))
 		return 0;
-	drbd_err(conn->res, "peer %d: Digest integrity check FAILED: %llus +%u in %s\n",
-		 conn->node_id, sector, drbd_integrity_bytes(conn, p), p->kind->name);
+	drbd_err(conn, "Digest integrity check FAILED: %llus +%u in %s\n", sector,
+		 drbd_integrity_bytes(conn, p), p->kind->name);
 	return err ?: -EPROTO;
 }
 
@@ -263,7 +263,7 @@ int drbd_integrity_sending(struct drbd_connection *conn, struct bio *bio, u8 *di
 	int err = drbd_digest_bio(conn->out.integrity, bio, digest);
 
 	if (err) {
-		drbd_err(conn->res, "peer %d: cannot compute a digest: %d\n", conn->node_id, err);
+		drbd_err(conn, "cannot compute a digest: %d\n", err);
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 	}
 	return err;
@@ -284,7 +284,7 @@ void drbd_integrity_sent(struct drbd_connection *conn, struct bio *bio, const u8
 	if (drbd_digest_bio(conn->out.integrity, bio, now) ||
 	    !memcmp(now, digest, crypto_shash_digestsize(conn->out.integrity)))
 		return;
-	pr_warn_ratelimited("drbd %s: peer %d: Digest mismatch, buffer modified by upper layers during write: %llus +%u\n",
-			    conn->res->name, conn->node_id, (u64)bio->bi_iter.bi_sector,
-			    bio->bi_iter.bi_size);
+	drbd_warn_ratelimited(conn,
+			      "Digest mismatch, buffer modified by upper layers during write: %llus +%u\n",
+			      (u64)bio->bi_iter.bi_sector, bio->bi_iter.bi_size);
 }

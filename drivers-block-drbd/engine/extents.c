@@ -174,8 +174,7 @@ static int commit(struct drbd_device *dev)
 	}
 	spin_unlock_irq(&dev->res->st.lock);
 	if (err) {
-		drbd_err(dev->res, "volume %d: cannot write the activity log: %d\n",
-			 dev->volume, err);
+		drbd_err(dev, "cannot write the activity log: %d\n", err);
 		drbd_volume_disk_error(dev);
 	}
 	return err;

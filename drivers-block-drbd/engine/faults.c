@@ -11,6 +11,7 @@
 #include <linux/random.h>
 
 #include "faults.h"
+#include "log.h"
 
 static int enable_faults;
 module_param(enable_faults, int, 0664);
@@ -59,7 +60,7 @@ bool drbd_fault(u32 minor, enum drbd_fault fault)
 	    (int)get_random_u32_below(100) >= READ_ONCE(fault_rate))
 		return false;
 	WRITE_ONCE(fault_count, READ_ONCE(fault_count) + 1);
-	pr_warn_ratelimited("drbd drbd%u: simulated fault: %s\n", minor, names[fault]);
+	drbd_warn_ratelimited(minor, "simulated fault: %s\n", names[fault]);
 	return true;
 }
 

@@ -69,6 +69,7 @@ void drbd_fence_thaw(struct drbd_connection *conn, bool anyway)
 	int c;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "after-fencing";
 	c = drbd_states_conn(st, conn->node_id);
 	if (c >= 0 && (anyway ||
 		       drbd_state_fencing_end(&st->s, c, DRBD_OLD) != DRBD_FENCING_GOES_ON))
@@ -104,22 +105,20 @@ static bool take_answer(struct drbd_connection *conn, int code, unsigned int con
 	enum drbd_rv rv;
 
 	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "fence-peer";
 	if (!look(conn, &fc) || drbd_fence_is_stale(fc.conn, shaking_hands(conn), conn->connects,
 						    connects)) {
 		drbd_change_cancel(&chg);
-		drbd_info(res, "peer %d: ignoring the fence-peer exit code, it came back\n",
-			  conn->node_id);
+		drbd_info(conn, "ignoring the fence-peer exit code, it came back\n");
 		return false;
 	}
 	drbd_fence_result(code, fc.fencing, fc.best_disk, &result);
 	best = propose(conn, &result);
 	rv = drbd_change_end(&chg);
 	if (result.broken || result.against_policy)
-		drbd_err(res, "peer %d: fence-peer helper returned %d (%s)\n", conn->node_id,
-			 code, result.reason);
+		drbd_err(conn, "fence-peer helper returned %d (%s)\n", code, result.reason);
 	else
-		drbd_info(res, "peer %d: fence-peer helper returned %d (%s)\n", conn->node_id,
-			  code, result.reason);
+		drbd_info(conn, "fence-peer helper returned %d (%s)\n", code, result.reason);
 	return rv >= DRBD_SS_SUCCESS && drbd_fence_succeeded(best);
 }
 
@@ -171,8 +170,7 @@ bool drbd_fence_peer(struct drbd_connection *conn)
 	case DRBD_FENCE_CONNECTED:
 		return false;
 	case DRBD_FENCE_CANNOT:
-		drbd_warn(conn->res, "peer %d: not fenced, there is no good data here\n",
-			  conn->node_id);
+		drbd_warn(conn, "not fenced, there is no good data here\n");
 		drbd_fence_thaw(conn, true);
 		return false;
 	case DRBD_FENCE_NEEDLESS:

@@ -70,6 +70,7 @@ static void become_up_to_date(struct drbd_device *dev, u64 peers)
 	int d;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "new-current-uuid";
 	d = drbd_states_dev(st, dev->volume);
 	if (d >= 0)
 		st->s.dev[d].new.disk = DRBD_D_UP_TO_DATE;

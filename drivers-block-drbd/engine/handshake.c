@@ -267,6 +267,7 @@ static void outdate_targets(struct drbd_connection *conn)
 	unsigned int d;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	chg.cause = "connect-failed";
 	for (d = 0; d < st->s.ndev; d++) {
 		struct drbd_state_dev *dev = &st->s.dev[d];
 
@@ -283,6 +284,7 @@ static void force_secondary(struct drbd_resource *res)
 	struct drbd_change chg;
 
 	drbd_change_begin(&chg, &res->st, DRBD_CHG_HARD | DRBD_CHG_IGN_OPENERS);
+	chg.cause = "force-secondary";
 	res->st.s.new.role = DRBD_ROLE_SECONDARY;
 	drbd_change_end(&chg);
 }
@@ -325,8 +327,7 @@ static void connect_over(struct drbd_connection *conn, enum drbd_rv rv)
 		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 		break;
 	case DRBD_TWOPC_CONNECT_LOST:
-		drbd_info(res, "peer %d: failure to connect: %s; retrying\n", conn->node_id,
-			  drbd_rv_text(rv));
+		drbd_info(conn, "failure to connect: %s; retrying\n", drbd_rv_text(rv));
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 		break;
 	}
@@ -343,6 +344,7 @@ void drbd_connect_work(struct work_struct *work)
 	struct drbd_resource *res = conn->res;
 	struct drbd_own_change own = {
 		.modify = modify_own, .prepare = prepare_own, .arg = conn, .no_retry = true,
+		.cause = "connected",
 	};
 	enum drbd_cstate cstate = DRBD_C_STANDALONE;
 	enum drbd_rv rv;
@@ -384,16 +386,13 @@ int drbd_got_sizes(struct drbd_peer_device *pd, const struct drbd_wire_sizes *si
 		return rv;
 	switch (r.verdict) {
 	case DRBD_SIZE_BOGUS:
-		drbd_err(pd->dev->res, "peer %d: sent bogus sizes, disconnecting\n",
-			 pd->conn->node_id);
+		drbd_err(pd, "sent bogus sizes, disconnecting\n");
 		break;
 	case DRBD_SIZE_TOO_SMALL:
-		drbd_err(pd->dev->res, "peer %d: the disk of volume %d is too small\n",
-			 pd->conn->node_id, pd->dev->volume);
+		drbd_err(pd, "the peer's disk is too small\n");
 		break;
 	case DRBD_SIZE_TOO_BIG:
-		drbd_err(pd->dev->res, "peer %d: volume %d does not fit on the disk here\n",
-			 pd->conn->node_id, pd->dev->volume);
+		drbd_err(pd, "the volume does not fit on the disk here\n");
 		break;
 	default:
 		return 0;
@@ -483,19 +482,16 @@ static void act_on(struct drbd_peer_device *pd, unsigned int notices)
 		{ DRBD_HS_PRI_LOST, "pri-lost" },
 	};
 	struct drbd_resource *res = pd->dev->res;
-	int volume = pd->dev->volume, node = pd->conn->node_id;
 	unsigned int i;
 
 	if (notices & DRBD_HS_BAD_POLICY)
-		drbd_err(res, "volume %d, peer %d: that after-sb policy is not for this case\n",
-			 volume, node);
+		drbd_err(pd, "that after-sb policy is not for this case\n");
 	if (notices & DRBD_HS_REVERTING)
-		drbd_warn(res, "volume %d, peer %d: going back to older data\n", volume, node);
+		drbd_warn(pd, "going back to older data\n");
 	if (notices & DRBD_HS_NOT_REVERTING)
-		drbd_warn(res, "volume %d, peer %d: ignoring discard-my-data\n", volume, node);
+		drbd_warn(pd, "ignoring discard-my-data\n");
 	if (notices & DRBD_HS_SPLIT_BRAIN)
-		drbd_err(res, "volume %d, peer %d: split brain, not resolved: disconnecting\n",
-			 volume, node);
+		drbd_err(pd, "split brain, not resolved: disconnecting\n");
 	for (i = 0; i < ARRAY_SIZE(helpers); i++) {
 		if (notices & helpers[i].notice)
 			drbd_helper(res, pd->dev, pd->conn, helpers[i].name);
@@ -505,9 +501,9 @@ static void act_on(struct drbd_peer_device *pd, unsigned int notices)
 static void log_decision(struct drbd_peer_device *pd, const struct drbd_handshake *h,
 			 const struct drbd_decision *d)
 {
-	drbd_info(pd->dev->res, "volume %d, peer %d: %s by rule %s; self %016llX, peer %016llX\n",
-		  pd->dev->volume, pd->conn->node_id, drbd_strategy_name(d->strategy),
-		  drbd_rule_name(d->rule), h->c.self, pd->uuids.current_uuid);
+	drbd_info(pd, "%s by rule %s; self %016llX, peer %016llX\n",
+		  drbd_strategy_name(d->strategy), drbd_rule_name(d->rule), h->c.self,
+		  pd->uuids.current_uuid);
 }
 
 static void compare(struct drbd_peer_device *pd, bool attach, struct drbd_handshake_result *r)
@@ -645,7 +641,7 @@ static void try_out(struct drbd_connection *conn)
 	drbd_change_cancel(&chg);
 	if (rv >= DRBD_SS_SUCCESS)
 		return;
-	drbd_info(conn->res, "peer %d: cannot connect: %s %s\n", conn->node_id, drbd_rv_text(rv),
+	drbd_info(conn, "cannot connect: %s%s%s\n", drbd_rv_text(rv), chg.why.text[0] ? ": " : "",
 		  chg.why.text);
 	/* Other reasons pass, such as a resync with a third node. */
 	if ((rv == DRBD_SS_NO_UP_TO_DATE_DISK || rv == DRBD_SS_TWO_PRIMARIES) &&
@@ -682,8 +678,7 @@ static void first_state(struct drbd_peer_device *pd, const struct drbd_wire_stat
 	else if (drbd_diskless_compares(READ_ONCE(res->st.s.old.role), disk, state->disk))
 		relabel = compare_exposed(pd);
 	if (!arm_relabel(pd, relabel)) {
-		drbd_info(res, "volume %d, peer %d: needs another generation named; reconnecting\n",
-			  pd->dev->volume, conn->node_id);
+		drbd_info(pd, "needs another generation named; reconnecting\n");
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 		return;
 	}
@@ -791,8 +786,7 @@ static int later_state(struct drbd_peer_device *pd, const struct drbd_wire_state
 	pd->last_conn = state->conn;
 	spin_unlock_irq(&st->lock);
 	if (drbd_resync_crossed(before, state->conn)) {
-		drbd_warn(conn->res, "volume %d, peer %d: is a source, too; reconnecting\n",
-			  pd->dev->volume, conn->node_id);
+		drbd_warn(pd, "is a source, too; reconnecting\n");
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 		return 0;
 	}
@@ -807,6 +801,7 @@ static int later_state(struct drbd_peer_device *pd, const struct drbd_wire_state
 		repl = compare_again(pd, own, repl, state, &neg);
 
 	drbd_change_begin(&chg, st, flags);
+	chg.cause = "peer-state";
 	c = drbd_states_conn(st, conn->node_id);
 	d = drbd_states_dev(st, pd->dev->volume);
 	if (c < 0 || d < 0 || st->s.conn[c].old.cstate != DRBD_C_CONNECTED) {
@@ -837,8 +832,8 @@ static int later_state(struct drbd_peer_device *pd, const struct drbd_wire_state
 		chg.flags |= DRBD_CHG_HARD;
 	rv = drbd_change_end(&chg);
 	if (rv < DRBD_SS_SUCCESS) {
-		drbd_err(conn->res, "peer %d: its state is refused: %s %s\n", conn->node_id,
-			 drbd_rv_text(rv), chg.why.text);
+		drbd_err(pd, "its state is refused: %s%s%s\n", drbd_rv_text(rv),
+			 chg.why.text[0] ? ": " : "", chg.why.text);
 		return -ECONNREFUSED;
 	}
 	if (disk < DRBD_D_UP_TO_DATE)
@@ -912,8 +907,7 @@ int drbd_got_state(struct drbd_peer_device *pd, const struct drbd_wire_state *st
 	if (cstate != DRBD_C_CONNECTED)
 		return 0;
 	if (state->disk > DRBD_D_DISKLESS && !bitmap) {
-		drbd_err(conn->res, "peer %d: has a disk for volume %d, but is configured not to\n",
-			 conn->node_id, pd->dev->volume);
+		drbd_err(pd, "has a disk, but is configured not to\n");
 		return -ECONNREFUSED;
 	}
 	/* A peer can answer to the commit of an attach before that is applied here. */
@@ -985,6 +979,7 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	if (!r.take_disk)
 		drbd_volume_apply_handshake(pd, &todo);
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "compare-uuids";
 	d = drbd_states_dev(st, dev->volume);
 	sp = drbd_states_pd(st, pd->conn->node_id, dev->volume);
 	if (sp && r.take_disk)
@@ -1074,6 +1069,7 @@ void drbd_find_source(struct drbd_device *dev)
 		return;
 	if (strategy == DRBD_NO_SYNC && follow) {
 		drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+		chg.cause = "compare-uuids";
 		d = drbd_states_dev(st, dev->volume);
 		if (d >= 0)
 			st->s.dev[d].new.disk = DRBD_D_UP_TO_DATE;

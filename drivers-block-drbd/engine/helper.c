@@ -235,21 +235,23 @@ static struct environment *describe(struct drbd_resource *res, struct drbd_devic
 static int invoke(struct environment *env, struct drbd_resource *res, struct drbd_device *dev,
 		  struct drbd_connection *conn, const char *name)
 {
+	const struct drbd_log_object obj = { .res = res, .dev = dev, .conn = conn };
 	char *argv[4] = { env->program, (char *)name, env->resource };
 	int rv;
 
 	drbd_volumes_sync(res);
 	drbd_notify_helper(res, dev, conn, name, DRBD_EVENT_CALL, 0);
-	drbd_info(res, "helper command: %s %s\n", env->program, name);
+	drbd_log(KERN_INFO, obj, "helper command: %s %s\n", env->program, name);
 	rv = call_usermodehelper(env->program, argv, env->var, UMH_WAIT_PROC);
 	drbd_notify_helper(res, dev, conn, name, DRBD_EVENT_RESPONSE, rv);
 	if (rv < 0)
-		drbd_err(res, "helper command: %s %s cannot be run: %d\n", env->program, name, rv);
+		drbd_log(KERN_ERR, obj, "helper command: %s %s cannot be run: %d\n", env->program,
+			 name, rv);
 	else if (rv)
-		drbd_info(res, "helper command: %s %s exit code %d (0x%x)\n", env->program, name,
-			  rv >> 8 & 0xff, rv);
+		drbd_log(KERN_INFO, obj, "helper command: %s %s exit code %d (0x%x)\n",
+			 env->program, name, rv >> 8 & 0xff, rv);
 	else
-		drbd_info(res, "helper command: %s %s exit code 0\n", env->program, name);
+		drbd_log(KERN_INFO, obj, "helper command: %s %s exit code 0\n", env->program, name);
 	kvfree(env);
 	return rv < 0 ? 0 : rv >> 8 & 0xff;
 }

@@ -276,9 +276,8 @@ int drbd_in_sync_got(struct drbd_connection *conn, int volume,
 	if (!dev || !sp)
 		return 0;
 	if (drbd_in_sync_check(body->sector, body->size, get_capacity(dev->disk))) {
-		drbd_err(dev->res,
-			 "peer %d: P_PEERS_IN_SYNC: sector %llu, %u bytes: outside of volume %d\n",
-			 conn->node_id, body->sector, body->size, volume);
+		drbd_err(conn, "P_PEERS_IN_SYNC: sector %llu, %u bytes: outside of volume %d\n",
+			 body->sector, body->size, volume);
 		return -EPROTO;
 	}
 	drbd_bits_nodes(dev, slot_node);

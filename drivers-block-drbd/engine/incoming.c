@@ -74,8 +74,8 @@ int drbd_incoming_range(struct drbd_connection *conn, struct drbd_peer_device *p
 	    sector <= capacity &&
 	    sectors <= capacity - sector)
 		return 0;
-	drbd_err(conn->res, "peer %d: volume %d: %s: bad range %llu +%u, size is %llu\n",
-		 conn->node_id, pd->dev->volume, p->kind->name, sector, bytes, capacity);
+	drbd_err(pd, "%s: bad range %llu +%u, size is %llu\n", p->kind->name, sector, bytes,
+		 capacity);
 	return -EPROTO;
 }
 
@@ -226,9 +226,7 @@ int drbd_seq_wait(struct drbd_peer_device *pd, u32 seq)
 					 drbd_conn_cstate(conn) < DRBD_C_CONNECTING,
 					 msecs_to_jiffies(100 * READ_ONCE(conn->conf.ping_timeo)));
 	if (!due) {
-		drbd_err(conn->res,
-			 "peer %d: Timed out waiting for missing ack packets; disconnecting\n",
-			 conn->node_id);
+		drbd_err(conn, "Timed out waiting for missing ack packets; disconnecting\n");
 		return -EPROTO;
 	}
 	spin_lock_irq(&st->lock);

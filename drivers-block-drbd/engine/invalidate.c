@@ -65,6 +65,7 @@ static int begin_resync(struct drbd_cmd *cmd, struct drbd_peer_device *pd, bool 
 	struct begin begin = { .pd = pd };
 	struct drbd_own_change own = {
 		.modify = modify_repl, .arg = &begin, .flags = all ? 0 : DRBD_CHG_CLUSTER_WIDE,
+		.cause = target ? "invalidate" : "invalidate-remote",
 	};
 	unsigned int connects;
 	enum drbd_rv rv;
@@ -89,10 +90,10 @@ static int begin_resync(struct drbd_cmd *cmd, struct drbd_peer_device *pd, bool 
 	connects = READ_ONCE(pd->conn->connects);
 	rv = drbd_change_cluster(res, &own);
 	up(&res->change);
-	if (rv < DRBD_SS_SUCCESS && own.why.text[0])
-		drbd_cmd_text(cmd, "%s", own.why.text);
-	if (rv < DRBD_SS_SUCCESS)
+	if (rv < DRBD_SS_SUCCESS) {
+		drbd_change_refused(res, &own, rv, cmd);
 		return rv;
+	}
 	wait_event_interruptible(res->st.wait, !starting(pd));
 	/* A start that the loss of the peer interrupted is forgotten. */
 	if (repl_of(pd) < DRBD_R_ESTABLISHED || READ_ONCE(pd->conn->connects) != connects)
@@ -120,6 +121,8 @@ static int invalidate_alone(struct drbd_cmd *cmd, struct drbd_device *dev)
 	int d;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "invalidate";
+	chg.verbose = true;
 	d = drbd_states_dev(st, dev->volume);
 	if (d >= 0)
 		st->s.dev[d].new.disk = DRBD_D_INCONSISTENT;
@@ -209,6 +212,8 @@ static int invalidate_away(struct drbd_cmd *cmd, struct drbd_peer_device *pd)
 	enum drbd_rv rv;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "invalidate-remote";
+	chg.verbose = true;
 	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
 	if (!sp || st->s.old.role != DRBD_ROLE_PRIMARY) {
 		drbd_change_cancel(&chg);
@@ -264,6 +269,7 @@ int drbd_pause_sync(struct drbd_cmd *cmd, bool pause)
 	enum drbd_rv rv;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = pause ? "pause-sync" : "resume-sync";
 	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
 	if (!sp) {
 		drbd_change_cancel(&chg);

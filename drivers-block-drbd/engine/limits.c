@@ -111,8 +111,7 @@ int drbd_volume_check_limits(struct drbd_peer_device *pd, const struct drbd_wire
 
 	if (drbd_peer_limits_check(&peer) == DRBD_LIMITS_OK)
 		return 0;
-	drbd_err(pd->dev->res, "peer %d: volume %d: bad limits: blocks of %u/%u, bios of %u\n",
-		 pd->conn->node_id, pd->dev->volume, peer.logical_block_size,
+	drbd_err(pd, "bad limits: blocks of %u/%u, bios of %u\n", peer.logical_block_size,
 		 peer.physical_block_size, peer.max_bio_size);
 	return -EPROTO;
 }
@@ -154,8 +153,8 @@ void drbd_volume_limits(struct drbd_device *dev)
 	apply(&lim, &limits);
 	err = queue_limits_commit_update(dev->disk->queue, &lim);
 	if (err)
-		drbd_err(dev->res, "volume %d: the block layer refuses limits (%u/%u/%u): %d\n",
-			 dev->volume, limits.logical_block_size, limits.physical_block_size,
-			 limits.max_bio_size, err);
+		drbd_err(dev, "the block layer refuses limits (%u/%u/%u): %d\n",
+			 limits.logical_block_size, limits.physical_block_size, limits.max_bio_size,
+			 err);
 	kfree(peers);
 }

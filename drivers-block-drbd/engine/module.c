@@ -159,6 +159,7 @@ static int __init drbd_init(void)
 		goto nl_unregister;
 	pr_info("drbd: initialized. Version: " DRBD_VERSION " (api:2/proto:%u-%u)\n",
 		DRBD_PROTO_9_MIN, DRBD_PROTO_9_MAX);
+	pr_info("drbd: registered as block device major %d\n", DRBD_MAJOR);
 	return 0;
 
 nl_unregister:

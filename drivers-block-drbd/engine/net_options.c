@@ -155,6 +155,7 @@ static void take_effect(struct drbd_connection *conn)
 	struct drbd_change chg;
 
 	drbd_change_begin(&chg, &conn->res->st, DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC);
+	chg.cause = "net-options";
 	drbd_change_end(&chg);
 	drbd_for_each_peer_device(conn, pd)
 		drbd_volume_limits(pd->dev);
@@ -225,10 +226,9 @@ static int adopt(struct drbd_connection *conn, const struct drbd_wire_protocol *
 	conf->after_sb_2p = drbd_wire_after_sb_mirror(w->after_sb_2p);
 	conf->two_primaries = w->two_primaries;
 	if (!in_limits(conf, text, sizeof(text))) {
-		drbd_err(conn->res, "peer %d: changed %s\n", conn->node_id, text);
+		drbd_err(conn, "changed %s\n", text);
 	} else if (drbd_net_conf_check(conf, NULL, &link) != DRBD_NO_ERROR) {
-		drbd_err(conn->res, "peer %d: changed options, they do not go with those here\n",
-			 conn->node_id);
+		drbd_err(conn, "changed options, they do not go with those here\n");
 	} else {
 		spin_lock_irq(&conn->res->st.lock);
 		conn->conf = *conf;

@@ -23,6 +23,7 @@ static void disconnect(struct drbd_connection *conn)
 	int c;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	chg.cause = "netns-exit";
 	c = drbd_states_conn(st, conn->node_id);
 	if (c >= 0 && st->s.conn[c].old.cstate > DRBD_C_DISCONNECTING)
 		drbd_state_set_cstate(&st->s, c, DRBD_C_DISCONNECTING);

@@ -59,15 +59,13 @@ static int send_packet(struct drbd_connection *conn, u32 number, int volume,
 	if (READ_ONCE(conn->unregistered))
 		return -ENOTCONN;
 	if (drbd_wire_announce(&conn->link, packet, volume, tail_len, &head, &err)) {
-		drbd_err(conn->res, "peer %d: cannot send %s: %s 0x%llx\n", conn->node_id,
-			 err.packet, err.field, err.value);
+		drbd_err(conn, "cannot send %s: %s 0x%llx\n", err.packet, err.field, err.value);
 		return -EOPNOTSUPP;
 	}
 	len = drbd_wire_header_encode(&head, buf, sizeof(buf));
 	fixed = drbd_wire_encode(&conn->link, packet, body, buf + len, sizeof(buf) - len, &err);
 	if (len < 0 || fixed < 0) {
-		drbd_err(conn->res, "peer %d: cannot encode %s: %s 0x%llx\n", conn->node_id,
-			 err.packet, err.field, err.value);
+		drbd_err(conn, "cannot encode %s: %s 0x%llx\n", err.packet, err.field, err.value);
 		return -EINVAL;
 	}
 	len += fixed;

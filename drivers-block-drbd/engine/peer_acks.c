@@ -190,8 +190,7 @@ static void flush_disks(struct drbd_resource *res)
 			continue;
 		rv = drbd_data_flush(dev->backing);
 		if (rv)
-			drbd_err(res, "volume %d: local disk FLUSH FAILED with status %d\n",
-				 dev->volume, rv);
+			drbd_err(dev, "local disk FLUSH FAILED with status %d\n", rv);
 		err = err ?: rv;
 		drbd_volume_put_disk(dev);
 	}
@@ -568,9 +567,8 @@ int drbd_got_peer_ack(struct drbd_connection *conn, u64 dagtag, u64 nodes)
 	}
 	spin_unlock_irqrestore(&st->lock, irq);
 	if (rv)
-		drbd_err(conn->res,
-			 "peer %d: P_PEER_ACK for dagtag %llu, write with dagtag %llu is not done\n",
-			 conn->node_id, dagtag, bad);
+		drbd_err(conn, "P_PEER_ACK for dagtag %llu, write with dagtag %llu is not done\n",
+			 dagtag, bad);
 	return rv;
 }
 

@@ -256,9 +256,8 @@ static void write_done(struct bio *bio)
 
 	/* The peer is told by the state as well; before it hears that this write failed. */
 	if (status) {
-		pr_err_ratelimited("drbd %s: volume %d: write of peer %d failed: %llus +%u: %d\n",
-				   dev->res->name, dev->volume, req->pd->conn->node_id,
-				   req->sector, req->bytes, blk_status_to_errno(status));
+		drbd_err_ratelimited(req->pd, "write of the peer failed: %llus +%u: %d\n",
+				     req->sector, req->bytes, blk_status_to_errno(status));
 		drbd_volume_io_error(dev);
 	}
 	finish(req, status);
@@ -365,7 +364,7 @@ static int check_connected(struct drbd_connection *conn)
 
 	if (cstate != DRBD_C_CONNECTING)
 		return cstate == DRBD_C_CONNECTED ? 0 : -ECONNRESET;
-	drbd_err(conn->res, "peer %d: it writes before it is connected\n", conn->node_id);
+	drbd_err(conn, "it writes before it is connected\n");
 	return -EPROTO;
 }
 
@@ -392,10 +391,8 @@ static int examine(struct drbd_peer_device *pd, struct drbd_packet *p,
 	};
 	write->size = write->packet == DRBD_PEER_DATA ? drbd_integrity_bytes(conn, p) : w->size;
 	if (!drbd_peer_write_check(write, &fault)) {
-		drbd_err(conn->res,
-			 "peer %d: volume %d: %s: bad %s 0x%llx, limit 0x%llx (%llus +%u)\n",
-			 conn->node_id, dev->volume, p->kind->name, fault.field, fault.value,
-			 fault.limit, write->sector, write->size);
+		drbd_err(pd, "%s: bad %s 0x%llx, limit 0x%llx (%llus +%u)\n", p->kind->name,
+			 fault.field, fault.value, fault.limit, write->sector, write->size);
 		return -EPROTO;
 	}
 	write->has_disk = drbd_volume_get_disk(dev);
@@ -458,10 +455,9 @@ static bool collides(struct drbd_peer_req *req)
 	while ((iv = drbd_interval_next(dev, req->sector, req->bytes, iv))) {
 		if (!drbd_conflict_two_primaries(&iv->st))
 			continue;
-		drbd_err(conn->res,
-			 "volume %d: Concurrent writes detected: local=%llus +%llu, remote=%llus +%u\n",
-			 dev->volume, iv->first, (iv->last - iv->first + 1) << SECTOR_SHIFT,
-			 req->sector, req->bytes);
+		drbd_err(dev, "Concurrent writes detected: local=%llus +%llu, remote=%llus +%u\n",
+			 iv->first, (iv->last - iv->first + 1) << SECTOR_SHIFT, req->sector,
+			 req->bytes);
 		return true;
 	}
 	return false;

@@ -57,6 +57,7 @@ static enum drbd_rv set_cstate(struct drbd_connection *conn, enum drbd_cstate cs
 	int c;
 
 	drbd_change_begin(&chg, &conn->res->st, flags);
+	chg.cause = cstate == DRBD_C_CONNECTING ? "connecting" : "disconnected";
 	c = drbd_states_conn(&conn->res->st, conn->node_id);
 	if (c < 0) {
 		drbd_change_cancel(&chg);
@@ -81,6 +82,7 @@ void drbd_conn_lost(struct drbd_connection *conn, enum drbd_cstate why)
 	int c;
 
 	drbd_change_begin(&chg, &conn->res->st, DRBD_CHG_HARD);
+	chg.cause = why == DRBD_C_DISCONNECTING ? "connection-dropped" : "connection-lost";
 	c = drbd_states_conn(&conn->res->st, conn->node_id);
 	if (c < 0 || conn->res->st.s.conn[c].old.cstate < DRBD_C_CONNECTING) {
 		drbd_change_cancel(&chg);
@@ -104,8 +106,7 @@ static int receive(struct drbd_connection *conn, void *buf, size_t len)
 
 static int bad_packet(struct drbd_connection *conn, const struct drbd_wire_error *err)
 {
-	drbd_err(conn->res, "peer %d: %s: bad %s 0x%llx\n", conn->node_id, err->packet,
-		 err->field, err->value);
+	drbd_err(conn, "%s: bad %s 0x%llx\n", err->packet, err->field, err->value);
 	return -EPROTO;
 }
 
@@ -141,8 +142,7 @@ static int receive_header(struct drbd_connection *conn, struct drbd_wire_header 
 		return rv;
 	size = drbd_wire_header_size(buf);
 	if (size < 0) {
-		drbd_err(conn->res, "peer %d: wrong magic value 0x%08x\n", conn->node_id,
-			 get_unaligned_be32(buf));
+		drbd_err(conn, "wrong magic value 0x%08x\n", get_unaligned_be32(buf));
 		return -EPROTO;
 	}
 	rv = receive(conn, buf + DRBD_WIRE_MAGIC_SIZE, size - DRBD_WIRE_MAGIC_SIZE);
@@ -265,21 +265,20 @@ static int agree(struct drbd_connection *conn)
 	if (rv)
 		return rv;
 	if (p.kind->number != DRBD_P_CONNECTION_FEATURES) {
-		drbd_err(conn->res, "peer %d: expected P_CONNECTION_FEATURES, not %s\n",
-			 conn->node_id, p.kind->name);
+		drbd_err(conn, "expected P_CONNECTION_FEATURES, not %s\n", p.kind->name);
 		return -EPROTO;
 	}
 	verdict = drbd_wire_agree(&own, &p.body.offer, has_others(conn), &agreed);
 	if (verdict == DRBD_WIRE_AGREED) {
 		conn->link.version = agreed.version;
 		conn->link.features = agreed.features;
-		drbd_info(conn->res, "peer %d: agreed on protocol %u, features 0x%x\n",
-			  conn->node_id, agreed.version, agreed.features);
+		drbd_info(conn, "agreed on protocol %u, features 0x%x\n", agreed.version,
+			  agreed.features);
 		return 0;
 	}
-	drbd_err(conn->res, "peer %d: %s (protocol %u to %u, node ids %u and %u)\n", conn->node_id,
-		 verdict_text(verdict), p.body.offer.version_min, p.body.offer.version_max,
-		 p.body.offer.sender_node_id, p.body.offer.receiver_node_id);
+	drbd_err(conn, "%s (protocol %u to %u, node ids %u and %u)\n", verdict_text(verdict),
+		 p.body.offer.version_min, p.body.offer.version_max, p.body.offer.sender_node_id,
+		 p.body.offer.receiver_node_id);
 	return drbd_wire_retry(verdict) ? -EAGAIN : -ECONNREFUSED;
 }
 
@@ -300,8 +299,7 @@ static int authenticate(struct drbd_connection *conn)
 	if (rv)
 		goto out;
 	if (p.kind->number != DRBD_P_AUTH_CHALLENGE) {
-		drbd_err(conn->res, "peer %d: expected P_AUTH_CHALLENGE, not %s\n",
-			 conn->node_id, p.kind->name);
+		drbd_err(conn, "expected P_AUTH_CHALLENGE, not %s\n", p.kind->name);
 		rv = p.kind->number == DRBD_P_PROTOCOL ? -ECONNREFUSED : -EPROTO;
 		goto out;
 	}
@@ -315,7 +313,7 @@ static int authenticate(struct drbd_connection *conn)
 	if (p.kind->number == DRBD_P_AUTH_RESPONSE)
 		rv = drbd_auth_check(&auth, conn, p.tail, p.tail_len) ? 0 : -ECONNREFUSED;
 	if (rv == -ECONNREFUSED)
-		drbd_err(conn->res, "peer %d: authentication failed\n", conn->node_id);
+		drbd_err(conn, "authentication failed\n");
 out:
 	drbd_auth_end(&auth);
 	return rv;
@@ -382,7 +380,7 @@ static bool same_alg(struct drbd_connection *conn, const char *own, const char *
 {
 	if (!strcmp(own, theirs))
 		return true;
-	drbd_err(conn->res, "peer %d: incompatible %s settings\n", conn->node_id, what);
+	drbd_err(conn, "incompatible %s settings\n", what);
 	return false;
 }
 
@@ -390,7 +388,7 @@ static bool same(struct drbd_connection *conn, u32 own, u32 theirs, const char *
 {
 	if (own == theirs)
 		return true;
-	drbd_err(conn->res, "peer %d: incompatible %s settings\n", conn->node_id, what);
+	drbd_err(conn, "incompatible %s settings\n", what);
 	return false;
 }
 
@@ -412,8 +410,7 @@ static int got_protocol(struct drbd_connection *conn, const struct drbd_packet *
 	     same_alg(conn, conf->integrity_alg, (char *)p->tail, "data-integrity-alg");
 	mutex_unlock(&conn->res->conf);
 	if (ok && w->conn_flags & 1 && test_bit(DRBD_CONN_DISCARD, &conn->flags)) {
-		drbd_err(conn->res, "peer %d: incompatible discard-my-data settings\n",
-			 conn->node_id);
+		drbd_err(conn, "incompatible discard-my-data settings\n");
 		ok = false;
 	}
 	if (w->conn_flags & 2)
@@ -431,8 +428,8 @@ static int adopt_algs(struct drbd_connection *conn, const struct drbd_wire_sync_
 	strscpy(conn->conf.verify_alg, w->verify_alg);
 	strscpy(conn->conf.csums_alg, w->csums_alg);
 	spin_unlock_irq(&conn->res->st.lock);
-	drbd_info(conn->res, "peer %d: it uses verify-alg \"%s\" and csums-alg \"%s\" now\n",
-		  conn->node_id, w->verify_alg, w->csums_alg);
+	drbd_info(conn, "it uses verify-alg \"%s\" and csums-alg \"%s\" now\n", w->verify_alg,
+		  w->csums_alg);
 	return drbd_algs_set(conn) ? -ECONNREFUSED : 0;
 }
 
@@ -449,8 +446,9 @@ static int got_sync_param(struct drbd_peer_device *pd, const struct drbd_packet 
 	else if (!same_alg(conn, conn->conf.csums_alg, w->csums_alg, "csums-alg"))
 		rv = -ECONNREFUSED;
 	else if (strcmp(conn->conf.verify_alg, w->verify_alg))
-		drbd_warn(conn->res, "peer %d: verify-alg is \"%s\" here and \"%s\" there: online verify is not possible\n",
-			  conn->node_id, conn->conf.verify_alg, w->verify_alg);
+		drbd_warn(conn,
+			  "verify-alg is \"%s\" here and \"%s\" there: online verify is not possible\n",
+			  conn->conf.verify_alg, w->verify_alg);
 	mutex_unlock(&conn->res->conf);
 	return rv;
 }
@@ -500,6 +498,7 @@ static int got_state(struct drbd_connection *conn, struct drbd_peer_device *pd,
 	if (state.role != DRBD_ROLE_SECONDARY)
 		return 0;
 	drbd_change_begin(&chg, &conn->res->st, DRBD_CHG_HARD);
+	chg.cause = "peer-state";
 	c = drbd_states_conn(&conn->res->st, conn->node_id);
 	if (c >= 0 && conn->res->st.s.conn[c].old.cstate == DRBD_C_CONNECTED)
 		conn->res->st.s.conn[c].new.peer_role = DRBD_ROLE_SECONDARY;
@@ -541,7 +540,7 @@ static int data_packet(struct drbd_connection *conn, struct drbd_peer_device *pd
 	}
 	if (rv != -EOPNOTSUPP)
 		return rv;
-	drbd_err(conn->res, "peer %d: %s is not expected now\n", conn->node_id, p->kind->name);
+	drbd_err(conn, "%s is not expected now\n", p->kind->name);
 	return -EPROTO;
 }
 
@@ -595,8 +594,8 @@ static int take_packet(struct drbd_connection *conn)
 	if (p.kind->scope != DRBD_WIRE_CONNECTION && p.head.vnr != DRBD_NO_VOLUME) {
 		pd = drbd_peer_device_find(conn, p.head.vnr);
 		if (!pd)
-			drbd_info(conn->res, "peer %d: %s for volume %d, which is not here\n",
-				  conn->node_id, p.kind->name, p.head.vnr);
+			drbd_info(conn, "%s for volume %d, which is not here\n", p.kind->name,
+				  p.head.vnr);
 	}
 	drbd_cluster_wait_connected(conn);
 	rv = dispatch(conn, pd, &p);
@@ -707,6 +706,8 @@ static bool conclude(struct drbd_connection *conn, bool met)
 {
 	bool again = cstate_of(conn) != DRBD_C_DISCONNECTING;
 
+	if (met)
+		drbd_info(conn, "Connection closed\n");
 	drbd_fence_lost(conn);
 	if (met)
 		drbd_helper(conn->res, NULL, conn, "disconnected");
@@ -731,18 +732,18 @@ static bool connect_transport(struct drbd_connection *conn)
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 		return false;
 	case -EADDRNOTAVAIL:
-		drbd_warn(conn->res, "peer %d: own address not found, retrying every %u s\n",
-			  conn->node_id, READ_ONCE(conn->conf.connect_int));
+		drbd_warn(conn, "own address not found, retrying every %u s\n",
+			  READ_ONCE(conn->conf.connect_int));
 		/* Nobody tells when an address appears. */
 		schedule_timeout_interruptible(READ_ONCE(conn->conf.connect_int) * HZ);
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 		return false;
 	case -EDESTADDRREQ:
-		drbd_err(conn->res, "peer %d: no path\n", conn->node_id);
+		drbd_err(conn, "no path\n");
 		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 		return false;
 	default:
-		drbd_err(conn->res, "peer %d: failed to connect: %d\n", conn->node_id, rv);
+		drbd_err(conn, "failed to connect: %d\n", rv);
 		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 		return false;
 	}
@@ -853,7 +854,7 @@ static int data_control(struct drbd_connection *conn, const struct drbd_wire_pac
 	}
 	if (rv != -EOPNOTSUPP)
 		return rv;
-	drbd_err(conn->res, "peer %d: %s is not expected now\n", conn->node_id, kind->name);
+	drbd_err(conn, "%s is not expected now\n", kind->name);
 	return -EPROTO;
 }
 
@@ -972,7 +973,7 @@ static void control_event(struct drbd_transport *transport, enum drbd_control_ev
 		drbd_transport_timer_rearm(transport);
 		break;
 	case DRBD_SILENCE_LOST:
-		drbd_err(conn->res, "peer %d: PingAck did not arrive in time.\n", conn->node_id);
+		drbd_err(conn, "PingAck did not arrive in time.\n");
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 	}
 }
@@ -991,8 +992,8 @@ static bool send_timed_out(struct drbd_transport *transport, enum drbd_stream st
 	    drbd_peer_takes_nothing(stream == DRBD_CONTROL_STREAM, times,
 				    ko_count) == DRBD_SILENCE_LOST)
 		return true;
-	drbd_info(conn->res, "peer %d: takes no data for %u times %u.%u s\n", conn->node_id,
-		  times, conn->conf.timeout / 10, conn->conf.timeout % 10);
+	drbd_info(conn, "takes no data for %u times %u.%u s\n", times, conn->conf.timeout / 10,
+		  conn->conf.timeout % 10);
 	queue_work(drbd_ping_wq, &conn->ping_work);
 	return false;
 }

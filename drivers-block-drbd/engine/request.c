@@ -395,13 +395,12 @@ static void note(struct drbd_req *req, u32 fx, int node)
 	struct drbd_device *dev = req->dev;
 
 	if (WARN_ON_ONCE(fx & DRBD_REQ_FX_MISUSE))
-		drbd_err(dev->res, "volume %d: request in state 0x%x\n", dev->volume,
-			 req->r.state);
+		drbd_err(dev, "request in state 0x%x\n", req->r.state);
 	if (fx & DRBD_REQ_FX_LOCAL_COUNT)
 		dev->sectors[op_is_write(req->op)] += req->r.size >> SECTOR_SHIFT;
 	if (fx & DRBD_REQ_FX_LOCAL_LOG)
-		drbd_err(dev->res, "volume %d: %s error of the disk at sector %llu+%u: %d\n",
-			 dev->volume, str_write_read(op_is_write(req->op)), req->sector,
+		drbd_err(dev, "%s error of the disk at sector %llu+%u: %d\n",
+			 str_write_read(op_is_write(req->op)), req->sector,
 			 req->r.size >> SECTOR_SHIFT, req->r.error);
 	if (fx & DRBD_REQ_FX_LOCAL_ADD) {
 		req->at_disk = get_jiffies_64();
@@ -409,16 +408,15 @@ static void note(struct drbd_req *req, u32 fx, int node)
 			queue_delayed_work(drbd_wq, &dev->res->timeout_work, HZ);
 	}
 	if (fx & (DRBD_REQ_FX_LOCAL_LATE | DRBD_REQ_FX_PANIC))
-		drbd_warn(dev->res, "volume %d: delayed completion of aborted local request\n",
-			  dev->volume);
+		drbd_warn(dev, "delayed completion of aborted local request\n");
 	/* What was written is on a disk that was given up. What was read is in memory that
 	 * the application may have used for something else since.
 	 */
 	if (fx & DRBD_REQ_FX_PANIC && !(req->r.state & DRBD_REQ_WRITE))
-		panic("drbd %s: volume %d: possible random memory corruption caused by delayed completion of aborted local request\n",
-		      dev->res->name, dev->volume);
+		panic("drbd %s/%d drbd%u: possible random memory corruption caused by delayed completion of aborted local request\n",
+		      dev->res->name, dev->volume, dev->minor);
 	if (fx & DRBD_REQ_FX_BARRIER_EARLY)
-		drbd_warn(dev->res, "peer %d: barrier ack before the ack of a write\n", node);
+		drbd_warn(dev, "barrier ack of node %d before its ack of a write\n", node);
 }
 
 static void carry_out(struct drbd_req *req, u32 fx, int node, struct req_steps *steps)
@@ -690,7 +688,7 @@ void drbd_req_finish(struct drbd_resource *res)
 		rcu_read_lock();
 		conn = xa_load(&res->connections, node);
 		if (conn) {
-			drbd_err(res, "peer %d: unexpected answer to a request\n", node);
+			drbd_err(conn, "unexpected answer to a request\n");
 			drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
 		}
 		rcu_read_unlock();

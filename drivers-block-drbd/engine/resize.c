@@ -115,8 +115,7 @@ static void take_size(struct drbd_peer_device *pd, const struct drbd_size_receiv
 	bool grows = r->size > here->current_size;
 
 	if (drbd_volume_resize(dev, &to)) {
-		drbd_err(dev->res, "volume %d: cannot follow peer %d to a size of %llu KiB\n",
-			 dev->volume, pd->conn->node_id, r->size / 2);
+		drbd_err(pd, "cannot follow the peer to a size of %llu KiB\n", r->size / 2);
 		drbd_volume_disk_error(dev);
 		return;
 	}
@@ -311,9 +310,8 @@ enum drbd_rv drbd_resize_decide(struct drbd_resize_request *r,
 	kfree(peers);
 	r->possible = answer.size;
 	if (answer.assumed)
-		drbd_warn(dev->res,
-			  "volume %d: peers that are away are assumed to have space for %llu KiB\n",
-			  dev->volume, answer.size / 2);
+		drbd_warn(dev, "peers that are away are assumed to have space for %llu KiB\n",
+			  answer.size / 2);
 	apply.size = answer.size;
 	*size = answer.size;
 	if (answer.user_too_big) {
@@ -398,8 +396,8 @@ enum drbd_rv drbd_resize_apply(struct drbd_resource *res, const struct drbd_twop
 	grows = apply->size > get_capacity(dev->disk);
 	err = drbd_volume_resize(dev, &to);
 	if (err) {
-		drbd_err(res, "volume %d: cannot follow the cluster to a size of %llu KiB: %d\n",
-			 dev->volume, apply->size / 2, err);
+		drbd_err(dev, "cannot follow the cluster to a size of %llu KiB: %d\n",
+			 apply->size / 2, err);
 		drbd_volume_disk_error(dev);
 		set_capacity_and_notify(dev->disk, apply->size);
 	}
@@ -523,7 +521,7 @@ static int result(struct drbd_cmd *cmd, int err)
 
 static int put_to_cluster(struct drbd_cmd *cmd, struct drbd_resize_request *r)
 {
-	struct drbd_own_change own = { .resize = r };
+	struct drbd_own_change own = { .resize = r, .cause = "resize" };
 	struct drbd_resource *res = r->dev->res;
 	enum drbd_rv rv;
 
@@ -531,6 +529,8 @@ static int put_to_cluster(struct drbd_cmd *cmd, struct drbd_resize_request *r)
 		return DRBD_ERR_INTR;
 	rv = drbd_change_cluster(res, &own);
 	up(&res->change);
+	if (rv < DRBD_SS_SUCCESS && !r->err)
+		drbd_change_refused(res, &own, rv, cmd);
 	if (!r->err)
 		return rv;
 	if (r->err == DRBD_ERR_DISK_TOO_SMALL)

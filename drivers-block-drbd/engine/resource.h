@@ -38,6 +38,7 @@
 #include "../core/resync_finish.h"
 #include "../report/debugfs.h"
 #include "cluster.h"
+#include "log.h"
 #include "states.h"
 
 struct drbd_req;
@@ -161,9 +162,5 @@ static inline struct drbd_resource *drbd_states_resource(struct drbd_states *st)
 {
 	return container_of(st, struct drbd_resource, st);
 }
-
-#define drbd_info(res, fmt, ...)  pr_info("drbd %s: " fmt, (res)->name, ##__VA_ARGS__)
-#define drbd_warn(res, fmt, ...)  pr_warn("drbd %s: " fmt, (res)->name, ##__VA_ARGS__)
-#define drbd_err(res, fmt, ...)   pr_err("drbd %s: " fmt, (res)->name, ##__VA_ARGS__)
 
 #endif

@@ -311,6 +311,7 @@ static void clear_susp_uuid(struct drbd_states *st)
 	unsigned int d;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "new-uuid";
 	for (d = 0; d < st->s.ndev; d++) {
 		if (st->s.dev[d].old.want_new_uuid && drbd_state_data_access(&st->s, d, DRBD_OLD)) {
 			drbd_change_cancel(&chg);
@@ -525,11 +526,11 @@ static void do_later(struct drbd_states *st, const struct drbd_state *snap,
 }
 
 static void begin_later(struct drbd_states *st, const struct drbd_state *snap,
-			unsigned int flags)
+			unsigned int flags, const char *cause)
 {
 	struct drbd_resource *res = drbd_states_resource(st);
 
-	drbd_log_change(res, snap);
+	drbd_log_change(res, snap, cause);
 	drbd_notify_change(res, snap);
 	/* Peers must not see what follows from a commit before they see the commit. */
 	if (flags & DRBD_CHG_OWN_TWOPC) {

@@ -143,6 +143,7 @@ static void drained(struct drbd_peer_device *pd)
 	struct drbd_change chg;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "resync-inactive";
 	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
 	if (sp && sp->old.resync_active && sp->old.repl != DRBD_R_SYNC_TARGET &&
 	    !pd->resync.outstanding)
@@ -601,6 +602,7 @@ static void replicates(struct drbd_peer_device *pd, bool enable)
 	struct drbd_change chg;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "enable-replication";
 	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
 	if (sp)
 		drbd_state_want_replication(sp, enable);

@@ -114,6 +114,7 @@ static void set_flags(const struct table *t, u32 i)
 	u32 p;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	chg.cause = "resync-after";
 	for (p = 0; p < order->nr_peers; p++) {
 		sp = drbd_states_pd(st, t->nodes[i * DRBD_NODES + p], dev->volume);
 		if (!sp)

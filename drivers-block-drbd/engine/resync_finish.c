@@ -11,6 +11,7 @@
 
 #include <linux/blkdev.h>
 
+#include "../core/names.h"
 #include "../core/state_predicates.h"
 #include "../core/resync_start.h"
 #include "../core/uuid_finish.h"
@@ -143,14 +144,12 @@ static void log_end(struct drbd_peer_device *pd, const struct drbd_resync_over *
 	u64 now = drbd_resync_now_ms();
 	unsigned int shift = pd->dev->bm.layout.shift ?: DRBD_BM_SHIFT_MIN;
 
-	drbd_info(pd->dev->res,
-		  "volume %d, peer %d: resync done as %s%s (total %llu ms; paused %llu ms; %llu KB)\n",
-		  pd->dev->volume, pd->conn->node_id, over->target ? "target" : "source",
+	drbd_info(pd, "resync done as %s%s (total %llu ms; paused %llu ms; %llu KB)\n",
+		  over->target ? "target" : "source",
 		  over->target && !over->stable ? ", unstable" : "", now - r->progress.start,
 		  r->progress.paused, r->progress.total << (shift - 10));
 	if (over->failed)
-		drbd_err(pd->dev->res, "volume %d, peer %d: %llu blocks failed\n",
-			 pd->dev->volume, pd->conn->node_id, over->failed);
+		drbd_err(pd, "%llu blocks failed\n", over->failed);
 }
 
 /* Makes one change of it, in which nothing else can come in between. */
@@ -165,6 +164,7 @@ static bool change(struct drbd_peer_device *pd, u64 outdated, struct drbd_resync
 	int d;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "resync-finished";
 	if (!outcome(pd, false, over, &result)) {
 		drbd_change_cancel(&chg);
 		return false;
@@ -202,8 +202,7 @@ static bool change(struct drbd_peer_device *pd, u64 outdated, struct drbd_resync
 		chg.flags |= DRBD_CHG_HARD;
 	rv = drbd_change_end(&chg);
 	if (rv < DRBD_SS_SUCCESS)
-		drbd_err(dev->res, "volume %d, peer %d: the end of a resync is refused: %d %s\n",
-			 dev->volume, pd->conn->node_id, rv, chg.why.text);
+		drbd_err(pd, "the end of a resync is refused: %s (%d)\n", drbd_rv_text(rv), rv);
 	return rv >= DRBD_SS_SUCCESS;
 }
 

@@ -338,8 +338,8 @@ static void read_done(struct bio *bio)
 	bool failed = bio->bi_status;
 
 	if (failed) {
-		drbd_err(dev->res, "volume %d: cannot read a block to compare at sector %llu: %d\n",
-			 dev->volume, rs->iv.first, blk_status_to_errno(bio->bi_status));
+		drbd_err(dev, "cannot read a block to compare at sector %llu: %d\n", rs->iv.first,
+			 blk_status_to_errno(bio->bi_status));
 		drbd_rs_disk_error(dev);
 	}
 	drbd_rs_io_done(rs);

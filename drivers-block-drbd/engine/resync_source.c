@@ -87,8 +87,8 @@ static void read_done(struct bio *bio)
 	bool ok = !bio->bi_status;
 
 	if (!ok)
-		drbd_err(dev->res, "volume %d: cannot read for a resync at sector %llu: %d\n",
-			 dev->volume, rs->iv.first, blk_status_to_errno(bio->bi_status));
+		drbd_err(dev, "cannot read for a resync at sector %llu: %d\n", rs->iv.first,
+			 blk_status_to_errno(bio->bi_status));
 	drbd_rs_io_done(rs);
 	has_read(rs, ok);
 	if (!ok)
@@ -336,9 +336,8 @@ static bool primary(struct drbd_connection *conn)
 
 static int bad_request(struct drbd_peer_device *pd, struct drbd_packet *p)
 {
-	drbd_err(pd->dev->res, "peer %d: %s: sector %llu, %u bytes: outside of volume %d\n",
-		 pd->conn->node_id, p->kind->name, p->body.block.sector, p->body.block.blksize,
-		 pd->dev->volume);
+	drbd_err(pd, "%s: sector %llu, %u bytes: outside of the volume\n", p->kind->name,
+		 p->body.block.sector, p->body.block.blksize);
 	return -EPROTO;
 }
 
@@ -402,8 +401,7 @@ int drbd_rs_got_ack(struct drbd_peer_device *pd, enum drbd_rs_event event,
 
 	if (rs && source_event(rs, event) >= 0)
 		return 0;
-	drbd_err(pd->dev->res, "peer %d: ack for sector %llu, which was not sent\n",
-		 pd->conn->node_id, b->sector);
+	drbd_err(pd, "ack for sector %llu, which was not sent\n", b->sector);
 	return -EPROTO;
 }
 

@@ -10,6 +10,7 @@
 #include <linux/random.h>
 
 #include "../core/ahead.h"
+#include "../core/names.h"
 #include "../core/resync_flow.h"
 #include "../core/resync_order.h"
 #include "../core/resync_start.h"
@@ -186,10 +187,8 @@ static void log_start(struct drbd_peer_device *pd, bool target)
 {
 	u64 bits = drbd_volume_out_of_sync(pd->dev, pd->conn->node_id);
 
-	drbd_info(pd->dev->res,
-		  "volume %d, peer %d: began resync as %s (will sync %llu KB [%llu bits set])\n",
-		  pd->dev->volume, pd->conn->node_id, target ? "target" : "source",
-		  bits << (pd->dev->bm.layout.shift - 10), bits);
+	drbd_info(pd, "began resync as %s (will sync %llu KB [%llu bits set])\n",
+		  target ? "target" : "source", bits << (pd->dev->bm.layout.shift - 10), bits);
 }
 
 /* Locked. */
@@ -225,6 +224,7 @@ static void begin(struct drbd_peer_device *pd, bool target)
 	bool admitted = drbd_resync_admitted(dev);
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "start-resync";
 	/* As a source it may have served the whole resync since it was asked. */
 	if (next_step(pd) == DRBD_START_IGNORE) {
 		drbd_change_cancel(&chg);
@@ -239,8 +239,7 @@ static void begin(struct drbd_peer_device *pd, bool target)
 		sp->new.resync_susp_max_parallel = true;
 	rv = drbd_change_end(&chg);
 	if (rv < DRBD_SS_SUCCESS) {
-		drbd_warn(dev->res, "volume %d, peer %d: resync cannot start: %d %s\n",
-			  dev->volume, pd->conn->node_id, rv, chg.why.text);
+		drbd_warn(pd, "resync cannot start: %s (%d)\n", drbd_rv_text(rv), rv);
 		return;
 	}
 	spin_lock_irq(&st->lock);
@@ -273,8 +272,8 @@ static bool call_helper(struct drbd_peer_device *pd, bool target)
 
 	if (drbd_resync_helper_agrees(target, code))
 		return true;
-	drbd_err(pd->dev->res, "peer %d: before-resync-%s handler returned %d, dropping connection\n",
-		 pd->conn->node_id, target ? "target" : "source", code);
+	drbd_err(pd, "before-resync-%s handler returned %d, dropping connection\n",
+		 target ? "target" : "source", code);
 	drbd_conn_lost(pd->conn, DRBD_C_DISCONNECTING);
 	return false;
 }

@@ -79,7 +79,7 @@ static int send_request(struct drbd_connection *conn, struct drbd_job *job, bool
 	drbd_rs_put(rs);
 	spin_unlock_irq(&res->st.lock);
 	if (!known) {
-		drbd_err(res, "peer %d: two Primaries write during a resync\n", conn->node_id);
+		drbd_err(conn, "two Primaries write during a resync\n");
 		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 	} else if (go) {
 		rv = drbd_send_packet(conn, drbd_wire_number_for(&conn->link, number), volume,
@@ -197,8 +197,8 @@ static void write_done(struct bio *bio)
 	bool ok = !bio->bi_status;
 
 	if (!ok)
-		drbd_err(dev->res, "volume %d: cannot write resync data at sector %llu: %d\n",
-			 dev->volume, rs->iv.first, blk_status_to_errno(bio->bi_status));
+		drbd_err(dev, "cannot write resync data at sector %llu: %d\n", rs->iv.first,
+			 blk_status_to_errno(bio->bi_status));
 	drbd_rs_io_done(rs);
 	written(rs, ok);
 	if (!ok)
@@ -458,8 +458,7 @@ void drbd_rs_overwritten(struct drbd_peer_device *pd, u64 sector, u32 bytes)
 
 static int unexpected(struct drbd_peer_device *pd, const char *packet, u64 sector)
 {
-	drbd_err(pd->dev->res, "peer %d: %s for sector %llu, which was not requested\n",
-		 pd->conn->node_id, packet, sector);
+	drbd_err(pd, "%s for sector %llu, which was not requested\n", packet, sector);
 	return -EPROTO;
 }
 
@@ -612,6 +611,7 @@ static void mirror_all(struct drbd_device *dev)
 	int d;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "enable-replication";
 	d = drbd_states_dev(st, dev->volume);
 	for (c = 0; d >= 0 && c < st->s.nconn; c++)
 		drbd_state_pd(&st->s, d, c)->new.peer_replication = true;

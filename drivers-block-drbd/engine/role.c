@@ -11,6 +11,7 @@
 #include <linux/random.h>
 
 #include "../core/promote.h"
+#include "../report/statelog.h"
 #include "commands.h"
 #include "fence.h"
 #include "handshake.h"
@@ -175,6 +176,7 @@ enum drbd_rv drbd_demote_here(struct drbd_resource *res)
 	enum drbd_rv rv;
 
 	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "handshake";
 	res->st.s.new.role = DRBD_ROLE_SECONDARY;
 	rv = drbd_change_end(&chg);
 	if (rv >= DRBD_SS_SUCCESS) {
@@ -214,7 +216,7 @@ static enum drbd_rv try_role(struct drbd_resource *res, struct drbd_role_change 
 
 	*own = (struct drbd_own_change) {
 		.modify = modify_role, .arg = role, .flags = change_flags(role),
-		.no_retry = role->primary,
+		.no_retry = role->primary, .cause = own->cause, .refused_by = DRBD_NO_NODE,
 	};
 	if (down_interruptible(&res->change))
 		return DRBD_SS_INTERRUPTED;
@@ -289,7 +291,8 @@ static enum drbd_role_step fence_peers(struct drbd_resource *res, struct drbd_ro
 			continue;
 		failed++;
 		if (cmd)
-			drbd_cmd_text(cmd, "peer %d could not be fenced", conn->node_id);
+			drbd_cmd_text(cmd, "peer %s (id: %d) could not be fenced", conn->conf.name,
+				      conn->node_id);
 	}
 	step = drbd_role_fenced(role, tried, failed);
 	if (role->split_brain)
@@ -297,11 +300,11 @@ static enum drbd_role_step fence_peers(struct drbd_resource *res, struct drbd_ro
 	return step;
 }
 
+/* @own brings the cause, and returns the details of a refusal. */
 static enum drbd_rv set_role(struct drbd_resource *res, struct drbd_role_change *role,
-			     struct drbd_cmd *cmd)
+			     struct drbd_own_change *own, struct drbd_cmd *cmd)
 {
 	enum drbd_role_step step = DRBD_ROLE_BACK_OFF;
-	struct drbd_own_change own;
 	enum drbd_rv rv = DRBD_SS_INTERRUPTED;
 	unsigned long changes;
 	unsigned int before;
@@ -313,7 +316,7 @@ static enum drbd_rv set_role(struct drbd_resource *res, struct drbd_role_change 
 	for (;;) {
 		before = up_to_date_disks(res);
 		changes = READ_ONCE(res->st.changes);
-		rv = try_role(res, role, &own);
+		rv = try_role(res, role, own);
 		step = drbd_role_next(role, rv);
 		if (step == DRBD_ROLE_WAIT_DISK) {
 			drbd_states_flush(&res->st);
@@ -325,16 +328,12 @@ static enum drbd_rv set_role(struct drbd_resource *res, struct drbd_role_change 
 		switch (step) {
 		case DRBD_ROLE_DONE:
 		case DRBD_ROLE_FAIL:
-			if (rv < DRBD_SS_SUCCESS && cmd && own.why.text[0])
-				drbd_cmd_text(cmd, "%s", own.why.text);
-			if (rv == DRBD_SS_CW_FAILED_BY_PEER && cmd)
-				drbd_cmd_text(cmd,
-					      "Declined by peer (id: %d), see the kernel log there",
-					      own.refused_by);
+			if (rv < DRBD_SS_SUCCESS && cmd)
+				drbd_change_refused(res, own, rv, cmd);
 			return rv;
 		case DRBD_ROLE_BACK_OFF:
 			/* So that those who got in each other's way do not again. */
-			fsleep(1000UL * get_random_u32_below(own.ms + 1));
+			fsleep(1000UL * get_random_u32_below(own->ms + 1));
 			if (!prepare(res, role->primary))
 				return DRBD_SS_INTERRUPTED;
 			break;
@@ -362,7 +361,7 @@ static enum drbd_rv set_role(struct drbd_resource *res, struct drbd_role_change 
  * @res: the resource
  * @primary: become Primary, or else Secondary
  * @force: by force
- * @cmd: for texts about what went wrong, or NULL
+ * @cmd: the command, for texts about what went wrong
  *
  * Source: spec/state.md 5.1, 5.2.
  *
@@ -374,8 +373,41 @@ enum drbd_rv drbd_set_role(struct drbd_resource *res, bool primary, bool force,
 			   struct drbd_cmd *cmd)
 {
 	struct drbd_role_change role = { .primary = primary, .force = force };
+	struct drbd_own_change own = {
+		.cause = drbd_cmd_cause(res, primary ? "primary" : "secondary"),
+	};
 
-	return set_role(res, &role, cmd);
+	return set_role(res, &role, &own, cmd);
+}
+
+static enum drbd_rv set_role_auto(struct drbd_resource *res, struct drbd_role_change *role,
+				  int *refused_by)
+{
+	char cause[DRBD_CAUSE_SIZE];
+	struct drbd_own_change own = { .cause = cause, .refused_by = DRBD_NO_NODE };
+	enum drbd_rv rv;
+
+	snprintf(cause, sizeof(cause), "%s:%d auto-%s", current->comm, task_pid_nr(current),
+		 role->primary ? "promote" : "demote");
+	rv = set_role(res, role, &own, NULL);
+	*refused_by = own.refused_by;
+	return rv;
+}
+
+/**
+ * drbd_promote_for_open() - become Primary because the current task opens a device
+ * @res: the resource, with @open held
+ * @refused_by: set to the node id of the peer that declined, or DRBD_NO_NODE
+ *
+ * Context: may sleep, for long.
+ *
+ * Return: DRBD_SS_SUCCESS, or another &enum drbd_rv.
+ */
+enum drbd_rv drbd_promote_for_open(struct drbd_resource *res, int *refused_by)
+{
+	struct drbd_role_change role = { .primary = true };
+
+	return set_role_auto(res, &role, refused_by);
 }
 
 /**
@@ -391,9 +423,13 @@ void drbd_demote_unused(struct drbd_resource *res)
 {
 	struct drbd_role_change role = { .unused = true };
 	sigset_t all, old;
+	enum drbd_rv rv;
+	int refused_by;
 
 	sigfillset(&all);
 	sigprocmask(SIG_SETMASK, &all, &old);
-	set_role(res, &role, NULL);
+	rv = set_role_auto(res, &role, &refused_by);
 	sigprocmask(SIG_SETMASK, &old, NULL);
+	if (rv < DRBD_SS_SUCCESS)
+		drbd_log_auto_failed(res, "demote", rv, refused_by);
 }

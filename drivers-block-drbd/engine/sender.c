@@ -72,8 +72,7 @@ int drbd_send_block(struct drbd_connection *conn, u32 number, int volume,
 		drbd_conn_lost(conn, rv == -EAGAIN ? DRBD_C_TIMEOUT : DRBD_C_NETWORK_FAILURE);
 	return rv;
 bad:
-	drbd_err(conn->res, "peer %d: cannot send %s: %s 0x%llx\n", conn->node_id, err.packet,
-		 err.field, err.value);
+	drbd_err(conn, "cannot send %s: %s 0x%llx\n", err.packet, err.field, err.value);
 	drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
 	return -EPROTO;
 }

@@ -128,9 +128,8 @@ static void read_done(struct bio *bio)
 	trace_drbd_peer_request_complete(pd, s->id, s->sector, s->bytes,
 					 blk_status_to_errno(bio->bi_status));
 	if (s->failed) {
-		pr_err_ratelimited("drbd %s: volume %d: read of peer %d failed: %llus +%u: %d\n",
-				   dev->res->name, dev->volume, conn->node_id, s->sector,
-				   s->bytes, blk_status_to_errno(bio->bi_status));
+		drbd_err_ratelimited(s->pd, "read for the peer failed: %llus +%u: %d\n",
+				     s->sector, s->bytes, blk_status_to_errno(bio->bi_status));
 		/* Where the disk stays, nobody else knows what is missing on it. */
 		drbd_bits_change(dev, U32_MAX, 0, s->sector, s->bytes);
 		drbd_volume_io_error(dev);
@@ -224,8 +223,7 @@ int drbd_got_data_request(struct drbd_connection *conn, struct drbd_peer_device 
 	if (disk && (!usable || repl == DRBD_R_AHEAD))
 		drbd_volume_put_disk(dev);
 	if (repl == DRBD_R_AHEAD) {
-		drbd_err(conn->res, "peer %d: volume %d: %s while this node is Ahead\n",
-			 conn->node_id, dev->volume, p->kind->name);
+		drbd_err(pd, "%s while this node is Ahead\n", p->kind->name);
 		return -EPROTO;
 	}
 	if (usable)

@@ -20,6 +20,7 @@
 
 #include "../core/state.h"
 #include "../core/state_sanitize.h"
+#include "../report/statelog.h"
 #include "../report/trace.h"
 #include "states.h"
 
@@ -30,6 +31,7 @@
  * @nconn: connections that @arrays has room for
  * @ndev: devices that @arrays has room for
  * @flags: DRBD_CHG_* of the change
+ * @cause: copy of &drbd_change.cause
  * @done: completed in the end, or NULL
  * @snap: copy of old and new
  * @arrays: those of @snap
@@ -40,6 +42,7 @@ struct drbd_states_after {
 	unsigned int nconn;
 	unsigned int ndev;
 	unsigned int flags;
+	char cause[DRBD_CAUSE_SIZE];
 	struct completion *done;
 	struct drbd_state snap;
 	u8 arrays[] __aligned(8);
@@ -388,7 +391,7 @@ static void run_after(struct work_struct *work)
 	}
 	drbd_state_after(snap, after->flags, &list);
 	if (st->ops->begin_later)
-		st->ops->begin_later(st, snap, after->flags);
+		st->ops->begin_later(st, snap, after->flags, after->cause);
 	for (i = 0; i < list.n; i++)
 		st->ops->later(st, snap, &list.e[i]);
 	kvfree(list.e);
@@ -419,6 +422,8 @@ void drbd_change_begin(struct drbd_change *chg, struct drbd_states *st, unsigned
 {
 	chg->st = st;
 	chg->flags = flags;
+	chg->cause = NULL;
+	chg->verbose = false;
 	chg->done = NULL;
 	chg->why = (struct drbd_state_reason) {
 		.volume = DRBD_NO_VOLUME, .node_id = DRBD_NO_NODE,
@@ -499,6 +504,7 @@ static void queue_after(struct drbd_change *chg)
 		return;
 	}
 	after->flags = chg->flags;
+	strscpy(after->cause, chg->cause ?: "");
 	after->done = chg->done;
 	place_arrays(&after->snap, after->arrays, st->s.nconn, st->s.ndev);
 	drbd_state_snapshot(&after->snap, &st->s);
@@ -520,6 +526,8 @@ enum drbd_rv drbd_change_end(struct drbd_change *chg)
 	unsigned int i;
 
 	rv = judge(chg);
+	if (rv < DRBD_SS_SUCCESS && chg->verbose)
+		drbd_log_refusal(chg, rv, DRBD_NO_NODE);
 	if (rv != DRBD_SS_SUCCESS) {
 		drbd_change_cancel(chg);
 		return rv;

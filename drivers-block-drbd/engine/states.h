@@ -22,6 +22,9 @@
 #include "../core/state_effects.h"
 #include "../core/state_validate.h"
 
+/* Room for the longest cause of a change, "COMM:PID auto-promote" */
+#define DRBD_CAUSE_SIZE	40
+
 struct drbd_states;
 struct drbd_states_after;
 
@@ -35,7 +38,7 @@ struct drbd_states_after;
  * @later: from the worker, may sleep; @snap is what the state was before (old) and
  *	after (new) the change
  * @begin_later: from the worker, before the first @later of a change with these flags,
- *	DRBD_CHG_*; optional
+ *	DRBD_CHG_*, and this &drbd_change.cause; optional
  *
  * Neither @refresh, @quorum, @publish nor @now may sleep or allocate.
  */
@@ -46,7 +49,7 @@ struct drbd_states_ops {
 	void (*publish)(struct drbd_states *st);
 	void (*now)(struct drbd_states *st, const struct drbd_effect *effect);
 	void (*begin_later)(struct drbd_states *st, const struct drbd_state *snap,
-			    unsigned int flags);
+			    unsigned int flags, const char *cause);
 	void (*later)(struct drbd_states *st, const struct drbd_state *snap,
 		      const struct drbd_effect *effect);
 };
@@ -77,6 +80,8 @@ struct drbd_states {
  * struct drbd_change - a change in the making
  * @st: of which state
  * @flags: DRBD_CHG_* of core/
+ * @cause: what triggered it, for the log; set after drbd_change_begin()
+ * @verbose: log a refusal; likewise
  * @irq: interrupt state to return to
  * @why: why it was refused
  * @done: optional: completed when all consequences have been carried out
@@ -84,6 +89,8 @@ struct drbd_states {
 struct drbd_change {
 	struct drbd_states *st;
 	unsigned int flags;
+	const char *cause;
+	bool verbose;
 	unsigned long irq;
 	struct drbd_state_reason why;
 	struct completion *done;

@@ -83,8 +83,8 @@ static bool fits(const struct drbd_req *req)
 
 	if (!req->r.size || drbd_bio_is_good(block, req->sector, req->r.size))
 		return true;
-	pr_err_ratelimited("drbd %s: volume %d: bad bio: %llus +%u, logical blocks of %u\n",
-			   dev->res->name, dev->volume, req->sector, req->r.size, block);
+	drbd_err_ratelimited(dev, "bad bio: %llus +%u, logical blocks of %u\n", req->sector,
+			     req->r.size, block);
 	return false;
 }
 

@@ -139,6 +139,7 @@ static void reconcile(struct drbd_peer_device *pd, struct drbd_connection *lost,
 
 	h = kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "reconcile";
 	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
 	if (sp && sp->old.repl >= DRBD_R_ESTABLISHED && pd->uuids_valid) {
 		int d = drbd_states_dev(st, pd->dev->volume);

@@ -92,15 +92,14 @@ static void check(struct drbd_connection *conn)
 	case DRBD_TIMEOUT_NOT:
 		break;
 	case DRBD_TIMEOUT_NO_BARRIER:
-		drbd_warn(conn->res, "peer %d: volume %d: no barrier sent for long\n",
-			  conn->node_id, volume);
+		drbd_warn(conn, "no barrier sent for long after a write to volume %d\n", volume);
 		break;
 	case DRBD_TIMEOUT_REQUEST:
 	case DRBD_TIMEOUT_BARRIER:
-		drbd_warn(conn->res, "peer %d: volume %d: failed to %s within %u.%u s x %u\n",
-			  conn->node_id, volume, what == DRBD_TIMEOUT_REQUEST ?
-			  "finish a request" : "answer a barrier", conn->conf.timeout / 10,
-			  conn->conf.timeout % 10, conn->conf.ko_count);
+		drbd_warn(conn, "failed to %s for volume %d within %u.%u s x %u\n",
+			  what == DRBD_TIMEOUT_REQUEST ? "finish a request" : "answer a barrier",
+			  volume, conn->conf.timeout / 10, conn->conf.timeout % 10,
+			  conn->conf.ko_count);
 		drbd_conn_lost(conn, DRBD_C_TIMEOUT);
 		break;
 	}
@@ -136,9 +135,7 @@ static bool check_disk(struct drbd_device *dev)
 	begun = oldest_at_disk(dev);
 	spin_unlock_irq(&dev->res->st.lock);
 	if (begun && drbd_disk_timeout(get_jiffies_64(), limit, begun, dev->attached)) {
-		drbd_err(dev->res,
-			 "volume %d: Local backing device failed to meet the disk-timeout\n",
-			 dev->volume);
+		drbd_err(dev, "Local backing device failed to meet the disk-timeout\n");
 		drbd_volume_give_up(dev);
 	}
 	return begun;

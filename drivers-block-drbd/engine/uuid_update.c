@@ -27,6 +27,7 @@ static void outdate(struct drbd_device *dev, bool may_wait)
 	int d;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	chg.cause = "peer-uuids";
 	d = drbd_states_dev(st, dev->volume);
 	if (may_wait && dev->res->cluster.tp.state != DRBD_TWOPC_IDLE) {
 		dev->res->cluster.outdate = true;
@@ -55,6 +56,7 @@ void drbd_check_sources(struct drbd_device *dev, u64 weak)
 	int d;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	chg.cause = "unstable-source";
 	drbd_volume_uuid_env(dev, &env);
 	nodes = drbd_uuid_weak_sources(&env, weak | drbd_uuid_told_weak(&env));
 	d = drbd_states_dev(st, dev->volume);
@@ -136,6 +138,7 @@ static void raise_peer(struct drbd_peer_device *pd)
 	struct drbd_change chg;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "peer-uuids";
 	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
 	if (sp)
 		sp->new.disk = DRBD_D_UP_TO_DATE;
@@ -148,6 +151,7 @@ static void reconsider(struct drbd_peer_device *pd)
 	struct drbd_change chg;
 
 	drbd_change_begin(&chg, &pd->dev->res->st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "peer-uuids";
 	drbd_change_end(&chg);
 	drbd_ask_told(pd->dev);
 }
@@ -275,6 +279,7 @@ static void forget_outdated(struct drbd_device *dev, u64 nodes)
 	struct drbd_change chg;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	chg.cause = "peer-uuids";
 	d = drbd_states_dev(st, dev->volume);
 	for (node = 0; d >= 0 && node < DRBD_NODES; node++) {
 		struct drbd_state_pd *sp;

@@ -33,15 +33,12 @@ static enum drbd_repl repl_of(struct drbd_peer_device *pd)
  */
 void drbd_ov_report(struct drbd_peer_device *pd, const struct drbd_verify_report *report)
 {
-	struct drbd_resource *res = pd->dev->res;
-	int volume = pd->dev->volume, node = pd->conn->node_id;
-
 	if (report->found.sectors)
-		drbd_err(res, "volume %d, peer %d: Out of sync: start=%llu, size=%llu (sectors)\n",
-			 volume, node, report->found.sector, report->found.sectors);
+		drbd_err(pd, "Out of sync: start=%llu, size=%llu (sectors)\n", report->found.sector,
+			 report->found.sectors);
 	if (report->busy.sectors)
-		drbd_warn(res, "volume %d, peer %d: Skipped verify, too busy: start=%llu, size=%llu (sectors)\n",
-			  volume, node, report->busy.sector, report->busy.sectors);
+		drbd_warn(pd, "Skipped verify, too busy: start=%llu, size=%llu (sectors)\n",
+			  report->busy.sector, report->busy.sectors);
 }
 
 /* ---- life ---- */
@@ -152,14 +149,13 @@ static void log_end(struct drbd_peer_device *pd)
 	struct drbd_resource *res = pd->dev->res;
 	const struct drbd_verify *v = &pd->resync.verify.v;
 	u64 bits = drbd_volume_out_of_sync(pd->dev, pd->conn->node_id);
-	int volume = pd->dev->volume, node = pd->conn->node_id;
 
-	drbd_info(res, "volume %d, peer %d: Online verify done (%llu ms; %llu KB skipped)\n",
-		  volume, node, drbd_resync_now_ms() - pd->resync.progress.start, v->skipped / 2);
+	drbd_info(pd, "Online verify done (%llu ms; %llu KB skipped)\n",
+		  drbd_resync_now_ms() - pd->resync.progress.start, v->skipped / 2);
 	if (!bits)
 		return;
-	pr_alert("drbd %s: volume %d, peer %d: Online verify found %llu %uk blocks out of sync!\n",
-		 res->name, volume, node, bits, 1U << (v->shift - 10));
+	drbd_alert(pd, "Online verify found %llu %uk blocks out of sync!\n", bits,
+		   1U << (v->shift - 10));
 	drbd_helper_later(res, pd->dev, pd->conn, "out-of-sync");
 }
 
@@ -276,7 +272,7 @@ static int start(struct drbd_cmd *cmd, struct drbd_peer_device *pd,
 {
 	struct drbd_connection *conn = pd->conn;
 	struct drbd_resource *res = conn->res;
-	struct drbd_own_change own = { .modify = modify, .arg = pd };
+	struct drbd_own_change own = { .modify = modify, .arg = pd, .cause = "verify" };
 	bool differs;
 	int rv;
 
@@ -296,8 +292,8 @@ static int start(struct drbd_cmd *cmd, struct drbd_peer_device *pd,
 		return DRBD_ERR_INTR;
 	rv = drbd_change_cluster(res, &own);
 	up(&res->change);
-	if (rv < DRBD_SS_SUCCESS && own.why.text[0])
-		drbd_cmd_text(cmd, "%s", own.why.text);
+	if (rv < DRBD_SS_SUCCESS)
+		drbd_change_refused(res, &own, rv, cmd);
 	return rv;
 }
 

@@ -155,7 +155,7 @@ static int send_request(struct drbd_connection *conn, struct drbd_job *job, bool
 	drbd_rs_put(rs);
 	spin_unlock_irq(&res->st.lock);
 	if (!known) {
-		drbd_err(res, "peer %d: two Primaries write during a verify\n", conn->node_id);
+		drbd_err(conn, "two Primaries write during a verify\n");
 		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 		return -EPROTO;
 	}
@@ -258,8 +258,7 @@ static void compare(struct drbd_rs *rs, const u8 *digest, int size)
 
 static int unexpected(struct drbd_peer_device *pd, const char *packet, u64 sector)
 {
-	drbd_err(pd->dev->res, "peer %d: %s for sector %llu, which was not asked for\n",
-		 pd->conn->node_id, packet, sector);
+	drbd_err(pd, "%s for sector %llu, which was not asked for\n", packet, sector);
 	return -EPROTO;
 }
 
@@ -347,7 +346,7 @@ static int send_digest(struct drbd_connection *conn, struct drbd_job *job, bool 
 	};
 	spin_unlock_irq(&res->st.lock);
 	if (!known) {
-		drbd_err(res, "peer %d: two Primaries write during a verify\n", conn->node_id);
+		drbd_err(conn, "two Primaries write during a verify\n");
 		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 		rv = -EPROTO;
 	} else if (go) {
@@ -394,8 +393,8 @@ static int got_request(struct drbd_peer_device *pd, const struct drbd_packet *p)
 	struct drbd_rs *rs;
 
 	if (drbd_rs_source_check(b->sector, b->blksize, get_capacity(dev->disk))) {
-		drbd_err(dev->res, "peer %d: %s: sector %llu, %u bytes: outside of volume %d\n",
-			 pd->conn->node_id, p->kind->name, b->sector, b->blksize, dev->volume);
+		drbd_err(pd, "%s: sector %llu, %u bytes: outside of the volume\n", p->kind->name,
+			 b->sector, b->blksize);
 		return -EPROTO;
 	}
 	rs = drbd_rs_alloc(GFP_NOIO);

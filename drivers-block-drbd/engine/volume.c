@@ -380,8 +380,7 @@ static void new_uuid_disk(struct drbd_device *dev, bool forced)
 	if (!made)
 		return;
 	drbd_volume_sync(dev);
-	drbd_info(dev->res, "volume %d: new current UUID %016llX\n", dev->volume,
-		  dev->uuids.current_uuid);
+	drbd_info(dev, "new current UUID %016llX\n", dev->uuids.current_uuid);
 	tell_connected(dev, ~0ULL, forced ? 0 : DRBD_UUID_FLAG_NEW_DATAGEN, 0, 0);
 }
 
@@ -494,6 +493,7 @@ void drbd_volume_skip_initial_sync(struct drbd_peer_device *pd)
 		drbd_volume_put_disk(dev);
 	}
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "skip-initial-sync";
 	drbd_volume_uuid_env(dev, &env);
 	drbd_uuid_skip_initial_sync(&dev->uuids, &env, pd->conn->node_id);
 	dev->md_dirty = true;
@@ -629,7 +629,7 @@ void drbd_volume_write_sb(struct drbd_device *dev, struct drbd_backing *backing)
 		err = drbd_volume_put_sb(dev, backing, false);
 	mutex_unlock(&backing->io);
 	if (err) {
-		drbd_err(dev->res, "volume %d: cannot write metadata: %d\n", dev->volume, err);
+		drbd_err(dev, "cannot write metadata: %d\n", err);
 		drbd_volume_disk_error(dev);
 	}
 }
@@ -725,6 +725,7 @@ void drbd_volume_disk_error(struct drbd_device *dev)
 	int d;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	chg.cause = "local-io-error";
 	d = drbd_states_dev(st, dev->volume);
 	if (d >= 0 && st->s.dev[d].new.disk > DRBD_D_FAILED)
 		st->s.dev[d].new.disk = DRBD_D_FAILED;
@@ -791,6 +792,7 @@ void drbd_volume_io_error(struct drbd_device *dev)
 		return;
 	}
 	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	chg.cause = "local-io-error";
 	d = drbd_states_dev(st, dev->volume);
 	if (d >= 0 && st->s.dev[d].new.disk > DRBD_D_INCONSISTENT)
 		st->s.dev[d].new.disk = DRBD_D_INCONSISTENT;

@@ -15,12 +15,13 @@
 #include "../engine/connection.h"
 #include "statelog.h"
 
-#define LINE_SIZE	256
+#define LINE_SIZE	320
 
 static void add(struct seq_buf *line, const char *what, const char *from, const char *to)
 {
 	if (strcmp(from, to))
-		seq_buf_printf(line, "%s( %s -> %s ) ", what, from, to);
+		seq_buf_printf(line, "%s%s( %s -> %s )", seq_buf_used(line) ? " " : "", what,
+			       from, to);
 }
 
 static void add_word(struct seq_buf *list, bool yes, const char *word)
@@ -49,13 +50,16 @@ static const char *susp_words(const struct drbd_state *s, enum drbd_state_when w
 	return finish(list);
 }
 
-static const char *resync_words(const struct drbd_pd_vals *v, struct seq_buf *list)
+static const char *resync_words(const struct drbd_pd_vals *v, enum drbd_disk disk,
+				struct seq_buf *list)
 {
 	add_word(list, v->resync_susp_user, "user");
 	add_word(list, v->resync_susp_peer, "peer");
 	add_word(list, v->resync_susp_dependency, "after dependency");
 	add_word(list, v->resync_susp_other_c, "connection dependency");
 	add_word(list, v->resync_susp_max_parallel, "max-parallel");
+	add_word(list, drbd_repl_is_source(v->repl) && disk <= DRBD_D_INCONSISTENT,
+		 "disk inconsistent");
 	return finish(list);
 }
 
@@ -81,85 +85,120 @@ static void describe_device(struct seq_buf *line, const struct drbd_state_dev *s
 	add(line, "quorum", str_yes_no(sd->old.have_quorum), str_yes_no(sd->new.have_quorum));
 }
 
-static void describe_peer_device(struct seq_buf *line, const struct drbd_state_pd *sp)
+static void describe_peer_device(struct seq_buf *line, const struct drbd_state_dev *sd,
+				 const struct drbd_state_pd *sp)
 {
-	DECLARE_SEQ_BUF(old, 80);
-	DECLARE_SEQ_BUF(new, 80);
+	DECLARE_SEQ_BUF(old, 96);
+	DECLARE_SEQ_BUF(new, 96);
 
 	add(line, "pdsk", drbd_disk_name(sp->old.disk), drbd_disk_name(sp->new.disk));
 	add(line, "repl", drbd_repl_name(sp->old.repl), drbd_repl_name(sp->new.repl));
-	add(line, "resync-susp", resync_words(&sp->old, &old), resync_words(&sp->new, &new));
+	add(line, "resync-susp", resync_words(&sp->old, sd->old.disk, &old),
+	    resync_words(&sp->new, sd->new.disk, &new));
 	add(line, "replication", str_yes_no(sp->old.replication), str_yes_no(sp->new.replication));
 	add(line, "peer_replication", str_yes_no(sp->old.peer_replication),
 	    str_yes_no(sp->new.peer_replication));
 }
 
-/* Names of objects that may be gone by now */
-static u32 minor_of(struct drbd_resource *res, int volume)
+static void print_line(struct drbd_log_object obj, struct seq_buf *line, bool failed,
+		       const char *cause)
 {
-	const struct drbd_device *dev;
-	u32 minor = 0;
-
-	rcu_read_lock();
-	dev = xa_load(&res->devices, volume);
-	if (dev)
-		minor = dev->minor;
-	rcu_read_unlock();
-	return minor;
+	if (!seq_buf_used(line))
+		return;
+	if (*cause)
+		seq_buf_printf(line, " [%s]", cause);
+	drbd_log(failed ? KERN_ERR : KERN_INFO, obj, "%s%s\n", failed ? "Failed: " : "",
+		 seq_buf_str(line));
+	seq_buf_clear(line);
 }
 
-static void name_of(struct drbd_resource *res, int node_id, char *name)
+static void print_change(struct drbd_resource *res, const struct drbd_state *s, bool failed,
+			 const char *cause)
 {
-	const struct drbd_connection *conn;
+	struct drbd_log_object obj = { .res = res };
+	DECLARE_SEQ_BUF(line, LINE_SIZE);
+	unsigned int c, d;
 
-	snprintf(name, DRBD_NAME_SIZE, "node-id %d", node_id);
-	rcu_read_lock();
-	conn = xa_load(&res->connections, node_id);
-	if (conn)
-		strscpy(name, conn->conf.name, DRBD_NAME_SIZE);
-	rcu_read_unlock();
+	guard(rcu)();
+	describe_resource(&line, s);
+	print_line(obj, &line, failed, cause);
+	for (c = 0; c < s->nconn; c++) {
+		obj.conn = xa_load(&res->connections, s->conn[c].node_id);
+		if (obj.conn)
+			describe_connection(&line, &s->conn[c]);
+		print_line(obj, &line, failed, cause);
+	}
+	for (d = 0; d < s->ndev; d++) {
+		obj.conn = NULL;
+		obj.dev = xa_load(&res->devices, s->dev[d].volume);
+		if (!obj.dev)
+			continue;
+		describe_device(&line, &s->dev[d]);
+		print_line(obj, &line, failed, cause);
+		for (c = 0; c < s->nconn; c++) {
+			obj.conn = xa_load(&res->connections, s->conn[c].node_id);
+			if (obj.conn)
+				describe_peer_device(&line, &s->dev[d], drbd_state_pd(s, d, c));
+			print_line(obj, &line, failed, cause);
+		}
+	}
 }
 
 /**
  * drbd_log_change() - log a change of the state
  * @res: the resource
  * @snap: the state before (old) and after (new)
+ * @cause: what triggered it
  *
- * Context: may sleep.
+ * Context: any.
  */
-void drbd_log_change(struct drbd_resource *res, const struct drbd_state *snap)
+void drbd_log_change(struct drbd_resource *res, const struct drbd_state *snap, const char *cause)
 {
-	DECLARE_SEQ_BUF(line, LINE_SIZE);
-	char name[DRBD_NAME_SIZE];
-	unsigned int c, d;
+	print_change(res, snap, false, cause);
+}
 
-	describe_resource(&line, snap);
-	if (seq_buf_used(&line))
-		pr_info("drbd %s: %s\n", res->name, seq_buf_str(&line));
-	for (c = 0; c < snap->nconn; c++) {
-		seq_buf_clear(&line);
-		describe_connection(&line, &snap->conn[c]);
-		if (!seq_buf_used(&line))
-			continue;
-		name_of(res, snap->conn[c].node_id, name);
-		pr_info("drbd %s %s: %s\n", res->name, name, seq_buf_str(&line));
-	}
-	for (d = 0; d < snap->ndev; d++) {
-		u32 minor = minor_of(res, snap->dev[d].volume);
+static void print_declined(struct drbd_resource *res, int node_id)
+{
+	struct drbd_connection *conn;
 
-		seq_buf_clear(&line);
-		describe_device(&line, &snap->dev[d]);
-		if (seq_buf_used(&line))
-			pr_info("drbd %s/%d drbd%u: %s\n", res->name, snap->dev[d].volume, minor,
-				seq_buf_str(&line));
-		for (c = 0; c < snap->nconn; c++) {
-			seq_buf_clear(&line);
-			describe_peer_device(&line, drbd_state_pd(snap, d, c));
-			if (!seq_buf_used(&line))
-				continue;
-			name_of(res, snap->conn[c].node_id, name);
-			pr_info("drbd %s/%d drbd%u %s: %s\n", res->name, snap->dev[d].volume, minor,
-				name, seq_buf_str(&line));
-		}
-	}
+	guard(rcu)();
+	conn = node_id == DRBD_NO_NODE ? NULL : xa_load(&res->connections, node_id);
+	if (conn)
+		drbd_err(res, DRBD_TEXT_DECLINED "\n", conn->conf.name, node_id);
+}
+
+/**
+ * drbd_log_refusal() - log why a change is refused, and what it would have changed
+ * @chg: the change, proposed and not yet cancelled
+ * @rv: the reason
+ * @refused_by: node id of the peer that declined it, or DRBD_NO_NODE
+ */
+void drbd_log_refusal(struct drbd_change *chg, enum drbd_rv rv, int refused_by)
+{
+	struct drbd_resource *res = drbd_states_resource(chg->st);
+
+	lockdep_assert_held(&chg->st->lock);
+	drbd_err(res, "State change failed: %s (%d)\n", drbd_rv_text(rv), rv);
+	if (chg->why.text[0])
+		drbd_err(res, "%s\n", chg->why.text);
+	print_declined(res, refused_by);
+	print_change(res, &chg->st->s, true, chg->cause ?: "");
+}
+
+/**
+ * drbd_log_auto_failed() - log that an open or a close could not change the role
+ * @res: the resource
+ * @what: "promote" or "demote"
+ * @rv: the reason
+ * @refused_by: node id of the peer that declined it, or DRBD_NO_NODE
+ */
+void drbd_log_auto_failed(struct drbd_resource *res, const char *what, enum drbd_rv rv,
+			  int refused_by)
+{
+	static DEFINE_RATELIMIT_STATE(limit, DEFAULT_RATELIMIT_INTERVAL, DEFAULT_RATELIMIT_BURST);
+
+	if (!__ratelimit(&limit))
+		return;
+	drbd_warn(res, "Auto-%s failed: %s (%d)\n", what, drbd_rv_text(rv), rv);
+	print_declined(res, refused_by);
 }

@@ -153,6 +153,7 @@ static void drbd_transport_control_timeout(struct timer_list *timer)
  * @name_of_class: see drbd_transport_choose(); loads the module when necessary
  * @engine: callbacks
  * @conf: first options
+ * @resource: name of the resource, has to outlive the transport
  * @name: of the connection, has to outlive the transport
  * @owner: for the callbacks
  *
@@ -163,7 +164,7 @@ static void drbd_transport_control_timeout(struct timer_list *timer)
 struct drbd_transport *drbd_transport_create(const char *name_of_class,
 					     const struct drbd_transport_engine *engine,
 					     const struct drbd_transport_conf *conf,
-					     const char *name, void *owner)
+					     const char *resource, const char *name, void *owner)
 {
 	struct drbd_transport_class *class = drbd_transport_get(name_of_class);
 	struct drbd_transport *t;
@@ -180,6 +181,7 @@ struct drbd_transport *drbd_transport_create(const char *name_of_class,
 	t->class = class;
 	t->engine = engine;
 	t->owner = owner;
+	t->resource = resource;
 	t->name = name;
 	t->conf = *conf;
 	__set_bit(DRBD_TRANSPORT_ABORTED, &t->flags);

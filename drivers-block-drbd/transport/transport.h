@@ -291,6 +291,7 @@ struct drbd_transport_class {
  * @class: what it is
  * @engine: callbacks
  * @owner: the engine's connection, for its callbacks
+ * @resource: name of the resource, for messages
  * @name: of the connection, for messages
  * @flags: %DRBD_TRANSPORT_ABORTED: see drbd_transport_abort();
  *	%DRBD_TRANSPORT_CONGESTED: the data stream is nearly full, for statistics;
@@ -309,6 +310,7 @@ struct drbd_transport {
 	const struct drbd_transport_class *class;
 	const struct drbd_transport_engine *engine;
 	void *owner;
+	const char *resource;
 	const char *name;
 	unsigned long flags;
 	struct mutex path_lock; /* paths, options */
@@ -322,9 +324,11 @@ struct drbd_transport {
 };
 
 #define drbd_transport_info(transport, fmt, ...) \
-	pr_info_ratelimited("drbd %s: " fmt, (transport)->name, ##__VA_ARGS__)
+	pr_info_ratelimited("drbd %s %s: " fmt, (transport)->resource, (transport)->name, \
+			    ##__VA_ARGS__)
 #define drbd_transport_err(transport, fmt, ...) \
-	pr_err_ratelimited("drbd %s: " fmt, (transport)->name, ##__VA_ARGS__)
+	pr_err_ratelimited("drbd %s %s: " fmt, (transport)->resource, (transport)->name, \
+			   ##__VA_ARGS__)
 
 int drbd_transport_register(struct drbd_transport_class *class);
 void drbd_transport_unregister(struct drbd_transport_class *class);
@@ -334,7 +338,7 @@ const char *drbd_transport_choose(const char *name, bool balance);
 struct drbd_transport *drbd_transport_create(const char *name_of_class,
 					     const struct drbd_transport_engine *engine,
 					     const struct drbd_transport_conf *conf,
-					     const char *name, void *owner);
+					     const char *resource, const char *name, void *owner);
 void drbd_transport_destroy(struct drbd_transport *transport);
 int drbd_transport_set_conf(struct drbd_transport *transport,
 			    const struct drbd_transport_conf *conf);
