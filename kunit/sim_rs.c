@@ -324,6 +324,7 @@ static struct drbd_rs_source source_ctx(struct sim_node *n, const struct sim_rs 
 	return (struct drbd_rs_source) {
 		.protocol = SIM_PROTOCOL,
 		.repl = sim_repl(n, r->peer),
+		.told = n->peer[r->peer].last_conn,
 		.disk = d->attached ? sim_own_disk(n) : DRBD_D_DISKLESS,
 		.peer_disk = sim_pd(n, 0, r->peer)->new.disk,
 		.connected = sim_connected(n, r->peer) && !d->peer[r->peer].down,

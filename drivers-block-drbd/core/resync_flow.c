@@ -23,6 +23,7 @@
 #include "dagtag.h"
 #include "resync_flow.h"
 #include "resync_request.h"
+#include "state.h"
 
 /* First protocol with P_RS_CANCEL_AHEAD */
 #define PROTO_CANCEL_AHEAD	115
@@ -249,13 +250,21 @@ static int source_next(struct drbd_rs_request *req, const struct drbd_rs_source 
 	return go(req, DRBD_RS_WAITING, DRBD_RS_LOCK);
 }
 
+/* The target of a full resync may turn to a node that stays Established. */
+static bool resync_runs(const struct drbd_rs_source *source)
+{
+	return drbd_repl_is_source(source->repl) || source->repl == DRBD_R_AHEAD ||
+	       (source->repl >= DRBD_R_ESTABLISHED && drbd_repl_is_target(source->told));
+}
+
 /**
  * drbd_rs_source_accept() - a request came in
  * @req: the request, new
  * @source: what else decides
  *
  * As long as the bitmaps are exchanged requests are cancelled, or data could overtake
- * P_OUT_OF_SYNC.
+ * P_OUT_OF_SYNC. So are those without a resync, which are no protocol error: they may
+ * have overtaken the P_STATE that announces it, and the target asks again.
  *
  * Return: mask of &enum drbd_rs_action.
  * Source: spec/resync.md 3.2 and 4.4
@@ -269,6 +278,8 @@ int drbd_rs_source_accept(struct drbd_rs_request *req, const struct drbd_rs_sour
 						    DRBD_RS_SEND_CANCEL : DRBD_RS_SEND_NEG));
 	if (source->repl == DRBD_R_AHEAD && source->protocol >= PROTO_CANCEL_AHEAD)
 		return finish(req, DRBD_RS_DRAIN | DRBD_RS_SEND_AHEAD);
+	if (!resync_runs(source) || source->full)
+		return finish(req, DRBD_RS_DRAIN | DRBD_RS_SEND_CANCEL);
 	if (source->throttled)
 		return go(req, DRBD_RS_NEW, DRBD_RS_RECEIVE | DRBD_RS_DELAY);
 	return source_next(req, source) | DRBD_RS_RECEIVE;

@@ -173,11 +173,13 @@ struct drbd_rs_target {
  * struct drbd_rs_source - what a source has to know
  * @protocol: agreed version
  * @repl: replication state
+ * @told: connection or replication state that the target told last
  * @disk: own disk state
  * @peer_disk: disk state of the target
  * @connected: the connection is up
  * @dagtags: DRBD_FF_RESYNC_DAGTAG was agreed
  * @al_active: an activity log extent of the surrounding 128 MiB is active
+ * @full: the target has too many requests here already
  * @throttled: drbd_resync_throttle(), for a target that is not Primary
  * @wait_dagtag: drbd_resync_wait_dagtag()
  * @digest_equal: the request has a digest, that is equal to the own one
@@ -187,11 +189,13 @@ struct drbd_rs_target {
 struct drbd_rs_source {
 	unsigned int protocol;
 	enum drbd_repl repl;
+	u8 told;
 	enum drbd_disk disk;
 	enum drbd_disk peer_disk;
 	bool connected;
 	bool dagtags;
 	bool al_active;
+	bool full;
 	bool throttled;
 	bool wait_dagtag;
 	bool digest_equal;

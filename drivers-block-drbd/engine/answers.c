@@ -97,6 +97,50 @@ static bool expects(const struct drbd_req *req, int peer)
 	return leg & DRBD_LEG_EXPECT_BARRIER_ACK && !(leg & DRBD_LEG_DONE);
 }
 
+static bool barriers_acked(struct drbd_device *dev)
+{
+	const struct drbd_state *s = &dev->res->st.s;
+	struct drbd_req *req;
+	unsigned int c;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	if (drbd_state_suspended(s, DRBD_OLD))
+		return true;
+	list_for_each_entry(req, &dev->res->writes, writes) {
+		for (c = 0; req->dev == dev && c < s->nconn; c++) {
+			if (s->conn[c].old.cstate == DRBD_C_CONNECTED &&
+			    expects(req, s->conn[c].node_id))
+				return false;
+		}
+	}
+	return true;
+}
+
+/**
+ * drbd_wait_barrier_acks() - wait until connected peers have all writes on stable storage
+ * @dev: the device; its last writer is closing it
+ *
+ * With protocol A or B, this is what tells user space that it may use the data elsewhere.
+ *
+ * Context: may sleep.
+ */
+void drbd_wait_barrier_acks(struct drbd_device *dev)
+{
+	struct drbd_resource *res = dev->res;
+
+	if (!barriers_acked(dev)) {
+		spin_lock_irq(&res->st.lock);
+		dev->closing = true;
+		drbd_epoch_close(&res->epoch);
+		drbd_senders_kick(res);
+		spin_unlock_irq(&res->st.lock);
+		wait_event_killable(res->st.wait, barriers_acked(dev));
+		WRITE_ONCE(dev->closing, false);
+	}
+	if (delayed_work_pending(&res->peer_ack_work))
+		drbd_send_peer_ack(res);
+}
+
 /* Locked. */
 static void deliver_barrier_ack(struct drbd_connection *conn,
 				const struct drbd_barrier_check *check)
@@ -124,6 +168,8 @@ static void deliver_barrier_ack(struct drbd_connection *conn,
 			drbd_diskless_barrier_ack(&dev->exposed, peer, check->epoch,
 						  all_durable(dev, peer));
 		drbd_req_confirm(dev);
+		if (READ_ONCE(dev->closing))
+			wake_up_all(&res->st.wait);
 	}
 	drbd_peer_ack_held(res);
 }

@@ -106,7 +106,7 @@ int drbd_auth_respond(struct drbd_auth *auth, struct drbd_connection *conn,
 
 	/* Nobody needs to answer what this node asked itself. */
 	if (len == sizeof(auth->challenge) && !crypto_memneq(challenge, auth->challenge, len))
-		return -ECONNREFUSED;
+		return -EPROTO;
 	err = proof(auth, challenge, len, conn->res->node_id, response);
 	if (err)
 		return err;

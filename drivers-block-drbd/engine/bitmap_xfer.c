@@ -288,8 +288,8 @@ static void got_all(struct drbd_peer_device *pd)
 	}
 	drbd_resync_kick(pd, 0);
 	spin_unlock_irq(&res->st.lock);
-	drbd_info(pd, "received bitmap, %llu bits are set now\n",
-		  drbd_volume_out_of_sync(pd->dev, pd->conn->node_id));
+	drbd_info_ratelimited(pd, "received bitmap, %llu bits are set now\n",
+			      drbd_volume_out_of_sync(pd->dev, pd->conn->node_id));
 }
 
 /**

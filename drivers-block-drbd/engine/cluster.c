@@ -36,6 +36,9 @@
 /* A peer that has not answered a PREPARE by then is pinged, to find out whether it is dead. */
 #define PROBE_MS	20
 
+/* Unprocessed answers of one peer; it owes one for each PREPARE. */
+#define MAX_REPLIES	256
+
 struct reply {
 	struct llist_node node;
 	int from;
@@ -331,8 +334,9 @@ static enum drbd_rv apply(struct drbd_resource *res, const struct drbd_twopc_msg
 	drbd_handshake_attaches(res);
 	rv = drbd_change_end(&chg);
 	if (rv < DRBD_SS_SUCCESS)
-		drbd_err(res, "a change that the cluster agreed on fails here: %s%s%s\n",
-			 drbd_rv_text(rv), chg.why.text[0] ? ": " : "", chg.why.text);
+		drbd_err_ratelimited(res,
+				     "a change that the cluster agreed on fails here: %s%s%s\n",
+				     drbd_rv_text(rv), chg.why.text[0] ? ": " : "", chg.why.text);
 	if (rv >= DRBD_SS_SUCCESS)
 		drbd_handshake_applied(res);
 	drbd_volumes_sync(res);
@@ -613,9 +617,13 @@ void drbd_cluster_wait_connected(struct drbd_connection *conn)
  */
 void drbd_cluster_reply(struct drbd_connection *conn, const struct drbd_twopc_msg *msg)
 {
-	struct reply *reply = kmalloc_obj(*reply, GFP_ATOMIC);
+	atomic_t *queued = &conn->res->cluster.queued[conn->node_id];
+	struct reply *reply = NULL;
 
+	if (atomic_inc_return(queued) <= MAX_REPLIES)
+		reply = kmalloc_obj(*reply, GFP_ATOMIC);
 	if (!reply) {
+		atomic_dec(queued);
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 		return;
 	}
@@ -675,6 +683,7 @@ static void do_work(struct work_struct *work)
 	list = llist_reverse_order(llist_del_all(&cl->replies));
 	llist_for_each_entry_safe(reply, next, list, node) {
 		take_reply(res, reply);
+		atomic_dec(&cl->queued[reply->from]);
 		kfree(reply);
 	}
 	for (node = 0; node < DRBD_NODES; node++) {

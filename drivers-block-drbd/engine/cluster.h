@@ -76,6 +76,7 @@ struct drbd_own_change {
  * @timer_tid: transaction that each timer is for; with @mutex
  * @wait: woken when no transaction is active any more
  * @replies: answers that came with the control stream
+ * @queued: number of @replies, by node id
  * @lost: nodes whose connection was lost; with the state lock
  * @work: deals with @replies and @lost
  * @empty_work: begins the empty transactions that are due
@@ -94,6 +95,7 @@ struct drbd_cluster {
 	u32 timer_tid[2];
 	wait_queue_head_t wait;
 	struct llist_head replies;
+	atomic_t queued[DRBD_NODES];
 	u64 lost;
 	struct work_struct work;
 	struct delayed_work empty_work;

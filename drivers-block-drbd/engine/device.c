@@ -198,6 +198,18 @@ static bool closed(struct drbd_device *dev)
 	return last;
 }
 
+/* An open that was counted fails: those that remain are what they were before. */
+static void open_failed(struct drbd_device *dev, bool first_writer)
+{
+	spin_lock_irq(&dev->res->st.lock);
+	if (!--dev->openers || first_writer)
+		dev->writable = false;
+	spin_unlock_irq(&dev->res->st.lock);
+	wake_up_all(&dev->res->st.wait);
+	if (!dev->unregistered)
+		drbd_cluster_readers_left(dev->res);
+}
+
 static long open_timeout(struct drbd_resource *res)
 {
 	return msecs_to_jiffies(100 * READ_ONCE(res->opts.auto_promote_timeout));
@@ -280,13 +292,14 @@ static int open_device(struct gendisk *disk, blk_mode_t mode)
 		.udev = !strcmp(current->comm, "systemd-udevd"),
 		.read_only = bdev_read_only(disk->part0),
 	};
+	bool first_writer = open.write && !READ_ONCE(dev->writable);
 	int err;
 
 	kref_get(&dev->refs);
 	mutex_lock(&dev->res->open);
 	err = try_open(dev, &open);
 	if (err && open.counted)
-		closed(dev);
+		open_failed(dev, first_writer);
 	if (!err) {
 		drbd_openers_add(dev, open.promoted);
 		if (dev->openers == 1)
@@ -333,6 +346,9 @@ static void release_disk(struct gendisk *disk)
 	struct drbd_device *dev = disk->private_data;
 	struct drbd_resource *res = dev->res;
 
+	/* disk->open_mutex keeps both as they are. */
+	if (dev->openers == 1 && dev->writable)
+		drbd_wait_barrier_acks(dev);
 	mutex_lock(&res->open);
 	if (closed(dev) && !res->unlinked && wants_demotion(res))
 		drbd_demote_unused(res);

@@ -39,6 +39,7 @@
  * @openers: how often it is open; under &drbd_resource.open and the state lock
  * @writable: somebody opened it for writing or wrote, and it was not closed by all since:
  *	the block layer does not tell whether who closes it is a writer; under the state lock
+ * @closing: drbd_wait_barrier_acks() is waiting
  * @opened_by: &struct drbd_opener; under the state lock
  * @frozen: bit 0: its file system was frozen by suspend-io
  * @uuids: UUID set; under the state lock
@@ -112,6 +113,7 @@ struct drbd_device {
 	unsigned int works;
 	unsigned int openers;
 	bool writable;
+	bool closing;
 	struct list_head opened_by;
 	unsigned long frozen;
 	struct drbd_uuids uuids;

@@ -158,6 +158,8 @@ bool drbd_dump_peer_device(struct drbd_resource *res, s32 volume, s32 peer_node_
  */
 int drbd_dump_all(struct list_head *list)
 {
+	/* Any user can ask for them, and they stay until that user has read them. */
+	const gfp_t gfp = GFP_NOIO | __GFP_ACCOUNT | __GFP_RETRY_MAYFAIL | __GFP_NOWARN;
 	struct drbd_snapshot *snap;
 	struct drbd_resource *res;
 	int err = 0;
@@ -165,9 +167,12 @@ int drbd_dump_all(struct list_head *list)
 	mutex_lock(&drbd_resources_mutex);
 	list_for_each_entry(res, &drbd_resources, link) {
 		mutex_lock(&res->conf);
-		spin_lock_irq(&res->st.lock);
-		snap = drbd_snapshot_make(res, &res->st.s, DRBD_OLD, GFP_ATOMIC);
-		spin_unlock_irq(&res->st.lock);
+		snap = drbd_snapshot_alloc(res->st.s.nconn, res->st.s.ndev, gfp);
+		if (snap) {
+			spin_lock_irq(&res->st.lock);
+			drbd_snapshot_fill(res, &res->st.s, DRBD_OLD, snap);
+			spin_unlock_irq(&res->st.lock);
+		}
 		mutex_unlock(&res->conf);
 		if (!snap) {
 			err = -ENOMEM;

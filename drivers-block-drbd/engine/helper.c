@@ -39,11 +39,11 @@ static struct environment *alloc_environment(unsigned int vars)
 {
 	struct environment *env;
 
-	env = kvzalloc(struct_size(env, var, vars + 1) + vars * ENV_VAR_SIZE, GFP_NOIO);
-	if (env) {
-		env->text = (char *)&env->var[vars + 1];
-		env->size = vars;
-	}
+	/* A helper that is skipped would count as one that agrees. */
+	env = kvzalloc(struct_size(env, var, vars + 1) + vars * ENV_VAR_SIZE,
+		       GFP_NOIO | __GFP_NOFAIL);
+	env->text = (char *)&env->var[vars + 1];
+	env->size = vars;
 	return env;
 }
 
@@ -185,8 +185,6 @@ static struct environment *make_environment(struct drbd_resource *res, struct dr
 		vars += 2 * res->st.s.ndev;
 	}
 	env = alloc_environment(vars);
-	if (!env)
-		return NULL;
 	/* It may be changed at any time, and who writes to sysfs adds a newline. */
 	strscpy(env->program, usermode_helper);
 	/* The newline of "echo" */

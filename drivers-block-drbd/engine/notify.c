@@ -123,24 +123,19 @@ void drbd_fill_peer_device(struct drbd_peer_device *pd, const struct drbd_state 
 }
 
 /**
- * drbd_snapshot_make() - take down a resource with all that is in it
+ * drbd_snapshot_fill() - take down a resource with all that is in it
  * @res: the resource
  * @s: state that it has, or had
  * @when: which copy
- * @gfp: how to allocate
+ * @snap: from drbd_snapshot_alloc(), for as many objects as @s has
  *
  * Context: the state lock is held if @s is the state of the resource.
- *
- * Return: the snapshot, or NULL without memory.
  */
-struct drbd_snapshot *drbd_snapshot_make(struct drbd_resource *res, const struct drbd_state *s,
-					 enum drbd_state_when when, gfp_t gfp)
+void drbd_snapshot_fill(struct drbd_resource *res, const struct drbd_state *s,
+			enum drbd_state_when when, struct drbd_snapshot *snap)
 {
-	struct drbd_snapshot *snap = drbd_snapshot_alloc(s->nconn, s->ndev, gfp);
 	unsigned int c, d;
 
-	if (!snap)
-		return NULL;
 	rcu_read_lock();
 	drbd_fill_resource(res, s, when, &snap->resource);
 	for (c = 0; c < s->nconn; c++) {
@@ -166,7 +161,6 @@ struct drbd_snapshot *drbd_snapshot_make(struct drbd_resource *res, const struct
 		}
 	}
 	rcu_read_unlock();
-	return snap;
 }
 
 /**
@@ -178,11 +172,14 @@ struct drbd_snapshot *drbd_snapshot_make(struct drbd_resource *res, const struct
  */
 void drbd_notify_change(struct drbd_resource *res, const struct drbd_state *snap)
 {
-	struct drbd_snapshot *old = drbd_snapshot_make(res, snap, DRBD_OLD, GFP_NOIO);
-	struct drbd_snapshot *new = drbd_snapshot_make(res, snap, DRBD_NEW, GFP_NOIO);
+	/* Without a gap in the sequence numbers, listeners would not notice a lost event. */
+	const gfp_t gfp = GFP_NOIO | __GFP_NOFAIL;
+	struct drbd_snapshot *old = drbd_snapshot_alloc(snap->nconn, snap->ndev, gfp);
+	struct drbd_snapshot *new = drbd_snapshot_alloc(snap->nconn, snap->ndev, gfp);
 
-	if (old && new)
-		drbd_nl_notify_change(old, new);
+	drbd_snapshot_fill(res, snap, DRBD_OLD, old);
+	drbd_snapshot_fill(res, snap, DRBD_NEW, new);
+	drbd_nl_notify_change(old, new);
 	drbd_snapshot_free(old);
 	drbd_snapshot_free(new);
 }
@@ -211,9 +208,7 @@ static void notify_one(struct drbd_resource *res, struct drbd_device *dev,
 	unsigned int c, d;
 	bool known;
 
-	state = kzalloc_obj(*state, GFP_NOIO);
-	if (!state)
-		return;
+	state = kzalloc_obj(*state, GFP_NOIO | __GFP_NOFAIL);
 	spin_lock_irq(&res->st.lock);
 	known = find(res, dev ? dev->volume : DRBD_NO_VOLUME, conn ? conn->node_id : DRBD_NO_NODE,
 		     &d, &c);

@@ -31,7 +31,7 @@ void drbd_fill_peer_device(struct drbd_peer_device *pd, const struct drbd_state 
 			   unsigned int d, unsigned int c, enum drbd_state_when when,
 			   struct drbd_peer_device_state *to);
 void drbd_fill_path(struct drbd_path *path, struct drbd_path_state *to);
-struct drbd_snapshot *drbd_snapshot_make(struct drbd_resource *res, const struct drbd_state *s,
-					 enum drbd_state_when when, gfp_t gfp);
+void drbd_snapshot_fill(struct drbd_resource *res, const struct drbd_state *s,
+			enum drbd_state_when when, struct drbd_snapshot *snap);
 
 #endif

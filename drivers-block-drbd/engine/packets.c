@@ -493,9 +493,7 @@ int drbd_send_current_state(struct drbd_peer_device *pd)
 	struct drbd_state s;
 	int c, d, rv = 0;
 
-	dev = kmalloc_obj(*dev, GFP_NOIO);
-	if (!dev)
-		return -ENOMEM;
+	dev = kmalloc_obj(*dev, GFP_NOIO | __GFP_NOFAIL);
 	spin_lock_irq(&st->lock);
 	c = drbd_states_conn(st, pd->conn->node_id);
 	d = drbd_states_dev(st, pd->dev->volume);

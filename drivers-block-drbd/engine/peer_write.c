@@ -396,6 +396,15 @@ static int examine(struct drbd_peer_device *pd, struct drbd_packet *p,
 		return -EPROTO;
 	}
 	write->has_disk = drbd_volume_get_disk(dev);
+	/* The error of a misaligned bio would be blamed on the disk. */
+	if (write->has_disk && write->packet != DRBD_PEER_TRIM &&
+	    !IS_ALIGNED(write->sector << SECTOR_SHIFT | write->size,
+			bdev_logical_block_size(drbd_data_bdev(dev->backing)))) {
+		drbd_volume_put_disk(dev);
+		drbd_err(pd, "%s: %llus +%u is misaligned\n", p->kind->name, write->sector,
+			 write->size);
+		return -EPROTO;
+	}
 	spin_lock_irq(&dev->res->st.lock);
 	sp = drbd_states_pd(&dev->res->st, conn->node_id, dev->volume);
 	write->peer_disk = sp ? sp->old.disk : DRBD_D_UNKNOWN;
@@ -738,6 +747,7 @@ void drbd_peer_pool_exit(void)
 void drbd_incoming_init(struct drbd_connection *conn)
 {
 	INIT_LIST_HEAD(&conn->in.order);
+	INIT_LIST_HEAD(&conn->in.starved);
 }
 
 /**

@@ -41,8 +41,10 @@ struct drbd_incoming_epoch {
  * @last: that of the current one
  * @active: writes that the disk has not finished
  * @unsent: writes that were not acknowledged, those of protocol A included
- * @reads: reads at the disk
- * @pages: pages that its writes and reads have
+ * @reads: reads at the disk, or in @starved
+ * @starved: reads that wait until @read_pages is below max-buffers
+ * @read_pages: pages that its reads have
+ * @pages: pages that its writes have
  * @has_oldest: a write of the current epoch has not been confirmed
  * @oldest: the first of these, as the peer calls it
  * @youngest: the last of these
@@ -56,6 +58,8 @@ struct drbd_incoming {
 	u32 active;
 	u32 unsent;
 	u32 reads;
+	struct list_head starved;
+	u32 read_pages;
 	u32 pages;
 	bool has_oldest;
 	u64 oldest;

@@ -300,7 +300,7 @@ static int authenticate(struct drbd_connection *conn)
 		goto out;
 	if (p.kind->number != DRBD_P_AUTH_CHALLENGE) {
 		drbd_err(conn, "expected P_AUTH_CHALLENGE, not %s\n", p.kind->name);
-		rv = p.kind->number == DRBD_P_PROTOCOL ? -ECONNREFUSED : -EPROTO;
+		rv = -EPROTO;
 		goto out;
 	}
 	rv = drbd_auth_respond(&auth, conn, p.tail, p.tail_len);
@@ -309,14 +309,20 @@ static int authenticate(struct drbd_connection *conn)
 	rv = receive_packet(conn, &p);
 	if (rv)
 		goto out;
-	rv = -EPROTO;
-	if (p.kind->number == DRBD_P_AUTH_RESPONSE)
-		rv = drbd_auth_check(&auth, conn, p.tail, p.tail_len) ? 0 : -ECONNREFUSED;
-	if (rv == -ECONNREFUSED)
+	if (p.kind->number != DRBD_P_AUTH_RESPONSE ||
+	    !drbd_auth_check(&auth, conn, p.tail, p.tail_len)) {
 		drbd_err(conn, "authentication failed\n");
+		rv = -EPROTO;
+	}
 out:
 	drbd_auth_end(&auth);
 	return rv;
+}
+
+/* Where a secret is required, what an unauthenticated host says must not end in StandAlone. */
+static int distrust(struct drbd_connection *conn, int err)
+{
+	return err == -ECONNREFUSED && READ_ONCE(conn->conf.cram_hmac_alg[0]) ? -EPROTO : err;
 }
 
 static int set_algs(struct drbd_connection *conn)
@@ -357,7 +363,7 @@ static int shake_hands(struct drbd_connection *conn)
 	drbd_transport_set_rcvtimeo(conn->transport, DRBD_CONTROL_STREAM,
 				    READ_ONCE(conn->conf.ping_int) * HZ);
 	drbd_transport_start(conn->transport);
-	rv = agree(conn);
+	rv = distrust(conn, agree(conn));
 	if (!rv)
 		rv = authenticate(conn) ?: drbd_integrity_begin(conn) ?: set_algs(conn);
 	if (rv)
@@ -428,8 +434,8 @@ static int adopt_algs(struct drbd_connection *conn, const struct drbd_wire_sync_
 	strscpy(conn->conf.verify_alg, w->verify_alg);
 	strscpy(conn->conf.csums_alg, w->csums_alg);
 	spin_unlock_irq(&conn->res->st.lock);
-	drbd_info(conn, "it uses verify-alg \"%s\" and csums-alg \"%s\" now\n", w->verify_alg,
-		  w->csums_alg);
+	drbd_info_ratelimited(conn, "it uses verify-alg \"%s\" and csums-alg \"%s\" now\n",
+			      w->verify_alg, w->csums_alg);
 	return drbd_algs_set(conn) ? -ECONNREFUSED : 0;
 }
 
@@ -446,9 +452,9 @@ static int got_sync_param(struct drbd_peer_device *pd, const struct drbd_packet 
 	else if (!same_alg(conn, conn->conf.csums_alg, w->csums_alg, "csums-alg"))
 		rv = -ECONNREFUSED;
 	else if (strcmp(conn->conf.verify_alg, w->verify_alg))
-		drbd_warn(conn,
-			  "verify-alg is \"%s\" here and \"%s\" there: online verify is not possible\n",
-			  conn->conf.verify_alg, w->verify_alg);
+		drbd_warn_ratelimited(conn,
+				      "verify-alg is \"%s\" here and \"%s\" there: online verify is not possible\n",
+				      conn->conf.verify_alg, w->verify_alg);
 	mutex_unlock(&conn->res->conf);
 	return rv;
 }
@@ -585,6 +591,7 @@ static int dispatch(struct drbd_connection *conn, struct drbd_peer_device *pd,
 static int take_packet(struct drbd_connection *conn)
 {
 	struct drbd_peer_device *pd = NULL;
+	unsigned long changes;
 	struct drbd_packet p;
 	int rv;
 
@@ -594,13 +601,16 @@ static int take_packet(struct drbd_connection *conn)
 	if (p.kind->scope != DRBD_WIRE_CONNECTION && p.head.vnr != DRBD_NO_VOLUME) {
 		pd = drbd_peer_device_find(conn, p.head.vnr);
 		if (!pd)
-			drbd_info(conn, "%s for volume %d, which is not here\n", p.kind->name,
-				  p.head.vnr);
+			drbd_info_ratelimited(conn, "%s for volume %d, which is not here\n",
+					      p.kind->name, p.head.vnr);
 	}
 	drbd_cluster_wait_connected(conn);
+	changes = READ_ONCE(conn->res->st.changes);
 	rv = dispatch(conn, pd, &p);
 	if (pd)
 		drbd_peer_device_put(pd);
+	if (READ_ONCE(conn->res->st.changes) != changes)
+		drbd_states_throttle(&conn->res->st);
 	return rv;
 }
 
@@ -648,6 +658,7 @@ static void take_packets(struct drbd_connection *conn)
 		if (test_bit(DRBD_CONN_CPUS, &conn->flags))
 			drbd_cpus_apply(conn);
 		submit_if_last(conn, &plug);
+		drbd_acks_throttle(conn);
 		rv = take_packet(conn);
 	} while (!rv && cstate_of(conn) >= DRBD_C_CONNECTING);
 	blk_finish_plug(&plug);
@@ -873,12 +884,14 @@ static int control_packet(struct drbd_connection *conn, const struct drbd_wire_p
 	case DRBD_P_TWOPC_YES:
 	case DRBD_P_TWOPC_NO:
 	case DRBD_P_TWOPC_RETRY:
+		/* Nothing but pings is taken before the peer is authenticated. */
+		if (!READ_ONCE(conn->out.up))
+			break;
 		drbd_twopc_from_wire(kind->number, volume, false, body, &msg);
 		drbd_cluster_reply(conn, &msg);
 		return 0;
-	default:
-		return data_control(conn, kind, volume, body);
 	}
+	return data_control(conn, kind, volume, body);
 }
 
 /* How many bytes the packet in the buffer needs before more is known of it. */

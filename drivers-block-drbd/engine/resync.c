@@ -242,6 +242,7 @@ void drbd_resync_init(struct drbd_peer_device *pd)
 	INIT_LIST_HEAD(&pd->resync.targets);
 	INIT_LIST_HEAD(&pd->resync.sources);
 	INIT_LIST_HEAD(&pd->resync.delayed);
+	INIT_LIST_HEAD(&pd->resync.starved);
 	INIT_LIST_HEAD(&pd->resync.verify.requests);
 	INIT_LIST_HEAD(&pd->resync.verify.stale);
 }

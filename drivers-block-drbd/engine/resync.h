@@ -55,6 +55,10 @@ struct drbd_states;
  * @sources: requests of the peer
  * @delayed: requests of the peer that wait a while, as applications are busy
  * @delayed_due: when they go on, in jiffies
+ * @starved: requests that wait until @pages is below max-buffers, to be read then
+ * @pages: pages of requests that are being read, compared or sent
+ * @unwritten: as target: pages that were received, and are not on the disk yet
+ * @backlogged: as target: a turn was skipped because of them
  * @requests: requests of both kinds that there are, also those that are in no list
  * @outstanding: of @targets, those that are not done
  * @in_flight: sectors that were requested, and not answered
@@ -105,6 +109,10 @@ struct drbd_resync {
 	struct list_head sources;
 	struct list_head delayed;
 	unsigned long delayed_due;
+	struct list_head starved;
+	u32 pages;
+	u32 unwritten;
+	bool backlogged;
 	unsigned int requests;
 	unsigned int outstanding;
 	u32 in_flight;

@@ -20,6 +20,12 @@
 
 #define POOL_MIN	256
 
+/*
+ * Requests that a peer may have here beyond what max-buffers lets it have in flight and
+ * unwritten. A target acknowledges up to 128 MiB of deallocated blocks together.
+ */
+#define EXTRA_REQUESTS	(2 * SZ_128M / SZ_4K)
+
 static struct workqueue_struct *wq;
 static struct kmem_cache *cache;
 static mempool_t *pool;
@@ -140,6 +146,7 @@ void drbd_rs_put(struct drbd_rs *rs)
 	list_del_init(&rs->parked);
 	if (rs->bio)
 		drbd_payload_free(rs->bio);
+	drbd_rs_put_pages(rs);
 	mempool_free(rs, pool);
 	pd->resync.requests--;
 	dev->requests--;
@@ -185,6 +192,64 @@ void drbd_rs_work(struct drbd_rs *rs, void (*run)(struct drbd_rs *rs))
 	rs->refs++;
 	rs->run = run;
 	queue_work(wq, &rs->work);
+}
+
+static void feed_starved(struct drbd_peer_device *pd)
+{
+	struct drbd_resync *r = &pd->resync;
+	struct drbd_rs *rs;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+	while (r->pages < pd->conn->conf.max_buffers && !list_empty(&r->starved)) {
+		rs = list_first_entry(&r->starved, struct drbd_rs, starved);
+		list_del(&rs->starved);
+		rs->pages = DIV_ROUND_UP(rs->bytes, PAGE_SIZE);
+		r->pages += rs->pages;
+		queue_work(wq, &rs->work);
+	}
+}
+
+/**
+ * drbd_rs_get_pages() - like drbd_rs_work(), once max-buffers allows pages for a request
+ * @rs: the request, locked
+ * @run: allocates them and reads the block
+ *
+ * The request waits, not the receiver: two receivers that wait for each other's senders would
+ * deadlock. Pages come back when the disk and the sender are done, without help of the receiver.
+ *
+ * Context: any.
+ */
+void drbd_rs_get_pages(struct drbd_rs *rs, void (*run)(struct drbd_rs *rs))
+{
+	rs->refs++;
+	rs->run = run;
+	list_add_tail(&rs->starved, &rs->pd->resync.starved);
+	feed_starved(rs->pd);
+}
+
+/**
+ * drbd_rs_put_pages() - undo drbd_rs_get_pages(), unless that was done
+ * @rs: the request, locked
+ *
+ * Context: any.
+ */
+void drbd_rs_put_pages(struct drbd_rs *rs)
+{
+	rs->pd->resync.pages -= rs->pages;
+	rs->pages = 0;
+	feed_starved(rs->pd);
+}
+
+/**
+ * drbd_rs_too_many() - has a peer more requests here than a resync or a verify needs?
+ * @pd: which peer, of which volume; locked
+ *
+ * Return: true if further ones have to be cancelled.
+ */
+bool drbd_rs_too_many(struct drbd_peer_device *pd)
+{
+	return pd->resync.requests >
+	       EXTRA_REQUESTS + 2 * pd->conn->conf.max_buffers * (PAGE_SIZE / SZ_4K);
 }
 
 static int send_ack(struct drbd_connection *conn, struct drbd_job *job, bool cancel)
@@ -250,15 +315,21 @@ u64 drbd_rs_bits(struct drbd_rs *rs)
  *
  * Context: may sleep.
  *
- * Return: false if there is no disk any more.
+ * Return: false if there is no disk any more, or the request is not for it.
  */
 bool drbd_rs_submit(struct drbd_rs *rs, blk_opf_t opf, bio_end_io_t *done)
 {
 	struct drbd_device *dev = rs->pd->dev;
 	struct bio *bio = rs->bio;
 
-	if (!drbd_volume_get_disk(dev))
+	if ((!op_is_write(opf) && !READ_ONCE(rs->pd->conn->out.up)) || !drbd_volume_get_disk(dev))
 		return false;
+	/* The error of a misaligned bio would be blamed on the disk. */
+	if (!IS_ALIGNED(rs->iv.first << SECTOR_SHIFT | rs->bytes,
+			bdev_logical_block_size(drbd_data_bdev(dev->backing)))) {
+		drbd_volume_put_disk(dev);
+		return false;
+	}
 	bio_set_dev(bio, drbd_data_bdev(dev->backing));
 	bio->bi_iter.bi_sector = rs->iv.first;
 	bio->bi_opf = opf;
@@ -338,8 +409,8 @@ static void read_done(struct bio *bio)
 	bool failed = bio->bi_status;
 
 	if (failed) {
-		drbd_err(dev, "cannot read a block to compare at sector %llu: %d\n", rs->iv.first,
-			 blk_status_to_errno(bio->bi_status));
+		drbd_err_ratelimited(dev, "cannot read a block to compare at sector %llu: %d\n",
+				     rs->iv.first, blk_status_to_errno(bio->bi_status));
 		drbd_rs_disk_error(dev);
 	}
 	drbd_rs_io_done(rs);
@@ -358,14 +429,14 @@ static void read_block(struct drbd_rs *rs)
  * drbd_rs_read() - read the block of a request, to look at it
  * @rs: the request, locked
  * @then: called when &drbd_rs.bio has it, or &drbd_rs.failed is set; may sleep, frees the
- *	bio, and drops a reference then
+ *	bio, calls drbd_rs_put_pages(), and drops a reference then
  *
  * Context: any.
  */
 void drbd_rs_read(struct drbd_rs *rs, void (*then)(struct drbd_rs *rs))
 {
 	rs->then = then;
-	drbd_rs_work(rs, read_block);
+	drbd_rs_get_pages(rs, read_block);
 }
 
 /**

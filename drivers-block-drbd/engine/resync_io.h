@@ -19,6 +19,9 @@ struct bio;
  * @entry: in a list of &struct drbd_resync
  * @parked: in &drbd_resource.parked while it waits for a dagtag, in &drbd_resync.delayed
  *	while it waits since applications are busy, else empty
+ * @starved: in &drbd_resync.starved
+ * @pages: what it adds to &drbd_resync.pages
+ * @unwritten: what it adds to &drbd_resync.unwritten
  * @iv: its interval; also has the sectors and the number that packets have
  * @job: sends a packet
  * @work: what needs a context that may sleep
@@ -48,6 +51,9 @@ struct drbd_rs {
 	struct drbd_peer_device *pd;
 	struct list_head entry;
 	struct list_head parked;
+	struct list_head starved;
+	u32 pages;
+	u32 unwritten;
 	struct drbd_interval iv;
 	struct drbd_job job;
 	struct work_struct work;
@@ -84,6 +90,9 @@ void drbd_rs_put(struct drbd_rs *rs);
 struct drbd_rs *drbd_rs_find(struct drbd_peer_device *pd, enum drbd_interval_kind kind,
 			     u64 sector, u32 bytes, u64 id);
 void drbd_rs_work(struct drbd_rs *rs, void (*run)(struct drbd_rs *rs));
+void drbd_rs_get_pages(struct drbd_rs *rs, void (*run)(struct drbd_rs *rs));
+void drbd_rs_put_pages(struct drbd_rs *rs);
+bool drbd_rs_too_many(struct drbd_peer_device *pd);
 void drbd_rs_ack(struct drbd_rs *rs, u16 number);
 u64 drbd_rs_bits(struct drbd_rs *rs);
 void drbd_rs_io_done(struct drbd_rs *rs);

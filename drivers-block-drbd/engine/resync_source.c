@@ -31,6 +31,7 @@ static struct drbd_rs_source source_ctx(struct drbd_rs *rs)
 	struct drbd_rs_source source = {
 		.protocol = pd->conn->link.version,
 		.repl = DRBD_R_OFF,
+		.told = pd->last_conn,
 		.dagtags = pd->conn->link.features & DRBD_FF_RESYNC_DAGTAG,
 	};
 
@@ -72,8 +73,10 @@ static void has_read(struct drbd_rs *rs, bool ok)
 
 	spin_lock_irqsave(&st->lock, irq);
 	actions = source_event(rs, ok ? DRBD_RS_READ_OK : DRBD_RS_READ_FAILED);
-	if (!(actions & DRBD_RS_SEND))
+	if (!(actions & DRBD_RS_SEND)) {
 		swap(bio, rs->bio);
+		drbd_rs_put_pages(rs);
+	}
 	drbd_rs_put(rs);
 	spin_unlock_irqrestore(&st->lock, irq);
 	if (bio)
@@ -87,8 +90,8 @@ static void read_done(struct bio *bio)
 	bool ok = !bio->bi_status;
 
 	if (!ok)
-		drbd_err(dev, "cannot read for a resync at sector %llu: %d\n", rs->iv.first,
-			 blk_status_to_errno(bio->bi_status));
+		drbd_err_ratelimited(dev, "cannot read for a resync at sector %llu: %d\n",
+				     rs->iv.first, blk_status_to_errno(bio->bi_status));
 	drbd_rs_io_done(rs);
 	has_read(rs, ok);
 	if (!ok)
@@ -143,7 +146,7 @@ static void source_read(struct drbd_rs *rs)
 	if (rs->digest_size || rs->thin)
 		drbd_rs_read(rs, examine);
 	else
-		drbd_rs_work(rs, submit_read);
+		drbd_rs_get_pages(rs, submit_read);
 }
 
 static int send_data(struct drbd_connection *conn, struct drbd_job *job, bool cancel)
@@ -162,6 +165,7 @@ static int send_data(struct drbd_connection *conn, struct drbd_job *job, bool ca
 	rs->bio = NULL;
 	drbd_payload_free(bio);
 	spin_lock_irq(&conn->res->st.lock);
+	drbd_rs_put_pages(rs);
 	if (!cancel && !rv)
 		rs->pd->sent += rs->bytes >> SECTOR_SHIFT;
 	source_event(rs, DRBD_RS_SENDING_OVER);
@@ -374,6 +378,7 @@ int drbd_rs_got_request(struct drbd_peer_device *pd, struct drbd_packet *p)
 	rs->digest_size = p->tail_len;
 	memcpy(rs->digest, p->tail, p->tail_len);
 	ctx = source_ctx(rs);
+	ctx.full = drbd_rs_too_many(pd);
 	/* A Primary asks for what it needs itself. */
 	ctx.throttled = !primary(pd->conn) && drbd_rs_throttled(pd);
 	actions = drbd_rs_source_accept(&rs->r, &ctx);

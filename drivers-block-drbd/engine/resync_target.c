@@ -102,6 +102,7 @@ static void has_read(struct drbd_rs *rs)
 	drbd_payload_free(bio);
 	spin_lock_irq(&st->lock);
 	rs->bio = NULL;
+	drbd_rs_put_pages(rs);
 	rs->digest_size = max(size, 0);
 	/* The resync may be over, for whatever reason. */
 	if (!drbd_repl_is_target(repl_of(rs->pd)))
@@ -197,8 +198,8 @@ static void write_done(struct bio *bio)
 	bool ok = !bio->bi_status;
 
 	if (!ok)
-		drbd_err(dev, "cannot write resync data at sector %llu: %d\n", rs->iv.first,
-			 blk_status_to_errno(bio->bi_status));
+		drbd_err_ratelimited(dev, "cannot write resync data at sector %llu: %d\n",
+				     rs->iv.first, blk_status_to_errno(bio->bi_status));
 	drbd_rs_io_done(rs);
 	written(rs, ok);
 	if (!ok)
@@ -306,10 +307,32 @@ static void progress(struct drbd_peer_device *pd)
 	}
 }
 
+/* The controller sees answers, not writes: a slow disk would let received data pile up. */
+static bool backlogged(struct drbd_peer_device *pd)
+{
+	struct drbd_resync *r = &pd->resync;
+
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	r->backlogged = r->unwritten >= pd->conn->conf.max_buffers;
+	return r->backlogged;
+}
+
+static void unbacklog(struct drbd_rs *rs)
+{
+	struct drbd_resync *r = &rs->pd->resync;
+
+	r->unwritten -= rs->unwritten;
+	if (r->backlogged && r->unwritten < rs->pd->conn->conf.max_buffers) {
+		r->backlogged = false;
+		drbd_rs_schedule(rs->pd, 0);
+	}
+}
+
 static void release(struct drbd_rs *rs, bool done)
 {
 	struct drbd_peer_device *pd = rs->pd;
 
+	unbacklog(rs);
 	drbd_rs_uncount(rs);
 	drbd_interval_remove(pd->dev, &rs->iv);
 	pd->resync.outstanding--;
@@ -503,6 +526,8 @@ int drbd_rs_got_data(struct drbd_peer_device *pd, struct drbd_packet *p)
 	if (answerable(rs)) {
 		pd->received += bytes >> SECTOR_SHIFT;
 		if (own_disk(dev) >= DRBD_D_INCONSISTENT) {
+			rs->unwritten = DIV_ROUND_UP(bytes, PAGE_SIZE);
+			pd->resync.unwritten += rs->unwritten;
 			rs->bio = bio;
 			bio = NULL;
 		}
@@ -844,7 +869,7 @@ static void turn(struct drbd_peer_device *pd)
 	now = drbd_resync_ready(&ready);
 	if (!ahead || now == DRBD_RESYNC_DRAIN)
 		drbd_rs_discard_all(pd);
-	if (!pass_goes_on(pd, ahead) || now != DRBD_RESYNC_GO)
+	if (!pass_goes_on(pd, ahead) || now != DRBD_RESYNC_GO || backlogged(pd))
 		return;
 	WRITE_ONCE(r->unsuccessful, false);
 	blocks = drbd_rs_number(pd);

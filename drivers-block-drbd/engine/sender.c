@@ -373,6 +373,9 @@ static int run_log(struct drbd_connection *conn)
 
 /* ---- work ---- */
 
+/* Queued packets of the control stream at which the receiver stops until half are sent. */
+#define MAX_ACKS	4096
+
 static struct drbd_job *next_job(struct drbd_connection *conn, struct list_head *jobs)
 {
 	struct drbd_job *job;
@@ -381,6 +384,8 @@ static struct drbd_job *next_job(struct drbd_connection *conn, struct list_head 
 	job = list_first_entry_or_null(jobs, struct drbd_job, entry);
 	if (job)
 		list_del_init(&job->entry);
+	if (job && jobs == &conn->out.acks && --conn->out.nr_acks == MAX_ACKS / 2)
+		wake_up_all(&conn->res->st.wait);
 	spin_unlock_irq(&conn->res->st.lock);
 	return job;
 }
@@ -478,6 +483,8 @@ static bool queue(struct drbd_connection *conn, struct drbd_job *job, struct lis
 	if (!conn->out.up)
 		return false;
 	list_add_tail(&job->entry, jobs);
+	if (jobs == &conn->out.acks)
+		conn->out.nr_acks++;
 	if (work)
 		queue_work(work == &conn->out.ack_work ? drbd_ack_wq : drbd_send_wq, work);
 	return true;
@@ -535,6 +542,27 @@ void drbd_acks_kick(struct drbd_connection *conn)
 {
 	if (conn->out.up && !list_empty(&conn->out.acks))
 		queue_work(drbd_ack_wq, &conn->out.ack_work);
+}
+
+/**
+ * drbd_acks_throttle() - take no more packets from a peer that does not read its acks
+ * @conn: the connection
+ *
+ * Peers read the control stream whatever their data stream waits for, so this cannot deadlock.
+ * If sending times out, the remaining jobs fail at once.
+ *
+ * Context: the receiver.
+ */
+void drbd_acks_throttle(struct drbd_connection *conn)
+{
+	struct drbd_states *st = &conn->res->st;
+
+	if (READ_ONCE(conn->out.nr_acks) < MAX_ACKS)
+		return;
+	spin_lock_irq(&st->lock);
+	drbd_acks_kick(conn);
+	spin_unlock_irq(&st->lock);
+	wait_event_idle(st->wait, READ_ONCE(conn->out.nr_acks) <= MAX_ACKS / 2);
 }
 
 /**

@@ -40,6 +40,7 @@ struct drbd_job {
  * @jobs: to be sent on the data stream, before what comes from the transfer log
  * @work: sends them, and the transfer log
  * @acks: to be sent on the control stream
+ * @nr_acks: length of @acks
  * @acking: held by who does
  * @ack_work: sends them
  * @soon: has sent what waits for another packet to go with, if none came
@@ -68,6 +69,7 @@ struct drbd_outgoing {
 	struct list_head jobs;
 	struct work_struct work;
 	struct list_head acks;
+	unsigned int nr_acks;
 	struct mutex acking; /* sending acks */
 	struct work_struct ack_work;
 	struct timer_list soon;
@@ -98,6 +100,7 @@ bool drbd_acks_queue(struct drbd_connection *conn, struct drbd_job *job);
 bool drbd_acks_add(struct drbd_connection *conn, struct drbd_job *job);
 void drbd_acks_kick(struct drbd_connection *conn);
 void drbd_acks_send(struct drbd_connection *conn);
+void drbd_acks_throttle(struct drbd_connection *conn);
 void drbd_sender_kick(struct drbd_connection *conn);
 void drbd_senders_kick(struct drbd_resource *res);
 void drbd_senders_barrier(struct drbd_device *dev);

@@ -12,14 +12,19 @@
 #include "incoming.h"
 #include "packets.h"
 #include "payload.h"
+#include "request.h"
 #include "volume.h"
 
 /* Reads that can be served without memory */
 #define POOL_READS	32
 
+/* Reads of a peer at which its receiver waits; far more than max-io-depth allows by default. */
+#define MAX_READS	65536
+
 /**
  * struct serve - a read of a peer
- * @job: answers it
+ * @job: answers it; before that, its entry may be in &drbd_incoming.starved
+ * @work: submits it if it had to wait there
  * @pd: where it came from, and what it is for
  * @bio: the data
  * @id: what the peer calls it
@@ -29,6 +34,7 @@
  */
 struct serve {
 	struct drbd_job job;
+	struct work_struct work;
 	struct drbd_peer_device *pd;
 	struct bio *bio;
 	u64 id;
@@ -39,6 +45,7 @@ struct serve {
 
 static struct kmem_cache *cache;
 static mempool_t *pool;
+static struct workqueue_struct *wq;
 
 /**
  * drbd_serve_init() - make the pool
@@ -52,7 +59,10 @@ int drbd_serve_init(void)
 		return -ENOMEM;
 	pool = mempool_create_slab_pool(POOL_READS, cache);
 	if (pool)
+		wq = alloc_workqueue("drbd_read", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
+	if (wq)
 		return 0;
+	mempool_destroy(pool);
 	kmem_cache_destroy(cache);
 	return -ENOMEM;
 }
@@ -62,6 +72,7 @@ int drbd_serve_init(void)
  */
 void drbd_serve_exit(void)
 {
+	destroy_workqueue(wq);
 	mempool_destroy(pool);
 	kmem_cache_destroy(cache);
 }
@@ -70,9 +81,17 @@ void drbd_serve_exit(void)
 static void served(struct serve *s)
 {
 	struct drbd_peer_device *pd = s->pd;
+	struct drbd_incoming *in = &pd->conn->in;
+	struct serve *next;
 
 	pd->in.unacked--;
-	drbd_incoming_pages_done(pd->conn, s->bytes);
+	in->read_pages -= DIV_ROUND_UP(s->bytes, PAGE_SIZE);
+	while (in->read_pages < pd->conn->conf.max_buffers && !list_empty(&in->starved)) {
+		next = list_first_entry(&in->starved, struct serve, job.entry);
+		list_del_init(&next->job.entry);
+		in->read_pages += DIV_ROUND_UP(next->bytes, PAGE_SIZE);
+		queue_work(wq, &next->work);
+	}
 	drbd_device_request_done(pd->dev);
 }
 
@@ -105,7 +124,8 @@ static int answer(struct drbd_connection *conn, struct drbd_job *job, bool cance
 					    s->failed ? DRBD_P_NEG_DREPLY : DRBD_P_DATA_REPLY);
 		rv = send_answer(s);
 	}
-	drbd_payload_free(s->bio);
+	if (s->bio)
+		drbd_payload_free(s->bio);
 	spin_lock_irq(&conn->res->st.lock);
 	if (!cancel && !s->failed)
 		s->pd->sent += s->bytes >> SECTOR_SHIFT;
@@ -115,14 +135,38 @@ static int answer(struct drbd_connection *conn, struct drbd_job *job, bool cance
 	return rv;
 }
 
+/* A read that has a bio has a reference to the disk as well. */
+static void queue_answer(struct serve *s)
+{
+	struct drbd_connection *conn = s->pd->conn;
+	struct drbd_device *dev = s->pd->dev;
+	struct bio *bio = s->bio;
+	unsigned long irq;
+	bool queued;
+
+	spin_lock_irqsave(&conn->res->st.lock, irq);
+	if (!s->failed)
+		dev->sectors[READ] += s->bytes >> SECTOR_SHIFT;
+	if (bio)
+		drbd_volume_put_disk(dev);
+	queued = drbd_sender_queue(conn, &s->job);
+	if (!queued)
+		served(s);
+	if (!--conn->in.reads || conn->in.reads == MAX_READS - 1)
+		wake_up_all(&conn->res->st.wait);
+	spin_unlock_irqrestore(&conn->res->st.lock, irq);
+	if (queued)
+		return;
+	if (bio)
+		drbd_payload_free(bio);
+	mempool_free(s, pool);
+}
+
 static void read_done(struct bio *bio)
 {
 	struct serve *s = bio->bi_private;
 	struct drbd_peer_device *pd = s->pd;
-	struct drbd_connection *conn = pd->conn;
 	struct drbd_device *dev = pd->dev;
-	unsigned long irq;
-	bool queued;
 
 	s->failed = bio->bi_status;
 	trace_drbd_peer_request_complete(pd, s->id, s->sector, s->bytes,
@@ -134,20 +178,7 @@ static void read_done(struct bio *bio)
 		drbd_bits_change(dev, U32_MAX, 0, s->sector, s->bytes);
 		drbd_volume_io_error(dev);
 	}
-	spin_lock_irqsave(&conn->res->st.lock, irq);
-	if (!s->failed)
-		dev->sectors[READ] += s->bytes >> SECTOR_SHIFT;
-	drbd_volume_put_disk(dev);
-	queued = drbd_sender_queue(conn, &s->job);
-	if (!queued)
-		served(s);
-	if (!--conn->in.reads)
-		wake_up_all(&conn->res->st.wait);
-	spin_unlock_irqrestore(&conn->res->st.lock, irq);
-	if (queued)
-		return;
-	drbd_payload_free(bio);
-	mempool_free(s, pool);
+	queue_answer(s);
 }
 
 static void refuse(struct drbd_peer_device *pd, const struct drbd_wire_block *w)
@@ -163,30 +194,70 @@ static void refuse(struct drbd_peer_device *pd, const struct drbd_wire_block *w)
 	spin_unlock_irq(&pd->conn->res->st.lock);
 }
 
-static void submit(struct drbd_peer_device *pd, const struct drbd_wire_block *w)
+/* With a reference to the disk. */
+static void submit(struct serve *s)
 {
-	struct serve *s = mempool_alloc(pool, GFP_NOIO);
-	struct bio *bio;
+	struct bio *bio = drbd_payload_alloc(s->bytes);
+	struct drbd_peer_device *pd = s->pd;
 
-	trace_drbd_peer_request_receive(pd, REQ_OP_READ, w->block_id, w->sector, w->blksize);
-	drbd_incoming_throttle(pd->conn, w->blksize);
-	bio = drbd_payload_alloc(w->blksize);
-	*s = (struct serve) {
-		.job = { .run = answer }, .pd = pd, .bio = bio, .id = w->block_id,
-		.sector = w->sector, .bytes = w->blksize,
-	};
-	spin_lock_irq(&pd->conn->res->st.lock);
-	pd->dev->requests++;
-	pd->in.unacked++;
-	pd->conn->in.reads++;
-	spin_unlock_irq(&pd->conn->res->st.lock);
+	s->bio = bio;
 	bio_set_dev(bio, drbd_data_bdev(pd->dev->backing));
-	bio->bi_iter.bi_sector = w->sector;
+	bio->bi_iter.bi_sector = s->sector;
 	bio->bi_opf = REQ_OP_READ;
 	bio->bi_private = s;
 	bio->bi_end_io = read_done;
 	trace_drbd_peer_request_submit(pd, REQ_OP_READ, s->id, s->sector, s->bytes);
 	drbd_submit(pd->dev->minor, DRBD_FAULT_READ, bio);
+}
+
+static void submit_starved(struct work_struct *work)
+{
+	struct serve *s = container_of(work, struct serve, work);
+	struct drbd_device *dev = s->pd->dev;
+	bool disk = drbd_volume_get_disk(dev);
+
+	spin_lock_irq(&dev->res->st.lock);
+	s->failed = !disk || !s->pd->conn->out.up || drbd_req_disk(dev) != DRBD_D_UP_TO_DATE;
+	spin_unlock_irq(&dev->res->st.lock);
+	if (!s->failed) {
+		submit(s);
+		return;
+	}
+	if (disk)
+		drbd_volume_put_disk(dev);
+	queue_answer(s);
+}
+
+/*
+ * Consumes a reference to the disk. Beyond max-buffers the read waits, not the receiver: two
+ * receivers that wait for each other's senders would deadlock.
+ */
+static void admit(struct drbd_peer_device *pd, const struct drbd_wire_block *w)
+{
+	struct serve *s = mempool_alloc(pool, GFP_NOIO);
+	struct drbd_incoming *in = &pd->conn->in;
+	bool starved;
+
+	trace_drbd_peer_request_receive(pd, REQ_OP_READ, w->block_id, w->sector, w->blksize);
+	*s = (struct serve) {
+		.job = { .run = answer }, .pd = pd, .id = w->block_id,
+		.sector = w->sector, .bytes = w->blksize,
+	};
+	INIT_WORK(&s->work, submit_starved);
+	spin_lock_irq(&pd->conn->res->st.lock);
+	pd->dev->requests++;
+	pd->in.unacked++;
+	in->reads++;
+	starved = in->read_pages >= pd->conn->conf.max_buffers;
+	if (starved)
+		list_add_tail(&s->job.entry, &in->starved);
+	else
+		in->read_pages += DIV_ROUND_UP(s->bytes, PAGE_SIZE);
+	spin_unlock_irq(&pd->conn->res->st.lock);
+	if (starved)
+		drbd_volume_put_disk(pd->dev);
+	else
+		submit(s);
 }
 
 /**
@@ -211,7 +282,8 @@ int drbd_got_data_request(struct drbd_connection *conn, struct drbd_peer_device 
 
 	if (drbd_incoming_range(conn, pd, p, w->sector, w->blksize))
 		return -EPROTO;
-	disk = drbd_volume_get_disk(dev);
+	wait_event_idle(st->wait, READ_ONCE(conn->in.reads) < MAX_READS);
+	disk = drbd_conn_cstate(conn) != DRBD_C_CONNECTING && drbd_volume_get_disk(dev);
 	spin_lock_irq(&st->lock);
 	sp = drbd_states_pd(st, conn->node_id, dev->volume);
 	if (sp) {
@@ -227,7 +299,7 @@ int drbd_got_data_request(struct drbd_connection *conn, struct drbd_peer_device 
 		return -EPROTO;
 	}
 	if (usable)
-		submit(pd, w);
+		admit(pd, w);
 	else
 		refuse(pd, w);
 	return 0;

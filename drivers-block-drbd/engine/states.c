@@ -10,11 +10,11 @@
  * other, so that none is missed and none overtakes another.
  *
  * Memory for that copy may be short in the very moment in which a disk gets lost.
- * One copy is therefore always in reserve. Should that be in use as well, the
- * change happens all the same, and the log says that its consequences are lost.
+ * &drbd_states.spare takes the change then, and all that follow until the worker gets
+ * to it. Their effects are listed at once, change by change, so none is lost; only the
+ * log, events and peers do not see the states in between.
  */
 
-#include <linux/printk.h>
 #include <linux/slab.h>
 #include <linux/string.h>
 
@@ -24,26 +24,27 @@
 #include "../report/trace.h"
 #include "states.h"
 
+/* Changes that may wait for the worker before drbd_states_throttle() delays more. */
+#define MAX_BACKLOG	256
+
 /**
  * struct drbd_states_after - what the worker needs of a change
  * @work: for the worker
  * @st: the state
- * @nconn: connections that @arrays has room for
- * @ndev: devices that @arrays has room for
  * @flags: DRBD_CHG_* of the change
  * @cause: copy of &drbd_change.cause
- * @done: completed in the end, or NULL
+ * @queued: it has a change, and belongs to the worker
+ * @effects: what to do; listed by the worker, but for a spare
  * @snap: copy of old and new
  * @arrays: those of @snap
  */
 struct drbd_states_after {
 	struct work_struct work;
 	struct drbd_states *st;
-	unsigned int nconn;
-	unsigned int ndev;
 	unsigned int flags;
 	char cause[DRBD_CAUSE_SIZE];
-	struct completion *done;
+	bool queued;
+	struct drbd_effects effects;
 	struct drbd_state snap;
 	u8 arrays[] __aligned(8);
 };
@@ -69,15 +70,38 @@ static struct drbd_states_after *alloc_after(struct drbd_states *st, unsigned in
 					     unsigned int ndev, gfp_t gfp)
 {
 	struct drbd_states_after *after;
+	size_t size = struct_size(after, arrays, arrays_size(nconn, ndev));
 
-	after = kmalloc(struct_size(after, arrays, arrays_size(nconn, ndev)), gfp);
+	after = gfpflags_allow_blocking(gfp) ? kvzalloc(size, gfp) : kzalloc(size, gfp);
 	if (!after)
 		return NULL;
 	INIT_WORK(&after->work, run_after);
 	after->st = st;
-	after->nconn = nconn;
-	after->ndev = ndev;
+	place_arrays(&after->snap, after->arrays, nconn, ndev);
 	return after;
+}
+
+static void free_after(struct drbd_states_after *after)
+{
+	if (after)
+		kvfree(after->effects.e);
+	kvfree(after);
+}
+
+/* Half of its list holds each effect once, the other half those of one more change. */
+static struct drbd_states_after *alloc_spare(struct drbd_states *st, unsigned int nconn,
+					     unsigned int ndev, gfp_t gfp)
+{
+	struct drbd_states_after *spare = alloc_after(st, nconn, ndev, gfp);
+
+	if (!spare)
+		return NULL;
+	spare->effects.max = 2 * DRBD_EFFECTS_MAX(ndev, nconn);
+	spare->effects.e = kvmalloc_objs(*spare->effects.e, spare->effects.max, gfp);
+	if (spare->effects.e)
+		return spare;
+	free_after(spare);
+	return NULL;
 }
 
 /**
@@ -103,7 +127,8 @@ int drbd_states_init(struct drbd_states *st, const char *name, int node_id,
 	st->now.max = DRBD_EFFECTS_MAX(0, 0);
 	st->now.e = kvmalloc_array(st->now.max, sizeof(*st->now.e), GFP_NOIO);
 	st->wq = alloc_ordered_workqueue("drbd_state_%s", WQ_MEM_RECLAIM, name);
-	if (st->now.e && st->wq)
+	st->spare = alloc_spare(st, 0, 0, GFP_NOIO);
+	if (st->now.e && st->wq && st->spare)
 		return 0;
 	drbd_states_destroy(st);
 	return -ENOMEM;
@@ -117,7 +142,7 @@ void drbd_states_destroy(struct drbd_states *st)
 {
 	if (st->wq)
 		destroy_workqueue(st->wq);
-	kfree(st->spare);
+	free_after(st->spare);
 	kfree(st->s.dev);
 	kvfree(st->now.e);
 }
@@ -196,7 +221,7 @@ struct room {
 static void free_room(struct room *room)
 {
 	kfree(room->arrays);
-	kfree(room->spare);
+	free_after(room->spare);
 	kvfree(room->now);
 }
 
@@ -206,7 +231,7 @@ static int get_room(struct drbd_states *st, struct room *room, unsigned int ncon
 	room->nconn = nconn;
 	room->ndev = ndev;
 	room->arrays = kzalloc(arrays_size(nconn, ndev) + 1, GFP_NOIO);
-	room->spare = alloc_after(st, nconn, ndev, GFP_NOIO);
+	room->spare = alloc_spare(st, nconn, ndev, GFP_NOIO);
 	room->now = kvmalloc_array(DRBD_EFFECTS_MAX(ndev, nconn), sizeof(*room->now),
 				   GFP_NOIO);
 	if (room->arrays && room->spare && room->now)
@@ -246,6 +271,8 @@ static void move_in(struct drbd_states *st, struct room *room, int without_c, in
 	swap(room->now, st->now.e);
 	st->now.max = DRBD_EFFECTS_MAX(room->ndev, room->nconn);
 	swap(room->spare, st->spare);
+	if (room->spare->queued)
+		room->spare = NULL;
 }
 
 static void init_pd(struct drbd_state_pd *pd)
@@ -375,35 +402,84 @@ void drbd_states_del_dev(struct drbd_states *st, int volume)
 	shrink(st, -1, drbd_states_dev(st, volume));
 }
 
+static bool repeated_later(const struct drbd_effects *list, unsigned int i)
+{
+	const struct drbd_effect *a = &list->e[i], *b;
+
+	for (b = a + 1; b < list->e + list->n; b++) {
+		if (a->kind == b->kind && a->volume == b->volume && a->node_id == b->node_id &&
+		    a->arg == b->arg)
+			return true;
+	}
+	return false;
+}
+
+/* Merged changes all send the last state, which must not precede the UUIDs that it relies on. */
+static void drop_early_states(struct drbd_effects *list)
+{
+	unsigned int i, n = 0;
+
+	for (i = 0; i < list->n; i++) {
+		if (list->e[i].kind != DRBD_DO_SEND_STATE || !repeated_later(list, i))
+			list->e[n++] = list->e[i];
+	}
+	list->n = n;
+}
+
+/* Changes are merged into a queued spare until another one has taken its place. */
+static void replace_spare(struct drbd_states_after *used)
+{
+	struct drbd_states *st = used->st;
+	struct drbd_states_after *spare;
+
+	spare = alloc_spare(st, READ_ONCE(used->snap.nconn), READ_ONCE(used->snap.ndev),
+			    GFP_NOIO | __GFP_NOFAIL);
+	spin_lock_irq(&st->lock);
+	if (st->spare == used) {
+		st->spare = spare;
+		spare = NULL;
+	}
+	spin_unlock_irq(&st->lock);
+	free_after(spare);
+}
+
 /* Consequences that may sleep. Memory for the list is a matter of time. */
 static void run_after(struct work_struct *work)
 {
 	struct drbd_states_after *after = container_of(work, struct drbd_states_after, work);
 	const struct drbd_state *snap = &after->snap;
 	struct drbd_states *st = after->st;
-	struct drbd_effects list = { .max = DRBD_EFFECTS_MAX(snap->ndev, snap->nconn) };
+	struct drbd_effects *list = &after->effects;
 	unsigned int i;
 
-	while (!list.e) {
-		list.e = kvmalloc_array(list.max, sizeof(*list.e), GFP_NOIO);
-		if (!list.e)
-			schedule_timeout_uninterruptible(HZ / 10); /* nobody tells of memory */
+	if (list->e) {
+		replace_spare(after);
+		drop_early_states(list);
+	} else {
+		list->max = DRBD_EFFECTS_MAX(snap->ndev, snap->nconn);
+		list->e = kvmalloc_objs(*list->e, list->max, GFP_NOIO | __GFP_NOFAIL);
+		drbd_state_after(snap, after->flags, list);
 	}
-	drbd_state_after(snap, after->flags, &list);
 	if (st->ops->begin_later)
 		st->ops->begin_later(st, snap, after->flags, after->cause);
-	for (i = 0; i < list.n; i++)
-		st->ops->later(st, snap, &list.e[i]);
-	kvfree(list.e);
-	if (after->done)
-		complete(after->done);
+	for (i = 0; i < list->n; i++)
+		st->ops->later(st, snap, &list->e[i]);
+	free_after(after);
+	if (atomic_dec_return(&st->backlog) == MAX_BACKLOG - 1)
+		wake_up_all(&st->wait);
+}
 
-	/* Whether it was the spare one or not: one is as good as another. */
-	spin_lock_irq(&st->lock);
-	if (!st->spare && after->nconn >= st->s.nconn && after->ndev >= st->s.ndev)
-		swap(st->spare, after);
-	spin_unlock_irq(&st->lock);
-	kfree(after);
+/**
+ * drbd_states_throttle() - keep a peer from changing the state faster than the worker follows
+ * @st: the state
+ *
+ * The wait is limited, since the worker may in turn be waiting for the caller.
+ *
+ * Context: may sleep.
+ */
+void drbd_states_throttle(struct drbd_states *st)
+{
+	wait_event_timeout(st->wait, atomic_read(&st->backlog) < MAX_BACKLOG, HZ / 10);
 }
 
 /**
@@ -424,7 +500,6 @@ void drbd_change_begin(struct drbd_change *chg, struct drbd_states *st, unsigned
 	chg->flags = flags;
 	chg->cause = NULL;
 	chg->verbose = false;
-	chg->done = NULL;
 	chg->why = (struct drbd_state_reason) {
 		.volume = DRBD_NO_VOLUME, .node_id = DRBD_NO_NODE,
 	};
@@ -489,25 +564,71 @@ enum drbd_rv drbd_change_check(struct drbd_change *chg)
 	return judge(chg);
 }
 
+/* Like drbd_state_snapshot(), but @to keeps its old copies. */
+static void extend_snapshot(struct drbd_state *to, const struct drbd_state *from)
+{
+	const struct drbd_state was = *to;
+	unsigned int i;
+
+	*to = *from;
+	to->old = was.old;
+	to->conn = was.conn;
+	to->dev = was.dev;
+	to->pd = was.pd;
+	for (i = 0; i < to->nconn; i++) {
+		const struct drbd_conn_vals old = to->conn[i].old;
+
+		to->conn[i] = from->conn[i];
+		to->conn[i].old = old;
+	}
+	for (i = 0; i < to->ndev; i++) {
+		const struct drbd_dev_vals old = to->dev[i].old;
+
+		to->dev[i] = from->dev[i];
+		to->dev[i].old = old;
+	}
+	for (i = 0; i < to->ndev * to->nconn; i++) {
+		const struct drbd_pd_vals old = to->pd[i].old;
+
+		to->pd[i] = from->pd[i];
+		to->pd[i].old = old;
+	}
+}
+
+/* Only DRBD_DO_PUT_DISK is counted, and a disk cannot go again before that has run. */
+static void drop_repeated(struct drbd_effects *list)
+{
+	unsigned int i, n = 0;
+
+	for (i = 0; i < list->n; i++) {
+		if (list->e[i].kind == DRBD_DO_PUT_DISK || !repeated_later(list, i))
+			list->e[n++] = list->e[i];
+	}
+	list->n = n;
+}
+
 static void queue_after(struct drbd_change *chg)
 {
 	struct drbd_states *st = chg->st;
-	struct drbd_states_after *after;
+	struct drbd_states_after *after = NULL;
 
-	after = alloc_after(st, st->s.nconn, st->s.ndev, GFP_ATOMIC | __GFP_NOWARN);
-	if (!after)
-		swap(after, st->spare);
+	if (!st->spare->queued)
+		after = alloc_after(st, st->s.nconn, st->s.ndev, GFP_ATOMIC | __GFP_NOWARN);
 	if (!after) {
-		pr_err("out of memory, consequences of a state change are lost\n");
-		if (chg->done)
-			complete(chg->done);
+		after = st->spare;
+		if (after->effects.n > after->effects.max / 2)
+			drop_repeated(&after->effects);
+		drbd_state_after(&st->s, chg->flags, &after->effects);
+	}
+	after->flags |= chg->flags;
+	if (after->queued) {
+		extend_snapshot(&after->snap, &st->s);
 		return;
 	}
-	after->flags = chg->flags;
+	after->queued = true;
 	strscpy(after->cause, chg->cause ?: "");
-	after->done = chg->done;
-	place_arrays(&after->snap, after->arrays, st->s.nconn, st->s.ndev);
 	drbd_state_snapshot(&after->snap, &st->s);
+	atomic_inc(&st->backlog);
 	queue_work(st->wq, &after->work);
 }
 
@@ -516,7 +637,7 @@ static void queue_after(struct drbd_change *chg)
  * @chg: the change
  *
  * Return: DRBD_SS_SUCCESS if it is made; DRBD_SS_NOTHING_TO_DO if there was none; or
- * why it was refused, with @chg->why. @chg->done is completed if it was made.
+ * why it was refused, with @chg->why.
  */
 enum drbd_rv drbd_change_end(struct drbd_change *chg)
 	__releases(&chg->st->lock)

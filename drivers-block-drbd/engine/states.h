@@ -13,7 +13,7 @@
 #ifndef DRBD_ENGINE_STATES_H
 #define DRBD_ENGINE_STATES_H
 
-#include <linux/completion.h>
+#include <linux/atomic.h>
 #include <linux/spinlock.h>
 #include <linux/wait.h>
 #include <linux/workqueue.h>
@@ -60,6 +60,7 @@ struct drbd_states_ops {
  * @s: the vector
  * @now: list for effects that are done under @lock, with enough room
  * @spare: for the worker, taken when there is no memory in the middle of a change
+ * @backlog: work items that are queued on @wq
  * @ops: of the owner
  * @wq: runs what comes after changes, one by one in their order
  * @wait: woken after each change
@@ -70,6 +71,7 @@ struct drbd_states {
 	struct drbd_state s;
 	struct drbd_effects now;
 	struct drbd_states_after *spare;
+	atomic_t backlog;
 	const struct drbd_states_ops *ops;
 	struct workqueue_struct *wq;
 	wait_queue_head_t wait;
@@ -84,7 +86,6 @@ struct drbd_states {
  * @verbose: log a refusal; likewise
  * @irq: interrupt state to return to
  * @why: why it was refused
- * @done: optional: completed when all consequences have been carried out
  */
 struct drbd_change {
 	struct drbd_states *st;
@@ -93,7 +94,6 @@ struct drbd_change {
 	bool verbose;
 	unsigned long irq;
 	struct drbd_state_reason why;
-	struct completion *done;
 };
 
 int drbd_states_init(struct drbd_states *st, const char *name, int node_id,
@@ -104,6 +104,7 @@ void drbd_states_del_conn(struct drbd_states *st, int node_id);
 int drbd_states_add_dev(struct drbd_states *st, int volume);
 void drbd_states_del_dev(struct drbd_states *st, int volume);
 void drbd_states_flush(struct drbd_states *st);
+void drbd_states_throttle(struct drbd_states *st);
 
 int drbd_states_conn(const struct drbd_states *st, int node_id);
 int drbd_states_dev(const struct drbd_states *st, int volume);

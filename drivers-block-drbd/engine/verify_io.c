@@ -109,6 +109,7 @@ static void compute(struct drbd_rs *rs)
 	drbd_payload_free(bio);
 	spin_lock_irq(&st->lock);
 	rs->bio = NULL;
+	drbd_rs_put_pages(rs);
 	if (!given_up(rs) && rs->own)
 		compare(rs, digest, size);
 	else if (!given_up(rs))
@@ -186,6 +187,7 @@ bool drbd_ov_ask(struct drbd_peer_device *pd, bool first)
 		return false;
 	spin_lock_irq(&res->st.lock);
 	ok = pd->conn->out.up && !r->gone && repl_of(pd) == DRBD_R_VERIFY_S &&
+	     list_empty(&r->starved) &&
 	     drbd_verify_next(&ov->v, first, &sector, &size);
 	if (ok) {
 		drbd_rs_add(rs, pd, DRBD_INTERVAL_VERIFY, sector, size,
@@ -383,6 +385,18 @@ static void answer(struct drbd_rs *rs, const u8 *digest, int size)
 		rs->refs++;
 }
 
+/* The first requests may overtake a COMMIT that comes by way of another node. */
+static bool verify_runs(struct drbd_peer_device *pd)
+{
+	enum drbd_repl repl = repl_of(pd);
+
+	if (own_disk(pd->dev) < DRBD_D_INCONSISTENT)
+		return false;
+	return repl == DRBD_R_VERIFY_T ||
+	       (repl == DRBD_R_ESTABLISHED &&
+		(pd->last_conn == DRBD_R_VERIFY_S || drbd_cluster_active(pd->dev->res)));
+}
+
 static int got_request(struct drbd_peer_device *pd, const struct drbd_packet *p)
 {
 	const struct drbd_wire_block *b = &p->body.block;
@@ -405,6 +419,13 @@ static int got_request(struct drbd_peer_device *pd, const struct drbd_packet *p)
 	rs->want = (struct drbd_resync_dagtag) {
 		.node = b->dagtag ? b->dagtag_node_id : DRBD_NO_NODE, .dagtag = b->dagtag,
 	};
+	if (!verify_runs(pd) || drbd_rs_too_many(pd)) {
+		/* It has no part in the results, and so does not wait for earlier ones. */
+		rs->stale = true;
+		skip(rs, repl_of(pd) == DRBD_R_AHEAD ? DRBD_P_RS_CANCEL_AHEAD : DRBD_P_RS_CANCEL);
+		spin_unlock_irq(&st->lock);
+		return 0;
+	}
 	/* It tells where the verify begins. */
 	if (!ov->running)
 		drbd_ov_begin(pd, false, b->sector);

@@ -208,7 +208,7 @@ int drbd2_nl_pre_doit(const struct genl_split_ops *ops, struct sk_buff *skb,
 	struct drbd_nl_request *req;
 	int result;
 
-	if (command->op != DRBD_NL_TIMEOUT_TYPE && !capable(CAP_SYS_ADMIN)) {
+	if (command->op != DRBD_NL_TIMEOUT_TYPE && !netlink_capable(skb, CAP_SYS_ADMIN)) {
 		GENL_SET_ERR_MSG(info, "CAP_SYS_ADMIN required");
 		return -EPERM;
 	}

@@ -391,7 +391,7 @@ int drbd2_nl_dump_done(struct netlink_callback *cb)
 	return 0;
 }
 
-static int put_dumped(struct sk_buff *skb, struct drbd_nl_dump *dump)
+static int put_dumped(struct sk_buff *skb, struct netlink_callback *cb, struct drbd_nl_dump *dump)
 {
 	switch (dump->kind) {
 	case DRBD_NL_DUMP_RESOURCES:
@@ -401,7 +401,7 @@ static int put_dumped(struct sk_buff *skb, struct drbd_nl_dump *dump)
 		return put_device_nest(skb, DRBD2_A_DEVICE, &dump->device.state, true,
 				       &dump->device);
 	case DRBD_NL_DUMP_CONNECTIONS:
-		if (!drbd_nl_admin())
+		if (!drbd_nl_admin(cb))
 			memzero_explicit(dump->connection.conf.shared_secret,
 					 sizeof(dump->connection.conf.shared_secret));
 		return put_connection(skb, DRBD2_A_CONNECTION, &dump->connection.state, true,
@@ -424,7 +424,7 @@ static int dumpit(struct sk_buff *skb, struct netlink_callback *cb)
 	int err;
 
 	if (dump->kind == DRBD_NL_DUMP_STATE && !dump->recorded) {
-		err = drbd_nl_dump_state(dump);
+		err = drbd_nl_dump_state(dump, drbd_nl_admin(cb));
 		if (err)
 			return err;
 	}
@@ -432,7 +432,7 @@ static int dumpit(struct sk_buff *skb, struct netlink_callback *cb)
 		header = genlmsg_put(skb, NETLINK_CB(cb->skb).portid, cb->nlh->nlmsg_seq,
 				     drbd_nl_drbd2.family, NLM_F_MULTI,
 				     genl_info_dump(cb)->genlhdr->cmd);
-		err = header ? put_dumped(skb, dump) : -EMSGSIZE;
+		err = header ? put_dumped(skb, cb, dump) : -EMSGSIZE;
 		if (err) {
 			if (header)
 				genlmsg_cancel(skb, header);

@@ -181,7 +181,7 @@ static int pre_doit(const struct genl_split_ops *ops, struct sk_buff *skb,
 		GENL_SET_ERR_MSG(info, "wrong API version");
 		return -EINVAL;
 	}
-	if (!capable(CAP_SYS_ADMIN)) {
+	if (!netlink_capable(skb, CAP_SYS_ADMIN)) {
 		GENL_SET_ERR_MSG(info, "CAP_SYS_ADMIN required");
 		return -EPERM;
 	}

@@ -380,23 +380,23 @@ static int dump_device(struct sk_buff *skb, const struct drbd_device_dump *dump)
 }
 
 /* Those who may not see the secret do not even see that there is one. */
-static int put_net_conf(struct sk_buff *skb, const struct drbd_net_conf *conf)
+static int put_net_conf(struct sk_buff *skb, const struct drbd_net_conf *conf, bool admin)
 {
 	struct nlattr *nest = nla_nest_start_noflag(skb, DRBD_V2_NET_CONF);
 
 	if (!nest || drbd_nl_put_options(skb, &drbd_v2_net_conf_nest, conf,
-					 drbd_nl_admin() ? 0 : DRBD_OPTION_SECRET, DRBD_V2_PAD))
+					 admin ? 0 : DRBD_OPTION_SECRET, DRBD_V2_PAD))
 		return -EMSGSIZE;
 	nla_nest_end(skb, nest);
 	return 0;
 }
 
-static int dump_connection(struct sk_buff *skb, const struct drbd_connection_dump *dump)
+static int dump_connection(struct sk_buff *skb, const struct drbd_connection_dump *dump, bool admin)
 {
 	const struct drbd_connection_state *state = &dump->state;
 
 	if (put_context(skb, state->resource, DRBD_UNSET, state->peer_node_id, state->name, NULL) ||
-	    put_net_conf(skb, &dump->conf) ||
+	    put_net_conf(skb, &dump->conf, admin) ||
 	    put_paths(skb, state) ||
 	    put_nest(skb, &drbd_v2_connection_info_nest, state) ||
 	    put_nest(skb, &drbd_v2_connection_statistics_nest, state))
@@ -426,7 +426,7 @@ static int dump_path(struct sk_buff *skb, const struct drbd_path_event *path)
 	return 0;
 }
 
-static int put_object(struct sk_buff *skb, struct drbd_nl_dump *list)
+static int put_object(struct sk_buff *skb, struct netlink_callback *cb, struct drbd_nl_dump *list)
 {
 	switch (list->kind) {
 	case DRBD_NL_DUMP_RESOURCES:
@@ -434,7 +434,7 @@ static int put_object(struct sk_buff *skb, struct drbd_nl_dump *list)
 	case DRBD_NL_DUMP_DEVICES:
 		return dump_device(skb, &list->device);
 	case DRBD_NL_DUMP_CONNECTIONS:
-		return dump_connection(skb, &list->connection);
+		return dump_connection(skb, &list->connection, drbd_nl_admin(cb));
 	case DRBD_NL_DUMP_PEER_DEVICES:
 		return dump_peer_device(skb, &list->peer_device);
 	case DRBD_NL_DUMP_PATHS:
@@ -465,7 +465,7 @@ static int put_dumped(struct sk_buff *skb, struct netlink_callback *cb,
 			    genl_info_dump(cb)->genlhdr->cmd, dump_minor(list));
 	if (!header)
 		return -EMSGSIZE;
-	err = put_object(skb, list);
+	err = put_object(skb, cb, list);
 	if (err)
 		genlmsg_cancel(skb, header);
 	else
@@ -513,7 +513,7 @@ int drbd_v2_dumpit(struct sk_buff *skb, struct netlink_callback *cb)
 	int err;
 
 	if (list->kind == DRBD_NL_DUMP_STATE && !list->recorded) {
-		err = drbd_nl_dump_state(list);
+		err = drbd_nl_dump_state(list, drbd_nl_admin(cb));
 		if (err)
 			return err;
 	}

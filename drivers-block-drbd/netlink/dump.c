@@ -27,6 +27,10 @@ const struct drbd_commands *drbd_nl_commands;
 /* Held for reading while a list uses the engine, for writing to change it */
 static DECLARE_RWSEM(engine_rwsem);
 
+/* Each holds a copy of all state until it is read, so unprivileged users get only so many. */
+#define MAX_USER_STATE_DUMPS	32
+static atomic_t user_state_dumps;
+
 /**
  * drbd_nl_set_engine() - the engine comes or goes
  * @commands: the engine, or NULL
@@ -178,7 +182,7 @@ void drbd_nl_snapshot_event(const struct drbd_snapshot *snapshot, unsigned int i
  */
 struct drbd_nl_dump *drbd_nl_dump_new(enum drbd_nl_dump_kind kind)
 {
-	struct drbd_nl_dump *dump = kzalloc(sizeof(*dump), GFP_KERNEL);
+	struct drbd_nl_dump *dump = kzalloc(sizeof(*dump), GFP_KERNEL_ACCOUNT);
 
 	if (!dump)
 		return NULL;
@@ -188,6 +192,13 @@ struct drbd_nl_dump *drbd_nl_dump_new(enum drbd_nl_dump_kind kind)
 	dump->path_node = DRBD_UNSET;
 	INIT_LIST_HEAD(&dump->snapshots);
 	return dump;
+}
+
+static void uncount(struct drbd_nl_dump *dump)
+{
+	if (dump->counted)
+		atomic_dec(&user_state_dumps);
+	dump->counted = false;
 }
 
 /**
@@ -202,6 +213,7 @@ void drbd_nl_dump_free(struct drbd_nl_dump *dump)
 		return;
 	list_for_each_entry_safe(snapshot, next, &dump->snapshots, list)
 		drbd_snapshot_free(snapshot);
+	uncount(dump);
 	/* may hold a shared secret */
 	kfree_sensitive(dump);
 }
@@ -231,13 +243,17 @@ bool drbd_nl_dump_filter(struct drbd_nl_dump *dump, const char *resource)
 /**
  * drbd_nl_dump_state() - record what DRBD_NL_DUMP_STATE lists
  * @dump: the list, at its begin
+ * @admin: see drbd_nl_admin()
  *
- * Return: 0 or a negative errno.
+ * Return: 0, -EBUSY if unprivileged users have too many unread ones, or another negative errno.
  */
-int drbd_nl_dump_state(struct drbd_nl_dump *dump)
+int drbd_nl_dump_state(struct drbd_nl_dump *dump, bool admin)
 {
 	int err = -ENODEV;
 
+	if (!admin && !atomic_add_unless(&user_state_dumps, 1, MAX_USER_STATE_DUMPS))
+		return -EBUSY;
+	dump->counted = !admin;
 	dump->recorded = true;
 	down_read(&engine_rwsem);
 	if (drbd_nl_commands)
@@ -340,6 +356,7 @@ static bool next_event(struct drbd_nl_dump *dump)
 		drbd_snapshot_free(snapshot);
 		dump->event_index = 0;
 	}
+	uncount(dump);
 	return false;
 }
 

@@ -9,6 +9,7 @@
 #include <linux/capability.h>
 #include <linux/module.h>
 #include <net/genetlink.h>
+#include <net/sock.h>
 
 #include "netlink.h"
 
@@ -21,13 +22,21 @@ const struct drbd_nl_dialect *const drbd_nl_dialects[] = {
 static unsigned int registered;
 
 /**
- * drbd_nl_admin() - whether the caller may see secrets
+ * drbd_nl_admin() - whether a dump may contain secrets
+ * @cb: the dump
  *
- * Return: true if it has CAP_SYS_ADMIN in the initial user namespace.
+ * A dump continues in the context of the task that reads from the socket, which may be a
+ * setuid program that was given it. Unlike netlink_capable(), this does not trust a request
+ * with an explicit destination either.
+ *
+ * Return: true if both that task and the opener of the socket have CAP_SYS_ADMIN in the
+ * initial user namespace.
  */
-bool drbd_nl_admin(void)
+bool drbd_nl_admin(const struct netlink_callback *cb)
 {
-	return ns_capable_noaudit(&init_user_ns, CAP_SYS_ADMIN);
+	return ns_capable_noaudit(&init_user_ns, CAP_SYS_ADMIN) &&
+	       file_ns_capable(NETLINK_CB(cb->skb).sk->sk_socket->file, &init_user_ns,
+			       CAP_SYS_ADMIN);
 }
 
 /**

@@ -10,6 +10,7 @@
 #include "command.h"
 
 struct genl_family;
+struct netlink_callback;
 struct sk_buff;
 
 /* The engine, for requests: there is one as long as a dialect is registered */
@@ -73,6 +74,7 @@ enum drbd_nl_dump_kind {
  * @filter: only @resource
  * @inside: the objects of @resource come next
  * @recorded: @snapshots were taken
+ * @counted: they count against the limit for unprivileged users
  * @over: there is no more
  * @pending: an object is there that was not sent
  * @resource: name of the last resource
@@ -95,6 +97,7 @@ struct drbd_nl_dump {
 	bool filter;
 	bool inside;
 	bool recorded;
+	bool counted;
 	bool over;
 	bool pending;
 	char resource[DRBD_NAME_SIZE];
@@ -118,7 +121,7 @@ struct drbd_nl_dump {
 struct drbd_nl_dump *drbd_nl_dump_new(enum drbd_nl_dump_kind kind);
 void drbd_nl_dump_free(struct drbd_nl_dump *dump);
 bool drbd_nl_dump_filter(struct drbd_nl_dump *dump, const char *resource);
-int drbd_nl_dump_state(struct drbd_nl_dump *dump);
+int drbd_nl_dump_state(struct drbd_nl_dump *dump, bool admin);
 int drbd_nl_dump_peek(struct drbd_nl_dump *dump);
 void drbd_nl_dump_advance(struct drbd_nl_dump *dump);
 
@@ -127,6 +130,6 @@ void drbd_nl_snapshot_event(const struct drbd_snapshot *snapshot, unsigned int i
 			    struct drbd_event *event, struct drbd_path_event *path);
 
 void drbd_nl_events_to(unsigned int dialects);
-bool drbd_nl_admin(void);
+bool drbd_nl_admin(const struct netlink_callback *cb);
 
 #endif

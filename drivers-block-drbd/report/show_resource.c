@@ -44,7 +44,9 @@ static int state_show(struct seq_file *m, void *unused)
 	unsigned int c, d;
 
 	spin_lock_irq(&res->st.lock);
-	snap = drbd_snapshot_make(res, &res->st.s, DRBD_OLD, GFP_ATOMIC);
+	snap = drbd_snapshot_alloc(res->st.s.nconn, res->st.s.ndev, GFP_ATOMIC | __GFP_NOWARN);
+	if (snap)
+		drbd_snapshot_fill(res, &res->st.s, DRBD_OLD, snap);
 	spin_unlock_irq(&res->st.lock);
 	if (!snap)
 		return -ENOMEM;

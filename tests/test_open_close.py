@@ -1,0 +1,40 @@
+"""What opening and closing a device mean to its peers."""
+
+from test_control_plane import bring_up, finish, skip_initial_sync
+from test_data_plane import FAST, assert_identical
+
+
+def test_failed_writer_leaves_reader(cluster):
+    """An open for writing that fails does not turn a reader into a writer, who would not hold off a Primary."""
+    lab, resource = bring_up(cluster, nodes=2, options={"auto-promote": "yes", "auto-promote-timeout": "5"}, disk=FAST)
+    skip_initial_sync(lab, resource)
+    readers = [node.spawn(f"until exec 3<{resource.device}; do sleep 0.1; done; touch /tmp/open; exec sleep 1000")
+               for node in lab]
+    for node in lab:
+        node.wait_until("test -e /tmp/open")
+    assert "Read-only file system" in lab[1].run(f"dd if=/dev/zero of={resource.device} count=1").err
+    readers[0].kill(9)
+    readers[0].done.wait(60)
+    assert lab[0].run("drbdadm primary r0").rc, "promoted under a reader"
+    readers[1].kill(9)
+    readers[1].done.wait(60)
+    resource.primary(lab[0])
+    finish(lab, resource)
+
+
+def test_close_waits_for_peers(cluster):
+    """With protocol A a write is complete at once, but the last close only when the peer has the data."""
+    lab, resource = bring_up(cluster, nodes=2, net={"protocol": "A", "ping-timeout": "300"}, disk=FAST)
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
+    lab[0].sh(f"dd if=/dev/urandom of={resource.device} bs=4k count=1 oflag=direct")    # the first write pings peers
+    lab.cut(0, 1)
+    writer = lab[0].spawn(f"exec 3>{resource.device}; dd if=/dev/urandom bs=4k count=1 oflag=direct >&3; "
+                          "touch /tmp/written; exec 3>&-")
+    lab[0].wait_until("test -e /tmp/written")
+    closed = writer.done.wait(1)
+    lab.heal(0, 1)
+    assert not closed, "closed before the peer had the data"
+    writer.check(120)
+    assert_identical(resource)
+    finish(lab, resource)
