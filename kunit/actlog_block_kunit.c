@@ -13,7 +13,7 @@
 #include <linux/string.h>
 #include <linux/unaligned.h>
 
-#include "../core/actlog_block.h"
+#include "actlog_replay.h"
 
 #define MIB 1048576U
 
@@ -249,18 +249,6 @@ static void actlog_block_refuse_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, bad, row->bad);
 }
 
-static void actlog_block_text_test(struct kunit *test)
-{
-	KUNIT_EXPECT_STREQ(test, drbd_al_fault_text(DRBD_AL_VALID), "valid");
-	KUNIT_EXPECT_STREQ(test, drbd_al_fault_text(DRBD_AL_BAD_MAGIC), "bad magic");
-	KUNIT_EXPECT_STREQ(test, drbd_al_fault_text(DRBD_AL_BAD_CRC), "checksum mismatch");
-	KUNIT_EXPECT_STREQ(test, drbd_al_fault_text(DRBD_AL_BAD_TYPE),
-			   "unknown transaction type");
-	KUNIT_EXPECT_STREQ(test, drbd_al_fault_text(DRBD_AL_BAD_UPDATES),
-			   "too many updates");
-	KUNIT_EXPECT_STREQ(test, drbd_al_fault_text(DRBD_AL_BAD_UPDATES + 1), "unknown");
-}
-
 /* Any single bit that flips is found. */
 static void actlog_block_flip_test(struct kunit *test)
 {
@@ -431,7 +419,6 @@ static struct kunit_case actlog_block_cases[] = {
 	KUNIT_CASE(actlog_block_bytes_test),
 	KUNIT_CASE(actlog_block_encode_refuse_test),
 	KUNIT_CASE_PARAM(actlog_block_refuse_test, refuse_gen_params),
-	KUNIT_CASE(actlog_block_text_test),
 	KUNIT_CASE(actlog_block_flip_test),
 	KUNIT_CASE(actlog_block_ring_init_test),
 	KUNIT_CASE_PARAM(actlog_block_place_test, place_gen_params),

@@ -528,30 +528,6 @@ static void actlog_room_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_al_has_room(al, 11));
 }
 
-static void actlog_empty_test(struct kunit *test)
-{
-	struct drbd_al *al = new_al(test, 1237, 0);
-	struct drbd_al_plan *plan = new_plan(test);
-
-	heat(test, al, 0, 3);
-	put(test, al, 0, 2);
-	KUNIT_EXPECT_TRUE(test, drbd_al_lock(al));
-	KUNIT_EXPECT_EQ(test, drbd_al_empty(al), -EBUSY);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 0), DRBD_AL_HOT);
-	put(test, al, 0, 1);
-	put(test, al, 2, 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_empty(al), 0);
-	KUNIT_EXPECT_TRUE(test, al->locked);
-	drbd_al_unlock(al);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 0), DRBD_AL_COLD);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 9), DRBD_AL_PENDING);
-	KUNIT_ASSERT_EQ(test, drbd_al_begin(al, plan), 1);
-	/* numbers go on, the context starts again, so does the choice of slots */
-	KUNIT_EXPECT_EQ(test, plan->head.number, 1);
-	KUNIT_EXPECT_EQ(test, plan->head.start, 0);
-	KUNIT_EXPECT_EQ(test, plan->change[0].slot, 1236);
-}
-
 /* The window of the largest log ends at its last slot, and starts again. */
 static void actlog_window_test(struct kunit *test)
 {
@@ -638,45 +614,6 @@ static void actlog_rewrite_unlocked_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 0), DRBD_AL_HOT);
 }
 
-static void actlog_load_test(struct kunit *test)
-{
-	static const u32 found[6] = { 5, DRBD_AL_FREE, 7, 5, DRBD_AL_FREE, DRBD_AL_FREE };
-	static const u32 too_far[6] = { 5, 6, 7, 8, DRBD_AL_FREE, 9 };
-	struct drbd_al *al = new_al(test, 5, 100);
-	struct drbd_al_plan *plan = new_plan(test);
-
-	KUNIT_EXPECT_EQ(test, drbd_al_load(al, too_far, 6), -ENOSPC);
-	KUNIT_EXPECT_EQ(test, drbd_al_begin(al, plan), 0);
-	KUNIT_EXPECT_EQ(test, drbd_al_load(al, found, 6), 0);
-	KUNIT_EXPECT_EQ(test, al->used, 0);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 5), DRBD_AL_COLD);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 5), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 10), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 11), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 12), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 13), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 14), DRBD_AL_STARVING);
-	KUNIT_ASSERT_EQ(test, drbd_al_begin(al, plan), 1);
-	KUNIT_EXPECT_EQ(test, plan->head.number, 100);
-	KUNIT_EXPECT_EQ(test, plan->head.updates, 4);
-	/* slots 4, 3 and 1 are free; 2 has 7 */
-	KUNIT_EXPECT_EQ(test, plan->change[0].slot, 4);
-	KUNIT_EXPECT_EQ(test, plan->change[1].slot, 3);
-	KUNIT_EXPECT_EQ(test, plan->change[1].evicted, DRBD_AL_FREE);
-	KUNIT_EXPECT_EQ(test, plan->change[2].slot, 1);
-	KUNIT_EXPECT_EQ(test, plan->change[3].slot, 2);
-	KUNIT_EXPECT_EQ(test, plan->change[3].evicted, 7);
-	drbd_al_end(al, true);
-	KUNIT_EXPECT_EQ(test, drbd_al_begin(al, plan), 0);
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 5), 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 13), DRBD_AL_HOT);
-
-	al = new_al(test, 1237, 0);
-	KUNIT_EXPECT_EQ(test, drbd_al_load(al, found, 6), 0);
-	KUNIT_EXPECT_EQ(test, commit(test, al), 2);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 7), DRBD_AL_HOT);
-}
-
 static struct kunit_case actlog_cases[] = {
 	KUNIT_CASE(actlog_init_test),
 	KUNIT_CASE(actlog_golden_test),
@@ -694,11 +631,9 @@ static struct kunit_case actlog_cases[] = {
 	KUNIT_CASE(actlog_range_test),
 	KUNIT_CASE(actlog_range_partial_test),
 	KUNIT_CASE(actlog_room_test),
-	KUNIT_CASE(actlog_empty_test),
 	KUNIT_CASE(actlog_window_test),
 	KUNIT_CASE(actlog_rewrite_test),
 	KUNIT_CASE(actlog_rewrite_unlocked_test),
-	KUNIT_CASE(actlog_load_test),
 	{}
 };
 

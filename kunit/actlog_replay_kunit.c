@@ -12,7 +12,7 @@
 #include <linux/string.h>
 #include <linux/unaligned.h>
 
-#include "../core/actlog_replay.h"
+#include "actlog_replay.h"
 
 /**
  * struct replay_env - a ring and what is found in it
@@ -146,33 +146,6 @@ static void actlog_replay_golden_corrupt_test(struct kunit *test)
 	expect_slot(test, env, 1236, 0);
 	expect_slot(test, env, 1235, 7);
 	expect_no_others(test, env);
-}
-
-static void actlog_replay_golden_pmem_test(struct kunit *test)
-{
-	struct replay_env *env = new_env(test, 1, 8);
-
-	KUNIT_EXPECT_EQ(test, drbd_al_replay_pmem(&env->map, env->area, 8, 1237), -ENODATA);
-	memset(env->area, 0xff, 8 * DRBD_MD_BLOCK_SIZE);
-	put_unaligned_be32(0x6aa667a6, env->area);
-	put_unaligned_be32(5, env->area + 4);
-	put_unaligned_be32(2, env->area + 4 + 4 * 1236);
-	put_unaligned_be32(9, env->area + 4 + 4 * 1237);
-	KUNIT_EXPECT_EQ(test, drbd_al_replay_pmem(&env->map, env->area, 8, 1237), 0);
-	expect_slot(test, env, 0, 5);
-	expect_slot(test, env, 1236, 2);
-	expect_no_others(test, env);
-
-	/* 8 blocks have room for 8191 slots */
-	put_unaligned_be32(11, env->area + 8 * DRBD_MD_BLOCK_SIZE - 4);
-	KUNIT_EXPECT_EQ(test, drbd_al_replay_pmem(&env->map, env->area, 8, 8190), 0);
-	expect_slot(test, env, 0, 5);
-	expect_slot(test, env, 1236, 2);
-	expect_slot(test, env, 1237, 9);
-	expect_no_others(test, env);
-	KUNIT_EXPECT_EQ(test, drbd_al_replay_pmem(&env->map, env->area, 8, 65534), 0);
-	expect_slot(test, env, 8190, 11);
-	expect_slot(test, env, 8191, DRBD_AL_FREE);
 }
 
 /**
@@ -474,7 +447,6 @@ static void actlog_replay_garbage_test(struct kunit *test)
 static struct kunit_case actlog_replay_cases[] = {
 	KUNIT_CASE(actlog_replay_golden_test),
 	KUNIT_CASE(actlog_replay_golden_corrupt_test),
-	KUNIT_CASE(actlog_replay_golden_pmem_test),
 	KUNIT_CASE_PARAM(actlog_replay_ring_test, ring_gen_params),
 	KUNIT_CASE_PARAM(actlog_replay_ring_wrap_test, ring_gen_params),
 	KUNIT_CASE_PARAM(actlog_replay_ring_striped_test, ring_gen_params),

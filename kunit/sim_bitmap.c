@@ -3,8 +3,8 @@
  * Data side of a simulated node: bitmap and activity log
  */
 
-#include "../core/actlog_replay.h"
 #include "../core/meta_flags.h"
+#include "actlog_replay.h"
 #include "sim_data.h"
 
 /* ---- bitmap ---- */

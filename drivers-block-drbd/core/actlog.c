@@ -21,11 +21,10 @@
  * Which extent gets which slot, when, and instead of which other one, is the
  * part that has to be right, so the simulation of a cluster has to run the same
  * code as the kernel. lru_cache allocates its elements and cannot be part of a
- * pure function; it cannot start with the extents that were found on disk; it
- * does not allow a reference to be dropped before its transaction is committed,
- * which is what happens when a peer's connection is lost; and it does not know
- * that the disk may be behind. Indices instead of pointers also make the table
- * a third of the size, in one piece.
+ * pure function; it does not allow a reference to be dropped before its
+ * transaction is committed, which is what happens when a peer's connection is
+ * lost; and it does not know that the disk may be behind. Indices instead of
+ * pointers also make the table a third of the size, in one piece.
  *
  * The disk is behind when transactions were not written: logging was disabled,
  * or writing failed. Then the set contains extents that the ring does not have,
@@ -180,7 +179,8 @@ EXPORT_SYMBOL_GPL(drbd_al_memory);
  * @memory: drbd_al_memory() bytes, aligned for u32, uninitialised; used until the
  *	set is not needed any more
  *
- * A set that takes the place of another one needs what drbd_al_empty() needs.
+ * Before a set replaces another one, all changed bitmap pages have to be written:
+ * the new set does not know the extents that it evicts from the ring.
  *
  * Return: 0, or -EINVAL if the ring cannot keep that many slots, or there are
  * none.
@@ -549,43 +549,6 @@ void drbd_al_end(struct drbd_al *al, bool written)
 EXPORT_SYMBOL_GPL(drbd_al_end);
 
 /**
- * drbd_al_load() - start with the extents that were found on disk
- * @al: a set as drbd_al_init() makes it, with the number behind the newest one
- * @extent: result of replaying the ring: extents of @n slots, or DRBD_AL_FREE
- * @n: number of slots there, may be other than that of the set
- *
- * For who continues a ring, instead of setting the bits of all extents and
- * starting a new one. Since blocks may have been damaged, all slots are written
- * once before any extent counts as being on disk.
- *
- * Return: 0, or -ENOSPC if an extent is in a slot that the set does not have:
- * the set is still empty then.
- *
- * Source: spec/metadata.md 8.10.
- */
-int drbd_al_load(struct drbd_al *al, const u32 *extent, unsigned int n)
-{
-	unsigned int i;
-
-	for (i = al->slots; i < n; i++)
-		if (extent[i] != DRBD_AL_FREE)
-			return -ENOSPC;
-	n = min_t(unsigned int, n, al->slots);
-	for (i = 0; i < n; i++) {
-		/* damage may also have left one extent in two slots */
-		if (extent[i] == DRBD_AL_FREE || find(al, extent[i]) != NONE)
-			continue;
-		al->extent[i] = extent[i];
-		hash_insert(al, i);
-		idle_insert(al, i);
-	}
-	collect_free(al);
-	al->unwritten = windows(al);
-	return 0;
-}
-EXPORT_SYMBOL_GPL(drbd_al_load);
-
-/**
  * drbd_al_lock() - lock the set for maintenance
  * @al: the set
  *
@@ -632,28 +595,6 @@ void drbd_al_unlock(struct drbd_al *al)
 	al->starving = false;
 }
 EXPORT_SYMBOL_GPL(drbd_al_unlock);
-
-/**
- * drbd_al_empty() - forget all extents
- * @al: the set, locked with drbd_al_lock()
- *
- * The ring still has them, until their slots get others; but then nobody knows
- * whose bitmap pages have to be written first. So all changes of the bitmap have
- * to be on disk before.
- *
- * Return: 0, or -EBUSY if there are references: it has to be tried again when the
- * last one is dropped.
- *
- * Source: spec/metadata.md 8.8, 8.9, pitfall 22.
- */
-int drbd_al_empty(struct drbd_al *al)
-{
-	if (al->used)
-		return -EBUSY;
-	clear(al);
-	return 0;
-}
-EXPORT_SYMBOL_GPL(drbd_al_empty);
 
 /**
  * drbd_al_disable() - stop to write transactions

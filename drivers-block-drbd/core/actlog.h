@@ -151,12 +151,10 @@ bool drbd_al_has_room(const struct drbd_al *al, unsigned int waiting);
 int drbd_al_begin(struct drbd_al *al, struct drbd_al_plan *plan);
 int drbd_al_encode(const struct drbd_al *al, const struct drbd_al_plan *plan, void *block);
 void drbd_al_end(struct drbd_al *al, bool written);
-int drbd_al_load(struct drbd_al *al, const u32 *extent, unsigned int n);
 
 bool drbd_al_lock(struct drbd_al *al);
 bool drbd_al_close(struct drbd_al *al);
 void drbd_al_unlock(struct drbd_al *al);
-int drbd_al_empty(struct drbd_al *al);
 void drbd_al_disable(struct drbd_al *al);
 void drbd_al_enable(struct drbd_al *al);
 int drbd_al_rewrite(struct drbd_al *al, u32 blocks);

@@ -11,7 +11,6 @@
 #include "meta_geometry.h"
 
 #define DRBD_AL_MAGIC		0x69cb65a2
-#define DRBD_AL_PMEM_MAGIC	0x6aa667a6
 
 /* An extent is 4 MiB of storage, aligned: sector number >> 13. */
 #define DRBD_AL_EXTENT_SHIFT	22
@@ -54,19 +53,31 @@ enum drbd_al_type {
 };
 
 /**
- * enum drbd_al_fault - why a block is not one of an activity log
- * @DRBD_AL_VALID: it is one
- * @DRBD_AL_BAD_MAGIC: wrong magic number
- * @DRBD_AL_BAD_CRC: the checksum does not match: written in part, or damaged
- * @DRBD_AL_BAD_TYPE: none of &enum drbd_al_type
- * @DRBD_AL_BAD_UPDATES: more updates than a block has room for
+ * struct drbd_al_disk_block - a block as stored
+ * @magic: DRBD_AL_MAGIC
+ * @number: number of the transaction
+ * @crc32c: of the whole block, seed 0, not inverted, with this field 0
+ * @type: one of &enum drbd_al_type
+ * @updates: number of updates
+ * @slots: number of slots of the writer, "context size"
+ * @start: slot of the first word of the context
+ * @reserved: zero
+ * @update_slot: slots that change, DRBD_AL_NO_SLOT if unused
+ * @update_extent: the extents they get, DRBD_AL_FREE if unused
+ * @context: extents that slots had before this transaction
  */
-enum drbd_al_fault {
-	DRBD_AL_VALID,
-	DRBD_AL_BAD_MAGIC,
-	DRBD_AL_BAD_CRC,
-	DRBD_AL_BAD_TYPE,
-	DRBD_AL_BAD_UPDATES,
+struct drbd_al_disk_block {
+	__be32 magic;
+	__be32 number;
+	__be32 crc32c;
+	__be16 type;
+	__be16 updates;
+	__be16 slots;
+	__be16 start;
+	__be32 reserved[4];
+	__be16 update_slot[DRBD_AL_UPDATES];
+	__be32 update_extent[DRBD_AL_UPDATES];
+	__be32 context[DRBD_AL_CONTEXT];
 };
 
 /**
@@ -105,13 +116,7 @@ unsigned int drbd_al_max_slots(u32 blocks);
 unsigned int drbd_al_clamp_slots(unsigned int wanted, u32 blocks);
 unsigned int drbd_al_extents(u64 sector, u32 bytes);
 
-void drbd_al_block_init(void *block);
 int drbd_al_block_encode(void *block, const struct drbd_al_head *head,
 			 const struct drbd_al_change *change, const u32 *extent);
-enum drbd_al_fault drbd_al_block_decode(const void *block, struct drbd_al_head *head,
-					u32 *bad);
-const char *drbd_al_fault_text(enum drbd_al_fault fault);
-u16 drbd_al_block_update(const void *block, unsigned int i, u32 *extent);
-u32 drbd_al_block_context(const void *block, unsigned int i);
 
 #endif

@@ -12,7 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "driver/core/actlog.h"
-#include "driver/core/actlog_replay.h"
+#include "driver/tests/actlog_replay.h"
 #include "driver/core/bitmap_layout.h"
 #include "driver/core/meta_check.h"
 #include "driver/core/meta_convert.h"

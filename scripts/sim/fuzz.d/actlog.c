@@ -4,7 +4,7 @@
  */
 #include "fuzz.h"
 #include <linux/crc32c.h>
-#include "driver/core/actlog_replay.h"
+#include "driver/tests/actlog_replay.h"
 
 #define BLOCKS 8
 /* Slots that the table has room for here; what a block says about others is ignored. */
@@ -124,15 +124,13 @@ int LLVMFuzzerTestOneInput(const u8 *data, size_t size)
 
 	CHECK(!drbd_al_ring_init(&ring, stripes[how & 3], BLOCKS / stripes[how & 3]) && ring.blocks == BLOCKS);
 	if (how & 4) {
-		/* one block, or a table, as it is */
+		/* one block as it is */
 		take_bytes(&in, area[0], 4096);
 		if (how & 8)
 			seal(area[0]);
 		encode_again(area[0]);
 		drbd_al_map_init(&map, extents, take(&in, 2) % SLOTS + 1);
 		drbd_al_replay_block(&map, area[0]);
-		drbd_al_map_init(&map, extents, SLOTS);
-		drbd_al_replay_pmem(&map, area, 1, number);
 		return 0;
 	}
 	for (i = 0; i < BLOCKS; i++)

@@ -113,8 +113,6 @@ def activity_log():
     runs = b"".join(struct.pack("<BBHH", 0, 0, 1237, 919 * (i % 2)) for i in range(9))
     seed("actlog", 1, bytes([0]) + struct.pack("<I", 0) + runs)
     seed("actlog", 2, bytes([1]) + struct.pack("<I", 0xFFFFFFFE) + runs)
-    pmem = struct.pack(">II", 0x6AA667A6, 5).ljust(4096, b"\xff")
-    seed("actlog", 3, bytes([4]) + struct.pack("<I", 1237) + pmem)
 
 
 packets(sys.stdin.buffer)

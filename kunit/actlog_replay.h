@@ -10,10 +10,26 @@
  * Everything here is a pure function that may be called in any context, but for
  * large rings takes its time.
  */
-#ifndef DRBD_CORE_ACTLOG_REPLAY_H
-#define DRBD_CORE_ACTLOG_REPLAY_H
+#ifndef DRBD_TESTS_ACTLOG_REPLAY_H
+#define DRBD_TESTS_ACTLOG_REPLAY_H
 
-#include "actlog_block.h"
+#include "../core/actlog_block.h"
+
+/**
+ * enum drbd_al_fault - why a block is not one of an activity log
+ * @DRBD_AL_VALID: it is one
+ * @DRBD_AL_BAD_MAGIC: wrong magic number
+ * @DRBD_AL_BAD_CRC: the checksum does not match: written in part, or damaged
+ * @DRBD_AL_BAD_TYPE: none of &enum drbd_al_type
+ * @DRBD_AL_BAD_UPDATES: more updates than a block has room for
+ */
+enum drbd_al_fault {
+	DRBD_AL_VALID,
+	DRBD_AL_BAD_MAGIC,
+	DRBD_AL_BAD_CRC,
+	DRBD_AL_BAD_TYPE,
+	DRBD_AL_BAD_UPDATES,
+};
 
 /**
  * struct drbd_al_seen - a block with a transaction
@@ -68,6 +84,12 @@ struct drbd_al_map {
 	unsigned int ignored;
 };
 
+void drbd_al_block_init(void *block);
+enum drbd_al_fault drbd_al_block_decode(const void *block, struct drbd_al_head *head,
+					u32 *bad);
+u16 drbd_al_block_update(const void *block, unsigned int i, u32 *extent);
+u32 drbd_al_block_context(const void *block, unsigned int i);
+
 void drbd_al_scan_init(struct drbd_al_scan *scan, u32 blocks, struct drbd_al_seen *seen);
 enum drbd_al_fault drbd_al_scan_block(struct drbd_al_scan *scan, const void *block, u32 *bad);
 int drbd_al_scan_end(struct drbd_al_scan *scan);
@@ -76,7 +98,5 @@ void drbd_al_map_init(struct drbd_al_map *map, u32 *extent, unsigned int size);
 enum drbd_al_fault drbd_al_replay_block(struct drbd_al_map *map, const void *block);
 int drbd_al_replay(struct drbd_al_map *map, struct drbd_al_scan *scan,
 		   const struct drbd_al_ring *ring, const void *area);
-int drbd_al_replay_pmem(struct drbd_al_map *map, const void *area, u32 blocks,
-			unsigned int slots);
 
 #endif

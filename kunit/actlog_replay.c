@@ -9,22 +9,116 @@
  * transaction before; no write that waited for the last one was submitted, so
  * all extents that may have been written to are in there nevertheless.
  *
- * In a cluster it is drbdmeta that does this, before each attach. Here it is the
- * measure of what the driver writes, and part of simulated nodes. It agrees with
+ * The driver never reads the log: "drbdmeta apply-al" does, before each attach.
+ * Tests use this reader to check what the driver writes. It agrees with
  * drbdmeta, but for one thing: the order is that of the numbers, not that of the
  * blocks in the ring. These are the same, until the number wraps in a ring whose
  * size is no power of two; see drbd_al_next_number().
  */
 
 #include <linux/bug.h>
+#include <linux/crc32c.h>
 #include <linux/errno.h>
-#include <linux/export.h>
-#include <linux/minmax.h>
 #include <linux/sort.h>
+#include <linux/stddef.h>
 #include <linux/string.h>
-#include <linux/unaligned.h>
+
+#include <asm/byteorder.h>
 
 #include "actlog_replay.h"
+
+/* The CRC of a block is computed with its CRC field set to 0. */
+static u32 block_crc(const struct drbd_al_disk_block *disk)
+{
+	static const __be32 zero;
+	u32 crc;
+
+	crc = crc32c(0, disk, offsetof(struct drbd_al_disk_block, crc32c));
+	crc = crc32c(crc, &zero, sizeof(zero));
+	return crc32c(crc, &disk->type, sizeof(*disk) - offsetof(struct drbd_al_disk_block, type));
+}
+
+/**
+ * drbd_al_block_init() - make the block that a ring without records consists of
+ * @block: DRBD_MD_BLOCK_SIZE bytes, aligned to 4, to be filled
+ */
+void drbd_al_block_init(void *block)
+{
+	struct drbd_al_disk_block *disk = block;
+
+	memset(disk, 0, sizeof(*disk));
+	disk->magic = cpu_to_be32(DRBD_AL_MAGIC);
+	disk->type = cpu_to_be16(DRBD_AL_TR_INITIALIZED);
+	disk->crc32c = cpu_to_be32(block_crc(disk));
+}
+
+/**
+ * drbd_al_block_decode() - check a block and take its head
+ * @block: DRBD_MD_BLOCK_SIZE bytes, aligned to 4
+ * @head: filled with what the block has there, valid or not
+ * @bad: set to the value that is refused: the magic, the checksum that the block
+ *	has, the type, or the number of updates; 0 if none is
+ *
+ * Slots of updates and contexts are not checked; see drbd_al_replay_block().
+ *
+ * Return: DRBD_AL_VALID, or the first thing that is wrong.
+ */
+enum drbd_al_fault drbd_al_block_decode(const void *block, struct drbd_al_head *head,
+					u32 *bad)
+{
+	const struct drbd_al_disk_block *disk = block;
+
+	head->number = be32_to_cpu(disk->number);
+	head->type = be16_to_cpu(disk->type);
+	head->updates = be16_to_cpu(disk->updates);
+	head->slots = be16_to_cpu(disk->slots);
+	head->start = be16_to_cpu(disk->start);
+
+	*bad = be32_to_cpu(disk->magic);
+	if (*bad != DRBD_AL_MAGIC)
+		return DRBD_AL_BAD_MAGIC;
+	*bad = be32_to_cpu(disk->crc32c);
+	if (*bad != block_crc(disk))
+		return DRBD_AL_BAD_CRC;
+	*bad = head->type;
+	if (head->type != DRBD_AL_TR_UPDATE && head->type != DRBD_AL_TR_INITIALIZED)
+		return DRBD_AL_BAD_TYPE;
+	*bad = head->updates;
+	if (head->updates > DRBD_AL_UPDATES)
+		return DRBD_AL_BAD_UPDATES;
+	*bad = 0;
+	return DRBD_AL_VALID;
+}
+
+/**
+ * drbd_al_block_update() - one of the updates of a block
+ * @block: a valid block
+ * @i: index of the update, less than DRBD_AL_UPDATES
+ * @extent: set to the extent that the slot gets
+ *
+ * Return: the slot, or DRBD_AL_NO_SLOT if the update is not used.
+ */
+u16 drbd_al_block_update(const void *block, unsigned int i, u32 *extent)
+{
+	const struct drbd_al_disk_block *disk = block;
+
+	*extent = be32_to_cpu(disk->update_extent[i]);
+	return be16_to_cpu(disk->update_slot[i]);
+}
+
+/**
+ * drbd_al_block_context() - one word of the context of a block
+ * @block: a valid block
+ * @i: index of the word, less than DRBD_AL_CONTEXT; it is about slot start + @i
+ *
+ * Return: the extent that the slot had before the transaction, or DRBD_AL_FREE.
+ */
+u32 drbd_al_block_context(const void *block, unsigned int i)
+{
+	const struct drbd_al_disk_block *disk = block;
+
+	return be32_to_cpu(disk->context[i]);
+}
 
 /**
  * drbd_al_scan_init() - begin to look at a ring
@@ -38,7 +132,6 @@ void drbd_al_scan_init(struct drbd_al_scan *scan, u32 blocks, struct drbd_al_see
 	scan->blocks = blocks;
 	scan->seen = seen;
 }
-EXPORT_SYMBOL_GPL(drbd_al_scan_init);
 
 static bool newer(const struct drbd_al_seen *a, const struct drbd_al_seen *b)
 {
@@ -52,8 +145,6 @@ static bool newer(const struct drbd_al_seen *a, const struct drbd_al_seen *b)
  * @bad: set to the value that is wrong; see drbd_al_block_decode()
  *
  * Return: DRBD_AL_VALID, or what is wrong with the block.
- *
- * Source: spec/metadata.md 8.10.
  */
 enum drbd_al_fault drbd_al_scan_block(struct drbd_al_scan *scan, const void *block, u32 *bad)
 {
@@ -84,7 +175,6 @@ enum drbd_al_fault drbd_al_scan_block(struct drbd_al_scan *scan, const void *blo
 	scan->seen[scan->updates++] = seen;
 	return fault;
 }
-EXPORT_SYMBOL_GPL(drbd_al_scan_block);
 
 static int by_number(const void *a, const void *b)
 {
@@ -100,8 +190,6 @@ static int by_number(const void *a, const void *b)
  * and never used, or only its first transaction was lost; -ENODATA if there is no
  * valid block; -EBADMSG if there is no transaction, but corrupt blocks that may
  * have had some.
- *
- * Source: spec/metadata.md 8.10.
  */
 int drbd_al_scan_end(struct drbd_al_scan *scan)
 {
@@ -117,7 +205,6 @@ int drbd_al_scan_end(struct drbd_al_scan *scan)
 	sort(scan->seen, scan->updates, sizeof(*scan->seen), by_number, NULL);
 	return scan->updates;
 }
-EXPORT_SYMBOL_GPL(drbd_al_scan_end);
 
 /**
  * drbd_al_map_init() - begin with all slots free
@@ -132,7 +219,6 @@ void drbd_al_map_init(struct drbd_al_map *map, u32 *extent, unsigned int size)
 	map->ignored = 0;
 	memset(extent, 0xff, size * sizeof(*extent));
 }
-EXPORT_SYMBOL_GPL(drbd_al_map_init);
 
 static void map_set(struct drbd_al_map *map, unsigned int slot, u32 extent)
 {
@@ -149,8 +235,6 @@ static void map_set(struct drbd_al_map *map, unsigned int slot, u32 extent)
  *
  * Return: DRBD_AL_VALID, or what is wrong with the block, which is not taken then:
  * it may have been read again since drbd_al_scan_block().
- *
- * Source: spec/metadata.md 8.10.
  */
 enum drbd_al_fault drbd_al_replay_block(struct drbd_al_map *map, const void *block)
 {
@@ -177,7 +261,6 @@ enum drbd_al_fault drbd_al_replay_block(struct drbd_al_map *map, const void *blo
 	}
 	return fault;
 }
-EXPORT_SYMBOL_GPL(drbd_al_replay_block);
 
 /**
  * drbd_al_replay() - find the extents that a ring lists
@@ -187,8 +270,6 @@ EXPORT_SYMBOL_GPL(drbd_al_replay_block);
  * @area: all blocks, in the order that they have on disk, aligned to 4
  *
  * Return: as drbd_al_scan_end(); there are hot extents only if it is positive.
- *
- * Source: spec/metadata.md 8.10.
  */
 int drbd_al_replay(struct drbd_al_map *map, struct drbd_al_scan *scan,
 		   const struct drbd_al_ring *ring, const void *area)
@@ -206,31 +287,3 @@ int drbd_al_replay(struct drbd_al_map *map, struct drbd_al_scan *scan,
 				     DRBD_MD_BLOCK_SIZE);
 	return n;
 }
-EXPORT_SYMBOL_GPL(drbd_al_replay);
-
-/**
- * drbd_al_replay_pmem() - find the extents that a log in persistent memory lists
- * @map: from drbd_al_map_init(); gets the slots
- * @area: the area of the activity log
- * @blocks: its size in blocks of 4 KiB
- * @slots: number of slots that were used, al_nr_extents of the superblock
- *
- * Such a log has no transactions, it is the table of slots itself.
- *
- * Return: 0, or -ENODATA if the area does not have that form.
- *
- * Source: spec/metadata.md 8.11, 13.6.
- */
-int drbd_al_replay_pmem(struct drbd_al_map *map, const void *area, u32 blocks,
-			unsigned int slots)
-{
-	u64 room = (u64)blocks * (DRBD_MD_BLOCK_SIZE / sizeof(u32)) - 1;
-	unsigned int i;
-
-	if (get_unaligned_be32(area) != DRBD_AL_PMEM_MAGIC)
-		return -ENODATA;
-	for (i = 0; i < min_t(u64, slots, room); i++)
-		map_set(map, i, get_unaligned_be32(area + (i + 1) * sizeof(u32)));
-	return 0;
-}
-EXPORT_SYMBOL_GPL(drbd_al_replay_pmem);
