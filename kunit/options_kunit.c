@@ -87,7 +87,7 @@ static const struct option_row option_rows[] = {
 	ENUM_ROW(&drbd_net_options, "rr-conflict", 0, 0x1e01),
 	ENUM_ROW(&drbd_net_options, "on-congestion", 0, 0x7),
 	U32_ROW(&drbd_net_options, "congestion-fill", 0, 0, 20971520),
-	U32_ROW(&drbd_net_options, "congestion-extents", 1237, 67, 65534),
+	U32_ROW(&drbd_net_options, "congestion-extents", 1237, 0, 65534),
 	BOOL_ROW(&drbd_net_options, "allow-two-primaries", 0),
 	BOOL_ROW(&drbd_net_options, "tcp-cork", 1),
 	BOOL_ROW(&drbd_net_options, "always-asbp", 0),

@@ -16,10 +16,10 @@ SECONDS = int(os.environ.get("SECONDS_OF_LOAD", "120" if os.environ.get("ALL") e
 TREE = "/sys/kernel/debug/drbd"
 EVENTS = "/sys/kernel/tracing"
 FAST = {"disk-flushes": "no", "md-flushes": "no"}
-RESOURCE_FILES = {"state", "members", "state_twopc", "in_flight_summary"}
+RESOURCE_FILES = {"state", "members", "state_twopc", "in_flight_summary", "worker_pid"}
 DEVICE_FILES = {"oldest_requests", "act_log_extents", "act_log_histogram", "al_updates", "data_gen_id", "ed_gen_id",
                 "io_frozen", "interval_tree", "md_io"}
-CONNECTION_FILES = {"oldest_requests", "transport", "debug", "receiver_pid"}
+CONNECTION_FILES = {"oldest_requests", "transport", "debug", "receiver_pid", "sender_pid"}
 PEER_DEVICE_FILES = {"proc_drbd", "resync_requests"}
 
 

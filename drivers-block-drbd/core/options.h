@@ -19,6 +19,9 @@
 #define DRBD_ALG_SIZE		64
 #define DRBD_TRANSPORT_SIZE	64
 
+/* Default of the option unplug-watermark */
+#define DRBD_UNPLUG_WATERMARK	128
+
 /* Option resync-after: after none */
 #define DRBD_RESYNC_AFTER_NONE	(-1)
 
@@ -114,17 +117,17 @@ struct drbd_res_opts {
  * @on_io_error: &enum drbd_io_error_policy
  * @resync_after: minor whose resync goes first, DRBD_RESYNC_AFTER_NONE
  * @al_extents: extents of the activity log
- * @disk_barrier: order writes with barriers
+ * @disk_barrier: order writes with barriers, which are implemented as flushes
  * @disk_flushes: order writes with flushes
  * @disk_drain: order writes by waiting
  * @md_flushes: flush after metadata
  * @disk_timeout: after which a request fails, in 1/10 s, 0 never
  * @read_balancing: enum drbd_read_balancing of core/read_path.h
- * @unplug_watermark: has no effect
+ * @unplug_watermark: only the default is accepted
  * @al_updates: keep the activity log
  * @discard_zeroes_if_aligned: the disk's discards zero
  * @rs_discard_granularity: discards of a resync, in bytes, 0 for none
- * @disable_write_same: has no effect
+ * @disable_write_same: never use WRITE SAME, which the block layer does not have
  * @bitmap: allocate one
  */
 struct drbd_disk_conf {
@@ -148,6 +151,17 @@ struct drbd_disk_conf {
 	bool disable_write_same;
 	bool bitmap;
 };
+
+/**
+ * drbd_disk_flushes() - whether the cache of the backing device is flushed
+ * @conf: options of the disk
+ *
+ * Return: true for disk-flushes, and for disk-barrier, which promises no less.
+ */
+static inline bool drbd_disk_flushes(const struct drbd_disk_conf *conf)
+{
+	return conf->disk_flushes || conf->disk_barrier;
+}
 
 /**
  * struct drbd_net_conf - options of a connection

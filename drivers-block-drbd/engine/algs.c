@@ -55,8 +55,26 @@ static int check(struct drbd_cmd *cmd, const char *name, const char *what, bool 
 	return rv;
 }
 
+/* Returns the first option that is set, though the tcp transport cannot act on it. */
+static const char *unsupported(const struct drbd_net_conf *conf)
+{
+	if (conf->tls_keyring)
+		return "tls-keyring";
+	if (conf->tls_privkey)
+		return "tls-privkey";
+	if (conf->tls_certificate)
+		return "tls-certificate";
+	if (conf->load_balance_paths)
+		return "load-balance-paths";
+	if (conf->rdma_ctrl_rcvbuf_size)
+		return "rdma-ctrl-rcvbuf-size";
+	if (conf->rdma_ctrl_sndbuf_size)
+		return "rdma-ctrl-sndbuf-size";
+	return NULL;
+}
+
 /**
- * drbd_algs_check() - check that the crypto a connection asks for is available
+ * drbd_algs_check() - check that the crypto and features a connection asks for are available
  * @cmd: the command, gets a text
  * @conf: options of the connection
  *
@@ -66,10 +84,15 @@ static int check(struct drbd_cmd *cmd, const char *name, const char *what, bool 
  */
 int drbd_algs_check(struct drbd_cmd *cmd, const struct drbd_net_conf *conf)
 {
+	const char *option = unsupported(conf);
 	int rv;
 
 	if (conf->tls) {
 		drbd_cmd_text(cmd, "tls: not supported, data would be sent in clear text");
+		return DRBD_ERR_INVALID_REQUEST;
+	}
+	if (option) {
+		drbd_cmd_text(cmd, "%s: not supported by the transport", option);
 		return DRBD_ERR_INVALID_REQUEST;
 	}
 	rv = check(cmd, conf->csums_alg, "csums", false, DRBD_ERR_CSUMS_ALG);

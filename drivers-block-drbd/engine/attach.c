@@ -87,6 +87,20 @@ static void drop_bitmap(struct drbd_device *dev)
 	drbd_bitmap_free(&buffer, 0, pages);
 }
 
+static int alloc_bitmap(struct drbd_device *dev, u64 sectors, struct drbd_bm_layout *layout,
+			struct drbd_bm_buffer *buffer)
+{
+	int err;
+
+	err = drbd_bm_layout_init(layout, sectors, dev->sb.layout.bm_max_peers,
+				  ilog2(dev->sb.layout.bm_bytes_per_bit));
+	if (err)
+		return err;
+	if (drbd_fault(dev->minor, DRBD_FAULT_BITMAP_ALLOC))
+		return -ENOMEM;
+	return drbd_bitmap_alloc(buffer, 0, layout->pages);
+}
+
 static int load_bitmap(struct drbd_device *dev, struct drbd_backing *backing, u64 sectors)
 {
 	struct drbd_bm_buffer buffer;
@@ -94,11 +108,7 @@ static int load_bitmap(struct drbd_device *dev, struct drbd_backing *backing, u6
 	struct drbd_bm_walk walk;
 	int err;
 
-	err = drbd_bm_layout_init(&layout, sectors, dev->sb.layout.bm_max_peers,
-				  ilog2(dev->sb.layout.bm_bytes_per_bit));
-	if (!err)
-		err = drbd_fault(dev->minor, DRBD_FAULT_BITMAP_ALLOC) ? -ENOMEM :
-		      drbd_bitmap_alloc(&buffer, 0, layout.pages);
+	err = alloc_bitmap(dev, sectors, &layout, &buffer);
 	if (err)
 		return err;
 	spin_lock_irq(&dev->bm_lock);
@@ -110,6 +120,53 @@ static int load_bitmap(struct drbd_device *dev, struct drbd_backing *backing, u6
 	if (err)
 		drop_bitmap(dev);
 	return err;
+}
+
+/**
+ * drbd_bitmap_enable() - allocate the bitmap of a disk that was attached without one
+ * @dev: the device, with a reference to its disk; it has no peers
+ *
+ * Writes were not tracked so far, so all bits are set. The superblock keeps
+ * DRBD_MDF_PEER_FULL_SYNC until they are on disk.
+ *
+ * Context: may sleep; &drbd_resource.admin and &drbd_resource.conf are held.
+ *
+ * Return: 0, -ENOMEM, or another negative errno if the disk has failed.
+ */
+int drbd_bitmap_enable(struct drbd_device *dev)
+{
+	struct drbd_bm_buffer buffer;
+	struct drbd_bm_layout layout;
+	struct drbd_bm_walk walk;
+	struct drbd_bitmap bm;
+	unsigned int page;
+	int err;
+
+	err = alloc_bitmap(dev, dev->sb.effective_size, &layout, &buffer);
+	if (err)
+		return err;
+	drbd_bm_setup(&bm, &layout, &buffer, &walk);
+	for (page = 0; page < layout.pages; page++) {
+		drbd_bm_fill_page(&bm, page, ~0U, true);
+		cond_resched();
+	}
+	err = drbd_bm_write(dev->backing, &bm, &dev->bm_lock, DRBD_BM_WRITE_ALL);
+	if (err) {
+		drbd_bitmap_free(&buffer, 0, layout.pages);
+		drbd_volume_disk_error(dev);
+		return err;
+	}
+	spin_lock_irq(&dev->res->st.lock);
+	spin_lock(&dev->bm_lock);
+	dev->bm = bm;
+	spin_unlock(&dev->bm_lock);
+	dev->disk_conf.bitmap = true;
+	dev->md_dirty = true;
+	spin_unlock_irq(&dev->res->st.lock);
+	if (dev->disk_conf.al_updates)
+		drbd_actlog_switch(dev, true);
+	drbd_volume_sync(dev);
+	return 0;
 }
 
 /* ---- attach ---- */
@@ -146,7 +203,7 @@ static int open_disk(struct attaching *a)
 		return meta_failed ? DRBD_ERR_OPEN_MD_DISK : DRBD_ERR_OPEN_DISK;
 	}
 	a->backing->no_flush = !a->conf.md_flushes;
-	a->backing->flush_data = a->conf.disk_flushes;
+	a->backing->flush_data = drbd_disk_flushes(&a->conf);
 	a->backing->minor = a->dev->minor;
 	a->backing->timeout = a->conf.disk_timeout * HZ / 10;
 	return DRBD_NO_ERROR;
@@ -315,6 +372,8 @@ static void install(struct attaching *a)
 	dev->attached = get_jiffies_64();
 	dev->disk_conf = a->conf;
 	dev->conf.intentional_diskless = false;
+	dev->sectors[READ] = 0;
+	dev->sectors[WRITE] = 0;
 	dev->md_dirty = true;
 	take_uuids(dev);
 	drbd_dagtag_attach(&dev->res->dagtag, drbd_uuid_max_dagtag(&dev->uuids));
@@ -449,6 +508,22 @@ static int mark_new_blocks(struct attaching *a, u64 size)
 	return drbd_bm_write(a->backing, &dev->bm, &dev->bm_lock, DRBD_BM_WRITE_CHANGED);
 }
 
+/* Quorum would count nodes that old versions marked as existing by mistake. */
+static void clear_excess_nodes(struct attaching *a)
+{
+	struct drbd_device *dev = a->dev;
+	u64 excess = drbd_md_excess_nodes(&dev->sb, a->md.node_id, a->md.peers);
+	int i;
+
+	if (!excess)
+		return;
+	drbd_warn(dev, "Clearing excess MDF_NODE_EXISTS flags\n");
+	for (i = 0; i < DRBD_NODES; i++) {
+		if (excess & drbd_node_mask(i))
+			dev->sb.peers[i].flags &= ~DRBD_MDF_NODE_EXISTS;
+	}
+}
+
 static int use_disk(struct attaching *a)
 {
 	struct drbd_device *dev = a->dev;
@@ -459,8 +534,10 @@ static int use_disk(struct attaching *a)
 		return DRBD_ERR_NOMEM;
 	if (drbd_md_check_shrink(&dev->sb, size, a->conf.disk_size, &a->why))
 		return refused(a);
+	clear_excess_nodes(a);
 	assign_slots(a, &dev->sb);
-	err = load_bitmap(dev, a->backing, size);
+	/* With "bitmap no", dev->bm has no slots and no pages, and ignores all changes. */
+	err = a->conf.bitmap ? load_bitmap(dev, a->backing, size) : 0;
 	if (!err) {
 		err = mark_new_blocks(a, size);
 		if (err)
@@ -475,7 +552,7 @@ static int use_disk(struct attaching *a)
 	}
 	dev->sb.effective_size = size;
 	dev->sb.flags &= ~DRBD_MDF_AL_DISABLED;
-	if (!a->conf.al_updates)
+	if (dev->actlog.al.disabled)
 		dev->sb.flags |= DRBD_MDF_AL_DISABLED;
 	err = drbd_resync_after_begin(dev, a->conf.resync_after);
 	if (err != DRBD_NO_ERROR) {
@@ -486,7 +563,7 @@ static int use_disk(struct attaching *a)
 	install(a);
 	drbd_resync_after_end();
 	/* Before the first write that the activity log does not have. */
-	if (!dev->disk_conf.al_updates)
+	if (dev->actlog.al.disabled)
 		drbd_volume_sync(dev);
 	drbd_volume_limits(dev);
 	if (set_capacity_and_notify(dev->disk, size))
@@ -498,9 +575,13 @@ static void modify_negotiating(struct drbd_resource *res, struct drbd_own_change
 {
 	struct drbd_device *dev = own->arg;
 	int d = drbd_states_dev(&res->st, dev->volume);
+	unsigned int c;
 
-	if (d >= 0)
-		res->st.s.dev[d].new.disk = DRBD_D_NEGOTIATING;
+	if (d < 0)
+		return;
+	res->st.s.dev[d].new.disk = DRBD_D_NEGOTIATING;
+	for (c = 0; c < res->st.s.nconn; c++)
+		drbd_states_restore_outdated(&res->st, d, c);
 }
 
 static bool try_again(int rv)
@@ -533,11 +614,30 @@ static int negotiate(struct attaching *a)
 	return rv;
 }
 
+/**
+ * drbd_disk_conf_supported() - refuse disk options that would have no effect
+ * @cmd: the command, gets a text
+ * @conf: the options
+ *
+ * Return: DRBD_NO_ERROR, or DRBD_ERR_INVALID_REQUEST.
+ */
+int drbd_disk_conf_supported(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf)
+{
+	if (conf->unplug_watermark == DRBD_UNPLUG_WATERMARK)
+		return DRBD_NO_ERROR;
+	drbd_cmd_text(cmd, "unplug-watermark: %u is not supported, only the default",
+		      conf->unplug_watermark);
+	return DRBD_ERR_INVALID_REQUEST;
+}
+
 static int prepare(struct attaching *a)
 {
 	struct drbd_device *dev = a->dev;
 	int rv;
 
+	rv = drbd_disk_conf_supported(a->cmd, &a->conf);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
 	/* Once more when nothing can get in between. */
 	rv = drbd_resync_after_begin(dev, a->conf.resync_after);
 	if (rv != DRBD_NO_ERROR) {
@@ -675,11 +775,12 @@ void drbd_volume_release_disk(struct work_struct *work)
 		change_disk(dev, DRBD_D_DISKLESS, DRBD_CHG_HARD, "go-diskless", NULL);
 		return;
 	}
+	/* The next attach may begin as soon as dev->backing is NULL. */
+	drbd_actlog_detach(dev);
+	drop_bitmap(dev);
 	spin_lock_irq(&dev->res->st.lock);
 	dev->backing = NULL;
 	spin_unlock_irq(&dev->res->st.lock);
-	drbd_actlog_detach(dev);
-	drop_bitmap(dev);
 	drbd_backing_close(backing);
 	drbd_volume_limits(dev);
 	wake_up_all(&dev->res->st.wait);
@@ -730,7 +831,10 @@ int drbd_detach(struct drbd_device *dev, const struct drbd_detach_parms *parms,
 
 	if (parms->force) {
 		dev->conf.intentional_diskless |= parms->intentional_diskless;
-		return detach_by_force(dev, cmd);
+		rv = detach_by_force(dev, cmd);
+		if (rv < DRBD_SS_SUCCESS)
+			dev->conf.intentional_diskless = intentional;
+		return rv;
 	}
 	if (down_interruptible(&res->change))
 		return DRBD_ERR_INTR;

@@ -58,8 +58,10 @@ static int plan(struct resizing *z, const struct drbd_new_size *to)
 	err = drbd_al_ring_init(&z->ring, z->layout.al_stripes, z->layout.al_stripe_size_4k);
 	if (!err && dev->actlog.al.slots > drbd_al_max_slots(z->ring.blocks))
 		err = -E2BIG;
-	return err ?: drbd_bm_layout_init(&z->bits, z->sectors, z->layout.bm_max_peers,
-					  ilog2(z->layout.bm_bytes_per_bit));
+	if (err || !dev->disk_conf.bitmap)
+		return err;
+	return drbd_bm_layout_init(&z->bits, z->sectors, z->layout.bm_max_peers,
+				   ilog2(z->layout.bm_bytes_per_bit));
 }
 
 static bool moves(const struct resizing *z)
@@ -202,8 +204,10 @@ static int change_disk(struct resizing *z)
 	err = drbd_actlog_hold(dev);
 	if (!err) {
 		mutex_lock(&z->backing->bitmap_io);
-		exchange_bitmap(z);
-		mark_last_block(z, before);
+		if (dev->disk_conf.bitmap) {
+			exchange_bitmap(z);
+			mark_last_block(z, before);
+		}
 		if (moving)
 			err = move_metadata(z);
 		mutex_unlock(&z->backing->bitmap_io);

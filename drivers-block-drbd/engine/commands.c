@@ -105,6 +105,17 @@ static int with_admin(struct drbd_cmd *cmd, struct drbd_resource *res,
 
 /* ---- resources ---- */
 
+static int check_res_opts(struct drbd_cmd *cmd, const struct drbd_res_opts *opts)
+{
+	if (opts->drbd8_compat_mode || opts->explicit_drbd8_compat)
+		return refuse(cmd, "CONFIG_DRBD_COMPAT_84 not enabled");
+	if (!drbd_cpus_check(opts->cpu_mask)) {
+		drbd_cmd_text(cmd, "cpu-mask: \"%s\" is not a CPU mask", opts->cpu_mask);
+		return DRBD_ERR_INVALID_REQUEST;
+	}
+	return DRBD_NO_ERROR;
+}
+
 static int new_resource(struct drbd_cmd *cmd, const struct drbd_res_opts *opts)
 {
 	const char *name = cmd->resource_name ?: "";
@@ -119,14 +130,11 @@ static int new_resource(struct drbd_cmd *cmd, const struct drbd_res_opts *opts)
 	rv = check_name(cmd, name);
 	if (rv != DRBD_NO_ERROR)
 		return rv;
-	if (opts->drbd8_compat_mode || opts->explicit_drbd8_compat)
-		return refuse(cmd, "CONFIG_DRBD_COMPAT_84 not enabled");
+	rv = check_res_opts(cmd, opts);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
 	if (opts->node_id >= DRBD_NODES) {
 		drbd_cmd_text(cmd, "node id %u out of range", opts->node_id);
-		return DRBD_ERR_INVALID_REQUEST;
-	}
-	if (!drbd_cpus_check(opts->cpu_mask)) {
-		drbd_cmd_text(cmd, "cpu-mask: \"%s\" is no mask of processors", opts->cpu_mask);
 		return DRBD_ERR_INVALID_REQUEST;
 	}
 	mutex_lock(&drbd_resources_mutex);
@@ -135,8 +143,12 @@ static int new_resource(struct drbd_cmd *cmd, const struct drbd_res_opts *opts)
 		drbd_resource_put(res);
 	} else {
 		res = drbd_resource_create(name, opts);
-		if (!IS_ERR(res))
+		if (!IS_ERR(res)) {
+			mutex_lock(&res->conf);
+			drbd_cpus_changed(res);
+			mutex_unlock(&res->conf);
 			drbd_notify_object(res, NULL, NULL, DRBD_EVENT_CREATE);
+		}
 	}
 	mutex_unlock(&drbd_resources_mutex);
 	if (!IS_ERR(res))
@@ -184,6 +196,7 @@ static int resource_options(struct drbd_cmd *cmd, const struct drbd_option_chang
 	struct drbd_resource *res = cmd->resource;
 	struct drbd_res_opts *opts;
 	struct drbd_change chg;
+	int rv;
 
 	opts = kmalloc_obj(*opts, GFP_NOIO);
 	if (!opts)
@@ -197,11 +210,11 @@ static int resource_options(struct drbd_cmd *cmd, const struct drbd_option_chang
 	*opts = res->opts;
 	drbd_options_change(&drbd_res_options, opts, change);
 	opts->node_id = res->node_id;
-	if (!drbd_cpus_check(opts->cpu_mask)) {
-		drbd_cmd_text(cmd, "cpu-mask: \"%s\" is no mask of processors", opts->cpu_mask);
+	rv = check_res_opts(cmd, opts);
+	if (rv != DRBD_NO_ERROR) {
 		mutex_unlock(&res->conf);
 		kfree(opts);
-		return DRBD_ERR_INVALID_REQUEST;
+		return rv;
 	}
 	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY | DRBD_CHG_FORCE_RECALC);
 	res->opts = *opts;
@@ -536,12 +549,14 @@ static int change_disk_options(struct drbd_cmd *cmd, struct drbd_device *dev,
 			       const struct drbd_disk_conf *conf)
 {
 	struct drbd_resource *res = dev->res;
+	bool bitmap = dev->disk_conf.bitmap;
 	int rv, err = 0;
 
-	if (conf->bitmap != dev->disk_conf.bitmap)
-		return refuse(cmd, conf->bitmap ?
-			      "Attach the disk again to allocate a bitmap" :
-			      "Online freeing of the bitmap not supported");
+	if (bitmap && !conf->bitmap)
+		return refuse(cmd, "Online freeing of the bitmap not supported");
+	rv = drbd_disk_conf_supported(cmd, conf);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
 	rv = drbd_resync_after_begin(dev, conf->resync_after);
 	if (rv != DRBD_NO_ERROR) {
 		drbd_cmd_text(cmd, "resync-after: minor %d cannot be waited for",
@@ -555,16 +570,23 @@ static int change_disk_options(struct drbd_cmd *cmd, struct drbd_device *dev,
 		drbd_cmd_text(cmd, "Try again without changing current al-extents setting");
 		return DRBD_ERR_NOMEM;
 	}
-	if (conf->al_updates != dev->disk_conf.al_updates)
+	if (bitmap && conf->al_updates != dev->disk_conf.al_updates)
 		drbd_actlog_switch(dev, conf->al_updates);
 	spin_lock_irq(&res->st.lock);
 	dev->disk_conf = *conf;
+	dev->disk_conf.bitmap = bitmap;
 	spin_unlock_irq(&res->st.lock);
 	drbd_resync_after_end();
 	dev->backing->no_flush = !conf->md_flushes;
-	dev->backing->flush_data = conf->disk_flushes;
+	dev->backing->flush_data = drbd_disk_flushes(conf);
 	dev->backing->timeout = conf->disk_timeout * HZ / 10;
-	return DRBD_NO_ERROR;
+	if (bitmap || !conf->bitmap)
+		return DRBD_NO_ERROR;
+	err = drbd_bitmap_enable(dev);
+	if (!err)
+		return DRBD_NO_ERROR;
+	drbd_cmd_text(cmd, "Failed to allocate bitmap: %pe", ERR_PTR(err));
+	return err == -ENOMEM ? DRBD_ERR_NOMEM : DRBD_ERR_IO_MD_DISK;
 }
 
 static int do_disk_options(struct drbd_cmd *cmd, struct drbd_resource *res, void *arg)
@@ -730,6 +752,8 @@ static int do_new_peer(struct drbd_cmd *cmd, struct drbd_resource *res, void *ar
 		return rv;
 	}
 	conn = drbd_connection_create(res, cmd->peer_node_id, conf);
+	if (!IS_ERR(conn))
+		drbd_cpus_apply(res, conn->out.sender->task);
 	mutex_unlock(&res->conf);
 	if (!IS_ERR(conn)) {
 		drbd_notify_object(res, NULL, conn, DRBD_EVENT_CREATE);
@@ -917,9 +941,8 @@ static int do_connect(struct drbd_cmd *cmd, struct drbd_resource *res, void *arg
 {
 	const struct drbd_connect_parms *parms = arg;
 	struct drbd_connection *conn = cmd->connection;
-	struct drbd_device *dev;
+	struct drbd_peer_device *pd;
 	struct drbd_change chg;
-	struct drbd_bm_need need;
 	enum drbd_rv rv;
 	int c;
 
@@ -929,11 +952,12 @@ static int do_connect(struct drbd_cmd *cmd, struct drbd_resource *res, void *arg
 		return refuse(cmd, "connection endpoint(s) missing");
 	if (same_net(cmd) != DRBD_NO_ERROR)
 		return DRBD_ERR_INVALID_REQUEST;
-	drbd_for_each_device(res, dev) {
-		if (drbd_volume_assign_slots(dev, &need)) {
-			drbd_cmd_text(cmd, "Not enough free bitmap slots (available=%u, needed=%u)",
-				      need.available, need.needed);
-			drbd_device_put(dev);
+	drbd_for_each_peer_device(conn, pd) {
+		if (pd->conf.bitmap && drbd_volume_assign_slot(pd->dev, conn->node_id)) {
+			drbd_cmd_text(cmd,
+				      "Not enough free bitmap slots: volume %d has none for node id %d",
+				      pd->dev->volume, conn->node_id);
+			drbd_peer_device_put(pd);
 			return DRBD_ERR_INVALID_REQUEST;
 		}
 	}
@@ -961,7 +985,20 @@ static int connect_peer(struct drbd_cmd *cmd, const struct drbd_connect_parms *p
 
 static int do_net_options(struct drbd_cmd *cmd, struct drbd_resource *res, void *arg)
 {
-	return drbd_net_options_set(cmd, arg);
+	const struct drbd_option_change *change = arg;
+	const struct drbd_net_conf *given = change->values;
+	int rv;
+
+	if (given->name[0] && strcmp(given->name, cmd->connection->conf.name)) {
+		rv = check_name(cmd, given->name);
+		if (rv != DRBD_NO_ERROR)
+			return rv;
+		if (name_in_use(res, given->name, DRBD_UNSET)) {
+			drbd_cmd_text(cmd, "name already exists");
+			return DRBD_ERR_ALREADY_EXISTS;
+		}
+	}
+	return drbd_net_options_set(cmd, change);
 }
 
 static int net_options(struct drbd_cmd *cmd, const struct drbd_option_change *change)
@@ -1152,7 +1189,6 @@ static int del_path(struct drbd_cmd *cmd, const struct drbd_path_ends *path)
 static int change_bitmap(struct drbd_cmd *cmd, struct drbd_peer_device *pd, bool bitmap)
 {
 	struct drbd_states *st = &pd->dev->res->st;
-	struct drbd_bm_need need;
 	struct drbd_state_pd *sp;
 	bool disks;
 	int d;
@@ -1170,7 +1206,7 @@ static int change_bitmap(struct drbd_cmd *cmd, struct drbd_peer_device *pd, bool
 	if (!bitmap)
 		return drbd_volume_forget_peer(pd->dev, pd->conn->node_id, DRBD_MDF_NODE_EXISTS) ?
 		       DRBD_ERR_IO_MD_DISK : DRBD_NO_ERROR;
-	if (!drbd_volume_assign_slots(pd->dev, &need))
+	if (!drbd_volume_assign_slot(pd->dev, pd->conn->node_id))
 		return DRBD_NO_ERROR;
 	spin_lock_irq(&st->lock);
 	pd->conf.bitmap = false;

@@ -244,6 +244,12 @@ static void to_transport_conf(const struct drbd_net_conf *conf, struct drbd_tran
 	};
 }
 
+static void warn_unused_secret(struct drbd_connection *conn, const struct drbd_net_conf *conf)
+{
+	if (conf->shared_secret[0] && !conf->cram_hmac_alg[0])
+		drbd_warn(conn, "shared-secret without cram-hmac-alg: no authentication\n");
+}
+
 /**
  * drbd_connection_set_conf() - tell the transport about options
  * @conn: the connection
@@ -255,6 +261,7 @@ int drbd_connection_set_conf(struct drbd_connection *conn, const struct drbd_net
 {
 	struct drbd_transport_conf tc;
 
+	warn_unused_secret(conn, conf);
 	to_transport_conf(conf, &tc);
 	return drbd_transport_set_conf(conn->transport, &tc);
 }
@@ -302,10 +309,13 @@ struct drbd_connection *drbd_connection_create(struct drbd_resource *res, int no
 	INIT_DELAYED_WORK(&conn->probe_work, drbd_probe_work);
 	INIT_DELAYED_WORK(&conn->connect_work, drbd_connect_work);
 	INIT_WORK(&conn->fence_work, drbd_fence_work);
-	drbd_outgoing_init(conn);
+	err = drbd_outgoing_init(conn);
+	if (err)
+		goto put;
 	drbd_incoming_init(conn);
 	INIT_LIST_HEAD(&conn->flush.ack.entry);
 	INIT_LIST_HEAD(&conn->flush.forward.entry);
+	warn_unused_secret(conn, conf);
 	to_transport_conf(conf, &tc);
 	conn->transport = drbd_transport_create(drbd_transport_choose(conf->transport_name,
 								      conf->load_balance_paths),
@@ -313,7 +323,7 @@ struct drbd_connection *drbd_connection_create(struct drbd_resource *res, int no
 						conn->conf.name, conn);
 	if (IS_ERR(conn->transport)) {
 		err = PTR_ERR(conn->transport);
-		goto put;
+		goto stop_sender;
 	}
 	err = drbd_states_add_conn(&res->st, node_id);
 	if (err)
@@ -333,6 +343,8 @@ del_state:
 	drbd_states_del_conn(&res->st, node_id);
 destroy:
 	drbd_transport_destroy(conn->transport);
+stop_sender:
+	drbd_outgoing_destroy(conn);
 put:
 	drbd_connection_put(conn);
 	return ERR_PTR(err);
@@ -363,6 +375,7 @@ void drbd_connection_unregister(struct drbd_connection *conn)
 	cancel_work_sync(&conn->ping_work);
 	cancel_work_sync(&conn->pong_work);
 	synchronize_rcu();
+	drbd_outgoing_destroy(conn);
 	drbd_transport_destroy(conn->transport);
 	drbd_algs_free(conn);
 	drbd_connection_put(conn);

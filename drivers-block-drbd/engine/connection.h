@@ -33,7 +33,6 @@ struct crypto_shash;
 #define DRBD_CONN_STOP		4	/* the receiver has to end */
 #define DRBD_CONN_LEAVING	5	/* the peer disconnects in order */
 #define DRBD_CONN_FORCED	6	/* the administrator has ended it by force */
-#define DRBD_CONN_CPUS		7	/* cpu-mask changed */
 
 /**
  * struct drbd_survivor_peer - a peer that has lost a Primary
@@ -60,7 +59,8 @@ struct drbd_survivor_peer {
  * @transport_sem: read-held while a packet is sent: a reference to the connection does not
  *	keep @transport, which is freed once @unregistered is set
  * @net: network namespace of the paths, NULL without; with &drbd_resource.conf
- * @receiver: thread that connects and receives, NULL if there is none
+ * @receiver: thread that connects and receives, NULL if there is none; set under the
+ *	state lock
  * @receiver_done: completed when it has ended
  * @link: what was agreed on, for packets in both directions; written by the
  *	receiver while nobody sends

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Processors that work for a resource (cpu-mask)
+ * CPU affinity of the threads of a resource (cpu-mask)
  *
- * This is about receivers, the only threads that a resource has. Each applies the mask to
- * itself, when it connects and when it is told to.
+ * These are its state worker, and the sender and receiver of each connection. Workqueues
+ * are shared by all resources, and have a cpumask of their own in sysfs.
  */
 
 #include <linux/bitmap.h>
 #include <linux/cpumask.h>
 #include <linux/sched.h>
+#include <linux/sched/isolation.h>
+#include <linux/sched/task.h>
 
 #include "cpus.h"
 
@@ -34,49 +36,54 @@ bool drbd_cpus_check(const char *text)
 }
 
 /**
- * drbd_cpus_changed() - have the mask applied again
- * @res: the resource
+ * drbd_cpus_apply() - apply cpu-mask to a thread
+ * @res: the resource, with @res->conf held
+ * @task: a thread that has started: kthread() sets the default affinity before that
  *
- * Context: may sleep.
+ * CPUs that do not exist are ignored, as long as one is left.
  */
-void drbd_cpus_changed(struct drbd_resource *res)
+void drbd_cpus_apply(struct drbd_resource *res, struct task_struct *task)
 {
-	struct drbd_connection *conn;
-
-	drbd_for_each_connection(res, conn)
-		set_bit(DRBD_CONN_CPUS, &conn->flags);
-}
-
-/**
- * drbd_cpus_apply() - apply the mask
- * @conn: the connection
- *
- * Processors that there are not do not matter, as long as one is left.
- *
- * Context: the receiver.
- */
-void drbd_cpus_apply(struct drbd_connection *conn)
-{
-	char text[DRBD_CPU_MASK_SIZE];
+	const char *text = res->opts.cpu_mask;
 	DECLARE_BITMAP(bits, MASK_BITS);
 	cpumask_var_t mask;
 	unsigned int cpu;
 
-	clear_bit(DRBD_CONN_CPUS, &conn->flags);
+	lockdep_assert_held(&res->conf);
 	if (!zalloc_cpumask_var(&mask, GFP_NOIO))
 		return;
-	mutex_lock(&conn->res->conf);
-	strscpy(text, conn->res->opts.cpu_mask);
-	mutex_unlock(&conn->res->conf);
 	if (text[0] && parse(text, bits)) {
 		for_each_set_bit(cpu, bits, min_t(unsigned int, nr_cpu_ids, MASK_BITS))
 			cpumask_set_cpu(cpu, mask);
 	}
 	if (!cpumask_intersects(mask, cpu_online_mask)) {
-		if (text[0])
-			drbd_warn(conn->res, "cpu-mask %s: no such processor, using all\n", text);
-		cpumask_copy(mask, cpu_possible_mask);
+		/* Once for the resource, not for each of its threads. */
+		if (text[0] && task == res->st.worker->task)
+			drbd_warn(res, "cpu-mask %s: no such CPU is online, ignored\n", text);
+		cpumask_copy(mask, housekeeping_cpumask(HK_TYPE_KTHREAD));
 	}
-	set_cpus_allowed_ptr(current, mask);
+	set_cpus_allowed_ptr(task, mask);
 	free_cpumask_var(mask);
+}
+
+/**
+ * drbd_cpus_changed() - apply cpu-mask to all threads of a resource
+ * @res: the resource, with @res->conf held
+ */
+void drbd_cpus_changed(struct drbd_resource *res)
+{
+	struct drbd_connection *conn;
+	struct task_struct *receiver;
+
+	drbd_cpus_apply(res, res->st.worker->task);
+	drbd_for_each_connection(res, conn) {
+		drbd_cpus_apply(res, conn->out.sender->task);
+		spin_lock_irq(&res->st.lock);
+		receiver = conn->receiver ? get_task_struct(conn->receiver) : NULL;
+		spin_unlock_irq(&res->st.lock);
+		if (receiver) {
+			drbd_cpus_apply(res, receiver);
+			put_task_struct(receiver);
+		}
+	}
 }

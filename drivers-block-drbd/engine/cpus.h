@@ -9,6 +9,6 @@
 
 bool drbd_cpus_check(const char *text);
 void drbd_cpus_changed(struct drbd_resource *res);
-void drbd_cpus_apply(struct drbd_connection *conn);
+void drbd_cpus_apply(struct drbd_resource *res, struct task_struct *task);
 
 #endif

@@ -45,7 +45,7 @@ int drbd_actlog_attach(struct drbd_device *dev, const struct drbd_disk_conf *con
 		return -ENOMEM;
 	spin_lock_irq(&dev->res->st.lock);
 	err = drbd_al_init(&log->al, slots, log->ring.blocks, 0, memory);
-	if (!err && !conf->al_updates)
+	if (!err && (!conf->al_updates || !conf->bitmap))
 		drbd_al_disable(&log->al);
 	if (!err) {
 		dev->sb.al_nr_extents = slots;
@@ -304,6 +304,8 @@ void drbd_actlog_switch(struct drbd_device *dev, bool updates)
 	struct drbd_actlog *log = &dev->actlog;
 	int err;
 
+	drbd_info(dev, "%s local AL-updates%s\n", updates ? "Enabling" : "Disabling",
+		  updates ? "" : " (config)");
 	if (!updates)
 		flag_disabled(dev, true);
 	mutex_lock(&log->commit);
@@ -644,7 +646,7 @@ void drbd_bits_peer(struct drbd_device *dev, int node, u64 sector, u32 bytes, bo
  */
 bool drbd_bits_unsaved(struct drbd_device *dev)
 {
-	return READ_ONCE(dev->disk_conf.disk_flushes) &&
+	return drbd_disk_flushes(&dev->disk_conf) &&
 	       atomic_read(&dev->bits_set) != READ_ONCE(dev->bits_saved);
 }
 

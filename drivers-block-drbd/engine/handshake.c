@@ -504,6 +504,8 @@ static void log_decision(struct drbd_peer_device *pd, const struct drbd_handshak
 	drbd_info(pd, "%s by rule %s; self %016llX, peer %016llX\n",
 		  drbd_strategy_name(d->strategy), drbd_rule_name(d->rule), h->c.self,
 		  pd->uuids.current_uuid);
+	if (h->dry_run)
+		drbd_info(pd, "dry-run connect: nothing is changed, disconnecting\n");
 }
 
 static void compare(struct drbd_peer_device *pd, bool attach, struct drbd_handshake_result *r)

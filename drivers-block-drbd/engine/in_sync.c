@@ -198,7 +198,7 @@ static void tell_part(struct drbd_device *dev, const struct note *note,
 
 static bool flush(struct drbd_device *dev)
 {
-	return !READ_ONCE(dev->disk_conf.disk_flushes) ||
+	return !drbd_disk_flushes(&dev->disk_conf) ||
 	       !drbd_data_flush(dev->backing);
 }
 

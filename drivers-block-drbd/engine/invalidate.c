@@ -197,7 +197,8 @@ int drbd_invalidate(struct drbd_cmd *cmd, const struct drbd_invalidate_parms *pa
 		rv = from_peer(cmd, dev, parms->sync_from, parms->reset_bitmap);
 	else
 		rv = from_any_peer(cmd, dev, parms->reset_bitmap);
-	if (rv == DRBD_SS_NEED_CONNECTION && parms->reset_bitmap)
+	/* A source that was named and is not connected is an error. */
+	if (rv == DRBD_SS_NEED_CONNECTION && parms->reset_bitmap && parms->sync_from == DRBD_UNSET)
 		rv = invalidate_alone(cmd, dev);
 	drbd_volume_put_disk(dev);
 	return rv;

@@ -24,7 +24,6 @@
 struct workqueue_struct *drbd_wq;
 struct workqueue_struct *drbd_ping_wq;
 struct workqueue_struct *drbd_ack_wq;
-struct workqueue_struct *drbd_send_wq;
 struct workqueue_struct *drbd_disk_wq;
 struct workqueue_struct *drbd_twopc_wq;
 struct workqueue_struct *drbd_wait_wq;
@@ -47,8 +46,6 @@ static const struct {
 	{ &drbd_ping_wq, "drbd_ping", WQ_MEM_RECLAIM | WQ_HIGHPRI },
 	/* the control socket */
 	{ &drbd_ack_wq, "drbd_ack", WQ_MEM_RECLAIM },
-	/* the data socket */
-	{ &drbd_send_wq, "drbd_send", WQ_MEM_RECLAIM },
 	/* the backing device */
 	{ &drbd_disk_wq, "drbd_disk", WQ_MEM_RECLAIM },
 	/* &drbd_cluster.mutex, which is held across sends and metadata writes */

@@ -183,8 +183,12 @@ int drbd_net_options_set(struct drbd_cmd *cmd, const struct drbd_option_change *
 	mutex_lock(&conn->res->conf);
 	*conf = conn->conf;
 	drbd_options_change(&drbd_net_options, conf, change);
-	strscpy(conf->name, conn->conf.name);
+	/* The name has no default. */
+	if (!conf->name[0])
+		strscpy(conf->name, conn->conf.name);
 	rv = conn->unregistered ? DRBD_ERR_INVALID_REQUEST : set_conf(cmd, conf, &algs);
+	if (rv == DRBD_NO_ERROR)
+		drbd_debugfs_rename_connection(conn);
 	mutex_unlock(&conn->res->conf);
 	kfree(conf);
 	if (rv != DRBD_NO_ERROR)

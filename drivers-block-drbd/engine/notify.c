@@ -49,6 +49,7 @@ void drbd_fill_device(struct drbd_device *dev, const struct drbd_state *s, unsig
 		return;
 	strscpy(to->backing_dev, dev->disk_conf.backing_dev);
 	to->bm_writes = dev->backing ? dev->backing->bitmap_writes : 0;
+	to->al_suspended = !dev->disk_conf.bitmap;
 	to->current_uuid = dev->uuids.current_uuid;
 	to->disk_flags = s->dev[d].md_flags;
 	to->history_given = true;

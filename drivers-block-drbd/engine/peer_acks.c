@@ -137,7 +137,7 @@ static enum drbd_write_order wanted_order(struct drbd_resource *res)
 	rcu_read_lock();
 	xa_for_each(&res->devices, i, dev) {
 		opts.barrier = false;
-		opts.flushes = dev->disk_conf.disk_flushes;
+		opts.flushes = drbd_disk_flushes(&dev->disk_conf);
 		opts.drain = dev->disk_conf.disk_drain;
 		if (dev->backing)
 			order = drbd_write_order(order, &opts, 1);

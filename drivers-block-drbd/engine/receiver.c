@@ -655,8 +655,6 @@ static void take_packets(struct drbd_connection *conn)
 
 	blk_start_plug(&plug);
 	do {
-		if (test_bit(DRBD_CONN_CPUS, &conn->flags))
-			drbd_cpus_apply(conn);
 		submit_if_last(conn, &plug);
 		drbd_acks_throttle(conn);
 		rv = take_packet(conn);
@@ -767,7 +765,9 @@ static int run_receiver(void *arg)
 	int rv;
 
 	WRITE_ONCE(conn->receiver_pid, task_pid_nr(current));
-	drbd_cpus_apply(conn);
+	mutex_lock(&conn->res->conf);
+	drbd_cpus_apply(conn->res, current);
+	mutex_unlock(&conn->res->conf);
 	while (set_cstate(conn, DRBD_C_CONNECTING, DRBD_CHG_LOCAL_ONLY) >= DRBD_SS_SUCCESS) {
 		spin_lock_irq(&conn->res->st.lock);
 		drbd_transport_rearm(conn->transport);
@@ -817,7 +817,9 @@ int drbd_receiver_start(struct drbd_connection *conn)
 		return PTR_ERR(task);
 	}
 	reinit_completion(&conn->receiver_done);
+	spin_lock_irq(&conn->res->st.lock);
 	conn->receiver = get_task_struct(task);
+	spin_unlock_irq(&conn->res->st.lock);
 	wake_up_process(task);
 	return 0;
 }
@@ -830,12 +832,16 @@ int drbd_receiver_start(struct drbd_connection *conn)
  */
 void drbd_receiver_stop(struct drbd_connection *conn)
 {
-	if (!conn->receiver)
+	struct task_struct *task = conn->receiver;
+
+	if (!task)
 		return;
 	wait_for_completion(&conn->receiver_done);
-	/* It has said so itself; but not one of its instructions may be left. */
-	kthread_stop_put(conn->receiver);
+	spin_lock_irq(&conn->res->st.lock);
 	conn->receiver = NULL;
+	spin_unlock_irq(&conn->res->st.lock);
+	/* It has said so itself; but not one of its instructions may be left. */
+	kthread_stop_put(task);
 }
 
 /* ---- the control stream ---- */

@@ -141,7 +141,6 @@ unsigned int drbd_reserve(unsigned int n);
 extern struct workqueue_struct *drbd_wq;
 extern struct workqueue_struct *drbd_ping_wq;
 extern struct workqueue_struct *drbd_ack_wq;
-extern struct workqueue_struct *drbd_send_wq;
 extern struct workqueue_struct *drbd_disk_wq;
 extern struct workqueue_struct *drbd_twopc_wq;
 extern struct workqueue_struct *drbd_wait_wq;

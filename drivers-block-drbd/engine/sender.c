@@ -2,9 +2,9 @@
 /*
  * The sender of a connection
  *
- * A work item that sends what is there to be sent on the data stream: first jobs, then
- * requests of the transfer log, in their order. Another one sends acks on the control
- * stream. They run on separate workqueues: a peer may need acks before it takes more data.
+ * A thread that sends what is there to be sent on the data stream: first jobs, then
+ * requests of the transfer log, in their order. A work item sends acks on the control
+ * stream. It must not wait for the thread: a peer may need acks before it takes more data.
  *
  * Source: spec/io.md 4.
  */
@@ -405,7 +405,7 @@ static void hint(struct drbd_connection *conn, enum drbd_stream stream, enum drb
 	drbd_transport_send_end(conn->transport, stream);
 }
 
-static void send_work(struct work_struct *work)
+static void send_work(struct kthread_work *work)
 {
 	struct drbd_connection *conn = container_of(work, struct drbd_connection, out.work);
 	int rv;
@@ -447,7 +447,7 @@ static void send_alone(struct timer_list *timer)
 	struct drbd_outgoing *out = timer_container_of(out, timer, soon);
 
 	queue_work(drbd_ack_wq, &out->ack_work);
-	queue_work(drbd_send_wq, &out->work);
+	kthread_queue_work(out->sender, &out->work);
 }
 
 /**
@@ -486,7 +486,7 @@ static bool queue(struct drbd_connection *conn, struct drbd_job *job, struct lis
 	if (jobs == &conn->out.acks)
 		conn->out.nr_acks++;
 	if (work)
-		queue_work(work == &conn->out.ack_work ? drbd_ack_wq : drbd_send_wq, work);
+		queue_work(drbd_ack_wq, work);
 	return true;
 }
 
@@ -501,7 +501,10 @@ static bool queue(struct drbd_connection *conn, struct drbd_job *job, struct lis
  */
 bool drbd_sender_queue(struct drbd_connection *conn, struct drbd_job *job)
 {
-	return queue(conn, job, &conn->out.jobs, &conn->out.work);
+	if (!queue(conn, job, &conn->out.jobs, NULL))
+		return false;
+	drbd_sender_kick(conn);
+	return true;
 }
 
 /**
@@ -574,7 +577,7 @@ void drbd_acks_throttle(struct drbd_connection *conn)
 void drbd_sender_kick(struct drbd_connection *conn)
 {
 	if (conn->out.up)
-		queue_work(drbd_send_wq, &conn->out.work);
+		kthread_queue_work(conn->out.sender, &conn->out.work);
 }
 
 /**
@@ -640,7 +643,7 @@ void drbd_senders_wake(struct drbd_resource *res, u64 nodes)
 	rcu_read_lock();
 	drbd_for_each_connection_rcu(res, i, conn) {
 		if (nodes & drbd_node_mask(i) && READ_ONCE(conn->out.up))
-			queue_work(drbd_send_wq, &conn->out.work);
+			kthread_queue_work(conn->out.sender, &conn->out.work);
 	}
 	rcu_read_unlock();
 }
@@ -650,16 +653,33 @@ void drbd_senders_wake(struct drbd_resource *res, u64 nodes)
 /**
  * drbd_outgoing_init() - prepare a new connection
  * @conn: the connection
+ *
+ * Return: 0, or a negative errno.
  */
-void drbd_outgoing_init(struct drbd_connection *conn)
+int drbd_outgoing_init(struct drbd_connection *conn)
 {
 	INIT_LIST_HEAD(&conn->out.jobs);
 	INIT_LIST_HEAD(&conn->out.acks);
 	mutex_init(&conn->out.acking);
-	INIT_WORK(&conn->out.work, send_work);
+	kthread_init_work(&conn->out.work, send_work);
 	INIT_WORK(&conn->out.ack_work, ack_work);
 	timer_setup(&conn->out.soon, send_alone, 0);
 	INIT_WORK(&conn->out.ahead_work, drbd_ahead_work);
+	conn->out.sender = kthread_run_worker(0, "drbd_s_%s_%d", conn->res->name, conn->node_id);
+	if (IS_ERR(conn->out.sender))
+		return PTR_ERR(conn->out.sender);
+	/* A thread resets its CPU affinity when it starts. */
+	kthread_flush_worker(conn->out.sender);
+	return 0;
+}
+
+/**
+ * drbd_outgoing_destroy() - undo drbd_outgoing_init()
+ * @conn: the connection, StandAlone
+ */
+void drbd_outgoing_destroy(struct drbd_connection *conn)
+{
+	kthread_destroy_worker(conn->out.sender);
 }
 
 /**
@@ -709,7 +729,7 @@ void drbd_outgoing_stop(struct drbd_connection *conn)
 	/* Who is in drbd_senders_wake() may still queue the work. */
 	synchronize_rcu();
 	timer_delete_sync(&conn->out.soon);
-	cancel_work_sync(&conn->out.work);
+	kthread_cancel_work_sync(&conn->out.work);
 	cancel_work_sync(&conn->out.ack_work);
 	cancel_work_sync(&conn->out.ahead_work);
 	/* A P_PEER_ACK that was picked for this connection must not go out on the next one. */

@@ -5,6 +5,7 @@
 #ifndef DRBD_ENGINE_SENDER_H
 #define DRBD_ENGINE_SENDER_H
 
+#include <linux/kthread.h>
 #include <linux/list.h>
 #include <linux/workqueue.h>
 
@@ -39,6 +40,7 @@ struct drbd_job {
  * @up: the handshake is through, and the connection not yet cleaned up
  * @jobs: to be sent on the data stream, before what comes from the transfer log
  * @work: sends them, and the transfer log
+ * @sender: thread that runs @work
  * @acks: to be sent on the control stream
  * @nr_acks: length of @acks
  * @acking: held by who does
@@ -67,7 +69,8 @@ struct drbd_outgoing {
 	unsigned int incarnation;
 	bool up;
 	struct list_head jobs;
-	struct work_struct work;
+	struct kthread_work work;
+	struct kthread_worker *sender;
 	struct list_head acks;
 	unsigned int nr_acks;
 	struct mutex acking; /* sending acks */
@@ -90,7 +93,8 @@ struct drbd_outgoing {
 	struct work_struct ahead_work;
 };
 
-void drbd_outgoing_init(struct drbd_connection *conn);
+int drbd_outgoing_init(struct drbd_connection *conn);
+void drbd_outgoing_destroy(struct drbd_connection *conn);
 void drbd_outgoing_up(struct drbd_connection *conn);
 void drbd_outgoing_stop(struct drbd_connection *conn);
 void drbd_outgoing_lost(struct drbd_connection *conn);

@@ -275,46 +275,31 @@ static void set_flags(struct drbd_device *dev, int node, u32 flags)
 	dev->md_dirty = true;
 }
 
-/* Locked. */
-static u64 wanted(struct drbd_device *dev)
-{
-	struct drbd_peer_device *pd;
-	struct drbd_connection *conn;
-	unsigned long i;
-	u64 nodes = 0;
-
-	xa_for_each(&dev->res->connections, i, conn) {
-		pd = xa_load(&conn->peer_devices, dev->volume);
-		if (pd && pd->conf.bitmap)
-			nodes |= drbd_node_mask(i);
-	}
-	return nodes;
-}
-
 /**
- * drbd_volume_assign_slots() - let each peer that wants a slot of the bitmap have one
+ * drbd_volume_assign_slot() - allocate a bitmap slot for a peer that has none
  * @dev: the device
- * @need: gets how many are missing
+ * @node: node id of the peer
+ *
+ * Other peers may be configured without a slot, as long as they stay StandAlone.
  *
  * Context: may sleep.
  *
- * Return: 0, also without a disk; -ENOSPC if there are not enough.
+ * Return: 0, also without a disk; -ENOSPC if no slot is vacant.
  */
-int drbd_volume_assign_slots(struct drbd_device *dev, struct drbd_bm_need *need)
+int drbd_volume_assign_slot(struct drbd_device *dev, int node)
 {
 	struct drbd_bm_slots slots;
-	int err, i;
+	struct drbd_bm_need need;
+	int err;
 
 	if (!drbd_volume_get_disk(dev))
 		return 0;
 	spin_lock_irq(&dev->res->st.lock);
 	get_slots(dev, &slots);
-	err = drbd_bm_assign_slots(&slots, wanted(dev), need);
-	for (i = 0; !err && i < DRBD_NODES; i++) {
-		if (slots.index[i] == dev->uuids.slots[i].bitmap_index)
-			continue;
-		dev->uuids.slots[i].bitmap_index = slots.index[i];
-		set_flags(dev, i, slots.flags[i] | DRBD_MDF_HAVE_BITMAP);
+	err = drbd_bm_assign_slots(&slots, drbd_node_mask(node), &need);
+	if (!err && need.needed) {
+		dev->uuids.slots[node].bitmap_index = slots.index[node];
+		set_flags(dev, node, slots.flags[node] | DRBD_MDF_HAVE_BITMAP);
 	}
 	spin_unlock_irq(&dev->res->st.lock);
 	drbd_volume_sync(dev);

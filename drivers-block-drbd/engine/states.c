@@ -39,7 +39,7 @@
  * @arrays: those of @snap
  */
 struct drbd_states_after {
-	struct work_struct work;
+	struct kthread_work work;
 	struct drbd_states *st;
 	unsigned int flags;
 	char cause[DRBD_CAUSE_SIZE];
@@ -64,7 +64,7 @@ static void place_arrays(struct drbd_state *s, void *memory, unsigned int nconn,
 	s->conn = (void *)(s->pd + (size_t)nconn * ndev);
 }
 
-static void run_after(struct work_struct *work);
+static void run_after(struct kthread_work *work);
 
 static struct drbd_states_after *alloc_after(struct drbd_states *st, unsigned int nconn,
 					     unsigned int ndev, gfp_t gfp)
@@ -75,7 +75,7 @@ static struct drbd_states_after *alloc_after(struct drbd_states *st, unsigned in
 	after = gfpflags_allow_blocking(gfp) ? kvzalloc(size, gfp) : kzalloc(size, gfp);
 	if (!after)
 		return NULL;
-	INIT_WORK(&after->work, run_after);
+	kthread_init_work(&after->work, run_after);
 	after->st = st;
 	place_arrays(&after->snap, after->arrays, nconn, ndev);
 	return after;
@@ -126,12 +126,15 @@ int drbd_states_init(struct drbd_states *st, const char *name, int node_id,
 	st->s.new = st->s.old;
 	st->now.max = DRBD_EFFECTS_MAX(0, 0);
 	st->now.e = kvmalloc_array(st->now.max, sizeof(*st->now.e), GFP_NOIO);
-	st->wq = alloc_ordered_workqueue("drbd_state_%s", WQ_MEM_RECLAIM, name);
 	st->spare = alloc_spare(st, 0, 0, GFP_NOIO);
-	if (st->now.e && st->wq && st->spare)
-		return 0;
-	drbd_states_destroy(st);
-	return -ENOMEM;
+	st->worker = kthread_run_worker(0, "drbd_w_%s", name);
+	if (!st->now.e || !st->spare || IS_ERR(st->worker)) {
+		drbd_states_destroy(st);
+		return -ENOMEM;
+	}
+	/* A thread resets its CPU affinity when it starts. */
+	kthread_flush_worker(st->worker);
+	return 0;
 }
 
 /**
@@ -140,8 +143,8 @@ int drbd_states_init(struct drbd_states *st, const char *name, int node_id,
  */
 void drbd_states_destroy(struct drbd_states *st)
 {
-	if (st->wq)
-		destroy_workqueue(st->wq);
+	if (!IS_ERR(st->worker))
+		kthread_destroy_worker(st->worker);
 	free_after(st->spare);
 	kfree(st->s.dev);
 	kvfree(st->now.e);
@@ -155,7 +158,7 @@ void drbd_states_destroy(struct drbd_states *st)
  */
 void drbd_states_flush(struct drbd_states *st)
 {
-	flush_workqueue(st->wq);
+	kthread_flush_worker(st->worker);
 }
 
 /**
@@ -289,6 +292,24 @@ static void init_pd(struct drbd_state_pd *pd)
 }
 
 /**
+ * drbd_states_restore_outdated() - take an unknown peer disk state from the metadata
+ * @st: the state, locked
+ * @d: index of a device that has a backing device
+ * @c: index of the connection
+ *
+ * Changes the new copy. The next change derives DRBD_MDF_PEER_OUTDATED from the peer
+ * disk state, and would otherwise forget that the peer was fenced.
+ */
+void drbd_states_restore_outdated(struct drbd_states *st, unsigned int d, unsigned int c)
+{
+	struct drbd_state_pd *pd = drbd_state_pd(&st->s, d, c);
+
+	if (pd->new.repl == DRBD_R_OFF && pd->new.disk == DRBD_D_UNKNOWN &&
+	    st->s.dev[d].slot_flags[st->s.conn[c].node_id] & DRBD_MDF_PEER_OUTDATED)
+		pd->new.disk = DRBD_D_OUTDATED;
+}
+
+/**
  * drbd_states_add_conn() - add a connection, StandAlone, with its peer devices
  * @st: the state
  * @node_id: of the peer; there is none with it
@@ -315,8 +336,14 @@ int drbd_states_add_conn(struct drbd_states *st, int node_id)
 	conn->old.peer_role = DRBD_ROLE_UNKNOWN;
 	conn->new = conn->old;
 	conn->allow_remote_read = true;
-	for (d = 0; d < room.ndev; d++)
-		init_pd(drbd_state_pd(&st->s, d, room.nconn - 1));
+	for (d = 0; d < room.ndev; d++) {
+		struct drbd_state_pd *pd = drbd_state_pd(&st->s, d, room.nconn - 1);
+
+		init_pd(pd);
+		if (st->s.dev[d].old.disk >= DRBD_D_NEGOTIATING)
+			drbd_states_restore_outdated(st, d, room.nconn - 1);
+		pd->old = pd->new;
+	}
 	st->ops->publish(st);
 	spin_unlock_irq(&st->lock);
 	free_room(&room);
@@ -444,7 +471,7 @@ static void replace_spare(struct drbd_states_after *used)
 }
 
 /* Consequences that may sleep. Memory for the list is a matter of time. */
-static void run_after(struct work_struct *work)
+static void run_after(struct kthread_work *work)
 {
 	struct drbd_states_after *after = container_of(work, struct drbd_states_after, work);
 	const struct drbd_state *snap = &after->snap;
@@ -629,7 +656,7 @@ static void queue_after(struct drbd_change *chg)
 	strscpy(after->cause, chg->cause ?: "");
 	drbd_state_snapshot(&after->snap, &st->s);
 	atomic_inc(&st->backlog);
-	queue_work(st->wq, &after->work);
+	kthread_queue_work(st->worker, &after->work);
 }
 
 /**

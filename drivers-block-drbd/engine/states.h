@@ -14,6 +14,7 @@
 #define DRBD_ENGINE_STATES_H
 
 #include <linux/atomic.h>
+#include <linux/kthread.h>
 #include <linux/spinlock.h>
 #include <linux/wait.h>
 #include <linux/workqueue.h>
@@ -60,9 +61,9 @@ struct drbd_states_ops {
  * @s: the vector
  * @now: list for effects that are done under @lock, with enough room
  * @spare: for the worker, taken when there is no memory in the middle of a change
- * @backlog: work items that are queued on @wq
+ * @backlog: work items that are queued on @worker
  * @ops: of the owner
- * @wq: runs what comes after changes, one by one in their order
+ * @worker: runs what comes after changes, one by one in their order
  * @wait: woken after each change
  * @changes: number of changes so far
  */
@@ -73,7 +74,7 @@ struct drbd_states {
 	struct drbd_states_after *spare;
 	atomic_t backlog;
 	const struct drbd_states_ops *ops;
-	struct workqueue_struct *wq;
+	struct kthread_worker *worker;
 	wait_queue_head_t wait;
 	unsigned long changes;
 };
@@ -99,6 +100,7 @@ struct drbd_change {
 int drbd_states_init(struct drbd_states *st, const char *name, int node_id,
 		     const struct drbd_states_ops *ops);
 void drbd_states_destroy(struct drbd_states *st);
+void drbd_states_restore_outdated(struct drbd_states *st, unsigned int d, unsigned int c);
 int drbd_states_add_conn(struct drbd_states *st, int node_id);
 void drbd_states_del_conn(struct drbd_states *st, int node_id);
 int drbd_states_add_dev(struct drbd_states *st, int volume);

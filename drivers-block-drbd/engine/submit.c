@@ -476,7 +476,8 @@ static bool prepare_write(struct drbd_req *req)
 
 	if (!req->r.size)
 		return true;
-	if (req->local) {
+	/* Without a bitmap, every peer gets a full resync: there is nothing to log. */
+	if (req->local && dev->disk_conf.bitmap) {
 		req->ex.got = got_extents;
 		if (!drbd_extents_try(dev, &req->ex, req->sector, req->r.size)) {
 			drbd_extents_wait(dev, &req->ex, false);

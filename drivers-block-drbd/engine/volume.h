@@ -56,13 +56,14 @@ int drbd_volume_check_limits(struct drbd_peer_device *pd, const struct drbd_wire
 void drbd_volume_limits(struct drbd_device *dev);
 int drbd_bitmap_alloc(struct drbd_bm_buffer *buffer, unsigned int from, unsigned int pages);
 void drbd_bitmap_free(struct drbd_bm_buffer *buffer, unsigned int from, unsigned int pages);
+int drbd_bitmap_enable(struct drbd_device *dev);
 int drbd_volume_resize(struct drbd_device *dev, const struct drbd_new_size *to);
 void drbd_volume_not_due(struct drbd_device *dev);
 void drbd_slot_fill(struct drbd_device *dev, int slot, bool set);
 void drbd_slot_set(struct drbd_device *dev, int slot, struct drbd_bm_range bits);
 void drbd_slot_copy(struct drbd_device *dev, int from, int to);
 void drbd_slot_merge(struct drbd_device *dev, int from, int to);
-int drbd_volume_assign_slots(struct drbd_device *dev, struct drbd_bm_need *need);
+int drbd_volume_assign_slot(struct drbd_device *dev, int node);
 int drbd_volume_forget_peer(struct drbd_device *dev, int node, u32 keep);
 void drbd_volume_move_bitmaps(struct drbd_device *dev, const struct drbd_uuid_moves *moves);
 int drbd_volume_clear_bitmap(struct drbd_device *dev);

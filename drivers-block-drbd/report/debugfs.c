@@ -191,6 +191,15 @@ void drbd_debugfs_add_connection(struct drbd_connection *conn)
 }
 
 /**
+ * drbd_debugfs_rename_connection() - rename the directory of a connection
+ * @conn: the connection, with its resource's conf held; its name may be unchanged
+ */
+void drbd_debugfs_rename_connection(struct drbd_connection *conn)
+{
+	debugfs_change_name(conn->debugfs, "%s", conn->conf.name);
+}
+
+/**
  * drbd_debugfs_del_connection() - do not show a connection any more
  * @conn: the connection, without peer devices
  *

@@ -35,6 +35,7 @@ void drbd_debugfs_del_resource(struct drbd_resource *res);
 void drbd_debugfs_add_device(struct drbd_device *dev);
 void drbd_debugfs_del_device(struct drbd_device *dev);
 void drbd_debugfs_add_connection(struct drbd_connection *conn);
+void drbd_debugfs_rename_connection(struct drbd_connection *conn);
 void drbd_debugfs_del_connection(struct drbd_connection *conn);
 void drbd_debugfs_add_peer_device(struct drbd_peer_device *pd);
 void drbd_debugfs_del_peer_device(struct drbd_peer_device *pd);
@@ -47,6 +48,7 @@ static inline void drbd_debugfs_del_resource(struct drbd_resource *res) {}
 static inline void drbd_debugfs_add_device(struct drbd_device *dev) {}
 static inline void drbd_debugfs_del_device(struct drbd_device *dev) {}
 static inline void drbd_debugfs_add_connection(struct drbd_connection *conn) {}
+static inline void drbd_debugfs_rename_connection(struct drbd_connection *conn) {}
 static inline void drbd_debugfs_del_connection(struct drbd_connection *conn) {}
 static inline void drbd_debugfs_add_peer_device(struct drbd_peer_device *pd) {}
 static inline void drbd_debugfs_del_peer_device(struct drbd_peer_device *pd) {}

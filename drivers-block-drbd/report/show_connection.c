@@ -81,11 +81,20 @@ static int receiver_pid_show(struct seq_file *m, void *unused)
 	return 0;
 }
 
+static int sender_pid_show(struct seq_file *m, void *unused)
+{
+	struct drbd_connection *conn = m->private;
+
+	seq_printf(m, "%d\n", task_pid_nr(conn->out.sender->task));
+	return 0;
+}
+
 const struct drbd_file drbd_connection_files[] = {
 	{ "oldest_requests", oldest_requests_show },
 	{ "transport", transport_show },
 	{ "debug", debug_show },
 	{ "receiver_pid", receiver_pid_show },
+	{ "sender_pid", sender_pid_show },
 	{}
 };
 

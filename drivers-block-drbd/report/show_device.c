@@ -94,10 +94,7 @@ static int al_updates_show(struct seq_file *m, void *unused)
 {
 	struct drbd_device *dev = m->private;
 
-	if (!READ_ONCE(dev->disk_conf.al_updates))
-		seq_puts(m, "no\n");
-	else
-		seq_puts(m, READ_ONCE(dev->actlog.al.disabled) ? "no (optimized)\n" : "yes\n");
+	seq_puts(m, READ_ONCE(dev->actlog.al.disabled) ? "no\n" : "yes\n");
 	return 0;
 }
 

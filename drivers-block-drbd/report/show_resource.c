@@ -195,10 +195,19 @@ static int in_flight_summary_show(struct seq_file *m, void *unused)
 	return drbd_show_requests(m, res, NULL, DRBD_NO_NODE);
 }
 
+static int worker_pid_show(struct seq_file *m, void *unused)
+{
+	struct drbd_resource *res = m->private;
+
+	seq_printf(m, "%d\n", task_pid_nr(res->st.worker->task));
+	return 0;
+}
+
 const struct drbd_file drbd_resource_files[] = {
 	{ "state", state_show },
 	{ "members", members_show },
 	{ "state_twopc", state_twopc_show },
 	{ "in_flight_summary", in_flight_summary_show },
+	{ "worker_pid", worker_pid_show },
 	{}
 };

@@ -1,0 +1,220 @@
+"""Every option and every parameter of a command has an effect or is refused. This needs no machine.
+
+The names are read from the driver. Each needs a row, which is one of:
+
+  effect(SCENARIO)        the scenario depends on the value that it sets
+  refused(SCENARIO)       every value other than the default is refused, and the scenario shows that
+  read_by(PATH, MEMBER)   no scenario shows the effect; all that is checked is that the engine reads the member
+  always(REASON)          the driver does what the option asks for, whatever its value
+
+A scenario has to name the option, or the word given after it, in its own text or in a definition that it uses.
+"""
+
+import ast
+import functools
+import pathlib
+import re
+
+import pytest
+
+TESTS = pathlib.Path(__file__).resolve().parent
+DRIVER = TESTS.parent / "drivers-block-drbd"
+
+
+def effect(scenario, word=None):
+    return "scenario", scenario, word
+
+
+refused = effect
+
+
+def read_by(path, member):
+    return "reader", path, member
+
+
+def always(reason):
+    return "always", reason, None
+
+
+BY_NETLINK = "test_refusals_by_netlink"
+TABLE = {
+    "res": {
+        "cpu-mask": effect("test_cpu_mask"),
+        "on-no-data-accessible": effect("test_no_data_accessible"),
+        "auto-promote": effect("test_writer_is_killed"),
+        "node-id": effect("test_wrong_settings"),
+        "peer-ack-window": read_by("engine", "opts.peer_ack_window"),
+        "twopc-timeout": read_by("engine", "opts.twopc_timeout"),
+        "twopc-retry-timeout": read_by("engine", "opts.twopc_retry_timeout"),
+        "peer-ack-delay": read_by("engine", "opts.peer_ack_delay"),
+        "auto-promote-timeout": read_by("engine", "opts.auto_promote_timeout"),
+        "max-io-depth": effect("test_max_io_depth"),
+        "quorum": effect("test_promotion_meets_dead_peers"),
+        "on-no-quorum": effect("test_detach_while_frozen"),
+        "quorum-minimum-redundancy": effect("test_connection_options"),
+        "on-suspended-primary-outdated": read_by("engine", "opts.on_susp_primary_outdated"),
+        "drbd8-compat-mode": refused(BY_NETLINK),
+        "drbd8-api-compatibility": refused(BY_NETLINK, "explicit-drbd8-compat"),
+    },
+    "disk": {
+        "backing-dev": effect("test_life_by_ynl"),
+        "meta-dev": effect(BY_NETLINK),
+        "meta-dev-idx": effect(BY_NETLINK),
+        "size": effect("test_refusals", "--size=1G"),
+        "on-io-error": effect("test_write_errors_are_passed_on"),
+        "resync-after": effect("test_pauses_and_progress"),
+        "al-extents": effect("test_crash_with_a_busy_activity_log"),
+        "disk-barrier": effect("test_write_ordering_options"),
+        "disk-flushes": effect("test_flush_and_fua"),
+        "disk-drain": effect("test_write_ordering_options"),
+        "md-flushes": effect("test_write_ordering_options"),
+        "disk-timeout": effect("test_hung_disk"),
+        "read-balancing": effect("test_who_answers_reads"),
+        "unplug-watermark": refused(BY_NETLINK),
+        "al-updates": effect("test_write_ordering_options"),
+        "discard-zeroes-if-aligned": read_by("engine", "conf.discard_zeroes_if_aligned"),
+        "rs-discard-granularity": effect("test_thin_resync"),
+        "disable-write-same": always("the block layer has no WRITE SAME"),
+        "bitmap": effect("test_disk_without_bitmap"),
+    },
+    "net": {
+        "shared-secret": effect("test_wrong_settings"),
+        "cram-hmac-alg": effect("test_wrong_settings"),
+        "data-integrity-alg": effect("test_sequences.py::test_diskless_client"),
+        "verify-alg": effect("test_verify_finds_exactly_what_differs"),
+        "csums-alg": effect("test_checksum_based_resync"),
+        "protocol": effect("test_other_protocols"),
+        "connect-int": read_by("transport/tcp_connect.c", "connect_int"),
+        "timeout": effect("test_connection_options"),
+        "ping-int": effect("test_lone_survivor"),
+        "ping-timeout": effect("test_lone_survivor"),
+        "sndbuf-size": read_by("transport", "conf.sndbuf_size"),
+        "rcvbuf-size": read_by("transport", "conf.rcvbuf_size"),
+        "ko-count": effect("test_connection_options"),
+        "max-epoch-size": read_by("engine", "conf.max_epoch_size"),
+        "after-sb-0pri": effect("test_split_brain_policies"),
+        "after-sb-1pri": effect("test_split_brain_policies"),
+        "after-sb-2pri": read_by("engine/handshake.c", "after_sb_2p"),
+        "rr-conflict": read_by("engine", "conf.rr_conflict"),
+        "on-congestion": effect("test_slow_link"),
+        "congestion-fill": effect("test_slow_link"),
+        "congestion-extents": effect("test_congestion_extents"),
+        "allow-two-primaries": effect("test_two_primaries"),
+        "tcp-cork": read_by("engine", "conf.tcp_cork"),
+        "always-asbp": read_by("engine", "always_asbp"),
+        "use-rle": effect("test_sequences.py::test_diskless_client"),
+        "fencing": effect("test_lost_peer"),
+        "_name": effect("test_connection_options"),
+        "csums-after-crash-only": effect("test_tentative_connect"),
+        "socket-check-timeout": read_by("transport/tcp_connect.c", "sock_check_timeo"),
+        "transport": refused("test_refusals", "--transport=pigeon"),
+        "max-buffers": read_by("engine", "conf.max_buffers"),
+        "allow-remote-read": effect("test_connection_options"),
+        "tls": refused(BY_NETLINK),
+        "tls-privkey": refused(BY_NETLINK),
+        "tls-certificate": refused(BY_NETLINK),
+        "tls-keyring": refused(BY_NETLINK),
+        "load-balance-paths": refused(BY_NETLINK),
+        "rdma-ctrl-rcvbuf-size": refused(BY_NETLINK),
+        "rdma-ctrl-sndbuf-size": refused(BY_NETLINK),
+    },
+    "device": {
+        "max-bio-size": effect("test_device_options"),
+        "diskless": read_by("engine", "conf.intentional_diskless"),
+        "block-size": effect("test_device_options"),
+        "discard-granularity": effect("test_device_options"),
+    },
+    "peer_device": {
+        "resync-rate": effect("test_pauses_and_progress"),
+        "c-plan-ahead": effect("test_pauses_and_progress"),
+        "c-delay-target": read_by("engine/resync_target.c", "conf.c_delay_target"),
+        "c-fill-target": read_by("engine/resync_target.c", "conf.c_fill_target"),
+        "c-max-rate": read_by("engine/resync_target.c", "conf.c_max_rate"),
+        "c-min-rate": read_by("engine", "conf.c_min_rate"),
+        "bitmap": read_by("engine", "pd.conf.bitmap"),
+        "resync-without-replication": read_by("engine", "conf.resync_without_replication"),
+        "peer-tiebreaker": read_by("engine", "conf.peer_tiebreaker"),
+    },
+    # Members of struct drbd_nl_parms, with the name of the list of attributes that has them.
+    "parameters": {
+        "set_role force": effect("test_write_ordering_options", "primary --force"),
+        "resize resize.size": effect("test_sizes_on_command", "--size"),
+        "resize resize.force": effect("test_grow_without_a_peer", "assume-peer-has-space"),
+        "resize resize.no_resync": effect("test_sizes_on_command", "assume-clean"),
+        "resize resize.al_stripes": effect("test_device_options", "al-stripes"),
+        "resize resize.al_stripe_size": effect("test_device_options", "al-stripe-size-kB"),
+        "start_ov verify.start": effect("test_verify_in_parts", "--start"),
+        "start_ov verify.stop": effect("test_verify_in_parts", "--stop"),
+        "new_uuid new_uuid.clear_bitmap": effect("test_clear_bitmap_with_a_diskless_node", "clear-bitmap"),
+        "new_uuid new_uuid.force_resync": effect("test_force_resync", "force-resync"),
+        "disconnect force": read_by("engine", "DRBD_CONN_FORCED"),
+        "detach detach.force": effect("test_detach_is_forced_later", "--force"),
+        "detach detach.intentional_diskless": effect("test_detach_as_a_client", "--diskless"),
+        "invalidate invalidate.sync_from": effect("test_invalidate_from_a_named_peer", "sync-from-peer-node-id"),
+        "invalidate invalidate.reset_bitmap": effect("test_verify_finds_exactly_what_differs", "reset-bitmap"),
+        "invalidate_peer reset_bitmap": effect("test_verify_in_parts", "reset-bitmap"),
+        "forget_peer forget": effect("test_fewer_slots_than_peers", "forget-peer"),
+        "connect connect.tentative": effect("test_tentative_connect", "--tentative"),
+        "connect connect.discard_my_data": effect("test_split_brain_by_hand", "discard-my-data"),
+        "rename new_name": effect("test_life_by_ynl", "new-name"),
+        "suspend_io freeze": read_by("engine", "bdev_freeze"),
+    },
+}
+
+
+def names_in_the_driver():
+    """{set: names}: the options of core/options.c, and the parameters of both netlink families."""
+    found = {name: set(re.findall(r'\bdrbd_\w+, \w+,\s+"([^"]+)"', body)) for name, body in re.findall(
+        r"struct drbd_option (\w+)_options\[\] = \{(.*?)\n\};", (DRIVER / "core/options.c").read_text(), re.S)}
+    found["parameters"] = {
+        f"{nest.replace('inval_', 'invalidate_')} {member}" for file in DRIVER.glob("netlink/*_tables.c")
+        for nest, body in re.findall(r"drbd_nl_field (\w+)_fields\[\] = \{(.*?)\n\};", file.read_text(), re.S)
+        for member in re.findall(r"PARM\(\w+,\s+\w+,\s+([\w.]+)\)", body)}
+    return found
+
+
+@functools.cache
+def definitions():
+    """{(file, name): tree} of all functions and constants of the scenarios, also under the file that imports them."""
+    found = {}
+    modules = {file.name: ast.parse(file.read_text()).body for file in TESTS.glob("test_*.py")}
+    for file, body in modules.items():
+        for tree in body:
+            if isinstance(tree, ast.FunctionDef):
+                found[file, tree.name] = tree
+            elif isinstance(tree, ast.Assign) and isinstance(tree.targets[0], ast.Name):
+                found[file, tree.targets[0].id] = tree
+    imported = {(file, alias.asname or alias.name): found.get((f"{tree.module}.py", alias.name))
+                for file, body in modules.items() for tree in body if isinstance(tree, ast.ImportFrom)
+                for alias in tree.names}
+    return {key: tree for key, tree in imported.items() if tree} | found
+
+
+def text_of(scenario):
+    """Source of a scenario ([FILE::]NAME), and of the definitions of its file that it leads to."""
+    file, _, name = scenario.rpartition("::")
+    todo = [key for key in definitions() if key[1] == name and file in ("", key[0])]
+    assert len(todo) == 1, f"{scenario} names {len(todo)} scenarios"
+    for key in todo:
+        used = {(key[0], node.id) for node in ast.walk(definitions()[key]) if isinstance(node, ast.Name)}
+        todo += (used & definitions().keys()) - set(todo)
+    return "\n".join(ast.unparse(definitions()[key]) for key in todo)
+
+
+def test_every_option_has_a_row():
+    """The table has what the driver has, and nothing else."""
+    assert {name: set(rows) for name, rows in TABLE.items()} == names_in_the_driver()
+
+
+@pytest.mark.parametrize("kind", TABLE)
+def test_rows_of_options_hold(kind):
+    """The scenario of a row exists and uses the option; a reader exists."""
+    wrong = []
+    for option, (how, where, word) in TABLE[kind].items():
+        if how == "scenario" and (word or option) not in text_of(where):
+            wrong.append(f"{option}: {where} does not use {word or option}")
+        elif how == "reader":
+            files = [DRIVER / where] if where.endswith(".c") else (DRIVER / where).glob("*.c")
+            if not any(word in file.read_text().replace("->", ".") for file in files):
+                wrong.append(f"{option}: {where} does not read {word}")
+    assert not wrong, "\n".join(wrong)
