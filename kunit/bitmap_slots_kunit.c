@@ -2,8 +2,7 @@
 /*
  * KUnit tests of the slots of the bitmap
  *
- * Expectations are literals of spec/metadata.md 9.6, 9.7, 14.11 and 14.13, and of
- * spec/io.md F21 and 4.6.
+ * Expectations are literals of spec/metadata.md 9.7 and 14.11.
  */
 
 #include <kunit/test.h>
@@ -197,100 +196,6 @@ static void slots_release_no_day0_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, release.copy_from, 1);
 }
 
-static void slots_day0_test(struct kunit *test)
-{
-	static const int map[][2] = { { 1, 0 }, { 2, 1 }, { -1, -1 } };
-	u64 uuids[DRBD_NODES] = { 0x10, 0x20, 0x30 };
-	struct drbd_bm_slots slots;
-
-	fill(&slots, 3, map);
-	/* Only nodes that are or were in use have a UUID. */
-	KUNIT_EXPECT_EQ(test, drbd_bm_day0_node(&slots, uuids), DRBD_NO_NODE);
-	uuids[7] = 0x40;
-	uuids[9] = 0x40;
-	KUNIT_EXPECT_EQ(test, drbd_bm_day0_node(&slots, uuids), 7);
-	slots.flags[7] = EXISTS;
-	KUNIT_EXPECT_EQ(test, drbd_bm_day0_node(&slots, uuids), 9);
-	slots.index[9] = 5;
-	KUNIT_EXPECT_EQ(test, drbd_bm_day0_node(&slots, uuids), DRBD_NO_NODE);
-	slots.index[9] = -1;
-	slots.nr = 2;
-	KUNIT_EXPECT_EQ(test, drbd_bm_day0_node(&slots, uuids), DRBD_NO_NODE);
-}
-
-struct plan_row {
-	const char *name;
-	u64 ok;		/* also: the mask of the peer ack */
-	u64 in_sync;
-	u32 set, clear;
-};
-
-/* Three slots; node 1 has slot 0, node 2 has slot 1, slot 2 is vacant. */
-static const int plan_map[][2] = { { 1, 0 }, { 2, 1 }, { -1, -1 } };
-
-static const struct plan_row writes[] = {
-	/* spec/metadata.md 14.13 */
-	{ "ok, ok", N(1) | N(2), 0, 0x4, 0x0 },
-	{ "in sync, ok", N(1) | N(2), N(1), 0x4, 0x1 },
-	{ "ok, lost", N(1), 0, 0x6, 0x0 },
-	{ "lost, lost", 0, 0, 0x7, 0x0 },
-	{ "not configured, ok", N(2), 0, 0x5, 0x0 },
-	{ "in sync, in sync", N(1) | N(2), N(1) | N(2), 0x4, 0x3 },
-	/* spec/io.md F21 */
-	{ "in sync, then negative ack", N(2), N(1), 0x5, 0x0 },
-	{ "ok from a node without slot", N(1) | N(2) | N(5), N(5), 0x4, 0x0 },
-	{ "this node itself", N(0) | N(1) | N(2), N(0), 0x4, 0x0 },
-	{ "all ones", U64_MAX, U64_MAX, 0x4, 0x3 },
-};
-
-KUNIT_ARRAY_PARAM_DESC(write, writes, name);
-
-static void slots_write_test(struct kunit *test)
-{
-	const struct plan_row *row = test->param_value;
-	struct drbd_bm_slots slots;
-	struct drbd_bm_plan plan;
-
-	fill(&slots, 3, plan_map);
-	plan = drbd_bm_plan_write(&slots, row->ok, row->in_sync);
-	KUNIT_EXPECT_EQ(test, plan.set, row->set);
-	KUNIT_EXPECT_EQ(test, plan.clear, row->clear);
-}
-
-struct peer_write_row {
-	const char *name;
-	int origin;
-	u64 in_sync;
-	bool local_ok;
-	u32 set, clear;
-};
-
-static const struct peer_write_row peer_writes[] = {
-	{ "only we two have it", 1, N(0) | N(1), true, 0x6, 0x0 },
-	{ "all have it", 1, N(0) | N(1) | N(2), true, 0x4, 0x2 },
-	{ "the Primary has not", 1, N(0) | N(2), true, 0x4, 0x2 },
-	{ "we have not", 1, N(1) | N(2), false, 0x6, 0x0 },
-	{ "connection lost", 1, 0, true, 0x6, 0x0 },
-	{ "connection lost, we have not", 1, 0, false, 0x6, 0x0 },
-	{ "the other Primary", 2, N(1) | N(2), true, 0x4, 0x1 },
-	{ "a Primary without slot", 5, N(1) | N(5), true, 0x6, 0x1 },
-	{ "no Primary known", -1, N(2), true, 0x5, 0x2 },
-};
-
-KUNIT_ARRAY_PARAM_DESC(peer_write, peer_writes, name);
-
-static void slots_peer_write_test(struct kunit *test)
-{
-	const struct peer_write_row *row = test->param_value;
-	struct drbd_bm_slots slots;
-	struct drbd_bm_plan plan;
-
-	fill(&slots, 3, plan_map);
-	plan = drbd_bm_plan_peer_write(&slots, row->origin, row->in_sync, row->local_ok);
-	KUNIT_EXPECT_EQ(test, plan.set, row->set);
-	KUNIT_EXPECT_EQ(test, plan.clear, row->clear);
-}
-
 static struct kunit_case bitmap_slots_cases[] = {
 	KUNIT_CASE_PARAM(slots_vacant_test, vacant_gen_params),
 	KUNIT_CASE(slots_of_test),
@@ -298,9 +203,6 @@ static struct kunit_case bitmap_slots_cases[] = {
 	KUNIT_CASE(slots_assign_all_test),
 	KUNIT_CASE_PARAM(slots_release_test, release_gen_params),
 	KUNIT_CASE(slots_release_no_day0_test),
-	KUNIT_CASE(slots_day0_test),
-	KUNIT_CASE_PARAM(slots_write_test, write_gen_params),
-	KUNIT_CASE_PARAM(slots_peer_write_test, peer_write_gen_params),
 	{}
 };
 

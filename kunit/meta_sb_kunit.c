@@ -407,48 +407,6 @@ static void sb_all_slots_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_sb_vacant_slots(sb), 1);
 }
 
-static void sb_day0_test(struct kunit *test)
-{
-	struct drbd_sb *sb = new_sb(test);
-	int i;
-
-	for (i = 0; i < 32; i++) {
-		sb->peers[i].bitmap_index = -1;
-		sb->peers[i].flags = 0;
-	}
-	KUNIT_EXPECT_EQ(test, drbd_sb_day0_node(sb, -1), 0);
-	KUNIT_EXPECT_EQ(test, drbd_sb_day0_node(sb, 0), 1);
-	KUNIT_EXPECT_EQ(test, drbd_sb_day0_node(sb, 5), 0);
-	/* either a flag or a slot tells of a use */
-	sb->peers[1].flags = DRBD_MDF_NODE_EXISTS;
-	sb->peers[2].bitmap_index = 0;
-	KUNIT_EXPECT_EQ(test, drbd_sb_day0_node(sb, 0), 3);
-	for (i = 0; i < 31; i++)
-		sb->peers[i].flags = DRBD_MDF_PEER_OUTDATED;
-	KUNIT_EXPECT_EQ(test, drbd_sb_day0_node(sb, 0), 31);
-	KUNIT_EXPECT_EQ(test, drbd_sb_day0_node(sb, 31), -1);
-}
-
-static void sb_dagtag_test(struct kunit *test)
-{
-	struct drbd_sb *sb = new_sb(test);
-	int i;
-
-	for (i = 0; i < 32; i++) {
-		sb->peers[i].bitmap_uuid = 0;
-		sb->peers[i].bitmap_dagtag = 1000 + i;
-	}
-	KUNIT_EXPECT_EQ(test, drbd_sb_max_dagtag(sb, 0), 0);
-	sb->peers[31].bitmap_uuid = 2;
-	sb->peers[0].bitmap_uuid = 2;
-	sb->peers[2].bitmap_uuid = 4;
-	KUNIT_EXPECT_EQ(test, drbd_sb_max_dagtag(sb, 0), 1031);
-	KUNIT_EXPECT_EQ(test, drbd_sb_max_dagtag(sb, 31), 1002);
-	sb->peers[0].bitmap_dagtag = U64_MAX;
-	KUNIT_EXPECT_EQ(test, drbd_sb_max_dagtag(sb, 31), U64_MAX);
-	KUNIT_EXPECT_EQ(test, drbd_sb_max_dagtag(sb, -1), U64_MAX);
-}
-
 static struct kunit_case sb_cases[] = {
 	KUNIT_CASE(sb_fresh_v09_test),
 	KUNIT_CASE(sb_live_v09_test),
@@ -459,8 +417,6 @@ static struct kunit_case sb_cases[] = {
 	KUNIT_CASE(sb_round_trip_v08_test),
 	KUNIT_CASE_PARAM(sb_slot_test, slot_gen_params),
 	KUNIT_CASE(sb_all_slots_test),
-	KUNIT_CASE(sb_day0_test),
-	KUNIT_CASE(sb_dagtag_test),
 	{}
 };
 

@@ -124,10 +124,10 @@ static void request_outcome_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_request_complete(&req, &verdict), FX(MISUSE));
 }
 
-/* -EIO where nothing else is known: a diskless node loses its only peer. */
+/* -EIO where nothing else is known: a diskless node loses its only peer, with io-error. */
 static void request_eio_test(struct kunit *test)
 {
-	struct drbd_request_verdict verdict = {};
+	struct drbd_request_verdict verdict = { .error_all = true };
 	struct drbd_request req;
 
 	drbd_request_init(&req, WR, 4096);
@@ -207,7 +207,7 @@ static void request_durable_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_request_durable(&req, BIT(N1)));
 }
 
-enum { WAIT, OK, EIO_ERROR };
+enum { WAIT, OK, EIO_ERROR, AGAIN };
 
 /**
  * struct legs_row - F12: which legs a completion waits for
@@ -241,7 +241,7 @@ static const struct legs_row legs[] = {
 	  "C+sw", 0, OK },
 	{ "L error, C refused", EV(LOCAL_WRITE_ERROR),
 	  "C+sn", 0, EIO_ERROR },
-	{ "no L, A lost", UNASKED, "A+xl", 0, EIO_ERROR },
+	{ "no L, A lost", UNASKED, "A+xl", 0, AGAIN },
 	{ "L done, C frozen", DONE,
 	  "C+sz", 0, WAIT },
 	{ "L aborted, C acked", EV(LOCAL_ABORT),
@@ -271,7 +271,8 @@ static void request_legs_test(struct kunit *test)
 	if (row->result == WAIT)
 		return;
 	drbd_request_complete(&req, &verdict);
-	KUNIT_EXPECT_EQ(test, verdict.error, row->result == OK ? 0 : -EIO);
+	KUNIT_EXPECT_EQ(test, verdict.error, row->result == EIO_ERROR ? -EIO : 0);
+	KUNIT_EXPECT_EQ(test, verdict.outcome == DRBD_REQ_RESTART, row->result == AGAIN);
 }
 
 /**

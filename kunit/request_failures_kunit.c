@@ -181,7 +181,7 @@ static void failures_disk_test(struct kunit *test)
 	/* P's disk, and both links */
 	start(&c, 'C', EV(LOCAL_WRITE_ERROR));
 	both(&c, EV(CONN_LOST));
-	expect_end(test, &c, DRBD_REQ_ERROR, 0, 3);
+	expect_end(test, &c, DRBD_REQ_RESTART, 0, 3);
 	start(&c, 'C', EV(LOCAL_WRITE_ERROR));
 	both(&c, EV(CONN_LOST_SUSPENDED));
 	KUNIT_EXPECT_EQ(test, c.completions, 0);

@@ -33,6 +33,7 @@ enum local { ABSENT, OUT, ENDED, ABORTED };
  * @stable: nothing to wait for any more, at all
  * @ok: the peer has it
  * @refused: the peer said that it does not have it
+ * @lost: it has data, and its connection was lost since it was last queued
  * @ready: an out-of-sync entry that the sender may take
  * @instance: of the connection on which the sender sent it
  */
@@ -44,6 +45,7 @@ struct leg {
 	bool stable;
 	bool ok;
 	bool refused;
+	bool lost;
 	bool ready;
 	u32 instance;
 };
@@ -183,10 +185,13 @@ static u32 model_complete(struct world *w, struct entry *e)
 {
 	struct drbd_request_verdict verdict = {};
 	u32 fx = drbd_request_complete(&e->req, &verdict);
-	bool ok = model_nodes(w, e, false);
+	bool ok = model_nodes(w, e, false), lost = false;
+	int p;
 
+	for (p = 0; p < PEERS; p++)
+		lost |= e->leg[p].lost;
 	KUNIT_EXPECT_FALSE(w->test, fx & FX(MISUSE));
-	if (!ok && !e->write)
+	if (!ok && (!e->write || lost))
 		KUNIT_EXPECT_EQ(w->test, verdict.outcome, DRBD_REQ_RESTART);
 	else
 		KUNIT_EXPECT_EQ(w->test, verdict.outcome,
@@ -437,6 +442,7 @@ static void lose(struct world *w, int p)
 		struct leg *leg = &e->leg[p];
 		bool keep = w->suspended && (leg->proto == B || leg->proto == C);
 
+		leg->lost = is_data(leg);
 		if (keep && !leg->satisfied)
 			e->held = true;
 		else if (!keep && leg->proto != NONE)
@@ -469,6 +475,7 @@ static void resend(struct world *w, int p)
 				leg->stable = true;
 			else
 				leg->through = false;
+			leg->lost &= leg->satisfied;
 			leg->wire = false;
 		}
 		happen(w, e, EV(RESEND), p);

@@ -292,6 +292,7 @@ struct sim_peer {
  * @intentional_diskless: configured without a disk
  * @disk_refs: work items that hold the disk
  * @exposed_later: to be exposed when the two-phase commit ends, 0 for none
+ * @seen_by_peer: UUID that a diskless peer has moved on to, 0 for none
  * @resync_start: current UUID when the resync as target began
  * @outdated_peers: peers that sim_uuid_resync_finished() found Outdated; for the
  *	change that ends the resync
@@ -310,6 +311,7 @@ struct sim_vol {
 	bool intentional_diskless;
 	unsigned int disk_refs;
 	u64 exposed_later;
+	u64 seen_by_peer;
 	u64 resync_start;
 	u64 outdated_peers;
 	u64 split_peers;
@@ -367,7 +369,6 @@ enum sim_change {
  * @empty_due: the lost-peer transaction is scheduled
  * @resume_due: the primary-resume transaction is scheduled
  * @attempt: for the empty transactions
- * @outdate_on_commit: volumes to outdate with the running transaction
  * @work: queue of the worker
  * @work_first: index of the first one in @work
  * @work_count: number of them
@@ -413,7 +414,6 @@ struct sim_node {
 	bool empty_due;
 	bool resume_due;
 	unsigned int attempt;
-	u32 outdate_on_commit;
 	struct sim_work work[SIM_WORKS];
 	unsigned int work_first;
 	unsigned int work_count;
@@ -564,6 +564,9 @@ bool sim_node_want_uuid(struct sim_node *n, int v);
 		/* a write needs a new UUID first: make it, if that is possible now */
 void sim_uuid_resync_finished(struct sim_node *n, int v, int source); /* target */
 void sim_uuid_clear_slot(struct sim_node *n, int v, int peer);	/* source, or no resync */
+void sim_uuid_outdate(struct sim_node *n, int v);
+void sim_uuid_outdate_if_behind(struct sim_node *n, int v);
+bool sim_uuid_outdated_by_peer(struct sim_node *n, int peer, int v);
 void sim_uuid_check_sources(struct sim_node *n, int v);
 void sim_uuid_start_target(struct sim_node *n, int v, int source);
 		/* SyncTarget or PausedSyncT was entered, before anything is requested */

@@ -293,12 +293,10 @@ static enum drbd_rv apply(struct sim_node *n, const struct drbd_twopc_msg *msg,
 			n->peer[msg->initiator].consider_resync = true;
 		if (connect)
 			sim_conn_modify(n, msg->initiator, true);
-	} else {
-		for (v = 0; v < SIM_VOLUMES; v++) {
-			if (n->outdate_on_commit & BIT(v) &&
-			    n->dev[v].new.disk > DRBD_D_OUTDATED)
-				n->dev[v].new.disk = DRBD_D_OUTDATED;
-		}
+	}
+	for (v = 0; v < SIM_VOLUMES; v++) {
+		if (connect || apply->primary_nodes & ~drbd_node_mask(n->id))
+			drbd_diskless_shared(&n->vol[v].exposed);
 	}
 	n->s.new.members = apply->members;
 	if (apply->peer_outdated)
@@ -338,7 +336,8 @@ static void ended(struct sim_node *n)
 {
 	int v;
 
-	n->outdate_on_commit = 0;
+	for (v = 0; v < SIM_VOLUMES; v++)
+		sim_uuid_outdate_if_behind(n, v);
 	for (v = 0; v < SIM_VOLUMES; v++) {
 		u64 uuid = n->vol[v].exposed_later;
 

@@ -246,6 +246,10 @@ void sim_handshake_state(struct sim_node *n, int from, int v, const struct drbd_
 		compare_exposed(n, from, v);
 	else if (n->dev[v].old.disk == DRBD_D_DISKLESS)
 		p->hs_disk = exposed_disk(n, from, v, st->disk);
+	p->hs_outdate = sim_uuid_outdated_by_peer(n, from, v);
+	if (p->hs_result.outdate)
+		sim_uuid_outdate(n, v);
+	p->hs_result.outdate = false;
 	if (!drbd_diskless_offer(&n->vol[v].exposed, from, sim_pd(n, v, from)->predecessor_armed,
 				 p->uuids.current_uuid)) {
 		sim_conn_lose(n, from, DRBD_C_NETWORK_FAILURE);

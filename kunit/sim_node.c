@@ -211,7 +211,6 @@ static void forget_all(struct sim_node *n)
 	n->empty_due = false;
 	n->resume_due = false;
 	n->attempt = 0;
-	n->outdate_on_commit = 0;
 	n->cmd = SIM_CMDS;
 	n->cmd_peer = DRBD_NO_NODE;
 	n->cmd_step = 0;

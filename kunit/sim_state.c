@@ -17,6 +17,7 @@
 #include "../core/state_validate.h"
 #include "../core/uuid_gen.h"
 #include "../core/uuid_tell.h"
+#include "../core/uuid_tell.h"
 #include "sim.h"
 
 /* The state engine works on copies of what others own. */
@@ -30,7 +31,11 @@ static void refresh(struct sim_node *n)
 	for (d = 0; d < s->ndev; d++) {
 		struct drbd_state_dev *dev = &s->dev[d];
 		struct drbd_uuids *ids = &n->vol[d].ids;
+		bool client = s->old.role == DRBD_ROLE_SECONDARY &&
+			      dev->old.disk == DRBD_D_DISKLESS;
+		struct drbd_uuid_env env;
 
+		sim_uuid_env(n, d, &env);
 		dev->current_uuid = ids->current_uuid;
 		dev->exposed_uuid = ids->exposed;
 		dev->open = n->readers || n->writers;
@@ -49,6 +54,11 @@ static void refresh(struct sim_node *n)
 			pd->lags = p->uuids_valid &&
 				   drbd_diskless_lags(ids, &p->uuids, &n->vol[d].exposed,
 						      !s->suspend_on_no_quorum);
+			pd->uuids_stale = p->uuids_valid && drbd_uuid_stale(ids, &env, peer);
+			pd->has_exposed = client && p->uuids_valid &&
+					  drbd_uuid_view_knows(&p->uuids, ids->exposed);
+			pd->newer_peers = client && p->uuids_valid ?
+					  drbd_diskless_newer_peers(ids, &env, peer) : 0;
 			pd->stable = p->uuids_valid &&
 				     (p->uuids.flags & DRBD_UUID_FLAG_STABLE);
 		}

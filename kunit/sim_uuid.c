@@ -21,6 +21,7 @@ void sim_uuid_env(struct sim_node *n, int v, struct drbd_uuid_env *env)
 	memset(env, 0, sizeof(*env));
 	env->role = n->s.old.role;
 	env->disk = n->dev[v].old.disk;
+	env->members = n->s.old.members;
 	env->owed = sim_data_owed(n);
 	for (c = 0; c < n->s.nconn; c++) {
 		const struct drbd_state_conn *conn = &n->conn[c];
@@ -199,7 +200,7 @@ static void new_uuid_diskless(struct sim_node *n, int v, struct drbd_uuid_env *e
 	u64 old = vol->ids.exposed, tell;
 	int peer;
 
-	if (!drbd_diskless_bump(&vol->ids, env, &opts))
+	if (!drbd_diskless_bump(&vol->ids, env, &vol->exposed, &opts))
 		return;
 	tell = drbd_diskless_begin(&vol->ids, env, &vol->exposed, sim_rand64(n->sim),
 				   sim_data_close_epoch(n));
@@ -568,16 +569,35 @@ void sim_uuid_ask(struct sim_node *n, int v)
 
 /* ---- receiving ---- */
 
-static void outdate(struct sim_node *n, int v, bool may_wait)
+void sim_uuid_outdate(struct sim_node *n, int v)
 {
-	if (may_wait && n->tp.state != DRBD_TWOPC_IDLE) {
-		n->outdate_on_commit |= BIT(v);
-		return;
-	}
 	sim_change_begin(n);
 	if (n->dev[v].new.disk > DRBD_D_OUTDATED)
 		n->dev[v].new.disk = DRBD_D_OUTDATED;
 	sim_change_end(n, DRBD_CHG_HARD);
+}
+
+void sim_uuid_outdate_if_behind(struct sim_node *n, int v)
+{
+	u64 seen = n->vol[v].seen_by_peer;
+	struct drbd_uuid_env env;
+
+	if (n->tp.state == DRBD_TWOPC_IDLE)
+		n->vol[v].seen_by_peer = 0;
+	sim_uuid_env(n, v, &env);
+	if (drbd_uuid_outdated_by(&n->vol[v].ids, &env, seen))
+		sim_uuid_outdate(n, v);
+}
+
+bool sim_uuid_outdated_by_peer(struct sim_node *n, int peer, int v)
+{
+	struct sim_peer *p = &n->peer[peer];
+	struct drbd_uuid_env env;
+
+	sim_uuid_env(n, v, &env);
+	return p->state.disk == DRBD_D_DISKLESS &&
+	       drbd_uuid_outdated_at_connect(&n->vol[v].ids, &env, peer, p->state.role,
+					     p->comm_disk, p->hs_outdate);
 }
 
 static void abort_weak(struct sim_node *n, int v, u64 weak)
@@ -623,7 +643,7 @@ static void new_current(struct sim_node *n, int from, int v, u64 uuid, u64 weak)
 		sim_md_dirty(n, v);
 	}
 	if (result.outdate)
-		outdate(n, v, false);
+		sim_uuid_outdate(n, v);
 	sim_md_sync(n, v);
 	send_to(n, v, result.tell, 0);
 }
@@ -725,7 +745,10 @@ static void got_current(struct sim_node *n, int from, int v, const struct drbd_p
 	unsigned int todo;
 
 	if (!p->uuids_valid) {
+		u64 last = p->uuids.current_uuid;
+
 		memset(&p->uuids, 0, sizeof(p->uuids));
+		p->uuids.current_uuid = last;
 		memset(p->uuids.bitmap, 0xff, sizeof(p->uuids.bitmap));
 		p->uuids_valid = true;
 	}
@@ -739,8 +762,10 @@ static void got_current(struct sim_node *n, int from, int v, const struct drbd_p
 		p->hs_outdate = true;
 	if (todo & DRBD_RECV_NEW_CURRENT)
 		new_current(n, from, v, got->current_uuid, weak);
-	if (todo & DRBD_RECV_OUTDATE)
-		outdate(n, v, true);
+	if (todo & DRBD_RECV_OUTDATE) {
+		n->vol[v].seen_by_peer = got->current_uuid;
+		sim_uuid_outdate_if_behind(n, v);
+	}
 	if (todo & DRBD_RECV_EXPOSE)
 		expose(n, v, got->current_uuid);
 }

@@ -120,6 +120,8 @@ static const struct rows_field rows_fields[] = {
 	ROWS_CONF("replicate_next", 'P', 'B', drbd_state_pd, replicate_next),
 	ROWS_CONF("peer_replicate_next", 'P', 'B', drbd_state_pd, peer_replicate_next),
 	ROWS_CONF("predecessor", 'P', 'B', drbd_state_pd, predecessor_armed),
+	ROWS_CONF("newer_peers", 'P', 'Q', drbd_state_pd, newer_peers),
+	ROWS_CONF("has_exposed", 'P', 'B', drbd_state_pd, has_exposed),
 	ROWS_CONF("lags", 'P', 'B', drbd_state_pd, lags),
 };
 

@@ -221,6 +221,12 @@ static const struct rule_row rule_rows[] = {
 	{ "SZ24 armed", 1, "OFF0 role=Pri disk=Diskless p0.peer_uuid=0x2000 p0.+predecessor",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", DRBD_CHG_HARD,
 	  "" },
+	{ "SZ24 Secondary meets newer data", 2, "OFF0 disk=Diskless p0.peer_uuid=0x2000\n"
+	  "p0.+has_exposed p1.newer_peers=0x2",
+	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", DRBD_CHG_HARD,
+	  "p1.pdsk=Consistent" },
+	{ "SZ24 a Primary's UUID came first", 2, "disk=Diskless c0.peer=Pri p0.peer_uuid=0x2000\n"
+	  "p0.+has_exposed p1.newer_peers=0x2", "", DRBD_CHG_FORCE_RECALC, "" },
 	{ "SZ24 trusted already", 1, "disk=Diskless p0.peer_uuid=0x2000", "role=Pri", 0, "" },
 	{ "SZ24 older peer", 1, "OFF0 role=Pri disk=Diskless p0.peer_uuid=0x2000 c0.features=0",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", DRBD_CHG_HARD,

@@ -74,6 +74,14 @@ static const struct bump_row bumps[] = {
 
 KUNIT_ARRAY_PARAM_DESC(bump, bumps, name);
 
+/* On a node that has not made a UUID yet. */
+static bool needs_uuid(const struct fixture *f, const struct drbd_diskless_opts *opts)
+{
+	static const struct drbd_exposed none;
+
+	return drbd_diskless_bump(&f->ids, &f->env, &none, opts);
+}
+
 static void diskless_bump_test(struct kunit *test)
 {
 	const struct bump_row *row = test->param_value;
@@ -93,13 +101,11 @@ static void diskless_bump_test(struct kunit *test)
 	f->view[2].current_uuid = row->absent_uuid;
 	if (row->syncing)
 		f->view[2].flags = DRBD_UUID_FLAG_SYNC_TARGET;
-	KUNIT_EXPECT_EQ(test, drbd_diskless_bump(&f->ids, &f->env, row->opts ?: &suspend_io),
-			row->bump);
+	KUNIT_EXPECT_EQ(test, needs_uuid(f, row->opts ?: &suspend_io), row->bump);
 	/* No evidence of an UpToDate peer's, if it is not. */
 	if (row->bump && row->absent_uuid == T) {
 		f->env.peer[1].disk = DRBD_D_CONSISTENT;
-		KUNIT_EXPECT_FALSE(test, drbd_diskless_bump(&f->ids, &f->env,
-							    row->opts ?: &suspend_io));
+		KUNIT_EXPECT_FALSE(test, needs_uuid(f, row->opts ?: &suspend_io));
 	}
 }
 
@@ -108,19 +114,19 @@ static void diskless_bump_unknown_test(struct kunit *test)
 	struct fixture *f = setup(test, 0, 0);
 
 	f->ids.exposed = U;
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_bump(&f->ids, &f->env, &suspend_io));
+	KUNIT_EXPECT_FALSE(test, needs_uuid(f, &suspend_io));
 	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
 	f->env.peer[2].uuids = NULL;
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_bump(&f->ids, &f->env, &suspend_io));
+	KUNIT_EXPECT_TRUE(test, needs_uuid(f, &suspend_io));
 	/* It had a disk, if not a good one. */
 	f->env.peer[2].disk = DRBD_D_INCONSISTENT;
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_bump(&f->ids, &f->env, &suspend_io));
+	KUNIT_EXPECT_TRUE(test, needs_uuid(f, &suspend_io));
 	/* It is here, and gets what is written. */
 	f->env.peer[2].repl = DRBD_R_ESTABLISHED;
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_bump(&f->ids, &f->env, &suspend_io));
+	KUNIT_EXPECT_FALSE(test, needs_uuid(f, &suspend_io));
 	f->env.peer[2].repl = DRBD_R_OFF;
 	f->env.peer[2].configured = false;
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_bump(&f->ids, &f->env, &suspend_io));
+	KUNIT_EXPECT_FALSE(test, needs_uuid(f, &suspend_io));
 }
 
 /* A peer in reach has lost its disk, and the one with data does not know of it. */
@@ -136,15 +142,62 @@ static void diskless_bump_disk_lost_test(struct kunit *test)
 		f->view[1].bitmap[n] = DRBD_UUID_UNKNOWN;
 	f->view[1].bitmap[0] = T;
 	f->view[2].current_uuid = P(U);
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_bump(&f->ids, &f->env, &suspend_io));
+	KUNIT_EXPECT_TRUE(test, needs_uuid(f, &suspend_io));
 	f->env.peer[2].disk = DRBD_D_INCONSISTENT;
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_bump(&f->ids, &f->env, &suspend_io));
+	KUNIT_EXPECT_FALSE(test, needs_uuid(f, &suspend_io));
 	f->env.peer[2].disk = DRBD_D_FAILED;
 	f->view[2].current_uuid = A;
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_bump(&f->ids, &f->env, &suspend_io));
+	KUNIT_EXPECT_FALSE(test, needs_uuid(f, &suspend_io));
 	f->view[2].current_uuid = U;
 	f->env.peer[2].no_bitmap = true;
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_bump(&f->ids, &f->env, &suspend_io));
+	KUNIT_EXPECT_FALSE(test, needs_uuid(f, &suspend_io));
+}
+
+/* Node 2 stays away, and node 1 has its old UUID in a bitmap slot. */
+static void diskless_bump_once_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, 0);
+	struct drbd_exposed exposed = {};
+
+	f->ids.exposed = U;
+	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
+	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
+	f->env.peer[2].uuids = NULL;
+	memset(f->view[1].bitmap, 0xff, sizeof(f->view[1].bitmap));
+	f->view[1].bitmap[2] = U;
+	drbd_diskless_begin(&f->ids, &f->env, &exposed, A, 1);
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_bump(&f->ids, &f->env, &exposed, &intentional));
+	drbd_diskless_shared(&exposed);
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_bump(&f->ids, &f->env, &exposed, &intentional));
+	/* Node 1 is connected to it, and may resync it. */
+	f->env.members = 0x7;
+	drbd_diskless_begin(&f->ids, &f->env, &exposed, B, 2);
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_bump(&f->ids, &f->env, &exposed, &intentional));
+	f->env.peer[2].no_bitmap = true;
+	drbd_diskless_begin(&f->ids, &f->env, &exposed, C, 3);
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_bump(&f->ids, &f->env, &exposed, &intentional));
+}
+
+/* Node 1 has gone on from U, without having heard of A. */
+static void diskless_overtaken_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, 0);
+	struct drbd_exposed exposed = {};
+
+	f->env.disk = DRBD_D_DISKLESS;
+	f->ids.exposed = U;
+	add_peer(f, 1, DRBD_D_UNKNOWN, DRBD_R_OFF);
+	drbd_diskless_begin(&f->ids, &f->env, &exposed, A, 1);
+	f->view[1].current_uuid = B;
+	f->view[1].history[0] = U;
+	KUNIT_EXPECT_EQ(test, drbd_diskless_compare(&f->ids, &f->env, 1, &exposed, &io_error, 0),
+			DRBD_EXPOSED_ADOPT);
+	f->env.role = DRBD_ROLE_PRIMARY;
+	KUNIT_EXPECT_EQ(test, drbd_diskless_compare(&f->ids, &f->env, 1, &exposed, &io_error, 0),
+			DRBD_EXPOSED_RETRY);
+	drbd_diskless_used(&exposed);
+	KUNIT_EXPECT_EQ(test, drbd_diskless_compare(&f->ids, &f->env, 1, &exposed, &io_error, 0),
+			DRBD_EXPOSED_DISCONNECT);
 }
 
 /* Primary without a disk, and connected to node 1, which has the data. */
@@ -460,6 +513,8 @@ static struct kunit_case diskless_cases[] = {
 	KUNIT_CASE_PARAM(diskless_bump_test, bump_gen_params),
 	KUNIT_CASE(diskless_bump_unknown_test),
 	KUNIT_CASE(diskless_bump_disk_lost_test),
+	KUNIT_CASE(diskless_bump_once_test),
+	KUNIT_CASE(diskless_overtaken_test),
 	KUNIT_CASE(diskless_confirm_test),
 	KUNIT_CASE(diskless_sync_target_test),
 	KUNIT_CASE(diskless_unconfirmed_test),

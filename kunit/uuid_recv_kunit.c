@@ -432,6 +432,9 @@ static void recv_unserved_test(struct kunit *test)
 	/* It is in touch with the Primary since. */
 	f->view[2].current_uuid = A;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_unserved(&f->env, 1), 0);
+	/* It was the last one that the Primary lost. */
+	f->view[2].flags = DRBD_UUID_FLAG_STABLE;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_unserved(&f->env, 1), 4);
 }
 
 static void recv_while_target_test(struct kunit *test)
@@ -543,6 +546,8 @@ static const struct current_row currents[] = {
 	{ "Primary, its weak node is a source", DRBD_ROLE_PRIMARY, 10, 5, U, C,
 		DRBD_RECV_ABORT_WEAK },
 	{ "Secondary, moved on", DRBD_ROLE_SECONDARY, 10, 9, U, C, DRBD_RECV_OUTDATE },
+	{ "Secondary, had seen nothing", DRBD_ROLE_SECONDARY, 10, 9, 0, C, DRBD_RECV_OUTDATE },
+	{ "Secondary, had other data", DRBD_ROLE_SECONDARY, 10, 9, D, C, 0 },
 	{ "Secondary, did not", DRBD_ROLE_SECONDARY, 10, 9, U, B, 0 },
 	{ "Secondary, weak node is a source", DRBD_ROLE_SECONDARY, 10, 5, U, C, 0 },
 	{ "diskless here", DRBD_ROLE_PRIMARY, 10, 0, U, C, 0 },
@@ -680,6 +685,36 @@ static void recv_weak_here_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, result.outdate);
 }
 
+static bool outdated_at_connect(struct fixture *f, enum drbd_node_role role, bool moved_on)
+{
+	return drbd_uuid_outdated_at_connect(&f->ids, &f->env, 1, role, f->env.disk, moved_on);
+}
+
+/* Node 1 is diskless, and exposes a UUID that is not known here. */
+static void uuid_outdated_at_connect_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, A);
+
+	add_peer(f, 1, DRBD_D_UNKNOWN, DRBD_R_OFF);
+	f->view[1].current_uuid = B;
+	f->view[1].node_mask = drbd_node_mask(1);
+	KUNIT_EXPECT_FALSE(test, outdated_at_connect(f, DRBD_ROLE_SECONDARY, false));
+	f->view[1].node_mask = ~0ULL;
+	KUNIT_EXPECT_FALSE(test, outdated_at_connect(f, DRBD_ROLE_SECONDARY, false));
+	KUNIT_EXPECT_TRUE(test, outdated_at_connect(f, DRBD_ROLE_SECONDARY, true));
+	KUNIT_EXPECT_FALSE(test, outdated_at_connect(f, DRBD_ROLE_PRIMARY, true));
+	f->view[1].node_mask = ~drbd_node_mask(2);
+	KUNIT_EXPECT_TRUE(test, outdated_at_connect(f, DRBD_ROLE_PRIMARY, false));
+	f->env.disk = DRBD_D_CONSISTENT;
+	KUNIT_EXPECT_FALSE(test, outdated_at_connect(f, DRBD_ROLE_SECONDARY, false));
+	f->env.role = DRBD_ROLE_PRIMARY;
+	KUNIT_EXPECT_FALSE(test, outdated_at_connect(f, DRBD_ROLE_SECONDARY, true));
+	f->env.role = DRBD_ROLE_SECONDARY;
+	add_peer(f, 2, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
+	f->env.peer[2].role = DRBD_ROLE_PRIMARY;
+	KUNIT_EXPECT_FALSE(test, outdated_at_connect(f, DRBD_ROLE_SECONDARY, true));
+}
+
 static struct kunit_case recv_cases[] = {
 	KUNIT_CASE(recv_store_test),
 	KUNIT_CASE_PARAM(recv_keep_test, keep_gen_params),
@@ -697,6 +732,7 @@ static struct kunit_case recv_cases[] = {
 	KUNIT_CASE(recv_behind_test),
 	KUNIT_CASE(recv_weak_here_test),
 	KUNIT_CASE(recv_garbage_test),
+	KUNIT_CASE(uuid_outdated_at_connect_test),
 	{}
 };
 

@@ -72,33 +72,37 @@ static void uuid_stable_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_authoritative(&f->env), 0);
 }
 
-static void uuid_exposable_test(struct kunit *test)
+static void uuid_accessible_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, C);
-	bool ambiguous;
 
 	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
-	add_peer(f, 2, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
-	f->view[1].current_uuid = A;
-	f->view[2].current_uuid = B;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_exposable(&f->ids, &f->env, &ambiguous), C);
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_data_accessible(&f->env));
 	f->env.disk = DRBD_D_DISKLESS;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_exposable(&f->ids, &f->env, &ambiguous), 0);
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_data_accessible(&f->env));
-	f->env.peer[2].remote_read = true;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_exposable(&f->ids, &f->env, &ambiguous), B);
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_data_accessible(&f->env));
-	KUNIT_EXPECT_FALSE(test, ambiguous);
 	f->env.peer[1].remote_read = true;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_exposable(&f->ids, &f->env, &ambiguous), A);
-	KUNIT_EXPECT_TRUE(test, ambiguous);
-	f->view[2].current_uuid = P(A);
-	drbd_uuid_exposable(&f->ids, &f->env, &ambiguous);
-	KUNIT_EXPECT_FALSE(test, ambiguous);
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_data_accessible(&f->env));
 	f->env.peer[1].disk = DRBD_D_CONSISTENT;
-	f->env.peer[2].disk = DRBD_D_UNKNOWN;
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_data_accessible(&f->env));
+}
+
+static void uuid_stale_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, C);
+
+	add_peer(f, 1, DRBD_D_UNKNOWN, DRBD_R_OFF);
+	f->env.peer[1].told = P(C);
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_stale(&f->ids, &f->env, 1));
+	add_peer(f, 2, DRBD_D_UP_TO_DATE, DRBD_R_SYNC_TARGET);
+	f->view[2].current_uuid = D;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_stale(&f->ids, &f->env, 1));
+	f->env.disk = DRBD_D_DISKLESS;
+	f->ids.exposed = C;
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_stale(&f->ids, &f->env, 1));
+	f->ids.exposed = D;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_stale(&f->ids, &f->env, 1));
+	f->env.role = DRBD_ROLE_PRIMARY;
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_stale(&f->ids, &f->env, 1));
 }
 
 static void uuid_resolved_test(struct kunit *test)
@@ -345,7 +349,8 @@ static struct kunit_case uuid_tell_cases[] = {
 	KUNIT_CASE(uuid_weak_gone_test),
 	KUNIT_CASE(uuid_weak_distrusted_test),
 	KUNIT_CASE(uuid_stable_test),
-	KUNIT_CASE(uuid_exposable_test),
+	KUNIT_CASE(uuid_accessible_test),
+	KUNIT_CASE(uuid_stale_test),
 	KUNIT_CASE(uuid_resolved_test),
 	KUNIT_CASE(uuid_sent_mask_test),
 	KUNIT_CASE(uuid_tell_test),

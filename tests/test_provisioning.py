@@ -73,6 +73,35 @@ def test_day0_uuid(cluster, nodes, slots, diskless, writer, replaced):
     finish(lab, resource)
 
 
+@pytest.mark.parametrize("client, primary, written", [
+    pytest.param(2, False, 0, id="unused"),
+    pytest.param(0, True, WRITTEN, id="primary-that-wrote")])
+def test_day0_disk_for_a_diskless_node(cluster, client, primary, written):
+    """A diskless node that gets a backing device while it is up receives what was written since day 0, and no more."""
+    lab, resource, diskful = configure(cluster, 3, [client])
+    client = lab[client]
+    lab.parallel(lambda node: provision(node, 7), diskful)
+    resource.up()
+    all_up_to_date(resource, diskful)
+    if primary:
+        resource.primary(client)
+    if written:
+        Fio(resource.device, written).write(client)
+
+    provision(client, 7)
+    resource.diskless.clear()
+    resource.install()
+    for node in *diskful, client:
+        node.sh(f"drbdadm adjust {resource.name}")
+    all_up_to_date(resource, lab.nodes)
+    assert written <= received(resource, client) * 1024 <= written * len(diskful)
+    if not written:
+        assert [resource.out_of_sync(node) for node in lab] == [0, 0, 0]
+    resource.secondary(client)
+    assert len(set(resource.data_checksums())) == 1
+    finish(lab, resource)
+
+
 @pytest.mark.parametrize("writer", [0, 1])
 def test_day0_uuid_after_a_resync(cluster, writer):
     """The first write rotates the day-0 UUID also if a resync came before it, on its source or its target."""

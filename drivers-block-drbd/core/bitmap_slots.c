@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Which slot of the bitmap is whose, and which slots a request changes
+ * Which slot of the bitmap is whose
  *
  * The metadata has a fixed number of slots, and says for each node id which one is its.
  * Slots that are nobody's track all writes since the metadata was made, "day 0". When a
@@ -51,7 +51,7 @@ int drbd_bm_slot_of(const struct drbd_bm_slots *slots, int node_id)
 }
 EXPORT_SYMBOL_GPL(drbd_bm_slot_of);
 
-/* Slots of those nodes that are in the mask, and have one. Called for each write. */
+/* Slots of those nodes that are in the mask, and have one. */
 static u32 slots_of(const struct drbd_bm_slots *slots, u64 nodes)
 {
 	u32 left = nodes, mask = 0;	/* there are 32 nodes, whatever else is in the mask */
@@ -160,80 +160,3 @@ int drbd_bm_release_slot(struct drbd_bm_slots *slots, int node_id, u32 keep_flag
 	return 0;
 }
 EXPORT_SYMBOL_GPL(drbd_bm_release_slot);
-
-/**
- * drbd_bm_day0_node() - find the vacant slot's UUID
- * @slots: the table
- * @uuids: for each node id, the bitmap UUID in the metadata
- *
- * Peers are told about the vacant slot if there is one and its UUID is known.
- *
- * Return: the node id with that UUID, or %DRBD_NO_NODE.
- * Source: spec/metadata.md 9.7, spec/wire.md 5.5
- */
-int drbd_bm_day0_node(const struct drbd_bm_slots *slots, const u64 *uuids)
-{
-	int i;
-
-	if (drbd_bm_vacant_slot(slots) == DRBD_BM_NO_SLOT)
-		return DRBD_NO_NODE;
-	for (i = 0; i < DRBD_NODES; i++) {
-		if (is_unused(slots, i) && uuids[i])
-			return i;
-	}
-	return DRBD_NO_NODE;
-}
-EXPORT_SYMBOL_GPL(drbd_bm_day0_node);
-
-/**
- * drbd_bm_plan_write() - slots to change when a write of this node is done
- * @slots: the table
- * @ok: mask of the nodes that have the data
- * @in_sync: mask of the nodes that said that their bits may be cleared
- *
- * Nothing is done for a write that never was submitted, or has no data. With both masks
- * empty, this is what a read error of the local disk means. A node that is configured to
- * have no bitmap belongs in neither mask, even if the metadata still has a slot for it.
- *
- * Return: the slots. Those of nodes that just have the data stay as they are; those of
- * all others, vacant ones included, get set.
- * Source: spec/metadata.md 9.6, spec/io.md 2.10
- */
-struct drbd_bm_plan drbd_bm_plan_write(const struct drbd_bm_slots *slots, u64 ok,
-				       u64 in_sync)
-{
-	return (struct drbd_bm_plan) {
-		.set = drbd_bm_all_slots(slots) & ~slots_of(slots, ok),
-		.clear = slots_of(slots, ok & in_sync),
-	};
-}
-EXPORT_SYMBOL_GPL(drbd_bm_plan_write);
-
-/**
- * drbd_bm_plan_peer_write() - slots to change when the outcome of a peer's write is known
- * @slots: the table
- * @origin: node id of the Primary that wrote
- * @in_sync: mask of the nodes that have the data, from the peer ack; 0 if the connection
- *	was lost before there was one
- * @local_ok: whether the data is on the disk of this node
- *
- * The Primary's own slot stays as it is: only the two nodes themselves know about that.
- *
- * Return: the slots.
- * Source: spec/metadata.md 9.6, spec/io.md 4.6 and 4.8
- */
-struct drbd_bm_plan drbd_bm_plan_peer_write(const struct drbd_bm_slots *slots, int origin,
-					    u64 in_sync, bool local_ok)
-{
-	int slot = drbd_bm_slot_of(slots, origin);
-	struct drbd_bm_plan plan;
-
-	plan.clear = local_ok ? slots_of(slots, in_sync) : 0;
-	plan.set = drbd_bm_all_slots(slots) & ~plan.clear;
-	if (slot != DRBD_BM_NO_SLOT) {
-		plan.clear &= ~BIT(slot);
-		plan.set &= ~BIT(slot);
-	}
-	return plan;
-}
-EXPORT_SYMBOL_GPL(drbd_bm_plan_peer_write);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Which slot of the bitmap is whose, and which slots a request changes
+ * Which slot of the bitmap is whose
  *
  * Everything here is a pure function; the metadata's lock protects the table.
  */
@@ -51,27 +51,11 @@ struct drbd_bm_release {
 	int day0;
 };
 
-/**
- * struct drbd_bm_plan - what the outcome of a request means for the slots
- * @set: mask of the slots in which to set bits
- * @clear: mask of the slots in which to clear bits; none of them is in @set
- */
-struct drbd_bm_plan {
-	u32 set;
-	u32 clear;
-};
-
 u32 drbd_bm_all_slots(const struct drbd_bm_slots *slots);
 int drbd_bm_slot_of(const struct drbd_bm_slots *slots, int node_id);
 int drbd_bm_vacant_slot(const struct drbd_bm_slots *slots);
 int drbd_bm_assign_slots(struct drbd_bm_slots *slots, u64 nodes, struct drbd_bm_need *need);
 int drbd_bm_release_slot(struct drbd_bm_slots *slots, int node_id, u32 keep_flags,
 			 struct drbd_bm_release *release);
-int drbd_bm_day0_node(const struct drbd_bm_slots *slots, const u64 *uuids);
-
-struct drbd_bm_plan drbd_bm_plan_write(const struct drbd_bm_slots *slots, u64 ok,
-				       u64 in_sync);
-struct drbd_bm_plan drbd_bm_plan_peer_write(const struct drbd_bm_slots *slots, int origin,
-					    u64 in_sync, bool local_ok);
 
 #endif

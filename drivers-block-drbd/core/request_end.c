@@ -177,6 +177,18 @@ static enum drbd_request_outcome written(const struct drbd_request *req,
 	return refused ? DRBD_REQ_ERROR : DRBD_REQ_RESTART;
 }
 
+/* A peer that the write was meant for was lost: its failure says nothing about any disk. */
+static bool lost_on_the_way(const struct drbd_request *req)
+{
+	int node;
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		if ((req->leg[node] & (LEG_X | DRBD_LEG_LOST)) == (LEG_X | DRBD_LEG_LOST))
+			return true;
+	}
+	return false;
+}
+
 static enum drbd_request_outcome outcome(const struct drbd_request *req,
 					 const struct drbd_request_verdict *verdict)
 {
@@ -188,7 +200,8 @@ static enum drbd_request_outcome outcome(const struct drbd_request *req,
 	if (req->state & DRBD_REQ_POSTPONED)
 		return DRBD_REQ_RESTART;
 	if (!any_ok(req))
-		return retries ? DRBD_REQ_RESTART : DRBD_REQ_ERROR;
+		return retries || (!verdict->no_quorum && lost_on_the_way(req)) ?
+		       DRBD_REQ_RESTART : DRBD_REQ_ERROR;
 	if (verdict->no_quorum)
 		return DRBD_REQ_ERROR;
 	return req->state & DRBD_REQ_WRITE && req->size ? written(req, verdict) : DRBD_REQ_SUCCESS;
@@ -199,9 +212,8 @@ static enum drbd_request_outcome outcome(const struct drbd_request *req,
  * @req: a request of which %DRBD_REQ_FX_COMPLETE was just told
  * @verdict: conditions in, result out
  *
- * A write is tried again only if some disk has it, and the good ones are no longer those
- * that it was meant for, or a resync may have undone it. A read is tried again as long as
- * there are paths.
+ * A write is tried again if the good disks are no longer those that it was meant for, or a
+ * resync may have undone it. A read is tried again as long as there are paths.
  *
  * Return: &enum drbd_request_effects.
  *

@@ -231,10 +231,11 @@ struct drbd_state_dev {
  * @current_uuid: the peer's current UUID
  * @bitmap_uuid: own bitmap UUID for the peer
  * @oos_bits: out-of-sync bits for the peer
+ * @newer_peers: on a diskless Secondary, see drbd_diskless_newer_peers(); else 0
  * @bitmap: the peer may have a disk ("bitmap yes")
  * @handshake_running: the initial packets of a connect were sent
  * @uuids_received: the full UUID set of the peer was received
- * @uuids_stale: own UUIDs changed after they were sent for a connect
+ * @uuids_stale: see drbd_uuid_stale()
  * @stable: the peer's last UUIDs said that it is stable
  * @replicate_next: value that @new.replication takes when the peer becomes
  * Inconsistent
@@ -242,6 +243,7 @@ struct drbd_state_dev {
  * becomes Inconsistent
  * @predecessor_armed: a diskless node relabels its UUID once this peer settled
  * @lags: see drbd_diskless_lags()
+ * @has_exposed: the peer's data is that of the exposed UUID, or descends from it
  */
 struct drbd_state_pd {
 	struct drbd_pd_vals old;
@@ -249,6 +251,7 @@ struct drbd_state_pd {
 	u64 current_uuid;
 	u64 bitmap_uuid;
 	u64 oos_bits;
+	u64 newer_peers;
 	bool bitmap;
 	bool handshake_running;
 	bool uuids_received;
@@ -258,6 +261,7 @@ struct drbd_state_pd {
 	bool peer_replicate_next;
 	bool predecessor_armed;
 	bool lags;
+	bool has_exposed;
 };
 
 /**

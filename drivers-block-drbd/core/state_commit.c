@@ -282,7 +282,7 @@ static u64 exposable_uuid(const struct drbd_state *s, unsigned int d)
 		const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
 
 		if (s->conn[c].allow_remote_read && pd->new.disk == DRBD_D_UP_TO_DATE &&
-		    !pd->predecessor_armed && !may_lag(s, d, c))
+		    !pd->predecessor_armed && !may_lag(s, d, c) && !drbd_state_superseded(s, d, c))
 			return pd->current_uuid;
 	}
 	return 0;

@@ -17,6 +17,7 @@
 #include <linux/export.h>
 
 #include "state_effects.h"
+#include "state_predicates.h"
 
 /* Where effects are found. Those of a resource have no dev, those of a device no
  * conn and pd, those of a connection no dev and pd.
@@ -132,6 +133,26 @@ static bool any_verify_ends(const struct scene *at)
 	return false;
 }
 
+/* A diskless Secondary has a new exposed UUID. A peer with older data outdates itself by it. */
+static bool exposes_newer(const struct scene *at)
+{
+	unsigned int c;
+
+	if (at->dev->new.disk != DRBD_D_DISKLESS || at->s->new.role != DRBD_ROLE_SECONDARY)
+		return false;
+	if (at->pd->old.disk == DRBD_D_UP_TO_DATE && at->pd->new.disk == DRBD_D_CONSISTENT &&
+	    drbd_state_superseded(at->s, at->d, at->c))
+		return true;
+	for (c = 0; at->pd->uuids_stale && c < at->s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
+
+		if (pd->old.repl == DRBD_R_OFF && pd->new.disk == DRBD_D_UP_TO_DATE &&
+		    !drbd_uuid_equal(pd->current_uuid, at->pd->current_uuid))
+			return true;
+	}
+	return false;
+}
+
 /* Steps 2a and 2k: UUIDs that the state sent later relies on. */
 static void send_uuids_first(const struct scene *at)
 {
@@ -139,7 +160,7 @@ static void send_uuids_first(const struct scene *at)
 		     drbd_state_device_stable(at->s, at->d, DRBD_NEW);
 	bool stale = at->pd->uuids_stale && at->pd->old.repl == DRBD_R_OFF;
 
-	if (reachable(at->pd) && (any_ends_as_target(at) || stale || flips))
+	if (reachable(at->pd) && (any_ends_as_target(at) || stale || flips || exposes_newer(at)))
 		todo(at, DRBD_DO_SEND_UUIDS);
 }
 

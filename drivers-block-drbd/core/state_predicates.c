@@ -260,6 +260,28 @@ bool drbd_state_goes_back(const struct drbd_state *s, unsigned int d, unsigned i
 EXPORT_SYMBOL_GPL(drbd_state_goes_back);
 
 /**
+ * drbd_state_superseded() - does an UpToDate peer have newer data than this peer?
+ * @s: state vector; the new copies count
+ * @d: index of the device
+ * @c: index of the connection
+ *
+ * Return: true if so; always false unless this node was a diskless Secondary.
+ */
+bool drbd_state_superseded(const struct drbd_state *s, unsigned int d, unsigned int c)
+{
+	u64 newer = drbd_state_pd(s, d, c)->newer_peers;
+	unsigned int other;
+
+	for (other = 0; newer && other < s->nconn; other++) {
+		if (newer & drbd_node_mask(s->conn[other].node_id) &&
+		    drbd_state_pd(s, d, other)->new.disk == DRBD_D_UP_TO_DATE)
+			return true;
+	}
+	return false;
+}
+EXPORT_SYMBOL_GPL(drbd_state_superseded);
+
+/**
  * drbd_state_stale_peers() - whose disks are not known to be UpToDate
  * @s: the state, as it is published
  * @d: index of the device

@@ -28,6 +28,7 @@ bool drbd_state_may_be_outdated(const struct drbd_state *s, unsigned int d);
 bool drbd_state_lost_primary(const struct drbd_state_conn *conn, unsigned int flags);
 bool drbd_state_sole_authority(const struct drbd_state *s, unsigned int d, unsigned int flags);
 bool drbd_state_goes_back(const struct drbd_state *s, unsigned int d, unsigned int c);
+bool drbd_state_superseded(const struct drbd_state *s, unsigned int d, unsigned int c);
 u64 drbd_state_stale_peers(const struct drbd_state *s, unsigned int d);
 u64 drbd_state_compared(const struct drbd_state *s, unsigned int d);
 enum drbd_disk drbd_state_disk_from_md(const struct drbd_state *s, unsigned int d);

@@ -518,6 +518,9 @@ static void distrust_peer(const struct place *at)
 	if (!reads_from_peers(at) || pd->new.disk != DRBD_D_UP_TO_DATE ||
 	    pd->predecessor_armed || !other)
 		return;
+	/* A Secondary moves on to newer data, see distrust_older_peer(). */
+	if (at->s->new.role == DRBD_ROLE_SECONDARY && pd->has_exposed)
+		return;
 	if (at->conn->features & DRBD_STATE_FF_RS_SKIP_UUID) {
 		if (pd->old.disk == DRBD_D_UP_TO_DATE || !at->dev->exposed_uuid)
 			return;
@@ -525,6 +528,17 @@ static void distrust_peer(const struct place *at)
 		return;
 	}
 	pd->new.disk = DRBD_D_CONSISTENT;
+}
+
+/*
+ * A diskless node must not read from peers of two generations, or write to both under one
+ * new UUID. While a Primary is connected, a peer may just not have reported its UUID yet.
+ */
+static void distrust_older_peer(const struct place *at)
+{
+	if (at->pd->new.disk == DRBD_D_UP_TO_DATE && drbd_state_superseded(at->s, at->d, at->c) &&
+	    in_doubt(at))
+		at->pd->new.disk = DRBD_D_CONSISTENT;
 }
 
 /* SZ25 */
@@ -614,7 +628,7 @@ void drbd_state_sanitize(struct drbd_state *s, unsigned int flags)
 		pause_new_source, pause_source, pause_other_peers, no_consistent_for_84,
 		clamp_disks, cancel_peer_detach, follow_neighbour, undo_outdate,
 		settle_consistent, no_new_doubt, consume_got_stable, follow_diskless_primary,
-		distrust_peer, set_peer_replication, set_replication,
+		distrust_peer, distrust_older_peer, set_peer_replication, set_replication,
 	};
 	unsigned int i;
 

@@ -25,10 +25,11 @@
 #include <linux/string.h>
 
 #include "uuid_diskless.h"
+#include "uuid_tell.h"
 
 /* Does a peer's disk say that some node, which is not here, has the same data? */
 static bool peer_shares(const struct drbd_uuids *ids, const struct drbd_uuid_env *env, int p,
-			bool intentional)
+			bool intentional, u64 absent)
 {
 	const u64 *bitmap = env->peer[p].uuids->bitmap;
 	bool all_with = true;
@@ -42,11 +43,12 @@ static bool peer_shares(const struct drbd_uuids *ids, const struct drbd_uuid_env
 		if (n != ids->self && peer->configured && drbd_uuid_real(bitmap[n]))
 			all_with = false;
 		if (bitmap[n] || (n == ids->self && intentional) ||
-		    (peer->configured && peer->no_bitmap))
+		    (peer->configured && peer->no_bitmap) ||
+		    (absent && drbd_uuid_connected(peer) && peer->disk == DRBD_D_UP_TO_DATE))
 			continue;
 		return true;
 	}
-	return intentional && all_with;
+	return intentional && all_with && !absent;
 }
 
 /* May a disk out of reach have what this node exposes? It may be that of a peer that
@@ -71,28 +73,30 @@ static bool absent_has_it(const struct drbd_uuid_peer *peer, u64 exposed)
  * drbd_diskless_bump() - does a diskless Primary have to begin a new generation?
  * @ids: the UUID set, of which only the exposed one and the own id count
  * @env: states of the peers
+ * @exposed: the exposed generation
  * @opts: options
  *
- * To be asked when a new generation is due.
+ * To be asked when a new generation is due. Peers that stay away need only one.
  *
  * Return: whether it has to.
  * Source: spec/resync.md 1.10
  */
 bool drbd_diskless_bump(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
-			const struct drbd_diskless_opts *opts)
+			const struct drbd_exposed *exposed, const struct drbd_diskless_opts *opts)
 {
+	u64 absent = drbd_uuid_equal(exposed->newest, ids->exposed) ? exposed->absent : 0;
 	int n;
 
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_uuid_peer *peer = &env->peer[n];
 
-		if (!peer->configured)
+		if (!peer->configured || absent & drbd_node_mask(n))
 			continue;
 		if (absent_has_it(peer, ids->exposed))
 			return true;
 		if (drbd_uuid_connected(peer) && peer->proto >= 110 && peer->uuids &&
 		    peer->disk == DRBD_D_UP_TO_DATE &&
-		    peer_shares(ids, env, n, opts->intentional))
+		    peer_shares(ids, env, n, opts->intentional, absent))
 			return true;
 	}
 	return false;
@@ -142,9 +146,16 @@ u64 drbd_diskless_begin(struct drbd_uuids *ids, struct drbd_uuid_env *env,
 		exposed->last_used = ids->exposed;
 	drbd_uuid_set_exposed(ids, uuid, env->role);
 	exposed->unused = ids->exposed;
+	exposed->newest = ids->exposed;
+	exposed->absent = 0;
 	for (n = 0; n < DRBD_NODES; n++) {
-		if (!drbd_uuid_connected(&env->peer[n]))
+		if (!drbd_uuid_connected(&env->peer[n])) {
+			/* A disk that other nodes reach may be resynced at any time. */
+			if (env->peer[n].configured &&
+			    (env->peer[n].no_bitmap || !(env->members & drbd_node_mask(n))))
+				exposed->absent |= drbd_node_mask(n);
 			continue;
+		}
 		mask |= drbd_node_mask(n);
 		/* These get no writes: they are weak, and keep the name that they have. */
 		if (env->peer[n].uuids && env->peer[n].disk != DRBD_D_OUTDATED &&
@@ -265,20 +276,47 @@ static bool is_predecessor(const struct drbd_exposed *exposed, u64 uuid)
 	return false;
 }
 
-/* Does some other peer know the generation of this one as an older one? */
-static bool others_are_newer(const struct drbd_uuid_env *env, int peer, u64 uuid)
+/**
+ * drbd_diskless_newer_peers() - which peers have data that descends from that of a peer?
+ * @ids: the UUID set, of which only the exposed one counts
+ * @env: states of the peers
+ * @peer: id of the peer, whose UUIDs were received
+ *
+ * After a node went back to older data, each of two peers may have the other's current UUID
+ * in its history. The one with the exposed UUID counts as newer then.
+ *
+ * Return: mask of node ids.
+ */
+u64 drbd_diskless_newer_peers(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
+			      int peer)
 {
+	const struct drbd_peer_uuids *view = env->peer[peer].uuids;
+	u64 mask = 0;
 	int n;
 
 	for (n = 0; n < DRBD_NODES; n++) {
-		const struct drbd_uuid_peer *other = &env->peer[n];
+		const struct drbd_peer_uuids *other = env->peer[n].uuids;
 
-		if (n != peer && other->configured && other->uuids &&
-		    !drbd_uuid_equal(other->uuids->current_uuid, uuid) &&
-		    drbd_uuid_view_knows(other->uuids, uuid))
-			return true;
+		if (!env->peer[n].configured || !other ||
+		    drbd_uuid_equal(other->current_uuid, view->current_uuid) ||
+		    !drbd_uuid_view_knows(other, view->current_uuid))
+			continue;
+		if (drbd_uuid_equal(other->current_uuid, ids->exposed) ||
+		    !drbd_uuid_view_knows(view, other->current_uuid))
+			mask |= drbd_node_mask(n);
 	}
-	return false;
+	return mask;
+}
+EXPORT_SYMBOL_GPL(drbd_diskless_newer_peers);
+
+/* The last UUID that this node made as Primary holds no data, and the peer went on without it. */
+static bool was_overtaken(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
+			  const struct drbd_peer_uuids *view, const struct drbd_exposed *exposed)
+{
+	return drbd_uuid_equal(exposed->unused, ids->exposed) && !drbd_uuid_data_accessible(env) &&
+	       !drbd_uuid_equal(view->current_uuid, exposed->last_used) &&
+	       !is_predecessor(exposed, view->current_uuid) &&
+	       drbd_uuid_view_knows(view, exposed->last_used);
 }
 
 /**
@@ -327,8 +365,10 @@ enum drbd_exposed_verdict drbd_diskless_compare(const struct drbd_uuids *ids,
 		return DRBD_EXPOSED_SAME;
 	if (drbd_uuid_view_knows(view, ids->exposed))
 		return env->role == DRBD_ROLE_PRIMARY ? DRBD_EXPOSED_RETRY : DRBD_EXPOSED_ADOPT;
-	if (others_are_newer(env, peer, view->current_uuid))
+	if (drbd_diskless_newer_peers(ids, env, peer))
 		return DRBD_EXPOSED_OUTDATED;
+	if (was_overtaken(ids, env, view, exposed))
+		return env->role == DRBD_ROLE_PRIMARY ? DRBD_EXPOSED_RETRY : DRBD_EXPOSED_ADOPT;
 	if (exposed->unconfirmed && can_replay &&
 	    is_predecessor(exposed, view->current_uuid))
 		return DRBD_EXPOSED_RELABEL;

@@ -22,6 +22,8 @@
  * @marks: mask of the peers without evidence that they have
  * @unused: the generation that began here, as long as no write has succeeded since
  * @last_used: the one before it in which one may have
+ * @newest: the UUID that was made here last; 0 once a node in @absent may have got it
+ * @absent: mask of the peers that were left behind with an older UUID than @newest
  * @offers: by node id, the predecessor to name in a handshake instead, or 0
  */
 struct drbd_exposed {
@@ -32,6 +34,8 @@ struct drbd_exposed {
 	u64 marks;
 	u64 unused;
 	u64 last_used;
+	u64 newest;
+	u64 absent;
 	u64 offers[DRBD_NODES];
 };
 
@@ -74,8 +78,17 @@ static inline void drbd_diskless_used(struct drbd_exposed *exposed)
 	exposed->unused = 0;
 }
 
+/**
+ * drbd_diskless_shared() - any two nodes have connected, or another node is Primary
+ * @exposed: the exposed generation
+ */
+static inline void drbd_diskless_shared(struct drbd_exposed *exposed)
+{
+	exposed->newest = 0;
+}
+
 bool drbd_diskless_bump(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
-			const struct drbd_diskless_opts *opts);
+			const struct drbd_exposed *exposed, const struct drbd_diskless_opts *opts);
 u64 drbd_diskless_begin(struct drbd_uuids *ids, struct drbd_uuid_env *env,
 			struct drbd_exposed *exposed, u64 uuid, u32 epoch);
 void drbd_diskless_barrier_ack(struct drbd_exposed *exposed, int peer, u32 epoch,
@@ -85,6 +98,8 @@ bool drbd_diskless_confirm(struct drbd_exposed *exposed, const struct drbd_uuid_
 bool drbd_diskless_written(struct drbd_exposed *exposed, bool durable, bool real_quorum);
 bool drbd_diskless_hold(const struct drbd_exposed *exposed,
 			const struct drbd_diskless_opts *opts, u32 epoch);
+u64 drbd_diskless_newer_peers(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
+			      int peer);
 bool drbd_diskless_compares(enum drbd_node_role role, enum drbd_disk disk,
 			    enum drbd_disk peer_disk);
 enum drbd_exposed_verdict drbd_diskless_compare(const struct drbd_uuids *ids,

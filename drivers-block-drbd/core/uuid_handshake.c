@@ -336,12 +336,28 @@ bool drbd_uuid_last_disk(const struct drbd_uuid_env *env)
 EXPORT_SYMBOL_GPL(drbd_uuid_last_disk);
 
 /* A peer that does not see the Primary is outdated by connecting. With this node as its
- * target, no good disk would be left, for ever. It has to get to the Primary first.
+ * target, no good disk would be left, for ever. It has to get to the Primary first, or give way.
  */
-static bool leaves_no_disk(const struct drbd_handshake *h, enum drbd_strategy strategy)
+static bool leaves_no_disk(const struct drbd_handshake *h, const struct drbd_decision *d)
 {
-	return h->last_disk && h->c.connecting && strategy == DRBD_TARGET_IF_BOTH_FAILED &&
+	return h->last_disk && h->c.connecting &&
+	       (d->strategy == DRBD_TARGET_IF_BOTH_FAILED ||
+		(d->strategy == DRBD_TARGET_USE_BITMAP && d->rule == DRBD_RULE_CRASHED_PRIMARY)) &&
 	       h->peer_role != DRBD_ROLE_PRIMARY && h->c.view->flags & DRBD_UUID_FLAG_STABLE;
+}
+
+/*
+ * The other side of leaves_no_disk(). Connecting would outdate this disk anyway. If it is
+ * Outdated before the next handshake, drbd_uuid_disk_override() makes the peer the source.
+ */
+static bool gives_way(const struct drbd_handshake *h, enum drbd_strategy strategy)
+{
+	u64 flags = h->c.view->flags;
+
+	return h->c.connecting && !h->dry_run && strategy == DRBD_SOURCE_IF_BOTH_FAILED &&
+	       h->role == DRBD_ROLE_SECONDARY && h->stable && h->disk == DRBD_D_UP_TO_DATE &&
+	       h->peer_disk == DRBD_D_UP_TO_DATE &&
+	       !(flags & (DRBD_UUID_FLAG_STABLE | DRBD_UUID_FLAG_DISCARD_MY_DATA));
 }
 
 /* A Primary would read from that peer, and be synced from it. Others have to sync it first. */
@@ -377,7 +393,8 @@ static void decide(const struct drbd_handshake *h, struct drbd_handshake_result 
 	}
 	apply_user_and_primary(h, discard, peer_discard, r);
 	filter_missed_finish(h, r);
-	if (leaves_no_disk(h, r->d.strategy) || goes_back(h, r->d.strategy))
+	r->outdate = gives_way(h, r->d.strategy);
+	if (r->outdate || leaves_no_disk(h, &r->d) || goes_back(h, r->d.strategy))
 		r->d.strategy = DRBD_RETRY_CONNECT;
 }
 

@@ -134,6 +134,7 @@ struct drbd_handshake {
  *	node, it does not stay Outdated (SZ18), but says so only later. What is written
  *	until then has to go there, not to be marked out of sync.
  * @clear_slot: the peer missed the end of a resync: replace the bitmap UUID by 0
+ * @outdate: the own disk becomes Outdated at once, before the handshake is repeated
  * @bitmap: what to do with the bitmap, valid for DRBD_OUTCOME_CONNECT
  */
 struct drbd_handshake_result {
@@ -143,6 +144,7 @@ struct drbd_handshake_result {
 	enum drbd_repl repl;
 	enum drbd_disk peer_disk;
 	bool clear_slot;
+	bool outdate;
 	struct drbd_bitmap_todo bitmap;
 };
 

@@ -177,7 +177,8 @@ EXPORT_SYMBOL_GPL(drbd_uuid_told_weak);
  * @primary: its id
  *
  * A Primary without data does not outdate the nodes that it is not connected to. They have
- * another generation then; who got in touch with it since has the same.
+ * another generation then, or at least no Primary neighbour; who got in touch with it since
+ * has the same, and is not stable.
  *
  * Return: mask of the peers that get no peer acks and no P_FLUSH_FORWARD from it.
  * Source: spec/resync.md 3.7
@@ -195,7 +196,9 @@ u64 drbd_uuid_unserved(const struct drbd_uuid_env *env, int primary)
 		const struct drbd_peer_uuids *view = env->peer[n].uuids;
 
 		if (told->node_mask & drbd_node_mask(n) && view &&
-		    !drbd_uuid_equal(view->current_uuid, told->current_uuid))
+		    (!drbd_uuid_equal(view->current_uuid, told->current_uuid) ||
+		     (view->flags & DRBD_UUID_FLAG_STABLE &&
+		      env->peer[n].role == DRBD_ROLE_SECONDARY)))
 			mask |= drbd_node_mask(n);
 	}
 	return mask;
@@ -225,14 +228,17 @@ static unsigned int received_diskless(const struct drbd_uuids *ids,
 				      const struct drbd_uuid_peer *peer,
 				      const struct drbd_recv_ctx *ctx)
 {
+	bool distrusted = peer->disk == DRBD_D_CONSISTENT && ctx->reported == DRBD_D_UP_TO_DATE;
 	/* Without another Primary, a generation that differs is an older one. */
 	bool due = ctx->two_primaries && ctx->due && drbd_uuid_authoritative(env);
 	unsigned int todo;
 
 	/* It was not trusted, see SZ24. If it is in doubt itself, it stays so. */
 	if (drbd_uuid_equal(peer->uuids->current_uuid, ids->exposed))
-		return peer->disk == DRBD_D_CONSISTENT && ctx->reported == DRBD_D_UP_TO_DATE ?
-		       DRBD_RECV_RAISE_PEER : 0;
+		return distrusted ? DRBD_RECV_RAISE_PEER : 0;
+	if (distrusted && env->role == DRBD_ROLE_SECONDARY &&
+	    drbd_uuid_view_knows(peer->uuids, ids->exposed))
+		return DRBD_RECV_RAISE_PEER;
 	if (peer->repl != DRBD_R_ESTABLISHED || peer->disk != DRBD_D_UP_TO_DATE ||
 	    drbd_uuid_unset(peer->uuids->current_uuid))
 		return 0;
@@ -519,8 +525,7 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids, struct drbd_uuid
 {
 	struct drbd_uuid_peer *peer = &env->peer[from];
 	u64 last = peer->uuids->current_uuid;
-	bool moved_on = !drbd_uuid_equal(uuid, 0) && !drbd_uuid_equal(uuid, last) &&
-			drbd_uuid_equal(last, ids->current_uuid) && !knows(ids, uuid);
+	bool unknown = drbd_uuid_is_behind(ids, uuid);
 	unsigned int todo = 0;
 
 	*weak |= drbd_node_mask(from);
@@ -532,7 +537,8 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids, struct drbd_uuid
 		todo |= DRBD_RECV_ABORT_WEAK;
 	if (peer->role == DRBD_ROLE_UNKNOWN) {
 		todo |= DRBD_RECV_GOT_CURRENT;
-		if (moved_on && env->disk > DRBD_D_OUTDATED)
+		if (unknown && drbd_uuid_equal(last, ids->current_uuid) &&
+		    env->disk > DRBD_D_OUTDATED)
 			todo |= DRBD_RECV_OUTDATE_CONNECT;
 		return todo;
 	}
@@ -542,7 +548,7 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids, struct drbd_uuid
 	if (drbd_uuid_connected(peer) && env->disk == DRBD_D_UP_TO_DATE) {
 		if (peer->role == DRBD_ROLE_PRIMARY)
 			todo |= DRBD_RECV_NEW_CURRENT;
-		else if (moved_on)
+		else if (unknown && !drbd_uuid_is_behind(ids, last))
 			todo |= DRBD_RECV_OUTDATE;
 	}
 	/* A Secondary tells what it saw last, which may be long ago. */
@@ -552,3 +558,51 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids, struct drbd_uuid
 	return todo;
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_received_current);
+
+/**
+ * drbd_uuid_outdated_by() - does the exposed UUID of a diskless peer outdate this disk?
+ * @ids: the UUID set
+ * @env: states of the peers
+ * @seen: the UUID, which the peer has moved on to
+ *
+ * Return: false also on a Primary, which cannot give up its data, and next to one, whose new
+ *	UUID may have reached the diskless peer first.
+ */
+bool drbd_uuid_outdated_by(const struct drbd_uuids *ids, const struct drbd_uuid_env *env, u64 seen)
+{
+	return env->role == DRBD_ROLE_SECONDARY && env->disk > DRBD_D_OUTDATED &&
+	       drbd_uuid_stable(env) && drbd_uuid_is_behind(ids, seen);
+}
+EXPORT_SYMBOL_GPL(drbd_uuid_outdated_by);
+
+/**
+ * drbd_uuid_outdated_at_connect() - does connecting to a diskless peer outdate this disk?
+ * @ids: the UUID set
+ * @env: states of the peers
+ * @from: id of the peer, whose P_CURRENT_UUID was received in the handshake
+ * @role: role of the peer
+ * @told_disk: own disk state as it was sent to the peer
+ * @moved_on: drbd_uuid_received_current() returned %DRBD_RECV_OUTDATE_CONNECT
+ *
+ * @moved_on is false after a restart of either node. But the peer refuses an UpToDate disk that
+ * is unrelated to its exposed UUID, so an unknown UUID is a newer one, if any disk has it. The
+ * weak nodes show whether the peer is connected to such a disk. A Primary that is not may have
+ * made the UUID in vain: follow_diskless_primary() only makes this disk Consistent then.
+ *
+ * Return: true if the disk becomes Outdated with the commit.
+ */
+bool drbd_uuid_outdated_at_connect(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
+				   int from, enum drbd_node_role role, enum drbd_disk told_disk,
+				   bool moved_on)
+{
+	const struct drbd_peer_uuids *view = env->peer[from].uuids;
+	/* A real mask has the ids from DRBD_NODES up; a Secondary may send 0 instead. */
+	bool served = view->node_mask >> DRBD_NODES &&
+		      ~(view->node_mask | drbd_node_mask(ids->self));
+
+	if (!drbd_uuid_outdated_by(ids, env, view->current_uuid))
+		return false;
+	return (served && told_disk == DRBD_D_UP_TO_DATE) ||
+	       (moved_on && role == DRBD_ROLE_SECONDARY);
+}
+EXPORT_SYMBOL_GPL(drbd_uuid_outdated_at_connect);

@@ -26,8 +26,8 @@
 #define DRBD_RECV_COMPARE_DISKLESS BIT(13) /* compare now, for a diskless Primary */
 /* Of drbd_uuid_received_current() as well as of those above. */
 #define DRBD_RECV_GOT_CURRENT	BIT(14)	/* counts as UUIDs, in a handshake */
-#define DRBD_RECV_OUTDATE	BIT(15)	/* become Outdated now, or with the commit */
-#define DRBD_RECV_OUTDATE_CONNECT BIT(16) /* become Outdated when the connect commits */
+#define DRBD_RECV_OUTDATE	BIT(15)	/* ask drbd_uuid_outdated_by() */
+#define DRBD_RECV_OUTDATE_CONNECT BIT(16) /* for drbd_uuid_outdated_at_connect() */
 
 /**
  * struct drbd_recv_ctx - what else decides about received UUIDs
@@ -70,6 +70,10 @@ unsigned int drbd_uuid_received(const struct drbd_uuids *ids, const struct drbd_
 unsigned int drbd_uuid_received_current(struct drbd_uuids *ids, struct drbd_uuid_env *env,
 					int from, u64 uuid, u64 *weak);
 bool drbd_uuid_is_behind(const struct drbd_uuids *ids, u64 seen);
+bool drbd_uuid_outdated_by(const struct drbd_uuids *ids, const struct drbd_uuid_env *env, u64 seen);
+bool drbd_uuid_outdated_at_connect(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
+				   int from, enum drbd_node_role role, enum drbd_disk told_disk,
+				   bool moved_on);
 void drbd_uuid_skip_initial_sync(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 				 int from);
 void drbd_uuid_received_new_current(struct drbd_uuids *ids, const struct drbd_uuid_env *env,

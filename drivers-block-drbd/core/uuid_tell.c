@@ -147,6 +147,25 @@ u64 drbd_uuid_resolved(const struct drbd_uuids *ids, const struct drbd_uuid_env 
 EXPORT_SYMBOL_GPL(drbd_uuid_resolved);
 
 /**
+ * drbd_uuid_stale() - has the current UUID changed since it was sent to a peer?
+ * @ids: the UUID set
+ * @env: states of the peers
+ * @to: id of the peer, which has been sent UUIDs on this connection
+ *
+ * Return: true if so. Not on a diskless Primary, which may name a predecessor on purpose,
+ *	see drbd_diskless_offer().
+ */
+bool drbd_uuid_stale(const struct drbd_uuids *ids, const struct drbd_uuid_env *env, int to)
+{
+	u64 told = env->peer[to].told;
+
+	if (env->disk >= DRBD_D_NEGOTIATING)
+		return !drbd_uuid_equal(told, drbd_uuid_resolved(ids, env, to, NULL));
+	return env->role == DRBD_ROLE_SECONDARY && !drbd_uuid_equal(told, ids->exposed);
+}
+EXPORT_SYMBOL_GPL(drbd_uuid_stale);
+
+/**
  * drbd_uuid_slot_as_sent() - the bitmap UUID to tell others about a node
  * @ids: the UUID set
  * @env: states of the peers
@@ -311,39 +330,6 @@ bool drbd_uuid_data_accessible(const struct drbd_uuid_env *env)
 	return false;
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_data_accessible);
-
-/**
- * drbd_uuid_exposable() - the generation that users of this node see
- * @ids: the UUID set
- * @env: states of the disks
- * @ambiguous: set if UpToDate peers have different ones, which is an error
- *
- * Return: the generation, 0 if there is no data.
- * Source: spec/resync.md 1.4
- */
-u64 drbd_uuid_exposable(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
-			bool *ambiguous)
-{
-	u64 uuid = 0;
-	int n;
-
-	*ambiguous = false;
-	if (env->disk == DRBD_D_UP_TO_DATE)
-		return ids->current_uuid;
-	for (n = 0; n < DRBD_NODES; n++) {
-		const struct drbd_uuid_peer *peer = &env->peer[n];
-
-		if (!peer->configured || !peer->remote_read || !peer->uuids ||
-		    peer->disk != DRBD_D_UP_TO_DATE)
-			continue;
-		if (!uuid)
-			uuid = peer->uuids->current_uuid;
-		else if (!drbd_uuid_equal(uuid, peer->uuids->current_uuid))
-			*ambiguous = true;
-	}
-	return uuid;
-}
-EXPORT_SYMBOL_GPL(drbd_uuid_exposable);
 
 /**
  * drbd_uuid_tell() - compose what to tell a peer

@@ -53,6 +53,7 @@ bool drbd_uuid_claims(const struct drbd_uuids *ids, const struct drbd_uuid_env *
 		      bool bits);
 u64 drbd_uuid_resolved(const struct drbd_uuids *ids, const struct drbd_uuid_env *env, int to,
 		       u64 *flags);
+bool drbd_uuid_stale(const struct drbd_uuids *ids, const struct drbd_uuid_env *env, int to);
 u64 drbd_uuid_slot_as_sent(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 			   int node);
 u64 drbd_uuid_sent_mask(const struct drbd_uuids *ids, int to, int proto, int *unalloc);
@@ -60,8 +61,6 @@ bool drbd_uuid_stable(const struct drbd_uuid_env *env);
 u64 drbd_uuid_authoritative(const struct drbd_uuid_env *env);
 u64 drbd_uuid_weak_nodes(const struct drbd_uuid_env *env, int self);
 bool drbd_uuid_data_accessible(const struct drbd_uuid_env *env);
-u64 drbd_uuid_exposable(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
-			bool *ambiguous);
 void drbd_uuid_tell(const struct drbd_uuids *ids, const struct drbd_uuid_env *env, int to,
 		    u64 dirty_bits, u64 flags, struct drbd_peer_uuids *out);
 

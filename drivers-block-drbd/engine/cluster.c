@@ -279,7 +279,13 @@ static void propose(struct drbd_resource *res, const struct drbd_twopc_msg *msg,
 {
 	struct drbd_cluster *cl = &res->cluster;
 	struct drbd_states *st = &res->st;
+	struct drbd_device *dev;
+	unsigned long volume;
 
+	if (drbd_twopc_is_connect(msg) || apply->primary_nodes & ~drbd_node_mask(res->node_id)) {
+		xa_for_each(&res->devices, volume, dev)
+			drbd_diskless_shared(&dev->exposed);
+	}
 	if (apply->initiator) {
 		if (cl->own->modify)
 			cl->own->modify(res, cl->own, true);
@@ -292,8 +298,6 @@ static void propose(struct drbd_resource *res, const struct drbd_twopc_msg *msg,
 			drbd_handshake_consider(res, msg->initiator);
 		if (drbd_twopc_is_connect(msg))
 			drbd_handshake_modify(res, msg->initiator);
-	} else if (cl->outdate) {
-		outdate_disks(st);
 	}
 	st->s.new.members = apply->members;
 	if (apply->peer_outdated)

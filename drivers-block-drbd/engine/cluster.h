@@ -83,8 +83,6 @@ struct drbd_own_change {
  * @empty_due: the one for a lost peer is due; with the state lock
  * @resume_due: the one for data that came back is due; with the state lock
  * @attempt: failed tries of empty transactions
- * @outdate: volumes to be outdated with the commit: there is one at least; with the
- *	state lock
  */
 struct drbd_cluster {
 	struct mutex mutex; /* events and their actions */
@@ -102,7 +100,6 @@ struct drbd_cluster {
 	bool empty_due;
 	bool resume_due;
 	unsigned int attempt;
-	bool outdate;
 };
 
 void drbd_cluster_init(struct drbd_resource *res);

@@ -45,6 +45,7 @@
  * @uuids: UUID set; under the state lock
  * @exposed: generation that a node without a disk began; under the state lock
  * @exposed_later: to be exposed when the two-phase commit ends, 0 for none; likewise
+ * @seen_by_peer: UUID that a diskless peer has moved on to, 0 for none; likewise
  * @generation: held until a new generation is on disk and told, and by who relies on
  *	that none begins
  * @generating: one was due, and is not that far yet; under the state lock
@@ -119,6 +120,7 @@ struct drbd_device {
 	struct drbd_uuids uuids;
 	struct drbd_exposed exposed;
 	u64 exposed_later;
+	u64 seen_by_peer;
 	struct mutex generation; /* new generations */
 	bool generating;
 	struct drbd_sb sb;

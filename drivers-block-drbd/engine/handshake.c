@@ -560,10 +560,25 @@ enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd, struct d
 	return d.strategy;
 }
 
+/* Adds the UUIDs that disconnected peers sent last. */
+static void recall_uuids(struct drbd_device *dev, struct drbd_uuid_env *env)
+{
+	struct drbd_peer_device *pd;
+	struct drbd_connection *conn;
+	unsigned long node;
+
+	lockdep_assert_held(&dev->res->st.lock);
+	xa_for_each(&dev->res->connections, node, conn) {
+		pd = xa_load(&conn->peer_devices, dev->volume);
+		if (pd)
+			env->peer[node].uuids = &pd->uuids;
+	}
+}
+
 /* A node without a disk has seen a generation, and the peer has one, too. Returns whether
  * that is to be relabelled.
  */
-static bool compare_exposed(struct drbd_peer_device *pd)
+static noinline_for_stack bool compare_exposed(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
@@ -595,11 +610,28 @@ static bool compare_exposed(struct drbd_peer_device *pd)
 		relabel = true;
 		break;
 	case DRBD_EXPOSED_DISCONNECT:
-		pd->conn->hs.disconnect = true;
+		/* A peer that is gone may have known it as older data. */
+		recall_uuids(dev, &env);
+		if (drbd_diskless_newer_peers(&dev->uuids, &env, pd->conn->node_id))
+			pd->hs_disk = DRBD_D_OUTDATED;
+		else
+			pd->conn->hs.disconnect = true;
 		break;
 	}
 	spin_unlock_irq(&st->lock);
 	return relabel;
+}
+
+static noinline_for_stack bool outdated_by_peer(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_uuid_env env;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	drbd_volume_uuid_env(dev, &env);
+	return pd->state.disk == DRBD_D_DISKLESS && env.peer[pd->conn->node_id].uuids &&
+	       drbd_uuid_outdated_at_connect(&dev->uuids, &env, pd->conn->node_id, pd->state.role,
+					     pd->told_disk, pd->hs_outdate);
 }
 
 /* Returns false if the peer was told what does not go with that. */
@@ -679,6 +711,9 @@ static void first_state(struct drbd_peer_device *pd, const struct drbd_wire_stat
 		compare(pd, false, &pd->hs);
 	else if (drbd_diskless_compares(READ_ONCE(res->st.s.old.role), disk, state->disk))
 		relabel = compare_exposed(pd);
+	pd->hs_outdate = outdated_by_peer(pd);
+	if (pd->hs.outdate)
+		drbd_outdate_disk(pd->dev);
 	if (!arm_relabel(pd, relabel)) {
 		drbd_info(pd, "needs another generation named; reconnecting\n");
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
@@ -935,6 +970,7 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	struct drbd_state_pd *sp;
 	struct drbd_handshake *h __free(kfree) = kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
 	struct drbd_change chg;
+	bool considered;
 	int c, d;
 
 	guard(mutex)(&pd->compare);
@@ -960,7 +996,8 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 			pd->resync.again = r.repl;
 		r.repl = DRBD_R_OFF;
 	}
-	pd->consider_resync &= r.repl == DRBD_R_OFF;	/* not a second time */
+	considered = pd->consider_resync && r.repl != DRBD_R_OFF;
+	pd->consider_resync &= !considered;	/* not a second time */
 	if (r.d.fix)
 		drbd_uuid_compare_fix(&dev->uuids, &pd->uuids, pd->conn->node_id, r.d.fix,
 				      dev->res->dagtag.now);
@@ -988,7 +1025,10 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 		st->s.dev[d].new.disk = sp->old.disk;
 	else if (sp && sp->old.repl == DRBD_R_ESTABLISHED)
 		sp->new.repl = r.repl;
-	drbd_change_end(&chg);
+	if (drbd_change_end(&chg) < DRBD_SS_SUCCESS && considered) {
+		guard(spinlock_irq)(&st->lock);
+		pd->consider_resync = pd->uuids_valid;
+	}
 }
 
 /* Locked. How good a source a peer is, or -1. */

@@ -17,6 +17,8 @@ void drbd_handshake_modify(struct drbd_resource *res, int node_id);
 void drbd_handshake_attaches(struct drbd_resource *res);
 enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd, struct drbd_handshake *h);
 bool drbd_handshake_listens(struct drbd_connection *conn, bool *connecting);
+void drbd_outdate_disk(struct drbd_device *dev);
+void drbd_outdate_if_behind(struct drbd_device *dev);
 void drbd_check_sources(struct drbd_device *dev, u64 weak);
 void drbd_connect_work(struct work_struct *work);
 

@@ -84,6 +84,7 @@ static void refresh(struct drbd_states *st)
 			sd->slot_flags[i] = dev->uuids.slots[i].flags;
 		for (c = 0; c < s->nconn; c++)
 			refresh_pd(st, dev, d, c);
+		drbd_volume_refresh_uuids(dev, d);
 	}
 }
 

@@ -19,8 +19,11 @@
 #include "receiver.h"
 #include "volume.h"
 
-/* @may_wait: for the end of a transaction that is under way. */
-static void outdate(struct drbd_device *dev, bool may_wait)
+/**
+ * drbd_outdate_disk() - make the disk Outdated, unless it is worse
+ * @dev: the device
+ */
+void drbd_outdate_disk(struct drbd_device *dev)
 {
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_change chg;
@@ -29,13 +32,32 @@ static void outdate(struct drbd_device *dev, bool may_wait)
 	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
 	chg.cause = "peer-uuids";
 	d = drbd_states_dev(st, dev->volume);
-	if (may_wait && dev->res->cluster.tp.state != DRBD_TWOPC_IDLE) {
-		dev->res->cluster.outdate = true;
-		drbd_change_cancel(&chg);
-		return;
-	}
 	if (d >= 0 && st->s.dev[d].new.disk > DRBD_D_OUTDATED)
 		st->s.dev[d].new.disk = DRBD_D_OUTDATED;
+	drbd_change_end(&chg);
+}
+
+/**
+ * drbd_outdate_if_behind() - outdate the disk if it lacks &drbd_device.seen_by_peer
+ * @dev: the device
+ *
+ * To be called again at the end of a two-phase commit: the UUID may have overtaken the commit
+ * that demotes a Primary.
+ */
+noinline_for_stack void drbd_outdate_if_behind(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_uuid_env env;
+	struct drbd_change chg;
+
+	if (!READ_ONCE(dev->seen_by_peer))
+		return;
+	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	drbd_volume_uuid_env(dev, &env);
+	if (drbd_uuid_outdated_by(&dev->uuids, &env, dev->seen_by_peer))
+		st->s.dev[drbd_states_dev(st, dev->volume)].new.disk = DRBD_D_OUTDATED;
+	if (dev->res->cluster.tp.state == DRBD_TWOPC_IDLE)
+		dev->seen_by_peer = 0;
 	drbd_change_end(&chg);
 }
 
@@ -116,7 +138,7 @@ static void new_current(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	}
 	spin_unlock_irq(&st->lock);
 	if (r.outdate)
-		outdate(dev, false);
+		drbd_outdate_disk(dev);
 	drbd_volume_sync(dev);
 	tell_others(dev, r.tell);
 }
@@ -215,7 +237,11 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 		return -EINTR;
 	spin_lock_irq(&st->lock);
 	if (!pd->uuids_valid) {
+		/* That of the last connection shows whether the peer has moved on. */
+		u64 last = pd->uuids.current_uuid;
+
 		memset(&pd->uuids, 0, sizeof(pd->uuids));
+		pd->uuids.current_uuid = last;
 		memset(pd->uuids.bitmap, 0xff, sizeof(pd->uuids.bitmap));
 		pd->uuids_valid = true;
 	}
@@ -223,13 +249,15 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	todo = drbd_uuid_received_current(&dev->uuids, &env, pd->conn->node_id, uuid, &weak);
 	pd->hs_uuids |= connecting || todo & DRBD_RECV_GOT_CURRENT;
 	pd->hs_outdate |= !!(todo & DRBD_RECV_OUTDATE_CONNECT);
+	if (todo & DRBD_RECV_OUTDATE)
+		dev->seen_by_peer = uuid;
 	spin_unlock_irq(&st->lock);
 	if (todo & DRBD_RECV_ABORT_WEAK)
 		drbd_check_sources(dev, weak);
 	if (todo & DRBD_RECV_NEW_CURRENT)
 		new_current(pd, uuid, weak);
 	if (todo & DRBD_RECV_OUTDATE)
-		outdate(dev, true);
+		drbd_outdate_if_behind(dev);
 	if (todo & DRBD_RECV_EXPOSE)
 		set_exposed(dev, uuid);
 	return 0;

@@ -104,6 +104,7 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 		return;
 	env->role = s->old.role;
 	env->disk = s->dev[d].old.disk;
+	env->members = s->old.members;
 	env->owed = dev->crash_owed | dev->orphaned | dev->synced;
 	for (c = 0; c < s->nconn; c++) {
 		const struct drbd_state_conn *sc = &s->conn[c];
@@ -133,6 +134,32 @@ static noinline_for_stack bool is_stable(struct drbd_device *dev)
 
 	drbd_volume_uuid_env(dev, &env);
 	return drbd_uuid_stable(&env);
+}
+
+/**
+ * drbd_volume_refresh_uuids() - set the inputs of state rules that depend on several UUID sets
+ * @dev: the device
+ * @d: its index in the state
+ */
+void drbd_volume_refresh_uuids(struct drbd_device *dev, unsigned int d)
+{
+	struct drbd_state *s = &dev->res->st.s;
+	bool client = s->old.role == DRBD_ROLE_SECONDARY && s->dev[d].old.disk == DRBD_D_DISKLESS;
+	struct drbd_uuid_env env;
+	unsigned int c;
+
+	lockdep_assert_held(&dev->res->st.lock);
+	drbd_volume_uuid_env(dev, &env);
+	for (c = 0; c < s->nconn; c++) {
+		struct drbd_state_pd *sp = drbd_state_pd(s, d, c);
+		int node = s->conn[c].node_id;
+		const struct drbd_peer_uuids *view = env.peer[node].uuids;
+
+		sp->uuids_stale = view && drbd_uuid_stale(&dev->uuids, &env, node);
+		sp->has_exposed = client && view && drbd_uuid_view_knows(view, dev->uuids.exposed);
+		sp->newer_peers = client && view ?
+				  drbd_diskless_newer_peers(&dev->uuids, &env, node) : 0;
+	}
 }
 
 /**
@@ -344,16 +371,25 @@ static void new_uuid_diskless(struct drbd_device *dev)
 		.io_error = dev->res->opts.on_no_quorum == DRBD_NO_DATA_IO_ERROR,
 	};
 	u64 tell = 0, exposed, weak;
+	struct drbd_connection *conn;
 	struct drbd_uuid_env env;
+	unsigned long node;
 
 	spin_lock_irq(&dev->res->st.lock);
 	drbd_volume_uuid_env(dev, &env);
-	if (drbd_diskless_bump(&dev->uuids, &env, &opts)) {
+	if (drbd_diskless_bump(&dev->uuids, &env, &dev->exposed, &opts)) {
 		drbd_epoch_close(&dev->res->epoch);
 		tell = drbd_diskless_begin(&dev->uuids, &env, &dev->exposed, get_random_u64(),
 					   dev->res->epoch.nr);
 	}
 	exposed = dev->uuids.exposed;
+	/* For drbd_uuid_store(): UUIDs that are on their way here must not undo the new one. */
+	xa_for_each(&dev->res->connections, node, conn) {
+		struct drbd_peer_device *pd = xa_load(&conn->peer_devices, dev->volume);
+
+		if (pd && tell & drbd_node_mask(node))
+			pd->told = (struct drbd_uuid_comm) { .current_uuid = exposed };
+	}
 	weak = drbd_uuid_weak_nodes(&env, dev->res->node_id);
 	spin_unlock_irq(&dev->res->st.lock);
 	tell_connected(dev, tell, 0, exposed, weak);
@@ -695,13 +731,14 @@ void drbd_volumes_write_bitmap(struct drbd_resource *res)
 void drbd_volumes_twopc_ended(struct drbd_resource *res)
 {
 	struct drbd_state *s = &res->st.s;
+	struct drbd_device *dev;
 	unsigned int d;
 
+	drbd_for_each_device(res, dev)
+		drbd_outdate_if_behind(dev);
 	spin_lock_irq(&res->st.lock);
-	res->cluster.outdate = false;
 	for (d = 0; d < s->ndev; d++) {
-		struct drbd_device *dev = xa_load(&res->devices, s->dev[d].volume);
-
+		dev = xa_load(&res->devices, s->dev[d].volume);
 		if (!dev || !dev->exposed_later)
 			continue;
 		if (s->dev[d].old.disk < DRBD_D_INCONSISTENT)

@@ -32,6 +32,7 @@ u64 drbd_volume_max_size(struct drbd_device *dev);
 u64 drbd_volume_out_of_sync(struct drbd_device *dev, int node_id);
 
 void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env);
+void drbd_volume_refresh_uuids(struct drbd_device *dev, unsigned int d);
 u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd);
 void drbd_volume_foresee_disk(struct drbd_peer_device *pd);
 u64 drbd_volume_partial(const struct drbd_device *dev);
