@@ -50,13 +50,14 @@ def change(prefix, text, cause):
 
 def hold_open(node, mode):
     """Keep the device open, for reading ("<") or writing (">"), until let_go()."""
-    node.sh(f"exec 9{mode}/dev/drbd1000; setsid sleep 3000 </dev/null >/dev/null 2>&1 & echo $! > /run/holder")
+    node.sh(f"exec 9{mode}/dev/drbd1000 || exit; "
+            "setsid sleep 3000 </dev/null >/dev/null 2>&1 & echo $! > /run/holder")
 
 
 def let_go(node):
     """Close what hold_open() has opened."""
     node.sh("kill $(cat /run/holder)")
-    node.wait_until("! grep -q sleep /sys/kernel/debug/drbd/resources/r0/volumes/0/openers")
+    node.wait_until("! grep -q . /sys/kernel/debug/drbd/resources/r0/volumes/0/openers")
 
 
 def test_prefixes_and_causes(cluster):
@@ -126,11 +127,11 @@ def test_refused_down(cluster, diskless, leaver, user, mode, untouched):
     hold_open(user, mode)
     done = leaver.run("drbdsetup down r0")
     assert done.rc, "down was not refused"
-    assert ("opened by" if user is leaver else DECLINED.format(user)) in done.err
     peers = view(resource, leaver)[2]
     assert set(peers) == {node.name for node in lab if node is not leaver}
     established(resource, lab)
     if untouched:
         assert not [line for line in lines(leaver) if "conn( Connected ->" in line and "Failed: " not in line]
+    assert ("opened by" if user is leaver else DECLINED.format(user)) in done.err
     let_go(user)
     finish(lab, resource)

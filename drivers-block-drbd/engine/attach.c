@@ -780,6 +780,10 @@ void drbd_volume_release_disk(struct work_struct *work)
 	drop_bitmap(dev);
 	spin_lock_irq(&dev->res->st.lock);
 	dev->backing = NULL;
+	memset(dev->sectors, 0, sizeof(dev->sectors));
+	atomic64_set(&dev->resync_sectors[READ], 0);
+	atomic64_set(&dev->resync_sectors[WRITE], 0);
+	dev->al_writes = 0;
 	spin_unlock_irq(&dev->res->st.lock);
 	drbd_backing_close(backing);
 	drbd_volume_limits(dev);

@@ -166,8 +166,9 @@ struct drbd_connection {
  * @lost: handshake: lost Primaries of both
  * @congested: this node is about to go ahead of the peer
  * @ahead: what was sent to the peer last was for one that is Behind
- * @sent: sectors sent to the peer
- * @received: sectors that came from it
+ * @sent: sectors sent to the peer on this connection
+ * @received: sectors that came from it, likewise
+ * @pending: requests of applications that it has not answered
  * @in: what comes from the peer
  * @resync: resync with the peer
  */
@@ -206,6 +207,7 @@ struct drbd_peer_device {
 	bool ahead;
 	u64 sent;
 	u64 received;
+	unsigned int pending;
 	struct drbd_incoming_device in;
 	struct drbd_resync resync;
 };
@@ -227,6 +229,18 @@ struct drbd_connection *drbd_connection_next(struct drbd_resource *res,
 struct drbd_peer_device *drbd_peer_device_next(struct drbd_connection *conn,
 					       struct drbd_peer_device *prev);
 void drbd_peer_device_put(struct drbd_peer_device *pd);
+
+/* Answers that the peer owes for a volume */
+static inline unsigned int drbd_peer_device_pending(const struct drbd_peer_device *pd)
+{
+	return pd->pending + pd->resync.pending;
+}
+
+/* Answers that this node owes the peer for a volume */
+static inline unsigned int drbd_peer_device_unacked(const struct drbd_peer_device *pd)
+{
+	return pd->in.unacked + pd->resync.requests - pd->resync.pending;
+}
 
 /* For what is done with each request: xa_for_each() would look at 64 slots to find the end. */
 static inline struct drbd_connection *drbd_connection_from(struct drbd_resource *res,

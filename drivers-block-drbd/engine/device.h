@@ -61,6 +61,8 @@
  *	state lock
  * @in_flight: of applications, those that were let in: reads and writes; likewise
  * @sectors: read from the disk, and written to it, likewise
+ * @resync_sectors: the same for resyncs and verifies, which @sectors leaves out
+ * @local_bios: bios of applications that the backing device has
  * @al_writes: writes of the activity log, likewise
  * @ready: requests that can go on, see request.c; likewise
  * @ready_work: goes on with them
@@ -133,6 +135,8 @@ struct drbd_device {
 	unsigned int requests;
 	unsigned int in_flight[2];
 	u64 sectors[2];
+	atomic64_t resync_sectors[2];
+	atomic_t local_bios;
 	u64 al_writes;
 	struct list_head ready;
 	struct work_struct ready_work;
@@ -173,6 +177,19 @@ struct drbd_device *drbd_device_find(struct drbd_resource *res, int volume);
 struct drbd_device *drbd_minor_find(u32 minor);
 void drbd_device_put(struct drbd_device *dev);
 struct drbd_device *drbd_device_next(struct drbd_resource *res, struct drbd_device *prev);
+
+/* Sectors read from or written to the backing device since it was attached */
+static inline u64 drbd_device_sectors(struct drbd_device *dev, int rw)
+{
+	return dev->sectors[rw] + atomic64_read(&dev->resync_sectors[rw]);
+}
+
+/* I/O that the backing device has not completed yet */
+static inline unsigned int drbd_device_lower_pending(struct drbd_device *dev)
+{
+	lockdep_assert_held(&dev->res->st.lock);
+	return atomic_read(&dev->local_bios) + (dev->backing ? READ_ONCE(dev->backing->flying) : 0);
+}
 
 /* A walk that may sleep; who leaves it early has to drop the reference. */
 #define drbd_for_each_device(res, dev)					\

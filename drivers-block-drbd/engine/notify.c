@@ -39,12 +39,14 @@ void drbd_fill_device(struct drbd_device *dev, const struct drbd_state *s, unsig
 	to->is_open = dev->openers;
 	to->size = get_capacity(dev->disk);
 	to->exposed_data_uuid = dev->uuids.exposed;
-	to->read = dev->sectors[READ];
-	to->write = dev->sectors[WRITE];
+	to->read = drbd_device_sectors(dev, READ);
+	to->write = drbd_device_sectors(dev, WRITE);
 	to->al_writes = dev->al_writes;
 	to->upper_pending = dev->in_flight[READ] + dev->in_flight[WRITE];
-	to->lower_pending = dev->requests;
-	to->upper_blocked = !bio_list_empty(&dev->waiting);
+	to->lower_pending = drbd_device_lower_pending(dev);
+	to->upper_blocked = !bio_list_empty(&dev->waiting) || dev->suspended ||
+			    (drbd_state_suspended(s, when) &&
+			     !drbd_state_res_vals(s, when)->fail_io);
 	if (v->disk <= DRBD_D_FAILED)
 		return;
 	strscpy(to->backing_dev, dev->disk_conf.backing_dev);
@@ -61,7 +63,9 @@ void drbd_fill_connection(struct drbd_connection *conn, const struct drbd_state 
 			  struct drbd_connection_state *to)
 {
 	const struct drbd_conn_vals *v = drbd_state_conn_vals(&s->conn[c], when);
+	struct drbd_peer_device *pd;
 	struct drbd_path *path;
+	unsigned long volume;
 
 	strscpy(to->resource, conn->res->name);
 	to->peer_node_id = conn->node_id;
@@ -71,6 +75,11 @@ void drbd_fill_connection(struct drbd_connection *conn, const struct drbd_state 
 	to->ap_in_flight = conn->out.in_flight;
 	to->congested = test_bit(DRBD_TRANSPORT_CONGESTED, &conn->transport->flags);
 	rcu_read_lock();
+	xa_for_each(&conn->peer_devices, volume, pd) {
+		/* On a target, @in_flight is what was requested. */
+		if (!list_empty(&pd->resync.sources))
+			to->rs_in_flight += pd->resync.in_flight;
+	}
 	to->n_paths = 0;
 	list_for_each_entry_rcu(path, &conn->transport->paths, list) {
 		struct drbd_path_state *p = &to->paths[to->n_paths];
@@ -96,8 +105,10 @@ void drbd_fill_peer_device(struct drbd_peer_device *pd, const struct drbd_state 
 			   unsigned int d, unsigned int c, enum drbd_state_when when,
 			   struct drbd_peer_device_state *to)
 {
-	const struct drbd_pd_vals *v = drbd_state_pd_vals(drbd_state_pd(s, d, c), when);
+	const struct drbd_state_pd *sp = drbd_state_pd(s, d, c);
+	const struct drbd_pd_vals *v = drbd_state_pd_vals(sp, when);
 	int node = pd->conn->node_id;
+	u64 bits;
 
 	strscpy(to->resource, pd->dev->res->name);
 	to->volume = pd->dev->volume;
@@ -111,13 +122,18 @@ void drbd_fill_peer_device(struct drbd_peer_device *pd, const struct drbd_state 
 	to->resync_susp_dependency = drbd_state_dependency(s, d, c, when);
 	to->resync_susp_max_parallel = v->resync_susp_max_parallel;
 	to->intentional_diskless = !pd->conf.bitmap;
-	to->out_of_sync = drbd_volume_out_of_sync(pd->dev, node)
-			  << (pd->dev->bm.layout.shift ? pd->dev->bm.layout.shift - 9 : 3);
+	/* A short resync can be over before the event that announces it is sent. */
+	if (when == DRBD_NEW && sp->old.repl != sp->new.repl &&
+	    (drbd_repl_is_source(v->repl) || drbd_repl_is_target(v->repl)))
+		bits = sp->oos_bits;
+	else
+		bits = drbd_volume_out_of_sync(pd->dev, node);
+	to->out_of_sync = bits << ((pd->dev->bm.layout.shift ?: DRBD_BM_SHIFT_MIN) - SECTOR_SHIFT);
 	to->sent = pd->sent;
 	to->received = pd->received;
-	to->pending = pd->conn->out.pending;
+	to->pending = drbd_peer_device_pending(pd);
 	to->bitmap_uuid = pd->dev->uuids.slots[node].uuid;
-	to->unacked = pd->in.unacked;
+	to->unacked = drbd_peer_device_unacked(pd);
 	to->flags = pd->dev->uuids.slots[node].flags;
 	to->uuid_flags = pd->uuids_valid ? pd->uuids.flags : 0;
 	drbd_resync_fill(pd, to);
@@ -130,7 +146,7 @@ void drbd_fill_peer_device(struct drbd_peer_device *pd, const struct drbd_state 
  * @when: which copy
  * @snap: from drbd_snapshot_alloc(), for as many objects as @s has
  *
- * Context: the state lock is held if @s is the state of the resource.
+ * Context: the state lock is held.
  */
 void drbd_snapshot_fill(struct drbd_resource *res, const struct drbd_state *s,
 			enum drbd_state_when when, struct drbd_snapshot *snap)
@@ -178,8 +194,10 @@ void drbd_notify_change(struct drbd_resource *res, const struct drbd_state *snap
 	struct drbd_snapshot *old = drbd_snapshot_alloc(snap->nconn, snap->ndev, gfp);
 	struct drbd_snapshot *new = drbd_snapshot_alloc(snap->nconn, snap->ndev, gfp);
 
+	spin_lock_irq(&res->st.lock);
 	drbd_snapshot_fill(res, snap, DRBD_OLD, old);
 	drbd_snapshot_fill(res, snap, DRBD_NEW, new);
+	spin_unlock_irq(&res->st.lock);
 	drbd_nl_notify_change(old, new);
 	drbd_snapshot_free(old);
 	drbd_snapshot_free(new);
@@ -195,17 +213,34 @@ static bool find(struct drbd_resource *res, int volume, int node, unsigned int *
 	return (volume == DRBD_NO_VOLUME || dev >= 0) && (node == DRBD_NO_NODE || conn >= 0);
 }
 
-static void notify_one(struct drbd_resource *res, struct drbd_device *dev,
-		       struct drbd_connection *conn, struct drbd_peer_device *pd,
-		       enum drbd_event_action action)
-{
-	struct drbd_event event = { .action = action };
+/* An event about one object, outside of a state change */
+struct single_event {
+	struct work_struct work;
+	struct drbd_states *st;
+	struct drbd_event event;
 	union {
 		struct drbd_resource_state resource;
 		struct drbd_device_state device;
 		struct drbd_connection_state connection;
 		struct drbd_peer_device_state peer_device;
-	} *state;
+	};
+};
+
+static void send_single(struct work_struct *work)
+{
+	struct single_event *state = container_of(work, struct single_event, work);
+
+	drbd_nl_notify(&state->event, 1);
+	drbd_states_work_done(state->st);
+	kfree(state);
+}
+
+static void notify_one(struct drbd_resource *res, struct drbd_device *dev,
+		       struct drbd_connection *conn, struct drbd_peer_device *pd,
+		       enum drbd_event_action action)
+{
+	struct drbd_event event = { .action = action };
+	struct single_event *state;
 	unsigned int c, d;
 	bool known;
 
@@ -213,7 +248,7 @@ static void notify_one(struct drbd_resource *res, struct drbd_device *dev,
 	spin_lock_irq(&res->st.lock);
 	known = find(res, dev ? dev->volume : DRBD_NO_VOLUME, conn ? conn->node_id : DRBD_NO_NODE,
 		     &d, &c);
-	if (!known) {
+	if (!known || (action == DRBD_EVENT_CHANGE && dev && dev->unregistered)) {
 		spin_unlock_irq(&res->st.lock);
 		kfree(state);
 		return;
@@ -235,8 +270,17 @@ static void notify_one(struct drbd_resource *res, struct drbd_device *dev,
 		event.resource = &state->resource;
 		drbd_fill_resource(res, &res->st.s, DRBD_OLD, &state->resource);
 	}
+	/* It carries the current state, so it must not overtake the changes that led there. */
+	if (action == DRBD_EVENT_CHANGE) {
+		state->st = &res->st;
+		state->event = event;
+		INIT_WORK(&state->work, send_single);
+		if (drbd_states_queue(&res->st, &state->work))
+			state = NULL;
+	}
 	spin_unlock_irq(&res->st.lock);
-	drbd_nl_notify(&event, 1);
+	if (action != DRBD_EVENT_CHANGE)
+		drbd_nl_notify(&event, 1);
 	kfree(state);
 }
 

@@ -704,6 +704,10 @@ static void clean_up(struct drbd_connection *conn)
 	drbd_integrity_end(conn);
 	drbd_volumes_write_bitmap(res);
 	drbd_for_each_peer_device(conn, pd) {
+		spin_lock_irq(&res->st.lock);
+		pd->sent = 0;
+		pd->received = 0;
+		spin_unlock_irq(&res->st.lock);
 		drbd_volume_sync(pd->dev);
 		drbd_volume_limits(pd->dev);
 	}

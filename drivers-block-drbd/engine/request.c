@@ -371,6 +371,15 @@ static void unlog(struct drbd_req *req, bool al_wanted, struct req_steps *steps)
 	mod_delayed_work(drbd_ack_wq, &res->peer_ack_work, 0);
 }
 
+static void count_pending(struct drbd_req *req, struct drbd_connection *conn, int n)
+{
+	struct drbd_peer_device *pd = xa_load(&conn->peer_devices, req->dev->volume);
+
+	conn->out.pending += n;
+	if (pd)
+		pd->pending += n;
+}
+
 static void count_leg(struct drbd_req *req, u32 fx, struct drbd_connection *conn)
 {
 	if (fx & DRBD_REQ_FX_FLIGHT_ADD)
@@ -378,9 +387,9 @@ static void count_leg(struct drbd_req *req, u32 fx, struct drbd_connection *conn
 	if (fx & DRBD_REQ_FX_FLIGHT_SUB)
 		conn->out.in_flight -= drbd_request_payload(&req->r);
 	if (fx & DRBD_REQ_FX_PENDING_INC)
-		conn->out.pending++;
+		count_pending(req, conn, 1);
 	if (fx & DRBD_REQ_FX_PENDING_DEC)
-		conn->out.pending--;
+		count_pending(req, conn, -1);
 	if (fx & DRBD_REQ_FX_QUEUED_BEGIN && !conn->out.next)
 		conn->out.next = req;
 	if (fx & DRBD_REQ_FX_WAKE_SENDER)

@@ -352,13 +352,18 @@ void drbd_resync_fill(struct drbd_peer_device *pd, struct drbd_peer_device_state
 	to->resync_failed = r->failed << to_sectors;
 	to->rs_total = report.total;
 	to->rs_same_csum = r->same << to_sectors;
-	to->rs_dt_start_ms = report.dt_start;
+	/*
+	 * drbdsetup events2 prints statistics only if they differ from those of the last event.
+	 * The start of a resync has to show out-of-sync, even if that stays 0.
+	 */
+	to->rs_dt_start_ms = report.dt_start ?: 1;
 	to->rs_paused_ms = report.paused;
 	to->rs_dt0_ms = report.dt0;
 	to->rs_db0_sectors = report.db0;
 	to->rs_dt1_ms = report.dt1;
 	to->rs_db1_sectors = report.db1;
-	to->rs_c_sync_rate = r->sync_rate;
+	if (to->repl == DRBD_R_SYNC_TARGET || to->repl == DRBD_R_VERIFY_S)
+		to->rs_c_sync_rate = r->sync_rate;
 }
 
 /* ---- changes of the state ---- */

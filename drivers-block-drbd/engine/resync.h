@@ -61,6 +61,7 @@ struct drbd_states;
  * @backlogged: as target: a turn was skipped because of them
  * @requests: requests of both kinds that there are, also those that are in no list
  * @outstanding: of @targets, those that are not done
+ * @pending: those of @requests that wait for an answer or an ack of the peer
  * @in_flight: sectors that were requested, and not answered
  * @answered: sectors that were answered since the last turn
  * @turn: time of the last turn, in nanoseconds
@@ -115,6 +116,7 @@ struct drbd_resync {
 	bool backlogged;
 	unsigned int requests;
 	unsigned int outstanding;
+	unsigned int pending;
 	u32 in_flight;
 	u32 answered;
 	u64 turn;

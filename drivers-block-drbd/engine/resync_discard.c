@@ -44,6 +44,7 @@ static int discard(struct drbd_device *dev, u64 sector, u32 bytes)
 
 	flags = drbd_discard_peer_flags(DRBD_DISCARD_TRIM, drbd_can_discard(bdev),
 					READ_ONCE(dev->disk_conf.discard_zeroes_if_aligned));
+	atomic64_add(bytes >> SECTOR_SHIFT, &dev->resync_sectors[WRITE]);
 	return drbd_discard(bdev, sector, bytes, flags);
 }
 

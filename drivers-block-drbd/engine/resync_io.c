@@ -129,6 +129,17 @@ void drbd_rs_add(struct drbd_rs *rs, struct drbd_peer_device *pd, enum drbd_inte
 }
 
 /**
+ * drbd_rs_set_pending() - note whether a request waits for the peer, for the statistics
+ * @rs: the request, locked
+ * @pending: it does
+ */
+void drbd_rs_set_pending(struct drbd_rs *rs, bool pending)
+{
+	rs->pd->resync.pending += pending - rs->pending;
+	rs->pending = pending;
+}
+
+/**
  * drbd_rs_put() - drop a reference to a request
  * @rs: the request, locked
  *
@@ -142,6 +153,7 @@ void drbd_rs_put(struct drbd_rs *rs)
 	lockdep_assert_held(&dev->res->st.lock);
 	if (--rs->refs)
 		return;
+	drbd_rs_set_pending(rs, false);
 	list_del(&rs->entry);
 	list_del_init(&rs->parked);
 	if (rs->bio)
@@ -330,6 +342,7 @@ bool drbd_rs_submit(struct drbd_rs *rs, blk_opf_t opf, bio_end_io_t *done)
 		drbd_volume_put_disk(dev);
 		return false;
 	}
+	atomic64_add(rs->bytes >> SECTOR_SHIFT, &dev->resync_sectors[op_is_write(opf)]);
 	bio_set_dev(bio, drbd_data_bdev(dev->backing));
 	bio->bi_iter.bi_sector = rs->iv.first;
 	bio->bi_opf = opf;

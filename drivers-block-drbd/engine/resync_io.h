@@ -41,6 +41,7 @@ struct bio;
  * @result: of a verify: what is to be told
  * @refs: users: the list, @job, @work or the disk
  * @counted: it is a request of this node, and counts as in flight
+ * @pending: it counts in &drbd_resync.pending
  * @over: target, verify: it is done, but one before it may not be
  * @own: of a verify: this node compares
  * @failed: it could not be read, see drbd_rs_read()
@@ -73,6 +74,7 @@ struct drbd_rs {
 	u8 result;
 	unsigned int refs;
 	bool counted;
+	bool pending;
 	bool over;
 	bool own;
 	bool failed;
@@ -86,6 +88,7 @@ struct drbd_rs *drbd_rs_alloc(gfp_t gfp);
 void drbd_rs_discard(struct drbd_rs *rs);
 void drbd_rs_add(struct drbd_rs *rs, struct drbd_peer_device *pd, enum drbd_interval_kind kind,
 		 u64 sector, u32 bytes, u64 id);
+void drbd_rs_set_pending(struct drbd_rs *rs, bool pending);
 void drbd_rs_put(struct drbd_rs *rs);
 struct drbd_rs *drbd_rs_find(struct drbd_peer_device *pd, enum drbd_interval_kind kind,
 			     u64 sector, u32 bytes, u64 id);

@@ -199,6 +199,7 @@ static void source_send(struct drbd_rs *rs, bool data)
 {
 	rs->job.run = data ? send_data : send_zeroes;
 	rs->pd->resync.in_flight += rs->bytes >> SECTOR_SHIFT;
+	drbd_rs_set_pending(rs, true);
 	if (drbd_sender_queue(rs->pd->conn, &rs->job))
 		rs->refs++;
 	else

@@ -238,6 +238,7 @@ void drbd_rs_uncount(struct drbd_rs *rs)
 {
 	if (rs->counted)
 		rs->pd->resync.in_flight -= rs->bytes >> SECTOR_SHIFT;
+	drbd_rs_set_pending(rs, false);
 	rs->counted = false;
 }
 
@@ -697,6 +698,7 @@ static bool make_request(struct drbd_peer_device *pd, const struct drbd_resync_p
 		r->no_more = false;
 		r->outstanding++;
 		r->in_flight += piece->size >> SECTOR_SHIFT;
+		drbd_rs_set_pending(rs, true);
 		target_event(rs, DRBD_RS_START);
 	}
 	spin_unlock_irq(&res->st.lock);

@@ -479,6 +479,9 @@ static void run_after(struct kthread_work *work)
 	struct drbd_effects *list = &after->effects;
 	unsigned int i;
 
+	/* This was queued in the middle of the change, before md_dirty and the like were set. */
+	spin_lock_irq(&st->lock);
+	spin_unlock_irq(&st->lock);
 	if (list->e) {
 		replace_spare(after);
 		drop_early_states(list);
@@ -492,6 +495,33 @@ static void run_after(struct kthread_work *work)
 	for (i = 0; i < list->n; i++)
 		st->ops->later(st, snap, &list->e[i]);
 	free_after(after);
+	drbd_states_work_done(st);
+}
+
+/**
+ * drbd_states_queue() - run work after the changes so far, and before later ones
+ * @st: the state, locked
+ * @work: ends with drbd_states_work_done()
+ *
+ * Return: false if it is not queued, because later changes would overtake it in
+ * &drbd_states.spare.
+ */
+bool drbd_states_queue(struct drbd_states *st, struct work_struct *work)
+{
+	lockdep_assert_held(&st->lock);
+	if (st->spare->queued)
+		return false;
+	atomic_inc(&st->backlog);
+	queue_work(st->wq, work);
+	return true;
+}
+
+/**
+ * drbd_states_work_done() - take work off &drbd_states.backlog
+ * @st: the state
+ */
+void drbd_states_work_done(struct drbd_states *st)
+{
 	if (atomic_dec_return(&st->backlog) == MAX_BACKLOG - 1)
 		wake_up_all(&st->wait);
 }

@@ -153,6 +153,7 @@ static void local_done(struct bio *bio)
 	struct bio *master = NULL;
 	unsigned long irq;
 
+	atomic_dec(&dev->local_bios);
 	if (error && !may_fail(req))
 		drbd_volume_io_error(dev);
 	bio_put(bio);
@@ -383,9 +384,12 @@ static void hand_over(struct drbd_device *dev, struct bio *local, bool submitted
 	drbd_req_finish(dev->res);
 	if (!local)
 		return;
-	if (!submitted)
+	if (!submitted) {
 		drop_local(dev, local);
-	else if (is_batch(local->bi_opf))
+		return;
+	}
+	atomic_inc(&dev->local_bios);
+	if (is_batch(local->bi_opf))
 		queue_batch(local->bi_private);
 	else
 		drbd_submit(dev->minor, fault_of(local->bi_opf), local);

@@ -195,6 +195,7 @@ bool drbd_ov_ask(struct drbd_peer_device *pd, bool first)
 		rs->own = true;
 		rs->counted = true;
 		r->in_flight += size >> SECTOR_SHIFT;
+		drbd_rs_set_pending(rs, true);
 		ov->outstanding++;
 		drbd_interval_watch(pd->dev, &rs->iv);
 		rs->job.run = send_request;

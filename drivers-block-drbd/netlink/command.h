@@ -214,7 +214,7 @@ struct drbd_resource_state {
  * @al_writes: writes of the activity log
  * @bm_writes: writes of the bitmap
  * @upper_pending: requests of applications that are not complete
- * @lower_pending: references to the local disk
+ * @lower_pending: I/O that the backing device has not completed
  * @upper_blocked: applications have to wait
  * @lower_blocked: the disk is congested
  * @al_suspended: the activity log is suspended

@@ -114,6 +114,10 @@ struct line {
 	u64 bits;
 	struct drbd_progress progress;
 	u32 rate;
+	u64 bm_writes;
+	unsigned int lower;
+	unsigned int pending;
+	unsigned int unacked;
 };
 
 /* Returns false for an object that is on its way out. */
@@ -138,6 +142,10 @@ static bool fill_line(struct drbd_peer_device *pd, struct line *line)
 			.dependency = v->resync_susp_dependency,
 			.bits = drbd_volume_out_of_sync(pd->dev, pd->conn->node_id),
 			.progress = pd->resync.progress, .rate = pd->resync.sync_rate,
+			.bm_writes = pd->dev->backing ? pd->dev->backing->bitmap_writes : 0,
+			.lower = drbd_device_lower_pending(pd->dev),
+			.pending = drbd_peer_device_pending(pd),
+			.unacked = drbd_peer_device_unacked(pd),
 		};
 		if (v->repl > DRBD_R_OFF)
 			line->conn = v->repl;
@@ -194,11 +202,11 @@ static int proc_drbd_show(struct seq_file *m, void *unused)
 		   line.dependency ? 'a' : '-', line.peer ? 'p' : '-', line.user ? 'u' : '-',
 		   test_bit(DRBD_TRANSPORT_CONGESTED, &conn->transport->flags) ? 'n' : '-',
 		   READ_ONCE(dev->actlog.al.disabled) ? 's' : '-');
-	seq_printf(m, "    ns:%llu nr:%llu dw:%llu dr:%llu al:%llu", pd->sent / 2,
-		   pd->received / 2, dev->sectors[WRITE] / 2, dev->sectors[READ] / 2,
-		   dev->al_writes);
-	seq_printf(m, " pe:%u ua:%u ap:%u wo:%c oos:%llu\n", READ_ONCE(conn->out.pending),
-		   READ_ONCE(pd->in.unacked), dev->in_flight[READ] + dev->in_flight[WRITE],
+	seq_printf(m, "    ns:%llu nr:%llu dw:%llu dr:%llu al:%llu bm:%llu lo:%u", pd->sent / 2,
+		   pd->received / 2, drbd_device_sectors(dev, WRITE) / 2,
+		   drbd_device_sectors(dev, READ) / 2, dev->al_writes, line.bm_writes, line.lower);
+	seq_printf(m, " pe:%u ua:%u ap:%u wo:%c oos:%llu\n", line.pending, line.unacked,
+		   dev->in_flight[READ] + dev->in_flight[WRITE],
 		   orders[READ_ONCE(dev->res->write_order) & 3], line.bits << (shift - 10));
 	if (line.conn >= DRBD_R_SYNC_SOURCE && line.conn <= DRBD_R_PAUSED_SYNC_T)
 		show_progress(m, &line, shift);

@@ -1,0 +1,140 @@
+"""What drbdsetup events2 and the statistics show."""
+
+import json
+import re
+
+from conftest import DISKS
+from test_control_plane import NET, bring_up, established, finish, skip_initial_sync, wait_view
+from test_data_plane import FAST, in_sync
+
+from drbdlab import Resource
+
+WRITE = "dd if=/dev/urandom of=/dev/drbd0 bs=64k count={} oflag=direct status=none"
+
+
+def listen(node):
+    """Record events from now on."""
+    node.sh("setsid drbdsetup events2 all --statistics </dev/null >/run/events 2>&1 & echo $! > /run/listener")
+    node.wait_until("grep -qx 'exists -' /run/events")
+
+
+def heard(node):
+    """The changes that were recorded, once the resource is down."""
+    node.wait_until("grep -q '^destroy resource' /run/events")
+    node.sh("kill $(cat /run/listener)")
+    return [line for line in node.sh("cat /run/events").splitlines() if line.startswith("change ")]
+
+
+def status(node):
+    """The resource with its statistics."""
+    return json.loads(node.sh("drbdsetup status r0 --json --statistics"))[0]
+
+
+def counters(node, *names, volume=0):
+    """Some counters of a device, of the first connection, or of their peer device."""
+    seen = status(node)
+    merged = {**seen["devices"][volume], **seen["connections"][0], **seen["connections"][0]["peer_devices"][volume]}
+    return tuple(merged[name] for name in names)
+
+
+def two_volumes(cluster):
+    """Two nodes, UpToDate; the first of two volumes is on the dm device "lower"."""
+    lab = cluster(2, engine="9", disks=DISKS)
+    for node in lab:
+        node.dm_create("lower", "/dev/vda")
+    resource = Resource(lab, volumes=((0, "/dev/mapper/lower"), (1, "/dev/vdb")), options={
+        "options": {"auto-promote": "no"}, "net": {**NET, "ko-count": "0"}, "disk": FAST})
+    resource.install()
+    resource.create_md()
+    resource.up()
+    established(resource, lab)
+    skip_initial_sync(lab, resource)
+    return lab, resource
+
+
+def test_event_order(cluster):
+    """Events show the states in the order of the changes, and those of a resync say how much is out of sync."""
+    lab, resource = bring_up(cluster, 3, disk=FAST)
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[1])
+    for node in lab:
+        node.sh("dmesg -C")
+        listen(node)
+    # Resyncs of 64 KiB, and of nothing.
+    for leaver, count in ((0, 1), (2, 0), (0, 0)):
+        lab[leaver].sh("drbdadm disconnect r0")
+        if count:
+            lab[1].sh(WRITE.format(count))
+        else:
+            lab[leaver].sh("drbdsetup outdate 0")
+        resource.reconnect(lab[leaver])
+        in_sync(lab, resource)
+    lab[2].sh("drbdsetup invalidate 0 --sync-from-peer-node-id=1 --reset-bitmap=no")
+    in_sync(lab, resource)
+    resource.secondary(lab[1])
+    resource.down()
+    targets = []
+    for node in lab:
+        events, log = heard(node), node.sh("dmesg")
+        for peer in (other.name for other in lab if other is not node):
+            connected, states = True, []
+            for line in (line for line in events if f" conn-name:{peer} " in line):
+                if found := re.search(r" connection:(\w+)", line):
+                    connected = found[1] == "Connected"
+                if found := re.search(r" replication:(\w+)", line):
+                    states.append(found[1])
+                    assert connected or found[1] == "Off", f"{node.name}: before connection:Connected: {line}"
+                    if found[1] == "SyncTarget":
+                        assert " out-of-sync:" in line, f"{node.name}: {line}"
+                        targets.append(int(re.search(r" out-of-sync:(\d+)", line)[1]))
+            assert states == re.findall(rf"drbd0 {peer}: (?!Failed).*repl\( \w+ -> (\w+) \)", log), node.name
+    assert {0, 64} <= set(targets)
+    lab.all("modprobe -r drbd")
+
+
+def test_no_event_overtakes(cluster):
+    """An event that no state change causes, here that of a close, does not show a state ahead of earlier changes."""
+    lab, resource = two_volumes(cluster)
+    node = lab[0]
+    node.sh("drbdadm disconnect r0")
+    wait_view(resource, node, lambda seen: seen[2]["node1"][0] == "StandAlone", "still connected")
+    node.sh("drbdsetup resource-options r0 --auto-promote=yes && exec 9</dev/drbd1 || exit; "
+            "setsid sleep 3000 </dev/null >/dev/null 2>&1 & echo $! > /run/holder")
+    listen(node)
+    # The events of later changes wait while the metadata for this one is written.
+    node.sh("dmsetup suspend --nolockfs lower && drbdsetup outdate 0 && drbdsetup suspend-io 1")
+    node.wait_until("grep -q 'log: in use' /sys/kernel/debug/drbd/resources/r0/volumes/0/md_io")
+    detach = node.spawn("drbdsetup detach 1 --force")
+    wait_view(resource, node, lambda seen: seen[1][1] != "UpToDate", "keeps the disk")
+    node.sh("kill $(cat /run/holder)")
+    node.wait_until("! grep -q . /sys/kernel/debug/drbd/resources/r0/volumes/1/openers")
+    node.sh("dmsetup resume lower")
+    detach.check()
+    wait_view(resource, node, lambda seen: seen[1][1] == "Diskless", "keeps the disk")
+    node.sh("drbdsetup resume-io 1")
+    resource.down()
+    events = "\n".join(heard(node))
+    assert events.index(" suspended:user") < re.search(r" volume:1 minor:1 .*disk:Detaching", events).start(), events
+    lab.all("modprobe -r drbd")
+
+
+def test_amounts(cluster):
+    """sent and received count per connection; read and written per attach, with resyncs."""
+    lab, resource = bring_up(cluster, 2, disk=FAST)
+    source, target = lab
+    skip_initial_sync(lab, resource)
+    resource.primary(source)
+    source.sh(WRITE.format(4))
+    assert counters(source, "sent", "written") == counters(target, "received", "written") == (256, 256)
+    target.sh("drbdadm disconnect r0")
+    wait_view(resource, source, lambda seen: seen[2]["node1"][0] == "Connecting", "keeps the peer")
+    source.sh(WRITE.format(1))
+    read, = counters(source, "read")
+    resource.reconnect(target)
+    in_sync(lab, resource)
+    assert counters(source, "sent", "read") == (64, read + 64)
+    assert counters(target, "received", "written") == (64, 256 + 64)
+    target.sh("drbdadm detach r0")
+    assert counters(target, "read", "written", "al-writes", "bm-writes") == (0, 0, 0, 0)
+    resource.secondary(source)
+    finish(lab, resource)
