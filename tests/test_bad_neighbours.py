@@ -6,7 +6,7 @@ import pathlib
 
 import pytest
 from conftest import DISKS
-from test_control_plane import NET, bring_up, finish, wait_view
+from test_control_plane import NET, bring_up, finish, skip_initial_sync, wait_view
 from test_data_plane import FAST, assert_identical, in_sync
 
 from drbdlab import MIB, Resource
@@ -69,8 +69,6 @@ def test_state_changes_without_memory(cluster):
     lab, resource = bring_up(cluster, nodes=2, disk=FAST)
     node, peer = lab
     data = Fio(resource.device, MIB)
-    with no_memory(node, ["kmalloc-256", "kmalloc-512", "kmalloc-1k", "kmalloc-2k"]):
-        assert "exists -" in node.sh("drbdsetup events2 --now"), "a dump takes atomic memory"
     with no_memory(node, ["kmalloc-1k"]):   # the network needs the others
         resource.primary(node, force=True)
         in_sync(lab, resource)
@@ -83,7 +81,33 @@ def test_state_changes_without_memory(cluster):
         peer.run("drbdadm connect r0")
         in_sync(lab, resource)
         assert int(node.sh(f"cat {FAILSLAB}/times")) < 1000000 - 20, "the allocations are of another size"
+    with no_memory(node, ["kmalloc-256", "kmalloc-512", "kmalloc-1k", "kmalloc-2k"]):
+        assert "exists -" in node.sh("drbdsetup events2 --now"), "a dump takes atomic memory"
     assert_identical(resource)
+    finish(lab, resource)
+
+
+def test_state_changes_pile_up_without_memory(cluster):
+    """While the worker is stuck in sending one change, many more find no memory; the peer gets the last state."""
+    lab, resource = bring_up(cluster, nodes=2, disk=FAST, net={"ping-timeout": "300", "sndbuf-size": "128k"})
+    node, peer = lab
+    skip_initial_sync(lab, resource)
+    resource.primary(node)
+    write = f"dd if=/dev/zero of={resource.device} bs=1M count=1 oflag=direct"
+    node.sh(write)      # the first write pings peers
+    lab.all("dmesg -C")
+    lab.cut(0, 1)
+    writer = node.spawn(write)
+    node.wait_until("drbdsetup status r0 --json | grep -q 'upper-pending.: [1-9]'")
+    with no_memory(node, ["kmalloc-1k"]):
+        node.sh("drbdsetup pause-sync r0 1 0")
+        node.wait_until("dmesg | grep 'resync-susp( no -> user )'")
+        node.sh("set -e; drbdsetup resume-sync r0 1 0; "
+                "for i in $(seq 12); do drbdsetup pause-sync r0 1 0; drbdsetup resume-sync r0 1 0; done")
+    lab.heal(0, 1)
+    writer.check(120)
+    peer.wait_until("dmesg | grep 'resync-susp( no -> peer )'")
+    peer.wait_until("drbdsetup status r0 --verbose | grep resync-suspended:no")
     finish(lab, resource)
 
 

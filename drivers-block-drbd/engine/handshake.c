@@ -931,7 +931,8 @@ int drbd_got_state(struct drbd_peer_device *pd, const struct drbd_wire_state *st
 
 	spin_lock_irq(&st->lock);
 	c = drbd_states_conn(st, conn->node_id);
-	if (c >= 0) {
+	/* The volume may have been deleted since the packet was dispatched. */
+	if (c >= 0 && drbd_states_dev(st, pd->dev->volume) >= 0) {
 		cstate = st->s.conn[c].old.cstate;
 		bitmap = drbd_states_pd(st, conn->node_id, pd->dev->volume)->bitmap;
 	}
