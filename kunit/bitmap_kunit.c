@@ -16,6 +16,11 @@
 
 #include "../core/bitmap.h"
 
+static bool is_set(const struct drbd_bitmap *bm, int slot, u64 bit)
+{
+	return drbd_bm_count(bm, slot, (struct drbd_bm_range) { bit, bit + 1 });
+}
+
 #define MAX_PAGES	8
 #define MAX_BITS	100000	/* of all slots together */
 
@@ -125,6 +130,27 @@ static void bitmap_bytes_one_slot_test(struct kunit *test)
 	KUNIT_EXPECT_MEMEQ(test, box->pages[0], want, 8);
 }
 
+static void bitmap_obsolete_test(struct kunit *test)
+{
+	struct drbd_bitmap *bm = &new_box(test, 100, 2)->bm;
+
+	KUNIT_EXPECT_FALSE(test, drbd_bm_has_writes(bm, 0));
+	KUNIT_EXPECT_FALSE(test, drbd_bm_has_writes(bm, -1));
+	drbd_bm_set(bm, 0, range_of(10, 20));
+	drbd_bm_set(bm, 1, range_of(10, 20));
+	KUNIT_EXPECT_TRUE(test, drbd_bm_has_writes(bm, 0));
+	bm->obsolete = BIT(0);
+	bm->verified = BIT(1);
+	drbd_bm_clear(bm, 0, range_of(10, 12));
+	KUNIT_EXPECT_FALSE(test, drbd_bm_has_writes(bm, 0));
+	/* A write counts also if its bit was set already. */
+	drbd_bm_set(bm, 0, range_of(15, 16));
+	KUNIT_EXPECT_TRUE(test, drbd_bm_has_writes(bm, 0));
+	KUNIT_EXPECT_FALSE(test, drbd_bm_has_writes(bm, 1));
+	drbd_bm_set(bm, 1, range_of(15, 16));
+	KUNIT_EXPECT_TRUE(test, drbd_bm_has_writes(bm, 1));
+}
+
 static void bitmap_basics_test(struct kunit *test)
 {
 	struct box *box = new_box(test, 100, 2);
@@ -137,11 +163,11 @@ static void bitmap_basics_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_bm_weight(bm, 1), 13);
 	KUNIT_EXPECT_EQ(test, drbd_bm_weight(bm, 0), 0);
 	KUNIT_EXPECT_EQ(test, drbd_bm_count(bm, 1, range_of(0, 20)), 8);
-	KUNIT_EXPECT_TRUE(test, drbd_bm_test(bm, 1, 12));
-	KUNIT_EXPECT_TRUE(test, drbd_bm_test(bm, 1, 24));
-	KUNIT_EXPECT_FALSE(test, drbd_bm_test(bm, 1, 11));
-	KUNIT_EXPECT_FALSE(test, drbd_bm_test(bm, 1, 25));
-	KUNIT_EXPECT_FALSE(test, drbd_bm_test(bm, 0, 12));
+	KUNIT_EXPECT_TRUE(test, is_set(bm, 1, 12));
+	KUNIT_EXPECT_TRUE(test, is_set(bm, 1, 24));
+	KUNIT_EXPECT_FALSE(test, is_set(bm, 1, 11));
+	KUNIT_EXPECT_FALSE(test, is_set(bm, 1, 25));
+	KUNIT_EXPECT_FALSE(test, is_set(bm, 0, 12));
 	KUNIT_EXPECT_EQ(test, drbd_bm_find_set(bm, 1, range_of(0, 100)), 12);
 	KUNIT_EXPECT_EQ(test, drbd_bm_find_set(bm, 1, range_of(13, 100)), 13);
 	KUNIT_EXPECT_EQ(test, drbd_bm_find_set(bm, 1, range_of(25, 100)), DRBD_BM_NONE);
@@ -163,8 +189,8 @@ static void bitmap_end_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_bm_find_set(bm, 0, range_of(U64_MAX, U64_MAX)), DRBD_BM_NONE);
 	KUNIT_EXPECT_EQ(test, drbd_bm_find_clear(bm, 0, range_of(90, U64_MAX)), DRBD_BM_NONE);
 	KUNIT_EXPECT_EQ(test, drbd_bm_count(bm, 0, range_of(99, 1000)), 1);
-	KUNIT_EXPECT_FALSE(test, drbd_bm_test(bm, 0, 100));
-	KUNIT_EXPECT_FALSE(test, drbd_bm_test(bm, 0, U64_MAX));
+	KUNIT_EXPECT_FALSE(test, is_set(bm, 0, 100));
+	KUNIT_EXPECT_FALSE(test, is_set(bm, 0, U64_MAX));
 	/* Words 2 and 3 have the bits 64 to 127. */
 	KUNIT_EXPECT_EQ(test, box->pages[0][4 * (2 * 3) + 0], 0x0f);
 	KUNIT_EXPECT_EQ(test, box->pages[0][4 * (2 * 3) + 1], 0);
@@ -199,7 +225,7 @@ static void bitmap_no_slot_test(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, drbd_bm_clear(bm, slots[i], all), 0);
 		KUNIT_EXPECT_EQ(test, drbd_bm_weight(bm, slots[i]), 0);
 		KUNIT_EXPECT_EQ(test, drbd_bm_count(bm, slots[i], all), 0);
-		KUNIT_EXPECT_FALSE(test, drbd_bm_test(bm, slots[i], 0));
+		KUNIT_EXPECT_FALSE(test, is_set(bm, slots[i], 0));
 		KUNIT_EXPECT_EQ(test, drbd_bm_find_set(bm, slots[i], all), DRBD_BM_NONE);
 		KUNIT_EXPECT_EQ(test, drbd_bm_find_clear(bm, slots[i], all), DRBD_BM_NONE);
 		KUNIT_EXPECT_EQ(test, drbd_bm_copy(bm, slots[i], 1, all), 0);
@@ -707,6 +733,7 @@ static struct kunit_case bitmap_cases[] = {
 	KUNIT_CASE(bitmap_bytes_test),
 	KUNIT_CASE(bitmap_bytes_one_slot_test),
 	KUNIT_CASE(bitmap_basics_test),
+	KUNIT_CASE(bitmap_obsolete_test),
 	KUNIT_CASE(bitmap_end_test),
 	KUNIT_CASE(bitmap_no_slot_test),
 	KUNIT_CASE(bitmap_garbage_test),

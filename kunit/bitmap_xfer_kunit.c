@@ -15,6 +15,11 @@
 
 #include "../core/bitmap_xfer.h"
 
+static bool is_set(const struct drbd_bitmap *bm, int slot, u64 bit)
+{
+	return drbd_bm_count(bm, slot, (struct drbd_bm_range) { bit, bit + 1 });
+}
+
 #define MAX_PAGES	20
 #define H80		8
 #define H100		16
@@ -494,7 +499,7 @@ static void xfer_scale_garbage_test(struct kunit *test)
 	wire->body[15] = 0x20;
 	KUNIT_EXPECT_EQ(test, drbd_bm_rx_plain(&to->xfer, &to->bm, 0, wire->body, 16, &fault), 0);
 	KUNIT_EXPECT_EQ(test, drbd_bm_weight(&to->bm, 0), 1);
-	KUNIT_EXPECT_TRUE(test, drbd_bm_test(&to->bm, 0, 7));
+	KUNIT_EXPECT_TRUE(test, is_set(&to->bm, 0, 7));
 }
 
 /* 100 bits are 2 headers and 16 bytes if sent as they are. */
@@ -545,7 +550,7 @@ static bool is_wanted(const struct wire *wire, u64 block)
 	u64 bit;
 
 	for (bit = block << up; bit < (block + 1) << up; bit++) {
-		if (drbd_bm_test(&wire->from.bm, wire->from.slot, bit >> down))
+		if (is_set(&wire->from.bm, wire->from.slot, bit >> down))
 			return true;
 	}
 	return false;
@@ -602,12 +607,12 @@ static void xfer_travel_test(struct kunit *test)
 		fill_randomly(&rnd, &wire->from);
 		fill_randomly(&rnd, to);
 		for (block = 0; block < to->bm.layout.bits; block++)
-			wire->before[block] = drbd_bm_test(&to->bm, to->slot, block);
+			wire->before[block] = is_set(&to->bm, to->slot, block);
 
 		start(wire, row->header, row->mode);
 		run(test, wire);
 		for (wrong = 0, block = 0; block < to->bm.layout.bits; block++)
-			wrong += drbd_bm_test(&to->bm, to->slot, block) !=
+			wrong += is_set(&to->bm, to->slot, block) !=
 				(wire->before[block] || is_wanted(wire, block));
 		KUNIT_EXPECT_EQ_MSG(test, wrong, 0, "round %d capacity %llu", round, capacity);
 		if (row->mode == DRBD_BM_RLE)

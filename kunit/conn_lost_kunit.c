@@ -97,22 +97,6 @@ static void lost_primary_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, find(steps, n - 2, L(OWE), false), -1);
 	KUNIT_EXPECT_EQ(test, find(steps, n - 2, L(DAGTAG), false), -1);
 	KUNIT_EXPECT_GE(test, find(steps, n - 2, L(DRAINED), false), 0);
-	/* answers that will not come are waited for only if the peer is there */
-	KUNIT_EXPECT_EQ(test, find(all, n, L(RS_ANSWERS), false), -1);
-}
-
-static void lost_abort_test(struct kunit *test)
-{
-	static const enum drbd_lost_step expected[] = {
-		L(FLUSH_SENDER), L(RS_MERGED), L(RS_CONFLICTS), L(RS_DRAIN), L(RS_ANSWERS),
-		L(RS_COUNTERS),
-	};
-	enum drbd_lost_step steps[DRBD_LOST_STEPS];
-	unsigned int i;
-
-	KUNIT_ASSERT_EQ(test, drbd_resync_abort_steps(steps), ARRAY_SIZE(expected));
-	for (i = 0; i < ARRAY_SIZE(expected); i++)
-		KUNIT_EXPECT_EQ_MSG(test, steps[i], expected[i], "step %u", i);
 }
 
 static void lost_walk_test(struct kunit *test)
@@ -141,7 +125,6 @@ static struct kunit_case lost_cases[] = {
 	KUNIT_CASE_PARAM(lost_order_test, before_gen_params),
 	KUNIT_CASE(lost_flush_test),
 	KUNIT_CASE(lost_primary_test),
-	KUNIT_CASE(lost_abort_test),
 	KUNIT_CASE(lost_walk_test),
 	{}
 };

@@ -158,9 +158,9 @@ static void flush_round_test(struct kunit *test)
 	prandom_seed_state(&rnd, 11);
 	for (i = 0; i < 300; i++) {
 		u64 acked[4] = { }, dagtag = 1000 + prandom_u32_state(&rnd) % 50;
-		struct drbd_flush target = { .sequence = i };
+		struct drbd_flush target = { .sequence = i + 1 };
 
-		drbd_flush_start(&target, BIT_ULL(0), BIT_ULL(0) | BIT_ULL(2) | BIT_ULL(3));
+		target.pending[0] = BIT_ULL(0) | BIT_ULL(2) | BIT_ULL(3);
 		drbd_flush_requested(primary, 1, target.sequence, dagtag, ALL);
 		while (drbd_flush_pending(&target)) {
 			bool all = true;

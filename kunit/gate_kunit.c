@@ -22,7 +22,6 @@ static const struct gate_row gate_rows[] = {
 	{ "error, suspended", { .io_error = 1, .suspended = 1, .limit = 8000 }, DRBD_ADMIT },
 	{ "count", { .suspend_count = 1, .limit = 8000 }, DRBD_ADMIT_WAIT },
 	{ "unstable", { .unstable = 1, .limit = 8000 }, DRBD_ADMIT_WAIT },
-	{ "bitmap work", { .bitmap_work = 1, .limit = 8000 }, DRBD_ADMIT_WAIT },
 	{ "new UUID", { .want_new_uuid = 1, .limit = 8000 }, DRBD_ADMIT_NEW_UUID },
 	{ "new UUID, triggered", { .want_new_uuid = 1, .uuid_triggered = 1, .limit = 8000 },
 	  DRBD_ADMIT_WAIT },
@@ -32,7 +31,7 @@ static const struct gate_row gate_rows[] = {
 			       .limit = 8000 }, DRBD_ADMIT },
 	{ "error, limit", { .io_error = 1, .in_flight = 8000, .limit = 8000 }, DRBD_ADMIT_WAIT },
 	{ "error, all others", { .io_error = 1, .suspended = 1, .suspend_count = 2, .unstable = 1,
-				 .bitmap_work = 1, .limit = 8000 }, DRBD_ADMIT },
+				 .limit = 8000 }, DRBD_ADMIT },
 	/* no UUID while the suspension may still show that none is needed */
 	{ "suspended, new UUID", { .suspended = 1, .want_new_uuid = 1, .limit = 8000 },
 	  DRBD_ADMIT_WAIT },

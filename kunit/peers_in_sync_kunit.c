@@ -173,6 +173,11 @@ static void in_sync_nodes_test(struct kunit *test)
 	peers[31].bits = false;
 	peers[31].differs = true;
 	peers[5].differs = true;
+	/* a second sync target has another current UUID until its resync ends */
+	peers[31].repl = R(SYNC_SOURCE);
+	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&quiet, peers, 5), BIT_ULL(5) | BIT_ULL(31));
+	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&behind, peers, 5), BIT_ULL(5));
+	peers[31].repl = R(ESTABLISHED);
 	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&quiet, peers, 5), BIT_ULL(5));
 	peers[5].bits = true;
 	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&quiet, peers, 5), 0);

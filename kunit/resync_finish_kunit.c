@@ -50,8 +50,9 @@ static void finish_flush_test(struct kunit *test)
 	struct drbd_flush flush = { };
 
 	KUNIT_EXPECT_FALSE(test, drbd_flush_pending(&flush));
-	drbd_flush_start(&flush, BIT(1) | BIT(2), BIT(1) | BIT(3) | BIT(4));
-	KUNIT_EXPECT_EQ(test, flush.sequence, 1);
+	flush.sequence = 1;
+	flush.pending[1] = BIT(1) | BIT(3) | BIT(4);
+	flush.pending[2] = flush.pending[1];
 	drbd_flush_ack(&flush, 1, 1, 1);
 	drbd_flush_ack(&flush, 1, 1, 3);
 	drbd_flush_ack(&flush, 1, 1, 4);
@@ -67,7 +68,8 @@ static void finish_flush_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_flush_pending(&flush));
 
 	/* once more: answers of the first one do not count */
-	drbd_flush_start(&flush, BIT(1), BIT(1) | BIT(3));
+	flush.sequence = 2;
+	flush.pending[1] = BIT(1) | BIT(3);
 	drbd_flush_ack(&flush, 1, 1, 3);
 	KUNIT_EXPECT_EQ(test, flush.pending[1], BIT(1) | BIT(3));
 	KUNIT_EXPECT_EQ(test, flush.pending[2], 0);
@@ -84,8 +86,7 @@ struct over_row {
 };
 
 #define ALL_UUIDS (DRBD_FINISH_TAKE_UUIDS | DRBD_FINISH_END_PAUSED)
-#define RETRY (DRBD_FINISH_TAKE_UUIDS | DRBD_FINISH_CRASHED | DRBD_FINISH_TRY_PRIMARY | \
-	       DRBD_FINISH_INHERIT)
+#define RETRY (DRBD_FINISH_TAKE_UUIDS | DRBD_FINISH_CRASHED | DRBD_FINISH_INHERIT)
 
 static const struct over_row overs[] = {
 	{ "target",

@@ -293,6 +293,10 @@ static void order_parallel_same_resource_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, table->peers[0][0].pause, DRBD_PAUSE_PARALLEL);
 	KUNIT_EXPECT_EQ(test, table->peers[4][0].pause, 0);
 	KUNIT_EXPECT_EQ(test, table->peers[5][1].pause, 0);
+	/* a resync that ends while it waits for a slot leaves no flag */
+	table->peers[0][0].repl = DRBD_R_ESTABLISHED;
+	KUNIT_EXPECT_EQ(test, drbd_resync_parallel(table->devices, 8, 2), 1);
+	KUNIT_EXPECT_EQ(test, table->peers[0][0].pause, 0);
 }
 
 static const enum drbd_repl some_repl[] = {

@@ -700,6 +700,9 @@ bool sim_data_crash_owed(struct sim_node *n, int peer);
 u64 sim_data_owed(struct sim_node *n);
 bool sim_data_orphaned(struct sim_node *n, int peer);
 bool sim_data_synced(struct sim_node *n, int peer);
+bool sim_data_has_writes(struct sim_node *n, int peer);
+void sim_data_obsolete(struct sim_node *n, u64 nodes);
+void sim_data_new_generation(struct sim_node *n);
 		/* a resync made this node UpToDate since the peer was there */
 bool sim_data_idle(const struct sim_node *n);
 u64 sim_data_resync_unstable(struct sim_node *n, int v); /* mask of sources */

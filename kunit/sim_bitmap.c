@@ -7,6 +7,11 @@
 #include "actlog_replay.h"
 #include "sim_data.h"
 
+static bool is_set(const struct drbd_bitmap *bm, int slot, u64 bit)
+{
+	return drbd_bm_count(bm, slot, (struct drbd_bm_range) { bit, bit + 1 });
+}
+
 /* ---- bitmap ---- */
 
 /**
@@ -131,6 +136,41 @@ u64 sim_data_oos(struct sim_node *n, int v, int peer)
 }
 
 /**
+ * sim_data_has_writes() - drbd_bm_has_writes() for a peer
+ * @n: the node
+ * @peer: the peer
+ *
+ * Return: whether its bits may stand for writes.
+ */
+bool sim_data_has_writes(struct sim_node *n, int peer)
+{
+	return n->data->attached && drbd_bm_has_writes(&n->data->bm, sim_slot_of(n, peer));
+}
+
+/**
+ * sim_data_obsolete() - the bits towards some nodes do not mark a difference
+ * @n: the node
+ * @nodes: mask of them
+ */
+void sim_data_obsolete(struct sim_node *n, u64 nodes)
+{
+	int i;
+
+	for (i = 0; !n->data->left_out && i < SIM_NODES; i++)
+		if (nodes & drbd_node_mask(i))
+			n->data->bm.obsolete |= drbd_bm_slot_mask(sim_slot_of(n, i));
+}
+
+/**
+ * sim_data_new_generation() - a Primary's new current UUID was taken over
+ * @n: the node
+ */
+void sim_data_new_generation(struct sim_node *n)
+{
+	n->data->left_out = false;
+}
+
+/**
  * sim_data_bit() - is a block out of sync towards a peer?
  * @n: the node
  * @v: the volume
@@ -142,7 +182,7 @@ u64 sim_data_oos(struct sim_node *n, int v, int peer)
 bool sim_data_bit(struct sim_node *n, int v, int peer, u32 block)
 {
 	return n->data->attached &&
-	       drbd_bm_test(&n->data->bm, n->vol[v].ids.slots[peer].bitmap_index, block);
+	       is_set(&n->data->bm, n->vol[v].ids.slots[peer].bitmap_index, block);
 }
 
 /**
@@ -173,7 +213,7 @@ void sim_data_bitmap_todo(struct sim_node *n, int v, int peer,
 		break;
 	case DRBD_BITMAP_COPY_FREE:
 		for (i = 0; i < SIM_BLOCKS; i++) {
-			if (drbd_bm_test(&d->bm, todo->from, i))
+			if (is_set(&d->bm, todo->from, i))
 				drbd_bm_set(&d->bm, slot, (struct drbd_bm_range) { i, i + 1 });
 		}
 		break;
@@ -191,7 +231,7 @@ void sim_data_bitmap_todo(struct sim_node *n, int v, int peer,
 		u32 block = i % SIM_BLOCKS;
 
 		if (todo->merge >> i / SIM_BLOCKS & 1 &&
-		    drbd_bm_test(&d->bm, slots[i / SIM_BLOCKS].bitmap_index, block))
+		    is_set(&d->bm, slots[i / SIM_BLOCKS].bitmap_index, block))
 			drbd_bm_set(&d->bm, slot, (struct drbd_bm_range) { block, block + 1 });
 	}
 	if (todo->op != DRBD_BITMAP_KEEP || todo->merge)
@@ -222,6 +262,7 @@ void sim_data_bm_moves(struct sim_node *n, int v, const struct drbd_uuid_moves *
 		if (from >= 0 && to >= 0)
 			drbd_bm_copy(&d->bm, from, to, sim_all_bits(d));
 	}
+	sim_data_obsolete(n, moves->obsolete);
 	if (moves->clear || moves->nr_copies)
 		sim_bm_write(n, DRBD_BM_WRITE_CHANGED);
 }
@@ -361,7 +402,7 @@ void sim_data_attach(struct sim_node *n, int v, bool crashed_primary)
 					.flushes = true, .drain = true }, 1);
 	for (i = 0; i < SIM_NODES; i++) {
 		d->partial[i] = n->vol[v].ids.slots[i].uuid;
-		if (sim_data_oos(n, v, i))
+		if (sim_data_oos(n, v, i) && n->vol[v].md.flags & DRBD_MDF_CONSISTENT)
 			d->synced |= drbd_node_mask(i);
 		if (n->vol[v].md.peers[i].flags & DRBD_MDF_PEER_FULL_SYNC)
 			drbd_bm_set(&d->bm, n->vol[v].ids.slots[i].bitmap_index, sim_all_bits(d));

@@ -245,8 +245,14 @@ void sim_data_run(struct sim_node *n)
 	sim_net_release(n);
 }
 
-static void settle(struct sim_data *d, int peer)
+static void settle(struct sim_node *n, int peer)
 {
+	struct sim_data *d = n->data;
+	int slot = sim_slot_of(n, peer);
+
+	if (d->attached && d->bm.obsolete & drbd_bm_slot_mask(slot) &&
+	    !n->vol[0].ids.slots[peer].uuid)
+		drbd_bm_clear(&d->bm, slot, sim_all_bits(d));
 	d->crash_owed &= ~drbd_node_mask(peer);
 	d->orphaned &= ~drbd_node_mask(peer);
 	d->synced &= ~drbd_node_mask(peer);
@@ -265,7 +271,7 @@ void sim_data_published(struct sim_node *n)
 
 		if (n->dev[0].old.disk == DRBD_D_UP_TO_DATE && pd->disk == DRBD_D_UP_TO_DATE &&
 		    pd->repl == DRBD_R_ESTABLISHED)
-			settle(n->data, peer);
+			settle(n, peer);
 	}
 	sim_confirm_check(n);
 	sim_flush_answer(n);

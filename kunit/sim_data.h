@@ -397,6 +397,7 @@ struct sim_dpeer {
  * @unanswered: targets that are not answered before the resync starts here
  * @crash_owed: peers that may differ since this node crashed as a Primary
  * @orphaned: peers that may miss writes of a Primary that is lost
+ * @left_out: in this generation, a peer ack left out a peer that was in sync
  * @synced: peers that may miss what this node got from its source, or wrote as Primary, or
  *	had bits when this node attached its disk
  * @partial: slot UUIDs of bitmaps that are not complete
@@ -449,6 +450,7 @@ struct sim_data {
 	u64 unanswered;
 	u64 crash_owed;
 	u64 orphaned;
+	bool left_out;
 	u64 synced;
 	u64 partial[SIM_NODES];
 	u64 read_left;

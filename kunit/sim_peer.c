@@ -436,6 +436,9 @@ static void apply_plan(struct sim_node *n, struct sim_preq *p, bool lost, u64 no
 		if (nodes & drbd_node_mask(peer) && peer != p->from &&
 		    n->vol[0].ids.slots[peer].uuid)
 			d->partial[peer] = n->vol[0].ids.slots[peer].uuid;
+		if (!lost && !(nodes & drbd_node_mask(peer)) && !n->vol[0].ids.slots[peer].uuid &&
+		    sim_slot_of(n, peer) >= 0 && sim_pd(n, 0, peer)->old.disk > DRBD_D_INCONSISTENT)
+			d->left_out = true;
 		if (plan.tell & drbd_node_mask(peer) && !d->peer[peer].down)
 			sim_send_out_of_sync(n, peer, p->iv.block);
 		if (!lost && drbd_state_compared(&n->s, 0) & ~nodes & drbd_node_mask(peer) &&

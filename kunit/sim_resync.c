@@ -4,6 +4,7 @@
  */
 
 #include "../core/state_sanitize.h"
+#include "../core/uuid_finish.h"
 #include "../core/uuid_recv.h"
 #include "../core/uuid_source.h"
 #include "sim_data.h"
@@ -199,6 +200,25 @@ static bool source_lags(struct sim_node *n, int peer)
 	return drbd_uuid_lags(&env, peer);
 }
 
+static noinline_for_stack void mark_obsolete(struct sim_node *n)
+{
+	struct drbd_uuid_env env;
+
+	sim_uuid_env(n, 0, &env);
+	sim_data_obsolete(n, drbd_uuid_obsolete(&n->vol[0].ids, &env));
+}
+
+static void inherit(struct sim_node *n, int peer)
+{
+	const struct drbd_pd_vals *pd = &sim_pd(n, 0, peer)->new;
+
+	if (pd->repl == DRBD_R_WF_BITMAP_T &&
+	    drbd_uuid_inherits(&n->vol[0].ids, &n->peer[peer].uuids,
+			       sim_conn(n, peer)->new.peer_role, pd->disk,
+			       n->data->bm.verified & drbd_bm_slot_mask(sim_slot_of(n, peer))))
+		n->data->synced |= ~drbd_node_mask(peer);
+}
+
 /* The peer has answered the ping. */
 static void finish(struct sim_node *n, int peer)
 {
@@ -235,7 +255,9 @@ static void finish(struct sim_node *n, int peer)
 		  over.target ? "target" : "source", over.stable ? "" : ", unstable");
 	if (result.flags & DRBD_FINISH_TAKE_UUIDS) {
 		sim_uuid_resync_finished(n, 0, peer);
-		d->synced = ~drbd_node_mask(peer);
+		d->synced &= ~drbd_node_mask(peer);
+		if (result.disk == DRBD_D_UP_TO_DATE && !over.source_crashed)
+			mark_obsolete(n);
 	}
 	if (result.flags & DRBD_FINISH_INHERIT)
 		d->crash_owed = ~drbd_node_mask(peer);
@@ -349,6 +371,7 @@ void sim_resync_stage(struct sim_node *n, const struct drbd_effect *e)
 
 	switch (e->kind) {
 	case DRBD_DO_CLEAR_SYNC_MARKS:
+		inherit(n, e->node_id);
 		s->remember = false;
 		s->rx_open = false;
 		s->start_side = 0;
@@ -375,7 +398,7 @@ void sim_resync_stage(struct sim_node *n, const struct drbd_effect *e)
 		sim_ov_end(n, e->node_id);
 		break;
 	case DRBD_DO_FLUSH_ROUND:
-		drbd_flush_start(&d->flush, 0, 0);
+		d->flush = (struct drbd_flush) { .sequence = d->flush.sequence + 1 };
 		break;
 	case DRBD_DO_EXPECT_FLUSH:
 		sim_uuid_env(n, e->volume, &env);

@@ -167,8 +167,6 @@ static enum drbd_repl first_state(struct sim_node *n, int peer, bool target, u32
 		.other_target = other_target(n, peer),
 		.source_stable = view->flags & DRBD_UUID_FLAG_STABLE,
 		.stable_source = drbd_sync_stable_source(&env, n->id, peer, two),
-		.just_created = drbd_uuid_unset(n->vol[0].ids.current_uuid),
-		.bitmap_uuid = drbd_uuid_real(view->bitmap[n->id]) ? view->bitmap[n->id] : 0,
 		.source_crashed = view->flags & DRBD_UUID_FLAG_CRASHED_PRIMARY,
 		.reported = sim_sync_of(n, peer)->remember,
 	};

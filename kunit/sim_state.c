@@ -512,7 +512,8 @@ void sim_tell_uuids(struct sim_node *n, int peer, int v, bool got_stable)
 	struct drbd_uuid_env env;
 
 	sim_uuid_env(n, v, &env);
-	if (got_stable && drbd_uuid_claims(&n->vol[v].ids, &env, peer, sim_data_oos(n, v, peer)))
+	if (got_stable &&
+	    drbd_uuid_claims(&n->vol[v].ids, &env, peer, sim_data_has_writes(n, peer)))
 		n->peer[peer].settled = true;
 	sim_send_uuids(n, peer, v, got_stable ? DRBD_UUID_FLAG_GOT_STABLE : 0);
 }

@@ -95,7 +95,7 @@ u64 sim_own_uuid_flags(struct sim_node *n, int v, int peer)
 		.unstable = !is_stable(n, v),
 		.was_connected = n->peer[peer].reconnect,
 		.missing = (connecting || attach) &&
-			   (sim_data_oos(n, v, peer) || sim_data_missed(n, peer)),
+			   (sim_data_has_writes(n, peer) || sim_data_missed(n, peer)),
 		.attach = attach,
 		.orphaned = sim_data_orphaned(n, peer) && !n->peer[peer].lost.sent,
 		.synced = sim_data_synced(n, peer),
@@ -641,6 +641,7 @@ static void new_current(struct sim_node *n, int from, int v, u64 uuid, u64 weak)
 		drbd_uuid_set_exposed(&n->vol[v].ids, n->vol[v].ids.current_uuid,
 				      n->s.old.role);
 		sim_md_dirty(n, v);
+		sim_data_new_generation(n);
 	}
 	if (result.outdate)
 		sim_uuid_outdate(n, v);

@@ -97,9 +97,13 @@ static void result(struct sim_node *n, struct sim_ov *o, enum drbd_verify_result
 	int peer = o->peer;
 
 	if (res == DRBD_VERIFY_OUT_OF_SYNC) {
+		bool writes = sim_data_has_writes(n, peer);
+
 		sim_trace(n->sim, "node %d: verify with %d: block %u differs", n->id, peer,
 			  o->iv.block);
 		sim_bits_peer(n, peer, o->iv.block, true);
+		if (!writes)
+			n->data->bm.verified |= drbd_bm_slot_mask(sim_slot_of(n, peer));
 	}
 	over = drbd_verify_result(v, sim_block_sector(o->iv.block), SIM_BLOCK_BYTES, res, &report);
 	ov_free(n, o);

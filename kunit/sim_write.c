@@ -105,23 +105,12 @@ void sim_data_flush(struct sim_node *n, int v, u64 cookie)
 	bio_new(n, &(struct sim_bio) { .kind = SIM_BIO_FLUSH, .cookie = cookie });
 }
 
-static bool bitmap_work(const struct sim_data *d)
-{
-	int i;
-
-	for (i = 0; i < SIM_NODES; i++)
-		if (d->peer[i].sync.send_bitmap || d->peer[i].sync.full_sync)
-			return true;
-	return false;
-}
-
 static enum drbd_admission gate(struct sim_node *n, bool write)
 {
 	struct drbd_gate gate = {
 		.io_error = drbd_state_error_io(&n->s, 0, DRBD_NEW),
 		.suspended = drbd_state_suspended(&n->s, DRBD_NEW),
 		.unstable = drbd_state_unstable(&n->s, 0, DRBD_NEW),
-		.bitmap_work = bitmap_work(n->data),
 		.want_new_uuid = n->dev[0].new.want_new_uuid,
 		.in_flight = n->data->in_flight[!write],
 		.limit = SIM_IO_DEPTH,

@@ -21,6 +21,45 @@ static void no_bitmaps(struct drbd_peer_uuids *view)
 		view->bitmap[n] = UNKNOWN;
 }
 
+static void finish_inherits_test(struct kunit *test)
+{
+	const enum drbd_node_role secondary = DRBD_ROLE_SECONDARY, primary = DRBD_ROLE_PRIMARY;
+	const enum drbd_disk good = DRBD_D_UP_TO_DATE;
+	struct fixture *f = setup(test, 0, A);
+	struct drbd_peer_uuids *source = &f->view[1];
+
+	source->current_uuid = B;
+	source->flags = DRBD_UUID_FLAG_STABLE;
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_inherits(&f->ids, source, secondary, good, false));
+	KUNIT_EXPECT_TRUE(test,
+			  drbd_uuid_inherits(&f->ids, source, secondary, DRBD_D_CONSISTENT, false));
+	source->flags |= DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_inherits(&f->ids, source, secondary, good, false));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_inherits(&f->ids, source, primary, good, false));
+	source->flags = DRBD_UUID_FLAG_CRASHED_PRIMARY;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_inherits(&f->ids, source, primary, good, false));
+	source->flags = 0;
+	source->current_uuid = P(A);
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_inherits(&f->ids, source, primary, good, false));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_inherits(&f->ids, source, primary, good, true));
+}
+
+/* Node 1 is in sync, node 2 is behind, node 3 may lack the writes of a lost Primary. */
+static void finish_obsolete_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, A);
+	int n;
+
+	for (n = 1; n <= 3; n++)
+		add_peer(f, n, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
+	f->ids.slots[2].uuid = B;
+	f->env.owed = BIT(3);
+	f->env.role = DRBD_ROLE_SECONDARY;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), BIT(1));
+	f->env.role = DRBD_ROLE_PRIMARY;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), 0);
+}
+
 /* Sequence S3: node 0 is target of node 1; node 2 is behind, node 3 is not. */
 static void finish_target_test(struct kunit *test)
 {
@@ -486,6 +525,8 @@ static void finish_copied_test(struct kunit *test)
 
 static struct kunit_case finish_cases[] = {
 	KUNIT_CASE(finish_target_test),
+	KUNIT_CASE(finish_inherits_test),
+	KUNIT_CASE(finish_obsolete_test),
 	KUNIT_CASE(finish_same_test),
 	KUNIT_CASE(finish_split_test),
 	KUNIT_CASE_PARAM(finish_third_test, third_gen_params),

@@ -169,22 +169,6 @@ static void verify_compare_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_verify_compare(&row->compare), row->result);
 }
 
-static void verify_wire_test(struct kunit *test)
-{
-	int i;
-
-	for (i = 0; i < 3; i++) {
-		KUNIT_EXPECT_EQ(test, drbd_verify_result_encode(i, 122), i);
-		KUNIT_EXPECT_EQ(test, drbd_verify_result_encode(i, 121), 4710 + i);
-		KUNIT_EXPECT_EQ(test, drbd_verify_result_decode(i, 122), i);
-		KUNIT_EXPECT_EQ(test, drbd_verify_result_decode(4710 + i, 121), i);
-	}
-	KUNIT_EXPECT_EQ(test, drbd_verify_result_decode(3, 122), DRBD_VERIFY_SKIP);
-	KUNIT_EXPECT_EQ(test, drbd_verify_result_decode(4713, 118), DRBD_VERIFY_SKIP);
-	KUNIT_EXPECT_EQ(test, drbd_verify_result_decode(4709, 118), DRBD_VERIFY_SKIP);
-	KUNIT_EXPECT_EQ(test, drbd_verify_result_decode(2, 118), DRBD_VERIFY_SKIP);
-}
-
 static void verify_report_test(struct kunit *test)
 {
 	struct drbd_verify_report report;
@@ -278,7 +262,6 @@ static struct kunit_case verify_cases[] = {
 	KUNIT_CASE(verify_stop_test),
 	KUNIT_CASE(verify_answer_test),
 	KUNIT_CASE_PARAM(verify_compare_test, compare_gen_params),
-	KUNIT_CASE(verify_wire_test),
 	KUNIT_CASE(verify_report_test),
 	KUNIT_CASE(verify_random_test),
 	{}

@@ -51,6 +51,10 @@ static u32 put_word(struct drbd_bitmap *bm, unsigned int slot, u64 index, u32 ma
 	u32 old = le32_to_cpu(*p);
 	u32 changed = (old ^ bits) & mask;
 
+	if (bits & mask) {
+		bm->obsolete &= ~BIT(slot);
+		bm->verified &= ~BIT(slot);
+	}
 	if (!changed)
 		return 0;
 	*p = cpu_to_le32(old ^ changed);

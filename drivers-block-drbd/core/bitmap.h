@@ -38,6 +38,10 @@ struct drbd_bm_buffer {
  * @layout: size and arrangement
  * @buffer: where the bits are, and which pages have to be written
  * @weight: for each slot, the number of bits set
+ * @obsolete: slots whose bits are known not to mark a difference
+ * @verified: slots in which only online verify has marked differences
+ *
+ * Setting a bit, even one that is set already, removes its slot from @obsolete and @verified.
  *
  * What is on the pages behind the last valid bit has no meaning, and is never
  * counted, found or sent.
@@ -46,6 +50,8 @@ struct drbd_bitmap {
 	struct drbd_bm_layout layout;
 	struct drbd_bm_buffer buffer;
 	u64 weight[DRBD_BM_SLOTS_MAX];
+	u32 obsolete;
+	u32 verified;
 };
 
 /**
@@ -117,16 +123,29 @@ unsigned int drbd_bm_take_page(struct drbd_bitmap *bm, enum drbd_bm_class class,
 void drbd_bm_untake_page(struct drbd_bitmap *bm, unsigned int page);
 
 /**
- * drbd_bm_test() - look at one bit
- * @bm: the bitmap
- * @slot: of the bit, -1 for no slot
- * @bit: its number
+ * drbd_bm_slot_mask() - a slot as a mask of slots
+ * @slot: the slot, -1 for none
  *
- * Return: whether the bit is set; false if there is no such slot or bit.
+ * Return: the mask.
  */
-static inline bool drbd_bm_test(const struct drbd_bitmap *bm, int slot, u64 bit)
+static inline u32 drbd_bm_slot_mask(int slot)
 {
-	return drbd_bm_count(bm, slot, (struct drbd_bm_range) { bit, bit + 1 });
+	return slot < 0 ? 0 : 1U << slot;
+}
+
+/**
+ * drbd_bm_has_writes() - may the bits of a slot stand for writes that its node lacks?
+ * @bm: the bitmap
+ * @slot: the slot, -1 for none
+ *
+ * Only such bits justify a resync between nodes with the same current UUID.
+ *
+ * Return: false if there are no bits, or they are obsolete or from online verify.
+ */
+static inline bool drbd_bm_has_writes(const struct drbd_bitmap *bm, int slot)
+{
+	return drbd_bm_weight(bm, slot) &&
+	       !((bm->obsolete | bm->verified) & drbd_bm_slot_mask(slot));
 }
 
 #endif

@@ -16,7 +16,6 @@
 
 #include <linux/array_size.h>
 #include <linux/export.h>
-#include <linux/string.h>
 
 #include "conn_lost.h"
 
@@ -115,25 +114,6 @@ unsigned int drbd_lost_steps(bool peer_primary, enum drbd_lost_step steps[DRBD_L
 	return n;
 }
 EXPORT_SYMBOL_GPL(drbd_lost_steps);
-
-/**
- * drbd_resync_abort_steps() - what to do when a resync is given up, the peer being there
- * @steps: result; the state is Established already
- *
- * Return: number of steps.
- * Source: spec/resync.md 3.9
- */
-unsigned int drbd_resync_abort_steps(enum drbd_lost_step steps[DRBD_LOST_STEPS])
-{
-	static const enum drbd_lost_step abort_steps[] = {
-		DRBD_LOST_FLUSH_SENDER, DRBD_LOST_RS_MERGED, DRBD_LOST_RS_CONFLICTS,
-		DRBD_LOST_RS_DRAIN, DRBD_LOST_RS_ANSWERS, DRBD_LOST_RS_COUNTERS,
-	};
-
-	memcpy(steps, abort_steps, sizeof(abort_steps));
-	return ARRAY_SIZE(abort_steps);
-}
-EXPORT_SYMBOL_GPL(drbd_resync_abort_steps);
 
 /**
  * drbd_lost_walk_event() - what requests are told in %DRBD_LOST_WALK

@@ -33,7 +33,6 @@ enum drbd_silence {
  * @DRBD_LOST_RS_MERGED: submit discards that may still be merged
  * @DRBD_LOST_RS_CONFLICTS: cancel resync and verify requests that wait for conflicts
  * @DRBD_LOST_RS_DRAIN: wait for those at the disk, and for reads for this peer
- * @DRBD_LOST_RS_ANSWERS: abort only: wait for answers that are missing
  * @DRBD_LOST_DONE_LIST: run callbacks of what is done, without sending
  * @DRBD_LOST_RS_UNANSWERED: free resync requests that wait for an answer
  * @DRBD_LOST_RS_DEPENDENT: cancel requests of other peers that wait for this one's dagtag
@@ -65,7 +64,6 @@ enum drbd_lost_step {
 	DRBD_LOST_RS_MERGED,
 	DRBD_LOST_RS_CONFLICTS,
 	DRBD_LOST_RS_DRAIN,
-	DRBD_LOST_RS_ANSWERS,
 	DRBD_LOST_DONE_LIST,
 	DRBD_LOST_RS_UNANSWERED,
 	DRBD_LOST_RS_DEPENDENT,
@@ -92,7 +90,6 @@ enum drbd_silence drbd_peer_silent(bool pinged, long left);
 enum drbd_silence drbd_peer_takes_nothing(bool control, unsigned int times,
 					  unsigned int ko_count);
 unsigned int drbd_lost_steps(bool peer_primary, enum drbd_lost_step steps[DRBD_LOST_STEPS]);
-unsigned int drbd_resync_abort_steps(enum drbd_lost_step steps[DRBD_LOST_STEPS]);
 enum drbd_request_event drbd_lost_walk_event(bool suspended);
 
 #endif

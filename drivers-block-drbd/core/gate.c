@@ -31,8 +31,7 @@
  */
 enum drbd_admission drbd_gate(const struct drbd_gate *gate)
 {
-	if (!gate->io_error && (gate->suspended || gate->suspend_count ||
-				gate->unstable || gate->bitmap_work))
+	if (!gate->io_error && (gate->suspended || gate->suspend_count || gate->unstable))
 		return DRBD_ADMIT_WAIT;
 	if (!gate->io_error && gate->want_new_uuid)
 		return gate->uuid_triggered ? DRBD_ADMIT_WAIT : DRBD_ADMIT_NEW_UUID;

@@ -138,7 +138,8 @@ static bool may_be_in_sync(enum drbd_repl repl, enum drbd_disk disk, enum drbd_d
  * @peers: what the own bitmap says, by node id; those that are no peers are Off
  * @node: the peer that was brought in sync
  *
- * Those of another generation are not among them, except @node itself.
+ * Those of another generation are not among them, except @node itself and other sync targets
+ * of an UpToDate disk: after the bitmap exchange, its bitmap has all that they lack.
  *
  * The packet goes to each of them that is Connected, and contains all of them. The
  * marker is removed after that.
@@ -155,8 +156,12 @@ u64 drbd_in_sync_nodes(const struct drbd_in_sync_now *now,
 	if (now->conflict || now->al_active || peers[node].bits)
 		return 0;
 	for (n = 0; n < DRBD_NODES; n++) {
+		bool target = now->disk == DRBD_D_UP_TO_DATE &&
+			      (peers[n].repl == DRBD_R_SYNC_SOURCE ||
+			       peers[n].repl == DRBD_R_PAUSED_SYNC_S);
+
 		if (may_be_in_sync(peers[n].repl, peers[n].disk, now->disk) && !peers[n].bits &&
-		    !peers[n].differs)
+		    (!peers[n].differs || target))
 			nodes |= drbd_node_mask(n);
 	}
 	return nodes;

@@ -40,28 +40,6 @@ enum drbd_resync_pass_end drbd_resync_pass_end(struct drbd_resync_pass *pass)
 EXPORT_SYMBOL_GPL(drbd_resync_pass_end);
 
 /**
- * drbd_flush_start() - a target asks all Primaries to flush
- * @flush: what it waits for
- * @primaries: mask of the connected peers that are Primary, with a protocol of 123 or
- *	later
- * @up_to_date: mask of the connected peers with an UpToDate disk, with such a protocol
- *
- * When all peers replicate writes to it: at the start of the resync, or later. Sends
- * @flush->sequence to all @primaries.
- *
- * Source: spec/resync.md 3.7
- */
-void drbd_flush_start(struct drbd_flush *flush, u64 primaries, u64 up_to_date)
-{
-	int node;
-
-	flush->sequence++;
-	for (node = 0; node < DRBD_NODES; node++)
-		flush->pending[node] = primaries & drbd_node_mask(node) ? up_to_date : 0;
-}
-EXPORT_SYMBOL_GPL(drbd_flush_start);
-
-/**
  * drbd_flush_ack() - P_FLUSH_REQUESTS_ACK
  * @flush: what the target waits for
  * @sequence: from the packet
@@ -125,7 +103,7 @@ static void finish_target(const struct drbd_resync_over *over,
 	if (over->source_crashed)
 		result->flags |= DRBD_FINISH_INHERIT;
 	if (over->peer_disk < DRBD_D_UP_TO_DATE && over->source_crashed)
-		result->flags |= DRBD_FINISH_CRASHED | DRBD_FINISH_TRY_PRIMARY;
+		result->flags |= DRBD_FINISH_CRASHED;
 	if (result->disk == DRBD_D_UP_TO_DATE)
 		result->flags |= DRBD_FINISH_END_PAUSED;
 	if (over->has_uuids)

@@ -61,9 +61,8 @@ struct drbd_flush {
 #define DRBD_FINISH_TAKE_UUIDS	BIT(1)	/* target: take over the source's */
 #define DRBD_FINISH_CLEAR_SLOT	BIT(2)	/* source: bitmap UUID becomes 0, old to history */
 #define DRBD_FINISH_CRASHED	BIT(3)	/* target: set the crashed-primary flag */
-#define DRBD_FINISH_TRY_PRIMARY	BIT(4)	/* target: sync again, from a Primary */
-#define DRBD_FINISH_END_PAUSED	BIT(5)	/* target: see drbd_resync_not_needed() */
-#define DRBD_FINISH_INHERIT	BIT(6)	/* target: other peers may miss what it got: it is
+#define DRBD_FINISH_END_PAUSED	BIT(4)	/* target: see drbd_resync_not_needed() */
+#define DRBD_FINISH_INHERIT	BIT(5)	/* target: other peers may miss what it got: it is
 					 * to them as if it had crashed itself, see @crashed
 					 * of struct drbd_own_flags
 					 */
@@ -128,7 +127,6 @@ enum drbd_resync_learn {
 };
 
 enum drbd_resync_pass_end drbd_resync_pass_end(struct drbd_resync_pass *pass);
-void drbd_flush_start(struct drbd_flush *flush, u64 primaries, u64 up_to_date);
 void drbd_flush_ack(struct drbd_flush *flush, u64 sequence, int primary, int sender);
 void drbd_flush_lost(struct drbd_flush *flush, int node, bool disconnected);
 bool drbd_flush_pending(const struct drbd_flush *flush);

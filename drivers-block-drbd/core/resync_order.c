@@ -355,6 +355,16 @@ static u32 hold(struct drbd_order_device *device)
 	return changed;
 }
 
+static bool has_resync(const struct drbd_order_device *device)
+{
+	u32 i;
+
+	for (i = 0; i < device->nr_peers; i++)
+		if (is_resync(device->peers[i].repl) || is_paused(device->peers[i].repl))
+			return true;
+	return false;
+}
+
 static bool resource_runs(const struct drbd_order_device *devices, u32 nr, u32 resource)
 {
 	u32 i;
@@ -405,7 +415,7 @@ u32 drbd_resync_parallel(struct drbd_order_device *devices, u32 nr, u32 limit)
 		taken--;
 	}
 	for (i = 0; i < nr; i++)
-		if (!limit || takes_slot(&devices[i]))
+		if (!limit || takes_slot(&devices[i]) || !has_resync(&devices[i]))
 			changed += release(&devices[i]);
 	while (limit && taken < limit && (i = next_waiting(devices, nr)) < nr) {
 		changed += release(&devices[i]);

@@ -181,8 +181,6 @@ enum drbd_repl drbd_resync_start(const struct drbd_resync_first *first, u32 *fla
 		if (first->reported)
 			*flags |= DRBD_START_FINISH;
 	} else {
-		if (first->just_created && first->bitmap_uuid)
-			*flags |= DRBD_START_ADOPT_UUID;
 		if (!first->other_target)
 			*flags |= DRBD_START_CLEAR_STABLE;
 		if (!first->source_stable && !first->stable_source)

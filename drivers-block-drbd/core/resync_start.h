@@ -55,8 +55,6 @@ enum drbd_resync_start_step {
  * @other_target: this node is target of another peer already
  * @source_stable: target: the source is stable
  * @stable_source: target: drbd_sync_stable_source()
- * @just_created: target: the own current UUID is that of a new disk
- * @bitmap_uuid: target: the source's bitmap UUID for this node
  * @source_crashed: target: the source was a crashed Primary
  * @reported: source: the target reported the end before this node started
  */
@@ -67,27 +65,22 @@ struct drbd_resync_first {
 	bool other_target;
 	bool source_stable;
 	bool stable_source;
-	bool just_created;
-	u64 bitmap_uuid;
 	bool source_crashed;
 	bool reported;
 };
 
 /**
  * enum drbd_resync_start_flags - what else belongs to the start of a resync
- * @DRBD_START_ADOPT_UUID: the source's bitmap UUID becomes the own current UUID, so
- *	that a first resync can be continued after an interruption
  * @DRBD_START_CLEAR_STABLE: the device is not marked stable any more
  * @DRBD_START_UNSTABLE: this resync is marked unstable, else it is not
  * @DRBD_START_NOTE_CRASHED: remember that the source was a crashed Primary
  * @DRBD_START_FINISH: drbd_resync_finish() at once, with the state that was reported
  */
 enum drbd_resync_start_flags {
-	DRBD_START_ADOPT_UUID = BIT(0),
-	DRBD_START_CLEAR_STABLE = BIT(1),
-	DRBD_START_UNSTABLE = BIT(2),
-	DRBD_START_NOTE_CRASHED = BIT(3),
-	DRBD_START_FINISH = BIT(4),
+	DRBD_START_CLEAR_STABLE = BIT(0),
+	DRBD_START_UNSTABLE = BIT(1),
+	DRBD_START_NOTE_CRASHED = BIT(2),
+	DRBD_START_FINISH = BIT(3),
 };
 
 bool drbd_resync_joins(enum drbd_repl repl, enum drbd_node_role role, enum drbd_disk disk);

@@ -95,6 +95,56 @@ u64 drbd_uuid_resync_finished(struct drbd_uuids *ids, const struct drbd_uuid_env
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_resync_finished);
 
+/**
+ * drbd_uuid_inherits() - may a resync bring writes that others with the source's UUID lack?
+ * @ids: the UUID set of the node that enters WFBitMapT
+ * @source: UUIDs of the source
+ * @role: role of the source
+ * @disk: disk state of the source
+ * @verified: all bits towards the source are from online verify
+ *
+ * Disks with the same current UUID differ in the last writes of a Primary that crashed, or lost
+ * quorum or its connections. A resync within one data generation is about such writes, unless
+ * it repairs what online verify found. A Primary and its neighbours set PRIMARY_LOST_QUORUM for
+ * any bit, see drbd_uuid_own_flags(), so the flag only counts from a stable Secondary.
+ *
+ * Return: true if the other peers have to be added to &drbd_uuid_env.owed.
+ */
+bool drbd_uuid_inherits(const struct drbd_uuids *ids, const struct drbd_peer_uuids *source,
+			enum drbd_node_role role, enum drbd_disk disk, bool verified)
+{
+	if (source->flags & DRBD_UUID_FLAG_CRASHED_PRIMARY || disk == DRBD_D_CONSISTENT)
+		return true;
+	if (drbd_uuid_equal(ids->current_uuid, source->current_uuid))
+		return !verified;
+	return role != DRBD_ROLE_PRIMARY && source->flags & DRBD_UUID_FLAG_STABLE &&
+	       source->flags & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM;
+}
+EXPORT_SYMBOL_GPL(drbd_uuid_inherits);
+
+/**
+ * drbd_uuid_obsolete() - nodes whose bits are mere leftovers of the resync that has ended
+ * @ids: the UUID set, after drbd_uuid_resync_finished() for a disk that becomes UpToDate
+ * @env: states of the peers
+ *
+ * A sync target sets the bits of all slots for what it receives. P_PEERS_IN_SYNC clears them,
+ * but is not sent for busy extents, nor about nodes that are not connected to the source.
+ *
+ * Return: mask of the nodes that have the same data as the source.
+ */
+u64 drbd_uuid_obsolete(const struct drbd_uuids *ids, const struct drbd_uuid_env *env)
+{
+	u64 mask = 0;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP && !ids->slots[n].uuid)
+			mask |= drbd_node_mask(n);
+	}
+	return env->role == DRBD_ROLE_PRIMARY ? 0 : mask & ~env->owed;
+}
+EXPORT_SYMBOL_GPL(drbd_uuid_obsolete);
+
 static bool has_generation(const u64 *history, u64 current_uuid, u64 uuid)
 {
 	return drbd_uuid_equal(current_uuid, uuid) || drbd_uuid_in_history(history, uuid);
@@ -260,6 +310,10 @@ static void finished_node(struct drbd_uuids *ids, const struct drbd_uuid_env *en
 		    env->peer[from].disk != DRBD_D_CONSISTENT &&
 		    !(env->owed & drbd_node_mask(n)))
 			moves->clear |= drbd_node_mask(n);
+		if (n == from && env->role != DRBD_ROLE_PRIMARY &&
+		    env->disk == DRBD_D_UP_TO_DATE && env->peer[n].repl == DRBD_R_ESTABLISHED &&
+		    env->peer[n].disk == DRBD_D_INCONSISTENT && !(env->owed & drbd_node_mask(n)))
+			moves->obsolete |= drbd_node_mask(n);
 		return;
 	}
 	/* Only about to have it, it may lose its source yet. */

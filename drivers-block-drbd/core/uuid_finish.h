@@ -35,12 +35,14 @@ struct drbd_uuid_copy {
  * struct drbd_uuid_moves - what happened to slots, for their bitmaps to follow
  * @changed: mask of nodes whose UUIDs changed
  * @clear: mask of nodes whose bitmaps have to be cleared
+ * @obsolete: mask of nodes whose bits may be cleared once both disks are UpToDate
  * @nr_copies: number of valid @copies
  * @copies: bitmaps to copy, in this order
  */
 struct drbd_uuid_moves {
 	u64 changed;
 	u64 clear;
+	u64 obsolete;
 	int nr_copies;
 	struct drbd_uuid_copy copies[2 * DRBD_NODES];
 };
@@ -61,6 +63,9 @@ struct drbd_uuid_comm {
 
 u64 drbd_uuid_resync_finished(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 			      int source, u64 start, u64 dagtag);
+bool drbd_uuid_inherits(const struct drbd_uuids *ids, const struct drbd_peer_uuids *source,
+			enum drbd_node_role role, enum drbd_disk disk, bool verified);
+u64 drbd_uuid_obsolete(const struct drbd_uuids *ids, const struct drbd_uuid_env *env);
 u64 drbd_uuid_split_sources(const struct drbd_uuids *ids, const struct drbd_uuid_env *env);
 enum drbd_missed_end drbd_uuid_detect_missed(struct drbd_uuids *ids,
 					     const struct drbd_uuid_env *env, int from,

@@ -89,7 +89,7 @@ EXPORT_SYMBOL_GPL(drbd_uuid_own_flags);
  * @ids: the UUID set
  * @env: states of the peers
  * @to: id of the peer
- * @bits: bits are set towards it
+ * @bits: drbd_bm_has_writes() for its slot
  *
  * If each has bits towards the other, nobody knows who is right. Who of two that claim it is
  * the source depends on their connection: of three nodes each could be synced from the next

@@ -19,13 +19,13 @@
  * @primary: this node is Primary
  * @unstable: this node has a Primary neighbour
  * @was_connected: there was an established connection to the peer since this node runs
- * @missing: bits are set towards the peer, or writes are in flight that it missed and
+ * @missing: drbd_bm_has_writes() for the peer, or writes are in flight that it missed and
  *	that cannot be sent to it again
  * @attach: one of the two attaches a disk, see drbd_uuid_either_attaches()
  * @orphaned: this node got writes of a Primary that was lost before it told who has them,
  *	and did not name that Primary to the peer; until the peer is found to have the same
  * @synced: bits towards the peer are from before this node started, or was demoted; or
- *	a resync made this node UpToDate since it was connected to the peer last, with
+ *	drbd_uuid_inherits() held for a resync since it was connected to the peer last, with
  *	both of them UpToDate
  * @settled: this node became stable, or ended a resync while it was, and told so with
  *	DRBD_UUID_FLAG_GOT_STABLE, see drbd_uuid_claims(); until they have compared, or one

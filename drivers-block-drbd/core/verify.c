@@ -27,10 +27,6 @@
 #define PROTO_NO_STOP	100
 #define PROTO_CANCEL	110
 #define PROTO_CANCEL_AHEAD 115
-#define PROTO_RESULT_ID	122
-
-/* Results in the block id of P_OV_RESULT, before %PROTO_RESULT_ID */
-#define OLD_RESULT_BASE	4710
 
 static u64 block_sectors(const struct drbd_verify *v)
 {
@@ -178,37 +174,6 @@ enum drbd_verify_result drbd_verify_compare(const struct drbd_verify_compare *co
 	return DRBD_VERIFY_IN_SYNC;
 }
 EXPORT_SYMBOL_GPL(drbd_verify_compare);
-
-/**
- * drbd_verify_result_encode() - result as it is sent
- * @result: result
- * @protocol: agreed version
- *
- * Return: the result field of P_OV_RESULT_ID, or the block id of P_OV_RESULT in host
- * byte order.
- * Source: spec/resync.md 6
- */
-u64 drbd_verify_result_encode(enum drbd_verify_result result, unsigned int protocol)
-{
-	return protocol >= PROTO_RESULT_ID ? result : OLD_RESULT_BASE + result;
-}
-EXPORT_SYMBOL_GPL(drbd_verify_result_encode);
-
-/**
- * drbd_verify_result_decode() - result as it was received
- * @value: as for drbd_verify_result_encode()
- * @protocol: agreed version
- *
- * Return: the result; what is unknown is skipped.
- * Source: spec/resync.md 6
- */
-enum drbd_verify_result drbd_verify_result_decode(u64 value, unsigned int protocol)
-{
-	u64 result = protocol >= PROTO_RESULT_ID ? value : value - OLD_RESULT_BASE;
-
-	return result <= DRBD_VERIFY_OUT_OF_SYNC ? result : DRBD_VERIFY_SKIP;
-}
-EXPORT_SYMBOL_GPL(drbd_verify_result_decode);
 
 static void flush(struct drbd_verify_range *range, struct drbd_verify_range *report)
 {

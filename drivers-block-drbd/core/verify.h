@@ -128,8 +128,6 @@ bool drbd_verify_next(struct drbd_verify *v, bool first, u64 *sector, u32 *size)
 enum drbd_verify_answer drbd_verify_answer(enum drbd_disk disk, enum drbd_repl repl,
 					   bool conflict, unsigned int protocol);
 enum drbd_verify_result drbd_verify_compare(const struct drbd_verify_compare *compare);
-u64 drbd_verify_result_encode(enum drbd_verify_result result, unsigned int protocol);
-enum drbd_verify_result drbd_verify_result_decode(u64 value, unsigned int protocol);
 bool drbd_verify_result(struct drbd_verify *v, u64 sector, u32 size,
 			enum drbd_verify_result result, struct drbd_verify_report *report);
 void drbd_verify_end(struct drbd_verify *v, struct drbd_verify_report *report);

@@ -380,7 +380,8 @@ static void install(struct attaching *a)
 	for (i = 0; i < DRBD_NODES; i++) {
 		dev->partial[i] = dev->uuids.slots[i].uuid;
 		/* Without any data yet, it has nothing that others miss. */
-		if (!drbd_uuid_unset(dev->uuids.current_uuid) && drbd_volume_out_of_sync(dev, i))
+		if (!drbd_uuid_unset(dev->uuids.current_uuid) &&
+		    dev->sb.flags & DRBD_MDF_CONSISTENT && drbd_volume_out_of_sync(dev, i))
 			dev->synced |= drbd_node_mask(i);
 	}
 	note_degraded(dev);

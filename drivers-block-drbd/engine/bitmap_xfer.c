@@ -81,30 +81,51 @@ static int send_part(struct drbd_peer_device *pd, enum drbd_bm_packet packet, co
 	union drbd_wire_body body = {};
 
 	if (packet == DRBD_BM_SEND_PLAIN)
-		return drbd_send_packet(pd->conn, DRBD_P_BITMAP, pd->dev->volume, &body, part,
-					size);
+		return drbd_send_packet_locked(pd->conn, DRBD_P_BITMAP, pd->dev->volume, &body,
+					       part, size);
 	body.encoding = part[0];
-	return drbd_send_packet(pd->conn, DRBD_P_COMPRESSED_BITMAP, pd->dev->volume, &body,
-				part + sizeof(body.encoding), size - sizeof(body.encoding));
+	return drbd_send_packet_locked(pd->conn, DRBD_P_COMPRESSED_BITMAP, pd->dev->volume, &body,
+				       part + sizeof(body.encoding), size - sizeof(body.encoding));
+}
+
+/* DRBD 9.3 and 8.4 accept no other packet between those of a bitmap. */
+static int send_parts(struct drbd_peer_device *pd, struct drbd_bm_xfer *tx, int slot, u8 *part)
+{
+	enum drbd_bm_packet packet;
+	unsigned int size;
+	int rv;
+
+	rv = drbd_send_lock(pd->conn);
+	if (rv)
+		return rv;
+	while (!rv) {
+		packet = drbd_bm_tx_next(tx, &pd->dev->bm, slot, part, &size);
+		if (packet == DRBD_BM_SEND_NOTHING)
+			break;
+		rv = send_part(pd, packet, part, size);
+		cond_resched();
+	}
+	drbd_send_unlock(pd->conn);
+	return rv;
 }
 
 static void log_sent(struct drbd_peer_device *pd, const struct drbd_bm_xfer *tx)
 {
-	drbd_info(pd, "sent bitmap [packets plain(bytes) %llu(%llu), RLE %llu(%llu)]\n",
+	drbd_info(pd, "sent bitmap [packets plain(bytes) %llu(%llu), RLE %llu(%llu)], compression %u%%\n",
 		  tx->packets[DRBD_BM_SEND_PLAIN], tx->bytes[DRBD_BM_SEND_PLAIN],
-		  tx->packets[DRBD_BM_SEND_RLE], tx->bytes[DRBD_BM_SEND_RLE]);
+		  tx->packets[DRBD_BM_SEND_RLE], tx->bytes[DRBD_BM_SEND_RLE],
+		  drbd_bm_xfer_saved(tx) / 10);
 }
 
 /* With a reference to the disk. Sets of bits meanwhile reach the peer some other way. */
 static void send_slot(struct drbd_peer_device *pd, int slot)
 {
 	struct drbd_connection *conn = pd->conn;
-	unsigned int peer_shift = DRBD_BM_SHIFT_MIN + pd->sizes.bm_block_shift, size;
+	unsigned int peer_shift = DRBD_BM_SHIFT_MIN + pd->sizes.bm_block_shift;
 	struct drbd_device *dev = pd->dev;
-	enum drbd_bm_packet packet;
 	struct drbd_bm_xfer tx;
-	int rv = 0;
 	u8 *part;
+	int rv;
 
 	part = kmalloc(DRBD_BM_PACKET_MAX, GFP_NOIO | __GFP_NOFAIL);
 	down_read(&dev->bm_size);
@@ -114,13 +135,7 @@ static void send_slot(struct drbd_peer_device *pd, int slot)
 			 drbd_bm_xfer_mode(READ_ONCE(conn->conf.use_rle), conn->link.version,
 					   dev->bm.layout.shift, peer_shift), peer_shift);
 	set_sending(dev, slot, true);
-	while (!rv) {
-		packet = drbd_bm_tx_next(&tx, &dev->bm, slot, part, &size);
-		if (packet == DRBD_BM_SEND_NOTHING)
-			break;
-		rv = send_part(pd, packet, part, size);
-		cond_resched();
-	}
+	rv = send_parts(pd, &tx, slot, part);
 	set_sending(dev, slot, false);
 	up_read(&dev->bm_size);
 	kfree(part);

@@ -159,6 +159,7 @@ static int add_peer_device(struct drbd_connection *conn, struct drbd_device *dev
 	pd->conn = conn;
 	pd->dev = dev;
 	mutex_init(&pd->compare);
+	mutex_init(&pd->state_mutex);
 	drbd_resync_init(pd);
 	err = xa_err(xa_store(&conn->peer_devices, dev->volume, pd, GFP_NOIO));
 	if (err) {

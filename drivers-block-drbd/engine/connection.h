@@ -137,6 +137,7 @@ struct drbd_connection {
  * @conf: options; written with &drbd_resource.conf and the state lock held
  * @debugfs: its directory
  * @compare: held from comparing the data of connected nodes to the state that follows
+ * @state_mutex: held while a P_STATE is composed and sent
  *
  * The rest is protected by the state lock.
  *
@@ -153,6 +154,7 @@ struct drbd_connection {
  * @sizes: the last that the peer told of its sizes
  * @sizes_valid: it did on this connection
  * @catches_up: the resync from the peer is for &drbd_connection.survivor
+ * @unreconciled: another volume prevented the reconciliation after the loss of a Primary
  * @detect_due: look for resyncs that ended while the peer was away
  * @consider_resync: compare UUIDs when the peer's state comes
  * @degraded: the peer was away before this node, then Primary, was restarted
@@ -180,6 +182,7 @@ struct drbd_peer_device {
 	struct drbd_peer_device_conf conf;
 	struct dentry *debugfs;
 	struct mutex compare; /* comparisons of connected nodes */
+	struct mutex state_mutex; /* order of P_STATE and the bitmap */
 	struct drbd_peer_uuids uuids;
 	bool uuids_valid;
 	struct drbd_uuid_comm told;
@@ -193,6 +196,7 @@ struct drbd_peer_device {
 	struct drbd_wire_sizes sizes;
 	bool sizes_valid;
 	bool catches_up;
+	bool unreconciled;
 	bool detect_due;
 	bool consider_resync;
 	bool degraded;

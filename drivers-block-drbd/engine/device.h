@@ -73,6 +73,8 @@
  * @orphaned: peers that may miss writes of a Primary that was lost; likewise
  * @synced: peers that may miss what this node got from its source, or wrote as Primary;
  *	likewise
+ * @left_out: since the last new current UUID, a P_PEER_ACK left out a peer that was in sync;
+ *	likewise
  * @settled: peers that this node told that it is settled, see &struct drbd_own_flags
  * @ask_work: asks for a resync that nobody started
  * @asked: how often it did, since the disk was good; under the state lock
@@ -89,8 +91,7 @@
  *	@bm_lock
  * @bits_set: counts how often bits were set towards one peer
  * @bits_saved: what @bits_set was when all of the bitmap was on stable storage
- * @synced_sectors: that resyncs and verifies read and wrote
- * @busy_at: what others had read and written when they were busy last; under the state lock
+ * @busy_at: sum of @sectors when applications were last found busy; under the state lock
  * @resync_stable: a resync as target ended stable, and no data of an unstable source was
  *	written since; under the state lock
  * @in_sync: ranges that peers have to be told about, see in_sync.c; likewise
@@ -146,6 +147,7 @@ struct drbd_device {
 	u64 crash_owed;
 	u64 orphaned;
 	u64 synced;
+	bool left_out;
 	u64 settled;
 	struct delayed_work ask_work;
 	unsigned int asked;
@@ -161,7 +163,6 @@ struct drbd_device {
 	u32 bm_sending;
 	atomic_t bits_set;
 	u32 bits_saved;
-	atomic64_t synced_sectors;
 	s64 busy_at;
 	bool resync_stable;
 	struct list_head in_sync;

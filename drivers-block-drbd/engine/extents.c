@@ -634,6 +634,37 @@ void drbd_bits_peer(struct drbd_device *dev, int node, u64 sector, u32 bytes, bo
 }
 
 /**
+ * drbd_bits_of_writes() - drbd_bm_has_writes() for a peer
+ * @dev: the device
+ * @node: node id of the peer
+ *
+ * Return: whether its bits may stand for writes that it lacks.
+ */
+bool drbd_bits_of_writes(struct drbd_device *dev, int node)
+{
+	lockdep_assert_held(&dev->res->st.lock);
+	guard(spinlock)(&dev->bm_lock);
+	return drbd_bm_has_writes(&dev->bm, dev->uuids.slots[node].bitmap_index);
+}
+
+/**
+ * drbd_bits_verified() - mark a difference that online verify has found
+ * @dev: the device
+ * @node: node id of the peer
+ * @sector: start of the range
+ * @bytes: size of it
+ */
+void drbd_bits_verified(struct drbd_device *dev, int node, u64 sector, u32 bytes)
+{
+	bool writes = drbd_bits_of_writes(dev, node);
+
+	drbd_bits_peer(dev, node, sector, bytes, true);
+	guard(spinlock)(&dev->bm_lock);
+	if (!writes)
+		dev->bm.verified |= drbd_bm_slot_mask(dev->uuids.slots[node].bitmap_index);
+}
+
+/**
  * drbd_bits_unsaved() - has what a resync writes to be durable before it is acknowledged?
  * @dev: the device
  *

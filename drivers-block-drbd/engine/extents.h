@@ -76,6 +76,8 @@ void drbd_bits_nodes(struct drbd_device *dev, s8 *slot_node);
 u32 drbd_bits_change(struct drbd_device *dev, u32 set, u32 clear, u64 sector, u32 bytes);
 bool drbd_bits_clear(struct drbd_device *dev, u32 slots, u64 sector, u32 bytes);
 void drbd_bits_peer(struct drbd_device *dev, int node, u64 sector, u32 bytes, bool set);
+void drbd_bits_verified(struct drbd_device *dev, int node, u64 sector, u32 bytes);
+bool drbd_bits_of_writes(struct drbd_device *dev, int node);
 bool drbd_bits_unsaved(struct drbd_device *dev);
 void drbd_bits_spared(struct drbd_device *dev, u64 nodes);
 bool drbd_bits_any(struct drbd_device *dev, int node, u64 sector, u32 bytes);

@@ -46,6 +46,7 @@ static void reset_pd(struct drbd_peer_device *pd)
 	pd->sizes_valid = false;
 	pd->consider_resync = false;
 	pd->catches_up = false;
+	pd->unreconciled = false;
 	pd->missed = DRBD_MISSED_NONE;
 	pd->hs = (struct drbd_handshake_result) {};
 	pd->lost = (struct drbd_lost_primary) {};

@@ -71,7 +71,7 @@ static noinline_for_stack u64 resolved_uuid(struct drbd_device *dev)
 
 /* Locked, with the marker in the tree. */
 static u64 nodes_in_sync(struct drbd_device *dev, int node, const struct drbd_in_sync_range *part,
-			 bool conflict, bool *later)
+			 bool conflict)
 {
 	u32 bytes = part->sectors << SECTOR_SHIFT;
 	struct drbd_in_sync_now now = {
@@ -81,7 +81,7 @@ static u64 nodes_in_sync(struct drbd_device *dev, int node, const struct drbd_in
 	struct drbd_in_sync_peer peers[DRBD_NODES] = {};
 	const struct drbd_state *s = &dev->res->st.s;
 	int d = drbd_states_dev(&dev->res->st, dev->volume);
-	u64 uuid = resolved_uuid(dev);
+	u64 uuid = resolved_uuid(dev), nodes;
 	unsigned int c;
 
 	if (d >= 0)
@@ -100,8 +100,10 @@ static u64 nodes_in_sync(struct drbd_device *dev, int node, const struct drbd_in
 				       !drbd_uuid_equal(pd->uuids.current_uuid, uuid);
 		peers[other].bits = drbd_bits_any(dev, other, part->sector, bytes);
 	}
-	*later = drbd_in_sync_later(&now);
-	return drbd_in_sync_nodes(&now, peers, node);
+	nodes = drbd_in_sync_nodes(&now, peers, node);
+	if (!nodes && drbd_in_sync_later(&now))
+		add_note(dev, node, part, AGAIN);
+	return nodes;
 }
 
 /* Sends a packet behind the acks: they are what makes it true for the peer as well. */
@@ -158,18 +160,6 @@ static void send_to(struct drbd_device *dev, u64 nodes, const struct drbd_in_syn
 	}
 }
 
-/* Whom to tell, or when to try again. Locked. */
-static u64 ask(struct drbd_device *dev, const struct note *note,
-	       const struct drbd_in_sync_range *part, bool conflict)
-{
-	bool later;
-	u64 nodes = nodes_in_sync(dev, note->node, part, conflict, &later);
-
-	if (!nodes && later)
-		add_note(dev, note->node, part, AGAIN);
-	return nodes;
-}
-
 /* No write may begin between looking and telling. */
 static void tell_part(struct drbd_device *dev, const struct note *note,
 		      const struct drbd_in_sync_range *part)
@@ -183,7 +173,7 @@ static void tell_part(struct drbd_device *dev, const struct note *note,
 	marker.st.flags = DRBD_INTERVAL_SUBMITTED;
 	spin_lock_irq(&st->lock);
 	drbd_interval_insert(dev, &marker);
-	nodes = ask(dev, note, part, drbd_interval_blocked(dev, &marker));
+	nodes = nodes_in_sync(dev, note->node, part, drbd_interval_blocked(dev, &marker));
 	marker.waiting = false;
 	if (!nodes)
 		drbd_interval_remove(dev, &marker);
@@ -210,7 +200,7 @@ static bool tell_note(struct drbd_device *dev, struct note *note, bool *stable)
 
 	while (drbd_in_sync_split(&note->range.sector, &note->range.sectors, &part)) {
 		spin_lock_irq(&dev->res->st.lock);
-		nodes = ask(dev, note, &part, false);
+		nodes = nodes_in_sync(dev, note->node, &part, false);
 		spin_unlock_irq(&dev->res->st.lock);
 		if (!nodes)
 			continue;

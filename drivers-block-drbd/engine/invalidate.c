@@ -118,12 +118,20 @@ static int invalidate_alone(struct drbd_cmd *cmd, struct drbd_device *dev)
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_change chg;
 	enum drbd_rv rv;
+	unsigned int c;
 	int d;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "invalidate";
 	chg.verbose = true;
 	d = drbd_states_dev(st, dev->volume);
+	/* The resync would come from a peer that was not asked for. */
+	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
+		if (drbd_state_pd(&st->s, d, c)->old.repl >= DRBD_R_ESTABLISHED) {
+			drbd_change_cancel(&chg);
+			return DRBD_SS_NEED_CONNECTION;
+		}
+	}
 	if (d >= 0)
 		st->s.dev[d].new.disk = DRBD_D_INCONSISTENT;
 	rv = drbd_change_end(&chg);

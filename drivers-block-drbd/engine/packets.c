@@ -45,7 +45,7 @@ static bool is_urgent(u32 number)
 
 static int send_packet(struct drbd_connection *conn, u32 number, int volume,
 		       const union drbd_wire_body *body, const void *tail, u32 tail_len,
-		       unsigned int flags)
+		       unsigned int flags, bool locked)
 {
 	const struct drbd_wire_packet *packet = drbd_wire_packet(number);
 	struct drbd_transport *tr = conn->transport;
@@ -55,7 +55,7 @@ static int send_packet(struct drbd_connection *conn, u32 number, int volume,
 	u8 buf[PACKET_SIZE];
 	int len, fixed, rv;
 
-	guard(rwsem_read)(&conn->transport_sem);
+	lockdep_assert_held(&conn->transport_sem);
 	if (READ_ONCE(conn->unregistered))
 		return -ENOTCONN;
 	if (drbd_wire_announce(&conn->link, packet, volume, tail_len, &head, &err)) {
@@ -76,13 +76,15 @@ static int send_packet(struct drbd_connection *conn, u32 number, int volume,
 		tail_len = 0;
 	}
 	stream = packet->stream & DRBD_WIRE_DATA ? DRBD_DATA_STREAM : DRBD_CONTROL_STREAM;
-	drbd_transport_send_begin(tr, stream);
+	if (!locked)
+		drbd_transport_send_begin(tr, stream);
 	rv = drbd_transport_send_buf(tr, stream, buf, len, tail_len ? DRBD_SEND_MORE : flags);
 	if (!rv && tail_len)
 		rv = drbd_transport_send_buf(tr, stream, tail, tail_len, flags);
 	if (!rv && is_urgent(number))
 		drbd_transport_hint(tr, stream, DRBD_HINT_PUSH);
-	drbd_transport_send_end(tr, stream);
+	if (!locked)
+		drbd_transport_send_end(tr, stream);
 	if (rv)
 		drbd_conn_lost(conn, rv == -EAGAIN ? DRBD_C_TIMEOUT : DRBD_C_NETWORK_FAILURE);
 	return rv;
@@ -103,7 +105,52 @@ static int send_packet(struct drbd_connection *conn, u32 number, int volume,
 int drbd_send_packet(struct drbd_connection *conn, u32 number, int volume,
 		     const union drbd_wire_body *body, const void *tail, u32 tail_len)
 {
-	return send_packet(conn, number, volume, body, tail, tail_len, 0);
+	guard(rwsem_read)(&conn->transport_sem);
+	return send_packet(conn, number, volume, body, tail, tail_len, 0, false);
+}
+
+/**
+ * drbd_send_lock() - keep other senders off the data stream
+ * @conn: the connection
+ *
+ * Return: 0, and drbd_send_unlock() has to follow; or -ENOTCONN.
+ */
+int drbd_send_lock(struct drbd_connection *conn)
+{
+	down_read(&conn->transport_sem);
+	if (READ_ONCE(conn->unregistered)) {
+		up_read(&conn->transport_sem);
+		return -ENOTCONN;
+	}
+	drbd_transport_send_begin(conn->transport, DRBD_DATA_STREAM);
+	return 0;
+}
+
+/**
+ * drbd_send_unlock() - undo drbd_send_lock()
+ * @conn: the connection
+ */
+void drbd_send_unlock(struct drbd_connection *conn)
+{
+	drbd_transport_send_end(conn->transport, DRBD_DATA_STREAM);
+	up_read(&conn->transport_sem);
+}
+
+/**
+ * drbd_send_packet_locked() - drbd_send_packet() for the data stream, after drbd_send_lock()
+ * @conn: to whom
+ * @number: of the packet
+ * @volume: number of the volume, or DRBD_NO_VOLUME
+ * @body: the fixed part
+ * @tail: what follows
+ * @tail_len: bytes of @tail
+ *
+ * Return: see drbd_send_packet().
+ */
+int drbd_send_packet_locked(struct drbd_connection *conn, u32 number, int volume,
+			    const union drbd_wire_body *body, const void *tail, u32 tail_len)
+{
+	return send_packet(conn, number, volume, body, tail, tail_len, 0, true);
 }
 
 /**
@@ -120,7 +167,8 @@ int drbd_send_packet(struct drbd_connection *conn, u32 number, int volume,
 int drbd_send_packet_before(struct drbd_connection *conn, u32 number, int volume,
 			    const union drbd_wire_body *body)
 {
-	return send_packet(conn, number, volume, body, NULL, 0, DRBD_SEND_MORE);
+	guard(rwsem_read)(&conn->transport_sem);
+	return send_packet(conn, number, volume, body, NULL, 0, DRBD_SEND_MORE, false);
 }
 
 static u32 twopc_number(const struct drbd_twopc_msg *msg)
@@ -447,6 +495,36 @@ int drbd_send_uuids(struct drbd_peer_device *pd, u64 flags)
 				n * sizeof(tail[0]));
 }
 
+static int send_state(struct drbd_peer_device *pd, const struct drbd_state *s,
+		      enum drbd_state_when when, enum drbd_node_role role)
+{
+	union drbd_wire_body body = {};
+	struct drbd_wire_state state;
+	unsigned int c, d;
+
+	lockdep_assert_held(&pd->state_mutex);
+	for (c = 0; c < s->nconn && s->conn[c].node_id != pd->conn->node_id; c++)
+		;
+	for (d = 0; d < s->ndev && s->dev[d].volume != pd->dev->volume; d++)
+		;
+	if (c == s->nconn || d == s->ndev)
+		return 0;
+	drbd_state_tell(s, d, c, when, &state);
+	state.role = role;
+	/*
+	 * DRBD 9.3 repeats the UUID comparison for each WFBitMapT of a crashed Primary, and goes
+	 * StandAlone if it has our bitmap by then. The next replication state carries the news.
+	 */
+	pd->resync.state_withheld = state.conn == DRBD_R_WF_BITMAP_T && pd->resync.bitmap_sent;
+	if (pd->resync.state_withheld)
+		return 0;
+	body.state = drbd_wire_state_encode(&state, pd->conn->link.version);
+	WRITE_ONCE(pd->told_disk, state.disk);
+	if (state.disk == DRBD_D_NEGOTIATING)
+		wake_up_all(&pd->dev->res->st.wait);
+	return drbd_send_packet(pd->conn, DRBD_P_STATE, pd->dev->volume, &body, NULL, 0);
+}
+
 /**
  * drbd_send_state() - send P_STATE of a volume
  * @pd: to whom, about which volume
@@ -459,23 +537,8 @@ int drbd_send_uuids(struct drbd_peer_device *pd, u64 flags)
 int drbd_send_state(struct drbd_peer_device *pd, const struct drbd_state *s,
 		    enum drbd_state_when when, enum drbd_node_role role)
 {
-	union drbd_wire_body body = {};
-	struct drbd_wire_state state;
-	unsigned int c, d;
-
-	for (c = 0; c < s->nconn && s->conn[c].node_id != pd->conn->node_id; c++)
-		;
-	for (d = 0; d < s->ndev && s->dev[d].volume != pd->dev->volume; d++)
-		;
-	if (c == s->nconn || d == s->ndev)
-		return 0;
-	drbd_state_tell(s, d, c, when, &state);
-	state.role = role;
-	body.state = drbd_wire_state_encode(&state, pd->conn->link.version);
-	WRITE_ONCE(pd->told_disk, state.disk);
-	if (state.disk == DRBD_D_NEGOTIATING)
-		wake_up_all(&pd->dev->res->st.wait);
-	return drbd_send_packet(pd->conn, DRBD_P_STATE, pd->dev->volume, &body, NULL, 0);
+	guard(mutex)(&pd->state_mutex);
+	return send_state(pd, s, when, role);
 }
 
 /**
@@ -494,6 +557,7 @@ int drbd_send_current_state(struct drbd_peer_device *pd)
 	int c, d, rv = 0;
 
 	dev = kmalloc_obj(*dev, GFP_NOIO | __GFP_NOFAIL);
+	guard(mutex)(&pd->state_mutex);
 	spin_lock_irq(&st->lock);
 	c = drbd_states_conn(st, pd->conn->node_id);
 	d = drbd_states_dev(st, pd->dev->volume);
@@ -510,7 +574,7 @@ int drbd_send_current_state(struct drbd_peer_device *pd)
 	}
 	spin_unlock_irq(&st->lock);
 	if (c >= 0 && d >= 0)
-		rv = drbd_send_state(pd, &s, DRBD_OLD, s.old.role);
+		rv = send_state(pd, &s, DRBD_OLD, s.old.role);
 	kfree(dev);
 	return rv;
 }

@@ -14,6 +14,10 @@
 
 int drbd_send_packet(struct drbd_connection *conn, u32 number, int volume,
 		     const union drbd_wire_body *body, const void *tail, u32 tail_len);
+int drbd_send_lock(struct drbd_connection *conn);
+void drbd_send_unlock(struct drbd_connection *conn);
+int drbd_send_packet_locked(struct drbd_connection *conn, u32 number, int volume,
+			    const union drbd_wire_body *body, const void *tail, u32 tail_len);
 int drbd_send_packet_before(struct drbd_connection *conn, u32 number, int volume,
 			    const union drbd_wire_body *body);
 int drbd_send_twopc(struct drbd_connection *conn, const struct drbd_twopc_msg *msg);

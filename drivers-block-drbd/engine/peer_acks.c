@@ -496,6 +496,23 @@ static void compare_left_out(struct drbd_device *dev, u64 nodes)
 	}
 }
 
+/* Sets &drbd_device.left_out if a peer that is in sync by its slot is not in @nodes. */
+static void note_left_out(struct drbd_device *dev, u64 nodes)
+{
+	const struct drbd_state *s = &dev->res->st.s;
+	int d = drbd_states_dev(&dev->res->st, dev->volume);
+	unsigned int c;
+
+	for (c = 0; d >= 0 && c < s->nconn; c++) {
+		const struct drbd_uuid_slot *slot = &dev->uuids.slots[s->conn[c].node_id];
+
+		if (!(nodes & drbd_node_mask(s->conn[c].node_id)) && !slot->uuid &&
+		    slot->bitmap_index >= 0 &&
+		    drbd_state_pd(s, d, c)->old.disk > DRBD_D_INCONSISTENT)
+			dev->left_out = true;
+	}
+}
+
 /* Who is synced from here: the same for all writes of a device while the lock is held. */
 struct targets {
 	const struct drbd_device *dev;
@@ -519,8 +536,10 @@ static void settle(struct drbd_peer_req *req, bool acked, u64 nodes, struct targ
 	if (targets->dev != dev) {
 		*targets = (struct targets) { dev, sync_targets(dev->res, dev->volume) };
 		drbd_bits_spared(dev, nodes & ~drbd_node_mask(write.sender));
-		if (acked)
+		if (acked) {
+			note_left_out(dev, nodes);
 			compare_left_out(dev, nodes);
+		}
 	}
 	drbd_bits_nodes(dev, slot_node);
 	if (acked)

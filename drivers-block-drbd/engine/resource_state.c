@@ -501,6 +501,10 @@ static void do_later(struct drbd_states *st, const struct drbd_state *snap,
 		drbd_resync_after(e->kind == DRBD_DO_SUSPEND_DEPENDANTS);
 		return;
 	}
+	if (e->kind == DRBD_DO_COMPLETE) {
+		drbd_resync_announced(res, snap);
+		return;
+	}
 	/* Because of a peer, which need not be there. */
 	if (e->kind == DRBD_DO_NEW_UUID || e->kind == DRBD_DO_DROP_NEW_UUID)
 		node_id = DRBD_NO_NODE;

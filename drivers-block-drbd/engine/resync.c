@@ -5,6 +5,7 @@
 
 #include "../core/state_predicates.h"
 #include "../core/state_sanitize.h"
+#include "../core/uuid_finish.h"
 #include "../netlink/command.h"
 #include "notify.h"
 #include "packets.h"
@@ -127,6 +128,11 @@ static void target_sends_bitmap(struct drbd_peer_device *pd)
 	spin_unlock_irq(&st->lock);
 	if (go) {
 		drbd_bitmap_write(pd->dev);
+		scoped_guard(mutex, &pd->state_mutex) {
+			/* drbd_resync_announced() resets it, unless it has run already. */
+			pd->resync.bitmap_sent =
+				READ_ONCE(pd->resync.announced) == DRBD_R_WF_BITMAP_T;
+		}
 		drbd_bitmap_send(pd);
 		drbd_resync_begin(pd);
 	}
@@ -183,6 +189,28 @@ static void write_lazily(struct drbd_peer_device *pd)
 	drbd_volume_put_disk(pd->dev);
 }
 
+static void drop_obsolete(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+
+	if (!drbd_volume_get_disk(dev))
+		return;
+	drbd_slot_drop_obsolete(dev, READ_ONCE(dev->uuids.slots[pd->conn->node_id].bitmap_index));
+	drbd_bitmap_write(dev);
+	drbd_volume_put_disk(dev);
+	drbd_notify_peer_device(pd);
+}
+
+/*
+ * The packets that tell the peer of a replication state have to precede the bitmap and the
+ * requests that follow from it. drbd_resync_announced() runs the work again.
+ */
+static bool is_announced(struct drbd_peer_device *pd)
+{
+	lockdep_assert_held(&pd->dev->res->st.lock);
+	return pd->resync.announced == repl_of(pd);
+}
+
 static void run(struct work_struct *work)
 {
 	struct drbd_peer_device *pd = container_of(to_delayed_work(work),
@@ -193,8 +221,8 @@ static void run(struct work_struct *work)
 	u32 todo;
 
 	spin_lock_irq(&st->lock);
-	todo = r->todo;
-	r->todo = 0;
+	todo = is_announced(pd) ? r->todo : 0;
+	r->todo &= ~todo;
 	news = r->news;
 	r->news = false;
 	spin_unlock_irq(&st->lock);
@@ -202,6 +230,8 @@ static void run(struct work_struct *work)
 		drbd_notify_peer_device(pd);
 	if (todo)
 		drbd_bitmap_wait(pd);
+	if (todo & DRBD_RESYNC_OBSOLETE)
+		drop_obsolete(pd);
 	if (todo & DRBD_RESYNC_SEND_BITMAP)
 		source_sends_bitmap(pd);
 	if (todo & DRBD_RESYNC_ANSWER)
@@ -221,6 +251,7 @@ static void run(struct work_struct *work)
 	due = time_after_eq(jiffies, r->turn_due);
 	if ((target || r->verify.asking) && !due)
 		drbd_resync_kick(pd, jiffies_to_msecs(r->turn_due - jiffies));
+	due = due && is_announced(pd);
 	spin_unlock_irq(&st->lock);
 	if (target && due)
 		drbd_rs_turn(pd);
@@ -349,7 +380,7 @@ void drbd_resync_fill(struct drbd_peer_device *pd, struct drbd_peer_device_state
 		drbd_ov_fill(pd, to);
 	}
 	drbd_progress_report(&r->progress, left, drbd_resync_now_ms(), shift, &report);
-	to->resync_failed = r->failed << to_sectors;
+	to->resync_failed = r->progress.failed << to_sectors;
 	to->rs_total = report.total;
 	to->rs_same_csum = r->same << to_sectors;
 	/*
@@ -386,7 +417,6 @@ static void start_counting(struct drbd_peer_device *pd)
 
 	r->restart = true;
 	r->pass.last_weight = bits;
-	r->failed = 0;
 	r->same = 0;
 	r->stop = false;
 	r->unsuccessful = false;
@@ -417,12 +447,28 @@ static void resumed(struct drbd_peer_device *pd)
 			     drbd_resync_now_ms());
 }
 
+static void inherit(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	int node = pd->conn->node_id;
+	const struct drbd_state_pd *sp = drbd_states_pd(st, node, dev->volume);
+	u32 slot = drbd_bm_slot_mask(dev->uuids.slots[node].bitmap_index);
+
+	if (sp->new.repl == DRBD_R_WF_BITMAP_T &&
+	    drbd_uuid_inherits(&dev->uuids, &pd->uuids,
+			       st->s.conn[drbd_states_conn(st, node)].new.peer_role, sp->new.disk,
+			       READ_ONCE(dev->bm.verified) & slot))
+		dev->synced |= ~drbd_node_mask(node);
+}
+
 static void of_peer_device_now(struct drbd_peer_device *pd, const struct drbd_effect *e)
 {
 	struct drbd_resync *r = &pd->resync;
 
 	switch (e->kind) {
 	case DRBD_DO_CLEAR_SYNC_MARKS:
+		inherit(pd);
 		r->remember = false;
 		r->rx_open = false;
 		r->rx_done = false;
@@ -558,6 +604,84 @@ void drbd_resync_later(struct drbd_peer_device *pd, const struct drbd_state *sna
 	default:
 		break;
 	}
+}
+
+static void announced(struct drbd_peer_device *pd, enum drbd_repl repl)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_resync *r = &pd->resync;
+	bool withheld;
+
+	mutex_lock(&pd->state_mutex);
+	withheld = r->state_withheld;
+	r->state_withheld = false;
+	r->bitmap_sent = false;
+	spin_lock_irq(&st->lock);
+	WRITE_ONCE(r->announced, repl);
+	if (r->todo || repl > DRBD_R_ESTABLISHED)
+		drbd_resync_kick(pd, 0);
+	withheld = withheld && repl >= DRBD_R_ESTABLISHED && repl_of(pd) >= DRBD_R_ESTABLISHED;
+	spin_unlock_irq(&st->lock);
+	mutex_unlock(&pd->state_mutex);
+	if (withheld)
+		drbd_send_current_state(pd);
+}
+
+/**
+ * drbd_resync_announced() - all packets that tell peers of a state change have been sent
+ * @res: the resource
+ * @snap: the change
+ *
+ * Context: the worker of the resource.
+ */
+void drbd_resync_announced(struct drbd_resource *res, const struct drbd_state *snap)
+{
+	struct drbd_connection *conn;
+	struct drbd_peer_device *pd;
+	unsigned int c, d;
+
+	for (c = 0; c < snap->nconn; c++) {
+		conn = drbd_connection_find(res, snap->conn[c].node_id);
+		for (d = 0; conn && d < snap->ndev; d++) {
+			const struct drbd_state_pd *sp = drbd_state_pd(snap, d, c);
+
+			if (sp->old.repl == sp->new.repl)
+				continue;
+			pd = drbd_peer_device_find(conn, snap->dev[d].volume);
+			if (!pd)
+				continue;
+			announced(pd, sp->new.repl);
+			drbd_peer_device_put(pd);
+		}
+		if (conn)
+			drbd_connection_put(conn);
+	}
+}
+
+/**
+ * drbd_resync_both_up_to_date() - deal with bits that are left towards an Established peer
+ * @dev: the device; its disk and that of the peer are UpToDate
+ * @node: node id of the peer
+ */
+void drbd_resync_both_up_to_date(struct drbd_device *dev, int node)
+{
+	struct drbd_connection *conn = xa_load(&dev->res->connections, node);
+	struct drbd_peer_device *pd = conn ? xa_load(&conn->peer_devices, dev->volume) : NULL;
+	const struct drbd_uuid_slot *slot = &dev->uuids.slots[node];
+	u32 todo = 0;
+
+	lockdep_assert_held(&dev->res->st.lock);
+	if (!pd)
+		return;
+	if (pd->unreconciled)
+		todo |= DRBD_RESYNC_COMPARE;
+	pd->unreconciled = false;
+	if (!slot->uuid && READ_ONCE(dev->bm.obsolete) & drbd_bm_slot_mask(slot->bitmap_index))
+		todo |= DRBD_RESYNC_OBSOLETE;
+	if (!todo || !drbd_volume_out_of_sync(dev, node))
+		return;
+	pd->resync.todo |= todo;
+	drbd_resync_kick(pd, 0);
 }
 
 /**

@@ -39,6 +39,7 @@ struct drbd_states;
 #define DRBD_RESYNC_START	BIT(4)	/* start, as @start_target says */
 #define DRBD_RESYNC_VERIFIED	BIT(5)	/* tell that a verify is over */
 #define DRBD_RESYNC_COMPARE	BIT(6)	/* see drbd_state_compared() */
+#define DRBD_RESYNC_OBSOLETE	BIT(7)	/* clear the slot if it is obsolete */
 
 /**
  * struct drbd_resync - resync with a peer; under the state lock
@@ -46,6 +47,10 @@ struct drbd_states;
  * @due: when it runs, if it is queued; in jiffies
  * @gone: the peer device is going away
  * @todo: DRBD_RESYNC_*
+ * @announced: replication state after the last change whose packets have all been sent
+ * @bitmap_sent: as target: the bitmap is sent, and WFBitMapT has not been left yet; under
+ *	&drbd_peer_device.state_mutex
+ * @state_withheld: a P_STATE was not sent because of that; likewise
  * @start_target: start as target, else as source
  * @start_direct: bitmaps were not exchanged: wait until nothing is left of what was before
  * @start_due: and not before this time, in jiffies
@@ -75,9 +80,9 @@ struct drbd_states;
  * @walk: what others were told
  * @progress: progress
  * @news: user space has to hear of the progress
- * @failed: blocks that could not be read or written
  * @same: blocks that were equal by their digests
  * @held: as target: requests that wait to be discarded together with others
+ * @held_since: when the first of them was held, or the last discard began; in jiffies
  * @no_more: as target: no request will follow soon
  * @granularity: of discards of the own disk, in bytes
  * @stop: request nothing until the state changes
@@ -102,6 +107,9 @@ struct drbd_resync {
 	unsigned long due;
 	bool gone;
 	u32 todo;
+	enum drbd_repl announced;
+	bool bitmap_sent;
+	bool state_withheld;
 	bool start_target;
 	bool start_direct;
 	unsigned long start_due;
@@ -130,9 +138,9 @@ struct drbd_resync {
 	struct drbd_in_sync_walk walk;
 	struct drbd_progress progress;
 	bool news;
-	u64 failed;
 	u64 same;
 	u32 held;
+	unsigned long held_since;
 	bool no_more;
 	u32 granularity;
 	bool stop;
@@ -183,6 +191,8 @@ void drbd_resync_now(struct drbd_states *st, const struct drbd_effect *e);
 void drbd_resync_later(struct drbd_peer_device *pd, const struct drbd_state *snap,
 		       const struct drbd_effect *e);
 void drbd_resync_device_later(struct drbd_device *dev, const struct drbd_effect *e);
+void drbd_resync_announced(struct drbd_resource *res, const struct drbd_state *snap);
+void drbd_resync_both_up_to_date(struct drbd_device *dev, int node);
 bool drbd_resync_next(struct drbd_peer_device *pd);
 void drbd_resync_progress(struct drbd_peer_device *pd, u64 left);
 void drbd_resync_kick(struct drbd_peer_device *pd, unsigned int ms);

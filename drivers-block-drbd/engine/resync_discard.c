@@ -18,6 +18,10 @@
 #include "resync_io.h"
 #include "volume.h"
 
+/* After that long whole chunks of the backing device are discarded, and after that long all. */
+#define HOLD_CHUNKS	HZ
+#define HOLD_ALL	(5 * HZ)
+
 /**
  * drbd_rs_granularity() - size of requests whose data may be all zero
  * @pd: from which peer, of which volume; with a reference to the disk
@@ -65,7 +69,6 @@ static void run(struct drbd_rs *first)
 		ok = !discard(dev, sector, bytes);
 		if (ok && drbd_bits_unsaved(dev))
 			ok = !drbd_data_flush(dev->backing);
-		atomic64_add(bytes >> SECTOR_SHIFT, &dev->synced_sectors);
 		drbd_volume_put_disk(dev);
 	}
 	spin_lock_irq(&st->lock);
@@ -91,6 +94,7 @@ static void submit(struct drbd_resync *r, struct drbd_rs *first, const struct dr
 		if (rs != first)
 			list_add_tail(&rs->group, &first->group);
 	}
+	r->held_since = jiffies;
 	drbd_rs_work(first, run);
 }
 
@@ -105,13 +109,11 @@ static enum drbd_merge_answer answer_of(const struct drbd_rs *rs)
 	return DRBD_MERGE_NONE;
 }
 
-/**
- * drbd_rs_merge() - discard what need not wait any more
- * @pd: from which peer, of which volume; locked
- *
- * Context: any.
+/*
+ * A range also ends with the request @cut, if that is not NULL. Answers may come in any order,
+ * and the walk stops at the first that is missing: a range behind it may still grow at its start.
  */
-void drbd_rs_merge(struct drbd_peer_device *pd)
+static void merge_up_to(struct drbd_peer_device *pd, const struct drbd_rs *cut)
 {
 	struct drbd_resync *r = &pd->resync;
 	struct drbd_merge merge = {};
@@ -122,11 +124,12 @@ void drbd_rs_merge(struct drbd_peer_device *pd)
 		return;
 	rs = list_first_entry(&r->targets, struct drbd_rs, entry);
 	while (!list_entry_is_head(rs, &r->targets, entry)) {
-		bool last = r->no_more && list_is_last(&rs->entry, &r->targets);
+		enum drbd_merge_answer answer = answer_of(rs);
+		bool last = rs == cut || (r->no_more && list_is_last(&rs->entry, &r->targets));
 
 		if (!merge.nr)
 			first = rs;
-		switch (drbd_merge_offer(&merge, rs->iv.first, rs->bytes, answer_of(rs), last,
+		switch (drbd_merge_offer(&merge, rs->iv.first, rs->bytes, answer, last,
 					 granularity)) {
 		case DRBD_MERGE_SUBMIT:
 			submit(r, first, &merge);
@@ -137,13 +140,52 @@ void drbd_rs_merge(struct drbd_peer_device *pd)
 			merge.nr = 0;
 			break;
 		case DRBD_MERGE_KEEP:
-			merge.nr = 0;
-			break;
 		case DRBD_MERGE_GO_ON:
 			break;
 		}
+		if (answer == DRBD_MERGE_NONE)
+			return;
 		rs = list_next_entry(rs, entry);
 	}
+}
+
+/**
+ * drbd_rs_merge() - discard what need not wait any more
+ * @pd: from which peer, of which volume; locked
+ *
+ * Context: any.
+ */
+void drbd_rs_merge(struct drbd_peer_device *pd)
+{
+	merge_up_to(pd, NULL);
+}
+
+/**
+ * drbd_rs_discard_old() - discard what has waited for too long
+ * @pd: from which peer, of which volume; not locked
+ *
+ * Writes on both nodes wait for requests that are held. But a discard that ends inside a chunk
+ * of the backing device has to write zeroes there, which allocates the chunk of a thin volume.
+ */
+void drbd_rs_discard_old(struct drbd_peer_device *pd)
+{
+	struct drbd_resync *r = &pd->resync;
+	u32 chunk = max(r->granularity >> SECTOR_SHIFT, 1U), within;
+	struct drbd_rs *rs, *cut = NULL;
+	bool all;
+
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	if (!r->held || time_before(jiffies, r->held_since + HOLD_CHUNKS))
+		return;
+	all = time_after(jiffies, r->held_since + HOLD_ALL);
+	list_for_each_entry(rs, &r->targets, entry) {
+		if (answer_of(rs) == DRBD_MERGE_NONE)
+			break;
+		div_u64_rem(rs->iv.first + (rs->bytes >> SECTOR_SHIFT), chunk, &within);
+		if (rs->held && (all || !within))
+			cut = rs;
+	}
+	merge_up_to(pd, cut);
 }
 
 /**

@@ -56,7 +56,7 @@ static bool outcome(struct drbd_peer_device *pd, bool flushing, struct drbd_resy
 		.repl = sp->old.repl,
 		.disk = st->s.dev[d].old.disk,
 		.peer_disk = sp->old.disk,
-		.failed = r->failed,
+		.failed = r->progress.failed,
 		.stable = drbd_resync_ends_stable(r->unstable, dev->resync_stable),
 		.source_crashed = r->crashed_source,
 		.source_lags = source_lags(pd),
@@ -83,17 +83,20 @@ struct found {
 };
 
 /* Locked. */
-static void take_uuids(struct drbd_peer_device *pd, struct found *found)
+static void take_uuids(struct drbd_peer_device *pd, const struct drbd_resync_result *result,
+		       struct found *found)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_uuid_env env;
 
 	drbd_volume_uuid_env(dev, &env);
 	dev->md_dirty = true;
-	dev->synced = ~drbd_node_mask(pd->conn->node_id);
+	dev->synced &= ~drbd_node_mask(pd->conn->node_id);
 	found->outdated = drbd_uuid_resync_finished(&dev->uuids, &env, pd->conn->node_id,
 						    pd->resync.start_uuid, dev->res->dagtag.now);
 	found->split = drbd_uuid_split_sources(&dev->uuids, &env);
+	if (result->disk == DRBD_D_UP_TO_DATE && !(result->flags & DRBD_FINISH_INHERIT))
+		drbd_slots_obsolete(dev, drbd_uuid_obsolete(&dev->uuids, &env));
 }
 
 /* Locked. */
@@ -178,6 +181,8 @@ static bool change(struct drbd_peer_device *pd, u64 outdated, struct drbd_resync
 	sp->new.resync_active = false;
 	sp->new.repl = result.repl;
 	sp->new.disk = result.peer_disk;
+	/* The P_STATE that reports the end is not looked at by anything else. */
+	sp->new.resync_susp_peer = pd->state.aftr_isp || pd->state.user_isp;
 	st->s.dev[d].new.disk = result.disk;
 	if (result.flags & DRBD_FINISH_INHERIT)
 		dev->crash_owed = ~drbd_node_mask(pd->conn->node_id);
@@ -210,7 +215,7 @@ static bool change(struct drbd_peer_device *pd, u64 outdated, struct drbd_resync
 static bool waits(struct drbd_peer_device *pd)
 {
 	return drbd_flush_pending(&pd->dev->res->flush) ||
-	       (!pd->resync.failed && drbd_volume_out_of_sync(pd->dev, pd->conn->node_id));
+	       (!pd->resync.progress.failed && drbd_volume_out_of_sync(pd->dev, pd->conn->node_id));
 }
 
 /* The UUIDs have to be on disk before anybody is told. */
@@ -226,7 +231,7 @@ static bool prepare(struct drbd_peer_device *pd, struct found *found)
 	spin_lock_irq(&st->lock);
 	go = outcome(pd, waits(pd), &over, &result) && over.target;
 	if (go && result.flags & DRBD_FINISH_TAKE_UUIDS)
-		take_uuids(pd, found);
+		take_uuids(pd, &result, found);
 	spin_unlock_irq(&st->lock);
 	if (go)
 		drbd_volume_sync(dev);

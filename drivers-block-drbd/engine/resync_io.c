@@ -10,7 +10,6 @@
  */
 
 #include <linux/mempool.h>
-#include <linux/part_stat.h>
 
 #include "faults.h"
 #include "packets.h"
@@ -354,21 +353,10 @@ bool drbd_rs_submit(struct drbd_rs *rs, blk_opf_t opf, bio_end_io_t *done)
 }
 
 /**
- * drbd_rs_io_done() - the disk has read or written the data of a request
- * @rs: the request
- *
- * Context: any.
- */
-void drbd_rs_io_done(struct drbd_rs *rs)
-{
-	atomic64_add(rs->bytes >> SECTOR_SHIFT, &rs->pd->dev->synced_sectors);
-}
-
-/**
  * drbd_rs_throttled() - has a request to wait, because applications are busy?
  * @pd: with which peer, of which volume; locked
  *
- * They are if the disk does more than what resyncs make it do.
+ * They are if they read or write the backing device, on this node or from a peer.
  *
  * Context: any.
  *
@@ -384,21 +372,19 @@ bool drbd_rs_throttled(struct drbd_peer_device *pd)
 	u8 shift = dev->bm.layout.shift;
 	u64 left;
 
-	if (!pd->conf.c_min_rate || !drbd_volume_get_disk(dev))
+	if (!pd->conf.c_min_rate || !shift)
 		return false;
 	left = verify ? r->verify.v.left :
 			drbd_progress_left(&r->progress,
 					   drbd_volume_out_of_sync(dev, pd->conn->node_id));
 	drbd_progress_report(&r->progress, left, drbd_resync_now_ms(), shift, &report);
 	load = (struct drbd_resync_load) {
-		.events = part_stat_read_accum(drbd_data_bdev(dev->backing), sectors) -
-			  atomic64_read(&dev->synced_sectors),
+		.events = dev->sectors[READ] + dev->sectors[WRITE],
 		.al_active = dev->in_flight[WRITE],
 		.done = report.db1 >> (shift - SECTOR_SHIFT),
 		.seconds = div_u64(report.dt1, MSEC_PER_SEC),
 		.shift = shift,
 	};
-	drbd_volume_put_disk(dev);
 	return drbd_resync_throttle(pd->conf.c_min_rate, &load, &dev->busy_at);
 }
 
@@ -426,7 +412,6 @@ static void read_done(struct bio *bio)
 				     rs->iv.first, blk_status_to_errno(bio->bi_status));
 		drbd_rs_disk_error(dev);
 	}
-	drbd_rs_io_done(rs);
 	was_read(rs, failed);
 	drbd_volume_put_disk(dev);
 }

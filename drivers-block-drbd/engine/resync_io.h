@@ -98,7 +98,6 @@ void drbd_rs_put_pages(struct drbd_rs *rs);
 bool drbd_rs_too_many(struct drbd_peer_device *pd);
 void drbd_rs_ack(struct drbd_rs *rs, u16 number);
 u64 drbd_rs_bits(struct drbd_rs *rs);
-void drbd_rs_io_done(struct drbd_rs *rs);
 void drbd_rs_read(struct drbd_rs *rs, void (*then)(struct drbd_rs *rs));
 bool drbd_rs_submit(struct drbd_rs *rs, blk_opf_t opf, bio_end_io_t *done);
 bool drbd_rs_throttled(struct drbd_peer_device *pd);
@@ -125,6 +124,7 @@ int drbd_rs_got_answer(struct drbd_peer_device *pd, enum drbd_rs_event event,
 /* resync_discard.c */
 u32 drbd_rs_granularity(struct drbd_peer_device *pd);
 void drbd_rs_merge(struct drbd_peer_device *pd);
+void drbd_rs_discard_old(struct drbd_peer_device *pd);
 void drbd_rs_discard_all(struct drbd_peer_device *pd);
 
 /* resync_source.c */

@@ -18,6 +18,8 @@
 #include "volume.h"
 
 #define PROTO_OWN_IDS	122
+/* A throttled turn serves at least that fraction of the delayed requests. */
+#define THROTTLE_TURNS	64
 
 static int source_event(struct drbd_rs *rs, enum drbd_rs_event event);
 
@@ -92,7 +94,6 @@ static void read_done(struct bio *bio)
 	if (!ok)
 		drbd_err_ratelimited(dev, "cannot read for a resync at sector %llu: %d\n",
 				     rs->iv.first, blk_status_to_errno(bio->bi_status));
-	drbd_rs_io_done(rs);
 	has_read(rs, ok);
 	if (!ok)
 		drbd_rs_disk_error(dev);
@@ -217,10 +218,46 @@ static void delay(struct drbd_rs *rs)
 {
 	struct drbd_resync *r = &rs->pd->resync;
 
-	if (list_empty(&r->delayed))
-		r->delayed_due = jiffies + msecs_to_jiffies(DRBD_RESYNC_TURN_MS);
+	if (list_empty(&r->delayed)) {
+		r->delayed_due = jiffies;
+		/* Otherwise it only waits for drbd_resync_announced(). */
+		if (r->announced == DRBD_R_SYNC_SOURCE)
+			r->delayed_due += msecs_to_jiffies(DRBD_RESYNC_TURN_MS);
+	}
 	list_add_tail(&rs->parked, &r->delayed);
 	drbd_resync_kick(rs->pd, DRBD_RESYNC_TURN_MS);
+}
+
+static bool primary(struct drbd_connection *conn)
+{
+	int c = drbd_states_conn(&conn->res->st, conn->node_id);
+
+	lockdep_assert_held(&conn->res->st.lock);
+	return c >= 0 && conn->res->st.s.conn[c].old.peer_role == DRBD_ROLE_PRIMARY;
+}
+
+/* A Primary asks for what it needs itself. */
+static bool throttled(struct drbd_peer_device *pd)
+{
+	return !primary(pd->conn) && drbd_rs_throttled(pd);
+}
+
+/*
+ * How many delayed requests may go on in this turn. While applications are busy that is one:
+ * to delay all by the same time would not slow down a target that keeps many in flight. A long
+ * queue gets more, because writes at the target may be waiting for its requests.
+ */
+static size_t to_release(struct drbd_peer_device *pd)
+{
+	const struct drbd_state_pd *sp = drbd_states_pd(&pd->dev->res->st, pd->conn->node_id,
+							pd->dev->volume);
+	size_t n = list_count_nodes(&pd->resync.delayed);
+
+	if (!n || !sp || sp->old.repl != DRBD_R_SYNC_SOURCE)
+		return n;
+	if (pd->resync.announced != DRBD_R_SYNC_SOURCE)
+		return 0;
+	return throttled(pd) ? DIV_ROUND_UP(n, THROTTLE_TURNS) : n;
 }
 
 /**
@@ -234,17 +271,20 @@ void drbd_rs_undelay(struct drbd_peer_device *pd)
 	struct drbd_states *st = &pd->dev->res->st;
 	struct drbd_resync *r = &pd->resync;
 	struct drbd_rs *rs;
-	LIST_HEAD(free);
+	size_t n = 0;
 
 	spin_lock_irq(&st->lock);
 	if (time_after_eq(jiffies, r->delayed_due))
-		list_splice_init(&r->delayed, &free);
-	else if (!list_empty(&r->delayed))
-		drbd_resync_kick(pd, jiffies_to_msecs(r->delayed_due - jiffies));
-	while ((rs = list_first_entry_or_null(&free, struct drbd_rs, parked))) {
+		n = to_release(pd);
+	if (n)
+		r->delayed_due = jiffies + msecs_to_jiffies(DRBD_RESYNC_TURN_MS);
+	while (n-- && (rs = list_first_entry_or_null(&r->delayed, struct drbd_rs, parked))) {
 		list_del_init(&rs->parked);
 		source_event(rs, DRBD_RS_FREE);
 	}
+	if (!list_empty(&r->delayed))
+		drbd_resync_kick(pd, jiffies_delta_to_msecs(r->delayed_due - jiffies) ?:
+				     DRBD_RESYNC_TURN_MS);
 	spin_unlock_irq(&st->lock);
 }
 
@@ -270,7 +310,7 @@ static void change_bits(struct drbd_rs *rs, int actions)
 	if (actions & DRBD_RS_CLEAR)
 		drbd_bits_peer(pd->dev, pd->conn->node_id, rs->iv.first, rs->bytes, false);
 	if (actions & DRBD_RS_FAILED)
-		r->failed += drbd_rs_bits(rs);
+		r->progress.failed += drbd_rs_bits(rs);
 	if (actions & DRBD_RS_SAME)
 		r->same += rs->bytes >> pd->dev->bm.layout.shift;
 	if (actions & DRBD_RS_ANSWERED)
@@ -331,14 +371,6 @@ void drbd_rs_source_lost(struct drbd_rs *rs)
 	source_event(rs, DRBD_RS_LOST);
 }
 
-/* Locked. */
-static bool primary(struct drbd_connection *conn)
-{
-	int c = drbd_states_conn(&conn->res->st, conn->node_id);
-
-	return c >= 0 && conn->res->st.s.conn[c].old.peer_role == DRBD_ROLE_PRIMARY;
-}
-
 static int bad_request(struct drbd_peer_device *pd, struct drbd_packet *p)
 {
 	drbd_err(pd, "%s: sector %llu, %u bytes: outside of the volume\n", p->kind->name,
@@ -380,8 +412,9 @@ int drbd_rs_got_request(struct drbd_peer_device *pd, struct drbd_packet *p)
 	memcpy(rs->digest, p->tail, p->tail_len);
 	ctx = source_ctx(rs);
 	ctx.full = drbd_rs_too_many(pd);
-	/* A Primary asks for what it needs itself. */
-	ctx.throttled = !primary(pd->conn) && drbd_rs_throttled(pd);
+	/* Data must overtake neither earlier requests nor the P_STATE that says SyncSource. */
+	ctx.throttled = !list_empty(&pd->resync.delayed) || throttled(pd) ||
+			(ctx.repl == DRBD_R_SYNC_SOURCE && pd->resync.announced != ctx.repl);
 	actions = drbd_rs_source_accept(&rs->r, &ctx);
 	act(rs, actions);
 	spin_unlock_irq(&res->st.lock);

@@ -118,8 +118,6 @@ static enum drbd_repl first_state(struct drbd_peer_device *pd, bool target, bool
 		.other_target = other_target(pd),
 		.source_stable = view->flags & DRBD_UUID_FLAG_STABLE,
 		.stable_source = drbd_sync_stable_source(&env, self, node, two),
-		.just_created = drbd_uuid_unset(dev->uuids.current_uuid),
-		.bitmap_uuid = drbd_uuid_real(view->bitmap[self]) ? view->bitmap[self] : 0,
 		.source_crashed = view->flags & DRBD_UUID_FLAG_CRASHED_PRIMARY,
 		.reported = pd->resync.remember,
 	};
@@ -223,6 +221,9 @@ static void begin(struct drbd_peer_device *pd, bool target)
 	u32 flags = 0;
 	bool admitted = drbd_resync_admitted(dev);
 
+	/* So that a resync that has to wait for another device begins paused. */
+	if (READ_ONCE(dev->disk_conf.resync_after) != DRBD_NO_MINOR)
+		drbd_resync_after(true);
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "start-resync";
 	/* As a source it may have served the whole resync since it was asked. */

@@ -200,7 +200,6 @@ static void write_done(struct bio *bio)
 	if (!ok)
 		drbd_err_ratelimited(dev, "cannot write resync data at sector %llu: %d\n",
 				     rs->iv.first, blk_status_to_errno(bio->bi_status));
-	drbd_rs_io_done(rs);
 	written(rs, ok);
 	if (!ok)
 		drbd_rs_disk_error(dev);
@@ -223,7 +222,8 @@ static void target_write(struct drbd_rs *rs)
 	drbd_peer_writes_replaced(rs->pd->dev, rs->iv.first, rs->bytes);
 	if (rs->zeroes) {
 		rs->held = true;
-		rs->pd->resync.held++;
+		if (!rs->pd->resync.held++)
+			rs->pd->resync.held_since = jiffies;
 	} else {
 		drbd_rs_work(rs, submit_write);
 	}
@@ -362,7 +362,7 @@ static void change_bits(struct drbd_rs *rs, int actions)
 	if (actions & DRBD_RS_CLEAR)
 		drbd_bits_peer(dev, node, rs->iv.first, rs->bytes, false);
 	if (actions & DRBD_RS_FAILED)
-		pd->resync.failed += drbd_rs_bits(rs);
+		pd->resync.progress.failed += drbd_rs_bits(rs);
 	if (actions & DRBD_RS_SAME)
 		pd->resync.same += rs->bytes >> dev->bm.layout.shift;
 }
@@ -591,6 +591,7 @@ int drbd_rs_got_answer(struct drbd_peer_device *pd, enum drbd_rs_event event,
 
 	if (!answerable(rs) || target_event(rs, event) < 0)
 		return unexpected(pd, "answer", b->sector);
+	drbd_rs_merge(pd);
 	return 0;
 }
 
@@ -656,7 +657,7 @@ static bool pass_goes_on(struct drbd_peer_device *pd, bool ahead)
 	r->pass.flushing = drbd_flush_pending(&res->flush);
 	r->pass.outstanding = r->outstanding;
 	r->pass.all_mirror = all_mirror(pd->dev);
-	r->pass.failed = r->failed;
+	r->pass.failed = r->progress.failed;
 	r->pass.weight = drbd_volume_out_of_sync(pd->dev, pd->conn->node_id);
 	end = drbd_resync_pass_end(&r->pass);
 	spin_unlock_irq(&res->st.lock);
@@ -805,9 +806,6 @@ static void request_blocks(struct drbd_peer_device *pd, u32 blocks)
 		cut_short = true;
 		break;
 	}
-	/* An application may wait for what waits for more to be discarded with. */
-	if (!turn.requested)
-		drbd_rs_discard_all(pd);
 	delay = drbd_resync_next_turn(DRBD_RESYNC_TURN_MS, turn.requested, blocks, cut_short);
 	spin_lock_irq(&pd->dev->res->st.lock);
 	drbd_rs_schedule(pd, delay);
@@ -852,6 +850,11 @@ static void turn(struct drbd_peer_device *pd)
 
 	set_up_scan(pd);
 	spin_lock_irq(&pd->dev->res->st.lock);
+	/* The source was not ready for the first requests. A gap would split a discard. */
+	if (r->unsuccessful && !r->outstanding && r->scan.discard_granularity &&
+	    pd->conn->link.features & DRBD_FF_RESYNC_DAGTAG &&
+	    drbd_volume_out_of_sync(pd->dev, pd->conn->node_id) == r->progress.total)
+		r->restart = true;
 	if (r->restart)
 		r->scan.cursor = 0;
 	r->restart = false;
@@ -871,6 +874,8 @@ static void turn(struct drbd_peer_device *pd)
 	now = drbd_resync_ready(&ready);
 	if (!ahead || now == DRBD_RESYNC_DRAIN)
 		drbd_rs_discard_all(pd);
+	else
+		drbd_rs_discard_old(pd);
 	if (!pass_goes_on(pd, ahead) || now != DRBD_RESYNC_GO || backlogged(pd))
 		return;
 	WRITE_ONCE(r->unsuccessful, false);

@@ -16,26 +16,70 @@
 /* Bits that are copied at a time, with interrupts off */
 #define COPY_BITS	(BITS_PER_BYTE * PAGE_SIZE)
 
-/**
- * drbd_slot_fill() - set or clear a slot of the bitmap
- * @dev: the device, with a reference to its disk
- * @slot: the slot, nothing is done if it is negative
- * @set: set all bits, or else clear them
- *
- * Context: may sleep.
- */
-void drbd_slot_fill(struct drbd_device *dev, int slot, bool set)
+static void fill(struct drbd_device *dev, int slot, bool set)
 {
 	unsigned int page;
 
 	down_read(&dev->bm_size);
 	for (page = 0; slot >= 0 && page < dev->bm.layout.pages; page++) {
 		spin_lock_irq(&dev->bm_lock);
-		drbd_bm_fill_page(&dev->bm, page, BIT(slot), set);
+		if (set || dev->bm.obsolete & BIT(slot))
+			drbd_bm_fill_page(&dev->bm, page, BIT(slot), set);
 		spin_unlock_irq(&dev->bm_lock);
 		cond_resched();
 	}
 	up_read(&dev->bm_size);
+}
+
+/**
+ * drbd_slot_fill() - set or clear a slot of the bitmap
+ * @dev: the device, with a reference to its disk
+ * @slot: the slot, nothing is done if it is negative
+ * @set: set all bits, or else clear them
+ *
+ * I/O is not suspended for this. Clearing stops as soon as a write sets a bit in the slot,
+ * because that bit must not be lost.
+ *
+ * Context: may sleep.
+ */
+void drbd_slot_fill(struct drbd_device *dev, int slot, bool set)
+{
+	if (!set) {
+		guard(spinlock_irq)(&dev->bm_lock);
+		dev->bm.obsolete |= drbd_bm_slot_mask(slot);
+	}
+	fill(dev, slot, set);
+}
+
+/**
+ * drbd_slot_drop_obsolete() - clear a slot of the bitmap if it is still obsolete
+ * @dev: the device, with a reference to its disk
+ * @slot: the slot, nothing is done if it is negative
+ *
+ * Context: may sleep.
+ */
+void drbd_slot_drop_obsolete(struct drbd_device *dev, int slot)
+{
+	fill(dev, slot, false);
+}
+
+/**
+ * drbd_slots_obsolete() - note that the bits towards some nodes do not mark a difference
+ * @dev: the device
+ * @nodes: mask of the nodes
+ *
+ * The bits stay until both disks are UpToDate and connected. If a Primary has lost a node and
+ * its new current UUID has yet to arrive, what was concluded from UUIDs may be out of date.
+ */
+void drbd_slots_obsolete(struct drbd_device *dev, u64 nodes)
+{
+	unsigned long mask = dev->left_out ? 0 : nodes;
+	int node;
+
+	lockdep_assert_held(&dev->res->st.lock);
+	guard(spinlock)(&dev->bm_lock);
+	for_each_set_bit(node, &mask, DRBD_NODES)
+		dev->bm.obsolete |= drbd_bm_slot_mask(dev->uuids.slots[node].bitmap_index);
 }
 
 /**

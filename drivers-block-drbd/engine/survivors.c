@@ -126,49 +126,91 @@ void drbd_survivors_lost(struct drbd_connection *lost)
 
 /* ---- comparing ---- */
 
-/* The peer has the writes of @lost up to @dagtag. */
-static void reconcile(struct drbd_peer_device *pd, struct drbd_connection *lost, u64 dagtag)
+/* Returns false if the volume is not connected. */
+static bool compare_volume(struct drbd_peer_device *pd, struct drbd_handshake *h,
+			   struct drbd_volume_compare *vc)
 {
 	struct drbd_states *st = &pd->dev->res->st;
-	const struct drbd_handshake_result clear = { .bitmap = { .op = DRBD_BITMAP_CLEAR } };
+	struct drbd_state_pd *sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+
+	if (!sp || sp->old.repl < DRBD_R_ESTABLISHED || !pd->uuids_valid)
+		return false;
+	*vc = (struct drbd_volume_compare) {
+		.strategy = drbd_handshake_strategy(pd, h), .repl = sp->old.repl,
+		/* Both have to come to the same result. */
+		.disk = min(st->s.dev[drbd_states_dev(st, pd->dev->volume)].old.disk, sp->old.disk),
+	};
+	return true;
+}
+
+/*
+ * One result for all volumes, as the peer has. If one volume prevents it, the others are marked
+ * to be compared when both of their disks are UpToDate again.
+ */
+static enum drbd_survivor compare_volumes(struct drbd_connection *conn, struct drbd_handshake *h,
+					  s64 offset)
+{
 	enum drbd_survivor what = DRBD_SURVIVOR_END;
-	struct drbd_volume_compare vc;
+	struct drbd_volume_compare vc[2];
+	struct drbd_peer_device *pd;
+	unsigned long i;
+	int n = 0;
+
+	xa_for_each(&conn->peer_devices, i, pd) {
+		if (!compare_volume(pd, h, &vc[n]))
+			continue;
+		pd->unreconciled = drbd_survivor_compare(&vc[n], 1, offset) != DRBD_SURVIVOR_END;
+		if (!n || what != DRBD_SURVIVOR_END)
+			what = drbd_survivor_compare(vc, n + 1, offset);
+		n = 1;
+	}
+	return what;
+}
+
+/* The peer has the writes of @lost up to @dagtag. */
+static void reconcile(struct drbd_connection *conn, struct drbd_connection *lost, u64 dagtag)
+{
+	const struct drbd_handshake_result clear = { .bitmap = { .op = DRBD_BITMAP_CLEAR } };
+	struct drbd_states *st = &conn->res->st;
+	struct drbd_peer_device *pd;
+	enum drbd_survivor what;
 	struct drbd_state_pd *sp;
 	struct drbd_handshake *h;
 	struct drbd_change chg;
+	unsigned long i;
 
 	h = kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "reconcile";
-	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
-	if (sp && sp->old.repl >= DRBD_R_ESTABLISHED && pd->uuids_valid) {
-		int d = drbd_states_dev(st, pd->dev->volume);
-
-		vc = (struct drbd_volume_compare) {
-			.strategy = drbd_handshake_strategy(pd, h), .repl = sp->old.repl,
-			/* Both have to come to the same result. */
-			.disk = min(st->s.dev[d].old.disk, sp->old.disk),
-		};
-		what = drbd_survivor_compare(&vc, 1, lost->in.dagtag.last - dagtag);
+	what = compare_volumes(conn, h, lost->in.dagtag.last - dagtag);
+	if (what == DRBD_SURVIVOR_TARGET) {
+		conn->survivor.lost = lost->node_id;
+		conn->survivor.dagtag = dagtag;
 	}
-	if (sp) {
+	xa_for_each(&conn->peer_devices, i, pd) {
+		sp = drbd_states_pd(st, conn->node_id, pd->dev->volume);
+		if (!sp)
+			continue;
 		sp->old.reconcile_owed = false;
 		sp->new.reconcile_owed = false;
-	}
-	if (what == DRBD_SURVIVOR_TARGET) {
-		pd->catches_up = true;
-		pd->conn->survivor.lost = lost->node_id;
-		pd->conn->survivor.dagtag = dagtag;
-	}
-	if (what == DRBD_SURVIVOR_SOURCE || what == DRBD_SURVIVOR_TARGET) {
+		if (what == DRBD_SURVIVOR_END || sp->old.repl != DRBD_R_ESTABLISHED)
+			continue;
+		pd->unreconciled = false;
+		if (what == DRBD_SURVIVOR_CLEAR)
+			continue;
+		pd->catches_up |= what == DRBD_SURVIVOR_TARGET;
 		sp->new.repl = what == DRBD_SURVIVOR_SOURCE ? DRBD_R_WF_BITMAP_S :
 							      DRBD_R_WF_BITMAP_T;
 		sp->new.reconcile_running = true;
 	}
 	drbd_change_end(&chg);
 	kfree(h);
-	if (what == DRBD_SURVIVOR_CLEAR)
-		drbd_volume_apply_handshake(pd, &clear);
+	if (what != DRBD_SURVIVOR_CLEAR)
+		return;
+	drbd_for_each_peer_device(conn, pd) {
+		if (READ_ONCE(pd->uuids_valid))
+			drbd_volume_apply_handshake(pd, &clear);
+	}
 }
 
 /* Consistent disks that nobody has to be waited for any more. */
@@ -263,7 +305,6 @@ static void hear_of_lost(struct drbd_connection *conn, struct drbd_connection *f
 int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag)
 {
 	struct drbd_connection *from;
-	struct drbd_peer_device *pd;
 	bool connecting;
 
 	if (!drbd_handshake_listens(conn, &connecting))
@@ -275,8 +316,7 @@ int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag)
 		hear_of_lost(conn, from, dagtag);
 	} else if (is_gone(from, conn)) {
 		answer(conn, from);
-		drbd_for_each_peer_device(conn, pd)
-			reconcile(pd, from, dagtag);
+		reconcile(conn, from, dagtag);
 		confirm(conn->res);
 	}
 out:

@@ -135,6 +135,7 @@ static void new_current(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	if (!r.views_only) {
 		drbd_uuid_set_exposed(&dev->uuids, dev->uuids.current_uuid, st->s.old.role);
 		dev->md_dirty = true;
+		dev->left_out = false;
 	}
 	spin_unlock_irq(&st->lock);
 	if (r.outdate)
@@ -348,6 +349,7 @@ static void detect(struct drbd_peer_device *pd)
 	}
 	drbd_uuid_detect_finished(&dev->uuids, &env, from, drbd_volume_partial(dev), moves);
 	dev->md_dirty |= moves->changed || moves->clear;
+	drbd_slots_obsolete(dev, moves->obsolete);
 	xa_for_each(&dev->res->connections, i, conn) {
 		other = xa_load(&conn->peer_devices, dev->volume);
 		/* So that a handshake does not begin anew. */

@@ -77,7 +77,7 @@ void drbd_ov_settle(struct drbd_rs *rs, enum drbd_verify_result result)
 	struct drbd_peer_device *pd = rs->pd;
 
 	if (result == DRBD_VERIFY_OUT_OF_SYNC)
-		drbd_bits_peer(pd->dev, pd->conn->node_id, rs->iv.first, rs->bytes, true);
+		drbd_bits_verified(pd->dev, pd->conn->node_id, rs->iv.first, rs->bytes);
 	drbd_rs_uncount(rs);
 	drbd_interval_remove(pd->dev, &rs->iv);
 	list_del_init(&rs->parked);

@@ -191,7 +191,7 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 		.unstable = !is_stable(pd->dev),
 		.was_connected = test_bit(DRBD_CONN_RECONNECT, &pd->conn->flags),
 		.missing = (connecting || attach) &&
-			   (drbd_volume_out_of_sync(pd->dev, pd->conn->node_id) ||
+			   (drbd_bits_of_writes(pd->dev, pd->conn->node_id) ||
 			    drbd_req_missed(pd->dev, pd->conn->node_id)),
 		.attach = attach,
 		.orphaned = pd->dev->orphaned & peer && !pd->lost.sent,
@@ -264,7 +264,7 @@ void drbd_volume_settled(struct drbd_peer_device *pd, bool got_stable)
 		dev->settled &= ~drbd_node_mask(node);
 	} else {
 		drbd_volume_uuid_env(dev, &env);
-		if (drbd_uuid_claims(&dev->uuids, &env, node, drbd_volume_out_of_sync(dev, node)))
+		if (drbd_uuid_claims(&dev->uuids, &env, node, drbd_bits_of_writes(dev, node)))
 			dev->settled |= drbd_node_mask(node);
 	}
 	spin_unlock_irq(&st->lock);
@@ -291,6 +291,7 @@ void drbd_volume_published(struct drbd_device *dev)
 		dev->crash_owed &= ~drbd_node_mask(s->conn[c].node_id);
 		dev->orphaned &= ~drbd_node_mask(s->conn[c].node_id);
 		dev->synced &= ~drbd_node_mask(s->conn[c].node_id);
+		drbd_resync_both_up_to_date(dev, s->conn[c].node_id);
 	}
 }
 

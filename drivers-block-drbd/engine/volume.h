@@ -61,6 +61,8 @@ int drbd_bitmap_enable(struct drbd_device *dev);
 int drbd_volume_resize(struct drbd_device *dev, const struct drbd_new_size *to);
 void drbd_volume_not_due(struct drbd_device *dev);
 void drbd_slot_fill(struct drbd_device *dev, int slot, bool set);
+void drbd_slot_drop_obsolete(struct drbd_device *dev, int slot);
+void drbd_slots_obsolete(struct drbd_device *dev, u64 nodes);
 void drbd_slot_set(struct drbd_device *dev, int slot, struct drbd_bm_range bits);
 void drbd_slot_copy(struct drbd_device *dev, int from, int to);
 void drbd_slot_merge(struct drbd_device *dev, int from, int to);

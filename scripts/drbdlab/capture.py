@@ -23,6 +23,9 @@ KNOWN = (
 # A machine that was killed or a link that was cut leaves a conversation without its end.
 CUT_OFF = re.compile(r"ERROR: frame \d+, .*: \S+ is cut off: \d+ bytes remain$")
 
+# What drbd-trace.py lets pass because DRBD 9.3.3 does it, although it can make a 9.3.3 peer go StandAlone.
+FORBIDDEN = re.compile(r"known deviation: .*: WFBitMapT after the bitmap$", re.M)
+
 
 class BadCapture(Exception):
     """A capture holds something that no DRBD node may send."""
@@ -40,6 +43,8 @@ def tshark(path, *arguments):
 def check_capture(path, dropped=0, disturbed=False):
     """Raise BadCapture unless every packet in it is well-formed for both decoders.
 
+    drbd-trace.py also checks the order of states, bitmaps and resync requests.
+
     disturbed: machines were killed or links cut meanwhile, so a conversation may end in mid-packet.
     """
     if dropped:
@@ -50,6 +55,8 @@ def check_capture(path, dropped=0, disturbed=False):
         raise BadCapture(f"{path}: malformed for tshark:\n{malformed}")
     done = subprocess.run(["/usr/bin/python3", str(TRACE), "--check", str(path)], text=True,
                           capture_output=True)
+    if found := FORBIDDEN.search(done.stdout):
+        raise BadCapture(f"{path}: {TRACE.name} --check:\n{found[0]}")
     if done.returncode:
         lines = [line.strip() for line in done.stdout.splitlines() if line.strip().startswith("ERROR")]
         known = (*KNOWN, CUT_OFF) if disturbed else KNOWN
