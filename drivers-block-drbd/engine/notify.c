@@ -215,7 +215,7 @@ static bool find(struct drbd_resource *res, int volume, int node, unsigned int *
 
 /* An event about one object, outside of a state change */
 struct single_event {
-	struct work_struct work;
+	struct kthread_work work;
 	struct drbd_states *st;
 	struct drbd_event event;
 	union {
@@ -226,7 +226,7 @@ struct single_event {
 	};
 };
 
-static void send_single(struct work_struct *work)
+static void send_single(struct kthread_work *work)
 {
 	struct single_event *state = container_of(work, struct single_event, work);
 
@@ -274,7 +274,7 @@ static void notify_one(struct drbd_resource *res, struct drbd_device *dev,
 	if (action == DRBD_EVENT_CHANGE) {
 		state->st = &res->st;
 		state->event = event;
-		INIT_WORK(&state->work, send_single);
+		kthread_init_work(&state->work, send_single);
 		if (drbd_states_queue(&res->st, &state->work))
 			state = NULL;
 	}

@@ -506,13 +506,13 @@ static void run_after(struct kthread_work *work)
  * Return: false if it is not queued, because later changes would overtake it in
  * &drbd_states.spare.
  */
-bool drbd_states_queue(struct drbd_states *st, struct work_struct *work)
+bool drbd_states_queue(struct drbd_states *st, struct kthread_work *work)
 {
 	lockdep_assert_held(&st->lock);
 	if (st->spare->queued)
 		return false;
 	atomic_inc(&st->backlog);
-	queue_work(st->wq, work);
+	kthread_queue_work(st->worker, work);
 	return true;
 }
 
