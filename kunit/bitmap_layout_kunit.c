@@ -357,27 +357,6 @@ static void round_blocks_test(struct kunit *test)
 	}
 }
 
-static void sectors_test(struct kunit *test)
-{
-	struct drbd_bm_layout layout;
-	struct drbd_bm_range range;
-
-	KUNIT_ASSERT_EQ(test, drbd_bm_layout_init(&layout, 2050, 1, 16), 0);
-	range = drbd_bm_sectors(&layout, (struct drbd_bm_range) { 1, 3 });
-	KUNIT_EXPECT_EQ(test, range.start, 128);
-	KUNIT_EXPECT_EQ(test, range.end, 384);
-	range = drbd_bm_sectors(&layout, (struct drbd_bm_range) { 16, 17 });
-	KUNIT_EXPECT_EQ(test, range.start, 2048);
-	KUNIT_EXPECT_EQ(test, range.end, 2050);
-	range = drbd_bm_sectors(&layout, (struct drbd_bm_range) { 0, U64_MAX });
-	KUNIT_EXPECT_EQ(test, range.start, 0);
-	KUNIT_EXPECT_EQ(test, range.end, 2050);
-	range = drbd_bm_sectors(&layout, (struct drbd_bm_range) { 17, 18 });
-	KUNIT_EXPECT_EQ(test, range.start, range.end);
-	range = drbd_bm_sectors(&layout, (struct drbd_bm_range) { 5, 5 });
-	KUNIT_EXPECT_EQ(test, range.start, range.end);
-}
-
 struct rescale_row {
 	u64 start, end;
 	unsigned int from, to;
@@ -437,7 +416,6 @@ static struct kunit_case bitmap_layout_cases[] = {
 	KUNIT_CASE(extent_two_pages_test),
 	KUNIT_CASE_PARAM(round_test, round_gen_params),
 	KUNIT_CASE(round_blocks_test),
-	KUNIT_CASE(sectors_test),
 	KUNIT_CASE(rescale_test),
 	KUNIT_CASE(word_mask_test),
 	{}

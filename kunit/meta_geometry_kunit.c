@@ -443,8 +443,6 @@ static void geometry_smallest_limit_test(struct kunit *test)
 
 static void geometry_striping_test(struct kunit *test)
 {
-	u32 size = 5;
-
 	KUNIT_EXPECT_TRUE(test, drbd_md_striping_valid(1, 8));
 	KUNIT_EXPECT_TRUE(test, drbd_md_striping_valid(2, 4));
 	KUNIT_EXPECT_TRUE(test, drbd_md_striping_valid(8, 1));
@@ -459,19 +457,6 @@ static void geometry_striping_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_md_striping_valid(65536, 65536));
 	KUNIT_EXPECT_FALSE(test, drbd_md_striping_valid(8, 536870913));
 	KUNIT_EXPECT_FALSE(test, drbd_md_striping_valid(U32_MAX, U32_MAX));
-
-	KUNIT_EXPECT_EQ(test, drbd_md_striping_from_kib(1, 30, &size), -EINVAL);
-	KUNIT_EXPECT_EQ(test, drbd_md_striping_from_kib(1, 28, &size), -ENOSPC);
-	KUNIT_EXPECT_EQ(test, drbd_md_striping_from_kib(0, 32, &size), -ENOSPC);
-	KUNIT_EXPECT_EQ(test, drbd_md_striping_from_kib(2, 16777216, &size), -EFBIG);
-	KUNIT_EXPECT_EQ(test, drbd_md_striping_from_kib(1024, 16777216, &size), -EFBIG);
-	KUNIT_EXPECT_EQ(test, size, 5);
-	KUNIT_EXPECT_EQ(test, drbd_md_striping_from_kib(8, 4, &size), 0);
-	KUNIT_EXPECT_EQ(test, size, 1);
-	KUNIT_EXPECT_EQ(test, drbd_md_striping_from_kib(1, 32, &size), 0);
-	KUNIT_EXPECT_EQ(test, size, 8);
-	KUNIT_EXPECT_EQ(test, drbd_md_striping_from_kib(1, 16777216, &size), 0);
-	KUNIT_EXPECT_EQ(test, size, 4194304);
 }
 
 /*

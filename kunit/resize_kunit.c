@@ -189,43 +189,12 @@ static void resize_source_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_grow_is_source(&peer), !row->source);
 }
 
-struct when_row {
-	const char *name;
-	struct drbd_grow g;
-	enum drbd_grow_when when;
-};
-
-static const struct when_row when_rows[] = {
-	{ "nothing", { 0, 0, 0, DRBD_R_ESTABLISHED, UTD, UTD }, DRBD_GROW_NO_RESYNC },
-	{ "grew", { 0, 1, 0, DRBD_R_ESTABLISHED, UTD, UTD }, DRBD_GROW_RESYNC },
-	{ "grew, not established", { 0, 1, 0, DRBD_R_OFF, UTD, UTD }, DRBD_GROW_NO_RESYNC },
-	{ "grew, no resync", { 0, 1, 1, DRBD_R_ESTABLISHED, UTD, UTD }, DRBD_GROW_NO_RESYNC },
-	{ "pending", { 1, 0, 0, DRBD_R_ESTABLISHED, UTD, UTD }, DRBD_GROW_RESYNC },
-	{ "pending, Inconsistent", { 1, 0, 0, DRBD_R_ESTABLISHED, DRBD_D_INCONSISTENT, UTD },
-	  DRBD_GROW_RESYNC },
-	{ "pending, negotiates", { 1, 0, 0, DRBD_R_ESTABLISHED, DRBD_D_NEGOTIATING, UTD },
-	  DRBD_GROW_LATER },
-	{ "pending, peer negotiates", { 1, 0, 0, DRBD_R_ESTABLISHED, UTD, DRBD_D_NEGOTIATING },
-	  DRBD_GROW_LATER },
-	{ "pending, no resync", { 1, 0, 1, DRBD_R_ESTABLISHED, UTD, UTD }, DRBD_GROW_NO_RESYNC },
-};
-
-KUNIT_ARRAY_PARAM_DESC(when, when_rows, name);
-
-static void resize_when_test(struct kunit *test)
-{
-	const struct when_row *row = test->param_value;
-
-	KUNIT_EXPECT_EQ(test, drbd_grow_when(&row->g), row->when);
-}
-
 static struct kunit_case resize_cases[] = {
 	KUNIT_CASE_PARAM(resize_layout_test, layout_gen_params),
 	KUNIT_CASE_PARAM(resize_check_test, check_gen_params),
 	KUNIT_CASE(resize_neighbours_test),
 	KUNIT_CASE(resize_chain_test),
 	KUNIT_CASE_PARAM(resize_source_test, source_gen_params),
-	KUNIT_CASE_PARAM(resize_when_test, when_gen_params),
 	{}
 };
 

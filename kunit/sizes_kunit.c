@@ -162,27 +162,22 @@ static void sizes_property_test(struct kunit *test)
 		drbd_size_agree(&query, &more);
 		KUNIT_EXPECT_GE(test, more.size, answer.size);
 		KUNIT_EXPECT_TRUE(test, gone || !more.assumed);
-		/* Each peer comes to the same size, seen from there. */
-		KUNIT_EXPECT_GE(test, drbd_size_to_announce(&query, 112), answer.size);
 	}
 }
 
 static void sizes_announce_test(struct kunit *test)
 {
-	struct drbd_size_peer *peers = new_peers(test);
-	struct drbd_size_query query = { .node_id = 2, .own_max = 3000, .peers = peers };
+	struct drbd_size_here here = { .own_max = 3000 };
 
-	KUNIT_EXPECT_EQ(test, drbd_size_to_announce(&query, 124), 3000);
-	peers[5] = (struct drbd_size_peer)K(2000);
-	peers[6] = (struct drbd_size_peer){ 1000, false, true, false };
-	KUNIT_EXPECT_EQ(test, drbd_size_to_announce(&query, 124), 2000);
-	KUNIT_EXPECT_EQ(test, drbd_size_to_announce(&query, 112), 2000);
-	KUNIT_EXPECT_EQ(test, drbd_size_to_announce(&query, 111), 3000);
-	query.own_max = 0;
-	KUNIT_EXPECT_EQ(test, drbd_size_to_announce(&query, 124), 2000);
-	KUNIT_EXPECT_EQ(test, drbd_size_to_announce(&query, 101), 0);
-	peers[5].max_size = 0;
-	KUNIT_EXPECT_EQ(test, drbd_size_to_announce(&query, 124), 0);
+	KUNIT_EXPECT_EQ(test, drbd_size_to_announce(&here, 124), 3000);
+	here.smallest_attached = 2000;
+	KUNIT_EXPECT_EQ(test, drbd_size_to_announce(&here, 112), 2000);
+	KUNIT_EXPECT_EQ(test, drbd_size_to_announce(&here, 111), 3000);
+	here.own_max = 0;
+	KUNIT_EXPECT_EQ(test, drbd_size_to_announce(&here, 124), 2000);
+	KUNIT_EXPECT_EQ(test, drbd_size_to_announce(&here, 101), 0);
+	here.smallest_attached = 0;
+	KUNIT_EXPECT_EQ(test, drbd_size_to_announce(&here, 124), 0);
 }
 
 static void sizes_limit_test(struct kunit *test)
@@ -193,107 +188,73 @@ static void sizes_limit_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_size_limit(DRBD_D_FAILED, 3000), 2199023255552ULL);
 }
 
-/**
- * struct receive_row - sizes of a peer come in
- * @name: what is special
- * @offer: what it sent; d_size is what the peer has
- * @here: own state
- * @own_max: largest size here
- * @last_agreed: last agreed size
- * @user_size: configured size
- * @verdict: expected
- * @size: expected
- * @user_after: expected configured size
- * @flags: expected
- */
 struct receive_row {
 	const char *name;
 	struct drbd_size_offer offer;
 	struct drbd_size_here here;
-	u64 own_max;
-	u64 last_agreed;
-	u64 user_size;
 	enum drbd_size_verdict verdict;
 	u64 size;
-	u64 user_after;
-	unsigned int flags;
+	u64 user_size;
 };
 
-#define UTD DRBD_D_UP_TO_DATE
-#define INC DRBD_D_INCONSISTENT
-#define CONNECTS(size, disk, ...) { size, disk, DRBD_R_OFF, true, ##__VA_ARGS__ }
-#define IS_UP(size, disk, ...) { size, disk, DRBD_R_ESTABLISHED, false, ##__VA_ARGS__ }
+/* Peers, by d_size, u_size and c_size */
+#define DATA(d, u, c) { d, u, c, .has_data = true }
+#define EMPTY(d, u, c) { d, u, c }
+#define CLIENT(d, u, c) { d, u, c, .diskless = true }
+
+/* This node, by its size and what its disk can hold */
+#define CONNECTS(size, max, ...) { size, max, .handshake = true, __VA_ARGS__ }
+#define IS_UP(size, max, ...) { size, max, __VA_ARGS__ }
+#define GOOD .has_data = true
+#define USED .in_use = true
+#define ALL .complete = true
+#define THIRD(size) .smallest_attached = size
+#define USER(size) .user_size = size
+
+#define OK DRBD_SIZE_APPLY
+#define SMALL DRBD_SIZE_TOO_SMALL
 
 static const struct receive_row receive_rows[] = {
-	{ "c beyond d", { 1000, 0, 1001 }, CONNECTS(1000, UTD), 1000, 1000, 0,
-	  DRBD_SIZE_BOGUS },
-	{ "c beyond u", { 2000, 1000, 1001 }, CONNECTS(1000, UTD), 1000, 1000, 7,
-	  DRBD_SIZE_BOGUS, 0, 7 },
-	{ "c beyond u, no disk", { 0, 1000, 1001, 1 }, CONNECTS(1000, DRBD_D_DISKLESS),
-	  0, 0, 0, DRBD_SIZE_BOGUS },
-	{ "all the same", { 1000, 1000, 1000 }, CONNECTS(1000, UTD), 1000, 1000, 1000,
-	  DRBD_SIZE_APPLY, 1000, 1000 },
-	{ "first connect", { 2000, 0, 0 }, CONNECTS(0, INC), 3000, 0, 0,
-	  DRBD_SIZE_APPLY, 2000, 0, DRBD_SIZE_NO_RESYNC },
-	{ "first connect, shrinks", { 2000, 0, 0 }, CONNECTS(3000, INC), 3000, 0, 0,
-	  DRBD_SIZE_APPLY, 2000, 0, DRBD_SIZE_NO_RESYNC },
-	{ "smaller disk connects", { 2000, 0, 2000 }, CONNECTS(3000, UTD), 3000, 3000, 0,
-	  DRBD_SIZE_TOO_SMALL, 2000 },
-	{ "smaller disk connects, Outdated", { 2000, 0, 0 },
-	  CONNECTS(3000, DRBD_D_OUTDATED), 3000, 3000, 0, DRBD_SIZE_TOO_SMALL, 2000 },
-	{ "smaller disk connects, Inconsistent", { 2000, 0, 2000 }, CONNECTS(3000, INC),
-	  3000, 3000, 0, DRBD_SIZE_APPLY, 2000 },
-	{ "smaller disk, established", { 2000, 0, 2000 }, IS_UP(3000, UTD), 3000, 3000,
-	  0, DRBD_SIZE_APPLY, 2000 },
-	{ "smaller disk to be attached", { 2000, 0, 0, 1 }, IS_UP(3000, UTD), 3000,
-	  3000, 0, DRBD_SIZE_TOO_SMALL, 2000 },
-	{ "larger device than fits", { 5000, 0, 4000 }, IS_UP(3000, UTD), 3000, 3000,
-	  0, DRBD_SIZE_TOO_BIG, 3000 },
-	{ "just fits", { 5000, 0, 3000 }, IS_UP(3000, UTD), 3000, 3000, 0,
-	  DRBD_SIZE_APPLY, 3000 },
-	{ "larger device in a handshake", { 5000, 0, 4000 }, CONNECTS(3000, UTD), 3000,
-	  3000, 0, DRBD_SIZE_APPLY, 3000 },
-	{ "configured at one end", { 5000, 2000, 2000 }, CONNECTS(2000, UTD), 3000, 2000, 0,
-	  DRBD_SIZE_APPLY, 2000, 2000 },
-	{ "configured at both ends", { 5000, 2500, 2000 }, CONNECTS(2000, UTD), 3000, 2000,
-	  2000, DRBD_SIZE_APPLY, 2000, 2000 },
-	{ "resized there", { 5000, 2500, 2500 }, IS_UP(2000, UTD), 3000, 2000, 2000,
-	  DRBD_SIZE_APPLY, 2500, 2500 },
-	{ "size not configured any more", { 5000, 0, 2000 }, IS_UP(2000, UTD), 3000,
-	  2000, 2000, DRBD_SIZE_APPLY, 3000, 0 },
-	{ "diskless knows of no size", { 0, 0, 2000, 1 }, IS_UP(2000, UTD), 3000, 2000,
-	  2000, DRBD_SIZE_APPLY, 2000, 2000 },
-	{ "diskless passes a size on", { 0, 2500, 2500, 1 }, IS_UP(2000, UTD), 3000,
-	  2000, 2000, DRBD_SIZE_APPLY, 2500, 2500 },
-	{ "assumes space", { 5000, 0, 2000 }, IS_UP(2000, UTD, 0), 3000, 2000, 0,
-	  DRBD_SIZE_APPLY, 3000 },
+	{ "c beyond d", DATA(10, 0, 11), CONNECTS(10, 10, GOOD), DRBD_SIZE_BOGUS, 10 },
+	{ "c beyond u", CLIENT(0, 10, 11), CONNECTS(10, 0), DRBD_SIZE_BOGUS, 10 },
+	{ "all the same", DATA(10, 10, 10), CONNECTS(10, 10, GOOD, USER(10)), OK, 10, 10 },
+	{ "two new disks, larger", EMPTY(20, 0, 20), CONNECTS(30, 30), OK, 20 },
+	{ "two new disks, smaller", EMPTY(30, 0, 30), CONNECTS(20, 20), OK, 20 },
+	{ "new disk meets data", DATA(30, 0, 10), CONNECTS(30, 30), OK, 10 },
+	{ "new disk meets a client", CLIENT(20, 0, 10), CONNECTS(30, 30), OK, 10 },
+	{ "new disk meets a lone client", CLIENT(0, 0, 10), CONNECTS(30, 30), OK, 30 },
+	{ "data meets a new disk", EMPTY(30, 0, 30), CONNECTS(10, 30, GOOD), OK, 10 },
+	{ "data meets a small disk", EMPTY(20, 0, 20), CONNECTS(30, 30, GOOD), SMALL, 20 },
+	{ "target meets a small disk", EMPTY(20, 0, 20), CONNECTS(30, 30, USED), SMALL, 20 },
+	{ "all disks have grown", DATA(25, 0, 10), CONNECTS(20, 30, GOOD, ALL), OK, 25 },
+	{ "a third has not", DATA(30, 0, 10), CONNECTS(10, 30, GOOD, ALL, THIRD(10)), OK, 10 },
+	{ "a third is away", DATA(30, 0, 10), CONNECTS(10, 30, GOOD), OK, 10 },
+	{ "missed a resize", DATA(50, 0, 25), CONNECTS(20, 30, GOOD), OK, 25 },
+	{ "missed it, no space", DATA(50, 0, 40), CONNECTS(20, 30, GOOD, ALL), OK, 20 },
+	{ "configured there", DATA(50, 20, 20), CONNECTS(20, 30, GOOD, ALL), OK, 20, 20 },
+	{ "configured twice", DATA(50, 25, 20), CONNECTS(20, 30, GOOD, USER(20)), OK, 20, 20 },
+	{ "configured smaller", DATA(50, 10, 10), CONNECTS(20, 30, GOOD), SMALL, 10, 10 },
+	{ "resized there", DATA(50, 25, 25), IS_UP(20, 30, GOOD, USER(20)), OK, 25, 25 },
+	{ "shrunk there", DATA(50, 10, 10), IS_UP(20, 30, GOOD), OK, 10, 10 },
+	{ "small disk attached", EMPTY(20, 0, 20), IS_UP(30, 30, GOOD), SMALL, 20 },
+	{ "small disk behind a peer", DATA(20, 0, 20), IS_UP(30, 30, GOOD), SMALL, 20 },
+	{ "stale size of a client", CLIENT(20, 0, 20), IS_UP(30, 30, GOOD), OK, 30 },
+	{ "does not fit", DATA(50, 0, 40), IS_UP(30, 30, GOOD), DRBD_SIZE_TOO_BIG, 30 },
+	{ "no growth while connected", DATA(50, 0, 20), IS_UP(20, 30, GOOD, ALL), OK, 20 },
+	{ "size reset", DATA(50, 0, 20), IS_UP(20, 30, GOOD, USER(20)), OK, 20, 0 },
+	{ "not by a client", CLIENT(50, 0, 20), IS_UP(20, 30, GOOD, USER(20)), OK, 20, 20 },
 	/* without a disk */
-	{ "first size", { 3000, 0, 2000 }, CONNECTS(0, DRBD_D_DISKLESS), 0, 0, 0,
-	  DRBD_SIZE_APPLY, 2000 },
-	{ "first size, not in use", { 3000, 2500, 0 }, CONNECTS(0, DRBD_D_DISKLESS), 0, 0, 0,
-	  DRBD_SIZE_APPLY, 2500 },
-	{ "first size, not configured", { 3000, 0, 0 }, CONNECTS(0, DRBD_D_DISKLESS), 0, 0,
-	  0, DRBD_SIZE_APPLY, 3000 },
-	{ "no size", { 0, 0, 0, 1 }, CONNECTS(0, DRBD_D_DISKLESS), 0, 0, 0,
-	  DRBD_SIZE_IGNORE },
-	{ "no size, has one", { 0, 0, 0 }, CONNECTS(2000, DRBD_D_DISKLESS), 0, 0, 0,
-	  DRBD_SIZE_IGNORE },
-	{ "first size from a diskless peer", { 0, 0, 2000, 1 },
-	  CONNECTS(0, DRBD_D_DISKLESS), 0, 0, 0, DRBD_SIZE_APPLY, 2000 },
-	{ "other size of a diskless peer", { 0, 0, 3000, 1 },
-	  CONNECTS(2000, DRBD_D_DISKLESS), 0, 0, 0, DRBD_SIZE_IGNORE, 3000 },
-	{ "same size", { 0, 0, 2000, 1 }, IS_UP(2000, DRBD_D_DISKLESS, 1), 0, 0, 0,
-	  DRBD_SIZE_APPLY, 2000 },
-	{ "shrinks a Primary", { 1000, 0, 1000 }, CONNECTS(2000, DRBD_D_DISKLESS, 1),
-	  0, 0, 0, DRBD_SIZE_TOO_SMALL, 1000 },
-	{ "shrinks a Secondary", { 1000, 0, 1000 }, CONNECTS(2000, DRBD_D_DISKLESS, 0),
-	  0, 0, 0, DRBD_SIZE_APPLY, 1000 },
-	{ "grows", { 3000, 0, 3000 }, IS_UP(2000, DRBD_D_DISKLESS, 1), 0, 0, 0,
-	  DRBD_SIZE_APPLY, 3000 },
-	{ "grows, another does not", { 3000, 0, 3000 },
-	  IS_UP(2000, DRBD_D_DISKLESS, 1, 2000), 0, 0, 0, DRBD_SIZE_IGNORE, 3000 },
-	{ "grows, as another did", { 3000, 0, 3000 },
-	  IS_UP(2000, DRBD_D_DISKLESS, 1, 3000), 0, 0, 0, DRBD_SIZE_APPLY, 3000 },
+	{ "first size", DATA(30, 0, 20), CONNECTS(0, 0), OK, 20 },
+	{ "first size from a client", CLIENT(0, 0, 20), CONNECTS(0, 0), OK, 20 },
+	{ "no size", CLIENT(0, 0, 0), CONNECTS(20, 0), OK, 20 },
+	{ "other size of a client", CLIENT(30, 0, 30), CONNECTS(20, 0), OK, 20 },
+	{ "shrinks a Primary", DATA(10, 0, 10), CONNECTS(20, 0, USED), SMALL, 10 },
+	{ "peer can follow", DATA(20, 0, 10), CONNECTS(20, 0, USED), OK, 20 },
+	{ "shrinks a Secondary", DATA(10, 0, 10), CONNECTS(20, 0), OK, 10 },
+	{ "Primary meets a new disk", EMPTY(30, 0, 30), CONNECTS(10, 0, USED), OK, 10 },
+	{ "grows", DATA(30, 0, 30), IS_UP(20, 0, USED), OK, 30 },
+	{ "another does not", DATA(30, 0, 30), IS_UP(20, 0, USED, THIRD(20)), OK, 20 },
+	{ "as another did", DATA(30, 0, 30), IS_UP(20, 0, USED, THIRD(30)), OK, 30 },
 };
 
 KUNIT_ARRAY_PARAM_DESC(receive, receive_rows, name);
@@ -301,80 +262,68 @@ KUNIT_ARRAY_PARAM_DESC(receive, receive_rows, name);
 static void sizes_receive_test(struct kunit *test)
 {
 	const struct receive_row *row = test->param_value;
-	struct drbd_size_peer *peers = new_peers(test);
-	struct drbd_size_query query = {
-		.node_id = 2,
-		.own_max = row->own_max,
-		.last_agreed = row->last_agreed,
-		.user_size = row->user_size,
-		.peers = peers,
-	};
 	struct drbd_size_received result;
 
-	/* What the peer sent has been noted. */
-	peers[4] = (struct drbd_size_peer)K(row->offer.d_size);
-	drbd_size_receive(&query, &row->offer, &row->here, &result);
+	drbd_size_receive(&row->offer, &row->here, &result);
 	KUNIT_EXPECT_EQ(test, result.verdict, row->verdict);
 	KUNIT_EXPECT_EQ(test, result.size, row->size);
-	KUNIT_EXPECT_EQ(test, result.user_size, row->user_after);
-	KUNIT_EXPECT_EQ(test, result.flags, row->flags);
+	KUNIT_EXPECT_EQ(test, result.user_size, row->user_size);
 }
 
-/* Others have agreed on more while this node was away, and one of them is away now. */
-static void sizes_away_test(struct kunit *test)
+static struct drbd_size_here random_node(struct rnd_state *rnd)
 {
-	const struct drbd_size_offer offer = { 5000, 0, 2500 };
-	const struct drbd_size_here here = CONNECTS(2000, DRBD_D_OUTDATED);
-	struct drbd_size_peer *peers = new_peers(test);
-	struct drbd_size_query query = {
-		.node_id = 2, .own_max = 3000, .last_agreed = 2000, .peers = peers,
+	u32 bits = prandom_u32_state(rnd);
+	u64 size = 1 + prandom_u32_state(rnd) % 4;
+
+	return (struct drbd_size_here) {
+		.current_size = size,
+		.own_max = bits & 3 ? size + prandom_u32_state(rnd) % 4 : 0,
+		.smallest_attached = bits & 4 ? size + prandom_u32_state(rnd) % 4 : 0,
+		.has_data = bits & 3 && bits & 8,
+		.in_use = bits & 16,
+		.complete = bits & 32,
+		.handshake = true,
 	};
-	struct drbd_size_received result;
-
-	peers[0].seen = true;
-	peers[4] = (struct drbd_size_peer)K(5000);
-	drbd_size_receive(&query, &offer, &here, &result);
-	KUNIT_EXPECT_EQ(test, result.verdict, DRBD_SIZE_APPLY);
-	KUNIT_EXPECT_EQ(test, result.size, 2500);
 }
 
-/* A connect never makes usable data smaller. */
-static void sizes_no_shrink_test(struct kunit *test)
+/* Repeated handshakes come to rest, and never cut off data or exceed a disk. */
+static void sizes_handshakes_test(struct kunit *test)
 {
-	struct drbd_size_peer *peers = new_peers(test);
 	struct rnd_state rnd;
-	int run;
+	int run, round, i;
 
 	prandom_seed_state(&rnd, 12);
 	for (run = 0; run < 5000; run++) {
-		u64 size = 1 + prandom_u32_state(&rnd) % 8;
-		struct drbd_size_query query = {
-			.node_id = 2,
-			.own_max = size + prandom_u32_state(&rnd) % 4,
-			.last_agreed = size,
-			.peers = peers,
-		};
-		struct drbd_size_offer offer = {
-			.d_size = prandom_u32_state(&rnd) % 12,
-			.u_size = prandom_u32_state(&rnd) % 12,
-			.c_size = prandom_u32_state(&rnd) % 12,
-			.diskless = prandom_u32_state(&rnd) % 2,
-		};
-		struct drbd_size_here here = {
-			.current_size = size,
-			.disk = DRBD_D_OUTDATED + prandom_u32_state(&rnd) % 4,
-			.repl = DRBD_R_OFF,
-			.handshake = true,
-		};
-		struct drbd_size_received result;
+		struct drbd_size_here nodes[2] = { random_node(&rnd), random_node(&rnd) };
+		struct drbd_size_received r[2];
 
-		peers[4] = (struct drbd_size_peer)K(offer.d_size);
-		drbd_size_receive(&query, &offer, &here, &result);
-		if (result.verdict != DRBD_SIZE_APPLY)
-			continue;
-		KUNIT_EXPECT_GE(test, result.size, size);
-		KUNIT_EXPECT_LE(test, result.size, query.own_max);
-		KUNIT_EXPECT_TRUE(test, !offer.d_size || result.size <= offer.d_size);
+		for (round = 0; round < 4; round++) {
+			for (i = 0; i < 2; i++) {
+				const struct drbd_size_here *peer = &nodes[!i];
+				const struct drbd_size_offer offer = {
+					.d_size = drbd_size_to_announce(peer, 124),
+					.c_size = peer->current_size,
+					.diskless = !peer->own_max,
+					.has_data = peer->has_data,
+				};
+
+				drbd_size_receive(&offer, &nodes[i], &r[i]);
+			}
+			for (i = 0; i < 2; i++) {
+				struct drbd_size_here *node = &nodes[i];
+				u64 limit = drbd_size_to_announce(node, 124);
+
+				if (r[i].verdict != DRBD_SIZE_APPLY)
+					continue;
+				if (node->has_data || node->in_use)
+					KUNIT_ASSERT_GE(test, r[i].size, node->current_size);
+				KUNIT_ASSERT_TRUE(test, !limit || r[i].size <= limit);
+				if (round == 3)
+					KUNIT_ASSERT_EQ_MSG(test, r[i].size, node->current_size,
+							    "run %d", run);
+				node->current_size = r[i].size;
+			}
+		}
 	}
 }
 
@@ -407,23 +356,6 @@ static void sizes_change_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_size_change(&row->apply), row->change);
 }
 
-static void sizes_fixed_test(struct kunit *test)
-{
-	KUNIT_EXPECT_FALSE(test, drbd_size_is_fixed(0, false));
-	KUNIT_EXPECT_TRUE(test, drbd_size_is_fixed(1, false));
-	KUNIT_EXPECT_TRUE(test, drbd_size_is_fixed(0, true));
-}
-
-static void sizes_attach_test(struct kunit *test)
-{
-	KUNIT_EXPECT_FALSE(test, drbd_attach_shrinks(2000, 2000, 0, true));
-	KUNIT_EXPECT_TRUE(test, drbd_attach_shrinks(2000, 1999, 0, true));
-	KUNIT_EXPECT_FALSE(test, drbd_attach_shrinks(2000, 1999, 0, false));
-	KUNIT_EXPECT_FALSE(test, drbd_attach_shrinks(2000, 1000, 1000, true));
-	KUNIT_EXPECT_TRUE(test, drbd_attach_shrinks(2000, 900, 1000, true));
-	KUNIT_EXPECT_FALSE(test, drbd_attach_shrinks(0, 1000, 0, true));
-}
-
 struct area_row {
 	const char *name;
 	struct drbd_attach_area area;
@@ -454,11 +386,8 @@ static struct kunit_case sizes_cases[] = {
 	KUNIT_CASE(sizes_announce_test),
 	KUNIT_CASE(sizes_limit_test),
 	KUNIT_CASE_PARAM(sizes_receive_test, receive_gen_params),
-	KUNIT_CASE(sizes_away_test),
-	KUNIT_CASE(sizes_no_shrink_test),
+	KUNIT_CASE(sizes_handshakes_test),
 	KUNIT_CASE_PARAM(sizes_change_test, change_gen_params),
-	KUNIT_CASE(sizes_fixed_test),
-	KUNIT_CASE(sizes_attach_test),
 	KUNIT_CASE_PARAM(sizes_area_test, area_gen_params),
 	{}
 };

@@ -291,7 +291,7 @@ static void make_refusal(struct sim *sim, int i)
 	node->refuse_until = prandom_u32_state(&sim->rnd) % 3000;
 	node->hs.retry = k == 4;
 	node->hs.disconnect = k == 5;
-	node->hs.sizes_failed = k == 6;
+	node->hs.sizes_differ = k == 6;
 }
 
 static void run(struct sim *sim, const struct mesh *mesh)

@@ -57,9 +57,9 @@ static const struct vote_row vote_rows[] = {
 	{ "connect Y,Y wants both",
 	  { .asked = 3, .yes = 3, HS, .hs_retry = true, .hs_disconnect = true }, true,
 	  DRBD_SS_HANDSHAKE_RETRY },
-	{ "connect Y,Y sizes failed", { .asked = 3, .yes = 3, HS, .hs_sizes_failed = true },
-	  true, DRBD_SS_HANDSHAKE_DISCONNECT },
-	{ "connect N,- sizes failed", { .asked = 3, .no = 1, HS, .hs_sizes_failed = true },
+	{ "connect Y,Y sizes differ", { .asked = 3, .yes = 3, HS, .hs_sizes_differ = true },
+	  true, DRBD_SS_CONCURRENT_ST_CHG },
+	{ "connect N,- sizes differ", { .asked = 3, .no = 1, HS, .hs_sizes_differ = true },
 	  true, DRBD_SS_CW_FAILED_BY_PEER },
 	{ "connect R,- wants disconnect",
 	  { .asked = 3, .retry = 1, HS, .hs_disconnect = true }, true,
@@ -68,7 +68,7 @@ static const struct vote_row vote_rows[] = {
 	  DRBD_SS_HANDSHAKE_RETRY },
 	{ "somebody else's handshake does not count",
 	  { .asked = 1, .yes = 1, .hs_retry = true, .hs_disconnect = true,
-	    .hs_sizes_failed = true }, true, DRBD_SS_SUCCESS },
+	    .hs_sizes_differ = true }, true, DRBD_SS_SUCCESS },
 };
 
 KUNIT_ARRAY_PARAM_DESC(vote, vote_rows, name);

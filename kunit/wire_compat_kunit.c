@@ -219,26 +219,6 @@ static void wire_compat_write_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_wire_write_flags(&link, &row->write), row->flags);
 }
 
-static void wire_compat_limits_test(struct kunit *test)
-{
-	/* 10.15 */
-	KUNIT_EXPECT_EQ(test, drbd_wire_max_bio(94), 32768);
-	KUNIT_EXPECT_EQ(test, drbd_wire_max_bio(95), 131072);
-	KUNIT_EXPECT_EQ(test, drbd_wire_max_bio(99), 131072);
-	KUNIT_EXPECT_EQ(test, drbd_wire_max_bio(100), 1048576);
-	KUNIT_EXPECT_EQ(test, drbd_wire_max_bio(124), 1048576);
-	KUNIT_EXPECT_EQ(test, drbd_wire_max_discard(0x004), 134217728);
-	KUNIT_EXPECT_EQ(test, drbd_wire_max_discard(0x3fb), 4194304);
-	/* 10.17 */
-	KUNIT_EXPECT_FALSE(test, drbd_wire_has_stop_sector(96));
-	KUNIT_EXPECT_TRUE(test, drbd_wire_has_stop_sector(97));
-	KUNIT_EXPECT_TRUE(test, drbd_wire_has_stop_sector(99));
-	KUNIT_EXPECT_FALSE(test, drbd_wire_has_stop_sector(100));
-	KUNIT_EXPECT_TRUE(test, drbd_wire_has_stop_sector(101));
-	KUNIT_EXPECT_TRUE(test, drbd_wire_has_stop_sector(110));
-	KUNIT_EXPECT_TRUE(test, drbd_wire_has_stop_sector(124));
-}
-
 struct sizes_row {
 	const char *name;
 	u64 d_size;
@@ -286,7 +266,6 @@ static struct kunit_case wire_compat_cases[] = {
 	KUNIT_CASE(wire_compat_ack_round_test),
 	KUNIT_CASE(wire_compat_ids_test),
 	KUNIT_CASE_PARAM(wire_compat_write_test, write_gen_params),
-	KUNIT_CASE(wire_compat_limits_test),
 	KUNIT_CASE_PARAM(wire_compat_sizes_test, sizes_gen_params),
 	KUNIT_CASE(wire_compat_after_sb_test),
 	{}

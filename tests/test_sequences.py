@@ -92,8 +92,6 @@ SURVIVED = (
 NO_DISK = (
     Known(r"P_PEERS_IN_SYNC|n2->n1 D 2: missing: P_CURRENT_UUID",
           "a node without a disk has no bits that could be cleared, and compares nothing"),
-    Known(r"n2->n1 D 2: d_size is 0, recorded 32688",
-          "a node without a disk does not pass on how large those of others are"),
     Known(r"n0->n1 D 2: missing: (P_STATE .*WFBitMapS|P_UUIDS110 .*node_mask={} )",
           "the recorded node 0 told twice what it had told before"),
     Known(r"n1->n2 . 2: |n1->n0 D 2: .*: P_(TWOPC_|STATE .*conn=Established)|"

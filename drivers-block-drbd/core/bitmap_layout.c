@@ -190,28 +190,6 @@ struct drbd_bm_range drbd_bm_covered(const struct drbd_bm_layout *layout,
 EXPORT_SYMBOL_GPL(drbd_bm_covered);
 
 /**
- * drbd_bm_sectors() - sectors that bits stand for
- * @layout: of the bitmap
- * @bits: some bits
- *
- * Return: the sectors, clipped to the device.
- */
-struct drbd_bm_range drbd_bm_sectors(const struct drbd_bm_layout *layout,
-				     struct drbd_bm_range bits)
-{
-	unsigned int sector_shift = layout->shift - DRBD_SECTOR_SHIFT;
-
-	bits.end = min(bits.end, layout->bits);
-	if (bits.start >= bits.end)
-		return nothing;
-	return (struct drbd_bm_range) {
-		.start = bits.start << sector_shift,
-		.end = min(bits.end << sector_shift, layout->capacity),
-	};
-}
-EXPORT_SYMBOL_GPL(drbd_bm_sectors);
-
-/**
  * drbd_bm_rescale() - express set bits in blocks of another size
  * @bits: some bits that are set
  * @from: binary logarithm of the bytes that one of @bits stands for

@@ -101,8 +101,6 @@ struct drbd_bm_range drbd_bm_touched(const struct drbd_bm_layout *layout,
 				     u64 sector, u32 bytes);
 struct drbd_bm_range drbd_bm_covered(const struct drbd_bm_layout *layout,
 				     u64 sector, u32 bytes);
-struct drbd_bm_range drbd_bm_sectors(const struct drbd_bm_layout *layout,
-				     struct drbd_bm_range bits);
 struct drbd_bm_range drbd_bm_rescale(struct drbd_bm_range bits, unsigned int from,
 				     unsigned int to);
 

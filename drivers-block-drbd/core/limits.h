@@ -67,6 +67,7 @@ struct drbd_limits_disk {
  * @logical_block_size: in bytes, 0 if it did not say
  * @physical_block_size: in bytes, 0 if it did not say
  * @io_min: in bytes, 0 if it did not say
+ * @io_opt: in bytes, 0 if it has none
  */
 struct drbd_limits_peer {
 	bool considered;
@@ -79,6 +80,7 @@ struct drbd_limits_peer {
 	u32 logical_block_size;
 	u32 physical_block_size;
 	u32 io_min;
+	u32 io_opt;
 };
 
 /**

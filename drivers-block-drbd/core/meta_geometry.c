@@ -296,31 +296,3 @@ bool drbd_md_striping_valid(u32 al_stripes, u32 al_stripe_size_4k)
 	return blocks >= DRBD_AL_BLOCKS_MIN && blocks <= DRBD_AL_BLOCKS_MAX;
 }
 EXPORT_SYMBOL_GPL(drbd_md_striping_valid);
-
-/**
- * drbd_md_striping_from_kib() - take the striping that an administrator wants
- * @stripes: number of stripes
- * @stripe_kib: size of each in KiB
- * @stripe_size_4k: set to the size of each in blocks of 4 KiB
- *
- * Return: 0; -EINVAL if stripes do not consist of whole blocks; -ENOSPC if the
- * activity log would be too small (ERR_MD_LAYOUT_TOO_SMALL), or -EFBIG if it
- * would be too big (ERR_MD_LAYOUT_TOO_BIG).
- *
- * Source: spec/metadata.md 8.9 and pitfall 39.
- */
-int drbd_md_striping_from_kib(u32 stripes, u32 stripe_kib, u32 *stripe_size_4k)
-{
-	u64 blocks;
-
-	if (!IS_ALIGNED(stripe_kib, 4))
-		return -EINVAL;
-	blocks = (u64)stripes * (stripe_kib / 4);
-	if (blocks < DRBD_AL_BLOCKS_MIN)
-		return -ENOSPC;
-	if (blocks > DRBD_AL_BLOCKS_MAX)
-		return -EFBIG;
-	*stripe_size_4k = stripe_kib / 4;
-	return 0;
-}
-EXPORT_SYMBOL_GPL(drbd_md_striping_from_kib);

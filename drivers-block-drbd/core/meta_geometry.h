@@ -143,6 +143,5 @@ void drbd_md_limit(int idx, u64 backing_capacity, u64 md_capacity,
 		   struct drbd_md_capacity *capacity);
 
 bool drbd_md_striping_valid(u32 al_stripes, u32 al_stripe_size_4k);
-int drbd_md_striping_from_kib(u32 stripes, u32 stripe_kib, u32 *stripe_size_4k);
 
 #endif

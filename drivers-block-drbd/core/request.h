@@ -316,6 +316,7 @@ u64 drbd_request_ok_nodes(const struct drbd_request *req, int own_id);
 u64 drbd_request_sent_nodes(const struct drbd_request *req);
 bool drbd_request_tell_held(struct drbd_request *req, int own_id, u64 *nodes, u64 *sent);
 bool drbd_request_durable(const struct drbd_request *req, u64 stale);
+bool drbd_request_at_fault(int error);
 u32 drbd_request_complete(struct drbd_request *req,
 			  struct drbd_request_verdict *verdict);
 void drbd_request_bitmap_plan(const struct drbd_request *req, enum drbd_disk disk,

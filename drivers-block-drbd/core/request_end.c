@@ -189,11 +189,23 @@ static bool lost_on_the_way(const struct drbd_request *req)
 	return false;
 }
 
+/**
+ * drbd_request_at_fault() - whether an error is about the request and not about the medium
+ * @error: what the backing device completed the request with
+ *
+ * Return: true for BLK_STS_INVAL and BLK_STS_NOTSUPP.
+ */
+bool drbd_request_at_fault(int error)
+{
+	return error == -EINVAL || error == -EOPNOTSUPP;
+}
+EXPORT_SYMBOL_GPL(drbd_request_at_fault);
+
 static enum drbd_request_outcome outcome(const struct drbd_request *req,
 					 const struct drbd_request_verdict *verdict)
 {
 	bool retries = !(req->state & (DRBD_REQ_WRITE | DRBD_REQ_READ_AHEAD)) &&
-		       req->state & DRBD_REQ_ON_LOG;
+		       req->state & DRBD_REQ_ON_LOG && !drbd_request_at_fault(req->error);
 
 	if (verdict->error_all)
 		return DRBD_REQ_ERROR;

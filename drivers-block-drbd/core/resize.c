@@ -156,20 +156,3 @@ bool drbd_grow_is_source(const struct drbd_grow_peer *p)
 	return p->protocol >= 111 ? p->node_id < p->peer_id : p->resolves;
 }
 EXPORT_SYMBOL_GPL(drbd_grow_is_source);
-
-/**
- * drbd_grow_when() - when to resync a new area with a peer, the old way
- * @g: the device and the peer
- *
- * Return: when.
- * Source: spec/resync.md 8.4
- */
-enum drbd_grow_when drbd_grow_when(const struct drbd_grow *g)
-{
-	if (!g->pending && !(g->grew && g->repl == DRBD_R_ESTABLISHED))
-		return DRBD_GROW_NO_RESYNC;
-	if (g->disk < DRBD_D_INCONSISTENT || g->pdsk < DRBD_D_INCONSISTENT)
-		return DRBD_GROW_LATER;
-	return g->no_resync ? DRBD_GROW_NO_RESYNC : DRBD_GROW_RESYNC;
-}
-EXPORT_SYMBOL_GPL(drbd_grow_when);

@@ -97,41 +97,10 @@ struct drbd_grow_peer {
 	bool resolves;
 };
 
-/**
- * enum drbd_grow_when - when to resync a new area with a peer
- * @DRBD_GROW_NO_RESYNC: never
- * @DRBD_GROW_RESYNC: now
- * @DRBD_GROW_LATER: after the disks were negotiated
- */
-enum drbd_grow_when {
-	DRBD_GROW_NO_RESYNC,
-	DRBD_GROW_RESYNC,
-	DRBD_GROW_LATER,
-};
-
-/**
- * struct drbd_grow - a device that may have grown, and a peer
- * @pending: a resize for this peer is pending
- * @grew: the device grew here just now
- * @no_resync: what is new need not be resynced
- * @repl: replication state
- * @disk: own disk
- * @pdsk: disk of the peer
- */
-struct drbd_grow {
-	bool pending;
-	bool grew;
-	bool no_resync;
-	enum drbd_repl repl;
-	enum drbd_disk disk;
-	enum drbd_disk pdsk;
-};
-
 enum drbd_resize_error drbd_al_layout_check(u32 stripes, u32 stripe_kib);
 enum drbd_resize_error drbd_resize_check(const struct drbd_resize *resize);
 bool drbd_resize_by_twopc(const struct drbd_resize_peer *peers, unsigned int count);
 u64 drbd_grow_neighbours(u64 diskful, int node_id);
 bool drbd_grow_is_source(const struct drbd_grow_peer *p);
-enum drbd_grow_when drbd_grow_when(const struct drbd_grow *g);
 
 #endif

@@ -16,6 +16,7 @@
 #include <linux/string.h>
 
 #include "sizes.h"
+#include "wire_compat.h"
 
 /* What all peers can have: 0 for unlimited. @all_known: nobody is missing. */
 static u64 limit_of_peers(const struct drbd_size_query *query, bool *all_known)
@@ -69,24 +70,17 @@ EXPORT_SYMBOL_GPL(drbd_size_agree);
 
 /**
  * drbd_size_to_announce() - d_size of P_SIZES
- * @query: what is known about sizes
+ * @here: own state
  * @protocol: version agreed with the receiver
  *
  * Return: the size, 0 for a node without a disk that knows of none.
  * Source: spec/resync.md 8, spec/wire.md 5.4
  */
-u64 drbd_size_to_announce(const struct drbd_size_query *query, unsigned int protocol)
+u64 drbd_size_to_announce(const struct drbd_size_here *here, unsigned int protocol)
 {
-	u64 size = query->own_max;
-	int i;
-
 	if (protocol < 112)
-		return size;
-	for (i = 0; i < DRBD_NODES; i++) {
-		if (i != query->node_id && query->peers[i].known)
-			size = min_not_zero(size, query->peers[i].max_size);
-	}
-	return size;
+		return here->own_max;
+	return min_not_zero(here->own_max, here->smallest_attached);
 }
 EXPORT_SYMBOL_GPL(drbd_size_to_announce);
 
@@ -104,91 +98,115 @@ u64 drbd_size_limit(enum drbd_disk disk, u64 own_max)
 }
 EXPORT_SYMBOL_GPL(drbd_size_limit);
 
-static bool is_bogus(const struct drbd_size_offer *offer)
+/* Only a peer that shares the data may raise the configured size, or reset it. */
+static u64 new_user_size(const struct drbd_size_offer *offer, const struct drbd_size_here *here)
 {
-	return (offer->d_size && offer->c_size > offer->d_size) ||
-	       (offer->u_size && offer->c_size > offer->u_size);
-}
-
-static u64 new_user_size(u64 user_size, const struct drbd_size_offer *offer, bool handshake)
-{
-	if (handshake)
-		return min_not_zero(user_size, offer->u_size);
-	if (!offer->u_size && offer->diskless)
-		return user_size;
+	if (here->handshake || (!offer->u_size && !offer->has_data))
+		return min_not_zero(here->user_size, offer->u_size);
 	return offer->u_size;
 }
 
-static void receive_with_disk(struct drbd_size_query *query, const struct drbd_size_offer *offer,
+/* A resize command with an explicit size is the only thing that may cut off data. */
+static bool shrink_is_ordered(u64 size, const struct drbd_size_offer *offer,
+			      const struct drbd_size_here *here)
+{
+	return !here->handshake && offer->has_data && size == offer->u_size;
+}
+
+static bool must_not_shrink(const struct drbd_size_here *here)
+{
+	return here->has_data || here->in_use;
+}
+
+/*
+ * The c_size of a new disk is just what that disk can hold. It was agreed upon
+ * only if the peer has data, or is diskless and connected to a disk.
+ */
+static bool adopts_peer_size(const struct drbd_size_offer *offer, const struct drbd_size_here *here)
+{
+	bool agreed = offer->has_data || (offer->diskless && offer->d_size);
+
+	if (offer->c_size > here->current_size)
+		return agreed || (!here->handshake && !offer->diskless && here->has_data);
+	return offer->c_size && !must_not_shrink(here) && (agreed || !offer->diskless);
+}
+
+static void receive_with_disk(const struct drbd_size_offer *offer,
 			      const struct drbd_size_here *here,
 			      struct drbd_size_received *result)
 {
-	query->user_size = new_user_size(query->user_size, offer, here->handshake);
-	/* This node may have been away when the peer agreed on its size. */
-	if (query->last_agreed && !offer->diskless)
-		query->last_agreed = max(query->last_agreed, offer->c_size);
-	drbd_size_agree(query, &result->answer);
-	result->user_size = query->user_size;
-	result->size = result->answer.size;
-	result->flags = query->flags;
-	/* The first agreement: leave the new area clean for nodes that join later. */
-	if (!query->last_agreed)
-		result->flags |= DRBD_SIZE_NO_RESYNC;
+	bool adopts = adopts_peer_size(offer, here);
+	u64 size = adopts ? offer->c_size : here->current_size;
+	u64 limit = min_not_zero(here->own_max, offer->d_size);
 
-	if (result->size < here->current_size && here->disk >= DRBD_D_OUTDATED &&
-	    (here->repl < DRBD_R_ESTABLISHED || offer->diskless))
+	result->user_size = new_user_size(offer, here);
+	limit = min_not_zero(limit, result->user_size);
+	if (here->handshake) {
+		limit = min_not_zero(limit, here->smallest_attached);
+	} else if (offer->diskless && must_not_shrink(here)) {
+		/* Its d_size is second-hand, and may be older than the last growth. */
+		limit = max(limit, here->current_size);
+	}
+
+	if (size > limit && limit >= here->current_size) {
+		if (!here->handshake && size > here->own_max && must_not_shrink(here))
+			result->verdict = DRBD_SIZE_TOO_BIG;
+		return;
+	}
+	if (size > limit || (here->handshake && here->has_data && here->complete))
+		size = limit;
+	result->size = size;
+	if (size < here->current_size && must_not_shrink(here) &&
+	    !shrink_is_ordered(size, offer, here))
 		result->verdict = DRBD_SIZE_TOO_SMALL;
-	else if (!here->handshake && offer->c_size > query->own_max)
-		result->verdict = DRBD_SIZE_TOO_BIG;
-	else
-		result->verdict = DRBD_SIZE_APPLY;
 }
 
-static enum drbd_size_verdict verdict_without_disk(u64 size, const struct drbd_size_offer *offer,
-						   const struct drbd_size_here *here)
+static void receive_without_disk(const struct drbd_size_offer *offer,
+				 const struct drbd_size_here *here,
+				 struct drbd_size_received *result)
 {
-	if (!size)
-		return DRBD_SIZE_IGNORE;
-	if (!here->current_size || size == here->current_size)
-		return DRBD_SIZE_APPLY;
-	if (offer->diskless)
-		return DRBD_SIZE_IGNORE;
-	if (size < here->current_size && here->primary)
-		return DRBD_SIZE_TOO_SMALL;
-	if (here->smallest_attached && here->smallest_attached < size)
-		return DRBD_SIZE_IGNORE;
-	return DRBD_SIZE_APPLY;
+	u64 limit = min_not_zero(offer->u_size, offer->d_size);
+	u64 size = min_not_zero(offer->c_size, limit);
+
+	if (!size || (here->current_size && offer->diskless))
+		return;
+	if (size < here->current_size && here->in_use && !shrink_is_ordered(size, offer, here)) {
+		/* If it has the space, the peer grows instead. */
+		if (limit >= here->current_size)
+			return;
+		result->verdict = DRBD_SIZE_TOO_SMALL;
+	} else if (size > here->current_size && here->current_size) {
+		if (!offer->has_data && (here->in_use || here->smallest_attached))
+			return;
+		if (here->smallest_attached && here->smallest_attached < size)
+			return;
+	}
+	result->size = size;
 }
 
 /**
  * drbd_size_receive() - conclude from the sizes that a peer sent
- * @query: what is known about sizes, with those of the peer, and with the flags
- *	that it sent; user_size is updated
  * @offer: what it sent
  * @here: own state
  * @result: conclusion
  *
- * After DRBD_SIZE_APPLY, other peers have to be told if the size changed, or the
- * size of the own disk did. Telling them each new configured size as well would
- * go on forever.
+ * The peer does not know all of @here, so it may come to another size. The
+ * caller has to repeat a handshake until both have the same one.
  *
  * Source: spec/resync.md 8.4, spec/wire.md 5.4
  */
-void drbd_size_receive(struct drbd_size_query *query, const struct drbd_size_offer *offer,
-		       const struct drbd_size_here *here, struct drbd_size_received *result)
+void drbd_size_receive(const struct drbd_size_offer *offer, const struct drbd_size_here *here,
+		       struct drbd_size_received *result)
 {
-	memset(result, 0, sizeof(*result));
-	result->user_size = query->user_size;
-	if (is_bogus(offer)) {
+	result->verdict = DRBD_SIZE_APPLY;
+	result->size = here->current_size;
+	result->user_size = here->user_size;
+	if (drbd_wire_sizes_bogus(offer->d_size, offer->u_size, offer->c_size))
 		result->verdict = DRBD_SIZE_BOGUS;
-		return;
-	}
-	if (here->disk >= DRBD_D_NEGOTIATING) {
-		receive_with_disk(query, offer, here, result);
-		return;
-	}
-	result->size = min_not_zero(offer->c_size, min_not_zero(offer->u_size, offer->d_size));
-	result->verdict = verdict_without_disk(result->size, offer, here);
+	else if (here->own_max)
+		receive_with_disk(offer, here, result);
+	else
+		receive_without_disk(offer, here, result);
 }
 EXPORT_SYMBOL_GPL(drbd_size_receive);
 
@@ -214,38 +232,6 @@ enum drbd_size_change drbd_size_change(const struct drbd_size_apply *apply)
 	return apply->current_size ? DRBD_SIZE_GREW : DRBD_SIZE_GREW_FROM_ZERO;
 }
 EXPORT_SYMBOL_GPL(drbd_size_change);
-
-/**
- * drbd_size_is_fixed() - whether the size is to be written to the metadata
- * @last_agreed: the one that is there, 0 if none is
- * @up_to_date: some disk is UpToDate, here or at a peer
- *
- * Until then, it may become anything.
- *
- * Return: whether it is.
- * Source: spec/resync.md 8.2, spec/metadata.md 3.3
- */
-bool drbd_size_is_fixed(u64 last_agreed, bool up_to_date)
-{
-	return last_agreed || up_to_date;
-}
-EXPORT_SYMBOL_GPL(drbd_size_is_fixed);
-
-/**
- * drbd_attach_shrinks() - whether to refuse a disk because data would be cut off
- * @last_agreed: size that the metadata say, 0 if none
- * @size: size that the device would get
- * @user_size: configured size, 0 if none
- * @consistent: the data on the disk are
- *
- * Return: whether to refuse it.
- * Source: spec/resync.md 8.5, spec/admin.md 5.1 (22)
- */
-bool drbd_attach_shrinks(u64 last_agreed, u64 size, u64 user_size, bool consistent)
-{
-	return consistent && size < last_agreed && size != user_size;
-}
-EXPORT_SYMBOL_GPL(drbd_attach_shrinks);
 
 /**
  * drbd_attach_area_is_clean() - whether the area that an attach adds is in sync

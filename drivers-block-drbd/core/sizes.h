@@ -73,39 +73,43 @@ struct drbd_size_answer {
  * @u_size: its configured size, 0 if none
  * @c_size: the present size of its device
  * @diskless: it has no disk
+ * @has_data: its disk is Outdated or better, or SyncTarget of such a disk
  */
 struct drbd_size_offer {
 	u64 d_size;
 	u64 u_size;
 	u64 c_size;
 	bool diskless;
+	bool has_data;
 };
 
 /**
- * struct drbd_size_here - own state when a peer's sizes come in
+ * struct drbd_size_here - own state when sizes are exchanged with a peer
  * @current_size: present size of the device
- * @disk: own disk
- * @repl: replication state towards the peer
- * @handshake: they are part of a connect
- * @primary: this node is Primary
- * @smallest_attached: smallest size that another peer with a disk announced, 0
- *	if there is none
+ * @own_max: largest size on the own disk, 0 without one
+ * @user_size: configured size, 0 if none
+ * @smallest_attached: smallest size that another connected peer with a disk
+ *	announced, 0 if there is none
+ * @handshake: the sizes are part of a connect
+ * @has_data: the own disk is Outdated or better
+ * @in_use: this node is Primary, or another connected peer is Primary or has data
+ * @complete: the sizes of all disks of the cluster are known
  */
 struct drbd_size_here {
 	u64 current_size;
-	enum drbd_disk disk;
-	enum drbd_repl repl;
-	bool handshake;
-	bool primary;
+	u64 own_max;
+	u64 user_size;
 	u64 smallest_attached;
+	bool handshake;
+	bool has_data;
+	bool in_use;
+	bool complete;
 };
 
 /**
  * enum drbd_size_verdict - what to do about a peer's sizes
  * @DRBD_SIZE_APPLY: change to the size, if it is another one
- * @DRBD_SIZE_IGNORE: nothing
- * @DRBD_SIZE_BOGUS: drop the connection, they contradict each other; forget the
- *	largest size that the peer announced
+ * @DRBD_SIZE_BOGUS: drop the connection, they contradict each other
  * @DRBD_SIZE_TOO_SMALL: drop the connection, the device would shrink
  * @DRBD_SIZE_TOO_BIG: drop the connection, the peer's device does not fit here
  *
@@ -113,7 +117,6 @@ struct drbd_size_here {
  */
 enum drbd_size_verdict {
 	DRBD_SIZE_APPLY,
-	DRBD_SIZE_IGNORE,
 	DRBD_SIZE_BOGUS,
 	DRBD_SIZE_TOO_SMALL,
 	DRBD_SIZE_TOO_BIG,
@@ -122,17 +125,13 @@ enum drbd_size_verdict {
 /**
  * struct drbd_size_received - conclusion from a peer's sizes
  * @verdict: what to do
- * @size: size to apply
+ * @size: size to apply, or the one that is refused
  * @user_size: configured size from now on
- * @flags: DRBD_SIZE_x to apply it with
- * @answer: how the size came about, with an own disk
  */
 struct drbd_size_received {
 	enum drbd_size_verdict verdict;
 	u64 size;
 	u64 user_size;
-	unsigned int flags;
-	struct drbd_size_answer answer;
 };
 
 /**
@@ -187,13 +186,11 @@ struct drbd_attach_area {
 };
 
 void drbd_size_agree(const struct drbd_size_query *query, struct drbd_size_answer *answer);
-u64 drbd_size_to_announce(const struct drbd_size_query *query, unsigned int protocol);
+u64 drbd_size_to_announce(const struct drbd_size_here *here, unsigned int protocol);
 u64 drbd_size_limit(enum drbd_disk disk, u64 own_max);
-void drbd_size_receive(struct drbd_size_query *query, const struct drbd_size_offer *offer,
-		       const struct drbd_size_here *here, struct drbd_size_received *result);
+void drbd_size_receive(const struct drbd_size_offer *offer, const struct drbd_size_here *here,
+		       struct drbd_size_received *result);
 enum drbd_size_change drbd_size_change(const struct drbd_size_apply *apply);
-bool drbd_size_is_fixed(u64 last_agreed, bool up_to_date);
-bool drbd_attach_shrinks(u64 last_agreed, u64 size, u64 user_size, bool consistent);
 bool drbd_attach_area_is_clean(const struct drbd_attach_area *area);
 
 #endif

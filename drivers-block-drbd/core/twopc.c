@@ -339,7 +339,7 @@ void drbd_twopc_shaken(struct drbd_twopc *tp, const struct drbd_twopc_env *env, 
 	tp->votes.hs_complete = hs->complete;
 	tp->votes.hs_retry = hs->retry;
 	tp->votes.hs_disconnect = hs->disconnect;
-	tp->votes.hs_sizes_failed = hs->sizes_failed;
+	tp->votes.hs_sizes_differ = hs->sizes_differ;
 	if (tp->state == DRBD_TWOPC_ASKING)
 		drbd_twopc_i_evaluate(tp, env, acts);
 	else if (tp->state == DRBD_TWOPC_SETTLING && hs->complete)

@@ -278,13 +278,13 @@ struct drbd_twopc_local {
  * @complete: all of the peer's initial packets are there
  * @retry: wants another try
  * @disconnect: wants no connection
- * @sizes_failed: there is no size that suits both
+ * @sizes_differ: the two ends may not have the same size yet
  */
 struct drbd_twopc_handshake {
 	bool complete;
 	bool retry;
 	bool disconnect;
-	bool sizes_failed;
+	bool sizes_differ;
 };
 
 /**

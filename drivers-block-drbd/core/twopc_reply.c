@@ -52,8 +52,9 @@ enum drbd_rv drbd_twopc_verdict(const struct drbd_twopc_votes *votes)
 		return DRBD_SS_HANDSHAKE_DISCONNECT;
 	if (votes->no || votes->own_failed)
 		return DRBD_SS_CW_FAILED_BY_PEER;
-	if (votes->hs_needed && votes->hs_sizes_failed)
-		return DRBD_SS_HANDSHAKE_DISCONNECT;
+	/* Unlike DRBD_SS_HANDSHAKE_RETRY, this neither outdates nor demotes. */
+	if (votes->hs_needed && votes->hs_sizes_differ)
+		return DRBD_SS_CONCURRENT_ST_CHG;
 	return DRBD_SS_SUCCESS;
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_verdict);

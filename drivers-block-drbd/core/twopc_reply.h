@@ -19,7 +19,7 @@
  * @hs_complete: all of the peer's initial packets are there
  * @hs_retry: the handshake wants another try
  * @hs_disconnect: the handshake wants no connection
- * @hs_sizes_failed: the handshake found no size that suits both
+ * @hs_sizes_differ: the two ends may not have the same size yet
  */
 struct drbd_twopc_votes {
 	u64 asked;
@@ -32,7 +32,7 @@ struct drbd_twopc_votes {
 	bool hs_complete;
 	bool hs_retry;
 	bool hs_disconnect;
-	bool hs_sizes_failed;
+	bool hs_sizes_differ;
 };
 
 /**

@@ -199,50 +199,6 @@ u32 drbd_wire_write_flags(const struct drbd_wire_link *link,
 EXPORT_SYMBOL_GPL(drbd_wire_write_flags);
 
 /**
- * drbd_wire_max_bio() - largest write or read that a peer may be asked for
- * @version: agreed version
- *
- * Source: spec/wire.md 5.4, 10.15.
- *
- * Return: bytes.
- */
-u32 drbd_wire_max_bio(u32 version)
-{
-	if (version >= 100)
-		return DRBD_WIRE_MAX_BIO;
-	return version >= 95 ? 128 << 10 : 32 << 10;
-}
-EXPORT_SYMBOL_GPL(drbd_wire_max_bio);
-
-/**
- * drbd_wire_max_discard() - largest discard that a peer may be sent
- * @features: agreed &enum drbd_wire_feature
- *
- * Source: spec/wire.md 1, 10.15.
- *
- * Return: bytes.
- */
-u32 drbd_wire_max_discard(u32 features)
-{
-	return features & DRBD_FF_WSAME ? DRBD_WIRE_MAX_DISCARD : 4 << 20;
-}
-EXPORT_SYMBOL_GPL(drbd_wire_max_discard);
-
-/**
- * drbd_wire_has_stop_sector() - can an online verify end before the device does
- * @version: agreed version
- *
- * It came to 8.3 when 8.4 had been released already. Source: spec/wire.md 6.2.
- *
- * Return: true if the peer knows what the end is.
- */
-bool drbd_wire_has_stop_sector(u32 version)
-{
-	return version >= 97 && version != 100;
-}
-EXPORT_SYMBOL_GPL(drbd_wire_has_stop_sector);
-
-/**
  * drbd_wire_sizes_bogus() - do the sizes of a P_SIZES contradict each other
  * @d_size: sectors that the disk can hold, or 0
  * @u_size: sectors, limit of the user, or 0

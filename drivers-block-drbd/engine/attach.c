@@ -190,6 +190,7 @@ static int refused(struct attaching *a)
 
 static int open_disk(struct attaching *a)
 {
+	unsigned int block;
 	bool meta_failed;
 	int err;
 
@@ -206,6 +207,21 @@ static int open_disk(struct attaching *a)
 	a->backing->flush_data = drbd_disk_flushes(&a->conf);
 	a->backing->minor = a->dev->minor;
 	a->backing->timeout = a->conf.disk_timeout * HZ / 10;
+	err = drbd_backing_link(a->backing, a->dev->disk);
+	if (err) {
+		drbd_cmd_text(a->cmd, "bd_link_disk_holder(\"%s\") failed with %d",
+			      a->conf.backing_dev, err);
+		return DRBD_ERR_OPEN_DISK;
+	}
+	block = bdev_logical_block_size(drbd_data_bdev(a->backing));
+	if (READ_ONCE(a->dev->block_size_fixed) &&
+	    block > queue_logical_block_size(a->dev->disk->queue)) {
+		drbd_cmd_text(a->cmd,
+			      "%s has a logical block size of %u, but the device is open with %u",
+			      a->conf.backing_dev, block,
+			      queue_logical_block_size(a->dev->disk->queue));
+		return DRBD_ERR_INVALID_REQUEST;
+	}
 	return DRBD_NO_ERROR;
 }
 
@@ -429,14 +445,22 @@ static int agree_on_size(struct attaching *a, const struct drbd_sb *sb, u64 *siz
 		      BITS_PER_LONG, &max);
 	query.own_max = max.sectors;
 	query.peers = peers;
+	/* A node that is not configured here may have a disk, too. */
+	for (i = 0; i < DRBD_NODES; i++)
+		peers[i].seen = sb->peers[i].flags & DRBD_MDF_PEER_DEVICE_SEEN ||
+				(sb->peers[i].flags & DRBD_MDF_NODE_EXISTS &&
+				 !(a->md.peers & drbd_node_mask(i)));
 	rcu_read_lock();
 	xa_for_each(&a->dev->res->connections, i, conn) {
 		pd = xa_load(&conn->peer_devices, a->dev->volume);
-		if (!pd)
+		if (!pd || !pd->sizes_valid)
 			continue;
-		peers[i].max_size = pd->sizes.d_size;
-		peers[i].known = pd->sizes_valid;
-		peers[i].seen = sb->peers[i].flags & DRBD_MDF_PEER_DEVICE_SEEN;
+		if (pd->sizes.d_size)
+			peers[i].max_size = max(pd->sizes.d_size, a->md.virtual_size);
+		peers[i].known = true;
+		/* An attach does not grow a device whose size connected peers share. */
+		if (a->md.virtual_size)
+			query.own_max = min(query.own_max, query.last_agreed);
 	}
 	rcu_read_unlock();
 	drbd_size_agree(&query, &answer);
@@ -658,7 +682,9 @@ static int prepare(struct attaching *a)
 	if (rv < DRBD_SS_SUCCESS)
 		return rv;
 	a->attaching = true;
+	mutex_lock(&dev->resizing);
 	rv = use_disk(a);
+	mutex_unlock(&dev->resizing);
 	if (rv != DRBD_NO_ERROR)
 		return rv;
 	rv = negotiate(a);
@@ -726,6 +752,9 @@ int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf)
 		rv = DRBD_ERR_MINOR_INVALID;
 	else if (disk_of(dev) == DRBD_D_DISKLESS && !dev->backing)
 		rv = prepare(a);
+	/* After the mutex is released, the gendisk can be deleted. */
+	if (a->backing)
+		drbd_backing_unlink(a->backing);
 	mutex_unlock(&dev->res->admin);
 	if (rv != DRBD_NO_ERROR && a->attaching)
 		change_disk(dev, a->backing ? DRBD_D_DISKLESS : DRBD_D_FAILED, DRBD_CHG_HARD,
@@ -779,6 +808,7 @@ void drbd_volume_release_disk(struct work_struct *work)
 	/* The next attach may begin as soon as dev->backing is NULL. */
 	drbd_actlog_detach(dev);
 	drop_bitmap(dev);
+	drbd_backing_unlink(backing);
 	spin_lock_irq(&dev->res->st.lock);
 	dev->backing = NULL;
 	memset(dev->sectors, 0, sizeof(dev->sectors));

@@ -271,6 +271,40 @@ free:
 }
 
 /**
+ * drbd_backing_link() - create the links in "slaves" and "holders" in sysfs
+ * @backing: the disk
+ * @holder: the DRBD device
+ *
+ * Return: 0, or a negative errno.
+ */
+int drbd_backing_link(struct drbd_backing *backing, struct gendisk *holder)
+{
+	int err = bd_link_disk_holder(drbd_data_bdev(backing), holder);
+
+	if (err)
+		return err;
+	err = bd_link_disk_holder(drbd_meta_bdev(backing), holder);
+	if (err)
+		bd_unlink_disk_holder(drbd_data_bdev(backing), holder);
+	else
+		backing->holder = holder;
+	return err;
+}
+
+/**
+ * drbd_backing_unlink() - undo drbd_backing_link(), before del_gendisk() of the holder
+ * @backing: the disk
+ */
+void drbd_backing_unlink(struct drbd_backing *backing)
+{
+	if (!backing->holder)
+		return;
+	bd_unlink_disk_holder(drbd_meta_bdev(backing), backing->holder);
+	bd_unlink_disk_holder(drbd_data_bdev(backing), backing->holder);
+	backing->holder = NULL;
+}
+
+/**
  * drbd_backing_close() - close the block devices of a disk
  * @backing: the disk, which nobody uses any more
  *

@@ -34,6 +34,7 @@ struct drbd_disk_io {
  * struct drbd_backing - the disk below a device
  * @data: opened device for the data
  * @meta: opened device for the metadata; may be the same block device
+ * @holder: the DRBD device, while sysfs links it with @data and @meta
  * @minor: of the device, for simulated faults
  * @idx: where the metadata is, DRBD_MD_IDX_* or the number of a slot
  * @no_flush: the option md-flushes is off: neither flush nor FUA
@@ -58,6 +59,7 @@ struct drbd_disk_io {
 struct drbd_backing {
 	struct file *data;
 	struct file *meta;
+	struct gendisk *holder;
 	u32 minor;
 	int idx;
 	bool no_flush;
@@ -104,6 +106,8 @@ static inline struct block_device *drbd_meta_bdev(const struct drbd_backing *bac
 
 struct drbd_backing *drbd_backing_open(const char *data, const char *meta, int idx,
 				       bool *meta_failed);
+int drbd_backing_link(struct drbd_backing *backing, struct gendisk *holder);
+void drbd_backing_unlink(struct drbd_backing *backing);
 void drbd_backing_close(struct drbd_backing *backing);
 void drbd_backing_abort(struct drbd_backing *backing);
 int drbd_data_flush(struct drbd_backing *backing);

@@ -256,10 +256,8 @@ out:
 
 /**
  * drbd_volume_resize() - change the size of a device
- * @dev: the device, with a disk or without
+ * @dev: the device, with a disk or without; &drbd_device.resizing is held
  * @to: the new size
- *
- * One at a time: the caller has it from the cluster, or is the receiver of the first peer.
  *
  * Context: may sleep, until the disk has its metadata; does not wait for requests.
  *
@@ -272,14 +270,13 @@ int drbd_volume_resize(struct drbd_device *dev, const struct drbd_new_size *to)
 	u64 before = get_capacity(dev->disk);
 	int err = 0;
 
-	mutex_lock(&dev->resizing);
+	lockdep_assert_held(&dev->resizing);
 	if (drbd_volume_get_disk(dev)) {
 		err = resize_disk(dev, to);
 		drbd_volume_put_disk(dev);
 	}
 	if (!err && to->sectors != get_capacity(dev->disk))
 		set_capacity_and_notify(dev->disk, to->sectors);
-	mutex_unlock(&dev->resizing);
 	if (!err && to->sectors != before)
 		drbd_info(dev, "size is %llu KiB\n", to->sectors / 2);
 	return err;

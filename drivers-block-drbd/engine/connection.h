@@ -153,6 +153,11 @@ struct drbd_connection {
  * @last_conn: connection or replication state that it told then
  * @sizes: the last that the peer told of its sizes
  * @sizes_valid: it did on this connection
+ * @told_d_size: d_size of the last P_SIZES to the peer
+ * @told_c_size: c_size of that
+ * @size_retries: handshakes on this connection that were repeated because of sizes
+ * @size_pinned: announce the present size as d_size, so that the peer shrinks to it
+ * @grown: the device grew by P_SIZES, and no resync with the peer has started since
  * @catches_up: the resync from the peer is for &drbd_connection.survivor
  * @unreconciled: another volume prevented the reconciliation after the loss of a Primary
  * @detect_due: look for resyncs that ended while the peer was away
@@ -195,6 +200,11 @@ struct drbd_peer_device {
 	u8 last_conn;
 	struct drbd_wire_sizes sizes;
 	bool sizes_valid;
+	u64 told_d_size;
+	u64 told_c_size;
+	unsigned int size_retries;
+	bool size_pinned;
+	bool grown;
 	bool catches_up;
 	bool unreconciled;
 	bool detect_due;

@@ -301,6 +301,7 @@ static int open_device(struct gendisk *disk, blk_mode_t mode)
 	if (err && open.counted)
 		open_failed(dev, first_writer);
 	if (!err) {
+		drbd_volume_fix_block_size(dev, true);
 		drbd_openers_add(dev, open.promoted);
 		if (dev->openers == 1)
 			drbd_notify_opened(dev);
@@ -359,6 +360,8 @@ static void release_disk(struct gendisk *disk)
 		last_closed(res);
 	/* A device that is not there any more has no part in the state. */
 	if (!dev->unregistered) {
+		if (!dev->openers)
+			drbd_volume_fix_block_size(dev, false);
 		drbd_cluster_readers_left(res);
 		if (!dev->openers)
 			drbd_notify_opened(dev);
@@ -512,12 +515,13 @@ void drbd_device_unregister(struct drbd_device *dev)
 	struct drbd_connection *conn;
 	struct drbd_peer_device *pd;
 
+	/* drbd_backing_unlink() needs the gendisk in sysfs. */
+	flush_work(&dev->release_work);
 	del_gendisk(dev->disk);
 	/* What peers have not yet confirmed as stable. */
 	wait_event(res->st.wait, !READ_ONCE(dev->requests));
 	flush_work(&dev->ready_work);
 	flush_work(&dev->batch_work);
-	flush_work(&dev->release_work);
 	/* A resync may be waiting for its helper, and that for the configuration. */
 	drbd_for_each_connection(res, conn) {
 		pd = drbd_peer_device_find(conn, dev->volume);

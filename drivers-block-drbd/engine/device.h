@@ -40,6 +40,9 @@
  * @writable: somebody opened it for writing or wrote, and it was not closed by all since:
  *	the block layer does not tell whether who closes it is a writer; under the state lock
  * @closing: drbd_wait_barrier_acks() is waiting
+ * @block_size_fixed: it is open, so its logical block size stays; under the lock of the
+ *	queue limits
+ * @block_size_stale: the logical block size would have changed otherwise; likewise
  * @opened_by: &struct drbd_opener; under the state lock
  * @frozen: bit 0: its file system was frozen by suspend-io
  * @uuids: UUID set; under the state lock
@@ -118,6 +121,8 @@ struct drbd_device {
 	unsigned int openers;
 	bool writable;
 	bool closing;
+	bool block_size_fixed;
+	bool block_size_stale;
 	struct list_head opened_by;
 	unsigned long frozen;
 	struct drbd_uuids uuids;

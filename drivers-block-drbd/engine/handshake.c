@@ -18,7 +18,6 @@
 #include "../core/names.h"
 #include "../core/resync_finish.h"
 #include "../core/resync_start.h"
-#include "../core/sizes.h"
 #include "../core/state_predicates.h"
 #include "../core/state_tell.h"
 #include "../core/uuid_recv.h"
@@ -290,9 +289,23 @@ static void force_secondary(struct drbd_resource *res)
 	drbd_change_end(&chg);
 }
 
-static void connect_over(struct drbd_connection *conn, enum drbd_rv rv)
+/**
+ * drbd_handshake_give_up() - end a connect with both ends in StandAlone
+ * @conn: the connection
+ *
+ * Context: may sleep.
+ */
+void drbd_handshake_give_up(struct drbd_connection *conn)
 {
 	const union drbd_wire_body none = {};
+
+	set_bit(DRBD_CONN_LEAVING, &conn->flags);
+	drbd_send_packet(conn, DRBD_P_DISCONNECT, DRBD_NO_VOLUME, &none, NULL, 0);
+	drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
+}
+
+static void connect_over(struct drbd_connection *conn, enum drbd_rv rv)
+{
 	struct drbd_resource *res = conn->res;
 	struct drbd_twopc_connect_try attempt = {
 		.rv = rv,
@@ -323,9 +336,7 @@ static void connect_over(struct drbd_connection *conn, enum drbd_rv rv)
 		queue_delayed_work(drbd_wait_wq, &conn->connect_work, HZ / 10);
 		break;
 	case DRBD_TWOPC_CONNECT_GIVE_UP:
-		set_bit(DRBD_CONN_LEAVING, &conn->flags);
-		drbd_send_packet(conn, DRBD_P_DISCONNECT, DRBD_NO_VOLUME, &none, NULL, 0);
-		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
+		drbd_handshake_give_up(conn);
 		break;
 	case DRBD_TWOPC_CONNECT_LOST:
 		drbd_info(conn, "failure to connect: %s; retrying\n", drbd_rv_text(rv));
@@ -364,46 +375,6 @@ void drbd_connect_work(struct work_struct *work)
 	up(&res->change);
 	if (cstate == DRBD_C_CONNECTING)
 		connect_over(conn, rv);
-}
-
-/* ---- sizes ---- */
-
-/**
- * drbd_got_sizes() - take the sizes of a peer
- * @pd: whose, of which volume
- * @sizes: the sizes
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno for the reason to drop the connection.
- */
-int drbd_got_sizes(struct drbd_peer_device *pd, const struct drbd_wire_sizes *sizes)
-{
-	struct drbd_size_received r;
-	int rv;
-
-	rv = drbd_volume_check_limits(pd, sizes) ?: drbd_volume_peer_sizes(pd, sizes, &r);
-	if (rv)
-		return rv;
-	switch (r.verdict) {
-	case DRBD_SIZE_BOGUS:
-		drbd_err(pd, "sent bogus sizes, disconnecting\n");
-		break;
-	case DRBD_SIZE_TOO_SMALL:
-		drbd_err(pd, "the peer's disk is too small\n");
-		break;
-	case DRBD_SIZE_TOO_BIG:
-		drbd_err(pd, "the volume does not fit on the disk here\n");
-		break;
-	default:
-		return 0;
-	}
-	if (!drbd_twopc_connects(&pd->dev->res->cluster.tp, pd->conn->node_id))
-		return -ECONNREFUSED;
-	mutex_lock(&pd->dev->res->cluster.mutex);
-	pd->conn->hs.sizes_failed = true;
-	mutex_unlock(&pd->dev->res->cluster.mutex);
-	return 0;
 }
 
 /* ---- comparing ---- */
@@ -687,16 +658,19 @@ static void try_out(struct drbd_connection *conn)
 }
 
 /* The first state of the peer in this attempt. */
-static void first_state(struct drbd_peer_device *pd, const struct drbd_wire_state *state)
+static int first_state(struct drbd_peer_device *pd, const struct drbd_wire_state *state)
 {
 	struct drbd_connection *conn = pd->conn;
 	struct drbd_resource *res = conn->res;
 	enum drbd_disk disk = DRBD_D_DISKLESS;
 	bool relabel = false;
-	int d;
+	int d, err;
 
 	if (pd->hs_state || !pd->hs_uuids)
-		return;
+		return 0;
+	err = drbd_sizes_handshake(pd, state);
+	if (err)
+		return err;
 	spin_lock_irq(&res->st.lock);
 	d = drbd_states_dev(&res->st, pd->dev->volume);
 	if (d >= 0)
@@ -718,7 +692,7 @@ static void first_state(struct drbd_peer_device *pd, const struct drbd_wire_stat
 	if (!arm_relabel(pd, relabel)) {
 		drbd_info(pd, "needs another generation named; reconnecting\n");
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
-		return;
+		return 0;
 	}
 	drbd_volume_foresee_disk(pd);
 	pd->missed = DRBD_MISSED_NONE;
@@ -731,6 +705,7 @@ static void first_state(struct drbd_peer_device *pd, const struct drbd_wire_stat
 		try_out(conn);
 	mutex_unlock(&res->cluster.mutex);
 	drbd_cluster_shaken(conn);
+	return 0;
 }
 
 /* What the replication state should be, by what the peer reports. */
@@ -940,7 +915,7 @@ int drbd_got_state(struct drbd_peer_device *pd, const struct drbd_wire_state *st
 	spin_unlock_irq(&st->lock);
 	if (cstate == DRBD_C_CONNECTING) {
 		if (drbd_twopc_connects(&conn->res->cluster.tp, conn->node_id))
-			first_state(pd, state);
+			return first_state(pd, state);
 		return 0;
 	}
 	if (cstate != DRBD_C_CONNECTED)
@@ -953,7 +928,7 @@ int drbd_got_state(struct drbd_peer_device *pd, const struct drbd_wire_state *st
 	if (state->pdsk == DRBD_D_NEGOTIATING &&
 	    wait_event_interruptible(st->wait, !still_attaching(pd)))
 		return -EINTR;
-	return later_state(pd, state);
+	return drbd_sizes_peer_state(pd, state) ?: later_state(pd, state);
 }
 
 /**

@@ -10,6 +10,7 @@
 void drbd_handshake_reset(struct drbd_connection *conn);
 void drbd_handshake_send(struct drbd_connection *conn);
 void drbd_handshake_release(struct drbd_connection *conn);
+void drbd_handshake_give_up(struct drbd_connection *conn);
 void drbd_handshake_prepare(struct drbd_resource *res, int node_id);
 void drbd_handshake_consider(struct drbd_resource *res, int node_id);
 void drbd_handshake_applied(struct drbd_resource *res);
@@ -22,7 +23,6 @@ void drbd_outdate_if_behind(struct drbd_device *dev);
 void drbd_check_sources(struct drbd_device *dev, u64 weak);
 void drbd_connect_work(struct work_struct *work);
 
-int drbd_got_sizes(struct drbd_peer_device *pd, const struct drbd_wire_sizes *sizes);
 int drbd_got_uuids(struct drbd_peer_device *pd, const struct drbd_peer_uuids *uuids);
 int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak);
 int drbd_got_state(struct drbd_peer_device *pd, const struct drbd_wire_state *state);

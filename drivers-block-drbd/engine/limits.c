@@ -5,6 +5,8 @@
  * Source: spec/io.md 7.
  */
 
+#include <linux/lcm.h>
+#include <linux/sizes.h>
 #include <linux/slab.h>
 
 #include "../core/limits.h"
@@ -51,6 +53,7 @@ static void limits_of_peer(const struct drbd_peer_device *pd, struct drbd_limits
 		.logical_block_size = pd->sizes.logical_block_size,
 		.physical_block_size = pd->sizes.physical_block_size,
 		.io_min = pd->sizes.io_min,
+		.io_opt = pd->sizes.io_opt,
 	};
 }
 
@@ -74,9 +77,48 @@ static unsigned int collect(struct drbd_device *dev, struct drbd_limits_peer *pe
 	return n;
 }
 
+/*
+ * The backing device gets clones of the application's bios, so its rules for
+ * buffers apply. Only these are taken from the stacked limits: the rest would
+ * enable zones, atomic writes and secure erase, and override settings in sysfs.
+ */
+static void stack_backing(struct drbd_device *dev, struct block_device *bdev,
+			  struct queue_limits *lim)
+{
+	struct queue_limits stacked;
+
+	blk_set_stacking_limits(&stacked);
+	if (bdev)
+		queue_limits_stack_bdev(&stacked, bdev, 0, dev->disk->disk_name);
+	lim->dma_alignment = stacked.dma_alignment;
+	lim->seg_boundary_mask = stacked.seg_boundary_mask;
+	lim->virt_boundary_mask = stacked.virt_boundary_mask;
+	lim->max_segments = stacked.max_segments;
+	lim->max_segment_size = stacked.max_segment_size;
+	lim->alignment_offset = stacked.alignment_offset;
+	lim->discard_alignment = stacked.discard_alignment;
+	lim->io_opt = stacked.io_opt;
+	lim->flags = (lim->flags & ~BLK_FLAG_MISALIGNED) | (stacked.flags & BLK_FLAG_MISALIGNED);
+}
+
+/* The read-ahead window follows io_opt, so a peer cannot make it arbitrarily large. */
+static void stack_io_opt(struct queue_limits *lim, const struct drbd_limits_peer *peers,
+			 unsigned int n)
+{
+	unsigned long sectors;
+
+	for (; n--; peers++) {
+		if (!peers->considered || max(lim->io_opt, peers->io_opt) >= SZ_32M)
+			continue;
+		sectors = lcm_not_zero(lim->io_opt >> SECTOR_SHIFT, peers->io_opt >> SECTOR_SHIFT);
+		if (sectors < SZ_32M >> SECTOR_SHIFT)
+			lim->io_opt = sectors << SECTOR_SHIFT;
+	}
+}
+
 static void apply(struct queue_limits *lim, const struct drbd_limits *to)
 {
-	lim->max_hw_sectors = to->max_bio_size >> SECTOR_SHIFT;
+	lim->max_hw_sectors = max_t(u32, to->max_bio_size >> SECTOR_SHIFT, PAGE_SECTORS);
 	lim->max_sectors = lim->max_hw_sectors;
 	lim->logical_block_size = to->logical_block_size;
 	lim->physical_block_size = to->physical_block_size;
@@ -144,17 +186,64 @@ void drbd_volume_limits(struct drbd_device *dev)
 	/* Of two that do this at the same time, the one that has seen more is the last. */
 	lim = queue_limits_start_update(dev->disk->queue);
 	has_disk = drbd_volume_get_disk(dev);
+	stack_backing(dev, has_disk ? drbd_data_bdev(dev->backing) : NULL, &lim);
 	if (has_disk) {
 		limits_of_disk(dev, &disk);
 		drbd_volume_put_disk(dev);
 	}
 	n = collect(dev, peers);
 	drbd_limits_agree(&options, has_disk ? &disk : NULL, peers, n, &limits);
+	dev->block_size_stale = dev->block_size_fixed &&
+				limits.logical_block_size != lim.logical_block_size;
+	if (dev->block_size_fixed)
+		limits.logical_block_size = lim.logical_block_size;
 	apply(&lim, &limits);
+	stack_io_opt(&lim, peers, n);
 	err = queue_limits_commit_update(dev->disk->queue, &lim);
 	if (err)
 		drbd_err(dev, "the block layer refuses limits (%u/%u/%u): %d\n",
 			 limits.logical_block_size, limits.physical_block_size, limits.max_bio_size,
 			 err);
 	kfree(peers);
+}
+
+/**
+ * drbd_volume_fix_block_size() - keep the logical block size while the device is open
+ * @dev: the device
+ * @fixed: it was opened; else it was closed for the last time
+ *
+ * A file system cannot cope with larger blocks than it was mounted with. They do
+ * not get smaller either, or the peer that left could not come back.
+ *
+ * Context: may sleep.
+ */
+void drbd_volume_fix_block_size(struct drbd_device *dev, bool fixed)
+{
+	struct request_queue *q = dev->disk->queue;
+	bool stale;
+
+	scoped_guard(mutex, &q->limits_lock) {
+		WRITE_ONCE(dev->block_size_fixed, fixed);
+		stale = dev->block_size_stale;
+	}
+	if (stale && !fixed)
+		drbd_volume_limits(dev);
+}
+
+/**
+ * drbd_volume_max_bio() - max_bio_size of P_SIZES
+ * @dev: the device
+ * @protocol: version agreed with the peer
+ *
+ * Return: bytes.
+ */
+u32 drbd_volume_max_bio(struct drbd_device *dev, unsigned int protocol)
+{
+	struct drbd_limits_disk disk;
+
+	if (!drbd_volume_get_disk(dev))
+		return drbd_max_bio_to_announce(NULL, protocol);
+	limits_of_disk(dev, &disk);
+	drbd_volume_put_disk(dev);
+	return drbd_max_bio_to_announce(&disk, protocol);
 }

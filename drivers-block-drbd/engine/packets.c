@@ -10,7 +10,6 @@
 #include <linux/log2.h>
 #include <linux/slab.h>
 
-#include "../core/limits.h"
 #include "../core/sizes.h"
 #include "../core/state_tell.h"
 #include "../core/uuid_source.h"
@@ -19,6 +18,7 @@
 #include "../core/wire_table.h"
 #include "packets.h"
 #include "receiver.h"
+#include "resize.h"
 #include "volume.h"
 
 /* The largest packet but for parts of a bitmap: P_UUIDS110 with 32 bitmap and 32 history UUIDs. */
@@ -375,15 +375,16 @@ int drbd_send_sizes(struct drbd_peer_device *pd, unsigned int flags)
 	struct drbd_device *dev = pd->dev;
 	union drbd_wire_body body = {};
 	struct drbd_wire_sizes *sizes = &body.sizes;
+	u64 own_max = 0;
 
-	sizes->c_size = get_capacity(dev->disk);
-	sizes->max_bio_size = DRBD_MAX_BIO_SIZE;
+	sizes->max_bio_size = drbd_volume_max_bio(dev, pd->conn->link.version);
 	sizes->dds_flags = flags;
 	if (drbd_volume_get_disk(dev)) {
 		/* Not those of the device: nodes would keep telling each other what is over. */
 		put_limits(sizes, bdev_limits(drbd_data_bdev(dev->backing)));
-		sizes->d_size = drbd_volume_max_size(dev);
-		sizes->u_size = dev->disk_conf.disk_size;
+		sizes->alignment_offset =
+			max(bdev_alignment_offset(drbd_data_bdev(dev->backing)), 0);
+		own_max = drbd_volume_max_size(dev);
 		sizes->discard_enabled =
 			!!bdev_max_discard_sectors(drbd_data_bdev(dev->backing));
 		sizes->bm_block_shift = ilog2(dev->sb.layout.bm_bytes_per_bit) -
@@ -392,6 +393,7 @@ int drbd_send_sizes(struct drbd_peer_device *pd, unsigned int flags)
 	} else {
 		put_limits(sizes, &dev->disk->queue->limits);
 	}
+	drbd_sizes_to_send(pd, own_max, sizes);
 	return drbd_send_packet(pd->conn, DRBD_P_SIZES, dev->volume, &body, NULL, 0);
 }
 

@@ -31,6 +31,7 @@
 #include "payload.h"
 #include "receiver.h"
 #include "request.h"
+#include "resize.h"
 #include "survivors.h"
 #include "volume.h"
 
@@ -709,6 +710,7 @@ static void clean_up(struct drbd_connection *conn)
 		pd->received = 0;
 		spin_unlock_irq(&res->st.lock);
 		drbd_volume_sync(pd->dev);
+		drbd_sizes_forget(pd);
 		drbd_volume_limits(pd->dev);
 	}
 	wake_up_all(&conn->wait);

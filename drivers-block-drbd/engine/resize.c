@@ -5,6 +5,7 @@
  * A device is as large as all of its disks can be. It grows on command: all nodes agree
  * on the new size, change to it, and begin to resync what is new, each of them with those
  * peers that the transaction says. A node that was away meanwhile follows when it connects.
+ * It also grows in a handshake that finds all disks of the cluster to have more space.
  *
  * Source: spec/resync.md 8.
  */
@@ -12,12 +13,23 @@
 #include <linux/slab.h>
 
 #include "../core/resize.h"
+#include "../core/uuid_override.h"
 #include "commands.h"
+#include "handshake.h"
+#include "incoming.h"
 #include "packets.h"
 #include "request.h"
 #include "resize.h"
 #include "resync.h"
 #include "volume.h"
+
+/*
+ * A peer is refused only after some more handshakes: the d_size of third nodes
+ * may be stale, and udev opens a device for a moment. If the peer neither
+ * refuses nor changes its size, the connection is dropped and tried again later.
+ */
+#define RETRIES_TO_REFUSE	5
+#define RETRIES_TO_DROP		10
 
 /* ---- what is known ---- */
 
@@ -34,7 +46,8 @@ static void peer_sizes(struct drbd_device *dev, struct drbd_size_peer *peers)
 		pd = xa_load(&conn->peer_devices, dev->volume);
 		if (!pd)
 			continue;
-		peers[i].max_size = pd->sizes.d_size;
+		if (pd->sizes.d_size)
+			peers[i].max_size = max(pd->sizes.d_size, get_capacity(dev->disk));
 		peers[i].known = pd->sizes_valid;
 	}
 }
@@ -45,9 +58,8 @@ static void note_growth(struct drbd_device *dev, int with)
 	dev->synced |= with == DRBD_NO_NODE ? ~0ULL : ~drbd_node_mask(with);
 }
 
-static void tell_others(struct drbd_peer_device *pd)
+static void tell_peers(struct drbd_device *dev, unsigned int flags)
 {
-	struct drbd_device *dev = pd->dev;
 	struct drbd_connection *conn;
 	struct drbd_peer_device *other;
 	struct drbd_state_pd *sp;
@@ -61,7 +73,7 @@ static void tell_others(struct drbd_peer_device *pd)
 		other = connected ? drbd_peer_device_find(conn, dev->volume) : NULL;
 		if (!other)
 			continue;
-		drbd_send_sizes(other, 0);
+		drbd_send_sizes(other, flags);
 		drbd_peer_device_put(other);
 	}
 }
@@ -79,115 +91,443 @@ static void start_resync(struct drbd_peer_device *pd, bool target)
 	if (!sp || sp->old.repl != DRBD_R_ESTABLISHED || sp->old.disk < DRBD_D_INCONSISTENT ||
 	    s->dev[d].old.disk < DRBD_D_INCONSISTENT)
 		return;
+	pd->grown = false;
 	drbd_resync_direct(pd, target, 0);
 }
 
-/* The peer has grown by itself, and this node after it. */
-static void follow(struct drbd_peer_device *pd)
+/* The device grew without a two-phase commit, and its peers were sent P_SIZES. */
+static void resync_with_neighbours(struct drbd_device *dev)
 {
-	struct drbd_states *st = &pd->dev->res->st;
-	struct drbd_grow_peer peer = {
-		.node_id = st->s.node_id, .peer_id = pd->conn->node_id,
-		.protocol = pd->conn->link.version,
-		.resolves = test_bit(DRBD_TRANSPORT_RESOLVE, &pd->conn->transport->flags),
-	};
-	int c;
+	struct drbd_states *st = &dev->res->st;
+	const struct drbd_state *s = &st->s;
+	u64 diskful = 0, neighbours;
+	unsigned int c;
+	int d;
 
-	spin_lock_irq(&st->lock);
-	c = drbd_states_conn(st, pd->conn->node_id);
-	if (c >= 0) {
-		peer.primary = st->s.old.role == DRBD_ROLE_PRIMARY;
-		peer.peer_primary = st->s.conn[c].old.peer_role == DRBD_ROLE_PRIMARY;
-		start_resync(pd, !drbd_grow_is_source(&peer));
+	guard(rcu)();
+	guard(spinlock_irq)(&st->lock);
+	d = drbd_states_dev(st, dev->volume);
+	for (c = 0; d >= 0 && c < s->nconn; c++) {
+		const struct drbd_state_pd *sp = drbd_state_pd(s, d, c);
+
+		if (sp->old.repl >= DRBD_R_ESTABLISHED && sp->old.disk >= DRBD_D_INCONSISTENT)
+			diskful |= drbd_node_mask(s->conn[c].node_id);
 	}
-	spin_unlock_irq(&st->lock);
+	neighbours = drbd_grow_neighbours(diskful, s->node_id);
+	for (c = 0; neighbours && c < s->nconn; c++) {
+		const struct drbd_state_conn *sc = &s->conn[c];
+		struct drbd_connection *conn = xa_load(&dev->res->connections, sc->node_id);
+		struct drbd_grow_peer peer = {
+			.node_id = s->node_id, .peer_id = sc->node_id, .protocol = sc->protocol,
+			.primary = s->old.role == DRBD_ROLE_PRIMARY,
+			.peer_primary = sc->old.peer_role == DRBD_ROLE_PRIMARY,
+		};
+		struct drbd_peer_device *pd;
+
+		/* Node ids must not make the better of two disks a SyncTarget. */
+		if (!conn || !(neighbours & drbd_node_mask(sc->node_id)) ||
+		    drbd_state_pd(s, d, c)->old.disk != s->dev[d].old.disk)
+			continue;
+		peer.resolves = test_bit(DRBD_TRANSPORT_RESOLVE, &conn->transport->flags);
+		pd = xa_load(&conn->peer_devices, dev->volume);
+		if (pd && pd->grown)
+			start_resync(pd, !drbd_grow_is_source(&peer));
+	}
+}
+
+/* Without a full mesh, this node can be the neighbour of a peer that is not its neighbour. */
+static void join_resync(struct drbd_peer_device *pd, enum drbd_repl peer_repl)
+{
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	if (!pd->grown || peer_repl <= DRBD_R_ESTABLISHED)
+		return;
+	pd->grown = false;
+	if ((drbd_repl_is_source(peer_repl) || drbd_repl_is_target(peer_repl)) &&
+	    drbd_volume_out_of_sync(pd->dev, pd->conn->node_id))
+		start_resync(pd, drbd_repl_is_source(peer_repl));
 }
 
 /* ---- sizes of a peer ---- */
 
-static void take_size(struct drbd_peer_device *pd, const struct drbd_size_received *r,
-		      const struct drbd_size_here *here)
+static bool is_attached(enum drbd_disk disk)
 {
-	const struct drbd_new_size to = {
-		.sectors = r->size, .clean = r->flags & DRBD_SIZE_NO_RESYNC,
-	};
-	struct drbd_device *dev = pd->dev;
-	bool grows = r->size > here->current_size;
+	return disk >= DRBD_D_NEGOTIATING && disk != DRBD_D_UNKNOWN;
+}
 
-	if (drbd_volume_resize(dev, &to)) {
-		drbd_err(pd, "cannot follow the peer to a size of %llu KiB\n", r->size / 2);
-		drbd_volume_disk_error(dev);
-		return;
+static bool has_data(enum drbd_disk disk)
+{
+	return disk >= DRBD_D_OUTDATED && disk != DRBD_D_UNKNOWN;
+}
+
+/* Fills in @here from the state, and from what the peers other than @pd announced. */
+static void describe_here(struct drbd_peer_device *pd, u64 own_max, struct drbd_size_here *here)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	int d = drbd_states_dev(st, dev->volume), node;
+	enum drbd_disk disk = d < 0 ? DRBD_D_DISKLESS : st->s.dev[d].old.disk;
+	bool attaching = disk == DRBD_D_ATTACHING || disk == DRBD_D_NEGOTIATING;
+
+	lockdep_assert_held(&st->lock);
+	*here = (struct drbd_size_here) {
+		.current_size = get_capacity(dev->disk),
+		.own_max = attaching || is_attached(disk) ? own_max : 0,
+		.user_size = dev->disk_conf.disk_size,
+		.has_data = attaching ? dev->sb.flags & DRBD_MDF_CONSISTENT : has_data(disk),
+		.in_use = st->s.old.role == DRBD_ROLE_PRIMARY,
+		.complete = true,
+	};
+	guard(rcu)();
+	for (node = 0; d >= 0 && node < DRBD_NODES; node++) {
+		struct drbd_connection *conn = xa_load(&dev->res->connections, node);
+		struct drbd_peer_device *other;
+		const struct drbd_state_pd *sp;
+		int c = drbd_states_conn(st, node);
+
+		if (node == dev->res->node_id || node == pd->conn->node_id)
+			continue;
+		other = conn ? xa_load(&conn->peer_devices, dev->volume) : NULL;
+		if (!other || c < 0) {
+			if (dev->uuids.slots[node].flags &
+			    (DRBD_MDF_NODE_EXISTS | DRBD_MDF_PEER_DEVICE_SEEN))
+				here->complete = false;
+			continue;
+		}
+		sp = drbd_state_pd(&st->s, d, c);
+		if (sp->bitmap &&
+		    (sp->old.repl != DRBD_R_ESTABLISHED || sp->old.disk != DRBD_D_UP_TO_DATE))
+			here->complete = false;
+		if (sp->old.repl < DRBD_R_ESTABLISHED)
+			continue;
+		here->in_use |= has_data(sp->old.disk) ||
+				st->s.conn[c].old.peer_role == DRBD_ROLE_PRIMARY;
+		/* A connected disk holds the present size, whatever it announced before. */
+		if (is_attached(sp->old.disk) && other->sizes.d_size)
+			here->smallest_attached =
+				min_not_zero(here->smallest_attached,
+					     max(other->sizes.d_size, here->current_size));
 	}
-	if (grows && !to.clean) {
-		spin_lock_irq(&dev->res->st.lock);
-		note_growth(dev, pd->conn->node_id);
-		spin_unlock_irq(&dev->res->st.lock);
-		if (!here->handshake)
-			follow(pd);
-	}
-	tell_others(pd);
 }
 
 /**
- * drbd_volume_peer_sizes() - work out what the sizes of a peer mean
- * @pd: which peer, of which volume
- * @sizes: the sizes
- * @r: gets the conclusion
- *
- * Context: may sleep.
- *
- * Return: 0, or a negative errno.
+ * drbd_sizes_to_send() - fill in d_size, u_size and c_size of P_SIZES
+ * @pd: to whom, about which volume
+ * @own_max: largest size on the backing device, 0 without one
+ * @sizes: the packet
  */
-int drbd_volume_peer_sizes(struct drbd_peer_device *pd, const struct drbd_wire_sizes *sizes,
-			   struct drbd_size_received *r)
+void drbd_sizes_to_send(struct drbd_peer_device *pd, u64 own_max, struct drbd_wire_sizes *sizes)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	const struct drbd_state_pd *sp;
+	struct drbd_size_here here;
+	bool established;
+
+	guard(spinlock_irq)(&st->lock);
+	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	established = sp && sp->old.repl >= DRBD_R_ESTABLISHED;
+	describe_here(pd, own_max, &here);
+	sizes->c_size = here.current_size;
+	sizes->d_size = drbd_size_to_announce(&here, pd->conn->link.version);
+	if (pd->size_pinned && !established)
+		sizes->d_size = here.current_size;
+	/* A diskless node passes the configured size on: 0 would reset that of the peer. */
+	if (here.user_size && (here.own_max || established))
+		sizes->u_size = max(here.user_size, here.current_size);
+	pd->told_d_size = sizes->d_size;
+	pd->told_c_size = sizes->c_size;
+}
+
+/**
+ * drbd_sizes_forget() - reset what was negotiated on a connection that is lost
+ * @pd: with which peer, of which volume
+ */
+void drbd_sizes_forget(struct drbd_peer_device *pd)
+{
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	pd->told_d_size = 0;
+	pd->told_c_size = 0;
+	pd->size_retries = 0;
+	pd->size_pinned = false;
+	pd->grown = false;
+}
+
+/* One evaluation of the sizes of a peer. */
+struct size_exchange {
+	struct drbd_size_offer offer;
+	struct drbd_size_here here;
+	struct drbd_size_received r;
+};
+
+static void note_new_area(struct drbd_peer_device *pd, const struct size_exchange *x)
 {
 	struct drbd_device *dev = pd->dev;
-	struct drbd_resource *res = dev->res;
-	struct drbd_size_peer *peers;
-	struct drbd_size_query query = { .node_id = res->node_id };
-	const struct drbd_size_offer offer = {
-		.d_size = sizes->d_size, .u_size = sizes->u_size, .c_size = sizes->c_size,
-		.diskless = !sizes->d_size,
-	};
-	struct drbd_size_here here = {};
-	struct drbd_state_pd *sp;
-	int d;
+	struct drbd_peer_device *other;
+	struct drbd_connection *conn;
+	unsigned long i;
+	/*
+	 * With equal UUIDs, only the node that grows first can ask for the resync
+	 * of the new area. It must not compete with a peer that has changes.
+	 */
+	bool first = x->here.handshake && x->r.size > x->offer.c_size && !pd->uuids.dirty_bits &&
+		     !(pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY);
 
-	peers = kzalloc_objs(*peers, DRBD_NODES, GFP_NOIO);
-	if (!peers)
-		return -ENOMEM;
+	guard(rcu)();
+	guard(spinlock_irq)(&dev->res->st.lock);
+	note_growth(dev, first ? DRBD_NO_NODE : pd->conn->node_id);
+	xa_for_each(&dev->res->connections, i, conn) {
+		const struct drbd_state_pd *sp = drbd_states_pd(&dev->res->st, i, dev->volume);
+
+		other = xa_load(&conn->peer_devices, dev->volume);
+		if (other && sp && sp->old.repl == DRBD_R_ESTABLISHED)
+			other->grown = true;
+	}
+}
+
+static int take_size(struct drbd_peer_device *pd, const struct size_exchange *x)
+{
+	const struct drbd_new_size to = {
+		.sectors = x->r.size, .clean = pd->sizes.dds_flags & DRBD_SIZE_NO_RESYNC,
+	};
+	struct drbd_device *dev = pd->dev;
+	int err = drbd_volume_resize(dev, &to);
+
+	if (err) {
+		drbd_err(pd, "cannot follow the peer to a size of %llu KiB: %d\n", to.sectors / 2,
+			 err);
+		/* The disk can stay at its size if the cluster is not using the new one yet. */
+		if (!x->here.handshake)
+			drbd_volume_disk_error(dev);
+		return err;
+	}
+	if (x->here.own_max && to.sectors > x->here.current_size && !to.clean)
+		note_new_area(pd, x);
+	return 0;
+}
+
+/* Changes the size as @pd->sizes demand. @state is NULL if they came without one. */
+static int evaluate(struct drbd_peer_device *pd, const struct drbd_wire_state *state,
+		    bool handshake, struct size_exchange *x)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	enum drbd_disk disk = DRBD_D_DISKLESS;
+	const struct drbd_state_pd *sp;
+	u64 own_max = 0;
+	int err = 0;
+
+	mutex_lock(&dev->resizing);
 	if (drbd_volume_get_disk(dev)) {
-		query.own_max = drbd_volume_max_size(dev);
-		query.last_agreed = dev->sb.effective_size;
-		query.user_size = dev->disk_conf.disk_size;
+		own_max = drbd_volume_max_size(dev);
 		drbd_volume_put_disk(dev);
 	}
+	spin_lock_irq(&st->lock);
+	sp = drbd_states_pd(st, pd->conn->node_id, dev->volume);
+	if (state)
+		disk = drbd_uuid_negotiated_disk(state->disk, pd->uuids.flags);
+	else if (sp)
+		disk = sp->old.disk;
+	x->offer = (struct drbd_size_offer) {
+		.d_size = pd->sizes.d_size, .u_size = pd->sizes.u_size, .c_size = pd->sizes.c_size,
+		.diskless = !is_attached(disk),
+		.has_data = has_data(disk) || (handshake && is_attached(disk) &&
+					       pd->uuids.flags & DRBD_UUID_FLAG_SYNC_TARGET),
+	};
+	describe_here(pd, own_max, &x->here);
+	x->here.handshake = handshake;
+	if (x->offer.diskless && sp && sp->bitmap)
+		x->here.complete = false;
+	drbd_size_receive(&x->offer, &x->here, &x->r);
+	if (x->r.verdict == DRBD_SIZE_APPLY && x->here.own_max)
+		dev->disk_conf.disk_size = x->r.user_size;
+	else if (x->r.verdict == DRBD_SIZE_APPLY && !x->offer.diskless)
+		dev->disk_conf.disk_size = x->offer.u_size;
+	spin_unlock_irq(&st->lock);
+	if (x->r.verdict == DRBD_SIZE_APPLY && x->r.size != x->here.current_size)
+		err = take_size(pd, x);
+	mutex_unlock(&dev->resizing);
+	if (!err && x->r.verdict == DRBD_SIZE_APPLY && x->r.size != x->here.current_size) {
+		tell_peers(dev, pd->sizes.dds_flags);
+		resync_with_neighbours(dev);
+	}
+	return err;
+}
+
+/* drbd_volume_limits() has adopted the block size of the peer, unless the device is open. */
+static bool refuses(struct drbd_peer_device *pd, const struct size_exchange *x)
+{
+	return x->r.verdict != DRBD_SIZE_APPLY ||
+	       (!x->offer.diskless &&
+		pd->sizes.logical_block_size > queue_logical_block_size(pd->dev->disk->queue));
+}
+
+static void log_refusal(struct drbd_peer_device *pd, const struct size_exchange *x)
+{
+	switch (x->r.verdict) {
+	case DRBD_SIZE_BOGUS:
+		drbd_err_ratelimited(pd, "Peer sent bogus sizes, disconnecting\n");
+		break;
+	case DRBD_SIZE_TOO_SMALL:
+		drbd_err_ratelimited(pd, "The peer's disk size is too small! (%llu < %llu sectors)\n",
+				     x->r.size, x->here.current_size);
+		break;
+	case DRBD_SIZE_TOO_BIG:
+		drbd_err_ratelimited(pd, "Peer's size does not fit here (%llu > %llu sectors)\n",
+				     x->offer.c_size, x->here.own_max);
+		break;
+	case DRBD_SIZE_APPLY:
+		drbd_err_ratelimited(pd, "refused: its logical block size is %u, but the device is open with %u\n",
+				     pd->sizes.logical_block_size,
+				     queue_logical_block_size(pd->dev->disk->queue));
+		break;
+	}
+}
+
+/* Whether the two may have different sizes when each has evaluated those of the other. */
+static bool sizes_differ(struct drbd_peer_device *pd, const struct size_exchange *x)
+{
+	const struct drbd_size_offer *offer = &x->offer;
+	u64 size = x->r.size, told = pd->told_c_size, possible;
+
+	if (x->here.own_max && (size != x->here.current_size || (told && told != size)))
+		return true;
+	if (offer->diskless || !offer->c_size)
+		return false;
+	/* DRBD 9.3 grows in a handshake without saying so; a second one shows whether it did. */
+	possible = min_not_zero(min(offer->d_size, drbd_size_to_announce(&x->here,
+									 pd->conn->link.version)),
+				x->r.user_size);
+	return offer->c_size != size || (x->here.own_max && possible > size && !pd->size_retries);
+}
+
+/**
+ * drbd_sizes_handshake() - agree on the size and the block size with a peer that connects
+ * @pd: which peer, of which volume
+ * @state: its first state, which says how far its sizes count
+ *
+ * Bitmaps and writes need the same size on both ends, so the connect is
+ * repeated until both have announced the same one.
+ *
+ * Context: the receiver.
+ *
+ * Return: 0, or a negative errno for the reason to drop the connection.
+ */
+int drbd_sizes_handshake(struct drbd_peer_device *pd, const struct drbd_wire_state *state)
+{
+	struct drbd_connection *conn = pd->conn;
+	struct drbd_resource *res = conn->res;
+	bool refused, differ, smaller;
+	struct size_exchange x;
+	int err;
+
+	if (!pd->sizes_valid)
+		return 0;
+	err = evaluate(pd, state, true, &x);
+	if (err)
+		return err;
+	refused = refuses(pd, &x);
+	smaller = x.r.size < x.offer.c_size;
+
+	spin_lock_irq(&res->st.lock);
+	differ = refused || sizes_differ(pd, &x);
+	pd->size_retries += differ;
+	pd->size_pinned |= smaller && !x.offer.has_data && !x.offer.diskless;
+	spin_unlock_irq(&res->st.lock);
+	if (!differ)
+		return 0;
+
+	if (refused && pd->size_retries >= RETRIES_TO_REFUSE) {
+		log_refusal(pd, &x);
+		drbd_handshake_give_up(conn);
+		return -ECONNREFUSED;
+	}
+	if (pd->size_retries >= RETRIES_TO_DROP) {
+		drbd_err_ratelimited(pd, "no common size (%llu sectors here, %llu there)\n",
+				     x.here.current_size, x.offer.c_size);
+		return -EPROTO;
+	}
+	/* Other peers answer with P_SIZES if their backing devices have grown. */
+	if (smaller && x.offer.has_data && x.here.smallest_attached)
+		tell_peers(pd->dev, 0);
+	mutex_lock(&res->cluster.mutex);
+	conn->hs.sizes_differ = true;
+	mutex_unlock(&res->cluster.mutex);
+	return 0;
+}
+
+static int later_sizes(struct drbd_peer_device *pd, const struct drbd_wire_state *state)
+{
+	struct size_exchange x;
+
+	if (evaluate(pd, state, false, &x))
+		return 0;	/* the disk has failed, which the peer learns by the state */
+	if (refuses(pd, &x)) {
+		log_refusal(pd, &x);
+		return -EPROTO;	/* the next handshake decides, with fresh sizes */
+	}
+	if (x.r.size != x.here.current_size)
+		return 0;
+	/* A peer without data has to shrink; any other learns that the disks here have grown. */
+	if (x.offer.c_size > x.r.size ? !x.offer.has_data && !x.offer.diskless :
+	    !state && x.here.own_max && (x.offer.has_data || x.offer.diskless) &&
+	    drbd_size_to_announce(&x.here, pd->conn->link.version) > READ_ONCE(pd->told_d_size))
+		drbd_send_sizes(pd, 0);
+	return 0;
+}
+
+static enum drbd_repl repl_of(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	const struct drbd_state_pd *sp;
+
+	guard(spinlock_irq)(&st->lock);
+	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	return sp ? sp->old.repl : DRBD_R_OFF;
+}
+
+/**
+ * drbd_sizes_peer_state() - act on the sizes of a connected peer when its state comes
+ * @pd: which peer, of which volume
+ * @state: the state, which is not yet applied
+ *
+ * Context: the receiver.
+ *
+ * Return: 0, or a negative errno for the reason to drop the connection.
+ */
+int drbd_sizes_peer_state(struct drbd_peer_device *pd, const struct drbd_wire_state *state)
+{
+	join_resync(pd, state->conn);
+	/* Only now it is known whether a new volume, or a disk that is attached, has data. */
+	if (pd->sizes_valid && (state->disk == DRBD_D_NEGOTIATING || repl_of(pd) == DRBD_R_OFF))
+		return later_sizes(pd, state);
+	return 0;
+}
+
+/**
+ * drbd_got_sizes() - take the sizes of a peer
+ * @pd: whose, of which volume
+ * @sizes: the sizes
+ *
+ * Context: the receiver.
+ *
+ * Return: 0, or a negative errno for the reason to drop the connection.
+ */
+int drbd_got_sizes(struct drbd_peer_device *pd, const struct drbd_wire_sizes *sizes)
+{
+	struct drbd_resource *res = pd->dev->res;
+	int err = drbd_volume_check_limits(pd, sizes);
+
+	if (err)
+		return err;
 	spin_lock_irq(&res->st.lock);
 	pd->sizes = *sizes;
 	pd->sizes_valid = true;
-	peer_sizes(dev, peers);
-	d = drbd_states_dev(&res->st, dev->volume);
-	sp = drbd_states_pd(&res->st, pd->conn->node_id, dev->volume);
-	if (sp) {
-		here.disk = res->st.s.dev[d].old.disk;
-		here.repl = sp->old.repl;
-		here.handshake = sp->old.repl == DRBD_R_OFF;
-		here.primary = res->st.s.old.role == DRBD_ROLE_PRIMARY;
-	}
 	spin_unlock_irq(&res->st.lock);
-	here.current_size = get_capacity(dev->disk);
-	query.peers = peers;
-	drbd_size_receive(&query, &offer, &here, r);
-	kfree(peers);
-	/* Somebody has to order it before a device grows. */
-	if (r->verdict == DRBD_SIZE_APPLY && here.current_size && r->size > here.current_size &&
-	    sizes->c_size <= here.current_size)
-		r->verdict = DRBD_SIZE_IGNORE;
-	if (r->verdict == DRBD_SIZE_APPLY && r->size && r->size != here.current_size)
-		take_size(pd, r, &here);
-	drbd_volume_limits(dev);
-	return 0;
+	drbd_volume_limits(pd->dev);
+	/* The peer may have committed the connect before this node has. */
+	if (pd->hs_state && drbd_conn_cstate(pd->conn) == DRBD_C_CONNECTING)
+		wait_event_timeout(res->cluster.wait, !drbd_cluster_active(res),
+				   msecs_to_jiffies(100 * READ_ONCE(res->opts.twopc_timeout)));
+	return repl_of(pd) == DRBD_R_OFF ? 0 : later_sizes(pd, NULL);
 }
 
 /**
@@ -393,6 +733,7 @@ enum drbd_rv drbd_resize_apply(struct drbd_resource *res, const struct drbd_twop
 
 	if (!dev)
 		return DRBD_SS_SUCCESS;
+	mutex_lock(&dev->resizing);
 	grows = apply->size > get_capacity(dev->disk);
 	err = drbd_volume_resize(dev, &to);
 	if (err) {
@@ -408,6 +749,7 @@ enum drbd_rv drbd_resize_apply(struct drbd_resource *res, const struct drbd_twop
 		start_resyncs(dev, apply);
 	spin_unlock_irq(&res->st.lock);
 	rcu_read_unlock();
+	mutex_unlock(&dev->resizing);
 	drbd_device_put(dev);
 	return DRBD_SS_SUCCESS;
 }
@@ -473,15 +815,22 @@ static bool is_idle(struct drbd_device *dev)
 	return idle;
 }
 
+static int keep_size(struct drbd_device *dev, struct drbd_new_size *to)
+{
+	guard(mutex)(&dev->resizing);
+	to->sectors = get_capacity(dev->disk);
+	return drbd_volume_resize(dev, to);
+}
+
 /* An activity log of another size, and metadata that have to follow the end of the disk. */
 static int rearrange(struct drbd_device *dev, const struct drbd_resize_parms *parms)
 {
-	struct drbd_new_size to = { .sectors = get_capacity(dev->disk), .clean = true };
+	struct drbd_new_size to = { .clean = true };
 	struct drbd_states *st = &dev->res->st;
 	int err = 0;
 
 	if (!parms->al_given)
-		return drbd_volume_resize(dev, &to);
+		return keep_size(dev, &to);
 	to.al_stripes = parms->al_stripes;
 	to.al_stripe_size_4k = parms->al_stripe_size / 4;
 	/* It may get to where the device was just cut off. */
@@ -490,7 +839,7 @@ static int rearrange(struct drbd_device *dev, const struct drbd_resize_parms *pa
 	spin_unlock_irq(&st->lock);
 	err = wait_event_interruptible(st->wait, is_idle(dev));
 	if (!err)
-		err = drbd_volume_resize(dev, &to);
+		err = keep_size(dev, &to);
 	spin_lock_irq(&st->lock);
 	dev->suspended--;
 	drbd_req_let_in(dev);

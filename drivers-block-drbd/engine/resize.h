@@ -29,8 +29,11 @@ struct drbd_resize_request {
 };
 
 int drbd_resize(struct drbd_cmd *cmd, const struct drbd_resize_parms *parms);
-int drbd_volume_peer_sizes(struct drbd_peer_device *pd, const struct drbd_wire_sizes *sizes,
-			   struct drbd_size_received *r);
+int drbd_got_sizes(struct drbd_peer_device *pd, const struct drbd_wire_sizes *sizes);
+int drbd_sizes_handshake(struct drbd_peer_device *pd, const struct drbd_wire_state *state);
+int drbd_sizes_peer_state(struct drbd_peer_device *pd, const struct drbd_wire_state *state);
+void drbd_sizes_to_send(struct drbd_peer_device *pd, u64 own_max, struct drbd_wire_sizes *sizes);
+void drbd_sizes_forget(struct drbd_peer_device *pd);
 void drbd_volume_wait_size(struct drbd_device *dev, u64 sector, u32 bytes);
 
 /* For two-phase commits */

@@ -21,6 +21,7 @@
 #include "../report/trace.h"
 #include "discard.h"
 #include "faults.h"
+#include "payload.h"
 #include "receiver.h"
 #include "request.h"
 #include "volume.h"
@@ -133,8 +134,9 @@ static enum drbd_request_event local_error(const struct drbd_req *req)
 		return DRBD_REQ_EV_LOCAL_BATCH_ERROR;
 	if (req->r.state & DRBD_REQ_WRITE)
 		return DRBD_REQ_EV_LOCAL_WRITE_ERROR;
-	return req->op & REQ_RAHEAD ? DRBD_REQ_EV_LOCAL_READ_AHEAD_ERROR :
-				      DRBD_REQ_EV_LOCAL_READ_ERROR;
+	if (req->op & REQ_RAHEAD || drbd_request_at_fault(req->r.error))
+		return DRBD_REQ_EV_LOCAL_READ_AHEAD_ERROR;
+	return DRBD_REQ_EV_LOCAL_READ_ERROR;
 }
 
 static enum drbd_fault fault_of(blk_opf_t op)
@@ -144,7 +146,20 @@ static enum drbd_fault fault_of(blk_opf_t op)
 	return op & REQ_RAHEAD ? DRBD_FAULT_READ_AHEAD : DRBD_FAULT_READ;
 }
 
-static void local_done(struct bio *bio)
+/* Whether peers got the data of a write, so that the disk differs from theirs without it. */
+static bool is_replicated(struct drbd_req *req)
+{
+	int node;
+
+	guard(spinlock_irqsave)(&req->dev->res->st.lock);
+	for (node = 0; node < DRBD_NODES; node++) {
+		if (req->r.leg[node] & DRBD_LEG_EXPECT_BARRIER_ACK)
+			return true;
+	}
+	return false;
+}
+
+static void local_end(struct bio *bio)
 {
 	struct drbd_req *req = bio->bi_private;
 	struct drbd_device *dev = req->dev;
@@ -154,7 +169,7 @@ static void local_done(struct bio *bio)
 	unsigned long irq;
 
 	atomic_dec(&dev->local_bios);
-	if (error && !may_fail(req))
+	if (error && !may_fail(req) && (!drbd_request_at_fault(error) || is_replicated(req)))
 		drbd_volume_io_error(dev);
 	bio_put(bio);
 	/* With the last reference to the disk, nothing keeps the resource. */
@@ -185,10 +200,44 @@ static void queue_batch(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
 
-	spin_lock_irq(&dev->res->st.lock);
+	guard(spinlock_irqsave)(&dev->res->st.lock);
 	list_add_tail(&req->entry, &dev->batches);
-	spin_unlock_irq(&dev->res->st.lock);
 	queue_work(drbd_disk_wq, &dev->batch_work);
+}
+
+static void local_done(struct bio *bio)
+{
+	struct drbd_req *req = bio->bi_private;
+
+	if (drbd_request_at_fault(blk_status_to_errno(bio->bi_status)) &&
+	    (req->op & REQ_OP_MASK) == REQ_OP_WRITE && is_replicated(req))
+		queue_batch(req);
+	else
+		local_end(bio);
+}
+
+/*
+ * The backing device rejected a write that peers have accepted, and failing it
+ * would leave the replicas different. They wrote it from whole pages; do the same.
+ */
+static blk_status_t write_copy(struct drbd_req *req)
+{
+	struct bio *copy = drbd_payload_alloc(req->r.size), *local = req->local;
+	blk_status_t status;
+
+	/* Without a table of its own the request is never aborted, so it still has its master. */
+	if (req->table)
+		local->bi_iter = (struct bvec_iter) { .bi_size = req->r.size };
+	else
+		local->bi_iter = req->master->bi_iter;
+	bio_copy_data(copy, local);
+	bio_set_dev(copy, drbd_data_bdev(req->dev->backing));
+	copy->bi_iter.bi_sector = req->sector;
+	copy->bi_opf = REQ_OP_WRITE | (req->op & (REQ_SYNC | REQ_PREFLUSH | REQ_FUA));
+	submit_bio_wait(copy);
+	status = copy->bi_status;
+	drbd_payload_free(copy);
+	return status;
 }
 
 static struct drbd_req *next_batch(struct drbd_device *dev)
@@ -206,7 +255,7 @@ static struct drbd_req *next_batch(struct drbd_device *dev)
 }
 
 /**
- * drbd_batch_work() - discard and zero what applications discard and zero
+ * drbd_batch_work() - discard and zero for applications, and repeat rejected writes
  * @work: that of the device
  */
 void drbd_batch_work(struct work_struct *work)
@@ -218,10 +267,15 @@ void drbd_batch_work(struct work_struct *work)
 	while ((req = next_batch(dev))) {
 		unsigned int flags = DRBD_DISCARD_TRIM;
 
+		local = req->local;
+		if (!is_batch(req->op)) {
+			local->bi_status = write_copy(req);
+			local_end(local);
+			continue;
+		}
 		if ((req->op & REQ_OP_MASK) == REQ_OP_WRITE_ZEROES)
 			flags = DRBD_DISCARD_ZERO_OUT |
 				(req->op & REQ_NOUNMAP ? 0 : DRBD_DISCARD_TRIM);
-		local = req->local;
 		local->bi_status = errno_to_blk_status(drbd_discard(drbd_data_bdev(dev->backing),
 								    req->sector, req->r.size,
 								    flags));

@@ -55,6 +55,8 @@ bool drbd_volume_abort_disk(struct drbd_device *dev);
 void drbd_volume_give_up(struct drbd_device *dev);
 int drbd_volume_check_limits(struct drbd_peer_device *pd, const struct drbd_wire_sizes *sizes);
 void drbd_volume_limits(struct drbd_device *dev);
+void drbd_volume_fix_block_size(struct drbd_device *dev, bool fixed);
+u32 drbd_volume_max_bio(struct drbd_device *dev, unsigned int protocol);
 int drbd_bitmap_alloc(struct drbd_bm_buffer *buffer, unsigned int from, unsigned int pages);
 void drbd_bitmap_free(struct drbd_bm_buffer *buffer, unsigned int from, unsigned int pages);
 int drbd_bitmap_enable(struct drbd_device *dev);

@@ -22,7 +22,7 @@ static void request(const struct drbd_bm_layout *l, struct input *in)
 {
 	u64 sector = take_number(in), unit = 1ULL << (l->shift - 9), end;
 	u32 bytes = take_number(in), count = bytes / 512;
-	struct drbd_bm_range touched, covered, back;
+	struct drbd_bm_range touched, covered;
 
 	if (!(take(in, 1) & 1))
 		sector %= l->capacity + 2;
@@ -38,14 +38,11 @@ static void request(const struct drbd_bm_layout *l, struct input *in)
 	/* each covered block is all there, and no other one */
 	if (covered.start < covered.end) {
 		CHECK(covered.start >= touched.start && covered.end <= touched.end);
-		back = drbd_bm_sectors(l, covered);
-		CHECK(back.start >= sector && back.end <= end);
+		CHECK(covered.start * unit >= sector && min(covered.end * unit, l->capacity) <= end);
 		CHECK(touched.end - touched.start <= covered.end - covered.start + 2);
 	} else {
 		CHECK(end - sector < 2 * unit);
 	}
-	back = drbd_bm_sectors(l, touched);
-	CHECK(back.start <= sector && back.end >= end && back.end <= l->capacity);
 }
 
 static void scale(struct input *in)

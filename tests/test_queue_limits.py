@@ -1,0 +1,119 @@
+"""What the backing devices of all nodes mean for the queue of a device, and for requests that they reject."""
+
+import pytest
+from conftest import DISKS
+from test_control_plane import NET, disks, established, finish, long, skip_initial_sync, view
+from test_data_plane import FAST, assert_identical, in_sync
+
+from drbdlab import Resource
+
+LOWER = "/dev/mapper/lower"
+LOOP = "/dev/loop0"
+
+
+def bring_up(cluster, device, make, nodes=2):
+    """A resource over what make(node) creates, with external metadata, UpToDate everywhere."""
+    lab = cluster(nodes, engine="9", disks=DISKS)
+    lab.all("blkdiscard -f -z /dev/vda")
+    lab.parallel(make)
+    resource = Resource(lab, volumes=((0, device, "/dev/vdb"),),
+                        options={"options": {"auto-promote": "no"}, "net": NET, "disk": FAST})
+    resource.install()
+    resource.create_md()
+    resource.up()
+    established(resource, resource.members)
+    skip_initial_sync(lab, resource)
+    return lab, resource
+
+
+def limit(node, name, device="drbd0"):
+    """A number in the queue directory of a block device."""
+    return int(node.sh(f"cat /sys/block/{device}/queue/{name}"))
+
+
+def test_limits_are_stacked(cluster):
+    """The stripes of one backing device show on all nodes, and sysfs links a device with what is below it."""
+    def make(node):
+        table = "linear /dev/vda 0" if node.number else "striped 2 128 /dev/vda 0 /dev/vda 8192"
+        node.sh(f"echo 0 16384 {table} | dmsetup create lower")
+
+    lab, resource = bring_up(cluster, LOWER, make)
+    assert [limit(node, "optimal_io_size") for node in lab] == [2 * 128 * 512] * 2
+    for name in ("max_segments", "dma_alignment", "virt_boundary_mask"):
+        assert limit(lab[0], name) == limit(lab[0], name, "dm-0"), name
+    assert "dm-0" in lab[0].sh("ls /sys/block/drbd0/slaves").split()
+    assert lab[0].sh("ls /sys/block/dm-0/holders").split() == ["drbd0"]
+    lab[0].sh(f"drbdadm detach {resource.name}")
+    assert not lab[0].sh("ls /sys/block/drbd0/slaves; ls /sys/block/dm-0/holders").split()
+    lab[1].wait_until("grep -x 131072 /sys/block/drbd0/queue/optimal_io_size")
+    finish(lab, resource)
+
+
+def test_rejected_requests(cluster):
+    """BLK_STS_INVAL from the backing device goes to the caller, unless a peer has the write already."""
+    def make(node):
+        # With larger blocks in loop1, loop0 completes single sectors with BLK_STS_INVAL.
+        node.sh(f"losetup /dev/loop1 /dev/vda && losetup --direct-io=on {LOOP} /dev/loop1")
+        node.dm_create("lower", node.dm_create("gate", LOOP))
+
+    lab, resource = bring_up(cluster, LOWER, make)
+    node = lab[0]
+    write = f"dd if=/dev/urandom of={resource.device} bs=512 count=1 seek=1 oflag=direct"
+    resource.primary(node)
+    node.sh(f"{write} && losetup -b 4096 /dev/loop1")
+    assert "Invalid argument" in node.run(f"dd if={resource.device} of=/dev/null bs=512 count=1 iflag=direct").err
+    assert view(resource, node)[1] == ["UpToDate"] and not resource.out_of_sync(node)
+
+    # The first attempt waits in "gate" until "lower" is sure to hold the second one, which can then succeed.
+    node.sh("dmsetup suspend --nolockfs gate")
+    writing = node.spawn(write)
+    node.wait_until("grep -E '^ *0 +1$' /sys/block/dm-1/inflight")
+    suspending = node.spawn("dmsetup suspend --nolockfs lower")
+    node.wait_until("grep -sl dm_suspend /proc/[0-9]*/stack | xargs -r grep -E 'io_schedule|dm_wait_for' | grep .")
+    node.sh("dmsetup resume gate")
+    suspending.check()
+    node.sh("losetup -b 512 /dev/loop1 && dmsetup resume lower")
+    writing.check()
+    in_sync(lab, resource)
+    assert_identical(resource)
+
+    node.sh(f"drbdadm disconnect {resource.name} && losetup -b 4096 /dev/loop1")
+    assert "Invalid argument" in node.run(write).err
+    assert view(resource, node)[1] == ["UpToDate"]
+    resource.reconnect(node)
+    in_sync(lab, resource)
+
+    # A disk that cannot take what its peer has written is not UpToDate any more.
+    node.sh(write)
+    disks(resource, node, "Diskless")
+    resource.secondary(node)
+    finish(lab, resource)
+
+
+@pytest.mark.parametrize("mounter, how", [(0, "connect"), pytest.param(1, "connect", marks=long),
+                                          pytest.param(0, "attach", marks=long)])
+def test_larger_blocks_while_mounted(cluster, mounter, how):
+    """A disk with larger logical blocks is refused while the device is open; one that was there can return."""
+    lab, resource = bring_up(cluster, LOOP, lambda node: node.sh(f"losetup {LOOP} /dev/vda"))
+    node, peer = lab[mounter], lab[1 - mounter]
+    resource.primary(node)
+    node.sh(f"mkfs.ext4 -q -b 1024 -E nodiscard {resource.device} 4M && mount {resource.device} /mnt")
+    peer.sh(f"drbdadm {'down' if how == 'connect' else 'detach'} {resource.name} && losetup -b 4096 {LOOP}")
+    peer.run(f"drbdadm {'up' if how == 'connect' else 'attach'} {resource.name}")
+    node.wait_until("dmesg | grep 'logical block size is 4096.*open with 512'")
+    for one in lab:
+        resource.wait(one, cstate="StandAlone")
+    assert limit(node, "logical_block_size") == 512
+    node.sh("echo data > /mnt/file && sync /mnt/file && umount /mnt")
+
+    lab.all(f"drbdadm adjust {resource.name}")
+    in_sync(lab, resource)
+    assert limit(node, "logical_block_size") == 4096
+    node.sh(f"mkfs.ext4 -q -F -b 4096 -O ^has_journal -E nodiscard {resource.device} 4M && "
+            f"mount {resource.device} /mnt")
+    resource.down([peer])
+    resource.up([peer])
+    in_sync(lab, resource)
+    node.sh("umount /mnt")
+    resource.secondary(node)
+    finish(lab, resource)
