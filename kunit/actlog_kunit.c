@@ -510,24 +510,6 @@ static void actlog_range_partial_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_al_put_range(al, &range), 5);
 }
 
-/* Slots less those used, whatever for. */
-static void actlog_room_test(struct kunit *test)
-{
-	struct drbd_al *al = new_al(test, 67, 0);
-
-	KUNIT_EXPECT_TRUE(test, drbd_al_has_room(al, 67));
-	KUNIT_EXPECT_FALSE(test, drbd_al_has_room(al, 68));
-	heat(test, al, 0, 66);
-	KUNIT_EXPECT_TRUE(test, drbd_al_has_room(al, 1));
-	KUNIT_EXPECT_FALSE(test, drbd_al_has_room(al, 2));
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 100), DRBD_AL_PENDING);
-	KUNIT_EXPECT_TRUE(test, drbd_al_has_room(al, 0));
-	KUNIT_EXPECT_FALSE(test, drbd_al_has_room(al, 1));
-	put(test, al, 0, 10);
-	KUNIT_EXPECT_TRUE(test, drbd_al_has_room(al, 10));
-	KUNIT_EXPECT_FALSE(test, drbd_al_has_room(al, 11));
-}
-
 /* The window of the largest log ends at its last slot, and starts again. */
 static void actlog_window_test(struct kunit *test)
 {
@@ -630,7 +612,6 @@ static struct kunit_case actlog_cases[] = {
 	KUNIT_CASE_PARAM(actlog_range_init_test, range_gen_params),
 	KUNIT_CASE(actlog_range_test),
 	KUNIT_CASE(actlog_range_partial_test),
-	KUNIT_CASE(actlog_room_test),
 	KUNIT_CASE(actlog_window_test),
 	KUNIT_CASE(actlog_rewrite_test),
 	KUNIT_CASE(actlog_rewrite_unlocked_test),

@@ -123,35 +123,6 @@ static void admission_net_timeout_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_disk_timeout(9999, 0, 100, 0));
 }
 
-static void admission_walk_test(struct kunit *test)
-{
-	static const struct {
-		struct drbd_walk walk;
-		bool told;
-		enum drbd_request_event event;
-	} rows[] = {
-		/* was suspended, resumes, was connected, connected, resync */
-		{ { 1, 1, 0, 0, 0 }, true, DRBD_REQ_EV_SUSPEND_CANCEL },
-		{ { 1, 1, 1, 1, 0 }, false, 0 },
-		{ { 1, 0, 0, 0, 0 }, false, 0 },
-		{ { 1, 0, 0, 1, 0 }, true, DRBD_REQ_EV_RESEND },
-		{ { 1, 1, 0, 1, 0 }, true, DRBD_REQ_EV_RESEND },
-		{ { 1, 1, 0, 1, 1 }, true, DRBD_REQ_EV_SUSPEND_CANCEL },
-		{ { 1, 0, 0, 1, 1 }, true, DRBD_REQ_EV_SUSPEND_CANCEL },
-		{ { 0, 0, 0, 1, 0 }, false, 0 },
-		{ { 0, 1, 0, 0, 0 }, false, 0 },
-	};
-	enum drbd_request_event event;
-	int i;
-
-	for (i = 0; i < ARRAY_SIZE(rows); i++) {
-		KUNIT_EXPECT_EQ_MSG(test, drbd_walk_event(&rows[i].walk, &event), rows[i].told,
-				    "row %d", i);
-		if (rows[i].told)
-			KUNIT_EXPECT_EQ_MSG(test, event, rows[i].event, "row %d", i);
-	}
-}
-
 /* Only between a disk that can be written to and one that cannot. */
 static void admission_state_first_test(struct kunit *test)
 {
@@ -167,7 +138,6 @@ static struct kunit_case admission_cases[] = {
 	KUNIT_CASE(admission_state_first_test),
 	KUNIT_CASE(admission_congestion_test),
 	KUNIT_CASE(admission_net_timeout_test),
-	KUNIT_CASE(admission_walk_test),
 	{}
 };
 

@@ -9,43 +9,6 @@
 
 #include "../core/conflict.h"
 
-static void conflict_overlap_test(struct kunit *test)
-{
-	static const struct {
-		u64 sector;
-		u32 size;
-		bool overlaps;
-	} rows[] = {
-		{ 92, 4096, false }, { 93, 4096, true }, { 100, 512, true },
-		{ 107, 512, true }, { 108, 512, false }, { 96, 8192, true },
-		{ 0, 0, false }, { 100, 0, false }, { 104, 0, true }, { 108, 0, false },
-	};
-	/* [0,16), [8,24), [30,40) against [10,31), [24,30), [16,31) */
-	static const struct {
-		u64 sector;
-		u32 sectors;
-		bool hits[3];
-	} queries[] = {
-		{ 10, 21, { 1, 1, 1 } }, { 24, 6, { 0, 0, 0 } }, { 16, 15, { 0, 1, 1 } },
-	};
-	static const u64 starts[] = { 0, 8, 30 };
-	static const u32 sectors[] = { 16, 16, 10 };
-	int i, j;
-
-	for (i = 0; i < ARRAY_SIZE(rows); i++)
-		KUNIT_EXPECT_EQ_MSG(test, drbd_interval_overlaps(rows[i].sector, rows[i].size,
-								 100, 4096),
-				    rows[i].overlaps, "row %d", i);
-	for (i = 0; i < ARRAY_SIZE(queries); i++) {
-		for (j = 0; j < 3; j++)
-			KUNIT_EXPECT_EQ_MSG(test,
-					    drbd_interval_overlaps(queries[i].sector,
-								   queries[i].sectors * 512,
-								   starts[j], sectors[j] * 512),
-					    queries[i].hits[j], "query %d of %d", i, j);
-	}
-}
-
 /**
  * struct conflict_row - F16
  * @name: the new interval, the old one and its flags: LW, PW, RW, RR, OV, PI,
@@ -265,7 +228,6 @@ static void conflict_rival_test(struct kunit *test)
 }
 
 static struct kunit_case conflict_cases[] = {
-	KUNIT_CASE(conflict_overlap_test),
 	KUNIT_CASE_PARAM(conflict_row_test, conflict_gen_params),
 	KUNIT_CASE_PARAM(conflict_row_test, exclusion_gen_params),
 	KUNIT_CASE(conflict_order_test),

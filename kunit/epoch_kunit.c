@@ -245,13 +245,6 @@ static void epoch_write_order_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_write_order(DRBD_ORDER_BARRIER, v, 2), DRBD_ORDER_FLUSH);
 	v[1].flushes = false;
 	KUNIT_EXPECT_EQ(test, drbd_write_order(DRBD_ORDER_BARRIER, v, 2), DRBD_ORDER_DRAIN);
-	v[1].flushes = true;
-	KUNIT_EXPECT_EQ(test, drbd_write_order_fallback(DRBD_ORDER_NONE, DRBD_ORDER_DRAIN, v, 1),
-			DRBD_ORDER_NONE);
-	KUNIT_EXPECT_EQ(test, drbd_write_order_fallback(DRBD_ORDER_FLUSH, DRBD_ORDER_DRAIN, v, 1),
-			DRBD_ORDER_DRAIN);
-	KUNIT_EXPECT_EQ(test, drbd_write_order_fallback(DRBD_ORDER_BARRIER, DRBD_ORDER_FLUSH,
-							v, 1), DRBD_ORDER_FLUSH);
 }
 
 /**
@@ -261,10 +254,8 @@ static void epoch_write_order_test(struct kunit *test)
  * @active: of these, not yet acknowledged
  * @number: the number is known
  * @oldest: there is no older epoch
- * @finishing: is being finished
  * @done: the barrier is done
  * @order: method
- * @contains: contains a barrier
  * @cleanup: the connection is gone
  * @result: expected
  */
@@ -274,29 +265,24 @@ struct finish_row {
 	u32 active;
 	bool number;
 	bool oldest;
-	bool finishing;
 	bool done;
 	enum drbd_write_order order;
-	bool contains;
 	bool cleanup;
 	bool result;
 };
 
 static const struct finish_row finishes[] = {
-	{ "finish", 3, 0, 1, 1, 0, 1, DRBD_ORDER_FLUSH, 0, 0, true },
-	{ "empty", 0, 0, 1, 1, 0, 1, DRBD_ORDER_FLUSH, 0, 0, false },
-	{ "active", 3, 1, 1, 1, 0, 1, DRBD_ORDER_FLUSH, 0, 0, false },
-	{ "no number", 3, 0, 0, 1, 0, 1, DRBD_ORDER_FLUSH, 0, 0, false },
-	{ "cleanup", 3, 0, 0, 1, 0, 0, DRBD_ORDER_FLUSH, 0, 1, true },
-	{ "not oldest", 3, 0, 1, 0, 0, 1, DRBD_ORDER_FLUSH, 0, 0, false },
-	{ "finishing", 3, 0, 1, 1, 1, 1, DRBD_ORDER_FLUSH, 0, 0, false },
-	{ "flush not done", 3, 0, 1, 1, 0, 0, DRBD_ORDER_FLUSH, 0, 0, false },
-	{ "drain not done", 3, 0, 1, 1, 0, 0, DRBD_ORDER_DRAIN, 0, 0, false },
-	{ "none", 3, 0, 1, 1, 0, 0, DRBD_ORDER_NONE, 0, 0, true },
-	{ "one barrier", 1, 0, 1, 1, 0, 0, DRBD_ORDER_BARRIER, 1, 0, true },
-	{ "barrier and a write", 2, 0, 1, 1, 0, 0, DRBD_ORDER_BARRIER, 1, 0, false },
-	{ "cleanup, active", 3, 1, 1, 1, 0, 0, DRBD_ORDER_FLUSH, 0, 1, false },
-	{ "one write", 1, 0, 1, 1, 0, 0, DRBD_ORDER_BARRIER, 0, 0, false },
+	{ "finish", 3, 0, 1, 1, 1, DRBD_ORDER_FLUSH, 0, true },
+	{ "empty", 0, 0, 1, 1, 1, DRBD_ORDER_FLUSH, 0, false },
+	{ "active", 3, 1, 1, 1, 1, DRBD_ORDER_FLUSH, 0, false },
+	{ "no number", 3, 0, 0, 1, 1, DRBD_ORDER_FLUSH, 0, false },
+	{ "cleanup", 3, 0, 0, 1, 0, DRBD_ORDER_FLUSH, 1, true },
+	{ "not oldest", 3, 0, 1, 0, 1, DRBD_ORDER_FLUSH, 0, false },
+	{ "flush not done", 3, 0, 1, 1, 0, DRBD_ORDER_FLUSH, 0, false },
+	{ "drain not done", 3, 0, 1, 1, 0, DRBD_ORDER_DRAIN, 0, false },
+	{ "none", 3, 0, 1, 1, 0, DRBD_ORDER_NONE, 0, true },
+	{ "cleanup, active", 3, 1, 1, 1, 0, DRBD_ORDER_FLUSH, 1, false },
+	{ "one write", 1, 0, 1, 1, 0, DRBD_ORDER_FLUSH, 0, false },
 };
 
 KUNIT_ARRAY_PARAM_DESC(finish, finishes, name);
@@ -308,9 +294,7 @@ static void epoch_finish_test(struct kunit *test)
 		.size = row->size,
 		.active = row->active,
 		.flags = (row->number ? DRBD_EPOCH_HAS_NUMBER : 0) |
-			 (row->finishing ? DRBD_EPOCH_FINISHING : 0) |
-			 (row->done ? DRBD_EPOCH_BARRIER_DONE : 0) |
-			 (row->contains ? DRBD_EPOCH_CONTAINS_BARRIER : 0),
+			 (row->done ? DRBD_EPOCH_BARRIER_DONE : 0),
 	};
 
 	KUNIT_EXPECT_EQ(test, drbd_epoch_may_finish(&epoch, row->oldest, row->order,
@@ -323,38 +307,22 @@ static void epoch_barrier_test(struct kunit *test)
 
 	KUNIT_EXPECT_EQ(test, drbd_epoch_set_size(&epoch), 3);
 
-	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(&epoch, DRBD_ORDER_FLUSH, true, true), 0);
-	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(&epoch, DRBD_ORDER_NONE, false, true),
+	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(DRBD_ORDER_FLUSH, true, true), 0);
+	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(DRBD_ORDER_NONE, false, true),
 			DRBD_EPOCH_NEW);
-	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(&epoch, DRBD_ORDER_BARRIER, false, true),
+	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(DRBD_ORDER_BARRIER, false, true),
 			DRBD_EPOCH_NEW);
-	KUNIT_EXPECT_EQ(test, epoch.flags, 0);
-	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(&epoch, DRBD_ORDER_DRAIN, false, true),
+	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(DRBD_ORDER_DRAIN, false, true),
 			DRBD_EPOCH_DRAIN | DRBD_EPOCH_MARK_DONE | DRBD_EPOCH_NEW);
-	KUNIT_EXPECT_EQ(test, epoch.flags, DRBD_EPOCH_BARRIER_ISSUED);
-	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(&epoch, DRBD_ORDER_FLUSH, false, true),
+	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(DRBD_ORDER_FLUSH, false, true),
 			DRBD_EPOCH_DRAIN | DRBD_EPOCH_FLUSH | DRBD_EPOCH_MARK_DONE |
 			DRBD_EPOCH_NEW);
-	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(&epoch, DRBD_ORDER_NONE, false, false),
+	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(DRBD_ORDER_NONE, false, false),
 			DRBD_EPOCH_DRAIN | DRBD_EPOCH_MARK_DONE | DRBD_EPOCH_ACKS |
 			DRBD_EPOCH_REUSE);
-	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(&epoch, DRBD_ORDER_BARRIER, false, false),
+	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(DRBD_ORDER_BARRIER, false, false),
 			DRBD_EPOCH_DRAIN | DRBD_EPOCH_FLUSH | DRBD_EPOCH_MARK_DONE |
 			DRBD_EPOCH_ACKS | DRBD_EPOCH_REUSE);
-}
-
-static void epoch_first_write_test(struct kunit *test)
-{
-	struct drbd_epoch_received previous = { .size = 1 };
-
-	KUNIT_EXPECT_FALSE(test, drbd_epoch_first_write_flushes(DRBD_ORDER_FLUSH, NULL));
-	KUNIT_EXPECT_TRUE(test, drbd_epoch_first_write_flushes(DRBD_ORDER_BARRIER, NULL));
-	KUNIT_EXPECT_TRUE(test, drbd_epoch_first_write_flushes(DRBD_ORDER_BARRIER, &previous));
-	/* it flushed itself, and nothing is behind it */
-	previous.flags = DRBD_EPOCH_CONTAINS_BARRIER;
-	KUNIT_EXPECT_FALSE(test, drbd_epoch_first_write_flushes(DRBD_ORDER_BARRIER, &previous));
-	previous.size = 2;
-	KUNIT_EXPECT_TRUE(test, drbd_epoch_first_write_flushes(DRBD_ORDER_BARRIER, &previous));
 }
 
 static void epoch_headroom_test(struct kunit *test)
@@ -557,7 +525,6 @@ static struct kunit_case epoch_cases[] = {
 	KUNIT_CASE(epoch_write_order_test),
 	KUNIT_CASE_PARAM(epoch_finish_test, finish_gen_params),
 	KUNIT_CASE(epoch_barrier_test),
-	KUNIT_CASE(epoch_first_write_test),
 	KUNIT_CASE(epoch_headroom_test),
 	KUNIT_CASE(epoch_stream_test),
 	{}

@@ -83,7 +83,7 @@ static const struct row local_rows[] = {
 	  EV(LOCAL_ABORT), 0, "", LP | LA, 0, 0, 0, 0 },
 	/* The master bio is not complete yet: the end of it drops the reference. */
 	{ "3 late ok, early", W, "13", "", LP | LA,
-	  EV(LOCAL_OK), 0, "", LC | LK | LA, 0, 0, 0, FX(LOCAL_DEL) | FX(PANIC) },
+	  EV(LOCAL_OK), 0, "", LC | LK | LA, 0, 0, 0, FX(LOCAL_DEL) | FX(LOCAL_LATE) },
 	{ "5 late error, early", W, "13", "", LP | LA,
 	  EV(LOCAL_WRITE_ERROR), 0, "", LC | LA, 0, 0, 0, FX(LOCAL_DEL) | FX(LOCAL_LATE) },
 };
@@ -385,7 +385,7 @@ static void request_late_test(struct kunit *test)
 		enum drbd_request_event end;
 		u32 fx;
 	} ends[] = {
-		{ EV(LOCAL_OK), FX(LOCAL_DEL) | FX(PANIC) | FX(DONE) },
+		{ EV(LOCAL_OK), FX(LOCAL_DEL) | FX(LOCAL_LATE) | FX(DONE) },
 		{ EV(LOCAL_WRITE_ERROR), FX(LOCAL_DEL) | FX(LOCAL_LATE) | FX(DONE) },
 	};
 	int i;

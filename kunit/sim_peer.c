@@ -93,7 +93,7 @@ static bool got_barrier(struct sim_node *n, int from, const struct sim_msg *msg)
 	if (peer->e_last - peer->e_first + 1 >= SIM_EPOCHS)
 		return false;
 	if (!peer->barrier) {
-		steps = drbd_epoch_barrier(e, d->order, finished, true);
+		steps = drbd_epoch_barrier(d->order, finished, true);
 		if (steps & DRBD_EPOCH_DRAIN && peer->active)
 			return false;
 		if (steps & DRBD_EPOCH_FLUSH)
@@ -387,9 +387,7 @@ void sim_preq_io(struct sim_node *n, enum sim_io io, unsigned int index, int err
 	case SIM_IO_EPOCH:
 	case SIM_IO_CONFIRM:
 		if (error)
-			d->order = drbd_write_order_fallback(d->order, DRBD_ORDER_DRAIN,
-							     &(struct drbd_write_order_options) {
-								.drain = true }, 1);
+			d->order = min(d->order, DRBD_ORDER_DRAIN);
 		if (io == SIM_IO_EPOCH)
 			d->peer[index].barrier = 2;
 		else

@@ -431,8 +431,6 @@ void sim_req_fx(struct sim_node *n, struct sim_req *q, u32 fx, int node)
 	if (fx & DRBD_REQ_FX_MISUSE)
 		sim_fail(n->sim, "node %d: misuse of a request, state %x leg %x", n->id,
 			 q->r.state, node == DRBD_NO_NODE ? 0 : q->r.leg[node]);
-	if (fx & DRBD_REQ_FX_PANIC)
-		sim_fail(n->sim, "node %d: an aborted request succeeded", n->id);
 	if (fx & DRBD_REQ_FX_BARRIER_EARLY)
 		sim_fail(n->sim, "node %d: barrier ack of %d before an ack", n->id, node);
 	if (fx & DRBD_REQ_FX_ALL_OUT_OF_SYNC)

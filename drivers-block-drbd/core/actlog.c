@@ -414,27 +414,6 @@ int drbd_al_put_range(struct drbd_al *al, struct drbd_al_range *range)
 }
 EXPORT_SYMBOL_GPL(drbd_al_put_range);
 
-/**
- * drbd_al_has_room() - whether requests that wait will find slots for sure
- * @al: the set
- * @waiting: extents of all requests that wait, with that of a peer which is about
- *	to join them
- *
- * A Secondary's references end with the Primary's peer acks, and those may wait
- * for an answer of the Secondary. So it must not accept a write and then wait
- * for a slot without having confirmed what it has written before.
- *
- * Return: false if the receiver has to get all its writes done first, and to send
- * P_CONFIRM_STABLE.
- *
- * Source: spec/io.md 6.6.
- */
-bool drbd_al_has_room(const struct drbd_al *al, unsigned int waiting)
-{
-	return waiting <= al->slots - al->used;
-}
-EXPORT_SYMBOL_GPL(drbd_al_has_room);
-
 /* How many transactions have all slots in their contexts. */
 static u32 windows(const struct drbd_al *al)
 {

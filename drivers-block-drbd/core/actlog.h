@@ -146,7 +146,6 @@ enum drbd_al_got drbd_al_get_range(struct drbd_al *al, struct drbd_al_range *ran
 int drbd_al_put(struct drbd_al *al, u32 extent);
 bool drbd_al_in_use(const struct drbd_al *al, u32 extent);
 int drbd_al_put_range(struct drbd_al *al, struct drbd_al_range *range);
-bool drbd_al_has_room(const struct drbd_al *al, unsigned int waiting);
 
 int drbd_al_begin(struct drbd_al *al, struct drbd_al_plan *plan);
 int drbd_al_encode(const struct drbd_al *al, const struct drbd_al_plan *plan, void *block);

@@ -147,29 +147,3 @@ bool drbd_disk_timeout(u64 now, u64 limit, u64 submitted, u64 attached)
 	return limit && after(now, submitted, limit) && after(now, attached, limit);
 }
 EXPORT_SYMBOL_GPL(drbd_disk_timeout);
-
-/**
- * drbd_walk_event() - what frozen requests of a connection are told
- * @walk: the state change
- * @event: result: for all of the log that is not done for this connection
- *
- * Sending again is possible only if there will be no resync: it carries the data
- * as well, and the two would race. If the resource resumes, completion-resume
- * for the whole log follows after this was done for all connections.
- *
- * Return: false if they are told nothing.
- * Source: spec/io.md 9.4
- */
-bool drbd_walk_event(const struct drbd_walk *walk, enum drbd_request_event *event)
-{
-	if (!walk->was_suspended)
-		return false;
-	if (walk->connected && !walk->was_connected)
-		*event = walk->resync ? DRBD_REQ_EV_SUSPEND_CANCEL : DRBD_REQ_EV_RESEND;
-	else if (walk->resumes && !walk->connected)
-		*event = DRBD_REQ_EV_SUSPEND_CANCEL;
-	else
-		return false;
-	return true;
-}
-EXPORT_SYMBOL_GPL(drbd_walk_event);

@@ -101,22 +101,6 @@ enum drbd_timeout {
 	DRBD_TIMEOUT_BARRIER,
 };
 
-/**
- * struct drbd_walk - a state change, as far as frozen requests care
- * @was_suspended: the resource was suspended before it
- * @resumes: it is not any more, or requests are to fail now
- * @was_connected: the connection was Connected before
- * @connected: it is now
- * @resync: a volume is beyond Established now
- */
-struct drbd_walk {
-	bool was_suspended;
-	bool resumes;
-	bool was_connected;
-	bool connected;
-	bool resync;
-};
-
 enum drbd_send drbd_send_decision(enum drbd_disk peer_disk, enum drbd_repl repl,
 				  bool replicate);
 enum drbd_congested drbd_congested(const struct drbd_congestion *congestion);
@@ -125,6 +109,5 @@ enum drbd_on_congestion drbd_congestion_action(enum drbd_on_congestion policy,
 enum drbd_timeout drbd_net_timeout(const struct drbd_net_timeout *t);
 bool drbd_state_before_data(enum drbd_disk told, enum drbd_disk disk);
 bool drbd_disk_timeout(u64 now, u64 limit, u64 submitted, u64 attached);
-bool drbd_walk_event(const struct drbd_walk *walk, enum drbd_request_event *event);
 
 #endif

@@ -19,23 +19,6 @@
 /* Peers of this protocol or newer know P_RETRY_WRITE. */
 #define PROTO_RETRY_WRITE	100
 
-/**
- * drbd_interval_overlaps() - whether two ranges overlap
- * @sector: start of the one, in 512-byte sectors
- * @size: of it, in bytes
- * @other_sector: start of the other
- * @other_size: of it, in bytes
- *
- * Return: true if they do; an empty one does if it is inside of the other.
- * Source: spec/io.md F15
- */
-bool drbd_interval_overlaps(u64 sector, u32 size, u64 other_sector, u32 other_size)
-{
-	return sector < other_sector + (other_size >> DRBD_SECTOR_SHIFT) &&
-	       other_sector < sector + (size >> DRBD_SECTOR_SHIFT);
-}
-EXPORT_SYMBOL_GPL(drbd_interval_overlaps);
-
 static bool is_app_write(const struct drbd_interval_state *i)
 {
 	return i->kind == DRBD_INTERVAL_LOCAL_WRITE || i->kind == DRBD_INTERVAL_PEER_WRITE;

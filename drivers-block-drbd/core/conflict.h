@@ -109,7 +109,6 @@ enum drbd_rival {
 	DRBD_RIVAL_DISCONNECT,
 };
 
-bool drbd_interval_overlaps(u64 sector, u32 size, u64 other_sector, u32 other_size);
 enum drbd_conflict drbd_conflict(const struct drbd_interval_state *new,
 				 const struct drbd_interval_state *old, bool send_only);
 void drbd_interval_unblock(struct drbd_interval_state *i);

@@ -4,8 +4,7 @@
  *
  * A barrier ack is a promise: the writes of the epoch are on stable storage. How
  * that is reached is a matter of the disks. Draining relies on a disk without
- * volatile cache, flushing does not, and a barrier lets the first write of an
- * epoch flush what came before it, so that the stream does not stop.
+ * volatile cache, flushing does not.
  *
  * The acknowledgments of single writes come first, always. The sender would see
  * an epoch confirmed with writes in it that it still waits for.
@@ -54,34 +53,14 @@ enum drbd_write_order drbd_write_order(enum drbd_write_order wanted,
 EXPORT_SYMBOL_GPL(drbd_write_order);
 
 /**
- * drbd_write_order_fallback() - the same, after something did not work
- * @now: current method
- * @to: %DRBD_ORDER_DRAIN after a failed flush, %DRBD_ORDER_FLUSH after a failed
- *	barrier
- * @volumes: see drbd_write_order()
- * @n: see there
- *
- * Return: new method, never better than the current one.
- * Source: spec/io.md 6.5, F8
- */
-enum drbd_write_order drbd_write_order_fallback(enum drbd_write_order now,
-						enum drbd_write_order to,
-						const struct drbd_write_order_options *volumes,
-						unsigned int n)
-{
-	return drbd_write_order(min(now, to), volumes, n);
-}
-EXPORT_SYMBOL_GPL(drbd_write_order_fallback);
-
-/**
  * drbd_epoch_may_finish() - whether an epoch may be finished
  * @epoch: the epoch
  * @oldest: there is no older one
  * @order: method
  * @cleanup: the connection is gone: do not wait, and do not acknowledge
  *
- * The caller sets %DRBD_EPOCH_FINISHING if so, sends P_BARRIER_ACK unless it
- * cleans up, and asks about the next epoch then.
+ * If so, the caller sends P_BARRIER_ACK unless it cleans up, and asks about the
+ * next epoch then.
  *
  * Return: true if it may.
  * Source: spec/io.md 4.4, F13
@@ -89,17 +68,13 @@ EXPORT_SYMBOL_GPL(drbd_write_order_fallback);
 bool drbd_epoch_may_finish(const struct drbd_epoch_received *epoch, bool oldest,
 			   enum drbd_write_order order, bool cleanup)
 {
-	if (!epoch->size || epoch->active || !oldest ||
-	    epoch->flags & DRBD_EPOCH_FINISHING)
+	if (!epoch->size || epoch->active || !oldest)
 		return false;
 	if (cleanup)
 		return true;
 	if (!(epoch->flags & DRBD_EPOCH_HAS_NUMBER))
 		return false;
-	if (epoch->flags & DRBD_EPOCH_BARRIER_DONE || order == DRBD_ORDER_NONE)
-		return true;
-	/* the only write is the one that flushes: it has done so for itself */
-	return epoch->size == 1 && epoch->flags & DRBD_EPOCH_CONTAINS_BARRIER;
+	return epoch->flags & DRBD_EPOCH_BARRIER_DONE || order == DRBD_ORDER_NONE;
 }
 EXPORT_SYMBOL_GPL(drbd_epoch_may_finish);
 
@@ -118,9 +93,8 @@ EXPORT_SYMBOL_GPL(drbd_epoch_set_size);
 
 /**
  * drbd_epoch_barrier() - what a P_BARRIER demands
- * @epoch: current epoch; its number is set, and it was tried to finish it
  * @order: method
- * @finished: that worked, the epoch is empty again
+ * @finished: with its number set, the current epoch could be finished at once
  * @have_new: there is memory for a new epoch object
  *
  * Without memory there can be only one epoch: it has to be emptied.
@@ -128,8 +102,7 @@ EXPORT_SYMBOL_GPL(drbd_epoch_set_size);
  * Return: &enum drbd_epoch_steps.
  * Source: spec/io.md 6.5
  */
-u32 drbd_epoch_barrier(struct drbd_epoch_received *epoch, enum drbd_write_order order,
-		       bool finished, bool have_new)
+u32 drbd_epoch_barrier(enum drbd_write_order order, bool finished, bool have_new)
 {
 	bool waits = order == DRBD_ORDER_FLUSH || order == DRBD_ORDER_DRAIN;
 	u32 steps = 0;
@@ -140,34 +113,12 @@ u32 drbd_epoch_barrier(struct drbd_epoch_received *epoch, enum drbd_write_order 
 		steps |= DRBD_EPOCH_DRAIN | DRBD_EPOCH_MARK_DONE;
 		if (order >= DRBD_ORDER_FLUSH)
 			steps |= DRBD_EPOCH_FLUSH;
-		epoch->flags |= DRBD_EPOCH_BARRIER_ISSUED;
 	}
 	if (have_new)
 		return steps | DRBD_EPOCH_NEW;
 	return steps | DRBD_EPOCH_ACKS | DRBD_EPOCH_REUSE;
 }
 EXPORT_SYMBOL_GPL(drbd_epoch_barrier);
-
-/**
- * drbd_epoch_first_write_flushes() - whether to submit it with PREFLUSH and FUA
- * @order: method
- * @previous: the epoch before, NULL if that is finished
- *
- * For the first write of an epoch. Its completion tells that the previous epoch
- * is on stable storage, where there is one.
- *
- * Return: true if it is to flush.
- * Source: spec/io.md 6.5
- */
-bool drbd_epoch_first_write_flushes(enum drbd_write_order order,
-				    const struct drbd_epoch_received *previous)
-{
-	if (order != DRBD_ORDER_BARRIER)
-		return false;
-	return !previous || previous->size > 1 ||
-	       !(previous->flags & DRBD_EPOCH_CONTAINS_BARRIER);
-}
-EXPORT_SYMBOL_GPL(drbd_epoch_first_write_flushes);
 
 /**
  * drbd_epoch_headroom() - whether the activity log has room for a write

@@ -16,7 +16,7 @@
  * @DRBD_ORDER_NONE: not at all
  * @DRBD_ORDER_DRAIN: waits for the writes of an epoch
  * @DRBD_ORDER_FLUSH: also flushes the disks
- * @DRBD_ORDER_BARRIER: the first write of an epoch flushes
+ * @DRBD_ORDER_BARRIER: never selected, %DRBD_ORDER_FLUSH takes its place
  *
  * These numbers are reported in statistics.
  */
@@ -42,17 +42,11 @@ struct drbd_write_order_options {
 /**
  * enum drbd_epoch_flags - state of a received epoch
  * @DRBD_EPOCH_HAS_NUMBER: its P_BARRIER came
- * @DRBD_EPOCH_BARRIER_ISSUED: drain or flush was begun
  * @DRBD_EPOCH_BARRIER_DONE: the writes are on stable storage
- * @DRBD_EPOCH_CONTAINS_BARRIER: its first write flushes
- * @DRBD_EPOCH_FINISHING: somebody is about to finish it
  */
 enum drbd_epoch_flags {
 	DRBD_EPOCH_HAS_NUMBER = BIT(0),
-	DRBD_EPOCH_BARRIER_ISSUED = BIT(1),
-	DRBD_EPOCH_BARRIER_DONE = BIT(2),
-	DRBD_EPOCH_CONTAINS_BARRIER = BIT(3),
-	DRBD_EPOCH_FINISHING = BIT(4),
+	DRBD_EPOCH_BARRIER_DONE = BIT(1),
 };
 
 /**
@@ -106,18 +100,11 @@ struct drbd_headroom {
 enum drbd_write_order drbd_write_order(enum drbd_write_order wanted,
 				       const struct drbd_write_order_options *volumes,
 				       unsigned int n);
-enum drbd_write_order drbd_write_order_fallback(enum drbd_write_order now,
-						enum drbd_write_order to,
-						const struct drbd_write_order_options *volumes,
-						unsigned int n);
 
 bool drbd_epoch_may_finish(const struct drbd_epoch_received *epoch, bool oldest,
 			   enum drbd_write_order order, bool cleanup);
 u32 drbd_epoch_set_size(const struct drbd_epoch_received *epoch);
-u32 drbd_epoch_barrier(struct drbd_epoch_received *epoch, enum drbd_write_order order,
-		       bool finished, bool have_new);
-bool drbd_epoch_first_write_flushes(enum drbd_write_order order,
-				    const struct drbd_epoch_received *previous);
+u32 drbd_epoch_barrier(enum drbd_write_order order, bool finished, bool have_new);
 bool drbd_epoch_headroom(const struct drbd_headroom *room,
 			 const struct drbd_epoch_received *epoch, u32 *confirm);
 

@@ -26,7 +26,7 @@ static void local_end(struct drbd_request_change *to, bool ok, u32 fx)
 		return;
 	}
 	if (to->state & DRBD_REQ_LOCAL_ABORTED)
-		fx = ok ? DRBD_REQ_FX_PANIC : DRBD_REQ_FX_LOCAL_LATE;
+		fx = DRBD_REQ_FX_LOCAL_LATE;
 	to->fx |= fx;
 	to->state &= ~DRBD_REQ_LOCAL_PENDING;
 	to->state |= DRBD_REQ_LOCAL_COMPLETED | (ok ? DRBD_REQ_LOCAL_OK : 0);

@@ -340,7 +340,7 @@ int drbd_got_barrier(struct drbd_connection *conn, u32 nr)
 		epoch->reply = reply;
 		in->has_oldest = false;
 		finished = drbd_epochs_finish(conn);
-		steps = drbd_epoch_barrier(&epoch->e, conn->res->write_order, finished,
+		steps = drbd_epoch_barrier(conn->res->write_order, finished,
 					   in->last - in->first + 1 < DRBD_INCOMING_EPOCHS);
 		/* What is waited for may need room that peers make when they are told. */
 		if (steps)

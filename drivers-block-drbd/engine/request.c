@@ -416,14 +416,8 @@ static void note(struct drbd_req *req, u32 fx, int node)
 		if (dev->disk_conf.disk_timeout)
 			queue_delayed_work(drbd_wq, &dev->res->timeout_work, HZ);
 	}
-	if (fx & (DRBD_REQ_FX_LOCAL_LATE | DRBD_REQ_FX_PANIC))
-		drbd_warn(dev, "delayed completion of aborted local request\n");
-	/* What was written is on a disk that was given up. What was read is in memory that
-	 * the application may have used for something else since.
-	 */
-	if (fx & DRBD_REQ_FX_PANIC && !(req->r.state & DRBD_REQ_WRITE))
-		panic("drbd %s/%d drbd%u: possible random memory corruption caused by delayed completion of aborted local request\n",
-		      dev->res->name, dev->volume, dev->minor);
+	if (fx & DRBD_REQ_FX_LOCAL_LATE)
+		drbd_warn_ratelimited(dev, "delayed completion of aborted local request\n");
 	if (fx & DRBD_REQ_FX_BARRIER_EARLY)
 		drbd_warn(dev, "barrier ack of node %d before its ack of a write\n", node);
 }
@@ -577,7 +571,7 @@ static struct drbd_req *at_disk(struct drbd_device *dev, unsigned int bucket)
 
 	hlist_for_each_entry(req, &dev->res->requests[bucket], hash) {
 		if (req->dev == dev && req->r.state & DRBD_REQ_LOCAL_PENDING &&
-		    !(req->r.state & DRBD_REQ_LOCAL_ABORTED) &&
+		    !(req->r.state & DRBD_REQ_LOCAL_ABORTED) && req->r.state & DRBD_REQ_WRITE &&
 		    (req->table || !req->r.size || req->r.state & DRBD_REQ_BATCH))
 			return req;
 	}

@@ -843,12 +843,14 @@ static bool being_filled(struct drbd_device *dev)
 static void turn(struct drbd_peer_device *pd)
 {
 	struct drbd_resync *r = &pd->resync;
+	struct drbd_transport_stats stats;
 	struct drbd_resync_ready ready;
 	enum drbd_resync_ready_turn now;
 	bool wait, ahead;
 	u32 blocks;
 
 	set_up_scan(pd);
+	drbd_transport_stats(pd->conn->transport, DRBD_DATA_STREAM, &stats);
 	spin_lock_irq(&pd->dev->res->st.lock);
 	/* The source was not ready for the first requests. A gap would split a discard. */
 	if (r->unsuccessful && !r->outstanding && r->scan.discard_granularity &&
@@ -861,6 +863,7 @@ static void turn(struct drbd_peer_device *pd)
 	ready = (struct drbd_resync_ready) {
 		.has_disk = own_disk(pd->dev) >= DRBD_D_INCONSISTENT,
 		.source_ahead = r->stop,
+		.send_buffer_full = stats.send_buffer_used > stats.send_buffer_size / 2,
 		.unsuccessful = r->unsuccessful,
 		.outstanding = r->outstanding,
 	};

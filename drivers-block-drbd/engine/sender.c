@@ -10,6 +10,7 @@
  */
 
 #include "../core/admission.h"
+#include "../core/wire_compat.h"
 #include "../report/trace.h"
 #include "digest.h"
 #include "packets.h"
@@ -130,38 +131,24 @@ struct entry {
 	bool out_of_sync;
 	bool copy;
 	bool more;
-	u32 flags;
+	struct drbd_wire_write write;
 };
 
-static u32 data_flags(struct drbd_req *req, u16 leg, enum drbd_repl repl)
+/* The protocol is that of the time at which the write was queued for the peer. */
+static struct drbd_wire_write describe_write(const struct drbd_req *req, u16 leg,
+					     enum drbd_repl repl)
 {
-	u32 flags = 0;
-
-	if (req->op & REQ_SYNC)
-		flags |= DRBD_DP_RW_SYNC;
-	if (req->op & REQ_FUA)
-		flags |= DRBD_DP_FUA;
-	if (req->op & REQ_PREFLUSH)
-		flags |= DRBD_DP_FLUSH;
-	switch (req->op & REQ_OP_MASK) {
-	case REQ_OP_DISCARD:
-		flags |= DRBD_DP_DISCARD;
-		break;
-	case REQ_OP_WRITE_ZEROES:
-		flags |= DRBD_DP_ZEROES;
-		if (!(req->op & REQ_NOUNMAP))
-			flags |= DRBD_DP_DISCARD;
-		break;
-	default:
-		break;
-	}
-	if (repl >= DRBD_R_SYNC_SOURCE && repl <= DRBD_R_PAUSED_SYNC_T)
-		flags |= DRBD_DP_MAY_SET_IN_SYNC | DRBD_DP_SEND_WRITE_ACK;
-	if (leg & DRBD_LEG_EXPECT_RECV_ACK)
-		flags |= DRBD_DP_SEND_RECEIVE_ACK;
-	if (leg & DRBD_LEG_EXPECT_WRITE_ACK)
-		flags |= DRBD_DP_SEND_WRITE_ACK;
-	return flags;
+	return (struct drbd_wire_write) {
+		.discard = (req->op & REQ_OP_MASK) == REQ_OP_DISCARD,
+		.zeroes = (req->op & REQ_OP_MASK) == REQ_OP_WRITE_ZEROES,
+		.no_unmap = req->op & REQ_NOUNMAP,
+		.sync = req->op & REQ_SYNC,
+		.fua = req->op & REQ_FUA,
+		.preflush = req->op & REQ_PREFLUSH,
+		.protocol = leg & DRBD_LEG_EXPECT_WRITE_ACK ? DRBD_PROTOCOL_C :
+			    leg & DRBD_LEG_EXPECT_RECV_ACK ? DRBD_PROTOCOL_B : DRBD_PROTOCOL_A,
+		.syncing = repl >= DRBD_R_SYNC_SOURCE && repl <= DRBD_R_PAUSED_SYNC_T,
+	};
 }
 
 static struct drbd_req *next_queued(struct drbd_connection *conn)
@@ -231,7 +218,7 @@ static bool take_entry(struct drbd_connection *conn, struct entry *e)
 						   conn->res->st.s.dev[d].old.disk);
 	e->dagtag = drbd_dagtag_sending(&out->sent, req->dagtag, req->r.size);
 	e->dagtag_before = req->dagtag - (req->r.size >> SECTOR_SHIFT);
-	e->flags = data_flags(req, leg, sp ? sp->old.repl : DRBD_R_OFF);
+	e->write = describe_write(req, leg, sp ? sp->old.repl : DRBD_R_OFF);
 	e->copy = !(leg & (DRBD_LEG_EXPECT_RECV_ACK | DRBD_LEG_EXPECT_WRITE_ACK));
 	e->more = has_more(conn, req);
 	return true;
@@ -243,22 +230,20 @@ static int send_data(struct drbd_connection *conn, const struct entry *e)
 	union drbd_wire_body body = {
 		.data = {
 			.sector = req->sector, .block_id = req->iv.id,
-			.seq_num = e->pd ? drbd_next_seq(e->pd) : 0, .dp_flags = e->flags,
+			.seq_num = e->pd ? drbd_next_seq(e->pd) : 0,
+			.dp_flags = drbd_wire_write_flags(&conn->link, &e->write),
 			.size = req->r.size,
 		},
 	};
+	u32 number = drbd_wire_write_number(&conn->link, &e->write);
 	int volume = req->dev->volume;
 
 	trace_drbd_request_send(req, conn->node_id);
-	if (!(req->r.state & DRBD_REQ_BATCH))
+	if (number == DRBD_P_DATA)
 		return drbd_send_block(conn, DRBD_P_DATA, volume, &body, req->master, req->r.size,
 				       (e->copy ? 0 : DRBD_SEND_ZEROCOPY) |
 				       (e->more ? DRBD_SEND_MORE : 0));
-	if (e->flags & DRBD_DP_ZEROES && conn->link.features & DRBD_FF_WZEROES)
-		return drbd_send_packet(conn, DRBD_P_ZEROES, volume, &body, NULL, 0);
-	body.data.dp_flags &= ~DRBD_DP_ZEROES;
-	body.data.dp_flags |= DRBD_DP_DISCARD;
-	return drbd_send_packet(conn, DRBD_P_TRIM, volume, &body, NULL, 0);
+	return drbd_send_packet(conn, number, volume, &body, NULL, 0);
 }
 
 static int send_read(struct drbd_connection *conn, struct drbd_req *req)
