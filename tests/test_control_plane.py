@@ -420,9 +420,9 @@ intruder() {
 }
 application() {
     while [ $SECONDS -lt $end ]; do
-        dd if=/dev/urandom of=/dev/drbd$1 bs=16k count=40 seek=$((RANDOM % 80)) oflag=direct conv=notrunc
+        dd if=/dev/urandom of=/dev/drbd$1 bs=16k count=40 seek=$((RANDOM % 80)) oflag=direct conv=nocreat,notrunc
         dd if=/dev/drbd$1 of=/dev/null bs=16k count=40 iflag=direct
-        dd if=/dev/urandom of=/dev/drbd$1 bs=64k count=10 conv=notrunc
+        dd if=/dev/urandom of=/dev/drbd$1 bs=64k count=10 conv=nocreat,notrunc
         [ -b /dev/drbd$1 ] || sleep 0.1
     done >/dev/null 2>&1
 }

@@ -176,6 +176,8 @@ struct attaching {
 	struct drbd_cmd *cmd;
 	struct drbd_device *dev;
 	struct drbd_disk_conf conf;
+	struct drbd_backing *opened;
+	bool meta_failed;
 	struct drbd_backing *backing;
 	struct drbd_md_attach md;
 	struct drbd_md_refusal why;
@@ -190,12 +192,11 @@ static int refused(struct attaching *a)
 
 static int open_disk(struct attaching *a)
 {
+	bool meta_failed = a->meta_failed;
 	unsigned int block;
-	bool meta_failed;
 	int err;
 
-	a->backing = drbd_backing_open(a->conf.backing_dev, a->conf.meta_dev,
-				       a->conf.meta_dev_idx, &meta_failed);
+	swap(a->backing, a->opened);
 	if (IS_ERR(a->backing)) {
 		err = PTR_ERR(a->backing);
 		drbd_cmd_text(a->cmd, "open(\"%s\") failed with %d",
@@ -420,6 +421,7 @@ static void install(struct attaching *a)
 	spin_unlock_irq(&st->lock);
 	percpu_ref_reinit(&dev->local);
 	drbd_write_order_reset(dev->res);
+	drbd_disk_timeout_start(dev);
 	a->backing = NULL;
 }
 
@@ -723,28 +725,24 @@ static bool is_transient(enum drbd_disk disk)
 	return disk == DRBD_D_ATTACHING || disk == DRBD_D_NEGOTIATING || disk == DRBD_D_DETACHING;
 }
 
-/**
- * drbd_attach() - attach a disk
- * @cmd: the command, with the device
- * @conf: options of the disk
- *
- * Return: &enum drbd_ret or &enum drbd_rv.
- */
-int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf)
+static void free_attaching(struct attaching *a)
+{
+	if (!IS_ERR_OR_NULL(a->opened))
+		drbd_backing_close(a->opened);
+	if (a->backing)
+		drbd_backing_close(a->backing);
+	kfree(a);
+}
+
+static int run_attach(struct drbd_cmd *cmd, void *arg)
 {
 	struct drbd_device *dev = cmd->device;
-	struct attaching *a;
+	struct attaching *a = arg;
 	enum drbd_disk disk;
 	int rv;
 
-	a = kzalloc_obj(*a, GFP_NOIO);
-	if (!a)
-		return DRBD_ERR_NOMEM;
-	a->cmd = cmd;
-	a->dev = dev;
-	a->conf = *conf;
 	if (mutex_lock_interruptible(&dev->res->admin)) {
-		kfree(a);
+		free_attaching(a);
 		return DRBD_ERR_INTR;
 	}
 	rv = DRBD_ERR_DISK_CONFIGURED;
@@ -759,9 +757,7 @@ int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf)
 	if (rv != DRBD_NO_ERROR && a->attaching)
 		change_disk(dev, a->backing ? DRBD_D_DISKLESS : DRBD_D_FAILED, DRBD_CHG_HARD,
 			    "attach", NULL);
-	if (a->backing)
-		drbd_backing_close(a->backing);
-	kfree(a);
+	free_attaching(a);
 	if (rv != DRBD_NO_ERROR)
 		return rv;
 	if (wait_event_interruptible(dev->res->st.wait, !is_transient(disk_of(dev))))
@@ -772,6 +768,30 @@ int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf)
 	drbd_cmd_text(cmd, "attach negotiation ended in unexpected state %s",
 		      drbd_disk_name(disk));
 	return disk == DRBD_D_FAILED ? DRBD_ERR_IO_MD_DISK : DRBD_ERR_DATA_NOT_CURRENT;
+}
+
+/**
+ * drbd_attach() - attach a disk
+ * @cmd: the command, with the device
+ * @conf: options of the disk
+ *
+ * Context: the process that sent the request.
+ *
+ * Return: &enum drbd_ret or &enum drbd_rv.
+ */
+int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf)
+{
+	struct attaching *a = kzalloc_obj(*a, GFP_NOIO);
+
+	if (!a)
+		return DRBD_ERR_NOMEM;
+	a->cmd = cmd;
+	a->dev = cmd->device;
+	a->conf = *conf;
+	/* An error is reported by open_disk(), unless there is another reason to refuse. */
+	a->opened = drbd_backing_open(conf->backing_dev, conf->meta_dev, conf->meta_dev_idx,
+				      &a->meta_failed);
+	return drbd_cmd_run(cmd, run_attach, a);
 }
 
 /* ---- detach ---- */
@@ -850,7 +870,7 @@ static int detach_by_force(struct drbd_device *dev, struct drbd_cmd *cmd)
  * @parms: how
  * @cmd: for texts, or NULL
  *
- * Context: may sleep; the mutex of the administrator is held.
+ * Context: may sleep; &drbd_resource.admin is held, unless the detach is forced.
  *
  * Return: &enum drbd_ret or &enum drbd_rv.
  */
@@ -858,9 +878,7 @@ int drbd_detach(struct drbd_device *dev, const struct drbd_detach_parms *parms,
 		struct drbd_cmd *cmd)
 {
 	struct drbd_resource *res = dev->res;
-	struct drbd_own_change own = {
-		.modify = modify_detaching, .arg = dev, .cause = drbd_cmd_cause(res, "detach"),
-	};
+	struct drbd_own_change own = { .modify = modify_detaching, .arg = dev };
 	bool intentional = dev->conf.intentional_diskless;
 	enum drbd_rv rv;
 
@@ -871,6 +889,7 @@ int drbd_detach(struct drbd_device *dev, const struct drbd_detach_parms *parms,
 			dev->conf.intentional_diskless = intentional;
 		return rv;
 	}
+	own.cause = drbd_cmd_cause(res, "detach");
 	if (down_interruptible(&res->change))
 		return DRBD_ERR_INTR;
 	dev->conf.intentional_diskless |= parms->intentional_diskless;

@@ -161,6 +161,94 @@ void drbd_backing_abort(struct drbd_backing *backing)
 	wake_up_all(&backing->wait);
 }
 
+/**
+ * drbd_tracked_io_begin() - account for I/O that is about to be submitted
+ * @backing: the disk; stays open until drbd_tracked_io_end()
+ * @io: the I/O
+ * @fail: called with @arg if the disk is aborted before that, at any time from now on
+ * @arg: for @fail
+ *
+ * Context: process context.
+ *
+ * Return: false if the disk was aborted already; @fail has been called then.
+ */
+bool drbd_tracked_io_begin(struct drbd_backing *backing, struct drbd_tracked_io *io,
+			   void (*fail)(void *arg), void *arg)
+{
+	bool ok;
+
+	*io = (struct drbd_tracked_io) { .submitted = get_jiffies_64(), .fail = fail, .arg = arg };
+	spin_lock_irq(&backing->wait.lock);
+	ok = !backing->fail_tracked;
+	if (ok) {
+		list_add_tail(&io->entry, &backing->tracked);
+		backing->flying++;
+	}
+	spin_unlock_irq(&backing->wait.lock);
+	if (!ok)
+		fail(arg);
+	return ok;
+}
+
+/**
+ * drbd_tracked_io_end() - the backing device has completed tracked I/O
+ * @backing: the disk
+ * @io: the I/O
+ *
+ * Context: any.
+ *
+ * Return: true if the caller has to complete it, false if &drbd_tracked_io.fail does.
+ */
+bool drbd_tracked_io_end(struct drbd_backing *backing, struct drbd_tracked_io *io)
+{
+	unsigned long irq;
+	bool pending;
+
+	spin_lock_irqsave(&backing->wait.lock, irq);
+	pending = !list_empty(&io->entry);
+	list_del(&io->entry);
+	if (!--backing->flying)
+		wake_up_all_locked(&backing->wait);
+	spin_unlock_irqrestore(&backing->wait.lock, irq);
+	return pending;
+}
+
+/**
+ * drbd_tracked_io_oldest() - when was the oldest tracked I/O submitted?
+ * @backing: the disk
+ *
+ * Context: any.
+ *
+ * Return: jiffies, 0 if there is none.
+ */
+u64 drbd_tracked_io_oldest(struct drbd_backing *backing)
+{
+	struct drbd_tracked_io *io;
+
+	guard(spinlock_irqsave)(&backing->wait.lock);
+	io = list_first_entry_or_null(&backing->tracked, struct drbd_tracked_io, entry);
+	return io ? io->submitted : 0;
+}
+
+static void fail_tracked_io(struct work_struct *work)
+{
+	struct drbd_backing *backing = container_of(work, struct drbd_backing, fail_work);
+	struct drbd_tracked_io *io, copy;
+
+	spin_lock_irq(&backing->wait.lock);
+	WRITE_ONCE(backing->fail_tracked, true);
+	while ((io = list_first_entry_or_null(&backing->tracked, struct drbd_tracked_io, entry))) {
+		list_del_init(&io->entry);
+		/* @io may be freed as soon as the lock is dropped. */
+		copy = *io;
+		spin_unlock_irq(&backing->wait.lock);
+		copy.fail(copy.arg);
+		cond_resched();
+		spin_lock_irq(&backing->wait.lock);
+	}
+	spin_unlock_irq(&backing->wait.lock);
+}
+
 static int flush(struct drbd_backing *backing, struct block_device *bdev)
 {
 	struct drbd_disk_io *io = &backing->flush;
@@ -244,6 +332,8 @@ struct drbd_backing *drbd_backing_open(const char *data, const char *meta, int i
 	mutex_init(&backing->bitmap_io);
 	mutex_init(&backing->flush_io);
 	init_waitqueue_head(&backing->wait);
+	INIT_LIST_HEAD(&backing->tracked);
+	INIT_WORK(&backing->fail_work, fail_tracked_io);
 	backing->idx = idx;
 	backing->block = (void *)__get_free_page(GFP_NOIO);
 	backing->spare = (void *)__get_free_page(GFP_NOIO);
@@ -313,6 +403,7 @@ void drbd_backing_unlink(struct drbd_backing *backing)
 void drbd_backing_close(struct drbd_backing *backing)
 {
 	wait_event(backing->wait, !READ_ONCE(backing->flying));
+	cancel_work_sync(&backing->fail_work);
 	/* Who ended the last one may still be at it. */
 	spin_lock_irq(&backing->wait.lock);
 	spin_unlock_irq(&backing->wait.lock);

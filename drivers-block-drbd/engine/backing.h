@@ -9,6 +9,7 @@
 #include <linux/blkdev.h>
 #include <linux/mutex.h>
 #include <linux/wait.h>
+#include <linux/workqueue.h>
 
 #include "../core/bitmap.h"
 #include "../core/meta_check.h"
@@ -28,6 +29,20 @@ struct drbd_disk_io {
 	struct bio_vec vec;
 	struct drbd_backing *backing;
 	bool done;
+};
+
+/**
+ * struct drbd_tracked_io - I/O for a peer or a resync, subject to disk-timeout
+ * @entry: in &drbd_backing.tracked; empty once it was failed
+ * @submitted: when, in jiffies
+ * @fail: completes it with an error while the backing device still has it
+ * @arg: for @fail
+ */
+struct drbd_tracked_io {
+	struct list_head entry;
+	u64 submitted;
+	void (*fail)(void *arg);
+	void *arg;
 };
 
 /**
@@ -55,6 +70,9 @@ struct drbd_disk_io {
  * @aborted: the disk is given up: nothing is read or written any more
  * @wait: woken when I/O is over; its lock protects @flying
  * @flying: number of those that are not
+ * @tracked: &struct drbd_tracked_io, oldest first; under the lock of @wait
+ * @fail_tracked: @fail_work has run, no more is accepted; likewise
+ * @fail_work: fails all of @tracked, once the disk state says that the disk is gone
  */
 struct drbd_backing {
 	struct file *data;
@@ -80,6 +98,9 @@ struct drbd_backing {
 	bool aborted;
 	wait_queue_head_t wait;
 	unsigned int flying;
+	struct list_head tracked;
+	bool fail_tracked;
+	struct work_struct fail_work;
 };
 
 /**
@@ -111,6 +132,10 @@ void drbd_backing_unlink(struct drbd_backing *backing);
 void drbd_backing_close(struct drbd_backing *backing);
 void drbd_backing_abort(struct drbd_backing *backing);
 int drbd_data_flush(struct drbd_backing *backing);
+bool drbd_tracked_io_begin(struct drbd_backing *backing, struct drbd_tracked_io *io,
+			   void (*fail)(void *arg), void *arg);
+bool drbd_tracked_io_end(struct drbd_backing *backing, struct drbd_tracked_io *io);
+u64 drbd_tracked_io_oldest(struct drbd_backing *backing);
 
 int drbd_md_read(struct drbd_backing *backing, u64 sector);
 int drbd_md_flush(struct drbd_backing *backing);

@@ -20,6 +20,7 @@
 #include "../transport/addr.h"
 #include "commands.h"
 #include "cpus.h"
+#include "incoming.h"
 #include "net_options.h"
 #include "notify.h"
 #include "openers.h"
@@ -160,8 +161,9 @@ static int unlink_resource(struct drbd_resource *res)
 {
 	int rv = DRBD_NO_ERROR;
 
-	mutex_lock(&drbd_resources_mutex);
+	/* May wait for a backing device, which must not block other resources. */
 	drbd_states_flush(&res->st);
+	mutex_lock(&drbd_resources_mutex);
 	/* Whoever closes a device that was deleted may be about to demote the node. */
 	mutex_lock(&res->open);
 	mutex_lock(&res->conf);
@@ -542,7 +544,24 @@ static int do_detach(struct drbd_cmd *cmd, struct drbd_resource *res, void *arg)
 
 static int detach(struct drbd_cmd *cmd, const struct drbd_detach_parms *parms)
 {
-	return with_admin(cmd, cmd->device->res, do_detach, (void *)parms);
+	struct drbd_device *dev = cmd->device;
+	struct drbd_resource *res = dev->res;
+	bool at_once;
+	int rv;
+
+	/* The holder of res->admin may be waiting for this very backing device. */
+	spin_lock_irq(&res->st.lock);
+	at_once = parms->force && drbd_req_disk(dev) > DRBD_D_ATTACHING;
+	if (at_once)
+		dev->requests++;	/* delays drbd_device_unregister() */
+	spin_unlock_irq(&res->st.lock);
+	if (!at_once)
+		return with_admin(cmd, res, do_detach, (void *)parms);
+	rv = drbd_detach(dev, parms, cmd);
+	spin_lock_irq(&res->st.lock);
+	drbd_device_request_done(dev);
+	spin_unlock_irq(&res->st.lock);
+	return rv;
 }
 
 static int change_disk_options(struct drbd_cmd *cmd, struct drbd_device *dev,
@@ -580,6 +599,7 @@ static int change_disk_options(struct drbd_cmd *cmd, struct drbd_device *dev,
 	dev->backing->no_flush = !conf->md_flushes;
 	dev->backing->flush_data = drbd_disk_flushes(conf);
 	dev->backing->timeout = conf->disk_timeout * HZ / 10;
+	drbd_disk_timeout_start(dev);
 	if (bitmap || !conf->bitmap)
 		return DRBD_NO_ERROR;
 	err = drbd_bitmap_enable(dev);

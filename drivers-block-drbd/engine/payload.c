@@ -9,11 +9,30 @@
 
 #include <linux/mempool.h>
 
+#include "backing.h"
 #include "connection.h"
 #include "payload.h"
 
 /* Enough for the largest request twice */
 #define POOL_PAGES	(2 * (DRBD_WIRE_MAX_BIO / PAGE_SIZE))
+
+/**
+ * struct drbd_payload - front pad of a payload bio
+ * @refs: of the owner, and of the backing device, which may keep it for longer
+ * @backing: where it was submitted
+ * @io: tracks it there
+ * @clone: what the backing device gets, so that @bio can be completed before it
+ * @bio: must be last
+ */
+struct drbd_payload {
+	refcount_t refs;
+	struct drbd_backing *backing;
+	struct drbd_tracked_io io;
+	struct bio clone;
+	struct bio bio;
+};
+
+#define to_payload(b)	container_of(b, struct drbd_payload, bio)
 
 static struct bio_set bios;
 static mempool_t *pages;
@@ -30,7 +49,8 @@ int drbd_payload_init(void)
 	pages = mempool_create_page_pool(drbd_reserve(POOL_PAGES), 0);
 	if (!pages)
 		return -ENOMEM;
-	err = bioset_init(&bios, BIO_POOL_SIZE, 0, BIOSET_NEED_BVECS);
+	err = bioset_init(&bios, BIO_POOL_SIZE, offsetof(struct drbd_payload, bio),
+			  BIOSET_NEED_BVECS);
 	if (err)
 		mempool_destroy(pages);
 	return err;
@@ -56,7 +76,11 @@ static void free_page_of(struct page *page)
 
 static struct bio *alloc_bio(u32 bytes)
 {
-	return bio_alloc_bioset(NULL, DIV_ROUND_UP(bytes, PAGE_SIZE), 0, GFP_NOIO, &bios);
+	struct bio *bio;
+
+	bio = bio_alloc_bioset(NULL, DIV_ROUND_UP(bytes, PAGE_SIZE), 0, GFP_NOIO, &bios);
+	refcount_set(&to_payload(bio)->refs, 1);
+	return bio;
 }
 
 /**
@@ -142,9 +166,59 @@ void drbd_payload_free(struct bio *bio)
 {
 	unsigned short i;
 
+	if (!refcount_dec_and_test(&to_payload(bio)->refs))
+		return;
 	for (i = 0; i < bio->bi_vcnt; i++)
 		free_page_of(bio->bi_io_vec[i].bv_page);
 	bio_put(bio);
+}
+
+static void payload_end_io(struct bio *clone)
+{
+	struct drbd_payload *payload = container_of(clone, struct drbd_payload, clone);
+
+	if (drbd_tracked_io_end(payload->backing, &payload->io)) {
+		payload->bio.bi_status = clone->bi_status;
+		payload->bio.bi_end_io(&payload->bio);
+	}
+	drbd_payload_free(&payload->bio);
+}
+
+static void payload_fail(void *arg)
+{
+	struct bio *bio = arg;
+
+	bio->bi_status = BLK_STS_IOERR;
+	bio->bi_end_io(bio);
+}
+
+/**
+ * drbd_payload_submit() - submit a payload bio to the backing device
+ * @dev: the device, with a reference to its disk
+ * @fault: kind of I/O, for fault injection
+ * @bio: the bio
+ *
+ * After disk-timeout or a forced detach its bi_end_io is called with an error while the
+ * backing device still has the pages. drbd_payload_free() leaves them to it.
+ *
+ * Context: may sleep.
+ */
+void drbd_payload_submit(struct drbd_device *dev, enum drbd_fault fault, struct bio *bio)
+{
+	struct drbd_payload *payload = to_payload(bio);
+	u32 minor = dev->minor;
+
+	payload->backing = dev->backing;
+	/* Cannot fail: there is no integrity or crypto context to allocate. */
+	bio_init_clone(bio->bi_bdev, &payload->clone, bio, GFP_NOIO);
+	payload->clone.bi_end_io = payload_end_io;
+	refcount_inc(&payload->refs);
+	if (drbd_tracked_io_begin(payload->backing, &payload->io, payload_fail, bio)) {
+		drbd_submit(minor, fault, &payload->clone);
+		return;
+	}
+	bio_uninit(&payload->clone);
+	drbd_payload_free(bio);
 }
 
 /**

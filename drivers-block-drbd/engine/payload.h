@@ -7,7 +7,10 @@
 
 #include <linux/bio.h>
 
+#include "faults.h"
+
 struct drbd_connection;
+struct drbd_device;
 struct drbd_transport;
 
 int drbd_payload_init(void);
@@ -18,6 +21,7 @@ struct bio *drbd_payload_receive(struct drbd_connection *conn, u32 bytes);
 int drbd_payload_drain(struct drbd_connection *conn, u32 bytes);
 void drbd_payload_rewind(struct bio *bio, u64 sector, u32 bytes);
 void drbd_payload_free(struct bio *bio);
+void drbd_payload_submit(struct drbd_device *dev, enum drbd_fault fault, struct bio *bio);
 
 /* Callbacks of the transport. */
 struct page *drbd_payload_get_page(struct drbd_transport *transport, size_t size);

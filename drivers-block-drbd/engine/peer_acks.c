@@ -191,6 +191,9 @@ static void flush_disks(struct drbd_resource *res)
 		rv = drbd_data_flush(dev->backing);
 		if (rv)
 			drbd_err(dev, "local disk FLUSH FAILED with status %d\n", rv);
+		/* After disk-timeout the state must say so before the barrier is acknowledged. */
+		if (rv == -ETIMEDOUT && READ_ONCE(dev->backing->aborted))
+			drbd_volume_disk_error(dev);
 		err = err ?: rv;
 		drbd_volume_put_disk(dev);
 	}

@@ -263,23 +263,36 @@ static void write_done(struct bio *bio)
 	finish(req, status);
 }
 
+static void fail_clear_range(void *req)
+{
+	finish(req, true);
+}
+
 /* What a disk can do with a discard says nothing about it; but zeroes have to be there. */
-static int clear_range(struct drbd_peer_req *req)
+static void clear_range(struct drbd_peer_req *req)
 {
 	struct drbd_device *dev = req->pd->dev;
 	struct block_device *bdev = drbd_data_bdev(dev->backing);
 	bool zeroes = req->r.flags & DRBD_PEER_REQ_ZERO_OUT;
 	unsigned int flags = zeroes ? DRBD_DISCARD_ZERO_OUT : 0;
+	struct drbd_backing *backing = dev->backing;
+	struct drbd_tracked_io io;
+	u64 sector = req->sector;
+	u32 bytes = req->bytes;
 	int err;
 
 	if (req->r.flags & DRBD_PEER_REQ_TRIM)
 		flags |= DRBD_DISCARD_TRIM;
 	flags = drbd_discard_peer_flags(flags, drbd_can_discard(bdev),
 					READ_ONCE(dev->disk_conf.discard_zeroes_if_aligned));
-	err = drbd_discard(bdev, req->sector, req->bytes, flags);
+	if (!drbd_tracked_io_begin(backing, &io, fail_clear_range, req))
+		return;
+	err = drbd_discard(bdev, sector, bytes, flags);
+	if (!drbd_tracked_io_end(backing, &io))
+		return;
 	if (err && zeroes)
 		drbd_volume_io_error(dev);
-	return err;
+	finish(req, err);
 }
 
 static void to_disk(struct drbd_peer_req *req)
@@ -297,7 +310,7 @@ static void to_disk(struct drbd_peer_req *req)
 	}
 	trace_drbd_peer_request_submit(req->pd, req->opf, req->iv.id, req->sector, req->bytes);
 	if (is_batch(req)) {
-		finish(req, clear_range(req));
+		clear_range(req);
 		return;
 	}
 	bio_set_dev(bio, drbd_data_bdev(dev->backing));
@@ -305,7 +318,7 @@ static void to_disk(struct drbd_peer_req *req)
 	bio->bi_opf = req->opf;
 	bio->bi_private = req;
 	bio->bi_end_io = write_done;
-	drbd_submit(dev->minor, DRBD_FAULT_WRITE, bio);
+	drbd_payload_submit(dev, DRBD_FAULT_WRITE, bio);
 }
 
 static void disk_work(struct work_struct *work)

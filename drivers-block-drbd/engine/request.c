@@ -411,11 +411,8 @@ static void note(struct drbd_req *req, u32 fx, int node)
 		drbd_err(dev, "%s error of the disk at sector %llu+%u: %d\n",
 			 str_write_read(op_is_write(req->op)), req->sector,
 			 req->r.size >> SECTOR_SHIFT, req->r.error);
-	if (fx & DRBD_REQ_FX_LOCAL_ADD) {
+	if (fx & DRBD_REQ_FX_LOCAL_ADD)
 		req->at_disk = get_jiffies_64();
-		if (dev->disk_conf.disk_timeout)
-			queue_delayed_work(drbd_wq, &dev->res->timeout_work, HZ);
-	}
 	if (fx & DRBD_REQ_FX_LOCAL_LATE)
 		drbd_warn_ratelimited(dev, "delayed completion of aborted local request\n");
 	if (fx & DRBD_REQ_FX_BARRIER_EARLY)
@@ -564,6 +561,17 @@ void drbd_req_hold_pages(struct drbd_req *req, bool hold)
 	}
 }
 
+/*
+ * A late write goes to a detached disk, and does no harm. A late read into the pages of the
+ * application would corrupt whatever they are used for by then, so that has to be waited for.
+ */
+static bool can_abort(const struct drbd_req *req)
+{
+	if (!(req->r.state & DRBD_REQ_WRITE))
+		return req->bounced;
+	return req->table || !req->r.size || req->r.state & DRBD_REQ_BATCH;
+}
+
 /* Locked. One that the disk has, and that can do without it. */
 static struct drbd_req *at_disk(struct drbd_device *dev, unsigned int bucket)
 {
@@ -571,8 +579,7 @@ static struct drbd_req *at_disk(struct drbd_device *dev, unsigned int bucket)
 
 	hlist_for_each_entry(req, &dev->res->requests[bucket], hash) {
 		if (req->dev == dev && req->r.state & DRBD_REQ_LOCAL_PENDING &&
-		    !(req->r.state & DRBD_REQ_LOCAL_ABORTED) && req->r.state & DRBD_REQ_WRITE &&
-		    (req->table || !req->r.size || req->r.state & DRBD_REQ_BATCH))
+		    !(req->r.state & DRBD_REQ_LOCAL_ABORTED) && can_abort(req))
 			return req;
 	}
 	return NULL;
@@ -598,6 +605,8 @@ void drbd_req_abort(struct drbd_device *dev)
 			drbd_req_event(req, DRBD_REQ_EV_LOCAL_ABORT, DRBD_NO_NODE, false);
 		}
 	}
+	if (dev->backing)
+		queue_work(drbd_wq, &dev->backing->fail_work);
 	spin_unlock_irqrestore(&res->st.lock, irq);
 	queue_work(drbd_wq, &res->finish_work);
 }

@@ -38,6 +38,7 @@ struct drbd_packet;
  * @entry: in a queue of the device, or of peer acks
  * @counted: it counts as in flight
  * @held: there are references to the pages, for the disk
+ * @bounced: @local reads into pages of its own, and their copy to @master has not begun
  * @dagtag: position in the stream of writes, of one with data
  * @epoch: number of its epoch
  * @begun: when it was let in, in jiffies
@@ -64,6 +65,7 @@ struct drbd_req {
 	struct list_head entry;
 	bool counted;
 	bool held;
+	bool bounced;
 	u64 dagtag;
 	u32 epoch;
 	u64 begun;
@@ -122,6 +124,7 @@ void drbd_req_confirm(struct drbd_device *dev);
 
 /* timeouts.c */
 bool drbd_waits_for_other_peer(struct drbd_connection *conn);
+void drbd_disk_timeout_start(struct drbd_device *dev);
 void drbd_timeout_work(struct work_struct *work);
 
 /* peer_ack.c */

@@ -40,6 +40,29 @@ u32 drbd_rs_granularity(struct drbd_peer_device *pd)
 					       bdev_discard_granularity(bdev), max_discard);
 }
 
+/* Drops the reference to @first. */
+static void group_written(struct drbd_rs *first, bool ok)
+{
+	struct drbd_states *st = &first->pd->dev->res->st;
+	struct drbd_rs *rs;
+	LIST_HEAD(group);
+
+	spin_lock_irq(&st->lock);
+	list_splice_init(&first->group, &group);
+	drbd_rs_target_written(first, ok);
+	while ((rs = list_first_entry_or_null(&group, struct drbd_rs, group))) {
+		list_del_init(&rs->group);
+		drbd_rs_target_written(rs, ok);
+	}
+	drbd_rs_put(first);
+	spin_unlock_irq(&st->lock);
+}
+
+static void fail_group(void *first)
+{
+	group_written(first, false);
+}
+
 /* What the source says to be zero has to read zeroes here. */
 static int discard(struct drbd_device *dev, u64 sector, u32 bytes)
 {
@@ -56,30 +79,26 @@ static int discard(struct drbd_device *dev, u64 sector, u32 bytes)
 static void run(struct drbd_rs *first)
 {
 	struct drbd_device *dev = first->pd->dev;
-	struct drbd_states *st = &dev->res->st;
 	u64 sector = first->iv.first;
 	u32 bytes = first->bytes;
+	struct drbd_tracked_io io;
 	struct drbd_rs *rs;
-	bool ok = false;
-	LIST_HEAD(group);
+	bool ok;
 
 	list_for_each_entry(rs, &first->group, group)
 		bytes += rs->bytes;
-	if (drbd_volume_get_disk(dev)) {
+	if (!drbd_volume_get_disk(dev)) {
+		fail_group(first);
+		return;
+	}
+	if (drbd_tracked_io_begin(dev->backing, &io, fail_group, first)) {
 		ok = !discard(dev, sector, bytes);
 		if (ok && drbd_bits_unsaved(dev))
 			ok = !drbd_data_flush(dev->backing);
-		drbd_volume_put_disk(dev);
+		if (drbd_tracked_io_end(dev->backing, &io))
+			group_written(first, ok);
 	}
-	spin_lock_irq(&st->lock);
-	list_splice_init(&first->group, &group);
-	drbd_rs_target_written(first, ok);
-	while ((rs = list_first_entry_or_null(&group, struct drbd_rs, group))) {
-		list_del_init(&rs->group);
-		drbd_rs_target_written(rs, ok);
-	}
-	drbd_rs_put(first);
-	spin_unlock_irq(&st->lock);
+	drbd_volume_put_disk(dev);
 }
 
 /* Locked. The requests of @merge, which are in the list one after the other, from @first on. */

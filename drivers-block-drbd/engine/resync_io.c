@@ -347,8 +347,8 @@ bool drbd_rs_submit(struct drbd_rs *rs, blk_opf_t opf, bio_end_io_t *done)
 	bio->bi_opf = opf;
 	bio->bi_end_io = done;
 	bio->bi_private = rs;
-	drbd_submit(dev->minor, op_is_write(opf) ? DRBD_FAULT_RESYNC_WRITE :
-						   DRBD_FAULT_RESYNC_READ, bio);
+	drbd_payload_submit(dev, op_is_write(opf) ? DRBD_FAULT_RESYNC_WRITE :
+						    DRBD_FAULT_RESYNC_READ, bio);
 	return true;
 }
 

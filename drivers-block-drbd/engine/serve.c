@@ -207,7 +207,7 @@ static void submit(struct serve *s)
 	bio->bi_private = s;
 	bio->bi_end_io = read_done;
 	trace_drbd_peer_request_submit(pd, REQ_OP_READ, s->id, s->sector, s->bytes);
-	drbd_submit(pd->dev->minor, DRBD_FAULT_READ, bio);
+	drbd_payload_submit(pd->dev, DRBD_FAULT_READ, bio);
 }
 
 static void submit_starved(struct work_struct *work)

@@ -195,6 +195,25 @@ static void local_end(struct bio *bio)
 	rcu_read_unlock();
 }
 
+static void bounce_done(struct bio *bio)
+{
+	struct drbd_req *req = bio->bi_private;
+	struct drbd_states *st = &req->dev->res->st;
+	unsigned long irq;
+	bool aborted;
+
+	spin_lock_irqsave(&st->lock, irq);
+	aborted = req->r.state & DRBD_REQ_LOCAL_ABORTED;
+	req->bounced = false;
+	spin_unlock_irqrestore(&st->lock, irq);
+	if (!aborted && !bio->bi_status) {
+		bio->bi_iter = (struct bvec_iter) { .bi_size = req->r.size };
+		bio_copy_data(req->master, bio);
+	}
+	bio_free_pages(bio);
+	local_done(bio);
+}
+
 /* Disks discard what they can, and the rest may have to be zeroed: that takes time. */
 static void queue_batch(struct drbd_req *req)
 {
@@ -424,6 +443,8 @@ static bool begin_write(struct drbd_req *req)
 /* A bio for the disk that is not needed; its request may be gone. */
 static void drop_local(struct drbd_device *dev, struct bio *local)
 {
+	if (local->bi_end_io == bounce_done)
+		bio_free_pages(local);
 	bio_put(local);
 	drbd_volume_put_disk(dev);
 }
@@ -684,6 +705,37 @@ static void own_table(struct drbd_req *req, struct bio *bio)
 	bio->bi_iter.bi_offset = 0;
 }
 
+/* Only a read into pages of our own can be aborted. Without memory it goes the direct way. */
+static struct bio *alloc_bounce(struct drbd_req *req)
+{
+	unsigned int pages = DIV_ROUND_UP(req->r.size, PAGE_SIZE), left, len;
+	struct bio *bio;
+	struct page *page;
+
+	if (!pages || pages > BIO_MAX_VECS)
+		return NULL;
+	bio = bio_alloc(drbd_data_bdev(req->dev->backing), pages, req->op, GFP_NOWAIT);
+	if (!bio)
+		return NULL;
+	for (left = req->r.size; left; left -= len) {
+		page = alloc_page(GFP_NOIO | __GFP_NORETRY | __GFP_NOWARN);
+		if (!page) {
+			bio_free_pages(bio);
+			bio_put(bio);
+			return NULL;
+		}
+		len = umin(left, PAGE_SIZE);
+		__bio_add_page(bio, page, len, 0);
+	}
+	bio->bi_iter.bi_sector = req->sector;
+	bio->bi_ioprio = req->master->bi_ioprio;
+	bio_clone_blkg_association(bio, req->master);
+	bio->bi_private = req;
+	bio->bi_end_io = bounce_done;
+	req->bounced = true;
+	return bio;
+}
+
 static void get_local(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
@@ -691,10 +743,16 @@ static void get_local(struct drbd_req *req)
 
 	if (!drbd_volume_get_disk(dev))
 		return;
+	if (!op_is_write(req->op) && READ_ONCE(dev->disk_conf.disk_timeout)) {
+		req->local = alloc_bounce(req);
+		if (req->local)
+			return;
+	}
 	bio = bio_alloc_clone(drbd_data_bdev(dev->backing), req->master, GFP_NOIO, &clones);
 	bio->bi_private = req;
 	bio->bi_end_io = local_done;
-	own_table(req, bio);
+	if (op_is_write(req->op))
+		own_table(req, bio);
 	req->local = bio;
 }
 

@@ -124,21 +124,40 @@ static u64 oldest_at_disk(struct drbd_device *dev)
 	return begun;
 }
 
+static bool timed_out(struct drbd_device *dev, u64 limit, u64 begun)
+{
+	return begun && drbd_disk_timeout(get_jiffies_64(), limit, begun, dev->attached);
+}
+
 /* Returns whether to look again. */
 static bool check_disk(struct drbd_device *dev)
 {
-	u64 limit = div_u64((u64)READ_ONCE(dev->disk_conf.disk_timeout) * HZ, 10), begun;
+	u64 limit = div_u64((u64)READ_ONCE(dev->disk_conf.disk_timeout) * HZ, 10);
+	bool watch, expired;
 
 	if (!limit)
 		return false;
 	spin_lock_irq(&dev->res->st.lock);
-	begun = oldest_at_disk(dev);
+	/* fail_tracked is set after the disk state has changed, unlike aborted. */
+	watch = dev->backing && !READ_ONCE(dev->backing->fail_tracked);
+	expired = watch && (timed_out(dev, limit, oldest_at_disk(dev)) ||
+			    timed_out(dev, limit, drbd_tracked_io_oldest(dev->backing)));
 	spin_unlock_irq(&dev->res->st.lock);
-	if (begun && drbd_disk_timeout(get_jiffies_64(), limit, begun, dev->attached)) {
+	if (expired) {
 		drbd_err(dev, "Local backing device failed to meet the disk-timeout\n");
 		drbd_volume_give_up(dev);
 	}
-	return begun;
+	return watch;
+}
+
+/**
+ * drbd_disk_timeout_start() - watch the backing device if disk-timeout is set
+ * @dev: the device, after an attach or a change of its disk options
+ */
+void drbd_disk_timeout_start(struct drbd_device *dev)
+{
+	if (dev->disk_conf.disk_timeout)
+		queue_delayed_work(drbd_wq, &dev->res->timeout_work, HZ);
 }
 
 /**

@@ -96,6 +96,9 @@ struct drbd_cmd {
  */
 __printf(2, 3) void drbd_cmd_text(struct drbd_cmd *cmd, const char *format, ...);
 
+/* Every command is called through this, except attach, which has to call it itself. */
+int drbd_cmd_run(struct drbd_cmd *cmd, int (*fn)(struct drbd_cmd *cmd, void *arg), void *arg);
+
 /**
  * struct drbd_resize_parms - what to resize to
  * @size: in sectors, 0 for as large as possible

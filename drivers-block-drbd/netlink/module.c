@@ -12,6 +12,7 @@
 #include <net/sock.h>
 
 #include "netlink.h"
+#include "request.h"
 
 const struct drbd_nl_dialect *const drbd_nl_dialects[] = {
 	&drbd_nl_drbd2,
@@ -57,6 +58,7 @@ void drbd_nl_unregister(void)
 		if (registered & (*dialect)->bit)
 			genl_unregister_family((*dialect)->family);
 	registered = 0;
+	drbd_nl_wait_for_commands();
 	drbd_nl_set_engine(NULL);
 }
 EXPORT_SYMBOL_GPL(drbd_nl_unregister);

@@ -9,9 +9,14 @@
  */
 
 #include <linux/array_size.h>
+#include <linux/kthread.h>
+#include <linux/module.h>
+#include <linux/sched/signal.h>
 #include <linux/slab.h>
 #include <linux/sprintf.h>
 #include <linux/string.h>
+#include <linux/wait_bit.h>
+#include <net/net_namespace.h>
 
 #include "netlink.h"
 #include "request.h"
@@ -133,6 +138,8 @@ EXPORT_SYMBOL_GPL(drbd_cmd_text);
  */
 const char *drbd_nl_text_next(const struct drbd_nl_request *req, const char *text)
 {
+	if (req->killed)
+		return NULL;
 	text = text ? text + strlen(text) + 1 : req->texts.buffer;
 	return text < req->texts.buffer + req->texts.used ? text : NULL;
 }
@@ -150,6 +157,7 @@ struct drbd_nl_request *drbd_nl_request_new(enum drbd_nl_op op, struct net *net)
 
 	if (!req)
 		return NULL;
+	refcount_set(&req->refs, 1);
 	req->op = op;
 	req->commands = drbd_nl_commands;
 	req->cmd.minor = DRBD_UNSET;
@@ -173,12 +181,14 @@ struct drbd_nl_request *drbd_nl_request_new(enum drbd_nl_op op, struct net *net)
 
 /**
  * drbd_nl_request_free() - the end of a request
- * @req: the request; drops all references
+ * @req: the request; drops all references, unless its command is still running
  */
 void drbd_nl_request_free(struct drbd_nl_request *req)
 {
 	const struct drbd_commands *commands = req->commands;
 
+	if (!refcount_dec_and_test(&req->refs))
+		return;
 	if (req->cmd.peer_device)
 		commands->peer_device_put(req->cmd.peer_device);
 	if (req->cmd.connection)
@@ -393,6 +403,85 @@ static int complete_parms(struct drbd_nl_request *req)
 	return DRBD_NO_ERROR;
 }
 
+static atomic_t command_threads = ATOMIC_INIT(0);
+
+static int command_thread(void *data)
+{
+	struct drbd_nl_request *req = data;
+
+	allow_kernel_signal(SIGINT);
+	complete(&req->started);
+	req->result = req->fn(&req->cmd, req->arg);
+	put_net(req->cmd.net);
+	complete(&req->done);
+	drbd_nl_request_free(req);
+	if (atomic_dec_and_test(&command_threads))
+		wake_up_var(&command_threads);
+	module_put_and_kthread_exit(0);
+}
+
+/**
+ * drbd_cmd_run() - run a command so that its caller can be killed
+ * @cmd: the command; at most one call for each
+ * @fn: does the work
+ * @arg: for @fn, which may outlive the caller
+ *
+ * A command may have to wait for a backing device, a file system or a socket at a point
+ * where it cannot back out. So it runs in a kernel thread. A signal to the caller is passed
+ * on and ends the interruptible waits of @fn; a fatal one also lets the caller go.
+ *
+ * Context: the process that sent the request.
+ *
+ * Return: the result of @fn, or DRBD_ERR_INTR if the caller was killed.
+ */
+int drbd_cmd_run(struct drbd_cmd *cmd, int (*fn)(struct drbd_cmd *cmd, void *arg), void *arg)
+{
+	struct drbd_nl_request *req = container_of(cmd, struct drbd_nl_request, cmd);
+	struct task_struct *task;
+
+	task = kthread_create(command_thread, req, "drbd_cmd/%d", task_pid_nr(current));
+	/* The command may be what ends the shortage of memory. */
+	if (IS_ERR(task))
+		return fn(cmd, arg);
+	req->fn = fn;
+	req->arg = arg;
+	init_completion(&req->started);
+	init_completion(&req->done);
+	refcount_inc(&req->refs);
+	get_net(cmd->net);
+	__module_get(THIS_MODULE);
+	atomic_inc(&command_threads);
+	wake_up_process(get_task_struct(task));
+
+	if (wait_for_completion_interruptible(&req->done)) {
+		wait_for_completion(&req->started);
+		send_sig(SIGINT, task, 1);
+		if (wait_for_completion_killable(&req->done)) {
+			req->killed = true;
+			put_task_struct(task);
+			return DRBD_ERR_INTR;
+		}
+	}
+	kthread_stop_put(task);
+	return req->result;
+}
+EXPORT_SYMBOL_GPL(drbd_cmd_run);
+
+/**
+ * drbd_nl_wait_for_commands() - wait for the commands of killed callers
+ */
+void drbd_nl_wait_for_commands(void)
+{
+	wait_var_event(&command_threads, !atomic_read(&command_threads));
+}
+
+static int run_op(struct drbd_cmd *cmd, void *arg)
+{
+	struct drbd_nl_request *req = arg;
+
+	return ops[req->op].run(req->commands, req);
+}
+
 /**
  * drbd_nl_run() - do what was requested
  * @req: request with all parameters
@@ -403,5 +492,10 @@ int drbd_nl_run(struct drbd_nl_request *req)
 {
 	int result = complete_parms(req);
 
-	return result == DRBD_NO_ERROR ? ops[req->op].run(req->commands, req) : result;
+	if (result != DRBD_NO_ERROR)
+		return result;
+	/* Backing devices are opened with the caller's mount namespace and device cgroup. */
+	if (req->op == DRBD_NL_ATTACH)
+		return run_op(&req->cmd, req);
+	return drbd_cmd_run(&req->cmd, run_op, req);
 }

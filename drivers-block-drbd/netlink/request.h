@@ -8,6 +8,9 @@
 #ifndef DRBD_NETLINK_REQUEST_H
 #define DRBD_NETLINK_REQUEST_H
 
+#include <linux/completion.h>
+#include <linux/refcount.h>
+
 #include "command.h"
 #include "fields.h"
 
@@ -160,6 +163,13 @@ struct drbd_texts {
  * @change: options to change
  * @conf: options to create or to change
  * @timeout_type: answer of DRBD_NL_TIMEOUT_TYPE
+ * @refs: of the caller, and of the thread of drbd_cmd_run()
+ * @fn: what that thread runs
+ * @arg: for @fn
+ * @result: of @fn
+ * @started: the thread accepts signals
+ * @done: @fn has returned
+ * @killed: the caller has not waited for that, so @texts may still change
  */
 struct drbd_nl_request {
 	enum drbd_nl_op op;
@@ -177,6 +187,13 @@ struct drbd_nl_request {
 		struct drbd_peer_device_conf peer_device_conf;
 	} conf;
 	u32 timeout_type;
+	refcount_t refs;
+	int (*fn)(struct drbd_cmd *cmd, void *arg);
+	void *arg;
+	int result;
+	struct completion started;
+	struct completion done;
+	bool killed;
 };
 
 struct drbd_nl_request *drbd_nl_request_new(enum drbd_nl_op op, struct net *net);
@@ -188,6 +205,7 @@ const struct drbd_option_set *drbd_nl_options(enum drbd_nl_op op);
 int drbd_nl_read(struct drbd_nl_request *req, const struct drbd_nl_nest *nest,
 		 struct nlattr **tb, bool defaults, const struct nlattr **bad, u16 *missing);
 int drbd_nl_run(struct drbd_nl_request *req);
+void drbd_nl_wait_for_commands(void);
 
 int drbd_nl_missing(struct drbd_nl_request *req, const char *name);
 int drbd_nl_invalid(struct drbd_nl_request *req, const char *name);

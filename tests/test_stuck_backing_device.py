@@ -1,0 +1,133 @@
+"""A backing device keeps its requests: commands can be killed, and disk-timeout covers all kinds of I/O."""
+
+import pytest
+from conftest import DISKS
+from test_control_plane import NET, established, finish, long, skip_initial_sync, view, wait_view
+from test_data_plane import FAST, assert_identical, in_sync
+
+from drbdlab import MIB, Resource
+from drbdlab.workload import Fio
+
+SUSPEND, RESUME = "dmsetup suspend --nolockfs lower", "dmsetup resume lower"
+
+
+def bring_up(cluster):
+    """Two UpToDate nodes above dm devices. The first is Primary, and has written data: its extent is active on both."""
+    lab = cluster(2, engine="9", disks=DISKS)
+    lab.parallel(lambda node: node.dm_create("lower", "/dev/vda"))
+    resource = Resource(lab, volumes=((0, "/dev/mapper/lower"),),
+                        options={"options": {"auto-promote": "no"}, "net": NET, "disk": FAST})
+    resource.install()
+    resource.create_md()
+    resource.up()
+    established(resource, resource.members)
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
+    data = Fio(resource.device, MIB)
+    data.write(lab[0])
+    return lab, resource, data
+
+
+def recover(lab, resource, node, data):
+    """The backing device answers again, is attached anew, and gets what it has missed."""
+    node.sh(RESUME)
+    wait_view(resource, node, lambda seen: seen[1] == ["Diskless"], "does not let the disk go")
+    node.wait_until("drbdadm attach r0")
+    in_sync(lab, resource)
+    data.verify(lab[0])
+    resource.secondary(lab[0])
+    assert_identical(resource)
+    finish(lab, resource)
+
+
+def wait_pending(node):
+    """Until the device has requests of an application."""
+    node.wait_until("drbdsetup status r0 --json | grep -q 'upper-pending.: [1-9]'")
+
+
+def kill_stuck(node, command):
+    """Start drbdsetup, and end it with SIGTERM while the kernel waits for the backing device on its behalf."""
+    running = node.spawn(f"exec drbdsetup {command}")
+    node.wait_until("grep -qsE 'wait_for_io|bdev_freeze' /proc/[0-9]*/stack")
+    running.kill()
+    assert running.done.wait(30), f"'{command}' survives SIGTERM"
+
+
+@pytest.mark.parametrize("command", [
+    pytest.param("detach 0", id="detach"), pytest.param("disk-options 0 --al-updates=no", id="disk-options", marks=long),
+    pytest.param("suspend-io 0", id="suspend-io", marks=long)])
+def test_command_is_killed(cluster, command):
+    """After that, a forced detach gets past the command and frees the writer."""
+    lab, resource, data = bring_up(cluster)
+    node = lab[0]
+    node.sh(SUSPEND)
+    writing = node.spawn(f"dd if=/dev/zero of={resource.device} bs=4k seek=300 count=1 conv=nocreat,fsync")
+    wait_pending(node)
+    kill_stuck(node, command)
+    node.sh("drbdsetup detach --force 0", 60)
+    node.sh("drbdsetup resume-io 0", 60)
+    writing.check(60)
+    recover(lab, resource, node, data)
+
+
+@long
+def test_attach_is_killed(cluster):
+    """It waits for the superblock."""
+    lab, resource, data = bring_up(cluster)
+    lab[1].sh(f"drbdadm detach r0 && drbdadm apply-al r0 && {SUSPEND}")
+    kill_stuck(lab[1], "attach 0 /dev/mapper/lower /dev/mapper/lower internal")
+    lab[1].sh(f"{RESUME} && drbdsetup detach 0")
+    recover(lab, resource, lab[1], data)
+
+
+@pytest.mark.parametrize("io", ["write", pytest.param("zeroes", marks=long), pytest.param("read", marks=long)])
+def test_disk_timeout_of_a_secondary(cluster, io):
+    """It detaches and fails the requests of the Primary, which keeps the connection."""
+    lab, resource, data = bring_up(cluster)
+    primary, secondary = lab
+    secondary.wait_until("drbdsetup status r0 --json | grep -q 'unacked.: 0'")
+    secondary.sh(f"drbdsetup disk-options 0 --disk-timeout=30 --disk-flushes=no && {SUSPEND}")
+    if io == "write":
+        data = Fio(resource.device, MIB, seed=2)
+        data.write(primary)
+    elif io == "zeroes":
+        primary.sh(f"blkdiscard -f -z -o {MIB} -l {MIB} {resource.device}")
+    else:
+        primary.sh("drbdsetup disk-options 0 --read-balancing=prefer-remote")
+        data.verify(primary)
+    assert "conn( Connected ->" not in primary.sh("dmesg")
+    assert view(resource, secondary)[1] != ["UpToDate"]
+    recover(lab, resource, secondary, data)
+
+
+def test_disk_timeout_of_a_sync_source(cluster):
+    """The only I/O at its backing device are reads for the resync."""
+    lab, resource, data = bring_up(cluster)
+    source, target = lab
+    resource.secondary(source)
+    target.sh("drbdadm pause-sync r0 && drbdadm invalidate r0")
+    wait_view(resource, source, lambda seen: seen[2][target.name][2:] == (["PausedSyncS"], ["Inconsistent"]), "no resync")
+    source.sh(f"drbdsetup disk-options 0 --disk-timeout=30 && {SUSPEND}")
+    target.sh("drbdadm resume-sync r0")
+    wait_view(resource, source, lambda seen: seen[1] != ["UpToDate"], "keeps the hung disk")
+    assert "failed to meet the disk-timeout" in source.sh("dmesg")
+    source.sh(RESUME)
+    finish(lab, resource)
+
+
+@pytest.mark.parametrize("how", ["disk-timeout", "detach"])
+def test_late_read(cluster, how):
+    """The backing device completes reads after it was detached. With disk-timeout, the peer has served them by then."""
+    lab, resource, data = bring_up(cluster)
+    node = lab[0]
+    if how == "disk-timeout":
+        node.sh("drbdsetup disk-options 0 --disk-timeout=50")
+        data.verify(node)
+    node.sh(SUSPEND)
+    reading = node.spawn(data.command("--verify_only"))
+    if how == "detach":
+        wait_pending(node)
+        node.sh("drbdsetup detach --force 0")
+        node.sh(RESUME)
+    reading.check(60)
+    recover(lab, resource, node, data)
