@@ -14,7 +14,7 @@ from drbdlab import MIB, Cluster, MachineError, Pool, Resource, Splat
 from drbdlab.capture import BadCapture, check_capture
 from drbdlab.image import is_uml
 from drbdlab.net import Net
-from drbdlab.splat import find_splats
+from drbdlab.splat import find_malformed, find_splats
 
 TRACES = pathlib.Path(__file__).resolve().parent / "traces"
 
@@ -51,6 +51,14 @@ def test_normal_lines_are_no_splats():
         "[ 2.0] drbd r0: conn( BrokenPipe -> Unconnected )\n"
         "[ 2.1] block drbd0: helper command: /sbin/drbdadm before-resync-target minor-0\n"
         "[ 2.2] kmemleak: Kernel memory leak detector initialized (mem pool available: 1)\n"))
+
+
+def test_driver_lines_are_judged():
+    """Trailing blanks and other prefixes than the four are found; other subsystems and torn lines are left alone."""
+    good = ["drbd: initialized. ", "drbd0: detected capacity change", "drbd r0: a", "drbd /unregistered/r0/0 drbd1 n: a b",
+            "drbd r0 node1: peer( Unknown -> Primary ) [remote]", "drbd r0/1[    0.000000] Linux version "]
+    bad = ["drbd r0: role( Secondary -> Primary ) ", "drbd r0: volume 0, peer 1: done", "drbd r0/0: a", "drbd r0 a b: c"]
+    assert list(find_malformed("".join(f"[   1.50] {line}\r\n" for line in good + bad) + "[ 2.0] drbd r")) == bad
 
 
 def test_captures_are_judged(tmp_path):

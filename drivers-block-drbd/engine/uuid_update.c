@@ -53,6 +53,7 @@ noinline_for_stack void drbd_outdate_if_behind(struct drbd_device *dev)
 	if (!READ_ONCE(dev->seen_by_peer))
 		return;
 	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	chg.cause = "peer-uuids";
 	drbd_volume_uuid_env(dev, &env);
 	if (drbd_uuid_outdated_by(&dev->uuids, &env, dev->seen_by_peer))
 		st->s.dev[drbd_states_dev(st, dev->volume)].new.disk = DRBD_D_OUTDATED;

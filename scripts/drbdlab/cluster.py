@@ -14,7 +14,7 @@ from . import image
 from .capture import check_capture
 from .machine import Machine
 from .net import Net
-from .splat import Splat
+from .splat import Splat, find_malformed
 from .uml import UmlMachine
 
 MIB = 1 << 20
@@ -208,6 +208,9 @@ class Cluster:
                 raise Splat(f"{node.name} ended by itself, console: {node.console}")
         for capture in self.captures:
             check_capture(capture.path, capture.dropped, self.disturbed or left)
+        for node in self.nodes:
+            if node.engine == "9" and (bad := list(find_malformed(node.console.read_text(errors="replace")))):
+                raise Splat(f"{node.name}: malformed log lines, console: {node.console}\n" + "\n".join(map(repr, bad[:10])))
         self.check_splats()
 
     def _tear_down(self):

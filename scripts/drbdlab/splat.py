@@ -39,3 +39,18 @@ def find_splats(text, context=45):
             number += context
         else:
             number += 1
+
+
+# "drbd r0: ", "drbd r0 node1: ", "drbd r0/0 drbd1000: " or "drbd r0/0 drbd1000 node1: ", and a text that does not
+# number the object once more, and does not end with a blank.
+DRIVER_LINE = re.compile(r"drbd (/unregistered/)?[^\s/:]+(/\d+ drbd\d+)?( [^\s:]+)?: (?!(volume|peer) \d+[:,])\S(.*\S)?")
+STAMP = re.compile(r"\[ *\d+\.\d+\] ")
+
+
+def find_malformed(text):
+    """Yield the lines of the DRBD 9 engine in `text` (a console log) that are not in its format."""
+    for line in text.replace("\r", "").split("\n")[:-1]:
+        before, *said = STAMP.split(line)
+        # A line that a killed machine left unfinished goes on with the first of the next boot.
+        if not before and len(said) == 1 and said[0].startswith("drbd ") and not DRIVER_LINE.fullmatch(said[0]):
+            yield said[0]
