@@ -211,7 +211,7 @@ static void bounce_done(struct bio *bio)
 		bio_copy_data(req->master, bio);
 	}
 	bio_free_pages(bio);
-	local_done(bio);
+	local_end(bio);
 }
 
 /* Disks discard what they can, and the rest may have to be zeroed: that takes time. */
