@@ -222,6 +222,7 @@ enum sim_link {
  * @hs_connect: @hs_result is to be applied by the COMMIT
  * @hs_disk: disk of the peer, to be applied
  * @hs_resync_susp_peer: to be applied
+ * @hs_superseded: handshake: the peer has newer data
  * @hs_outdate: own disk becomes Outdated with the COMMIT
  * @quorate: the last P_STATE had the quorum bit
  * @want_connect: a connect transaction is due
@@ -259,6 +260,7 @@ struct sim_peer {
 	bool hs_connect;
 	enum drbd_disk hs_disk;
 	bool hs_resync_susp_peer;
+	bool hs_superseded;
 	bool hs_outdate;
 	bool quorate;
 	bool want_connect;

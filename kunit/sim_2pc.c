@@ -64,6 +64,10 @@ void sim_2pc_env(struct sim_node *n, struct drbd_twopc_env *env)
 		u64 node = drbd_node_mask(conn->node_id);
 
 		env->configured |= node;
+		if (drbd_state_pd(s, 0, c)->bitmap)
+			env->diskful |= node;
+		else
+			env->diskless |= node;
 		if (conn->two_primaries)
 			env->two_primaries |= node;
 		if (conn->old.cstate == DRBD_C_CONNECTED) {
@@ -305,7 +309,7 @@ static enum drbd_rv apply(struct sim_node *n, const struct drbd_twopc_msg *msg,
 		outdate_disks(n);
 	else if (apply->confirm)
 		confirm_disks(n);
-	if (apply->recalc || drbd_twopc_is_empty(msg))
+	if (apply->recalc || drbd_twopc_is_empty(msg) || apply->members != n->s.old.members)
 		flags |= DRBD_CHG_FORCE_RECALC;
 	/* Who has agreed cannot refuse any more, even if the handshake, or something else,
 	 * showed meanwhile that it would be better.
@@ -315,6 +319,11 @@ static enum drbd_rv apply(struct sim_node *n, const struct drbd_twopc_msg *msg,
 	rv = sim_change_end(n, flags);
 	if (rv < DRBD_SS_SUCCESS && (!apply->initiator || drbd_twopc_verdict_first(msg)))
 		sim_fail(n->sim, "G6: node %d: change of the cluster fails here: %d", n->id, rv);
+	if (apply->departed && n->s.quorum_on && drbd_state_all_quorate(&n->s, DRBD_OLD)) {
+		sim_change_begin(n);
+		n->s.new.members &= ~apply->departed;
+		sim_change_end(n, DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC);
+	}
 	for (v = 0; v < SIM_VOLUMES; v++)
 		sim_md_sync(n, v);
 	return rv == DRBD_SS_NOTHING_TO_DO ? DRBD_SS_SUCCESS : rv;

@@ -224,6 +224,40 @@ static bool may_connect(struct sim_node *n, int peer, int v)
 	return sim_change_check(n, DRBD_CHG_PREPARE) >= DRBD_SS_SUCCESS;
 }
 
+static void force_secondary(struct sim_node *n)
+{
+	sim_change_begin(n);
+	n->s.new.role = DRBD_ROLE_SECONDARY;
+	sim_change_end(n, DRBD_CHG_HARD | DRBD_CHG_IGN_OPENERS);
+}
+
+static void outdate_targets(struct sim_node *n, int peer)
+{
+	int v;
+
+	sim_change_begin(n);
+	for (v = 0; v < SIM_VOLUMES; v++) {
+		if (n->peer[peer].hs_superseded && n->dev[v].new.disk > DRBD_D_OUTDATED)
+			n->dev[v].new.disk = DRBD_D_OUTDATED;
+	}
+	sim_change_end(n, DRBD_CHG_HARD);
+}
+
+static void step_down(struct sim_node *n, int from, int v)
+{
+	struct sim_peer *p = &n->peer[from];
+
+	p->hs_superseded = p->state.disk >= DRBD_D_NEGOTIATING &&
+			   drbd_uuid_superseded(&n->vol[v].ids, n->dev[v].old.disk, &p->uuids,
+						p->hs_result.d.strategy);
+	if (!p->hs_superseded || !n->sim->cfg.force_secondary ||
+	    n->s.old.role != DRBD_ROLE_PRIMARY || !drbd_state_suspended(&n->s, DRBD_OLD))
+		return;
+	force_secondary(n);
+	outdate_targets(n, from);
+	p->hs_result.outcome = DRBD_OUTCOME_RETRY;
+}
+
 /* The first state of the peer in this attempt: now all is known. */
 void sim_handshake_state(struct sim_node *n, int from, int v, const struct drbd_wire_state *st)
 {
@@ -255,6 +289,7 @@ void sim_handshake_state(struct sim_node *n, int from, int v, const struct drbd_
 		sim_conn_lose(n, from, DRBD_C_NETWORK_FAILURE);
 		return;
 	}
+	step_down(n, from, v);
 	/* the peer does not stay Outdated */
 	if (n->dev[v].old.disk >= DRBD_D_NEGOTIATING &&
 	    st->disk != DRBD_D_NEGOTIATING && p->hs_result.outcome == DRBD_OUTCOME_CONNECT &&
@@ -309,28 +344,6 @@ void sim_conn_modify(struct sim_node *n, int peer, bool apply)
 	sim_data_conn_up(n, peer);
 }
 
-static void outdate_targets(struct sim_node *n, int peer)
-{
-	int v;
-
-	sim_change_begin(n);
-	for (v = 0; v < SIM_VOLUMES; v++) {
-		enum drbd_repl repl = n->peer[peer].hs_result.repl;
-
-		if ((repl == DRBD_R_WF_BITMAP_T || drbd_repl_is_target(repl)) &&
-		    n->dev[v].new.disk > DRBD_D_OUTDATED)
-			n->dev[v].new.disk = DRBD_D_OUTDATED;
-	}
-	sim_change_end(n, DRBD_CHG_HARD);
-}
-
-static void force_secondary(struct sim_node *n)
-{
-	sim_change_begin(n);
-	n->s.new.role = DRBD_ROLE_SECONDARY;
-	sim_change_end(n, DRBD_CHG_HARD | DRBD_CHG_IGN_OPENERS);
-}
-
 static void give_up(struct sim_node *n, int peer)
 {
 	sim_send(n, peer, SIM_DATA, sim_msg(n, DRBD_P_DISCONNECT, DRBD_NO_VOLUME));
@@ -351,6 +364,7 @@ void sim_connect_done(struct sim_node *n, int peer, enum drbd_rv rv)
 
 	if (next.outdate)
 		outdate_targets(n, peer);
+	n->peer[peer].hs_superseded = false;
 	if (next.demote)
 		force_secondary(n);
 	switch (next.step) {
@@ -360,7 +374,7 @@ void sim_connect_done(struct sim_node *n, int peer, enum drbd_rv rv)
 		connect_soon(n, peer, next.delay_ms + sim_rand(n->sim, 20));
 		break;
 	case DRBD_TWOPC_CONNECT_READERS:
-		connect_soon(n, peer, 100);
+		connect_soon(n, peer, next.delay_ms);
 		break;
 	case DRBD_TWOPC_CONNECT_GIVE_UP:
 		give_up(n, peer);

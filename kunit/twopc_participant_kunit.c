@@ -272,6 +272,8 @@ static void commit(struct bench *b, u64 primaries, u64 reachable, u32 flags)
  * @peer_outdated: the initiator's do
  * @members: afterwards, 7 before
  * @recalc: quorum is computed again
+ * @diskless: peers that are configured without a disk
+ * @departed: members to drop if quorum is left
  */
 struct commit_row {
 	const char *name;
@@ -288,6 +290,8 @@ struct commit_row {
 	bool peer_outdated;
 	u64 members;
 	bool recalc;
+	u64 diskless;
+	u64 departed;
 };
 
 #define HAS	DRBD_TWOPC_HAS_REACHABLE
@@ -326,9 +330,15 @@ static const struct commit_row commit_rows[] = {
 	{ "disconnect from another, initiator is Primary", 0, 2, 0x1f0, 0x10, .quorum = 2,
 	  .primaries = 1, .reachable = 7, .flags = HAS, .members = 7 },
 	{ "disconnect from me, splits", 0, 1, 0x1f0, 0x10, .quorum = 2, .reachable = 2,
-	  .flags = HAS, .members = 7 },
+	  .flags = HAS, .members = 2 },
+	{ "disconnect from me, splits off a voter and a tiebreaker", 0, 1, 0x1f0, 0x10,
+	  .quorum = 2, .reachable = 2, .flags = HAS, .members = 7, .diskless = 1, .departed = 5 },
+	{ "disconnect from me, splits off tiebreakers", 0, 1, 0x1f0, 0x10, .quorum = 2,
+	  .reachable = 2, .flags = HAS, .members = 2, .diskless = 5 },
 	{ "disconnect from another, splits", 0, 2, 0x1f0, 0x10, .quorum = 2, .reachable = 3,
-	  .flags = HAS, .members = 7 },
+	  .flags = HAS, .members = 7, .departed = 4 },
+	{ "disconnect from another, splits, mask of the other side", 0, 2, 0x1f0, 0x10,
+	  .quorum = 2, .reachable = 4, .flags = HAS, .members = 7, .departed = 4 },
 	{ "bits that are no nodes", 0, NONE, 0x3, 0x1, .quorum = 2,
 	  .primaries = 0xffffffff00000001, .reachable = ~0ULL, .flags = HAS,
 	  .members = 0xffffffff },
@@ -345,6 +355,8 @@ static void twopc_commit_test(struct kunit *test)
 	b->env.primary = row->primary;
 	b->env.quorate = row->quorum == 2;
 	b->env.peer_quorate = row->quorum == 1;
+	b->env.diskless = row->diskless;
+	b->env.diskful = b->env.configured & ~row->diskless;
 	prepare(b, 0, row->initiator, row->target, NOV, row->mask, row->value);
 	if (act(b, DRBD_TWOPC_CHECK))
 		checked(b, DRBD_SS_SUCCESS);
@@ -356,6 +368,7 @@ static void twopc_commit_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, apply->outdate, row->outdate);
 	KUNIT_EXPECT_EQ(test, apply->peer_outdated, row->peer_outdated);
 	KUNIT_EXPECT_EQ(test, apply->members, row->members);
+	KUNIT_EXPECT_EQ(test, apply->departed, row->departed);
 	KUNIT_EXPECT_EQ(test, apply->recalc, row->recalc);
 
 	/* once is enough, and then nothing can stop it */

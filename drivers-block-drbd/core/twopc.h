@@ -140,6 +140,8 @@ struct drbd_twopc_action {
  *	found out in the same step. DRBD_TWOPC_FAR: only what the other members say,
  *	and disks that wait for a commit to become Outdated
  * @members: new mask of members
+ * @departed: the other side of a disconnect that splits the cluster; to be removed from
+ *	the members in a second change, if this node still has quorum after the first
  * @recalc: compute quorum again, even if nothing else changes
  * @outdate: make own disks that are better than Outdated become Outdated: there is
  *	a Primary that is not a neighbour
@@ -157,6 +159,7 @@ struct drbd_twopc_apply {
 	bool initiator;
 	enum drbd_twopc_scope scope;
 	u64 members;
+	u64 departed;
 	bool recalc;
 	bool outdate;
 	bool confirm;
@@ -193,6 +196,8 @@ struct drbd_twopc_actions {
  * @primary_peers: nodes of @connected that are Primary
  * @peers_84: nodes of @connected that speak a protocol before 110
  * @members: mask of members
+ * @diskful: configured peers with "bitmap yes" on some volume
+ * @diskless: configured peers with "bitmap no" on some volume
  * @primary: this node is Primary
  * @data_access: this node has access to data on some volume, and no peer told that it is
  *	old, see drbd_uuid_is_behind(); on start of a promote, as it will have
@@ -215,6 +220,8 @@ struct drbd_twopc_env {
 	u64 primary_peers;
 	u64 peers_84;
 	u64 members;
+	u64 diskful;
+	u64 diskless;
 	bool primary;
 	bool data_access;
 	bool have_disk;

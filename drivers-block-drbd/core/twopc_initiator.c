@@ -121,6 +121,8 @@ void drbd_twopc_i_apply(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 	memset(apply, 0, sizeof(*apply));
 	apply->initiator = true;
 	apply->members = drbd_twopc_members(env->members, &reachable, joining);
+	if (drbd_twopc_is_disconnect(msg) && !(reachable & drbd_node_mask(msg->target)))
+		apply->departed = env->members & ~reachable;
 	apply->primary_nodes = tp->end.primary_nodes;
 	apply->recalc = drbd_twopc_is_empty(msg);
 	if (msg->resize) {

@@ -14,6 +14,7 @@
  * names.
  */
 
+#include <linux/bitops.h>
 #include <linux/export.h>
 #include <linux/minmax.h>
 
@@ -340,6 +341,37 @@ static u64 neighbours_after(const struct drbd_twopc *tp, const struct drbd_twopc
 	return env->connected;
 }
 
+/* Can these nodes include both voters and tiebreakers? */
+static bool may_break_tie(const struct drbd_twopc_env *env, u64 nodes)
+{
+	u64 unknown = ~env->configured;
+
+	return hweight64(nodes) > 1 && nodes & (env->diskful | unknown) &&
+	       nodes & (env->diskless | unknown);
+}
+
+/*
+ * A disconnect that splits the cluster. The initiator's side computes quorum with the
+ * old members, so with half of the voters it loses quorum unless it has the tiebreakers.
+ * The target's side can then drop it right away, and keeps quorum with the other half.
+ */
+static void fill_split(const struct drbd_twopc *tp, const struct drbd_twopc_env *env,
+		       struct drbd_twopc_apply *apply)
+{
+	u64 side = tp->end.reachable_nodes;
+	bool targets_side = side & drbd_node_mask(tp->msg.target);
+
+	if (targets_side && side & drbd_node_mask(tp->msg.initiator))
+		return;
+	/* DRBD 9.3 sends the mask of the target's side to both sides. */
+	if (!(side & drbd_node_mask(tp->me)))
+		apply->departed = apply->members & side;
+	else if (!targets_side || may_break_tie(env, apply->members & ~side))
+		apply->departed = apply->members & ~side;
+	else
+		apply->members &= side;
+}
+
 static void fill_apply(const struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 		       struct drbd_twopc_apply *apply)
 {
@@ -361,6 +393,8 @@ static void fill_apply(const struct drbd_twopc *tp, const struct drbd_twopc_env 
 		.recalc = believe && !env->quorate,
 		.primary_nodes = end->primary_nodes & DRBD_TWOPC_REAL_NODES,
 	};
+	if (believe && drbd_twopc_is_disconnect(msg))
+		fill_split(tp, env, apply);
 	if (msg->resize) {
 		apply->size = end->size;
 		apply->parents = tp->parents;

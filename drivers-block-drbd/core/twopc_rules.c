@@ -190,9 +190,8 @@ EXPORT_SYMBOL_GPL(drbd_twopc_backoff_ms);
  * @joining: nodes that the commit connects, or is not to lose
  *
  * The mask may contain a node that has just died, but has to contain every node
- * that is there. That goes for the other part of a cluster that a disconnect
- * splits, too: if each part took the other for left behind without quorum, two
- * halves would both have it. Source: spec/state.md 4.9, 12 (G2, G16).
+ * that is there. When a disconnect splits the cluster, at most one side may drop the
+ * other before it computes quorum, or two halves would both have it. Source: spec/state.md 4.9, 12 (G2, G16).
  *
  * Return: mask of members.
  */
@@ -203,7 +202,14 @@ u64 drbd_twopc_members(u64 members, const u64 *reachable, u64 joining)
 EXPORT_SYMBOL_GPL(drbd_twopc_members);
 
 #define CONNECT_AGAIN_MS	50
+#define CONNECT_READERS_MS	100
 #define CONNECT_CONFLICT_MS	1000
+
+/* Capped, because the peer drops a link that is idle for 10 * ping-timeout while Connecting. */
+static unsigned int connect_delay_ms(unsigned int first_ms, unsigned int failures)
+{
+	return min(first_ms << min(failures / 2, 5U), CONNECT_CONFLICT_MS);
+}
 
 /**
  * drbd_twopc_after_connect() - what follows an attempt to connect
@@ -218,7 +224,6 @@ struct drbd_twopc_connect_next
 drbd_twopc_after_connect(const struct drbd_twopc_connect_try *attempt)
 {
 	struct drbd_twopc_connect_next next = { .step = DRBD_TWOPC_CONNECT_AGAIN };
-	bool demote = attempt->primary && attempt->suspended && attempt->force_secondary;
 
 	if (attempt->rv >= DRBD_SS_SUCCESS) {
 		next.step = DRBD_TWOPC_CONNECTED;
@@ -227,15 +232,20 @@ drbd_twopc_after_connect(const struct drbd_twopc_connect_try *attempt)
 	switch (attempt->rv) {
 	case DRBD_SS_TIMEOUT:
 	case DRBD_SS_CONCURRENT_ST_CHG:
-		next.delay_ms = CONNECT_AGAIN_MS;
+		next.delay_ms = connect_delay_ms(CONNECT_AGAIN_MS, attempt->failures);
 		return next;
 	case DRBD_SS_PRIMARY_READER:
 		next.step = DRBD_TWOPC_CONNECT_READERS;
+		next.delay_ms = connect_delay_ms(CONNECT_READERS_MS, attempt->failures);
 		return next;
 	case DRBD_SS_CW_FAILED_BY_PEER:
 	case DRBD_SS_TWO_PRIMARIES:
-		if (!attempt->retry_connect && !demote)
+		/* With force-secondary, the other Primary may step down in another handshake. */
+		if (!attempt->retry_connect &&
+		    !(attempt->force_secondary &&
+		      (attempt->primary || attempt->rv == DRBD_SS_TWO_PRIMARIES)))
 			next.step = DRBD_TWOPC_CONNECT_GIVE_UP;
+		next.demote = attempt->primary && attempt->suspended && attempt->force_secondary;
 		break;
 	case DRBD_SS_HANDSHAKE_RETRY:
 		break;
@@ -249,10 +259,8 @@ drbd_twopc_after_connect(const struct drbd_twopc_connect_try *attempt)
 	next.outdate = !attempt->primary ||
 		       (attempt->suspended &&
 			(attempt->no_data_error || attempt->force_secondary));
-	if (next.step == DRBD_TWOPC_CONNECT_AGAIN) {
+	if (next.step == DRBD_TWOPC_CONNECT_AGAIN)
 		next.delay_ms = CONNECT_CONFLICT_MS;
-		next.demote = demote;
-	}
 	return next;
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_after_connect);

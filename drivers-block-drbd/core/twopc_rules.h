@@ -96,6 +96,7 @@ enum drbd_twopc_connect_step {
 /**
  * struct drbd_twopc_connect_try - an attempt to connect, and the policies for it
  * @rv: its result
+ * @failures: attempts that failed in a row before this one
  * @retry_connect: rr-conflict is retry-connect
  * @primary: this node is Primary
  * @suspended: I/O is suspended here
@@ -104,6 +105,7 @@ enum drbd_twopc_connect_step {
  */
 struct drbd_twopc_connect_try {
 	enum drbd_rv rv;
+	unsigned int failures;
 	bool retry_connect;
 	bool primary;
 	bool suspended;
@@ -114,7 +116,7 @@ struct drbd_twopc_connect_try {
 /**
  * struct drbd_twopc_connect_next - what to do after an attempt to connect
  * @step: what happens with the connection
- * @delay_ms: DRBD_TWOPC_CONNECT_AGAIN: before the next try
+ * @delay_ms: DRBD_TWOPC_CONNECT_AGAIN and _READERS: before the next try
  * @outdate: outdate the disks that the handshake wants to be sync target
  * @demote: become Secondary, failing all I/O if a device is open
  */

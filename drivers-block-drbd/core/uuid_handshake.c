@@ -433,6 +433,29 @@ void drbd_uuid_handshake(const struct drbd_handshake *h, struct drbd_handshake_r
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_handshake);
 
+/**
+ * drbd_uuid_superseded() - does a peer with a disk have newer data than this node exposes?
+ * @ids: the UUID set
+ * @disk: own disk state
+ * @view: the peer's UUIDs
+ * @strategy: result of drbd_uuid_handshake(), %DRBD_NO_SYNC without a disk
+ *
+ * Return: true if its current UUID is a successor, or if rr-conflict refused a resync from it.
+ */
+bool drbd_uuid_superseded(const struct drbd_uuids *ids, enum drbd_disk disk,
+			  const struct drbd_peer_uuids *view, enum drbd_strategy strategy)
+{
+	u64 own = disk >= DRBD_D_CONSISTENT ? ids->current_uuid : ids->exposed;
+
+	if (strategy == DRBD_PRIMARY_RECONNECT || strategy == DRBD_PRIMARY_DISCONNECT)
+		return true;
+	if (disk >= DRBD_D_CONSISTENT && !drbd_strategy_is_target(strategy))
+		return false;
+	return !drbd_uuid_unset(own) && !drbd_uuid_equal(view->current_uuid, own) &&
+	       drbd_uuid_view_knows(view, own);
+}
+EXPORT_SYMBOL_GPL(drbd_uuid_superseded);
+
 /* Both have written while none of them was told everything; the one that is
  * UpToDate has it all. But where no quorum keeps it from that, one that crashed as a
  * Primary has written what nobody else has. Returns false for such a split brain.

@@ -217,6 +217,8 @@ void drbd_bitmap_todo_check(struct drbd_bitmap_todo *todo, const struct drbd_uui
 			    u64 partial);
 bool drbd_uuid_last_disk(const struct drbd_uuid_env *env);
 void drbd_uuid_handshake(const struct drbd_handshake *h, struct drbd_handshake_result *r);
+bool drbd_uuid_superseded(const struct drbd_uuids *ids, enum drbd_disk disk,
+			  const struct drbd_peer_uuids *view, enum drbd_strategy strategy);
 void drbd_uuid_compare_now(const struct drbd_handshake *h, enum drbd_compare_kind kind,
 			   struct drbd_compare_now *r);
 void drbd_uuid_ask(struct drbd_questions *qs, const struct drbd_uuids *ids,

@@ -107,7 +107,7 @@ static void fill_env(struct drbd_resource *res, struct drbd_twopc_env *env)
 	for (d = 0; d < s->ndev; d++) {
 		env->data_access |= has_data(res, d);
 		env->have_disk |= s->dev[d].old.disk > DRBD_D_DISKLESS;
-		env->reader |= s->dev[d].open && !s->dev[d].writable;
+		env->reader |= s->dev[d].open && !s->dev[d].writable && !s->old.fail_io;
 	}
 	for (c = 0; c < s->nconn; c++) {
 		const struct drbd_state_conn *sc = &s->conn[c];
@@ -116,6 +116,12 @@ static void fill_env(struct drbd_resource *res, struct drbd_twopc_env *env)
 		bool quorate = s->ndev > 0;
 
 		env->configured |= node;
+		for (d = 0; d < s->ndev; d++) {
+			if (drbd_state_pd(s, d, c)->bitmap)
+				env->diskful |= node;
+			else
+				env->diskless |= node;
+		}
 		if (!conn)
 			continue;
 		env->ping_timeout = max(env->ping_timeout, conn->conf.ping_timeo);
@@ -195,6 +201,15 @@ static enum drbd_rv apply_word(struct drbd_states *st, const struct drbd_twopc_m
 	return rv;
 }
 
+static bool repeated_connect(struct drbd_resource *res, const struct drbd_twopc_msg *msg)
+{
+	struct drbd_connection *conn;
+
+	guard(rcu)();
+	conn = xa_load(&res->connections, msg->initiator);
+	return conn && drbd_twopc_is_connect(msg) && drbd_handshake_quiet(conn);
+}
+
 static enum drbd_rv check(struct drbd_resource *res, const struct drbd_twopc_msg *msg)
 {
 	static DEFINE_RATELIMIT_STATE(declined, DEFAULT_RATELIMIT_INTERVAL,
@@ -207,7 +222,7 @@ static enum drbd_rv check(struct drbd_resource *res, const struct drbd_twopc_msg
 	rv = apply_word(&res->st, msg);
 	if (rv == DRBD_SS_SUCCESS)
 		rv = drbd_change_check(&chg);
-	if (rv < DRBD_SS_SUCCESS && __ratelimit(&declined))
+	if (rv < DRBD_SS_SUCCESS && !repeated_connect(res, msg) && __ratelimit(&declined))
 		drbd_log_refusal(&chg, rv, DRBD_NO_NODE);
 	drbd_change_cancel(&chg);
 	return rv == DRBD_SS_NOTHING_TO_DO ? DRBD_SS_SUCCESS : rv;
@@ -274,6 +289,16 @@ static void outdate_far(struct drbd_states *st, u64 far)
 	}
 }
 
+/* The role of a peer is in its P_STATEs, but a resource without volumes sends none. */
+static void take_peer_role(struct drbd_states *st, int peer, u64 primary_nodes)
+{
+	int c = drbd_states_conn(st, peer);
+
+	if (c >= 0)
+		st->s.conn[c].new.peer_role = primary_nodes & drbd_node_mask(peer) ?
+					      DRBD_ROLE_PRIMARY : DRBD_ROLE_SECONDARY;
+}
+
 static void propose(struct drbd_resource *res, const struct drbd_twopc_msg *msg,
 		    const struct drbd_twopc_apply *apply)
 {
@@ -287,6 +312,8 @@ static void propose(struct drbd_resource *res, const struct drbd_twopc_msg *msg,
 			drbd_diskless_shared(&dev->exposed);
 	}
 	if (apply->initiator) {
+		if (drbd_twopc_is_connect(msg))
+			take_peer_role(st, msg->target, apply->primary_nodes);
 		if (cl->own->modify)
 			cl->own->modify(res, cl->own, true);
 		if (apply->far_nodes)
@@ -313,6 +340,21 @@ static const char *remote_cause(struct drbd_resource *res, const struct drbd_two
 	return drbd_twopc_is_connect(msg) && msg->target == res->node_id ? "connected" : "remote";
 }
 
+/* This side of a split has kept quorum, so the other side has none. */
+static void drop_departed(struct drbd_states *st, u64 departed)
+{
+	struct drbd_change chg;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC);
+	if (!st->s.quorum_on || !drbd_state_all_quorate(&st->s, DRBD_OLD)) {
+		drbd_change_cancel(&chg);
+		return;
+	}
+	chg.cause = "members";
+	st->s.new.members &= ~departed;
+	drbd_change_end(&chg);
+}
+
 static enum drbd_rv apply(struct drbd_resource *res, const struct drbd_twopc_msg *msg,
 			  const struct drbd_twopc_apply *apply)
 {
@@ -335,6 +377,9 @@ static enum drbd_rv apply(struct drbd_resource *res, const struct drbd_twopc_msg
 	drbd_change_begin(&chg, &res->st, flags);
 	chg.cause = apply->initiator ? own->cause : remote_cause(res, msg);
 	propose(res, msg, apply);
+	/* A far node may have nothing else to change. */
+	if (res->st.s.new.members != res->st.s.old.members)
+		chg.flags |= DRBD_CHG_FORCE_RECALC;
 	drbd_handshake_attaches(res);
 	rv = drbd_change_end(&chg);
 	if (rv < DRBD_SS_SUCCESS)
@@ -343,6 +388,8 @@ static enum drbd_rv apply(struct drbd_resource *res, const struct drbd_twopc_msg
 				     drbd_rv_text(rv), chg.why.text[0] ? ": " : "", chg.why.text);
 	if (rv >= DRBD_SS_SUCCESS)
 		drbd_handshake_applied(res);
+	if (rv >= DRBD_SS_SUCCESS && apply->departed)
+		drop_departed(&res->st, apply->departed);
 	drbd_volumes_sync(res);
 	return rv == DRBD_SS_NOTHING_TO_DO ? DRBD_SS_SUCCESS : rv;
 }
@@ -436,7 +483,7 @@ static void act(struct drbd_resource *res, const struct drbd_twopc_action *a, st
 			};
 		break;
 	case DRBD_TWOPC_HS_RESET:
-		with_connection(res, a->node, drbd_handshake_reset);
+		with_connection(res, a->node, drbd_handshake_begin);
 		break;
 	case DRBD_TWOPC_HS_SEND:
 		with_connection(res, a->node, drbd_handshake_send);

@@ -17,7 +17,7 @@ static inline const char *drbd_cmd_cause(struct drbd_resource *res, const char *
 	return res->going_down ? "down" : command;
 }
 
-enum drbd_rv drbd_demote_here(struct drbd_resource *res);
+enum drbd_rv drbd_demote_here(struct drbd_resource *res, bool force);
 enum drbd_rv drbd_set_role(struct drbd_resource *res, bool primary, bool force,
 			   struct drbd_cmd *cmd);
 enum drbd_rv drbd_promote_for_open(struct drbd_resource *res, int *refused_by);

@@ -75,6 +75,7 @@ struct drbd_survivor_peer {
  * @control_len: bytes of it
  * @survivor: what the peer and this node have lost; under the state lock
  * @hs: what the handshake found out; with &drbd_cluster.mutex
+ * @handshakes: handshakes begun since the peer was last Connected, or since "connect"
  * @connect_work: tries a transaction to connect
  * @fence_work: fences the peer after it was lost
  * @connects: how often the peer became Connected; under the state lock
@@ -114,6 +115,7 @@ struct drbd_connection {
 	unsigned int control_len;
 	struct drbd_survivor_peer survivor;
 	struct drbd_twopc_handshake hs;
+	unsigned int handshakes;
 	struct delayed_work connect_work;
 	struct work_struct fence_work;
 	unsigned int connects;
@@ -168,6 +170,8 @@ struct drbd_connection {
  * @hs_state: handshake: the peer's state has come
  * @hs_uuids: handshake: its UUIDs have come
  * @hs_outdate: handshake: own disk becomes Outdated with the commit
+ * @hs_superseded: handshake: the peer has newer data; valid until the next one begins
+ * @logged: strategy that was logged last
  * @hs_disk: handshake: disk of the peer
  * @hs: handshake: the result
  * @lost: handshake: lost Primaries of both
@@ -214,6 +218,8 @@ struct drbd_peer_device {
 	bool hs_state;
 	bool hs_uuids;
 	bool hs_outdate;
+	bool hs_superseded;
+	enum drbd_strategy logged;
 	enum drbd_disk hs_disk;
 	struct drbd_handshake_result hs;
 	struct drbd_lost_primary lost;

@@ -12,6 +12,7 @@
  * one of the two has other data than before.
  */
 
+#include <linux/log2.h>
 #include <linux/random.h>
 
 #include "../core/ahead.h"
@@ -70,6 +71,37 @@ void drbd_handshake_reset(struct drbd_connection *conn)
 	conn->hs = (struct drbd_twopc_handshake) {};
 	conn->survivor.answered = 0;
 	spin_unlock_irq(&conn->res->st.lock);
+}
+
+/**
+ * drbd_handshake_begin() - start a handshake, as the initiator or the target of a connect
+ * @conn: the connection
+ *
+ * Context: may sleep.
+ */
+void drbd_handshake_begin(struct drbd_connection *conn)
+{
+	struct drbd_peer_device *pd;
+
+	WRITE_ONCE(conn->handshakes, conn->handshakes + 1);
+	drbd_for_each_peer_device(conn, pd)
+		pd->hs_superseded = false;
+	drbd_handshake_reset(conn);
+}
+
+/**
+ * drbd_handshake_quiet() - rate limit for the messages of a handshake that keeps failing
+ * @conn: the connection
+ *
+ * A limit in messages per interval would drop some volumes of the very first handshake.
+ *
+ * Return: false for handshakes 1 to 4, 8, 16 and so on, and while Connected.
+ */
+bool drbd_handshake_quiet(struct drbd_connection *conn)
+{
+	unsigned int n = READ_ONCE(conn->handshakes);
+
+	return n > 4 && !is_power_of_2(n);
 }
 
 static void hold_uuids(struct drbd_connection *conn, bool hold)
@@ -162,6 +194,7 @@ static void commit_connect(struct drbd_connection *conn)
 
 	modify_connect(conn, true);
 	conn->connects++;
+	WRITE_ONCE(conn->handshakes, 0);
 	clear_bit(DRBD_CONN_DISCARD, &conn->flags);
 	xa_for_each(&conn->peer_devices, i, pd)
 		pd->detect_due = pd->hs_state;
@@ -272,21 +305,16 @@ static void outdate_targets(struct drbd_connection *conn)
 		struct drbd_state_dev *dev = &st->s.dev[d];
 
 		pd = xa_load(&conn->peer_devices, dev->volume);
-		if (pd && (pd->hs.repl == DRBD_R_WF_BITMAP_T || drbd_repl_is_target(pd->hs.repl)) &&
-		    dev->new.disk > DRBD_D_OUTDATED)
+		if (pd && pd->hs_superseded && dev->new.disk > DRBD_D_OUTDATED)
 			dev->new.disk = DRBD_D_OUTDATED;
 	}
 	drbd_change_end(&chg);
 }
 
-static void force_secondary(struct drbd_resource *res)
+static void force_secondary(struct drbd_connection *conn)
 {
-	struct drbd_change chg;
-
-	drbd_change_begin(&chg, &res->st, DRBD_CHG_HARD | DRBD_CHG_IGN_OPENERS);
-	chg.cause = "force-secondary";
-	res->st.s.new.role = DRBD_ROLE_SECONDARY;
-	drbd_change_end(&chg);
+	drbd_warn(conn, "forced demotion (on-suspended-primary-outdated)\n");
+	drbd_demote_here(conn->res, true);
 }
 
 /**
@@ -309,6 +337,7 @@ static void connect_over(struct drbd_connection *conn, enum drbd_rv rv)
 	struct drbd_resource *res = conn->res;
 	struct drbd_twopc_connect_try attempt = {
 		.rv = rv,
+		.failures = max(READ_ONCE(conn->handshakes), 1U) - 1,
 		.retry_connect = conn->conf.rr_conflict == DRBD_ASB_RETRY_CONNECT,
 		.no_data_error = res->opts.on_no_data == DRBD_NO_DATA_IO_ERROR,
 		.force_secondary = res->opts.on_susp_primary_outdated ==
@@ -324,16 +353,14 @@ static void connect_over(struct drbd_connection *conn, enum drbd_rv rv)
 	if (next.outdate)
 		outdate_targets(conn);
 	if (next.demote)
-		force_secondary(res);
+		force_secondary(conn);
 	switch (next.step) {
 	case DRBD_TWOPC_CONNECTED:
 		break;
 	case DRBD_TWOPC_CONNECT_AGAIN:
+	case DRBD_TWOPC_CONNECT_READERS:
 		queue_delayed_work(drbd_wait_wq, &conn->connect_work,
 				   msecs_to_jiffies(next.delay_ms + get_random_u32_below(20)));
-		break;
-	case DRBD_TWOPC_CONNECT_READERS:
-		queue_delayed_work(drbd_wait_wq, &conn->connect_work, HZ / 10);
 		break;
 	case DRBD_TWOPC_CONNECT_GIVE_UP:
 		drbd_handshake_give_up(conn);
@@ -473,6 +500,9 @@ static void act_on(struct drbd_peer_device *pd, unsigned int notices)
 static void log_decision(struct drbd_peer_device *pd, const struct drbd_handshake *h,
 			 const struct drbd_decision *d)
 {
+	if (drbd_handshake_quiet(pd->conn) && d->strategy == pd->logged)
+		return;
+	pd->logged = d->strategy;
 	drbd_info(pd, "%s by rule %s; self %016llX, peer %016llX\n",
 		  drbd_strategy_name(d->strategy), drbd_rule_name(d->rule), h->c.self,
 		  pd->uuids.current_uuid);
@@ -500,7 +530,7 @@ static void compare(struct drbd_peer_device *pd, bool attach, struct drbd_handsh
 	if (r->outcome == DRBD_OUTCOME_DEMOTE) {
 		notices = r->notices;
 		spin_unlock_irq(&dev->res->st.lock);
-		rv = drbd_demote_here(dev->res);
+		rv = drbd_demote_here(dev->res, false);
 		spin_lock_irq(&dev->res->st.lock);
 		setup(pd, h);
 		h->attach = attach;
@@ -647,14 +677,56 @@ static void try_out(struct drbd_connection *conn)
 	drbd_change_cancel(&chg);
 	if (rv >= DRBD_SS_SUCCESS)
 		return;
-	drbd_info(conn, "cannot connect: %s%s%s\n", drbd_rv_text(rv), chg.why.text[0] ? ": " : "",
-		  chg.why.text);
+	if (!drbd_handshake_quiet(conn))
+		drbd_info(conn, "cannot connect: %s%s%s\n", drbd_rv_text(rv),
+			  chg.why.text[0] ? ": " : "", chg.why.text);
 	/* Other reasons pass, such as a resync with a third node. */
 	if ((rv == DRBD_SS_NO_UP_TO_DATE_DISK || rv == DRBD_SS_TWO_PRIMARIES) &&
 	    conn->conf.rr_conflict != DRBD_ASB_RETRY_CONNECT)
 		conn->hs.disconnect = true;
 	else
 		conn->hs.retry = true;
+}
+
+/* Is the peer a working Primary, or next to one? */
+static bool peer_took_over(const struct drbd_peer_device *pd)
+{
+	const struct drbd_wire_state *state = &pd->state;
+
+	if (pd->conn->conf.two_primaries || !state->quorum || state->susp_nod || state->susp_fen)
+		return false;
+	return state->role == DRBD_ROLE_PRIMARY ||
+	       (state->disk == DRBD_D_UP_TO_DATE && !(pd->uuids.flags & DRBD_UUID_FLAG_STABLE));
+}
+
+/*
+ * on-suspended-primary-outdated force-secondary. This is decided before the vote, because the
+ * target of a connect is not told why it fails, and because a NO would end in StandAlone.
+ * Returns true if this node was demoted, so that the handshake has to be repeated.
+ */
+static bool step_down(struct drbd_peer_device *pd, enum drbd_disk disk)
+{
+	struct drbd_connection *conn = pd->conn;
+	struct drbd_resource *res = conn->res;
+	const struct drbd_state *s = &res->st.s;
+	bool demote;
+
+	if (test_bit(DRBD_CONN_TENTATIVE, &conn->flags))
+		return false;
+	spin_lock_irq(&res->st.lock);
+	pd->hs_superseded = pd->state.disk >= DRBD_D_NEGOTIATING &&
+			    drbd_uuid_superseded(&pd->dev->uuids, disk, &pd->uuids,
+						 pd->hs.d.strategy);
+	demote = res->opts.on_susp_primary_outdated == DRBD_SUSPENDED_PRIMARY_SECONDARY &&
+		 s->old.role == DRBD_ROLE_PRIMARY && drbd_state_suspended(s, DRBD_OLD) &&
+		 (pd->hs_superseded ||
+		  ((s->old.susp_quorum || s->old.susp_nod) && peer_took_over(pd)));
+	spin_unlock_irq(&res->st.lock);
+	if (!demote)
+		return false;
+	force_secondary(conn);
+	outdate_targets(conn);
+	return true;
 }
 
 /* The first state of the peer in this attempt. */
@@ -694,6 +766,8 @@ static int first_state(struct drbd_peer_device *pd, const struct drbd_wire_state
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 		return 0;
 	}
+	if (step_down(pd, disk))
+		pd->hs.outcome = DRBD_OUTCOME_RETRY;
 	drbd_volume_foresee_disk(pd);
 	pd->missed = DRBD_MISSED_NONE;
 	mutex_lock(&res->cluster.mutex);
@@ -794,6 +868,9 @@ static int later_state(struct drbd_peer_device *pd, const struct drbd_wire_state
 	before = sp->old.repl;
 	follows = drbd_behind(before, state->conn) == DRBD_BEHIND_LEAVE;
 	repl = sp->old.repl == DRBD_R_OFF ? DRBD_R_ESTABLISHED : sp->old.repl;
+	/* A diskless node has quorum through its peers, though their flag is not in the state. */
+	if (own < DRBD_D_NEGOTIATING && pd->quorate != state->quorum)
+		flags = DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC;
 	pd->state = *state;
 	pd->quorate = state->quorum;
 	pd->last_conn = state->conn;

@@ -8,6 +8,8 @@
 #include "connection.h"
 
 void drbd_handshake_reset(struct drbd_connection *conn);
+void drbd_handshake_begin(struct drbd_connection *conn);
+bool drbd_handshake_quiet(struct drbd_connection *conn);
 void drbd_handshake_send(struct drbd_connection *conn);
 void drbd_handshake_release(struct drbd_connection *conn);
 void drbd_handshake_give_up(struct drbd_connection *conn);

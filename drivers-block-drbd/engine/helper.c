@@ -283,6 +283,7 @@ struct call {
 	struct drbd_device *dev;
 	struct drbd_connection *conn;
 	const char *name;
+	bool awaited;
 };
 
 static void run_call(struct work_struct *work)
@@ -290,12 +291,40 @@ static void run_call(struct work_struct *work)
 	struct call *call = container_of(work, struct call, work);
 
 	invoke(call->env, call->res, call->dev, call->conn, call->name);
+	if (call->awaited) {
+		atomic_dec(&call->res->awaited_helpers);
+		wake_up_all(&call->res->st.wait);
+	}
 	if (call->conn)
 		drbd_connection_put(call->conn);
 	if (call->dev)
 		drbd_device_put(call->dev);
 	drbd_resource_put(call->res);
 	kfree(call);
+}
+
+static void queue_call(struct drbd_resource *res, struct drbd_device *dev,
+		       struct drbd_connection *conn, const char *name, bool awaited)
+{
+	/* By the time of the call, the disk may be gone that it is about. */
+	struct environment *env = describe(res, dev, conn, name);
+	struct call *call;
+
+	if (!env)
+		return;
+	call = kmalloc_obj(*call, GFP_NOIO | __GFP_NOFAIL);
+	*call = (struct call) {
+		.env = env, .res = res, .dev = dev, .conn = conn, .name = name, .awaited = awaited,
+	};
+	if (awaited)
+		atomic_inc(&res->awaited_helpers);
+	kref_get(&res->refs);
+	if (dev)
+		kref_get(&dev->refs);
+	if (conn)
+		kref_get(&conn->refs);
+	INIT_WORK(&call->work, run_call);
+	queue_work(drbd_helper_wq, &call->work);
 }
 
 /**
@@ -313,21 +342,23 @@ static void run_call(struct work_struct *work)
 void drbd_helper_later(struct drbd_resource *res, struct drbd_device *dev,
 		       struct drbd_connection *conn, const char *name)
 {
-	/* By the time of the call, the disk may be gone that it is about. */
-	struct environment *env = describe(res, dev, conn, name);
-	struct call *call;
+	queue_call(res, dev, conn, name, false);
+}
 
-	if (!env)
-		return;
-	call = kmalloc_obj(*call, GFP_NOIO | __GFP_NOFAIL);
-	*call = (struct call) {
-		.env = env, .res = res, .dev = dev, .conn = conn, .name = name,
-	};
-	kref_get(&res->refs);
-	if (dev)
-		kref_get(&dev->refs);
-	if (conn)
-		kref_get(&conn->refs);
-	INIT_WORK(&call->work, run_call);
-	queue_work(drbd_helper_wq, &call->work);
+/**
+ * drbd_helper_first() - call the helper before the remaining effects of a state change
+ * @dev: the device it is about
+ * @name: of the event, static
+ *
+ * The wait is bounded, because the helper may run a command or do I/O that needs the
+ * remaining effects.
+ *
+ * Context: the state workqueue.
+ */
+void drbd_helper_first(struct drbd_device *dev, const char *name)
+{
+	struct drbd_resource *res = dev->res;
+
+	queue_call(res, dev, NULL, name, true);
+	wait_event_idle_timeout(res->st.wait, !atomic_read(&res->awaited_helpers), 10 * HZ);
 }

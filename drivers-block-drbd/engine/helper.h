@@ -12,5 +12,6 @@ int drbd_helper(struct drbd_resource *res, struct drbd_device *dev, struct drbd_
 		const char *name);
 void drbd_helper_later(struct drbd_resource *res, struct drbd_device *dev,
 		       struct drbd_connection *conn, const char *name);
+void drbd_helper_first(struct drbd_device *dev, const char *name);
 
 #endif

@@ -764,19 +764,29 @@ static bool connect_transport(struct drbd_connection *conn)
 	}
 }
 
+/* A peer that drops each connection must not keep two nodes busy: pause for 1 to 4 seconds. */
+static void back_off(struct drbd_connection *conn, unsigned int failures)
+{
+	wait_event_idle_timeout(conn->res->st.wait, cstate_of(conn) != DRBD_C_UNCONNECTED,
+				HZ << min(failures / 3, 2U));
+}
+
 static int run_receiver(void *arg)
 {
 	struct drbd_connection *conn = arg;
+	unsigned int connects, failures = 0;
 	bool met;
 	int rv;
 
 	WRITE_ONCE(conn->receiver_pid, task_pid_nr(current));
+	WRITE_ONCE(conn->handshakes, 0);
 	mutex_lock(&conn->res->conf);
 	drbd_cpus_apply(conn->res, current);
 	mutex_unlock(&conn->res->conf);
 	while (set_cstate(conn, DRBD_C_CONNECTING, DRBD_CHG_LOCAL_ONLY) >= DRBD_SS_SUCCESS) {
 		spin_lock_irq(&conn->res->st.lock);
 		drbd_transport_rearm(conn->transport);
+		connects = conn->connects;
 		spin_unlock_irq(&conn->res->st.lock);
 		if (cstate_of(conn) != DRBD_C_CONNECTING)
 			drbd_transport_abort(conn->transport);
@@ -792,8 +802,8 @@ static int run_receiver(void *arg)
 		if (!conclude(conn, met))
 			break;
 		flush_signals(current);
-		/* A peer that drops each connection must not keep two nodes busy. */
-		schedule_timeout_interruptible(HZ);
+		failures = met && READ_ONCE(conn->connects) == connects ? failures + 1 : 0;
+		back_off(conn, failures);
 	}
 	if (cstate_of(conn) != DRBD_C_STANDALONE) {
 		clean_up(conn);

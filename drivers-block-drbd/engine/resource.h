@@ -54,6 +54,7 @@ struct drbd_req;
  * @going_down: "down" is running: nobody may open a device
  * @explicit_primary: an administrator promoted it, and not an open
  * @try_up_to_date: promotions wait for what follows from a lost Primary
+ * @awaited_helpers: calls of drbd_helper_first() whose usermode helper still runs
  * @admin: serialises commands
  * @change: serialises cluster-wide changes that begin here
  * @conf: protects @opts and the lists of objects
@@ -99,6 +100,7 @@ struct drbd_resource {
 	bool going_down;
 	bool explicit_primary;
 	bool try_up_to_date;
+	atomic_t awaited_helpers;
 	struct mutex admin; /* commands */
 	struct semaphore change;
 	struct mutex conf; /* options, lists of objects */

@@ -165,6 +165,18 @@ static struct drbd_device *dev_of(struct drbd_resource *res, const struct drbd_e
 	return e->volume == DRBD_NO_VOLUME ? NULL : xa_load(&res->devices, e->volume);
 }
 
+/*
+ * A write that bypasses the backing device is preceded by a P_STATE, which must not overtake
+ * local-io-error. So hold back new requests until call_io_error_helper().
+ */
+static void hold_for_helper(struct drbd_device *dev)
+{
+	const struct drbd_state_dev *sd = drbd_req_state(dev);
+
+	if (sd->new.disk == DRBD_D_FAILED && sd->call_local_io_error)
+		dev->suspended++;
+}
+
 static void do_now(struct drbd_states *st, const struct drbd_effect *e)
 {
 	struct drbd_resource *res = drbd_states_resource(st);
@@ -185,8 +197,10 @@ static void do_now(struct drbd_states *st, const struct drbd_effect *e)
 			drbd_uuid_set_exposed(&dev->uuids, e->arg, st->s.new.role);
 		break;
 	case DRBD_DO_GET_DISK:
-		if (dev)
-			dev->works++;
+		if (!dev)
+			break;
+		dev->works++;
+		hold_for_helper(dev);
 		break;
 	case DRBD_DO_STOP_RECEIVER:
 	case DRBD_DO_RESTART_RECEIVER:
@@ -411,6 +425,15 @@ static void of_peer_device(struct drbd_peer_device *pd, const struct drbd_state 
 	}
 }
 
+static void call_io_error_helper(struct drbd_device *dev)
+{
+	drbd_helper_first(dev, "local-io-error");
+	spin_lock_irq(&dev->res->st.lock);
+	dev->suspended--;
+	drbd_req_let_in(dev);
+	spin_unlock_irq(&dev->res->st.lock);
+}
+
 static void of_device(struct drbd_device *dev, const struct drbd_effect *e)
 {
 	switch (e->kind) {
@@ -435,7 +458,7 @@ static void of_device(struct drbd_device *dev, const struct drbd_effect *e)
 		drbd_find_source(dev);
 		break;
 	case DRBD_DO_HELPER_IO_ERROR:
-		drbd_helper_later(dev->res, dev, NULL, "local-io-error");
+		call_io_error_helper(dev);
 		break;
 	case DRBD_DO_HELPER_QUORUM_LOST:
 		drbd_helper_later(dev->res, dev, NULL, "quorum-lost");

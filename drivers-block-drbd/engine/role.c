@@ -165,18 +165,24 @@ static void demoted(struct drbd_resource *res)
 /**
  * drbd_demote_here() - become Secondary without asking anybody
  * @res: the resource
+ * @force: even if devices are open; their I/O then fails until the last one is closed
  *
  * Context: may sleep.
  *
  * Return: DRBD_SS_SUCCESS, or why not; &enum drbd_rv.
  */
-enum drbd_rv drbd_demote_here(struct drbd_resource *res)
+enum drbd_rv drbd_demote_here(struct drbd_resource *res, bool force)
 {
 	struct drbd_change chg;
 	enum drbd_rv rv;
+	unsigned int d;
 
-	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
-	chg.cause = "handshake";
+	drbd_change_begin(&chg, &res->st,
+			  force ? DRBD_CHG_HARD | DRBD_CHG_IGN_OPENERS : DRBD_CHG_LOCAL_ONLY);
+	chg.cause = force ? "force-secondary" : "handshake";
+	/* Readers, too: they have seen outdated data, and would keep a Primary from connecting. */
+	for (d = 0; force && d < res->st.s.ndev; d++)
+		res->st.s.new.fail_io |= res->st.s.dev[d].open;
 	res->st.s.new.role = DRBD_ROLE_SECONDARY;
 	rv = drbd_change_end(&chg);
 	if (rv >= DRBD_SS_SUCCESS) {

@@ -213,7 +213,10 @@ static bool take_entry(struct drbd_connection *conn, struct entry *e)
 		return true;
 	sp = drbd_states_pd(&conn->res->st, conn->node_id, dev->volume);
 	d = drbd_states_dev(&conn->res->st, dev->volume);
-	if (e->pd && d >= 0)
+	/* A write that went to the backing device is in the activity log, even if it failed. */
+	if (e->pd && d >= 0 &&
+	    !(conn->res->st.s.dev[d].call_local_io_error &&
+	      req->r.state & (DRBD_REQ_LOCAL_PENDING | DRBD_REQ_LOCAL_COMPLETED)))
 		e->state |= drbd_state_before_data(e->pd->told_disk,
 						   conn->res->st.s.dev[d].old.disk);
 	e->dagtag = drbd_dagtag_sending(&out->sent, req->dagtag, req->r.size);

@@ -1,0 +1,218 @@
+"""Quorum after departures that were agreed on, and a Primary that comes back to a cluster that went on without it."""
+
+import itertools
+import json
+
+import pytest
+from conftest import DISKS
+from test_control_plane import NET, disks, established, finish, long, view, wait_view
+from test_provisioning import all_up_to_date
+from test_replication import FAST
+from test_resize import bring_up as bring_up_on_mapper
+
+from drbdlab import MIB, Resource
+from drbdlab.workload import AckedWriter, Fio
+
+SUSPEND = {"on-no-quorum": "suspend-io", "on-no-data-accessible": "suspend-io"}
+FORCE = {**SUSPEND, "on-suspended-primary-outdated": "force-secondary"}
+
+
+def quorate_cluster(cluster, nodes=3, diskless=(), options=None, net=None):
+    """A resource with quorum majority, UpToDate everywhere; returns its members with a backing device, too."""
+    lab = cluster(nodes, engine="9", disks=DISKS)
+    resource = Resource(lab, diskless=[lab[number] for number in diskless], options={
+        "options": {"auto-promote": "no", "quorum": "majority", **(options or {})},
+        "net": {**NET, **(net or {})}, "disk": FAST})
+    diskful = [node for node in lab if node not in resource.diskless]
+    resource.install()
+    resource.create_md(diskful)
+    resource.up()
+    established(resource, resource.members)
+    diskful[0].sh(f"drbdadm -- --clear-bitmap new-current-uuid {resource.name}/0")
+    all_up_to_date(resource, diskful)
+    return lab, resource, diskful
+
+
+def isolate(lab, resource, node):
+    """Cut all links of a node, without waiting for ping-timeout. They stay cut, and both ends keep trying."""
+    others = [other for other in lab if other is not node]
+    for other in others:
+        lab.cut(node.number, other.number)
+    lab.parallel(lambda me: me.sh("; ".join(
+        f"drbdsetup disconnect {resource.name} {peer.number} --force" for peer in (others if me is node else [node]))))
+    return others
+
+
+def rejoin(lab, resource, node, peers):
+    """Heal the links between a node and some peers, and connect them."""
+    for peer in peers:
+        lab.heal(node.number, peer.number)
+        peer.sh(f"drbdadm connect {resource.name}:{node.name}")
+    node.sh("; ".join(f"drbdadm connect {resource.name}:{peer.name}" for peer in peers))
+
+
+def start_writer(resource, node):
+    """A writer that has completed its first write."""
+    writer = AckedWriter(resource.device)
+    writer.begin(node)
+    assert any(writer.acknowledged for _ in node.polls(120, interval=0.2)), "nothing is written"
+    return writer
+
+
+def fail_over(cluster, old, new, *, diskless=(), written=True, **config):
+    """Isolate a writing Primary, and promote another node."""
+    lab, resource, diskful = quorate_cluster(cluster, diskless=diskless, **config)
+    old, new = lab[old], lab[new]
+    resource.primary(old)
+    writer = start_writer(resource, old)
+    others = isolate(lab, resource, old)
+    for node in others:
+        if node in diskful:
+            disks(resource, node, "UpToDate")
+    new.wait_until(f"drbdadm primary {resource.name}")
+    data = Fio(resource.device, MIB, offset=2 * MIB)
+    if written:
+        data.write(new)
+    assert writer.command.rc is None, "the writer was not suspended"
+    return lab, resource, diskful, writer, data
+
+
+def forced_cases():
+    quick = [(2, 0, "retry-connect", (), True), (0, 1, "disconnect", (), True), (1, 0, "disconnect", (1,), True)]
+    more = [(old, new, policy, diskless, True) for old, new in itertools.permutations(range(3), 2)
+            for policy in ("retry-connect", "disconnect") for diskless in ((), (old,))]
+    more += [(2, 0, "disconnect", (), False), (0, 2, "disconnect", (), False), (2, 0, "disconnect", (0,), True)]
+    for case in quick + [case for case in more if case not in quick]:
+        old, new, policy, diskless, written = case
+        name = f"{old}to{new}-{policy}" + "".join(f"-diskless{n}" for n in diskless) + ("" if written else "-idle")
+        yield pytest.param(*case, id=name, marks=() if case in quick else long)
+
+
+@pytest.mark.parametrize("old, new, policy, diskless, written", forced_cases())
+def test_force_secondary(cluster, old, new, policy, diskless, written):
+    """The old Primary is demoted when it is back, its writer gets an error, and it gets the new data."""
+    lab, resource, diskful, writer, data = fail_over(cluster, old, new, diskless=diskless, written=written,
+                                                     options=FORCE, net={"rr-conflict": policy})
+    old, new = lab[old], lab[new]
+    rejoin(lab, resource, old, [node for node in lab if node is not old])
+    wait_view(resource, old, lambda seen: seen[0] == "Secondary", "is not demoted")
+    writer.command.wait(120)
+    assert "Input/output error" in writer.command.err
+    all_up_to_date(resource, diskful)
+    assert view(resource, new)[0] == "Primary"
+    resource.secondary(new)
+    assert len(set(resource.data_checksums(nodes=diskful))) == 1
+    resource.primary(old)
+    writer.check(old)
+    if written:
+        data.verify(old)
+    resource.secondary(old)
+    finish(lab, resource)
+
+
+def test_handshakes_back_off(cluster):
+    """A conflict that only the administrator can resolve: handshakes get rare, and their log lines rarer."""
+    lab, resource, diskful, writer, _ = fail_over(cluster, 2, 0, options=SUSPEND, net={"rr-conflict": "retry-connect"})
+    old, peer = lab[2], lab[1]
+    tracing = "/sys/kernel/tracing"
+    begun = f"grep drbd_twopc_begin {tracing}/trace"
+    peer.sh(f"echo > {tracing}/trace; echo 1 > {tracing}/events/drbd/drbd_twopc_begin/enable")
+    try:
+        lab.all("dmesg -C")
+        rejoin(lab, resource, old, [peer])
+        peer.wait_until(f"[ $({begun} | wc -l) -ge 14 ]")
+        times = [float(line.split(": drbd_twopc_begin")[0].split()[-1]) for line in peer.sh(begun).splitlines()]
+    finally:
+        peer.sh(f"echo 0 > {tracing}/events/drbd/drbd_twopc_begin/enable")
+    assert times[-1] - times[-2] > 0.5, times       # load only makes it longer
+    for node in old, peer:
+        assert node.sh("dmesg").count(" by rule ") < 10
+    assert view(resource, old)[0] == "Primary"
+    old.sh(f"drbdsetup secondary {resource.name} --force")
+    rejoin(lab, resource, old, [lab[0]])
+    all_up_to_date(resource, diskful)
+    resource.secondary(lab[0])
+    finish(lab, resource)
+
+
+def has_quorum(resource, node):
+    """Whether the first volume has quorum."""
+    return json.loads(node.sh(f"drbdsetup status {resource.name} --json"))[0]["devices"][0]["quorum"]
+
+
+@pytest.mark.parametrize("nodes, diskless, steps, quorate", [
+    pytest.param(3, [2], "01 20 21", [1], id="tiebreaker-leaves-last"),
+    pytest.param(3, [0], "21 02 01", [1], id="tiebreaker-with-lowest-id", marks=long),
+    pytest.param(3, [2], "01 02 12", [1], id="tiebreaker-is-left", marks=long),
+    pytest.param(3, [2], "20 21 01", [1], id="tiebreaker-leaves-first", marks=long),
+    pytest.param(3, [2], "21 01", [0, 2], id="voter-leaves-with-the-tiebreaker"),
+    pytest.param(2, [], "10", [0], id="two-nodes", marks=long),
+    pytest.param(3, [], "01 02 12", [], id="one-of-three", marks=long)])
+def test_departures(cluster, nodes, diskless, steps, quorate):
+    """After disconnects in order ("ab": a disconnects from b), at most one partition has quorum, and can write."""
+    lab, resource, _ = quorate_cluster(cluster, nodes, diskless, {"on-no-quorum": "io-error"})
+    for step in steps.split():
+        node, peer = (lab[int(digit)] for digit in step)
+        node.sh(f"drbdadm disconnect {resource.name}:{peer.name}")
+        wait_view(resource, peer, lambda seen, p=node.name: seen[2][p][0] == "Connecting", "is still connected")
+    assert [node.number for node in lab if has_quorum(resource, node)] == quorate
+    for number in quorate[:1]:
+        resource.primary(lab[number])
+        Fio(resource.device, MIB).write(lab[number])
+        resource.secondary(lab[number])
+    finish(lab, resource)
+
+
+def test_diskless_follows_its_peer(cluster):
+    """A diskless Primary with a single peer loses and regains quorum together with that peer."""
+    lab, resource, _ = quorate_cluster(cluster, 3, [2], {"on-no-quorum": "io-error"})
+    server, client = lab[0], lab[2]
+    client.sh(f"drbdadm disconnect {resource.name}:{lab[1].name}")
+    client.sh(f"drbdsetup resource-options {resource.name} --quorum=4")      # not by its own count
+    resource.primary(client)
+    for setting, wanted in ("4", "no"), ("majority", "yes"):
+        server.sh(f"drbdsetup resource-options {resource.name} --quorum={setting}")
+        client.wait_until(f"drbdsetup status {resource.name} --verbose | grep -q quorum:{wanted}")
+    assert view(resource, client)[2][server.name][0] == "Connected"
+    resource.secondary(client)
+    finish(lab, resource)
+
+
+@pytest.mark.parametrize("primary", [None, pytest.param(0, marks=long), 1])
+def test_roles_without_volumes(cluster, primary):
+    """Both ends know the peer's role, although no P_STATE is sent."""
+    lab = cluster(2, engine="9", disks=DISKS)
+    resource = Resource(lab)
+    for node, peer in (lab[0], lab[1]), (lab[1], lab[0]):
+        node.sh(f"modprobe drbd && drbdsetup new-resource r0 {node.number} && "
+                f"drbdsetup new-peer r0 {peer.number} --_name={peer.name} --ping-timeout=100 --socket-check-timeout=10 && "
+                f"drbdsetup new-path r0 {peer.number} {lab.address(node.number)}:7000 {lab.address(peer.number)}:7000")
+        if node.number == primary:
+            node.sh("drbdsetup primary r0")
+        node.sh(f"drbdsetup connect r0 {peer.number}")
+    for node, peer in (lab[0], lab[1]), (lab[1], lab[0]):
+        seen = wait_view(resource, node, lambda seen, p=peer.name: seen[2][p][0] == "Connected", "does not connect")
+        assert seen[2][peer.name][1] == ("Primary" if peer.number == primary else "Secondary")
+    lab.all("drbdsetup down r0")
+
+
+@pytest.mark.parametrize("command", ["disconnect $2 1 --force", pytest.param("detach 0", marks=long)],
+                         ids=["disconnect", "detach"])
+def test_io_error_helper_comes_first(cluster, command):
+    """local-io-error can make a failed disk look like a crash. A command that waits for the peers to be told ends, too."""
+    lab, resource = bring_up_on_mapper(cluster, nodes=2)
+    node, peer = lab
+    node.write_file("/run/helper", "#!/bin/sh\n[ $1 = local-io-error ] || exit 0\n"
+                    f"sleep 1; drbdsetup {command}; touch /run/helper.done\n")     # as slow as drbdadm
+    node.sh("chmod +x /run/helper; echo /run/helper > /sys/module/drbd/parameters/usermode_helper; "
+            "drbdsetup disk-options 0 --on-io-error=call-local-io-error")
+    resource.primary(node)
+    writer = start_writer(resource, node)
+    node.dm_behave("lower", "/dev/vda", "error")
+    node.wait_until("test -e /run/helper.done")
+    if "disconnect" in command:
+        wait_view(resource, peer, lambda seen: seen[2][node.name][0] != "Connected", "is still connected")
+        assert "pdsk( UpToDate -> DUnknown )" in peer.sh("dmesg")
+    writer.stop()
+    resource.secondary(node)
+    finish(lab, resource)
