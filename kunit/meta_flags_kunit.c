@@ -36,28 +36,6 @@ static void flags_degraded_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_md_degraded(~0x2, 0, SEC));
 }
 
-static void flags_quorum_was_own_test(struct kunit *test)
-{
-	static const struct {
-		u32 flags;
-		u64 members;
-		bool expected;
-	} rows[] = {
-		{ 0x410, 0x4, true }, { 0xffffffff, 0x4, true }, { 0x410, 0, false },
-		{ 0x410, 0x5, false }, { 0x410, 0x2, false }, { 0x010, 0x4, false },
-		{ 0x400, 0x4, false }, { 0xfffffbef, 0x4, false },
-	};
-	struct drbd_sb *sb = kunit_kzalloc(test, sizeof(*sb), GFP_KERNEL);
-	int i;
-
-	KUNIT_ASSERT_NOT_NULL(test, sb);
-	for (i = 0; i < ARRAY_SIZE(rows); i++) {
-		sb->flags = rows[i].flags;
-		sb->members = rows[i].members;
-		KUNIT_EXPECT_EQ(test, drbd_md_quorum_was_own(sb, 2), rows[i].expected);
-	}
-}
-
 /**
  * enum expect - what becomes of a flag
  * @SET: it is set afterwards
@@ -335,7 +313,6 @@ static void flags_excess_nodes_test(struct kunit *test)
 
 static struct kunit_case flags_cases[] = {
 	KUNIT_CASE(flags_initial_disk_test),
-	KUNIT_CASE(flags_quorum_was_own_test),
 	KUNIT_CASE(flags_degraded_test),
 	KUNIT_CASE_PARAM(flags_primary_ind_test, primary_gen_params),
 	KUNIT_CASE(flags_crashed_primary_test),

@@ -1,106 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of promotion: scores, and what to do after failed tries
- *
- * The tables are those of spec/state.md 5.1 and 5.5, and spec/admin.md 20.4.
+ * KUnit tests of promotion: what to do after failed tries
  */
 
 #include <kunit/test.h>
 #include <linux/prandom.h>
 
 #include "../core/promote.h"
-
-#define MAX_VOLUMES 3
-
-/**
- * struct score_row - promotability of a resource
- * @name: what it looks like
- * @volumes: its volumes
- * @count: number of volumes
- * @primary: somebody is Primary
- * @may_promote: expected
- * @score: expected
- */
-struct score_row {
-	const char *name;
-	struct drbd_promote_volume volumes[MAX_VOLUMES];
-	u8 count;
-	bool primary;
-	bool may_promote;
-	unsigned int score;
-};
-
-#define VOLUME(d, peers, stable) { DRBD_D_##d, true, peers, stable }
-#define NO_QUORUM(d, peers, stable) { DRBD_D_##d, false, peers, stable }
-
-static const struct score_row score_rows[] = {
-	/* spec/state.md 5.5 */
-	{ "UpToDate, UpToDate s", { VOLUME(UP_TO_DATE, 1, 1) }, 1, 0, 1, 10102 },
-	{ "the same, peer Primary", { VOLUME(UP_TO_DATE, 1, 1) }, 1, 1, 0, 10102 },
-	{ "UpToDate, no quorum", { NO_QUORUM(UP_TO_DATE, 0, 0) }, 1, 0, 0, 0 },
-	{ "Diskless, 2 x UpToDate s", { VOLUME(DISKLESS, 2, 1) }, 1, 0, 1, 2 },
-	{ "Diskless, UpToDate unstable", { VOLUME(DISKLESS, 1, 0) }, 1, 0, 0, 1 },
-	{ "Inconsistent, UpToDate s", { VOLUME(INCONSISTENT, 1, 1) }, 1, 0, 1, 10001 },
-	{ "Outdated, UpToDate s", { VOLUME(OUTDATED, 1, 1) }, 1, 0, 1, 1 },
-	{ "Consistent, Consistent", { VOLUME(CONSISTENT, 0, 0) }, 1, 0, 0, 0 },
-	{ "2 volumes, one peer disk Inconsistent",
-	  { VOLUME(UP_TO_DATE, 1, 1), VOLUME(UP_TO_DATE, 0, 0) }, 2, 0, 1, 10201 },
-	{ "2 volumes, one Diskless", { VOLUME(UP_TO_DATE, 0, 0), VOLUME(DISKLESS, 0, 0) },
-	  2, 0, 0, 0 },
-	{ "no volumes", { }, 0, 0, 0, 0 },
-	/* spec/admin.md 20.4 */
-	{ "UpToDate", { VOLUME(UP_TO_DATE, 0, 0) }, 1, 0, 1, 10101 },
-	{ "UpToDate, 2 x UpToDate s", { VOLUME(UP_TO_DATE, 2, 1) }, 1, 0, 1, 10103 },
-	{ "Diskless, UpToDate s", { VOLUME(DISKLESS, 1, 1) }, 1, 0, 1, 1 },
-	{ "Diskless, DUnknown", { VOLUME(DISKLESS, 0, 0) }, 1, 0, 0, 0 },
-	{ "Inconsistent volume", { VOLUME(UP_TO_DATE, 1, 1), VOLUME(INCONSISTENT, 1, 1) },
-	  2, 0, 1, 10101 },
-	{ "Diskless volume", { VOLUME(UP_TO_DATE, 1, 1), VOLUME(DISKLESS, 1, 1) }, 2, 0, 1, 101 },
-	{ "useless volume", { VOLUME(UP_TO_DATE, 0, 0), VOLUME(INCONSISTENT, 0, 0) }, 2, 0, 0, 0 },
-	{ "3 volumes", { VOLUME(UP_TO_DATE, 2, 1), VOLUME(UP_TO_DATE, 2, 1),
-			 VOLUME(UP_TO_DATE, 2, 1) }, 3, 0, 1, 10303 },
-	{ "Attaching", { VOLUME(ATTACHING, 1, 1) }, 1, 0, 1, 1 },
-	{ "Negotiating", { VOLUME(NEGOTIATING, 1, 1) }, 1, 0, 1, 1 },
-	/* one of two volumes decides */
-	{ "one without quorum", { VOLUME(UP_TO_DATE, 1, 1), NO_QUORUM(UP_TO_DATE, 1, 1) },
-	  2, 0, 0, 0 },
-	{ "one unstable", { VOLUME(DISKLESS, 1, 0), VOLUME(UP_TO_DATE, 1, 1) }, 2, 0, 0, 101 },
-	{ "Consistent, UpToDate s", { VOLUME(CONSISTENT, 1, 1) }, 1, 0, 1, 10001 },
-};
-
-KUNIT_ARRAY_PARAM_DESC(score, score_rows, name);
-
-static void promote_score_test(struct kunit *test)
-{
-	const struct score_row *row = test->param_value;
-	struct drbd_promotability p;
-
-	drbd_promotability(row->volumes, row->count, row->primary, &p);
-	KUNIT_EXPECT_EQ(test, p.may_promote, row->may_promote);
-	KUNIT_EXPECT_EQ(test, p.score, row->score);
-}
-
-static void promote_score_limit_test(struct kunit *test)
-{
-	struct drbd_promote_volume *volumes;
-	struct drbd_promotability p;
-	int i;
-
-	volumes = kunit_kzalloc(test, 120 * sizeof(*volumes), GFP_KERNEL);
-	KUNIT_ASSERT_NOT_NULL(test, volumes);
-	for (i = 0; i < 120; i++)
-		volumes[i] = (struct drbd_promote_volume)VOLUME(UP_TO_DATE, 31, 1);
-	drbd_promotability(volumes, 99, false, &p);
-	KUNIT_EXPECT_EQ(test, p.score, 10000 + 9900 + 32);
-	drbd_promotability(volumes, 120, false, &p);
-	KUNIT_EXPECT_EQ(test, p.score, 10000 + 9900 + 32);
-	volumes[0].up_to_date_peers = 98;
-	drbd_promotability(volumes, 1, false, &p);
-	KUNIT_EXPECT_EQ(test, p.score, 10000 + 100 + 99);
-	volumes[0].up_to_date_peers = 200;
-	drbd_promotability(volumes, 1, false, &p);
-	KUNIT_EXPECT_EQ(test, p.score, 10000 + 100 + 99);
-}
 
 /* What a try ends with, or what came of a step that a script waits for */
 enum script_event {
@@ -367,8 +273,6 @@ static void promote_unpinged_test(struct kunit *test)
 }
 
 static struct kunit_case promote_cases[] = {
-	KUNIT_CASE_PARAM(promote_score_test, score_gen_params),
-	KUNIT_CASE(promote_score_limit_test),
 	KUNIT_CASE_PARAM(promote_script_test, script_gen_params),
 	KUNIT_CASE(promote_bounded_test),
 	KUNIT_CASE(promote_unpinged_test),

@@ -408,15 +408,6 @@ static void quorum_need_test(struct kunit *test)
 	const struct need_row *row = test->param_value;
 
 	KUNIT_EXPECT_EQ(test, drbd_quorum_need(row->setting, row->voters), row->need);
-	KUNIT_EXPECT_TRUE(test, drbd_quorum_option_valid(row->setting));
-}
-
-static void quorum_option_test(struct kunit *test)
-{
-	KUNIT_EXPECT_FALSE(test, drbd_quorum_option_valid(33));
-	KUNIT_EXPECT_FALSE(test, drbd_quorum_option_valid(1023));
-	KUNIT_EXPECT_FALSE(test, drbd_quorum_option_valid(1026));
-	KUNIT_EXPECT_FALSE(test, drbd_quorum_option_valid(U32_MAX));
 }
 
 /**
@@ -515,28 +506,14 @@ static void quorum_text_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_quorum_text(text, 0, row->disk, &row->result), 0);
 }
 
-static void quorum_excess_exists_test(struct kunit *test)
-{
-	/* own 0, peers 1 and 2: all others are marked */
-	KUNIT_EXPECT_EQ(test, drbd_quorum_excess_exists(0xfffffff8, 0x6, 0), 0xfffffff8);
-	KUNIT_EXPECT_EQ(test, drbd_quorum_excess_exists(0xffffffff, 0x6, 0), 0xfffffff8);
-	/* one of them is not */
-	KUNIT_EXPECT_EQ(test, drbd_quorum_excess_exists(0xffffffef, 0x6, 0), 0);
-	KUNIT_EXPECT_EQ(test, drbd_quorum_excess_exists(0x6, 0x6, 0), 0);
-	/* nobody else is left */
-	KUNIT_EXPECT_EQ(test, drbd_quorum_excess_exists(0xffffffff, 0xfffffffe, 0), 0);
-}
-
 static struct kunit_case quorum_cases[] = {
 	KUNIT_CASE_PARAM(quorum_vote_test, vote_gen_params),
 	KUNIT_CASE_PARAM(quorum_own_vote_test, own_gen_params),
 	KUNIT_CASE_PARAM(quorum_decide_test, decide_gen_params),
 	KUNIT_CASE_PARAM(quorum_need_test, need_gen_params),
-	KUNIT_CASE(quorum_option_test),
 	KUNIT_CASE_PARAM(quorum_enforced_test, enforce_gen_params),
 	KUNIT_CASE(quorum_may_restore_test),
 	KUNIT_CASE_PARAM(quorum_text_test, text_gen_params),
-	KUNIT_CASE(quorum_excess_exists_test),
 	{}
 };
 

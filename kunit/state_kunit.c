@@ -248,14 +248,6 @@ static void caches_test(struct kunit *test)
 	w->dev[1].new.have_quorum = false;
 	KUNIT_EXPECT_FALSE(test, drbd_state_all_quorate(&w->s, DRBD_NEW));
 	KUNIT_EXPECT_TRUE(test, drbd_state_all_quorate(&w->s, DRBD_OLD));
-
-	KUNIT_EXPECT_EQ(test, drbd_state_min_protocol(&w->s), 124);
-	w->conn[1].protocol = 101;
-	KUNIT_EXPECT_EQ(test, drbd_state_min_protocol(&w->s), 101);
-	w->conn[1].new.cstate = DRBD_C_CONNECTING;
-	KUNIT_EXPECT_EQ(test, drbd_state_min_protocol(&w->s), 124);
-	w->conn[0].new.cstate = DRBD_C_STANDALONE;
-	KUNIT_EXPECT_EQ(test, drbd_state_min_protocol(&w->s), DRBD_PROTO_9_MAX);
 }
 
 static void hold_test(struct kunit *test)

@@ -45,9 +45,6 @@ static void twopc_start_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_START_TIMER)->ms, 30000);
 	drbd_twopc_start(&b->tp, &b->env, &req, DRBD_SS_SUCCESS, 9, &b->acts);
 	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_WAIT)->ms, 30000);
-	req.no_wait = true;
-	drbd_twopc_start(&b->tp, &b->env, &req, DRBD_SS_SUCCESS, 9, &b->acts);
-	KUNIT_EXPECT_EQ(test, result(b), DRBD_SS_CONCURRENT_ST_CHG);
 	KUNIT_EXPECT_EQ(test, drbd_twopc_active(&b->tp).tid, b->tid);
 	KUNIT_EXPECT_EQ(test, req.attempt, 0);
 }

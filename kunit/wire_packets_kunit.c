@@ -556,14 +556,9 @@ static void wire_packets_unsent_test(struct kunit *test)
 
 static void wire_packets_verdict_test(struct kunit *test)
 {
-	struct drbd_wire_change change = drbd_wire_twopc_change(0x1f300000092ULL);
+	const struct drbd_wire_change change = { .mask = 0x1f3, .val = 0x92 };
 
-	KUNIT_EXPECT_EQ(test, change.mask, 0x1f3);
-	KUNIT_EXPECT_EQ(test, change.val, 0x92);
 	KUNIT_EXPECT_EQ(test, drbd_wire_twopc_verdict(change), 0x1f300000092ULL);
-	change = drbd_wire_twopc_change(0x80000000ULL);
-	KUNIT_EXPECT_EQ(test, change.mask, 0);
-	KUNIT_EXPECT_EQ(test, change.val, 0x80000000);
 }
 
 static const struct drbd_wire_link links[] = {

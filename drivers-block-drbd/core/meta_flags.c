@@ -41,25 +41,6 @@ enum drbd_disk drbd_md_initial_disk(u32 flags, bool may_be_up_to_date)
 EXPORT_SYMBOL_GPL(drbd_md_initial_disk);
 
 /**
- * drbd_md_quorum_was_own() - tell whether a node had quorum without any other
- * @sb: the superblock as it was read
- * @own_node_id: own node id
- *
- * Such a node may have quorum after a reboot, before it has seen others. With
- * drbdmeta 9.22 this never happens, as it does not keep the members.
- *
- * Return: true if so.
- *
- * Source: spec/metadata.md 3.3.
- */
-bool drbd_md_quorum_was_own(const struct drbd_sb *sb, int own_node_id)
-{
-	return sb->flags & DRBD_MDF_HAVE_QUORUM && sb->flags & DRBD_MDF_WAS_UP_TO_DATE &&
-		sb->members == drbd_node_mask(own_node_id);
-}
-EXPORT_SYMBOL_GPL(drbd_md_quorum_was_own);
-
-/**
  * drbd_md_degraded() - tell whether a node was alone before it went down
  * @flags: DRBD_MDF_*
  * @peer_flags: DRBD_MDF_PEER_* of the peer in question

@@ -49,7 +49,6 @@ struct drbd_md_peer_state {
 };
 
 enum drbd_disk drbd_md_initial_disk(u32 flags, bool may_be_up_to_date);
-bool drbd_md_quorum_was_own(const struct drbd_sb *sb, int own_node_id);
 bool drbd_md_degraded(u32 flags, u32 peer_flags, enum drbd_node_role role);
 
 u32 drbd_md_device_flags(u32 flags, const struct drbd_md_state *state);

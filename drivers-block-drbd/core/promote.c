@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Promotion: who may, and what to do when it fails
+ * Promotion: what to do when it fails
  *
  * A promotion is a cluster-wide state change which each node may refuse. Most
  * refusals are not the end. Two nodes that try at once get in each other's way;
@@ -14,53 +14,8 @@
  */
 
 #include <linux/export.h>
-#include <linux/minmax.h>
 
 #include "promote.h"
-
-#define SCORE_MAX 99U
-
-static bool is_some_data(enum drbd_disk disk)
-{
-	return disk == DRBD_D_UP_TO_DATE || disk == DRBD_D_CONSISTENT ||
-	       disk == DRBD_D_INCONSISTENT;
-}
-
-/**
- * drbd_promotability() - tell how fit this node is as a Primary
- * @volumes: volumes of the resource
- * @count: number of @volumes
- * @primary_seen: this node or a peer is Primary
- * @promotability: result
- *
- * Source: spec/state.md 5.5, spec/admin.md 12
- */
-void drbd_promotability(const struct drbd_promote_volume *volumes, unsigned int count,
-			bool primary_seen, struct drbd_promotability *promotability)
-{
-	unsigned int least = SCORE_MAX, own = 0, i;
-	bool disks = true, stable = true;
-
-	promotability->may_promote = false;
-	promotability->score = 0;
-	if (!count)
-		return;
-	for (i = 0; i < count; i++) {
-		const struct drbd_promote_volume *v = &volumes[i];
-		bool up_to_date = v->disk == DRBD_D_UP_TO_DATE;
-		unsigned int copies = v->up_to_date_peers + up_to_date;
-
-		if (!v->have_quorum || !copies)
-			return;
-		least = min(least, copies);
-		own += up_to_date;
-		disks = disks && is_some_data(v->disk);
-		stable = stable && (up_to_date || v->stable_peer);
-	}
-	promotability->may_promote = stable && !primary_seen;
-	promotability->score = 10000 * disks + 100 * min(own, SCORE_MAX) + least;
-}
-EXPORT_SYMBOL_GPL(drbd_promotability);
 
 static enum drbd_role_step no_up_to_date_disk(struct drbd_role_change *change)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Promotion: who may, what to do when it fails, and what an open has to do with it
+ * Promotion: what to do when it fails, and what an open has to do with it
  *
  * Everything here is a pure function that may be called in any context.
  */
@@ -8,30 +8,6 @@
 #define DRBD_CORE_PROMOTE_H
 
 #include "types.h"
-
-/**
- * struct drbd_promote_volume - what counts of a volume for its promotability
- * @disk: own disk
- * @have_quorum: enforced quorum
- * @up_to_date_peers: number of peers with an UpToDate disk
- * @stable_peer: one of those is stable
- */
-struct drbd_promote_volume {
-	enum drbd_disk disk;
-	bool have_quorum;
-	unsigned int up_to_date_peers;
-	bool stable_peer;
-};
-
-/**
- * struct drbd_promotability - what cluster managers get to know
- * @may_promote: a promotion would work
- * @score: the higher, the better is this node as Primary
- */
-struct drbd_promotability {
-	bool may_promote;
-	unsigned int score;
-};
 
 /**
  * enum drbd_role_flags - variants of a change of role
@@ -122,8 +98,6 @@ struct drbd_promote_settle {
 	bool reconciling;
 };
 
-void drbd_promotability(const struct drbd_promote_volume *volumes, unsigned int count,
-			bool primary_seen, struct drbd_promotability *promotability);
 enum drbd_role_step drbd_role_next(struct drbd_role_change *change, enum drbd_rv rv);
 enum drbd_role_step drbd_role_waited(struct drbd_role_change *change, bool became_up_to_date);
 enum drbd_role_step drbd_role_fenced(struct drbd_role_change *change, unsigned int tried,

@@ -24,25 +24,10 @@
  * would make that the past that a tiebreaker keeps.
  */
 
-#include <linux/bits.h>
 #include <linux/export.h>
 #include <linux/string.h>
 
 #include "quorum.h"
-
-/**
- * drbd_quorum_option_valid() - check a value of quorum, or of the redundancy
- * @setting: the value
- *
- * Return: whether it means something.
- * Source: spec/state.md 6.1
- */
-bool drbd_quorum_option_valid(u32 setting)
-{
-	return setting <= DRBD_NODES || setting == DRBD_QUORUM_MAJORITY ||
-	       setting == DRBD_QUORUM_ALL;
-}
-EXPORT_SYMBOL_GPL(drbd_quorum_option_valid);
 
 /**
  * drbd_quorum_need() - how many nodes an option demands
@@ -235,23 +220,3 @@ bool drbd_quorum_may_restore(bool had_quorum, bool was_up_to_date, u64 members, 
 	return had_quorum && was_up_to_date && members == drbd_node_mask(node_id);
 }
 EXPORT_SYMBOL_GPL(drbd_quorum_may_restore);
-
-/**
- * drbd_quorum_excess_exists() - slots wrongly marked as those of existing nodes
- * @exists: mask of slots that have the mark
- * @configured: mask of configured peers
- * @node_id: own node id
- *
- * Releases 9.1.7 to 9.1.12 marked all slots. Each of them would be a missing
- * node.
- *
- * Return: mask of the slots that have to lose the mark.
- * Source: spec/state.md 6.2, spec/metadata.md 3.5
- */
-u64 drbd_quorum_excess_exists(u64 exists, u64 configured, int node_id)
-{
-	u64 others = GENMASK_ULL(DRBD_NODES - 1, 0) & ~configured & ~drbd_node_mask(node_id);
-
-	return (exists & others) == others ? others : 0;
-}
-EXPORT_SYMBOL_GPL(drbd_quorum_excess_exists);

@@ -107,7 +107,6 @@ struct drbd_quorum_counts {
 	unsigned int quorate_peers;
 };
 
-bool drbd_quorum_option_valid(u32 setting);
 unsigned int drbd_quorum_need(u32 setting, unsigned int voters);
 enum drbd_vote drbd_quorum_own_vote(const struct drbd_quorum_self *self);
 enum drbd_vote drbd_quorum_vote(const struct drbd_quorum_self *self, int node_id,
@@ -119,6 +118,5 @@ void drbd_quorum_decide(const struct drbd_quorum_options *options,
 			const struct drbd_quorum_counts *counts, bool had_real_quorum,
 			struct drbd_quorum_result *result);
 bool drbd_quorum_may_restore(bool had_quorum, bool was_up_to_date, u64 members, int node_id);
-u64 drbd_quorum_excess_exists(u64 exists, u64 configured, int node_id);
 
 #endif

@@ -365,26 +365,6 @@ bool drbd_state_all_quorate(const struct drbd_state *s, enum drbd_state_when whe
 EXPORT_SYMBOL_GPL(drbd_state_all_quorate);
 
 /**
- * drbd_state_min_protocol() - lowest protocol version of all connections
- * @s: state vector
- *
- * Source: spec/state.md 2.1.
- *
- * Return: the version; the newest there is if nothing is connected.
- */
-unsigned int drbd_state_min_protocol(const struct drbd_state *s)
-{
-	unsigned int c, version = DRBD_PROTO_9_MAX;
-
-	for (c = 0; c < s->nconn; c++) {
-		if (s->conn[c].new.cstate == DRBD_C_CONNECTED)
-			version = min(version, s->conn[c].protocol);
-	}
-	return version;
-}
-EXPORT_SYMBOL_GPL(drbd_state_min_protocol);
-
-/**
  * drbd_state_hold_active() - whether reconciliation after a lost Primary is due
  * @s: state vector
  *

@@ -382,7 +382,6 @@ bool drbd_repl_is_verify(enum drbd_repl repl);
 bool drbd_state_susp_fen(const struct drbd_state *s, enum drbd_state_when when);
 bool drbd_state_suspended(const struct drbd_state *s, enum drbd_state_when when);
 bool drbd_state_all_quorate(const struct drbd_state *s, enum drbd_state_when when);
-unsigned int drbd_state_min_protocol(const struct drbd_state *s);
 bool drbd_state_hold_active(const struct drbd_state *s);
 bool drbd_state_dependency(const struct drbd_state *s, unsigned int d, unsigned int c,
 			   enum drbd_state_when when);

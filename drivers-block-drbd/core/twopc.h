@@ -248,7 +248,6 @@ struct drbd_twopc_env {
  * @dds_flags: resize: flags for others
  * @max_size: resize: largest size here, or DRBD_TWOPC_SIZE_UNLIMITED
  * @diskful_primary: resize: this node is Primary and has a disk
- * @no_wait: do not wait for an active transaction, fail
  * @no_retry: do not retry, fail
  * @attempt: number of attempts; 0 at first
  */
@@ -263,7 +262,6 @@ struct drbd_twopc_request {
 	u16 dds_flags;
 	u64 max_size;
 	bool diskful_primary;
-	bool no_wait;
 	bool no_retry;
 	unsigned int attempt;
 };

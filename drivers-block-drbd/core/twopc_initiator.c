@@ -391,8 +391,6 @@ void drbd_twopc_start(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 		reject(acts, rv);
 	} else if (old && req->resize) {
 		reject(acts, DRBD_SS_NOT_SUPPORTED);
-	} else if (tp->state != DRBD_TWOPC_IDLE && req->no_wait) {
-		reject(acts, DRBD_SS_CONCURRENT_ST_CHG);
 	} else if (tp->state != DRBD_TWOPC_IDLE) {
 		drbd_twopc_add(acts, DRBD_TWOPC_WAIT)->ms = env->twopc_timeout * 100;
 	} else if (!have_target(tp, env, req)) {

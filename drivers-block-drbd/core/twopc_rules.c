@@ -191,7 +191,7 @@ EXPORT_SYMBOL_GPL(drbd_twopc_backoff_ms);
  *
  * The mask may contain a node that has just died, but has to contain every node
  * that is there. When a disconnect splits the cluster, at most one side may drop the
- * other before it computes quorum, or two halves would both have it. Source: spec/state.md 4.9, 12 (G2, G16).
+ * other before it computes quorum, or two halves would both have it.
  *
  * Return: mask of members.
  */

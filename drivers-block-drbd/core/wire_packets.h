@@ -274,7 +274,7 @@ enum drbd_wire_twopc_flag {
  * @dds_flags: of PREP_RSZ, as in &struct drbd_wire_sizes
  * @primary_nodes: of COMMIT and ABORT; of a resize: those with a disk
  * @verdict: of COMMIT and ABORT: reachable nodes (DRBD_WIRE_HAS_REACHABLE), the
- *	new size in sectors (a resize), or see drbd_wire_twopc_change()
+ *	new size in sectors (a resize), or see drbd_wire_twopc_verdict()
  */
 struct drbd_wire_twopc {
 	u32 tid;
@@ -290,24 +290,10 @@ struct drbd_wire_twopc {
 };
 
 /**
- * drbd_wire_twopc_change() - mask and value in a COMMIT of a state change
- * @verdict: of a COMMIT without DRBD_WIRE_HAS_REACHABLE
- *
- * Return: mask and value.
- */
-static inline struct drbd_wire_change drbd_wire_twopc_change(u64 verdict)
-{
-	return (struct drbd_wire_change) {
-		.mask = verdict >> 32,
-		.val = verdict & U32_MAX,
-	};
-}
-
-/**
  * drbd_wire_twopc_verdict() - verdict of a COMMIT of a state change
  * @change: mask and value
  *
- * Return: what drbd_wire_twopc_change() reads.
+ * Return: the verdict for a COMMIT without DRBD_WIRE_HAS_REACHABLE.
  */
 static inline u64 drbd_wire_twopc_verdict(struct drbd_wire_change change)
 {

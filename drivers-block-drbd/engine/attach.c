@@ -360,8 +360,6 @@ static void take_uuids(struct drbd_device *dev)
 /* Locked. Whom this node did without before it was restarted: they may not come back. */
 static void note_degraded(struct drbd_device *dev)
 {
-	bool was_primary = dev->sb.flags & DRBD_MDF_PRIMARY_IND &&
-			   dev->res->st.s.old.role != DRBD_ROLE_PRIMARY;
 	struct drbd_connection *conn;
 	struct drbd_peer_device *pd;
 	unsigned long i;
@@ -369,8 +367,8 @@ static void note_degraded(struct drbd_device *dev)
 	xa_for_each(&dev->res->connections, i, conn) {
 		pd = xa_load(&conn->peer_devices, dev->volume);
 		if (pd)
-			pd->degraded = was_primary &&
-				       !(dev->sb.peers[i].flags & DRBD_MDF_PEER_CONNECTED);
+			pd->degraded = drbd_md_degraded(dev->sb.flags, dev->sb.peers[i].flags,
+							dev->res->st.s.old.role);
 	}
 }
 

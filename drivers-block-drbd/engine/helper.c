@@ -353,7 +353,7 @@ void drbd_helper_later(struct drbd_resource *res, struct drbd_device *dev,
  * The wait is bounded, because the helper may run a command or do I/O that needs the
  * remaining effects.
  *
- * Context: the state workqueue.
+ * Context: &drbd_states.worker.
  */
 void drbd_helper_first(struct drbd_device *dev, const char *name)
 {

@@ -10,6 +10,7 @@
  */
 
 #include "../core/admission.h"
+#include "../core/conn_lost.h"
 #include "../core/wire_compat.h"
 #include "../report/trace.h"
 #include "digest.h"
@@ -742,7 +743,7 @@ void drbd_outgoing_lost(struct drbd_connection *conn)
 	spin_lock_irq(&res->st.lock);
 	drbd_peer_ack_lost(res, conn->node_id);
 	cancel_entries(conn);
-	drbd_req_walk(res, drbd_state_suspended(&res->st.s, DRBD_OLD) ?
-		      DRBD_REQ_EV_CONN_LOST_SUSPENDED : DRBD_REQ_EV_CONN_LOST, conn->node_id);
+	drbd_req_walk(res, drbd_lost_walk_event(drbd_state_suspended(&res->st.s, DRBD_OLD)),
+		      conn->node_id);
 	spin_unlock_irq(&res->st.lock);
 }

@@ -199,7 +199,7 @@ static void start(struct node *node, struct input *in)
 	u8 how = take(in, 1), peer = take(in, 1) % DRBD_NODES;
 	struct drbd_twopc_request req = {
 		.volume = how & 1 ? 0 : DRBD_NO_VOLUME, .target = how & 2 && peer != ME ? peer : DRBD_NO_NODE,
-		.no_wait = how & 4, .no_retry = how & 8, .resume = how & 16, .attempt = take(in, 1),
+		.no_retry = how & 8, .resume = how & 16, .attempt = take(in, 1),
 	};
 
 	switch (how >> 5) {
