@@ -182,6 +182,16 @@ def test_rename_by_editing_reaches_removed_lines(repo):
     assert "whose declaration has changed" in repo.series("export")
 
 
+def test_replacing_a_call_is_no_rename(repo):
+    repo.edit("io.c", "err += req->flags;", "err += __builtin_abs(1);")
+    repo.series("export")
+    repo.edit("io.c", "__builtin_abs(1)", "__builtin_abs(2)")
+    repo.series("export", "--patch", "add verify")
+    repo.edit("io.c", "__builtin_abs(2)", "__builtin_labs(2)")
+    repo.series("export")
+    assert repo.having("+\terr += __builtin_abs(1);") == ["add flags"]
+
+
 def test_nothing_in_patches_is_lost(repo):
     stray = repo.top / "patches/01-io/0009-mine.patch"
     stray.write_text("mine\n")

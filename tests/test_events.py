@@ -7,7 +7,7 @@ from conftest import DISKS
 from test_control_plane import NET, bring_up, established, finish, skip_initial_sync, wait_view
 from test_data_plane import FAST, in_sync
 
-from drbdlab import Resource
+from drbdlab import MIB, Resource
 
 WRITE = "dd if=/dev/urandom of=/dev/drbd0 bs=64k count={} oflag=direct status=none"
 
@@ -35,6 +35,15 @@ def counters(node, *names, volume=0):
     seen = status(node)
     merged = {**seen["devices"][volume], **seen["connections"][0], **seen["connections"][0]["peer_devices"][volume]}
     return tuple(merged[name] for name in names)
+
+
+def wait_counters(node, wanted, volume=0):
+    """Wait until the counters have these values."""
+    for _ in node.polls(120, interval=0.3):
+        seen = dict(zip(wanted, counters(node, *wanted, volume=volume)))
+        if seen == wanted:
+            return
+    raise AssertionError(f"{node.name}: wanted {wanted}, still {seen}")
 
 
 def two_volumes(cluster):
@@ -137,4 +146,44 @@ def test_amounts(cluster):
     target.sh("drbdadm detach r0")
     assert counters(target, "read", "written", "al-writes", "bm-writes") == (0, 0, 0, 0)
     resource.secondary(source)
+    finish(lab, resource)
+
+
+def test_what_is_pending(cluster):
+    """A request counts where it waits: at the backing device, or at the peer of its own volume."""
+    lab, resource = two_volumes(cluster)
+    one, two = lab
+    resource.primary(one)
+    one.sh(WRITE.format(1))     # so that the activity logs have nothing to write later
+
+    for slow, at_disk, at_peer in ((two, 0, 1), (one, 1, 0)):
+        slow.sh("dmsetup suspend --nolockfs lower")
+        writing = one.spawn(WRITE.format(1))
+        wait_counters(one, {"upper-pending": 1, "lower-pending": at_disk, "pending": at_peer})
+        wait_counters(two, {"unacked": at_peer})
+        assert bool(counters(two, "lower-pending")[0]) == (slow is two)
+        assert counters(one, "pending", volume=1) == (0,)
+        slow.sh("dmsetup resume lower")
+        assert writing.done.wait(120) and not writing.rc, writing.err
+
+    one.sh("drbdsetup suspend-io 0")
+    assert "blocked:upper" in one.sh("drbdsetup status r0 --verbose --statistics")
+    one.sh("drbdsetup resume-io 0")
+
+    # The target's disk stalls with resync data, which the source then has in flight.
+    two.sh("drbdsetup peer-device-options r0 0 0 --c-plan-ahead=0 --resync-rate=250 && drbdadm invalidate r0/0")
+    two.wait_until("drbdsetup status r0 --json --statistics | grep -qE '\"out-of-sync\": [1-9]'"
+                   " && drbdsetup status r0 | grep -q SyncTarget")
+    two.sh("dmsetup suspend --nolockfs lower")
+    for _ in one.polls(120, interval=0.3):
+        seen = counters(one, "pending", "rs-in-flight") + counters(two, "unacked", "lower-pending")
+        if all(seen):
+            break
+    two.sh("dmsetup resume lower")
+    assert all(seen) and seen[1] * 512 < 12 * MIB, seen
+    two.sh("drbdsetup peer-device-options r0 0 0 --resync-rate=200M")
+    in_sync(lab, resource)
+    for node in lab:
+        wait_counters(node, dict.fromkeys(("upper-pending", "lower-pending", "pending", "unacked", "rs-in-flight"), 0))
+    resource.secondary(one)
     finish(lab, resource)

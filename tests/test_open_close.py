@@ -1,5 +1,6 @@
 """What opening and closing a device mean to its peers."""
 
+from conftest import DISKS
 from test_control_plane import bring_up, finish, skip_initial_sync
 from test_data_plane import FAST, assert_identical
 
@@ -37,4 +38,18 @@ def test_close_waits_for_peers(cluster):
     assert not closed, "closed before the peer had the data"
     writer.check(120)
     assert_identical(resource)
+    finish(lab, resource)
+
+
+def test_allow_oos(cluster):
+    """With the module parameter a Secondary can be read, but not written, beside a Primary."""
+    lab = cluster(2, engine="9", disks=DISKS)
+    lab[1].sh("modprobe drbd allow_oos=1")
+    lab, resource = bring_up(lambda *_, **__: lab, nodes=2)
+    skip_initial_sync(lab, resource)
+    read = f"dd if={resource.device} of=/dev/null count=1"
+    assert "Wrong medium type" in lab[0].run(read).err
+    resource.primary(lab[0])
+    lab[1].sh(read)
+    assert lab[1].run(f"dd if=/dev/zero of={resource.device} count=1").rc
     finish(lab, resource)

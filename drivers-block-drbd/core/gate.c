@@ -34,7 +34,7 @@ enum drbd_admission drbd_gate(const struct drbd_gate *gate)
 	if (!gate->io_error && (gate->suspended || gate->suspend_count || gate->unstable))
 		return DRBD_ADMIT_WAIT;
 	if (!gate->io_error && gate->want_new_uuid)
-		return gate->uuid_triggered ? DRBD_ADMIT_WAIT : DRBD_ADMIT_NEW_UUID;
+		return DRBD_ADMIT_NEW_UUID;
 	return gate->in_flight < gate->limit ? DRBD_ADMIT : DRBD_ADMIT_WAIT;
 }
 EXPORT_SYMBOL_GPL(drbd_gate);

@@ -28,7 +28,6 @@ enum drbd_admission {
  * @suspend_count: number of short internal suspensions of the device
  * @unstable: the state of the device does not allow requests yet
  * @want_new_uuid: a new current UUID has to be created
- * @uuid_triggered: and somebody has been told to do that
  * @in_flight: number of requests
  * @limit: largest number of requests
  */
@@ -38,7 +37,6 @@ struct drbd_gate {
 	unsigned int suspend_count;
 	bool unstable;
 	bool want_new_uuid;
-	bool uuid_triggered;
 	unsigned int in_flight;
 	unsigned int limit;
 };

@@ -58,11 +58,11 @@ static int check(struct drbd_cmd *cmd, const char *name, const char *what, bool 
 /* Returns the first option that is set, though the tcp transport cannot act on it. */
 static const char *unsupported(const struct drbd_net_conf *conf)
 {
-	if (conf->tls_keyring)
+	if (conf->tls_keyring && !IS_ENABLED(CONFIG_DRBD_TLS))
 		return "tls-keyring";
-	if (conf->tls_privkey)
+	if (conf->tls_privkey && !IS_ENABLED(CONFIG_DRBD_TLS))
 		return "tls-privkey";
-	if (conf->tls_certificate)
+	if (conf->tls_certificate && !IS_ENABLED(CONFIG_DRBD_TLS))
 		return "tls-certificate";
 	if (conf->load_balance_paths)
 		return "load-balance-paths";
@@ -87,8 +87,8 @@ int drbd_algs_check(struct drbd_cmd *cmd, const struct drbd_net_conf *conf)
 	const char *option = unsupported(conf);
 	int rv;
 
-	if (conf->tls) {
-		drbd_cmd_text(cmd, "tls: not supported, data would be sent in clear text");
+	if (conf->tls && !IS_ENABLED(CONFIG_DRBD_TLS)) {
+		drbd_cmd_text(cmd, "tls: not supported by this kernel, see CONFIG_DRBD_TLS");
 		return DRBD_ERR_INVALID_REQUEST;
 	}
 	if (option) {

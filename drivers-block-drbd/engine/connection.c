@@ -242,7 +242,12 @@ static void to_transport_conf(const struct drbd_net_conf *conf, struct drbd_tran
 		.timeout = conf->timeout,
 		.sndbuf_size = conf->sndbuf_size,
 		.rcvbuf_size = conf->rcvbuf_size,
+		.tls = conf->tls,
+		.tls_keyring = conf->tls_keyring,
+		.tls_certificate = conf->tls_certificate,
+		.tls_privkey = conf->tls_privkey,
 	};
+	strscpy(to->tls_peer_name, conf->name);
 }
 
 static void warn_unused_secret(struct drbd_connection *conn, const struct drbd_net_conf *conf)

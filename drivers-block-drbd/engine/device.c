@@ -4,6 +4,7 @@
  */
 
 #include <linux/major.h>
+#include <linux/moduleparam.h>
 #include <linux/sched/signal.h>
 #include <linux/slab.h>
 
@@ -18,6 +19,10 @@
 #include "receiver.h"
 #include "request.h"
 #include "volume.h"
+
+static bool allow_oos;
+module_param(allow_oos, bool, 0);
+MODULE_PARM_DESC(allow_oos, "Allow read-only opens on a Secondary, for debugging only");
 
 /* All devices by their minor, until the last reference is gone. */
 static DEFINE_XARRAY(minors);
@@ -154,6 +159,7 @@ static void look(struct drbd_device *dev, struct drbd_open *open, u32 *promised)
 	open->auto_promote = res->opts.auto_promote;
 	open->read = (struct drbd_read_open) {
 		.primary = s->old.role == DRBD_ROLE_PRIMARY,
+		.allow_oos = allow_oos,
 	};
 	if (d >= 0) {
 		open->read.have_quorum = s->dev[d].old.have_quorum;

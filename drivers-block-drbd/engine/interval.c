@@ -165,23 +165,3 @@ struct drbd_interval *drbd_interval_next(struct drbd_device *dev, u64 sector, u3
 	return prev ? tree_iter_next(prev, sector, last) :
 		      tree_iter_first(&dev->intervals, sector, last);
 }
-
-/**
- * drbd_interval_find() - look up what a packet is about
- * @dev: the device, locked
- * @sector: start, from the packet
- * @id: number, from the packet
- *
- * Return: the interval that begins there and has that number, or NULL.
- */
-struct drbd_interval *drbd_interval_find(struct drbd_device *dev, u64 sector, u64 id)
-{
-	struct drbd_interval *iv;
-
-	for (iv = drbd_interval_next(dev, sector, SECTOR_SIZE, NULL); iv;
-	     iv = drbd_interval_next(dev, sector, SECTOR_SIZE, iv)) {
-		if (iv->first == sector && iv->id == id)
-			return iv;
-	}
-	return NULL;
-}

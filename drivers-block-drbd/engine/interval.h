@@ -51,6 +51,5 @@ bool drbd_interval_blocked(struct drbd_device *dev, struct drbd_interval *iv);
 void drbd_interval_watch(struct drbd_device *dev, struct drbd_interval *iv);
 struct drbd_interval *drbd_interval_next(struct drbd_device *dev, u64 sector, u32 bytes,
 					 struct drbd_interval *prev);
-struct drbd_interval *drbd_interval_find(struct drbd_device *dev, u64 sector, u64 id);
 
 #endif

@@ -127,7 +127,7 @@ static int set_conf(struct drbd_cmd *cmd, struct drbd_net_conf *conf, bool *algs
 	if (rv != DRBD_NO_ERROR)
 		return rv;
 	if (drbd_connection_set_conf(conn, conf)) {
-		drbd_cmd_text(cmd, "transport net_conf_change failed");
+		drbd_cmd_text(cmd, "tls: cannot be switched while connected");
 		return DRBD_ERR_INVALID_REQUEST;
 	}
 	if (link.protocol) {

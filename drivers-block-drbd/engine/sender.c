@@ -64,7 +64,8 @@ int drbd_send_block(struct drbd_connection *conn, u32 number, int volume,
 	if (digest && drbd_integrity_sending(conn, bio, buf + len))
 		return -EIO;
 	drbd_transport_send_begin(tr, DRBD_DATA_STREAM);
-	rv = drbd_transport_send_buf(tr, DRBD_DATA_STREAM, buf, len + digest, DRBD_SEND_MORE);
+	rv = drbd_transport_send_buf(tr, DRBD_DATA_STREAM, buf, len + digest,
+				     bytes ? DRBD_SEND_MORE : 0);
 	if (!rv)
 		rv = drbd_transport_send_bio(tr, bio, digest ? flags & ~DRBD_SEND_ZEROCOPY : flags);
 	drbd_transport_send_end(tr, DRBD_DATA_STREAM);

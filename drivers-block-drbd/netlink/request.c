@@ -276,17 +276,6 @@ int drbd_nl_resolve(struct drbd_nl_request *req)
 }
 
 /**
- * drbd_nl_options() - options that a command has as parameters
- * @op: the command
- *
- * Return: the set, NULL if the command has none.
- */
-const struct drbd_option_set *drbd_nl_options(enum drbd_nl_op op)
-{
-	return ops[op].options;
-}
-
-/**
  * drbd_nl_missing() - refuse a request without something
  * @req: the request
  * @name: what is missing

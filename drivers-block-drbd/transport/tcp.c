@@ -126,6 +126,8 @@ static int drbd_tcp_set_conf(struct drbd_transport *t, const struct drbd_transpo
 	struct drbd_tcp *tcp = drbd_tcp(t);
 	int i;
 
+	if (conf->tls != t->conf.tls && READ_ONCE(tcp->stream[DRBD_DATA_STREAM]))
+		return -EISCONN;
 	if (conf->sndbuf_size == t->conf.sndbuf_size && conf->rcvbuf_size == t->conf.rcvbuf_size)
 		return 0;
 	mutex_lock(&tcp->sock_lock);
@@ -140,6 +142,7 @@ static int drbd_tcp_set_conf(struct drbd_transport *t, const struct drbd_transpo
 static int drbd_tcp_recv(struct drbd_transport *t, struct iov_iter *to, bool wait)
 {
 	struct drbd_tcp_sock *s = drbd_tcp(t)->stream[DRBD_DATA_STREAM];
+	int flags = MSG_NOSIGNAL | (wait ? MSG_WAITALL : MSG_DONTWAIT);
 	struct msghdr msg = { .msg_iter = *to };
 	int n;
 
@@ -149,7 +152,10 @@ static int drbd_tcp_recv(struct drbd_transport *t, struct iov_iter *to, bool wai
 		return -ENOTCONN;
 	WRITE_ONCE(s->sock->sk->sk_rcvtimeo,
 		   drbd_transport_get_rcvtimeo(t, DRBD_DATA_STREAM));
-	n = sock_recvmsg(s->sock, &msg, MSG_NOSIGNAL | (wait ? MSG_WAITALL : MSG_DONTWAIT));
+	if (drbd_tcp_has_tls(s))
+		n = drbd_tls_recvmsg(s, to, flags);
+	else
+		n = sock_recvmsg(s->sock, &msg, flags);
 	if (n > 0)
 		iov_iter_advance(to, n);
 	else if (drbd_transport_aborted(t))
@@ -255,7 +261,7 @@ static void drbd_tcp_congestion(struct drbd_tcp_sock *s, enum drbd_stream stream
 static int drbd_tcp_send_some(struct drbd_tcp_sock *s, struct msghdr *msg)
 {
 	unsigned int noreclaim = memalloc_noreclaim_save();
-	int n = sock_sendmsg(s->sock, msg);
+	int n = drbd_tcp_has_tls(s) ? drbd_tls_sendmsg(s, msg) : sock_sendmsg(s->sock, msg);
 
 	memalloc_noreclaim_restore(noreclaim);
 	return n;

@@ -32,11 +32,13 @@
 
 struct drbd_tcp;
 struct drbd_tcp_listener;
+struct drbd_tls;
 
 /**
  * struct drbd_tcp_sock - a socket of a connection
  * @sock: the socket
  * @tcp: whom it belongs to
+ * @tls: TLS state, from the start of the handshake on; else NULL
  * @list: in &drbd_tcp_path.accepted
  * @deadline: jiffies by which the first packet has to be here
  * @accepted: the peer connected it
@@ -49,6 +51,7 @@ struct drbd_tcp_listener;
 struct drbd_tcp_sock {
 	struct socket *sock;
 	struct drbd_tcp *tcp;
+	struct drbd_tls *tls;
 	struct list_head list;
 	unsigned long deadline;
 	bool accepted;
@@ -137,6 +140,11 @@ static inline bool drbd_tcp_alive(const struct drbd_tcp_sock *s)
 	return READ_ONCE(s->sock->sk->sk_state) == TCP_ESTABLISHED;
 }
 
+static inline bool drbd_tcp_has_tls(const struct drbd_tcp_sock *s)
+{
+	return IS_ENABLED(CONFIG_DRBD_TLS) && s->tls;
+}
+
 /* tcp_sock.c */
 struct socket *drbd_tcp_socket(struct drbd_path *path, const char **step, int *err);
 void drbd_tcp_buffers(struct socket *sock, u32 sndbuf, u32 rcvbuf);
@@ -155,6 +163,14 @@ struct drbd_tcp_sock *drbd_tcp_next_accepted(struct drbd_tcp_path *path);
 
 /* tcp_connect.c */
 int drbd_tcp_connect(struct drbd_transport *transport);
+
+/* tcp_tls.c */
+int drbd_tls_start(struct drbd_tcp_sock *s);
+int drbd_tls_status(const struct drbd_tcp_sock *s);
+int drbd_tls_recvmsg(struct drbd_tcp_sock *s, const struct iov_iter *to, int flags);
+int drbd_tls_sendmsg(struct drbd_tcp_sock *s, struct msghdr *msg);
+void drbd_tls_read_control(struct drbd_tcp_sock *s);
+void drbd_tls_free(struct drbd_tcp_sock *s);
 
 extern struct workqueue_struct *drbd_tcp_wq;
 

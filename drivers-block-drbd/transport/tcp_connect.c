@@ -37,6 +37,7 @@
  * @attempt_until: jiffies when @attempt has failed
  * @attempt_at: jiffies of the next attempt
  * @check_at: jiffies when both @held have lived long enough
+ *	or, once tlshd has them, when the TLS handshakes time out
  * @invited: the peer was the last to connect, so it is this node's turn
  */
 struct drbd_tcp_dance {
@@ -413,6 +414,64 @@ static int dance_publish(struct drbd_tcp_dance *d)
 	return 1;
 }
 
+static const char *dance_tls_reason(int err)
+{
+	switch (err) {
+	case -ESRCH:
+		return "tlshd is not running";
+	case -ENOKEY:
+		return "a certificate is missing or not usable";
+	case -ETIMEDOUT:
+		return "no answer; the peer lacks tls or tlshd, or rejects our certificate";
+	default:
+		return "certificate rejected or peer without tls, see the log of tlshd";
+	}
+}
+
+/* Never fatal: the other end is not authenticated, and must not make us StandAlone. */
+static int dance_tls_failed(struct drbd_tcp_dance *d, int err)
+{
+	drbd_transport_err(&d->tcp->transport, "TLS handshake failed (%d): %s\n", err,
+			   dance_tls_reason(err));
+	dance_drop_all(d);
+	d->invited = false;
+	dance_attempt_later(d);
+	return 0;
+}
+
+static int dance_tls_start(struct drbd_tcp_dance *d)
+{
+	int err = drbd_tls_start(d->held[DRBD_CONTROL_STREAM]) ?:
+		  drbd_tls_start(d->held[DRBD_DATA_STREAM]);
+
+	d->check_at = jiffies + dance_conf(d)->timeout * HZ / 10;
+	return err ? dance_tls_failed(d, err) : 0;
+}
+
+static int dance_tls_finish(struct drbd_tcp_dance *d)
+{
+	bool pending = false;
+	int i, err;
+
+	if (!dance_conf(d)->tls) {
+		dance_drop_all(d);
+		return 0;
+	}
+	for (i = 0; i < DRBD_STREAMS; i++) {
+		err = drbd_tls_status(d->held[i]);
+		if (err == -EINPROGRESS)
+			pending = true;
+		else if (err)
+			return dance_tls_failed(d, err);
+	}
+	if (pending)
+		return time_before(jiffies, d->check_at) ? 0 : dance_tls_failed(d, -ETIMEDOUT);
+
+	for (i = 0; i < DRBD_STREAMS; i++)
+		drbd_tcp_hook(d->held[i], d->tcp);
+	return dance_publish(d);
+}
+
 /*
  * Return: 1 when there is a connection, 0 to go on later, or an error.
  */
@@ -423,7 +482,11 @@ static int dance_step(struct drbd_tcp_dance *d)
 
 	if (err)
 		return err;
+	if (dance_complete(d) && drbd_tcp_has_tls(d->held[DRBD_DATA_STREAM]))
+		return dance_tls_finish(d);
 	dance_drop_dead(d);
+	if (dance_complete(d) && IS_ENABLED(CONFIG_DRBD_TLS) && dance_conf(d)->tls)
+		return time_before(jiffies, d->check_at) ? 0 : dance_tls_start(d);
 	if (dance_complete(d))
 		return time_before(jiffies, d->check_at) ? 0 : dance_publish(d);
 	if (complete && d->invited)

@@ -13,6 +13,7 @@
  */
 
 #include <linux/delay.h>
+#include <linux/file.h>
 #include <linux/lockdep.h>
 #include <linux/module.h>
 #include <linux/pkt_sched.h>
@@ -160,6 +161,12 @@ static void drbd_tcp_control_read(struct drbd_tcp_sock *s)
 	struct drbd_transport *t = &s->tcp->transport;
 	read_descriptor_t desc = { .count = 1, .arg.data = t };
 
+	if (drbd_tcp_has_tls(s)) {
+		s->data_ready(s->sock->sk);
+		drbd_tls_read_control(s);
+		return;
+	}
+
 	/*
 	 * TCP answers each small segment at once if it is read at once, for the sake of
 	 * senders that wait for that. No peer does, so every second one is enough.
@@ -201,8 +208,11 @@ static void drbd_tcp_state_change(struct sock *sk)
 	if (s) {
 		s->state_change(sk);
 		drbd_tcp_event(s->tcp);
-		if (s->control && (sk->sk_state == TCP_CLOSE ||
-				   (!drbd_tcp_alive(s) && skb_queue_empty(&sk->sk_receive_queue))))
+		if (s->control && drbd_tcp_has_tls(s))
+			drbd_tls_read_control(s);
+		else if (s->control &&
+			 (sk->sk_state == TCP_CLOSE ||
+			  (!drbd_tcp_alive(s) && skb_queue_empty(&sk->sk_receive_queue))))
 			drbd_tcp_control_closed(s);
 	}
 	read_unlock_bh(&sk->sk_callback_lock);
@@ -352,10 +362,18 @@ void drbd_tcp_free(struct drbd_tcp_sock *s)
 {
 	if (!s)
 		return;
+	if (!s->sock)
+		goto out;
 	drbd_tcp_unhook(s);
+	if (drbd_tcp_has_tls(s))
+		drbd_tls_free(s);
 	kernel_sock_shutdown(s->sock, SHUT_RDWR);
 	drbd_tcp_clear_memalloc(s->sock->sk);
-	sock_release(s->sock);
+	if (s->sock->file)
+		fput(s->sock->file);
+	else
+		sock_release(s->sock);
+out:
 	kfree(s);
 }
 

@@ -73,6 +73,8 @@ struct drbd_transport;
 /* Copied data of one send: the buffers that some peers receive into. */
 #define DRBD_UNIT_MAX	4096
 
+#define DRBD_TLS_NAME_SIZE	64
+
 /**
  * enum drbd_stream - the streams of a connection
  * @DRBD_DATA_STREAM: pulled by the receiver
@@ -134,6 +136,11 @@ enum drbd_hint {
  *	whether it shall go on
  * @sndbuf_size: bytes, 0 for automatic tuning
  * @rcvbuf_size: bytes, 0 for automatic tuning
+ * @tls: encrypt both streams
+ * @tls_keyring: serial of the keyring with the next two keys, or 0
+ * @tls_certificate: serial of the certificate, 0 for that of tlshd.conf
+ * @tls_privkey: serial of the private key, 0 for that of tlshd.conf
+ * @tls_peer_name: the name in the certificate of the peer
  */
 struct drbd_transport_conf {
 	u32 connect_int;
@@ -142,6 +149,11 @@ struct drbd_transport_conf {
 	u32 timeout;
 	u32 sndbuf_size;
 	u32 rcvbuf_size;
+	bool tls;
+	s32 tls_keyring;
+	s32 tls_certificate;
+	s32 tls_privkey;
+	char tls_peer_name[DRBD_TLS_NAME_SIZE];
 };
 
 /**

@@ -49,7 +49,8 @@ class UmlMachine(Machine):
                 f"lab.agent={image.build_agent()}", f"lab.modules={image.modules_dir(self.kernel, self.engine)}",
                 "con=null", "con0=null,fd:1", f"ssl0=fd:{agent},fd:{agent}", *self.lab.append.split()]
         for nic, tap in enumerate(self.taps):
-            argv.append(f"vec{nic}:transport=raw,ifname={tap},depth=128,gro=1,mac={mac(self.number, nic)}")
+            # Less than the NAPI budget of 64: vector_poll() completes also after using all of it, and stalls.
+            argv.append(f"vec{nic}:transport=raw,ifname={tap},depth=63,gro=1,mac={mac(self.number, nic)}")
         argv += [f"ubd{chr(ord('a') + number)}={disk.path}" for number, disk in enumerate(self.disks)]
         return argv
 

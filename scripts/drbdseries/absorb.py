@@ -12,7 +12,7 @@ import collections
 import difflib
 import re
 
-from .csource import Symbols, Unit, braces, line_code, units, used_names
+from .csource import Symbols, declared_names, Unit, braces, line_code, units, used_names
 from .model import BASE, NEVER, Line, SeriesError, has_units, is_c, split_lines
 
 
@@ -244,6 +244,10 @@ class Absorption:
                 if name != other and name.isidentifier():
                     renames[name].add(other)
         deleted = {line for hunk in self.hunks for line in hunk.removed}
+        # Only a name whose definition has changed is renamed; else a call was replaced by another.
+        defined = {name for code in map(line_code, texts(deleted))
+                   for name in (re.findall(r"\w+", code) if code[:1].strip() else declared_names(code))}
+        renames = {name: others for name, others in renames.items() if name in defined}
         for path in files if renames else ():
             lines = [line for unit in files[path] for line in unit.lines if line not in deleted]
             for name in renames.keys() & set(re.findall(r"\w+", "".join(line.text for line in lines if not line.final))):

@@ -1,0 +1,283 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * TLS for the TCP transport
+ *
+ * The first packets, which assign the sockets to the streams, are sent in clear
+ * text. Then tlshd does a handshake on each socket and enables kTLS on it. The
+ * node that accepted a socket is its TLS server.
+ *
+ * kTLS saves the socket callbacks that it finds, and restores them when the
+ * socket is closed, which can be after this module was unloaded. The callbacks
+ * of the transport are therefore removed for the handshake, and installed on top
+ * of those of kTLS afterwards.
+ *
+ * Records cannot be decrypted in softirq context, so a work item reads the
+ * control stream.
+ */
+
+#include <linux/bvec.h>
+#include <linux/highmem.h>
+#include <linux/key.h>
+#include <linux/module.h>
+#include <linux/sched/mm.h>
+#include <linux/slab.h>
+#include <linux/socket.h>
+#include <net/handshake.h>
+#include <net/tls_prot.h>
+
+#include "tcp.h"
+
+/**
+ * struct drbd_tls - TLS state of a socket
+ * @s: the socket
+ * @tcp: its transport
+ * @status: -EINPROGRESS, then the result of the handshake
+ * @submitted: net/handshake has accepted the request
+ * @done: drbd_tls_done() no longer uses this struct
+ * @control_work: reads the control stream
+ * @peer_name: expected in the certificate of the TLS server
+ * @buf: receive buffer of @control_work
+ */
+struct drbd_tls {
+	struct drbd_tcp_sock *s;
+	struct drbd_tcp *tcp;
+	int status;
+	bool submitted;
+	struct completion done;
+	struct work_struct control_work;
+	char peer_name[DRBD_TLS_NAME_SIZE];
+	u8 buf[1024];
+};
+
+/**
+ * drbd_tls_recvmsg() - receive application data from a kTLS socket
+ * @s: the socket
+ * @to: destination; not advanced
+ * @flags: as for sock_recvmsg()
+ *
+ * Context: may sleep.
+ * Return: as sock_recvmsg(); -ECONNRESET after an alert.
+ */
+int drbd_tls_recvmsg(struct drbd_tcp_sock *s, const struct iov_iter *to, int flags)
+{
+	union {
+		struct cmsghdr hdr;
+		u8 space[CMSG_SPACE(sizeof(u8))];
+	} cmsg;
+	struct iov_iter rest = *to;
+	int total = 0;
+
+	/* Even with MSG_WAITALL, kTLS returns where the record type changes. */
+	while (iov_iter_count(&rest)) {
+		struct msghdr msg = {
+			.msg_iter = rest,
+			.msg_control = &cmsg,
+			.msg_controllen = sizeof(cmsg),
+		};
+		int n;
+
+		memset(&cmsg, 0, sizeof(cmsg));
+		n = sock_recvmsg(s->sock, &msg, flags);
+		if (n <= 0)
+			return total ?: n;
+
+		switch (tls_get_record_type(s->sock->sk, &cmsg.hdr)) {
+		case 0:
+		case TLS_RECORD_TYPE_DATA:
+			iov_iter_advance(&rest, n);
+			total += n;
+			break;
+		case TLS_RECORD_TYPE_ALERT:
+			drbd_transport_err(&s->tls->tcp->transport,
+					   "TLS alert from the peer, see the log of its tlshd\n");
+			return -ECONNRESET;
+		default:	/* a session ticket, for example */
+			break;
+		}
+	}
+	return total;
+}
+
+/* kTLS takes references on the pages of a bvec, but copies from a kvec. */
+static int drbd_tls_send_copy(struct socket *sock, struct iov_iter *from, int flags)
+{
+	size_t offset = from->bvec->bv_offset + from->iov_offset;
+	struct page *page = from->bvec->bv_page + (offset >> PAGE_SHIFT);
+	struct msghdr msg = { .msg_flags = flags };
+	struct kvec vec;
+	int n;
+
+	vec.iov_len = min(iov_iter_single_seg_count(from), PAGE_SIZE - offset_in_page(offset));
+	if (vec.iov_len < iov_iter_count(from))
+		msg.msg_flags |= MSG_MORE;
+	vec.iov_base = kmap_local_page(page) + offset_in_page(offset);
+	n = kernel_sendmsg(sock, &msg, &vec, 1, vec.iov_len);
+	kunmap_local(vec.iov_base);
+	if (n > 0)
+		iov_iter_advance(from, n);
+	return n;
+}
+
+/**
+ * drbd_tls_sendmsg() - send on a kTLS socket
+ * @s: the socket
+ * @msg: %MSG_SPLICE_PAGES means that its pages may be referenced during the call
+ *
+ * %MSG_MORE is ignored for pages: unlike TCP, kTLS has no timer that would push
+ * an open record if nothing follows after all.
+ *
+ * Context: may sleep.
+ * Return: as sock_sendmsg().
+ */
+int drbd_tls_sendmsg(struct drbd_tcp_sock *s, struct msghdr *msg)
+{
+	struct msghdr tls = *msg;
+	int n;
+
+	if (iov_iter_is_bvec(&msg->msg_iter))
+		tls.msg_flags &= ~(MSG_SPLICE_PAGES | MSG_MORE);
+	if (iov_iter_is_bvec(&msg->msg_iter) && !(msg->msg_flags & MSG_SPLICE_PAGES))
+		n = drbd_tls_send_copy(s->sock, &tls.msg_iter, tls.msg_flags);
+	else
+		n = sock_sendmsg(s->sock, &tls);
+	if (n > 0)
+		iov_iter_advance(&msg->msg_iter, n);
+
+	/* kTLS waits for its lock interruptibly, also with MSG_DONTWAIT. */
+	return n == -EINTR ? -EAGAIN : n;
+}
+
+static void drbd_tls_control_work(struct work_struct *work)
+{
+	struct drbd_tls *tls = container_of(work, struct drbd_tls, control_work);
+	struct kvec vec = { .iov_base = tls->buf, .iov_len = sizeof(tls->buf) };
+	struct drbd_transport *t = &tls->tcp->transport;
+	unsigned int noio = memalloc_noio_save();
+	struct drbd_tcp_sock *s = tls->s;
+	struct iov_iter to;
+	int n;
+
+	iov_iter_kvec(&to, ITER_DEST, &vec, 1, vec.iov_len);
+	while (!s->closed && !drbd_transport_aborted(t)) {
+		n = drbd_tls_recvmsg(s, &to, MSG_NOSIGNAL | MSG_DONTWAIT);
+		if (n == -EAGAIN)
+			break;
+
+		local_bh_disable();
+		if (n > 0) {
+			t->engine->control_data(t, tls->buf, n);
+			drbd_transport_timer_rearm(t);
+		} else {
+			s->closed = true;
+			t->engine->control_event(t, DRBD_CONTROL_CLOSED);
+		}
+		local_bh_enable();
+		cond_resched();
+	}
+	memalloc_noio_restore(noio);
+}
+
+/**
+ * drbd_tls_read_control() - schedule reading of the control stream
+ * @s: its socket
+ *
+ * Context: any.
+ */
+void drbd_tls_read_control(struct drbd_tcp_sock *s)
+{
+	queue_work(drbd_tcp_wq, &s->tls->control_work);
+}
+
+static void drbd_tls_done(void *data, int status, key_serial_t peer_id)
+{
+	struct drbd_tls *tls = data;
+
+	/* As a server, tlshd asks for a certificate but does not insist on one. */
+	if (!status && tls->s->accepted && peer_id == TLS_NO_PEERID)
+		status = -ENOKEY;
+	WRITE_ONCE(tls->status, status == -EINPROGRESS ? -EIO : status);
+	drbd_tcp_event(tls->tcp);
+	complete(&tls->done);
+}
+
+/**
+ * drbd_tls_start() - hand a socket to tlshd
+ * @s: the socket; after an error it can only be freed
+ *
+ * Context: may sleep; &drbd_transport.path_lock is held.
+ * Return: 0, or a negative errno; -ESRCH if tlshd does not run.
+ */
+int drbd_tls_start(struct drbd_tcp_sock *s)
+{
+	struct drbd_tcp *tcp = s->tcp;
+	const struct drbd_transport_conf *conf = &tcp->transport.conf;
+	struct tls_handshake_args args = {
+		.ta_sock = s->sock,
+		.ta_done = drbd_tls_done,
+		.ta_timeout_ms = conf->timeout * 100,
+		.ta_keyring = conf->tls_keyring,
+		.ta_my_cert = conf->tls_certificate,
+		.ta_my_privkey = conf->tls_privkey,
+	};
+	struct drbd_tls *tls;
+	struct file *file;
+	int err;
+
+	drbd_tcp_unhook(s);
+	file = sock_alloc_file(s->sock, 0, NULL);
+	if (IS_ERR(file)) {
+		s->sock = NULL;	/* released by sock_alloc_file() */
+		return PTR_ERR(file);
+	}
+
+	tls = kzalloc_obj(*tls, GFP_NOIO);
+	if (!tls)
+		return -ENOMEM;
+	tls->s = s;
+	tls->tcp = tcp;
+	tls->status = -EINPROGRESS;
+	init_completion(&tls->done);
+	INIT_WORK(&tls->control_work, drbd_tls_control_work);
+	strscpy(tls->peer_name, conf->tls_peer_name);
+	s->tls = tls;
+
+	args.ta_data = tls;
+	args.ta_peername = tls->peer_name;
+	if (s->accepted)
+		err = tls_server_hello_x509(&args, GFP_NOIO);
+	else
+		err = tls_client_hello_x509(&args, GFP_NOIO);
+	tls->submitted = !err;
+	return err;
+}
+
+/**
+ * drbd_tls_status() - result of the handshake
+ * @s: the socket
+ *
+ * Return: 0 when kTLS is enabled, -EINPROGRESS, -ENOKEY if the peer has shown no
+ *	certificate, or the error that tlshd has reported.
+ */
+int drbd_tls_status(const struct drbd_tcp_sock *s)
+{
+	return READ_ONCE(s->tls->status);
+}
+
+/**
+ * drbd_tls_free() - cancel the handshake and free the TLS state of a socket
+ * @s: the socket, after drbd_tcp_unhook()
+ *
+ * Context: may sleep.
+ */
+void drbd_tls_free(struct drbd_tcp_sock *s)
+{
+	struct drbd_tls *tls = s->tls;
+
+	if (tls->submitted && !tls_handshake_cancel(s->sock->sk))
+		wait_for_completion(&tls->done);
+	cancel_work_sync(&tls->control_work);
+	kfree(tls);
+}
+
+/* tlshd reports the certificate of the peer as a key, which needs this parser. */
+MODULE_SOFTDEP("pre: x509_key_parser");
