@@ -3,6 +3,8 @@
  * Data side of a simulated node: writes that peers sent
  */
 
+#include <linux/minmax.h>
+
 #include "../core/state_predicates.h"
 #include "sim_data.h"
 
