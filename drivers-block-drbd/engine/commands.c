@@ -17,7 +17,6 @@
 #include "../core/names.h"
 #include "../core/promote.h"
 #include "../core/state_predicates.h"
-#include "../transport/addr.h"
 #include "commands.h"
 #include "cpus.h"
 #include "incoming.h"
@@ -1054,64 +1053,6 @@ static int forget_peer(struct drbd_cmd *cmd, u32 peer_node_id)
 
 /* ---- paths ---- */
 
-static bool same_end(const struct drbd_address *a, const struct sockaddr_storage *b, int len)
-{
-	return a->len == len && !memcmp(&a->sa, b, len);
-}
-
-/* One listener, and the peer's port is not known when it connects. */
-static bool ambiguous(const struct drbd_path_ends *ends, const struct drbd_path *path)
-{
-	return drbd_addr_port_equal(&ends->local.sa, &path->my_addr) &&
-	       drbd_addr_equal(&ends->remote.sa, &path->peer_addr);
-}
-
-static int clash(struct drbd_connection *conn, const struct drbd_path_ends *ends,
-		 const struct drbd_connection *own)
-{
-	bool same_resource = conn->res == own->res;
-	struct drbd_path *path;
-	int rv = DRBD_NO_ERROR;
-
-	rcu_read_lock();
-	list_for_each_entry_rcu(path, &conn->transport->paths, list) {
-		bool local = same_end(&ends->local, &path->my_addr, path->my_len);
-		bool remote = same_end(&ends->remote, &path->peer_addr, path->peer_len);
-
-		if (local && remote)
-			rv = DRBD_ERR_LOCAL_AND_PEER_ADDR;
-		else if (local && !same_resource)
-			rv = DRBD_ERR_LOCAL_ADDR;
-		else if (remote && !same_resource)
-			rv = DRBD_ERR_PEER_ADDR;
-		else if (conn != own && ambiguous(ends, path))
-			rv = DRBD_ERR_PATH_COLLISION;
-		if (rv != DRBD_NO_ERROR)
-			break;
-	}
-	rcu_read_unlock();
-	return rv;
-}
-
-/* Compares with all paths there are, and none is added meanwhile. */
-static int check_path(const struct drbd_path_ends *ends, const struct drbd_connection *own)
-{
-	struct drbd_resource *other;
-	struct drbd_connection *conn;
-	unsigned long i;
-	int rv = DRBD_NO_ERROR;
-
-	rcu_read_lock();
-	list_for_each_entry(other, &drbd_resources, link) {
-		xa_for_each(&other->connections, i, conn) {
-			if (rv == DRBD_NO_ERROR)
-				rv = clash(conn, ends, own);
-		}
-	}
-	rcu_read_unlock();
-	return rv;
-}
-
 static int add_one_path(struct drbd_cmd *cmd, struct drbd_connection *conn,
 			const struct drbd_path_ends *ends)
 {
@@ -1121,7 +1062,7 @@ static int add_one_path(struct drbd_cmd *cmd, struct drbd_connection *conn,
 	if (conn->net && conn->net != cmd->net)
 		return refuse(cmd,
 			      "connection already assigned to a different network namespace");
-	rv = check_path(ends, conn);
+	rv = drbd_path_check(ends, conn);
 	if (rv == DRBD_ERR_PATH_COLLISION)
 		drbd_cmd_text(cmd, "path indistinguishable from path in another connection");
 	if (rv != DRBD_NO_ERROR)
@@ -1155,24 +1096,6 @@ static int new_path(struct drbd_cmd *cmd, const struct drbd_path_ends *path)
 	return with_admin(cmd, cmd->connection->res, do_new_path, (void *)path);
 }
 
-static struct drbd_path *find_path(struct drbd_connection *conn,
-				   const struct drbd_path_ends *ends, unsigned int *count)
-{
-	struct drbd_path *path, *found = NULL;
-
-	*count = 0;
-	rcu_read_lock();
-	list_for_each_entry_rcu(path, &conn->transport->paths, list) {
-		++*count;
-		if (!found && same_end(&ends->local, &path->my_addr, path->my_len) &&
-		    same_end(&ends->remote, &path->peer_addr, path->peer_len) &&
-		    kref_get_unless_zero(&path->kref))
-			found = path;
-	}
-	rcu_read_unlock();
-	return found;
-}
-
 static int do_del_path(struct drbd_cmd *cmd, struct drbd_resource *res, void *arg)
 {
 	struct drbd_connection *conn = cmd->connection;
@@ -1182,7 +1105,7 @@ static int do_del_path(struct drbd_cmd *cmd, struct drbd_resource *res, void *ar
 
 	if (rv != DRBD_NO_ERROR)
 		return rv;
-	path = find_path(conn, arg, &count);
+	path = drbd_path_find(conn, arg, &count);
 	if (count == 1 && cstate_of(conn) >= DRBD_C_CONNECTING)
 		rv = refuse(cmd, "Can not delete last path, use disconnect first!");
 	else if (!path)

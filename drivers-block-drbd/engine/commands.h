@@ -31,6 +31,10 @@ int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf);
 int drbd_detach(struct drbd_device *dev, const struct drbd_detach_parms *parms,
 		struct drbd_cmd *cmd);
 
+int drbd_path_check(const struct drbd_path_ends *ends, const struct drbd_connection *own);
+struct drbd_path *drbd_path_find(struct drbd_connection *conn,
+				 const struct drbd_path_ends *ends, unsigned int *count);
+
 bool drbd_dump_resource(struct drbd_resource *res, struct drbd_resource_dump *dump);
 bool drbd_dump_device(struct drbd_resource *res, s32 after, struct drbd_device_dump *dump);
 bool drbd_dump_connection(struct drbd_resource *res, s32 after,
