@@ -231,13 +231,16 @@ static void force_secondary(struct sim_node *n)
 	sim_change_end(n, DRBD_CHG_HARD | DRBD_CHG_IGN_OPENERS);
 }
 
-static void outdate_targets(struct sim_node *n, int peer)
+static void outdate_targets(struct sim_node *n, int peer, bool superseded)
 {
 	int v;
 
 	sim_change_begin(n);
 	for (v = 0; v < SIM_VOLUMES; v++) {
-		if (n->peer[peer].hs_superseded && n->dev[v].new.disk > DRBD_D_OUTDATED)
+		enum drbd_repl repl = n->peer[peer].hs_result.repl;
+
+		if ((superseded || repl == DRBD_R_WF_BITMAP_T || drbd_repl_is_target(repl)) &&
+		    n->dev[v].new.disk > DRBD_D_OUTDATED)
 			n->dev[v].new.disk = DRBD_D_OUTDATED;
 	}
 	sim_change_end(n, DRBD_CHG_HARD);
@@ -254,7 +257,7 @@ static void step_down(struct sim_node *n, int from, int v)
 	    n->s.old.role != DRBD_ROLE_PRIMARY || !drbd_state_suspended(&n->s, DRBD_OLD))
 		return;
 	force_secondary(n);
-	outdate_targets(n, from);
+	outdate_targets(n, from, true);
 	p->hs_result.outcome = DRBD_OUTCOME_RETRY;
 }
 
@@ -363,7 +366,7 @@ void sim_connect_done(struct sim_node *n, int peer, enum drbd_rv rv)
 	struct drbd_twopc_connect_next next = drbd_twopc_after_connect(&attempt);
 
 	if (next.outdate)
-		outdate_targets(n, peer);
+		outdate_targets(n, peer, false);
 	n->peer[peer].hs_superseded = false;
 	if (next.demote)
 		force_secondary(n);

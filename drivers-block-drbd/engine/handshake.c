@@ -292,7 +292,7 @@ static void prepare_own(struct drbd_resource *res, struct drbd_own_change *own)
 	drbd_handshake_prepare(res, conn->node_id);
 }
 
-static void outdate_targets(struct drbd_connection *conn)
+static void outdate_targets(struct drbd_connection *conn, bool superseded)
 {
 	struct drbd_states *st = &conn->res->st;
 	struct drbd_peer_device *pd;
@@ -305,7 +305,10 @@ static void outdate_targets(struct drbd_connection *conn)
 		struct drbd_state_dev *dev = &st->s.dev[d];
 
 		pd = xa_load(&conn->peer_devices, dev->volume);
-		if (pd && pd->hs_superseded && dev->new.disk > DRBD_D_OUTDATED)
+		if (!pd || dev->new.disk <= DRBD_D_OUTDATED)
+			continue;
+		if ((superseded && pd->hs_superseded) || pd->hs.repl == DRBD_R_WF_BITMAP_T ||
+		    drbd_repl_is_target(pd->hs.repl))
 			dev->new.disk = DRBD_D_OUTDATED;
 	}
 	drbd_change_end(&chg);
@@ -351,7 +354,7 @@ static void connect_over(struct drbd_connection *conn, enum drbd_rv rv)
 	spin_unlock_irq(&res->st.lock);
 	next = drbd_twopc_after_connect(&attempt);
 	if (next.outdate)
-		outdate_targets(conn);
+		outdate_targets(conn, false);
 	if (next.demote)
 		force_secondary(conn);
 	switch (next.step) {
@@ -725,7 +728,7 @@ static bool step_down(struct drbd_peer_device *pd, enum drbd_disk disk)
 	if (!demote)
 		return false;
 	force_secondary(conn);
-	outdate_targets(conn);
+	outdate_targets(conn, true);
 	return true;
 }
 
