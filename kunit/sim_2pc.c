@@ -309,7 +309,8 @@ static enum drbd_rv apply(struct sim_node *n, const struct drbd_twopc_msg *msg,
 		outdate_disks(n);
 	else if (apply->confirm)
 		confirm_disks(n);
-	if (apply->recalc || drbd_twopc_is_empty(msg))
+	if (apply->recalc || drbd_twopc_is_empty(msg) ||
+	    (drbd_twopc_is_disconnect(msg) && apply->members != n->s.old.members))
 		flags |= DRBD_CHG_FORCE_RECALC;
 	/* Who has agreed cannot refuse any more, even if the handshake, or something else,
 	 * showed meanwhile that it would be better.

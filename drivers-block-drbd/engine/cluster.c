@@ -377,6 +377,9 @@ static enum drbd_rv apply(struct drbd_resource *res, const struct drbd_twopc_msg
 	drbd_change_begin(&chg, &res->st, flags);
 	chg.cause = apply->initiator ? own->cause : remote_cause(res, msg);
 	propose(res, msg, apply);
+	/* A far node has nothing else to change when a member leaves. */
+	if (drbd_twopc_is_disconnect(msg) && res->st.s.new.members != res->st.s.old.members)
+		chg.flags |= DRBD_CHG_FORCE_RECALC;
 	drbd_handshake_attaches(res);
 	rv = drbd_change_end(&chg);
 	if (rv < DRBD_SS_SUCCESS)
