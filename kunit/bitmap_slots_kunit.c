@@ -2,7 +2,7 @@
 /*
  * KUnit tests of the slots of the bitmap
  *
- * Expectations are literals of spec/metadata.md 9.7 and 14.11.
+ * The expected values are written out, not computed by the code under test.
  */
 
 #include <kunit/test.h>

@@ -174,7 +174,7 @@ static void read_done(struct bio *bio)
 	if (s->failed) {
 		drbd_err_ratelimited(s->pd, "read for the peer failed: %llus +%u: %d\n",
 				     s->sector, s->bytes, blk_status_to_errno(bio->bi_status));
-		/* Where the disk stays, nobody else knows what is missing on it. */
+		/* If the disk stays attached, only the bitmap records the bad range. */
 		drbd_bits_change(dev, U32_MAX, 0, s->sector, s->bytes);
 		drbd_volume_io_error(dev);
 	}

@@ -208,8 +208,8 @@ bool drbd_handshake_listens(struct drbd_connection *conn, bool *connecting)
 	spin_unlock_irq(&st->lock);
 	if (!*connecting)
 		return true;
-	/* Whoever initiates the change tells the peer last, and only then there is something that
-	 * the peer's answer can be compared with.
+	/* The initiator of the state change notifies the peer last; the peer's answer
+	 * cannot be compared before that.
 	 */
 	guard(mutex)(&conn->res->cluster.mutex);
 	return drbd_twopc_connects(&conn->res->cluster.tp, conn->node_id);
