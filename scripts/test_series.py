@@ -169,6 +169,18 @@ def test_kernel_doc_goes_with_its_member(repo):
     assert repo.having("+ * @size") == repo.having("+\tint size") == ["add verify"]
 
 
+def test_reworded_comment_replaces_its_earlier_versions(repo):
+    repo.edit("io.c", "/* Have a look at the sector. */", "/*\n * Have a look,\n * and flush.\n */")
+    repo.edit("io.h", " */\nstruct", " * @flags: how\n */\nstruct")
+    repo.series("export", "--patch", "add flags")
+    repo.edit("io.c", "/*\n * Have a look,\n * and flush.\n */", "/* First sector. */")
+    repo.edit("io.h", "I/O\n * @sector: start\n * @flags: how", "one bio\n * @sector: offset\n * @flags: REQ_*,\n *\tor 0")
+    repo.series("export")
+    assert repo.having("Have a look") == repo.having("@sector: start") == []
+    assert repo.having("+/* First sector") == repo.having("+ * @sector: offset") == ["add requests"]
+    assert repo.having("+ * @flags: REQ_*") == repo.having("+ *\tor 0") == ["add flags"]
+
+
 def test_rename_by_editing_reaches_removed_lines(repo):
     repo.edit("io.c", "err += req->flags;", "err += look(req);")
     repo.series("export")

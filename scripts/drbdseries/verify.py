@@ -1,5 +1,7 @@
 """What can be said about the intermediate states without a compiler."""
 
+import re
+
 from .csource import Symbols, braces, code_of, units, used_names
 from .model import BASE, is_c
 
@@ -31,6 +33,8 @@ def inspect(series):
         for patch, text in series.versions(path) if is_c(path) else ():
             if braces(code_of(text)) != braces(code_of(series.final_text(path))):
                 errors[path, patch] = f"{patch} would leave unbalanced braces in {path}"
+            elif re.search(r"\*/|^\s*\* @\w+:|^ \*( |$)", code_of(text), re.M):
+                errors[path, patch] = f"{patch} would leave a part of a comment outside of one in {path}"
     return errors, warnings, uses
 
 
