@@ -1,6 +1,7 @@
 """Just enough of Kconfig and of C in kernel style to tell where definitions begin and end, and which names they use."""
 
 import collections
+import functools
 import posixpath
 import re
 
@@ -23,11 +24,13 @@ NAMES = (
 )
 
 
+@functools.cache
 def code_of(text):
     """The text without comments and literals; line breaks stay."""
     return NOT_CODE.sub(lambda found: " " + "\n" * found[0].count("\n"), text)
 
 
+@functools.cache
 def line_code(text):
     """The code of a single line, which may be inside a comment."""
     return "" if re.match(r"\s*\*(\s|/|$)", text) else code_of(text).partition("/*")[0]
@@ -107,6 +110,7 @@ def reference_pattern(path):
     return INCLUDE if is_c(path) else OBJECT if path.endswith("Makefile") else None
 
 
+@functools.cache
 def used_names(path, text):
     """Identifiers and files that a line refers to. Members of structures begin with a dot."""
     pattern = reference_pattern(path)
@@ -118,6 +122,7 @@ def used_names(path, text):
     return names | set(re.findall(r"\bCONFIG_(\w+)", text))
 
 
+@functools.cache
 def declared_names(code):
     """Variables or members that a line inside braces declares."""
     if not DECLARATION.match(code):
@@ -147,7 +152,7 @@ class Symbols:
         in_body = False
         for line in unit.lines if unit.kind else ():
             code = line_code(line.text)
-            if unit.name and code[:1].strip() and re.search(rf"\b{unit.name}\b", code):
+            if unit.name and code[:1].strip() and unit.name in re.findall(r"\w+", code):
                 self.table[scope, unit.name].append(line)
             if unit.kind == "function":
                 in_body = in_body or (line.final and code.startswith("{"))

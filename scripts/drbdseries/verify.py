@@ -30,8 +30,9 @@ def inspect(series):
                         other.text.partition("=")[0] for other in lines if other.first <= line.first < other.last}
                     if line.first < birth:
                         warnings[line] = f"{line.first} uses {name.lstrip('.')} in {path} before {birth} adds it"
+        balance = braces(code_of(series.final_text(path)))
         for patch, text in series.versions(path) if is_c(path) else ():
-            if braces(code_of(text)) != braces(code_of(series.final_text(path))):
+            if braces(code_of(text)) != balance:
                 errors[path, patch] = f"{patch} would leave unbalanced braces in {path}"
             elif re.search(r"\*/|^\s*\* @\w+:|^ \*( |$)", code_of(text), re.M):
                 errors[path, patch] = f"{patch} would leave a part of a comment outside of one in {path}"
