@@ -333,6 +333,13 @@ static void no_consistent_for_84(const struct place *at)
 		return;
 	if (at->dev->new.disk == DRBD_D_CONSISTENT)
 		at->dev->new.disk = DRBD_D_UP_TO_DATE;
+	/* Nor an Outdated one, once the UUIDs of two disks were compared. */
+	if (at->dev->new.disk == DRBD_D_OUTDATED &&
+	    at->pd->new.disk >= DRBD_D_INCONSISTENT &&
+	    (at->pd->old.repl == DRBD_R_OFF ||
+	     at->pd->old.disk == DRBD_D_NEGOTIATING ||
+	     at->dev->old.disk == DRBD_D_NEGOTIATING))
+		at->dev->new.disk = DRBD_D_UP_TO_DATE;
 	if (at->pd->new.disk == DRBD_D_CONSISTENT)
 		at->pd->new.disk = DRBD_D_UP_TO_DATE;
 }
@@ -483,6 +490,9 @@ static void consume_got_stable(const struct place *at)
  */
 static void follow_diskless_primary(const struct place *at)
 {
+	/* An 8.4 peer without a disk sends no UUID; it checks ours itself. */
+	if (at->conn->protocol <= DRBD_PROTO_84_MAX)
+		return;
 	if (at->conn->old.peer_role != DRBD_ROLE_UNKNOWN ||
 	    at->conn->new.peer_role != DRBD_ROLE_PRIMARY ||
 	    at->pd->new.disk != DRBD_D_DISKLESS || at->dev->new.disk < DRBD_D_NEGOTIATING)

@@ -318,7 +318,9 @@ static enum drbd_rv has_disks(const struct spot *at)
 static enum drbd_rv connected_outdates(const struct spot *at)
 {
 	if (at->dev->old.disk > DRBD_D_OUTDATED && at->dev->new.disk == DRBD_D_OUTDATED &&
-	    !drbd_state_may_be_outdated(at->s, at->d))
+	    (!drbd_state_may_be_outdated(at->s, at->d) ||
+	     (at->conn->protocol <= DRBD_PROTO_84_MAX &&
+	      at->pd->new.repl == DRBD_R_ESTABLISHED)))
 		return DRBD_SS_CONNECTED_OUTDATES;
 	return DRBD_SS_SUCCESS;
 }

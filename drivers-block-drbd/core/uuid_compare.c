@@ -218,7 +218,7 @@ static bool compare_bitmaps(const struct drbd_compare *c, struct drbd_decision *
 	if (drbd_uuid_equal(bs, peer))
 		return decide(d, DRBD_SOURCE_USE_BITMAP, DRBD_RULE_BITMAP_SELF);
 	n = drbd_uuid_find_own_slot(c, peer);
-	if (n != DRBD_NO_NODE)
+	if (n != DRBD_NO_NODE && c->proto > DRBD_PROTO_84_MAX)
 		return decide_node(d, DRBD_SOURCE_COPY_BITMAP, n, DRBD_RULE_BITMAP_SELF_OTHER);
 	if (c->proto < 110 && drbd_uuid_equal(own[0], peer) &&
 	    missed_start(c->proto, own, his, bs))
@@ -252,6 +252,34 @@ static bool compare_histories(const struct drbd_compare *c, struct drbd_decision
 	return decide(d, DRBD_UNRELATED_DATA, DRBD_RULE_HISTORY_BOTH);
 }
 
+static bool in_history_84(const u64 *history, u64 uuid)
+{
+	return drbd_uuid_equal(history[0], uuid) ||
+	       drbd_uuid_equal(history[1], uuid);
+}
+
+/*
+ * An 8.4 peer sees two entries of our history, and counts empty entries on
+ * both sides as a common ancestor.
+ */
+static bool compare_histories_84(const struct drbd_compare *c,
+				 struct drbd_decision *d)
+{
+	const u64 *own = c->ids->history, *peer = c->view->history;
+	u64 bitmap = c->ids->slots[c->peer].uuid;
+
+	if (in_history_84(peer, c->self))
+		return decide(d, DRBD_TARGET_SET_BITMAP, DRBD_RULE_HISTORY_PEER);
+	if (in_history_84(own, c->view->current_uuid))
+		return decide(d, DRBD_SOURCE_SET_BITMAP, DRBD_RULE_HISTORY_SELF);
+	if (bitmap && drbd_uuid_equal(bitmap, c->view->bitmap[c->ids->self]))
+		return decide(d, DRBD_SPLIT_BRAIN, DRBD_RULE_BITMAP_BOTH);
+	if (in_history_84(peer, own[0]) || in_history_84(peer, own[1]))
+		return decide(d, DRBD_SPLIT_BRAIN_DISCONNECT,
+			      DRBD_RULE_HISTORY_BOTH);
+	return decide(d, DRBD_UNRELATED_DATA, DRBD_RULE_HISTORY_BOTH);
+}
+
 /**
  * drbd_uuid_compare() - compare the generations of two nodes
  * @c: the nodes
@@ -275,7 +303,11 @@ void drbd_uuid_compare(const struct drbd_compare *c, struct drbd_decision *d)
 		decide(d, DRBD_SOURCE_SET_BITMAP, DRBD_RULE_JUST_CREATED_PEER);
 	else if (drbd_uuid_equal(c->self, c->view->current_uuid))
 		compare_equal(c, d);
-	else if (!compare_bitmaps(c, d))
+	else if (compare_bitmaps(c, d))
+		return;
+	else if (c->proto <= DRBD_PROTO_84_MAX)
+		compare_histories_84(c, d);
+	else
 		compare_histories(c, d);
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_compare);

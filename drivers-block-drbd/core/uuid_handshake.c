@@ -291,7 +291,8 @@ static void apply_user_and_primary(const struct drbd_handshake *h, bool discard,
 		.peer_role = h->peer_role,
 		.disk = h->own_disk,
 		.peer_disk = h->peer_disk,
-		.bits = h->c.comm.bits || h->c.view->dirty_bits,
+		.bits = h->c.comm.bits || h->c.view->dirty_bits ||
+			h->c.proto <= DRBD_PROTO_84_MAX,
 		.attach = h->attach,
 	};
 	enum drbd_strategy before = r->d.strategy;
@@ -398,6 +399,44 @@ static void decide(const struct drbd_handshake *h, struct drbd_handshake_result 
 		r->d.strategy = DRBD_RETRY_CONNECT;
 }
 
+/* The peer runs the rules of DRBD 8.4, and our result has to mirror its own. */
+static void decide_84(const struct drbd_handshake *h,
+		      struct drbd_handshake_result *r)
+{
+	bool discard = h->c.flags & DRBD_UUID_FLAG_DISCARD_MY_DATA;
+	bool peer_discard = h->c.view->flags & DRBD_UUID_FLAG_DISCARD_MY_DATA;
+	bool inconsistent = h->disk == DRBD_D_INCONSISTENT;
+	struct drbd_decision *d = &r->d;
+
+	drbd_uuid_compare(&h->c, d);
+	if (d->rule == DRBD_RULE_BOTH_OFF && d->strategy != DRBD_NO_SYNC &&
+	    h->role == DRBD_ROLE_PRIMARY && h->peer_role == DRBD_ROLE_PRIMARY)
+		d->strategy = DRBD_SPLIT_BRAIN_DISCONNECT;
+	if (!drbd_strategy_determined(d->strategy) &&
+	    !is_split_brain(d->strategy))
+		return;
+	/* A single Inconsistent disk is the target, whatever the UUIDs say. */
+	if (inconsistent != (h->peer_disk == DRBD_D_INCONSISTENT)) {
+		bool full = d->strategy == DRBD_SOURCE_SET_BITMAP ||
+			    d->strategy == DRBD_TARGET_SET_BITMAP ||
+			    d->strategy == DRBD_SPLIT_BRAIN_DISCONNECT;
+
+		d->strategy = inconsistent ? DRBD_TARGET_USE_BITMAP :
+					     DRBD_SOURCE_USE_BITMAP;
+		if (full)
+			d->strategy = drbd_full_sync(d->strategy);
+	}
+	if (is_split_brain(d->strategy) &&
+	    !resolve_split_brain(h, discard, peer_discard, r)) {
+		r->outcome = DRBD_OUTCOME_DEMOTE;
+		return;
+	}
+	if (inconsistent && h->peer_disk == DRBD_D_INCONSISTENT &&
+	    d->strategy != DRBD_NO_SYNC)
+		r->notices |= DRBD_HS_NO_SOURCE;
+	apply_user_and_primary(h, discard, peer_discard, r);
+}
+
 /**
  * drbd_uuid_handshake() - decide about the connection of two disks
  * @h: all that decides
@@ -412,8 +451,13 @@ static void decide(const struct drbd_handshake *h, struct drbd_handshake_result 
 void drbd_uuid_handshake(const struct drbd_handshake *h, struct drbd_handshake_result *r)
 {
 	memset(r, 0, sizeof(*r));
-	decide(h, r);
-	if (r->outcome != DRBD_OUTCOME_DEMOTE)
+	if (h->c.proto <= DRBD_PROTO_84_MAX)
+		decide_84(h, r);
+	else
+		decide(h, r);
+	if (r->notices & DRBD_HS_NO_SOURCE)
+		r->outcome = DRBD_OUTCOME_DISCONNECT;
+	else if (r->outcome != DRBD_OUTCOME_DEMOTE)
 		r->outcome = outcome_of(r->d.strategy);
 	if (r->outcome != DRBD_OUTCOME_CONNECT)
 		return;

@@ -18,6 +18,7 @@
 #define DRBD_HS_BAD_POLICY		BIT(4)	/* log: after-sb-* is not for this case */
 #define DRBD_HS_REVERTING		BIT(5)	/* log: going back to older data */
 #define DRBD_HS_NOT_REVERTING		BIT(6)	/* log: discard-my-data is not possible */
+#define DRBD_HS_NO_SOURCE		BIT(7)	/* log: 8.4 has no Inconsistent source */
 
 /**
  * enum drbd_outcome - what a handshake comes to

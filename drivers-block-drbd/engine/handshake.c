@@ -492,6 +492,8 @@ static void act_on(struct drbd_peer_device *pd, unsigned int notices)
 		drbd_warn(pd, "going back to older data\n");
 	if (notices & DRBD_HS_NOT_REVERTING)
 		drbd_warn(pd, "ignoring discard-my-data\n");
+	if (notices & DRBD_HS_NO_SOURCE)
+		drbd_err(pd, "a resync is needed, but both disks are Inconsistent\n");
 	if (notices & DRBD_HS_SPLIT_BRAIN)
 		drbd_err(pd, "split brain, not resolved: disconnecting\n");
 	for (i = 0; i < ARRAY_SIZE(helpers); i++) {
