@@ -47,6 +47,10 @@ static noinline_for_stack int whom_to_ask(struct drbd_device *dev, bool *remind)
 	look_at_peers(dev, &begun, &two_primaries);
 	node = drbd_uuid_silent_source(&env, begun);
 	*remind = node != DRBD_NO_NODE;
+	/* An 8.4 peer cannot be asked, and it is the only peer. */
+	if (dev->res->st.s.nconn == 1 &&
+	    dev->res->st.s.conn[0].protocol <= DRBD_PROTO_84_MAX)
+		return DRBD_NO_NODE;
 	if (*remind || dev->outdated)
 		return node;
 	node = drbd_uuid_ask_source(&dev->uuids, &env, two_primaries);

@@ -74,16 +74,17 @@ int drbd_auth_send_challenge(struct drbd_auth *auth, struct drbd_connection *con
 				auth->challenge, sizeof(auth->challenge));
 }
 
-static int proof(struct drbd_auth *auth, const u8 *challenge, unsigned int len, int node_id,
-		 u8 *out)
+static int proof(struct drbd_auth *auth, struct drbd_connection *conn,
+		 const u8 *challenge, unsigned int len, int node_id, u8 *out)
 {
 	SHASH_DESC_ON_STACK(desc, auth->tfm);
 	__be32 id = cpu_to_be32(node_id);
+	unsigned int id_len = drbd_conn_is_84(conn) ? 0 : sizeof(id);
 	int err;
 
 	desc->tfm = auth->tfm;
 	err = crypto_shash_init(desc) ?: crypto_shash_update(desc, challenge, len) ?:
-	      crypto_shash_update(desc, (u8 *)&id, sizeof(id)) ?: crypto_shash_final(desc, out);
+	      crypto_shash_update(desc, (u8 *)&id, id_len) ?: crypto_shash_final(desc, out);
 	shash_desc_zero(desc);
 	return err;
 }
@@ -107,7 +108,7 @@ int drbd_auth_respond(struct drbd_auth *auth, struct drbd_connection *conn,
 	/* Nobody needs to answer what this node asked itself. */
 	if (len == sizeof(auth->challenge) && !crypto_memneq(challenge, auth->challenge, len))
 		return -EPROTO;
-	err = proof(auth, challenge, len, conn->res->node_id, response);
+	err = proof(auth, conn, challenge, len, conn->res->node_id, response);
 	if (err)
 		return err;
 	return drbd_send_packet(conn, DRBD_P_AUTH_RESPONSE, DRBD_NO_VOLUME, &none, response,
@@ -129,6 +130,7 @@ bool drbd_auth_check(struct drbd_auth *auth, struct drbd_connection *conn,
 	u8 expected[DRBD_WIRE_MAX_DIGEST];
 
 	return len == auth->size &&
-	       !proof(auth, auth->challenge, sizeof(auth->challenge), conn->node_id, expected) &&
+	       !proof(auth, conn, auth->challenge, sizeof(auth->challenge),
+		      conn->node_id, expected) &&
 	       !crypto_memneq(response, expected, len);
 }

@@ -250,6 +250,13 @@ struct drbd_peer_device *drbd_peer_device_next(struct drbd_connection *conn,
 					       struct drbd_peer_device *prev);
 void drbd_peer_device_put(struct drbd_peer_device *pd);
 
+/* Whether the protocol that was agreed on is one of DRBD 8.4 or older */
+static inline bool drbd_conn_is_84(const struct drbd_connection *conn)
+{
+	return conn->link.version != DRBD_WIRE_NO_VERSION &&
+	       conn->link.version <= DRBD_PROTO_84_MAX;
+}
+
 /* Answers that the peer owes for a volume */
 static inline unsigned int drbd_peer_device_pending(const struct drbd_peer_device *pd)
 {

@@ -327,7 +327,7 @@ int drbd_send_protocol(struct drbd_connection *conn)
 	strscpy_pad(integrity, conn->conf.integrity_alg);
 	spin_unlock_irq(&conn->res->st.lock);
 	return drbd_send_packet(conn, DRBD_P_PROTOCOL, DRBD_NO_VOLUME, &body, integrity,
-				strlen(integrity) + 1);
+				conn->link.version < 87 ? 0 : strlen(integrity) + 1);
 }
 
 /**
@@ -340,6 +340,7 @@ int drbd_send_sync_param(struct drbd_peer_device *pd)
 {
 	struct drbd_connection *conn = pd->conn;
 	union drbd_wire_body body = {};
+	const char *alg = body.sync_param.verify_alg;
 
 	spin_lock_irq(&conn->res->st.lock);
 	body.sync_param = (struct drbd_wire_sync_param) {
@@ -352,7 +353,10 @@ int drbd_send_sync_param(struct drbd_peer_device *pd)
 	strscpy(body.sync_param.verify_alg, conn->conf.verify_alg);
 	strscpy(body.sync_param.csums_alg, conn->conf.csums_alg);
 	spin_unlock_irq(&conn->res->st.lock);
-	return drbd_send_packet(conn, DRBD_P_SYNC_PARAM89, pd->dev->volume, &body, NULL, 0);
+	/* Only protocol 88 has verify-alg behind the fixed part. */
+	return drbd_send_packet(conn, drbd_wire_number_for(&conn->link, DRBD_P_SYNC_PARAM89),
+				pd->dev->volume, &body, alg,
+				conn->link.version == 88 ? strlen(alg) + 1 : 0);
 }
 
 static void put_limits(struct drbd_wire_sizes *sizes, const struct queue_limits *lim)
@@ -430,6 +434,10 @@ static noinline_for_stack bool tell(struct drbd_peer_device *pd, u64 flags,
 		bits = drbd_volume_out_of_sync(dev, pd->conn->node_id);
 		drbd_uuid_tell(&dev->uuids, &env, pd->conn->node_id, bits,
 			       flags | drbd_volume_uuid_flags(pd), out);
+		/* 8.4 has no DRBD_UUID_UNKNOWN. */
+		if (drbd_conn_is_84(pd->conn))
+			out->bitmap[pd->conn->node_id] =
+				dev->uuids.slots[pd->conn->node_id].uuid;
 		pd->told = (struct drbd_uuid_comm) {
 			.current_uuid = out->current_uuid,
 			.bitmap_uuid = dev->uuids.slots[pd->conn->node_id].uuid,
@@ -468,6 +476,12 @@ static noinline_for_stack int put_uuids(struct drbd_peer_device *pd, u64 flags,
 		return -1;
 	fixed->dirty_bits = uuids.dirty_bits;
 	fixed->uuid_flags = uuids.flags;
+	if (drbd_conn_is_84(pd->conn)) {
+		fixed->uuid_flags &= DRBD_UUID_FLAGS_84;
+		fixed->bitmap_uuid = uuids.bitmap[pd->conn->node_id];
+		memcpy(fixed->history, uuids.history, sizeof(fixed->history));
+		return 0;
+	}
 	fixed->bitmap_uuids_mask = uuids.bitmap_mask;
 	for (i = 0; i < DRBD_NODES; i++) {
 		if (uuids.bitmap_mask & drbd_node_mask(i))
@@ -491,6 +505,9 @@ int drbd_send_uuids(struct drbd_peer_device *pd, u64 flags)
 	union drbd_wire_body body = {};
 	int n = put_uuids(pd, flags, &body.uuids, tail);
 
+	if (drbd_conn_is_84(pd->conn))
+		return n < 0 ? 0 : drbd_send_packet(pd->conn, DRBD_P_UUIDS,
+						    pd->dev->volume, &body, NULL, 0);
 	if (n < 0)
 		return drbd_send_current_uuid(pd, body.uuids.current_uuid, body.uuids.node_mask);
 	return drbd_send_packet(pd->conn, DRBD_P_UUIDS110, pd->dev->volume, &body, tail,
@@ -518,6 +535,15 @@ static int send_state(struct drbd_peer_device *pd, const struct drbd_state *s,
 	 * StandAlone if it has our bitmap by then. The next replication state carries the news.
 	 */
 	pd->resync.state_withheld = state.conn == DRBD_R_WF_BITMAP_T && pd->resync.bitmap_sent;
+	if (drbd_conn_is_84(pd->conn)) {
+		/* It would compare UUIDs if its own request is not applied yet. */
+		if (state.conn == DRBD_R_STARTING_SYNC_S ||
+		    state.conn == DRBD_R_STARTING_SYNC_T)
+			pd->resync.state_withheld = true;
+		/* It answers only the first state above Diskless. */
+		if (state.disk == DRBD_D_ATTACHING)
+			state.disk = DRBD_D_DISKLESS;
+	}
 	if (pd->resync.state_withheld)
 		return 0;
 	body.state = drbd_wire_state_encode(&state, pd->conn->link.version);
@@ -592,7 +618,17 @@ int drbd_send_role(struct drbd_connection *conn, enum drbd_node_role role)
 {
 	const struct drbd_wire_state state = { .role = role };
 	union drbd_wire_body body = {};
+	struct drbd_peer_device *pd;
+	int rv = 0;
 
+	/* In 8.4 the role belongs to the volume. */
+	if (drbd_conn_is_84(conn)) {
+		drbd_for_each_peer_device(conn, pd) {
+			if (READ_ONCE(pd->resync.announced) >= DRBD_R_ESTABLISHED)
+				rv = rv ?: drbd_send_current_state(pd);
+		}
+		return rv;
+	}
 	body.state = drbd_wire_state_encode(&state, conn->link.version);
 	return drbd_send_packet(conn, DRBD_P_STATE, DRBD_NO_VOLUME, &body, NULL, 0);
 }

@@ -414,7 +414,8 @@ static int got_protocol(struct drbd_connection *conn, const struct drbd_packet *
 	     same(conn, conf->after_sb_2p, drbd_wire_after_sb_mirror(w->after_sb_2p),
 		  "after-sb-2pri") &&
 	     same(conn, conf->two_primaries, w->two_primaries, "allow-two-primaries") &&
-	     same_alg(conn, conf->integrity_alg, (char *)p->tail, "data-integrity-alg");
+	     same_alg(conn, conf->integrity_alg,
+		      p->tail_len ? (char *)p->tail : "", "data-integrity-alg");
 	mutex_unlock(&conn->res->conf);
 	if (ok && w->conn_flags & 1 && test_bit(DRBD_CONN_DISCARD, &conn->flags)) {
 		drbd_err(conn, "incompatible discard-my-data settings\n");
@@ -460,6 +461,17 @@ static int got_sync_param(struct drbd_peer_device *pd, const struct drbd_packet 
 	return rv;
 }
 
+/* Before protocol 89 there is no csums-alg, and before 88 no verify-alg. */
+static int got_sync_param_88(struct drbd_peer_device *pd, struct drbd_packet *p)
+{
+	struct drbd_wire_sync_param *w = &p->body.sync_param;
+
+	strscpy(w->verify_alg, p->tail_len ? (char *)p->tail : "");
+	scoped_guard(spinlock_irq, &pd->dev->res->st.lock)
+		strscpy(w->csums_alg, pd->conn->conf.csums_alg);
+	return got_sync_param(pd, p);
+}
+
 /* Whether a node may be promoted can depend on them. */
 static int tell_uuids(struct drbd_peer_device *pd, int rv)
 {
@@ -468,7 +480,25 @@ static int tell_uuids(struct drbd_peer_device *pd, int rv)
 	return rv;
 }
 
-static int got_uuids110(struct drbd_peer_device *pd, const struct drbd_packet *p)
+static noinline_for_stack int got_uuids_84(struct drbd_peer_device *pd,
+					   const struct drbd_wire_uuids *w)
+{
+	int self = pd->dev->res->node_id;
+	struct drbd_peer_uuids uuids = {
+		.current_uuid = w->current_uuid,
+		.dirty_bits = w->dirty_bits,
+		.flags = w->uuid_flags,
+		.bitmap_mask = drbd_node_mask(self),
+		.history = { w->history[0], w->history[1] },
+	};
+
+	memset64(uuids.bitmap, DRBD_UUID_UNKNOWN, DRBD_NODES);
+	uuids.bitmap[self] = w->bitmap_uuid;
+	return tell_uuids(pd, drbd_got_uuids(pd, &uuids));
+}
+
+static noinline_for_stack int got_uuids110(struct drbd_peer_device *pd,
+					   const struct drbd_packet *p)
 {
 	const struct drbd_wire_uuids *w = &p->body.uuids;
 	struct drbd_peer_uuids uuids = {
@@ -559,10 +589,14 @@ static int dispatch(struct drbd_connection *conn, struct drbd_peer_device *pd,
 		return got_protocol(conn, p);
 	case DRBD_P_PROTOCOL_UPDATE:
 		return drbd_got_protocol_update(conn, p);
+	case DRBD_P_SYNC_PARAM:
+		return pd ? got_sync_param_88(pd, p) : 0;
 	case DRBD_P_SYNC_PARAM89:
 		return pd ? got_sync_param(pd, p) : 0;
 	case DRBD_P_SIZES:
 		return pd ? drbd_got_sizes(pd, &p->body.sizes) : 0;
+	case DRBD_P_UUIDS:
+		return pd ? got_uuids_84(pd, &p->body.uuids) : 0;
 	case DRBD_P_UUIDS110:
 		return pd ? got_uuids110(pd, p) : 0;
 	case DRBD_P_CURRENT_UUID:
@@ -580,6 +614,7 @@ static int dispatch(struct drbd_connection *conn, struct drbd_peer_device *pd,
 		return 0;
 	case DRBD_P_PEER_DAGTAG:
 		return drbd_got_peer_dagtag(conn, p->body.dagtag.node_id, p->body.dagtag.dagtag);
+	case DRBD_P_DELAY_PROBE:
 	case DRBD_P_UNPLUG_REMOTE:
 		return 0;
 	case DRBD_P_ENABLE_REPLICATION_NEXT:
@@ -902,6 +937,8 @@ static int control_packet(struct drbd_connection *conn, const struct drbd_wire_p
 		return 0;
 	case DRBD_P_PING_ACK:
 		got_ping_ack(conn);
+		return 0;
+	case DRBD_P_DELAY_PROBE:
 		return 0;
 	case DRBD_P_TWOPC_YES:
 	case DRBD_P_TWOPC_NO:

@@ -285,6 +285,9 @@ static void clear_bitmap(struct drbd_peer_device *pd)
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_state_pd *sp;
 
+	/* An 8.4 peer keeps its bits as well, for the next resync. */
+	if (drbd_conn_is_84(pd->conn))
+		return;
 	if (wait_event_interruptible(st->wait, !drbd_volume_uuids_held(dev)))
 		return;
 	guard(mutex)(&dev->generation);

@@ -206,7 +206,7 @@ bool drbd_handshake_listens(struct drbd_connection *conn, bool *connecting)
 	c = drbd_states_conn(st, conn->node_id);
 	*connecting = c >= 0 && st->s.conn[c].old.cstate < DRBD_C_CONNECTED;
 	spin_unlock_irq(&st->lock);
-	if (!*connecting)
+	if (!*connecting || drbd_conn_is_84(conn))
 		return true;
 	/* The initiator of the state change notifies the peer last; the peer's answer
 	 * cannot be compared before that.
@@ -265,6 +265,32 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	return 0;
 }
 
+/*
+ * In 8.4 the node with the disk starts new data generations, also on behalf of
+ * a diskless Primary, which follows. That Primary accepts no other data.
+ */
+static unsigned int adjust_todo_84(struct drbd_peer_device *pd,
+				   const struct drbd_uuid_env *env,
+				   unsigned int todo)
+{
+	const struct drbd_uuid_peer *peer = &env->peer[pd->conn->node_id];
+	struct drbd_device *dev = pd->dev;
+
+	/* The end of a resync is not derived from UUIDs. */
+	todo &= ~DRBD_RECV_DETECT;
+	if (env->role != DRBD_ROLE_PRIMARY || !drbd_uuid_connected(peer) ||
+	    drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.exposed))
+		return todo;
+	if (peer->disk != DRBD_D_UP_TO_DATE)
+		return env->disk < DRBD_D_NEGOTIATING ? DRBD_RECV_DROP : todo;
+	if (env->disk < DRBD_D_NEGOTIATING)
+		return todo | DRBD_RECV_EXPOSE;
+	/* The peer may be reacting to a detach that is not applied here yet. */
+	if (drbd_cluster_active(dev->res))
+		return todo | DRBD_RECV_EXPOSE_LATER;
+	return todo;
+}
+
 static unsigned int store(struct drbd_peer_device *pd, const struct drbd_peer_uuids *got,
 			  bool connecting)
 {
@@ -274,6 +300,7 @@ static unsigned int store(struct drbd_peer_device *pd, const struct drbd_peer_uu
 	struct drbd_recv_ctx ctx = {};
 	struct drbd_uuid_env env;
 	struct drbd_state_pd *sp;
+	unsigned int todo;
 
 	drbd_volume_uuid_env(dev, &env);
 	env.peer[node].uuids = &pd->uuids;
@@ -281,7 +308,8 @@ static unsigned int store(struct drbd_peer_device *pd, const struct drbd_peer_uu
 		memset(&pd->uuids, 0, sizeof(pd->uuids));
 	pd->uuids_valid = true;
 	if (drbd_uuid_store(&dev->uuids, &env, node, got, pd->told.current_uuid,
-			    connecting && dev->exposed.marks & drbd_node_mask(node)))
+			    drbd_conn_is_84(pd->conn) ||
+			    (connecting && dev->exposed.marks & drbd_node_mask(node))))
 		dev->md_dirty = true;
 	if (!(pd->uuids.flags & DRBD_UUID_FLAG_STABLE))
 		pd->questions.n = 0;
@@ -298,7 +326,8 @@ static unsigned int store(struct drbd_peer_device *pd, const struct drbd_peer_uu
 	ctx.reported = pd->state.disk;
 	if (pd->uuids.flags & DRBD_UUID_FLAG_GOT_STABLE && !pd->uuids.dirty_bits && !connecting)
 		sp->old.got_stable = true;
-	return drbd_uuid_received(&dev->uuids, &env, node, &ctx);
+	todo = drbd_uuid_received(&dev->uuids, &env, node, &ctx);
+	return drbd_conn_is_84(pd->conn) ? adjust_todo_84(pd, &env, todo) : todo;
 }
 
 /* Peers out of sight got synced by others: what was known of them is not true any more. */
@@ -431,8 +460,11 @@ int drbd_got_uuids(struct drbd_peer_device *pd, const struct drbd_peer_uuids *uu
 	if (todo & DRBD_RECV_EXPOSE_LATER)
 		dev->exposed_later = uuids->current_uuid;
 	spin_unlock_irq(&dev->res->st.lock);
-	if (todo & DRBD_RECV_DROP)
+	if (todo & DRBD_RECV_DROP) {
+		drbd_err(pd, "Can only connect to data with current UUID=%016llX\n",
+			 dev->uuids.exposed);
 		return -ECONNREFUSED;
+	}
 	if (todo & DRBD_RECV_ABORT_WEAK)
 		drbd_check_sources(dev, uuids->node_mask);
 	if (todo & DRBD_RECV_UNSTABLE)

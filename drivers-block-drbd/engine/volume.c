@@ -198,8 +198,14 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 		.synced = pd->dev->synced & peer,
 		.settled = pd->dev->settled & peer,
 	};
+	u64 flags = drbd_uuid_own_flags(&own);
 
-	return drbd_uuid_own_flags(&own);
+	if (!drbd_conn_is_84(pd->conn))
+		return flags;
+	/* The only way to get a resync from 8.4 within one data generation. */
+	if (flags & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM)
+		flags |= DRBD_UUID_FLAG_CRASHED_PRIMARY;
+	return flags & DRBD_UUID_FLAGS_84;
 }
 
 /**
@@ -396,18 +402,44 @@ static void new_uuid_diskless(struct drbd_device *dev)
 	tell_connected(dev, tell, 0, exposed, weak);
 }
 
+/*
+ * A connected 8.4 peer does not adopt a new current UUID, so there must be
+ * none unless the peer misses writes and no bitmap UUID records that yet.
+ * Returns false if so; otherwise adds such a peer to @weak.
+ */
+static bool may_rotate_84(const struct drbd_uuids *ids,
+			  const struct drbd_uuid_env *env, u64 *weak)
+{
+	int node;
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		const struct drbd_uuid_peer *peer = &env->peer[node];
+
+		if (!drbd_uuid_connected(peer) || peer->proto > DRBD_PROTO_84_MAX)
+			continue;
+		*weak |= drbd_node_mask(node);
+		return drbd_uuid_unset(ids->current_uuid) ||
+		       (!ids->slots[node].uuid && peer->disk != DRBD_D_UP_TO_DATE);
+	}
+	return true;
+}
+
 static void new_uuid_disk(struct drbd_device *dev, bool forced)
 {
 	struct drbd_states *st = &dev->res->st;
 	u64 random[2] = { get_random_u64(), get_random_u64() };
 	struct drbd_uuid_env env;
-	bool made;
+	bool made = false;
+	u64 weak;
 
 	spin_lock_irq(&st->lock);
 	drbd_volume_uuid_env(dev, &env);
-	made = drbd_uuid_new_generation(&dev->uuids, &env,
-					forced ? drbd_uuid_forced_mask(&env) : 0,
-					dev->res->dagtag.now, random);
+	weak = forced ? drbd_uuid_forced_mask(&env) : 0;
+	if (may_rotate_84(&dev->uuids, &env, &weak))
+		made = drbd_uuid_new_generation(&dev->uuids, &env, weak,
+						dev->res->dagtag.now, random);
+	else	/* for discard-younger-primary and discard-older-primary */
+		drbd_uuid_set_primary(&dev->uuids, env.role);
 	if (made) {
 		drbd_uuid_set_exposed(&dev->uuids, dev->uuids.current_uuid, st->s.old.role);
 		dev->md_dirty = true;
