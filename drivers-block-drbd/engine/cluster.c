@@ -19,6 +19,7 @@
 
 #include "../core/promote.h"
 #include "../core/state_predicates.h"
+#include "../core/twopc_84.h"
 #include "../core/uuid_recv.h"
 #include "../core/wire_state.h"
 #include "../netlink/command.h"
@@ -42,6 +43,7 @@
 struct reply {
 	struct llist_node node;
 	int from;
+	enum drbd_rv rv_84;	/* of P_STATE_CHG_REPLY; 0 if @msg is a vote */
 	struct drbd_twopc_msg msg;
 };
 
@@ -192,10 +194,12 @@ static enum drbd_rv apply_word(struct drbd_states *st, const struct drbd_twopc_m
 		if (!all && change.mask & DRBD_STATE_CONN && conn == DRBD_R_OFF)
 			pd->new.repl = DRBD_R_OFF;
 	}
+	/* An 8.4 peer asks to be promoted for each volume. */
+	if (change.mask & DRBD_STATE_PEER &&
+	    (all || st->s.conn[c].protocol <= DRBD_PROTO_84_MAX))
+		st->s.conn[c].new.peer_role = FIELD_GET(DRBD_STATE_PEER, change.val);
 	if (!all)
 		return rv;
-	if (change.mask & DRBD_STATE_PEER)
-		st->s.conn[c].new.peer_role = FIELD_GET(DRBD_STATE_PEER, change.val);
 	if (change.mask & DRBD_STATE_CONN && conn <= DRBD_C_CONNECTED)
 		drbd_state_set_cstate(&st->s, c, conn);
 	return rv;
@@ -464,6 +468,29 @@ static void with_connection(struct drbd_resource *res, int node,
 	drbd_connection_put(conn);
 }
 
+/* If this fails the connection is lost, which ends the wait for a reply. */
+static void send_request_84(struct drbd_resource *res, int node,
+			    const struct drbd_twopc_msg *msg)
+{
+	struct drbd_connection *conn = drbd_connection_find(res, node);
+	union drbd_wire_body body = {
+		.change = { .mask = msg->mask, .val = msg->value },
+	};
+	u32 number = DRBD_P_STATE_CHG_REQ;
+
+	if (!conn)
+		return;
+	body.change = drbd_wire_change_to_peer(body.change, conn->link.version);
+	if (drbd_twopc_84_of_connection(conn->link.version, msg->volume))
+		number = DRBD_P_CONN_ST_CHG_REQ;
+	if (drbd_send_packet(conn, number, max(msg->volume, 0), &body, NULL, 0))
+		drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
+	else
+		queue_delayed_work(drbd_wq, &conn->probe_work,
+				   msecs_to_jiffies(PROBE_MS));
+	drbd_connection_put(conn);
+}
+
 static void act(struct drbd_resource *res, const struct drbd_twopc_action *a, struct follow *f)
 {
 	struct drbd_cluster *cl = &res->cluster;
@@ -535,6 +562,7 @@ static void act(struct drbd_resource *res, const struct drbd_twopc_action *a, st
 		f->rv = drbd_resize_decide(cl->own->resize, &cl->tp.reply, &f->size);
 		break;
 	case DRBD_TWOPC_SEND_84:
+		send_request_84(res, a->node, a->msg);
 		break;
 	}
 }
@@ -629,6 +657,108 @@ void drbd_cluster_packet(struct drbd_connection *conn, const struct drbd_twopc_m
 	}
 }
 
+/* An 8.4 peer takes an Outdated disk for UpToDate, and may rely on it. */
+static enum drbd_rv check_84(struct drbd_connection *conn,
+			     const struct drbd_twopc_msg *msg)
+{
+	struct drbd_states *st = &conn->res->st;
+
+	scoped_guard(spinlock_irq, &st->lock) {
+		int c = drbd_states_conn(st, conn->node_id);
+		int d = drbd_states_dev(st, msg->volume);
+
+		if (c < 0 || st->s.conn[c].old.cstate != DRBD_C_CONNECTED)
+			return DRBD_SS_IN_TRANSIENT_STATE;
+		if (drbd_twopc_role_value(msg) == DRBD_ROLE_PRIMARY && d >= 0 &&
+		    st->s.dev[d].old.disk == DRBD_D_OUTDATED &&
+		    drbd_state_pd(&st->s, d, c)->old.disk <= DRBD_D_FAILED)
+			return DRBD_SS_NO_UP_TO_DATE_DISK;
+	}
+	return check(conn->res, msg);
+}
+
+static void apply_84(struct drbd_connection *conn,
+		     const struct drbd_twopc_msg *msg, bool ign_outd)
+{
+	struct drbd_resource *res = conn->res;
+	struct drbd_peer_device *pd;
+	struct drbd_change chg;
+	unsigned long volume;
+
+	drbd_change_begin(&chg, &res->st, DRBD_CHG_PREPARED | DRBD_CHG_HARD |
+			  (ign_outd ? DRBD_CHG_IGN_OUTD : 0));
+	chg.cause = "remote";
+	apply_word(&res->st, msg);
+	xa_for_each(&conn->peer_devices, volume, pd) {
+		if (drbd_twopc_role_value(msg) != DRBD_ROLE_UNKNOWN &&
+		    (msg->volume == DRBD_NO_VOLUME || msg->volume == volume))
+			pd->state.role = drbd_twopc_role_value(msg);
+	}
+	drbd_change_end(&chg);
+	drbd_volumes_sync(res);
+}
+
+/**
+ * drbd_cluster_request_84() - handle P_STATE_CHG_REQ or P_CONN_ST_CHG_REQ
+ * @conn: connection to an 8.4 peer
+ * @p: the packet
+ * @known_volume: the volume in its header exists
+ *
+ * The reply is sent before the change, which may close the connection.
+ *
+ * Context: the receiver of @conn.
+ *
+ * Return: 0, or a negative errno to drop the connection.
+ */
+int drbd_cluster_request_84(struct drbd_connection *conn,
+			    const struct drbd_packet *p, bool known_volume)
+{
+	const struct drbd_twopc_84_request req = {
+		.protocol = conn->link.version,
+		.connection = p->kind->number == DRBD_P_CONN_ST_CHG_REQ,
+		.known_volume = known_volume,
+		.mask = p->body.change.mask,
+		.value = p->body.change.val & p->body.change.mask,
+	};
+	struct drbd_twopc_msg msg = {
+		.cmd = DRBD_TWOPC_PREPARE,
+		.initiator = conn->node_id,
+		.target = conn->res->node_id,
+		.volume = p->head.vnr,
+		.mask = req.mask,
+		.value = req.value,
+	};
+	union drbd_wire_body reply = {};
+	struct drbd_twopc_84_next next;
+	bool agreed = false;
+	int err;
+
+	/* Before protocol 100 a disconnect is requested for volume 0. */
+	if (req.connection || drbd_twopc_conn_value(&msg) == DRBD_C_DISCONNECTING)
+		msg.volume = DRBD_NO_VOLUME;
+
+	guard(mutex)(&conn->res->cluster.mutex);
+	next = drbd_twopc_84_received(&conn->res->cluster.tp, &req);
+	if (next.step == DRBD_TWOPC_84_BAD) {
+		drbd_err(conn, "state change request for unknown volume %d\n",
+			 p->head.vnr);
+		return -EPROTO;
+	}
+	if (next.step == DRBD_TWOPC_84_CHECK) {
+		next.rv = check_84(conn, &msg);
+		agreed = next.rv >= DRBD_SS_SUCCESS;
+	}
+	if (agreed && drbd_twopc_is_disconnect(&msg))
+		set_bit(DRBD_CONN_LEAVING, &conn->flags);
+	reply.retcode = next.rv;
+	err = drbd_send_packet(conn, req.connection ? DRBD_P_CONN_ST_CHG_REPLY :
+						      DRBD_P_STATE_CHG_REPLY,
+			       p->head.vnr, &reply, NULL, 0);
+	if (!err && agreed)
+		apply_84(conn, &msg, next.ign_outd);
+	return err;
+}
+
 /* Is this node about to commit that it connects a peer? */
 static bool connects(struct drbd_connection *conn)
 {
@@ -659,14 +789,8 @@ void drbd_cluster_wait_connected(struct drbd_connection *conn)
 				 !connects(conn));
 }
 
-/**
- * drbd_cluster_reply() - take an answer to a PREPARE
- * @conn: connection that it came from
- * @msg: YES, NO or RETRY
- *
- * Context: any.
- */
-void drbd_cluster_reply(struct drbd_connection *conn, const struct drbd_twopc_msg *msg)
+static void queue_reply(struct drbd_connection *conn,
+			const struct drbd_twopc_msg *msg, enum drbd_rv rv_84)
 {
 	atomic_t *queued = &conn->res->cluster.queued[conn->node_id];
 	struct reply *reply = NULL;
@@ -680,9 +804,49 @@ void drbd_cluster_reply(struct drbd_connection *conn, const struct drbd_twopc_ms
 	}
 	cancel_delayed_work(&conn->probe_work);
 	reply->from = conn->node_id;
+	reply->rv_84 = rv_84;
 	reply->msg = *msg;
 	llist_add(&reply->node, &conn->res->cluster.replies);
 	queue_work(drbd_twopc_wq, &conn->res->cluster.work);
+}
+
+/**
+ * drbd_cluster_reply() - take an answer to a PREPARE
+ * @conn: connection that it came from
+ * @msg: YES, NO or RETRY
+ *
+ * Context: any.
+ */
+void drbd_cluster_reply(struct drbd_connection *conn, const struct drbd_twopc_msg *msg)
+{
+	queue_reply(conn, msg, 0);
+}
+
+/**
+ * drbd_cluster_reply_84() - handle P_STATE_CHG_REPLY or P_CONN_ST_CHG_REPLY
+ * @conn: connection to an 8.4 peer
+ * @retcode: from the packet
+ *
+ * Context: any.
+ */
+void drbd_cluster_reply_84(struct drbd_connection *conn, s32 retcode)
+{
+	const struct drbd_twopc_msg none = {};
+
+	queue_reply(conn, &none, retcode ?: DRBD_SS_CW_FAILED_BY_PEER);
+}
+
+static void take_reply_84(struct drbd_resource *res, struct reply *reply)
+{
+	struct drbd_twopc_env env;
+	struct follow f = {};
+
+	spin_lock_irq(&res->st.lock);
+	fill_env(res, &env);
+	drbd_twopc_84_replied(&res->cluster.tp, &env, reply->from, reply->rv_84,
+			      &res->cluster.acts);
+	spin_unlock_irq(&res->st.lock);
+	run(res, &f);
 }
 
 static void take_reply(struct drbd_resource *res, struct reply *reply)
@@ -733,7 +897,10 @@ static void do_work(struct work_struct *work)
 	spin_unlock_irq(&res->st.lock);
 	list = llist_reverse_order(llist_del_all(&cl->replies));
 	llist_for_each_entry_safe(reply, next, list, node) {
-		take_reply(res, reply);
+		if (reply->rv_84)
+			take_reply_84(res, reply);
+		else
+			take_reply(res, reply);
 		atomic_dec(&cl->queued[reply->from]);
 		kfree(reply);
 	}
@@ -957,7 +1124,9 @@ static bool begin_try(struct drbd_resource *res, struct drbd_own_change *own)
 	} else {
 		own->modify(res, own, false);
 		drbd_state_cluster_wide(s, own->flags, &cw);
-		if (cw.kind == DRBD_CW_NONE) {
+		/* An 8.4 peer learns of a demotion from P_STATE alone. */
+		if (cw.kind == DRBD_CW_NONE ||
+		    (cw.kind == DRBD_CW_DEMOTE && env.peers_84)) {
 			own->rv = drbd_change_end(&chg);
 			own->why = chg.why;
 			return false;

@@ -19,6 +19,7 @@
 
 struct drbd_cmd;
 struct drbd_connection;
+struct drbd_packet;
 struct drbd_resize_request;
 struct drbd_resource;
 
@@ -112,6 +113,9 @@ void drbd_change_refused(struct drbd_resource *res, struct drbd_own_change *own,
 void drbd_cluster_packet(struct drbd_connection *conn, const struct drbd_twopc_msg *msg);
 void drbd_cluster_wait_connected(struct drbd_connection *conn);
 void drbd_cluster_reply(struct drbd_connection *conn, const struct drbd_twopc_msg *msg);
+int drbd_cluster_request_84(struct drbd_connection *conn,
+			    const struct drbd_packet *p, bool known_volume);
+void drbd_cluster_reply_84(struct drbd_connection *conn, s32 retcode);
 void drbd_cluster_lost(struct drbd_resource *res, int node_id);
 void drbd_cluster_shaken(struct drbd_connection *conn);
 void drbd_cluster_readers_left(struct drbd_resource *res);

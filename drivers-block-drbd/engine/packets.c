@@ -37,6 +37,10 @@ static bool is_urgent(u32 number)
 	case DRBD_P_TWOPC_NO:
 	case DRBD_P_TWOPC_RETRY:
 	case DRBD_P_DISCONNECT:
+	case DRBD_P_STATE_CHG_REQ:
+	case DRBD_P_STATE_CHG_REPLY:
+	case DRBD_P_CONN_ST_CHG_REQ:
+	case DRBD_P_CONN_ST_CHG_REPLY:
 		return true;
 	default:
 		return false;

@@ -609,6 +609,9 @@ static int dispatch(struct drbd_connection *conn, struct drbd_peer_device *pd,
 	case DRBD_P_TWOPC_COMMIT:
 	case DRBD_P_TWOPC_ABORT:
 		return got_twopc(conn, p);
+	case DRBD_P_STATE_CHG_REQ:
+	case DRBD_P_CONN_ST_CHG_REQ:
+		return drbd_cluster_request_84(conn, p, pd);
 	case DRBD_P_DISCONNECT:
 		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 		return 0;
@@ -939,6 +942,12 @@ static int control_packet(struct drbd_connection *conn, const struct drbd_wire_p
 		got_ping_ack(conn);
 		return 0;
 	case DRBD_P_DELAY_PROBE:
+		return 0;
+	case DRBD_P_STATE_CHG_REPLY:
+	case DRBD_P_CONN_ST_CHG_REPLY:
+		if (!READ_ONCE(conn->out.up))
+			break;
+		drbd_cluster_reply_84(conn, body->retcode);
 		return 0;
 	case DRBD_P_TWOPC_YES:
 	case DRBD_P_TWOPC_NO:
