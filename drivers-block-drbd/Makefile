@@ -63,6 +63,7 @@ drbd-$(CONFIG_DRBD_ENGINE_9) += engine/resync_source.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/resync_discard.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/resync_start.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/resync_finish.o
+drbd-$(CONFIG_DRBD_ENGINE_9) += engine/resync_84.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/resync_flush.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/in_sync.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/verify.o

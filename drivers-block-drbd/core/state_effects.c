@@ -169,9 +169,6 @@ static void data_lost(const struct scene *at)
 {
 	if (drbd_state_lost_data(at->s, at->d))
 		todo(at, DRBD_DO_HELPER_PRI_ON_INCON);
-	if (at->conn->protocol >= 96 && at->conn->protocol <= DRBD_PROTO_84_MAX &&
-	    drbd_repl_is_source(at->pd->new.repl) && !drbd_repl_is_source(at->pd->old.repl))
-		todo(at, DRBD_DO_SEND_SYNC_UUID);
 }
 
 /* Steps 2d to 2f */

@@ -58,7 +58,6 @@
  * @DRBD_DO_CLEAR_BITMAP: bitmap UUID for the peer becomes 0, its slot clear; only if
  *	their current UUIDs are still the same when that is done, with UUIDs locked
  * @DRBD_DO_SEND_UUIDS: arg may be DRBD_EFFECT_GOT_STABLE
- * @DRBD_DO_SEND_SYNC_UUID: P_SYNC_UUID, for an 8.4 target
  * @DRBD_DO_SEND_SIZES: P_SIZES
  * @DRBD_DO_SEND_STATE: P_STATE
  * @DRBD_DO_SEND_ROLE: P_STATE of the resource (8.4 peers: of each volume)
@@ -128,7 +127,6 @@ enum drbd_effect_kind {
 	DRBD_DO_EVENT_PEER_DEVICE,
 	DRBD_DO_CLEAR_BITMAP,
 	DRBD_DO_SEND_UUIDS,
-	DRBD_DO_SEND_SYNC_UUID,
 	DRBD_DO_SEND_SIZES,
 	DRBD_DO_SEND_STATE,
 	DRBD_DO_SEND_ROLE,

@@ -258,6 +258,7 @@ static void run(struct work_struct *work)
 	else if (!target)
 		drbd_rs_discard_all(pd);
 	drbd_ov_work(pd, due);
+	drbd_resync_poll_84(pd);
 	write_lazily(pd);
 }
 
@@ -312,6 +313,7 @@ static void stop(struct drbd_peer_device *pd)
 	r->no_more = true;
 	drbd_rs_merge(pd);
 	r->todo = 0;
+	r->sync_uuid_due = false;
 	r->start_direct = false;
 	r->remember = false;
 	r->was_source = false;
@@ -769,6 +771,8 @@ int drbd_resync_packet(struct drbd_connection *conn, struct drbd_peer_device *pd
 	case DRBD_P_BITMAP:
 	case DRBD_P_COMPRESSED_BITMAP:
 		return drbd_bitmap_got(pd, p);
+	case DRBD_P_SYNC_UUID:
+		return drbd_got_sync_uuid(pd, p->body.uuids.current_uuid);
 	case DRBD_P_RS_DATA_REQUEST:
 	case DRBD_P_RS_DAGTAG_REQ:
 	case DRBD_P_RS_THIN_REQ:

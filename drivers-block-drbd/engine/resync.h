@@ -55,6 +55,8 @@ struct drbd_states;
  * @start_direct: bitmaps were not exchanged: wait until nothing is left of what was before
  * @start_due: and not before this time, in jiffies
  * @helper_done: the helper was called for this start
+ * @sync_uuid_due: P_SYNC_UUID has to be sent to an 8.4 target
+ * @sync_uuid_dagtag: the position in the stream of writes to send it at
  * @targets: requests of this node as target, in the order in which they were made; some
  *	may be done, and wait for those before them
  * @sources: requests of the peer
@@ -114,6 +116,8 @@ struct drbd_resync {
 	bool start_direct;
 	unsigned long start_due;
 	bool helper_done;
+	bool sync_uuid_due;
+	u64 sync_uuid_dagtag;
 	struct list_head targets;
 	struct list_head sources;
 	struct list_head delayed;
@@ -213,6 +217,7 @@ bool drbd_bitmap_write(struct drbd_device *dev);
 /* resync_start.c */
 void drbd_resync_full(struct drbd_peer_device *pd, bool target);
 void drbd_resync_begin(struct drbd_peer_device *pd);
+void drbd_resync_start_target(struct drbd_peer_device *pd);
 void drbd_resync_direct(struct drbd_peer_device *pd, bool target, unsigned int ms);
 
 /* resync_finish.c */
@@ -221,6 +226,16 @@ void drbd_resync_target_over(struct drbd_peer_device *pd);
 int drbd_resync_source_over(struct drbd_peer_device *pd);
 bool drbd_resync_learned(struct drbd_peer_device *pd, u8 before,
 			 const struct drbd_wire_state *state, int *err);
+
+/* resync_84.c */
+void drbd_sync_uuid_create(struct drbd_peer_device *pd);
+void drbd_sync_uuid_queue(struct drbd_peer_device *pd);
+int drbd_sync_uuid_next(struct drbd_connection *conn, u64 position);
+int drbd_sync_uuid_send(struct drbd_connection *conn, int volume);
+void drbd_sync_uuid_await(struct drbd_peer_device *pd);
+int drbd_got_sync_uuid(struct drbd_peer_device *pd, u64 uuid);
+int drbd_resync_reported_84(struct drbd_peer_device *pd);
+void drbd_resync_poll_84(struct drbd_peer_device *pd);
 
 /* resync_flush.c */
 void drbd_flush_effect(struct drbd_resource *res, const struct drbd_effect *e);

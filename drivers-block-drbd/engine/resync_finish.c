@@ -197,6 +197,9 @@ static bool change(struct drbd_peer_device *pd, u64 outdated, struct drbd_resync
 	if (result.flags & DRBD_FINISH_CLEAR_SLOT) {
 		drbd_uuid_replace_slot(&dev->uuids, pd->conn->node_id, 0, 0);
 		dev->md_dirty = true;
+		/* An 8.4 target does not send the UUID that it has now. */
+		if (drbd_conn_is_84(pd->conn))
+			drbd_uuid_view_advance(&pd->uuids, dev->uuids.current_uuid);
 	}
 	if (result.flags & DRBD_FINISH_END_PAUSED)
 		end_paused(dev, d);
@@ -376,6 +379,10 @@ bool drbd_resync_learned(struct drbd_peer_device *pd, u8 before,
 	*err = 0;
 	if (learned_verify(pd, before, state))
 		return true;
+	if (drbd_conn_is_84(pd->conn)) {
+		*err = drbd_resync_reported_84(pd);
+		return *err;
+	}
 	spin_lock_irq(&st->lock);
 	sp = state_of(pd);
 	if (sp && (before == DRBD_R_STARTING_SYNC_T || before == DRBD_R_WF_BITMAP_T ||

@@ -200,7 +200,8 @@ static enum drbd_resync_start_step next_step(struct drbd_peer_device *pd)
 		.target = r->start_target,
 		.repl = sp && pd->conn->out.up ? sp->old.repl : DRBD_R_OFF,
 		.helper_done = r->helper_done,
-		.state_busy = res->cluster.tp.state != DRBD_TWOPC_IDLE,
+		.state_busy = res->cluster.tp.state != DRBD_TWOPC_IDLE &&
+			      !drbd_conn_is_84(pd->conn),
 		.over = r->remember,
 		.no_disk = !sp ||
 			   min(res->st.s.dev[d].old.disk, sp->old.disk) < DRBD_D_INCONSISTENT,
@@ -219,11 +220,14 @@ static void begin(struct drbd_peer_device *pd, bool target)
 	bool over = false;
 	enum drbd_rv rv;
 	u32 flags = 0;
+	bool source_84 = !target && drbd_conn_is_84(pd->conn);
 	bool admitted = drbd_resync_admitted(dev);
 
 	/* So that a resync that has to wait for another device begins paused. */
 	if (READ_ONCE(dev->disk_conf.resync_after) != DRBD_NO_MINOR)
 		drbd_resync_after(true);
+	if (source_84)
+		drbd_sync_uuid_create(pd);
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "start-resync";
 	/* As a source it may have served the whole resync since it was asked. */
@@ -238,6 +242,11 @@ static void begin(struct drbd_peer_device *pd, bool target)
 		sp->new.resync_susp_other_c = true;
 	if (!admitted)
 		sp->new.resync_susp_max_parallel = true;
+	if (source_84) {
+		/* It will not report that, not even if the resync is paused. */
+		sp->new.disk = DRBD_D_INCONSISTENT;
+		drbd_sync_uuid_queue(pd);
+	}
 	rv = drbd_change_end(&chg);
 	if (rv < DRBD_SS_SUCCESS) {
 		drbd_warn(pd, "resync cannot start: %s (%d)\n", drbd_rv_text(rv), rv);
@@ -277,6 +286,18 @@ static bool call_helper(struct drbd_peer_device *pd, bool target)
 		 target ? "target" : "source", code);
 	drbd_conn_lost(pd->conn, DRBD_C_DISCONNECTING);
 	return false;
+}
+
+/**
+ * drbd_resync_start_target() - start as the target of an 8.4 peer, at once
+ * @pd: the peer device; the caller holds a reference to the disk
+ *
+ * Context: may sleep.
+ */
+void drbd_resync_start_target(struct drbd_peer_device *pd)
+{
+	if (call_helper(pd, true))
+		begin(pd, true);
 }
 
 /**
@@ -349,6 +370,11 @@ void drbd_resync_begin(struct drbd_peer_device *pd)
 	enum drbd_resync_start_step step;
 	bool target;
 
+	if (drbd_conn_is_84(pd->conn) && READ_ONCE(pd->resync.start_target)) {
+		drbd_sync_uuid_await(pd);
+		wake_up_all(&st->wait);
+		return;
+	}
 	do {
 		spin_lock_irq(&st->lock);
 		step = due_step(pd);

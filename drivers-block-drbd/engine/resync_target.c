@@ -423,6 +423,17 @@ void drbd_rs_target_lost(struct drbd_rs *rs)
 	target_event(rs, DRBD_RS_LOST);
 }
 
+/*
+ * An 8.4 source drops requests without an answer once it knows that our disk
+ * is gone. So they are cancelled then, and answers that still come are ignored.
+ */
+static bool abandoned_84(struct drbd_peer_device *pd)
+{
+	lockdep_assert_held(&pd->dev->res->st.lock);
+	return drbd_conn_is_84(pd->conn) &&
+	       own_disk(pd->dev) < DRBD_D_INCONSISTENT;
+}
+
 /**
  * drbd_rs_cancel_waiting() - give up requests that were not sent yet
  * @pd: which peer, of which volume; locked
@@ -435,7 +446,8 @@ void drbd_rs_cancel_waiting(struct drbd_peer_device *pd)
 	list_splice_init(&pd->resync.targets, &todo);
 	while ((rs = list_first_entry_or_null(&todo, struct drbd_rs, entry))) {
 		list_move_tail(&rs->entry, &pd->resync.targets);
-		if (!rs->over && rs->r.state == DRBD_RS_WAITING)
+		if (!rs->over && (rs->r.state == DRBD_RS_WAITING ||
+				  (rs->r.state == DRBD_RS_SENT && abandoned_84(pd))))
 			target_event(rs, DRBD_RS_LOST);
 	}
 }
@@ -484,6 +496,24 @@ static int unexpected(struct drbd_peer_device *pd, const char *packet, u64 secto
 {
 	drbd_err(pd, "%s for sector %llu, which was not requested\n", packet, sector);
 	return -EPROTO;
+}
+
+/* Data that matches no request. The source keeps the range locked until it gets an ack. */
+static int refuse_data(struct drbd_peer_device *pd, struct drbd_packet *p,
+		       u64 sector, u32 bytes)
+{
+	const union drbd_wire_body body = {
+		.block = {
+			.sector = sector, .block_id = DRBD_WIRE_ID_SYNCER, .blksize = bytes,
+		},
+	};
+
+	scoped_guard(spinlock_irq, &pd->dev->res->st.lock) {
+		if (!abandoned_84(pd))
+			return unexpected(pd, p->kind->name, sector);
+	}
+	return drbd_send_packet(pd->conn, DRBD_P_NEG_ACK, pd->dev->volume, &body,
+				NULL, 0);
 }
 
 /* Locked. While its job is in the queue of the sender, it is not known to the peer. */
@@ -538,7 +568,7 @@ int drbd_rs_got_data(struct drbd_peer_device *pd, struct drbd_packet *p)
 	if (bio)
 		drbd_payload_free(bio);
 	if (actions < 0)
-		return unexpected(pd, p->kind->name, d->sector);
+		return refuse_data(pd, p, d->sector, bytes);
 	if (actions & DRBD_RS_TELL_TARGETS)
 		drbd_resync_tell_targets(pd, d->sector, bytes);
 	return 0;
@@ -567,7 +597,7 @@ int drbd_rs_got_zeroes(struct drbd_peer_device *pd, struct drbd_packet *p)
 		actions = target_event(rs, DRBD_RS_GOT_ZEROES);
 	spin_unlock_irq(&res->st.lock);
 	if (actions < 0)
-		return unexpected(pd, p->kind->name, b->sector);
+		return refuse_data(pd, p, b->sector, b->blksize);
 	if (actions & DRBD_RS_TELL_TARGETS)
 		drbd_resync_tell_targets(pd, b->sector, b->blksize);
 	return 0;
@@ -590,7 +620,7 @@ int drbd_rs_got_answer(struct drbd_peer_device *pd, enum drbd_rs_event event,
 					  id_of(pd, b->block_id));
 
 	if (!answerable(rs) || target_event(rs, event) < 0)
-		return unexpected(pd, "answer", b->sector);
+		return abandoned_84(pd) ? 0 : unexpected(pd, "answer", b->sector);
 	drbd_rs_merge(pd);
 	return 0;
 }

@@ -328,6 +328,12 @@ static int run_log(struct drbd_connection *conn)
 	spin_lock_irq(&res->st.lock);
 	c = drbd_states_conn(&res->st, conn->node_id);
 	up = out->up && c >= 0 && res->st.s.conn[c].old.cstate == DRBD_C_CONNECTED;
+	if (up && out->sync_uuid_due)
+		volume = drbd_sync_uuid_next(conn, position(conn));
+	if (volume != DRBD_NO_VOLUME) {
+		spin_unlock_irq(&res->st.lock);
+		return drbd_sync_uuid_send(conn, volume) ?: 1;
+	}
 	if (up && out->want_dagtag) {
 		out->want_dagtag = false;
 		first = true;

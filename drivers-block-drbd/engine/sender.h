@@ -51,6 +51,7 @@ struct drbd_job {
  * @mix: out-of-sync entries
  * @sent: dagtags
  * @want_dagtag: P_DAGTAG goes first
+ * @sync_uuid_due: a volume may have &drbd_resync.sync_uuid_due set
  * @next: where the sender is in the transfer log, NULL at its end
  * @walk: what requests are told with the next state
  * @walk_due: they are
@@ -81,6 +82,7 @@ struct drbd_outgoing {
 	struct drbd_epoch_mix mix;
 	struct drbd_dagtag_sent sent;
 	bool want_dagtag;
+	bool sync_uuid_due;
 	struct drbd_req *next;
 	enum drbd_request_event walk;
 	bool walk_due;
