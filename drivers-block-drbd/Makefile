@@ -27,6 +27,7 @@ drbd-$(CONFIG_DRBD_ENGINE_9) += engine/generation.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += report/proc.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += report/statelog.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/handshake.o
+drbd-$(CONFIG_DRBD_ENGINE_9) += engine/handshake_84.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/uuid_update.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/ask.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/receiver.o

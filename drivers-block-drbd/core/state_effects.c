@@ -175,8 +175,13 @@ static void data_lost(const struct scene *at)
 static void attach_and_bitmap(const struct scene *at)
 {
 	const struct drbd_dev_vals *old = &at->dev->old, *new = &at->dev->new;
+	/* An 8.4 peer compares UUIDs when it sees one of these states. */
+	bool tell_84 = at->conn->protocol <= DRBD_PROTO_84_MAX &&
+		       at->pd->old.repl == DRBD_R_ESTABLISHED &&
+		       (enters(at, DRBD_R_WF_BITMAP_S) || enters(at, DRBD_R_WF_BITMAP_T));
 
-	if (at->pd->old.disk != DRBD_D_NEGOTIATING && at->pd->new.disk == DRBD_D_NEGOTIATING) {
+	if (tell_84 ||
+	    (at->pd->old.disk != DRBD_D_NEGOTIATING && at->pd->new.disk == DRBD_D_NEGOTIATING)) {
 		todo(at, DRBD_DO_SEND_UUIDS);
 		todo(at, DRBD_DO_SEND_STATE);
 	}

@@ -739,7 +739,7 @@ static int do_new_peer(struct drbd_cmd *cmd, struct drbd_resource *res, void *ar
 	const struct drbd_net_link link = {};
 	struct drbd_connection *conn;
 	struct drbd_device *dev;
-	bool no_bitmap = false;
+	bool no_bitmap = false, has_84 = false;
 	int rv;
 
 	if (cmd->connection) {
@@ -749,6 +749,10 @@ static int do_new_peer(struct drbd_cmd *cmd, struct drbd_resource *res, void *ar
 	}
 	if (cmd->peer_node_id >= DRBD_NODES || cmd->peer_node_id == res->node_id)
 		return refuse(cmd, "peer node id out of range, or my own");
+	drbd_for_each_connection(res, conn)
+		has_84 |= drbd_conn_is_84(conn) && READ_ONCE(conn->out.up);
+	if (has_84)
+		return refuse(cmd, "Cannot add a peer while connected to a DRBD 8.4 peer");
 	rv = check_name(cmd, conf->name);
 	if (rv == DRBD_NO_ERROR)
 		rv = drbd_algs_check(cmd, conf);

@@ -168,7 +168,8 @@ static void modify_connect(struct drbd_connection *conn, bool apply)
 		pd = xa_load(&conn->peer_devices, dev->volume);
 		if (!pd || !pd->hs_state)
 			continue;
-		st->s.conn[c].new.peer_role = pd->state.role;
+		if (!drbd_conn_is_84(conn) || st->s.conn[c].new.peer_role != DRBD_ROLE_PRIMARY)
+			st->s.conn[c].new.peer_role = pd->state.role;
 		pd->quorate = pd->state.quorum;
 		sp->new.replication = true;
 		sp->new.peer_replication = true;
@@ -197,7 +198,7 @@ static void commit_connect(struct drbd_connection *conn)
 	WRITE_ONCE(conn->handshakes, 0);
 	clear_bit(DRBD_CONN_DISCARD, &conn->flags);
 	xa_for_each(&conn->peer_devices, i, pd)
-		pd->detect_due = pd->hs_state;
+		pd->detect_due = pd->hs_state && !drbd_conn_is_84(conn);
 	xa_for_each(&conn->res->connections, i, other)
 		other->survivor.answered &= ~drbd_node_mask(conn->node_id);
 }
@@ -331,7 +332,8 @@ void drbd_handshake_give_up(struct drbd_connection *conn)
 	const union drbd_wire_body none = {};
 
 	set_bit(DRBD_CONN_LEAVING, &conn->flags);
-	drbd_send_packet(conn, DRBD_P_DISCONNECT, DRBD_NO_VOLUME, &none, NULL, 0);
+	if (!drbd_conn_is_84(conn))
+		drbd_send_packet(conn, DRBD_P_DISCONNECT, DRBD_NO_VOLUME, &none, NULL, 0);
 	drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 }
 
@@ -392,6 +394,10 @@ void drbd_connect_work(struct work_struct *work)
 	enum drbd_rv rv;
 	int c;
 
+	if (drbd_conn_is_84(conn)) {
+		drbd_84_check_attach(conn);
+		return;
+	}
 	if (down_trylock(&res->change)) {
 		queue_delayed_work(drbd_wait_wq, &conn->connect_work, msecs_to_jiffies(50));
 		return;
@@ -515,7 +521,16 @@ static void log_decision(struct drbd_peer_device *pd, const struct drbd_handshak
 		drbd_info(pd, "dry-run connect: nothing is changed, disconnecting\n");
 }
 
-static void compare(struct drbd_peer_device *pd, bool attach, struct drbd_handshake_result *r)
+/**
+ * drbd_handshake_compare() - compare UUIDs, log the result and call helpers
+ * @pd: the peer device
+ * @attach: the nodes are connected already
+ * @r: the result
+ *
+ * Context: may sleep.
+ */
+void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
+			    struct drbd_handshake_result *r)
 {
 	struct drbd_device *dev = pd->dev;
 	unsigned int notices = 0;
@@ -527,7 +542,7 @@ static void compare(struct drbd_peer_device *pd, bool attach, struct drbd_handsh
 	setup(pd, h);
 	h->attach = attach;
 	/* The peer decides by what it was told, and unlike a connect this is not tried again. */
-	if (attach && pd->told_valid && !pd->attach_untold) {
+	if ((attach || drbd_conn_is_84(pd->conn)) && pd->told_valid && !pd->attach_untold) {
 		h->c.self = pd->told.current_uuid;
 		h->c.flags = pd->told.flags;
 	}
@@ -549,6 +564,26 @@ static void compare(struct drbd_peer_device *pd, bool attach, struct drbd_handsh
 	log_decision(pd, h, &r->d);
 	kfree(h);
 	act_on(pd, notices | r->notices);
+}
+
+/**
+ * drbd_handshake_refuses_attach() - dry run of drbd_handshake_compare()
+ * @pd: the peer device; the own disk is Negotiating
+ *
+ * Return: true if the two disks do not go together.
+ */
+bool drbd_handshake_refuses_attach(struct drbd_peer_device *pd)
+{
+	struct drbd_handshake *h __free(kfree) = kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
+	struct drbd_handshake_result r;
+
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	if (!drbd_states_pd(&pd->dev->res->st, pd->conn->node_id, pd->dev->volume))
+		return false;
+	setup(pd, h);
+	h->attach = true;
+	drbd_uuid_handshake(h, &r);
+	return r.outcome == DRBD_OUTCOME_DISCONNECT;
 }
 
 /**
@@ -734,6 +769,39 @@ static bool step_down(struct drbd_peer_device *pd, enum drbd_disk disk)
 	return true;
 }
 
+/**
+ * drbd_handshake_commit_84() - make an 8.4 peer Connected
+ * @conn: the connection; volumes that the peer has not reported stay Off
+ *
+ * Context: the receiver.
+ *
+ * Return: 0, or a negative errno to drop the connection.
+ */
+int drbd_handshake_commit_84(struct drbd_connection *conn)
+{
+	struct drbd_resource *res = conn->res;
+	struct drbd_change chg;
+	enum drbd_rv rv;
+
+	scoped_guard(mutex, &res->cluster.mutex) {
+		if (!conn->hs.retry && !conn->hs.disconnect)
+			try_out(conn);
+		if (conn->hs.retry || conn->hs.disconnect)
+			return conn->hs.disconnect ? -ECONNREFUSED : -EAGAIN;
+		drbd_handshake_prepare(res, conn->node_id);
+		drbd_change_begin(&chg, &res->st, DRBD_CHG_HARD);
+		chg.cause = "connected";
+		commit_connect(conn);
+		res->st.s.new.members |= drbd_node_mask(conn->node_id);
+		rv = drbd_change_end(&chg);
+	}
+	if (rv < DRBD_SS_SUCCESS)
+		return -EAGAIN;
+	drbd_84_rotate_uuids(conn);
+	drbd_volumes_sync(res);
+	return 0;
+}
+
 /* The first state of the peer in this attempt. */
 static int first_state(struct drbd_peer_device *pd, const struct drbd_wire_state *state)
 {
@@ -743,6 +811,9 @@ static int first_state(struct drbd_peer_device *pd, const struct drbd_wire_state
 	bool relabel = false;
 	int d, err;
 
+	/* A diskless 8.4 peer sends no UUIDs. */
+	if (drbd_conn_is_84(conn) && state->disk < DRBD_D_NEGOTIATING)
+		pd->hs_uuids = true;
 	if (pd->hs_state || !pd->hs_uuids)
 		return 0;
 	err = drbd_sizes_handshake(pd, state);
@@ -760,8 +831,9 @@ static int first_state(struct drbd_peer_device *pd, const struct drbd_wire_state
 	};
 	spin_unlock_irq(&res->st.lock);
 	if (disk >= DRBD_D_NEGOTIATING && state->disk >= DRBD_D_NEGOTIATING)
-		compare(pd, false, &pd->hs);
-	else if (drbd_diskless_compares(READ_ONCE(res->st.s.old.role), disk, state->disk))
+		drbd_handshake_compare(pd, false, &pd->hs);
+	else if (!drbd_conn_is_84(conn) &&
+		 drbd_diskless_compares(READ_ONCE(res->st.s.old.role), disk, state->disk))
 		relabel = compare_exposed(pd);
 	pd->hs_outdate = outdated_by_peer(pd);
 	if (pd->hs.outdate)
@@ -783,6 +855,8 @@ static int first_state(struct drbd_peer_device *pd, const struct drbd_wire_state
 	if (conn->hs.complete && !conn->hs.retry && !conn->hs.disconnect)
 		try_out(conn);
 	mutex_unlock(&res->cluster.mutex);
+	if (drbd_conn_is_84(conn))
+		return conn->hs.complete ? drbd_handshake_commit_84(conn) : 0;
 	drbd_cluster_shaken(conn);
 	return 0;
 }
@@ -812,7 +886,7 @@ static enum drbd_repl compare_again(struct drbd_peer_device *pd, enum drbd_disk 
 	if (!attach && !pd->consider_resync && !crashed)
 		return repl;
 	pd->consider_resync = false;
-	compare(pd, attach, &r);
+	drbd_handshake_compare(pd, attach, &r);
 	if (r.outcome != DRBD_OUTCOME_CONNECT) {
 		*neg = DRBD_NEG_NO_RESULT;
 		return attach ? repl : DRBD_R_OFF;
@@ -996,7 +1070,8 @@ int drbd_got_state(struct drbd_peer_device *pd, const struct drbd_wire_state *st
 	}
 	spin_unlock_irq(&st->lock);
 	if (cstate == DRBD_C_CONNECTING) {
-		if (drbd_twopc_connects(&conn->res->cluster.tp, conn->node_id))
+		if (drbd_conn_is_84(conn) ||
+		    drbd_twopc_connects(&conn->res->cluster.tp, conn->node_id))
 			return first_state(pd, state);
 		return 0;
 	}
@@ -1006,6 +1081,8 @@ int drbd_got_state(struct drbd_peer_device *pd, const struct drbd_wire_state *st
 		drbd_err(pd, "has a disk, but is configured not to\n");
 		return -ECONNREFUSED;
 	}
+	if (drbd_conn_is_84(conn))
+		return drbd_sizes_peer_state(pd, state) ?: drbd_84_got_state(pd, state);
 	/* A peer can answer to the commit of an attach before that is applied here. */
 	if (state->pdsk == DRBD_D_NEGOTIATING &&
 	    wait_event_interruptible(st->wait, !still_attaching(pd)))

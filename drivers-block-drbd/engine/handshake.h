@@ -28,8 +28,20 @@ void drbd_connect_work(struct work_struct *work);
 int drbd_got_uuids(struct drbd_peer_device *pd, const struct drbd_peer_uuids *uuids);
 int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak);
 int drbd_got_state(struct drbd_peer_device *pd, const struct drbd_wire_state *state);
+void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
+			    struct drbd_handshake_result *r);
+bool drbd_handshake_refuses_attach(struct drbd_peer_device *pd);
+int drbd_handshake_commit_84(struct drbd_connection *conn);
 void drbd_find_source(struct drbd_device *dev);
 void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind);
+
+/* handshake_84.c */
+void drbd_84_rotate_uuid(struct drbd_device *dev, int node_id);
+void drbd_84_rotate_uuids(struct drbd_connection *conn);
+int drbd_84_start_handshake(struct drbd_connection *conn);
+int drbd_84_got_state(struct drbd_peer_device *pd,
+		      const struct drbd_wire_state *state);
+void drbd_84_check_attach(struct drbd_connection *conn);
 
 /* ask.c */
 void drbd_ask_later(struct drbd_device *dev);

@@ -246,7 +246,7 @@ MODULE_PARM_DESC(protocol_version_min, "Do not connect to peers that only speak 
 static int agree(struct drbd_connection *conn)
 {
 	struct drbd_wire_offer own = {
-		.version_min = max(READ_ONCE(protocol_version_min), DRBD_PROTO_9_MIN),
+		.version_min = READ_ONCE(protocol_version_min),
 		.features = DRBD_FF_ALL,
 		.version_max = DRBD_PROTO_9_MAX,
 		.sender_node_id = conn->res->node_id,
@@ -375,6 +375,8 @@ static int shake_hands(struct drbd_connection *conn)
 	set_timeouts(conn, 10);
 	drbd_handshake_reset(conn);
 	rv = drbd_send_protocol(conn);
+	if (!rv && drbd_conn_is_84(conn))
+		return drbd_84_start_handshake(conn);
 	if (!rv && conn->res->node_id < conn->node_id)
 		queue_delayed_work(drbd_wait_wq, &conn->connect_work, 0);
 	return rv;
@@ -530,6 +532,8 @@ static int got_state(struct drbd_connection *conn, struct drbd_peer_device *pd,
 
 	if (drbd_wire_state_decode(p->body.state, conn->link.version, &state, &err))
 		return bad_packet(conn, &err);
+	/* 8.4 has no quorum to lose. */
+	state.quorum |= drbd_conn_is_84(conn);
 	if (p->head.vnr != DRBD_NO_VOLUME)
 		return pd ? drbd_got_state(pd, &state) : 0;
 	if (state.role != DRBD_ROLE_SECONDARY)
@@ -561,6 +565,16 @@ static int got_twopc(struct drbd_connection *conn, const struct drbd_packet *p)
 		set_bit(DRBD_CONN_LEAVING, &conn->flags);
 	drbd_cluster_packet(conn, &msg);
 	return 0;
+}
+
+static int got_request_84(struct drbd_connection *conn,
+			  struct drbd_peer_device *pd, const struct drbd_packet *p)
+{
+	int rv = drbd_cluster_request_84(conn, p, pd);
+
+	/* The peer may be a diskless Primary now. */
+	drbd_84_rotate_uuids(conn);
+	return rv;
 }
 
 static int data_packet(struct drbd_connection *conn, struct drbd_peer_device *pd,
@@ -611,7 +625,7 @@ static int dispatch(struct drbd_connection *conn, struct drbd_peer_device *pd,
 		return got_twopc(conn, p);
 	case DRBD_P_STATE_CHG_REQ:
 	case DRBD_P_CONN_ST_CHG_REQ:
-		return drbd_cluster_request_84(conn, p, pd);
+		return got_request_84(conn, pd, p);
 	case DRBD_P_DISCONNECT:
 		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 		return 0;
@@ -645,7 +659,10 @@ static int take_packet(struct drbd_connection *conn)
 	}
 	drbd_cluster_wait_connected(conn);
 	changes = READ_ONCE(conn->res->st.changes);
-	rv = dispatch(conn, pd, &p);
+	/* An 8.4 peer that lacks some of our volumes has sent all initial packets. */
+	if (drbd_conn_is_84(conn) && pd && pd->hs_state && cstate_of(conn) == DRBD_C_CONNECTING)
+		rv = drbd_handshake_commit_84(conn);
+	rv = rv ?: dispatch(conn, pd, &p);
 	if (pd)
 		drbd_peer_device_put(pd);
 	if (READ_ONCE(conn->res->st.changes) != changes)

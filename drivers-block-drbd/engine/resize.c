@@ -337,6 +337,10 @@ static int evaluate(struct drbd_peer_device *pd, const struct drbd_wire_state *s
 	if (x->offer.diskless && sp && sp->bitmap)
 		x->here.complete = false;
 	drbd_size_receive(&x->offer, &x->here, &x->r);
+	/* An 8.4 peer takes this size at once; the handshake is not repeated. */
+	if (handshake && drbd_conn_is_84(pd->conn) && x->here.own_max && !x->offer.diskless)
+		x->r.size = min_not_zero(min_not_zero(x->here.own_max, x->offer.d_size),
+					 x->r.user_size);
 	if (x->r.verdict == DRBD_SIZE_APPLY && x->here.own_max)
 		dev->disk_conf.disk_size = x->r.user_size;
 	else if (x->r.verdict == DRBD_SIZE_APPLY && !x->offer.diskless)
@@ -425,6 +429,11 @@ int drbd_sizes_handshake(struct drbd_peer_device *pd, const struct drbd_wire_sta
 	if (err)
 		return err;
 	refused = refuses(pd, &x);
+	if (drbd_conn_is_84(conn)) {
+		if (refused)
+			log_refusal(pd, &x);
+		return refused ? -ECONNREFUSED : 0;
+	}
 	smaller = x.r.size < x.offer.c_size;
 
 	spin_lock_irq(&res->st.lock);

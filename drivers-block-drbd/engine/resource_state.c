@@ -415,6 +415,8 @@ static void of_peer_device(struct drbd_peer_device *pd, const struct drbd_state 
 		break;
 	case DRBD_DO_SEND_STATE:
 		send_state(pd, snap);
+		if (drbd_conn_is_84(pd->conn) && READ_ONCE(pd->told_disk) == DRBD_D_NEGOTIATING)
+			queue_delayed_work(drbd_wait_wq, &pd->conn->connect_work, 0);
 		break;
 	case DRBD_DO_RELABEL_PREDECESSOR:
 		relabel(pd);
