@@ -1057,42 +1057,9 @@ static int forget_peer(struct drbd_cmd *cmd, u32 peer_node_id)
 
 /* ---- paths ---- */
 
-static int add_one_path(struct drbd_cmd *cmd, struct drbd_connection *conn,
-			const struct drbd_path_ends *ends)
-{
-	struct drbd_path *path;
-	int rv;
-
-	if (conn->net && conn->net != cmd->net)
-		return refuse(cmd,
-			      "connection already assigned to a different network namespace");
-	rv = drbd_path_check(ends, conn);
-	if (rv == DRBD_ERR_PATH_COLLISION)
-		drbd_cmd_text(cmd, "path indistinguishable from path in another connection");
-	if (rv != DRBD_NO_ERROR)
-		return rv;
-	path = drbd_path_create(conn->transport, cmd->net, &ends->local.sa, ends->local.len,
-				&ends->remote.sa, ends->remote.len);
-	if (IS_ERR(path))
-		return PTR_ERR(path) == -ENOMEM ? DRBD_ERR_NOMEM :
-						  refuse(cmd, "add_path on transport failed");
-	if (drbd_transport_add_path(conn->transport, path)) {
-		drbd_path_put(path);
-		return refuse(cmd, "add_path on transport failed");
-	}
-	conn->net = cmd->net;
-	drbd_notify_path_action(conn, path, DRBD_EVENT_CREATE);
-	return DRBD_NO_ERROR;
-}
-
 static int do_new_path(struct drbd_cmd *cmd, struct drbd_resource *res, void *arg)
 {
-	int rv;
-
-	mutex_lock(&drbd_resources_mutex);
-	rv = add_one_path(cmd, cmd->connection, arg);
-	mutex_unlock(&drbd_resources_mutex);
-	return rv;
+	return drbd_path_add(cmd, cmd->connection, arg);
 }
 
 static int new_path(struct drbd_cmd *cmd, const struct drbd_path_ends *path)

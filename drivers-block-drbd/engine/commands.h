@@ -31,7 +31,8 @@ int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf);
 int drbd_detach(struct drbd_device *dev, const struct drbd_detach_parms *parms,
 		struct drbd_cmd *cmd);
 
-int drbd_path_check(const struct drbd_path_ends *ends, const struct drbd_connection *own);
+int drbd_path_add(struct drbd_cmd *cmd, struct drbd_connection *conn,
+		  const struct drbd_path_ends *ends);
 struct drbd_path *drbd_path_find(struct drbd_connection *conn,
 				 const struct drbd_path_ends *ends, unsigned int *count);
 

@@ -5,6 +5,7 @@
 
 #include "../transport/addr.h"
 #include "commands.h"
+#include "notify.h"
 
 static bool same_end(const struct drbd_address *a, const struct sockaddr_storage *b, int len)
 {
@@ -46,7 +47,8 @@ static int clash(struct drbd_connection *conn, const struct drbd_path_ends *ends
 }
 
 /* Compares with all paths there are, and none is added meanwhile. */
-int drbd_path_check(const struct drbd_path_ends *ends, const struct drbd_connection *own)
+static int drbd_path_check(const struct drbd_path_ends *ends,
+			   const struct drbd_connection *own)
 {
 	struct drbd_resource *other;
 	struct drbd_connection *conn;
@@ -62,6 +64,38 @@ int drbd_path_check(const struct drbd_path_ends *ends, const struct drbd_connect
 	}
 	rcu_read_unlock();
 	return rv;
+}
+
+int drbd_path_add(struct drbd_cmd *cmd, struct drbd_connection *conn,
+		  const struct drbd_path_ends *ends)
+{
+	struct drbd_path *path;
+	int rv;
+
+	if (conn->net && conn->net != cmd->net) {
+		drbd_cmd_text(cmd, "connection already assigned to a different network namespace");
+		return DRBD_ERR_INVALID_REQUEST;
+	}
+	guard(mutex)(&drbd_resources_mutex);
+	rv = drbd_path_check(ends, conn);
+	if (rv == DRBD_ERR_PATH_COLLISION)
+		drbd_cmd_text(cmd, "path indistinguishable from path in another connection");
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	path = drbd_path_create(conn->transport, cmd->net, &ends->local.sa,
+				ends->local.len, &ends->remote.sa,
+				ends->remote.len);
+	if (path == ERR_PTR(-ENOMEM))
+		return DRBD_ERR_NOMEM;
+	if (IS_ERR(path) || drbd_transport_add_path(conn->transport, path)) {
+		if (!IS_ERR(path))
+			drbd_path_put(path);
+		drbd_cmd_text(cmd, "add_path on transport failed");
+		return DRBD_ERR_INVALID_REQUEST;
+	}
+	conn->net = cmd->net;
+	drbd_notify_path_action(conn, path, DRBD_EVENT_CREATE);
+	return DRBD_NO_ERROR;
 }
 
 struct drbd_path *drbd_path_find(struct drbd_connection *conn,
