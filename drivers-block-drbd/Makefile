@@ -38,6 +38,7 @@ drbd-$(CONFIG_DRBD_ENGINE_9) += engine/helper.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/notify.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/commands.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/paths.o
+drbd-$(CONFIG_DRBD_ENGINE_9) += engine/compat84.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/dump.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/interval.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/extents.o

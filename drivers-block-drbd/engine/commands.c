@@ -18,6 +18,7 @@
 #include "../core/promote.h"
 #include "../core/state_predicates.h"
 #include "commands.h"
+#include "compat84.h"
 #include "cpus.h"
 #include "incoming.h"
 #include "net_options.h"
@@ -107,8 +108,6 @@ static int with_admin(struct drbd_cmd *cmd, struct drbd_resource *res,
 
 static int check_res_opts(struct drbd_cmd *cmd, const struct drbd_res_opts *opts)
 {
-	if (opts->drbd8_compat_mode || opts->explicit_drbd8_compat)
-		return refuse(cmd, "CONFIG_DRBD_COMPAT_84 not enabled");
 	if (!drbd_cpus_check(opts->cpu_mask)) {
 		drbd_cmd_text(cmd, "cpu-mask: \"%s\" is not a CPU mask", opts->cpu_mask);
 		return DRBD_ERR_INVALID_REQUEST;
@@ -133,7 +132,7 @@ static int new_resource(struct drbd_cmd *cmd, const struct drbd_res_opts *opts)
 	rv = check_res_opts(cmd, opts);
 	if (rv != DRBD_NO_ERROR)
 		return rv;
-	if (opts->node_id >= DRBD_NODES) {
+	if (!drbd_node_id_valid(opts)) {
 		drbd_cmd_text(cmd, "node id %u out of range", opts->node_id);
 		return DRBD_ERR_INVALID_REQUEST;
 	}
@@ -211,7 +210,9 @@ static int resource_options(struct drbd_cmd *cmd, const struct drbd_option_chang
 	*opts = res->opts;
 	drbd_options_change(&drbd_res_options, opts, change);
 	opts->node_id = res->node_id;
-	rv = check_res_opts(cmd, opts);
+	rv = drbd_compat84_change_opts(cmd, res, opts, change);
+	if (rv == DRBD_NO_ERROR)
+		rv = check_res_opts(cmd, opts);
 	if (rv != DRBD_NO_ERROR) {
 		mutex_unlock(&res->conf);
 		kfree(opts);
@@ -747,6 +748,9 @@ static int do_new_peer(struct drbd_cmd *cmd, struct drbd_resource *res, void *ar
 			      cmd->peer_node_id);
 		return DRBD_ERR_INVALID_REQUEST;
 	}
+	rv = drbd_compat84_new_peer(cmd, res);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
 	if (cmd->peer_node_id >= DRBD_NODES || cmd->peer_node_id == res->node_id)
 		return refuse(cmd, "peer node id out of range, or my own");
 	drbd_for_each_connection(res, conn)
@@ -1375,6 +1379,9 @@ static int down_resource(struct drbd_cmd *cmd)
 
 static u32 resource_node_id(struct drbd_resource *res)
 {
+	/* See drbd_compat84_new_peer(). */
+	if (drbd_resource_is_84(res) && xa_empty(&res->connections))
+		return DRBD_UNSET;
 	return res->node_id;
 }
 

@@ -7,6 +7,7 @@
 #include <linux/rwsem.h>
 #include <linux/slab.h>
 
+#include "compat84.h"
 #include "connection.h"
 #include "resource.h"
 #include "request.h"
@@ -68,8 +69,9 @@ struct drbd_resource *drbd_resource_create(const char *name, const struct drbd_r
 	}
 	kref_init(&res->refs);
 	strscpy(res->name, name);
-	res->node_id = opts->node_id;
 	res->opts = *opts;
+	drbd_compat84_init_opts(&res->opts);
+	res->node_id = res->opts.node_id;
 	mutex_init(&res->admin);
 	mutex_init(&res->conf);
 	mutex_init(&res->open);

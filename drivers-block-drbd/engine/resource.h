@@ -159,6 +159,12 @@ struct drbd_resource *drbd_resource_find(const char *name);
 struct drbd_resource *drbd_resource_next(const char *after);
 void drbd_resource_put(struct drbd_resource *res);
 
+/* Whether @res is in 8.4 mode, see compat84.c. This never changes. */
+static inline bool drbd_resource_is_84(const struct drbd_resource *res)
+{
+	return res->opts.drbd8_compat_mode;
+}
+
 static inline struct drbd_resource *drbd_states_resource(struct drbd_states *st)
 {
 	return container_of(st, struct drbd_resource, st);

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * 8.4 mode of a resource
+ *
+ * A resource in 8.4 mode is what DRBD 8.4 knows: two nodes, and no automatic
+ * promotion. The mode is chosen when the resource is created.
+ *
+ * Neither the configuration nor the metadata nor the protocol of 8.4 has node
+ * ids. The engine needs them as array indices, so the two nodes are 0 and 1.
+ */
+
+#include "compat84.h"
+#include "volume.h"
+
+static bool opts_are_84(const struct drbd_res_opts *opts)
+{
+	return opts->drbd8_compat_mode || opts->explicit_drbd8_compat;
+}
+
+bool drbd_node_id_valid(const struct drbd_res_opts *opts)
+{
+	if (opts_are_84(opts))
+		return opts->node_id <= 1 || opts->node_id == DRBD_UNSET;
+	return opts->node_id < DRBD_NODES;
+}
+
+/* Complete the options of a new resource. */
+void drbd_compat84_init_opts(struct drbd_res_opts *opts)
+{
+	if (!opts_are_84(opts))
+		return;
+	opts->drbd8_compat_mode = true;
+	opts->auto_promote = false;
+	if (opts->node_id == DRBD_UNSET)
+		opts->node_id = 0;
+}
+
+/**
+ * drbd_compat84_change_opts() - keep the mode across a change of options
+ * @cmd: the command, gets a text on failure
+ * @res: the resource
+ * @opts: its options with @change applied
+ * @change: the request
+ *
+ * Resetting options to their defaults neither ends 8.4 mode nor enables
+ * auto-promote in it. Asking for either by name is an error.
+ *
+ * Return: DRBD_NO_ERROR or DRBD_ERR_INVALID_REQUEST.
+ */
+int drbd_compat84_change_opts(struct drbd_cmd *cmd, struct drbd_resource *res,
+			      struct drbd_res_opts *opts,
+			      const struct drbd_option_change *change)
+{
+	const struct drbd_option_change named = {
+		.given = change->given, .values = change->values,
+	};
+	struct drbd_res_opts asked = res->opts;
+
+	lockdep_assert_held(&res->conf);
+	drbd_options_change(&drbd_res_options, &asked, &named);
+	if (opts_are_84(&asked) != drbd_resource_is_84(res)) {
+		drbd_cmd_text(cmd, "8.4 mode can only be chosen for a new resource");
+		return DRBD_ERR_INVALID_REQUEST;
+	}
+	if (!drbd_resource_is_84(res))
+		return DRBD_NO_ERROR;
+	if (asked.auto_promote) {
+		drbd_cmd_text(cmd, "auto-promote: not available in 8.4 mode");
+		return DRBD_ERR_INVALID_REQUEST;
+	}
+	opts->drbd8_compat_mode = true;
+	opts->auto_promote = false;
+	return DRBD_NO_ERROR;
+}
+
+static u64 swap_nodes(u64 nodes)
+{
+	return (nodes & ~3ULL) | (nodes & 1) << 1 | (nodes & 2) >> 1;
+}
+
+static void swap_device_nodes(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	int d = drbd_states_dev(st, dev->volume);
+
+	dev->uuids.self = dev->res->node_id;
+	swap(dev->uuids.slots[0], dev->uuids.slots[1]);
+	swap(dev->partial[0], dev->partial[1]);
+	if (d >= 0)
+		swap(st->s.dev[d].slot_flags[0], st->s.dev[d].slot_flags[1]);
+	dev->crash_owed = swap_nodes(dev->crash_owed);
+	dev->orphaned = swap_nodes(dev->orphaned);
+	dev->synced = swap_nodes(dev->synced);
+	dev->settled = swap_nodes(dev->settled);
+}
+
+/* Exchange the ids 0 and 1, unless DRBD 9 metadata has recorded the own id. */
+static bool swap_node_ids(struct drbd_resource *res)
+{
+	struct drbd_state *s = &res->st.s;
+	struct drbd_device *dev;
+	unsigned long i;
+
+	guard(mutex)(&res->conf);
+	guard(mutex)(&res->cluster.mutex);
+	guard(spinlock_irq)(&res->st.lock);
+	xa_for_each(&res->devices, i, dev) {
+		if (dev->backing && !dev->sb.v08)
+			return false;
+	}
+	res->node_id = !res->node_id;
+	res->opts.node_id = res->node_id;
+	res->cluster.tp.me = res->node_id;
+	s->node_id = res->node_id;
+	s->old.members = drbd_node_mask(res->node_id);
+	s->new.members = s->old.members;
+	xa_for_each(&res->devices, i, dev)
+		swap_device_nodes(dev);
+	return true;
+}
+
+/**
+ * drbd_compat84_new_peer() - prepare a resource for its peer
+ * @cmd: the command, with the node id of the peer
+ * @res: the resource
+ *
+ * Given a configuration without node ids, drbd-utils 9 create the resource
+ * without one, and derive that of the peer from the addresses. The own id is
+ * the other one.
+ *
+ * Return: DRBD_NO_ERROR or DRBD_ERR_INVALID_REQUEST.
+ */
+int drbd_compat84_new_peer(struct drbd_cmd *cmd, struct drbd_resource *res)
+{
+	lockdep_assert_held(&res->admin);
+	if (!drbd_resource_is_84(res))
+		return DRBD_NO_ERROR;
+	if (!xa_empty(&res->connections))
+		drbd_cmd_text(cmd, "drbd8 compat mode allows one peer at max");
+	else if (cmd->peer_node_id > 1)
+		drbd_cmd_text(cmd, "peer node id %u: 8.4 mode has only 0 and 1",
+			      cmd->peer_node_id);
+	else if (cmd->peer_node_id == res->node_id && !swap_node_ids(res))
+		drbd_cmd_text(cmd, "peer node id %u is the own id in the meta-data",
+			      cmd->peer_node_id);
+	else
+		return DRBD_NO_ERROR;
+	return DRBD_ERR_INVALID_REQUEST;
+}

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * 8.4 mode of a resource
+ */
+#ifndef DRBD_ENGINE_COMPAT84_H
+#define DRBD_ENGINE_COMPAT84_H
+
+#include "../netlink/command.h"
+
+bool drbd_node_id_valid(const struct drbd_res_opts *opts);
+void drbd_compat84_init_opts(struct drbd_res_opts *opts);
+int drbd_compat84_change_opts(struct drbd_cmd *cmd, struct drbd_resource *res,
+			      struct drbd_res_opts *opts,
+			      const struct drbd_option_change *change);
+int drbd_compat84_new_peer(struct drbd_cmd *cmd, struct drbd_resource *res);
+
+#endif
