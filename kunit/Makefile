@@ -116,9 +116,9 @@ ifdef CONFIG_DRBD_NETLINK
 drbd_kunit-y += nl_engine.o
 drbd_kunit-y += nl_bench.o
 drbd_kunit-y += nl_options.o
-drbd_kunit-y += nl_v2_kunit.o
-drbd_kunit-y += nl_v2_parms_kunit.o
-drbd_kunit-y += nl_v2_lists_kunit.o
+drbd_kunit-$(CONFIG_DRBD_API_V2) += nl_v2_kunit.o
+drbd_kunit-$(CONFIG_DRBD_API_V2) += nl_v2_parms_kunit.o
+drbd_kunit-$(CONFIG_DRBD_API_V2) += nl_v2_lists_kunit.o
 drbd_kunit-y += nl_drbd2_kunit.o
 drbd_kunit-y += nl_drbd2_lists_kunit.o
 endif

@@ -62,9 +62,9 @@ static unsigned int minor_count = MINORS;
 module_param(minor_count, uint, 0444);
 MODULE_PARM_DESC(minor_count, "Number of devices to keep memory in reserve for (1 to 255)");
 
-static unsigned int api_version = DRBD_API_VERSION;
-module_param(api_version, uint, 0444);
-MODULE_PARM_DESC(api_version, "Version of the netlink family drbd: 2 for drbd-utils 9");
+unsigned int drbd_api_version = 1;
+module_param_named(api_version, drbd_api_version, uint, 0444);
+MODULE_PARM_DESC(api_version, "Version of the netlink family drbd: 1 (8.4 tools) or 2");
 
 /**
  * drbd_reserve() - find out how large a pool has to be
@@ -87,10 +87,11 @@ static int check_parameters(void)
 		minor_count = MINORS;
 #endif
 	}
-	if (api_version == DRBD_API_VERSION)
+	if (drbd_api_version == 1 ||
+	    (drbd_api_version == 2 && IS_ENABLED(CONFIG_DRBD_API_V2)))
 		return 0;
-	pr_err("drbd: api_version %u is not supported, only %u is\n", api_version,
-	       DRBD_API_VERSION);
+	pr_err("drbd: api_version %u is not supported, only 1%s\n", drbd_api_version,
+	       IS_ENABLED(CONFIG_DRBD_API_V2) ? " and 2" : "");
 	return -EINVAL;
 }
 
@@ -148,14 +149,15 @@ static int __init drbd_init(void)
 	if (err)
 		goto netns_exit;
 	drbd_debugfs_init();
-	err = drbd_nl_register(&drbd_engine_commands, DRBD_NL_DRBD2 | DRBD_NL_DRBD_V2);
+	err = drbd_nl_register(&drbd_engine_commands, DRBD_NL_DRBD2 |
+			       (drbd_api_version == 2 ? DRBD_NL_DRBD_V2 : 0));
 	if (err)
 		goto unregister;
 	err = drbd_proc_init();
 	if (err)
 		goto nl_unregister;
-	pr_info("drbd: initialized. Version: " DRBD_VERSION " (api:2/proto:%u-%u)\n",
-		DRBD_PROTO_9_MIN, DRBD_PROTO_9_MAX);
+	pr_info("drbd: initialized. Version: " DRBD_VERSION " (api:%u/proto:%u-%u)\n",
+		drbd_api_version, DRBD_PROTO_9_MIN, DRBD_PROTO_9_MAX);
 	pr_info("drbd: registered as block device major %d\n", DRBD_MAJOR);
 	return 0;
 

@@ -16,7 +16,9 @@
 
 const struct drbd_nl_dialect *const drbd_nl_dialects[] = {
 	&drbd_nl_drbd2,
+#ifdef CONFIG_DRBD_API_V2
 	&drbd_nl_drbd_v2,
+#endif
 	NULL
 };
 

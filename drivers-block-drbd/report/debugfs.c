@@ -70,7 +70,7 @@ static int version_show(struct seq_file *m, void *unused)
 	seq_puts(m, "# built-in\n");
 #endif
 	seq_puts(m, "VERSION=" DRBD_VERSION "\n");
-	seq_printf(m, "API_VERSION=%d\n", DRBD_API_VERSION);
+	seq_printf(m, "API_VERSION=%u\n", drbd_api_version);
 	seq_printf(m, "PRO_VERSION_MIN=%d\n", DRBD_PROTO_9_MIN);
 	seq_printf(m, "PRO_VERSION_MAX=%d\n", DRBD_PROTO_9_MAX);
 	seq_printf(m, "UTS_RELEASE=%s\n", init_utsname()->release);

@@ -18,7 +18,7 @@
 
 static int show(struct seq_file *seq, void *unused)
 {
-	seq_printf(seq, "version: " DRBD_VERSION " (api:%u/proto:%u-%u)\n", DRBD_API_VERSION,
+	seq_printf(seq, "version: " DRBD_VERSION " (api:%u/proto:%u-%u)\n", drbd_api_version,
 		   DRBD_PROTO_9_MIN, DRBD_PROTO_9_MAX);
 #ifdef MODULE
 	if (THIS_MODULE->srcversion)

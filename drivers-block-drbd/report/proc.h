@@ -8,8 +8,8 @@
 /* Version of the engine, of which tools look at the first two numbers. */
 #define DRBD_VERSION		"9.4.0"
 
-/* Version of family drbd that goes with it. */
-#define DRBD_API_VERSION	2
+/* Version of the netlink family drbd: the module parameter api_version */
+extern unsigned int drbd_api_version;
 
 int drbd_proc_init(void);
 void drbd_proc_exit(void);

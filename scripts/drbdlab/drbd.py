@@ -41,7 +41,7 @@ class Resource:
 
     def config(self):
         """The resource file, in the grammar that drbd-utils 8.4 and 9 share where possible."""
-        old = all(node.engine == "84" for node in self.members)
+        old = all(node.tools_84 for node in self.members)
         out = [f"resource {self.name} {{"]
         for section, values in self.options.items():
             out.append(f"  {section} {{")
@@ -96,7 +96,7 @@ class Resource:
     def states(self, node):
         """(roles, connection states, disk states), a list with one each a volume (or connection), e.g.
         (["Primary/Secondary"], ["Connected"], ["UpToDate/UpToDate"])."""
-        if node.engine == "84":
+        if node.tools_84:
             # the same words as drbdadm's, and in an emulated machine a hundred times cheaper
             lines = re.findall(r"^ *(\d+): cs:(\S+) ro:(\S+) ds:(\S+)", node.run("cat /proc/drbd").out,
                                re.M)
@@ -138,7 +138,7 @@ class Resource:
 
     def progress(self, node):
         """Percentage of a running resync (None when there is none)."""
-        ask = "cat /proc/drbd" if node.engine == "84" else f"drbdsetup status --statistics {self.name}"
+        ask = "cat /proc/drbd" if node.tools_84 else f"drbdsetup status --statistics {self.name}"
         found = re.search(r"sync'ed:\s*([\d.]+)%|done:([\d.]+)", node.run(ask).out)
         return float(found.group(1) or found.group(2)) if found else None
 
@@ -150,7 +150,7 @@ class Resource:
 
     def out_of_sync(self, node, peer=None):
         """KiB that a node holds to be different at a peer, or the sum for all of them."""
-        if node.engine == "84":
+        if node.tools_84:
             return sum(int(n) for n in re.findall(r"\boos:(\d+)", node.sh("cat /proc/drbd")))
         return sum(volume["out-of-sync"] for volume in self.peer_devices(node, peer))
 

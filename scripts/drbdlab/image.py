@@ -37,7 +37,7 @@ def uml_kernel(kernel):
 
 def modules_dir(kernel, engine):
     """Module tree (lib/modules/RELEASE) of `kernel` with drbd.ko of `engine` ("84")."""
-    path = BUILD / "modules" / f"{kernel}-{engine}"
+    path = BUILD / "modules" / f"{kernel}-{engine.removesuffix('v1')}"
     if not path.exists():
         raise KernelMissing(f"{path} is missing: run scripts/build-kernel {kernel}")
     return path

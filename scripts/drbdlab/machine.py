@@ -45,7 +45,8 @@ class Disk:
 class Machine:
     """A node: its disks, its kernel and module set, and the process while it runs.
 
-    `kernel` ("release"/"debug") and `engine` ("84", ...) may be changed between two starts.
+    `kernel` ("release"/"debug") and `engine` may be changed between two starts. Engines: "84", the base
+    kernel's driver; "9", ours with api_version=2; "9v1", ours without parameters, run by the 8.4 tools.
     """
 
     END = "b"   # the system request that ends the process: QEMU does not restart machines
@@ -70,6 +71,16 @@ class Machine:
         """Path of the file with the kernel's messages."""
         return self.directory / "console.log"
 
+    @property
+    def tools_84(self):
+        """Whether drbdadm takes its 8.4 path here: 8.4 syntax, v08 metadata, states in /proc/drbd."""
+        return self.engine != "9"
+
+    @property
+    def options(self):
+        """What the kernel's command line ends with; modprobe finds module parameters there, too."""
+        return ("drbd.api_version=2 " if self.engine == "9" else "") + self.lab.append
+
     def move(self, lab, directory):
         """Become a node of another cluster (None: of none), and take the log files to its directory."""
         self.lab, self.directory = lab, self.directory.rename(directory / self.name)
@@ -93,7 +104,7 @@ class Machine:
             "-initrd", str(image.initramfs(self.kernel, self.engine)),
             "-append", "console=ttyS0 panic=-1 oops=panic nokaslr mitigations=off tsc=reliable "
                        f"no_timer_check lab.node={self.number} lab.nics={self.lab.nics} "
-                       + self.lab.append,
+                       + self.options,
             "-chardev", f"file,id=console,path={self.console},append=on",
             "-serial", "chardev:console",
             "-chardev", f"socket,id=agent,path={port},server=on,wait=off",

@@ -47,7 +47,7 @@ class UmlMachine(Machine):
                 "root=/dev/root", "rootfstype=hostfs", "rootflags=/", "ro", "panic=-1", "oops=panic",
                 f"init={image.HERE / 'init-uml.sh'}", f"lab.node={self.number}", f"lab.nics={self.lab.nics}",
                 f"lab.agent={image.build_agent()}", f"lab.modules={image.modules_dir(self.kernel, self.engine)}",
-                "con=null", "con0=null,fd:1", f"ssl0=fd:{agent},fd:{agent}", *self.lab.append.split()]
+                "con=null", "con0=null,fd:1", f"ssl0=fd:{agent},fd:{agent}", *self.options.split()]
         for nic, tap in enumerate(self.taps):
             # Less than the NAPI budget of 64: vector_poll() completes also after using all of it, and stalls.
             argv.append(f"vec{nic}:transport=raw,ifname={tap},depth=63,gro=1,mac={mac(self.number, nic)}")
