@@ -14,7 +14,7 @@
 #define DRBD_NAME_SIZE		128	/* of a resource */
 #define DRBD_CONN_NAME_SIZE	64
 #define DRBD_DEV_PATH_SIZE	128
-#define DRBD_CPU_MASK_SIZE	256
+#define DRBD_CPU_MASK_LEN	256
 #define DRBD_SECRET_SIZE	64
 #define DRBD_ALG_SIZE		64
 #define DRBD_TRANSPORT_SIZE	64
@@ -89,7 +89,7 @@ enum drbd_suspended_primary_policy {
  * @explicit_drbd8_compat: shown in the form of 8.4
  */
 struct drbd_res_opts {
-	char cpu_mask[DRBD_CPU_MASK_SIZE];
+	char cpu_mask[DRBD_CPU_MASK_LEN];
 	u32 on_no_data;
 	bool auto_promote;
 	u32 node_id;

@@ -15,7 +15,7 @@
 #include "cpus.h"
 
 /* Four for each hexadecimal digit that there is room for. */
-#define MASK_BITS	(4 * DRBD_CPU_MASK_SIZE)
+#define MASK_BITS	(4 * DRBD_CPU_MASK_LEN)
 
 static bool parse(const char *text, unsigned long *bits)
 {

@@ -11,7 +11,7 @@
 static_assert(DRBD_NAME_SIZE == DRBD2_RESOURCE_NAME_MAX);
 static_assert(DRBD_CONN_NAME_SIZE == DRBD2_CONNECTION_NAME_MAX);
 static_assert(DRBD_DEV_PATH_SIZE == DRBD2_DEVICE_PATH_MAX);
-static_assert(DRBD_CPU_MASK_SIZE == DRBD2_CPU_MASK_SIZE);
+static_assert(DRBD_CPU_MASK_LEN == DRBD2_CPU_MASK_SIZE);
 static_assert(sizeof_field(struct drbd_device_state, history_uuids) == DRBD2_HISTORY_UUIDS_SIZE);
 
 /* Attributes of options, in the order of the tables in core/options.c */
