@@ -20,8 +20,14 @@
 #define DRBD2_HELPER_NAME_MAX		32
 #define DRBD2_HISTORY_UUIDS_SIZE	256
 
-/*
- * What an error of the disk does.
+/**
+ * enum drbd2_io_error_policy - Reaction to an I/O error of the backing device.
+ * @DRBD2_IO_ERROR_POLICY_PASS_ON: Mark the block out of sync and the disk
+ *   Inconsistent; stay attached.
+ * @DRBD2_IO_ERROR_POLICY_CALL_LOCAL_IO_ERROR: Run the local-io-error helper,
+ *   then detach.
+ * @DRBD2_IO_ERROR_POLICY_DETACH: Detach the backing device and continue
+ *   diskless.
  */
 enum drbd2_io_error_policy {
 	DRBD2_IO_ERROR_POLICY_PASS_ON,
@@ -29,8 +35,13 @@ enum drbd2_io_error_policy {
 	DRBD2_IO_ERROR_POLICY_DETACH,
 };
 
-/*
- * What has to happen to a peer that is lost.
+/**
+ * enum drbd2_fencing_policy - Reaction of a Primary to the loss of a peer.
+ * @DRBD2_FENCING_POLICY_DONT_CARE: Do not fence.
+ * @DRBD2_FENCING_POLICY_RESOURCE: Run the fence-peer helper to outdate the
+ *   peer's disk.
+ * @DRBD2_FENCING_POLICY_STONITH: Like resource, and suspend I/O until the
+ *   helper has succeeded.
  */
 enum drbd2_fencing_policy {
 	DRBD2_FENCING_POLICY_DONT_CARE,
@@ -38,9 +49,32 @@ enum drbd2_fencing_policy {
 	DRBD2_FENCING_POLICY_STONITH,
 };
 
-/*
- * Who loses its changes after a split brain; not every value goes with every
- * option.
+/**
+ * enum drbd2_after_sb_policy - Automatic resolution of a split brain or role
+ *   conflict. Each option accepts only some of the values.
+ * @DRBD2_AFTER_SB_POLICY_DISCONNECT: Do not resolve it; drop the connection.
+ * @DRBD2_AFTER_SB_POLICY_DISCARD_YOUNGER_PRIMARY: Discard the changes of the
+ *   node that became Primary last.
+ * @DRBD2_AFTER_SB_POLICY_DISCARD_OLDER_PRIMARY: Discard the changes of the
+ *   node that became Primary first.
+ * @DRBD2_AFTER_SB_POLICY_DISCARD_ZERO_CHANGES: If only one node has changes,
+ *   resync from it.
+ * @DRBD2_AFTER_SB_POLICY_DISCARD_LEAST_CHANGES: Resync from the node that
+ *   changed more blocks.
+ * @DRBD2_AFTER_SB_POLICY_DISCARD_LOCAL: Discard the changes of this node.
+ * @DRBD2_AFTER_SB_POLICY_DISCARD_REMOTE: Discard the changes of the peer.
+ * @DRBD2_AFTER_SB_POLICY_CONSENSUS: Follow after-sb-0pri if that discards the
+ *   Secondary's changes, else disconnect.
+ * @DRBD2_AFTER_SB_POLICY_DISCARD_SECONDARY: Discard the changes of the
+ *   Secondary.
+ * @DRBD2_AFTER_SB_POLICY_CALL_PRI_LOST_AFTER_SB: If a Primary loses, demote it
+ *   or run a helper on it (pri-lost-after-sb, or pri-lost for rr-conflict).
+ * @DRBD2_AFTER_SB_POLICY_VIOLENTLY_AS0P: Resync even if that changes the data
+ *   of a Primary.
+ * @DRBD2_AFTER_SB_POLICY_RETRY_CONNECT: Drop the connection and keep trying to
+ *   connect.
+ * @DRBD2_AFTER_SB_POLICY_AUTO_DISCARD: Reverse the resync so that the Primary
+ *   is its source.
  */
 enum drbd2_after_sb_policy {
 	DRBD2_AFTER_SB_POLICY_DISCONNECT,
@@ -58,32 +92,49 @@ enum drbd2_after_sb_policy {
 	DRBD2_AFTER_SB_POLICY_AUTO_DISCARD,
 };
 
-/*
- * What happens to I/O without access to UpToDate data.
+/**
+ * enum drbd2_on_no_data_policy - Handling of I/O while no UpToDate disk is
+ *   reachable.
+ * @DRBD2_ON_NO_DATA_POLICY_IO_ERROR: Fail requests.
+ * @DRBD2_ON_NO_DATA_POLICY_SUSPEND_IO: Hold requests until an UpToDate disk is
+ *   reachable again.
  */
 enum drbd2_on_no_data_policy {
 	DRBD2_ON_NO_DATA_POLICY_IO_ERROR,
 	DRBD2_ON_NO_DATA_POLICY_SUSPEND_IO,
 };
 
-/*
- * What happens to I/O without quorum.
+/**
+ * enum drbd2_on_no_quorum_policy - Handling of I/O without quorum.
+ * @DRBD2_ON_NO_QUORUM_POLICY_IO_ERROR: Fail requests.
+ * @DRBD2_ON_NO_QUORUM_POLICY_SUSPEND_IO: Hold requests until quorum is
+ *   regained.
  */
 enum drbd2_on_no_quorum_policy {
 	DRBD2_ON_NO_QUORUM_POLICY_IO_ERROR,
 	DRBD2_ON_NO_QUORUM_POLICY_SUSPEND_IO,
 };
 
-/*
- * What a suspended Primary does when its data are outdated.
+/**
+ * enum drbd2_on_suspended_primary_outdated_policy - Reaction of a suspended
+ *   Primary to a peer with newer data.
+ * @DRBD2_ON_SUSPENDED_PRIMARY_OUTDATED_POLICY_DISCONNECT: Refuse the
+ *   connection.
+ * @DRBD2_ON_SUSPENDED_PRIMARY_OUTDATED_POLICY_FORCE_SECONDARY: Become
+ *   Secondary, fail all pending I/O, and connect.
  */
 enum drbd2_on_suspended_primary_outdated_policy {
 	DRBD2_ON_SUSPENDED_PRIMARY_OUTDATED_POLICY_DISCONNECT,
 	DRBD2_ON_SUSPENDED_PRIMARY_OUTDATED_POLICY_FORCE_SECONDARY,
 };
 
-/*
- * What a congested connection does.
+/**
+ * enum drbd2_on_congestion_policy - Reaction to a congested connection.
+ * @DRBD2_ON_CONGESTION_POLICY_BLOCK: Throttle writes to the speed of the
+ *   connection.
+ * @DRBD2_ON_CONGESTION_POLICY_PULL_AHEAD: Stop replicating, track writes in
+ *   the bitmap, and resync later.
+ * @DRBD2_ON_CONGESTION_POLICY_DISCONNECT: Drop the connection.
  */
 enum drbd2_on_congestion_policy {
 	DRBD2_ON_CONGESTION_POLICY_BLOCK,
@@ -91,8 +142,29 @@ enum drbd2_on_congestion_policy {
 	DRBD2_ON_CONGESTION_POLICY_DISCONNECT,
 };
 
-/*
- * Where reads go.
+/**
+ * enum drbd2_read_balancing_policy - Distribution of reads over the UpToDate
+ *   disks.
+ * @DRBD2_READ_BALANCING_POLICY_PREFER_LOCAL: Read from the local disk.
+ * @DRBD2_READ_BALANCING_POLICY_PREFER_REMOTE: Read from a peer.
+ * @DRBD2_READ_BALANCING_POLICY_ROUND_ROBIN: Alternate between the local disk
+ *   and the peers.
+ * @DRBD2_READ_BALANCING_POLICY_LEAST_PENDING: Read from the side with fewer
+ *   pending requests.
+ * @DRBD2_READ_BALANCING_POLICY_WHEN_CONGESTED_REMOTE: Read from a peer while
+ *   the local disk is congested.
+ * @DRBD2_READ_BALANCING_POLICY_STRIPING_32K: Alternate by offset, in stripes
+ *   of 32 KiB.
+ * @DRBD2_READ_BALANCING_POLICY_STRIPING_64K: Alternate by offset, in stripes
+ *   of 64 KiB.
+ * @DRBD2_READ_BALANCING_POLICY_STRIPING_128K: Alternate by offset, in stripes
+ *   of 128 KiB.
+ * @DRBD2_READ_BALANCING_POLICY_STRIPING_256K: Alternate by offset, in stripes
+ *   of 256 KiB.
+ * @DRBD2_READ_BALANCING_POLICY_STRIPING_512K: Alternate by offset, in stripes
+ *   of 512 KiB.
+ * @DRBD2_READ_BALANCING_POLICY_STRIPING_1M: Alternate by offset, in stripes of
+ *   1 MiB.
  */
 enum drbd2_read_balancing_policy {
 	DRBD2_READ_BALANCING_POLICY_PREFER_LOCAL,
@@ -108,9 +180,12 @@ enum drbd2_read_balancing_policy {
 	DRBD2_READ_BALANCING_POLICY_STRIPING_1M,
 };
 
-/*
- * When a write is complete: on the local disk and sent (a), received by the
- * peer (b), on the disk of the peer (c).
+/**
+ * enum drbd2_wire_protocol - What a write waits for besides the local disk.
+ * @DRBD2_WIRE_PROTOCOL_A: Asynchronous; the data is in the local send buffer.
+ * @DRBD2_WIRE_PROTOCOL_B: Memory synchronous; the peer has received the data.
+ * @DRBD2_WIRE_PROTOCOL_C: Synchronous; the peer's disk has completed the
+ *   write.
  */
 enum drbd2_wire_protocol {
 	DRBD2_WIRE_PROTOCOL_A = 1,
@@ -118,8 +193,12 @@ enum drbd2_wire_protocol {
 	DRBD2_WIRE_PROTOCOL_C,
 };
 
-/*
- * Role of a node in a resource.
+/**
+ * enum drbd2_role - Role of a node in a resource.
+ * @DRBD2_ROLE_UNKNOWN: The peer is not connected.
+ * @DRBD2_ROLE_PRIMARY: The devices can be opened for writing.
+ * @DRBD2_ROLE_SECONDARY: The devices are only written by replication and
+ *   resync.
  */
 enum drbd2_role {
 	DRBD2_ROLE_UNKNOWN,
@@ -127,8 +206,25 @@ enum drbd2_role {
 	DRBD2_ROLE_SECONDARY,
 };
 
-/*
- * State of a connection.
+/**
+ * enum drbd2_connection_state - State of a connection.
+ * @DRBD2_CONNECTION_STATE_STANDALONE: Not connected, and not trying to
+ *   connect.
+ * @DRBD2_CONNECTION_STATE_DISCONNECTING: Being shut down; standalone follows.
+ * @DRBD2_CONNECTION_STATE_UNCONNECTED: About to make a connection attempt.
+ * @DRBD2_CONNECTION_STATE_TIMEOUT: Lost because the peer did not respond in
+ *   time.
+ * @DRBD2_CONNECTION_STATE_BROKEN_PIPE: Lost because the peer closed the
+ *   socket.
+ * @DRBD2_CONNECTION_STATE_NETWORK_FAILURE: Lost because of a transport error
+ *   or a missing ping reply.
+ * @DRBD2_CONNECTION_STATE_PROTOCOL_ERROR: Dropped because the peer sent an
+ *   invalid packet.
+ * @DRBD2_CONNECTION_STATE_TEAR_DOWN: Being shut down at the request of the
+ *   peer.
+ * @DRBD2_CONNECTION_STATE_CONNECTING: Waiting for the peer, or in the
+ *   handshake.
+ * @DRBD2_CONNECTION_STATE_CONNECTED: The handshake is complete.
  */
 enum drbd2_connection_state {
 	DRBD2_CONNECTION_STATE_STANDALONE,
@@ -143,8 +239,33 @@ enum drbd2_connection_state {
 	DRBD2_CONNECTION_STATE_CONNECTED,
 };
 
-/*
- * Replication of a volume to a peer.
+/**
+ * enum drbd2_repl_state - Replication state of a volume towards one peer.
+ * @DRBD2_REPL_STATE_OFF: The volume is not replicated to the peer.
+ * @DRBD2_REPL_STATE_ESTABLISHED: Writes are replicated; no resync or verify is
+ *   running.
+ * @DRBD2_REPL_STATE_STARTING_SYNC_S: A requested resync is starting, with this
+ *   node as source.
+ * @DRBD2_REPL_STATE_STARTING_SYNC_T: A requested resync is starting, with this
+ *   node as target.
+ * @DRBD2_REPL_STATE_WF_BITMAP_S: Exchanging bitmaps, with this node as future
+ *   source.
+ * @DRBD2_REPL_STATE_WF_BITMAP_T: Exchanging bitmaps, with this node as future
+ *   target.
+ * @DRBD2_REPL_STATE_WF_SYNC_UUID: Waiting for the sync UUID of a DRBD 8.4
+ *   source.
+ * @DRBD2_REPL_STATE_SYNC_SOURCE: A resync from this node is running.
+ * @DRBD2_REPL_STATE_SYNC_TARGET: A resync to this node is running.
+ * @DRBD2_REPL_STATE_VERIFY_S: An online verify that this node started is
+ *   running.
+ * @DRBD2_REPL_STATE_VERIFY_T: An online verify that the peer started is
+ *   running.
+ * @DRBD2_REPL_STATE_PAUSED_SYNC_S: A resync from this node is paused.
+ * @DRBD2_REPL_STATE_PAUSED_SYNC_T: A resync to this node is paused.
+ * @DRBD2_REPL_STATE_AHEAD: This node has stopped replicating because of
+ *   congestion.
+ * @DRBD2_REPL_STATE_BEHIND: The peer has stopped replicating because of
+ *   congestion.
  */
 enum drbd2_repl_state {
 	DRBD2_REPL_STATE_OFF = 9,
@@ -164,8 +285,22 @@ enum drbd2_repl_state {
 	DRBD2_REPL_STATE_BEHIND,
 };
 
-/*
- * State of a disk, own or of a peer.
+/**
+ * enum drbd2_disk_state - State of a local or remote disk.
+ * @DRBD2_DISK_STATE_DISKLESS: No backing device is attached.
+ * @DRBD2_DISK_STATE_ATTACHING: The metadata is being read.
+ * @DRBD2_DISK_STATE_DETACHING: A detach is waiting for pending I/O.
+ * @DRBD2_DISK_STATE_FAILED: The backing device reported an error; diskless
+ *   follows.
+ * @DRBD2_DISK_STATE_NEGOTIATING: The attaching disk is being compared with
+ *   those of the peers.
+ * @DRBD2_DISK_STATE_INCONSISTENT: The data is unusable until a resync
+ *   completes.
+ * @DRBD2_DISK_STATE_OUTDATED: The data is consistent, but newer data exists.
+ * @DRBD2_DISK_STATE_UNKNOWN: The peer is not connected.
+ * @DRBD2_DISK_STATE_CONSISTENT: The data is consistent; whether it is current
+ *   is not known.
+ * @DRBD2_DISK_STATE_UP_TO_DATE: The data is consistent and current.
  */
 enum drbd2_disk_state {
 	DRBD2_DISK_STATE_DISKLESS,
@@ -180,8 +315,15 @@ enum drbd2_disk_state {
 	DRBD2_DISK_STATE_UP_TO_DATE,
 };
 
-/*
- * How writes to the disk are kept in order.
+/**
+ * enum drbd2_write_ordering - Method that orders the epochs of replicated
+ *   writes on the backing device.
+ * @DRBD2_WRITE_ORDERING_NONE: Epochs are not ordered.
+ * @DRBD2_WRITE_ORDERING_DRAIN_IO: Wait for the writes of the previous epoch.
+ * @DRBD2_WRITE_ORDERING_BDEV_FLUSH: Wait for those writes, then flush the disk
+ *   cache.
+ * @DRBD2_WRITE_ORDERING_BIO_BARRIER: Start each epoch with a PREFLUSH and FUA
+ *   write.
  */
 enum drbd2_write_ordering {
 	DRBD2_WRITE_ORDERING_NONE,
@@ -190,8 +332,14 @@ enum drbd2_write_ordering {
 	DRBD2_WRITE_ORDERING_BIO_BARRIER,
 };
 
-/*
- * Which timeout to wait for a peer with.
+/**
+ * enum drbd2_timeout_type - The timeout that user space should apply when it
+ *   waits for a peer.
+ * @DRBD2_TIMEOUT_TYPE_DEFAULT: Use wfc-timeout.
+ * @DRBD2_TIMEOUT_TYPE_DEGRADED: Use degr-wfc-timeout; this node was a Primary
+ *   without the peer.
+ * @DRBD2_TIMEOUT_TYPE_PEER_OUTDATED: Use outdated-wfc-timeout; the peer's disk
+ *   is known to be Outdated.
  */
 enum drbd2_timeout_type {
 	DRBD2_TIMEOUT_TYPE_DEFAULT,
@@ -199,16 +347,23 @@ enum drbd2_timeout_type {
 	DRBD2_TIMEOUT_TYPE_PEER_OUTDATED,
 };
 
-/*
- * Whether a helper is about to run, or has finished.
+/**
+ * enum drbd2_helper_phase - Progress of a usermode helper.
+ * @DRBD2_HELPER_PHASE_CALL: The helper is about to be started.
+ * @DRBD2_HELPER_PHASE_RESPONSE: The helper has exited.
  */
 enum drbd2_helper_phase {
 	DRBD2_HELPER_PHASE_CALL,
 	DRBD2_HELPER_PHASE_RESPONSE,
 };
 
-/*
- * What happened to an object.
+/**
+ * enum drbd2_state_change_action - Reason for a message about an object.
+ * @DRBD2_STATE_CHANGE_ACTION_EXISTS: The object is listed by state-get.
+ * @DRBD2_STATE_CHANGE_ACTION_CREATE: The object was created.
+ * @DRBD2_STATE_CHANGE_ACTION_CHANGE: Its state or statistics changed.
+ * @DRBD2_STATE_CHANGE_ACTION_DESTROY: The object was deleted.
+ * @DRBD2_STATE_CHANGE_ACTION_RENAME: The resource is being renamed.
  */
 enum drbd2_state_change_action {
 	DRBD2_STATE_CHANGE_ACTION_EXISTS,
@@ -218,8 +373,57 @@ enum drbd2_state_change_action {
 	DRBD2_STATE_CHANGE_ACTION_RENAME,
 };
 
-/*
- * How a change of state ended; success and what follows are good.
+/**
+ * enum drbd2_state_result - Outcome of a state change. Values below success
+ *   are refusals.
+ * @DRBD2_STATE_RESULT_UNKNOWN_ERROR: Refused for a reason that has no code of
+ *   its own.
+ * @DRBD2_STATE_RESULT_TWO_PRIMARIES: Another node is Primary, and
+ *   two-primaries is not set.
+ * @DRBD2_STATE_RESULT_NO_UP_TO_DATE_DISK: No UpToDate disk would be reachable.
+ * @DRBD2_STATE_RESULT_NO_LOCAL_DISK: A resync needs a local disk.
+ * @DRBD2_STATE_RESULT_NO_REMOTE_DISK: A resync needs a disk on the peer.
+ * @DRBD2_STATE_RESULT_CONNECTED_OUTDATES: The disk cannot be Outdated while it
+ *   is replicated to.
+ * @DRBD2_STATE_RESULT_PRIMARY_NOP: Fencing requires the peer to be outdated
+ *   before a promotion.
+ * @DRBD2_STATE_RESULT_RESYNC_RUNNING: A resync or verify is already running.
+ * @DRBD2_STATE_RESULT_ALREADY_STANDALONE: The connection is already
+ *   standalone.
+ * @DRBD2_STATE_RESULT_CW_FAILED_BY_PEER: A peer refused the change.
+ * @DRBD2_STATE_RESULT_IS_DISKLESS: The device has no disk.
+ * @DRBD2_STATE_RESULT_DEVICE_IN_USE: The device is open.
+ * @DRBD2_STATE_RESULT_NO_NET_CONFIG: The connection is not configured.
+ * @DRBD2_STATE_RESULT_NO_VERIFY_ALG: Online verify needs verify-alg.
+ * @DRBD2_STATE_RESULT_NEED_CONNECTION: The peer has to be connected.
+ * @DRBD2_STATE_RESULT_LOWER_THAN_OUTDATED: The disk state is already worse
+ *   than Outdated.
+ * @DRBD2_STATE_RESULT_NOT_SUPPORTED: The peer's protocol version does not
+ *   support the change.
+ * @DRBD2_STATE_RESULT_IN_TRANSIENT_STATE: Another transition is in progress;
+ *   retry.
+ * @DRBD2_STATE_RESULT_CONCURRENT_STATE_CHANGE: It collided with another
+ *   cluster-wide state change.
+ * @DRBD2_STATE_RESULT_OTHER_VOLUME_PEER_PRIMARY: The peer is Primary for
+ *   another volume.
+ * @DRBD2_STATE_RESULT_INTERRUPTED: A signal interrupted the change.
+ * @DRBD2_STATE_RESULT_PRIMARY_READER: A read-only opener prevents the
+ *   promotion of another node.
+ * @DRBD2_STATE_RESULT_TIMEOUT: The peers did not reply within twopc-timeout.
+ * @DRBD2_STATE_RESULT_WEAKLY_CONNECTED: A Primary would not be directly
+ *   connected to another one.
+ * @DRBD2_STATE_RESULT_NO_QUORUM: The node has no quorum.
+ * @DRBD2_STATE_RESULT_ATTACH_NO_BITMAP: A peer keeps no bitmap for this node,
+ *   so it cannot attach.
+ * @DRBD2_STATE_RESULT_HANDSHAKE_DISCONNECT: The handshake decided against
+ *   connecting.
+ * @DRBD2_STATE_RESULT_HANDSHAKE_RETRY: The handshake has to be repeated.
+ * @DRBD2_STATE_RESULT_SUCCESS: The change was made.
+ * @DRBD2_STATE_RESULT_NOTHING_TO_DO: The requested state was already in
+ *   effect.
+ * @DRBD2_STATE_RESULT_CW_SUCCESS: The cluster-wide change was made.
+ * @DRBD2_STATE_RESULT_CW_NO_NEED: The change did not have to involve the
+ *   peers.
  */
 enum drbd2_state_result {
 	DRBD2_STATE_RESULT_UNKNOWN_ERROR,
@@ -284,6 +488,8 @@ enum {
 	DRBD2_A_CONNECTION,
 	DRBD2_A_PEER_DEVICE,
 	DRBD2_A_PATH,
+	DRBD2_A_CBT_START_PARMS,
+	DRBD2_A_CBT_INFO,
 
 	__DRBD2_A_MAX,
 	DRBD2_A_MAX = (__DRBD2_A_MAX - 1)
@@ -745,6 +951,10 @@ enum {
 	DRBD2_CMD_STATE_GET,
 	DRBD2_CMD_STATE_CHANGE_NTF,
 	DRBD2_CMD_HELPER_NTF,
+	DRBD2_CMD_DEVICE_CBT_FLUSH,
+	DRBD2_CMD_DEVICE_CBT_START,
+	DRBD2_CMD_DEVICE_CBT_STOP,
+	DRBD2_CMD_DEVICE_CBT_STATUS,
 
 	__DRBD2_CMD_MAX,
 	DRBD2_CMD_MAX = (__DRBD2_CMD_MAX - 1)

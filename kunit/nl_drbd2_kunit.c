@@ -394,10 +394,11 @@ static void drbd2_option_test(struct kunit *test)
 			KUNIT_EXPECT_EQ(test, nl_engine.change.given,
 					BIT_ULL(option - in->set->options));
 	}
+	if (option->type == DRBD_OPTION_BOOL) {
+		KUNIT_EXPECT_EQ(test, send_option(b, in->create ?: in->change, row, option, 2), 29);
+		KUNIT_EXPECT_EQ(test, drbd_option_number(option, &nl_engine.conf), 1);
+	}
 	/* what is not allowed */
-	if (option->type == DRBD_OPTION_BOOL)
-		KUNIT_EXPECT_LT(test, send_option(b, in->create ?: in->change, row, option,
-						  2), 0);
 	if (option->type == DRBD_OPTION_ENUM)
 		KUNIT_EXPECT_LT(test, send_option(b, in->create, row, option, 13), 0);
 }

@@ -37,8 +37,7 @@ static void drbd2_dump_test(struct kunit *test)
 	nl_engine.paths = DRBD_MAX_PATHS;
 	nl_engine.has_disk = true;
 
-	/* the list of resources cannot be filtered */
-	send_dump(b, 33, "n001");
+	send_dump(b, 33, NULL);
 	for (n = 0; (msg = nl_receive(b)) && msg->nlmsg_type == b->id; n++) {
 		KUNIT_EXPECT_EQ(test, nl_cmd(msg), 33);
 		KUNIT_EXPECT_TRUE(test, msg->nlmsg_flags & NLM_F_MULTI);
@@ -50,6 +49,11 @@ static void drbd2_dump_test(struct kunit *test)
 	}
 	KUNIT_EXPECT_EQ(test, n, 4);
 	KUNIT_EXPECT_EQ(test, nl_error(b, msg), 1);
+
+	send_dump(b, 33, "n001");
+	for (n = 0; (msg = nl_receive(b)) && msg->nlmsg_type == b->id; n++)
+		KUNIT_EXPECT_STREQ(test, "n001", nla_data(nl_find(b, msg, 3, 23, 1, 1)));
+	KUNIT_EXPECT_EQ(test, n, 1);
 
 	send_dump(b, 34, "n001");
 	for (n = 0; (msg = nl_receive(b)) && msg->nlmsg_type == b->id; n++) {
@@ -254,6 +258,12 @@ static void drbd2_events_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, nla_get_u32(nl_find(b, msg, 2, 1, 4)), 1);
 	KUNIT_EXPECT_NULL(test, nl_find(b, msg, 2, 1, 3));
 	KUNIT_EXPECT_NULL(test, nl_receive(b));
+
+	call.action = DRBD_EVENT_CALL;
+	drbd_nl_notify(&call, 1);
+	msg = nl_receive(b);
+	KUNIT_ASSERT_NOT_NULL(test, msg);
+	KUNIT_EXPECT_NULL(test, nl_find(b, msg, 2, 16, 2));
 }
 
 static struct kunit_case drbd2_lists_cases[] = {

@@ -297,7 +297,8 @@ static int put_helper(struct sk_buff *skb, const struct drbd_helper_event *helpe
 		return -EMSGSIZE;
 	nest = nla_nest_start(skb, DRBD2_A_HELPER);
 	if (!nest || nla_put_string(skb, DRBD2_A_HELPER_INFO_NAME, helper->name) ||
-	    nla_put_u32(skb, DRBD2_A_HELPER_INFO_STATUS, helper->status) ||
+	    (action == DRBD_EVENT_RESPONSE &&
+	     nla_put_u32(skb, DRBD2_A_HELPER_INFO_STATUS, helper->status)) ||
 	    nla_put_u32(skb, DRBD2_A_HELPER_INFO_PHASE, action == DRBD_EVENT_RESPONSE ?
 			DRBD2_HELPER_PHASE_RESPONSE : DRBD2_HELPER_PHASE_CALL))
 		return -EMSGSIZE;
@@ -357,7 +358,7 @@ static int dump_filter(struct drbd_nl_dump *dump, const struct genl_info *info,
 
 	if (attr)
 		attr = nla_find_nested(attr, DRBD2_A_CONTEXT_RESOURCE_NAME);
-	if (!attr || dump->kind == DRBD_NL_DUMP_RESOURCES)
+	if (!attr)
 		return 0;
 	if (nla_strscpy(name, attr, sizeof(name)) < 0 || !drbd_nl_dump_filter(dump, name)) {
 		NL_SET_ERR_MSG_ATTR(extack, attr, "unknown resource");

@@ -291,6 +291,10 @@ static bool next_object(struct drbd_nl_dump *dump, struct drbd_resource *resourc
 	const struct drbd_commands *commands = drbd_nl_commands;
 
 	switch (dump->kind) {
+	case DRBD_NL_DUMP_RESOURCES:
+		/* Only with a filter; the resource is its own single object. */
+		dump->inside = false;
+		return commands->resource_dump(resource, &dump->parent);
 	case DRBD_NL_DUMP_DEVICES:
 		if (!commands->device_dump(resource, dump->volume, &dump->device))
 			return false;
@@ -362,7 +366,7 @@ static bool next_event(struct drbd_nl_dump *dump)
 
 static bool next(struct drbd_nl_dump *dump)
 {
-	if (dump->kind == DRBD_NL_DUMP_RESOURCES)
+	if (dump->kind == DRBD_NL_DUMP_RESOURCES && !dump->filter)
 		return next_resource(dump);
 	for (;;) {
 		struct drbd_resource *resource;

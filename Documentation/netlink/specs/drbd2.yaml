@@ -5,16 +5,16 @@ name: drbd2
 protocol: genetlink
 
 doc: |
-  Configuration and status of replicated block devices (DRBD 9).
+  Configuration and monitoring of DRBD replicated block devices.
 
-  Each request names an object in ``context``. A request that the driver could
-  not even try gets an errno, with a text and often the attribute to blame in
-  the extended ACK. Otherwise there is a reply: ``state-result`` tells how the
-  change of state ended, ``message`` has texts for people.
+  A request identifies its object in ``context``. An invalid request fails with
+  an errno; the extended ACK has a message and often points at the offending
+  attribute. A valid one gets a reply whose ``state-result`` is the outcome of
+  the state change, which can still be a refusal. Commands marked admin-perm
+  also require CAP_SYS_ADMIN.
 
-  Attributes of requests that switch something off and on are of type u8, those
-  that only ask for something special are flags. Sizes are sectors of 512 bytes
-  unless something else is said.
+  Attributes of type u8 are booleans: any value other than 0 is true. Sizes and
+  amounts of data are in 512-byte sectors unless another unit is given.
 
 definitions:
   -
@@ -56,412 +56,676 @@ definitions:
   -
     name: io-error-policy
     type: enum
-    doc: What an error of the disk does.
+    doc: Reaction to an I/O error of the backing device.
     entries:
-      - pass-on
-      - call-local-io-error
-      - detach
+      -
+        name: pass-on
+        doc: >-
+          Mark the block out of sync and the disk Inconsistent; stay attached.
+      -
+        name: call-local-io-error
+        doc: Run the local-io-error helper, then detach.
+      -
+        name: detach
+        doc: Detach the backing device and continue diskless.
   -
     name: fencing-policy
     type: enum
-    doc: What has to happen to a peer that is lost.
+    doc: Reaction of a Primary to the loss of a peer.
     entries:
-      - dont-care
-      - resource
-      - stonith
+      -
+        name: dont-care
+        doc: Do not fence.
+      -
+        name: resource
+        doc: Run the fence-peer helper to outdate the peer's disk.
+      -
+        name: stonith
+        doc: Like resource, and suspend I/O until the helper has succeeded.
   -
     name: after-sb-policy
     type: enum
     doc: >-
-      Who loses its changes after a split brain; not every value goes with
-      every option.
+      Automatic resolution of a split brain or role conflict. Each option
+      accepts only some of the values.
     entries:
-      - disconnect
-      - discard-younger-primary
-      - discard-older-primary
-      - discard-zero-changes
-      - discard-least-changes
-      - discard-local
-      - discard-remote
-      - consensus
-      - discard-secondary
-      - call-pri-lost-after-sb
-      - violently-as0p
-      - retry-connect
-      - auto-discard
+      -
+        name: disconnect
+        doc: Do not resolve it; drop the connection.
+      -
+        name: discard-younger-primary
+        doc: Discard the changes of the node that became Primary last.
+      -
+        name: discard-older-primary
+        doc: Discard the changes of the node that became Primary first.
+      -
+        name: discard-zero-changes
+        doc: If only one node has changes, resync from it.
+      -
+        name: discard-least-changes
+        doc: Resync from the node that changed more blocks.
+      -
+        name: discard-local
+        doc: Discard the changes of this node.
+      -
+        name: discard-remote
+        doc: Discard the changes of the peer.
+      -
+        name: consensus
+        doc: >-
+          Follow after-sb-0pri if that discards the Secondary's changes, else
+          disconnect.
+      -
+        name: discard-secondary
+        doc: Discard the changes of the Secondary.
+      -
+        name: call-pri-lost-after-sb
+        doc: >-
+          If a Primary loses, demote it or run a helper on it
+          (pri-lost-after-sb, or pri-lost for rr-conflict).
+      -
+        name: violently-as0p
+        doc: Resync even if that changes the data of a Primary.
+      -
+        name: retry-connect
+        doc: Drop the connection and keep trying to connect.
+      -
+        name: auto-discard
+        doc: Reverse the resync so that the Primary is its source.
   -
     name: on-no-data-policy
     type: enum
-    doc: What happens to I/O without access to UpToDate data.
+    doc: Handling of I/O while no UpToDate disk is reachable.
     entries:
-      - io-error
-      - suspend-io
+      -
+        name: io-error
+        doc: Fail requests.
+      -
+        name: suspend-io
+        doc: Hold requests until an UpToDate disk is reachable again.
   -
     name: on-no-quorum-policy
     type: enum
-    doc: What happens to I/O without quorum.
+    doc: Handling of I/O without quorum.
     entries:
-      - io-error
-      - suspend-io
+      -
+        name: io-error
+        doc: Fail requests.
+      -
+        name: suspend-io
+        doc: Hold requests until quorum is regained.
   -
     name: on-suspended-primary-outdated-policy
     type: enum
-    doc: What a suspended Primary does when its data are outdated.
+    doc: Reaction of a suspended Primary to a peer with newer data.
     entries:
-      - disconnect
-      - force-secondary
+      -
+        name: disconnect
+        doc: Refuse the connection.
+      -
+        name: force-secondary
+        doc: Become Secondary, fail all pending I/O, and connect.
   -
     name: on-congestion-policy
     type: enum
-    doc: What a congested connection does.
+    doc: Reaction to a congested connection.
     entries:
-      - block
-      - pull-ahead
-      - disconnect
+      -
+        name: block
+        doc: Throttle writes to the speed of the connection.
+      -
+        name: pull-ahead
+        doc: Stop replicating, track writes in the bitmap, and resync later.
+      -
+        name: disconnect
+        doc: Drop the connection.
   -
     name: read-balancing-policy
     type: enum
-    doc: Where reads go.
+    doc: Distribution of reads over the UpToDate disks.
     entries:
-      - prefer-local
-      - prefer-remote
-      - round-robin
-      - least-pending
-      - when-congested-remote
-      - striping-32k
-      - striping-64k
-      - striping-128k
-      - striping-256k
-      - striping-512k
-      - striping-1m
+      -
+        name: prefer-local
+        doc: Read from the local disk.
+      -
+        name: prefer-remote
+        doc: Read from a peer.
+      -
+        name: round-robin
+        doc: Alternate between the local disk and the peers.
+      -
+        name: least-pending
+        doc: Read from the side with fewer pending requests.
+      -
+        name: when-congested-remote
+        doc: Read from a peer while the local disk is congested.
+      -
+        name: striping-32k
+        doc: Alternate by offset, in stripes of 32 KiB.
+      -
+        name: striping-64k
+        doc: Alternate by offset, in stripes of 64 KiB.
+      -
+        name: striping-128k
+        doc: Alternate by offset, in stripes of 128 KiB.
+      -
+        name: striping-256k
+        doc: Alternate by offset, in stripes of 256 KiB.
+      -
+        name: striping-512k
+        doc: Alternate by offset, in stripes of 512 KiB.
+      -
+        name: striping-1m
+        doc: Alternate by offset, in stripes of 1 MiB.
   -
     name: wire-protocol
     type: enum
-    doc: >-
-      When a write is complete: on the local disk and sent (a), received by the
-      peer (b), on the disk of the peer (c).
+    doc: What a write waits for besides the local disk.
     value-start: 1
     entries:
-      - a
-      - b
-      - c
+      -
+        name: a
+        doc: Asynchronous; the data is in the local send buffer.
+      -
+        name: b
+        doc: Memory synchronous; the peer has received the data.
+      -
+        name: c
+        doc: Synchronous; the peer's disk has completed the write.
   -
     name: role
     type: enum
     doc: Role of a node in a resource.
     entries:
-      - unknown
-      - primary
-      - secondary
+      -
+        name: unknown
+        doc: The peer is not connected.
+      -
+        name: primary
+        doc: The devices can be opened for writing.
+      -
+        name: secondary
+        doc: The devices are only written by replication and resync.
   -
     name: connection-state
     type: enum
     doc: State of a connection.
     entries:
-      - standalone
-      - disconnecting
-      - unconnected
-      - timeout
-      - broken-pipe
-      - network-failure
-      - protocol-error
-      - tear-down
-      - connecting
-      - connected
+      -
+        name: standalone
+        doc: Not connected, and not trying to connect.
+      -
+        name: disconnecting
+        doc: Being shut down; standalone follows.
+      -
+        name: unconnected
+        doc: About to make a connection attempt.
+      -
+        name: timeout
+        doc: Lost because the peer did not respond in time.
+      -
+        name: broken-pipe
+        doc: Lost because the peer closed the socket.
+      -
+        name: network-failure
+        doc: Lost because of a transport error or a missing ping reply.
+      -
+        name: protocol-error
+        doc: Dropped because the peer sent an invalid packet.
+      -
+        name: tear-down
+        doc: Being shut down at the request of the peer.
+      -
+        name: connecting
+        doc: Waiting for the peer, or in the handshake.
+      -
+        name: connected
+        doc: The handshake is complete.
   -
     name: repl-state
     type: enum
-    doc: Replication of a volume to a peer.
+    doc: Replication state of a volume towards one peer.
     value-start: 9
     entries:
-      - "off"
-      - established
-      - starting-sync-s
-      - starting-sync-t
-      - wf-bitmap-s
-      - wf-bitmap-t
-      - wf-sync-uuid
-      - sync-source
-      - sync-target
-      - verify-s
-      - verify-t
-      - paused-sync-s
-      - paused-sync-t
-      - ahead
-      - behind
+      -
+        name: "off"
+        doc: The volume is not replicated to the peer.
+      -
+        name: established
+        doc: Writes are replicated; no resync or verify is running.
+      -
+        name: starting-sync-s
+        doc: A requested resync is starting, with this node as source.
+      -
+        name: starting-sync-t
+        doc: A requested resync is starting, with this node as target.
+      -
+        name: wf-bitmap-s
+        doc: Exchanging bitmaps, with this node as future source.
+      -
+        name: wf-bitmap-t
+        doc: Exchanging bitmaps, with this node as future target.
+      -
+        name: wf-sync-uuid
+        doc: Waiting for the sync UUID of a DRBD 8.4 source.
+      -
+        name: sync-source
+        doc: A resync from this node is running.
+      -
+        name: sync-target
+        doc: A resync to this node is running.
+      -
+        name: verify-s
+        doc: An online verify that this node started is running.
+      -
+        name: verify-t
+        doc: An online verify that the peer started is running.
+      -
+        name: paused-sync-s
+        doc: A resync from this node is paused.
+      -
+        name: paused-sync-t
+        doc: A resync to this node is paused.
+      -
+        name: ahead
+        doc: This node has stopped replicating because of congestion.
+      -
+        name: behind
+        doc: The peer has stopped replicating because of congestion.
   -
     name: disk-state
     type: enum
-    doc: State of a disk, own or of a peer.
+    doc: State of a local or remote disk.
     entries:
-      - diskless
-      - attaching
-      - detaching
-      - failed
-      - negotiating
-      - inconsistent
-      - outdated
-      - unknown
-      - consistent
-      - up-to-date
+      -
+        name: diskless
+        doc: No backing device is attached.
+      -
+        name: attaching
+        doc: The metadata is being read.
+      -
+        name: detaching
+        doc: A detach is waiting for pending I/O.
+      -
+        name: failed
+        doc: The backing device reported an error; diskless follows.
+      -
+        name: negotiating
+        doc: The attaching disk is being compared with those of the peers.
+      -
+        name: inconsistent
+        doc: The data is unusable until a resync completes.
+      -
+        name: outdated
+        doc: The data is consistent, but newer data exists.
+      -
+        name: unknown
+        doc: The peer is not connected.
+      -
+        name: consistent
+        doc: The data is consistent; whether it is current is not known.
+      -
+        name: up-to-date
+        doc: The data is consistent and current.
   -
     name: write-ordering
     type: enum
-    doc: How writes to the disk are kept in order.
+    doc: >-
+      Method that orders the epochs of replicated writes on the backing device.
     entries:
-      - none
-      - drain-io
-      - bdev-flush
-      - bio-barrier
+      -
+        name: none
+        doc: Epochs are not ordered.
+      -
+        name: drain-io
+        doc: Wait for the writes of the previous epoch.
+      -
+        name: bdev-flush
+        doc: Wait for those writes, then flush the disk cache.
+      -
+        name: bio-barrier
+        doc: Start each epoch with a PREFLUSH and FUA write.
   -
     name: timeout-type
     type: enum
-    doc: Which timeout to wait for a peer with.
+    doc: The timeout that user space should apply when it waits for a peer.
     entries:
-      - default
-      - degraded
-      - peer-outdated
+      -
+        name: default
+        doc: Use wfc-timeout.
+      -
+        name: degraded
+        doc: Use degr-wfc-timeout; this node was a Primary without the peer.
+      -
+        name: peer-outdated
+        doc: Use outdated-wfc-timeout; the peer's disk is known to be Outdated.
   -
     name: helper-phase
     type: enum
-    doc: Whether a helper is about to run, or has finished.
+    doc: Progress of a usermode helper.
     entries:
-      - call
-      - response
+      -
+        name: call
+        doc: The helper is about to be started.
+      -
+        name: response
+        doc: The helper has exited.
   -
     name: state-change-action
     type: enum
-    doc: What happened to an object.
+    doc: Reason for a message about an object.
     entries:
-      - exists
-      - create
-      - change
-      - destroy
-      - rename
+      -
+        name: exists
+        doc: The object is listed by state-get.
+      -
+        name: create
+        doc: The object was created.
+      -
+        name: change
+        doc: Its state or statistics changed.
+      -
+        name: destroy
+        doc: The object was deleted.
+      -
+        name: rename
+        doc: The resource is being renamed.
   -
     name: state-result
     type: enum
-    doc: How a change of state ended; success and what follows are good.
+    doc: Outcome of a state change. Values below success are refusals.
     entries:
-      - unknown-error
-      - two-primaries
-      - no-up-to-date-disk
+      -
+        name: unknown-error
+        doc: Refused for a reason that has no code of its own.
+      -
+        name: two-primaries
+        doc: Another node is Primary, and two-primaries is not set.
+      -
+        name: no-up-to-date-disk
+        doc: No UpToDate disk would be reachable.
       -
         name: no-local-disk
         value: 4
-      - no-remote-disk
-      - connected-outdates
-      - primary-nop
-      - resync-running
-      - already-standalone
-      - cw-failed-by-peer
-      - is-diskless
-      - device-in-use
-      - no-net-config
-      - no-verify-alg
-      - need-connection
-      - lower-than-outdated
-      - not-supported
-      - in-transient-state
-      - concurrent-state-change
-      - other-volume-peer-primary
-      - interrupted
-      - primary-reader
-      - timeout
-      - weakly-connected
-      - no-quorum
-      - attach-no-bitmap
-      - handshake-disconnect
-      - handshake-retry
-      - success
-      - nothing-to-do
-      - cw-success
-      - cw-no-need
+        doc: A resync needs a local disk.
+      -
+        name: no-remote-disk
+        doc: A resync needs a disk on the peer.
+      -
+        name: connected-outdates
+        doc: The disk cannot be Outdated while it is replicated to.
+      -
+        name: primary-nop
+        doc: Fencing requires the peer to be outdated before a promotion.
+      -
+        name: resync-running
+        doc: A resync or verify is already running.
+      -
+        name: already-standalone
+        doc: The connection is already standalone.
+      -
+        name: cw-failed-by-peer
+        doc: A peer refused the change.
+      -
+        name: is-diskless
+        doc: The device has no disk.
+      -
+        name: device-in-use
+        doc: The device is open.
+      -
+        name: no-net-config
+        doc: The connection is not configured.
+      -
+        name: no-verify-alg
+        doc: Online verify needs verify-alg.
+      -
+        name: need-connection
+        doc: The peer has to be connected.
+      -
+        name: lower-than-outdated
+        doc: The disk state is already worse than Outdated.
+      -
+        name: not-supported
+        doc: The peer's protocol version does not support the change.
+      -
+        name: in-transient-state
+        doc: Another transition is in progress; retry.
+      -
+        name: concurrent-state-change
+        doc: It collided with another cluster-wide state change.
+      -
+        name: other-volume-peer-primary
+        doc: The peer is Primary for another volume.
+      -
+        name: interrupted
+        doc: A signal interrupted the change.
+      -
+        name: primary-reader
+        doc: A read-only opener prevents the promotion of another node.
+      -
+        name: timeout
+        doc: The peers did not reply within twopc-timeout.
+      -
+        name: weakly-connected
+        doc: A Primary would not be directly connected to another one.
+      -
+        name: no-quorum
+        doc: The node has no quorum.
+      -
+        name: attach-no-bitmap
+        doc: A peer keeps no bitmap for this node, so it cannot attach.
+      -
+        name: handshake-disconnect
+        doc: The handshake decided against connecting.
+      -
+        name: handshake-retry
+        doc: The handshake has to be repeated.
+      -
+        name: success
+        doc: The change was made.
+      -
+        name: nothing-to-do
+        doc: The requested state was already in effect.
+      -
+        name: cw-success
+        doc: The cluster-wide change was made.
+      -
+        name: cw-no-need
+        doc: The change did not have to involve the peers.
 
 attribute-sets:
   -
     name: drbd2
+    doc: Top-level attributes of all messages except state changes.
     attributes:
       -
         name: context
         type: nest
         nested-attributes: context
-        doc: The object that is meant.
+        doc: The object that the message is about.
       -
         name: set-defaults
         type: flag
         doc: >-
-          Set all options that may change, and are not given, to their
-          defaults.
+          Reset all changeable options that the request omits to their defaults.
       -
         name: state-result
         type: u32
         enum: state-result
-        doc: How the change of state ended.
+        doc: Outcome of the state change.
       -
         name: message
         type: string
-        doc: Texts for people, one a line.
+        doc: Human-readable details, separated by newlines.
       -
         name: timeout-type
         type: u32
         enum: timeout-type
-        doc: Which timeout to wait for the peer with.
+        doc: The timeout to apply when waiting for the peer.
       -
         name: disk-conf
         type: nest
         nested-attributes: disk-conf
-        doc: Options of the disk.
+        doc: Disk options.
       -
         name: resource-opts
         type: nest
         nested-attributes: resource-opts
-        doc: Options of the resource.
+        doc: Resource options.
       -
         name: net-conf
         type: nest
         nested-attributes: net-conf
-        doc: Options of the connection.
+        doc: Connection options.
       -
         name: set-role-parms
         type: nest
         nested-attributes: set-role-parms
-        doc: How to change the role.
+        doc: Parameters of resource-primary and resource-secondary.
       -
         name: resize-parms
         type: nest
         nested-attributes: resize-parms
-        doc: What to resize to.
+        doc: Parameters of device-resize.
       -
         name: start-ov-parms
         type: nest
         nested-attributes: start-ov-parms
-        doc: What to verify.
+        doc: Parameters of peer-device-start-ov.
       -
         name: new-current-uuid-parms
         type: nest
         nested-attributes: new-current-uuid-parms
-        doc: What to do along with a new data generation.
+        doc: Parameters of device-new-current-uuid.
       -
         name: disconnect-parms
         type: nest
         nested-attributes: disconnect-parms
-        doc: How to disconnect.
+        doc: Parameters of connection-disconnect and connection-del.
       -
         name: detach-parms
         type: nest
         nested-attributes: detach-parms
-        doc: How to detach.
+        doc: Parameters of device-detach.
       -
         name: device-conf
         type: nest
         nested-attributes: device-conf
-        doc: Options of the device.
+        doc: Device options.
       -
         name: helper
         type: nest
         nested-attributes: helper-info
-        doc: The helper.
+        doc: The usermode helper that helper-ntf reports.
       -
         name: invalidate-parms
         type: nest
         nested-attributes: invalidate-parms
-        doc: Where to get the data from.
+        doc: Parameters of device-invalidate.
       -
         name: peer-device-conf
         type: nest
         nested-attributes: peer-device-conf
-        doc: Options of the volume at the peer.
+        doc: Peer device options.
       -
         name: connect-parms
         type: nest
         nested-attributes: connect-parms
-        doc: For the next handshake.
+        doc: Parameters of connection-connect.
       -
         name: rename-parms
         type: nest
         nested-attributes: rename-parms
-        doc: The new name.
+        doc: Parameters of resource-rename.
       -
         name: invalidate-peer-parms
         type: nest
         nested-attributes: invalidate-peer-parms
-        doc: What the peer has to get.
+        doc: Parameters of peer-device-invalidate.
       -
         name: suspend-io-parms
         type: nest
         nested-attributes: suspend-io-parms
-        doc: How to suspend.
+        doc: Parameters of resource-suspend-io.
       -
         name: resource
         type: nest
         nested-attributes: resource
-        doc: A resource.
+        doc: A resource listed by resource-get.
       -
         name: device
         type: nest
         nested-attributes: device
-        doc: A volume of a resource.
+        doc: A device listed by device-get.
       -
         name: connection
         type: nest
         nested-attributes: connection
-        doc: A connection to a peer.
+        doc: A connection listed by connection-get.
       -
         name: peer-device
         type: nest
         nested-attributes: peer-device
-        doc: A volume at a peer.
+        doc: A peer device listed by peer-device-get.
       -
         name: path
         type: nest
         nested-attributes: path
-        doc: A path of a connection.
+        doc: A path listed by path-get.
+      -
+        name: cbt-start-parms
+        type: unused
+        doc: Reserved for the parameters of changed block tracking.
+      -
+        name: cbt-info
+        type: unused
+        doc: Reserved for the status of changed block tracking.
   -
     name: state-change
-    doc: Something that happened; exactly one object is there.
+    doc: A state change event. It carries exactly one object.
     attributes:
       -
         name: action
         type: u32
         enum: state-change-action
-        doc: What happened.
+        doc: What happened to the object.
       -
         name: more
         type: flag
-        doc: More messages belong to the same change.
+        doc: The next message belongs to the same atomic change.
       -
         name: resource
         type: nest
         nested-attributes: resource
-        doc: The resource that it happened to.
+        doc: The affected resource.
       -
         name: device
         type: nest
         nested-attributes: device
-        doc: The volume that it happened to.
+        doc: The affected device.
       -
         name: connection
         type: nest
         nested-attributes: connection
-        doc: The connection that it happened to.
+        doc: The affected connection.
       -
         name: peer-device
         type: nest
         nested-attributes: peer-device
-        doc: The volume at a peer that it happened to.
+        doc: The affected peer device.
       -
         name: path
         type: nest
         nested-attributes: path
-        doc: The path that it happened to.
+        doc: The affected path.
   -
     name: address
+    doc: One endpoint of a path.
     attributes:
       -
         name: family
         type: u16
-        doc: AF_INET or AF_INET6, in host byte order.
+        doc: AF_INET or AF_INET6.
       -
         name: port
         type: u16
@@ -472,17 +736,19 @@ attribute-sets:
         type: u32
         byte-order: big-endian
         display-hint: ipv4
-        doc: Address of AF_INET.
+        doc: The address, if family is AF_INET.
       -
         name: ipv6
         type: binary
         checks:
           exact-len: 16
         display-hint: ipv6
-        doc: Address of AF_INET6.
+        doc: The address, if family is AF_INET6.
   -
     name: context
-    doc: What a message is about.
+    doc: >-
+      Identifies an object. Attributes that a request gives must all refer to
+      the same one.
     attributes:
       -
         name: resource-name
@@ -493,501 +759,521 @@ attribute-sets:
       -
         name: volume
         type: u32
-        doc: Number of the volume in the resource.
+        doc: Volume number within the resource.
       -
         name: minor
         type: u32
-        doc: Minor number of the device.
+        doc: Minor number of the block device.
       -
         name: peer-node-id
         type: u32
-        doc: Node id of the peer, 0 to 31.
+        doc: Node ID of the peer, 0 to 31.
       -
         name: connection-name
         type: string
         checks:
           max-len: connection-name-max
-        doc: Name of the connection, at most 63 bytes.
+        doc: Name of the connection. Ignored in requests.
       -
         name: my-address
         type: nest
         nested-attributes: address
-        doc: Own address of a path.
+        doc: Local endpoint of a path.
       -
         name: peer-address
         type: nest
         nested-attributes: address
-        doc: Address of the peer.
+        doc: Remote endpoint of a path.
   -
     name: disk-conf
+    doc: Options of an attached disk. Only device-attach can set the first four.
     attributes:
       -
         name: backing-dev
         type: string
         checks:
           max-len: device-path-max
-        doc: Path of the backing device.
+        doc: Path of the backing device, at most 127 bytes. Required.
       -
         name: meta-dev
         type: string
         checks:
           max-len: device-path-max
-        doc: Path of the device with metadata.
+        doc: >-
+          Path of the device that holds the metadata, at most 127 bytes.
+          Required.
       -
         name: meta-dev-idx
         type: s32
         doc: >-
-          Slot on it, or negative (-1 internal, -2 flexible external, -3
-          flexible internal).
+          Index of a fixed-size slot on meta-dev; or -1 for internal, -2 for
+          flexible external, -3 for flexible internal metadata. Required.
       -
         name: size
         type: u64
-        doc: Size to use in sectors, 0 for all.
+        doc: Size of the device, or 0 for as large as all disks allow.
       -
         name: on-io-error
         type: u32
         enum: io-error-policy
-        doc: What an error of the disk does.
+        doc: Reaction to an I/O error of the backing device.
       -
         name: resync-after
         type: s32
-        doc: Minor whose resync goes first, -1 for none.
+        doc: Minor whose resync has to finish first, or -1 for none.
       -
         name: al-extents
         type: u32
-        doc: Extents of the activity log.
+        doc: Number of 4 MiB extents that can be active in the activity log.
       -
         name: disk-barrier
         type: u8
-        checks:
-          max: 1
-        doc: Order writes with barriers.
+        doc: Allow the write ordering method bio-barrier.
       -
         name: disk-flushes
         type: u8
-        checks:
-          max: 1
-        doc: Order writes with flushes.
+        doc: Allow the write ordering method bdev-flush.
       -
         name: disk-drain
         type: u8
-        checks:
-          max: 1
-        doc: Order writes by waiting.
+        doc: Allow the write ordering method drain-io.
       -
         name: md-flushes
         type: u8
-        checks:
-          max: 1
-        doc: Flush after metadata.
+        doc: Use cache flushes and FUA for metadata writes.
       -
         name: disk-timeout
         type: u32
-        doc: After which a request fails, in 1/10 s, 0 never.
+        doc: >-
+          Detach if the backing device takes longer for a request, in 0.1 s. 0
+          disables the timeout.
       -
         name: read-balancing
         type: u32
         enum: read-balancing-policy
-        doc: Where reads go.
+        doc: Distribution of reads over the UpToDate disks.
       -
         name: unplug-watermark
         type: u32
-        doc: Has no effect.
+        doc: Obsolete. Only the default is accepted.
       -
         name: rs-discard-granularity
         type: u32
-        doc: Discards of a resync, in bytes, 0 for none.
+        doc: >-
+          Resync zeroed ranges of this many bytes as discards. 0 disables that.
       -
         name: al-updates
         type: u8
-        checks:
-          max: 1
-        doc: Keep the activity log.
+        doc: >-
+          Write the activity log. Without it, a Primary crash leads to a full
+          resync.
       -
         name: discard-zeroes-if-aligned
         type: u8
-        checks:
-          max: 1
-        doc: The disk's discards zero.
+        doc: >-
+          Assume that aligned discarded ranges of the backing device read as
+          zeroes.
       -
         name: disable-write-same
         type: u8
-        checks:
-          max: 1
-        doc: Has no effect.
+        doc: Obsolete. WRITE SAME is never used.
       -
         name: bitmap
         type: u8
-        checks:
-          max: 1
-        doc: Allocate one.
+        doc: >-
+          Track out-of-sync blocks. Without a bitmap, every resync is a full
+          one.
   -
     name: resource-opts
+    doc: Options of a resource.
     attributes:
       -
         name: cpu-mask
         type: string
         checks:
           max-len: cpu-mask-size
-        doc: CPUs of its threads as for bitmap_parse(), empty for all.
+        doc: >-
+          CPU affinity of the resource's threads as a hexadecimal mask, at most
+          255 bytes. Empty for no restriction.
       -
         name: on-no-data-accessible
         type: u32
         enum: on-no-data-policy
-        doc: What happens to I/O without access to UpToDate data.
+        doc: Handling of I/O while no UpToDate disk is reachable.
       -
         name: auto-promote
         type: u8
-        checks:
-          max: 1
-        doc: Opening for writing promotes.
+        doc: >-
+          Become Primary on an open for writing, and Secondary on the last
+          close.
       -
         name: node-id
         type: u32
-        doc: Own node id, 0 to 31.
+        doc: >-
+          ID of this node, 0 to 31. Required by resource-new, and fixed
+          afterwards.
       -
         name: peer-ack-window
         type: u32
-        doc: Sectors after which a peer-ack is due.
+        doc: >-
+          Amount of written data after which the Secondaries are told which
+          nodes have it.
       -
         name: twopc-timeout
         type: u32
-        doc: Of a cluster-wide state change, in 1/10 s.
+        doc: Timeout of a cluster-wide state change, in 0.1 s.
       -
         name: twopc-retry-timeout
         type: u32
-        doc: First delay before it is tried again, in 1/10 s.
+        doc: Base delay before a cluster-wide state change is retried, in 0.1 s.
       -
         name: peer-ack-delay
         type: u32
-        doc: Idle time after which a peer-ack is due, in ms.
+        doc: Idle time after which a pending peer ack is sent, in ms.
       -
         name: auto-promote-timeout
         type: u32
-        doc: In 1/10 s.
+        doc: >-
+          How long an open waits for the promotion to become possible, in 0.1 s.
       -
         name: max-io-depth
         type: u32
-        doc: Requests in flight.
+        doc: Maximum number of application requests in flight.
       -
         name: quorum
         type: s32
-        doc: Nodes it takes, or 1024 for a majority, 1025 for all.
+        doc: >-
+          Number of nodes needed for quorum; or 0 for off, 1024 for a majority,
+          1025 for all.
       -
         name: on-no-quorum
         type: u32
         enum: on-no-quorum-policy
-        doc: What happens to I/O without quorum.
+        doc: Handling of I/O without quorum.
       -
         name: quorum-min-redundancy
         type: s32
-        doc: UpToDate nodes it takes, or 1024 for a majority, 1025 for all.
+        doc: Number of UpToDate disks needed for quorum, encoded like quorum.
       -
         name: on-suspended-primary-outdated
         type: u32
         enum: on-suspended-primary-outdated-policy
-        doc: What a suspended Primary does when its data are outdated.
+        doc: Reaction of a suspended Primary to a peer with newer data.
       -
         name: drbd8-compat-mode
         type: u8
-        checks:
-          max: 1
-        doc: Configured as 8.4 tools do it.
+        doc: The resource follows the two-node model of DRBD 8.4.
       -
         name: explicit-drbd8-compat
         type: u8
-        checks:
-          max: 1
-        doc: Shown in the form of 8.4.
+        doc: The configuration explicitly asks for DRBD 8.4 compatibility.
   -
     name: net-conf
+    doc: Options of a connection. Strings have at most 63 bytes.
     attributes:
       -
         name: shared-secret
         type: string
         checks:
           max-len: shared-secret-max
-        doc: To authenticate with.
+        doc: >-
+          Key for peer authentication. Dumps show it only with CAP_SYS_ADMIN,
+          and an empty string otherwise.
       -
         name: cram-hmac-alg
         type: string
         checks:
           max-len: alg-name-max
-        doc: Digest to authenticate with, empty for none.
+        doc: Hash algorithm for peer authentication, or empty for none.
       -
         name: integrity-alg
         type: string
         checks:
           max-len: alg-name-max
-        doc: Digest of data, empty for none.
+        doc: Hash algorithm that protects data on the wire, or empty for none.
       -
         name: verify-alg
         type: string
         checks:
           max-len: alg-name-max
-        doc: Digest for online verify, empty for none.
+        doc: Hash algorithm for online verify, or empty to disable it.
       -
         name: csums-alg
         type: string
         checks:
           max-len: alg-name-max
-        doc: Digest for a checksum based resync, empty for none.
+        doc: >-
+          Hash algorithm with which a resync skips equal blocks, or empty for
+          none.
       -
         name: protocol
         type: u32
         enum: wire-protocol
-        doc: When a write is complete.
+        doc: Replication protocol.
       -
         name: connect-int
         type: u32
-        doc: Time between attempts to connect, in s.
+        doc: Interval between connection attempts, in seconds.
       -
         name: timeout
         type: u32
-        doc: After which a silent peer is dead, in 1/10 s.
+        doc: Time that the peer has to respond to a request, in 0.1 s.
       -
         name: ping-int
         type: u32
-        doc: Idle time after which to ping, in s.
+        doc: Idle time after which a keep-alive is sent, in seconds.
       -
         name: ping-timeo
         type: u32
-        doc: To wait for the answer, in 1/10 s.
+        doc: Time that the peer has to answer a keep-alive, in 0.1 s.
       -
         name: sndbuf-size
         type: u32
-        doc: In bytes, 0 lets TCP decide.
+        doc: Socket send buffer in bytes, or 0 for autotuning.
       -
         name: rcvbuf-size
         type: u32
-        doc: In bytes, 0 lets TCP decide.
+        doc: Socket receive buffer in bytes, or 0 for autotuning.
       -
         name: ko-count
         type: u32
-        doc: Timeouts after which a peer that does not take data is given up.
+        doc: >-
+          Drop the connection if a request takes this many times timeout. 0
+          disables that.
       -
         name: max-epoch-size
         type: u32
-        doc: Writes between barriers.
+        doc: Maximum number of writes between two barriers.
       -
         name: after-sb-0pri
         type: u32
         enum: after-sb-policy
-        doc: After a split brain without Primary.
+        doc: Split brain policy if neither node is Primary.
       -
         name: after-sb-1pri
         type: u32
         enum: after-sb-policy
-        doc: After a split brain with one Primary.
+        doc: Split brain policy if one node is Primary.
       -
         name: after-sb-2pri
         type: u32
         enum: after-sb-policy
-        doc: After a split brain with two Primaries.
+        doc: Split brain policy if both nodes are Primary.
       -
         name: rr-conflict
         type: u32
         enum: after-sb-policy
-        doc: When the direction of a resync contradicts the roles.
+        doc: Policy if a Primary would become the target of a resync.
       -
         name: on-congestion
         type: u32
         enum: on-congestion-policy
-        doc: What a congested connection does.
+        doc: Reaction when cong-fill or cong-extents is reached.
       -
         name: cong-fill
         type: u32
-        doc: Sectors in flight that congest, 0 for no limit.
+        doc: >-
+          Amount of data in flight that counts as congestion. 0 disables this
+          limit.
       -
         name: cong-extents
         type: u32
-        doc: Active extents that congest.
+        doc: Number of active activity log extents that counts as congestion.
       -
         name: two-primaries
         type: u8
-        checks:
-          max: 1
-        doc: Both may be Primary.
+        doc: Allow both nodes to be Primary at the same time.
       -
         name: tcp-cork
         type: u8
-        checks:
-          max: 1
-        doc: Cork the socket.
+        doc: Coalesce packets into fewer TCP segments.
       -
         name: always-asbp
         type: u8
-        checks:
-          max: 1
-        doc: Use after_sb_* even if the data may be unrelated.
+        doc: >-
+          Apply the split brain policies even if the UUIDs suggest that a third
+          node was involved.
       -
         name: use-rle
         type: u8
-        checks:
-          max: 1
-        doc: Compress bitmaps.
+        doc: Run-length encode the bitmap when sending it.
       -
         name: fencing
         type: u32
         enum: fencing-policy
-        doc: What has to happen to a peer that is lost.
+        doc: Reaction of a Primary to the loss of this peer.
       -
         name: connection-name
         type: string
         checks:
           max-len: connection-name-max
-        doc: Name of the connection.
+        doc: Name of the connection, usually the peer's host name.
       -
         name: csums-after-crash-only
         type: u8
-        checks:
-          max: 1
-        doc: Use csums_alg only after a crash of the source.
+        doc: Use csums-alg only for the resync after a Primary crash.
       -
         name: sock-check-timeo
         type: u32
-        doc: To check the other socket, in 1/10 s.
+        doc: >-
+          Time for which new sockets are watched before the handshake, in 0.1 s.
+          0 selects ping-timeo.
       -
         name: transport-name
         type: string
         checks:
           max-len: transport-name-max
-        doc: Of the transport, empty for the default.
+        doc: Transport to use, or empty for tcp. Fixed after connection-new.
       -
         name: max-buffers
         type: u32
-        doc: Pages for data received.
+        doc: Maximum number of pages that hold received data.
       -
         name: allow-remote-read
         type: u8
-        checks:
-          max: 1
-        doc: Serve reads of the peer, and read there.
+        doc: Allow application reads to be served over this connection.
       -
         name: tls
         type: u8
-        checks:
-          max: 1
-        doc: Encrypt.
+        doc: Encrypt the connection with TLS.
       -
         name: tls-privkey
         type: s32
-        doc: Serial number of the key.
+        doc: >-
+          Key serial number of the private key, or 0 for the handshake daemon's
+          default.
       -
         name: tls-certificate
         type: s32
-        doc: Serial number of the key with the certificate.
+        doc: >-
+          Key serial number of the certificate, or 0 for the handshake daemon's
+          default.
       -
         name: tls-keyring
         type: s32
-        doc: Serial number of the keyring.
+        doc: >-
+          Serial number of the keyring that holds the TLS keys, or 0 for none.
       -
         name: load-balance-paths
         type: u8
-        checks:
-          max: 1
-        doc: Use all paths at once.
+        doc: >-
+          Spread traffic over all paths. The tcp transport refuses it. Fixed
+          after connection-new.
       -
         name: rdma-ctrl-rcvbuf-size
         type: u32
-        doc: In bytes, 0 for the default.
+        doc: >-
+          RDMA receive buffer of the control stream, in bytes. The tcp transport
+          accepts only 0.
       -
         name: rdma-ctrl-sndbuf-size
         type: u32
-        doc: In bytes, 0 for the default.
+        doc: >-
+          RDMA send buffer of the control stream, in bytes. The tcp transport
+          accepts only 0.
   -
     name: set-role-parms
+    doc: Parameters of a role change.
     attributes:
       -
         name: force
         type: flag
-        doc: Take data that may be old, or leave a role in use.
+        doc: >-
+          Promote even without UpToDate data; or demote even while the devices
+          are open, and fail their I/O.
   -
     name: resize-parms
+    doc: Parameters of a resize.
     attributes:
       -
         name: size
         type: u64
-        doc: In sectors, 0 for as large as possible.
+        doc: New size, or 0 for as large as all disks allow.
       -
         name: assume-peer-has-space
         type: flag
-        doc: Assume that peers that are not connected have space.
+        doc: Grow even though a peer is not connected.
       -
         name: assume-clean
         type: flag
-        doc: Assume that what gets added is in sync.
+        doc: Do not resync the added area.
       -
         name: al-stripes
         type: u32
-        doc: Stripes of the activity log.
+        doc: New number of stripes of the on-disk activity log.
       -
         name: al-stripe-size
         type: u32
-        doc: Size of a stripe in KiB.
+        doc: New size of one activity log stripe, in KiB.
   -
     name: start-ov-parms
+    doc: Range of an online verify.
     attributes:
       -
         name: start-sector
         type: u64
-        doc: First sector, by default where the last verify stopped.
+        doc: First sector. The default is where the previous run stopped.
       -
         name: stop-sector
         type: u64
-        doc: Sector after the last one, by default the end.
+        doc: Sector at which to stop. The default is the end of the device.
   -
     name: new-current-uuid-parms
+    doc: Side effects of a new current UUID.
     attributes:
       -
         name: clear-bm
         type: flag
-        doc: Declare all data as in sync.
+        doc: Clear the bitmap. On new disks, this skips the initial resync.
       -
         name: force-resync
         type: flag
-        doc: Declare the own data as UpToDate, and resync the peers.
+        doc: Declare the new local disk UpToDate and resync the peers from it.
   -
     name: disconnect-parms
+    doc: Parameters of a disconnect.
     attributes:
       -
         name: force
         type: flag
-        doc: Do not ask the peer.
+        doc: Drop the connection without a cluster-wide state change.
   -
     name: detach-parms
+    doc: Parameters of a detach.
     attributes:
       -
         name: force
         type: flag
-        doc: Do not wait for requests of the disk.
+        doc: Do not wait for pending I/O of the backing device.
       -
         name: intentional-diskless-detach
         type: flag
-        doc: The device is meant to stay without a disk.
+        doc: Mark the device as intentionally diskless.
   -
     name: device-conf
+    doc: Options of a device, set by device-new.
     attributes:
       -
         name: max-bio-size
         type: u32
-        doc: Largest request in bytes.
+        doc: Maximum request size in bytes.
       -
         name: intentional-diskless
         type: u8
-        checks:
-          max: 1
-        doc: Is meant to have no disk.
+        doc: The device is a diskless client by configuration.
       -
         name: block-size
         type: u32
-        doc: Smallest logical block size in bytes.
+        doc: Minimum logical block size in bytes.
       -
         name: discard-granularity
         type: u32
-        doc: In bytes, 0 for none, 0xffffffff for that of the disk.
+        doc: >-
+          Discard granularity in bytes; or 0 to disable discards, 0xffffffff to
+          follow the backing device.
   -
     name: resource-info
+    doc: State of a resource.
     attributes:
       -
         name: role
@@ -997,71 +1283,61 @@ attribute-sets:
       -
         name: susp
         type: u8
-        checks:
-          max: 1
-        doc: I/O is suspended on request.
+        doc: I/O is suspended by resource-suspend-io.
       -
         name: susp-nod
         type: u8
-        checks:
-          max: 1
-        doc: I/O is suspended, there is no UpToDate data.
+        doc: I/O is suspended because no UpToDate disk is reachable.
       -
         name: susp-fen
         type: u8
-        checks:
-          max: 1
-        doc: I/O is suspended, fencing runs.
+        doc: I/O is suspended until a peer is fenced.
       -
         name: susp-quorum
         type: u8
-        checks:
-          max: 1
-        doc: I/O is suspended, there is no quorum or a new UUID is due.
+        doc: >-
+          I/O is suspended for lack of quorum, or until a new current UUID is
+          written.
       -
         name: fail-io
         type: u8
-        checks:
-          max: 1
-        doc: Openers get errors.
+        doc: All I/O fails, after a forced demotion.
   -
     name: device-info
+    doc: State of a device.
     attributes:
       -
         name: disk-state
         type: u32
         enum: disk-state
-        doc: State of the own disk.
+        doc: State of the local disk.
       -
         name: is-intentional-diskless
         type: u8
-        checks:
-          max: 1
-        doc: Is meant to have no disk.
+        doc: The device is a diskless client by configuration.
       -
         name: has-quorum
         type: u8
-        checks:
-          max: 1
-        doc: May be written, as far as quorum is concerned.
+        doc: The volume has quorum, or quorum is off.
       -
         name: is-open
         type: u8
-        checks:
-          max: 1
-        doc: Somebody has it open.
+        doc: The block device is open.
       -
         name: backing-dev-path
         type: string
-        doc: Path of the backing device, empty without disk.
+        checks:
+          max-len: device-path-max
+        doc: Path of the backing device, or empty without a disk.
   -
     name: connection-info
+    doc: State of a connection.
     attributes:
       -
         name: connection-state
         type: u32
         enum: connection-state
-        doc: State of the connection.
+        doc: Whether and how far the peer is connected.
       -
         name: role
         type: u32
@@ -1069,485 +1345,496 @@ attribute-sets:
         doc: Role of the peer.
   -
     name: peer-device-info
+    doc: State of a peer device.
     attributes:
       -
         name: repl-state
         type: u32
         enum: repl-state
-        doc: Replication to the peer.
+        doc: Replication state towards the peer.
       -
         name: disk-state
         type: u32
         enum: disk-state
-        doc: State of the disk of the peer.
+        doc: State of the peer's disk.
       -
         name: resync-susp-user
         type: u8
-        checks:
-          max: 1
-        doc: Paused on request.
+        doc: Resync is paused by peer-device-pause-sync.
       -
         name: resync-susp-peer
         type: u8
-        checks:
-          max: 1
-        doc: Paused by the peer.
+        doc: Resync is paused by the peer.
       -
         name: resync-susp-dependency
         type: u8
-        checks:
-          max: 1
-        doc: Paused, another resync goes first.
+        doc: Resync is paused because another one has to finish first.
       -
         name: is-intentional-diskless
         type: u8
-        checks:
-          max: 1
-        doc: It is configured without bitmap.
+        doc: The peer is configured as a diskless client.
       -
         name: resync-susp-max-parallel
         type: u8
-        checks:
-          max: 1
-        doc: Paused, too many resyncs run.
+        doc: Resync is paused because too many are running.
   -
     name: resource-statistics
+    doc: Statistics of a resource.
     attributes:
       -
         name: write-ordering
         type: u32
         enum: write-ordering
-        doc: How writes to the disk are kept in order.
+        doc: The write ordering method in effect.
   -
     name: device-statistics
+    doc: Statistics of a device.
     attributes:
       -
         name: size
         type: u64
-        doc: In sectors.
+        doc: Capacity of the device.
       -
         name: read
         type: u64
-        doc: From the disk, in sectors.
+        doc: Amount read from the backing device since the attach.
       -
         name: write
         type: u64
-        doc: To the disk, in sectors.
+        doc: Amount written to the backing device since the attach.
       -
         name: al-writes
         type: u64
-        doc: Writes of the activity log.
+        doc: Number of activity log transactions written.
       -
         name: bm-writes
         type: u64
-        doc: Writes of the bitmap.
+        doc: Number of bitmap writes.
       -
         name: upper-pending
         type: u32
-        doc: Requests of applications that are not complete.
+        doc: Number of application requests in flight.
       -
         name: lower-pending
         type: u32
-        doc: References to the local disk.
+        doc: Number of requests pending on the backing device.
       -
         name: upper-blocked
         type: u8
-        checks:
-          max: 1
-        doc: Applications have to wait.
+        doc: New application requests are held back.
       -
         name: lower-blocked
         type: u8
-        checks:
-          max: 1
-        doc: The disk is congested.
+        doc: The backing device is congested.
       -
         name: al-suspended
         type: u8
-        checks:
-          max: 1
-        doc: The activity log is suspended.
+        doc: Activity log updates are suspended.
       -
         name: exposed-data-uuid
         type: u64
-        doc: Generation of data that was shown to applications.
+        doc: UUID of the data generation that applications see.
       -
         name: current-uuid
         type: u64
-        doc: 0 without disk.
+        doc: UUID of the data generation on the disk, or 0 without a disk.
       -
         name: disk-flags
         type: u32
-        doc: Flags of the metadata, 0 without disk.
+        doc: Flags word of the metadata superblock, or 0 without a disk.
       -
         name: history-uuids
         type: binary
+        sub-type: u64
         checks:
           max-len: history-uuids-size
-        doc: Most recent one first, 0 for none.
+        doc: >-
+          UUIDs of earlier data generations, newest first; unused entries are 0.
+          Empty without a disk.
   -
     name: connection-statistics
+    doc: Statistics of a connection.
     attributes:
       -
         name: congested
         type: u8
-        checks:
-          max: 1
-        doc: The send buffer is full.
+        doc: The transport's send buffer is congested.
       -
         name: ap-in-flight
         type: u64
-        doc: Sectors of application writes sent, not acknowledged.
+        doc: Amount of application data sent and not yet acknowledged.
       -
         name: rs-in-flight
         type: u64
-        doc: Sectors of resync sent, not acknowledged.
+        doc: Amount of resync data sent and not yet acknowledged.
   -
     name: peer-device-statistics
+    doc: >-
+      Statistics of a peer device. The rs and ov attributes describe a running
+      resync or verify.
     attributes:
       -
         name: received
         type: u64
-        doc: Sectors.
+        doc: Amount of data received from the peer.
       -
         name: sent
         type: u64
-        doc: Sectors.
+        doc: Amount of data sent to the peer.
       -
         name: pending
         type: u32
-        doc: Requests that the peer has not answered.
+        doc: Number of requests that the peer has yet to answer.
       -
         name: unacked
         type: u32
-        doc: Requests of the peer that were not answered.
+        doc: Number of the peer's requests that this node has yet to answer.
       -
         name: out-of-sync
         type: u64
-        doc: Sectors.
+        doc: Amount of data marked in the bitmap for this peer.
       -
         name: resync-failed
         type: u64
-        doc: Sectors.
+        doc: Amount of data that the resync failed to copy.
       -
         name: bitmap-uuid
         type: u64
-        doc: Data generation that the bitmap counts from.
+        doc: UUID of the data generation since which the bitmap tracks changes.
       -
         name: flags
         type: u32
-        doc: Of the peer in the metadata.
+        doc: Flags of the peer's slot in the metadata.
       -
         name: rs-total
         type: u64
-        doc: Sectors of the resync or verify that runs, otherwise 0.
+        doc: >-
+          Amount of data that the resync or verify covers, or 0 if none is
+          running.
       -
         name: ov-start-sector
         type: u64
-        doc: Of the verify that runs, as the following four.
+        doc: Sector at which the verify started.
       -
         name: ov-stop-sector
         type: u64
-        doc: Of the verify.
+        doc: Sector at which the verify will stop.
       -
         name: ov-position
         type: u64
-        doc: Of the verify.
+        doc: Sector that the verify has reached.
       -
         name: ov-left
         type: u64
-        doc: Sectors.
+        doc: Amount of data still to verify.
       -
         name: ov-skipped
         type: u64
-        doc: Sectors.
+        doc: Amount of data that the verify skipped.
       -
         name: rs-same-csum
         type: u64
-        doc: Sectors that were equal.
+        doc: Amount of data not transferred because its checksums matched.
       -
         name: rs-dt-start-ms
         type: u64
-        doc: Time since the start.
+        doc: Time since the start, in ms.
       -
         name: rs-paused-ms
         type: u64
-        doc: Time that it was paused.
+        doc: Time spent paused, in ms.
       -
         name: rs-dt0-ms
         type: u64
-        doc: Time since the oldest mark.
+        doc: Age of the oldest progress mark, in ms.
       -
         name: rs-db0-sectors
         type: u64
-        doc: Done since the oldest mark.
+        doc: Progress since the oldest mark.
       -
         name: rs-dt1-ms
         type: u64
-        doc: Time since the last mark.
+        doc: Age of a recent progress mark, in ms.
       -
         name: rs-db1-sectors
         type: u64
-        doc: Done since the last mark.
+        doc: Progress since that recent mark.
       -
         name: rs-c-sync-rate
         type: u32
-        doc: KiB/s that the controller wants.
+        doc: Rate that the resync controller aims for, in KiB/s.
       -
         name: uuid-flags
         type: u64
-        doc: As the peer sent them with its UUIDs.
+        doc: Flags that the peer last sent with its UUIDs.
   -
     name: helper-info
+    doc: A run of the usermode helper.
     attributes:
       -
         name: name
         type: string
-        doc: Event that the helper handles.
+        checks:
+          max-len: helper-name-max
+        doc: Name of the handler, such as fence-peer.
       -
         name: status
         type: u32
-        doc: Wait status of the helper, 0 before it ran.
+        doc: Wait status of the helper. Only present in phase response.
       -
         name: phase
         type: u32
         enum: helper-phase
-        doc: Whether it is about to run, or has finished.
+        doc: Whether the helper is about to start or has exited.
   -
     name: invalidate-parms
+    doc: Parameters of a resync to this node.
     attributes:
       -
         name: sync-from-peer-node-id
         type: u32
-        doc: Node id of the source, by default any.
+        doc: Node ID of the source. By default the driver chooses one.
       -
         name: reset-bitmap
         type: u8
-        checks:
-          max: 1
         doc: >-
-          Get all blocks and not only those that the bitmap has, which is the
-          default.
+          Resync all blocks (the default), or if 0 only those already marked out
+          of sync.
   -
     name: peer-device-conf
+    doc: Options of a peer device.
     attributes:
       -
         name: resync-rate
         type: u32
-        doc: Fixed rate in KiB/s, used if c-plan-ahead is 0.
+        doc: Fixed resync rate in KiB/s, used if c-plan-ahead is 0.
       -
         name: c-plan-ahead
         type: u32
-        doc: Time that the controller plans for, in 1/10 s, 0 disables it.
+        doc: >-
+          Planning horizon of the resync controller, in 0.1 s. 0 disables the
+          controller.
       -
         name: c-delay-target
         type: u32
-        doc: Delay to aim at, in 1/10 s, used if c-fill-target is 0.
+        doc: >-
+          Queueing delay that the controller aims for, in 0.1 s, used if
+          c-fill-target is 0.
       -
         name: c-fill-target
         type: u32
-        doc: Sectors in flight to aim at.
+        doc: Amount of resync data that the controller keeps in flight.
       -
         name: c-max-rate
         type: u32
-        doc: Upper limit of the controller in KiB/s.
+        doc: Highest rate that the controller requests, in KiB/s.
       -
         name: c-min-rate
         type: u32
-        doc: Rate that applications do not slow down, in KiB/s, 0 for none.
+        doc: >-
+          Rate above which resync yields to application I/O, in KiB/s. With 0 it
+          never yields.
       -
         name: bitmap
         type: u8
-        checks:
-          max: 1
-        doc: Keep one for this peer.
+        doc: >-
+          Keep a bitmap slot for the peer. 0 declares the peer a diskless
+          client.
       -
         name: resync-without-replication
         type: u8
-        checks:
-          max: 1
-        doc: Resync from it before writes are replicated.
+        doc: >-
+          Allow a resync to begin before application writes are replicated to
+          the target.
       -
         name: peer-tiebreaker
         type: u8
-        checks:
-          max: 1
-        doc: Counts in a tie of quorum.
+        doc: Count the peer, if it is diskless, as a quorum tiebreaker.
   -
     name: connect-parms
+    doc: Parameters of the next handshake.
     attributes:
       -
         name: tentative
         type: flag
-        doc: Only tell what would happen.
+        doc: Only log what the handshake would decide, then disconnect.
       -
         name: discard-my-data
         type: flag
-        doc: After a split brain, own data lose.
+        doc: >-
+          Resolve a split brain by discarding the local changes. Refused on a
+          Primary.
   -
     name: path-info
+    doc: State of a path.
     attributes:
       -
         name: established
         type: u8
-        checks:
-          max: 1
-        doc: It is in use, or could be.
+        doc: The transport has connected over this path.
   -
     name: rename-parms
+    doc: Parameters of a rename.
     attributes:
       -
         name: new-name
         type: string
         checks:
           max-len: resource-name-max
-        doc: New name, at most 127 bytes.
+        doc: New name of the resource, at most 127 bytes. Required.
   -
     name: invalidate-peer-parms
+    doc: Parameters of a resync from this node.
     attributes:
       -
         name: reset-bitmap
         type: u8
-        checks:
-          max: 1
         doc: >-
-          Send all blocks and not only those that the bitmap has, which is the
-          default.
+          Resync all blocks (the default), or if 0 only those already marked out
+          of sync.
   -
     name: suspend-io-parms
+    doc: Parameters of an I/O suspension.
     attributes:
       -
         name: bdev-freeze
         type: u8
-        checks:
-          max: 1
-        doc: Freeze file systems first, which is the default.
+        doc: Freeze mounted file systems first. The default is 1.
   -
     name: resource
+    doc: A resource in a dump or event.
     attributes:
       -
         name: context
         type: nest
         nested-attributes: context
-        doc: Which one.
+        doc: Name of the resource.
       -
         name: info
         type: nest
         nested-attributes: resource-info
-        doc: State.
+        doc: Its state. Absent for destroy and rename.
       -
         name: statistics
         type: nest
         nested-attributes: resource-statistics
-        doc: Statistics.
+        doc: Its statistics.
       -
         name: new-name
         type: string
-        doc: Name that it is about to get.
+        checks:
+          max-len: resource-name-max
+        doc: Its new name. Only present for rename.
       -
         name: resource-opts
         type: nest
         nested-attributes: resource-opts
-        doc: Options.
+        doc: Its options. Only present in resource-get.
   -
     name: device
+    doc: A device, which is one volume of a resource, in a dump or event.
     attributes:
       -
         name: context
         type: nest
         nested-attributes: context
-        doc: Which one.
+        doc: Resource name, volume and minor.
       -
         name: info
         type: nest
         nested-attributes: device-info
-        doc: State.
+        doc: Its state. Absent for destroy.
       -
         name: statistics
         type: nest
         nested-attributes: device-statistics
-        doc: Statistics.
+        doc: Its statistics.
       -
         name: disk-conf
         type: nest
         nested-attributes: disk-conf
-        doc: Options of the disk, if there is one.
+        doc: >-
+          Options of its disk, if one is attached. Only present in device-get.
       -
         name: device-conf
         type: nest
         nested-attributes: device-conf
-        doc: Options of the device.
+        doc: Its options. Only present in device-get.
   -
     name: connection
+    doc: A connection in a dump or event.
     attributes:
       -
         name: context
         type: nest
         nested-attributes: context
-        doc: Which one.
+        doc: Resource name, peer node ID and connection name.
       -
         name: info
         type: nest
         nested-attributes: connection-info
-        doc: State.
+        doc: Its state. Absent for destroy.
       -
         name: statistics
         type: nest
         nested-attributes: connection-statistics
-        doc: Statistics.
+        doc: Its statistics.
       -
         name: net-conf
         type: nest
         nested-attributes: net-conf
-        doc: Options.
+        doc: Its options. Only present in connection-get.
       -
         name: path
         type: nest
         nested-attributes: path
         multi-attr: true
-        doc: All paths.
+        doc: One of its paths.
   -
     name: peer-device
+    doc: >-
+      A peer device, which is one volume on one connection, in a dump or event.
     attributes:
       -
         name: context
         type: nest
         nested-attributes: context
-        doc: Which one.
+        doc: Identifies the device and the connection.
       -
         name: info
         type: nest
         nested-attributes: peer-device-info
-        doc: State.
+        doc: Its state. Absent for destroy.
       -
         name: statistics
         type: nest
         nested-attributes: peer-device-statistics
-        doc: Statistics.
+        doc: Its statistics.
       -
         name: peer-device-conf
         type: nest
         nested-attributes: peer-device-conf
-        doc: Options.
+        doc: Its options. Only present in peer-device-get.
   -
     name: path
+    doc: A network path in a dump or event.
     attributes:
       -
         name: context
         type: nest
         nested-attributes: context
-        doc: Which one.
+        doc: Both addresses and, unless nested in a connection, the connection.
       -
         name: info
         type: nest
         nested-attributes: path-info
-        doc: State.
+        doc: Its state.
 
 operations:
   list:
     -
       name: resource-new
-      doc: Make a resource; it needs a node id.
+      doc: Create a resource.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1563,7 +1850,7 @@ operations:
             - message
     -
       name: resource-del
-      doc: Remove a resource without volumes and connections.
+      doc: Delete a resource that has no devices and no connections.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1578,7 +1865,7 @@ operations:
             - message
     -
       name: resource-set
-      doc: Change options of a resource.
+      doc: Change resource options.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1595,7 +1882,7 @@ operations:
             - message
     -
       name: resource-rename
-      doc: Give a resource another name.
+      doc: Rename a resource.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1611,7 +1898,7 @@ operations:
             - message
     -
       name: resource-down
-      doc: Remove a resource with all that is in it.
+      doc: Demote, disconnect, detach and delete a resource.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1626,7 +1913,7 @@ operations:
             - message
     -
       name: resource-primary
-      doc: Become Primary.
+      doc: Promote this node to Primary.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1642,7 +1929,7 @@ operations:
             - message
     -
       name: resource-secondary
-      doc: Become Secondary.
+      doc: Demote this node to Secondary.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1658,7 +1945,7 @@ operations:
             - message
     -
       name: resource-suspend-io
-      doc: Suspend I/O of the resource that the minor belongs to.
+      doc: Suspend I/O on all devices of the minor's resource.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1674,7 +1961,7 @@ operations:
             - message
     -
       name: resource-resume-io
-      doc: Resume I/O of the resource that the minor belongs to.
+      doc: Resume I/O on all devices of the minor's resource.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1689,7 +1976,7 @@ operations:
             - message
     -
       name: device-new
-      doc: Make a volume of a resource, with a minor.
+      doc: Create a device with the given volume number and minor.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1705,7 +1992,7 @@ operations:
             - message
     -
       name: device-del
-      doc: Remove a volume without disk.
+      doc: Delete a diskless device.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1720,7 +2007,7 @@ operations:
             - message
     -
       name: device-attach
-      doc: Attach a disk; it needs two paths and an index.
+      doc: Attach a backing device.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1736,7 +2023,7 @@ operations:
             - message
     -
       name: device-detach
-      doc: Detach the disk.
+      doc: Detach the backing device.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1752,7 +2039,7 @@ operations:
             - message
     -
       name: disk-set
-      doc: Change options of the disk.
+      doc: Change disk options.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1769,7 +2056,7 @@ operations:
             - message
     -
       name: device-resize
-      doc: Change the size of a volume.
+      doc: Resize a volume on all nodes.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1785,7 +2072,7 @@ operations:
             - message
     -
       name: device-outdate
-      doc: Mark the own data as outdated.
+      doc: Mark the local disk Outdated.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1800,7 +2087,7 @@ operations:
             - message
     -
       name: device-invalidate
-      doc: Get the data of a peer.
+      doc: Overwrite the local disk by a resync from a peer.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1816,7 +2103,7 @@ operations:
             - message
     -
       name: device-new-current-uuid
-      doc: Begin a new generation of data.
+      doc: Start a new data generation.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1832,7 +2119,7 @@ operations:
             - message
     -
       name: connection-new
-      doc: Make a connection to a peer.
+      doc: Create a connection to a peer.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1848,7 +2135,7 @@ operations:
             - message
     -
       name: connection-del
-      doc: Remove a connection.
+      doc: Disconnect and delete a connection.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1864,7 +2151,7 @@ operations:
             - message
     -
       name: connection-connect
-      doc: Connect to the peer.
+      doc: Start connecting to the peer.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1896,7 +2183,7 @@ operations:
             - message
     -
       name: connection-set
-      doc: Change options of a connection.
+      doc: Change connection options.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1913,7 +2200,7 @@ operations:
             - message
     -
       name: connection-forget
-      doc: Remove all traces of a peer from the metadata.
+      doc: Free the metadata slot of a peer that has no connection.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1943,7 +2230,7 @@ operations:
             - message
     -
       name: path-del
-      doc: Remove a path of a connection.
+      doc: Remove a path from a connection.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1958,7 +2245,7 @@ operations:
             - message
     -
       name: peer-device-set
-      doc: Change options of a volume at a peer.
+      doc: Change peer device options.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1975,7 +2262,7 @@ operations:
             - message
     -
       name: peer-device-invalidate
-      doc: Make the peer get the own data.
+      doc: Overwrite the peer's disk by a resync from this node.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -1991,7 +2278,7 @@ operations:
             - message
     -
       name: peer-device-pause-sync
-      doc: Pause the resync of a volume with a peer.
+      doc: Pause resync with the peer.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -2006,7 +2293,7 @@ operations:
             - message
     -
       name: peer-device-resume-sync
-      doc: Resume the resync of a volume with a peer.
+      doc: Resume resync with the peer.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -2021,7 +2308,7 @@ operations:
             - message
     -
       name: peer-device-start-ov
-      doc: Start to verify a volume against that of a peer.
+      doc: Start an online verify against the peer.
       attribute-set: drbd2
       flags: [admin-perm]
       do:
@@ -2037,7 +2324,7 @@ operations:
             - message
     -
       name: timeout-type-get
-      doc: Ask which timeout to wait for a peer with.
+      doc: Get the timeout to apply when waiting for the peer.
       attribute-set: drbd2
       do:
         pre: drbd2-nl-pre-doit
@@ -2050,7 +2337,7 @@ operations:
             - timeout-type
     -
       name: resource-get
-      doc: Describe all resources.
+      doc: List all resources, or the named one.
       attribute-set: drbd2
       dump:
         pre: drbd2-nl-dump-start
@@ -2063,7 +2350,7 @@ operations:
             - resource
     -
       name: device-get
-      doc: Describe the volumes, of one resource if it is named.
+      doc: List the devices of all resources, or of the named one.
       attribute-set: drbd2
       dump:
         pre: drbd2-nl-dump-start
@@ -2076,7 +2363,7 @@ operations:
             - device
     -
       name: connection-get
-      doc: Describe the connections, of one resource if it is named.
+      doc: List the connections of all resources, or of the named one.
       attribute-set: drbd2
       dump:
         pre: drbd2-nl-dump-start
@@ -2089,7 +2376,7 @@ operations:
             - connection
     -
       name: peer-device-get
-      doc: Describe the volumes at peers, of one resource if it is named.
+      doc: List the peer devices of all resources, or of the named one.
       attribute-set: drbd2
       dump:
         pre: drbd2-nl-dump-start
@@ -2102,7 +2389,7 @@ operations:
             - peer-device
     -
       name: path-get
-      doc: Describe the paths, of one resource if it is named.
+      doc: List the paths of all resources, or of the named one.
       attribute-set: drbd2
       dump:
         pre: drbd2-nl-dump-start
@@ -2116,8 +2403,8 @@ operations:
     -
       name: state-get
       doc: >-
-        Describe all objects as they are at one time. All messages of a
-        resource but the last one have more set.
+        List a snapshot of all objects, as the starting point for
+        state-change-ntf. All messages of a resource but the last have more set.
       attribute-set: state-change
       dump:
         pre: drbd2-nl-dump-start
@@ -2133,7 +2420,7 @@ operations:
             - path
     -
       name: state-change-ntf
-      doc: Tells that an object changed.
+      doc: An object was created, changed, renamed or deleted.
       attribute-set: state-change
       mcgrp: events
       event:
@@ -2147,13 +2434,25 @@ operations:
           - path
     -
       name: helper-ntf
-      doc: Tells that a helper is about to run, or has finished.
+      doc: A usermode helper is about to start or has exited.
       attribute-set: drbd2
       mcgrp: events
       event:
         attributes:
           - context
           - helper
+    -
+      name: device-cbt-flush
+      doc: Reserved for writing out changed block tracking.
+    -
+      name: device-cbt-start
+      doc: Reserved for starting changed block tracking.
+    -
+      name: device-cbt-stop
+      doc: Reserved for stopping changed block tracking.
+    -
+      name: device-cbt-status
+      doc: Reserved for querying changed block tracking.
 
 mcast-groups:
   list:
