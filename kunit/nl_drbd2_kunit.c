@@ -576,6 +576,10 @@ static void drbd2_parms_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, nl_engine.flag);
 	PARMS(8, 22, nla_put_u8(b->skb, 1, 0););
 	KUNIT_EXPECT_FALSE(test, nl_engine.flag);
+	KUNIT_EXPECT_TRUE(test, nl_engine.flush_to_peers);
+	PARMS(8, 22, nla_put_u8(b->skb, 2, 0););
+	KUNIT_EXPECT_TRUE(test, nl_engine.flag);
+	KUNIT_EXPECT_FALSE(test, nl_engine.flush_to_peers);
 	PARMS(28, 21, {});
 	KUNIT_EXPECT_TRUE(test, nl_engine.flag);
 	PARMS(28, 21, nla_put_u8(b->skb, 1, 0););

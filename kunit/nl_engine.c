@@ -183,7 +183,6 @@ CHANGE(resource_options, drbd_res_opts)
 PLAIN(down)
 FLAG(primary)
 FLAG(secondary)
-FLAG(suspend_io)
 PLAIN(resume_io)
 STRUCT(new_minor, drbd_device_conf, conf.device_conf)
 PLAIN(del_minor)
@@ -206,6 +205,13 @@ FLAG(invalidate_peer)
 PLAIN(pause_sync)
 PLAIN(resume_sync)
 STRUCT(start_verify, drbd_verify_parms, verify)
+
+static int on_suspend_io(struct drbd_cmd *cmd, bool freeze, bool flush_to_peers)
+{
+	nl_engine.flag = freeze;
+	nl_engine.flush_to_peers = flush_to_peers;
+	return note(cmd, "suspend_io");
+}
 
 static int on_rename_resource(struct drbd_cmd *cmd, const char *new_name)
 {

@@ -24,6 +24,7 @@
  * @change: of options
  * @conf: options, or the values of @change
  * @flag: the parameter that is a flag
+ * @flush_to_peers: second parameter of suspend_io
  * @number: the parameter that is a number
  * @new_name: of a resource
  * @resize: parameters
@@ -57,6 +58,7 @@ struct nl_engine {
 		struct drbd_peer_device_conf peer_device_conf;
 	} conf;
 	bool flag;
+	bool flush_to_peers;
 	u32 number;
 	char new_name[DRBD_NAME_SIZE];
 	struct drbd_resize_parms resize;

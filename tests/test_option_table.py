@@ -158,6 +158,7 @@ TABLE = {
         "connect connect.discard_my_data": effect("test_split_brain_by_hand", "discard-my-data"),
         "rename new_name": effect("test_life_by_ynl", "new-name"),
         "suspend_io freeze": read_by("engine", "bdev_freeze"),
+        "suspend_io flush_to_peers": read_by("engine", "flush_to_peers"),
     },
 }
 

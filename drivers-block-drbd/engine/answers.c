@@ -97,23 +97,29 @@ static bool expects(const struct drbd_req *req, int peer)
 	return leg & DRBD_LEG_EXPECT_BARRIER_ACK && !(leg & DRBD_LEG_DONE);
 }
 
-static bool barriers_acked(struct drbd_device *dev)
+/* True if a connected peer has yet to confirm a write of @dev as stable. */
+bool drbd_barrier_ack_pending(struct drbd_device *dev)
 {
 	const struct drbd_state *s = &dev->res->st.s;
 	struct drbd_req *req;
 	unsigned int c;
 
-	guard(spinlock_irq)(&dev->res->st.lock);
-	if (drbd_state_suspended(s, DRBD_OLD))
-		return true;
+	lockdep_assert_held(&dev->res->st.lock);
 	list_for_each_entry(req, &dev->res->writes, writes) {
 		for (c = 0; req->dev == dev && c < s->nconn; c++) {
 			if (s->conn[c].old.cstate == DRBD_C_CONNECTED &&
 			    expects(req, s->conn[c].node_id))
-				return false;
+				return true;
 		}
 	}
-	return true;
+	return false;
+}
+
+static bool barriers_acked(struct drbd_device *dev)
+{
+	guard(spinlock_irq)(&dev->res->st.lock);
+	return drbd_state_suspended(&dev->res->st.s, DRBD_OLD) ||
+	       !drbd_barrier_ack_pending(dev);
 }
 
 /**
@@ -168,7 +174,7 @@ static void deliver_barrier_ack(struct drbd_connection *conn,
 			drbd_diskless_barrier_ack(&dev->exposed, peer, check->epoch,
 						  all_durable(dev, peer));
 		drbd_req_confirm(dev);
-		if (READ_ONCE(dev->closing))
+		if (READ_ONCE(dev->closing) || res->st.s.old.susp_user)
 			wake_up_all(&res->st.wait);
 	}
 	drbd_peer_ack_held(res);

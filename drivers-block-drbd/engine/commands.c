@@ -361,7 +361,7 @@ static int do_suspend(struct drbd_cmd *cmd, struct drbd_resource *res, void *arg
 }
 
 /* Nothing of applications is under way any more, or it waits for something else. */
-static bool is_quiet(struct drbd_resource *res)
+static bool is_quiet(struct drbd_resource *res, bool flush_to_peers)
 {
 	const struct drbd_res_vals *v = &res->st.s.old;
 	struct drbd_device *dev;
@@ -370,21 +370,22 @@ static bool is_quiet(struct drbd_resource *res)
 
 	spin_lock_irq(&res->st.lock);
 	xa_for_each(&res->devices, i, dev)
-		quiet &= !dev->in_flight[READ] && !dev->in_flight[WRITE];
+		quiet &= !dev->in_flight[READ] && !dev->in_flight[WRITE] &&
+			 !(flush_to_peers && drbd_barrier_ack_pending(dev));
 	quiet |= !v->susp_user || v->susp_nod || v->susp_quorum || v->susp_uuid ||
 		 drbd_state_susp_fen(&res->st.s, DRBD_OLD);
 	spin_unlock_irq(&res->st.lock);
 	return quiet;
 }
 
-static int suspend_io(struct drbd_cmd *cmd, bool freeze)
+static int suspend_io(struct drbd_cmd *cmd, bool freeze, bool flush_to_peers)
 {
 	struct drbd_resource *res = cmd->device->res;
 	int rv = with_admin(cmd, res, do_suspend, &freeze);
 
 	/* Without the mutex: who resumes it ends this. */
 	if (rv >= DRBD_SS_SUCCESS && rv <= DRBD_NO_ERROR &&
-	    wait_event_interruptible(res->st.wait, is_quiet(res)))
+	    wait_event_interruptible(res->st.wait, is_quiet(res, flush_to_peers)))
 		return DRBD_ERR_INTR;
 	return rv;
 }

@@ -135,6 +135,7 @@ void drbd_delay_peer_ack(struct drbd_resource *res);
 void drbd_peer_ack_work(struct work_struct *work);
 
 /* answers.c */
+bool drbd_barrier_ack_pending(struct drbd_device *dev);
 void drbd_wait_barrier_acks(struct drbd_device *dev);
 int drbd_request_packet(struct drbd_connection *conn, struct drbd_peer_device *pd,
 			struct drbd_packet *p);

@@ -525,7 +525,7 @@ struct drbd_commands {
 	int (*down)(struct drbd_cmd *cmd);
 	int (*primary)(struct drbd_cmd *cmd, bool force);
 	int (*secondary)(struct drbd_cmd *cmd, bool force);
-	int (*suspend_io)(struct drbd_cmd *cmd, bool freeze);
+	int (*suspend_io)(struct drbd_cmd *cmd, bool freeze, bool flush_to_peers);
 	int (*resume_io)(struct drbd_cmd *cmd);
 	int (*new_minor)(struct drbd_cmd *cmd, const struct drbd_device_conf *conf);
 	int (*del_minor)(struct drbd_cmd *cmd);

@@ -171,6 +171,7 @@ static const struct drbd_nl_field invalidate_peer_fields[] = {
 
 static const struct drbd_nl_field suspend_io_fields[] = {
 	PARM(SUSPEND_IO_PARMS_BDEV_FREEZE, BOOL, freeze),
+	PARM(SUSPEND_IO_PARMS_FLUSH_TO_PEERS, BOOL, flush_to_peers),
 };
 
 #define OPTIONS(name, number, set)					\

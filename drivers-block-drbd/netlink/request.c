@@ -41,7 +41,8 @@ RUN(rename_resource, commands->rename_resource(&req->cmd, req->parms.new_name))
 RUN(down, commands->down(&req->cmd))
 RUN(primary, commands->primary(&req->cmd, req->parms.force))
 RUN(secondary, commands->secondary(&req->cmd, req->parms.force))
-RUN(suspend_io, commands->suspend_io(&req->cmd, req->parms.freeze))
+RUN(suspend_io, commands->suspend_io(&req->cmd, req->parms.freeze,
+				     req->parms.flush_to_peers))
 RUN(resume_io, commands->resume_io(&req->cmd))
 RUN(new_minor, commands->new_minor(&req->cmd, &req->conf.device_conf))
 RUN(del_minor, commands->del_minor(&req->cmd))
@@ -166,6 +167,7 @@ struct drbd_nl_request *drbd_nl_request_new(enum drbd_nl_op op, struct net *net)
 	req->cmd.net = net;
 	req->cmd.texts = &req->texts;
 	req->parms.freeze = true;
+	req->parms.flush_to_peers = true;
 	req->parms.reset_bitmap = true;
 	req->parms.forget = DRBD_UNSET;
 	req->parms.resize.al_stripes = DRBD_UNSET;

@@ -112,6 +112,7 @@ enum drbd_nl_need {
  * struct drbd_nl_parms - parameters of commands that are no options
  * @force: of a change of role, and of disconnecting
  * @freeze: of suspend_io
+ * @flush_to_peers: of suspend_io
  * @reset_bitmap: of invalidate_peer
  * @forget: of forget_peer, DRBD_UNSET if not given
  * @new_name: of rename_resource, empty if not given
@@ -126,6 +127,7 @@ enum drbd_nl_need {
 struct drbd_nl_parms {
 	bool force;
 	bool freeze;
+	bool flush_to_peers;
 	bool reset_bitmap;
 	u32 forget;
 	char new_name[DRBD_NAME_SIZE];

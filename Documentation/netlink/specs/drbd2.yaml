@@ -1700,6 +1700,12 @@ attribute-sets:
         name: bdev-freeze
         type: u8
         doc: Freeze mounted file systems first. The default is 1.
+      -
+        name: flush-to-peers
+        type: u8
+        doc: >-
+          Wait until all connected peers have the completed writes on stable
+          storage, whatever the protocol. The default is 1.
   -
     name: resource
     doc: A resource in a dump or event.
