@@ -610,6 +610,11 @@ static void drbd2_parms_test(struct kunit *test)
 	PARMS(31, 11, {});
 	KUNIT_EXPECT_EQ(test, nl_engine.verify.start, U64_MAX);
 	KUNIT_EXPECT_EQ(test, nl_engine.verify.stop, U64_MAX);
+	PARMS(12, 6, required(b, 12););
+	KUNIT_EXPECT_FALSE(test, nl_engine.flag);
+	PARMS(12, 6, required(b, 12); nla_nest_end(b->skb, nest);
+	      nest = nl_nest(b, 30); nla_put_flag(b->skb, 1););
+	KUNIT_EXPECT_TRUE(test, nl_engine.flag);
 	PARMS(4, 20, nla_put_string(b->skb, 1, "other"););
 	KUNIT_EXPECT_STREQ(test, nl_engine.new_name, "other");
 #undef PARMS

@@ -186,7 +186,6 @@ FLAG(secondary)
 PLAIN(resume_io)
 STRUCT(new_minor, drbd_device_conf, conf.device_conf)
 PLAIN(del_minor)
-STRUCT(attach, drbd_disk_conf, conf.disk_conf)
 STRUCT(detach, drbd_detach_parms, detach)
 CHANGE(disk_options, drbd_disk_conf)
 STRUCT(resize, drbd_resize_parms, resize)
@@ -211,6 +210,14 @@ static int on_suspend_io(struct drbd_cmd *cmd, bool freeze, bool flush_to_peers)
 	nl_engine.flag = freeze;
 	nl_engine.flush_to_peers = flush_to_peers;
 	return note(cmd, "suspend_io");
+}
+
+static int on_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf,
+		     bool discard_my_data)
+{
+	nl_engine.conf.disk_conf = *conf;
+	nl_engine.flag = discard_my_data;
+	return note(cmd, "attach");
 }
 
 static int on_rename_resource(struct drbd_cmd *cmd, const char *new_name)

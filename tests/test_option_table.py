@@ -159,6 +159,7 @@ TABLE = {
         "rename new_name": effect("test_life_by_ynl", "new-name"),
         "suspend_io freeze": read_by("engine", "bdev_freeze"),
         "suspend_io flush_to_peers": read_by("engine", "flush_to_peers"),
+        "attach discard_my_data": read_by("engine", "dev.discard_my_data"),
     },
 }
 

@@ -177,6 +177,7 @@ struct attaching {
 	struct drbd_device *dev;
 	struct drbd_disk_conf conf;
 	struct drbd_backing *opened;
+	bool discard_my_data;
 	bool meta_failed;
 	struct drbd_backing *backing;
 	struct drbd_md_attach md;
@@ -385,6 +386,7 @@ static void install(struct attaching *a)
 	spin_lock_irq(&st->lock);
 	dev->backing = a->backing;
 	dev->attached = get_jiffies_64();
+	dev->discard_my_data = a->discard_my_data;
 	dev->disk_conf = a->conf;
 	dev->conf.intentional_diskless = false;
 	dev->sectors[READ] = 0;
@@ -772,12 +774,14 @@ static int run_attach(struct drbd_cmd *cmd, void *arg)
  * drbd_attach() - attach a disk
  * @cmd: the command, with the device
  * @conf: options of the disk
+ * @discard_my_data: the disk loses a split brain with a connected peer
  *
  * Context: the process that sent the request.
  *
  * Return: &enum drbd_ret or &enum drbd_rv.
  */
-int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf)
+int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf,
+		bool discard_my_data)
 {
 	struct attaching *a = kzalloc_obj(*a, GFP_NOIO);
 
@@ -786,6 +790,7 @@ int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf)
 	a->cmd = cmd;
 	a->dev = cmd->device;
 	a->conf = *conf;
+	a->discard_my_data = discard_my_data;
 	/* An error is reported by open_disk(), unless there is another reason to refuse. */
 	a->opened = drbd_backing_open(conf->backing_dev, conf->meta_dev, conf->meta_dev_idx,
 				      &a->meta_failed);

@@ -27,7 +27,8 @@ int drbd_invalidate(struct drbd_cmd *cmd, const struct drbd_invalidate_parms *pa
 int drbd_invalidate_peer(struct drbd_cmd *cmd, bool reset_bitmap);
 int drbd_pause_sync(struct drbd_cmd *cmd, bool pause);
 int drbd_disk_conf_supported(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf);
-int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf);
+int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf,
+		bool discard_my_data);
 int drbd_detach(struct drbd_device *dev, const struct drbd_detach_parms *parms,
 		struct drbd_cmd *cmd);
 

@@ -35,6 +35,7 @@
  * @local_idle: completed when @local is 0 for good
  * @release_work: lets go of @backing when nobody uses it any more
  * @attached: when the disk was attached, in jiffies
+ * @discard_my_data: parameter of that attach; applies only while Negotiating
  * @works: changes whose consequences still need @backing; under the state lock
  * @openers: how often it is open; under &drbd_resource.open and the state lock
  * @writable: somebody opened it for writing or wrote, and it was not closed by all since:
@@ -117,6 +118,7 @@ struct drbd_device {
 	struct completion local_idle;
 	struct work_struct release_work;
 	u64 attached;
+	bool discard_my_data;
 	unsigned int works;
 	unsigned int openers;
 	bool writable;

@@ -182,7 +182,9 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 		      drbd_uuid_either_attaches(sd->old.disk, drbd_state_pd(&st->s, d, c)->old.disk,
 						pd->state.disk);
 	const struct drbd_own_flags own = {
-		.discard = test_bit(DRBD_CONN_DISCARD, &pd->conn->flags),
+		.discard = test_bit(DRBD_CONN_DISCARD, &pd->conn->flags) ||
+			   (attach && sd->old.disk == DRBD_D_NEGOTIATING &&
+			    pd->dev->discard_my_data),
 		.inconsistent = !(sd->md_flags & DRBD_MDF_CONSISTENT),
 		.crashed = sd->old.crashed_primary ||
 			   (connecting && pd->dev->crash_owed & peer),

@@ -529,7 +529,8 @@ struct drbd_commands {
 	int (*resume_io)(struct drbd_cmd *cmd);
 	int (*new_minor)(struct drbd_cmd *cmd, const struct drbd_device_conf *conf);
 	int (*del_minor)(struct drbd_cmd *cmd);
-	int (*attach)(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf);
+	int (*attach)(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf,
+		      bool discard_my_data);
 	int (*detach)(struct drbd_cmd *cmd, const struct drbd_detach_parms *parms);
 	int (*disk_options)(struct drbd_cmd *cmd, const struct drbd_option_change *change);
 	int (*resize)(struct drbd_cmd *cmd, const struct drbd_resize_parms *parms);

@@ -354,9 +354,9 @@ static int get_path(struct drbd_nl_request *req, struct genl_info *info)
 	return DRBD_NO_ERROR;
 }
 
-static int get_parms(struct drbd_nl_request *req, struct genl_info *info)
+static int get_parms(struct drbd_nl_request *req, struct genl_info *info,
+		     const struct command *command)
 {
-	const struct command *command = &commands[info->genlhdr->cmd];
 	const struct drbd_nl_nest *nest = command->nest;
 	struct nlattr *tb[DRBD_NL_ATTR_MAX + 1], *attr;
 	const struct nlattr *bad;
@@ -390,10 +390,17 @@ static int get_parms(struct drbd_nl_request *req, struct genl_info *info)
 
 static int doit(struct sk_buff *skb, struct genl_info *info)
 {
+	static const struct command attach_parms = {
+		.nest = &drbd2_attach_nest,
+		.policy = drbd2_attach_parms_nl_policy,
+	};
 	struct drbd_nl_request *req = info->user_ptr[0];
 	int result, err;
 
-	result = get_parms(req, info);
+	result = get_parms(req, info, &commands[info->genlhdr->cmd]);
+	if (result == DRBD_NO_ERROR && req->op == DRBD_NL_ATTACH &&
+	    info->attrs[DRBD2_A_ATTACH_PARMS])
+		result = get_parms(req, info, &attach_parms);
 	if (result == DRBD_NO_ERROR)
 		result = drbd_nl_run(req);
 	err = to_errno(req, info, result);

@@ -27,6 +27,7 @@ extern const struct drbd_nl_nest drbd2_connect_nest;
 extern const struct drbd_nl_nest drbd2_rename_nest;
 extern const struct drbd_nl_nest drbd2_invalidate_peer_nest;
 extern const struct drbd_nl_nest drbd2_suspend_io_nest;
+extern const struct drbd_nl_nest drbd2_attach_nest;
 
 /* State and statistics of objects; the number is that in the nest of the object */
 extern const struct drbd_nl_nest drbd2_resource_info_nest;

@@ -174,6 +174,10 @@ static const struct drbd_nl_field suspend_io_fields[] = {
 	PARM(SUSPEND_IO_PARMS_FLUSH_TO_PEERS, BOOL, flush_to_peers),
 };
 
+static const struct drbd_nl_field attach_fields[] = {
+	PARM(ATTACH_PARMS_DISCARD_MY_DATA, FLAG, discard_my_data),
+};
+
 #define OPTIONS(name, number, set)					\
 	const struct drbd_nl_nest drbd2_##name##_nest = {		\
 		.attr = DRBD2_A_##number, .max = DRBD2_A_##number##_MAX,	\
@@ -201,6 +205,7 @@ PARMS(connect, CONNECT_PARMS);
 PARMS(rename, RENAME_PARMS);
 PARMS(invalidate_peer, INVALIDATE_PEER_PARMS);
 PARMS(suspend_io, SUSPEND_IO_PARMS);
+PARMS(attach, ATTACH_PARMS);
 
 #define STATE(number, kind, structure, member)				\
 	DRBD_NL_FIELD(DRBD2_A_##number, kind, structure, member)

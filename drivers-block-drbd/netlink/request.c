@@ -46,7 +46,8 @@ RUN(suspend_io, commands->suspend_io(&req->cmd, req->parms.freeze,
 RUN(resume_io, commands->resume_io(&req->cmd))
 RUN(new_minor, commands->new_minor(&req->cmd, &req->conf.device_conf))
 RUN(del_minor, commands->del_minor(&req->cmd))
-RUN(attach, commands->attach(&req->cmd, &req->conf.disk_conf))
+RUN(attach, commands->attach(&req->cmd, &req->conf.disk_conf,
+			     req->parms.discard_my_data))
 RUN(detach, commands->detach(&req->cmd, &req->parms.detach))
 RUN(disk_options, commands->disk_options(&req->cmd, &req->change))
 RUN(resize, commands->resize(&req->cmd, &req->parms.resize))

@@ -113,6 +113,7 @@ enum drbd_nl_need {
  * @force: of a change of role, and of disconnecting
  * @freeze: of suspend_io
  * @flush_to_peers: of suspend_io
+ * @discard_my_data: of attach
  * @reset_bitmap: of invalidate_peer
  * @forget: of forget_peer, DRBD_UNSET if not given
  * @new_name: of rename_resource, empty if not given
@@ -128,6 +129,7 @@ struct drbd_nl_parms {
 	bool force;
 	bool freeze;
 	bool flush_to_peers;
+	bool discard_my_data;
 	bool reset_bitmap;
 	u32 forget;
 	char new_name[DRBD_NAME_SIZE];

@@ -680,6 +680,11 @@ attribute-sets:
         name: cbt-info
         type: unused
         doc: Reserved for the status of changed block tracking.
+      -
+        name: attach-parms
+        type: nest
+        nested-attributes: attach-parms
+        doc: Parameters of device-attach.
   -
     name: state-change
     doc: A state change event. It carries exactly one object.
@@ -1707,6 +1712,17 @@ attribute-sets:
           Wait until all connected peers have the completed writes on stable
           storage, whatever the protocol. The default is 1.
   -
+    name: attach-parms
+    doc: Parameters of an attach.
+    attributes:
+      -
+        name: discard-my-data
+        type: flag
+        doc: >-
+          If the disk turns out to be in a split brain with a connected peer, or
+          newer than the peer's consistent data, discard its changes and resync
+          it from the peer. Does not apply to peers that connect later.
+  -
     name: resource
     doc: A resource in a dump or event.
     attributes:
@@ -2023,6 +2039,7 @@ operations:
           attributes:
             - context
             - disk-conf
+            - attach-parms
         reply:
           attributes:
             - state-result
