@@ -324,9 +324,6 @@ static void drbd_tcp_hint(struct drbd_transport *t, enum drbd_stream stream, enu
 		if (READ_ONCE(tcp_sk(sk)->write_seq) != READ_ONCE(tcp_sk(sk)->snd_nxt))
 			tcp_sock_set_nodelay(sk);
 		break;
-	case DRBD_HINT_NOSPACE:
-		set_bit(SOCK_NOSPACE, &s->sock->flags);
-		break;
 	case DRBD_HINT_QUICKACK:
 		tcp_sock_set_quickack(sk, 2);
 		break;

@@ -115,14 +115,12 @@ enum drbd_send_flags {
  * @DRBD_HINT_CORK: collect what is sent
  * @DRBD_HINT_UNCORK: send what was collected
  * @DRBD_HINT_PUSH: send what was collected, stay corked
- * @DRBD_HINT_NOSPACE: the send buffer might be larger
  * @DRBD_HINT_QUICKACK: acknowledge what was received, no answer follows soon
  */
 enum drbd_hint {
 	DRBD_HINT_CORK,
 	DRBD_HINT_UNCORK,
 	DRBD_HINT_PUSH,
-	DRBD_HINT_NOSPACE,
 	DRBD_HINT_QUICKACK,
 };
 
