@@ -11,6 +11,7 @@ Takes one request after the other, JSON from the fifo DIRECTORY/in, and answers 
                                         -> {"seen": true} as soon as the notifications add up to a
                                            state in which there is an object of KIND with these values
                                            for each; {"seen": false, "objects": [...]} after N seconds
+{"sh": COMMAND}                         -> {"status": N, "text": ...}
 {"each": [REQUEST, ...]}                -> {"answers": [...]}, one for each, as fast as it goes
 {"end": true}                           -> {}, and the agent is gone
 {"objects": true}                       -> {"objects": [[KIND, {...}], ...], "gaps": N, "log": [...]}:
@@ -20,6 +21,7 @@ Takes one request after the other, JSON from the fifo DIRECTORY/in, and answers 
 
 import json
 import pathlib
+import subprocess
 import sys
 import time
 
@@ -123,6 +125,9 @@ def answer(family, world, request):
         extack = error.nl_msg.extack or {}
         return {"errno": -error.nl_msg.error, "text": extack.get("msg", ""),
                 "attr": extack.get("bad-attr") or extack.get("miss-type")}
+    if "sh" in request:
+        done = subprocess.run(request["sh"].split(), capture_output=True, text=True, check=False)
+        return {"status": done.returncode, "text": done.stdout + done.stderr}
     if "each" in request:
         return {"answers": [answer(family, world, one) for one in request["each"]]}
     if "end" in request:

@@ -23,6 +23,7 @@ class Ynl:
     def __init__(self, node, peers, disk="/dev/vda"):
         self.node, self.disk, self.fifos = node, disk, "/run/drbd2"
         self.peers = peers                      # node id -> (name, address)
+        self.sent = set()                       # commands that got a reply, and their parameters as COMMAND.ATTRIBUTE
         node.sh(f"rm -rf {self.fifos}; mkdir -p {self.fifos}; mkfifo {self.fifos}/in {self.fifos}/out")
         self.process = node.spawn(f"exec /usr/bin/python3 -B {node.host_path(HERE)}/drbd2_agent.py "
                                   f"{node.host_path(TREE)} {self.fifos}")
@@ -33,6 +34,9 @@ class Ynl:
                            stdin=json.dumps(request).encode())
         found = json.loads(out)
         assert "broken" not in found, f"{self.node.name}: {request}: {found['broken']}"
+        if name := ("reply" in found or "items" in found) and (request.get("do") or request.get("dump")):
+            self.sent |= {name, *(f"{name}.{attr}" for nest, attrs in request.get("attrs", {}).items()
+                                  if nest.endswith("-parms") for attr in attrs)}
         return found
 
     def do(self, name, context=None, want="success", **nests):

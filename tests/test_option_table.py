@@ -8,6 +8,7 @@ The names are read from the driver. Each needs a row, which is one of:
   always(REASON)          the driver does what the option asks for, whatever its value
 
 A scenario has to name the option, or the word given after it, in its own text or in a definition that it uses.
+test_drbd2_tables drives the same options and parameters through family drbd2.
 """
 
 import ast
@@ -147,7 +148,7 @@ TABLE = {
         "start_ov verify.stop": effect("test_verify_in_parts", "--stop"),
         "new_uuid new_uuid.clear_bitmap": effect("test_clear_bitmap_with_a_diskless_node", "clear-bitmap"),
         "new_uuid new_uuid.force_resync": effect("test_force_resync", "force-resync"),
-        "disconnect force": read_by("engine", "DRBD_CONN_FORCED"),
+        "disconnect force": effect("test_commands_by_drbd2", "disconnect_parms"),
         "detach detach.force": effect("test_detach_is_forced_later", "--force"),
         "detach detach.intentional_diskless": effect("test_detach_as_a_client", "--diskless"),
         "invalidate invalidate.sync_from": effect("test_invalidate_from_a_named_peer", "sync-from-peer-node-id"),
@@ -157,9 +158,9 @@ TABLE = {
         "connect connect.tentative": effect("test_tentative_connect", "--tentative"),
         "connect connect.discard_my_data": effect("test_split_brain_by_hand", "discard-my-data"),
         "rename new_name": effect("test_life_by_ynl", "new-name"),
-        "suspend_io freeze": read_by("engine", "bdev_freeze"),
-        "suspend_io flush_to_peers": read_by("engine", "flush_to_peers"),
-        "attach discard_my_data": read_by("engine", "dev.discard_my_data"),
+        "suspend_io freeze": effect("test_commands_by_drbd2", "bdev-freeze"),
+        "suspend_io flush_to_peers": effect("test_commands_by_drbd2", "flush-to-peers"),
+        "attach discard_my_data": effect("test_commands_by_drbd2", "attach-parms"),
     },
 }
 
