@@ -143,18 +143,18 @@ static void limits_good_test(struct kunit *test)
 
 #define UNSET DRBD_GRANULARITY_UNSET
 
-/* max bio, logical, physical, io_min, max discard, granularity, cache, fua, rotational */
+/* max bio, logical, physical, io_min, max discard, granularity, rotational */
 static const struct drbd_limits_disk ssd = {
-	4 << 20, 512, 4096, 4096, 4194304, 4096, 1, 1, 0
+	4 << 20, 512, 4096, 4096, 4194304, 4096, 0
 };
 
-static const struct drbd_limits_disk hdd = { 512 << 10, 512, 512, 512, 0, 0, 1, 0, 1 };
-static const struct drbd_limits_disk thin = { 1 << 20, 512, 512, 65536, 2048, 65536, 0, 0, 0 };
+static const struct drbd_limits_disk hdd = { 512 << 10, 512, 512, 512, 0, 0, 1 };
+static const struct drbd_limits_disk thin = { 1 << 20, 512, 512, 65536, 2048, 65536, 0 };
 static const struct drbd_limits_disk native_4k = {
-	1 << 20, 4096, 4096, 4096, 1 << 14, 4096, 1, 1, 0
+	1 << 20, 4096, 4096, 4096, 1 << 14, 4096, 0
 };
 
-static const struct drbd_limits_disk coarse = { 1 << 20, 512, 512, 512, 64, 65536, 0, 0, 0 };
+static const struct drbd_limits_disk coarse = { 1 << 20, 512, 512, 512, 64, 65536, 0 };
 
 #define PEER(block) { 1, 1, 1, 1, 1, 0, 1 << 20, block }
 #define AWAY(block) { 0, 0, 1, 1, 1, 0, 1 << 20, block }
@@ -183,54 +183,54 @@ struct limits_row {
 
 static const struct limits_row limits_rows[] = {
 	{ "nothing", { MIB, 512, UNSET }, NULL, { AWAY(512), AWAY(512) },
-	  { MIB, 512, 512, 512, D128, 512, D128, 1, 1, 1 } },
+	  { MIB, 512, 512, 512, D128, 512, D128, 1 } },
 	{ "SSD", { MIB, 512, UNSET }, &ssd, { PEER(512), AWAY(512) },
-	  { MIB, 512, 4096, 4096, D128, 4096, D128, 1, 1, 0 } },
+	  { MIB, 512, 4096, 4096, D128, 4096, D128, 0 } },
 	{ "HDD", { MIB, 512, UNSET }, &hdd, { PEER(512), AWAY(512) },
-	  { 512 << 10, 512, 512, 512, 0, 0, D128, 1, 0, 1 } },
+	  { 512 << 10, 512, 512, 512, 0, 0, D128, 1 } },
 	{ "HDD, discards set", { MIB, 512, 8192 }, &hdd, { PEER(512), AWAY(512) },
-	  { 512 << 10, 512, 512, 512, D128, 8192, D128, 1, 0, 1 } },
+	  { 512 << 10, 512, 512, 512, D128, 8192, D128, 1 } },
 	{ "SSD, discards off", { MIB, 512, 0 }, &ssd, { PEER(512), AWAY(512) },
-	  { MIB, 512, 4096, 4096, 0, 0, D128, 1, 1, 0 } },
+	  { MIB, 512, 4096, 4096, 0, 0, D128, 0 } },
 	{ "SSD, coarser discards", { MIB, 512, 65536 }, &ssd, { PEER(512), AWAY(512) },
-	  { MIB, 512, 4096, 4096, D128, 65536, D128, 1, 1, 0 } },
+	  { MIB, 512, 4096, 4096, D128, 65536, D128, 0 } },
 	{ "thin", { MIB, 512, UNSET }, &thin, { PEER(512), AWAY(512) },
-	  { MIB, 512, 512, 65536, 2048, 65536, D128, 0, 0, 0 } },
+	  { MIB, 512, 512, 65536, 2048, 65536, D128, 0 } },
 	{ "thin, finer discards", { MIB, 512, 4096 }, &thin, { PEER(512), AWAY(512) },
-	  { MIB, 512, 512, 65536, 2048, 65536, D128, 0, 0, 0 } },
+	  { MIB, 512, 512, 65536, 2048, 65536, D128, 0 } },
 	{ "largest discard below the smallest", { MIB, 512, UNSET }, &coarse,
-	  { PEER(512), AWAY(512) }, { MIB, 512, 512, 512, 0, 0, D128, 0, 0, 0 } },
+	  { PEER(512), AWAY(512) }, { MIB, 512, 512, 512, 0, 0, D128, 0 } },
 	{ "smaller requests", { 65536, 512, UNSET }, &ssd, { PEER(512), AWAY(512) },
-	  { 65536, 512, 4096, 4096, D128, 4096, D128, 1, 1, 0 } },
+	  { 65536, 512, 4096, 4096, D128, 4096, D128, 0 } },
 	{ "old peer", { MIB, 512, UNSET }, &ssd, { OLD, PEER(512) },
-	  { 128 << 10, 512, 4096, 4096, 0, 0, 0, 1, 1, 0 } },
+	  { 128 << 10, 512, 4096, 4096, 0, 0, 0, 0 } },
 	{ "old peer, discards set", { MIB, 512, 4096 }, &ssd, { OLD, PEER(512) },
-	  { 128 << 10, 512, 4096, 4096, D4, 4096, 0, 1, 1, 0 } },
+	  { 128 << 10, 512, 4096, 4096, D4, 4096, 0, 0 } },
 	{ "old peer is gone", { MIB, 512, UNSET }, &ssd, { { 0 }, PEER(512) },
-	  { MIB, 512, 4096, 4096, D128, 4096, D128, 1, 1, 0 } },
+	  { MIB, 512, 4096, 4096, D128, 4096, D128, 0 } },
 	{ "small discards", { MIB, 512, UNSET }, &ssd,
 	  { { 1, 1, 1, 0, 1, 0, MIB, 512, 512, 512 }, PEER(512) },
-	  { MIB, 512, 4096, 4096, D4, 4096, D128, 1, 1, 0 } },
+	  { MIB, 512, 4096, 4096, D4, 4096, D128, 0 } },
 	{ "integrity", { MIB, 512, UNSET }, &ssd,
 	  { { 1, 1, 1, 1, 1, 1, MIB, 512, 512, 512 }, PEER(512) },
-	  { MIB, 512, 4096, 4096, D128, 4096, 0, 1, 1, 0 } },
+	  { MIB, 512, 4096, 4096, D128, 4096, 0, 0 } },
 	{ "connects", { MIB, 512, UNSET }, &ssd,
 	  { { 1, 0, 0, 0, 0, 0, 65536, 512, 512, 512 }, PEER(512) },
-	  { 65536, 512, 4096, 4096, D128, 4096, D128, 1, 1, 0 } },
+	  { 65536, 512, 4096, 4096, D128, 4096, D128, 0 } },
 	/* 7.6 */
 	{ "diskless, 2048 and 4096", { MIB, 512, UNSET }, NULL, { PEER(2048), PEER(4096) },
-	  { MIB, 4096, 4096, 4096, D128, 512, D128, 1, 1, 1 } },
+	  { MIB, 4096, 4096, 4096, D128, 512, D128, 1 } },
 	{ "diskless, 4096 is gone", { MIB, 512, UNSET }, NULL, { PEER(2048), AWAY(4096) },
-	  { MIB, 2048, 2048, 2048, D128, 512, D128, 1, 1, 1 } },
+	  { MIB, 2048, 2048, 2048, D128, 512, D128, 1 } },
 	{ "diskless, pinned", { MIB, 4096, UNSET }, NULL, { PEER(2048), AWAY(4096) },
-	  { MIB, 4096, 4096, 4096, D128, 512, D128, 1, 1, 1 } },
+	  { MIB, 4096, 4096, 4096, D128, 512, D128, 1 } },
 	{ "disk of 4096", { MIB, 512, UNSET }, &native_4k, { PEER(512), AWAY(512) },
-	  { MIB, 4096, 4096, 4096, 1 << 14, 4096, D128, 1, 1, 0 } },
+	  { MIB, 4096, 4096, 4096, 1 << 14, 4096, D128, 0 } },
 	{ "peer with a coarse io_min", { MIB, 512, UNSET }, &hdd,
 	  { { 1, 1, 1, 1, 1, 0, MIB, 512, 4096, 65536 }, AWAY(512) },
-	  { 512 << 10, 512, 4096, 65536, 0, 0, D128, 1, 0, 1 } },
+	  { 512 << 10, 512, 4096, 65536, 0, 0, D128, 1 } },
 	{ "options out of range", { U32_MAX, 0, UNSET }, NULL, { AWAY(512), AWAY(512) },
-	  { MIB, 512, 512, 512, D128, 512, D128, 1, 1, 1 } },
+	  { MIB, 512, 512, 512, D128, 512, D128, 1 } },
 };
 
 KUNIT_ARRAY_PARAM_DESC(limits, limits_rows, name);
@@ -249,8 +249,6 @@ static void limits_agree_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, l.max_discard, e->max_discard);
 	KUNIT_EXPECT_EQ(test, l.discard_granularity, e->discard_granularity);
 	KUNIT_EXPECT_EQ(test, l.max_write_zeroes, e->max_write_zeroes);
-	KUNIT_EXPECT_EQ(test, l.write_cache, e->write_cache);
-	KUNIT_EXPECT_EQ(test, l.fua, e->fua);
 	KUNIT_EXPECT_EQ(test, l.rotational, e->rotational);
 }
 

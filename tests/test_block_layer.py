@@ -98,9 +98,7 @@ def test_flush_and_fua(cluster):
     lab, resource = bring_up(cluster, disk=FAST)
     skip_initial_sync(lab, resource)
     peers = lab.nodes[1:]
-    # These disks have a cache and no FUA, so applications would not ask for it.
-    lab[0].sh(f"drbdadm detach {resource.name}")
-    lab[0].wait_until("grep -q 1 /sys/block/drbd0/queue/fua", timeout=60)
+    assert lab[0].sh("cat /sys/block/vda/queue/fua /sys/block/ubda/queue/fua 2>/dev/null; true").strip() == "0"
     resource.primary(lab[0])
     write = f"dd if=/dev/urandom of={resource.device} bs=4k"
     lab[0].sh(f"{write} count=1 oflag=direct")

@@ -135,8 +135,6 @@ static void stack_disk(struct drbd_limits *limits, const struct drbd_limits_disk
 	limits->logical_block_size = max(limits->logical_block_size, disk->logical_block_size);
 	limits->physical_block_size = max(limits->physical_block_size, disk->physical_block_size);
 	limits->io_min = max(limits->io_min, disk->io_min);
-	limits->write_cache = disk->write_cache;
-	limits->fua = disk->fua;
 	limits->rotational = disk->rotational;
 }
 
@@ -191,8 +189,6 @@ void drbd_limits_agree(const struct drbd_limits_options *options,
 	memset(limits, 0, sizeof(*limits));
 	limits->max_bio_size = min(options->max_bio_size, DRBD_MAX_BIO_SIZE);
 	limits->logical_block_size = max(options->block_size, SECTOR);
-	limits->write_cache = true;
-	limits->fua = true;
 	limits->rotational = true;
 	if (disk)
 		stack_disk(limits, disk);

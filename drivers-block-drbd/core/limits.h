@@ -39,8 +39,6 @@ struct drbd_limits_options {
  * @io_min: in bytes
  * @max_discard: in sectors, 0 if it cannot discard
  * @discard_granularity: in bytes
- * @write_cache: it has one
- * @fua: it understands FUA
  * @rotational: it is
  */
 struct drbd_limits_disk {
@@ -50,8 +48,6 @@ struct drbd_limits_disk {
 	u32 io_min;
 	u32 max_discard;
 	u32 discard_granularity;
-	bool write_cache;
-	bool fua;
 	bool rotational;
 };
 
@@ -92,8 +88,6 @@ struct drbd_limits_peer {
  * @max_discard: in sectors, 0 for no discards
  * @discard_granularity: in bytes, 0 for no discards
  * @max_write_zeroes: in sectors
- * @write_cache: as the disk
- * @fua: as the disk
  * @rotational: as the disk
  *
  * What is not in here has one value always: stable writes are on; secure erase,
@@ -109,8 +103,6 @@ struct drbd_limits {
 	u32 max_discard;
 	u32 discard_granularity;
 	u32 max_write_zeroes;
-	bool write_cache;
-	bool fua;
 	bool rotational;
 };
 

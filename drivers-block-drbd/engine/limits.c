@@ -26,8 +26,6 @@ static void limits_of_disk(struct drbd_device *dev, struct drbd_limits_disk *dis
 		.io_min = lim->io_min,
 		.max_discard = bdev_max_discard_sectors(bdev),
 		.discard_granularity = bdev_discard_granularity(bdev),
-		.write_cache = bdev_write_cache(bdev),
-		.fua = bdev_fua(bdev),
 		.rotational = bdev_rot(bdev),
 	};
 }
@@ -126,14 +124,12 @@ static void apply(struct queue_limits *lim, const struct drbd_limits *to)
 	lim->max_hw_discard_sectors = to->max_discard;
 	lim->discard_granularity = to->discard_granularity;
 	lim->max_write_zeroes_sectors = to->max_write_zeroes;
-	lim->features &= ~(BLK_FEAT_ROTATIONAL | BLK_FEAT_WRITE_CACHE | BLK_FEAT_FUA);
+	lim->features &= ~BLK_FEAT_ROTATIONAL;
+	/* P_SIZES does not tell whether the disk of a peer has a write cache. */
+	lim->features |= BLK_FEAT_WRITE_CACHE | BLK_FEAT_FUA;
 	lim->features |= BLK_FEAT_STABLE_WRITES;
 	if (to->rotational)
 		lim->features |= BLK_FEAT_ROTATIONAL;
-	if (to->write_cache)
-		lim->features |= BLK_FEAT_WRITE_CACHE;
-	if (to->fua)
-		lim->features |= BLK_FEAT_FUA;
 }
 
 /**
