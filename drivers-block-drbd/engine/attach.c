@@ -420,7 +420,7 @@ static void install(struct attaching *a)
 		sd->old.primary_lost_quorum = true;
 	spin_unlock_irq(&st->lock);
 	percpu_ref_reinit(&dev->local);
-	drbd_write_order_reset(dev->res);
+	drbd_write_order_update(dev->res);
 	drbd_disk_timeout_start(dev);
 	a->backing = NULL;
 }

@@ -625,7 +625,7 @@ static int do_disk_options(struct drbd_cmd *cmd, struct drbd_resource *res, void
 		drbd_options_change(&drbd_disk_options, conf, arg);
 		rv = change_disk_options(cmd, dev, conf);
 		mutex_unlock(&res->conf);
-		drbd_write_order_reset(res);
+		drbd_write_order_update(res);
 	}
 	drbd_volume_put_disk(dev);
 	kfree(conf);

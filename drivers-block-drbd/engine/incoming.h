@@ -88,7 +88,7 @@ bool drbd_epochs_finish(struct drbd_connection *conn);
 void drbd_epochs_reset(struct drbd_connection *conn);
 int drbd_got_barrier(struct drbd_connection *conn, u32 nr);
 int drbd_incoming_room(struct drbd_connection *conn, struct drbd_device *dev, u32 extents);
-void drbd_write_order_update(struct drbd_resource *res);
+int drbd_incoming_flush(struct drbd_connection *conn);
 int drbd_got_peer_ack(struct drbd_connection *conn, u64 dagtag, u64 nodes);
 void drbd_incoming_forget(struct drbd_connection *conn);
 

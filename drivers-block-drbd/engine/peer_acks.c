@@ -11,6 +11,8 @@
 #include "../core/state_predicates.h"
 #include "incoming.h"
 #include "packets.h"
+#include "receiver.h"
+#include "request.h"
 #include "volume.h"
 
 /* Packets that can be prepared without memory */
@@ -129,7 +131,7 @@ static enum drbd_write_order wanted_order(struct drbd_resource *res)
 	 * A write that flushes does not wait for those that are still at the disk: as a
 	 * barrier between epochs it is worth nothing, so none is tried.
 	 */
-	enum drbd_write_order order = min(res->order_limit, DRBD_ORDER_FLUSH);
+	enum drbd_write_order order = DRBD_ORDER_FLUSH;
 	struct drbd_write_order_options opts;
 	struct drbd_device *dev;
 	unsigned long i;
@@ -166,43 +168,54 @@ void drbd_write_order_update(struct drbd_resource *res)
 		drbd_info(res, "Method to ensure write ordering: %s\n", names[new]);
 }
 
-/**
- * drbd_write_order_reset() - try again what did not work
- * @res: resource with a new disk, or new options of one
- *
- * Context: any that may sleep.
- */
-void drbd_write_order_reset(struct drbd_resource *res)
+/* Returns true if the peer has to be told that completed writes may be lost. */
+static bool handle_flush_error(struct drbd_device *dev, int err)
 {
-	spin_lock_irq(&res->st.lock);
-	res->order_limit = DRBD_ORDER_BARRIER;
-	spin_unlock_irq(&res->st.lock);
-	drbd_write_order_update(res);
+	bool passed_on;
+
+	drbd_err_ratelimited(dev, "local disk FLUSH FAILED with status %d\n", err);
+	/* After disk-timeout the state must say so before the barrier is acknowledged. */
+	if (READ_ONCE(dev->backing->aborted)) {
+		if (err == -ETIMEDOUT)
+			drbd_volume_disk_error(dev);
+		return false;
+	}
+	spin_lock_irq(&dev->res->st.lock);
+	passed_on = dev->disk_conf.on_io_error == DRBD_IO_ERROR_PASS_ON &&
+		    drbd_req_disk(dev) == DRBD_D_INCONSISTENT;
+	spin_unlock_irq(&dev->res->st.lock);
+	drbd_volume_io_error(dev);
+	return !passed_on;
 }
 
-static void flush_disks(struct drbd_resource *res)
+/**
+ * drbd_incoming_flush() - flush the backing devices of all volumes
+ * @conn: the connection whose completed writes are to become stable
+ *
+ * A disk that fails a flush may have lost any write since the previous one. The
+ * protocol has no negative ack for an epoch, so the connection is dropped, which
+ * makes the peer mark all unconfirmed writes out of sync.
+ *
+ * Context: the receiver.
+ * Return: 0, or -EIO if the epoch must not be acknowledged.
+ */
+int drbd_incoming_flush(struct drbd_connection *conn)
 {
 	struct drbd_device *dev;
-	int err = 0, rv;
+	int ret = 0, err;
 
-	drbd_for_each_device(res, dev) {
+	conn->in.unflushed = false;
+	drbd_for_each_device(conn->res, dev) {
 		if (!drbd_volume_get_disk(dev))
 			continue;
-		rv = drbd_data_flush(dev->backing);
-		if (rv)
-			drbd_err(dev, "local disk FLUSH FAILED with status %d\n", rv);
-		/* After disk-timeout the state must say so before the barrier is acknowledged. */
-		if (rv == -ETIMEDOUT && READ_ONCE(dev->backing->aborted))
-			drbd_volume_disk_error(dev);
-		err = err ?: rv;
+		err = drbd_data_flush(dev->backing);
+		if (err && handle_flush_error(dev, err))
+			ret = -EIO;
 		drbd_volume_put_disk(dev);
 	}
-	if (!err)
-		return;
-	spin_lock_irq(&res->st.lock);
-	res->order_limit = min(res->order_limit, DRBD_ORDER_DRAIN);
-	spin_unlock_irq(&res->st.lock);
-	drbd_write_order_update(res);
+	if (ret)
+		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+	return ret;
 }
 
 /* ---- epochs ---- */
@@ -296,8 +309,8 @@ static int end_epoch(struct drbd_connection *conn, u32 steps)
 
 	if (steps & DRBD_EPOCH_DRAIN && !drbd_incoming_wait(conn, &in->active))
 		return -ECONNRESET;
-	if (steps & DRBD_EPOCH_FLUSH)
-		flush_disks(conn->res);
+	if (steps & DRBD_EPOCH_FLUSH && drbd_incoming_flush(conn))
+		return -ECONNRESET;
 	if (steps & DRBD_EPOCH_MARK_DONE)
 		finished = mark_done(conn);
 	if (finished)
@@ -417,8 +430,8 @@ int drbd_incoming_room(struct drbd_connection *conn, struct drbd_device *dev, u3
 		return 0;
 	if (!drbd_incoming_wait(conn, &in->active))
 		return -ECONNRESET;
-	if (READ_ONCE(conn->res->write_order) >= DRBD_ORDER_FLUSH)
-		flush_disks(conn->res);
+	if (READ_ONCE(conn->res->write_order) >= DRBD_ORDER_FLUSH && drbd_incoming_flush(conn))
+		return -ECONNRESET;
 	if (!drbd_incoming_wait(conn, &in->unsent))
 		return -ECONNRESET;
 	reply = drbd_reply_alloc(DRBD_P_CONFIRM_STABLE, NULL, GFP_NOIO);

@@ -435,6 +435,7 @@ static void note_id(struct drbd_incoming *in, u64 id)
 	if (!in->has_oldest)
 		in->oldest = id;
 	in->has_oldest = true;
+	in->unflushed = true;
 	in->youngest = id;
 }
 
@@ -827,6 +828,9 @@ void drbd_incoming_down(struct drbd_connection *conn)
 	spin_unlock_irq(&st->lock);
 	free_bios(&gone);
 	wait_event(st->wait, !READ_ONCE(in->active) && !READ_ONCE(in->reads));
+	/* No P_BARRIER will end the last epoch. */
+	if (in->unflushed && READ_ONCE(conn->res->write_order) >= DRBD_ORDER_FLUSH)
+		drbd_incoming_flush(conn);
 	spin_lock_irq(&st->lock);
 	drbd_incoming_forget(conn);
 	drbd_epochs_reset(conn);

@@ -46,6 +46,7 @@ struct drbd_incoming_epoch {
  * @read_pages: pages that its reads have
  * @pages: pages that its writes have
  * @has_oldest: a write of the current epoch has not been confirmed
+ * @unflushed: a write was received after the last flush; used by the receiver only
  * @oldest: the first of these, as the peer calls it
  * @youngest: the last of these
  */
@@ -62,6 +63,7 @@ struct drbd_incoming {
 	u32 read_pages;
 	u32 pages;
 	bool has_oldest;
+	bool unflushed;
 	u64 oldest;
 	u64 youngest;
 };
@@ -94,6 +96,6 @@ void drbd_seq_seen(struct drbd_connection *conn, u32 number, int volume,
 		   const union drbd_wire_body *body);
 void drbd_peer_writes_oos(struct drbd_resource *res, int node, int volume);
 void drbd_peer_writes_replaced(struct drbd_device *dev, u64 sector, u32 bytes);
-void drbd_write_order_reset(struct drbd_resource *res);
+void drbd_write_order_update(struct drbd_resource *res);
 
 #endif

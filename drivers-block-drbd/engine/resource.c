@@ -79,7 +79,6 @@ struct drbd_resource *drbd_resource_create(const char *name, const struct drbd_r
 	xa_init(&res->devices);
 	xa_init(&res->connections);
 	res->write_order = DRBD_ORDER_FLUSH;
-	res->order_limit = DRBD_ORDER_BARRIER;
 	INIT_LIST_HEAD(&res->log);
 	INIT_LIST_HEAD(&res->writes);
 	INIT_LIST_HEAD(&res->peer_acks);

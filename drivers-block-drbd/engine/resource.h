@@ -81,7 +81,6 @@ struct drbd_req;
  * @timeout_work: gives up peers that do not answer
  * @covered: position up to which peer acks were sent; likewise
  * @write_order: how the order of writes of peers is kept on the disks; likewise
- * @order_limit: best that is worth trying; likewise
  * @flush: P_FLUSH_REQUESTS that this node waits for as target of a resync; likewise
  * @flush_rounds: those that targets wait for, with this node as Primary; likewise
  * @parked: resync requests of peers that wait for writes of third nodes; likewise
@@ -127,7 +126,6 @@ struct drbd_resource {
 	struct delayed_work timeout_work;
 	u64 covered;
 	enum drbd_write_order write_order;
-	enum drbd_write_order order_limit;
 	struct drbd_flush flush;
 	struct drbd_flush_primary flush_rounds;
 	struct list_head parked;
