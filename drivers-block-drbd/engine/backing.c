@@ -276,6 +276,23 @@ int drbd_data_flush(struct drbd_backing *backing)
 	return flush(backing, drbd_data_bdev(backing));
 }
 
+/**
+ * drbd_flush_external() - flush the data before external metadata vouches for it
+ * @backing: the backing devices
+ *
+ * The REQ_PREFLUSH of a metadata write only covers the disk that it goes to.
+ *
+ * Context: may sleep.
+ * Return: 0, or a negative errno.
+ */
+int drbd_flush_external(struct drbd_backing *backing)
+{
+	if (!READ_ONCE(backing->flush_data) ||
+	    drbd_data_bdev(backing)->bd_disk == drbd_meta_bdev(backing)->bd_disk)
+		return 0;
+	return drbd_data_flush(backing);
+}
+
 /* ---- life ---- */
 
 static void put_batch(struct drbd_bm_batch *batch)

@@ -132,6 +132,7 @@ void drbd_backing_unlink(struct drbd_backing *backing);
 void drbd_backing_close(struct drbd_backing *backing);
 void drbd_backing_abort(struct drbd_backing *backing);
 int drbd_data_flush(struct drbd_backing *backing);
+int drbd_flush_external(struct drbd_backing *backing);
 bool drbd_tracked_io_begin(struct drbd_backing *backing, struct drbd_tracked_io *io,
 			   void (*fail)(void *arg), void *arg);
 bool drbd_tracked_io_end(struct drbd_backing *backing, struct drbd_tracked_io *io);

@@ -119,17 +119,6 @@ static int write_block(struct drbd_device *dev, const struct drbd_al_plan *plan)
 	return err ?: drbd_md_write(backing, sector);
 }
 
-/* A block that the log no longer covers has to be there after a crash. The block of the log
- * flushes its own disk only.
- */
-static int flush_data(struct drbd_backing *backing)
-{
-	if (!READ_ONCE(backing->flush_data) ||
-	    drbd_data_bdev(backing)->bd_disk == drbd_meta_bdev(backing)->bd_disk)
-		return 0;
-	return drbd_data_flush(backing);
-}
-
 static int write_transaction(struct drbd_device *dev, const struct drbd_al_plan *plan)
 {
 	struct drbd_backing *backing = dev->backing;
@@ -146,8 +135,8 @@ static int write_transaction(struct drbd_device *dev, const struct drbd_al_plan 
 	}
 	spin_unlock_irq(&dev->bm_lock);
 	if (hinted)
-		err = flush_data(backing) ?: drbd_bm_write(backing, &dev->bm, &dev->bm_lock,
-							   DRBD_BM_WRITE_HINTED);
+		err = drbd_flush_external(backing) ?:
+		      drbd_bm_write(backing, &dev->bm, &dev->bm_lock, DRBD_BM_WRITE_HINTED);
 	if (err)
 		return err;
 	mutex_lock(&backing->io);

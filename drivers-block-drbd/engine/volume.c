@@ -670,6 +670,8 @@ static void mark_moving(struct drbd_sb *sb)
  */
 int drbd_volume_put_sb(struct drbd_device *dev, struct drbd_backing *backing, bool moving)
 {
+	int err;
+
 	moving |= backing->torn;
 	spin_lock_irq(&dev->res->st.lock);
 	dev->md_dirty = moving;
@@ -677,6 +679,11 @@ int drbd_volume_put_sb(struct drbd_device *dev, struct drbd_backing *backing, bo
 	if (moving)
 		mark_moving(&dev->sb);
 	spin_unlock_irq(&dev->res->st.lock);
+	if (dev->sb.flags & DRBD_MDF_CONSISTENT) {
+		err = drbd_flush_external(backing);
+		if (err)
+			return err;
+	}
 	drbd_sb_encode(&dev->sb, dev->disk_conf.bitmap, backing->block);
 	return drbd_md_write(backing, backing->area.superblock);
 }
