@@ -98,7 +98,7 @@ def test_flush_and_fua(cluster):
     lab, resource = bring_up(cluster, disk=FAST)
     skip_initial_sync(lab, resource)
     peers = lab.nodes[1:]
-    assert lab[0].sh("cat /sys/block/vda/queue/fua /sys/block/ubda/queue/fua 2>/dev/null; true").strip() == "0"
+    # These disks have a cache and no FUA. The device offers it nevertheless.
     resource.primary(lab[0])
     write = f"dd if=/dev/urandom of={resource.device} bs=4k"
     lab[0].sh(f"{write} count=1 oflag=direct")

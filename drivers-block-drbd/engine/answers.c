@@ -177,6 +177,7 @@ static void deliver_barrier_ack(struct drbd_connection *conn,
 		if (READ_ONCE(dev->closing) || res->st.s.old.susp_user)
 			wake_up_all(&res->st.wait);
 	}
+	drbd_release_flushes(res);
 	drbd_peer_ack_held(res);
 }
 

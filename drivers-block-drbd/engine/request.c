@@ -640,6 +640,7 @@ void drbd_req_walk(struct drbd_resource *res, enum drbd_request_event event, int
 			conn->out.next = list_first_entry(&res->log, struct drbd_req, log);
 		rcu_read_unlock();
 	}
+	drbd_release_flushes(res);
 	queue_work(drbd_wq, &res->finish_work);
 }
 
@@ -787,5 +788,9 @@ void drbd_req_published(struct drbd_resource *res)
 		drbd_req_let_in(dev);
 	}
 	rcu_read_unlock();
+	if (!list_empty(&res->flushes)) {
+		drbd_release_flushes(res);
+		queue_work(drbd_wq, &res->finish_work);
+	}
 	drbd_peer_ack_held(res);
 }

@@ -82,6 +82,7 @@ int drbd_submit_init(void);
 void drbd_submit_exit(void);
 void drbd_submit_kick(struct drbd_device *dev);
 void drbd_submit_spare_disk(struct drbd_device *dev);
+void drbd_release_flushes(struct drbd_resource *res);
 void drbd_submit_bio(struct bio *bio);
 void drbd_request_work(struct work_struct *work);
 void drbd_batch_work(struct work_struct *work);

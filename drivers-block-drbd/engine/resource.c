@@ -81,6 +81,7 @@ struct drbd_resource *drbd_resource_create(const char *name, const struct drbd_r
 	res->write_order = DRBD_ORDER_FLUSH;
 	INIT_LIST_HEAD(&res->log);
 	INIT_LIST_HEAD(&res->writes);
+	INIT_LIST_HEAD(&res->flushes);
 	INIT_LIST_HEAD(&res->peer_acks);
 	hash_init(res->requests);
 	bio_list_init(&res->finished);

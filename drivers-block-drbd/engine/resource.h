@@ -64,6 +64,7 @@ struct drbd_req;
  * @cluster: two-phase commits
  * @log: transfer log: requests in the order in which they were begun; under the state lock
  * @writes: writes of it, likewise
+ * @flushes: empty flushes that wait for barrier acks, oldest first; likewise
  * @requests: all requests by number, likewise
  * @walk: next request of a walk over the log, likewise
  * @restart_due: with the next state, requests that were held go on; likewise
@@ -109,6 +110,7 @@ struct drbd_resource {
 	struct drbd_cluster cluster;
 	struct list_head log;
 	struct list_head writes;
+	struct list_head flushes;
 	DECLARE_HASHTABLE(requests, 10);
 	struct drbd_req *walk;
 	bool restart_due;

@@ -397,6 +397,57 @@ static void cover_flush(struct drbd_req *req)
 	}
 }
 
+/* The oldest epoch that a peer with protocol C has yet to confirm as stable. */
+static u32 oldest_unstable_epoch(struct drbd_resource *res)
+{
+	const struct drbd_state *s = &res->st.s;
+	u16 mask = DRBD_LEG_EXPECT_WRITE_ACK | DRBD_LEG_DONE, leg;
+	struct drbd_req *req;
+	unsigned int c;
+
+	/* While I/O is suspended, a lost peer may still come back. */
+	if (!drbd_state_suspended(s, DRBD_OLD))
+		mask |= DRBD_LEG_LOST;
+	list_for_each_entry(req, &res->writes, writes) {
+		for (c = 0; c < s->nconn; c++) {
+			leg = req->r.leg[s->conn[c].node_id];
+			if ((leg & mask) == DRBD_LEG_EXPECT_WRITE_ACK)
+				return req->epoch;
+		}
+	}
+	return res->epoch.nr;
+}
+
+/**
+ * drbd_release_flushes() - stop waiting for the peers that have flushed
+ * @res: the resource
+ *
+ * An empty flush is not sent. The completion of a write closes its epoch, and
+ * peers flush before they send P_BARRIER_ACK. So a flush has to wait only until
+ * the epochs before its own are acknowledged.
+ *
+ * Context: state lock held; the caller has to run drbd_req_finish() afterwards.
+ */
+void drbd_release_flushes(struct drbd_resource *res)
+{
+	struct drbd_req *req, *next;
+	u32 unstable;
+
+	lockdep_assert_held(&res->st.lock);
+	if (list_empty(&res->flushes))
+		return;
+	unstable = oldest_unstable_epoch(res);
+	list_for_each_entry_safe(req, next, &res->flushes, entry) {
+		if ((s32)(unstable - req->epoch) < 0)
+			break;
+		if (drbd_req_suspended(req->dev) && !data_accessible(req->dev))
+			continue;
+		list_del_init(&req->entry);
+		cover_flush(req);
+		drbd_req_event(req, DRBD_REQ_EV_SUBMITTED, DRBD_NO_NODE, false);
+	}
+}
+
 /* Locked. Returns whether the disk is to get it. */
 static bool begin_write(struct drbd_req *req)
 {
@@ -429,13 +480,16 @@ static bool begin_write(struct drbd_req *req)
 		assign_legs(req);
 		if (drbd_req_held(dev, req->epoch))
 			drbd_epoch_close(&dev->res->epoch);
-	} else {
-		cover_flush(req);
 	}
 	if (local)
 		drbd_req_event(req, DRBD_REQ_EV_LOCAL_SUBMIT, DRBD_NO_NODE, false);
 	rcu_read_unlock();
 	dev->res->senders_due = ~0ULL;
+	if (!req->r.size) {
+		list_add_tail(&req->entry, &dev->res->flushes);
+		drbd_release_flushes(dev->res);
+		return local;
+	}
 	drbd_req_event(req, DRBD_REQ_EV_SUBMITTED, DRBD_NO_NODE, false);
 	return local;
 }

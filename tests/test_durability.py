@@ -1,0 +1,137 @@
+"""What is reported as stable is stable. The flushes of each backing device go to a dm device of their own."""
+
+import pytest
+from conftest import DISKS
+from test_control_plane import NET, established, finish, long, skip_initial_sync, view, wait_view
+from test_data_plane import FAST, assert_identical, in_sync
+
+from drbdlab import Resource
+
+HOLD, RELEASE = "dmsetup suspend --nolockfs flushes", "dmsetup resume flushes"
+WRITE = "dd if=/dev/urandom of=/dev/drbd0 bs=4k count=1 oflag=direct"
+
+
+def bring_up(cluster, nodes=2, diskless=False, protocol="C", options=None):
+    """The first node is Primary. Metadata is external, and the first extent is in the activity logs."""
+    lab = cluster(nodes, engine="9", disks=DISKS)
+    lab.all("size=$(blockdev --getsz /dev/vda) && echo 0 $size linear /dev/vda 0 | dmsetup create flushes && "
+            "echo 0 $size delay /dev/vda 0 0 /dev/vda 0 0 $(dmsetup info -c --noheadings -o major,minor flushes) 0 0 | "
+            "dmsetup create lower")
+    resource = Resource(lab, volumes=((0, "/dev/mapper/lower", "/dev/vdb"),),
+                        options={"options": {"auto-promote": "no", **(options or {})},
+                                 "net": {**NET, "protocol": protocol, "ko-count": 0}, "disk": FAST})
+    resource.install()
+    resource.create_md()
+    resource.up()
+    established(resource, resource.members)
+    skip_initial_sync(lab, resource)
+    if diskless:
+        lab[0].sh("drbdadm detach r0")
+    resource.primary(lab[0])
+    # The last close would wait for the peers, too.
+    resource.opener = lab[0].spawn("exec sleep inf <>/dev/drbd0")
+    lab[0].wait_until("ls -l /proc/$(pgrep -f '^sleep inf')/fd/0 | grep drbd0")
+    lab[0].sh(f"{WRITE} conv=nocreat,fsync")
+    return lab, resource
+
+
+def close(resource):
+    resource.opener.kill()
+    resource.opener.wait(60)
+
+
+def wait_for_flush(node):
+    node.wait_until("grep -qs wait_for_io /proc/[0-9]*/stack")
+
+
+def held_fsync(lab, peer):
+    """An fsync that is still pending after the peer has begun to flush."""
+    peer.sh(HOLD)
+    lab[0].sh(f"{WRITE} conv=nocreat", 60)
+    syncing = lab[0].spawn("sync /dev/drbd0")
+    wait_for_flush(peer)
+    lab[0].wait_until("! pgrep -x sync || drbdsetup status r0 --json | grep -q 'upper-pending.: 1'")
+    assert not syncing.done.is_set() and lab[0].run("pgrep -x sync").rc == 0, "fsync has not waited for the peer"
+    return syncing
+
+
+@pytest.mark.parametrize("nodes,diskless", [(2, True), pytest.param(3, False, marks=long)])
+def test_fsync_waits_for_peers(cluster, nodes, diskless):
+    lab, resource = bring_up(cluster, nodes, diskless)
+    syncing = held_fsync(lab, lab[-1])
+    lab[-1].sh(RELEASE)
+    syncing.check(60)
+    close(resource)
+    resource.secondary(lab[0])
+    finish(lab, resource)
+
+
+@long
+def test_fsync_does_not_wait_with_protocol_a(cluster):
+    lab, resource = bring_up(cluster, protocol="A")
+    lab[0].wait_until("drbdsetup status r0 --json | grep -q 'ap-in-flight.: 0'")
+    lab[1].sh(HOLD)
+    lab[0].sh(f"{WRITE} conv=nocreat,fsync", 60)
+    lab[1].sh(RELEASE)
+    close(resource)
+    resource.secondary(lab[0])
+    finish(lab, resource)
+
+
+@long
+@pytest.mark.parametrize("diskless,policy", [(False, "io-error"), (True, "io-error"), (True, "suspend-io")])
+def test_peer_is_lost_during_fsync(cluster, diskless, policy):
+    """It succeeds if a disk has the data, fails if none has, or waits for the peer if I/O is suspended."""
+    lab, resource = bring_up(cluster, diskless=diskless, options={"on-no-data-accessible": policy})
+    syncing = held_fsync(lab, lab[1])
+    lab[0].sh("drbdadm disconnect --force r0")
+    if policy == "suspend-io":
+        assert lab[0].run("pgrep -x sync").rc == 0
+    else:
+        assert (syncing.wait(60).rc != 0) == diskless
+    lab[1].sh(RELEASE)
+    resource.reconnect(lab[0])
+    if policy == "suspend-io":
+        syncing.check(120)
+    established(resource, resource.members)
+    close(resource)
+    resource.secondary(lab[0])
+    finish(lab, resource)
+
+
+@pytest.mark.parametrize("policy,state", [("detach", "Diskless"), pytest.param("pass_on", "Inconsistent", marks=long)])
+def test_failed_flush_of_a_secondary(cluster, policy, state):
+    """Its disk loses the write that it has completed. The resync brings it back."""
+    lab, resource = bring_up(cluster)
+    lab[1].sh(f"drbdsetup disk-options 0 --on-io-error={policy} && {HOLD}")
+    lab[0].sh(f"{WRITE} conv=nocreat", 60)
+    wait_for_flush(lab[1])
+    lab[1].sh("dd if=/dev/zero of=/dev/vda bs=4k count=1 oflag=direct conv=nocreat && echo 0 $(blockdev --getsz /dev/vda) "
+              f"flakey /dev/vda 0 0 1 1 error_writes | dmsetup load flushes && {RELEASE}")
+    lab[1].wait_until(f"dmesg | grep -E 'disk\\( .* -> {state} '")
+    lab[1].dm_behave("flushes", "/dev/vda")
+    if view(resource, lab[1])[1] == ["Diskless"]:
+        lab[1].wait_until("drbdadm attach r0")
+    in_sync(lab, resource)
+    close(resource)
+    resource.secondary(lab[0])
+    assert_identical(resource)
+    finish(lab, resource)
+
+
+def test_external_superblock_waits_for_the_data(cluster):
+    """A demoted Primary is not recorded as clean while its last write is in the cache of the data disk."""
+    lab, resource = bring_up(cluster)
+    lab[0].sh(f"{WRITE} conv=nocreat", 60)
+    close(resource)
+    lab[0].sh(HOLD)
+    superblock = "dd if=/dev/vdb bs=4k count=1 iflag=direct status=none | sha256sum"
+    before = lab[0].sh(superblock)
+    demoting = lab[0].spawn("drbdsetup secondary r0")
+    lab[0].wait_until("! pgrep -x drbdsetup || grep -qs wait_for_io /proc/[0-9]*/stack")
+    assert lab[0].sh(superblock) == before
+    lab[0].sh(RELEASE)
+    demoting.check(60)
+    wait_view(resource, lab[1], lambda seen: seen[2]["node0"][1] == "Secondary", "still sees a Primary")
+    assert lab[0].sh(superblock) != before
+    finish(lab, resource)
