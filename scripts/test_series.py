@@ -181,6 +181,18 @@ def test_reworded_comment_replaces_its_earlier_versions(repo):
     assert repo.having("+ * @flags: REQ_*") == repo.having("+ *\tor 0") == ["add flags"]
 
 
+def test_edit_that_breaks_an_earlier_state_moves_on(repo):
+    """A call that "add verify" removes would be left with the old arguments."""
+    repo.edit("io.c", "err += req->flags;", "err += look(req) + 1;")
+    repo.series("export")
+    repo.edit("io.c", "err += look(req) + 1;", "err += 7;")
+    repo.series("export", "--patch", "add verify")
+    repo.edit("io.c", "look(struct request *req)\n{\n\treturn req->sector;", "look(int sector)\n{\n\treturn sector;")
+    repo.edit("io.c", "look(req);", "look(req->sector);")
+    assert "so all edits go to" in repo.series("export")
+    assert repo.having("+static int look(int") == ["add verify"]
+
+
 def test_rename_by_editing_reaches_removed_lines(repo):
     repo.edit("io.c", "err += req->flags;", "err += look(req);")
     repo.series("export")
