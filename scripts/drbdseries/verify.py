@@ -1,16 +1,28 @@
 """What can be said about the intermediate states without a compiler."""
 
+import collections
 import re
 
-from .csource import Symbols, braces, code_of, units, used_names
+from .csource import Symbols, braces, code_of, declared_names, line_code, units, used_names
 from .model import BASE, is_c
+
+
+def removed_declarations(files):
+    """(path or None for all files, name) -> lines that declare it and that a patch removes. Symbols lacks them."""
+    found = collections.defaultdict(list)
+    for path, file_units in files.items():
+        for line in (line for unit in file_units for line in unit.lines if not line.final and is_c(path)):
+            code = line_code(line.text)
+            for name in re.findall(r"\w+", code) if code[:1].strip() else declared_names(code):
+                found[None if path.endswith(".h") else path, name].append(line)
+    return found
 
 
 def inspect(series):
     """(errors, warnings, uses). Their keys survive an operation, so that compare() can tell what is new."""
     errors, warnings, uses = {}, {}, {}
     files = {path: units(path, lines) for path, lines in series.files.items() if series.birth(path) is not BASE}
-    symbols = Symbols(files)
+    symbols, removed = Symbols(files), removed_declarations(files)
     for path, file_units in files.items():
         head = series.files[path][0].first
         for unit in file_units:
@@ -24,6 +36,9 @@ def inspect(series):
                     errors[line] = f"{line.first} would change {unit.name} in {path} before {closing[-1].first} adds it"
                 for name in used_names(path, line.text):
                     lines = symbols.definitions(path, unit, name)
+                    if not line.final:
+                        lines = [*lines, *(other for scope in (path, None) for other in removed.get((scope, name.lstrip(".")), ())
+                                           if other.first <= line.first < other.last)]
                     birth = min((other.first for other in lines), default=BASE)
                     # The compiler checks the final lines; nothing checks the others against a changed declaration.
                     uses[line, path, name] = bool(lines) if line.final else {
@@ -46,7 +61,7 @@ def compare(before, after):
         was = before[2].get((line, path, name))
         if was and not now:
             warnings.append(f"{line.first} uses {name.lstrip('.')} in {path}, which does not exist at that point")
-        elif isinstance(was, set) and was and was != now:
+        elif isinstance(was, set) and was and not was & now:
             warnings.append(f"{line.first} uses {name.lstrip('.')}, whose declaration has changed, in a line of "
                             f"{path} that {line.last} removes: check with scripts/bisect --parts")
     return errors, list(dict.fromkeys(warnings))
