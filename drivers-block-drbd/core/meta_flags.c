@@ -88,6 +88,24 @@ static u32 primary_flags(u32 flags, const struct drbd_md_state *state)
 		    state->crashed_primary || (primary && !state->graceful_detach));
 }
 
+/*
+ * In v08 metadata, DRBD_MDF_PRIMARY_IND makes the node a crashed Primary at
+ * the next attach. A Secondary must not claim that while the activity log of
+ * its peer covers the writes: after both have crashed, the resync could run
+ * from the Secondary to the Primary.
+ */
+static u32 primary_flags_v08(u32 flags, const struct drbd_md_state *state)
+{
+	struct drbd_md_state own = *state;
+
+	if (state->peer_has_disk) {
+		own.peer_primary = false;
+		own.peer_request = false;
+	}
+	return with(primary_flags(flags, &own), DRBD_MDF_CRASHED_PRIMARY,
+		    state->crashed_primary);
+}
+
 /**
  * drbd_md_device_flags() - get the flags of a device after a change of states
  * @flags: DRBD_MDF_* so far
@@ -106,6 +124,8 @@ u32 drbd_md_device_flags(u32 flags, const struct drbd_md_state *state)
 	if (state->disk < DRBD_D_DETACHING || state->disk == DRBD_D_NEGOTIATING)
 		return flags;
 	flags = data_flags(flags, state);
+	if (state->v08)
+		return primary_flags_v08(flags, state) & ~DRBD_MDF_AL_CLEAN;
 	flags = primary_flags(flags, state);
 	flags = with(flags, DRBD_MDF_PRIMARY_LOST_QUORUM, state->lost_quorum);
 	flags = with(flags, DRBD_MDF_HAVE_QUORUM, state->have_quorum);

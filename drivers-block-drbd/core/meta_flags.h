@@ -21,6 +21,8 @@
  * @crashed_primary: the node crashed as Primary, and no peer has caught up yet
  * @lost_quorum: quorum was lost as Primary, and did not come back yet
  * @have_quorum: the device has quorum
+ * @v08: the superblock is in the format of DRBD 8.4
+ * @peer_has_disk: a connected peer has a disk; used only with @v08
  */
 struct drbd_md_state {
 	enum drbd_disk disk;
@@ -32,6 +34,8 @@ struct drbd_md_state {
 	bool crashed_primary;
 	bool lost_quorum;
 	bool have_quorum;
+	bool v08;
+	bool peer_has_disk;
 };
 
 /**

@@ -202,6 +202,7 @@ struct drbd_state_conn {
  * @exposed_uuid: UUID of the data that users of this node have seen, 0 if none
  * @md_flags: DRBD_MDF_* of the metadata
  * @slot_flags: DRBD_MDF_PEER_* and such of the metadata, by node id
+ * @md_v08: the metadata is in the format of DRBD 8.4
  * @restore_quorum: the node may keep the quorum it had before a reboot
  * @open: the device is open
  * @writable: the device is open for writing
@@ -217,6 +218,7 @@ struct drbd_state_dev {
 	u64 exposed_uuid;
 	u32 md_flags;
 	u32 slot_flags[DRBD_NODES];
+	bool md_v08;
 	bool restore_quorum;
 	bool open;
 	bool writable;

@@ -99,10 +99,15 @@ static u32 md_flags(const struct drbd_state *s, unsigned int d)
 		.crashed_primary = dev->crashed_primary,
 		.lost_quorum = dev->primary_lost_quorum,
 		.have_quorum = dev->have_quorum,
+		.v08 = s->dev[d].md_v08,
 	};
 	unsigned int c;
 
 	for (c = 0; c < s->nconn; c++) {
+		enum drbd_disk pdsk = drbd_state_pd(s, d, c)->new.disk;
+
+		if (pdsk >= DRBD_D_INCONSISTENT && pdsk != DRBD_D_UNKNOWN)
+			state.peer_has_disk = true;
 		if (s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY)
 			state.peer_primary = true;
 		if (s->conn[c].new.cstate == DRBD_C_CONNECTED &&

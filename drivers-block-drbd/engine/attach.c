@@ -266,6 +266,24 @@ static void describe(struct attaching *a)
 	spin_unlock_irq(&res->st.lock);
 }
 
+/* Derive the flags that a v08 superblock implies, or has no room for. */
+static void drbd_complete_v08(struct drbd_resource *res, struct drbd_sb *sb)
+{
+	struct drbd_sb_peer *peer = &sb->peers[!res->node_id];
+	struct drbd_connection *conn;
+
+	if (sb->flags & DRBD_MDF_PRIMARY_IND)
+		sb->flags |= DRBD_MDF_CRASHED_PRIMARY;
+	/* The device must not grow beyond the size that the peer agreed to. */
+	peer->flags |= DRBD_MDF_NODE_EXISTS | DRBD_MDF_PEER_DEVICE_SEEN;
+
+	/* With fencing, the disk is only Consistent until the peer is known. */
+	guard(spinlock_irq)(&res->st.lock);
+	conn = xa_load(&res->connections, !res->node_id);
+	if (conn && conn->conf.fencing_policy != DRBD_FENCING_DONT_CARE)
+		peer->flags |= DRBD_MDF_PEER_FENCING;
+}
+
 static int read_metadata(struct attaching *a, struct drbd_sb *sb)
 {
 	struct drbd_backing *backing = a->backing;
@@ -291,6 +309,8 @@ static int read_metadata(struct attaching *a, struct drbd_sb *sb)
 	}
 	if (err || drbd_md_check_attach(sb, &a->md, &a->why))
 		return refused(a);
+	if (sb->v08)
+		drbd_complete_v08(a->dev->res, sb);
 	drbd_md_locate(a->md.idx, a->md.md_capacity, &sb->layout, &backing->area);
 	return DRBD_NO_ERROR;
 }
@@ -405,6 +425,7 @@ static void install(struct attaching *a)
 	d = drbd_states_dev(st, dev->volume);
 	sd = &st->s.dev[d];
 	sd->md_flags = dev->sb.flags;
+	sd->md_v08 = dev->sb.v08;
 	for (i = 0; i < DRBD_NODES; i++)
 		sd->slot_flags[i] = dev->uuids.slots[i].flags;
 	crashed = dev->sb.flags & DRBD_MDF_CRASHED_PRIMARY;
