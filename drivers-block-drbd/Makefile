@@ -25,6 +25,7 @@ drbd-$(CONFIG_DRBD_ENGINE_9) += engine/attach.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/role.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/generation.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += report/proc.o
+drbd-$(CONFIG_DRBD_ENGINE_9) += report/proc_device.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += report/statelog.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/handshake.o
 drbd-$(CONFIG_DRBD_ENGINE_9) += engine/handshake_84.o

@@ -96,6 +96,24 @@ struct drbd_device *drbd_minor_find(u32 minor)
 	return dev;
 }
 
+/**
+ * drbd_minor_find_from() - find the device with the next minor number
+ * @minor: the lowest number to consider; set to that of the device
+ *
+ * Return: the device with a reference, or NULL; it may be unregistered.
+ */
+struct drbd_device *drbd_minor_find_from(unsigned long *minor)
+{
+	struct drbd_device *dev;
+
+	guard(rcu)();
+	xa_for_each_start(&minors, *minor, dev, *minor) {
+		if (kref_get_unless_zero(&dev->refs))
+			return dev;
+	}
+	return NULL;
+}
+
 /* For drbd_printk(); the caller keeps the device from being freed. */
 struct drbd_log_object drbd_log_minor(u32 minor)
 {

@@ -183,6 +183,7 @@ struct drbd_device *drbd_device_create(struct drbd_resource *res, u32 minor, int
 void drbd_device_unregister(struct drbd_device *dev);
 struct drbd_device *drbd_device_find(struct drbd_resource *res, int volume);
 struct drbd_device *drbd_minor_find(u32 minor);
+struct drbd_device *drbd_minor_find_from(unsigned long *minor);
 void drbd_device_put(struct drbd_device *dev);
 struct drbd_device *drbd_device_next(struct drbd_resource *res, struct drbd_device *prev);
 

@@ -51,6 +51,7 @@ int drbd_actlog_attach(struct drbd_device *dev, const struct drbd_disk_conf *con
 		dev->sb.al_nr_extents = slots;
 		log->memory = memory;
 		log->incarnation++;
+		memset(&log->stats, 0, sizeof(log->stats));
 	}
 	spin_unlock_irq(&dev->res->st.lock);
 	if (err)
@@ -97,6 +98,12 @@ static void take_ready(struct drbd_actlog *log, struct list_head *from, struct l
 				log->wanted -= count(ex);
 			list_move_tail(&ex->entry, to);
 			break;
+		case DRBD_AL_STARVING:
+			log->stats.starving++;
+			return;
+		case DRBD_AL_LOCKED:
+			log->stats.locked++;
+			return;
 		default:
 			return;
 		}
@@ -158,6 +165,7 @@ static int commit(struct drbd_device *dev)
 		spin_lock_irq(&dev->res->st.lock);
 		drbd_al_end(&log->al, !err && log->plan.write);
 		dev->al_writes += log->plan.write;
+		log->stats.changed += log->plan.head.updates;
 		if (log->plan.write)
 			dev->al_histogram[log->plan.head.updates]++;
 	}
@@ -399,6 +407,7 @@ bool drbd_extents_try(struct drbd_device *dev, struct drbd_extents *ex, u64 sect
 		return false;
 	ex->range.next = ex->range.last + 1;
 	ex->incarnation = log->incarnation;
+	log->stats.hits++;
 	return true;
 }
 
@@ -414,6 +423,7 @@ void drbd_extents_wait(struct drbd_device *dev, struct drbd_extents *ex, bool pe
 {
 	struct drbd_actlog *log = &dev->actlog;
 
+	log->stats.misses++;
 	if (!peer)
 		log->wanted += count(ex);
 	list_add_tail(&ex->entry, peer ? &log->peers : &log->own);

@@ -16,6 +16,22 @@ struct drbd_device;
 struct drbd_disk_conf;
 
 /**
+ * struct drbd_actlog_stats - counters of an activity log since the attach
+ * @hits: writes that found their extent active
+ * @misses: writes that had to wait for the worker
+ * @starving: attempts that found all slots in use
+ * @locked: attempts during a transaction
+ * @changed: slots that were given another extent
+ */
+struct drbd_actlog_stats {
+	unsigned long hits;
+	unsigned long misses;
+	unsigned long starving;
+	unsigned long locked;
+	unsigned long changed;
+};
+
+/**
  * struct drbd_actlog - activity log of a device; under the state lock
  * @commit: one transaction at a time; held before that lock is taken
  * @al: what is in it
@@ -27,6 +43,7 @@ struct drbd_disk_conf;
  * @wanted: extents that writes wait for
  * @work: gets extents, and writes transactions
  * @plan: transaction that is being written; of @work
+ * @stats: for /proc/drbd
  */
 struct drbd_actlog {
 	struct mutex commit; /* transactions */
@@ -39,6 +56,7 @@ struct drbd_actlog {
 	u32 wanted;
 	struct work_struct work;
 	struct drbd_al_plan plan;
+	struct drbd_actlog_stats stats;
 };
 
 /**

@@ -2,8 +2,8 @@
 /*
  * /proc/drbd
  *
- * What it says about devices would be a list for two nodes, so it says nothing; but
- * tools take it as the sign that the module is there, and read its version from it.
+ * The tools take this file as the sign that the module is loaded, and read its
+ * version from it. Devices are listed only if their resource is in 8.4 mode.
  *
  * Source: spec/admin.md 13.2, spec/netlink.md 2.1.
  */
@@ -13,8 +13,26 @@
 #include <linux/seq_file.h>
 
 #include "../core/types.h"
+#include "../engine/device.h"
 #include "../transport/transport.h"
 #include "proc.h"
+
+static void drbd_proc_show_devices(struct seq_file *seq)
+{
+	unsigned long minor, expected = 0;
+	struct drbd_device *dev;
+
+	for (minor = 0; (dev = drbd_minor_find_from(&minor)); minor++) {
+		if (drbd_resource_is_84(dev->res) && !dev->unregistered) {
+			if (minor != expected)
+				seq_putc(seq, '\n');
+			expected = minor + 1;
+			drbd_proc_show_device(seq, dev, !dev->res->node_id);
+		}
+		drbd_device_put(dev);
+		cond_resched();
+	}
+}
 
 static int show(struct seq_file *seq, void *unused)
 {
@@ -29,6 +47,7 @@ static int show(struct seq_file *seq, void *unused)
 	seq_puts(seq, "Transports (api:1):");
 	drbd_transport_show_classes(seq);
 	seq_putc(seq, '\n');
+	drbd_proc_show_devices(seq);
 	return 0;
 }
 

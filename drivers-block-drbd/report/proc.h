@@ -11,6 +11,11 @@
 /* Version of the netlink family drbd: the module parameter api_version */
 extern unsigned int drbd_api_version;
 
+struct drbd_device;
+struct seq_file;
+
+void drbd_proc_show_device(struct seq_file *m, struct drbd_device *dev,
+			   int node_id);
 int drbd_proc_init(void);
 void drbd_proc_exit(void);
 

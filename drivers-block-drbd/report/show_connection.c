@@ -10,6 +10,7 @@
 
 #include "../engine/resync_io.h"
 #include "../engine/volume.h"
+#include "proc.h"
 #include "show.h"
 
 /* How many requests of a resync are shown */
@@ -99,6 +100,14 @@ const struct drbd_file drbd_connection_files[] = {
 
 /* ---- volumes at a peer ---- */
 
+static int proc_drbd_show(struct seq_file *m, void *unused)
+{
+	struct drbd_peer_device *pd = m->private;
+
+	drbd_proc_show_device(m, pd->dev, pd->conn->node_id);
+	return 0;
+}
+
 struct seen {
 	bool target;
 	enum drbd_rs_state state;
@@ -155,6 +164,7 @@ static int resync_requests_show(struct seq_file *m, void *unused)
 }
 
 const struct drbd_file drbd_peer_device_files[] = {
+	{ "proc_drbd", proc_drbd_show },
 	{ "resync_requests", resync_requests_show },
 	{}
 };
