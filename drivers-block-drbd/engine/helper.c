@@ -194,7 +194,11 @@ static struct environment *make_environment(struct drbd_resource *res, struct dr
 		kvfree(env);
 		return NULL;
 	}
-	strscpy(env->resource, res->name);
+	/* drbdadm-84 takes the volume from its argument, not from DRBD_VOLUME. */
+	if (dev && drbd_resource_is_84(res))
+		snprintf(env->resource, sizeof(env->resource), "minor-%u", dev->minor);
+	else
+		strscpy(env->resource, res->name);
 	set(env, "HOME=/");
 	set(env, "TERM=linux");
 	set(env, "PATH=/sbin:/usr/sbin:/bin:/usr/bin");
@@ -220,6 +224,10 @@ static struct environment *describe(struct drbd_resource *res, struct drbd_devic
 {
 	struct environment *env;
 
+	/* drbdadm-84 would fail with "unknown command". */
+	if (drbd_resource_is_84(res) &&
+	    (!strcmp(name, "disconnected") || !strcmp(name, "quorum-lost")))
+		return NULL;
 	/* Keeps the transport and the number of volumes as they are. */
 	if (conn)
 		mutex_lock(&res->conf);
