@@ -17,8 +17,7 @@
  * @DRBD_FAULT_READ: reads of applications, likewise
  * @DRBD_FAULT_READ_AHEAD: reads that nobody waits for
  * @DRBD_FAULT_BITMAP_ALLOC: memory for the bitmap
- * @DRBD_FAULT_PEER_ALLOC: memory for requests of peers; there is a reserve of it, so this
- *	never happens
+ * @DRBD_FAULT_PEER_ALLOC: memory for a write of a peer; ends the connection
  * @DRBD_FAULT_RECEIVE: data changes on its way from a peer
  */
 enum drbd_fault {

@@ -617,6 +617,10 @@ static int got_write(struct drbd_peer_device *pd, struct drbd_packet *p)
 		return rv;
 	if (!write.has_disk)
 		return refuse(pd, p, write.size);
+	if (drbd_fault(pd->dev->minor, DRBD_FAULT_PEER_ALLOC)) {
+		drbd_volume_put_disk(pd->dev);
+		return -ENOMEM;
+	}
 	rv = drbd_incoming_room(conn, pd->dev, drbd_al_extents(write.sector, write.size));
 	if (!rv)
 		return receive_write(pd, p, &write);

@@ -9,6 +9,8 @@
  * Source: spec/io.md 4.
  */
 
+#include <linux/moduleparam.h>
+
 #include "../core/admission.h"
 #include "../core/conn_lost.h"
 #include "../core/wire_compat.h"
@@ -18,6 +20,10 @@
 #include "receiver.h"
 #include "request.h"
 #include "sender.h"
+
+static bool disable_sendpage;
+module_param(disable_sendpage, bool, 0644);
+MODULE_PARM_DESC(disable_sendpage, "Copy all data to the socket instead of passing page references");
 
 /* ---- packets ---- */
 
@@ -60,6 +66,8 @@ int drbd_send_block(struct drbd_connection *conn, u32 number, int volume,
 	if (fixed < 0)
 		goto bad;
 	len += fixed;
+	if (READ_ONCE(disable_sendpage))
+		flags &= ~DRBD_SEND_ZEROCOPY;
 	/* What has a digest must not change before it is on the wire. */
 	if (digest && drbd_integrity_sending(conn, bio, buf + len))
 		return -EIO;
