@@ -5,15 +5,15 @@ SHELL := /bin/bash
 KERNEL ?= uml
 BUILD ?= $(CURDIR)/build
 
-.PHONY: help demo quick check check-long export series tree import kernels kunit sim lint cross bisect scenarios bench mbox clean
+.PHONY: help demo demo-upgrade quick check check-long export series tree import kernels kunit sim lint cross bisect scenarios bench mbox clean
 
 help: ## this list
-	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /\1\t/' | expand -t 12
+	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /\1\t/' | expand -t 14
 	@echo; echo 'Variables: KSRC=DIR (kernel tree instead of the pinned base), JOBS=N. See also scripts/series --help.'
 
 # These end with the cause of a failure, which scripts write to the file WHY. $(error) makes it make's own last line.
 why = $(BUILD)/logs/$(1).why
-demo quick check check-long: %: run-%
+demo demo-upgrade quick check check-long: %: run-%
 	@$(if $(wildcard $(call why,$@)),$(error $(shell head -n 1 $(call why,$@))))
 run-%:
 	@mkdir -p $(BUILD)/logs; export WHY=$(call why,$*); rm -f $$WHY; \
@@ -21,6 +21,9 @@ run-%:
 
 demo: ## boot a cluster, replicate, kill the primary, verify every byte, resynchronise
 command_demo = scripts/build-kernel uml-release && scripts/demo
+
+demo-upgrade: ## upgrade a pair from the 8.4 driver under load, go back, and grow to three nodes
+command_demo-upgrade = k=$${LAB_KERNEL:-uml-release}; scripts/build-kernel $$k && scripts/demo --upgrade --kernel $$k
 
 quick: ## incremental build, KUnit suites, lint of what is not committed; T=name adds scenarios
 command_quick = scripts/check --quick
