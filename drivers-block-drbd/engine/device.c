@@ -314,7 +314,7 @@ static int open_device(struct gendisk *disk, blk_mode_t mode)
 		.write = mode & BLK_OPEN_WRITE,
 		.nonblock = mode & BLK_OPEN_NDELAY,
 		.udev = !strcmp(current->comm, "systemd-udevd"),
-		.read_only = bdev_read_only(disk->part0),
+		.read_only = bdev_test_flag(disk->part0, BD_READ_ONLY),
 	};
 	bool first_writer = open.write && !READ_ONCE(dev->writable);
 	int err;
@@ -422,6 +422,9 @@ static int alloc_disk(struct drbd_device *dev)
 	disk->major = DRBD_MAJOR;
 	disk->first_minor = dev->minor;
 	disk->minors = 1;
+	if (drbd_resource_is_84(dev->res) &&
+	    READ_ONCE(dev->res->st.s.old.role) != DRBD_ROLE_PRIMARY)
+		set_bit(GD_READ_ONLY, &disk->state);
 	disk->flags = GENHD_FL_NO_PART;
 	disk->fops = &drbd_operations;
 	disk->private_data = dev;

@@ -127,11 +127,23 @@ static void tell_peers(struct drbd_resource *res, bool consider_resync)
 	}
 }
 
+/* In 8.4 mode a Secondary is a read-only disk for lsblk, LVM and udev rules. */
+static void drbd_set_disks_ro(struct drbd_resource *res, bool read_only)
+{
+	struct drbd_device *dev;
+
+	if (!drbd_resource_is_84(res))
+		return;
+	drbd_for_each_device(res, dev)
+		set_disk_ro(dev->disk, read_only);
+}
+
 static void promoted(struct drbd_resource *res, bool forced)
 {
 	struct drbd_connection *conn;
 	struct drbd_device *dev;
 
+	drbd_set_disks_ro(res, false);
 	drbd_for_each_connection(res, conn)
 		clear_bit(DRBD_CONN_DISCARD, &conn->flags);
 	if (forced) {
@@ -160,6 +172,7 @@ static void demoted(struct drbd_resource *res)
 	}
 	spin_unlock_irq(&res->st.lock);
 	drbd_volumes_sync(res);
+	drbd_set_disks_ro(res, true);
 }
 
 /**
