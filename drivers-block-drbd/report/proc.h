@@ -6,7 +6,7 @@
 #define DRBD_REPORT_PROC_H
 
 /* Version of the engine, of which tools look at the first two numbers. */
-#define DRBD_VERSION		"9.4.0"
+#define DRBD_VERSION		"9.3.3"
 
 /* Version of the netlink family drbd: the module parameter api_version */
 extern unsigned int drbd_api_version;
