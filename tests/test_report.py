@@ -48,7 +48,7 @@ def test_tree(cluster):
     assert version and "Transports (api:1): tcp" in proc, proc
     told = node.sh(f"eval \"$(cat {TREE}/version)\" && echo $VERSION $API_VERSION $PRO_VERSION_MIN $PRO_VERSION_MAX").split()
     assert told == list(version.groups())
-    assert told[0] == node.sh("cat /sys/module/drbd/version").strip()
+    assert f"DRBD_KERNEL_VERSION={told[0]}\n" in node.sh("drbdadm --version")
 
     assert names(node, res) == RESOURCE_FILES
     assert names(node, f"{res}/volumes/0") >= DEVICE_FILES

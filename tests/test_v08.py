@@ -21,6 +21,8 @@ def pair(cluster, engine, volume=(0, "/dev/vda"), running=1, **options):
     lab = cluster(2, engine="9", disks=DISKS, start=False, capture=running > 1)
     lab.start(range(running))
     resource = Resource(lab, volumes=(volume,), options={"net": {"connect-int": "1"}, **options})
+    for node in lab:
+        node.engine = engine
     lab.parallel(lambda node: node.load_engine(engine), lab.nodes[:running])
     resource.install(lab.nodes[:running])
     return lab, resource

@@ -206,7 +206,8 @@ module_exit(drbd_exit);
 
 MODULE_DESCRIPTION("Distributed Replicated Block Device");
 MODULE_LICENSE("GPL");
-MODULE_VERSION(DRBD_VERSION);
+/* The tools go by this until the module is loaded; it fits the default API. */
+MODULE_VERSION(DRBD_VERSION_84);
 MODULE_ALIAS_BLOCKDEV_MAJOR(DRBD_MAJOR);
 MODULE_IMPORT_NS("DRBD_CORE");
 MODULE_IMPORT_NS("DRBD_NETLINK");

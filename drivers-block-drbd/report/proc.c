@@ -36,17 +36,25 @@ static void drbd_proc_show_devices(struct seq_file *seq)
 
 static int show(struct seq_file *seq, void *unused)
 {
-	seq_printf(seq, "version: " DRBD_VERSION " (api:%u/proto:%u-%u)\n", drbd_api_version,
-		   DRBD_PROTO_9_MIN, DRBD_PROTO_9_MAX);
+	if (drbd_api_version == 1)
+		seq_printf(seq, "version: %s (api:1/proto:%u-%u) (compat 8.4) core: %s\n",
+			   DRBD_VERSION_84, DRBD_PROTO_84_MIN, DRBD_PROTO_9_MAX,
+			   DRBD_VERSION);
+	else
+		seq_printf(seq, "version: %s (api:2/proto:%u-%u)\n",
+			   DRBD_VERSION, DRBD_PROTO_9_MIN, DRBD_PROTO_9_MAX);
 #ifdef MODULE
 	if (THIS_MODULE->srcversion)
 		seq_printf(seq, "srcversion: %-24s\n", THIS_MODULE->srcversion);
 #else
 	seq_puts(seq, "built-in\n");
 #endif
-	seq_puts(seq, "Transports (api:1):");
-	drbd_transport_show_classes(seq);
-	seq_putc(seq, '\n');
+	/* Parsers of the 8.4 format expect the first device on the third line. */
+	if (drbd_api_version != 1) {
+		seq_puts(seq, "Transports (api:1):");
+		drbd_transport_show_classes(seq);
+		seq_putc(seq, '\n');
+	}
 	drbd_proc_show_devices(seq);
 	return 0;
 }

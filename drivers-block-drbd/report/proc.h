@@ -8,6 +8,9 @@
 /* Version of the engine, of which tools look at the first two numbers. */
 #define DRBD_VERSION		"9.3.3"
 
+/* With this version, drbdadm and drbdsetup use version 1 of the family drbd. */
+#define DRBD_VERSION_84		"8.4.11"
+
 /* Version of the netlink family drbd: the module parameter api_version */
 extern unsigned int drbd_api_version;
 

@@ -209,7 +209,7 @@ class Cluster:
         for capture in self.captures:
             check_capture(capture.path, capture.dropped, self.disturbed or left)
         for node in self.nodes:
-            if node.engine != "84" and (bad := list(find_malformed(node.console.read_text(errors="replace")))):
+            if not node.ran_84 and (bad := list(find_malformed(node.console.read_text(errors="replace")))):
                 raise Splat(f"{node.name}: malformed log lines, console: {node.console}\n" + "\n".join(map(repr, bad[:10])))
         self.check_splats()
 

@@ -64,6 +64,8 @@ class Machine:
         self.used_by = []       # earlier runs, if it comes from a pool
         self.process = self.channel = self.qmp = None
         self.expect_death = False
+        self.booted_engine = engine
+        self.ran_84 = False     # its console may have lines of that driver
         self.taps = [self.add_card(nic) for nic in range(lab.nics)]
 
     @property
@@ -80,6 +82,19 @@ class Machine:
     def options(self):
         """What the kernel's command line ends with; modprobe finds module parameters there, too."""
         return ("drbd.api_version=2 " if self.engine == "9" else "") + self.lab.append
+
+    @property
+    def module_root(self):
+        """The directory that has lib/modules of the engine, as the machine sees it."""
+        return self.host_path(image.modules_dir(self.kernel, self.engine))
+
+    def load_engine(self, engine, parameters=""):
+        """Replace the module without a reboot. The machine must have started with ours, for the transports."""
+        self.engine = engine
+        self.ran_84 |= engine == "84"
+        api = {"84": "", "9v1": "api_version=1", "9": "api_version=2"}[engine]
+        self.wait_until("[ ! -e /sys/module/drbd ] || rmmod drbd")
+        self.sh(f"modprobe -d {self.module_root} drbd {api} {parameters}")
 
     def move(self, lab, directory):
         """Become a node of another cluster (None: of none), and take the log files to its directory."""
@@ -143,6 +158,8 @@ class Machine:
 
     def wait_up(self, timeout=BOOT_TIMEOUT):
         """Wait for the agent."""
+        self.ran_84 |= self.engine == "84"
+        self.booted_engine = self.engine
         try:
             self.channel.wait_hello(timeout)
         except ChannelLost as error:

@@ -78,6 +78,7 @@ class SharedCluster(Cluster):
     def _tear_down(self):
         self.net.reset()
         for node, state in reset([node for node in self.nodes if node.running]).items():
+            node.engine = node.booted_engine
             wanted = self.pool.clean_state.get(node.number, [])
             if state == wanted:
                 self.clean.append(node)
@@ -91,6 +92,7 @@ class SharedCluster(Cluster):
             kind = {"kernel": node.kernel, "engine": node.engine, "disks": tuple(disk.size for disk in node.disks)}
             if node in self.clean and not self.keep and kind == self.pool.kind and len(node.used_by) < MAX_USES:
                 os.truncate(node.console, 0)
+                node.ran_84 = False
                 node.move(None, self.pool.directory)
                 self.pool.idle[node.number] = node
             else:
