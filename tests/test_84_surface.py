@@ -41,6 +41,7 @@ def connected(lab, resource):
     resource.wait_synced()
 
 
+@pytest.mark.long
 def test_84_module(cluster):
     """Version, parameters and aliases; the lines of devices without a peer; what udev gets to see."""
     lab, _ = pair(cluster, OLD)
