@@ -42,7 +42,8 @@ def inspect(series):
                     birth = min((other.first for other in lines), default=BASE)
                     # The compiler checks the final lines; nothing checks the others against a changed declaration.
                     uses[line, path, name] = bool(lines) and birth <= line.first if line.final else {
-                        other.text.partition("=")[0] for other in lines if other.first <= line.first < other.last}
+                        re.sub(r"=.*|^(#define \w+)\s.*", r"\1", other.text) for other in lines
+                        if other.first <= line.first < other.last}
                     if line.first < birth:
                         warnings[line] = f"{line.first} uses {name.lstrip('.')} in {path} before {birth} adds it"
         balance = braces(code_of(series.final_text(path)))
