@@ -1,0 +1,134 @@
+"""The examples of the admin guide are run as they are printed.
+
+A line "WHO# COMMAND" in a literal block is run on these nodes. If lines follow it, the command is repeated until it
+prints them.
+"""
+
+import re
+import textwrap
+
+import pytest
+from conftest import DISKS, TOP
+from test_control_plane import NET, long, wait_view
+from test_data_plane import assert_identical, in_sync
+
+from drbdlab import Resource
+
+GUIDE = TOP / "Documentation/admin-guide/blockdev/drbd"
+HOSTS = ("alpha", "bravo", "charlie")
+VOLUME = "/dev/mapper/lv"
+
+
+class Page:
+    """A page, with the names, addresses and disks of the lab for those of the example."""
+
+    def __init__(self, name, lab, **groups):
+        text = (GUIDE / name).read_text().replace("/dev/sdb", "/dev/vda").replace("/dev/vg0/r0", VOLUME)
+        text = text.replace("/mnt", "/run/mnt").replace("/root/", "/run/")
+        for node, host in zip(lab, HOSTS):
+            text = text.replace(host, node.name).replace(f"192.0.2.{node.number + 1}", lab.address(node.number))
+        parts = re.split(r"^(\w.*)\n=+\n", text, flags=re.M)
+        self.sections = {title: [textwrap.dedent(block) for block in re.findall(r"::\n\n((?:  .*\n|\n)+)", body)]
+                         for title, body in zip(parts[1::2], parts[2::2])}
+        self.lab, self.groups = lab, {"all": list(lab), **{node.name: [node] for node in lab}, **groups}
+
+    def follow(self, *titles, **instead):
+        """Run the commands of these sections; instead: program -> function of a node that stands for it."""
+        for title in titles:
+            steps = re.findall(r"^(\w+)# (.*)\n((?:(?!\w+# ).+\n)*)", "".join(self.sections.pop(title)), re.M)
+            assert steps, f"no commands in '{title}'"
+            for who, command, output in steps:
+                step = instead.get(command.split()[0], lambda node: run(node, command, output))
+                self.lab.parallel(step, self.groups[who])
+
+    def assert_followed(self):
+        """No section with an example is left."""
+        assert not [title for title, blocks in self.sections.items() if blocks]
+
+
+def run(node, command, output):
+    """One step on one node."""
+    if not output:
+        node.sh(command)
+        return
+    for _ in node.polls(120):
+        done = node.run(command)
+        seen = done.out + done.err
+        if seen.rstrip("\n") == output.rstrip("\n"):
+            return
+    raise AssertionError(f"{node.name}# {command}\n{seen}\nThe page has:\n{output}")
+
+
+def install(nodes, config):
+    """The resource file of the page, and timeouts that a busy host can meet."""
+    patient = " ".join(f"{key} {value};" for key, value in NET.items() if key in ("ping-timeout", "connect-int"))
+    for node in nodes:
+        node.write_file("/etc/drbd.conf", f"global {{ usage-count no; }}\ncommon {{ net {{ {patient} }} }}\n"
+                        'include "/etc/drbd.d/*.res";\n')
+        node.write_file("/etc/drbd.d/r0.res", config)
+        node.sh("mkdir -p /run/mnt")
+
+
+def without_quorum(setup):
+    """The resource file of setup.rst, for nodes that may write alone."""
+    config, removed = re.subn(r".*quorum.*\n", "", setup.sections["Configuration"][0])
+    assert removed
+    return config
+
+
+@long
+def test_guide_three_nodes(cluster):
+    """From empty disks to a file system that survives the loss of its Primary."""
+    lab = cluster(3, engine="9", disks=DISKS[:1])
+    resource, page = Resource(lab), Page("setup.rst", lab)
+    config, = page.sections.pop("Configuration")
+    install(lab, config)
+    page.follow("First start", "Switching over")
+    lab.disturbed = True
+    lab[1].kill()
+    page.follow("When the Primary fails")
+    lab[1].start()
+    install([lab[1]], config)
+    page.follow("When the node returns")
+    lab[2].sh("mount -o remount,ro /run/mnt")
+    in_sync(lab, resource)
+    assert_identical(resource)
+    page.follow("Changing and stopping")
+    page.assert_followed()
+
+
+@long
+@pytest.mark.parametrize("victims", [(2,), (1, 2)], ids=["one", "two"])
+def test_guide_split_brain(cluster, victims):
+    """Both sides of a partition write; afterwards all nodes have the data of the first, which stays Primary."""
+    lab = cluster(3, engine="9", disks=DISKS)
+    resource, setup = Resource(lab), Page("setup.rst", lab)
+    victims = [lab[n] for n in victims]
+    survivors = [node for node in lab if node not in victims]
+    install(lab, without_quorum(setup))
+    setup.follow("First start")
+    lab[0].sh("umount /run/mnt")
+    resource.secondary(lab[0])
+
+    links = [(a, b) for a in survivors for b in victims]
+    for a, b in links:
+        lab.cut(a.number, b.number)
+    for side, other, offset in (survivors, victims, 0), (victims, survivors, 100):
+        for node in side:
+            wait_view(resource, node, lambda seen: all(seen[2][peer.name][0] != "Connected" for peer in other),
+                      "still connected")
+        resource.primary(side[0])
+        side[0].sh(f"dd if=/dev/urandom of={resource.device} bs=4k seek={offset} count=200 oflag=direct")
+    kept, lost = resource.data_checksums(nodes=[survivors[0], victims[0]])
+    assert kept != lost
+    for a, b in links:
+        lab.heal(a.number, b.number)
+    for a, b in links:
+        wait_view(resource, a, lambda seen: seen[2][b.name][0] == "StandAlone", "split brain, but not StandAlone")
+
+    page = Page("split-brain.rst", lab, victim=victims)
+    page.follow("Recognizing it", "Discarding the other data")
+    page.assert_followed()
+    in_sync(lab, resource)
+    assert resource.data_checksums() == [kept] * len(lab)
+    resource.down()
