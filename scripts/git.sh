@@ -18,6 +18,16 @@ tree_git() { # git in the work tree
 	git_in "$TREE" "$@"
 }
 
+overview() { # the mail that introduces all parts: patches/cover.txt, and a list of the parts
+	local part
+	sed -n '1,/^Date: /p' "$PATCHES/$(head -n1 "$SERIES" | cut -d/ -f1)/0000-cover-letter.patch"
+	sed '1s/^/Subject: [RFC] /' "$PATCHES/cover.txt"
+	printf '\nThe parts, in order, with the number of their patches:\n\n'
+	for part in $(cut -d/ -f1 "$SERIES" | uniq); do
+		printf '%4d  %s\n' "$(grep -c "^$part/" "$SERIES")" "$(head -n1 "$PATCHES/$part/cover.txt")"
+	done
+}
+
 # git am writes the index of the whole kernel once a patch. So patches are applied to a repository of their own, which
 # has only those files of the base that they touch, and the commits are put onto the base afterwards: seconds, not minutes.
 small_base() { # small_base DIR: make it, with the base as tag base
