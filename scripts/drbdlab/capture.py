@@ -41,7 +41,7 @@ def tshark(path, *arguments):
 
 
 def check_capture(path, dropped=0, disturbed=False):
-    """Raise BadCapture unless every packet in it is well-formed for both decoders.
+    """Raise BadCapture unless every packet in it is well-formed for drbd-trace.py, and with ALL=1 for tshark.
 
     drbd-trace.py also checks the order of states, bitmaps and resync requests.
 
@@ -49,9 +49,10 @@ def check_capture(path, dropped=0, disturbed=False):
     """
     if dropped:
         raise BadCapture(f"{path}: the kernel dropped {dropped} packets while capturing")
-    malformed = tshark(path, "-Y", "drbd && _ws.malformed", "-T", "fields",
-                       "-e", "frame.number", "-e", "ip.src", "-e", "_ws.col.Info")
-    if malformed.strip():
+    # To start tshark costs as much as a short scenario.
+    malformed = os.environ.get("ALL") and tshark(path, "-Y", "drbd && _ws.malformed", "-T", "fields",
+                                                 "-e", "frame.number", "-e", "ip.src", "-e", "_ws.col.Info").strip()
+    if malformed:
         raise BadCapture(f"{path}: malformed for tshark:\n{malformed}")
     done = subprocess.run(["/usr/bin/python3", str(TRACE), "--check", str(path)], text=True,
                           capture_output=True)
