@@ -350,6 +350,25 @@ const struct drbd_option *drbd_options_invariant(const struct drbd_option_set *s
 EXPORT_SYMBOL_GPL(drbd_options_invariant);
 
 /**
+ * drbd_option_at() - find an option by its member
+ * @set: of options
+ * @offset: of a member of the structure of @set
+ *
+ * Return: the option, NULL if there is none.
+ */
+const struct drbd_option *drbd_option_at(const struct drbd_option_set *set,
+					 size_t offset)
+{
+	unsigned int i;
+
+	for (i = 0; i < set->count; i++)
+		if (set->options[i].offset == offset)
+			return &set->options[i];
+	return NULL;
+}
+EXPORT_SYMBOL_GPL(drbd_option_at);
+
+/**
  * drbd_option_number() - value of an option
  * @option: no string
  * @conf: structure with it

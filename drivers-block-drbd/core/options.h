@@ -408,6 +408,8 @@ void drbd_options_change(const struct drbd_option_set *set, void *conf,
 			 const struct drbd_option_change *change);
 const struct drbd_option *drbd_options_missing(const struct drbd_option_set *set, u64 given);
 const struct drbd_option *drbd_options_invariant(const struct drbd_option_set *set, u64 given);
+const struct drbd_option *drbd_option_at(const struct drbd_option_set *set,
+					 size_t offset);
 s64 drbd_option_number(const struct drbd_option *option, const void *conf);
 bool drbd_option_check(const struct drbd_option *option, const void *conf,
 		       char *text, size_t size);

@@ -36,10 +36,10 @@ MODULE_PARM_DESC(strict_names, "Names have only letters, digits, and + . _ -");
 
 #define TEXT_NAMESPACE "connection assigned to a different network namespace"
 
-static int check_name(struct drbd_cmd *cmd, const char *name)
+static int check_name(struct drbd_cmd *cmd, const char *name, bool is_84)
 {
 	const char *text = NULL;
-	int rv = drbd_name_check(name, READ_ONCE(strict_names), &text);
+	int rv = drbd_name_check(name, READ_ONCE(strict_names) && !is_84, &text);
 
 	if (rv != DRBD_NO_ERROR && text)
 		drbd_cmd_text(cmd, "%s", text);
@@ -126,7 +126,7 @@ static int new_resource(struct drbd_cmd *cmd, const struct drbd_res_opts *opts)
 		drbd_resource_put(res);
 		return DRBD_NO_ERROR;
 	}
-	rv = check_name(cmd, name);
+	rv = check_name(cmd, name, opts->drbd8_compat_mode);
 	if (rv != DRBD_NO_ERROR)
 		return rv;
 	rv = check_res_opts(cmd, opts);
@@ -240,7 +240,7 @@ static int do_rename(struct drbd_cmd *cmd, struct drbd_resource *res, void *arg)
 		.resource = &state, .new_name = new_name,
 	};
 	struct drbd_device *dev;
-	int rv = check_name(cmd, new_name);
+	int rv = check_name(cmd, new_name, false);
 
 	if (rv != DRBD_NO_ERROR)
 		return rv;
@@ -758,7 +758,7 @@ static int do_new_peer(struct drbd_cmd *cmd, struct drbd_resource *res, void *ar
 		has_84 |= drbd_conn_is_84(conn) && READ_ONCE(conn->out.up);
 	if (has_84)
 		return refuse(cmd, "Cannot add a peer while connected to a DRBD 8.4 peer");
-	rv = check_name(cmd, conf->name);
+	rv = check_name(cmd, conf->name, false);
 	if (rv == DRBD_NO_ERROR)
 		rv = drbd_algs_check(cmd, conf);
 	if (rv != DRBD_NO_ERROR)
@@ -901,8 +901,10 @@ static int do_disconnect(struct drbd_connection *conn, bool force, const char *c
 		}
 		if (rv < DRBD_SS_SUCCESS)
 			return rv;
+		/* Scripts written for 8.4 connect again right away. */
 		wait_event_interruptible_timeout(res->st.wait,
-						 cstate_of(conn) == DRBD_C_STANDALONE, HZ);
+						 cstate_of(conn) == DRBD_C_STANDALONE,
+						 drbd_resource_is_84(res) ? 30 * HZ : HZ);
 		return DRBD_NO_ERROR;
 	}
 }
@@ -1018,7 +1020,7 @@ static int do_net_options(struct drbd_cmd *cmd, struct drbd_resource *res, void 
 	int rv;
 
 	if (given->name[0] && strcmp(given->name, cmd->connection->conf.name)) {
-		rv = check_name(cmd, given->name);
+		rv = check_name(cmd, given->name, false);
 		if (rv != DRBD_NO_ERROR)
 			return rv;
 		if (name_in_use(res, given->name, DRBD_UNSET)) {
@@ -1032,6 +1034,11 @@ static int do_net_options(struct drbd_cmd *cmd, struct drbd_resource *res, void 
 static int net_options(struct drbd_cmd *cmd, const struct drbd_option_change *change)
 {
 	return with_admin(cmd, cmd->connection->res, do_net_options, (void *)change);
+}
+
+static int set_fencing_84(struct drbd_cmd *cmd, u32 policy)
+{
+	return with_admin(cmd, cmd->device->res, drbd_compat84_set_fencing, &policy);
 }
 
 static int do_forget_peer(struct drbd_cmd *cmd, struct drbd_resource *res, void *arg)
@@ -1081,6 +1088,8 @@ static int do_del_path(struct drbd_cmd *cmd, struct drbd_resource *res, void *ar
 
 	if (rv != DRBD_NO_ERROR)
 		return rv;
+	/* Events of earlier state changes still name the path. */
+	drbd_states_flush(&res->st);
 	path = drbd_path_find(conn, arg, &count);
 	if (count == 1 && cstate_of(conn) >= DRBD_C_CONNECTING)
 		rv = refuse(cmd, "Can not delete last path, use disconnect first!");
@@ -1466,11 +1475,13 @@ const struct drbd_commands drbd_engine_commands = {
 	.pause_sync = pause_sync,
 	.resume_sync = resume_sync,
 	.start_verify = start_verify,
+	.set_fencing_84 = set_fencing_84,
 	.timeout_type = timeout_type,
 	.resource_next = drbd_resource_next,
 	.resource_dump = drbd_dump_resource,
 	.device_dump = drbd_dump_device,
 	.connection_dump = drbd_dump_connection,
 	.peer_device_dump = drbd_dump_peer_device,
+	.dump_84 = drbd_compat84_dump,
 	.snapshots = drbd_dump_all,
 };

@@ -10,6 +10,8 @@
  */
 
 #include "compat84.h"
+#include "net_options.h"
+#include "notify.h"
 #include "volume.h"
 
 static bool opts_are_84(const struct drbd_res_opts *opts)
@@ -146,4 +148,108 @@ int drbd_compat84_new_peer(struct drbd_cmd *cmd, struct drbd_resource *res)
 	else
 		return DRBD_NO_ERROR;
 	return DRBD_ERR_INVALID_REQUEST;
+}
+
+/**
+ * drbd_compat84_set_fencing() - set the fencing policy of a disk
+ * @cmd: the command, with the device and the connection
+ * @res: their resource
+ * @policy: points to a u32 with the &enum drbd_fencing
+ *
+ * In 8.4, fencing is a disk option, and the strictest policy of all attached
+ * disks applies. The device need not have its disk yet.
+ *
+ * Return: DRBD_NO_ERROR, or why the connection cannot have the policy.
+ */
+int drbd_compat84_set_fencing(struct drbd_cmd *cmd, struct drbd_resource *res,
+			      void *policy)
+{
+	const struct drbd_option *option = drbd_option_at(&drbd_net_options,
+			offsetof(struct drbd_net_conf, fencing_policy));
+	struct drbd_net_conf conf = { .fencing_policy = *(u32 *)policy };
+	const struct drbd_option_change change = {
+		.given = BIT_ULL(option - drbd_net_options.options),
+		.values = &conf,
+	};
+	struct drbd_device *dev;
+	int rv;
+
+	lockdep_assert_held(&res->admin);
+	drbd_for_each_device(res, dev) {
+		if (dev != cmd->device && READ_ONCE(dev->backing))
+			conf.fencing_policy = max(conf.fencing_policy,
+						  dev->fencing_84);
+	}
+	if (conf.fencing_policy != cmd->connection->conf.fencing_policy) {
+		rv = drbd_net_options_set(cmd, &change);
+		if (rv != DRBD_NO_ERROR)
+			return rv;
+	}
+	WRITE_ONCE(cmd->device->fencing_84, *(u32 *)policy);
+	return DRBD_NO_ERROR;
+}
+
+static void dump_volume(struct drbd_device *dev, struct drbd_connection *conn,
+			struct drbd_dump_84 *dump)
+{
+	const struct drbd_state *s = &dev->res->st.s;
+	int d = drbd_states_dev(&dev->res->st, dev->volume);
+	struct drbd_peer_device *pd;
+
+	if (d < 0)
+		return;
+	dump->has_device = true;
+	drbd_fill_device(dev, s, d, DRBD_OLD, &dump->device.state);
+	dump->device.has_disk = s->dev[d].old.disk >= DRBD_D_FAILED;
+	dump->device.disk_conf = dev->disk_conf;
+	dump->fencing = READ_ONCE(dev->fencing_84);
+	pd = conn ? xa_load(&conn->peer_devices, dev->volume) : NULL;
+	if (pd) {
+		drbd_fill_peer_device(pd, s, d, 0, DRBD_OLD,
+				      &dump->peer_device.state);
+		dump->peer_device.conf = pd->conf;
+	} else {
+		dump->peer_device.state.repl = DRBD_R_OFF;
+		dump->peer_device.state.disk = DRBD_D_UNKNOWN;
+	}
+}
+
+/**
+ * drbd_compat84_dump() - describe one volume the way 8.4 sees it
+ * @res: the resource
+ * @after: take the first volume with a larger number than this
+ * @dump: filled in, including the shared secret
+ *
+ * Return: false if @res is not in 8.4 mode, or has been deleted; in the latter
+ * case @dump still has its name and state.
+ */
+bool drbd_compat84_dump(struct drbd_resource *res, s32 after,
+			struct drbd_dump_84 *dump)
+{
+	const struct drbd_state *s = &res->st.s;
+	struct drbd_connection *conn = NULL;
+	unsigned long volume = after + 1;
+	struct drbd_device *dev;
+
+	if (!drbd_resource_is_84(res))
+		return false;
+	memset(dump, 0, sizeof(*dump));
+	guard(rcu)();
+	guard(spinlock_irq)(&res->st.lock);
+	drbd_fill_resource(res, s, DRBD_OLD, &dump->resource.state);
+	if (READ_ONCE(res->unlinked))
+		return false;
+	dump->resource.opts = res->opts;
+	if (s->nconn)
+		conn = xa_load(&res->connections, s->conn[0].node_id);
+	if (conn) {
+		dump->has_peer = true;
+		drbd_fill_connection(conn, s, 0, DRBD_OLD,
+				     &dump->connection.state);
+		dump->connection.conf = conn->conf;
+	}
+	dev = xa_find(&res->devices, &volume, ULONG_MAX, XA_PRESENT);
+	if (dev)
+		dump_volume(dev, conn, dump);
+	return true;
 }

@@ -30,6 +30,7 @@
  * @disk: the block device
  * @conf: options
  * @disk_conf: options of the disk; with &drbd_resource.conf and the state lock
+ * @fencing_84: fencing policy that 8.4 tools gave the disk
  * @backing: the disk; set with the state lock, until it is Diskless again
  * @local: references to @backing of those who use it
  * @local_idle: completed when @local is 0 for good
@@ -113,6 +114,7 @@ struct drbd_device {
 	struct gendisk *disk;
 	struct drbd_device_conf conf;
 	struct drbd_disk_conf disk_conf;
+	u32 fencing_84;
 	struct drbd_backing *backing;
 	struct percpu_ref local;
 	struct completion local_idle;

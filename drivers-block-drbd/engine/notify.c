@@ -22,6 +22,7 @@ void drbd_fill_resource(struct drbd_resource *res, const struct drbd_state *s,
 	to->susp_fencing = drbd_state_susp_fen(s, when);
 	to->susp_quorum = v->susp_quorum || v->susp_uuid;
 	to->fail_io = v->fail_io;
+	to->is_84 = drbd_resource_is_84(res);
 	to->write_ordering = res->write_order;
 }
 

@@ -188,6 +188,7 @@ enum drbd_timeout_type {
  * @susp_fencing: I/O is suspended, fencing runs
  * @susp_quorum: I/O is suspended, there is no quorum or a new UUID is due
  * @fail_io: openers get errors
+ * @is_84: it is in 8.4 mode
  * @write_ordering: 0 none, 1 drain, 2 flush, 3 barrier
  */
 struct drbd_resource_state {
@@ -198,6 +199,7 @@ struct drbd_resource_state {
 	bool susp_fencing;
 	bool susp_quorum;
 	bool fail_io;
+	bool is_84;
 	u32 write_ordering;
 };
 
@@ -410,6 +412,26 @@ struct drbd_peer_device_dump {
 };
 
 /**
+ * struct drbd_dump_84 - one volume of a resource in 8.4 mode, at one time
+ * @resource: the resource
+ * @connection: its connection; StandAlone if @has_peer is false
+ * @device: the volume, if @has_device
+ * @peer_device: the volume at the peer, if @has_device
+ * @fencing: &enum drbd_fencing of the disk, see &drbd_commands.set_fencing_84
+ * @has_peer: the connection exists
+ * @has_device: there is such a volume
+ */
+struct drbd_dump_84 {
+	struct drbd_resource_dump resource;
+	struct drbd_connection_dump connection;
+	struct drbd_device_dump device;
+	struct drbd_peer_device_dump peer_device;
+	u32 fencing;
+	bool has_peer;
+	bool has_device;
+};
+
+/**
  * struct drbd_snapshot - a resource with all that is in it at one time
  * @list: for its owner
  * @resource: the resource
@@ -482,6 +504,8 @@ void drbd_snapshot_free(struct drbd_snapshot *snapshot);
  * @pause_sync: needs a peer device
  * @resume_sync: needs a peer device
  * @start_verify: needs a peer device
+ * @set_fencing_84: needs a device and a connection; sets the fencing policy of
+ *	the disk, and that of the connection to the strictest one of all disks
  * @timeout_type: needs a peer device, sets &enum drbd_timeout_type
  *
  * @resource_next: the resource with the next name in the order of strcmp(),
@@ -492,6 +516,8 @@ void drbd_snapshot_free(struct drbd_snapshot *snapshot);
  * @connection_dump: the connection with the smallest peer node id > @after
  * @peer_device_dump: the peer device that follows (@volume, @peer_node_id), these
  *	two may be -1; ordered by volume, then by peer node id
+ * @dump_84: the resource with the smallest volume > @after, if there is one;
+ *	false if the resource is not in 8.4 mode
  * @snapshots: adds one of each resource to a list, with the list of resources and
  *	each resource's state locked; negative errno if it could not
  *
@@ -550,6 +576,7 @@ struct drbd_commands {
 	int (*pause_sync)(struct drbd_cmd *cmd);
 	int (*resume_sync)(struct drbd_cmd *cmd);
 	int (*start_verify)(struct drbd_cmd *cmd, const struct drbd_verify_parms *parms);
+	int (*set_fencing_84)(struct drbd_cmd *cmd, u32 policy);
 	int (*timeout_type)(struct drbd_cmd *cmd, u32 *type);
 
 	struct drbd_resource *(*resource_next)(const char *after);
@@ -560,6 +587,8 @@ struct drbd_commands {
 				struct drbd_connection_dump *dump);
 	bool (*peer_device_dump)(struct drbd_resource *resource, s32 volume, s32 peer_node_id,
 				 struct drbd_peer_device_dump *dump);
+	bool (*dump_84)(struct drbd_resource *resource, s32 after,
+			struct drbd_dump_84 *dump);
 	int (*snapshots)(struct list_head *snapshots);
 };
 
