@@ -10,8 +10,6 @@
  */
 
 #include <linux/capability.h>
-#include <linux/in.h>
-#include <linux/in6.h>
 #include <net/genetlink.h>
 
 #include "drbd_v2.h"
@@ -116,21 +114,6 @@ static int get_context(struct drbd_nl_request *req, struct genl_info *info)
 	return 0;
 }
 
-static bool get_address(const struct nlattr *attr, struct drbd_address *address)
-{
-	unsigned int length = nla_len(attr);
-	sa_family_t family;
-
-	memset(address, 0, sizeof(*address));
-	if (length < sizeof(family) || length > sizeof(address->sa))
-		return false;
-	memcpy(&address->sa, nla_data(attr), length);
-	address->len = length;
-	family = address->sa.ss_family;
-	return (family == AF_INET && length == sizeof(struct sockaddr_in)) ||
-	       (family == AF_INET6 && length == sizeof(struct sockaddr_in6));
-}
-
 static int get_path(struct drbd_nl_request *req, const struct nlattr *nest)
 {
 	static const char *const names[] = { "my_addr", "peer_addr" };
@@ -143,7 +126,8 @@ static int get_path(struct drbd_nl_request *req, const struct nlattr *nest)
 	for (i = 0; i < ARRAY_SIZE(names); i++) {
 		if (!tb[DRBD_V2_MY_ADDR + i])
 			return drbd_nl_missing(req, names[i]);
-		if (!get_address(tb[DRBD_V2_MY_ADDR + i], i ? &path->remote : &path->local))
+		if (!drbd_nl_get_address(tb[DRBD_V2_MY_ADDR + i],
+					 i ? &path->remote : &path->local))
 			return drbd_nl_invalid(req, names[i]);
 	}
 	return DRBD_NO_ERROR;

@@ -7,8 +7,11 @@
  * Nothing is cut: what does not fit into a member is refused.
  */
 
+#include <linux/in.h>
+#include <linux/in6.h>
 #include <net/netlink.h>
 
+#include "command.h"
 #include "fields.h"
 
 /* Whether the attribute has the length that it should have; stores the value */
@@ -140,6 +143,22 @@ const char *drbd_nl_get_options(struct nlattr **tb, const struct drbd_nl_nest *n
 	}
 	*bad = NULL;
 	return NULL;
+}
+
+/* Read a struct sockaddr_in or sockaddr_in6; false for anything else. */
+bool drbd_nl_get_address(const struct nlattr *attr, struct drbd_address *address)
+{
+	unsigned int length = nla_len(attr);
+	sa_family_t family;
+
+	memset(address, 0, sizeof(*address));
+	if (length < sizeof(family) || length > sizeof(address->sa))
+		return false;
+	memcpy(&address->sa, nla_data(attr), length);
+	address->len = length;
+	family = address->sa.ss_family;
+	return (family == AF_INET && length == sizeof(struct sockaddr_in)) ||
+	       (family == AF_INET6 && length == sizeof(struct sockaddr_in6));
 }
 
 /**

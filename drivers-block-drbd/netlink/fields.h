@@ -12,6 +12,7 @@
 
 #include "../core/options.h"
 
+struct drbd_address;
 struct nlattr;
 struct sk_buff;
 
@@ -79,6 +80,7 @@ const char *drbd_nl_get_fields(struct nlattr **tb, const struct drbd_nl_nest *ne
 			       const struct nlattr **bad);
 const char *drbd_nl_get_options(struct nlattr **tb, const struct drbd_nl_nest *nest, void *conf,
 				u64 *given, const struct nlattr **bad);
+bool drbd_nl_get_address(const struct nlattr *attr, struct drbd_address *address);
 int drbd_nl_put_fields(struct sk_buff *skb, const struct drbd_nl_nest *nest, const void *from,
 		       int pad);
 int drbd_nl_put_options(struct sk_buff *skb, const struct drbd_nl_nest *nest, const void *conf,

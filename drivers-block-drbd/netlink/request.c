@@ -246,8 +246,13 @@ static int resolve_peer(struct drbd_nl_request *req, enum drbd_nl_need need)
  */
 int drbd_nl_resolve(struct drbd_nl_request *req)
 {
+	return drbd_nl_resolve_as(req, ops[req->op].need);
+}
+
+/* The same for a dialect in which the command names other objects. */
+int drbd_nl_resolve_as(struct drbd_nl_request *req, enum drbd_nl_need need)
+{
 	const struct drbd_commands *commands = req->commands;
-	enum drbd_nl_need need = ops[req->op].need;
 	struct drbd_cmd *cmd = &req->cmd;
 	int result;
 
@@ -414,7 +419,7 @@ static int command_thread(void *data)
 
 /**
  * drbd_cmd_run() - run a command so that its caller can be killed
- * @cmd: the command; at most one call for each
+ * @cmd: the command; no further call for it after DRBD_ERR_INTR
  * @fn: does the work
  * @arg: for @fn, which may outlive the caller
  *

@@ -205,6 +205,7 @@ void drbd_nl_request_free(struct drbd_nl_request *req);
 const char *drbd_nl_text_next(const struct drbd_nl_request *req, const char *text);
 
 int drbd_nl_resolve(struct drbd_nl_request *req);
+int drbd_nl_resolve_as(struct drbd_nl_request *req, enum drbd_nl_need need);
 int drbd_nl_read(struct drbd_nl_request *req, const struct drbd_nl_nest *nest,
 		 struct nlattr **tb, bool defaults, const struct nlattr **bad, u16 *missing);
 int drbd_nl_run(struct drbd_nl_request *req);
