@@ -36,4 +36,37 @@ int drbd_v1_put_disk_conf(struct sk_buff *skb, const struct drbd_dump_84 *dump);
 int drbd_v1_put_net_conf(struct sk_buff *skb, struct drbd_net_conf *conf,
 			 bool admin);
 
+/**
+ * struct drbd_v1_request - a request of version 1
+ * @req: what the commands of the engine get, one after the other
+ * @attrs: the nests of the message
+ * @ends: the addresses in its context; of length 0 if not given
+ * @change: DRBD_V1_RESET with DRBD_GENL_F_SET_DEFAULTS, else DRBD_V1_CHANGE
+ * @exclusive: NLM_F_EXCL
+ * @dump: the objects when they were last looked up
+ */
+struct drbd_v1_request {
+	struct drbd_nl_request *req;
+	struct nlattr *attrs[DRBD_NLA_MAX + 1];
+	struct drbd_path_ends ends;
+	enum drbd_v1_read change;
+	bool exclusive;
+	struct drbd_dump_84 dump;
+};
+
+int drbd_v1_resolve(struct drbd_v1_request *v1, enum drbd_nl_need need);
+int drbd_v1_run(struct drbd_v1_request *v1, enum drbd_nl_op op);
+
+/*
+ * 8.4 forgets addresses and net options whenever it becomes StandAlone, and
+ * "drbdadm adjust" reconnects for that reason. Returns NULL in that state.
+ */
+static inline const struct drbd_path_ends *
+drbd_v1_addresses(const struct drbd_connection_state *conn)
+{
+	if (conn->cstate == DRBD_C_STANDALONE || !conn->n_paths)
+		return NULL;
+	return &conn->paths[0].ends;
+}
+
 #endif

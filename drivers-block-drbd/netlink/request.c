@@ -391,6 +391,8 @@ static int complete_parms(struct drbd_nl_request *req)
 		return drbd_nl_missing(req, "new_name");
 	if (req->op == DRBD_NL_FORGET_PEER && req->parms.forget == DRBD_UNSET)
 		return drbd_nl_missing(req, "peer_node_id");
+	if (req->op != DRBD_NL_RESIZE)
+		return DRBD_NO_ERROR;
 	resize->al_given = resize->al_stripes != DRBD_UNSET ||
 			   resize->al_stripe_size != DRBD_UNSET;
 	if (resize->al_stripes == DRBD_UNSET)
