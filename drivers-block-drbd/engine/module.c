@@ -150,7 +150,7 @@ static int __init drbd_init(void)
 		goto netns_exit;
 	drbd_debugfs_init();
 	err = drbd_nl_register(&drbd_engine_commands, DRBD_NL_DRBD2 |
-			       (drbd_api_version == 2 ? DRBD_NL_DRBD_V2 : 0));
+			       (drbd_api_version == 2 ? DRBD_NL_DRBD_V2 : DRBD_NL_DRBD_V1));
 	if (err)
 		goto unregister;
 	err = drbd_proc_init();

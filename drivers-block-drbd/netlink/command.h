@@ -709,7 +709,7 @@ void drbd_nl_notify_change(const struct drbd_snapshot *old, const struct drbd_sn
 /* Dialects that can be offered; those of family drbd exclude each other. */
 #define DRBD_NL_DRBD2		BIT(0)
 #define DRBD_NL_DRBD_V2		BIT(1)	/* drbd-utils 9 */
-#define DRBD_NL_DRBD_V1		BIT(2)	/* drbd-utils 8.4; not there yet */
+#define DRBD_NL_DRBD_V1		BIT(2)	/* drbd-utils 8.4 */
 
 /* When this returns, user space can send commands. Unregistering waits for all
  * calls of the table that run; none follows. There is one engine at a time.

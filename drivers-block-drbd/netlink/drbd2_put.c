@@ -414,8 +414,9 @@ static int put_dumped(struct sk_buff *skb, struct netlink_callback *cb, struct d
 		return put_path_event(skb, DRBD2_A_PATH, &dump->path_event);
 	case DRBD_NL_DUMP_STATE:
 		return put_state_change(skb, &dump->event, dump->more);
+	default:
+		return -EINVAL;
 	}
-	return -EINVAL;
 }
 
 static int dumpit(struct sk_buff *skb, struct netlink_callback *cb)

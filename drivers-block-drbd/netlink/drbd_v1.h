@@ -69,4 +69,38 @@ drbd_v1_addresses(const struct drbd_connection_state *conn)
 	return &conn->paths[0].ends;
 }
 
+/* What a message is about; @device and @peer_device may both be NULL. */
+struct drbd_v1_view {
+	const struct drbd_resource_state *resource;
+	const struct drbd_connection_state *connection;
+	const struct drbd_device_state *device;
+	const struct drbd_peer_device_state *peer_device;
+	const struct drbd_path_ends *ends;
+};
+
+/* Why DRBD_NLA_STATE_INFO is sent: a SIB_*, and what goes with it */
+struct drbd_v1_reason {
+	u32 sib;
+	union drbd_state prev;
+	const struct drbd_helper_event *helper;
+};
+
+extern struct genl_family drbd_v1_family;
+
+void drbd_v1_view_dump(const struct drbd_dump_84 *dump, struct drbd_v1_view *view);
+void drbd_v1_view_snapshot(const struct drbd_snapshot *snapshot, unsigned int d,
+			   struct drbd_v1_view *view);
+union drbd_state drbd_v1_state(const struct drbd_v1_view *view);
+struct drbd_genlmsghdr *drbd_v1_put_header(struct sk_buff *skb, u32 portid, u32 seq,
+					   int flags, u8 cmd, u32 minor);
+int drbd_v1_put_context(struct sk_buff *skb, const struct drbd_v1_view *view,
+			bool volume, bool addresses);
+int drbd_v1_put_state_info(struct sk_buff *skb, const struct drbd_v1_view *view,
+			   const struct drbd_v1_reason *reason);
+int drbd_v1_put_status(struct sk_buff *skb, struct drbd_dump_84 *dump, bool admin);
+int drbd_v1_put_object(struct sk_buff *skb, const struct drbd_v1_view *view,
+		       enum drbd_event_object object, bool info);
+int drbd_v1_put_notification(struct sk_buff *skb, const struct drbd_v1_view *view,
+			     enum drbd_event_object object, u32 seq, u32 type);
+
 #endif

@@ -314,6 +314,13 @@ static bool next_object(struct drbd_nl_dump *dump, struct drbd_resource *resourc
 		return true;
 	case DRBD_NL_DUMP_PATHS:
 		return next_path(dump, resource);
+	case DRBD_NL_DUMP_84:
+		if (!commands->dump_84(resource, dump->volume, &dump->volume_84))
+			return false;
+		dump->first = dump->volume < 0;
+		dump->volume = dump->volume_84.has_device ?
+			       dump->volume_84.device.state.volume : DRBD_MAX_VOLUME;
+		return dump->first || dump->volume_84.has_device;
 	default:
 		return false;
 	}

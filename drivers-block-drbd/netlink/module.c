@@ -16,6 +16,9 @@
 
 const struct drbd_nl_dialect *const drbd_nl_dialects[] = {
 	&drbd_nl_drbd2,
+#ifdef CONFIG_DRBD_ENGINE_9
+	&drbd_nl_drbd_v1,
+#endif
 #ifdef CONFIG_DRBD_API_V2
 	&drbd_nl_drbd_v2,
 #endif
@@ -94,6 +97,8 @@ int drbd_nl_register(const struct drbd_commands *commands, unsigned int dialects
 			continue;
 		if ((*dialect)->generated)
 			*(*dialect)->family = *(*dialect)->generated;
+		if ((*dialect)->init)
+			(*dialect)->init();
 		err = genl_register_family((*dialect)->family);
 		if (err) {
 			drbd_nl_unregister();

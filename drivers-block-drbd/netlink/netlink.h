@@ -34,6 +34,7 @@ static inline unsigned int drbd_nl_paths(const struct drbd_connection_state *con
  * @family: its family
  * @generated: what @family begins as, or NULL: generated code is read-only by the time
  *	at which the engine registers it
+ * @init: completes @family before it is registered, or NULL
  * @put_event: makes a message of an event, with that sequence number, and the flag
  *	that more follow; 0 or -EMSGSIZE
  */
@@ -41,6 +42,7 @@ struct drbd_nl_dialect {
 	unsigned int bit;
 	struct genl_family *family;
 	const struct genl_family *generated;
+	void (*init)(void);
 	int (*put_event)(struct sk_buff *skb, const struct drbd_event *event, u32 seq, bool more);
 };
 
@@ -48,6 +50,7 @@ struct drbd_nl_dialect {
 extern const struct drbd_nl_dialect *const drbd_nl_dialects[];
 
 extern const struct drbd_nl_dialect drbd_nl_drbd2;
+extern const struct drbd_nl_dialect drbd_nl_drbd_v1;
 extern const struct drbd_nl_dialect drbd_nl_drbd_v2;
 
 /**
@@ -58,6 +61,8 @@ extern const struct drbd_nl_dialect drbd_nl_drbd_v2;
  * @DRBD_NL_DUMP_PEER_DEVICES: peer devices
  * @DRBD_NL_DUMP_PATHS: paths
  * @DRBD_NL_DUMP_STATE: all of these as they are at one time
+ * @DRBD_NL_DUMP_84: volumes of resources in 8.4 mode, and such resources
+ *	without a volume
  */
 enum drbd_nl_dump_kind {
 	DRBD_NL_DUMP_RESOURCES,
@@ -66,6 +71,7 @@ enum drbd_nl_dump_kind {
 	DRBD_NL_DUMP_PEER_DEVICES,
 	DRBD_NL_DUMP_PATHS,
 	DRBD_NL_DUMP_STATE,
+	DRBD_NL_DUMP_84,
 };
 
 /**
@@ -91,6 +97,8 @@ enum drbd_nl_dump_kind {
  * @device: of DRBD_NL_DUMP_DEVICES, to send
  * @connection: of DRBD_NL_DUMP_CONNECTIONS, to send
  * @peer_device: of DRBD_NL_DUMP_PEER_DEVICES, to send
+ * @volume_84: of DRBD_NL_DUMP_84, to send
+ * @first: of DRBD_NL_DUMP_84, it is the first one of its resource
  */
 struct drbd_nl_dump {
 	enum drbd_nl_dump_kind kind;
@@ -115,7 +123,9 @@ struct drbd_nl_dump {
 		struct drbd_device_dump device;
 		struct drbd_connection_dump connection;
 		struct drbd_peer_device_dump peer_device;
+		struct drbd_dump_84 volume_84;
 	};
+	bool first;
 };
 
 struct drbd_nl_dump *drbd_nl_dump_new(enum drbd_nl_dump_kind kind);

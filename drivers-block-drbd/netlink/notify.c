@@ -56,7 +56,7 @@ static void notify_one(const struct drbd_event *event, bool more)
 
 	sequence++;
 	for (dialect = drbd_nl_dialects; *dialect; dialect++)
-		if (listening & (*dialect)->bit)
+		if (listening & (*dialect)->bit && (*dialect)->put_event)
 			send_event(*dialect, event, more);
 }
 
