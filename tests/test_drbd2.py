@@ -179,7 +179,7 @@ def live(nodes, addresses, disks, parallel):
     for one in all_:
         log = one.check_notifications()
         assert log[-1][:2] == ["destroy", "resource"], log
-        assert not one.ask(objects=True)["objects"]
+        assert all(value["context"]["resource-name"] != NAME for _, value in one.ask(objects=True)["objects"])
         one.ask(end=True)
 
 

@@ -54,8 +54,8 @@ TABLE = {
         "on-no-quorum": effect("test_detach_while_frozen"),
         "quorum-minimum-redundancy": effect("test_connection_options"),
         "on-suspended-primary-outdated": read_by("engine", "opts.on_susp_primary_outdated"),
-        "drbd8-compat-mode": refused(BY_NETLINK),
-        "drbd8-api-compatibility": refused(BY_NETLINK, "explicit-drbd8-compat"),
+        "drbd8-compat-mode": effect("test_84_mode_by_drbd2"),
+        "drbd8-api-compatibility": effect("test_84_mode_by_drbd2", "explicit-drbd8-compat"),
     },
     "disk": {
         "backing-dev": effect("test_life_by_ynl"),

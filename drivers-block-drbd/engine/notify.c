@@ -5,6 +5,7 @@
 
 #include <linux/slab.h>
 
+#include "compat84.h"
 #include "notify.h"
 #include "volume.h"
 
@@ -214,6 +215,20 @@ static bool find(struct drbd_resource *res, int volume, int node, unsigned int *
 	return (volume == DRBD_NO_VOLUME || dev >= 0) && (node == DRBD_NO_NODE || conn >= 0);
 }
 
+/* For &drbd_event.dump_84; to be freed with kfree_sensitive(). */
+static struct drbd_dump_84 *dump_84(struct drbd_resource *res, struct drbd_device *dev)
+{
+	struct drbd_dump_84 *dump;
+
+	if (!drbd_resource_is_84(res))
+		return NULL;
+	dump = kmalloc_obj(*dump, GFP_NOIO | __GFP_NOFAIL);
+	drbd_compat84_dump(res, dev ? dev->volume - 1 : DRBD_MAX_VOLUME, dump);
+	if (dev && dump->device.state.volume != dev->volume)
+		dump->has_device = false;
+	return dump;
+}
+
 /* An event about one object, outside of a state change */
 struct single_event {
 	struct kthread_work work;
@@ -233,6 +248,7 @@ static void send_single(struct kthread_work *work)
 
 	drbd_nl_notify(&state->event, 1);
 	drbd_states_work_done(state->st);
+	kfree_sensitive(state->event.dump_84);
 	kfree(state);
 }
 
@@ -240,7 +256,7 @@ static void notify_one(struct drbd_resource *res, struct drbd_device *dev,
 		       struct drbd_connection *conn, struct drbd_peer_device *pd,
 		       enum drbd_event_action action)
 {
-	struct drbd_event event = { .action = action };
+	struct drbd_event event = { .action = action, .dump_84 = dump_84(res, dev) };
 	struct single_event *state;
 	unsigned int c, d;
 	bool known;
@@ -251,8 +267,7 @@ static void notify_one(struct drbd_resource *res, struct drbd_device *dev,
 		     &d, &c);
 	if (!known || (action == DRBD_EVENT_CHANGE && dev && dev->unregistered)) {
 		spin_unlock_irq(&res->st.lock);
-		kfree(state);
-		return;
+		goto out;
 	}
 	if (pd) {
 		event.object = DRBD_EVENT_PEER_DEVICE;
@@ -282,6 +297,9 @@ static void notify_one(struct drbd_resource *res, struct drbd_device *dev,
 	spin_unlock_irq(&res->st.lock);
 	if (action != DRBD_EVENT_CHANGE)
 		drbd_nl_notify(&event, 1);
+out:
+	if (state)
+		kfree_sensitive(event.dump_84);
 	kfree(state);
 }
 
@@ -403,7 +421,9 @@ void drbd_notify_helper(struct drbd_resource *res, struct drbd_device *dev,
 	};
 	const struct drbd_event event = {
 		.object = DRBD_EVENT_HELPER, .action = action, .helper = &helper,
+		.dump_84 = dump_84(res, dev),
 	};
 
 	drbd_nl_notify(&event, 1);
+	kfree_sensitive(event.dump_84);
 }

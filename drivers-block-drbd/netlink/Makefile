@@ -7,6 +7,7 @@ drbd_netlink-y += drbd2.o drbd2_put.o drbd2_tables.o drbd2-gen.o
 drbd_netlink-$(CONFIG_DRBD_ENGINE_9) += drbd_v1_options.o
 drbd_netlink-$(CONFIG_DRBD_ENGINE_9) += drbd_v1_cmd.o
 drbd_netlink-$(CONFIG_DRBD_ENGINE_9) += drbd_v1.o drbd_v1_put.o ../drbd_nl_gen.o
+drbd_netlink-$(CONFIG_DRBD_ENGINE_9) += drbd_v1_event.o
 drbd_netlink-$(CONFIG_DRBD_API_V2) += drbd_v2.o drbd_v2_put.o drbd_v2_tables.o
 
 obj-$(CONFIG_DRBD_NETLINK) += drbd_netlink.o

@@ -677,6 +677,8 @@ struct drbd_helper_event {
  * @path: for DRBD_EVENT_PATH
  * @helper: for DRBD_EVENT_HELPER
  * @new_name: for DRBD_EVENT_RENAME; @resource has the old one
+ * @dump_84: in 8.4 mode, the resource and the volume that it is about; NULL
+ *	otherwise, and for paths and renames
  *
  * For DRBD_EVENT_DESTROY and DRBD_EVENT_RENAME the state does not matter.
  */
@@ -692,6 +694,7 @@ struct drbd_event {
 		const struct drbd_helper_event *helper;
 	};
 	const char *new_name;
+	const struct drbd_dump_84 *dump_84;
 };
 
 /* Sends events that belong together: listeners see all of them as one change.

@@ -447,4 +447,6 @@ const struct drbd_nl_dialect drbd_nl_drbd_v1 = {
 	.bit = DRBD_NL_DRBD_V1,
 	.family = &drbd_v1_family,
 	.init = v1_init,
+	.notify = drbd_v1_notify,
+	.notify_change = drbd_v1_notify_change,
 };

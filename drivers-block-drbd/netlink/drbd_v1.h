@@ -103,4 +103,8 @@ int drbd_v1_put_object(struct sk_buff *skb, const struct drbd_v1_view *view,
 int drbd_v1_put_notification(struct sk_buff *skb, const struct drbd_v1_view *view,
 			     enum drbd_event_object object, u32 seq, u32 type);
 
+void drbd_v1_notify(const struct drbd_event *event);
+void drbd_v1_notify_change(const struct drbd_snapshot *old,
+			   const struct drbd_snapshot *new);
+
 #endif

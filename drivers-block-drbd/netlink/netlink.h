@@ -37,6 +37,8 @@ static inline unsigned int drbd_nl_paths(const struct drbd_connection_state *con
  * @init: completes @family before it is registered, or NULL
  * @put_event: makes a message of an event, with that sequence number, and the flag
  *	that more follow; 0 or -EMSGSIZE
+ * @notify: instead of @put_event, sends what the dialect makes of an event
+ * @notify_change: likewise for a state change
  */
 struct drbd_nl_dialect {
 	unsigned int bit;
@@ -44,6 +46,9 @@ struct drbd_nl_dialect {
 	const struct genl_family *generated;
 	void (*init)(void);
 	int (*put_event)(struct sk_buff *skb, const struct drbd_event *event, u32 seq, bool more);
+	void (*notify)(const struct drbd_event *event);
+	void (*notify_change)(const struct drbd_snapshot *old,
+			      const struct drbd_snapshot *new);
 };
 
 /* All dialects, NULL at the end */

@@ -70,11 +70,16 @@ static void notify_one(const struct drbd_event *event, bool more)
  */
 void drbd_nl_notify(const struct drbd_event *events, unsigned int count)
 {
+	const struct drbd_nl_dialect *const *dialect;
 	unsigned int i, noio = memalloc_noio_save();
 
 	mutex_lock(&notify_mutex);
-	for (i = 0; i < count; i++)
+	for (i = 0; i < count; i++) {
 		notify_one(&events[i], i + 1 < count);
+		for (dialect = drbd_nl_dialects; *dialect; dialect++)
+			if (listening & (*dialect)->bit && (*dialect)->notify)
+				(*dialect)->notify(&events[i]);
+	}
 	mutex_unlock(&notify_mutex);
 	memalloc_noio_restore(noio);
 }
@@ -147,6 +152,7 @@ void drbd_nl_notify_change(const struct drbd_snapshot *old, const struct drbd_sn
 {
 	unsigned int count = 1 + new->n_connections + new->n_devices +
 		new->n_connections * new->n_devices;
+	const struct drbd_nl_dialect *const *dialect;
 	struct drbd_event before, after, last = { };
 	unsigned int i, noio = memalloc_noio_save();
 	struct drbd_path_event path;
@@ -169,6 +175,9 @@ void drbd_nl_notify_change(const struct drbd_snapshot *old, const struct drbd_sn
 	}
 	if (any)
 		notify_one(&last, false);
+	for (dialect = drbd_nl_dialects; *dialect; dialect++)
+		if (listening & (*dialect)->bit && (*dialect)->notify_change)
+			(*dialect)->notify_change(old, new);
 	mutex_unlock(&notify_mutex);
 out:
 	memalloc_noio_restore(noio);
