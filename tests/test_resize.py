@@ -20,11 +20,11 @@ def lower(node, mib, create=False):
             f"{table} | dmsetup load lower && dmsetup resume lower")
 
 
-def bring_up(cluster, nodes=3, capture=True, **options):
+def bring_up(cluster, nodes=3, capture=True, protocol=None, **options):
     """Nodes whose disks can grow, UpToDate everywhere."""
     lab = cluster(nodes, engine="9", disks=(2 * LARGE * MIB,), capture=capture)
     lab.parallel(lambda node: lower(node, SMALL, create=True))
-    resource = Resource(lab, volumes=((0, DISK),),
+    resource = Resource(lab, volumes=((0, DISK),), protocol=protocol,
                         options={"options": {"auto-promote": "no", **options}, "net": NET, "disk": FAST})
     resource.install()
     resource.create_md()

@@ -222,8 +222,9 @@ static const char *verdict_text(enum drbd_wire_verdict verdict)
 }
 
 static unsigned int protocol_version_min = DRBD_PROTO_84_MIN;
+static unsigned int protocol_version_max = DRBD_PROTO_9_MAX;
 
-static int set_version_min(const char *text, const struct kernel_param *kp)
+static int set_version(const char *text, const struct kernel_param *kp)
 {
 	unsigned int version;
 	int err = kstrtouint(text, 0, &version);
@@ -232,16 +233,34 @@ static int set_version_min(const char *text, const struct kernel_param *kp)
 		return err;
 	if (!drbd_wire_version_valid(version))
 		return -ERANGE;
-	WRITE_ONCE(protocol_version_min, version);
+	WRITE_ONCE(*(unsigned int *)kp->arg, version);
 	return 0;
 }
 
-static const struct kernel_param_ops version_min_ops = {
-	.set = set_version_min,
+static const struct kernel_param_ops version_ops = {
+	.set = set_version,
 	.get = param_get_uint,
 };
-module_param_cb(protocol_version_min, &version_min_ops, &protocol_version_min, 0644);
+module_param_cb(protocol_version_min, &version_ops, &protocol_version_min, 0644);
 MODULE_PARM_DESC(protocol_version_min, "Do not connect to peers that only speak older versions");
+module_param_cb(protocol_version_max, &version_ops, &protocol_version_max, 0644);
+MODULE_PARM_DESC(protocol_version_max, "Do not offer newer versions to peers");
+
+/* Offer no more than the releases that had protocol_version_max did. */
+static void drbd_limit_offer(struct drbd_wire_offer *offer)
+{
+	const u32 v84 = DRBD_FF_TRIM | DRBD_FF_THIN_RESYNC | DRBD_FF_WSAME |
+			DRBD_FF_WZEROES;
+	u32 version = READ_ONCE(protocol_version_max);
+
+	offer->version_max = min(offer->version_max, version);
+	if (version < DRBD_PROTO_84_MAX)
+		offer->features = 0;
+	else if (version < 121)
+		offer->features &= v84;
+	else if (version == 121)
+		offer->features &= v84 | DRBD_FF_2PC_V2 | DRBD_FF_RS_SKIP_UUID;
+}
 
 static int agree(struct drbd_connection *conn)
 {
@@ -252,12 +271,14 @@ static int agree(struct drbd_connection *conn)
 		.sender_node_id = conn->res->node_id,
 		.receiver_node_id = conn->node_id,
 	};
-	union drbd_wire_body body = { .offer = own };
+	union drbd_wire_body body = {};
 	struct drbd_wire_agreement agreed;
 	enum drbd_wire_verdict verdict;
 	struct drbd_packet p;
 	int rv;
 
+	drbd_limit_offer(&own);
+	body.offer = own;
 	conn->link = (struct drbd_wire_link) { .version = DRBD_WIRE_NO_VERSION };
 	rv = drbd_send_packet(conn, DRBD_P_CONNECTION_FEATURES, DRBD_NO_VOLUME, &body, NULL, 0);
 	if (rv)

@@ -5,6 +5,7 @@ Everything here talks to the machines through Debian's unmodified drbd-utils.
 
 import hashlib
 import json
+import os
 import re
 import shlex
 
@@ -24,15 +25,18 @@ class Resource:
     volumes        list of (device minor, backing device) or of (minor, backing device, meta-disk)
     options        section name -> {option: value}, e.g. {"net": {"protocol": "C"}}
     diskless       members that are configured without backing devices
+    protocol       newest version of the wire protocol that the DRBD 9 engine offers; PROTOCOL in the
+                   environment sets it for all scenarios
     """
 
     def __init__(self, cluster, name="r0", volumes=((0, "/dev/vda"),), port=7000, options=None,
-                 nodes=None, family=4, diskless=()):
+                 nodes=None, family=4, diskless=(), protocol=None):
         self.cluster, self.name, self.port = cluster, name, port
         self.volumes = [(*v, "internal") if len(v) == 2 else tuple(v) for v in volumes]
         self.options = options or {}
         self.members = list(cluster.nodes if nodes is None else nodes)
         self.family, self.diskless = family, list(diskless)
+        self.protocol = protocol or os.environ.get("PROTOCOL")
 
     @property
     def device(self):
@@ -68,6 +72,9 @@ class Resource:
         """Write the configuration and load the module."""
         command = (f"printf %s {shlex.quote(GLOBAL)} > /etc/drbd.conf && "
                    f"printf %s {shlex.quote(self.config())} > /etc/drbd.d/{self.name}.res && modprobe drbd")
+        if self.protocol:
+            limit = "/sys/module/drbd/parameters/protocol_version_max"
+            command += f" && if [ -e {limit} ]; then echo {self.protocol} > {limit}; fi"
         self.cluster.parallel(lambda node: node.sh(command), self.members if nodes is None else nodes)
 
     def create_md(self, nodes=None):
