@@ -84,6 +84,20 @@ static u32 type_flags(const struct drbd_peer_write *write)
 }
 
 /**
+ * drbd_peer_write_wants_recv_ack() - does the sender expect P_RECV_ACK?
+ * @write: the write
+ *
+ * Return: true for a write in protocol B.
+ */
+bool drbd_peer_write_wants_recv_ack(const struct drbd_peer_write *write)
+{
+	if (write->protocol < PROTO_ACK_FLAGS)
+		return write->wire_protocol == WIRE_B;
+	return write->dp_flags & DRBD_DP_SEND_RECEIVE_ACK;
+}
+EXPORT_SYMBOL_GPL(drbd_peer_write_wants_recv_ack);
+
+/**
  * drbd_peer_request_accept() - take a write in
  * @req: to be initialised, unless the write is refused
  * @write: the write, checked
@@ -100,16 +114,14 @@ u32 drbd_peer_request_accept(struct drbd_peer_request *req,
 	u32 fx = DRBD_PEER_FX_EPOCH_SIZE | DRBD_PEER_FX_EPOCH_ACTIVE |
 		 DRBD_PEER_FX_ACTIVE_INC | DRBD_PEER_FX_WANT_EXTENTS |
 		 DRBD_PEER_FX_ORDER;
-	bool recv_ack = write->dp_flags & DRBD_DP_SEND_RECEIVE_ACK;
+	bool recv_ack = drbd_peer_write_wants_recv_ack(write);
 	bool write_ack = write->dp_flags & DRBD_DP_SEND_WRITE_ACK;
 
 	if (!write->has_disk)
 		return DRBD_PEER_FX_DRAIN | DRBD_PEER_FX_EPOCH_SIZE | DRBD_PEER_FX_NEG_ACK;
 
-	if (write->protocol < PROTO_ACK_FLAGS) {
-		recv_ack = write->wire_protocol == WIRE_B;
+	if (write->protocol < PROTO_ACK_FLAGS)
 		write_ack = write->wire_protocol == WIRE_C;
-	}
 	req->flags = type_flags(write);
 	if (recv_ack) {
 		req->flags |= DRBD_PEER_REQ_RECV_ACKED;

@@ -217,6 +217,7 @@ enum drbd_peer_request_effects {
 
 bool drbd_peer_write_check(const struct drbd_peer_write *write,
 			   struct drbd_peer_fault *fault);
+bool drbd_peer_write_wants_recv_ack(const struct drbd_peer_write *write);
 u32 drbd_peer_request_accept(struct drbd_peer_request *req,
 			     const struct drbd_peer_write *write);
 u32 drbd_peer_request_event(struct drbd_peer_request *req,

@@ -147,7 +147,8 @@ static void send_to(struct drbd_device *dev, u64 nodes, const struct drbd_in_syn
 	drbd_for_each_connection(dev->res, conn) {
 		int c;
 
-		if (!(nodes & drbd_node_mask(conn->node_id)))
+		if (!(nodes & drbd_node_mask(conn->node_id)) ||
+		    drbd_conn_is_84(conn))
 			continue;
 		reinit_completion(&tell.done);
 		spin_lock_irq(&st->lock);

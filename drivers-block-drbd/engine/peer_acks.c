@@ -423,6 +423,9 @@ int drbd_incoming_room(struct drbd_connection *conn, struct drbd_device *dev, u3
 	u32 count = 0;
 	bool room;
 
+	/* Writes of an 8.4 peer release their extents with the ack. */
+	if (drbd_conn_is_84(conn))
+		return 0;
 	spin_lock_irq(&st->lock);
 	room = has_room(conn, dev, extents, &count);
 	spin_unlock_irq(&st->lock);

@@ -49,10 +49,33 @@ static void epoch_done(struct drbd_connection *conn, u32 serial)
 	drbd_epochs_finish(conn);
 }
 
+/*
+ * An 8.4 peer keeps a write in its own activity log until the barrier ack. It
+ * needs ours only if it has no disk, or to cover the bits in other slots.
+ */
+static bool drbd_peer_req_needs_al(const struct drbd_peer_req *req)
+{
+	return req->r.flags & (DRBD_PEER_REQ_PEER_ACKED |
+			       DRBD_PEER_REQ_MARK_OUT_OF_SYNC) ||
+	       req->pd->dev->bm.layout.slots > 1;
+}
+
+/* No P_PEER_ACK will follow: an 8.4 peer writes to no third node. */
+static void drbd_peer_req_mark_other_slots(const struct drbd_peer_req *req)
+{
+	struct drbd_device *dev = req->pd->dev;
+	int slot = dev->uuids.slots[req->pd->conn->node_id].bitmap_index;
+
+	drbd_bits_change(dev, ~drbd_bm_slot_mask(slot), 0, req->sector,
+			 req->bytes);
+}
+
 static u32 get_extents(struct drbd_peer_req *req)
 {
 	struct drbd_device *dev = req->pd->dev;
 
+	if (!drbd_peer_req_needs_al(req))
+		return drbd_peer_request_event(&req->r, DRBD_PEER_REQ_EV_NO_AL);
 	req->ex.got = got_extents;
 	if (drbd_extents_try(dev, &req->ex, req->sector, req->bytes))
 		return drbd_peer_request_event(&req->r, DRBD_PEER_REQ_EV_AL_OBTAINED);
@@ -133,6 +156,9 @@ static u32 apply(struct drbd_peer_req *req, u32 fx, struct bio_list *gone)
 		fx |= get_extents(req);
 	if (fx & DRBD_PEER_FX_GOT_EXTENTS)
 		pd->dev->actlog.wanted -= req->extents;
+	if (fx & DRBD_PEER_FX_SUBMIT && req->r.flags & DRBD_PEER_REQ_IN_AL &&
+	    !(req->r.flags & DRBD_PEER_REQ_PEER_ACKED))
+		drbd_peer_req_mark_other_slots(req);
 	if (fx & DRBD_PEER_FX_OUT_OF_SYNC)
 		drbd_bits_peer(pd->dev, conn->node_id, req->sector, req->bytes, true);
 	/* Without a connection it is as if it was acknowledged. */
@@ -539,11 +565,12 @@ static bool accept(struct drbd_peer_req *req, struct drbd_peer_write *write,
 	return apply(req, fx, NULL);
 }
 
-static struct drbd_peer_reply *prepare_recv_ack(const struct drbd_peer_req *req, u32 dp_flags)
+static struct drbd_peer_reply *prepare_recv_ack(const struct drbd_peer_req *req,
+						const struct drbd_peer_write *write)
 {
 	struct drbd_peer_reply *reply;
 
-	if (!(dp_flags & DRBD_DP_SEND_RECEIVE_ACK))
+	if (!drbd_peer_write_wants_recv_ack(write))
 		return NULL;
 	reply = drbd_reply_alloc(DRBD_P_RECV_ACK, req->pd, GFP_NOIO);
 	reply->numbered = true;
@@ -556,7 +583,7 @@ static struct drbd_peer_reply *prepare_recv_ack(const struct drbd_peer_req *req,
 /* With the data in @req. Consumes it in any case. */
 static int take(struct drbd_peer_req *req, struct drbd_peer_write *write)
 {
-	struct drbd_peer_reply *recv_ack = prepare_recv_ack(req, write->dp_flags);
+	struct drbd_peer_reply *recv_ack = prepare_recv_ack(req, write);
 	struct drbd_device *dev = req->pd->dev;
 	struct drbd_states *st = &dev->res->st;
 	bool collision, now = false;

@@ -123,6 +123,8 @@ static int send_dagtag(struct drbd_connection *conn, u64 dagtag)
 {
 	const union drbd_wire_body body = { .dagtag = { .dagtag = dagtag } };
 
+	if (drbd_conn_is_84(conn))
+		return 0;
 	return drbd_send_packet(conn, DRBD_P_DAGTAG, DRBD_NO_VOLUME, &body, NULL, 0);
 }
 
@@ -249,14 +251,18 @@ static int send_data(struct drbd_connection *conn, const struct entry *e)
 		},
 	};
 	u32 number = drbd_wire_write_number(&conn->link, &e->write);
-	int volume = req->dev->volume;
+	int volume = req->dev->volume, rv;
 
 	trace_drbd_request_send(req, conn->node_id);
 	if (number == DRBD_P_DATA)
 		return drbd_send_block(conn, DRBD_P_DATA, volume, &body, req->master, req->r.size,
 				       (e->copy ? 0 : DRBD_SEND_ZEROCOPY) |
 				       (e->more ? DRBD_SEND_MORE : 0));
-	return drbd_send_packet(conn, number, volume, &body, NULL, 0);
+	/* A discard may have been queued before this peer's limits were known. */
+	rv = drbd_send_packet(conn, number, volume, &body, NULL, 0);
+	if (rv)
+		drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
+	return rv;
 }
 
 static int send_read(struct drbd_connection *conn, struct drbd_req *req)
