@@ -13,7 +13,7 @@
  * struct conflict_row - F16
  * @name: the new interval, the old one and its flags: LW, PW, RW, RR, OV, PI,
  *	each with the letter of a peer; s submitted, b backing-completed, c completed,
- *	y ready-to-send, v received; ! if it is only about sending
+ *	y ready-to-send, v received, r reserved; ! if it is only about sending
  * @result: expected
  */
 struct conflict_row {
@@ -41,6 +41,7 @@ static const struct conflict_row conflicts[] = {
 	{ "PWx;OVx:", MARK }, { "RWx;OVx:s", MARK }, { "PWx;PWx:s", WAITS },
 	{ "OVx;OVx:s", NO }, { "PI-;RRx:s", NO }, { "PI-;PI-:s", NO },
 	{ "PI-;PWx:s", WAITS }, { "OVx;RWx:s", WAITS }, { "OVx;RWx:y", NO },
+	{ "LW-;PWx:r", WAITS }, { "PWx;PWx:r", NO }, { "RWx;PWx:r", NO },
 };
 
 KUNIT_ARRAY_PARAM_DESC(conflict, conflicts, name);
@@ -98,6 +99,9 @@ static struct drbd_interval_state parse_interval(const char *s)
 			break;
 		case 'y':
 			i.flags |= DRBD_INTERVAL_READY_TO_SEND;
+			break;
+		case 'r':
+			i.flags |= DRBD_INTERVAL_RESERVED;
 			break;
 		case 'v':
 			i.flags |= DRBD_INTERVAL_RECEIVED;
@@ -184,47 +188,18 @@ static void conflict_two_primaries_test(struct kunit *test)
 	}
 }
 
-/* Own write: [96, 112) */
-static void conflict_rival_test(struct kunit *test)
+static void conflict_yield_test(struct kunit *test)
 {
-	static const struct {
-		const char *own;
-		u64 sector;
-		u32 sectors;
-		unsigned int protocol;
-		bool resolves;
-		bool decided;
-		enum drbd_rival rival;
-	} rows[] = {
-		{ "LW-:s", 96, 16, 118, true, false, DRBD_RIVAL_DISCONNECT },
-		{ "LW-:sb", 100, 8, 124, false, true, DRBD_RIVAL_DISCONNECT },
-		{ "LW-:sbc", 96, 16, 118, true, false, DRBD_RIVAL_WRITE },
-		{ "LW-:", 96, 16, 101, true, false, DRBD_RIVAL_WRITE },
-		{ "PWx:s", 96, 16, 101, true, false, DRBD_RIVAL_WRITE },
-		{ "LW-:s", 96, 16, 101, true, false, DRBD_RIVAL_SUPERSEDED },
-		{ "LW-:s", 100, 8, 100, true, true, DRBD_RIVAL_SUPERSEDED },
-		{ "LW-:sbc", 100, 8, 100, true, false, DRBD_RIVAL_WRITE },
-		{ "LW-:s", 95, 16, 101, true, false, DRBD_RIVAL_RETRY },
-		{ "LW-:s", 97, 16, 100, true, false, DRBD_RIVAL_RETRY },
-		{ "LW-:s", 95, 18, 101, true, false, DRBD_RIVAL_RETRY },
-		{ "LW-:s", 97, 16, 99, true, false, DRBD_RIVAL_SUPERSEDED },
-		{ "LW-:s", 96, 16, 101, false, false, DRBD_RIVAL_WAIT },
-		{ "LW-:s", 97, 16, 86, false, false, DRBD_RIVAL_WAIT },
-		{ "LW-:s", 97, 16, 101, false, true, DRBD_RIVAL_WRITE },
-	};
-	int i;
+	struct drbd_interval_state peer = parse_interval("PWx:r");
+	struct drbd_interval_state written = parse_interval("LW-:sb");
+	struct drbd_interval_state completed = parse_interval("LW-:sbc");
+	struct drbd_interval_state waiting = parse_interval("LW-:");
 
-	for (i = 0; i < ARRAY_SIZE(rows); i++) {
-		struct drbd_interval_state own = parse_interval(rows[i].own);
-		const struct drbd_rival_write rival = {
-			.sector = rows[i].sector, .size = rows[i].sectors * 512,
-			.own_sector = 96, .own_size = 8192,
-			.own_decided = rows[i].decided,
-			.protocol = rows[i].protocol, .resolves = rows[i].resolves,
-		};
-
-		KUNIT_EXPECT_EQ_MSG(test, drbd_rival(&own, &rival), rows[i].rival, "row %d", i);
-	}
+	KUNIT_EXPECT_EQ(test, drbd_conflict(&peer, &written, false), NO);
+	peer.flags |= DRBD_INTERVAL_YIELDS;
+	KUNIT_EXPECT_EQ(test, drbd_conflict(&peer, &written, false), WAITS);
+	KUNIT_EXPECT_EQ(test, drbd_conflict(&peer, &completed, false), NO);
+	KUNIT_EXPECT_EQ(test, drbd_conflict(&peer, &waiting, false), NO);
 }
 
 static struct kunit_case conflict_cases[] = {
@@ -233,7 +208,7 @@ static struct kunit_case conflict_cases[] = {
 	KUNIT_CASE(conflict_order_test),
 	KUNIT_CASE(conflict_unblock_test),
 	KUNIT_CASE(conflict_two_primaries_test),
-	KUNIT_CASE(conflict_rival_test),
+	KUNIT_CASE(conflict_yield_test),
 	{}
 };
 

@@ -481,65 +481,41 @@ static void request_rival_test(struct kunit *test)
 	struct drbd_request_bitmap plan;
 	struct drbd_request req;
 
-	/* superseded: as good as acknowledged */
-	sent_c(&req);
-	KUNIT_EXPECT_EQ(test, ev(&req, EV(SUPERSEDED)), acked);
-	KUNIT_EXPECT_EQ(test, ev(&req, EV(SUPERSEDED)), FX(PROTOCOL_ERROR));
-	KUNIT_EXPECT_EQ(test, ev(&req, EV(LOCAL_OK)),
-			FX(LOCAL_DEL) | FX(LOCAL_COUNT) | FX(COMPLETE));
-	drbd_request_complete(&req, &verdict);
-	KUNIT_EXPECT_EQ(test, verdict.outcome, DRBD_REQ_SUCCESS);
-	KUNIT_EXPECT_EQ(test, ev(&req, EV(BARRIER_ACK)),
-			FX(FLIGHT_SUB) | NOT_DONE_END | FX(DONE));
-	drbd_request_bitmap_plan(&req, DRBD_D_UP_TO_DATE, slot_node, 1, &plan);
-	KUNIT_EXPECT_EQ(test, plan.set | plan.clear, 0);
-
-	/* retry: waits for the rival, then starts over; the peer does not have this one */
+	/* refused: it starts over, and leaves the bitmap to the next try */
 	sent_c(&req);
 	KUNIT_EXPECT_EQ(test, ev(&req, EV(RETRY_WRITE)), acked);
-	KUNIT_EXPECT_EQ(test, ev(&req, EV(WRITE_ACK)), 0);
-	KUNIT_EXPECT_EQ(test, ev(&req, EV(LOCAL_OK)), FX(LOCAL_DEL) | FX(LOCAL_COUNT));
-	KUNIT_EXPECT_EQ(test, ev(&req, EV(COMPLETION_RESUME)), 0);
-	KUNIT_EXPECT_EQ(test, ev(&req, EV(RIVAL_DONE)), FX(COMPLETE));
-	KUNIT_EXPECT_EQ(test, ev(&req, EV(RIVAL_DONE)), FX(MISUSE));
+	KUNIT_EXPECT_EQ(test, ev(&req, EV(RETRY_WRITE)), FX(PROTOCOL_ERROR));
+	KUNIT_EXPECT_EQ(test, ev(&req, EV(LOCAL_OK)),
+			FX(LOCAL_DEL) | FX(LOCAL_COUNT) | FX(COMPLETE));
 	drbd_request_complete(&req, &verdict);
 	KUNIT_EXPECT_EQ(test, verdict.outcome, DRBD_REQ_RESTART);
 	KUNIT_EXPECT_EQ(test, ev(&req, EV(BARRIER_ACK)),
 			FX(FLIGHT_SUB) | NOT_DONE_END | FX(DONE));
 	drbd_request_bitmap_plan(&req, DRBD_D_UP_TO_DATE, slot_node, 1, &plan);
+	KUNIT_EXPECT_EQ(test, plan.set | plan.clear, 0);
+
+	/* the connection is lost meanwhile: the peer does not have it */
+	sent_c(&req);
+	ev(&req, EV(RETRY_WRITE));
+	ev(&req, EV(LOCAL_OK));
+	drbd_request_complete(&req, &verdict);
+	ev(&req, EV(CONN_LOST));
+	drbd_request_bitmap_plan(&req, DRBD_D_UP_TO_DATE, slot_node, 1, &plan);
 	KUNIT_EXPECT_EQ(test, plan.set, 1);
 
-	/* lost meanwhile: it ends by what the local disk says, and is not tried again */
+	/* overwritten here: it starts over, but only after the peer's ack */
 	sent_c(&req);
-	ev(&req, EV(RETRY_WRITE));
-	ev(&req, EV(LOCAL_OK));
-	KUNIT_EXPECT_EQ(test, ev(&req, EV(CONN_LOST)),
-			FX(FLIGHT_SUB) | NOT_DONE_END | FX(COMPLETE));
+	KUNIT_EXPECT_EQ(test, ev(&req, EV(REPEAT)), 0);
+	KUNIT_EXPECT_FALSE(test, ev(&req, EV(LOCAL_OK)) & FX(COMPLETE));
+	KUNIT_EXPECT_EQ(test, ev(&req, EV(WRITE_ACK)), acked | FX(COMPLETE));
 	drbd_request_complete(&req, &verdict);
-	KUNIT_EXPECT_EQ(test, verdict.outcome, DRBD_REQ_SUCCESS);
-	KUNIT_EXPECT_EQ(test, drbd_request_ok_nodes(&req, 0), 1);
-
-	/* the same while suspended: resent it is not, as the peer has refused it */
-	sent_c(&req);
-	ev(&req, EV(RETRY_WRITE));
-	KUNIT_EXPECT_EQ(test, ev(&req, EV(CONN_LOST_SUSPENDED)), FX(FLIGHT_SUB));
-	KUNIT_EXPECT_EQ(test, ev(&req, EV(LOCAL_OK)),
-			FX(LOCAL_DEL) | FX(LOCAL_COUNT) | FX(COMPLETE));
-	KUNIT_EXPECT_EQ(test, ev(&req, EV(RESEND)), NOT_DONE_END);
-
-	/* another peer is lost: it still waits */
-	sent_c(&req);
-	ev(&req, EV(RETRY_WRITE));
-	ev(&req, EV(LOCAL_OK));
-	KUNIT_EXPECT_EQ(test, drbd_request_event(&req, EV(CONN_LOST), PEER + 1, false), 0);
-	KUNIT_EXPECT_EQ(test, ev(&req, EV(RIVAL_DONE)), FX(COMPLETE));
+	KUNIT_EXPECT_EQ(test, verdict.outcome, DRBD_REQ_RESTART);
 
 	/* only writes in protocol C get such answers */
 	drbd_request_init(&req, DRBD_REQ_WRITE, 4096);
 	drbd_request_log(&req, false, false);
 	ev(&req, EV(NET_WRITE_B));
 	ev(&req, EV(READY));
-	KUNIT_EXPECT_EQ(test, ev(&req, EV(SUPERSEDED)), FX(PROTOCOL_ERROR));
 	KUNIT_EXPECT_EQ(test, ev(&req, EV(RETRY_WRITE)), FX(PROTOCOL_ERROR));
 	KUNIT_EXPECT_EQ(test, req.state & DRBD_REQ_POSTPONED, 0);
 	drbd_request_init(&req, DRBD_REQ_WRITE, 4096);

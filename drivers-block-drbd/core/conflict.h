@@ -36,6 +36,8 @@ enum drbd_interval_kind {
  * @DRBD_INTERVAL_COMPLETED: completed to the application; of local writes only
  * @DRBD_INTERVAL_READY_TO_SEND: resync request that may be sent
  * @DRBD_INTERVAL_RECEIVED: resync request that was answered
+ * @DRBD_INTERVAL_RESERVED: new local writes wait for it even while it waits
+ * @DRBD_INTERVAL_YIELDS: peer write that waits for local writes to complete
  */
 enum drbd_interval_flags {
 	DRBD_INTERVAL_SUBMITTED = BIT(0),
@@ -43,6 +45,8 @@ enum drbd_interval_flags {
 	DRBD_INTERVAL_COMPLETED = BIT(2),
 	DRBD_INTERVAL_READY_TO_SEND = BIT(3),
 	DRBD_INTERVAL_RECEIVED = BIT(4),
+	DRBD_INTERVAL_RESERVED = BIT(5),
+	DRBD_INTERVAL_YIELDS = BIT(6),
 };
 
 /**
@@ -72,48 +76,9 @@ enum drbd_conflict {
 	DRBD_CONFLICT_WAIT,
 };
 
-/**
- * struct drbd_rival_write - a peer's write that meets one of this node's own
- * @sector: start of it, in 512-byte sectors
- * @size: of it, in bytes
- * @own_sector: start of the own one
- * @own_size: of it, in bytes
- * @own_decided: the peer has answered the own one
- * @protocol: agreed version
- * @resolves: this node decides about conflicts: it accepted the control socket
- */
-struct drbd_rival_write {
-	u64 sector;
-	u32 size;
-	u64 own_sector;
-	u32 own_size;
-	bool own_decided;
-	unsigned int protocol;
-	bool resolves;
-};
-
-/**
- * enum drbd_rival - what to do with such a write; of several, the last one counts
- * @DRBD_RIVAL_WRITE: write it, as soon as nothing blocks it
- * @DRBD_RIVAL_WAIT: wait for the peer's answer to the own one, up to the network
- *	timeout, then write it
- * @DRBD_RIVAL_RETRY: do not write it, answer P_RETRY_WRITE from the ack queue
- * @DRBD_RIVAL_SUPERSEDED: do not write it, answer P_SUPERSEDED from the ack queue
- * @DRBD_RIVAL_DISCONNECT: give the connection up
- */
-enum drbd_rival {
-	DRBD_RIVAL_WRITE,
-	DRBD_RIVAL_WAIT,
-	DRBD_RIVAL_RETRY,
-	DRBD_RIVAL_SUPERSEDED,
-	DRBD_RIVAL_DISCONNECT,
-};
-
 enum drbd_conflict drbd_conflict(const struct drbd_interval_state *new,
 				 const struct drbd_interval_state *old, bool send_only);
 void drbd_interval_unblock(struct drbd_interval_state *i);
 bool drbd_conflict_two_primaries(const struct drbd_interval_state *old);
-enum drbd_rival drbd_rival(const struct drbd_interval_state *own,
-			   const struct drbd_rival_write *rival);
 
 #endif

@@ -177,22 +177,19 @@ static void on_ack(struct drbd_request_change *to, enum drbd_request_event event
 }
 
 /*
- * Two Primaries, the peer being 8.4: its write has won. Where it covers this one it makes
- * both nodes equal, else this one has to follow it, as a new request.
+ * An 8.4 Primary has refused the write in favor of its own. It is repeated, so
+ * it sets no out-of-sync bits unless the connection is lost.
  */
-static void on_rival(struct drbd_request_change *to, enum drbd_request_event event)
+static void on_rival(struct drbd_request_change *to)
 {
 	if (!drbd_request_writes(to->state) || !answerable(to->state, to->leg) ||
 	    !(to->leg & LEG_C) || !(to->leg & LEG_P)) {
 		to->fx |= DRBD_REQ_FX_PROTOCOL_ERROR;
 		return;
 	}
-	to->leg = (to->leg & ~LEG_P) | DRBD_LEG_REFUSED;
+	to->leg = (to->leg & ~LEG_P) | DRBD_LEG_REFUSED | LEG_K;
 	to->fx |= DRBD_REQ_FX_ACKED;
-	if (event == DRBD_REQ_EV_SUPERSEDED)
-		to->leg |= LEG_K;
-	else
-		to->state |= DRBD_REQ_POSTPONED | DRBD_REQ_AFTER_RIVAL;
+	to->state |= DRBD_REQ_POSTPONED;
 }
 
 static void on_answer(struct drbd_request_change *to, enum drbd_request_event event)
@@ -252,9 +249,6 @@ static void on_loss(struct drbd_request_change *to, enum drbd_request_event even
 
 	if (drbd_request_leg_carries(to->state, to->leg))
 		to->leg |= DRBD_LEG_LOST;
-	/* The rival is lost as well, so this write stands; the peer does not have it. */
-	if (to->leg & DRBD_LEG_REFUSED && to->state & DRBD_REQ_AFTER_RIVAL)
-		to->state &= ~(DRBD_REQ_POSTPONED | DRBD_REQ_AFTER_RIVAL);
 	if (event == DRBD_REQ_EV_CONN_LOST_SUSPENDED && may_resend) {
 		if (to->leg & LEG_P)
 			to->state |= DRBD_REQ_HELD;
@@ -304,9 +298,9 @@ static void on_request(struct drbd_request_change *to, enum drbd_request_event e
 		to->state |= DRBD_REQ_POSTPONED;
 		bit = DRBD_REQ_SUBMITTING;
 		break;
-	case DRBD_REQ_EV_RIVAL_DONE:
-		bit = DRBD_REQ_AFTER_RIVAL;
-		break;
+	case DRBD_REQ_EV_REPEAT:
+		to->state |= DRBD_REQ_POSTPONED;
+		return;
 	case DRBD_REQ_EV_SUBMITTED:
 		bit = DRBD_REQ_SUBMITTING;
 		break;
@@ -443,8 +437,8 @@ u32 drbd_request_event(struct drbd_request *req, enum drbd_request_event event,
 		on_sender(&to, event);
 	else if (event <= DRBD_REQ_EV_WRITE_ACK_IN_SYNC)
 		on_ack(&to, event, hold);
-	else if (event <= DRBD_REQ_EV_RETRY_WRITE)
-		on_rival(&to, event);
+	else if (event == DRBD_REQ_EV_RETRY_WRITE)
+		on_rival(&to);
 	else if (event <= DRBD_REQ_EV_DATA_RECEIVED)
 		on_answer(&to, event);
 	else if (event == DRBD_REQ_EV_BARRIER_ACK)

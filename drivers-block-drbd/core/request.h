@@ -70,7 +70,6 @@ enum drbd_leg_bits {
  * @DRBD_REQ_BEHIND_UNSETTLED: an older write is not settled
  * @DRBD_REQ_BEHIND_LOGGED: an older write is still on the transfer log
  * @DRBD_REQ_IN_DOUBT: a resync may have undone it on a disk that has acknowledged it
- * @DRBD_REQ_AFTER_RIVAL: to be started over when a write of the peer is done
  */
 enum drbd_request_bits {
 	DRBD_REQ_LOCAL_PENDING = BIT(0),
@@ -91,7 +90,6 @@ enum drbd_request_bits {
 	DRBD_REQ_BEHIND_UNSETTLED = BIT(15),
 	DRBD_REQ_BEHIND_LOGGED = BIT(16),
 	DRBD_REQ_IN_DOUBT = BIT(17),
-	DRBD_REQ_AFTER_RIVAL = BIT(18),
 };
 
 /**
@@ -118,8 +116,7 @@ enum drbd_request_bits {
  * @DRBD_REQ_EV_RECV_ACK: P_RECV_ACK
  * @DRBD_REQ_EV_WRITE_ACK: P_WRITE_ACK
  * @DRBD_REQ_EV_WRITE_ACK_IN_SYNC: P_WRITE_ACK_IN_SYNC or what stands for it
- * @DRBD_REQ_EV_SUPERSEDED: P_SUPERSEDED, of an 8.4 peer
- * @DRBD_REQ_EV_RETRY_WRITE: P_RETRY_WRITE, of an 8.4 peer
+ * @DRBD_REQ_EV_RETRY_WRITE: P_RETRY_WRITE or P_SUPERSEDED, of an 8.4 peer
  * @DRBD_REQ_EV_NEG_ACK: P_NEG_ACK or P_NEG_DREPLY
  * @DRBD_REQ_EV_DATA_RECEIVED: P_DATA_REPLY, all of it
  * @DRBD_REQ_EV_BARRIER_ACK: in a valid P_BARRIER_ACK or P_CONFIRM_STABLE
@@ -130,7 +127,7 @@ enum drbd_request_bits {
  * @DRBD_REQ_EV_COMPLETION_RESUME: I/O is resumed
  * @DRBD_REQ_EV_GENERATION_CONFIRMED: the optimistic generation is confirmed
  * @DRBD_REQ_EV_POSTPONE: before submission: to be started over
- * @DRBD_REQ_EV_RIVAL_DONE: the peer's write, that P_RETRY_WRITE was about, is done
+ * @DRBD_REQ_EV_REPEAT: a write of the peer overwrites it: to be started over
  * @DRBD_REQ_EV_SUBMITTED: has been given to all its legs
  * @DRBD_REQ_EV_OLDER_SETTLED: the previous write is settled
  * @DRBD_REQ_EV_OLDER_UNLOGGED: the previous write left the transfer log
@@ -158,7 +155,6 @@ enum drbd_request_event {
 	DRBD_REQ_EV_RECV_ACK,
 	DRBD_REQ_EV_WRITE_ACK,
 	DRBD_REQ_EV_WRITE_ACK_IN_SYNC,
-	DRBD_REQ_EV_SUPERSEDED,
 	DRBD_REQ_EV_RETRY_WRITE,
 	DRBD_REQ_EV_NEG_ACK,
 	DRBD_REQ_EV_DATA_RECEIVED,
@@ -170,7 +166,7 @@ enum drbd_request_event {
 	DRBD_REQ_EV_COMPLETION_RESUME,
 	DRBD_REQ_EV_GENERATION_CONFIRMED,
 	DRBD_REQ_EV_POSTPONE,
-	DRBD_REQ_EV_RIVAL_DONE,
+	DRBD_REQ_EV_REPEAT,
 	DRBD_REQ_EV_SUBMITTED,
 	DRBD_REQ_EV_OLDER_SETTLED,
 	DRBD_REQ_EV_OLDER_UNLOGGED,

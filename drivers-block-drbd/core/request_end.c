@@ -86,7 +86,7 @@ bool drbd_request_tell_held(struct drbd_request *req, int own_id, u64 *nodes, u6
 {
 	int node;
 
-	if (req->state & (DRBD_REQ_SUBMITTING | DRBD_REQ_LOCAL_PENDING | DRBD_REQ_AFTER_RIVAL))
+	if (req->state & (DRBD_REQ_SUBMITTING | DRBD_REQ_LOCAL_PENDING))
 		return false;
 	for (node = 0; node < DRBD_NODES; node++) {
 		u16 leg = req->leg[node];

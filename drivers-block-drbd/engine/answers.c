@@ -181,6 +181,17 @@ static void deliver_barrier_ack(struct drbd_connection *conn,
 	drbd_peer_ack_held(res);
 }
 
+/*
+ * The 8.4 driver never acknowledges an epoch in which it has refused a write.
+ * It does drain and flush it, so the ack of a later epoch covers both. That is
+ * why a superseded write is repeated too: there must be a later epoch.
+ */
+static bool drbd_barrier_ack_skips(const struct drbd_barrier_check *check)
+{
+	return check->refused && !check->not_sent &&
+	       !drbd_epoch_reached(check->epoch, check->nr);
+}
+
 static int got_barrier_ack(struct drbd_connection *conn, struct drbd_barrier_check *check)
 {
 	struct drbd_resource *res = conn->res;
@@ -190,10 +201,16 @@ static int got_barrier_ack(struct drbd_connection *conn, struct drbd_barrier_che
 
 	rcu_read_lock();
 	spin_lock_irqsave(&res->st.lock, irq);
+again:
 	list_for_each_entry(req, &res->writes, writes) {
 		if (!drbd_barrier_check_entry(check, req->iv.id, req->epoch,
 					      req->r.leg[conn->node_id]))
 			break;
+	}
+	if (drbd_barrier_ack_skips(check)) {
+		deliver_barrier_ack(conn, check);
+		drbd_barrier_ack_begin(check, check->nr, check->claimed);
+		goto again;
 	}
 	verdict = drbd_barrier_check_end(check);
 	if (verdict == DRBD_BARRIER_OK)
@@ -232,6 +249,11 @@ int drbd_request_control(struct drbd_connection *conn, u32 number, int volume,
 	case DRBD_P_RS_WRITE_ACK:
 	case DRBD_P_NEG_ACK:
 		return got_write_ack(conn, number, volume, &body->block);
+	case DRBD_P_SUPERSEDED:
+	case DRBD_P_RETRY_WRITE:
+		return got_ack(conn, volume, &body->block,
+			       DRBD_REQ_EV_RETRY_WRITE,
+			       drbd_wire_packet(number)->name);
 	case DRBD_P_NEG_DREPLY:
 		return got_ack(conn, volume, &body->block, DRBD_REQ_EV_NEG_ACK, "P_NEG_DREPLY");
 	case DRBD_P_BARRIER_ACK:

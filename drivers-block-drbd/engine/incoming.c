@@ -161,6 +161,8 @@ static bool is_ack(u32 number)
 	case DRBD_P_WRITE_ACK:
 	case DRBD_P_WRITE_ACK_IN_SYNC:
 	case DRBD_P_RS_WRITE_ACK:
+	case DRBD_P_SUPERSEDED:
+	case DRBD_P_RETRY_WRITE:
 	case DRBD_P_NEG_ACK:
 	case DRBD_P_NEG_DREPLY:
 	case DRBD_P_NEG_RS_DREPLY:

@@ -29,6 +29,7 @@
  * @epoch: serial number of its epoch
  * @extents: how many extents it needs
  * @begun: when it came, in jiffies
+ * @superseded: a concurrent local write covers it; acknowledge it unwritten
  */
 struct drbd_peer_req {
 	struct drbd_peer_request r;
@@ -46,6 +47,7 @@ struct drbd_peer_req {
 	u32 epoch;
 	u32 extents;
 	u64 begun;
+	bool superseded;
 };
 
 /**

@@ -334,6 +334,10 @@ static void to_disk(struct drbd_peer_req *req)
 		finish(req, true);
 		return;
 	}
+	if (req->superseded) {
+		finish(req, false);
+		return;
+	}
 	trace_drbd_peer_request_submit(req->pd, req->opf, req->iv.id, req->sector, req->bytes);
 	if (is_batch(req)) {
 		clear_range(req);
@@ -492,6 +496,55 @@ static int refuse(struct drbd_peer_device *pd, struct drbd_packet *p, u32 bytes)
 	return 0;
 }
 
+/*
+ * Two Primaries of protocol 86 to 101 agree on the order of concurrent writes
+ * instead of disconnecting. The node without DRBD_TRANSPORT_RESOLVE delays the
+ * peer's write until its own is answered. So the resolving node's write is the
+ * last one there, and has to be here as well: either it covers the peer's,
+ * which is then not written, or it is repeated afterwards.
+ *
+ * The peer gets a plain P_WRITE_ACK in both cases. After P_SUPERSEDED or
+ * P_RETRY_WRITE, the set size that the 8.4 driver expects in P_BARRIER_ACK
+ * depends on its timing.
+ */
+static void drbd_resolve_concurrent_writes(struct drbd_peer_req *req)
+{
+	struct drbd_connection *conn = req->pd->conn;
+	struct drbd_device *dev = req->pd->dev;
+	struct drbd_interval *iv = NULL;
+	bool resolves;
+
+	lockdep_assert_held(&conn->res->st.lock);
+	resolves = test_bit(DRBD_TRANSPORT_RESOLVE, &conn->transport->flags);
+	req->iv.st.flags |= DRBD_INTERVAL_RESERVED;
+	if (!resolves)
+		req->iv.st.flags |= DRBD_INTERVAL_YIELDS;
+	while ((iv = drbd_interval_next(dev, req->sector, req->bytes, iv))) {
+		struct drbd_req *own;
+		u16 leg;
+
+		if (!drbd_conflict_two_primaries(&iv->st))
+			continue;
+		own = container_of(iv, struct drbd_req, iv);
+		leg = own->r.leg[conn->node_id];
+		/* The peer had it before it sent its own write. */
+		if (leg && !(leg & (DRBD_LEG_PENDING | DRBD_LEG_REFUSED)))
+			continue;
+		drbd_warn_ratelimited(req->pd,
+				      "Concurrent writes detected: local=%llus +%u, remote=%llus +%u\n",
+				      own->sector, own->r.size, req->sector,
+				      req->bytes);
+		if (!resolves)
+			continue;
+		if (leg && iv->first <= req->iv.first &&
+		    iv->last >= req->iv.last && !op_is_flush(req->opf))
+			req->superseded = true;
+		else
+			drbd_req_event(own, DRBD_REQ_EV_REPEAT, DRBD_NO_NODE,
+				       false);
+	}
+}
+
 /* Locked. Whether two Primaries write to the same place. */
 static bool collides(struct drbd_peer_req *req)
 {
@@ -501,6 +554,10 @@ static bool collides(struct drbd_peer_req *req)
 
 	if (!conn->conf.two_primaries)
 		return false;
+	if (drbd_conn_is_84(conn)) {
+		drbd_resolve_concurrent_writes(req);
+		return false;
+	}
 	while ((iv = drbd_interval_next(dev, req->sector, req->bytes, iv))) {
 		if (!drbd_conflict_two_primaries(&iv->st))
 			continue;

@@ -39,6 +39,8 @@ static int transport_show(struct seq_file *m, void *unused)
 		seq_printf(m, "path: %pISpc - %pISpc%s\n", &path->my_addr, &path->peer_addr,
 			   test_bit(DRBD_PATH_ESTABLISHED, &path->flags) ? " established" : "");
 	rcu_read_unlock();
+	seq_printf(m, "resolves conflicts: %s\n",
+		   str_yes_no(test_bit(DRBD_TRANSPORT_RESOLVE, &tr->flags)));
 	seq_printf(m, "congested: %s\n\ntransport_type: %s\n",
 		   str_yes_no(test_bit(DRBD_TRANSPORT_CONGESTED, &tr->flags)), tr->class->name);
 	tr->class->show(tr, m);

@@ -88,7 +88,6 @@ void drbd_trace_change(struct drbd_states *st);
 	EM(DRBD_REQ_EV_RECV_ACK,		"received")		\
 	EM(DRBD_REQ_EV_WRITE_ACK,		"written")		\
 	EM(DRBD_REQ_EV_WRITE_ACK_IN_SYNC,	"written, in sync")	\
-	EM(DRBD_REQ_EV_SUPERSEDED,		"superseded")		\
 	EM(DRBD_REQ_EV_RETRY_WRITE,		"retry")		\
 	EM(DRBD_REQ_EV_NEG_ACK,			"failed")		\
 	EM(DRBD_REQ_EV_DATA_RECEIVED,		"read")			\
