@@ -42,6 +42,7 @@ static const struct conflict_row conflicts[] = {
 	{ "OVx;OVx:s", NO }, { "PI-;RRx:s", NO }, { "PI-;PI-:s", NO },
 	{ "PI-;PWx:s", WAITS }, { "OVx;RWx:s", WAITS }, { "OVx;RWx:y", NO },
 	{ "LW-;PWx:r", WAITS }, { "PWx;PWx:r", NO }, { "RWx;PWx:r", NO },
+	{ "LW-;OVx:r", WAITS }, { "PWx;OVx:r", MARK },
 };
 
 KUNIT_ARRAY_PARAM_DESC(conflict, conflicts, name);
@@ -202,6 +203,16 @@ static void conflict_yield_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_conflict(&peer, &waiting, false), NO);
 }
 
+static void conflict_reserved_verify_test(struct kunit *test)
+{
+	struct drbd_interval_state verify = parse_interval("OVx:r");
+	struct drbd_interval_state completed = parse_interval("LW-:sbc");
+	struct drbd_interval_state waiting = parse_interval("LW-:");
+
+	KUNIT_EXPECT_EQ(test, drbd_conflict(&verify, &completed, false), WAITS);
+	KUNIT_EXPECT_EQ(test, drbd_conflict(&verify, &waiting, false), NO);
+}
+
 static struct kunit_case conflict_cases[] = {
 	KUNIT_CASE_PARAM(conflict_row_test, conflict_gen_params),
 	KUNIT_CASE_PARAM(conflict_row_test, exclusion_gen_params),
@@ -209,6 +220,7 @@ static struct kunit_case conflict_cases[] = {
 	KUNIT_CASE(conflict_unblock_test),
 	KUNIT_CASE(conflict_two_primaries_test),
 	KUNIT_CASE(conflict_yield_test),
+	KUNIT_CASE(conflict_reserved_verify_test),
 	{}
 };
 

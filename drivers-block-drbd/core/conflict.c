@@ -43,6 +43,9 @@ static bool same_peer(const struct drbd_interval_state *a,
 static bool is_finished(const struct drbd_interval_state *new,
 			const struct drbd_interval_state *old)
 {
+	if (new->kind == DRBD_INTERVAL_VERIFY &&
+	    new->flags & DRBD_INTERVAL_RESERVED)
+		return false;
 	if (new->kind == DRBD_INTERVAL_LOCAL_WRITE ||
 	    new->flags & DRBD_INTERVAL_YIELDS)
 		return old->flags & DRBD_INTERVAL_COMPLETED;

@@ -151,7 +151,7 @@ enum drbd_verify_answer drbd_verify_answer(enum drbd_disk disk, enum drbd_repl r
 		return DRBD_VERIFY_ANSWER_CANCEL;
 	if (repl == DRBD_R_AHEAD && protocol >= PROTO_CANCEL_AHEAD)
 		return DRBD_VERIFY_ANSWER_AHEAD;
-	/* Peers of 8.4 cannot take that, they notice the write themselves. */
+	/* An 8.4 peer would never finish after a cancel. */
 	if (conflict && protocol >= PROTO_CANCEL)
 		return DRBD_VERIFY_ANSWER_CANCEL;
 	return DRBD_VERIFY_ANSWER_DIGEST;

@@ -816,6 +816,9 @@ static int of_request(struct drbd_peer_device *pd, u32 number, const struct drbd
 	case DRBD_P_RS_IS_IN_SYNC:
 		return drbd_rs_got_answer(pd, DRBD_RS_GOT_SAME, b);
 	case DRBD_P_NEG_RS_DREPLY:
+		/* An 8.4 peer that is not UpToDate refuses a verify so. */
+		if (drbd_ov_cancelled(pd, b))
+			return 0;
 		return drbd_rs_got_answer(pd, DRBD_RS_GOT_NEG, b);
 	case DRBD_P_RS_CANCEL:
 		return drbd_ov_cancelled(pd, b) ? 0 :

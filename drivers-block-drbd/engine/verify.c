@@ -259,6 +259,9 @@ static int prepare(struct drbd_peer_device *pd, const struct drbd_verify_parms *
 		ov->to = parms->stop;
 		if (parms->start != U64_MAX)
 			ov->from = parms->start;
+		/* Such a peer counts the blocks from the start of the device. */
+		if (ready.protocol < 90)
+			ov->from = 0;
 	} else if (ready.repl == DRBD_R_VERIFY_S && ov->running && parms->stop != U64_MAX) {
 		drbd_verify_start_source(&ov->v, parms->stop, ready.protocol);
 		rv = DRBD_SS_NOTHING_TO_DO;

@@ -118,6 +118,40 @@ static void compute(struct drbd_rs *rs)
 	spin_unlock_irq(&st->lock);
 }
 
+/*
+ * Without dagtags the peer reads at once, so it may miss any local write that
+ * it has not confirmed yet. Such a write is still in the tree.
+ */
+static void drbd_ov_watch(struct drbd_rs *rs)
+{
+	struct drbd_device *dev = rs->pd->dev;
+	struct drbd_interval *iv = NULL;
+
+	drbd_interval_watch(dev, &rs->iv);
+	if (rs->pd->conn->link.features & DRBD_FF_RESYNC_DAGTAG)
+		return;
+	while ((iv = drbd_interval_next(dev, rs->iv.first, rs->bytes, iv)))
+		rs->iv.marked |= iv->st.kind == DRBD_INTERVAL_LOCAL_WRITE;
+}
+
+static void drbd_ov_unblocked(struct drbd_interval *iv)
+{
+	drbd_rs_read(container_of(iv, struct drbd_rs, iv), compute);
+}
+
+/*
+ * An 8.4 peer that compares cannot skip a block, and does not notice our
+ * writes. Wait until it has confirmed those under way, and hold back new ones
+ * until its result.
+ */
+static bool drbd_ov_reserve(struct drbd_rs *rs)
+{
+	rs->iv.st.flags |= DRBD_INTERVAL_RESERVED;
+	rs->iv.unblocked = drbd_ov_unblocked;
+	drbd_interval_insert(rs->pd->dev, &rs->iv);
+	return !drbd_interval_blocked(rs->pd->dev, &rs->iv);
+}
+
 /* Locked. What the other one had has to be here as well. */
 static void read_when_due(struct drbd_rs *rs)
 {
@@ -127,8 +161,10 @@ static void read_when_due(struct drbd_rs *rs)
 		list_add_tail(&rs->parked, &res->parked);
 		return;
 	}
-	if (!rs->own)
-		drbd_interval_watch(rs->pd->dev, &rs->iv);
+	if (!rs->own && !drbd_conn_is_84(rs->pd->conn))
+		drbd_ov_watch(rs);
+	else if (!rs->own && !drbd_ov_reserve(rs))
+		return;
 	drbd_rs_read(rs, compute);
 }
 
@@ -197,7 +233,7 @@ bool drbd_ov_ask(struct drbd_peer_device *pd, bool first)
 		r->in_flight += size >> SECTOR_SHIFT;
 		drbd_rs_set_pending(rs, true);
 		ov->outstanding++;
-		drbd_interval_watch(pd->dev, &rs->iv);
+		drbd_ov_watch(rs);
 		rs->job.run = send_request;
 		if (drbd_sender_queue(pd->conn, &rs->job))
 			rs->refs++;
@@ -249,6 +285,7 @@ static void compare(struct drbd_rs *rs, const u8 *digest, int size)
 		.conflict = rs->iv.marked,
 		.dagtags = features & DRBD_FF_RESYNC_DAGTAG,
 		.al_active = !(features & DRBD_FF_RESYNC_DAGTAG) &&
+			     !drbd_conn_is_84(pd->conn) &&
 			     drbd_extents_active(pd->dev, round_down(rs->iv.first,
 								     (u64)SZ_128M >> SECTOR_SHIFT),
 						 SZ_128M),
