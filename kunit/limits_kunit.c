@@ -39,39 +39,6 @@ static void limits_max_bio_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_max_bio_to_announce(&disk, row->protocol), row->max_bio);
 }
 
-struct takes_row {
-	const char *name;
-	u32 max_bio_size;
-	u32 announced;
-	unsigned int protocol;
-	bool takes;
-	u32 limit;
-};
-
-static const struct takes_row takes_rows[] = {
-	{ "1 MiB", 1048576, 1048576, 124, 1, 1048576 },
-	{ "1 MiB, splits", 1048576, 65536, 124, 1, 1048576 },
-	{ "1 MiB, 99", 1048576, 131072, 99, 0, 131072 },
-	{ "128 KiB, 99", 131072, 131072, 99, 1, 131072 },
-	{ "128 KiB and a sector, 99", 131584, 131072, 99, 0, 131072 },
-	{ "32 KiB, 94", 32768, 4096, 94, 1, 32768 },
-	{ "32 KiB, 93", 32768, 4096, 93, 0, 4096 },
-	{ "4 KiB, 93", 4096, 4096, 93, 1, 4096 },
-	{ "32 KiB, 93, large", 32768, 1048576, 93, 1, 32768 },
-};
-
-KUNIT_ARRAY_PARAM_DESC(takes, takes_rows, name);
-
-static void limits_takes_test(struct kunit *test)
-{
-	const struct takes_row *row = test->param_value;
-	u32 limit;
-
-	KUNIT_EXPECT_EQ(test, drbd_peer_takes_bios(row->max_bio_size, row->announced,
-						   row->protocol, &limit), row->takes);
-	KUNIT_EXPECT_EQ(test, limit, row->limit);
-}
-
 struct fault_row {
 	const char *name;
 	u32 max_bio, logical, physical;
@@ -205,7 +172,7 @@ static const struct limits_row limits_rows[] = {
 	{ "old peer", { MIB, 512, UNSET }, &ssd, { OLD, PEER(512) },
 	  { 128 << 10, 512, 4096, 4096, 0, 0, 0, 0 } },
 	{ "old peer, discards set", { MIB, 512, 4096 }, &ssd, { OLD, PEER(512) },
-	  { 128 << 10, 512, 4096, 4096, D4, 4096, 0, 0 } },
+	  { 128 << 10, 512, 4096, 4096, 0, 0, 0, 0 } },
 	{ "old peer is gone", { MIB, 512, UNSET }, &ssd, { { 0 }, PEER(512) },
 	  { MIB, 512, 4096, 4096, D128, 4096, D128, 0 } },
 	{ "small discards", { MIB, 512, UNSET }, &ssd,
@@ -307,7 +274,6 @@ static void limits_property_test(struct kunit *test)
 
 static struct kunit_case limits_cases[] = {
 	KUNIT_CASE_PARAM(limits_max_bio_test, bio_gen_params),
-	KUNIT_CASE_PARAM(limits_takes_test, takes_gen_params),
 	KUNIT_CASE_PARAM(limits_fault_test, fault_gen_params),
 	KUNIT_CASE_PARAM(limits_good_test, good_gen_params),
 	KUNIT_CASE_PARAM(limits_agree_test, limits_gen_params),

@@ -67,28 +67,6 @@ u32 drbd_max_bio_to_announce(const struct drbd_limits_disk *disk, unsigned int p
 EXPORT_SYMBOL_GPL(drbd_max_bio_to_announce);
 
 /**
- * drbd_peer_takes_bios() - whether a peer can serve the largest request
- * @max_bio_size: configured size of the largest one, in bytes
- * @announced: max_bio_size that the peer announced, in bytes
- * @protocol: version agreed upon
- * @limit: what the peer can serve, in bytes
- *
- * Before protocol 94, a peer cannot serve a request with several of its own.
- *
- * Return: false if the peer must not connect, since the limit of a device in use
- * stays as it is.
- * Source: spec/io.md 7.5
- */
-bool drbd_peer_takes_bios(u32 max_bio_size, u32 announced, unsigned int protocol, u32 *limit)
-{
-	*limit = drbd_protocol_max_bio(protocol);
-	if (protocol < 94)
-		*limit = min(*limit, announced);
-	return max_bio_size <= *limit;
-}
-EXPORT_SYMBOL_GPL(drbd_peer_takes_bios);
-
-/**
  * drbd_peer_limits_check() - check what a peer announced
  * @peer: its limits
  *
@@ -151,12 +129,12 @@ static void allow_discards(struct drbd_limits *limits, u32 option,
 {
 	u32 granularity = option, largest = wsame ? DRBD_MAX_DISCARD : DRBD_MAX_DISCARD_OLD;
 
+	if (!trim || !option)
+		return;
 	if (option == DRBD_GRANULARITY_UNSET) {
-		if (!trim || (disk && !disk->max_discard))
+		if (disk && !disk->max_discard)
 			return;
 		granularity = SECTOR;
-	} else if (!option) {
-		return;
 	}
 	if (disk && disk->max_discard) {
 		granularity = max(granularity, disk->discard_granularity);

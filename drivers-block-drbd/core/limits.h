@@ -124,7 +124,6 @@ enum drbd_limits_fault {
 u32 drbd_protocol_max_bio(unsigned int protocol);
 u32 drbd_peer_max_bio(u32 announced, unsigned int protocol);
 u32 drbd_max_bio_to_announce(const struct drbd_limits_disk *disk, unsigned int protocol);
-bool drbd_peer_takes_bios(u32 max_bio_size, u32 announced, unsigned int protocol, u32 *limit);
 enum drbd_limits_fault drbd_peer_limits_check(const struct drbd_limits_peer *peer);
 bool drbd_bio_is_good(u32 logical_block_size, u64 sector, u32 bytes);
 void drbd_limits_agree(const struct drbd_limits_options *options,

@@ -860,6 +860,21 @@ static bool new_generation(struct drbd_device *dev, bool write)
 	return !due || drbd_volume_new_uuid(dev, false);
 }
 
+/* An old peer may have connected since @bio was split. */
+static bool drbd_bio_exceeds_limits(struct bio *bio)
+{
+	const struct queue_limits *lim = bdev_limits(bio->bi_bdev);
+
+	switch (bio_op(bio)) {
+	case REQ_OP_DISCARD:
+		return bio_sectors(bio) > lim->max_discard_sectors;
+	case REQ_OP_WRITE_ZEROES:
+		return bio_sectors(bio) > lim->max_write_zeroes_sectors;
+	default:
+		return bio_sectors(bio) > lim->max_sectors;
+	}
+}
+
 /* Returns true if there may be more. */
 static bool run_waiting(struct drbd_device *dev)
 {
@@ -880,6 +895,11 @@ static bool run_waiting(struct drbd_device *dev)
 	switch (bio ? gate_of(dev, write) : DRBD_ADMIT_WAIT) {
 	case DRBD_ADMIT:
 		bio_list_pop(&dev->waiting);
+		if (drbd_bio_exceeds_limits(bio)) {
+			spin_unlock_irq(&dev->res->st.lock);
+			submit_bio_noacct(bio);
+			return true;
+		}
 		count_in(dev, write);
 		spin_unlock_irq(&dev->res->st.lock);
 		admit(dev, bio);
