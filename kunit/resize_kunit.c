@@ -43,14 +43,12 @@ static void resize_layout_test(struct kunit *test)
  * @resize: the command
  * @peers: two peers
  * @error: expected
- * @twopc: expected: it is done by two-phase commit
  */
 struct check_row {
 	const char *name;
 	struct drbd_resize resize;
 	struct drbd_resize_peer peers[2];
 	int error;
-	bool twopc;
 };
 
 #define UTD DRBD_D_UP_TO_DATE
@@ -61,44 +59,43 @@ struct check_row {
 #define DOWN(protocol) { DRBD_C_CONNECTING, DRBD_R_OFF, protocol, false, DRBD_D_UNKNOWN }
 
 static const struct check_row check_rows[] = {
-	{ "largest size", HERE(), { UP(124, 0), UP(124, 0) }, 0, 1 },
-	{ "some size", HERE(.size = 3000), { UP(124, 0), UP(124, 0) }, 0, 1 },
-	{ "too large", HERE(.size = 3001), { UP(124, 0), UP(124, 0) }, 111, 1 },
+	{ "largest size", HERE(), { UP(124, 0), UP(124, 0) }, 0 },
+	{ "some size", HERE(.size = 3000), { UP(124, 0), UP(124, 0) }, 0 },
+	{ "too large", HERE(.size = 3001), { UP(124, 0), UP(124, 0) }, 111 },
 	{ "no disk", { .size = 1000, .disk = DRBD_D_DISKLESS }, { UP(124, 0), UP(124, 0) },
-	  138, 1 },
-	{ "disk failed", { .disk = DRBD_D_FAILED }, { UP(124, 0), UP(124, 0) }, 138, 1 },
+	  138 },
+	{ "disk failed", { .disk = DRBD_D_FAILED }, { UP(124, 0), UP(124, 0) }, 138 },
 	{ "no disk, resync", { .disk = DRBD_D_ATTACHING }, { IN(SYNC_SOURCE), UP(124, 0) },
-	  138, 1 },
-	{ "resync", HERE(.size = 3001), { UP(124, 0), IN(SYNC_SOURCE) }, 130, 1 },
-	{ "paused resync", HERE(), { IN(PAUSED_SYNC_S), UP(124, 0) }, 130, 1 },
-	{ "verify", HERE(), { IN(VERIFY_S), UP(124, 0) }, 130, 1 },
-	{ "old peer, nobody Primary", HERE(), { UP(101, 0), DOWN(0) }, 131, 0 },
-	{ "old peer, Primary", HERE(), { UP(101, 1), DOWN(0) }, 0, 0 },
-	{ "old peer, Primary here", HERE(.primary = 1), { UP(101, 0), DOWN(0) }, 0, 0 },
+	  138 },
+	{ "resync", HERE(.size = 3001), { UP(124, 0), IN(SYNC_SOURCE) }, 130 },
+	{ "paused resync", HERE(), { IN(PAUSED_SYNC_S), UP(124, 0) }, 130 },
+	{ "verify", HERE(), { IN(VERIFY_S), UP(124, 0) }, 130 },
+	{ "old peer, nobody Primary", HERE(), { UP(101, 0), DOWN(0) }, 131 },
+	{ "old peer, Primary", HERE(), { UP(101, 1), DOWN(0) }, 0 },
+	{ "old peer, Primary here", HERE(.primary = 1), { UP(101, 0), DOWN(0) }, 0 },
 	{ "old peer, Primary here, Inconsistent",
 	  { .primary = 1, .disk = DRBD_D_INCONSISTENT, .own_max = 3000 },
-	  { UP(101, 0), DOWN(0) }, 131, 0 },
+	  { UP(101, 0), DOWN(0) }, 131 },
 	{ "old peer, Primary without data", HERE(),
 	  { { DRBD_C_CONNECTED, DRBD_R_ESTABLISHED, 101, true, DRBD_D_DISKLESS }, DOWN(0) },
-	  131, 0 },
-	{ "old peer, newer one Primary", HERE(), { UP(101, 0), UP(124, 1) }, 131, 0 },
-	{ "old peers, one Primary", HERE(), { UP(101, 0), UP(101, 1) }, 0, 0 },
-	{ "old peer is gone", HERE(), { DOWN(101), UP(124, 0) }, 0, 1 },
-	{ "110", HERE(), { UP(110, 0), DOWN(0) }, 131, 0 },
-	{ "111", HERE(), { UP(111, 0), DOWN(0) }, 0, 0 },
-	{ "112", HERE(), { UP(112, 0), DOWN(0) }, 0, 1 },
-	{ "no resync, 92", HERE(.primary = 1, .no_resync = 1), { UP(92, 0), DOWN(0) }, 153, 0 },
-	{ "no resync, 93", HERE(.primary = 1, .no_resync = 1), { UP(93, 0), DOWN(0) }, 0, 0 },
-	{ "resync, 92", HERE(.primary = 1), { UP(92, 0), DOWN(0) }, 0, 0 },
-	{ "no resync, gone", HERE(.primary = 1, .no_resync = 1), { UP(124, 0), DOWN(92) }, 0, 1 },
+	  131 },
+	{ "old peer, newer one Primary", HERE(), { UP(101, 0), UP(124, 1) }, 131 },
+	{ "old peers, one Primary", HERE(), { UP(101, 0), UP(101, 1) }, 0 },
+	{ "old peer is gone", HERE(), { DOWN(101), UP(124, 0) }, 0 },
+	{ "110", HERE(), { UP(110, 0), DOWN(0) }, 131 },
+	{ "111", HERE(), { UP(111, 0), DOWN(0) }, 0 },
+	{ "no resync, 92", HERE(.primary = 1, .no_resync = 1), { UP(92, 0), DOWN(0) }, 153 },
+	{ "no resync, 93", HERE(.primary = 1, .no_resync = 1), { UP(93, 0), DOWN(0) }, 0 },
+	{ "resync, 92", HERE(.primary = 1), { UP(92, 0), DOWN(0) }, 0 },
+	{ "no resync, gone", HERE(.primary = 1, .no_resync = 1), { UP(124, 0), DOWN(92) }, 0 },
 	{ "layout", HERE(.change_al = 1, .al_stripes = 8, .al_stripe_kib = 4),
-	  { DOWN(0), DOWN(0) }, 0, 1 },
+	  { DOWN(0), DOWN(0) }, 0 },
 	{ "layout too small", HERE(.change_al = 1, .al_stripes = 1, .al_stripe_kib = 4),
-	  { DOWN(0), DOWN(0) }, 168, 1 },
+	  { DOWN(0), DOWN(0) }, 168 },
 	{ "layout does not matter", HERE(.al_stripes = 1, .al_stripe_kib = 4),
-	  { DOWN(0), DOWN(0) }, 0, 1 },
+	  { DOWN(0), DOWN(0) }, 0 },
 	{ "too large and a bad layout", HERE(.size = 3001, .change_al = 1),
-	  { DOWN(0), DOWN(0) }, 111, 1 },
+	  { DOWN(0), DOWN(0) }, 111 },
 };
 
 KUNIT_ARRAY_PARAM_DESC(check, check_rows, name);
@@ -111,7 +108,6 @@ static void resize_check_test(struct kunit *test)
 	resize.peers = row->peers;
 	resize.count = 2;
 	KUNIT_EXPECT_EQ(test, (int)drbd_resize_check(&resize), row->error);
-	KUNIT_EXPECT_EQ(test, drbd_resize_by_twopc(row->peers, 2), row->twopc);
 }
 
 static void resize_neighbours_test(struct kunit *test)

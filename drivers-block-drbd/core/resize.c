@@ -100,27 +100,6 @@ enum drbd_resize_error drbd_resize_check(const struct drbd_resize *resize)
 EXPORT_SYMBOL_GPL(drbd_resize_check);
 
 /**
- * drbd_resize_by_twopc() - whether all peers can resize by two-phase commit
- * @peers: all peers
- * @count: number of @peers
- *
- * Return: false if it has to be done the old way, which it has also when a peer
- * refuses the new one.
- * Source: spec/resync.md 8.3
- */
-bool drbd_resize_by_twopc(const struct drbd_resize_peer *peers, unsigned int count)
-{
-	unsigned int i;
-
-	for (i = 0; i < count; i++) {
-		if (peers[i].conn == DRBD_C_CONNECTED && peers[i].protocol < 112)
-			return false;
-	}
-	return true;
-}
-EXPORT_SYMBOL_GPL(drbd_resize_by_twopc);
-
-/**
  * drbd_grow_neighbours() - peers to resync a new area with, the old way
  * @diskful: mask of connected peers with a disk
  * @node_id: own node id

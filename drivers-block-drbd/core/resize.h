@@ -99,7 +99,6 @@ struct drbd_grow_peer {
 
 enum drbd_resize_error drbd_al_layout_check(u32 stripes, u32 stripe_kib);
 enum drbd_resize_error drbd_resize_check(const struct drbd_resize *resize);
-bool drbd_resize_by_twopc(const struct drbd_resize_peer *peers, unsigned int count);
 u64 drbd_grow_neighbours(u64 diskful, int node_id);
 bool drbd_grow_is_source(const struct drbd_grow_peer *p);
 

@@ -15,6 +15,7 @@
 /* Flags of a change of the size, as in P_SIZES and P_TWOPC_PREP_RSZ */
 #define DRBD_SIZE_ASSUME_SPACE	1	/* peers that are gone have the space */
 #define DRBD_SIZE_NO_RESYNC	2	/* what is new need not be resynced */
+#define DRBD_SIZE_ASK_84	8	/* local: make an 8.4 peer resize and reply */
 
 /* What a node without a disk can have, in a resize. */
 #define DRBD_SIZE_UNLIMITED	BIT_ULL(41)

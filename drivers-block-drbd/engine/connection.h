@@ -155,6 +155,7 @@ struct drbd_connection {
  * @last_conn: connection or replication state that it told then
  * @sizes: the last that the peer told of its sizes
  * @sizes_valid: it did on this connection
+ * @sizes_count: number of its P_SIZES that have been acted on
  * @told_d_size: d_size of the last P_SIZES to the peer
  * @told_c_size: c_size of that
  * @size_retries: handshakes on this connection that were repeated because of sizes
@@ -204,6 +205,7 @@ struct drbd_peer_device {
 	u8 last_conn;
 	struct drbd_wire_sizes sizes;
 	bool sizes_valid;
+	unsigned int sizes_count;
 	u64 told_d_size;
 	u64 told_c_size;
 	unsigned int size_retries;

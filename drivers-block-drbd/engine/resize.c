@@ -126,7 +126,8 @@ static void resync_with_neighbours(struct drbd_device *dev)
 
 		/* Node ids must not make the better of two disks a SyncTarget. */
 		if (!conn || !(neighbours & drbd_node_mask(sc->node_id)) ||
-		    drbd_state_pd(s, d, c)->old.disk != s->dev[d].old.disk)
+		    (sc->protocol > DRBD_PROTO_84_MAX &&
+		     drbd_state_pd(s, d, c)->old.disk != s->dev[d].old.disk))
 			continue;
 		peer.resolves = test_bit(DRBD_TRANSPORT_RESOLVE, &conn->transport->flags);
 		pd = xa_load(&conn->peer_devices, dev->volume);
@@ -235,6 +236,11 @@ void drbd_sizes_to_send(struct drbd_peer_device *pd, u64 own_max, struct drbd_wi
 		sizes->u_size = max(here.user_size, here.current_size);
 	pd->told_d_size = sizes->d_size;
 	pd->told_c_size = sizes->c_size;
+	if (sizes->dds_flags & DRBD_SIZE_ASK_84) {
+		sizes->dds_flags &= ~DRBD_SIZE_ASK_84;
+		sizes->u_size = here.user_size;
+		sizes->c_size = 0;
+	}
 }
 
 /**
@@ -304,6 +310,22 @@ static int take_size(struct drbd_peer_device *pd, const struct size_exchange *x)
 	return 0;
 }
 
+/*
+ * Protocols up to 101 have no transaction for a resize. On each P_SIZES both
+ * nodes change to the largest size that the two disks and u_size allow, and a
+ * node without a disk follows the other. Treat that size as the peer's c_size.
+ */
+static void drbd_size_offer_84(struct size_exchange *x)
+{
+	struct drbd_size_offer *offer = &x->offer;
+
+	if (x->here.own_max && !offer->diskless)
+		offer->c_size = min_not_zero(min(x->here.own_max, offer->d_size),
+					     offer->u_size);
+	else if (!offer->c_size)
+		offer->diskless = true;
+}
+
 /* Changes the size as @pd->sizes demand. @state is NULL if they came without one. */
 static int evaluate(struct drbd_peer_device *pd, const struct drbd_wire_state *state,
 		    bool handshake, struct size_exchange *x)
@@ -336,6 +358,9 @@ static int evaluate(struct drbd_peer_device *pd, const struct drbd_wire_state *s
 	x->here.handshake = handshake;
 	if (x->offer.diskless && sp && sp->bitmap)
 		x->here.complete = false;
+	if (!state && sp && sp->old.repl == DRBD_R_ESTABLISHED &&
+	    drbd_conn_is_84(pd->conn))
+		drbd_size_offer_84(x);
 	drbd_size_receive(&x->offer, &x->here, &x->r);
 	/* An 8.4 peer takes this size at once; the handshake is not repeated. */
 	if (handshake && drbd_conn_is_84(pd->conn) && x->here.own_max && !x->offer.diskless)
@@ -475,6 +500,12 @@ static int later_sizes(struct drbd_peer_device *pd, const struct drbd_wire_state
 	}
 	if (x.r.size != x.here.current_size)
 		return 0;
+	/* An 8.4 peer asks for a reply with a c_size of 0. */
+	if (!state && !pd->sizes.c_size && pd->sizes.d_size &&
+	    drbd_conn_is_84(pd->conn)) {
+		drbd_send_sizes(pd, pd->sizes.dds_flags);
+		return 0;
+	}
 	/* A peer without data has to shrink; any other learns that the disks here have grown. */
 	if (x.offer.c_size > x.r.size ? !x.offer.has_data && !x.offer.diskless :
 	    !state && x.here.own_max && (x.offer.has_data || x.offer.diskless) &&
@@ -529,6 +560,7 @@ int drbd_got_sizes(struct drbd_peer_device *pd, const struct drbd_wire_sizes *si
 		return err;
 	spin_lock_irq(&res->st.lock);
 	pd->sizes = *sizes;
+	pd->sizes.dds_flags &= ~DRBD_SIZE_ASK_84;
 	pd->sizes_valid = true;
 	spin_unlock_irq(&res->st.lock);
 	drbd_volume_limits(pd->dev);
@@ -536,7 +568,12 @@ int drbd_got_sizes(struct drbd_peer_device *pd, const struct drbd_wire_sizes *si
 	if (pd->hs_state && drbd_conn_cstate(pd->conn) == DRBD_C_CONNECTING)
 		wait_event_timeout(res->cluster.wait, !drbd_cluster_active(res),
 				   msecs_to_jiffies(100 * READ_ONCE(res->opts.twopc_timeout)));
-	return repl_of(pd) == DRBD_R_OFF ? 0 : later_sizes(pd, NULL);
+	if (repl_of(pd) == DRBD_R_OFF)
+		return 0;
+	err = later_sizes(pd, NULL);
+	WRITE_ONCE(pd->sizes_count, pd->sizes_count + 1);
+	wake_up_all(&res->st.wait);
+	return err;
 }
 
 /**
@@ -896,6 +933,82 @@ static int put_to_cluster(struct drbd_cmd *cmd, struct drbd_resize_request *r)
 	return r->err;
 }
 
+/* The peer knows both disks once it has our P_SIZES, so it resizes first. */
+static int drbd_resize_ask_84(struct drbd_peer_device *pd, u64 user_size,
+			      unsigned int flags)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	unsigned int count = READ_ONCE(pd->sizes_count);
+
+	scoped_guard(spinlock_irq, &st->lock)
+		pd->dev->disk_conf.disk_size = user_size;
+	if (drbd_send_sizes(pd, flags | DRBD_SIZE_ASK_84))
+		return DRBD_SS_NEED_CONNECTION;
+	if (wait_event_interruptible(st->wait,
+				     READ_ONCE(pd->sizes_count) != count ||
+				     repl_of(pd) == DRBD_R_OFF))
+		return DRBD_ERR_INTR;
+	return repl_of(pd) == DRBD_R_OFF ? DRBD_SS_NEED_CONNECTION :
+					   DRBD_SS_SUCCESS;
+}
+
+static int drbd_resize_with_84(struct drbd_cmd *cmd, struct drbd_peer_device *pd,
+			       struct drbd_resize_request *r)
+{
+	const struct drbd_twopc_reply nobody = {};
+	struct drbd_device *dev = r->dev;
+	u64 old_user_size = dev->disk_conf.disk_size;
+	struct drbd_new_size to = { .clean = r->flags & DRBD_SIZE_NO_RESYNC };
+	int rv;
+
+	if (is_attached(pd->state.disk)) {
+		rv = drbd_resize_ask_84(pd, r->user_size, r->flags);
+		if (rv != DRBD_SS_SUCCESS ||
+		    r->user_size <= get_capacity(dev->disk))
+			return rv;
+		drbd_cmd_text(cmd, "the peer's disk has space for %llu KiB",
+			      (u64)get_capacity(dev->disk) / 2);
+		drbd_resize_ask_84(pd, old_user_size, r->flags);
+		return DRBD_ERR_DISK_TOO_SMALL;
+	}
+	rv = drbd_resize_decide(r, &nobody, &to.sectors);
+	if (rv != DRBD_SS_SUCCESS)
+		return r->err ?: rv;
+	scoped_guard(mutex, &dev->resizing)
+		rv = result(cmd, drbd_volume_resize(dev, &to));
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	scoped_guard(spinlock_irq, &dev->res->st.lock) {
+		dev->disk_conf.disk_size = r->user_size;
+		note_growth(dev, DRBD_NO_NODE);
+	}
+	tell_peers(dev, r->flags);
+	return DRBD_SS_SUCCESS;
+}
+
+static int drbd_resize_with_peers(struct drbd_cmd *cmd,
+				  struct drbd_resize_request *r)
+{
+	struct drbd_peer_device *pd = NULL;
+	struct drbd_connection *conn;
+	int rv;
+
+	/* An 8.4 peer is the only one. */
+	conn = drbd_connection_next(r->dev->res, NULL);
+	if (conn) {
+		pd = drbd_peer_device_find(conn, r->dev->volume);
+		drbd_connection_put(conn);
+	}
+	if (pd && repl_of(pd) != DRBD_R_OFF &&
+	    drbd_conn_is_84(pd->conn))
+		rv = drbd_resize_with_84(cmd, pd, r);
+	else
+		rv = put_to_cluster(cmd, r);
+	if (pd)
+		drbd_peer_device_put(pd);
+	return rv;
+}
+
 /**
  * drbd_resize() - change the size of a device
  * @cmd: the command, with the device
@@ -920,7 +1033,7 @@ int drbd_resize(struct drbd_cmd *cmd, const struct drbd_resize_parms *parms)
 	r.own_max = drbd_volume_max_size(dev);
 	rv = check(dev, parms, r.own_max);
 	if (rv == DRBD_NO_ERROR)
-		rv = put_to_cluster(cmd, &r);
+		rv = drbd_resize_with_peers(cmd, &r);
 	if (rv == DRBD_SS_NOTHING_TO_DO) {
 		spin_lock_irq(&dev->res->st.lock);
 		dev->disk_conf.disk_size = parms->size;
