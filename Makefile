@@ -58,7 +58,7 @@ kunit: ## KUnit suites; T='drbd-quorum*' chooses
 sim: ## core/ as a program: suites, coverage, packets, fuzzing, clusters; N=100000: just that many cluster schedules
 	@$(if $(N),scripts/sim/cluster --schedules $(N) --all,scripts/sim/check)
 
-lint: ## checkpatch, sparse, coccinelle, kernel-doc, codespell, YNL, shellcheck, pyflakes
+lint: ## checkpatch, sparse, coccinelle, kernel-doc, codespell, YNL, Sphinx, shellcheck, pyflakes
 	@scripts/lint
 
 cross: ## compile with W=1 for other architectures, compilers and configurations; T=i386 chooses

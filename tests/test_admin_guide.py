@@ -12,7 +12,7 @@ from conftest import DISKS, TOP
 from test_control_plane import NET, long, wait_view
 from test_data_plane import assert_identical, in_sync
 
-from drbdlab import Resource
+from drbdlab import MIB, Resource
 
 GUIDE = TOP / "Documentation/admin-guide/blockdev/drbd"
 HOSTS = ("alpha", "bravo", "charlie")
@@ -131,4 +131,62 @@ def test_guide_split_brain(cluster, victims):
     page.assert_followed()
     in_sync(lab, resource)
     assert resource.data_checksums() == [kept] * len(lab)
+    resource.down()
+
+
+@long
+def test_guide_upgrade(cluster):
+    """From two nodes of 8.4 to three. The size is one at which a second bitmap makes the metadata grow."""
+    lab = cluster(3, engine=["84", "84", "9"], disks=(72 * MIB,), capture=False)
+    pair = lab.nodes[:2]
+    resource = Resource(lab, volumes=((0, VOLUME),), port=7788, nodes=pair)
+    old_config = resource.config()
+
+    def table(mib):
+        return f"--table '0 {mib * MIB // 512} linear /dev/vda 0'"
+
+    def prepare(node):
+        node.sh(f"dmsetup create lv {table(68)}")
+        install([node], old_config)
+
+    def reboot(node):
+        node.engine = "9v1"
+        node.reboot()
+        prepare(node)
+
+    def lvextend(node):
+        node.sh(f"dmsetup reload lv {table(72)} && dmsetup resume lv")
+
+    lab.parallel(prepare, pair)
+    lab.parallel(lambda node: node.sh("modprobe drbd && drbdadm --force create-md r0 && drbdadm up r0"), pair)
+    resource.wait(lab[0], cstate="Connected")
+    lab[0].sh("drbdadm -- --clear-bitmap new-current-uuid r0/0")
+    resource.wait_synced()
+    resource.primary(lab[0])
+    last = int(lab[0].sh("cat /sys/block/drbd0/size")) // 8 - 16
+    lab[0].sh(f"dd if=/dev/urandom of={resource.device} bs=4k seek={last} count=16 oflag=direct")
+    end_of_data = f"dd if={VOLUME} bs=4k skip={last} count=16 iflag=direct status=none | md5sum"
+    written = lab[0].sh(end_of_data)
+
+    for primary, secondary in pair, pair[::-1]:
+        page = Page("upgrade.rst", lab, primary=[primary], secondary=[secondary])
+        page.follow("Step 1: boot the new kernel", reboot=reboot)
+        assert "core:" in secondary.sh("head -n 1 /proc/drbd")
+
+    for primary, secondary in pair, pair[::-1]:
+        page = Page("upgrade.rst", lab, primary=[primary], secondary=[secondary])
+        convert, enlarge, config, *start = page.sections.pop("Step 2: convert the metadata")
+        page.sections = {"metadata": [convert, enlarge], "start": start}
+        page.follow("metadata", lvextend=lvextend)
+        install([secondary], config)
+        secondary.engine = "9"
+        page.follow("start")
+
+    lab[2].sh(f"dmsetup create lv {table(72)}")
+    install(lab, without_quorum(Page("setup.rst", lab)).replace("/dev/vda", VOLUME))
+    Page("upgrade.rst", lab).follow("Step 3: add a node")
+    resource.members = list(lab)
+    in_sync(lab, resource)
+    assert_identical(resource)
+    assert lab.all(end_of_data) == [written] * len(lab)
     resource.down()
