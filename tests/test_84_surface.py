@@ -55,13 +55,13 @@ def test_84_module(cluster):
         seen.append(node.sh(f"cd {PARAMETERS}; for p in {' '.join(sorted(names[OLD]))}; do "
                             "[ ! -e $p ] || echo $p $(stat -c %a $p) $(cat $p); done"))
         clean_disk(node)
-        node.sh("drbdsetup new-minor r0 3 1 && drbdsetup new-minor r0 4 2 && drbdsetup new-minor r0 120 3")
+        node.sh("drbdsetup new-resource r1 && for n in 3 4 120; do drbdsetup new-minor r1 $n $n || exit; done")
         seen.append(node.sh("drbdadm sh-udev minor-0; grep -v DISKSEQ /sys/block/drbd0/uevent; cat /sys/block/drbd0/ro"))
         write(node, [1, 2])
         seen.append(node.sh("cat /sys/block/drbd0/ro; grep -o 'ns:.* dr:\\| lo:.*' /proc/drbd"))
         seen += [shape(node, details) for details in range(3)]
         seen.append(node.sh("grep -o 'act_log.* starving:[0-9]*' /proc/drbd | sed 's/ hits.*//'; grep -o 'changed:.*' /proc/drbd"))
-        node.sh("drbdadm secondary r0")
+        node.sh("drbdadm secondary r0 && drbdsetup down r1")
         seen.append(node.sh("cat /sys/block/drbd0/ro"))
         return seen
     with_both(lab, scenario)

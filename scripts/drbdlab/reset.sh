@@ -14,6 +14,14 @@ contains() { # contains FILE TEXT
 
 remove_resources() {
 	local kind name peer
+	# The 8.4 tools have neither "secondary --force" nor "down all".
+	if contains /proc/drbd "(api:1/"; then
+		! contains /proc/mounts " /mnt " || umount /mnt
+		drbdsetup events2 --now | while read -r _ kind name _; do
+			[ "$kind" != resource ] || drbdsetup down "${name#name:}"
+		done
+		return
+	fi
 	drbdsetup events2 --now | while read -r _ kind name peer _; do
 		case $kind in
 		resource) drbdsetup secondary --force "${name#name:}" ;;
