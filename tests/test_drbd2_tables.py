@@ -15,6 +15,7 @@ import struct
 
 import yaml
 from conftest import DISKS
+from test_control_plane import long
 from test_drbd2 import HERE, INTERNAL, MINOR, NAME, Ynl, address
 
 from drbdlab import MIB
@@ -33,9 +34,9 @@ def changes(value, drbdsetup=None, **needs):
     return "changes", value, drbdsetup, needs
 
 
-def fixed(value, drbdsetup=None):
-    """Is given when the object is created."""
-    return "fixed", value, drbdsetup, {}
+def fixed(value, drbdsetup=None, implies=None):
+    """Is given when the object is created. implies: other options that follow from it."""
+    return "fixed", value, drbdsetup, implies or {}
 
 
 def refused(value):
@@ -59,8 +60,8 @@ OPTIONS = {
         "on-no-quorum": changes("io-error", "--on-no-quorum=io-error"),
         "quorum-min-redundancy": changes(1025, "--quorum-minimum-redundancy=all"),
         "on-suspended-primary-outdated": changes("force-secondary", "--on-suspended-primary-outdated=force-secondary"),
-        "drbd8-compat-mode": refused(1),
-        "explicit-drbd8-compat": refused(1),
+        "drbd8-compat-mode": fixed(1, implies={"auto-promote": 0}),
+        "explicit-drbd8-compat": fixed(1, implies={"auto-promote": 0, "drbd8-compat-mode": 1}),
     },
     "device-conf": {
         "max-bio-size": fixed(65536, "--max-bio-size=65536"),
@@ -71,7 +72,7 @@ OPTIONS = {
     "disk-conf": {
         "backing-dev": fixed("/dev/./vda"),
         "meta-dev": fixed("/dev/./vda"),
-        "meta-dev-idx": fixed(-3),
+        "meta-dev-idx": fixed(INTERNAL),
         "size": fixed(16384, "--size=8M"),
         "on-io-error": changes("pass-on", "--on-io-error=pass_on"),
         "resync-after": changes(70, "--resync-after=70"),
@@ -149,7 +150,7 @@ OBJECTS = {
                       ("resource-set", f"resource-options {NAME}"), "resource-del"),
     "device-conf": ("device", {**BY_MINOR, "volume": 0}, {}, ("device-new", f"new-minor {NAME} {MINOR} 0"),
                     None, "device-del"),
-    "disk-conf": ("device", BY_MINOR, {"backing-dev": "/dev/vda", "meta-dev": "/dev/vda", "meta-dev-idx": INTERNAL},
+    "disk-conf": ("device", BY_MINOR, {"backing-dev": "/dev/vda", "meta-dev": "/dev/vda", "meta-dev-idx": -3},
                   ("device-attach", f"attach {MINOR} /dev/vda /dev/vda internal"),
                   ("disk-set", f"disk-options {MINOR}"), "device-detach"),
     "net-conf": ("connection", {"peer-node-id": 1}, {"connection-name": "peer"},
@@ -180,13 +181,13 @@ def wrong_options(ynl, nest):
 
     make = [*prepare, do(create[0], required)] if create else []
     defaults = run(*make, dump, *([do(delete)] if create else []))
-    for option, (how, value, drbdsetup, _) in OPTIONS[nest].items():
+    for option, (how, value, drbdsetup, implied) in OPTIONS[nest].items():
         assert defaults[option] != value, f"{option}: {value} is the default"
         if how == "fixed":
             ways = [do(create[0], {**required, option: value})]
             ways += [{"sh": f"drbdsetup {create[1]} {drbdsetup}"}] if drbdsetup else []
             yield from ((option, way, seen) for way in ways
-                        if (seen := run(*prepare, way, dump, do(delete))) != {**defaults, option: value})
+                        if (seen := run(*prepare, way, dump, do(delete))) != {**defaults, **implied, option: value})
         elif how == "refused":
             answer = ynl.ask(each=[*prepare, do(create[0], {**required, option: value})])["answers"][-1]
             if answer.get("errno") != errno.EINVAL:
@@ -246,7 +247,7 @@ class Member(Ynl):
         """Without connecting."""
         self.do("connection-new", self.peer, net_conf={"connection-name": "peer", "ping-timeo": 100, "connect-int": 1,
                                                        "sock-check-timeo": 5, "verify-alg": "crc32c", "ko-count": 0})
-        self.do("peer-device-set", self.volume, peer_device_conf={"c-plan-ahead": 0, "resync-rate": 100000})
+        self.do("peer-device-set", self.volume, peer_device_conf={"c-plan-ahead": 0, "resync-rate": 100000, "c-min-rate": 0})
         self.do("path-new", self.path())
 
     def get(self, kind):
@@ -468,8 +469,8 @@ def discard_by_connect(a, b):
 
 
 def discard_by_attach(*pair):
-    """The disk of a Secondary, then of a Primary, attaches after a split brain only if it is told to lose."""
-    for a, b, primary in (*pair, False), (*reversed(pair), True):
+    """After a split brain, a disk attaches only if it is told to lose; whether none, its node or the peer is Primary."""
+    for a, b, primary in (*pair, None), (*reversed(pair), pair[0]), (*pair, pair[0]):
         good, bad = split_brain(a, b), b.data()
         # Taking the device down, too, makes it forget which data it has exposed.
         b.do("device-detach", BY_MINOR)
@@ -479,7 +480,7 @@ def discard_by_attach(*pair):
         join(a, b)
         synced(b)
         if primary:
-            b.do("resource-primary")
+            primary.do("resource-primary")
         assert "errno" in b.attach()
         b.until("device", disk_state="diskless")
         synced(a, disk="diskless")
@@ -488,7 +489,7 @@ def discard_by_attach(*pair):
         synced(a, b)
         assert a.data() == b.data() == good
         if primary:
-            b.do("resource-secondary")
+            primary.do("resource-secondary")
 
 
 def detach(a, b):
@@ -545,7 +546,7 @@ def outdate(a, b):
 def names_and_paths(a, b):
     """Resources and paths come and go; each dump shows the named resource alone."""
     def names(kind, **context):
-        items = a.ask(dump=f"{kind}-get", attrs={"context": context})["items"]
+        items = a.ask(dump=f"{kind}-get", attrs={"context": context})["items"] or []
         return [item[kind]["context"]["resource-name"] for item in items]
 
     a.do("resource-new", {"resource-name": "new"}, resource_opts={"node-id": 0})
@@ -567,9 +568,10 @@ def alone(a, b):
     def slot():
         return struct.unpack_from(">i", a.node.disks[0].path.read_bytes()[-4096:], 0x70 + 32 * b.node.number + 20)[0]
 
+    size = 6 * 2048
+    a.do("device-resize", BY_MINOR, resize_parms={"size": size})
     part(a, b)
     a.do("resource-primary")
-    size = a.get("device")["size"]
     a.ask(do="device-resize", attrs={"context": BY_MINOR})
     assert a.get("device")["size"] == size
     a.do("device-resize", BY_MINOR, resize_parms={"assume-peer-has-space": True})
@@ -604,10 +606,11 @@ COMMANDS = {
 }
 
 
+@long
 def test_commands_by_drbd2(cluster):
     """All cases, on one pair of nodes."""
     lab = cluster(2, engine="9", disks=DISKS)
-    lab.all("modprobe drbd")
+    lab.all("modprobe drbd usermode_helper=/bin/true")
     lab.parallel(lambda node: node.dm_create("lower", "/dev/vda"))
     pair = lab.parallel(Member)
     for one in pair:

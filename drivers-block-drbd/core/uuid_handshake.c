@@ -369,6 +369,17 @@ static bool goes_back(const struct drbd_handshake *h, enum drbd_strategy strateg
 	       (drbd_strategy_is_target(strategy) || strategy == DRBD_NO_SYNC);
 }
 
+/*
+ * A Primary makes its neighbour unstable, but a split brain with the Primary
+ * itself is real. Ignoring it at attach would make the diverged disk UpToDate.
+ * The policies that go by roles must not decide either: the attaching disk of
+ * a Primary does not hold the data that the Primary exposes.
+ */
+static bool attach_with_primary(const struct drbd_handshake *h)
+{
+	return h->attach && (h->role == DRBD_ROLE_PRIMARY || h->peer_role == DRBD_ROLE_PRIMARY);
+}
+
 static void decide(const struct drbd_handshake *h, struct drbd_handshake_result *r)
 {
 	bool discard = h->c.flags & DRBD_UUID_FLAG_DISCARD_MY_DATA;
@@ -386,7 +397,7 @@ static void decide(const struct drbd_handshake *h, struct drbd_handshake_result 
 		drbd_uuid_reconcile(&h->c, h->disk, h->peer_disk, &h->lost, &r->d);
 	/* It may look other when the writes of a Primary behind them arrived. */
 	if (r->d.strategy == DRBD_SPLIT_BRAIN && !stable)
-		r->d.strategy = DRBD_NO_SYNC;
+		r->d.strategy = attach_with_primary(h) ? DRBD_SPLIT_BRAIN_DISCONNECT : DRBD_NO_SYNC;
 	if (is_split_brain(r->d.strategy) &&
 	    !resolve_split_brain(h, discard, peer_discard, r)) {
 		r->outcome = DRBD_OUTCOME_DEMOTE;
