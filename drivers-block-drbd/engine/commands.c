@@ -1165,6 +1165,9 @@ static int do_pd_options(struct drbd_cmd *cmd, struct drbd_resource *res, void *
 	mutex_unlock(&res->conf);
 	if (rv == DRBD_NO_ERROR && bitmap)
 		drbd_notify_peer_device(pd);
+	if (rv == DRBD_NO_ERROR && drbd_resource_is_84(res) &&
+	    cstate_of(pd->conn) == DRBD_C_CONNECTED)
+		drbd_send_sync_param(pd);
 	return rv;
 }
 

@@ -39,6 +39,8 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind);
 void drbd_84_rotate_uuid(struct drbd_device *dev, int node_id);
 void drbd_84_rotate_uuids(struct drbd_connection *conn);
 int drbd_84_start_handshake(struct drbd_connection *conn);
+void drbd_84_adopt_rates(struct drbd_peer_device *pd,
+			 const struct drbd_wire_sync_param *param);
 int drbd_84_got_state(struct drbd_peer_device *pd,
 		      const struct drbd_wire_state *state);
 void drbd_84_check_attach(struct drbd_connection *conn);

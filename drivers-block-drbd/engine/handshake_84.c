@@ -82,6 +82,35 @@ int drbd_84_start_handshake(struct drbd_connection *conn)
 	return xa_empty(&conn->peer_devices) ? drbd_handshake_commit_84(conn) : 0;
 }
 
+/**
+ * drbd_84_adopt_rates() - follow a change of the resync speed on the peer
+ * @pd: a peer device of a resource in 8.4 mode
+ * @param: from P_SYNC_PARAM
+ *
+ * With 8.4, the speed can be changed on either node. The initial packet is
+ * ignored, or the nodes would swap their settings with each connect.
+ *
+ * Context: the receiver, with &drbd_resource.conf held.
+ */
+void drbd_84_adopt_rates(struct drbd_peer_device *pd,
+			 const struct drbd_wire_sync_param *param)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	const struct drbd_state_pd *sp;
+
+	guard(spinlock_irq)(&st->lock);
+	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	if (!sp || sp->old.repl == DRBD_R_OFF)
+		return;
+	pd->conf.resync_rate = param->resync_rate;
+	if (pd->conn->link.version < 95)
+		return;
+	pd->conf.c_plan_ahead = param->c_plan_ahead;
+	pd->conf.c_delay_target = param->c_delay_target;
+	pd->conf.c_fill_target = param->c_fill_target;
+	pd->conf.c_max_rate = param->c_max_rate;
+}
+
 /* A consistent copy of the states that a P_STATE is evaluated against */
 struct drbd_84_states {
 	enum drbd_disk disk;

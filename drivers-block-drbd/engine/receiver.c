@@ -251,9 +251,9 @@ static void drbd_limit_offer(struct drbd_wire_offer *offer)
 {
 	const u32 v84 = DRBD_FF_TRIM | DRBD_FF_THIN_RESYNC | DRBD_FF_WSAME |
 			DRBD_FF_WZEROES;
-	u32 version = READ_ONCE(protocol_version_max);
+	u32 version = min(offer->version_max, READ_ONCE(protocol_version_max));
 
-	offer->version_max = min(offer->version_max, version);
+	offer->version_max = version;
 	if (version < DRBD_PROTO_84_MAX)
 		offer->features = 0;
 	else if (version < 121)
@@ -277,6 +277,9 @@ static int agree(struct drbd_connection *conn)
 	struct drbd_packet p;
 	int rv;
 
+	/* The v08 metadata has no room for what later versions keep track of. */
+	if (drbd_resource_is_84(conn->res))
+		own.version_max = DRBD_PROTO_84_MAX;
 	drbd_limit_offer(&own);
 	body.offer = own;
 	conn->link = (struct drbd_wire_link) { .version = DRBD_WIRE_NO_VERSION };
@@ -472,6 +475,8 @@ static int got_sync_param(struct drbd_peer_device *pd, const struct drbd_packet 
 
 	mutex_lock(&conn->res->conf);
 	strscpy(conn->algs.theirs, w->verify_alg);
+	if (drbd_resource_is_84(conn->res))
+		drbd_84_adopt_rates(pd, w);
 	if (cstate_of(conn) >= DRBD_C_CONNECTED)
 		rv = adopt_algs(conn, w);
 	else if (!same_alg(conn, conn->conf.csums_alg, w->csums_alg, "csums-alg"))

@@ -443,6 +443,8 @@ static void of_device(struct drbd_device *dev, const struct drbd_effect *e)
 {
 	switch (e->kind) {
 	case DRBD_DO_MD_SYNC:
+		if (drbd_resource_is_84(dev->res))
+			drbd_84_rotate_uuid(dev, !dev->res->node_id);
 		drbd_volume_sync(dev);
 		break;
 	case DRBD_DO_PUT_DISK:
