@@ -13,8 +13,9 @@ from conftest import DISKS
 from test_control_plane import long, view
 
 from drbdlab import Resource
+from drbdlab.workload import AckedWriter
 
-ENGINES = {"v09": ("9", "84")}
+ENGINES = {"v09": ("9", "84"), "v08": ("9v1", "84"), "own": ("9v1", "9v1")}
 KINDS = os.environ.get("PAIRS", ",".join(ENGINES)).split(",")
 NET = {"protocol": "C", "ping-timeout": "30", "ping-int": "2", "timeout": "15", "ko-count": "0", "connect-int": "2"}
 FAST = {"c-plan-ahead": "0", "resync-rate": "100M", "c-min-rate": "0"}
@@ -134,3 +135,465 @@ def test_84_initial_sync(cluster, kind):
             pair.up()
             for node in lab:
                 pair.expect(node, "Connected .* Inconsistent/Inconsistent")
+
+
+def load(pair, node):
+    """A writer that has got going."""
+    writer = AckedWriter(pair.device, slots=2048)
+    writer.begin(node)
+    writes_on(writer, node)
+    return writer
+
+
+def writes_on(writer, node, count=50):
+    """Wait until so many more writes were acknowledged."""
+    goal = writer.acknowledged + count
+    for _ in node.polls(300, 0.1):
+        assert not writer.command.done.is_set(), writer.command.err
+        if writer.acknowledged >= goal:
+            return
+    raise AssertionError(f"the writer on {node.name} is stuck")
+
+
+def take_over(pair, writer, old, new):
+    """End a writer and move the role: both disks are equal, and have all that was acknowledged."""
+    writer.stop()
+    old.wait_until(f"drbdadm secondary {pair.name}")
+    pair.identical()
+    new.wait_until(f"drbdadm primary {pair.name}")
+    writer.check(new)
+    new.wait_until(f"drbdadm secondary {pair.name}")
+    pair.expect(old, "Connected Secondary/Secondary")
+
+
+def cut(lab, pair):
+    """Cut the link, and wait until both know."""
+    lab.cut(0, 1)
+    for node in lab:
+        pair.expect(node, "WFConnection")
+
+
+def restart(pair, node):
+    """Boot a node that was killed, and bring the resource up."""
+    node.start()
+    pair.install([node])
+    pair.up([node])
+
+
+def resyncs(node):
+    """KiB of each resync that a node began, by its log."""
+    log = node.console.read_text(errors="replace")
+    return [int(n) for n in re.findall(r"egan resync as \w+ \(will sync (\d+) KB", log)]
+
+
+def set_rate(pair, rate):
+    """Limit resyncs on both nodes."""
+    pair.options["disk"]["resync-rate"] = rate
+    pair.install()
+    for node in pair.members:
+        pair.adm(node, f"{'disk' if node.tools_84 else 'peer-device'}-options --resync-rate={rate}")
+
+
+def helper(node, fence_exit=0):
+    """Record the calls of handlers in /run/helper.log."""
+    node.write_file("/run/helper", f'#!/bin/sh\necho $1 >> /run/helper.log\n[ $1 = fence-peer ] || exit 0\n'
+                                   f'while [ -e /run/hold ]; do sleep 0.1; done\nexit {fence_exit}\n')
+    node.sh("chmod +x /run/helper; : > /run/helper.log")
+    node.sh("printf /run/helper > /sys/module/drbd/parameters/usermode_helper")
+
+
+@kinds()
+def test_84_cut_under_load(cluster, kind):
+    """A Primary writes on while the link is cut, and during the resync of what the peer missed."""
+    lab, pair = mixed_pair(cluster, kind)
+    for primary, other in pair.both_ways():
+        pair.primary(primary)
+        writer = load(pair, primary)
+        for _ in range(2):
+            cut(lab, pair)
+            writes_on(writer, primary)
+            lab.heal(0, 1)
+            pair.synced()
+        take_over(pair, writer, primary, other)
+
+
+@kinds()
+def test_84_secondary_killed(cluster, kind):
+    """The Secondary loses power under load, and catches up."""
+    _, pair = mixed_pair(cluster, kind)
+    for primary, other in pair.both_ways():
+        pair.primary(primary)
+        writer = load(pair, primary)
+        other.kill()
+        pair.expect(primary, "WFConnection")
+        writes_on(writer, primary)
+        restart(pair, other)
+        pair.synced()
+        take_over(pair, writer, primary, other)
+
+
+@kinds()
+def test_84_failover(cluster, kind):
+    """The Primary loses power, the survivor takes over with all that was acknowledged, and syncs it later."""
+    _, pair = mixed_pair(cluster, kind)
+    for primary, other in pair.both_ways():
+        pair.primary(primary)
+        writer = load(pair, primary)
+        primary.kill()
+        writer.stop()
+        pair.expect(other, "WFConnection")
+        pair.primary(other)
+        writer.check(other)
+        writer = load(pair, other)
+        restart(pair, primary)
+        pair.synced()
+        take_over(pair, writer, other, primary)
+
+
+@kinds()
+@pytest.mark.parametrize("fate", ["waits", "promoted", "killed"])
+def test_84_crashed_primary(cluster, kind, fate):
+    """What only the disk of a crashed Primary has is noticed, although nobody has written since."""
+    lab, pair = mixed_pair(cluster, kind)
+    for primary, other in pair.both_ways():
+        pair.primary(primary)
+        pair.scribble(primary)
+        pair.scribble(primary, device="/dev/vda")       # as a write that the peer never got
+        wanted = pair.data_checksums(nodes=[other if fate == "promoted" else primary])
+        primary.kill()
+        if fate == "killed":
+            other.kill()
+            restart(pair, other)
+        pair.expect(other, "WFConnection")
+        if fate == "promoted":
+            pair.primary(other)
+        restart(pair, primary)
+        pair.identical()
+        assert pair.data_checksums(nodes=[lab[0]]) == wanted
+        pair.secondary(other)
+
+
+@kinds()
+@pytest.mark.parametrize("how", ["cut", "target-killed", "source-killed"])
+def test_84_resync_interrupted(cluster, kind, how):
+    """A full resync goes on where it was."""
+    lab, pair = mixed_pair(cluster, kind)
+    for source, target in pair.both_ways():
+        set_rate(pair, "250")
+        pair.scribble(target, 2560, device="/dev/vda")
+        wanted = pair.data_checksums(nodes=[source])
+        pair.adm(target, "invalidate")
+        for node in lab:
+            pair.expect(node, "Sync")
+        whole = resyncs(source)[-1]
+        for _ in source.polls(300, 0.3):
+            if pair.out_of_sync(source) < whole - 512:
+                break
+        victim = {"cut": None, "target-killed": target, "source-killed": source}[how]
+        if victim:
+            victim.kill()
+            pair.expect(lab[1 - victim.number], "WFConnection")
+            restart(pair, victim)
+        else:
+            cut(lab, pair)
+            lab.heal(0, 1)
+        pair.expect(target, "SyncTarget")
+        set_rate(pair, "100M")
+        pair.identical()
+        assert pair.data_checksums(nodes=[target]) == wanted
+        assert victim or resyncs(source)[-1] < whole
+
+
+@kinds()
+@pytest.mark.parametrize("command", ["invalidate", "invalidate-remote"])
+def test_84_full_resync_and_pause(cluster, kind, command):
+    """A full resync under load, which either node can pause."""
+    lab, pair = mixed_pair(cluster, kind)
+    for primary, other in pair.both_ways():
+        set_rate(pair, "250")
+        pair.scribble(other, 256, seek=2304, device="/dev/vda")
+        pair.primary(primary)
+        writer = load(pair, primary)
+        pair.adm(other if command == "invalidate" else primary, command)
+        for node in lab:
+            pair.expect(other, "SyncTarget")
+            pair.adm(node, "pause-sync")
+            pair.expect(primary, "PausedSyncS")
+            pair.expect(other, "PausedSyncT")
+            writes_on(writer, primary)
+            pair.adm(node, "resume-sync")
+        set_rate(pair, "100M")
+        pair.synced()
+        take_over(pair, writer, primary, other)
+
+
+@kinds()
+def test_84_checksum_resync(cluster, kind):
+    """With csums-alg only the blocks that differ are sent."""
+    _, pair = mixed_pair(cluster, kind, net={"csums-alg": "sha256"})
+    received = "cat /sys/class/net/eth0/statistics/rx_bytes"
+    for source, target in pair.both_ways():
+        pair.scribble(target, 8, seek=700, device="/dev/vda")
+        before, count = int(target.sh(received)), len(resyncs(source))
+        pair.adm(target, "invalidate")
+        pair.identical()
+        assert len(resyncs(source)) == count + 1
+        assert int(target.sh(received)) - before < resyncs(source)[-1] * 1024 // 4
+
+
+def diverge(lab, pair, first, second, blocks=(8, 8), stays_primary=False):
+    """`first` is Primary when the link is cut, `second` is promoted then, and both write."""
+    pair.primary(first)
+    pair.scribble(first, 1)
+    cut(lab, pair)
+    pair.primary(second)
+    pair.scribble(first, blocks[0])
+    pair.scribble(second, blocks[1], seek=4)
+    pair.secondary(second)
+    if not stays_primary:
+        pair.secondary(first)
+    sums = dict(zip(lab, pair.data_checksums()))
+    lab.heal(0, 1)
+    return sums
+
+
+def both_refuse(lab, pair):
+    """Both end in StandAlone. One that leaves first may keep the other from getting that far."""
+    for _ in lab[0].polls(300, 0.5):
+        alone = [node for node in lab if pair.summary(node)[0].startswith("StandAlone")]
+        if alone:
+            break
+    assert alone, "neither node refuses"
+    for node in lab:
+        assert not pair.summary(node)[0].startswith(("Connected", "Sync"))
+        node.run(f"drbdadm disconnect {pair.name}")     # fails with 8.4 if it is StandAlone
+        pair.expect(node, "StandAlone")
+
+
+@kinds()
+def test_84_split_brain_by_hand(cluster, kind):
+    """Without a policy nothing changes until one node discards its data."""
+    lab, pair = mixed_pair(cluster, kind)
+    for winner, loser in pair.both_ways():
+        for node in lab:
+            helper(node)
+        sums = diverge(lab, pair, loser, winner)
+        both_refuse(lab, pair)
+        assert any("split-brain" in node.sh("cat /run/helper.log").split() for node in lab)
+        assert pair.data_checksums() == list(sums.values())
+        pair.adm(loser, "connect --discard-my-data")
+        pair.adm(winner, "connect")
+        pair.identical()
+        assert pair.data_checksums(nodes=[loser]) == [sums[winner]]
+
+
+@kinds()
+@pytest.mark.parametrize("policy, blocks, first_wins", [
+    ("discard-younger-primary", (2, 20), True), ("discard-older-primary", (20, 2), False),
+    ("discard-least-changes", (2, 20), False), ("discard-secondary", (2, 20), True)])
+def test_84_split_brain_policy(cluster, kind, policy, blocks, first_wins):
+    """Both nodes read a policy in the same way."""
+    one_primary = policy == "discard-secondary"
+    lab, pair = mixed_pair(cluster, kind, net={"after-sb-1pri" if one_primary else "after-sb-0pri": policy})
+    for first, second in pair.both_ways():
+        sums = diverge(lab, pair, first, second, blocks, one_primary)
+        pair.identical()
+        assert pair.data_checksums(nodes=[first]) == [sums[first if first_wins else second]]
+        pair.secondary(first)
+
+
+@kinds()
+@pytest.mark.parametrize("who", ["primary", "secondary"])
+def test_84_detach_under_load(cluster, kind, who):
+    """A disk is detached and attached again, twice: the second time in the middle of its resync."""
+    lab, pair = mixed_pair(cluster, kind)
+    for primary, other in pair.both_ways():
+        node = primary if who == "primary" else other
+        pair.primary(primary)
+        writer = load(pair, primary)
+        set_rate(pair, "250")
+        for _ in range(2):
+            pair.adm(node, "detach")
+            pair.expect(lab[1 - node.number], "Connected .* UpToDate/Diskless")
+            writes_on(writer, primary, 600)
+            writer.stop()
+            pair.adm(node, "attach")
+            pair.expect(node, "SyncTarget")
+            writer.check(primary)
+            writer = load(pair, primary)
+        set_rate(pair, "100M")
+        pair.synced()
+        take_over(pair, writer, primary, other)
+
+
+@kinds()
+def test_84_attach_without_writes(cluster, kind):
+    """A disk that has missed nothing is UpToDate again at once."""
+    _, pair = mixed_pair(cluster, kind)
+    for node, other in pair.both_ways():
+        pair.adm(node, "detach")
+        pair.expect(other, "Connected .* UpToDate/Diskless")
+        pair.adm(node, "attach")
+        pair.identical()
+        assert not resyncs(node)
+
+
+@kinds()
+def test_84_diskless_primary(cluster, kind):
+    """A node connects without a disk, is promoted, and loses the link; its disk gets all that it wrote."""
+    lab, pair = mixed_pair(cluster, kind)
+    for client, server in pair.both_ways():
+        pair.adm(client, "detach")
+        cut(lab, pair)
+        lab.heal(0, 1)
+        pair.expect(client, "Connected .* Diskless/UpToDate")
+        pair.primary(client)
+        pair.scribble(client)
+        cut(lab, pair)
+        lab.heal(0, 1)
+        pair.expect(client, "Connected Primary/Secondary Diskless/UpToDate")
+        writer = load(pair, client)
+        writer.stop()
+        writer.check(client)
+        pair.adm(client, "attach")
+        pair.synced()
+        take_over(pair, writer, client, server)
+
+
+@kinds()
+def test_84_attach_refused(cluster, kind):
+    """A disk with data of its own is not taken for the peer's, and the node goes on without it."""
+    lab, pair = mixed_pair(cluster, kind)
+    node, other = lab       # the 8.4 driver would stay Negotiating next to itself, too
+    pair.adm(node, "detach")
+    pair.expect(other, "Connected .* UpToDate/Diskless")
+    version = "v09 /dev/vda internal --node-id 1" if node.engine == "9" else "v08 /dev/vda internal"
+    node.sh(f"drbdmeta --force 0 {version} set-gi 1234567812345678:0:2222:4444:1:1")
+    node.run(f"drbdadm attach {pair.name}")
+    node.wait_until("dmesg | grep -q 'by rule history-both'")
+    pair.expect(node, "Connected .* Diskless/UpToDate")
+    pair.expect(other, "Connected .* UpToDate/Diskless")
+
+
+@kinds()
+def test_84_disconnect_outdates(cluster, kind):
+    """With fencing, the Secondary is Outdated by a disconnect, whichever node asks for it."""
+    lab, pair = mixed_pair(cluster, kind, net={"fencing": "resource-only"})
+    for node in lab:
+        helper(node, 1)
+    for primary, other in pair.both_ways():
+        pair.primary(primary)
+        for leaver in lab:
+            pair.adm(leaver, "disconnect")
+            pair.expect(primary, r"\w+ Primary/Unknown UpToDate/Outdated")
+            pair.expect(other, r"\w+ Secondary/Unknown Outdated/")
+            assert other.run(f"drbdadm primary {pair.name}").rc
+            pair.scribble(primary)
+            pair.expect(leaver, "StandAlone")
+            pair.adm(leaver, "connect")
+            pair.identical()
+        pair.secondary(primary)
+    assert not any("fence-peer" in node.sh("cat /run/helper.log").split() for node in lab)
+
+
+@kinds()
+def test_84_outdated_without_writes(cluster, kind):
+    """An Outdated disk that has missed nothing is UpToDate again with the next connection."""
+    lab, pair = mixed_pair(cluster, kind)
+    for node, _ in pair.both_ways():
+        cut(lab, pair)
+        node.sh("drbdsetup outdate 0")
+        pair.expect(node, r"\w+ Secondary/Unknown Outdated/")
+        lab.heal(0, 1)
+        pair.identical()
+        assert not resyncs(node)
+
+
+@kinds()
+@pytest.mark.parametrize("end", ["fenced", "back"])
+def test_84_frozen_for_fencing(cluster, kind, end):
+    """With resource-and-stonith writes wait until the peer is fenced, or is back."""
+    lab, pair = mixed_pair(cluster, kind, net={"fencing": "resource-and-stonith"})
+    for primary, other in pair.both_ways():
+        helper(primary, 7)
+        primary.sh("touch /run/hold")
+        pair.primary(primary)
+        writer = load(pair, primary)
+        cut(lab, pair)
+        primary.wait_until("grep -qx fence-peer /run/helper.log")
+        if end == "fenced":
+            primary.sh("rm /run/hold")
+            pair.expect(primary, r"\w+ Primary/Unknown UpToDate/Outdated")
+            writes_on(writer, primary)
+        lab.heal(0, 1)
+        pair.synced()
+        writes_on(writer, primary)
+        primary.sh("rm -f /run/hold")
+        take_over(pair, writer, primary, other)
+
+
+@kinds()
+def test_84_volumes(cluster, kind):
+    """Two volumes are synced each in its own direction."""
+    lab, pair = mixed_pair(cluster, kind, volumes=((0, "/dev/vda"), (1, "/dev/vdb")))
+    for primary, other in pair.both_ways():
+        pair.primary(primary)
+        assert other.run(f"drbdadm primary {pair.name}").rc, "two Primaries"
+        cut(lab, pair)
+        for minor in range(2):
+            pair.scribble(primary, device=f"/dev/drbd{minor}")
+        pair.secondary(primary)
+        lab.heal(0, 1)
+        pair.identical()
+    for node, disk, volume in zip(lab, ("/dev/vda", "/dev/vdb"), range(2)):
+        pair.scribble(node, device=disk)
+        node.sh(f"drbdsetup invalidate {volume}")
+    pair.identical()
+
+
+@kinds()
+def test_84_volume_comes_and_goes(cluster, kind):
+    """A volume that one node lacks does not keep the other from being replicated, and can be added later."""
+    lab, pair = mixed_pair(cluster, kind, volumes=((0, "/dev/vda"), (1, "/dev/vdb")))
+    for node, other in pair.both_ways():
+        node.sh("drbdsetup detach 1 && drbdsetup del-minor 1")
+        if other is lab[0]:     # the 8.4 driver refuses all changes while one of its volumes is unanswered
+            cut(lab, pair)
+            lab.heal(0, 1)
+            pair.expect(node, SYNCED)
+        pair.adm(node, "adjust")
+        for one in lab:
+            for _ in one.polls(300, 0.5):
+                if len(pair.summary(one)) == len(pair.volumes):
+                    break
+        pair.identical()
+
+
+@kinds()
+def test_84_wrong_secret(cluster, kind):
+    """A peer with another secret is not connected."""
+    lab, pair = mixed_pair(cluster, kind, net={"cram-hmac-alg": "sha256", "shared-secret": '"right"'})
+    pair.down([lab[1]])
+    pair.options["net"]["shared-secret"] = '"wrong"'
+    pair.install([lab[1]])
+    pair.up([lab[1]])
+    lab[0].wait_until("dmesg | grep -q 'authentication failed'")
+    assert not any(pair.summary(node)[0].startswith("Connected") for node in lab)
+
+
+@long
+def test_84_no_third_node(cluster):
+    """A resource with an 8.4 peer has no other one, and protocol_version_min keeps such peers out."""
+    lab, pair = mixed_pair(cluster)
+    add = f"drbdsetup new-peer {pair.name} 2 --_name=third"
+    refused = lab[0].run(add)
+    assert refused.rc and "8.4 peer" in refused.out + refused.err
+    minimum = "/sys/module/drbd/parameters/protocol_version_min"
+    for change, message in ((f"echo 118 > {minimum}", "incompatible DRBD dialects"),
+                            (f"echo 86 > {minimum}; {add}", "only one connection")):
+        for node in lab:
+            node.run(f"drbdadm disconnect {pair.name}")     # fails with 8.4 if it is StandAlone
+            pair.expect(node, "StandAlone")
+        lab[0].sh(f"{change}; drbdsetup connect {pair.name} 1")
+        pair.adm(lab[1], "connect")
+        lab[0].wait_until(f"dmesg | grep -q '{message}'")

@@ -25,7 +25,6 @@ IGNORED = r"(physical|logical)_block_size|io_min|io_opt|alignment_offset|discard
 
 # Differences that may remain in any conversation.
 ALWAYS = (
-    Known(r"protocol_min is 118, recorded 86", "peers of 8.4 are not supported yet"),
     Known(r"P_INITIAL_(DATA|META)", "who opens which stream depends on who is first"),
     Known(r"bitmap(_uuids_mask|\[\d\]) is .*, recorded .*, in: P_UUIDS110",
           "a node always tells its own slot, existing ones once they got it from a peer"),
