@@ -194,7 +194,7 @@ B adm down r0
 """
 
 ENVIRONMENT = f"""SETUP={SETUP} A=10.77.0.1 B=10.77.0.2 A6=fd77::1 B6=fd77::2
-DISK_OPTIONS="--on-io-error=pass_on --fencing=resource-only --disk-barrier --disk-flushes=no --disk-drain=no \
+DISK_OPTIONS="--on-io-error=pass_on --fencing=resource-only --disk-barrier=no --disk-flushes=no --disk-drain=no \
 --md-flushes=no --resync-rate=5M --al-extents=211 --al-updates=no --discard-zeroes-if-aligned=no \
 --disable-write-same --c-plan-ahead=3 --c-delay-target=4 --c-fill-target=1M --c-max-rate=6M --c-min-rate=1M \
 --disk-timeout=5000 --read-balancing=64K-striping --max-bio-bvecs=0 --rs-discard-granularity=0"
@@ -223,7 +223,7 @@ OPTIONS = {
 
 # What differs from run to run with one driver, too.
 NOISE = [
-    (r"\b(?!0{15})[0-9A-F]{16}\b", "UUID"),
+    (r"\b(?!0{16})[0-9A-F]{16}\b", "UUID"),
     (r"\b(ns|nr|dw|dr|al|bm|lo|pe|ua|ap|ep):\d+", r"\1:N"),
     (r"(?m)^\s+(\[[=>.]+\] sync'ed|finish:).*\n", ""),
 ]
@@ -232,6 +232,8 @@ NOISE = [
 EXPLAINED = [
     # Another version of the driver.
     (r"(?m)^(version:|srcversion:|built-in).*\n", ""),
+    # 8.4 stops writing its activity log while all bits are set, and shows that as the last flag.
+    (r"(?m)( [rs][-a][-p][-u][-dbna])s$", r"\1-"),
 ]
 # and states that one of the drivers passes through on the way to the next stable one.
 PASSING = set()

@@ -77,6 +77,8 @@ static void refresh(struct drbd_states *st)
 		sd->exposed_uuid = dev->uuids.exposed;
 		sd->open = dev->openers;
 		sd->writable = dev->writable;
+		/* In 8.4, a reader prevents a demotion just like a writer. */
+		sd->writable |= dev->openers && drbd_resource_is_84(dev->res);
 		sd->unregistered = dev->unregistered;
 		sd->call_local_io_error =
 			dev->disk_conf.on_io_error == DRBD_IO_ERROR_CALL_HELPER;

@@ -187,15 +187,22 @@ static int new_resource(struct drbd_v1_request *v1)
 
 static int del_resource(struct drbd_v1_request *v1)
 {
-	int rv = DRBD_NO_ERROR;
+	struct drbd_cmd *cmd = &v1->req->cmd;
+	int rv;
 
 	if (addresses(v1))
 		return DRBD_ERR_NET_CONFIGURED;
 	if (v1->dump.has_device)
 		return DRBD_ERR_RES_IN_USE;
-	if (v1->req->cmd.connection)
+	if (cmd->connection) {
 		rv = run(v1, DRBD_NL_DEL_PEER);
-	return succeeded(rv) ? run(v1, DRBD_NL_DEL_RESOURCE) : rv;
+		if (!succeeded(rv))
+			return rv;
+		/* The next command would find that it is gone, and fail. */
+		v1->req->commands->connection_put(cmd->connection);
+		cmd->connection = NULL;
+	}
+	return run(v1, DRBD_NL_DEL_RESOURCE);
 }
 
 static int new_minor(struct drbd_v1_request *v1)
