@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the blocks of the activity log
- *
- * Expectations are the golden vectors of spec/metadata.md 13.5 and 13.6, and the
- * tables of 14.3, 14.4 and io.md F3.
+ * KUnit tests for the on-disk format of the activity log
  */
 
 #include <kunit/test.h>
@@ -17,14 +14,7 @@
 
 #define MIB 1048576U
 
-/**
- * struct block_row - a golden block
- * @name: its name in the specification
- * @crc: checksum that it has to get
- * @head: its head
- * @change: its updates
- * @context: pairs of slot and extent that are not free; slot 0 ends the list
- */
+/* A reference block. @context lists (slot, extent) pairs, ended by slot 0. */
 struct block_row {
 	const char *name;
 	u32 crc;
@@ -79,7 +69,7 @@ static u32 *new_extents(struct kunit *test)
 	return extent;
 }
 
-/* Give a block the checksum that it should have, by the words of the spec. */
+/* Compute the checksum independently of the code under test. */
 static void seal(u8 *block)
 {
 	put_unaligned_be32(0, block + 8);
@@ -97,7 +87,7 @@ static void actlog_block_golden_test(struct kunit *test)
 
 	for (i = 0; row->context[i].slot; i++)
 		extent[row->context[i].slot] = row->context[i].extent;
-	/* what is behind the last slot must not get into the block */
+	/* Entries beyond the last slot must not be encoded. */
 	for (i = row->head.slots; i < DRBD_AL_EXTENTS_MAX; i++)
 		extent[i] = 1;
 	memset(block, 0x55, DRBD_MD_BLOCK_SIZE);
@@ -128,7 +118,7 @@ static void actlog_block_golden_test(struct kunit *test)
 	}
 }
 
-/* The bytes of AL-0, AL-3 and AL-4 that the specification lists. */
+/* Compare reference blocks byte by byte. */
 static void actlog_block_bytes_test(struct kunit *test)
 {
 	static const u8 al0[16] = { 0x69, 0xcb, 0x65, 0xa2, 0, 0, 0, 0,
@@ -197,14 +187,9 @@ static void actlog_block_encode_refuse_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_al_block_encode(block, &head, change, extent), -EINVAL);
 }
 
-/**
- * struct refuse_row - a damaged block
- * @name: what is damaged
- * @offset: byte that gets another value
- * @value: the other value
- * @sealed: its checksum is right nevertheless
- * @fault: what is wrong with it
- * @bad: value that is refused
+/*
+ * A block with byte @offset set to @value; @sealed blocks get a valid CRC
+ * anyway. @fault and @bad are the expected error and rejected value.
  */
 struct refuse_row {
 	const char *name;
@@ -249,7 +234,7 @@ static void actlog_block_refuse_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, bad, row->bad);
 }
 
-/* Any single bit that flips is found. */
+/* Any single bit flip is detected. */
 static void actlog_block_flip_test(struct kunit *test)
 {
 	u32 *extent = new_extents(test);
@@ -273,7 +258,7 @@ static void actlog_block_flip_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_al_block_decode(block, &head, &bad), DRBD_AL_VALID);
 }
 
-/* Which ones are valid is tested with drbd_md_striping_valid(). */
+/* The valid range is tested with drbd_md_striping_valid(). */
 static void actlog_block_ring_init_test(struct kunit *test)
 {
 	struct drbd_al_ring ring = {};
@@ -287,13 +272,7 @@ static void actlog_block_ring_init_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, ring.blocks, 4194304);
 }
 
-/**
- * struct place_row - places of transactions in a ring
- * @name: description
- * @stripes: number of stripes
- * @size_4k: blocks of each
- * @place: pairs of number and index of the block; twice 0 ends the list
- */
+/* @place lists (transaction number, block index) pairs, ended by (0, 0). */
 struct place_row {
 	const char *name;
 	u32 stripes;
@@ -328,9 +307,7 @@ static void actlog_block_place_test(struct kunit *test)
 				row->place[i].block);
 }
 
-/* As many transactions as there are blocks use each of them, also where the
- * number wraps.
- */
+/* One round of the ring uses each block once, also across a wrap. */
 static void actlog_block_ring_walk_test(struct kunit *test)
 {
 	static const u32 shapes[][2] = { { 1, 8 }, { 3, 8 }, { 7, 11 }, { 1, 9 }, { 5, 2 } };
@@ -348,7 +325,6 @@ static void actlog_block_ring_walk_test(struct kunit *test)
 			u32 block = drbd_al_ring_block(&ring, number);
 
 			KUNIT_ASSERT_LT(test, block, ring.blocks);
-			/* all blocks once before any is used again */
 			KUNIT_EXPECT_EQ(test, used[block], j / ring.blocks);
 			used[block]++;
 			KUNIT_EXPECT_GT(test, (s32)(next - number), 0);
@@ -383,12 +359,6 @@ static void actlog_block_slots_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_al_clamp_slots(0xffffffff, 100), 65534);
 }
 
-/**
- * struct extents_row - extents of a request
- * @sector: first sector
- * @bytes: size
- * @extents: number of extents
- */
 struct extents_row {
 	u64 sector;
 	u32 bytes;
@@ -401,7 +371,7 @@ static const struct extents_row requests[] = {
 	{ 0, 4 * MIB, 1 }, { 1, 4 * MIB, 2 }, { 8, 4 * MIB, 2 }, { 0, MIB, 1 },
 	{ 0, 128 * MIB, 32 }, { 1, 128 * MIB, 33 }, { 8, 128 * MIB, 33 },
 	{ 16383, 512, 1 }, { 16384, 0, 1 },
-	/* the last extent of 1 PiB, and what 32 bits of sectors would not do */
+	/* the last extent of 1 PiB, and a 32-bit sector overflow */
 	{ (1ULL << 41) - 1, 512, 1 }, { (1ULL << 32) - 1, 1024, 2 },
 };
 

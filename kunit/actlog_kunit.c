@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the activity log in memory
+ * KUnit tests for the in-memory activity log
  *
- * Expectations follow spec/metadata.md 8.4 to 8.9; the blocks are those of 13.5
- * and 13.6. See actlog_model_kunit.c for sequences that are random.
+ * See actlog_model_kunit.c for randomized tests.
  */
 
 #include <kunit/test.h>
@@ -32,7 +31,7 @@ static struct drbd_al_plan *new_plan(struct kunit *test)
 	return plan;
 }
 
-/* Write all that there is to write, and return how many transactions it took. */
+/* Commit all changes; returns the number of transactions. */
 static unsigned int commit(struct kunit *test, struct drbd_al *al)
 {
 	struct drbd_al_plan *plan = new_plan(test);
@@ -46,7 +45,7 @@ static unsigned int commit(struct kunit *test, struct drbd_al *al)
 	return n;
 }
 
-/* Get n extents from first on, and commit them. */
+/* Activate @n extents, starting at @first. */
 static void heat(struct kunit *test, struct drbd_al *al, u32 first, unsigned int n)
 {
 	unsigned int i;
@@ -78,16 +77,16 @@ static void actlog_init_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, al->used, 0);
 	KUNIT_EXPECT_EQ(test, drbd_al_begin(al, plan), 0);
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 0), DRBD_AL_COLD);
-	/* the option has other bounds, see drbd_al_clamp_slots() */
+	/* the option has tighter limits, see drbd_al_clamp_slots() */
 	KUNIT_EXPECT_EQ(test, drbd_al_init(al, 0, 8, 0, memory), -EINVAL);
 	KUNIT_EXPECT_EQ(test, drbd_al_init(al, 1, 8, 0, memory), 0);
 	KUNIT_EXPECT_EQ(test, drbd_al_init(al, 6434, 8, 0, memory), -EINVAL);
 	KUNIT_EXPECT_EQ(test, drbd_al_init(al, 65535, 4096, 0, memory), -EINVAL);
-	/* 68 slots and the head of a list, 67 extents, 128 hashes */
+	/* 67 slots plus the list head, 67 extents, 128 buckets */
 	KUNIT_EXPECT_EQ(test, drbd_al_memory(67), 68 * 16 + 67 * 4 + 128 * 2);
 }
 
-/* A new ring, and the first transactions in it, byte for byte. */
+/* The first transactions of a new ring, checked by their CRCs. */
 static void actlog_golden_test(struct kunit *test)
 {
 	static const u32 crcs[8] = { 0x7396232e, 0xa619fd4b, 0x3ddbc52b, 0xe8541b4e,
@@ -133,7 +132,7 @@ static void actlog_golden_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, get_unaligned_be32(block + 8), 0x6532f1a3);
 }
 
-/* From not being in the log to being forgotten. */
+/* Life cycle of an extent */
 static void actlog_life_test(struct kunit *test)
 {
 	struct drbd_al *al = new_al(test, 67, 0);
@@ -143,7 +142,7 @@ static void actlog_life_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 3), -ENOENT);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 3), DRBD_AL_PENDING);
 	KUNIT_EXPECT_EQ(test, al->used, 1);
-	/* pending is not enough for the fast path, but another one may join */
+	/* a pending extent misses the fast path, but can be shared */
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 3), DRBD_AL_COLD);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 3), DRBD_AL_PENDING);
 	KUNIT_EXPECT_EQ(test, al->used, 1);
@@ -180,7 +179,7 @@ static void actlog_life_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, al->used, 1);
 }
 
-/* The one whose use is longest ago has to go, when there is no free slot left. */
+/* Without a free slot, the least recently used extent is evicted. */
 static void actlog_evict_test(struct kunit *test)
 {
 	struct drbd_al *al = new_al(test, 4, 0);
@@ -190,10 +189,10 @@ static void actlog_evict_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 12), 1);
 	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 10), 1);
 	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 13), 1);
-	/* used again, so that 10 is the oldest of those without reference */
+	/* use it again, so that 10 is the oldest idle one */
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 12), DRBD_AL_HOT);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 20), DRBD_AL_PENDING);
-	/* from now on 10 is not in the log, even if it comes back at once */
+	/* 10 is evicted, even if it is requested again at once */
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 10), DRBD_AL_COLD);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 10), DRBD_AL_PENDING);
 	KUNIT_ASSERT_EQ(test, drbd_al_begin(al, plan), 1);
@@ -210,7 +209,7 @@ static void actlog_evict_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 10), DRBD_AL_HOT);
 }
 
-/* A transaction has room for 64 changes. */
+/* A transaction holds at most 64 changes. */
 static void actlog_full_test(struct kunit *test)
 {
 	struct drbd_al *al = new_al(test, 67, 0);
@@ -227,7 +226,7 @@ static void actlog_full_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 64), DRBD_AL_PENDING);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 65), DRBD_AL_PENDING);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 66), DRBD_AL_PENDING);
-	/* that there is no slot comes before that there is no room */
+	/* starving takes precedence over a full transaction */
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 67), DRBD_AL_STARVING);
 }
 
@@ -238,18 +237,18 @@ static void actlog_starving_test(struct kunit *test)
 	heat(test, al, 0, 67);
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 0), DRBD_AL_HOT);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 100), DRBD_AL_STARVING);
-	/* nobody overtakes, not even who needs no slot */
+	/* no request overtakes, not even for an active extent */
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 0), DRBD_AL_STARVING);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 0), DRBD_AL_STARVING);
 	KUNIT_EXPECT_FALSE(test, drbd_al_lock(al));
-	/* until one extent is released, not only a reference of it */
+	/* until the last reference to an extent is dropped */
 	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 0), 0);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 100), DRBD_AL_STARVING);
 	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 0), 1);
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 1), DRBD_AL_HOT);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 100), DRBD_AL_PENDING);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 101), DRBD_AL_STARVING);
-	/* a slot that changes is nobody's yet, it becomes free for others later */
+	/* a pending slot only becomes reusable after the commit */
 	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 100), 1);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 101), DRBD_AL_STARVING);
 	KUNIT_EXPECT_EQ(test, commit(test, al), 1);
@@ -277,7 +276,7 @@ static void actlog_cancel_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, al->used, 0);
 }
 
-/* While a transaction is being written, the set does not change. */
+/* The log does not change while a transaction is being written. */
 static void actlog_locked_test(struct kunit *test)
 {
 	struct drbd_al *al = new_al(test, 67, 0);
@@ -304,7 +303,7 @@ static void actlog_locked_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 2), DRBD_AL_PENDING);
 }
 
-/* Nobody may write to an extent of a set that is about to be replaced. */
+/* A log that is about to be replaced grants no references. */
 static void actlog_closed_test(struct kunit *test)
 {
 	struct drbd_al *al = new_al(test, 67, 0);
@@ -321,7 +320,7 @@ static void actlog_closed_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 1), DRBD_AL_PENDING);
 }
 
-/* Requests go on after a failure, but nothing counts as being in the log. */
+/* Requests proceed after a failure, but no extent counts as active. */
 static void actlog_failed_test(struct kunit *test)
 {
 	struct drbd_al *al = new_al(test, 1237, 7);
@@ -348,7 +347,7 @@ static void actlog_failed_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, plan->head.start, 919);
 	drbd_al_end(al, true);
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 1), DRBD_AL_COLD);
-	/* another failure, and all over again */
+	/* another failure restarts the rewrite */
 	KUNIT_ASSERT_EQ(test, drbd_al_begin(al, plan), 1);
 	KUNIT_EXPECT_EQ(test, plan->head.start, 0);
 	drbd_al_end(al, false);
@@ -373,7 +372,7 @@ static void actlog_disabled_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 1), DRBD_AL_HOT);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 0), DRBD_AL_HOT);
 
-	/* what is used has to be on disk before it may be used again */
+	/* extents must be on disk before they count as active again */
 	drbd_al_enable(al);
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 1), DRBD_AL_COLD);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 1), DRBD_AL_PENDING);
@@ -389,7 +388,7 @@ static void actlog_disabled_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, commit(test, al), 0);
 }
 
-/* The limit of what is used at a time is the same without a log. */
+/* The limit on extents in use also applies with logging disabled. */
 static void actlog_disabled_limit_test(struct kunit *test)
 {
 	struct drbd_al *al = new_al(test, 3, 0);
@@ -406,15 +405,6 @@ static void actlog_disabled_limit_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 3), DRBD_AL_PENDING);
 }
 
-/**
- * struct range_row - a request and its extents
- * @name: description
- * @sector: first sector
- * @bytes: size
- * @result: of drbd_al_range_init()
- * @first: first extent
- * @last: last extent
- */
 struct range_row {
 	const char *name;
 	u64 sector;
@@ -451,7 +441,7 @@ static void actlog_range_init_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, range.next, row->first);
 }
 
-/* Two large requests wait for each other's extents in no way. */
+/* Two requests of the maximum size cannot deadlock. */
 static void actlog_range_test(struct kunit *test)
 {
 	struct drbd_al *al = new_al(test, 67, 0);
@@ -471,7 +461,7 @@ static void actlog_range_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, b.next, 133);
 	KUNIT_EXPECT_EQ(test, drbd_al_get_range(al, &c), DRBD_AL_PENDING);
 	KUNIT_EXPECT_EQ(test, commit(test, al), 1);
-	/* has all of them already */
+	/* already holds all of them */
 	KUNIT_EXPECT_EQ(test, drbd_al_get_range(al, &a), DRBD_AL_HOT);
 	KUNIT_EXPECT_EQ(test, al->used, 67);
 
@@ -483,13 +473,13 @@ static void actlog_range_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_al_put_range(al, &b), 33);
 	KUNIT_EXPECT_EQ(test, al->used, 33);
 
-	/* one reference too few is told, the others are dropped nevertheless */
+	/* a missing reference is reported, the others are still dropped */
 	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 5), 1);
 	KUNIT_EXPECT_EQ(test, drbd_al_put_range(al, &a), -ENOENT);
 	KUNIT_EXPECT_EQ(test, al->used, 0);
 }
 
-/* A request that waits keeps what it has, and goes on where it stopped. */
+/* A waiting request keeps its extents and resumes where it stopped. */
 static void actlog_range_partial_test(struct kunit *test)
 {
 	struct drbd_al *al = new_al(test, 8, 0);
@@ -510,7 +500,7 @@ static void actlog_range_partial_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_al_put_range(al, &range), 5);
 }
 
-/* The window of the largest log ends at its last slot, and starts again. */
+/* The context window of the largest log wraps after the last slot. */
 static void actlog_window_test(struct kunit *test)
 {
 	struct drbd_al *al = new_al(test, 65534, 0);
@@ -537,7 +527,7 @@ static void actlog_window_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, al->start, 0);
 }
 
-/* Each block once, while nobody else can write one, whether enabled or not. */
+/* Each block is written once, under the lock, even if logging is disabled. */
 static void actlog_rewrite_test(struct kunit *test)
 {
 	struct drbd_al *al = new_al(test, 6433, 0xfffffffe);
@@ -580,7 +570,7 @@ static void actlog_rewrite_test(struct kunit *test)
 	}
 }
 
-/* What is not on disk counts as if it were not in the set, until it is. */
+/* Extents count as inactive until the ring has been rewritten. */
 static void actlog_rewrite_unlocked_test(struct kunit *test)
 {
 	struct drbd_al *al = new_al(test, 67, 0);
@@ -589,7 +579,7 @@ static void actlog_rewrite_unlocked_test(struct kunit *test)
 	KUNIT_ASSERT_TRUE(test, drbd_al_lock(al));
 	KUNIT_EXPECT_EQ(test, drbd_al_rewrite(al, 8), 0);
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 0), DRBD_AL_COLD);
-	/* given up, after a failure: transactions have to write the rest */
+	/* rewrite aborted: regular transactions write the rest */
 	drbd_al_unlock(al);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 0), DRBD_AL_PENDING);
 	KUNIT_EXPECT_EQ(test, commit(test, al), 8);

@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit test of the activity log against a naive model, with a disk that crashes
+ * KUnit test of the activity log against a naive model, with crashes
  *
- * Random requests get and put extents, a submitter commits, writes fail, the log
- * gets disabled and enabled. The model knows no lists and no hashes, it looks at
- * all extents each time; it has to predict each result. And whenever something
- * was written, or written in part, the ring is replayed as after a crash. It has
- * to list, in no more slots than there are,
- *
- *  - each extent that a request was allowed to write to (spec/metadata.md 8.1, I1),
- *  - each extent whose bits in the bitmap changed in memory only (I2).
+ * Random requests get and put extents, a submitter commits, writes fail, and
+ * logging is disabled and enabled. The model must predict each result. After
+ * each complete or torn write, the ring is replayed as after a crash and must
+ * list:
+ * - each extent that a request was allowed to write to,
+ * - each extent whose bitmap changes are not on disk yet.
  */
 
 #include <kunit/test.h>
@@ -27,12 +25,12 @@ enum heat { COLD, PENDING, HOT };
 enum phase { IDLE, WAITING, HELD, RUNNING };
 
 /**
- * struct extent_model - what is known about an extent
- * @heat: COLD: not in the set
+ * struct extent_model - model of an extent
+ * @heat: COLD: not in the log
  * @refs: references of all requests
- * @running: those of requests that were allowed to write
+ * @running: references of requests that were allowed to write
  * @stamp: when the last reference was dropped
- * @unstable: its bits in the bitmap changed, and are not on disk
+ * @unstable: its bitmap changes are not on disk
  */
 struct extent_model {
 	enum heat heat;
@@ -42,27 +40,15 @@ struct extent_model {
 	bool unstable;
 };
 
-/**
- * struct request_model - a request
- * @phase: WAITING: has some of its extents; HELD: has all of them, and waits for
- *	the commit
- * @range: its extents
- */
+/* WAITING: holds some extents; HELD: holds all and waits for the commit */
 struct request_model {
 	enum phase phase;
 	struct drbd_al_range range;
 };
 
-/**
- * struct config_row - sizes of a run
- * @name: description
- * @stripes: stripes of the ring
- * @size_4k: blocks of each stripe
- * @slots: slots of the log
- * @extents: extents of the device
- * @longest: extents of the largest request, at most half of the slots
- * @steps: how long to run
- * @number: number of the first transaction
+/*
+ * @extents is the device size, @longest the largest request (at most half of
+ * @slots), and @number the first transaction number.
  */
 struct config_row {
 	const char *name;
@@ -89,25 +75,25 @@ KUNIT_ARRAY_PARAM_DESC(config, configs, name);
 /**
  * struct model - a device with an activity log
  * @test: the test
- * @row: its sizes
- * @rnd: source of what happens
- * @al: the set
- * @memory: of @al
+ * @row: its configuration
+ * @rnd: random state
+ * @al: the log under test
+ * @memory: memory of @al
  * @plan: transaction that is being committed
- * @ring: shape of the ring
- * @area: the ring
- * @block: a block as it was, or will be
- * @seen: for replays
+ * @ring: geometry of the ring
+ * @area: contents of the ring
+ * @block: scratch block
+ * @seen: scratch space for replays
  * @slot: slots as found by a replay
- * @hot: which extents that lists
+ * @hot: extents listed by the replay
  * @extent: the extents
  * @request: the requests
- * @now: counts what happens, for the order
- * @starving: of the set
- * @disabled: of the set
- * @exempt: since the log was disabled, the ring was not complete
- * @unwritten: of the set
- * @transactions: how many were written, torn, and how often it crashed
+ * @now: logical clock
+ * @starving: expected state of @al
+ * @disabled: expected state of @al
+ * @exempt: the ring has been incomplete since logging was disabled
+ * @unwritten: expected state of @al
+ * @transactions: counts of written and torn transactions, and of crashes
  */
 struct model {
 	struct kunit *test;
@@ -166,7 +152,7 @@ static struct model *new_model(struct kunit *test, u64 seed)
 		drbd_al_block_init(m->area + i * DRBD_MD_BLOCK_SIZE);
 	KUNIT_ASSERT_EQ(test, drbd_al_init(&m->al, row->slots, m->ring.blocks, row->number,
 					   m->memory), 0);
-	/* A new ring starts with number 0; this one has a history. */
+	/* Unless it starts at 0, prefill the ring with transactions. */
 	if (!row->number)
 		return m;
 	KUNIT_ASSERT_TRUE(test, drbd_al_lock(&m->al));
@@ -181,7 +167,7 @@ static struct model *new_model(struct kunit *test, u64 seed)
 	return m;
 }
 
-/* How many transactions have the whole set as context. */
+/* Number of transactions whose contexts cover all slots */
 static u32 model_windows(struct model *m)
 {
 	return (m->row->slots + 918) / 919;
@@ -244,7 +230,7 @@ static void check_set(struct model *m)
 	KUNIT_ASSERT_EQ(m->test, m->al.unwritten, m->unwritten);
 }
 
-/* What drbd_al_get() has to do with an extent, with or without trying hard. */
+/* Expected result of drbd_al_get(), or drbd_al_try_get() if @only_hot */
 static enum drbd_al_got predict(struct model *m, u32 e, bool only_hot)
 {
 	bool behind = m->unwritten && !m->disabled;
@@ -291,7 +277,7 @@ static void set_running(struct model *m, struct request_model *r)
 		m->extent[e].running++;
 }
 
-/* Let a request get what it lacks, one by one to compare each. */
+/* Get the remaining extents one by one, checking each result. */
 static void advance(struct model *m, struct request_model *r)
 {
 	r->phase = WAITING;
@@ -365,7 +351,7 @@ static void step_put(struct model *m)
 	r->phase = IDLE;
 }
 
-/* The pages of the extents that go, and then the block, perhaps not all of it. */
+/* Write the evicted extents' bitmap pages, then the block, possibly torn. */
 static bool write_transaction(struct model *m)
 {
 	u8 *at = m->area + (size_t)DRBD_MD_BLOCK_SIZE *
@@ -410,7 +396,7 @@ static void end(struct model *m, bool written)
 
 	drbd_al_end(&m->al, written);
 	count(m, written);
-	/* those without references become the latest, in this order */
+	/* unreferenced extents become the most recently used, in order */
 	for (e = 0; e < m->plan.head.updates; e++) {
 		struct extent_model *x = &m->extent[m->plan.change[e].extent];
 
@@ -425,7 +411,7 @@ static void end(struct model *m, bool written)
 		m->exempt = false;
 }
 
-/* What the submitter does when nobody gets anything any more. */
+/* The submitter commits when no request can make progress. */
 static void step_commit(struct model *m)
 {
 	bool written = true;
@@ -433,7 +419,7 @@ static void step_commit(struct model *m)
 
 	while (written && drbd_al_begin(&m->al, &m->plan) == 1) {
 		KUNIT_ASSERT_EQ(m->test, m->plan.write, !m->disabled);
-		/* others try meanwhile */
+		/* other requests race with the commit */
 		for (i = roll(m, 4); i; i--)
 			step_get(m);
 		if (m->disabled) {
@@ -467,7 +453,7 @@ static void step_disable(struct model *m)
 		m->exempt = false;
 }
 
-/* In place, so that the ring has to be good at any time; others may come and go. */
+/* Rewrite in place; the ring must stay valid while requests continue. */
 static void step_rewrite(struct model *m)
 {
 	bool written = true;
@@ -529,7 +515,7 @@ static void actlog_model_test(struct kunit *test)
 			step_crash(m);
 		check_set(m);
 	}
-	/* all of that has happened, and around the ring at least twice */
+	/* all cases were covered, with at least two rounds of the ring */
 	KUNIT_EXPECT_GT(test, m->transactions[0], 2 * m->ring.blocks);
 	KUNIT_EXPECT_GT(test, m->transactions[1], m->transactions[0]);
 	KUNIT_EXPECT_GT(test, m->transactions[2], 1);

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the replay of the activity log
- *
- * Expectations are the sequence of spec/metadata.md 13.6, and what 8.10 says about
- * rings that are damaged.
+ * KUnit tests for replaying the activity log, including damaged rings
  */
 
 #include <kunit/test.h>
@@ -14,14 +11,6 @@
 
 #include "actlog_replay.h"
 
-/**
- * struct replay_env - a ring and what is found in it
- * @ring: shape of the ring
- * @area: its blocks
- * @map: the slots
- * @scan: the blocks
- * @context: extents for the context of blocks, all free
- */
 struct replay_env {
 	struct drbd_al_ring ring;
 	u8 *area;
@@ -32,7 +21,7 @@ struct replay_env {
 
 #define MAX_BLOCKS 24
 
-/* More slots than there can be. */
+/* More than the maximum number of slots */
 #define CONTEXT_SLOTS 65536
 
 static struct replay_env *new_env(struct kunit *test, u32 stripes, u32 size_4k)
@@ -63,7 +52,7 @@ static struct replay_env *new_env(struct kunit *test, u32 stripes, u32 size_4k)
 	return env;
 }
 
-/* Block of the area that has a place in the order of the ring. */
+/* The block at position @index in ring order */
 static u8 *ring_block(struct replay_env *env, u32 index)
 {
 	return env->area + drbd_al_ring_block(&env->ring, index) * DRBD_MD_BLOCK_SIZE;
@@ -74,7 +63,7 @@ static int replay(struct replay_env *env)
 	return drbd_al_replay(&env->map, &env->scan, &env->ring, env->area);
 }
 
-/* No slot has an extent, but for those that a test has looked at and freed. */
+/* All slots are free, once the test has checked and freed the used ones. */
 static void expect_no_others(struct kunit *test, struct replay_env *env)
 {
 	unsigned int i;
@@ -91,7 +80,7 @@ static void expect_slot(struct kunit *test, struct replay_env *env, unsigned int
 	env->map.extent[slot] = DRBD_AL_FREE;
 }
 
-/* The ten transactions of 13.6. */
+/* Write a reference sequence of ten transactions. */
 static void write_sequence(struct kunit *test, struct replay_env *env)
 {
 	static const struct drbd_al_change eight[] = {
@@ -150,14 +139,14 @@ static void actlog_replay_golden_corrupt_test(struct kunit *test)
 
 /**
  * struct ring_row - a ring of 8 blocks
- * @blocks: each block in the order of the ring: I initialised, x corrupt, a letter
- *	for a transaction
- * @result: of the replay
+ * @blocks: the blocks in ring order: I initialized, x corrupt, other letters
+ *	for transactions
+ * @result: expected result of the replay
  * @corrupt: corrupt blocks
- * @torn: one of them is explained
- * @slots: in each slot the transaction that changed it last: transaction a changes
- *	slot 0, b slot 1, and so on; - for a slot that is free. Transaction i
- *	changes slot 0 again.
+ * @torn: one of them can be a torn write
+ * @slots: in each slot the transaction that changed it last: transaction a
+ *	changes slot 0, b slot 1, and so on; - for a slot that is free.
+ *	Transaction i changes slot 0 again.
  */
 struct ring_row {
 	const char *blocks;
@@ -200,7 +189,7 @@ KUNIT_ARRAY_PARAM_DESC(ring, rings, blocks);
 static void write_transaction(struct kunit *test, u8 *block, u32 number, u16 slot, u32 extent)
 {
 	struct drbd_al_change change = { .slot = slot, .extent = extent };
-	/* a context of slots that nothing else is about */
+	/* a context that covers otherwise unused slots */
 	struct drbd_al_head head = { .number = number, .updates = 1, .slots = 67,
 				     .start = 66 };
 	static const u32 context[67];
@@ -240,7 +229,7 @@ static void actlog_replay_ring_test(struct kunit *test)
 	run_ring(test, test->param_value, 0, 1);
 }
 
-/* The same with numbers that wrap, or become negative, on the way. */
+/* The same with transaction numbers that wrap or become negative. */
 static void actlog_replay_ring_wrap_test(struct kunit *test)
 {
 	run_ring(test, test->param_value, 0xfffffff8, 1);
@@ -253,8 +242,9 @@ static void actlog_replay_ring_striped_test(struct kunit *test)
 	run_ring(test, test->param_value, 16, 8);
 }
 
-/* A writer that just increments jumps in a ring of 9 blocks when the number wraps:
- * 2^32 is 4 mod 9. Then the order in the ring is not that of the numbers.
+/*
+ * A writer that simply increments jumps in a ring of 9 blocks on a wrap, as
+ * 2^32 is 4 mod 9. Ring order then differs from transaction order.
  */
 static void actlog_replay_jump_test(struct kunit *test)
 {
@@ -281,7 +271,7 @@ static void actlog_replay_jump_test(struct kunit *test)
 	expect_slot(test, env, 1, 1);
 }
 
-/* Which words of a context count, and which updates. */
+/* Which context entries and updates are applied */
 static void actlog_replay_block_test(struct kunit *test)
 {
 	struct drbd_al_change change = { .slot = 3, .extent = 33 };
@@ -290,7 +280,7 @@ static void actlog_replay_block_test(struct kunit *test)
 	u8 *block = env->area;
 	u32 i;
 
-	/* The context frees all slots that the writer has, from its start on. */
+	/* The context frees all of the writer's slots from its start on. */
 	for (i = 0; i < 200; i++)
 		env->map.extent[i] = 1000 + i;
 	env->context[4] = 44;
@@ -306,13 +296,13 @@ static void actlog_replay_block_test(struct kunit *test)
 	expect_slot(test, env, 199, 1199);
 	KUNIT_EXPECT_EQ(test, env->map.ignored, 0);
 
-	/* the update of a slot comes after its context */
+	/* updates are applied after the context */
 	env->context[3] = 7;
 	KUNIT_ASSERT_EQ(test, drbd_al_block_encode(block, &head, &change, env->context), 0);
 	KUNIT_EXPECT_EQ(test, drbd_al_replay_block(&env->map, block), DRBD_AL_VALID);
 	expect_slot(test, env, 3, 33);
 
-	/* an extent counts even in a slot that the writer does not have */
+	/* an extent counts even in a slot beyond the writer's size */
 	env->context[150] = 55;
 	head.slots = 160;
 	KUNIT_ASSERT_EQ(test, drbd_al_block_encode(block, &head, &change, env->context), 0);
@@ -322,7 +312,7 @@ static void actlog_replay_block_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_al_replay_block(&env->map, block), DRBD_AL_VALID);
 	expect_slot(test, env, 150, 55);
 
-	/* and so does an update behind the number of them */
+	/* and so does an update beyond the update count */
 	put_unaligned_be16(0, block + 14);
 	put_unaligned_be16(77, block + 36 + 2 * 63);
 	put_unaligned_be32(88, block + 164 + 4 * 63);
@@ -338,7 +328,7 @@ static void actlog_replay_block_test(struct kunit *test)
 	expect_slot(test, env, 77, DRBD_AL_FREE);
 }
 
-/* Slots that the map does not have are counted, and nothing else happens. */
+/* Slots beyond the map are only counted. */
 static void actlog_replay_bounds_test(struct kunit *test)
 {
 	struct drbd_al_change change[2] = { { .slot = 65534, .extent = 1 },
@@ -347,7 +337,9 @@ static void actlog_replay_bounds_test(struct kunit *test)
 	struct replay_env *env = new_env(test, 1, 8);
 	u8 *block = env->area;
 
-	/* a window of two slots, the second of which is beyond the largest log */
+	/*
+	 * a window of two slots, the second of which is beyond the largest log
+	 */
 	env->context[65533] = 3;
 	env->context[65534] = 4;
 	KUNIT_ASSERT_EQ(test, drbd_al_block_encode(block, &head, change, env->context), 0);
@@ -368,7 +360,7 @@ static void actlog_replay_bounds_test(struct kunit *test)
 	expect_no_others(test, env);
 }
 
-/* A transaction with any windows, updates and scratches; maybe as it was written. */
+/* A random transaction, possibly corrupted */
 static void make_garbage(struct rnd_state *rnd, u8 *block, u32 number)
 {
 	int i;
@@ -389,7 +381,7 @@ static void make_garbage(struct rnd_state *rnd, u8 *block, u32 number)
 		block[prandom_u32_state(rnd) % DRBD_MD_BLOCK_SIZE] ^= 4;
 }
 
-/* What 8.10 says, in so many words. */
+/* Straightforward reference implementation of the replay */
 static void take_block(u32 *slots, unsigned int size, const u8 *block)
 {
 	u32 start = get_unaligned_be16(block + 18), count = get_unaligned_be16(block + 16);
@@ -407,7 +399,7 @@ static void take_block(u32 *slots, unsigned int size, const u8 *block)
 	}
 }
 
-/* Any ring: those of its transactions count that are whole, in their order. */
+/* For any ring, exactly the intact transactions are applied, in order. */
 static void actlog_replay_garbage_test(struct kunit *test)
 {
 	struct replay_env *env = new_env(test, 2, 4);

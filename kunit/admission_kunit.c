@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of where application writes go
- *
- * Source: spec/io.md 2.7, 9.4, 10, 14, F5, F11 and F20.
+ * KUnit tests for write routing, congestion and request timeouts
  */
 
 #include <kunit/test.h>
@@ -91,7 +89,7 @@ static void admission_congestion_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_congestion_action(GO, 0), BLOCK);
 }
 
-/* F11 has 32-bit times; here they have 64 bits, and wrap there. */
+/* Times wrap at 64 bits. */
 static void admission_net_timeout_test(struct kunit *test)
 {
 	static const u64 old = 0 - (1ULL << 62);
@@ -123,7 +121,7 @@ static void admission_net_timeout_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_disk_timeout(9999, 0, 100, 0));
 }
 
-/* Only between a disk that can be written to and one that cannot. */
+/* Only when a writable disk became unwritable. */
 static void admission_state_first_test(struct kunit *test)
 {
 	KUNIT_EXPECT_TRUE(test, drbd_state_before_data(DRBD_D_UP_TO_DATE, DRBD_D_FAILED));

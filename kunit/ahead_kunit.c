@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of Ahead and Behind
- *
- * Expectations are reasoned by hand from spec/io.md 2.8 and 10 and spec/resync.md 9.
+ * KUnit tests for Ahead/Behind
  */
 
 #include <kunit/test.h>
@@ -43,7 +41,7 @@ static void ahead_postponed_test(struct kunit *test)
 		{ { true, 1, false, 0 }, true },
 		{ { true, 0, true, 0 }, true },
 		{ { true, 0, false, 1 }, true },
-		/* acks are of no interest to a target, or for a new area */
+		/* unacked only matters when leaving Ahead */
 		{ { false, 0, false, 1 }, false },
 		{ { false, 1, false, 0 }, true },
 		{ { false, 0, true, 0 }, true },
@@ -88,7 +86,7 @@ static void ahead_behind_test(struct kunit *test)
 	} rows[] = {
 		{ R(ESTABLISHED), R(AHEAD), DRBD_BEHIND_ENTER },
 		{ R(BEHIND), R(AHEAD), DRBD_BEHIND_NOTHING },
-		/* it pulls ahead again while it is synced */
+		/* the source pulls ahead again during the resync */
 		{ R(SYNC_TARGET), R(AHEAD), DRBD_BEHIND_ENTER },
 		{ R(PAUSED_SYNC_T), R(AHEAD), DRBD_BEHIND_ENTER },
 		{ R(BEHIND), R(SYNC_SOURCE), DRBD_BEHIND_LEAVE },
@@ -103,10 +101,7 @@ static void ahead_behind_test(struct kunit *test)
 				    rows[i].behind, "row %d", i);
 }
 
-/*
- * Both nodes, step by step: the peer interprets each packet by the state that it was
- * told last, so that state has to fit.
- */
+/* Step both nodes: each packet must fit the last state sent before it. */
 static void ahead_round_test(struct kunit *test)
 {
 	enum drbd_repl own = R(ESTABLISHED), told = own, peer = own;
@@ -124,7 +119,7 @@ static void ahead_round_test(struct kunit *test)
 	KUNIT_ASSERT_EQ(test, drbd_behind(peer, told), DRBD_BEHIND_ENTER);
 	peer = R(BEHIND);
 
-	/* a mark was sent, but data from before is not confirmed */
+	/* P_OUT_OF_SYNC was sent, but earlier data is not acked */
 	at.repl = own;
 	KUNIT_EXPECT_FALSE(test, drbd_ahead_exit_arm(&at));
 	at.in_flight = 0;

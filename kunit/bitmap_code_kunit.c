@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the code of compressed bitmaps
- *
- * Expectations are literals of spec/wire.md 5.10, 9 (40 and 41) and 10.8, and packets
- * that existing nodes sent to each other.
+ * KUnit tests for the run-length encoding of bitmaps
  */
 
 #include <kunit/test.h>
@@ -103,7 +100,7 @@ static const struct stream_row streams[] = {
 	  { 0x32, 0x60, 0xf7, 0xfd, 0x9b, 0xf9, 0xb9, 0x15, 0x7f, 0x7b, 0xd6, 0x03 } },
 	{ "nine runs, set first", { 1, 1, 2, 4, 8, 16, 100, 1000, 260012 }, true, 12,
 	  { 0xb2, 0x60, 0xf7, 0xfd, 0x9b, 0xf9, 0xb9, 0x15, 0x7f, 0x7b, 0xd6, 0x03 } },
-	/* seen between existing nodes, devices of 4086, 16371, 16371 and 1014 blocks */
+	/* captured from real nodes; 4086, 16371, 16371 and 1014 blocks */
 	{ "9.3.3, one in 200", { 200, 1, 199, 1, 199, 1, 199, 1, 199, 1, 199, 1, 2885 }, false, 16,
 	  { 0x32, 0xdf, 0x25, 0x9f, 0x25, 0x9f, 0x25, 0x9f,
 	    0x25, 0x9f, 0x25, 0x9f, 0x25, 0x3f, 0x14, 0x0a } },
@@ -159,7 +156,7 @@ struct broken_row {
 	unsigned int size;
 	u8 body[4];
 	int err;
-	int runs;	/* that can be read before it is found to be broken */
+	int runs;	/* decoded before the error */
 };
 
 static const struct broken_row brokens[] = {
@@ -196,7 +193,7 @@ static void rle_broken_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_rle_next(&reader, &set, &run), -EPROTO);
 }
 
-/* Unused bits should be 0; nobody minds if they are not. */
+/* Padding bits should be 0, but are not checked. */
 static void rle_pad_test(struct kunit *test)
 {
 	static const u8 body[] = { 0x52, 0xf8 };
@@ -217,7 +214,7 @@ static void rle_room_test(struct kunit *test)
 	u8 body[10] = {};
 	int i;
 
-	/* 64 bits and then 8 of 9 bytes are used up, and 4 more runs fit into the last. */
+	/* A 64-bit code fills 8 of 9 bytes; 4 more runs fit into the last. */
 	drbd_rle_start(&writer, body, sizeof(body), false);
 	KUNIT_EXPECT_EQ(test, drbd_rle_add(&writer, DRBD_RLE_RUN_MAX), 0);
 	KUNIT_EXPECT_EQ(test, drbd_rle_add(&writer, 17), -ENOSPC);
@@ -233,7 +230,7 @@ static void rle_room_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, body[9], 0xaa);
 }
 
-/* Any runs come back, whatever their length and however much fits. */
+/* Random runs survive a round trip. */
 static void rle_round_trip_test(struct kunit *test)
 {
 	u64 *runs = kunit_kcalloc(test, 2048, sizeof(u64), GFP_KERNEL);
@@ -272,7 +269,7 @@ static void rle_round_trip_test(struct kunit *test)
 	}
 }
 
-/* Garbage is broken, or the only form that its runs have, but for the unused bits. */
+/* Random input is either invalid or canonical, except for the padding. */
 static void rle_garbage_test(struct kunit *test)
 {
 	u8 *end = kunit_kzalloc(test, 64, GFP_KERNEL);

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the bitmap in memory
+ * KUnit tests for the in-memory bitmap
  *
- * Literals are those of spec/metadata.md 9.4, 9.8, 9.11 and 13.7. Random operations are
- * compared with a model that has one byte for each bit and knows nothing but the
- * formula of 9.2 for where a bit is.
+ * Random operations are compared with a model that uses one byte per bit.
  */
 
 #include <kunit/test.h>
@@ -24,20 +22,10 @@ static bool is_set(const struct drbd_bitmap *bm, int slot, u64 bit)
 #define MAX_PAGES	8
 #define MAX_BITS	100000	/* of all slots together */
 
-/**
- * struct box - a bitmap and its model
- * @bm: the bitmap
- * @walk: pass over it
- * @pages: its pages
- * @page: pointers to them
- * @need: marks, as those below
- * @lazy: see &struct drbd_bm_buffer
- * @hint: see there
- * @rnd: source of random operations
- * @model: one byte for each bit, slot after slot
- * @before: @model before the operation
- * @model_need: pages in which the model had a bit set since they were taken
- * @model_lazy: pages in which the model had a bit cleared since they were taken
+/*
+ * A bitmap and its model. @model has one byte per bit, slot after slot, and
+ * @before its contents before the operation. @model_need and @model_lazy are
+ * the expected page flags.
  */
 struct box {
 	struct drbd_bitmap bm;
@@ -104,7 +92,7 @@ static int resize(struct box *box, u64 bits, bool set)
 	return 0;
 }
 
-/* spec/metadata.md 13.7 */
+/* The on-disk byte layout */
 static void bitmap_bytes_test(struct kunit *test)
 {
 	struct box *box = new_box(test, 1000, 3);
@@ -237,7 +225,7 @@ static void bitmap_no_slot_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_bm_weight(bm, 1), 100);
 }
 
-/* Bits behind the end, as userspace leaves them, are neither counted nor found. */
+/* Bits beyond the end, as user space leaves them, are ignored. */
 static void bitmap_garbage_test(struct kunit *test)
 {
 	struct box *box = new_box(test, 100, 3);
@@ -266,9 +254,9 @@ struct resize_row {
 	const char *name;
 	u64 from, to;
 	bool set;
-	u8 fill;	/* of all pages beforehand */
+	u8 fill;	/* initial page contents */
 	u64 weight;	/* of each slot afterwards */
-	u64 first;	/* set bit afterwards */
+	u64 first;	/* first set bit afterwards */
 };
 
 static const struct resize_row resizes[] = {
@@ -327,7 +315,7 @@ static void bitmap_resize_refused_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, box->bm.layout.bits, 100);
 }
 
-/* Three slots have 10912 bits or a few more or less of each slot on page 0. */
+/* With three slots, page 0 holds about 10912 bits of each. */
 static void bitmap_marks_test(struct kunit *test)
 {
 	struct box *box = new_box(test, 30000, 3);
@@ -425,7 +413,9 @@ static void bitmap_update_test(struct kunit *test)
 	drbd_bm_set(bm, 1, range_of(10, 20));
 	drbd_bm_set(bm, 2, range_of(15, 16));
 	drbd_bm_set(bm, 31, range_of(10, 13));
-	/* Slot 0: clear and has nothing. 1: clear. 2: set, partly set. 31: set, was set. */
+	/*
+	 * Slots 0, 1: clear (0 is empty). 2: set, partly new. 31: already set.
+	 */
 	changed = drbd_bm_update(bm, 0x80000004, range_of(10, 13), 0x3, range_of(11, 12));
 	KUNIT_EXPECT_EQ(test, changed.set, 0x4);
 	KUNIT_EXPECT_EQ(test, changed.cleared, 0x2);
@@ -436,7 +426,7 @@ static void bitmap_update_test(struct kunit *test)
 	changed = drbd_bm_update(bm, 0xffffffff, range_of(50, 51), 0, range_of(0, 0));
 	KUNIT_EXPECT_EQ(test, changed.set, 0xffffffff);
 	KUNIT_EXPECT_EQ(test, changed.cleared, 0);
-	/* What is in both masks gets set. */
+	/* Setting takes precedence over clearing. */
 	changed = drbd_bm_update(bm, 0x1, range_of(60, 61), 0x1, range_of(50, 51));
 	KUNIT_EXPECT_EQ(test, changed.set, 0x1);
 	KUNIT_EXPECT_EQ(test, changed.cleared, 0);
@@ -446,7 +436,7 @@ static void bitmap_update_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_bm_dirty_slots(bm, 0xffffffff, range_of(61, 99)), 0);
 }
 
-/* The model: bit by bit, from the formula. */
+/* The model, bit by bit */
 
 static u8 *model_bit(struct box *box, unsigned int slot, u64 bit)
 {
@@ -549,7 +539,7 @@ static void model_find(struct kunit *test, struct box *box, unsigned int slot,
 			count ? BIT(slot) : 0);
 }
 
-/* Words out of one slot at an odd address, and into another one. */
+/* Copy words between slots through an unaligned buffer. */
 static void model_words(struct kunit *test, struct box *box, unsigned int slot,
 			unsigned int other)
 {
@@ -576,7 +566,7 @@ static void model_words(struct kunit *test, struct box *box, unsigned int slot,
 		if (bit)
 			changed += model_put(box, other, range_of(number, number + 1), true);
 	}
-	/* The rest of the buffer and the bits behind the end are to be ignored. */
+	/* The rest of the buffer and bits beyond the end must be ignored. */
 	memset(buf + 1 + 4 * n, 0xff, 4 * (64 - n));
 	KUNIT_ASSERT_EQ(test, drbd_bm_merge(&box->bm, other, word, buf + 1, n), changed);
 }
@@ -590,7 +580,9 @@ static void model_resize(struct kunit *test, struct box *box)
 	unsigned int slot;
 
 	KUNIT_ASSERT_EQ(test, resize(box, new_bits, set), 0);
-	/* Marks left by garbage behind the old end are not for the model to know. */
+	/*
+	 * The model cannot predict flags caused by garbage beyond the old end.
+	 */
 	box->model_need = box->need;
 	box->model_lazy = box->lazy;
 	for (slot = 0; slot < box->bm.layout.slots; slot++) {

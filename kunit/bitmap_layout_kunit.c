@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the layout of the bitmap
- *
- * Expectations are literals of spec/metadata.md 9.2, 13.7, 14.1, 14.4 and 14.5, of
- * spec/io.md F6 and of spec/resync.md 11.11.
+ * KUnit tests for the geometry of the bitmap
  */
 
 #include <kunit/test.h>
@@ -157,9 +154,8 @@ static const struct extent_row extents[] = {
 	{ 2, 31, 12, 2048, 3071, 1, 2 }, { 1, 32, 12, 1024, 2047, 1, 1 },
 	{ 7, 7, 20, 28, 31, 0, 0 }, { 8, 7, 20, 32, 35, 0, 0 },
 	{ 1023, 3, 17, 32736, 32767, 2, 2 }, { 1, 1, 18, 16, 31, 0, 0 },
-	/* 13.7 */
 	{ 9, 3, 20, 36, 39, 0, 0 },
-	/* one word of each slot, that of slot 0 being the last one of its page */
+	/* one word per slot; that of slot 0 is the last on its page */
 	{ 341, 3, 17, 10912, 10943, 0, 1 },
 };
 
@@ -245,7 +241,6 @@ struct round_row {
 };
 
 static const struct round_row rounds[] = {
-	/* spec/metadata.md 14.5 */
 	{ "one block", 1004, 12, 0, 4096, 0, 0, 0, 0 },
 	{ "one sector", 1004, 12, 0, 512, 0, 0, NONE },
 	{ "parts of two", 1004, 12, 1, 4096, 0, 1, NONE },
@@ -264,7 +259,6 @@ static const struct round_row rounds[] = {
 	{ "64K: the last complete block", 2050, 16, 1920, 65536, 15, 15, 15, 15 },
 	{ "1M: the last block", 4096, 20, 2048, 1048576, 1, 1, 1, 1 },
 	{ "1M: parts", 4096, 20, 1, 1048576, 0, 1, NONE },
-	/* spec/io.md F6 */
 	{ "F6 0,4096", 20480, 12, 0, 4096, 0, 0, 0, 0 },
 	{ "F6 0,512", 20480, 12, 0, 512, 0, 0, NONE },
 	{ "F6 1,4096", 20480, 12, 1, 4096, 0, 1, NONE },
@@ -279,7 +273,6 @@ static const struct round_row rounds[] = {
 	{ "F6 64K 0,4096", 20480, 16, 0, 4096, 0, 0, NONE },
 	{ "F6 64K 120,8192", 20480, 16, 120, 8192, 0, 1, NONE },
 	{ "F6 64K 128,65536", 20480, 16, 128, 65536, 1, 1, 1, 1 },
-	/* spec/resync.md 11.11 */
 	{ "11.11 0,4096", 2049, 12, 0, 4096, 0, 0, 0, 0 },
 	{ "11.11 0,512", 2049, 12, 0, 512, 0, 0, NONE },
 	{ "11.11 1,4096", 2049, 12, 1, 4096, 0, 1, NONE },
@@ -294,7 +287,7 @@ static const struct round_row rounds[] = {
 	{ "11.11 64K 0,1M", 2049, 16, 0, MIB, 0, 15, 0, 15 },
 	{ "11.11 64K 2040,4096", 2049, 16, 2040, 4096, 15, 15, NONE },
 	{ "11.11 64K 2047,1024", 2049, 16, 2047, 1024, 15, 16, 16, 16 },
-	/* what is not a request, or not on the device */
+	/* invalid requests, or beyond the device */
 	{ "flush", 2049, 12, 0, 0, NONE, 0, NONE },
 	{ "half a sector", 2049, 12, 0, 256, NONE, 0, NONE },
 	{ "a sector and a half", 2049, 12, 0, 768, NONE, 0, NONE },
@@ -325,7 +318,7 @@ static void round_test(struct kunit *test)
 		     row->clear, row->clear_last);
 }
 
-/* Look at each block: some of it in the request: touched, all of it: covered. */
+/* Compare with a per-block check: overlapped is touched, contained covered. */
 static void round_blocks_test(struct kunit *test)
 {
 	struct rnd_state rnd;

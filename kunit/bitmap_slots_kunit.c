@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the slots of the bitmap
- *
- * The expected values are written out, not computed by the code under test.
+ * KUnit tests for the assignment of bitmap slots
  */
 
 #include <kunit/test.h>
@@ -12,9 +10,9 @@
 #include "../core/bitmap_slots.h"
 
 #define N(id)	BIT_ULL(id)
-#define EXISTS	0x10000		/* of the peer flags: evidence that the node exists */
+#define EXISTS	0x10000		/* DRBD_MDF_NODE_EXISTS */
 
-/* @map: pairs of node id and slot, closed by a pair of -1. This node is node 0. */
+/* @map lists (node id, slot) pairs, ended by (-1, -1). This is node 0. */
 static void fill(struct drbd_bm_slots *slots, unsigned int nr, const int (*map)[2])
 {
 	int i;
@@ -122,7 +120,7 @@ static void slots_assign_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, slots.index[5], row->slot5);
 }
 
-/* 31 peers are as many as there can be. */
+/* The maximum of 31 peers */
 static void slots_assign_all_test(struct kunit *test)
 {
 	static const int map[][2] = { { -1, -1 } };
@@ -180,7 +178,7 @@ static void slots_release_test(struct kunit *test)
 	}
 }
 
-/* All entries have flags: nothing says what the day-0 UUID was. */
+/* If all entries have flags, the day-0 UUID is unknown. */
 static void slots_release_no_day0_test(struct kunit *test)
 {
 	static const int map[][2] = { { 1, 0 }, { -1, -1 } };

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the exchange of bitmaps
+ * KUnit tests for the bitmap exchange
  *
- * Expectations are literals of spec/wire.md 5.10, 9 (40 to 42) and 10.11. Random bitmaps
- * travel between nodes with blocks of different sizes, and are compared with what a
- * block-by-block look says the receiver must have.
+ * Random bitmaps are sent between nodes with different block sizes and checked
+ * block by block.
  */
 
 #include <kunit/test.h>
@@ -24,17 +23,7 @@ static bool is_set(const struct drbd_bitmap *bm, int slot, u64 bit)
 #define H80		8
 #define H100		16
 
-/**
- * struct node - a bitmap and one direction of an exchange
- * @bm: the bitmap
- * @xfer: the direction
- * @slot: the slot of the peer
- * @pages: pages of the bitmap
- * @page: pointers to them
- * @need: marks
- * @lazy: marks
- * @hint: marks
- */
+/* A bitmap, the peer's slot in it, and one end of a transfer */
 struct node {
 	struct drbd_bitmap bm;
 	struct drbd_bm_xfer xfer;
@@ -44,16 +33,9 @@ struct node {
 	unsigned long need, lazy, hint;
 };
 
-/**
- * struct wire - an exchange
- * @from: sender
- * @to: receiver
- * @body: the packet under way
- * @fault: what the receiver has to say about it
- * @log: the packets: P plain, C compressed, T the terminator
- * @sizes: of their bodies
- * @count: number of packets
- * @before: for each bit of the receiver, whether it was set before the exchange
+/*
+ * A transfer. @log records the packets (P plain, C compressed, T terminator)
+ * and @sizes their payload sizes. @before is the receiver's initial bitmap.
  */
 struct wire {
 	struct node from, to;
@@ -124,7 +106,7 @@ static int receive_rle(struct node *node, const u8 *body, unsigned int size,
 	return ret;
 }
 
-/* One packet. Returns whether there was one. */
+/* Transfer one packet; returns false if there was none. */
 static bool step(struct kunit *test, struct wire *wire)
 {
 	struct node *from = &wire->from, *to = &wire->to;
@@ -165,7 +147,6 @@ static void run(struct kunit *test, struct wire *wire)
 	KUNIT_EXPECT_EQ(test, wire->from.xfer.packets[1], wire->to.xfer.packets[1]);
 }
 
-/* spec/wire.md 9, vector 40 */
 static void xfer_vector_40_test(struct kunit *test)
 {
 	struct wire *wire = new_wire(test, 512, 12, 12);
@@ -182,7 +163,7 @@ static void xfer_vector_40_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_bm_count(&wire->to.bm, 0, range_of(10, 13)), 3);
 }
 
-/* spec/wire.md 9, vector 41: 1 GiB, all set. */
+/* 1 GiB, all set */
 static void xfer_vector_41_test(struct kunit *test)
 {
 	struct wire *wire = new_wire(test, 2097152, 12, 12);
@@ -196,7 +177,9 @@ static void xfer_vector_41_test(struct kunit *test)
 	KUNIT_EXPECT_MEMEQ(test, wire->body, want, 5);
 	KUNIT_EXPECT_FALSE(test, step(test, wire));
 	KUNIT_EXPECT_EQ(test, drbd_bm_weight(&wire->to.bm, 0), 262144);
-	/* 32768 bytes, 9 packets, 1 terminator, less 21 bytes: 999.3 of 1000. */
+	/*
+	 * 32768 bytes, 9 packets, 1 terminator, less 21 bytes: 999.3 of 1000.
+	 */
 	KUNIT_EXPECT_EQ(test, drbd_bm_xfer_plain_bytes(&wire->to.xfer), 32768 + 10 * 16);
 	KUNIT_EXPECT_EQ(test, wire->to.xfer.packets[DRBD_BM_SEND_RLE], 1);
 	KUNIT_EXPECT_EQ(test, wire->to.xfer.bytes[DRBD_BM_SEND_RLE], 21);
@@ -211,7 +194,6 @@ struct plain_row {
 	unsigned int sizes[12];
 };
 
-/* spec/wire.md 10.11 and 9, vector 42 */
 static const struct plain_row plains[] = {
 	{ "64 bits", 512, H100, "PT", { 8, 0 } },
 	{ "65 bits", 520, H100, "PT", { 16, 0 } },
@@ -253,9 +235,10 @@ static void xfer_plain_test(struct kunit *test)
 }
 
 /*
- * Runs of 4 take 3 bits each: 10877 of them fill the 32632 bits of the first packet but
- * one, 43508 bits of the bitmap. Behind it, runs of 1 do not compress. The plain packet
- * starts at word 679, bit 43456: 52 bits are sent twice.
+ * Runs of 4 take 3 bits each: 10877 of them fill all but one of the 32632 bits
+ * of the first packet and cover 43508 bits. The runs of 1 after that do not
+ * compress. The plain packet starts at word 679, bit 43456, so 52 bits are sent
+ * twice.
  */
 static void xfer_fallback_test(struct kunit *test)
 {
@@ -279,7 +262,9 @@ static void xfer_fallback_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, wire->sizes[1], 4080);
 	KUNIT_EXPECT_EQ(test, from->xfer.word, 679 + 510);
 	KUNIT_EXPECT_EQ(test, from->xfer.pos, 64 * (679 + 510));
-	/* The last 3904 runs of 1 take 976 bytes, then 10001 bits take 21 bits. */
+	/*
+	 * The last 3904 runs of 1 take 976 bytes, then 10001 bits take 21 bits.
+	 */
 	KUNIT_ASSERT_TRUE(test, step(test, wire));
 	KUNIT_EXPECT_STREQ(test, wire->log, "CPC");
 	KUNIT_EXPECT_EQ(test, wire->sizes[2], 1 + DIV_ROUND_UP(2 * 3903 + 29, 8));
@@ -296,7 +281,7 @@ struct small_row {
 	const char *log;
 };
 
-/* Compressed only if it covers as many bits as its bytes of code have. */
+/* Compress only if the code is no larger than the bits that it covers. */
 static const struct small_row smalls[] = {
 	{ "8 bits in a byte", 64, DRBD_BM_RLE_IF_SMALLER, 0, 8, "C" },
 	{ "7 bits in a byte", 56, DRBD_BM_RLE_IF_SMALLER, 0, 7, "PT" },
@@ -356,7 +341,7 @@ struct fault_row {
 	u64 got, want;
 };
 
-/* What a device of 100 bits, 2 words, must not accept. */
+/* Invalid packets for a device of 100 bits (2 words) */
 static const struct fault_row faults[] = {
 	{ "plain, empty", false, 0, {}, DRBD_BM_WRONG_SIZE, 0, 16 },
 	{ "plain, too short", false, 8, {}, DRBD_BM_WRONG_SIZE, 8, 16 },
@@ -375,7 +360,7 @@ static const struct fault_row faults[] = {
 	{ "one run too long, clear", true, 3, { 0x22, 0x1f, 0x0d }, DRBD_BM_OVERFLOW, 101, 100 },
 	{ "two runs too long", true, 5, { 0x42, 0x5f, 0xc0, 0x27, 0x00 },
 	  DRBD_BM_OVERFLOW, 101, 100 },
-	/* 2^48 - 1 and the 17181974833 that its row starts with */
+	/* 2^48 - 1 plus the level's base of 17181974833 */
 	{ "very long run", true, 9, { 0x82, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff },
 	  DRBD_BM_OVERFLOW, 0x1000400202130ULL, 100 },
 };
@@ -406,7 +391,7 @@ static void xfer_fault_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_bm_weight(&to->bm, 0), 0);
 }
 
-/* Nothing may follow the end, and nothing but the terminator may follow all words. */
+/* Only the terminator may follow the last word, and nothing the end. */
 static void xfer_too_late_test(struct kunit *test)
 {
 	static const u8 run_of_1[] = { 0xe2, 0x00 }, run_of_100[] = { 0xa2, 0xdf, 0x0c };
@@ -484,7 +469,7 @@ static void xfer_scale_test(struct kunit *test)
 			count);
 }
 
-/* 126 bits: what follows in the second word must not set the block that they end in. */
+/* 126 bits: garbage after them must not set their last block. */
 static void xfer_scale_garbage_test(struct kunit *test)
 {
 	struct wire *wire = new_wire(test, 1004, 12, 16);
@@ -502,7 +487,7 @@ static void xfer_scale_garbage_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, is_set(&to->bm, 0, 7));
 }
 
-/* 100 bits are 2 headers and 16 bytes if sent as they are. */
+/* Uncompressed, 100 bits take 2 headers and 16 bytes. */
 static void xfer_saved_test(struct kunit *test)
 {
 	struct wire *wire = new_wire(test, 800, 12, 12);
@@ -543,7 +528,7 @@ static void fill_randomly(struct rnd_state *rnd, struct node *node)
 		drbd_bm_set(&node->bm, node->slot, range_of(bits - 1, bits));
 }
 
-/* Slow and obvious: has block @block of the receiver any 4 KiB that the sender sent? */
+/* Reference: does the receiver's @block overlap any 4 KiB that was sent? */
 static bool is_wanted(const struct wire *wire, u64 block)
 {
 	unsigned int down = wire->from.bm.layout.shift - 12, up = wire->to.bm.layout.shift - 12;
@@ -623,7 +608,7 @@ static void xfer_travel_test(struct kunit *test)
 	}
 }
 
-/* Whatever arrives: an error, or progress; bits and positions stay where they can be. */
+/* Random input causes an error or progress, and stays within bounds. */
 static void xfer_noise_test(struct kunit *test)
 {
 	struct wire *wire = kunit_kzalloc(test, sizeof(*wire), GFP_KERNEL);

@@ -1,20 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of which overlapping requests wait
- *
- * Source: spec/io.md 2.5, F15 and F16; spec/resync.md 11.13.
+ * KUnit tests for the ordering of overlapping requests
  */
 
 #include <kunit/test.h>
 
 #include "../core/conflict.h"
 
-/**
- * struct conflict_row - F16
- * @name: the new interval, the old one and its flags: LW, PW, RW, RR, OV, PI,
- *	each with the letter of a peer; s submitted, b backing-completed, c completed,
- *	y ready-to-send, v received, r reserved; ! if it is only about sending
- * @result: expected
+/*
+ * @name encodes "new;old:flags". Intervals are LW, PW, RW, RR, OV or PI, with a
+ * letter for the peer. Flags: s submitted, b backing-completed, c completed, y
+ * ready-to-send, v received, r reserved, ! send_only.
  */
 struct conflict_row {
 	const char *name;
@@ -47,9 +43,7 @@ static const struct conflict_row conflicts[] = {
 
 KUNIT_ARRAY_PARAM_DESC(conflict, conflicts, name);
 
-/* The exclusion test of spec/resync.md 11.13, with peers 1 as x and 2 as z. That a
- * verify "never waits" but is marked is what WAITS means for it.
- */
+/* Peer x is node 1, z is node 2. For a verify, WAITS means it is marked. */
 static const struct conflict_row exclusions[] = {
 	{ "LW-;LW-:sb", WAITS }, { "PWx;LW-:sb", NO },
 	{ "LW-;RWx:y", WAITS }, { "PWx;RWx:y", NO }, { "PWz;RWx:y", WAITS },
@@ -121,7 +115,7 @@ static void conflict_row_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_conflict(&new, &old, strchr(row->name, '!')), row->result);
 }
 
-/* A write waits, and a target that has it asks for what is newer. */
+/* A peer write waits while a target that already has it requests a read. */
 static void conflict_order_test(struct kunit *test)
 {
 	struct drbd_interval_state write = { .kind = DRBD_INTERVAL_PEER_WRITE, .node = 1 };
@@ -132,27 +126,27 @@ static void conflict_order_test(struct kunit *test)
 	read.serial = 6;
 	KUNIT_EXPECT_EQ(test, drbd_conflict(&read, &write, false), DRBD_CONFLICT_WAIT);
 	KUNIT_EXPECT_EQ(test, drbd_conflict(&write, &read, false), DRBD_CONFLICT_NONE);
-	/* The other way round, or else there is no end of writes. */
+	/* And vice versa, or writes could starve the read. */
 	read.serial = 4;
 	KUNIT_EXPECT_EQ(test, drbd_conflict(&read, &write, false), DRBD_CONFLICT_NONE);
 	KUNIT_EXPECT_EQ(test, drbd_conflict(&write, &read, false), DRBD_CONFLICT_WAIT);
 	write.serial = 0;
 	KUNIT_EXPECT_EQ(test, drbd_conflict(&write, &read, false), DRBD_CONFLICT_WAIT);
-	/* One of this node is not anywhere yet. */
+	/* A waiting local write has not been sent anywhere yet. */
 	write.serial = 5;
 	read.serial = 6;
 	write.kind = DRBD_INTERVAL_LOCAL_WRITE;
 	KUNIT_EXPECT_EQ(test, drbd_conflict(&read, &write, false), DRBD_CONFLICT_NONE);
 	KUNIT_EXPECT_EQ(test, drbd_conflict(&write, &read, false), DRBD_CONFLICT_WAIT);
 	write.kind = DRBD_INTERVAL_PEER_WRITE;
-	/* What is being read has to be got before it changes. */
+	/* A submitted read must finish before the data changes. */
 	read.serial = 6;
 	read.flags = DRBD_INTERVAL_SUBMITTED;
 	write.serial = 5;
 	KUNIT_EXPECT_EQ(test, drbd_conflict(&write, &read, false), DRBD_CONFLICT_WAIT);
 }
 
-/* Until a write is at the disk, a resync must neither read nor ask for what it replaces. */
+/* An unblocked write holds off resync reads and requests for its range. */
 static void conflict_unblock_test(struct kunit *test)
 {
 	struct drbd_interval_state write = parse_interval("LW-:");
@@ -164,7 +158,7 @@ static void conflict_unblock_test(struct kunit *test)
 	write = parse_interval("PWz:");
 	drbd_interval_unblock(&write);
 	KUNIT_EXPECT_EQ(test, drbd_conflict(&own, &write, true), DRBD_CONFLICT_WAIT);
-	/* A request that could be sent is not at the disk: the peer's writes come first. */
+	/* A request that may be sent is not submitted; peer writes go first. */
 	drbd_interval_unblock(&own);
 	write = parse_interval("PWx:");
 	KUNIT_EXPECT_EQ(test, drbd_conflict(&write, &own, false), DRBD_CONFLICT_NONE);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of when a connection counts as lost
+ * KUnit tests for the detection of dead peers
  */
 
 #include <kunit/test.h>
@@ -17,7 +17,7 @@ static void lost_silent_test(struct kunit *test)
 {
 	KUNIT_EXPECT_EQ(test, drbd_peer_silent(false, 0), DRBD_SILENCE_PING);
 	KUNIT_EXPECT_EQ(test, drbd_peer_silent(false, 5), DRBD_SILENCE_PING);
-	/* the idle time was over just when the ping was sent */
+	/* the idle timeout expired just after the ping was sent */
 	KUNIT_EXPECT_EQ(test, drbd_peer_silent(true, 1), DRBD_SILENCE_WAIT);
 	KUNIT_EXPECT_EQ(test, drbd_peer_silent(true, 0), DRBD_SILENCE_LOST);
 	KUNIT_EXPECT_EQ(test, drbd_peer_silent(true, -3), DRBD_SILENCE_LOST);

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of positions in the change stream and of peer acks
- *
- * Source: spec/io.md 4.3 to 4.6, 4.8 (1), F1, F2 and F14; spec/wire.md 10.9.
+ * KUnit tests for dagtags and peer acks
  */
 
 #include <kunit/test.h>
@@ -22,7 +20,6 @@ static void dagtag_seq_test(struct kunit *test)
 		{ 0x7fffffff, 0, true }, { 0, 0x7fffffff, false },
 		{ 0x80000000, 0, false }, { 0, 0x80000000, false },
 		{ 0x80000001, 1, false }, { 3, 0xfffffffe, true },
-		/* spec/wire.md 10.9 */
 		{ 0, 0, false }, { 5, 0xfffffff0, true },
 	};
 	int i;
@@ -66,16 +63,16 @@ static void dagtag_primary_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_dagtag_write(&dagtag, 1 << 20), 2056);
 	KUNIT_EXPECT_EQ(test, drbd_dagtag_to_flush(&dagtag), 2056);
 
-	/* metadata knows of less: nothing changes */
+	/* the stored dagtag is older: nothing changes */
 	drbd_dagtag_attach(&dagtag, 2000);
 	KUNIT_EXPECT_EQ(test, dagtag.now, 2056);
 	KUNIT_EXPECT_EQ(test, drbd_dagtag_to_flush(&dagtag), 2056);
 
-	/* it knows of more: no request has any of the dagtags in between */
+	/* it is newer: no request has any of the dagtags in between */
 	drbd_dagtag_attach(&dagtag, 10000);
 	KUNIT_EXPECT_EQ(test, dagtag.now, 10000);
 	KUNIT_EXPECT_EQ(test, drbd_dagtag_to_flush(&dagtag), 2056);
-	/* another volume knows of even more, before anything is written */
+	/* another volume has a newer one still, before any write */
 	drbd_dagtag_attach(&dagtag, 12000);
 	KUNIT_EXPECT_EQ(test, dagtag.now, 12000);
 	KUNIT_EXPECT_EQ(test, drbd_dagtag_to_flush(&dagtag), 2056);
@@ -87,24 +84,24 @@ static void dagtag_sender_test(struct kunit *test)
 {
 	struct drbd_dagtag_sent sent = {};
 
-	/* the first one always, even from position 0 */
+	/* the first write always needs P_DAGTAG, even at position 0 */
 	KUNIT_EXPECT_TRUE(test, drbd_dagtag_sending(&sent, 8, 4096));
 	KUNIT_EXPECT_FALSE(test, drbd_dagtag_sending(&sent, 16, 4096));
 	/* [16, 24) was not for this peer */
 	KUNIT_EXPECT_TRUE(test, drbd_dagtag_sending(&sent, 25, 512));
 	KUNIT_EXPECT_FALSE(test, drbd_dagtag_sending(&sent, 26, 512));
-	/* across the end of the number space */
+	/* across the wrap */
 	sent.last = U64_MAX;
 	KUNIT_EXPECT_FALSE(test, drbd_dagtag_sending(&sent, 7, 4096));
 }
 
-/* The peer is back; the Primary is at 100, and writes up to 16 are sent again. */
+/* The peer is back; the Primary is at 100 and resends the writes up to 16. */
 static void dagtag_resent_test(struct kunit *test)
 {
 	struct drbd_dagtag_sent sent = {};
 
 	KUNIT_EXPECT_FALSE(test, drbd_dagtag_resent(&sent));
-	/* it must not believe that it has more than what came before these writes */
+	/* the peer is told the position before the resent writes */
 	drbd_dagtag_connected(&sent, 0, 100);
 	KUNIT_EXPECT_EQ(test, sent.last, 0);
 	KUNIT_EXPECT_FALSE(test, drbd_dagtag_sending(&sent, 8, 4096));
@@ -132,7 +129,7 @@ static void dagtag_receiver_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, received.fresh);
 }
 
-/* Whatever a sender skips, the receiver computes its dagtags. */
+/* The receiver computes the right dagtags whatever the sender skips. */
 static void dagtag_stream_test(struct kunit *test)
 {
 	struct drbd_dagtag_received received = {};
@@ -154,18 +151,10 @@ static void dagtag_stream_test(struct kunit *test)
 	}
 }
 
-/**
- * struct ack_row - F14
- * @name: the row
- * @pending: a write is pending
- * @differ: its nodes are other ones
- * @last_ref: the new write had the last reference of an extent
- * @waiters: local writes wait for the activity log
- * @dagtag: of the new write
- * @last: before
- * @window: in sectors
- * @send: the pending one is to be sent
- * @new_last: after
+/*
+ * Feed a write with @dagtag. @differ: its nodes differ from the pending one's.
+ * @last_ref: it held the last reference to an extent. @waiters: local writes
+ * wait for the activity log. @send and @new_last are the expected results.
  */
 struct ack_row {
 	const char *name;
@@ -224,8 +213,8 @@ static void dagtag_peer_ack_to_test(struct kunit *test)
 }
 
 /*
- * Every write is told about to every node, once, with the nodes that have it;
- * a secondary applies an ack to all writes that it covers.
+ * Each write is covered by exactly one peer ack, with the right nodes; a
+ * Secondary applies an ack to all writes that it covers.
  */
 static void dagtag_peer_ack_stream_test(struct kunit *test)
 {
@@ -260,21 +249,10 @@ static void dagtag_peer_ack_stream_test(struct kunit *test)
 	}
 }
 
-/* Node 0 is the primary, 1 is this node, slots are of 0, 2, 3 and unused. */
+/* Node 0 is Primary, 1 is local; the slots belong to 0, 2, 3 and no node. */
 static const s8 slots[] = { 0, 2, 3, DRBD_NO_NODE };
 
-/**
- * struct plan_row - what a peer ack means for a write
- * @name: the case
- * @nodes: mask in the packet
- * @disk: there is a local disk
- * @failed: it failed to write
- * @replaced: a resync wrote there since
- * @targets: nodes towards which this one is a sync source
- * @clear: expected
- * @set: expected
- * @tell: expected
- */
+/* Input and expected result of drbd_peer_ack_plan() */
 struct plan_row {
 	const char *name;
 	u64 nodes;

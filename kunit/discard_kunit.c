@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of discards on a backing device
- *
- * The table is that of F7 in spec/io.md.
+ * KUnit tests for splitting discards
  */
 
 #include <kunit/test.h>
@@ -17,22 +15,12 @@
 #define M 1048576	/* sectors */
 
 struct piece {
-	char op;	/* D discard, z zero, ! zero and keep the space */
+	char op;	/* D discard, z zero, ! zero without unmap */
 	u64 sector;
 	u32 sectors;
 };
 
-/**
- * struct split_row - parts of a discard
- * @name: input, as in the specification
- * @sector: where it starts
- * @sectors: size
- * @flags: flags
- * @granularity: of the backing device, in bytes
- * @alignment: likewise
- * @max: likewise, in sectors
- * @pieces: expected
- */
+/* @granularity and @alignment are in bytes, @max in sectors. */
 struct split_row {
 	const char *name;
 	u64 sector;
@@ -101,7 +89,7 @@ static void discard_split_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, expected->op, 0);
 }
 
-/* Parts follow each other without gaps, and discards are for whole chunks. */
+/* The pieces are contiguous, and discards cover whole chunks. */
 static void discard_property_test(struct kunit *test)
 {
 	struct rnd_state rnd;
@@ -153,7 +141,7 @@ static void discard_geometry_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, g.granularity, 1);
 	KUNIT_EXPECT_EQ(test, g.offset, 0);
 	KUNIT_EXPECT_EQ(test, g.max, 8);
-	/* sizes below a sector mean nothing */
+	/* sizes below a sector are ignored */
 	drbd_discard_geometry(511, 511, 8, &g);
 	KUNIT_EXPECT_EQ(test, g.granularity, 1);
 }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of epochs and barriers
- *
- * Source: spec/io.md 2.7 to 2.9, 4.2, 4.4, 6.5, 6.6, F8, F13 and F17.
+ * KUnit tests for epochs and barriers
  */
 
 #include <kunit/test.h>
@@ -59,7 +57,7 @@ static void epoch_sender_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_epoch_send(&sender, DRBD_EPOCH_WRITE, 5, &nr));
 	KUNIT_EXPECT_FALSE(test, drbd_epoch_send(&sender, DRBD_EPOCH_WRITE, 5, &nr));
 	KUNIT_EXPECT_EQ(test, nr, 77);
-	/* each kind of a later epoch ends it */
+	/* any entry of a later epoch ends it */
 	KUNIT_EXPECT_TRUE(test, drbd_epoch_send(&sender, DRBD_EPOCH_WRITE, 7, &nr));
 	KUNIT_EXPECT_EQ(test, nr, 5);
 	KUNIT_EXPECT_TRUE(test, drbd_epoch_send(&sender, DRBD_EPOCH_READ, 8, &nr));
@@ -97,13 +95,10 @@ static void epoch_sender_idle_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, nr, 6);
 }
 
-/**
- * struct barrier_row - F17
- * @name: the log: D data, O out-of-sync, N not for this peer, R read, F data that
- *	is done, Q data that is not sent, S superseded; each followed by its epoch
- * @nr: number in the packet
- * @n: count in the packet
- * @verdict: expected
+/*
+ * @name encodes the transfer log, each entry followed by its epoch: D data, O
+ * out-of-sync, N not for this peer, R read, F done, Q not sent, S superseded.
+ * @nr and @n are the contents of the packet.
  */
 struct barrier_row {
 	const char *name;
@@ -127,7 +122,7 @@ static const struct barrier_row barriers[] = {
 	{ "D1Q1", 1, 2, DRBD_BARRIER_NOT_SENT },
 	{ "D1Q2", 1, 1, DRBD_BARRIER_OK },
 	{ "D1D2D1", 1, 1, DRBD_BARRIER_OK },
-	/* 8.4 peers may or may not count what they refused */
+	/* 8.4 peers may or may not count rejected writes */
 	{ "D1S1D2", 1, 2, DRBD_BARRIER_OK },
 	{ "D1S1D2", 1, 1, DRBD_BARRIER_OK },
 	{ "D1S1D2", 1, 3, DRBD_BARRIER_BAD_COUNT },
@@ -154,7 +149,7 @@ static u16 leg_of(char letter)
 	}
 }
 
-/* The id of an entry is its place in the log, from 0 on. */
+/* The block id of an entry is its index in the log. */
 static enum drbd_barrier_verdict feed(struct drbd_barrier_check *check, const char *log)
 {
 	u64 id;
@@ -216,7 +211,7 @@ static void epoch_confirm_stable_test(struct kunit *test)
 	}
 }
 
-/* F8; options as bits: 4 barrier, 2 flushes, 1 drain */
+/* Options as bits: 4 barrier, 2 flushes, 1 drain */
 static void epoch_write_order_test(struct kunit *test)
 {
 	static const struct {
@@ -247,18 +242,7 @@ static void epoch_write_order_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_write_order(DRBD_ORDER_BARRIER, v, 2), DRBD_ORDER_DRAIN);
 }
 
-/**
- * struct finish_row - F13
- * @name: the row
- * @size: writes
- * @active: of these, not yet acknowledged
- * @number: the number is known
- * @oldest: there is no older epoch
- * @done: the barrier is done
- * @order: method
- * @cleanup: the connection is gone
- * @result: expected
- */
+/* Input and expected result of drbd_epoch_may_finish() */
 struct finish_row {
 	const char *name;
 	u32 size;
@@ -346,17 +330,7 @@ static void epoch_headroom_test(struct kunit *test)
 
 #define LOG_MAX	64
 
-/**
- * struct stream - a log, its sender, and the epoch that the receiver sees
- * @leg: of each entry
- * @epoch: of each entry
- * @n: entries
- * @next: entry that the sender looks at
- * @now: of the resource
- * @mix: of the connection
- * @sender: of the connection
- * @received: what the peer counts
- */
+/* A transfer log of @n entries, its sender, and the receiver's epoch */
 struct stream {
 	u16 leg[LOG_MAX];
 	u32 epoch[LOG_MAX];
@@ -458,7 +432,7 @@ static bool stream_send(struct kunit *test, struct stream *s)
 	return true;
 }
 
-/* All but the newest one, as a receiver does before it accepts that. */
+/* Confirm all writes but the newest, as a receiver does. */
 static void confirm_stable(struct kunit *test, struct stream *s)
 {
 	int oldest = -1, youngest = -1, newest = -1, i;
@@ -482,7 +456,7 @@ static void confirm_stable(struct kunit *test, struct stream *s)
 	s->received.confirmed += n;
 }
 
-/* What the peer counts is what is expected, and nothing is left waiting. */
+/* The peer's counts match the expected ones, and nothing is left waiting. */
 static void epoch_stream_test(struct kunit *test)
 {
 	struct stream *s = kunit_kzalloc(test, sizeof(*s), GFP_KERNEL);

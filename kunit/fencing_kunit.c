@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of fencing
- *
- * The tables are those of spec/state.md 7 and spec/admin.md 20.8.
+ * KUnit tests for fencing
  */
 
 #include <kunit/test.h>
@@ -44,7 +42,7 @@ static const struct plan_row plan_rows[] = {
 	  DRBD_FENCE_RUN },
 	{ "helper disabled", { STONITH, LOST, 1, UTD, DRBD_D_UNKNOWN, 0, 1 }, 1,
 	  DRBD_FENCE_NEEDLESS },
-	/* A suspension must not last because a helper is missing. */
+	/* A disabled helper must not keep I/O suspended. */
 	{ "helper disabled, disk lost", { STONITH, LOST, 1, DRBD_D_FAILED, DRBD_D_UNKNOWN, 0, 1 },
 	  1, DRBD_FENCE_CANNOT },
 };
@@ -59,15 +57,9 @@ static void fencing_plan_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_fence_plan(&row->c), row->plan);
 }
 
-/**
- * struct exit_row - exit code of fence-peer
- * @name: number, and what is special
- * @exit_code: the number
- * @best_disk: own disk
- * @pdsk: what an unknown disk of the peer becomes
- * @disk: what an UpToDate own disk becomes
- * @broken: the code means nothing
- * @shot: the peer was shot
+/*
+ * @pdsk and @disk are what a DUnknown peer disk and an UpToDate local disk
+ * become with @exit_code. @shot: STONITH was used.
  */
 struct exit_row {
 	const char *name;
@@ -117,7 +109,7 @@ static void fencing_exit_test(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, r.broken, row->broken);
 		KUNIT_EXPECT_EQ(test, r.against_policy, row->shot && policy != STONITH);
 		KUNIT_EXPECT_GT(test, strlen(r.reason), 0);
-		/* It only ever makes disks worse. */
+		/* Disk states only get worse. */
 		KUNIT_EXPECT_EQ(test, drbd_fence_disk(DRBD_D_INCONSISTENT, r.pdsk),
 				DRBD_D_INCONSISTENT);
 		KUNIT_EXPECT_EQ(test, drbd_fence_disk(DRBD_D_DISKLESS, r.disk), DRBD_D_DISKLESS);
@@ -140,8 +132,8 @@ static void fencing_stale_test(struct kunit *test)
 struct nodes_row {
 	const char *name;
 	struct drbd_up_to_date_volume volumes[2];
-	u64 nodes;		/* of a Secondary that runs another helper */
-	u64 primary;		/* of a Primary, or with fence-peer */
+	u64 nodes;		/* on a Secondary, for other helpers */
+	u64 primary;		/* on a Primary, or for fence-peer */
 };
 
 static const struct nodes_row nodes_rows[] = {

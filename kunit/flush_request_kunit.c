@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of P_FLUSH_REQUESTS on the nodes that are asked
- *
- * Expectations are reasoned by hand from spec/io.md 4.7 and spec/resync.md 3.7.
+ * KUnit tests for P_FLUSH_REQUESTS on the Primary and on forwarding nodes
  */
 
 #include <kunit/test.h>
@@ -15,7 +13,7 @@
 
 #define ALL (BIT_ULL(1) | BIT_ULL(2) | BIT_ULL(3))
 
-/* Node 0 is Primary, 1 asks for all up to 100. */
+/* Node 0 is Primary; node 1 requests a flush up to dagtag 100. */
 static void flush_primary_test(struct kunit *test)
 {
 	struct drbd_flush_primary *primary;
@@ -34,7 +32,7 @@ static void flush_primary_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_flush_packet(1, 1), DRBD_FLUSH_ACK);
 	KUNIT_EXPECT_EQ(test, primary->round[1].sequence, 7);
 
-	/* two targets at a time; the one begins anew */
+	/* two targets at a time, one of which starts a new round */
 	drbd_flush_requested(primary, 3, 1, 100, ALL);
 	drbd_flush_requested(primary, 1, 8, 120, ALL);
 	KUNIT_EXPECT_EQ(test, drbd_flush_covered(primary, 3, 110), BIT_ULL(3));
@@ -44,7 +42,7 @@ static void flush_primary_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, primary->round[1].sequence, 9);
 	KUNIT_EXPECT_EQ(test, drbd_flush_covered(primary, 2, 130), BIT_ULL(1) | BIT_ULL(3));
 
-	/* a connection without version 123 is told nothing */
+	/* nothing is sent to peers before protocol 123 */
 	drbd_flush_requested(primary, 2, 4, 130, BIT_ULL(2));
 	KUNIT_EXPECT_EQ(test, drbd_flush_covered(primary, 3, 130), 0);
 	KUNIT_EXPECT_EQ(test, drbd_flush_covered(primary, 2, 130), BIT_ULL(2));
@@ -72,7 +70,7 @@ static void flush_waits_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_flush_waits(primary, 99));
 }
 
-/* A write that was told of is sent again: who is back has to hear of it once more. */
+/* A write is resent after its peer ack; the returning peer needs one too. */
 static void flush_uncover_test(struct kunit *test)
 {
 	struct drbd_flush_primary *primary;
@@ -90,7 +88,7 @@ static void flush_uncover_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_flush_covered(primary, 2, 110), BIT_ULL(1));
 }
 
-/* What is written while the bitmap of the target is awaited is not replicated to it. */
+/* Writes are not replicated while the target's bitmap is awaited. */
 static void flush_hold_test(struct kunit *test)
 {
 	struct drbd_flush_primary *primary;
@@ -104,7 +102,7 @@ static void flush_hold_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_flush_hold(primary, 1, true, 120));
 	KUNIT_EXPECT_FALSE(test, drbd_flush_hold(primary, 1, false, 130));
 	KUNIT_EXPECT_EQ(test, drbd_flush_covered(primary, 1, 129), 0);
-	/* what comes after that is replicated */
+	/* later writes are replicated */
 	KUNIT_EXPECT_FALSE(test, drbd_flush_hold(primary, 1, false, 150));
 	KUNIT_EXPECT_EQ(test, drbd_flush_covered(primary, 1, 130), BIT_ULL(1));
 }
@@ -124,7 +122,7 @@ static void flush_gone_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_flush_covered(primary, 2, 50), BIT_ULL(2));
 	KUNIT_EXPECT_EQ(test, drbd_flush_covered(primary, 3, 50), BIT_ULL(2));
 
-	/* 2 still waits for 1, which knows nothing of it; what 1 asked for is of no use */
+	/* 2 still waits for the returning 1, whose own request is void */
 	drbd_flush_came(primary, 1);
 	KUNIT_EXPECT_EQ(test, drbd_flush_covered(primary, 1, 49), 0);
 	KUNIT_EXPECT_EQ(test, drbd_flush_covered(primary, 1, 50), BIT_ULL(2));
@@ -144,8 +142,8 @@ static void flush_forward_test(struct kunit *test)
 }
 
 /*
- * Primary 0, target 1, secondaries 2 and 3, peer acks in any order: the target waits
- * until all of them have got beyond the position of its request, and no longer.
+ * Primary 0, target 1, Secondaries 2 and 3, peer acks in any order: the target
+ * waits exactly until all of them have passed the dagtag of its request.
  */
 static void flush_round_test(struct kunit *test)
 {

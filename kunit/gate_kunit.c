@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the gate for application requests
- *
- * The table is that of F22 in spec/io.md, but for a new UUID that cannot be created
- * for want of quorum: to give it up would lose it for the first write that succeeds.
+ * KUnit tests for the admission of application requests
  */
 
 #include <kunit/test.h>
@@ -29,7 +26,7 @@ static const struct gate_row gate_rows[] = {
 	{ "error, limit", { .io_error = 1, .in_flight = 8000, .limit = 8000 }, DRBD_ADMIT_WAIT },
 	{ "error, all others", { .io_error = 1, .suspended = 1, .suspend_count = 2, .unstable = 1,
 				 .limit = 8000 }, DRBD_ADMIT },
-	/* no UUID while the suspension may still show that none is needed */
+	/* no rotation while suspended, as it may turn out to be unnecessary */
 	{ "suspended, new UUID", { .suspended = 1, .want_new_uuid = 1, .limit = 8000 },
 	  DRBD_ADMIT_WAIT },
 };
@@ -45,7 +42,7 @@ static void gate_test(struct kunit *test)
 
 static void gate_sends_back_test(struct kunit *test)
 {
-	/* Who suspends for a moment waits for those that are in, and the limit counts them. */
+	/* Short suspensions and the limit do not affect admitted requests. */
 	struct drbd_gate gate = { .suspend_count = 1, .in_flight = 8, .limit = 8 };
 
 	KUNIT_EXPECT_FALSE(test, drbd_gate_sends_back(&gate));
@@ -53,7 +50,7 @@ static void gate_sends_back_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_gate_sends_back(&gate));
 	gate = (struct drbd_gate) { .want_new_uuid = true };
 	KUNIT_EXPECT_TRUE(test, drbd_gate_sends_back(&gate));
-	/* The gate would let it in again at once. */
+	/* drbd_gate() would readmit it at once. */
 	gate.io_error = true;
 	KUNIT_EXPECT_FALSE(test, drbd_gate_sends_back(&gate));
 }

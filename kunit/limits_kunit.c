@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the limits of the block device
- *
- * The tables are those of spec/io.md 7.4 to 7.6 and F10.
+ * KUnit tests for stacking the queue limits
  */
 
 #include <kunit/test.h>
@@ -125,17 +123,9 @@ static const struct drbd_limits_disk coarse = { 1 << 20, 512, 512, 512, 64, 6553
 
 #define PEER(block) { 1, 1, 1, 1, 1, 0, 1 << 20, block }
 #define AWAY(block) { 0, 0, 1, 1, 1, 0, 1 << 20, block }
-/* 8.4 in its older form: no features */
+/* An old 8.4 peer without features */
 #define OLD { 1, 1, 0, 0, 0, 0, 128 << 10, 0, 0, 0 }
 
-/**
- * struct limits_row - limits of a device
- * @name: what is special
- * @options: its options
- * @disk: its disk
- * @peers: two peers
- * @limits: expected
- */
 struct limits_row {
 	const char *name;
 	struct drbd_limits_options options;
@@ -184,7 +174,6 @@ static const struct limits_row limits_rows[] = {
 	{ "connects", { MIB, 512, UNSET }, &ssd,
 	  { { 1, 0, 0, 0, 0, 0, 65536, 512, 512, 512 }, PEER(512) },
 	  { 65536, 512, 4096, 4096, D128, 4096, D128, 0 } },
-	/* 7.6 */
 	{ "diskless, 2048 and 4096", { MIB, 512, UNSET }, NULL, { PEER(2048), PEER(4096) },
 	  { MIB, 4096, 4096, 4096, D128, 512, D128, 1 } },
 	{ "diskless, 4096 is gone", { MIB, 512, UNSET }, NULL, { PEER(2048), AWAY(4096) },
@@ -230,7 +219,7 @@ static struct drbd_limits_peer random_peer(struct rnd_state *rnd)
 	};
 }
 
-/* Nobody gets what is too much, and one more peer never widens a limit. */
+/* No disk or peer limit is exceeded, and adding a peer never widens one. */
 static void limits_property_test(struct kunit *test)
 {
 	static const struct drbd_limits_disk *const disks[] = {

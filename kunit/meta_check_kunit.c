@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of what has to be true of a disk before it is used
- *
- * Every refusal of spec/metadata.md 4.2 that is a decision has a row, and the
- * layouts are those of 14.10.
+ * KUnit tests for the validation of metadata on attach
  */
 
 #include <kunit/test.h>
@@ -35,7 +32,7 @@ static struct drbd_md_refusal *new_refusal(struct kunit *test)
 	return why;
 }
 
-/* SB-B of 13.2: node 0 of 3, internal metadata of 64 MiB. */
+/* Node 0 of 3, with internal metadata on a 64 MiB device */
 static struct drbd_sb *new_sb(struct kunit *test)
 {
 	struct drbd_sb *sb = kunit_kzalloc(test, sizeof(*sb), GFP_KERNEL);
@@ -58,7 +55,7 @@ static struct drbd_sb *new_sb(struct kunit *test)
 	return sb;
 }
 
-/* The same block as apply-al leaves it. */
+/* The same, encoded and marked clean as by apply-al */
 static u8 *new_block(struct kunit *test)
 {
 	u8 *block = kunit_kzalloc(test, 4096, GFP_KERNEL);
@@ -69,7 +66,7 @@ static u8 *new_block(struct kunit *test)
 	return block;
 }
 
-/* SB-C of 13.3 as apply-al leaves it. */
+/* A version 8 superblock, marked clean as by apply-al */
 static u8 *new_block_v08(struct kunit *test)
 {
 	struct drbd_sb *sb = new_sb(test);
@@ -94,16 +91,7 @@ static const struct drbd_md_attach node0 = {
 	.bitmap = true,
 };
 
-/**
- * struct device_row - a disk before it is opened
- * @what: name of the row
- * @disk: state of the disk
- * @idx: meta_dev_idx
- * @same: one device for data and metadata
- * @err: expected reason to refuse
- * @field: expected field
- * @value: expected value of it
- */
+/* @err, @field and @value describe the expected refusal. */
 struct device_row {
 	const char *what;
 	enum drbd_disk disk;
@@ -147,18 +135,9 @@ static void check_device_test(struct kunit *test)
 	KUNIT_EXPECT_NE(test, why->text[0], 0);
 }
 
-/**
- * struct read_row - a superblock and what is thought of it
- * @what: name of the row
- * @v08: start from a block of version 8
- * @forbid_v08: the resource is not in compatibility mode
- * @node_id: own node id
- * @change: up to three changes of the block: offset and 32-bit value; those
- *	with offset 0 are none
- * @err: expected reason to refuse
- * @field: expected field
- * @value: expected value of it
- * @text: expected text
+/*
+ * Apply up to three 32-bit @change entries (offset 0: none) to a valid
+ * superblock. @err, @field, @value and @text describe the expected refusal.
  */
 struct read_row {
 	const char *what;
@@ -337,16 +316,7 @@ static void check_read_test(struct kunit *test)
 	}
 }
 
-/**
- * struct layout_row - a layout and what is thought of it
- * @what: name of the row
- * @idx: meta_dev_idx
- * @device: size of the device in sectors
- * @layout: the layout
- * @effective: size of the data in sectors
- * @field: the field that is refused, or NULL
- * @value: its value
- */
+/* Sizes are in sectors. @field is the one refused, or NULL. */
 struct layout_row {
 	const char *what;
 	int idx;
@@ -448,7 +418,7 @@ static void check_layout_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, why->value, row->value);
 }
 
-/* The longest text has room, so that it has its end. */
+/* The longest message is not truncated. */
 static void check_longest_text_test(struct kunit *test)
 {
 	struct drbd_md_refusal *why = new_refusal(test);
@@ -468,15 +438,7 @@ static void check_longest_text_test(struct kunit *test)
 	KUNIT_EXPECT_STREQ(test, why->text + strlen(why->text) - strlen(end), end);
 }
 
-/**
- * struct attach_row - a good superblock that may not fit
- * @what: name of the row
- * @attach: what it has to go with
- * @err: expected reason to refuse
- * @field: expected field
- * @value: expected value of it
- * @text: expected text
- */
+/* @err, @field, @value and @text describe the expected refusal. */
 struct attach_row {
 	const char *what;
 	struct drbd_md_attach attach;
@@ -578,7 +540,7 @@ static void check_shrink_test(struct kunit *test)
 	KUNIT_EXPECT_STREQ(test, why->text,
 			   "To-be-attached device has last effective > current size, and is consistent\n"
 			   "(130984 > 100000 sectors). Refusing to attach.");
-	/* nothing left of the data, and nobody asked for that */
+	/* shrinking to 0 was not requested */
 	KUNIT_EXPECT_EQ(test, drbd_md_check_shrink(sb, 0, 0, why), 170);
 	sb->effective_size = 0;
 	KUNIT_EXPECT_EQ(test, drbd_md_check_shrink(sb, 100000, 0, why), 0);
@@ -588,8 +550,8 @@ static void check_shrink_test(struct kunit *test)
 }
 
 /*
- * Noise in the first fields: what is accepted has its areas on the device, next
- * to each other, and room in the bitmap. Sanitizers watch the rest.
+ * Random fields: an accepted layout lies on the device, is contiguous and has a
+ * large enough bitmap.
  */
 static void check_noise_test(struct kunit *test)
 {

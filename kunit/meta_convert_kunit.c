@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of version 8 metadata as seen by version 9
- *
- * Tables are those of spec/metadata.md 13.3, 13.4, and 14.12.
+ * KUnit tests for the conversion of version 8 metadata
  */
 
 #include <kunit/test.h>
@@ -12,14 +10,7 @@
 
 #include "../core/meta_convert.h"
 
-/**
- * struct flags_row - flags on a version 8 disk and in memory
- * @what: name of the row
- * @disk: on disk when read
- * @device: flags of the device in memory
- * @peer: flags of the peer in memory
- * @again: on disk when written
- */
+/* Flags read from @disk, split into @device and @peer, and written @again */
 struct flags_row {
 	const char *what;
 	u32 disk;
@@ -66,7 +57,7 @@ static struct drbd_sb *new_sb(struct kunit *test)
 	return sb;
 }
 
-/* SB-C of 13.3, as apply-al leaves it: flags 0xd7. */
+/* A version 8 superblock after apply-al: flags 0xd7 */
 static const struct drbd_sb_v08 live = {
 	.effective_size = 130992,
 	.current_uuid = 0x1111111111111111,
@@ -133,7 +124,7 @@ static void convert_from_v08_test(struct kunit *test)
 	expect_peer(test, sb, 0);
 }
 
-/* Paths come and go, and each may tell other addresses: any order of node ids. */
+/* The node id can change repeatedly as paths are added and removed. */
 static void convert_own_node_test(struct kunit *test)
 {
 	struct drbd_sb *sb = new_sb(test);
@@ -155,7 +146,7 @@ static void convert_own_node_test(struct kunit *test)
 	drbd_sb_to_v08(sb, true, &again);
 	KUNIT_EXPECT_EQ(test, again.bitmap_uuid, 0x2222222222222222);
 
-	/* from not known to 1 nothing moves */
+	/* from unknown to 1, nothing moves */
 	drbd_sb_from_v08(&live, sb);
 	KUNIT_EXPECT_EQ(test, drbd_sb_set_own_node(sb, 1), 0);
 	expect_peer(test, sb, 0);
@@ -178,11 +169,11 @@ static void convert_own_node_v09_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_sb_set_own_node(sb, 1), 0);
 	KUNIT_EXPECT_EQ(test, drbd_sb_set_own_node(sb, 0), -ENOTUNIQ);
 	KUNIT_EXPECT_EQ(test, sb->node_id, 1);
-	/* peers of version 9 have their place already */
+	/* version 9 peers do not move */
 	KUNIT_EXPECT_EQ(test, sb->peers[0].bitmap_uuid, 77);
 }
 
-/* With nothing to track what it misses, the peer gets a full sync. */
+/* Without a bitmap, the peer is marked for a full sync. */
 static void convert_no_bitmap_test(struct kunit *test)
 {
 	struct drbd_sb *sb = new_sb(test);
@@ -222,7 +213,7 @@ static void convert_encode_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_sb_identify(block), DRBD_SB_V09);
 }
 
-/* Whatever version 8 wrote: what it knows about comes back, for any node id. */
+/* Version 8 fields survive a round trip, for any node id. */
 static void convert_round_trip_test(struct kunit *test)
 {
 	struct drbd_sb *sb = new_sb(test);

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the flags of the superblock
- *
- * Tables are those of spec/metadata.md 3.4, 3.5, 4.3, and 14.8.
+ * KUnit tests for the metadata flags
  */
 
 #include <kunit/test.h>
@@ -36,12 +34,7 @@ static void flags_degraded_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_md_degraded(~0x2, 0, SEC));
 }
 
-/**
- * enum expect - what becomes of a flag
- * @SET: it is set afterwards
- * @CLEAR: it is not
- * @KEEP: it is as before
- */
+/* Expected effect on a flag */
 enum expect { SET, CLEAR, KEEP };
 
 static void expect_flag(struct kunit *test, const struct drbd_md_state *state, u32 flag,
@@ -54,12 +47,6 @@ static void expect_flag(struct kunit *test, const struct drbd_md_state *state, u
 	KUNIT_EXPECT_EQ(test, from_all & flag, expect == CLEAR ? 0 : flag);
 }
 
-/**
- * struct primary_row - a row of 14.8
- * @what: name of the row
- * @state: the states
- * @primary_ind: what becomes of that flag
- */
 struct primary_row {
 	const char *what;
 	struct drbd_md_state state;
@@ -132,7 +119,7 @@ static void flags_quorum_test(struct kunit *test)
 	expect_flag(test, &state, DRBD_MDF_PRIMARY_LOST_QUORUM, CLEAR);
 	state.lost_quorum = true;
 	expect_flag(test, &state, DRBD_MDF_PRIMARY_LOST_QUORUM, SET);
-	/* what is decided elsewhere, or by user space */
+	/* flags that are managed elsewhere or by user space */
 	expect_flag(test, &state, DRBD_MDF_AL_DISABLED, KEEP);
 	expect_flag(test, &state, 0xfffff82c, KEEP);
 	expect_flag(test, &state, DRBD_MDF_AL_CLEAN, CLEAR);
@@ -142,13 +129,6 @@ static void flags_quorum_test(struct kunit *test)
 	expect_flag(test, &state, ~0, KEEP);
 }
 
-/**
- * struct data_row - what becomes of the flags about data
- * @what: name of the row
- * @state: the states
- * @consistent: what becomes of CONSISTENT
- * @up_to_date: what becomes of WAS_UP_TO_DATE
- */
 struct data_row {
 	const char *what;
 	struct drbd_md_state state;
@@ -187,7 +167,7 @@ static void flags_data_test(struct kunit *test)
 	expect_flag(test, &row->state, DRBD_MDF_WAS_UP_TO_DATE, row->up_to_date);
 }
 
-/* What a disk was is what it is at the next attach, if no peer knows better. */
+/* The disk state survives a detach, unless a peer may have newer data. */
 static void flags_disk_round_trip_test(struct kunit *test)
 {
 	static const enum drbd_disk disks[] = {
@@ -212,13 +192,7 @@ static void flags_disk_round_trip_test(struct kunit *test)
 	}
 }
 
-/**
- * struct peer_row - what becomes of the flags of a peer
- * @what: name of the row
- * @state: the states
- * @from_none: flags afterwards, if none were set before
- * @from_all: of the lowest 5 flags those afterwards, if all were set before
- */
+/* Expected flags, starting from none and from all of the lowest five */
 struct peer_row {
 	const char *what;
 	struct drbd_md_peer_state state;
@@ -255,7 +229,7 @@ static void flags_peer_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_md_peer_flags(~0U, &row->state), 0xffffffe0 | row->from_all);
 }
 
-/* The log counts until the bitmap is complete; it may begin to count at any time. */
+/* PRIMARY_IND is only cleared once the bitmap is written, but set at once. */
 static void flags_to_store_test(struct kunit *test)
 {
 	KUNIT_EXPECT_EQ(test, drbd_md_flags_to_store(0x453, 0x411, false), 0x413);
@@ -264,7 +238,7 @@ static void flags_to_store_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_md_flags_to_store(0x411, 0x401, false), 0x401);
 }
 
-/* Only a Primary that did not write its log has lost bits, and only in a crash. */
+/* Bits are only lost if a Primary crashes with the activity log disabled. */
 static void flags_bits_lost_test(struct kunit *test)
 {
 	KUNIT_EXPECT_TRUE(test, drbd_md_bits_lost(0x142));
@@ -273,7 +247,7 @@ static void flags_bits_lost_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_md_bits_lost(0x042));
 }
 
-/* Only of a target, and only those that it may have got something from. */
+/* Only on an Inconsistent disk, and only for peers that were connected. */
 static void flags_resync_peers_test(struct kunit *test)
 {
 	struct drbd_sb *sb = kunit_kzalloc(test, sizeof(*sb), GFP_KERNEL);
@@ -301,11 +275,11 @@ static void flags_excess_nodes_test(struct kunit *test)
 	for (i = 3; i < 32; i++)
 		sb->peers[i].flags = DRBD_MDF_NODE_EXISTS;
 	KUNIT_EXPECT_EQ(test, drbd_md_excess_nodes(sb, 0, 0x6), 0xfffffff8);
-	/* whether the configured ones have it does not matter */
+	/* the flags of configured peers do not matter */
 	sb->peers[1].flags = DRBD_MDF_NODE_EXISTS;
 	KUNIT_EXPECT_EQ(test, drbd_md_excess_nodes(sb, 0, 0x6), 0xfffffff8);
 	KUNIT_EXPECT_EQ(test, drbd_md_excess_nodes(sb, 2, 0x3), 0xfffffff8);
-	/* 2 is neither configured nor own, and was not damaged */
+	/* node 2 is not configured and lacks the flag, so there is no damage */
 	KUNIT_EXPECT_EQ(test, drbd_md_excess_nodes(sb, 0, 0x2), 0);
 	sb->peers[31].flags = 0xfffeffff;
 	KUNIT_EXPECT_EQ(test, drbd_md_excess_nodes(sb, 0, 0x6), 0);

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the placement of metadata
- *
- * The tables are those of spec/metadata.md 2.3 and 14.1 to 14.3 (the striping
- * check), and limits reasoned by hand.
+ * KUnit tests for the location and size of the metadata
  */
 
 #include <kunit/test.h>
@@ -18,20 +15,9 @@
 #define TIB	(1024 * GIB)
 #define PIB	(1024 * TIB)
 
-/**
- * struct internal_row - internal metadata of a device
- * @what: name of the row
- * @capacity: size of the device in sectors
- * @peers: bitmap slots
- * @bytes_per_bit: storage per bit
- * @stripes: stripes of the activity log
- * @stripe_4k: their size in blocks
- * @bitmap: sectors of the bitmap
- * @size: sectors of all metadata
- * @superblock: sector of the superblock
- * @al: offset of the activity log
- * @bm: offset of the bitmap
- * @usable: sectors left for data
+/*
+ * Internal metadata. The members from @bitmap (its size) on are expected
+ * values, in sectors; @al and @bm are offsets.
  */
 struct internal_row {
 	const char *what;
@@ -79,10 +65,12 @@ static const struct internal_row internal_rows[] = {
 	  203161600, 203161672, 214748364792, -64, -203161664, 214545203128 },
 	{ "1 PiB", PIB, 31, 4096, 1, 8,
 	  2080374784, 2080374856, 2199023255544, -64, -2080374848, 2196942880696 },
-	/* 8 sectors of bitmap, 8 of superblock, 64 of activity log, 8 of data */
+	/*
+	 * 8 sectors of bitmap, 8 of superblock, 64 of activity log, 8 of data
+	 */
 	{ "smallest", 88, 1, 4096, 1, 8, 8, 80, 80, -64, -72, 8 },
 	{ "smallest, unaligned", 95, 1, 4096, 1, 8, 8, 80, 80, -64, -72, 8 },
-	/* the bitmap has 2^31 sectors less those of the log: the very last offset */
+	/* bitmap and log take 2^31 sectors, the largest offset */
 	{ "largest offset", 2199023255552 - 67584, 32, 4096, 1, 8,
 	  2147483584, 2147483656, 2199023187960, -64, S32_MIN, 2196875704312 },
 };
@@ -123,17 +111,9 @@ static void geometry_internal_test(struct kunit *test)
 	}
 }
 
-/**
- * struct external_row - metadata on a device of its own
- * @what: name of the row
- * @idx: meta_dev_idx
- * @capacity: size of the device in sectors
- * @stripes: stripes of the activity log
- * @stripe_4k: their size in blocks
- * @superblock: sector of the superblock
- * @size: sectors of all metadata
- * @bm: offset of the bitmap; that of the activity log is 8
- * @bitmap: sectors of the bitmap
+/*
+ * External metadata. The members from @superblock on are expected values, in
+ * sectors; @bm is an offset and @bitmap a size.
  */
 struct external_row {
 	const char *what;
@@ -193,17 +173,7 @@ static void geometry_external_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, area.last, row->superblock + row->size - 1);
 }
 
-/**
- * struct no_place_row - metadata that has no place
- * @what: name of the row
- * @idx: meta_dev_idx
- * @capacity: size of the device in sectors
- * @peers: bitmap slots
- * @bytes_per_bit: storage per bit
- * @stripes: stripes of the activity log
- * @stripe_4k: their size in blocks
- * @err: expected error
- */
+/* Layouts that drbd_md_place() rejects with @err */
 struct no_place_row {
 	const char *what;
 	int idx;
@@ -221,7 +191,7 @@ static const struct no_place_row no_place_rows[] = {
 	{ "internal, no room for data", -3, 87, 1, 4096, 1, 8, -ENOSPC },
 	{ "internal, large log", -3, 131072, 1, 4096, 1, 16384, -ENOSPC },
 	{ "internal, 32 peers of 1 PiB", -3, PIB, 32, 4096, 1, 8, -EOVERFLOW },
-	/* "largest offset" above has room for 4 more words of 64 bits in each slot */
+	/* "largest offset" above has room for 4 more 64-bit words per slot */
 	{ "internal, one block beyond the last offset", -3,
 	  2199023255552 - 67584 + 4 * 512 + 1, 32, 4096, 1, 8, -EOVERFLOW },
 	{ "internal, largest number of sectors", -3, U64_MAX, 32, 4096, 1, 8, -EOVERFLOW },
@@ -285,14 +255,7 @@ static void geometry_find_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_md_min_sectors(S32_MAX), 1ULL << 49);
 }
 
-/**
- * struct bitmap_row - size of a bitmap
- * @what: name of the row
- * @sectors: size of the device
- * @peers: bitmap slots
- * @bytes_per_bit: storage per bit
- * @bitmap: sectors of the bitmap
- */
+/* @bitmap is the expected size in sectors for a device of @sectors. */
 struct bitmap_row {
 	const char *what;
 	u64 sectors;
@@ -345,15 +308,7 @@ static void geometry_bits_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_md_bits(U64_MAX, 4096), 1ULL << 61);
 }
 
-/**
- * struct limit_row - what a bitmap can track
- * @what: name of the row
- * @bitmap: sectors of the bitmap
- * @peers: bitmap slots
- * @bytes_per_bit: storage per bit
- * @bits: bits of each slot
- * @sectors: the storage they stand for
- */
+/* A bitmap of @bitmap sectors has @bits per slot, covering @sectors. */
 struct limit_row {
 	const char *what;
 	u64 bitmap;
@@ -411,7 +366,7 @@ static void geometry_smallest_limit_test(struct kunit *test)
 	};
 	struct drbd_md_capacity capacity;
 
-	/* internal: what is before the metadata */
+	/* internal: the space before the metadata */
 	KUNIT_ASSERT_EQ(test, drbd_md_place(-3, GIB, &layout), 0);
 	drbd_md_limit(-3, GIB, GIB, &layout, 64, &capacity);
 	KUNIT_EXPECT_EQ(test, capacity.remaining, 2097072);
@@ -433,7 +388,7 @@ static void geometry_smallest_limit_test(struct kunit *test)
 	drbd_md_limit(-2, 5 * PIB, 8 * GIB, &layout, 32, &capacity);
 	KUNIT_EXPECT_EQ(test, capacity.sectors, PIB);
 
-	/* 16 TiB less 128 MiB on 32-bit machines */
+	/* 16 TiB less 128 MiB on 32-bit architectures */
 	layout.bm_bytes_per_bit = 4096;
 	drbd_md_limit(-2, PIB, GIB, &layout, 32, &capacity);
 	KUNIT_EXPECT_EQ(test, capacity.limit_drbd, 34359476216);
@@ -453,15 +408,15 @@ static void geometry_striping_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_md_striping_valid(1, 7));
 	KUNIT_EXPECT_FALSE(test, drbd_md_striping_valid(1024, 8192));
 	KUNIT_EXPECT_FALSE(test, drbd_md_striping_valid(1, 4194305));
-	/* 2^32 blocks, and 2^32 + 8: nothing is lost in the product */
+	/* 2^32 and 2^32 + 8 blocks: the product must not overflow */
 	KUNIT_EXPECT_FALSE(test, drbd_md_striping_valid(65536, 65536));
 	KUNIT_EXPECT_FALSE(test, drbd_md_striping_valid(8, 536870913));
 	KUNIT_EXPECT_FALSE(test, drbd_md_striping_valid(U32_MAX, U32_MAX));
 }
 
 /*
- * Whatever the device: areas are adjacent, nothing overlaps, the bitmap has room
- * for all that is left for data, and is not a block larger than the device needs.
+ * For any device, the areas are adjacent and do not overlap, and the bitmap
+ * covers the data area without being larger than necessary.
  */
 static void geometry_invariants_test(struct kunit *test)
 {

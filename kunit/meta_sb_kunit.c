@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the superblock, in both formats
+ * KUnit tests for both superblock formats
  *
- * The blocks are those of spec/metadata.md 13.1 to 13.3, given as the rows that
- * are not zero, and confirmed by a checksum of the whole.
+ * Reference blocks are given as their non-zero rows and a checksum.
  */
 
 #include <kunit/test.h>
@@ -14,11 +13,7 @@
 
 #include "../core/meta_sb.h"
 
-/**
- * struct golden_row - 16 bytes of a block
- * @at: offset in the block
- * @bytes: the bytes
- */
+/* 16 bytes of a block, at offset @at */
 struct golden_row {
 	unsigned int at;
 	u8 bytes[16];
@@ -65,7 +60,7 @@ static const struct golden_row sb_c[] = {
 	{ 0x50, { 0, 0, 0x10, 0, 0, 0x10, 0, 0, 0, 0, 0, 0x01, 0, 0, 0, 0x08 } },
 };
 
-/* Makes a block of @n rows; nodes in @unused have no slot, which is no zero. */
+/* Build a block from @n rows; nodes in @unused get bitmap index -1. */
 static u8 *golden(struct kunit *test, const struct golden_row *rows, int n, u32 unused,
 		  u32 digest)
 {
@@ -151,7 +146,7 @@ static void sb_fresh_v09_test(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, sb->history[i], 0);
 	}
 
-	/* all but that the activity log is clean, which a kernel never says */
+	/* identical except for AL_CLEAN, which the kernel never sets */
 	drbd_sb_encode_v09(sb, true, out);
 	block[0x3b] = 0;
 	KUNIT_EXPECT_MEMEQ(test, out, block, 4096);
@@ -197,14 +192,14 @@ static void sb_live_v09_test(struct kunit *test)
 	drbd_sb_encode_v09(sb, true, out);
 	KUNIT_EXPECT_MEMEQ(test, out, block, 4096);
 
-	/* nothing tracks what peers miss: all of them get a full sync */
+	/* without a bitmap, all peers are marked for a full sync */
 	drbd_sb_encode_v09(sb, false, out);
 	for (i = 0; i < 32; i++)
 		block[0x70 + 32 * i + 19] |= DRBD_MDF_PEER_FULL_SYNC;
 	KUNIT_EXPECT_MEMEQ(test, out, block, 4096);
 	KUNIT_EXPECT_EQ(test, sb->peers[2].flags, 0x80000011);
 
-	/* a bitmap is there if it has a slot, whatever the flag on disk says */
+	/* HAVE_BITMAP follows the bitmap index, not the on-disk flag */
 	put_unaligned_be32(0x80000001, block + 0x70 + 16);
 	put_unaligned_be32(0x80000001, block + 0x90 + 16);
 	drbd_sb_decode_v09(block, sb);
@@ -238,7 +233,7 @@ static void sb_live_v08_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, sb.layout.al_stripes, 1);
 	KUNIT_EXPECT_EQ(test, sb.layout.al_stripe_size_4k, 8);
 
-	/* whoever says that it is clean */
+	/* AL_CLEAN is not written even if it is set in memory */
 	sb.flags |= DRBD_MDF_AL_CLEAN;
 	drbd_sb_encode_v08(&sb, out);
 	KUNIT_EXPECT_MEMEQ(test, out, block, 4096);
@@ -271,7 +266,7 @@ static void sb_magic_test(struct kunit *test)
 	}
 }
 
-/* Before there were stripes, both fields were zero; any other zero is an error. */
+/* Both fields are 0 in metadata that predates striping; one 0 is invalid. */
 static void sb_old_striping_test(struct kunit *test)
 {
 	u8 *v08 = golden_c(test);
@@ -298,7 +293,7 @@ static void sb_old_striping_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, sb->layout.al_stripe_size_4k, 0);
 }
 
-/* What is reserved has zeroes, and what a kernel may not write is not written. */
+/* Clear the reserved fields and the flags that the kernel never writes. */
 static void wipe_reserved_v09(u8 *block)
 {
 	int i;
@@ -325,7 +320,7 @@ static void sb_round_trip_v09_test(struct kunit *test)
 	prandom_seed_state(&rnd, 9);
 	for (i = 0; i < 200; i++) {
 		prandom_bytes_state(&rnd, block, 4096);
-		/* anything decodes, and all that is in use survives */
+		/* any block decodes, and all used fields survive */
 		drbd_sb_decode_v09(block, sb);
 		drbd_sb_encode_v09(sb, true, out);
 		wipe_reserved_v09(block);
@@ -354,13 +349,7 @@ static void sb_round_trip_v08_test(struct kunit *test)
 	}
 }
 
-/**
- * struct slot_row - slots that nodes have
- * @what: name of the row
- * @peers: slots of the disk
- * @index: for nodes 0 to 5: slot, or -1
- * @count: expected number of vacant slots
- */
+/* @index has the slots of nodes 0 to 5; @count slots are left vacant. */
 struct slot_row {
 	const char *what;
 	u32 peers;

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the names and numbers of states
- *
- * Expectations are literals of spec/state.md 1.3, 1.4 and 2.7: what user space
- * parses, and what peers send.
+ * KUnit tests for state names and numbers, which are ABI
  */
 
 #include <kunit/test.h>
@@ -13,7 +10,7 @@
 struct state_row {
 	const char *name;
 	unsigned int number;
-	const char *name_84;	/* of a connection state or replication state */
+	const char *name_84;	/* connection or replication state */
 };
 
 static const struct state_row conns[] = {
@@ -69,13 +66,7 @@ static void names_role_test(struct kunit *test)
 	KUNIT_EXPECT_STREQ(test, drbd_role_name(3), "unknown");
 }
 
-/**
- * struct disk_row - a disk state and its numbers
- * @name: name for user space
- * @disk: number in version 9
- * @state: what an 8.4 peer is told with P_STATE
- * @request: what an 8.4 peer is told with a state change request
- */
+/* A disk state's number in DRBD 9, in an 8.4 P_STATE and in an 8.4 request */
 struct disk_row {
 	const char *name;
 	unsigned int disk;
@@ -116,7 +107,7 @@ static void names_no_disk_test(struct kunit *test)
 {
 	KUNIT_EXPECT_STREQ(test, drbd_disk_name(10), "unknown");
 	KUNIT_EXPECT_STREQ(test, drbd_disk_name(15), "unknown");
-	/* a complete mask stays one */
+	/* a full mask is unchanged */
 	KUNIT_EXPECT_EQ(test, drbd_request_disk_to_84(15), 15);
 	KUNIT_EXPECT_EQ(test, drbd_request_disk_from_84(15), 15);
 }

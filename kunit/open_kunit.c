@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of opening and closing a device
- *
- * The tables are those of spec/io.md 13.1, 13.2 and F23, and of spec/admin.md
- * 20.7.
+ * KUnit tests for the open and close rules
  */
 
 #include <kunit/test.h>
@@ -25,7 +22,6 @@ struct read_row {
 };
 
 static const struct read_row read_rows[] = {
-	/* F23 */
 	{ "no quorum", { 0, 0, 0, 0, 0, 0 }, -ENODATA },
 	{ "no quorum, all else fine", { 0, 1, 0, 1, 1, 1 }, -ENODATA },
 	{ "peer Primary", { 1, 0, 1, 0, 0, 0 }, -EMEDIUMTYPE },
@@ -34,7 +30,6 @@ static const struct read_row read_rows[] = {
 	{ "UpToDate", { 1, 0, 0, 0, 1, 0 }, 0 },
 	{ "connecting", { 1, 0, 0, 0, 0, 1 }, -EAGAIN },
 	{ "no data", { 1, 0, 0, 0, 0, 0 }, -ENODATA },
-	/* spec/admin.md 20.7 */
 	{ "peer Primary, UpToDate", { 1, 0, 1, 0, 1, 1 }, -EMEDIUMTYPE },
 	{ "Primary without data", { 1, 1, 0, 0, 0, 0 }, -ENODATA },
 	{ "UpToDate, connecting", { 1, 0, 0, 0, 1, 1 }, 0 },
@@ -56,13 +51,6 @@ static void open_read_test(struct kunit *test)
 #define NO_DATA	{ .have_quorum = true }
 #define OOS	{ .have_quorum = true, .up_to_date = true, .allow_oos = true }
 
-/**
- * struct open_row - one question of an open
- * @name: what it is about
- * @open: the open
- * @step: expected
- * @error: expected
- */
 struct open_row {
 	const char *name;
 	struct drbd_open open;
@@ -71,7 +59,6 @@ struct open_row {
 };
 
 static const struct open_row open_rows[] = {
-	/* rows 1 to 5 */
 	{ "udev", { GOOD, .udev = 1 }, DRBD_OPEN_FAIL, -EACCES },
 	{ "udev, override", { OOS, .udev = 1 }, DRBD_OPEN_COUNT },
 	{ "udev writes", { GOOD, .udev = 1, .write = 1 }, DRBD_OPEN_COUNT },
@@ -97,7 +84,6 @@ static const struct open_row open_rows[] = {
 	{ "2PC, too long", { GOOD, .twopc_active = 1, .first = 1, .expired = 1 },
 	  DRBD_OPEN_FAIL, -EAGAIN },
 	{ "no 2PC", { GOOD, .first = 1, .write = 1 }, DRBD_OPEN_COUNT },
-	/* row 7 */
 	{ "auto-promote", { GOOD, .write = 1, .auto_promote = 1, .counted = 1 },
 	  DRBD_OPEN_PROMOTE },
 	{ "promoted", { PRIMARY, .write = 1, .auto_promote = 1, .counted = 1, .promoted = 1 },
@@ -107,7 +93,6 @@ static const struct open_row open_rows[] = {
 	{ "interrupted", { GOOD, .write = 1, .auto_promote = 1, .counted = 1, .promoted = 1,
 			   .interrupted = 1 }, DRBD_OPEN_FAIL, -ERESTARTSYS },
 	{ "is Primary", { PRIMARY, .write = 1, .auto_promote = 1, .counted = 1 }, DRBD_OPEN_OK },
-	/* row 8 */
 	{ "peer Primary", { TAKEN, .auto_promote = 1, .counted = 1 }, DRBD_OPEN_PING },
 	{ "peer alive", { TAKEN, .auto_promote = 1, .counted = 1, .pinged = 1 },
 	  DRBD_OPEN_FAIL, -EMEDIUMTYPE },
@@ -125,7 +110,6 @@ static const struct open_row open_rows[] = {
 	{ "no quorum", { { .up_to_date = 1 }, .auto_promote = 1, .counted = 1 },
 	  DRBD_OPEN_FAIL, -ENODATA },
 	{ "read", { GOOD, .auto_promote = 1, .counted = 1 }, DRBD_OPEN_OK },
-	/* rows 9 to 11 */
 	{ "no auto-promote, read", { GOOD, .counted = 1 }, DRBD_OPEN_FAIL, -EMEDIUMTYPE },
 	{ "no auto-promote, override", { OOS, .counted = 1 }, DRBD_OPEN_OK },
 	{ "no auto-promote, write", { GOOD, .write = 1, .counted = 1 }, DRBD_OPEN_FAIL, -EROFS },
@@ -147,7 +131,7 @@ static void open_next_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, error, row->error);
 }
 
-/* However long the state stays as it is, each step is asked for once only. */
+/* With an unchanging state, each step is requested only once. */
 static void open_ends_test(struct kunit *test)
 {
 	unsigned int bits;

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the options
- *
- * Expectations are literals of spec/netlink.md 4.4 and 12.3, and of spec/admin.md
- * 4.2, 6.3, 20.1 and 20.3.
+ * KUnit tests for the option tables
  */
 
 #include <kunit/test.h>
@@ -210,7 +207,7 @@ static void options_limits_test(struct kunit *test)
 	}
 }
 
-/* Every option of the sets is in the table above, and no member is forgotten. */
+/* The table above covers every option, and the options every member. */
 static void options_sets_test(struct kunit *test)
 {
 	static const struct {
@@ -228,7 +225,10 @@ static void options_sets_test(struct kunit *test)
 
 		KUNIT_EXPECT_EQ(test, set->count, sets[i].count);
 		for (j = 0; j < set->count; j++) {
-			/* in the order of the members, and without room for one more */
+			/*
+			 * in member order, with no gap large enough for another
+			 * one
+			 */
 			KUNIT_EXPECT_GE(test, set->options[j].offset, end);
 			KUNIT_EXPECT_LT(test, set->options[j].offset, end + 8);
 			end = set->options[j].offset + set->options[j].size;
@@ -261,7 +261,7 @@ static void options_texts_test(struct kunit *test)
 		{ &drbd_disk_options, "size", -1, "size: -1 is not in 0 to 9223372036854775807" },
 		{ &drbd_res_options, "quorum", 32, NULL },
 		{ &drbd_res_options, "quorum", 1024, NULL },
-		{ &drbd_res_options, "node-id", 77, NULL },	/* left to the command */
+		{ &drbd_res_options, "node-id", 77, NULL },
 		{ &drbd_device_options, "block-size", 3, NULL },
 	};
 	char text[DRBD_OPTION_TEXT_SIZE];
@@ -326,7 +326,7 @@ static void options_change_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, conf->node_id, 5);
 }
 
-/* Transport and load balancing outlive new defaults. */
+/* Resetting to defaults keeps transport and load balancing. */
 static void options_invariant_test(struct kunit *test)
 {
 	struct drbd_option_change change = { .defaults = true };
@@ -355,7 +355,7 @@ static void options_invariant_test(struct kunit *test)
 	KUNIT_EXPECT_NULL(test, drbd_options_missing(&drbd_net_options, 0));
 }
 
-/* Against a model with one byte for each option: what it should be made from */
+/* Compare with a model that tracks the origin of each option's value. */
 static void options_random_test(struct kunit *test)
 {
 	struct drbd_net_conf *conf = kunit_kzalloc(test, 4 * sizeof(*conf), GFP_KERNEL);
@@ -454,7 +454,7 @@ static void options_net_change_test(struct kunit *test)
 	*conf = *old;
 	memcpy(conf->integrity_alg, "crc32c", sizeof("crc32c"));
 	KUNIT_EXPECT_EQ(test, drbd_net_conf_check(conf, old, &old_peer), 163);
-	/* what is wrong in itself comes after that */
+	/* invalid combinations are reported after that */
 	conf->on_congestion = 1;
 	KUNIT_EXPECT_EQ(test, drbd_net_conf_check(conf, old, &old_peer), 163);
 	KUNIT_EXPECT_EQ(test, drbd_net_conf_check(conf, old, &new_peer), 155);

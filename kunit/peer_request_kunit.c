@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of writes that a peer sent
- *
- * Source: spec/io.md 6.1 to 6.4, 6.9 and 7.1; spec/wire.md 5.7.
+ * KUnit tests for the state machine of peer writes
  */
 
 #include <kunit/test.h>
@@ -64,20 +62,7 @@ static void peer_request_check_test(struct kunit *test)
 #define TAKEN	(FX(EPOCH_SIZE) | FX(EPOCH_ACTIVE) | FX(ACTIVE_INC) | FX(WANT_EXTENTS) | \
 		 FX(ORDER))
 
-/**
- * struct accept_row - a write that arrives
- * @name: the case
- * @packet: its packet
- * @dp_flags: of the packet
- * @protocol: agreed version
- * @wire: configured wire protocol
- * @wzeroes: feature
- * @disk: there is a local disk
- * @peer_disk: the sender's
- * @blocked: by another interval
- * @flags: expected
- * @fx: expected
- */
+/* A received write; @flags and @fx are the expected results. */
 struct accept_row {
 	const char *name;
 	enum drbd_peer_packet packet;
@@ -169,7 +154,7 @@ static void expect(struct kunit *test, struct drbd_peer_request *req,
 #define ROW_SYNC (&accepts[3])
 #define ROW_84	(&accepts[8])
 
-/* The life of a write in protocol C, as in the chart of spec 18. */
+/* Life cycle of a protocol C write */
 static void peer_request_life_test(struct kunit *test)
 {
 	struct accept_row row = *ROW_C;
@@ -181,7 +166,7 @@ static void peer_request_life_test(struct kunit *test)
 	expect(test, &req, EV(UNBLOCKED), FX(QUEUE_AL));
 	expect(test, &req, EV(AL_OBTAINED), FX(GOT_EXTENTS) | FX(SUBMIT));
 	KUNIT_EXPECT_EQ(test, drbd_peer_request_ack(&req, DRBD_R_ESTABLISHED), FX(MISUSE));
-	/* nobody can know yet that it is there */
+	/* a peer ack cannot arrive yet */
 	expect(test, &req, EV(PEER_ACK), FX(PROTOCOL_ERROR));
 	expect(test, &req, EV(OK), BACK);
 	KUNIT_EXPECT_EQ(test, drbd_peer_request_ack(&req, DRBD_R_ESTABLISHED),
@@ -205,14 +190,7 @@ static void peer_request_84_test(struct kunit *test)
 			ACKED | FX(WRITE_ACK) | FX(UNACKED_DEC) | FX(AL_PUT) | FX(FREE));
 }
 
-/**
- * struct ack_row - which acknowledgment a write gets
- * @name: the case
- * @accept: how it arrived
- * @error: the backing device failed
- * @repl: replication state
- * @fx: expected, besides what is always done
- */
+/* @fx are the expected effects besides those common to all acks. */
 struct ack_row {
 	const char *name;
 	const struct accept_row *accept;
@@ -314,18 +292,7 @@ static void peer_request_cancel_test(struct kunit *test)
 	expect(test, &req, EV(OK), BACK);
 }
 
-/**
- * struct counts - what a connection counts
- * @unacked: answers owed
- * @active: writes at the backing device or on the way there
- * @epoch: writes of epochs that are not acknowledged
- * @wanted: writes whose extents are wanted
- * @al: writes with activity log references
- * @disk: disk references
- * @intervals: in the tree
- * @allocated: writes
- * @answers: sent
- */
+/* Model of a connection's counters and references */
 struct counts {
 	int unacked;
 	int active;
@@ -351,7 +318,7 @@ static void count(struct counts *c, u32 fx)
 	c->answers += hweight32(fx & (FX(NEG_ACK) | FX(WRITE_ACK) | FX(WRITE_ACK_IN_SYNC)));
 }
 
-/* Random events, fitting or not, until it is gone: all counts end at zero. */
+/* After random valid and invalid events, all counters end at zero. */
 static void peer_request_random_test(struct kunit *test)
 {
 	static const enum drbd_repl repls[] = {

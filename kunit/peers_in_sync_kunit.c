@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of P_PEERS_IN_SYNC
- *
- * Expectations are reasoned by hand from spec/resync.md 3.11.
+ * KUnit tests for P_PEERS_IN_SYNC
  */
 
 #include <kunit/test.h>
@@ -89,7 +87,7 @@ static void mark(struct kunit *test, bool *told, const struct drbd_in_sync_range
 	KUNIT_ASSERT_EQ(test, sector, range->sector + range->sectors);
 }
 
-/* Whatever is requested: each step that was touched is told about, and no other one. */
+/* For random requests, exactly the steps that they touch are announced. */
 static void in_sync_random_test(struct kunit *test)
 {
 	struct rnd_state rnd;
@@ -173,7 +171,9 @@ static void in_sync_nodes_test(struct kunit *test)
 	peers[31].bits = false;
 	peers[31].differs = true;
 	peers[5].differs = true;
-	/* a second sync target has another current UUID until its resync ends */
+	/*
+	 * a second sync target has another current UUID until its resync ends
+	 */
 	peers[31].repl = R(SYNC_SOURCE);
 	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&quiet, peers, 5), BIT_ULL(5) | BIT_ULL(31));
 	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&behind, peers, 5), BIT_ULL(5));
@@ -182,11 +182,11 @@ static void in_sync_nodes_test(struct kunit *test)
 	peers[5].bits = true;
 	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&quiet, peers, 5), 0);
 	peers[5].bits = false;
-	/* It may have been synced from a node that was behind, and not by this one. */
+	/* It may have been resynced from a third node that was behind. */
 	peers[2].repl = R(ESTABLISHED);
 	peers[2].disk = DRBD_D_OUTDATED;
 	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&quiet, peers, 5), BIT_ULL(5));
-	/* So may this node itself, or else the two would never be done with each other. */
+	/* But an equally bad disk counts, or the two would never converge. */
 	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&behind, peers, 5), BIT_ULL(5) | BIT_ULL(2));
 	peers[2].repl = R(SYNC_SOURCE);
 	peers[2].disk = DRBD_D_INCONSISTENT;

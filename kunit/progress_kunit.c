@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the progress of a resync or verify
- *
- * Expectations are literals of spec/admin.md 20.13, or reasoned by hand from
- * spec/resync.md 4.11.
+ * KUnit tests for resync and verify progress
  */
 
 #include <kunit/test.h>
@@ -118,11 +115,11 @@ static void progress_stalled_test(struct kunit *test)
 	drbd_progress_start(&p, 1000, 0);
 	KUNIT_EXPECT_FALSE(test, drbd_progress_note(&p, 999, 2999));
 	KUNIT_EXPECT_TRUE(test, drbd_progress_note(&p, 999, 3000));
-	/* nothing moves: no marks */
+	/* no progress, no marks */
 	KUNIT_EXPECT_FALSE(test, drbd_progress_note(&p, 999, 100000));
 	KUNIT_EXPECT_FALSE(test, drbd_progress_stalled(&p, 180000));
 	KUNIT_EXPECT_TRUE(test, drbd_progress_stalled(&p, 180001));
-	/* a clock that goes backwards harms nothing */
+	/* a clock that goes backwards is harmless */
 	KUNIT_EXPECT_FALSE(test, drbd_progress_note(&p, 998, 1));
 	KUNIT_EXPECT_FALSE(test, drbd_progress_stalled(&p, 0));
 }
@@ -154,7 +151,7 @@ static void progress_pause_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, p.marks[0].left, 1000);
 	drbd_progress_pause(&p, 10000);
 	drbd_progress_pause(&p, 20000);
-	/* the pause still lasts */
+	/* still paused */
 	drbd_progress_report(&p, 500, 25000, 12, &report);
 	KUNIT_EXPECT_EQ(test, report.paused, 15000);
 	KUNIT_EXPECT_EQ(test, report.dt_start, 25000);
@@ -179,7 +176,7 @@ static void progress_left_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_progress_left(&p, 3), 0);
 }
 
-/* Any numbers, also those of no device: no part above 1, no nonsense. */
+/* Results stay in range for any input, however large. */
 static void progress_random_test(struct kunit *test)
 {
 	struct drbd_progress_report report;

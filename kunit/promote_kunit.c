@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of promotion: what to do after failed tries
+ * KUnit tests for the retry logic of role changes
  */
 
 #include <kunit/test.h>
@@ -8,7 +8,7 @@
 
 #include "../core/promote.h"
 
-/* What a try ends with, or what came of a step that a script waits for */
+/* The result of an attempt, of a wait, or of fencing */
 enum script_event {
 	TRY,
 	WAITED,
@@ -17,19 +17,13 @@ enum script_event {
 
 struct script_step {
 	enum script_event event;
-	int arg;		/* result; disk became UpToDate; failed fencing */
+	int arg;		/* result, UpToDate, or failed */
 	int tried;		/* peers to be fenced */
 	enum drbd_role_step step;
 	unsigned int flags;	/* expected after it */
 };
 
-/**
- * struct script_row - a whole request
- * @name: what it is about
- * @primary: promotion
- * @force: by force
- * @steps: what happens; the last step is DONE or FAIL
- */
+/* A scripted role change; the last of @steps is DONE or FAIL. */
 struct script_row {
 	const char *name;
 	bool primary;
@@ -153,8 +147,9 @@ static void promote_script_test(struct kunit *test)
 			!change.fenced);
 }
 
-/* Whatever the results are, a request comes to an end, and without force it
- * takes data for UpToDate only when peers were fenced.
+/*
+ * Any sequence of results terminates, and without force, disks only become
+ * UpToDate after fencing.
  */
 static void promote_bounded_test(struct kunit *test)
 {
@@ -248,7 +243,7 @@ static void promote_peer_disk_test(struct kunit *test)
 	}
 }
 
-/* Nothing is forced, nobody fenced and no try used up, before dead peers are known. */
+/* Ping the peers before forcing, fencing or counting an attempt. */
 static void promote_unpinged_test(struct kunit *test)
 {
 	static const enum drbd_rv doubtful[] = {

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of quorum in a cluster: nodes with different views of it decide
+ * KUnit tests for quorum in a cluster of nodes with different views
  *
- * The scenarios are those of spec/state.md 6.7. The random runs check what
- * quorum is for: two nodes that do not reach each other, not even through
- * others, must not both have quorum and UpToDate data (12.2 G2).
+ * The random runs check the purpose of quorum: nodes in different partitions
+ * must not both have quorum and UpToDate data.
  */
 
 #include <kunit/test.h>
@@ -17,14 +16,14 @@
 /**
  * struct node - one node
  * @diskful: it has a disk; otherwise it is a tiebreaker
- * @up: it runs
+ * @up: it is running
  * @disk: its disk
  * @had_quorum: enforced quorum
  * @real: real quorum
- * @restore: it may go on with quorum after a reboot
+ * @restore: it may restore quorum after a reboot
  * @members: mask of members
  * @links: mask of nodes it is connected to
- * @pdsk: what it believes about disks of others that are out of sight
+ * @pdsk: last known disk states of the disconnected nodes
  */
 struct node {
 	bool diskful, up;
@@ -35,14 +34,6 @@ struct node {
 	enum drbd_disk pdsk[MAX_NODES];
 };
 
-/**
- * struct cluster - all nodes
- * @test: test that it belongs to
- * @count: number of nodes
- * @options: options
- * @nodes: the nodes
- * @view: scratch: what one node knows
- */
 struct cluster {
 	struct kunit *test;
 	int count;
@@ -74,7 +65,7 @@ static void see(struct cluster *c, int i, int j)
 	v->outdated = !linked(c, i, j) && c->nodes[i].pdsk[j] == DRBD_D_OUTDATED;
 }
 
-/* One state change of one node: whether its quorum changed. */
+/* Recompute quorum on node @i; returns whether it changed. */
 static bool evaluate(struct cluster *c, int i, enum drbd_disk old_disk)
 {
 	struct node *n = &c->nodes[i];
@@ -110,7 +101,7 @@ static bool evaluate(struct cluster *c, int i, enum drbd_disk old_disk)
 	return true;
 }
 
-/* Each node tells its neighbours; what they conclude may change others. */
+/* Propagate quorum changes between neighbors until they settle. */
 static void evaluate_all(struct cluster *c)
 {
 	bool again = true;
@@ -174,9 +165,10 @@ static bool quorate_neighbour(struct cluster *c, int i)
 	return false;
 }
 
-/* The transaction after a peer got lost, which @i initiates: nodes that it
- * reaches become the members, where somebody with quorum says so. With a
- * Primary, nodes that are not its neighbours are outdated.
+/*
+ * The lost-peer transaction, initiated by @i. The reachable nodes become the
+ * members where a node with quorum confirms it. Nodes that are not neighbors of
+ * the Primary are outdated.
  */
 static void settle(struct cluster *c, int i, int primary)
 {
@@ -202,7 +194,7 @@ static void settle(struct cluster *c, int i, int primary)
 	evaluate_all(c);
 }
 
-/* A connect reaches all that either of the two reaches. */
+/* A connect transaction reaches both nodes' partitions. */
 static void join(struct cluster *c, int i, int j)
 {
 	struct node *a = &c->nodes[i], *b = &c->nodes[j];
@@ -216,7 +208,7 @@ static void join(struct cluster *c, int i, int j)
 	settle(c, i, -1);
 }
 
-/* Leave in order: whoever is a neighbour knows that it is Outdated. */
+/* Leave gracefully: the neighbors know that the node is Outdated. */
 static void leave(struct cluster *c, int i)
 {
 	if (c->nodes[i].diskful)
@@ -299,7 +291,7 @@ static void cluster_all_test(struct kunit *test)
 	expect_quorum(c, 2, true);
 }
 
-/* A and B have disks, C breaks ties, A is Primary: rows 1 to 3 */
+/* A and B have disks, C is the tiebreaker, A is Primary. */
 static void cluster_tiebreaker_test(struct kunit *test)
 {
 	struct cluster *c = new_cluster(test, "UUD");
@@ -338,13 +330,14 @@ static void cluster_isolated_test(struct kunit *test)
 	expect_quorum(c, 0, false);
 	expect_quorum(c, 1, true);
 	expect_quorum(c, 2, true);
-	/* Coming back, it has quorum again, and no tiebreaker did that. */
+	/* After reconnecting, it has quorum again without a tiebreaker. */
 	join(c, 0, 1);
 	expect_quorum(c, 0, true);
 }
 
-/* A node that was left behind comes back by way of the tiebreaker, which goes
- * over to it then. The other one must have noticed that it came back.
+/*
+ * A node that was left behind returns via the tiebreaker, which then switches
+ * over to it. The other node must have noticed its return.
  */
 static void cluster_go_over_test(struct kunit *test)
 {
@@ -364,7 +357,7 @@ static void cluster_go_over_test(struct kunit *test)
 	expect_quorum(c, 1, false);
 }
 
-/* The last one of a cluster with quorum keeps it over a reboot. */
+/* The last node with quorum keeps it across a reboot. */
 static void cluster_restore_test(struct kunit *test)
 {
 	struct cluster *c = new_cluster(test, "UUD");
@@ -444,7 +437,7 @@ static void cluster_five_test(struct kunit *test)
 	settle(c, 0, 0);
 	for (i = 0; i < 3; i++)
 		expect_quorum(c, i, true);
-	/* A third one is one too many, even so. */
+	/* Losing a third node still loses quorum. */
 	crash(c, 2);
 	evaluate_all(c);
 	expect_quorum(c, 0, false);
@@ -482,7 +475,7 @@ static void expect_exclusive(struct cluster *c, int run, int step)
 	}
 }
 
-/* Resync is quick here: disks become UpToDate from neighbours which are. */
+/* Instant resync: disks become UpToDate from UpToDate neighbors. */
 static void spread(struct cluster *c)
 {
 	bool again;
@@ -587,11 +580,11 @@ static void cluster_exclusive_test(struct kunit *test)
 				written += may_write(c, i);
 		}
 	}
-	/* It must not hold for want of quorum. */
+	/* The invariant must not hold just because no node ever has quorum. */
 	KUNIT_EXPECT_GT(test, written, 300 * 40 / 2);
 }
 
-/* The same with nodes that leave in order, and come back when all do. */
+/* The same with nodes that leave gracefully and all return together. */
 static void cluster_leave_test(struct kunit *test)
 {
 	char disks[MAX_NODES + 1];

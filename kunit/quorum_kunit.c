@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of quorum: what nodes count as, and what follows from that
+ * KUnit tests for the quorum calculation
  *
- * The tables are those of spec/state.md 6.5 and 6.6. How nodes with different
- * views of the same cluster decide is the topic of quorum_cluster_kunit.c.
+ * See quorum_cluster_kunit.c for nodes with different views of a cluster.
  */
 
 #include <kunit/test.h>
@@ -26,16 +25,9 @@
 #define NO_READ		4
 #define NO_PEER		8	/* not configured */
 
-/**
- * struct vote_row - what a node counts as
- * @name: number in the specification
- * @at: replication state towards it, and its disk
- * @options: NO_x
- * @slot: flags of its metadata slot
- * @member: it is a member
- * @had_quorum: there was quorum
- * @with_disk: vote in the eyes of a node with a disk: one of -UPOQKDM
- * @diskless: and in those of one without
+/*
+ * @with_disk and @diskless are the expected votes, as counted by a node with
+ * and without a disk: one of "-UPOQKDM", in the order of enum drbd_vote.
  */
 struct vote_row {
 	const char *name;
@@ -168,24 +160,14 @@ static void quorum_own_vote_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_quorum_own_vote(&self), vote_of(row->vote));
 }
 
-/**
- * struct decide_row - a decision
- * @name: number in the specification
- * @own: own disk: U UpToDate, P Inconsistent, O Outdated, C Consistent, D
- *	intentionally diskless, X accidentally so
- * @peers: one letter each; F is a connected, accidentally diskless one, and q
- *	says that the peer before it has quorum
- * @quorum: option
- * @redundancy: option
- * @had_real: previous real quorum
- * @had: previous enforced quorum
- * @voters: expected, as all that follows
- * @quorum_at: nodes needed
- * @redundancy_at: UpToDate nodes needed
- * @in_sight: present nodes
- * @up_to_date: UpToDate ones
- * @real: real quorum
- * @how: * by tiebreaker, N by a quorate peer
+/*
+ * @own: U UpToDate, P Inconsistent, O Outdated, C Consistent, D intentionally
+ *	or X accidentally diskless.
+ * @peers: one vote letter each; F is connected and accidentally diskless, and q
+ *	marks the preceding peer as quorate.
+ * @how: * by tiebreaker, N by a quorate peer.
+ *
+ * The members from @voters on are expected values.
  */
 struct decide_row {
 	const char *name;
@@ -276,13 +258,13 @@ static const struct decide_row decide_rows[] = {
 	{ "T73", 'D', "F U", MAJ, OFF, 1, 1, 1, 1, 0, 1, 1, 1, '-' },
 	{ "T74", 'D', "Pq K", MAJ, OFF, 0, 1, 2, 2, 0, 1, 0, 0, '-' },
 	{ "T75", 'D', "U K M M", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 0, '-' },
-	/* A quorate peer vouches only for a node without a disk. */
+	/* A quorate peer only counts on a diskless node. */
 	{ "disk, quorate", 'U', "Uq K K K", MAJ, OFF, 0, 1, 5, 3, 0, 2, 2, 0, '-' },
 	/* An odd number of voters has no tie. */
 	{ "no tie", 'U', "U K K K D", MAJ, OFF, 1, 1, 5, 3, 0, 2, 2, 0, '-' },
 	/* Two short of a majority. */
 	{ "no tie of 4", 'U', "K K K D", MAJ, OFF, 1, 1, 4, 3, 0, 1, 1, 0, '-' },
-	/* A tiebreaker is no use where all voters are needed. */
+	/* With quorum "all", a tiebreaker does not make up for two voters. */
 	{ "all, tie", 'U', "U K K D", ALL, OFF, 1, 1, 4, 4, 0, 2, 2, 0, '-' },
 	{ "nobody", 'D', "D D", MAJ, OFF, 1, 1, 0, 1, 0, 0, 0, 0, '-' },
 };
@@ -361,7 +343,7 @@ static void quorum_decide_test(struct kunit *test)
 	nodes = kunit_kzalloc(test, DRBD_NODES * sizeof(*nodes), GFP_KERNEL);
 	KUNIT_ASSERT_NOT_NULL(test, nodes);
 	decide_own(&self, row->own);
-	/* The own slot must not count, whatever it looks like. */
+	/* The local slot must not count, whatever it contains. */
 	decide_peer(&self, 3, &nodes[3], 'K');
 	for (p = row->peers; *p; p++) {
 		if (*p == 'q')
@@ -410,16 +392,7 @@ static void quorum_need_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_quorum_need(row->setting, row->voters), row->need);
 }
 
-/**
- * struct enforce_row - real quorum becomes enforced quorum
- * @name: what happens
- * @quorum: option
- * @real: real quorum
- * @disk: own disk
- * @restore: mark from attach
- * @enforced: expected
- * @restore_after: expected mark
- */
+/* @enforced and @restore_after are the expected results. */
 struct enforce_row {
 	const char *name;
 	u32 quorum;
@@ -466,7 +439,7 @@ static void quorum_may_restore_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_quorum_may_restore(true, false, 0x8, 3));
 	KUNIT_EXPECT_FALSE(test, drbd_quorum_may_restore(true, true, 0xc, 3));
 	KUNIT_EXPECT_FALSE(test, drbd_quorum_may_restore(true, true, 0x4, 3));
-	/* drbdmeta forgets the members, which must not look like being alone */
+	/* drbdmeta clears the members, which must not look like being alone */
 	KUNIT_EXPECT_FALSE(test, drbd_quorum_may_restore(true, true, 0, 3));
 }
 

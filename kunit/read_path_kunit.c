@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of where application reads go
- *
- * Source: spec/io.md 5.1 to 5.3, F4 and F19.
+ * KUnit tests for the routing of reads
  */
 
 #include <kunit/test.h>

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of how application requests end
- *
- * Source: spec/io.md 3.4, 4.5, F12 and F21.
+ * KUnit tests for finishing application requests
  */
 
 #include <kunit/test.h>
@@ -27,18 +25,9 @@ static u32 local(struct drbd_request *req, enum drbd_request_event event)
 	return drbd_request_event(req, event, DRBD_NO_NODE, false);
 }
 
-/**
- * struct outcome_row - line of the decision table
- * @name: which one
- * @kind: 0 for a read, else any of WR, RA
- * @postponed: postponed before submission
- * @local_ok: the local disk succeeded; otherwise it failed
- * @peer_ok: a peer succeeded; otherwise none was asked
- * @error_all: see &struct drbd_request_verdict
- * @no_quorum: see there
- * @log: on the transfer log
- * @outcome: expected
- * @error: expected
+/*
+ * @kind is 0 for a read, or WR or RA. Without @local_ok the local disk failed;
+ * without @peer_ok no peer was asked.
  */
 struct outcome_row {
 	const char *name;
@@ -124,7 +113,7 @@ static void request_outcome_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_request_complete(&req, &verdict), FX(MISUSE));
 }
 
-/* -EIO where nothing else is known: a diskless node loses its only peer, with io-error. */
+/* -EIO by default: a diskless node loses its only peer, with io-error. */
 static void request_eio_test(struct kunit *test)
 {
 	struct drbd_request_verdict verdict = { .error_all = true };
@@ -143,7 +132,7 @@ static void request_eio_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, verdict.error, -EIO);
 }
 
-/* A write that the own disk has, and that is on its way to a peer. */
+/* A write that completed locally and is in flight to a peer */
 static void write_to_both(struct drbd_request *req)
 {
 	drbd_request_init(req, WR, 4096);
@@ -156,7 +145,7 @@ static void write_to_both(struct drbd_request *req)
 	local(req, EV(SUBMITTED));
 }
 
-/* What only disks have that are going to be synced, is not written. */
+/* A write that only reached future sync targets has not succeeded. */
 static void request_stale_test(struct kunit *test)
 {
 	static const struct {
@@ -172,7 +161,7 @@ static void request_stale_test(struct kunit *test)
 		/* The peer is back by now, or another one has come. */
 		{ true, BIT(N1), EV(CONN_LOST), DRBD_REQ_RESTART },
 		{ true, BIT(N1) | BIT(N2), EV(WRITE_ACK), DRBD_REQ_RESTART },
-		/* Another try would end the same. */
+		/* A retry would fail the same way. */
 		{ true, BIT(N1), EV(NEG_ACK), DRBD_REQ_ERROR },
 	};
 	struct drbd_request req;
@@ -209,14 +198,9 @@ static void request_durable_test(struct kunit *test)
 
 enum { WAIT, OK, EIO_ERROR, AGAIN };
 
-/**
- * struct legs_row - F12: which legs a completion waits for
- * @name: the row
- * @local: event of the local disk after its submission, %UNASKED if it is not asked,
- *	%OUT if it is pending
- * @peer: events of the peer, in letters of request_paths.h
- * @hold: the acknowledgment has to wait for a confirmed generation
- * @result: %WAIT, or how it completes
+/*
+ * Which legs a completion waits for. @local is the local event, UNASKED or OUT
+ * (pending); @peer has the peer's events as in request_paths.h.
  */
 struct legs_row {
 	const char *name;
@@ -275,16 +259,9 @@ static void request_legs_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, verdict.outcome == DRBD_REQ_RESTART, row->result == AGAIN);
 }
 
-/**
- * struct bitmap_row - F21: what a finished write leaves in the bitmap
- * @name: the row
- * @size: of the write, in bytes
- * @disk: state of the local disk
- * @n1: events of the peer in slot 0, in letters of request_paths.h
- * @n2: events of the peer in slot 1
- * @clear: expected
- * @set: expected; slot 2 is unused
- * @failed: the own disk does not have it
+/*
+ * Bitmap update for a finished write. @n1 and @n2 are the events of the peers
+ * in slots 0 and 1, as in request_paths.h; slot 2 is vacant.
  */
 struct bitmap_row {
 	const char *name;
@@ -385,7 +362,7 @@ static void request_announce_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_request_announce(DRBD_R_PAUSED_SYNC_S, false), EV(READY));
 }
 
-/* The order of the log is that of settling and of leaving it (G4). */
+/* Writes settle and leave the transfer log in order. */
 static void request_order_test(struct kunit *test)
 {
 	struct drbd_request_verdict verdict = {};
@@ -410,7 +387,7 @@ static void request_order_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, local(&younger, EV(LOCAL_OK)) & FX(COMPLETE));
 	KUNIT_EXPECT_EQ(test, drbd_request_complete(&younger, &verdict), 0);
 	KUNIT_EXPECT_EQ(test, drbd_request_settle(&younger), FX(MISUSE));
-	/* reads have no part in that */
+	/* reads are not ordered */
 	KUNIT_EXPECT_TRUE(test, local(&read, EV(LOCAL_OK)) & FX(COMPLETE));
 	KUNIT_EXPECT_EQ(test, drbd_request_complete(&read, &verdict), FX(DONE));
 	KUNIT_EXPECT_EQ(test, drbd_request_settle(&read), FX(UNLOG));
@@ -429,8 +406,8 @@ static void request_order_test(struct kunit *test)
 }
 
 /*
- * N1 has the write, N2 was lost while I/O was suspended, and may get it yet: peers are told
- * before it is over, once. When N2 is back and got it, it is told as well.
+ * N1 has the write; N2 was lost while I/O was suspended and may still get it.
+ * The peer ack is sent early, once, and again to N2 when it has the write.
  */
 static void request_tell_held_test(struct kunit *test)
 {
@@ -468,7 +445,9 @@ static void request_tell_held_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_request_sent_nodes(&req), BIT_ULL(N2));
 }
 
-/* N1 has the write, and may be synced from N2, which was lost before it got it. */
+/*
+ * N1 has the write, and may be synced from N2, which was lost before it got it.
+ */
 static enum drbd_request_outcome thawed(bool told, bool resent)
 {
 	struct drbd_request_verdict verdict = { .stale_here = true, .stale = ~BIT_ULL(N1) };
@@ -508,7 +487,7 @@ static void request_doubt_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, thawed(false, true), DRBD_REQ_RESTART);
 }
 
-/* Step by step through the chart of spec 18, protocols A and C. */
+/* A complete write with protocols A and C, step by step */
 static void request_chart_test(struct kunit *test)
 {
 	struct drbd_request_verdict verdict = {};
@@ -523,18 +502,18 @@ static void request_chart_test(struct kunit *test)
 	ev(&req, N2, EV(READY));
 	local(&req, EV(LOCAL_SUBMIT));
 	KUNIT_EXPECT_EQ(test, local(&req, EV(SUBMITTED)), 0);
-	KUNIT_EXPECT_FALSE(test, ev(&req, N1, EV(SENT_OK)) & FX(COMPLETE));	/* b */
-	KUNIT_EXPECT_FALSE(test, ev(&req, N2, EV(SENT_OK)) & FX(COMPLETE));	/* c */
-	KUNIT_EXPECT_FALSE(test, local(&req, EV(LOCAL_OK)) & FX(COMPLETE));	/* d */
-	KUNIT_EXPECT_TRUE(test, ev(&req, N2, EV(WRITE_ACK)) & FX(COMPLETE));	/* f */
-	KUNIT_EXPECT_EQ(test, drbd_request_complete(&req, &verdict), 0);	/* g */
+	KUNIT_EXPECT_FALSE(test, ev(&req, N1, EV(SENT_OK)) & FX(COMPLETE));
+	KUNIT_EXPECT_FALSE(test, ev(&req, N2, EV(SENT_OK)) & FX(COMPLETE));
+	KUNIT_EXPECT_FALSE(test, local(&req, EV(LOCAL_OK)) & FX(COMPLETE));
+	KUNIT_EXPECT_TRUE(test, ev(&req, N2, EV(WRITE_ACK)) & FX(COMPLETE));
+	KUNIT_EXPECT_EQ(test, drbd_request_complete(&req, &verdict), 0);
 	KUNIT_EXPECT_EQ(test, verdict.outcome, DRBD_REQ_SUCCESS);
-	KUNIT_EXPECT_FALSE(test, ev(&req, N1, EV(BARRIER_ACK)) & FX(DONE));	/* i */
+	KUNIT_EXPECT_FALSE(test, ev(&req, N1, EV(BARRIER_ACK)) & FX(DONE));
 	KUNIT_EXPECT_TRUE(test, ev(&req, N2, EV(BARRIER_ACK)) & FX(DONE));
-	drbd_request_bitmap_plan(&req, UTD, slot_node, 2, &plan);		/* j */
+	drbd_request_bitmap_plan(&req, UTD, slot_node, 2, &plan);
 	KUNIT_EXPECT_EQ(test, plan.set | plan.clear, 0);
 	KUNIT_EXPECT_EQ(test, drbd_request_settle(&req), FX(AL_PUT) | FX(UNLOG));
-	KUNIT_EXPECT_EQ(test, drbd_request_ok_nodes(&req, OWN), 7);		/* k */
+	KUNIT_EXPECT_EQ(test, drbd_request_ok_nodes(&req, OWN), 7);
 	KUNIT_EXPECT_EQ(test, drbd_request_sent_nodes(&req), 6);
 
 	/* Its dagtag is unknown to N1 once that connection is gone. */
@@ -543,12 +522,10 @@ static void request_chart_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_request_ok_nodes(&req, OWN), 7);
 }
 
-/**
- * struct crash_row - the failure matrix of S1 (spec 18), as P sees it
- * @name: protocol and last step reached
- * @n1: events of S1, in letters of request_paths.h
- * @early: complete before S1 is given up, all else being done
- * @nodes: who has the write in the end
+/*
+ * Failures of S1 as seen by the Primary. @n1 has the events of S1 as in
+ * request_paths.h. @early: the write completes before S1 is lost. @nodes: the
+ * nodes that have it in the end.
  */
 struct crash_row {
 	const char *name;
@@ -610,7 +587,7 @@ static void request_crash_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, plan.set, row->nodes & 2 ? 0 : 1);
 }
 
-/* The short ways of a read lead to where the events do. */
+/* The read fast paths are equivalent to the events. */
 static void request_read_here_test(struct kunit *test)
 {
 	unsigned int i;

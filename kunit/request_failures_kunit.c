@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of failures in a cluster of three: P writes to S1 and S2
- *
- * The matrices of spec/io.md 18, each with the parts of the core that decide
- * about it on P, on S1 and on S2.
+ * KUnit tests for failures in a three-node cluster: P writes to S1 and S2
  */
 
 #include <kunit/test.h>
@@ -17,12 +14,7 @@
 
 enum { P, S1, S2 };
 
-/**
- * struct cluster - one write on P
- * @req: the write
- * @verdict: its end
- * @completions: how often that came
- */
+/* One write on P, and how often it completed */
 struct cluster {
 	struct drbd_request req;
 	struct drbd_request_verdict verdict;
@@ -43,9 +35,7 @@ static void both(struct cluster *c, enum drbd_request_event event)
 	happen(c, event, S2);
 }
 
-/* Up to the point where both legs were sent, and the local disk answered unless
- * @local is its submission.
- */
+/* Send the write to both peers and apply the @local disk event. */
 static void start(struct cluster *c, char proto, enum drbd_request_event local)
 {
 	memset(c, 0, sizeof(*c));
@@ -79,7 +69,7 @@ static void failures_suspended_test(struct kunit *test)
 {
 	struct cluster c;
 
-	/* A: given up, the local leg is enough */
+	/* A: the peers are dropped, the local write suffices */
 	start(&c, 'A', EV(LOCAL_OK));
 	both(&c, EV(CONN_LOST_SUSPENDED));
 	expect_end(test, &c, DRBD_REQ_SUCCESS, 1, 3);
@@ -112,7 +102,7 @@ static void failures_resend_test(struct kunit *test)
 {
 	struct cluster c;
 
-	/* S2 has it, S1 gets it once more; nothing differs in the end */
+	/* S2 has it, S1 gets it resent; nothing differs in the end */
 	start(&c, 'C', EV(LOCAL_OK));
 	happen(&c, EV(WRITE_ACK), S2);
 	both(&c, EV(CONN_LOST_SUSPENDED));
@@ -158,27 +148,27 @@ static void failures_disk_test(struct kunit *test)
 {
 	struct cluster c;
 
-	/* S1's disk, C: satisfied without ok */
+	/* S1's disk fails, C: S1 is no longer waited for */
 	start(&c, 'C', EV(LOCAL_OK));
 	happen(&c, EV(NEG_ACK), S1);
 	happen(&c, EV(WRITE_ACK), S2);
 	both(&c, EV(BARRIER_ACK));
 	expect_end(test, &c, DRBD_REQ_SUCCESS, 5, 1);
 
-	/* S1's disk, A: the application was told before */
+	/* S1's disk fails, A: the write has already completed */
 	start(&c, 'A', EV(LOCAL_OK));
 	KUNIT_EXPECT_EQ(test, c.completions, 1);
 	happen(&c, EV(NEG_ACK), S1);
 	both(&c, EV(BARRIER_ACK));
 	expect_end(test, &c, DRBD_REQ_SUCCESS, 5, 1);
 
-	/* P's disk: the others have it, and P does not */
+	/* P's disk fails: the others have it, and P does not */
 	start(&c, 'C', EV(LOCAL_WRITE_ERROR));
 	both(&c, EV(WRITE_ACK));
 	both(&c, EV(BARRIER_ACK));
 	expect_end(test, &c, DRBD_REQ_SUCCESS, 6, 3);
 
-	/* P's disk, and both links */
+	/* P's disk and both links fail */
 	start(&c, 'C', EV(LOCAL_WRITE_ERROR));
 	both(&c, EV(CONN_LOST));
 	expect_end(test, &c, DRBD_REQ_RESTART, 0, 3);
@@ -187,7 +177,7 @@ static void failures_disk_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, c.completions, 0);
 }
 
-/* What S1 and S2 make of the mask of a peer ack after these failures. */
+/* How S1 and S2 apply the peer ack after these failures */
 static void failures_peer_ack_test(struct kunit *test)
 {
 	static const s8 slots_s1[] = { P, S2 };
@@ -209,14 +199,7 @@ static void failures_peer_ack_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, plan.clear, 2);
 }
 
-/**
- * struct crash_row - P crashes
- * @name: last step reached
- * @s1: S1 has received the write
- * @s2: S2 has received it
- * @on_s1: what S1 does in the end
- * @on_s2: what S2 does
- */
+/* P crashes. @s1, @s2: who received the write; @on_*: the expected action. */
 struct crash_row {
 	const char *name;
 	bool s1;

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of what can happen to an application request
+ * KUnit tests for the state machine of application requests
  *
- * The rows are those of spec/io.md 3.3, with its letters for the bits of a leg.
- * The state before a row is not made up but reached by events, and compared as
- * well: a row that cannot be reached would not be worth a test.
+ * Each row's initial state is reached through events and checked, so that only
+ * reachable states are tested.
  */
 
 #include <kunit/test.h>
@@ -28,19 +27,19 @@ enum kind { W, R };
 
 /**
  * struct row - one transition
- * @name: number in the spec and what it is
+ * @name: description
  * @kind: write or read
- * @path: events that lead to the state before, in letters of request_paths.h
- * @before: leg before, in letters
- * @state: bits of the request before
+ * @path: events that lead to the initial state, as in request_paths.h
+ * @before: initial leg bits, as LEG_* letters
+ * @state: initial request bits
  * @event: the event
  * @hold: whether it has to wait for a generation to be confirmed
- * @after: leg after
- * @state_after: bits of the request after
+ * @after: expected leg bits
+ * @state_after: expected request bits
  * @dc: change of the completion count
  * @dd: change of the done count
  * @dl: change of the log count
- * @fx: all effects
+ * @fx: expected effects
  */
 struct row {
 	const char *name;
@@ -81,7 +80,10 @@ static const struct row local_rows[] = {
 	  "", 0, 0, 0, 0, FX(MISUSE) },
 	{ "10 abort again", W, "13", "", LP | LA,
 	  EV(LOCAL_ABORT), 0, "", LP | LA, 0, 0, 0, 0 },
-	/* The master bio is not complete yet: the end of it drops the reference. */
+	/*
+	 * The master bio is not complete yet; its completion drops the
+	 * reference.
+	 */
 	{ "3 late ok, early", W, "13", "", LP | LA,
 	  EV(LOCAL_OK), 0, "", LC | LK | LA, 0, 0, 0, FX(LOCAL_DEL) | FX(LOCAL_LATE) },
 	{ "5 late error, early", W, "13", "", LP | LA,
@@ -378,7 +380,7 @@ static u32 ev(struct drbd_request *req, enum drbd_request_event event)
 	return drbd_request_event(req, event, PEER, false);
 }
 
-/* Rows 3 and 5: the master bio was completed without the aborted local bio. */
+/* The master bio was completed without the aborted local bio. */
 static void request_late_test(struct kunit *test)
 {
 	static const struct {
@@ -401,7 +403,9 @@ static void request_late_test(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, ev(&req, EV(LOCAL_ABORT)), FX(COMPLETE));
 		KUNIT_EXPECT_EQ(test, drbd_request_complete(&req, &verdict), 0);
 		KUNIT_EXPECT_EQ(test, verdict.outcome, DRBD_REQ_ERROR);
-		/* Its activity log references stay until the disk returns it. */
+		/*
+		 * Its activity log references stay until the disk returns it.
+		 */
 		KUNIT_EXPECT_EQ(test, req.done_refs, 1);
 		KUNIT_EXPECT_EQ(test, drbd_request_settle(&req), FX(MISUSE));
 		KUNIT_EXPECT_EQ(test, ev(&req, ends[i].end), ends[i].fx);
@@ -409,7 +413,7 @@ static void request_late_test(struct kunit *test)
 	}
 }
 
-/* Rows 36, 58, 62 and 63: who holds a completion, and who lets it go. */
+/* Holding and releasing a completion */
 static void request_hold_test(struct kunit *test)
 {
 	struct drbd_request req;
@@ -428,12 +432,12 @@ static void request_hold_test(struct kunit *test)
 
 	drbd_request_event(&req, EV(WRITE_ACK), PEER, true);
 	KUNIT_EXPECT_EQ(test, req.completion_refs, 2);
-	/* 36: held already, the second one only acknowledges */
+	/* already held; the second ack adds no reference */
 	drbd_request_event(&req, EV(WRITE_ACK), other, true);
 	KUNIT_EXPECT_EQ(test, req.completion_refs, 1);
 	KUNIT_EXPECT_EQ(test, req.state & STATE_BITS, SU | UG);
 
-	/* 58: an administrator lets it go, and nothing is left to drop */
+	/* resuming I/O releases it, and nothing is left to drop */
 	KUNIT_EXPECT_EQ(test, drbd_request_event(&req, EV(COMPLETION_RESUME),
 						 DRBD_NO_NODE, false), FX(COMPLETE));
 	KUNIT_EXPECT_EQ(test, req.state & STATE_BITS, UG);
@@ -442,7 +446,7 @@ static void request_hold_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, req.state & STATE_BITS, 0);
 	KUNIT_EXPECT_EQ(test, req.completion_refs, 0);
 
-	/* 62 without 58; and 63: a write that is held for something else */
+	/* confirmation without a resume, and a write held for another reason */
 	drbd_request_init(&req, DRBD_REQ_WRITE, 4096);
 	drbd_request_log(&req, false, false);
 	ev(&req, EV(NET_WRITE_C));
@@ -523,7 +527,7 @@ static void request_rival_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, ev(&req, EV(RETRY_WRITE)), FX(PROTOCOL_ERROR));
 }
 
-/* A read whose data is on its way into its memory does not end, whatever happens. */
+/* A read cannot end while its data is being received. */
 static void request_receive_test(struct kunit *test)
 {
 	struct drbd_request req;
@@ -540,7 +544,7 @@ static void request_receive_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_request_event(&req, DRBD_REQ_EV_NEG_ACK, 1, false),
 			DRBD_REQ_FX_PROTOCOL_ERROR);
 	KUNIT_EXPECT_EQ(test, drbd_request_event(&req, DRBD_REQ_EV_SUSPEND_CANCEL, 1, false), 0);
-	/* Not all of it came: then it ends like any other. */
+	/* If receiving fails, it ends like any other. */
 	KUNIT_EXPECT_TRUE(test, drbd_request_receive(&req, 1, false));
 	KUNIT_ASSERT_TRUE(test, drbd_request_receive(&req, 1, true));
 	KUNIT_EXPECT_TRUE(test, drbd_request_event(&req, DRBD_REQ_EV_DATA_RECEIVED, 1, false) &

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Requests against a naive model, with events in random legal order
+ * KUnit test of application requests against a naive model
  *
- * The model knows neither bits nor counts. It remembers what has happened to
- * each leg, and from that says after every event whether the master bio may
- * complete (spec/io.md 2.9), whether the write is done (2.10) and whether it may
- * leave the log. The request has to tell each of these at that very event, once.
+ * The model has no state bits or reference counts. It records what happened to
+ * each leg, and derives after each random event whether the master bio may
+ * complete, the write is done, and it may leave the transfer log. The request
+ * must report each of these exactly once, at that event.
  */
 
 #include <kunit/test.h>
@@ -25,17 +25,17 @@ enum proto { NONE, A, B, C, OOS, DATA_REQUEST };
 enum local { ABSENT, OUT, ENDED, ABORTED };
 
 /**
- * struct leg - what has happened between a request and a peer
+ * struct leg - model of a request's state towards one peer
  * @proto: what the peer gets
- * @through: the sender has dealt with it
+ * @through: the sender has processed it
  * @wire: the packet reached the peer
- * @satisfied: nothing to wait for any more, as for completion
- * @stable: nothing to wait for any more, at all
+ * @satisfied: completion no longer waits for this peer
+ * @stable: nothing at all is expected from this peer any more
  * @ok: the peer has it
- * @refused: the peer said that it does not have it
+ * @refused: the peer sent a negative ack
  * @lost: it has data, and its connection was lost since it was last queued
  * @ready: an out-of-sync entry that the sender may take
- * @instance: of the connection on which the sender sent it
+ * @instance: the connection instance on which it was sent
  */
 struct leg {
 	enum proto proto;
@@ -82,7 +82,7 @@ static u32 rnd(struct world *w, u32 n)
 	return prandom_u32_state(&w->rnd) % n;
 }
 
-/* Node ids of peers: not adjacent, and the highest one among them. */
+/* Peer node ids, including the highest possible one */
 static int node_of(int peer)
 {
 	return peer == PEERS - 1 ? DRBD_NODES - 1 : peer + 1;
@@ -168,7 +168,7 @@ static u64 model_nodes(struct world *w, struct entry *e, bool sent)
 	return nodes;
 }
 
-/* Nothing is sent to the others, so that it does not matter what they were sent. */
+/* Mask of the connected peers; nothing is sent to the others. */
 static u64 up_nodes(struct world *w)
 {
 	u64 nodes = 0;
@@ -201,7 +201,7 @@ static u32 model_complete(struct world *w, struct entry *e)
 	return fx;
 }
 
-/* Settles a write, and what waits behind it. */
+/* Settle a write and those that wait behind it. */
 static u32 settle(struct world *w, struct entry *e)
 {
 	struct entry *next = e->write ? younger_write(w, e) : NULL;
@@ -239,7 +239,7 @@ static void unlog(struct world *w, struct entry *e)
 		happen(w, next, EV(OLDER_UNLOGGED), -1);
 }
 
-/* The model was told already what is about to happen. */
+/* The model has already been updated for @event. */
 static void happen(struct world *w, struct entry *e, enum drbd_request_event event, int peer)
 {
 	u32 payload = drbd_request_payload(&e->req);
@@ -407,7 +407,7 @@ static void barrier_step(struct world *w, struct entry *e, int p)
 {
 	struct leg *leg = &e->leg[p];
 
-	/* The old answers, of another connection, do not come any more. */
+	/* Replies from a previous connection never arrive. */
 	if (!w->up[p] || !is_data(leg) || !leg->through || !leg->satisfied || leg->stable)
 		return;
 	leg->stable = true;
@@ -557,7 +557,7 @@ static void request_model_test(struct kunit *test)
 		for (i = 0; i < STEPS; i++)
 			step(w);
 
-		/* Let everything come to an end. */
+		/* Drain everything. */
 		resume(w);
 		for (p = 0; p < PEERS; p++)
 			lose(w, p);
@@ -575,7 +575,7 @@ static void request_model_test(struct kunit *test)
 	}
 }
 
-/* Whatever a peer sends in whatever order: counts stay counts. */
+/* The counts stay in range whatever a peer sends. */
 static void request_hostile_test(struct kunit *test)
 {
 	struct drbd_request_verdict verdict;

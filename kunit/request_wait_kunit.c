@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of what an application request is said to wait for
+ * KUnit tests for the diagnosis of what a request waits for
  */
 
 #include <kunit/test.h>
@@ -8,13 +8,9 @@
 #include "../core/request_wait.h"
 #include "request_paths.h"
 
-/**
- * struct row - what a request waits for after some events
- * @name: what it is about
- * @state: kind of the request
- * @path: events, in letters of request_paths.h
- * @bits: bits of the request that are set then
- * @wait: what it waits for; all is about one peer
+/*
+ * After the events in @path (see request_paths.h) and with @bits set, the
+ * request waits for @wait. There is a single peer.
  */
 struct row {
 	const char *name;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the resize command
- *
- * The tables are those of spec/resync.md 8.3 and 8.4, and spec/admin.md 20.11.
+ * KUnit tests for the resize command
  */
 
 #include <kunit/test.h>
@@ -37,13 +35,6 @@ static void resize_layout_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, (int)drbd_al_layout_check(row->stripes, row->kib), row->error);
 }
 
-/**
- * struct check_row - a resize command
- * @name: what is special
- * @resize: the command
- * @peers: two peers
- * @error: expected
- */
 struct check_row {
 	const char *name;
 	struct drbd_resize resize;
@@ -116,13 +107,13 @@ static void resize_neighbours_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_grow_neighbours(0x7, 3), 0x4);
 	KUNIT_EXPECT_EQ(test, drbd_grow_neighbours(0xf0, 3), 0x10);
 	KUNIT_EXPECT_EQ(test, drbd_grow_neighbours(0xf7, 3), 0x14);
-	/* the own bit does not matter */
+	/* the local bit is ignored */
 	KUNIT_EXPECT_EQ(test, drbd_grow_neighbours(0x1b, 3), 0x12);
 	KUNIT_EXPECT_EQ(test, drbd_grow_neighbours(0x80000000, 0), 0x80000000);
 	KUNIT_EXPECT_EQ(test, drbd_grow_neighbours(0x80000001, 31), 0x1);
 }
 
-/* Neighbours know each other, and they link all nodes. */
+/* The neighbor relation is symmetric and links all nodes. */
 static void resize_chain_test(struct kunit *test)
 {
 	struct rnd_state rnd;
@@ -181,7 +172,7 @@ static void resize_source_test(struct kunit *test)
 	};
 
 	KUNIT_EXPECT_EQ(test, drbd_grow_is_source(&row->p), row->source);
-	/* The other end thinks the opposite. */
+	/* The peer reaches the opposite result. */
 	KUNIT_EXPECT_EQ(test, drbd_grow_is_source(&peer), !row->source);
 }
 

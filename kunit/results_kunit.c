@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the results of commands
- *
- * Expectations are literals of spec/netlink.md 5 and 12.4.
+ * KUnit tests for the return codes of commands
  */
 
 #include <kunit/test.h>

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the speed of a resync or verify
- *
- * Expectations are literals of spec/resync.md 11.9, or reasoned by hand from 5.2
- * to 5.5.
+ * KUnit tests for the resync rate controller
  */
 
 #include <kunit/test.h>
@@ -189,7 +186,7 @@ static void ctrl_no_plan_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, budget.blocks4k, 48);
 }
 
-/* Whatever comes in: not below 0, not above the maximum, and the sum is right. */
+/* For any input, the result is in range and the plan's total is right. */
 static void ctrl_limits_test(struct kunit *test)
 {
 	struct drbd_resync_plan *plan = kunit_kzalloc(test, sizeof(*plan), GFP_KERNEL);
@@ -217,7 +214,7 @@ static void ctrl_limits_test(struct kunit *test)
 				prandom_u32_state(&rnd) % 4194305 : 0;
 			drbd_resync_plan_reset(plan, options.c_plan_ahead);
 		}
-		/* extremes in a row do the most harm */
+		/* alternating extremes are the worst case */
 		if (i % 1000 < 300) {
 			input.answered = i % 2 ? U32_MAX : 0;
 			input.in_flight = i % 2 ? 0 : U32_MAX;
@@ -239,12 +236,12 @@ struct link_row {
 	const char *name;
 	u32 plan_ahead;
 	u32 fill;
-	u32 capacity;	/* sectors that the network moves in a turn */
-	u32 in_flight;	/* where it shall end, in sectors */
+	u32 capacity;	/* sectors per turn */
+	u32 in_flight;	/* expected steady state */
 	u32 tolerance;
 };
 
-/* A link that answers "capacity" sectors per turn, as long as there are so many. */
+/* A link that answers up to "capacity" sectors per turn */
 static const struct link_row links[] = {
 	{ "fill target", 20, 8000, 2000, 8000, 400 },
 	{ "small fill target", 20, 3000, 2000, 3000, 400 },
@@ -309,7 +306,10 @@ static const struct early_row early_rows[] = {
 	{ "cancelled", { true, true, 100, 100, 10, 1000, 102400, 1024 }, -EAGAIN },
 	{ "cancelled, verify", { false, true, 100, 100, 10, 1000, 102400, 1024 }, 0 },
 	{ "few, soon", { true, false, 100, 100, 49, 1000, 102400, 1024 }, 0 },
-	/* 50 KiB count as 50 * 20 = 1000, of which 10.24 fit in a second: 9 ticks */
+	/*
+	 * 50 KiB count as 50 * 20 = 1000, of which 10.24 fit in a second: 9
+	 * ticks
+	 */
 	{ "few, late", { true, false, 100, 100, 50, 1000, 102400, 1024 }, 0 },
 	/* 5120 KiB take 50 ticks */
 	{ "half, too soon", { true, false, 10240, 10240, 20, 1000, 102400, 1024 }, 30 },

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the end of a resync
- *
- * Expectations are reasoned by hand from spec/resync.md 3.6, 3.7 and 4.9.
+ * KUnit tests for the end of a resync
  */
 
 #include <kunit/test.h>
@@ -67,7 +65,7 @@ static void finish_flush_test(struct kunit *test)
 	drbd_flush_ack(&flush, 1, 2, 1);
 	KUNIT_EXPECT_FALSE(test, drbd_flush_pending(&flush));
 
-	/* once more: answers of the first one do not count */
+	/* a second round: acks of the first one do not count */
 	flush.sequence = 2;
 	flush.pending[1] = BIT(1) | BIT(3);
 	drbd_flush_ack(&flush, 1, 1, 3);
@@ -192,7 +190,7 @@ static void finish_learn_test(struct kunit *test)
 						false), DRBD_LEARN_NOTHING);
 	KUNIT_EXPECT_EQ(test, drbd_resync_learn(R(VERIFY_S), D(CONSISTENT), R(ESTABLISHED),
 						false), DRBD_LEARN_NOTHING);
-	/* through before the source has begun, which believes it UpToDate all the time */
+	/* finished before the source started, which still sees it UpToDate */
 	KUNIT_EXPECT_EQ(test, drbd_resync_learn(R(ESTABLISHED), D(UP_TO_DATE), R(ESTABLISHED),
 						true), DRBD_LEARN_OVER);
 	KUNIT_EXPECT_EQ(test, drbd_resync_learn(R(ESTABLISHED), D(UP_TO_DATE), R(ESTABLISHED),

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the life of a resync request
- *
- * Expectations are reasoned by hand from spec/resync.md 4.3, 4.4 and 4.6.
+ * KUnit tests for the state machine of resync requests
  */
 
 #include <kunit/test.h>
@@ -197,7 +195,7 @@ static void flow_read_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, req.state, row->actions & A(RELEASE) ? A(DONE) : A(SENT));
 }
 
-/* Whichever is later, the ack or the end of sending, ends it. */
+/* The request ends with the later of the ack and the end of sending. */
 static void flow_source_end_test(struct kunit *test)
 {
 	const struct drbd_rs_request sent = { DRBD_RS_SENT, true, true };
@@ -284,14 +282,14 @@ static void flow_dagtag_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_resync_wait_dagtag(&d, 3, true, 299));
 	d.dagtag = 0;
 	KUNIT_EXPECT_FALSE(test, drbd_resync_wait_dagtag(&d, 1, true, 0));
-	/* across the end of the number space */
+	/* across the wrap */
 	d.dagtag = 8;
 	KUNIT_EXPECT_TRUE(test, drbd_resync_wait_dagtag(&d, 1, true, 0 - 8ULL));
 	d.dagtag = 0 - 8ULL;
 	KUNIT_EXPECT_FALSE(test, drbd_resync_wait_dagtag(&d, 1, true, 8));
 }
 
-/* One block that is resynced by two simulated nodes, and what became of it */
+/* Two simulated nodes that resync one block */
 struct sim {
 	struct kunit *test;
 	struct rnd_state rnd;
@@ -362,7 +360,7 @@ static void on_source(struct sim *sim, enum drbd_rs_event event)
 		sim->answered = false;
 }
 
-/* Once it is lost nothing else arrives; what is at a disk returns. */
+/* After connection loss nothing arrives, but disk I/O still completes. */
 static void lose(struct sim *sim)
 {
 	sim->connected = false;
@@ -389,7 +387,7 @@ static void serve(struct sim *sim)
 		else if (sim->source.state == DRBD_RS_NEW && chance(sim, 20))
 			on_source(sim, A(DAGTAG_LOST));
 		else if (sim->source.state == DRBD_RS_DONE)
-			lose(sim);	/* no answer will come, see source_read() */
+			lose(sim);	/* no reply will come */
 		else
 			on_source(sim, A(FREE));
 	}
@@ -452,7 +450,7 @@ static void flow_random_test(struct kunit *test)
 		KUNIT_ASSERT_EQ(test, sim->source.state, DRBD_RS_DONE);
 		KUNIT_ASSERT_EQ(test, sim->pending, 0);
 		KUNIT_ASSERT_EQ(test, sim->unacked, 0);
-		/* different data: both know */
+		/* if the data differs, both have the bit set */
 		if (!sim->equal)
 			KUNIT_ASSERT_TRUE(test, sim->target_bit && sim->source_bit);
 		/* both agree, unless the last packet was lost */

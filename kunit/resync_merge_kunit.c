@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of discards of a resync that become one
+ * KUnit tests for merging resync discards
  *
- * Expectations are reasoned by hand from spec/resync.md 4.5. Requests are of 1 MiB,
- * and are named by their number: request n starts at n MiB.
+ * Requests are 1 MiB each; request n starts at n MiB.
  */
 
 #include <kunit/test.h>
@@ -15,11 +14,11 @@
 
 struct walk_row {
 	const char *name;
-	const char *answers;	/* of requests that follow each other, "." for a gap */
+	const char *answers;	/* one per request, "." for a gap */
 	u32 first;
 	u32 granularity;	/* in MiB */
 	bool last;
-	const char *submitted;	/* same positions, a digit for each discard */
+	const char *submitted;	/* likewise, a digit per discard */
 };
 
 static const struct walk_row walks[] = {
@@ -60,7 +59,7 @@ static void merge_walk_test(struct kunit *test)
 			i++;
 			continue;
 		}
-		/* members of a discard are next to each other, a gap comes behind them */
+		/* merged requests are adjacent, so a gap ends the range */
 		if (merge.nr && row->answers[i - 1] == '.')
 			from--;
 		verdict = drbd_merge_offer(&merge, (u64)(row->first + i) * MIB_SECTORS, 1 << 20,

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the order of resyncs
- *
- * Expectations are literals of spec/admin.md 20.12, or reasoned by hand from
- * spec/resync.md 3.5, 5.4, 7.2 and 7.3.
+ * KUnit tests for the scheduling of resyncs
  */
 
 #include <kunit/test.h>
@@ -19,7 +16,7 @@ struct order_table {
 	struct drbd_order_peer peers[TEST_DEVICES][TEST_PEERS];
 };
 
-/* Minors 10, 11, ...; two devices to a resource, two peers each, all Established */
+/* Minors 10, 11, ...; two devices per resource, two Established peers each */
 static struct order_table *make_table(struct kunit *test)
 {
 	struct order_table *table = kunit_kzalloc(test, sizeof(*table), GFP_KERNEL);
@@ -37,7 +34,7 @@ static struct order_table *make_table(struct kunit *test)
 	return table;
 }
 
-/* What the state engine makes of the flags */
+/* Update the replication states from the flags, as a state change would. */
 static void follow_flags(struct order_table *table)
 {
 	int i, j;
@@ -180,7 +177,7 @@ static void order_chain_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, table->peers[1][0].pause, 0);
 	KUNIT_EXPECT_NE(test, table->peers[0][0].pause, 0);
 	table->peers[1][0].repl = DRBD_R_ESTABLISHED;
-	/* paused by its user, 11 still comes first */
+	/* paused by the user, 11 still comes first */
 	table->peers[1][0].pause = DRBD_PAUSE_USER;
 	KUNIT_EXPECT_EQ(test, drbd_resync_after_resume(devices, 8), 0);
 	table->peers[1][0].pause = 0;
@@ -192,7 +189,9 @@ static void order_chain_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_may_sync(devices, 8, 0));
 }
 
-/* Flags propagate through a whole chain, whichever way the minors are ordered. */
+/*
+ * Flags propagate through a whole chain, whichever way the minors are ordered.
+ */
 static void order_fixed_point_test(struct kunit *test)
 {
 	struct order_table *table = make_table(test);
@@ -213,7 +212,7 @@ static void order_fixed_point_test(struct kunit *test)
 	}
 }
 
-/* Whatever is accepted, no device gets to depend on itself. */
+/* No accepted dependency creates a cycle. */
 static void order_no_cycle_test(struct kunit *test)
 {
 	struct order_table *table = make_table(test);
@@ -268,7 +267,7 @@ static void order_parallel_test(struct kunit *test)
 	follow_flags(table);
 	KUNIT_EXPECT_EQ(test, drbd_resync_parallel(devices, 8, 2), 0);
 
-	/* one ends: device 1 is of its resource, but has another reason to wait */
+	/* one ends: device 1 has the same resource, but is paused otherwise */
 	table->peers[3][0].repl = DRBD_R_ESTABLISHED;
 	table->peers[1][0].pause |= DRBD_PAUSE_USER;
 	KUNIT_EXPECT_EQ(test, drbd_resync_parallel(devices, 8, 2), 1);
@@ -279,7 +278,7 @@ static void order_parallel_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, table->peers[1][0].pause, DRBD_PAUSE_USER);
 }
 
-/* The slot goes to the resource that is at it, not to the first that waits. */
+/* A resource that is already resyncing is preferred to the first waiter. */
 static void order_parallel_same_resource_test(struct kunit *test)
 {
 	struct order_table *table = make_table(test);
@@ -304,7 +303,7 @@ static const enum drbd_repl some_repl[] = {
 	DRBD_R_PAUSED_SYNC_S, DRBD_R_PAUSED_SYNC_T,
 };
 
-/* Never above the limit, but for verifies; no slot unused that one waits for. */
+/* Only verifies exceed the limit, and no device waits while a slot is free. */
 static void order_parallel_random_test(struct kunit *test)
 {
 	struct order_table *table = make_table(test);

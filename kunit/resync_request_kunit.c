@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the requests of a resync
- *
- * Expectations are literals of spec/resync.md 11.10, or reasoned by hand from 4.2.
+ * KUnit tests for choosing resync requests
  */
 
 #include <kunit/test.h>
@@ -17,7 +15,7 @@
 struct limit_row {
 	u64 step;
 	u32 limit_4k;
-	u32 limit_64k;	/* 0: not in the specification */
+	u32 limit_64k;	/* 0: not checked */
 };
 
 static const struct limit_row limits[] = {
@@ -123,7 +121,7 @@ struct piece {
 
 struct turn_row {
 	const char *name;
-	struct { u32 first, nr; } dirty[3];	/* own blocks, nr 0 ends the list */
+	struct { u32 first, nr; } dirty[3];	/* in blocks; nr 0 ends */
 	u8 own_shift;
 	u8 peer_shift;
 	u32 granularity;
@@ -216,7 +214,7 @@ static void request_interrupted_test(struct kunit *test)
 			DRBD_RESYNC_REQUEST);
 	KUNIT_EXPECT_EQ(test, turn.requested, 1);
 	KUNIT_EXPECT_EQ(test, scan.cursor, 21);
-	/* no memory for it */
+	/* the allocation failed */
 	drbd_resync_undo_piece(&scan, &turn, &piece);
 	KUNIT_EXPECT_EQ(test, turn.requested, 0);
 	KUNIT_EXPECT_EQ(test, turn.left, 100);
@@ -233,7 +231,9 @@ static void request_interrupted_test(struct kunit *test)
 			DRBD_RESYNC_END);
 }
 
-/* A pass requests each dirty block once, in order, aligned, and no clean areas. */
+/*
+ * A pass requests each dirty block once, in order, aligned, and no clean areas.
+ */
 static void check_pass(struct kunit *test, struct rnd_state *rnd, unsigned long *dirty,
 		       struct drbd_resync_scan *scan)
 {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the start of a resync
- *
- * Expectations are reasoned by hand from spec/resync.md 3.4, 3.5, 3.8 and 7.4.
+ * KUnit tests for the start of a resync
  */
 
 #include <kunit/test.h>
@@ -36,11 +34,11 @@ static void start_step_test(struct kunit *test)
 		{ { false, R(AHEAD), true, false }, DRBD_START_GO },
 		{ { true, R(BEHIND), true, false }, DRBD_START_GO },
 		{ { true, R(ESTABLISHED), true, false }, DRBD_START_GO },
-		/* the target has come to its end meanwhile */
+		/* the target has already finished */
 		{ { false, R(ESTABLISHED), true, false, true }, DRBD_START_IGNORE },
 		{ { false, R(ESTABLISHED), true, false, false }, DRBD_START_GO },
 		{ { false, R(WF_BITMAP_S), true, false, true }, DRBD_START_GO },
-		/* a disk is gone meanwhile */
+		/* a disk was lost meanwhile */
 		{ { true, R(ESTABLISHED), true, true, false, true }, DRBD_START_IGNORE },
 	};
 	int i;
@@ -94,10 +92,10 @@ static void start_follows_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_resync_follows(R(SYNC_SOURCE), R(WF_BITMAP_S)));
 	KUNIT_EXPECT_TRUE(test, drbd_resync_follows(R(SYNC_TARGET), R(WF_BITMAP_T)));
 	KUNIT_EXPECT_FALSE(test, drbd_resync_follows(R(SYNC_SOURCE), R(OFF)));
-	/* Reminders that come late */
+	/* Late duplicates */
 	KUNIT_EXPECT_FALSE(test, drbd_resync_follows(R(WF_BITMAP_S), R(WF_BITMAP_S)));
 	KUNIT_EXPECT_FALSE(test, drbd_resync_follows(R(WF_BITMAP_T), R(WF_BITMAP_T)));
-	/* That of a peer which gives way */
+	/* A request from a peer that has since given way */
 	KUNIT_EXPECT_FALSE(test, drbd_resync_follows(R(WF_BITMAP_T), R(WF_BITMAP_S)));
 	KUNIT_EXPECT_FALSE(test, drbd_resync_follows(R(PAUSED_SYNC_T), R(WF_BITMAP_S)));
 }
@@ -109,7 +107,7 @@ static void start_crossed_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_resync_crossed(R(WF_BITMAP_S), R(SYNC_SOURCE)));
 }
 
-/* Who fetches something has to hear of it, whoever the full resync was ordered with. */
+/* Any node that a target fetches from must send it P_OUT_OF_SYNC. */
 static void serves_test(struct kunit *test)
 {
 	KUNIT_EXPECT_TRUE(test, drbd_resync_serves(R(SYNC_SOURCE), R(SYNC_TARGET)));

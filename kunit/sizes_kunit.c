@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the size of a device
- *
- * The tables are those of spec/resync.md 8 and 11.12.
+ * KUnit tests for the negotiation of the device size
  */
 
 #include <kunit/test.h>
@@ -10,8 +8,9 @@
 
 #include "../core/sizes.h"
 
-/* Peers: connected, with a largest size; gone, had a disk; gone, never had one;
- * connected and diskless; agreed to a resize
+/*
+ * Peers: K connected, with a maximum size; G gone, had a disk; N gone, never
+ * had one; then connected and diskless, and agreed to a resize.
  */
 #define K(max) { max, true, true, false }
 #define G { 0, false, true, false }
@@ -21,19 +20,7 @@
 
 #define ASSUME DRBD_SIZE_ASSUME_SPACE
 
-/**
- * struct agree_row - an agreement
- * @name: what is special
- * @peers: peers
- * @last_agreed: last agreed size
- * @user_size: configured size
- * @flags: flags
- * @size: expected
- * @user_too_big: expected
- * @assumed: expected
- * @own_max: largest size here, 3000 if 0
- * @twopc_max: of a resize
- */
+/* @size, @user_too_big and @assumed are expected; @own_max 0 means 3000. */
 struct agree_row {
 	const char *name;
 	struct drbd_size_peer peers[2];
@@ -48,7 +35,6 @@ struct agree_row {
 };
 
 static const struct agree_row agree_rows[] = {
-	/* 11.12 */
 	{ "smaller peer", { K(2000) }, 0, 0, 0, 2000 },
 	{ "larger peer", { K(4000) }, 0, 0, 0, 3000 },
 	{ "two peers", { K(2000), K(2500) }, 1500, 0, 0, 2000 },
@@ -88,7 +74,7 @@ static struct drbd_size_peer *new_peers(struct kunit *test)
 
 	peers = kunit_kzalloc(test, DRBD_NODES * sizeof(*peers), GFP_KERNEL);
 	KUNIT_ASSERT_NOT_NULL(test, peers);
-	/* What is known about oneself must not count. */
+	/* The local entry must be ignored. */
 	peers[2] = (struct drbd_size_peer){ 1, true, true, false };
 	return peers;
 }
@@ -118,7 +104,7 @@ static void sizes_agree_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, answer.assumed, row->assumed);
 }
 
-/* Nobody gets more than there is, and nobody who is gone is forgotten. */
+/* The size exceeds no limit, and absent peers are accounted for. */
 static void sizes_property_test(struct kunit *test)
 {
 	struct drbd_size_peer *peers = new_peers(test);
@@ -156,7 +142,10 @@ static void sizes_property_test(struct kunit *test)
 		}
 		if (gone && query.last_agreed)
 			KUNIT_EXPECT_LE(test, answer.size, query.last_agreed);
-		/* Force does not make it smaller, and matters only if somebody is gone. */
+		/*
+		 * ASSUME_SPACE never shrinks, and only matters with absent
+		 * peers.
+		 */
 		query.flags = ASSUME;
 		query.user_size = 0;
 		drbd_size_agree(&query, &more);
@@ -286,7 +275,7 @@ static struct drbd_size_here random_node(struct rnd_state *rnd)
 	};
 }
 
-/* Repeated handshakes come to rest, and never cut off data or exceed a disk. */
+/* Repeated handshakes converge, never truncate data and fit all disks. */
 static void sizes_handshakes_test(struct kunit *test)
 {
 	struct rnd_state rnd;

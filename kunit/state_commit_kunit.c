@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of bits and metadata flags that change together with the state
+ * KUnit tests for the auxiliary state and metadata flags of a state change
  *
- * Words are those of spec/state.md 2.8; what is staged besides, and in which
- * order, is in state_effects_kunit.c.
+ * See state_rows.h for the notation and state_effects_kunit.c for the effects.
  */
 
 #include <kunit/test.h>
@@ -36,7 +35,7 @@ struct uuid_row {
 	bool want;
 };
 
-/* spec/state.md 3.2, A17 and A18; resync.md 1.5 has the same in letters. */
+/* Which changes require a new current UUID */
 static const struct uuid_row uuid_rows[] = {
 	{ "a: promote", "", "role=Pri", 0, true },
 	{ "a: is Primary", "role=Pri", "p0.rs_susp_user=1", 0, false },
@@ -126,10 +125,12 @@ struct md_row {
 };
 
 /*
- * spec/state.md 3.2, A13 to A15; metadata.md 3.4 and 3.5 have the bits:
- * CONSISTENT 1, PRIMARY_IND 2, WAS_UP_TO_DATE 0x10, CRASHED_PRIMARY 0x40, AL_CLEAN 0x80,
- * PRIMARY_LOST_QUORUM 0x200, HAVE_QUORUM 0x400; of a slot: CONNECTED 1, OUTDATED 2,
- * FENCING 4, FULL_SYNC 8, DEVICE_SEEN 0x10, NODE_EXISTS 0x10000, HAVE_BITMAP 0x80000000
+ * Device flags: CONSISTENT 1, PRIMARY_IND 2, WAS_UP_TO_DATE 0x10,
+ * CRASHED_PRIMARY 0x40, AL_CLEAN 0x80, PRIMARY_LOST_QUORUM 0x200, HAVE_QUORUM
+ * 0x400.
+ *
+ * Peer flags: CONNECTED 1, OUTDATED 2, FENCING 4, FULL_SYNC 8, DEVICE_SEEN
+ * 0x10, NODE_EXISTS 0x10000, HAVE_BITMAP 0x80000000.
  */
 static const struct md_row md_rows[] = {
 	{ "plain", "", "p0.rs_susp_user=1", 0, 0x411, 0x80010011 },
@@ -274,7 +275,7 @@ static void restore_step(struct kunit *test, struct rows_world *w, const char *r
 	KUNIT_EXPECT_EQ_MSG(test, w->dev[0].restore_quorum, restore, "%s", request);
 }
 
-/* A node that had quorum all alone has it after a reboot, but not for ever. */
+/* The last node with quorum regains it after a reboot, but not forever. */
 static void restore_test(struct kunit *test)
 {
 	static const char given[] = "quorum=majority disk=Attaching restore_quorum=1 OFF0\n"
@@ -286,7 +287,7 @@ static void restore_test(struct kunit *test)
 	restore_step(test, w, "susp_user=1", DRBD_SS_SUCCESS, false, true);
 	restore_step(test, w, "disk=UpToDate", DRBD_SS_SUCCESS, true, true);
 	restore_step(test, w, "susp_user=0", DRBD_SS_SUCCESS, true, true);
-	/* Refused, it changes nothing. */
+	/* A refused change has no effect. */
 	restore_step(test, w, "role=Pri disk=Inconsistent", DRBD_SS_NO_UP_TO_DATE_DISK, true,
 		     true);
 	restore_step(test, w, back, DRBD_SS_SUCCESS, true, false);
@@ -297,7 +298,7 @@ static void restore_test(struct kunit *test)
 	restore_step(test, w, "disk=UpToDate", DRBD_SS_SUCCESS, false, false);
 }
 
-/* New members go to the metadata, even if nothing else does. */
+/* A change of members alone dirties the metadata. */
 static void members_test(struct kunit *test)
 {
 	struct rows_world *w = staged(test, 1, "", "p0.rs_susp_user=1", 0);

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of what has to be done because of a change of state
+ * KUnit tests for the effects of state changes
  *
- * A row has a change in the words of spec/state.md 2.8, and all that follows from
- * it, in order: what is staged with the change (3.2), and what the worker does
- * (3.3). An effect is written as KIND/volume@node=argument. Bits are those of the
- * state vector that are set, or have to be clear, once the change is staged.
+ * A row has a change in the notation of state_rows.h and, in order, its
+ * immediate and its deferred effects, written as KIND/volume@node=argument. It
+ * also lists auxiliary state that must be set or clear after staging.
  */
 
 #include <kunit/test.h>
@@ -591,7 +590,7 @@ static void describe(struct kunit *test, const struct drbd_effects *list, char *
 	}
 }
 
-/* Lines of an expectation are one list of words. */
+/* Compare word lists, ignoring line breaks. */
 static void expect_words(struct kunit *test, const char *is, const char *want)
 {
 	char *text = kunit_kzalloc(test, TEXT_SIZE, GFP_KERNEL);
@@ -615,7 +614,7 @@ static struct drbd_effects *new_list(struct kunit *test)
 	return list;
 }
 
-/* A given state whose metadata flags are as a change would have left them. */
+/* An initial state with matching metadata flags */
 static struct rows_world *settled_world(struct kunit *test, const struct effect_row *row)
 {
 	struct rows_world *w = rows_world(test, row->peers, row->volumes, row->given);

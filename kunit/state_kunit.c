@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the state vector and of what is derived from it
- *
- * Expectations follow spec/state.md 1.2, 2.1, 2.6, 3.4 and 8.
+ * KUnit tests for the state vector and its predicates
  */
 
 #include <kunit/test.h>
@@ -20,7 +18,9 @@ struct world {
 	struct drbd_state_pd pd[PEERS * VOLUMES];
 };
 
-/* Two peers, two volumes, all Connected, Established, UpToDate and with quorum. */
+/*
+ * Two peers, two volumes, all Connected, Established, UpToDate and with quorum.
+ */
 static struct world *new_world(struct kunit *test)
 {
 	struct world *w = kunit_kzalloc(test, sizeof(*w), GFP_KERNEL);
@@ -61,7 +61,7 @@ static void expect_change(struct kunit *test, struct world *w, bool event, bool 
 	KUNIT_EXPECT_FALSE(test, drbd_state_changed(&w->s));
 }
 
-/* Each field of the tuple is a change, and is announced or not (3.4). */
+/* Which fields count as a change, and which cause a netlink event */
 static void change_test(struct kunit *test)
 {
 	struct world *w = new_world(test);
@@ -114,7 +114,7 @@ static void change_test(struct kunit *test)
 	expect_change(test, w, drbd_state_pd_event(&w->pd[3]), false);
 }
 
-/* Bits beside the tuple are no change, but a pending got_stable is worth to go on. */
+/* Auxiliary state is no change, but a pending got_stable is processed. */
 static void pending_test(struct kunit *test)
 {
 	struct world *w = new_world(test);
@@ -326,7 +326,7 @@ struct replicates_row {
 	bool sends;
 };
 
-/* spec/io.md 2.7 */
+/* Which peers get the data of a write */
 static const struct replicates_row replicates_rows[] = {
 	{ "UpToDate", DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED, false, true },
 	{ "Established", DRBD_D_INCONSISTENT, DRBD_R_ESTABLISHED, true, true },
@@ -362,10 +362,10 @@ static void source_follows_test(struct kunit *test)
 	for (c = 0; c < w->s.nconn; c++)
 		drbd_state_pd(&w->s, 1, c)->new.disk = DRBD_D_OUTDATED;
 	KUNIT_EXPECT_FALSE(test, drbd_state_source_follows(&w->s, 1, 0, DRBD_NEW));
-	/* it gets them */
+	/* the source gets the writes */
 	drbd_state_pd(&w->s, 1, 0)->new.disk = DRBD_D_UP_TO_DATE;
 	KUNIT_EXPECT_TRUE(test, drbd_state_source_follows(&w->s, 1, 0, DRBD_NEW));
-	/* another one has good data: there may be writes that this source must not undo */
+	/* another peer has good data, so there may be writes to wait for */
 	KUNIT_EXPECT_TRUE(test, drbd_state_source_follows(&w->s, 1, 1, DRBD_NEW));
 	/* a verify undoes nothing */
 	drbd_state_pd(&w->s, 1, 1)->new.repl = DRBD_R_VERIFY_S;

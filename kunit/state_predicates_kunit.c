@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of what a disk may be called
- *
- * Expectations follow spec/state.md 2.2 (SZ16) and 2.6; words are those of 2.8.
+ * KUnit tests for the disk state predicates; notation as in state_rows.h
  */
 
 #include <kunit/test.h>
@@ -15,7 +13,7 @@ struct clamp_row {
 	int disk_min, disk_max, pdsk_min, pdsk_max;
 };
 
-/* spec/state.md 2.2, SZ16; numbers of 1.3 */
+/* Minimum and maximum of the local and the peer's disk state, by number */
 static const struct clamp_row clamp_rows[] = {
 	{ "Off", DRBD_R_OFF, 0, 9, 5, 7 },
 	{ "Established", DRBD_R_ESTABLISHED, 0, 9, 0, 9 },
@@ -53,8 +51,9 @@ struct rival_row {
 	bool may;
 };
 
-/* spec/state.md 2.6; a slot is HAVE_BITMAP 0x80000000, NODE_EXISTS 0x10000,
- * DEVICE_SEEN 0x10, FENCING 4, OUTDATED 2
+/*
+ * Slot flags: HAVE_BITMAP 0x80000000, NODE_EXISTS 0x10000, DEVICE_SEEN 0x10,
+ * FENCING 4, OUTDATED 2
  */
 static const struct rival_row rival_rows[] = {
 	{ "no fencing", "OFF0", true },
@@ -93,7 +92,7 @@ static void rival_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_state_may_be_up_to_date(&w->s, 0), row->may);
 }
 
-/* The own slot is nobody else. */
+/* The local node's slot is ignored. */
 static void own_slot_test(struct kunit *test)
 {
 	struct rows_world *w = rows_world(test, 1, 1, "");

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * State vectors from text, for the suites of the state engine
+ * A text notation for state vectors, used by the state test suites
  *
- * Tables of these suites are written as those of spec/state.md 2.8 are: a base
- * state, and what deviates from it, is requested, or is implied, as words. This
- * has the base state and reads the words.
+ * A test row lists words such as "role=Pri" or "p0.pdsk=Outdated" that deviate
+ * from the base state in rows_base(). The prefixes c0., d0. and p0. select a
+ * connection, a device and a peer device.
  */
 #ifndef DRBD_TESTS_STATE_ROWS_H
 #define DRBD_TESTS_STATE_ROWS_H
@@ -33,9 +33,10 @@ struct rows_world {
 	int redundancy;
 };
 
-/* What a word can set. Objects: Resource, Connection, Device, Peer device. Types:
- * Byte, 32 bit Word, Quad of 64 bit, Role, Cstate, Disk state, repL, neGotiation
- * result.
+/*
+ * What a word can set. Objects: Resource, Connection, Device, Peer device.
+ * Types: Byte, 32 bit Word, Quad of 64 bit, Role, Cstate, Disk state, repL,
+ * neGotiation result.
  */
 struct rows_field {
 	const char *name;
@@ -125,7 +126,7 @@ static const struct rows_field rows_fields[] = {
 	ROWS_CONF("lags", 'P', 'B', drbd_state_pd, lags),
 };
 
-/* The base state of spec/state.md 2.8. */
+/* The base state that all rows start from */
 static inline void rows_base(struct rows_world *w, unsigned int peers, unsigned int volumes)
 {
 	unsigned int c, d, i;
@@ -342,7 +343,7 @@ static inline bool rows_off(struct rows_world *w, enum drbd_state_when when, con
 	return true;
 }
 
-/* Words of the specification that are not just a field. */
+/* Words that do not map directly to a field */
 static inline bool rows_option(struct rows_world *w, unsigned int c, const char *word, size_t len)
 {
 	struct drbd_state *s = &w->s;
@@ -441,7 +442,7 @@ static inline int rows_need(int setting, int voters)
 	return setting == ROWS_MAJORITY ? voters / 2 + 1 : setting;
 }
 
-/* Quorum of a device with a disk as spec/state.md 6 has it, without tiebreakers. */
+/* Simplified quorum of a device with a disk, without tiebreakers */
 static inline void rows_quorum(struct rows_world *w, unsigned int d)
 {
 	struct drbd_state_dev *dev = &w->dev[d];
@@ -493,7 +494,7 @@ static inline enum drbd_rv rows_change(struct rows_world *w, unsigned int flags,
 	return drbd_state_validate(&w->s, flags, why);
 }
 
-/* That new copies are as those of another vector. */
+/* Expect the new copies to equal those of another vector. */
 static inline void rows_expect(struct kunit *test, const struct rows_world *is,
 			       const struct rows_world *want)
 {

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of rules for what a change of state implies, one at a time
+ * KUnit tests for individual sanitizing rules; notation as in state_rows.h
  *
- * The rows of spec/state.md 2.8 are in state_validate_kunit.c. Those here are for
- * what these do not reach: other rules and limits of 2.2. Words are those of 2.8.
+ * These cover what the complete state changes in state_validate_kunit.c do not.
  */
 
 #include <kunit/test.h>
@@ -325,14 +324,7 @@ static void rule_test(struct kunit *test)
 	rows_expect(test, is, want);
 }
 
-/**
- * struct select_row - the peers of a device that has to be synced
- * @name: number in the spec, or what is special
- * @given: the peers
- * @selected: number of the one to sync from, -1 for none
- *
- * Rows with numbers are those of spec/resync.md 11.7.
- */
+/* @selected is the index of the expected sync source, or -1 for none. */
 struct select_row {
 	const char *name;
 	const char *given;
@@ -447,8 +439,9 @@ static void want(struct kunit *test, struct rows_world *w, bool enable)
 	KUNIT_EXPECT_EQ(test, w->pd[0].old.replication, enable);
 }
 
-/* spec/resync.md 3.6: what a target wants holds even if its source begins later, and only
- * for that resync.
+/*
+ * P_ENABLE_REPLICATION holds even if the source starts later, and only for that
+ * resync.
  */
 static void want_replication_test(struct kunit *test)
 {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the state word that is composed for a peer
- *
- * Words of whole states are those of spec/state.md 1.5, single bits follow its table.
+ * KUnit tests for building the state word of P_STATE
  */
 
 #include <kunit/test.h>
@@ -52,7 +50,7 @@ static void tell_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_wire_state_encode(&wire, 124), row->word);
 }
 
-/* A snapshot has the state before a change, and the one after it. */
+/* Both the old and the new state can be sent from a snapshot. */
 static void tell_new_test(struct kunit *test)
 {
 	struct rows_world *w = rows_world(test, 2, 1, "");
@@ -80,7 +78,7 @@ static void told_late_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, late(w, DRBD_R_PAUSED_SYNC_T, DRBD_R_SYNC_TARGET));
 	/* Invalidated, with a third node as the source */
 	KUNIT_EXPECT_FALSE(test, late(w, DRBD_R_ESTABLISHED, DRBD_R_PAUSED_SYNC_T));
-	/* A write has failed there */
+	/* A write failed on the peer. */
 	KUNIT_EXPECT_FALSE(test, late(w, DRBD_R_SYNC_TARGET, DRBD_R_ESTABLISHED));
 	w->s.conn[0].protocol = DRBD_PROTO_84_MAX;
 	KUNIT_EXPECT_TRUE(test, late(w, DRBD_R_ESTABLISHED, DRBD_R_PAUSED_SYNC_T));

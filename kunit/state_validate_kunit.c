@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of what a change of state implies, and whether it is allowed
+ * KUnit tests for sanitizing and validating state changes
  *
- * The table is that of spec/state.md 2.8, in its words: what deviates from the
- * base state, the request, and what changes beyond the request (which includes
- * what goes back to its old value because the request was cancelled).
+ * A row has, in the notation of state_rows.h, the deviations from the base
+ * state, the request, and the implied changes. The latter include fields that
+ * revert because the request was cancelled.
  */
 
 #include <kunit/test.h>
@@ -156,7 +156,7 @@ static const struct vector vectors[] = {
 	  "p1.pdsk=Consistent p1.repl=PausedSyncS p1.rs_susp_other_c=1" },
 	{ "S64", 2, 1, "", "p0.repl=StartingSyncT", 0, DRBD_SS_SUCCESS,
 	  "disk=Inconsistent p1.repl=PausedSyncT" },
-	/* (Re)connecting, following neighbours */
+	/* (Re)connecting, following neighbors */
 	{ "S65", 1, 1, "OFF0 disk=Outdated",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", DRBD_CHG_HARD,
 	  DRBD_SS_SUCCESS, "disk=UpToDate" },
@@ -252,9 +252,9 @@ static void vector_test(struct kunit *test)
 }
 
 /*
- * From each state of a connection to each: ok, nothing to do, Already standalone,
- * need Connection, in Transient state; and s for what only a soft request gets
- * refused as Transient.
+ * Results of all connection state transitions: o ok, - nothing to do, A already
+ * StandAlone, C need connection, T transient state, s transient for soft
+ * requests only.
  */
 static const char matrix[10][11] = {
 	"-AoCCCCCCC",	/* StandAlone */
@@ -311,7 +311,7 @@ static void matrix_test(struct kunit *test)
 	}
 }
 
-/* Rules of 2.3 and 2.4 that no row of 2.8 is about, and what they are near to. */
+/* Refusals that the table above does not cover, and their boundary cases */
 struct refusal {
 	const char *name;
 	unsigned int peers;
@@ -450,7 +450,7 @@ static void refusal_test(struct kunit *test)
 	}
 }
 
-/* Rules that others hide: without those. */
+/* Rules that are normally hidden by earlier ones */
 static void shadowed_test(struct kunit *test)
 {
 	struct rows_world *w = rows_world(test, 1, 1, "OFF0(StandAlone)");
@@ -479,7 +479,7 @@ static void shadowed_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_state_check_soft(&w->s, 0, &why), DRBD_SS_NO_REMOTE_DISK);
 }
 
-/* A diskless Primary has no nodes to count that would tell a user more. */
+/* A diskless Primary's quorum message has no node counts. */
 static void diskless_quorum_test(struct kunit *test)
 {
 	struct rows_world *w = rows_world(test, 1, 1, "disk=Diskless quorum=majority");
@@ -508,7 +508,7 @@ struct cw_row {
 	bool last;
 };
 
-/* spec/state.md 4.1 */
+/* Which changes are cluster-wide */
 static const struct cw_row cw_rows[] = {
 	{ "promote", 1, "", "role=Pri", 0, DRBD_CW_PROMOTE, -1, -1, false },
 	{ "demote", 1, "role=Pri", "role=Sec", 0, DRBD_CW_DEMOTE, -1, -1, true },

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit test of the state engine on random walks
+ * KUnit test of the state rules with random walks
  *
- * A node with three peers and two volumes lives through random events, each of
- * the kind that can happen in the state it is in, or that an admin can ask for.
- * After each committed change the invariants of spec/state.md 12.1 that are about
- * the state of one node have to hold, whatever the history.
+ * A node with three peers and two volumes goes through random events and
+ * administrator requests. The invariants of its state vector must hold after
+ * each committed change.
  */
 
 #include <kunit/test.h>
@@ -46,7 +45,7 @@ static enum drbd_disk random_disk(struct walk *walk)
 	return disks[pick(walk, ARRAY_SIZE(disks))];
 }
 
-/* The next step of a connection, as in spec/state.md 11.1. */
+/* A random next transition of a connection */
 static unsigned int conn_event(struct walk *walk, unsigned int c)
 {
 	struct drbd_state *s = &walk->w.s;
@@ -96,7 +95,7 @@ static unsigned int conn_event(struct walk *walk, unsigned int c)
 	}
 }
 
-/* The next step of a disk, as in spec/state.md 11.4. */
+/* A random next transition of a disk */
 static unsigned int disk_event(struct walk *walk, unsigned int d)
 {
 	struct drbd_state_dev *dev = &walk->w.dev[d];
@@ -133,7 +132,7 @@ static unsigned int disk_event(struct walk *walk, unsigned int d)
 	}
 }
 
-/* What happens to replication while connected. */
+/* A random replication event while connected */
 static unsigned int repl_event(struct walk *walk, unsigned int d, unsigned int c)
 {
 	struct drbd_state_pd *pd = drbd_state_pd(&walk->w.s, d, c);
@@ -231,7 +230,7 @@ static void holds(struct walk *walk, bool condition, const char *what)
 
 #define HOLDS(_walk, _cond) holds(_walk, _cond, #_cond)
 
-/* I3 to I7 for one device, I1, I2 and I9 for its peers */
+/* Invariants of one device and its peer devices */
 static void check_dev(struct walk *walk, unsigned int d)
 {
 	const struct drbd_state *s = &walk->w.s;
@@ -264,7 +263,7 @@ static void check_dev(struct walk *walk, unsigned int d)
 	HOLDS(walk, targets <= 1 && active <= 1);
 }
 
-/* I8, and the above */
+/* Invariants of the resource and all its devices */
 static void check_state(struct walk *walk)
 {
 	const struct drbd_state *s = &walk->w.s;
@@ -283,8 +282,8 @@ static bool same_peer(const struct drbd_effect *a, const struct drbd_effect *b)
 }
 
 /*
- * The order of effects: events come first and are marked, I/O errors are handled
- * before a peer hears of them, UUIDs come before states except those that say
+ * The order of effects: netlink events come first and are marked, I/O errors
+ * are handled before peers are told, UUIDs precede states unless they carry
  * GOT_STABLE, and completion comes last.
  */
 static void check_effects(struct walk *walk, const struct drbd_effects *list)
@@ -313,7 +312,7 @@ static void check_effects(struct walk *walk, const struct drbd_effects *list)
 	}
 }
 
-/* One change, if it is allowed. Return: true if it was committed. */
+/* Try one change; returns true if it was committed. */
 static bool change(struct walk *walk, unsigned int flags)
 {
 	struct drbd_effects staged = { .e = walk->staged, .max = LIST_SIZE };
@@ -338,7 +337,7 @@ static bool change(struct walk *walk, unsigned int flags)
 	return true;
 }
 
-/* To recalculate without a request comes to rest, soon. */
+/* Recalculating without a request converges quickly. */
 static void settle(struct walk *walk)
 {
 	struct drbd_state *s = &walk->w.s;
@@ -387,7 +386,7 @@ static void walk_test(struct kunit *test)
 				settle(walk);
 		}
 	}
-	/* The walks went somewhere. */
+	/* The walks made progress. */
 	KUNIT_EXPECT_GT(test, walk->committed, WALKS * STEPS / 3);
 	KUNIT_EXPECT_GT(test, walk->settled, 0);
 }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of addresses of paths
- *
- * The tables are those of spec/transport.md 16.1 and 16.8.
+ * KUnit tests for path addresses
  */
 
 #include <kunit/test.h>
@@ -14,15 +12,9 @@
 
 #include "../transport/addr.h"
 
-/**
- * struct test_addr - an address in a table
- * @family: 0 for AF_INET
- * @port: port
- * @v4: bytes of the address
- * @v6_hi: first 16 bits of the address
- * @v6_lo: last 16 bits of the address
- * @scope: of a link
- * @mapped: @v4 as a mapped address
+/*
+ * @family 0 means AF_INET. @v6_hi and @v6_lo are the first and last 16 bits of
+ * an IPv6 address; with @mapped, it is @v4 as an IPv4-mapped address.
  */
 struct test_addr {
 	u16 family;

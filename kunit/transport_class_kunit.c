@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the classes of transports
+ * KUnit tests for the registration of transport classes
  */
 
 #include <kunit/test.h>
@@ -37,7 +37,7 @@ static void transport_register_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_transport_register(two), 0);
 	drbd_transport_unregister(two);
 
-	/* a class made for another engine */
+	/* a class built against different structure sizes */
 	one->transport_size--;
 	KUNIT_EXPECT_EQ(test, drbd_transport_register(one), -EINVAL);
 	*one = example;

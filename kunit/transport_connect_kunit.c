@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of connecting over TCP
+ * KUnit tests for establishing TCP connections
  *
- * Both ends of the connections are transports of this kernel, on addresses of the
- * loopback device; or one end is a bare socket that misbehaves.
+ * Both ends are transports on loopback addresses, or one end is a raw socket
+ * that misbehaves.
  */
 
 #include <linux/delay.h>
@@ -25,8 +25,8 @@ static bool listening(struct test_node *node, int path)
 }
 
 /*
- * A node with the greater address connects, and sends what it sends first; its
- * peer is bare sockets.
+ * The node with the greater address connects to raw sockets and sends its
+ * initial packet.
  */
 static struct test_node *first_attempt(struct kunit *test, struct socket **listener,
 				       struct socket **sock, u8 *buf)
@@ -79,7 +79,7 @@ static void connect_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, test_expect(a, 0, 1), -ENOTCONN);
 }
 
-/* Both ends at the same time, or one a bit later, again and again. */
+/* Both ends connect at nearly the same time, repeatedly. */
 static void connect_race_test(struct kunit *test)
 {
 	struct test_node *a, *b;
@@ -91,7 +91,7 @@ static void connect_race_test(struct kunit *test)
 	for (round = 0; round < 30; round++) {
 		test_start(round & 1 ? a : b, test_connect_fn);
 		if (round % 3)
-			usleep_range(1, 2 + get_random_u32_below(2000)); /* at any moment */
+			usleep_range(1, 2 + get_random_u32_below(2000));
 		test_start(round & 1 ? b : a, test_connect_fn);
 		KUNIT_EXPECT_EQ(test, test_join(a), 0);
 		KUNIT_EXPECT_EQ(test, test_join(b), 0);
@@ -141,7 +141,7 @@ static void connect_shared_test(struct kunit *test)
 	test_exchange(ab, ba);
 	test_exchange(ac, ca);
 
-	/* one of them again, while the other goes on */
+	/* reconnect one of them while the other stays up */
 	close_both(ac, ca);
 	test_connect(ac, ca);
 	test_exchange(ac, ca);
@@ -150,7 +150,7 @@ static void connect_shared_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, test_expect(ba, 0, 10), 10);
 }
 
-/* Others than the peer are sent away, whatever they say. */
+/* Connections from unknown addresses are rejected. */
 static void connect_stranger_test(struct kunit *test)
 {
 	struct test_node *a, *b;
@@ -172,7 +172,7 @@ static void connect_stranger_test(struct kunit *test)
 	test_exchange(a, b);
 }
 
-/* Sockets from the peer that are of no use do not keep others from being used. */
+/* Invalid sockets from the peer's address do not block valid ones. */
 static void connect_garbage_test(struct kunit *test)
 {
 	static const u8 magic[] = { 0, 0, 0, 0, 0, 0, 0, 8 };
@@ -195,7 +195,7 @@ static void connect_garbage_test(struct kunit *test)
 	test_raw_send(other, command, sizeof(command));
 	KUNIT_EXPECT_LE(test, test_raw_recv(wrong, &byte, 1), 0);
 	KUNIT_EXPECT_LE(test, test_raw_recv(other, &byte, 1), 0);
-	/* these wait for the rest of a packet that does not come */
+	/* these wait for the rest of a packet that never arrives */
 	KUNIT_EXPECT_LE(test, test_raw_recv(part, &byte, 1), 0);
 	KUNIT_EXPECT_LE(test, test_raw_recv(mute, &byte, 1), 0);
 	sock_release(wrong);
@@ -205,7 +205,7 @@ static void connect_garbage_test(struct kunit *test)
 
 	for (i = 0; i < ARRAY_SIZE(many); i++)
 		many[i] = test_raw_connect(test, 2, 1);
-	/* the first ones go, as they are too many */
+	/* with too many, the oldest are dropped */
 	KUNIT_EXPECT_LE(test, test_raw_recv(many[0], &byte, 1), 0);
 	test_start(b, test_connect_fn);
 	KUNIT_EXPECT_EQ(test, test_join(a), 0);
@@ -216,8 +216,8 @@ static void connect_garbage_test(struct kunit *test)
 }
 
 /*
- * A peer of version 8.4 begins with the data socket always. It crosses that of
- * the node with the greater address, which has to take the peer's.
+ * An 8.4 peer always starts with the data socket. It crosses that of the node
+ * with the greater address, which must then use the peer's.
  */
 static void connect_crossed_test(struct kunit *test)
 {
@@ -248,10 +248,7 @@ static void connect_crossed_test(struct kunit *test)
 	sock_release(control);
 }
 
-/*
- * The socket that this node connected dies before the other one comes. Both are
- * replaced in the end.
- */
+/* The outgoing socket dies before the second one arrives; both are replaced. */
 static void connect_half_test(struct kunit *test)
 {
 	struct socket *listener, *mine, *control, *again;
@@ -273,7 +270,7 @@ static void connect_half_test(struct kunit *test)
 	sock_release(listener);
 }
 
-/* Options change while a node waits; a listener has the sizes from before. */
+/* Options change while connecting; a listener keeps its old buffer sizes. */
 static void connect_options_test(struct kunit *test)
 {
 	struct drbd_transport_stats stats;
@@ -288,7 +285,7 @@ static void connect_options_test(struct kunit *test)
 	conf.sndbuf_size = SZ_16K;
 	test_start(a, test_connect_fn);
 	while (!listening(a, 0))
-		usleep_range(100, 1000); /* nobody tells */
+		usleep_range(100, 1000); /* poll */
 	KUNIT_EXPECT_EQ(test, drbd_transport_set_conf(a->t, &conf), 0);
 	test_start(b, test_connect_fn);
 	KUNIT_EXPECT_EQ(test, test_join(a), 0);
@@ -308,7 +305,7 @@ static void connect_abort_test(struct kunit *test)
 	a = test_node(test, 0);
 	b = test_node(test, 1);
 	test_start(a, test_connect_fn);
-	usleep_range(1000, 20000); /* it should sleep by then; if not, so be it */
+	usleep_range(1000, 20000); /* best effort: let it sleep */
 	drbd_transport_abort(a->t);
 	KUNIT_EXPECT_EQ(test, test_join(a), -EAGAIN);
 	KUNIT_EXPECT_FALSE(test, listening(a, 0));
@@ -337,14 +334,14 @@ static void connect_errors_test(struct kunit *test)
 	path = drbd_path_create(a->t, &init_net, &peer, len - 1, &peer, len);
 	KUNIT_EXPECT_EQ(test, PTR_ERR_OR_ZERO(path), -EINVAL);
 
-	/* 192.0.2.1 is an address that nobody has */
+	/* 192.0.2.1 is not a local address */
 	test_v4(&nowhere, 0, 1, TEST_PORT);
 	((struct sockaddr_in *)&nowhere)->sin_addr.s_addr = htonl(0xc0000201);
 	KUNIT_ASSERT_EQ(test, test_path_addr(a, &nowhere, len, &peer, len), 0);
 	test_start(a, test_connect_fn);
 	KUNIT_EXPECT_EQ(test, test_join(a), -EADDRNOTAVAIL);
 
-	/* it does no harm to another path */
+	/* it does not affect another path */
 	KUNIT_ASSERT_EQ(test, test_path(a, 0, 1, 0, 2), 0);
 	KUNIT_ASSERT_EQ(test, test_path(b, 0, 2, 0, 1), 0);
 	test_connect(a, b);
@@ -370,9 +367,9 @@ static void connect_paths_test(struct kunit *test)
 		KUNIT_ASSERT_EQ(test, test_path(b, 1, 2, 1, 9), 0);
 		test_start(a, test_connect_fn);
 		test_start(b, test_connect_fn);
-		usleep_range(1, 2 + get_random_u32_below(5000)); /* at any moment */
+		usleep_range(1, 2 + get_random_u32_below(5000));
 		KUNIT_ASSERT_EQ(test, test_path(a, 2, 1, 2, 2), 0);
-		usleep_range(1, 2 + get_random_u32_below(5000)); /* at any moment */
+		usleep_range(1, 2 + get_random_u32_below(5000));
 		if (round & 1)
 			KUNIT_EXPECT_EQ(test, test_unpath(a, 0), 0);
 		KUNIT_ASSERT_EQ(test, test_path(b, 2, 2, 2, 1), 0);
@@ -390,7 +387,7 @@ static void connect_paths_test(struct kunit *test)
 	}
 }
 
-/* The path of a socket that is held, or of all, goes away. */
+/* The path of a pending socket, or every path, is removed. */
 static void connect_remove_test(struct kunit *test)
 {
 	struct socket *listener, *mine;
@@ -407,7 +404,7 @@ static void connect_remove_test(struct kunit *test)
 	sock_release(listener);
 }
 
-/* The streams move to another path when that which they use breaks. */
+/* The streams fail over to another path. */
 static void connect_failover_test(struct kunit *test)
 {
 	struct test_node *a, *b;
@@ -426,7 +423,7 @@ static void connect_failover_test(struct kunit *test)
 
 		KUNIT_EXPECT_EQ(test, established(b, used), 1);
 		KUNIT_EXPECT_EQ(test, established(a, !used), 0);
-		if (round & 1) /* a reset instead of an orderly end */
+		if (round & 1) /* reset instead of a graceful close */
 			sock_no_linger(drbd_tcp(b->t)->stream[DRBD_CONTROL_STREAM]->sock->sk);
 		test_close(b);
 		test_wait(a, atomic_read(&a->closed) == 1);
@@ -436,7 +433,7 @@ static void connect_failover_test(struct kunit *test)
 		test_connect(a, b);
 		KUNIT_EXPECT_TRUE(test, test_bit(DRBD_PATH_ESTABLISHED, &path->flags));
 		test_exchange(a, b);
-		/* the one that is gone comes back, for the next round */
+		/* restore the removed path for the next round */
 		KUNIT_ASSERT_EQ(test, used ? test_path(b, 1, 2, 1, 1) : test_path(b, 0, 2, 0, 1),
 				0);
 		if (!used)
@@ -444,7 +441,7 @@ static void connect_failover_test(struct kunit *test)
 	}
 }
 
-/* Everything goes away at any moment of connecting. */
+/* Tear down at a random point while connecting. */
 static void connect_teardown_test(struct kunit *test)
 {
 	int round, i;

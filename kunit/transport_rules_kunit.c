@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the rules of connecting over TCP
- *
- * The tables are those of spec/transport.md 16.
+ * KUnit tests for the rules of establishing TCP connections
  */
 
 #include <kunit/test.h>

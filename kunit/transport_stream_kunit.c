@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the streams of the TCP transport
+ * KUnit tests for the streams of the TCP transport
  */
 
 #include <linux/bio.h>
@@ -14,7 +14,7 @@
 
 #define BULK_PAGES	16
 
-/* A pair that is connected. */
+/* Set up a connected pair. */
 static int stream_init(struct kunit *test)
 {
 	int err = test_pair_init(test);
@@ -102,7 +102,10 @@ static int bulk_send_fn(struct test_node *node)
 	return err;
 }
 
-/* What bulk_send_fn() of the peer sends: the header into memory, half of the rest into pages. */
+/*
+ * Receive what bulk_send_fn() sends: the header into a buffer, half of the rest
+ * into pages.
+ */
 static int bulk_recv(struct test_node *node)
 {
 	int err, n;
@@ -137,7 +140,7 @@ static void stream_bulk_test(struct kunit *test)
 	b->bytes = 64 * BULK;
 	test_start(a, bulk_send_fn);
 	test_start(b, bulk_send_fn);
-	/* another one lends its thread */
+	/* borrow the thread of a third node */
 	test_start(test_node(test, 2), bulk_recv_a_fn);
 	KUNIT_EXPECT_EQ(test, bulk_recv(b), 0);
 	KUNIT_EXPECT_EQ(test, test_join(test_node(test, 2)), 0);
@@ -150,7 +153,7 @@ static void stream_bulk_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, a->sink_got, 64 * BULK);
 }
 
-/* Into pages of the caller, and without waiting. */
+/* Receive into the caller's pages, and without blocking. */
 static void stream_recv_test(struct kunit *test)
 {
 	struct test_node *a = test_node(test, 0), *b = test_node(test, 1);
@@ -170,7 +173,7 @@ static void stream_recv_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, test_expect(b, 0, 30), 30);
 	drbd_transport_stats(b->t, DRBD_DATA_STREAM, &stats);
 	KUNIT_EXPECT_EQ(test, stats.unread_received, 170);
-	/* more than there is: what there is after the timeout, or at once */
+	/* a short read returns after the timeout, or at once */
 	bvec_set_page(&bv[0], page, 100, 1001);
 	bvec_set_page(&bv[1], page, 100, 3);
 	iov_iter_bvec(&to, ITER_DEST, bv, 2, 200);
@@ -189,7 +192,7 @@ static void stream_recv_test(struct kunit *test)
 	put_page(page);
 }
 
-/* The peer goes away in the midst of a packet. */
+/* The peer closes in the middle of a packet. */
 static void stream_short_test(struct kunit *test)
 {
 	struct test_node *a = test_node(test, 0), *b = test_node(test, 1);
@@ -258,7 +261,7 @@ static void small_buffers(struct test_node *node)
 	KUNIT_EXPECT_EQ(node->test, drbd_transport_set_conf(node->t, &conf), 0);
 }
 
-/* A peer that does not read: the engine decides how long that is tolerable. */
+/* The peer does not read; the caller decides how long to tolerate that. */
 static void stream_timeout_test(struct kunit *test)
 {
 	struct test_node *a = test_node(test, 0), *b = test_node(test, 1);
@@ -278,17 +281,17 @@ static void stream_timeout_test(struct kunit *test)
 	KUNIT_EXPECT_GT(test, stats.send_buffer_used, 0);
 	KUNIT_EXPECT_GT(test, stats.unacked_send, 0);
 
-	/* those who do not wait are not asked */
+	/* non-blocking sends do not invoke the timeout callback */
 	drbd_transport_send_begin(a->t, DRBD_DATA_STREAM);
 	KUNIT_EXPECT_EQ(test, bulk_send(a, 0, 1, DRBD_SEND_NOWAIT), -EAGAIN);
 	drbd_transport_send_end(a->t, DRBD_DATA_STREAM);
 	KUNIT_EXPECT_EQ(test, atomic_read(&a->send_timeouts), 4);
-	/* the other stream has room */
+	/* the other stream is not blocked */
 	KUNIT_EXPECT_EQ(test, test_send(a, DRBD_CONTROL_STREAM, 0, 16), 0);
 	test_wait(b, READ_ONCE(b->control_got) == 16);
 }
 
-/* It reads again: nothing is lost, also when signals come meanwhile. */
+/* The peer reads again; nothing is lost, even with signals. */
 static int signalled_fn(struct test_node *node)
 {
 	allow_signal(SIGTERM);
@@ -321,7 +324,7 @@ static int recv_fn(struct test_node *node)
 	return test_expect(node, 0, 1);
 }
 
-/* Whoever sleeps in a stream wakes up. */
+/* An abort wakes all waiters on the streams. */
 static void stream_abort_test(struct kunit *test)
 {
 	struct test_node *a = test_node(test, 0), *b = test_node(test, 1);
@@ -337,7 +340,7 @@ static void stream_abort_test(struct kunit *test)
 	local_bh_enable();
 	KUNIT_EXPECT_EQ(test, test_join(a), -ECANCELED);
 	KUNIT_EXPECT_EQ(test, test_expect(a, 0, 1), -ECANCELED);
-	/* an end of its own making is no news */
+	/* a local abort is not reported as a close */
 	KUNIT_EXPECT_EQ(test, atomic_read(&a->closed), 0);
 	test_wait(b, atomic_read(&b->closed) == 1);
 
@@ -345,7 +348,7 @@ static void stream_abort_test(struct kunit *test)
 	test_close(b);
 	test_connect(a, b);
 	test_start(b, recv_fn);
-	usleep_range(1000, 10000); /* it should sleep by then; if not, so be it */
+	usleep_range(1000, 10000); /* best effort: let it sleep */
 	drbd_transport_abort(b->t);
 	KUNIT_EXPECT_EQ(test, test_join(b), -ECANCELED);
 }
@@ -371,9 +374,9 @@ static void stream_start_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, test_send(a, DRBD_CONTROL_STREAM, 0, 100), 0);
 	test_close(a);
 	do {
-		schedule_timeout_idle(1); /* nothing is told before the start */
+		schedule_timeout_idle(1); /* no callback before the start */
 		drbd_transport_stats(b->t, DRBD_CONTROL_STREAM, &stats);
-	} while (stats.unread_received < 101); /* the end counts as one */
+	} while (stats.unread_received < 101); /* the FIN counts as one */
 	KUNIT_EXPECT_EQ(test, b->control_got, 0);
 	KUNIT_EXPECT_EQ(test, atomic_read(&b->closed), 0);
 	drbd_transport_start(b->t);
@@ -381,7 +384,7 @@ static void stream_start_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, atomic_read(&b->closed), 1);
 }
 
-/* Silence on the control stream is reported as often as it lasts. */
+/* The control stream's receive timeout fires repeatedly. */
 static void stream_timer_test(struct kunit *test)
 {
 	struct test_node *a = test_node(test, 0);
@@ -399,7 +402,7 @@ static void stream_timer_test(struct kunit *test)
 	drbd_transport_set_rcvtimeo(a->t, DRBD_CONTROL_STREAM, MAX_SCHEDULE_TIMEOUT);
 }
 
-/* The sockets are what the memory of the system may depend on. */
+/* The sockets must be usable during memory reclaim. */
 static void stream_options_test(struct kunit *test)
 {
 	struct test_node *a = test_node(test, 0);
@@ -417,7 +420,7 @@ static void stream_options_test(struct kunit *test)
 	}
 }
 
-/* What a peer does not take is never sent once the stream is closed. */
+/* Data that the peer has not accepted is dropped on close. */
 static void stream_drop_test(struct kunit *test)
 {
 	struct test_node *a = test_node(test, 0), *b = test_node(test, 1);

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of state change requests from and to an 8.4 peer
- *
- * Expectations are those of spec/state.md 4.11 and spec/wire.md 5.11.
+ * KUnit tests for state change requests to and from an 8.4 peer
  */
 
 #include <kunit/test.h>
@@ -12,12 +10,7 @@
 #define NOV	DRBD_NO_VOLUME
 #define NONE	DRBD_NO_NODE
 
-/**
- * struct bench - node 0, connected to node 1 of version 8.4
- * @tp: the automaton
- * @env: its surroundings
- * @acts: what it wants after the last event
- */
+/* Node 0, connected to the 8.4 node 1 */
 struct bench {
 	struct drbd_twopc tp;
 	struct drbd_twopc_env env;
@@ -66,7 +59,7 @@ static void twopc_84_agreed_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, b->acts.action[0].msg->mask, 0x3);
 	KUNIT_EXPECT_EQ(test, b->acts.action[0].msg->value, 0x1);
 	KUNIT_EXPECT_EQ(test, b->acts.action[0].msg->volume, NOV);
-	/* it may be done already */
+	/* the peer may have applied it already */
 	drbd_twopc_interrupt(&b->tp, &b->env, &b->acts);
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
 	drbd_twopc_84_replied(&b->tp, &b->env, 2, DRBD_SS_SUCCESS, &b->acts);
@@ -78,7 +71,7 @@ static void twopc_84_agreed_test(struct kunit *test)
 	drbd_twopc_applied(&b->tp, &b->env, DRBD_SS_SUCCESS, &b->acts);
 	KUNIT_EXPECT_EQ(test, b->acts.action[0].act, DRBD_TWOPC_DONE);
 	KUNIT_EXPECT_EQ(test, b->acts.action[0].rv, DRBD_SS_SUCCESS);
-	/* a second answer is none */
+	/* a second reply is ignored */
 	drbd_twopc_84_replied(&b->tp, &b->env, 1, DRBD_SS_SUCCESS, &b->acts);
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
 }
@@ -125,7 +118,7 @@ static void twopc_84_local_test(struct kunit *test)
 	struct drbd_twopc_request resize = { 0, NONE, .resize = true };
 	struct bench *b = test->priv;
 
-	/* an empty transaction is nothing to ask for, a resize nothing to ask */
+	/* an empty transaction stays local, and a resize is not supported */
 	start(b, 0, 0);
 	KUNIT_ASSERT_EQ(test, b->acts.n, 1);
 	KUNIT_EXPECT_EQ(test, b->acts.action[0].act, DRBD_TWOPC_APPLY);
@@ -137,13 +130,7 @@ static void twopc_84_local_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, (int)b->acts.action[0].rv, DRBD_SS_NOT_SUPPORTED);
 }
 
-/**
- * struct received_row - a request of the peer
- * @name: description
- * @req: the request
- * @active: there is a transaction already
- * @next: what to do
- */
+/* @active: a transaction is already in progress. */
 struct received_row {
 	const char *name;
 	struct drbd_twopc_84_request req;

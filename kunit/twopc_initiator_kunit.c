@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of two-phase commits: events at the initiator
+ * KUnit tests for the initiator of a two-phase commit
  *
- * What the charts and meshes do not reach: waits, timers, signals, checks after the
- * answers, a change that fails locally. Expectations are those of spec/state.md 4.3,
- * 4.6 and 4.10, and spec/resync.md 8.3.
+ * These cover what twopc_kunit.c and twopc_mesh_kunit.c do not: waits, timers,
+ * signals, checks after the replies, and local failures.
  */
 
 #include "twopc_bench.h"
@@ -29,7 +28,7 @@ static void twopc_start_test(struct kunit *test)
 	struct drbd_twopc_request req = promote;
 	struct bench *b = test->priv;
 
-	/* what fails here, or is nothing, is not asked for */
+	/* a change that fails locally, or is a no-op, is not sent */
 	drbd_twopc_start(&b->tp, &b->env, &req, DRBD_SS_NOTHING_TO_DO, b->tid, &b->acts);
 	KUNIT_EXPECT_EQ(test, result(b), DRBD_SS_NOTHING_TO_DO);
 	drbd_twopc_start(&b->tp, &b->env, &req, DRBD_SS_NO_QUORUM, b->tid, &b->acts);
@@ -71,7 +70,10 @@ static void twopc_target_test(struct kunit *test)
 
 	start(b, &nobody);
 	KUNIT_EXPECT_EQ(test, result(b), DRBD_SS_NEED_CONNECTION);
-	/* a connection can be made while Connecting, and changed while Connected */
+	/*
+	 * a connection can be made while Connecting, and changed while
+	 * Connected
+	 */
 	b->env.connected = 1;
 	start(b, &connect_2);
 	KUNIT_EXPECT_EQ(test, result(b), DRBD_SS_NEED_CONNECTION);
@@ -86,7 +88,7 @@ static void twopc_target_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_twopc_connects(&b->tp, 2));
 	KUNIT_EXPECT_FALSE(test, drbd_twopc_connects(&b->tp, 0));
 
-	/* a target that cannot be asked spoils it, and the others have to know */
+	/* an unreachable target aborts it, and the others are told */
 	drbd_twopc_unsent(&b->tp, &b->env, 4, &b->acts);
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_ABORT, 1));
 	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_HS_RELEASE)->node, 2);
@@ -106,7 +108,7 @@ static void twopc_target_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
 }
 
-/* A connection can be there before its first volume. */
+/* A connection can be established before its first volume exists. */
 static void twopc_no_volumes_test(struct kunit *test)
 {
 	struct bench *b = test->priv;
@@ -120,7 +122,7 @@ static void twopc_no_volumes_test(struct kunit *test)
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_COMMIT, 4));
 }
 
-/* What is promoted by force has good data only then, but from then on. */
+/* A forced promotion counts as having data access. */
 static void twopc_promote_data_test(struct kunit *test)
 {
 	const struct drbd_twopc_msg *commit;
@@ -137,7 +139,7 @@ static void twopc_promote_data_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, commit->flags & DRBD_TWOPC_PRI_INCAPABLE);
 }
 
-/* A verdict against a connect waits for initial packets, as long as they can come. */
+/* A failed connect waits for handshake packets while they can still come. */
 static void twopc_settle_test(struct kunit *test)
 {
 	struct bench *b = test->priv;
@@ -148,7 +150,7 @@ static void twopc_settle_test(struct kunit *test)
 	packet(b, 0, DRBD_TWOPC_RETRY, 1);
 	KUNIT_EXPECT_EQ(test, b->acts.n, 1);
 	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_START_TIMER)->ms, 500);
-	/* a lower id waits for one and a half */
+	/* a lower node id waits for 1.5 * ping-timeout */
 	prepare(b, 0, 0, NONE, NOV, 0x3, 0x1);
 	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_DEFER)->ms, 750);
 	shaken(b, 0, true);
@@ -192,7 +194,7 @@ static void twopc_interrupt_test(struct kunit *test)
 	drbd_twopc_interrupt(&b->tp, &b->env, &b->acts);
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
 
-	/* not when it is decided */
+	/* not once it is decided */
 	start(b, &promote);
 	packet(b, 0, DRBD_TWOPC_YES, 1);
 	packet(b, 2, DRBD_TWOPC_YES, 1);
@@ -225,7 +227,7 @@ static void twopc_initiator_timeout_test(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_BACK_OFF)->ms, limits[i]);
 		KUNIT_EXPECT_EQ(test, req.attempt, i + 1);
 	}
-	/* who repeats by himself is told how long to wait */
+	/* with no_retry, the caller is told how long to back off */
 	req.no_retry = true;
 	drbd_twopc_start(&b->tp, &b->env, &req, DRBD_SS_SUCCESS, b->tid, &b->acts);
 	drbd_twopc_expired(&b->tp, &b->env, b->tid, DRBD_TWOPC_TIMER_MAIN, &b->acts);
@@ -239,7 +241,7 @@ static void twopc_declined_test(struct kunit *test)
 
 	start(b, &promote);
 	packet(b, 0, DRBD_TWOPC_YES, 1);
-	packet(b, 2, DRBD_TWOPC_NO, 0);		/* another transaction's */
+	packet(b, 2, DRBD_TWOPC_NO, 0);		/* other transaction */
 	packet(b, 3, DRBD_TWOPC_NO, 1);		/* was not asked */
 	packet(b, 0, DRBD_TWOPC_NO, 1);		/* has answered */
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
@@ -251,7 +253,7 @@ static void twopc_declined_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
 }
 
-/* What is applied before COMMIT can still fail, what is applied after it cannot. */
+/* A change applied before COMMIT can still fail, one applied after cannot. */
 static void twopc_apply_fails_test(struct kunit *test)
 {
 	struct bench *b = test->priv;
@@ -293,7 +295,9 @@ static void twopc_last_check_test(struct kunit *test)
 {
 	struct bench *b = test->priv;
 
-	/* two Primaries that are not allowed, then allowed, then too far away */
+	/*
+	 * two Primaries that are not allowed, then allowed, then too far away
+	 */
 	start(b, &promote);
 	yes(b, 0, 1, ~7ULL);
 	yes(b, 2, 0, 0);
@@ -329,7 +333,7 @@ static void twopc_last_check_test(struct kunit *test)
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_COMMIT, 5));
 }
 
-/* A Primary that has no data cannot make anybody weak (spec/state.md 13, 12 and 38). */
+/* A Primary without data access makes no node weak. */
 static void twopc_incapable_test(struct kunit *test)
 {
 	const u32 has = DRBD_TWOPC_HAS_REACHABLE, incapable = DRBD_TWOPC_PRI_INCAPABLE;
@@ -381,7 +385,7 @@ static void twopc_resume_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, sent(b, DRBD_TWOPC_COMMIT, 5)->primary_nodes, 2);
 }
 
-/* Somebody who agreed has forgotten it: do not commit without them. */
+/* A participant that agreed has dropped the transaction: do not commit. */
 static void twopc_abort_of_mine_test(struct kunit *test)
 {
 	struct bench *b = test->priv;
@@ -414,7 +418,7 @@ static void twopc_yield_test(struct kunit *test)
 	packet(b, 0, DRBD_TWOPC_ABORT, 0);
 	KUNIT_EXPECT_NOT_NULL(test, act(b, DRBD_TWOPC_ENDED));
 
-	/* what is being applied cannot be taken back: wait, but not for ever */
+	/* a change being applied cannot yield: defer, with a timeout */
 	b->tid++;
 	start(b, &promote);
 	yes(b, 0, 0, 0);
@@ -443,7 +447,7 @@ static void twopc_resize_test(struct kunit *test)
 	yes(b, 2, 4, 0);
 	KUNIT_ASSERT_NOT_NULL(test, act(b, DRBD_TWOPC_SIZE));
 	KUNIT_EXPECT_EQ(test, b->tp.reply.primary_nodes, 6);
-	/* not to be interrupted, nor given up */
+	/* it can neither be interrupted nor yield */
 	prepare(b, 0, 0, NONE, NOV, 0x3, 0x1);
 	KUNIT_EXPECT_NOT_NULL(test, act(b, DRBD_TWOPC_DEFER));
 	drbd_twopc_sized(&b->tp, &b->env, DRBD_SS_SUCCESS, 650, &b->acts);

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of two-phase commits: the charts
+ * KUnit tests for the two-phase commit: message sequence charts
  *
- * Each chart of spec/state.md 4.12 is played by simulated nodes. Packets take 10 ms
- * and local work no time, unless a chart says otherwise; a node that has to retry
- * waits for 100 ms, and 100 ms more for each id below its own. The packets are
- * expected in the order in which they are sent: sender, receiver, initiator of the
- * transaction, packet, and then nodes_to_reach (PREP), primary_nodes and
- * reachable_nodes (COMMIT), or reachable, primary and weak nodes (YES). ~7 are all
- * but 0, 1 and 2.
+ * Simulated nodes play each chart. Unless it says otherwise, packets take 10 ms
+ * and local work no time; a retry waits 100 ms, plus 100 ms per lower node id.
+ *
+ * Packets are listed in the order sent: sender, receiver, initiator, type, and
+ * then nodes_to_reach (PREP), primary and reachable nodes (COMMIT), or
+ * reachable, primary and weak nodes (YES). ~7 means all but nodes 0, 1 and 2.
  */
 
 #include "twopc_sim.h"
@@ -16,7 +15,7 @@
 #define NOV	DRBD_NO_VOLUME
 #define NONE	DRBD_NO_NODE
 
-/* what happens to a chart's nodes */
+/* Events in a chart */
 enum chart_what {
 	END = 0,
 	PROMOTE,
@@ -30,13 +29,7 @@ enum chart_what {
 	DIE,
 };
 
-/**
- * struct chart_event - something that happens
- * @what: what
- * @at: when, in ms
- * @node: to whom, or who wants it
- * @peer: the other end
- */
+/* At @at ms, @what happens on @node, concerning @peer. */
 struct chart_event {
 	enum chart_what what;
 	u16 at;
@@ -46,7 +39,7 @@ struct chart_event {
 
 /**
  * struct chart - a message sequence chart
- * @name: as in the spec
+ * @name: description
  * @n: number of nodes
  * @links: pairs of nodes that are connected
  * @primary: node that is Primary, or NONE
@@ -54,9 +47,9 @@ struct chart_event {
  * @hold: nodes with a reconciliation pending
  * @slow: from, to, and additional delay in ms of one direction
  * @event: what happens
- * @log: the packets
- * @end: each node in the end: role, disk, nodes connected, members, nodes known to be
- *	Outdated, neighbours known to be Primary
+ * @log: the expected packets
+ * @end: final state of each node: role, disk, connected nodes, members, nodes
+ *	known to be Outdated, neighbors known to be Primary
  * @result: result of the request of each node
  */
 struct chart {
@@ -191,7 +184,7 @@ static const struct chart charts[] = {
 		.log =
 		"0>1 T0 PREP ~7\n"
 		"0>2 T0 PREP ~7\n"
-		"2>0 T0 YES R6 P0 W0\n"		/* far away, has nothing to check */
+		"2>0 T0 YES R6 P0 W0\n"		/* far node, no check */
 		"1>0 T0 YES R6 P0 W0\n"
 		"0>1 T0 COMMIT P0 R7\n"
 		"0>2 T0 COMMIT P0 R7\n",
@@ -252,7 +245,7 @@ static const struct chart charts[] = {
 		"1>0 T0 RETRY\n"
 		"0>1 T0 ABORT\n"
 		"0>2 T0 ABORT\n"
-		/* nobody is Primary, 0 is the first to try again */
+		/* no Primary yet; 0 retries first */
 		"0>1 T0 PREP ~7\n"
 		"0>2 T0 PREP ~7\n"
 		"2>0 T0 YES R7 P0 W0\n"
@@ -280,7 +273,7 @@ static const struct chart charts[] = {
 		"3>2 T3 ABORT\n"
 		"1>2 T0 ABORT\n"
 		"2>1 T3 ABORT\n"
-		/* passed on by nodes that did not take part */
+		/* forwarded by nodes that did not take part */
 		"2>3 T0 ABORT\n"
 		"1>0 T3 ABORT\n"
 		"0>1 T0 PREP ~3\n"
@@ -440,7 +433,7 @@ static const struct chart charts[] = {
 		"1>0 T0 YES R7 P0 W0\n"
 		"0>1 T0 COMMIT P0 R7\n"
 		"0>2 T0 COMMIT P0 R7\n"		/* does not arrive */
-		"2>1 T0 ABORT all\n"		/* arrives 35 ms before the COMMIT */
+		"2>1 T0 ABORT all\n"		/* 35 ms before the COMMIT */
 		"2>1 T2 PREP ~6\n"
 		"1>0 T2 PREP ~7\n"
 		"0>1 T2 YES R3 P0 W0\n"

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of two-phase commits: random meshes
+ * KUnit tests for the two-phase commit: random meshes
  *
- * Some of two to six nodes in a random mesh want something at about the same time,
- * while links break and come back. Whatever the order of events is, the invariants
- * of spec/state.md 12 hold after each of them, and when nothing moves any more all
- * have come to an end, with the same result on all nodes that could learn it. A
- * failure prints the seed.
+ * Two to six nodes in a random mesh request changes at about the same time,
+ * while links break and recover. The invariants must hold after each event, and
+ * all transactions must end, with the same result on all nodes that could learn
+ * it. A failure prints the seed.
  */
 
 #include "twopc_sim.h"
@@ -16,9 +15,9 @@
 #define MAX_ATTEMPTS	60
 
 /**
- * struct mesh - a kind of random runs
+ * struct mesh - parameters of a series of random runs
  * @name: description
- * @runs: number of runs; each is another seed
+ * @runs: number of runs, each with its own seed
  * @promote: nodes may want to promote, and demote after that
  * @empty: nodes may run empty transactions
  * @resize: nodes may resize
@@ -70,7 +69,7 @@ static u64 component(const struct sim *sim, int i)
 	return nodes;
 }
 
-/* A tree, and some more links; those that are missing may be connected later. */
+/* A tree plus some extra links; missing ones may be connected later. */
 static void make_links(struct sim *sim)
 {
 	u32 dense = prandom_u32_state(&sim->rnd) % 4;
@@ -101,7 +100,7 @@ static bool make_connection_request(struct sim *sim, int i, struct drbd_twopc_re
 	*req = (struct drbd_twopc_request) { NOV, peer, 0x1f0, 0x10 };
 	if (env->connected & bit)
 		return true;
-	/* the lower id connects, and only when both ends know that they are not */
+	/* the lower id connects, once both ends have seen the disconnect */
 	if (peer < i || env->connecting & bit ||
 	    (other->env.connected | other->env.connecting) & drbd_node_mask(i))
 		return false;
@@ -187,7 +186,7 @@ static void check_node(struct sim *sim, int i)
 	KUNIT_ASSERT_LT(test, node->req.attempt, MAX_ATTEMPTS);
 }
 
-/* Nobody applies what was aborted; sim_act() looks for those who refused. */
+/* No node applies an aborted change; sim_act() checks those that refused. */
 static void check_record(struct sim *sim, u32 tid)
 {
 	const struct sim_record *record = &sim->record[tid];
@@ -196,7 +195,7 @@ static void check_record(struct sim *sim, u32 tid)
 	KUNIT_ASSERT_FALSE(sim->test, record->applied && !record->committed);
 }
 
-/* Nodes that a chain of parents, whose links held all the time, leads to. */
+/* Nodes reachable through a chain of parents whose links never failed */
 static u64 could_learn(const struct sim *sim, const struct sim_record *record)
 {
 	u64 nodes = drbd_node_mask(record->initiator), before;
@@ -245,7 +244,7 @@ static void check_end(struct sim *sim, const struct mesh *mesh)
 	}
 }
 
-/* When no link fails and nobody objects, those who compete all get through. */
+/* Without link failures or refusals, all competing requests succeed. */
 static void check_results(struct sim *sim, const struct mesh *mesh, u64 asked)
 {
 	int i, succeeded = 0;

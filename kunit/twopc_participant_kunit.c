@@ -1,23 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of two-phase commits: events at a participant
+ * KUnit tests for a participant of a two-phase commit
  *
- * What the charts and meshes do not reach: packets that make no sense, waits, timers,
- * readers, and what a COMMIT means. Expectations are those of spec/state.md 4.4, 4.5,
- * 4.8 to 4.10 and 13.
+ * These cover what twopc_kunit.c and twopc_mesh_kunit.c do not: invalid
+ * packets, waits, timers, readers, and the effects of COMMIT.
  */
 
 #include <linux/prandom.h>
 
 #include "twopc_bench.h"
 
-/**
- * struct bad_row - a packet that makes no sense
- * @name: description
- * @msg: the packet
- * @field: what is wrong with it, NULL if nothing
- * @value: value of that
- */
+/* @field and @value are the expected error; @field is NULL if valid. */
 struct bad_row {
 	const char *name;
 	struct drbd_twopc_msg msg;
@@ -94,7 +87,7 @@ static void twopc_readers_test(struct kunit *test)
 {
 	struct bench *b = test->priv;
 
-	/* they do not leave */
+	/* the readers stay */
 	prepare(b, 0, 0, NONE, NOV, 0x3, 0x1);
 	KUNIT_ASSERT_NOT_NULL(test, act(b, DRBD_TWOPC_CHECK));
 	checked(b, DRBD_SS_PRIMARY_READER);
@@ -102,7 +95,7 @@ static void twopc_readers_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_START_TIMER)->ms, 2000);
 	checked(b, DRBD_SS_PRIMARY_READER);
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
-	/* the transaction does not end while the answer is composed */
+	/* the transaction does not time out during the local check */
 	drbd_twopc_expired(&b->tp, &b->env, b->tid, DRBD_TWOPC_TIMER_MAIN, &b->acts);
 	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_START_TIMER)->ms, 100);
 	drbd_twopc_expired(&b->tp, &b->env, b->tid, DRBD_TWOPC_TIMER_READERS, &b->acts);
@@ -111,7 +104,7 @@ static void twopc_readers_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
 	packet(b, 0, DRBD_TWOPC_ABORT, 0);
 
-	/* they leave */
+	/* the readers close */
 	b->tid++;
 	prepare(b, 0, 0, NONE, NOV, 0x3, 0x1);
 	checked(b, DRBD_SS_NO_UP_TO_DATE_DISK);
@@ -121,7 +114,7 @@ static void twopc_readers_test(struct kunit *test)
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_YES, 1));
 	packet(b, 0, DRBD_TWOPC_ABORT, 0);
 
-	/* the initiator does not wait so long */
+	/* the initiator aborts first */
 	b->tid++;
 	prepare(b, 0, 0, NONE, NOV, 0x3, 0x1);
 	checked(b, DRBD_SS_PRIMARY_READER);
@@ -130,7 +123,7 @@ static void twopc_readers_test(struct kunit *test)
 	checked(b, DRBD_SS_SUCCESS);
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
 
-	/* what a Primary lacks is not the fault of readers */
+	/* on a Primary, missing data is not due to readers */
 	b->tid++;
 	b->env.primary = true;
 	prepare(b, 0, 0, NONE, NOV, 0x3, 0x1);
@@ -150,7 +143,7 @@ static void twopc_transient_test(struct kunit *test)
 	/* asked again over another path: the same answer */
 	prepare(b, 2, 0, NONE, NOV, 0x3, 0x1);
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_RETRY, 4));
-	/* a COMMIT in spite of that is none */
+	/* a COMMIT after that is ignored */
 	packet(b, 0, DRBD_TWOPC_COMMIT, 0);
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
 	drbd_twopc_expired(&b->tp, &b->env, b->tid, DRBD_TWOPC_TIMER_MAIN, &b->acts);
@@ -162,7 +155,7 @@ static void twopc_refuse_test(struct kunit *test)
 {
 	struct bench *b = test->priv;
 
-	/* nobody else needs to be asked then */
+	/* a refusal is not forwarded */
 	b->env.connected = 0xd;
 	prepare(b, 0, 0, NONE, NOV, 0x3, 0x1);
 	checked(b, DRBD_SS_TWO_PRIMARIES);
@@ -172,14 +165,7 @@ static void twopc_refuse_test(struct kunit *test)
 	KUNIT_EXPECT_NOT_NULL(test, act(b, DRBD_TWOPC_ENDED));
 }
 
-/**
- * struct far_row - a Primary is asked about a promote that is far away (4.4)
- * @name: description
- * @primary: it is one
- * @two_primaries: links that allow two
- * @have_disk: it has a disk
- * @answer: what it answers
- */
+/* A node's @answer to the promotion of a node that is not its neighbor */
 struct far_row {
 	const char *name;
 	bool primary;
@@ -211,13 +197,13 @@ static void twopc_far_promote_test(struct kunit *test)
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, row->answer, 1));
 	packet(b, 0, DRBD_TWOPC_ABORT, 3);
 
-	/* a demote is nothing to object to */
+	/* a demotion is always fine */
 	b->tid++;
 	prepare(b, 0, 3, NONE, NOV, 0x3, 0x2);
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_YES, 1));
 }
 
-/* An unknown volume must not stop others (spec/state.md 13, 1). */
+/* An unknown volume must not block the other nodes. */
 static void twopc_unknown_volume_test(struct kunit *test)
 {
 	struct bench *b = test->priv;
@@ -257,19 +243,19 @@ static void commit(struct bench *b, u64 primaries, u64 reachable, u32 flags)
 }
 
 /**
- * struct commit_row - what a COMMIT means to a participant
+ * struct commit_row - the effects of COMMIT on a participant
  * @name: description
- * @initiator: of the transaction; it arrives from 0
+ * @initiator: the initiator; packets arrive from node 0
  * @target: of the change
  * @mask: of the change
  * @value: of the change
  * @primary: the node is Primary
- * @quorum: 0 none, 1 at a neighbour, 2 here
+ * @quorum: 0 none, 1 on a neighbor, 2 local
  * @primaries: of COMMIT
  * @reachable: of COMMIT
  * @flags: of COMMIT
- * @outdate: own disks become Outdated
- * @peer_outdated: the initiator's do
+ * @outdate: the local disks become Outdated
+ * @peer_outdated: the initiator's disks become Outdated
  * @members: afterwards, 7 before
  * @recalc: quorum is computed again
  * @diskless: peers that are configured without a disk
@@ -371,7 +357,7 @@ static void twopc_commit_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, apply->departed, row->departed);
 	KUNIT_EXPECT_EQ(test, apply->recalc, row->recalc);
 
-	/* once is enough, and then nothing can stop it */
+	/* a duplicate COMMIT or a late ABORT has no effect */
 	commit(b, row->primaries, row->reachable, row->flags);
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
 	packet(b, 0, DRBD_TWOPC_ABORT, row->initiator);
@@ -399,7 +385,7 @@ static void twopc_demote_bitmap_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, place(b, DRBD_TWOPC_APPLY), 1);
 }
 
-/* Target of a connect: initial packets first, whatever the answer is. */
+/* The target of a connect sends its handshake packets before any reply. */
 static void twopc_connect_target_test(struct kunit *test)
 {
 	struct drbd_twopc_handshake hs = { .complete = true };
@@ -417,7 +403,7 @@ static void twopc_connect_target_test(struct kunit *test)
 	shaken(b, 0, true);
 	KUNIT_ASSERT_NOT_NULL(test, sent(b, DRBD_TWOPC_YES, 1));
 	KUNIT_EXPECT_EQ(test, sent(b, DRBD_TWOPC_YES, 1)->reachable_nodes, 7);
-	/* the Primary behind 0 is no neighbour, 0 will be one */
+	/* the Primary beyond 0 is not a neighbor; 0 will be one */
 	commit(b, 9, 0xf, HAS);
 	KUNIT_EXPECT_TRUE(test, b->acts.apply.outdate);
 	drbd_twopc_applied(&b->tp, &b->env, DRBD_SS_SUCCESS, &b->acts);
@@ -431,7 +417,7 @@ static void twopc_connect_target_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, b->acts.apply.outdate);
 	drbd_twopc_applied(&b->tp, &b->env, DRBD_SS_SUCCESS, &b->acts);
 
-	/* refused, but what the handshake wants counts more */
+	/* refused, but the handshake result takes precedence */
 	b->tid++;
 	prepare(b, 0, 0, 1, NOV, 0x1f3, 0x92);
 	checked(b, DRBD_SS_TWO_PRIMARIES);
@@ -444,7 +430,7 @@ static void twopc_connect_target_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_HS_RELEASE)->node, 0);
 }
 
-/* What a peer tells in the handshake can show that a Primary has old data. */
+/* The handshake can show that a Primary has stale data. */
 static void twopc_behind_test(struct kunit *test)
 {
 	struct bench *b = test->priv;
@@ -503,7 +489,7 @@ static void twopc_lost_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
 }
 
-/* Who was asked is told, even if the verdict does not name them. */
+/* All children get the outcome, even if nodes_to_reach omits them. */
 static void twopc_tell_children_test(struct kunit *test)
 {
 	struct bench *b = test->priv;
@@ -529,7 +515,7 @@ static void twopc_tell_children_test(struct kunit *test)
 	}
 }
 
-/* An ABORT "to all" is the loss of its sender, not the will of the initiator. */
+/* An ABORT to all nodes only counts as the loss of its sender. */
 static void twopc_abort_all_test(struct kunit *test)
 {
 	struct bench *b = test->priv;
@@ -551,14 +537,14 @@ static void twopc_abort_all_test(struct kunit *test)
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_ABORT, 0xc));
 	KUNIT_EXPECT_NOT_NULL(test, act(b, DRBD_TWOPC_ENDED));
 
-	/* who does not take part passes it on, but not back */
+	/* a non-participant forwards it, but not back */
 	drbd_twopc_packet(&b->tp, &b->env, 2, &all, false, &b->acts);
 	KUNIT_ASSERT_NOT_NULL(test, sent(b, DRBD_TWOPC_ABORT, 8));
 	KUNIT_EXPECT_EQ(test, sent(b, DRBD_TWOPC_ABORT, 8)->nodes_to_reach, ~0xeULL);
 	KUNIT_EXPECT_EQ(test, b->acts.n, 1);
 }
 
-/* Asked when all is over: the same answer, and nothing to be bound to. */
+/* A late PREPARE gets the same reply and starts no transaction. */
 static void twopc_late_test(struct kunit *test)
 {
 	struct bench *b = test->priv;
@@ -586,7 +572,7 @@ static void twopc_late_test(struct kunit *test)
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_RETRY, 1));
 	KUNIT_EXPECT_EQ(test, b->acts.n, 1);
 
-	/* aborted without having been heard of; but not if only somebody forgot it */
+	/* an unknown ABORT is remembered, unless it is one to all nodes */
 	b->tid++;
 	packet(b, 2, DRBD_TWOPC_ABORT, 0);
 	packet(b, 2, DRBD_TWOPC_ABORT, 0);
@@ -598,7 +584,7 @@ static void twopc_late_test(struct kunit *test)
 	KUNIT_EXPECT_NOT_NULL(test, act(b, DRBD_TWOPC_CHECK));
 	packet(b, 0, DRBD_TWOPC_ABORT, 0);
 
-	/* four are known by now, and sixteen at most */
+	/* four are remembered by now, sixteen at most */
 	for (i = 0; i < 12; i++) {
 		b->tid++;
 		packet(b, 2, DRBD_TWOPC_ABORT, 0);
@@ -613,7 +599,7 @@ static void twopc_late_test(struct kunit *test)
 	KUNIT_EXPECT_NOT_NULL(test, act(b, DRBD_TWOPC_CHECK));
 }
 
-/* A new size takes time: others are told first. */
+/* A resize is forwarded before it is applied. */
 static void twopc_resize_participant_test(struct kunit *test)
 {
 	struct bench *b = test->priv;
@@ -648,7 +634,7 @@ static void twopc_resize_participant_test(struct kunit *test)
 	KUNIT_EXPECT_NULL(test, act(b, DRBD_TWOPC_SEND));
 }
 
-/* A packet of a peer that makes no sense, or just a little. */
+/* A random, mostly invalid packet */
 static void garbage_packet(struct rnd_state *rnd, struct bench *b, struct drbd_twopc_msg *msg)
 {
 	const struct drbd_twopc_id active = drbd_twopc_active(&b->tp);
@@ -683,7 +669,7 @@ static void garbage_packet(struct rnd_state *rnd, struct bench *b, struct drbd_t
 	}
 }
 
-/* What is wanted can be done: no more than there is room for, and sent to others. */
+/* The actions are within bounds and only address other nodes. */
 static void expect_sane(struct kunit *test, const struct bench *b, unsigned int seen[])
 {
 	unsigned int i;
@@ -708,7 +694,7 @@ static void expect_sane(struct kunit *test, const struct bench *b, unsigned int 
 	}
 }
 
-/* Peers send anything at any time, while things happen here as they are asked for. */
+/* Random packets at any time, while the local actions are executed. */
 static void twopc_garbage_test(struct kunit *test)
 {
 	static const int peers[] = { 0, 2, 3, 4 };
@@ -759,7 +745,7 @@ static void twopc_garbage_test(struct kunit *test)
 		}
 		expect_sane(test, b, seen);
 	}
-	/* it got as far as that */
+	/* the interesting actions were reached */
 	KUNIT_EXPECT_GT(test, seen[DRBD_TWOPC_APPLY], 10);
 	KUNIT_EXPECT_GT(test, seen[DRBD_TWOPC_SEND], 100);
 	KUNIT_EXPECT_GT(test, seen[DRBD_TWOPC_HS_SEND], 0);

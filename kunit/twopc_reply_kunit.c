@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the answers in a two-phase commit
+ * KUnit tests for evaluating the replies in a two-phase commit
  *
- * The rows of readiness and verdict are those of spec/state.md 14, with nodes 0
- * and 1 asked, and what the order of 4.3 (steps 7 and 8) adds to them.
+ * Nodes 0 and 1 are asked.
  */
 
 #include <kunit/test.h>
@@ -11,13 +10,7 @@
 
 #include "../core/twopc_reply.h"
 
-/**
- * struct vote_row - answers and what they mean
- * @name: answers of the nodes asked: Y yes, N no, R retry, - none so far
- * @votes: the same as masks
- * @ready: a verdict is possible
- * @verdict: the verdict, if so
- */
+/* @name spells the replies: Y yes, N no, R retry, - none yet. */
 struct vote_row {
 	const char *name;
 	struct drbd_twopc_votes votes;
@@ -104,7 +97,7 @@ static void twopc_count_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_twopc_count(&votes, 0, DRBD_TWOPC_YES));
 	KUNIT_EXPECT_TRUE(test, drbd_twopc_count(&votes, 31, DRBD_TWOPC_NO));
 	KUNIT_EXPECT_TRUE(test, drbd_twopc_count(&votes, 2, DRBD_TWOPC_RETRY));
-	/* not asked, or for the second time */
+	/* not asked, or a second reply */
 	KUNIT_EXPECT_FALSE(test, drbd_twopc_count(&votes, 3, DRBD_TWOPC_YES));
 	KUNIT_EXPECT_FALSE(test, drbd_twopc_count(&votes, 0, DRBD_TWOPC_NO));
 	KUNIT_EXPECT_FALSE(test, drbd_twopc_count(&votes, 31, DRBD_TWOPC_YES));
@@ -114,7 +107,7 @@ static void twopc_count_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, votes.retry, 4);
 }
 
-/* Node 1 of the chain 0(Primary)-1-2-3 of spec/state.md 4.12 (C11), one longer. */
+/* Merging the replies along a chain of nodes */
 static void twopc_merge_test(struct kunit *test)
 {
 	struct drbd_twopc_reply sum = { .reachable_nodes = 7, .max_size = 5000 };
@@ -134,7 +127,7 @@ static void twopc_merge_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, sum.max_size, 4000);
 }
 
-/* Only weak masks may have bits that are no nodes (spec/state.md 12, G16). */
+/* Only the weak mask may have bits beyond the valid node ids. */
 static void twopc_merge_bits_test(struct kunit *test)
 {
 	struct drbd_twopc_reply sum = { };
@@ -149,7 +142,7 @@ static void twopc_merge_bits_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, sum.weak_nodes, ~0ULL);
 }
 
-/* What is ready stays ready, and the order of the answers does not matter. */
+/* Once ready, it stays ready, and the order of the replies does not matter. */
 static void twopc_vote_property_test(struct kunit *test)
 {
 	struct rnd_state rnd;
@@ -180,7 +173,7 @@ static void twopc_vote_property_test(struct kunit *test)
 		}
 		KUNIT_ASSERT_EQ(test, drbd_twopc_ready(&up), drbd_twopc_ready(&down));
 		KUNIT_ASSERT_EQ(test, drbd_twopc_verdict(&up), drbd_twopc_verdict(&down));
-		/* nobody may commit what not all agreed to (G7) */
+		/* no commit unless all agreed */
 		if (up.yes != up.asked)
 			KUNIT_ASSERT_LT(test, (int)drbd_twopc_verdict(&up), 1);
 	}

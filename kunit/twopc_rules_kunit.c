@@ -1,24 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the rules of two-phase commits
- *
- * The rows are those of spec/state.md 4.1, 4.4 to 4.6, 4.8, 4.9 and 14, and of
- * spec/resync.md 8.3.
+ * KUnit tests for the stateless rules of the two-phase commit
  */
 
 #include <kunit/test.h>
 
 #include "../core/twopc_rules.h"
 
-/**
- * struct order_row - a PREPARE that meets a transaction; own node id is 1
- * @name: description
- * @active: active transaction
- * @parents: who sent its PREPARE
- * @new: transaction of the new PREPARE
- * @from: who sent that
- * @order: what to do
- */
+/* Input and result of drbd_twopc_arbitrate() on node 1 */
 struct order_row {
 	const char *name;
 	struct drbd_twopc_id active;
@@ -71,18 +60,7 @@ static void twopc_end_test(struct kunit *test)
 }
 
 #define NOV DRBD_NO_VOLUME
-/**
- * struct scope_row - a change as node 1 sees it; 0 is the initiator
- * @name: description
- * @volume: of the change
- * @target: of the change
- * @mask: of the change
- * @value: of the change
- * @connected: nodes that are Connected
- * @connecting: nodes that are Connecting
- * @known: the volume exists
- * @scope: what it is
- */
+/* Input and result of drbd_twopc_scope() on node 1; node 0 is the initiator */
 struct scope_row {
 	const char *name;
 	s32 volume;
@@ -125,7 +103,7 @@ static void twopc_scope_test(struct kunit *test)
 
 	KUNIT_EXPECT_EQ(test, drbd_twopc_scope(1, &msg, row->connected, row->connecting,
 					       row->known), row->scope);
-	/* a resize is of those who have the volume, wherever it comes from */
+	/* a resize affects all nodes with the volume, from any initiator */
 	msg.resize = true;
 	KUNIT_EXPECT_EQ(test, drbd_twopc_scope(1, &msg, row->connected, row->connecting, true),
 			DRBD_TWOPC_VOLUME);
@@ -133,17 +111,7 @@ static void twopc_scope_test(struct kunit *test)
 			DRBD_TWOPC_FAR);
 }
 
-/**
- * struct kind_row - a kind of change (spec/state.md 4.1, masks of 1.5)
- * @name: description
- * @volume: of the change
- * @mask: of the change
- * @value: of the change
- * @first: COMMIT comes before the local change
- * @connect: it is a connect
- * @disconnect: it is a disconnect
- * @role: role that it changes to
- */
+/* Classification of a change; @first: COMMIT precedes the local change. */
 struct kind_row {
 	const char *name;
 	s32 volume;
@@ -191,7 +159,7 @@ static void twopc_kind_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_twopc_role_value(&msg), row->role);
 	KUNIT_EXPECT_EQ(test, drbd_twopc_is_empty(&msg), !row->mask);
 
-	/* the same fields in a resize mean nothing */
+	/* these fields are ignored in a resize */
 	msg.resize = true;
 	KUNIT_EXPECT_TRUE(test, drbd_twopc_verdict_first(&msg));
 	KUNIT_EXPECT_FALSE(test, drbd_twopc_is_connect(&msg));
@@ -209,12 +177,6 @@ static void twopc_partial_mask_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_twopc_role_value(&role), DRBD_ROLE_UNKNOWN);
 }
 
-/**
- * struct primaries_row - Primaries and how they are connected (spec/state.md 4.6)
- * @name: description
- * @p: the facts
- * @rv: what the check says
- */
 struct primaries_row {
 	const char *name;
 	struct drbd_twopc_primaries p;
@@ -269,12 +231,6 @@ static void twopc_members_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_twopc_members(7, &silly, 0), 0xffffffff);
 }
 
-/**
- * struct after_row - end of an attempt to connect
- * @name: description
- * @attempt: the facts
- * @next: what follows
- */
 struct after_row {
 	const char *name;
 	struct drbd_twopc_connect_try attempt;
@@ -353,16 +309,6 @@ static void twopc_after_connect_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, next.demote, row->next.demote);
 }
 
-/**
- * struct resync_row - relation to a peer after a resize (spec/resync.md 8.3)
- * @name: description
- * @me: own node id
- * @peer: the peer's
- * @primaries: Primaries with a disk
- * @parents: who asked me
- * @children: whom I asked
- * @resync: what is synced
- */
 struct resync_row {
 	const char *name;
 	int me;

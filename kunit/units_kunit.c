@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the conversions between sectors, bitmap bits and extents
+ * KUnit tests for conversions between sectors, bitmap bits and extents
  *
- * One bit stands for 4 KiB, a resync extent for 16 MiB, an activity log extent
- * for 4 MiB (spec/metadata.md sections 1 and 2.5). These sizes are part of what
- * is on disk. The conversions have to hold up to the largest device that the
- * driver accepts, for types of any width.
+ * One bit covers 4 KiB, a resync extent 16 MiB and an activity log extent 4
+ * MiB. These sizes are part of the on-disk format. The conversions must work up
+ * to the largest supported device, for types of any width.
  */
 
 #include <kunit/test.h>
@@ -13,16 +12,7 @@
 
 #include "../drbd_int.h"
 
-/**
- * struct unit_row - one sector in all units
- * @name: where it is
- * @sector: number of the sector
- * @bit: bitmap bit that covers it
- * @bit_sector: first sector of that bit
- * @ext: resync extent that contains it
- * @ext_sector: first sector of that extent
- * @al_ext: activity log extent that contains it
- */
+/* A sector with the bit, resync extent and activity log extent that cover it */
 struct unit_row {
 	const char *name;
 	sector_t sector;
@@ -91,8 +81,8 @@ static void units_constants_test(struct kunit *test)
 }
 
 /*
- * Fixed size metadata is 128 MiB with 4 KiB of superblock and 32 KiB of
- * activity log; what is left is bitmap. 32 bit machines number bits with 32.
+ * Fixed-size metadata is 128 MiB: 4 KiB of superblock, 32 KiB of activity log,
+ * and the bitmap. Bit numbers have 32 bits on 32-bit architectures.
  */
 static void units_limits_test(struct kunit *test)
 {

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the comparison of two nodes
- *
- * The vectors of spec/resync.md 11.1 as they are written there, each from both
- * sides.
+ * KUnit tests for the UUID comparison, each case from both sides
  */
 
 #include <kunit/test.h>
@@ -96,7 +93,7 @@ static const struct vector vectors[] = {
 	{ "64", "C=a H=b", "C=c H=d,a", "TS", "history-peer", "SS" },
 	{ "65", "C=a* B=c* H=d", "C=b* B=c* H=d", "XA", "bitmap-both", "XA" },
 	{ "66", "C=a B=d H=c", "C=b B=e H=c,f", "XD", "history-both", "XD" },
-	/* What 8.4 peers did not write down, before protocol 96 */
+	/* Missed start of a resync, before protocol 96 */
 	{ "p95 start", "C=b H=d", "C=a B=c H=b,d", "TB", "sync-target-missed-start", "SB",
 		.proto = 95, .fix = DRBD_FIX_START_PEER },
 	{ "p95 start, source", "C=a B=c H=b,d", "C=b H=d", "SB", "sync-source-missed-start", "TB",
@@ -109,7 +106,7 @@ static const struct vector vectors[] = {
 	{ "p91, target", "C=a", "C=a B=b", "TB", "sync-target-missed-finish", "SB", .proto = 91 },
 	{ "p110, bitmap of equals", "C=a B=b", "C=a", "NS", "both-off", "NS", .proto = 110 },
 	{ "p101, both bitmaps", "C=a B=b", "C=a B=b", "NS", "both-off", "NS", .proto = 101 },
-	/* Own flags that an 8.4 peer does not know must not count. */
+	/* Local flags that an 8.4 peer does not know must not count. */
 	{ "p101, survivor", "C=a", "C=a", "TF", "both-off", "SF", .proto = 101,
 		.rec = { 1, 0 }, .crash = { 0, 1 } },
 	{ "p101, crashed survivor", "C=a", "C=a", "SF", "both-off", "TF", .proto = 101,
@@ -143,7 +140,9 @@ static void compare_vector_test(struct kunit *test)
 			if (v->fix)
 				KUNIT_EXPECT_EQ(test, d.fix, v->fix);
 		}
-		/* Any of it, when the peer has been told something else. */
+		/*
+		 * Any case must be retried if the peer was sent other values.
+		 */
 		p->c[i].comm.bitmap_uuid ^= 0x10;
 		drbd_uuid_compare(&p->c[i], &d);
 		expect_decision(test, &d, "RETRY");
@@ -151,7 +150,7 @@ static void compare_vector_test(struct kunit *test)
 	}
 }
 
-/* Who tells the same again need not shake hands again. */
+/* Unchanged values need no new handshake. */
 static void compare_changed_test(struct kunit *test)
 {
 	static const struct vector v = { "", "C=a B=b", "C=b" };
@@ -180,8 +179,9 @@ static void compare_changed_test(struct kunit *test)
 	expect_decision(test, &d, "SB");
 }
 
-/* A target that has not yet got the slots and the history of its source sees a split
- * brain where there is none: it waits for the end of the resync, and so does the peer.
+/*
+ * A sync target that still has its old slots and history sees a false split
+ * brain. Both nodes wait for the end of the resync.
  */
 static void compare_target_test(struct kunit *test)
 {
@@ -209,7 +209,7 @@ static void compare_target_test(struct kunit *test)
 	}
 }
 
-/* A slot that belongs to nobody counts if the peer has been told of it. */
+/* A vacant slot counts if it was sent to the peer. */
 static void compare_unallocated_test(struct kunit *test)
 {
 	static const struct vector v = { "", "C=a n7=d H=d", "C=d" };
@@ -233,7 +233,7 @@ static void compare_unallocated_test(struct kunit *test)
 	p->ids[0].max_peers = 0;
 	drbd_uuid_compare(c, &d);
 	expect_decision(test, &d, "SS");
-	/* Only one is told, the first. */
+	/* Only the first vacant slot is sent. */
 	p->ids[0].max_peers = 31;
 	p->ids[0].slots[3].uuid = 0x4400;
 	drbd_uuid_compare(c, &d);

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of data generations of a node without a disk
- *
- * The conditions of spec/resync.md 1.10, and the table of 1.14.
+ * KUnit tests for the data generations of a diskless node
  */
 
 #include <kunit/test.h>
@@ -17,11 +15,11 @@ static const struct drbd_diskless_opts intentional = { .intentional = true };
 
 /**
  * struct bump_row - a diskless Primary, node 0, that exposes U
- * @name: of the row
+ * @name: description
  * @bitmap: what node 1 has in its slots 0 to 3; it is UpToDate and connected
  * @absent: disk state of node 2, which is not connected
- * @absent_uuid: current UUID that node 2 told last
- * @bump: a new generation has to begin
+ * @absent_uuid: current UUID that node 2 last reported
+ * @bump: expected: the UUID must be rotated
  * @opts: options
  * @no_bitmap: node 2 is configured to have no disk
  * @syncing: node 2 was being synced by a third node
@@ -74,7 +72,7 @@ static const struct bump_row bumps[] = {
 
 KUNIT_ARRAY_PARAM_DESC(bump, bumps, name);
 
-/* On a node that has not made a UUID yet. */
+/* On a node that has not created a UUID yet */
 static bool needs_uuid(const struct fixture *f, const struct drbd_diskless_opts *opts)
 {
 	static const struct drbd_exposed none;
@@ -102,7 +100,7 @@ static void diskless_bump_test(struct kunit *test)
 	if (row->syncing)
 		f->view[2].flags = DRBD_UUID_FLAG_SYNC_TARGET;
 	KUNIT_EXPECT_EQ(test, needs_uuid(f, row->opts ?: &suspend_io), row->bump);
-	/* No evidence of an UpToDate peer's, if it is not. */
+	/* Only the UUIDs of an UpToDate peer count. */
 	if (row->bump && row->absent_uuid == T) {
 		f->env.peer[1].disk = DRBD_D_CONSISTENT;
 		KUNIT_EXPECT_FALSE(test, needs_uuid(f, row->opts ?: &suspend_io));
@@ -118,10 +116,10 @@ static void diskless_bump_unknown_test(struct kunit *test)
 	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
 	f->env.peer[2].uuids = NULL;
 	KUNIT_EXPECT_TRUE(test, needs_uuid(f, &suspend_io));
-	/* It had a disk, if not a good one. */
+	/* An Inconsistent disk counts, too. */
 	f->env.peer[2].disk = DRBD_D_INCONSISTENT;
 	KUNIT_EXPECT_TRUE(test, needs_uuid(f, &suspend_io));
-	/* It is here, and gets what is written. */
+	/* It is connected and gets the writes. */
 	f->env.peer[2].repl = DRBD_R_ESTABLISHED;
 	KUNIT_EXPECT_FALSE(test, needs_uuid(f, &suspend_io));
 	f->env.peer[2].repl = DRBD_R_OFF;
@@ -129,7 +127,7 @@ static void diskless_bump_unknown_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, needs_uuid(f, &suspend_io));
 }
 
-/* A peer in reach has lost its disk, and the one with data does not know of it. */
+/* A connected peer lost its disk, and the peer with data does not know. */
 static void diskless_bump_disk_lost_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, 0);
@@ -178,7 +176,7 @@ static void diskless_bump_once_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_bump(&f->ids, &f->env, &exposed, &intentional));
 }
 
-/* Node 1 has gone on from U, without having heard of A. */
+/* Node 1 has moved on from U without knowing A. */
 static void diskless_overtaken_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, 0);
@@ -212,7 +210,7 @@ static struct fixture *diskless_primary(struct kunit *test, u64 exposed)
 	return f;
 }
 
-/* One generation, from its begin to its confirmation. */
+/* One generation, from its start to its confirmation */
 static void diskless_confirm_test(struct kunit *test)
 {
 	struct fixture *f = diskless_primary(test, P(U));
@@ -237,7 +235,7 @@ static void diskless_confirm_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_hold(&exposed, &suspend_io, 0));
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_hold(&exposed, &io_error, 0));
 
-	/* The epoch before, and writes that are not durable, are no evidence. */
+	/* Earlier epochs and non-durable writes do not confirm it. */
 	drbd_diskless_barrier_ack(&exposed, 1, 0xfffffffe, true);
 	drbd_diskless_barrier_ack(&exposed, 1, 0xffffffff, false);
 	KUNIT_EXPECT_EQ(test, exposed.marks, 0xeULL);
@@ -246,7 +244,7 @@ static void diskless_confirm_test(struct kunit *test)
 	drbd_diskless_barrier_ack(&exposed, 3, 0, true);
 	KUNIT_EXPECT_EQ(test, exposed.marks, 4ULL);
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_confirm(&exposed, &f->env, 6, true));
-	/* Without node 2 it depends on nobody else. */
+	/* Without node 2, no peer is left to wait for. */
 	f->env.peer[2].repl = DRBD_R_OFF;
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_confirm(&exposed, &f->env, 6, false));
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_confirm(&exposed, &f->env, 6, true));
@@ -255,7 +253,7 @@ static void diskless_confirm_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_hold(&exposed, &suspend_io, 1));
 }
 
-/* What a target of a resync missed it gets from others, and has nothing to confirm. */
+/* A sync target gets missed writes by resync, and need not confirm. */
 static void diskless_sync_target_test(struct kunit *test)
 {
 	struct fixture *f = diskless_primary(test, P(U));
@@ -273,7 +271,7 @@ static void diskless_sync_target_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_confirm(&exposed, &f->env, 0xe, true));
 }
 
-/* Nothing is written in a generation, so it is not confirmed when the next one begins. */
+/* A generation without writes is still unconfirmed when the next begins. */
 static void diskless_unconfirmed_test(struct kunit *test)
 {
 	struct fixture *f = diskless_primary(test, A);
@@ -285,7 +283,9 @@ static void diskless_unconfirmed_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, exposed.predecessors[0], P(B));
 	KUNIT_EXPECT_EQ(test, exposed.predecessors[1], A);
 	KUNIT_EXPECT_EQ(test, exposed.predecessors[2], 0);
-	/* Writes of both are held, but only those of the last one confirm it. */
+	/*
+	 * Writes of both are held, but only those of the last one confirm it.
+	 */
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_hold(&exposed, &suspend_io, 4));
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_hold(&exposed, &suspend_io, 5));
 	drbd_diskless_barrier_ack(&exposed, 1, 6, true);
@@ -296,7 +296,10 @@ static void diskless_unconfirmed_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, exposed.predecessors[0], P(C));
 	KUNIT_EXPECT_EQ(test, exposed.predecessors[1], 0);
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_hold(&exposed, &suspend_io, 8));
-	/* What was written before the last one may complete, but confirms nothing. */
+	/*
+	 * What was written before the last one may complete, but confirms
+	 * nothing.
+	 */
 	drbd_diskless_begin(&f->ids, &f->env, &exposed, E, 11);
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_hold(&exposed, &suspend_io, 10));
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_written(&exposed, false, true));
@@ -308,7 +311,7 @@ static void diskless_unconfirmed_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_hold(&exposed, &suspend_io, 11));
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_written(&exposed, true, true));
 	drbd_diskless_confirm(&exposed, &f->env, 0, true);
-	/* Only so many are remembered. */
+	/* Only DRBD_PREDECESSORS are remembered. */
 	drbd_diskless_begin(&f->ids, &f->env, &exposed, D, 9);
 	for (n = 0; n < DRBD_PREDECESSORS; n++)
 		drbd_diskless_begin(&f->ids, &f->env, &exposed, E + 2 * n, 10);
@@ -318,13 +321,13 @@ static void diskless_unconfirmed_test(struct kunit *test)
 
 /**
  * struct compare_row - a diskless node that exposes U and meets node 1
- * @name: of the row
+ * @name: description
  * @exposed: what it exposes
- * @current_uuid: of node 1
+ * @current_uuid: current UUID of node 1
  * @bitmap: slot 5 of node 1
- * @history: newest of node 1
+ * @history: newest history UUID of node 1
  * @other_bitmap: slot 1 of node 2
- * @other_history: newest of node 2
+ * @other_history: newest history UUID of node 2
  * @flags: P primary, U unconfirmed, R can replay, E io-error
  * @verdict: expected
  */
@@ -409,7 +412,7 @@ static void diskless_peer_disk_test(struct kunit *test)
 			DRBD_D_UP_TO_DATE);
 	KUNIT_EXPECT_EQ(test, drbd_diskless_peer_disk(&f->ids, &f->env, 1, DRBD_D_INCONSISTENT),
 			DRBD_D_INCONSISTENT);
-	/* Who gets its data from others is what it is. */
+	/* A sync target keeps its reported disk state. */
 	f->view[1].flags = DRBD_UUID_FLAG_SYNC_TARGET;
 	KUNIT_EXPECT_EQ(test, drbd_diskless_peer_disk(&f->ids, &f->env, 1, DRBD_D_OUTDATED),
 			DRBD_D_OUTDATED);
@@ -455,7 +458,7 @@ static void diskless_lags_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_lags(&f->ids, view, &confirmed, false));
 }
 
-/* Peer 1 missed the name B, and can get the writes again: it must not hear of B before. */
+/* Peer 1 missed UUID B and can get the writes resent; don't send B before. */
 static void diskless_offer_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, 0);
@@ -473,7 +476,7 @@ static void diskless_offer_test(struct kunit *test)
 	f->env.peer[1].repl = DRBD_R_ESTABLISHED;
 	KUNIT_EXPECT_EQ(test, drbd_diskless_tell(&f->ids, &f->env, &exposed, 1), P(B));
 
-	/* Lost again, and the writes were given up: A would make its disk UpToDate. */
+	/* Lost again, with no resend: A would make its disk UpToDate. */
 	f->env.peer[1].repl = DRBD_R_OFF;
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_offer(&exposed, 1, false, A));
 	KUNIT_EXPECT_EQ(test, drbd_diskless_tell(&f->ids, &f->env, &exposed, 1), P(B));
@@ -498,7 +501,7 @@ static void diskless_views_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->view[2].current_uuid, A);
 	KUNIT_EXPECT_EQ(test, f->view[3].current_uuid, A);
 
-	/* Who has B lacks nothing until a write succeeds, however many generations begin. */
+	/* A peer with B lacks nothing until a write succeeds. */
 	f->view[4].current_uuid = B;
 	drbd_diskless_begin(&f->ids, &f->env, &exposed, D, 2);
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_lags(&f->ids, &f->view[4], &exposed, true));

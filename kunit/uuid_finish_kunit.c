@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the UUID set at the end of resyncs
- *
- * The rules of spec/resync.md 1.12 and 1.13, sequences S1 and S3 of 11.6.
+ * KUnit tests for UUID updates at the end of a resync
  */
 
 #include <kunit/test.h>
@@ -44,7 +42,10 @@ static void finish_inherits_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_inherits(&f->ids, source, primary, good, true));
 }
 
-/* Node 1 is in sync, node 2 is behind, node 3 may lack the writes of a lost Primary. */
+/*
+ * Node 1 is in sync, node 2 is behind, node 3 may lack the writes of a lost
+ * Primary.
+ */
 static void finish_obsolete_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, A);
@@ -60,7 +61,7 @@ static void finish_obsolete_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), 0);
 }
 
-/* Sequence S3: node 0 is target of node 1; node 2 is behind, node 3 is not. */
+/* Node 0 is sync target of node 1; node 2 is behind, node 3 is not. */
 static void finish_target_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, P(T));
@@ -96,11 +97,11 @@ static void finish_target_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->view[1].bitmap[2], T);
 	KUNIT_EXPECT_EQ(test, f->view[1].dirty_bits, 0);
 
-	/* Node 2 has got on since node 1 saw it last, and told node 0. */
+	/* Node 2 has advanced since node 1 last saw it, and told node 0. */
 	f->view[1].bitmap[2] = A;
 	f->view[2].current_uuid = FRESH;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_resync_finished(&f->ids, &f->env, 1, T, 5), 0);
-	/* Or else the source has left it behind long ago. */
+	/* Or the source left it behind long ago. */
 	f->view[1].bitmap[2] = A;
 	f->view[2].current_uuid = E;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_resync_finished(&f->ids, &f->env, 1, T, 5), 4);
@@ -108,14 +109,14 @@ static void finish_target_test(struct kunit *test)
 
 /**
  * struct third_row - a third node, 2, when node 0 has been synced from node 1
- * @name: of the row
- * @told: what the source has in its slot
+ * @name: description
+ * @told: the source's bitmap UUID for it
  * @disk: its disk state, Diskless if it is no peer
- * @current_uuid: what it told last
- * @slot: own slot before; the resync began with T, and led to C
- * @after: own slot afterwards
+ * @current_uuid: the current UUID that it last reported
+ * @slot: local bitmap UUID before; the resync began with T and led to C
+ * @after: local bitmap UUID afterwards
  * @outdated: it turns out to be Outdated
- * @syncing: what it told is what it is being synced to
+ * @syncing: it reported the UUID of its own sync source
  */
 struct third_row {
 	const char *name;
@@ -168,7 +169,7 @@ static void finish_third_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.slots[3].uuid, E);
 }
 
-/* Both had that generation before: the slot of a node that is behind stays as it is. */
+/* With an unchanged generation, a lagging node keeps its bitmap UUID. */
 static void finish_same_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, C);
@@ -226,16 +227,10 @@ static void finish_split_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_split_sources(&f->ids, &f->env), 0);
 }
 
-/**
- * struct missed_row - both have generation A at a handshake
- * @name: of the row
- * @mine: own slot, as told
- * @theirs: slot of the peer
- * @bits: own bits
- * @dirty: bits of the peer
- * @proto: protocol version
- * @missed: expected
- * @peer_missed: expected at the peer
+/*
+ * Both have generation A in a handshake. @mine and @theirs are the bitmap
+ * UUIDs, @bits and @dirty the bit counts; @missed and @peer_missed are
+ * expected.
  */
 struct missed_row {
 	const char *name;
@@ -285,7 +280,7 @@ static void finish_missed_side(struct kunit *test, const struct missed_row *row,
 	if (cleared)
 		KUNIT_EXPECT_EQ(test, comm.bitmap_uuid, 0);
 
-	/* Of different generations, or one that it is just about to be. */
+	/* Different generations, or equal only as a sync target */
 	comm.bitmap_uuid = B;
 	comm.bits = 1;
 	f->view[1].flags = DRBD_UUID_FLAG_SYNC_TARGET;
@@ -305,7 +300,7 @@ static void finish_missed_test(struct kunit *test)
 	finish_missed_side(test, row, true, row->peer_missed);
 }
 
-/* Sequence S1: the target, node 1, tells that it has node 0's generation now. */
+/* The target, node 1, reports that it has node 0's generation now. */
 static void finish_source_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, P(A));
@@ -328,7 +323,7 @@ static void finish_source_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.history[0], U);
 }
 
-/* A peer of version 9 says it by its own slot. */
+/* A DRBD 9 peer says so through its own slot. */
 static void finish_source_own_slot_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, P(A));
@@ -356,14 +351,14 @@ static void finish_elsewhere_test(struct kunit *test)
 
 	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
 	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
-	add_peer(f, 3, DRBD_D_INCONSISTENT, DRBD_R_SYNC_SOURCE);	/* not yet */
+	add_peer(f, 3, DRBD_D_INCONSISTENT, DRBD_R_SYNC_SOURCE);
 	add_peer(f, 4, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
 	f->ids.slots[2].uuid = B;
 	f->ids.slots[3].uuid = B;
 	f->ids.slots[4].uuid = C;
 	f->ids.slots[5].uuid = D;
 	f->ids.slots[5].flags = DRBD_MDF_NODE_EXISTS;
-	f->ids.slots[6].uuid = D;	/* belongs to nobody */
+	f->ids.slots[6].uuid = D;	/* vacant */
 	f->ids.slots[7].uuid = D;
 	f->ids.slots[7].flags = DRBD_MDF_NODE_EXISTS;
 	f->view[1].current_uuid = P(A);
@@ -379,7 +374,7 @@ static void finish_elsewhere_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.slots[7].uuid, D);
 }
 
-/* The same for a Primary, that may have written more than what was synced. */
+/* The same on a Primary, which may have written more than was synced. */
 static void finish_elsewhere_primary_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, A);
@@ -395,7 +390,7 @@ static void finish_elsewhere_primary_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, moves.clear, 0);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, 0);
 
-	/* Or that was one, and crashed. */
+	/* Or on a crashed Primary. */
 	f->env.role = DRBD_ROLE_SECONDARY;
 	f->env.owed = 4;
 	f->ids.slots[2].uuid = B;
@@ -414,7 +409,7 @@ static void finish_elsewhere_primary_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, moves.clear, 0);
 	f->env.peer[1].disk = DRBD_D_UP_TO_DATE;
 
-	/* What is on such a disk need not be all of this generation. */
+	/* Such a disk may not have all of this generation. */
 	f->env.disk = DRBD_D_OUTDATED;
 	f->ids.slots[2].uuid = B;
 	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
@@ -437,7 +432,7 @@ static void finish_older_test(struct kunit *test)
 	drbd_uuid_set_slot(&f->ids, 4, C, 3);
 	f->ids.slots[4].flags = DRBD_MDF_NODE_EXISTS;
 	f->view[1].current_uuid = B;
-	/* That is what it is only about to have. */
+	/* A sync target does not have that generation yet. */
 	f->view[1].flags = DRBD_UUID_FLAG_SYNC_TARGET;
 	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
 	KUNIT_EXPECT_EQ(test, moves.changed, 0);
@@ -462,12 +457,12 @@ static void finish_older_test(struct kunit *test)
 	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
 	KUNIT_EXPECT_EQ(test, moves.changed, 0);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, C);
-	/* With one that is not the first, it is found. */
+	/* A later slot with a complete bitmap is found. */
 	drbd_uuid_set_slot(&f->ids, 3, B, 7);
 	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
 	KUNIT_EXPECT_EQ(test, moves.copies[0].from, 3);
 
-	/* Its own slot is what a resync from it or to it goes by. */
+	/* The sender's slot is left alone during a resync with it. */
 	drbd_uuid_set_slot(&f->ids, 1, C, 3);
 	f->ids.slots[1].flags = f->ids.slots[3].flags;
 	f->env.peer[1].repl = DRBD_R_SYNC_SOURCE;
@@ -494,7 +489,7 @@ static void finish_copied_test(struct kunit *test)
 	no_bitmaps(&f->view[1]);
 	f->view[1].bitmap[3] = P(B);
 	f->view[1].bitmap[4] = B;
-	f->view[1].bitmap[5] = B;	/* connected, it will tell itself */
+	f->view[1].bitmap[5] = B;	/* connected, reports itself */
 	drbd_uuid_set_slot(&f->ids, 3, C, 3);
 	drbd_uuid_set_slot(&f->ids, 4, B, 5);
 	drbd_uuid_set_slot(&f->ids, 5, C, 3);

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of data generations on a node with a disk
- *
- * Tables of spec/resync.md 11.5 and spec/metadata.md 14.7.
+ * KUnit tests for the rotation of UUIDs on a node with a disk
  */
 
 #include <kunit/test.h>
@@ -13,18 +11,9 @@
 
 static const u64 randoms[2] = { FRESH, NEXT };
 
-/**
- * struct rotate_row - a node that may stay behind
- * @name: of the row
- * @current_uuid: current UUID before
- * @slot: its bitmap UUID before
- * @configured: it is a configured peer
- * @disk: its disk state
- * @bitmap: it has a bitmap
- * @weak: it does not get what the Primary writes
- * @max_peers: number of bitmaps that the disk has
- * @after: its bitmap UUID afterwards
- * @counts: it stays behind, a new generation is needed
+/*
+ * A node with bitmap UUID @slot, which becomes @after. @counts: it is left
+ * behind, so that a new generation is needed.
  */
 struct rotate_row {
 	const char *name;
@@ -100,7 +89,7 @@ static void uuid_rotate_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, row->current_uuid);
 }
 
-/* Each id without a bitmap is worth one of the bitmaps that are left. */
+/* Each node id without a bitmap uses up one vacant bitmap slot. */
 static void uuid_rotate_indexes_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 3, U);
@@ -109,7 +98,10 @@ static void uuid_rotate_indexes_test(struct kunit *test)
 	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);	/* index 0 */
 	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);		/* index 1 */
 	f->ids.slots[7].bitmap_index = 3;
-	/* 2 itself, 0 by index 2, 7 by its own; 4 and later ones by index 4 and up */
+	/*
+	 * 2 itself, 0 by index 2, 7 by its own; 4 and later ones by index 4 and
+	 * up
+	 */
 	KUNIT_EXPECT_EQ(test, drbd_uuid_rotate(&f->ids, &f->env, 0, 1, FRESH),
 			BIT_ULL(2) | BIT_ULL(0) | BIT_ULL(7));
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].uuid, 0);
@@ -118,7 +110,7 @@ static void uuid_rotate_indexes_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_free_index(&f->ids), 2);
 	f->ids.max_peers = 2;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_free_index(&f->ids), -1);
-	/* An index that no bitmap has, of broken metadata, is none in use. */
+	/* An out-of-range index from broken metadata uses no slot. */
 	f->ids.slots[7].bitmap_index = 32;
 	f->ids.max_peers = 4;
 	f->ids.slots[0].bitmap_index = 2;
@@ -168,12 +160,12 @@ static void uuid_new_generation_test(struct kunit *test)
 	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
 	f->ids.max_peers = 1;
 	f->ids.history[0] = A;
-	/* Nobody stays behind; day-0 slots get their UUID anyway. */
+	/* No node is left behind; the day-0 slots get their UUID anyway. */
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_new_generation(&f->ids, &f->env, 0, 5, randoms));
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, U);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, U);
 
-	/* The same on the first day. */
+	/* The same on day 0. */
 	for (n = 0; n < DRBD_NODES; n++)
 		f->ids.slots[n].uuid = 0;
 	f->ids.history[0] = 0;
@@ -183,7 +175,7 @@ static void uuid_new_generation_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.history[0], U);
 	KUNIT_EXPECT_EQ(test, f->ids.history[1], 0);
 
-	/* The peer goes; the current one moves to its slot, not to the history. */
+	/* The peer is lost; the UUID moves to its slot, not to the history. */
 	f->env.peer[1].disk = DRBD_D_UNKNOWN;
 	f->env.peer[1].repl = DRBD_R_OFF;
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_new_generation(&f->ids, &f->env, 0, 5,
@@ -192,12 +184,14 @@ static void uuid_new_generation_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].dagtag, 5);
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, P(D));
 	KUNIT_EXPECT_EQ(test, f->ids.history[1], 0);
-	/* Nor again for the same loss. */
+	/* No second rotation for the same loss. */
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_new_generation(&f->ids, &f->env, 0, 6,
 							  (const u64[]){ 1, E }));
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].dagtag, 5);
 
-	/* A sync target that is lost keeps its slot, but may have P(D) by now. */
+	/*
+	 * A sync target that is lost keeps its slot, but may have P(D) by now.
+	 */
 	f->env.peer[1].disk = DRBD_D_INCONSISTENT;
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_new_generation(&f->ids, &f->env, 0, 6,
 							 (const u64[]){ 1, E }));
@@ -205,7 +199,7 @@ static void uuid_new_generation_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, P(E));
 	KUNIT_EXPECT_EQ(test, f->ids.history[0], D);
 
-	/* The same if its disk is not known any more, but it was told P(E). Once only. */
+	/* The same, once, if its disk is DUnknown but it was sent P(E). */
 	f->env.peer[1].disk = DRBD_D_UNKNOWN;
 	f->env.peer[1].told = E;
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_new_generation(&f->ids, &f->env, 0, 7,
@@ -226,7 +220,7 @@ static void uuid_forced_test(struct kunit *test)
 	add_peer(f, 3, DRBD_D_INCONSISTENT, DRBD_R_OFF);
 	KUNIT_EXPECT_EQ(test, drbd_uuid_forced_mask(&f->env), 2);
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_new_generation(&f->ids, &f->env, 2, 5, randoms));
-	/* No data had a name before: the peers get one that nobody has. */
+	/* The current UUID was unset, so the peers get a fresh one. */
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].uuid, FRESH);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, 0);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[3].uuid, FRESH);
@@ -240,7 +234,7 @@ static void uuid_admin_test(struct kunit *test)
 
 	add_peer(f, 1, DRBD_D_UNKNOWN, DRBD_R_OFF);
 	f->ids.slots[1].uuid = A;
-	f->ids.slots[9].uuid = B;	/* of a node that once was there */
+	f->ids.slots[9].uuid = B;	/* of a former node */
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_admin_generation(&f->ids, &f->env, 5, randoms));
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].uuid, U);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[9].uuid, U);
@@ -251,7 +245,7 @@ static void uuid_admin_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.history[2], 0);
 }
 
-/* Sequence S4 of spec/resync.md 11.6: an initial resync can be continued. */
+/* An initial resync can be resumed. */
 static void uuid_start_target_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, 4);
@@ -264,7 +258,7 @@ static void uuid_start_target_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, B);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, B);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].uuid, 0);
-	/* A name that is there already is kept. */
+	/* An existing current UUID is kept. */
 	f->view[1].bitmap[0] = C;
 	drbd_uuid_start_target(&f->ids, &f->env, 1, 3, FRESH);
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, B);
@@ -339,8 +333,9 @@ static void uuid_forget_last_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_free_index(&f->ids), 6);
 }
 
-/* What goes to the history is there once, and neither current nor in a slot when
- * it goes there; a generation that left the current UUID is found somewhere.
+/*
+ * A UUID enters the history once, and only if it is neither current nor in a
+ * slot. A former current UUID can always be found.
  */
 static void uuid_random_test(struct kunit *test)
 {

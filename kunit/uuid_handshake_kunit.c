@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of what a handshake of two disks comes to
- *
- * The pipeline of spec/resync.md 2.2, with the tables of 2.5, 2.12 and 11.3.
+ * KUnit tests for the resync handshake
  */
 
 #include <kunit/test.h>
@@ -27,35 +25,13 @@
 #define WFS DRBD_R_WF_BITMAP_S
 #define WFT DRBD_R_WF_BITMAP_T
 
-/**
- * struct hs_row - a handshake
- * @name: of the row
- * @self: UUIDs of this node
- * @peer: UUIDs of the peer
- * @outcome: expected
- * @strategy: expected
- * @repl: expected, if they connect
- * @op: what to do with the bitmap, if they connect
- * @role: own role and the peer's, Secondary by default
- * @disk: own disk state and the peer's, UpToDate by default
- * @discard: discard-my-data of both
- * @bits: of both
- * @notices: expected
- * @policy: after-sb-0pri, -1pri, -2pri
- * @rr: rr-conflict
- * @unstable: this node is not stable
- * @peer_unstable: the peer is not
- * @always: always-asbp
- * @attach: at attach
- * @dry_run: only to know
- * @clear: the slot is to be emptied
- * @demotion: attempted
- * @missed: who missed the end of a resync
- * @lost: a Primary is named by both
- * @own_disk: of the metadata, where it is not @disk[0]
- * @crash: CRASHED_PRIMARY of both
- * @protocol: 'C' by default
- * @proto: 124 by default
+/*
+ * A handshake between the UUIDs @self and @peer. Arrays hold the local and the
+ * peer's value. Defaults are Secondary, UpToDate, protocol C and version 124.
+ *
+ * @outcome, @strategy, @repl, @op, @notices and @clear are expected results.
+ * @own_disk is only set where it differs from @disk[0]. @lost: both nodes
+ * report a lost Primary.
  */
 struct hs_row {
 	const char *name;
@@ -107,7 +83,7 @@ static const struct hs_row rows[] = {
 	{ "all of it, no data here", "C=JC", "C=a", GO, "TS", WFT, DRBD_BITMAP_SET_ALL },
 	{ "of another", "C=a n4=b", "C=b", GO, "SC(4)", WFS, DRBD_BITMAP_COPY },
 	{ "of another, target", "C=b", "C=a n4=b", GO, "TC(4)", WFT, DRBD_BITMAP_CLEAR },
-	/* 2.5 */
+	/* missed end of a resync */
 	{ "missed finish, no bits", "C=a", "C=a", RETRY, "RETRY", .missed = DRBD_MISSED_SOURCE,
 		.proto = 123 },
 	{ "missed finish", "C=a", "C=a", GO, "SB", WFS, .missed = DRBD_MISSED_SOURCE,
@@ -130,7 +106,7 @@ static const struct hs_row rows[] = {
 		.proto = 101, .disk = { UTD, INC } },
 	{ "p101, third in the history", "C=a H=c,d,b", "C=b H=e", DISC, "UN", .proto = 101 },
 	{ "p101, slot of another", "C=a n4=b H=c,d", "C=b H=e", DISC, "UN", .proto = 101 },
-	/* 2.6 and 2.7 */
+	/* disk states and reconciliation */
 	{ "worse disk", "C=a", "C=a", GO, "SB", WFS, .disk = { UTD, INC } },
 	{ "reconcile", "C=a", "C=a", GO, "SB", WFS, .lost = true, .bits = { 1, 0 } },
 	{ "reconcile, attach", "C=a", "C=a", GO, "NS", EST, .lost = true, .bits = { 1, 0 },
@@ -168,7 +144,7 @@ static const struct hs_row rows[] = {
 		.policy = { DRBD_ASB_DISCARD_LOCAL, DRBD_ASB_CALL_HELPER },
 		.notices = SB_NOTICE | DRBD_HS_PRI_LOST_AFTER_SB,
 		.demotion = DRBD_DEMOTION_FAILED },
-	/* 2.9 */
+	/* discard-my-data */
 	{ "discard, ambiguous", XD, GO, "TS", WFT, DRBD_BITMAP_SET, .discard = { 1, 0 },
 		.notices = SB_SOLVED },
 	{ "discard at the peer", XA, GO, "SB", WFS, .discard = { 0, 1 }, .notices = SB_SOLVED },
@@ -180,7 +156,7 @@ static const struct hs_row rows[] = {
 		.notices = DRBD_HS_REVERTING },
 	{ "discard newer data, Inconsistent there", "C=a B=b", "C=b", GO, "SB", WFS,
 		.discard = { 1, 0 }, .disk = { UTD, INC }, .notices = DRBD_HS_NOT_REVERTING },
-	/* 2.10 */
+	/* rr-conflict */
 	{ "Primary as target", "C=b", "C=a B=b", DISC, "PD", .role = { PRI, SEC },
 		.bits = { 0, 1 } },
 	{ "Primary as target, helper", "C=b", "C=a B=b", DISC, "PD", .role = { PRI, SEC },
@@ -256,7 +232,7 @@ static void handshake_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r.d.reconcile, row->lost && !row->attach);
 }
 
-/* With equal data, the disk of the peer is worth what one's own is. */
+/* With equal data, the peer's disk takes the local disk state. */
 static void handshake_peer_disk_test(struct kunit *test)
 {
 	static const struct hs_row row = { "", "C=a", "C=a", .disk = { UTD, OUT } };
@@ -270,10 +246,10 @@ static void handshake_peer_disk_test(struct kunit *test)
 		{ SEC, UTD, true, OUT, UTD, EST },
 		{ SEC, DRBD_D_CONSISTENT, true, OUT, DRBD_D_CONSISTENT, EST },
 		{ SEC, OUT, true, OUT, OUT, EST },
-		/* Who does not know whether there is newer data has nothing to say. */
+		/* Not if this node is unstable or the data differs. */
 		{ SEC, UTD, false, OUT, OUT, EST },
 		{ SEC, UTD, true, INC, INC, WFS },
-		/* A doubt that only a Primary can end. */
+		/* Only a Primary makes a Consistent peer UpToDate. */
 		{ SEC, UTD, true, DRBD_D_CONSISTENT, DRBD_D_CONSISTENT, EST },
 		{ PRI, UTD, true, DRBD_D_CONSISTENT, UTD, EST },
 	};
@@ -292,7 +268,7 @@ static void handshake_peer_disk_test(struct kunit *test)
 	}
 }
 
-/* Nobody is alarmed by a split brain that will be none when a resync is over. */
+/* An apparent split brain with a sync target is retried without a helper. */
 static void handshake_attach_meets_target_test(struct kunit *test)
 {
 	static const struct hs_row row = { "", XD, .attach = true, .disk = { INC, CON } };
@@ -316,7 +292,10 @@ static void handshake_last_disk_test(struct kunit *test)
 	KUNIT_ASSERT_NOT_NULL(test, env);
 	env->role = SEC;
 	env->disk = UTD;
-	/* Any of these, and they connect: no Primary, one with a disk, one that the peer sees. */
+	/*
+	 * Any of these, and they connect: no Primary, one with a disk, one that
+	 * the peer sees.
+	 */
 	for (i = 0; i < 8; i++) {
 		const struct hs_row row = { "", "C=a", "C=a", .crash = { 0, 1 },
 					    .peer_unstable = i & 4 };
@@ -382,12 +361,12 @@ static void handshake_bitmap_test(struct kunit *test)
 	late.from_uuid += 0x100;
 	drbd_bitmap_todo_check(&late, &p->ids[0], 0);
 	KUNIT_EXPECT_EQ(test, late.op, DRBD_BITMAP_SET);
-	/* What that node has got since, the peer has not. */
+	/* The peer lacks what that node has received since. */
 	h.partial = BIT_ULL(4);
 	drbd_strategy_bitmap(&h, &d, &todo);
 	KUNIT_EXPECT_EQ(test, todo.op, DRBD_BITMAP_SET);
 	h.partial = ~BIT_ULL(4);
-	/* Without a bitmap of its own, it goes by the first that is free. */
+	/* If that node has no bitmap, the first vacant slot is used. */
 	p->ids[0].slots[4].flags = DRBD_MDF_NODE_EXISTS;
 	p->ids[0].slots[4].bitmap_index = -1;
 	drbd_strategy_bitmap(&h, &d, &todo);
@@ -397,7 +376,7 @@ static void handshake_bitmap_test(struct kunit *test)
 	drbd_strategy_bitmap(&h, &d, &todo);
 	KUNIT_EXPECT_EQ(test, todo.op, DRBD_BITMAP_SET);
 
-	/* Only a source writes down what the target has. */
+	/* Only a source records the target's UUID. */
 	d.strategy = DRBD_SOURCE_SET_BITMAP;
 	drbd_strategy_bitmap(&h, &d, &todo);
 	KUNIT_EXPECT_EQ(test, todo.slot_uuid, 0x200);
@@ -410,7 +389,7 @@ static void handshake_bitmap_test(struct kunit *test)
 	drbd_strategy_bitmap(&h, &d, &todo);
 	KUNIT_EXPECT_EQ(test, todo.op, DRBD_BITMAP_SET);
 	KUNIT_EXPECT_EQ(test, todo.slot_uuid, 0);
-	/* Being synced by a third node, it lacks what has not come from there. */
+	/* As target of a third node, it also lacks what is still to come. */
 	KUNIT_EXPECT_EQ(test, todo.merge, 0);
 	d.strategy = DRBD_TARGET_USE_BITMAP;
 	drbd_strategy_bitmap(&h, &d, &todo);
@@ -437,7 +416,7 @@ static void handshake_bitmap_test(struct kunit *test)
 	drbd_strategy_bitmap(&h, &d, &todo);
 	KUNIT_EXPECT_EQ(test, todo.merge, 0);
 	d.strategy = DRBD_TARGET_SET_BITMAP;
-	/* No data here: all bitmaps, but not while they shrink. */
+	/* No local data: set all bitmaps, but not during another resync. */
 	p->ids[0].current_uuid = 4;
 	drbd_strategy_bitmap(&h, &d, &todo);
 	KUNIT_EXPECT_EQ(test, todo.op, DRBD_BITMAP_KEEP);
@@ -454,19 +433,9 @@ static void handshake_bitmap_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, todo.slot_uuid, 0);
 }
 
-/**
- * struct now_row - connected nodes compare again
- * @name: of the row
- * @self: UUIDs of this node
- * @peer: UUIDs of the peer
- * @disk: own disk state and the peer's
- * @strategy: expected after an unstable phase
- * @repl: expected then
- * @diskless_strategy: expected for a diskless Primary
- * @diskless_repl: expected then
- * @discharge: nothing is owed any more
- * @take_disk: the disk state is taken over
- * @role: of both
+/*
+ * Connected nodes compare again. @strategy and @repl are expected after an
+ * unstable period, @diskless_* for a diskless Primary.
  */
 struct now_row {
 	const char *name;
@@ -532,7 +501,7 @@ static void handshake_now_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r.repl, row->diskless_repl);
 }
 
-/* Newer than the disk of a Primary is not enough. */
+/* Being newer than a Primary's disk is not enough. */
 static void handshake_goes_back_test(struct kunit *test)
 {
 	const struct hs_row hs = {
@@ -554,7 +523,7 @@ static void handshake_goes_back_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r.outcome, DRBD_OUTCOME_RETRY);
 }
 
-/* A Primary in sight knows better than a peer that is in doubt. */
+/* With a Primary connected, a Consistent peer's state is not taken. */
 static void handshake_take_disk_test(struct kunit *test)
 {
 	const struct hs_row hs = {
@@ -575,7 +544,9 @@ static void handshake_take_disk_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, r.take_disk);
 }
 
-/* Both are Outdated, and the peer claims to have lost quorum. Who asks gets a source. */
+/*
+ * Both are Outdated and the peer claims lost quorum; the asker gets a source.
+ */
 static void handshake_asked_test(struct kunit *test)
 {
 	const struct hs_row hs = { .self = "C=a", .peer = "C=a", .disk = { OUT, OUT } };
@@ -588,7 +559,7 @@ static void handshake_asked_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r.repl, WFT);
 	drbd_uuid_compare_now(h, DRBD_COMPARE_ASKED, &r);
 	KUNIT_EXPECT_EQ(test, r.repl, WFS);
-	/* who answers like that has the better disk */
+	/* a peer that answers this way has the better disk */
 	h->peer_disk = UTD;
 	drbd_uuid_compare_now(h, DRBD_COMPARE_ASKED, &r);
 	KUNIT_EXPECT_EQ(test, r.repl, WFT);
@@ -627,7 +598,7 @@ static void handshake_now_crashed_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, r.reconnect);
 }
 
-/* Protocol A, one of them crashed as a Primary: disks that are connected say more. */
+/* Protocol A with a crashed Primary: once connected, disk states win. */
 static void handshake_asked_crashed_test(struct kunit *test)
 {
 	const struct hs_row hs = {
@@ -698,7 +669,7 @@ static void handshake_answer_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, qs->n, 0);
 }
 
-/* What a node claims may change as soon as it has told it. */
+/* A node's claims may change right after it has sent them. */
 static void handshake_claims_test(struct kunit *test)
 {
 	const struct hs_row hs = { .self = "C=a", .peer = "C=a" };
@@ -770,7 +741,7 @@ static void garbage_handshake(struct rnd_state *rnd, struct pair *p, struct drbd
 	h->c.comm.bitmap_uuid = ids->slots[PEER].uuid;
 }
 
-/* Whatever a peer tells, the result is one that can be carried out. */
+/* For any UUIDs from a peer, the result is valid. */
 static void handshake_garbage_test(struct kunit *test)
 {
 	struct pair *p = kunit_kzalloc(test, sizeof(*p), GFP_KERNEL);

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the UUID set of a device
- *
- * Tables of spec/resync.md 11.4 and spec/metadata.md 14.6.
+ * KUnit tests for the UUID set of a device
  */
 
 #include <kunit/test.h>
@@ -11,14 +9,9 @@
 #include "../core/uuid.h"
 #include "uuid_fixture.h"
 
-/**
- * struct push_row - a generation that goes to the history
- * @name: of the row
- * @uuid: the generation; the current one is C
- * @slot: UUID in the slot of node 2
- * @before: history, with a length of 32 if full
- * @after: the same, afterwards
- * @full: all of the history is in use before
+/*
+ * Push @uuid with current UUID C and @slot for node 2. @before and @after are
+ * the history; with @full, all 32 entries are in use before.
  */
 struct push_row {
 	const char *name;
@@ -63,7 +56,7 @@ static void uuid_push_test(struct kunit *test)
 
 	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
 	f->ids.slots[2].uuid = row->slot;
-	/* No peer hears of a node that does not exist. */
+	/* Slots of nonexistent nodes do not count. */
 	f->ids.slots[9].uuid = row->uuid;
 	memcpy(f->ids.history, row->before, sizeof(row->before));
 	for (i = 0; row->full && i < DRBD_HISTORY_UUIDS; i++)
@@ -84,7 +77,7 @@ static void uuid_set_test(struct kunit *test)
 	drbd_uuid_set_slot(&f->ids, 1, B, 7);
 	drbd_uuid_set_slot(&f->ids, 2, C, 9);
 	drbd_uuid_set_slot(&f->ids, 0, C, 90);
-	f->ids.slots[3].dagtag = 100;	/* without a UUID, so it is void */
+	f->ids.slots[3].dagtag = 100;	/* ignored without a UUID */
 	KUNIT_EXPECT_EQ(test, drbd_uuid_max_dagtag(&f->ids), 9);
 	drbd_uuid_replace_slot(&f->ids, 2, 0, 10);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].dagtag, 0);

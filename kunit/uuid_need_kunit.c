@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of when a data generation that is due begins
- *
- * Rows are the rules G1 to G4 of spec/resync.md 1.6.
+ * KUnit tests for when a pending UUID rotation is performed
  */
 
 #include <kunit/test.h>

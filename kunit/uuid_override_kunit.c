@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of what says more than the generations of two nodes
- *
- * The tables of spec/resync.md 2.5 to 2.7, from both sides.
+ * KUnit tests for the rules that override the UUID comparison, from both sides
  */
 
 #include <kunit/test.h>
@@ -49,23 +47,16 @@ static void override_missed_test(struct kunit *test)
 	drbd_uuid_compare(&p->c[0], &d);
 	drbd_uuid_missed_without_bits(&p->c[0], row->role, &d);
 	expect_decision(test, &d, row->result);
-	/* Other rules are not meant. */
+	/* Other rules are not affected. */
 	d.strategy = row->peer ? DRBD_TARGET_USE_BITMAP : DRBD_SOURCE_USE_BITMAP;
 	d.rule = DRBD_RULE_BITMAP_SELF;
 	drbd_uuid_missed_without_bits(&p->c[0], row->role, &d);
 	expect_decision(test, &d, row->peer ? "TB" : "SB");
 }
 
-/**
- * struct disk_row - disk states that overrule a decision
- * @name: of the row
- * @before: the strategy
- * @rule: its rule
- * @own: own disk state
- * @peer: disk state of the peer
- * @result: expected
- * @peer_result: what the peer comes to, from the mirrored strategy
- * @proto: 124 by default
+/*
+ * Disk states override strategy @before. @peer_result is expected for the
+ * mirrored input; @proto defaults to 124.
  */
 struct disk_row {
 	const char *name;
@@ -147,14 +138,7 @@ static void override_disk_test(struct kunit *test)
 	expect_decision(test, &d, row->peer_result);
 }
 
-/**
- * struct becoming_row - the worse disk is being synced by a third node
- * @name: of the row
- * @self: UpToDate
- * @peer: Inconsistent, and resolved by R
- * @result: expected
- * @peer_result: expected of the peer
- */
+/* @self is UpToDate; @peer is Inconsistent and a third node's sync target. */
 struct becoming_row {
 	const char *name;
 	const char *self;
@@ -199,16 +183,9 @@ static void override_negotiated_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_negotiated_disk(DRBD_D_NEGOTIATING, 0), CON);
 }
 
-/**
- * struct reconcile_row - same generation, bits, and maybe a lost Primary
- * @name: of the row
- * @bits: of this node and the peer
- * @named: id of the Primary that this node and the peer named, 0 for none
- * @offset: own dagtag minus the peer's, with @known
- * @known: both have seen writes of it
- * @result: expected
- * @rule: expected
- * @peer_result: expected of the peer
+/*
+ * Equal UUIDs, with @bits on both sides. @named are the lost Primaries that the
+ * nodes reported (0 for none); @offset is valid if @known.
  */
 struct reconcile_row {
 	const char *name;

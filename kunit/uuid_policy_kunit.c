@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of what the administrator wants when generations do not decide
- *
- * The tables of spec/resync.md 11.2 and 11.3.
+ * KUnit tests for split-brain policies, discard-my-data and rr-conflict
  */
 
 #include <kunit/test.h>
@@ -22,16 +20,9 @@
 #define TARGET DRBD_ASB_TARGET
 #define DEMOTED DRBD_ASB_TARGET_IF_DEMOTED
 
-/**
- * struct zero_row - no Primary
- * @name: of the row
- * @policy: after-sb-0pri
- * @p: this node was Primary
- * @q: the peer was Primary
- * @s: own bits
- * @r: bits of the peer
- * @rc: RESOLVE_CONFLICTS
- * @verdict: expected
+/*
+ * after-sb-0pri. @p, @q: this node and the peer were Primary. @s, @r: their bit
+ * counts. @rc: resolve_conflicts.
  */
 struct zero_row {
 	const char *name;
@@ -87,7 +78,7 @@ static void policy_zero_test(struct kunit *test)
 	};
 
 	KUNIT_EXPECT_EQ(test, drbd_after_split_brain(&sb), row->verdict);
-	/* Quorum decides if only one has it, and if it is asked for. */
+	/* If configured, quorum decides when only one node has it. */
 	sb.quorum = true;
 	KUNIT_EXPECT_EQ(test, drbd_after_split_brain(&sb), SOURCE);
 	sb.peer_quorate = true;
@@ -100,14 +91,9 @@ static void policy_zero_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_after_split_brain(&sb), row->verdict);
 }
 
-/**
- * struct roles_row - one Primary or two
- * @name: of the row
- * @role: own role
- * @peer_role: role of the peer
- * @policy: after-sb-1pri or -2pri
- * @target: verdict if it were target without Primaries
- * @source: verdict if it were source
+/*
+ * after-sb-1pri or -2pri. @target and @source are the verdicts if after-sb-0pri
+ * makes this node the target or the source.
  */
 struct roles_row {
 	const char *name;
@@ -155,7 +141,7 @@ static void policy_roles_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_after_split_brain(&sb), row->source);
 }
 
-/* Whatever the policies, the peer comes to the opposite. */
+/* For all policies, the peer reaches the opposite result. */
 static void policy_mirror_test(struct kunit *test)
 {
 	static const enum drbd_asb others[] = {
@@ -276,14 +262,9 @@ static void policy_discard_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, ignored, row->ignored);
 }
 
-/**
- * struct rr_row - this node is Primary, and has to be the target
- * @name: of the row
- * @policy: rr-conflict
- * @strategy: decided
- * @rule: by
- * @result: expected
- * @rr: what is not Primary, UpToDate, with bits, against a Secondary
+/*
+ * rr-conflict. By default this node is an UpToDate Primary with bits, and the
+ * peer a Secondary; @rr holds the deviations.
  */
 struct rr_row {
 	const char *name;

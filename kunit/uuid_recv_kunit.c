@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of what a node does with the UUIDs that a peer tells
- *
- * The rules of spec/resync.md 1.11 and 3.9, sequence S2 of 11.6 and recorded
- * packets.
+ * KUnit tests for processing received UUIDs
  */
 
 #include <kunit/test.h>
@@ -50,18 +47,18 @@ static void recv_store_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.slots[4].flags, 0);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[5].flags, DRBD_MDF_NODE_EXISTS);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[6].flags, 0);
-	/* Nothing that was told goes to the history. */
+	/* Received UUIDs do not enter the history. */
 	KUNIT_EXPECT_EQ(test, f->ids.history[0], 0);
 	/* Known by now. */
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_store(&f->ids, &f->env, 1, got, 0, false));
 
-	/* It did not tell before, so that this says nothing about node 2. */
+	/* It was unknown before, so this says nothing about node 2. */
 	f->view[1].bitmap[2] = UNKNOWN;
 	f->view[2].bitmap[1] = E;
 	drbd_uuid_store(&f->ids, &f->env, 1, got, 0, false);
 	KUNIT_EXPECT_EQ(test, f->view[2].bitmap[1], E);
 
-	/* An 8.4 peer tells of nobody else, and cannot be but stable. */
+	/* An 8.4 peer reports no other nodes and is always stable. */
 	got = packet(f, B, 1 | BIT_ULL(9));
 	got->flags = 0xffff;
 	f->env.peer[1].proto = 101;
@@ -81,7 +78,7 @@ struct keep_row {
 	u64 own;
 };
 
-/* The exposed UUID is U, and the peer tells T. */
+/* The exposed UUID is U, and the peer reports T. */
 static const struct keep_row keeps[] = {
 	{ "on its way", DRBD_ROLE_PRIMARY, DRBD_D_DISKLESS, U, P(U), false, U },
 	{ "unconfirmed", DRBD_ROLE_PRIMARY, DRBD_D_DISKLESS, U, U, true, T },
@@ -109,26 +106,15 @@ static void recv_keep_test(struct kunit *test)
 	drbd_uuid_store(&f->ids, &f->env, 1, packet(f, T, 3), row->told, row->unconfirmed);
 	KUNIT_EXPECT_EQ(test, f->view[1].current_uuid, row->after);
 
-	/* A disk that is being attached has what it says. */
+	/* An attaching disk has the UUID that it reports. */
 	f->env.peer[1].disk = DRBD_D_NEGOTIATING;
 	drbd_uuid_store(&f->ids, &f->env, 1, packet(f, T, 3), row->told, row->unconfirmed);
 	KUNIT_EXPECT_EQ(test, f->view[1].current_uuid, T);
 }
 
-/**
- * struct received_row - UUIDs of node 1 arrived
- * @name: of the row
- * @role: own role
- * @disk: own disk state
- * @own: own current UUID, or exposed one without a disk
- * @peer_role: role of node 1
- * @peer_disk: disk state of node 1
- * @repl: replication state
- * @told: current UUID of node 1
- * @flags: of node 1
- * @todo: expected; for a node with a disk, DETECT is not mentioned
- * @ctx: what else decides
- * @proto: protocol version, 124 by default
+/*
+ * Node 1 sends current UUID @told. @own is the local current or exposed UUID.
+ * @todo omits DRBD_RECV_DETECT for a node with a disk; @proto defaults to 124.
  */
 struct received_row {
 	const char *name;
@@ -276,7 +262,10 @@ static void recv_unstable_answer_test(struct kunit *test)
 	f->view[1].flags = GOT_STABLE;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_DETECT);
 
-	/* one of two Primaries, then the only one, which knows what this node lacks */
+	/*
+	 * one of two Primaries, then the only one, which knows what this node
+	 * lacks
+	 */
 	f->env.peer[1].role = DRBD_ROLE_PRIMARY;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_DETECT);
 	f->env.peer[2].role = DRBD_ROLE_SECONDARY;
@@ -299,7 +288,7 @@ static void recv_skip_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.history[0], 0);
 }
 
-/* Sequence S2: node 0 is Primary and began a generation without node 2. */
+/* Node 0 is Primary and rotated its UUID without node 2. */
 static void recv_new_current_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 1, U);
@@ -319,7 +308,7 @@ static void recv_new_current_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, result.slots & 7, 4);
 }
 
-/* Recorded: slot 2 is one of a peer that got lost, slot 3 belongs to nobody. */
+/* Recorded: slot 2 belongs to a lost peer, slot 3 is vacant. */
 static void recv_recorded_test(struct kunit *test)
 {
 	const u64 old = 0xbf5c7517552e8bd6ULL, new = 0x8e7f1a437493ac9dULL;
@@ -339,15 +328,15 @@ static void recv_recorded_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.history[1], 0);
 }
 
-/* A node that the Primary has in touch, and this one has not. */
+/* A node that is connected to the Primary, but not to this node */
 static void recv_strong_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, U);
 	struct drbd_new_current result;
 
 	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
-	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);	/* strong, was in sync */
-	add_peer(f, 3, DRBD_D_UNKNOWN, DRBD_R_OFF);	/* strong, was behind */
+	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);	/* strong, in sync */
+	add_peer(f, 3, DRBD_D_UNKNOWN, DRBD_R_OFF);	/* strong, behind */
 	add_peer(f, 4, DRBD_D_OUTDATED, DRBD_R_AHEAD);	/* weak, in sync */
 	add_peer(f, 5, DRBD_D_UNKNOWN, DRBD_R_OFF);	/* weak, behind */
 	add_peer(f, 6, DRBD_D_DISKLESS, DRBD_R_AHEAD);
@@ -363,14 +352,16 @@ static void recv_strong_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.slots[5].uuid, T);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[7].uuid, T);
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, A);
-	/* The empty history takes T; U is found in slot 4 and needs no entry. */
+	/*
+	 * The empty history takes T; U is found in slot 4 and needs no entry.
+	 */
 	KUNIT_EXPECT_EQ(test, f->ids.history[0], T);
 	KUNIT_EXPECT_EQ(test, f->ids.history[1], 0);
 	KUNIT_EXPECT_EQ(test, result.tell, BIT_ULL(1) | BIT_ULL(4) | BIT_ULL(6));
 	KUNIT_EXPECT_EQ(test, result.slots & 0xff, 0x5cULL);
 }
 
-/* One that is being synced has what the resync began with, if it ends too early. */
+/* A sync target keeps its old UUID if the resync ends early. */
 static void recv_strong_source_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, U);
@@ -397,11 +388,11 @@ static void recv_told_weak_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_told_weak(&f->env), 0);
 	f->env.peer[1].role = DRBD_ROLE_PRIMARY;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_told_weak(&f->env), 0xf4);
-	/* It is in touch with the Primary since. */
+	/* It has connected to the Primary since. */
 	f->env.peer[2].disk = DRBD_D_UP_TO_DATE;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_told_weak(&f->env), 0xf0);
 	f->env.peer[2].disk = DRBD_D_OUTDATED;
-	/* A mask from before it was Primary names those who know better. */
+	/* A mask from before it was Primary lists authoritative nodes. */
 	f->view[1].flags = 0;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_told_weak(&f->env), 0);
 	f->env.peer[1].disk = DRBD_D_DISKLESS;
@@ -410,7 +401,10 @@ static void recv_told_weak_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_told_weak(&f->env), 0);
 }
 
-/* A diskless Primary that lost its data is connected to this node, and not to node 2. */
+/*
+ * A diskless Primary that lost its data is connected to this node, and not to
+ * node 2.
+ */
 static void recv_unserved_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, T);
@@ -429,7 +423,7 @@ static void recv_unserved_test(struct kunit *test)
 	f->env.peer[1].role = DRBD_ROLE_UNKNOWN;
 	f->env.peer[1].repl = DRBD_R_OFF;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_unserved(&f->env, 1), 4);
-	/* It is in touch with the Primary since. */
+	/* It has connected to the Primary since. */
 	f->view[2].current_uuid = A;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_unserved(&f->env, 1), 0);
 	/* It was the last one that the Primary lost. */
@@ -489,28 +483,24 @@ static void recv_while_target_test(struct kunit *test)
 	drbd_uuid_received_new_current(&f->ids, &f->env, B, ~0ULL, 9, FRESH, &result);
 	KUNIT_EXPECT_TRUE(test, result.views_only);
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, A);
-	/* It is being attached, and the Primary does not count it as weak any more. */
+	/*
+	 * It is being attached, and the Primary does not count it as weak any
+	 * more.
+	 */
 	f->env.disk = DRBD_D_NEGOTIATING;
 	drbd_uuid_received_new_current(&f->ids, &f->env, B, ~1ULL, 9, FRESH, &result);
 	KUNIT_EXPECT_TRUE(test, result.views_only);
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, A);
-	/* Neither has one that just gave up a weak source what it stands for. */
+	/* Likewise an Inconsistent disk that just dropped a weak source. */
 	f->env.disk = DRBD_D_INCONSISTENT;
 	drbd_uuid_received_new_current(&f->ids, &f->env, B, ~1ULL, 9, FRESH, &result);
 	KUNIT_EXPECT_TRUE(test, result.views_only);
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, A);
 }
 
-/**
- * struct current_row - P_CURRENT_UUID of node 1, which has no disk
- * @name: of the row
- * @role: role of node 1
- * @repl: replication state
- * @disk: own disk state; the own current UUID is U, A is in a slot, B in the history
- * @last: what node 1 told before
- * @uuid: what it tells now
- * @todo: expected
- * @own_role: own role, Secondary by default
+/*
+ * P_CURRENT_UUID @uuid from diskless node 1, which sent @last before. Locally,
+ * U is the current UUID, A is in a slot and B in the history.
  */
 struct current_row {
 	const char *name;
@@ -585,7 +575,7 @@ static void recv_current_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].flags, DRBD_MDF_NODE_EXISTS);
 }
 
-/* UUIDs of a small world, so that they meet again. */
+/* Few distinct UUIDs, so that they collide */
 static u64 garbage_uuid(struct rnd_state *rnd)
 {
 	static const u64 uuids[] = { 0, 4, A, B, C, D, UNKNOWN, P(A), P(B) };
@@ -593,7 +583,7 @@ static u64 garbage_uuid(struct rnd_state *rnd)
 	return uuids[prandom_u32_state(rnd) % ARRAY_SIZE(uuids)];
 }
 
-/* Whatever a peer tells, it does not get into what this node has of its own. */
+/* Nothing that a peer sends is stored in the local UUIDs. */
 static void recv_garbage_test(struct kunit *test)
 {
 	struct drbd_uuids *before = kunit_kzalloc(test, sizeof(*before), GFP_KERNEL);
@@ -645,7 +635,7 @@ static void recv_garbage_test(struct kunit *test)
 			KUNIT_ASSERT_MEMEQ(test, &f->ids.slots[n], &before->slots[n],
 					   sizeof(before->slots[n]));
 		}
-		/* a connection to be dropped needs nothing else */
+		/* DROP excludes the other actions */
 		if (todo & DRBD_RECV_DROP)
 			KUNIT_ASSERT_EQ(test, todo & ~(DRBD_RECV_DROP | DRBD_RECV_ABORT_WEAK), 0);
 	}

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of whom to sync from
- *
- * The rules of spec/resync.md 2.7, 3.8 and 3.10, and sequence S2 of 11.6.
+ * KUnit tests for choosing a sync source
  */
 
 #include <kunit/test.h>
@@ -22,16 +20,9 @@
 #define UTD DRBD_D_UP_TO_DATE
 #define OUT DRBD_D_OUTDATED
 
-/**
- * struct stable_row - node 0 is target of node 1, and node 2 is there
- * @name: of the row
- * @authoritative: what node 1 tells
- * @flags: of node 1
- * @repl: replication state of node 2
- * @role: role of node 2
- * @other_flags: of node 2
- * @two_primaries: allowed with node 2
- * @exists: expected
+/*
+ * Node 0 is target of node 1, which sends @authoritative and @flags. The other
+ * members describe node 2; @exists is the expected result.
  */
 struct stable_row {
 	const char *name;
@@ -80,11 +71,11 @@ static void source_stable_test(struct kunit *test)
 	f->view[2].flags = row->other_flags;
 	KUNIT_EXPECT_EQ(test, drbd_sync_stable_source(&f->env, 0, 1, row->two_primaries ? 4 : 0),
 			row->exists);
-	/* It has to have what it is to close the gap with. */
+	/* It needs good data to close the gap. */
 	f->env.peer[2].disk = DRBD_D_INCONSISTENT;
 	KUNIT_EXPECT_EQ(test, drbd_sync_stable_source(&f->env, 0, 1, row->two_primaries ? 4 : 0),
 			row->exists && row->repl != SST && row->repl != PST);
-	/* The source itself is none, even if it is Primary or syncs. */
+	/* The source itself does not count, even as Primary. */
 	f->env.peer[2].configured = false;
 	f->view[1].node_mask = 2;
 	f->env.peer[1].role = PRI;
@@ -184,8 +175,9 @@ static void expect_strategy(struct kunit *test, struct fixture *f, struct fixtur
 	KUNIT_EXPECT_EQ(test, d.node, node);
 }
 
-/* Sequence S2: node 0 is Primary, node 2 is away; it gets synced by node 1 when that
- * is behind node 0 already.
+/*
+ * Node 0 is Primary and node 2 is away. Node 2 is resynced by node 1 when that
+ * is already behind node 0.
  */
 static void source_behind_test(struct kunit *test)
 {
@@ -245,16 +237,7 @@ static void source_behind_test(struct kunit *test)
 	expect_strategy(test, a, c, DRBD_SOURCE_COPY_BITMAP, 1);
 }
 
-/**
- * struct ask_row - node 0 has a disk, and peers 1 and 2
- * @name: of the row
- * @disk: own disk
- * @repl: replication states
- * @peer_disk: disks of the peers
- * @role: of the peers
- * @flags: that they told
- * @node: expected
- */
+/* Node 0 has @disk and peers 1 and 2; @node is the one that it asks. */
 struct ask_row {
 	const char *name;
 	enum drbd_disk disk;
@@ -319,7 +302,7 @@ static void source_ask_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_ask_source(ids, &env, 0), DRBD_NO_NODE);
 }
 
-/* A peer that is not stable, as there is a Primary that this node sees, or is. */
+/* The peer is unstable because of this node or a Primary neighbor of it. */
 static void source_ask_unstable_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, A);
@@ -400,7 +383,7 @@ static void source_lags_test(struct kunit *test)
 	f->env.peer[2].role = DRBD_ROLE_PRIMARY;
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_lags(&f->env, 1));
 	KUNIT_EXPECT_EQ(test, drbd_uuid_ask_source(&f->ids, &f->env, 0), DRBD_NO_NODE);
-	/* It has told of a later one before the Primary has. */
+	/* It reports a later generation before the Primary does. */
 	f->view[1].current_uuid = C;
 	f->view[1].history[0] = B;
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_lags(&f->env, 1));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the names of strategies and rules
+ * KUnit tests for the names of strategies and rules
  */
 
 #include <kunit/test.h>

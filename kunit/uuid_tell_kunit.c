@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of what a node tells about its data generations
- *
- * The table of spec/resync.md 11.8, and recorded packets.
+ * KUnit tests for building the UUID packet
  */
 
 #include <kunit/test.h>
@@ -38,12 +36,12 @@ static void uuid_weak_test(struct kunit *test)
 	add_peer(f, 1, row->peer1, DRBD_R_ESTABLISHED);
 	add_peer(f, 2, row->peer2, DRBD_R_ESTABLISHED);
 	f->env.disk = row->own;
-	/* Not configured any more, whatever is left of it. */
+	/* Stale state of an unconfigured peer is ignored. */
 	f->env.peer[3].disk = DRBD_D_UP_TO_DATE;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_weak_nodes(&f->env, 0), row->mask | ~7ULL);
 }
 
-/* Of a peer that is gone it is remembered that its disk is Inconsistent. */
+/* A disconnected peer stays Inconsistent, but is weak. */
 static void uuid_weak_gone_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, C);
@@ -136,7 +134,9 @@ static void uuid_resolved_test(struct kunit *test)
 	f->env.peer[1].repl = DRBD_R_SYNC_SOURCE;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_slot_as_sent(&f->ids, &f->env, 1), 0);
 
-	/* What is not known, and what is left of a peer that is not configured. */
+	/*
+	 * What is not known, and what is left of a peer that is not configured.
+	 */
 	f->env.peer[1].repl = DRBD_R_SYNC_TARGET;
 	f->env.peer[1].configured = false;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_slot_as_sent(&f->ids, &f->env, 1), 0);
@@ -158,14 +158,14 @@ static void uuid_sent_mask_test(struct kunit *test)
 	f->ids.slots[3].uuid = A;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_sent_mask(&f->ids, 1, 124, &unalloc), 0x17ULL);
 	KUNIT_EXPECT_EQ(test, unalloc, 2);
-	/* Not the receiver's own slot: it has to have the generation it names. */
+	/* The receiver's slot is never used as the vacant one. */
 	KUNIT_EXPECT_EQ(test, drbd_uuid_sent_mask(&f->ids, 2, 116, &unalloc), 0x1bULL);
 	KUNIT_EXPECT_EQ(test, unalloc, 3);
 	KUNIT_EXPECT_EQ(test, drbd_uuid_sent_mask(&f->ids, 1, 115, &unalloc), 0x13ULL);
 	KUNIT_EXPECT_EQ(test, unalloc, -1);
 	f->ids.max_peers = 1;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_sent_mask(&f->ids, 1, 124, &unalloc), 0x13ULL);
-	/* The first bitmap is free, and the first node is nobody; never this one itself. */
+	/* The local node id is never used as the vacant slot. */
 	f = setup(test, 1, C);
 	add_peer(f, 2, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
 	f->ids.slots[1].uuid = A;
@@ -184,9 +184,7 @@ static void uuid_sent_mask_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->out.node_mask, ~6ULL);
 }
 
-/* The first packet of a recorded conversation of 9.3.3 nodes, whose Primary is
- * node 0 and has lost node 2: spec of the fields is resync.md 1.2 and 1.11.
- */
+/* A packet recorded from DRBD 9.3.3; node 0 is Primary and has lost node 2. */
 static void uuid_tell_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, 0x8e7f1a437493ac9dULL);
@@ -212,7 +210,7 @@ static void uuid_tell_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->out.history[0], 0xbf5c7517552e8bd6ULL);
 	KUNIT_EXPECT_EQ(test, f->out.history[1], 0);
 
-	/* And what a Secondary beside a Primary tells. */
+	/* And that of a Secondary next to a Primary. */
 	f->env.role = DRBD_ROLE_SECONDARY;
 	f->env.peer[1].role = DRBD_ROLE_PRIMARY;
 	drbd_uuid_tell(&f->ids, &f->env, 2, 6, DRBD_UUID_FLAG_RECONNECT, &f->out);
@@ -275,7 +273,7 @@ static void either_attaches_test(struct kunit *test)
 	const enum drbd_disk none = DRBD_D_DISKLESS, comes = DRBD_D_NEGOTIATING;
 
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_either_attaches(good, none, none));
-	/* Agreed to, compared here, compared there */
+	/* The attach is agreed, compared locally, compared by the peer */
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_either_attaches(good, comes, none));
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_either_attaches(good, bad, comes));
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_either_attaches(good, bad, bad));
@@ -283,7 +281,7 @@ static void either_attaches_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_either_attaches(comes, good, good));
 }
 
-/* Of two nodes of one generation that have bits for each other, one claims to know more. */
+/* Of two equal nodes with bits for each other, only one claims more. */
 static void claims_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 2, P(A));
@@ -300,14 +298,14 @@ static void claims_test(struct kunit *test)
 	f->view[3].dirty_bits = 7;
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims(&f->ids, &f->env, 1, true));
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_claims(&f->ids, &f->env, 3, true));
-	/* Its turn is over. */
+	/* The peer is stable and made no claim. */
 	f->view[1].flags = DRBD_UUID_FLAG_STABLE;
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_claims(&f->ids, &f->env, 1, true));
 	f->view[1].flags |= LOST;
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims(&f->ids, &f->env, 1, true));
 }
 
-/* Nobody knows more than one with other data, or about a disk that is not good. */
+/* No claim against other data, or with a disk that is not UpToDate. */
 static void claims_nothing_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, A);
@@ -327,7 +325,7 @@ static void claims_nothing_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims(&f->ids, &f->env, 1, true));
 }
 
-/* A Primary that reads from its peers calls a disk Consistent that has other data. */
+/* A Primary that reads remotely marks disks with other data Consistent. */
 static void uuid_weak_distrusted_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, C);

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the bookkeeping of online verify
- *
- * Expectations are literals of spec/resync.md 6, or reasoned by hand from it.
+ * KUnit tests for the bookkeeping of online verify
  */
 
 #include <kunit/test.h>
@@ -75,7 +73,7 @@ static void verify_start_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, v.position, row->first);
 	KUNIT_EXPECT_EQ(test, v.left, row->left);
 	KUNIT_EXPECT_EQ(test, v.stop, U64_MAX);
-	/* interrupted at once: goes on at the same place */
+	/* interrupted at once: resumes at the same place */
 	KUNIT_EXPECT_EQ(test, drbd_verify_resume(&v), row->first);
 }
 
@@ -103,7 +101,7 @@ static void verify_stop_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_verify_result(&v, 8, 4096, DRBD_VERIFY_IN_SYNC, &report));
 	KUNIT_EXPECT_EQ(test, drbd_verify_resume(&v), 16);
 
-	/* at the border of a block there is nothing left of it */
+	/* a stop on a block boundary excludes the next block */
 	drbd_verify_start(&v, 2049, 12, 0);
 	drbd_verify_start_source(&v, 8, 118);
 	KUNIT_EXPECT_TRUE(test, drbd_verify_next(&v, true, &sector, &size));
@@ -207,7 +205,9 @@ static void add_up(u64 *sum, const struct drbd_verify_range *range)
 	*sum += range->sectors;
 }
 
-/* Any results: each sector is reported once, and an interruption loses nothing. */
+/*
+ * Any results: each sector is reported once, and an interruption loses nothing.
+ */
 static void verify_random_test(struct kunit *test)
 {
 	struct rnd_state rnd;

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the variable length integer code for bitmap run lengths
+ * KUnit tests for the variable-length integer code of bitmap run lengths
  *
- * What P_COMPRESSED_BITMAP carries has to be understood by every other DRBD
- * node, so that expectations are literals from the description of the
- * protocol (spec/wire.md: the table of section 5.10, vectors of 10.8) and are
- * not derived from the implementation under test.
+ * The code is part of the wire protocol, so the expected values are literals
+ * and not derived from the implementation.
  */
 
 #include <kunit/test.h>
@@ -21,12 +19,7 @@
 
 #define VLI_MAX		72057611219902768ULL
 
-/**
- * struct vli_word - a value and the code word for it
- * @value: run length
- * @bits: length of the code word
- * @code: code word, to be sent least significant bit first
- */
+/* Run length @value has a @code of @bits bits, least significant bit first. */
 struct vli_word {
 	u64 value;
 	int bits;
@@ -66,14 +59,8 @@ static void word_desc(const struct vli_word *word, char *desc)
 
 KUNIT_ARRAY_PARAM(vli_word, words, word_desc);
 
-/**
- * struct vli_class - a range of values that share a prefix
- * @name: prefix in order of transmission
- * @prefix_bits: length of the prefix
- * @prefix: prefix as number
- * @data_bits: number of bits that follow the prefix
- * @first: smallest value
- * @last: largest value
+/*
+ * Values @first to @last share a prefix; @name is that in transmission order.
  */
 struct vli_class {
 	const char *name;
@@ -99,15 +86,7 @@ static const struct vli_class classes[] = {
 
 KUNIT_ARRAY_PARAM_DESC(vli_class, classes, name);
 
-/**
- * struct vli_stream - a sequence of runs as it is sent
- * @name: what it shows
- * @values: run lengths
- * @count: number of run lengths
- * @bytes: the code bytes
- * @len: number of code bytes
- * @pad_bits: number of unused bits at the end of the last byte
- */
+/* @count run lengths and their encoding of @len bytes, less @pad_bits */
 struct vli_stream {
 	const char *name;
 	u64 values[9];
@@ -141,7 +120,7 @@ static unsigned int bit_at(const u8 *buf, unsigned int pos)
 	return buf[pos / 8] >> (pos % 8) & 1;
 }
 
-/* Decode in the way of a receiver, with up to 64 bits of look-ahead. */
+/* Decode like a receiver, with up to 64 bits of look-ahead. */
 struct vli_reader {
 	struct bitstream bs;
 	u64 ahead;
@@ -191,7 +170,7 @@ static void vli_encode_test(struct kunit *test)
 
 	KUNIT_EXPECT_EQ(test, __vli_encode_bits(&code, word->value), word->bits);
 	KUNIT_EXPECT_EQ(test, code, word->code);
-	/* Only the length is asked for. */
+	/* Only query the length. */
 	KUNIT_EXPECT_EQ(test, __vli_encode_bits(NULL, word->value), word->bits);
 }
 
@@ -252,7 +231,7 @@ static void vli_invalid_value_test(struct kunit *test)
 	KUNIT_EXPECT_MEMEQ(test, buf, clean, sizeof(buf));
 }
 
-/* A code word after @offset set bits: its bits, and nothing beside them. */
+/* A code word after @offset set bits changes no other bits. */
 static void vli_put_at_offset_test(struct kunit *test)
 {
 	const struct vli_word *word = test->param_value;
@@ -263,7 +242,7 @@ static void vli_put_at_offset_test(struct kunit *test)
 		struct bitstream bs;
 
 		bitstream_init(&bs, buf, sizeof(buf), 0);
-		/* Bits of the argument beyond the wanted number are no part of it. */
+		/* Excess bits of the argument are ignored. */
 		KUNIT_ASSERT_EQ(test, bitstream_put_bits(&bs, ~0ULL, offset), offset);
 		KUNIT_ASSERT_EQ(test, vli_encode_bits(&bs, word->value), word->bits);
 		for (pos = 0; pos < sizeof(buf) * 8; pos++) {
@@ -321,8 +300,8 @@ static void vli_stream_decode_test(struct kunit *test)
 }
 
 /*
- * No code word is the beginning of another one: one that was cut off claims
- * more bits than there are, wherever it is cut, and that is how it is noticed.
+ * The code is prefix-free, so a truncated code word always claims more bits
+ * than there are.
  */
 static void vli_truncated_test(struct kunit *test)
 {
@@ -381,7 +360,9 @@ static void vli_full_buffer_test(struct kunit *test)
 
 static void vli_get_bits_test(struct kunit *test)
 {
-	/* 93 bits of content: every set bit is at a position that is a square. */
+	/*
+	 * 93 bits of content: every set bit is at a position that is a square.
+	 */
 	u8 buf[12] = { 0x13, 0x02, 0x01, 0x02, 0x10, 0x00, 0x02, 0x00,
 		       0x01, 0x00, 0x02, 0x00 };
 	struct bitstream bs;

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of what is said in other words to other versions
- *
- * Expectations are literals of spec/wire.md 4, 5.7, 5.9 and 10.7 to 10.17, and of
- * spec/io.md F9.
+ * KUnit tests for the translation of packets for older protocol versions
  */
 
 #include <kunit/test.h>
@@ -63,7 +60,7 @@ static void wire_compat_number_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_wire_number_for(&link, row->number), row->sent);
 }
 
-/* Whatever version it is, what gets sent is known to it. */
+/* For each version, the translated packet is valid in that version. */
 static void wire_compat_permitted_test(struct kunit *test)
 {
 	static const u32 versions[] = { 89, 95, 101, 118, 121, 122, 124 };
@@ -76,8 +73,9 @@ static void wire_compat_permitted_test(struct kunit *test)
 			u32 number;
 
 			link = (struct drbd_wire_link) { versions[i], 0x3ff };
-			/* Before 96 a source could not take back what it had agreed to;
-			 * since 110 states change in two phases.
+			/*
+			 * P_RS_CANCEL needs protocol 96, and from 110 on state
+			 * changes use the two-phase commit.
 			 */
 			if ((numbers[j].number == 0x4a && link.version < 96) ||
 			    (numbers[j].number / 2 == 0x15 && link.version > 101))
@@ -100,14 +98,12 @@ struct ack_row {
 };
 
 static const struct ack_row acks[] = {
-	/* 10.12 */
 	{ "RS_WRITE_ACK, syncer, 121", 121, 0x17, true, DRBD_ACK_RS_WRITTEN },
 	{ "RS_WRITE_ACK, 121", 121, 0x17, false, DRBD_ACK_WRITTEN_IN_SYNC },
 	{ "RS_WRITE_ACK, 122", 122, 0x17, false, DRBD_ACK_RS_WRITTEN },
 	{ "NEG_ACK, syncer, 121", 121, 0x19, true, DRBD_ACK_RS_FAILED },
 	{ "NEG_ACK, 124", 124, 0x19, false, DRBD_ACK_FAILED },
 	{ "WRITE_ACK_IN_SYNC, 122", 122, 0x51, false, DRBD_ACK_WRITTEN_IN_SYNC },
-	/* 5.7 */
 	{ "NEG_ACK, 101", 101, 0x19, false, DRBD_ACK_FAILED },
 	{ "NEG_ACK, all ones, 122", 122, 0x19, true, DRBD_ACK_FAILED },
 	{ "RS_WRITE_ACK, all ones, 122", 122, 0x17, true, DRBD_ACK_RS_WRITTEN },
@@ -127,7 +123,7 @@ static void wire_compat_ack_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_wire_ack_meaning(row->version, row->number, id), row->ack);
 }
 
-/* The way there and back, with the id that a resync answer gets. */
+/* Acks survive a round trip, with the block id of a resync reply. */
 static void wire_compat_ack_round_test(struct kunit *test)
 {
 	static const struct {
@@ -176,7 +172,7 @@ struct write_row {
 };
 
 static const struct write_row writes[] = {
-	/* 10.10, protocol A if nothing is said */
+	/* protocol A unless stated otherwise */
 	{ "sync", 124, 0x3ff, { .sync = true, .protocol = 1 }, 0x00, 0x002 },
 	{ "fua, preflush", 124, 0x3ff, { .fua = true, .preflush = true }, 0x00, 0x030 },
 	{ "discard", 124, 0x3ff, { .discard = true }, 0x31, 0x040 },
@@ -194,16 +190,14 @@ static const struct write_row writes[] = {
 	{ "syncing, A", 124, 0x3ff, { .syncing = true, .protocol = 1 }, 0x00, 0x104 },
 	{ "syncing, B", 124, 0x3ff, { .syncing = true, .protocol = 2 }, 0x00, 0x184 },
 	{ "syncing, C", 124, 0x3ff, { .syncing = true, .protocol = 3 }, 0x00, 0x104 },
-	/* spec/io.md F9 */
 	{ "plain", 118, 0x008, { .protocol = 1 }, 0x00, 0 },
 	{ "sync, fua, preflush", 118, 0x008,
 	  { .sync = true, .fua = true, .preflush = true, .protocol = 1 }, 0x00, 50 },
 	{ "plain, C", 118, 0x008, { .protocol = 3 }, 0x00, 256 },
 	{ "plain, C, 97", 97, 0, { .protocol = 3 }, 0x00, 0 },
-	/* 9: vectors 32 and 33 */
 	{ "discard, C", 124, 0x3ff, { .discard = true, .protocol = 3 }, 0x31, 0x140 },
 	{ "zeroes, C", 124, 0x3ff, { .zeroes = true, .protocol = 3 }, 0x36, 0x540 },
-	/* no acks by flags before 100 */
+	/* no ack flags before protocol 100 */
 	{ "99, C", 99, 0, { .fua = true, .protocol = 3 }, 0x00, 0x010 },
 	{ "97, syncing", 97, 0, { .syncing = true, .protocol = 2 }, 0x00, 0x004 },
 };
@@ -228,7 +222,6 @@ struct sizes_row {
 };
 
 static const struct sizes_row sizes[] = {
-	/* 10.16 */
 	{ "equal", 100, 0, 100, false },
 	{ "above disk", 100, 0, 101, true },
 	{ "no limits", 0, 0, 500, false },
@@ -249,7 +242,6 @@ static void wire_compat_sizes_test(struct kunit *test)
 			row->bogus);
 }
 
-/* 10.7 */
 static void wire_compat_after_sb_test(struct kunit *test)
 {
 	static const u8 mirrored[] = { 0, 1, 2, 3, 4, 6, 5, 7, 8, 9, 10, 11, 12, 13 };

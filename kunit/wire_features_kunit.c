@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the agreement on version and features
- *
- * Expectations are literals of spec/wire.md 6.1, 6.3 and 10.4.
+ * KUnit tests for the negotiation of protocol version and features
  */
 
 #include <kunit/test.h>
@@ -29,7 +27,6 @@ struct agree_row {
 };
 
 static const struct agree_row agreements[] = {
-	/* 10.4 */
 	{ "8.4", 86, 101, 0x00f, OK, 101, 0x00f },
 	{ "9.3.3", 86, 124, 0x3ff, OK, 124, 0x3ff },
 	{ "9.2.19", 86, 124, 0x27f, OK, 124, 0x27f },
@@ -45,14 +42,13 @@ static const struct agree_row agreements[] = {
 	{ "too old", 80, 85, 0, NO_COMMON },
 	{ "max 0 is min", 86, 0, 0, OK, 86, 0 },
 	{ "97 only", 97, 97, 0, OK, 97, 0 },
-	/* 6.3 */
 	{ "9.0.32", 86, 121, 0x00f, OK, 121, 0x00f },
 	{ "8.4.6", 86, 101, 0x001, OK, 101, 0x001 },
 	{ "9.3.0", 86, 123, 0x1ff, OK, 123, 0x1ff },
 	{ "shift without limits", 86, 124, 0x3fb, OK, 124, 0x2fb },
 	{ "no features", 86, 124, 0, OK, 124, 0 },
 	{ "unknown features", 86, 124, 0xfffffc00, OK, 124, 0 },
-	/* 122 is no release with a broken RESYNC_DAGTAG, 121 is one */
+	/* RESYNC_DAGTAG is only broken in version 121 */
 	{ "9.2.3", 86, 122, 0x03f, OK, 122, 0x03f },
 	{ "120", 86, 120, 0x010, OK, 120, 0x010 },
 	/* limits */
@@ -115,7 +111,7 @@ static void wire_features_node_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_wire_retry(verdict), row->retry);
 }
 
-/* A node that an administrator has restricted. */
+/* A node with a restricted version range */
 static void wire_features_restricted_test(struct kunit *test)
 {
 	static const struct drbd_wire_offer new_only = { 118, 0x3ff, 124, 0, 1 };
@@ -159,7 +155,7 @@ static void wire_features_version_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_wire_version_valid(row->version), row->valid);
 }
 
-/* Both ends draw the same conclusion about what is not about node ids. */
+/* Both ends reach the same result, apart from the node id checks. */
 static void wire_features_symmetry_test(struct kunit *test)
 {
 	struct drbd_wire_agreement here, there;

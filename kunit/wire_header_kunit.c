@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of headers of packets
- *
- * Expectations are literals of spec/wire.md 2, 9 and 10.1 to 10.3.
+ * KUnit tests for packet headers
  */
 
 #include <kunit/test.h>
@@ -43,18 +41,7 @@ static void wire_header_size_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_wire_header_size(row->bytes), row->size);
 }
 
-/**
- * struct decode_row - bytes, and what they mean
- * @name: of the case
- * @bytes: what is received
- * @size: how many, those of the header
- * @version: agreed
- * @stream: where
- * @rv: what decoding returns
- * @head: what decoding finds
- * @field: what is wrong
- * @value: with this value
- */
+/* Decoding @bytes returns @rv and @head, or the error @field and @value. */
 struct decode_row {
 	const char *name;
 	u8 bytes[16];
@@ -76,7 +63,6 @@ struct decode_row {
 	.bytes = { 0x83, 0x5a, a, b, c, d, e, f }, .size = 8
 
 static const struct decode_row decodes[] = {
-	/* 10.2 */
 	{ "P_STATE", B100(0, 0, 0, 0x0e, 0, 0, 0, 4, 0), 101, D, 16, { H100, 0x0e, 0, 4 } },
 	{ "no volume", B100(0xff, 0xff, 0, 0x13, 0, 0, 0, 0, 0), 124, D, 16,
 	  { H100, 0x13, -1, 0 } },
@@ -93,7 +79,7 @@ static const struct decode_row decodes[] = {
 	  "magic", 0x835a0000 },
 	{ "zeroes", { }, 8, 124, D, -EPROTO, {}, "magic", 0 },
 	{ "zeroes on C", { }, 8, 124, C, -EPROTO, {}, "magic", 0 },
-	/* 2.3: small packets of those that may use h95 */
+	/* small packets in versions that have h95 */
 	{ "h80 at 95", B80(0, 0x0e, 0, 4), 95, D, 8, { H80, 0x0e, 0, 4 } },
 	{ "h80 at 99", B80(0, 0x0e, 0, 4), 99, D, 8, { H80, 0x0e, 0, 4 } },
 	{ "h100 at 99", B100(0, 0, 0, 0x0e, 0, 0, 0, 4, 0), 99, D, -EPROTO, {},
@@ -101,12 +87,12 @@ static const struct decode_row decodes[] = {
 	{ "h100 at 100", B100(0, 0, 0, 0x0e, 0, 0, 0, 4, 0), 100, D, 16,
 	  { H100, 0x0e, 0, 4 } },
 	{ "h95 on C", B95(0, 0x13, 0, 0, 0, 0), 124, C, 8, { H95, 0x13, 0, 0 } },
-	/* A ping overtakes the agreement. */
+	/* A ping overtakes the negotiation. */
 	{ "h100 on C before", B100(0xff, 0xff, 0, 0x13, 0, 0, 0, 0, 0), 0, C, 16,
 	  { H100, 0x13, -1, 0 } },
 	{ "padding on C", B100(0xff, 0xff, 0, 0x13, 0, 0, 0, 0, 9), 124, C, -EPROTO, {},
 	  "pad", 9 },
-	/* 2.2: nodes with protocol_version_min of at least 100 */
+	/* nodes with protocol_version_min of at least 100 */
 	{ "features, h100", B100(0xff, 0xff, 0xff, 0xfe, 0, 0, 0, 0x48, 0), 0, D, 16,
 	  { H100, 0xfffe, -1, 72 } },
 	{ "features, h80", B80(0xff, 0xfe, 0, 0x48), 0, D, 8, { H80, 0xfffe, 0, 72 } },
@@ -144,7 +130,7 @@ static void wire_header_decode_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_wire_header_encode(&head, out, row->size), row->rv);
 	KUNIT_EXPECT_MEMEQ(test, out, row->bytes, row->rv);
 
-	/* a part of it, in memory that ends there */
+	/* a partial header, in a buffer that ends there */
 	for (n = 0; n < row->size; n++) {
 		u8 *part = kunit_kzalloc(test, n, GFP_KERNEL);
 
@@ -164,7 +150,6 @@ struct format_row {
 };
 
 static const struct format_row formats[] = {
-	/* 10.3 */
 	{ "86", 86, 40, H80 },
 	{ "94, large", 94, 32800, H80 },
 	{ "95, limit", 95, 32768, H80 },
@@ -172,7 +157,6 @@ static const struct format_row formats[] = {
 	{ "99, large", 99, 131104, H95 },
 	{ "100", 100, 16, H100 },
 	{ "124, large", 124, 1048616, H100 },
-	/* 2.2 */
 	{ "before agreement", 0, 80, H80 },
 	{ "99, small", 99, 12, H80 },
 	{ "101", 101, 8, H100 },
@@ -219,7 +203,7 @@ static void wire_header_encode_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_wire_header_encode(&row->head, out, row->size), row->rv);
 }
 
-/* What is encoded gets decoded, and garbage never leads out of its buffer. */
+/* Headers survive a round trip, and garbage never overruns the buffer. */
 static void wire_header_random_test(struct kunit *test)
 {
 	static const u32 versions[] = { 0, 86, 94, 95, 99, 100, 101, 118, 124 };
@@ -250,7 +234,7 @@ static void wire_header_random_test(struct kunit *test)
 		KUNIT_ASSERT_EQ(test, again.vnr, head.vnr);
 		KUNIT_ASSERT_EQ(test, again.len, head.len);
 
-		/* One bit of the magic number decides. */
+		/* Flip one bit of the magic. */
 		buf[prandom_u32_state(&rnd) % 2] ^= 1 << prandom_u32_state(&rnd) % 8;
 		KUNIT_ASSERT_EQ(test, drbd_wire_header_decode(buf, rv, version, C, &again,
 							      &err), -EPROTO);

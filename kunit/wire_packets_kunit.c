@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the payloads of packets
- *
- * The bytes are literals of spec/wire.md 9; what they mean is written by hand.
+ * KUnit tests for packet payloads, against literal packets
  */
 
 #include <kunit/test.h>
@@ -14,7 +12,7 @@
 #define D	DRBD_WIRE_DATA
 #define C	DRBD_WIRE_CONTROL
 
-/* Opaque bytes 88 77 66 55 44 33 22 11 and others, as this machine sees them. */
+/* Opaque bytes 88 77 66 55 44 33 22 11 and others, in CPU byte order */
 #define IS_LITTLE	(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__)
 #define ID		(IS_LITTLE ? 0x1122334455667788ULL : 0x8877665544332211ULL)
 #define ID2		(IS_LITTLE ? 0x3344556677889900ULL : 0x0099887766554433ULL)
@@ -25,15 +23,9 @@
 #define OLD2PC	.version = 121, .features = 0x00f
 #define NEW	.version = 0
 
-/**
- * struct golden_row - a packet
- * @name: of the packet
- * @link: what was agreed on
- * @stream: where
- * @bytes: hexadecimal; [n] stands for n zero bytes, {n} for a name of n letters
- * @vnr: volume
- * @tail: bytes behind the fixed part
- * @body: the fixed part
+/*
+ * A packet and its decoded form. @bytes is hexadecimal; [n] stands for n zero
+ * bytes and {n} for a name of n letters. @tail bytes follow the fixed part.
  */
 struct golden_row {
 	const char *name;
@@ -206,7 +198,6 @@ static const struct golden_row goldens[] = {
 	{ "P_CONN_ST_CHG_REPLY", { V84 }, C,
 	  { "8620ec20 0000 002b 00000004 00000000 ffffffed" },
 	  .body.retcode = DRBD_SS_CONCURRENT_ST_CHG },
-	/* Not in 9, from the layouts of 5. */
 	{ "P_SYNC_PARAM", { .version = 87 }, D, { "83740267 000a 0004 000000fa" },
 	  .body.sync_param = { 250 } },
 	{ "P_SYNC_PARAM", { .version = 88 }, D, { "83740267 000a 000b 000000fa 63726333326300" },
@@ -293,7 +284,7 @@ static void golden_encode(struct kunit *test, const struct golden_row *row,
 	KUNIT_ASSERT_NOT_NULL(test, out);
 	KUNIT_ASSERT_EQ(test, drbd_wire_announce(&row->link, packet, row->vnr, row->tail,
 						 &head, &err), 0);
-	/* 8.4 names volume 0 in packets about the connection. */
+	/* 8.4 sends volume 0 in connection packets. */
 	head.vnr = row->vnr;
 	KUNIT_ASSERT_EQ(test, drbd_wire_header_encode(&head, out, DRBD_WIRE_MAX_HEADER), hs);
 	KUNIT_EXPECT_MEMEQ(test, out, buf, hs);
@@ -331,7 +322,7 @@ static void wire_packets_golden_test(struct kunit *test)
 	KUNIT_ASSERT_NOT_NULL_MSG(test, packet, "%s: %s", err.packet, err.field);
 	KUNIT_EXPECT_STREQ(test, packet->name, row->name);
 
-	/* in memory that ends where the packet does */
+	/* in a buffer of the exact size */
 	exact = kunit_kzalloc(test, head.len, GFP_KERNEL);
 	KUNIT_ASSERT_NOT_NULL(test, exact);
 	memcpy(exact, buf + hs, head.len);
@@ -350,15 +341,7 @@ static void wire_packets_golden_test(struct kunit *test)
 	golden_encode(test, row, packet, buf, hs);
 }
 
-/**
- * struct value_row - a field, and a value that it may or may not have
- * @name: of the field
- * @number: of the packet
- * @link: what was agreed on
- * @bytes: the fixed part, hexadecimal
- * @value: what the error reports
- * @good: no error
- */
+/* A fixed part in hex that is @good, or fails on field @name with @value */
 struct value_row {
 	const char *name;
 	enum drbd_wire_number number;
@@ -436,7 +419,7 @@ static const struct value_row values[] = {
 	{ "discard_enabled", DRBD_P_SIZES, { V9 }, LIM("00000200 00000200 [12] ff000000"),
 	  .good = true },
 	{ "bm_block_shift", DRBD_P_SIZES, { V9 }, LIM("00000200 00000200 [12] 00000009"), 9 },
-	/* of no meaning to old peers, and never of what is gone */
+	/* unknown and obsolete fields are ignored */
 	{ "bm_block_shift", DRBD_P_SIZES, { V84 }, LIM("00000200 00000200 [12] 00ffffff"),
 	  .good = true },
 	{ "bitmap_uuids_mask", DRBD_P_UUIDS110, { V9 }, "[32] 0000000100000000", 1ULL << 32 },
@@ -515,7 +498,7 @@ struct unsent_row {
 	u64 value;
 };
 
-/* A packet that a peer would refuse is an error here. */
+/* Encoding refuses packets that the peer would reject. */
 static const struct unsent_row unsents[] = {
 	{ "unknown to the version", DRBD_P_DAGTAG, { V84 }, {}, "version", 101 },
 	{ "gone", DRBD_P_UUIDS, { V9 }, {}, "version", 124 },
@@ -571,10 +554,10 @@ static const struct drbd_wire_link links[] = {
 struct rule {
 	const char *name;
 	u64 good;
-	u64 bad;	/* the same as good if there is no such value */
+	u64 bad;	/* equals good if none is invalid */
 };
 
-/* What holds for a field wherever it is. */
+/* Rules that apply to a field in every packet */
 static const struct rule rules[] = {
 	{ "sector", 1ULL << 54, (1ULL << 54) + 1 },
 	{ "blksize", 4096, 513 },
@@ -676,9 +659,8 @@ static void wire_packets_rules_test(struct kunit *test)
 }
 
 /*
- * Garbage is refused or understood. What is understood is within its limits: it
- * may be sent, and then is the same for who receives it. A field is never read
- * behind the end of the buffer (a sanitizer watches).
+ * Random input is rejected or decoded. A decoded packet can be encoded and
+ * decodes to the same values. KASAN catches reads beyond the buffer.
  */
 static void wire_packets_garbage_test(struct kunit *test)
 {
@@ -714,7 +696,7 @@ static void wire_packets_garbage_test(struct kunit *test)
 			len = prandom_u32_state(&rnd) % (len + 1);
 		buf = end - len;
 		memset(buf, 0, len);
-		/* all of it, or just some bits: most fields like to be small */
+		/* fully random or just a few bits, as most fields are small */
 		flips = prandom_u32_state(&rnd) % 12;
 		if (!flips)
 			prandom_bytes_state(&rnd, buf, len);

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of state words
- *
- * Expectations are literals of spec/wire.md 5.6, 5.11, 10.5, 10.6 and 10.18, and
- * of spec/state.md 1.4 and 1.5.
+ * KUnit tests for state words
  */
 
 #include <kunit/test.h>
@@ -23,7 +20,6 @@ struct word_row {
 };
 
 static const struct word_row words[] = {
-	/* wire.md 10.5 */
 	{ "handshake", 124, 0x0080f282, { SECONDARY, UNKNOWN, 8, 9, 7, .quorum = true } },
 	{ "handshake, 8.4", 101, 0x0000d082, { SECONDARY, UNKNOWN, 8, 9, 7 } },
 	{ "established", 124, 0x008132a9, { PRIMARY, SECONDARY, 10, 9, 9, .quorum = true } },
@@ -37,13 +33,11 @@ static const struct word_row words[] = {
 	{ "peer_isp", 124, 0x80000, { .peer_isp = true } },
 	{ "aftr_isp", 124, 0x40000, { .aftr_isp = true } },
 	{ "susp", 86, 0x20000, { .susp = true } },
-	/* state.md 1.5 */
 	{ "both Secondary", 124, 0x8132aa,
 	  { SECONDARY, SECONDARY, 10, 9, 9, .quorum = true } },
 	{ "target", 124, 0x812b16, { SECONDARY, PRIMARY, 17, 5, 9, .quorum = true } },
 	{ "alone", 124, 0x00f082, { SECONDARY, UNKNOWN, 8, 8, 7 } },
 	{ "suspended", 124, 0x02f281, { PRIMARY, UNKNOWN, 8, 9, 7, .susp = true } },
-	/* wire.md 5.6 */
 	{ "demotion", 124, 0x00000002, { SECONDARY } },
 	{ "Failed, 8.4", 101, 0x00000400, { .disk = DRBD_D_FAILED } },
 	{ "Failed", 110, 0x00000600, { .disk = DRBD_D_FAILED } },
@@ -83,7 +77,7 @@ static void wire_state_word_test(struct kunit *test)
 	expect_state(test, &state, &row->state);
 }
 
-/* What an 8.4 peer cannot be told. */
+/* What is lost in a state word for an 8.4 peer */
 static void wire_state_lossy_test(struct kunit *test)
 {
 	struct drbd_wire_state state = { .disk = DRBD_D_DETACHING, .quorum = true };
@@ -141,7 +135,6 @@ struct conn_row {
 };
 
 static const struct conn_row conns[] = {
-	/* 10.18 */
 	{ "Connected", 9, 9 }, { "Established", 10, 10 }, { "StartingSyncS", 11, 12 },
 	{ "StartingSyncT", 12, 11 }, { "WFBitMapS", 13, 14 }, { "WFBitMapT", 14, 13 },
 	{ "Disconnecting", 1, 7 }, { "Connecting", 8, 8 }, { "VerifyS", 18, 19 },
@@ -194,14 +187,7 @@ static void wire_state_mirror_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_wire_state_mirror(row->word), row->mirrored);
 }
 
-/**
- * struct change_row - a request on its way
- * @name: of the case
- * @version: agreed
- * @change: of the node that asks
- * @wire: in the packet
- * @peer: for the node that is asked
- */
+/* A request as the requester means it, on the wire, and as the peer sees it */
 struct change_row {
 	const char *name;
 	u32 version;
@@ -211,7 +197,6 @@ struct change_row {
 };
 
 static const struct change_row changes[] = {
-	/* state.md 1.5, wire.md 10.5 */
 	{ "promote", 124, { 0x3, 0x1 }, { 0x3, 0x1 }, { 0xc, 0x4 } },
 	{ "promote, UpToDate", 124, { 0x1e03, 0x1201 }, { 0x1e03, 0x1201 },
 	  { 0x1e00c, 0x12004 } },
@@ -294,7 +279,7 @@ static void wire_state_no_change_test(struct kunit *test)
 			DRBD_SS_NOT_SUPPORTED);
 }
 
-/* 10.6, both ways: as in a state, so in a request, but for 2 */
+/* Requests renumber disk states like P_STATE, except for 2. */
 static void wire_state_disk_test(struct kunit *test)
 {
 	static const u8 sent[] = { 0, 1, 2, 2, 3, 4, 5, 6, 7, 8 };
@@ -337,7 +322,7 @@ static void wire_state_combined_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_wire_conn(DRBD_C_CONNECTED, DRBD_R_SYNC_TARGET), 17);
 }
 
-/* Any word is refused or understood; understood, it is the same when sent again. */
+/* Any word is either rejected or survives a round trip. */
 static void wire_state_random_test(struct kunit *test)
 {
 	struct drbd_wire_state state;

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of the table of packets
- *
- * The catalogue is that of spec/wire.md 4, row by row. Lengths are from 3.3, 5 and
- * 10.14.
+ * KUnit tests for the packet table
  */
 
 #include <kunit/test.h>
@@ -21,18 +18,10 @@
 #define DAGTAG	DRBD_FF_RESYNC_DAGTAG
 #define WITHOUT	DRBD_FF_RESYNC_WITHOUT_REPLICATION
 
-/**
- * struct catalogue_row - a row of spec/wire.md 4
- * @name: of the packet
- * @number: of the packet
- * @stream: where
- * @scope: what it is about
- * @len: bytes of the fixed part in the first version with it, no features
- * @len_last: in the last one with all features
- * @tail: a variable part may follow
- * @first: version with it
- * @last: version with it
- * @features: needed
+/*
+ * A packet exists in versions @first to @last, given @features. Its fixed part
+ * has @len bytes in the first version without features, and @len_last in the
+ * last one with all. @tail: a variable part may follow.
  */
 struct catalogue_row {
 	const char *name;
@@ -208,7 +197,7 @@ static void wire_table_accept_test(struct kunit *test)
 	expect_error(test, &err, row->name, "length", (u32)(row->len_last - 1));
 }
 
-/* No number has a packet but those of the catalogue. */
+/* Only the packets of the catalogue exist. */
 static void wire_table_unknown_test(struct kunit *test)
 {
 	struct drbd_wire_link link = { 124, 0x3ff };
@@ -244,7 +233,7 @@ struct length_row {
 	struct drbd_wire_link link;
 	enum drbd_wire_format format;
 	u32 len;
-	const char *field;	/* that is wrong */
+	const char *field;	/* the invalid field */
 };
 
 #define H80	DRBD_WIRE_H80
@@ -297,7 +286,6 @@ static const struct length_row lengths[] = {
 	{ "protocol, too long", DRBD_P_PROTOCOL, V9, H100, 24 + 65, "length" },
 	{ "update", DRBD_P_PROTOCOL_UPDATE, V9, H100, 31 },
 	{ "update without name", DRBD_P_PROTOCOL_UPDATE, V9, H100, 24, "length" },
-	/* 10.14 */
 	{ "param, 86", DRBD_P_SYNC_PARAM, { 86 }, H80, 4 },
 	{ "param, 87", DRBD_P_SYNC_PARAM, { 87 }, H80, 4 },
 	{ "param, 87, name", DRBD_P_SYNC_PARAM, { 87 }, H80, 11, "length" },
@@ -312,7 +300,7 @@ static const struct length_row lengths[] = {
 	{ "param, 101", DRBD_P_SYNC_PARAM89, { 101, 0x00f }, H100, 148 },
 	{ "param, 124", DRBD_P_SYNC_PARAM89, V9, H100, 148 },
 	{ "param, 89, as of old", DRBD_P_SYNC_PARAM, { 89 }, H80, 4, "version" },
-	/* 3.3: exactly one size */
+	/* exactly one size is valid */
 	{ "sizes", DRBD_P_SIZES, { 101, 0x001 }, H100, 32 },
 	{ "sizes, limits unasked", DRBD_P_SIZES, { 124, 0x3fb }, H100, 56, "length" },
 	{ "sizes, limits", DRBD_P_SIZES, { 101, 0x00f }, H100, 56 },
@@ -322,7 +310,6 @@ static const struct length_row lengths[] = {
 	{ "uuids, uneven", DRBD_P_UUIDS110, V9, H100, 47, "length" },
 	{ "uuids, most", DRBD_P_UUIDS110, V9, H100, 4080 },
 	{ "uuids, more", DRBD_P_UUIDS110, V9, H100, 4088, "length" },
-	/* 5.10 */
 	{ "bitmap, end", DRBD_P_BITMAP, V9, H100, 0 },
 	{ "bitmap, 510 words", DRBD_P_BITMAP, V9, H100, 4080 },
 	{ "bitmap, 511 words", DRBD_P_BITMAP, V9, H100, 4088, "length" },
@@ -342,7 +329,7 @@ static const struct length_row lengths[] = {
 	{ "features, again", DRBD_P_CONNECTION_FEATURES, V9, H100, 72, "version" },
 	{ "first packet, again", DRBD_P_INITIAL_DATA, V9, H100, 0, "version" },
 	{ "settings without features", DRBD_P_PROTOCOL, { 0 }, H80, 25, "version" },
-	/* 9.3.3 does that to 8.4 (5.13) */
+	/* DRBD 9.3.3 sends this to 8.4 */
 	{ "replication, 8.4", DRBD_P_ENABLE_REPLICATION, { 101, 0x00f }, H100, 4, "feature" },
 };
 
@@ -399,7 +386,7 @@ static void wire_table_announce_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, head.format, H95);
 	KUNIT_EXPECT_EQ(test, drbd_wire_announce(&link, data, 0, 32256, &head, &err), 0);
 	KUNIT_EXPECT_EQ(test, head.format, H80);
-	/* no room for a volume, in none of the two formats */
+	/* neither 8-byte format has a volume */
 	KUNIT_EXPECT_EQ(test, drbd_wire_announce(&link, data, 1, 512, &head, &err), -EPROTO);
 	expect_error(test, &err, "P_DATA", "volume", 1);
 	KUNIT_EXPECT_EQ(test, drbd_wire_announce(&link, data, 1, 65536, &head, &err), -EPROTO);
@@ -476,8 +463,8 @@ static void random_link(struct rnd_state *rnd, struct drbd_wire_link *link)
 }
 
 /*
- * A stream of garbage with good magic numbers: each header is refused, or has a
- * length within bounds, of which the fixed part is a part.
+ * Random headers with valid magic are rejected, or have a bounded length that
+ * includes the fixed part.
  */
 static void wire_table_garbage_test(struct kunit *test)
 {
@@ -504,7 +491,7 @@ static void wire_table_garbage_test(struct kunit *test)
 		buf[1] = magic >> 16;
 		buf[2] = magic >> 8;
 		buf[3] = magic;
-		if (prandom_u32_state(&rnd) % 8) {	/* not so much garbage */
+		if (prandom_u32_state(&rnd) % 8) {	/* mostly plausible */
 			memset(buf + 4, 0, 11);
 			buf[7] = prandom_u32_state(&rnd) % 0x60;
 			buf[11] = prandom_u32_state(&rnd) % 64;

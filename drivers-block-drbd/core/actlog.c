@@ -1,36 +1,29 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Which extents are in the activity log, and what has to be written for that
+ * The in-memory activity log
  *
- * An extent has to be in the log on disk before it is written to, and to stay
- * there until all nodes' outcome of the write is in the bitmap, and the bitmap
- * on disk. A transaction costs a flush, so extents stay in the log when nobody
- * uses them any more; only when a slot is needed, the one whose use is longest
- * ago has to go. And one transaction takes all changes that came together while
- * the preceding one was being written.
+ * An extent must be in the on-disk log before it is written to, and stay there
+ * until the outcome of the write on all nodes is in the on-disk bitmap. A
+ * transaction costs a flush, so unused extents stay in the log until their slot
+ * is needed (LRU), and one transaction batches all changes that accumulated
+ * while the previous one was written.
  *
- * Who finds no slot makes the set starve: nobody gets a reference any more, not
- * even to what is in the log, until one extent is released. Otherwise a stream
- * of writes to few extents could keep others out forever. Large requests keep
- * the extents that they got while they wait for the others. At most two can do
- * that at the same time, the first ones of the two queues of the submitter (own
- * writes and those of peers), and together they have at most 66 extents: this is
- * why a set has at least 67 slots.
+ * When a request finds no slot, the log is "starving": no references are
+ * granted, not even to active extents, until an extent is released. Otherwise a
+ * stream of writes to a few extents could lock out the others forever. A large
+ * request keeps its extents while it waits for more. At most two do so at a
+ * time, the heads of the submitter's queues for local and peer writes. They
+ * need up to 66 extents, hence the minimum of 67 slots.
  *
- * lib/lru_cache.c has the same policy, for the 8.4 engine. It is not used here.
- * Which extent gets which slot, when, and instead of which other one, is the
- * part that has to be right, so the simulation of a cluster has to run the same
- * code as the kernel. lru_cache allocates its elements and cannot be part of a
- * pure function; it does not allow a reference to be dropped before its
- * transaction is committed, which is what happens when a peer's connection is
- * lost; and it does not know that the disk may be behind. Indices instead of
- * pointers also make the table a third of the size, in one piece.
+ * lib/lru_cache.c has the same policy but does not fit. It cannot drop a
+ * reference before its transaction is committed, which happens when a
+ * connection is lost; it does not know that the on-disk log may be behind; and
+ * it allocates its elements, whereas this code is pure. Indexes instead of
+ * pointers also make the table a third of the size, and contiguous.
  *
- * The disk is behind when transactions were not written: logging was disabled,
- * or writing failed. Then the set contains extents that the ring does not have,
- * and finding them would wrongly permit to write. So &drbd_al.unwritten counts
- * the transactions, with or without changes, that it takes to repeat all slots
- * as context.
+ * The on-disk log is behind if logging was disabled or a write failed. A hit in
+ * memory must not permit a write then. drbd_al.unwritten counts the
+ * transactions, empty or not, needed to rewrite all slots as context.
  */
 
 #include <linux/errno.h>
@@ -42,10 +35,10 @@
 
 #include "actlog.h"
 
-/* End of a list of slots; more than the largest index. */
+/* List terminator, above any slot index */
 #define NONE	0xffff
 
-/* What the hash knows a slot by. */
+/* The hash key of a slot */
 static u32 label(const struct drbd_al *al, u16 i)
 {
 	return al->slot[i].pending != DRBD_AL_FREE ? al->slot[i].pending : al->extent[i];
@@ -83,7 +76,7 @@ static void hash_remove(struct drbd_al *al, u16 i)
 	*link = al->slot[i].chain;
 }
 
-/* Idle slots have an extent and no references; the latest one is the first. */
+/* Idle slots have an extent but no references; most recently used first. */
 static void idle_insert(struct drbd_al *al, u16 i)
 {
 	struct drbd_al_slot *head = &al->slot[al->slots];
@@ -111,7 +104,7 @@ static void release(struct drbd_al *al, u16 i)
 	al->starving = false;
 }
 
-/* The slot with the highest index comes first, as in all versions. */
+/* Use the highest slot first, as other DRBD versions do. */
 static void collect_free(struct drbd_al *al)
 {
 	unsigned int i;
@@ -145,7 +138,7 @@ static void clear(struct drbd_al *al)
 	al->starving = false;
 }
 
-/* What is in the set is not all on disk yet, and has to be. */
+/* Must the on-disk log catch up before extents count as active? */
 static bool behind(const struct drbd_al *al)
 {
 	return al->unwritten && !al->disabled;
@@ -156,12 +149,7 @@ static size_t slots_size(unsigned int slots)
 	return (slots + 1) * sizeof(struct drbd_al_slot);
 }
 
-/**
- * drbd_al_memory() - how much memory a set needs
- * @slots: number of slots
- *
- * Return: bytes, to be allocated by the caller for drbd_al_init().
- */
+/* Bytes that the caller must allocate for drbd_al_init() */
 size_t drbd_al_memory(unsigned int slots)
 {
 	return slots_size(slots) + slots * sizeof(u32) + (sizeof(u16) << fls(slots));
@@ -169,23 +157,19 @@ size_t drbd_al_memory(unsigned int slots)
 EXPORT_SYMBOL_GPL(drbd_al_memory);
 
 /**
- * drbd_al_init() - make an empty set
- * @al: to be filled
+ * drbd_al_init() - initialize an empty activity log
+ * @al: the log
  * @slots: number of slots, usually from drbd_al_clamp_slots()
- * @blocks: size of the ring, at least DRBD_AL_BLOCKS_MIN
- * @number: number of the first transaction: 0 for a ring that was initialised, so
- *	that a loss of this transaction, and of no other, leaves the first block bad;
- *	that of the other set if this set takes the place of another one
- * @memory: drbd_al_memory() bytes, aligned for u32, uninitialised; used until the
- *	set is not needed any more
+ * @blocks: size of the ring buffer, at least DRBD_AL_BLOCKS_MIN
+ * @number: number of the first transaction. Use 0 for a freshly initialized
+ *	ring, so that only the loss of this transaction leaves the first block
+ *	invalid; when replacing another log, continue its numbering.
+ * @memory: drbd_al_memory() bytes, u32 aligned, used for the lifetime of @al
  *
- * Before a set replaces another one, all changed bitmap pages have to be written:
- * the new set does not know the extents that it evicts from the ring.
+ * Write all dirty bitmap pages before replacing a log: the new one does not
+ * know which extents it overwrites in the ring.
  *
- * Return: 0, or -EINVAL if the ring cannot keep that many slots, or there are
- * none.
- *
- * Source: spec/metadata.md 8.4, 8.5, 8.9.
+ * Return: 0, or -EINVAL if @slots is 0 or too large for the ring.
  */
 int drbd_al_init(struct drbd_al *al, unsigned int slots, u32 blocks, u32 number, void *memory)
 {
@@ -204,16 +188,9 @@ int drbd_al_init(struct drbd_al *al, unsigned int slots, u32 blocks, u32 number,
 }
 EXPORT_SYMBOL_GPL(drbd_al_init);
 
-/**
- * drbd_al_range_init() - take the extents of a request
- * @range: to be filled; has no references yet
- * @sector: first sector
- * @bytes: size
- *
- * Return: 0; -E2BIG if they are more than DRBD_AL_REQUEST_EXTENTS; -ERANGE if
- * there is no number for one of them.
- *
- * Source: spec/metadata.md 8.7.
+/*
+ * Returns -E2BIG if the request spans more than DRBD_AL_REQUEST_EXTENTS, and
+ * -ERANGE if an extent number does not fit.
  */
 int drbd_al_range_init(struct drbd_al_range *range, u64 sector, u32 bytes)
 {
@@ -240,16 +217,9 @@ static void take_ref(struct drbd_al *al, u16 i)
 	}
 }
 
-/**
- * drbd_al_try_get() - get a reference to an extent that is in the log
- * @al: the set
- * @extent: number of the extent
- *
- * The fast path, for who writes to one extent only.
- *
- * Return: DRBD_AL_HOT, DRBD_AL_COLD or DRBD_AL_STARVING.
- *
- * Source: spec/metadata.md 8.5, io.md 2.4.
+/*
+ * Fast path: reference @extent only if it is already active. Returns
+ * DRBD_AL_HOT, DRBD_AL_COLD or DRBD_AL_STARVING.
  */
 enum drbd_al_got drbd_al_try_get(struct drbd_al *al, u32 extent)
 {
@@ -265,7 +235,7 @@ enum drbd_al_got drbd_al_try_get(struct drbd_al *al, u32 extent)
 }
 EXPORT_SYMBOL_GPL(drbd_al_try_get);
 
-/* A slot for an extent that has none: a free one, or the one idle for longest. */
+/* Take a free slot, or else the least recently used idle one. */
 static u16 take_slot(struct drbd_al *al)
 {
 	u16 i = al->free;
@@ -280,15 +250,7 @@ static u16 take_slot(struct drbd_al *al)
 	return i;
 }
 
-/**
- * drbd_al_get() - get a reference to an extent, and get it into the log
- * @al: the set
- * @extent: number of the extent
- *
- * Return: any of &enum drbd_al_got but DRBD_AL_COLD.
- *
- * Source: spec/metadata.md 8.5.
- */
+/* Reference @extent, activating it if needed. Never returns DRBD_AL_COLD. */
 enum drbd_al_got drbd_al_get(struct drbd_al *al, u32 extent)
 {
 	u16 i;
@@ -319,15 +281,10 @@ enum drbd_al_got drbd_al_get(struct drbd_al *al, u32 extent)
 }
 EXPORT_SYMBOL_GPL(drbd_al_get);
 
-/**
- * drbd_al_get_range() - get references to the extents that a request lacks
- * @al: the set
- * @range: extents of the request; remembers which ones it got
- *
- * Return: DRBD_AL_HOT or DRBD_AL_PENDING if the request has all of them now.
- * Else the reason why it did not get @range->next; it keeps those before that.
- *
- * Source: spec/metadata.md 8.7, io.md 2.4.
+/*
+ * Reference the remaining extents of @range. Returns DRBD_AL_HOT or
+ * DRBD_AL_PENDING once it holds them all. Otherwise returns why @range->next
+ * was refused; the references taken so far are kept.
  */
 enum drbd_al_got drbd_al_get_range(struct drbd_al *al, struct drbd_al_range *range)
 {
@@ -337,23 +294,18 @@ enum drbd_al_got drbd_al_get_range(struct drbd_al *al, struct drbd_al_range *ran
 		if (got != DRBD_AL_HOT && got != DRBD_AL_PENDING)
 			return got;
 	}
-	/* what it got at an earlier attempt may be still pending as well */
+	/* Extents from an earlier call may still be pending, too. */
 	return al->changes || behind(al) ? DRBD_AL_PENDING : DRBD_AL_HOT;
 }
 EXPORT_SYMBOL_GPL(drbd_al_get_range);
 
 /**
  * drbd_al_put() - drop a reference to an extent
- * @al: the set
- * @extent: number of the extent
+ * @al: the log
+ * @extent: extent number; its transaction need not be committed yet
  *
- * Also if the transaction that gets it into the log is not committed yet.
- *
- * Return: 1 if it was the last one: who waits for the set has to be woken, and
- * it may be time for a peer ack. 0 if there are others; -ENOENT if there was
- * none.
- *
- * Source: spec/metadata.md 8.5, 8.7.
+ * Return: 1 for the last reference (wake waiters; a peer ack may be due), 0 if
+ * others remain, -ENOENT if there was none.
  */
 int drbd_al_put(struct drbd_al *al, u32 extent)
 {
@@ -370,13 +322,6 @@ int drbd_al_put(struct drbd_al *al, u32 extent)
 }
 EXPORT_SYMBOL_GPL(drbd_al_put);
 
-/**
- * drbd_al_in_use() - has an extent references?
- * @al: the activity log
- * @extent: the extent
- *
- * Return: whether it has.
- */
 bool drbd_al_in_use(const struct drbd_al *al, u32 extent)
 {
 	u16 i = find(al, extent);
@@ -385,15 +330,9 @@ bool drbd_al_in_use(const struct drbd_al *al, u32 extent)
 }
 EXPORT_SYMBOL_GPL(drbd_al_in_use);
 
-/**
- * drbd_al_put_range() - drop all references of a request
- * @al: the set
- * @range: extents of the request, has no references afterwards
- *
- * Return: how many extents have no more references; -ENOENT if one did not have
- * any before.
- *
- * Source: spec/metadata.md 8.7.
+/*
+ * Drop all references of @range. Returns the number of extents that became
+ * unused, or -ENOENT if one was not referenced.
  */
 int drbd_al_put_range(struct drbd_al *al, struct drbd_al_range *range)
 {
@@ -414,7 +353,7 @@ int drbd_al_put_range(struct drbd_al *al, struct drbd_al_range *range)
 }
 EXPORT_SYMBOL_GPL(drbd_al_put_range);
 
-/* How many transactions have all slots in their contexts. */
+/* Number of transactions whose contexts together cover all slots */
 static u32 windows(const struct drbd_al *al)
 {
 	return DIV_ROUND_UP(al->slots, DRBD_AL_CONTEXT);
@@ -439,7 +378,7 @@ static void plan_next(const struct drbd_al *al, struct drbd_al_plan *plan, bool 
 	}
 }
 
-/* Go on to the next block of the ring, if this one is on disk. */
+/* Advance in the ring only if the block was written. */
 static void advance(struct drbd_al *al, bool written)
 {
 	unsigned int start = al->start + DRBD_AL_CONTEXT;
@@ -455,16 +394,12 @@ static void advance(struct drbd_al *al, bool written)
 }
 
 /**
- * drbd_al_begin() - begin to commit what changed
- * @al: the set
- * @plan: filled if the return value is 1
+ * drbd_al_begin() - start a transaction
+ * @al: the log; locked on success, no extent is added until drbd_al_end()
+ * @plan: filled in on success
  *
- * Until drbd_al_end(), nobody gets an extent that is not in the set yet.
- *
- * Return: 1 if there is something to commit; 0 if not; -EBUSY if the set is
- * locked, so that its user has to be waited for.
- *
- * Source: spec/metadata.md 8.6.
+ * Return: 1 on success, 0 if there is nothing to commit, -EBUSY if the log is
+ * locked.
  */
 int drbd_al_begin(struct drbd_al *al, struct drbd_al_plan *plan)
 {
@@ -478,16 +413,10 @@ int drbd_al_begin(struct drbd_al *al, struct drbd_al_plan *plan)
 }
 EXPORT_SYMBOL_GPL(drbd_al_begin);
 
-/**
- * drbd_al_encode() - make the block of a transaction
- * @al: the set, locked by drbd_al_begin() or drbd_al_lock()
- * @plan: the transaction
- * @block: DRBD_MD_BLOCK_SIZE bytes, aligned to 4, to be filled
- *
- * The one function that needs no spinlock, and should not have it, as it takes
- * some microseconds: what it reads does not change before the set is unlocked.
- *
- * Return: 0; see drbd_al_block_encode() for a plan that is none.
+/*
+ * Encode @plan into @block, see drbd_al_block_encode(). The log must be locked
+ * by drbd_al_begin() or drbd_al_lock(), which keeps the input stable. This
+ * takes microseconds, so call it without the spinlock.
  */
 int drbd_al_encode(const struct drbd_al *al, const struct drbd_al_plan *plan, void *block)
 {
@@ -496,18 +425,14 @@ int drbd_al_encode(const struct drbd_al *al, const struct drbd_al_plan *plan, vo
 EXPORT_SYMBOL_GPL(drbd_al_encode);
 
 /**
- * drbd_al_end() - end what drbd_al_begin() began
- * @al: the set
- * @written: the transaction is on disk, and the bitmap pages before it
+ * drbd_al_end() - finish the transaction started by drbd_al_begin()
+ * @al: the log
+ * @written: the bitmap pages and the transaction are on disk
  *
- * If it is not, the caller has failed the disk, or logging is disabled. The
- * requests have to go on in any case: peers get their data, and the disk refuses
- * its part. The transaction's number is used again, and all slots have to be
- * written before an extent counts as being in the log.
- *
- * Who waits for the set has to be woken.
- *
- * Source: spec/metadata.md 8.6, 11.
+ * If not @written, the caller has failed the disk or logging is disabled. The
+ * requests proceed anyway, to the peers only if the disk failed. The
+ * transaction number is reused, and all slots must be rewritten before an
+ * extent counts as active again. The caller wakes the waiters.
  */
 void drbd_al_end(struct drbd_al *al, bool written)
 {
@@ -527,15 +452,7 @@ void drbd_al_end(struct drbd_al *al, bool written)
 }
 EXPORT_SYMBOL_GPL(drbd_al_end);
 
-/**
- * drbd_al_lock() - lock the set for maintenance
- * @al: the set
- *
- * Return: true if it is locked now; false if it is locked already, is starving,
- * or has changes to be committed.
- *
- * Source: spec/metadata.md 8.5.
- */
+/* Lock the log for maintenance. Active extents can still be referenced. */
 bool drbd_al_lock(struct drbd_al *al)
 {
 	if (al->locked || al->starving || al->changes)
@@ -545,14 +462,7 @@ bool drbd_al_lock(struct drbd_al *al)
 }
 EXPORT_SYMBOL_GPL(drbd_al_lock);
 
-/**
- * drbd_al_close() - lock the set, and let nobody use it meanwhile
- * @al: the set
- *
- * For who replaces it: drbd_al_lock() does not keep anybody from extents that are in it.
- *
- * Return: true if it is; false as for drbd_al_lock(), or if there are references.
- */
+/* Like drbd_al_lock(), but fails if in use and refuses new references. */
 bool drbd_al_close(struct drbd_al *al)
 {
 	if (al->used || !drbd_al_lock(al))
@@ -562,12 +472,7 @@ bool drbd_al_close(struct drbd_al *al)
 }
 EXPORT_SYMBOL_GPL(drbd_al_close);
 
-/**
- * drbd_al_unlock() - end the maintenance
- * @al: the set
- *
- * Who waits for the set has to be woken.
- */
+/* The caller wakes the waiters. */
 void drbd_al_unlock(struct drbd_al *al)
 {
 	al->locked = false;
@@ -575,14 +480,9 @@ void drbd_al_unlock(struct drbd_al *al)
 }
 EXPORT_SYMBOL_GPL(drbd_al_unlock);
 
-/**
- * drbd_al_disable() - stop to write transactions
- * @al: the set
- *
- * It still limits how many extents are used at the same time. MDF_AL_DISABLED has
- * to be on disk before.
- *
- * Source: spec/metadata.md 8.8.
+/*
+ * Stop writing transactions; MDF_AL_DISABLED must be on disk already. The log
+ * still limits the number of extents in use.
  */
 void drbd_al_disable(struct drbd_al *al)
 {
@@ -590,15 +490,10 @@ void drbd_al_disable(struct drbd_al *al)
 }
 EXPORT_SYMBOL_GPL(drbd_al_disable);
 
-/**
- * drbd_al_enable() - write transactions again
- * @al: the set
- *
- * All changes of the bitmap have to be on disk before: extents left the set
- * without that. MDF_AL_DISABLED can be cleared when drbd_al_begin() has nothing
- * to write.
- *
- * Source: spec/metadata.md 8.8.
+/*
+ * Resume writing transactions. Write the bitmap first, as extents were evicted
+ * without that. MDF_AL_DISABLED may be cleared once drbd_al_begin() has nothing
+ * left to write.
  */
 void drbd_al_enable(struct drbd_al *al)
 {
@@ -607,18 +502,15 @@ void drbd_al_enable(struct drbd_al *al)
 EXPORT_SYMBOL_GPL(drbd_al_enable);
 
 /**
- * drbd_al_rewrite() - have each block of the ring written
- * @al: the set, locked with drbd_al_lock()
- * @blocks: size of the ring, at least DRBD_AL_BLOCKS_MIN
+ * drbd_al_rewrite() - prepare to rewrite a moved or resized ring buffer
+ * @al: the log, locked with drbd_al_lock()
+ * @blocks: new size of the ring, at least DRBD_AL_BLOCKS_MIN
  *
- * For a ring in another place or of another size. Its blocks become valid when
- * drbd_al_rewrite_begin() is used until there is nothing to write. The set stays
- * locked all the time: the metadata buffer is in use meanwhile, which a submitter
- * that has begun a transaction would wait for.
+ * Then loop over drbd_al_rewrite_begin() and drbd_al_rewrite_end(). The log
+ * stays locked throughout: a submitter that began a transaction would wait for
+ * the metadata buffer, which the caller holds.
  *
- * Return: 0, or -EINVAL if the ring cannot keep all slots.
- *
- * Source: spec/metadata.md 8.9, 9.11, pitfall 3.
+ * Return: 0, or -EINVAL if the ring is too small for all slots.
  */
 int drbd_al_rewrite(struct drbd_al *al, u32 blocks)
 {
@@ -630,16 +522,9 @@ int drbd_al_rewrite(struct drbd_al *al, u32 blocks)
 }
 EXPORT_SYMBOL_GPL(drbd_al_rewrite);
 
-/**
- * drbd_al_rewrite_begin() - begin to write the next block of the ring
- * @al: the set, locked with drbd_al_lock()
- * @plan: filled with a transaction without changes
- *
- * Also while logging is disabled: tools refuse a ring without valid blocks.
- *
- * Return: false if the ring has been written; drbd_al_unlock() may follow.
- *
- * Source: spec/metadata.md 8.9, pitfall 3.
+/*
+ * Plan an empty transaction for the next block; false when all are written.
+ * This ignores al->disabled, as drbdmeta rejects a ring without valid blocks.
  */
 bool drbd_al_rewrite_begin(struct drbd_al *al, struct drbd_al_plan *plan)
 {
@@ -650,14 +535,7 @@ bool drbd_al_rewrite_begin(struct drbd_al *al, struct drbd_al_plan *plan)
 }
 EXPORT_SYMBOL_GPL(drbd_al_rewrite_begin);
 
-/**
- * drbd_al_rewrite_end() - end what drbd_al_rewrite_begin() began
- * @al: the set, locked with drbd_al_lock()
- * @written: the block is on disk; if not, the caller has failed the disk, and
- *	writes no more of them
- *
- * Source: spec/metadata.md 8.9, 11.
- */
+/* If not @written, the caller has failed the disk and must stop. */
 void drbd_al_rewrite_end(struct drbd_al *al, bool written)
 {
 	advance(al, written);

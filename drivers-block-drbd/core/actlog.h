@@ -1,30 +1,25 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Which extents are in the activity log, and what has to be written for that
+ * The in-memory activity log
  *
- * One &struct drbd_al for each device. Callers serialise all that is done with
- * it, in the kernel with a spinlock that disables interrupts: references are
- * dropped where writes complete.
+ * There is one struct drbd_al per device. Callers serialize access with an
+ * irq-safe spinlock, because references are dropped from I/O completion.
  *
- * The way of a request: drbd_al_range_init(), then drbd_al_try_get() if it is in
- * one extent, else, or if that refuses, drbd_al_get_range() by the submitter,
- * until it has all its extents. The submitter then commits:
+ * A write calls drbd_al_range_init(), then drbd_al_try_get() if it lies in one
+ * extent. Otherwise, or if that fails, the submitter calls drbd_al_get_range()
+ * until it holds all extents, and then commits:
+ * 1. drbd_al_begin() plans a transaction and locks the log.
+ * 2. Write the dirty bitmap pages of all evicted extents and wait for them.
+ * 3. drbd_al_encode(); write the block to drbd_al_ring_block() with PREFLUSH
+ *    and FUA.
+ * 4. drbd_al_end() unlocks the log.
  *
- *	drbd_al_begin()		decides what to write, and locks the set
- *	  write the changed bitmap pages of all extents that are evicted, and
- *	  wait for them
- *	drbd_al_encode(), and write the block to drbd_al_ring_block(), with a
- *	  flush before it and with FUA
- *	drbd_al_end()		unlocks
+ * This repeats until drbd_al_begin() has nothing to write or a step fails. Only
+ * then may the requests be submitted; after a failure, their local part must be
+ * failed. Once a request's outcome is known on all nodes, update the bitmap
+ * first and call drbd_al_put_range() second.
  *
- * again and again while drbd_al_begin() has something to write, and nothing failed.
- * Only then may it submit the requests. After a failure it submits them as well,
- * but their part for the local disk is to be refused. When the outcome of a request
- * is known everywhere, its bits in the bitmap are changed first, and
- * drbd_al_put_range() comes second.
- *
- * A metadata buffer for the block is taken after drbd_al_begin() or drbd_al_lock(),
- * never before: there are users of both.
+ * Lock order: drbd_al_begin() or drbd_al_lock(), then the metadata buffer.
  */
 #ifndef DRBD_CORE_ACTLOG_H
 #define DRBD_CORE_ACTLOG_H
@@ -32,12 +27,12 @@
 #include "actlog_block.h"
 
 /**
- * struct drbd_al_slot - a slot of the activity log, for actlog.c
- * @pending: extent that the next transaction gives it, or DRBD_AL_FREE
- * @refs: references to the extent that it has, or gets
- * @next: following slot of the idle ones or of the free ones
- * @prev: preceding slot of the idle ones
- * @chain: following slot with the same hash
+ * struct drbd_al_slot - an activity log slot, private to actlog.c
+ * @pending: extent assigned by the next transaction, or DRBD_AL_FREE
+ * @refs: references to the current or pending extent
+ * @next: next slot on the idle or free list
+ * @prev: previous slot on the idle list
+ * @chain: next slot in the hash bucket
  */
 struct drbd_al_slot {
 	u32 pending;
@@ -48,26 +43,25 @@ struct drbd_al_slot {
 };
 
 /**
- * struct drbd_al - the extents that are in the activity log
- * @slot: the slots, and behind them the head of the list of idle ones
- * @extent: the extent that each slot has on disk; what has not been written yet
- *	is not here but in @slot
- * @bucket: first slot of each hash
- * @hash_bits: log2 of the number of hashes
- * @blocks: size of the ring on disk
+ * struct drbd_al - the set of active extents
+ * @slot: @slots slots, followed by the head of the idle list
+ * @extent: committed extent of each slot; pending ones are in @slot
+ * @bucket: first slot of each hash bucket
+ * @hash_bits: log2 of the number of buckets
+ * @blocks: size of the on-disk ring buffer, in 4 KiB blocks
  * @number: number of the next transaction
- * @unwritten: how many transactions have to be written until the ring has all
- *	that is in @extent; 0 in normal operation
+ * @unwritten: transactions needed until the ring reflects all of @extent;
+ *	normally 0
  * @slots: number of slots
  * @used: number of slots with references
- * @free: first slot without an extent
+ * @free: head of the list of slots without an extent
  * @start: first slot of the context of the next transaction
  * @changes: number of slots that the next transaction changes
  * @locked: a transaction is being written, or the set is under maintenance
- * @starving: a request found no slot; no more references until one is released
+ * @starving: a request found no slot; no new references until one is released
  * @disabled: transactions are not written
- * @changing: the slots that change, the first one to change first; last here, so
- *	that what each write looks at is in one cache line
+ * @changing: the slots that change, in order; placed last to keep the hot
+ *	members in one cache line
  */
 struct drbd_al {
 	struct drbd_al_slot *slot;
@@ -89,17 +83,15 @@ struct drbd_al {
 };
 
 /**
- * enum drbd_al_got - what became of an attempt to get an extent
- * @DRBD_AL_HOT: there is a reference, and the extent may be written to
- * @DRBD_AL_PENDING: there is a reference; a transaction has to be committed
- *	before the extent may be written to
- * @DRBD_AL_COLD: none; only the submitter can get it
- * @DRBD_AL_STARVING: none; to be tried again when some other reference was the
- *	last one of its extent, and nobody may overtake who waits for that
- * @DRBD_AL_LOCKED: none; to be tried again after drbd_al_end() or
+ * enum drbd_al_got - result of trying to reference an extent
+ * @DRBD_AL_HOT: referenced, the extent may be written to
+ * @DRBD_AL_PENDING: referenced, but a transaction must be committed first
+ * @DRBD_AL_COLD: not referenced; leave it to the submitter
+ * @DRBD_AL_STARVING: not referenced; retry, in order, once an extent is
+ *	released
+ * @DRBD_AL_LOCKED: not referenced; retry after drbd_al_end() or
  *	drbd_al_unlock()
- * @DRBD_AL_FULL: none; to be tried again when the transaction is committed,
- *	which has room for no more changes
+ * @DRBD_AL_FULL: not referenced; the transaction is full, commit it and retry
  */
 enum drbd_al_got {
 	DRBD_AL_HOT,
@@ -110,12 +102,7 @@ enum drbd_al_got {
 	DRBD_AL_FULL,
 };
 
-/**
- * struct drbd_al_range - the extents of a request, and how many of them it has
- * @first: first extent
- * @last: last extent
- * @next: the one to get next; there are references to those from @first on
- */
+/* Extents @first to @last of a request; those below @next are referenced. */
 struct drbd_al_range {
 	u32 first;
 	u32 last;
@@ -123,12 +110,11 @@ struct drbd_al_range {
 };
 
 /**
- * struct drbd_al_plan - a transaction
+ * struct drbd_al_plan - a planned transaction
  * @head: for drbd_al_encode()
  * @write: false if there is nothing to write: drbd_al_end() can follow at once
- * @change: the slots that change, head.updates of them. The bitmap pages of each
- *	extent that is evicted have to be written before the block of the
- *	transaction.
+ * @change: the head.updates slots that change; the bitmap pages of each evicted
+ *	extent must be written before the transaction
  */
 struct drbd_al_plan {
 	struct drbd_al_head head;

@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Blocks of the activity log, and where in its ring they are
+ * On-disk format of the activity log
  *
- * The activity log lists the extents of 4 MiB that writes may be in flight to,
- * so that after a crash only these need a resync. It is a table of slots, each
- * with an extent, that lives in memory. On disk there is a ring of blocks, each
- * the record of one transaction, that is of up to 64 slots that got another
- * extent. So that old records can be overwritten, each block also repeats the
- * present content of 919 slots, its context; a window that moves on with each
- * transaction. As many blocks as there are windows therefore have the complete
- * table, and one more may be lost because it is being written.
+ * The activity log lists the 4 MiB extents that may have writes in flight, so
+ * that only those need a resync after a crash. In memory it is a table of slots
+ * with one extent each. On disk it is a ring buffer of blocks, each recording
+ * one transaction of up to 64 slot changes. To allow overwriting old blocks,
+ * each one also repeats the contents of 919 slots, the context. That window
+ * advances with each transaction. The ring needs one block per window, plus one
+ * that may be lost while it is being written.
  *
- * drbdmeta reads the ring before each attach: the form of the blocks, their
- * places and the order of their numbers are interface.
+ * drbdmeta reads the ring before each attach, so the format, placement and
+ * numbering of the blocks are ABI.
  */
 
 #include <linux/build_bug.h>
@@ -28,16 +27,6 @@
 
 #include "actlog_block.h"
 
-/**
- * drbd_al_ring_init() - take the shape of the ring from the superblock
- * @ring: to be filled
- * @stripes: al_stripes of the superblock, decoded
- * @stripe_blocks: al_stripe_size_4k of the superblock, decoded
- *
- * Return: 0, or -EINVAL if drbd_md_striping_valid() refuses it.
- *
- * Source: spec/metadata.md 4.2, 8.3.
- */
 int drbd_al_ring_init(struct drbd_al_ring *ring, u32 stripes, u32 stripe_blocks)
 {
 	if (!drbd_md_striping_valid(stripes, stripe_blocks))
@@ -49,18 +38,9 @@ int drbd_al_ring_init(struct drbd_al_ring *ring, u32 stripes, u32 stripe_blocks)
 }
 EXPORT_SYMBOL_GPL(drbd_al_ring_init);
 
-/**
- * drbd_al_ring_block() - find the place of a transaction
- * @ring: shape of the ring
- * @number: number of the transaction
- *
- * Consecutive transactions go to different stripes, which are on different
- * disks if whoever chose the striping knows the RAID below.
- *
- * Return: index of the block; its first sector is that of the log plus 8 times
- * this.
- *
- * Source: spec/metadata.md 8.3.
+/*
+ * Index of the 4 KiB block for transaction @number. Consecutive transactions go
+ * to different stripes, and so to different members of a matching RAID.
  */
 u32 drbd_al_ring_block(const struct drbd_al_ring *ring, u32 number)
 {
@@ -70,19 +50,11 @@ u32 drbd_al_ring_block(const struct drbd_al_ring *ring, u32 number)
 }
 EXPORT_SYMBOL_GPL(drbd_al_ring_block);
 
-/**
- * drbd_al_next_number() - number the transaction that follows another one
- * @blocks: size of the ring
- * @number: number of the other one
- *
- * If the size of the ring is no power of two, zero after the largest number
- * would jump in the ring, over blocks that are needed still. Some small numbers
- * are left out then, so that the next place is used. Readers order by the
- * signed difference of numbers, and do not miss any.
- *
- * Return: the number.
- *
- * Source: spec/metadata.md 8.3, 8.10, pitfall 23.
+/*
+ * If the ring size is not a power of two, wrapping to 0 would jump within the
+ * ring and overwrite blocks that are still needed, so skip to the number that
+ * maps to the next position. Readers order transactions by signed difference
+ * and tolerate the gap.
  */
 u32 drbd_al_next_number(u32 blocks, u32 number)
 {
@@ -90,45 +62,20 @@ u32 drbd_al_next_number(u32 blocks, u32 number)
 }
 EXPORT_SYMBOL_GPL(drbd_al_next_number);
 
-/**
- * drbd_al_max_slots() - how many slots a ring can keep
- * @blocks: size of the ring, at least DRBD_AL_BLOCKS_MIN
- *
- * Return: the largest number of slots so that all contexts but one have them
- * all.
- *
- * Source: spec/metadata.md 8.4.
- */
+/* The contexts of all blocks but one must cover all slots. */
 unsigned int drbd_al_max_slots(u32 blocks)
 {
 	return min_t(u64, (u64)(blocks - 1) * DRBD_AL_CONTEXT, DRBD_AL_EXTENTS_MAX);
 }
 EXPORT_SYMBOL_GPL(drbd_al_max_slots);
 
-/**
- * drbd_al_clamp_slots() - number of slots for a configured one
- * @wanted: the option al-extents
- * @blocks: size of the ring, at least DRBD_AL_BLOCKS_MIN
- *
- * Return: what is nearest to it and possible.
- *
- * Source: spec/metadata.md 8.4.
- */
 unsigned int drbd_al_clamp_slots(unsigned int wanted, u32 blocks)
 {
 	return clamp_t(unsigned int, wanted, DRBD_AL_EXTENTS_MIN, drbd_al_max_slots(blocks));
 }
 EXPORT_SYMBOL_GPL(drbd_al_clamp_slots);
 
-/**
- * drbd_al_extents() - how many extents a request touches
- * @sector: its first sector
- * @bytes: its size
- *
- * Return: their number, one for a request without data.
- *
- * Source: spec/metadata.md 8.7, io.md F3.
- */
+/* Number of extents that a request touches; 1 if @bytes is 0 */
 unsigned int drbd_al_extents(u64 sector, u32 bytes)
 {
 	unsigned int shift = DRBD_AL_EXTENT_SHIFT - DRBD_SECTOR_SHIFT;
@@ -139,18 +86,14 @@ unsigned int drbd_al_extents(u64 sector, u32 bytes)
 EXPORT_SYMBOL_GPL(drbd_al_extents);
 
 /**
- * drbd_al_block_encode() - make the block of a transaction
- * @block: DRBD_MD_BLOCK_SIZE bytes, aligned to 4, to be filled
+ * drbd_al_block_encode() - encode a transaction
+ * @block: output, DRBD_MD_BLOCK_SIZE bytes, u32 aligned
  * @head: number, updates, slots and start; the type is DRBD_AL_TR_UPDATE
  * @change: the updates, head->updates of them
- * @extent: for each of head->slots slots the extent that it has without this
- *	transaction, or DRBD_AL_FREE
+ * @extent: the extent of each slot before this transaction, or DRBD_AL_FREE
  *
- * Return: 0; -EINVAL if there are too many updates, the window starts behind the
- * last slot, or an update is of a slot that does not exist: @block is undefined
- * then.
- *
- * Source: spec/metadata.md 8.2, 13.5.
+ * Return: 0, or -EINVAL, with @block undefined, if there are too many updates
+ * or a slot number is out of range.
  */
 int drbd_al_block_encode(void *block, const struct drbd_al_head *head,
 			 const struct drbd_al_change *change, const u32 *extent)
@@ -161,7 +104,7 @@ int drbd_al_block_encode(void *block, const struct drbd_al_head *head,
 	BUILD_BUG_ON(sizeof(*disk) != DRBD_MD_BLOCK_SIZE);
 	if (head->updates > DRBD_AL_UPDATES || head->start >= head->slots)
 		return -EINVAL;
-	/* a byte of 0xff is part of DRBD_AL_NO_SLOT and of DRBD_AL_FREE */
+	/* DRBD_AL_NO_SLOT and DRBD_AL_FREE are all ones. */
 	memset(disk, 0xff, sizeof(*disk));
 	disk->magic = cpu_to_be32(DRBD_AL_MAGIC);
 	disk->number = cpu_to_be32(head->number);

@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Blocks of the activity log, and where in its ring they are
- *
- * Everything here is a pure function that may be called in any context. On disk
- * all numbers are big-endian; 8.4 and 9 write the same blocks.
+ * On-disk format of the activity log; big-endian, the same in 8.4 and 9
  */
 #ifndef DRBD_CORE_ACTLOG_BLOCK_H
 #define DRBD_CORE_ACTLOG_BLOCK_H
@@ -12,26 +9,26 @@
 
 #define DRBD_AL_MAGIC		0x69cb65a2
 
-/* An extent is 4 MiB of storage, aligned: sector number >> 13. */
+/* Extents are 4 MiB, naturally aligned. */
 #define DRBD_AL_EXTENT_SHIFT	22
 
-/* What one block has room for. */
+/* Capacity of one transaction block */
 #define DRBD_AL_UPDATES		64
 #define DRBD_AL_CONTEXT		919
 
-/* Bounds of the number of slots, the option al-extents. */
+/* Limits of the al-extents option, the number of slots */
 #define DRBD_AL_EXTENTS_MIN	67
 #define DRBD_AL_EXTENTS_MAX	65534
 
-/* The extent of a slot that has none, and the slot of an unused update. */
+/* Extent number of an empty slot; slot number of an unused update */
 #define DRBD_AL_FREE		0xffffffffU
 #define DRBD_AL_NO_SLOT		0xffff
 
-/* A request of the largest size, 128 MiB, that is not aligned. */
+/* Extents spanned by an unaligned request of the maximum size, 128 MiB */
 #define DRBD_AL_REQUEST_EXTENTS	33
 
 /**
- * struct drbd_al_ring - shape of the activity log on disk
+ * struct drbd_al_ring - geometry of the on-disk ring buffer
  * @stripes: number of stripes, at least 1
  * @stripe_blocks: size of each stripe in blocks of 4 KiB, at least 1
  * @blocks: product of the two, DRBD_AL_BLOCKS_MIN to DRBD_AL_BLOCKS_MAX
@@ -43,9 +40,9 @@ struct drbd_al_ring {
 };
 
 /**
- * enum drbd_al_type - what a block is there for
- * @DRBD_AL_TR_UPDATE: records a transaction
- * @DRBD_AL_TR_INITIALIZED: makes the ring valid, records nothing
+ * enum drbd_al_type - transaction type
+ * @DRBD_AL_TR_UPDATE: a regular transaction
+ * @DRBD_AL_TR_INITIALIZED: a valid block that records nothing
  */
 enum drbd_al_type {
 	DRBD_AL_TR_UPDATE = 0,
@@ -53,7 +50,7 @@ enum drbd_al_type {
 };
 
 /**
- * struct drbd_al_disk_block - a block as stored
+ * struct drbd_al_disk_block - on-disk transaction block
  * @magic: DRBD_AL_MAGIC
  * @number: number of the transaction
  * @crc32c: of the whole block, seed 0, not inverted, with this field 0
@@ -63,8 +60,8 @@ enum drbd_al_type {
  * @start: slot of the first word of the context
  * @reserved: zero
  * @update_slot: slots that change, DRBD_AL_NO_SLOT if unused
- * @update_extent: the extents they get, DRBD_AL_FREE if unused
- * @context: extents that slots had before this transaction
+ * @update_extent: their new extents, DRBD_AL_FREE if unused
+ * @context: extents of the slots from @start on, before this transaction
  */
 struct drbd_al_disk_block {
 	__be32 magic;
@@ -80,14 +77,7 @@ struct drbd_al_disk_block {
 	__be32 context[DRBD_AL_CONTEXT];
 };
 
-/**
- * struct drbd_al_head - the head of a block, in host byte order
- * @number: number of the transaction, increments and wraps
- * @type: one of &enum drbd_al_type
- * @updates: number of slots that the transaction changes, up to DRBD_AL_UPDATES
- * @slots: number of slots that the writer has
- * @start: slot that the first word of the context is about
- */
+/* Header of struct drbd_al_disk_block in CPU byte order; @number wraps. */
 struct drbd_al_head {
 	u32 number;
 	u16 type;
@@ -96,12 +86,7 @@ struct drbd_al_head {
 	u16 start;
 };
 
-/**
- * struct drbd_al_change - a slot that gets another extent
- * @extent: the extent it gets
- * @evicted: the extent that it had, or DRBD_AL_FREE; not stored in an update
- * @slot: number of the slot
- */
+/* @slot changes from extent @evicted (or DRBD_AL_FREE) to @extent. */
 struct drbd_al_change {
 	u32 extent;
 	u32 evicted;

@@ -1,29 +1,22 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Where an application write goes, and when it is given up
+ * Per-peer routing of application writes, congestion and request timeouts
  *
- * These decisions are taken for every write, in one step that excludes state
- * changes, so that all that follows can rely on them: a peer either gets the
- * data of a block, or the news that it misses it, or the bitmap remembers.
+ * Each write is routed atomically with respect to state changes. For every
+ * peer, the write is then either replicated, announced with P_OUT_OF_SYNC, or
+ * recorded in the bitmap.
  */
 
 #include <linux/export.h>
 
 #include "admission.h"
 
-/* Older peers do not know Ahead. */
+/* First protocol version with Ahead/Behind */
 #define PROTO_AHEAD	96
 
-/**
- * drbd_send_decision() - what a peer gets of a write
- * @peer_disk: state of its disk
- * @repl: replication state towards it
- * @replicate: false while it is resynced without replication
- *
- * When this changes for a peer, the caller closes the epoch.
- *
- * Return: the decision.
- * Source: spec/io.md 2.7, F5
+/*
+ * @replicate is false during a resync without replication. The caller closes
+ * the epoch when the result changes for a peer.
  */
 enum drbd_send drbd_send_decision(enum drbd_disk peer_disk, enum drbd_repl repl,
 				  bool replicate)
@@ -36,7 +29,7 @@ enum drbd_send drbd_send_decision(enum drbd_disk peer_disk, enum drbd_repl repl,
 	    (repl == DRBD_R_ESTABLISHED || resyncs))
 		return DRBD_SEND_DATA;
 
-	/* A source that pauses may not have heard yet that its target is Inconsistent. */
+	/* A paused source may not know yet that its target is Inconsistent. */
 	if (repl == DRBD_R_AHEAD || repl == DRBD_R_WF_BITMAP_S ||
 	    (repl == DRBD_R_PAUSED_SYNC_S && peer_disk == DRBD_D_CONSISTENT))
 		return DRBD_SEND_OUT_OF_SYNC;
@@ -49,17 +42,16 @@ enum drbd_send drbd_send_decision(enum drbd_disk peer_disk, enum drbd_repl repl,
 EXPORT_SYMBOL_GPL(drbd_send_decision);
 
 /**
- * drbd_state_before_data() - whether a peer has to hear of a lost disk first
- * @told: state of the local disk, as the peer was told last
- * @disk: state of it now
+ * drbd_state_before_data() - must P_STATE precede the next write?
+ * @told: local disk state last reported to the peer
+ * @disk: current local disk state
  *
- * A peer marks what it gets from a node without a disk as out of sync towards that
- * node: nobody else does, as its activity log does not list it. So P_STATE must not
- * come behind the first write that the local disk missed. To be asked when a sender
- * takes P_DATA, P_TRIM or P_ZEROES from the transfer log.
+ * A peer marks writes from a diskless node as out of sync towards that node,
+ * whose activity log does not cover them. It must therefore learn of the lost
+ * disk before the first write that the disk missed. The sender checks this for
+ * each P_DATA, P_TRIM and P_ZEROES.
  *
- * Return: true if P_STATE has to go first, on the same stream.
- * Source: spec/io.md 2.8, 6.1 (12)
+ * Return: true if P_STATE must be sent first, on the same stream.
  */
 bool drbd_state_before_data(enum drbd_disk told, enum drbd_disk disk)
 {
@@ -67,13 +59,6 @@ bool drbd_state_before_data(enum drbd_disk told, enum drbd_disk disk)
 }
 EXPORT_SYMBOL_GPL(drbd_state_before_data);
 
-/**
- * drbd_congested() - whether a connection is congested
- * @congestion: what decides
- *
- * Return: which limit is reached.
- * Source: spec/io.md 10, F20
- */
 enum drbd_congested drbd_congested(const struct drbd_congestion *congestion)
 {
 	if (congestion->policy == DRBD_CONGESTION_BLOCK ||
@@ -88,14 +73,7 @@ enum drbd_congested drbd_congested(const struct drbd_congestion *congestion)
 }
 EXPORT_SYMBOL_GPL(drbd_congested);
 
-/**
- * drbd_congestion_action() - what a worker does about a congested connection
- * @policy: option on-congestion
- * @in_flight: application sectors in flight, by now
- *
- * Return: %DRBD_CONGESTION_BLOCK for nothing, else what to do.
- * Source: spec/io.md 10, F20
- */
+/* Rechecked by the worker; DRBD_CONGESTION_BLOCK means do nothing. */
 enum drbd_on_congestion drbd_congestion_action(enum drbd_on_congestion policy,
 					       u32 in_flight)
 {
@@ -108,16 +86,9 @@ static bool after(u64 now, u64 since, u64 limit)
 	return (s64)(now - since - limit) > 0;
 }
 
-/**
- * drbd_net_timeout() - whether a peer took too long
- * @t: oldest request that is sent and pending, else oldest one that is sent and
- *	not done
- *
- * A request that waits for a barrier which this node did not send is not the
- * peer's fault.
- *
- * Return: what to do.
- * Source: spec/io.md 14, F11
+/*
+ * @t describes the oldest sent request that is pending or, failing that, not
+ * done. The peer is not to blame for a barrier that this node has not sent.
  */
 enum drbd_timeout drbd_net_timeout(const struct drbd_net_timeout *t)
 {
@@ -132,15 +103,9 @@ enum drbd_timeout drbd_net_timeout(const struct drbd_net_timeout *t)
 }
 EXPORT_SYMBOL_GPL(drbd_net_timeout);
 
-/**
- * drbd_disk_timeout() - whether the local disk took too long
- * @now: time, in any unit that wraps at 64 bits
- * @limit: option disk-timeout, in that unit; 0 for no limit
- * @submitted: when the oldest request was submitted
- * @attached: when the disk was attached
- *
- * Return: true if it is to be given up.
- * Source: spec/io.md 14
+/*
+ * Has disk-timeout (@limit, 0 for none) expired for the oldest local request?
+ * All times are in one unit that wraps at 64 bits.
  */
 bool drbd_disk_timeout(u64 now, u64 limit, u64 submitted, u64 attached)
 {

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Where an application write goes, and when it is given up
- *
- * Source: spec/io.md 2.7, 2.8, 9.4, 10 and 14.
+ * Per-peer routing of application writes, congestion and request timeouts
  */
 #ifndef DRBD_CORE_ADMISSION_H
 #define DRBD_CORE_ADMISSION_H
@@ -10,8 +8,8 @@
 #include "request.h"
 
 /**
- * enum drbd_send - what a peer gets of a write
- * @DRBD_SEND_NOTHING: nothing; the bitmap remembers
+ * enum drbd_send - what to send to a peer for a write
+ * @DRBD_SEND_NOTHING: nothing; the bitmap records the write
  * @DRBD_SEND_DATA: the data
  * @DRBD_SEND_OUT_OF_SYNC: only P_OUT_OF_SYNC
  */
@@ -21,12 +19,7 @@ enum drbd_send {
 	DRBD_SEND_OUT_OF_SYNC,
 };
 
-/**
- * enum drbd_on_congestion - option on-congestion
- * @DRBD_CONGESTION_BLOCK: writers wait
- * @DRBD_CONGESTION_PULL_AHEAD: go Ahead
- * @DRBD_CONGESTION_DISCONNECT: give the connection up
- */
+/* Values of the on-congestion option */
 enum drbd_on_congestion {
 	DRBD_CONGESTION_BLOCK = 0,
 	DRBD_CONGESTION_PULL_AHEAD = 1,
@@ -34,15 +27,15 @@ enum drbd_on_congestion {
 };
 
 /**
- * struct drbd_congestion - what decides about congestion, at each write
+ * struct drbd_congestion - input of drbd_congested()
  * @policy: option on-congestion
- * @protocol: agreed version
- * @sends_data: the peer gets data of this device
+ * @protocol: agreed protocol version
+ * @sends_data: writes of this device are replicated to the peer
  * @up_to_date: the local disk is UpToDate
  * @fill: option congestion-fill, in sectors; 0 for no limit
- * @in_flight: sectors in flight, of application and resync
+ * @in_flight: application and resync sectors in flight
  * @extents: option congestion-extents
- * @hot_extents: extents of the activity log in use
+ * @hot_extents: activity log extents in use
  */
 struct drbd_congestion {
 	enum drbd_on_congestion policy;
@@ -55,12 +48,7 @@ struct drbd_congestion {
 	u32 hot_extents;
 };
 
-/**
- * enum drbd_congested - whether a connection is congested
- * @DRBD_CONGESTED_NOT: it is not
- * @DRBD_CONGESTED_FILL: congestion-fill is reached
- * @DRBD_CONGESTED_EXTENTS: congestion-extents is reached
- */
+/* Which limit was reached: congestion-fill or congestion-extents */
 enum drbd_congested {
 	DRBD_CONGESTED_NOT,
 	DRBD_CONGESTED_FILL,
@@ -74,8 +62,8 @@ enum drbd_congested {
  * @sent: when it was sent
  * @connected: when the connection was established
  * @barrier: when the last barrier was sent
- * @pending: it waits for its own acknowledgment, not only for that of a barrier
- * @same_epoch: its epoch is the one that the sender is in
+ * @pending: it waits for its own ack, not just for a barrier ack
+ * @same_epoch: it belongs to the sender's current epoch
  */
 struct drbd_net_timeout {
 	u64 now;
@@ -88,11 +76,11 @@ struct drbd_net_timeout {
 };
 
 /**
- * enum drbd_timeout - what a timer found
+ * enum drbd_timeout - result of drbd_net_timeout()
  * @DRBD_TIMEOUT_NOT: nothing to do
- * @DRBD_TIMEOUT_NO_BARRIER: the barrier was not even sent; worth a warning
- * @DRBD_TIMEOUT_REQUEST: the peer failed to finish a request
- * @DRBD_TIMEOUT_BARRIER: the peer failed to answer a barrier
+ * @DRBD_TIMEOUT_NO_BARRIER: this node has not sent the barrier yet; only warn
+ * @DRBD_TIMEOUT_REQUEST: the peer did not ack a request in time
+ * @DRBD_TIMEOUT_BARRIER: the peer did not ack a barrier in time
  */
 enum drbd_timeout {
 	DRBD_TIMEOUT_NOT,

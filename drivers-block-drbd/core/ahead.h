@@ -1,24 +1,22 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Ahead and Behind: a congested peer is told only which blocks it misses
- *
- * Source: spec/io.md 2.8 and 10; spec/resync.md 3.4 and 9.
+ * Ahead/Behind: send P_OUT_OF_SYNC instead of data to a congested peer
  */
 #ifndef DRBD_CORE_AHEAD_H
 #define DRBD_CORE_AHEAD_H
 
 #include "epoch.h"
 
-/* From the last P_OUT_OF_SYNC to the attempt to leave Ahead */
+/* Delay from the last P_OUT_OF_SYNC to the attempt to leave Ahead */
 #define DRBD_AHEAD_EXIT_MS		1000
-/* Until the next attempt, when it is too early to start a resync */
+/* Retry interval if a resync cannot start yet */
 #define DRBD_RESYNC_POSTPONE_MS		100
 
 /**
- * struct drbd_ahead_exit - what decides whether to leave Ahead
+ * struct drbd_ahead_exit - input of drbd_ahead_exit_arm()
  * @repl: replication state towards the peer
  * @in_flight: application sectors in flight on the connection
- * @armed: the timer runs already
+ * @armed: the timer is already pending
  */
 struct drbd_ahead_exit {
 	enum drbd_repl repl;
@@ -27,11 +25,11 @@ struct drbd_ahead_exit {
 };
 
 /**
- * struct drbd_resync_due - a resync that is about to start without asking the peer
- * @from_ahead: it ends Ahead
- * @rs_pending: answers to resync requests that are missing
- * @target_active: an older resync as target of this peer has requests in flight
- * @unacked: acknowledgments that this node owes to the peer
+ * struct drbd_resync_due - input of drbd_resync_postponed()
+ * @from_ahead: the resync ends Ahead mode
+ * @rs_pending: outstanding replies to resync requests
+ * @target_active: a previous resync from this peer has requests in flight
+ * @unacked: acks that this node owes the peer
  */
 struct drbd_resync_due {
 	bool from_ahead;
@@ -41,11 +39,11 @@ struct drbd_resync_due {
 };
 
 /**
- * enum drbd_behind - what the state of a peer means for the one that follows it
- * @DRBD_BEHIND_NOTHING: nothing
- * @DRBD_BEHIND_ENTER: become Behind, with a disk that is Outdated at most
- * @DRBD_BEHIND_LEAVE: become Inconsistent at once, as data may follow, and SyncTarget
- *	when drbd_resync_postponed() allows
+ * enum drbd_behind - reaction to the peer's replication state
+ * @DRBD_BEHIND_NOTHING: no change
+ * @DRBD_BEHIND_ENTER: become Behind, with the disk at most Outdated
+ * @DRBD_BEHIND_LEAVE: become Inconsistent at once, as data may follow, and
+ *	SyncTarget when drbd_resync_postponed() allows
  */
 enum drbd_behind {
 	DRBD_BEHIND_NOTHING,

@@ -1,20 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The out-of-sync bitmap in memory
+ * The in-memory out-of-sync bitmap
  *
- * A set bit says that a block may differ between this node and the peer that has the
- * slot. All of the bitmap is in memory while a disk is attached, on pages that look
- * exactly like the area on disk, so that I/O is plain page I/O.
+ * A set bit means that a block may differ between this node and the peer that
+ * owns the slot. The whole bitmap is in memory while a disk is attached, in its
+ * on-disk layout, so bitmap I/O is plain page I/O.
  *
- * Three things are kept in step with the bits. The weight of each slot is exact: zero
- * ends a resync. A page in which a bit was set is marked as "need": a crash must not
- * forget that. A page in which bits were only cleared is marked as "lazy": forgetting
- * costs nothing but a resync of blocks that are the same already. Only real changes
- * leave a mark, so that writing to a block that is out of sync anyway is free.
+ * The weight of each slot is exact; zero ends a resync. Setting a bit flags its
+ * page "need": the change must survive a crash. Clearing a bit flags it "lazy":
+ * losing the change only causes a redundant resync. Only actual changes dirty a
+ * page, so writing to a block that is already out of sync is free.
  *
- * Marks are plain bits under the lock that protects the bits. Who writes a page takes
- * its marks first, and copies or submits it after that: a change during the write
- * then marks the page again.
+ * The flags are protected by the same lock as the bits. Writeout clears them
+ * before it copies or submits the page, so a concurrent change redirties it.
  */
 
 #include <asm/byteorder.h>
@@ -43,7 +41,7 @@ static u32 get_word(const struct drbd_bitmap *bm, unsigned int slot, u64 index)
 	return le32_to_cpu(*word_at(bm, drbd_bm_word(&bm->layout, slot, index)));
 }
 
-/* Replaces those bits that are in the mask. Returns those that are different now. */
+/* Replace the bits in @mask; returns the bits that changed. */
 static u32 put_word(struct drbd_bitmap *bm, unsigned int slot, u64 index, u32 mask, u32 bits)
 {
 	u64 word = drbd_bm_word(&bm->layout, slot, index);
@@ -75,15 +73,9 @@ static struct drbd_bm_range clip(const struct drbd_bitmap *bm, struct drbd_bm_ra
 	return bits;
 }
 
-/**
- * drbd_bm_setup() - start using a buffer as a bitmap
- * @bm: to be filled in
- * @layout: of the bitmap
- * @buffer: with the pages as read from disk, or zeroed
- * @walk: the pass that counts the bits, for drbd_bm_walk_page()
- *
- * Weights are right when the pass is complete.
- * Source: spec/metadata.md 4.1 and 9.4
+/*
+ * Initialize @bm on pages that were read from disk or zeroed. The weights are
+ * valid once @walk has been completed with drbd_bm_walk_page().
  */
 void drbd_bm_setup(struct drbd_bitmap *bm, const struct drbd_bm_layout *layout,
 		   const struct drbd_bm_buffer *buffer, struct drbd_bm_walk *walk)
@@ -94,24 +86,20 @@ void drbd_bm_setup(struct drbd_bitmap *bm, const struct drbd_bm_layout *layout,
 EXPORT_SYMBOL_GPL(drbd_bm_setup);
 
 /**
- * drbd_bm_change_size() - give a bitmap another size
+ * drbd_bm_change_size() - resize a bitmap
  * @bm: the bitmap
- * @layout: the new layout, differing in the size only
- * @buffer: the new buffer: as many of the old pages as fit, then zeroed ones; the same
- *	goes for the marks
- * @set: blocks that are new may differ; otherwise they are the same everywhere
- * @walk: the pass that remains to be done, for drbd_bm_walk_page()
+ * @layout: the new layout, differing only in size
+ * @buffer: as many of the old pages and flags as fit, followed by zeroed ones
+ * @set: mark the new blocks out of sync
+ * @walk: output, to be completed with drbd_bm_walk_page()
  *
- * What is behind the end of a bitmap has no meaning. It can be a leftover of a larger
- * one, or of userspace that replayed an activity log extent by extent. Therefore
- * clearing the new bits is as much work as setting them.
+ * Bits beyond the old end may be left over from a larger bitmap or from user
+ * space applying the activity log, so new bits need initializing even if they
+ * are to be clear. They must not be used until the walk is complete, and bits
+ * that are cut off must be clear. I/O to the rest of the device may continue,
+ * and the weights stay exact.
  *
- * Nothing else may use bits that are new until the pass is complete. Bits that get cut
- * off have to be clear. So requests for other parts of the device can go on meanwhile,
- * and weights are right all the time.
- *
- * Return: 0, or -EINVAL if the number of slots or the size of blocks differs.
- * Source: spec/metadata.md 9.11, spec/resync.md 8.2
+ * Return: 0, or -EINVAL if the number of slots or the block size differs.
  */
 int drbd_bm_change_size(struct drbd_bitmap *bm, const struct drbd_bm_layout *layout,
 			const struct drbd_bm_buffer *buffer, bool set, struct drbd_bm_walk *walk)
@@ -130,23 +118,16 @@ int drbd_bm_change_size(struct drbd_bitmap *bm, const struct drbd_bm_layout *lay
 }
 EXPORT_SYMBOL_GPL(drbd_bm_change_size);
 
-/* A new bit was not counted before, whatever it was. */
+/* New bits are not part of the weight yet, whatever their value. */
 static void init_word(struct drbd_bitmap *bm, unsigned int slot, u64 index, u32 mask, bool set)
 {
 	bm->weight[slot] += hweight32(get_word(bm, slot, index) & mask);
 	put_word(bm, slot, index, mask, set ? U32_MAX : 0);
 }
 
-/**
- * drbd_bm_walk_page() - one step of a pass over a bitmap
- * @bm: the bitmap
- * @walk: the pass
- *
- * Goes by pages and not by slots, because the slots are interleaved: memory is read
- * once, in order.
- *
- * Return: whether there was something to do; the pass is complete if not.
- * Source: spec/metadata.md 9.4 and 9.11
+/*
+ * Process the next page of @walk; false when done. The slots are interleaved,
+ * so going by page reads memory once and in order.
  */
 bool drbd_bm_walk_page(struct drbd_bitmap *bm, struct drbd_bm_walk *walk)
 {
@@ -190,46 +171,20 @@ static u64 put_range(struct drbd_bitmap *bm, int slot, struct drbd_bm_range bits
 	return changed;
 }
 
-/**
- * drbd_bm_set() - set bits of one slot
- * @bm: the bitmap
- * @slot: the slot, -1 for no slot
- * @bits: to be set, as far as they exist
- *
- * Return: how many bits were clear.
- * Source: spec/metadata.md 9.4
- */
+/* Returns the number of bits changed, as do the other modifiers below. */
 u64 drbd_bm_set(struct drbd_bitmap *bm, int slot, struct drbd_bm_range bits)
 {
 	return put_range(bm, slot, bits, U32_MAX);
 }
 EXPORT_SYMBOL_GPL(drbd_bm_set);
 
-/**
- * drbd_bm_clear() - clear bits of one slot
- * @bm: the bitmap
- * @slot: the slot, -1 for no slot
- * @bits: to be cleared, as far as they exist
- *
- * Return: how many bits were set.
- * Source: spec/metadata.md 9.4
- */
 u64 drbd_bm_clear(struct drbd_bitmap *bm, int slot, struct drbd_bm_range bits)
 {
 	return put_range(bm, slot, bits, 0);
 }
 EXPORT_SYMBOL_GPL(drbd_bm_clear);
 
-/**
- * drbd_bm_fill_page() - set or clear all bits of some slots on one page
- * @bm: the bitmap
- * @page: the page
- * @slots: mask of the slots
- * @set: sets the bits instead of clearing them
- *
- * Return: how many bits changed, in all slots together.
- * Source: spec/metadata.md 9.4
- */
+/* Set or clear all bits on @page that belong to the slots in mask @slots. */
 u64 drbd_bm_fill_page(struct drbd_bitmap *bm, unsigned int page, u32 slots, bool set)
 {
 	const struct drbd_bm_layout *layout = &bm->layout;
@@ -254,18 +209,17 @@ u64 drbd_bm_fill_page(struct drbd_bitmap *bm, unsigned int page, u32 slots, bool
 EXPORT_SYMBOL_GPL(drbd_bm_fill_page);
 
 /**
- * drbd_bm_update() - account for the outcome of a request in several slots
+ * drbd_bm_update() - record the outcome of a request in several slots
  * @bm: the bitmap
  * @set: mask of the slots in which to set bits
  * @touched: the bits to set, from drbd_bm_touched()
- * @clear: mask of the slots in which to clear bits, none of them in @set
+ * @clear: mask of the slots in which to clear bits; @set takes precedence
  * @covered: the bits to clear, from drbd_bm_covered()
  *
- * The slots of one request change together: a slot that is being copied must not get
- * one half of it.
+ * All slots change in one call, so that a concurrent slot copy cannot see half
+ * of the update.
  *
- * Return: the slots in which something changed.
- * Source: spec/metadata.md 9.4 and 9.6, spec/io.md 2.10
+ * Return: the slots that changed.
  */
 struct drbd_bm_changed drbd_bm_update(struct drbd_bitmap *bm,
 				      u32 set, struct drbd_bm_range touched,
@@ -284,16 +238,6 @@ struct drbd_bm_changed drbd_bm_update(struct drbd_bitmap *bm,
 }
 EXPORT_SYMBOL_GPL(drbd_bm_update);
 
-/**
- * drbd_bm_copy() - make bits of a slot the same as those of another one
- * @bm: the bitmap
- * @from: the slot to copy from, -1 for no slot
- * @to: the slot to change, -1 for no slot
- * @bits: to be copied, as far as they exist
- *
- * Return: how many bits changed.
- * Source: spec/metadata.md 9.4
- */
 u64 drbd_bm_copy(struct drbd_bitmap *bm, int from, int to, struct drbd_bm_range bits)
 {
 	u64 index, changed = 0;
@@ -310,29 +254,12 @@ u64 drbd_bm_copy(struct drbd_bitmap *bm, int from, int to, struct drbd_bm_range 
 }
 EXPORT_SYMBOL_GPL(drbd_bm_copy);
 
-/**
- * drbd_bm_weight() - number of bits set in a slot
- * @bm: the bitmap
- * @slot: the slot, -1 for no slot
- *
- * Return: the number, 0 if there is no such slot.
- * Source: spec/metadata.md 9.3
- */
 u64 drbd_bm_weight(const struct drbd_bitmap *bm, int slot)
 {
 	return is_slot(bm, slot) ? bm->weight[slot] : 0;
 }
 EXPORT_SYMBOL_GPL(drbd_bm_weight);
 
-/**
- * drbd_bm_count() - number of bits set in a part of a slot
- * @bm: the bitmap
- * @slot: the slot, -1 for no slot
- * @bits: to be counted, as far as they exist
- *
- * Return: the number, 0 if there is no such slot.
- * Source: spec/metadata.md 9.4
- */
 u64 drbd_bm_count(const struct drbd_bitmap *bm, int slot, struct drbd_bm_range bits)
 {
 	u64 index, count = 0;
@@ -364,46 +291,23 @@ static u64 find(const struct drbd_bitmap *bm, int slot, struct drbd_bm_range bit
 	return DRBD_BM_NONE;
 }
 
-/**
- * drbd_bm_find_set() - find the first set bit
- * @bm: the bitmap
- * @slot: the slot, -1 for no slot
- * @bits: where to look
- *
- * Return: the number of the bit, or %DRBD_BM_NONE.
- * Source: spec/metadata.md 9.4
- */
+/* Returns the first set bit in @bits, or DRBD_BM_NONE. */
 u64 drbd_bm_find_set(const struct drbd_bitmap *bm, int slot, struct drbd_bm_range bits)
 {
 	return find(bm, slot, bits, 0);
 }
 EXPORT_SYMBOL_GPL(drbd_bm_find_set);
 
-/**
- * drbd_bm_find_clear() - find the first clear bit
- * @bm: the bitmap
- * @slot: the slot, -1 for no slot
- * @bits: where to look
- *
- * Return: the number of the bit, or %DRBD_BM_NONE; bits behind the end are not clear.
- * Source: spec/metadata.md 9.4
- */
+/* Returns the first clear bit in @bits, or DRBD_BM_NONE. */
 u64 drbd_bm_find_clear(const struct drbd_bitmap *bm, int slot, struct drbd_bm_range bits)
 {
 	return find(bm, slot, bits, U32_MAX);
 }
 EXPORT_SYMBOL_GPL(drbd_bm_find_clear);
 
-/**
- * drbd_bm_dirty_slots() - which slots have a bit set
- * @bm: the bitmap
- * @slots: mask of the slots to look at
- * @bits: to look at, as far as they exist
- *
- * For a disk that is Inconsistent: it may be read where no peer's slot has a bit set.
- *
- * Return: mask of those slots that have at least one of the bits set.
- * Source: spec/io.md 5.1
+/*
+ * Mask of those @slots that have any of @bits set. An Inconsistent disk may be
+ * read where no peer's slot has a bit set.
  */
 u32 drbd_bm_dirty_slots(const struct drbd_bitmap *bm, u32 slots, struct drbd_bm_range bits)
 {
@@ -418,17 +322,7 @@ u32 drbd_bm_dirty_slots(const struct drbd_bitmap *bm, u32 slots, struct drbd_bm_
 }
 EXPORT_SYMBOL_GPL(drbd_bm_dirty_slots);
 
-/**
- * drbd_bm_merge() - set those bits that are set in some words
- * @bm: the bitmap
- * @slot: the slot, -1 for no slot
- * @word: index of the first word in the slot
- * @words: little-endian words of 32 bits, at any address
- * @count: their number; what is behind the end of the bitmap is ignored
- *
- * Return: how many bits were clear.
- * Source: spec/metadata.md 9.4
- */
+/* OR @count unaligned __le32 words into @slot, starting at its word @word. */
 u64 drbd_bm_merge(struct drbd_bitmap *bm, int slot, u64 word, const void *words,
 		  unsigned int count)
 {
@@ -446,18 +340,9 @@ u64 drbd_bm_merge(struct drbd_bitmap *bm, int slot, u64 word, const void *words,
 }
 EXPORT_SYMBOL_GPL(drbd_bm_merge);
 
-/**
- * drbd_bm_extract() - copy words out of a bitmap
- * @bm: the bitmap
- * @slot: the slot, -1 for no slot
- * @word: index of the first word in the slot
- * @words: room for the little-endian words of 32 bits, at any address
- * @count: their number
- *
- * Bits behind the end of the bitmap come out as 0.
- *
- * Return: how many words were there to copy.
- * Source: spec/metadata.md 9.4
+/*
+ * Copy up to @count words of @slot, starting at its word @word, to unaligned
+ * __le32 @words. Bits beyond the end read as 0. Returns the number copied.
  */
 unsigned int drbd_bm_extract(const struct drbd_bitmap *bm, int slot, u64 word, void *words,
 			     unsigned int count)
@@ -474,13 +359,7 @@ unsigned int drbd_bm_extract(const struct drbd_bitmap *bm, int slot, u64 word, v
 }
 EXPORT_SYMBOL_GPL(drbd_bm_extract);
 
-/**
- * drbd_bm_hint_extent() - mark pages for the next activity-log transaction
- * @bm: the bitmap
- * @extent: number of the extent that leaves the activity log
- *
- * Source: spec/metadata.md 8.6
- */
+/* Flag the pages of an activity log extent that is being evicted. */
 void drbd_bm_hint_extent(struct drbd_bitmap *bm, u64 extent)
 {
 	struct drbd_bm_range pages = drbd_bm_extent_pages(&bm->layout, extent);
@@ -495,7 +374,7 @@ static bool is_changed(const struct drbd_bitmap *bm, unsigned int page)
 	return test_bit(page, bm->buffer.need) || test_bit(page, bm->buffer.lazy);
 }
 
-/* Hints are used up, also those for pages that need not be written. */
+/* Consumes the hints of clean pages, too. */
 static unsigned int next_hinted(struct drbd_bitmap *bm, unsigned int page)
 {
 	unsigned int pages = bm->layout.pages;
@@ -509,19 +388,18 @@ static unsigned int next_hinted(struct drbd_bitmap *bm, unsigned int page)
 }
 
 /**
- * drbd_bm_take_page() - find the next page to write
+ * drbd_bm_take_page() - find the next page to write and mark it clean
  * @bm: the bitmap
- * @class: which pages are to be written
- * @page: where to start looking
- * @cleared: becomes true if bits were cleared on the page since it was written: then the
- *	data that is in sync now has to be durable before the page is
+ * @class: which pages to write
+ * @page: first page to consider
+ * @cleared: set to true if bits were cleared on the page; the resynced data
+ *	must then be on stable storage before the page is
  *
- * Marks of the page are cleared: it has to be copied, or submitted, after that. An
- * earlier write of the same page may still be on its way; who relies on the page being
- * on disk, as the activity log does, has to wait for such writes as well.
+ * Copy or submit the page after this call. An earlier write of the same page
+ * may still be in flight; callers that need the page on disk, such as the
+ * activity log, must wait for those as well.
  *
- * Return: the page, or a number that is not below that of the pages.
- * Source: spec/metadata.md 9.8
+ * Return: the page index, or at least layout.pages if there is none.
  */
 unsigned int drbd_bm_take_page(struct drbd_bitmap *bm, enum drbd_bm_class class,
 			       unsigned int page, bool *cleared)
@@ -545,13 +423,7 @@ unsigned int drbd_bm_take_page(struct drbd_bitmap *bm, enum drbd_bm_class class,
 }
 EXPORT_SYMBOL_GPL(drbd_bm_take_page);
 
-/**
- * drbd_bm_untake_page() - mark a page again that could not be written
- * @bm: the bitmap
- * @page: the page
- *
- * Source: spec/metadata.md 11
- */
+/* Redirty a page whose write failed. */
 void drbd_bm_untake_page(struct drbd_bitmap *bm, unsigned int page)
 {
 	if (page < bm->layout.pages)

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * The out-of-sync bitmap in memory
+ * The in-memory out-of-sync bitmap
  *
- * A bitmap does not lock. Its user holds a lock over each call that changes bits of
- * slots others use, and over looking at marks; bits, weights and marks then always
- * fit together. Calls take time in proportion to their range: who holds a spinlock
- * asks for no more than drbd_bm_page_end() at a time.
+ * There is no internal locking. The caller holds a lock while it changes shared
+ * slots or inspects the page flags, which keeps bits, weights and flags
+ * consistent. Run time is proportional to the range, so under a spinlock go no
+ * further than drbd_bm_page_end() per call.
+ *
+ * Slot -1 is accepted and treated as empty. Ranges are clipped to the bitmap.
  */
 #ifndef DRBD_CORE_BITMAP_H
 #define DRBD_CORE_BITMAP_H
@@ -14,17 +16,15 @@
 
 #include "bitmap_layout.h"
 
-/* No such bit. */
+/* No bit found */
 #define DRBD_BM_NONE	U64_MAX
 
 /**
- * struct drbd_bm_buffer - memory for a bitmap, provided by its user
- * @pages: pages of 4 KiB, at least as many as the layout says
- * @need: one bit a page: a bit was set since the page was written
- * @lazy: one bit a page: a bit was cleared since the page was written
- * @hint: one bit a page: has to be written before the next activity-log transaction
- *
- * The words on the pages are little-endian.
+ * struct drbd_bm_buffer - bitmap memory, provided by the caller
+ * @pages: 4 KiB pages, at least as many as the layout needs
+ * @need: per-page flag: a bit was set since the page was written
+ * @lazy: per-page flag: a bit was cleared since the page was written
+ * @hint: per-page flag: write before the next activity log transaction
  */
 struct drbd_bm_buffer {
 	__le32 **pages;
@@ -34,17 +34,16 @@ struct drbd_bm_buffer {
 };
 
 /**
- * struct drbd_bitmap - a bitmap
- * @layout: size and arrangement
- * @buffer: where the bits are, and which pages have to be written
+ * struct drbd_bitmap - the out-of-sync bitmap of a device
+ * @layout: geometry
+ * @buffer: the pages and their dirty flags
  * @weight: for each slot, the number of bits set
  * @obsolete: slots whose bits are known not to mark a difference
  * @verified: slots in which only online verify has marked differences
  *
- * Setting a bit, even one that is set already, removes its slot from @obsolete and @verified.
- *
- * What is on the pages behind the last valid bit has no meaning, and is never
- * counted, found or sent.
+ * Setting a bit, even one that is already set, removes its slot from @obsolete
+ * and @verified. Bits beyond the end are undefined and are never counted, found
+ * or sent.
  */
 struct drbd_bitmap {
 	struct drbd_bm_layout layout;
@@ -55,11 +54,11 @@ struct drbd_bitmap {
 };
 
 /**
- * struct drbd_bm_walk - a pass over whole pages of a bitmap
- * @start: bits in front of it stay as they are
+ * struct drbd_bm_walk - state of a page-by-page pass over the bitmap
+ * @start: first bit to initialize
  * @page: the next page
- * @recount: counts bits, changes none
- * @set: sets bits instead of clearing them
+ * @recount: only count the bits
+ * @set: set rather than clear the bits
  */
 struct drbd_bm_walk {
 	u64 start;
@@ -68,22 +67,18 @@ struct drbd_bm_walk {
 	bool set;
 };
 
-/**
- * struct drbd_bm_changed - what an update of several slots did
- * @set: mask of the slots in which a bit was clear and now is set
- * @cleared: mask of the slots in which a bit was set and now is clear
- */
+/* Masks of the slots in which bits were actually set or cleared */
 struct drbd_bm_changed {
 	u32 set;
 	u32 cleared;
 };
 
 /**
- * enum drbd_bm_class - which pages are to be written
- * @DRBD_BM_WRITE_ALL: every page, the metadata moved
- * @DRBD_BM_WRITE_CHANGED: those with changed bits
- * @DRBD_BM_WRITE_HINTED: of those, the ones marked for the activity log
- * @DRBD_BM_WRITE_LAZY: those in which bits were cleared
+ * enum drbd_bm_class - which pages to write
+ * @DRBD_BM_WRITE_ALL: all pages, e.g. after the metadata moved
+ * @DRBD_BM_WRITE_CHANGED: dirty pages
+ * @DRBD_BM_WRITE_HINTED: dirty pages hinted by the activity log
+ * @DRBD_BM_WRITE_LAZY: pages in which bits were cleared
  */
 enum drbd_bm_class {
 	DRBD_BM_WRITE_ALL,
@@ -122,25 +117,14 @@ unsigned int drbd_bm_take_page(struct drbd_bitmap *bm, enum drbd_bm_class class,
 			       unsigned int page, bool *cleared);
 void drbd_bm_untake_page(struct drbd_bitmap *bm, unsigned int page);
 
-/**
- * drbd_bm_slot_mask() - a slot as a mask of slots
- * @slot: the slot, -1 for none
- *
- * Return: the mask.
- */
 static inline u32 drbd_bm_slot_mask(int slot)
 {
 	return slot < 0 ? 0 : 1U << slot;
 }
 
-/**
- * drbd_bm_has_writes() - may the bits of a slot stand for writes that its node lacks?
- * @bm: the bitmap
- * @slot: the slot, -1 for none
- *
- * Only such bits justify a resync between nodes with the same current UUID.
- *
- * Return: false if there are no bits, or they are obsolete or from online verify.
+/*
+ * May the bits of @slot represent writes that the peer missed? Only such bits
+ * justify a resync between nodes with the same current UUID.
  */
 static inline bool drbd_bm_has_writes(const struct drbd_bitmap *bm, int slot)
 {

@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The code of compressed bitmaps: runs of bits, their lengths in a variable-length code
+ * Run-length encoding of bitmaps with variable-length integers (VLI)
  *
- * Peers exchange bitmaps before each resync. Most of a bitmap is long runs, but where a
- * database wrote, it is many short ones; and a device can have 2^38 blocks. Therefore a
- * run length takes between two bits, for one or two blocks, and 64, for more blocks than
- * there ever will be: a prefix that says how many bits of data follow, like UTF-8 but
- * down to single bits. What would not compress is sent as it is, so that the few
- * patterns for which this code is bad do not matter.
+ * Peers exchange bitmaps before each resync. Bitmaps are mostly long runs, but
+ * random writes produce many short ones, and a device can have 2^38 blocks. A
+ * run length therefore takes between 2 and 64 bits: a prefix gives the number
+ * of data bits that follow. Data that does not compress is sent plain, so the
+ * worst cases of this code do not matter.
  *
- * Bits of a code go into each byte from the least significant one on, so do the bits of
- * data. Source: spec/wire.md 5.10.
+ * Both prefix and data are stored least significant bit first.
  */
 
 #include <linux/array_size.h>
@@ -21,17 +19,17 @@
 
 #include "bitmap_code.h"
 
-/* Bits of the header byte. */
+/* Fields of the header byte */
 #define RLE_PAD_SHIFT	4
-#define RLE_PAD		0x07	/* when shifted down */
+#define RLE_PAD		0x07	/* after shifting */
 #define RLE_FIRST_SET	0x80
 
 /**
- * struct vli_level - one row of the code
- * @prefix: value of the prefix, its first bit on the wire is the least significant one
+ * struct vli_level - one level of the code
+ * @prefix: prefix value, sent least significant bit first
  * @prefix_bits: length of the prefix
  * @data_bits: bits of data that follow
- * @base: the smallest number that this row encodes, with data 0
+ * @base: smallest number of this level, encoded as data 0
  */
 struct vli_level {
 	u8 prefix;
@@ -53,14 +51,9 @@ static const struct vli_level levels[] = {
 	{ 0xff, 8, 56, 17181974833ULL },
 };
 
-/**
- * drbd_vli_encode() - code of a number
- * @value: the number, at least 1
- * @code: the code, least significant bit first
- *
- * Return: the number of bits, 2 to 64; -EINVAL for 0; -EOVERFLOW for what is above
- * %DRBD_RLE_RUN_MAX.
- * Source: spec/wire.md 5.10 and 10.8
+/*
+ * Returns the length of @code in bits (2 to 64), -EINVAL for 0, or -EOVERFLOW
+ * above DRBD_RLE_RUN_MAX.
  */
 int drbd_vli_encode(u64 value, u64 *code)
 {
@@ -79,21 +72,13 @@ int drbd_vli_encode(u64 value, u64 *code)
 }
 EXPORT_SYMBOL_GPL(drbd_vli_encode);
 
-/**
- * drbd_vli_decode() - number of a code
- * @code: bits that start with the code, least significant bit first
- * @available: how many of these are valid
- * @value: the number
- *
- * Return: the number of bits that the code has; -EINVAL if it has more than @available.
- * Source: spec/wire.md 5.10
- */
+/* Returns the number of bits consumed, or -EINVAL if more than @available. */
 int drbd_vli_decode(u64 code, unsigned int available, u64 *value)
 {
 	const struct vli_level *level = levels;
 	unsigned int bits;
 
-	/* No code is a part of another one, and the last row takes what is left. */
+	/* The code is prefix-free and complete, so one level matches. */
 	while ((code & ((1U << level->prefix_bits) - 1)) != level->prefix)
 		level++;
 	bits = level->prefix_bits + level->data_bits;
@@ -104,12 +89,9 @@ int drbd_vli_decode(u64 code, unsigned int available, u64 *value)
 }
 EXPORT_SYMBOL_GPL(drbd_vli_decode);
 
-/**
- * drbd_rle_start() - start a compressed bitmap
- * @writer: to be filled in
- * @body: room for the body of the packet
- * @size: its size; at least 9 bytes, so that there is room for any one run
- * @first: whether the first run is one of set bits
+/*
+ * @size must be at least 9 bytes, so that any single run fits. @first is the
+ * value of the first run.
  */
 void drbd_rle_start(struct drbd_rle_writer *writer, u8 *body, size_t size, bool first)
 {
@@ -121,14 +103,7 @@ void drbd_rle_start(struct drbd_rle_writer *writer, u8 *body, size_t size, bool 
 }
 EXPORT_SYMBOL_GPL(drbd_rle_start);
 
-/**
- * drbd_rle_add() - add a run
- * @writer: the compressed bitmap
- * @run: length of the run, of bits that are not what the previous run's are
- *
- * Return: 0; -ENOSPC if there is no room for the run; else as drbd_vli_encode().
- * Source: spec/wire.md 5.10
- */
+/* Append a run; runs alternate in value. Returns -ENOSPC if it does not fit. */
 int drbd_rle_add(struct drbd_rle_writer *writer, u64 run)
 {
 	unsigned int offset, count;
@@ -155,25 +130,14 @@ int drbd_rle_add(struct drbd_rle_writer *writer, u64 run)
 }
 EXPORT_SYMBOL_GPL(drbd_rle_add);
 
-/**
- * drbd_rle_code_bytes() - length of the code
- * @writer: the compressed bitmap
- *
- * Return: the number of bytes, without the header byte.
- */
+/* Length of the code, excluding the header byte */
 size_t drbd_rle_code_bytes(const struct drbd_rle_writer *writer)
 {
 	return (writer->used + 7) / 8;
 }
 EXPORT_SYMBOL_GPL(drbd_rle_code_bytes);
 
-/**
- * drbd_rle_finish() - write the header byte of a compressed bitmap
- * @writer: the compressed bitmap, with at least one run
- *
- * Return: the length of the body.
- * Source: spec/wire.md 5.10
- */
+/* Write the header byte; needs at least one run. Returns the payload size. */
 size_t drbd_rle_finish(struct drbd_rle_writer *writer)
 {
 	size_t bytes = drbd_rle_code_bytes(writer);
@@ -184,16 +148,6 @@ size_t drbd_rle_finish(struct drbd_rle_writer *writer)
 }
 EXPORT_SYMBOL_GPL(drbd_rle_finish);
 
-/**
- * drbd_rle_open() - start reading a compressed bitmap
- * @reader: to be filled in
- * @body: body of the packet
- * @size: its size
- *
- * Return: 0; -ENODATA if there is no code; -EOPNOTSUPP for an encoding that does not
- * exist.
- * Source: spec/wire.md 5.10
- */
 int drbd_rle_open(struct drbd_rle_reader *reader, const u8 *body, size_t size)
 {
 	if (size < DRBD_RLE_BODY_MIN)
@@ -210,7 +164,7 @@ int drbd_rle_open(struct drbd_rle_reader *reader, const u8 *body, size_t size)
 }
 EXPORT_SYMBOL_GPL(drbd_rle_open);
 
-/* The next 64 bits, or zeroes behind the end of the code. */
+/* The next 64 bits, zero-padded beyond the end of the code */
 static u64 look_ahead(const struct drbd_rle_reader *reader)
 {
 	u64 byte = reader->pos / 8, bytes = (reader->bits + 7) / 8;
@@ -222,15 +176,7 @@ static u64 look_ahead(const struct drbd_rle_reader *reader)
 	return code;
 }
 
-/**
- * drbd_rle_next() - read a run
- * @reader: the compressed bitmap
- * @set: whether the bits of the run are set
- * @run: length of the run
- *
- * Return: 1; 0 if there are no more runs; -EPROTO if the code is broken.
- * Source: spec/wire.md 5.10
- */
+/* Returns 1 for a run, 0 at the end, or -EPROTO if the code is truncated. */
 int drbd_rle_next(struct drbd_rle_reader *reader, bool *set, u64 *run)
 {
 	u64 left = reader->bits - reader->pos;

@@ -1,28 +1,26 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * The code of compressed bitmaps: runs of bits, their lengths in a variable-length code
- *
- * Everything here is a pure function that may be called in any context.
+ * Run-length encoding of bitmaps with variable-length integers (VLI)
  */
 #ifndef DRBD_CORE_BITMAP_CODE_H
 #define DRBD_CORE_BITMAP_CODE_H
 
 #include <linux/types.h>
 
-/* The longest run that there is a code for. */
+/* Longest encodable run */
 #define DRBD_RLE_RUN_MAX	0x100000400202130ULL
 
-/* The encoding in a header byte, and the only one that there is. */
+/* Encoding field of the header byte; only VLI is defined. */
 #define DRBD_RLE_ENCODING(header)	((header) & 0x0f)
 #define DRBD_RLE_VLI		2
 
-/* Header byte, then at least one byte of code. */
+/* Header byte plus at least one byte of code */
 #define DRBD_RLE_BODY_MIN	2
 
 /**
- * struct drbd_rle_writer - a compressed bitmap that is being made
- * @body: body of the packet: the header byte, then the code
- * @room: bits there is room for
+ * struct drbd_rle_writer - encoder state
+ * @body: packet payload: the header byte, then the code
+ * @room: capacity for code, in bits
  * @used: bits of code so far
  * @first: whether the first run is one of set bits
  * @total: length of all runs so far
@@ -36,7 +34,7 @@ struct drbd_rle_writer {
 };
 
 /**
- * struct drbd_rle_reader - a compressed bitmap that is being read
+ * struct drbd_rle_reader - decoder state
  * @code: the code, without the header byte
  * @bits: its length in bits
  * @pos: bits read so far

@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Where the bits of the out-of-sync bitmap are: on disk, in pages, on the device
+ * Geometry of the out-of-sync bitmap
  *
- * A node has one bit for each block and each peer; the bits of one peer are a
- * slot. What changes together has to be written together: a write that misses
- * two of thirty peers sets a bit in two slots, and before an extent leaves the
- * activity log, the bits of its 4 MiB in all slots have to be on stable storage.
- * Therefore the slots are interleaved, a 32-bit word of each in turn: whatever
- * the number of slots and the size of a block, the bits of an extent are on two
- * pages at most. With one slot this is the plain bitmap of version 8.4.
+ * There is one bit per block and peer; the bits of one peer form a slot. Before
+ * an extent is evicted from the activity log, its bits in all slots must be on
+ * stable storage. The slots are therefore interleaved in 32-bit words, so that
+ * the bits of an extent span at most two pages for any number of slots and any
+ * block size. With one slot this is the DRBD 8.4 bitmap.
  *
- * The number of slots was chosen when the metadata was made; it is not that of
- * the configured peers.
+ * The number of slots is fixed when the metadata is created and is independent
+ * of the configured peers.
  */
 
 #include <linux/align.h>
@@ -26,16 +24,9 @@
 
 static const struct drbd_bm_range nothing;
 
-/**
- * drbd_bm_layout_init() - calculate the layout of a bitmap
- * @layout: to be filled in
- * @capacity: size of the device, in sectors; may be 0
- * @slots: number of slots in the metadata
- * @shift: binary logarithm of the bytes that a bit stands for
- *
- * Return: 0; -EINVAL if there cannot be that many slots, or blocks of that size;
- * -ENOMEM if nobody should try to allocate so many pages.
- * Source: spec/metadata.md 2.2, 9.2 and 9.3
+/*
+ * @capacity is in sectors and may be 0. Returns -EINVAL if @slots or @shift is
+ * out of range, and -ENOMEM above DRBD_BM_PAGES_MAX.
  */
 int drbd_bm_layout_init(struct drbd_bm_layout *layout, u64 capacity,
 			unsigned int slots, unsigned int shift)
@@ -68,48 +59,22 @@ int drbd_bm_layout_init(struct drbd_bm_layout *layout, u64 capacity,
 }
 EXPORT_SYMBOL_GPL(drbd_bm_layout_init);
 
-/**
- * drbd_bm_byte() - place of a bit on disk
- * @layout: of the bitmap
- * @slot: 0 to slots - 1
- * @bit: in that slot
- *
- * Return: the offset of its byte from the start of the bitmap. In the byte it is
- * the bit @bit % 8, counted from the least significant one.
- * Source: spec/metadata.md 9.2
- */
+/* Byte offset of @bit in the bitmap; within the byte it is BIT(@bit % 8). */
 u64 drbd_bm_byte(const struct drbd_bm_layout *layout, unsigned int slot, u64 bit)
 {
 	return 4 * drbd_bm_word(layout, slot, bit / 32) + bit % 32 / 8;
 }
 EXPORT_SYMBOL_GPL(drbd_bm_byte);
 
-/**
- * drbd_bm_page() - page that a bit is on
- * @layout: of the bitmap
- * @slot: 0 to slots - 1
- * @bit: in that slot
- *
- * Return: the index of the 4 KiB page.
- * Source: spec/metadata.md 9.2
- */
 unsigned int drbd_bm_page(const struct drbd_bm_layout *layout, unsigned int slot, u64 bit)
 {
 	return drbd_bm_byte(layout, slot, bit) >> DRBD_BM_PAGE_SHIFT;
 }
 EXPORT_SYMBOL_GPL(drbd_bm_page);
 
-/**
- * drbd_bm_page_end() - where the bits of a slot leave a page
- * @layout: of the bitmap
- * @slot: 0 to slots - 1
- * @bit: in that slot
- *
- * Who works on a long range under a lock goes page by page with it.
- *
- * Return: the first bit of the slot behind the page that @bit is on; may be
- * behind the end of the bitmap.
- * Source: spec/metadata.md 9.4 and 14.4
+/*
+ * First bit of @slot after the page that holds @bit, possibly beyond the end of
+ * the bitmap. Used to split long ranges that are processed under a lock.
  */
 u64 drbd_bm_page_end(const struct drbd_bm_layout *layout, unsigned int slot, u64 bit)
 {
@@ -120,7 +85,7 @@ u64 drbd_bm_page_end(const struct drbd_bm_layout *layout, unsigned int slot, u64
 }
 EXPORT_SYMBOL_GPL(drbd_bm_page_end);
 
-/* What of a request is on the device, in sectors; nothing of a malformed one. */
+/* The sectors of a request, clipped to the device; empty if unaligned. */
 static struct drbd_bm_range on_device(const struct drbd_bm_layout *layout,
 				      u64 sector, u32 bytes)
 {
@@ -134,17 +99,7 @@ static struct drbd_bm_range on_device(const struct drbd_bm_layout *layout,
 	};
 }
 
-/**
- * drbd_bm_touched() - bits of all blocks that a request touches
- * @layout: of the bitmap
- * @sector: first sector of the request
- * @bytes: its length; nothing is touched unless it is a multiple of 512
- *
- * These are what has to be set, also if only a part of a block may differ.
- *
- * Return: the bits, clipped to the device.
- * Source: spec/metadata.md 9.5
- */
+/* Bits of all blocks that a request overlaps: the range to set */
 struct drbd_bm_range drbd_bm_touched(const struct drbd_bm_layout *layout,
 				     u64 sector, u32 bytes)
 {
@@ -160,17 +115,9 @@ struct drbd_bm_range drbd_bm_touched(const struct drbd_bm_layout *layout,
 }
 EXPORT_SYMBOL_GPL(drbd_bm_touched);
 
-/**
- * drbd_bm_covered() - bits of those blocks that a request covers as a whole
- * @layout: of the bitmap
- * @sector: first sector of the request
- * @bytes: its length; nothing is covered unless it is a multiple of 512
- *
- * These are what may be cleared. The last block of a device can be a partial one;
- * it is covered if all that exists of it is.
- *
- * Return: the bits, clipped to the device.
- * Source: spec/metadata.md 9.5
+/*
+ * Bits of the blocks that a request covers completely: the range to clear. A
+ * partial last block counts if the request reaches the end of the device.
  */
 struct drbd_bm_range drbd_bm_covered(const struct drbd_bm_layout *layout,
 				     u64 sector, u32 bytes)
@@ -189,17 +136,9 @@ struct drbd_bm_range drbd_bm_covered(const struct drbd_bm_layout *layout,
 }
 EXPORT_SYMBOL_GPL(drbd_bm_covered);
 
-/**
- * drbd_bm_rescale() - express set bits in blocks of another size
- * @bits: some bits that are set
- * @from: binary logarithm of the bytes that one of @bits stands for
- * @to: binary logarithm of the bytes that a bit of the result stands for
- *
- * Rounds outwards if the other blocks are larger. If they are smaller, the end may
- * be behind that of the device: a block that is partial there can be several.
- *
- * Return: the bits to set.
- * Source: spec/wire.md 5.10
+/*
+ * Convert a range of set bits from 2^@from to 2^@to bytes per bit, rounding
+ * outwards. With smaller blocks, the result may exceed the device.
  */
 struct drbd_bm_range drbd_bm_rescale(struct drbd_bm_range bits, unsigned int from,
 				     unsigned int to)
@@ -218,14 +157,7 @@ struct drbd_bm_range drbd_bm_rescale(struct drbd_bm_range bits, unsigned int fro
 }
 EXPORT_SYMBOL_GPL(drbd_bm_rescale);
 
-/**
- * drbd_bm_extent_bits() - bits of an extent of the activity log
- * @layout: of the bitmap
- * @extent: its number
- *
- * Return: the bits, the same in each slot, clipped to the device.
- * Source: spec/metadata.md 8.6
- */
+/* Bits of an activity log extent, clipped to the device */
 struct drbd_bm_range drbd_bm_extent_bits(const struct drbd_bm_layout *layout, u64 extent)
 {
 	unsigned int order = DRBD_AL_EXTENT_SHIFT - layout->shift;
@@ -239,14 +171,7 @@ struct drbd_bm_range drbd_bm_extent_bits(const struct drbd_bm_layout *layout, u6
 }
 EXPORT_SYMBOL_GPL(drbd_bm_extent_bits);
 
-/**
- * drbd_bm_extent_pages() - pages with the bits of an extent of the activity log
- * @layout: of the bitmap
- * @extent: its number
- *
- * Return: the pages, of all slots together; never more than two.
- * Source: spec/metadata.md 8.6
- */
+/* Pages that hold an extent's bits in all slots; at most two */
 struct drbd_bm_range drbd_bm_extent_pages(const struct drbd_bm_layout *layout, u64 extent)
 {
 	struct drbd_bm_range bits = drbd_bm_extent_bits(layout, extent);

@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Which slot of the bitmap is whose
+ * Assignment of bitmap slots to nodes
  *
- * The metadata has a fixed number of slots, and says for each node id which one is its.
- * Slots that are nobody's track all writes since the metadata was made, "day 0". When a
- * node joins whose data was the same then, it gets such a slot with what is in it, and
- * needs no full sync. That only works if nothing ever is left out: a slot that loses its
- * node has to become what it would be if it never had one, which is the same as any
- * other vacant slot. If there is none to copy from, nothing is known, and all of it is
- * set.
+ * The metadata has a fixed number of slots and maps node ids to them. Vacant
+ * slots track all writes since the metadata was created ("day 0"). A new node
+ * that has the day-0 data takes over such a slot with its contents and needs no
+ * full sync. A released slot must therefore be made equal to the other vacant
+ * slots, or be set completely if there is none to copy from.
  *
- * The UUID of day 0 is kept where no node ever was: in the entries without a slot and
- * without flags.
+ * The day-0 UUID is kept in the entries of node ids that were never used, which
+ * have neither a slot nor flags.
  */
 
 #include <linux/bitops.h>
@@ -21,25 +19,13 @@
 
 #include "bitmap_slots.h"
 
-/**
- * drbd_bm_all_slots() - mask of all slots
- * @slots: the table
- *
- * Return: the mask, 32 bits of it if there are 32 slots.
- */
 u32 drbd_bm_all_slots(const struct drbd_bm_slots *slots)
 {
 	return (u32)((1ULL << slots->nr) - 1);
 }
 EXPORT_SYMBOL_GPL(drbd_bm_all_slots);
 
-/**
- * drbd_bm_slot_of() - slot of a node
- * @slots: the table
- * @node_id: of the node; may be one that does not exist
- *
- * Return: the slot, or %DRBD_BM_NO_SLOT.
- */
+/* Accepts any @node_id; returns DRBD_BM_NO_SLOT if it has no slot. */
 int drbd_bm_slot_of(const struct drbd_bm_slots *slots, int node_id)
 {
 	int slot;
@@ -51,10 +37,9 @@ int drbd_bm_slot_of(const struct drbd_bm_slots *slots, int node_id)
 }
 EXPORT_SYMBOL_GPL(drbd_bm_slot_of);
 
-/* Slots of those nodes that are in the mask, and have one. */
 static u32 slots_of(const struct drbd_bm_slots *slots, u64 nodes)
 {
-	u32 left = nodes, mask = 0;	/* there are 32 nodes, whatever else is in the mask */
+	u32 left = nodes, mask = 0;	/* only 32 node ids */
 	int slot;
 
 	for (; left; left &= left - 1) {
@@ -70,13 +55,6 @@ static u32 vacant_slots(const struct drbd_bm_slots *slots)
 	return drbd_bm_all_slots(slots) & ~slots_of(slots, U64_MAX);
 }
 
-/**
- * drbd_bm_vacant_slot() - find a slot that is nobody's
- * @slots: the table
- *
- * Return: the lowest one, or %DRBD_BM_NO_SLOT.
- * Source: spec/metadata.md 9.7 and 14.11
- */
 int drbd_bm_vacant_slot(const struct drbd_bm_slots *slots)
 {
 	u32 vacant = vacant_slots(slots);
@@ -85,16 +63,9 @@ int drbd_bm_vacant_slot(const struct drbd_bm_slots *slots)
 }
 EXPORT_SYMBOL_GPL(drbd_bm_vacant_slot);
 
-/**
- * drbd_bm_assign_slots() - give slots to nodes that want one
- * @slots: the table, changed only if there are enough slots
- * @nodes: mask of the nodes that want a slot; those that have one keep it
- * @need: to be filled in, also if there are not enough slots
- *
- * What is in a slot stays: it has been tracking since day 0.
- *
- * Return: 0, or -ENOSPC.
- * Source: spec/metadata.md 4.2 and 9.7
+/*
+ * Assign a slot to each node in @nodes that has none, or change nothing and
+ * return -ENOSPC. @need is always filled in. The slots keep their day-0 bits.
  */
 int drbd_bm_assign_slots(struct drbd_bm_slots *slots, u64 nodes, struct drbd_bm_need *need)
 {
@@ -118,25 +89,17 @@ int drbd_bm_assign_slots(struct drbd_bm_slots *slots, u64 nodes, struct drbd_bm_
 }
 EXPORT_SYMBOL_GPL(drbd_bm_assign_slots);
 
-/* A node id that never was in use, from which the day-0 UUID can be had. */
+/* A node id that was never used holds the day-0 UUID. */
 static bool is_unused(const struct drbd_bm_slots *slots, int node_id)
 {
 	return node_id != slots->self && slots->index[node_id] == DRBD_BM_NO_SLOT &&
 		!slots->flags[node_id];
 }
 
-/**
- * drbd_bm_release_slot() - take the slot from a node
- * @slots: the table
- * @node_id: of the node
- * @keep_flags: flags of the node that stay; 0 to forget the node
- * @release: what remains to be done, to be filled in
- *
- * Both sources are found before the table changes: afterwards the node's own slot is
- * vacant, and its own entry may look as if it never had been in use.
- *
- * Return: 0, or -EINVAL if there cannot be such a node.
- * Source: spec/metadata.md 9.7
+/*
+ * Release the slot of @node_id and clear its flags except @keep_flags (0 to
+ * forget the node). The copy sources in @release are chosen first: afterwards
+ * the node's own slot is vacant and its entry may look unused.
  */
 int drbd_bm_release_slot(struct drbd_bm_slots *slots, int node_id, u32 keep_flags,
 			 struct drbd_bm_release *release)

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Which slot of the bitmap is whose
- *
- * Everything here is a pure function; the metadata's lock protects the table.
+ * Assignment of bitmap slots to nodes, protected by the metadata lock
  */
 #ifndef DRBD_CORE_BITMAP_SLOTS_H
 #define DRBD_CORE_BITMAP_SLOTS_H
@@ -14,10 +12,9 @@
 #define DRBD_BM_NO_SLOT		(-1)
 
 /**
- * struct drbd_bm_slots - the part of the metadata that assigns slots to nodes
+ * struct drbd_bm_slots - the slot table of the metadata
  * @index: for each node id, its slot or %DRBD_BM_NO_SLOT
- * @flags: for each node id, its flags as they are on disk; the one that says that there
- *	is a bitmap is not among these
+ * @flags: for each node id, its on-disk flags without DRBD_MDF_HAVE_BITMAP
  * @self: this node's id, which has no slot
  * @nr: number of slots, 1 to 32
  */
@@ -29,7 +26,7 @@ struct drbd_bm_slots {
 };
 
 /**
- * struct drbd_bm_need - outcome of looking for slots
+ * struct drbd_bm_need - result of drbd_bm_assign_slots()
  * @needed: number of nodes that want a slot and have none
  * @available: number of vacant slots
  */
@@ -39,11 +36,11 @@ struct drbd_bm_need {
 };
 
 /**
- * struct drbd_bm_release - what to do with a slot that was taken from a node
+ * struct drbd_bm_release - how to reinitialize a released slot
  * @slot: the slot, or %DRBD_BM_NO_SLOT if the node had none
- * @copy_from: slot to copy it from, or %DRBD_BM_NO_SLOT to set all of it
- * @day0: node id to copy the bitmap UUID and its dagtag from, or %DRBD_NO_NODE to set
- *	both to 0
+ * @copy_from: slot to copy from, or %DRBD_BM_NO_SLOT to set all bits
+ * @day0: node id to copy the bitmap UUID and its dagtag from, or %DRBD_NO_NODE
+ *	to set both to 0
  */
 struct drbd_bm_release {
 	int slot;

@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Exchange of bitmaps: which packets a bitmap becomes, and back
+ * Bitmap exchange: encoding a bitmap slot into packets and back
  *
- * On the wire a bit is 4 KiB, always: nodes with blocks of other sizes, and those of
- * version 8.4, understand each other without knowing. Receiving is OR, so that sending
- * a bit twice does no harm; what must never happen is that a bit gets lost. Hence all
- * rounding is outwards.
+ * On the wire a bit always represents 4 KiB, whatever block size the nodes use.
+ * The receiver ORs the bits in, so duplicates are harmless but a lost bit is
+ * not; all rounding is outwards.
  *
- * Both ends count bits and words in step. A plain packet starts at a word of 64 bits,
- * also after a compressed one that ended in the middle of it.
+ * Both sides track the bit and word position. A plain packet starts on a 64-bit
+ * word, even if the preceding compressed packet ended inside that word.
  *
- * Plain packets between nodes with blocks of different sizes do not work with existing
- * peers: these want sizes that cannot be had. There everything is compressed. Runs are
- * rounded to the larger of both sizes before they are sent, which the receiver would do
- * anyway; they then are long enough to always be smaller than the plain bitmap.
+ * With a block size other than 4 KiB, existing peers expect plain packet sizes
+ * that cannot be met, so everything is compressed. Runs are rounded to the
+ * larger block size, as the receiver would do anyway, which makes them long
+ * enough to always compress.
  */
 
 #include <linux/array_size.h>
@@ -29,18 +28,12 @@
 #include "bitmap_xfer.h"
 #include "types.h"
 
-/* Of 4 KiB, the unit on the wire. */
+/* log2 of the bytes per bit on the wire */
 #define WIRE_SHIFT	12
 
-/**
- * drbd_bm_xfer_mode() - decide how to send a bitmap
- * @use_rle: whether the configuration wants compression
- * @agreed: protocol version agreed with the peer
- * @shift: binary logarithm of the bytes of a block here
- * @peer_shift: the same at the peer; 12 unless the peer said something else
- *
- * Return: the mode.
- * Source: spec/wire.md 5.10, spec/resync.md 10.3
+/*
+ * @shift and @peer_shift are log2 of the bytes per bit; the peer's defaults to
+ * 12. @agreed is the protocol version.
  */
 enum drbd_bm_mode drbd_bm_xfer_mode(bool use_rle, unsigned int agreed, unsigned int shift,
 				    unsigned int peer_shift)
@@ -53,14 +46,7 @@ enum drbd_bm_mode drbd_bm_xfer_mode(bool use_rle, unsigned int agreed, unsigned 
 }
 EXPORT_SYMBOL_GPL(drbd_bm_xfer_mode);
 
-/**
- * drbd_bm_rx_start() - start receiving a bitmap
- * @xfer: to be filled in
- * @layout: of the own bitmap; both ends agreed on the size of the device
- * @header: bytes of the header of a packet, 8 or 16
- *
- * Source: spec/wire.md 5.10
- */
+/* Both nodes must have agreed on the device size in @layout. */
 void drbd_bm_rx_start(struct drbd_bm_xfer *xfer, const struct drbd_bm_layout *layout,
 		      unsigned int header)
 {
@@ -77,16 +63,6 @@ void drbd_bm_rx_start(struct drbd_bm_xfer *xfer, const struct drbd_bm_layout *la
 }
 EXPORT_SYMBOL_GPL(drbd_bm_rx_start);
 
-/**
- * drbd_bm_tx_start() - start sending a bitmap
- * @xfer: to be filled in
- * @layout: of the own bitmap; both ends agreed on the size of the device
- * @header: bytes of the header of a packet, 8 or 16
- * @mode: from drbd_bm_xfer_mode()
- * @peer_shift: as for drbd_bm_xfer_mode()
- *
- * Source: spec/wire.md 5.10
- */
 void drbd_bm_tx_start(struct drbd_bm_xfer *xfer, const struct drbd_bm_layout *layout,
 		      unsigned int header, enum drbd_bm_mode mode, unsigned int peer_shift)
 {
@@ -103,10 +79,9 @@ static void account(struct drbd_bm_xfer *xfer, enum drbd_bm_packet packet, unsig
 }
 
 /*
- * Where the run ends that the wire's bit @pos is in, in blocks of the larger size.
- *
- * A block is set if any of the own bits in it is. So a run of set blocks goes on behind
- * a clear bit if there is a set one in the same block, or in the next one.
+ * End of the run that contains wire bit @pos, rounded to the larger block size.
+ * Such a block is set if any local bit in it is, so a run of set blocks
+ * continues past a clear bit if the same or the next block has a set one.
  */
 static u64 run_end(const struct drbd_bm_xfer *xfer, const struct drbd_bitmap *bm, int slot,
 		   u64 pos, bool *set)
@@ -132,7 +107,7 @@ static u64 run_end(const struct drbd_bm_xfer *xfer, const struct drbd_bitmap *bm
 	return min(block << scale, xfer->bits);
 }
 
-/* Returns whether the packet is worth being sent. */
+/* Returns false if a plain packet should be sent instead. */
 static bool tx_rle(struct drbd_bm_xfer *xfer, const struct drbd_bitmap *bm, int slot,
 		   u8 *body, unsigned int *size)
 {
@@ -159,7 +134,7 @@ static bool tx_rle(struct drbd_bm_xfer *xfer, const struct drbd_bitmap *bm, int 
 	return true;
 }
 
-/* Sets bits of a plain image, one byte after the other. */
+/* Set bits [start, end) in a plain packet. */
 static void set_image_bits(u8 *image, unsigned int start, unsigned int end)
 {
 	for (; start < end && start % 8; start++)
@@ -194,16 +169,9 @@ static void tx_plain(struct drbd_bm_xfer *xfer, const struct drbd_bitmap *bm, in
 	xfer->done = !count;
 }
 
-/**
- * drbd_bm_tx_next() - make the next packet
- * @xfer: the transfer
- * @bm: the own bitmap
- * @slot: the slot of the peer
- * @body: room for %DRBD_BM_PACKET_MAX bytes, less those of the header
- * @size: length of the body
- *
- * Return: the packet to send; %DRBD_BM_SEND_NOTHING if there is none.
- * Source: spec/wire.md 5.10
+/*
+ * Build the next packet. @body must hold DRBD_BM_PACKET_MAX bytes minus the
+ * header; @size returns the payload length.
  */
 enum drbd_bm_packet drbd_bm_tx_next(struct drbd_bm_xfer *xfer, const struct drbd_bitmap *bm,
 				    int slot, u8 *body, unsigned int *size)
@@ -228,7 +196,7 @@ static int refuse(struct drbd_bm_fault *fault, enum drbd_bm_fault_kind kind, u64
 	return -EPROTO;
 }
 
-/* Bits of one word of the wire, for a bitmap with larger blocks. */
+/* Merge one 64-bit wire word into a bitmap with larger blocks. */
 static void merge_scaled(struct drbd_bm_xfer *xfer, struct drbd_bitmap *bm, int slot,
 			 u64 first, u64 word)
 {
@@ -244,19 +212,9 @@ static void merge_scaled(struct drbd_bm_xfer *xfer, struct drbd_bitmap *bm, int 
 	}
 }
 
-/**
- * drbd_bm_rx_plain() - receive a P_BITMAP
- * @xfer: the transfer
- * @bm: the own bitmap
- * @slot: the slot of the peer
- * @body: body of the packet
- * @size: its size
- * @fault: what is wrong, if something is
- *
- * Changes as many bits as fit into one packet: short enough for a spinlock.
- *
- * Return: 0, or -EPROTO. All was received if @xfer->done.
- * Source: spec/wire.md 5.10
+/*
+ * Merge a P_BITMAP into @slot; bounded work, so a spinlock may be held. Returns
+ * 0, or -EPROTO with @fault set. Sets @xfer->done on the last packet.
  */
 int drbd_bm_rx_plain(struct drbd_bm_xfer *xfer, struct drbd_bitmap *bm, int slot,
 		     const u8 *body, unsigned int size, struct drbd_bm_fault *fault)
@@ -288,18 +246,11 @@ int drbd_bm_rx_plain(struct drbd_bm_xfer *xfer, struct drbd_bitmap *bm, int slot
 }
 EXPORT_SYMBOL_GPL(drbd_bm_rx_plain);
 
-/**
- * drbd_bm_rx_rle() - receive a P_COMPRESSED_BITMAP
- * @xfer: the transfer
- * @body: body of the packet, needed until drbd_bm_rx_rle_next() has returned 0
- * @size: its size
- * @fault: what is wrong, if something is
- *
- * A packet of a few bytes can set all bits of a device, which is too long for a
- * spinlock: the runs come one by one from drbd_bm_rx_rle_next().
- *
- * Return: 0, or -EPROTO.
- * Source: spec/wire.md 5.10
+/*
+ * Start decoding a P_COMPRESSED_BITMAP. A few bytes can set all bits of a
+ * device, too much for a spinlock, so the caller fetches the runs with
+ * drbd_bm_rx_rle_next(); @body must stay valid until then. Returns 0, or
+ * -EPROTO with @fault set.
  */
 int drbd_bm_rx_rle(struct drbd_bm_xfer *xfer, const u8 *body, unsigned int size,
 		   struct drbd_bm_fault *fault)
@@ -322,15 +273,9 @@ int drbd_bm_rx_rle(struct drbd_bm_xfer *xfer, const u8 *body, unsigned int size,
 }
 EXPORT_SYMBOL_GPL(drbd_bm_rx_rle);
 
-/**
- * drbd_bm_rx_rle_next() - get the next bits to set
- * @xfer: the transfer, after drbd_bm_rx_rle()
- * @set: the bits of the own bitmap to set
- * @fault: what is wrong, if something is
- *
- * Return: 1; 0 if there is no more in the packet; -EPROTO. After 0, all was received if
- * @xfer->done.
- * Source: spec/wire.md 5.10
+/*
+ * Returns 1 with the next range of local bits to @set, 0 at the end of the
+ * packet (check @xfer->done), or -EPROTO with @fault set.
  */
 int drbd_bm_rx_rle_next(struct drbd_bm_xfer *xfer, struct drbd_bm_range *set,
 			struct drbd_bm_fault *fault)
@@ -359,12 +304,7 @@ int drbd_bm_rx_rle_next(struct drbd_bm_xfer *xfer, struct drbd_bm_range *set,
 }
 EXPORT_SYMBOL_GPL(drbd_bm_rx_rle_next);
 
-/**
- * drbd_bm_xfer_plain_bytes() - how much a bitmap is without compression
- * @xfer: the transfer
- *
- * Return: the number of bytes, headers and terminator included.
- */
+/* Size of an uncompressed transfer, including headers and terminator */
 u64 drbd_bm_xfer_plain_bytes(const struct drbd_bm_xfer *xfer)
 {
 	u64 packets = div_u64(xfer->words + xfer->chunk - 1, xfer->chunk) + 1;
@@ -373,12 +313,7 @@ u64 drbd_bm_xfer_plain_bytes(const struct drbd_bm_xfer *xfer)
 }
 EXPORT_SYMBOL_GPL(drbd_bm_xfer_plain_bytes);
 
-/**
- * drbd_bm_xfer_saved() - how much compression saved
- * @xfer: the transfer, complete
- *
- * Return: saved bytes per 1000 bytes of the plain bitmap, 0 if it did not help.
- */
+/* Savings of a completed transfer through compression, in per mille */
 unsigned int drbd_bm_xfer_saved(const struct drbd_bm_xfer *xfer)
 {
 	u64 plain = drbd_bm_xfer_plain_bytes(xfer);
@@ -390,12 +325,6 @@ unsigned int drbd_bm_xfer_saved(const struct drbd_bm_xfer *xfer)
 }
 EXPORT_SYMBOL_GPL(drbd_bm_xfer_saved);
 
-/**
- * drbd_bm_fault_text() - what is wrong with a packet, in words
- * @kind: what is wrong
- *
- * Return: the text.
- */
 const char *drbd_bm_fault_text(enum drbd_bm_fault_kind kind)
 {
 	static const char *const texts[] = {

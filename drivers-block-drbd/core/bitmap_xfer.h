@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Exchange of bitmaps: which packets a bitmap becomes, and back
+ * Bitmap exchange: encoding a bitmap slot into packets and back
  *
- * A transfer is one direction, from one node to another. Its user holds the bulk lock of
- * the bitmap: nobody else changes the slot while it is sent. Finding a run can mean to
- * read all of the slot; do not hold a spinlock.
+ * A transfer is unidirectional. The caller holds the bitmap's bulk lock, so
+ * that the slot does not change while it is sent. Finding a run may scan the
+ * whole slot; do not hold a spinlock.
  */
 #ifndef DRBD_CORE_BITMAP_XFER_H
 #define DRBD_CORE_BITMAP_XFER_H
@@ -14,15 +14,15 @@
 #include "bitmap.h"
 #include "bitmap_code.h"
 
-/* Header and body of a packet together have to fit into this. */
+/* Maximum packet size, including the header */
 #define DRBD_BM_PACKET_MAX	4096
 
-/* Protocol version from which on peers know compressed bitmaps. */
+/* First protocol version with P_COMPRESSED_BITMAP */
 #define DRBD_PROTO_RLE_MIN	90
 
 /**
  * enum drbd_bm_mode - how to send a bitmap
- * @DRBD_BM_PLAIN: as it is
+ * @DRBD_BM_PLAIN: never compressed
  * @DRBD_BM_RLE_IF_SMALLER: each packet compressed if that makes it smaller
  * @DRBD_BM_RLE: always compressed
  */
@@ -34,11 +34,11 @@ enum drbd_bm_mode {
 
 /**
  * enum drbd_bm_packet - what to send next
- * @DRBD_BM_SEND_PLAIN: P_BITMAP; without a body if it is the terminator
+ * @DRBD_BM_SEND_PLAIN: P_BITMAP; an empty one terminates the transfer
  * @DRBD_BM_SEND_RLE: P_COMPRESSED_BITMAP
- * @DRBD_BM_SEND_NOTHING: all was sent
+ * @DRBD_BM_SEND_NOTHING: the transfer is complete
  *
- * The first two also are indices of the statistics.
+ * The first two also index the statistics in &struct drbd_bm_xfer.
  */
 enum drbd_bm_packet {
 	DRBD_BM_SEND_PLAIN,
@@ -46,17 +46,7 @@ enum drbd_bm_packet {
 	DRBD_BM_SEND_NOTHING,
 };
 
-/**
- * enum drbd_bm_fault_kind - what is wrong with a packet
- * @DRBD_BM_FINE: nothing
- * @DRBD_BM_WRONG_SIZE: a plain packet has bytes that are not those wanted
- * @DRBD_BM_NO_CODE: a compressed packet has too few bytes
- * @DRBD_BM_TOO_LONG: a compressed packet has more bytes than a packet may have
- * @DRBD_BM_UNKNOWN_ENCODING: a compressed packet has an encoding that does not exist
- * @DRBD_BM_BROKEN_CODE: the code at this bit is not complete
- * @DRBD_BM_OVERFLOW: a run ends behind the last bit
- * @DRBD_BM_TOO_LATE: there is nothing left to be received
- */
+/* Errors in a received packet, see drbd_bm_fault_text() */
 enum drbd_bm_fault_kind {
 	DRBD_BM_FINE,
 	DRBD_BM_WRONG_SIZE,
@@ -68,12 +58,7 @@ enum drbd_bm_fault_kind {
 	DRBD_BM_TOO_LATE,
 };
 
-/**
- * struct drbd_bm_fault - what is wrong with a packet, for the log
- * @kind: what is wrong
- * @got: the value found
- * @want: the value wanted, or the limit
- */
+/* For the log: the value received, and the expected value or limit */
 struct drbd_bm_fault {
 	enum drbd_bm_fault_kind kind;
 	u64 got;
@@ -83,16 +68,16 @@ struct drbd_bm_fault {
 /**
  * struct drbd_bm_xfer - a bitmap being sent or received
  * @bits: bits to transfer, of 4 KiB each
- * @words: words of 64 bits that these are
+ * @words: the same in 64-bit words
  * @pos: the next bit
  * @word: the next word, for a plain packet
- * @header: bytes of the header of a packet
+ * @header: packet header size, 8 or 16 bytes
  * @chunk: words that fit into a plain packet
- * @shift: binary logarithm of the bytes that a bit of the own bitmap stands for
- * @unit: the same, of the larger of both nodes' blocks
+ * @shift: log2 of the local bytes per bit
+ * @unit: the larger of @shift and the peer's
  * @mode: how to send
- * @done: whether all was transferred
- * @packets: packets so far, plain ones and compressed ones
+ * @done: the transfer is complete
+ * @packets: number of plain and of compressed packets so far
  * @bytes: bytes of these packets, headers included
  * @reader: the compressed packet being received
  */

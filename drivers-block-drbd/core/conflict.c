@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Which overlapping requests have to wait for each other
+ * Ordering of overlapping requests
  *
- * All replicas have to apply overlapping writes in the same order, and a resync
- * must not bring back what a write has just replaced. Nobody sleeps for that:
- * a request stays in the tree until all that blocks it is gone.
+ * All replicas must apply overlapping writes in the same order, and a resync
+ * must not restore data that a write has just replaced. No thread sleeps for
+ * this: a blocked request stays in the interval tree until its blockers are
+ * gone.
  *
- * Applications win over resync requests that are on their way, but not over those
- * whose answer has come; each block is held once, so the resync terminates. The
- * stream of one peer is in order by itself. A write must not wait there for the
- * answer to a request to the same peer, which would be behind it in the stream.
+ * Application writes take precedence over resync requests in flight, but not
+ * over those whose reply has arrived. Each block is delayed only once, so the
+ * resync terminates. One peer's stream is ordered by itself; a write must not
+ * wait for a reply from the same peer, which would be queued behind it.
  */
 
 #include <linux/export.h>
@@ -37,8 +38,9 @@ static bool same_peer(const struct drbd_interval_state *a,
 	return a->node != DRBD_NO_NODE && a->node == b->node;
 }
 
-/* The next local write waits until replicas agree on the order, others only
- * until the backing device is through.
+/*
+ * A local write waits until the replicas agree on the order; anything else only
+ * until the backing device has completed.
  */
 static bool is_finished(const struct drbd_interval_state *new,
 			const struct drbd_interval_state *old)
@@ -52,9 +54,10 @@ static bool is_finished(const struct drbd_interval_state *new,
 	return old->flags & DRBD_INTERVAL_BACKING_COMPLETED;
 }
 
-/* The target may have got the write of a peer that is waiting here, and asked for what is newer
- * than that: it must not get what was before. The one that came first goes first. A write of
- * this node is sent when it is submitted, so that nobody has it before.
+/*
+ * The sync target may already have a peer write that is still waiting here, and
+ * its resync read must not return the older data. So these two go in arrival
+ * order. Local writes are only sent once they are submitted.
  */
 static bool is_older(const struct drbd_interval_state *a, const struct drbd_interval_state *b)
 {
@@ -78,14 +81,9 @@ static bool defers(const struct drbd_interval_state *new,
 	       old->flags & DRBD_INTERVAL_READY_TO_SEND;
 }
 
-/**
- * drbd_conflict() - what an existing interval means for a new one
- * @new: not yet submitted
- * @old: another one, that overlaps it
- * @send_only: whether a resync request may be sent, not yet submitted
- *
- * Return: what to do.
- * Source: spec/io.md 2.5, F16; spec/resync.md 4.7, 11.13
+/*
+ * Check @new against the overlapping @old. With @send_only, ask whether a
+ * resync request may be sent rather than submitted.
  */
 enum drbd_conflict drbd_conflict(const struct drbd_interval_state *new,
 				 const struct drbd_interval_state *old, bool send_only)
@@ -109,15 +107,10 @@ enum drbd_conflict drbd_conflict(const struct drbd_interval_state *new,
 }
 EXPORT_SYMBOL_GPL(drbd_conflict);
 
-/**
- * drbd_interval_unblock() - nothing has to be waited for any more
- * @i: the interval
- *
- * A write counts as submitted from here, not only when it gets to the disk: a resync that
- * read what it is about to replace would have its answer taken for the new data. Resync
- * requests only count when they are sent, read or written.
- *
- * Source: spec/resync.md 4.7
+/*
+ * Called when nothing blocks @i any more. A write counts as submitted from here
+ * on; otherwise a resync could read the data about to be replaced and pass it
+ * off as new. Resync requests only count once sent, read or written.
  */
 void drbd_interval_unblock(struct drbd_interval_state *i)
 {
@@ -126,14 +119,9 @@ void drbd_interval_unblock(struct drbd_interval_state *i)
 }
 EXPORT_SYMBOL_GPL(drbd_interval_unblock);
 
-/**
- * drbd_conflict_two_primaries() - whether a peer's write collides with one's own
- * @old: interval that overlaps the write, on a node with two primaries allowed
- *
- * Neither node can know the order that the other one chose.
- *
- * Return: true if the connection has to be given up.
- * Source: spec/io.md 2.5, F16
+/*
+ * Is @old, which overlaps a peer write, a concurrent local write? With two
+ * Primaries, neither node knows which order the other one chose.
  */
 bool drbd_conflict_two_primaries(const struct drbd_interval_state *old)
 {

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Which overlapping requests have to wait for each other
- *
- * Source: spec/io.md 2.5; spec/resync.md 4.7.
+ * Ordering of overlapping requests
  */
 #ifndef DRBD_CORE_CONFLICT_H
 #define DRBD_CORE_CONFLICT_H
@@ -12,9 +10,9 @@
 #include "types.h"
 
 /**
- * enum drbd_interval_kind - what an interval in the tree is
- * @DRBD_INTERVAL_LOCAL_WRITE: write of an application on this node
- * @DRBD_INTERVAL_PEER_WRITE: write that a peer sent
+ * enum drbd_interval_kind - type of an interval in the tree
+ * @DRBD_INTERVAL_LOCAL_WRITE: application write on this node
+ * @DRBD_INTERVAL_PEER_WRITE: write received from a peer
  * @DRBD_INTERVAL_RESYNC_WRITE: resync request of this node, as sync target
  * @DRBD_INTERVAL_RESYNC_READ: read for a resync, as sync source
  * @DRBD_INTERVAL_VERIFY: read for an online verify
@@ -30,10 +28,11 @@ enum drbd_interval_kind {
 };
 
 /**
- * enum drbd_interval_flags - how far an interval is
- * @DRBD_INTERVAL_SUBMITTED: it waits for nobody, and goes to the backing device
- * @DRBD_INTERVAL_BACKING_COMPLETED: it is through; of local writes only
- * @DRBD_INTERVAL_COMPLETED: completed to the application; of local writes only
+ * enum drbd_interval_flags - progress of an interval
+ * @DRBD_INTERVAL_SUBMITTED: no longer blocked, goes to the backing device
+ * @DRBD_INTERVAL_BACKING_COMPLETED: local write, completed by the backing
+ *	device
+ * @DRBD_INTERVAL_COMPLETED: local write, completed to the application
  * @DRBD_INTERVAL_READY_TO_SEND: resync request that may be sent
  * @DRBD_INTERVAL_RECEIVED: resync request that was answered
  * @DRBD_INTERVAL_RESERVED: new local writes wait for it even while it waits
@@ -50,11 +49,12 @@ enum drbd_interval_flags {
 };
 
 /**
- * struct drbd_interval_state - what decides about an interval
- * @kind: what it is
+ * struct drbd_interval_state - the part of an interval that determines
+ * conflicts
+ * @kind: its type
  * @flags: &enum drbd_interval_flags
  * @node: node id of the peer; %DRBD_NO_NODE for a local write
- * @serial: number that grows with each interval that gets into the tree, 0 before
+ * @serial: insertion order in the tree, 0 if not inserted yet
  */
 struct drbd_interval_state {
 	enum drbd_interval_kind kind;
@@ -64,11 +64,11 @@ struct drbd_interval_state {
 };
 
 /**
- * enum drbd_conflict - what an existing interval means for a new one
- * @DRBD_CONFLICT_NONE: nothing
- * @DRBD_CONFLICT_MARK: mark the existing one, its verify result is worth nothing
- * @DRBD_CONFLICT_WAIT: wait for the existing one; a verify never waits, for a new
- *	interval of that kind it means that its own result is worth nothing
+ * enum drbd_conflict - effect of an existing interval on a new one
+ * @DRBD_CONFLICT_NONE: no conflict
+ * @DRBD_CONFLICT_MARK: the existing one is a verify; invalidate its result
+ * @DRBD_CONFLICT_WAIT: wait for the existing one; a new verify does not wait
+ *	but invalidates its own result
  */
 enum drbd_conflict {
 	DRBD_CONFLICT_NONE,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * When a connection counts as lost, and what that means for its requests
+ * Detection of dead peers, and its effect on requests
  */
 #ifndef DRBD_CORE_CONN_LOST_H
 #define DRBD_CORE_CONN_LOST_H
@@ -8,9 +8,9 @@
 #include "request.h"
 
 /**
- * enum drbd_silence - what to do about a peer from which nothing comes
- * @DRBD_SILENCE_PING: ask whether it is there
- * @DRBD_SILENCE_WAIT: it was asked, and has time left
+ * enum drbd_silence - what to do about an unresponsive peer
+ * @DRBD_SILENCE_PING: send P_PING
+ * @DRBD_SILENCE_WAIT: keep waiting for P_PING_ACK
  * @DRBD_SILENCE_LOST: the connection is lost
  */
 enum drbd_silence {

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Positions in the change stream of a resource, and who is told about them
+ * Data generation tags (dagtags) and peer acks
  *
- * A dagtag counts the 512-byte sectors that applications wrote on a primary; a
- * write has the value behind it. Source: spec/io.md 4.3, 4.5, 4.6 and 4.8 (1).
+ * A dagtag is a position in a Primary's stream of writes, counted in 512-byte
+ * sectors. The dagtag of a write is the position just after it.
  */
 #ifndef DRBD_CORE_DAGTAG_H
 #define DRBD_CORE_DAGTAG_H
@@ -11,10 +11,10 @@
 #include "types.h"
 
 /**
- * struct drbd_dagtag - position of this node's own change stream
- * @now: of the newest write
- * @attach_from: value before the metadata's was adopted
- * @attach_to: value that was adopted from metadata; nothing exists between
+ * struct drbd_dagtag - position in this node's write stream
+ * @now: dagtag of the newest write
+ * @attach_from: position before an attach advanced it
+ * @attach_to: position taken from the metadata; no write lies in between
  */
 struct drbd_dagtag {
 	u64 now;
@@ -23,9 +23,9 @@ struct drbd_dagtag {
 };
 
 /**
- * struct drbd_dagtag_sent - what a peer can compute of this node's position
+ * struct drbd_dagtag_sent - this node's position as known to a peer
  * @last: dagtag of the last write that was sent, or of the last P_DAGTAG
- * @newest: the newest of these; @last is older while writes are sent again
+ * @newest: the highest value sent; @last is lower while writes are resent
  * @known: false until something was sent on this connection
  */
 struct drbd_dagtag_sent {
@@ -35,7 +35,7 @@ struct drbd_dagtag_sent {
 };
 
 /**
- * struct drbd_dagtag_received - position in the change stream of a peer
+ * struct drbd_dagtag_received - position in a peer's write stream
  * @last: of the newest write received, or of the last P_DAGTAG
  * @fresh: @last is of the current connection; resync requests may depend on it
  */
@@ -45,11 +45,11 @@ struct drbd_dagtag_received {
 };
 
 /**
- * struct drbd_peer_ack - the newest write whose peer ack was not sent
- * @pending: there is one
+ * struct drbd_peer_ack - the newest write whose P_PEER_ACK is held back
+ * @pending: there is such a write
  * @nodes: mask of the node ids that have it
- * @dagtag: of it
- * @last: dagtag when a pending one was last made to be sent, or first came
+ * @dagtag: its dagtag
+ * @last: start of the current peer-ack-window
  */
 struct drbd_peer_ack {
 	bool pending;
@@ -59,9 +59,9 @@ struct drbd_peer_ack {
 };
 
 /**
- * enum drbd_peer_ack_to - what a peer gets of a peer ack
- * @DRBD_PEER_ACK_SEND: P_PEER_ACK
- * @DRBD_PEER_ACK_COVER: nothing; only note that the dagtag is covered
+ * enum drbd_peer_ack_to - how to handle a peer ack for one peer
+ * @DRBD_PEER_ACK_SEND: send P_PEER_ACK
+ * @DRBD_PEER_ACK_COVER: only record that the dagtag is covered
  */
 enum drbd_peer_ack_to {
 	DRBD_PEER_ACK_SEND,
@@ -69,7 +69,7 @@ enum drbd_peer_ack_to {
 };
 
 /**
- * struct drbd_peer_ack_plan - what a receiver does about one write
+ * struct drbd_peer_ack_plan - effect of P_PEER_ACK on one received write
  * @clear: bitmap slots in which to clear the range
  * @set: bitmap slots in which to set the range
  * @tell: mask of the node ids that get P_OUT_OF_SYNC for it
@@ -81,11 +81,11 @@ struct drbd_peer_ack_plan {
 };
 
 /**
- * struct drbd_received_write - a write that is on the receive-order list
- * @sender: node id of the primary that it came from
- * @has_disk: there is a bitmap to be changed
- * @failed: the local disk failed to write it
- * @replaced: a resync has written to the same place since
+ * struct drbd_received_write - a received write that waits for P_PEER_ACK
+ * @sender: node id of the Primary that sent it
+ * @has_disk: there is a bitmap to update
+ * @failed: the local write failed
+ * @replaced: a resync has overwritten the range since
  */
 struct drbd_received_write {
 	int sender;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Discards on a backing device: which part is discarded, which one zeroed
+ * Splitting discards into discard and zero-out for the backing device
  *
- * Copies have to stay equal. Discards of a device are for whole chunks only, and
- * what is in the partial ones at the ends afterwards differs between devices of
- * different geometry. So the ends are zeroed instead. The whole chunks read
- * zeroes after a discard on the devices that this is used with.
+ * Replicas must stay identical. A device only discards whole chunks, so the
+ * partial chunks at both ends would differ between devices of different
+ * geometry; they are zeroed instead. This is only used on devices whose whole
+ * chunks read back as zeroes after a discard.
  */
 
 #include <linux/export.h>
@@ -14,18 +14,10 @@
 
 #include "discard.h"
 
-/* Sectors: keeps the number of bytes within 32 bits. */
+/* In sectors; keeps the byte count within 32 bits. */
 #define LARGEST		4194304U
 
-/**
- * drbd_discard_geometry() - understand limits of a backing device
- * @granularity: its discard granularity in bytes, 0 if unknown
- * @alignment: its discard alignment in bytes
- * @max_sectors: its largest discard in sectors, 0 if it cannot discard
- * @geometry: result
- *
- * Source: spec/io.md 7.2
- */
+/* @granularity (0 if unknown) and @alignment are in bytes. */
 void drbd_discard_geometry(u32 granularity, u32 alignment, u32 max_sectors,
 			   struct drbd_discard_geometry *geometry)
 {
@@ -37,15 +29,7 @@ void drbd_discard_geometry(u32 granularity, u32 alignment, u32 max_sectors,
 }
 EXPORT_SYMBOL_GPL(drbd_discard_geometry);
 
-/**
- * drbd_discard_peer_flags() - what a discard of a peer is meant to be here
- * @flags: DRBD_DISCARD_x
- * @can_discard: the backing device can
- * @zeroes_if_aligned: option discard-zeroes-if-aligned
- *
- * Return: the flags.
- * Source: spec/io.md 7.2
- */
+/* Zero out a peer's discard unless discarding is known to yield zeroes. */
 unsigned int drbd_discard_peer_flags(unsigned int flags, bool can_discard,
 				     bool zeroes_if_aligned)
 {
@@ -61,18 +45,9 @@ static void take(struct drbd_discard_range *left, struct drbd_discard_range *pie
 	left->sectors -= sectors;
 }
 
-/**
- * drbd_discard_next() - next part of a discard
- * @geometry: of the backing device
- * @flags: DRBD_DISCARD_x
- * @left: what is left of it; becomes what is left after the part
- * @piece: the part
- * @op: what to do with it
- *
- * An error with any part is an error of the request, and no reason to detach.
- *
- * Return: false if nothing is left.
- * Source: spec/io.md 7.2 and F7
+/*
+ * Split the next @piece off @left; false if nothing is left. A failed piece
+ * fails the request but is no reason to detach.
  */
 bool drbd_discard_next(const struct drbd_discard_geometry *geometry, unsigned int flags,
 		       struct drbd_discard_range *left, struct drbd_discard_range *piece,

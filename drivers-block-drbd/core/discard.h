@@ -1,22 +1,20 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Discards on a backing device: which part is discarded, which one zeroed
- *
- * Everything here is a pure function that may be called in any context.
+ * Splitting discards into discard and zero-out for the backing device
  */
 #ifndef DRBD_CORE_DISCARD_H
 #define DRBD_CORE_DISCARD_H
 
 #include "types.h"
 
-/* What a discard is meant to be */
-#define DRBD_DISCARD_TRIM	1	/* the space may be given back */
-#define DRBD_DISCARD_ZERO_OUT	2	/* it has to read zeroes */
+/* Discard flags */
+#define DRBD_DISCARD_TRIM	1	/* may deallocate */
+#define DRBD_DISCARD_ZERO_OUT	2	/* must read back as zeroes */
 
 /**
- * struct drbd_discard_geometry - what a backing device can discard
+ * struct drbd_discard_geometry - discard limits of a backing device
  * @granularity: smallest discard, in sectors
- * @offset: of the first sector where one may start, below @granularity
+ * @offset: discard alignment in sectors, below @granularity
  * @max: largest discard in sectors, a multiple of @granularity; 0 for none
  */
 struct drbd_discard_geometry {
@@ -28,8 +26,8 @@ struct drbd_discard_geometry {
 /**
  * enum drbd_discard_op - what to do with a range
  * @DRBD_DISCARD: discard it
- * @DRBD_DISCARD_ZERO: zero it, and give back the space if that is possible
- * @DRBD_DISCARD_ZERO_KEEP: zero it, and keep the space
+ * @DRBD_DISCARD_ZERO: zero it out, deallocating if possible
+ * @DRBD_DISCARD_ZERO_KEEP: zero it out without deallocating
  */
 enum drbd_discard_op {
 	DRBD_DISCARD,
@@ -37,11 +35,6 @@ enum drbd_discard_op {
 	DRBD_DISCARD_ZERO_KEEP,
 };
 
-/**
- * struct drbd_discard_range - a range of a device
- * @sector: first sector
- * @sectors: number of sectors
- */
 struct drbd_discard_range {
 	u64 sector;
 	u32 sectors;

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Epochs and barriers, on the side that writes
+ * Write epochs and barriers, sending side
  *
- * Writes that are in flight at the same time may reach a disk in any order, but
- * one that was issued after another had completed must not overtake it, on any
- * replica. So the stream of writes is cut into epochs: a completed write closes
- * the epoch that it is in. A barrier packet between two epochs makes the peer
- * keep them apart, and its acknowledgment tells that all of the older one is on
- * stable storage, which is what an activity log extent has to stay hot for.
+ * Concurrent writes may reach a disk in any order, but a write issued after
+ * another one completed must not overtake it on any replica. The write stream
+ * is therefore divided into epochs; completing a write closes its epoch.
+ * P_BARRIER makes the peer keep two epochs apart, and P_BARRIER_ACK confirms
+ * that the older one is on stable storage. Activity log extents stay active
+ * until then.
  *
- * Epochs belong to the resource, not to a connection; each sender derives from
- * the numbers of the entries it takes when a barrier is due on its own stream.
+ * Epochs are per resource. Each sender derives from the epoch numbers of its
+ * entries when a barrier is due on its connection.
  */
 
 #include <linux/export.h>
@@ -19,18 +19,13 @@
 #include "epoch.h"
 #include "request.h"
 
-/* Peers before this protocol cannot confirm a part of an epoch, so that two
- * nodes with full activity logs could wait for each other.
+/*
+ * Older peers cannot confirm part of an epoch, so two nodes with full activity
+ * logs could deadlock.
  */
 #define PROTO_CONFIRM_STABLE	114
 
-/**
- * drbd_epoch_close() - end the current epoch
- * @epoch: of the resource
- *
- * Return: true if there is a new epoch, and senders have to be woken.
- * Source: spec/io.md 2.9
- */
+/* Returns true if a new epoch began; the caller then wakes the senders. */
 bool drbd_epoch_close(struct drbd_epoch *epoch)
 {
 	if (!epoch->writes)
@@ -41,16 +36,10 @@ bool drbd_epoch_close(struct drbd_epoch *epoch)
 }
 EXPORT_SYMBOL_GPL(drbd_epoch_close);
 
-/**
- * drbd_epoch_add() - add a write to the current epoch
- * @epoch: of the resource
- * @size: in bytes; an empty flush does not count
- *
- * The dagtag of the write has to be visible to senders before this: one that
- * sees the epoch closed has to see as well that a write is being added.
- *
- * Return: epoch number of the write.
- * Source: spec/io.md 2.6 (4, 5)
+/*
+ * Add a write to the current epoch and return its number; empty flushes do not
+ * count. Publish the write's dagtag first: a sender that sees the epoch closed
+ * must also see that a write is being added.
  */
 u32 drbd_epoch_add(struct drbd_epoch *epoch, u32 size)
 {
@@ -60,15 +49,9 @@ u32 drbd_epoch_add(struct drbd_epoch *epoch, u32 size)
 }
 EXPORT_SYMBOL_GPL(drbd_epoch_add);
 
-/**
- * drbd_epoch_limit() - close the epoch if it is full
- * @epoch: of the resource, a write that goes to a peer was just added
- * @max_epoch_size: option of that connection
- * @batch: the write is a discard or write-zeroes
- * @lowest_protocol: lowest agreed version of all connections
- *
- * Return: true if there is a new epoch.
- * Source: spec/io.md 2.7
+/*
+ * Close the epoch if the write just added filled it. @batch is set for discard
+ * and write-zeroes; @lowest_protocol is over all connections.
  */
 bool drbd_epoch_limit(struct drbd_epoch *epoch, u32 max_epoch_size, bool batch,
 		      unsigned int lowest_protocol)
@@ -79,28 +62,13 @@ bool drbd_epoch_limit(struct drbd_epoch *epoch, u32 max_epoch_size, bool batch,
 }
 EXPORT_SYMBOL_GPL(drbd_epoch_limit);
 
-/**
- * drbd_epoch_completed() - note that a write was completed to the application
- * @epoch: of the resource
- * @nr: epoch number of the write
- * @size: of the write, in bytes
- *
- * Return: true if there is a new epoch.
- * Source: spec/io.md 1.2 (G6), 2.9
- */
+/* Completing a write of epoch @nr to the application closes that epoch. */
 bool drbd_epoch_completed(struct drbd_epoch *epoch, u32 nr, u32 size)
 {
 	return size && nr == epoch->nr && drbd_epoch_close(epoch);
 }
 EXPORT_SYMBOL_GPL(drbd_epoch_completed);
 
-/**
- * drbd_epoch_add_out_of_sync() - note an out-of-sync entry for a connection
- * @mix: of the connection
- * @nr: epoch number of the write
- *
- * Source: spec/io.md 2.8
- */
 void drbd_epoch_add_out_of_sync(struct drbd_epoch_mix *mix, u32 nr)
 {
 	mix->any = true;
@@ -108,18 +76,12 @@ void drbd_epoch_add_out_of_sync(struct drbd_epoch_mix *mix, u32 nr)
 }
 EXPORT_SYMBOL_GPL(drbd_epoch_add_out_of_sync);
 
-/**
- * drbd_epoch_close_before_data() - keep data behind an out-of-sync entry apart
- * @epoch: of the resource, before a write is added that sends data to a peer
- * @mix: of the connection to that peer
+/*
+ * Called before adding a write that sends data to the peer of @mix.
  *
- * An out-of-sync entry becomes ready only after all older writes are confirmed,
- * so the sender ends their epoch while it waits. Data of another volume that is
- * behind it in the log must not belong to that epoch, because it would come
- * after its barrier.
- *
- * Return: true if there is a new epoch.
- * Source: spec/io.md 1.2 (G5), 2.8
+ * An out-of-sync entry only becomes ready once all older writes are confirmed,
+ * so the sender ends their epoch while it waits. Data of another volume queued
+ * behind the entry must not join that epoch, as it would follow its barrier.
  */
 bool drbd_epoch_close_before_data(struct drbd_epoch *epoch,
 				  const struct drbd_epoch_mix *mix)
@@ -128,14 +90,6 @@ bool drbd_epoch_close_before_data(struct drbd_epoch *epoch,
 }
 EXPORT_SYMBOL_GPL(drbd_epoch_close_before_data);
 
-/**
- * drbd_epoch_reached() - whether an epoch is not older than another
- * @nr: the one
- * @since: the other, for instance the first one of a generation
- *
- * Return: true if it is not.
- * Source: spec/io.md 9.8, 20 (46)
- */
 bool drbd_epoch_reached(u32 nr, u32 since)
 {
 	return (s32)(nr - since) >= 0;
@@ -152,15 +106,9 @@ static bool leave_epoch(struct drbd_epoch_sender *sender, u32 nr, u32 *barrier)
 	return due;
 }
 
-/**
- * drbd_epoch_send() - note that an entry is about to be sent
- * @sender: of the connection
- * @entry: what it is
- * @nr: its epoch number
- * @barrier: result: number of the barrier
- *
- * Return: true if P_BARRIER has to be sent first.
- * Source: spec/io.md 2.8
+/*
+ * Account for an entry of epoch @nr that is about to be sent. Returns true if
+ * P_BARRIER with number @barrier must be sent first.
  */
 bool drbd_epoch_send(struct drbd_epoch_sender *sender, enum drbd_epoch_entry entry,
 		     u32 nr, u32 *barrier)
@@ -180,18 +128,12 @@ bool drbd_epoch_send(struct drbd_epoch_sender *sender, enum drbd_epoch_entry ent
 }
 EXPORT_SYMBOL_GPL(drbd_epoch_send);
 
-/**
- * drbd_epoch_send_idle() - whether a sender without work owes a barrier
- * @sender: of the connection
- * @idle: what it sees
- * @barrier: result: number of the barrier
+/*
+ * Must an idle sender send P_BARRIER with number @barrier?
  *
- * While a write is being added, the number of its epoch is not known here; the
- * barrier could come before a write of the epoch that it ends. An out-of-sync
- * entry that is not ready, though, waits for the answer to that very barrier.
- *
- * Return: true if P_BARRIER has to be sent.
- * Source: spec/io.md 2.8, 20 (3, 4)
+ * Not while a write is being added: its epoch is unknown here, so the barrier
+ * could precede a write of the epoch that it ends. The exception is an
+ * out-of-sync entry that is not ready, as it waits for this very barrier's ack.
  */
 bool drbd_epoch_send_idle(struct drbd_epoch_sender *sender,
 			  const struct drbd_epoch_idle *idle, u32 *barrier)
@@ -204,16 +146,10 @@ bool drbd_epoch_send_idle(struct drbd_epoch_sender *sender,
 }
 EXPORT_SYMBOL_GPL(drbd_epoch_send_idle);
 
-/**
- * drbd_barrier_ack_begin() - begin to validate a P_BARRIER_ACK
- * @check: to be initialised
- * @nr: barrier number from the packet
- * @n: set size from the packet
- *
- * Then drbd_barrier_check_entry() is fed, then drbd_barrier_check_end() asked.
- * If all is well, %DRBD_REQ_EV_BARRIER_ACK goes to the same entries.
- *
- * Source: spec/io.md 4.2
+/*
+ * Validate P_BARRIER_ACK for epoch @nr with set size @n: continue with
+ * drbd_barrier_check_entry() and drbd_barrier_check_end(). On success, apply
+ * DRBD_REQ_EV_BARRIER_ACK to the same entries.
  */
 void drbd_barrier_ack_begin(struct drbd_barrier_check *check, u32 nr, u32 n)
 {
@@ -223,15 +159,7 @@ void drbd_barrier_ack_begin(struct drbd_barrier_check *check, u32 nr, u32 n)
 }
 EXPORT_SYMBOL_GPL(drbd_barrier_ack_begin);
 
-/**
- * drbd_confirm_stable_begin() - begin to validate a P_CONFIRM_STABLE
- * @check: to be initialised
- * @oldest: block id from the packet
- * @youngest: block id from the packet
- * @n: set size from the packet
- *
- * Source: spec/io.md 4.2
- */
+/* Likewise for P_CONFIRM_STABLE, which names a range of block ids. */
 void drbd_confirm_stable_begin(struct drbd_barrier_check *check, u64 oldest,
 			       u64 youngest, u32 n)
 {
@@ -243,19 +171,11 @@ void drbd_confirm_stable_begin(struct drbd_barrier_check *check, u64 oldest,
 }
 EXPORT_SYMBOL_GPL(drbd_confirm_stable_begin);
 
-/**
- * drbd_barrier_check_entry() - feed an entry of the transfer log
- * @check: begun
- * @id: block id of the entry, to be compared only
- * @epoch: its epoch number
- * @leg: &enum drbd_leg_bits for the peer that sent the packet
- *
- * To be called in the order of the log, from the oldest entry on that is not done
- * for the peer, or from an older one. Only what was meant for this peer counts:
- * there may be volumes that it does not have.
- *
- * Return: false if no more entries are needed.
- * Source: spec/io.md 4.2, 20 (5)
+/*
+ * Call for each transfer log entry in order, starting no later than the oldest
+ * one that is not done for the peer. @leg is the entry's state for that peer;
+ * entries not meant for it are skipped, as it may lack some volumes. Returns
+ * false when no more entries are needed.
  */
 bool drbd_barrier_check_entry(struct drbd_barrier_check *check, u64 id, u32 epoch,
 			      u16 leg)
@@ -279,16 +199,7 @@ bool drbd_barrier_check_entry(struct drbd_barrier_check *check, u64 id, u32 epoc
 }
 EXPORT_SYMBOL_GPL(drbd_barrier_check_entry);
 
-/**
- * drbd_barrier_check_end() - what the packet is worth
- * @check: fed with all that it wanted
- *
- * Anything but %DRBD_BARRIER_OK is a protocol error. @check tells what was
- * expected.
- *
- * Return: the verdict.
- * Source: spec/io.md 4.2
- */
+/* Anything but DRBD_BARRIER_OK is a protocol error. */
 enum drbd_barrier_verdict drbd_barrier_check_end(const struct drbd_barrier_check *check)
 {
 	if (check->bad_oldest || (check->partial && !check->found))

@@ -1,36 +1,26 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Epochs and barriers, on the side that writes
- *
- * Source: spec/io.md 2.7 to 2.9 and 4.2.
+ * Write epochs and barriers, sending side
  */
 #ifndef DRBD_CORE_EPOCH_H
 #define DRBD_CORE_EPOCH_H
 
 #include "types.h"
 
-/**
- * struct drbd_epoch - current epoch of a resource
- * @nr: number, compared by signed difference
- * @writes: writes in it
- */
+/* Current epoch of a resource; @nr wraps and is compared by difference. */
 struct drbd_epoch {
 	u32 nr;
 	u32 writes;
 };
 
-/**
- * struct drbd_epoch_mix - out-of-sync entries of a connection
- * @any: there was one
- * @nr: epoch number of the newest one
- */
+/* Epoch of a connection's newest out-of-sync entry, valid if @any */
 struct drbd_epoch_mix {
 	bool any;
 	u32 nr;
 };
 
 /**
- * enum drbd_epoch_entry - what a sender takes from the transfer log
+ * enum drbd_epoch_entry - type of a transfer log entry
  * @DRBD_EPOCH_WRITE: data of a write
  * @DRBD_EPOCH_OUT_OF_SYNC: P_OUT_OF_SYNC, or nothing if it is to be skipped
  * @DRBD_EPOCH_READ: P_DATA_REQUEST
@@ -42,9 +32,9 @@ enum drbd_epoch_entry {
 };
 
 /**
- * struct drbd_epoch_sender - what the sender of a connection knows of epochs
+ * struct drbd_epoch_sender - epoch state of a connection's sender
  * @tracking: false until the first write since connect
- * @nr: number of the epoch that it is in
+ * @nr: the sender's current epoch
  * @writes: writes sent in it
  */
 struct drbd_epoch_sender {
@@ -54,10 +44,10 @@ struct drbd_epoch_sender {
 };
 
 /**
- * struct drbd_epoch_idle - what a sender sees when it has nothing to send
+ * struct drbd_epoch_idle - input of drbd_epoch_send_idle()
  * @nr: current epoch of the resource
- * @dagtag_seen: the newest dagtag of the resource has passed this sender
- * @next_not_ready: the next entry is about out-of-sync and not ready
+ * @dagtag_seen: the sender has seen the resource's newest dagtag
+ * @next_not_ready: the next entry is an out-of-sync entry that is not ready
  */
 struct drbd_epoch_idle {
 	u32 nr;
@@ -66,12 +56,13 @@ struct drbd_epoch_idle {
 };
 
 /**
- * enum drbd_barrier_verdict - what an acknowledgment of a barrier is worth
- * @DRBD_BARRIER_OK: confirm the writes
+ * enum drbd_barrier_verdict - result of validating a barrier ack
+ * @DRBD_BARRIER_OK: valid
  * @DRBD_BARRIER_BAD_NUMBER: not the oldest epoch, or nothing to confirm at all
- * @DRBD_BARRIER_BAD_COUNT: other writes than those sent
- * @DRBD_BARRIER_NOT_SENT: writes that have not yet been sent
- * @DRBD_BARRIER_BAD_OLDEST: P_CONFIRM_STABLE does not begin with the oldest write
+ * @DRBD_BARRIER_BAD_COUNT: the set size does not match the writes sent
+ * @DRBD_BARRIER_NOT_SENT: covers writes that have not been sent yet
+ * @DRBD_BARRIER_BAD_OLDEST: P_CONFIRM_STABLE does not begin with the oldest
+ *	write
  * @DRBD_BARRIER_BAD_YOUNGEST: its last write is not in the same epoch
  */
 enum drbd_barrier_verdict {
@@ -84,19 +75,19 @@ enum drbd_barrier_verdict {
 };
 
 /**
- * struct drbd_barrier_check - validation of a barrier ack
+ * struct drbd_barrier_check - state for validating a barrier ack
  * @partial: it is a P_CONFIRM_STABLE
  * @nr: epoch number in a P_BARRIER_ACK
  * @oldest: block id in a P_CONFIRM_STABLE
  * @youngest: block id in a P_CONFIRM_STABLE
  * @claimed: number of writes in the packet
  * @found: the oldest write was seen
- * @epoch: its epoch, what was expected for @nr
- * @count: writes counted, what was expected for @claimed
- * @refused: of these, such that the peer need not have counted
+ * @epoch: its epoch, the expected value of @nr
+ * @count: writes counted, the expected value of @claimed
+ * @refused: of these, rejected writes that the peer may not have counted
  * @complete: the last write that it covers was seen
- * @not_sent: one of them is still with the sender
- * @bad_oldest: @oldest is another write
+ * @not_sent: one of them is still queued for sending
+ * @bad_oldest: @oldest does not match the oldest write
  */
 struct drbd_barrier_check {
 	bool partial;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Epochs and barriers, on the side that receives
+ * Write epochs and barriers, receiving side
  *
- * A barrier ack is a promise: the writes of the epoch are on stable storage. How
- * that is reached is a matter of the disks. Draining relies on a disk without
- * volatile cache, flushing does not.
+ * P_BARRIER_ACK promises that the writes of an epoch are on stable storage.
+ * Draining achieves that only without a volatile write cache; flushing always
+ * does.
  *
- * The acknowledgments of single writes come first, always. The sender would see
- * an epoch confirmed with writes in it that it still waits for.
+ * The acks of the individual writes must precede the barrier ack, or the sender
+ * would see an epoch confirmed while it still waits for some of its writes.
  */
 
 #include <linux/export.h>
@@ -27,16 +27,10 @@ static enum drbd_write_order order_of_volume(enum drbd_write_order wanted,
 	return wanted;
 }
 
-/**
- * drbd_write_order() - how to keep the order of writes
- * @wanted: what to try; %DRBD_ORDER_BARRIER after an attach or with new options
- * @volumes: options of all volumes with a disk
- * @n: number of them
- *
- * A barrier orders the writes of one disk only.
- *
- * Return: best that all volumes allow.
- * Source: spec/io.md 6.5, F8
+/*
+ * The strongest method, up to @wanted, that all @n attached volumes allow. Pass
+ * DRBD_ORDER_BARRIER after an attach or an option change. Barriers only order
+ * the writes of a single disk.
  */
 enum drbd_write_order drbd_write_order(enum drbd_write_order wanted,
 				       const struct drbd_write_order_options *volumes,
@@ -52,18 +46,9 @@ enum drbd_write_order drbd_write_order(enum drbd_write_order wanted,
 }
 EXPORT_SYMBOL_GPL(drbd_write_order);
 
-/**
- * drbd_epoch_may_finish() - whether an epoch may be finished
- * @epoch: the epoch
- * @oldest: there is no older one
- * @order: method
- * @cleanup: the connection is gone: do not wait, and do not acknowledge
- *
- * If so, the caller sends P_BARRIER_ACK unless it cleans up, and asks about the
- * next epoch then.
- *
- * Return: true if it may.
- * Source: spec/io.md 4.4, F13
+/*
+ * May @epoch be finished? If so, the caller sends P_BARRIER_ACK, except during
+ * @cleanup after connection loss, and then checks the next epoch.
  */
 bool drbd_epoch_may_finish(const struct drbd_epoch_received *epoch, bool oldest,
 			   enum drbd_write_order order, bool cleanup)
@@ -78,29 +63,17 @@ bool drbd_epoch_may_finish(const struct drbd_epoch_received *epoch, bool oldest,
 }
 EXPORT_SYMBOL_GPL(drbd_epoch_may_finish);
 
-/**
- * drbd_epoch_set_size() - number of writes that a P_BARRIER_ACK confirms
- * @epoch: the epoch
- *
- * Return: set size for the packet.
- * Source: spec/io.md 4.4, F13
- */
+/* Set size for P_BARRIER_ACK */
 u32 drbd_epoch_set_size(const struct drbd_epoch_received *epoch)
 {
 	return epoch->size - epoch->confirmed;
 }
 EXPORT_SYMBOL_GPL(drbd_epoch_set_size);
 
-/**
- * drbd_epoch_barrier() - what a P_BARRIER demands
- * @order: method
- * @finished: with its number set, the current epoch could be finished at once
- * @have_new: there is memory for a new epoch object
- *
- * Without memory there can be only one epoch: it has to be emptied.
- *
- * Return: &enum drbd_epoch_steps.
- * Source: spec/io.md 6.5
+/*
+ * Returns the enum drbd_epoch_steps for a P_BARRIER. @finished: the epoch could
+ * be finished as soon as it had its number. Without a new epoch object
+ * (@have_new), the current one must be drained and reused.
  */
 u32 drbd_epoch_barrier(enum drbd_write_order order, bool finished, bool have_new)
 {
@@ -121,21 +94,20 @@ u32 drbd_epoch_barrier(enum drbd_write_order order, bool finished, bool have_new
 EXPORT_SYMBOL_GPL(drbd_epoch_barrier);
 
 /**
- * drbd_epoch_headroom() - whether the activity log has room for a write
- * @room: what it needs
- * @epoch: current epoch, the write already counted in it
+ * drbd_epoch_headroom() - does a received write fit into the activity log?
+ * @room: its demand
+ * @epoch: current epoch, with the write already counted
  * @confirm: result: set size for P_CONFIRM_STABLE, 0 if none is to be sent
  *
- * Extents of received writes stay hot until the peer ack, which comes after the
- * barrier ack, which comes after a barrier. If the epoch alone fills the activity
- * log, that never happens. So the caller has to wait until no write is active,
- * to flush as the method says, to wait until all acknowledgments are sent, to
- * send P_CONFIRM_STABLE for all older writes of the epoch, to add @confirm to
- * those that are confirmed, and to let the next one begin with this write. Peers
- * before protocol 114 do not know that packet; their batches are epochs of one write.
+ * Extents of received writes stay active until the peer ack, which follows the
+ * barrier ack, which follows a barrier. An epoch that fills the log by itself
+ * would deadlock. In that case the caller drains, flushes as configured, waits
+ * until all acks are sent, sends P_CONFIRM_STABLE for the older writes of the
+ * epoch, adds @confirm to @epoch->confirmed and starts the next range with this
+ * write. Peers before protocol 114 lack that packet and instead put each
+ * discard or write-zeroes into an epoch of its own.
  *
- * Return: true if there is room.
- * Source: spec/io.md 6.6
+ * Return: true if the write fits.
  */
 bool drbd_epoch_headroom(const struct drbd_headroom *room,
 			 const struct drbd_epoch_received *epoch, u32 *confirm)

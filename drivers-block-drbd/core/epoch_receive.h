@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Epochs and barriers, on the side that receives
- *
- * Source: spec/io.md 4.4, 6.5 and 6.6.
+ * Write epochs and barriers, receiving side
  */
 #ifndef DRBD_CORE_EPOCH_RECEIVE_H
 #define DRBD_CORE_EPOCH_RECEIVE_H
@@ -12,13 +10,13 @@
 #include "types.h"
 
 /**
- * enum drbd_write_order - how a receiver keeps the order of epochs
- * @DRBD_ORDER_NONE: not at all
- * @DRBD_ORDER_DRAIN: waits for the writes of an epoch
- * @DRBD_ORDER_FLUSH: also flushes the disks
+ * enum drbd_write_order - write ordering method of the receiver
+ * @DRBD_ORDER_NONE: no ordering
+ * @DRBD_ORDER_DRAIN: wait for the writes of an epoch
+ * @DRBD_ORDER_FLUSH: also flush the disks
  * @DRBD_ORDER_BARRIER: never selected, %DRBD_ORDER_FLUSH takes its place
  *
- * These numbers are reported in statistics.
+ * The values are reported to user space in statistics.
  */
 enum drbd_write_order {
 	DRBD_ORDER_NONE = 0,
@@ -27,12 +25,7 @@ enum drbd_write_order {
 	DRBD_ORDER_BARRIER = 3,
 };
 
-/**
- * struct drbd_write_order_options - disk options of one volume
- * @barrier: disk-barrier
- * @flushes: disk-flushes
- * @drain: disk-drain
- */
+/* The disk-barrier, disk-flushes and disk-drain options of a volume */
 struct drbd_write_order_options {
 	bool barrier;
 	bool flushes;
@@ -41,7 +34,7 @@ struct drbd_write_order_options {
 
 /**
  * enum drbd_epoch_flags - state of a received epoch
- * @DRBD_EPOCH_HAS_NUMBER: its P_BARRIER came
+ * @DRBD_EPOCH_HAS_NUMBER: its P_BARRIER was received
  * @DRBD_EPOCH_BARRIER_DONE: the writes are on stable storage
  */
 enum drbd_epoch_flags {
@@ -52,7 +45,7 @@ enum drbd_epoch_flags {
 /**
  * struct drbd_epoch_received - an epoch on the receiving side
  * @nr: barrier number, to be echoed; valid with %DRBD_EPOCH_HAS_NUMBER
- * @size: writes received, refused ones too
+ * @size: writes received, including rejected ones
  * @active: of these, accepted but not yet acknowledged
  * @confirmed: of these, reported with P_CONFIRM_STABLE
  * @flags: &enum drbd_epoch_flags
@@ -72,7 +65,7 @@ struct drbd_epoch_received {
  * @DRBD_EPOCH_MARK_DONE: set %DRBD_EPOCH_BARRIER_DONE, and try to finish it
  * @DRBD_EPOCH_ACKS: wait until all acknowledgments are sent
  * @DRBD_EPOCH_NEW: start a new epoch
- * @DRBD_EPOCH_REUSE: go on with this one, which is finished by now
+ * @DRBD_EPOCH_REUSE: reuse the epoch object, which is finished by now
  */
 enum drbd_epoch_steps {
 	DRBD_EPOCH_DRAIN = BIT(0),
@@ -84,11 +77,11 @@ enum drbd_epoch_steps {
 };
 
 /**
- * struct drbd_headroom - what a received write needs of the activity log
- * @need: extents that all waiting writes need, this one included
- * @slots: of the activity log
- * @used: of these
- * @is_oldest: it is the first write of its epoch that is not confirmed
+ * struct drbd_headroom - activity log demand of a received write
+ * @need: extents needed by all waiting writes, including this one
+ * @slots: size of the activity log
+ * @used: slots in use
+ * @is_oldest: it is the first unconfirmed write of its epoch
  */
 struct drbd_headroom {
 	u32 need;

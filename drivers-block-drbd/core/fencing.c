@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Fencing: when a helper has to stop a lost peer, and what its answer is worth
+ * Fencing: when to call the fence-peer helper, and what its exit code means
  *
- * A Primary that lost a peer does not know whether the peer died, or is being
- * promoted behind a broken network. A helper can reach it by other ways: tell
- * its cluster manager not to promote it, or cut its power. Its exit code says
- * how the peer's disk has to be regarded from now on.
+ * A Primary that loses a peer cannot tell whether the peer died or is being
+ * promoted in another partition. The helper can reach it out of band, e.g.
+ * through the cluster manager or by STONITH. Its exit code determines the disk
+ * state assumed for the peer from then on.
  *
- * The helper takes its time, and the world goes on meanwhile. If the peer was
- * connected in between, even for a moment, then what the helper found out is
- * about a past that does not matter any more.
+ * The helper runs asynchronously. If the peer connected in the meantime, even
+ * briefly, the result is stale.
  */
 
 #include <linux/export.h>
@@ -24,13 +23,7 @@
 #define PEER_PRIMARY		6
 #define PEER_STONITHED		7
 
-/**
- * drbd_fence_at_teardown() - whether to fence a peer at the end of a connection
- * @c: the connection
- *
- * Return: whether to start what drbd_fence_plan() says, without waiting for it.
- * Source: spec/state.md 7.2
- */
+/* Should fencing be started, asynchronously, after losing the connection? */
 bool drbd_fence_at_teardown(const struct drbd_fence_conn *c)
 {
 	return c->primary && c->fencing != DRBD_FENCING_DONT_CARE &&
@@ -38,13 +31,6 @@ bool drbd_fence_at_teardown(const struct drbd_fence_conn *c)
 }
 EXPORT_SYMBOL_GPL(drbd_fence_at_teardown);
 
-/**
- * drbd_fence_plan() - what to do about a peer that should be fenced
- * @c: its connection
- *
- * Return: the plan.
- * Source: spec/state.md 7.2
- */
 enum drbd_fence_plan drbd_fence_plan(const struct drbd_fence_conn *c)
 {
 	if (c->conn >= DRBD_C_CONNECTED)
@@ -57,17 +43,9 @@ enum drbd_fence_plan drbd_fence_plan(const struct drbd_fence_conn *c)
 }
 EXPORT_SYMBOL_GPL(drbd_fence_plan);
 
-/**
- * drbd_fence_result() - understand the exit code of fence-peer
- * @exit_code: the code
- * @fencing: policy of the connection
- * @best_disk: best own disk on the connection
- * @result: what it means
- *
- * A peer that is down may have gone on without this node before. Only UpToDate
- * data here proves that it did not.
- *
- * Source: spec/state.md 7.3, spec/admin.md 20.8
+/*
+ * A peer that is down may have continued without this node earlier. Only an
+ * UpToDate local disk proves that it did not.
  */
 void drbd_fence_result(int exit_code, enum drbd_fencing fencing, enum drbd_disk best_disk,
 		       struct drbd_fence_result *result)
@@ -109,30 +87,16 @@ void drbd_fence_result(int exit_code, enum drbd_fencing fencing, enum drbd_disk 
 }
 EXPORT_SYMBOL_GPL(drbd_fence_result);
 
-/**
- * drbd_fence_disk() - what a result makes of one disk
- * @disk: the disk
- * @limit: from &struct drbd_fence_result
- *
- * Return: the disk, or @limit if that is worse. An unknown disk is better than
- * an Outdated one here, since it might be.
- * Source: spec/state.md 7.3
- */
+/* DUnknown sorts above Outdated, so it is limited as well. */
 enum drbd_disk drbd_fence_disk(enum drbd_disk disk, enum drbd_disk limit)
 {
 	return min(disk, limit);
 }
 EXPORT_SYMBOL_GPL(drbd_fence_disk);
 
-/**
- * drbd_fence_is_stale() - whether a result came too late
- * @conn: state of the connection
- * @handshake: a handshake for a connect is running on it
- * @last_connected: stamp of the last time that it was established
- * @last_connected_before: the same before the helper was started
- *
- * Return: whether to ignore the result.
- * Source: spec/state.md 7.3
+/*
+ * @last_connected identifies the last successful connect;
+ * @last_connected_before is its value from before the helper was started.
  */
 bool drbd_fence_is_stale(enum drbd_cstate conn, bool handshake, u64 last_connected,
 			 u64 last_connected_before)
@@ -141,28 +105,15 @@ bool drbd_fence_is_stale(enum drbd_cstate conn, bool handshake, u64 last_connect
 }
 EXPORT_SYMBOL_GPL(drbd_fence_is_stale);
 
-/**
- * drbd_fence_succeeded() - whether a peer is fenced
- * @best_pdsk: its best disk, after the result was applied
- *
- * Return: whether it is.
- * Source: spec/state.md 7.3
- */
 bool drbd_fence_succeeded(enum drbd_disk best_pdsk)
 {
 	return best_pdsk <= DRBD_D_OUTDATED;
 }
 EXPORT_SYMBOL_GPL(drbd_fence_succeeded);
 
-/**
- * drbd_up_to_date_nodes() - nodes with the newest data, for helpers that fence
- * @volumes: volumes of the resource
- * @count: number of @volumes
- * @node_id: own node id
- * @primary_or_fence: this node is Primary, or the helper is fence-peer
- *
- * Return: mask of nodes.
- * Source: spec/state.md 9
+/*
+ * Mask of the nodes with the newest data, passed to helpers. @primary_or_fence:
+ * this node is Primary, or the helper is fence-peer.
  */
 u64 drbd_up_to_date_nodes(const struct drbd_up_to_date_volume *volumes, unsigned int count,
 			  int node_id, bool primary_or_fence)

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Fencing: when a helper has to stop a lost peer, and what its answer is worth
- *
- * Everything here is a pure function that may be called in any context.
+ * Fencing: when to call the fence-peer helper, and what its exit code means
  */
 #ifndef DRBD_CORE_FENCING_H
 #define DRBD_CORE_FENCING_H
@@ -10,12 +8,12 @@
 #include "types.h"
 
 /**
- * struct drbd_fence_conn - what fencing depends on, for one connection
- * @fencing: its policy
- * @conn: its state
+ * struct drbd_fence_conn - input of the fencing rules, for one connection
+ * @fencing: fencing policy
+ * @conn: connection state
  * @primary: this node is Primary
- * @best_disk: best own disk of its volumes
- * @best_pdsk: best peer disk of its volumes
+ * @best_disk: best local disk state of all volumes
+ * @best_pdsk: best peer disk state of all volumes
  * @intentional_diskless: this node is intentionally diskless on all volumes
  * @helper_disabled: helpers are turned off
  */
@@ -30,12 +28,12 @@ struct drbd_fence_conn {
 };
 
 /**
- * enum drbd_fence_plan - what to do about a peer
- * @DRBD_FENCE_CONNECTED: nothing, and it is not fenced: it is connected
- * @DRBD_FENCE_CANNOT: nothing, and it is not fenced: there is no data here that
- *	were worth it. The suspension of I/O for it ends.
- * @DRBD_FENCE_NEEDLESS: nothing, and it counts as fenced
- * @DRBD_FENCE_RUN: run the helper fence-peer
+ * enum drbd_fence_plan - how to fence a peer
+ * @DRBD_FENCE_CONNECTED: not fenced, the peer is connected
+ * @DRBD_FENCE_CANNOT: not fenced, this node has no data worth protecting;
+ *	resume I/O
+ * @DRBD_FENCE_NEEDLESS: counts as fenced without calling the helper
+ * @DRBD_FENCE_RUN: call the fence-peer helper
  */
 enum drbd_fence_plan {
 	DRBD_FENCE_CONNECTED,
@@ -45,11 +43,11 @@ enum drbd_fence_plan {
 };
 
 /**
- * struct drbd_fence_result - what the exit code of a helper means
- * @pdsk: disks of the peer that are better than this become this
- * @disk: own disks that are better than this become this
- * @broken: the code means nothing; nobody was fenced
- * @against_policy: the peer was shot, though the policy does not ask for it
+ * struct drbd_fence_result - meaning of the helper's exit code
+ * @pdsk: upper limit for the peer's disk states
+ * @disk: upper limit for the local disk states
+ * @broken: invalid exit code; the peer was not fenced
+ * @against_policy: STONITH was used although the policy does not ask for it
  * @reason: for the log
  */
 struct drbd_fence_result {
@@ -61,10 +59,10 @@ struct drbd_fence_result {
 };
 
 /**
- * struct drbd_up_to_date_volume - who has the newest data of a volume
- * @disk: own disk
+ * struct drbd_up_to_date_volume - per-volume input of drbd_up_to_date_nodes()
+ * @disk: local disk state
  * @peers: mask of peers whose disk is UpToDate
- * @clean: mask of nodes which exist, and have no bitmap UUID: they missed nothing
+ * @clean: mask of existing nodes without a bitmap UUID, which missed no writes
  */
 struct drbd_up_to_date_volume {
 	enum drbd_disk disk;

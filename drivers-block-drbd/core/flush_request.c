@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * P_FLUSH_REQUESTS on the nodes that are asked: the Primary and those who forward
+ * P_FLUSH_REQUESTS handling on the Primary and on forwarding nodes
  *
- * A target must not finish before it has heard of each block that it misses. A write
- * that began before the resync is not sent to it, but it is told: by the Primary when
- * the write is over everywhere, or by another secondary when the Primary's peer ack
- * says that the target does not have it. So the Primary answers for its own marks on
- * the stream that they travel on, and lets each secondary answer for those that it owes
- * the target: the message to them follows the peer ack, and their answer to the target
- * follows the marks.
+ * A sync target must not finish before it knows of every block that it missed.
+ * For a write that began before the resync it gets P_OUT_OF_SYNC instead of
+ * data: from the Primary once the write has completed everywhere, or from
+ * another Secondary once the Primary's peer ack shows that the target lacks it.
+ * So the Primary acks the flush on the stream that carries its own
+ * P_OUT_OF_SYNC packets, and has each Secondary do the same: P_FLUSH_FORWARD
+ * follows the peer ack, and the Secondary's ack follows its P_OUT_OF_SYNC.
  *
- * A target may begin anew before it got all answers. Only its newest round is of
- * interest, as the newer one covers what the older one asked for.
+ * A target may start a new round before it has all acks. The newest round
+ * covers the older ones.
  */
 
 #include <linux/export.h>
@@ -19,19 +19,12 @@
 #include "dagtag.h"
 #include "flush_request.h"
 
-/**
- * drbd_flush_requested() - P_FLUSH_REQUESTS came in
- * @primary: what targets asked for
- * @target: node id of the sender
- * @sequence: from the packet
- * @dagtag: drbd_dagtag_to_flush()
- * @connected: mask of the nodes that are connected with protocol 123 or later, @target
- *	included
- *
- * The caller then queues the pending peer ack, and asks drbd_flush_covered() for all
- * connections, as there may be nothing to wait for.
- *
- * Source: spec/io.md 4.7, spec/resync.md 3.7 (2)
+/*
+ * Handle P_FLUSH_REQUESTS from @target. @dagtag is drbd_dagtag_to_flush();
+ * @connected is the mask of peers with protocol 123 or later, including
+ * @target. The caller then queues the pending peer ack and calls
+ * drbd_flush_covered() for all connections, as there may be nothing to wait
+ * for.
  */
 void drbd_flush_requested(struct drbd_flush_primary *primary, int target, u64 sequence,
 			  u64 dagtag, u64 connected)
@@ -42,19 +35,11 @@ void drbd_flush_requested(struct drbd_flush_primary *primary, int target, u64 se
 }
 EXPORT_SYMBOL_GPL(drbd_flush_requested);
 
-/**
- * drbd_flush_hold() - whether to answer a node later
- * @primary: what targets asked for
- * @node: node id of the peer
- * @awaited: this node waits for the bitmap of @node, to become its source
- * @dagtag: drbd_dagtag_to_flush()
- *
- * Until it is the source, writes are only marked as out of sync there, and a target that
- * lacks nothing else would be done before it hears of them. So all writes of that time count
- * as if it had asked at the end of it.
- *
- * Return: true to send nothing to @node now.
- * Source: spec/resync.md 3.7 (2)
+/*
+ * Returns true if nothing may be sent to @node yet, because this node is
+ * waiting for its bitmap (@awaited) to become its sync source. Until then @node
+ * only gets P_OUT_OF_SYNC, and might finish before it sees them. The round is
+ * therefore extended to the @dagtag at the end of the wait.
  */
 bool drbd_flush_hold(struct drbd_flush_primary *primary, int node, bool awaited, u64 dagtag)
 {
@@ -67,18 +52,11 @@ bool drbd_flush_hold(struct drbd_flush_primary *primary, int node, bool awaited,
 }
 EXPORT_SYMBOL_GPL(drbd_flush_hold);
 
-/**
- * drbd_flush_covered() - for which rounds to send something to a node now
- * @primary: what targets asked for
- * @node: node id of the peer
- * @acked: position up to which its peer acks were sent, or were not due to it
- *
- * To be asked whenever @acked changes, after the peer ack was sent, unless drbd_flush_hold()
- * says otherwise.
- *
- * Return: mask of the targets whose round is due: drbd_flush_packet() to @node for each
- * of them. They are not returned again.
- * Source: spec/io.md 4.7, spec/resync.md 3.7 (2)
+/*
+ * Returns the mask of targets whose round is now due for @node, once each; send
+ * drbd_flush_packet() for them. @acked is the position up to which peer acks
+ * were sent to @node or not needed. Call whenever it changes, after sending the
+ * peer ack, unless drbd_flush_hold() returns true.
  */
 u64 drbd_flush_covered(struct drbd_flush_primary *primary, int node, u64 acked)
 {
@@ -98,16 +76,9 @@ u64 drbd_flush_covered(struct drbd_flush_primary *primary, int node, u64 acked)
 }
 EXPORT_SYMBOL_GPL(drbd_flush_covered);
 
-/**
- * drbd_flush_waits() - does a target wait for peer acks?
- * @primary: what targets asked for
- * @acked: position up to which they were sent
- *
- * Those of writes that are held by a suspension have to be sent then, with
- * drbd_request_tell_held().
- *
- * Return: true if one does.
- * Source: spec/resync.md 3.7 (2)
+/*
+ * Is a target waiting for peer acks beyond @acked? Those of suspended writes
+ * must then be sent with drbd_request_tell_held().
  */
 bool drbd_flush_waits(const struct drbd_flush_primary *primary, u64 acked)
 {
@@ -123,16 +94,9 @@ bool drbd_flush_waits(const struct drbd_flush_primary *primary, u64 acked)
 }
 EXPORT_SYMBOL_GPL(drbd_flush_waits);
 
-/**
- * drbd_flush_uncover() - a write is about to be sent again
- * @acked: position up to which peer acks were sent
- * @dagtag: of the write
- *
- * drbd_request_tell_held() may have told who had it before. Those who get it now have to
- * hear who still lacks it.
- *
- * Return: position up to which there is no peer ack to come.
- * Source: spec/resync.md 3.7 (2)
+/*
+ * Rewind @acked before a write is resent. drbd_request_tell_held() may already
+ * have sent a peer ack for it, but its new recipients need one too.
  */
 u64 drbd_flush_uncover(u64 acked, u64 dagtag)
 {
@@ -140,28 +104,16 @@ u64 drbd_flush_uncover(u64 acked, u64 dagtag)
 }
 EXPORT_SYMBOL_GPL(drbd_flush_uncover);
 
-/**
- * drbd_flush_packet() - what to send to a node for a round
- * @target: node that asked
- * @node: node to send to
- *
- * Return: the packet; it carries the sequence of the round.
- * Source: spec/io.md 4.7, spec/resync.md 3.7 (2)
- */
 enum drbd_flush_packet drbd_flush_packet(int target, int node)
 {
 	return target == node ? DRBD_FLUSH_ACK : DRBD_FLUSH_FORWARD;
 }
 EXPORT_SYMBOL_GPL(drbd_flush_packet);
 
-/**
- * drbd_flush_came() - a connection with protocol 123 or later is established
- * @primary: what targets asked for
- * @node: node at its other end
- *
- * A target waits for each UpToDate node that it is connected to, also for one that was
- * not connected to this node when the target asked. The caller asks
- * drbd_flush_covered() for the node then; no peer ack is due to it.
+/*
+ * @node connected with protocol 123 or later. A target waits for all its
+ * UpToDate peers, including those that were not connected to this node when it
+ * asked. The caller then calls drbd_flush_covered() for @node.
  */
 void drbd_flush_came(struct drbd_flush_primary *primary, int node)
 {
@@ -174,13 +126,7 @@ void drbd_flush_came(struct drbd_flush_primary *primary, int node)
 }
 EXPORT_SYMBOL_GPL(drbd_flush_came);
 
-/**
- * drbd_flush_gone() - a connection is gone
- * @primary: what targets asked for
- * @node: node at its other end, which asks again if it still wants to know
- *
- * Source: spec/resync.md 3.7 (4)
- */
+/* @node disconnected; it will ask again if it needs to. */
 void drbd_flush_gone(struct drbd_flush_primary *primary, int node)
 {
 	int target;
@@ -191,24 +137,18 @@ void drbd_flush_gone(struct drbd_flush_primary *primary, int node)
 }
 EXPORT_SYMBOL_GPL(drbd_flush_gone);
 
-/**
- * drbd_flush_forwards() - P_FLUSH_FORWARD came in
- * @target: node id from the packet
- * @own_id: node id of this node
- * @connected: mask of the nodes that are connected, or shake hands: such a one may have
- *	committed already, and is answered when this node has
+/*
+ * Should a P_FLUSH_FORWARD for @target be answered? If so, the caller queues
+ * P_FLUSH_REQUESTS_ACK to @target, with the packet's sequence number and
+ * sender, behind all P_OUT_OF_SYNC that result from that sender's peer acks.
  *
- * If it is true, the caller lets the sender of the connection to @target send
- * P_FLUSH_REQUESTS_ACK with the sequence of the packet and the node id of whom it came
- * from, after each P_OUT_OF_SYNC that peer acks from there lead to. The target does not
- * wait for this node if it is not connected, so that else there is nothing to do.
- *
- * Return: whether to answer @target; false if it is no node that is connected.
- * Source: spec/io.md 4.7, spec/resync.md 3.7 (3)
+ * @connected includes peers in the handshake: they may have committed already,
+ * and are answered once this node has. A disconnected target does not wait for
+ * this node.
  */
 bool drbd_flush_forwards(int target, int own_id, u64 connected)
 {
-	/* The id is from the network. */
+	/* @target comes from the network. */
 	return target >= 0 && target < DRBD_NODES && target != own_id &&
 	       connected & drbd_node_mask(target);
 }

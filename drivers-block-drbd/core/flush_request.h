@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * P_FLUSH_REQUESTS on the nodes that are asked: the Primary and those who forward
+ * P_FLUSH_REQUESTS handling on the Primary and on forwarding nodes
  *
- * What the target of a resync waits for is struct drbd_flush in resync_finish.h.
- * Source: spec/io.md 4.7, spec/resync.md 3.7.
+ * For the sync target's side, see struct drbd_flush in resync_finish.h.
  */
 #ifndef DRBD_CORE_FLUSH_REQUEST_H
 #define DRBD_CORE_FLUSH_REQUEST_H
@@ -11,11 +10,11 @@
 #include "types.h"
 
 /**
- * struct drbd_flush_round - what a target asked this Primary for
- * @sequence: of its newest P_FLUSH_REQUESTS, to be echoed
+ * struct drbd_flush_round - a sync target's flush request to this Primary
+ * @sequence: sequence number of its newest P_FLUSH_REQUESTS, to be echoed
  * @dagtag: position that peer acks have to reach
- * @owed: mask of the connections on which nothing was sent for it so far
- * @held: drbd_flush_hold() has put off the answer to the target itself
+ * @owed: mask of the nodes to which nothing was sent for this round yet
+ * @held: drbd_flush_hold() has deferred the reply to the target itself
  */
 struct drbd_flush_round {
 	u64 sequence;
@@ -24,18 +23,17 @@ struct drbd_flush_round {
 	bool held;
 };
 
-/**
- * struct drbd_flush_primary - what targets asked this node for, of a resource
- * @round: by node id of the target
- */
+/* Flush requests of a resource, indexed by the node id of the sync target */
 struct drbd_flush_primary {
 	struct drbd_flush_round round[DRBD_NODES];
 };
 
 /**
  * enum drbd_flush_packet - what to send to a node for a round
- * @DRBD_FLUSH_ACK: P_FLUSH_REQUESTS_ACK with the own node id, on the data stream
- * @DRBD_FLUSH_FORWARD: P_FLUSH_FORWARD with the id of the target, on the control stream
+ * @DRBD_FLUSH_ACK: P_FLUSH_REQUESTS_ACK with the local node id, on the data
+ *	stream
+ * @DRBD_FLUSH_FORWARD: P_FLUSH_FORWARD with the id of the target, on the
+ *	control stream
  */
 enum drbd_flush_packet {
 	DRBD_FLUSH_ACK,

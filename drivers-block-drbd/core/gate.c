@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The gate: what an application request waits for before it is taken in
+ * Admission of application requests
  *
- * Until it is taken in, a request holds nothing, and nobody has to look for it
- * when the state changes. So this is the place to wait for the end of all that
- * does not allow new ones. Requests which are going to fail do not wait for
- * most of it.
+ * A request that is not admitted yet holds no resources and needs no attention
+ * on a state change, so this is where new requests wait. Requests that are
+ * going to fail skip most of the waiting.
  */
 
 #include <linux/export.h>
@@ -13,21 +12,18 @@
 #include "gate.h"
 
 /**
- * drbd_gate() - whether an application request may go on
- * @gate: what it waits for
+ * drbd_gate() - may an application request proceed?
+ * @gate: state of the device
  *
- * A new current UUID is created only while I/O is not suspended: the end of a
- * suspension may show that none is needed. Where it cannot be created, for
- * want of quorum or data, the want stays: the first write after that is one that
- * a peer has missed. Requests that are going to fail change nothing, and do not
- * wait for it; who lets them in has to fail them, whatever the state is by then.
+ * The current UUID is only rotated while I/O is not suspended, since the
+ * rotation may turn out to be unnecessary on resume. Without quorum or data it
+ * stays pending for the next successful write. A request admitted with
+ * @gate->io_error set must be failed, whatever the state is by then.
  *
- * A request that is admitted counts as in flight. After that, and a full barrier,
- * the caller has to look at the suspend count once more, and take it back if
- * that was raised.
+ * After counting the request as in flight and a full memory barrier, the caller
+ * must recheck the suspend count and back out if it was raised.
  *
- * Return: what to do.
- * Source: spec/io.md 2.2 and F22, spec/state.md 8
+ * Return: what to do with the request.
  */
 enum drbd_admission drbd_gate(const struct drbd_gate *gate)
 {
@@ -39,15 +35,10 @@ enum drbd_admission drbd_gate(const struct drbd_gate *gate)
 }
 EXPORT_SYMBOL_GPL(drbd_gate);
 
-/**
- * drbd_gate_sends_back() - whether a write that was admitted has to queue up again
- * @gate: as it is now that the write is about to begin
- *
- * It may have waited for long, for the activity log or for another write. If a copy of the
- * data was lost meanwhile, it must not be missed under the old UUID.
- *
- * Return: true if it has to.
- * Source: spec/io.md 1.2 (G10)
+/*
+ * Must an admitted write go through admission again? It may have waited a long
+ * time for the activity log or a conflicting write. If a replica was lost
+ * meanwhile, the write must not happen under the old UUID.
  */
 bool drbd_gate_sends_back(const struct drbd_gate *gate)
 {

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * The gate: what an application request waits for before it is taken in
- *
- * Everything here is a pure function that may be called in any context.
+ * Admission of application requests
  */
 #ifndef DRBD_CORE_GATE_H
 #define DRBD_CORE_GATE_H
@@ -11,9 +9,9 @@
 
 /**
  * enum drbd_admission - what happens to an application request
- * @DRBD_ADMIT: it goes on
- * @DRBD_ADMIT_WAIT: it waits
- * @DRBD_ADMIT_NEW_UUID: it waits; have a new current UUID created, once
+ * @DRBD_ADMIT: proceed
+ * @DRBD_ADMIT_WAIT: wait
+ * @DRBD_ADMIT_NEW_UUID: trigger a rotation of the current UUID, once, and wait
  */
 enum drbd_admission {
 	DRBD_ADMIT,
@@ -22,14 +20,14 @@ enum drbd_admission {
 };
 
 /**
- * struct drbd_gate - what an application request waits for
- * @io_error: requests of the volume fail; this one will, too
+ * struct drbd_gate - input of the admission check
+ * @io_error: I/O on this volume is being failed
  * @suspended: the resource is suspended
  * @suspend_count: number of short internal suspensions of the device
- * @unstable: the state of the device does not allow requests yet
- * @want_new_uuid: a new current UUID has to be created
- * @in_flight: number of requests
- * @limit: largest number of requests
+ * @unstable: see drbd_state_unstable()
+ * @want_new_uuid: the current UUID must be rotated first
+ * @in_flight: number of admitted requests
+ * @limit: maximum for @in_flight
  */
 struct drbd_gate {
 	bool io_error;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Limits of the block device, as all peers and disks can bear them
+ * Queue limits, stacked from the backing device and the peers
  *
- * A request goes to all peers and to the disk as it is, so each of them has to
- * be able to serve it. What they can do becomes known only when they connect,
- * and changes when they are replaced; limits are computed anew each time.
+ * A request goes unchanged to the disk and to all peers, so each of them must
+ * be able to handle it. A peer's limits only become known when it connects and
+ * can change, so the limits are recomputed each time.
  *
- * File systems remember the block size that they were made with. It follows the
- * connected peers, unless an option keeps it large enough for those to come.
+ * The logical block size follows the connected peers. File systems depend on
+ * it, so the block-size option can keep it large enough for future peers.
  */
 
 #include <linux/align.h>
@@ -21,13 +21,7 @@
 #define SECTOR		512U
 #define BLOCK_MAX	4096U
 
-/**
- * drbd_protocol_max_bio() - largest request that a protocol version allows
- * @protocol: version agreed upon
- *
- * Return: bytes.
- * Source: spec/io.md 7.5 and F10
- */
+/* Largest request in bytes that a protocol version allows */
 u32 drbd_protocol_max_bio(unsigned int protocol)
 {
 	if (protocol < 95)
@@ -36,28 +30,12 @@ u32 drbd_protocol_max_bio(unsigned int protocol)
 }
 EXPORT_SYMBOL_GPL(drbd_protocol_max_bio);
 
-/**
- * drbd_peer_max_bio() - largest request to send to a peer
- * @announced: max_bio_size that it announced, in bytes
- * @protocol: version agreed upon
- *
- * Return: bytes.
- * Source: spec/wire.md 5.4
- */
 u32 drbd_peer_max_bio(u32 announced, unsigned int protocol)
 {
 	return min(announced, drbd_protocol_max_bio(protocol));
 }
 EXPORT_SYMBOL_GPL(drbd_peer_max_bio);
 
-/**
- * drbd_max_bio_to_announce() - largest request to expect from a peer
- * @disk: the backing device, NULL without one
- * @protocol: version agreed upon
- *
- * Return: bytes.
- * Source: spec/io.md 7.5
- */
 u32 drbd_max_bio_to_announce(const struct drbd_limits_disk *disk, unsigned int protocol)
 {
 	u32 limit = drbd_protocol_max_bio(protocol);
@@ -66,13 +44,6 @@ u32 drbd_max_bio_to_announce(const struct drbd_limits_disk *disk, unsigned int p
 }
 EXPORT_SYMBOL_GPL(drbd_max_bio_to_announce);
 
-/**
- * drbd_peer_limits_check() - check what a peer announced
- * @peer: its limits
- *
- * Return: DRBD_LIMITS_OK, or which of them cannot be.
- * Source: spec/wire.md 5.4, spec/io.md 7.4
- */
 enum drbd_limits_fault drbd_peer_limits_check(const struct drbd_limits_peer *peer)
 {
 	u32 logical = peer->logical_block_size, physical = peer->physical_block_size;
@@ -88,17 +59,9 @@ enum drbd_limits_fault drbd_peer_limits_check(const struct drbd_limits_peer *pee
 }
 EXPORT_SYMBOL_GPL(drbd_peer_limits_check);
 
-/**
- * drbd_bio_is_good() - whether an application request keeps to the limits
- * @logical_block_size: the present one, in bytes
- * @sector: where it starts
- * @bytes: its size
- *
- * The block layer checks against limits that may be outdated by now, and some
- * disks complete what they cannot do.
- *
- * Return: false if it has to fail.
- * Source: spec/io.md 2.1, 7.6 and F10
+/*
+ * Check a bio against the current limits. The block layer may have used stale
+ * ones, and some disks report success for requests that they cannot perform.
  */
 bool drbd_bio_is_good(u32 logical_block_size, u64 sector, u32 bytes)
 {
@@ -146,16 +109,7 @@ static void allow_discards(struct drbd_limits *limits, u32 option,
 	limits->discard_granularity = granularity;
 }
 
-/**
- * drbd_limits_agree() - find the limits that all can bear
- * @options: options of the device
- * @disk: the backing device, NULL without one
- * @peers: peers
- * @count: number of @peers
- * @limits: result
- *
- * Source: spec/io.md 7.4 and 7.1
- */
+/* Stack the limits of @disk (NULL if diskless) and of @count @peers. */
 void drbd_limits_agree(const struct drbd_limits_options *options,
 		       const struct drbd_limits_disk *disk,
 		       const struct drbd_limits_peer *peers, unsigned int count,

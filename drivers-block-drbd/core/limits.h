@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Limits of the block device, as all peers and disks can bear them
- *
- * Everything here is a pure function that may be called in any context.
+ * Queue limits, stacked from the backing device and the peers
  */
 #ifndef DRBD_CORE_LIMITS_H
 #define DRBD_CORE_LIMITS_H
@@ -12,18 +10,19 @@
 /* Largest request that carries data, in bytes */
 #define DRBD_MAX_BIO_SIZE	(1024U << 10)
 
-/* Largest discard or write-zeroes in sectors; with old peers in bytes of 32 bit */
+/* Largest discard or write-zeroes in sectors; less for peers without WSAME */
 #define DRBD_MAX_DISCARD	(128U << 11)
 #define DRBD_MAX_DISCARD_OLD	(4U << 11)
 
-/* Option discard-granularity: whatever the disk has */
+/* Default of the discard-granularity option: use that of the disk */
 #define DRBD_GRANULARITY_UNSET	U32_MAX
 
 /**
- * struct drbd_limits_options - options of a device
+ * struct drbd_limits_options - configured limits of a device
  * @max_bio_size: largest request in bytes
  * @block_size: smallest logical block size in bytes
- * @discard_granularity: in bytes, 0 for no discards, DRBD_GRANULARITY_UNSET
+ * @discard_granularity: in bytes; 0 disables discards; or
+ *	DRBD_GRANULARITY_UNSET
  */
 struct drbd_limits_options {
 	u32 max_bio_size;
@@ -31,15 +30,9 @@ struct drbd_limits_options {
 	u32 discard_granularity;
 };
 
-/**
- * struct drbd_limits_disk - limits of the backing device
- * @max_bio_size: largest request in bytes
- * @logical_block_size: in bytes
- * @physical_block_size: in bytes
- * @io_min: in bytes
- * @max_discard: in sectors, 0 if it cannot discard
- * @discard_granularity: in bytes
- * @rotational: it is
+/*
+ * Limits of the backing device, in bytes except @max_discard, which is in
+ * sectors and 0 if discard is unsupported
  */
 struct drbd_limits_disk {
 	u32 max_bio_size;
@@ -55,14 +48,14 @@ struct drbd_limits_disk {
  * struct drbd_limits_peer - limits of a peer
  * @considered: it sent its sizes on this connection, or is Established
  * @connected: the connection is Connected
- * @trim: it understands discards
- * @wsame: it understands large ones
- * @wzeroes: it understands write-zeroes
- * @integrity: data to it carry a digest
+ * @trim: it supports discards
+ * @wsame: it supports large discards
+ * @wzeroes: it supports write-zeroes
+ * @integrity: data sent to it carries a digest
  * @max_bio_size: drbd_peer_max_bio(), in bytes
- * @logical_block_size: in bytes, 0 if it did not say
- * @physical_block_size: in bytes, 0 if it did not say
- * @io_min: in bytes, 0 if it did not say
+ * @logical_block_size: in bytes, 0 if not reported
+ * @physical_block_size: in bytes, 0 if not reported
+ * @io_min: in bytes, 0 if not reported
  * @io_opt: in bytes, 0 if it has none
  */
 struct drbd_limits_peer {
@@ -79,21 +72,13 @@ struct drbd_limits_peer {
 	u32 io_opt;
 };
 
-/**
- * struct drbd_limits - limits of the block device
- * @max_bio_size: max_hw_sectors and max_sectors, in bytes
- * @logical_block_size: in bytes
- * @physical_block_size: in bytes
- * @io_min: in bytes
- * @max_discard: in sectors, 0 for no discards
- * @discard_granularity: in bytes, 0 for no discards
- * @max_write_zeroes: in sectors
- * @rotational: as the disk
+/*
+ * The resulting queue limits, in bytes except @max_discard and
+ * @max_write_zeroes, which are in sectors (0 if unsupported).
  *
- * What is not in here has one value always: stable writes are on; secure erase,
- * zone append, atomic writes, nowait and hardware that unmaps with write-zeroes
- * are off. The caller has to set all of this after it stacked limits of the disk,
- * since that enables some of them again.
+ * Other limits are constant: stable writes are on; secure erase, zone append,
+ * atomic writes, nowait and unmapping write-zeroes are off. The caller must set
+ * these after stacking the disk's limits, which enables some of them.
  */
 struct drbd_limits {
 	u32 max_bio_size;
@@ -107,10 +92,10 @@ struct drbd_limits {
 };
 
 /**
- * enum drbd_limits_fault - what is wrong with what a peer announced
- * @DRBD_LIMITS_OK: nothing
- * @DRBD_LIMITS_MAX_BIO: max_bio_size is not a multiple of a sector, or not even
- *	one logical block
+ * enum drbd_limits_fault - which limit announced by a peer is invalid
+ * @DRBD_LIMITS_OK: none
+ * @DRBD_LIMITS_MAX_BIO: max_bio_size is not a multiple of 512, or less than one
+ *	logical block
  * @DRBD_LIMITS_LOGICAL: logical_block_size is not a power of 2 from 512 to 4096
  * @DRBD_LIMITS_PHYSICAL: physical_block_size is not a power of 2
  */

@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What has to be true of a disk and its metadata before it is used
+ * Validation of a backing device and its metadata on attach
  *
- * Wrong metadata makes a driver overwrite data. A disk is therefore refused at
- * the first thing that is not as it must be, and the administrator, who has no
- * other way to find out, is told which and how. Codes, their order, and texts
- * are those that tools and their users know (spec/metadata.md 4.2): an unclean
- * superblock is called unclean even if it would be refused for its age.
+ * Bad metadata can make the driver overwrite data, so the first inconsistency
+ * fails the attach, with a message that names the field and its value. Error
+ * codes, their order and the messages follow what the tools expect; e.g. an
+ * unclean superblock is reported as unclean even if its format is too old.
  *
- * Superblocks have no checksum; whoever can write to the disk can write any
- * number there. Nothing is computed from a number that was not checked before,
- * except with more bits than the number has.
+ * The superblock has no checksum and is untrusted input. Values are either
+ * checked before use or only used in wider arithmetic.
  */
 
 #include <linux/align.h>
@@ -45,16 +43,9 @@ static bool wrong(struct drbd_md_refusal *why, const char *field, s64 value)
 	return true;
 }
 
-/**
- * drbd_md_check_device() - check what is to be attached, before it is opened
- * @disk: state of the local disk
- * @idx: meta_dev_idx as configured
- * @same_device: one device is to carry data and metadata
- * @why: set if refused
- *
- * Return: DRBD_MD_OK or the reason to refuse.
- *
- * Source: spec/metadata.md 2.1, 4.2.
+/*
+ * Check the configuration before opening the devices. @same_device: data and
+ * metadata are on the same block device.
  */
 enum drbd_md_err drbd_md_check_device(enum drbd_disk disk, int idx, bool same_device,
 				      struct drbd_md_refusal *why)
@@ -75,16 +66,7 @@ enum drbd_md_err drbd_md_check_device(enum drbd_disk disk, int idx, bool same_de
 }
 EXPORT_SYMBOL_GPL(drbd_md_check_device);
 
-/**
- * drbd_md_check_format() - check whether a block is a superblock to be decoded
- * @block: DRBD_MD_BLOCK_SIZE bytes, aligned to 8
- * @v08_allowed: version 8 is welcome, too
- * @why: set if refused
- *
- * Return: DRBD_MD_OK or the reason to refuse.
- *
- * Source: spec/metadata.md 4.2.
- */
+/* Check the magic and the clean flag of a raw superblock. */
 enum drbd_md_err drbd_md_check_format(const void *block, bool v08_allowed,
 				      struct drbd_md_refusal *why)
 {
@@ -156,11 +138,9 @@ static bool wrong_external_areas(int idx, const struct drbd_md_layout *layout, s
 }
 
 /*
- * Finds the first number that makes no sense. The order is that of the spec,
- * which also says what each area may be; that offsets have the sign that goes
- * with the kind of metadata is in addition to it, as an activity log before the
- * start of an external device would be a lot of data of somebody else. Blocks
- * of an activity log that has the size of its striping need no further check.
+ * Find the first invalid offset or size. The sign of al_offset must match the
+ * metadata type: on an external device, an activity log in front of the
+ * superblock would overwrite unrelated data.
  */
 static bool wrong_layout(int idx, u64 md_capacity, const struct drbd_sb *sb,
 			 struct drbd_md_refusal *why)
@@ -200,17 +180,7 @@ static bool wrong_layout(int idx, u64 md_capacity, const struct drbd_sb *sb,
 	return false;
 }
 
-/**
- * drbd_md_check_layout() - check the layout that a superblock tells
- * @idx: meta_dev_idx
- * @md_capacity: size of the device that carries the metadata, in sectors
- * @sb: superblock with valid granularity and striping
- * @why: set if refused
- *
- * Return: DRBD_MD_OK or the reason to refuse.
- *
- * Source: spec/metadata.md 4.2, 14.10.
- */
+/* Granularity and striping of @sb must have been checked already. */
 enum drbd_md_err drbd_md_check_layout(int idx, u64 md_capacity, const struct drbd_sb *sb,
 				      struct drbd_md_refusal *why)
 {
@@ -231,10 +201,7 @@ enum drbd_md_err drbd_md_check_layout(int idx, u64 md_capacity, const struct drb
 }
 EXPORT_SYMBOL_GPL(drbd_md_check_layout);
 
-/*
- * Two nodes that share a slot would each clear what the other needs; nothing is
- * known to write that, and nothing good can come of it.
- */
+/* Two nodes sharing a slot would clear each other's bits. */
 static enum drbd_md_err check_slots(const struct drbd_sb *sb, struct drbd_md_refusal *why)
 {
 	s8 owner[DRBD_NODES];
@@ -279,15 +246,13 @@ static enum drbd_md_err check_nodes(const struct drbd_sb *sb, int own_node_id,
 }
 
 /**
- * drbd_md_accept() - decode and check the superblock of a disk
- * @block: what was read, DRBD_MD_BLOCK_SIZE bytes, aligned to 8
- * @attach: what it has to go with; only the first half up to @node_id is used
- * @sb: set to the result; has undefined contents if refused
- * @why: set if refused
+ * drbd_md_accept() - decode and check a superblock
+ * @block: as read from disk, DRBD_MD_BLOCK_SIZE bytes, 8-byte aligned
+ * @attach: only the members up to node_id are used
+ * @sb: result; undefined on error
+ * @why: set on error
  *
- * Return: DRBD_MD_OK or the reason to refuse.
- *
- * Source: spec/metadata.md 4.2.
+ * Return: DRBD_MD_OK or an error code.
  */
 enum drbd_md_err drbd_md_accept(const void *block, const struct drbd_md_attach *attach,
 				struct drbd_sb *sb, struct drbd_md_refusal *why)
@@ -319,16 +284,7 @@ enum drbd_md_err drbd_md_accept(const void *block, const struct drbd_md_attach *
 }
 EXPORT_SYMBOL_GPL(drbd_md_accept);
 
-/**
- * drbd_md_check_attach() - check whether a disk fits the rest of the resource
- * @sb: the superblock, from drbd_md_accept()
- * @attach: what it has to go with
- * @why: set if refused
- *
- * Return: DRBD_MD_OK or the reason to refuse.
- *
- * Source: spec/metadata.md 4.1, 4.2.
- */
+/* Check a superblock from drbd_md_accept() against the rest of the resource. */
 enum drbd_md_err drbd_md_check_attach(const struct drbd_sb *sb,
 				      const struct drbd_md_attach *attach,
 				      struct drbd_md_refusal *why)
@@ -364,7 +320,7 @@ enum drbd_md_err drbd_md_check_attach(const struct drbd_sb *sb,
 			      sb->layout.bm_max_peers,
 			      "Not enough free bitmap slots (available=%d, needed=%d)",
 			      vacant, needed);
-	/* bit 0 tells who wrote, not what */
+	/* Bit 0 of a UUID is the Primary flag. */
 	if (attach->primary && attach->exposed_uuid && !attach->peer_up_to_date &&
 	    (sb->current_uuid ^ attach->exposed_uuid) & ~1ULL)
 		return refuse(why, DRBD_MD_ERR_DATA_NOT_CURRENT, "current_uuid", sb->current_uuid,
@@ -374,16 +330,9 @@ enum drbd_md_err drbd_md_check_attach(const struct drbd_sb *sb,
 }
 EXPORT_SYMBOL_GPL(drbd_md_check_attach);
 
-/**
- * drbd_md_check_shrink() - check whether attaching would cut off data
- * @sb: the superblock, from drbd_md_accept()
- * @new_size: size in sectors that all nodes, disks and options allow
- * @disk_size: configured size in sectors, 0 if none; who asks for less gets it
- * @why: set if refused
- *
- * Return: DRBD_MD_OK or the reason to refuse.
- *
- * Source: spec/metadata.md 4.2.
+/*
+ * Refuse to truncate consistent data to @new_size sectors, unless that is the
+ * configured @disk_size (0 if none).
  */
 enum drbd_md_err drbd_md_check_shrink(const struct drbd_sb *sb, u64 new_size, u64 disk_size,
 				      struct drbd_md_refusal *why)

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What has to be true of a disk and its metadata before it is used
- *
- * Everything here is a pure function that may be called in any context.
+ * Validation of a backing device and its metadata on attach
  */
 #ifndef DRBD_CORE_META_CHECK_H
 #define DRBD_CORE_META_CHECK_H
@@ -10,17 +8,17 @@
 #include "meta_sb.h"
 
 /**
- * enum drbd_md_err - why a disk cannot be attached, as user space numbers it
- * @DRBD_MD_OK: it can
+ * enum drbd_md_err - attach errors; the values are netlink return codes
+ * @DRBD_MD_OK: no error
  * @DRBD_MD_ERR_DISK_TOO_SMALL: no room for the data
  * @DRBD_MD_ERR_MD_DISK_TOO_SMALL: no room for the metadata
- * @DRBD_MD_ERR_IDX_INVALID: no such kind of metadata on such a device
- * @DRBD_MD_ERR_INVALID: no metadata, or metadata that makes no sense
- * @DRBD_MD_ERR_DISK_CONFIGURED: there is a disk already
- * @DRBD_MD_ERR_DATA_NOT_CURRENT: other data than that in use
+ * @DRBD_MD_ERR_IDX_INVALID: the meta-disk index does not fit the devices
+ * @DRBD_MD_ERR_INVALID: metadata is missing or invalid
+ * @DRBD_MD_ERR_DISK_CONFIGURED: a disk is already attached
+ * @DRBD_MD_ERR_DATA_NOT_CURRENT: the data differs from the exposed data
  * @DRBD_MD_ERR_INVALID_REQUEST: does not fit the configured peers
  * @DRBD_MD_ERR_UNCLEAN: the activity log has to be applied first
- * @DRBD_MD_ERR_IMPLICIT_SHRINK: data would be cut off
+ * @DRBD_MD_ERR_IMPLICIT_SHRINK: data would be truncated
  */
 enum drbd_md_err {
 	DRBD_MD_OK = 0,
@@ -38,13 +36,11 @@ enum drbd_md_err {
 #define DRBD_MD_REFUSAL_TEXT	288
 
 /**
- * struct drbd_md_refusal - why a disk cannot be attached, in detail
+ * struct drbd_md_refusal - details of a failed check
  * @err: the reason
  * @field: name of the field or option that is wrong
  * @value: its value
- * @text: a line for the log, and for user space
- *
- * Only valid after a check that failed.
+ * @text: message for the log and for user space
  */
 struct drbd_md_refusal {
 	enum drbd_md_err err;
@@ -54,20 +50,20 @@ struct drbd_md_refusal {
 };
 
 /**
- * struct drbd_md_attach - what a disk has to go with
+ * struct drbd_md_attach - context that an attaching disk is checked against
  * @idx: meta_dev_idx, checked by drbd_md_check_device()
- * @backing_capacity: size of the device that carries the data, in sectors
- * @md_capacity: size of the device that carries the metadata, in sectors
+ * @backing_capacity: size of the backing device, in sectors
+ * @md_capacity: size of the metadata device, in sectors
  * @bits_per_long: BITS_PER_LONG
- * @v08_allowed: the resource is in compatibility mode to version 8
- * @node_id: own node id, or -1 if not yet known (compatibility mode only)
+ * @v08_allowed: the resource is in DRBD 8 compatibility mode
+ * @node_id: local node id, or -1 if not yet known (compatibility mode only)
  * @bitmap: false if the disk is to be used without bitmap
  * @disk_size: configured size in sectors, 0 if none
- * @virtual_size: present size of the device in sectors, 0 if none
+ * @virtual_size: current size of the DRBD device in sectors, 0 if none
  * @peers: mask of the peers that are configured
- * @bitmap_peers: those of them that are to have a bitmap
- * @primary: the node is Primary of this device
- * @exposed_uuid: UUID of the data that is in use, 0 if none
+ * @bitmap_peers: those of them that need a bitmap slot
+ * @primary: this node is Primary
+ * @exposed_uuid: UUID of the data exposed to applications, 0 if none
  * @peer_up_to_date: there is an UpToDate peer
  */
 struct drbd_md_attach {

@@ -1,21 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Disks with metadata of version 8, seen as those of version 9 with one peer
+ * Presenting version 8 metadata as version 9 metadata with one peer
  *
- * A cluster of two nodes that is managed with tools for version 8 keeps its
- * metadata as it is, so that it can go back to an older kernel at any time. The
- * bitmap and the activity log are the same in both versions as long as there is
- * one peer; only the superblock differs. This is the one place that knows: for
- * all others there are peers with node ids.
+ * A two-node cluster managed by DRBD 8 tools keeps its metadata format, so that
+ * it can return to an older kernel at any time. With one peer, bitmap and
+ * activity log are identical in both versions; only the superblock differs. The
+ * rest of the driver only sees peers with node ids.
  *
- * Version 8 has no node ids. Its two nodes become 0 and 1, and which is which
- * comes from the addresses, so it is not known before a path is configured.
- * Until then the peer is node 0, and the own node id is -1.
+ * Version 8 has no node ids. The two nodes become 0 and 1 according to their
+ * addresses, so the ids are unknown until a path is configured. Until then the
+ * peer is node 0 and the local node id is -1.
  *
- * What a superblock of version 8 has no room for gets lost: dagtags, history
- * beyond two UUIDs, quorum. Nothing that it has room for does.
- *
- * Source: spec/metadata.md 5.
+ * Dagtags, history beyond two UUIDs and quorum information cannot be stored in
+ * version 8 and are lost; everything else is preserved.
  */
 
 #include <linux/bits.h>
@@ -29,28 +26,12 @@
 	(DRBD_MDF_CONSISTENT | DRBD_MDF_PRIMARY_IND | DRBD_MDF_WAS_UP_TO_DATE | \
 	 DRBD_MDF_CRASHED_PRIMARY | DRBD_MDF_AL_CLEAN | DRBD_MDF_AL_DISABLED)
 
-/**
- * drbd_sb_device_flags_of_v08() - get the device's part of version 8 flags
- * @v08_flags: flags of a version 8 superblock
- *
- * Return: DRBD_MDF_*.
- *
- * Source: spec/metadata.md 5, 14.12.
- */
 u32 drbd_sb_device_flags_of_v08(u32 v08_flags)
 {
 	return v08_flags & V08_DEVICE_FLAGS;
 }
 EXPORT_SYMBOL_GPL(drbd_sb_device_flags_of_v08);
 
-/**
- * drbd_sb_peer_flags_of_v08() - get the peer's part of version 8 flags
- * @v08_flags: flags of a version 8 superblock
- *
- * Return: DRBD_MDF_PEER_*.
- *
- * Source: spec/metadata.md 5, 14.12.
- */
 u32 drbd_sb_peer_flags_of_v08(u32 v08_flags)
 {
 	u32 flags = 0;
@@ -65,15 +46,6 @@ u32 drbd_sb_peer_flags_of_v08(u32 v08_flags)
 }
 EXPORT_SYMBOL_GPL(drbd_sb_peer_flags_of_v08);
 
-/**
- * drbd_sb_flags_to_v08() - join flags for a version 8 superblock
- * @device_flags: DRBD_MDF_*
- * @peer_flags: DRBD_MDF_PEER_*
- *
- * Return: the flags that version 8 knows.
- *
- * Source: spec/metadata.md 5, 14.12.
- */
 u32 drbd_sb_flags_to_v08(u32 device_flags, u32 peer_flags)
 {
 	u32 flags = device_flags & V08_DEVICE_FLAGS;
@@ -88,7 +60,7 @@ u32 drbd_sb_flags_to_v08(u32 device_flags, u32 peer_flags)
 }
 EXPORT_SYMBOL_GPL(drbd_sb_flags_to_v08);
 
-/* The peer's node id; 0 as long as one does not know the own. */
+/* The peer's node id; 0 while the local one is unknown */
 static int v08_peer(int own_node_id)
 {
 	return own_node_id == 0 ? 1 : 0;
@@ -100,13 +72,7 @@ static void clear_peer(struct drbd_sb_peer *peer)
 	peer->bitmap_index = -1;
 }
 
-/**
- * drbd_sb_from_v08() - see a version 8 superblock as one of version 9
- * @from: what was decoded
- * @sb: set to the result; its peer is node 0, and the own node id is not known
- *
- * Source: spec/metadata.md 5.
- */
+/* The peer becomes node 0; the local node id is left unknown. */
 void drbd_sb_from_v08(const struct drbd_sb_v08 *from, struct drbd_sb *sb)
 {
 	struct drbd_sb_peer *peer = &sb->peers[v08_peer(DRBD_NO_NODE)];
@@ -132,14 +98,7 @@ void drbd_sb_from_v08(const struct drbd_sb_v08 *from, struct drbd_sb *sb)
 }
 EXPORT_SYMBOL_GPL(drbd_sb_from_v08);
 
-/**
- * drbd_sb_to_v08() - get what version 8 can store of a superblock
- * @sb: what came from version 8
- * @have_bitmap: false if the device runs without bitmap, see drbd_sb_encode_v09()
- * @to: set to the result
- *
- * Source: spec/metadata.md 5.
- */
+/* For @have_bitmap, see drbd_sb_encode_v09(). */
 void drbd_sb_to_v08(const struct drbd_sb *sb, bool have_bitmap, struct drbd_sb_v08 *to)
 {
 	const struct drbd_sb_peer *peer = &sb->peers[v08_peer(sb->node_id)];
@@ -160,16 +119,10 @@ void drbd_sb_to_v08(const struct drbd_sb *sb, bool have_bitmap, struct drbd_sb_v
 }
 EXPORT_SYMBOL_GPL(drbd_sb_to_v08);
 
-/**
- * drbd_sb_set_own_node() - tell a superblock which node it belongs to
- * @sb: the superblock; of version 8: what is known of the peer becomes that of
- *	the other node
- * @own_node_id: own node id; 0 or 1 if @sb is of version 8
- *
- * Return: 0; -ENOTUNIQ if a version 9 superblock belongs to another node; or
- * -EINVAL if version 8 has no such node.
- *
- * Source: spec/metadata.md 5.
+/*
+ * Set the local node id. For version 8, it must be 0 or 1 (else -EINVAL), and
+ * the peer's entry moves to the other id. Returns -ENOTUNIQ if a version 9
+ * superblock belongs to another node.
  */
 int drbd_sb_set_own_node(struct drbd_sb *sb, int own_node_id)
 {
@@ -193,14 +146,7 @@ int drbd_sb_set_own_node(struct drbd_sb *sb, int own_node_id)
 }
 EXPORT_SYMBOL_GPL(drbd_sb_set_own_node);
 
-/**
- * drbd_sb_encode() - encode a superblock in the format that it came from
- * @sb: what to write
- * @have_bitmap: false if the device runs without bitmap, see drbd_sb_encode_v09()
- * @block: set to the result, DRBD_MD_BLOCK_SIZE bytes, aligned to 8
- *
- * Source: spec/metadata.md 3, 5, 7.4.
- */
+/* Encode @sb in its original format, see drbd_sb_encode_v09(). */
 void drbd_sb_encode(const struct drbd_sb *sb, bool have_bitmap, void *block)
 {
 	struct drbd_sb_v08 v08;

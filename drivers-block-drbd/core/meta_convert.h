@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Disks with metadata of version 8, seen as those of version 9 with one peer
- *
- * Everything here is a pure function that may be called in any context.
+ * Presenting version 8 metadata as version 9 metadata with one peer
  */
 #ifndef DRBD_CORE_META_CONVERT_H
 #define DRBD_CORE_META_CONVERT_H

@@ -1,19 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Flags of the superblock: from states, and back to them
+ * Conversion between states and persistent metadata flags
  *
- * States are lost with power. What is needed of them to start over is in flags,
- * which are computed anew whenever a state changes:
- *
- * - CONSISTENT and WAS_UP_TO_DATE become the state of the disk at the next
- *   attach. A disk that is on its way out keeps what it was, with one exception:
- *   when others go on with the data, what is left here is not up to date.
- * - PRIMARY_IND says that the activity log has to be applied, as there may have
- *   been writes in flight, one's own or a peer's. CRASHED_PRIMARY says that they
- *   were one's own. Mixing up the two costs data or a needless resync.
- * - AL_CLEAN is drbdmeta's, and gone as soon as a kernel has the disk.
- *
- * Source: spec/metadata.md 3.4, 3.5, 4.3.
+ * The flags preserve what is needed after a restart and are recomputed on each
+ * state change:
+ * - CONSISTENT and WAS_UP_TO_DATE determine the disk state at the next attach.
+ *   A failing or detaching disk keeps them, but loses WAS_UP_TO_DATE if a
+ *   Primary continues with the data of an UpToDate peer.
+ * - PRIMARY_IND means that local or peer writes may have been in flight, so the
+ *   activity log must be applied. CRASHED_PRIMARY means that they were local.
+ *   Confusing the two loses data or causes a needless resync.
+ * - AL_CLEAN is set by drbdmeta and cleared as soon as the disk is attached.
  */
 
 #include <linux/bits.h>
@@ -21,15 +18,7 @@
 
 #include "meta_flags.h"
 
-/**
- * drbd_md_initial_disk() - get the state that a disk starts with
- * @flags: DRBD_MDF_*
- * @may_be_up_to_date: no peer may have newer data, as far as is known
- *
- * Return: the state of the disk.
- *
- * Source: spec/metadata.md 4.3.
- */
+/* @may_be_up_to_date: as far as is known, no peer can have newer data. */
 enum drbd_disk drbd_md_initial_disk(u32 flags, bool may_be_up_to_date)
 {
 	if (!(flags & DRBD_MDF_CONSISTENT))
@@ -40,16 +29,7 @@ enum drbd_disk drbd_md_initial_disk(u32 flags, bool may_be_up_to_date)
 }
 EXPORT_SYMBOL_GPL(drbd_md_initial_disk);
 
-/**
- * drbd_md_degraded() - tell whether a node was alone before it went down
- * @flags: DRBD_MDF_*
- * @peer_flags: DRBD_MDF_PEER_* of the peer in question
- * @role: own role
- *
- * Return: true if degr-wfc-timeout is how long to wait for the peer.
- *
- * Source: spec/metadata.md 4.3.
- */
+/* Was this a degraded Primary, so that degr-wfc-timeout applies? */
 bool drbd_md_degraded(u32 flags, u32 peer_flags, enum drbd_node_role role)
 {
 	return flags & DRBD_MDF_PRIMARY_IND && !(peer_flags & DRBD_MDF_PEER_CONNECTED) &&
@@ -106,18 +86,9 @@ static u32 primary_flags_v08(u32 flags, const struct drbd_md_state *state)
 		    state->crashed_primary);
 }
 
-/**
- * drbd_md_device_flags() - get the flags of a device after a change of states
- * @flags: DRBD_MDF_* so far
- * @state: the new states
- *
- * Flags stay as they are without a disk, and while it is negotiated what the
- * disk is worth. DRBD_MDF_AL_DISABLED is not changed: whether the activity log
- * is needed is decided elsewhere.
- *
- * Return: DRBD_MDF_*; if they are others, the superblock has to be written.
- *
- * Source: spec/metadata.md 3.4, 14.8.
+/*
+ * The device flags after a state change. They do not change without a disk or
+ * while Negotiating. DRBD_MDF_AL_DISABLED is managed elsewhere.
  */
 u32 drbd_md_device_flags(u32 flags, const struct drbd_md_state *state)
 {
@@ -133,19 +104,11 @@ u32 drbd_md_device_flags(u32 flags, const struct drbd_md_state *state)
 }
 EXPORT_SYMBOL_GPL(drbd_md_device_flags);
 
-/**
- * drbd_md_flags_to_store() - get the flags that the superblock may have now
- * @stored: DRBD_MDF_* that it has
- * @flags: what they should become
- * @settled: all that the activity log stands for is in the bitmap on disk
- *
- * Without DRBD_MDF_PRIMARY_IND the activity log counts no more after a crash, and what
- * only it knew would be forgotten.
- *
- * Return: DRBD_MDF_*; if they are not @flags, the bitmap has to be written first, and the
- *	superblock again.
- *
- * Source: spec/metadata.md 10.2.
+/*
+ * Keep PRIMARY_IND on disk until all that the activity log covers is in the
+ * on-disk bitmap (@settled); without the flag, the log is ignored after a
+ * crash. If the result differs from @flags, the caller writes the bitmap and
+ * then the superblock again.
  */
 u32 drbd_md_flags_to_store(u32 stored, u32 flags, bool settled)
 {
@@ -153,15 +116,9 @@ u32 drbd_md_flags_to_store(u32 stored, u32 flags, bool settled)
 }
 EXPORT_SYMBOL_GPL(drbd_md_flags_to_store);
 
-/**
- * drbd_md_bits_lost() - have bits been lost in a crash?
- * @flags: DRBD_MDF_* that were found on the disk
- *
- * A Primary that wrote no activity log had what its peers missed in memory only.
- *
- * Return: whether that may be, for any of the bitmaps: all of them count as set.
- *
- * Source: spec/metadata.md 4.1 (13), 8.8.
+/*
+ * A Primary that crashed with the activity log disabled has lost out-of-sync
+ * bits that were only in memory. All bits must then be considered set.
  */
 bool drbd_md_bits_lost(u32 flags)
 {
@@ -171,18 +128,13 @@ bool drbd_md_bits_lost(u32 flags)
 }
 EXPORT_SYMBOL_GPL(drbd_md_bits_lost);
 
-/**
- * drbd_md_resync_peers() - whose bits do others miss after a crash?
- * @sb: the superblock that was found on the disk
+/*
+ * Mask of the peers whose bits must be copied to all slots after a crash.
  *
- * The bits towards its source are on the disk of a target before it gets the first block.
- * That others miss what it gets is only in memory until pages of the bitmap are written,
- * which is also when the bits towards the source are cleared there. So what is still set
- * towards a peer that was connected may be out of sync towards everybody.
- *
- * Return: mask of those peers; their bits are to be set in all other bitmaps, too.
- *
- * Source: spec/resync.md 1.3, 4.10.
+ * A sync target has the bits for its source on disk before the first block
+ * arrives. That other peers lack the resynced blocks is only recorded when the
+ * bitmap page is written, together with clearing the source's bits. Whatever is
+ * still set for a peer that was connected may thus differ from all peers.
  */
 u64 drbd_md_resync_peers(const struct drbd_sb *sb)
 {
@@ -199,17 +151,9 @@ u64 drbd_md_resync_peers(const struct drbd_sb *sb)
 }
 EXPORT_SYMBOL_GPL(drbd_md_resync_peers);
 
-/**
- * drbd_md_peer_flags() - get the flags of a peer after a change of states
- * @flags: DRBD_MDF_PEER_* and others so far
- * @state: the new states
- *
- * Only for peers that have a bitmap slot, and not while the local disk is
- * Negotiating.
- *
- * Return: the flags; if they are others, the superblock has to be written.
- *
- * Source: spec/metadata.md 3.5.
+/*
+ * The flags of a peer after a state change. Only for peers with a bitmap slot,
+ * and not while the local disk is Negotiating.
  */
 u32 drbd_md_peer_flags(u32 flags, const struct drbd_md_peer_state *state)
 {
@@ -227,18 +171,9 @@ u32 drbd_md_peer_flags(u32 flags, const struct drbd_md_peer_state *state)
 }
 EXPORT_SYMBOL_GPL(drbd_md_peer_flags);
 
-/**
- * drbd_md_excess_nodes() - find nodes that do not exist, though flags say so
- * @sb: a checked superblock
- * @own_node_id: own node id
- * @configured: mask of the peers that are configured
- *
- * Versions 9.1.7 to 9.1.12 marked all nodes as existing. No cluster has that
- * many, so marks on all that are not configured are taken as such damage.
- *
- * Return: mask of nodes to clear DRBD_MDF_NODE_EXISTS of; 0 if there is no damage.
- *
- * Source: spec/metadata.md 3.5.
+/*
+ * DRBD 9.1.7 to 9.1.12 set DRBD_MDF_NODE_EXISTS for all node ids. If every
+ * unconfigured node has the flag, return their mask so that it can be cleared.
  */
 u64 drbd_md_excess_nodes(const struct drbd_sb *sb, int own_node_id, u64 configured)
 {

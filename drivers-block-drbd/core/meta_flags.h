@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Flags of the superblock: from states, and back to them
- *
- * Everything here is a pure function that may be called in any context.
+ * Conversion between states and persistent metadata flags
  */
 #ifndef DRBD_CORE_META_FLAGS_H
 #define DRBD_CORE_META_FLAGS_H
@@ -10,16 +8,15 @@
 #include "meta_sb.h"
 
 /**
- * struct drbd_md_state - what decides about the flags of a device
+ * struct drbd_md_state - state that determines the device flags
  * @disk: state of the local disk
- * @role: own role
+ * @role: local role
  * @peer_primary: a connected peer is Primary
- * @peer_up_to_date: a connected peer is UpToDate, and is not about to be
- *	disconnected by this change
- * @peer_request: some peer's write is in flight, or not yet acknowledged
- * @graceful_detach: the disk is on the way to Detaching, and was not forced
+ * @peer_up_to_date: a peer is UpToDate and stays connected in this change
+ * @peer_request: a peer write is in flight or waits for its peer ack
+ * @graceful_detach: the disk is Detaching, and not by force
  * @crashed_primary: the node crashed as Primary, and no peer has caught up yet
- * @lost_quorum: quorum was lost as Primary, and did not come back yet
+ * @lost_quorum: quorum was lost as Primary and has not been regained
  * @have_quorum: the device has quorum
  * @v08: the superblock is in the format of DRBD 8.4
  * @peer_has_disk: a connected peer has a disk; used only with @v08
@@ -39,10 +36,10 @@ struct drbd_md_state {
 };
 
 /**
- * struct drbd_md_peer_state - what decides about the flags of a peer
+ * struct drbd_md_peer_state - state that determines the flags of a peer
  * @repl: replication state
  * @disk: state of the peer's disk
- * @fencing: the policy is not dont-care
+ * @fencing: the fencing policy is not dont-care
  * @no_bitmap: the peer is configured not to have a bitmap
  */
 struct drbd_md_peer_state {

@@ -1,21 +1,19 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Where the metadata of a disk is, and what its size allows
+ * Location and size of the metadata
  *
- * Metadata has to be found again by whoever opens the disk next: another
- * kernel, or drbdmeta, which refuses a superblock whose offsets differ by one
- * sector from those it computes itself. So there is one formula for each kind
- * of placement, and no freedom in it (spec/metadata.md 2).
+ * Other kernels and drbdmeta must find the metadata again, and drbdmeta rejects
+ * offsets that differ from its own calculation. The formulas here are therefore
+ * part of the on-disk format.
  *
- * Internal metadata ends at the end of the device, where a file system that was
- * there before is least likely to have data, and where a device that grew no
- * longer has it. Its superblock comes last, as only its place is known without
- * reading anything; the rest has offsets below zero from there. The bitmap is
- * made for the whole device, metadata included, which keeps its size from
- * depending on itself.
+ * Internal metadata is at the end of the device, where an existing file system
+ * is least likely to have data; it moves when the device grows. The superblock
+ * comes last, as only its position is known without reading anything, and the
+ * other areas have negative offsets from it. The bitmap is sized for the whole
+ * device including the metadata, so that its size does not depend on itself.
  *
- * Offsets have 32 bits on disk, positions up to 41. Positions are computed with
- * 64 bits and sign, which no value of a superblock can overflow.
+ * On-disk offsets have 32 bits. Positions are computed as s64, which no
+ * superblock value can overflow.
  */
 
 #include <linux/align.h>
@@ -27,15 +25,7 @@
 
 #include "meta_geometry.h"
 
-/**
- * drbd_md_bits() - get how many bits track a device
- * @sectors: size of the device
- * @bytes_per_bit: valid bytes per bit
- *
- * Return: the number of bits in one slot; the last may stand for less storage.
- *
- * Source: spec/metadata.md 2.2.
- */
+/* Bits per slot for a device of @sectors, rounded up */
 u64 drbd_md_bits(u64 sectors, u32 bytes_per_bit)
 {
 	unsigned int shift = drbd_md_bit_shift(bytes_per_bit);
@@ -45,16 +35,7 @@ u64 drbd_md_bits(u64 sectors, u32 bytes_per_bit)
 }
 EXPORT_SYMBOL_GPL(drbd_md_bits);
 
-/**
- * drbd_md_bitmap_sectors() - get the size of the bitmap of a device
- * @sectors: size of the device
- * @peers: number of bitmap slots, 1 to DRBD_NODES
- * @bytes_per_bit: valid bytes per bit
- *
- * Return: sectors of all slots together, a multiple of 8.
- *
- * Source: spec/metadata.md 2.2, 14.1.
- */
+/* On-disk size of all @peers slots in sectors, rounded up to 4 KiB */
 u64 drbd_md_bitmap_sectors(u64 sectors, u32 peers, u32 bytes_per_bit)
 {
 	u64 bytes = ALIGN(drbd_md_bits(sectors, bytes_per_bit), 64) / 8 * peers;
@@ -63,17 +44,9 @@ u64 drbd_md_bitmap_sectors(u64 sectors, u32 peers, u32 bytes_per_bit)
 }
 EXPORT_SYMBOL_GPL(drbd_md_bitmap_sectors);
 
-/**
- * drbd_md_bits_per_slot() - get how many bits of each slot a bitmap has room for
- * @bitmap_sectors: size of the bitmap, below 2^52
- * @peers: number of bitmap slots, 1 to DRBD_NODES
- *
- * Slots are interleaved in units of 64 bits. Counting smaller ones gives sizes
- * for which the bitmap does not fit where the number of slots is no divisor.
- *
- * Return: the number of bits, a multiple of 64.
- *
- * Source: spec/metadata.md 2.4, 14.2.
+/*
+ * Bits per slot that fit into @bitmap_sectors (below 2^52). Slots are sized in
+ * units of 64 bits; a finer unit could give a size that does not fit.
  */
 u64 drbd_md_bits_per_slot(u64 bitmap_sectors, u32 peers)
 {
@@ -81,15 +54,7 @@ u64 drbd_md_bits_per_slot(u64 bitmap_sectors, u32 peers)
 }
 EXPORT_SYMBOL_GPL(drbd_md_bits_per_slot);
 
-/**
- * drbd_md_max_sectors() - get the largest device that DRBD can address
- * @bytes_per_bit: valid bytes per bit
- * @bits_per_long: BITS_PER_LONG, as bits have numbers of that type
- *
- * Return: the limit in sectors.
- *
- * Source: spec/metadata.md 2.5.
- */
+/* Largest supported device; bit numbers must fit an unsigned long. */
 u64 drbd_md_max_sectors(u32 bytes_per_bit, unsigned int bits_per_long)
 {
 	if (bits_per_long > 32)
@@ -98,14 +63,7 @@ u64 drbd_md_max_sectors(u32 bytes_per_bit, unsigned int bits_per_long)
 }
 EXPORT_SYMBOL_GPL(drbd_md_max_sectors);
 
-/**
- * drbd_md_min_sectors() - get the smallest device for a kind of metadata
- * @idx: meta_dev_idx, valid
- *
- * Return: the least size in sectors of the device that carries the metadata.
- *
- * Source: spec/metadata.md 2.5.
- */
+/* Minimum size of the metadata device */
 u64 drbd_md_min_sectors(int idx)
 {
 	if (idx >= 0)
@@ -114,16 +72,9 @@ u64 drbd_md_min_sectors(int idx)
 }
 EXPORT_SYMBOL_GPL(drbd_md_min_sectors);
 
-/**
- * drbd_md_find() - find the superblock
- * @idx: meta_dev_idx
- * @md_capacity: size of the device that carries the metadata, in sectors
- * @sector: set to the first sector of the superblock
- *
- * Return: 0, -EINVAL if there is no such kind of metadata, or -ENOSPC if the
- * device ends before its superblock does.
- *
- * Source: spec/metadata.md 2.2.
+/*
+ * Find the superblock. Returns -EINVAL for an invalid @idx, and -ENOSPC if the
+ * device is too small.
  */
 int drbd_md_find(int idx, u64 md_capacity, u64 *sector)
 {
@@ -166,7 +117,7 @@ static int place_flexible(u64 capacity, u64 al_sectors, struct drbd_md_layout *l
 {
 	if (capacity <= DRBD_MD_BLOCK_SECT + al_sectors)
 		return -ENOSPC;
-	/* 2 TiB of metadata are more than any bitmap needs */
+	/* 2 TiB is more than any bitmap needs. */
 	layout->md_size_sect = min(capacity, U32_MAX);
 	layout->al_offset = DRBD_MD_BLOCK_SECT;
 	layout->bm_offset = DRBD_MD_BLOCK_SECT + al_sectors;
@@ -187,18 +138,15 @@ static int place_indexed(int idx, u64 capacity, struct drbd_md_layout *layout)
 }
 
 /**
- * drbd_md_place() - compute the layout for a size of the device
+ * drbd_md_place() - compute the metadata layout for a device size
  * @idx: meta_dev_idx, valid
- * @md_capacity: size of the device that carries the metadata, in sectors
- * @layout: in: valid bytes per bit, peers and striping; out: size and offsets
+ * @md_capacity: size of the metadata device, in sectors
+ * @layout: in: valid bytes per bit, peers and striping; out: size and offsets,
+ *	unchanged on error
  *
- * The layout is unchanged if the result is an error.
- *
- * Return: 0; -EINVAL if an indexed slot is to have anything but its fixed
- * layout; -ENOSPC if the metadata does not fit, or leaves no room for data or
- * bitmap; -EOVERFLOW if an offset has more bits than the superblock has for it.
- *
- * Source: spec/metadata.md 2.2, 2.3.
+ * Return: 0; -EINVAL if an indexed slot would deviate from its fixed layout;
+ * -ENOSPC if the metadata does not fit or leaves no room for data or bitmap;
+ * -EOVERFLOW if an offset does not fit into the superblock.
  */
 int drbd_md_place(int idx, u64 md_capacity, struct drbd_md_layout *layout)
 {
@@ -212,16 +160,9 @@ int drbd_md_place(int idx, u64 md_capacity, struct drbd_md_layout *layout)
 }
 EXPORT_SYMBOL_GPL(drbd_md_place);
 
-/**
- * drbd_md_locate() - get the sectors that metadata occupies
- * @idx: meta_dev_idx, valid
- * @md_capacity: size of the device that carries the metadata, in sectors; at
- *	least 8, at most 2^62
- * @layout: offsets and size; may be of an unchecked superblock, which makes the
- *	area as wrong as they are, but never overflows
- * @area: set to the result
- *
- * Source: spec/metadata.md 2.2.
+/*
+ * @md_capacity must be 8 to 2^62 sectors. @layout may be unchecked: the result
+ * is then meaningless, but nothing overflows.
  */
 void drbd_md_locate(int idx, u64 md_capacity, const struct drbd_md_layout *layout,
 		    struct drbd_md_area *area)
@@ -247,20 +188,9 @@ void drbd_md_locate(int idx, u64 md_capacity, const struct drbd_md_layout *layou
 }
 EXPORT_SYMBOL_GPL(drbd_md_locate);
 
-/**
- * drbd_md_limit() - get how large a device may be on a disk
- * @idx: meta_dev_idx, valid
- * @backing_capacity: size of the device that carries the data, in sectors
- * @md_capacity: size of the device that carries the metadata, in sectors
- * @layout: a checked layout
- * @bits_per_long: BITS_PER_LONG
- * @capacity: set to the result; the limit below what remains is no error, but
- *	worth a line in the log
- *
- * Disks without a bitmap in use have the same limit, as the space on disk is
- * checked at the next attach in any case.
- *
- * Source: spec/metadata.md 2.4.
+/*
+ * Maximum device size for a checked @layout. The bitmap limits it even if none
+ * is in use, because the next attach checks the space on disk anyway.
  */
 void drbd_md_limit(int idx, u64 backing_capacity, u64 md_capacity,
 		   const struct drbd_md_layout *layout, unsigned int bits_per_long,
@@ -278,17 +208,7 @@ void drbd_md_limit(int idx, u64 backing_capacity, u64 md_capacity,
 }
 EXPORT_SYMBOL_GPL(drbd_md_limit);
 
-/**
- * drbd_md_striping_valid() - check the size of the activity log
- * @al_stripes: number of stripes
- * @al_stripe_size_4k: size of each in blocks of 4 KiB
- *
- * Old superblocks have zeroes for one stripe of 32 KiB; decoding replaced them.
- *
- * Return: true if the size is from 32 KiB to 16 GiB.
- *
- * Source: spec/metadata.md 4.2, 14.3.
- */
+/* Decoding has already replaced the 0/0 of old superblocks. */
 bool drbd_md_striping_valid(u32 al_stripes, u32 al_stripe_size_4k)
 {
 	u64 blocks = (u64)al_stripes * al_stripe_size_4k;

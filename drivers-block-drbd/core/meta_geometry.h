@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Where the metadata of a disk is, and what its size allows
- *
- * Everything here is a pure function that may be called in any context. Sectors
- * are of 512 bytes, whatever the block size of the device.
+ * Location and size of the metadata, in 512-byte sectors
  */
 #ifndef DRBD_CORE_META_GEOMETRY_H
 #define DRBD_CORE_META_GEOMETRY_H
@@ -13,16 +10,16 @@
 
 #include "types.h"
 
-/* Superblock and activity log are read and written in blocks of this size. */
+/* I/O size of the superblock and the activity log */
 #define DRBD_MD_BLOCK_SIZE	4096
 #define DRBD_MD_BLOCK_SECT	8
 
-/* Values of meta_dev_idx; others are the number of a slot on the device. */
+/* Special values of meta_dev_idx; others index a slot on the device. */
 #define DRBD_MD_IDX_INTERNAL	(-1)
 #define DRBD_MD_IDX_FLEX_EXT	(-2)
 #define DRBD_MD_IDX_FLEX_INT	(-3)
 
-/* An indexed slot: 128 MiB, its activity log and bitmap at fixed places. */
+/* An indexed slot is 128 MiB with a fixed layout. */
 #define DRBD_MD_SLOT_SECT	262144
 #define DRBD_MD_SLOT_AL_OFFSET	8
 #define DRBD_MD_SLOT_BM_OFFSET	72
@@ -36,14 +33,13 @@
 #define DRBD_AL_BLOCKS_MIN	8
 #define DRBD_AL_BLOCKS_MAX	4194304
 
-/* 1 PiB, and the last bit number that 32-bit machines can use. */
+/* 1 PiB, and the highest usable bit number on 32-bit architectures */
 #define DRBD_MAX_SECTORS	BIT_ULL(41)
 #define DRBD_MAX_BIT_32		0xffff7fffU
 
 /**
- * struct drbd_md_layout - layout of the metadata, as superblocks store it
- * @bm_bytes_per_bit: storage that one bit of the bitmap stands for, in bytes;
- *	a power of two from DRBD_BM_BLOCK_MIN to DRBD_BM_BLOCK_MAX
+ * struct drbd_md_layout - metadata layout as stored in the superblock
+ * @bm_bytes_per_bit: a power of two from DRBD_BM_BLOCK_MIN to DRBD_BM_BLOCK_MAX
  * @bm_max_peers: bitmap slots, interleaved in one bitmap
  * @al_stripes: stripes of the activity log
  * @al_stripe_size_4k: size of each stripe, in blocks of 4 KiB
@@ -62,13 +58,13 @@ struct drbd_md_layout {
 };
 
 /**
- * struct drbd_md_area - sectors of a device that carry metadata
+ * struct drbd_md_area - absolute location of the metadata, in sectors
  * @superblock: first sector of the superblock
  * @al: first sector of the activity log
  * @bitmap: first sector of the bitmap
  * @bitmap_sectors: size of the bitmap
- * @first: first sector of all; for internal metadata, the usable capacity
- * @last: last sector of all
+ * @first: first sector of the metadata; if internal, also the usable capacity
+ * @last: last sector of the metadata
  */
 struct drbd_md_area {
 	s64 superblock;
@@ -80,13 +76,11 @@ struct drbd_md_area {
 };
 
 /**
- * struct drbd_md_capacity - how large a device may be on a disk
- * @sectors: the limit
+ * struct drbd_md_capacity - maximum device size for a backing device
+ * @sectors: the minimum of the other members, which are kept for the log
  * @remaining: what the backing device has left for data, in sectors
  * @limit_drbd: what DRBD can address, in sectors
  * @limit_md: what the bitmap can track, in sectors
- *
- * The limit is the smallest of the others, which are kept for the log.
  */
 struct drbd_md_capacity {
 	u64 sectors;
@@ -95,34 +89,18 @@ struct drbd_md_capacity {
 	u64 limit_md;
 };
 
-/**
- * drbd_md_internal() - tell whether metadata is on the device of the data
- * @idx: meta_dev_idx, valid
- *
- * Return: true if so.
- */
 static inline bool drbd_md_internal(int idx)
 {
 	return idx == DRBD_MD_IDX_INTERNAL || idx == DRBD_MD_IDX_FLEX_INT;
 }
 
-/**
- * drbd_md_bit_shift() - get the size that a bit stands for as a shift
- * @bytes_per_bit: valid bytes per bit
- *
- * Return: its binary logarithm in sectors, 3 to 11.
- */
+/* log2 of the sectors per bitmap bit */
 static inline unsigned int drbd_md_bit_shift(u32 bytes_per_bit)
 {
 	return ilog2(bytes_per_bit) - DRBD_SECTOR_SHIFT;
 }
 
-/**
- * drbd_md_al_blocks() - get the size of the activity log
- * @layout: any layout
- *
- * Return: the size in blocks of 4 KiB.
- */
+/* Size of the activity log in 4 KiB blocks */
 static inline u64 drbd_md_al_blocks(const struct drbd_md_layout *layout)
 {
 	return (u64)layout->al_stripes * layout->al_stripe_size_4k;

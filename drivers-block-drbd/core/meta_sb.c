@@ -1,21 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The superblock of a disk: what is in it, and its two formats
+ * The metadata superblock, in versions 8 and 9
  *
- * The superblock is what a node remembers: which data it has, what it knew of
- * its peers, and where the other metadata is. It has no checksum; that a write
- * of 4 KiB is not torn, the magic, and the checks of meta_check.c are all that
- * protects it. Hence it is always encoded as a whole, never changed in place.
+ * The superblock records which data generation a node has, what it knew about
+ * its peers, and where the other metadata is. It has no checksum and relies on
+ * atomic 4 KiB writes, the magic and the checks in meta_check.c. It is always
+ * encoded as a whole, never patched in place.
  *
- * drbdmeta keeps a promise with its help: after a crash, bits are set for all
- * that was in the activity log before a kernel uses the disk again. A superblock
- * that says that this was done must not come from a kernel, whose next crash
- * would go unnoticed. So no encoder here writes one, whatever it is asked.
+ * After a crash, drbdmeta applies the activity log to the bitmap and marks the
+ * superblock clean. The kernel must never write a clean superblock, or its next
+ * crash would go unnoticed; the encoders enforce that.
  *
- * What a kernel does not know about (peers that are not configured, say) it
- * keeps as it was; what is reserved it writes as zeroes.
- *
- * Source: spec/metadata.md 3.
+ * Entries of unconfigured peers are preserved; reserved fields are zeroed.
  */
 
 #include <linux/bitops.h>
@@ -93,16 +89,7 @@ static_assert(offsetof(struct disk_v08, device_uuid) == 0x28);
 static_assert(offsetof(struct disk_v08, magic) == 0x3c);
 static_assert(sizeof(struct disk_v08) == DRBD_MD_BLOCK_SIZE);
 
-/**
- * drbd_sb_peek_magic() - read the magic of a block
- * @block: DRBD_MD_BLOCK_SIZE bytes
- *
- * All formats have it at the same place.
- *
- * Return: the number that says what the block is.
- *
- * Source: spec/metadata.md 3.
- */
+/* Magic and flags are at the same offsets in all formats. */
 u32 drbd_sb_peek_magic(const void *block)
 {
 	const struct disk_v09 *disk = block;
@@ -111,14 +98,6 @@ u32 drbd_sb_peek_magic(const void *block)
 }
 EXPORT_SYMBOL_GPL(drbd_sb_peek_magic);
 
-/**
- * drbd_sb_identify() - tell what a block is
- * @block: DRBD_MD_BLOCK_SIZE bytes
- *
- * Return: the format.
- *
- * Source: spec/metadata.md 1, 3.
- */
 enum drbd_sb_format drbd_sb_identify(const void *block)
 {
 	switch (drbd_sb_peek_magic(block)) {
@@ -136,16 +115,6 @@ enum drbd_sb_format drbd_sb_identify(const void *block)
 }
 EXPORT_SYMBOL_GPL(drbd_sb_identify);
 
-/**
- * drbd_sb_peek_flags() - read the flags of a block that is not yet decoded
- * @block: DRBD_MD_BLOCK_SIZE bytes
- *
- * All formats have them at the same place.
- *
- * Return: the flags as they are on disk.
- *
- * Source: spec/metadata.md 3.
- */
 u32 drbd_sb_peek_flags(const void *block)
 {
 	const struct disk_v09 *disk = block;
@@ -164,7 +133,7 @@ static void decode_layout(const struct disk_layout *disk, u32 peers, u32 stripes
 	layout->md_size_sect = be32_to_cpu(disk->md_size_sect);
 	layout->al_offset = be32_to_cpu(disk->al_offset);
 	layout->bm_offset = be32_to_cpu(disk->bm_offset);
-	/* from the time before there were stripes */
+	/* Metadata that predates striping */
 	if (!stripes && !stripe_size_4k) {
 		layout->al_stripes = 1;
 		layout->al_stripe_size_4k = DRBD_AL_BLOCKS_MIN;
@@ -182,13 +151,7 @@ static void encode_layout(const struct drbd_md_layout *layout, u32 al_nr_extents
 	disk->la_peer_max_bio_size = cpu_to_be32(la_peer_max_bio_size);
 }
 
-/**
- * drbd_sb_decode_v09() - decode a version 9 superblock
- * @block: DRBD_MD_BLOCK_SIZE bytes, aligned to 8, of format DRBD_SB_V09
- * @sb: set to the result, unchecked but for the meaning of 0 stripes
- *
- * Source: spec/metadata.md 3.1, 3.5.
- */
+/* @block is DRBD_MD_BLOCK_SIZE bytes, 8-byte aligned. Does not validate. */
 void drbd_sb_decode_v09(const void *block, struct drbd_sb *sb)
 {
 	const struct disk_v09 *disk = block;
@@ -222,14 +185,9 @@ void drbd_sb_decode_v09(const void *block, struct drbd_sb *sb)
 }
 EXPORT_SYMBOL_GPL(drbd_sb_decode_v09);
 
-/**
- * drbd_sb_encode_v09() - encode a version 9 superblock
- * @sb: what to write
- * @have_bitmap: false if the device runs without bitmap, so that nothing tracks
- *	what peers miss: they are to get a full sync
- * @block: set to the result, DRBD_MD_BLOCK_SIZE bytes, aligned to 8
- *
- * Source: spec/metadata.md 3.1, 3.4, 3.5, 7.4.
+/*
+ * Without a bitmap (@have_bitmap), nothing tracks the writes that peers miss,
+ * so they are marked for a full sync.
  */
 void drbd_sb_encode_v09(const struct drbd_sb *sb, bool have_bitmap, void *block)
 {
@@ -265,14 +223,6 @@ void drbd_sb_encode_v09(const struct drbd_sb *sb, bool have_bitmap, void *block)
 }
 EXPORT_SYMBOL_GPL(drbd_sb_encode_v09);
 
-/**
- * drbd_sb_decode_v08() - decode a version 8 superblock
- * @block: DRBD_MD_BLOCK_SIZE bytes, aligned to 8, of format DRBD_SB_V08 or
- *	DRBD_SB_V08_UNCLEAN
- * @sb: set to the result, unchecked but for the meaning of 0 stripes
- *
- * Source: spec/metadata.md 3.2.
- */
 void drbd_sb_decode_v08(const void *block, struct drbd_sb_v08 *sb)
 {
 	const struct disk_v08 *disk = block;
@@ -292,13 +242,6 @@ void drbd_sb_decode_v08(const void *block, struct drbd_sb_v08 *sb)
 }
 EXPORT_SYMBOL_GPL(drbd_sb_decode_v08);
 
-/**
- * drbd_sb_encode_v08() - encode a version 8 superblock
- * @sb: what to write
- * @block: set to the result, DRBD_MD_BLOCK_SIZE bytes, aligned to 8
- *
- * Source: spec/metadata.md 3.2, 5.
- */
 void drbd_sb_encode_v08(const struct drbd_sb_v08 *sb, void *block)
 {
 	struct disk_v08 *disk = block;
@@ -319,7 +262,7 @@ void drbd_sb_encode_v08(const struct drbd_sb_v08 *sb, void *block)
 }
 EXPORT_SYMBOL_GPL(drbd_sb_encode_v08);
 
-/* Slots that a node has; only those that exist, which is not yet checked. */
+/* Mask of the assigned slots, ignoring invalid indexes */
 static u64 used_slots(const struct drbd_sb *sb)
 {
 	u64 used = 0;
@@ -339,18 +282,6 @@ static u64 vacant_slots(const struct drbd_sb *sb)
 	return ~used_slots(sb) & (BIT_ULL(sb->layout.bm_max_peers) - 1);
 }
 
-/**
- * drbd_sb_vacant_slots() - count the bitmap slots that no node has
- * @sb: a checked superblock
- *
- * Such a slot tracks all writes since the metadata was created, which is just
- * what a node needs that starts with the data of that time. It gets the lowest,
- * see drbd_bm_vacant_slot().
- *
- * Return: the number of slots.
- *
- * Source: spec/metadata.md 4.2, 9.7.
- */
 unsigned int drbd_sb_vacant_slots(const struct drbd_sb *sb)
 {
 	return hweight64(vacant_slots(sb));

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * The superblock of a disk: what is in it, and its two formats
- *
- * Everything here is a pure function that may be called in any context.
+ * The metadata superblock, in versions 8 and 9
  */
 #ifndef DRBD_CORE_META_SB_H
 #define DRBD_CORE_META_SB_H
@@ -14,7 +12,7 @@
 #define DRBD_HISTORY_UUIDS	32
 #define DRBD_HISTORY_UUIDS_V08	2
 
-/* Flags of a device. Bits 2, 3, and 5 exist in version 8 only, see below. */
+/* Device flags; for bits 2, 3 and 5 see below. */
 #define DRBD_MDF_CONSISTENT		BIT(0)
 #define DRBD_MDF_PRIMARY_IND		BIT(1)
 #define DRBD_MDF_WAS_UP_TO_DATE		BIT(4)
@@ -24,12 +22,12 @@
 #define DRBD_MDF_PRIMARY_LOST_QUORUM	BIT(9)
 #define DRBD_MDF_HAVE_QUORUM		BIT(10)
 
-/* Flags of a device in version 8 that are flags of a peer in version 9. */
+/* Device flags of version 8 that are peer flags in version 9 */
 #define DRBD_MDF_V08_CONNECTED_IND	BIT(2)
 #define DRBD_MDF_V08_FULL_SYNC		BIT(3)
 #define DRBD_MDF_V08_PEER_OUT_DATED	BIT(5)
 
-/* Flags of a peer. The last exists in memory only. */
+/* Peer flags; DRBD_MDF_HAVE_BITMAP exists in memory only. */
 #define DRBD_MDF_PEER_CONNECTED		BIT(0)
 #define DRBD_MDF_PEER_OUTDATED		BIT(1)
 #define DRBD_MDF_PEER_FENCING		BIT(2)
@@ -39,12 +37,12 @@
 #define DRBD_MDF_HAVE_BITMAP		BIT(31)
 
 /**
- * enum drbd_sb_format - what a block says that it is
+ * enum drbd_sb_format - superblock format according to the magic
  * @DRBD_SB_NONE: no superblock
- * @DRBD_SB_V07: superblock of version 0.7, which nothing can use any more
- * @DRBD_SB_V08: superblock of version 8
- * @DRBD_SB_V08_UNCLEAN: the same, last written by a running kernel
- * @DRBD_SB_V09: superblock of version 9; a flag tells whether it is clean
+ * @DRBD_SB_V07: version 0.7, no longer supported
+ * @DRBD_SB_V08: version 8
+ * @DRBD_SB_V08_UNCLEAN: version 8, last written by the kernel
+ * @DRBD_SB_V09: version 9; a flag tells whether it is clean
  */
 enum drbd_sb_format {
 	DRBD_SB_NONE,
@@ -55,9 +53,9 @@ enum drbd_sb_format {
 };
 
 /**
- * struct drbd_sb_peer - what a superblock knows about a peer
+ * struct drbd_sb_peer - per-peer part of the superblock
  * @bitmap_uuid: UUID of the data that the peer had when it was last in sync
- * @bitmap_dagtag: position in the stream of writes when that was set; 0 if none
+ * @bitmap_dagtag: dagtag at which @bitmap_uuid was set; 0 if none
  * @flags: DRBD_MDF_PEER_* and others
  * @bitmap_index: slot of the bitmap, or -1
  */
@@ -69,21 +67,21 @@ struct drbd_sb_peer {
 };
 
 /**
- * struct drbd_sb - a superblock in memory, whatever its format on disk
- * @v08: the format on disk is that of version 8, and has to stay so
+ * struct drbd_sb - in-memory superblock, independent of the on-disk format
+ * @v08: the on-disk format is version 8 and must stay so
  * @effective_size: size that all nodes agreed on, in sectors; 0 if never
  * @current_uuid: UUID of the data; bit 0: written by a Primary
  * @members: nodes of the partition that had quorum
- * @device_uuid: set by tools, for nobody's use
+ * @device_uuid: set by user space, not interpreted
  * @flags: DRBD_MDF_*
- * @al_nr_extents: size of the activity log in memory
- * @la_peer_max_bio_size: limit of requests in bytes, as last agreed (8.4 only)
- * @node_id: own node id, or -1 if not yet known
+ * @al_nr_extents: number of activity log slots
+ * @la_peer_max_bio_size: last agreed maximum request size in bytes (8.4 only)
+ * @node_id: local node id, or -1 if not yet known
  * @layout: layout of the metadata
- * @peers: nodes by node id; that of this node is without meaning
- * @history: UUIDs that the data had before, newest first, 0 if fewer
+ * @peers: indexed by node id; the local node's entry is unused
+ * @history: previous UUIDs, newest first, padded with 0
  *
- * Larger than a stack frame should be.
+ * Too large for the stack.
  */
 struct drbd_sb {
 	bool v08;
@@ -100,17 +98,9 @@ struct drbd_sb {
 	u64 history[DRBD_HISTORY_UUIDS];
 };
 
-/**
- * struct drbd_sb_v08 - the fields of a version 8 superblock
- * @effective_size: size that both nodes agreed on, in sectors; 0 if never
- * @current_uuid: UUID of the data
- * @bitmap_uuid: UUID of the data that the peer had when it was last in sync
- * @history: UUIDs that the data had before, newest first
- * @device_uuid: set by tools, for nobody's use
- * @flags: DRBD_MDF_*, those of the peer included
- * @al_nr_extents: size of the activity log in memory
- * @la_peer_max_bio_size: limit of requests in bytes, as last agreed
- * @layout: layout of the metadata; the number of peers is 1
+/*
+ * A decoded version 8 superblock, see struct drbd_sb. @flags includes the flags
+ * of the only peer.
  */
 struct drbd_sb_v08 {
 	u64 effective_size;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The core as a module: DRBD's engine uses it, and so do its KUnit tests, which
- * need neither a network nor the engine.
+ * The pure DRBD logic, used by the engine and by the KUnit tests
  */
 
 #include <linux/module.h>

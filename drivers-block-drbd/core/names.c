@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Names and numbers of states, as user space and 8.4 peers know them
+ * State names and numbers for user space and for 8.4 peers
  *
- * Tools print and parse these names (spec/state.md 1.3), and print the texts of
- * results (2.7). Both are interface.
+ * The tools print and parse these strings, so they are ABI. The lookup
+ * functions accept out-of-range values.
  */
 
 #include <linux/array_size.h>
@@ -100,48 +100,25 @@ static const char *name_of(const char *const *names, size_t n, unsigned int i)
 	return i < n && names[i] ? names[i] : unknown;
 }
 
-/**
- * drbd_role_name() - name of a role
- * @role: the role, may be out of range
- *
- * Return: the name that user space prints and parses, or "unknown".
- */
 const char *drbd_role_name(enum drbd_node_role role)
 {
 	return name_of(role_names, ARRAY_SIZE(role_names), role);
 }
 EXPORT_SYMBOL_GPL(drbd_role_name);
 
-/**
- * drbd_conn_name() - name of a connection state
- * @conn: the state, may be out of range
- *
- * Return: the name that user space prints and parses, or "unknown".
- */
 const char *drbd_conn_name(enum drbd_cstate conn)
 {
 	return name_of(conn_names, ARRAY_SIZE(conn_names), conn);
 }
 EXPORT_SYMBOL_GPL(drbd_conn_name);
 
-/**
- * drbd_repl_name() - name of a replication state
- * @repl: the state, may be out of range
- *
- * Return: the name that user space prints and parses, or "unknown".
- */
 const char *drbd_repl_name(enum drbd_repl repl)
 {
 	return name_of(repl_names, ARRAY_SIZE(repl_names), repl);
 }
 EXPORT_SYMBOL_GPL(drbd_repl_name);
 
-/**
- * drbd_conn_name_84() - name that 8.4 tools have for the state of a connection
- * @conn: number of the space that &enum drbd_cstate and &enum drbd_repl share
- *
- * Return: the name, or "unknown".
- */
+/* @conn is an enum drbd_cstate or an enum drbd_repl. */
 const char *drbd_conn_name_84(unsigned int conn)
 {
 	switch (conn) {
@@ -157,25 +134,12 @@ const char *drbd_conn_name_84(unsigned int conn)
 }
 EXPORT_SYMBOL_GPL(drbd_conn_name_84);
 
-/**
- * drbd_disk_name() - name of a disk state
- * @disk: the state, may be out of range
- *
- * Return: the name that user space prints and parses, or "unknown".
- */
 const char *drbd_disk_name(enum drbd_disk disk)
 {
 	return name_of(disk_names, ARRAY_SIZE(disk_names), disk);
 }
 EXPORT_SYMBOL_GPL(drbd_disk_name);
 
-/**
- * drbd_rv_text() - what a result of a state change means
- * @rv: the result, may be out of range
- *
- * Return: a text for people, "unknown error" for what has none, and an empty one
- * for success.
- */
 const char *drbd_rv_text(enum drbd_rv rv)
 {
 	if (rv >= DRBD_SS_SUCCESS)
@@ -186,26 +150,14 @@ const char *drbd_rv_text(enum drbd_rv rv)
 }
 EXPORT_SYMBOL_GPL(drbd_rv_text);
 
-/**
- * drbd_disk_to_84() - disk state for a P_STATE to an 8.4 peer
- * @disk: the state
- *
- * 8.4 has no Detaching; it is announced as Failed. Source: spec/state.md 1.4.
- *
- * Return: the number that 8.4 has for it.
- */
+/* Disk state for P_STATE: 8.4 has no Detaching and sees it as Failed. */
 unsigned int drbd_disk_to_84(enum drbd_disk disk)
 {
 	return disk > DRBD_D_DETACHING ? disk - 1 : disk;
 }
 EXPORT_SYMBOL_GPL(drbd_disk_to_84);
 
-/**
- * drbd_disk_from_84() - disk state in a P_STATE of an 8.4 peer
- * @disk: number as received
- *
- * Return: the state; numbers that 8.4 does not have are beyond the last one.
- */
+/* Values that are invalid in 8.4 stay out of range. */
 enum drbd_disk drbd_disk_from_84(unsigned int disk)
 {
 	return disk >= 2 ? disk + 1 : disk;
@@ -214,26 +166,14 @@ EXPORT_SYMBOL_GPL(drbd_disk_from_84);
 
 #define DISK_MASK	15
 
-/**
- * drbd_request_disk_to_84() - disk field of a state change request to an 8.4 peer
- * @disk: the state, or 15 in the mask of a request
- *
- * Detaching is requested as 2, which is Failed for 8.4. Source: spec/state.md 1.4.
- *
- * Return: the number to send.
- */
+/* Likewise for a state change request, where 15 is the field's mask */
 unsigned int drbd_request_disk_to_84(enum drbd_disk disk)
 {
 	return disk == DISK_MASK ? disk : drbd_disk_to_84(disk);
 }
 EXPORT_SYMBOL_GPL(drbd_request_disk_to_84);
 
-/**
- * drbd_request_disk_from_84() - disk field of a state change request of an 8.4 peer
- * @disk: number as received, or 15 in the mask of a request
- *
- * Return: the state; here 2 means that the peer detaches.
- */
+/* In a request, 8.4's Failed means Detaching. */
 enum drbd_disk drbd_request_disk_from_84(unsigned int disk)
 {
 	return disk >= 3 && disk != DISK_MASK ? disk + 1 : disk;

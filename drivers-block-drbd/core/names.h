@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Names and numbers of states, as user space and 8.4 peers know them
- *
- * Everything here is a pure function that may be called in any context.
+ * State names and numbers for user space and for 8.4 peers
  */
 #ifndef DRBD_CORE_NAMES_H
 #define DRBD_CORE_NAMES_H

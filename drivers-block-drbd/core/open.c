@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Opening and closing a device: admission, auto-promote, auto-demote
+ * Rules for open and close, including auto-promote and auto-demote
  *
  * With auto-promote, opening a device for writing makes the node Primary, and
- * the last writer's close makes it Secondary again. Opens come at bad times:
- * while the cluster agrees on something that depends on nobody having the
- * device open, right after the Primary died, during a reboot before the peers
- * are there. Waiting for a moment is then better than an error that makes a
- * mount fail. An error has to come in the end; which one it is tells the user,
- * or udev, what is wrong.
+ * the last writer's close demotes it. An open can arrive during a two-phase
+ * commit that relies on the device being closed, right after the Primary died,
+ * or during boot before the peers have connected. A short wait is then better
+ * than a failed mount. If the open does fail, the errno tells why.
  *
- * Since the state changes while an open waits, the caller asks again after each
- * step, with what it sees then.
+ * The state can change during a wait, so the caller reevaluates after each
+ * step.
  */
 
 #include <linux/errno.h>
@@ -19,26 +17,14 @@
 
 #include "open.h"
 
-/**
- * drbd_conn_may_improve() - whether a connection may come up soon
- * @conn: its state
- *
- * Return: whether waiting makes sense.
- * Source: spec/state.md 5.3, spec/admin.md 20.7
- */
+/* May this connection become Connected without administrator action? */
 bool drbd_conn_may_improve(enum drbd_cstate conn)
 {
 	return conn > DRBD_C_DISCONNECTING && conn < DRBD_C_CONNECTED;
 }
 EXPORT_SYMBOL_GPL(drbd_conn_may_improve);
 
-/**
- * drbd_read_open() - whether a device may be opened read-only
- * @read: the situation
- *
- * Return: 0 if so, -EAGAIN if that may change soon, or another error.
- * Source: spec/io.md 13.1 and F23, spec/admin.md 9.3
- */
+/* May the device be opened read-only? -EAGAIN means possibly soon. */
 int drbd_read_open(const struct drbd_read_open *read)
 {
 	if (!read->have_quorum)
@@ -51,7 +37,7 @@ int drbd_read_open(const struct drbd_read_open *read)
 }
 EXPORT_SYMBOL_GPL(drbd_read_open);
 
-/* Errors that need no look at the data */
+/* Errors that do not depend on the state of the data */
 static int refusal(const struct drbd_open *open)
 {
 	if (!open->write && open->udev && !open->read.allow_oos)
@@ -110,17 +96,13 @@ static enum drbd_open_step open_for_reading(const struct drbd_open *open, int *e
 	return DRBD_OPEN_FAIL;
 }
 
-/**
- * drbd_open_next() - what an open has to do next
- * @open: the open and the situation; the caller notes what it did in it
- * @error: 0, or the error with DRBD_OPEN_FAIL
+/*
+ * The next step of an open; @error is set with DRBD_OPEN_FAIL. The caller
+ * records each completed step in @open, and undoes DRBD_OPEN_COUNT by a close
+ * if the open fails.
  *
- * Opens are counted only while no cluster-wide change is active: a peer may have
- * been promised that there is no reader, or all of them that there is no writer.
- * After a failure, whoever was counted leaves by way of a close.
- *
- * Return: the next step.
- * Source: spec/io.md 13.1, spec/state.md 5.3, spec/admin.md 9.1
+ * Counting waits for a two-phase commit, in which this node may have promised
+ * that it has no readers or no writers.
  */
 enum drbd_open_step drbd_open_next(const struct drbd_open *open, int *error)
 {
@@ -135,15 +117,6 @@ enum drbd_open_step drbd_open_next(const struct drbd_open *open, int *error)
 }
 EXPORT_SYMBOL_GPL(drbd_open_next);
 
-/**
- * drbd_auto_promote_next() - what to do after a try to auto-promote
- * @rv: result of the try
- * @nonblock: opened with O_NDELAY
- * @may_improve: drbd_conn_may_improve() for some connection
- *
- * Return: the next step.
- * Source: spec/io.md 13.2, spec/state.md 5.3
- */
 enum drbd_auto_promote_step drbd_auto_promote_next(enum drbd_rv rv, bool nonblock,
 						   bool may_improve)
 {
@@ -164,16 +137,7 @@ enum drbd_auto_promote_step drbd_auto_promote_next(enum drbd_rv rv, bool nonbloc
 }
 EXPORT_SYMBOL_GPL(drbd_auto_promote_next);
 
-/**
- * drbd_auto_demote() - whether a writer's close makes the node Secondary
- * @auto_promote: option auto-promote
- * @primary: this node is Primary
- * @explicit_primary: the administrator made it that
- * @writers: number of writable opens in the resource that are left
- *
- * Return: whether to demote.
- * Source: spec/state.md 5.3, spec/io.md 13.3
- */
+/* @writers counts the remaining writable opens of the whole resource. */
 bool drbd_auto_demote(bool auto_promote, bool primary, bool explicit_primary,
 		      unsigned int writers)
 {

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Opening and closing a device: admission, auto-promote, auto-demote
- *
- * Everything here is a pure function that may be called in any context.
+ * Rules for open and close, including auto-promote and auto-demote
  */
 #ifndef DRBD_CORE_OPEN_H
 #define DRBD_CORE_OPEN_H
@@ -14,8 +12,8 @@
  * @have_quorum: the volume has quorum
  * @primary: this node is Primary
  * @peer_primary: a peer is Primary, without allow-two-primaries
- * @allow_oos: debugging override: read what may be old
- * @up_to_date: some disk of the volume is UpToDate, here or at a peer
+ * @allow_oos: debugging override: allow reading stale data
+ * @up_to_date: the local disk or a peer's disk is UpToDate
  * @may_improve: drbd_conn_may_improve() for some connection
  */
 struct drbd_read_open {
@@ -29,15 +27,15 @@ struct drbd_read_open {
 
 /**
  * enum drbd_open_step - what an open has to do next
- * @DRBD_OPEN_OK: nothing, it succeeds
+ * @DRBD_OPEN_OK: succeed
  * @DRBD_OPEN_FAIL: fail
- * @DRBD_OPEN_WAIT_TWOPC: wait for the end of the cluster-wide change, for
- *	auto-promote-timeout at most
- * @DRBD_OPEN_COUNT: count the opener
+ * @DRBD_OPEN_WAIT_TWOPC: wait for the two-phase commit to end, at most for
+ *	auto-promote-timeout
+ * @DRBD_OPEN_COUNT: increment the open count
  * @DRBD_OPEN_PROMOTE: promote
  * @DRBD_OPEN_PING: ping all peers
- * @DRBD_OPEN_WAIT_CHANGE: wait until the read condition changes, for
- *	auto-promote-timeout at most
+ * @DRBD_OPEN_WAIT_CHANGE: wait for the result of drbd_read_open() to change, at
+ *	most for auto-promote-timeout
  */
 enum drbd_open_step {
 	DRBD_OPEN_OK,
@@ -50,24 +48,24 @@ enum drbd_open_step {
 };
 
 /**
- * struct drbd_open - an open, and how far it is
- * @read: what matters to read-only opens, and to others: role and override
+ * struct drbd_open - state of an open in progress
+ * @read: conditions for reading; role and override also apply to writers
  * @write: opened for writing
  * @nonblock: opened with O_NDELAY
- * @udev: by systemd-udevd
+ * @udev: the opener is systemd-udevd
  * @read_only: the block device is set read-only
- * @fail_io: all I/O fails since a forced demotion
- * @going_down: the resource is taken down
+ * @fail_io: I/O fails after a forced demotion
+ * @going_down: the resource is being taken down
  * @unregistered: the device is being deleted
- * @twopc_active: a cluster-wide change is running
- * @demoting: it makes this node Secondary, if nobody has the device open for writing
- * @first: nobody has the device open
+ * @twopc_active: a two-phase commit is in progress
+ * @demoting: it demotes this node, provided that there is no writer
+ * @first: the device is not open yet
  * @auto_promote: option auto-promote
  * @counted: DRBD_OPEN_COUNT is done
  * @promoted: DRBD_OPEN_PROMOTE is done, or failed
  * @interrupted: DRBD_OPEN_PROMOTE was interrupted by a signal
  * @pinged: DRBD_OPEN_PING is done
- * @expired: a wait took auto-promote-timeout
+ * @expired: a wait timed out
  */
 struct drbd_open {
 	struct drbd_read_open read;
@@ -90,15 +88,15 @@ struct drbd_open {
 };
 
 /**
- * enum drbd_auto_promote_step - what to do after a try to auto-promote
+ * enum drbd_auto_promote_step - what to do after an auto-promote attempt
  * @DRBD_AUTO_PROMOTE_DONE: nothing, this node is Primary
  * @DRBD_AUTO_PROMOTE_GIVE_UP: the open fails
  * @DRBD_AUTO_PROMOTE_PAUSE: try again after 100 ms
- * @DRBD_AUTO_PROMOTE_WAIT_DEMOTE: try again when no peer is Primary, and some
+ * @DRBD_AUTO_PROMOTE_WAIT_DEMOTE: try again when no peer is Primary and some
  *	disk is UpToDate
  * @DRBD_AUTO_PROMOTE_WAIT_DISK: try again when some disk is UpToDate
  *
- * All of them within auto-promote-timeout.
+ * All waits are bounded by auto-promote-timeout.
  */
 enum drbd_auto_promote_step {
 	DRBD_AUTO_PROMOTE_DONE,

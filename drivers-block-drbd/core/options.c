@@ -2,13 +2,12 @@
 /*
  * Options of resources, disks, devices, connections and peer devices
  *
- * What an option is called, where it is kept, what it is when nobody sets it and
- * what it may be is the same for all dialects in which user space talks to DRBD.
- * It is in these tables and nowhere else; a dialect adds numbers of attributes.
+ * These tables define the name, location, default and range of each option for
+ * all netlink families; a family only adds its attribute numbers.
  *
- * Limits are those of the tools, which refuse the rest. Others than these tools
- * can send requests, so the tables are the guard of the engine as well. A few
- * options have commands that tell in more detail what is wrong with them.
+ * The ranges match those of drbd-utils, but are enforced here because other
+ * programs can send requests too. Some options are instead checked by their
+ * command, which gives a more specific error.
  */
 
 #include <linux/array_size.h>
@@ -261,13 +260,7 @@ static void set_default(const struct drbd_option *option, void *conf)
 	}
 }
 
-/**
- * drbd_options_default() - set all options to their defaults
- * @set: of options
- * @conf: its structure; what is required becomes 0
- *
- * Source: spec/netlink.md 4.4
- */
+/* Required options have no default and become 0. */
 void drbd_options_default(const struct drbd_option_set *set, void *conf)
 {
 	unsigned int i;
@@ -278,16 +271,7 @@ void drbd_options_default(const struct drbd_option_set *set, void *conf)
 }
 EXPORT_SYMBOL_GPL(drbd_options_default);
 
-/**
- * drbd_options_change() - change options
- * @set: of options
- * @conf: its structure, with the current ones
- * @change: what to change
- *
- * Defaults do not touch what is required, and what cannot change.
- *
- * Source: spec/netlink.md 1.1 and 12.3
- */
+/* Resetting to defaults skips required and invariant options. */
 void drbd_options_change(const struct drbd_option_set *set, void *conf,
 			 const struct drbd_option_change *change)
 {
@@ -315,14 +299,7 @@ static bool given_with_flag(const struct drbd_option_set *set, u64 given, u8 fla
 	return false;
 }
 
-/**
- * drbd_options_missing() - the first option that is required and was not given
- * @set: of options
- * @given: bit i for the i-th option of the set, those that were given
- *
- * Return: the option, NULL if there is none.
- * Source: spec/netlink.md 4.1
- */
+/* The first required option that is not in mask @given, or NULL */
 const struct drbd_option *drbd_options_missing(const struct drbd_option_set *set, u64 given)
 {
 	unsigned int index;
@@ -332,14 +309,7 @@ const struct drbd_option *drbd_options_missing(const struct drbd_option_set *set
 }
 EXPORT_SYMBOL_GPL(drbd_options_missing);
 
-/**
- * drbd_options_invariant() - the first option that was given and cannot change
- * @set: of options
- * @given: bit i for the i-th option of the set, those that were given
- *
- * Return: the option, NULL if there is none.
- * Source: spec/netlink.md 4.3
- */
+/* The first invariant option in mask @given, or NULL */
 const struct drbd_option *drbd_options_invariant(const struct drbd_option_set *set, u64 given)
 {
 	unsigned int index;
@@ -368,13 +338,7 @@ const struct drbd_option *drbd_option_at(const struct drbd_option_set *set,
 }
 EXPORT_SYMBOL_GPL(drbd_option_at);
 
-/**
- * drbd_option_number() - value of an option
- * @option: no string
- * @conf: structure with it
- *
- * Return: the value; one above S64_MAX is negative.
- */
+/* Value of a non-string option; a u64 above S64_MAX comes out negative. */
 s64 drbd_option_number(const struct drbd_option *option, const void *conf)
 {
 	const void *member = conf + option->offset;
@@ -396,15 +360,9 @@ s64 drbd_option_number(const struct drbd_option *option, const void *conf)
 }
 EXPORT_SYMBOL_GPL(drbd_option_number);
 
-/**
- * drbd_option_check() - whether the value of an option is in its limits
- * @option: the option; strings always are, those with DRBD_OPTION_COMMAND pass
- * @conf: structure with the value
- * @text: if it is not: option, value and limits
- * @size: of @text, DRBD_OPTION_TEXT_SIZE
- *
- * Return: true if it is.
- * Source: spec/netlink.md 4.3 and 4.4
+/*
+ * Range check; on failure, @text (DRBD_OPTION_TEXT_SIZE) describes the error.
+ * Strings and DRBD_OPTION_COMMAND options always pass.
  */
 bool drbd_option_check(const struct drbd_option *option, const void *conf,
 		       char *text, size_t size)
@@ -434,15 +392,7 @@ bool drbd_option_check(const struct drbd_option *option, const void *conf,
 }
 EXPORT_SYMBOL_GPL(drbd_option_check);
 
-/**
- * drbd_net_conf_check() - whether options of a connection may be set
- * @conf: the options
- * @old: those so far, NULL for a new connection
- * @link: what the connection does now
- *
- * Return: DRBD_NO_ERROR, or why not.
- * Source: spec/admin.md 6.3 and 20.3
- */
+/* Check the combination of net options; @old is NULL for a new connection. */
 enum drbd_ret drbd_net_conf_check(const struct drbd_net_conf *conf,
 				  const struct drbd_net_conf *old,
 				  const struct drbd_net_link *link)
@@ -470,13 +420,7 @@ enum drbd_ret drbd_net_conf_check(const struct drbd_net_conf *conf,
 }
 EXPORT_SYMBOL_GPL(drbd_net_conf_check);
 
-/**
- * drbd_device_conf_check() - whether options of a device make sense
- * @conf: the options
- *
- * Return: NULL, or what is wrong with them.
- * Source: spec/admin.md 4.2
- */
+/* Returns NULL or an error message. */
 const char *drbd_device_conf_check(const struct drbd_device_conf *conf)
 {
 	if (!is_power_of_2(conf->block_size) || conf->block_size < 512 ||
@@ -489,17 +433,10 @@ const char *drbd_device_conf_check(const struct drbd_device_conf *conf)
 }
 EXPORT_SYMBOL_GPL(drbd_device_conf_check);
 
-/**
- * drbd_name_check() - whether a resource or a connection may have a name
- * @name: the name
- * @strict: only what every tool can bear
- * @text: why not
- *
- * Names are those of directories, and they are printed between blanks.
- *
- * Return: DRBD_NO_ERROR, DRBD_ERR_MANDATORY_TAG if it is empty, or else
- *	DRBD_ERR_INVALID_REQUEST.
- * Source: spec/admin.md 1 and 20.1
+/*
+ * Check a resource or connection name. Names become directory names and are
+ * printed in space-separated lists. @strict restricts them to characters that
+ * are safe for all tools. @text is set on error.
  */
 enum drbd_ret drbd_name_check(const char *name, bool strict, const char **text)
 {

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * Options of resources, disks, devices, connections and peer devices
- *
- * Everything here is a pure function that may be called in any context.
  */
 #ifndef DRBD_CORE_OPTIONS_H
 #define DRBD_CORE_OPTIONS_H
@@ -10,8 +8,8 @@
 #include "results.h"
 #include "types.h"
 
-/* Buffers of names and paths in bytes; the terminating zero is one of them. */
-#define DRBD_NAME_SIZE		128	/* of a resource */
+/* Buffer sizes, including the terminating NUL */
+#define DRBD_NAME_SIZE		128	/* resource */
 #define DRBD_CONN_NAME_SIZE	64
 #define DRBD_DEV_PATH_SIZE	128
 #define DRBD_CPU_MASK_LEN	256
@@ -22,14 +20,14 @@
 /* Default of the option unplug-watermark */
 #define DRBD_UNPLUG_WATERMARK	128
 
-/* Option resync-after: after none */
+/* Option resync-after: no dependency */
 #define DRBD_RESYNC_AFTER_NONE	(-1)
 
 /**
- * enum drbd_io_error_policy - what an error of the disk does
- * @DRBD_IO_ERROR_PASS_ON: the application gets it, or the peer's data
- * @DRBD_IO_ERROR_CALL_HELPER: calls local-io-error
- * @DRBD_IO_ERROR_DETACH: detaches the disk
+ * enum drbd_io_error_policy - values of the on-io-error option
+ * @DRBD_IO_ERROR_PASS_ON: keep the disk; use a peer's data or report the error
+ * @DRBD_IO_ERROR_CALL_HELPER: call the local-io-error helper
+ * @DRBD_IO_ERROR_DETACH: detach the disk
  */
 enum drbd_io_error_policy {
 	DRBD_IO_ERROR_PASS_ON,
@@ -37,11 +35,7 @@ enum drbd_io_error_policy {
 	DRBD_IO_ERROR_DETACH,
 };
 
-/**
- * enum drbd_no_data_policy - what happens to I/O without data, or quorum
- * @DRBD_NO_DATA_IO_ERROR: fails
- * @DRBD_NO_DATA_SUSPEND_IO: waits
- */
+/* Values of the on-no-data-accessible and on-no-quorum options */
 enum drbd_no_data_policy {
 	DRBD_NO_DATA_IO_ERROR,
 	DRBD_NO_DATA_SUSPEND_IO,
@@ -59,11 +53,7 @@ enum drbd_protocol_abc {
 	DRBD_PROTOCOL_C,
 };
 
-/**
- * enum drbd_suspended_primary_policy - what an outdated suspended Primary does
- * @DRBD_SUSPENDED_PRIMARY_DISCONNECT: stays, and disconnects
- * @DRBD_SUSPENDED_PRIMARY_SECONDARY: becomes Secondary with I/O errors
- */
+/* Values of the on-suspended-primary-outdated option */
 enum drbd_suspended_primary_policy {
 	DRBD_SUSPENDED_PRIMARY_DISCONNECT,
 	DRBD_SUSPENDED_PRIMARY_SECONDARY,
@@ -71,22 +61,22 @@ enum drbd_suspended_primary_policy {
 
 /**
  * struct drbd_res_opts - options of a resource
- * @cpu_mask: CPUs of its threads as for bitmap_parse(), empty for all
+ * @cpu_mask: CPU affinity in bitmap_parse() format, empty for all CPUs
  * @on_no_data: &enum drbd_no_data_policy without access to UpToDate data
  * @auto_promote: opening for writing promotes
- * @node_id: own one
+ * @node_id: local node id
  * @peer_ack_window: sectors after which a peer-ack is due
- * @twopc_timeout: of a cluster-wide state change, in 1/10 s
- * @twopc_retry_timeout: first delay before it is tried again, in 1/10 s
+ * @twopc_timeout: two-phase commit timeout, in 1/10 s
+ * @twopc_retry_timeout: initial retry delay, in 1/10 s
  * @peer_ack_delay: idle time after which a peer-ack is due, in ms
  * @auto_promote_timeout: in 1/10 s
- * @nr_requests: option max-io-depth, requests in flight
- * @quorum: nodes it takes, or DRBD_QUORUM_* of core/quorum.h
+ * @nr_requests: option max-io-depth, maximum number of requests in flight
+ * @quorum: required number of nodes, or DRBD_QUORUM_*
  * @on_no_quorum: &enum drbd_no_data_policy without quorum
- * @quorum_min_redundancy: UpToDate nodes it takes, or DRBD_QUORUM_*
+ * @quorum_min_redundancy: required number of UpToDate nodes, or DRBD_QUORUM_*
  * @on_susp_primary_outdated: &enum drbd_suspended_primary_policy
- * @drbd8_compat_mode: configured as 8.4 tools do it
- * @explicit_drbd8_compat: shown in the form of 8.4
+ * @drbd8_compat_mode: configured by DRBD 8.4 tools
+ * @explicit_drbd8_compat: report the resource in the 8.4 format
  */
 struct drbd_res_opts {
 	char cpu_mask[DRBD_CPU_MASK_LEN];
@@ -110,25 +100,24 @@ struct drbd_res_opts {
 /**
  * struct drbd_disk_conf - options of a disk
  * @backing_dev: path of the backing device
- * @meta_dev: path of the device with metadata
- * @meta_dev_idx: slot on it, or negative (-1 internal, -2 flexible external,
- *	-3 flexible internal)
+ * @meta_dev: path of the metadata device
+ * @meta_dev_idx: slot on it, or DRBD_MD_IDX_*
  * @disk_size: size to use in sectors, 0 for all
  * @on_io_error: &enum drbd_io_error_policy
- * @resync_after: minor whose resync goes first, DRBD_RESYNC_AFTER_NONE
+ * @resync_after: minor whose resync goes first, or DRBD_RESYNC_AFTER_NONE
  * @al_extents: extents of the activity log
  * @disk_barrier: order writes with barriers, which are implemented as flushes
  * @disk_flushes: order writes with flushes
- * @disk_drain: order writes by waiting
- * @md_flushes: flush after metadata
- * @disk_timeout: after which a request fails, in 1/10 s, 0 never
- * @read_balancing: enum drbd_read_balancing of core/read_path.h
+ * @disk_drain: order writes by draining
+ * @md_flushes: use flushes for metadata writes
+ * @disk_timeout: local request timeout in 1/10 s, 0 for none
+ * @read_balancing: &enum drbd_read_balancing
  * @unplug_watermark: only the default is accepted
- * @al_updates: keep the activity log
- * @discard_zeroes_if_aligned: the disk's discards zero
- * @rs_discard_granularity: discards of a resync, in bytes, 0 for none
- * @disable_write_same: never use WRITE SAME, which the block layer does not have
- * @bitmap: allocate one
+ * @al_updates: write activity log transactions
+ * @discard_zeroes_if_aligned: aligned discards read back as zeroes
+ * @rs_discard_granularity: granularity of resync discards in bytes, 0 for none
+ * @disable_write_same: never use WRITE SAME, which the block layer has dropped
+ * @bitmap: allocate a bitmap
  */
 struct drbd_disk_conf {
 	char backing_dev[DRBD_DEV_PATH_SIZE];
@@ -152,12 +141,7 @@ struct drbd_disk_conf {
 	bool bitmap;
 };
 
-/**
- * drbd_disk_flushes() - whether the cache of the backing device is flushed
- * @conf: options of the disk
- *
- * Return: true for disk-flushes, and for disk-barrier, which promises no less.
- */
+/* disk-barrier promises no less than disk-flushes, so it implies them. */
 static inline bool drbd_disk_flushes(const struct drbd_disk_conf *conf)
 {
 	return conf->disk_flushes || conf->disk_barrier;
@@ -165,42 +149,42 @@ static inline bool drbd_disk_flushes(const struct drbd_disk_conf *conf)
 
 /**
  * struct drbd_net_conf - options of a connection
- * @shared_secret: to authenticate with
- * @cram_hmac_alg: digest to authenticate with, empty for none
- * @integrity_alg: digest of data, empty for none
+ * @shared_secret: secret for peer authentication
+ * @cram_hmac_alg: digest for peer authentication, empty for none
+ * @integrity_alg: digest for data integrity, empty for none
  * @verify_alg: digest for online verify, empty for none
  * @csums_alg: digest for a checksum based resync, empty for none
  * @wire_protocol: &enum drbd_protocol_abc
- * @connect_int: time between attempts to connect, in s
- * @timeout: after which a silent peer is dead, in 1/10 s
+ * @connect_int: interval between connection attempts, in s
+ * @timeout: time after which an unresponsive peer is dead, in 1/10 s
  * @ping_int: idle time after which to ping, in s
- * @ping_timeo: to wait for the answer, in 1/10 s
+ * @ping_timeo: timeout for P_PING_ACK, in 1/10 s
  * @sndbuf_size: in bytes, 0 lets TCP decide
  * @rcvbuf_size: in bytes, 0 lets TCP decide
- * @ko_count: timeouts after which a peer that does not take data is given up
- * @max_epoch_size: writes between barriers
- * @after_sb_0p: split brain without Primary: DRBD_ASB_* of core/uuid_policy.h
- * @after_sb_1p: split brain with one Primary
- * @after_sb_2p: split brain with two Primaries
- * @rr_conflict: a resync's direction contradicts the roles
- * @on_congestion: enum drbd_on_congestion of core/admission.h
- * @cong_fill: sectors in flight that congest, 0 for no limit
- * @cong_extents: active extents that congest
+ * @ko_count: number of timeouts after which a stalled peer is disconnected
+ * @max_epoch_size: maximum number of writes between barriers
+ * @after_sb_0p: split-brain policy without a Primary, DRBD_ASB_*
+ * @after_sb_1p: split-brain policy with one Primary
+ * @after_sb_2p: split-brain policy with two Primaries
+ * @rr_conflict: policy if the resync direction conflicts with the roles
+ * @on_congestion: &enum drbd_on_congestion
+ * @cong_fill: congestion threshold in sectors in flight, 0 for none
+ * @cong_extents: congestion threshold in active extents
  * @two_primaries: both may be Primary
  * @tcp_cork: cork the socket
  * @always_asbp: use after_sb_* even if the data may be unrelated
  * @use_rle: compress bitmaps
  * @fencing_policy: &enum drbd_fencing
- * @name: of the connection
+ * @name: connection name
  * @csums_after_crash_only: use csums_alg only after a crash of the source
- * @sock_check_timeo: to check the other socket, in 1/10 s
- * @transport_name: of the transport, empty for the default
- * @max_buffers: pages for data received
- * @allow_remote_read: serve reads of the peer, and read there
- * @tls: encrypt
- * @tls_privkey: serial number of the key
- * @tls_certificate: serial number of the key with the certificate
- * @tls_keyring: serial number of the keyring
+ * @sock_check_timeo: timeout for checking a new socket pair, in 1/10 s
+ * @transport_name: transport to use, empty for the default
+ * @max_buffers: maximum number of pages for received data
+ * @allow_remote_read: allow reads from and by the peer
+ * @tls: use TLS
+ * @tls_privkey: key serial of the private key
+ * @tls_certificate: key serial of the certificate
+ * @tls_keyring: key serial of the keyring
  * @load_balance_paths: use all paths at once
  * @rdma_ctrl_rcvbuf_size: in bytes, 0 for the default
  * @rdma_ctrl_sndbuf_size: in bytes, 0 for the default
@@ -250,9 +234,10 @@ struct drbd_net_conf {
 /**
  * struct drbd_device_conf - options of a device
  * @max_bio_size: largest request in bytes
- * @intentional_diskless: is meant to have no disk
+ * @intentional_diskless: the device is a diskless client
  * @block_size: smallest logical block size in bytes
- * @discard_granularity: in bytes, 0 for none, DRBD_GRANULARITY_UNSET
+ * @discard_granularity: in bytes; 0 disables discards; or
+ *	DRBD_GRANULARITY_UNSET
  */
 struct drbd_device_conf {
 	u32 max_bio_size;
@@ -264,14 +249,15 @@ struct drbd_device_conf {
 /**
  * struct drbd_peer_device_conf - options of a peer device
  * @resync_rate: fixed rate in KiB/s, used if @c_plan_ahead is 0
- * @c_plan_ahead: time that the controller plans for, in 1/10 s, 0 disables it
- * @c_delay_target: delay to aim at, in 1/10 s, used if @c_fill_target is 0
- * @c_fill_target: sectors in flight to aim at
+ * @c_plan_ahead: planning horizon of the controller in 1/10 s, 0 disables it
+ * @c_delay_target: target delay in 1/10 s, used if @c_fill_target is 0
+ * @c_fill_target: target number of sectors in flight
  * @c_max_rate: upper limit of the controller in KiB/s
- * @c_min_rate: rate that applications do not slow down, in KiB/s, 0 for none
- * @bitmap: keep one for this peer
+ * @c_min_rate: rate in KiB/s below which application I/O does not throttle the
+ *	resync; 0 for no throttling
+ * @bitmap: keep a bitmap for this peer
  * @resync_without_replication: resync from it before writes are replicated
- * @peer_tiebreaker: counts in a tie of quorum
+ * @peer_tiebreaker: the peer may act as a quorum tiebreaker
  */
 struct drbd_peer_device_conf {
 	u32 resync_rate;
@@ -285,14 +271,9 @@ struct drbd_peer_device_conf {
 	bool peer_tiebreaker;
 };
 
-/**
- * enum drbd_option_type - type of an option, which is that of its member
- * @DRBD_OPTION_BOOL: bool
- * @DRBD_OPTION_U32: u32
- * @DRBD_OPTION_S32: s32
- * @DRBD_OPTION_U64: u64
- * @DRBD_OPTION_ENUM: u32, a bit in @mask of &struct drbd_option for each value
- * @DRBD_OPTION_STRING: char[], with a zero at the end
+/*
+ * C type of an option's member. An ENUM is a u32, and a STRING is a
+ * NUL-terminated char array.
  */
 enum drbd_option_type {
 	DRBD_OPTION_BOOL,
@@ -303,16 +284,7 @@ enum drbd_option_type {
 	DRBD_OPTION_STRING,
 };
 
-/**
- * enum drbd_option_unit - what a number counts, and how tools read it
- * @DRBD_UNIT_NONE: the number as it is
- * @DRBD_UNIT_BYTES: bytes
- * @DRBD_UNIT_SECTORS: sectors, tools read bytes
- * @DRBD_UNIT_KIB_S: KiB/s, tools read a number without suffix as such
- * @DRBD_UNIT_DECISECONDS: 1/10 s
- * @DRBD_UNIT_SECONDS: s
- * @DRBD_UNIT_MILLISECONDS: ms
- */
+/* Unit of a numeric option. The tools accept SECTORS options in bytes. */
 enum drbd_option_unit {
 	DRBD_UNIT_NONE,
 	DRBD_UNIT_BYTES,
@@ -324,24 +296,24 @@ enum drbd_option_unit {
 };
 
 /* Flags of an option */
-#define DRBD_OPTION_REQUIRED	0x01	/* has no default, must be given to create */
-#define DRBD_OPTION_INVARIANT	0x02	/* must not be given to change */
-#define DRBD_OPTION_SECRET	0x04	/* not for everybody to read */
-#define DRBD_OPTION_COMMAND	0x08	/* its command checks it, in its own words */
+#define DRBD_OPTION_REQUIRED	0x01	/* no default */
+#define DRBD_OPTION_INVARIANT	0x02	/* cannot be changed */
+#define DRBD_OPTION_SECRET	0x04	/* privileged read only */
+#define DRBD_OPTION_COMMAND	0x08	/* checked by its command */
 #define DRBD_OPTION_QUORUM	0x10	/* 0 to 32, or DRBD_QUORUM_* */
 
 /**
- * struct drbd_option - an option
- * @name: as the command line of drbdsetup has it
- * @type: of it
- * @unit: of a number
+ * struct drbd_option - description of an option
+ * @name: name on the drbdsetup command line
+ * @type: type of the member
+ * @unit: unit of a number
  * @flags: DRBD_OPTION_*
- * @offset: of the member in the structure
- * @size: of the member in bytes
- * @def: default; strings are empty
+ * @offset: offset of the member in the structure
+ * @size: size of the member in bytes
+ * @def: default; strings default to empty
  * @min: smallest value of a number
  * @max: largest value of a number
- * @mask: values of an enumeration
+ * @mask: for an enumeration, one bit per valid value
  */
 struct drbd_option {
 	const char *name;
@@ -356,12 +328,7 @@ struct drbd_option {
 	u32 mask;
 };
 
-/**
- * struct drbd_option_set - the options of one kind of object
- * @options: in the order of the members
- * @count: number of them
- * @size: of the structure in bytes
- */
+/* The @count options of one structure of @size bytes, in member order */
 struct drbd_option_set {
 	const struct drbd_option *options;
 	unsigned int count;
@@ -369,10 +336,10 @@ struct drbd_option_set {
 };
 
 /**
- * struct drbd_option_change - options to change
- * @defaults: set all others that may change to their default
- * @given: bit i for the i-th option of the set, those in @values
- * @values: structure of the set
+ * struct drbd_option_change - a request to change options
+ * @defaults: reset all other changeable options to their defaults
+ * @given: bit i is set if option i of the set is valid in @values
+ * @values: an instance of the set's structure
  */
 struct drbd_option_change {
 	bool defaults;
@@ -381,11 +348,11 @@ struct drbd_option_change {
 };
 
 /**
- * struct drbd_net_link - what a connection does while its options change
- * @protocol: version agreed upon, 0 if not connected
+ * struct drbd_net_link - state of a connection whose options are being changed
+ * @protocol: agreed protocol version, 0 if not connected
  * @both_primary: this node and the peer are Primary
- * @resync: one runs
- * @verify: one runs
+ * @resync: a resync is running
+ * @verify: an online verify is running
  */
 struct drbd_net_link {
 	unsigned int protocol;

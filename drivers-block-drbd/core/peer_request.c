@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * A write that a peer sent: what it is, and what becomes of it
+ * State machine of a write received from a peer
  *
- * It leaves the backing device, its place in the tree and its epoch at different
- * times, and is remembered even longer: until the sender tells who else has it,
- * the activity log must list its extent here. At any of these points the
- * connection may go, and everything that waits for such writes to drain would
- * wait forever if a single counter went wrong. So every step is a transition of
- * one state, and says what to count.
+ * A peer write leaves the backing device, the interval tree and its epoch at
+ * different times, and holds its activity log extents until P_PEER_ACK. The
+ * connection can be lost at any point, and one wrong counter would hang all
+ * that waits for writes to drain. So each step is a state transition that
+ * returns which counters to update.
  *
- * A write that did not get to the backing device before the connection was lost
- * may as well have been lost on the wire. One that did get there is finished in
- * any case.
+ * A write that was not submitted before the connection was lost is treated as
+ * lost on the wire. A submitted one is always finished.
  */
 
 #include <linux/export.h>
@@ -22,7 +20,7 @@
 #define SIZE_MAX_DATA	(1024 * 1024)
 #define SIZE_MAX_BATCH	(128 * SIZE_MAX_DATA)
 
-/* Older peers do not say which acknowledgments they want. */
+/* Older peers do not flag which acks they want. */
 #define PROTO_ACK_FLAGS	100
 /* Older peers do not send peer acks. */
 #define PROTO_PEER_ACK	110
@@ -38,16 +36,7 @@ static bool faulty(struct drbd_peer_fault *fault, const char *field, u64 value, 
 	return false;
 }
 
-/**
- * drbd_peer_write_check() - whether a write may be accepted
- * @write: the write
- * @fault: result: what is wrong
- *
- * To be checked before anything is allocated for it. A fault is a protocol error.
- *
- * Return: true if nothing is wrong.
- * Source: spec/io.md 6.1 (3); spec/wire.md 5.7
- */
+/* Validate a write before allocating for it; failure is a protocol error. */
 bool drbd_peer_write_check(const struct drbd_peer_write *write,
 			   struct drbd_peer_fault *fault)
 {
@@ -67,7 +56,7 @@ bool drbd_peer_write_check(const struct drbd_peer_write *write,
 }
 EXPORT_SYMBOL_GPL(drbd_peer_write_check);
 
-/* A sender without the feature may mean zeroes when it says discard. */
+/* Without feature WZEROES, a discard may be meant to zero the range. */
 static u32 type_flags(const struct drbd_peer_write *write)
 {
 	switch (write->packet) {
@@ -97,16 +86,11 @@ bool drbd_peer_write_wants_recv_ack(const struct drbd_peer_write *write)
 }
 EXPORT_SYMBOL_GPL(drbd_peer_write_wants_recv_ack);
 
-/**
- * drbd_peer_request_accept() - take a write in
- * @req: to be initialised, unless the write is refused
- * @write: the write, checked
- *
- * A refused one counts in its epoch, as the sender counts it there. In either
- * case the dagtag of the connection has to advance.
- *
- * Return: &enum drbd_peer_request_effects; %DRBD_PEER_FX_DRAIN if it is refused.
- * Source: spec/io.md 6.1
+/*
+ * Initialize @req for a validated write and return the effects. Without a disk
+ * the write is rejected with DRBD_PEER_FX_DRAIN and @req is untouched, but it
+ * still counts in its epoch, as it does on the sender. The caller advances the
+ * connection's dagtag in either case.
  */
 u32 drbd_peer_request_accept(struct drbd_peer_request *req,
 			     const struct drbd_peer_write *write)
@@ -157,7 +141,7 @@ static u32 submit(struct drbd_peer_request *req)
 	return fx;
 }
 
-/* A refusal is sent in any protocol: the sender takes silence for success. */
+/* Send P_NEG_ACK in any protocol: the sender takes silence for success. */
 static u32 fail(struct drbd_peer_request *req)
 {
 	u32 fx = DRBD_PEER_FX_OUT_OF_SYNC | DRBD_PEER_FX_IO_ERROR |
@@ -184,7 +168,7 @@ static u32 on_error(struct drbd_peer_request *req)
 	return fail(req) | DRBD_PEER_FX_ACTIVE_DEC;
 }
 
-/* Never submitted: as if it had not arrived. */
+/* Never submitted: treat it as never received. */
 static u32 forget_unsubmitted(struct drbd_peer_request *req)
 {
 	u32 fx = DRBD_PEER_FX_GOT_EXTENTS | DRBD_PEER_FX_ACTIVE_DEC |
@@ -205,7 +189,7 @@ static u32 cancel(struct drbd_peer_request *req)
 		return forget_unsubmitted(req);
 	case DRBD_PEER_REQ_WAIT_RETRY:
 		return fail(req);
-	default: /* on its way; whoever has it now, finishes it */
+	default: /* in flight; its owner finishes it */
 		return 0;
 	}
 }
@@ -237,16 +221,10 @@ static bool fits(enum drbd_peer_request_stage stage, enum drbd_peer_request_even
 	return event == DRBD_PEER_REQ_EV_CANCEL || stages[event] == stage;
 }
 
-/**
- * drbd_peer_request_event() - let something happen to a received write
- * @req: the write; events of one write are serialised by the caller
- * @event: what happened
- *
- * With %DRBD_PEER_REQ_EV_PEER_ACK and %DRBD_PEER_REQ_EV_FORGET the caller first
- * carries out drbd_peer_ack_plan() or drbd_peer_ack_lost_plan().
- *
- * Return: &enum drbd_peer_request_effects.
- * Source: spec/io.md 6.2, 6.3, 6.9
+/*
+ * Apply @event and return the effects. The caller serializes the events of one
+ * request. Before DRBD_PEER_REQ_EV_PEER_ACK or DRBD_PEER_REQ_EV_FORGET it
+ * executes drbd_peer_ack_plan() or drbd_peer_ack_lost_plan(), respectively.
  */
 u32 drbd_peer_request_event(struct drbd_peer_request *req,
 			    enum drbd_peer_request_event event)
@@ -274,22 +252,16 @@ u32 drbd_peer_request_event(struct drbd_peer_request *req,
 		return DRBD_PEER_FX_ACTIVE_INC | DRBD_PEER_FX_SUBMIT;
 	case DRBD_PEER_REQ_EV_CANCEL:
 		return cancel(req);
-	default: /* who else has it, is known or never will be */
+	default: /* PEER_ACK or FORGET */
 		return release(req);
 	}
 }
 EXPORT_SYMBOL_GPL(drbd_peer_request_event);
 
-/**
- * drbd_peer_request_ack() - acknowledge a received write
- * @req: the next one of the done list
- * @repl: replication state towards the sender; below Established, the connection
- *	being lost, nothing is sent
- *
- * For method barrier, the caller first tries to finish the epoch before.
- *
- * Return: &enum drbd_peer_request_effects.
- * Source: spec/io.md 6.4; spec/wire.md 5.7
+/*
+ * Acknowledge the next write on the done list and return the effects. Nothing
+ * is sent if @repl is below Established. With DRBD_ORDER_BARRIER, the caller
+ * first tries to finish the previous epoch.
  */
 u32 drbd_peer_request_ack(struct drbd_peer_request *req, enum drbd_repl repl)
 {

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * A write that a peer sent: what it is, and what becomes of it
- *
- * Source: spec/io.md 6.1 to 6.4, 6.9 and 7.1; spec/wire.md 5.7.
+ * State machine of a write received from a peer
  */
 #ifndef DRBD_CORE_PEER_REQUEST_H
 #define DRBD_CORE_PEER_REQUEST_H
@@ -11,12 +9,7 @@
 
 #include "types.h"
 
-/**
- * enum drbd_peer_packet - packet that a write came with
- * @DRBD_PEER_DATA: P_DATA
- * @DRBD_PEER_TRIM: P_TRIM
- * @DRBD_PEER_ZEROES: P_ZEROES
- */
+/* P_DATA, P_TRIM or P_ZEROES */
 enum drbd_peer_packet {
 	DRBD_PEER_DATA,
 	DRBD_PEER_TRIM,
@@ -24,18 +17,18 @@ enum drbd_peer_packet {
 };
 
 /**
- * struct drbd_peer_write - a write, as it arrives
- * @packet: its packet
+ * struct drbd_peer_write - a write as received
+ * @packet: packet type
  * @sector: start, in 512-byte sectors
  * @size: in bytes
  * @dp_flags: &enum drbd_dp_flags
  * @capacity: size of the device, in 512-byte sectors
- * @protocol: agreed version
- * @wire_protocol: configured wire protocol: 1 A, 2 B, 3 C; of use before 100
+ * @protocol: agreed protocol version
+ * @wire_protocol: &enum drbd_protocol_abc; only used before protocol 100
  * @wzeroes: feature WZEROES is agreed
  * @has_disk: there is a local disk, at least Inconsistent
- * @peer_disk: state of the sender's own disk
- * @blocked: an interval in the tree blocks it
+ * @peer_disk: the sender's disk state
+ * @blocked: it conflicts with an interval in the tree
  */
 struct drbd_peer_write {
 	enum drbd_peer_packet packet;
@@ -52,10 +45,10 @@ struct drbd_peer_write {
 };
 
 /**
- * struct drbd_peer_fault - what is wrong with a packet
- * @field: name of the field, NULL if nothing is wrong
- * @value: what it contains
- * @limit: what it may contain at most, or a multiple of which it has to be
+ * struct drbd_peer_fault - an invalid field of a packet
+ * @field: its name, NULL if the packet is valid
+ * @value: its value
+ * @limit: the maximum or the required alignment
  */
 struct drbd_peer_fault {
 	const char *field;
@@ -67,16 +60,16 @@ struct drbd_peer_fault {
  * enum drbd_peer_request_flags - properties of a received write
  * @DRBD_PEER_REQ_TRIM: deallocation is allowed
  * @DRBD_PEER_REQ_ZERO_OUT: has to read as zeroes afterwards
- * @DRBD_PEER_REQ_WRITE_ACK: the sender waits for an acknowledgment
+ * @DRBD_PEER_REQ_WRITE_ACK: the sender expects an ack on completion
  * @DRBD_PEER_REQ_MAY_SET_IN_SYNC: the block is in sync when it is written
- * @DRBD_PEER_REQ_MARK_OUT_OF_SYNC: the sender has no disk to write it to
- * @DRBD_PEER_REQ_BARRIER: flushes for the sake of the epoch before
+ * @DRBD_PEER_REQ_MARK_OUT_OF_SYNC: the sender is diskless
+ * @DRBD_PEER_REQ_BARRIER: carries the flush for the previous epoch
  * @DRBD_PEER_REQ_RETRIED: was submitted a second time
- * @DRBD_PEER_REQ_FAILED: the local disk failed to write it
+ * @DRBD_PEER_REQ_FAILED: the local write failed
  * @DRBD_PEER_REQ_IN_AL: has references on activity log extents
- * @DRBD_PEER_REQ_PEER_ACKED: to be kept until a peer ack
- * @DRBD_PEER_REQ_RECV_ACKED: the sender knows that it is here, and may rely on that
- * @DRBD_PEER_REQ_REPLACED: a resync has written to the same place since
+ * @DRBD_PEER_REQ_PEER_ACKED: keep it until P_PEER_ACK arrives
+ * @DRBD_PEER_REQ_RECV_ACKED: P_RECV_ACK was sent, so the sender may rely on it
+ * @DRBD_PEER_REQ_REPLACED: a resync has overwritten the range since
  */
 enum drbd_peer_request_flags {
 	DRBD_PEER_REQ_TRIM = BIT(0),
@@ -94,10 +87,10 @@ enum drbd_peer_request_flags {
 };
 
 /**
- * enum drbd_peer_request_stage - how far a received write is
+ * enum drbd_peer_request_stage - life cycle of a received write
  * @DRBD_PEER_REQ_WAIT_CONFLICT: waits for an overlapping interval
  * @DRBD_PEER_REQ_WAIT_AL: waits for the activity log
- * @DRBD_PEER_REQ_SUBMITTED: at the backing device
+ * @DRBD_PEER_REQ_SUBMITTED: submitted to the backing device
  * @DRBD_PEER_REQ_WAIT_RETRY: waits to be submitted a second time
  * @DRBD_PEER_REQ_DONE: waits for the ack worker
  * @DRBD_PEER_REQ_WAIT_PEER_ACK: waits for a peer ack
@@ -113,23 +106,19 @@ enum drbd_peer_request_stage {
 	DRBD_PEER_REQ_GONE,
 };
 
-/**
- * struct drbd_peer_request - a received write
- * @stage: how far it is
- * @flags: &enum drbd_peer_request_flags
- */
+/* @flags is a mask of enum drbd_peer_request_flags. */
 struct drbd_peer_request {
 	enum drbd_peer_request_stage stage;
 	u32 flags;
 };
 
 /**
- * enum drbd_peer_request_event - what can happen to a received write
+ * enum drbd_peer_request_event - events of a received write
  * @DRBD_PEER_REQ_EV_UNBLOCKED: no interval blocks it any more
  * @DRBD_PEER_REQ_EV_AL_OBTAINED: got its activity log references; submit it
- * @DRBD_PEER_REQ_EV_NO_AL: needs none now; submit it
- * @DRBD_PEER_REQ_EV_OK: the backing device is through
- * @DRBD_PEER_REQ_EV_ERROR: the same, and some part of it failed
+ * @DRBD_PEER_REQ_EV_NO_AL: needs no activity log references; submit it
+ * @DRBD_PEER_REQ_EV_OK: completed by the backing device
+ * @DRBD_PEER_REQ_EV_ERROR: completed with an error in some part
  * @DRBD_PEER_REQ_EV_RETRY: is about to be submitted a second time
  * @DRBD_PEER_REQ_EV_CANCEL: the connection is lost
  * @DRBD_PEER_REQ_EV_PEER_ACK: a peer ack covers it
@@ -149,38 +138,39 @@ enum drbd_peer_request_event {
 
 /**
  * enum drbd_peer_request_effects - what the caller has to do, in this order
- * @DRBD_PEER_FX_DRAIN: skip the payload
- * @DRBD_PEER_FX_EPOCH_SIZE: size of the current epoch + 1
- * @DRBD_PEER_FX_EPOCH_ACTIVE: and active writes of it + 1
+ * @DRBD_PEER_FX_DRAIN: drain the payload from the socket
+ * @DRBD_PEER_FX_EPOCH_SIZE: increment the size of the current epoch
+ * @DRBD_PEER_FX_EPOCH_ACTIVE: increment the epoch's active writes
  * @DRBD_PEER_FX_RECV_ACK: send P_RECV_ACK
- * @DRBD_PEER_FX_UNACKED_INC: unacked_cnt of the peer device + 1
- * @DRBD_PEER_FX_ACTIVE_INC: active writes of the connection + 1
- * @DRBD_PEER_FX_WANT_EXTENTS: its extents count as wanted
+ * @DRBD_PEER_FX_UNACKED_INC: increment the peer device's unacked count
+ * @DRBD_PEER_FX_ACTIVE_INC: increment the connection's active writes
+ * @DRBD_PEER_FX_WANT_EXTENTS: add its extents to the activity log demand
  * @DRBD_PEER_FX_ORDER: append to the receive-order list
  * @DRBD_PEER_FX_QUEUE_AL: get activity log references
- * @DRBD_PEER_FX_GOT_EXTENTS: its extents do not count as wanted any more
+ * @DRBD_PEER_FX_GOT_EXTENTS: subtract its extents from the demand
  * @DRBD_PEER_FX_OUT_OF_SYNC: set the range's bits for the sender
  * @DRBD_PEER_FX_SUBMIT: submit it
  * @DRBD_PEER_FX_IO_ERROR: apply on-io-error
  * @DRBD_PEER_FX_DOWNGRADE: fall back to write ordering by flushes
  * @DRBD_PEER_FX_QUEUE_RETRY: submit it again, from the sender's work queue
  * @DRBD_PEER_FX_QUEUE_ACK: put it on the done list, kick the ack worker
- * @DRBD_PEER_FX_ACTIVE_DEC: active writes of the connection - 1, wake waiters
+ * @DRBD_PEER_FX_ACTIVE_DEC: decrement the connection's active writes, wake
+ *	waiters
  * @DRBD_PEER_FX_PUT_DISK: drop the disk reference
  * @DRBD_PEER_FX_SET_IN_SYNC: clear the range's bits for the sender
  * @DRBD_PEER_FX_NEG_ACK: send P_NEG_ACK
  * @DRBD_PEER_FX_WRITE_ACK: send P_WRITE_ACK
- * @DRBD_PEER_FX_WRITE_ACK_IN_SYNC: send P_WRITE_ACK_IN_SYNC, or what stands for
- *	it before protocol 122
- * @DRBD_PEER_FX_UNACKED_DEC: unacked_cnt of the peer device - 1
+ * @DRBD_PEER_FX_WRITE_ACK_IN_SYNC: send P_WRITE_ACK_IN_SYNC, or its equivalent
+ *	before protocol 122
+ * @DRBD_PEER_FX_UNACKED_DEC: decrement the peer device's unacked count
  * @DRBD_PEER_FX_REMOVE: remove its interval, release what it blocked
  * @DRBD_PEER_FX_FREE_PAGES: free its pages
  * @DRBD_PEER_FX_AL_PUT: put its activity log references
  * @DRBD_PEER_FX_FREE: free it, it is on no list any more
- * @DRBD_PEER_FX_EPOCH_DONE: active writes of its epoch - 1, try to finish that;
- *	the write may be gone by then
- * @DRBD_PEER_FX_PROTOCOL_ERROR: the peer must not do that
- * @DRBD_PEER_FX_MISUSE: the caller must not do that
+ * @DRBD_PEER_FX_EPOCH_DONE: decrement its epoch's active writes and try to
+ *	finish the epoch; the request may be freed by then
+ * @DRBD_PEER_FX_PROTOCOL_ERROR: the peer violated the protocol
+ * @DRBD_PEER_FX_MISUSE: driver bug: the event is invalid in this stage
  */
 enum drbd_peer_request_effects {
 	DRBD_PEER_FX_DRAIN = BIT(0),

@@ -1,21 +1,19 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * P_PEERS_IN_SYNC: telling others which blocks a resync has made equal
+ * P_PEERS_IN_SYNC: telling other nodes which blocks a resync brought in sync
  *
- * A node that was away may be missing from the bitmaps of several others. It syncs from
- * one of them, and without further ado the rest would go on to think that it differs,
- * and sync it again. So who knows that blocks are equal on several nodes tells all of
- * them.
+ * Several nodes may have out-of-sync bits for a node that was away. It resyncs
+ * from one of them, and the others would later resync the same blocks again. So
+ * a node that knows blocks to be equal on several nodes tells all of them.
  *
- * The statement has to be true at the time when it is received. The marker that keeps
- * writes away while it is made does not stop what has begun before, and a write that
- * some node has acknowledged already need not be in any bitmap. Such a write has its
- * activity log extent in use, hence no statement is made about an extent in use. To say
- * nothing is always safe.
+ * The claim must still be true when it is received. The marker interval blocks
+ * new writes but not earlier ones, and a write that some node has acked need
+ * not be in any bitmap yet. Such a write holds its activity log extent, so
+ * extents in use are never announced. Announcing nothing is always safe.
  *
- * No bits towards a peer mean equal data only among nodes of one generation. A node that
- * is behind does not know what it misses, and has no bits for that. Others have them
- * towards it, and do not believe what it says as long as they do.
+ * Clear bits imply equal data only within one generation: a node that is behind
+ * has no bits for what it missed. The other nodes do have them, and ignore its
+ * announcements for those blocks.
  */
 
 #include <linux/errno.h>
@@ -37,19 +35,11 @@ static void set_range(const struct drbd_in_sync_walk *walk, u64 first, u64 last,
 			 range->sector;
 }
 
-/**
- * drbd_in_sync_done() - the oldest outstanding request of a target is done
- * @walk: how far it has told others
- * @sector: first sector of the request
- * @size: of the request in bytes, not 0; inside of the device
- * @ranges: result
- *
- * To be called for requests in the order they were made in, before a request leaves the
- * list of those that are outstanding. A range consists of whole steps: what else is in
- * them the bitmap tells, see drbd_in_sync_nodes().
- *
- * Return: number of ranges to tell about now.
- * Source: spec/resync.md 3.11, 10.3 (35)
+/*
+ * The oldest outstanding resync request (@size bytes, not 0) is done. Call in
+ * request order, before it leaves the outstanding list. Returns the number of
+ * @ranges to announce. They consist of whole steps; whether the rest of a step
+ * is in sync is left to drbd_in_sync_nodes().
  */
 unsigned int drbd_in_sync_done(struct drbd_in_sync_walk *walk, u64 sector, u32 size,
 			       struct drbd_in_sync_range ranges[DRBD_IN_SYNC_RANGES])
@@ -72,14 +62,7 @@ unsigned int drbd_in_sync_done(struct drbd_in_sync_walk *walk, u64 sector, u32 s
 }
 EXPORT_SYMBOL_GPL(drbd_in_sync_done);
 
-/**
- * drbd_in_sync_end() - the resync is over
- * @walk: how far the target has told others
- * @range: result
- *
- * Return: whether there is a range to tell about.
- * Source: spec/resync.md 3.11
- */
+/* At the end of the resync; returns true if there is a last @range. */
 bool drbd_in_sync_end(struct drbd_in_sync_walk *walk, struct drbd_in_sync_range *range)
 {
 	if (!walk->open)
@@ -90,15 +73,7 @@ bool drbd_in_sync_end(struct drbd_in_sync_walk *walk, struct drbd_in_sync_range 
 }
 EXPORT_SYMBOL_GPL(drbd_in_sync_end);
 
-/**
- * drbd_in_sync_split() - next part of a range for which one statement can be made
- * @sector: first sector of what is left; moves
- * @sectors: number of sectors that are left; shrinks
- * @part: result: not across the border of an extent of the activity log
- *
- * Return: false if nothing is left.
- * Source: spec/resync.md 3.11
- */
+/* Split off the next @part within one extent; false if nothing is left. */
 bool drbd_in_sync_split(u64 *sector, u64 *sectors, struct drbd_in_sync_range *part)
 {
 	u64 border = (step_of(*sector) + 1) << DRBD_IN_SYNC_STEP_SHIFT;
@@ -113,9 +88,10 @@ bool drbd_in_sync_split(u64 *sector, u64 *sectors, struct drbd_in_sync_range *pa
 }
 EXPORT_SYMBOL_GPL(drbd_in_sync_split);
 
-/* What a target gets from a third node is not told to peers that it is not the source of.
- * If that node was behind, so may the target be then, and it has bits for that; but it has
- * no disk as good as this one.
+/*
+ * A peer is not told what a sync target receives from a third node. If that
+ * node was behind, the target may be too, without this node having bits for it.
+ * Its disk state is then worse than the local one.
  */
 static bool may_be_in_sync(enum drbd_repl repl, enum drbd_disk disk, enum drbd_disk own)
 {
@@ -132,20 +108,15 @@ static bool may_be_in_sync(enum drbd_repl repl, enum drbd_disk disk, enum drbd_d
 	}
 }
 
-/**
- * drbd_in_sync_nodes() - which nodes have the same data as this one
- * @now: whether this is a moment to tell, with the marker in the tree
- * @peers: what the own bitmap says, by node id; those that are no peers are Off
- * @node: the peer that was brought in sync
+/*
+ * Mask of the nodes that have the same data in the range, 0 to announce
+ * nothing. @peers is indexed by node id, with non-peers Off; @node is the one
+ * that was resynced. Other generations are excluded, except for @node and the
+ * other sync targets of an UpToDate disk, whose bitmap is complete after the
+ * bitmap exchange.
  *
- * Those of another generation are not among them, except @node itself and other sync targets
- * of an UpToDate disk: after the bitmap exchange, its bitmap has all that they lack.
- *
- * The packet goes to each of them that is Connected, and contains all of them. The
- * marker is removed after that.
- *
- * Return: mask of node ids, 0 to say nothing.
- * Source: spec/resync.md 3.11
+ * The caller holds the marker interval until it has sent the mask to each
+ * connected node in it.
  */
 u64 drbd_in_sync_nodes(const struct drbd_in_sync_now *now,
 		       const struct drbd_in_sync_peer peers[DRBD_NODES], int node)
@@ -168,13 +139,9 @@ u64 drbd_in_sync_nodes(const struct drbd_in_sync_now *now,
 }
 EXPORT_SYMBOL_GPL(drbd_in_sync_nodes);
 
-/**
- * drbd_in_sync_later() - whether there will be a better moment to tell
- * @now: the moment, of which drbd_in_sync_nodes() said that there is nothing to say
- *
- * Nobody else would tell, and third nodes would keep their bits until they connect anew.
- *
- * Return: true to try again when the writes there are over.
+/*
+ * If nothing could be announced: retry after the writes have finished? Other
+ * nodes would otherwise keep their bits until they reconnect.
  */
 bool drbd_in_sync_later(const struct drbd_in_sync_now *now)
 {
@@ -182,16 +149,7 @@ bool drbd_in_sync_later(const struct drbd_in_sync_now *now)
 }
 EXPORT_SYMBOL_GPL(drbd_in_sync_later);
 
-/**
- * drbd_in_sync_check() - whether the range of a P_PEERS_IN_SYNC is valid
- * @sector: first sector
- * @size: in bytes
- * @capacity: of the device in sectors
- *
- * Return: 0, -EINVAL for a bad size, or -ERANGE if it is not all of it inside; the
- * connection has to end then.
- * Source: spec/resync.md 3.11
- */
+/* Validate a received range; an error is a protocol error. */
 int drbd_in_sync_check(u64 sector, u32 size, u64 capacity)
 {
 	u64 sectors = size >> DRBD_SECTOR_SHIFT;
@@ -204,17 +162,10 @@ int drbd_in_sync_check(u64 sector, u32 size, u64 capacity)
 }
 EXPORT_SYMBOL_GPL(drbd_in_sync_check);
 
-/**
- * drbd_in_sync_slots() - which bits a P_PEERS_IN_SYNC clears
- * @nodes: mask from the packet; the id of this node, that has no slot, may be in it
- * @bits: blocks of the range are out of sync towards the sender: it does not know
- * @slot_node: node id of each bitmap slot, %DRBD_NO_NODE for unused slots
- * @slots: number of slots, at most 64
- *
- * Bits are cleared for blocks only that the range covers as a whole.
- *
- * Return: mask of slots.
- * Source: spec/resync.md 3.11
+/*
+ * Mask of the bitmap slots in which P_PEERS_IN_SYNC for @nodes clears the fully
+ * covered blocks. None if the range has @bits for the sender, whose view is
+ * then stale. @slot_node maps slots to node ids or DRBD_NO_NODE.
  */
 u64 drbd_in_sync_slots(u64 nodes, bool bits, const s8 *slot_node, unsigned int slots)
 {
@@ -231,17 +182,11 @@ u64 drbd_in_sync_slots(u64 nodes, bool bits, const s8 *slot_node, unsigned int s
 }
 EXPORT_SYMBOL_GPL(drbd_in_sync_slots);
 
-/**
- * drbd_in_sync_repeat() - whether to pass on what a P_PEERS_IN_SYNC says
- * @source: this node is the source of the sender, or was the last one that it had
- * @changed: it cleared any bits
- *
- * The receiver may know nodes that the sender does not. Only news are passed on, or two
- * nodes would go on to tell each other; a source says it in any case, as its bits may
- * have been cleared by an answer just before. Only one of two nodes can be that.
- *
- * Return: true to make a statement about the range and the sender.
- * Source: spec/resync.md 3.11
+/*
+ * Announce a received range in turn? This node may know nodes that the sender
+ * does not. To avoid a ping-pong, only do so if bits were @changed, or if this
+ * node is the sender's (last) sync @source, whose bits may just have been
+ * cleared by an ack. Only one of two nodes can be the source.
  */
 bool drbd_in_sync_repeat(bool source, bool changed)
 {

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * P_PEERS_IN_SYNC: telling others which blocks a resync has made equal
- *
- * Source: spec/resync.md 3.11.
+ * P_PEERS_IN_SYNC: telling other nodes which blocks a resync brought in sync
  */
 #ifndef DRBD_CORE_PEERS_IN_SYNC_H
 #define DRBD_CORE_PEERS_IN_SYNC_H
@@ -10,15 +8,15 @@
 #include "actlog_block.h"
 #include "types.h"
 
-/* Blocks are told about in steps: the extents of the activity log */
+/* Ranges are announced in steps of one activity log extent. */
 #define DRBD_IN_SYNC_STEP_SHIFT	(DRBD_AL_EXTENT_SHIFT - DRBD_SECTOR_SHIFT)
-/* Ranges that one request can complete */
+/* Maximum number of ranges that one resync request can complete */
 #define DRBD_IN_SYNC_RANGES	2
 
 /**
- * struct drbd_in_sync_walk - how far a target has told others
- * @capacity: of the device in sectors
- * @open: requests of a step are done, and nobody was told
+ * struct drbd_in_sync_walk - a sync target's progress in announcing ranges
+ * @capacity: device size in sectors
+ * @open: a step has completed requests that were not announced yet
  * @step: number of that step
  */
 struct drbd_in_sync_walk {
@@ -27,23 +25,19 @@ struct drbd_in_sync_walk {
 	u64 step;
 };
 
-/**
- * struct drbd_in_sync_range - blocks to tell about
- * @sector: first sector
- * @sectors: number of sectors, 0 for none
- */
+/* A range to announce; empty if @sectors is 0 */
 struct drbd_in_sync_range {
 	u64 sector;
 	u64 sectors;
 };
 
 /**
- * struct drbd_in_sync_peer - what the own bitmap says about a peer
+ * struct drbd_in_sync_peer - local view of a peer for one range
  * @repl: replication state towards it
  * @disk: its disk state
  * @bits: blocks of the range are out of sync towards it
- * @differs: its generation, as told last, is not the one that this node has, or gets from
- *	the source that it is being synced from
+ * @differs: its last reported generation is neither the local one nor that of
+ *	this node's sync source
  */
 struct drbd_in_sync_peer {
 	enum drbd_repl repl;
@@ -53,10 +47,10 @@ struct drbd_in_sync_peer {
 };
 
 /**
- * struct drbd_in_sync_now - whether this is a moment to tell
- * @conflict: something overlaps the range, so that the marker was not inserted
- * @al_active: an activity log extent of it is in use
- * @disk: own disk state
+ * struct drbd_in_sync_now - local conditions for announcing a range
+ * @conflict: the marker interval was not inserted because of an overlap
+ * @al_active: an activity log extent of the range is in use
+ * @disk: local disk state
  */
 struct drbd_in_sync_now {
 	bool conflict;

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Progress of a resync or verify: marks, speed, time to finish
+ * Progress of a resync or online verify: marks, speed and time to finish
  *
- * A speed over the whole resync would hide what happens now, and one over the
- * last moment jumps. So there are marks of the last half minute or so, and both
- * user space and the controller's throttle compare with an old and with a recent
- * one. Writes add blocks while a resync removes them, therefore each difference
- * is signed: a resync that loses ground must not look like one that is enormously
- * fast.
+ * A ring of marks covers roughly the last half minute. User space and the
+ * resync throttle compare against an old and a recent mark, which is more
+ * current than the overall average and steadier than the last sample. Writes
+ * can add blocks faster than the resync removes them, so differences are
+ * signed.
  */
 
 #include <linux/bits.h>
@@ -18,7 +17,7 @@
 
 #include "progress.h"
 
-/* Larger counts of blocks are of no device; products with them fit in 64 bits. */
+/* Above any real device; keeps the products below within 64 bits. */
 #define MOST_BLOCKS	BIT_ULL(40)
 #define MOST_SECONDS	(12ULL * 24 * 3600)
 
@@ -49,7 +48,7 @@ static s64 difference(u64 before, u64 after)
 	return (s64)min(before, MOST_BLOCKS) - (s64)min(after, MOST_BLOCKS);
 }
 
-/* By multiplication, as shifting negative numbers is undefined. */
+/* Multiply, as left-shifting a negative number is undefined. */
 static s64 to_sectors(s64 blocks, unsigned int shift)
 {
 	return blocks * (1LL << (shift - DRBD_SECTOR_SHIFT));
@@ -60,14 +59,6 @@ static u64 paused_until(const struct drbd_progress *p, u64 now)
 	return p->paused + (p->is_paused ? since(now, p->pause_start) : 0);
 }
 
-/**
- * drbd_progress_start() - a resync or verify starts
- * @p: is set up, all of it
- * @blocks: blocks to do
- * @now: time
- *
- * Source: spec/resync.md 3.4
- */
 void drbd_progress_start(struct drbd_progress *p, u64 blocks, u64 now)
 {
 	memset(p, 0, sizeof(*p));
@@ -77,12 +68,6 @@ void drbd_progress_start(struct drbd_progress *p, u64 blocks, u64 now)
 }
 EXPORT_SYMBOL_GPL(drbd_progress_start);
 
-/**
- * drbd_progress_restart_marks() - forget what the speed was
- * @p: progress
- * @left: blocks left
- * @now: time
- */
 void drbd_progress_restart_marks(struct drbd_progress *p, u64 left, u64 now)
 {
 	int i;
@@ -95,17 +80,9 @@ void drbd_progress_restart_marks(struct drbd_progress *p, u64 left, u64 now)
 }
 EXPORT_SYMBOL_GPL(drbd_progress_restart_marks);
 
-/**
- * drbd_progress_note() - make a mark if it is time for one
- * @p: progress
- * @left: blocks left
- * @now: time
- *
- * There are no marks in a pause, and none as long as nothing moves, so that the
- * age of the marks tells that it stalled.
- *
- * Return: true if a mark was made, which is when to tell user space.
- * Source: spec/resync.md 4.11
+/*
+ * Add a mark if one is due, and return true so that user space is notified. No
+ * marks are added without progress, so their age reveals a stall.
  */
 bool drbd_progress_note(struct drbd_progress *p, u64 left, u64 now)
 {
@@ -121,13 +98,6 @@ bool drbd_progress_note(struct drbd_progress *p, u64 left, u64 now)
 }
 EXPORT_SYMBOL_GPL(drbd_progress_note);
 
-/**
- * drbd_progress_pause() - the resync pauses
- * @p: progress
- * @now: time
- *
- * Source: spec/resync.md 4.11
- */
 void drbd_progress_pause(struct drbd_progress *p, u64 now)
 {
 	if (p->is_paused)
@@ -137,14 +107,6 @@ void drbd_progress_pause(struct drbd_progress *p, u64 now)
 }
 EXPORT_SYMBOL_GPL(drbd_progress_pause);
 
-/**
- * drbd_progress_resume() - the resync goes on
- * @p: progress
- * @left: blocks left
- * @now: time
- *
- * Source: spec/resync.md 3.5 and 4.11
- */
 void drbd_progress_resume(struct drbd_progress *p, u64 left, u64 now)
 {
 	if (!p->is_paused)
@@ -155,16 +117,9 @@ void drbd_progress_resume(struct drbd_progress *p, u64 left, u64 now)
 }
 EXPORT_SYMBOL_GPL(drbd_progress_resume);
 
-/**
- * drbd_progress_left() - what is left of a resync
- * @p: progress
- * @weight: number of blocks that are out of sync
- *
- * Blocks that failed stay out of sync, but this resync does not try them again. An
- * application may have written them since.
- *
- * Return: number of blocks.
- * Source: spec/resync.md 4.11
+/*
+ * Blocks left for bitmap weight @weight. Failed blocks stay out of sync but are
+ * not retried; an application write may have cleared them since.
  */
 u64 drbd_progress_left(const struct drbd_progress *p, u64 weight)
 {
@@ -172,16 +127,6 @@ u64 drbd_progress_left(const struct drbd_progress *p, u64 weight)
 }
 EXPORT_SYMBOL_GPL(drbd_progress_left);
 
-/**
- * drbd_progress_report() - numbers for user space
- * @p: progress
- * @left: blocks left
- * @now: time
- * @shift: of the size of blocks
- * @report: result
- *
- * Source: spec/resync.md 4.11 and spec/netlink.md 4 (peer device statistics)
- */
 void drbd_progress_report(const struct drbd_progress *p, u64 left, u64 now, unsigned int shift,
 			  struct drbd_progress_report *report)
 {
@@ -198,13 +143,7 @@ void drbd_progress_report(const struct drbd_progress *p, u64 left, u64 now, unsi
 }
 EXPORT_SYMBOL_GPL(drbd_progress_report);
 
-/**
- * drbd_progress_permille() - part that is done
- * @p: progress
- * @left: blocks left
- *
- * Return: 0 to 1000; 1000 only if nothing is left.
- */
+/* Rounds down: 1000 only if nothing is left. */
 unsigned int drbd_progress_permille(const struct drbd_progress *p, u64 left)
 {
 	u64 total = min(p->total, MOST_BLOCKS);
@@ -217,21 +156,13 @@ unsigned int drbd_progress_permille(const struct drbd_progress *p, u64 left)
 }
 EXPORT_SYMBOL_GPL(drbd_progress_permille);
 
-/* In KiB per second */
+/* In KiB/s */
 static s64 speed(s64 blocks, u64 ms, unsigned int shift)
 {
 	return div_s64(blocks * (1LL << (shift - 10)), seconds(ms));
 }
 
-/**
- * drbd_progress_speed() - speed of the last while
- * @p: progress
- * @left: blocks left
- * @now: time
- * @shift: of the size of blocks, at least 10
- *
- * Return: KiB per second, negative if more becomes out of sync than is done.
- */
+/* Recent speed in KiB/s; negative if the resync is losing ground */
 s64 drbd_progress_speed(const struct drbd_progress *p, u64 left, u64 now, unsigned int shift)
 {
 	const struct drbd_progress_mark *mark = old_mark(p);
@@ -240,15 +171,7 @@ s64 drbd_progress_speed(const struct drbd_progress *p, u64 left, u64 now, unsign
 }
 EXPORT_SYMBOL_GPL(drbd_progress_speed);
 
-/**
- * drbd_progress_average() - speed since the start, without the pauses
- * @p: progress
- * @left: blocks left
- * @now: time
- * @shift: of the size of blocks, at least 10
- *
- * Return: KiB per second, negative if more became out of sync than was done.
- */
+/* Average speed in KiB/s, excluding pauses; may be negative */
 s64 drbd_progress_average(const struct drbd_progress *p, u64 left, u64 now, unsigned int shift)
 {
 	u64 active = since(since(now, p->start), paused_until(p, now));
@@ -257,14 +180,7 @@ s64 drbd_progress_average(const struct drbd_progress *p, u64 left, u64 now, unsi
 }
 EXPORT_SYMBOL_GPL(drbd_progress_average);
 
-/**
- * drbd_progress_eta() - time to finish at the speed of the last while
- * @p: progress
- * @left: blocks left
- * @now: time
- *
- * Return: seconds, or %DRBD_PROGRESS_NEVER.
- */
+/* Seconds to finish at the recent speed, or DRBD_PROGRESS_NEVER */
 u64 drbd_progress_eta(const struct drbd_progress *p, u64 left, u64 now)
 {
 	const struct drbd_progress_mark *mark = old_mark(p);
@@ -278,27 +194,12 @@ u64 drbd_progress_eta(const struct drbd_progress *p, u64 left, u64 now)
 }
 EXPORT_SYMBOL_GPL(drbd_progress_eta);
 
-/**
- * drbd_progress_stalled() - has nothing moved for long?
- * @p: progress
- * @now: time
- *
- * Return: true if so.
- * Source: spec/admin.md 13
- */
 bool drbd_progress_stalled(const struct drbd_progress *p, u64 now)
 {
 	return since(now, old_mark(p)->time) > DRBD_PROGRESS_STALLED_MS;
 }
 EXPORT_SYMBOL_GPL(drbd_progress_stalled);
 
-/**
- * drbd_progress_bar() - picture of the part that is done
- * @permille: part that is done
- * @bar: result, a string in brackets
- *
- * Source: spec/admin.md 13 and 20.13
- */
 void drbd_progress_bar(unsigned int permille, char bar[DRBD_PROGRESS_BAR])
 {
 	unsigned int done = min(permille, 1000U) / (1000 / BAR_CELLS);

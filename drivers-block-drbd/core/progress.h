@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Progress of a resync or verify: marks, speed, time to finish
+ * Progress of a resync or online verify: marks, speed and time to finish
  *
- * Everything here is a pure function. Blocks are those of the own bitmap, of
- * 1 << shift bytes; times are milliseconds of any monotonic clock. The caller
- * keeps others from the structure meanwhile.
+ * Blocks are bitmap blocks of 1 << shift bytes, and times are monotonic
+ * milliseconds. The caller serializes access.
  */
 #ifndef DRBD_CORE_PROGRESS_H
 #define DRBD_CORE_PROGRESS_H
@@ -15,33 +14,29 @@
 #define DRBD_PROGRESS_MARK_MS		3000
 #define DRBD_PROGRESS_STALLED_MS	180000
 
-/* Nothing that moves forward, so there is no end in sight. */
+/* ETA when there is no forward progress */
 #define DRBD_PROGRESS_NEVER		U64_MAX
 
-/* Characters of a progress bar, its terminating 0 included. */
+/* Buffer size of a progress bar, including the NUL */
 #define DRBD_PROGRESS_BAR		24
 
-/**
- * struct drbd_progress_mark - how far it had come at some time
- * @time: when
- * @left: blocks that were left
- */
+/* A sample: @left blocks remained at @time. */
 struct drbd_progress_mark {
 	u64 time;
 	u64 left;
 };
 
 /**
- * struct drbd_progress - what is known about a running resync or verify
- * @total: blocks to do, grows when blocks become out of sync meanwhile
+ * struct drbd_progress - progress of a running resync or online verify
+ * @total: blocks to do; grows if blocks go out of sync meanwhile
  * @failed: blocks that could not be read or written
- * @same_csum: blocks that were found equal by their digests
- * @start: time of the start
- * @paused: time spent in pauses that are over
- * @pause_start: start of the present pause
- * @is_paused: there is one
+ * @same_csum: blocks found equal by checksum
+ * @start: start time
+ * @paused: total time of the completed pauses
+ * @pause_start: start of the current pause
+ * @is_paused: currently paused
  * @last: index of the newest mark
- * @marks: the newest mark and those before it
+ * @marks: ring of samples
  */
 struct drbd_progress {
 	u64 total;
@@ -56,16 +51,16 @@ struct drbd_progress {
 };
 
 /**
- * struct drbd_progress_report - the same for user space
+ * struct drbd_progress_report - progress as reported to user space
  * @total: sectors to do
  * @dt_start: time since the start
  * @paused: of that, time spent in pauses
  * @dt0: time since an old mark
- * @db0: sectors done since then, negative if more became out of sync
+ * @db0: sectors done since then, negative if more went out of sync
  * @dt1: time since the mark before the newest
- * @db1: sectors done since then, negative if more became out of sync
+ * @db1: sectors done since then, likewise
  *
- * All of it is 0 when nothing is left to do.
+ * All members are 0 when nothing is left to do.
  */
 struct drbd_progress_report {
 	u64 total;

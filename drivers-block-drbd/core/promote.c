@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Promotion: what to do when it fails
+ * Retry logic for role changes
  *
- * A promotion is a cluster-wide state change which each node may refuse. Most
- * refusals are not the end. Two nodes that try at once get in each other's way;
- * a peer that died is still taken for a Primary, until a ping shows that it is
- * dead; a disk is Consistent until the survivors of a lost Primary know who has
- * the newest data; a peer that is gone can be fenced. And an administrator can
- * insist.
+ * A promotion is a cluster-wide state change that any node may refuse, and most
+ * refusals are temporary. Two nodes may try at once; a dead peer counts as
+ * Primary until a ping times out; disks are Consistent until the survivors of a
+ * lost Primary have reconciled; a lost peer can be fenced; the administrator
+ * can force it.
  *
- * So a request is a sequence of tries. It is bounded, because two of its
- * reactions together could take turns forever.
+ * A request is therefore a sequence of attempts. Their number is bounded,
+ * because two of the recovery steps could alternate forever.
  */
 
 #include <linux/export.h>
@@ -43,7 +42,7 @@ static enum drbd_role_step promote_failed(struct drbd_role_change *change, enum 
 {
 	switch (rv) {
 	case DRBD_SS_CW_FAILED_BY_PEER:
-		/* The peer has data that is newer than what fencing gave a right to. */
+		/* A peer has newer data than fencing suggested. */
 		if (!change->fenced || !(change->flags & DRBD_ROLE_LOCAL_UP_TO_DATE))
 			return DRBD_ROLE_FAIL;
 		change->flags &= ~DRBD_ROLE_LOCAL_UP_TO_DATE;
@@ -76,21 +75,14 @@ static enum drbd_role_step demote_failed(struct drbd_role_change *change, enum d
 	return DRBD_ROLE_RETRY;
 }
 
-/**
- * drbd_role_next() - what to do after a try
- * @change: the request; its flags are those for the next try then
- * @rv: result of the try
- *
- * Return: the next step.
- * Source: spec/state.md 5.1 and 5.2, spec/admin.md 7.1
- */
+/* The step after an attempt with result @rv; updates @change->flags. */
 enum drbd_role_step drbd_role_next(struct drbd_role_change *change, enum drbd_rv rv)
 {
 	if (rv >= DRBD_SS_SUCCESS)
 		return DRBD_ROLE_DONE;
 	if (change->unpinged) {
 		change->unpinged = false;
-		/* Any other reason may be due to a peer that is dead. */
+		/* Any other error may be caused by a dead peer. */
 		if (rv != DRBD_SS_CW_FAILED_BY_PEER && rv != DRBD_SS_PRIMARY_READER &&
 		    rv != DRBD_SS_INTERRUPTED)
 			return DRBD_ROLE_BACK_OFF;
@@ -105,14 +97,7 @@ enum drbd_role_step drbd_role_next(struct drbd_role_change *change, enum drbd_rv
 }
 EXPORT_SYMBOL_GPL(drbd_role_next);
 
-/**
- * drbd_role_waited() - what to do after DRBD_ROLE_WAIT_DISK
- * @change: the request
- * @became_up_to_date: an own disk became UpToDate meanwhile
- *
- * Return: the next step.
- * Source: spec/state.md 5.1
- */
+/* The step after DRBD_ROLE_WAIT_DISK */
 enum drbd_role_step drbd_role_waited(struct drbd_role_change *change, bool became_up_to_date)
 {
 	if (became_up_to_date)
@@ -122,17 +107,10 @@ enum drbd_role_step drbd_role_waited(struct drbd_role_change *change, bool becam
 }
 EXPORT_SYMBOL_GPL(drbd_role_waited);
 
-/**
- * drbd_role_fenced() - what to do after DRBD_ROLE_FENCE or DRBD_ROLE_FENCE_UNKNOWN
- * @change: the request
- * @tried: number of peers that were to be fenced
- * @failed: number of those that were not fenced
- *
- * Fencing all peers with unknown disks proves that nobody can have newer data.
- * With no such peer, nothing has been proven.
- *
- * Return: the next step.
- * Source: spec/state.md 5.1, spec/admin.md 7.1
+/*
+ * The step after fencing @tried peers, of which @failed were not fenced.
+ * Fencing all DUnknown peers proves that none can have newer data; if there was
+ * no such peer, nothing is proven.
  */
 enum drbd_role_step drbd_role_fenced(struct drbd_role_change *change, unsigned int tried,
 				     unsigned int failed)
@@ -151,14 +129,9 @@ enum drbd_role_step drbd_role_fenced(struct drbd_role_change *change, unsigned i
 }
 EXPORT_SYMBOL_GPL(drbd_role_fenced);
 
-/**
- * drbd_promote_settled() - whether the aftermath of a lost Primary is over
- * @volumes: volumes of the resource
- * @count: number of @volumes
- *
- * Return: false if a promotion should wait, for auto-promote-timeout and the
- * longest ping-timeout at most.
- * Source: spec/state.md 5.1 step 1
+/*
+ * Has recovery from the loss of a Primary finished? If not, a promotion waits
+ * for up to auto-promote-timeout plus the longest ping-timeout.
  */
 bool drbd_promote_settled(const struct drbd_promote_settle *volumes, unsigned int count)
 {
@@ -178,17 +151,9 @@ bool drbd_promote_settled(const struct drbd_promote_settle *volumes, unsigned in
 }
 EXPORT_SYMBOL_GPL(drbd_promote_settled);
 
-/**
- * drbd_promote_own_disk() - what a promotion makes of an own disk
- * @flags: &enum drbd_role_flags
- * @disk: the disk
- * @up_to_date_peer: a peer's disk of the volume is UpToDate
- *
- * If it changes the disk, connections with the disk as a sync target have to go
- * to TearDown.
- *
- * Return: the new disk state.
- * Source: spec/state.md 5.1
+/*
+ * The local disk state after a promotion. If it changes, the caller tears down
+ * the connections on which the disk is a sync target.
  */
 enum drbd_disk drbd_promote_own_disk(unsigned int flags, enum drbd_disk disk,
 				     bool up_to_date_peer)
@@ -200,15 +165,9 @@ enum drbd_disk drbd_promote_own_disk(unsigned int flags, enum drbd_disk disk,
 }
 EXPORT_SYMBOL_GPL(drbd_promote_own_disk);
 
-/**
- * drbd_promote_peer_disk() - what a promotion makes of a peer's disk
- * @flags: &enum drbd_role_flags
- * @pdsk: the disk
- * @far: others took the news to the peer, there is a bitmap for it, and it is
- *	not connected; so it will outdate itself
- *
- * Return: the new disk state.
- * Source: spec/state.md 5.1 and 4.9
+/*
+ * A peer's disk state after a promotion. @far: the peer is not connected but
+ * has a bitmap slot and was reached via other nodes, so it outdates itself.
  */
 enum drbd_disk drbd_promote_peer_disk(unsigned int flags, enum drbd_disk pdsk, bool far)
 {

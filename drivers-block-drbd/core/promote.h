@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Promotion: what to do when it fails, and what an open has to do with it
- *
- * Everything here is a pure function that may be called in any context.
+ * Retry logic for role changes
  */
 #ifndef DRBD_CORE_PROMOTE_H
 #define DRBD_CORE_PROMOTE_H
@@ -10,10 +8,10 @@
 #include "types.h"
 
 /**
- * enum drbd_role_flags - variants of a change of role
- * @DRBD_ROLE_LOCAL_UP_TO_DATE: own disks are taken for UpToDate
- * @DRBD_ROLE_OUTDATE_PEERS: unknown disks of peers are taken for Outdated
- * @DRBD_ROLE_IGNORE_OPENERS: whoever has the device open gets I/O errors
+ * enum drbd_role_flags - modifiers of a role change
+ * @DRBD_ROLE_LOCAL_UP_TO_DATE: declare the local disks UpToDate
+ * @DRBD_ROLE_OUTDATE_PEERS: declare DUnknown peer disks Outdated
+ * @DRBD_ROLE_IGNORE_OPENERS: demote even if open; the openers get I/O errors
  */
 enum drbd_role_flags {
 	DRBD_ROLE_LOCAL_UP_TO_DATE = 1 << 0,
@@ -22,9 +20,9 @@ enum drbd_role_flags {
 };
 
 /**
- * enum drbd_role_step - what to do after a try to change the role
- * @DRBD_ROLE_DONE: the role is as wanted
- * @DRBD_ROLE_FAIL: give up, with the result of the last try
+ * enum drbd_role_step - what to do after an attempt to change the role
+ * @DRBD_ROLE_DONE: success
+ * @DRBD_ROLE_FAIL: fail with the result of the last attempt
  * @DRBD_ROLE_RETRY: try again at once
  * @DRBD_ROLE_WAIT_CHANGE: try again after the next state change
  * @DRBD_ROLE_BACK_OFF: release the state mutex, sleep for a random time, start
@@ -32,11 +30,11 @@ enum drbd_role_flags {
  * @DRBD_ROLE_WAIT_PING: release the state mutex, sleep for the longest
  *	ping-timeout, start over with a ping of all peers
  * @DRBD_ROLE_WAIT_DISK: release the state mutex, drain the worker, wait as
- *	before the first try, then call drbd_role_waited()
+ *	before the first attempt, then call drbd_role_waited()
  * @DRBD_ROLE_FENCE: release the state mutex, fence all peers, then call
  *	drbd_role_fenced()
- * @DRBD_ROLE_FENCE_UNKNOWN: the same for those peers only whose best disk is
- *	DUnknown, on connections with a Consistent own disk
+ * @DRBD_ROLE_FENCE_UNKNOWN: likewise, but only peers whose best disk is
+ *	DUnknown, on connections with a Consistent local disk
  */
 enum drbd_role_step {
 	DRBD_ROLE_DONE,
@@ -50,25 +48,24 @@ enum drbd_role_step {
 	DRBD_ROLE_FENCE_UNKNOWN,
 };
 
-/* Failed tries of one request; those in a transient state do not count. */
+/* Maximum failed attempts; DRBD_SS_IN_TRANSIENT_STATE does not count. */
 #define DRBD_ROLE_TRIES		4
 
 /**
- * struct drbd_role_change - a request to change the role, between its tries
- * @primary: to become Primary; otherwise Secondary
- * @force: by force
- * @unused: to become Secondary unless an administrator has promoted the node meanwhile
- * @flags: &enum drbd_role_flags for the next try
- * @unpinged: the try is the first one, and peers were not pinged for it
- * @tries: number of tries that failed
- * @nop_seen: a try failed with DRBD_SS_PRIMARY_NOP before
- * @two_primaries_seen: a try failed with DRBD_SS_TWO_PRIMARIES before
+ * struct drbd_role_change - state of a role change across its attempts
+ * @primary: promote rather than demote
+ * @force: the change is forced
+ * @unused: auto-demote; skip if the administrator has promoted meanwhile
+ * @flags: &enum drbd_role_flags for the next attempt
+ * @unpinged: first attempt, made without pinging the peers
+ * @tries: number of failed attempts
+ * @nop_seen: an attempt failed with DRBD_SS_PRIMARY_NOP
+ * @two_primaries_seen: an attempt failed with DRBD_SS_TWO_PRIMARIES
  * @fenced: peers have been fenced successfully
- * @fencing_unknown: drbd_role_fenced() is to follow DRBD_ROLE_FENCE_UNKNOWN
- * @split_brain: peers that could not be fenced are ignored by force, which
- *	is worth a warning
+ * @fencing_unknown: the pending fencing step is DRBD_ROLE_FENCE_UNKNOWN
+ * @split_brain: forced although fencing failed; the caller warns
  *
- * The caller sets the first three, and zeroes the others.
+ * The caller sets the first three members and zeroes the others.
  */
 struct drbd_role_change {
 	bool primary;
@@ -85,11 +82,11 @@ struct drbd_role_change {
 };
 
 /**
- * struct drbd_promote_settle - what a promotion waits for
- * @try_up_to_date_pending: an own disk may become UpToDate soon
- * @disk: own disk of the volume
- * @consistent_peer: a peer's disk of the volume is Consistent
- * @reconciling: a resync after the loss of a Primary is running
+ * struct drbd_promote_settle - per-volume input of drbd_promote_settled()
+ * @try_up_to_date_pending: the local disk may soon become UpToDate
+ * @disk: local disk state
+ * @consistent_peer: a peer's disk is Consistent
+ * @reconciling: a reconciliation resync is running
  */
 struct drbd_promote_settle {
 	bool try_up_to_date_pending;

@@ -1,27 +1,26 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Quorum: which nodes count, and whether those in sight are enough
+ * Quorum calculation
  *
- * A partition may write only when no other one can. The plain way is that a
- * majority of all nodes with a disk has to be in sight. Two refinements keep a
- * cluster going when nodes leave one after the other:
- *
- * - Nodes which are known to be unable to take over are no voters: those whose
- *   disk is Outdated, and those that a partition with quorum left behind. This
- *   is how the last node that is shut down keeps quorum. The latter could find
- *   each other, so it holds only while all nodes out of sight would not make a
- *   quorum, and only when each of them is known.
+ * A partition may only write if no other one can. The basic rule is that a
+ * majority of the nodes with a disk must be reachable. Two refinements keep a
+ * cluster running while nodes leave one by one:
+ * - Nodes that cannot take over do not vote: Outdated ones, and those that left
+ *   a partition with quorum. This is how the last node standing keeps quorum.
+ *   As the latter could connect to each other, this only applies if the
+ *   unreachable nodes could not form a quorum and none of them is in an unknown
+ *   state.
  * - With an even number of voters, diskless nodes break the tie. Both halves
- *   may see the same tiebreaker, one after the other. Hence it can only keep
- *   quorum, never give it back.
+ *   may see the same tiebreaker one after the other, so it can only preserve
+ *   quorum, never restore it.
  *
- * A node without a disk sees less: it has no metadata which remembers nodes
- * that are not configured. It believes UpToDate peers that have quorum.
+ * A diskless node has no metadata about unconfigured nodes. It trusts UpToDate
+ * peers that have quorum.
  *
- * Real quorum is what this computes, also when the option is off. Enforced
- * quorum is what the user feels. The tiebreaker has to look at the real one:
- * enforced quorum is always there while the option is off, and turning it on
- * would make that the past that a tiebreaker keeps.
+ * This file computes the real quorum, even if the option is off; I/O is subject
+ * to the enforced quorum. The tiebreaker must use the real one: the enforced
+ * one is always true while the option is off, and enabling the option would let
+ * a tiebreaker preserve that.
  */
 
 #include <linux/export.h>
@@ -29,14 +28,7 @@
 
 #include "quorum.h"
 
-/**
- * drbd_quorum_need() - how many nodes an option demands
- * @setting: value of quorum, or of quorum-minimum-redundancy
- * @voters: number of voters
- *
- * Return: the number of nodes, 0 if the option is off.
- * Source: spec/state.md 6.1
- */
+/* Number of nodes that option value @setting requires; 0 if it is off */
 unsigned int drbd_quorum_need(u32 setting, unsigned int voters)
 {
 	switch (setting) {
@@ -50,19 +42,12 @@ unsigned int drbd_quorum_need(u32 setting, unsigned int voters)
 }
 EXPORT_SYMBOL_GPL(drbd_quorum_need);
 
-/* Without metadata, which is there from the moment that Attaching was committed. */
+/* Metadata is only available once Attaching has been committed. */
 static bool diskless_view(const struct drbd_quorum_self *self)
 {
 	return self->disk <= DRBD_D_ATTACHING || self->old_disk < DRBD_D_ATTACHING;
 }
 
-/**
- * drbd_quorum_own_vote() - what this node counts as
- * @self: its state
- *
- * Return: the vote.
- * Source: spec/state.md 6.2
- */
 enum drbd_vote drbd_quorum_own_vote(const struct drbd_quorum_self *self)
 {
 	if (diskless_view(self)) {
@@ -86,15 +71,6 @@ static bool is_counted(const struct drbd_quorum_node *node, bool diskless, bool 
 	return node->remote_read && (!intentional || node->tiebreaker);
 }
 
-/**
- * drbd_quorum_vote() - what another node counts as
- * @self: state of this node
- * @node_id: the other one, in @self's mask of members
- * @node: what is known about it
- *
- * Return: the vote.
- * Source: spec/state.md 6.2
- */
 enum drbd_vote drbd_quorum_vote(const struct drbd_quorum_self *self, int node_id,
 				const struct drbd_quorum_node *node)
 {
@@ -122,14 +98,7 @@ enum drbd_vote drbd_quorum_vote(const struct drbd_quorum_self *self, int node_id
 }
 EXPORT_SYMBOL_GPL(drbd_quorum_vote);
 
-/**
- * drbd_quorum_count() - count all nodes
- * @self: state of this node
- * @nodes: what is known about each node id; the own one is not looked at
- * @counts: result
- *
- * Source: spec/state.md 6.2
- */
+/* @nodes is indexed by node id; the local entry is ignored. */
 void drbd_quorum_count(const struct drbd_quorum_self *self,
 		       const struct drbd_quorum_node nodes[DRBD_NODES],
 		       struct drbd_quorum_counts *counts)
@@ -152,7 +121,7 @@ void drbd_quorum_count(const struct drbd_quorum_self *self,
 }
 EXPORT_SYMBOL_GPL(drbd_quorum_count);
 
-/* A majority of the tiebreakers is in sight, and exactly half of the voters. */
+/* Even number of voters, one vote short, and most tiebreakers reachable */
 static bool tie_broken(const struct drbd_quorum_counts *counts,
 		       const struct drbd_quorum_result *result)
 {
@@ -163,15 +132,6 @@ static bool tie_broken(const struct drbd_quorum_counts *counts,
 	       result->in_sight + 1 == result->quorum_at && diskless >= all / 2 + 1;
 }
 
-/**
- * drbd_quorum_decide() - decide about quorum
- * @options: options of the resource
- * @counts: how many nodes count as what
- * @had_real_quorum: real quorum before the change
- * @result: the decision
- *
- * Source: spec/state.md 6.3
- */
 void drbd_quorum_decide(const struct drbd_quorum_options *options,
 			const struct drbd_quorum_counts *counts, bool had_real_quorum,
 			struct drbd_quorum_result *result)
@@ -202,18 +162,10 @@ void drbd_quorum_decide(const struct drbd_quorum_options *options,
 }
 EXPORT_SYMBOL_GPL(drbd_quorum_decide);
 
-/**
- * drbd_quorum_may_restore() - whether a reboot interrupts quorum at all
- * @had_quorum: metadata: there was quorum
- * @was_up_to_date: metadata: the disk was UpToDate
- * @members: metadata: mask of the nodes that were online
- * @node_id: own node id
- *
- * A node that was the last one with quorum is still the last one when it comes
- * back: nobody else could have got quorum meanwhile.
- *
- * Return: whether it may go on with quorum.
- * Source: spec/state.md 1.6 (restore_quorum), spec/metadata.md 3.3 (members)
+/*
+ * May quorum be restored after a reboot? The first three arguments come from
+ * the metadata. If this node was the only member and had quorum, no other node
+ * can have gained quorum since.
  */
 bool drbd_quorum_may_restore(bool had_quorum, bool was_up_to_date, u64 members, int node_id)
 {

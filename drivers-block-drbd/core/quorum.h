@@ -1,31 +1,28 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Quorum: which nodes count, and whether those in sight are enough
- *
- * Everything here is a pure function that may be called in any context.
+ * Quorum calculation
  */
 #ifndef DRBD_CORE_QUORUM_H
 #define DRBD_CORE_QUORUM_H
 
 #include "quorum_enforce.h"
 
-/* Options quorum and quorum-minimum-redundancy: these, or 1 to 32 nodes. */
+/* Values of quorum and quorum-minimum-redundancy, besides 1 to 32 nodes */
 #define DRBD_QUORUM_OFF		0
 #define DRBD_QUORUM_MAJORITY	1024
 #define DRBD_QUORUM_ALL		1025
 
 /**
- * enum drbd_vote - what a node counts as
- * @DRBD_VOTE_NONE: nothing, it is left out
- * @DRBD_VOTE_UP_TO_DATE: a voter in sight with the newest data
- * @DRBD_VOTE_PRESENT: a voter in sight with other data
- * @DRBD_VOTE_OUTDATED: a voter out of sight that cannot become Primary
- * @DRBD_VOTE_QUORUMLESS: a voter out of sight that was left behind by a
- *	partition with quorum
- * @DRBD_VOTE_UNKNOWN: a voter out of sight that may be doing anything
- * @DRBD_VOTE_DISKLESS: a tiebreaker in sight
- * @DRBD_VOTE_MISSING: a tiebreaker out of sight
- * @DRBD_VOTES: how many there are
+ * enum drbd_vote - how a node counts for quorum
+ * @DRBD_VOTE_NONE: not at all
+ * @DRBD_VOTE_UP_TO_DATE: reachable voter with an UpToDate disk
+ * @DRBD_VOTE_PRESENT: other reachable voter
+ * @DRBD_VOTE_OUTDATED: unreachable voter that cannot become Primary
+ * @DRBD_VOTE_QUORUMLESS: unreachable voter that left a partition with quorum
+ * @DRBD_VOTE_UNKNOWN: unreachable voter in an unknown state
+ * @DRBD_VOTE_DISKLESS: reachable tiebreaker
+ * @DRBD_VOTE_MISSING: unreachable tiebreaker
+ * @DRBD_VOTES: number of values
  */
 enum drbd_vote {
 	DRBD_VOTE_NONE,
@@ -40,9 +37,9 @@ enum drbd_vote {
 };
 
 /**
- * struct drbd_quorum_options - options of a resource
- * @quorum: how many voters have to be in sight: DRBD_QUORUM_x, or a number
- * @redundancy: how many of them have to be UpToDate, likewise
+ * struct drbd_quorum_options - quorum options of a resource
+ * @quorum: voters that must be reachable: a number or DRBD_QUORUM_*
+ * @redundancy: voters that must be UpToDate, likewise
  */
 struct drbd_quorum_options {
 	u32 quorum;
@@ -50,11 +47,11 @@ struct drbd_quorum_options {
 };
 
 /**
- * struct drbd_quorum_self - one's own part in the quorum of a volume
- * @node_id: own node id
- * @disk: own disk after the change
- * @old_disk: own disk before the change, the committed one
- * @intentional_diskless: it is Diskless because it was configured so
+ * struct drbd_quorum_self - the local node's input to the quorum of a volume
+ * @node_id: local node id
+ * @disk: local disk state after the change
+ * @old_disk: local disk state before the change
+ * @intentional_diskless: configured as a diskless client
  * @had_quorum: enforced quorum before the change
  * @members: mask of nodes which were online at the last cluster-wide change
  */
@@ -71,16 +68,15 @@ struct drbd_quorum_self {
  * struct drbd_quorum_node - what is known about another node
  * @repl: replication state of the volume towards it, after the change
  * @disk: its disk, after the change
- * @configured: it is a configured peer; what is below does not matter else, up
- *	to @has_bitmap
- * @bitmap: option bitmap of the peer device; without, it is Diskless by intent
+ * @configured: it is a configured peer; if not, only the metadata members apply
+ * @bitmap: option bitmap of the peer device; false if intentionally diskless
  * @tiebreaker: option peer-tiebreaker of the peer device
  * @remote_read: option allow-remote-read of the connection
- * @quorate: it said in its last state that it has quorum
- * @has_bitmap: metadata slot: there is a bitmap for it
- * @exists: metadata slot: there was evidence that it exists
- * @seen: metadata slot: it had a disk once
- * @outdated: metadata slot: its disk was Outdated when it was last seen
+ * @quorate: it reported quorum in its last P_STATE
+ * @has_bitmap: metadata: it has a bitmap slot
+ * @exists: metadata: it is known to exist
+ * @seen: metadata: it has been seen with a disk
+ * @outdated: metadata: its disk was Outdated when last seen
  */
 struct drbd_quorum_node {
 	enum drbd_repl repl;
@@ -97,10 +93,9 @@ struct drbd_quorum_node {
 };
 
 /**
- * struct drbd_quorum_counts - how many nodes count as what
+ * struct drbd_quorum_counts - result of counting the votes
  * @votes: number of nodes, by &enum drbd_vote
- * @quorate_peers: number of UpToDate peers that have quorum, for a node without
- *	a disk
+ * @quorate_peers: on a diskless node, the UpToDate peers that have quorum
  */
 struct drbd_quorum_counts {
 	unsigned int votes[DRBD_VOTES];

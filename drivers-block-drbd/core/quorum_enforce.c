@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What follows from a decision about quorum
+ * Quorum enforcement
  *
- * The user feels another quorum than the computed one: it is always there while
- * the option is off, and a node that was the last one with quorum keeps it over
- * a reboot. Who is refused something for want of quorum is told by how much it
- * was missed.
+ * The enforced quorum differs from the computed one: it is always true while
+ * the option is off, and the last node with quorum keeps it across a reboot.
  */
 
 #include <linux/export.h>
@@ -13,16 +11,9 @@
 
 #include "quorum_enforce.h"
 
-/**
- * drbd_quorum_enforced() - quorum that the user feels
- * @configured: quorum is not off
- * @real: real quorum
- * @disk: own disk
- * @restore: drbd_quorum_may_restore() held at attach, and nothing contradicted
- *	it since; cleared when it has served its purpose
- *
- * Return: whether there is quorum.
- * Source: spec/state.md 6.3 step 6, 1.6 (restore_quorum) and 2.2 SZ27
+/*
+ * @restore is initialized from drbd_quorum_may_restore() on attach. It is
+ * cleared once there is real quorum or the disk is no longer UpToDate.
  */
 bool drbd_quorum_enforced(bool configured, bool real, enum drbd_disk disk, bool *restore)
 {
@@ -35,7 +26,7 @@ bool drbd_quorum_enforced(bool configured, bool real, enum drbd_disk disk, bool 
 		return *restore;
 	case DRBD_D_ATTACHING:
 	case DRBD_D_NEGOTIATING:
-		/* The attach is not through yet. */
+		/* The attach has not finished yet. */
 		return false;
 	default:
 		*restore = false;
@@ -44,16 +35,7 @@ bool drbd_quorum_enforced(bool configured, bool real, enum drbd_disk disk, bool 
 }
 EXPORT_SYMBOL_GPL(drbd_quorum_enforced);
 
-/**
- * drbd_quorum_text() - say why there is no quorum
- * @text: result, a string
- * @size: size of @text; DRBD_QUORUM_TEXT_SIZE is enough
- * @disk: own disk
- * @result: the decision
- *
- * Return: length of the text, 0 if there is nothing to be said.
- * Source: spec/state.md 2.4 V14, spec/admin.md 20.9
- */
+/* Explain why quorum is missing. Returns the length, 0 for no message. */
 int drbd_quorum_text(char *text, size_t size, enum drbd_disk disk,
 		     const struct drbd_quorum_result *result)
 {

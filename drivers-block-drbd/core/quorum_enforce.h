@@ -1,27 +1,25 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What follows from a decision about quorum
- *
- * Everything here is a pure function that may be called in any context.
+ * Quorum enforcement
  */
 #ifndef DRBD_CORE_QUORUM_ENFORCE_H
 #define DRBD_CORE_QUORUM_ENFORCE_H
 
 #include "types.h"
 
-/* Enough for each text of drbd_quorum_text(). */
+/* Buffer size for drbd_quorum_text() */
 #define DRBD_QUORUM_TEXT_SIZE	96
 
 /**
- * struct drbd_quorum_result - a decision, and what led to it
- * @voters: number of nodes that have a say
- * @quorum_at: how many of them have to be in sight
- * @redundancy_at: how many of those have to be UpToDate
- * @in_sight: how many are in sight
+ * struct drbd_quorum_result - result of the quorum calculation
+ * @voters: number of voting nodes
+ * @quorum_at: how many of them must be reachable
+ * @redundancy_at: how many of them must be UpToDate
+ * @in_sight: how many are reachable
  * @up_to_date: how many of those are UpToDate
  * @real: there is quorum
- * @by_tiebreaker: tiebreakers kept it
- * @by_peer: a quorate peer vouches for it
+ * @by_tiebreaker: quorum was preserved by tiebreakers
+ * @by_peer: quorum was inherited from a quorate peer
  */
 struct drbd_quorum_result {
 	unsigned int voters;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Where an application read goes
+ * Routing of application reads
  *
- * A read may go to any replica with current data. Peers in a weaker protocol may
- * lag behind completed writes until a barrier is through, so those in the
- * strongest protocol are preferred, and share the load among themselves.
+ * A read may go to any replica with current data. Peers with a weaker protocol
+ * may lag behind completed writes until the next barrier, so those with the
+ * strongest protocol are preferred and share the load.
  */
 
 #include <linux/bitops.h>
@@ -15,13 +15,6 @@
 /* log2 of the smallest stripe, in sectors */
 #define STRIPE_MIN_SHIFT	6
 
-/**
- * drbd_read_locally() - whether a range is readable from the local disk
- * @local: what decides
- *
- * Return: true if it is.
- * Source: spec/io.md 5.1
- */
 bool drbd_read_locally(const struct drbd_read_local *local)
 {
 	if (local->disk == DRBD_D_UP_TO_DATE)
@@ -32,14 +25,9 @@ bool drbd_read_locally(const struct drbd_read_local *local)
 }
 EXPORT_SYMBOL_GPL(drbd_read_locally);
 
-/**
- * drbd_read_candidate() - the next peer to read from
- * @peers: peers that may serve it
- * @left: peers of the current round; the device's, initially 0. Races are
- *	harmless
- *
- * Return: node id, %DRBD_NO_NODE if there is none.
- * Source: spec/io.md 5.2
+/*
+ * Pick a peer round-robin; DRBD_NO_NODE if there is none. @left is per-device
+ * state, initially 0; races on it are harmless.
  */
 int drbd_read_candidate(const struct drbd_read_peers *peers, u64 *left)
 {
@@ -56,14 +44,7 @@ int drbd_read_candidate(const struct drbd_read_peers *peers, u64 *left)
 }
 EXPORT_SYMBOL_GPL(drbd_read_candidate);
 
-/**
- * drbd_read_stripe() - whether a stripe belongs to the peer
- * @policy: one of the striping policies
- * @sector: start of the read, in 512-byte sectors
- *
- * Return: true if it does.
- * Source: spec/io.md 5.3, F4
- */
+/* Does the stripe of @sector belong to the peer? */
 bool drbd_read_stripe(enum drbd_read_balancing policy, u64 sector)
 {
 	return sector >> (STRIPE_MIN_SHIFT + policy - DRBD_READ_32K_STRIPING) & 1;
@@ -74,7 +55,7 @@ static bool prefers_remote(const struct drbd_read_choice *choice, bool *toggle)
 {
 	switch (choice->policy) {
 	case DRBD_READ_PREFER_LOCAL:
-	case DRBD_READ_WHEN_CONGESTED: /* Linux has no such information any more */
+	case DRBD_READ_WHEN_CONGESTED: /* bdi congestion is gone */
 		return false;
 	case DRBD_READ_PREFER_REMOTE:
 		return true;
@@ -88,14 +69,7 @@ static bool prefers_remote(const struct drbd_read_choice *choice, bool *toggle)
 	}
 }
 
-/**
- * drbd_read_choose() - where a read goes
- * @choice: what decides
- * @toggle: the device's, initially false
- *
- * Return: where.
- * Source: spec/io.md 5.3, F19
- */
+/* @toggle is per-device round-robin state, initially false. */
 enum drbd_read_from drbd_read_choose(const struct drbd_read_choice *choice, bool *toggle)
 {
 	if (!choice->local)

@@ -1,28 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Where an application read goes
- *
- * Source: spec/io.md 5.1 to 5.3.
+ * Routing of application reads
  */
 #ifndef DRBD_CORE_READ_PATH_H
 #define DRBD_CORE_READ_PATH_H
 
 #include "types.h"
 
-/**
- * enum drbd_read_balancing - option read-balancing
- * @DRBD_READ_PREFER_LOCAL: the local disk
- * @DRBD_READ_PREFER_REMOTE: a peer
- * @DRBD_READ_ROUND_ROBIN: by turns
- * @DRBD_READ_LEAST_PENDING: whoever has fewer requests
- * @DRBD_READ_WHEN_CONGESTED: a peer if the local disk is congested
- * @DRBD_READ_32K_STRIPING: by turns, in stripes of 32 KiB
- * @DRBD_READ_64K_STRIPING: in stripes of 64 KiB
- * @DRBD_READ_128K_STRIPING: in stripes of 128 KiB
- * @DRBD_READ_256K_STRIPING: in stripes of 256 KiB
- * @DRBD_READ_512K_STRIPING: in stripes of 512 KiB
- * @DRBD_READ_1M_STRIPING: in stripes of 1 MiB
- */
+/* Values of the read-balancing option */
 enum drbd_read_balancing {
 	DRBD_READ_PREFER_LOCAL = 0,
 	DRBD_READ_PREFER_REMOTE = 1,
@@ -38,11 +23,11 @@ enum drbd_read_balancing {
 };
 
 /**
- * struct drbd_read_local - what decides whether a range is readable locally
+ * struct drbd_read_local - input of drbd_read_locally()
  * @disk: state of the local disk
- * @without_bitmap: it is attached without bitmap
- * @slots: bitmap slots that hold a peer's bitmap
- * @any_bit: one of these has a bit set in the range, touched in part included
+ * @without_bitmap: it is attached without a bitmap
+ * @slots: number of bitmap slots that are assigned to peers
+ * @any_bit: one of them has a bit set for a block that the read overlaps
  */
 struct drbd_read_local {
 	enum drbd_disk disk;
@@ -51,12 +36,7 @@ struct drbd_read_local {
 	bool any_bit;
 };
 
-/**
- * struct drbd_read_peers - peers that may serve reads, as masks of node ids
- * @c: those with an UpToDate disk and allow-remote-read, in protocol C
- * @b: the same in protocol B
- * @a: the same in protocol A
- */
+/* Node masks of the UpToDate peers with allow-remote-read, by protocol */
 struct drbd_read_peers {
 	u64 c;
 	u64 b;
@@ -64,13 +44,13 @@ struct drbd_read_peers {
 };
 
 /**
- * struct drbd_read_choice - what decides about a read
+ * struct drbd_read_choice - input of drbd_read_choose()
  * @local: the range is readable locally
- * @candidate: a peer was found
+ * @candidate: a peer can serve the read
  * @policy: option read-balancing
  * @sector: start of the read, in 512-byte sectors
- * @local_count: references on the local disk, that of this read included
- * @remote_count: requests that the peer has to answer
+ * @local_count: references on the local disk, including this read's
+ * @remote_count: requests pending at that peer
  */
 struct drbd_read_choice {
 	bool local;
@@ -81,12 +61,6 @@ struct drbd_read_choice {
 	u32 remote_count;
 };
 
-/**
- * enum drbd_read_from - where a read goes
- * @DRBD_READ_FAIL: there is no data
- * @DRBD_READ_LOCAL: to the local disk
- * @DRBD_READ_REMOTE: to the peer
- */
 enum drbd_read_from {
 	DRBD_READ_FAIL,
 	DRBD_READ_LOCAL,

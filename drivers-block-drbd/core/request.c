@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What can happen to an application request
+ * State machine of an application request
  *
- * One function takes every event, as there is one table of transitions. Events
- * come from the submitter, the local disk, senders, receivers of control packets
- * and walks over the transfer log, in any order that a cluster can produce, so
- * each handler looks at the bits and not at what should have happened before.
+ * All events go through drbd_request_event(). They come from the submitter,
+ * local completion, the senders, ack processing and transfer log walks, in
+ * almost any order, so the handlers look at the state bits and assume no
+ * particular history.
  *
- * What a peer sends is not trusted: an answer that does not fit the state of the
- * request is refused, and changes nothing.
+ * Peers are not trusted: a reply that does not fit the request's state is a
+ * protocol error and changes nothing.
  */
 
 #include <linux/export.h>
@@ -56,12 +56,12 @@ static void on_local(struct drbd_request_change *to, enum drbd_request_event eve
 		else
 			to->fx |= DRBD_REQ_FX_MISUSE;
 		break;
-	default: /* a read-ahead or discard that failed: of no consequence */
+	default: /* a failed readahead or discard has no consequences */
 		local_end(to, false, 0);
 	}
 }
 
-/* Only while it is being submitted: a request that has completed stays so. */
+/* Peers can only be added while the request is being submitted. */
 static void on_assign(struct drbd_request_change *to, enum drbd_request_event event)
 {
 	bool read = event == DRBD_REQ_EV_NET_READ;
@@ -87,7 +87,7 @@ static void on_assign(struct drbd_request_change *to, enum drbd_request_event ev
 	case DRBD_REQ_EV_NET_OUT_OF_SYNC:
 		to->leg = LEG_O | LEG_Q | LEG_D;
 		break;
-	default: /* an empty flush: barriers that are on their way cover it */
+	default: /* an empty flush, covered by barriers in flight */
 		to->leg = LEG_K | LEG_D;
 	}
 }
@@ -101,7 +101,7 @@ static void on_sent(struct drbd_request_change *to)
 		return;
 	}
 	to->leg = (to->leg & ~LEG_Q) | LEG_S;
-	/* Not pending: it was answered already, and that answer stands. */
+	/* If no longer pending, a reply overtook this event and stands. */
 	if (proto_a && to->leg & LEG_P) {
 		to->leg = (to->leg & ~LEG_P) | LEG_K;
 		to->fx |= DRBD_REQ_FX_ACKED;
@@ -141,14 +141,14 @@ static void on_sender(struct drbd_request_change *to, enum drbd_request_event ev
 		to->leg &= ~(LEG_O | LEG_Q);
 		to->fx |= DRBD_REQ_FX_AHEAD_EXIT;
 		break;
-	default: /* not sent: what this means, the loss of the connection says */
+	default: /* not sent; the connection loss event does the rest */
 		if (!(to->leg & LEG_Q))
 			to->fx |= DRBD_REQ_FX_MISUSE;
 		to->leg &= ~(LEG_O | LEG_Q);
 	}
 }
 
-/* A peer can only answer what has gone, or is going, to it on this connection. */
+/* A peer can only reply to what is or was being sent on this connection. */
 static bool answerable(u32 state, u16 leg)
 {
 	return drbd_request_leg_carries(state, leg) && leg & LEG_R && leg & (LEG_Q | LEG_S) &&
@@ -159,7 +159,7 @@ static void on_ack(struct drbd_request_change *to, enum drbd_request_event event
 {
 	bool recv = event == DRBD_REQ_EV_RECV_ACK;
 
-	/* All acknowledgments of an epoch precede that of its barrier. */
+	/* All acks of an epoch precede its barrier ack. */
 	if (!drbd_request_writes(to->state) || !answerable(to->state, to->leg) ||
 	    to->leg & LEG_D || (recv && !(to->leg & LEG_B))) {
 		to->fx |= DRBD_REQ_FX_PROTOCOL_ERROR;
@@ -171,7 +171,7 @@ static void on_ack(struct drbd_request_change *to, enum drbd_request_event event
 		if (hold && !(to->state & DRBD_REQ_HELD))
 			to->state |= DRBD_REQ_HELD | DRBD_REQ_UNCONFIRMED;
 	}
-	/* A refused write stays refused. */
+	/* Not after P_NEG_ACK. */
 	if (event == DRBD_REQ_EV_WRITE_ACK_IN_SYNC && to->leg & LEG_K)
 		to->leg |= LEG_I;
 }
@@ -199,14 +199,14 @@ static void on_answer(struct drbd_request_change *to, enum drbd_request_event ev
 		return;
 	}
 	if (drbd_request_writes(to->state)) {
-		/* Bitmaps may have been settled for what is done. */
+		/* Once it is done, the bitmap may have been updated already. */
 		if (event == DRBD_REQ_EV_DATA_RECEIVED || to->leg & LEG_D)
 			to->fx |= DRBD_REQ_FX_PROTOCOL_ERROR;
 		else
 			to->leg &= ~(LEG_P | LEG_K | LEG_I);
 		return;
 	}
-	/* Data and a refusal do not go together. */
+	/* No P_NEG_DREPLY while the data is being received. */
 	if (!(to->leg & LEG_P) ||
 	    (event != DRBD_REQ_EV_DATA_RECEIVED && to->leg & DRBD_LEG_RECEIVING)) {
 		to->fx |= DRBD_REQ_FX_PROTOCOL_ERROR;
@@ -232,8 +232,9 @@ static void on_barrier_ack(struct drbd_request_change *to)
 	to->leg |= LEG_D;
 }
 
-/* The peer is given up: what it has not confirmed as stable, it has not. Whoever receives
- * from it right now sees to the rest.
+/*
+ * Treat whatever the peer has not confirmed as stable as not written. A read
+ * that is being received is left to the receiver.
  */
 static void give_up(struct drbd_request_change *to)
 {
@@ -257,7 +258,7 @@ static void on_loss(struct drbd_request_change *to, enum drbd_request_event even
 	give_up(to);
 }
 
-/* Another peer that got the write may have been synced from this one since. */
+/* Another peer that got the write may since have resynced from this one. */
 static void on_resend(struct drbd_request_change *to, const struct drbd_request *req, int node)
 {
 	int other;
@@ -307,7 +308,7 @@ static void on_request(struct drbd_request_change *to, enum drbd_request_event e
 	case DRBD_REQ_EV_OLDER_SETTLED:
 		bit = DRBD_REQ_BEHIND_UNSETTLED;
 		break;
-	default: /* the previous write left the log */
+	default: /* OLDER_UNLOGGED */
 		bit = DRBD_REQ_BEHIND_LOGGED;
 	}
 	if (!(to->state & bit))
@@ -315,16 +316,9 @@ static void on_request(struct drbd_request_change *to, enum drbd_request_event e
 	to->state &= ~bit;
 }
 
-/**
- * drbd_request_init() - begin a request
- * @req: the request, to be overwritten
- * @state: any of WRITE, BATCH, READ_AHEAD, IN_AL
- * @size: in bytes
- *
- * It is held by its submission until %DRBD_REQ_EV_SUBMITTED or
- * %DRBD_REQ_EV_POSTPONE.
- *
- * Source: spec/io.md 3.1
+/*
+ * @state is any of DRBD_REQ_{WRITE,BATCH,READ_AHEAD,IN_AL}. The submitter holds
+ * a reference until DRBD_REQ_EV_SUBMITTED or DRBD_REQ_EV_POSTPONE.
  */
 void drbd_request_init(struct drbd_request *req, u32 state, u32 size)
 {
@@ -335,16 +329,11 @@ void drbd_request_init(struct drbd_request *req, u32 state, u32 size)
 }
 EXPORT_SYMBOL_GPL(drbd_request_init);
 
-/**
- * drbd_request_log() - note that a request goes to the end of the transfer log
- * @req: the request; an empty flush does not go there
- * @unsettled: for a write, the previous write is not settled
- * @logged: for a write, the previous write is still on the log
- *
- * Writes are settled, and leave the log, strictly in the order of the log. Reads
- * are only there to be found when a connection is lost.
- *
- * Source: spec/io.md 1.2 (G4), 2.6, 5.4
+/*
+ * Record that @req was appended to the transfer log (empty flushes are not).
+ * @unsettled and @logged describe the previous write: writes settle and leave
+ * the log strictly in order. Reads are only logged so that they are found when
+ * a connection is lost.
  */
 void drbd_request_log(struct drbd_request *req, bool unsettled, bool logged)
 {
@@ -358,13 +347,8 @@ void drbd_request_log(struct drbd_request *req, bool unsettled, bool logged)
 }
 EXPORT_SYMBOL_GPL(drbd_request_log);
 
-/**
- * drbd_request_payload() - what a request adds to ap_in_flight of a connection
- * @req: the request
- *
- * Return: sectors of payload; 1 for what has none, to count at all.
- *
- * Source: spec/io.md 3.3
+/*
+ * Sectors in flight; discard and write-zeroes have no payload but count as 1.
  */
 u32 drbd_request_payload(const struct drbd_request *req)
 {
@@ -374,15 +358,10 @@ u32 drbd_request_payload(const struct drbd_request *req)
 }
 EXPORT_SYMBOL_GPL(drbd_request_payload);
 
-/**
- * drbd_request_receive() - data for a read begins to come, or has stopped to
- * @req: the read
- * @node: node id of the peer that sends it
- * @begin: it begins; else not all has come, and the connection has to go down
- *
- * In between the request stays, and its memory. %DRBD_REQ_EV_DATA_RECEIVED ends that, too.
- *
- * Return: false if nothing was expected from that peer.
+/*
+ * Pin a read while its data is received from @node, until
+ * DRBD_REQ_EV_DATA_RECEIVED. Call with @begin false if receiving fails, and
+ * drop the connection. Returns false if no data is expected from @node.
  */
 bool drbd_request_receive(struct drbd_request *req, int node, bool begin)
 {
@@ -398,23 +377,18 @@ bool drbd_request_receive(struct drbd_request *req, int node, bool begin)
 EXPORT_SYMBOL_GPL(drbd_request_receive);
 
 /**
- * drbd_request_event() - let something happen to a request
- * @req: the request; events of one request are serialised by the caller
- * @event: what happened
- * @node: node id of the peer that it is about, %DRBD_NO_NODE for events that
- *	are about none
- * @hold: of an acknowledgment: the write belongs to a generation that peers
- *	have not confirmed, so that its completion has to wait (spec 9.8)
+ * drbd_request_event() - apply an event to a request
+ * @req: the request; the caller serializes its events
+ * @event: the event
+ * @node: node id of the peer concerned, or %DRBD_NO_NODE
+ * @hold: for an ack: the write belongs to a data generation that no peer has
+ *	confirmed yet, so it must not complete
  *
- * When a connection is lost, the event has to be delivered to all of the log,
- * not only from the oldest entry that is not done: entries that stay there for
- * the sake of other peers must learn that the peer no longer knows their
- * dagtags, or a later P_PEER_ACK breaks the next connection.
+ * Connection loss must be delivered to the whole transfer log, including
+ * entries that are done for that peer. The peer forgets their dagtags, so a
+ * later P_PEER_ACK for them would break the next connection.
  *
- * Return: &enum drbd_request_effects for the caller to carry out. Events that
- * do not fit change nothing; whether that is worth a word is in the effects.
- *
- * Source: spec/io.md 3.3
+ * Return: &enum drbd_request_effects for the caller to execute.
  */
 u32 drbd_request_event(struct drbd_request *req, enum drbd_request_event event,
 		       int node, bool hold)

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The end of an application request: its bio, its bitmap bits, its place in the
- * transfer log
+ * Finishing an application request: master bio, bitmap and transfer log
  */
 
 #include <linux/bits.h>
@@ -11,15 +10,7 @@
 #include "request_refs.h"
 #include "state.h"
 
-/**
- * drbd_request_ok_nodes() - nodes that have a write
- * @req: a finished write
- * @own_id: node id of this node
- *
- * Return: mask of node ids, as P_PEER_ACK carries it.
- *
- * Source: spec/io.md 4.5
- */
+/* Mask of the nodes that have a finished write, for P_PEER_ACK */
 u64 drbd_request_ok_nodes(const struct drbd_request *req, int own_id)
 {
 	u64 nodes = 0;
@@ -35,15 +26,9 @@ u64 drbd_request_ok_nodes(const struct drbd_request *req, int own_id)
 }
 EXPORT_SYMBOL_GPL(drbd_request_ok_nodes);
 
-/**
- * drbd_request_sent_nodes() - peers that expect a peer ack for a write
- * @req: a finished write
- *
- * A peer forgets the dagtags it received when its connection is lost.
- *
- * Return: mask of the peers that it was sent to on their current connection.
- *
- * Source: spec/io.md 4.5, 20 (8)
+/*
+ * Mask of the peers that expect P_PEER_ACK: those that were sent the write on
+ * their current connection. A peer forgets its dagtags on disconnect.
  */
 u64 drbd_request_sent_nodes(const struct drbd_request *req)
 {
@@ -58,29 +43,28 @@ u64 drbd_request_sent_nodes(const struct drbd_request *req)
 }
 EXPORT_SYMBOL_GPL(drbd_request_sent_nodes);
 
-/* The peer is lost, and will get the write if it comes back while I/O is suspended. */
+/* The peer is lost, but gets the write if it returns while I/O is suspended. */
 static bool leg_may_resend(u16 leg)
 {
 	return leg & DRBD_LEG_LOST && !(leg & LEG_D);
 }
 
 /**
- * drbd_request_tell_held() - tell who has a write before it is over
- * @req: a write in the transfer log
- * @own_id: node id of this node
+ * drbd_request_tell_held() - send the peer ack of a suspended write early
+ * @req: a write on the transfer log
+ * @own_id: local node id
  * @nodes: result: mask of the nodes that have it, for P_PEER_ACK
- * @sent: result: mask of the peers that the peer ack goes to; they expect none any more
+ * @sent: result: mask of the peers to send it to; they expect no further one
  *
- * While I/O is suspended, a write stays in the transfer log although all nodes in reach
- * have it, and so the peer ack stays away. But the target of a resync waits for it, see
- * drbd_flush_waits(), and I/O may be suspended for want of that very target.
+ * While I/O is suspended, a write stays on the transfer log without a peer ack,
+ * even if all reachable nodes have it. But a sync target waits for that ack
+ * (see drbd_flush_waits()), and I/O may be waiting for that very target.
  *
- * Its source may be a peer that was lost before it got the write. To send it there again
- * does not bring it back to the target, so a node without a good disk starts it over.
+ * The target's source may be a peer that was lost before it got the write.
+ * Resending it there does not restore it on the target, so the write is marked
+ * DRBD_REQ_IN_DOUBT, and a node without a good disk retries it.
  *
- * Return: false if the disk or a peer in reach is not through with it.
- *
- * Source: spec/resync.md 3.7
+ * Return: false if the local disk or a connected peer has not finished it.
  */
 bool drbd_request_tell_held(struct drbd_request *req, int own_id, u64 *nodes, u64 *sent)
 {
@@ -109,16 +93,10 @@ bool drbd_request_tell_held(struct drbd_request *req, int own_id, u64 *nodes, u6
 }
 EXPORT_SYMBOL_GPL(drbd_request_tell_held);
 
-/**
- * drbd_request_durable() - is a write on stable storage at all peers that count?
- * @req: a write in the transfer log
- * @stale: mask of the peers whose disks are not UpToDate
- *
- * Those do not count while they are in reach. What is for them may wait behind the
- * P_OUT_OF_SYNC of an older write, which goes out only when that has completed.
- *
- * Return: whether it is.
- * Source: spec/resync.md 1.10
+/*
+ * Is the write on stable storage on all peers that count? Connected peers in
+ * @stale (not UpToDate) do not: their data may be queued behind the
+ * P_OUT_OF_SYNC of an older write, which waits for that write's completion.
  */
 bool drbd_request_durable(const struct drbd_request *req, u64 stale)
 {
@@ -146,8 +124,10 @@ static bool any_ok(const struct drbd_request *req)
 	return req->state & DRBD_REQ_LOCAL_OK;
 }
 
-/* Some disks have the write. If none of them is good, the next resync takes it back. And
- * without a good one here, no resync brings it to a peer that got good while it was held.
+/*
+ * Some disks have the write. If none of them is UpToDate, the next resync
+ * undoes it. And without an UpToDate local disk, no resync would bring it to a
+ * peer that became UpToDate while it was held.
  */
 static enum drbd_request_outcome written(const struct drbd_request *req,
 					 const struct drbd_request_verdict *verdict)
@@ -177,7 +157,7 @@ static enum drbd_request_outcome written(const struct drbd_request *req,
 	return refused ? DRBD_REQ_ERROR : DRBD_REQ_RESTART;
 }
 
-/* A peer that the write was meant for was lost: its failure says nothing about any disk. */
+/* If a recipient was lost, the failure says nothing about any disk. */
 static bool lost_on_the_way(const struct drbd_request *req)
 {
 	int node;
@@ -189,12 +169,7 @@ static bool lost_on_the_way(const struct drbd_request *req)
 	return false;
 }
 
-/**
- * drbd_request_at_fault() - whether an error is about the request and not about the medium
- * @error: what the backing device completed the request with
- *
- * Return: true for BLK_STS_INVAL and BLK_STS_NOTSUPP.
- */
+/* BLK_STS_INVAL and BLK_STS_NOTSUPP blame the request, not the medium. */
 bool drbd_request_at_fault(int error)
 {
 	return error == -EINVAL || error == -EOPNOTSUPP;
@@ -219,17 +194,10 @@ static enum drbd_request_outcome outcome(const struct drbd_request *req,
 	return req->state & DRBD_REQ_WRITE && req->size ? written(req, verdict) : DRBD_REQ_SUCCESS;
 }
 
-/**
- * drbd_request_complete() - decide how a master bio ends
- * @req: a request of which %DRBD_REQ_FX_COMPLETE was just told
- * @verdict: conditions in, result out
- *
- * A write is tried again if the good disks are no longer those that it was meant for, or a
- * resync may have undone it. A read is tried again as long as there are paths.
- *
- * Return: &enum drbd_request_effects.
- *
- * Source: spec/io.md 2.9, 3.4
+/*
+ * Decide the fate of the master bio after DRBD_REQ_FX_COMPLETE; returns further
+ * effects. A write is retried if the set of UpToDate disks has changed or a
+ * resync may have undone it, a read as long as a replica may serve it.
  */
 u32 drbd_request_complete(struct drbd_request *req,
 			  struct drbd_request_verdict *verdict)
@@ -257,21 +225,16 @@ u32 drbd_request_complete(struct drbd_request *req,
 EXPORT_SYMBOL_GPL(drbd_request_complete);
 
 /**
- * drbd_request_bitmap_plan() - what a finished write means for the bitmap
- * @req: a request of which %DRBD_REQ_FX_DONE was just told
- * @disk: state of the local disk
- * @slot_node: node id of each bitmap slot, %DRBD_NO_NODE for unused slots
+ * drbd_request_bitmap_plan() - compute the bitmap update for a finished write
+ * @req: a request that returned %DRBD_REQ_FX_DONE
+ * @disk: local disk state
+ * @slot_node: node id of each bitmap slot, %DRBD_NO_NODE for vacant slots
  * @slots: number of slots, at most 64
- * @plan: result, all slots to be changed in one atomic step
+ * @plan: result, to be applied atomically
  *
- * Who does not have the write, differs now. That holds for slots without a node
- * as well: who will get one of them later has nothing of this write. And it holds for
- * all if the own disk does not have it.
- *
- * To each leg with %DRBD_LEG_OUT_OF_SYNC, the caller then delivers what
- * drbd_request_announce() says.
- *
- * Source: spec/io.md 2.10
+ * Bits are set for each node that lacks the write, for vacant slots, and for
+ * all slots if the local write failed. The caller then delivers the event from
+ * drbd_request_announce() to each leg with %DRBD_LEG_OUT_OF_SYNC.
  */
 void drbd_request_bitmap_plan(const struct drbd_request *req, enum drbd_disk disk,
 			      const s8 *slot_node, unsigned int slots,
@@ -297,19 +260,11 @@ void drbd_request_bitmap_plan(const struct drbd_request *req, enum drbd_disk dis
 }
 EXPORT_SYMBOL_GPL(drbd_request_bitmap_plan);
 
-/**
- * drbd_request_announce() - whether to tell a peer of a write that it does not get
- * @repl: replication state towards the peer
- * @newly: a bit was newly set in its slot
- *
- * Only the first overwrite of a block is worth a packet, but not when this node is the
- * source of the peer. There a bit that is set here may be clear at the peer: P_PEERS_IN_SYNC
- * of a third node cleared it on both, and the peer's bitmap, sent before that, set it here
- * again.
- *
- * Return: the event for a leg with %DRBD_LEG_OUT_OF_SYNC.
- *
- * Source: spec/io.md 2.10, spec/resync.md 4.8
+/*
+ * Send or skip P_OUT_OF_SYNC? Normally only a @newly set bit is announced. A
+ * sync target is always told, as a bit may be set here but clear there: a third
+ * node's P_PEERS_IN_SYNC cleared it on both, and the target's bitmap, sent
+ * earlier, set it here again.
  */
 enum drbd_request_event drbd_request_announce(enum drbd_repl repl, bool newly)
 {
@@ -319,16 +274,10 @@ enum drbd_request_event drbd_request_announce(enum drbd_repl repl, bool newly)
 }
 EXPORT_SYMBOL_GPL(drbd_request_announce);
 
-/**
- * drbd_request_settle() - note that the bitmap is settled
- * @req: a request of which %DRBD_REQ_FX_DONE was told; its bitmap plan has been
- *	carried out, because an activity log extent may only become cold after
- *
- * The caller then tells the next write %DRBD_REQ_EV_OLDER_SETTLED.
- *
- * Return: &enum drbd_request_effects.
- *
- * Source: spec/io.md 1.2 (G3), 2.10
+/*
+ * Call after DRBD_REQ_FX_DONE, once the bitmap is updated; only then may the
+ * activity log extents be released. The caller then delivers
+ * DRBD_REQ_EV_OLDER_SETTLED to the next write.
  */
 u32 drbd_request_settle(struct drbd_request *req)
 {
@@ -345,15 +294,10 @@ EXPORT_SYMBOL_GPL(drbd_request_settle);
 
 #define READ_AT_DISK	(DRBD_REQ_ON_LOG | DRBD_REQ_LOCAL_PENDING)
 
-/**
- * drbd_request_read_here() - submit a read to the local disk
- * @req: a read, right after drbd_request_init()
- *
- * Does in one step what drbd_request_log(), %DRBD_REQ_EV_LOCAL_SUBMIT and
- * %DRBD_REQ_EV_SUBMITTED do in three. No count changes: the disk holds it instead of
- * the submission.
- *
- * Return: &enum drbd_request_effects.
+/*
+ * Fast path for a local read, right after drbd_request_init(). Equivalent to
+ * drbd_request_log(), DRBD_REQ_EV_LOCAL_SUBMIT and DRBD_REQ_EV_SUBMITTED; the
+ * submitter's reference passes to the disk.
  */
 u32 drbd_request_read_here(struct drbd_request *req)
 {
@@ -364,13 +308,9 @@ u32 drbd_request_read_here(struct drbd_request *req)
 }
 EXPORT_SYMBOL_GPL(drbd_request_read_here);
 
-/**
- * drbd_request_read_is_over() - whether the success of the disk is all there is to a request
- * @req: a request that the disk has just done
- * @verdict: conditions, as for drbd_request_complete()
- *
- * Return: true if %DRBD_REQ_EV_LOCAL_OK and all that follows from it would come to no more
- * than that the master bio succeeds and the request is freed.
+/*
+ * Fast path for a successful local read: true if DRBD_REQ_EV_LOCAL_OK would
+ * only complete the master bio and free the request.
  */
 bool drbd_request_read_is_over(const struct drbd_request *req,
 			       const struct drbd_request_verdict *verdict)

@@ -1,19 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What the bits of a request contribute to its counts
+ * Reference counts of a request, derived from its state bits
  *
- * Three questions are asked of every request: may the master bio complete, may
- * bitmaps and activity log be settled, may it leave the transfer log. Each is
- * answered by a count of reasons why not. Disk, senders and acknowledgments of
- * up to 31 peers run concurrently, acknowledgments may overtake the sender's
- * own bookkeeping, connections may go at any point; a count that is changed by
- * hand for each such case sooner or later is wrong. So an event only says which
- * bits change. What the bits contribute to the counts is defined here, once,
- * and the difference between before and after is applied: an event that changes
- * no bit cannot change a count, and no path can drop a reason twice.
+ * Three counts gate completing the master bio, updating bitmap and activity
+ * log, and leaving the transfer log. The disk and up to 31 peers act
+ * concurrently, acks can overtake the sender's own bookkeeping, and connections
+ * can drop at any time, so adjusting the counts by hand in each case would be
+ * fragile. Instead, events only change state bits. This file defines what each
+ * bit contributes and applies the difference, so no reference can be dropped
+ * twice.
  *
- * In the same way the statistics and the cached positions in the transfer log
- * follow from bits that change.
+ * Statistics and the cached transfer log positions follow the bits in the same
+ * way.
  */
 
 #include <linux/bits.h>
@@ -21,8 +19,8 @@
 #include "request_refs.h"
 
 /*
- * The sender reads the pages of a write until it is through, no matter what was
- * answered or lost meanwhile. A read has no pages to send.
+ * The sender uses the pages of a write until it is dequeued, whatever was acked
+ * or lost meanwhile. A read has no pages to send.
  */
 static unsigned int leg_completion_refs(u32 state, u16 leg)
 {
@@ -47,7 +45,7 @@ static unsigned int own_completion_refs(u32 state)
 	       local_is(state, DRBD_REQ_LOCAL_PENDING);
 }
 
-/* An aborted bio that is still out must find the activity log as it was. */
+/* An aborted bio that is still in flight keeps its activity log extents. */
 static unsigned int own_done_refs(u32 state)
 {
 	bool late = local_is(state, DRBD_REQ_LOCAL_PENDING | DRBD_REQ_LOCAL_ABORTED);
@@ -104,10 +102,7 @@ static u32 leg_effects(u32 state, u16 old, u16 new)
 	return fx;
 }
 
-/**
- * drbd_request_count() - count for a request that no peer is concerned with yet
- * @req: the request, its state being set
- */
+/* Initialize the counts of a request that has no legs yet. */
 void drbd_request_count(struct drbd_request *req)
 {
 	req->completion_refs = own_completion_refs(req->state);
@@ -115,14 +110,9 @@ void drbd_request_count(struct drbd_request *req)
 	req->log_refs = own_log_refs(req->state);
 }
 
-/**
- * drbd_request_apply() - change bits, and all that depends on them
- * @req: the request
- * @node: node id of the peer whose leg changes, %DRBD_NO_NODE if none does
- * @to: new bits
- *
- * Return: &enum drbd_request_effects, those of @to included.
- * Source: spec/io.md 3.1, 3.3, 3.5
+/*
+ * Apply @to, with the leg of @node unless that is DRBD_NO_NODE. Returns all
+ * effects, including those in @to.
  */
 u32 drbd_request_apply(struct drbd_request *req, int node, const struct drbd_request_change *to)
 {

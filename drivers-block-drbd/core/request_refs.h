@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What the bits of a request contribute to its counts, inside of the core
+ * Reference counts of a request, derived from its state bits (internal)
  */
 #ifndef DRBD_CORE_REQUEST_REFS_H
 #define DRBD_CORE_REQUEST_REFS_H
 
 #include "request.h"
 
-/* One letter a bit, as in the tables of spec/io.md 3.2 and 3.3. */
+/* Shorthands for the state transitions */
 #define LEG_P	DRBD_LEG_PENDING
 #define LEG_O	DRBD_LEG_OUT_OF_SYNC
 #define LEG_Q	DRBD_LEG_QUEUED
@@ -21,10 +21,10 @@
 #define LEG_X	DRBD_LEG_EXPECT_BARRIER_ACK
 
 /**
- * struct drbd_request_change - bits after an event
- * @state: of the request
- * @leg: of the peer
- * @fx: effects that do not follow from the change of bits
+ * struct drbd_request_change - the result of an event, to be applied
+ * @state: new request state
+ * @leg: new state towards the peer
+ * @fx: effects that do not follow from the changed bits
  */
 struct drbd_request_change {
 	u32 state;
@@ -37,9 +37,7 @@ static inline bool drbd_request_writes(u32 state)
 	return state & DRBD_REQ_WRITE;
 }
 
-/* The entry carries data, or asks for some; those that are only about
- * P_OUT_OF_SYNC, or about an empty flush, do not.
- */
+/* Does the leg send or request data? P_OUT_OF_SYNC and empty flushes don't. */
 static inline bool drbd_request_leg_carries(u32 state, u16 leg)
 {
 	return drbd_request_writes(state) ? leg & LEG_X : leg & DRBD_LEG_NET;

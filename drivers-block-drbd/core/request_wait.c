@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What an application request waits for
+ * Diagnostics: what an application request is waiting for
  */
 
 #include <linux/export.h>
@@ -17,11 +17,6 @@ static void leg_waits(u16 leg, u64 node, struct drbd_request_wait *wait)
 		wait->stable |= node;
 }
 
-/**
- * drbd_request_wait() - find out what a request waits for
- * @req: the request
- * @wait: result
- */
 void drbd_request_wait(const struct drbd_request *req, struct drbd_request_wait *wait)
 {
 	bool finished = req->state & DRBD_REQ_FINISHED;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What an application request waits for, for those who wonder why it takes so long
+ * Diagnostics: what an application request is waiting for
  */
 #ifndef DRBD_CORE_REQUEST_WAIT_H
 #define DRBD_CORE_REQUEST_WAIT_H
@@ -9,15 +9,15 @@
 
 /**
  * struct drbd_request_wait - what a request waits for
- * @begin: its turn: extents of the activity log, or an overlapping request
+ * @begin: activity log extents, or an overlapping request
  * @disk: the local disk
  * @resume: I/O to be resumed
- * @generation: a peer that confirms the generation which it belongs to
- * @older: only older writes, since writes leave in their order
- * @send: mask of the nodes that the sender has still to deal with it for
- * @answer: mask of the nodes whose answer is missing
- * @stable: mask of the nodes that have it, and have still to confirm that it is on
- *	stable storage; an application does not wait for that
+ * @generation: a peer to confirm its data generation
+ * @older: only older writes, since writes retire in order
+ * @send: mask of the nodes for which it is still queued
+ * @answer: mask of the nodes whose reply is outstanding
+ * @stable: mask of the nodes whose barrier ack is outstanding; the application
+ *	does not wait for those
  */
 struct drbd_request_wait {
 	bool begin;

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The resize command, and the resync of what a device grew by
+ * The resize command and the resync of the new area
  *
- * A new area differs between nodes, so one of them has to be the source for
- * each other. All have to come to the same conclusion without asking: the
- * Primary has to be, since it may write there at once; otherwise node ids
- * decide. With peers that have no two-phase commit for it, the news travel from
- * node to node with P_SIZES, and a node resyncs with those two only that are
- * next to it in the order of node ids. This is enough for all to get the data,
- * and it does not make everybody resync with everybody.
+ * The new area differs between nodes, so each pair must agree on a source
+ * without negotiating. A Primary is the source, as it may write there at once;
+ * otherwise the node ids decide. With peers that lack two-phase commit for
+ * resizing, the new size spreads through P_SIZES, and each node only resyncs
+ * with its neighbors in node id order. That reaches all nodes without a resync
+ * between every pair.
  *
- * A resize by two-phase commit has rules of its own, which are with that.
+ * The rules for resizing by two-phase commit are with the twopc code.
  */
 
 #include <linux/bits.h>
@@ -24,14 +23,6 @@
 #define AL_STRIPES_MAX		1024
 #define AL_STRIPE_KIB_MIN	4
 
-/**
- * drbd_al_layout_check() - check a layout of the activity log
- * @stripes: number of stripes
- * @stripe_kib: size of a stripe in KiB
- *
- * Return: DRBD_RESIZE_OK, or the error.
- * Source: spec/admin.md 5.4 and 20.11, spec/metadata.md 14 (39)
- */
 enum drbd_resize_error drbd_al_layout_check(u32 stripes, u32 stripe_kib)
 {
 	u64 kib = (u64)stripes * stripe_kib;
@@ -68,13 +59,6 @@ static bool lacks_primary(const struct drbd_resize *resize)
 	return old;
 }
 
-/**
- * drbd_resize_check() - check a resize command
- * @resize: the command, and the situation
- *
- * Return: DRBD_RESIZE_OK, or the first error.
- * Source: spec/resync.md 8.3, spec/admin.md 5.4
- */
 enum drbd_resize_error drbd_resize_check(const struct drbd_resize *resize)
 {
 	unsigned int i;
@@ -99,14 +83,7 @@ enum drbd_resize_error drbd_resize_check(const struct drbd_resize *resize)
 }
 EXPORT_SYMBOL_GPL(drbd_resize_check);
 
-/**
- * drbd_grow_neighbours() - peers to resync a new area with, the old way
- * @diskful: mask of connected peers with a disk
- * @node_id: own node id
- *
- * Return: mask of the next lower and the next higher one.
- * Source: spec/resync.md 8.4
- */
+/* Resize by P_SIZES: the next lower and next higher node id in @diskful */
 u64 drbd_grow_neighbours(u64 diskful, int node_id)
 {
 	u64 lower = diskful & (drbd_node_mask(node_id) - 1);
@@ -121,13 +98,7 @@ u64 drbd_grow_neighbours(u64 diskful, int node_id)
 }
 EXPORT_SYMBOL_GPL(drbd_grow_neighbours);
 
-/**
- * drbd_grow_is_source() - direction of the resync of a new area, the old way
- * @p: this node and the peer
- *
- * Return: true if this node is the source, false if it is the target.
- * Source: spec/resync.md 8.4
- */
+/* Resize by P_SIZES: is this node the sync source for the new area? */
 bool drbd_grow_is_source(const struct drbd_grow_peer *p)
 {
 	if (p->primary != p->peer_primary)

@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * The resize command, and the resync of what a device grew by
- *
- * All sizes are in sectors of 512 bytes, unless said otherwise. Everything here
- * is a pure function that may be called in any context.
+ * The resize command and the resync of the new area; sizes are in sectors
  */
 #ifndef DRBD_CORE_RESIZE_H
 #define DRBD_CORE_RESIZE_H
@@ -11,19 +8,17 @@
 #include "types.h"
 
 /**
- * enum drbd_resize_error - why a resize is refused
- * @DRBD_RESIZE_OK: it is not
- * @DRBD_RESIZE_DISK_TOO_SMALL: there is less space on the own disk
+ * enum drbd_resize_error - resize errors; the values are netlink return codes
+ * @DRBD_RESIZE_OK: no error
+ * @DRBD_RESIZE_DISK_TOO_SMALL: the local disk is too small
  * @DRBD_RESIZE_RESYNC: a resync or verify is running
- * @DRBD_RESIZE_NO_PRIMARY: there is no Primary with UpToDate data, and an old
- *	peer needs one to know the direction of the resync
+ * @DRBD_RESIZE_NO_PRIMARY: an old peer needs an UpToDate Primary to determine
+ *	the resync direction
  * @DRBD_RESIZE_NO_DISK: there is no disk
- * @DRBD_RESIZE_NEED_APV_93: a peer is too old for it to be without a resync
- * @DRBD_RESIZE_INVALID: sizes in an activity log are multiples of 4 KiB
- * @DRBD_RESIZE_AL_TOO_BIG: so large an activity log is not possible
- * @DRBD_RESIZE_AL_TOO_SMALL: so small an activity log is not possible
- *
- * The numbers are those of netlink replies.
+ * @DRBD_RESIZE_NEED_APV_93: a peer is too old to skip the resync
+ * @DRBD_RESIZE_INVALID: the stripe size is not a multiple of 4 KiB
+ * @DRBD_RESIZE_AL_TOO_BIG: the activity log would be too large
+ * @DRBD_RESIZE_AL_TOO_SMALL: the activity log would be too small
  */
 enum drbd_resize_error {
 	DRBD_RESIZE_OK = 0,
@@ -37,14 +32,6 @@ enum drbd_resize_error {
 	DRBD_RESIZE_AL_TOO_SMALL = 168,
 };
 
-/**
- * struct drbd_resize_peer - what matters of a peer
- * @conn: state of the connection
- * @repl: replication state
- * @protocol: version agreed upon
- * @primary: it is Primary
- * @pdsk: its disk
- */
 struct drbd_resize_peer {
 	enum drbd_cstate conn;
 	enum drbd_repl repl;
@@ -55,13 +42,13 @@ struct drbd_resize_peer {
 
 /**
  * struct drbd_resize - a resize command
- * @size: size that is asked for, 0 for the largest possible
- * @no_resync: what is new need not be resynced
- * @change_al: with another layout of the activity log:
+ * @size: requested size, 0 for the largest possible
+ * @no_resync: do not resync the new area
+ * @change_al: change the activity log layout to the following
  * @al_stripes: number of stripes
  * @al_stripe_kib: size of a stripe in KiB
- * @disk: own disk
- * @own_max: largest size on it
+ * @disk: local disk state
+ * @own_max: largest size that the local disk allows
  * @primary: this node is Primary
  * @peers: all peers
  * @count: number of @peers
@@ -80,12 +67,12 @@ struct drbd_resize {
 };
 
 /**
- * struct drbd_grow_peer - what the resync of a new area with a peer depends on
- * @node_id: own node id
- * @peer_id: its node id
+ * struct drbd_grow_peer - input of drbd_grow_is_source()
+ * @node_id: local node id
+ * @peer_id: the peer's node id
  * @primary: this node is Primary
- * @peer_primary: it is Primary
- * @protocol: version agreed upon
+ * @peer_primary: the peer is Primary
+ * @protocol: agreed protocol version
  * @resolves: this node resolves conflicts on the connection
  */
 struct drbd_grow_peer {

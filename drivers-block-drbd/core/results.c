@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Results of commands, as user space knows them
+ * Return codes of administrative commands
  *
- * Tools of DRBD have texts of their own for the numbers. Everybody else gets an
- * errno, a short text, and is told which attribute is to blame.
+ * drbd-utils has its own messages for the numeric codes. Other clients get an
+ * errno, a short message and the offending attribute.
  */
 
 #include <linux/array_size.h>
@@ -93,15 +93,7 @@ static const struct row rows[] = {
 	ROW(PATH_COLLISION, EEXIST, NONE, "path collides with another connection"),
 };
 
-/**
- * drbd_result_describe() - what a result means to those without its number
- * @result: of a command
- * @description: of the error
- *
- * Return: false if it is no error of &enum drbd_ret: done, or result of a state
- *	change.
- * Source: spec/netlink.md 5 and 8.5
- */
+/* Returns false for success and for state change results. */
 bool drbd_result_describe(int result, struct drbd_result *description)
 {
 	const struct row *row;

@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Speed of a resync or verify: how much to request, when, and when not
+ * Resync and online verify rate control
  *
- * A resync shall use what the network and disks have to spare, without filling
- * buffers in which the packets of applications then wait. Neither node knows the
- * bandwidth, so it is controlled by what is in flight: what was answered in the
- * last turn is requested again, plus a correction towards the amount (or delay)
- * that is configured. Answers come one round trip late. Correcting all of the
- * difference at once would correct it again and again until they come, so each
- * correction is spread over the turns of a plan, and what is in the plan already
- * counts as done.
+ * A resync should use the spare bandwidth of network and disks without filling
+ * buffers that delay application I/O. The bandwidth is unknown, so the
+ * controller regulates the amount in flight: each turn requests what was
+ * answered in the previous one, plus a correction towards the configured fill
+ * or delay target. Replies lag by a round trip, and correcting the whole
+ * difference each turn would overshoot. So each correction is spread over the
+ * turns of the plan, and planned corrections count as already made.
  *
- * The sums are over many turns of unbounded input. Each quantity is therefore
- * limited to more than any device can do, which keeps the sums in their types.
+ * Inputs are clamped to values beyond any real device, so that the sums cannot
+ * overflow.
  */
 
 #include <linux/export.h>
@@ -31,18 +30,10 @@
 #define TURNS_PER_SECOND (1000 / DRBD_RESYNC_TURN_MS)
 #define SHIFT_4K	12
 
-/* Sectors of others that do not yet make a backing device busy */
+/* Up to this many application sectors still count as idle. */
 #define IDLE_SECTORS	64
 
-/**
- * drbd_resync_plan_reset() - start without any plans
- * @plan: plan
- * @turns: number of turns it shall span, option c-plan-ahead
- *
- * To be called when a resync or verify starts, and when the option changed.
- *
- * Source: spec/resync.md 3.4 and 5.1
- */
+/* Call when a resync or verify starts and when c-plan-ahead changes. */
 void drbd_resync_plan_reset(struct drbd_resync_plan *plan, u32 turns)
 {
 	memset(plan, 0, sizeof(*plan));
@@ -67,15 +58,7 @@ static s32 wanted(const struct drbd_resync_plan *plan,
 	return min_t(u64, want, MOST_SECTORS);
 }
 
-/**
- * drbd_resync_plan_turn() - decide how much to request in this turn
- * @plan: plan of at least one turn, that is advanced by one
- * @options: options
- * @input: what happened in the last turn
- * @step: result, and how it came about
- *
- * Source: spec/resync.md 5.2
- */
+/* Run the controller for one turn; @plan must span at least one. */
 void drbd_resync_plan_turn(struct drbd_resync_plan *plan,
 			   const struct drbd_resync_options *options,
 			   const struct drbd_resync_input *input, struct drbd_resync_step *step)
@@ -103,7 +86,7 @@ void drbd_resync_plan_turn(struct drbd_resync_plan *plan,
 
 	request = max(step->answered + step->now, 0);
 	step->request = request;
-	/* KiB per second are 2 sectors in ten turns. */
+	/* Convert KiB/s to sectors per turn. */
 	if (options->c_max_rate)
 		step->request = min(step->request,
 				    (u32)div_u64((u64)options->c_max_rate * 2, TURNS_PER_SECOND));
@@ -130,19 +113,10 @@ static void set_budget(u32 blocks4k, const struct drbd_resync_options *options, 
 	budget->blocks = budget->blocks4k >> (limits->own_shift - SHIFT_4K);
 }
 
-/**
- * drbd_resync_budget() - make whole blocks of what is to be requested
- * @request: sectors that the plan came to
- * @options: options
- * @in_flight: sectors of requests without an answer
- * @limits: units
- * @budget: result
- *
- * A request for less than a block of either bitmap would never clear a bit in the
- * coarser one, so the number is rounded up to the larger of both. That may exceed
- * the limits by less than one such block.
- *
- * Source: spec/resync.md 5.2
+/*
+ * Limit @request (sectors) by max-buffers and round it up to the larger of the
+ * two bitmap block sizes, as less would never clear a bit in the coarser
+ * bitmap. The rounding may exceed the limits by less than one block.
  */
 void drbd_resync_budget(u32 request, const struct drbd_resync_options *options, u32 in_flight,
 			const struct drbd_resync_limits *limits,
@@ -152,16 +126,7 @@ void drbd_resync_budget(u32 request, const struct drbd_resync_options *options, 
 }
 EXPORT_SYMBOL_GPL(drbd_resync_budget);
 
-/**
- * drbd_resync_number() - size of the next turn
- * @plan: plan, advanced by one turn
- * @options: options
- * @input: what happened in the last turn
- * @limits: units
- * @budget: result
- *
- * Source: spec/resync.md 5.2
- */
+/* The budget of the next turn, from the controller or the fixed rate */
 void drbd_resync_number(struct drbd_resync_plan *plan,
 			const struct drbd_resync_options *options,
 			const struct drbd_resync_input *input,
@@ -180,18 +145,10 @@ void drbd_resync_number(struct drbd_resync_plan *plan,
 }
 EXPORT_SYMBOL_GPL(drbd_resync_number);
 
-/**
- * drbd_resync_next_turn() - when the next turn is due
- * @turn: length of a turn, in ticks of any clock
- * @done: blocks that were requested in this one
- * @number: blocks that could have been requested
- * @cut_short: it ended early because requests failed
- *
- * A turn that used only part of its budget took that part of the time from its
- * share of the bandwidth.
- *
- * Return: ticks from the start of this turn.
- * Source: spec/resync.md 5.3
+/*
+ * Ticks from the start of this turn to the next one. A turn that requested only
+ * @done of @number blocks is shortened in proportion, unless it was @cut_short
+ * by failed requests.
  */
 u32 drbd_resync_next_turn(u32 turn, u32 done, u32 number, bool cut_short)
 {
@@ -201,25 +158,20 @@ u32 drbd_resync_next_turn(u32 turn, u32 done, u32 number, bool cut_short)
 }
 EXPORT_SYMBOL_GPL(drbd_resync_next_turn);
 
-/**
- * drbd_resync_early_turn() - all requests came back before the next turn
- * @early: what came back, and when
+/*
+ * All requests were answered early. Returns the ticks until the next turn
+ * should start, or -EAGAIN to leave the timer alone.
  *
- * A turn of few small requests ends long before its time, and the disks would idle
- * until the next one. Requests of less than the maximum size count as more than
- * they are: many of them cost more than their sectors.
- *
- * A fixed rate is a limit as well. Each turn asks for a tenth of it, so it would mean
- * nothing if turns followed each other as fast as the peer answers.
- *
- * Return: ticks from now until the next turn, or -EAGAIN to leave it when it is.
- * Source: spec/resync.md 5.3
+ * Otherwise the disks would idle after a turn of a few small requests. Requests
+ * below the maximum size are weighted up for their overhead. A fixed rate is a
+ * limit too: each turn requests a tenth of it, so turns must not follow as fast
+ * as the peer replies.
  */
 int drbd_resync_early_turn(const struct drbd_resync_early *early)
 {
 	u32 rate = min_not_zero(early->c_max_rate, early->fixed_rate);
 	u32 turn = early->hz / TURNS_PER_SECOND;
-	/* Half a KiB is not nothing. */
+	/* Round up, so that a single sector counts. */
 	u32 kib = DIV_ROUND_UP(min(early->answered, MOST_SECTORS), 2);
 	u64 interval = 0;
 	u32 cost;
@@ -241,14 +193,9 @@ int drbd_resync_early_turn(const struct drbd_resync_early *early)
 }
 EXPORT_SYMBOL_GPL(drbd_resync_early_turn);
 
-/**
- * drbd_resync_throttle() - does a request have to wait, because applications are busy?
- * @c_min_rate: option
- * @load: what the backing device does
- * @events_last: @load->events at the last time when applications were busy
- *
- * Return: true if it has to.
- * Source: spec/resync.md 5.5
+/*
+ * Must a resync request yield to application I/O? @events_last keeps
+ * @load->events from the last time that applications were busy.
  */
 bool drbd_resync_throttle(u32 c_min_rate, const struct drbd_resync_load *load,
 			  s64 *events_last)
@@ -260,7 +207,7 @@ bool drbd_resync_throttle(u32 c_min_rate, const struct drbd_resync_load *load,
 	if (!load->al_active && load->events - *events_last <= IDLE_SECTORS)
 		return false;
 	*events_last = load->events;
-	/* It is losing ground, making it slower still would not help anybody. */
+	/* Don't throttle a resync that is losing ground. */
 	if (load->done <= 0)
 		return false;
 	done = min(load->done, S64_MAX >> 20) << (load->shift - 10);

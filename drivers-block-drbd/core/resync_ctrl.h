@@ -1,32 +1,29 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Speed of a resync or verify: how much to request, when, and when not
- *
- * Everything here is a pure function; the caller keeps others from the plan
- * meanwhile.
+ * Resync and online verify rate control; the caller serializes access
  */
 #ifndef DRBD_CORE_RESYNC_CTRL_H
 #define DRBD_CORE_RESYNC_CTRL_H
 
 #include "types.h"
 
-/* Length of a turn */
+/* Controller interval, called a turn */
 #define DRBD_RESYNC_TURN_MS	100
 #define DRBD_RESYNC_TURN_NS	100000000
 
-/* c-plan-ahead in turns, at most */
+/* Maximum of c-plan-ahead, in turns */
 #define DRBD_RESYNC_PLAN_MAX	300
 
 /**
- * struct drbd_resync_options - options of a peer device about resync speed
- * @resync_rate: KiB per second to start with, and without a plan all the time
+ * struct drbd_resync_options - resync rate options of a peer device
+ * @resync_rate: initial rate in KiB/s; the fixed rate if @c_plan_ahead is 0
  * @c_plan_ahead: turns to plan ahead, 0 for a fixed rate
- * @c_delay_target: time from request to answer to aim at, in 0.1 s
- * @c_fill_target: sectors in flight to aim at, 0 to aim at a delay instead
- * @c_max_rate: KiB per second, 0 for no limit
- * @c_min_rate: KiB per second to leave to resync when applications are busy, 0 to not
- *	care about them
- * @max_buffers: pages of requests in flight
+ * @c_delay_target: target delay from request to reply, in 0.1 s
+ * @c_fill_target: target sectors in flight, 0 to use @c_delay_target
+ * @c_max_rate: in KiB/s, 0 for no limit
+ * @c_min_rate: KiB/s left to the resync while applications are busy, 0 for no
+ *	throttling
+ * @max_buffers: maximum pages in flight
  */
 struct drbd_resync_options {
 	u32 resync_rate;
@@ -39,11 +36,11 @@ struct drbd_resync_options {
 };
 
 /**
- * struct drbd_resync_plan - corrections that were decided on, and are yet to be made
+ * struct drbd_resync_plan - corrections planned for the coming turns
  * @nr: number of turns it spans
  * @head: index of the next turn in @entry
  * @total: sum of the first @nr of @entry
- * @entry: sectors to request more (or fewer) than came in, for each turn
+ * @entry: for each turn, sectors to request in addition to those answered
  */
 struct drbd_resync_plan {
 	u16 nr;
@@ -54,8 +51,8 @@ struct drbd_resync_plan {
 
 /**
  * struct drbd_resync_input - what happened since the last turn
- * @answered: sectors of requests that got any answer
- * @in_flight: sectors of requests that have none yet
+ * @answered: sectors of the requests that were answered
+ * @in_flight: sectors of the outstanding requests
  * @elapsed: nanoseconds since the last turn
  */
 struct drbd_resync_input {
@@ -65,12 +62,12 @@ struct drbd_resync_input {
 };
 
 /**
- * struct drbd_resync_step - how the plan came to its result, all in sectors
+ * struct drbd_resync_step - intermediate results of a turn, all in sectors
  * @answered: sectors answered, scaled to a whole turn if it was a short one
  * @want: sectors that should be in flight
- * @correction: what is missing for that, and not planned yet
- * @each: of that, the part that is planned for each turn
- * @now: correction of this turn
+ * @correction: the part of the shortfall that is not planned yet
+ * @each: its share per turn
+ * @now: correction applied in this turn
  * @request: result, sectors to request
  */
 struct drbd_resync_step {
@@ -82,12 +79,7 @@ struct drbd_resync_step {
 	u32 request;
 };
 
-/**
- * struct drbd_resync_limits - what else decides on the size of a turn
- * @page_size: in bytes
- * @own_shift: of the size of a block of the own bitmap
- * @peer_shift: of the size of a block of the peer's bitmap
- */
+/* Page size in bytes; log2 of the local and the peer's bytes per bitmap bit */
 struct drbd_resync_limits {
 	u32 page_size;
 	u8 own_shift;
@@ -95,10 +87,10 @@ struct drbd_resync_limits {
 };
 
 /**
- * struct drbd_resync_budget - size of a turn
+ * struct drbd_resync_budget - amount to request in a turn
  * @blocks4k: in units of 4 KiB
- * @rate: the rate this means, in KiB per second, for user space
- * @blocks: in blocks of the own bitmap
+ * @rate: the resulting rate in KiB/s, for user space
+ * @blocks: in local bitmap blocks
  */
 struct drbd_resync_budget {
 	u32 blocks4k;
@@ -107,14 +99,14 @@ struct drbd_resync_budget {
 };
 
 /**
- * struct drbd_resync_early - all that was requested came back: is it time already?
- * @target: it is for a resync as target (else a verify)
+ * struct drbd_resync_early - input of drbd_resync_early_turn()
+ * @target: a resync as target rather than an online verify
  * @unsuccessful: a request of the turn was cancelled or could not be made
  * @answered: sectors answered since the last turn
  * @in_flight: sectors that were in flight
  * @elapsed: clock ticks since the last turn
  * @hz: clock ticks per second
- * @c_max_rate: option
+ * @c_max_rate: option c-max-rate, in KiB/s
  * @max_bio_size: largest request, in KiB
  * @fixed_rate: option resync-rate if the controller is off, else 0
  */
@@ -131,13 +123,12 @@ struct drbd_resync_early {
 };
 
 /**
- * struct drbd_resync_load - what the backing device does besides
- * @events: sectors that it read and wrote, without those of resyncs and verifies
+ * struct drbd_resync_load - application load on the backing device
+ * @events: sectors read and written, excluding resync and verify
  * @al_active: the activity log has extents in use
- * @done: progress since a recent mark in blocks of the own bitmap, negative if more
- *	became out of sync
+ * @done: local bitmap blocks resynced since a recent mark; may be negative
  * @seconds: age of that mark
- * @shift: of the size of a block of the own bitmap
+ * @shift: log2 of the local bytes per bit
  */
 struct drbd_resync_load {
 	s64 events;

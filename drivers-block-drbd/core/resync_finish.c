@@ -1,29 +1,24 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * How a resync ends: passes over the bitmap, flushes, the last state change
+ * End of a resync: bitmap passes, flushes and the final state change
  *
- * Bits get set behind the cursor while a target walks its bitmap: by writes that are
- * not replicated to it, by requests that were cancelled, by what third nodes report.
- * So it walks again until nothing is left. As long as writes are not replicated that
- * need not end; when a pass does not halve what is left, replication begins.
+ * While the sync target walks its bitmap, bits get set before the cursor: by
+ * writes that are not replicated to it, by cancelled requests, and by reports
+ * from third nodes. So it makes further passes until nothing is left. Without
+ * replication this may never converge, so replication is enabled when a pass
+ * fails to halve the remainder.
  *
- * Even then there are writes from before, whose P_OUT_OF_SYNC is still on its way,
- * possibly by way of another node. A short resync would end first and call itself
- * complete. Therefore each Primary is asked to flush, and all nodes that could
- * report one of its writes have to answer before a pass may end.
+ * Even then, P_OUT_OF_SYNC for earlier writes may still be in flight, possibly
+ * via another node, and a short resync could finish before they arrive. So each
+ * Primary is asked to flush, and a pass only ends once all nodes that could
+ * report one of its writes have acked.
  */
 
 #include <linux/export.h>
 
 #include "resync_finish.h"
 
-/**
- * drbd_resync_pass_end() - is a pass over, and what comes next?
- * @pass: what is known; its last weight changes at the end of a pass
- *
- * Return: what comes next.
- * Source: spec/resync.md 3.6
- */
+/* Updates @pass->last_weight at the end of a pass. */
 enum drbd_resync_pass_end drbd_resync_pass_end(struct drbd_resync_pass *pass)
 {
 	u64 last = pass->last_weight;
@@ -39,32 +34,17 @@ enum drbd_resync_pass_end drbd_resync_pass_end(struct drbd_resync_pass *pass)
 }
 EXPORT_SYMBOL_GPL(drbd_resync_pass_end);
 
-/**
- * drbd_flush_ack() - P_FLUSH_REQUESTS_ACK
- * @flush: what the target waits for
- * @sequence: from the packet
- * @primary: node id from the packet
- * @sender: node it came from
- *
- * Source: spec/resync.md 3.7
- */
+/* Handle P_FLUSH_REQUESTS_ACK from @sender for the writes of @primary. */
 void drbd_flush_ack(struct drbd_flush *flush, u64 sequence, int primary, int sender)
 {
-	/* The id is from the network. */
+	/* @primary comes from the network. */
 	if (sequence < flush->sequence || primary < 0 || primary >= DRBD_NODES)
 		return;
 	flush->pending[primary] &= ~drbd_node_mask(sender);
 }
 EXPORT_SYMBOL_GPL(drbd_flush_ack);
 
-/**
- * drbd_flush_lost() - a node will not answer any more
- * @flush: what the target waits for
- * @node: the node
- * @disconnected: it is gone; else it is only not UpToDate any more
- *
- * Source: spec/resync.md 3.7
- */
+/* Stop waiting for @node, which is @disconnected or no longer UpToDate. */
 void drbd_flush_lost(struct drbd_flush *flush, int node, bool disconnected)
 {
 	int i;
@@ -76,12 +56,6 @@ void drbd_flush_lost(struct drbd_flush *flush, int node, bool disconnected)
 }
 EXPORT_SYMBOL_GPL(drbd_flush_lost);
 
-/**
- * drbd_flush_pending() - does a target still wait for writes?
- * @flush: what it waits for
- *
- * Return: true if so.
- */
 bool drbd_flush_pending(const struct drbd_flush *flush)
 {
 	int i;
@@ -96,7 +70,7 @@ EXPORT_SYMBOL_GPL(drbd_flush_pending);
 static void finish_target(const struct drbd_resync_over *over,
 			  struct drbd_resync_result *result)
 {
-	/* A source that lacks recent writes makes nothing better. */
+	/* An unstable resync does not improve the disk state. */
 	if (!over->stable)
 		return;
 	result->disk = over->source_lags ? DRBD_D_OUTDATED : over->peer_disk;
@@ -110,8 +84,10 @@ static void finish_target(const struct drbd_resync_over *over,
 		result->flags |= DRBD_FINISH_TAKE_UUIDS;
 }
 
-/* Nobody but a Primary begins generations; if it did during the resync, the target, which
- * has what it wrote since, got to know it. With 8.4 the source clears the slot anyway.
+/*
+ * Does the target have this node's current UUID? Only a Primary rotates UUIDs,
+ * and if that is this node, it told the target. An 8.4 source always clears the
+ * bitmap UUID.
  */
 static bool has_generation(const struct drbd_resync_over *over)
 {
@@ -119,15 +95,7 @@ static bool has_generation(const struct drbd_resync_over *over)
 	       (over->primary && over->peer_disk == DRBD_D_UP_TO_DATE);
 }
 
-/**
- * drbd_resync_finish() - state at the end of a resync or verify
- * @over: the resync or verify
- * @result: the state
- *
- * After the peer has answered a ping.
- *
- * Source: spec/resync.md 4.9 and 6
- */
+/* State after a resync or verify; call once the peer has answered a ping. */
 void drbd_resync_finish(const struct drbd_resync_over *over, struct drbd_resync_result *result)
 {
 	*result = (struct drbd_resync_result) {
@@ -137,18 +105,18 @@ void drbd_resync_finish(const struct drbd_resync_over *over, struct drbd_resync_
 		result->flags = DRBD_FINISH_IGNORE;
 		return;
 	}
-	/* It goes on while a Primary flushes, or until the source is no target any more. */
+	/* Wait for a flushing Primary, or for the source's own resync. */
 	if (over->target && (over->flushing ||
 			     (over->peer_disk < DRBD_D_OUTDATED && !over->failed))) {
 		result->flags = DRBD_FINISH_IGNORE;
 		return;
 	}
 	result->repl = DRBD_R_ESTABLISHED;
-	/* What a verify finds is left to a later resync. */
+	/* Differences found by a verify are left to a later resync. */
 	if (over->repl == DRBD_R_VERIFY_S || over->repl == DRBD_R_VERIFY_T)
 		return;
 	if (over->failed) {
-		/* A source gets no better by that. */
+		/* Failed blocks leave the target Inconsistent. */
 		result->disk = over->target ? DRBD_D_INCONSISTENT : over->disk;
 		result->peer_disk = over->target ? over->peer_disk : DRBD_D_INCONSISTENT;
 	} else if (over->target) {
@@ -159,18 +127,11 @@ void drbd_resync_finish(const struct drbd_resync_over *over, struct drbd_resync_
 }
 EXPORT_SYMBOL_GPL(drbd_resync_finish);
 
-/**
- * drbd_resync_not_needed() - is a resync given up, as one from another peer made the disk UpToDate?
- * @repl: replication state of the one
- * @source_crashed: its source was a crashed Primary
- * @source_disk: disk state of that source
- *
- * Disks that are UpToDate are the same, but for that of a crashed Primary. What it had
- * written, or lost, at the end differs, and the others are synced from it when it comes
- * back. So is this one; unless that disk is being synced itself, possibly from here.
- *
- * Return: true if it becomes Established.
- * Source: spec/resync.md 4.9
+/*
+ * Can a paused resync be dropped because another one made the disk UpToDate?
+ * UpToDate disks are equal, except for that of a crashed Primary, whose last
+ * writes may differ. All nodes must resync from such a source, unless it is a
+ * sync target itself, possibly of this node.
  */
 bool drbd_resync_not_needed(enum drbd_repl repl, bool source_crashed, enum drbd_disk source_disk)
 {
@@ -179,15 +140,10 @@ bool drbd_resync_not_needed(enum drbd_repl repl, bool source_crashed, enum drbd_
 }
 EXPORT_SYMBOL_GPL(drbd_resync_not_needed);
 
-/**
- * drbd_resync_learn() - the target of a resync reports its state
- * @repl: replication state of the source
- * @peer_disk: disk state of the target, as known before
- * @reported: replication state that the target reports
- * @starting: the source is about to start, without an exchange of bitmaps
- *
- * Return: what it tells.
- * Source: spec/resync.md 4.9
+/*
+ * The sync target reports replication state @reported. @peer_disk is its
+ * previous disk state. @starting: this node is about to become source without a
+ * bitmap exchange.
  */
 enum drbd_resync_learn drbd_resync_learn(enum drbd_repl repl, enum drbd_disk peer_disk,
 					 enum drbd_repl reported, bool starting)

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * How a resync ends: passes over the bitmap, flushes, the last state change
+ * End of a resync: bitmap passes, flushes and the final state change
  *
- * Everything here is a pure function; the caller keeps others from the structures
- * meanwhile.
+ * The caller serializes access to these structures.
  */
 #ifndef DRBD_CORE_RESYNC_FINISH_H
 #define DRBD_CORE_RESYNC_FINISH_H
@@ -13,14 +12,14 @@
 #include "types.h"
 
 /**
- * struct drbd_resync_pass - what is known about a pass of the target over its bitmap
- * @bits_ahead: bits are set at or behind the cursor
+ * struct drbd_resync_pass - state of the sync target's pass over its bitmap
+ * @bits_ahead: bits are set at or after the cursor
  * @flushing: drbd_flush_pending()
- * @outstanding: there are requests without an answer, or that are being written
+ * @outstanding: requests are unanswered or still being written
  * @all_mirror: all peers replicate writes to this node
  * @failed: blocks that failed
  * @weight: number of bits that are set
- * @last_weight: the same at the end of the pass before, or at the start
+ * @last_weight: @weight at the end of the previous pass, or at the start
  */
 struct drbd_resync_pass {
 	bool bits_ahead;
@@ -34,10 +33,10 @@ struct drbd_resync_pass {
 
 /**
  * enum drbd_resync_pass_end - what comes after a pass
- * @DRBD_PASS_GOES_ON: it is not over
- * @DRBD_PASS_AGAIN: another one, from the start of the device
- * @DRBD_PASS_MIRROR: peers have to replicate writes from now on; ask again next turn
- * @DRBD_PASS_FINISHED: none, the resync is finished
+ * @DRBD_PASS_GOES_ON: the pass is not over
+ * @DRBD_PASS_AGAIN: start another pass
+ * @DRBD_PASS_MIRROR: have the peers replicate writes; check again next turn
+ * @DRBD_PASS_FINISHED: the resync is finished
  */
 enum drbd_resync_pass_end {
 	DRBD_PASS_GOES_ON,
@@ -47,39 +46,36 @@ enum drbd_resync_pass_end {
 };
 
 /**
- * struct drbd_flush - P_FLUSH_REQUESTS that a target waits for
- * @sequence: of the last one, as it is sent
- * @pending: for each Primary, mask of the nodes that have to answer
+ * struct drbd_flush - the P_FLUSH_REQUESTS_ACKs that a sync target waits for
+ * @sequence: sequence number of the last P_FLUSH_REQUESTS
+ * @pending: for each Primary, mask of the nodes that have yet to ack
  */
 struct drbd_flush {
 	u64 sequence;
 	u64 pending[DRBD_NODES];
 };
 
-/* What else belongs to the end of a resync */
-#define DRBD_FINISH_IGNORE	BIT(0)	/* nothing of it, it is over already */
-#define DRBD_FINISH_TAKE_UUIDS	BIT(1)	/* target: take over the source's */
-#define DRBD_FINISH_CLEAR_SLOT	BIT(2)	/* source: bitmap UUID becomes 0, old to history */
-#define DRBD_FINISH_CRASHED	BIT(3)	/* target: set the crashed-primary flag */
-#define DRBD_FINISH_END_PAUSED	BIT(4)	/* target: see drbd_resync_not_needed() */
-#define DRBD_FINISH_INHERIT	BIT(5)	/* target: other peers may miss what it got: it is
-					 * to them as if it had crashed itself, see @crashed
-					 * of struct drbd_own_flags
-					 */
+/* Additional actions at the end of a resync */
+#define DRBD_FINISH_IGNORE	BIT(0)	/* change nothing */
+#define DRBD_FINISH_TAKE_UUIDS	BIT(1)	/* target: adopt the UUIDs */
+#define DRBD_FINISH_CLEAR_SLOT	BIT(2)	/* source: retire bitmap UUID */
+#define DRBD_FINISH_CRASHED	BIT(3)	/* target: set crashed_primary */
+#define DRBD_FINISH_END_PAUSED	BIT(4)	/* drbd_resync_not_needed() */
+#define DRBD_FINISH_INHERIT	BIT(5)	/* target: see drbd_own_flags.crashed */
 
 /**
- * struct drbd_resync_over - a resync that is over
+ * struct drbd_resync_over - input of drbd_resync_finish()
  * @target: this node was the target
  * @repl: replication state
- * @disk: own disk state
- * @peer_disk: disk state of the peer; for the source what the target reported
+ * @disk: local disk state
+ * @peer_disk: the peer's disk state; on the source, as just reported
  * @failed: blocks that failed
- * @stable: target: the resync ends stable
+ * @stable: target: see drbd_resync_ends_stable()
  * @source_crashed: target: the source was a crashed Primary
  * @has_uuids: target: the source's UUIDs were received
- * @protocol: agreed version
- * @flushing: target: a Primary has connected since the last pass ended, and what it wrote
- *	before is not known yet, see drbd_flush_pending()
+ * @protocol: agreed protocol version
+ * @flushing: target: a Primary has connected since the last pass, and its
+ *	earlier writes are not known yet; see drbd_flush_pending()
  * @primary: source: this node is Primary
  * @source_lags: target: see drbd_uuid_lags()
  */
@@ -98,13 +94,7 @@ struct drbd_resync_over {
 	bool source_lags;
 };
 
-/**
- * struct drbd_resync_result - state after a resync
- * @repl: replication state
- * @disk: own disk state
- * @peer_disk: disk state of the peer
- * @flags: DRBD_FINISH_x
- */
+/* State after a resync; @flags is a mask of DRBD_FINISH_*. */
 struct drbd_resync_result {
 	enum drbd_repl repl;
 	enum drbd_disk disk;
@@ -113,11 +103,12 @@ struct drbd_resync_result {
 };
 
 /**
- * enum drbd_resync_learn - what the state of a target tells its source
+ * enum drbd_resync_learn - what the target's P_STATE means for the source
  * @DRBD_LEARN_NOTHING: the resync is not over
- * @DRBD_LEARN_FINISH: it is, with the disk state that was reported
- * @DRBD_LEARN_REMEMBER: it is, before this node has started it
- * @DRBD_LEARN_OVER: the same, and this node need not start any more
+ * @DRBD_LEARN_FINISH: finish it, with the reported disk state
+ * @DRBD_LEARN_REMEMBER: it finished during WFBitMapS; finish right after
+ *	starting
+ * @DRBD_LEARN_OVER: it finished before this node started; do not start
  */
 enum drbd_resync_learn {
 	DRBD_LEARN_NOTHING,

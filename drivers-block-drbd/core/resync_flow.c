@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Life of one resync request, on the target and on the source
+ * State machine of a resync request, on the sync target and the sync source
  *
- * A bit may be cleared only when both copies are known to be equal, and each loss on
- * the way may only leave too many bits set. So the target sets bits towards all
- * others before foreign data is written, clears the one towards its source when that
- * is on disk, and the source clears its bit when it has heard so. Whatever is lost
- * in between leaves the bit set on one side at least, and the next exchange of
- * bitmaps adds them up.
+ * A bit may only be cleared when both copies are known to be equal, and a
+ * failure may only leave too many bits set. So the target sets the bits for all
+ * other peers before it writes, clears the source's bit when the data is on
+ * disk, and the source clears its bit on the ack. An interruption leaves the
+ * bit set on at least one side, and the next bitmap exchange merges them.
  *
- * Each request has exactly one answer. A request that was not served is cancelled,
- * not repeated: the walk over the bitmap finds its bits again.
+ * Each request gets exactly one reply. One that cannot be served is cancelled
+ * rather than retried; the next bitmap pass finds its bits again.
  *
- * The ack of a target can arrive before the call that sends the data has returned
- * on the source, so the request there ends with the later one of both.
+ * The target's ack can arrive before the source's send call has returned, so
+ * the request on the source ends with whichever comes last.
  */
 
 #include <linux/bug.h>
@@ -25,20 +24,13 @@
 #include "resync_request.h"
 #include "state.h"
 
-/* First protocol with P_RS_CANCEL_AHEAD */
+/* First protocol versions with P_RS_CANCEL_AHEAD and with checksums */
 #define PROTO_CANCEL_AHEAD	115
 #define PROTO_CSUMS		89
 
-/**
- * drbd_resync_use_csums() - shall the target send digests?
- * @protocol: agreed version
- * @configured: csums-alg is set
- * @after_crash_only: option csums-after-crash-only
- * @crashed: this node was Primary and crashed
- * @reconciliation: the resync is one between survivors of a Primary
- *
- * Return: true if it shall.
- * Source: spec/resync.md 4.6
+/*
+ * Use a checksum-based resync? @configured: csums-alg is set. @crashed: this
+ * node is a crashed Primary.
  */
 bool drbd_resync_use_csums(unsigned int protocol, bool configured, bool after_crash_only,
 			   bool crashed, bool reconciliation)
@@ -49,18 +41,18 @@ bool drbd_resync_use_csums(unsigned int protocol, bool configured, bool after_cr
 EXPORT_SYMBOL_GPL(drbd_resync_use_csums);
 
 /**
- * drbd_resync_take_dagtag() - which writes the answer to a request has to include
- * @self: own node id
+ * drbd_resync_take_dagtag() - determine the writes that a reply must include
+ * @self: local node id
  * @primary: this node is Primary
- * @own: own dagtag
+ * @own: local dagtag
  * @primaries: mask of the peers that are Primary
- * @dagtags: for each node, the last dagtag received on the present connection, or 0
+ * @dagtags: by node id, the last dagtag received on the current connection, or
+ *	0
  * @result: result
  *
- * To be called after the interval was inserted: a later write conflicts with it.
+ * Call after inserting the interval, so that later writes conflict with it.
  *
- * Return: 0, or -EPROTO when two Primaries write, and the connection has to end.
- * Source: spec/resync.md 4.3
+ * Return: 0, or -EPROTO if two Primaries write; the caller then disconnects.
  */
 int drbd_resync_take_dagtag(int self, bool primary, u64 own, u64 primaries, const u64 *dagtags,
 			    struct drbd_resync_dagtag *result)
@@ -83,18 +75,10 @@ int drbd_resync_take_dagtag(int self, bool primary, u64 own, u64 primaries, cons
 }
 EXPORT_SYMBOL_GPL(drbd_resync_take_dagtag);
 
-/**
- * drbd_resync_wait_dagtag() - does an answer have to wait for writes of a third node?
- * @want: what the request asks for
- * @self: own node id
- * @connected: that node is connected here
- * @last: its last dagtag here
- *
- * If it is not connected, there is nothing to wait for; the target will notice that
- * this source does not get all writes.
- *
- * Return: true if it has to.
- * Source: spec/resync.md 4.4
+/*
+ * Must the source wait for writes of @want->node, whose last dagtag here is
+ * @last? Not if that node is not @connected; the target then notices that this
+ * source does not get all writes.
  */
 bool drbd_resync_wait_dagtag(const struct drbd_resync_dagtag *want, int self, bool connected,
 			     u64 last)
@@ -121,7 +105,6 @@ static bool is_answer(enum drbd_rs_event event)
 	return event >= DRBD_RS_GOT_DATA && event <= DRBD_RS_GOT_AHEAD;
 }
 
-/* An answer came. */
 static int target_answer(struct drbd_rs_request *req, enum drbd_rs_event event,
 			 const struct drbd_rs_target *target)
 {
@@ -129,7 +112,7 @@ static int target_answer(struct drbd_rs_request *req, enum drbd_rs_event event,
 
 	switch (event) {
 	case DRBD_RS_GOT_SAME:
-		/* The answer was overtaken on its way by news on the other stream. */
+		/* A newer write, announced on the other stream, overtook it. */
 		if (req->overwritten)
 			return finish(req, actions | DRBD_RS_UNSUCCESSFUL);
 		return finish(req, actions | DRBD_RS_CLEAR | DRBD_RS_SAME | DRBD_RS_PROGRESS);
@@ -165,24 +148,16 @@ static int target_lost(struct drbd_rs_request *req)
 	case DRBD_RS_SENT:
 		return finish(req, DRBD_RS_ANSWERED);
 	default:
-		/* The disk has it; it ends when that returns. */
+		/* Under disk I/O; it ends on completion. */
 		req->lost = true;
 		return 0;
 	}
 }
 
-/**
- * drbd_rs_target_event() - something happens to a request of the target
- * @req: the request
- * @event: what
- * @target: what else decides
- *
- * With %DRBD_RS_LOST a request that is at the disk goes on until that returns; its
- * ack then has nowhere to go.
- *
- * Return: mask of &enum drbd_rs_action, or -EPROTO for an answer to a request that
- * expects none.
- * Source: spec/resync.md 4.3
+/*
+ * Returns a mask of enum drbd_rs_action, or -EPROTO for an unexpected reply.
+ * After DRBD_RS_LOST, a request under disk I/O continues until completion, but
+ * its ack cannot be sent.
  */
 int drbd_rs_target_event(struct drbd_rs_request *req, enum drbd_rs_event event,
 			 const struct drbd_rs_target *target)
@@ -220,16 +195,7 @@ int drbd_rs_target_event(struct drbd_rs_request *req, enum drbd_rs_event event,
 }
 EXPORT_SYMBOL_GPL(drbd_rs_target_event);
 
-/**
- * drbd_rs_source_check() - is the range of a request valid?
- * @sector: first sector
- * @size: in bytes
- * @capacity: of the device in sectors
- *
- * Return: 0, -EINVAL for a bad size, or -ERANGE if it is not all of it inside; the
- * connection has to end then.
- * Source: spec/resync.md 4.4
- */
+/* Validate a received request; an error is a protocol error. */
 int drbd_rs_source_check(u64 sector, u32 size, u64 capacity)
 {
 	u32 sectors = size >> DRBD_SECTOR_SHIFT;
@@ -242,7 +208,6 @@ int drbd_rs_source_check(u64 sector, u32 size, u64 capacity)
 }
 EXPORT_SYMBOL_GPL(drbd_rs_source_check);
 
-/* It waited for one thing, what is next? */
 static int source_next(struct drbd_rs_request *req, const struct drbd_rs_source *source)
 {
 	if (source->wait_dagtag)
@@ -250,24 +215,19 @@ static int source_next(struct drbd_rs_request *req, const struct drbd_rs_source 
 	return go(req, DRBD_RS_WAITING, DRBD_RS_LOCK);
 }
 
-/* The target of a full resync may turn to a node that stays Established. */
+/* The target of a full resync may pick a source that stays Established. */
 static bool resync_runs(const struct drbd_rs_source *source)
 {
 	return drbd_repl_is_source(source->repl) || source->repl == DRBD_R_AHEAD ||
 	       (source->repl >= DRBD_R_ESTABLISHED && drbd_repl_is_target(source->told));
 }
 
-/**
- * drbd_rs_source_accept() - a request came in
- * @req: the request, new
- * @source: what else decides
+/*
+ * Accept a new request on the source; returns a mask of enum drbd_rs_action.
  *
- * As long as the bitmaps are exchanged requests are cancelled, or data could overtake
- * P_OUT_OF_SYNC. So are those without a resync, which are no protocol error: they may
- * have overtaken the P_STATE that announces it, and the target asks again.
- *
- * Return: mask of &enum drbd_rs_action.
- * Source: spec/resync.md 3.2 and 4.4
+ * Requests are cancelled during the bitmap exchange, as data could overtake
+ * P_OUT_OF_SYNC. So are requests outside a resync: they may have overtaken the
+ * P_STATE that announces it, and the target will ask again.
  */
 int drbd_rs_source_accept(struct drbd_rs_request *req, const struct drbd_rs_source *source)
 {
@@ -301,7 +261,7 @@ static int source_read(struct drbd_rs_request *req, bool ok, const struct drbd_r
 		return finish(req, source_cancel(source));
 	if (source->peer_disk < DRBD_D_INCONSISTENT)
 		return finish(req, source->dagtags ? DRBD_RS_SEND_CANCEL : 0);
-	/* Peers of version 9 without dagtags would deadlock with their activity log. */
+	/* DRBD 9 peers without dagtags could deadlock on the activity log. */
 	if (source->protocol >= DRBD_PROTO_9_MIN && !source->dagtags && source->al_active)
 		return finish(req, DRBD_RS_SEND_CANCEL);
 	if (!ok)
@@ -314,7 +274,7 @@ static int source_read(struct drbd_rs_request *req, bool ok, const struct drbd_r
 								      DRBD_RS_SEND);
 }
 
-/* The ack came, or sending is over, or neither will ever come. */
+/* Handle the ack, the end of the send call, or connection loss. */
 static int source_sent(struct drbd_rs_request *req, enum drbd_rs_event event)
 {
 	int actions = 0;
@@ -334,16 +294,7 @@ static int source_sent(struct drbd_rs_request *req, enum drbd_rs_event event)
 	return req->sending || req->unacked ? actions : finish(req, actions);
 }
 
-/**
- * drbd_rs_source_event() - something happens to a request on the source
- * @req: the request
- * @event: what
- * @source: what else decides
- *
- * Return: mask of &enum drbd_rs_action, or -EPROTO for an ack that nothing was sent
- * for.
- * Source: spec/resync.md 4.4
- */
+/* Returns a mask of enum drbd_rs_action, or -EPROTO for an unexpected ack. */
 int drbd_rs_source_event(struct drbd_rs_request *req, enum drbd_rs_event event,
 			 const struct drbd_rs_source *source)
 {

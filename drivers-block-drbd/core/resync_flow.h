@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Life of one resync request, on the target and on the source
+ * State machine of a resync request, on the sync target and the sync source
  *
- * Everything here is a pure function; the caller keeps others from the request
- * meanwhile, and carries out actions in the order of their numbers.
+ * The caller serializes the events of a request and executes the returned
+ * actions in ascending bit order.
  */
 #ifndef DRBD_CORE_RESYNC_FLOW_H
 #define DRBD_CORE_RESYNC_FLOW_H
@@ -13,26 +13,27 @@
 #include "types.h"
 
 /**
- * enum drbd_rs_action - what to do about a request
+ * enum drbd_rs_action - actions for a resync request
  * @DRBD_RS_RECEIVE: receive its data
- * @DRBD_RS_DRAIN: skip its data in the stream
- * @DRBD_RS_ANSWERED: one answer less is expected (target: pending, source: acks)
+ * @DRBD_RS_DRAIN: drain its data from the socket
+ * @DRBD_RS_ANSWERED: decrement the count of expected replies (source: acks)
  * @DRBD_RS_SET_ALL: set its blocks out of sync in all slots
  * @DRBD_RS_SET: set its blocks out of sync towards the peer
  * @DRBD_RS_CLEAR: clear its blocks towards the peer
  * @DRBD_RS_FAILED: count its out-of-sync blocks as failed
- * @DRBD_RS_SAME: count its blocks as equal by digest
+ * @DRBD_RS_SAME: count its blocks as equal by checksum
  * @DRBD_RS_IO_ERROR: apply the I/O error policy
  * @DRBD_RS_UNSUCCESSFUL: let requests in flight drain before the next turn
  * @DRBD_RS_STOP: request nothing until the state changes
- * @DRBD_RS_UNSTABLE: the device is not marked stable any more
- * @DRBD_RS_TELL_TARGETS: send P_OUT_OF_SYNC to the peers that sync from here
- * @DRBD_RS_READ: read, and make a digest if one is used
- * @DRBD_RS_LOCK: target: insert the interval, wait until it may be sent; source: until
- *	it may be read
- * @DRBD_RS_SEND: target: take a dagtag and send the request; source: send the data
+ * @DRBD_RS_UNSTABLE: clear the device's stable mark
+ * @DRBD_RS_TELL_TARGETS: send P_OUT_OF_SYNC to this node's own sync targets
+ * @DRBD_RS_READ: read, and compute the digest if one is used
+ * @DRBD_RS_LOCK: target: insert the interval, wait until it may be sent;
+ *	source: until it may be read
+ * @DRBD_RS_SEND: target: take a dagtag and send the request; source: send the
+ *	data
  * @DRBD_RS_RELOCK: wait until it may be written
- * @DRBD_RS_MERGE: it is a discard that may be merged with others, when it may be written
+ * @DRBD_RS_MERGE: a discard; merge it with its neighbors once it may be written
  * @DRBD_RS_WRITE: write or discard
  * @DRBD_RS_DELAY: wait 100 ms
  * @DRBD_RS_PARK: wait for the dagtag
@@ -78,14 +79,14 @@ enum drbd_rs_action {
 };
 
 /**
- * enum drbd_rs_state - how far a request is
+ * enum drbd_rs_state - life cycle of a resync request
  * @DRBD_RS_NEW: target: registered; source: received
- * @DRBD_RS_READING: is read
+ * @DRBD_RS_READING: being read
  * @DRBD_RS_WAITING: waits for conflicts, a dagtag or a delay
- * @DRBD_RS_SENT: target: waits for the answer; source: for the ack
+ * @DRBD_RS_SENT: target: waits for the reply; source: for the ack
  * @DRBD_RS_RECEIVED: target: waits until it may be written
- * @DRBD_RS_WRITING: target: is written
- * @DRBD_RS_DONE: was released
+ * @DRBD_RS_WRITING: target: being written
+ * @DRBD_RS_DONE: released
  */
 enum drbd_rs_state {
 	DRBD_RS_NEW,
@@ -98,9 +99,9 @@ enum drbd_rs_state {
 };
 
 /**
- * enum drbd_rs_event - what happens to a request
+ * enum drbd_rs_event - events of a resync request
  * @DRBD_RS_START: target: it was registered
- * @DRBD_RS_FREE: nothing conflicts with it any more, or what else it waited for is over
+ * @DRBD_RS_FREE: the conflict, dagtag or delay that it waited for is resolved
  * @DRBD_RS_READ_OK: it was read
  * @DRBD_RS_READ_FAILED: reading failed
  * @DRBD_RS_GOT_DATA: target: P_RS_DATA_REPLY
@@ -112,9 +113,10 @@ enum drbd_rs_state {
  * @DRBD_RS_GOT_ACK: source: P_RS_WRITE_ACK
  * @DRBD_RS_WRITE_OK: target: it was written
  * @DRBD_RS_WRITE_FAILED: target: writing failed
- * @DRBD_RS_SENDING_OVER: source: the call that sent the data has returned
- * @DRBD_RS_DAGTAG_LOST: source: the node whose dagtag it waits for is gone
- * @DRBD_RS_OVERWRITTEN: target: the source has got a newer write that is not here
+ * @DRBD_RS_SENDING_OVER: source: the send call has returned
+ * @DRBD_RS_DAGTAG_LOST: source: the node whose dagtag it waits for disconnected
+ * @DRBD_RS_OVERWRITTEN: target: the source got a newer write that this node
+ *	lacks
  * @DRBD_RS_LOST: the connection is lost
  */
 enum drbd_rs_event {
@@ -138,12 +140,12 @@ enum drbd_rs_event {
 };
 
 /**
- * struct drbd_rs_request - a request, on either side
- * @state: how far it is
- * @sending: source: the call that sends the data has not returned
- * @unacked: source: there is no ack so far
- * @lost: target: the connection was lost while the disk had it
- * @overwritten: target: what was equal is not any more
+ * struct drbd_rs_request - a resync request, on either side
+ * @state: its stage
+ * @sending: source: the send call has not returned yet
+ * @unacked: source: the ack is outstanding
+ * @lost: target: the connection was lost during disk I/O
+ * @overwritten: target: P_RS_IS_IN_SYNC would be stale
  */
 struct drbd_rs_request {
 	enum drbd_rs_state state;
@@ -154,9 +156,9 @@ struct drbd_rs_request {
 };
 
 /**
- * struct drbd_rs_target - what a target has to know
- * @csums: digests are used
- * @has_disk: there is a disk here
+ * struct drbd_rs_target - context of an event on the sync target
+ * @csums: the resync is checksum-based
+ * @has_disk: there is a local disk
  * @dagtags: DRBD_FF_RESYNC_DAGTAG was agreed
  * @al_active: an activity log extent of the range is active
  * @source_stable: the source is stable
@@ -170,20 +172,20 @@ struct drbd_rs_target {
 };
 
 /**
- * struct drbd_rs_source - what a source has to know
- * @protocol: agreed version
+ * struct drbd_rs_source - context of an event on the sync source
+ * @protocol: agreed protocol version
  * @repl: replication state
- * @told: connection or replication state that the target told last
- * @disk: own disk state
+ * @told: connection or replication state last reported by the target
+ * @disk: local disk state
  * @peer_disk: disk state of the target
  * @connected: the connection is up
  * @dagtags: DRBD_FF_RESYNC_DAGTAG was agreed
  * @al_active: an activity log extent of the surrounding 128 MiB is active
- * @full: the target has too many requests here already
+ * @full: too many of the target's requests are queued here
  * @throttled: drbd_resync_throttle(), for a target that is not Primary
  * @wait_dagtag: drbd_resync_wait_dagtag()
- * @digest_equal: the request has a digest, that is equal to the own one
- * @thin: the request is thin
+ * @digest_equal: the request has a digest, and it matches the local data
+ * @thin: the request is a P_RS_THIN_REQ or equivalent
  * @zeroes: all of the data is zero
  */
 struct drbd_rs_source {
@@ -204,9 +206,9 @@ struct drbd_rs_source {
 };
 
 /**
- * struct drbd_resync_dagtag - writes that an answer has to include
+ * struct drbd_resync_dagtag - the writes that a resync reply must include
  * @node: the node that wrote, or %DRBD_NO_NODE
- * @dagtag: its dagtag after the last one, 0 if none
+ * @dagtag: dagtag of its last write, 0 if none
  */
 struct drbd_resync_dagtag {
 	int node;

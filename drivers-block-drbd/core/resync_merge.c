@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Which discards of a resync become one
+ * Merging of resync discards
  *
- * A thin resync gets answers of the size of one request, while backing devices want
- * large discards and ignore small ones. Deallocated answers are therefore not
- * submitted one by one: requests are walked in the order they were made in, and
- * adjacent ones are put together. The range stays open as long as the request
- * behind it has no answer, and must be closed when none will follow.
+ * A thin resync gets request-sized replies, but backing devices want large
+ * discards and ignore small ones. So the requests are walked in order and
+ * adjacent deallocated ones are merged. A range stays open while the following
+ * request is unanswered, and must be closed when none will follow.
  */
 
 #include <linux/export.h>
@@ -15,7 +14,7 @@
 
 #include "resync_merge.h"
 
-/* Sectors: 128 MiB */
+/* 128 MiB in sectors */
 #define MERGE_ALIGN	262144ULL
 
 static bool is_aligned(u64 sector, u64 granularity)
@@ -27,19 +26,17 @@ static bool is_aligned(u64 sector, u64 granularity)
 }
 
 /**
- * drbd_merge_offer() - next request of a walk over those that are outstanding
- * @merge: what was put together so far in this walk
+ * drbd_merge_offer() - process the next outstanding request
+ * @merge: the range merged so far; the caller resets it by zeroing nr
  * @sector: first sector of the request
- * @size: of the request in bytes
- * @answer: what it was answered with
+ * @size: size of the request in bytes
+ * @answer: its reply
  * @last: no request follows: end of a pass, pause, abort or disconnect
- * @granularity: of discards of the backing device in sectors
+ * @granularity: discard granularity of the backing device in sectors
  *
- * Whoever starts anew sets @merge->nr to 0. What is left at the end of a walk stays
- * for the next one.
+ * Requests that are still unsubmitted after a walk stay for the next one.
  *
  * Return: what to do.
- * Source: spec/resync.md 4.5
  */
 enum drbd_merge_verdict drbd_merge_offer(struct drbd_merge *merge, u64 sector, u32 size,
 					 enum drbd_merge_answer answer, bool last,

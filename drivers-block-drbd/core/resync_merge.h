@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Which discards of a resync become one
- *
- * Everything here is a pure function.
+ * Merging of resync discards
  */
 #ifndef DRBD_CORE_RESYNC_MERGE_H
 #define DRBD_CORE_RESYNC_MERGE_H
@@ -10,10 +8,10 @@
 #include "types.h"
 
 /**
- * enum drbd_merge_answer - what a request of the walk was answered with
- * @DRBD_MERGE_NONE: nothing so far
+ * enum drbd_merge_answer - the reply to a resync request
+ * @DRBD_MERGE_NONE: none yet
  * @DRBD_MERGE_DATA: data
- * @DRBD_MERGE_ZEROES: it is a discard, that may be submitted
+ * @DRBD_MERGE_ZEROES: deallocated, and ready to be submitted
  */
 enum drbd_merge_answer {
 	DRBD_MERGE_NONE,
@@ -21,12 +19,7 @@ enum drbd_merge_answer {
 	DRBD_MERGE_ZEROES,
 };
 
-/**
- * struct drbd_merge - a discard that is being put together
- * @sector: first sector
- * @sectors: number of sectors
- * @nr: number of requests in it, 0 for none
- */
+/* A discard being merged from @nr requests; empty if @nr is 0 */
 struct drbd_merge {
 	u64 sector;
 	u64 sectors;
@@ -34,11 +27,11 @@ struct drbd_merge {
 };
 
 /**
- * enum drbd_merge_verdict - what to do at a request of the walk
- * @DRBD_MERGE_GO_ON: go on with the next one
- * @DRBD_MERGE_SUBMIT: submit what was put together, start anew, offer this one again
- * @DRBD_MERGE_SUBMIT_ALL: submit it, this one included, and start anew
- * @DRBD_MERGE_KEEP: it may still grow: keep its requests, and start anew
+ * enum drbd_merge_verdict - result of drbd_merge_offer()
+ * @DRBD_MERGE_GO_ON: continue with the next request
+ * @DRBD_MERGE_SUBMIT: submit the merged range, reset, offer this request again
+ * @DRBD_MERGE_SUBMIT_ALL: submit the range, including this request, and reset
+ * @DRBD_MERGE_KEEP: the range may still grow; keep its requests, and reset
  */
 enum drbd_merge_verdict {
 	DRBD_MERGE_GO_ON,

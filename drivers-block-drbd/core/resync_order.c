@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Which resyncs of a host run, and which ones wait
+ * Scheduling of resyncs across the devices of a node
  *
- * Several volumes often share a disk or a network link, where two resyncs at a time
- * are slower than one after the other. The administrator can order them by
- * resync-after, or limit their number.
+ * Volumes often share a disk or a link, where concurrent resyncs are slower
+ * than sequential ones. The administrator can order them with resync-after or
+ * limit their number.
  *
- * Dependencies form chains of minor numbers, and a device waits for all that are
- * in front of it. To pause one makes others wait that depend on it, and their
- * minors may come earlier in the table, so both directions are repeated until
- * nothing changes. A pass only sets flags, or only clears them, hence there are no
- * more passes than devices.
+ * Dependencies form chains of minors, and a device waits for all its
+ * predecessors. Pausing one device can pause others earlier in the table, so
+ * passes repeat until nothing changes. A run only sets or only clears flags,
+ * which bounds the passes by the number of devices.
  */
 
 #include <linux/errno.h>
@@ -23,17 +22,7 @@ static bool is_sync_source(enum drbd_repl repl)
 	return repl == DRBD_R_SYNC_SOURCE || repl == DRBD_R_PAUSED_SYNC_S;
 }
 
-/**
- * drbd_pause_dependency_told() - dependency flag of the state that peers are told
- * @repl: replication state
- * @disk: own disk state
- * @pause: DRBD_PAUSE_x
- *
- * A source that is not consistent itself has to be synced first.
- *
- * Return: the flag.
- * Source: spec/resync.md 3.5
- */
+/* The dependency flag for P_STATE; an Inconsistent source must wait. */
 bool drbd_pause_dependency_told(enum drbd_repl repl, enum drbd_disk disk, unsigned int pause)
 {
 	return pause & (DRBD_PAUSE_DEPENDENCY | DRBD_PAUSE_OTHER) ||
@@ -41,15 +30,6 @@ bool drbd_pause_dependency_told(enum drbd_repl repl, enum drbd_disk disk, unsign
 }
 EXPORT_SYMBOL_GPL(drbd_pause_dependency_told);
 
-/**
- * drbd_pause_suspended() - is there any reason to pause?
- * @repl: replication state
- * @disk: own disk state
- * @pause: DRBD_PAUSE_x
- *
- * Return: true if there is one.
- * Source: spec/resync.md 3.5
- */
 bool drbd_pause_suspended(enum drbd_repl repl, enum drbd_disk disk, unsigned int pause)
 {
 	return pause & (DRBD_PAUSE_USER | DRBD_PAUSE_PEER | DRBD_PAUSE_PARALLEL) ||
@@ -57,15 +37,7 @@ bool drbd_pause_suspended(enum drbd_repl repl, enum drbd_disk disk, unsigned int
 }
 EXPORT_SYMBOL_GPL(drbd_pause_suspended);
 
-/**
- * drbd_pause_repl() - replication state of a resync with or without a reason to pause
- * @repl: replication state
- * @suspended: there is a reason
- *
- * Return: the replication state it has to be in; others than those of an agreed
- * resync do not change.
- * Source: spec/resync.md 3.5
- */
+/* Map a resync state to its paused or running form; others are unchanged. */
 enum drbd_repl drbd_pause_repl(enum drbd_repl repl, bool suspended)
 {
 	switch (repl) {
@@ -81,15 +53,9 @@ enum drbd_repl drbd_pause_repl(enum drbd_repl repl, bool suspended)
 }
 EXPORT_SYMBOL_GPL(drbd_pause_repl);
 
-/**
- * drbd_pause_user() - pause-sync and resume-sync
- * @peer: whose resync is meant; its flag changes
- * @set: pause, else resume
- *
- * With the last two errors the flag is cleared, but the resync goes on to pause.
- *
- * Return: error for the administrator.
- * Source: spec/resync.md 7.2 and spec/admin.md 5
+/*
+ * pause-sync (@set) or resume-sync. With DRBD_PAUSE_AFTER_DEP and
+ * DRBD_PAUSE_PEER_DEP, the flag is cleared but the resync stays paused.
  */
 enum drbd_pause_error drbd_pause_user(struct drbd_order_peer *peer, bool set)
 {
@@ -104,7 +70,7 @@ enum drbd_pause_error drbd_pause_user(struct drbd_order_peer *peer, bool set)
 }
 EXPORT_SYMBOL_GPL(drbd_pause_user);
 
-/* The device that has a disk and the number, or @nr: there the chain ends. */
+/* Index of @minor if it has a disk; otherwise @nr, which ends a chain */
 static u32 find(const struct drbd_order_device *devices, u32 nr, s32 minor)
 {
 	u32 i;
@@ -115,19 +81,7 @@ static u32 find(const struct drbd_order_device *devices, u32 nr, s32 minor)
 	return i;
 }
 
-/**
- * drbd_resync_after_check() - may a device depend on another one?
- * @devices: all devices of the host
- * @nr: number of them
- * @minor: the device
- * @after: what it shall depend on
- *
- * What it depended on so far, and whether it has a disk, does not matter.
- *
- * Return: 0, -EINVAL if @after is not a minor number, or -ELOOP if the device would
- * depend on itself.
- * Source: spec/resync.md 7.3 and spec/admin.md 20.12
- */
+/* May @minor resync after @after? Returns -ELOOP for a dependency cycle. */
 int drbd_resync_after_check(const struct drbd_order_device *devices, u32 nr, s32 minor,
 			    s32 after)
 {
@@ -135,7 +89,7 @@ int drbd_resync_after_check(const struct drbd_order_device *devices, u32 nr, s32
 
 	if (after < DRBD_NO_MINOR)
 		return -EINVAL;
-	/* More steps than there are devices: a loop of others, that may not exist. */
+	/* More steps than devices means a cycle among the others. */
 	for (steps = 0; steps <= nr; steps++) {
 		if (after == minor)
 			return -ELOOP;
@@ -148,7 +102,7 @@ int drbd_resync_after_check(const struct drbd_order_device *devices, u32 nr, s32
 }
 EXPORT_SYMBOL_GPL(drbd_resync_after_check);
 
-/* Does it make those wait that depend on it? */
+/* Does @device block the devices that depend on it? */
 static bool blocks(const struct drbd_order_device *device)
 {
 	u32 i;
@@ -164,15 +118,7 @@ static bool blocks(const struct drbd_order_device *device)
 	return false;
 }
 
-/**
- * drbd_may_sync() - do all those allow a resync that a device depends on?
- * @devices: all devices of the host
- * @nr: number of them
- * @device: index of the device
- *
- * Return: true if they do.
- * Source: spec/resync.md 7.3
- */
+/* Is the device at index @device free of blocking predecessors? */
 bool drbd_may_sync(const struct drbd_order_device *devices, u32 nr, u32 device)
 {
 	s32 after = devices[device].after;
@@ -219,15 +165,9 @@ static u32 apply_dependencies(struct drbd_order_device *devices, u32 nr, bool se
 	return changed;
 }
 
-/**
- * drbd_resync_after_pause() - make those wait that depend on others
- * @devices: all devices of the host; dependency flags get set
- * @nr: number of them
- *
- * After a resync started, a reason to pause came up, or the configuration changed.
- *
- * Return: number of flags that changed.
- * Source: spec/resync.md 7.3
+/*
+ * Call after a resync started or paused, or the configuration changed. Returns
+ * the number of dependency flags set.
  */
 u32 drbd_resync_after_pause(struct drbd_order_device *devices, u32 nr)
 {
@@ -235,15 +175,9 @@ u32 drbd_resync_after_pause(struct drbd_order_device *devices, u32 nr)
 }
 EXPORT_SYMBOL_GPL(drbd_resync_after_pause);
 
-/**
- * drbd_resync_after_resume() - let those go on that need not wait any more
- * @devices: all devices of the host; dependency flags get cleared
- * @nr: number of them
- *
- * After a resync ended, a reason to pause is gone, or a device is.
- *
- * Return: number of flags that changed.
- * Source: spec/resync.md 7.3
+/*
+ * Call after a resync ended or resumed, or a device was removed. Returns the
+ * number of dependency flags cleared.
  */
 u32 drbd_resync_after_resume(struct drbd_order_device *devices, u32 nr)
 {
@@ -266,7 +200,7 @@ static bool is_paused(enum drbd_repl repl)
 	return repl == DRBD_R_PAUSED_SYNC_S || repl == DRBD_R_PAUSED_SYNC_T;
 }
 
-/* Will it be running, once the state follows the flags? */
+/* Will it be resyncing once the state reflects the flags? */
 static bool takes_slot(const struct drbd_order_device *device)
 {
 	u32 i;
@@ -312,16 +246,7 @@ static u32 count(const struct drbd_order_device *devices, u32 nr)
 	return taken;
 }
 
-/**
- * drbd_resync_admit() - may the resync of a device start at once?
- * @devices: all devices of the host
- * @nr: number of them
- * @device: index of the device
- * @limit: module parameter max_parallel_resyncs, 0 for no limit
- *
- * Return: false if it has to start paused, with %DRBD_PAUSE_PARALLEL.
- * Source: spec/resync.md 5.4
- */
+/* If not, the resync starts with DRBD_PAUSE_PARALLEL. @limit 0 means none. */
 bool drbd_resync_admit(const struct drbd_order_device *devices, u32 nr, u32 device, u32 limit)
 {
 	return !limit || takes_slot(&devices[device]) || count(devices, nr) < limit;
@@ -375,7 +300,7 @@ static bool resource_runs(const struct drbd_order_device *devices, u32 nr, u32 r
 	return false;
 }
 
-/* One more device, of a resource that is at it if there is any */
+/* Next device to resume, preferring resources that are already resyncing */
 static u32 next_waiting(const struct drbd_order_device *devices, u32 nr)
 {
 	u32 other = nr, i;
@@ -391,17 +316,10 @@ static u32 next_waiting(const struct drbd_order_device *devices, u32 nr)
 	return other;
 }
 
-/**
- * drbd_resync_parallel() - keep the number of resyncs at its limit
- * @devices: all devices of the host; their max-parallel flags change
- * @nr: number of them
- * @limit: module parameter max_parallel_resyncs, 0 for no limit
- *
- * After a resync or verify ended or paused, and when the parameter was written. A
- * slot goes to a device only that will use it. A verify cannot be paused.
- *
- * Return: number of flags that changed.
- * Source: spec/resync.md 5.4
+/*
+ * Enforce max_parallel_resyncs (@limit, 0 for none) after it was changed, or
+ * after a resync or verify ended or paused. Only devices that can actually run
+ * are resumed; a verify cannot be paused. Returns the number of flags changed.
  */
 u32 drbd_resync_parallel(struct drbd_order_device *devices, u32 nr, u32 limit)
 {

@@ -1,43 +1,39 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Which resyncs of a host run, and which ones wait
+ * Scheduling of resyncs across the devices of a node
  *
- * Everything here is a pure function over a table of all devices, that the caller
- * makes and protects. No device may change meanwhile.
+ * These functions work on a table of all devices that the caller builds. No
+ * device may change in the meantime.
  */
 #ifndef DRBD_CORE_RESYNC_ORDER_H
 #define DRBD_CORE_RESYNC_ORDER_H
 
 #include "types.h"
 
-/* Reasons why the resync with a peer pauses */
-#define DRBD_PAUSE_USER		1	/* pause-sync here */
-#define DRBD_PAUSE_PEER		2	/* the peer has a reason */
+/* Reasons for pausing a resync */
+#define DRBD_PAUSE_USER		1	/* local pause-sync */
+#define DRBD_PAUSE_PEER		2	/* paused by the peer */
 #define DRBD_PAUSE_DEPENDENCY	4	/* option resync-after */
-#define DRBD_PAUSE_OTHER	8	/* a resync over another connection */
-#define DRBD_PAUSE_PARALLEL	16	/* too many resyncs on this host */
+#define DRBD_PAUSE_OTHER	8	/* resync on another connection */
+#define DRBD_PAUSE_PARALLEL	16	/* max_parallel_resyncs */
 
-/* Option resync-after: none */
+/* Option resync-after: no dependency */
 #define DRBD_NO_MINOR		(-1)
 
-/**
- * struct drbd_order_peer - a volume's relation to one peer
- * @repl: replication state
- * @pause: DRBD_PAUSE_x
- */
+/* A peer device; @pause is a mask of DRBD_PAUSE_* reasons. */
 struct drbd_order_peer {
 	enum drbd_repl repl;
 	u8 pause;
 };
 
 /**
- * struct drbd_order_device - a device of this host
- * @minor: its number
+ * struct drbd_order_device - a device in the table
+ * @minor: its minor number
  * @after: option resync-after, a minor number or %DRBD_NO_MINOR
- * @has_disk: there is a disk here
- * @resource: number of its resource, in any numbering
- * @peers: its peers
- * @nr_peers: number of them
+ * @has_disk: it has a local disk
+ * @resource: any number that identifies its resource
+ * @peers: its peer devices
+ * @nr_peers: number of @peers
  */
 struct drbd_order_device {
 	s32 minor;
@@ -49,8 +45,8 @@ struct drbd_order_device {
 };
 
 /**
- * enum drbd_pause_error - why pause-sync or resume-sync fails
- * @DRBD_PAUSE_OK: it does not
+ * enum drbd_pause_error - errors of pause-sync and resume-sync
+ * @DRBD_PAUSE_OK: no error
  * @DRBD_PAUSE_IS_SET: it is paused already
  * @DRBD_PAUSE_IS_CLEAR: it is not paused
  * @DRBD_PAUSE_AFTER_DEP: it is resumed, but waits for another device

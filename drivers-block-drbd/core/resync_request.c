@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Which blocks the target of a resync requests next, and in which pieces
+ * Choosing the next resync requests on the sync target
  *
- * Large requests are cheap per byte, and small dirty areas must not cost the
- * transfer of large ones. So a request grows while there is anything dirty in its
- * next part, up to a size that its position is a multiple of: that keeps requests
- * aligned to what disks like, and means that one never straddles a border of 1 MiB
- * for long.
+ * Large requests are efficient, but small dirty areas should not cause large
+ * transfers. So a request grows while its next unit has dirty bits, up to the
+ * natural alignment of its position. This keeps requests aligned and within 1
+ * MiB boundaries.
  *
- * The unit is the larger one of both nodes' bitmap blocks. With less the coarser
- * bitmap would never clear a bit, and the resync would start over forever.
+ * The unit is the larger of the two nodes' bitmap blocks. With less, the
+ * coarser bitmap would never clear a bit and the resync would restart forever.
  */
 
 #include <linux/bitops.h>
@@ -20,16 +19,9 @@
 
 #include "resync_request.h"
 
-/**
- * drbd_resync_ready() - does a turn take place?
- * @ready: what decides
- *
- * After a cancelled request those in flight are waited for first. The source
- * cancels what conflicts with writes, and to repeat it at once would only have it
- * cancelled again.
- *
- * Return: what to do.
- * Source: spec/resync.md 4.2
+/*
+ * After a cancelled request, wait for those in flight. The source cancels
+ * requests that conflict with writes, and would cancel an immediate retry too.
  */
 enum drbd_resync_ready_turn drbd_resync_ready(const struct drbd_resync_ready *ready)
 {
@@ -43,14 +35,7 @@ enum drbd_resync_ready_turn drbd_resync_ready(const struct drbd_resync_ready *re
 }
 EXPORT_SYMBOL_GPL(drbd_resync_ready);
 
-/**
- * drbd_resync_align_limit() - largest request at a position
- * @step: position in units of 1 << @shift bytes
- * @shift: of the unit, 12 to 20
- *
- * Return: units.
- * Source: spec/resync.md 4.2 and 11.10
- */
+/* Largest naturally aligned request at @step, both in units of 1 << @shift */
 u32 drbd_resync_align_limit(u64 step, unsigned int shift)
 {
 	u32 most = 1U << (DRBD_RESYNC_MAX_SHIFT - shift);
@@ -60,13 +45,7 @@ u32 drbd_resync_align_limit(u64 step, unsigned int shift)
 }
 EXPORT_SYMBOL_GPL(drbd_resync_align_limit);
 
-/**
- * drbd_resync_round_budget() - what is left for a turn, as the size of a request
- * @steps: what is left, in any unit; below 1 << 62
- *
- * Return: the nearest power of two, the larger one if there are two, or 0 for 0.
- * Source: spec/resync.md 4.2 and 11.10
- */
+/* Round @steps (below 2^62) to the nearest power of two; ties round up. */
 u64 drbd_resync_round_budget(u64 steps)
 {
 	u64 below;
@@ -78,14 +57,9 @@ u64 drbd_resync_round_budget(u64 steps)
 }
 EXPORT_SYMBOL_GPL(drbd_resync_round_budget);
 
-/**
- * drbd_resync_discard_granularity() - size of requests whose data may be zeroes
- * @configured: option rs-discard-granularity in bytes, 0 for none
- * @granularity: of discards of the backing device in bytes
- * @max_discard: of the backing device in bytes, 0 if it cannot discard
- *
- * Return: bytes, or 0 for none.
- * Source: spec/resync.md 4.5 and 11.10
+/*
+ * Request size in bytes for a thin resync, or 0 for none. @configured is
+ * rs-discard-granularity; the others are backing device limits in bytes.
  */
 u32 drbd_resync_discard_granularity(u32 configured, u32 granularity, u64 max_discard)
 {
@@ -114,7 +88,7 @@ static unsigned int step_shift(const struct drbd_resync_scan *scan)
 	return max(scan->own_shift, scan->peer_shift);
 }
 
-/* Blocks of the own bitmap in a unit of requests */
+/* Local bitmap blocks per request unit */
 static u32 blocks_per_step(const struct drbd_resync_scan *scan)
 {
 	return 1U << (step_shift(scan) - scan->own_shift);
@@ -125,16 +99,9 @@ static u32 granularity_blocks(const struct drbd_resync_scan *scan)
 	return scan->discard_granularity >> scan->own_shift;
 }
 
-/**
- * drbd_resync_turn_start() - start a turn
- * @turn: is set up
- * @number: blocks of the own bitmap that the controller grants
- * @scan: position in the bitmap
- *
- * The caller counts @turn->left as in flight from now on, and corrects that at the
- * end of the turn, or answers would let the next turn begin during this one.
- *
- * Source: spec/resync.md 4.2
+/*
+ * Start a turn of @number blocks. The caller counts @turn->left as in flight
+ * until the turn ends, so that early replies cannot start the next turn.
  */
 void drbd_resync_turn_start(struct drbd_resync_turn *turn, u32 number,
 			    const struct drbd_resync_scan *scan)
@@ -146,7 +113,7 @@ void drbd_resync_turn_start(struct drbd_resync_turn *turn, u32 number,
 }
 EXPORT_SYMBOL_GPL(drbd_resync_turn_start);
 
-/* Number of units from @bit on that make one request */
+/* Number of units from @bit on that form one request */
 static u32 grow(const struct drbd_resync_scan *scan, u64 bit, u64 budget)
 {
 	unsigned int shift = step_shift(scan);
@@ -179,19 +146,10 @@ static void make_piece(const struct drbd_resync_scan *scan, u64 bit, u32 blocks,
 	piece->thin = piece->size == scan->discard_granularity;
 }
 
-/**
- * drbd_resync_next_piece() - find the next request of a turn
- * @scan: position in the bitmap, that moves behind the request
- * @turn: what the turn may still request
- * @throttled: drbd_resync_throttle()
- * @piece: result
- *
- * The turn is over as well when a request fails at once: then the caller calls
- * drbd_resync_undo_piece(). It stops calling when an answer tells that requests get
- * cancelled, if this turn has requested anything.
- *
- * Return: whether there is one.
- * Source: spec/resync.md 4.2
+/*
+ * Find the next request and advance the cursor. If it cannot be made, the
+ * caller calls drbd_resync_undo_piece() and ends the turn. It also ends the
+ * turn when a request is cancelled, provided that it has requested anything.
  */
 enum drbd_resync_next drbd_resync_next_piece(struct drbd_resync_scan *scan,
 					     struct drbd_resync_turn *turn, bool throttled,
@@ -212,7 +170,7 @@ enum drbd_resync_next drbd_resync_next_piece(struct drbd_resync_scan *scan,
 	scan->cursor = bit;
 	if (throttled)
 		return DRBD_RESYNC_TURN_OVER;
-	/* Else sizes would shrink with the budget inside one dirty area. */
+	/* Don't let requests shrink with the budget within one dirty area. */
 	if (bit == turn->end && turn->left < turn->last_blocks)
 		return DRBD_RESYNC_TURN_OVER;
 
@@ -227,14 +185,7 @@ enum drbd_resync_next drbd_resync_next_piece(struct drbd_resync_scan *scan,
 }
 EXPORT_SYMBOL_GPL(drbd_resync_next_piece);
 
-/**
- * drbd_resync_undo_piece() - the last request could not be made
- * @scan: position in the bitmap, that moves back
- * @turn: what the turn may still request
- * @piece: what drbd_resync_next_piece() found last
- *
- * Source: spec/resync.md 4.2
- */
+/* Roll back the last drbd_resync_next_piece(). */
 void drbd_resync_undo_piece(struct drbd_resync_scan *scan, struct drbd_resync_turn *turn,
 			    const struct drbd_resync_piece *piece)
 {

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Which blocks the target of a resync requests next, and in which pieces
+ * Choosing the next resync requests on the sync target
  *
- * Everything here is a pure function. Bits are those of the own bitmap; a block of
- * it has 1 << own_shift bytes.
+ * Bits and blocks are those of the local bitmap, of 1 << own_shift bytes.
  */
 #ifndef DRBD_CORE_RESYNC_REQUEST_H
 #define DRBD_CORE_RESYNC_REQUEST_H
@@ -14,25 +13,19 @@
 #define DRBD_RESYNC_MAX_SHIFT	20
 #define DRBD_RESYNC_MAX_SIZE	(1024U << 10)
 
-/**
- * typedef drbd_next_bit_fn - find a block that is out of sync
- * @bitmap: what the caller passed on
- * @bit: where to start
- *
- * Return: the first set bit from there on, anything beyond the end if none.
- */
+/* Returns the first set bit at or after @bit, or any value beyond the end. */
 typedef u64 (*drbd_next_bit_fn)(void *bitmap, u64 bit);
 
 /**
- * struct drbd_resync_scan - where a resync is in the bitmap
- * @next_bit: looks into the bitmap of the peer
- * @bitmap: passed to it
- * @capacity: of the device in sectors
- * @own_shift: of the size of a block of the own bitmap, 12 to 20
- * @peer_shift: of the size of a block of the peer's bitmap, 12 to 20
- * @discard_granularity: drbd_resync_discard_granularity() in bytes; 0 for a source
- *	without DRBD_FF_THIN_RESYNC
- * @cursor: next bit to look at; reaches the number of bits at the end
+ * struct drbd_resync_scan - position of a resync in the bitmap
+ * @next_bit: searches the peer's bitmap slot
+ * @bitmap: argument for @next_bit
+ * @capacity: device size in sectors
+ * @own_shift: log2 of the local bytes per bit, 12 to 20
+ * @peer_shift: log2 of the peer's bytes per bit, 12 to 20
+ * @discard_granularity: drbd_resync_discard_granularity() in bytes; 0 for a
+ *	source without DRBD_FF_THIN_RESYNC
+ * @cursor: next bit to examine; equals the number of bits at the end
  */
 struct drbd_resync_scan {
 	drbd_next_bit_fn next_bit;
@@ -45,10 +38,10 @@ struct drbd_resync_scan {
 };
 
 /**
- * struct drbd_resync_turn - what a turn may still request
- * @left: blocks of the own bitmap; negative when requests got larger than planned
+ * struct drbd_resync_turn - remaining budget of a turn
+ * @left: blocks; negative if requests were larger than planned
  * @requested: blocks requested in this turn
- * @end: bit behind the last request of this turn
+ * @end: bit after the last request of this turn
  * @last_blocks: size of that request in blocks, 0 if there was none
  */
 struct drbd_resync_turn {
@@ -59,11 +52,11 @@ struct drbd_resync_turn {
 };
 
 /**
- * struct drbd_resync_piece - a request
- * @bit: first block of it
+ * struct drbd_resync_piece - a resync request
+ * @bit: first block
  * @sector: first sector
  * @size: in bytes
- * @thin: the peer shall say if it is all zeroes
+ * @thin: the peer may reply that the range is deallocated
  */
 struct drbd_resync_piece {
 	u64 bit;
@@ -74,9 +67,9 @@ struct drbd_resync_piece {
 
 /**
  * enum drbd_resync_next - outcome of looking for the next request
- * @DRBD_RESYNC_REQUEST: there is one
+ * @DRBD_RESYNC_REQUEST: a request was found
  * @DRBD_RESYNC_TURN_OVER: enough for this turn
- * @DRBD_RESYNC_END: there are no more blocks out of sync behind the cursor
+ * @DRBD_RESYNC_END: no bits are set after the cursor
  */
 enum drbd_resync_next {
 	DRBD_RESYNC_REQUEST,
@@ -85,12 +78,13 @@ enum drbd_resync_next {
 };
 
 /**
- * struct drbd_resync_ready - what decides whether a turn takes place
- * @has_disk: there is a disk here
+ * struct drbd_resync_ready - input of drbd_resync_ready()
+ * @has_disk: there is a local disk
  * @source_ahead: the source cancelled requests because it is Ahead
  * @send_buffer_full: more than half of the send buffer is used
- * @unsuccessful: a request was cancelled or could not be made since the last turn
- * @outstanding: requests are without an answer
+ * @unsuccessful: a request was cancelled or could not be made since the last
+ *	turn
+ * @outstanding: there are unanswered requests
  */
 struct drbd_resync_ready {
 	bool has_disk;
@@ -102,7 +96,7 @@ struct drbd_resync_ready {
 
 /**
  * enum drbd_resync_ready_turn - what to do in a turn
- * @DRBD_RESYNC_GO: request blocks; nothing counts as unsuccessful any more
+ * @DRBD_RESYNC_GO: clear the unsuccessful flag and request blocks
  * @DRBD_RESYNC_SKIP: try again next turn
  * @DRBD_RESYNC_DRAIN: submit complete merged discards, try again next turn
  * @DRBD_RESYNC_STOP: no more turns until the state changes

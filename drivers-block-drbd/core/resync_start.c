@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * How a resync starts: helper, cluster-wide state, first state, stability
+ * Starting a resync: helper, initial state and stability
  *
- * Both nodes start on their own, after bitmaps were exchanged or written. What takes
- * time (the helper, a cluster-wide state change of others) must not block the worker,
- * which others need to get on with that very change. So the start is a question that is
- * asked again, and the one thing to remember is that the helper was called.
+ * Both nodes start independently after the bitmap exchange. The worker must not
+ * block on the helper or on a cluster-wide state change, which may need the
+ * worker to make progress. So the start is polled, and the only state kept is
+ * whether the helper has run.
  *
- * A source that has a Primary for a neighbour gets writes that its target does not. It
- * is called unstable, and the data of a target that only had such a source is that of
- * some moment in the past: good for less work next time, but not a generation.
+ * A source with a Primary neighbor gets writes that its target does not, and is
+ * called unstable. A resync from only such sources reduces the work for the
+ * next one, but does not yield a complete data generation.
  */
 
 #include <linux/export.h>
@@ -18,22 +18,16 @@
 #include "resync_start.h"
 #include "state_predicates.h"
 
-/* Exit code of before-resync-source that was never meant as an objection */
+/* Exit code of before-resync-source that does not veto the resync */
 #define HELPER_IGNORED	3
 
-/**
- * drbd_resync_joins() - whether to become the target of a source that was not expected
- * @repl: replication state, now that the bitmap of a peer is there
- * @role: own role
- * @disk: own disk state
+/*
+ * A bitmap arrived while Established: enter WFBitMapT before replying?
  *
- * A source sends its bitmap, and then waits for the answer, for as long as it takes. Two
- * nodes that are connected decide who it is from what they told each other, but each at its
- * own time. One of two survivors of a Primary may be about to be synced by a third one
- * then, and leave it at that, while the other one has begun.
- *
- * Return: true if the state is to change to %DRBD_R_WF_BITMAP_T, before the answer.
- * Source: spec/resync.md 3.2 (3), 3.10
+ * The source waits indefinitely for the reply. Connected nodes decide on a
+ * resync from the same UUIDs, but at different times. One survivor of a Primary
+ * may decide against it because it is about to resync from a third node, while
+ * the other has already started.
  */
 bool drbd_resync_joins(enum drbd_repl repl, enum drbd_node_role role, enum drbd_disk disk)
 {
@@ -42,19 +36,11 @@ bool drbd_resync_joins(enum drbd_repl repl, enum drbd_node_role role, enum drbd_
 }
 EXPORT_SYMBOL_GPL(drbd_resync_joins);
 
-/**
- * drbd_resync_refuses() - whether a source that was not expected must not be one
- * @repl: replication state, now that the bitmap of a peer is there
- * @role: own role
- * @disk: own disk state
- *
- * Users of a Primary are not to lose what they see. And what is under way with the peer
- * cannot begin again: a verify that is over there, or a resync that it has not heard of yet,
- * as it was ordered with a third node. No packet tells that to the peer, which would wait
- * for ever.
- *
- * Return: true if the connection has to go down, so that a handshake decides.
- * Source: spec/resync.md 3.2 (3)
+/*
+ * Must an unexpected bitmap be refused? A Primary must not lose the data that
+ * it exposes, and a verify or resync that the peer is out of step with cannot
+ * be restarted. No packet can tell the peer, which would wait forever, so the
+ * caller disconnects and lets the next handshake decide.
  */
 bool drbd_resync_refuses(enum drbd_repl repl, enum drbd_node_role role, enum drbd_disk disk)
 {
@@ -65,17 +51,13 @@ bool drbd_resync_refuses(enum drbd_repl repl, enum drbd_node_role role, enum drb
 }
 EXPORT_SYMBOL_GPL(drbd_resync_refuses);
 
-/**
- * drbd_resync_follows() - whether another resync comes after the one that is under way
- * @repl: replication state, beyond %DRBD_R_ESTABLISHED
- * @wanted: what a comparison with that peer came to, %DRBD_R_OFF for nothing
+/*
+ * Must @wanted, the result of a UUID comparison during resync state @repl, be
+ * entered once the nodes are Established again?
  *
- * The one under way may not bring what the other has to. But a reminder can come late, and
- * ask for the same. And a target will have nothing that its source lacks: that one has asked
- * while each waited for the other, and given way since.
- *
- * Return: true if @wanted is to be entered when the nodes are Established again.
- * Source: spec/resync.md 2.12
+ * The running resync may not cover it. But a late duplicate of the same request
+ * is dropped, and so is a request to become source of the current source: a
+ * target has nothing that its source lacks.
  */
 bool drbd_resync_follows(enum drbd_repl repl, enum drbd_repl wanted)
 {
@@ -85,15 +67,10 @@ bool drbd_resync_follows(enum drbd_repl repl, enum drbd_repl wanted)
 }
 EXPORT_SYMBOL_GPL(drbd_resync_follows);
 
-/**
- * drbd_resync_crossed() - has each of two nodes become the source of the other?
- * @repl: replication state
- * @told: connection or replication state that the peer tells
- *
- * They compared at different moments, and took each other's bitmap for the answer.
- *
- * Return: true if the connection has to go down, so that a handshake decides.
- * Source: spec/resync.md 2.12, 3.2
+/*
+ * Both nodes compared UUIDs at different times, became source, and took each
+ * other's bitmap for the reply. The caller disconnects. @told is the state that
+ * the peer reports.
  */
 bool drbd_resync_crossed(enum drbd_repl repl, u8 told)
 {
@@ -101,16 +78,10 @@ bool drbd_resync_crossed(enum drbd_repl repl, u8 told)
 }
 EXPORT_SYMBOL_GPL(drbd_resync_crossed);
 
-/**
- * drbd_resync_serves() - does a peer get from here what it misses?
- * @repl: replication state with it
- * @told: connection or replication state that it told last
- *
- * A target of a full resync may get the data from any node that has it, not only from the one
- * that the resync was ordered with. That is no state of the others.
- *
- * Return: whether it does, so that it has to hear of what it misses from now on.
- * Source: spec/resync.md 3.2, 3.5, 3.12
+/*
+ * Does the peer resync from this node, so that it needs P_OUT_OF_SYNC? The
+ * target of a full resync may pick any node with the data. That node stays
+ * Established and only knows from the state that the peer reported (@told).
  */
 bool drbd_resync_serves(enum drbd_repl repl, u8 told)
 {
@@ -120,15 +91,9 @@ bool drbd_resync_serves(enum drbd_repl repl, u8 told)
 }
 EXPORT_SYMBOL_GPL(drbd_resync_serves);
 
-/**
- * drbd_resync_start_step() - what to do next to start a resync
- * @at: the resync
- *
- * Without an exchange of bitmaps, a target does not wait for its source, which serves it
- * anyway. If it is through before that has started, there is nothing left to be done.
- *
- * Return: what to do.
- * Source: spec/resync.md 3.4 (1, 2, 4)
+/*
+ * Without a bitmap exchange, the target does not wait for its source, which
+ * serves it anyway. It may thus finish before the source has started.
  */
 enum drbd_resync_start_step drbd_resync_start_step(const struct drbd_resync_starting *at)
 {
@@ -143,31 +108,18 @@ enum drbd_resync_start_step drbd_resync_start_step(const struct drbd_resync_star
 }
 EXPORT_SYMBOL_GPL(drbd_resync_start_step);
 
-/**
- * drbd_resync_helper_agrees() - whether the helper lets a resync start
- * @target: this node is the target
- * @exit_code: of the helper
- *
- * Return: true if it does; otherwise disconnect, and stay StandAlone.
- * Source: spec/resync.md 3.4 (2), 7.4
- */
+/* If not, the caller disconnects and stays StandAlone. */
 bool drbd_resync_helper_agrees(bool target, int exit_code)
 {
 	return !exit_code || (!target && exit_code == HELPER_IGNORED);
 }
 EXPORT_SYMBOL_GPL(drbd_resync_helper_agrees);
 
-/**
- * drbd_resync_start() - first state of a resync
- * @first: what decides; with %DRBD_PAUSE_PARALLEL if drbd_resync_admit() refuses, and
- *	%DRBD_PAUSE_DEPENDENCY if not drbd_may_sync()
- * @flags: result: &enum drbd_resync_start_flags
- *
- * A source that is itself a target waits until that is over. Which of several sources a
- * target takes first is up to drbd_state_sanitize().
- *
- * Return: replication state to change to.
- * Source: spec/resync.md 3.4 (3, 5, 7), 3.5, 3.8
+/*
+ * The initial replication state; @flags returns enum drbd_resync_start_flags.
+ * The caller includes the results of drbd_resync_admit() and drbd_may_sync() in
+ * @first->pause. A source that is itself a target starts paused;
+ * drbd_state_sanitize() chooses among several sources.
  */
 enum drbd_repl drbd_resync_start(const struct drbd_resync_first *first, u32 *flags)
 {
@@ -192,14 +144,10 @@ enum drbd_repl drbd_resync_start(const struct drbd_resync_first *first, u32 *fla
 }
 EXPORT_SYMBOL_GPL(drbd_resync_start);
 
-/**
- * drbd_resync_ends_stable() - whether a target has a whole generation now
- * @resync_unstable: the resync that is over is marked unstable
- * @device_stable: the device is marked stable: another resync ended stable, and no data
- *	of an unstable source was written since. The caller sets the mark if this is true
- *
- * Return: for @stable of &struct drbd_resync_over.
- * Source: spec/resync.md 3.8
+/*
+ * Does the target have a complete data generation? @device_stable: another
+ * resync ended stable, and no data from an unstable source was written since.
+ * The caller sets that mark if this returns true.
  */
 bool drbd_resync_ends_stable(bool resync_unstable, bool device_stable)
 {

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * How a resync starts: helper, cluster-wide state, first state, stability
- *
- * Source: spec/resync.md 3.4, 3.8 and 7.4.
+ * Starting a resync: helper, initial state and stability
  */
 #ifndef DRBD_CORE_RESYNC_START_H
 #define DRBD_CORE_RESYNC_START_H
@@ -11,17 +9,17 @@
 
 #include "types.h"
 
-/* Until the next attempt, when a cluster-wide state change is under way */
+/* Retry interval while a cluster-wide state change is in progress */
 #define DRBD_RESYNC_START_BUSY_MS	200
 
 /**
  * struct drbd_resync_starting - a resync that is about to start
  * @target: this node is the target
  * @repl: replication state
- * @helper_done: the helper was called for this start, and had no objection
- * @state_busy: a cluster-wide state change is under way
+ * @helper_done: the before-resync helper has run and agreed
+ * @state_busy: a cluster-wide state change is in progress
  * @over: source: the target has reported the end already
- * @no_disk: one of the two disks is less than Inconsistent: it was lost while this waited
+ * @no_disk: one of the two disks was lost in the meantime
  */
 struct drbd_resync_starting {
 	bool target;
@@ -34,10 +32,10 @@ struct drbd_resync_starting {
 
 /**
  * enum drbd_resync_start_step - what to do next
- * @DRBD_START_IGNORE: nothing; the connection is gone, or something runs already
- * @DRBD_START_HELPER: call before-resync-target or before-resync-source, ask
+ * @DRBD_START_IGNORE: nothing; disconnected, or a resync is already running
+ * @DRBD_START_HELPER: call before-resync-target or before-resync-source, then
  *	drbd_resync_helper_agrees()
- * @DRBD_START_LATER: ask again after %DRBD_RESYNC_START_BUSY_MS, without waiting
+ * @DRBD_START_LATER: requeue after %DRBD_RESYNC_START_BUSY_MS
  * @DRBD_START_GO: change the state: drbd_resync_start()
  */
 enum drbd_resync_start_step {
@@ -48,10 +46,10 @@ enum drbd_resync_start_step {
 };
 
 /**
- * struct drbd_resync_first - what decides on the first state of a resync
+ * struct drbd_resync_first - input of drbd_resync_start()
  * @target: this node is the target
- * @pause: reasons to pause, DRBD_PAUSE_x
- * @disk: own disk state
+ * @pause: DRBD_PAUSE_* reasons
+ * @disk: local disk state
  * @other_target: this node is target of another peer already
  * @source_stable: target: the source is stable
  * @stable_source: target: drbd_sync_stable_source()
@@ -70,11 +68,12 @@ struct drbd_resync_first {
 };
 
 /**
- * enum drbd_resync_start_flags - what else belongs to the start of a resync
- * @DRBD_START_CLEAR_STABLE: the device is not marked stable any more
- * @DRBD_START_UNSTABLE: this resync is marked unstable, else it is not
+ * enum drbd_resync_start_flags - additional actions at the start of a resync
+ * @DRBD_START_CLEAR_STABLE: clear the device's stable mark
+ * @DRBD_START_UNSTABLE: mark this resync unstable; otherwise clear that mark
  * @DRBD_START_NOTE_CRASHED: remember that the source was a crashed Primary
- * @DRBD_START_FINISH: drbd_resync_finish() at once, with the state that was reported
+ * @DRBD_START_FINISH: call drbd_resync_finish() at once, with the reported
+ *	state
  */
 enum drbd_resync_start_flags {
 	DRBD_START_CLEAR_STABLE = BIT(0),

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Size of a device: agreement among peers, and changes of it
+ * Negotiation and changes of the device size
  *
- * A device is as large as all of its copies can be. Peers that are connected say
- * how much they have. One that had a disk and is gone now may have no more than
- * what was agreed upon when it was there, so the device does not grow beyond
- * that without it, unless the administrator knows better.
+ * A device is as large as its smallest replica allows. Connected peers announce
+ * their capacity. An absent peer that had a disk may have no more than the last
+ * agreed size, so the device does not grow beyond that unless the administrator
+ * overrides it.
  *
- * Data must not be cut off by accident. A smaller disk that connects is refused,
- * as soon as there are usable data; only a configured size shrinks them.
+ * Data must not be truncated by accident. Once there is usable data, a peer
+ * with a smaller disk is rejected; only an explicitly configured size shrinks
+ * it.
  */
 
 #include <linux/export.h>
@@ -18,7 +19,7 @@
 #include "sizes.h"
 #include "wire_compat.h"
 
-/* What all peers can have: 0 for unlimited. @all_known: nobody is missing. */
+/* Smallest limit of the peers, 0 for none; @all_known if no disk is absent */
 static u64 limit_of_peers(const struct drbd_size_query *query, bool *all_known)
 {
 	u64 limit = 0;
@@ -40,13 +41,6 @@ static u64 limit_of_peers(const struct drbd_size_query *query, bool *all_known)
 	return limit;
 }
 
-/**
- * drbd_size_agree() - find the size that all can have
- * @query: what it depends on
- * @answer: result
- *
- * Source: spec/resync.md 8.1
- */
 void drbd_size_agree(const struct drbd_size_query *query, struct drbd_size_answer *answer)
 {
 	bool all_known;
@@ -68,14 +62,7 @@ void drbd_size_agree(const struct drbd_size_query *query, struct drbd_size_answe
 }
 EXPORT_SYMBOL_GPL(drbd_size_agree);
 
-/**
- * drbd_size_to_announce() - d_size of P_SIZES
- * @here: own state
- * @protocol: version agreed with the receiver
- *
- * Return: the size, 0 for a node without a disk that knows of none.
- * Source: spec/resync.md 8, spec/wire.md 5.4
- */
+/* d_size for P_SIZES; 0 on a diskless node that knows of no disk */
 u64 drbd_size_to_announce(const struct drbd_size_here *here, unsigned int protocol)
 {
 	if (protocol < 112)
@@ -84,21 +71,14 @@ u64 drbd_size_to_announce(const struct drbd_size_here *here, unsigned int protoc
 }
 EXPORT_SYMBOL_GPL(drbd_size_to_announce);
 
-/**
- * drbd_size_limit() - what this node says about its size in a resize
- * @disk: own disk; Diskless also if the volume is not known here
- * @own_max: largest size on it
- *
- * Return: the limit.
- * Source: spec/resync.md 8.3, spec/state.md 13 (39)
- */
+/* The local limit in a resize; pass Diskless for an unknown volume. */
 u64 drbd_size_limit(enum drbd_disk disk, u64 own_max)
 {
 	return disk >= DRBD_D_NEGOTIATING ? own_max : DRBD_SIZE_UNLIMITED;
 }
 EXPORT_SYMBOL_GPL(drbd_size_limit);
 
-/* Only a peer that shares the data may raise the configured size, or reset it. */
+/* Only a peer that shares the data may raise or reset the configured size. */
 static u64 new_user_size(const struct drbd_size_offer *offer, const struct drbd_size_here *here)
 {
 	if (here->handshake || (!offer->u_size && !offer->has_data))
@@ -106,7 +86,7 @@ static u64 new_user_size(const struct drbd_size_offer *offer, const struct drbd_
 	return offer->u_size;
 }
 
-/* A resize command with an explicit size is the only thing that may cut off data. */
+/* Only a resize command with an explicit size may truncate data. */
 static bool shrink_is_ordered(u64 size, const struct drbd_size_offer *offer,
 			      const struct drbd_size_here *here)
 {
@@ -119,8 +99,8 @@ static bool must_not_shrink(const struct drbd_size_here *here)
 }
 
 /*
- * The c_size of a new disk is just what that disk can hold. It was agreed upon
- * only if the peer has data, or is diskless and connected to a disk.
+ * The c_size of a new disk is merely its capacity. It is an agreed size only if
+ * the peer has data, or is diskless and connected to a disk.
  */
 static bool adopts_peer_size(const struct drbd_size_offer *offer, const struct drbd_size_here *here)
 {
@@ -144,7 +124,7 @@ static void receive_with_disk(const struct drbd_size_offer *offer,
 	if (here->handshake) {
 		limit = min_not_zero(limit, here->smallest_attached);
 	} else if (offer->diskless && must_not_shrink(here)) {
-		/* Its d_size is second-hand, and may be older than the last growth. */
+		/* Its d_size is second-hand and may predate the last growth. */
 		limit = max(limit, here->current_size);
 	}
 
@@ -184,16 +164,9 @@ static void receive_without_disk(const struct drbd_size_offer *offer,
 	result->size = size;
 }
 
-/**
- * drbd_size_receive() - conclude from the sizes that a peer sent
- * @offer: what it sent
- * @here: own state
- * @result: conclusion
- *
- * The peer does not know all of @here, so it may come to another size. The
- * caller has to repeat a handshake until both have the same one.
- *
- * Source: spec/resync.md 8.4, spec/wire.md 5.4
+/*
+ * Evaluate a peer's P_SIZES. The peer does not know all of @here and may reach
+ * a different size; the caller repeats the handshake until they agree.
  */
 void drbd_size_receive(const struct drbd_size_offer *offer, const struct drbd_size_here *here,
 		       struct drbd_size_received *result)
@@ -210,13 +183,6 @@ void drbd_size_receive(const struct drbd_size_offer *offer, const struct drbd_si
 }
 EXPORT_SYMBOL_GPL(drbd_size_receive);
 
-/**
- * drbd_size_change() - what a new size means
- * @apply: what to compare it with
- *
- * Return: the meaning, or an error.
- * Source: spec/resync.md 8.2, spec/metadata.md 9.11
- */
 enum drbd_size_change drbd_size_change(const struct drbd_size_apply *apply)
 {
 	if (apply->size < apply->last_agreed) {
@@ -233,13 +199,7 @@ enum drbd_size_change drbd_size_change(const struct drbd_size_apply *apply)
 }
 EXPORT_SYMBOL_GPL(drbd_size_change);
 
-/**
- * drbd_attach_area_is_clean() - whether the area that an attach adds is in sync
- * @area: what is known about it
- *
- * Return: false if its bits have to be set.
- * Source: spec/resync.md 8.5, spec/metadata.md 9.11
- */
+/* If not, the bits of the area that an attach adds must be set. */
 bool drbd_attach_area_is_clean(const struct drbd_attach_area *area)
 {
 	return area->reads_zeroes && !area->just_created &&

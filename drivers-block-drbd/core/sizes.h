@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Size of a device: agreement among peers, and changes of it
- *
- * All sizes are in sectors of 512 bytes. Everything here is a pure function that
- * may be called in any context.
+ * Negotiation and changes of the device size; all sizes are in sectors
  */
 #ifndef DRBD_CORE_SIZES_H
 #define DRBD_CORE_SIZES_H
@@ -12,20 +9,20 @@
 
 #include "types.h"
 
-/* Flags of a change of the size, as in P_SIZES and P_TWOPC_PREP_RSZ */
-#define DRBD_SIZE_ASSUME_SPACE	1	/* peers that are gone have the space */
-#define DRBD_SIZE_NO_RESYNC	2	/* what is new need not be resynced */
+/* Resize flags, as in P_SIZES and P_TWOPC_PREP_RSZ */
+#define DRBD_SIZE_ASSUME_SPACE	1	/* absent peers have the space */
+#define DRBD_SIZE_NO_RESYNC	2	/* do not resync the new area */
 #define DRBD_SIZE_ASK_84	8	/* local: make an 8.4 peer resize and reply */
 
-/* What a node without a disk can have, in a resize. */
+/* Size limit of a diskless node in a resize */
 #define DRBD_SIZE_UNLIMITED	BIT_ULL(41)
 
 /**
  * struct drbd_size_peer - what is known about the size of a peer's disk
  * @max_size: largest size that it announced, 0 if it never did
- * @known: it did so on the present connection
- * @seen: it had a disk once
- * @answered: it agreed to the resize that is under way
+ * @known: it announced it on the current connection
+ * @seen: it has been seen with a disk
+ * @answered: it agreed to the resize in progress
  */
 struct drbd_size_peer {
 	u64 max_size;
@@ -36,13 +33,13 @@ struct drbd_size_peer {
 
 /**
  * struct drbd_size_query - what the size of a device depends on
- * @node_id: own node id
- * @own_max: largest size on the own disk, 0 without one
- * @last_agreed: last size that was agreed upon, 0 if none was
+ * @node_id: local node id
+ * @own_max: largest size that the local disk allows, 0 if diskless
+ * @last_agreed: last agreed size, 0 if none
  * @user_size: configured size, 0 for the largest possible
- * @flags: DRBD_SIZE_x
- * @twopc_max: largest size for all who answered in a resize
- * @peers: DRBD_NODES peers by node id, the own one is not looked at
+ * @flags: DRBD_SIZE_*
+ * @twopc_max: largest size that all participants of a resize allow
+ * @peers: DRBD_NODES entries by node id; the local one is ignored
  */
 struct drbd_size_query {
 	int node_id;
@@ -55,12 +52,10 @@ struct drbd_size_query {
 };
 
 /**
- * struct drbd_size_answer - a size that all can have
- * @size: the size, 0 if nobody has a disk
- * @user_too_big: the configured size is larger; it is ignored, with an error
- *	message
- * @assumed: it is larger than agreed, assuming that peers have the space, which
- *	is worth a warning
+ * struct drbd_size_answer - result of drbd_size_agree()
+ * @size: the size, 0 if no node has a disk
+ * @user_too_big: the configured size does not fit and is ignored; log an error
+ * @assumed: grown on the assumption that absent peers have the space; warn
  */
 struct drbd_size_answer {
 	u64 size;
@@ -69,10 +64,10 @@ struct drbd_size_answer {
 };
 
 /**
- * struct drbd_size_offer - what a peer sent about its sizes
- * @d_size: what its disk can hold, or what it knows about others
+ * struct drbd_size_offer - a peer's P_SIZES
+ * @d_size: capacity of its disk, or of the disks that it knows of
  * @u_size: its configured size, 0 if none
- * @c_size: the present size of its device
+ * @c_size: current size of its device
  * @diskless: it has no disk
  * @has_data: its disk is Outdated or better, or SyncTarget of such a disk
  */
@@ -85,15 +80,16 @@ struct drbd_size_offer {
 };
 
 /**
- * struct drbd_size_here - own state when sizes are exchanged with a peer
- * @current_size: present size of the device
- * @own_max: largest size on the own disk, 0 without one
+ * struct drbd_size_here - local state when sizes are exchanged with a peer
+ * @current_size: current size of the device
+ * @own_max: largest size that the local disk allows, 0 if diskless
  * @user_size: configured size, 0 if none
- * @smallest_attached: smallest size that another connected peer with a disk
- *	announced, 0 if there is none
+ * @smallest_attached: smallest size announced by another connected peer with a
+ *	disk, 0 if there is none
  * @handshake: the sizes are part of a connect
- * @has_data: the own disk is Outdated or better
- * @in_use: this node is Primary, or another connected peer is Primary or has data
+ * @has_data: the local disk is Outdated or better
+ * @in_use: this node is Primary, or another connected peer is Primary or has
+ *	data
  * @complete: the sizes of all disks of the cluster are known
  */
 struct drbd_size_here {
@@ -109,12 +105,12 @@ struct drbd_size_here {
 
 /**
  * enum drbd_size_verdict - what to do about a peer's sizes
- * @DRBD_SIZE_APPLY: change to the size, if it is another one
- * @DRBD_SIZE_BOGUS: drop the connection, they contradict each other
+ * @DRBD_SIZE_APPLY: apply the size, if it differs
+ * @DRBD_SIZE_BOGUS: drop the connection, the sizes are inconsistent
  * @DRBD_SIZE_TOO_SMALL: drop the connection, the device would shrink
  * @DRBD_SIZE_TOO_BIG: drop the connection, the peer's device does not fit here
  *
- * Instead of dropping the connection, a connect ends with a disconnect.
+ * During a handshake, the errors end the connect with a disconnect.
  */
 enum drbd_size_verdict {
 	DRBD_SIZE_APPLY,
@@ -124,7 +120,7 @@ enum drbd_size_verdict {
 };
 
 /**
- * struct drbd_size_received - conclusion from a peer's sizes
+ * struct drbd_size_received - result of drbd_size_receive()
  * @verdict: what to do
  * @size: size to apply, or the one that is refused
  * @user_size: configured size from now on
@@ -136,13 +132,13 @@ struct drbd_size_received {
 };
 
 /**
- * enum drbd_size_change - what a new size means
- * @DRBD_SIZE_UNCHANGED: nothing
+ * enum drbd_size_change - classification of a size change
+ * @DRBD_SIZE_UNCHANGED: same size
  * @DRBD_SIZE_SHRUNK: the device gets smaller
  * @DRBD_SIZE_GREW: it gets larger
  * @DRBD_SIZE_GREW_FROM_ZERO: it had no size yet
- * @DRBD_SIZE_ERR_NO_FIT: refused, the metadata leave too little space
- * @DRBD_SIZE_ERR_IMPLICIT_SHRINK: refused, nobody asked for less
+ * @DRBD_SIZE_ERR_NO_FIT: refused, the metadata leaves too little space
+ * @DRBD_SIZE_ERR_IMPLICIT_SHRINK: refused, shrinking was not requested
  */
 enum drbd_size_change {
 	DRBD_SIZE_UNCHANGED,
@@ -154,12 +150,12 @@ enum drbd_size_change {
 };
 
 /**
- * struct drbd_size_apply - what a new size is compared with
- * @size: the new one
- * @current_size: present size of the device
- * @last_agreed: last size that was agreed upon, 0 if none was
+ * struct drbd_size_apply - input of drbd_size_change()
+ * @size: the new size
+ * @current_size: current size of the device
+ * @last_agreed: last agreed size, 0 if none
  * @user_size: configured size, 0 if none
- * @command: the administrator resizes, as opposed to what peers want
+ * @command: requested by the administrator rather than by a peer
  */
 struct drbd_size_apply {
 	u64 size;
@@ -171,8 +167,7 @@ struct drbd_size_apply {
 
 /**
  * struct drbd_attach_area - what is known about the area that an attach adds
- * @reads_zeroes: the disk reads zeroes where nothing was written, and the
- *	administrator trusts in that (discard-zeroes-if-aligned)
+ * @reads_zeroes: unwritten blocks read as zeroes (discard-zeroes-if-aligned)
  * @just_created: the current UUID is that of new metadata
  * @was_up_to_date: the disk was UpToDate
  * @rs_granularity: rs-discard-granularity is configured

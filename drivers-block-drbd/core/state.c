@@ -2,15 +2,14 @@
 /*
  * The state vector of a resource
  *
- * What a resource is doing is one value, not many: a rule for the disk looks at
- * roles and connections, one for a connection at disks. So all fields of all
- * objects change in one step, which either happens as a whole or not at all.
- * For this each field has two copies. While a change is prepared, the old one is
- * what the rest of the driver sees, and rules can ask for what becomes what.
- * Giving up needs no undo.
+ * The state rules cross object boundaries: disk rules look at roles and
+ * connections, connection rules at disks. All objects of a resource therefore
+ * change state atomically. Each field has two copies. While a change is being
+ * prepared, the rest of the driver sees the old copy and the rules can inspect
+ * the transition. Aborting needs no undo.
  *
- * Bits beside the state tuple that rules change (such as "a new UUID is wanted")
- * have two copies for the same reason. They do not count as a change.
+ * Auxiliary flags that the rules modify, such as want_new_uuid, have two copies
+ * for the same reason, but do not count as a state change.
  */
 
 #include <linux/export.h>
@@ -19,12 +18,7 @@
 
 #include "state.h"
 
-/**
- * drbd_state_begin() - begin a change, or give one up
- * @s: state vector
- *
- * Makes each new copy the same as the old one. Source: spec/state.md 2.1.
- */
+/* Begin a state change, or abort one. */
 void drbd_state_begin(struct drbd_state *s)
 {
 	unsigned int i;
@@ -39,13 +33,9 @@ void drbd_state_begin(struct drbd_state *s)
 }
 EXPORT_SYMBOL_GPL(drbd_state_begin);
 
-/**
- * drbd_state_publish() - make the new copies the committed ones
- * @s: state vector
- *
- * Readers without the lock have to see the bits beside the tuple first, and a
- * wanted new UUID last; the caller who has such readers keeps that order in what
- * they read. Source: spec/state.md 2.1.
+/*
+ * Commit the new state. If there are lockless readers, the caller must make the
+ * auxiliary flags visible to them first and want_new_uuid last.
  */
 void drbd_state_publish(struct drbd_state *s)
 {
@@ -61,12 +51,9 @@ void drbd_state_publish(struct drbd_state *s)
 }
 EXPORT_SYMBOL_GPL(drbd_state_publish);
 
-/**
- * drbd_state_snapshot() - keep old and new for what is done after the change
- * @to: vector with arrays for as many objects as @from has
- * @from: state vector, before drbd_state_publish()
- *
- * Source: spec/state.md 3.1.
+/*
+ * Copy the state for drbd_state_after(); call before drbd_state_publish(). The
+ * arrays of @to must be as large as those of @from.
  */
 void drbd_state_snapshot(struct drbd_state *to, const struct drbd_state *from)
 {
@@ -81,15 +68,7 @@ void drbd_state_snapshot(struct drbd_state *to, const struct drbd_state *from)
 }
 EXPORT_SYMBOL_GPL(drbd_state_snapshot);
 
-/**
- * drbd_state_set_cstate() - propose a state of a connection
- * @s: state vector
- * @c: index of the connection
- * @cstate: its new state
- *
- * Below Connected no volume has a replication state. Source: spec/state.md 12.1,
- * I1 and I2.
- */
+/* Propose a connection state. Anything below Connected implies Off. */
 void drbd_state_set_cstate(struct drbd_state *s, unsigned int c, enum drbd_cstate cstate)
 {
 	unsigned int d;
@@ -102,15 +81,7 @@ void drbd_state_set_cstate(struct drbd_state *s, unsigned int c, enum drbd_cstat
 }
 EXPORT_SYMBOL_GPL(drbd_state_set_cstate);
 
-/**
- * drbd_state_res_event() - whether a change has to be announced for the resource
- * @s: state vector
- *
- * Source: spec/state.md 3.4.
- *
- * Return: true if a field of the resource changes, or whether some connection
- * waits for fencing.
- */
+/* drbd_state_*_event(): does the change need a netlink event for the object? */
 bool drbd_state_res_event(const struct drbd_state *s)
 {
 	const struct drbd_res_vals *o = &s->old, *n = &s->new;
@@ -122,14 +93,6 @@ bool drbd_state_res_event(const struct drbd_state *s)
 }
 EXPORT_SYMBOL_GPL(drbd_state_res_event);
 
-/**
- * drbd_state_conn_event() - whether a change has to be announced for a connection
- * @conn: connection
- *
- * Source: spec/state.md 3.4.
- *
- * Return: true if its state or the peer's role changes.
- */
 bool drbd_state_conn_event(const struct drbd_state_conn *conn)
 {
 	return conn->old.cstate != conn->new.cstate ||
@@ -137,28 +100,12 @@ bool drbd_state_conn_event(const struct drbd_state_conn *conn)
 }
 EXPORT_SYMBOL_GPL(drbd_state_conn_event);
 
-/**
- * drbd_state_dev_event() - whether a change has to be announced for a device
- * @dev: device
- *
- * Source: spec/state.md 3.4.
- *
- * Return: true if the disk or the enforced quorum changes.
- */
 bool drbd_state_dev_event(const struct drbd_state_dev *dev)
 {
 	return dev->old.disk != dev->new.disk || dev->old.have_quorum != dev->new.have_quorum;
 }
 EXPORT_SYMBOL_GPL(drbd_state_dev_event);
 
-/**
- * drbd_state_pd_event() - whether a change has to be announced for a peer device
- * @pd: peer device
- *
- * Source: spec/state.md 3.4.
- *
- * Return: true if disk, replication state or a reason for suspension changes.
- */
 bool drbd_state_pd_event(const struct drbd_state_pd *pd)
 {
 	const struct drbd_pd_vals *o = &pd->old, *n = &pd->new;
@@ -191,14 +138,6 @@ static bool pd_changed(const struct drbd_state_pd *pd)
 	       o->replication_early != n->replication_early;
 }
 
-/**
- * drbd_state_changed() - whether any field of the state tuple differs
- * @s: state vector
- *
- * Source: spec/state.md 1.2.
- *
- * Return: true if so.
- */
 bool drbd_state_changed(const struct drbd_state *s)
 {
 	unsigned int i;
@@ -221,15 +160,7 @@ bool drbd_state_changed(const struct drbd_state *s)
 }
 EXPORT_SYMBOL_GPL(drbd_state_changed);
 
-/**
- * drbd_state_pending() - whether a request is worth to go on with
- * @s: state vector with the request, not sanitised yet
- * @flags: DRBD_CHG_* of the request
- *
- * Source: spec/state.md 2.1, step 3.
- *
- * Return: false if the result is DRBD_SS_NOTHING_TO_DO.
- */
+/* Called before sanitizing. False means DRBD_SS_NOTHING_TO_DO. */
 bool drbd_state_pending(const struct drbd_state *s, unsigned int flags)
 {
 	unsigned int i;
@@ -244,75 +175,37 @@ bool drbd_state_pending(const struct drbd_state *s, unsigned int flags)
 }
 EXPORT_SYMBOL_GPL(drbd_state_pending);
 
-/**
- * drbd_repl_is_target() - whether a resync from the peer is agreed
- * @repl: replication state
- *
- * Return: true for SyncTarget and PausedSyncT.
- */
 bool drbd_repl_is_target(enum drbd_repl repl)
 {
 	return repl == DRBD_R_SYNC_TARGET || repl == DRBD_R_PAUSED_SYNC_T;
 }
 EXPORT_SYMBOL_GPL(drbd_repl_is_target);
 
-/**
- * drbd_repl_is_source() - whether a resync towards the peer is agreed
- * @repl: replication state
- *
- * Return: true for SyncSource and PausedSyncS.
- */
 bool drbd_repl_is_source(enum drbd_repl repl)
 {
 	return repl == DRBD_R_SYNC_SOURCE || repl == DRBD_R_PAUSED_SYNC_S;
 }
 EXPORT_SYMBOL_GPL(drbd_repl_is_source);
 
-/**
- * drbd_repl_is_sync() - whether a resync is agreed
- * @repl: replication state
- *
- * Return: true for SyncSource, SyncTarget, PausedSyncS and PausedSyncT.
- */
 bool drbd_repl_is_sync(enum drbd_repl repl)
 {
 	return drbd_repl_is_source(repl) || drbd_repl_is_target(repl);
 }
 EXPORT_SYMBOL_GPL(drbd_repl_is_sync);
 
-/**
- * drbd_repl_in_resync() - whether a resync or verify is agreed
- * @repl: replication state
- *
- * Return: true for SyncSource to PausedSyncT.
- */
+/* Unlike drbd_repl_is_sync(), this includes online verify. */
 bool drbd_repl_in_resync(enum drbd_repl repl)
 {
 	return repl >= DRBD_R_SYNC_SOURCE && repl <= DRBD_R_PAUSED_SYNC_T;
 }
 EXPORT_SYMBOL_GPL(drbd_repl_in_resync);
 
-/**
- * drbd_repl_is_verify() - whether online verify is running
- * @repl: replication state
- *
- * Return: true for VerifyS and VerifyT.
- */
 bool drbd_repl_is_verify(enum drbd_repl repl)
 {
 	return repl == DRBD_R_VERIFY_S || repl == DRBD_R_VERIFY_T;
 }
 EXPORT_SYMBOL_GPL(drbd_repl_is_verify);
 
-/**
- * drbd_state_susp_fen() - whether I/O waits for the fencing of some peer
- * @s: state vector
- * @when: which copy
- *
- * Source: spec/state.md 1.2.
- *
- * Return: true if so.
- */
 bool drbd_state_susp_fen(const struct drbd_state *s, enum drbd_state_when when)
 {
 	unsigned int c;
@@ -325,15 +218,6 @@ bool drbd_state_susp_fen(const struct drbd_state *s, enum drbd_state_when when)
 }
 EXPORT_SYMBOL_GPL(drbd_state_susp_fen);
 
-/**
- * drbd_state_suspended() - whether I/O of a resource is suspended
- * @s: state vector
- * @when: which copy
- *
- * Source: spec/state.md 1.2.
- *
- * Return: true if there is any reason.
- */
 bool drbd_state_suspended(const struct drbd_state *s, enum drbd_state_when when)
 {
 	const struct drbd_res_vals *res = drbd_state_res_vals(s, when);
@@ -343,15 +227,6 @@ bool drbd_state_suspended(const struct drbd_state *s, enum drbd_state_when when)
 }
 EXPORT_SYMBOL_GPL(drbd_state_suspended);
 
-/**
- * drbd_state_all_quorate() - whether all volumes have quorum
- * @s: state vector
- * @when: which copy
- *
- * Source: spec/state.md 2.1.
- *
- * Return: true if so.
- */
 bool drbd_state_all_quorate(const struct drbd_state *s, enum drbd_state_when when)
 {
 	unsigned int d;
@@ -364,14 +239,9 @@ bool drbd_state_all_quorate(const struct drbd_state *s, enum drbd_state_when whe
 }
 EXPORT_SYMBOL_GPL(drbd_state_all_quorate);
 
-/**
- * drbd_state_hold_active() - whether reconciliation after a lost Primary is due
- * @s: state vector
- *
- * Until survivors agree on the last writes of a lost Primary, none of them may
- * call its data UpToDate. Source: spec/state.md 1.6.
- *
- * Return: true if some peer has a notice, is owed it, or is in it.
+/*
+ * Is reconciliation after the loss of a Primary pending? Until the survivors
+ * agree on its last writes, none of them may become UpToDate.
  */
 bool drbd_state_hold_active(const struct drbd_state *s)
 {
@@ -389,17 +259,9 @@ bool drbd_state_hold_active(const struct drbd_state *s)
 }
 EXPORT_SYMBOL_GPL(drbd_state_hold_active);
 
-/**
- * drbd_state_dependency() - whether a resync has to wait for another
- * @s: state vector
- * @d: index of the device
- * @c: index of the connection
- * @when: which copy
- *
- * This is what the peer and user space are told ("combined dependency"). A
- * source without good data waits for its own resync. Source: spec/state.md 1.2.
- *
- * Return: true if so.
+/*
+ * The resync dependency as reported to the peer and to user space. An
+ * Inconsistent sync source waits for its own resync.
  */
 bool drbd_state_dependency(const struct drbd_state *s, unsigned int d, unsigned int c,
 			   enum drbd_state_when when)
@@ -412,17 +274,6 @@ bool drbd_state_dependency(const struct drbd_state *s, unsigned int d, unsigned 
 }
 EXPORT_SYMBOL_GPL(drbd_state_dependency);
 
-/**
- * drbd_state_resync_suspended() - whether a resync is suspended
- * @s: state vector
- * @d: index of the device
- * @c: index of the connection
- * @when: which copy
- *
- * Source: spec/state.md 1.2.
- *
- * Return: true if there is any reason.
- */
 bool drbd_state_resync_suspended(const struct drbd_state *s, unsigned int d, unsigned int c,
 				 enum drbd_state_when when)
 {
@@ -433,16 +284,7 @@ bool drbd_state_resync_suspended(const struct drbd_state *s, unsigned int d, uns
 }
 EXPORT_SYMBOL_GPL(drbd_state_resync_suspended);
 
-/**
- * drbd_state_data_access() - whether UpToDate data of a volume can be read
- * @s: state vector
- * @d: index of the device
- * @when: which copy
- *
- * Source: spec/state.md 2.2.
- *
- * Return: true if it can, here or at a peer.
- */
+/* Is there UpToDate data to read, locally or on a peer? */
 bool drbd_state_data_access(const struct drbd_state *s, unsigned int d,
 			    enum drbd_state_when when)
 {
@@ -460,18 +302,10 @@ bool drbd_state_data_access(const struct drbd_state *s, unsigned int d,
 }
 EXPORT_SYMBOL_GPL(drbd_state_data_access);
 
-/**
- * drbd_state_unstable() - whether new I/O has to wait for a decision
- * @s: state vector
- * @d: index of the device
- * @when: which copy
- *
- * While bitmaps are on their way, or it is not known what the disk is worth, it
- * is not known either which blocks a write makes out of sync. So it is with the
- * disk of a peer: it gets no writes yet, and may have been found equal already.
- * Source: spec/state.md 2.1.
- *
- * Return: true if so.
+/*
+ * Must new I/O wait? During bitmap exchange or disk negotiation it is not known
+ * which blocks a write would put out of sync. That includes a Negotiating peer:
+ * it gets no writes yet, but may already have been found to be in sync.
  */
 bool drbd_state_unstable(const struct drbd_state *s, unsigned int d, enum drbd_state_when when)
 {
@@ -501,16 +335,6 @@ bool drbd_state_unstable(const struct drbd_state *s, unsigned int d, enum drbd_s
 }
 EXPORT_SYMBOL_GPL(drbd_state_unstable);
 
-/**
- * drbd_state_error_io() - whether I/O of a device has to fail at once
- * @s: state vector
- * @d: index of the device
- * @when: which copy
- *
- * Source: spec/state.md 2.1.
- *
- * Return: true if so.
- */
 bool drbd_state_error_io(const struct drbd_state *s, unsigned int d, enum drbd_state_when when)
 {
 	return (!s->suspend_on_no_quorum &&
@@ -520,15 +344,9 @@ bool drbd_state_error_io(const struct drbd_state *s, unsigned int d, enum drbd_s
 }
 EXPORT_SYMBOL_GPL(drbd_state_error_io);
 
-/**
- * drbd_state_device_stable() - whether no write can pass by this node
- * @s: state vector
- * @d: index of the device
- * @when: which copy
- *
- * Source: spec/state.md 2.6.
- *
- * Return: true for a Primary, and for a node without a Primary neighbour.
+/*
+ * A node is stable if it is Primary or has no Primary neighbor, i.e. its data
+ * does not change through another node's writes.
  */
 bool drbd_state_device_stable(const struct drbd_state *s, unsigned int d,
 			      enum drbd_state_when when)
@@ -546,14 +364,7 @@ bool drbd_state_device_stable(const struct drbd_state *s, unsigned int d,
 }
 EXPORT_SYMBOL_GPL(drbd_state_device_stable);
 
-/**
- * drbd_state_replicates() - whether writes are sent to a peer as data
- * @pd: fields of the peer device
- *
- * Source: spec/io.md 2.7.
- *
- * Return: true if so.
- */
+/* Are writes replicated to this peer with their data? */
 bool drbd_state_replicates(const struct drbd_pd_vals *pd)
 {
 	return pd->disk == DRBD_D_UP_TO_DATE ||
@@ -563,19 +374,13 @@ bool drbd_state_replicates(const struct drbd_pd_vals *pd)
 }
 EXPORT_SYMBOL_GPL(drbd_state_replicates);
 
-/**
- * drbd_state_source_follows() - whether the source of a resync follows own writes
- * @s: state vector
- * @d: index of the device
- * @c: index of the connection to the source
- * @when: which copy
+/*
+ * May resync requests to source @c depend on this Primary's writes?
  *
- * A Primary asks that its source first has all writes up to the present one. One that is
- * Outdated gets none, so this would never end. If nobody can write, there is no need.
- * Nor is there for a verify, which changes no data.
- *
- * Return: false if such a request must not depend on them.
- * Source: spec/resync.md 4.3, 4.4
+ * A Primary normally asks its sync source to wait until it has received all
+ * writes so far. An Outdated source receives none and would wait forever. The
+ * dependency is unnecessary if no writes are possible, and for online verify,
+ * which changes no data.
  */
 bool drbd_state_source_follows(const struct drbd_state *s, unsigned int d, unsigned int c,
 			       enum drbd_state_when when)

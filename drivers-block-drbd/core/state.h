@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * The state of a resource: one vector with an old and a new copy of each field
+ * The state vector of a resource, with an old and a new copy of each field
  *
- * A change is a transaction: drbd_state_begin(), modify the new copies,
- * drbd_state_pending(), then sanitise (state_sanitize.h), validate
- * (state_validate.h), stage (state_commit.h) and drbd_state_publish(). To give
- * it up is to begin again. The caller holds the state lock of the resource from
- * begin to publish; nothing here locks, allocates or sleeps.
+ * A state change is a transaction: drbd_state_begin(), modify the new copies,
+ * drbd_state_pending(), sanitize (state_sanitize.h), validate
+ * (state_validate.h), drbd_state_stage() and drbd_state_publish(). To abort,
+ * call drbd_state_begin() again. The caller holds the resource's state lock
+ * throughout; nothing here locks, allocates or sleeps.
  */
 #ifndef DRBD_CORE_STATE_H
 #define DRBD_CORE_STATE_H
@@ -16,49 +16,44 @@
 
 #include "uuid.h"
 
-/* Features of a connection that rules of the state engine depend on; numbers of
- * the feature flags of the wire.
- */
+/* Wire feature flags that the state rules depend on */
 #define DRBD_STATE_FF_2PC_V2		0x20
 #define DRBD_STATE_FF_RS_SKIP_UUID	0x40
 
-/* Modifiers of a change that rules look at. */
-#define DRBD_CHG_HARD			BIT(0)	/* a fact, cannot be refused */
+/* State change flags */
+#define DRBD_CHG_HARD			BIT(0)	/* cannot be refused */
 #define DRBD_CHG_LOCAL_ONLY		BIT(1)	/* never cluster-wide */
-#define DRBD_CHG_PREPARE		BIT(2)	/* participant of a 2PC: check */
-#define DRBD_CHG_PREPARED		BIT(3)	/* participant of a 2PC: apply */
-#define DRBD_CHG_OWN_TWOPC		BIT(4)	/* initiator of a 2PC: apply */
-#define DRBD_CHG_FORCE_RECALC		BIT(5)	/* even if nothing was requested */
-#define DRBD_CHG_IGN_OUTD		BIT(6)	/* drop outdating a worse disk */
-#define DRBD_CHG_CLUSTER_WIDE		BIT(7)	/* WFBitMapS/T need a 2PC */
-#define DRBD_CHG_IGN_OPENERS		BIT(8)	/* demote in spite of writers */
-#define DRBD_CHG_FP_LOCAL_UP_TO_DATE	BIT(9)	/* promote makes disks UpToDate */
+#define DRBD_CHG_PREPARE		BIT(2)	/* 2PC participant: check */
+#define DRBD_CHG_PREPARED		BIT(3)	/* 2PC participant: apply */
+#define DRBD_CHG_OWN_TWOPC		BIT(4)	/* 2PC initiator: apply */
+#define DRBD_CHG_FORCE_RECALC		BIT(5)	/* even without a change */
+#define DRBD_CHG_IGN_OUTD		BIT(6)	/* don't outdate bad disk */
+#define DRBD_CHG_CLUSTER_WIDE		BIT(7)	/* WFBitMapS/T via 2PC */
+#define DRBD_CHG_IGN_OPENERS		BIT(8)	/* demote while open */
+#define DRBD_CHG_FP_LOCAL_UP_TO_DATE	BIT(9)	/* forced promotion */
 
-/* Result of a UUID comparison for an attach, besides a replication state. */
+/* UUID comparison results for an attach, in addition to enum drbd_repl */
 #define DRBD_NEG_PENDING	(-1)
 #define DRBD_NEG_NO_RESULT	0
 
-/**
- * enum drbd_state_when - which copy of a field
- * @DRBD_OLD: the committed one
- * @DRBD_NEW: the proposed one
- */
+/* Selects the committed (old) or the proposed (new) copy of the state. */
 enum drbd_state_when {
 	DRBD_OLD,
 	DRBD_NEW,
 };
 
 /**
- * struct drbd_res_vals - one copy of the fields of a resource
- * @role: own role
- * @susp_user: the admin suspended I/O
- * @susp_nod: suspended because no UpToDate data is in reach
- * @susp_quorum: suspended because a volume has no quorum
- * @susp_uuid: suspended until the worker wrote a new current UUID
- * @fail_io: all I/O fails until the last opener of a demoted resource is gone
- * @resume_held: susp_nod stays until the "primary-resume" transaction. This and
- * what follows is not part of the state tuple.
+ * struct drbd_res_vals - state of a resource
+ * @role: local role
+ * @susp_user: I/O suspended by the administrator
+ * @susp_nod: I/O suspended, no access to UpToDate data
+ * @susp_quorum: I/O suspended, a volume has no quorum
+ * @susp_uuid: I/O suspended until the worker has written a new current UUID
+ * @fail_io: fail all I/O until the last close after a forced demotion
+ * @resume_held: keep @susp_nod set until the "primary-resume" two-phase commit
  * @members: mask of nodes that may be online
+ *
+ * drbd_state_changed() ignores @resume_held and @members.
  */
 struct drbd_res_vals {
 	enum drbd_node_role role;
@@ -72,13 +67,14 @@ struct drbd_res_vals {
 };
 
 /**
- * struct drbd_conn_vals - one copy of the fields of a connection
- * @cstate: state of the transport
+ * struct drbd_conn_vals - state of a connection
+ * @cstate: connection state
  * @peer_role: role of the peer
- * @susp_fen: suspended because fencing of this peer is outstanding
- * @lost_primary_notice: peers have to be told that this Primary is lost. This and what
- * follows is not part of the state tuple.
- * @was_primary: it was Primary when it was lost, and has not been back since
+ * @susp_fen: I/O suspended until this peer is fenced
+ * @lost_primary_notice: the other peers must be told that this Primary was lost
+ * @was_primary: the peer was lost as Primary and has not reconnected since
+ *
+ * drbd_state_changed() ignores @lost_primary_notice and @was_primary.
  */
 struct drbd_conn_vals {
 	enum drbd_cstate cstate;
@@ -89,17 +85,19 @@ struct drbd_conn_vals {
 };
 
 /**
- * struct drbd_dev_vals - one copy of the fields of a device
- * @disk: own disk
+ * struct drbd_dev_vals - state of a device
+ * @disk: local disk state
  * @have_quorum: quorum as enforced, always set if quorum is off
  * @quorum: quorum as computed
- * @want_new_uuid: a new current UUID has to be made before the next write. This
- * and what follows is not part of the state tuple.
+ * @want_new_uuid: rotate the current UUID before the next write
  * @primary_lost_quorum: was Primary without quorum
- * @crashed_primary: this node crashed as a Primary, and has not resynced since
- * @forced_detach: the disk is going, and not in order
- * @try_resync_from: node id of a Diskless Primary that came with another UUID,
- * so that the worker looks for a peer with its data; DRBD_NO_NODE if none
+ * @crashed_primary: crashed as Primary and has not resynced since
+ * @forced_detach: the detach in progress is forced
+ * @try_resync_from: node id of a Diskless Primary that connected with a
+ *	different UUID, or DRBD_NO_NODE; the worker looks for a peer with its
+ *	data
+ *
+ * drbd_state_changed() ignores the members from @want_new_uuid on.
  */
 struct drbd_dev_vals {
 	enum drbd_disk disk;
@@ -113,24 +111,26 @@ struct drbd_dev_vals {
 };
 
 /**
- * struct drbd_pd_vals - one copy of the fields of a peer device
- * @disk: the peer's disk
+ * struct drbd_pd_vals - state of a peer device
+ * @disk: the peer's disk state
  * @repl: replication state
- * @resync_susp_user: the admin paused resync here
- * @resync_susp_peer: the peer says that it pauses
- * @resync_susp_dependency: what this has to resync after is not done
- * @resync_susp_other_c: waits for a resync over another connection
- * @resync_susp_max_parallel: too many resyncs on this node
- * @resync_active: owns the one active resync of the device as target
- * @replication: writes go to the peer although it is Inconsistent
- * @peer_replication: the peer sends writes although this node is Inconsistent
- * @replication_early: it asked for writes before this node began as its source
- * @got_stable: the peer's last UUIDs said that it just became stable, and has no bits.
- * This and what follows is not part of the state tuple.
- * @reconcile_owed: the peer is owed reconciliation after the loss of a Primary
- * @reconcile_running: a resync for that is running
+ * @resync_susp_user: resync paused by the administrator
+ * @resync_susp_peer: resync paused by the peer
+ * @resync_susp_dependency: resync paused by a resync-after dependency
+ * @resync_susp_other_c: resync paused for a resync on another connection
+ * @resync_susp_max_parallel: resync paused, too many resyncs on this node
+ * @resync_active: this peer is the one active sync source of the device
+ * @replication: replicate writes to the peer while it is Inconsistent
+ * @peer_replication: the peer replicates writes while this node is Inconsistent
+ * @replication_early: the peer asked for @replication while still in WFBitMapS
+ * @got_stable: the peer's last UUID packet said that it just became stable, and
+ *	there are no out-of-sync bits
+ * @reconcile_owed: a reconciliation resync is due after the loss of a Primary
+ * @reconcile_running: the reconciliation resync is running
  * @neg: result of the UUID comparison for an attach: DRBD_NEG_* or &enum
- * drbd_repl
+ *	drbd_repl
+ *
+ * drbd_state_changed() ignores the members from @got_stable on.
  */
 struct drbd_pd_vals {
 	enum drbd_disk disk;
@@ -151,11 +151,11 @@ struct drbd_pd_vals {
 };
 
 /**
- * struct drbd_state_quorum - what the quorum computation found for a device
+ * struct drbd_state_quorum - result of the quorum calculation for a device
  * @quorum: has quorum; set if quorum is off
  * @up_to_date: nodes with UpToDate data, this one included
- * @present: other nodes that are present, this one included
- * @voters: nodes that count
+ * @present: present nodes that are not UpToDate, this one included
+ * @voters: number of voting nodes
  * @quorum_at: nodes that have to be present
  * @redundancy_at: nodes that have to be UpToDate
  */
@@ -169,14 +169,14 @@ struct drbd_state_quorum {
 };
 
 /**
- * struct drbd_state_conn - connection
- * @node_id: of the peer
- * @old: committed fields
- * @new: proposed fields
+ * struct drbd_state_conn - a connection in the state vector
+ * @node_id: node id of the peer
+ * @old: committed state
+ * @new: proposed state
  * @protocol: agreed protocol version
  * @features: agreed DRBD_STATE_FF_* flags
  * @fencing: configured fencing policy
- * @two_primaries: both may be Primary
+ * @two_primaries: allow-two-primaries is set
  * @verify_alg: a verify algorithm is configured
  * @allow_remote_read: reads may go to the peer
  */
@@ -193,21 +193,21 @@ struct drbd_state_conn {
 };
 
 /**
- * struct drbd_state_dev - device
- * @volume: its number
- * @old: committed fields
- * @new: proposed fields
- * @quorum_computed: filled by the caller between the halves of sanitising
- * @current_uuid: own current UUID
- * @exposed_uuid: UUID of the data that users of this node have seen, 0 if none
+ * struct drbd_state_dev - a device in the state vector
+ * @volume: volume number
+ * @old: committed state
+ * @new: proposed state
+ * @quorum_computed: set by the caller before drbd_state_sanitize_io()
+ * @current_uuid: local current UUID
+ * @exposed_uuid: UUID of the data exposed to applications, 0 if none
  * @md_flags: DRBD_MDF_* of the metadata
- * @slot_flags: DRBD_MDF_PEER_* and such of the metadata, by node id
+ * @slot_flags: per-peer metadata flags (DRBD_MDF_PEER_* etc.), by node id
  * @md_v08: the metadata is in the format of DRBD 8.4
  * @restore_quorum: the node may keep the quorum it had before a reboot
  * @open: the device is open
  * @writable: the device is open for writing
  * @unregistered: the device is being deleted
- * @call_local_io_error: policy for I/O errors is call-local-io-error
+ * @call_local_io_error: on-io-error is call-local-io-error
  */
 struct drbd_state_dev {
 	int volume;
@@ -227,25 +227,27 @@ struct drbd_state_dev {
 };
 
 /**
- * struct drbd_state_pd - peer device
- * @old: committed fields
- * @new: proposed fields
+ * struct drbd_state_pd - a peer device in the state vector
+ * @old: committed state
+ * @new: proposed state
  * @current_uuid: the peer's current UUID
- * @bitmap_uuid: own bitmap UUID for the peer
+ * @bitmap_uuid: local bitmap UUID for the peer
  * @oos_bits: out-of-sync bits for the peer
- * @newer_peers: on a diskless Secondary, see drbd_diskless_newer_peers(); else 0
+ * @newer_peers: on a diskless Secondary, see drbd_diskless_newer_peers(); else
+ *	0
  * @bitmap: the peer may have a disk ("bitmap yes")
- * @handshake_running: the initial packets of a connect were sent
+ * @handshake_running: the initial handshake packets have been sent
  * @uuids_received: the full UUID set of the peer was received
  * @uuids_stale: see drbd_uuid_stale()
- * @stable: the peer's last UUIDs said that it is stable
+ * @stable: the peer's last UUID packet said that it is stable
  * @replicate_next: value that @new.replication takes when the peer becomes
- * Inconsistent
+ *	Inconsistent
  * @peer_replicate_next: value that @new.peer_replication takes when this node
- * becomes Inconsistent
- * @predecessor_armed: a diskless node relabels its UUID once this peer settled
+ *	becomes Inconsistent
+ * @predecessor_armed: this diskless node relabels the peer's UUID once the peer
+ *	is UpToDate
  * @lags: see drbd_diskless_lags()
- * @has_exposed: the peer's data is that of the exposed UUID, or descends from it
+ * @has_exposed: the peer has the exposed data generation or a descendant of it
  */
 struct drbd_state_pd {
 	struct drbd_pd_vals old;
@@ -268,20 +270,19 @@ struct drbd_state_pd {
 
 /**
  * struct drbd_state - state vector of a resource
- * @node_id: own node id
+ * @node_id: local node id
  * @nconn: number of connections
  * @ndev: number of devices
  * @conn: @nconn connections, in any order
  * @dev: @ndev devices, in any order
- * @pd: @ndev times @nconn peer devices, those of a device in a row; use
- * drbd_state_pd()
- * @old: committed fields
- * @new: proposed fields
+ * @pd: @ndev * @nconn peer devices; use drbd_state_pd()
+ * @old: committed state
+ * @new: proposed state
  * @quorum_on: quorum is configured
- * @suspend_on_no_quorum: without quorum I/O waits, else it fails
- * @suspend_on_no_data: without UpToDate data I/O waits, else it fails
- * @peer_requests: there are writes of peers that are in flight, or not in the bitmap yet: no
- *	peer ack came that tells who has them
+ * @suspend_on_no_quorum: suspend rather than fail I/O without quorum
+ * @suspend_on_no_data: suspend rather than fail I/O without UpToDate data
+ * @peer_requests: there are peer writes in flight or waiting for P_PEER_ACK,
+ *	which the bitmap does not reflect yet
  */
 struct drbd_state {
 	int node_id;
@@ -298,66 +299,31 @@ struct drbd_state {
 	bool peer_requests;
 };
 
-/**
- * drbd_state_pd() - peer device at a crossing
- * @s: state vector
- * @d: index of the device
- * @c: index of the connection
- *
- * Return: the peer device.
- */
+/* @d and @c are indexes into @s->dev and @s->conn, here and in all rules. */
 static inline struct drbd_state_pd *drbd_state_pd(const struct drbd_state *s,
 						  unsigned int d, unsigned int c)
 {
 	return &s->pd[d * s->nconn + c];
 }
 
-/**
- * drbd_state_res_vals() - one copy of the fields of a resource
- * @s: state vector
- * @when: which copy
- *
- * Return: the fields.
- */
 static inline const struct drbd_res_vals *
 drbd_state_res_vals(const struct drbd_state *s, enum drbd_state_when when)
 {
 	return when == DRBD_OLD ? &s->old : &s->new;
 }
 
-/**
- * drbd_state_conn_vals() - one copy of the fields of a connection
- * @conn: connection
- * @when: which copy
- *
- * Return: the fields.
- */
 static inline const struct drbd_conn_vals *
 drbd_state_conn_vals(const struct drbd_state_conn *conn, enum drbd_state_when when)
 {
 	return when == DRBD_OLD ? &conn->old : &conn->new;
 }
 
-/**
- * drbd_state_dev_vals() - one copy of the fields of a device
- * @dev: device
- * @when: which copy
- *
- * Return: the fields.
- */
 static inline const struct drbd_dev_vals *
 drbd_state_dev_vals(const struct drbd_state_dev *dev, enum drbd_state_when when)
 {
 	return when == DRBD_OLD ? &dev->old : &dev->new;
 }
 
-/**
- * drbd_state_pd_vals() - one copy of the fields of a peer device
- * @pd: peer device
- * @when: which copy
- *
- * Return: the fields.
- */
 static inline const struct drbd_pd_vals *
 drbd_state_pd_vals(const struct drbd_state_pd *pd, enum drbd_state_when when)
 {

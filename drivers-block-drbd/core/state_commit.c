@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What belongs to a change of state and has to happen in the same instant
+ * Effects that must be atomic with a state change
  *
- * Some consequences cannot wait for a worker: between the change and them a
- * write could slip through. A lost peer needs a new data generation before the
- * next write is admitted; requests for a peer that came back have to be queued
- * before the sender picks up anything newer. So this runs under the state lock,
- * when it is certain that the change happens. Bits in the state vector, and flags
- * that go to the metadata, are changed here; the rest is listed for the caller.
+ * Some effects cannot be left to the worker, because a write could slip in
+ * first. After losing a peer, the current UUID must be rotated before the next
+ * write is admitted; requests for a reconnected peer must be queued before the
+ * sender picks up newer ones. This code therefore runs under the state lock,
+ * once the change is certain. It updates auxiliary state and metadata flags
+ * itself and lists everything else for the caller.
  */
 
 #include <linux/bug.h>
@@ -18,14 +18,7 @@
 #include "state_effects.h"
 #include "state_predicates.h"
 
-/**
- * drbd_effects_add() - add a thing to do to a list
- * @list: the list
- * @kind: what to do
- * @volume: for which volume, or DRBD_NO_VOLUME
- * @node_id: for which peer, or DRBD_NO_NODE
- * @arg: as the kind needs it
- */
+/* @volume may be DRBD_NO_VOLUME, @node_id may be DRBD_NO_NODE. */
 void drbd_effects_add(struct drbd_effects *list, enum drbd_effect_kind kind, int volume,
 		      int node_id, u64 arg)
 {
@@ -59,7 +52,7 @@ static bool demotes(const struct drbd_state *s)
 	return s->old.role == DRBD_ROLE_PRIMARY && s->new.role == DRBD_ROLE_SECONDARY;
 }
 
-/* What a Primary wrote while they were away, they miss when it is none any more. */
+/* Disconnected peers may have missed writes of this Primary. */
 static u64 nodes_away(const struct drbd_state *s)
 {
 	u64 nodes = 0;
@@ -72,7 +65,7 @@ static u64 nodes_away(const struct drbd_state *s)
 	return nodes;
 }
 
-/* A13: flags of peers that have a slot in the bitmap. */
+/* New per-peer metadata flags; only peers with a bitmap slot are updated. */
 static u32 slot_flags(const struct drbd_state *s, unsigned int d, unsigned int c)
 {
 	const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
@@ -87,7 +80,7 @@ static u32 slot_flags(const struct drbd_state *s, unsigned int d, unsigned int c
 	return flags & DRBD_MDF_HAVE_BITMAP ? drbd_md_peer_flags(flags, &state) : flags;
 }
 
-/* A14, A15. A peer that this change disconnects does not count. */
+/* New metadata flags. A peer that this change disconnects does not count. */
 static u32 md_flags(const struct drbd_state *s, unsigned int d)
 {
 	const struct drbd_dev_vals *dev = &s->dev[d].new;
@@ -125,7 +118,7 @@ static void stage_metadata(struct drbd_state *s, unsigned int d, unsigned int fl
 	unsigned int c;
 	u32 md;
 
-	/* Changes that come while the disk is going say nothing of how. */
+	/* Only the change that starts a detach tells whether it is forced. */
 	if (dev->new.disk != DRBD_D_DETACHING)
 		dev->new.forced_detach = false;
 	else if (dev->old.disk != DRBD_D_DETACHING)
@@ -167,8 +160,9 @@ static bool own_disk_fails(const struct drbd_state_dev *dev)
 	       (dev->old.disk >= DRBD_D_INCONSISTENT && dev->new.disk < DRBD_D_INCONSISTENT);
 }
 
-/* Its resync may have ended without this node having heard of it, and then it has data
- * that gets old with the next write.
+/*
+ * The peer may have finished its resync without this node learning of it. It
+ * then has good data, which the next write makes stale.
  */
 static bool lost_sync_target(const struct drbd_state_pd *pd)
 {
@@ -176,7 +170,6 @@ static bool lost_sync_target(const struct drbd_state_pd *pd)
 	       pd->old.disk == DRBD_D_INCONSISTENT && pd->new.disk == DRBD_D_INCONSISTENT;
 }
 
-/* A17, for one peer */
 static bool peer_wants_new_uuid(const struct drbd_state *s, unsigned int d, unsigned int c)
 {
 	const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
@@ -188,14 +181,16 @@ static bool peer_wants_new_uuid(const struct drbd_state *s, unsigned int d, unsi
 	if (primary && (lost_peer_data(pd) || lost_sync_target(pd)) && !s->dev[d].unregistered &&
 	    (drbd_state_data_access(s, d, DRBD_OLD) || drbd_state_data_access(s, d, DRBD_NEW)))
 		return true;
-	/* For an 8.4 Primary that goes on without its disk, the Secondary does it. */
+	/*
+	 * The Secondary rotates the UUID for an 8.4 Primary that lost its disk.
+	 */
 	if (s->conn[c].protocol < 110 && s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY &&
 	    lost_peer_data(pd) && good)
 		return true;
 	return primary && good && returns_without_data(pd);
 }
 
-/* A17: copies of the data differ from the next write on. */
+/* Will the replicas diverge with the next write? */
 static bool wants_new_uuid(const struct drbd_state *s, unsigned int d)
 {
 	unsigned int c;
@@ -212,7 +207,6 @@ static bool wants_new_uuid(const struct drbd_state *s, unsigned int d)
 	return false;
 }
 
-/* A8: this node and a peer agree on the data again. */
 static bool both_up_to_date(const struct drbd_state *s, unsigned int d)
 {
 	unsigned int c;
@@ -226,13 +220,14 @@ static bool both_up_to_date(const struct drbd_state *s, unsigned int d)
 	return false;
 }
 
-/* A4, A7, A8, A17 to A20 */
 static void stage_dev(struct drbd_state *s, unsigned int d, struct drbd_effects *list)
 {
 	struct drbd_state_dev *dev = &s->dev[d];
 	enum drbd_disk old = dev->old.disk, new = dev->new.disk;
 
-	/* Sanitising may have been for a change that was refused, this is not. */
+	/*
+	 * Done here because sanitizing also runs for changes that are refused.
+	 */
 	drbd_quorum_enforced(s->quorum_on, dev->new.quorum, new, &dev->restore_quorum);
 	if (dev->new.have_quorum && !dev->old.have_quorum)
 		dev->new.primary_lost_quorum = false;
@@ -265,8 +260,9 @@ static bool other_primary(const struct drbd_state *s)
 	return false;
 }
 
-/* A Primary that goes on has begun the last generation itself. What a peer told that was
- * connected all the time may be from before it had heard of that.
+/*
+ * A node that stays Primary created the latest data generation itself. The UUID
+ * last reported by a peer that stayed connected may predate it.
  */
 static bool may_lag(const struct drbd_state *s, unsigned int d, unsigned int c)
 {
@@ -276,7 +272,7 @@ static bool may_lag(const struct drbd_state *s, unsigned int d, unsigned int c)
 	       drbd_state_data_access(s, d, DRBD_OLD);
 }
 
-/* UUID of the data that users can see, 0 if there is none in reach. */
+/* UUID of the data that applications see, 0 if none is accessible */
 static u64 exposable_uuid(const struct drbd_state *s, unsigned int d)
 {
 	unsigned int c;
@@ -293,7 +289,6 @@ static u64 exposable_uuid(const struct drbd_state *s, unsigned int d)
 	return 0;
 }
 
-/* A16, B1 */
 static void stage_exposed(const struct drbd_state *s, unsigned int d, struct drbd_effects *list)
 {
 	const struct drbd_state_dev *dev = &s->dev[d];
@@ -315,7 +310,7 @@ static bool becomes_target(const struct drbd_state_pd *pd)
 	return drbd_repl_is_target(pd->new.repl) && !drbd_repl_is_target(pd->old.repl);
 }
 
-/* No answer was expected from it so far, though it may have got writes. */
+/* No flush ack was expected from this source, but it may have got writes. */
 static bool source_gets_good(const struct drbd_state_pd *pd)
 {
 	return drbd_repl_is_target(pd->new.repl) && pd->old.disk != DRBD_D_UP_TO_DATE &&
@@ -327,15 +322,10 @@ static bool becomes_source(const struct drbd_state_pd *pd)
 	return drbd_repl_is_source(pd->new.repl) && !drbd_repl_is_source(pd->old.repl);
 }
 
-/**
- * drbd_state_starts_flush_round() - whether a resync has to wait for older marks
- * @s: state vector
- * @d: index of the device
- *
- * Source: spec/state.md 3.2, A6; spec/resync.md 3.7.
- *
- * Return: true if it becomes target while all peers replicate to it, or if the
- * last of them begins to while it is target.
+/*
+ * Must a resync as target first wait for a flush round? True if the device
+ * becomes a sync target while all peers replicate to it, or is one when the
+ * last peer starts replicating or a Primary connects.
  */
 bool drbd_state_starts_flush_round(const struct drbd_state *s, unsigned int d)
 {
@@ -350,7 +340,7 @@ bool drbd_state_starts_flush_round(const struct drbd_state *s, unsigned int d)
 		all_before = all_before && pd->old.peer_replication;
 		target = target || drbd_repl_is_target(pd->new.repl);
 		starts = starts || becomes_target(pd) || source_gets_good(pd);
-		/* It may have written to the source before. */
+		/* The Primary may already have written to the source. */
 		primary_comes |= s->conn[c].old.peer_role == DRBD_ROLE_UNKNOWN &&
 				 s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY;
 	}
@@ -358,15 +348,7 @@ bool drbd_state_starts_flush_round(const struct drbd_state *s, unsigned int d)
 }
 EXPORT_SYMBOL_GPL(drbd_state_starts_flush_round);
 
-/**
- * drbd_state_lost_data() - whether a Primary loses access to UpToDate data
- * @s: state vector
- * @d: index of the device
- *
- * Source: spec/state.md 2.2, SZ28.
- *
- * Return: true if it has none now, and did not have none as Primary before.
- */
+/* True if a Primary has no UpToDate data now, but had or was not Primary. */
 bool drbd_state_lost_data(const struct drbd_state *s, unsigned int d)
 {
 	return s->new.role == DRBD_ROLE_PRIMARY && !drbd_state_data_access(s, d, DRBD_NEW) &&
@@ -374,7 +356,7 @@ bool drbd_state_lost_data(const struct drbd_state *s, unsigned int d)
 }
 EXPORT_SYMBOL_GPL(drbd_state_lost_data);
 
-/* A1, A2: who gets data changes. */
+/* Close the epoch when the set of peers that receive data changes. */
 static void stage_replication(const struct drbd_state *s, struct drbd_effects *list)
 {
 	bool close = false;
@@ -398,7 +380,7 @@ static void stage_replication(const struct drbd_state *s, struct drbd_effects *l
 		add(list, DRBD_DO_CLOSE_EPOCH);
 }
 
-/* A6: acks that a new round needs. */
+/* Start a flush round and list the acks that it has to wait for. */
 static void stage_flush_round(const struct drbd_state *s, unsigned int d,
 			      struct drbd_effects *list)
 {
@@ -426,9 +408,10 @@ static bool is_handing_on(enum drbd_repl repl)
 	return repl == DRBD_R_WF_BITMAP_S || drbd_repl_is_source(repl);
 }
 
-/* A25: unacknowledged writes of a Primary may be missing in what is handed on, and
- * so their bits have to be in the bitmap that is sent first. The clean-up after a lost
- * one may come too late for that.
+/*
+ * On becoming a sync source, the data may lack writes for which a Primary has
+ * not sent P_PEER_ACK yet, so their bits must be set before the bitmap is sent.
+ * The cleanup after a lost Primary may run too late for that.
  */
 static void stage_new_source(const struct drbd_state *s, unsigned int d,
 			     struct drbd_effects *list)
@@ -462,7 +445,7 @@ static bool stable_source(const struct drbd_state *s, unsigned int d)
 	return false;
 }
 
-/* A26 */
+/* Losing a Primary makes resyncs unstable unless a source is stable. */
 static void stage_unstable(const struct drbd_state *s, unsigned int d, struct drbd_effects *list)
 {
 	bool lost = false;
@@ -480,7 +463,6 @@ static void stage_unstable(const struct drbd_state *s, unsigned int d, struct dr
 	}
 }
 
-/* A3, A6, A9 to A11 */
 static void stage_pd(const struct drbd_state *s, unsigned int d, unsigned int c,
 		     struct drbd_effects *list)
 {
@@ -507,9 +489,9 @@ static void stage_pd(const struct drbd_state *s, unsigned int d, unsigned int c,
 		drbd_effects_add(list, DRBD_DO_RESYNC_PAUSED, volume, node, 0);
 }
 
-/* Survivors that get in touch with a Primary again, the one that they thought was lost
- * or another one, take over from that one what there is to be taken over. So they do
- * with the lost one if it is no Primary any more.
+/*
+ * No reconciliation is needed once the survivors are connected to a Primary
+ * again, or to the lost Primary in any role: they resync with that node.
  */
 static bool primary_returns(const struct drbd_state *s)
 {
@@ -524,7 +506,6 @@ static bool primary_returns(const struct drbd_state *s)
 	return false;
 }
 
-/* A12 */
 static void stage_reconciliation(struct drbd_state *s, struct drbd_effects *list)
 {
 	bool discharged = false, consistent = false, back = primary_returns(s);
@@ -541,7 +522,7 @@ static void stage_reconciliation(struct drbd_state *s, struct drbd_effects *list
 		}
 		if (!ended && !becomes_source(pd))
 			continue;
-		/* drbd_state_sanitize() may have ended the running one. */
+		/* drbd_state_sanitize() may have cleared the new copy. */
 		if (pd->new.reconcile_owed || pd->old.reconcile_running)
 			discharged = true;
 		pd->new.reconcile_owed = false;
@@ -553,7 +534,6 @@ static void stage_reconciliation(struct drbd_state *s, struct drbd_effects *list
 		add(list, DRBD_DO_LOST_PEER_TWOPC);
 }
 
-/* A21 to A24, A6 */
 static void stage_conn(struct drbd_state_conn *conn, struct drbd_effects *list)
 {
 	enum drbd_cstate old = conn->old.cstate, new = conn->new.cstate;
@@ -575,8 +555,9 @@ static void stage_conn(struct drbd_state_conn *conn, struct drbd_effects *list)
 		add_conn(list, DRBD_DO_TWOPC_LOST, conn);
 }
 
-/* Whether the peer gets all that it missed by a resync. If it is the source of one, what
- * this node has written alone would be lost.
+/*
+ * Will a resync bring the peer all writes that it missed? Not if it is the
+ * source for any volume: writes that only this node has would be lost.
  */
 static bool gets_resync(const struct drbd_state *s, unsigned int c)
 {
@@ -593,7 +574,7 @@ static bool gets_resync(const struct drbd_state *s, unsigned int c)
 	return source;
 }
 
-/* Whether frozen requests have to fail although I/O stays frozen. */
+/* Must frozen requests fail even though I/O stays suspended? */
 static bool forced_failure(const struct drbd_state *s)
 {
 	unsigned int d;
@@ -609,8 +590,8 @@ static bool forced_failure(const struct drbd_state *s)
 }
 
 /*
- * A27: what becomes of requests that are frozen. Those for a peer that came back
- * are sent again, but not if a resync brings it the data.
+ * Decide what happens to frozen requests. Those for a reconnected peer are
+ * resent, unless a resync will transfer the data.
  */
 static void stage_walks(const struct drbd_state *s, struct drbd_effects *list)
 {
@@ -634,7 +615,7 @@ static void stage_walks(const struct drbd_state *s, struct drbd_effects *list)
 		add(list, DRBD_DO_WALK_RESTART);
 }
 
-/* A28, B2 */
+/* Losing a member outside a two-phase commit needs one to tell the rest. */
 static void stage_membership(const struct drbd_state *s, unsigned int flags,
 			     struct drbd_effects *list)
 {
@@ -658,15 +639,14 @@ static void stage_membership(const struct drbd_state *s, unsigned int flags,
 }
 
 /**
- * drbd_state_stage() - do and list what belongs to a change
- * @s: state vector of a valid change, before drbd_state_publish(); its bits and
- * metadata flags get changed
- * @flags: DRBD_CHG_* of the change
- * @list: list to add to
+ * drbd_state_stage() - apply and list the immediate effects of a state change
+ * @s: validated state vector; auxiliary state and metadata flags are updated
+ * @flags: DRBD_CHG_*
+ * @list: list to append to
  *
- * Context: the state lock is held, and stays so until all that is listed is done
- * and the change is published. DRBD_DO_RELEASE_UUIDS and DRBD_DO_WAKE come after
- * publishing. Source: spec/state.md 3.2, 10.
+ * Context: The state lock must be held until the listed effects have been
+ * executed and the change is published. DRBD_DO_RELEASE_UUIDS and DRBD_DO_WAKE
+ * are executed after drbd_state_publish().
  */
 void drbd_state_stage(struct drbd_state *s, unsigned int flags, struct drbd_effects *list)
 {

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What the worker has to do after a change of state
+ * Deferred effects of a state change
  *
- * Most consequences of a change may sleep: packets, metadata, helpers. They are
- * decided from a snapshot of old and new, not from what the state is when the
- * worker gets there, so that nothing is missed when changes follow each other
- * quickly. (To start something that needs a connection or a disk, the worker
- * looks again.)
+ * Most effects may sleep: sending packets, writing metadata, calling helpers.
+ * They are derived from a snapshot of the old and new state rather than from
+ * the state at the time the worker runs, so that rapid changes lose nothing.
+ * The worker rechecks before it starts anything that needs a connection or a
+ * disk.
  *
- * The order is what makes it right: UUIDs before the state that relies on them,
- * because a diskless peer would distrust it; bitmap slots before anything is sent
- * about them; helpers that may reset the machine before peers get to know.
+ * Order matters. UUIDs are sent before the state that relies on them, or a
+ * diskless peer would distrust it. Bitmap slots are updated before anything is
+ * sent about them. Helpers that may reset the node run before the peers are
+ * informed.
  */
 
 #include <linux/array_size.h>
@@ -19,8 +20,9 @@
 #include "state_effects.h"
 #include "state_predicates.h"
 
-/* Where effects are found. Those of a resource have no dev, those of a device no
- * conn and pd, those of a connection no dev and pd.
+/*
+ * Iteration context. Resource steps have no dev, conn or pd, device steps no
+ * conn or pd, connection steps no dev or pd.
  */
 struct scene {
 	const struct drbd_state *s;
@@ -59,7 +61,7 @@ static bool reachable(const struct drbd_state_pd *pd)
 	return pd->new.repl >= DRBD_R_ESTABLISHED;
 }
 
-/* 3.4: netlink events, all but the last with the mark that more follow. */
+/* Netlink events; all but the last carry DRBD_EFFECT_CONTINUES. */
 static void events(const struct scene *top)
 {
 	struct scene at = *top;
@@ -91,7 +93,7 @@ static void events(const struct scene *top)
 		at.list->e[i].arg = DRBD_EFFECT_CONTINUES;
 }
 
-/* Step 1: with the same UUID there is nothing to resync; make that true here. */
+/* Equal current UUIDs mean that there is nothing to resync. */
 static void clear_bitmap(const struct scene *at)
 {
 	const struct drbd_state_pd *pd = at->pd;
@@ -119,7 +121,7 @@ static bool any_ends_as_target(const struct scene *at)
 	return false;
 }
 
-/* The other side of a verify does not know where it stops. */
+/* The VerifyT side does not know where the verify stops. */
 static bool any_verify_ends(const struct scene *at)
 {
 	unsigned int c;
@@ -133,7 +135,10 @@ static bool any_verify_ends(const struct scene *at)
 	return false;
 }
 
-/* A diskless Secondary has a new exposed UUID. A peer with older data outdates itself by it. */
+/*
+ * Has the exposed UUID of this diskless Secondary advanced? A peer with older
+ * data outdates itself when it receives the new one.
+ */
 static bool exposes_newer(const struct scene *at)
 {
 	unsigned int c;
@@ -153,7 +158,7 @@ static bool exposes_newer(const struct scene *at)
 	return false;
 }
 
-/* Steps 2a and 2k: UUIDs that the state sent later relies on. */
+/* Send UUIDs ahead of the P_STATE that relies on them. */
 static void send_uuids_first(const struct scene *at)
 {
 	bool flips = drbd_state_device_stable(at->s, at->d, DRBD_OLD) !=
@@ -164,14 +169,12 @@ static void send_uuids_first(const struct scene *at)
 		todo(at, DRBD_DO_SEND_UUIDS);
 }
 
-/* Steps 2b and 2c */
 static void data_lost(const struct scene *at)
 {
 	if (drbd_state_lost_data(at->s, at->d))
 		todo(at, DRBD_DO_HELPER_PRI_ON_INCON);
 }
 
-/* Steps 2d to 2f */
 static void attach_and_bitmap(const struct scene *at)
 {
 	const struct drbd_dev_vals *old = &at->dev->old, *new = &at->dev->new;
@@ -202,7 +205,7 @@ static unsigned int resync_reasons(const struct drbd_pd_vals *pd)
 	       pd->resync_susp_max_parallel << 4;
 }
 
-/* Step 2g: resyncs that come after this one. */
+/* Pause or resume the resyncs that are ordered after this one. */
 static void dependants(const struct scene *at)
 {
 	unsigned int old = resync_reasons(&at->pd->old), new = resync_reasons(&at->pd->new);
@@ -214,7 +217,6 @@ static void dependants(const struct scene *at)
 		todo(at, DRBD_DO_RESUME_NEXT);
 }
 
-/* Steps 2h and 2j */
 static void bitmap_work(const struct scene *at)
 {
 	bool ended = drbd_repl_is_sync(at->pd->old.repl) || at->pd->old.repl == DRBD_R_AHEAD ||
@@ -239,7 +241,7 @@ static bool suspension_changed(const struct scene *at)
 	       old->resync_susp_max_parallel != new->resync_susp_max_parallel;
 }
 
-/* A resync that turned out to be unnecessary: this node and another peer rise. */
+/* The resync was unnecessary: this node and another peer become UpToDate. */
 static bool resync_skipped(const struct scene *at)
 {
 	unsigned int c;
@@ -267,7 +269,9 @@ static bool state_is_news(const struct scene *at)
 		return true;
 	if (any_ends_as_target(at) || any_verify_ends(at))
 		return true;
-	/* Peers learn of an attach when they have agreed to it. */
+	/*
+	 * Attaching is not announced; peers learn of it when it has succeeded.
+	 */
 	if (dev->old.disk != dev->new.disk && dev->new.disk != DRBD_D_ATTACHING &&
 	    !(at->flags & DRBD_CHG_FP_LOCAL_UP_TO_DATE))
 		return true;
@@ -275,7 +279,7 @@ static bool state_is_news(const struct scene *at)
 		dev->new.disk >= DRBD_D_INCONSISTENT) || resync_skipped(at);
 }
 
-/* Steps 5 to 7 tell all peers that the disk goes, when it is time to. */
+/* disk_goes() and disk_gone() send P_STATE for these transitions. */
 static bool told_later(const struct scene *at)
 {
 	return disk_enters(at, DRBD_D_FAILED) || disk_enters(at, DRBD_D_DETACHING) ||
@@ -284,15 +288,16 @@ static bool told_later(const struct scene *at)
 		at->dev->new.disk == DRBD_D_INCONSISTENT);
 }
 
-/* Steps 2i and 2l: one P_STATE, whatever the reasons for it are. */
+/* At most one P_STATE, however many reasons there are. */
 static void send_state(const struct scene *at)
 {
 	if (reachable(at->pd) && !told_later(at) && state_is_news(at))
 		todo(at, DRBD_DO_SEND_STATE);
 }
 
-/* None of both has good data, and they have the same. A comparison would resync nothing
- * if one of them crashed as Primary, and go on to do so for ever.
+/*
+ * Both nodes have the same data and neither is UpToDate. If one of them is a
+ * crashed Primary, each UUID comparison would start an empty resync, forever.
  */
 static bool equal_in_vain(const struct scene *at)
 {
@@ -301,9 +306,10 @@ static bool equal_in_vain(const struct scene *at)
 	       !at->pd->oos_bits;
 }
 
-/* The peer need not hear that this node is stable: it knows, having been the source. But a
- * Primary has to compare with one that it gave up while the resync was paused, as that may
- * have something else than what users see now.
+/*
+ * A former sync source need not be told that this node is stable. The exception
+ * is a paused resync that a Primary abandoned: that source may differ from the
+ * data now exposed, so the UUIDs must be compared again.
  */
 static bool was_source(const struct scene *at)
 {
@@ -316,7 +322,7 @@ static bool was_source(const struct scene *at)
 	return drbd_repl_is_target(pd->old.repl);
 }
 
-/* Step 2m: who is stable now may be worth a comparison. */
+/* A node that has become stable prompts its peers to compare UUIDs again. */
 static void send_uuids_stable(const struct scene *at)
 {
 	bool was_primary = at->conn->old.peer_role == DRBD_ROLE_PRIMARY;
@@ -338,7 +344,6 @@ static void send_uuids_stable(const struct scene *at)
 			 equal_in_vain(at) ? 0 : DRBD_EFFECT_GOT_STABLE);
 }
 
-/* Step 2n */
 static void start_and_end(const struct scene *at)
 {
 	const struct drbd_pd_vals *old = &at->pd->old, *new = &at->pd->new;
@@ -352,7 +357,7 @@ static void start_and_end(const struct scene *at)
 		todo(at, DRBD_DO_RESYNC_START);
 	if (drbd_repl_is_sync(old->repl) && !drbd_repl_is_sync(new->repl))
 		todo(at, DRBD_DO_RESYNC_DRAIN);
-	/* A peer that has just connected does it anyway. */
+	/* A newly connected peer replicates anyway. */
 	if (!old->peer_replication && new->peer_replication && old->repl != DRBD_R_OFF &&
 	    reachable(at->pd))
 		todo(at, DRBD_DO_SEND_ENABLE_REPLICATION);
@@ -372,7 +377,6 @@ static bool any_demoted(const struct drbd_state *s)
 	return false;
 }
 
-/* Steps 3 and 4 */
 static void demoted(const struct scene *at)
 {
 	unsigned int c;
@@ -398,8 +402,8 @@ static void state_to_all(const struct scene *top)
 }
 
 /*
- * Step 5. A helper for I/O errors may reset the machine, and peers should take it
- * for a crash then. Only a detach by force may give up I/O that is still running.
+ * The local-io-error helper runs first: it may reset the node, which the peers
+ * should see as a crash. Only a forced detach aborts in-flight I/O.
  */
 static void disk_goes(const struct scene *at)
 {
@@ -417,7 +421,6 @@ static void disk_goes(const struct scene *at)
 	todo(at, DRBD_DO_PUT_DISK);
 }
 
-/* Steps 6 to 8 */
 static void disk_gone(const struct scene *at)
 {
 	if (disk_enters(at, DRBD_D_DISKLESS)) {
@@ -432,9 +435,11 @@ static void disk_gone(const struct scene *at)
 		todo_arg(at, DRBD_DO_RESYNC_COMPARE, at->dev->new.try_resync_from);
 }
 
-/* Writes that were on their way are missed, and no request may follow that would begin a
- * generation before the disk is back. A suspension ends with one. Without data in reach, no
- * disk would take the name: it stays due.
+/*
+ * A failed disk misses the writes in flight, and there may be no further write
+ * to trigger a UUID rotation before it returns, so rotate now. Not while I/O is
+ * suspended, as resuming rotates the UUID, nor without access to data, as no
+ * disk could store it; the rotation then stays pending.
  */
 static bool data_failed(const struct scene *at)
 {
@@ -455,7 +460,6 @@ static bool data_failed(const struct scene *at)
 	return false;
 }
 
-/* Steps 9 and 10 */
 static void sync_and_new_uuid(const struct scene *at)
 {
 	const struct drbd_state *s = at->s;
@@ -469,7 +473,7 @@ static void sync_and_new_uuid(const struct scene *at)
 		todo(at, DRBD_DO_NEW_UUID);
 }
 
-/* The role is news for all of the resource, and so are flush requests. */
+/* Announce a demotion and send flush requests, after all per-device steps. */
 static void announce(const struct scene *top)
 {
 	struct scene at = *top;
@@ -489,16 +493,7 @@ static void announce(const struct scene *top)
 	}
 }
 
-/**
- * drbd_state_fencing_end() - whether I/O need not wait for the fencing of a peer any more
- * @s: the state
- * @c: index of the connection to the peer
- * @when: which copy
- *
- * Return: %DRBD_FENCING_OUTDATED if all of its disks are, %DRBD_FENCING_BACK if all volumes
- *	are connected.
- * Source: spec/state.md 7.4
- */
+/* Can I/O stop waiting for peer @c to be fenced? */
 enum drbd_fencing_end drbd_state_fencing_end(const struct drbd_state *s, unsigned int c,
 					     enum drbd_state_when when)
 {
@@ -517,7 +512,10 @@ enum drbd_fencing_end drbd_state_fencing_end(const struct drbd_state *s, unsigne
 }
 EXPORT_SYMBOL_GPL(drbd_state_fencing_end);
 
-/* 7.4: what a peer missed is sent again when it is back, but not without its data. */
+/*
+ * Resume I/O after fencing. A reconnected peer gets the missed writes resent,
+ * so no UUID rotation is needed, unless it came back without good data.
+ */
 static void thaw_fenced(const struct scene *top)
 {
 	struct scene at = *top;
@@ -538,7 +536,6 @@ static void thaw_fenced(const struct scene *top)
 	todo(&at, DRBD_DO_CLEAR_SUSP_FEN);
 }
 
-/* 7.5 */
 static void unfence(const struct scene *at)
 {
 	bool all = at->s->ndev, news = false;
@@ -562,8 +559,9 @@ static void start_receiver(const struct scene *at)
 		todo(at, DRBD_DO_START_RECEIVER);
 }
 
-/* A Primary without a disk had other data than this node. It gave up, and so its data does
- * not count any more.
+/*
+ * A Diskless Primary was demoted. If it had different data than this node, that
+ * no longer keeps the local disk from becoming UpToDate.
  */
 static bool gave_up(const struct drbd_state *s, unsigned int d)
 {
@@ -578,7 +576,7 @@ static bool gave_up(const struct drbd_state *s, unsigned int d)
 	return false;
 }
 
-/* Whether a disk may get better, or far nodes may have to be outdated. */
+/* A disk may become UpToDate, or far-away nodes may have to be outdated. */
 static bool wants_lost_peer(const struct drbd_state *s)
 {
 	unsigned int d;
@@ -618,7 +616,7 @@ static void transactions(const struct scene *at)
 
 typedef void (*step)(const struct scene *at);
 
-/* All steps for one peer, then those for the next: of one device, if top is at one. */
+/* Run all @steps for each peer in turn, with pd set if @top has a device. */
 static void each_peer(const struct scene *top, const step *steps, unsigned int n)
 {
 	struct scene at = *top;
@@ -632,13 +630,8 @@ static void each_peer(const struct scene *top, const step *steps, unsigned int n
 	}
 }
 
-/**
- * drbd_state_after() - list what has to be done after a change
- * @s: snapshot of the state vector, taken after drbd_state_stage()
- * @flags: DRBD_CHG_* of the change
- * @list: list to add to
- *
- * Source: spec/state.md 3.3, 3.4, 7.4, 7.5.
+/*
+ * List the deferred effects. @s is a snapshot taken after drbd_state_stage().
  */
 void drbd_state_after(const struct drbd_state *s, unsigned int flags, struct drbd_effects *list)
 {

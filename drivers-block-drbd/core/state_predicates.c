@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What a disk may be called, given what is known about peers
+ * Predicates on disk states, shared by the state rules
  *
- * UpToDate is a claim about all nodes: that none of them has a newer write. It
- * can be made only if each node that could have one is either visible, or known
- * not to have it, for which metadata remembers what was seen of nodes that are
- * away. The opposite claim, that data is Outdated, must not be made while a
- * Primary writes to it.
+ * UpToDate asserts that no node has a newer write. That is only safe if each
+ * node that could have one is either connected or known not to have it; the
+ * metadata records what was last seen of disconnected nodes. Conversely, a disk
+ * must not be marked Outdated while a Primary writes to it.
  */
 
 #include <linux/export.h>
@@ -39,14 +38,7 @@ static const struct drbd_state_clamp clamps[] = {
 	[DRBD_R_BEHIND] = CLAMP(INCONSISTENT, OUTDATED, INCONSISTENT, UP_TO_DATE),
 };
 
-/**
- * drbd_state_clamp() - disk states that go with a replication state
- * @repl: replication state, DRBD_R_OFF to DRBD_R_BEHIND
- *
- * Source: spec/state.md 2.2, SZ16.
- *
- * Return: the limits, all inclusive.
- */
+/* The disk states that are compatible with replication state @repl */
 const struct drbd_state_clamp *drbd_state_clamp(enum drbd_repl repl)
 {
 	return &clamps[repl];
@@ -64,16 +56,10 @@ static struct drbd_state_conn *conn_of_node(const struct drbd_state *s, int node
 	return NULL;
 }
 
-/**
- * drbd_state_foreign_primary() - whether a Primary without a disk has other data
- * @s: state vector; the new copies count
- * @d: index of the device
- *
- * Such a Primary went on with data of nodes that are not here. One that had seen none when
- * it connected, and so told none, has what it sees from here, or tells what else. Source:
- * spec/state.md 2.6.
- *
- * Return: true if there is one, connected, with another current UUID.
+/*
+ * Is there a connected diskless Primary with a different current UUID? It has
+ * continued with the data of nodes that are not connected to this one. A
+ * Primary that reported no UUID has seen no data yet and does not count.
  */
 bool drbd_state_foreign_primary(const struct drbd_state *s, unsigned int d)
 {
@@ -91,7 +77,7 @@ bool drbd_state_foreign_primary(const struct drbd_state *s, unsigned int d)
 }
 EXPORT_SYMBOL_GPL(drbd_state_foreign_primary);
 
-/* Whether a node that might have been fenced cannot have newer data. */
+/* True if this node, subject to fencing, cannot have newer data unnoticed. */
 static bool node_is_no_rival(const struct drbd_state *s, unsigned int d, int node_id)
 {
 	const struct drbd_state_conn *conn = conn_of_node(s, node_id);
@@ -121,15 +107,7 @@ static bool node_is_no_rival(const struct drbd_state *s, unsigned int d, int nod
 	return !bitmap || (slot & DRBD_MDF_PEER_OUTDATED);
 }
 
-/**
- * drbd_state_may_be_up_to_date() - whether nobody can have newer data
- * @s: state vector; the new copies count
- * @d: index of the device
- *
- * Source: spec/state.md 2.6.
- *
- * Return: true if a Consistent disk may be called UpToDate.
- */
+/* May a Consistent disk become UpToDate? */
 bool drbd_state_may_be_up_to_date(const struct drbd_state *s, unsigned int d)
 {
 	int node;
@@ -156,15 +134,7 @@ static bool repl_outdates(enum drbd_repl repl)
 	       drbd_repl_is_target(repl);
 }
 
-/**
- * drbd_state_may_be_outdated() - whether own data may be called Outdated
- * @s: state vector; the new copies count
- * @d: index of the device
- *
- * As long as a Primary writes to it, it is not. Source: spec/state.md 2.6.
- *
- * Return: true if so.
- */
+/* A disk may not become Outdated while a Primary writes to it. */
 bool drbd_state_may_be_outdated(const struct drbd_state *s, unsigned int d)
 {
 	bool primary = s->new.role == DRBD_ROLE_PRIMARY, neighbour = false, target = false;
@@ -192,15 +162,7 @@ bool drbd_state_may_be_outdated(const struct drbd_state *s, unsigned int d)
 }
 EXPORT_SYMBOL_GPL(drbd_state_may_be_outdated);
 
-/**
- * drbd_state_lost_primary() - whether a change loses a Primary that may have crashed
- * @conn: connection
- * @flags: DRBD_CHG_* of the change
- *
- * Source: spec/state.md 2.2, SZ30.
- *
- * Return: true if the peer was Primary, and did not leave in order.
- */
+/* Does this change lose a Primary other than by a graceful disconnect? */
 bool drbd_state_lost_primary(const struct drbd_state_conn *conn, unsigned int flags)
 {
 	if (conn->old.peer_role != DRBD_ROLE_PRIMARY || conn->old.cstate != DRBD_C_CONNECTED)
@@ -210,16 +172,10 @@ bool drbd_state_lost_primary(const struct drbd_state_conn *conn, unsigned int fl
 }
 EXPORT_SYMBOL_GPL(drbd_state_lost_primary);
 
-/**
- * drbd_state_sole_authority() - whether own data is the best after loss of a Primary
- * @s: state vector
- * @d: index of the device
- * @flags: DRBD_CHG_* of the change
- *
- * The Primary had no good data of its own, and there is no other peer that may
- * have got a write that did not get here. Source: spec/state.md 2.6.
- *
- * Return: true if so.
+/*
+ * After the loss of a Primary, is the local data known to be the newest? It is
+ * if the Primary had no good disk and no other peer can have received a write
+ * that this node missed.
  */
 bool drbd_state_sole_authority(const struct drbd_state *s, unsigned int d, unsigned int flags)
 {
@@ -241,16 +197,11 @@ bool drbd_state_sole_authority(const struct drbd_state *s, unsigned int d, unsig
 }
 EXPORT_SYMBOL_GPL(drbd_state_sole_authority);
 
-/**
- * drbd_state_goes_back() - would the data of a peer take back what this Primary wrote?
- * @s: state vector; the new copies count
- * @d: index of the device
- * @c: index of the connection
+/*
+ * Would a resync from peer @c roll back this Primary's writes?
  *
- * A disk that is attached to a Primary may be older than that of a peer which is itself
- * behind. The resync from there has to wait until that peer has caught up, or is not needed.
- *
- * Return: true if so.
+ * A disk attached to a Primary may be older than that of a peer which itself
+ * lags. The resync from that peer must wait until it has caught up.
  */
 bool drbd_state_goes_back(const struct drbd_state *s, unsigned int d, unsigned int c)
 {
@@ -259,13 +210,9 @@ bool drbd_state_goes_back(const struct drbd_state *s, unsigned int d, unsigned i
 }
 EXPORT_SYMBOL_GPL(drbd_state_goes_back);
 
-/**
- * drbd_state_superseded() - does an UpToDate peer have newer data than this peer?
- * @s: state vector; the new copies count
- * @d: index of the device
- * @c: index of the connection
- *
- * Return: true if so; always false unless this node was a diskless Secondary.
+/*
+ * Does an UpToDate peer have newer data than peer @c? Always false unless this
+ * node is a diskless Secondary.
  */
 bool drbd_state_superseded(const struct drbd_state *s, unsigned int d, unsigned int c)
 {
@@ -281,13 +228,7 @@ bool drbd_state_superseded(const struct drbd_state *s, unsigned int d, unsigned 
 }
 EXPORT_SYMBOL_GPL(drbd_state_superseded);
 
-/**
- * drbd_state_stale_peers() - whose disks are not known to be UpToDate
- * @s: the state, as it is published
- * @d: index of the device
- *
- * Return: mask of node ids.
- */
+/* Mask of the nodes that are not UpToDate peers in the committed state */
 u64 drbd_state_stale_peers(const struct drbd_state *s, unsigned int d)
 {
 	u64 good = 0;
@@ -301,15 +242,11 @@ u64 drbd_state_stale_peers(const struct drbd_state *s, unsigned int d)
 }
 EXPORT_SYMBOL_GPL(drbd_state_stale_peers);
 
-/**
- * drbd_state_compared() - with whom disks were compared after the last Primary
- * @s: the state, as it is published
- * @d: index of the device
- *
- * The peer ack of a write that was held until a demotion comes after that. If it leaves out
- * one of these, the two have to compare once more.
- *
- * Return: mask of node ids.
+/*
+ * Mask of the peers whose UUIDs were compared after the last Primary went away,
+ * according to the committed state. The P_PEER_ACK of a write that was held
+ * until the demotion arrives after that comparison; if it omits one of these
+ * peers, the comparison must be repeated.
  */
 u64 drbd_state_compared(const struct drbd_state *s, unsigned int d)
 {
@@ -320,15 +257,7 @@ u64 drbd_state_compared(const struct drbd_state *s, unsigned int d)
 }
 EXPORT_SYMBOL_GPL(drbd_state_compared);
 
-/**
- * drbd_state_disk_from_md() - state of a disk for which no peer decides
- * @s: state vector; the new copies count
- * @d: index of the device
- *
- * Source: spec/state.md 2.2.
- *
- * Return: what the metadata says that the disk is.
- */
+/* The disk state according to the metadata, when no peer determines it */
 enum drbd_disk drbd_state_disk_from_md(const struct drbd_state *s, unsigned int d)
 {
 	return drbd_md_initial_disk(s->dev[d].md_flags, drbd_state_may_be_up_to_date(s, d));

@@ -1,19 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What a disk may be called: limits by replication state, and claims about data
+ * Predicates on disk states, shared by the state rules
  */
 #ifndef DRBD_CORE_STATE_PREDICATES_H
 #define DRBD_CORE_STATE_PREDICATES_H
 
 #include "state.h"
 
-/**
- * struct drbd_state_clamp - disk states that go with a replication state
- * @disk_min: lowest own disk
- * @disk_max: highest own disk
- * @pdsk_min: lowest disk of the peer
- * @pdsk_max: highest disk of the peer
- */
+/* Inclusive limits of the local (disk) and the peer's (pdsk) disk state */
 struct drbd_state_clamp {
 	u8 disk_min;
 	u8 disk_max;

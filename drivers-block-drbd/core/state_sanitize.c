@@ -1,21 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What a change of state implies
+ * Implied state changes
  *
- * Whoever asks for a change names what happened, for example that a connection
- * is lost. What follows from it, for a disk that might be outdated now, for a
- * resync that has to pause, for I/O that has to freeze, is decided here, in one
- * place, so that it cannot depend on who noticed. Rules may also cancel what was
- * asked for, where it makes no sense any more.
+ * A state change request only names the event, e.g. a lost connection. Its
+ * consequences (outdating a disk, pausing a resync, suspending I/O) are all
+ * derived here, so that they do not depend on who noticed the event. A rule may
+ * also cancel a request that no longer makes sense.
  *
- * Each rule is a function, and tables give their order: a rule sees what those
- * before it did. A rule is applied to all devices and peers before the next one
- * is, so that the result does not depend on the order of peers. (SZ18 to SZ23
- * improve a disk because of one peer; they do not leave what the relation to
- * another peer allows, which would be taken back by the very next change.)
+ * Each rule is a function. Tables define their order, and a rule sees the
+ * results of earlier ones. A rule is applied to all devices and peers before
+ * the next one, so the result does not depend on the order of the peers. Rules
+ * that upgrade the local disk because of one peer use raise_disk(), or the next
+ * state change would revert the upgrade.
  *
- * Quorum is not computed here: drbd_state_sanitize() does what quorum depends
- * on, drbd_state_sanitize_io() what depends on it.
+ * Quorum is not computed here: drbd_state_sanitize() applies the rules that
+ * quorum depends on, drbd_state_sanitize_io() those that depend on quorum.
  */
 
 #include <linux/array_size.h>
@@ -26,7 +25,7 @@
 #include "state_predicates.h"
 #include "state_sanitize.h"
 
-/* Where a rule is applied. Rules for devices have no conn and pd. */
+/* Iteration context; device rules have no conn or pd. */
 struct place {
 	struct drbd_state *s;
 	struct drbd_state_dev *dev;
@@ -37,7 +36,7 @@ struct place {
 	unsigned int flags;
 };
 
-/* Improve the own disk, as far as relations to all peers allow. */
+/* Upgrade the local disk as far as all replication states allow. */
 static void raise_disk(const struct place *at, enum drbd_disk disk)
 {
 	const struct drbd_state_clamp *limit;
@@ -50,7 +49,6 @@ static void raise_disk(const struct place *at, enum drbd_disk disk)
 	at->dev->new.disk = max(at->dev->new.disk, disk);
 }
 
-/* SZ1: nothing is known about who is not connected. */
 static void forget_role(struct drbd_state *s)
 {
 	unsigned int c;
@@ -61,14 +59,12 @@ static void forget_role(struct drbd_state *s)
 	}
 }
 
-/* SZ2 */
 static void cancel_detach(const struct place *at)
 {
 	if (at->dev->old.disk == DRBD_D_DISKLESS && at->dev->new.disk == DRBD_D_DETACHING)
 		at->dev->new.disk = DRBD_D_DISKLESS;
 }
 
-/* SZ3 */
 static void cancel_outdate(const struct place *at)
 {
 	if ((at->flags & DRBD_CHG_IGN_OUTD) && at->dev->old.disk < DRBD_D_OUTDATED &&
@@ -81,7 +77,7 @@ static bool takes_part(const struct drbd_state_pd *pd)
 	return pd->new.disk >= DRBD_D_NEGOTIATING && pd->new.repl != DRBD_R_OFF;
 }
 
-/* A Primary in sight writes to another generation than this disk has. */
+/* Does a connected Primary write to a different data generation? */
 static bool primary_differs(const struct place *at)
 {
 	unsigned int c;
@@ -97,9 +93,11 @@ static bool primary_differs(const struct place *at)
 	return drbd_state_foreign_primary(at->s, at->d);
 }
 
-/* What all peers together make of a disk, or Negotiating if one has not decided. If it
- * does not go together with the data of one of them, it is given up: that one, and this
- * node, would take each other's data for the same. Unless both are going to be synced.
+/*
+ * Combine the UUID comparisons with all peers into a disk state; Negotiating
+ * while one is pending. If the disk could not be reconciled with some peer, it
+ * is detached, as both nodes would otherwise assume equal data. That peer is
+ * tolerated if it is Inconsistent and this disk becomes a sync target.
  */
 static enum drbd_disk negotiated_disk(const struct place *at)
 {
@@ -126,18 +124,19 @@ static enum drbd_disk negotiated_disk(const struct place *at)
 		return DRBD_D_DETACHING;
 	if (target)
 		return DRBD_D_INCONSISTENT;
-	/* They have the same, but may not have heard yet what a Primary wrote. */
+	/* In sync with a peer, but that peer may lag behind a Primary. */
 	if (up_to_date)
 		return primary_differs(at) ? DRBD_D_OUTDATED : DRBD_D_UP_TO_DATE;
-	/* The peer is gone that it was to get from what applications have written since. */
+	/* The peer that has the writes this disk missed is gone. */
 	if (at->s->new.role == DRBD_ROLE_PRIMARY && at->dev->exposed_uuid &&
 	    !drbd_uuid_equal(at->dev->current_uuid, at->dev->exposed_uuid))
 		return DRBD_D_DETACHING;
 	return drbd_state_disk_from_md(at->s, at->d);
 }
 
-/* A source that is not complete itself exchanges bitmaps as any other, and pauses then,
- * see drbd_state_dependency(): the target waits for its bitmap.
+/*
+ * An Inconsistent source still exchanges bitmaps, as the target waits for that,
+ * and pauses afterwards; see drbd_state_dependency().
  */
 static void take_negotiated_repl(struct drbd_state_pd *pd)
 {
@@ -146,8 +145,9 @@ static void take_negotiated_repl(struct drbd_state_pd *pd)
 		pd->new.repl = DRBD_R_ESTABLISHED;
 }
 
-/* SZ4: an attach while connected ends when all peers have compared UUIDs. Unlike in SZ29, the
- * loss of one does not end it: the others may have newer data.
+/*
+ * An attach while connected completes when all peers have compared UUIDs.
+ * Losing one peer does not complete it: the others may have newer data.
  */
 static void finish_negotiation(const struct place *at)
 {
@@ -173,16 +173,17 @@ static void finish_negotiation(const struct place *at)
 	}
 }
 
-/* A target without anything left to get tells that it is UpToDate in its last moment. If that
- * is lost, its vote must not be: the node that is left alone would take itself for the last
- * one with data, and so would the target and others.
+/*
+ * A sync target with nothing left to fetch may have become UpToDate just before
+ * the connection was lost. It must still count as a voter, or both partitions
+ * could consider themselves the last one with good data.
  */
 static bool may_have_finished(const struct drbd_state_pd *pd)
 {
 	return pd->old.repl == DRBD_R_SYNC_SOURCE && !pd->oos_bits;
 }
 
-/* SZ6, SZ7: what a peer was doing is over when it is gone. */
+/* Reset what is no longer known about a disconnected peer. */
 static void forget_peer(const struct place *at)
 {
 	struct drbd_state_pd *pd = at->pd;
@@ -197,7 +198,6 @@ static void forget_peer(const struct place *at)
 	}
 }
 
-/* SZ8 */
 static void forget_dependency(const struct place *at)
 {
 	if (at->conn->new.cstate == DRBD_C_STANDALONE &&
@@ -206,14 +206,14 @@ static void forget_dependency(const struct place *at)
 		at->pd->new.resync_susp_dependency = false;
 }
 
-/* SZ9: a resync or verify needs two disks. */
+/* Resync and online verify need a disk on both sides. */
 static void abort_resync(const struct place *at)
 {
 	struct drbd_state_pd *pd = at->pd;
 
 	if (pd->new.repl > DRBD_R_ESTABLISHED &&
 	    (at->dev->new.disk <= DRBD_D_FAILED || pd->new.disk <= DRBD_D_FAILED)) {
-		/* A handshake has found its data to be old, and then the own disk failed. */
+		/* The handshake found the peer's data stale; keep that. */
 		if (pd->new.repl == DRBD_R_WF_BITMAP_S && pd->new.disk == DRBD_D_UP_TO_DATE)
 			pd->new.disk = DRBD_D_OUTDATED;
 		pd->new.repl = at->conn->new.cstate == DRBD_C_CONNECTED ? DRBD_R_ESTABLISHED :
@@ -223,7 +223,6 @@ static void abort_resync(const struct place *at)
 	}
 }
 
-/* SZ10 */
 static void freeze_for_fencing(const struct place *at)
 {
 	if (at->conn->fencing == DRBD_FENCING_RESOURCE_AND_STONITH &&
@@ -233,7 +232,7 @@ static void freeze_for_fencing(const struct place *at)
 		at->conn->new.susp_fen = true;
 }
 
-/* A peer with that many bits less is worth to leave a running resync for. */
+/* Switch the sync source only if that saves this many bits. */
 #define SWITCH_TARGET_BITS	256
 
 static bool target_candidate(const struct drbd_state_pd *pd)
@@ -244,9 +243,9 @@ static bool target_candidate(const struct drbd_state_pd *pd)
 }
 
 /*
- * The peer that the device should resync from now. To switch costs, so a running
- * resync is left only for one that is clearly smaller, and not before its
- * requests have drained.
+ * Choose the peer to resync from. Switching has a cost, so a running resync is
+ * only abandoned for a clearly smaller one, and only after its requests have
+ * drained.
  */
 static struct drbd_state_pd *desired_source(const struct place *at)
 {
@@ -270,7 +269,7 @@ static struct drbd_state_pd *desired_source(const struct place *at)
 	return active && active != desired ? NULL : desired;
 }
 
-/* SZ11 */
+/* A device resyncs from one peer at a time; pause the others. */
 static void select_sync_source(const struct place *at)
 {
 	struct drbd_state_pd *desired = desired_source(at);
@@ -287,7 +286,7 @@ static void select_sync_source(const struct place *at)
 	}
 }
 
-/* SZ12: do not hand on data that is just being fetched. */
+/* Don't act as sync source while being a sync target. */
 static void pause_new_source(const struct place *at)
 {
 	unsigned int c;
@@ -300,7 +299,6 @@ static void pause_new_source(const struct place *at)
 	}
 }
 
-/* SZ13 */
 static void pause_source(const struct place *at)
 {
 	if (drbd_repl_is_source(at->pd->new.repl))
@@ -308,7 +306,7 @@ static void pause_source(const struct place *at)
 				   DRBD_R_PAUSED_SYNC_S : DRBD_R_SYNC_SOURCE;
 }
 
-/* SZ14: a full resync makes the disk Inconsistent for the others as well. */
+/* A full resync makes the disk Inconsistent towards all peers. */
 static void pause_other_peers(const struct place *at)
 {
 	unsigned int c;
@@ -325,7 +323,7 @@ static void pause_other_peers(const struct place *at)
 	}
 }
 
-/* SZ15: 8.4 peers do not know a Consistent disk while connected. */
+/* 8.4 does not allow a Consistent disk while connected. */
 static void no_consistent_for_84(const struct place *at)
 {
 	if (at->conn->protocol >= 110 || at->pd->new.repl < DRBD_R_ESTABLISHED ||
@@ -344,7 +342,6 @@ static void no_consistent_for_84(const struct place *at)
 		at->pd->new.disk = DRBD_D_UP_TO_DATE;
 }
 
-/* SZ16 */
 static void clamp_disks(const struct place *at)
 {
 	const struct drbd_state_clamp *limit = drbd_state_clamp(at->pd->new.repl);
@@ -355,7 +352,6 @@ static void clamp_disks(const struct place *at)
 				   limit->pdsk_min, limit->pdsk_max);
 }
 
-/* SZ17 */
 static void cancel_peer_detach(const struct place *at)
 {
 	if (at->pd->old.disk == DRBD_D_DISKLESS &&
@@ -363,15 +359,16 @@ static void cancel_peer_detach(const struct place *at)
 		at->pd->new.disk = DRBD_D_DISKLESS;
 }
 
-/* A disk was attached there, with the data that this one has. */
+/* The peer has just attached a disk with the same current UUID. */
 static bool attaches_same(const struct place *at)
 {
 	return at->pd->old.disk == DRBD_D_NEGOTIATING &&
 	       drbd_uuid_equal(at->pd->current_uuid, at->dev->current_uuid);
 }
 
-/* With a Primary in sight there is no doubt. It tells an Outdated disk what it misses, but
- * sends nothing at all to one that is only Consistent.
+/*
+ * A disk may only be Consistent while no Primary is connected: a Primary sends
+ * P_OUT_OF_SYNC to an Outdated disk, but nothing to a Consistent one.
  */
 static bool in_doubt(const struct place *at)
 {
@@ -384,7 +381,7 @@ static bool in_doubt(const struct place *at)
 	return true;
 }
 
-/* A resync from a node that has lost the Primary can undo what that wrote here. */
+/* A resync from a node that lost the Primary can undo that Primary's writes. */
 static bool misses_writes(const struct place *at)
 {
 	unsigned int c;
@@ -400,10 +397,11 @@ static bool misses_writes(const struct place *at)
 	return false;
 }
 
-/* SZ18: the data is that of a neighbour which knows what it is worth. When two connect, bits
- * that are left mean nothing, or else there is a resync; later on, they tell what is missing.
- * Not even a neighbour that is UpToDate knows of a generation that a Primary without a disk
- * began behind its back.
+/*
+ * An Outdated disk with the same data as a stable peer takes that peer's disk
+ * state. On connect, leftover bitmap bits are meaningless (otherwise there
+ * would be a resync); later they do mean missing data. Even an UpToDate peer
+ * may be unaware of a generation that a diskless Primary has started.
  */
 static void follow_neighbour(const struct place *at)
 {
@@ -421,8 +419,9 @@ static void follow_neighbour(const struct place *at)
 		raise_disk(at, pd->new.disk);
 }
 
-/* SZ19: the peer that outdated this disk is gone, another has the same data. What a Primary has
- * written meanwhile did not get here.
+/*
+ * The peer that outdated this disk is gone, and a stable UpToDate peer has the
+ * same data. Not with a Primary connected: its writes were missed meanwhile.
  */
 static void undo_outdate(const struct place *at)
 {
@@ -441,8 +440,9 @@ static void undo_outdate(const struct place *at)
 	}
 }
 
-/* There is no doubt about data that a Primary has, too. It has to be now: it sends
- * nothing of what it writes to a disk that is only Consistent.
+/*
+ * A disk with the same data as a connecting Primary is UpToDate. This must
+ * happen in the same change, as a Primary sends nothing to a Consistent disk.
  */
 static bool joins_primary(const struct place *at)
 {
@@ -454,7 +454,7 @@ static bool joins_primary(const struct place *at)
 	       drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid);
 }
 
-/* SZ20, SZ21: a peer that came makes sure that there is nothing newer. */
+/* Consistent becomes UpToDate once a peer rules out newer data. */
 static void settle_consistent(const struct place *at)
 {
 	const struct drbd_state_pd *pd = at->pd;
@@ -468,8 +468,10 @@ static void settle_consistent(const struct place *at)
 		raise_disk(at, DRBD_D_UP_TO_DATE);
 }
 
-/* A resync from a source that is in doubt leads to that as well, but not if there is a Primary
- * with good data: what it writes does not get to such a disk. It can be synced from there.
+/*
+ * A resync from a Consistent source ends in Consistent. With an UpToDate
+ * Primary connected, use Outdated instead: a Consistent disk would silently
+ * miss its writes, whereas an Outdated one can resync from it.
  */
 static void no_new_doubt(const struct place *at)
 {
@@ -479,14 +481,16 @@ static void no_new_doubt(const struct place *at)
 		at->dev->new.disk = DRBD_D_OUTDATED;
 }
 
-/* SZ22: takes effect once. */
+/* got_stable applies to one state change only. */
 static void consume_got_stable(const struct place *at)
 {
 	at->pd->new.got_stable = false;
 }
 
-/* SZ23: a Diskless Primary came, and knows which data is the newest. A resync need not change
- * the generation, so that says nothing of a disk that is, or may be, in the middle of one.
+/*
+ * A Diskless Primary that connects knows the newest data generation. A resync
+ * need not change the current UUID, so a matching UUID proves nothing about a
+ * disk that may be in the middle of one.
  */
 static void follow_diskless_primary(const struct place *at)
 {
@@ -507,7 +511,10 @@ static void follow_diskless_primary(const struct place *at)
 		at->dev->new.disk = DRBD_D_CONSISTENT;
 }
 
-/* A Primary does so until its own disk is good. With peers that connect, the handshake decides. */
+/*
+ * A Primary reads from peers until its own disk is good. For peers that are
+ * just connecting, the handshake decides.
+ */
 static bool reads_from_peers(const struct place *at)
 {
 	return at->dev->new.disk == DRBD_D_DISKLESS ||
@@ -516,10 +523,7 @@ static bool reads_from_peers(const struct place *at)
 		drbd_state_goes_back(at->s, at->d, at->c));
 }
 
-/*
- * SZ24: a diskless node does not trust data that is not what its users saw. (SZ5
- * is in here: a peer with the exposed UUID exists only if there is such a UUID.)
- */
+/* A diskless node does not trust data other than what it has exposed. */
 static void distrust_peer(const struct place *at)
 {
 	struct drbd_state_pd *pd = at->pd;
@@ -528,7 +532,7 @@ static void distrust_peer(const struct place *at)
 	if (!reads_from_peers(at) || pd->new.disk != DRBD_D_UP_TO_DATE ||
 	    pd->predecessor_armed || !other)
 		return;
-	/* A Secondary moves on to newer data, see distrust_older_peer(). */
+	/* A Secondary follows newer data, see distrust_older_peer(). */
 	if (at->s->new.role == DRBD_ROLE_SECONDARY && pd->has_exposed)
 		return;
 	if (at->conn->features & DRBD_STATE_FF_RS_SKIP_UUID) {
@@ -541,8 +545,9 @@ static void distrust_peer(const struct place *at)
 }
 
 /*
- * A diskless node must not read from peers of two generations, or write to both under one
- * new UUID. While a Primary is connected, a peer may just not have reported its UUID yet.
+ * A diskless node must not read from peers of two data generations, or write to
+ * both under one new UUID. While a Primary is connected, a peer may simply not
+ * have reported its new UUID yet.
  */
 static void distrust_older_peer(const struct place *at)
 {
@@ -551,7 +556,6 @@ static void distrust_older_peer(const struct place *at)
 		at->pd->new.disk = DRBD_D_CONSISTENT;
 }
 
-/* SZ25 */
 static void set_peer_replication(const struct place *at)
 {
 	bool connected = at->conn->new.cstate == DRBD_C_CONNECTED;
@@ -563,7 +567,7 @@ static void set_peer_replication(const struct place *at)
 		at->pd->new.peer_replication = at->pd->peer_replicate_next;
 }
 
-/* SZ26: has to be decided as the peer decides SZ25. */
+/* Must mirror the peer's set_peer_replication(). */
 static void set_replication(const struct place *at)
 {
 	struct drbd_state_pd *pd = at->pd;
@@ -580,14 +584,9 @@ static void set_replication(const struct place *at)
 		pd->new.replication_early = false;
 }
 
-/**
- * drbd_state_want_replication() - a peer tells if it wants writes while it is Inconsistent
- * @pd: the peer device, in a change
- * @enable: whether it does
- *
- * A target can get that far before its source has begun, which must not take it back (SZ26).
- *
- * Source: spec/resync.md 3.6.
+/*
+ * Apply P_ENABLE_REPLICATION. It can arrive while this node is still in
+ * WFBitMapS, and set_replication() must not override it afterwards.
  */
 void drbd_state_want_replication(struct drbd_state_pd *pd, bool enable)
 {
@@ -622,13 +621,7 @@ static void apply_to_peers(struct drbd_state *s, unsigned int flags, rule apply)
 	}
 }
 
-/**
- * drbd_state_sanitize() - consequences of a request, up to those of quorum
- * @s: state vector with the request in its new copies
- * @flags: DRBD_CHG_* of the change
- *
- * Source: spec/state.md 2.2, SZ1 to SZ26.
- */
+/* Apply the rules that quorum depends on. */
 void drbd_state_sanitize(struct drbd_state *s, unsigned int flags)
 {
 	static const rule dev_rules[] = { cancel_detach, cancel_outdate, finish_negotiation };
@@ -653,7 +646,7 @@ void drbd_state_sanitize(struct drbd_state *s, unsigned int flags)
 }
 EXPORT_SYMBOL_GPL(drbd_state_sanitize);
 
-/* SZ27; drbd_state_stage() ends the right to restore quorum. */
+/* Only drbd_state_stage() may clear restore_quorum, so use a copy. */
 static void enforce_quorum(const struct place *at)
 {
 	struct drbd_dev_vals *new = &at->dev->new;
@@ -664,7 +657,7 @@ static void enforce_quorum(const struct place *at)
 						&restore);
 }
 
-/* SZ30: another survivor may have got more of the last writes. */
+/* Another survivor may have received more of the Primary's last writes. */
 static void doubt_after_lost_primary(const struct place *at)
 {
 	const struct drbd_state *s = at->s;
@@ -683,7 +676,7 @@ static void doubt_after_lost_primary(const struct place *at)
 		at->dev->new.disk = DRBD_D_CONSISTENT;
 }
 
-/* Nodes that may be online, but are no neighbours. */
+/* Members that are not directly connected */
 static u64 far_members(const struct drbd_state *s)
 {
 	u64 far = s->new.members & ~drbd_node_mask(s->node_id);
@@ -696,7 +689,7 @@ static u64 far_members(const struct drbd_state *s)
 	return far;
 }
 
-/* SZ28, SZ31: I/O waits for data, and after that for far nodes to be outdated. */
+/* Suspend I/O until data is accessible and far-away nodes are outdated. */
 static void freeze_without_data(struct drbd_state *s)
 {
 	bool primary = s->new.role == DRBD_ROLE_PRIMARY;
@@ -724,7 +717,7 @@ static void freeze_without_data(struct drbd_state *s)
 	s->new.susp_nod = s->new.resume_held;
 }
 
-/* SZ33: a new UUID has to be on disk before the first write after the thaw. */
+/* A pending new current UUID must be on disk before I/O resumes. */
 static void freeze_for_new_uuid(struct drbd_state *s)
 {
 	unsigned int d;
@@ -738,7 +731,7 @@ static void freeze_for_new_uuid(struct drbd_state *s)
 	}
 }
 
-/* SZ34 */
+/* After a forced demotion, fail I/O while the device is open for writing. */
 static void fail_after_demote(struct drbd_state *s, unsigned int flags)
 {
 	unsigned int d;
@@ -752,20 +745,12 @@ static void fail_after_demote(struct drbd_state *s, unsigned int flags)
 	}
 }
 
-/**
- * drbd_state_sanitize_io() - consequences of a request, from those of quorum on
- * @s: state vector after drbd_state_sanitize(), with quorum_computed of each
- * device filled in from it
- * @flags: DRBD_CHG_* of the change
- *
- * Source: spec/state.md 2.2, SZ27 to SZ34.
- */
+/* Apply the remaining rules; quorum_computed must be set for each device. */
 void drbd_state_sanitize_io(struct drbd_state *s, unsigned int flags)
 {
 	apply_to_devs(s, flags, enforce_quorum);
 	apply_to_devs(s, flags, doubt_after_lost_primary);
 	freeze_without_data(s);
-	/* SZ32 */
 	s->new.susp_quorum = s->suspend_on_no_quorum && !drbd_state_all_quorate(s, DRBD_NEW);
 	freeze_for_new_uuid(s);
 	fail_after_demote(s, flags);

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What a change of state implies: consequences that follow from a request
+ * Implied state changes
  *
- * In the order of use: drbd_state_sanitize(); then the caller computes quorum
- * from the new copies and fills in quorum_computed of each device; then
- * drbd_state_sanitize_io(). Both only write the new copies.
+ * Call drbd_state_sanitize(), compute quorum from the new state into
+ * quorum_computed of each device, then call drbd_state_sanitize_io(). Both only
+ * modify the new copies.
  */
 #ifndef DRBD_CORE_STATE_SANITIZE_H
 #define DRBD_CORE_STATE_SANITIZE_H

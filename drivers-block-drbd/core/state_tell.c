@@ -1,26 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The state word of P_STATE, composed from the state vector
+ * Conversion between the state vector and P_STATE
  *
- * The word has fewer bits than a node has reasons. For a peer it makes no difference
- * whether I/O waits for an administrator, for quorum or for a new UUID, or which of
- * several things a resync waits for here; but it must know that it does.
+ * The state word has fewer bits than there are reasons to suspend I/O or a
+ * resync. The peer only needs to know that there is one, so several reasons
+ * share a bit.
  */
 
 #include <linux/export.h>
 
 #include "state_tell.h"
 
-/**
- * drbd_state_tell() - what P_STATE tells a peer about a volume
- * @s: state vector
- * @d: index of the device
- * @c: index of the connection to the peer
- * @when: which copies count
- * @wire: filled in
- *
- * Source: spec/state.md 1.2, 1.5.
- */
+/* Build the state word for device @d and the peer of connection @c. */
 void drbd_state_tell(const struct drbd_state *s, unsigned int d, unsigned int c,
 		     enum drbd_state_when when, struct drbd_wire_state *wire)
 {
@@ -47,21 +38,21 @@ void drbd_state_tell(const struct drbd_state *s, unsigned int d, unsigned int c,
 EXPORT_SYMBOL_GPL(drbd_state_tell);
 
 /**
- * drbd_state_told_late() - does a peer speak of a resync that is over?
+ * drbd_state_told_late() - does a P_STATE refer to a finished resync?
  * @s: state vector
  * @d: index of the device
  * @c: index of the connection to the peer
- * @before: connection or replication state that the peer told last
- * @told: the one that it tells now
- * @disk: the state of its disk that it tells now
+ * @before: connection or replication state that the peer reported last
+ * @told: the one that it reports now
+ * @disk: the disk state that it reports now
  *
- * A source may be through while a state of its target is on the way. But a peer whose disk
- * is invalidated becomes the target of all that are Established with it (SZ14), and this is
- * the only way that they hear of it. It has told no resync before; nor need 8.4, which has
- * no third node, though.
+ * A source may finish while a P_STATE of its target is in flight. That must be
+ * told apart from an invalidated peer, which becomes sync target of all
+ * Established peers and announces this by P_STATE only. Such a peer has not
+ * reported a resync before. 8.4 need not have reported one either, but has no
+ * third node.
  *
  * Return: true if the peer's disk stays UpToDate.
- * Source: spec/state.md 3.5 (5), 2.2 SZ14
  */
 bool drbd_state_told_late(const struct drbd_state *s, unsigned int d, unsigned int c, u8 before,
 			  u8 told, enum drbd_disk disk)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * The state word of P_STATE, composed from the state vector
+ * Conversion between the state vector and P_STATE
  */
 #ifndef DRBD_CORE_STATE_TELL_H
 #define DRBD_CORE_STATE_TELL_H

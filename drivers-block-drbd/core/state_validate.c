@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Whether a change of state is allowed
+ * Validation of state changes
  *
- * Hard rules are about what cannot happen, whoever asks. Soft ones protect data
- * and users from wishes, so that they do not apply to facts such as a lost
- * connection. Most of them are about what gets worse: a request that has nothing
- * to do with a problem is not refused because the problem exists.
+ * Hard rules reject impossible transitions. Soft rules protect data and users
+ * from harmful requests; they do not apply to DRBD_CHG_HARD changes such as a
+ * lost connection. Most only reject a change that makes things worse, so an
+ * existing problem does not block an unrelated request.
  *
- * The order of rules is part of the interface, because the first that fails gives
- * the result, and tools react to results in different ways.
+ * The order of the rules is ABI: the first failing rule determines the error
+ * code, and user space reacts differently to each.
  */
 
 #include <linux/array_size.h>
@@ -20,8 +20,9 @@
 #include "state_predicates.h"
 #include "state_validate.h"
 
-/* Where a rule is applied. Rules for devices have no conn and pd, those for
- * connections have no dev and pd.
+/*
+ * Iteration context. Device rules have no conn or pd, connection rules no dev
+ * or pd.
  */
 struct spot {
 	const struct drbd_state *s;
@@ -51,7 +52,6 @@ static bool handshake(const struct drbd_state *s)
 	return false;
 }
 
-/* H1 to H4 */
 static enum drbd_rv hard_conn(const struct spot *at)
 {
 	enum drbd_cstate old = at->conn->old.cstate, new = at->conn->new.cstate;
@@ -70,7 +70,6 @@ static enum drbd_rv hard_conn(const struct spot *at)
 	return DRBD_SS_SUCCESS;
 }
 
-/* H5 */
 static enum drbd_rv hard_dev(const struct spot *at)
 {
 	if (at->dev->old.disk == DRBD_D_DISKLESS &&
@@ -79,7 +78,6 @@ static enum drbd_rv hard_dev(const struct spot *at)
 	return DRBD_SS_SUCCESS;
 }
 
-/* V1 */
 static enum drbd_rv one_primary(const struct spot *at)
 {
 	if (promotes(at->s) && !at->conn->two_primaries &&
@@ -88,7 +86,6 @@ static enum drbd_rv one_primary(const struct spot *at)
 	return DRBD_SS_SUCCESS;
 }
 
-/* V2, V3 */
 static enum drbd_rv may_promote(const struct spot *at)
 {
 	if (!promotes(at->s))
@@ -98,7 +95,6 @@ static enum drbd_rv may_promote(const struct spot *at)
 	return at->s->new.fail_io ? DRBD_SS_DEVICE_IN_USE : DRBD_SS_SUCCESS;
 }
 
-/* V4, V5, V6 */
 static enum drbd_rv soft_conn(const struct spot *at)
 {
 	enum drbd_cstate old = at->conn->old.cstate, new = at->conn->new.cstate;
@@ -112,7 +108,7 @@ static enum drbd_rv soft_conn(const struct spot *at)
 	return DRBD_SS_SUCCESS;
 }
 
-/* V7 */
+/* A peer may not become Primary while this node is, or has readers. */
 static enum drbd_rv peer_promotes(const struct spot *at)
 {
 	const struct drbd_state *s = at->s;
@@ -134,12 +130,11 @@ static enum drbd_rv peer_promotes(const struct spot *at)
 	return DRBD_SS_SUCCESS;
 }
 
-/* V8 */
 static enum drbd_rv no_disk_in_handshake(const struct spot *at)
 {
 	enum drbd_disk old = at->dev->old.disk, new = at->dev->new.disk;
 
-	/* What the peer was told of an attach is not what it would be compared with. */
+	/* The handshake must compare the disk that the peer was told about. */
 	if (handshake(at->s) &&
 	    ((old < DRBD_D_ATTACHING && new == DRBD_D_ATTACHING) ||
 	     (old == DRBD_D_ATTACHING && new >= DRBD_D_NEGOTIATING) ||
@@ -148,7 +143,6 @@ static enum drbd_rv no_disk_in_handshake(const struct spot *at)
 	return DRBD_SS_SUCCESS;
 }
 
-/* V9 */
 static enum drbd_rv no_writer_at_demote(const struct spot *at)
 {
 	if (at->s->old.role == DRBD_ROLE_PRIMARY && at->s->new.role != DRBD_ROLE_PRIMARY &&
@@ -157,7 +151,6 @@ static enum drbd_rv no_writer_at_demote(const struct spot *at)
 	return DRBD_SS_SUCCESS;
 }
 
-/* V10 */
 static enum drbd_rv needs_disk(const struct spot *at)
 {
 	if (at->dev->old.disk == DRBD_D_DISKLESS && at->dev->new.disk > DRBD_D_ATTACHING)
@@ -165,7 +158,7 @@ static enum drbd_rv needs_disk(const struct spot *at)
 	return DRBD_SS_SUCCESS;
 }
 
-/* V11 */
+/* Outdating must not upgrade a disk, except at the end of a resync. */
 static enum drbd_rv no_better_by_outdate(const struct spot *at)
 {
 	enum drbd_disk old = at->dev->old.disk;
@@ -183,7 +176,7 @@ static enum drbd_rv no_better_by_outdate(const struct spot *at)
 	return DRBD_SS_LOWER_THAN_OUTDATED;
 }
 
-/* Does another generation replace that of the own disk? */
+/* Is the local disk about to be resynced to another data generation? */
 static bool is_replaced(const struct spot *at)
 {
 	unsigned int c;
@@ -198,11 +191,13 @@ static bool is_replaced(const struct spot *at)
 	return false;
 }
 
-/* Is it open what users would see? Peers have different generations, since one of them has
- * not met the others yet, and the own disk, which has yet to get the newer data, is of no
- * help. A Primary that went on from the older one would make two out of one. The newer one
- * counts even if it comes from a disk that is not UpToDate itself: with the end of the
- * resync, the peers that have the older one are Outdated.
+/*
+ * Is it ambiguous which data a promotion would expose? UpToDate peers can have
+ * different generations if they have not connected to each other yet, and the
+ * local disk is no help while it waits for a resync. Continuing from the older
+ * generation would cause a split brain. The newer one counts even if its source
+ * is not UpToDate: when the resync ends, the peers with the older one become
+ * Outdated.
  */
 static bool is_ambiguous(const struct spot *at)
 {
@@ -227,7 +222,7 @@ static bool is_ambiguous(const struct spot *at)
 	return false;
 }
 
-/* V12, V13 */
+/* A Primary or a reader must keep access to UpToDate data. */
 static enum drbd_rv keeps_data(const struct spot *at)
 {
 	bool before = drbd_state_data_access(at->s, at->d, DRBD_OLD);
@@ -259,7 +254,6 @@ static void explain_quorum(const struct spot *at)
 	drbd_quorum_text(at->why->text, DRBD_STATE_TEXT_SIZE, at->dev->new.disk, &result);
 }
 
-/* V14 */
 static enum drbd_rv keeps_quorum(const struct spot *at)
 {
 	if (at->s->new.role != DRBD_ROLE_PRIMARY || at->dev->new.have_quorum ||
@@ -269,7 +263,7 @@ static enum drbd_rv keeps_quorum(const struct spot *at)
 	return DRBD_SS_NO_QUORUM;
 }
 
-/* V15 */
+/* Only one disk of a volume may be Negotiating at a time. */
 static enum drbd_rv one_negotiates(const struct spot *at)
 {
 	unsigned int c, negotiating = at->dev->new.disk == DRBD_D_NEGOTIATING;
@@ -289,7 +283,6 @@ static bool needs_fencing(const struct spot *at, enum drbd_state_when when)
 	       pd->repl < DRBD_R_ESTABLISHED && pd->disk > DRBD_D_OUTDATED;
 }
 
-/* V16 */
 static enum drbd_rv fenced(const struct spot *at)
 {
 	if (at->conn->fencing >= DRBD_FENCING_RESOURCE_ONLY &&
@@ -298,7 +291,7 @@ static enum drbd_rv fenced(const struct spot *at)
 	return DRBD_SS_SUCCESS;
 }
 
-/* V17, V18: drbd_state_sanitize() ends such resyncs, so this never happens. */
+/* Should not trigger: drbd_state_sanitize() aborts such resyncs. */
 static enum drbd_rv has_disks(const struct spot *at)
 {
 	const struct drbd_pd_vals *old = &at->pd->old, *new = &at->pd->new;
@@ -314,7 +307,6 @@ static enum drbd_rv has_disks(const struct spot *at)
 	return DRBD_SS_SUCCESS;
 }
 
-/* V19 */
 static enum drbd_rv connected_outdates(const struct spot *at)
 {
 	if (at->dev->old.disk > DRBD_D_OUTDATED && at->dev->new.disk == DRBD_D_OUTDATED &&
@@ -325,7 +317,6 @@ static enum drbd_rv connected_outdates(const struct spot *at)
 	return DRBD_SS_SUCCESS;
 }
 
-/* V20, V21 */
 static enum drbd_rv can_verify(const struct spot *at)
 {
 	if (!drbd_repl_is_verify(at->pd->new.repl) || drbd_repl_is_verify(at->pd->old.repl))
@@ -340,7 +331,6 @@ static bool starts_sync(enum drbd_repl repl)
 	return repl == DRBD_R_STARTING_SYNC_S || repl == DRBD_R_STARTING_SYNC_T;
 }
 
-/* V22 to V26 */
 static enum drbd_rv resync_order(const struct spot *at)
 {
 	enum drbd_repl old = at->pd->old.repl, new = at->pd->new.repl;
@@ -362,8 +352,9 @@ static enum drbd_rv resync_order(const struct spot *at)
 	return DRBD_SS_SUCCESS;
 }
 
-/* Good data, perhaps the last, is not given up for data that is known to be bad. Both ends
- * look, as each knows its own disk best.
+/*
+ * Don't overwrite good data, possibly the last copy, with known bad data. Both
+ * sides check, as each knows its own disk best.
  */
 static enum drbd_rv good_source(const struct spot *at)
 {
@@ -377,7 +368,7 @@ static enum drbd_rv good_source(const struct spot *at)
 	       DRBD_SS_NO_UP_TO_DATE_DISK : DRBD_SS_SUCCESS;
 }
 
-/* V27 */
+/* A peer configured with "bitmap no" may not attach. */
 static enum drbd_rv has_bitmap(const struct spot *at)
 {
 	if (!at->pd->bitmap && at->pd->old.disk == DRBD_D_DISKLESS &&
@@ -386,7 +377,7 @@ static enum drbd_rv has_bitmap(const struct spot *at)
 	return DRBD_SS_SUCCESS;
 }
 
-/* All checks for one peer, then those for the next: of one device, if at is at one. */
+/* Run all @checks for each peer in turn, with pd set if @at has a device. */
 static enum drbd_rv each_peer(struct spot *at, const check *checks, unsigned int n)
 {
 	unsigned int c, i;
@@ -435,15 +426,7 @@ static void no_reason(struct drbd_state_reason *why)
 	why->text[0] = 0;
 }
 
-/**
- * drbd_state_check_hard() - whether a change can happen at all
- * @s: state vector, sanitised
- * @why: set to what is about, if it cannot
- *
- * Source: spec/state.md 2.3.
- *
- * Return: DRBD_SS_SUCCESS, or why not.
- */
+/* Apply the hard rules to a sanitized state; fills in @why on failure. */
 enum drbd_rv drbd_state_check_hard(const struct drbd_state *s, struct drbd_state_reason *why)
 {
 	static const check conn_checks[] = { hard_conn };
@@ -459,16 +442,7 @@ enum drbd_rv drbd_state_check_hard(const struct drbd_state *s, struct drbd_state
 }
 EXPORT_SYMBOL_GPL(drbd_state_check_hard);
 
-/**
- * drbd_state_check_soft() - whether a request is allowed
- * @s: state vector, sanitised
- * @flags: DRBD_CHG_* of the change
- * @why: set to what it is about, if it is not allowed
- *
- * Source: spec/state.md 2.4.
- *
- * Return: DRBD_SS_SUCCESS, or why not.
- */
+/* Apply the soft rules to a sanitized state; fills in @why on failure. */
 enum drbd_rv drbd_state_check_soft(const struct drbd_state *s, unsigned int flags,
 				   struct drbd_state_reason *why)
 {
@@ -498,16 +472,6 @@ enum drbd_rv drbd_state_check_soft(const struct drbd_state *s, unsigned int flag
 }
 EXPORT_SYMBOL_GPL(drbd_state_check_soft);
 
-/**
- * drbd_state_validate() - whether a change may be committed
- * @s: state vector, sanitised
- * @flags: DRBD_CHG_* of the change
- * @why: set to what it is about, if it may not
- *
- * Source: spec/state.md 2.1, step 5.
- *
- * Return: DRBD_SS_SUCCESS, or why not.
- */
 enum drbd_rv drbd_state_validate(const struct drbd_state *s, unsigned int flags,
 				 struct drbd_state_reason *why)
 {
@@ -543,7 +507,7 @@ static bool cw_conn(const struct drbd_state_conn *conn, struct drbd_state_cw *cw
 	return true;
 }
 
-/* A peer with a disk takes part in an attach, if all connected ones can. */
+/* An attach is cluster-wide if a peer has a disk and no peer runs 8.4. */
 static bool cw_attach(const struct drbd_state *s, unsigned int d)
 {
 	bool peer_disk = false;
@@ -604,15 +568,11 @@ static bool cw_pd(const struct drbd_state *s, unsigned int d, unsigned int c,
 	return cw->kind != DRBD_CW_NONE;
 }
 
-/**
- * drbd_state_cluster_wide() - whether a request needs a two-phase commit
- * @s: state vector with the request in its new copies, not sanitised yet
- * @flags: DRBD_CHG_* of the change
- * @cw: set to how it is put to the cluster
- *
- * Empty transactions and those for a resize change no state; they are begun by
- * who needs them. A bitmap resync can be requested from peers that speak 120 or
- * newer only, which the caller sees to. Source: spec/state.md 4.1.
+/*
+ * Determine whether the request in @s, not yet sanitized, needs a two-phase
+ * commit. Empty and resize transactions change no state and are started
+ * directly. The caller must only request a bitmap-based resync from peers with
+ * protocol 120 or later.
  */
 void drbd_state_cluster_wide(const struct drbd_state *s, unsigned int flags,
 			     struct drbd_state_cw *cw)

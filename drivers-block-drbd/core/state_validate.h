@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Whether a change of state is allowed, and whether the cluster has to agree
+ * Validation of state changes, and which ones are cluster-wide
  */
 #ifndef DRBD_CORE_STATE_VALIDATE_H
 #define DRBD_CORE_STATE_VALIDATE_H
@@ -10,10 +10,10 @@
 #define DRBD_STATE_TEXT_SIZE	80
 
 /**
- * struct drbd_state_reason - why a change was refused
- * @volume: volume number, or DRBD_NO_VOLUME if it is not about one
- * @node_id: of the peer, or DRBD_NO_NODE if it is not about one
- * @text: more than the result says, for users; empty if there is no more
+ * struct drbd_state_reason - why a state change was refused
+ * @volume: volume concerned, or DRBD_NO_VOLUME
+ * @node_id: peer concerned, or DRBD_NO_NODE
+ * @text: additional explanation for the user, may be empty
  */
 struct drbd_state_reason {
 	int volume;
@@ -22,17 +22,17 @@ struct drbd_state_reason {
 };
 
 /**
- * enum drbd_state_cw_kind - kind of a change that needs a two-phase commit
- * @DRBD_CW_NONE: needs none
+ * enum drbd_state_cw_kind - state changes that need a two-phase commit
+ * @DRBD_CW_NONE: local change
  * @DRBD_CW_PROMOTE: Secondary to Primary
  * @DRBD_CW_DEMOTE: Primary to Secondary
  * @DRBD_CW_CONNECT: a connection becomes Connected
- * @DRBD_CW_DISCONNECT: a connection is closed in order
+ * @DRBD_CW_DISCONNECT: graceful disconnect
  * @DRBD_CW_ATTACH: end of an attach
- * @DRBD_CW_DETACH: begin of a detach
+ * @DRBD_CW_DETACH: start of a detach
  * @DRBD_CW_FULL_SYNC: start of a full resync
  * @DRBD_CW_VERIFY: start of online verify
- * @DRBD_CW_BITMAP_SYNC: request of a resync by bitmap
+ * @DRBD_CW_BITMAP_SYNC: start of a bitmap-based resync
  * @DRBD_CW_REMOVE_VOLUME: a volume is deleted
  */
 enum drbd_state_cw_kind {
@@ -50,11 +50,11 @@ enum drbd_state_cw_kind {
 };
 
 /**
- * struct drbd_state_cw - how a change is put to the cluster
- * @kind: what it is
+ * struct drbd_state_cw - parameters of a cluster-wide state change
+ * @kind: type of change
  * @volume: volume number of the request, or DRBD_NO_VOLUME
  * @target: node id of the target, or DRBD_NO_NODE for all
- * @last: the initiator sends the verdict before it applies the change itself
+ * @last: the initiator sends the commit before it applies the change locally
  */
 struct drbd_state_cw {
 	enum drbd_state_cw_kind kind;

@@ -1,27 +1,25 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The automaton of two-phase commits: where events arrive
+ * State machine of the two-phase commit: event entry points
  *
- * A change that concerns the whole cluster (who is Primary, who is connected, which
- * disk takes part) has to be possible on every node, and has to happen on all of
- * them or on none. The initiator asks everybody with PREPARE, and tells what came
- * out with COMMIT or ABORT. Not everybody is connected with everybody, so nodes
- * pass PREPARE on to neighbours that nobody has asked yet, and collect their
- * answers before they answer themselves. With redundant paths a node may be asked
- * several times: all who asked are its parents, they all get its answer, and it
- * keeps its promise for as long as one of them can still deliver the verdict.
+ * A cluster-wide state change (role, connection, disk) must be valid on every
+ * node and happen on all or none. The initiator sends PREPARE and then COMMIT
+ * or ABORT. The cluster need not be fully connected, so nodes forward PREPARE
+ * to neighbors that have not been reached yet and collect their replies before
+ * replying themselves. With redundant paths a node can get PREPARE from several
+ * parents. It replies to all of them and stays prepared as long as one of them
+ * can still deliver the outcome.
  *
- * A node that loses its last parent cannot learn the verdict, so it forgets the
- * transaction and tells those behind it by an ABORT "to all nodes". Such an ABORT
- * says nothing about what the initiator decided. It therefore only counts as the
- * loss of its sender: who has another parent keeps waiting, and who is no child of
- * the sender ignores it. Executed like an initiator's ABORT it could overtake a
+ * A node that loses its last parent cannot learn the outcome. It drops the
+ * transaction and sends an ABORT addressed to all nodes. Such an ABORT says
+ * nothing about the initiator's decision and only counts as the loss of its
+ * sender: a node with another parent keeps waiting, and one that is not the
+ * sender's child ignores it. Treated as a real ABORT, it could overtake a
  * COMMIT on another path, and the nodes would disagree.
  *
- * Nothing here blocks. What takes time (checking, applying, waiting for readers to
- * leave) is an action with an answering call, and the transaction stays active, which
- * holds off others, until that call. Answers that belong to a transaction that is over
- * meanwhile are recognised by its tid.
+ * Nothing here blocks. Slow steps (checking, applying, waiting for readers) are
+ * actions with a completion call, and the transaction stays active until then.
+ * Late completions are recognized by their tid.
  */
 
 #include <linux/bug.h>
@@ -78,7 +76,7 @@ void drbd_twopc_add_timer(struct drbd_twopc_actions *acts, enum drbd_twopc_timer
 	action->ms = ms;
 }
 
-/* The end of the last transaction is not forgotten. */
+/* Preserves the ring of finished transactions. */
 void drbd_twopc_begin(struct drbd_twopc *tp, enum drbd_twopc_state state,
 		      const struct drbd_twopc_msg *prepare)
 {
@@ -87,7 +85,7 @@ void drbd_twopc_begin(struct drbd_twopc *tp, enum drbd_twopc_state state,
 	tp->msg = *prepare;
 }
 
-/* Back to idle; what is to be sent or said has been added before. */
+/* Return to idle; the caller has already added any packets and results. */
 void drbd_twopc_end(struct drbd_twopc *tp, struct drbd_twopc_actions *acts)
 {
 	drbd_twopc_add(acts, DRBD_TWOPC_STOP_TIMER)->timer = DRBD_TWOPC_TIMER_MAIN;
@@ -95,7 +93,7 @@ void drbd_twopc_end(struct drbd_twopc *tp, struct drbd_twopc_actions *acts)
 	tp->state = DRBD_TWOPC_IDLE;
 }
 
-/* COMMIT or ABORT of the active transaction, as this node would start it. */
+/* Build a COMMIT or ABORT for the active transaction. */
 struct drbd_twopc_msg drbd_twopc_end_msg(const struct drbd_twopc *tp, enum drbd_twopc_cmd cmd)
 {
 	struct drbd_twopc_msg end = tp->msg;
@@ -115,11 +113,6 @@ bool drbd_twopc_initiates(const struct drbd_twopc *tp)
 	return tp->state != DRBD_TWOPC_IDLE && tp->msg.initiator == tp->me;
 }
 
-/**
- * drbd_twopc_init() - begin with no transaction
- * @tp: the automaton
- * @me: own node id
- */
 void drbd_twopc_init(struct drbd_twopc *tp, int me)
 {
 	memset(tp, 0, sizeof(*tp));
@@ -127,14 +120,10 @@ void drbd_twopc_init(struct drbd_twopc *tp, int me)
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_init);
 
-/**
- * drbd_twopc_active() - which transaction is active
- * @tp: the automaton
- *
- * While one is active, devices must not be opened for the first time, as a peer may
- * rely on that. Source: spec/state.md 4.10, 5.3.
- *
- * Return: the transaction, with DRBD_NO_NODE as initiator if there is none.
+/*
+ * The active transaction; its initiator is DRBD_NO_NODE if there is none. While
+ * one is active, a closed device must not be opened, as a peer may rely on it
+ * being closed.
  */
 struct drbd_twopc_id drbd_twopc_active(const struct drbd_twopc *tp)
 {
@@ -148,16 +137,7 @@ struct drbd_twopc_id drbd_twopc_active(const struct drbd_twopc *tp)
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_active);
 
-/**
- * drbd_twopc_is_resize() - does a packet belong to a resize
- * @tp: the automaton
- * @initiator: of the packet
- * @tid: of the packet
- *
- * To decode COMMIT, ABORT and replies, which do not tell. Source: spec/wire.md 5.12.
- *
- * Return: true if that transaction is active, and a resize.
- */
+/* Needed to decode COMMIT, ABORT and replies, which do not carry the type. */
 bool drbd_twopc_is_resize(const struct drbd_twopc *tp, int initiator, u32 tid)
 {
 	struct drbd_twopc_id id = drbd_twopc_active(tp);
@@ -166,15 +146,9 @@ bool drbd_twopc_is_resize(const struct drbd_twopc *tp, int initiator, u32 tid)
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_is_resize);
 
-/**
- * drbd_twopc_connects() - is the active transaction a connect with a peer
- * @tp: the automaton
- * @peer: node id
- *
- * Only then initial packets of the peer count; others belong to an attempt that was
- * aborted. Source: spec/state.md 4.8, 13 (17).
- *
- * Return: true if it is.
+/*
+ * Is the active transaction a connect with @peer? Otherwise its handshake
+ * packets belong to an aborted attempt.
  */
 bool drbd_twopc_connects(const struct drbd_twopc *tp, int peer)
 {
@@ -255,17 +229,7 @@ static void reply_packet(struct drbd_twopc *tp, const struct drbd_twopc_env *env
 		drbd_twopc_p_evaluate(tp, acts);
 }
 
-/**
- * drbd_twopc_packet() - a packet arrived
- * @tp: the automaton
- * @env: the resource
- * @from: node that sent it
- * @msg: the packet
- * @waited: this packet was deferred (DRBD_TWOPC_DEFER) before
- * @acts: what to do
- *
- * Source: spec/state.md 4.4, 4.5; spec/wire.md 5.12.
- */
+/* Handle a received packet. @waited: it was deferred before. */
 void drbd_twopc_packet(struct drbd_twopc *tp, const struct drbd_twopc_env *env, int from,
 		       const struct drbd_twopc_msg *msg, bool waited,
 		       struct drbd_twopc_actions *acts)
@@ -291,16 +255,9 @@ void drbd_twopc_packet(struct drbd_twopc *tp, const struct drbd_twopc_env *env, 
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_packet);
 
-/**
- * drbd_twopc_unsent() - a PREPARE could not be sent
- * @tp: the automaton
- * @env: the resource
- * @nodes: nodes that did not get it
- * @acts: what to do
- *
- * They do not count as asked. If the target of the change is one of them the change
- * makes no sense any more, and those who were asked have to know. Source:
- * spec/state.md 4.3 (step 6), 13 (3).
+/*
+ * PREPARE could not be sent to @nodes, which then do not count as asked. If the
+ * target of the change is among them, the transaction is aborted.
  */
 void drbd_twopc_unsent(struct drbd_twopc *tp, const struct drbd_twopc_env *env, u64 nodes,
 		       struct drbd_twopc_actions *acts)
@@ -319,16 +276,7 @@ void drbd_twopc_unsent(struct drbd_twopc *tp, const struct drbd_twopc_env *env, 
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_unsent);
 
-/**
- * drbd_twopc_shaken() - a connect handshake got further
- * @tp: the automaton
- * @env: the resource
- * @peer: node at the other end
- * @hs: what it found out so far
- * @acts: what to do
- *
- * Source: spec/state.md 4.8.
- */
+/* The connect handshake with @peer has made progress. */
 void drbd_twopc_shaken(struct drbd_twopc *tp, const struct drbd_twopc_env *env, int peer,
 		       const struct drbd_twopc_handshake *hs, struct drbd_twopc_actions *acts)
 {
@@ -349,15 +297,10 @@ void drbd_twopc_shaken(struct drbd_twopc *tp, const struct drbd_twopc_env *env, 
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_shaken);
 
-/**
- * drbd_twopc_applied() - DRBD_TWOPC_APPLY was done
- * @tp: the automaton
- * @env: the resource, after the change
- * @rv: result; an initiator that applies before it sends COMMIT may still fail,
- *	all others find out here that they disagree with the cluster
- * @acts: what to do
- *
- * Source: spec/state.md 4.3 (step 13), 4.5.
+/*
+ * Completes DRBD_TWOPC_APPLY; @env is the state afterwards. A failure @rv only
+ * aborts if this is an initiator that has not sent COMMIT yet; otherwise it
+ * means that this node now disagrees with the cluster.
  */
 void drbd_twopc_applied(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 			enum drbd_rv rv, struct drbd_twopc_actions *acts)
@@ -371,15 +314,7 @@ void drbd_twopc_applied(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_applied);
 
-/**
- * drbd_twopc_lost() - a connection was lost
- * @tp: the automaton
- * @env: the resource, after the loss
- * @peer: node at the other end
- * @acts: what to do
- *
- * Source: spec/state.md 4.10.
- */
+/* The connection to @peer was lost; @env already reflects that. */
 void drbd_twopc_lost(struct drbd_twopc *tp, const struct drbd_twopc_env *env, int peer,
 		     struct drbd_twopc_actions *acts)
 {
@@ -392,16 +327,7 @@ void drbd_twopc_lost(struct drbd_twopc *tp, const struct drbd_twopc_env *env, in
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_lost);
 
-/**
- * drbd_twopc_expired() - a timer expired
- * @tp: the automaton
- * @env: the resource
- * @tid: transaction that was active when the timer was started
- * @timer: which timer
- * @acts: what to do
- *
- * Source: spec/state.md 4.3 (step 7), 4.5.
- */
+/* @tid is the transaction that was active when @timer was started. */
 void drbd_twopc_expired(struct drbd_twopc *tp, const struct drbd_twopc_env *env, u32 tid,
 			enum drbd_twopc_timer timer, struct drbd_twopc_actions *acts)
 {

@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * The automaton of two-phase commits: initiator, participant and forwarder
+ * State machine of the two-phase commit: initiator, participant and forwarder
  *
- * One struct drbd_twopc per resource. Each thing that happens is one call, made
- * under the lock that protects it together with the resource's state. A call
- * updates the struct and fills a list of actions, which the caller carries out in
- * order; none of the calls takes pointers to keep.
+ * There is one struct drbd_twopc per resource. Each event is one call, made
+ * under the resource's state lock. It updates the struct and fills a list of
+ * actions that the caller executes in order. No pointers are kept.
  */
 #ifndef DRBD_CORE_TWOPC_H
 #define DRBD_CORE_TWOPC_H
@@ -13,24 +12,25 @@
 #include "twopc_reply.h"
 #include "twopc_rules.h"
 
-/* More than any event leads to */
+/* Upper bounds for a single event */
 #define DRBD_TWOPC_MAX_ACTIONS	12
 #define DRBD_TWOPC_MAX_MSGS	4
 
-/* Transactions that a node remembers after their end */
+/* Number of finished transactions that are remembered */
 #define DRBD_TWOPC_MAX_DONE	16
 
 /**
- * enum drbd_twopc_state - what a node is doing for the active transaction
- * @DRBD_TWOPC_IDLE: there is none
- * @DRBD_TWOPC_ASKING: initiator, waits for answers
- * @DRBD_TWOPC_ASKING_84: initiator, waits for the answer of an 8.4 peer
- * @DRBD_TWOPC_SETTLING: initiator of a connect that failed, waits for the rest of
- *	the peer's initial packets
+ * enum drbd_twopc_state - this node's stage in the active transaction
+ * @DRBD_TWOPC_IDLE: no transaction
+ * @DRBD_TWOPC_ASKING: initiator, waits for replies
+ * @DRBD_TWOPC_ASKING_84: initiator, waits for the reply of an 8.4 peer
+ * @DRBD_TWOPC_SETTLING: initiator of a failed connect, waits for the rest of
+ *	the peer's handshake packets
  * @DRBD_TWOPC_SIZING: initiator of a resize, waits for drbd_twopc_sized()
  * @DRBD_TWOPC_APPLYING: initiator, waits for drbd_twopc_applied()
  * @DRBD_TWOPC_CHECKING: participant, waits for drbd_twopc_checked()
- * @DRBD_TWOPC_COLLECTING: participant, waits for answers
+ * @DRBD_TWOPC_COLLECTING: participant, waits for replies to the forwarded
+ *	PREPARE
  * @DRBD_TWOPC_ANSWERED: participant, waits for COMMIT or ABORT
  * @DRBD_TWOPC_EXECUTING: participant, waits for drbd_twopc_applied()
  */
@@ -48,9 +48,10 @@ enum drbd_twopc_state {
 };
 
 /**
- * enum drbd_twopc_timer - timers, one of each at most
- * @DRBD_TWOPC_TIMER_MAIN: bounds the transaction
- * @DRBD_TWOPC_TIMER_READERS: participant: bounds the wait for readers to leave
+ * enum drbd_twopc_timer - timers of a transaction
+ * @DRBD_TWOPC_TIMER_MAIN: transaction timeout
+ * @DRBD_TWOPC_TIMER_READERS: participant: timeout for readers to close the
+ *	device
  */
 enum drbd_twopc_timer {
 	DRBD_TWOPC_TIMER_MAIN,
@@ -58,34 +59,34 @@ enum drbd_twopc_timer {
 };
 
 /**
- * enum drbd_twopc_act - something to do
- * @DRBD_TWOPC_SEND: send @msg to @nodes, at once; with a PREPARE goes a ping. Nodes
- *	that it cannot be sent to: drbd_twopc_unsent()
+ * enum drbd_twopc_act - actions for the caller
+ * @DRBD_TWOPC_SEND: send @msg to @nodes now, and ping them if it is a PREPARE;
+ *	report failures with drbd_twopc_unsent()
  * @DRBD_TWOPC_SEND_84: send the request in @msg to the 8.4 peer @node
- * @DRBD_TWOPC_CHECK: find out whether the change in @msg is possible here, as
- *	@scope says, without keeping it: drbd_twopc_checked()
- * @DRBD_TWOPC_HS_RESET: forget what the handshake with @node found out
- * @DRBD_TWOPC_HS_SEND: send the initial packets to @node, and freeze the UUIDs that
- *	are in them
- * @DRBD_TWOPC_HS_RELEASE: forget what the handshake with @node found out, and let
- *	UUIDs change again
- * @DRBD_TWOPC_SIZE: initiator of a resize: decide the size: drbd_twopc_sized()
- * @DRBD_TWOPC_WRITE_BITMAP: the neighbour @node demotes: write the bitmap first
- * @DRBD_TWOPC_APPLY: change the state, see &struct drbd_twopc_apply:
+ * @DRBD_TWOPC_CHECK: validate the change in @msg for @scope without applying
+ *	it, then call drbd_twopc_checked()
+ * @DRBD_TWOPC_HS_RESET: discard the handshake results for @node
+ * @DRBD_TWOPC_HS_SEND: send the handshake packets to @node, and freeze the
+ *	UUIDs in them
+ * @DRBD_TWOPC_HS_RELEASE: discard the handshake results for @node, and unfreeze
+ *	the UUIDs
+ * @DRBD_TWOPC_SIZE: determine the new size, then call drbd_twopc_sized()
+ * @DRBD_TWOPC_WRITE_BITMAP: peer @node is being demoted; write the bitmap first
+ * @DRBD_TWOPC_APPLY: change the state as in &struct drbd_twopc_apply, then call
  *	drbd_twopc_applied()
- * @DRBD_TWOPC_START_TIMER: (re)start @timer with @ms; in answer to a packet from
- *	when it arrived: drbd_twopc_expired()
+ * @DRBD_TWOPC_START_TIMER: (re)start @timer with @ms, counted from the arrival
+ *	of the packet if there is one; on expiry call drbd_twopc_expired()
  * @DRBD_TWOPC_STOP_TIMER: stop @timer
- * @DRBD_TWOPC_DEFER: keep the packet, and the stream that it came from, until the
- *	active transaction ends or @ms are over; then present it again
- * @DRBD_TWOPC_WAIT: initiator: wait until the active transaction ends, or @ms are
- *	over, then begin again
- * @DRBD_TWOPC_BACK_OFF: initiator: wait for a random time of less than @ms, then
- *	begin again
- * @DRBD_TWOPC_DONE: initiator: the result is @rv; @node is who refused, if one did;
- *	@ms as for BACK_OFF, for those who repeat by themselves
- * @DRBD_TWOPC_ENDED: no transaction is active any more: wake all that wait for that
- * @DRBD_TWOPC_BAD_PACKET: the peer sent @value in @field: drop the connection
+ * @DRBD_TWOPC_DEFER: hold the packet and its stream until the active
+ *	transaction ends or for @ms, then deliver it again
+ * @DRBD_TWOPC_WAIT: initiator: wait until the active transaction ends or for
+ *	@ms, then start again
+ * @DRBD_TWOPC_BACK_OFF: initiator: wait for a random time below @ms, then start
+ *	again
+ * @DRBD_TWOPC_DONE: initiator: the result is @rv; @node refused, if any; @ms as
+ *	for BACK_OFF, for callers that retry by themselves
+ * @DRBD_TWOPC_ENDED: no transaction is active any more; wake the waiters
+ * @DRBD_TWOPC_BAD_PACKET: invalid @value in @field; drop the connection
  */
 enum drbd_twopc_act {
 	DRBD_TWOPC_SEND,
@@ -107,18 +108,9 @@ enum drbd_twopc_act {
 	DRBD_TWOPC_BAD_PACKET,
 };
 
-/**
- * struct drbd_twopc_action - one thing to do; members that @act does not name are 0
- * @act: what to do
- * @node: a node id
- * @nodes: mask of nodes
- * @msg: a packet in the same list, or NULL
- * @scope: what the change is to this node
- * @timer: which timer
- * @ms: time, in ms
- * @rv: result
- * @field: name of a member of &struct drbd_twopc_msg
- * @value: its value
+/*
+ * An action. Members that enum drbd_twopc_act does not mention for @act are 0.
+ * @msg points into the same struct drbd_twopc_actions.
  */
 struct drbd_twopc_action {
 	enum drbd_twopc_act act;
@@ -136,20 +128,19 @@ struct drbd_twopc_action {
 /**
  * struct drbd_twopc_apply - details of DRBD_TWOPC_APPLY
  * @initiator: this node is the initiator
- * @scope: participant: what the change is; a connect applies what the handshake
- *	found out in the same step. DRBD_TWOPC_FAR: only what the other members say,
- *	and disks that wait for a commit to become Outdated
+ * @scope: participant: scope of the change. A connect also applies the
+ *	handshake results. With DRBD_TWOPC_FAR, only the other members apply,
+ *	and disks that wait for a commit become Outdated.
  * @members: new mask of members
- * @departed: the other side of a disconnect that splits the cluster; to be removed from
- *	the members in a second change, if this node still has quorum after the first
- * @recalc: compute quorum again, even if nothing else changes
- * @outdate: make own disks that are better than Outdated become Outdated: there is
- *	a Primary that is not a neighbour
- * @confirm: make Consistent disks UpToDate, unless a survivor of a lost Primary has
- *	still to be reconciled: there is no such Primary
- * @peer_outdated: the initiator's disks are Outdated from now on
- * @far_nodes: promote: nodes whose disks, if unknown, are Outdated from now on,
- *	because they see the new Primary only through others
+ * @departed: the other side of a disconnect that splits the cluster; remove it
+ *	from the members in a second change if quorum survives the first
+ * @recalc: recompute quorum even if nothing else changes
+ * @outdate: outdate the local disks: there is a Primary that is not a neighbor
+ * @confirm: there is no such Primary; make Consistent disks UpToDate unless
+ *	reconciliation is pending
+ * @peer_outdated: mark the initiator's disks Outdated
+ * @far_nodes: promote: nodes that reach the new Primary only indirectly; mark
+ *	their DUnknown disks Outdated
  * @size: resize: new size in sectors
  * @primary_nodes: Primaries; in a resize, those with a disk
  * @parents: resize: for drbd_twopc_resize_resync()
@@ -171,13 +162,9 @@ struct drbd_twopc_apply {
 	u64 children;
 };
 
-/**
- * struct drbd_twopc_actions - what to do after an event, in order
- * @n: number of actions
- * @action: the actions
- * @apply: details of DRBD_TWOPC_APPLY
- * @nmsgs: number of packets
- * @msg: packets that actions point to; do not copy the list
+/*
+ * The actions for one event, in order. They point into @msg, so this structure
+ * must not be copied. @apply belongs to DRBD_TWOPC_APPLY.
  */
 struct drbd_twopc_actions {
 	unsigned int n;
@@ -188,25 +175,26 @@ struct drbd_twopc_actions {
 };
 
 /**
- * struct drbd_twopc_env - what the automaton needs to know of a resource, each time
+ * struct drbd_twopc_env - snapshot of the resource, passed with each event
  * @connected: nodes that are Connected
  * @connecting: nodes that are Connecting
  * @configured: peers that have a connection configured
  * @two_primaries: those of @configured that allow two Primaries
  * @primary_peers: nodes of @connected that are Primary
- * @peers_84: nodes of @connected that speak a protocol before 110
+ * @peers_84: nodes of @connected with a protocol before 110
  * @members: mask of members
  * @diskful: configured peers with "bitmap yes" on some volume
  * @diskless: configured peers with "bitmap no" on some volume
  * @primary: this node is Primary
- * @data_access: this node has access to data on some volume, and no peer told that it is
- *	old, see drbd_uuid_is_behind(); on start of a promote, as it will have
- * @have_disk: some volume has a disk here
- * @reader: some volume is open here, read-only
+ * @data_access: some volume has access to data that no peer has shown to be
+ *	stale, see drbd_uuid_is_behind(); when starting a promotion, as it will
+ *	be afterwards
+ * @have_disk: some volume has a local disk
+ * @reader: some volume is open read-only
  * @quorate: all volumes have quorum
- * @peer_quorate: some neighbour has quorum on all its volumes
- * @known_volume: with a PREPARE: its volume exists here
- * @no_volumes: there is none here, and nothing to shake hands about
+ * @peer_quorate: some neighbor has quorum on all its volumes
+ * @known_volume: for a PREPARE: its volume exists locally
+ * @no_volumes: there are no volumes, and thus no handshake packets
  * @twopc_timeout: option twopc-timeout, in 0.1 s
  * @retry_timeout: option twopc-retry-timeout, in 0.1 s
  * @auto_promote_timeout: option auto-promote-timeout, in 0.1 s
@@ -237,19 +225,19 @@ struct drbd_twopc_env {
 };
 
 /**
- * struct drbd_twopc_request - a change that this node wants
+ * struct drbd_twopc_request - a state change initiated by this node
  * @volume: volume, or DRBD_NO_VOLUME
  * @target: node at the other end of the connection, or DRBD_NO_NODE
  * @mask: fields of the state word to change, none for an empty transaction
  * @value: new values of these
  * @resume: empty transaction: apply it last (primary-resume)
  * @resize: change the size
- * @user_size: resize: size that the user asks for in sectors, 0 for none
- * @dds_flags: resize: flags for others
- * @max_size: resize: largest size here, or DRBD_TWOPC_SIZE_UNLIMITED
+ * @user_size: resize: requested size in sectors, 0 for none
+ * @dds_flags: resize: DRBD_SIZE_* flags
+ * @max_size: resize: local maximum, or DRBD_TWOPC_SIZE_UNLIMITED
  * @diskful_primary: resize: this node is Primary and has a disk
- * @no_retry: do not retry, fail
- * @attempt: number of attempts; 0 at first
+ * @no_retry: fail instead of retrying
+ * @attempt: number of attempts so far; initially 0
  */
 struct drbd_twopc_request {
 	s32 volume;
@@ -267,9 +255,9 @@ struct drbd_twopc_request {
 };
 
 /**
- * struct drbd_twopc_local - what a participant says to a change
+ * struct drbd_twopc_local - result of a participant's DRBD_TWOPC_CHECK
  * @rv: DRBD_SS_SUCCESS, or why it is not possible
- * @max_size: resize: largest size here, or DRBD_TWOPC_SIZE_UNLIMITED
+ * @max_size: resize: local maximum, or DRBD_TWOPC_SIZE_UNLIMITED
  * @diskful_primary: resize: this node is Primary and has a disk
  */
 struct drbd_twopc_local {
@@ -279,11 +267,11 @@ struct drbd_twopc_local {
 };
 
 /**
- * struct drbd_twopc_handshake - what a connect handshake found out so far
- * @complete: all of the peer's initial packets are there
- * @retry: wants another try
- * @disconnect: wants no connection
- * @sizes_differ: the two ends may not have the same size yet
+ * struct drbd_twopc_handshake - progress of a connect handshake
+ * @complete: all of the peer's handshake packets have arrived
+ * @retry: the handshake must be repeated
+ * @disconnect: the handshake refuses the connection
+ * @sizes_differ: the two nodes may not agree on the size yet
  */
 struct drbd_twopc_handshake {
 	bool complete;
@@ -292,38 +280,34 @@ struct drbd_twopc_handshake {
 	bool sizes_differ;
 };
 
-/**
- * struct drbd_twopc_done - a transaction that is over
- * @id: which
- * @answer: what a node says that is still asked
- */
+/* A finished transaction, and the reply to a late PREPARE for it */
 struct drbd_twopc_done {
 	struct drbd_twopc_id id;
 	enum drbd_twopc_cmd answer;
 };
 
 /**
- * struct drbd_twopc - active transaction of a resource
- * @me: own node id
- * @done: the last transactions of others that ended here, unused ones have tid 0
+ * struct drbd_twopc - two-phase commit state of a resource
+ * @me: local node id
+ * @done: ring of finished transactions of other nodes; tid 0 if unused
  * @next_done: index of the oldest in @done
- * @state: what this node is doing; the rest is only valid if it is not idle
- * @msg: PREPARE as sent or accepted, with nodes_to_reach as passed on
- * @votes: answers
- * @reply: what those who answered know; initiator: those on this side of the
- *	connection that is to change
- * @target_reachable: initiator: nodes on the side of the target
+ * @state: stage; the following members are only valid if it is not idle
+ * @msg: PREPARE as sent or accepted, with nodes_to_reach as forwarded
+ * @votes: replies so far
+ * @reply: merged contents of the replies; initiator: only from this side of the
+ *	connection that is being changed
+ * @target_reachable: initiator: nodes on the target's side
  * @gone: initiator: nodes of @votes.asked that were lost
- * @rv: initiator: result, while settling; participant: that of a check which waits
- *	for readers
+ * @rv: initiator: result while settling; participant: result of a check that
+ *	waits for readers
  * @verdict_first: initiator: COMMIT precedes the local change
- * @data_access: initiator: @data_access at the start
+ * @data_access: initiator: drbd_twopc_env.data_access at the start
  * @no_retry: initiator: as requested
  * @attempt: initiator: as requested
  * @parents: participant: nodes that sent PREPARE
- * @scope: participant: what the change is
- * @own_weak: participant: nodes that are weak as this one is Primary
- * @answer: participant: what it answered
+ * @scope: participant: scope of the change
+ * @own_weak: participant: nodes that are weak because this node is Primary
+ * @answer: participant: its reply
  * @readers_waited: participant: the wait for readers has begun
  * @end: COMMIT that is being executed, or that is to be sent
  * @target_end: initiator of a disconnect that splits: COMMIT for the target

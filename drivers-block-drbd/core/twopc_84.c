@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * State change requests from and to a peer of version 8.4
+ * State change requests to and from a DRBD 8.4 peer
  *
- * With an 8.4 peer there are two nodes, and nothing to prepare: the peer checks,
- * answers and changes, and who asked changes after it. A request takes the place of
- * a transaction here, so that a two-phase commit and a request never run at once.
- * There is no timeout, because a request cannot be taken back. A peer that is dead
- * does not answer pings either, and when the connection is gone its state is not of
- * interest any more.
+ * With 8.4 there are two nodes and no prepare phase: the peer validates,
+ * replies and applies the change, then the requester applies it. A request
+ * occupies the transaction slot, so it never overlaps a two-phase commit. It
+ * has no timeout because it cannot be withdrawn; a dead peer is detected by
+ * pings, and its state no longer matters then.
  */
 
 #include <linux/export.h>
@@ -15,27 +14,19 @@
 #include "twopc_84.h"
 #include "twopc_parts.h"
 
-/* From here on connections have volumes, and P_CONN_ST_CHG_REQ exists. */
+/* First protocol version with volumes and P_CONN_ST_CHG_REQ */
 #define PROTO_VOLUMES		100
-/* From here on there are two-phase commits. */
+/* First protocol version with two-phase commit */
 #define PROTO_TWOPC		110
 
-/**
- * drbd_twopc_84_of_connection() - which packet carries a request
- * @protocol: protocol version of the connection
- * @volume: volume to change, or DRBD_NO_VOLUME
- *
- * Source: spec/state.md 4.11.
- *
- * Return: true for P_CONN_ST_CHG_REQ, false for P_STATE_CHG_REQ.
- */
+/* True for P_CONN_ST_CHG_REQ, false for P_STATE_CHG_REQ */
 bool drbd_twopc_84_of_connection(int protocol, s32 volume)
 {
 	return protocol >= PROTO_VOLUMES && volume == DRBD_NO_VOLUME;
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_84_of_connection);
 
-/* Nobody there needs to know who is reachable: an empty transaction stays here. */
+/* 8.4 does not track reachability, so an empty transaction stays local. */
 void drbd_twopc_84_ask(struct drbd_twopc *tp, const struct drbd_twopc_env *env, int peer,
 		       struct drbd_twopc_actions *acts)
 {
@@ -53,16 +44,9 @@ void drbd_twopc_84_ask(struct drbd_twopc *tp, const struct drbd_twopc_env *env, 
 	drbd_twopc_add_msg(acts, action, &tp->msg);
 }
 
-/**
- * drbd_twopc_84_replied() - an 8.4 peer answered a request
- * @tp: the automaton
- * @env: the resource
- * @from: node id of the peer
- * @rv: what it says. Only the sign is the same in all versions, and that another
- *	request was under way
- * @acts: what to do
- *
- * Source: spec/state.md 4.11, spec/wire.md 5.11.
+/*
+ * Handle the reply of an 8.4 peer. Only the sign of @rv and
+ * DRBD_SS_CONCURRENT_ST_CHG mean the same in all versions.
  */
 void drbd_twopc_84_replied(struct drbd_twopc *tp, const struct drbd_twopc_env *env, int from,
 			   enum drbd_rv rv, struct drbd_twopc_actions *acts)
@@ -85,15 +69,6 @@ void drbd_twopc_84_replied(struct drbd_twopc *tp, const struct drbd_twopc_env *e
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_84_replied);
 
-/**
- * drbd_twopc_84_received() - what to do with a request of an 8.4 peer
- * @tp: the automaton
- * @req: the request
- *
- * Source: spec/state.md 4.11, spec/wire.md 5.11.
- *
- * Return: what to do.
- */
 struct drbd_twopc_84_next drbd_twopc_84_received(const struct drbd_twopc *tp,
 						 const struct drbd_twopc_84_request *req)
 {
@@ -102,7 +77,7 @@ struct drbd_twopc_84_next drbd_twopc_84_received(const struct drbd_twopc *tp,
 	if (req->protocol >= PROTO_TWOPC)
 		return next;
 	if (!req->connection && !req->known_volume) {
-		/* The peer removed a volume that is not here either. */
+		/* The peer removed a volume that does not exist here. */
 		if (req->mask == DRBD_TWOPC_CONN_MASK &&
 		    req->value == DRBD_R_OFF << DRBD_TWOPC_CONN_SHIFT) {
 			next.step = DRBD_TWOPC_84_REPLY;

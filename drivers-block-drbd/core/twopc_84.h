@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * State change requests from and to a peer of version 8.4
+ * State change requests to and from a DRBD 8.4 peer
  */
 #ifndef DRBD_CORE_TWOPC_84_H
 #define DRBD_CORE_TWOPC_84_H
@@ -8,11 +8,11 @@
 #include "twopc.h"
 
 /**
- * enum drbd_twopc_84_step - what to do with a request of an 8.4 peer
+ * enum drbd_twopc_84_step - how to handle a request of an 8.4 peer
  * @DRBD_TWOPC_84_REPLY: send the result, change nothing
- * @DRBD_TWOPC_84_CHECK: check the change, send what came out, then make it. The
- *	change may close the connection, so that a reply after it would be too late
- * @DRBD_TWOPC_84_BAD: the peer must not send this: drop the connection
+ * @DRBD_TWOPC_84_CHECK: validate, reply, and only then apply, since the change
+ *	may close the connection
+ * @DRBD_TWOPC_84_BAD: protocol error; drop the connection
  */
 enum drbd_twopc_84_step {
 	DRBD_TWOPC_84_REPLY,
@@ -24,7 +24,7 @@ enum drbd_twopc_84_step {
  * struct drbd_twopc_84_request - P_STATE_CHG_REQ or P_CONN_ST_CHG_REQ of a peer
  * @protocol: protocol version of the connection
  * @connection: it is P_CONN_ST_CHG_REQ
- * @known_volume: the volume that it names exists; without meaning with @connection
+ * @known_volume: its volume exists; ignored if @connection is set
  * @mask: fields of the state word to change, in the peer's view
  * @value: new values of these
  */
@@ -37,10 +37,11 @@ struct drbd_twopc_84_request {
 };
 
 /**
- * struct drbd_twopc_84_next - what to do with a request of an 8.4 peer
+ * struct drbd_twopc_84_next - result of drbd_twopc_84_received()
  * @step: what to do
  * @rv: DRBD_TWOPC_84_REPLY: the result
- * @ign_outd: DRBD_TWOPC_84_CHECK: leave disks alone that are worse than Outdated
+ * @ign_outd: DRBD_TWOPC_84_CHECK: leave disks alone that are worse than
+ *	Outdated
  */
 struct drbd_twopc_84_next {
 	enum drbd_twopc_84_step step;

@@ -1,17 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The automaton of two-phase commits: what the initiator does
+ * State machine of the two-phase commit: the initiator
  *
- * An attempt fails as a whole as soon as something moves that it was based on: a
- * node is busy, a link breaks, a lower node id wants to go first. It is then
- * repeated from the beginning, with a new number, after a random delay. Until the
- * verdict that costs nothing but time. Therefore a link that breaks counts against the
- * attempt even if its node had agreed already; that node forgets its promise when
- * it notices, and could not be told the verdict.
+ * An attempt fails as a whole if a node is busy, a connection is lost, or a
+ * lower node id takes priority. It is then retried with a new tid after a
+ * random delay. A lost connection fails the attempt even if that node had
+ * agreed, since it drops the transaction and could not be told the outcome.
  *
- * When a connect fails, the verdict waits a moment for the rest of the peer's initial
- * packets. They would otherwise arrive during the next attempt, and be taken for that
- * one's.
+ * A failed connect briefly waits for the rest of the peer's handshake packets,
+ * which would otherwise be mistaken for those of the next attempt.
  */
 
 #include <linux/bitops.h>
@@ -73,7 +70,7 @@ static bool becomes_primary(const struct drbd_twopc *tp, const struct drbd_twopc
 	return role == DRBD_ROLE_UNKNOWN ? env->primary : role == DRBD_ROLE_PRIMARY;
 }
 
-/* Nodes at the other end of a connection of this node, after the change. */
+/* The directly connected nodes after the change */
 static u64 neighbours(const struct drbd_twopc *tp, const struct drbd_twopc_env *env)
 {
 	if (drbd_twopc_is_connect(&tp->msg))
@@ -83,7 +80,7 @@ static u64 neighbours(const struct drbd_twopc *tp, const struct drbd_twopc_env *
 	return env->connected;
 }
 
-/* What only the initiator can see, with all answers at hand. */
+/* Checks that need all replies, so only the initiator can make them */
 static enum drbd_rv last_check(struct drbd_twopc *tp, const struct drbd_twopc_env *env)
 {
 	bool connect = drbd_twopc_is_connect(&tp->msg);
@@ -140,7 +137,7 @@ void drbd_twopc_i_apply(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 	tp->state = DRBD_TWOPC_APPLYING;
 }
 
-/* The masks of COMMIT. A disconnect that splits the cluster has one for each side. */
+/* Build COMMIT; a disconnect that splits the cluster needs one per side. */
 static u64 make_commit(struct drbd_twopc *tp)
 {
 	u64 reachable = tp->reply.reachable_nodes, target_reachable = tp->target_reachable;
@@ -159,7 +156,7 @@ static u64 make_commit(struct drbd_twopc *tp)
 	return reachable;
 }
 
-/* A promotion by force makes good data of what is there. */
+/* A forced promotion makes the local data UpToDate. */
 static bool has_data(const struct drbd_twopc *tp, const struct drbd_twopc_env *env)
 {
 	return drbd_twopc_role_value(&tp->msg) == DRBD_ROLE_PRIMARY ? tp->data_access :
@@ -223,7 +220,7 @@ void drbd_twopc_i_evaluate(struct drbd_twopc *tp, const struct drbd_twopc_env *e
 		drbd_twopc_i_conclude(tp, env, drbd_twopc_verdict(&tp->votes), acts);
 }
 
-/* Give up for somebody else; what is decided already cannot be taken back. */
+/* Abort in favor of another transaction, unless already decided. */
 void drbd_twopc_i_yield(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 			struct drbd_twopc_actions *acts)
 {
@@ -247,7 +244,10 @@ void drbd_twopc_i_lost(struct drbd_twopc *tp, const struct drbd_twopc_env *env, 
 		drbd_twopc_i_evaluate(tp, env, acts);
 		break;
 	case DRBD_TWOPC_ASKING_84:
-		/* The peer has applied the change, or its connection is no more. */
+		/*
+		 * Either the peer has applied it, or its state no longer
+		 * matters.
+		 */
 		drbd_twopc_i_apply(tp, env, tp->reply.reachable_nodes & ~node, acts);
 		break;
 	case DRBD_TWOPC_SETTLING:
@@ -288,7 +288,7 @@ static void reject(struct drbd_twopc_actions *acts, enum drbd_rv rv)
 	action->rv = rv;
 }
 
-/* Sets up everything but the node itself; what others know is not known yet. */
+/* Set up the transaction from local knowledge only. */
 static void begin(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 		  struct drbd_twopc_request *req, u32 tid)
 {
@@ -365,19 +365,17 @@ static bool have_target(const struct drbd_twopc *tp, const struct drbd_twopc_env
 }
 
 /**
- * drbd_twopc_start() - this node wants a change
- * @tp: the automaton
- * @env: the resource
- * @req: the change; its number of attempts is counted
- * @rv: what a check of the change, under the same lock, says: only with
- *	DRBD_SS_SUCCESS others need to be asked
- * @tid: a random number for the transaction, not 0
- * @acts: what to do
+ * drbd_twopc_start() - initiate a cluster-wide state change
+ * @tp: the state machine
+ * @env: snapshot of the resource
+ * @req: the change; its attempt count is incremented
+ * @rv: result of validating the change locally, under the same lock
+ * @tid: a random, non-zero transaction id
+ * @acts: returns the actions
  *
- * Ends with DRBD_TWOPC_DONE, or asks by DRBD_TWOPC_WAIT or DRBD_TWOPC_BACK_OFF to
- * be called again, with a new check and a new number. A connection to an 8.4 peer is
- * made without asking, and so is no matter for this function. Source: spec/state.md
- * 4.3, 4.11.
+ * The attempt ends with DRBD_TWOPC_DONE, or with DRBD_TWOPC_WAIT or
+ * DRBD_TWOPC_BACK_OFF, after which the caller revalidates and calls again with
+ * a new @tid. Connecting to an 8.4 peer needs no transaction.
  */
 void drbd_twopc_start(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 		      struct drbd_twopc_request *req, enum drbd_rv rv, u32 tid,
@@ -405,15 +403,9 @@ void drbd_twopc_start(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_start);
 
-/**
- * drbd_twopc_sized() - the size of a resize was decided
- * @tp: the automaton
- * @env: the resource
- * @rv: DRBD_SS_SUCCESS to go on, else why not (DRBD_SS_NOTHING_TO_DO: unchanged)
- * @size: new size in sectors
- * @acts: what to do
- *
- * Source: spec/resync.md 8.3.
+/*
+ * Completes DRBD_TWOPC_SIZE with the new @size in sectors. Any @rv other than
+ * DRBD_SS_SUCCESS aborts; DRBD_SS_NOTHING_TO_DO means unchanged.
  */
 void drbd_twopc_sized(struct drbd_twopc *tp, const struct drbd_twopc_env *env, enum drbd_rv rv,
 		      u64 size, struct drbd_twopc_actions *acts)
@@ -434,14 +426,9 @@ void drbd_twopc_sized(struct drbd_twopc *tp, const struct drbd_twopc_env *env, e
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_sized);
 
-/**
- * drbd_twopc_interrupt() - who wants the change got a signal
- * @tp: the automaton
- * @env: the resource
- * @acts: what to do
- *
- * Has no effect on what is decided, or may be done by an 8.4 peer already. Source:
- * spec/state.md 4.3 (step 7).
+/*
+ * The requester got a signal. This has no effect once the outcome is decided,
+ * or if an 8.4 peer may have applied the change.
  */
 void drbd_twopc_interrupt(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 			  struct drbd_twopc_actions *acts)

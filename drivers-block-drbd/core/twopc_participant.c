@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The automaton of two-phase commits: what a participant does
+ * State machine of the two-phase commit: the participant
  *
- * A participant checks the change, asks those behind it, and answers for all of
- * them. From then on it is bound until the verdict, or until nobody is left who
- * could deliver it, or until time is over.
+ * A participant validates the change, forwards PREPARE and replies for its
+ * whole subtree. It then stays prepared until the outcome arrives, no parent is
+ * left to deliver it, or the transaction times out.
  *
- * With redundant paths, a PREPARE may arrive when the verdict has come over another
- * path already. Taken for a new one it would bind a node for nothing, or make it
- * apply a change for the second time when the verdict follows over this path, too.
- * Therefore a node remembers which transactions are over, and a verdict goes to all
- * nodes that a PREPARE went to, and not only to those that its own nodes_to_reach
- * names.
+ * With redundant paths, a PREPARE can arrive after the outcome has come over
+ * another path. Treated as new, it would block the node needlessly or apply the
+ * change twice. So finished transactions are remembered, and the outcome is
+ * sent to all nodes that got the PREPARE, not only to those in its own
+ * nodes_to_reach.
  */
 
 #include <linux/bitops.h>
@@ -20,7 +19,7 @@
 
 #include "twopc_parts.h"
 
-/* An expired timer comes again after this time while an answer is composed. */
+/* Timeout extension while the local check is still running */
 #define COMPOSING_MS	100
 
 static void answer(struct drbd_twopc *tp, u64 nodes, struct drbd_twopc_actions *acts)
@@ -57,7 +56,7 @@ void drbd_twopc_p_evaluate(struct drbd_twopc *tp, struct drbd_twopc_actions *act
 		answer_all(tp, drbd_twopc_answer(drbd_twopc_verdict(&tp->votes)), acts);
 }
 
-/* The peer may have told that the data of this Primary is old. */
+/* The handshake may have shown that this Primary's data is stale. */
 void drbd_twopc_p_shaken(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 			 struct drbd_twopc_actions *acts)
 {
@@ -116,7 +115,7 @@ static void drop(struct drbd_twopc *tp, const struct drbd_twopc_env *env, u64 ex
 	forget(tp, acts);
 }
 
-/* A Primary that the change is far away from, and that would have company. */
+/* A Primary's verdict on the promotion of a node that is not its neighbor */
 static enum drbd_rv far_verdict(const struct drbd_twopc_env *env, int from,
 				const struct drbd_twopc_msg *msg)
 {
@@ -177,17 +176,9 @@ static void proceed(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 	drbd_twopc_p_evaluate(tp, acts);
 }
 
-/**
- * drbd_twopc_checked() - DRBD_TWOPC_CHECK was done, or done again
- * @tp: the automaton
- * @env: the resource
- * @tid: transaction that it was done for
- * @local: what came out
- * @acts: what to do
- *
- * A change that only readers are in the way of gets a chance: the automaton waits
- * for them to leave, and expects to be called again whenever one did. Source:
- * spec/state.md 4.4.
+/*
+ * Completes DRBD_TWOPC_CHECK. If only readers prevent the change, wait for them
+ * to close the device; the caller repeats the check after each close.
  */
 void drbd_twopc_checked(struct drbd_twopc *tp, const struct drbd_twopc_env *env, u32 tid,
 			const struct drbd_twopc_local *local, struct drbd_twopc_actions *acts)
@@ -239,8 +230,9 @@ static void take_part(struct drbd_twopc *tp, const struct drbd_twopc_env *env, i
 	action->scope = tp->scope;
 }
 
-/* The sender was on its way to this node when this node asked it, or is slower than
- * another path. Either way it agrees, as it could not ask otherwise.
+/*
+ * The same PREPARE crossed ours or came over a slower path. Its sender has
+ * agreed, or it would not have forwarded it.
  */
 static void duplicate(struct drbd_twopc *tp, int from, struct drbd_twopc_actions *acts)
 {
@@ -253,7 +245,7 @@ static void duplicate(struct drbd_twopc *tp, int from, struct drbd_twopc_actions
 	}
 }
 
-/* An answer without being bound to anything. */
+/* Reply without joining the transaction. */
 static void reject(int from, const struct drbd_twopc_msg *msg, enum drbd_twopc_cmd cmd,
 		   struct drbd_twopc_actions *acts)
 {
@@ -341,7 +333,7 @@ static u64 neighbours_after(const struct drbd_twopc *tp, const struct drbd_twopc
 	return env->connected;
 }
 
-/* Can these nodes include both voters and tiebreakers? */
+/* Can @nodes include both voters and tiebreakers? */
 static bool may_break_tie(const struct drbd_twopc_env *env, u64 nodes)
 {
 	u64 unknown = ~env->configured;
@@ -351,9 +343,10 @@ static bool may_break_tie(const struct drbd_twopc_env *env, u64 nodes)
 }
 
 /*
- * A disconnect that splits the cluster. The initiator's side computes quorum with the
- * old members, so with half of the voters it loses quorum unless it has the tiebreakers.
- * The target's side can then drop it right away, and keeps quorum with the other half.
+ * A disconnect that splits the cluster. The initiator's side computes quorum
+ * with the old members, so with half of the voters it loses quorum unless it
+ * has the tiebreakers. If it cannot have them, the target's side drops those
+ * members at once and keeps quorum with the other half.
  */
 static void fill_split(const struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 		       struct drbd_twopc_apply *apply)
@@ -401,7 +394,7 @@ static void fill_apply(const struct drbd_twopc *tp, const struct drbd_twopc_env 
 		apply->children = tp->votes.asked;
 		return;
 	}
-	/* Without data in reach of the Primary, that of this node may be all that is left. */
+	/* If the Primary has no data access, this may be the last good copy. */
 	apply->outdate = apply->primary_nodes &
 			 ~(neighbours_after(tp, env) | drbd_node_mask(tp->me)) &&
 			 !incapable;
@@ -415,7 +408,7 @@ void drbd_twopc_p_commit(struct drbd_twopc *tp, const struct drbd_twopc_env *env
 
 	if (drbd_twopc_match_end(drbd_twopc_active(tp), msg) != DRBD_TWOPC_END_EXECUTE)
 		return;
-	/* Without this node's agreement there cannot be a COMMIT. */
+	/* A COMMIT is only valid if this node agreed. */
 	if (tp->state != DRBD_TWOPC_ANSWERED || tp->answer != DRBD_TWOPC_YES)
 		return;
 	tp->end = *msg;
@@ -428,7 +421,7 @@ void drbd_twopc_p_commit(struct drbd_twopc *tp, const struct drbd_twopc_env *env
 	    drbd_twopc_role_value(&tp->msg) == DRBD_ROLE_SECONDARY)
 		drbd_twopc_add_node(acts, DRBD_TWOPC_WRITE_BITMAP, msg->initiator);
 	fill_apply(tp, env, &acts->apply);
-	/* A new size takes long to apply; others need not wait for it. */
+	/* Applying a new size is slow; don't make the others wait. */
 	if (tp->msg.resize)
 		send_on(tp, env, acts);
 	drbd_twopc_add_msg(acts, drbd_twopc_add(acts, DRBD_TWOPC_APPLY), &tp->msg);
@@ -459,7 +452,7 @@ void drbd_twopc_p_abort(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 	u64 asked = 0;
 
 	if (msg->initiator == tp->me) {
-		/* Somebody forgot what this node is still asking for. */
+		/* A participant dropped this node's transaction. */
 		if (what == DRBD_TWOPC_END_EXECUTE)
 			drbd_twopc_i_yield(tp, env, acts);
 		return;

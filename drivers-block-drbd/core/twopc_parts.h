@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What the parts of the automaton of two-phase commits call of each other
+ * Interfaces between the parts of the two-phase commit state machine
  *
- * twopc.c receives all events, twopc_initiator.c and twopc_participant.c handle
- * those that reach a node in the one role or the other. None of this is for other
- * files. Functions that have the same arguments take: the automaton, what it needs
- * to know of the resource, and the list of actions to add to.
+ * twopc.c receives all events and dispatches them to twopc_initiator.c
+ * (drbd_twopc_i_*) and twopc_participant.c (drbd_twopc_p_*).
  */
 #ifndef DRBD_CORE_TWOPC_PARTS_H
 #define DRBD_CORE_TWOPC_PARTS_H

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Answers to a PREPARE: what they say together, and when that is known
+ * Collecting and evaluating the replies to a PREPARE
  *
- * The initiator and every node that forwards a PREPARE wait for answers in the
- * same way. A busy node settles the matter at once: the transaction is going to
- * be repeated, so the sooner it gets out of the way of the one that it met the
- * better. A refusal, in contrast, waits for the handshake of a connection that
- * is being made. What the handshake found out ("this node's data is to be
- * discarded, try again") is worth more than knowing who said no, and both ends
- * have to come to the same conclusion.
+ * The initiator and each forwarding node wait for replies in the same way.
+ * RETRY ends the wait at once: the transaction will be repeated and should make
+ * way for the one that it collided with. A refusal, however, waits for a
+ * connect handshake in progress. Its result is more useful than the refusal,
+ * and both endpoints must reach the same conclusion.
  */
 
 #include <linux/export.h>
@@ -16,14 +14,7 @@
 
 #include "twopc_reply.h"
 
-/**
- * drbd_twopc_ready() - are the answers sufficient for a verdict
- * @votes: what is known
- *
- * Source: spec/state.md 4.3 (step 7), 14.
- *
- * Return: true if nothing that is still to come can change the verdict.
- */
+/* Is the outcome decided? */
 bool drbd_twopc_ready(const struct drbd_twopc_votes *votes)
 {
 	if (votes->local_abort || votes->retry)
@@ -34,14 +25,7 @@ bool drbd_twopc_ready(const struct drbd_twopc_votes *votes)
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_ready);
 
-/**
- * drbd_twopc_verdict() - what the answers mean
- * @votes: what is known; drbd_twopc_ready()
- *
- * Source: spec/state.md 4.3 (step 8), 14.
- *
- * Return: DRBD_SS_SUCCESS, or why the change fails.
- */
+/* The outcome, once drbd_twopc_ready() */
 enum drbd_rv drbd_twopc_verdict(const struct drbd_twopc_votes *votes)
 {
 	if (votes->local_abort || votes->retry)
@@ -59,14 +43,7 @@ enum drbd_rv drbd_twopc_verdict(const struct drbd_twopc_votes *votes)
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_verdict);
 
-/**
- * drbd_twopc_answer() - what a participant tells its parents
- * @verdict: result of drbd_twopc_verdict()
- *
- * Source: spec/state.md 4.4.
- *
- * Return: the packet to send.
- */
+/* The reply to the parents for a drbd_twopc_verdict() */
 enum drbd_twopc_cmd drbd_twopc_answer(enum drbd_rv verdict)
 {
 	switch (verdict) {
@@ -81,15 +58,7 @@ enum drbd_twopc_cmd drbd_twopc_answer(enum drbd_rv verdict)
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_answer);
 
-/**
- * drbd_twopc_count() - count an answer
- * @votes: what is known
- * @from: node that answered
- * @answer: what it said: YES, NO or RETRY
- *
- * Return: true if the answer counts, false if that node was not asked or has
- * answered before.
- */
+/* Returns false if @from was not asked or has already replied. */
 bool drbd_twopc_count(struct drbd_twopc_votes *votes, int from, enum drbd_twopc_cmd answer)
 {
 	u64 node = drbd_node_mask(from);
@@ -106,14 +75,7 @@ bool drbd_twopc_count(struct drbd_twopc_votes *votes, int from, enum drbd_twopc_
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_count);
 
-/**
- * drbd_twopc_merge() - add what a node that agreed knows
- * @sum: what is known so far
- * @yes: its answer
- *
- * Weak nodes are kept as the complement of strong ones, so that nodes that
- * nobody has heard of are weak. Source: spec/state.md 4.4.
- */
+/* Merge a YES. Weak nodes are a complement, so unknown node ids are weak. */
 void drbd_twopc_merge(struct drbd_twopc_reply *sum, const struct drbd_twopc_msg *yes)
 {
 	sum->reachable_nodes |= yes->reachable_nodes & DRBD_TWOPC_REAL_NODES;

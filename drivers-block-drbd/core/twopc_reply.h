@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Answers to a PREPARE: what they say together, and when that is known
+ * Collecting and evaluating the replies to a PREPARE
  */
 #ifndef DRBD_CORE_TWOPC_REPLY_H
 #define DRBD_CORE_TWOPC_REPLY_H
@@ -8,18 +8,18 @@
 #include "twopc_msg.h"
 
 /**
- * struct drbd_twopc_votes - what is known about the answers of those asked
+ * struct drbd_twopc_votes - replies received so far
  * @asked: nodes that a PREPARE was sent to
  * @yes: those of @asked that agreed, or sent the same PREPARE themselves
  * @no: those of @asked that refused
  * @retry: those of @asked that are busy, or were lost
  * @own_failed: this node refuses, as a participant
- * @local_abort: this node, as the initiator, has to give up
- * @hs_needed: one end of the connection to connect: its handshake counts
- * @hs_complete: all of the peer's initial packets are there
- * @hs_retry: the handshake wants another try
- * @hs_disconnect: the handshake wants no connection
- * @hs_sizes_differ: the two ends may not have the same size yet
+ * @local_abort: this node, as the initiator, has to abort
+ * @hs_needed: this node is an endpoint of a connect, so its handshake counts
+ * @hs_complete: all of the peer's handshake packets have arrived
+ * @hs_retry: the handshake must be repeated
+ * @hs_disconnect: the handshake refuses the connection
+ * @hs_sizes_differ: the two nodes may not agree on the size yet
  */
 struct drbd_twopc_votes {
 	u64 asked;
@@ -36,11 +36,11 @@ struct drbd_twopc_votes {
 };
 
 /**
- * struct drbd_twopc_reply - what those who agreed know together
+ * struct drbd_twopc_reply - merged contents of the YES replies
  * @reachable_nodes: nodes that take part
  * @primary_nodes: Primaries; in a resize, those with a disk
- * @weak_nodes: complement of the neighbours of a Primary with data
- * @max_size: largest size that all can have, in sectors
+ * @weak_nodes: complement of the neighbors of a Primary with data
+ * @max_size: largest size that all nodes allow, in sectors
  */
 struct drbd_twopc_reply {
 	u64 reachable_nodes;

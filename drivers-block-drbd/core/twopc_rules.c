@@ -1,19 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Rules of two-phase commits that need no memory
+ * Stateless rules of the two-phase commit
  *
- * A node takes part in one transaction at a time. When two meet, somebody has to
- * give way, and a node can only give up what it started itself: a promise made
- * to another initiator stays valid until that one decides. So priority (the lower
- * node id) only settles what happens when a node's own attempt meets a foreign
- * one. In all other cases the one that comes later is told to retry, and random
- * delays that grow with each attempt separate those who keep colliding.
+ * A node takes part in one transaction at a time, and can only abort one that
+ * it initiated. Priority (the lower node id) therefore only applies when a
+ * node's own attempt meets another one. In all other collisions the later
+ * transaction gets RETRY, and randomized exponential backoff separates them.
  *
- * Who is weak matters because data flows only between neighbours. A node that
- * sees a Primary's writes only through others does not get them at all, so that
- * two Primaries that are no neighbours of each other would diverge. The exception
- * are nodes without disks that use the same servers: there the servers order the
- * writes.
+ * Data only flows between neighbors. A node that reaches a Primary only
+ * indirectly is "weak" and gets none of its writes, so two Primaries that are
+ * not neighbors would diverge. The exception is diskless Primaries that use the
+ * same servers, which order the writes.
  */
 
 #include <linux/bitops.h>
@@ -22,19 +19,11 @@
 
 #include "twopc_rules.h"
 
-/**
- * drbd_twopc_arbitrate() - what to do with a PREPARE
- * @me: own node id
- * @active: active transaction
- * @parents: nodes that sent PREPARE of @active to this node
- * @new: transaction of the PREPARE that arrived
- * @from: node that sent it
- *
- * DRBD_TWOPC_ORDER_WAIT is for a follow-up of the same initiator that overtook the
- * verdict on another path. Over the path of a parent there is no overtaking, and
- * waiting would keep the verdict from arriving. Source: spec/state.md 4.4.
- *
- * Return: what to do.
+/*
+ * Handle a PREPARE for @new from @from while @active, received from @parents,
+ * may be running. The initiator's next transaction can overtake the previous
+ * outcome on another path, and then waits. On a parent's path nothing
+ * overtakes, and waiting would block the outcome.
  */
 enum drbd_twopc_order drbd_twopc_arbitrate(int me, struct drbd_twopc_id active, u64 parents,
 					   struct drbd_twopc_id new, int from)
@@ -53,15 +42,9 @@ enum drbd_twopc_order drbd_twopc_arbitrate(int me, struct drbd_twopc_id active, 
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_arbitrate);
 
-/**
- * drbd_twopc_match_end() - what to do with a COMMIT or ABORT
- * @active: transaction that waits for its end here
- * @end: the packet
- *
- * A node behind this one may have been asked without this one knowing (it did not
- * take part, or not any more), hence the forwarding. Source: spec/state.md 4.5.
- *
- * Return: what to do.
+/*
+ * An unmatched ABORT is still forwarded: nodes beyond this one may have been
+ * prepared although this node does not, or no longer, take part.
  */
 enum drbd_twopc_end drbd_twopc_match_end(struct drbd_twopc_id active,
 					 const struct drbd_twopc_msg *end)
@@ -72,19 +55,9 @@ enum drbd_twopc_end drbd_twopc_match_end(struct drbd_twopc_id active,
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_match_end);
 
-/**
- * drbd_twopc_scope() - what a change is to this node
- * @me: own node id
- * @msg: PREPARE
- * @connected: nodes that are Connected
- * @connecting: nodes that are Connecting
- * @known_volume: the volume of @msg exists here
- *
- * A volume that does not exist (yet) here must not stop those who have it. The size
- * of a volume, in contrast, is everybody's who has it. Source: spec/state.md 4.4,
- * 13 (1, 39).
- *
- * Return: what it is.
+/*
+ * A volume that does not exist here must not block the nodes that have it. A
+ * resize affects every node that has the volume.
  */
 enum drbd_twopc_scope drbd_twopc_scope(int me, const struct drbd_twopc_msg *msg, u64 connected,
 				       u64 connecting, bool known_volume)
@@ -105,15 +78,11 @@ enum drbd_twopc_scope drbd_twopc_scope(int me, const struct drbd_twopc_msg *msg,
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_scope);
 
-/**
- * drbd_twopc_verdict_first() - does the initiator tell others before itself
- * @msg: PREPARE; not an empty one, where it depends on the purpose
- *
- * So does who demotes (peers know before it stops), and who connects or
- * disconnects (the verdict still travels over that link), but not who promotes.
- * Source: spec/state.md 4.1.
- *
- * Return: true if COMMIT is sent before the local change.
+/*
+ * Does the initiator send COMMIT before it applies the change? It does for a
+ * demotion, so that the peers know first, and for a connect or disconnect,
+ * where COMMIT uses that connection; not for a promotion. Not valid for empty
+ * transactions.
  */
 bool drbd_twopc_verdict_first(const struct drbd_twopc_msg *msg)
 {
@@ -137,14 +106,7 @@ bool drbd_twopc_verdict_first(const struct drbd_twopc_msg *msg)
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_verdict_first);
 
-/**
- * drbd_twopc_check_primaries() - are the Primaries near enough to each other
- * @p: who is Primary
- *
- * For the initiator of a promote or connect. Source: spec/state.md 4.6.
- *
- * Return: DRBD_SS_SUCCESS, or why these nodes cannot be Primary together.
- */
+/* May these nodes be Primary together? Checked on promote and connect. */
 enum drbd_rv drbd_twopc_check_primaries(const struct drbd_twopc_primaries *p)
 {
 	u64 servers = ~p->weak_nodes;
@@ -165,15 +127,9 @@ enum drbd_rv drbd_twopc_check_primaries(const struct drbd_twopc_primaries *p)
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_check_primaries);
 
-/**
- * drbd_twopc_backoff_ms() - upper limit of the delay before the next attempt
- * @retry_timeout: option twopc-retry-timeout, in 0.1 s
- * @connections: number of connections that are Connecting or Connected
- * @attempt: number of the attempt that failed, the first is 1
- *
- * Source: spec/state.md 4.3 (step 12), 14.
- *
- * Return: the delay, in ms, is to be random and smaller than this; 0 is no delay.
+/*
+ * Exclusive upper bound for the random delay after failed @attempt (from 1).
+ * @retry_timeout is in 0.1 s; @connections counts Connecting and Connected.
  */
 unsigned int drbd_twopc_backoff_ms(unsigned int retry_timeout, unsigned int connections,
 				   unsigned int attempt)
@@ -182,18 +138,13 @@ unsigned int drbd_twopc_backoff_ms(unsigned int retry_timeout, unsigned int conn
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_backoff_ms);
 
-/**
- * drbd_twopc_members() - who is a member after a commit
- * @members: who is before
- * @reachable: nodes that the commit names, NULL if it does not tell or must not
- *	be believed
- * @joining: nodes that the commit connects, or is not to lose
+/*
+ * The members after a commit. @reachable is NULL if the commit has no
+ * trustworthy mask; @joining is always included.
  *
- * The mask may contain a node that has just died, but has to contain every node
- * that is there. When a disconnect splits the cluster, at most one side may drop the
- * other before it computes quorum, or two halves would both have it.
- *
- * Return: mask of members.
+ * The mask may include dead nodes but must include all live ones. When a
+ * disconnect splits the cluster, at most one side may drop the other before
+ * computing quorum, or both halves would have it.
  */
 u64 drbd_twopc_members(u64 members, const u64 *reachable, u64 joining)
 {
@@ -205,20 +156,15 @@ EXPORT_SYMBOL_GPL(drbd_twopc_members);
 #define CONNECT_READERS_MS	100
 #define CONNECT_CONFLICT_MS	1000
 
-/* Capped, because the peer drops a link that is idle for 10 * ping-timeout while Connecting. */
+/* Capped: a Connecting peer drops the link after 10 * ping-timeout idle. */
 static unsigned int connect_delay_ms(unsigned int first_ms, unsigned int failures)
 {
 	return min(first_ms << min(failures / 2, 5U), CONNECT_CONFLICT_MS);
 }
 
-/**
- * drbd_twopc_after_connect() - what follows an attempt to connect
- * @attempt: how it ended, and the policies
- *
- * For the initiator. Only a Primary that is suspended may be demoted or outdated
- * by what it finds out about its peer. Source: spec/state.md 4.8.
- *
- * Return: what to do.
+/*
+ * The initiator's next step after a connect attempt. A Primary is only demoted
+ * or outdated as a result if its I/O is suspended.
  */
 struct drbd_twopc_connect_next
 drbd_twopc_after_connect(const struct drbd_twopc_connect_try *attempt)
@@ -240,7 +186,9 @@ drbd_twopc_after_connect(const struct drbd_twopc_connect_try *attempt)
 		return next;
 	case DRBD_SS_CW_FAILED_BY_PEER:
 	case DRBD_SS_TWO_PRIMARIES:
-		/* With force-secondary, the other Primary may step down in another handshake. */
+		/*
+		 * With force-secondary, the other Primary may step down later.
+		 */
 		if (!attempt->retry_connect &&
 		    !(attempt->force_secondary &&
 		      (attempt->primary || attempt->rv == DRBD_SS_TWO_PRIMARIES)))
@@ -265,19 +213,10 @@ drbd_twopc_after_connect(const struct drbd_twopc_connect_try *attempt)
 }
 EXPORT_SYMBOL_GPL(drbd_twopc_after_connect);
 
-/**
- * drbd_twopc_resize_resync() - who syncs the area that a resize added
- * @me: own node id
- * @peer: node id of the peer
- * @diskful_primaries: Primaries with a disk, of COMMIT
- * @parents: nodes that sent PREPARE to this node
- * @children: nodes that this node sent PREPARE to
- *
- * Without a Primary the data spreads from the initiator, along the paths that the
- * PREPARE took. On a link that it took in both directions the lower node id is
- * the source. Source: spec/resync.md 8.3.
- *
- * Return: role of this node towards the peer.
+/*
+ * Resync direction for the area that a resize added. Without a diskful Primary,
+ * the data spreads from the initiator along the paths of the PREPARE (@parents,
+ * @children). On a tie the lower node id is the source.
  */
 enum drbd_twopc_resync drbd_twopc_resize_resync(int me, int peer, u64 diskful_primaries,
 						u64 parents, u64 children)

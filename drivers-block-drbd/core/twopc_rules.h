@@ -1,18 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Rules of two-phase commits that need no memory: who goes first, who may be
- * Primary together with whom, how long to wait, what a result leads to
+ * Stateless rules of the two-phase commit
  */
 #ifndef DRBD_CORE_TWOPC_RULES_H
 #define DRBD_CORE_TWOPC_RULES_H
 
 #include "twopc_msg.h"
 
-/**
- * struct drbd_twopc_id - names a transaction
- * @initiator: node that started it, DRBD_NO_NODE for no transaction
- * @tid: its number
- */
+/* Identifies a transaction; @initiator is DRBD_NO_NODE for none. */
 struct drbd_twopc_id {
 	int initiator;
 	u32 tid;
@@ -21,9 +16,9 @@ struct drbd_twopc_id {
 /**
  * enum drbd_twopc_order - what to do with a PREPARE
  * @DRBD_TWOPC_ORDER_ACCEPT: take part
- * @DRBD_TWOPC_ORDER_DUPLICATE: it is that of the active transaction again
- * @DRBD_TWOPC_ORDER_YIELD: give up the own transaction, then take part
- * @DRBD_TWOPC_ORDER_WAIT: the active one is about to end; see again then
+ * @DRBD_TWOPC_ORDER_DUPLICATE: it belongs to the active transaction
+ * @DRBD_TWOPC_ORDER_YIELD: abort the local transaction, then take part
+ * @DRBD_TWOPC_ORDER_WAIT: the active one is about to end; defer until then
  * @DRBD_TWOPC_ORDER_BUSY: answer RETRY
  */
 enum drbd_twopc_order {
@@ -36,9 +31,9 @@ enum drbd_twopc_order {
 
 /**
  * enum drbd_twopc_end - what to do with a COMMIT or ABORT
- * @DRBD_TWOPC_END_EXECUTE: do it, and pass it on
- * @DRBD_TWOPC_END_FORWARD: only pass it on
- * @DRBD_TWOPC_END_IGNORE: nothing
+ * @DRBD_TWOPC_END_EXECUTE: execute and forward it
+ * @DRBD_TWOPC_END_FORWARD: only forward it
+ * @DRBD_TWOPC_END_IGNORE: ignore it
  */
 enum drbd_twopc_end {
 	DRBD_TWOPC_END_EXECUTE,
@@ -47,11 +42,10 @@ enum drbd_twopc_end {
 };
 
 /**
- * enum drbd_twopc_scope - what a change is to this node
- * @DRBD_TWOPC_FAR: a change elsewhere, or of a volume that is not known here
- * @DRBD_TWOPC_CONNECTION: of the connection to the initiator and all its volumes
- * @DRBD_TWOPC_VOLUME: of one volume on the connection to the initiator; a resize:
- *	of that volume
+ * enum drbd_twopc_scope - which local objects a change affects
+ * @DRBD_TWOPC_FAR: none: it concerns other nodes, or an unknown volume
+ * @DRBD_TWOPC_CONNECTION: the connection to the initiator and all its volumes
+ * @DRBD_TWOPC_VOLUME: one volume on that connection; for a resize, the device
  */
 enum drbd_twopc_scope {
 	DRBD_TWOPC_FAR,
@@ -60,11 +54,11 @@ enum drbd_twopc_scope {
 };
 
 /**
- * struct drbd_twopc_primaries - who is Primary, as the initiator knows it
+ * struct drbd_twopc_primaries - the initiator's view of the Primaries
  * @primary_nodes: Primaries after the change
  * @weak_nodes: complement of the nodes that all of them are connected to
- * @me: own node id
- * @have_disk: some volume has a disk here
+ * @me: local node id
+ * @have_disk: some volume has a local disk
  * @configured: peers that have a connection configured
  * @two_primaries: those of @configured that allow two Primaries
  */
@@ -79,11 +73,11 @@ struct drbd_twopc_primaries {
 
 /**
  * enum drbd_twopc_connect_step - what follows an attempt to connect
- * @DRBD_TWOPC_CONNECTED: nothing
- * @DRBD_TWOPC_CONNECT_AGAIN: keep the link, try again after a delay
- * @DRBD_TWOPC_CONNECT_READERS: wait for local readers to leave, then try again
+ * @DRBD_TWOPC_CONNECTED: success
+ * @DRBD_TWOPC_CONNECT_AGAIN: keep the transport, retry after a delay
+ * @DRBD_TWOPC_CONNECT_READERS: wait for local readers to close, then retry
  * @DRBD_TWOPC_CONNECT_GIVE_UP: send P_DISCONNECT, go to Disconnecting
- * @DRBD_TWOPC_CONNECT_LOST: treat the link as failed
+ * @DRBD_TWOPC_CONNECT_LOST: treat the connection as failed
  */
 enum drbd_twopc_connect_step {
 	DRBD_TWOPC_CONNECTED,
@@ -94,12 +88,12 @@ enum drbd_twopc_connect_step {
 };
 
 /**
- * struct drbd_twopc_connect_try - an attempt to connect, and the policies for it
+ * struct drbd_twopc_connect_try - result of a connect attempt, and the policies
  * @rv: its result
- * @failures: attempts that failed in a row before this one
+ * @failures: consecutive failures before this attempt
  * @retry_connect: rr-conflict is retry-connect
  * @primary: this node is Primary
- * @suspended: I/O is suspended here
+ * @suspended: I/O is suspended
  * @no_data_error: on-no-data-accessible is io-error
  * @force_secondary: on-suspended-primary-outdated is force-secondary
  */
@@ -116,8 +110,8 @@ struct drbd_twopc_connect_try {
 /**
  * struct drbd_twopc_connect_next - what to do after an attempt to connect
  * @step: what happens with the connection
- * @delay_ms: DRBD_TWOPC_CONNECT_AGAIN and _READERS: before the next try
- * @outdate: outdate the disks that the handshake wants to be sync target
+ * @delay_ms: delay before a retry
+ * @outdate: outdate the disks that the handshake made sync targets
  * @demote: become Secondary, failing all I/O if a device is open
  */
 struct drbd_twopc_connect_next {
@@ -127,12 +121,7 @@ struct drbd_twopc_connect_next {
 	bool demote;
 };
 
-/**
- * enum drbd_twopc_resync - resync of the area that a resize added
- * @DRBD_TWOPC_RESYNC_NONE: not with this peer
- * @DRBD_TWOPC_RESYNC_SOURCE: towards the peer
- * @DRBD_TWOPC_RESYNC_TARGET: from the peer
- */
+/* This node's part in resyncing the new area with a peer after a resize */
 enum drbd_twopc_resync {
 	DRBD_TWOPC_RESYNC_NONE,
 	DRBD_TWOPC_RESYNC_SOURCE,

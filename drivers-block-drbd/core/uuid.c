@@ -1,21 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Names of data generations: the UUID set of a device, and how it changes
+ * Data generation UUIDs of a device
  *
- * Nobody can tell from the data of two disks which one is the newer. So each
- * time a Primary goes on writing without a node that had the same data, it gives
- * its data a new name, the current UUID, and records the old one together with a
- * bitmap of what it changes from then on, once for each node that stays behind.
- * A node that comes back names its data; where that name is found decides who
- * copies from whom, and by which bitmap.
+ * The contents of two disks do not tell which is newer. So whenever a Primary
+ * continues without a node that had the same data, it rotates its current UUID.
+ * For each node left behind it keeps the old one as a bitmap UUID, together
+ * with a bitmap of the changes since. When that node returns, the place where
+ * its current UUID is found determines the direction of the resync and the
+ * bitmap to use.
  *
- * What must never happen is that two nodes differ and none of them has both the
- * bits that say where and a bitmap UUID that names the other's data. Hence
- * generations may be given away lavishly, slots are filled even for nodes that
- * never were there, and what is dropped from a slot goes to the history, where
- * it at least tells that two nodes have a common ancestor.
+ * The invariant: if two nodes differ, one of them has both the out-of-sync bits
+ * and a bitmap UUID that matches the other's data. Extra rotations are
+ * harmless, so slots are filled even for nodes never seen. A UUID dropped from
+ * a slot goes to the history, where it still proves a common ancestor.
  *
- * All of this is called with the UUID set locked by the caller.
+ * The caller holds the lock of the UUID set.
  */
 
 #include <linux/export.h>
@@ -32,13 +31,6 @@ static u64 with_role(u64 uuid, enum drbd_node_role role)
 	return uuid & ~DRBD_UUID_PRIMARY;
 }
 
-/**
- * drbd_uuid_in_history() - look for a generation in a history
- * @history: DRBD_HISTORY_UUIDS entries, ending at the first that is 0
- * @uuid: what to look for
- *
- * Return: whether it is there, the Primary bit ignored.
- */
 bool drbd_uuid_in_history(const u64 *history, u64 uuid)
 {
 	int i;
@@ -51,7 +43,7 @@ bool drbd_uuid_in_history(const u64 *history, u64 uuid)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_in_history);
 
-/* Slots of nodes that do not exist are never emptied, and peers are not told of them. */
+/* Slots of nonexistent nodes are never cleared or sent, so ignore them. */
 static bool in_slots(const struct drbd_uuids *ids, u64 uuid)
 {
 	int n;
@@ -71,17 +63,10 @@ static void prepend(u64 *history, u64 uuid)
 	history[0] = uuid;
 }
 
-/**
- * drbd_uuid_push_history() - record an older generation
- * @ids: the UUID set
- * @uuid: the generation
- *
- * What peers find anyway, as current UUID or in a slot, does not take an entry.
- * The first one does even then: it is the generation that all disks had on the
- * day they were created, and has to be found for ever.
- *
- * Return: whether the history changed.
- * Source: spec/resync.md 1.3, spec/metadata.md 3.6
+/*
+ * Add @uuid to the history; returns true if that changed it. A UUID that peers
+ * find anyway, as current or bitmap UUID, takes no entry. The first entry is
+ * made even if a slot has it: it is the day-0 UUID and must remain findable.
  */
 bool drbd_uuid_push_history(struct drbd_uuids *ids, u64 uuid)
 {
@@ -96,13 +81,7 @@ bool drbd_uuid_push_history(struct drbd_uuids *ids, u64 uuid)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_push_history);
 
-/**
- * drbd_uuid_view_knows() - has a peer a generation, or one that descends from it?
- * @view: what it told
- * @uuid: the generation
- *
- * Return: whether it is its current one, in one of its slots, or in its history.
- */
+/* Does the peer have generation @uuid or a descendant of it? */
 bool drbd_uuid_view_knows(const struct drbd_peer_uuids *view, u64 uuid)
 {
 	int n;
@@ -116,15 +95,10 @@ bool drbd_uuid_view_knows(const struct drbd_peer_uuids *view, u64 uuid)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_view_knows);
 
-/**
- * drbd_uuid_view_advance() - a peer takes a new generation, and has not told that yet
- * @view: what it told last
- * @uuid: the generation
- *
- * The one before goes to its history, as it does there. A resync from that peer may end
- * before it tells, and this node would not know what its own data descends from.
- *
- * Source: spec/resync.md 1.10, 1.11, 1.12
+/*
+ * Anticipate that a peer adopts @uuid, pushing its old UUID to its history. A
+ * resync from that peer may end before it reports this, and this node would
+ * then not know the ancestor of its own data.
  */
 void drbd_uuid_view_advance(struct drbd_peer_uuids *view, u64 uuid)
 {
@@ -137,15 +111,7 @@ void drbd_uuid_view_advance(struct drbd_peer_uuids *view, u64 uuid)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_view_advance);
 
-/**
- * drbd_uuid_set_slot() - set the bitmap UUID of a node
- * @ids: the UUID set
- * @node: id of the node
- * @uuid: the generation that the node has, 0 for this one
- * @dagtag: dagtag of the resource
- *
- * Source: spec/resync.md 1.3
- */
+/* Set the bitmap UUID of @node; 0 means that it has the current generation. */
 void drbd_uuid_set_slot(struct drbd_uuids *ids, int node, u64 uuid, u64 dagtag)
 {
 	ids->slots[node].uuid = uuid;
@@ -153,15 +119,7 @@ void drbd_uuid_set_slot(struct drbd_uuids *ids, int node, u64 uuid, u64 dagtag)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_set_slot);
 
-/**
- * drbd_uuid_replace_slot() - set the bitmap UUID of a node, record the old one
- * @ids: the UUID set
- * @node: id of the node
- * @uuid: the generation that the node has, 0 for this one
- * @dagtag: dagtag of the resource
- *
- * Source: spec/resync.md 1.3, the rotating variant
- */
+/* Like drbd_uuid_set_slot(), but push the old value to the history. */
 void drbd_uuid_replace_slot(struct drbd_uuids *ids, int node, u64 uuid, u64 dagtag)
 {
 	u64 old = ids->slots[node].uuid;
@@ -171,14 +129,6 @@ void drbd_uuid_replace_slot(struct drbd_uuids *ids, int node, u64 uuid, u64 dagt
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_replace_slot);
 
-/**
- * drbd_uuid_set_exposed() - users of this node see another generation
- * @ids: the UUID set
- * @uuid: the generation
- * @role: own role
- *
- * Source: spec/resync.md 1.3
- */
 void drbd_uuid_set_exposed(struct drbd_uuids *ids, u64 uuid, enum drbd_node_role role)
 {
 	if (drbd_uuid_equal(uuid, ids->exposed) || drbd_uuid_equal(uuid, DRBD_UUID_JUST_CREATED))
@@ -187,16 +137,10 @@ void drbd_uuid_set_exposed(struct drbd_uuids *ids, u64 uuid, enum drbd_node_role
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_set_exposed);
 
-/**
- * drbd_uuid_set_current() - give the data on this disk another name
- * @ids: the UUID set
- * @uuid: the name
- * @role: own role, which becomes the Primary bit
- *
- * To be undone with the former current UUID, if the metadata cannot be written:
- * what is not on stable storage must not be announced.
- *
- * Source: spec/resync.md 1.3, 1.1
+/*
+ * Set the current UUID, with the Primary bit from @role. If writing the
+ * metadata fails, the caller must restore the old one: a UUID that is not on
+ * stable storage must not be announced.
  */
 void drbd_uuid_set_current(struct drbd_uuids *ids, u64 uuid, enum drbd_node_role role)
 {
@@ -205,15 +149,9 @@ void drbd_uuid_set_current(struct drbd_uuids *ids, u64 uuid, enum drbd_node_role
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_set_current);
 
-/**
- * drbd_uuid_set_primary() - adjust the Primary bit of the current UUID
- * @ids: the UUID set
- * @role: own role, at attach or after demotion
- *
- * Not for promotion: the bit names who created a generation, so it waits for the
- * next one.
- *
- * Source: spec/resync.md 1.1
+/*
+ * Update the Primary bit on attach or demotion. Not on promotion: the bit tells
+ * who created a generation, so it is set with the next rotation.
  */
 void drbd_uuid_set_primary(struct drbd_uuids *ids, enum drbd_node_role role)
 {
@@ -221,13 +159,7 @@ void drbd_uuid_set_primary(struct drbd_uuids *ids, enum drbd_node_role role)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_set_primary);
 
-/**
- * drbd_uuid_max_dagtag() - the dagtag that a resource has to go on from
- * @ids: the UUID set, as read at attach
- *
- * Return: the highest dagtag of all slots with a UUID.
- * Source: spec/resync.md 1.1
- */
+/* The dagtag from which the resource continues after an attach */
 u64 drbd_uuid_max_dagtag(const struct drbd_uuids *ids)
 {
 	u64 dagtag = 0;

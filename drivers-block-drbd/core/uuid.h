@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Names of data generations: the UUID set of a device, and how it changes
- *
- * Source: spec/resync.md 1.1 to 1.3.
+ * Data generation UUIDs of a device
  */
 #ifndef DRBD_CORE_UUID_H
 #define DRBD_CORE_UUID_H
@@ -12,18 +10,16 @@
 
 #include "meta_sb.h"
 
-/* A current UUID of 4 is one of fresh metadata, without data. */
+/* Current UUID of freshly created metadata */
 #define DRBD_UUID_JUST_CREATED	4ULL
-/* Bit 0: this node was Primary when the UUID became current. Not part of the
- * name of the generation.
- */
+/* Set if the node was Primary when the UUID became current; not compared. */
 #define DRBD_UUID_PRIMARY	1ULL
-/* In what a peer tells: it tracks nothing for that node, or cannot say. */
+/* In a peer's UUIDs: it does not track that node, or cannot tell. */
 #define DRBD_UUID_UNKNOWN	(~0ULL)
-/* Added to a bitmap UUID, it names the data that an 8.4 peer gets in a resync. */
+/* Added to a bitmap UUID to form the sync UUID for an 8.4 peer */
 #define DRBD_UUID_SYNC_OFFSET	0x0001000000000000ULL
 
-/* Flags of a UUID packet. */
+/* Flags of P_UUIDS and P_UUIDS110 */
 #define DRBD_UUID_FLAG_DISCARD_MY_DATA		BIT_ULL(0)
 #define DRBD_UUID_FLAG_CRASHED_PRIMARY		BIT_ULL(1)
 #define DRBD_UUID_FLAG_INCONSISTENT		BIT_ULL(2)
@@ -37,19 +33,19 @@
 #define DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM	BIT_ULL(10)
 #define DRBD_UUID_FLAG_SYNC_TARGET		BIT_ULL(11)
 #define DRBD_UUID_FLAG_HAS_UNALLOC		BIT_ULL(12)
-/* With HAS_UNALLOC: the node id of the unallocated slot. */
+/* With HAS_UNALLOC: the node id of the unallocated slot */
 #define DRBD_UUID_UNALLOC_NODE			GENMASK_ULL(63, 56)
-/* All that an 8.4 peer knows. */
+/* The flags that 8.4 knows */
 #define DRBD_UUID_FLAGS_84			GENMASK_ULL(3, 0)
 
 /**
- * struct drbd_uuid_slot - what this node's disk records about another node
- * @uuid: the bitmap UUID: 0 if that node has this generation, or else the
- *	generation that it was last known to have
- * @dagtag: the resource's dagtag when @uuid was set, 0 when @uuid is
- * @flags: of a peer in the metadata; DRBD_MDF_HAVE_BITMAP and DRBD_MDF_NODE_EXISTS
- *	count, others are only carried along
- * @bitmap_index: number of its bitmap on disk, -1 if it has none
+ * struct drbd_uuid_slot - what the local metadata records about another node
+ * @uuid: the bitmap UUID: 0 if that node has the current generation, otherwise
+ *	the generation that it was last known to have
+ * @dagtag: the resource's dagtag when @uuid was set; 0 if @uuid is 0
+ * @flags: per-peer metadata flags; only DRBD_MDF_HAVE_BITMAP and
+ *	DRBD_MDF_NODE_EXISTS are interpreted
+ * @bitmap_index: its slot in the on-disk bitmap, -1 if none
  */
 struct drbd_uuid_slot {
 	u64 uuid;
@@ -60,12 +56,12 @@ struct drbd_uuid_slot {
 
 /**
  * struct drbd_uuids - the UUID set of a device
- * @current_uuid: names the data on this node's disk
- * @exposed: names the data that users of this node saw last; not on disk
- * @self: this node's id
- * @max_peers: number of bitmaps that the disk has room for
- * @slots: of each other node, by its id
- * @history: older generations, newest first, the rest 0
+ * @current_uuid: identifies the data on the local disk
+ * @exposed: identifies the data last exposed to applications; not persistent
+ * @self: local node id
+ * @max_peers: number of slots in the on-disk bitmap
+ * @slots: indexed by node id
+ * @history: older generations, newest first, padded with 0
  */
 struct drbd_uuids {
 	u64 current_uuid;
@@ -77,14 +73,14 @@ struct drbd_uuids {
 };
 
 /**
- * struct drbd_peer_uuids - what a node tells another about its UUIDs
- * @current_uuid: its current UUID, or the one of the node it is being synced from
- * @dirty_bits: number of bits that are set towards the receiver
+ * struct drbd_peer_uuids - the UUIDs that a node sends to a peer
+ * @current_uuid: its current UUID, or that of its sync source
+ * @dirty_bits: number of out-of-sync bits for the receiver
  * @flags: DRBD_UUID_FLAG_*
- * @node_mask: weak nodes, or the authoritative ones of a node that is not stable
- * @bitmap_mask: node ids that @bitmap is known of
+ * @node_mask: weak nodes, or, from an unstable node, the authoritative ones
+ * @bitmap_mask: node ids for which @bitmap is valid
  * @bitmap: bitmap UUIDs by node id, DRBD_UUID_UNKNOWN where not known
- * @history: older generations, newest first, the rest 0
+ * @history: older generations, newest first, padded with 0
  */
 struct drbd_peer_uuids {
 	u64 current_uuid;
@@ -98,15 +94,15 @@ struct drbd_peer_uuids {
 
 /**
  * struct drbd_uuid_peer - state of a device towards one peer
- * @configured: there is such a peer; nothing else counts if not
- * @remote_read: data of this peer may be read by this node
- * @no_bitmap: configured to never have a disk
+ * @configured: the peer exists; the other members are only valid if so
+ * @remote_read: reads may go to this peer
+ * @no_bitmap: it is intentionally diskless
  * @role: role of the peer, &enum drbd_node_role
  * @disk: disk state of the peer, &enum drbd_disk
  * @repl: replication state, &enum drbd_repl
  * @proto: agreed protocol version
- * @told: current UUID that this node told it last, 0 if none
- * @uuids: what it told last; NULL if nothing so far
+ * @told: the current UUID last sent to it, 0 if none
+ * @uuids: the UUIDs last received from it (its "view"), NULL if none
  *
  * Keep this small: &struct drbd_uuid_env has 32 of them and lives on the stack.
  */
@@ -123,14 +119,14 @@ struct drbd_uuid_peer {
 };
 
 /**
- * struct drbd_uuid_env - states of a device that decide about its UUIDs
- * @role: own role
- * @disk: own disk state
- * @owed: mask of the nodes that may miss what this node has and no other told them: last
- *	writes of its own or of another Primary that crashed, as long as they were not found
- *	to be in sync; see &struct drbd_own_flags
+ * struct drbd_uuid_env - the states that the UUID rules depend on
+ * @role: local role
+ * @disk: local disk state
+ * @owed: mask of the nodes that may lack the last writes of a crashed Primary,
+ *	this one or another, and have not been found in sync since; see &struct
+ *	drbd_own_flags
  * @members: mask of the nodes that may be online
- * @peer: by node id
+ * @peer: indexed by node id
  */
 struct drbd_uuid_env {
 	enum drbd_node_role role;
@@ -140,46 +136,24 @@ struct drbd_uuid_env {
 	struct drbd_uuid_peer peer[DRBD_NODES];
 };
 
-/**
- * drbd_uuid_equal() - do two UUIDs name the same generation?
- * @a: a UUID
- * @b: another
- *
- * Return: whether they are equal but for the Primary bit.
- */
+/* Compare two UUIDs, ignoring the Primary bit. */
 static inline bool drbd_uuid_equal(u64 a, u64 b)
 {
 	return !((a ^ b) & ~DRBD_UUID_PRIMARY);
 }
 
-/**
- * drbd_uuid_unset() - does a UUID say that there is no data?
- * @uuid: a current UUID
- *
- * Return: whether it is 0 or that of fresh metadata.
- */
+/* True for a current UUID that identifies no data */
 static inline bool drbd_uuid_unset(u64 uuid)
 {
 	return drbd_uuid_equal(uuid, 0) || drbd_uuid_equal(uuid, DRBD_UUID_JUST_CREATED);
 }
 
-/**
- * drbd_uuid_real() - does a bitmap UUID name a generation?
- * @uuid: a bitmap UUID, as stored or as told by a peer
- *
- * Return: whether it is neither 0 nor DRBD_UUID_UNKNOWN.
- */
+/* True for a bitmap UUID that identifies a generation */
 static inline bool drbd_uuid_real(u64 uuid)
 {
 	return uuid && uuid != DRBD_UUID_UNKNOWN;
 }
 
-/**
- * drbd_uuid_connected() - are writes and UUIDs exchanged with a peer?
- * @peer: the peer
- *
- * Return: whether it is at least Established.
- */
 static inline bool drbd_uuid_connected(const struct drbd_uuid_peer *peer)
 {
 	return peer->configured && peer->repl >= DRBD_R_ESTABLISHED;

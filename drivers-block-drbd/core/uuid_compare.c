@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Whose data is newer, and how does the other one get it?
+ * UUID comparison: which node has the newer data, and how to resync
  *
- * Both nodes of a connection ask this at the same time, each with its own UUID
- * set and what the other told. They do not tell each other the answer, so they
- * must come to mirrored ones: if one is source by the bitmap for a node, the
- * other is target by that very bitmap. That holds as long as the rules come in
- * pairs, in one order, and look only at what both know. Where one side could see
- * more than the other, as slots that it does not send, it must not look.
+ * Both nodes evaluate this independently, from their own UUIDs and the peer's,
+ * and do not exchange the result. The results must mirror each other. That
+ * holds as long as the rules come in pairs, in a fixed order, and only use what
+ * both nodes know; e.g. slots that are not sent must not be looked at.
  */
 
 #include <linux/export.h>
@@ -37,7 +35,7 @@ static bool decide_fix(struct drbd_decision *d, enum drbd_strategy strategy, enu
 	return decide(d, strategy, rule);
 }
 
-/* Rule 0. The peer decides by what it was told. */
+/* The peer decides on what it was sent, so that must still be true. */
 static bool was_told_otherwise(const struct drbd_compare *c)
 {
 	if (!c->sent || !c->connecting)
@@ -47,7 +45,7 @@ static bool was_told_otherwise(const struct drbd_compare *c)
 	       ((c->flags ^ c->comm.flags) & ~DRBD_UUID_FLAG_INCONSISTENT);
 }
 
-/* Rules 4 and 5: 8.4 peers do not tell when a resync ends. */
+/* 8.4 does not announce the end of a resync; detect one that was missed. */
 static bool compare_equal_84(const struct drbd_compare *c, struct drbd_decision *d)
 {
 	const u64 *own = c->ids->history, *his = c->view->history;
@@ -69,7 +67,7 @@ static bool compare_equal_84(const struct drbd_compare *c, struct drbd_decision 
 	return decide(d, DRBD_TARGET_USE_BITMAP, DRBD_RULE_TARGET_MISSED_FINISH);
 }
 
-/* Rules 10 to 12. */
+/* A node that claims lost quorum is the source. */
 static bool compare_lost_quorum(const struct drbd_compare *c, u64 own, u64 his,
 				struct drbd_decision *d)
 {
@@ -82,7 +80,7 @@ static bool compare_lost_quorum(const struct drbd_compare *c, u64 own, u64 his,
 	return decide(d, DRBD_TARGET_IF_BOTH_FAILED, DRBD_RULE_LOST_QUORUM);
 }
 
-/* Rules 14 to 16: one of the two stayed up, and did not lose anything. */
+/* One of the two nodes stayed up and has lost nothing. */
 static bool compare_survivor(const struct drbd_compare *c, u64 own, u64 his,
 			     struct drbd_decision *d)
 {
@@ -97,9 +95,7 @@ static bool compare_survivor(const struct drbd_compare *c, u64 own, u64 his,
 	return false;
 }
 
-/* Rules 4 to 19: same generation. Still, a Primary that crashed may have left
- * writes on one disk that are not on the other.
- */
+/* Equal current UUIDs; a crashed Primary may still have left differences. */
 static bool compare_equal(const struct drbd_compare *c, struct drbd_decision *d)
 {
 	u64 own = c->proto < 110 ? c->flags & DRBD_UUID_FLAGS_84 : c->flags;
@@ -133,14 +129,7 @@ static bool compare_equal(const struct drbd_compare *c, struct drbd_decision *d)
 		      DRBD_RULE_BOTH_OFF);
 }
 
-/**
- * drbd_uuid_find_peer_slot() - find a generation in the slots of the peer
- * @c: the nodes
- * @uuid: the generation
- *
- * Return: the lowest node id other than the own one whose slot has it, or
- *	DRBD_NO_NODE.
- */
+/* Lowest third node whose bitmap UUID on the peer is @uuid, or DRBD_NO_NODE */
 int drbd_uuid_find_peer_slot(const struct drbd_compare *c, u64 uuid)
 {
 	int n;
@@ -154,14 +143,7 @@ int drbd_uuid_find_peer_slot(const struct drbd_compare *c, u64 uuid)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_find_peer_slot);
 
-/**
- * drbd_uuid_find_own_slot() - find a generation in the own slots
- * @c: the nodes
- * @uuid: the generation
- *
- * Return: the lowest node id other than the peer's whose slot has it, of those
- *	that the peer is told of, or DRBD_NO_NODE.
- */
+/* Likewise for the local slots, considering only those sent to the peer */
 int drbd_uuid_find_own_slot(const struct drbd_compare *c, u64 uuid)
 {
 	int unalloc, n;
@@ -188,9 +170,7 @@ static bool same_history(const u64 *a, const u64 *b)
 	return false;
 }
 
-/* Rule 22 from the other side is rule 25: the source wrote down that a resync
- * began, by a new bitmap UUID, and the target did not get it.
- */
+/* The source rotated its bitmap UUID, but P_SYNC_UUID did not arrive. */
 static bool missed_start(int proto, const u64 *source, const u64 *target, u64 bitmap)
 {
 	if (proto >= 96)
@@ -198,7 +178,7 @@ static bool missed_start(int proto, const u64 *source, const u64 *target, u64 bi
 	return drbd_uuid_equal(source[1], target[0]);
 }
 
-/* Rules 20 to 25: one of the two tracks the other's generation. */
+/* One node has the other's current UUID as a bitmap UUID. */
 static bool compare_bitmaps(const struct drbd_compare *c, struct drbd_decision *d)
 {
 	const u64 *own = c->ids->history, *his = c->view->history;
@@ -227,7 +207,7 @@ static bool compare_bitmaps(const struct drbd_compare *c, struct drbd_decision *
 	return false;
 }
 
-/* Rules 26 to 30: only older generations are in common, if anything. */
+/* At most older generations are in common. */
 static bool compare_histories(const struct drbd_compare *c, struct drbd_decision *d)
 {
 	const u64 *own = c->ids->history, *his = c->view->history;
@@ -239,9 +219,10 @@ static bool compare_histories(const struct drbd_compare *c, struct drbd_decision
 		return decide(d, DRBD_TARGET_SET_BITMAP, DRBD_RULE_HISTORY_PEER);
 	if (is_newer && !is_older)
 		return decide(d, DRBD_SOURCE_SET_BITMAP, DRBD_RULE_HISTORY_SELF);
-	/* A target goes by the generation that it gets, but its slots and its history
-	 * are still those of what it had. They may not have that in common with an
-	 * ancestor of it, which is no split brain: ask again when the resync is over.
+	/*
+	 * A sync target reports its source's current UUID, but still its own
+	 * slots and history. A mismatch then need not be a split brain, so
+	 * retry after that resync.
 	 */
 	if (c->connecting && (c->flags | c->view->flags) & DRBD_UUID_FLAG_SYNC_TARGET)
 		return decide(d, DRBD_RETRY_CONNECT, DRBD_RULE_HISTORY_BOTH);
@@ -280,13 +261,6 @@ static bool compare_histories_84(const struct drbd_compare *c,
 	return decide(d, DRBD_UNRELATED_DATA, DRBD_RULE_HISTORY_BOTH);
 }
 
-/**
- * drbd_uuid_compare() - compare the generations of two nodes
- * @c: the nodes
- * @d: the result, of which all members are set
- *
- * Source: spec/resync.md 2.3, 2.13
- */
 void drbd_uuid_compare(const struct drbd_compare *c, struct drbd_decision *d)
 {
 	bool none = drbd_uuid_unset(c->self), peer_none = drbd_uuid_unset(c->view->current_uuid);
@@ -312,16 +286,7 @@ void drbd_uuid_compare(const struct drbd_compare *c, struct drbd_decision *d)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_compare);
 
-/**
- * drbd_uuid_compare_fix() - write down what was missed, with 8.4 peers
- * @ids: own UUID set
- * @view: what the peer told
- * @peer: id of the peer
- * @fix: from the decision
- * @dagtag: dagtag of the resource
- *
- * Source: spec/resync.md 2.3, rules 4, 5, 22, 25
- */
+/* Apply @fix to the local UUIDs or to the copy of the 8.4 peer's. */
 void drbd_uuid_compare_fix(struct drbd_uuids *ids, struct drbd_peer_uuids *view, int peer,
 			   enum drbd_uuid_fix fix, u64 dagtag)
 {

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Whose data is newer, and how does the other one get it?
- *
- * Source: spec/resync.md 2.3.
+ * UUID comparison: which node has the newer data, and how to resync
  */
 #ifndef DRBD_CORE_UUID_COMPARE_H
 #define DRBD_CORE_UUID_COMPARE_H
@@ -12,12 +10,12 @@
 #include "uuid_strategy.h"
 
 /**
- * enum drbd_uuid_fix - what one of the two did not write down, with 8.4 peers
- * @DRBD_FIX_NONE: nothing
- * @DRBD_FIX_FINISH_SELF: this node, that a resync from here ended
- * @DRBD_FIX_FINISH_PEER: the peer, that a resync from there ended
- * @DRBD_FIX_START_PEER: the peer wrote down that a resync began; undo
- * @DRBD_FIX_START_SELF: this node wrote down that a resync began; undo
+ * enum drbd_uuid_fix - UUID corrections after an interrupted resync, 8.4 only
+ * @DRBD_FIX_NONE: none
+ * @DRBD_FIX_FINISH_SELF: this node, as source, missed the end of the resync
+ * @DRBD_FIX_FINISH_PEER: the peer, as source, missed the end of the resync
+ * @DRBD_FIX_START_PEER: only the peer recorded the start of a resync; undo it
+ * @DRBD_FIX_START_SELF: only this node recorded the start of a resync; undo it
  */
 enum drbd_uuid_fix {
 	DRBD_FIX_NONE,
@@ -28,19 +26,19 @@ enum drbd_uuid_fix {
 };
 
 /**
- * struct drbd_compare - two nodes to be compared, as this one sees them
- * @ids: own UUID set
- * @view: what the peer told
- * @peer: id of the peer
+ * struct drbd_compare - input of the UUID comparison
+ * @ids: local UUID set
+ * @view: the peer's UUIDs
+ * @peer: the peer's node id
  * @proto: agreed protocol version
  * @wire_protocol: 'A', 'B' or 'C'
- * @resolve_conflicts: set on one end of the connection
+ * @resolve_conflicts: tie-breaker, set on exactly one end of the connection
  * @connecting: the connection is not established yet
- * @sent: the peer has been told @comm
- * @self: resolved current UUID
- * @flags: own DRBD_UUID_FLAG_*, as they would be told now
- * @comm: what the peer has been told
- * @missed: of drbd_uuid_detect_missed()
+ * @sent: @comm is valid
+ * @self: local current UUID, see drbd_uuid_resolved()
+ * @flags: local DRBD_UUID_FLAG_*, as they would be sent now
+ * @comm: what was sent to the peer
+ * @missed: result of drbd_uuid_detect_missed()
  */
 struct drbd_compare {
 	const struct drbd_uuids *ids;
@@ -60,10 +58,10 @@ struct drbd_compare {
 /**
  * struct drbd_decision - result of a comparison
  * @strategy: what to do
- * @rule: why
+ * @rule: the rule that decided
  * @node: whose slot to use for a copied or cleared bitmap, else DRBD_NO_NODE
- * @fix: what drbd_uuid_compare_fix() has to put right
- * @reconcile: the resync reconciles what a lost Primary left behind
+ * @fix: correction for drbd_uuid_compare_fix()
+ * @reconcile: this is a reconciliation resync after the loss of a Primary
  */
 struct drbd_decision {
 	enum drbd_strategy strategy;

@@ -1,24 +1,22 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Data generations of a node without a disk
+ * Data generations of a diskless node
  *
- * A diskless Primary has nothing to write a generation's name to, and what it
- * remembers of absent peers is not worth much, since a third node may have
- * brought them in sync. So it decides by what its UpToDate peers have recorded,
- * and begins a new generation when one of them thinks that a node out of reach
- * has the same data.
+ * A diskless Primary cannot store UUIDs, and what it remembers of absent peers
+ * is unreliable, since a third node may have resynced them. So it relies on the
+ * bitmap UUIDs of its UpToDate peers, and rotates the UUID when one of them
+ * believes that an unreachable node has the same data.
  *
- * It tells its peers the new name and goes on. That may fail: a peer that gets
- * lost right then either has the new name and the first writes with it, or
- * neither, and nobody is left to tell. Until data of the new generation is known
- * to be on all peers that matter, the generation is unconfirmed: where requests
- * are held for quorum, its writes are not completed, so that they can be sent again
- * to a peer that has only the data of a predecessor. A name in a UUID packet is no
- * evidence, it may have been sent without the data; an acknowledged barrier is.
+ * It sends the new UUID and continues without waiting. A peer that is lost just
+ * then has either the new UUID and the first writes, or neither. The generation
+ * is therefore unconfirmed until its data is known to be on all relevant peers.
+ * If I/O is suspended on quorum loss, its writes are not completed until then,
+ * so that they can be resent to a peer that only has a predecessor. Only a
+ * barrier ack confirms it; a UUID packet may precede the data.
  *
- * A generation that only reads have come for is not confirmed by anything. When a
- * peer gets lost that has its name, the next write needs another one all the same,
- * or that peer would never find out that it misses it.
+ * A generation without writes is never confirmed. If a peer with that UUID is
+ * lost, the next write still needs a rotation, or the peer could not tell that
+ * it missed the write.
  */
 
 #include <linux/export.h>
@@ -27,7 +25,7 @@
 #include "uuid_diskless.h"
 #include "uuid_tell.h"
 
-/* Does a peer's disk say that some node, which is not here, has the same data? */
+/* Do the UUIDs of peer @p say that some absent node has the same data? */
 static bool peer_shares(const struct drbd_uuids *ids, const struct drbd_uuid_env *env, int p,
 			bool intentional, u64 absent)
 {
@@ -51,8 +49,9 @@ static bool peer_shares(const struct drbd_uuids *ids, const struct drbd_uuid_env
 	return intentional && all_with && !absent;
 }
 
-/* May a disk out of reach have what this node exposes? It may be that of a peer that
- * is in reach itself, and that no other peer knows of.
+/*
+ * May an inaccessible disk have the exposed data? That includes the detached
+ * disk of a connected peer, which the other peers may not know of.
  */
 static bool absent_has_it(const struct drbd_uuid_peer *peer, u64 exposed)
 {
@@ -61,7 +60,7 @@ static bool absent_has_it(const struct drbd_uuid_peer *peer, u64 exposed)
 		       drbd_uuid_equal(peer->uuids->current_uuid, exposed);
 	if (peer->disk < DRBD_D_INCONSISTENT || peer->disk > DRBD_D_UNKNOWN)
 		return false;
-	/* Not heard of since this node started: it may have anything. */
+	/* Not seen since this node started, so it may have anything. */
 	if (!peer->uuids)
 		return true;
 	if (peer->uuids->flags & DRBD_UUID_FLAG_SYNC_TARGET)
@@ -69,17 +68,9 @@ static bool absent_has_it(const struct drbd_uuid_peer *peer, u64 exposed)
 	return !peer->uuids->current_uuid || drbd_uuid_equal(peer->uuids->current_uuid, exposed);
 }
 
-/**
- * drbd_diskless_bump() - does a diskless Primary have to begin a new generation?
- * @ids: the UUID set, of which only the exposed one and the own id count
- * @env: states of the peers
- * @exposed: the exposed generation
- * @opts: options
- *
- * To be asked when a new generation is due. Peers that stay away need only one.
- *
- * Return: whether it has to.
- * Source: spec/resync.md 1.10
+/*
+ * Must a diskless Primary perform a pending UUID rotation? Peers that stay away
+ * need only one. Only the exposed UUID and the node id of @ids are used.
  */
 bool drbd_diskless_bump(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 			const struct drbd_exposed *exposed, const struct drbd_diskless_opts *opts)
@@ -103,8 +94,9 @@ bool drbd_diskless_bump(const struct drbd_uuids *ids, const struct drbd_uuid_env
 }
 EXPORT_SYMBOL_GPL(drbd_diskless_bump);
 
-/* A disk that is Inconsistent has the data only after a resync with one that has all of it, and
- * then there may be nothing left that its node could acknowledge.
+/*
+ * An Inconsistent peer gets the data through a resync, after which there may be
+ * no barrier left for it to ack.
  */
 static void excuse_targets(struct drbd_exposed *exposed, const struct drbd_uuid_env *env)
 {
@@ -117,16 +109,10 @@ static void excuse_targets(struct drbd_exposed *exposed, const struct drbd_uuid_
 	}
 }
 
-/**
- * drbd_diskless_begin() - a diskless Primary begins a new generation
- * @ids: the UUID set
- * @env: states of the peers; those that get told are taken to have the new one
- * @exposed: the exposed generation
- * @uuid: a random UUID
- * @epoch: number of the epoch that comes next, after the one that was closed
- *
- * Return: mask of the peers to send P_CURRENT_UUID to.
- * Source: spec/resync.md 1.10
+/*
+ * Start generation @uuid on a diskless Primary; @epoch is the one after the
+ * epoch just closed. Returns the mask of peers to send P_CURRENT_UUID to, and
+ * advances their views in @env.
  */
 u64 drbd_diskless_begin(struct drbd_uuids *ids, struct drbd_uuid_env *env,
 			struct drbd_exposed *exposed, u64 uuid, u32 epoch)
@@ -150,14 +136,17 @@ u64 drbd_diskless_begin(struct drbd_uuids *ids, struct drbd_uuid_env *env,
 	exposed->absent = 0;
 	for (n = 0; n < DRBD_NODES; n++) {
 		if (!drbd_uuid_connected(&env->peer[n])) {
-			/* A disk that other nodes reach may be resynced at any time. */
+			/* A member's disk may be resynced at any time. */
 			if (env->peer[n].configured &&
 			    (env->peer[n].no_bitmap || !(env->members & drbd_node_mask(n))))
 				exposed->absent |= drbd_node_mask(n);
 			continue;
 		}
 		mask |= drbd_node_mask(n);
-		/* These get no writes: they are weak, and keep the name that they have. */
+		/*
+		 * Outdated and Consistent peers get no writes and keep their
+		 * UUID.
+		 */
 		if (env->peer[n].uuids && env->peer[n].disk != DRBD_D_OUTDATED &&
 		    env->peer[n].disk != DRBD_D_CONSISTENT)
 			drbd_uuid_view_advance(env->peer[n].uuids, ids->exposed);
@@ -169,15 +158,9 @@ u64 drbd_diskless_begin(struct drbd_uuids *ids, struct drbd_uuid_env *env,
 }
 EXPORT_SYMBOL_GPL(drbd_diskless_begin);
 
-/**
- * drbd_diskless_barrier_ack() - a peer has all writes of an epoch
- * @exposed: the exposed generation
- * @peer: id of the peer
- * @epoch: number of the epoch, may wrap
- * @all_durable: all writes of this generation that the peer has acknowledged are
- *	durable there
- *
- * Source: spec/resync.md 1.10
+/*
+ * @peer acked @epoch. @all_durable: all writes of this generation that it has
+ * acked are on stable storage there.
  */
 void drbd_diskless_barrier_ack(struct drbd_exposed *exposed, int peer, u32 epoch,
 			       bool all_durable)
@@ -187,18 +170,11 @@ void drbd_diskless_barrier_ack(struct drbd_exposed *exposed, int peer, u32 epoch
 }
 EXPORT_SYMBOL_GPL(drbd_diskless_barrier_ack);
 
-/**
- * drbd_diskless_confirm() - is there evidence now that the generation exists?
- * @exposed: the exposed generation
- * @env: states of the peers
- * @protocol_c: mask of the peers whose acks mean durability
- * @real_quorum: the device has quorum as computed, whatever is enforced; true if
- *	requests are not held for quorum
- *
- * To be asked after each barrier ack and each state change.
- *
- * Return: whether it got confirmed by this; held completions may go on.
- * Source: spec/resync.md 1.10
+/*
+ * Check after each barrier ack and state change; returns true if the generation
+ * was confirmed just now, so that held writes may complete. @protocol_c is the
+ * mask of peers whose acks imply durability. @real_quorum is the computed
+ * quorum, or true if I/O is not suspended on quorum loss.
  */
 bool drbd_diskless_confirm(struct drbd_exposed *exposed, const struct drbd_uuid_env *env,
 			   u64 protocol_c, bool real_quorum)
@@ -221,20 +197,14 @@ bool drbd_diskless_confirm(struct drbd_exposed *exposed, const struct drbd_uuid_
 }
 EXPORT_SYMBOL_GPL(drbd_diskless_confirm);
 
-/**
- * drbd_diskless_written() - may writes from before the exposed generation complete?
- * @exposed: the exposed generation
- * @durable: no write since the epoch @held is left that a peer has to make durable
- * @real_quorum: see drbd_diskless_confirm()
+/*
+ * May held writes of earlier generations complete? Check if
+ * drbd_diskless_confirm() returns false. @durable: no write since epoch
+ * @exposed->held still has to become durable on a peer.
  *
- * Nothing is written in a generation as long as the application waits for what it wrote
- * before, so such writes must not wait for its confirmation. Once they complete, no peer
- * that lacks them can catch up by what is sent again.
- *
- * To be asked with drbd_diskless_confirm(), when that does not confirm it.
- *
- * Return: whether held completions may go on.
- * Source: spec/resync.md 1.10
+ * The application may not write again until they complete, so they cannot wait
+ * for the new generation to be confirmed. Afterwards, a peer that lacks them
+ * can no longer catch up through resent writes.
  */
 bool drbd_diskless_written(struct drbd_exposed *exposed, bool durable, bool real_quorum)
 {
@@ -246,17 +216,10 @@ bool drbd_diskless_written(struct drbd_exposed *exposed, bool durable, bool real
 }
 EXPORT_SYMBOL_GPL(drbd_diskless_written);
 
-/**
- * drbd_diskless_hold() - must the completion of a write wait for confirmation?
- * @exposed: the exposed generation
- * @opts: options
- * @epoch: number of the write's epoch, may wrap
- *
- * An epoch with such a write has to be closed at once: its barrier brings the
- * confirmation, and would itself wait for the completion.
- *
- * Return: whether it has to wait.
- * Source: spec/resync.md 1.10
+/*
+ * Must a write of @epoch wait for confirmation? If so, the caller closes the
+ * epoch at once: its barrier brings the confirmation, and would otherwise wait
+ * for the completion.
  */
 bool drbd_diskless_hold(const struct drbd_exposed *exposed,
 			const struct drbd_diskless_opts *opts, u32 epoch)
@@ -276,16 +239,10 @@ static bool is_predecessor(const struct drbd_exposed *exposed, u64 uuid)
 	return false;
 }
 
-/**
- * drbd_diskless_newer_peers() - which peers have data that descends from that of a peer?
- * @ids: the UUID set, of which only the exposed one counts
- * @env: states of the peers
- * @peer: id of the peer, whose UUIDs were received
- *
- * After a node went back to older data, each of two peers may have the other's current UUID
- * in its history. The one with the exposed UUID counts as newer then.
- *
- * Return: mask of node ids.
+/*
+ * Mask of the peers whose data descends from that of @peer. After a node
+ * reverted to older data, two peers may each have the other's current UUID in
+ * their history; the one with the exposed UUID then counts as newer.
  */
 u64 drbd_diskless_newer_peers(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 			      int peer)
@@ -309,7 +266,7 @@ u64 drbd_diskless_newer_peers(const struct drbd_uuids *ids, const struct drbd_uu
 }
 EXPORT_SYMBOL_GPL(drbd_diskless_newer_peers);
 
-/* The last UUID that this node made as Primary holds no data, and the peer went on without it. */
+/* This node's last UUID has no writes, and the peer continued without it. */
 static bool was_overtaken(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 			  const struct drbd_peer_uuids *view, const struct drbd_exposed *exposed)
 {
@@ -319,16 +276,9 @@ static bool was_overtaken(const struct drbd_uuids *ids, const struct drbd_uuid_e
 	       drbd_uuid_view_knows(view, exposed->last_used);
 }
 
-/**
- * drbd_diskless_compares() - does a handshake go by what is exposed?
- * @role: own role
- * @disk: own disk state
- * @peer_disk: that of the peer
- *
- * A Primary reads from its peers while its disk is going or coming, too.
- *
- * Return: whether drbd_diskless_compare() has to be asked.
- * Source: spec/resync.md 1.14
+/*
+ * Does the handshake need drbd_diskless_compare()? A Primary also reads from
+ * its peers while its own disk is attaching or detaching.
  */
 bool drbd_diskless_compares(enum drbd_node_role role, enum drbd_disk disk, enum drbd_disk peer_disk)
 {
@@ -338,18 +288,10 @@ bool drbd_diskless_compares(enum drbd_node_role role, enum drbd_disk disk, enum 
 }
 EXPORT_SYMBOL_GPL(drbd_diskless_compares);
 
-/**
- * drbd_diskless_compare() - compare an UpToDate peer with what is exposed
- * @ids: the UUID set, of which only the exposed one counts
- * @env: states of the peers
- * @peer: id of the peer, whose UUIDs were received in the handshake
- * @exposed: the exposed generation
- * @opts: options
- * @can_replay: I/O is still suspended, and all writes that the peer missed can
- *	be sent to it again; there is one at least
- *
- * Return: the verdict.
- * Source: spec/resync.md 1.14
+/*
+ * Compare an UpToDate @peer with the exposed UUID during the handshake.
+ * @can_replay: I/O is still suspended, and the peer missed at least one write,
+ * all of which can be resent.
  */
 enum drbd_exposed_verdict drbd_diskless_compare(const struct drbd_uuids *ids,
 						const struct drbd_uuid_env *env, int peer,
@@ -378,15 +320,7 @@ enum drbd_exposed_verdict drbd_diskless_compare(const struct drbd_uuids *ids,
 }
 EXPORT_SYMBOL_GPL(drbd_diskless_compare);
 
-/**
- * drbd_diskless_tell() - the generation that a node without a disk names to a peer
- * @ids: the UUID set, of which only the exposed one counts
- * @env: states of the peers
- * @exposed: the exposed generation
- * @peer: id of the peer
- *
- * Return: the exposed one, or in a handshake that of drbd_diskless_offer().
- */
+/* The UUID to send: the exposed one, or an offer during a handshake */
 u64 drbd_diskless_tell(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 		       const struct drbd_exposed *exposed, int peer)
 {
@@ -396,19 +330,15 @@ u64 drbd_diskless_tell(const struct drbd_uuids *ids, const struct drbd_uuid_env 
 }
 EXPORT_SYMBOL_GPL(drbd_diskless_tell);
 
-/**
- * drbd_diskless_offer() - does what a peer was told go with what is to be done with it?
- * @exposed: the exposed generation
- * @peer: id of the peer
- * @relabel: this handshake has come to %DRBD_EXPOSED_RELABEL; false if nothing was compared
- * @uuid: current UUID of the peer
+/*
+ * Returns false if the UUID sent to @peer does not fit the handshake result, so
+ * that the handshake must be repeated. @uuid is the peer's current UUID;
+ * @relabel is set for DRBD_EXPOSED_RELABEL.
  *
- * A disk gets Consistent when a Primary without one names another generation (SZ23). It is
- * sent no writes then, and takes no new name. So one that is to be relabelled has to hear
- * its own, in the next handshake; and no other one may, as it would get UpToDate by that.
- *
- * Return: false if the connection has to go down for another handshake.
- * Source: spec/resync.md 1.14, spec/state.md 2.2 SZ23
+ * A disk becomes Consistent when a diskless Primary presents another UUID (see
+ * follow_diskless_primary()), and then takes neither writes nor a new UUID. So
+ * a peer that is to be relabeled must be sent its own UUID. No other peer may
+ * be, as that would make it UpToDate.
  */
 bool drbd_diskless_offer(struct drbd_exposed *exposed, int peer, bool relabel, u64 uuid)
 {
@@ -419,19 +349,12 @@ bool drbd_diskless_offer(struct drbd_exposed *exposed, int peer, bool relabel, u
 }
 EXPORT_SYMBOL_GPL(drbd_diskless_offer);
 
-/**
- * drbd_diskless_lags() - may a peer lack writes that were completed here?
- * @ids: the UUID set, of which only the exposed one counts
- * @view: what the peer told
- * @exposed: the exposed generation
- * @io_error: as of &struct drbd_diskless_opts
+/*
+ * May the peer lack writes that were completed here?
  *
- * A Primary that is being synced begins generations like one without a disk, but shakes hands
- * by what its disk had. A generation whose writes are still held, or have all failed, may be
- * given up: possibly no disk has it.
- *
- * Return: for @peer_lags of &struct drbd_handshake.
- * Source: spec/resync.md 1.10, 1.14
+ * A Primary that is a sync target rotates UUIDs like a diskless one, but its
+ * handshake uses those of its disk. A generation whose writes are all held or
+ * failed may be abandoned, as possibly no disk has it.
  */
 bool drbd_diskless_lags(const struct drbd_uuids *ids, const struct drbd_peer_uuids *view,
 			const struct drbd_exposed *exposed, bool io_error)
@@ -446,19 +369,11 @@ bool drbd_diskless_lags(const struct drbd_uuids *ids, const struct drbd_peer_uui
 }
 EXPORT_SYMBOL_GPL(drbd_diskless_lags);
 
-/**
- * drbd_diskless_peer_disk() - what the disk of a peer is worth once connected
- * @ids: the UUID set, of which only the exposed one counts
- * @env: states of the peers
- * @peer: id of the peer, whose UUIDs were received in the handshake
- * @disk: disk of the peer, as it told
- *
- * With the generation that a diskless Primary exposes, the peer does not stay less
- * than UpToDate (SZ23), but says so only later. What is written until then has to go
- * there, not to be marked out of sync.
- *
- * Return: the disk state to go with the connection.
- * Source: spec/state.md 2.2 SZ23
+/*
+ * The peer's disk state to assume on connect. With the UUID that this diskless
+ * Primary exposes, the peer becomes UpToDate (see follow_diskless_primary())
+ * but reports that only later. Writes until then must be replicated to it, not
+ * marked out of sync.
  */
 enum drbd_disk drbd_diskless_peer_disk(const struct drbd_uuids *ids,
 				       const struct drbd_uuid_env *env, int peer,

@@ -1,30 +1,30 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Data generations of a node without a disk
- *
- * Source: spec/resync.md 1.10, 1.14.
+ * Data generations of a diskless node
  */
 #ifndef DRBD_CORE_UUID_DISKLESS_H
 #define DRBD_CORE_UUID_DISKLESS_H
 
 #include "uuid.h"
 
-/* Unconfirmed generations that can be told apart. */
+/* Number of unconfirmed generations that are remembered */
 #define DRBD_PREDECESSORS	4
 
 /**
- * struct drbd_exposed - the generation that a diskless node exposes
- * @predecessors: those before, newest first, back to the last one that was confirmed
- * @epoch: number of the epoch that this generation begins with
- * @held: the same of the oldest one that is not confirmed
- * @unconfirmed: it is not known that all peers that matter have data of it;
- *	to be published after @marks
- * @marks: mask of the peers without evidence that they have
- * @unused: the generation that began here, as long as no write has succeeded since
- * @last_used: the one before it in which one may have
- * @newest: the UUID that was made here last; 0 once a node in @absent may have got it
- * @absent: mask of the peers that were left behind with an older UUID than @newest
- * @offers: by node id, the predecessor to name in a handshake instead, or 0
+ * struct drbd_exposed - the data generation that a diskless node exposes
+ * @predecessors: previous generations, newest first, back to the last confirmed
+ *	one
+ * @epoch: first epoch of this generation
+ * @held: first epoch of the oldest unconfirmed generation
+ * @unconfirmed: not all relevant peers are known to have data of this
+ *	generation; publish after @marks
+ * @marks: mask of the peers that have not confirmed it
+ * @unused: the generation started here, until a write in it succeeds
+ * @last_used: the last generation before it that may contain writes
+ * @newest: the UUID last created here; 0 once a node in @absent may have got it
+ * @absent: mask of the peers that were left behind with an older UUID than
+ *	@newest
+ * @offers: by node id, a predecessor to send in the handshake instead, or 0
  */
 struct drbd_exposed {
 	u64 predecessors[DRBD_PREDECESSORS];
@@ -41,8 +41,8 @@ struct drbd_exposed {
 
 /**
  * struct drbd_diskless_opts - options of a diskless node
- * @intentional: it never has a disk
- * @io_error: without quorum requests fail, instead of being held
+ * @intentional: it is intentionally diskless
+ * @io_error: without quorum, I/O fails rather than being suspended
  */
 struct drbd_diskless_opts {
 	bool intentional;
@@ -50,15 +50,15 @@ struct drbd_diskless_opts {
 };
 
 /**
- * enum drbd_exposed_verdict - what an UpToDate peer is to a diskless node
+ * enum drbd_exposed_verdict - how an UpToDate peer relates to the exposed data
  * @DRBD_EXPOSED_SAME: it has the exposed generation
- * @DRBD_EXPOSED_ADOPT: take over its generation and announce it
- * @DRBD_EXPOSED_RETRY: it is newer than what this Primary exposes; maybe become
- *	Secondary by force, try again
- * @DRBD_EXPOSED_OUTDATED: it is older; Outdated at most
- * @DRBD_EXPOSED_RELABEL: it has all but what can be sent again: UpToDate, to get
- *	the new name after that
- * @DRBD_EXPOSED_DISCONNECT: it has something else
+ * @DRBD_EXPOSED_ADOPT: adopt its generation and announce it
+ * @DRBD_EXPOSED_RETRY: it is newer than what this Primary exposes; possibly
+ *	demote by force, then retry
+ * @DRBD_EXPOSED_OUTDATED: it is older; treat it as Outdated at most
+ * @DRBD_EXPOSED_RELABEL: it only lacks writes that can be resent; treat it as
+ *	UpToDate and send it the new UUID after those
+ * @DRBD_EXPOSED_DISCONNECT: it has other data
  */
 enum drbd_exposed_verdict {
 	DRBD_EXPOSED_SAME,
@@ -69,19 +69,13 @@ enum drbd_exposed_verdict {
 	DRBD_EXPOSED_DISCONNECT,
 };
 
-/**
- * drbd_diskless_used() - an application is told that a write has succeeded
- * @exposed: the exposed generation
- */
+/* Call when a write completes successfully to the application. */
 static inline void drbd_diskless_used(struct drbd_exposed *exposed)
 {
 	exposed->unused = 0;
 }
 
-/**
- * drbd_diskless_shared() - any two nodes have connected, or another node is Primary
- * @exposed: the exposed generation
- */
+/* Call when any two nodes connect, or another node is Primary. */
 static inline void drbd_diskless_shared(struct drbd_exposed *exposed)
 {
 	exposed->newest = 0;

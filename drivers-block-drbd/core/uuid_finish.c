@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The UUID set at the end of resyncs, one's own and those of others
+ * UUID updates at the end of a resync, local or between other nodes
  *
- * Only the target knows that a resync ended, and tells it by its UUIDs: it has
- * the source's generation then, and what it told before tells which nodes have
- * the same. That message gets lost with a connection, so a source that still has
- * a bitmap UUID for a node of its own generation concludes it at the next
- * handshake. Both sides mark who missed it, from what they exchanged only: if
- * one of them acts on newer knowledge, it waits for a bitmap that never comes.
+ * Only the target knows that a resync has ended. It announces that by sending
+ * UUIDs with the source's generation. The packet can be lost with the
+ * connection, so at the next handshake a source that still has a bitmap UUID
+ * for a node of its own generation infers the end. Both sides must derive who
+ * missed it from the exchanged values only; one that acted on newer knowledge
+ * would wait for a bitmap that never comes.
  *
- * Third nodes do the same for their slots of nodes that they are not connected
- * to, and so keep track of them.
+ * Third nodes use the same inference to track nodes that they are not connected
+ * to.
  */
 
 #include <linux/export.h>
@@ -19,9 +19,7 @@
 #include "uuid_finish.h"
 #include "uuid_tell.h"
 
-/* Peers that this node itself knows to have the source's generation; not those that
- * are only about to have it.
- */
+/* Is @peer known to have generation @uuid already, not just as a target? */
 static bool knows_to_have(const struct drbd_uuid_peer *peer, u64 uuid)
 {
 	if (!peer->configured || !peer->uuids || peer->disk < DRBD_D_INCONSISTENT ||
@@ -30,9 +28,7 @@ static bool knows_to_have(const struct drbd_uuid_peer *peer, u64 uuid)
 	return drbd_uuid_equal(peer->uuids->current_uuid, uuid);
 }
 
-/* A peer may have told newer data than its slot at the source names: it got on since
- * the source saw it last, and is ahead of both.
- */
+/* The peer may have advanced since the source last saw it. */
 static bool is_behind(const struct drbd_uuid_peer *peer, const struct drbd_peer_uuids *source,
 		      u64 tracked)
 {
@@ -41,18 +37,17 @@ static bool is_behind(const struct drbd_uuid_peer *peer, const struct drbd_peer_
 }
 
 /**
- * drbd_uuid_resync_finished() - a resync as target ended, stable and complete
+ * drbd_uuid_resync_finished() - adopt the source's UUIDs after a resync
  * @ids: the UUID set
- * @env: states of the peers; the view of the source gets updated
- * @source: id of the source
- * @start: current UUID of this node when the resync began
+ * @env: peer states; the view of the source is updated
+ * @source: node id of the source
+ * @start: local current UUID when the resync began
  * @dagtag: dagtag of the resource
  *
- * Nodes that are behind the source are behind this node now; what they have been
- * tracked for since the resync began are the blocks that it changed.
+ * Only for a stable, complete resync. Nodes that are behind the source are now
+ * behind this node too; their bitmaps hold the blocks that the resync changed.
  *
  * Return: mask of the peers that turn out to be Outdated.
- * Source: spec/resync.md 1.12
  */
 u64 drbd_uuid_resync_finished(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 			      int source, u64 start, u64 dagtag)
@@ -77,7 +72,10 @@ u64 drbd_uuid_resync_finished(struct drbd_uuids *ids, const struct drbd_uuid_env
 			drbd_uuid_replace_slot(ids, n, 0, dagtag);
 			continue;
 		}
-		/* The generation did not change, so that what was known is still true. */
+		/*
+		 * With an unchanged generation, the old bitmap UUID is still
+		 * valid.
+		 */
 		if (!same || !drbd_uuid_real(ids->slots[n].uuid))
 			drbd_uuid_replace_slot(ids, n, start, dagtag);
 		if (env->peer[n].configured && env->peer[n].disk >= DRBD_D_CONSISTENT &&
@@ -95,20 +93,16 @@ u64 drbd_uuid_resync_finished(struct drbd_uuids *ids, const struct drbd_uuid_env
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_resync_finished);
 
-/**
- * drbd_uuid_inherits() - may a resync bring writes that others with the source's UUID lack?
- * @ids: the UUID set of the node that enters WFBitMapT
- * @source: UUIDs of the source
- * @role: role of the source
- * @disk: disk state of the source
- * @verified: all bits towards the source are from online verify
+/*
+ * On entering WFBitMapT: may the resync bring writes that other nodes with the
+ * source's UUID lack? If so, they are added to drbd_uuid_env.owed. @role and
+ * @disk are the source's; @verified: all bits are from online verify.
  *
- * Disks with the same current UUID differ in the last writes of a Primary that crashed, or lost
- * quorum or its connections. A resync within one data generation is about such writes, unless
- * it repairs what online verify found. A Primary and its neighbours set PRIMARY_LOST_QUORUM for
- * any bit, see drbd_uuid_own_flags(), so the flag only counts from a stable Secondary.
- *
- * Return: true if the other peers have to be added to &drbd_uuid_env.owed.
+ * Disks with the same current UUID can differ in the last writes of a Primary
+ * that crashed or lost quorum or its connections. A resync within one
+ * generation is about such writes, unless it repairs what online verify found.
+ * A Primary and its neighbors set PRIMARY_LOST_QUORUM for any bit (see
+ * drbd_uuid_own_flags()), so that flag only counts from a stable Secondary.
  */
 bool drbd_uuid_inherits(const struct drbd_uuids *ids, const struct drbd_peer_uuids *source,
 			enum drbd_node_role role, enum drbd_disk disk, bool verified)
@@ -122,15 +116,13 @@ bool drbd_uuid_inherits(const struct drbd_uuids *ids, const struct drbd_peer_uui
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_inherits);
 
-/**
- * drbd_uuid_obsolete() - nodes whose bits are mere leftovers of the resync that has ended
- * @ids: the UUID set, after drbd_uuid_resync_finished() for a disk that becomes UpToDate
- * @env: states of the peers
+/*
+ * Mask of the nodes whose bits are mere leftovers of the finished resync. Call
+ * after drbd_uuid_resync_finished(), if the disk becomes UpToDate.
  *
- * A sync target sets the bits of all slots for what it receives. P_PEERS_IN_SYNC clears them,
- * but is not sent for busy extents, nor about nodes that are not connected to the source.
- *
- * Return: mask of the nodes that have the same data as the source.
+ * A sync target sets the bits of all slots for what it receives.
+ * P_PEERS_IN_SYNC clears them, but is not sent for busy extents, nor about
+ * nodes that are not connected to the source.
  */
 u64 drbd_uuid_obsolete(const struct drbd_uuids *ids, const struct drbd_uuid_env *env)
 {
@@ -150,7 +142,7 @@ static bool has_generation(const u64 *history, u64 current_uuid, u64 uuid)
 	return drbd_uuid_equal(current_uuid, uuid) || drbd_uuid_in_history(history, uuid);
 }
 
-/* Does none of the two know the other's generation? */
+/* True if neither node knows the other's current UUID */
 static bool is_split(const struct drbd_uuids *ids, const struct drbd_peer_uuids *view)
 {
 	int n;
@@ -167,18 +159,14 @@ static bool is_split(const struct drbd_uuids *ids, const struct drbd_peer_uuids 
 	return true;
 }
 
-/**
- * drbd_uuid_split_sources() - sources that a split brain is with, now that a resync ended
- * @ids: the UUID set, after drbd_uuid_resync_finished()
- * @env: states of the peers from before the end of the resync
+/*
+ * Mask of the paused sync sources that this node now has a split brain with;
+ * the caller disconnects them. @ids is from after drbd_uuid_resync_finished(),
+ * @env from before the end of the resync.
  *
- * An old disk may be the target of two nodes whose data diverged: each of them descends
- * from what it had. When it has the data of one of them, it must not go on with the
- * other, or both would count as ancestors of what it has in the end, and nobody would
- * ever hear of the split brain. The connection has to go down, for a new handshake.
- *
- * Return: mask of the peers.
- * Source: spec/resync.md 2.8, 4.9
+ * An old disk can be the target of two nodes that have diverged from it. If it
+ * resynced from both in turn, both would count as ancestors of its data, and
+ * the split brain would never be detected.
  */
 u64 drbd_uuid_split_sources(const struct drbd_uuids *ids, const struct drbd_uuid_env *env)
 {
@@ -196,7 +184,7 @@ u64 drbd_uuid_split_sources(const struct drbd_uuids *ids, const struct drbd_uuid
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_split_sources);
 
-/* Both have one generation, and none of them says so just for being about to. */
+/* Equal current UUIDs, and not because either node is a sync target */
 static bool same_generation(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 			    int from)
 {
@@ -208,18 +196,11 @@ static bool same_generation(const struct drbd_uuids *ids, const struct drbd_uuid
 	       !(flags & DRBD_UUID_FLAG_SYNC_TARGET);
 }
 
-/**
- * drbd_uuid_detect_missed() - did one of the two miss the end of a resync?
- * @ids: the UUID set; the slot of the peer may get emptied
- * @env: states of the peers
- * @from: id of the peer whose UUIDs arrived during a handshake
- * @comm: what this node told it; follows the slot
- *
- * The result is valid until the peer's state has been processed.
- *
- * Return: who missed it. Without any bits it is not worth a resync, and just
- *	cleaned up; peers before protocol 124 cannot deal with that.
- * Source: spec/resync.md 1.13
+/*
+ * Did either node miss the end of a resync? Called when the UUIDs of @from
+ * arrive in a handshake; the result is valid until its state is processed.
+ * Without any bits, the bitmap UUID is simply cleared, in @ids and @comm; peers
+ * before protocol 124 still need the resync.
  */
 enum drbd_missed_end drbd_uuid_detect_missed(struct drbd_uuids *ids,
 					     const struct drbd_uuid_env *env, int from,
@@ -244,7 +225,7 @@ enum drbd_missed_end drbd_uuid_detect_missed(struct drbd_uuids *ids,
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_detect_missed);
 
-/* Preferably one with a bitmap. */
+/* Find a slot with bitmap UUID @uuid, preferring one with a bitmap. */
 static int find_slot(const struct drbd_uuids *ids, u64 uuid)
 {
 	int found = DRBD_NO_NODE, n;
@@ -263,10 +244,10 @@ static int find_slot(const struct drbd_uuids *ids, u64 uuid)
 	return found;
 }
 
-/* A bitmap cannot be had from a slot without one, or with one that is not
- * complete: then it stays as it is, which has more bits set. A node gets one
- * copy in each of two passes at most, since its slot has the UUID that is
- * looked for after that.
+/*
+ * If @from has no complete bitmap, leave @to alone; its own has more bits set.
+ * A node gets at most one copy in each of the two passes, which bounds
+ * @moves->copies.
  */
 static void copy_slot(struct drbd_uuids *ids, int from, int to, u64 partial,
 		      struct drbd_uuid_moves *moves)
@@ -282,8 +263,9 @@ static void copy_slot(struct drbd_uuids *ids, int from, int to, u64 partial,
 		moves->copies[moves->nr_copies++] = (struct drbd_uuid_copy){ from, to };
 }
 
-/* Does the sender say that a node has the sender's generation? Of itself it says
- * so by what it has for this node.
+/*
+ * Does the sender report that node @n has the sender's generation? For the
+ * sender itself, its bitmap UUID for this node tells.
  */
 static bool said_in_sync(const struct drbd_peer_uuids *view, int from, int self, int n,
 			 bool same)
@@ -291,11 +273,12 @@ static bool said_in_sync(const struct drbd_peer_uuids *view, int from, int self,
 	return !view->bitmap[n] || (n == from && same && !view->bitmap[self]);
 }
 
-/* What a Primary wrote since it lost a node is in that node's bitmap as well, and the
- * node does not have it, although it got this very generation from others meanwhile. So it
- * is with the last writes of one that crashed. And a disk that is Inconsistent, or Outdated
- * as its source was, may lack parts of this generation, which only its own bitmaps tell.
- * So may a sender that has lost the Primary, and whoever was synced from it.
+/*
+ * Node @n has the generation of @from. Even if that is the local one, its bits
+ * must stay if they may stand for differences within the generation: a
+ * Primary's writes since it lost the node, the last writes of a crashed
+ * Primary, or parts that an Inconsistent or Outdated disk lacks. The same goes
+ * for a sender that has lost the Primary, and for nodes synced from it.
  */
 static void finished_node(struct drbd_uuids *ids, const struct drbd_uuid_env *env, int from,
 			  int n, bool same, u64 partial, struct drbd_uuid_moves *moves)
@@ -316,10 +299,10 @@ static void finished_node(struct drbd_uuids *ids, const struct drbd_uuid_env *en
 			moves->obsolete |= drbd_node_mask(n);
 		return;
 	}
-	/* Only about to have it, it may lose its source yet. */
+	/* A sync target may yet lose its source. */
 	if (env->peer[from].uuids->flags & DRBD_UUID_FLAG_SYNC_TARGET)
 		return;
-	/* A resync goes by the slot of the sender. */
+	/* A running resync uses the sender's slot. */
 	if (n == from && env->peer[from].repl > DRBD_R_ESTABLISHED)
 		return;
 	found = find_slot(ids, env->peer[from].uuids->current_uuid);
@@ -328,7 +311,7 @@ static void finished_node(struct drbd_uuids *ids, const struct drbd_uuid_env *en
 		copy_slot(ids, found, n, partial, moves);
 }
 
-/* The sender has copied a slot: two nodes have one generation now. */
+/* The sender has the same bitmap UUID for two nodes; do likewise. */
 static void follow_copy(struct drbd_uuids *ids, u64 uuid, int n, u64 partial,
 			struct drbd_uuid_moves *moves)
 {
@@ -362,20 +345,18 @@ static void detect_copies(struct drbd_uuids *ids, const struct drbd_uuid_env *en
 }
 
 /**
- * drbd_uuid_detect_finished() - find resyncs that ended between other nodes
+ * drbd_uuid_detect_finished() - detect resyncs that ended between other nodes
  * @ids: the UUID set
- * @env: states of the peers
- * @from: id of the peer whose UUIDs arrived, and whose connection is established
- *	or does not have the same generation
- * @partial: mask of the nodes whose bitmaps are not complete, as some blocks were
- *	sent to them since the generation in their slots
- * @moves: what changed
+ * @env: peer states
+ * @from: node id of the peer whose UUIDs arrived; it is established, or has a
+ *	different generation
+ * @partial: mask of the nodes whose bitmaps are incomplete, because some blocks
+ *	were resynced to them since their bitmap UUID was set
+ * @moves: returns what changed
  *
- * If anything did, the bitmaps have to follow while no writes are in flight, and
- * peers have to be told. What was told to one that is shaking hands counts as
- * changed along with the slot, or else its handshake would begin anew.
- *
- * Source: spec/resync.md 1.13
+ * The caller updates the bitmaps while no writes are in flight, and sends the
+ * new UUIDs. For a peer in the handshake it also updates the record of what was
+ * sent, or that handshake would restart.
  */
 void drbd_uuid_detect_finished(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 			       int from, u64 partial, struct drbd_uuid_moves *moves)

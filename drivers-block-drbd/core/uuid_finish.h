@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * The UUID set at the end of resyncs, one's own and those of others
- *
- * Source: spec/resync.md 1.12, 1.13.
+ * UUID updates at the end of a resync, local or between other nodes
  */
 #ifndef DRBD_CORE_UUID_FINISH_H
 #define DRBD_CORE_UUID_FINISH_H
@@ -10,10 +8,10 @@
 #include "uuid.h"
 
 /**
- * enum drbd_missed_end - who does not know that a resync ended
- * @DRBD_MISSED_NONE: nobody
- * @DRBD_MISSED_SOURCE: this node, it was the source
- * @DRBD_MISSED_PEER: the peer, it was the source
+ * enum drbd_missed_end - which node missed the end of a resync
+ * @DRBD_MISSED_NONE: neither
+ * @DRBD_MISSED_SOURCE: this node, which was the source
+ * @DRBD_MISSED_PEER: the peer, which was the source
  */
 enum drbd_missed_end {
 	DRBD_MISSED_NONE,
@@ -21,21 +19,18 @@ enum drbd_missed_end {
 	DRBD_MISSED_PEER,
 };
 
-/**
- * struct drbd_uuid_copy - a bitmap to copy
- * @from: node whose bitmap it is
- * @to: node whose bitmap to overwrite
- */
+/* Overwrite the bitmap of node @to with that of node @from. */
 struct drbd_uuid_copy {
 	s8 from;
 	s8 to;
 };
 
 /**
- * struct drbd_uuid_moves - what happened to slots, for their bitmaps to follow
+ * struct drbd_uuid_moves - bitmap updates that follow from changed bitmap UUIDs
  * @changed: mask of nodes whose UUIDs changed
  * @clear: mask of nodes whose bitmaps have to be cleared
- * @obsolete: mask of nodes whose bits may be cleared once both disks are UpToDate
+ * @obsolete: mask of nodes whose bits may be cleared once both disks are
+ *	UpToDate
  * @nr_copies: number of valid @copies
  * @copies: bitmaps to copy, in this order
  */
@@ -48,11 +43,11 @@ struct drbd_uuid_moves {
 };
 
 /**
- * struct drbd_uuid_comm - what this node told a peer last
+ * struct drbd_uuid_comm - what this node last sent to a peer
  * @current_uuid: resolved current UUID
- * @bitmap_uuid: of the slot of the peer
+ * @bitmap_uuid: bitmap UUID for the peer
  * @flags: DRBD_UUID_FLAG_*
- * @bits: number of bits that were set towards the peer
+ * @bits: number of out-of-sync bits for the peer
  */
 struct drbd_uuid_comm {
 	u64 current_uuid;

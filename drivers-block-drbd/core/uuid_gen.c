@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Beginning and ending of data generations on a node with a disk
+ * Rotation of data generation UUIDs on a node with a disk
  *
- * A Primary needs a new generation when it is about to write what a node that
- * has the same data now will not get. More of them than necessary do no harm,
- * one that is missing makes two different disks look the same. So they are given
- * for every reason that might matter, but not twice for one loss: a slot that
- * holds an older generation already is what the node will be found by, and the
- * bitmap has all that changed since.
+ * A Primary must rotate its current UUID before a write that a node with the
+ * same data will miss. An extra rotation is harmless, but a missing one makes
+ * different disks look equal, so any plausible reason triggers one. One loss
+ * needs only one: a slot that already holds an older UUID identifies that node,
+ * and its bitmap has all changes since.
  */
 
 #include <linux/bitops.h>
@@ -30,7 +29,7 @@ static unsigned long used_indexes(const struct drbd_uuids *ids)
 	return used;
 }
 
-/* The lowest that is free. There always is one: 31 slots, 32 indexes. */
+/* Take the lowest free index; with at most 31 peers there always is one. */
 static int take_index(unsigned long *used)
 {
 	int index = __ffs(~*used);
@@ -39,15 +38,7 @@ static int take_index(unsigned long *used)
 	return index;
 }
 
-/**
- * drbd_uuid_free_index() - find a bitmap that belongs to no node
- * @ids: the UUID set
- *
- * It has the blocks that changed since the first generation.
- *
- * Return: the lowest such index, or -1.
- * Source: spec/metadata.md 9.7
- */
+/* Lowest vacant bitmap slot, which tracks all changes since day 0, or -1 */
 int drbd_uuid_free_index(const struct drbd_uuids *ids)
 {
 	unsigned long used = used_indexes(ids);
@@ -57,11 +48,11 @@ int drbd_uuid_free_index(const struct drbd_uuids *ids)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_free_index);
 
-/* Does a peer stay behind, when this node begins a new generation? */
+/* Is this peer left behind by a new generation? */
 static bool stays_behind(const struct drbd_uuid_peer *peer, const struct drbd_uuid_slot *slot,
 			 bool weak)
 {
-	/* Present, and never had a disk. */
+	/* Connected, and never had a disk */
 	if (peer->disk == DRBD_D_DISKLESS && !(slot->flags & DRBD_MDF_HAVE_BITMAP))
 		return false;
 	if (weak)
@@ -70,20 +61,18 @@ static bool stays_behind(const struct drbd_uuid_peer *peer, const struct drbd_uu
 }
 
 /**
- * drbd_uuid_rotate() - record the current generation for nodes that stay behind
+ * drbd_uuid_rotate() - save the current UUID for nodes left behind
  * @ids: the UUID set
- * @env: states of the peers
- * @weak: nodes that do not get what the Primary writes
+ * @env: peer states
+ * @weak: nodes that do not get the Primary's writes
  * @dagtag: dagtag of the resource
- * @fresh: a random UUID, for a current one that names no data
+ * @fresh: a random UUID, used if the current one is unset
  *
- * Slots that hold an older generation keep it, since their bitmaps began with
- * it. Node ids that are not configured get one too: a node that joins later with
- * the data of the first day is found by it. Of those, one counts only if there
- * is a bitmap that keeps track for it.
+ * Slots with an older UUID keep it, since their bitmaps started with it.
+ * Unconfigured node ids get one too, so that a node that joins later with the
+ * day-0 data is recognized; they only count if a bitmap slot tracks them.
  *
- * Return: mask of the nodes that have the current generation in their slot now.
- * Source: spec/resync.md 1.3
+ * Return: mask of the nodes whose bitmap UUID is now the current UUID.
  */
 u64 drbd_uuid_rotate(struct drbd_uuids *ids, const struct drbd_uuid_env *env, u64 weak,
 		     u64 dagtag, u64 fresh)
@@ -117,15 +106,10 @@ u64 drbd_uuid_rotate(struct drbd_uuids *ids, const struct drbd_uuid_env *env, u6
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_rotate);
 
-/**
- * drbd_uuid_is_day0() - is the first generation still the current one?
- * @ids: the UUID set
- *
- * Management software may give all disks the same UUID when it creates them.
- * A resync copies the current UUID into vacant slots, which does not end day 0.
- *
- * Return: whether there is a current UUID and no other one.
- * Source: spec/resync.md 1.3
+/*
+ * Is there a current UUID and no other one? Management software may create all
+ * disks with the same "day 0" UUID. A resync copies the current UUID into
+ * vacant slots, which does not end day 0.
  */
 bool drbd_uuid_is_day0(const struct drbd_uuids *ids)
 {
@@ -144,8 +128,9 @@ bool drbd_uuid_is_day0(const struct drbd_uuids *ids)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_is_day0);
 
-/* A sync target out of sight may have got all of the data in its last moment, with the
- * generation that it was told. Its slot names what it had before.
+/*
+ * A disconnected sync target may have finished just before it was lost, and
+ * adopted the current UUID. Its slot still holds its previous one.
  */
 static bool may_have_finished(const struct drbd_uuids *ids, const struct drbd_uuid_env *env)
 {
@@ -162,19 +147,10 @@ static bool may_have_finished(const struct drbd_uuids *ids, const struct drbd_uu
 	return false;
 }
 
-/**
- * drbd_uuid_new_generation() - begin a new generation on a node with a disk
- * @ids: the UUID set
- * @env: states of the peers
- * @weak: nodes to leave behind although they look well
- * @dagtag: dagtag of the resource
- * @random: two random UUIDs
- *
- * The caller writes the metadata, closes the epoch, and only then announces the
- * new current UUID to its peers.
- *
- * Return: whether there is one. Not if nobody stays behind.
- * Source: spec/resync.md 1.8
+/*
+ * Rotate the current UUID; returns false if no node is left behind. @weak nodes
+ * are left behind regardless of their state. The caller writes the metadata and
+ * closes the epoch before it announces the new UUID.
  */
 bool drbd_uuid_new_generation(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 			      u64 weak, u64 dagtag, const u64 random[2])
@@ -192,14 +168,7 @@ bool drbd_uuid_new_generation(struct drbd_uuids *ids, const struct drbd_uuid_env
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_new_generation);
 
-/**
- * drbd_uuid_forced_mask() - whom a forced promotion leaves behind
- * @env: states of the peers
- *
- * Return: mask of the connected peers that are Inconsistent, as this node was
- *	when it was declared UpToDate.
- * Source: spec/resync.md 1.7
- */
+/* A forced promotion leaves the connected Inconsistent peers behind. */
 u64 drbd_uuid_forced_mask(const struct drbd_uuid_env *env)
 {
 	u64 mask = 0;
@@ -216,19 +185,9 @@ u64 drbd_uuid_forced_mask(const struct drbd_uuid_env *env)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_forced_mask);
 
-/**
- * drbd_uuid_admin_generation() - begin a new generation on request
- * @ids: the UUID set
- * @env: states of the peers
- * @dagtag: dagtag of the resource
- * @random: two random UUIDs
- *
- * Slots get emptied first, those of nodes that are not configured as well: a
- * node that joins later would match one of them, and the bitmap that goes with
- * it may have been cleared.
- *
- * Return: whether there is a new generation.
- * Source: spec/resync.md 1.7, 7.5, 10.1
+/*
+ * new-current-uuid. All slots are cleared first, including unconfigured ones: a
+ * node that joins later could match one whose bitmap has been cleared.
  */
 bool drbd_uuid_admin_generation(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 				u64 dagtag, const u64 random[2])
@@ -243,19 +202,10 @@ bool drbd_uuid_admin_generation(struct drbd_uuids *ids, const struct drbd_uuid_e
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_admin_generation);
 
-/**
- * drbd_uuid_start_target() - a resync begins, running or paused
- * @ids: the UUID set
- * @env: states of the peers
- * @source: id of the node that the data comes from; told its UUIDs
- * @dagtag: dagtag of the resource
- * @fresh: a random UUID
- *
- * A disk without data takes the name that the source has for it, so that an
- * initial resync that gets interrupted can be continued. Other nodes stay behind
- * as soon as the source's data arrives.
- *
- * Source: spec/resync.md 1.7, 3.4
+/*
+ * This node becomes sync target of @source, running or paused. A disk without
+ * data adopts the source's bitmap UUID for it, so that an interrupted initial
+ * resync can be resumed. Other nodes are left behind once data arrives.
  */
 void drbd_uuid_start_target(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 			    int source, u64 dagtag, u64 fresh)
@@ -268,17 +218,9 @@ void drbd_uuid_start_target(struct drbd_uuids *ids, const struct drbd_uuid_env *
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_start_target);
 
-/**
- * drbd_uuid_start_source_84() - name the data that an 8.4 peer is about to get
- * @ids: the UUID set
- * @target: id of the peer
- * @dagtag: dagtag of the resource
- * @fresh: a random UUID
- *
- * The target has that name until it is in sync.
- *
- * Return: the UUID to send with P_SYNC_UUID, once it is on stable storage.
- * Source: spec/resync.md 1.7, 3.2
+/*
+ * Create the UUID that an 8.4 sync target has during the resync. Send it with
+ * P_SYNC_UUID once it is on stable storage.
  */
 u64 drbd_uuid_start_source_84(struct drbd_uuids *ids, int target, u64 dagtag, u64 fresh)
 {
@@ -290,15 +232,7 @@ u64 drbd_uuid_start_source_84(struct drbd_uuids *ids, int target, u64 dagtag, u6
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_start_source_84);
 
-/**
- * drbd_uuid_got_sync_uuid() - take the name that an 8.4 source has for this data
- * @ids: the UUID set
- * @env: own role
- * @source: id of the peer
- * @uuid: from its P_SYNC_UUID
- *
- * Source: spec/resync.md 1.7
- */
+/* Handle P_SYNC_UUID from an 8.4 source. */
 void drbd_uuid_got_sync_uuid(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 			     int source, u64 uuid)
 {
@@ -307,16 +241,10 @@ void drbd_uuid_got_sync_uuid(struct drbd_uuids *ids, const struct drbd_uuid_env 
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_got_sync_uuid);
 
-/**
- * drbd_uuid_forget_peer() - free the slot of a node
- * @ids: the UUID set
- * @node: id of the node
- * @keep: flags of the slot to keep; 0 to forget that the node exists
- *
- * A slot that is as if it had never been used follows the first generation, like
- * others of that kind. The caller copied the bitmap of one of them before.
- *
- * Source: spec/resync.md 1.7, spec/metadata.md 9.7
+/*
+ * Free the slot of @node, keeping the flags in @keep (0 to forget the node). A
+ * slot without flags goes back to tracking day 0; the caller has already copied
+ * the bitmap of a vacant slot.
  */
 void drbd_uuid_forget_peer(struct drbd_uuids *ids, int node, u32 keep)
 {

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Beginning and ending of data generations on a node with a disk
- *
- * Source: spec/resync.md 1.3, 1.7, 1.8.
+ * Rotation of data generation UUIDs on a node with a disk
  */
 #ifndef DRBD_CORE_UUID_GEN_H
 #define DRBD_CORE_UUID_GEN_H

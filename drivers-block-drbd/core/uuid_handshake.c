@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * From the UUIDs of two nodes to what has to be done
+ * The resync handshake: from the UUIDs of two nodes to a decision
  *
- * The order matters. A disk state overrules a guess about crashes, a policy
- * applies to what the generations left open, what the administrator demands
- * overrules both, and a Primary's users have the last word. Each step asks only
- * for what both nodes were told, so that they stay mirror images of each other.
+ * The order of the steps matters. Disk states override the crash heuristics,
+ * split-brain policies resolve what the UUIDs leave open, discard-my-data
+ * overrides both, and protecting a Primary's data comes last. Each step only
+ * uses what both nodes know, so that their results mirror each other.
  *
- * Nothing is changed here. The result of a connection takes effect only when the
- * whole cluster agreed, or is forgotten.
+ * Nothing is modified here; the result only takes effect if the connect
+ * transaction commits.
  */
 
 #include <linux/export.h>
@@ -18,17 +18,7 @@
 #include "uuid_handshake.h"
 #include "uuid_tell.h"
 
-/**
- * drbd_strategy_repl() - the replication state that a strategy leads to
- * @strategy: the strategy
- * @role: own role
- * @peer_role: role of the peer
- *
- * Who was Primary at a crash does not matter any more when one is Primary now.
- *
- * Return: the state.
- * Source: spec/resync.md 2.12
- */
+/* Who was Primary at a crash no longer matters if a node is Primary now. */
 enum drbd_repl drbd_strategy_repl(enum drbd_strategy strategy, enum drbd_node_role role,
 				  enum drbd_node_role peer_role)
 {
@@ -48,13 +38,7 @@ enum drbd_repl drbd_strategy_repl(enum drbd_strategy strategy, enum drbd_node_ro
 }
 EXPORT_SYMBOL_GPL(drbd_strategy_repl);
 
-/**
- * drbd_strategy_preference() - which peer is the best to be synced from?
- * @strategy: what comparing with it came to
- *
- * Return: the higher the better; 0 for none at all.
- * Source: spec/resync.md 2.2
- */
+/* Rank of a peer as sync source: higher is better, 0 is unusable. */
 int drbd_strategy_preference(enum drbd_strategy strategy)
 {
 	switch (strategy) {
@@ -99,7 +83,7 @@ static void set_bitmap(const struct drbd_handshake *h, bool source,
 	const struct drbd_compare *c = &h->c;
 
 	if (drbd_uuid_unset(c->ids->current_uuid)) {
-		/* Nobody knows what is on this disk; but what arrives is known. */
+		/* The disk's contents are unknown, except for resynced data. */
 		if (h->other_source == DRBD_NO_NODE)
 			todo->op = DRBD_BITMAP_SET_ALL;
 		else if (source)
@@ -107,13 +91,14 @@ static void set_bitmap(const struct drbd_handshake *h, bool source,
 		return;
 	}
 	todo->op = DRBD_BITMAP_SET;
-	/* Interrupted, it can be continued then. */
+	/* This allows resuming an interrupted full resync. */
 	if (source && !drbd_uuid_unset(c->view->current_uuid))
 		todo->slot_uuid = c->view->current_uuid;
 }
 
-/* Has this disk just what its generation stands for? Parts of others, and writes that it has
- * more or less than its peers, are in its own bitmap only.
+/*
+ * Does the disk match its generation exactly? Partial resyncs and the last
+ * writes of a crashed Primary are only recorded in its own bitmap.
  */
 static bool is_exactly(const struct drbd_handshake *h)
 {
@@ -122,25 +107,17 @@ static bool is_exactly(const struct drbd_handshake *h)
 			       DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM));
 }
 
-/**
- * drbd_strategy_bitmap() - what to do with the bitmap before a resync
- * @h: the nodes
- * @d: the decision
- * @todo: filled in
+/*
+ * Determine how to prepare the bitmap. The caller does it while no writes are
+ * in flight, and repeats the handshake if it fails.
  *
- * To be done while no writes are in flight. If it fails, shake hands again.
+ * A sync target compares with its source's UUID. If it also becomes target of
+ * this peer, it additionally lacks what the other source has not delivered yet,
+ * as that resync may be paused and then cancelled.
  *
- * A node that is being synced compares as what it is going to be. If it is the
- * target by that, it lacks what the bitmap says, and what it has not got yet
- * from the other source; that one may get paused, and is cancelled when the new
- * one is done.
- *
- * Another node's bitmap serves only if it is complete. It is not if that node has
- * been synced in part, or written to while it was: the peer has none of that.
- * Likewise, the own bitmap must not be cleared on a disk that may differ from others of
- * its generation.
- *
- * Source: spec/resync.md 2.4, 2.12
+ * Another node's bitmap is only usable if it is complete, which it is not after
+ * a partial resync to that node. Likewise, the local bitmap must not be cleared
+ * if the disk may differ from others of its generation.
  */
 void drbd_strategy_bitmap(const struct drbd_handshake *h, const struct drbd_decision *d,
 			  struct drbd_bitmap_todo *todo)
@@ -173,16 +150,9 @@ void drbd_strategy_bitmap(const struct drbd_handshake *h, const struct drbd_deci
 }
 EXPORT_SYMBOL_GPL(drbd_strategy_bitmap);
 
-/**
- * drbd_bitmap_todo_check() - is a bitmap still the one that was to be copied?
- * @todo: what was decided
- * @ids: the UUID set now
- * @partial: as of &struct drbd_handshake, now
- *
- * To be asked when the connection is committed. The node that the bitmap belongs to may
- * have got some of the blocks in the meantime, which the peer still lacks, or all of them.
- *
- * Source: spec/resync.md 2.12
+/*
+ * Recheck @todo when the connect commits. The node whose bitmap is to be copied
+ * may have been resynced meanwhile; fall back to a full resync then.
  */
 void drbd_bitmap_todo_check(struct drbd_bitmap_todo *todo, const struct drbd_uuids *ids,
 			    u64 partial)
@@ -199,7 +169,7 @@ static bool is_split_brain(enum drbd_strategy strategy)
 	return strategy == DRBD_SPLIT_BRAIN || strategy == DRBD_SPLIT_BRAIN_DISCONNECT;
 }
 
-/* Returns false if this node has to be demoted first. */
+/* Returns false if this node must be demoted first. */
 static bool apply_policies(const struct drbd_handshake *h, struct drbd_handshake_result *r)
 {
 	int self = h->c.ids->self;
@@ -214,7 +184,7 @@ static bool apply_policies(const struct drbd_handshake *h, struct drbd_handshake
 	sb.peer_was_primary = h->c.view->bitmap[self] & DRBD_UUID_PRIMARY;
 	sb.bits = h->c.comm.bits;
 	sb.peer_bits = h->c.view->dirty_bits;
-	/* It was asked for as a Primary, and still is what it was asked for. */
+	/* Decide as before the demotion, or the verdict would change. */
 	if (h->demotion == DRBD_DEMOTION_DONE)
 		sb.role = DRBD_ROLE_PRIMARY;
 
@@ -233,7 +203,7 @@ static bool apply_policies(const struct drbd_handshake *h, struct drbd_handshake
 	return true;
 }
 
-/* Returns false if this node has to be demoted first. */
+/* Returns false if this node must be demoted first. */
 static bool resolve_split_brain(const struct drbd_handshake *h, bool discard, bool peer_discard,
 				struct drbd_handshake_result *r)
 {
@@ -252,7 +222,7 @@ static bool resolve_split_brain(const struct drbd_handshake *h, bool discard, bo
 	return true;
 }
 
-/* A resync whose end was missed is repeated only if its source has good data. */
+/* Only repeat a resync whose end was missed if its source is UpToDate. */
 static void filter_missed_finish(const struct drbd_handshake *h, struct drbd_handshake_result *r)
 {
 	switch (r->d.rule) {
@@ -309,8 +279,9 @@ static void apply_user_and_primary(const struct drbd_handshake *h, bool discard,
 		r->notices |= DRBD_HS_PRI_LOST;
 }
 
-/* A sync target has the name of what it gets, and the history of what it had. A disk of a
- * generation in between finds itself in neither, as when they connect.
+/*
+ * A sync target reports its source's current UUID but its own old history, so
+ * an attaching disk of a generation in between matches neither.
  */
 static bool too_early(const struct drbd_handshake *h, enum drbd_strategy strategy)
 {
@@ -318,12 +289,7 @@ static bool too_early(const struct drbd_handshake *h, enum drbd_strategy strateg
 	       (is_split_brain(strategy) || strategy == DRBD_UNRELATED_DATA);
 }
 
-/**
- * drbd_uuid_last_disk() - may this disk be the only good one that a Primary has?
- * @env: states of the peers
- *
- * Return: whether a neighbour is Primary, and no disk in sight is UpToDate but the own one.
- */
+/* Is the local disk the only UpToDate one known, with a Primary neighbor? */
 bool drbd_uuid_last_disk(const struct drbd_uuid_env *env)
 {
 	int n;
@@ -336,8 +302,10 @@ bool drbd_uuid_last_disk(const struct drbd_uuid_env *env)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_last_disk);
 
-/* A peer that does not see the Primary is outdated by connecting. With this node as its
- * target, no good disk would be left, for ever. It has to get to the Primary first, or give way.
+/*
+ * Connecting outdates a peer that cannot reach the Primary. With this node as
+ * its target, no UpToDate disk would be left. The peer must first connect to
+ * the Primary, or give way.
  */
 static bool leaves_no_disk(const struct drbd_handshake *h, const struct drbd_decision *d)
 {
@@ -348,8 +316,9 @@ static bool leaves_no_disk(const struct drbd_handshake *h, const struct drbd_dec
 }
 
 /*
- * The other side of leaves_no_disk(). Connecting would outdate this disk anyway. If it is
- * Outdated before the next handshake, drbd_uuid_disk_override() makes the peer the source.
+ * The other side of leaves_no_disk(). Connecting would outdate this disk
+ * anyway. If it is Outdated before the next handshake,
+ * drbd_uuid_disk_override() makes the peer the source.
  */
 static bool gives_way(const struct drbd_handshake *h, enum drbd_strategy strategy)
 {
@@ -361,7 +330,7 @@ static bool gives_way(const struct drbd_handshake *h, enum drbd_strategy strateg
 	       !(flags & (DRBD_UUID_FLAG_STABLE | DRBD_UUID_FLAG_DISCARD_MY_DATA));
 }
 
-/* A Primary would read from that peer, and be synced from it. Others have to sync it first. */
+/* This Primary would read stale data from the peer; let it catch up first. */
 static bool goes_back(const struct drbd_handshake *h, enum drbd_strategy strategy)
 {
 	return h->peer_lags && h->c.connecting && h->role == DRBD_ROLE_PRIMARY &&
@@ -395,7 +364,7 @@ static void decide(const struct drbd_handshake *h, struct drbd_handshake_result 
 	drbd_uuid_disk_override(&h->c, h->disk, h->peer_disk, &r->d);
 	if (!h->attach)
 		drbd_uuid_reconcile(&h->c, h->disk, h->peer_disk, &h->lost, &r->d);
-	/* It may look other when the writes of a Primary behind them arrived. */
+	/* This may change once a Primary's writes have arrived. */
 	if (r->d.strategy == DRBD_SPLIT_BRAIN && !stable)
 		r->d.strategy = attach_with_primary(h) ? DRBD_SPLIT_BRAIN_DISCONNECT : DRBD_NO_SYNC;
 	if (is_split_brain(r->d.strategy) &&
@@ -448,16 +417,10 @@ static void decide_84(const struct drbd_handshake *h,
 	apply_user_and_primary(h, discard, peer_discard, r);
 }
 
-/**
- * drbd_uuid_handshake() - decide about the connection of two disks
- * @h: all that decides
- * @r: the result, of which all members are set
- *
- * For a handshake, or when a disk is attached. To be asked once only; nothing of
- * it takes effect before the transaction commits. The decision's fix has to be
- * applied whatever the outcome.
- *
- * Source: spec/resync.md 2.2
+/*
+ * Decide how to connect two disks, in a handshake or on attach. Call once; the
+ * result only takes effect when the transaction commits, except that @r->d.fix
+ * must be applied whatever the outcome.
  */
 void drbd_uuid_handshake(const struct drbd_handshake *h, struct drbd_handshake_result *r)
 {
@@ -488,14 +451,10 @@ void drbd_uuid_handshake(const struct drbd_handshake *h, struct drbd_handshake_r
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_handshake);
 
-/**
- * drbd_uuid_superseded() - does a peer with a disk have newer data than this node exposes?
- * @ids: the UUID set
- * @disk: own disk state
- * @view: the peer's UUIDs
- * @strategy: result of drbd_uuid_handshake(), %DRBD_NO_SYNC without a disk
- *
- * Return: true if its current UUID is a successor, or if rr-conflict refused a resync from it.
+/*
+ * Does a peer with a disk have newer data than this node exposes? True if its
+ * current UUID is a successor, or if rr-conflict refused a resync from it.
+ * @strategy is from drbd_uuid_handshake(), or DRBD_NO_SYNC without a disk.
  */
 bool drbd_uuid_superseded(const struct drbd_uuids *ids, enum drbd_disk disk,
 			  const struct drbd_peer_uuids *view, enum drbd_strategy strategy)
@@ -511,9 +470,10 @@ bool drbd_uuid_superseded(const struct drbd_uuids *ids, enum drbd_disk disk,
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_superseded);
 
-/* Both have written while none of them was told everything; the one that is
- * UpToDate has it all. But where no quorum keeps it from that, one that crashed as a
- * Primary has written what nobody else has. Returns false for such a split brain.
+/*
+ * An apparent split brain after an unstable period: the UpToDate node has all
+ * the data. But without quorum, a crashed Primary may have writes that no other
+ * node has; returns false for such a real split brain.
  */
 static bool after_unstable(const struct drbd_handshake *h, struct drbd_decision *d)
 {
@@ -531,8 +491,9 @@ static bool after_unstable(const struct drbd_handshake *h, struct drbd_decision 
 	return h->sb.quorum || !(loser & DRBD_UUID_FLAG_CRASHED_PRIMARY);
 }
 
-/* Nodes that look at disk states ask for a reason: one of them has no good data. That one of
- * them crashed as a Primary says less, and the two may know different things of that by now.
+/*
+ * In a comparison by disk states, one node lacks good data. That outweighs the
+ * crashed-Primary flag, on which the nodes may no longer agree.
  */
 static void doubt_crash(enum drbd_disk own, enum drbd_disk peer, struct drbd_decision *d)
 {
@@ -543,8 +504,9 @@ static void doubt_crash(enum drbd_disk own, enum drbd_disk peer, struct drbd_dec
 							     DRBD_TARGET_IF_BOTH_FAILED;
 }
 
-/* Users of a Primary are not to lose what they see, and it will refuse; a handshake has
- * a policy for that, but these nodes are connected already.
+/*
+ * A Primary would refuse to lose its data, and rr-conflict only applies while
+ * connecting.
  */
 static bool at_a_primarys_expense(const struct drbd_handshake *h, enum drbd_strategy strategy)
 {
@@ -554,20 +516,15 @@ static bool at_a_primarys_expense(const struct drbd_handshake *h, enum drbd_stra
 	       h->peer_disk >= DRBD_D_CONSISTENT;
 }
 
-/**
- * drbd_uuid_compare_now() - compare nodes that are connected
- * @h: the nodes; policies do not count
- * @kind: why
- * @r: the result, of which all members are set
+/*
+ * Compare the UUIDs of two connected nodes; policies do not apply.
  *
- * After an unstable phase disk states do not count: several targets that finish
- * together would choose opposite directions.
+ * After an unstable period, disk states are ignored: targets that finish at the
+ * same time would choose opposite directions.
  *
- * Only UpToDate peers are asked for a resync. If this node is not any more, and the peer
- * has no better data either, then it did not know, and is a target by now: so it gets its
- * source, which pauses until it is good again.
- *
- * Source: spec/resync.md 2.12, 10.2
+ * Only UpToDate peers are asked for a resync. If this node no longer is, and
+ * the peer is no better, the peer is a sync target by now. This node then
+ * becomes its source and pauses until its own disk is good again.
  */
 void drbd_uuid_compare_now(const struct drbd_handshake *h, enum drbd_compare_kind kind,
 			   struct drbd_compare_now *r)
@@ -594,7 +551,7 @@ void drbd_uuid_compare_now(const struct drbd_handshake *h, enum drbd_compare_kin
 		r->repl = DRBD_R_OFF;
 		r->discharge = h->peer_disk == DRBD_D_UP_TO_DATE &&
 			       h->disk == DRBD_D_CONSISTENT;
-		/* With bits it may differ, and is going to ask for a resync. */
+		/* With bits set it may differ, and will ask for a resync. */
 		r->take_disk = h->disk == DRBD_D_OUTDATED &&
 			       ((h->peer_disk == DRBD_D_UP_TO_DATE && !h->c.comm.bits &&
 				 !h->c.view->dirty_bits) ||
@@ -611,18 +568,10 @@ static void drop_oldest(struct drbd_questions *qs)
 	qs->n--;
 }
 
-/**
- * drbd_uuid_ask() - remember what a peer is told by a node that got stable
- * @qs: the questions that the peer may still answer
- * @ids: the UUID set
- * @peer: state of the peer
- * @told: what it is told
- * @disk: own disk state that it knows
- *
- * A peer that is not stable, or that a resync is running with, gives no answer. If there are
- * too many questions, the oldest one has none any more.
- *
- * Source: spec/resync.md 2.12
+/*
+ * Remember a GOT_STABLE packet (@told) that the peer is going to answer. A peer
+ * that is unstable or resyncing does not answer. On overflow, the oldest entry
+ * is dropped.
  */
 void drbd_uuid_ask(struct drbd_questions *qs, const struct drbd_uuids *ids,
 		   const struct drbd_uuid_peer *peer, const struct drbd_peer_uuids *told,
@@ -643,17 +592,10 @@ void drbd_uuid_ask(struct drbd_questions *qs, const struct drbd_uuids *ids,
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_ask);
 
-/**
- * drbd_uuid_as_told() - compare what the peer compares
- * @qs: the questions that the peer may still answer; the one that it has answered is dropped
- * @kind: why the nodes compare
- * @h: the nodes as they are now, changed to what the peer was told. That is valid until the
- *	next question.
- *
- * An answer comes with the peer's decision, which was made by the question. If this node
- * decided by what it has become since, both could be the source, or none.
- *
- * Source: spec/resync.md 2.12
+/*
+ * Rewind @h to what the peer based its answer on, consuming the oldest entry of
+ * @qs; @h is valid until the next drbd_uuid_ask(). Deciding on the present
+ * state could make both nodes the source, or neither.
  */
 void drbd_uuid_as_told(struct drbd_questions *qs, enum drbd_compare_kind kind,
 		       struct drbd_handshake *h)

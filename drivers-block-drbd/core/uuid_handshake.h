@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * From the UUIDs of two nodes to what has to be done
- *
- * Source: spec/resync.md 2.2, 2.5, 2.11, 2.12.
+ * The resync handshake: from the UUIDs of two nodes to a decision
  */
 #ifndef DRBD_CORE_UUID_HANDSHAKE_H
 #define DRBD_CORE_UUID_HANDSHAKE_H
@@ -10,22 +8,22 @@
 #include "uuid_override.h"
 #include "uuid_policy.h"
 
-/* Helpers to call, and messages; of struct drbd_handshake_result. */
-#define DRBD_HS_INITIAL_SPLIT_BRAIN	BIT(0)	/* helper initial-split-brain */
-#define DRBD_HS_SPLIT_BRAIN		BIT(1)	/* helper split-brain */
-#define DRBD_HS_PRI_LOST		BIT(2)	/* helper pri-lost */
-#define DRBD_HS_PRI_LOST_AFTER_SB	BIT(3)	/* helper pri-lost-after-sb */
-#define DRBD_HS_BAD_POLICY		BIT(4)	/* log: after-sb-* is not for this case */
-#define DRBD_HS_REVERTING		BIT(5)	/* log: going back to older data */
-#define DRBD_HS_NOT_REVERTING		BIT(6)	/* log: discard-my-data is not possible */
+/* drbd_handshake_result.notices: helpers to call, and messages to log */
+#define DRBD_HS_INITIAL_SPLIT_BRAIN	BIT(0)
+#define DRBD_HS_SPLIT_BRAIN		BIT(1)
+#define DRBD_HS_PRI_LOST		BIT(2)
+#define DRBD_HS_PRI_LOST_AFTER_SB	BIT(3)
+#define DRBD_HS_BAD_POLICY		BIT(4)	/* invalid after-sb-* */
+#define DRBD_HS_REVERTING		BIT(5)	/* reverting to older data */
+#define DRBD_HS_NOT_REVERTING		BIT(6)	/* discard-my-data ignored */
 #define DRBD_HS_NO_SOURCE		BIT(7)	/* log: 8.4 has no Inconsistent source */
 
 /**
- * enum drbd_outcome - what a handshake comes to
- * @DRBD_OUTCOME_CONNECT: the replication state says how
- * @DRBD_OUTCOME_RETRY: shake hands again later
+ * enum drbd_outcome - outcome of a handshake
+ * @DRBD_OUTCOME_CONNECT: connect, with the resulting replication state
+ * @DRBD_OUTCOME_RETRY: repeat the handshake later
  * @DRBD_OUTCOME_DISCONNECT: do not connect
- * @DRBD_OUTCOME_DEMOTE: try to become Secondary, and ask again
+ * @DRBD_OUTCOME_DEMOTE: try to become Secondary, then decide again
  */
 enum drbd_outcome {
 	DRBD_OUTCOME_CONNECT,
@@ -34,12 +32,7 @@ enum drbd_outcome {
 	DRBD_OUTCOME_DEMOTE,
 };
 
-/**
- * enum drbd_demotion - was there an attempt to become Secondary?
- * @DRBD_DEMOTION_NONE: not yet
- * @DRBD_DEMOTION_DONE: it succeeded
- * @DRBD_DEMOTION_FAILED: it failed
- */
+/* Result of the demotion that DRBD_OUTCOME_DEMOTE asked for */
 enum drbd_demotion {
 	DRBD_DEMOTION_NONE,
 	DRBD_DEMOTION_DONE,
@@ -47,14 +40,14 @@ enum drbd_demotion {
 };
 
 /**
- * enum drbd_bitmap_op - what to do with a bitmap before a resync
- * @DRBD_BITMAP_KEEP: nothing
- * @DRBD_BITMAP_COPY: add the one of a node to it; its own bits stay, since the peer may
- *	lack the last writes of that node's generation
- * @DRBD_BITMAP_COPY_FREE: copy it from one that belongs to no node
+ * enum drbd_bitmap_op - how to prepare the peer's bitmap for a resync
+ * @DRBD_BITMAP_KEEP: leave it
+ * @DRBD_BITMAP_COPY: OR another node's bitmap into it; existing bits stay,
+ *	since the peer may lack the last writes of that node's generation
+ * @DRBD_BITMAP_COPY_FREE: copy a vacant slot
  * @DRBD_BITMAP_CLEAR: clear it
- * @DRBD_BITMAP_SET: set all of it, the intent on stable storage first
- * @DRBD_BITMAP_SET_ALL: set those of all nodes
+ * @DRBD_BITMAP_SET: set all bits, after recording the intent on disk
+ * @DRBD_BITMAP_SET_ALL: set all bits for all nodes
  */
 enum drbd_bitmap_op {
 	DRBD_BITMAP_KEEP,
@@ -69,9 +62,9 @@ enum drbd_bitmap_op {
  * struct drbd_bitmap_todo - what to do with the bitmap towards a peer
  * @op: the operation
  * @from: node id or index of the bitmap to copy
- * @from_uuid: what the slot of the node @from had when that was decided
+ * @from_uuid: bitmap UUID of node @from at the time of the decision
  * @merge: mask of the nodes whose bitmaps to merge into it after that
- * @slot_uuid: to replace the bitmap UUID by, after that; 0 to leave it
+ * @slot_uuid: new bitmap UUID to set afterwards; 0 to leave it
  */
 struct drbd_bitmap_todo {
 	enum drbd_bitmap_op op;
@@ -82,28 +75,28 @@ struct drbd_bitmap_todo {
 };
 
 /**
- * struct drbd_handshake - all that decides about the connection of two disks
- * @c: their UUIDs
- * @sb: the policies after a split brain; roles and bits are set by the function
- * @lost: Primaries that they lost
- * @rr_conflict: policy for a Primary that is target
- * @role: own role
+ * struct drbd_handshake - input of the handshake for one volume
+ * @c: the UUIDs
+ * @sb: split-brain policies; roles and bit counts are filled in internally
+ * @lost: lost Primaries that the two nodes reported
+ * @rr_conflict: policy for a Primary that would be sync target
+ * @role: local role
  * @peer_role: role of the peer
- * @disk: own disk state, as told, and as the peer takes it: by
- *	drbd_uuid_negotiated_disk() as well
- * @peer_disk: disk state of the peer, as told; drbd_uuid_negotiated_disk()
- * @own_disk: own disk state: nobody uses one that is being negotiated. Only what the
- *	peer does not decide by is decided by this one.
+ * @disk: local disk state as the peer sees it, after
+ *	drbd_uuid_negotiated_disk()
+ * @peer_disk: the peer's reported disk state, after drbd_uuid_negotiated_disk()
+ * @own_disk: actual local disk state; only for decisions that the peer need not
+ *	mirror
  * @stable: this node is stable
- * @peer_lags: the peer may lack what users of this node have seen, drbd_diskless_lags()
+ * @peer_lags: the peer may lack exposed data, see drbd_diskless_lags()
  * @last_disk: see drbd_uuid_last_disk()
  * @attach: a disk is being attached while the nodes are connected
- * @dry_run: one of them only wants to know
- * @demotion: what the last outcome asked for
- * @other_source: id of a third node that this one is being synced from, or
+ * @dry_run: one of the nodes asked for a dry run
+ * @demotion: result of a demotion requested by the previous call
+ * @other_source: node id of a third node that this one resyncs from, or
  *	DRBD_NO_NODE
- * @partial: mask of the nodes whose bitmaps do not have all blocks that changed
- *	since the generation in their slots, as some were sent to them meanwhile
+ * @partial: mask of the nodes whose bitmaps are incomplete, because some blocks
+ *	were resynced to them since their bitmap UUID was set
  */
 struct drbd_handshake {
 	struct drbd_compare c;
@@ -126,16 +119,16 @@ struct drbd_handshake {
 };
 
 /**
- * struct drbd_handshake_result - what it comes to
+ * struct drbd_handshake_result - result of the handshake for one volume
  * @d: the decision
  * @outcome: connect or not
  * @notices: DRBD_HS_*
  * @repl: replication state, valid for DRBD_OUTCOME_CONNECT
- * @peer_disk: disk of the peer to go with @repl: with the same data as a stable
- *	node, it does not stay Outdated (SZ18), but says so only later. What is written
- *	until then has to go there, not to be marked out of sync.
- * @clear_slot: the peer missed the end of a resync: replace the bitmap UUID by 0
- * @outdate: the own disk becomes Outdated at once, before the handshake is repeated
+ * @peer_disk: peer disk state to assume. A peer with the same data as a stable
+ *	node does not stay Outdated (see follow_neighbour()), but reports that
+ *	only later; writes until then must be replicated to it.
+ * @clear_slot: the peer missed the end of a resync; clear the bitmap UUID
+ * @outdate: outdate the local disk now, before the handshake is repeated
  * @bitmap: what to do with the bitmap, valid for DRBD_OUTCOME_CONNECT
  */
 struct drbd_handshake_result {
@@ -151,10 +144,10 @@ struct drbd_handshake_result {
 
 /**
  * enum drbd_compare_kind - why connected nodes compare again
- * @DRBD_COMPARE_AFTER_UNSTABLE: one of them got stable
- * @DRBD_COMPARE_DISKLESS_PRIMARY: a diskless Primary has another generation; this node
- *	asks the peer for a resync
- * @DRBD_COMPARE_ASKED: the same, and it is the peer that asks, or has the better disk
+ * @DRBD_COMPARE_AFTER_UNSTABLE: one of them became stable
+ * @DRBD_COMPARE_DISKLESS_PRIMARY: a diskless Primary has another generation;
+ *	this node asks the peer for a resync
+ * @DRBD_COMPARE_ASKED: likewise, but the peer asks, or has the better disk
  */
 enum drbd_compare_kind {
 	DRBD_COMPARE_AFTER_UNSTABLE,
@@ -163,12 +156,12 @@ enum drbd_compare_kind {
 };
 
 /**
- * struct drbd_compare_now - what a comparison of connected nodes comes to
+ * struct drbd_compare_now - result of a comparison between connected nodes
  * @d: the decision
  * @repl: state to change to; Off if there is nothing to do
- * @discharge: the peer is not owed a reconciliation any more
- * @take_disk: the own disk becomes what the peer's is
- * @reconnect: the connection has to go down, for policies to apply
+ * @discharge: no reconciliation with the peer is due any more
+ * @take_disk: the local disk takes the state of the peer's
+ * @reconnect: disconnect, so that the split-brain policies apply
  * @bitmap: what to do with the bitmap
  */
 struct drbd_compare_now {
@@ -183,11 +176,11 @@ struct drbd_compare_now {
 #define DRBD_QUESTIONS	3
 
 /**
- * struct drbd_question - what a node told a peer when it got stable
- * @ids: own UUID set
- * @self: current UUID that it told
- * @flags: DRBD_UUID_FLAG_* that it told
- * @disk: own disk state that the peer knew then
+ * struct drbd_question - what this node sent to a peer on becoming stable
+ * @ids: local UUID set at that time
+ * @self: the current UUID sent
+ * @flags: the DRBD_UUID_FLAG_* sent
+ * @disk: local disk state as the peer knew it then
  */
 struct drbd_question {
 	struct drbd_uuids ids;
@@ -197,11 +190,11 @@ struct drbd_question {
 };
 
 /**
- * struct drbd_questions - those that a peer may still answer
+ * struct drbd_questions - GOT_STABLE packets that a peer may still answer
  * @first: index of the oldest one
- * @n: number of them; 0 forgets them all, which has to be done when a connection begins, when
- *	a resync between the two ends, and when the peer tells that it is not stable
- * @ring: the questions
+ * @n: their number; reset to 0 on connect, at the end of a resync between the
+ *	two nodes, and when the peer reports that it is unstable
+ * @ring: the entries
  */
 struct drbd_questions {
 	unsigned int first;

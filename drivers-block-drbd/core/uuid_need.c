@@ -1,31 +1,21 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * When a new data generation that is due begins
+ * When to perform a pending rotation of the current UUID
  *
- * A state change makes it due, but it begins only with the first request after
- * that: a Primary that loses two peers at the same moment should leave them
- * behind with one and the same generation, and one that is not written to does
- * not need any. No request may pass before it began. Where requests were on
- * their way when a peer got lost, it begins before they are completed.
+ * A state change only marks the rotation as pending; the next request triggers
+ * it and waits for it. That way, peers lost at the same time are left behind
+ * with the same UUID, and an idle Primary does not rotate at all. If writes
+ * were in flight when a peer was lost, the rotation precedes their completion.
  *
- * While I/O is suspended nothing begins, since the peer may come back and get
- * what it missed; so the suspension must not end without it.
+ * Nothing is rotated while I/O is suspended, since the peer may return and get
+ * the writes resent. The rotation must then happen before I/O resumes.
  */
 
 #include <linux/export.h>
 
 #include "uuid_need.h"
 
-/**
- * drbd_uuid_need_consume() - what an event does to a generation that is due
- * @event: the event
- * @state: of the device
- *
- * One at a time for a device: a second request waits for the first one's work.
- *
- * Return: DRBD_NEED_* actions, 0 for none.
- * Source: spec/resync.md 1.6
- */
+/* Returns DRBD_NEED_* actions. The caller serializes them per device. */
 unsigned int drbd_uuid_need_consume(enum drbd_need_event event,
 				    const struct drbd_need_state *state)
 {
@@ -35,8 +25,9 @@ unsigned int drbd_uuid_need_consume(enum drbd_need_event event,
 		return 0;
 	switch (event) {
 	case DRBD_NEED_REQUEST:
-		/* Without quorum or data it stays due: that peer will miss what is
-		 * written when they are back.
+		/*
+		 * Without quorum or data, stay pending: the peer will miss what
+		 * is written once they are back.
 		 */
 		if (state->suspended || !may_create)
 			return 0;
@@ -44,7 +35,9 @@ unsigned int drbd_uuid_need_consume(enum drbd_need_event event,
 	case DRBD_NEED_CONN_LOST:
 		if (state->suspended || !may_create || state->lost_quorum || !state->unfinished)
 			return 0;
-		/* Cleared afterwards, a second loss during the ping would be lost. */
+		/*
+		 * Clear first, so as not to miss a second loss during the ping.
+		 */
 		return DRBD_NEED_CLEAR_FIRST | DRBD_NEED_PING | DRBD_NEED_CREATE;
 	case DRBD_NEED_UNSUSPEND:
 		return DRBD_NEED_HOLD | DRBD_NEED_CREATE | DRBD_NEED_CLEAR;
@@ -55,7 +48,7 @@ unsigned int drbd_uuid_need_consume(enum drbd_need_event event,
 	case DRBD_NEED_FENCED:
 	case DRBD_NEED_RESUME_IO:
 	case DRBD_NEED_PEER_REBOOTED:
-		/* These end the suspension right after it. */
+		/* These resume I/O right afterwards. */
 		return DRBD_NEED_CREATE | DRBD_NEED_CLEAR;
 	case DRBD_NEED_PEER_BACK:
 	case DRBD_NEED_DEMOTED:

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * When a new data generation that is due begins
- *
- * Source: spec/resync.md 1.6.
+ * When to perform a pending rotation of the current UUID
  */
 #ifndef DRBD_CORE_UUID_NEED_H
 #define DRBD_CORE_UUID_NEED_H
@@ -11,15 +9,17 @@
 #include <linux/types.h>
 
 /**
- * enum drbd_need_event - what may make a due generation begin
+ * enum drbd_need_event - events that may trigger a pending rotation
  * @DRBD_NEED_REQUEST: an application request arrived
  * @DRBD_NEED_CONN_LOST: a connection went down
  * @DRBD_NEED_UNSUSPEND: a state change is about to end the suspension of I/O
- * @DRBD_NEED_DISK_FAILED: an UpToDate disk of a peer, or a Primary's own, failed
+ * @DRBD_NEED_DISK_FAILED: a peer's UpToDate disk, or a Primary's local one,
+ *	failed
  * @DRBD_NEED_FENCED: all peers are known to be Outdated at most
  * @DRBD_NEED_RESUME_IO: the administrator resumes I/O
- * @DRBD_NEED_PEER_REBOOTED: a handshake ends, as the peer lost what it was sent
- * @DRBD_NEED_PEER_BACK: the connection that was being fenced is back completely
+ * @DRBD_NEED_PEER_REBOOTED: a handshake ends because the peer lost writes that
+ *	it was sent
+ * @DRBD_NEED_PEER_BACK: the peer that was being fenced is fully connected again
  * @DRBD_NEED_DEMOTED: this node became Secondary
  */
 enum drbd_need_event {
@@ -35,13 +35,13 @@ enum drbd_need_event {
 };
 
 /**
- * struct drbd_need_state - what decides about a due generation
- * @due: there is one
+ * struct drbd_need_state - input of drbd_uuid_need_consume()
+ * @due: a rotation is pending
  * @suspended: I/O is suspended
  * @quorum: the device has quorum
  * @accessible: data is accessible
- * @lost_quorum: lost quorum as Primary, and has not got it back
- * @unfinished: there are writes that are not complete
+ * @lost_quorum: lost quorum as Primary, and has not regained it
+ * @unfinished: there are incomplete writes
  */
 struct drbd_need_state {
 	bool due;
@@ -52,12 +52,12 @@ struct drbd_need_state {
 	bool unfinished;
 };
 
-/* What to do, in this order; of drbd_uuid_need_consume(). */
-#define DRBD_NEED_CLEAR_FIRST	BIT(0)	/* not due any more; another loss may come */
-#define DRBD_NEED_HOLD		BIT(1)	/* keep I/O suspended for "uuid" meanwhile */
-#define DRBD_NEED_PING		BIT(2)	/* wait until all peers answered or are lost */
-#define DRBD_NEED_CREATE	BIT(3)	/* begin the generation */
-#define DRBD_NEED_CLEAR		BIT(4)	/* not due any more, wake those who wait */
+/* Actions returned by drbd_uuid_need_consume(), in this order */
+#define DRBD_NEED_CLEAR_FIRST	BIT(0)	/* clear the pending flag */
+#define DRBD_NEED_HOLD		BIT(1)	/* keep susp_uuid set */
+#define DRBD_NEED_PING		BIT(2)	/* ping all peers and wait */
+#define DRBD_NEED_CREATE	BIT(3)	/* rotate the UUID */
+#define DRBD_NEED_CLEAR		BIT(4)	/* clear the flag, wake waiters */
 
 unsigned int drbd_uuid_need_consume(enum drbd_need_event event,
 				    const struct drbd_need_state *state);

@@ -1,30 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What says more than the generations of two nodes
+ * Rules that override the result of the UUID comparison
  *
- * Two disks of the same generation need not be the same: one may be known to be
- * incomplete, or a Primary is lost that did not get to tell who has which of its
- * last writes. And a rule that is about crashes is no more than a guess when the
- * disks have a word to say.
+ * Two disks of the same generation can differ: one may be Inconsistent, or a
+ * lost Primary may not have sent the peer acks for its last writes. And the
+ * rules about crashes are heuristics, which disk states outweigh.
  *
- * As in the comparison itself, both nodes decide from what they told each other,
- * not from what one of them learned since.
+ * As in the comparison, both nodes decide on what they exchanged, not on what
+ * one of them has learned since.
  */
 
 #include <linux/export.h>
 
 #include "uuid_override.h"
 
-/**
- * drbd_uuid_missed_without_bits() - a resync ended unnoticed, nothing is to do
- * @c: the nodes
- * @role: own role
- * @d: the decision so far
- *
- * Peers before protocol 124 insist on a resync of nothing.
- *
- * Source: spec/resync.md 2.5
- */
+/* Missed end of a resync with no bits: protocols before 124 resync anyway. */
 void drbd_uuid_missed_without_bits(const struct drbd_compare *c, enum drbd_node_role role,
 				   struct drbd_decision *d)
 {
@@ -38,14 +28,7 @@ void drbd_uuid_missed_without_bits(const struct drbd_compare *c, enum drbd_node_
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_missed_without_bits);
 
-/**
- * drbd_uuid_negotiated_disk() - what a peer's disk counts as
- * @disk: disk state, as in its P_STATE
- * @flags: DRBD_UUID_FLAG_* that the peer told
- *
- * Return: the state, what the metadata says if it is being negotiated.
- * Source: spec/resync.md 2.6
- */
+/* Resolve Negotiating to the state in the metadata, from the UUID @flags. */
 enum drbd_disk drbd_uuid_negotiated_disk(enum drbd_disk disk, u64 flags)
 {
 	if (disk != DRBD_D_NEGOTIATING)
@@ -54,8 +37,9 @@ enum drbd_disk drbd_uuid_negotiated_disk(enum drbd_disk disk, u64 flags)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_negotiated_disk);
 
-/* The peer is becoming what it told; what it still has is what its slot for this
- * node began with.
+/*
+ * A peer that is a sync target reports its source's UUID; its bitmap UUID for
+ * this node identifies the data that it really has.
  */
 static void prefer_source(const struct drbd_compare *c, struct drbd_decision *d)
 {
@@ -105,14 +89,9 @@ static bool both_failed(const struct drbd_decision *d)
 	       d->strategy == DRBD_TARGET_IF_BOTH_FAILED;
 }
 
-/**
- * drbd_uuid_disk_override() - disk states say more than generations
- * @c: the nodes
- * @own: own disk state, as told; of the metadata if it is being negotiated
- * @peer: disk state of the peer, as told; drbd_uuid_negotiated_disk()
- * @d: the decision so far
- *
- * Source: spec/resync.md 2.6
+/*
+ * Let the better disk be the source where the UUIDs are inconclusive. @own and
+ * @peer are the states as exchanged, after drbd_uuid_negotiated_disk().
  */
 void drbd_uuid_disk_override(const struct drbd_compare *c, enum drbd_disk own,
 			     enum drbd_disk peer, struct drbd_decision *d)
@@ -140,7 +119,7 @@ void drbd_uuid_disk_override(const struct drbd_compare *c, enum drbd_disk own,
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_disk_override);
 
-/* Who got more of what a Primary sent before it was lost? */
+/* Which node received more of the lost Primary's writes? */
 static void reconcile_direction(const struct drbd_compare *c, const struct drbd_lost_primary *lost,
 				struct drbd_decision *d)
 {
@@ -156,22 +135,12 @@ static void reconcile_direction(const struct drbd_compare *c, const struct drbd_
 	d->strategy = source ? DRBD_SOURCE_USE_BITMAP : DRBD_TARGET_USE_BITMAP;
 }
 
-/**
- * drbd_uuid_reconcile() - same generation, but a common Primary is lost
- * @c: the nodes
- * @own: own disk state
- * @peer: disk state of the peer
- * @lost: what the two told each other of that Primary
- * @d: the decision so far
+/*
+ * Equal UUIDs, but a common Primary was lost: each node may have writes that
+ * the other lacks. Without a lost Primary, bits are leftovers of resyncs.
  *
- * Each of the two may have got writes that the other did not get. Without a lost
- * Primary, bits are left over from resyncs and mean nothing.
- *
- * Both have to come to the same result. If both have bits, only one of them
- * naming a Primary, that one would not know what the other makes of it; so it
- * takes both.
- *
- * Source: spec/resync.md 2.7
+ * If both have bits, both must have reported a lost Primary, or they could not
+ * reach the same result.
  */
 void drbd_uuid_reconcile(const struct drbd_compare *c, enum drbd_disk own, enum drbd_disk peer,
 			 const struct drbd_lost_primary *lost, struct drbd_decision *d)

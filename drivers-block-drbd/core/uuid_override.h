@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What says more than the generations of two nodes
- *
- * Source: spec/resync.md 2.5 to 2.7.
+ * Rules that override the result of the UUID comparison
  */
 #ifndef DRBD_CORE_UUID_OVERRIDE_H
 #define DRBD_CORE_UUID_OVERRIDE_H
@@ -10,13 +8,14 @@
 #include "uuid_compare.h"
 
 /**
- * struct drbd_lost_primary - what two nodes told each other of one
- * @sent: this node named a lost Primary to the peer
- * @sent_node: its id
- * @received: the peer named one
- * @received_node: its id
+ * struct drbd_lost_primary - the lost Primary that two nodes reported to each
+ * other
+ * @sent: this node reported one
+ * @sent_node: its node id
+ * @received: the peer reported one
+ * @received_node: its node id
  * @offset_known: this node has seen writes of @received_node
- * @offset: own last dagtag of @received_node minus the peer's
+ * @offset: last local dagtag of @received_node minus the peer's
  */
 struct drbd_lost_primary {
 	bool sent;

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What the administrator wants, when generations do not decide
+ * Split-brain recovery policies, discard-my-data and rr-conflict
  *
- * After a split brain someone's writes get lost. Policies say whose, and both
- * nodes have to read them in the same way: they are negotiated to be equal, or
- * mirrored, when the connection is made, and judge only what both know. Where
- * nothing is left to tell the two apart, an arbitrary but opposite bit of the
- * two ends of the connection does.
+ * Resolving a split brain discards one node's writes, and both nodes must agree
+ * on whose. The policies are checked to be equal or mirrored on connect, and
+ * only use what both nodes know. Ties are broken by resolve_conflicts, which is
+ * set on exactly one end of the connection.
  */
 
 #include <linux/export.h>
@@ -107,13 +106,6 @@ static enum drbd_asb_verdict with_primaries(const struct drbd_split_brain *sb)
 	}
 }
 
-/**
- * drbd_after_split_brain() - apply the after-split-brain policies
- * @sb: the nodes and the policies
- *
- * Return: the verdict.
- * Source: spec/resync.md 2.8
- */
 enum drbd_asb_verdict drbd_after_split_brain(const struct drbd_split_brain *sb)
 {
 	int primaries = (sb->role == DRBD_ROLE_PRIMARY) + (sb->peer_role == DRBD_ROLE_PRIMARY);
@@ -131,13 +123,7 @@ enum drbd_asb_verdict drbd_after_split_brain(const struct drbd_split_brain *sb)
 }
 EXPORT_SYMBOL_GPL(drbd_after_split_brain);
 
-/**
- * drbd_full_sync() - transfer everything in the same direction
- * @strategy: the strategy
- *
- * Return: the strategy for it, or DRBD_SPLIT_BRAIN_DISCONNECT if there is none.
- * Source: spec/resync.md 2.2
- */
+/* The full resync in the same direction, or DRBD_SPLIT_BRAIN_DISCONNECT */
 enum drbd_strategy drbd_full_sync(enum drbd_strategy strategy)
 {
 	if (strategy == DRBD_SOURCE_USE_BITMAP)
@@ -148,16 +134,10 @@ enum drbd_strategy drbd_full_sync(enum drbd_strategy strategy)
 }
 EXPORT_SYMBOL_GPL(drbd_full_sync);
 
-/**
- * drbd_asb_strategy() - what follows from the verdict of a policy
- * @strategy: one of the split brain strategies
- * @verdict: the verdict; TARGET_IF_DEMOTED only after that succeeded
- *
- * The bitmaps say what to transfer only if both sides began with the same
- * generation.
- *
- * Return: the strategy.
- * Source: spec/resync.md 2.8
+/*
+ * Turn a split-brain @strategy and a @verdict into a resync. Pass
+ * DRBD_ASB_TARGET_IF_DEMOTED only after the demotion. The bitmaps are only
+ * usable if both sides diverged from the same generation.
  */
 enum drbd_strategy drbd_asb_strategy(enum drbd_strategy strategy,
 				     enum drbd_asb_verdict verdict)
@@ -179,14 +159,7 @@ enum drbd_strategy drbd_asb_strategy(enum drbd_strategy strategy,
 }
 EXPORT_SYMBOL_GPL(drbd_asb_strategy);
 
-/**
- * drbd_user_strategy() - what discard-my-data asks for
- * @discard: given on this node
- * @peer_discard: given on the peer
- *
- * Return: target, source, or no sync if it asks for nothing.
- * Source: spec/resync.md 2.9
- */
+/* The direction that discard-my-data asks for, or DRBD_NO_SYNC */
 enum drbd_strategy drbd_user_strategy(bool discard, bool peer_discard)
 {
 	if (discard == peer_discard)
@@ -215,18 +188,9 @@ static enum drbd_strategy reversed(enum drbd_strategy strategy)
 	}
 }
 
-/**
- * drbd_discard_reversed() - go back to older data on request
- * @strategy: what was decided
- * @discard: discard-my-data was given on this node
- * @peer_discard: it was given on the peer
- * @proto: agreed protocol version
- * @disk: own disk state
- * @peer_disk: disk state of the peer
- * @ignored: set if the request is against the decision but cannot be met
- *
- * Return: the reversed strategy if possible and asked for, else @strategy.
- * Source: spec/resync.md 2.9
+/*
+ * Reverse @strategy if discard-my-data asks to go back to older data. @ignored
+ * is set if it does, but that is not possible.
  */
 enum drbd_strategy drbd_discard_reversed(enum drbd_strategy strategy, bool discard,
 					 bool peer_discard, int proto, enum drbd_disk disk,
@@ -245,7 +209,7 @@ enum drbd_strategy drbd_discard_reversed(enum drbd_strategy strategy, bool disca
 }
 EXPORT_SYMBOL_GPL(drbd_discard_reversed);
 
-/* A resync would change data under the feet of its users. */
+/* Would the resync change data that a Primary exposes? */
 static bool loses_data(enum drbd_strategy strategy, enum drbd_node_role role,
 		       enum drbd_disk disk)
 {
@@ -253,18 +217,10 @@ static bool loses_data(enum drbd_strategy strategy, enum drbd_node_role role,
 	       drbd_strategy_is_target(strategy) && strategy != DRBD_TARGET_IF_BOTH_FAILED;
 }
 
-/**
- * drbd_rr_conflict() - a Primary must not be the target without further notice
- * @strategy: what was decided
- * @rule: by which rule
- * @rr: roles, disks, policy
- * @call_helper: set if the helper pri-lost has to be called
- *
- * The peer gets to know nothing of it, so what auto-discard reverses on a
- * Primary is reversed on its peer by the same policy there.
- *
- * Return: the strategy.
- * Source: spec/resync.md 2.10
+/*
+ * Apply rr-conflict if a Primary would become sync target. @call_helper asks
+ * for pri-lost. The peer is not informed, so with auto-discard it must reverse
+ * the direction by the same rule.
  */
 enum drbd_strategy drbd_rr_conflict(enum drbd_strategy strategy, enum drbd_rule rule,
 				    const struct drbd_rr_conflict *rr, bool *call_helper)

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What the administrator wants, when generations do not decide
- *
- * Source: spec/resync.md 2.8 to 2.10.
+ * Split-brain recovery policies, discard-my-data and rr-conflict
  */
 #ifndef DRBD_CORE_UUID_POLICY_H
 #define DRBD_CORE_UUID_POLICY_H
@@ -11,7 +9,7 @@
 #include "uuid_strategy.h"
 
 /**
- * enum drbd_asb - policies after a split brain, and for a Primary that is target
+ * enum drbd_asb - values of the after-sb-* and rr-conflict options
  * @DRBD_ASB_DISCONNECT: leave it to the administrator
  * @DRBD_ASB_DISCARD_YOUNGER: the one that became Primary later is the target
  * @DRBD_ASB_DISCARD_OLDER: the one that was Primary before is the target
@@ -19,14 +17,17 @@
  * @DRBD_ASB_DISCARD_LEAST: the one with fewer changes is the target
  * @DRBD_ASB_DISCARD_LOCAL: this node is the target
  * @DRBD_ASB_DISCARD_REMOTE: the peer is the target
- * @DRBD_ASB_CONSENSUS: as without Primaries, unless it is at a Primary's expense
+ * @DRBD_ASB_CONSENSUS: follow after-sb-0pri, unless the Primary would be the
+ *	target
  * @DRBD_ASB_DISCARD_SECONDARY: the Primary is the source
- * @DRBD_ASB_CALL_HELPER: as without Primaries, a Primary has to resign
- * @DRBD_ASB_VIOLENTLY: as without Primaries
- * @DRBD_ASB_RETRY_CONNECT: try again until the Primary resigned
- * @DRBD_ASB_AUTO_DISCARD: reverse it, if a crashed Primary were the source
+ * @DRBD_ASB_CALL_HELPER: follow after-sb-0pri; a Primary must be demoted to
+ *	lose
+ * @DRBD_ASB_VIOLENTLY: follow after-sb-0pri, even against a Primary
+ * @DRBD_ASB_RETRY_CONNECT: retry until the Primary has been demoted
+ * @DRBD_ASB_AUTO_DISCARD: reverse the resync if a crashed Primary would be the
+ *	source
  *
- * The numbers travel in P_PROTOCOL and in netlink messages.
+ * The values appear in P_PROTOCOL and in netlink messages.
  */
 enum drbd_asb {
 	DRBD_ASB_DISCONNECT = 0,
@@ -45,13 +46,13 @@ enum drbd_asb {
 };
 
 /**
- * enum drbd_asb_verdict - what a policy comes to
- * @DRBD_ASB_UNRESOLVED: nothing
- * @DRBD_ASB_BAD_POLICY: nothing, it is not a policy for this case
+ * enum drbd_asb_verdict - result of a split-brain policy
+ * @DRBD_ASB_UNRESOLVED: not resolved
+ * @DRBD_ASB_BAD_POLICY: not resolved; the policy is invalid for this case
  * @DRBD_ASB_SOURCE: this node is the source
  * @DRBD_ASB_TARGET: this node is the target
- * @DRBD_ASB_TARGET_IF_DEMOTED: the same, if this Primary can become Secondary; or
- *	else call pri-lost-after-sb, unresolved
+ * @DRBD_ASB_TARGET_IF_DEMOTED: likewise if this Primary can be demoted;
+ *	otherwise unresolved, and call pri-lost-after-sb
  */
 enum drbd_asb_verdict {
 	DRBD_ASB_UNRESOLVED,
@@ -62,20 +63,20 @@ enum drbd_asb_verdict {
 };
 
 /**
- * struct drbd_split_brain - two nodes that have been written to, and the policies
+ * struct drbd_split_brain - input of the split-brain policies
  * @policy: after-sb-0pri, -1pri and -2pri
- * @always: always-asbp: apply them to what is not a plain split brain, too
+ * @always: always-asbp: also apply them without a common bitmap UUID
  * @quorum: quorum is configured
  * @quorate: this node has it
  * @peer_quorate: the peer has it
  * @proto: agreed protocol version
- * @role: own role
+ * @role: local role
  * @peer_role: role of the peer
- * @was_primary: Primary bit of the own bitmap UUID for the peer
+ * @was_primary: Primary bit of the local bitmap UUID for the peer
  * @peer_was_primary: Primary bit of the peer's bitmap UUID for this node
- * @bits: number of bits that are set towards the peer
- * @peer_bits: number of bits that are set towards this node
- * @resolve_conflicts: set on one end of the connection
+ * @bits: local out-of-sync bits for the peer
+ * @peer_bits: the peer's out-of-sync bits for this node
+ * @resolve_conflicts: tie-breaker, set on exactly one end of the connection
  */
 struct drbd_split_brain {
 	enum drbd_asb policy[3];
@@ -94,11 +95,11 @@ struct drbd_split_brain {
 };
 
 /**
- * struct drbd_rr_conflict - this node may be a Primary that has to be the target
+ * struct drbd_rr_conflict - input of the rr-conflict policy
  * @policy: rr-conflict
- * @role: own role
+ * @role: local role
  * @peer_role: role of the peer
- * @disk: own disk state
+ * @disk: local disk state
  * @peer_disk: disk state of the peer
  * @bits: some bits are set on either side
  * @attach: a disk is being attached; no auto-discard

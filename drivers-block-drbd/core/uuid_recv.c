@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What a node does with the UUIDs that a peer tells
+ * Processing the UUIDs received from a peer
  *
- * They come in handshakes, when a Primary began a generation, when a resync
- * ended somewhere, when a node's view of the cluster got more or less reliable.
- * It is one packet for all of that, so what to do depends on the states; some of
- * it has to be done in order.
+ * The same packet is used in handshakes, after a Primary rotated its UUID, at
+ * the end of a resync and when a node's stability changes. What to do with it
+ * depends on the states.
  *
- * What a peer tells must not go to the own history: it tells bitmap UUIDs of
- * nodes this one never had to do with, and one of a slot that belongs to nobody.
- * Two nodes would then find a common ancestor, or none, where it is the other
- * way.
+ * Received UUIDs must not enter the local history. They include bitmap UUIDs of
+ * unrelated nodes and of a vacant slot, which would make two nodes find a false
+ * common ancestor, or miss a real one.
  */
 
 #include <linux/export.h>
@@ -26,8 +24,9 @@ static bool has_disk(const struct drbd_uuid_env *env)
 	return env->disk >= DRBD_D_NEGOTIATING;
 }
 
-/* Does a Primary begin generations without writing their names to its disk? One that is
- * being synced does, too. What its disk has the name of, it did not begin that way.
+/*
+ * Does this Primary rotate UUIDs without storing them on its disk? A sync
+ * target does too, unless the exposed UUID is that of its disk.
  */
 static bool begins_diskless(const struct drbd_uuids *ids, const struct drbd_uuid_env *env)
 {
@@ -37,9 +36,7 @@ static bool begins_diskless(const struct drbd_uuids *ids, const struct drbd_uuid
 		 !drbd_uuid_equal(ids->current_uuid, ids->exposed)));
 }
 
-/* Such a Primary has told the peer its generation, and the peer's packet may have been on
- * its way already.
- */
+/* The peer's packet may have crossed such a Primary's new UUID. */
 static bool is_behind(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 		      const struct drbd_peer_uuids *view, u64 told_current)
 {
@@ -65,18 +62,17 @@ static bool mark_nodes(struct drbd_uuids *ids, const struct drbd_peer_uuids *got
 }
 
 /**
- * drbd_uuid_store() - remember what a peer told
+ * drbd_uuid_store() - store the UUIDs received from a peer
  * @ids: the UUID set
- * @env: states of the peers; the views of the peer and of others get updated.
- *	There has to be one of the peer, all zeroes before it told anything.
- * @from: id of the peer
- * @got: what it told, decoded
- * @told_current: the current UUID that this node told the peer last
- * @unconfirmed: in the handshake: this diskless Primary has no evidence that the peer
- *	has the generation that it exposes; a connected peer has been told in time
+ * @env: peer states; the views are updated. The peer's must exist, zeroed if
+ *	nothing was received yet.
+ * @from: node id of the peer
+ * @got: the decoded packet
+ * @told_current: the current UUID last sent to the peer
+ * @unconfirmed: in a handshake: this diskless Primary has no confirmation that
+ *	the peer has the exposed generation
  *
- * Return: whether metadata changed, since a node turned out to exist.
- * Source: spec/resync.md 1.11
+ * Return: true if the metadata is dirty because a new node became known.
  */
 bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env, int from,
 		     const struct drbd_peer_uuids *got, u64 told_current, bool unconfirmed)
@@ -85,14 +81,14 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env, in
 	u64 keep = 0;
 	int n;
 
-	/* A disk that was not there has not taken the name. */
+	/* A peer without a disk has not adopted the UUID. */
 	if (!unconfirmed && env->peer[from].disk >= DRBD_D_INCONSISTENT &&
 	    is_behind(ids, env, view, told_current))
 		keep = view->current_uuid;
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_uuid_peer *other = &env->peer[n];
 
-		/* A target that gave up tells 0 as well, after it told nothing. */
+		/* Only a real UUID that becomes 0 means a finished resync. */
 		if (drbd_uuid_real(view->bitmap[n]) && !got->bitmap[n] && n != from &&
 		    other->configured && other->uuids)
 			other->uuids->bitmap[from] = 0;
@@ -106,16 +102,9 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env, in
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_store);
 
-/**
- * drbd_uuid_weak_sources() - resyncs that cannot be trusted any more
- * @env: states of the peers
- * @weak: nodes that do not get what a Primary writes
- *
- * Bits that a Primary's peer ack sets here would make this node ask a weak node
- * for data that it does not have.
- *
- * Return: mask of the nodes among @weak that this node is being synced from.
- * Source: spec/resync.md 3.9
+/*
+ * Mask of the @weak nodes that this node resyncs from. Those resyncs must be
+ * aborted: a Primary's peer acks set bits for data that a weak node lacks.
  */
 u64 drbd_uuid_weak_sources(const struct drbd_uuid_env *env, u64 weak)
 {
@@ -133,7 +122,7 @@ u64 drbd_uuid_weak_sources(const struct drbd_uuid_env *env, u64 weak)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_weak_sources);
 
-/* As a Primary; what an unstable node tells is something else. */
+/* Is its node_mask the weak nodes? An unstable node's means something else. */
 static bool tells_weak(const struct drbd_uuid_peer *peer)
 {
 	return drbd_uuid_connected(peer) && peer->role == DRBD_ROLE_PRIMARY && peer->uuids &&
@@ -141,16 +130,11 @@ static bool tells_weak(const struct drbd_uuid_peer *peer)
 		(peer->uuids->flags & DRBD_UUID_FLAG_STABLE));
 }
 
-/**
- * drbd_uuid_told_weak() - who does not get what the Primaries in sight write
- * @env: states of the peers
- *
- * To be asked with drbd_uuid_weak_sources() when a Primary got connected, since its role
- * was not known when its UUIDs came, and when a resync as target begins. A node that is
- * UpToDate is in touch again since.
- *
- * Return: mask of nodes.
- * Source: spec/resync.md 3.9
+/*
+ * Mask of the nodes that miss the writes of the connected Primaries, except
+ * those that have become UpToDate since. Pass it to drbd_uuid_weak_sources()
+ * when a Primary has connected (its role was unknown when its UUIDs arrived)
+ * and when a resync as target starts.
  */
 u64 drbd_uuid_told_weak(const struct drbd_uuid_env *env)
 {
@@ -171,17 +155,11 @@ u64 drbd_uuid_told_weak(const struct drbd_uuid_env *env)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_told_weak);
 
-/**
- * drbd_uuid_unserved() - who does not hear of what a Primary writes
- * @env: states of the peers
- * @primary: its id
- *
- * A Primary without data does not outdate the nodes that it is not connected to. They have
- * another generation then, or at least no Primary neighbour; who got in touch with it since
- * has the same, and is not stable.
- *
- * Return: mask of the peers that get no peer acks and no P_FLUSH_FORWARD from it.
- * Source: spec/resync.md 3.7
+/*
+ * Mask of the peers that get neither peer acks nor P_FLUSH_FORWARD from
+ * @primary. A Primary without data does not outdate the nodes that it is not
+ * connected to. They have another generation, or at least no Primary neighbor;
+ * one that has connected to it since has the same UUID and is unstable.
  */
 u64 drbd_uuid_unserved(const struct drbd_uuid_env *env, int primary)
 {
@@ -205,9 +183,7 @@ u64 drbd_uuid_unserved(const struct drbd_uuid_env *env, int primary)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_unserved);
 
-/* A current UUID that names no data is never taken over: it would turn good data
- * into none.
- */
+/* Never adopt an unset UUID; it would turn good data into none. */
 static unsigned int received_with_disk(const struct drbd_uuids *ids,
 				       const struct drbd_uuid_peer *peer)
 {
@@ -229,11 +205,11 @@ static unsigned int received_diskless(const struct drbd_uuids *ids,
 				      const struct drbd_recv_ctx *ctx)
 {
 	bool distrusted = peer->disk == DRBD_D_CONSISTENT && ctx->reported == DRBD_D_UP_TO_DATE;
-	/* Without another Primary, a generation that differs is an older one. */
+	/* Without another Primary, a different generation is an older one. */
 	bool due = ctx->two_primaries && ctx->due && drbd_uuid_authoritative(env);
 	unsigned int todo;
 
-	/* It was not trusted, see SZ24. If it is in doubt itself, it stays so. */
+	/* Undo distrust_peer(), unless the peer itself reports Consistent. */
 	if (drbd_uuid_equal(peer->uuids->current_uuid, ids->exposed))
 		return distrusted ? DRBD_RECV_RAISE_PEER : 0;
 	if (distrusted && env->role == DRBD_ROLE_SECONDARY &&
@@ -248,10 +224,10 @@ static unsigned int received_diskless(const struct drbd_uuids *ids,
 	return due ? todo | DRBD_RECV_USE_NEED : 0;
 }
 
-/* A comparison after an unstable phase does not look at disk states. If both have the same
- * generation, and one of them crashed or lost quorum as Primary, any of them may get the
- * source: a node with good data would give it up for data that is not. So the answer is one
- * that makes both look at disk states.
+/*
+ * The comparison after an unstable period ignores disk states. With equal UUIDs
+ * and a crashed-Primary or lost-quorum flag, the worse disk could become the
+ * source. Answer so that both nodes compare disk states instead.
  */
 static bool would_lose(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 		       const struct drbd_uuid_peer *peer)
@@ -263,10 +239,11 @@ static bool would_lose(const struct drbd_uuids *ids, const struct drbd_uuid_env 
 	       drbd_uuid_equal(ids->current_uuid, peer->uuids->current_uuid);
 }
 
-/* What a node lacks that is not stable, a Primary knows. If it is the only one in sight, and
- * asks itself, it need not be waited for. It does so when it was synced, and gave up another
- * source, which may have something else of the same generation. But a disk must not get
- * good by that: there may be another Primary, behind this one.
+/*
+ * An unstable node normally leaves the comparison until it is stable. It need
+ * not wait if its only Primary neighbor asks, which happens when that one was
+ * resynced and abandoned another source of the same generation. But a disk must
+ * not become UpToDate that way: there may be another Primary beyond.
  */
 static bool may_compare(const struct drbd_uuid_env *env, int from)
 {
@@ -291,19 +268,11 @@ static unsigned int received_requests(const struct drbd_uuids *ids,
 	return todo;
 }
 
-/**
- * drbd_uuid_is_good_again() - is a peer not Outdated any more?
- * @ids: the UUID set
- * @disk: own disk state
- * @peer: the peer
- * @reported: disk state that it reported last
- *
- * At the end of a resync, this node took the peer's disk for Outdated, as its data was of
- * another generation. It is of the same by now. For the peer nothing changed that it would
- * have to report. To be asked when it told its UUIDs, and when this node's disk gets good.
- *
- * Return: whether its disk is UpToDate.
- * Source: spec/resync.md 1.12
+/*
+ * Is the peer UpToDate again? This node marked it Outdated at the end of a
+ * resync because of its UUID, which now matches. The peer's own state never
+ * changed, so it reports nothing. Check when its UUIDs arrive and when the
+ * local disk becomes UpToDate.
  */
 bool drbd_uuid_is_good_again(const struct drbd_uuids *ids, enum drbd_disk disk,
 			     const struct drbd_uuid_peer *peer, enum drbd_disk reported)
@@ -314,16 +283,7 @@ bool drbd_uuid_is_good_again(const struct drbd_uuids *ids, enum drbd_disk disk,
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_is_good_again);
 
-/**
- * drbd_uuid_received() - what to do, now that a peer told its UUIDs
- * @ids: the UUID set
- * @env: states of the peers; drbd_uuid_store() has been called
- * @from: id of the peer
- * @ctx: what else decides
- *
- * Return: DRBD_RECV_* actions, to be done in the order of their bits.
- * Source: spec/resync.md 1.11
- */
+/* Returns the DRBD_RECV_* actions; call after drbd_uuid_store(). */
 unsigned int drbd_uuid_received(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 				int from, const struct drbd_recv_ctx *ctx)
 {
@@ -353,16 +313,9 @@ unsigned int drbd_uuid_received(const struct drbd_uuids *ids, const struct drbd_
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_received);
 
-/**
- * drbd_uuid_skip_initial_sync() - a peer declared that the disks are equal
- * @ids: the UUID set
- * @env: own role, and the peer's UUIDs
- * @from: id of the peer
- *
- * The caller has cleared all bitmaps on disk; both disks are UpToDate now, and
- * diskless neighbours have to be told.
- *
- * Source: spec/resync.md 1.7, 1.11
+/*
+ * Handle SKIP_INITIAL_SYNC. The caller has cleared all bitmaps on disk; it
+ * makes both disks UpToDate and informs the diskless neighbors.
  */
 void drbd_uuid_skip_initial_sync(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 				 int from)
@@ -372,9 +325,10 @@ void drbd_uuid_skip_initial_sync(struct drbd_uuids *ids, const struct drbd_uuid_
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_skip_initial_sync);
 
-/* A target gets the data of that generation with the end of the resync. That holds from
- * the moment that the resync is agreed on: a disk that took the name in the meantime would
- * be taken for one with the data, should the connection be lost before it starts.
+/*
+ * A target only gets a generation's data at the end of the resync. This applies
+ * from the moment that the resync is agreed: if the connection were lost, a
+ * disk that had adopted the UUID would pass for having the data.
  */
 static bool takes_data(const struct drbd_uuid_peer *peer)
 {
@@ -399,8 +353,9 @@ static bool wants_uuids(const struct drbd_uuid_peer *peer, bool got_slot)
 	}
 }
 
-/* At this moment this node has the same data as those that are in touch with the
- * Primary, but not with this node. One that is still being synced has not.
+/*
+ * Nodes that get the Primary's writes but are not connected to this one have
+ * the same data at this moment, unless they are still Inconsistent.
  */
 static u64 follow_strong_nodes(struct drbd_uuids *ids, const struct drbd_uuid_env *env, u64 uuid,
 			       u64 weak, u64 dagtag)
@@ -420,27 +375,24 @@ static u64 follow_strong_nodes(struct drbd_uuids *ids, const struct drbd_uuid_en
 }
 
 /**
- * drbd_uuid_received_new_current() - a Primary began a generation
+ * drbd_uuid_received_new_current() - a Primary rotated its current UUID
  * @ids: the UUID set
- * @env: states of the peers; views of those that data comes from get updated
+ * @env: peer states; the views of sync sources are updated
  * @uuid: the new current UUID
- * @weak: nodes that do not get what the Primary writes
+ * @weak: nodes that do not get the Primary's writes
  * @dagtag: last dagtag of the Primary
  * @fresh: a random UUID
- * @result: what changed
+ * @result: returns what changed
  *
- * A node that is weak itself does not get what is written, so it must not take
- * the name for it. Nor must one that is Inconsistent, which the Primary tracks under
- * the name of what it had. Nor one that is Negotiating: it may be of any age, and the
- * name is what its peers are about to find that out by.
+ * The UUID is not adopted by a weak node, which misses the writes; by an
+ * Inconsistent one, which the Primary tracks by its old UUID; or by a
+ * Negotiating one, whose peers are about to judge it by its UUID.
  *
- * A weak node may be UpToDate: its disk was attached since, and compared with peers that
- * had not heard of this generation either. It must not stay so, or it would take the next.
+ * A weak node can be UpToDate if it attached and compared with peers that did
+ * not know this generation either. It is outdated, or it would adopt the next.
  *
- * The old generation has to go to the history at any rate: a node outside of
- * @weak that has not been told yet must still find it.
- *
- * Source: spec/resync.md 1.11
+ * The old UUID always goes to the history: a node outside @weak that has not
+ * been told yet must still find it.
  */
 void drbd_uuid_received_new_current(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 				    u64 uuid, u64 weak, u64 dagtag, u64 fresh,
@@ -486,17 +438,12 @@ static bool knows(const struct drbd_uuids *ids, u64 uuid)
 	return drbd_uuid_in_history(ids->history, uuid);
 }
 
-/**
- * drbd_uuid_is_behind() - has a node without a disk seen newer data than this disk has?
- * @ids: the UUID set
- * @seen: the generation that it exposes
+/*
+ * Has a diskless node exposed newer data (@seen) than this disk has?
  *
- * Such a node connects only to its own generation, and to older ones. A Primary that hears
- * of one that it does not know was left behind by those that have it: it must not make
- * their disks Outdated, which may be the last good ones.
- *
- * Return: whether it has.
- * Source: spec/resync.md 1.14, spec/state.md 13 (12)
+ * Such a node only connects to its own generation and older ones, so an unknown
+ * UUID is a newer one. A Primary that was left behind like this must not
+ * outdate the disks that have it; they may be the last good ones.
  */
 bool drbd_uuid_is_behind(const struct drbd_uuids *ids, u64 seen)
 {
@@ -505,20 +452,10 @@ bool drbd_uuid_is_behind(const struct drbd_uuids *ids, u64 seen)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_is_behind);
 
-/**
- * drbd_uuid_received_current() - a peer without a disk told its generation
- * @ids: the UUID set
- * @env: states of the peers; the view of the peer gets updated. There has to be
- *	one, all zeroes before it told anything.
- * @from: id of the peer
- * @uuid: from its P_CURRENT_UUID
- * @weak: mask from the packet; gets the sender added
- *
- * A node with a disk that learns that a diskless one has seen newer data than
- * its own, which it does not know, cannot be UpToDate.
- *
- * Return: DRBD_RECV_* actions.
- * Source: spec/resync.md 1.11
+/*
+ * Handle P_CURRENT_UUID from diskless peer @from; returns DRBD_RECV_* actions.
+ * Updates its view, which must exist, and adds the sender to @weak. A disk
+ * cannot stay UpToDate if the peer has exposed newer data.
  */
 unsigned int drbd_uuid_received_current(struct drbd_uuids *ids, struct drbd_uuid_env *env,
 					int from, u64 uuid, u64 *weak)
@@ -551,7 +488,7 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids, struct drbd_uuid
 		else if (unknown && !drbd_uuid_is_behind(ids, last))
 			todo |= DRBD_RECV_OUTDATE;
 	}
-	/* A Secondary tells what it saw last, which may be long ago. */
+	/* A Secondary reports what it saw last, which may be stale. */
 	if (env->disk == DRBD_D_DISKLESS && env->role == DRBD_ROLE_PRIMARY &&
 	    peer->role == DRBD_ROLE_PRIMARY)
 		todo |= DRBD_RECV_EXPOSE;
@@ -559,14 +496,10 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids, struct drbd_uuid
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_received_current);
 
-/**
- * drbd_uuid_outdated_by() - does the exposed UUID of a diskless peer outdate this disk?
- * @ids: the UUID set
- * @env: states of the peers
- * @seen: the UUID, which the peer has moved on to
- *
- * Return: false also on a Primary, which cannot give up its data, and next to one, whose new
- *	UUID may have reached the diskless peer first.
+/*
+ * Does @seen, the new exposed UUID of a diskless peer, outdate this disk? Never
+ * on a Primary, which cannot give up its data, nor next to one, whose new UUID
+ * may just have reached the diskless peer first.
  */
 bool drbd_uuid_outdated_by(const struct drbd_uuids *ids, const struct drbd_uuid_env *env, u64 seen)
 {
@@ -576,18 +509,20 @@ bool drbd_uuid_outdated_by(const struct drbd_uuids *ids, const struct drbd_uuid_
 EXPORT_SYMBOL_GPL(drbd_uuid_outdated_by);
 
 /**
- * drbd_uuid_outdated_at_connect() - does connecting to a diskless peer outdate this disk?
+ * drbd_uuid_outdated_at_connect() - does connecting to a diskless peer outdate
+ * this disk?
  * @ids: the UUID set
- * @env: states of the peers
- * @from: id of the peer, whose P_CURRENT_UUID was received in the handshake
+ * @env: peer states
+ * @from: node id of the peer, whose P_CURRENT_UUID arrived in the handshake
  * @role: role of the peer
- * @told_disk: own disk state as it was sent to the peer
+ * @told_disk: local disk state as sent to the peer
  * @moved_on: drbd_uuid_received_current() returned %DRBD_RECV_OUTDATE_CONNECT
  *
- * @moved_on is false after a restart of either node. But the peer refuses an UpToDate disk that
- * is unrelated to its exposed UUID, so an unknown UUID is a newer one, if any disk has it. The
- * weak nodes show whether the peer is connected to such a disk. A Primary that is not may have
- * made the UUID in vain: follow_diskless_primary() only makes this disk Consistent then.
+ * @moved_on is false after a restart of either node. But the peer refuses an
+ * UpToDate disk that is unrelated to its exposed UUID, so an unknown UUID is a
+ * newer one, if any disk has it. The weak nodes show whether the peer is
+ * connected to such a disk. A Primary that is not may have made the UUID in
+ * vain: follow_diskless_primary() only makes this disk Consistent then.
  *
  * Return: true if the disk becomes Outdated with the commit.
  */
@@ -596,7 +531,10 @@ bool drbd_uuid_outdated_at_connect(const struct drbd_uuids *ids, const struct dr
 				   bool moved_on)
 {
 	const struct drbd_peer_uuids *view = env->peer[from].uuids;
-	/* A real mask has the ids from DRBD_NODES up; a Secondary may send 0 instead. */
+	/*
+	 * A real mask has the bits above DRBD_NODES set; a Secondary may send
+	 * 0.
+	 */
 	bool served = view->node_mask >> DRBD_NODES &&
 		      ~(view->node_mask | drbd_node_mask(ids->self));
 

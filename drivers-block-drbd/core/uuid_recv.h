@@ -1,40 +1,38 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What a node does with the UUIDs that a peer tells
- *
- * Source: spec/resync.md 1.11, 3.9.
+ * Processing the UUIDs received from a peer
  */
 #ifndef DRBD_CORE_UUID_RECV_H
 #define DRBD_CORE_UUID_RECV_H
 
 #include "uuid.h"
 
-/* What received UUIDs demand, in this order; of drbd_uuid_received(). */
-#define DRBD_RECV_ABORT_WEAK	BIT(0)	/* abort resyncs from weak nodes */
-#define DRBD_RECV_DROP		BIT(1)	/* drop the connection, and no more */
-#define DRBD_RECV_SKIP_SYNC	BIT(2)	/* drbd_uuid_skip_initial_sync() */
-#define DRBD_RECV_NEW_CURRENT	BIT(3)	/* drbd_uuid_received_new_current() */
-#define DRBD_RECV_DETECT	BIT(4)	/* detect resyncs that ended elsewhere */
-#define DRBD_RECV_EXPOSE	BIT(5)	/* expose the peer's current UUID */
-#define DRBD_RECV_EXPOSE_LATER	BIT(6)	/* the same after the two-phase commit */
-#define DRBD_RECV_USE_NEED	BIT(7)	/* that stands for the generation that is due */
-#define DRBD_RECV_RAISE_PEER	BIT(8)	/* the peer's disk is UpToDate */
-#define DRBD_RECV_UNSTABLE	BIT(9)	/* the resync from the peer is unstable */
-#define DRBD_RECV_ANSWER	BIT(10)	/* send UUIDs with RESYNC; compare after-unstable */
-#define DRBD_RECV_ANSWER_DISKS	BIT(11)	/* the same, as for a diskless Primary */
+/* Actions returned by drbd_uuid_received(), in this order */
+#define DRBD_RECV_ABORT_WEAK	BIT(0)	/* abort resync from weak node */
+#define DRBD_RECV_DROP		BIT(1)	/* disconnect, nothing else */
+#define DRBD_RECV_SKIP_SYNC	BIT(2)	/* skip the initial sync */
+#define DRBD_RECV_NEW_CURRENT	BIT(3)	/* adopt the new UUID */
+#define DRBD_RECV_DETECT	BIT(4)	/* detect finished resyncs */
+#define DRBD_RECV_EXPOSE	BIT(5)	/* expose the peer's UUID */
+#define DRBD_RECV_EXPOSE_LATER	BIT(6)	/* likewise, after the 2PC */
+#define DRBD_RECV_USE_NEED	BIT(7)	/* cancel pending rotation */
+#define DRBD_RECV_RAISE_PEER	BIT(8)	/* peer's disk is UpToDate */
+#define DRBD_RECV_UNSTABLE	BIT(9)	/* its resync is unstable */
+#define DRBD_RECV_ANSWER	BIT(10)	/* reply RESYNC, compare */
+#define DRBD_RECV_ANSWER_DISKS	BIT(11)	/* likewise, by disk states */
 #define DRBD_RECV_COMPARE	BIT(12)	/* compare now */
-#define DRBD_RECV_COMPARE_DISKLESS BIT(13) /* compare now, for a diskless Primary */
-/* Of drbd_uuid_received_current() as well as of those above. */
-#define DRBD_RECV_GOT_CURRENT	BIT(14)	/* counts as UUIDs, in a handshake */
-#define DRBD_RECV_OUTDATE	BIT(15)	/* ask drbd_uuid_outdated_by() */
-#define DRBD_RECV_OUTDATE_CONNECT BIT(16) /* for drbd_uuid_outdated_at_connect() */
+#define DRBD_RECV_COMPARE_DISKLESS BIT(13) /* likewise, by disk states */
+/* Additional actions of drbd_uuid_received_current() */
+#define DRBD_RECV_GOT_CURRENT	BIT(14)	/* handshake: got UUIDs */
+#define DRBD_RECV_OUTDATE	BIT(15)	/* drbd_uuid_outdated_by() */
+#define DRBD_RECV_OUTDATE_CONNECT BIT(16) /* check on commit */
 
 /**
- * struct drbd_recv_ctx - what else decides about received UUIDs
- * @due: a new generation is due
- * @two_primaries: allowed on this connection
- * @twopc: a two-phase commit is going on
- * @stable_source: there is a stable source apart from the peer
+ * struct drbd_recv_ctx - further input of drbd_uuid_received()
+ * @due: a UUID rotation is pending
+ * @two_primaries: allow-two-primaries is set on this connection
+ * @twopc: a two-phase commit is in progress
+ * @stable_source: there is a stable source other than the peer
  * @reconcile: a reconciliation resync is armed for this peer
  * @reported: disk state that the peer reported last
  */
@@ -48,9 +46,9 @@ struct drbd_recv_ctx {
 };
 
 /**
- * struct drbd_new_current - what a received generation changed
- * @views_only: nothing but views of peers
- * @outdate: this disk is Outdated, from now on
+ * struct drbd_new_current - result of drbd_uuid_received_new_current()
+ * @views_only: the UUID was not adopted; only views of peers changed
+ * @outdate: the local disk becomes Outdated
  * @slots: mask of nodes whose slots changed
  * @tell: mask of peers to send UUIDs to
  */

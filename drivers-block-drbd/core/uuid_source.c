@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Whom to sync from: unstable sources, survivors of a Primary, those who have to ask
+ * Choosing a sync source: stability, reconciliation and resync requests
  *
- * A source with a Primary neighbour gets writes that the target does not get, so
- * what it leads to is worth nothing by itself, unless somebody else closes the
- * gap.
+ * A source with a Primary neighbor gets writes that its target does not. A
+ * resync from it only yields current data if another peer closes that gap.
  */
 
 #include <linux/export.h>
@@ -16,15 +15,16 @@ static bool is_target(enum drbd_repl repl)
 	return repl == DRBD_R_SYNC_TARGET || repl == DRBD_R_PAUSED_SYNC_T;
 }
 
-/* A peer whose writes, or data, this node gets. */
+/* Does this node get the peer's writes or resync data? */
 static bool is_in_touch(enum drbd_repl repl)
 {
 	return repl == DRBD_R_ESTABLISHED || repl == DRBD_R_WF_BITMAP_S ||
 	       (repl >= DRBD_R_SYNC_SOURCE && repl <= DRBD_R_PAUSED_SYNC_T);
 }
 
-/* One that is itself being synced has nothing to close a gap with: when the resync from
- * the unstable source ends, the one from it is given up.
+/*
+ * A peer that is itself being resynced cannot close the gap: the resync from it
+ * is dropped when the one from the unstable source ends.
  */
 static bool closes_gap(const struct drbd_uuid_peer *peer, u64 authoritative, u64 two_primaries,
 		       int n)
@@ -39,15 +39,9 @@ static bool closes_gap(const struct drbd_uuid_peer *peer, u64 authoritative, u64
 	       (peer->uuids->flags & DRBD_UUID_FLAG_STABLE);
 }
 
-/**
- * drbd_sync_stable_source() - does somebody close the gap of an unstable source?
- * @env: states of the peers, from which the source told its UUIDs
- * @self: own node id
- * @source: id of the source, which is not stable
- * @two_primaries: mask of the peers on whose connections two Primaries may be
- *
- * Return: whether there is a stable source apart from it.
- * Source: spec/resync.md 3.8
+/*
+ * Does another peer close the gap of unstable @source? Its UUIDs must have been
+ * received. @two_primaries is the mask of peers with allow-two-primaries.
  */
 bool drbd_sync_stable_source(const struct drbd_uuid_env *env, int self, int source,
 			     u64 two_primaries)
@@ -72,23 +66,18 @@ static bool gets_data(enum drbd_repl repl)
 	       repl == DRBD_R_STARTING_SYNC_T || repl == DRBD_R_BEHIND;
 }
 
-/* The source is a target itself. It may wait for this node in turn, by way of others. */
+/* The source is a target itself, and may indirectly wait for this node. */
 static bool gets_nothing(const struct drbd_uuid_peer *peer)
 {
 	return peer->repl == DRBD_R_PAUSED_SYNC_T && peer->disk < DRBD_D_UP_TO_DATE;
 }
 
-/**
- * drbd_uuid_may_follow() - may this disk be raised as a peer is UpToDate and has the same?
- * @ids: the UUID set
- * @env: states of the peers
+/*
+ * May this disk become UpToDate because an UpToDate peer has the same UUID?
  *
- * What the peer told may be from before it heard of the last generation of a Primary
- * without a disk, which told this node. If that has another one, it takes a resync;
- * also when the Primary has got a good disk since.
- *
- * Return: whether it may.
- * Source: spec/resync.md 1.14, 2.12
+ * The peer's UUIDs may predate the last generation of a diskless Primary. If a
+ * connected Primary has another UUID, a resync is needed, even if that Primary
+ * has got a good disk since.
  */
 bool drbd_uuid_may_follow(const struct drbd_uuids *ids, const struct drbd_uuid_env *env)
 {
@@ -108,16 +97,10 @@ bool drbd_uuid_may_follow(const struct drbd_uuids *ids, const struct drbd_uuid_e
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_may_follow);
 
-/**
- * drbd_uuid_lags() - does a peer lack what a Primary without a disk has written?
- * @env: states of the peers
- * @node: id of the peer
- *
- * Out of the Primary's reach, it may well take itself for UpToDate. Whoever is synced from it
- * must not, or it would take the name of the next generation without the data of this one.
- *
- * Return: whether such a neighbour exposes a generation that the peer does not know.
- * Source: spec/resync.md 1.14
+/*
+ * Does peer @node lack the generation that a diskless Primary neighbor exposes?
+ * It may consider itself UpToDate, but its sync target must not, or it would
+ * adopt the next UUID without the data of this one.
  */
 bool drbd_uuid_lags(const struct drbd_uuid_env *env, int node)
 {
@@ -150,28 +133,23 @@ static bool can_be_asked(const struct drbd_uuid_env *env, int self, int n, u64 t
 }
 
 /**
- * drbd_uuid_ask_source() - whom to ask for a resync that nobody started
+ * drbd_uuid_ask_source() - find a peer to ask for a resync
  * @ids: the UUID set
- * @env: states of the disks
- * @two_primaries: mask of the peers on whose connections two Primaries may be
+ * @env: local and peer states
+ * @two_primaries: mask of the peers with allow-two-primaries
  *
- * A handshake, and the news that a node got stable, start resyncs. None of both comes to
- * a target whose source was Outdated itself, or was not stable to the end, or that gave
- * up its source as that was weak; its other peers are good and have been connected all
- * the time. It asks one of them if this has been so for %DRBD_UUID_ASK_MS: it sends
- * P_UUIDS110 with DRBD_UUID_FLAG_RESYNC and DRBD_UUID_FLAG_DISKLESS_PRIMARY, and
- * compares as for %DRBD_COMPARE_DISKLESS_PRIMARY. It claims to have lost quorum, see
- * @settled of &struct drbd_own_flags: for a disk of the same generation that is worse,
- * this is what makes both nodes look at disk states.
+ * Resyncs are started by handshakes and by nodes becoming stable. Neither
+ * happens for a target whose source was Outdated, unstable or weak while its
+ * good peers stayed connected, nor for a Consistent disk whose peer did not yet
+ * know a diskless Primary's newer data when they compared.
  *
- * Nor does anything come to a Consistent disk that a Primary without a disk has newer data
- * than, if the peer did not know yet when they were compared for that reason.
+ * After %DRBD_UUID_ASK_MS in that state, the caller sends P_UUIDS110 with
+ * DRBD_UUID_FLAG_RESYNC and DRBD_UUID_FLAG_DISKLESS_PRIMARY and compares with
+ * %DRBD_COMPARE_DISKLESS_PRIMARY. It sets &drbd_own_flags.settled, which makes
+ * both nodes consider disk states if the UUIDs are equal. It does not ask if
+ * the administrator outdated the disk or if reconciliation is pending.
  *
- * A disk that an administrator outdated does not ask, nor does one that has to compare
- * what it got of a lost Primary with others.
- *
- * Return: the node id, or DRBD_NO_NODE for nobody.
- * Source: spec/resync.md 2.6, 2.12, 4.9
+ * Return: the node id, or DRBD_NO_NODE.
  */
 int drbd_uuid_ask_source(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 			 u64 two_primaries)
@@ -199,18 +177,12 @@ int drbd_uuid_ask_source(const struct drbd_uuids *ids, const struct drbd_uuid_en
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_ask_source);
 
-/**
- * drbd_uuid_silent_source() - a source whose bitmap does not come
- * @env: states of the peers
- * @begun: mask of the nodes whose bitmap has begun to arrive
+/*
+ * Find a source whose bitmap has not @begun to arrive, or DRBD_NO_NODE.
  *
- * Connected nodes compare by what they told each other, each at its own time. If something
- * changed in between, one of them may wait for a source that knows nothing of a resync. If
- * that lasts for %DRBD_UUID_ASK_MS, it asks as with drbd_uuid_ask_source(), but does not
- * compare again.
- *
- * Return: the node id, or DRBD_NO_NODE for none.
- * Source: spec/resync.md 2.12, 3.2 (3), 10.1 (14)
+ * Connected nodes compare at different times, so one may wait for a source that
+ * knows of no resync. After DRBD_UUID_ASK_MS the caller asks as for
+ * drbd_uuid_ask_source(), but does not compare again.
  */
 int drbd_uuid_silent_source(const struct drbd_uuid_env *env, u64 begun)
 {
@@ -225,15 +197,9 @@ int drbd_uuid_silent_source(const struct drbd_uuid_env *env, u64 begun)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_silent_source);
 
-/**
- * drbd_uuid_yields() - both nodes wait for each other's bitmap
- * @repl: replication state, when the peer asks for a resync
- * @peer_disk: disk state of the peer; a good one tells that it is the source
- * @self: own node id
- * @peer: id of the peer
- *
- * Return: true if this one has to become the source, with %DRBD_R_WF_BITMAP_S.
- * Source: spec/resync.md 10.1 (14)
+/*
+ * The peer asks for a resync while both wait for each other's bitmap. Returns
+ * true if this node must become the source; a peer with a good disk already is.
  */
 bool drbd_uuid_yields(enum drbd_repl repl, enum drbd_disk peer_disk, int self, int peer)
 {
@@ -241,15 +207,10 @@ bool drbd_uuid_yields(enum drbd_repl repl, enum drbd_disk peer_disk, int self, i
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_yields);
 
-/**
- * drbd_lost_primary() - the lost Primary to name to a peer that connects
- * @others: mask of the nodes that a connection is configured to, without the one
- *	to the peer
- * @connected: mask of those that are connected
- * @dagtags: last dagtag that was received, by node id
- *
- * Return: the node id, or DRBD_NO_NODE if there is none or more than one.
- * Source: spec/resync.md 2.7
+/*
+ * The lost Primary to report to a connecting peer; DRBD_NO_NODE unless there is
+ * exactly one. @others are the configured peers except the connecting one, and
+ * @dagtags the last dagtags received, by node id.
  */
 int drbd_lost_primary(u64 others, u64 connected, const u64 *dagtags)
 {
@@ -266,16 +227,9 @@ int drbd_lost_primary(u64 others, u64 connected, const u64 *dagtags)
 }
 EXPORT_SYMBOL_GPL(drbd_lost_primary);
 
-/**
- * drbd_survivors_owed() - who has to be told that a Primary is lost
- * @env: states of the peers
- * @lost: id of the Primary
- *
- * Both nodes have part of its last writes, and must not be UpToDate before they
- * found out who has more.
- *
- * Return: mask of the peers.
- * Source: spec/resync.md 3.10
+/*
+ * Mask of the peers to reconcile with after losing Primary @lost. Each has some
+ * of its last writes; none may be UpToDate until they have compared.
  */
 u64 drbd_survivors_owed(const struct drbd_uuid_env *env, int lost)
 {
@@ -293,18 +247,11 @@ u64 drbd_survivors_owed(const struct drbd_uuid_env *env, int lost)
 }
 EXPORT_SYMBOL_GPL(drbd_survivors_owed);
 
-/**
- * drbd_survivor_compare() - which of two survivors got more from a lost Primary?
- * @volumes: all volumes that both have
- * @nr: number of them
- * @offset: own last dagtag of the Primary minus the peer's
- *
- * A dagtag counts the writes of all volumes, so there is one answer for all. The peer
- * comes to the opposite one. A target has the peer's last dagtag of the Primary when the
- * resync is over, should that still be away.
- *
- * Return: what to do.
- * Source: spec/resync.md 3.10
+/*
+ * Direction of the reconciliation; @offset is the last local dagtag of the lost
+ * Primary minus the peer's. Dagtags count the writes of all volumes, so there
+ * is one result for all. After the resync, the target takes over the peer's
+ * dagtag if the Primary is still away.
  */
 enum drbd_survivor drbd_survivor_compare(const struct drbd_volume_compare *volumes, int nr,
 					 s64 offset)

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Whom to sync from: unstable sources, survivors of a Primary, those who have to ask
- *
- * Source: spec/resync.md 2.7, 3.8, 3.10.
+ * Choosing a sync source: stability, reconciliation and resync requests
  */
 #ifndef DRBD_CORE_UUID_SOURCE_H
 #define DRBD_CORE_UUID_SOURCE_H
@@ -10,14 +8,14 @@
 #include "uuid.h"
 #include "uuid_strategy.h"
 
-/* How long a node waits for others to do something before it asks */
+/* Time to wait for a resync to start before asking for one */
 #define DRBD_UUID_ASK_MS	1000
-/* How often: something is wrong if it does not help */
+/* Maximum number of such requests */
 #define DRBD_UUID_ASKS		10
 
 /**
- * struct drbd_volume_compare - a volume on two survivors of a Primary
- * @strategy: what comparing came to
+ * struct drbd_volume_compare - one volume of two survivors of a Primary
+ * @strategy: result of the UUID comparison
  * @repl: replication state
  * @disk: the worse of both disk states
  */
@@ -28,8 +26,8 @@ struct drbd_volume_compare {
 };
 
 /**
- * enum drbd_survivor - what two survivors of a Primary do
- * @DRBD_SURVIVOR_END: nothing, this is not the case to be solved here
+ * enum drbd_survivor - reconciliation between two survivors of a Primary
+ * @DRBD_SURVIVOR_END: not applicable
  * @DRBD_SURVIVOR_SOURCE: resync all volumes from here
  * @DRBD_SURVIVOR_TARGET: resync all volumes to here
  * @DRBD_SURVIVOR_CLEAR: they are equal, clear the bitmaps

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What two nodes with disks may come to, and by which rule
+ * Results of the UUID comparison, and the rules that lead to them
  *
- * The names are for the log: whoever asks why a resync went this way and not the
- * other finds the answer there.
+ * The names are logged to explain the direction of a resync.
  */
 
 #include <linux/export.h>
@@ -58,63 +57,31 @@ static const char *const rule_names[DRBD_RULES] = {
 	[DRBD_RULE_RECONCILE_DAGTAG] = "reconcile-dagtag",
 };
 
-/**
- * drbd_strategy_name() - name of a strategy
- * @strategy: the strategy, may be out of range
- *
- * Return: the name for the log, or "unknown".
- * Source: spec/resync.md 2.2
- */
 const char *drbd_strategy_name(enum drbd_strategy strategy)
 {
 	return (unsigned int)strategy < DRBD_STRATEGIES ? strategy_names[strategy] : "unknown";
 }
 EXPORT_SYMBOL_GPL(drbd_strategy_name);
 
-/**
- * drbd_rule_name() - name of a rule
- * @rule: the rule, may be out of range
- *
- * Return: the name for the log, or "unknown".
- * Source: spec/resync.md 2.3
- */
 const char *drbd_rule_name(enum drbd_rule rule)
 {
 	return (unsigned int)rule < DRBD_RULES ? rule_names[rule] : "unknown";
 }
 EXPORT_SYMBOL_GPL(drbd_rule_name);
 
-/**
- * drbd_strategy_is_source() - is this node the source by a strategy?
- * @strategy: the strategy
- *
- * Return: whether it is.
- */
 bool drbd_strategy_is_source(enum drbd_strategy strategy)
 {
 	return strategy >= DRBD_SOURCE_IF_BOTH_FAILED && strategy <= DRBD_SOURCE_COPY_BITMAP;
 }
 EXPORT_SYMBOL_GPL(drbd_strategy_is_source);
 
-/**
- * drbd_strategy_is_target() - is this node the target by a strategy?
- * @strategy: the strategy
- *
- * Return: whether it is. Not if it will not connect because it is.
- */
 bool drbd_strategy_is_target(enum drbd_strategy strategy)
 {
 	return strategy >= DRBD_TARGET_IF_BOTH_FAILED && strategy <= DRBD_TARGET_CLEAR_BITMAP;
 }
 EXPORT_SYMBOL_GPL(drbd_strategy_is_target);
 
-/**
- * drbd_strategy_determined() - does a strategy say who gets whose data?
- * @strategy: the strategy
- *
- * Return: whether it does, or says that nobody needs to.
- * Source: spec/resync.md 2.2
- */
+/* Is the strategy a resync in either direction, or no resync? */
 bool drbd_strategy_determined(enum drbd_strategy strategy)
 {
 	return strategy == DRBD_NO_SYNC || drbd_strategy_is_source(strategy) ||

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What two nodes with disks may come to, and by which rule
- *
- * Source: spec/resync.md 2.2, 2.3.
+ * Results of the UUID comparison, and the rules that lead to them
  */
 #ifndef DRBD_CORE_UUID_STRATEGY_H
 #define DRBD_CORE_UUID_STRATEGY_H
@@ -10,25 +8,28 @@
 #include <linux/types.h>
 
 /**
- * enum drbd_strategy - what the comparison of two nodes comes to
+ * enum drbd_strategy - result of comparing two nodes
  * @DRBD_NO_SYNC: same data
- * @DRBD_SOURCE_IF_BOTH_FAILED: source, by who was Primary when it crashed
- * @DRBD_SOURCE_USE_BITMAP: source, of what the bitmaps say
- * @DRBD_SOURCE_SET_BITMAP: source, of everything
- * @DRBD_SOURCE_COPY_BITMAP: source, of what the bitmap of another node says
- * @DRBD_TARGET_IF_BOTH_FAILED: target, by who was Primary when it crashed
- * @DRBD_TARGET_USE_BITMAP: target, of what the bitmaps say
- * @DRBD_TARGET_SET_BITMAP: target, of everything
- * @DRBD_TARGET_CLEAR_BITMAP: target, of what the source's bitmap says
- * @DRBD_SPLIT_BRAIN: both have been written to; a policy may resolve it
- * @DRBD_SPLIT_BRAIN_DISCONNECT: both have been written to, more than once
- * @DRBD_UNRELATED_DATA: nothing in common
- * @DRBD_REQUIRES_PROTO_91: not with a peer that old
- * @DRBD_REQUIRES_PROTO_124: not with a peer that old
- * @DRBD_RETRY_CONNECT: shake hands again
- * @DRBD_PRIMARY_RECONNECT: target although Primary: shake hands again
- * @DRBD_PRIMARY_DISCONNECT: target although Primary: do not connect
- * @DRBD_STRATEGIES: number of them
+ * @DRBD_SOURCE_IF_BOTH_FAILED: source, unless the current roles decide
+ *	otherwise
+ * @DRBD_SOURCE_USE_BITMAP: source of a bitmap-based resync
+ * @DRBD_SOURCE_SET_BITMAP: source of a full resync
+ * @DRBD_SOURCE_COPY_BITMAP: source, using the bitmap kept for another node
+ * @DRBD_TARGET_IF_BOTH_FAILED: target, unless the current roles decide
+ *	otherwise
+ * @DRBD_TARGET_USE_BITMAP: target of a bitmap-based resync
+ * @DRBD_TARGET_SET_BITMAP: target of a full resync
+ * @DRBD_TARGET_CLEAR_BITMAP: target, using only the source's bitmap
+ * @DRBD_SPLIT_BRAIN: diverged from a common bitmap UUID; a policy may resolve
+ *	it
+ * @DRBD_SPLIT_BRAIN_DISCONNECT: diverged from an older ancestor, or unresolved
+ * @DRBD_UNRELATED_DATA: no common ancestor
+ * @DRBD_REQUIRES_PROTO_91: cannot be resolved before protocol 91
+ * @DRBD_REQUIRES_PROTO_124: cannot be resolved before protocol 124
+ * @DRBD_RETRY_CONNECT: repeat the handshake
+ * @DRBD_PRIMARY_RECONNECT: a Primary would be target; repeat the handshake
+ * @DRBD_PRIMARY_DISCONNECT: a Primary would be target; do not connect
+ * @DRBD_STRATEGIES: number of values
  */
 enum drbd_strategy {
 	DRBD_NO_SYNC,
@@ -53,33 +54,32 @@ enum drbd_strategy {
 
 /**
  * enum drbd_rule - the rule that decided
- * @DRBD_RULE_NONE: none by name
- * @DRBD_RULE_HANDSHAKE_CHANGED: what was told is not true any more
- * @DRBD_RULE_JUST_CREATED_BOTH: no data
- * @DRBD_RULE_JUST_CREATED_SELF: no data here
- * @DRBD_RULE_JUST_CREATED_PEER: no data at the peer
- * @DRBD_RULE_SOURCE_MISSED_FINISH: a resync from here ended, not known here
- * @DRBD_RULE_SOURCE_PEER_MISSED_FINISH: the same, or an 8.4 target did not write
- *	it down
- * @DRBD_RULE_TARGET_PEER_MISSED_FINISH: a resync to here ended, not known there
- * @DRBD_RULE_TARGET_MISSED_FINISH: the same, or not written down here
+ * @DRBD_RULE_NONE: no specific rule
+ * @DRBD_RULE_HANDSHAKE_CHANGED: the UUIDs changed after they were sent
+ * @DRBD_RULE_JUST_CREATED_BOTH: both have fresh metadata
+ * @DRBD_RULE_JUST_CREATED_SELF: this node has fresh metadata
+ * @DRBD_RULE_JUST_CREATED_PEER: the peer has fresh metadata
+ * @DRBD_RULE_SOURCE_MISSED_FINISH: this source missed the end of a resync
+ * @DRBD_RULE_SOURCE_PEER_MISSED_FINISH: its 8.4 target may have missed it
+ * @DRBD_RULE_TARGET_PEER_MISSED_FINISH: this target's source missed the end
+ * @DRBD_RULE_TARGET_MISSED_FINISH: this target may have missed it (8.4)
  * @DRBD_RULE_RECONNECTED: both stayed up
- * @DRBD_RULE_CRASHED_PRIMARY: a Primary crashed that did not wait for the peer
- * @DRBD_RULE_LOST_QUORUM: a Primary lost quorum; or no rule before it applied
+ * @DRBD_RULE_CRASHED_PRIMARY: a Primary crashed with protocol A or B
+ * @DRBD_RULE_LOST_QUORUM: a Primary lost quorum, or only one node stayed up
  * @DRBD_RULE_BOTH_OFF: both were down
- * @DRBD_RULE_BITMAP_PEER: the peer tracks this node's generation
- * @DRBD_RULE_BITMAP_PEER_OTHER: it does so for another node
- * @DRBD_RULE_TARGET_MISSED_START: a resync to here began, not written down here
- * @DRBD_RULE_BITMAP_SELF: this node tracks the peer's generation
- * @DRBD_RULE_BITMAP_SELF_OTHER: it does so for another node
- * @DRBD_RULE_SOURCE_MISSED_START: a resync from here began, not known there
- * @DRBD_RULE_HISTORY_PEER: this node's generation is an older one of the peer's
- * @DRBD_RULE_HISTORY_SELF: the peer's generation is an older one of this node's
- * @DRBD_RULE_BITMAP_BOTH: both began new ones from the same
- * @DRBD_RULE_HISTORY_BOTH: they have a common ancestor, or none
- * @DRBD_RULE_RECONCILE_BITMAP: one side has bits of a Primary that is lost
- * @DRBD_RULE_RECONCILE_DAGTAG: one side got more from a Primary that is lost
- * @DRBD_RULES: number of them
+ * @DRBD_RULE_BITMAP_PEER: the peer's bitmap UUID is this node's current UUID
+ * @DRBD_RULE_BITMAP_PEER_OTHER: likewise, in the slot of another node
+ * @DRBD_RULE_TARGET_MISSED_START: this target missed the start of a resync
+ * @DRBD_RULE_BITMAP_SELF: the local bitmap UUID is the peer's current UUID
+ * @DRBD_RULE_BITMAP_SELF_OTHER: likewise, in the slot of another node
+ * @DRBD_RULE_SOURCE_MISSED_START: this source's target missed the start
+ * @DRBD_RULE_HISTORY_PEER: this node's current UUID is in the peer's history
+ * @DRBD_RULE_HISTORY_SELF: the peer's current UUID is in the local history
+ * @DRBD_RULE_BITMAP_BOTH: both have the same bitmap UUID
+ * @DRBD_RULE_HISTORY_BOTH: at most the histories match
+ * @DRBD_RULE_RECONCILE_BITMAP: reconciliation, direction by out-of-sync bits
+ * @DRBD_RULE_RECONCILE_DAGTAG: reconciliation, direction by dagtag
+ * @DRBD_RULES: number of values
  */
 enum drbd_rule {
 	DRBD_RULE_NONE,

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What a node tells its peers about its data generations
+ * Building the UUID packet for a peer
  *
- * Peers decide by it, so it must be true at the moment when it is decided upon.
- * A node that is being synced is already told about as what it will be, and what
- * it does not have yet, it must not be said to have.
+ * The peer decides on these values, so they must hold when it does. A sync
+ * target reports the generation that it is going to have, and flags that it
+ * does not have it yet.
  */
 
 #include <linux/bitfield.h>
@@ -14,16 +14,10 @@
 #include "uuid_gen.h"
 #include "uuid_tell.h"
 
-/**
- * drbd_uuid_either_attaches() - are the disks of connected nodes compared for an attach?
- * @disk: own disk state
- * @peer_disk: that of the peer
- * @reported: what the peer has told of it last
- *
- * It stays so when this node has come to its result, which may be before it tells its UUIDs.
- *
- * Return: for @attach of &struct drbd_own_flags.
- * Source: spec/resync.md 2.2
+/*
+ * Are connected nodes comparing UUIDs for an attach? This stays true once this
+ * node has its result, which may be before it sends its UUIDs. @reported is the
+ * disk state that the peer last reported.
  */
 bool drbd_uuid_either_attaches(enum drbd_disk disk, enum drbd_disk peer_disk,
 			       enum drbd_disk reported)
@@ -34,34 +28,21 @@ bool drbd_uuid_either_attaches(enum drbd_disk disk, enum drbd_disk peer_disk,
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_either_attaches);
 
-/**
- * drbd_uuid_own_flags() - flags that a node tells a peer, before others are added
- * @own: what decides about them
+/*
+ * The basic DRBD_UUID_FLAG_* for a peer.
  *
- * RECONNECT of both nodes says that there is nothing to be resynced, and then bits are
- * dropped. But a Primary can have data that a peer of the same generation misses: it
- * lost quorum together with the peer, so that none could begin; or the peer got this
- * generation from a third node; or a resync for that ended before it began. So it does
- * not claim to have just reconnected then, but to have lost quorum, which makes it the
- * source for the blocks in question. Both nodes conclude the same from the flags.
- *
- * What a neighbour of a Primary has bits for is what the Primary told it that the peer
- * misses, so it is the source as well.
- *
- * So it is with the last writes of a Primary that was lost, if that one is back by now, or
- * lost together with others: then survivors do not compare what they got of it, and the
- * bits would be taken for those that are left over from resyncs.
- *
- * The same holds for a node that has been synced. The one that it was synced from may
- * have known better than its peers, about the last writes of a Primary that crashed, or
- * was lost. Bits that are left then, as nobody said that these blocks are in sync, are
- * what those peers may lack.
- *
- * A disk that was detached has missed all of that, without a connection being lost. Its own
- * bits may be those of a crash, which a node that has seen data since does not tell of.
- *
- * Return: the flags.
- * Source: spec/resync.md 1.2, 1.9, 2.3
+ * If both nodes send RECONNECT, there is no resync and the bits are dropped. A
+ * node whose bits stand for writes that a peer of the same generation lacks
+ * therefore sends PRIMARY_LOST_QUORUM instead, which makes it the source. This
+ * applies to:
+ * - a Primary that lost quorum together with the peer and could not rotate its
+ *   UUID, or whose peer got this generation from a third node;
+ * - a Primary's neighbor, whose bits come from that Primary's peer acks;
+ * - a survivor of a Primary that is back, or was lost together with others, so
+ *   that no reconciliation takes place;
+ * - a resynced node, whose source may have had more of a crashed or lost
+ *   Primary's last writes than its peers;
+ * - an attach, as a detached disk missed writes without a lost connection.
  */
 u64 drbd_uuid_own_flags(const struct drbd_own_flags *own)
 {
@@ -84,20 +65,13 @@ u64 drbd_uuid_own_flags(const struct drbd_own_flags *own)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_own_flags);
 
-/**
- * drbd_uuid_claims() - whether a node that got stable claims to know more than a peer
- * @ids: the UUID set
- * @env: states of the peers
- * @to: id of the peer
- * @bits: drbd_bm_has_writes() for its slot
+/*
+ * On becoming stable, should this node claim to have more than peer @to
+ * (drbd_own_flags.settled)? @bits is drbd_bm_has_writes() for it.
  *
- * If each has bits towards the other, nobody knows who is right. Who of two that claim it is
- * the source depends on their connection: of three nodes each could be synced from the next
- * one, and no good data would be left meanwhile. So the one with the higher id leaves it to
- * the other; unless that has been stable before, and has not done it.
- *
- * Return: true to set &drbd_own_flags.settled.
- * Source: spec/resync.md 2.3, 2.12
+ * If both have bits and both claim, the direction depends on the connection,
+ * and three nodes could resync in a cycle with no good copy left. So the higher
+ * node id defers, unless the other was already stable and did not claim.
  */
 bool drbd_uuid_claims(const struct drbd_uuids *ids, const struct drbd_uuid_env *env, int to,
 		      bool bits)
@@ -113,19 +87,10 @@ bool drbd_uuid_claims(const struct drbd_uuids *ids, const struct drbd_uuid_env *
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_claims);
 
-/**
- * drbd_uuid_resolved() - the generation that this node is, or is about to be
- * @ids: the UUID set
- * @env: states of the peers
- * @to: id of the node that is told
- * @flags: where to set DRBD_UUID_FLAG_SYNC_TARGET, may be NULL
- *
- * While a third node's data arrives, comparing with the own current UUID would
- * start a resync that is superfluous when the running one ends.
- *
- * Return: the current UUID of the node this one is being synced from, or its
- *	own.
- * Source: spec/resync.md 1.4
+/*
+ * The current UUID to send to @to: that of this node's sync source, if it has
+ * another one, with DRBD_UUID_FLAG_SYNC_TARGET set in @flags (may be NULL).
+ * Using the local UUID would start a resync that the running one obsoletes.
  */
 u64 drbd_uuid_resolved(const struct drbd_uuids *ids, const struct drbd_uuid_env *env, int to,
 		       u64 *flags)
@@ -146,14 +111,9 @@ u64 drbd_uuid_resolved(const struct drbd_uuids *ids, const struct drbd_uuid_env 
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_resolved);
 
-/**
- * drbd_uuid_stale() - has the current UUID changed since it was sent to a peer?
- * @ids: the UUID set
- * @env: states of the peers
- * @to: id of the peer, which has been sent UUIDs on this connection
- *
- * Return: true if so. Not on a diskless Primary, which may name a predecessor on purpose,
- *	see drbd_diskless_offer().
+/*
+ * Has the current UUID changed since it was sent to @to? Never on a diskless
+ * Primary, which may send a predecessor on purpose, see drbd_diskless_offer().
  */
 bool drbd_uuid_stale(const struct drbd_uuids *ids, const struct drbd_uuid_env *env, int to)
 {
@@ -165,17 +125,9 @@ bool drbd_uuid_stale(const struct drbd_uuids *ids, const struct drbd_uuid_env *e
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_stale);
 
-/**
- * drbd_uuid_slot_as_sent() - the bitmap UUID to tell others about a node
- * @ids: the UUID set
- * @env: states of the peers
- * @node: id of the node in question
- *
- * 0 says that the node has the same generation. While this node is getting that
- * node's data, it must not say so.
- *
- * Return: the bitmap UUID, or DRBD_UUID_UNKNOWN.
- * Source: spec/resync.md 1.4
+/*
+ * The bitmap UUID to send for @node. 0 would claim that it has the same
+ * generation, so send DRBD_UUID_UNKNOWN while still resyncing from it.
  */
 u64 drbd_uuid_slot_as_sent(const struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 			   int node)
@@ -196,20 +148,10 @@ u64 drbd_uuid_slot_as_sent(const struct drbd_uuids *ids, const struct drbd_uuid_
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_slot_as_sent);
 
-/**
- * drbd_uuid_sent_mask() - whose bitmap UUIDs a peer gets to know
- * @ids: the UUID set
- * @to: id of the peer
- * @proto: protocol version agreed with it
- * @unalloc: where to store the id of the one slot among them that belongs to no
- *	node, -1 if there is none
- *
- * That slot tells about the bitmap that follows the first generation, if the
- * disk has one. The own id is among the others: peers on which a resync from
- * this node's data ended look there for the 0.
- *
- * Return: mask of node ids.
- * Source: spec/resync.md 1.11
+/*
+ * Mask of the node ids whose bitmap UUIDs are sent to @to. It includes the
+ * local id, where peers look for a 0 after a resync, and one vacant slot that
+ * represents the day-0 bitmap; @unalloc returns its id or -1.
  */
 u64 drbd_uuid_sent_mask(const struct drbd_uuids *ids, int to, int proto, int *unalloc)
 {
@@ -234,26 +176,14 @@ u64 drbd_uuid_sent_mask(const struct drbd_uuids *ids, int to, int proto, int *un
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_sent_mask);
 
-/**
- * drbd_uuid_stable() - is nobody writing behind the back of those who ask here?
- * @env: states of the peers
- *
- * Return: whether this node is Primary or has no Primary neighbour.
- * Source: spec/resync.md 1.4
- */
+/* A node is stable if it is Primary or has no Primary neighbor. */
 bool drbd_uuid_stable(const struct drbd_uuid_env *env)
 {
 	return env->role == DRBD_ROLE_PRIMARY || !drbd_uuid_authoritative(env);
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_stable);
 
-/**
- * drbd_uuid_authoritative() - neighbours that know better than this node
- * @env: states of the peers
- *
- * Return: mask of the connected peers that are Primary.
- * Source: spec/resync.md 1.4
- */
+/* Mask of the connected Primaries */
 u64 drbd_uuid_authoritative(const struct drbd_uuid_env *env)
 {
 	u64 mask = 0;
@@ -268,14 +198,9 @@ u64 drbd_uuid_authoritative(const struct drbd_uuid_env *env)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_authoritative);
 
-/**
- * drbd_uuid_weak_nodes() - who does not get what this node writes
- * @env: states of the peers
- * @self: own node id
- *
- * Return: mask of all but the nodes with usable data that are in reach. Ids that
- *	do not exist have their bits set, all 64 of them.
- * Source: spec/resync.md 1.4
+/*
+ * Mask of the nodes that do not get this node's writes: all but the reachable
+ * ones with usable data. The bits of nonexistent node ids are set, up to 63.
  */
 u64 drbd_uuid_weak_nodes(const struct drbd_uuid_env *env, int self)
 {
@@ -287,12 +212,14 @@ u64 drbd_uuid_weak_nodes(const struct drbd_uuid_env *env, int self)
 			continue;
 		switch (env->peer[n].disk) {
 		case DRBD_D_INCONSISTENT:
-			/* That is remembered of those that are gone as well. */
+			/* Disconnected peers keep this state, too. */
 			if (drbd_uuid_connected(&env->peer[n]))
 				strong |= drbd_node_mask(n);
 			break;
 		case DRBD_D_CONSISTENT:
-			/* It may take itself for UpToDate, with other data than is exposed. */
+			/*
+			 * It may consider itself UpToDate, with unexposed data.
+			 */
 			if (env->role != DRBD_ROLE_PRIMARY || env->disk == DRBD_D_UP_TO_DATE)
 				strong |= drbd_node_mask(n);
 			break;
@@ -308,13 +235,7 @@ u64 drbd_uuid_weak_nodes(const struct drbd_uuid_env *env, int self)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_weak_nodes);
 
-/**
- * drbd_uuid_data_accessible() - can this node serve data?
- * @env: states of the disks
- *
- * Return: whether its disk or that of a peer it may read from is UpToDate.
- * Source: spec/resync.md 1.4
- */
+/* Is the local disk or that of a readable peer UpToDate? */
 bool drbd_uuid_data_accessible(const struct drbd_uuid_env *env)
 {
 	int n;
@@ -331,19 +252,10 @@ bool drbd_uuid_data_accessible(const struct drbd_uuid_env *env)
 }
 EXPORT_SYMBOL_GPL(drbd_uuid_data_accessible);
 
-/**
- * drbd_uuid_tell() - compose what to tell a peer
- * @ids: the UUID set
- * @env: states of the peers
- * @to: id of the peer
- * @dirty_bits: number of bits that are set towards it
- * @flags: what else to tell, DRBD_UUID_FLAG_*
- * @out: filled in
- *
- * For a peer that speaks a protocol below 110, the caller takes its own slot, two
- * entries of the history, and what DRBD_UUID_FLAGS_84 leaves of the flags.
- *
- * Source: spec/resync.md 1.2, 1.4, 1.11, 2.1
+/*
+ * Build the UUIDs for peer @to, adding to the given DRBD_UUID_FLAG_* @flags.
+ * For protocols below 110, the caller only sends the peer's slot, two history
+ * entries and DRBD_UUID_FLAGS_84.
  */
 void drbd_uuid_tell(const struct drbd_uuids *ids, const struct drbd_uuid_env *env, int to,
 		    u64 dirty_bits, u64 flags, struct drbd_peer_uuids *out)
@@ -358,7 +270,7 @@ void drbd_uuid_tell(const struct drbd_uuids *ids, const struct drbd_uuid_env *en
 	out->node_mask = 0;
 	if (!stable)
 		out->node_mask = drbd_uuid_authoritative(env);
-	/* News when a peer connects, and when a generation begins. */
+	/* Weak nodes are sent on connect and with a new generation. */
 	if ((env->role == DRBD_ROLE_PRIMARY && !drbd_uuid_connected(&env->peer[to])) ||
 	    (flags & DRBD_UUID_FLAG_NEW_DATAGEN))
 		out->node_mask = drbd_uuid_weak_nodes(env, ids->self);

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What a node tells its peers about its data generations
- *
- * Source: spec/resync.md 1.4, 1.11.
+ * Building the UUID packet for a peer
  */
 #ifndef DRBD_CORE_UUID_TELL_H
 #define DRBD_CORE_UUID_TELL_H
@@ -10,26 +8,26 @@
 #include "uuid.h"
 
 /**
- * struct drbd_own_flags - what decides about the flags that a node tells a peer
- * @discard: this connection is with discard-my-data
- * @inconsistent: the disk is not consistent, as the metadata says
- * @crashed: this node crashed as Primary, or was synced from one that had, and this very
- *	peer has not been found, or brought, to have the same data since
- * @lost_quorum: this node lost quorum as Primary, and has not got it back
+ * struct drbd_own_flags - input for the UUID flags sent to a peer
+ * @discard: discard-my-data is set on this connection
+ * @inconsistent: the metadata says that the disk is not consistent
+ * @crashed: this node is a crashed Primary or was resynced from one, and this
+ *	peer has not been found in sync or resynced since
+ * @lost_quorum: this node lost quorum as Primary, and has not regained it
  * @primary: this node is Primary
- * @unstable: this node has a Primary neighbour
- * @was_connected: there was an established connection to the peer since this node runs
- * @missing: drbd_bm_has_writes() for the peer, or writes are in flight that it missed and
- *	that cannot be sent to it again
+ * @unstable: this node has a Primary neighbor
+ * @was_connected: the peer has been connected since this node started
+ * @missing: drbd_bm_has_writes() for the peer, or it missed writes in flight
+ *	that cannot be resent
  * @attach: one of the two attaches a disk, see drbd_uuid_either_attaches()
- * @orphaned: this node got writes of a Primary that was lost before it told who has them,
- *	and did not name that Primary to the peer; until the peer is found to have the same
- * @synced: bits towards the peer are from before this node started, or was demoted; or
- *	drbd_uuid_inherits() held for a resync since it was connected to the peer last, with
- *	both of them UpToDate
- * @settled: this node became stable, or ended a resync while it was, and told so with
- *	DRBD_UUID_FLAG_GOT_STABLE, see drbd_uuid_claims(); until they have compared, or one
- *	was synced from the other. Or it asks the peer for a resync, drbd_uuid_ask_source()
+ * @orphaned: this node has writes without a peer ack from a lost Primary that
+ *	it did not report to the peer; until the peer is found in sync
+ * @synced: the bits for the peer predate this node's start or demotion, or
+ *	drbd_uuid_inherits() held for a resync since both were last connected
+ *	and UpToDate
+ * @settled: this node sent DRBD_UUID_FLAG_GOT_STABLE with a claim (see
+ *	drbd_uuid_claims()), until the two have compared or resynced; or it asks
+ *	for a resync (see drbd_uuid_ask_source())
  */
 struct drbd_own_flags {
 	bool discard;

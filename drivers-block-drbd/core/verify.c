@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Online verify: where it is, what it skips, what it finds
+ * Online verify: position, results and reporting
  *
- * A verify compares digests while applications write. It must not delay them, so a
- * block that a write overlaps is skipped, and a skipped block is no statement about
- * its data. What it finds is marked in the bitmap and repaired by a later resync.
+ * Verify compares digests while applications write. It must not delay them, so
+ * blocks that overlap a write are skipped. Differences are marked in the bitmap
+ * and repaired by a later resync.
  *
- * Each block has exactly one result on each side, whatever cancels it: the number
- * of blocks without one says both when it is finished and where to go on after an
- * interruption.
+ * Each block gets exactly one result on each side, even if it is cancelled. The
+ * number of blocks without a result tells both when the verify is finished and
+ * where to resume after an interruption.
  *
- * Results come block by block, and a damaged area would flood the log. Adjacent
- * blocks are therefore collected, and reported when the next one is not adjacent.
+ * Adjacent results are merged, so that a damaged area does not flood the log.
  */
 
 #include <linux/errno.h>
@@ -38,14 +37,7 @@ static u64 to_blocks(const struct drbd_verify *v, u64 sectors)
 	return (sectors + block_sectors(v) - 1) >> (v->shift - DRBD_SECTOR_SHIFT);
 }
 
-/**
- * drbd_verify_ready() - may a verify start?
- * @ready: what decides
- *
- * Return: 0, a negative &enum drbd_rv, or -EINVAL if the algorithms differ, which has
- * an error of its own.
- * Source: spec/resync.md 6
- */
+/* Returns 0, a negative enum drbd_rv, or -EINVAL if the algorithms differ. */
 int drbd_verify_ready(const struct drbd_verify_ready *ready)
 {
 	if (ready->repl < DRBD_R_ESTABLISHED)
@@ -66,17 +58,9 @@ int drbd_verify_ready(const struct drbd_verify_ready *ready)
 }
 EXPORT_SYMBOL_GPL(drbd_verify_ready);
 
-/**
- * drbd_verify_start() - a verify starts
- * @v: is set up, all of it
- * @capacity: of the device in sectors, not 0
- * @shift: of the size of a block
- * @start: sector to start with
- *
- * On the side that does not compare @start is that of the first request, or 0 with
- * protocols before 90.
- *
- * Source: spec/resync.md 6
+/*
+ * @capacity must not be 0. On VerifyT, @start is the sector of the first
+ * request, or 0 before protocol 90.
  */
 void drbd_verify_start(struct drbd_verify *v, u64 capacity, unsigned int shift, u64 start)
 {
@@ -90,15 +74,9 @@ void drbd_verify_start(struct drbd_verify *v, u64 capacity, unsigned int shift, 
 }
 EXPORT_SYMBOL_GPL(drbd_verify_start);
 
-/**
- * drbd_verify_start_source() - this is the side that compares
- * @v: verify, after drbd_verify_start()
- * @stop: sector where to stop, or %DRBD_VERIFY_NO_STOP
- * @protocol: agreed version
- *
- * Peers of some protocols would wait for the rest.
- *
- * Source: spec/resync.md 6
+/*
+ * Make this side VerifyS. Peers with some protocol versions would wait for the
+ * rest of the device, so @stop is ignored for them.
  */
 void drbd_verify_start_source(struct drbd_verify *v, u64 stop, unsigned int protocol)
 {
@@ -108,16 +86,7 @@ void drbd_verify_start_source(struct drbd_verify *v, u64 stop, unsigned int prot
 }
 EXPORT_SYMBOL_GPL(drbd_verify_start_source);
 
-/**
- * drbd_verify_next() - next request
- * @v: verify, whose position moves
- * @first: no request was sent so far; one always is
- * @sector: result, first sector
- * @size: result, in bytes
- *
- * Return: false if there are no more requests to make.
- * Source: spec/resync.md 6
- */
+/* Returns false when done. The @first request is made even beyond the stop. */
 bool drbd_verify_next(struct drbd_verify *v, bool first, u64 *sector, u32 *size)
 {
 	u64 sectors;
@@ -132,18 +101,7 @@ bool drbd_verify_next(struct drbd_verify *v, bool first, u64 *sector, u32 *size)
 }
 EXPORT_SYMBOL_GPL(drbd_verify_next);
 
-/**
- * drbd_verify_answer() - what to do with a request of the side that compares
- * @disk: own disk state
- * @repl: replication state
- * @conflict: a write overlaps it; known when it was read
- * @protocol: agreed version
- *
- * To be asked when the request comes in, and when it was read.
- *
- * Return: what to do.
- * Source: spec/resync.md 6, steps 2 and 3
- */
+/* Check when the request arrives and again after reading the block. */
 enum drbd_verify_answer drbd_verify_answer(enum drbd_disk disk, enum drbd_repl repl,
 					   bool conflict, unsigned int protocol)
 {
@@ -158,13 +116,6 @@ enum drbd_verify_answer drbd_verify_answer(enum drbd_disk disk, enum drbd_repl r
 }
 EXPORT_SYMBOL_GPL(drbd_verify_answer);
 
-/**
- * drbd_verify_compare() - result of a block
- * @compare: what decides
- *
- * Return: the result.
- * Source: spec/resync.md 6, steps 4 and 5
- */
 enum drbd_verify_result drbd_verify_compare(const struct drbd_verify_compare *compare)
 {
 	if (!compare->has_disk || compare->conflict || (!compare->dagtags && compare->al_active))
@@ -193,18 +144,9 @@ static void collect(struct drbd_verify_range *range, u64 sector, u64 sectors,
 	range->sectors = sectors;
 }
 
-/**
- * drbd_verify_result() - a block has a result
- * @v: verify
- * @sector: first sector of the block
- * @size: of the block in bytes
- * @result: result; cancelled is skipped
- * @report: what is to be logged now
- *
- * The other side calls this as well, with each result that it gets.
- *
- * Return: true if the verify is finished.
- * Source: spec/resync.md 6
+/*
+ * Account for a block's result, on either side; cancelled counts as skipped.
+ * @report returns what to log now. Returns true if the verify is finished.
  */
 bool drbd_verify_result(struct drbd_verify *v, u64 sector, u32 size,
 			enum drbd_verify_result result, struct drbd_verify_report *report)
@@ -228,11 +170,7 @@ bool drbd_verify_result(struct drbd_verify *v, u64 sector, u32 size,
 }
 EXPORT_SYMBOL_GPL(drbd_verify_result);
 
-/**
- * drbd_verify_end() - the verify is over or was interrupted
- * @v: verify
- * @report: what is still to be logged
- */
+/* Return the ranges that remain to be logged. */
 void drbd_verify_end(struct drbd_verify *v, struct drbd_verify_report *report)
 {
 	flush(&v->found, &report->found);
@@ -240,13 +178,7 @@ void drbd_verify_end(struct drbd_verify *v, struct drbd_verify_report *report)
 }
 EXPORT_SYMBOL_GPL(drbd_verify_end);
 
-/**
- * drbd_verify_resume() - where the next verify goes on by default
- * @v: verify that is over or was interrupted
- *
- * Return: sector; 0 if it came to the end of the device.
- * Source: spec/resync.md 6
- */
+/* Default start sector of the next verify; 0 if this one reached the end */
 u64 drbd_verify_resume(const struct drbd_verify *v)
 {
 	u64 blocks = to_blocks(v, v->capacity) - v->left;

@@ -1,25 +1,24 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Online verify: where it is, what it skips, what it finds
+ * Online verify: position, results and reporting
  *
- * Everything here is a pure function; the caller keeps others from the structure
- * meanwhile. Blocks are those of the own bitmap.
+ * Blocks are those of the local bitmap. The caller serializes access.
  */
 #ifndef DRBD_CORE_VERIFY_H
 #define DRBD_CORE_VERIFY_H
 
 #include "types.h"
 
-/* Stop sector: verify all of it */
+/* Stop sector for verifying up to the end */
 #define DRBD_VERIFY_NO_STOP	U64_MAX
 
 /**
- * enum drbd_verify_result - what comparing a block came to
+ * enum drbd_verify_result - result for one block
  * @DRBD_VERIFY_SKIP: it was written meanwhile, or could not be compared
  * @DRBD_VERIFY_IN_SYNC: equal
  * @DRBD_VERIFY_OUT_OF_SYNC: different, or not readable
  *
- * The numbers are those of P_OV_RESULT_ID.
+ * The values are those of P_OV_RESULT_ID.
  */
 enum drbd_verify_result {
 	DRBD_VERIFY_SKIP = 0,
@@ -27,28 +26,24 @@ enum drbd_verify_result {
 	DRBD_VERIFY_OUT_OF_SYNC = 2,
 };
 
-/**
- * struct drbd_verify_range - adjacent blocks to report in one line
- * @sector: first sector
- * @sectors: number of sectors, 0 if there is nothing to report
- */
+/* Adjacent blocks to log in one line; empty if @sectors is 0 */
 struct drbd_verify_range {
 	u64 sector;
 	u64 sectors;
 };
 
 /**
- * struct drbd_verify - a verify, on either side
- * @capacity: of the device in sectors
- * @shift: of the size of a block
- * @source: this node compares
+ * struct drbd_verify - state of an online verify, on either side
+ * @capacity: device size in sectors
+ * @shift: log2 of the block size
+ * @source: this node is VerifyS
  * @start: sector where it began
  * @stop: sector where it ends, or %DRBD_VERIFY_NO_STOP
  * @position: sector of the next request
  * @left: blocks without a result, up to the end of the device
  * @skipped: sectors that were skipped
- * @found: last blocks that were out of sync, not reported so far
- * @busy: last blocks that were skipped, not reported so far
+ * @found: out-of-sync range not logged yet
+ * @busy: skipped range not logged yet
  */
 struct drbd_verify {
 	u64 capacity;
@@ -63,23 +58,19 @@ struct drbd_verify {
 	struct drbd_verify_range busy;
 };
 
-/**
- * struct drbd_verify_report - lines to log
- * @found: "Out of sync"
- * @busy: "Skipped verify, too busy"
- */
+/* Ranges to log as "Out of sync" and "Skipped verify, too busy" */
 struct drbd_verify_report {
 	struct drbd_verify_range found;
 	struct drbd_verify_range busy;
 };
 
 /**
- * struct drbd_verify_ready - what decides whether a verify may start
+ * struct drbd_verify_ready - input of drbd_verify_ready()
  * @algorithm: verify-alg is set
- * @algorithm_differs: from that of the peer
- * @protocol: agreed version
+ * @algorithm_differs: it differs from the peer's
+ * @protocol: agreed protocol version
  * @repl: replication state
- * @disk: own disk state
+ * @disk: local disk state
  * @peer_disk: disk state of the peer
  */
 struct drbd_verify_ready {
@@ -92,7 +83,7 @@ struct drbd_verify_ready {
 };
 
 /**
- * enum drbd_verify_answer - what the other side does with a request
+ * enum drbd_verify_answer - how VerifyT handles a request
  * @DRBD_VERIFY_ANSWER_DIGEST: read, and send the digest
  * @DRBD_VERIFY_ANSWER_CANCEL: count it as skipped, and send P_RS_CANCEL
  * @DRBD_VERIFY_ANSWER_AHEAD: count it as skipped, and send P_RS_CANCEL_AHEAD
@@ -104,12 +95,12 @@ enum drbd_verify_answer {
 };
 
 /**
- * struct drbd_verify_compare - what decides on the result of a block
- * @has_disk: there is a disk here
+ * struct drbd_verify_compare - input of drbd_verify_compare()
+ * @has_disk: there is a local disk
  * @conflict: a write overlaps it
  * @dagtags: DRBD_FF_RESYNC_DAGTAG was agreed
  * @al_active: an activity log extent of the surrounding 128 MiB is active
- * @read_failed: it could not be read here
+ * @read_failed: the local read failed
  * @digest_equal: both digests are equal
  */
 struct drbd_verify_compare {

@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What is said in other words to other versions
+ * Translation of packets for older protocol versions
  *
- * Over the years packets got successors with an id, a dagtag or room for more
- * nodes, and acks whose meaning once was to be guessed from the block id got
- * numbers of their own. All else of the engine shall know the newest form only:
- * here is what stands for it between peers that have agreed on less.
- *
- * Source: spec/wire.md 5.4, 5.7, 5.9, 5.12, 6.2.
+ * Many packets have successors with a block id, a dagtag or room for more
+ * nodes, and acks that used to be told apart by their block id now have their
+ * own numbers. The rest of the driver only uses the newest form; this file maps
+ * it to what the peers have agreed on.
  */
 
 #include <linux/array_size.h>
@@ -15,16 +13,10 @@
 
 #include "wire_compat.h"
 
-/* The first version in which an answer has the block id of what it answers. */
+/* First protocol version in which resync replies echo the block id */
 #define VERSION_IDS	122
 
-/**
- * struct successor - a packet, and the one that it has replaced
- * @number: of the newer one
- * @older: number of the older one
- * @since: version that has the newer one
- * @features: that it needs
- */
+/* Packet @number replaces @older from version @since on, given @features. */
 struct successor {
 	u16 number;
 	u16 older;
@@ -50,15 +42,7 @@ static const struct successor successors[] = {
 	{ DRBD_P_ZEROES, DRBD_P_TRIM, 0, DRBD_FF_WZEROES },
 };
 
-/**
- * drbd_wire_number_for() - packet that stands for another one between two peers
- * @link: what they have agreed on
- * @number: of the packet that is meant, in its newest form
- *
- * Source: spec/wire.md 4, 5.7, 5.9.
- *
- * Return: number of the packet to send.
- */
+/* The packet to send on @link in place of the newest form @number */
 u32 drbd_wire_number_for(const struct drbd_wire_link *link, u32 number)
 {
 	const struct successor *s = successors;
@@ -75,45 +59,20 @@ u32 drbd_wire_number_for(const struct drbd_wire_link *link, u32 number)
 }
 EXPORT_SYMBOL_GPL(drbd_wire_number_for);
 
-/**
- * drbd_wire_has_ids() - do answers to resync requests have their block id
- * @version: agreed version
- *
- * Source: spec/wire.md 5.7, 5.9.
- *
- * Return: true if they are matched by the id, false if by sector and size.
- */
+/* Are resync replies matched by block id rather than by sector and size? */
 bool drbd_wire_has_ids(u32 version)
 {
 	return version >= VERSION_IDS;
 }
 EXPORT_SYMBOL_GPL(drbd_wire_has_ids);
 
-/**
- * drbd_wire_resync_id() - block id of an answer to do with a resync
- * @version: agreed version
- * @block_id: of the request
- *
- * For P_RS_DATA_REPLY, P_RS_WRITE_ACK and P_RS_NEG_ACK. Source: spec/wire.md 5.7.
- *
- * Return: the id to send.
- */
+/* Block id for P_RS_DATA_REPLY, P_RS_WRITE_ACK and P_RS_NEG_ACK */
 u64 drbd_wire_resync_id(u32 version, u64 block_id)
 {
 	return drbd_wire_has_ids(version) ? block_id : DRBD_WIRE_ID_SYNCER;
 }
 EXPORT_SYMBOL_GPL(drbd_wire_resync_id);
 
-/**
- * drbd_wire_ack_meaning() - what a received ack means
- * @version: agreed version
- * @number: of the packet
- * @block_id: that it has
- *
- * Source: spec/wire.md 5.7.
- *
- * Return: the meaning, DRBD_ACK_OTHER if it acknowledges no write.
- */
 enum drbd_wire_ack drbd_wire_ack_meaning(u32 version, u32 number, u64 block_id)
 {
 	bool guess = !drbd_wire_has_ids(version);
@@ -138,15 +97,7 @@ enum drbd_wire_ack drbd_wire_ack_meaning(u32 version, u32 number, u64 block_id)
 }
 EXPORT_SYMBOL_GPL(drbd_wire_ack_meaning);
 
-/**
- * drbd_wire_write_number() - packet that replicates a write
- * @link: what the peers agreed on; discards need DRBD_FF_TRIM
- * @write: the write
- *
- * Source: spec/wire.md 5.7.
- *
- * Return: number of the packet.
- */
+/* The packet that replicates @write; discards need DRBD_FF_TRIM. */
 u32 drbd_wire_write_number(const struct drbd_wire_link *link,
 			   const struct drbd_wire_write *write)
 {
@@ -156,15 +107,7 @@ u32 drbd_wire_write_number(const struct drbd_wire_link *link,
 }
 EXPORT_SYMBOL_GPL(drbd_wire_write_number);
 
-/**
- * drbd_wire_write_flags() - dp_flags of a write
- * @link: what the peers agreed on
- * @write: the write
- *
- * Source: spec/wire.md 5.7, 10.10.
- *
- * Return: &enum drbd_wire_dp.
- */
+/* The dp_flags for @write */
 u32 drbd_wire_write_flags(const struct drbd_wire_link *link,
 			  const struct drbd_wire_write *write)
 {
@@ -191,37 +134,21 @@ u32 drbd_wire_write_flags(const struct drbd_wire_link *link,
 
 	if (write->protocol == 2)
 		flags |= DRBD_DP_SEND_RECEIVE_ACK;
-	/* Whose blocks may get in sync has to be told that they are. */
+	/* During a resync, the ack tells that the blocks are in sync. */
 	if (write->protocol == 3 || write->syncing)
 		flags |= DRBD_DP_SEND_WRITE_ACK;
 	return flags;
 }
 EXPORT_SYMBOL_GPL(drbd_wire_write_flags);
 
-/**
- * drbd_wire_sizes_bogus() - do the sizes of a P_SIZES contradict each other
- * @d_size: sectors that the disk can hold, or 0
- * @u_size: sectors, limit of the user, or 0
- * @c_size: sectors of the device
- *
- * Source: spec/wire.md 5.4, 10.16.
- *
- * Return: true if they do; the connection cannot go on.
- */
+/* Does the device size in P_SIZES exceed the disk or the configured size? */
 bool drbd_wire_sizes_bogus(u64 d_size, u64 u_size, u64 c_size)
 {
 	return (d_size && c_size > d_size) || (u_size && c_size > u_size);
 }
 EXPORT_SYMBOL_GPL(drbd_wire_sizes_bogus);
 
-/**
- * drbd_wire_after_sb_mirror() - policy after a split brain, from the other side
- * @after_sb: one of P_PROTOCOL, may be out of range
- *
- * Source: spec/wire.md 5.2, 10.7.
- *
- * Return: the policy that the other node has to have for both to act alike.
- */
+/* The after-sb policy that the peer must have for both to act alike */
 u32 drbd_wire_after_sb_mirror(u32 after_sb)
 {
 	switch (after_sb) {

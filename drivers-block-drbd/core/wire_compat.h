@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What is said in other words to other versions
- *
- * Everything here is a pure function that may be called in any context.
+ * Translation of packets for older protocol versions
  */
 #ifndef DRBD_CORE_WIRE_COMPAT_H
 #define DRBD_CORE_WIRE_COMPAT_H
@@ -11,7 +9,7 @@
 #include "wire_table.h"
 
 /**
- * enum drbd_wire_ack - what an ack means
+ * enum drbd_wire_ack - meaning of an ack, independent of the protocol version
  * @DRBD_ACK_OTHER: none of these
  * @DRBD_ACK_RECEIVED: write received
  * @DRBD_ACK_WRITTEN: write done
@@ -31,13 +29,13 @@ enum drbd_wire_ack {
 };
 
 /**
- * struct drbd_wire_write - a write request, as the block layer has it
- * @discard: discard
- * @zeroes: write zeroes
- * @no_unmap: of @zeroes: the blocks have to stay allocated
- * @sync: somebody waits for it
- * @fua: to stable storage
- * @preflush: what was written before, too
+ * struct drbd_wire_write - a write request in block layer terms
+ * @discard: REQ_OP_DISCARD
+ * @zeroes: REQ_OP_WRITE_ZEROES
+ * @no_unmap: REQ_NOUNMAP
+ * @sync: REQ_SYNC
+ * @fua: REQ_FUA
+ * @preflush: REQ_PREFLUSH
  * @protocol: replication protocol: 1 is A, 2 is B, 3 is C
  * @syncing: there is a resync with the peer, SyncSource to PausedSyncT
  */

@@ -1,19 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Agreement on a protocol version and features
+ * Negotiation of the protocol version and features
  *
- * Both peers send one packet, without waiting for the other's, and each draws
- * the same conclusion from the two: the newest version and the features that
- * both have. Nothing confirms it. So a node that refuses can only close the
- * connection, and whether it tries again is a question of what may change: the
- * software of the peer does not while both run, the node id of a peer that is
- * just being reconfigured does.
+ * Both peers send P_CONNECTION_FEATURES without waiting, and each picks the
+ * highest common version and the common features. There is no confirmation, so
+ * a node can only refuse by closing the connection. It retries if the cause may
+ * go away, like the node id of a peer that is being reconfigured, but not for a
+ * version mismatch.
  *
- * Versions alone do not tell what works. Those before 118 of DRBD 9 (110 to 117)
- * deadlock in the handshake, and RESYNC_DAGTAG of the first releases with it,
- * recognised by version 121, sends acknowledgements that match no request.
- *
- * Source: spec/wire.md 6.
+ * Some versions are refused although they match: 110 to 117 can deadlock in the
+ * handshake, and RESYNC_DAGTAG with version 121 sends acks that match no
+ * request.
  */
 
 #include <linux/export.h>
@@ -22,20 +19,11 @@
 #include "wire_features.h"
 #include "wire_header.h"
 
-/* The first version with node ids and more than one connection. */
+/* First protocol version with node ids and multiple connections */
 #define VERSION_NODES		110
-/* Of releases with a broken RESYNC_DAGTAG, and of others without it. */
+/* RESYNC_DAGTAG is broken in this version. */
 #define VERSION_EARLY_DAGTAG	121
 
-/**
- * drbd_wire_version_valid() - can a version be agreed on
- * @version: the version
- *
- * Source: spec/wire.md 6.2.
- *
- * Return: true for those of 8.4 and of DRBD 9, false for those between and
- * beyond.
- */
 bool drbd_wire_version_valid(u32 version)
 {
 	return (version >= DRBD_PROTO_84_MIN && version <= DRBD_PROTO_84_MAX) ||
@@ -44,16 +32,14 @@ bool drbd_wire_version_valid(u32 version)
 EXPORT_SYMBOL_GPL(drbd_wire_version_valid);
 
 /**
- * drbd_wire_agree() - agree on version and features
- * @own: what this node has sent; version_max not 0
- * @peer: what the peer has sent
- * @multiple: the resource has another connection, too
- * @agreed: gets the agreement; of meaning only with DRBD_WIRE_AGREED, and for the
- *	log message of DRBD_WIRE_EARLY_DAGTAG and DRBD_WIRE_MULTIPLE
+ * drbd_wire_agree() - negotiate the protocol version and features
+ * @own: what this node sent; version_max must not be 0
+ * @peer: what the peer sent
+ * @multiple: the resource has other connections
+ * @agreed: result; valid for DRBD_WIRE_AGREED, and for logging
+ *	DRBD_WIRE_EARLY_DAGTAG and DRBD_WIRE_MULTIPLE
  *
- * Source: spec/wire.md 6.1, 6.3.
- *
- * Return: whether peers understand each other, or the first reason why not.
+ * Return: DRBD_WIRE_AGREED, or the first reason for refusing the peer.
  */
 enum drbd_wire_verdict drbd_wire_agree(const struct drbd_wire_offer *own,
 				       const struct drbd_wire_offer *peer, bool multiple,
@@ -87,14 +73,7 @@ enum drbd_wire_verdict drbd_wire_agree(const struct drbd_wire_offer *own,
 }
 EXPORT_SYMBOL_GPL(drbd_wire_agree);
 
-/**
- * drbd_wire_retry() - may another attempt to connect have another result
- * @verdict: result of drbd_wire_agree() other than DRBD_WIRE_AGREED
- *
- * Source: spec/wire.md 6.1.
- *
- * Return: true to try again after a second, false to become StandAlone.
- */
+/* After a refusal: retry in a second (true), or become StandAlone? */
 bool drbd_wire_retry(enum drbd_wire_verdict verdict)
 {
 	return verdict == DRBD_WIRE_OTHER_PEER || verdict == DRBD_WIRE_OTHER_SELF;

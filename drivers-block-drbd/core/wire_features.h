@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Agreement on a protocol version and features, the first thing peers do
- *
- * Everything here is a pure function that may be called in any context.
+ * Negotiation of the protocol version and features
  */
 #ifndef DRBD_CORE_WIRE_FEATURES_H
 #define DRBD_CORE_WIRE_FEATURES_H
@@ -10,21 +8,21 @@
 #include "types.h"
 
 /**
- * enum drbd_wire_feature - what peers may agree on beside the version
- * @DRBD_FF_TRIM: discards get replicated
+ * enum drbd_wire_feature - feature flags
+ * @DRBD_FF_TRIM: discards are replicated
  * @DRBD_FF_THIN_RESYNC: resync may answer "all zero"
  * @DRBD_FF_WSAME: queue limits in P_SIZES, discards up to 128 MiB
- * @DRBD_FF_WZEROES: zeroing is replicated; P_TRIM never means it
+ * @DRBD_FF_WZEROES: write-zeroes is replicated; P_TRIM never implies zeroing
  * @DRBD_FF_RESYNC_DAGTAG: resync requests name the writes they depend on
- * @DRBD_FF_2PC_V2: new layout of requests of two-phase commits
+ * @DRBD_FF_2PC_V2: new layout of two-phase commit requests
  * @DRBD_FF_RS_SKIP_UUID: diskless peers learn of a skipped initial sync
- * @DRBD_FF_RESYNC_WITHOUT_REPLICATION: a sync target may do without writes
- * @DRBD_FF_BM_BLOCK_SHIFT: bitmap blocks other than 4 KiB; without
- *	@DRBD_FF_WSAME there is no place to tell their size
+ * @DRBD_FF_RESYNC_WITHOUT_REPLICATION: replication to a sync target can be off
+ * @DRBD_FF_BM_BLOCK_SHIFT: bitmap blocks other than 4 KiB; needs the P_SIZES
+ *	layout of @DRBD_FF_WSAME
  * @DRBD_FF_RECONCILE_RECONNECT: P_PEER_DAGTAG during the handshake
- * @DRBD_FF_ALL: all that are known
+ * @DRBD_FF_ALL: all known features
  *
- * Each is independent: none follows from another or from the version.
+ * No feature is implied by another one or by the protocol version.
  */
 enum drbd_wire_feature {
 	DRBD_FF_TRIM = 0x001,
@@ -42,11 +40,11 @@ enum drbd_wire_feature {
 
 /**
  * struct drbd_wire_offer - P_CONNECTION_FEATURES
- * @version_min: the oldest version that the sender speaks
- * @features: &enum drbd_wire_feature, and bits not known here
+ * @version_min: the oldest version that the sender supports
+ * @features: &enum drbd_wire_feature; may include unknown bits
  * @version_max: the newest version, or 0 for the same as @version_min
- * @sender_node_id: who the sender is; 0 from 8.4
- * @receiver_node_id: who the sender believes to talk to; 0 from 8.4
+ * @sender_node_id: node id of the sender; 0 from 8.4
+ * @receiver_node_id: node id that the sender expects here; 0 from 8.4
  */
 struct drbd_wire_offer {
 	u32 version_min;
@@ -57,14 +55,14 @@ struct drbd_wire_offer {
 };
 
 /**
- * enum drbd_wire_verdict - result of the agreement
- * @DRBD_WIRE_AGREED: the handshake goes on
- * @DRBD_WIRE_NO_COMMON_VERSION: all versions of one are too new for the other
- * @DRBD_WIRE_EARLY_NINE: the peer's DRBD 9 is too old to connect to
- * @DRBD_WIRE_EARLY_DAGTAG: the peer's RESYNC_DAGTAG is a broken one
- * @DRBD_WIRE_MULTIPLE: the peer knows of only one connection, there are more
- * @DRBD_WIRE_OTHER_PEER: the peer is not the node that is expected
- * @DRBD_WIRE_OTHER_SELF: the peer expects another node than this one
+ * enum drbd_wire_verdict - result of the negotiation
+ * @DRBD_WIRE_AGREED: success
+ * @DRBD_WIRE_NO_COMMON_VERSION: the version ranges do not overlap
+ * @DRBD_WIRE_EARLY_NINE: the peer's DRBD 9 is too old
+ * @DRBD_WIRE_EARLY_DAGTAG: the peer's RESYNC_DAGTAG is broken
+ * @DRBD_WIRE_MULTIPLE: an 8.4 peer, but the resource has other connections
+ * @DRBD_WIRE_OTHER_PEER: the peer has an unexpected node id
+ * @DRBD_WIRE_OTHER_SELF: the peer expects a different node id here
  */
 enum drbd_wire_verdict {
 	DRBD_WIRE_AGREED,
@@ -76,11 +74,7 @@ enum drbd_wire_verdict {
 	DRBD_WIRE_OTHER_SELF,
 };
 
-/**
- * struct drbd_wire_agreement - what was agreed on
- * @version: the protocol version, DRBD_WIRE_NO_VERSION if there is none
- * @features: &enum drbd_wire_feature, those that both have
- */
+/* The agreed version (or DRBD_WIRE_NO_VERSION) and the common features */
 struct drbd_wire_agreement {
 	u32 version;
 	u32 features;

@@ -1,16 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Headers of packets
+ * Packet headers
  *
- * There are three formats. The first has 16 bits for the length of the payload;
- * the second has 32, at the cost of half the magic number; the third adds the
- * volume, since one connection carries all volumes of a resource. The agreed
- * version decides which one is sent. A receiver has to be more liberal than
- * that: the streams are not ordered towards each other, so on the control stream
- * packets come in the format of an agreement that this node, which learns of it
- * on the data stream, has not made yet; or in one from before the agreement.
- *
- * Source: spec/wire.md 2.
+ * There are three formats. h80 has a 16-bit payload length, h95 a 32-bit one at
+ * the cost of half the magic, and h100 adds the volume number. The agreed
+ * version determines which one is sent. The receiver must be more liberal on
+ * the control stream, which is not ordered against the negotiation on the data
+ * stream: a packet there may have the format from before or after it.
  */
 
 #include <linux/export.h>
@@ -25,7 +21,7 @@
 
 #define NO_VOLUME_16	0xffff
 
-/* Packets up to this size, header included, have an h80 where h95 is possible. */
+/* Packets up to this size, including the header, use h80 rather than h95. */
 #define MAX_SMALL	32768
 
 static const char header_name[] = "header";
@@ -48,14 +44,7 @@ static u32 format_size(enum drbd_wire_format format)
 	return format == DRBD_WIRE_H100 ? 16 : 8;
 }
 
-/**
- * drbd_wire_header_size() - size of the header that begins with some bytes
- * @buf: the first DRBD_WIRE_MAGIC_SIZE bytes
- *
- * Source: spec/wire.md 2.1.
- *
- * Return: 8 or 16 bytes, or -EPROTO if no header begins so.
- */
+/* Header size from its first DRBD_WIRE_MAGIC_SIZE bytes, or -EPROTO */
 int drbd_wire_header_size(const u8 *buf)
 {
 	enum drbd_wire_format format;
@@ -66,15 +55,7 @@ int drbd_wire_header_size(const u8 *buf)
 }
 EXPORT_SYMBOL_GPL(drbd_wire_header_size);
 
-/**
- * drbd_wire_header_format() - format of the header of a packet to send
- * @version: agreed version, DRBD_WIRE_NO_VERSION before the agreement
- * @total: bytes of an 8-byte header and the payload
- *
- * Source: spec/wire.md 2.2.
- *
- * Return: the format.
- */
+/* The format for sending; @total is the payload size plus an 8-byte header. */
 enum drbd_wire_format drbd_wire_header_format(u32 version, u64 total)
 {
 	if (version >= 100)
@@ -93,19 +74,9 @@ static bool format_accepted(enum drbd_wire_format format, u32 version,
 	return (format == DRBD_WIRE_H100) == (version >= 100);
 }
 
-/**
- * drbd_wire_header_decode() - read the header of a packet
- * @buf: what was received
- * @len: bytes of @buf
- * @version: agreed version, DRBD_WIRE_NO_VERSION before the agreement
- * @stream: where it was received
- * @head: gets what the header says
- * @err: gets what is wrong
- *
- * Source: spec/wire.md 2.1, 2.3.
- *
- * Return: bytes of the header; -EAGAIN if @buf has only a part of it; -EPROTO if
- * it is none, or none that may come here.
+/*
+ * Decode a header from @len bytes. Returns its size, -EAGAIN if it is
+ * incomplete, or -EPROTO with @err set if it is invalid on this @stream.
  */
 int drbd_wire_header_decode(const u8 *buf, u32 len, u32 version,
 			    enum drbd_wire_stream stream, struct drbd_wire_header *head,
@@ -149,16 +120,9 @@ int drbd_wire_header_decode(const u8 *buf, u32 len, u32 version,
 }
 EXPORT_SYMBOL_GPL(drbd_wire_header_decode);
 
-/**
- * drbd_wire_header_encode() - write the header of a packet
- * @head: what it has to say; formats without a volume leave that out
- * @buf: gets the header
- * @size: bytes of @buf
- *
- * Source: spec/wire.md 2.1, 2.4.
- *
- * Return: bytes of the header; -EMSGSIZE if @buf, or the format, is too small;
- * -EINVAL if there is no such volume.
+/*
+ * Returns the header size, -EMSGSIZE if the buffer or the length field is too
+ * small, or -EINVAL for an invalid volume. h80 and h95 omit the volume.
  */
 int drbd_wire_header_encode(const struct drbd_wire_header *head, u8 *buf, u32 size)
 {

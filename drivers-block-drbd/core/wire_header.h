@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Headers of packets: what stands in front of every payload
- *
- * Everything here is a pure function that may be called in any context. The
- * numbers in packets are big-endian.
+ * Packet headers; all numbers on the wire are big-endian
  */
 #ifndef DRBD_CORE_WIRE_HEADER_H
 #define DRBD_CORE_WIRE_HEADER_H
@@ -12,19 +9,19 @@
 
 #include "types.h"
 
-/* Bytes of the largest header, and those that tell the size of one. */
+/* Size of the largest header, and of the prefix that determines the size */
 #define DRBD_WIRE_MAX_HEADER	16
 #define DRBD_WIRE_MAGIC_SIZE	4
 
-/* Version of a connection on which none is agreed yet. */
+/* Protocol version of a connection before the negotiation */
 #define DRBD_WIRE_NO_VERSION	0
 
 /**
- * enum drbd_wire_stream - the two streams of a connection, each FIFO in itself
- * @DRBD_WIRE_DATA: requests, data, settings ("D")
- * @DRBD_WIRE_CONTROL: acknowledgements and pings ("C")
+ * enum drbd_wire_stream - the two streams of a connection, each in FIFO order
+ * @DRBD_WIRE_DATA: requests, data and settings
+ * @DRBD_WIRE_CONTROL: acks and pings
  *
- * Bits, as a packet may belong to both.
+ * These are bits, as a packet may be allowed on both.
  */
 enum drbd_wire_stream {
 	DRBD_WIRE_DATA = 1,
@@ -32,7 +29,8 @@ enum drbd_wire_stream {
 };
 
 /**
- * enum drbd_wire_format - format of a header, named after the first version with it
+ * enum drbd_wire_format - format of a header, named after the first version
+ * with it
  * @DRBD_WIRE_H80: 8 bytes, payload up to 65535 bytes, no volume
  * @DRBD_WIRE_H95: 8 bytes, no volume
  * @DRBD_WIRE_H100: 16 bytes
@@ -44,11 +42,11 @@ enum drbd_wire_format {
 };
 
 /**
- * struct drbd_wire_header - what a header says
- * @format: how it is or gets encoded
- * @number: of the packet
+ * struct drbd_wire_header - a decoded header
+ * @format: wire format
+ * @number: packet type
  * @vnr: volume number, or DRBD_NO_VOLUME; 0 from formats without a volume
- * @len: bytes of payload; not checked before drbd_wire_accept()
+ * @len: payload size in bytes; unchecked before drbd_wire_accept()
  */
 struct drbd_wire_header {
 	enum drbd_wire_format format;
@@ -58,10 +56,10 @@ struct drbd_wire_header {
 };
 
 /**
- * struct drbd_wire_error - what is wrong with a packet
- * @packet: name of the packet, "header" as long as it is not known
- * @field: name of the field that is wrong
- * @value: what the field has
+ * struct drbd_wire_error - description of an invalid packet
+ * @packet: name of the packet, or "header" if it is not known yet
+ * @field: name of the invalid field
+ * @value: its value
  */
 struct drbd_wire_error {
 	const char *packet;
@@ -69,15 +67,6 @@ struct drbd_wire_error {
 	u64 value;
 };
 
-/**
- * drbd_wire_fail() - describe what is wrong with a packet
- * @err: gets the description
- * @packet: name of the packet
- * @field: name of the field
- * @value: what the field has
- *
- * Return: -EPROTO.
- */
 static inline int drbd_wire_fail(struct drbd_wire_error *err, const char *packet,
 				 const char *field, u64 value)
 {

@@ -1,19 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Payloads of packets: decoding and encoding of the fixed part
+ * Decoding and encoding of the fixed part of packets
  *
- * Nearly a hundred kinds of packets differ in their fields only, and the fields
- * in where they are, how wide they are and what values make sense. So none of
- * them has code of its own: a table lists the fields of each (wire_table.c), and
- * the functions here walk through it. Whatever a packet has is thus checked the
- * same way on both sides: nothing is received that could not be sent, a length
- * is compared once, before the first byte is looked at, and a complaint can name
- * the field.
+ * Packets only differ in the position, width and valid range of their fields,
+ * so they are described by tables in wire_table.c, which these functions walk.
+ * The same checks thus apply to sending and receiving, the length is checked
+ * once up front, and errors can name the field.
  *
- * What the peers agreed on decides about fields as well as about packets, so it
- * is an argument of everything.
- *
- * Source: spec/wire.md 5.
+ * Which packets and fields exist depends on the agreed version and features.
  */
 
 #include <linux/bits.h>
@@ -29,11 +23,11 @@
 
 #define AFTER_SB_LAST	12
 #define SHIFT_LAST	8
-/* Code of a compressed bitmap, and the bits with it. */
+/* Encoding field in the header byte of a compressed bitmap */
 #define CODE_MASK	15
 #define CODE_VLI	2
 
-/* What P_OV_RESULT has in place of a block id. */
+/* Magic block ids that carry the result in P_OV_RESULT */
 #define ID_SKIP		4710
 #define ID_IN_SYNC	4711
 #define ID_OUT_OF_SYNC	4712
@@ -171,7 +165,7 @@ static void member_set(void *member, u8 width, u64 value)
 	}
 }
 
-/* Anything but a verdict means that there is none. */
+/* Unknown ids count as skipped. */
 static u32 ov_from_id(u64 id)
 {
 	if (id == ID_IN_SYNC)
@@ -184,7 +178,7 @@ static bool name_terminated(const void *name)
 	return strnlen(name, DRBD_WIRE_NAME_SIZE) < DRBD_WIRE_NAME_SIZE;
 }
 
-/* False if the value is out of range; *value is what the packet has. */
+/* Returns false if the field is out of range, with @value for the message. */
 static bool field_decode(const struct drbd_wire_field *field, const u8 *buf,
 			 void *member, u64 *value)
 {
@@ -215,7 +209,7 @@ static bool field_decode(const struct drbd_wire_field *field, const u8 *buf,
 	return value_valid(field->range, *value);
 }
 
-/* False if the value is out of range; *value is what the member has. */
+/* Returns false if the field is out of range, with @value for the message. */
 static bool field_encode(const struct drbd_wire_field *field, const void *member,
 			 u8 *buf, u64 *value)
 {
@@ -248,16 +242,7 @@ static bool field_encode(const struct drbd_wire_field *field, const void *member
 	return value_valid(field->range, *value);
 }
 
-/**
- * drbd_wire_permitted() - is a packet part of what peers agreed on
- * @link: what they agreed on
- * @packet: the packet
- * @err: gets the version, or the missing features ("feature")
- *
- * Source: spec/wire.md 3.2, 4.
- *
- * Return: 0, or -EPROTO if it must neither be sent nor accepted.
- */
+/* Returns -EPROTO if @packet does not exist with this version and features. */
 int drbd_wire_permitted(const struct drbd_wire_link *link,
 			const struct drbd_wire_packet *packet,
 			struct drbd_wire_error *err)
@@ -272,15 +257,7 @@ int drbd_wire_permitted(const struct drbd_wire_link *link,
 }
 EXPORT_SYMBOL_GPL(drbd_wire_permitted);
 
-/**
- * drbd_wire_fixed_size() - size of the fixed part of a packet
- * @link: what the peers agreed on
- * @packet: the packet
- *
- * Source: spec/wire.md 3.3, 5.
- *
- * Return: bytes, up to DRBD_WIRE_MAX_FIXED.
- */
+/* Size of the fixed part, at most DRBD_WIRE_MAX_FIXED */
 u32 drbd_wire_fixed_size(const struct drbd_wire_link *link,
 			 const struct drbd_wire_packet *packet)
 {
@@ -296,19 +273,10 @@ u32 drbd_wire_fixed_size(const struct drbd_wire_link *link,
 }
 EXPORT_SYMBOL_GPL(drbd_wire_fixed_size);
 
-/**
- * drbd_wire_decode() - read the fixed part of a packet
- * @link: what the peers agreed on
- * @packet: the packet, as drbd_wire_accept() has found it
- * @buf: the payload, or the beginning of it
- * @len: bytes of @buf
- * @body: gets the fields; what the packet does not have becomes zero
- * @err: gets what is wrong
- *
- * Source: spec/wire.md 5.
- *
- * Return: bytes of the fixed part; -EPROTO if there are fewer, or if the value
- * of a field is out of range.
+/*
+ * Decode the fixed part of a packet from drbd_wire_accept(); absent fields
+ * become zero. Returns its size, or -EPROTO with @err set if @len is too short
+ * or a field is out of range.
  */
 int drbd_wire_decode(const struct drbd_wire_link *link,
 		     const struct drbd_wire_packet *packet, const u8 *buf, u32 len,
@@ -333,22 +301,10 @@ int drbd_wire_decode(const struct drbd_wire_link *link,
 }
 EXPORT_SYMBOL_GPL(drbd_wire_decode);
 
-/**
- * drbd_wire_encode() - write the fixed part of a packet
- * @link: what the peers agreed on
- * @packet: the packet
- * @body: the fields; those that the packet does not have are ignored
- * @buf: gets the payload
- * @size: bytes of @buf
- * @err: gets what is wrong
- *
- * A packet that the peer would have to refuse is not written: that it does not
- * know, or with values that are out of range. It is an error in this node.
- *
- * Source: spec/wire.md 3.2, 5.
- *
- * Return: bytes of the fixed part; -EPROTO if the packet must not be sent;
- * -EMSGSIZE if @buf is too small.
+/*
+ * Encode the fixed part and return its size. Returns -EMSGSIZE if @buf is too
+ * small, or -EPROTO with @err set if the peer would have to reject the packet,
+ * which is a local bug.
  */
 int drbd_wire_encode(const struct drbd_wire_link *link,
 		     const struct drbd_wire_packet *packet,

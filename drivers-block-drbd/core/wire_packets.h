@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Payloads of packets: the part of fixed size, and rules for what follows it
- *
- * Everything here is a pure function that may be called in any context.
+ * Decoded packet payloads: the fixed part, and limits for what follows it
  */
 #ifndef DRBD_CORE_WIRE_PACKETS_H
 #define DRBD_CORE_WIRE_PACKETS_H
@@ -14,43 +12,42 @@
 #include "wire_header.h"
 #include "wire_state.h"
 
-/* Bytes of the largest fixed part (P_SYNC_PARAM89), of a name of an algorithm, of
- * a challenge, and of the largest digest.
- */
+/* Sizes in bytes; the largest fixed part is that of P_SYNC_PARAM89. */
 #define DRBD_WIRE_MAX_FIXED	148
 #define DRBD_WIRE_NAME_SIZE	64
 #define DRBD_WIRE_CHALLENGE	64
 #define DRBD_WIRE_MAX_DIGEST	64
 
-/* Bytes of what one packet may read or write, of what it may discard, and of what
- * P_PEERS_IN_SYNC is about. Towards older peers, senders keep to less.
+/*
+ * Largest read or write, discard, and P_PEERS_IN_SYNC range in bytes. Senders
+ * use lower limits with older peers.
  */
 #define DRBD_WIRE_MAX_BIO		(1024 * 1024U)
 #define DRBD_WIRE_MAX_DISCARD		(128 * 1024 * 1024U)
 #define DRBD_WIRE_MAX_IN_SYNC		(4 * 1024 * 1024U)
 
-/* Packets that are not of data are no larger than this, header included. */
+/* Maximum size of packets without I/O data, including the header */
 #define DRBD_WIRE_BUFFER	4096
 
-/* Block id of resync packets for peers that do not hand back one's own. */
+/* Block id of resync packets for peers that do not echo ids */
 #define DRBD_WIRE_ID_SYNCER	(~0ULL)
 
-/* Sectors of the largest device: byte offsets are signed 64-bit numbers. Whether a
- * packet stays within its device is for who knows the device to check; with sectors
- * up to here, adding a length cannot overflow.
+/*
+ * Largest sector whose byte offset fits into s64, so that adding a length
+ * cannot overflow. The caller still has to check against the device size.
  */
 #define DRBD_WIRE_MAX_SECTOR	(1ULL << (63 - DRBD_SECTOR_SHIFT))
 
 struct drbd_wire_packet;
 
 /**
- * struct drbd_wire_link - what the layout of packets on a connection depends on
+ * struct drbd_wire_link - connection parameters that determine packet layouts
  * @version: agreed version, DRBD_WIRE_NO_VERSION before the agreement
  * @features: agreed &enum drbd_wire_feature
- * @data_digest: bytes of the digest before data that this direction carries, or 0
- * @verify_digest: bytes of a digest of verify-alg, or 0 without one
- * @csums_digest: bytes of a digest of csums-alg, or 0 without one
- * @auth_digest: bytes of a response to a challenge, or 0 without cram-hmac-alg
+ * @data_digest: size of the data-integrity digest in this direction, or 0
+ * @verify_digest: digest size of verify-alg, or 0
+ * @csums_digest: digest size of csums-alg, or 0
+ * @auth_digest: digest size of cram-hmac-alg, or 0
  */
 struct drbd_wire_link {
 	u32 version;
@@ -63,16 +60,15 @@ struct drbd_wire_link {
 
 /**
  * enum drbd_wire_dp - flags of writes, in dp_flags
- * @DRBD_DP_RW_SYNC: somebody waits for it
- * @DRBD_DP_MAY_SET_IN_SYNC: the sender is source of a resync to the receiver, or
- *	target of one from it
- * @DRBD_DP_FUA: to stable storage
- * @DRBD_DP_FLUSH: what was written before, too
- * @DRBD_DP_DISCARD: a discard; of P_ZEROES: may discard
+ * @DRBD_DP_RW_SYNC: REQ_SYNC
+ * @DRBD_DP_MAY_SET_IN_SYNC: a resync between sender and receiver is running
+ * @DRBD_DP_FUA: REQ_FUA
+ * @DRBD_DP_FLUSH: REQ_PREFLUSH
+ * @DRBD_DP_DISCARD: a discard; with P_ZEROES: may deallocate
  * @DRBD_DP_SEND_RECEIVE_ACK: wants P_RECV_ACK
  * @DRBD_DP_SEND_WRITE_ACK: wants P_WRITE_ACK
- * @DRBD_DP_WSAME: of a packet that is gone, must not be set
- * @DRBD_DP_ZEROES: zeroes
+ * @DRBD_DP_WSAME: WRITE SAME, obsolete; must not be set
+ * @DRBD_DP_ZEROES: write zeroes
  */
 enum drbd_wire_dp {
 	DRBD_DP_RW_SYNC = 0x002,
@@ -87,12 +83,13 @@ enum drbd_wire_dp {
 };
 
 /**
- * struct drbd_wire_data - P_DATA, P_DATA_REPLY, P_RS_DATA_REPLY, P_TRIM, P_ZEROES
+ * struct drbd_wire_data - P_DATA, P_DATA_REPLY, P_RS_DATA_REPLY, P_TRIM,
+ * P_ZEROES
  * @sector: first sector
- * @block_id: opaque: the sender's own of a write, the receiver's of a reply
- * @seq_num: of a write; 0 in replies
+ * @block_id: opaque id, chosen by the writer or echoed from the request
+ * @seq_num: sequence number of a write; 0 in replies
  * @dp_flags: &enum drbd_wire_dp of a write; 0 in replies
- * @size: bytes, of P_TRIM and P_ZEROES only
+ * @size: in bytes; P_TRIM and P_ZEROES only
  */
 struct drbd_wire_data {
 	u64 sector;
@@ -103,8 +100,8 @@ struct drbd_wire_data {
 };
 
 /**
- * enum drbd_wire_ov - verdict of an online verify about a block
- * @DRBD_OV_SKIP: none, a write came in between
+ * enum drbd_wire_ov - result of online verify for a block
+ * @DRBD_OV_SKIP: not compared because of a concurrent write
  * @DRBD_OV_IN_SYNC: equal
  * @DRBD_OV_OUT_OF_SYNC: different
  */
@@ -115,16 +112,16 @@ enum drbd_wire_ov {
 };
 
 /**
- * struct drbd_wire_block - packets about a block: requests, acks, marks
+ * struct drbd_wire_block - requests, acks and P_OUT_OF_SYNC
  * @sector: first sector
- * @block_id: opaque: of who asks for an answer to it
- * @dagtag: of requests with one: position in a stream of writes, or 0
+ * @block_id: opaque id, chosen by the requester
+ * @dagtag: in *_DAGTAG_* packets: position in a write stream, or 0
  * @blksize: bytes
- * @seq_num: of acks
- * @dagtag_node_id: of requests with a dagtag: whose stream of writes
+ * @seq_num: sequence number of an ack
+ * @dagtag_node_id: the node that @dagtag belongs to
  * @result: &enum drbd_wire_ov, of P_OV_RESULT and P_OV_RESULT_ID
  *
- * What a packet does not have is zero.
+ * Members that a packet does not have are zero.
  */
 struct drbd_wire_block {
 	u64 sector;
@@ -139,7 +136,7 @@ struct drbd_wire_block {
 /**
  * struct drbd_wire_barrier - P_BARRIER, P_BARRIER_ACK
  * @barrier: opaque number of the epoch
- * @set_size: of the ack: writes in the epoch
+ * @set_size: in the ack: number of writes in the epoch
  */
 struct drbd_wire_barrier {
 	u32 barrier;
@@ -150,7 +147,7 @@ struct drbd_wire_barrier {
  * struct drbd_wire_confirm - P_CONFIRM_STABLE
  * @oldest_block_id: opaque id of the first write that is stable
  * @youngest_block_id: opaque id of the last one
- * @set_size: how many they are
+ * @set_size: number of writes
  */
 struct drbd_wire_confirm {
 	u64 oldest_block_id;
@@ -167,8 +164,8 @@ struct drbd_wire_confirm {
  * @conn_flags: 1 discard-my-data, 2 dry run
  * @two_primaries: allow-two-primaries
  *
- * Of P_PROTOCOL, numbers that mean nothing here are not refused: they differ from
- * what is configured, and that has its own consequences.
+ * In P_PROTOCOL, unknown values are not a decoding error; they are handled as a
+ * configuration mismatch.
  */
 struct drbd_wire_protocol {
 	u32 protocol;
@@ -182,7 +179,7 @@ struct drbd_wire_protocol {
 /**
  * struct drbd_wire_sync_param - P_SYNC_PARAM, P_SYNC_PARAM89
  * @resync_rate: KiB/s
- * @verify_alg: name, "" for none; of P_SYNC_PARAM it follows the fixed part
+ * @verify_alg: name, "" for none; in P_SYNC_PARAM it follows the fixed part
  * @csums_alg: name, "" for none
  * @c_plan_ahead: 0.1 s; this and the rest only since version 95
  * @c_delay_target: 0.1 s
@@ -202,18 +199,18 @@ struct drbd_wire_sync_param {
 /**
  * struct drbd_wire_sizes - P_SIZES
  * @d_size: sectors that the disk can hold, 0 without one
- * @u_size: sectors, limit that a user has set, 0 without one
+ * @u_size: configured size in sectors, 0 for none
  * @c_size: sectors of the device
  * @max_bio_size: bytes
- * @dds_flags: 1 assume that there is space, 2 do not resync what is new
+ * @dds_flags: DRBD_SIZE_* flags
  * @physical_block_size: bytes; this and the rest only with DRBD_FF_WSAME
  * @logical_block_size: bytes
  * @alignment_offset: bytes
  * @io_min: bytes
  * @io_opt: bytes
- * @discard_enabled: the disk discards, if not 0
- * @bm_block_shift: 2 to its power times 4096 bytes for each bit of the bitmap, 0
- *	to 8; 0 without DRBD_FF_BM_BLOCK_SHIFT
+ * @discard_enabled: non-zero if the disk supports discard
+ * @bm_block_shift: bytes per bitmap bit are 4096 shifted by this, 0 to 8; 0
+ *	without DRBD_FF_BM_BLOCK_SHIFT
  */
 struct drbd_wire_sizes {
 	u64 d_size;
@@ -232,13 +229,13 @@ struct drbd_wire_sizes {
 
 /**
  * struct drbd_wire_uuids - P_UUIDS, P_UUIDS110, P_CURRENT_UUID, P_SYNC_UUID
- * @current_uuid: the one that all of them have
- * @bitmap_uuid: of P_UUIDS
- * @history: of P_UUIDS
- * @dirty_bits: bits set in the bitmap towards the receiver
- * @uuid_flags: see spec/wire.md 5.5; not all bits need be known
+ * @current_uuid: present in all of these packets
+ * @bitmap_uuid: P_UUIDS only
+ * @history: P_UUIDS only
+ * @dirty_bits: out-of-sync bits for the receiver
+ * @uuid_flags: DRBD_UUID_FLAG_*; may include unknown bits
  * @node_mask: weak nodes, or authoritative nodes
- * @bitmap_uuids_mask: of P_UUIDS110: nodes whose bitmap UUID follows
+ * @bitmap_uuids_mask: P_UUIDS110 only: nodes whose bitmap UUID follows
  */
 struct drbd_wire_uuids {
 	u64 current_uuid;
@@ -251,8 +248,8 @@ struct drbd_wire_uuids {
 };
 
 /**
- * enum drbd_wire_twopc_flag - flags of a request of a two-phase commit
- * @DRBD_WIRE_HAS_FLAGS: tells the layout of DRBD_FF_2PC_V2
+ * enum drbd_wire_twopc_flag - flags of a two-phase commit request
+ * @DRBD_WIRE_HAS_FLAGS: marks the DRBD_FF_2PC_V2 layout
  * @DRBD_WIRE_HAS_REACHABLE: reachable nodes instead of mask and value
  * @DRBD_WIRE_PRI_INCAPABLE: a Primary has no access to UpToDate data
  */
@@ -266,15 +263,15 @@ enum drbd_wire_twopc_flag {
  * struct drbd_wire_twopc - P_TWOPC_PREPARE, _PREP_RSZ, _COMMIT, _ABORT
  * @tid: id of the transaction, not 0
  * @flags: &enum drbd_wire_twopc_flag, 0 without DRBD_FF_2PC_V2
- * @initiator_node_id: who has started it
+ * @initiator_node_id: the node that started it
  * @target_node_id: the node that it is about, or DRBD_NO_NODE for all
- * @nodes_to_reach: nodes nobody has asked yet
- * @user_size: of PREP_RSZ: sectors
- * @change: of PREPARE
- * @dds_flags: of PREP_RSZ, as in &struct drbd_wire_sizes
- * @primary_nodes: of COMMIT and ABORT; of a resize: those with a disk
- * @verdict: of COMMIT and ABORT: reachable nodes (DRBD_WIRE_HAS_REACHABLE), the
- *	new size in sectors (a resize), or see drbd_wire_twopc_verdict()
+ * @nodes_to_reach: nodes that have not been sent it yet
+ * @user_size: PREP_RSZ: requested size in sectors
+ * @change: PREPARE: the state change
+ * @dds_flags: PREP_RSZ: as in &struct drbd_wire_sizes
+ * @primary_nodes: COMMIT, ABORT: the Primaries; in a resize, those with a disk
+ * @verdict: COMMIT, ABORT: reachable nodes (DRBD_WIRE_HAS_REACHABLE), the new
+ *	size in sectors (resize), or drbd_wire_twopc_verdict()
  */
 struct drbd_wire_twopc {
 	u32 tid;
@@ -289,12 +286,7 @@ struct drbd_wire_twopc {
 	u64 verdict;
 };
 
-/**
- * drbd_wire_twopc_verdict() - verdict of a COMMIT of a state change
- * @change: mask and value
- *
- * Return: the verdict for a COMMIT without DRBD_WIRE_HAS_REACHABLE.
- */
+/* The verdict field of a COMMIT without DRBD_WIRE_HAS_REACHABLE */
 static inline u64 drbd_wire_twopc_verdict(struct drbd_wire_change change)
 {
 	return (u64)change.mask << 32 | change.val;
@@ -303,7 +295,7 @@ static inline u64 drbd_wire_twopc_verdict(struct drbd_wire_change change)
 /**
  * struct drbd_wire_twopc_reply - P_TWOPC_YES, P_TWOPC_NO, P_TWOPC_RETRY
  * @tid: id of the transaction
- * @initiator_node_id: who has started it
+ * @initiator_node_id: the node that started it
  * @reachable_nodes: nodes that the sender reaches
  * @primary_nodes: Primaries among them; of a resize: those with a disk
  * @weak_nodes: nodes without access to the data of a Primary; of a resize: the
@@ -319,9 +311,9 @@ struct drbd_wire_twopc_reply {
 
 /**
  * struct drbd_wire_dagtag - P_DAGTAG, P_PEER_DAGTAG, P_PEER_ACK
- * @dagtag: position in a stream of writes
- * @mask: of P_PEER_ACK: nodes that have the writes up to there
- * @node_id: of P_PEER_DAGTAG: whose stream
+ * @dagtag: position in a write stream
+ * @mask: P_PEER_ACK: nodes that have the writes up to @dagtag
+ * @node_id: P_PEER_DAGTAG: the node that @dagtag belongs to
  */
 struct drbd_wire_dagtag {
 	u64 dagtag;
@@ -342,8 +334,9 @@ struct drbd_wire_in_sync {
 };
 
 /**
- * struct drbd_wire_flush - P_FLUSH_REQUESTS, P_FLUSH_FORWARD, P_FLUSH_REQUESTS_ACK
- * @flush_sequence: of the initiator, not 0
+ * struct drbd_wire_flush - P_FLUSH_REQUESTS, P_FLUSH_FORWARD,
+ * P_FLUSH_REQUESTS_ACK
+ * @flush_sequence: sequence number chosen by the initiator, not 0
  * @node_id: the initiator (FORWARD), or the Primary (ACK)
  */
 struct drbd_wire_flush {
@@ -353,8 +346,8 @@ struct drbd_wire_flush {
 
 /**
  * union drbd_wire_body - fixed part of any packet
- * @data: writes, and data that was asked for
- * @block: requests, acks and marks
+ * @data: writes and data replies
+ * @block: requests, acks and P_OUT_OF_SYNC
  * @barrier: P_BARRIER, P_BARRIER_ACK
  * @confirm: P_CONFIRM_STABLE
  * @protocol: P_PROTOCOL, P_PROTOCOL_UPDATE
@@ -363,8 +356,8 @@ struct drbd_wire_flush {
  * @uuids: P_UUIDS, P_UUIDS110, P_CURRENT_UUID, P_SYNC_UUID
  * @state: P_STATE, a state word
  * @change: P_STATE_CHG_REQ, P_CONN_ST_CHG_REQ
- * @retcode: P_STATE_CHG_REPLY, P_CONN_ST_CHG_REPLY: &enum drbd_rv, but 8.4 has
- *	other failures, so that only the sign counts
+ * @retcode: P_STATE_CHG_REPLY, P_CONN_ST_CHG_REPLY: &enum drbd_rv; the error
+ *	codes of 8.4 differ, so only the sign is reliable
  * @twopc: requests of a two-phase commit
  * @reply: replies of a two-phase commit
  * @dagtag: P_DAGTAG, P_PEER_DAGTAG, P_PEER_ACK
@@ -372,9 +365,9 @@ struct drbd_wire_flush {
  * @flush: P_FLUSH_REQUESTS, P_FLUSH_FORWARD, P_FLUSH_REQUESTS_ACK
  * @offer: P_CONNECTION_FEATURES
  * @enable: P_ENABLE_REPLICATION_NEXT, P_ENABLE_REPLICATION
- * @encoding: P_COMPRESSED_BITMAP, see spec/wire.md 5.10
+ * @encoding: P_COMPRESSED_BITMAP: the header byte, see bitmap_code.c
  *
- * Packets without a member have no fixed part with a meaning.
+ * Other packets have no meaningful fixed part.
  */
 union drbd_wire_body {
 	struct drbd_wire_data data;

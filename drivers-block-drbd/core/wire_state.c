@@ -1,20 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * State words
+ * The 32-bit state word
  *
- * A state word is an announcement (P_STATE), or one half of a request: a mask of
- * the fields to change, and their values. Two things stand between the word and
- * what it means. Peers of 8.4 number the states of disks in another way, as
- * DRBD 9 has put Detaching into the row. And a word is written from the point of
- * view of its sender, where the sender's role is "role" and the receiver's is
- * "peer"; a request has to be turned around before it can be applied, an
+ * A state word is either an announcement (P_STATE) or the mask or value of a
+ * request. Two conversions apply. 8.4 numbers the disk states differently,
+ * because DRBD 9 inserted Detaching. And a word is written from the sender's
+ * point of view, so a request must be mirrored before it is applied; an
  * announcement is read as it is.
  *
- * Released versions of DRBD 9 leave out the renumbering in requests. Outdated
- * then is DUnknown for 8.4. Here requests are renumbered like announcements, but
- * for 2, with which 8.4 announces that it detaches.
- *
- * Source: spec/wire.md 5.6, 5.11; spec/state.md 1.4, 1.5.
+ * Released versions of DRBD 9 do not renumber requests, so 8.4 reads their
+ * Outdated as DUnknown. Here requests are renumbered like announcements, except
+ * for 2, with which 8.4 announces a detach.
  */
 
 #include <linux/array_size.h>
@@ -25,7 +21,7 @@
 #include "wire_state.h"
 
 #define CONN_MASK	31
-/* The first version with the numbers of DRBD 9. */
+/* First protocol version with the disk state numbers of DRBD 9 */
 #define VERSION_NINE	110
 
 static bool is_84(u32 version)
@@ -33,15 +29,6 @@ static bool is_84(u32 version)
 	return version < VERSION_NINE;
 }
 
-/**
- * drbd_wire_state_encode() - write a state word for P_STATE
- * @state: the state, from the point of view of this node
- * @version: agreed version
- *
- * Source: spec/wire.md 5.6.
- *
- * Return: the word.
- */
 u32 drbd_wire_state_encode(const struct drbd_wire_state *state, u32 version)
 {
 	u32 disk = state->disk, pdsk = state->pdsk;
@@ -65,7 +52,7 @@ u32 drbd_wire_state_encode(const struct drbd_wire_state *state, u32 version)
 }
 EXPORT_SYMBOL_GPL(drbd_wire_state_encode);
 
-/* The field that has a number without a meaning, or NULL. */
+/* Name of the first field with an undefined value, or NULL */
 static const char *undefined_field(const struct drbd_wire_state *state, u64 *value)
 {
 	*value = state->role;
@@ -86,16 +73,9 @@ static const char *undefined_field(const struct drbd_wire_state *state, u64 *val
 	return NULL;
 }
 
-/**
- * drbd_wire_state_decode() - read the state word of a P_STATE
- * @word: the word; bits without a meaning are ignored
- * @version: agreed version
- * @state: gets the state, from the point of view of the sender
- * @err: gets what is wrong; of a disk state the number in DRBD 9
- *
- * Source: spec/wire.md 5.6.
- *
- * Return: 0, or -EPROTO if a field has a number that stands for nothing.
+/*
+ * Decode P_STATE, ignoring unknown bits. Returns -EPROTO for an undefined
+ * value; @err then has disk states in DRBD 9 numbering.
  */
 int drbd_wire_state_decode(u32 word, u32 version, struct drbd_wire_state *state,
 			   struct drbd_wire_error *err)
@@ -128,7 +108,7 @@ int drbd_wire_state_decode(u32 word, u32 version, struct drbd_wire_state *state,
 }
 EXPORT_SYMBOL_GPL(drbd_wire_state_decode);
 
-/* What a conn that a node asks for means for the other one. The rest is 0. */
+/* A requested conn value as the other node sees it; 0 if not requestable */
 static const u8 mirrored_conn[CONN_MASK + 1] = {
 	[DRBD_C_DISCONNECTING] = DRBD_C_TEAR_DOWN,
 	[DRBD_C_CONNECTING] = DRBD_C_CONNECTING,
@@ -142,14 +122,7 @@ static const u8 mirrored_conn[CONN_MASK + 1] = {
 	[CONN_MASK] = CONN_MASK,
 };
 
-/**
- * drbd_wire_state_mirror() - turn mask or value of a request to the other point of view
- * @word: from the point of view of one node
- *
- * Source: spec/state.md 1.5.
- *
- * Return: from that of the other one; fields that cannot be requested are zero.
- */
+/* Mirror a request's mask or value; unrequestable fields become zero. */
 u32 drbd_wire_state_mirror(u32 word)
 {
 	return FIELD_PREP(DRBD_STATE_ROLE, FIELD_GET(DRBD_STATE_PEER, word)) |
@@ -163,17 +136,9 @@ u32 drbd_wire_state_mirror(u32 word)
 }
 EXPORT_SYMBOL_GPL(drbd_wire_state_mirror);
 
-/**
- * drbd_wire_change_to_peer() - mask and value of a request to send
- * @change: what is asked for, from the point of view of this node, with the disk
- *	states of DRBD 9
- * @version: agreed version
- *
- * For P_STATE_CHG_REQ, P_CONN_ST_CHG_REQ and P_TWOPC_PREPARE.
- *
- * Source: spec/wire.md 5.11; spec/state.md 1.4.
- *
- * Return: what to put into the packet.
+/*
+ * Convert a local request for P_STATE_CHG_REQ, P_CONN_ST_CHG_REQ or
+ * P_TWOPC_PREPARE. It stays in this node's point of view.
  */
 struct drbd_wire_change drbd_wire_change_to_peer(struct drbd_wire_change change,
 						 u32 version)
@@ -211,12 +176,12 @@ static bool mask_complete(u32 mask)
 	return true;
 }
 
-/* Whether each field that shall change has a value that stands for something. */
+/* Does each field that is to change have a valid value? */
 static bool values_defined(struct drbd_wire_change change)
 {
 	u32 conn = FIELD_GET(DRBD_STATE_CONN, change.val);
 
-	if (change.mask & DRBD_STATE_ROLE)	/* one's own, nobody else decides on it */
+	if (change.mask & DRBD_STATE_ROLE)	/* a peer cannot set our role */
 		return false;
 	if (FIELD_GET(DRBD_STATE_PEER, change.val) > DRBD_ROLE_SECONDARY)
 		return false;
@@ -226,19 +191,10 @@ static bool values_defined(struct drbd_wire_change change)
 	       FIELD_GET(DRBD_STATE_PDSK, change.val) <= DRBD_D_UP_TO_DATE;
 }
 
-/**
- * drbd_wire_change_from_peer() - what a request of a peer means for this node
- * @change: mask and value from the packet; gets them from the point of view of
- *	this node, with the disk states of DRBD 9
- * @version: agreed version
- *
- * For P_STATE_CHG_REQ, P_CONN_ST_CHG_REQ and P_TWOPC_PREPARE. Bits of the value
- * outside of the mask are ignored.
- *
- * Source: spec/wire.md 5.11; spec/state.md 1.4, 1.5.
- *
- * Return: DRBD_SS_SUCCESS; DRBD_SS_NOT_SUPPORTED if the mask has a part of a
- * field or this node's role, or if a value is none that can be requested.
+/*
+ * Convert a peer's request in place to the local point of view and DRBD 9
+ * numbering. Returns DRBD_SS_NOT_SUPPORTED if the mask covers part of a field
+ * or the local role, or if a value cannot be requested.
  */
 enum drbd_rv drbd_wire_change_from_peer(struct drbd_wire_change *change, u32 version)
 {

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * State words: 32 bits that tell a peer what state a volume is in, or should be
- *
- * Everything here is a pure function that may be called in any context.
+ * The 32-bit state word of P_STATE and of state change requests
  */
 #ifndef DRBD_CORE_WIRE_STATE_H
 #define DRBD_CORE_WIRE_STATE_H
@@ -12,7 +10,7 @@
 #include "types.h"
 #include "wire_header.h"
 
-/* Fields of a state word. In the mask of a request each is complete or zero. */
+/* Fields of a state word; a request mask covers each fully or not at all. */
 #define DRBD_STATE_ROLE		GENMASK(1, 0)
 #define DRBD_STATE_PEER		GENMASK(3, 2)
 #define DRBD_STATE_CONN		GENMASK(8, 4)
@@ -27,19 +25,20 @@
 #define DRBD_STATE_QUORUM	BIT(23)
 
 /**
- * struct drbd_wire_state - state of a volume on a connection, as its sender sees it
- * @role: of the sender
- * @peer: role that the sender believes the receiver to have
+ * struct drbd_wire_state - a decoded state word, from the sender's point of
+ * view
+ * @role: role of the sender
+ * @peer: role of the receiver, as the sender knows it
  * @conn: replication state, or connection state if that is below Connected
- * @disk: of the sender
- * @pdsk: disk that the sender believes the receiver to have
+ * @disk: disk state of the sender
+ * @pdsk: disk state of the receiver, as the sender knows it
  * @susp: I/O is suspended by an administrator, for quorum, or for a new UUID
  * @aftr_isp: the resync waits for another one
  * @peer_isp: the receiver suspends the resync
  * @user_isp: the resync is suspended by an administrator
  * @susp_nod: I/O is suspended, there is no UpToDate data
  * @susp_fen: I/O is suspended while a peer gets fenced
- * @quorum: the sender has quorum; never towards or from 8.4
+ * @quorum: the sender has quorum; not used with 8.4
  */
 struct drbd_wire_state {
 	enum drbd_node_role role;
@@ -56,23 +55,13 @@ struct drbd_wire_state {
 	bool quorum;
 };
 
-/**
- * struct drbd_wire_change - a state change that one node asks another for
- * @mask: fields of the state word that shall change, all bits of each
- * @val: their values
- */
+/* A state change request: set the fields in @mask to @val. */
 struct drbd_wire_change {
 	u32 mask;
 	u32 val;
 };
 
-/**
- * drbd_wire_conn() - state of a connection and a volume, in one number
- * @cstate: state of the connection
- * @repl: replication state of the volume
- *
- * Return: the number for the conn field.
- */
+/* Combine connection and replication state into the conn field. */
 static inline u8 drbd_wire_conn(enum drbd_cstate cstate, enum drbd_repl repl)
 {
 	return repl > DRBD_R_OFF ? (u8)repl : (u8)cstate;

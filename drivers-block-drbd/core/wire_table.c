@@ -1,16 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The table of packets
+ * Table-driven description of all packets
  *
- * There is no way to skip a packet that is not known: its sender and the receiver
- * would go on with different ideas of what is replicated. So a packet that does
- * not belong to what was agreed on is a fault of the peer, just like one on the
- * wrong stream or of a wrong length, and it is found here before its payload is
- * received. The length is the one number of a packet that gets used before
- * anything of it was checked, and all 32 bits of it are the peer's choice: here it
- * is bounded, as an unsigned number, by what the packet can have.
- *
- * Source: spec/wire.md 3.3, 4, 5.
+ * An unknown packet cannot be skipped, or the peers would disagree on what was
+ * replicated. So a packet outside the agreed version and features is a protocol
+ * error, as is one on the wrong stream or with a wrong length. All of this is
+ * checked from the header, before the payload is received. In particular, the
+ * untrusted 32-bit length is bounded by what the packet type allows.
  */
 
 #include <linux/align.h>
@@ -23,7 +19,7 @@
 
 #include "wire_table.h"
 
-/* Last version of what is still in use. */
+/* No upper version limit */
 #define LAST	U8_MAX
 
 #define FIELD(_kind, _body, _member, _width, _range, ...) { \
@@ -33,7 +29,7 @@
 	.kind = DRBD_WIRE_##_kind, \
 	.range = DRBD_WIRE_##_range, \
 	##__VA_ARGS__ }
-/* Members have the widths of fields, but for node ids and verdicts. */
+/* Members are as wide as their fields, except node ids and verify results. */
 #define U64(_body, _member, _range, ...) \
 	FIELD(UINT, _body, _member, 8, _range, ##__VA_ARGS__)
 #define U32(_body, _member, _range, ...) \
@@ -96,7 +92,7 @@ static const struct drbd_wire_field dagtag_request_fields[] = {
 	U64(block, dagtag, ANY),
 };
 
-/* 8.4 sends no size when it refuses a discard. */
+/* 8.4 sends size 0 when it rejects a discard. */
 static const struct drbd_wire_field ack_fields[] = {
 	U64(block, sector, SECTORS),
 	OPAQUE(block, block_id, 8),
@@ -156,8 +152,9 @@ static const struct drbd_wire_field confirm_fields[] = {
 	PAD(4),
 };
 
-/* What differs from the configuration ends the connection for good; that cannot
- * be left to a complaint about the packet, after which peers reconnect.
+/*
+ * No range checks: a configuration mismatch must disconnect for good, whereas
+ * the peers reconnect after a protocol error.
  */
 static const struct drbd_wire_field protocol_fields[] = {
 	U32(protocol, protocol, ANY),
@@ -168,7 +165,7 @@ static const struct drbd_wire_field protocol_fields[] = {
 	U32(protocol, two_primaries, ANY),
 };
 
-/* These are adopted, without a comparison. */
+/* These are adopted without a comparison, so check them here. */
 static const struct drbd_wire_field protocol_update_fields[] = {
 	U32(protocol, protocol, ABC),
 	U32(protocol, after_sb_0p, AFTER_SB),
@@ -194,8 +191,9 @@ static const struct drbd_wire_field sync_param89_fields[] = {
 
 #define LIMITS	.features = DRBD_FF_WSAME
 
-/* The 2 bytes of padding once were about the order of queues; of the last three
- * that of another discard and of the WRITE SAME of old.
+/*
+ * The padding holds obsolete fields: the queue order type, and the
+ * discard_zeroes_data and write_same_capable flags.
  */
 static const struct drbd_wire_field sizes_fields[] = {
 	U64(sizes, d_size, SECTORS),
@@ -242,7 +240,7 @@ static const struct drbd_wire_field sync_uuid_fields[] = {
 	U64(uuids, current_uuid, ANY),
 };
 
-/* A word is of use only to who knows whether it is a state or a request. */
+/* Checked by the caller, see drbd_wire_state_decode(). */
 static const struct drbd_wire_field state_fields[] = {
 	{ .name = "state", .offset = offsetof(union drbd_wire_body, state), .width = 4 },
 };
@@ -259,7 +257,7 @@ static const struct drbd_wire_field retcode_fields[] = {
 #define V2	.features = DRBD_FF_2PC_V2
 #define NOT_V2	.without = DRBD_FF_2PC_V2
 
-/* Released receivers add the padding to the mask of Primaries: it must be zero. */
+/* Existing receivers OR the padding into primary_nodes, so it must be zero. */
 static const struct drbd_wire_field twopc_prepare_fields[] = {
 	U32(twopc, tid, NOT_ZERO),
 	U32(twopc, flags, TWOPC_FLAGS, V2),
@@ -363,7 +361,7 @@ static const struct drbd_wire_field offer_fields[] = {
 	PAD(52),
 };
 
-/* On one stream, about one thing, in versions from and to. */
+/* Name, stream, scope, first and last protocol version */
 #define PACKET(_name, _stream, _scope, _since, _until, ...) { \
 	.name = "P_" #_name, \
 	.number = DRBD_P_##_name, \
@@ -401,7 +399,7 @@ static const struct drbd_wire_packet packets[] = {
 	P(AUTH_CHALLENGE, D, CONNECTION, 86, LAST, T(CHALLENGE)),
 	P(AUTH_RESPONSE, D, CONNECTION, 86, LAST, T(RESPONSE)),
 	P(STATE_CHG_REQ, D, VOLUME, 86, 101, L(change_fields)),
-	/* Pings of a peer may overtake the agreement, which is on the other stream. */
+	/* A ping may overtake the negotiation on the other stream. */
 	P(PING, C, CONNECTION, DRBD_WIRE_NO_VERSION, LAST),
 	P(PING_ACK, C, CONNECTION, DRBD_WIRE_NO_VERSION, LAST),
 	P(RECV_ACK, C, VOLUME, 86, LAST, L(ack_fields)),
@@ -463,7 +461,7 @@ static const struct drbd_wire_packet packets[] = {
 	P(ENABLE_REPLICATION, D, VOLUME, 86, LAST, L(enable_fields), FF_WITHOUT),
 };
 
-/* Numbers far away from all others; only before there is an agreement. */
+/* Packets with high numbers, only valid before the negotiation */
 static const struct drbd_wire_packet first_packets[] = {
 	PACKET(INITIAL_META, C, CONNECTION, DRBD_WIRE_NO_VERSION, DRBD_WIRE_NO_VERSION),
 	PACKET(INITIAL_DATA, D, CONNECTION, DRBD_WIRE_NO_VERSION, DRBD_WIRE_NO_VERSION),
@@ -471,14 +469,7 @@ static const struct drbd_wire_packet first_packets[] = {
 	       L(offer_fields)),
 };
 
-/**
- * drbd_wire_packet() - look up a packet
- * @number: as in headers, may be any
- *
- * Source: spec/wire.md 4.
- *
- * Return: the packet, or NULL if there is none with this number.
- */
+/* Look up a packet by an untrusted @number; NULL if it is unknown. */
 const struct drbd_wire_packet *drbd_wire_packet(u32 number)
 {
 	unsigned int i;
@@ -493,7 +484,7 @@ const struct drbd_wire_packet *drbd_wire_packet(u32 number)
 }
 EXPORT_SYMBOL_GPL(drbd_wire_packet);
 
-/* Lengths of a tail: from min to max, in steps of unit. */
+/* Valid tail lengths: min to max in steps of unit */
 struct lengths {
 	u32 min;
 	u32 max;
@@ -548,7 +539,7 @@ static struct lengths tail_lengths(const struct drbd_wire_link *link,
 	return exactly(0);
 }
 
-/* A digest without an algorithm for it makes the packet as wrong as another size. */
+/* A digest is invalid if no algorithm is configured for it. */
 static bool digest_missing(const struct drbd_wire_link *link, enum drbd_wire_tail tail)
 {
 	return (tail == DRBD_WIRE_TAIL_VERIFY && !link->verify_digest) ||
@@ -574,19 +565,9 @@ static int check_header(const struct drbd_wire_link *link,
 	return 0;
 }
 
-/**
- * drbd_wire_accept() - may a packet with this header come
- * @link: what the peers agreed on
- * @stream: where it was received
- * @head: the header
- * @err: gets what is wrong
- *
- * After this the length of the payload, of the fixed part and of the tail can be
- * relied on: they fit each other, what was agreed on, and an int.
- *
- * Source: spec/wire.md 3.2, 3.3, 4.
- *
- * Return: the packet, or NULL if it must not come, or not like this.
+/*
+ * Validate a received header; returns the packet, or NULL with @err set. On
+ * success, the payload length fits the fixed part and the tail, and an int.
  */
 const struct drbd_wire_packet *drbd_wire_accept(const struct drbd_wire_link *link,
 						enum drbd_wire_stream stream,
@@ -610,19 +591,10 @@ const struct drbd_wire_packet *drbd_wire_accept(const struct drbd_wire_link *lin
 }
 EXPORT_SYMBOL_GPL(drbd_wire_accept);
 
-/**
- * drbd_wire_announce() - header of a packet to send
- * @link: what the peers agreed on
- * @packet: the packet
- * @vnr: volume number or DRBD_NO_VOLUME; ignored if the packet is about the
- *	connection; before version 100 there is only volume 0
- * @tail: bytes behind the fixed part
- * @head: gets the header
- * @err: gets what is wrong
- *
- * Source: spec/wire.md 2.2, 2.4.
- *
- * Return: 0, or -EPROTO if such a packet must not be sent: an error in this node.
+/*
+ * Build the header for a packet with @tail bytes after the fixed part. @vnr is
+ * ignored for connection packets and must be 0 before protocol 100. Returns
+ * -EPROTO with @err set if the packet must not be sent, a local bug.
  */
 int drbd_wire_announce(const struct drbd_wire_link *link,
 		       const struct drbd_wire_packet *packet, s32 vnr, u32 tail,
@@ -640,7 +612,7 @@ int drbd_wire_announce(const struct drbd_wire_link *link,
 	head->len = len;
 	head->format = drbd_wire_header_format(link->version, len + 8);
 	head->vnr = packet->scope == DRBD_WIRE_CONNECTION ? DRBD_NO_VOLUME : vnr;
-	/* For the peer it would be about volume 0. */
+	/* The peer would apply it to volume 0. */
 	if (head->format != DRBD_WIRE_H100 && head->vnr > 0)
 		return drbd_wire_fail(err, packet->name, "volume", head->vnr);
 	if (head->format == DRBD_WIRE_H80 && len > U16_MAX)
@@ -649,17 +621,10 @@ int drbd_wire_announce(const struct drbd_wire_link *link,
 }
 EXPORT_SYMBOL_GPL(drbd_wire_announce);
 
-/**
- * drbd_wire_check_tail() - check what follows the fixed part of a packet
- * @packet: the packet, as drbd_wire_accept() has found it
- * @body: the fixed part, as drbd_wire_decode() has read it
- * @tail: what follows; not looked at if it is data, a digest or of a bitmap
- * @len: bytes of it; drbd_wire_accept() has checked that the packet may be so long
- * @err: gets what is wrong
- *
- * Source: spec/wire.md 5.2, 5.3, 5.5.
- *
- * Return: 0, or -EPROTO if a name does not end, or UUIDs are missing.
+/*
+ * Validate the @len bytes after the decoded fixed part: a name must be
+ * terminated, and all announced bitmap UUIDs must be present. Other tails are
+ * not accessed.
  */
 int drbd_wire_check_tail(const struct drbd_wire_packet *packet,
 			 const union drbd_wire_body *body, const u8 *tail, u32 len,

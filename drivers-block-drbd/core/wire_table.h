@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * The table of packets: which there are, where, when, and what they look like
- *
- * Everything here is a pure function that may be called in any context.
+ * Table-driven description of all packets
  */
 #ifndef DRBD_CORE_WIRE_TABLE_H
 #define DRBD_CORE_WIRE_TABLE_H
@@ -13,11 +11,13 @@
 /**
  * enum drbd_wire_kind - how a field is encoded
  * @DRBD_WIRE_UINT: big-endian number, the member has the same width
- * @DRBD_WIRE_NODE: node id or DRBD_NO_NODE, signed, big-endian; the member is an s32
- * @DRBD_WIRE_OPAQUE: bytes of the sender that are handed back as they came
- * @DRBD_WIRE_NAME: name of an algorithm, filled up with NULs
- * @DRBD_WIRE_OV: 64-bit magic number for an &enum drbd_wire_ov; the member is a u32
- * @DRBD_WIRE_PAD: zeroes are sent, anything may be received
+ * @DRBD_WIRE_NODE: node id or DRBD_NO_NODE, signed, big-endian; the member is
+ *	an s32
+ * @DRBD_WIRE_OPAQUE: bytes that are echoed unchanged
+ * @DRBD_WIRE_NAME: algorithm name, padded with NULs
+ * @DRBD_WIRE_OV: 64-bit magic number for an &enum drbd_wire_ov; the member is a
+ *	u32
+ * @DRBD_WIRE_PAD: sent as zeroes, ignored on receipt
  */
 enum drbd_wire_kind {
 	DRBD_WIRE_UINT,
@@ -29,11 +29,11 @@ enum drbd_wire_kind {
 };
 
 /**
- * enum drbd_wire_range - values that a field may have
+ * enum drbd_wire_range - valid values of a field
  * @DRBD_WIRE_ANY: all
- * @DRBD_WIRE_NOT_ZERO: all others
+ * @DRBD_WIRE_NOT_ZERO: all but 0
  * @DRBD_WIRE_BOOL: 0 and 1
- * @DRBD_WIRE_ABC: letter of a replication protocol, 1 to 3
+ * @DRBD_WIRE_ABC: replication protocol, 1 to 3
  * @DRBD_WIRE_AFTER_SB: policy after a split brain, 0 to 12
  * @DRBD_WIRE_RESULT: &enum drbd_wire_ov
  * @DRBD_WIRE_SECTORS: number of sectors, byte offsets fit into 63 bits
@@ -44,13 +44,13 @@ enum drbd_wire_kind {
  * @DRBD_WIRE_QUEUE_BLOCK: bytes, power of two of at least a sector
  * @DRBD_WIRE_SHIFT: shift of the size of bitmap blocks, 0 to 8
  * @DRBD_WIRE_NODE_ID: 0 to 31
- * @DRBD_WIRE_NODE_OR_ALL: the same or DRBD_NO_NODE
- * @DRBD_WIRE_NODES: mask of nodes that exist, none above 31
+ * @DRBD_WIRE_NODE_OR_ALL: 0 to 31, or DRBD_NO_NODE
+ * @DRBD_WIRE_NODES: node mask without bits above 31
  * @DRBD_WIRE_WRITE_FLAGS: &enum drbd_wire_dp without DRBD_DP_WSAME
- * @DRBD_WIRE_TRIM_FLAGS: those with DRBD_DP_DISCARD
- * @DRBD_WIRE_ZERO_FLAGS: those with DRBD_DP_ZEROES
+ * @DRBD_WIRE_TRIM_FLAGS: likewise, with DRBD_DP_DISCARD
+ * @DRBD_WIRE_ZERO_FLAGS: likewise, with DRBD_DP_ZEROES
  * @DRBD_WIRE_TWOPC_FLAGS: with DRBD_WIRE_HAS_FLAGS
- * @DRBD_WIRE_ENCODING: of a compressed bitmap: code 2
+ * @DRBD_WIRE_ENCODING: header byte of a compressed bitmap with encoding 2
  */
 enum drbd_wire_range {
 	DRBD_WIRE_ANY,
@@ -79,13 +79,13 @@ enum drbd_wire_range {
 /**
  * struct drbd_wire_field - one field of the fixed part of a packet
  * @name: for messages
- * @offset: of the member in &union drbd_wire_body
+ * @offset: offset of the member in &union drbd_wire_body
  * @width: bytes in the packet
  * @kind: how it is encoded
- * @range: values that it may have
- * @since: first version with it
- * @features: &enum drbd_wire_feature that it needs
- * @without: &enum drbd_wire_feature that it is not there with
+ * @range: valid values
+ * @since: first protocol version with this field
+ * @features: present only with all of these features
+ * @without: present only with none of these features
  */
 struct drbd_wire_field {
 	const char *name;
@@ -125,7 +125,7 @@ enum drbd_wire_tail {
 };
 
 /**
- * enum drbd_wire_scope - what a packet is about
+ * enum drbd_wire_scope - the object that a packet refers to
  * @DRBD_WIRE_CONNECTION: the connection; the volume in the header is ignored
  * @DRBD_WIRE_VOLUME: a volume
  * @DRBD_WIRE_EITHER: the volume in the header, if there is one
@@ -137,14 +137,14 @@ enum drbd_wire_scope {
 };
 
 /**
- * struct drbd_wire_packet - one kind of packet
+ * struct drbd_wire_packet - description of a packet type
  * @name: for messages
- * @number: in headers
- * @stream: &enum drbd_wire_stream where it may come
- * @since: first version with it
- * @until: last version with it
- * @features: &enum drbd_wire_feature that it needs
- * @scope: what it is about
+ * @number: packet number in the header
+ * @stream: mask of the streams on which it is allowed
+ * @since: first protocol version with this packet
+ * @until: last protocol version with this packet
+ * @features: required &enum drbd_wire_feature
+ * @scope: the object that it refers to
  * @tail: what follows the fixed part
  * @tail_since: first version with the tail
  * @nfields: number of @fields
@@ -164,13 +164,6 @@ struct drbd_wire_packet {
 	const struct drbd_wire_field *fields;
 };
 
-/**
- * drbd_wire_field_present() - does a field exist between two nodes
- * @link: what they have agreed on
- * @field: the field
- *
- * Return: true if packets have it.
- */
 static inline bool drbd_wire_field_present(const struct drbd_wire_link *link,
 					   const struct drbd_wire_field *field)
 {
@@ -179,7 +172,7 @@ static inline bool drbd_wire_field_present(const struct drbd_wire_link *link,
 }
 
 /**
- * enum drbd_wire_number - numbers of packets
+ * enum drbd_wire_number - packet numbers
  * @DRBD_P_DATA: replicated write
  * @DRBD_P_DATA_REPLY: answer to P_DATA_REQUEST
  * @DRBD_P_RS_DATA_REPLY: resync data
@@ -194,14 +187,15 @@ static inline bool drbd_wire_field_present(const struct drbd_wire_link *link,
  * @DRBD_P_SIZES: sizes and queue limits
  * @DRBD_P_STATE: state word
  * @DRBD_P_SYNC_UUID: new current UUID for the target
- * @DRBD_P_AUTH_CHALLENGE: challenge to prove who one is
+ * @DRBD_P_AUTH_CHALLENGE: authentication challenge
  * @DRBD_P_AUTH_RESPONSE: response to the challenge
  * @DRBD_P_STATE_CHG_REQ: per-volume state change request
- * @DRBD_P_PING: keep-alive and fence
+ * @DRBD_P_PING: keep-alive, also used to flush the control stream
  * @DRBD_P_PING_ACK: answer to P_PING
  * @DRBD_P_RECV_ACK: protocol B ack
  * @DRBD_P_WRITE_ACK: protocol C ack
- * @DRBD_P_RS_WRITE_ACK: resync write done (before 122 also: write done, bits in sync)
+ * @DRBD_P_RS_WRITE_ACK: resync write done (before 122 also: write done, bits in
+ *	sync)
  * @DRBD_P_SUPERSEDED: two Primaries: this write lost (8.4 only)
  * @DRBD_P_NEG_ACK: write failed (before 122 also: resync write failed)
  * @DRBD_P_NEG_DREPLY: remote read failed
@@ -210,13 +204,13 @@ static inline bool drbd_wire_field_present(const struct drbd_wire_link *link,
  * @DRBD_P_STATE_CHG_REPLY: answer to P_STATE_CHG_REQ
  * @DRBD_P_OV_REQUEST: verify block
  * @DRBD_P_OV_REPLY: digest of a verify block
- * @DRBD_P_OV_RESULT: verdict on a verify block
+ * @DRBD_P_OV_RESULT: result for a verify block
  * @DRBD_P_CSUM_RS_REQUEST: resync request with digest
  * @DRBD_P_RS_IS_IN_SYNC: the digest matched
  * @DRBD_P_SYNC_PARAM89: resync params, verify-alg, csums-alg
  * @DRBD_P_COMPRESSED_BITMAP: RLE bitmap chunk
- * @DRBD_P_DELAY_PROBE: obsolete; receivers skip it
- * @DRBD_P_OUT_OF_SYNC: mark range dirty
+ * @DRBD_P_DELAY_PROBE: obsolete; ignored
+ * @DRBD_P_OUT_OF_SYNC: set a range out of sync
  * @DRBD_P_RS_CANCEL: request not served, try again later
  * @DRBD_P_CONN_ST_CHG_REQ: connection state change request
  * @DRBD_P_CONN_ST_CHG_REPLY: answer to P_CONN_ST_CHG_REQ
@@ -230,7 +224,7 @@ static inline bool drbd_wire_field_present(const struct drbd_wire_link *link,
  * @DRBD_P_RS_DEALLOCATED: block is all zero
  * @DRBD_P_TWOPC_PREP_RSZ: 2PC resize phase 1
  * @DRBD_P_ZEROES: write zeroes
- * @DRBD_P_PEER_ACK: who has which writes
+ * @DRBD_P_PEER_ACK: which nodes have the writes up to a dagtag
  * @DRBD_P_PEERS_IN_SYNC: range in sync among nodes
  * @DRBD_P_UUIDS110: UUID set, n-node format
  * @DRBD_P_PEER_DAGTAG: the sender's position in a lost Primary's stream
@@ -249,19 +243,20 @@ static inline bool drbd_wire_field_present(const struct drbd_wire_link *link,
  * @DRBD_P_OV_DAGTAG_REPLY: P_OV_REPLY with a dagtag
  * @DRBD_P_WRITE_ACK_IN_SYNC: write done, bits set in sync
  * @DRBD_P_RS_NEG_ACK: resync write failed
- * @DRBD_P_OV_RESULT_ID: verdict with id
+ * @DRBD_P_OV_RESULT_ID: P_OV_RESULT with a block id
  * @DRBD_P_RS_DEALLOCATED_ID: P_RS_DEALLOCATED with an id
  * @DRBD_P_FLUSH_REQUESTS: asks a Primary to send the peer acks that are due
- * @DRBD_P_FLUSH_FORWARD: asks a third node to send the marks that are due
+ * @DRBD_P_FLUSH_FORWARD: asks a third node to send the P_OUT_OF_SYNC that are
+ *	due
  * @DRBD_P_FLUSH_REQUESTS_ACK: they have been sent
- * @DRBD_P_ENABLE_REPLICATION_NEXT: replicate after the next start of a resync, or not
+ * @DRBD_P_ENABLE_REPLICATION_NEXT: replicate after the next start of a resync,
+ *	or not
  * @DRBD_P_ENABLE_REPLICATION: switch replication now
- * @DRBD_P_INITIAL_META: first packet on C
- * @DRBD_P_INITIAL_DATA: first packet on D
+ * @DRBD_P_INITIAL_META: first packet on the control stream
+ * @DRBD_P_INITIAL_DATA: first packet on the data stream
  * @DRBD_P_CONNECTION_FEATURES: negotiation
  *
- * Numbers that are missing were never in use, or are not any more. Source:
- * spec/wire.md 4.
+ * The missing numbers are unused or obsolete.
  */
 enum drbd_wire_number {
 	DRBD_P_DATA = 0x00,
