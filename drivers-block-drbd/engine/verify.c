@@ -93,6 +93,7 @@ void drbd_ov_end(struct drbd_peer_device *pd)
 	}
 	disown(ov);
 	ov->running = false;
+	ov->over = false;
 	ov->asking = false;
 }
 
