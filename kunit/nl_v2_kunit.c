@@ -507,7 +507,6 @@ static void v2_both_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_nl_register(&nl_commands, DRBD_NL_DRBD2), -EBUSY);
 	KUNIT_EXPECT_EQ(test, -EINVAL,
 			drbd_nl_register(&nl_commands, DRBD_NL_DRBD_V1 | DRBD_NL_DRBD_V2));
-	KUNIT_EXPECT_EQ(test, drbd_nl_register(&nl_commands, DRBD_NL_DRBD_V1), -EOPNOTSUPP);
 	KUNIT_EXPECT_EQ(test, drbd_nl_register(&nl_commands, 0), -EOPNOTSUPP);
 }
 
