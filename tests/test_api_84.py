@@ -14,7 +14,8 @@ SETUP = "/lib/drbd/drbdsetup-84"
 
 # One step a line: the nodes (A, B), and a command. `s` is drbdsetup, `adm` drbdadm, and `edit` runs sed on the
 # resource file. After each step the cluster comes to rest, and both nodes are looked at. With "~" only the exit
-# code counts, because 8.4 itself has more than one outcome. "cut" and "heal" are about the network.
+# code counts, because 8.4 has more than one outcome, or (after shrinking) a wrong count of bits for a while. For "!"
+# see RESULTS. "cut" and "heal" are about the network.
 ALONE = """
 A s show all
 A s role 0
@@ -70,14 +71,14 @@ A dd if=/dev/urandom of=/dev/drbd0 bs=64k count=2 oflag=direct status=none
 A exec 9</dev/drbd0; s secondary 0
 A exec 9</dev/drbd0; s down r0
 A s detach 0
-A s invalidate 0
+!A s invalidate 0
 A s suspend-io 0
 A s resume-io 0
 A s connect r0 $A:7000 $B:7000 --discard-my-data
 A s secondary 0
 A head -c1 /dev/drbd0
-A s resize 0 --size=8M
-A s resize 0 --size=1G
+~A s resize 0 --size=8M
+!A s resize 0 --size=1G
 A s resize 0
 A s new-current-uuid 0
 A s outdate 0
@@ -136,8 +137,8 @@ AB adm -d adjust r0
 AB adm adjust r0
 B adm verify r0
 A s verify 0 --start=1M --stop=2M
-B adm outdate r0
-A adm invalidate r0
+!B adm outdate r0
+!A adm invalidate r0
 B adm invalidate r0
 A adm invalidate-remote r0
 B adm detach r0
@@ -235,8 +236,19 @@ EXPLAINED = [
     # 8.4 stops writing its activity log while all bits are set, and shows that as the last flag.
     (r"(?m)( [rs][-a][-p][-u][-dbna])s$", r"\1-"),
 ]
-# and states that one of the drivers passes through on the way to the next stable one.
+# in states that one of the drivers passes through on the way to the next stable one,
 PASSING = set()
+# and in the results of the steps that are marked with "!": the exit codes of 8.4 and of our driver.
+RESULTS = {
+    # 8.4 stores a size that the disk does not have, and then cannot attach it with that option.
+    "!A s resize 0 --size=1G": (0, 10),
+    # Both refuse: 8.4 for lack of a connection, we because the Primary would have no data.
+    "!A s invalidate 0": (11, 17),
+    # 8.4 reports success, but a connected disk stays UpToDate.
+    "!B adm outdate r0": (0, 20),
+    # The disk of a Primary cannot become the target of a resync on request.
+    "!A adm invalidate r0": (0, 11),
+}
 
 UNSETTLED = re.compile(r"cs:(?!Unconfigured|StandAlone|WFConnection|Connected|PausedSync)|Attaching|Negotiating|Failed")
 
@@ -283,9 +295,14 @@ def histories(node):
         if value not in PASSING and seen[key][-1:] != [value]:
             seen[key].append(value)
 
+    (node.directory / "events").write_text(node.sh("cat /tmp/events2 /tmp/events"))
     for line in node.sh("cat /tmp/events2").splitlines():
         action, kind, *words = line.split()
-        fields = dict(word.split(":", 1) for word in words)
+        # 8.4 numbers the events of helpers before it is their turn, which looks like a gap.
+        if "skipped" in line:
+            assert node.engine == "84", f"{node.name}: events2 missed an event: {line}"
+            continue
+        fields = dict(word.partition(":")[::2] for word in words)
         name = " ".join([kind] + [fields.pop(key) for key in ("name", "conn-name", "volume") if key in fields])
         if kind == "helper":
             seen[f"events2 {name} {fields['helper']}"].append(f"{action} {fields.get('status', '')}")
@@ -297,6 +314,9 @@ def histories(node):
                                      node.sh("cat /tmp/events")):
         for key, value in zip(("cs", "role", "peer", "disk", "pdsk", "flags"), values):
             note(f"events {minor} {key}", value)
+    # 8.4 makes some of its checks in Attaching, we make them before.
+    for key, values in seen.items():
+        seen[key] = re.sub(r"\b(Attaching Diskless )+", "", " ".join(values)).split() if key.endswith("disk") else values
     return [f"{node.name} {key}: {value}" for key in sorted(seen) for value in seen[key]]
 
 
@@ -313,18 +333,21 @@ def transcript(lab, script):
     cut = False
     for number, step in enumerate(script.strip().splitlines()):
         who, _, command = step.partition(" ")
-        nodes = [lab["AB".index(letter)] for letter in who.lstrip("~")] if command else []
+        nodes = [lab["AB".index(letter)] for letter in who.lstrip("~!")] if command else []
         seen = []
         if not command:
             cut = who == "cut"
             (lab.cut if cut else lab.heal)(0, 1)
         for node in nodes:
             done = node.run(ENVIRONMENT + command)
+            if who[0] == "!":
+                assert done.rc == RESULTS[step][node.engine != "84"], f"{step} with engine {node.engine}: {done.err}"
+                continue
             # The texts for people that follow the error code are our own.
-            codes = re.findall(r"(?:Failure|failed): \(-?\d+\)", done.err)
+            codes = re.findall(r"(?:Failure|failed): \(-?\d+\)", done.err) if done.rc else []
             seen += [f"exit {done.rc} {codes}", *clean(done.out).splitlines()]
         procs = rest(lab, cut)
-        if not who.startswith("~"):
+        if who[0] not in "~!":
             for node, text in zip(lab, procs):
                 seen += [f"{node.name}: {line}" for line in text.splitlines()]
             for node in nodes:
@@ -362,7 +385,7 @@ def test_two_families_at_once(cluster):
     pair.create_md()
     pair.up()
     pair.wait(a, cstate="Connected")
-    a.sh("drbdadm new-current-uuid --clear-bitmap r0")
+    a.sh(f"{SETUP} new-current-uuid 0 --clear-bitmap")
     pair.wait_synced()
     pair.primary(a)
     writer = a.spawn("exec 9<>/dev/drbd0; until [ -e /tmp/stop ]; do "
