@@ -56,7 +56,7 @@ static bool compare_equal_84(const struct drbd_compare *c, struct drbd_decision 
 	if (c->proto < 91)
 		return decide(d, DRBD_REQUIRES_PROTO_91, DRBD_RULE_NONE);
 	if (bs) {
-		if (drbd_uuid_equal(bs, his[0]) && drbd_uuid_equal(own[0], his[0]))
+		if (drbd_uuid_equal(bs, his[0]) && drbd_uuid_equal(own[0], his[1]))
 			return decide_fix(d, DRBD_SOURCE_USE_BITMAP,
 					  DRBD_RULE_SOURCE_MISSED_FINISH, DRBD_FIX_FINISH_SELF);
 		return decide(d, DRBD_SOURCE_USE_BITMAP, DRBD_RULE_SOURCE_PEER_MISSED_FINISH);
