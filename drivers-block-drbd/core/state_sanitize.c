@@ -748,8 +748,8 @@ static void fail_after_demote(struct drbd_state *s, unsigned int flags)
 /* Apply the remaining rules; quorum_computed must be set for each device. */
 void drbd_state_sanitize_io(struct drbd_state *s, unsigned int flags)
 {
-	apply_to_devs(s, flags, enforce_quorum);
 	apply_to_devs(s, flags, doubt_after_lost_primary);
+	apply_to_devs(s, flags, enforce_quorum);
 	freeze_without_data(s);
 	s->new.susp_quorum = s->suspend_on_no_quorum && !drbd_state_all_quorate(s, DRBD_NEW);
 	freeze_for_new_uuid(s);
