@@ -141,7 +141,7 @@ def test_84_old_protocol(cluster, other, version, protocol, largest):
 
 @long
 @pytest.mark.parametrize("protocol", ["A", "B", "C"])
-def test_84_cut_under_load(cluster, protocol):
+def test_84_cut_while_writing(cluster, protocol):
     """The link fails with writes in flight, and the resync runs while the application goes on."""
     lab, pair = pair_of(cluster, net={"protocol": protocol})
     for primary, _ in pair.both_ways():
@@ -190,7 +190,7 @@ def test_84_primary_killed(cluster, protocol):
 
 @long
 @pytest.mark.parametrize("protocol", ["A", "C"])
-def test_84_secondary_killed(cluster, protocol):
+def test_84_secondary_dies_in_mid_write(cluster, protocol):
     """The Secondary dies in mid-write, and gets all that it has missed."""
     lab, pair = pair_of(cluster, net={"protocol": protocol})
     for primary, other in pair.both_ways():
@@ -212,7 +212,7 @@ def test_84_secondary_killed(cluster, protocol):
 
 
 @long
-def test_84_diskless_primary(cluster):
+def test_84_remote_reads_and_writes(cluster):
     """A Primary without a disk reads and writes that of its peer, which remembers what the other disk lacks."""
     lab, pair = pair_of(cluster, net={**PATIENT, "data-integrity-alg": "sha1"})
     for round_, (primary, other) in enumerate(pair.both_ways()):
