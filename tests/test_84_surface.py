@@ -103,7 +103,6 @@ def test_84_proc_progress(cluster):
         resource.wait_synced()
         lab[0].sh("drbdsetup verify 0 --start=0 --stop=20000")
         look("VerifyS", "VerifyT")
-        lab.disturbed = True
         lab[1].sh("drbdadm -- --force disconnect r0")
         look("WFConnection", "StandAlone")
         return seen
@@ -114,7 +113,6 @@ def test_84_proc_progress(cluster):
 def test_84_helper_and_faults(cluster):
     """The helper gets the same arguments; a failed allocation ends the connection; data arrives without sendpage."""
     lab, resource = pair(cluster, OLD, running=2, disk=FAST)
-    lab.disturbed = True
     for node in lab:
         node.write_file("/tmp/helper", '#!/bin/sh\necho "$* $DRBD_PEER_AF $DRBD_PEER_ADDRESS" >> /tmp/calls\n')
 

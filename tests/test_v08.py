@@ -18,9 +18,10 @@ CRASHED = -1
 
 def pair(cluster, engine, volume=(0, "/dev/vda"), running=1, **options):
     """A resource of two nodes, the first `running` of which run `engine`. It has no metadata yet."""
-    lab = cluster(2, engine="9", disks=DISKS, start=False, capture=running > 1)
+    # drbd-trace.py does not follow nodes that change their driver.
+    lab = cluster(2, engine="9", disks=DISKS, start=False, capture=False)
     lab.start(range(running))
-    resource = Resource(lab, volumes=(volume,), options={"net": {"connect-int": "1"}, **options})
+    resource = Resource(lab, volumes=(volume,), options={"net": {"connect-int": "1", "ping-timeout": "100"}, **options})
     for node in lab:
         node.engine = engine
     lab.parallel(lambda node: node.load_engine(engine), lab.nodes[:running])
@@ -128,7 +129,6 @@ def test_v08_power_failure(cluster, first, second, primary):
     node.sh("drbdsetup new-current-uuid 0 --clear-bitmap")
     resource.wait_synced()
     write(node, [5])
-    lab.disturbed = True
     node.sh("yes in flight | dd of=/dev/vda bs=4k count=1 seek=6 iflag=fullblock oflag=direct status=none")
     crash([node, lab[1 - primary]], second)
     resource.up()
@@ -172,10 +172,12 @@ def test_v08_resize(cluster):
     clean_disk(node)
     write(node, [7])
     small = seen(node)["size"]
+    # Not a multiple of 256 KiB: then bm_count_bits() of the 8.4 driver drops the last 64 bits at attach.
     node.sh("echo 0 614400 linear /dev/loop0 0 | dmsetup load lower && dmsetup resume lower && "
-            "drbdsetup resize 0 --assume-peer-has-space --al-stripes=4 --al-stripe-size-kB=64 && drbdadm secondary r0")
+            "drbdsetup resize 0 --size=286724K --assume-peer-has-space --al-stripes=4 --al-stripe-size-kB=64 && "
+            "drbdadm secondary r0")
     before = seen(node)
-    assert before["size"] > 590000 and before["oos"] == 4 + (before["size"] - small) // 2
+    assert before["size"] == 2 * 286724 and before["oos"] == 4 + (before["size"] - small) // 2
     change_driver(node, OLD)
     assert seen(node) == before
     node.sh("drbdsetup down r0")

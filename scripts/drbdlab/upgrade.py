@@ -8,7 +8,8 @@ from .workload import AckedWriter
 
 # The bitmaps for two peers fit into the block that v08 has for one, so the internal metadata does not grow.
 DISK = 64 * MIB
-OPTIONS = {"net": {"protocol": "C", "connect-int": "1"}, "disk": {"c-plan-ahead": "0", "resync-rate": "100M"}}
+OPTIONS = {"net": {"protocol": "C", "connect-int": "1", "ping-timeout": "100"},
+           "disk": {"c-plan-ahead": "0", "resync-rate": "100M"}}
 DRIVERS = {"84": "8.4", "9v1": "new", "9": "new, v09"}
 WRITES = 100
 
