@@ -79,7 +79,7 @@ A s secondary 0
 A head -c1 /dev/drbd0
 ~A s resize 0 --size=8M
 !A s resize 0 --size=1G
-A s resize 0
+~A s resize 0
 A s new-current-uuid 0
 A s outdate 0
 A s primary 0

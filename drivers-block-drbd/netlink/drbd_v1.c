@@ -368,10 +368,15 @@ static int v1_dump_done(struct netlink_callback *cb)
 }
 
 /* The generated operations name one handler for each command. */
-#define DOIT(name) typeof(v1_doit) drbd_nl_##name##_doit __alias(v1_doit)
-#define DUMPIT(name) typeof(v1_dumpit) drbd_nl_##name##_dumpit __alias(v1_dumpit)
+#define DOIT(name) \
+	int drbd_nl_##name##_doit(struct sk_buff *skb, struct genl_info *info) \
+		__alias(v1_doit)
+#define DUMPIT(name) \
+	int drbd_nl_##name##_dumpit(struct sk_buff *skb, struct netlink_callback *cb) \
+		__alias(v1_dumpit)
 #define DONE(name) \
-	typeof(v1_dump_done) drbd_adm_dump_##name##_done __alias(v1_dump_done)
+	int drbd_adm_dump_##name##_done(struct netlink_callback *cb) \
+		__alias(v1_dump_done)
 
 DOIT(get_status);
 DOIT(new_minor);
