@@ -101,6 +101,7 @@ def test_84_proc_progress(cluster):
         lab[1].sh("drbdsetup disk-options 0 --resync-rate=100M")
         lab[0].sh("drbdadm resume-sync r0")
         resource.wait_synced()
+        lab.all("drbdsetup disk-options 0 --resync-rate=40k")
         lab[0].sh("drbdsetup verify 0 --start=0 --stop=20000")
         look("VerifyS", "VerifyT")
         lab[1].sh("drbdadm -- --force disconnect r0")
