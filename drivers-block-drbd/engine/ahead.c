@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Ahead of a congested peer
+ * Ahead/Behind mode (on-congestion pull-ahead)
  *
- * A link that is slower than the application makes it wait, unless it is allowed to go
- * ahead: then the peer only hears which blocks it misses, and gets them by a resync when
- * the link has carried what was on it.
- *
- * Source: spec/io.md 10, spec/resync.md 9.
+ * A congested link normally slows down the application. In Ahead mode the peer
+ * is only told which blocks are out of sync, and gets them by a resync once the
+ * link has drained.
  */
 
 #include "../core/admission.h"
@@ -16,7 +14,6 @@
 #include "request.h"
 #include "sender.h"
 
-/* Locked. */
 static u32 in_flight(struct drbd_connection *conn)
 {
 	struct drbd_peer_device *pd;
@@ -28,14 +25,9 @@ static u32 in_flight(struct drbd_connection *conn)
 	return sectors;
 }
 
-/**
- * drbd_ahead_check() - a write is about to be sent to a peer
- * @conn: the peer; locked
- * @dev: the device
- *
- * This write still is; who notices that there are too many has the connection looked at.
- *
- * Context: any.
+/*
+ * Called for each write queued for the peer. If a congestion threshold is
+ * reached, schedule drbd_ahead_work(); this write is still replicated.
  */
 void drbd_ahead_check(struct drbd_connection *conn, struct drbd_device *dev)
 {
@@ -68,7 +60,6 @@ void drbd_ahead_check(struct drbd_connection *conn, struct drbd_device *dev)
 	queue_work(drbd_wq, &conn->out.ahead_work);
 }
 
-/* Locked. */
 static bool take_congested(struct drbd_connection *conn)
 {
 	struct drbd_peer_device *pd;
@@ -82,10 +73,6 @@ static bool take_congested(struct drbd_connection *conn)
 	return any;
 }
 
-/**
- * drbd_ahead_reset() - forget what was before
- * @conn: the connection, locked; it is new
- */
 void drbd_ahead_reset(struct drbd_connection *conn)
 {
 	struct drbd_peer_device *pd;
@@ -97,10 +84,7 @@ void drbd_ahead_reset(struct drbd_connection *conn)
 		pd->ahead = false;
 }
 
-/**
- * drbd_ahead_work() - do something about a congested connection
- * @work: that of the connection
- */
+/* Apply the on-congestion policy. */
 void drbd_ahead_work(struct work_struct *work)
 {
 	struct drbd_connection *conn = container_of(work, struct drbd_connection, out.ahead_work);
@@ -138,12 +122,7 @@ void drbd_ahead_work(struct work_struct *work)
 		drbd_warn_ratelimited(conn, "cannot go ahead: %s\n", drbd_rv_text(rv));
 }
 
-/**
- * drbd_ahead_over() - there may be nothing left of what congested a connection
- * @conn: the connection, locked
- *
- * Context: any.
- */
+/* Schedule the resync that ends Ahead mode, if the link has drained. */
 void drbd_ahead_over(struct drbd_connection *conn)
 {
 	struct drbd_peer_device *pd;
@@ -153,7 +132,7 @@ void drbd_ahead_over(struct drbd_connection *conn)
 		struct drbd_state_pd *sp = drbd_states_pd(&conn->res->st, conn->node_id, i);
 		const struct drbd_ahead_exit at = {
 			.repl = sp ? sp->old.repl : DRBD_R_OFF,
-			/* What was not sent yet is not in flight, but will be. */
+			/* Count writes that are queued but not yet sent. */
 			.in_flight = conn->out.in_flight + conn->out.pending,
 			.armed = pd->resync.start_direct,
 		};
@@ -165,15 +144,7 @@ void drbd_ahead_over(struct drbd_connection *conn)
 	}
 }
 
-/**
- * drbd_ahead_tell() - does the peer have to hear the state first?
- * @pd: which peer, of which volume; locked
- * @entry: what is about to be sent to it
- *
- * Context: the sender.
- *
- * Return: whether it has.
- */
+/* Must a P_STATE precede @entry, because we entered or left Ahead mode? */
 bool drbd_ahead_tell(struct drbd_peer_device *pd, enum drbd_epoch_entry entry)
 {
 	struct drbd_state_pd *sp = drbd_states_pd(&pd->dev->res->st, pd->conn->node_id,
@@ -184,13 +155,9 @@ bool drbd_ahead_tell(struct drbd_peer_device *pd, enum drbd_epoch_entry entry)
 	return drbd_ahead_state_first(&pd->ahead, entry);
 }
 
-/**
- * drbd_ahead_ended() - find a volume that the peer still takes for Ahead
- * @conn: the peer, locked; there is nothing else to be sent to it
- *
- * Context: the sender.
- *
- * Return: number of the volume, whose state has to be sent; or DRBD_NO_VOLUME.
+/*
+ * Find a volume that has left Ahead mode without the peer having been told, or
+ * return DRBD_NO_VOLUME. The idle sender then sends its state.
  */
 int drbd_ahead_ended(struct drbd_connection *conn)
 {

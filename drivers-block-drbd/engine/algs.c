@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Digests of blocks that two nodes compare (verify-alg, csums-alg)
+ * Block digests: verify-alg and csums-alg
  *
- * Both have to use the same algorithm. Its name is told in the handshake, and again when
- * it changes; that is not possible while something relies on it.
- *
- * Source: spec/wire.md 5.3; spec/admin.md 6.3.
+ * Both nodes must use the same algorithm. Its name is sent in the handshake and
+ * whenever it changes. It cannot change while in use.
  */
 
 #include <crypto/hash.h>
@@ -55,7 +53,7 @@ static int check(struct drbd_cmd *cmd, const char *name, const char *what, bool 
 	return rv;
 }
 
-/* Returns the first option that is set, though the tcp transport cannot act on it. */
+/* The first option that is set but not supported by the tcp transport. */
 static const char *unsupported(const struct drbd_net_conf *conf)
 {
 	if (conf->tls_keyring && !IS_ENABLED(CONFIG_DRBD_TLS))
@@ -73,14 +71,9 @@ static const char *unsupported(const struct drbd_net_conf *conf)
 	return NULL;
 }
 
-/**
- * drbd_algs_check() - check that the crypto and features a connection asks for are available
- * @cmd: the command, gets a text
- * @conf: options of the connection
- *
- * Context: may sleep.
- *
- * Return: DRBD_NO_ERROR, or another &enum drbd_ret.
+/*
+ * Check that the algorithms and features in @conf are available. Returns an
+ * &enum drbd_ret and adds an error text to @cmd.
  */
 int drbd_algs_check(struct drbd_cmd *cmd, const struct drbd_net_conf *conf)
 {
@@ -122,24 +115,13 @@ static int set(struct drbd_connection *conn, struct crypto_shash **at, const cha
 	return 0;
 }
 
-/**
- * drbd_algs_set() - use the algorithms that are configured
- * @conn: the connection, with &drbd_resource.conf held
- *
- * Context: may sleep.
- *
- * Return: 0, or a negative errno.
- */
+/* Allocate the configured algorithms. The caller holds &drbd_resource.conf. */
 int drbd_algs_set(struct drbd_connection *conn)
 {
 	return set(conn, &conn->algs.verify, conn->conf.verify_alg, &conn->link.verify_digest) ?:
 	       set(conn, &conn->algs.csums, conn->conf.csums_alg, &conn->link.csums_digest);
 }
 
-/**
- * drbd_algs_free() - free the algorithms of a connection
- * @conn: the connection, that nobody uses any more
- */
 void drbd_algs_free(struct drbd_connection *conn)
 {
 	crypto_free_shash(conn->algs.verify);
@@ -158,31 +140,16 @@ static int digest_with(struct drbd_connection *conn, struct crypto_shash **at, s
 	return rv;
 }
 
-/**
- * drbd_verify_digest() - compute the digest of a block with verify-alg
- * @conn: whose
- * @bio: the data, as it is before it is submitted
- * @digest: gets it, up to DRBD_WIRE_MAX_DIGEST bytes
- *
- * Context: may sleep.
- *
- * Return: its size in bytes, or a negative errno.
+/*
+ * Digest @bio with verify-alg; its iterator must not be advanced. Returns the
+ * digest size (at most DRBD_WIRE_MAX_DIGEST) or a negative errno. May sleep.
  */
 int drbd_verify_digest(struct drbd_connection *conn, struct bio *bio, u8 *digest)
 {
 	return digest_with(conn, &conn->algs.verify, bio, digest);
 }
 
-/**
- * drbd_csums_digest() - compute the digest of a block with csums-alg
- * @conn: whose
- * @bio: the data, as it is before it is submitted
- * @digest: gets it, up to DRBD_WIRE_MAX_DIGEST bytes
- *
- * Context: may sleep.
- *
- * Return: its size in bytes, or a negative errno.
- */
+/* Like drbd_verify_digest(), with csums-alg. */
 int drbd_csums_digest(struct drbd_connection *conn, struct bio *bio, u8 *digest)
 {
 	return digest_with(conn, &conn->algs.csums, bio, digest);

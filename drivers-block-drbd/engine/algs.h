@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Digests of blocks that two nodes compare (verify-alg, csums-alg)
+ * Block digests: verify-alg and csums-alg
  */
 #ifndef DRBD_ENGINE_ALGS_H
 #define DRBD_ENGINE_ALGS_H
@@ -15,11 +15,11 @@ struct drbd_cmd;
 struct drbd_connection;
 
 /**
- * struct drbd_algs - algorithms for digests of blocks, of a connection
- * @lock: keeps them from being replaced while they are used
- * @verify: verify-alg, NULL for none
- * @csums: csums-alg, NULL for none
- * @theirs: verify-alg as the peer has it; with &drbd_resource.conf
+ * struct drbd_algs - block digest algorithms of a connection
+ * @lock: held for reading to use them, for writing to replace them
+ * @verify: verify-alg, or NULL
+ * @csums: csums-alg, or NULL
+ * @theirs: the peer's verify-alg; protected by &drbd_resource.conf
  */
 struct drbd_algs {
 	struct rw_semaphore lock;

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Answers of peers to requests of applications
+ * Peers' replies to application requests
  *
- * Acks come with the control stream, in softirq. The data of reads comes with the data
- * stream and goes straight to the pages of the application.
- *
- * Source: spec/io.md 3, 4.2, 5.4.
+ * Acks arrive on the control stream, in softirq context. Read data arrives on
+ * the data stream and is received directly into the application's pages.
  */
 
 #include <linux/bio.h>
@@ -23,8 +21,6 @@ static int bad_answer(struct drbd_connection *conn, const char *what, u64 sector
 	return -EPROTO;
 }
 
-/* ---- acks ---- */
-
 static int got_ack(struct drbd_connection *conn, int volume, const struct drbd_wire_block *w,
 		   enum drbd_request_event event, const char *name)
 {
@@ -41,7 +37,7 @@ static int got_ack(struct drbd_connection *conn, int volume, const struct drbd_w
 		req = drbd_req_find(dev, w->sector, w->block_id);
 	if (req)
 		drbd_req_event(req, event, conn->node_id, drbd_req_held(dev, req->epoch));
-	/* The peer need not have it, whatever it has confirmed before. */
+	/* The request is already done, but the peer may lack the data. */
 	unsure = dev && !req && event == DRBD_REQ_EV_NEG_ACK && w->blksize &&
 		 w->sector < get_capacity(dev->disk);
 	if (unsure)
@@ -52,7 +48,7 @@ static int got_ack(struct drbd_connection *conn, int volume, const struct drbd_w
 	return req || unsure ? 0 : bad_answer(conn, name, w->sector, w->block_id);
 }
 
-/* Before protocol 122, resyncs have some of their acks in common with requests. */
+/* Before protocol 122, resync uses some of the same ack packets. */
 static int got_write_ack(struct drbd_connection *conn, u32 number, int volume,
 			 const struct drbd_wire_block *w)
 {
@@ -72,9 +68,10 @@ static int got_write_ack(struct drbd_connection *conn, u32 number, int volume,
 }
 
 /*
- * Whether every write of the exposed generation that @peer has acknowledged is also on its
- * stable storage. Writes that it has not acknowledged cannot complete yet anyway, and may be
- * waiting there for activity log slots that only the completion of held writes releases.
+ * Is every write of the exposed generation that @peer has acknowledged also on
+ * its stable storage? Unacknowledged writes are ignored: they cannot complete
+ * yet anyway, and may be waiting on the peer for activity log slots that only
+ * the completion of held writes releases.
  */
 static bool all_durable(struct drbd_device *dev, int peer)
 {
@@ -122,13 +119,10 @@ static bool barriers_acked(struct drbd_device *dev)
 	       !drbd_barrier_ack_pending(dev);
 }
 
-/**
- * drbd_wait_barrier_acks() - wait until connected peers have all writes on stable storage
- * @dev: the device; its last writer is closing it
- *
- * With protocol A or B, this is what tells user space that it may use the data elsewhere.
- *
- * Context: may sleep.
+/*
+ * On the last writer's close, wait until connected peers have all writes on
+ * stable storage. With protocol A or B, this is how user space knows that it
+ * can use the data on another node.
  */
 void drbd_wait_barrier_acks(struct drbd_device *dev)
 {
@@ -147,7 +141,6 @@ void drbd_wait_barrier_acks(struct drbd_device *dev)
 		drbd_send_peer_ack(res);
 }
 
-/* Locked. */
 static void deliver_barrier_ack(struct drbd_connection *conn,
 				const struct drbd_barrier_check *check)
 {
@@ -225,16 +218,9 @@ again:
 	return -EPROTO;
 }
 
-/**
- * drbd_request_control() - a packet of the control stream
- * @conn: from whom
- * @number: of the packet
- * @volume: from the packet
- * @body: the fixed part
- *
- * Context: softirq.
- *
- * Return: 0; -EOPNOTSUPP if it is not about a request; -EPROTO.
+/*
+ * Control stream dispatch, in softirq context. Returns -EOPNOTSUPP if the
+ * packet is not handled here.
  */
 int drbd_request_control(struct drbd_connection *conn, u32 number, int volume,
 			 const union drbd_wire_body *body)
@@ -271,8 +257,6 @@ int drbd_request_control(struct drbd_connection *conn, u32 number, int volume,
 		return -EOPNOTSUPP;
 	}
 }
-
-/* ---- reads ---- */
 
 static int receive_into(struct drbd_connection *conn, struct bio *bio, u32 bytes)
 {
@@ -324,15 +308,9 @@ static int got_data_reply(struct drbd_connection *conn, struct drbd_peer_device 
 	return rv;
 }
 
-/**
- * drbd_request_packet() - a packet of the data stream
- * @conn: from whom
- * @pd: which volume, NULL if it is about the connection
- * @p: the packet
- *
- * Context: the receiver.
- *
- * Return: 0; -EOPNOTSUPP if it is not about a request; or another negative errno.
+/*
+ * Data stream dispatch, in the receiver. Returns -EOPNOTSUPP if the packet is
+ * not handled here.
  */
 int drbd_request_packet(struct drbd_connection *conn, struct drbd_peer_device *pd,
 			struct drbd_packet *p)

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Asking for a resync that nobody started
+ * Requesting a resync that neither side started
  *
- * Resyncs start with a handshake, or when a node tells that it got stable. A node can be
- * left over: its source was not good itself, or the two compared what they had at
- * different moments, and now one of them waits for the other. So who lacks good data for a
- * while, although a peer has it, asks.
- *
- * Source: spec/resync.md 2.12, 4.9, 10.1.
+ * A resync normally starts in the handshake, or when a node reports that it has
+ * become stable. A node can miss both: its source had no good data at the time,
+ * or the two compared UUIDs at different moments and one now waits for the
+ * other. So a node that stays without good data while a peer has it requests a
+ * resync.
  */
 
 #include "../core/uuid_source.h"
@@ -15,8 +14,9 @@
 #include "packets.h"
 #include "volume.h"
 
-/* Locked. Masks of the nodes whose bitmap has begun to arrive, and of those that may be
- * Primary together with this one.
+/*
+ * Get the masks of peers whose bitmap has started to arrive, and of peers with
+ * allow-two-primaries.
  */
 static void look_at_peers(struct drbd_device *dev, u64 *begun, u64 *two_primaries)
 {
@@ -35,7 +35,10 @@ static void look_at_peers(struct drbd_device *dev, u64 *begun, u64 *two_primarie
 	}
 }
 
-/* Locked. Returns a node id, or DRBD_NO_NODE; and whether that node is the source already. */
+/*
+ * Pick the node to ask, or DRBD_NO_NODE. @remind is set if we already wait for
+ * that node as our source.
+ */
 static noinline_for_stack int whom_to_ask(struct drbd_device *dev, bool *remind)
 {
 	const struct drbd_state_pd *sp;
@@ -58,19 +61,14 @@ static noinline_for_stack int whom_to_ask(struct drbd_device *dev, bool *remind)
 	return sp && !sp->old.reconcile_owed && !sp->old.reconcile_running ? node : DRBD_NO_NODE;
 }
 
-/**
- * drbd_ask_later() - see whether a resync has to be asked for
- * @dev: the device, locked; its state, or what peers told, has changed
- *
- * Context: any.
- */
+/* Schedule a resync request if needed, after a state or UUID change. */
 void drbd_ask_later(struct drbd_device *dev)
 {
 	struct drbd_states *st = &dev->res->st;
 	int d = drbd_states_dev(st, dev->volume);
 	bool remind;
 
-	/* Whoever has still got hold of a device that is gone. */
+	/* The caller may hold a reference to a deleted device. */
 	if (d < 0 || xa_load(&dev->res->devices, dev->volume) != dev)
 		return;
 	if (st->s.dev[d].old.disk == DRBD_D_UP_TO_DATE) {
@@ -84,12 +82,7 @@ void drbd_ask_later(struct drbd_device *dev)
 				   msecs_to_jiffies(DRBD_UUID_ASK_MS));
 }
 
-/**
- * drbd_ask_told() - the same when a peer has told its UUIDs
- * @dev: the device, not locked
- *
- * Context: may sleep.
- */
+/* drbd_ask_later() for callers that don't hold the state lock. */
 void drbd_ask_told(struct drbd_device *dev)
 {
 	spin_lock_irq(&dev->res->st.lock);
@@ -97,13 +90,9 @@ void drbd_ask_told(struct drbd_device *dev)
 	spin_unlock_irq(&dev->res->st.lock);
 }
 
-/**
- * drbd_ask_yields() - become the source of a peer that asks, if both wait for each other
- * @pd: which peer, of which volume
- *
- * Context: may sleep.
- *
- * Return: whether that was all there is to do.
+/*
+ * If we and the requesting peer each wait for the other to be the source, and
+ * it falls to us, become the source. Returns true in that case.
  */
 bool drbd_ask_yields(struct drbd_peer_device *pd)
 {
@@ -136,7 +125,7 @@ static struct drbd_peer_device *find(struct drbd_device *dev, bool *remind)
 	pd = conn ? xa_load(&conn->peer_devices, dev->volume) : NULL;
 	if (pd && kref_get_unless_zero(&pd->refs)) {
 		dev->asked++;
-		/* What makes both of them look at the disks. */
+		/* Makes both sides take the disk states into account. */
 		dev->settled |= drbd_node_mask(node);
 	} else {
 		pd = NULL;
@@ -145,10 +134,6 @@ static struct drbd_peer_device *find(struct drbd_device *dev, bool *remind)
 	return pd;
 }
 
-/**
- * drbd_ask_work() - ask a peer for a resync
- * @work: that of the device
- */
 void drbd_ask_work(struct work_struct *work)
 {
 	struct drbd_device *dev = container_of(to_delayed_work(work), struct drbd_device,

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Disks that come and go
- *
- * Source: spec/metadata.md 4, spec/admin.md 5.1, 5.2.
+ * Attaching and detaching a backing device
  */
 
 #include <linux/bio.h>
@@ -19,14 +17,7 @@
 #include "request.h"
 #include "volume.h"
 
-/* ---- memory of a bitmap ---- */
-
-/**
- * drbd_bitmap_free() - free memory of a bitmap
- * @buffer: the memory, or nothing
- * @from: first page to free
- * @pages: number of pages that it has room for
- */
+/* Free pages @from to @pages - 1 and the arrays. @buffer may be empty. */
 void drbd_bitmap_free(struct drbd_bm_buffer *buffer, unsigned int from, unsigned int pages)
 {
 	unsigned int i;
@@ -40,15 +31,9 @@ void drbd_bitmap_free(struct drbd_bm_buffer *buffer, unsigned int from, unsigned
 	*buffer = (struct drbd_bm_buffer) {};
 }
 
-/**
- * drbd_bitmap_alloc() - allocate memory for a bitmap
- * @buffer: gets it
- * @from: first page to allocate: those before it are there already
- * @pages: number of pages to have room for
- *
- * Context: may sleep.
- *
- * Return: 0, or -ENOMEM.
+/*
+ * Allocate the arrays for a bitmap of @pages pages, and the pages from index
+ * @from on. The caller supplies those below @from.
  */
 int drbd_bitmap_alloc(struct drbd_bm_buffer *buffer, unsigned int from, unsigned int pages)
 {
@@ -123,14 +108,13 @@ static int load_bitmap(struct drbd_device *dev, struct drbd_backing *backing, u6
 }
 
 /**
- * drbd_bitmap_enable() - allocate the bitmap of a disk that was attached without one
- * @dev: the device, with a reference to its disk; it has no peers
+ * drbd_bitmap_enable() - add a bitmap to a disk that was attached without one
+ * @dev: device without peers; the caller holds a disk reference
  *
  * Writes were not tracked so far, so all bits are set. The superblock keeps
  * DRBD_MDF_PEER_FULL_SYNC until they are on disk.
  *
- * Context: may sleep; &drbd_resource.admin and &drbd_resource.conf are held.
- *
+ * Context: &drbd_resource.admin and &drbd_resource.conf held.
  * Return: 0, -ENOMEM, or another negative errno if the disk has failed.
  */
 int drbd_bitmap_enable(struct drbd_device *dev)
@@ -169,9 +153,7 @@ int drbd_bitmap_enable(struct drbd_device *dev)
 	return 0;
 }
 
-/* ---- attach ---- */
-
-/* Everything that an attach has, so that it can be given back. */
+/* Context and resources of an attach in progress. */
 struct attaching {
 	struct drbd_cmd *cmd;
 	struct drbd_device *dev;
@@ -227,7 +209,7 @@ static int open_disk(struct attaching *a)
 	return DRBD_NO_ERROR;
 }
 
-/* What the metadata have to go with; as far as it can change, with the state lock. */
+/* Collect the facts that the metadata is checked against. */
 static void describe(struct attaching *a)
 {
 	struct drbd_resource *res = a->dev->res;
@@ -337,7 +319,7 @@ static int change_disk(struct drbd_device *dev, enum drbd_disk disk, unsigned in
 	return rv;
 }
 
-/* Slots for peers that want one; the superblock was found to have enough of them. */
+/* Assign bitmap slots to peers. We already checked that there are enough. */
 static void assign_slots(struct attaching *a, struct drbd_sb *sb)
 {
 	struct drbd_bm_slots slots = { .self = a->md.node_id, .nr = sb->layout.bm_max_peers };
@@ -355,7 +337,6 @@ static void assign_slots(struct attaching *a, struct drbd_sb *sb)
 	}
 }
 
-/* Locked. */
 static void take_uuids(struct drbd_device *dev)
 {
 	struct drbd_uuids *ids = &dev->uuids;
@@ -378,7 +359,7 @@ static void take_uuids(struct drbd_device *dev)
 	drbd_uuid_set_primary(ids, dev->res->st.s.old.role);
 }
 
-/* Locked. Whom this node did without before it was restarted: they may not come back. */
+/* Note which peers were already lost before we restarted as Primary. */
 static void note_degraded(struct drbd_device *dev)
 {
 	struct drbd_connection *conn;
@@ -393,7 +374,7 @@ static void note_degraded(struct drbd_device *dev)
 	}
 }
 
-/* From here on the disk is that of the device. */
+/* Hand the disk over to the device. */
 static void install(struct attaching *a)
 {
 	struct drbd_device *dev = a->dev;
@@ -416,7 +397,7 @@ static void install(struct attaching *a)
 	drbd_dagtag_attach(&dev->res->dagtag, drbd_uuid_max_dagtag(&dev->uuids));
 	for (i = 0; i < DRBD_NODES; i++) {
 		dev->partial[i] = dev->uuids.slots[i].uuid;
-		/* Without any data yet, it has nothing that others miss. */
+		/* A disk without data has nothing that peers could lack. */
 		if (!drbd_uuid_unset(dev->uuids.current_uuid) &&
 		    dev->sb.flags & DRBD_MDF_CONSISTENT && drbd_volume_out_of_sync(dev, i))
 			dev->synced |= drbd_node_mask(i);
@@ -446,12 +427,12 @@ static void install(struct attaching *a)
 	a->backing = NULL;
 }
 
-/* All disks together allow this. */
+/* Compute the device size that all known disks allow. */
 static int agree_on_size(struct attaching *a, const struct drbd_sb *sb, u64 *size)
 {
 	struct drbd_size_query query = {
 		.node_id = a->md.node_id,
-		/* Without this disk, the others may have agreed on more. */
+		/* Peers may have agreed on more while we were diskless. */
 		.last_agreed = max(sb->effective_size, a->md.virtual_size),
 		.user_size = a->conf.disk_size,
 	};
@@ -468,7 +449,7 @@ static int agree_on_size(struct attaching *a, const struct drbd_sb *sb, u64 *siz
 		      BITS_PER_LONG, &max);
 	query.own_max = max.sectors;
 	query.peers = peers;
-	/* A node that is not configured here may have a disk, too. */
+	/* A node that is not configured here may have a disk too. */
 	for (i = 0; i < DRBD_NODES; i++)
 		peers[i].seen = sb->peers[i].flags & DRBD_MDF_PEER_DEVICE_SEEN ||
 				(sb->peers[i].flags & DRBD_MDF_NODE_EXISTS &&
@@ -481,7 +462,7 @@ static int agree_on_size(struct attaching *a, const struct drbd_sb *sb, u64 *siz
 		if (pd->sizes.d_size)
 			peers[i].max_size = max(pd->sizes.d_size, a->md.virtual_size);
 		peers[i].known = true;
-		/* An attach does not grow a device whose size connected peers share. */
+		/* Don't grow beyond the size shared with connected peers. */
 		if (a->md.virtual_size)
 			query.own_max = min(query.own_max, query.last_agreed);
 	}
@@ -492,7 +473,10 @@ static int agree_on_size(struct attaching *a, const struct drbd_sb *sb, u64 *siz
 	return 0;
 }
 
-/* A target has crashed: what it got, nobody else may have. */
+/*
+ * We crashed as resync target, so other peers may lack any block that we were
+ * to receive.
+ */
 static void merge_resynced(struct drbd_device *dev)
 {
 	u64 peers = drbd_md_resync_peers(&dev->sb);
@@ -527,7 +511,10 @@ static bool new_blocks_are_clean(const struct attaching *a)
 	return !sb->effective_size && drbd_attach_area_is_clean(&area);
 }
 
-/* What the bitmap has not tracked, nobody has: blocks that the device has got since. */
+/*
+ * Set the bits for changes that the bitmap did not track: the area by which the
+ * device has grown, and pending full syncs.
+ */
 static int mark_new_blocks(struct attaching *a, u64 size)
 {
 	struct drbd_device *dev = a->dev;
@@ -550,13 +537,13 @@ static int mark_new_blocks(struct attaching *a, u64 size)
 		}
 		dev->sb.peers[i].flags &= ~DRBD_MDF_PEER_FULL_SYNC;
 	}
-	/* Whoever gets such a slot one day relies on it. */
+	/* Unused slots too: a future peer will rely on them. */
 	for (slot = 0; nobodys && slot < dev->bm.layout.slots; slot++)
 		drbd_slot_set(dev, slot, all);
 	return drbd_bm_write(a->backing, &dev->bm, &dev->bm_lock, DRBD_BM_WRITE_CHANGED);
 }
 
-/* Quorum would count nodes that old versions marked as existing by mistake. */
+/* Old versions set MDF_NODE_EXISTS wrongly, which would skew quorum. */
 static void clear_excess_nodes(struct attaching *a)
 {
 	struct drbd_device *dev = a->dev;
@@ -584,7 +571,7 @@ static int use_disk(struct attaching *a)
 		return refused(a);
 	clear_excess_nodes(a);
 	assign_slots(a, &dev->sb);
-	/* With "bitmap no", dev->bm has no slots and no pages, and ignores all changes. */
+	/* With "bitmap no", dev->bm stays empty and ignores all changes. */
 	err = a->conf.bitmap ? load_bitmap(dev, a->backing, size) : 0;
 	if (!err) {
 		err = mark_new_blocks(a, size);
@@ -610,7 +597,7 @@ static int use_disk(struct attaching *a)
 	}
 	install(a);
 	drbd_resync_after_end();
-	/* Before the first write that the activity log does not have. */
+	/* Must be on disk before the first write that is not logged. */
 	if (dev->actlog.al.disabled)
 		drbd_volume_sync(dev);
 	drbd_volume_limits(dev);
@@ -636,7 +623,7 @@ static bool try_again(int rv)
 {
 	if (rv != DRBD_SS_IN_TRANSIENT_STATE)
 		return false;
-	/* A handshake has to end, or something else that does not last. */
+	/* Wait for a handshake or another transient state to end. */
 	return !schedule_timeout_interruptible(HZ / 10);
 }
 
@@ -662,13 +649,7 @@ static int negotiate(struct attaching *a)
 	return rv;
 }
 
-/**
- * drbd_disk_conf_supported() - refuse disk options that would have no effect
- * @cmd: the command, gets a text
- * @conf: the options
- *
- * Return: DRBD_NO_ERROR, or DRBD_ERR_INVALID_REQUEST.
- */
+/* Reject disk options that would have no effect. Returns &enum drbd_ret. */
 int drbd_disk_conf_supported(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf)
 {
 	if (conf->unplug_watermark == DRBD_UNPLUG_WATERMARK)
@@ -686,7 +667,7 @@ static int prepare(struct attaching *a)
 	rv = drbd_disk_conf_supported(a->cmd, &a->conf);
 	if (rv != DRBD_NO_ERROR)
 		return rv;
-	/* Once more when nothing can get in between. */
+	/* Early check only; use_disk() repeats it under the lock. */
 	rv = drbd_resync_after_begin(dev, a->conf.resync_after);
 	if (rv != DRBD_NO_ERROR) {
 		drbd_cmd_text(a->cmd, "resync-after: minor %d cannot be waited for",
@@ -719,7 +700,7 @@ static int prepare(struct attaching *a)
 	return DRBD_NO_ERROR;
 }
 
-/* @backing: gets the disk that goes with the state, if not NULL. */
+/* Get the disk state and, optionally, the matching backing device. */
 static enum drbd_disk disk_and_backing(struct drbd_device *dev, struct drbd_backing **backing)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -771,7 +752,7 @@ static int run_attach(struct drbd_cmd *cmd, void *arg)
 		rv = DRBD_ERR_MINOR_INVALID;
 	else if (disk_of(dev) == DRBD_D_DISKLESS && !dev->backing)
 		rv = prepare(a);
-	/* After the mutex is released, the gendisk can be deleted. */
+	/* The gendisk can be deleted once the mutex is released. */
 	if (a->backing)
 		drbd_backing_unlink(a->backing);
 	mutex_unlock(&dev->res->admin);
@@ -791,15 +772,10 @@ static int run_attach(struct drbd_cmd *cmd, void *arg)
 	return disk == DRBD_D_FAILED ? DRBD_ERR_IO_MD_DISK : DRBD_ERR_DATA_NOT_CURRENT;
 }
 
-/**
- * drbd_attach() - attach a disk
- * @cmd: the command, with the device
- * @conf: options of the disk
- * @discard_my_data: the disk loses a split brain with a connected peer
- *
- * Context: the process that sent the request.
- *
- * Return: &enum drbd_ret or &enum drbd_rv.
+/*
+ * Must run in the requesting process, which the paths are relative to. With
+ * @discard_my_data the disk loses a split brain with a connected peer. Returns
+ * an &enum drbd_ret or &enum drbd_rv.
  */
 int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf,
 		bool discard_my_data)
@@ -812,20 +788,16 @@ int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf,
 	a->dev = cmd->device;
 	a->conf = *conf;
 	a->discard_my_data = discard_my_data;
-	/* An error is reported by open_disk(), unless there is another reason to refuse. */
+	/* open_disk() reports a failure later; other errors take priority. */
 	a->opened = drbd_backing_open(conf->backing_dev, conf->meta_dev, conf->meta_dev_idx,
 				      &a->meta_failed);
 	return drbd_cmd_run(cmd, run_attach, a);
 }
 
-/* ---- detach ---- */
-
-/**
- * drbd_volume_release_disk() - let go of a disk that nobody needs any more
- * @work: that of the device, which is Failed, Detaching or Diskless
- *
- * Queued for the last change whose consequences needed it. A disk can keep requests for
- * as long as it likes, and only this waits for it.
+/*
+ * Finish a detach. Queued when the last state change effect that needs the disk
+ * has run. This is the only place that waits for all I/O on the disk, which may
+ * take arbitrarily long.
  */
 void drbd_volume_release_disk(struct work_struct *work)
 {
@@ -837,7 +809,7 @@ void drbd_volume_release_disk(struct work_struct *work)
 		return;
 	if (disk != DRBD_D_FAILED && disk != DRBD_D_DETACHING && disk != DRBD_D_DISKLESS)
 		return;
-	/* What is still at the disk has its say about the bitmap. */
+	/* In-flight I/O may still change the bitmap. */
 	if (!percpu_ref_is_dying(&dev->local))
 		percpu_ref_kill(&dev->local);
 	drbd_submit_spare_disk(dev);
@@ -849,7 +821,7 @@ void drbd_volume_release_disk(struct work_struct *work)
 		change_disk(dev, DRBD_D_DISKLESS, DRBD_CHG_HARD, "go-diskless", NULL);
 		return;
 	}
-	/* The next attach may begin as soon as dev->backing is NULL. */
+	/* The next attach may start as soon as dev->backing is NULL. */
 	drbd_actlog_detach(dev);
 	drop_bitmap(dev);
 	drbd_backing_unlink(backing);
@@ -878,25 +850,19 @@ static int detach_by_force(struct drbd_device *dev, struct drbd_cmd *cmd)
 {
 	int rv = DRBD_SS_SUCCESS;
 
-	/* The consequences of the change must not wait for the disk. */
+	/* Abort first: the effects of the change must not wait for the disk. */
 	if (!drbd_volume_abort_disk(dev))
 		return DRBD_SS_NOTHING_TO_DO;
-	/* It may be waited for already. */
+	/* A detach may already be waiting for the disk. */
 	if (disk_of(dev) > DRBD_D_FAILED)
 		rv = change_disk(dev, DRBD_D_DETACHING, DRBD_CHG_HARD, "detach", cmd);
 	drbd_req_abort(dev);
 	return rv == DRBD_SS_IS_DISKLESS ? DRBD_SS_NOTHING_TO_DO : rv;
 }
 
-/**
- * drbd_detach() - detach a disk
- * @dev: the device
- * @parms: how
- * @cmd: for texts, or NULL
- *
- * Context: may sleep; &drbd_resource.admin is held, unless the detach is forced.
- *
- * Return: &enum drbd_ret or &enum drbd_rv.
+/*
+ * The caller holds &drbd_resource.admin, unless the detach is forced. @cmd gets
+ * error texts and may be NULL. Returns an &enum drbd_ret or &enum drbd_rv.
  */
 int drbd_detach(struct drbd_device *dev, const struct drbd_detach_parms *parms,
 		struct drbd_cmd *cmd)

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Authentication of peers
+ * Peer authentication (cram-hmac-alg)
  *
- * Each end sends random bytes, and answers those of the other with a digest of them
- * that only who knows the secret can compute. The own node id is part of it, so that
- * an answer cannot be handed back to where the challenge came from.
+ * Each side sends a random challenge, and answers the other's with an HMAC
+ * keyed with the shared secret. Except with 8.4 peers, the HMAC also covers the
+ * responder's node id, which prevents reflection attacks.
  */
 
 #include <crypto/utils.h>
@@ -15,13 +15,7 @@
 #include "auth.h"
 #include "packets.h"
 
-/**
- * drbd_auth_begin() - prepare to authenticate
- * @auth: gets what it takes
- * @conn: the connection
- *
- * Return: 1, 0 if the configuration has no cram-hmac-alg, or a negative errno.
- */
+/* Returns 1 if authentication is configured, 0 if not, or a negative errno. */
 int drbd_auth_begin(struct drbd_auth *auth, struct drbd_connection *conn)
 {
 	char name[CRYPTO_MAX_ALG_NAME], secret[DRBD_SECRET_SIZE];
@@ -49,22 +43,11 @@ int drbd_auth_begin(struct drbd_auth *auth, struct drbd_connection *conn)
 	return err ?: -ECONNREFUSED;
 }
 
-/**
- * drbd_auth_end() - forget what it took
- * @auth: from drbd_auth_begin()
- */
 void drbd_auth_end(struct drbd_auth *auth)
 {
 	crypto_free_shash(auth->tfm);
 }
 
-/**
- * drbd_auth_send_challenge() - ask the peer for its proof
- * @auth: from drbd_auth_begin()
- * @conn: the connection
- *
- * Return: 0, or a negative errno.
- */
 int drbd_auth_send_challenge(struct drbd_auth *auth, struct drbd_connection *conn)
 {
 	const union drbd_wire_body none = {};
@@ -89,15 +72,6 @@ static int proof(struct drbd_auth *auth, struct drbd_connection *conn,
 	return err;
 }
 
-/**
- * drbd_auth_respond() - prove that this node knows the secret
- * @auth: from drbd_auth_begin()
- * @conn: the connection
- * @challenge: of the peer
- * @len: bytes of it
- *
- * Return: 0, or a negative errno.
- */
 int drbd_auth_respond(struct drbd_auth *auth, struct drbd_connection *conn,
 		      const u8 *challenge, unsigned int len)
 {
@@ -105,7 +79,7 @@ int drbd_auth_respond(struct drbd_auth *auth, struct drbd_connection *conn,
 	u8 response[DRBD_WIRE_MAX_DIGEST];
 	int err;
 
-	/* Nobody needs to answer what this node asked itself. */
+	/* Refuse to answer our own challenge. */
 	if (len == sizeof(auth->challenge) && !crypto_memneq(challenge, auth->challenge, len))
 		return -EPROTO;
 	err = proof(auth, conn, challenge, len, conn->res->node_id, response);
@@ -115,15 +89,6 @@ int drbd_auth_respond(struct drbd_auth *auth, struct drbd_connection *conn,
 				auth->size);
 }
 
-/**
- * drbd_auth_check() - see whether the peer knows the secret
- * @auth: from drbd_auth_begin()
- * @conn: the connection
- * @response: what it answered
- * @len: bytes of it
- *
- * Return: whether it does.
- */
 bool drbd_auth_check(struct drbd_auth *auth, struct drbd_connection *conn,
 		     const u8 *response, unsigned int len)
 {

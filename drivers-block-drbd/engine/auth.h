@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Authentication of peers: each proves that it knows the shared secret
+ * Peer authentication with a shared secret
  */
 #ifndef DRBD_ENGINE_AUTH_H
 #define DRBD_ENGINE_AUTH_H
@@ -10,10 +10,10 @@
 #include "connection.h"
 
 /**
- * struct drbd_auth - authentication of a connection that is being set up
- * @tfm: keyed digest
- * @size: bytes of a response
- * @challenge: what this node sent
+ * struct drbd_auth - authentication state during connection setup
+ * @tfm: HMAC keyed with the shared secret
+ * @size: response size in bytes
+ * @challenge: the challenge we sent
  */
 struct drbd_auth {
 	struct crypto_shash *tfm;

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The disk below a device
+ * Backing device and metadata I/O
  *
- * Metadata are written one block at a time, each of them durable before whatever
- * it allows: the superblock before a peer hears of it, a block of the activity log
- * before the writes that it is about. That takes a flush in front of the block, for
- * the data and the bitmap that the block relies on, and FUA for the block itself.
+ * Metadata is written one block at a time, and each block is durable before
+ * anything that depends on it: the superblock before peers are told, an
+ * activity log transaction before the writes it covers. That takes
+ * REQ_PREFLUSH, for the data and bitmap the block relies on, and REQ_FUA.
  *
- * Nothing here allocates memory once the disk is open: it is on the way of writes
- * that free memory.
+ * Nothing here allocates memory after the open, as this is in the writeback
+ * path.
  *
- * A disk may stop to answer. Then whoever waits is told that it has failed, but it still
- * has the memory: that is left alone until the I/O is over, and so the disk stays open.
+ * If the disk stops responding, waiters get an error while their I/O is still
+ * in flight. Its buffers are left alone and the disk stays open until that I/O
+ * completes.
  */
 
 #include <linux/bio.h>
@@ -21,13 +22,13 @@
 #include "faults.h"
 #include "log.h"
 
-/* Pages of the bitmap that are written at the same time */
+/* Bitmap pages written in parallel */
 #define BITMAP_BATCH	16
 
-/* Slots on one device may belong to several devices of DRBD. */
+/* Indexed metadata of several DRBD devices can share one block device. */
 static const char shared_holder[] = "drbd metadata";
 
-/* A page of the bitmap on its way. */
+/* A bitmap page under I/O. */
 struct drbd_bm_page_io {
 	struct bio bio;
 	struct bio_vec vec;
@@ -36,10 +37,10 @@ struct drbd_bm_page_io {
 };
 
 /**
- * struct drbd_bm_batch - pages of the bitmap that are written at the same time
+ * struct drbd_bm_batch - bitmap pages that are written in parallel
  * @backing: the disk
- * @done: all of them are through
- * @pending: number of those that are not, and one more until all are submitted
+ * @done: all writes have completed
+ * @pending: writes in flight, plus one until all are submitted
  * @n: number of pages
  * @io: the pages
  */
@@ -77,8 +78,6 @@ static struct drbd_bm_batch *alloc_batch(void)
 	return batch;
 }
 
-/* ---- waiting ---- */
-
 static void begin_io(struct drbd_backing *backing, bool *done)
 {
 	*done = false;
@@ -87,27 +86,27 @@ static void begin_io(struct drbd_backing *backing, bool *done)
 	spin_unlock_irq(&backing->wait.lock);
 }
 
-/* The disk may be closed when the lock is released. */
+/* @backing may be freed as soon as the lock is dropped. */
 static void end_io(struct drbd_backing *backing, bool *done)
 {
 	unsigned long irq;
 
 	spin_lock_irqsave(&backing->wait.lock, irq);
-	/* pairs with is_over() */
+	/* Pairs with is_over(). */
 	smp_store_release(done, true);
 	backing->flying--;
 	wake_up_all_locked(&backing->wait);
 	spin_unlock_irqrestore(&backing->wait.lock, irq);
 }
 
-/* What the I/O has read can be looked at then. */
+/* If true, the data read by the I/O is visible. */
 static bool is_over(const bool *done)
 {
-	/* pairs with end_io() */
+	/* Pairs with end_io(). */
 	return smp_load_acquire(done);
 }
 
-/* Returns an error if it is not over: then nobody may touch what it has. */
+/* On error the I/O is still in flight; don't touch its bio or buffer. */
 static int wait_for_io(struct drbd_backing *backing, const bool *done)
 {
 	unsigned long limit = READ_ONCE(backing->timeout);
@@ -130,7 +129,7 @@ static void disk_io_done(struct bio *bio)
 	end_io(io->backing, &io->done);
 }
 
-/* With a bio that was initialised. */
+/* Submit the initialized @io->bio and wait for it. */
 static int run_io(struct drbd_backing *backing, struct drbd_disk_io *io)
 {
 	int err;
@@ -147,30 +146,17 @@ static int run_io(struct drbd_backing *backing, struct drbd_disk_io *io)
 	return err;
 }
 
-/**
- * drbd_backing_abort() - do not wait for a disk any more
- * @backing: the disk
- *
- * Whatever is to be read or written from now on fails at once.
- *
- * Context: any.
- */
+/* Stop waiting for metadata I/O, and fail any new one. Any context. */
 void drbd_backing_abort(struct drbd_backing *backing)
 {
 	WRITE_ONCE(backing->aborted, true);
 	wake_up_all(&backing->wait);
 }
 
-/**
- * drbd_tracked_io_begin() - account for I/O that is about to be submitted
- * @backing: the disk; stays open until drbd_tracked_io_end()
- * @io: the I/O
- * @fail: called with @arg if the disk is aborted before that, at any time from now on
- * @arg: for @fail
- *
- * Context: process context.
- *
- * Return: false if the disk was aborted already; @fail has been called then.
+/*
+ * Track I/O that is about to be submitted. If the disk is aborted before
+ * drbd_tracked_io_end(), @fail(@arg) is called, possibly before this returns.
+ * Returns false if the disk was already aborted; @fail has then been called.
  */
 bool drbd_tracked_io_begin(struct drbd_backing *backing, struct drbd_tracked_io *io,
 			   void (*fail)(void *arg), void *arg)
@@ -190,14 +176,9 @@ bool drbd_tracked_io_begin(struct drbd_backing *backing, struct drbd_tracked_io 
 	return ok;
 }
 
-/**
- * drbd_tracked_io_end() - the backing device has completed tracked I/O
- * @backing: the disk
- * @io: the I/O
- *
- * Context: any.
- *
- * Return: true if the caller has to complete it, false if &drbd_tracked_io.fail does.
+/*
+ * The backing device has completed @io. Returns true if the caller must
+ * complete it, false if the fail callback does. Any context.
  */
 bool drbd_tracked_io_end(struct drbd_backing *backing, struct drbd_tracked_io *io)
 {
@@ -213,14 +194,7 @@ bool drbd_tracked_io_end(struct drbd_backing *backing, struct drbd_tracked_io *i
 	return pending;
 }
 
-/**
- * drbd_tracked_io_oldest() - when was the oldest tracked I/O submitted?
- * @backing: the disk
- *
- * Context: any.
- *
- * Return: jiffies, 0 if there is none.
- */
+/* Submission time of the oldest tracked I/O in jiffies, or 0 if none. */
 u64 drbd_tracked_io_oldest(struct drbd_backing *backing)
 {
 	struct drbd_tracked_io *io;
@@ -263,27 +237,15 @@ static int flush(struct drbd_backing *backing, struct block_device *bdev)
 	return err;
 }
 
-/**
- * drbd_data_flush() - make durable what was written to the disk
- * @backing: the disk
- *
- * Context: may sleep.
- *
- * Return: 0, or a negative errno.
- */
+/* Flush the write cache of the data device. */
 int drbd_data_flush(struct drbd_backing *backing)
 {
 	return flush(backing, drbd_data_bdev(backing));
 }
 
-/**
- * drbd_flush_external() - flush the data before external metadata vouches for it
- * @backing: the backing devices
- *
- * The REQ_PREFLUSH of a metadata write only covers the disk that it goes to.
- *
- * Context: may sleep.
- * Return: 0, or a negative errno.
+/*
+ * Flush the data before external metadata declares it stable: the REQ_PREFLUSH
+ * of a metadata write only covers the disk that it goes to. May sleep.
  */
 int drbd_flush_external(struct drbd_backing *backing)
 {
@@ -292,8 +254,6 @@ int drbd_flush_external(struct drbd_backing *backing)
 		return 0;
 	return drbd_data_flush(backing);
 }
-
-/* ---- life ---- */
 
 static void put_batch(struct drbd_bm_batch *batch)
 {
@@ -322,16 +282,14 @@ static void free_memory(struct drbd_backing *backing)
 }
 
 /**
- * drbd_backing_open() - open the block devices of a disk
- * @data: path of the device that has the data
- * @meta: path of the device that has the metadata
- * @idx: where the metadata is
- * @meta_failed: set if it was @meta that could not be opened
+ * drbd_backing_open() - open the block devices for data and metadata
+ * @data: path of the data device
+ * @meta: path of the metadata device
+ * @idx: metadata location, DRBD_MD_IDX_* or an index
+ * @meta_failed: set if @meta could not be opened
  *
- * Whether @idx goes with the devices is up to drbd_md_check_device(); @area is not
- * known before the superblock is read. Source: spec/metadata.md 2.1.
- *
- * Context: may sleep.
+ * The caller validates @idx with drbd_md_check_device(), and sets
+ * &drbd_backing.area after reading the superblock.
  *
  * Return: the disk, or an ERR_PTR().
  */
@@ -377,13 +335,6 @@ free:
 	return ERR_PTR(err);
 }
 
-/**
- * drbd_backing_link() - create the links in "slaves" and "holders" in sysfs
- * @backing: the disk
- * @holder: the DRBD device
- *
- * Return: 0, or a negative errno.
- */
 int drbd_backing_link(struct drbd_backing *backing, struct gendisk *holder)
 {
 	int err = bd_link_disk_holder(drbd_data_bdev(backing), holder);
@@ -398,10 +349,7 @@ int drbd_backing_link(struct drbd_backing *backing, struct gendisk *holder)
 	return err;
 }
 
-/**
- * drbd_backing_unlink() - undo drbd_backing_link(), before del_gendisk() of the holder
- * @backing: the disk
- */
+/* Must be called before del_gendisk() of the holder. */
 void drbd_backing_unlink(struct drbd_backing *backing)
 {
 	if (!backing->holder)
@@ -411,17 +359,12 @@ void drbd_backing_unlink(struct drbd_backing *backing)
 	backing->holder = NULL;
 }
 
-/**
- * drbd_backing_close() - close the block devices of a disk
- * @backing: the disk, which nobody uses any more
- *
- * Context: may sleep, until the disk has given back what it has.
- */
+/* Waits for all I/O, including aborted I/O, to complete. */
 void drbd_backing_close(struct drbd_backing *backing)
 {
 	wait_event(backing->wait, !READ_ONCE(backing->flying));
 	cancel_work_sync(&backing->fail_work);
-	/* Who ended the last one may still be at it. */
+	/* Wait for the last end_io() to drop the lock. */
 	spin_lock_irq(&backing->wait.lock);
 	spin_unlock_irq(&backing->wait.lock);
 	bdev_fput(backing->meta);
@@ -441,7 +384,7 @@ static int block_io(struct drbd_backing *backing, u64 sector, blk_opf_t opf)
 	io->bio.bi_iter.bi_sector = sector;
 	bio_add_virt_nofail(&io->bio, backing->block, DRBD_MD_BLOCK_SIZE);
 	err = run_io(backing, io);
-	/* What comes next must not get into what the disk is still writing. */
+	/* The disk still owns the buffer; switch to the spare. */
 	if (err == -ETIMEDOUT && !backing->lost) {
 		backing->lost = backing->block;
 		backing->block = backing->spare;
@@ -450,13 +393,7 @@ static int block_io(struct drbd_backing *backing, u64 sector, blk_opf_t opf)
 	return err;
 }
 
-/**
- * drbd_md_read() - read a block of metadata into @backing->block
- * @backing: the disk, with @io held
- * @sector: first sector of the block
- *
- * Return: 0, or a negative errno.
- */
+/* Read a metadata block into @backing->block, with @backing->io held. */
 int drbd_md_read(struct drbd_backing *backing, u64 sector)
 {
 	if (drbd_fault(backing->minor, DRBD_FAULT_MD_READ))
@@ -464,27 +401,15 @@ int drbd_md_read(struct drbd_backing *backing, u64 sector)
 	return block_io(backing, sector, REQ_OP_READ | REQ_META | REQ_PRIO);
 }
 
-/**
- * drbd_md_flush() - make durable what was written of the bitmap
- * @backing: the disk
- *
- * Context: may sleep.
- *
- * Return: 0, or a negative errno.
- */
+/* Make completed bitmap writes durable. */
 int drbd_md_flush(struct drbd_backing *backing)
 {
 	return backing->no_flush ? 0 : flush(backing, drbd_meta_bdev(backing));
 }
 
-/**
- * drbd_md_write() - write @backing->block, durably, after all that was written before
- * @backing: the disk, with @io held
- * @sector: first sector of the block
- *
- * Source: spec/metadata.md 7.
- *
- * Return: 0, or a negative errno.
+/*
+ * Write @backing->block with preflush and FUA, unless md-flushes is off. The
+ * caller holds @backing->io.
  */
 int drbd_md_write(struct drbd_backing *backing, u64 sector)
 {
@@ -502,15 +427,7 @@ static u64 bitmap_sector(const struct drbd_backing *backing, unsigned int page)
 	return backing->area.bitmap + (u64)page * (DRBD_BM_PAGE_SIZE >> SECTOR_SHIFT);
 }
 
-/**
- * drbd_bm_load() - read a bitmap
- * @backing: the disk
- * @bm: bitmap with pages that nobody else uses; bits are not counted
- *
- * Context: may sleep.
- *
- * Return: 0, or a negative errno.
- */
+/* Read the pages of @bm, which is not in use yet. Does not count the bits. */
 int drbd_bm_load(struct drbd_backing *backing, struct drbd_bitmap *bm)
 {
 	unsigned int page;
@@ -527,7 +444,7 @@ int drbd_bm_load(struct drbd_backing *backing, struct drbd_bitmap *bm)
 	return 0;
 }
 
-/* Copies the next page, so that its bits can change while it is written. */
+/* Copy the next page, so that its bits can change during the write. */
 static bool take_page(struct drbd_bm_batch *batch, struct drbd_bitmap *bm, spinlock_t *lock,
 		      enum drbd_bm_class class, unsigned int *next, bool *cleared)
 {
@@ -580,7 +497,7 @@ static void give_back_batch(struct drbd_bm_batch *batch, struct drbd_bitmap *bm,
 	spin_unlock_irq(lock);
 }
 
-/* Waits for the pages of a batch; those that failed are to be written again. */
+/* Wait for a batch, and redirty the pages that failed. */
 static int finish_batch(struct drbd_bm_batch *batch, struct drbd_bitmap *bm, spinlock_t *lock)
 {
 	int err;
@@ -603,19 +520,7 @@ static int finish_batch(struct drbd_bm_batch *batch, struct drbd_bitmap *bm, spi
 	return err;
 }
 
-/**
- * drbd_bm_write_held() - write pages of a bitmap that nobody else writes
- * @backing: the disk, with @bitmap_io held
- * @bm: the bitmap
- * @lock: protects @bm
- * @class: which pages
- *
- * See drbd_bm_write().
- *
- * Context: may sleep.
- *
- * Return: 0, or a negative errno; pages that were not written stay marked.
- */
+/* drbd_bm_write() for callers that hold @backing->bitmap_io. */
 int drbd_bm_write_held(struct drbd_backing *backing, struct drbd_bitmap *bm, spinlock_t *lock,
 		       enum drbd_bm_class class)
 {
@@ -625,7 +530,7 @@ int drbd_bm_write_held(struct drbd_backing *backing, struct drbd_bitmap *bm, spi
 	int err = 0;
 
 	lockdep_assert_held(&backing->bitmap_io);
-	/* It may have outgrown its place on a disk that failed to make room for it. */
+	/* After a failed resize, the bitmap may not fit its on-disk area. */
 	if (READ_ONCE(backing->aborted) ||
 	    bitmap_sector(backing, bm->layout.pages) >
 	    backing->area.bitmap + backing->area.bitmap_sectors)
@@ -635,7 +540,7 @@ int drbd_bm_write_held(struct drbd_backing *backing, struct drbd_bitmap *bm, spi
 		cleared = false;
 		while (more && batch->n < BITMAP_BATCH)
 			more = take_page(batch, bm, lock, class, &next, &cleared);
-		/* A cleared bit must not survive a crash that the data does not survive. */
+		/* A cleared bit must not become durable before its data. */
 		if (cleared && READ_ONCE(backing->flush_data))
 			err = drbd_data_flush(backing);
 		if (err) {
@@ -650,19 +555,17 @@ int drbd_bm_write_held(struct drbd_backing *backing, struct drbd_bitmap *bm, spi
 }
 
 /**
- * drbd_bm_write() - write pages of a bitmap
+ * drbd_bm_write() - write bitmap pages to the metadata device
  * @backing: the disk
  * @bm: the bitmap
  * @lock: protects @bm
- * @class: which pages
+ * @class: which pages to write
  *
- * Pages are copied: bits may change meanwhile, which marks the page anew. Nothing
- * is flushed; the next block of metadata sees to that. When this returns, earlier
- * writes of these pages are over as well. Source: spec/metadata.md 9.8.
+ * Bits may change during the write, which redirties the page. The pages are not
+ * flushed; the next metadata block write does that. On return, earlier writes
+ * of these pages have completed too.
  *
- * Context: may sleep.
- *
- * Return: 0, or a negative errno; pages that were not written stay marked.
+ * Return: 0, or a negative errno; unwritten pages stay dirty.
  */
 int drbd_bm_write(struct drbd_backing *backing, struct drbd_bitmap *bm, spinlock_t *lock,
 		  enum drbd_bm_class class)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * The disk below a device: its block devices, and the blocks of its metadata
+ * Backing device and metadata I/O
  */
 #ifndef DRBD_ENGINE_BACKING_H
 #define DRBD_ENGINE_BACKING_H
@@ -18,11 +18,11 @@ struct drbd_backing;
 struct drbd_bm_batch;
 
 /**
- * struct drbd_disk_io - I/O that nobody has to wait for to the end
- * @bio: the I/O
- * @vec: its data
- * @backing: its disk
- * @done: it is over
+ * struct drbd_disk_io - metadata I/O whose waiter may give up early
+ * @bio: the bio
+ * @vec: its only segment
+ * @backing: the disk
+ * @done: the bio has completed
  */
 struct drbd_disk_io {
 	struct bio bio;
@@ -32,11 +32,11 @@ struct drbd_disk_io {
 };
 
 /**
- * struct drbd_tracked_io - I/O for a peer or a resync, subject to disk-timeout
- * @entry: in &drbd_backing.tracked; empty once it was failed
- * @submitted: when, in jiffies
- * @fail: completes it with an error while the backing device still has it
- * @arg: for @fail
+ * struct drbd_tracked_io - peer or resync I/O that is subject to disk-timeout
+ * @entry: entry in &drbd_backing.tracked; empty once failed
+ * @submitted: submission time, in jiffies
+ * @fail: completes it with an error while it is still in flight
+ * @arg: argument of @fail
  */
 struct drbd_tracked_io {
 	struct list_head entry;
@@ -46,33 +46,35 @@ struct drbd_tracked_io {
 };
 
 /**
- * struct drbd_backing - the disk below a device
- * @data: opened device for the data
- * @meta: opened device for the metadata; may be the same block device
- * @holder: the DRBD device, while sysfs links it with @data and @meta
- * @minor: of the device, for simulated faults
- * @idx: where the metadata is, DRBD_MD_IDX_* or the number of a slot
- * @no_flush: the option md-flushes is off: neither flush nor FUA
- * @flush_data: the option disk-flushes
- * @area: sectors of the metadata; changes with @io and @bitmap_io held
- * @io: serialises writes of superblock and activity log, protects @block
- * @torn: activity log and bitmap were not all written to where they are looked for
- * @block: a block of metadata on its way, of DRBD_MD_BLOCK_SIZE bytes
- * @bitmap_io: serialises writes of the bitmap
- * @bitmap_writes: pages of the bitmap written so far
- * @batch: pages of the bitmap on their way
- * @flush_io: serialises flushes of the data
- * @flush: a flush on its way
- * @block_io: @block on its way
- * @spare: takes the place of @block when that cannot be used any more
- * @lost: that, since then
- * @timeout: how long the disk may take, in jiffies; 0 for as long as it likes
- * @aborted: the disk is given up: nothing is read or written any more
- * @wait: woken when I/O is over; its lock protects @flying
- * @flying: number of those that are not
- * @tracked: &struct drbd_tracked_io, oldest first; under the lock of @wait
- * @fail_tracked: @fail_work has run, no more is accepted; likewise
- * @fail_work: fails all of @tracked, once the disk state says that the disk is gone
+ * struct drbd_backing - an attached disk
+ * @data: data device
+ * @meta: metadata device; may be the same block device
+ * @holder: the DRBD device, while it is linked in sysfs as holder
+ * @minor: minor of the DRBD device, for logging and fault injection
+ * @idx: metadata location, DRBD_MD_IDX_* or an index
+ * @no_flush: md-flushes is off: use neither flush nor FUA for metadata
+ * @flush_data: disk-flushes is on
+ * @area: metadata sectors; changed with @io and @bitmap_io held
+ * @io: serializes superblock and activity log I/O, protects @block
+ * @torn: moving the metadata failed halfway; activity log and bitmap on disk
+ *   are invalid
+ * @block: buffer for one metadata block of DRBD_MD_BLOCK_SIZE bytes
+ * @bitmap_io: serializes bitmap writes
+ * @bitmap_writes: number of bitmap pages written
+ * @batch: buffers for bitmap writes
+ * @flush_io: serializes use of @flush
+ * @flush: flush request
+ * @block_io: I/O on @block
+ * @spare: replaces @block after a timeout
+ * @lost: the former @block, which timed-out I/O may still access
+ * @timeout: disk-timeout in jiffies; 0 for none
+ * @aborted: all further metadata I/O fails
+ * @wait: woken on I/O completion; its lock protects @flying, @tracked and
+ *   @fail_tracked
+ * @flying: number of metadata and tracked I/Os in flight
+ * @tracked: list of &struct drbd_tracked_io, oldest first
+ * @fail_tracked: @fail_work has run; no more tracked I/O is accepted
+ * @fail_work: fails all of @tracked, after the disk state has changed
  */
 struct drbd_backing {
 	struct file *data;
@@ -83,13 +85,13 @@ struct drbd_backing {
 	bool no_flush;
 	bool flush_data;
 	struct drbd_md_area area;
-	struct mutex io; /* writes of superblock and activity log */
+	struct mutex io; /* superblock and activity log I/O */
 	bool torn;
 	void *block;
-	struct mutex bitmap_io; /* writes of the bitmap */
+	struct mutex bitmap_io; /* bitmap writes */
 	u64 bitmap_writes;
 	struct drbd_bm_batch *batch;
-	struct mutex flush_io; /* flushes of the data */
+	struct mutex flush_io; /* protects flush */
 	struct drbd_disk_io flush;
 	struct drbd_disk_io block_io;
 	void *spare;
@@ -103,23 +105,11 @@ struct drbd_backing {
 	struct work_struct fail_work;
 };
 
-/**
- * drbd_data_bdev() - get the block device that has the data
- * @backing: the disk
- *
- * Return: the block device.
- */
 static inline struct block_device *drbd_data_bdev(const struct drbd_backing *backing)
 {
 	return file_bdev(backing->data);
 }
 
-/**
- * drbd_meta_bdev() - get the block device that has the metadata
- * @backing: the disk
- *
- * Return: the block device.
- */
 static inline struct block_device *drbd_meta_bdev(const struct drbd_backing *backing)
 {
 	return file_bdev(backing->meta);

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Exchange of bitmaps at the start of a resync
+ * Bitmap exchange at the start of a resync
  *
- * The source sends its bitmap, the target adds it to its own and sends back what it
- * has then, which the source adds to its own. Both have the same then.
- *
- * Source: spec/resync.md 3.2, 3.3.
+ * The source sends its bitmap. The target ORs it into its own and sends back
+ * the result, which the source ORs in too, so both end up with the same bits.
  */
 
 #include <linux/blkdev.h>
@@ -19,13 +17,9 @@
 #define HEADER_SIZE_100	16
 #define PROTO_HEADER_100	100
 
-/**
- * drbd_bitmap_write() - write what has changed of the bitmap
- * @dev: the device, with a reference to its disk
- *
- * Context: may sleep.
- *
- * Return: whether it was; else the disk is given up.
+/*
+ * Write out changed bitmap pages; the caller holds a disk reference. On an I/O
+ * error, fails the disk and returns false.
  */
 bool drbd_bitmap_write(struct drbd_device *dev)
 {
@@ -50,7 +44,7 @@ static void set_sending(struct drbd_device *dev, int slot, bool sending)
 	spin_unlock_irq(&dev->bm_lock);
 }
 
-/* All bits should have been set, and this node was interrupted. */
+/* Finish setting all bits for a full sync, if that was interrupted. */
 static void complete_full_sync(struct drbd_peer_device *pd, int slot)
 {
 	struct drbd_device *dev = pd->dev;
@@ -88,7 +82,7 @@ static int send_part(struct drbd_peer_device *pd, enum drbd_bm_packet packet, co
 				       part + sizeof(body.encoding), size - sizeof(body.encoding));
 }
 
-/* DRBD 9.3 and 8.4 accept no other packet between those of a bitmap. */
+/* DRBD 9.3 and 8.4 accept no other packet in the middle of a bitmap. */
 static int send_parts(struct drbd_peer_device *pd, struct drbd_bm_xfer *tx, int slot, u8 *part)
 {
 	enum drbd_bm_packet packet;
@@ -117,7 +111,10 @@ static void log_sent(struct drbd_peer_device *pd, const struct drbd_bm_xfer *tx)
 		  drbd_bm_xfer_saved(tx) / 10);
 }
 
-/* With a reference to the disk. Sets of bits meanwhile reach the peer some other way. */
+/*
+ * The caller holds a disk reference. Bits set during the transfer reach the
+ * peer by other packets.
+ */
 static void send_slot(struct drbd_peer_device *pd, int slot)
 {
 	struct drbd_connection *conn = pd->conn;
@@ -143,14 +140,10 @@ static void send_slot(struct drbd_peer_device *pd, int slot)
 		log_sent(pd, &tx);
 }
 
-/**
- * drbd_bitmap_wait() - wait until no comparison changes the bitmap towards a peer
- * @pd: which peer, of which volume; its replication state is beyond Established
- *
- * One that began before may still be at it, and would undo what a resync begins with. No
- * other one will touch it.
- *
- * Context: may sleep.
+/*
+ * Wait for a UUID comparison that may still be changing the peer's bitmap, and
+ * would undo the start of the resync. No new one can do so, as the replication
+ * state is already beyond Established.
  */
 void drbd_bitmap_wait(struct drbd_peer_device *pd)
 {
@@ -158,12 +151,6 @@ void drbd_bitmap_wait(struct drbd_peer_device *pd)
 	mutex_unlock(&pd->compare);
 }
 
-/**
- * drbd_bitmap_send() - send the bitmap towards a peer to it
- * @pd: which peer, of which volume
- *
- * Context: may sleep.
- */
 void drbd_bitmap_send(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
@@ -178,8 +165,6 @@ void drbd_bitmap_send(struct drbd_peer_device *pd)
 	}
 	drbd_volume_put_disk(dev);
 }
-
-/* ---- reception ---- */
 
 static int bad_part(struct drbd_peer_device *pd, struct drbd_packet *p,
 		    const struct drbd_bm_fault *fault)
@@ -220,7 +205,7 @@ static int merge_plain(struct drbd_peer_device *pd, struct drbd_packet *p, int s
 	return rv;
 }
 
-/* With a reference to the disk. */
+/* The caller holds a disk reference. */
 static int merge(struct drbd_peer_device *pd, struct drbd_packet *p, int slot)
 {
 	struct drbd_resync *r = &pd->resync;
@@ -258,7 +243,7 @@ static bool may_take(struct drbd_peer_device *pd)
 	return ready;
 }
 
-/* A source that was not expected waits for an answer as well. */
+/* Even an unexpected source waits for our bitmap in reply. */
 static void join(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
@@ -307,22 +292,17 @@ static void got_all(struct drbd_peer_device *pd)
 			      drbd_volume_out_of_sync(pd->dev, pd->conn->node_id));
 }
 
-/**
- * drbd_bitmap_got() - P_BITMAP or P_COMPRESSED_BITMAP
- * @pd: from which peer, for which volume
- * @p: the packet
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno for the reason to drop the connection.
- */
+/* Receive P_BITMAP or P_COMPRESSED_BITMAP. */
 int drbd_bitmap_got(struct drbd_peer_device *pd, struct drbd_packet *p)
 {
 	struct drbd_cluster *cl = &pd->dev->res->cluster;
 	struct drbd_device *dev = pd->dev;
 	int rv = 0, slot;
 
-	/* An own commit has to take effect. That of a peer may be behind this in the stream. */
+	/*
+	 * Let our own two-phase commit take effect. Don't wait for a peer's:
+	 * its COMMIT may follow this packet in the stream.
+	 */
 	if (wait_event_interruptible(cl->wait, READ_ONCE(cl->tp.state) != DRBD_TWOPC_APPLYING) ||
 	    wait_event_interruptible(dev->res->st.wait, may_take(pd)))
 		return -EINTR;

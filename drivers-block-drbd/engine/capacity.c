@@ -1,18 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The size of a device, and what goes with it on the disk
+ * Changing the size of a device and its metadata
  *
- * A device of another size has a bitmap of another size. Where the metadata are at the end
- * of the disk, they have to follow that end before the blocks that they were on become part
- * of the device. Applications and peers read and write all the time; only writes to extents
- * that are not in the activity log wait.
+ * The bitmap is resized with the device. Internal metadata must move to the new
+ * end of the disk before its old location becomes part of the device. I/O
+ * continues meanwhile; only writes that need an activity log transaction wait.
  *
- * A crash must find valid metadata, in the old place or in the new one. Activity log and
- * bitmap are written first, and the superblock makes them count. When the new place overlaps
- * the old one this is not possible: then the superblock goes first, and says that nothing
- * is known, until the others are there.
- *
- * Source: spec/metadata.md 9.11, spec/resync.md 8.2.
+ * After a crash, there must be valid metadata in the old or the new location.
+ * So activity log and bitmap are written first, and the superblock commits
+ * them. If the two locations overlap, a superblock that marks both as invalid
+ * is written first.
  */
 
 #include <linux/bitmap.h>
@@ -20,7 +17,7 @@
 
 #include "volume.h"
 
-/* A disk whose device gets another size. */
+/* Context of a resize in progress. */
 struct resizing {
 	struct drbd_device *dev;
 	struct drbd_backing *backing;
@@ -31,10 +28,10 @@ struct resizing {
 	struct drbd_al_ring ring;
 	struct drbd_bm_layout bits;
 	struct drbd_bm_buffer buffer;
-	unsigned int pages;	/* that the bitmap had */
+	unsigned int pages;	/* of the old bitmap */
 };
 
-/* Works out what changes. */
+/* Compute the new metadata and bitmap layout. */
 static int plan(struct resizing *z, const struct drbd_new_size *to)
 {
 	u64 md_capacity = bdev_nr_sectors(drbd_meta_bdev(z->backing));
@@ -79,9 +76,7 @@ static bool overlaps(const struct resizing *z)
 	return from->first <= to->last && to->first <= from->last;
 }
 
-/* ---- bitmap ---- */
-
-/* What is cut off must not count, wherever bits are counted. */
+/* Clear the bits beyond the new end, to keep the bit counts right. */
 static void clear_tail(struct resizing *z)
 {
 	struct drbd_device *dev = z->dev;
@@ -101,7 +96,6 @@ static void clear_tail(struct resizing *z)
 	}
 }
 
-/* With &drbd_backing.bitmap_io held. */
 static void exchange_bitmap(struct resizing *z)
 {
 	struct drbd_device *dev = z->dev;
@@ -131,7 +125,7 @@ static void exchange_bitmap(struct resizing *z)
 	*to = (struct drbd_bm_buffer) {};
 }
 
-/* The last block of the device may have been a partial one: the rest of it is new. */
+/* The old last bit may have covered a partial block, whose rest is new. */
 static void mark_last_block(struct resizing *z, u64 before)
 {
 	unsigned int shift = z->bits.shift - SECTOR_SHIFT, slot;
@@ -143,9 +137,6 @@ static void mark_last_block(struct resizing *z, u64 before)
 		drbd_slot_set(z->dev, slot, last);
 }
 
-/* ---- metadata ---- */
-
-/* With &drbd_backing.bitmap_io held. */
 static int move_metadata(struct resizing *z)
 {
 	struct drbd_backing *backing = z->backing;
@@ -167,7 +158,7 @@ static int move_metadata(struct resizing *z)
 	dev->sb.layout = z->layout;
 	dev->sb.effective_size = z->sectors;
 	err = err ?: drbd_volume_put_sb(dev, backing, false);
-	/* The disk is given up; what it has to remember goes to where it will be looked for. */
+	/* The disk fails; the old location is still the valid one. */
 	if (err && !blind) {
 		backing->area = from;
 		dev->sb.layout = layout;
@@ -224,7 +215,7 @@ static int change_disk(struct resizing *z)
 	return err;
 }
 
-/* With a reference to the disk. */
+/* The caller holds a disk reference. */
 static int resize_disk(struct drbd_device *dev, const struct drbd_new_size *to)
 {
 	struct resizing *z = kzalloc_obj(*z, GFP_NOIO);
@@ -244,7 +235,7 @@ static int resize_disk(struct drbd_device *dev, const struct drbd_new_size *to)
 	err = drbd_bitmap_alloc(&z->buffer, z->pages, z->bits.pages);
 	if (err)
 		goto out;
-	/* Nobody may write any more to what is cut off. */
+	/* When shrinking, first stop new I/O beyond the new end. */
 	if (to->sectors < get_capacity(dev->disk))
 		set_capacity_and_notify(dev->disk, to->sectors);
 	err = change_disk(z);
@@ -256,14 +247,15 @@ out:
 
 /**
  * drbd_volume_resize() - change the size of a device
- * @dev: the device, with a disk or without; &drbd_device.resizing is held
+ * @dev: the device, which may be diskless
  * @to: the new size
  *
- * Context: may sleep, until the disk has its metadata; does not wait for requests.
+ * Waits for the metadata writes, but not for in-flight requests.
  *
- * Return: 0; or a negative errno, and the device has its old size: -ENOMEM without memory
- * for the bitmap, -ENOSPC if the disk is too small, -E2BIG if the activity log would be too
- * small for what it has to keep; others if the disk failed, which has been given up.
+ * Context: &drbd_device.resizing held.
+ * Return: 0; -ENOMEM, -ENOSPC (disk too small) or -E2BIG (activity log too
+ * small for al-extents) with the size unchanged; or another negative errno if
+ * the disk has failed.
  */
 int drbd_volume_resize(struct drbd_device *dev, const struct drbd_new_size *to)
 {

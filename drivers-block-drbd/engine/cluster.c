@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Changes that the whole cluster has to agree on
+ * Cluster-wide state changes (two-phase commit)
  *
- * What concerns a two-phase commit comes from many sides: commands, the receivers
- * of all connections, answers that arrive in softirqs, timers, lost connections.
- * The automaton sees one of these at a time, together with the state as it is at
- * that moment: it is called with the state lock held. What it wants to be done
- * sleeps, and is done with the mutex of the cluster held, so that lists of actions
- * do not mix. Requests are handled by the receiver of their connection, since what
- * follows them on that stream relies on them; anything that comes from where one
- * may not sleep is handed to a work item.
+ * Events come from admin commands, receivers, replies in softirq context,
+ * timers and lost connections. The state machine handles one at a time under
+ * the state lock, so it sees a consistent state, and returns a list of actions.
+ * These may sleep and run under &drbd_cluster.mutex, so lists do not
+ * interleave.
+ *
+ * Requests are handled directly by the receiver, because the packets after them
+ * depend on the outcome. Events from atomic context are deferred to a work
+ * item.
  */
 
 #include <linux/bitfield.h>
@@ -34,10 +35,10 @@
 #include "resize.h"
 #include "volume.h"
 
-/* A peer that has not answered a PREPARE by then is pinged, to find out whether it is dead. */
+/* Ping a peer that has not replied to a PREPARE within this time. */
 #define PROBE_MS	20
 
-/* Unprocessed answers of one peer; it owes one for each PREPARE. */
+/* Limit on unprocessed replies per peer; each PREPARE gets only one. */
 #define MAX_REPLIES	256
 
 struct reply {
@@ -47,7 +48,7 @@ struct reply {
 	struct drbd_twopc_msg msg;
 };
 
-/* What follows when a list of actions is done; each leads to another list. */
+/* Results of an action list, to be fed back into the state machine. */
 struct follow {
 	u64 unsent;
 	bool checked;
@@ -63,7 +64,7 @@ struct follow {
 	s64 bad_value;
 };
 
-/* Locked. Has a peer without a disk seen newer data? */
+/* Has a diskless peer seen newer data than we have? */
 static bool is_behind(struct drbd_device *dev)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -148,8 +149,6 @@ static void fill_env(struct drbd_resource *res, struct drbd_twopc_env *env)
 	}
 }
 
-/* ---- what a change is to this node ---- */
-
 static void apply_volume(struct drbd_states *st, int peer, int d, u32 mask, u32 val)
 {
 	int c = drbd_states_conn(st, peer);
@@ -164,7 +163,7 @@ static void apply_volume(struct drbd_states *st, int peer, int d, u32 mask, u32 
 		pd->new.repl = conn;
 }
 
-/* Proposes what a peer wants, as this node sees it. */
+/* Translate a peer's request into our new state. */
 static enum drbd_rv apply_word(struct drbd_states *st, const struct drbd_twopc_msg *msg)
 {
 	struct drbd_wire_change change = { .mask = msg->mask, .val = msg->value };
@@ -185,7 +184,7 @@ static enum drbd_rv apply_word(struct drbd_states *st, const struct drbd_twopc_m
 
 		if (!all && msg->volume != st->s.dev[d].volume)
 			continue;
-		/* A disk that is worse already need not be outdated. */
+		/* Don't outdate a disk that is already in a worse state. */
 		if (drbd_twopc_is_disconnect(msg) && st->s.dev[d].old.disk < DRBD_D_OUTDATED)
 			mask &= ~DRBD_STATE_DISK;
 		if (drbd_twopc_is_disconnect(msg) && pd->old.disk < DRBD_D_OUTDATED)
@@ -293,7 +292,7 @@ static void outdate_far(struct drbd_states *st, u64 far)
 	}
 }
 
-/* The role of a peer is in its P_STATEs, but a resource without volumes sends none. */
+/* P_STATE carries the peer's role, but only if there are volumes. */
 static void take_peer_role(struct drbd_states *st, int peer, u64 primary_nodes)
 {
 	int c = drbd_states_conn(st, peer);
@@ -324,7 +323,7 @@ static void propose(struct drbd_resource *res, const struct drbd_twopc_msg *msg,
 			outdate_far(st, apply->far_nodes);
 	} else if (apply->scope != DRBD_TWOPC_FAR) {
 		apply_word(st, msg);
-		/* Promoted by force: its data is the one that counts from now on. */
+		/* A forced promotion: the peer's data is now authoritative. */
 		if (drbd_twopc_role_value(msg) == DRBD_ROLE_PRIMARY && msg->mask & DRBD_STATE_DISK)
 			drbd_handshake_consider(res, msg->initiator);
 		if (drbd_twopc_is_connect(msg))
@@ -344,7 +343,7 @@ static const char *remote_cause(struct drbd_resource *res, const struct drbd_two
 	return drbd_twopc_is_connect(msg) && msg->target == res->node_id ? "connected" : "remote";
 }
 
-/* This side of a split has kept quorum, so the other side has none. */
+/* We kept quorum, so the nodes on the other side have lost it. */
 static void drop_departed(struct drbd_states *st, u64 departed)
 {
 	struct drbd_change chg;
@@ -375,13 +374,13 @@ static enum drbd_rv apply(struct drbd_resource *res, const struct drbd_twopc_msg
 		drbd_handshake_prepare(res, msg->initiator);
 	if (apply->recalc || drbd_twopc_is_empty(msg))
 		flags |= DRBD_CHG_FORCE_RECALC;
-	/* Who has agreed cannot refuse any more: the others go on. */
+	/* Once we have agreed we cannot refuse: the others commit anyway. */
 	if (!apply->initiator || drbd_twopc_is_connect(msg))
 		flags |= DRBD_CHG_HARD;
 	drbd_change_begin(&chg, &res->st, flags);
 	chg.cause = apply->initiator ? own->cause : remote_cause(res, msg);
 	propose(res, msg, apply);
-	/* A far node has nothing else to change when a member leaves. */
+	/* On an indirectly connected node, only the members change. */
 	if (drbd_twopc_is_disconnect(msg) && res->st.s.new.members != res->st.s.old.members)
 		chg.flags |= DRBD_CHG_FORCE_RECALC;
 	drbd_handshake_attaches(res);
@@ -398,9 +397,7 @@ static enum drbd_rv apply(struct drbd_resource *res, const struct drbd_twopc_msg
 	return rv == DRBD_SS_NOTHING_TO_DO ? DRBD_SS_SUCCESS : rv;
 }
 
-/* ---- actions ---- */
-
-/* Sends to all nodes of a mask. Returns those that it could not be sent to. */
+/* Returns the mask of nodes to which sending failed. */
 static u64 send_all(struct drbd_resource *res, u64 nodes, const struct drbd_twopc_msg *msg)
 {
 	u64 unsent = 0;
@@ -423,8 +420,9 @@ static u64 send_all(struct drbd_resource *res, u64 nodes, const struct drbd_twop
 	return unsent;
 }
 
-/* A peer that is left closes its streams as soon as it has the commit, which may be before
- * this node has applied it: no reason to take it for a failure.
+/*
+ * On a graceful disconnect, the peer closes its streams as soon as it has the
+ * COMMIT, possibly before we have applied it. That is not a network failure.
  */
 static void set_leaving(struct drbd_cluster *cl, const struct drbd_own_change *own, bool leaving)
 {
@@ -593,7 +591,7 @@ static bool next_list(struct drbd_resource *res, struct follow *f)
 	return true;
 }
 
-/* Does what the automaton said, and what follows from that. */
+/* Run the pending actions, and those that follow from their results. */
 static void run(struct drbd_resource *res, struct follow *f)
 {
 	unsigned int i;
@@ -605,26 +603,15 @@ static void run(struct drbd_resource *res, struct follow *f)
 	} while (next_list(res, f));
 }
 
-/* ---- events ---- */
-
-/**
- * drbd_cluster_active() - is a two-phase commit active?
- * @res: the resource
- *
- * Return: true if so; it may have begun or ended meanwhile, unless the state lock is
- * held.
- */
+/* Is a two-phase commit in progress? Stable only under the state lock. */
 bool drbd_cluster_active(struct drbd_resource *res)
 {
 	return READ_ONCE(res->cluster.tp.state) != DRBD_TWOPC_IDLE;
 }
 
-/**
- * drbd_cluster_packet() - take a request of a two-phase commit
- * @conn: connection that it came from
- * @msg: PREPARE, COMMIT or ABORT
- *
- * Context: the receiver of @conn; it may have to wait for another transaction.
+/*
+ * Handle PREPARE, COMMIT or ABORT. Called by the receiver, which may have to
+ * wait here for another transaction to end.
  */
 void drbd_cluster_packet(struct drbd_connection *conn, const struct drbd_twopc_msg *msg)
 {
@@ -759,7 +746,7 @@ int drbd_cluster_request_84(struct drbd_connection *conn,
 	return err;
 }
 
-/* Is this node about to commit that it connects a peer? */
+/* Are we applying our own transaction to connect this peer? */
 static bool connects(struct drbd_connection *conn)
 {
 	struct drbd_resource *res = conn->res;
@@ -773,13 +760,9 @@ static bool connects(struct drbd_connection *conn)
 	return does;
 }
 
-/**
- * drbd_cluster_wait_connected() - let a commit take effect that connects a peer
- * @conn: connection to the peer, which may be through with it already
- *
- * What the peer tells after the commit is not part of the handshake any more.
- *
- * Context: the receiver of @conn.
+/*
+ * Wait until our commit that connects the peer has taken effect. The peer may
+ * be done already, and what it sends next is not part of the handshake.
  */
 void drbd_cluster_wait_connected(struct drbd_connection *conn)
 {
@@ -810,13 +793,7 @@ static void queue_reply(struct drbd_connection *conn,
 	queue_work(drbd_twopc_wq, &conn->res->cluster.work);
 }
 
-/**
- * drbd_cluster_reply() - take an answer to a PREPARE
- * @conn: connection that it came from
- * @msg: YES, NO or RETRY
- *
- * Context: any.
- */
+/* Queue a YES, NO or RETRY reply for processing. Any context. */
 void drbd_cluster_reply(struct drbd_connection *conn, const struct drbd_twopc_msg *msg)
 {
 	queue_reply(conn, msg, 0);
@@ -855,7 +832,7 @@ static void take_reply(struct drbd_resource *res, struct reply *reply)
 	struct drbd_twopc_env env;
 	struct follow f = {};
 
-	/* The packet does not say what it is about. */
+	/* The packet does not say which kind of transaction it answers. */
 	msg->resize = drbd_twopc_is_resize(&res->cluster.tp, msg->initiator, msg->tid);
 	if (msg->resize)
 		swap(msg->size, msg->weak_nodes);
@@ -880,7 +857,7 @@ static void take_loss(struct drbd_resource *res, int node)
 	run(res, &f);
 }
 
-/* Answers first: they came before the connection was lost. */
+/* Handle replies first: they arrived before the connection was lost. */
 static void do_work(struct work_struct *work)
 {
 	struct drbd_resource *res = container_of(work, struct drbd_resource, cluster.work);
@@ -911,23 +888,13 @@ static void do_work(struct work_struct *work)
 	mutex_unlock(&cl->mutex);
 }
 
-/**
- * drbd_cluster_lost() - a peer is gone
- * @res: the resource, with the state lock held
- * @node_id: of the peer
- */
 void drbd_cluster_lost(struct drbd_resource *res, int node_id)
 {
 	res->cluster.lost |= drbd_node_mask(node_id);
 	queue_work(drbd_twopc_wq, &res->cluster.work);
 }
 
-/**
- * drbd_cluster_shaken() - the handshake with a peer has got on
- * @conn: the connection, with what was found out in @hs
- *
- * Context: may sleep.
- */
+/* Feed the handshake progress in @conn->hs to the state machine. */
 void drbd_cluster_shaken(struct drbd_connection *conn)
 {
 	struct drbd_resource *res = conn->res;
@@ -944,12 +911,7 @@ void drbd_cluster_shaken(struct drbd_connection *conn)
 	mutex_unlock(&res->cluster.mutex);
 }
 
-/**
- * drbd_cluster_readers_left() - the last reader of a device has closed it
- * @res: the resource
- *
- * Context: may sleep.
- */
+/* After a close, recheck a PREPARE that waits for read-only openers. */
 void drbd_cluster_readers_left(struct drbd_resource *res)
 {
 	struct drbd_cluster *cl = &res->cluster;
@@ -996,23 +958,18 @@ static void readers_expired(struct work_struct *work)
 		DRBD_TWOPC_TIMER_READERS);
 }
 
-/**
- * drbd_cluster_expire() - nobody is left to wait for
- * @res: the resource
- */
+/* End the active transaction early if there is no peer left to wait for. */
 void drbd_cluster_expire(struct drbd_resource *res)
 {
 	struct drbd_twopc_env env;
 
 	spin_lock_irq(&res->st.lock);
 	fill_env(res, &env);
-	/* The change that made it so may be long ago. */
+	/* Recheck: the state change that triggered this may be stale. */
 	if (drbd_cluster_active(res) && !env.connected && !env.connecting)
 		mod_delayed_work(drbd_twopc_wq, &res->cluster.timer[DRBD_TWOPC_TIMER_MAIN], 0);
 	spin_unlock_irq(&res->st.lock);
 }
-
-/* ---- own changes ---- */
 
 static void fill_request(const struct drbd_state *s, const struct drbd_state_cw *cw,
 			 struct drbd_own_change *own)
@@ -1080,7 +1037,7 @@ static bool alone(const struct drbd_state *s)
 	return true;
 }
 
-/* What a node does that has nobody to ask. */
+/* Complete an empty transaction when no peer is connected. */
 static enum drbd_rv settle_alone(struct drbd_resource *res, struct drbd_own_change *own,
 				 struct drbd_change *chg)
 {
@@ -1092,7 +1049,10 @@ static enum drbd_rv settle_alone(struct drbd_resource *res, struct drbd_own_chan
 	return drbd_change_end(chg);
 }
 
-/* Begins a try. Returns false, with the result, if nothing has to be waited for. */
+/*
+ * Start one attempt. Returns false if it has already ended, with the result in
+ * @own->rv.
+ */
 static bool begin_try(struct drbd_resource *res, struct drbd_own_change *own)
 {
 	struct drbd_cluster *cl = &res->cluster;
@@ -1168,14 +1128,13 @@ static void interrupt(struct drbd_resource *res)
 }
 
 /**
- * drbd_change_cluster() - change the state, with the cluster's consent if it takes it
+ * drbd_change_cluster() - change the state, by two-phase commit if necessary
  * @res: the resource
  * @own: the change
  *
- * Context: may sleep, for long. The caller holds @res->change, or else makes sure
- * that nobody else gets here.
- *
- * Return: DRBD_SS_SUCCESS, or another &enum drbd_rv.
+ * Context: May sleep for a long time. The caller holds @res->change or
+ * otherwise excludes concurrent callers.
+ * Return: DRBD_SS_SUCCESS or another &enum drbd_rv.
  */
 enum drbd_rv drbd_change_cluster(struct drbd_resource *res, struct drbd_own_change *own)
 {
@@ -1196,7 +1155,10 @@ enum drbd_rv drbd_change_cluster(struct drbd_resource *res, struct drbd_own_chan
 		if (!own->again)
 			break;
 		if (own->rv == DRBD_SS_TIMEOUT) {
-			/* So that those who got in each other's way do not again. */
+			/*
+			 * Random backoff, so that initiators don't collide
+			 * again.
+			 */
 			fsleep(1000UL * get_random_u32_below(own->ms + 1));
 		} else {
 			wait_event_interruptible_timeout(cl->wait, !drbd_cluster_active(res),
@@ -1206,14 +1168,9 @@ enum drbd_rv drbd_change_cluster(struct drbd_resource *res, struct drbd_own_chan
 	return own->again ? DRBD_SS_INTERRUPTED : own->rv;
 }
 
-/**
- * drbd_change_refused() - report why a change failed
- * @res: the resource
- * @own: the change, after its last drbd_change_cluster()
- * @rv: result of that
- * @cmd: gets the reason as text, or NULL
- *
- * Context: may sleep.
+/*
+ * Log why drbd_change_cluster() failed with @rv, and add the reason to @cmd, if
+ * not NULL.
  */
 void drbd_change_refused(struct drbd_resource *res, struct drbd_own_change *own, enum drbd_rv rv,
 			 struct drbd_cmd *cmd)
@@ -1221,7 +1178,7 @@ void drbd_change_refused(struct drbd_resource *res, struct drbd_own_change *own,
 	struct drbd_connection *conn;
 	struct drbd_change chg;
 
-	/* Propose it once more, so that the log shows what was asked for. */
+	/* Propose it again, so that the log shows what was requested. */
 	drbd_change_begin(&chg, &res->st, own->flags);
 	chg.cause = own->cause;
 	chg.why = own->why;
@@ -1242,8 +1199,6 @@ void drbd_change_refused(struct drbd_resource *res, struct drbd_own_change *own,
 	}
 }
 
-/* ---- empty transactions ---- */
-
 static void modify_resume(struct drbd_resource *res, struct drbd_own_change *own, bool apply)
 {
 	if (own->resume)
@@ -1260,7 +1215,7 @@ static void do_empty(struct work_struct *work)
 	enum drbd_rv rv;
 	bool again;
 
-	/* Whoever changes something else waits for its end anyway. */
+	/* Another change is in progress; try again shortly. */
 	if (down_trylock(&res->change)) {
 		queue_delayed_work(drbd_wait_wq, &cl->empty_work, msecs_to_jiffies(20));
 		return;
@@ -1282,8 +1237,9 @@ static void do_empty(struct work_struct *work)
 	rv = drbd_change_cluster(res, &own);
 	up(&res->change);
 	spin_lock_irq(&res->st.lock);
-	/* In between others have their turn, who may be able to do without the peer that does
-	 * not answer.
+	/*
+	 * Requeue rather than loop, to let in other changes that may not need
+	 * the unresponsive peer.
 	 */
 	if (rv == DRBD_SS_TIMEOUT || rv == DRBD_SS_CONCURRENT_ST_CHG) {
 		cl->attempt = own.req.attempt;
@@ -1302,30 +1258,20 @@ static void do_empty(struct work_struct *work)
 		queue_delayed_work(drbd_wait_wq, &cl->empty_work, msecs_to_jiffies(delay));
 }
 
-/**
- * drbd_cluster_lost_peer() - schedule the transaction that finds out who is there
- * @res: the resource, with the state lock held
- */
+/* Schedule an empty transaction to learn which nodes are still reachable. */
 void drbd_cluster_lost_peer(struct drbd_resource *res)
 {
 	res->cluster.empty_due = true;
 	mod_delayed_work(drbd_wait_wq, &res->cluster.empty_work, 0);
 }
 
-/**
- * drbd_cluster_resume() - schedule the transaction of a Primary whose data is back
- * @res: the resource, with the state lock held
- */
+/* Schedule the empty transaction of a Primary that has regained data access. */
 void drbd_cluster_resume(struct drbd_resource *res)
 {
 	res->cluster.resume_due = true;
 	mod_delayed_work(drbd_wait_wq, &res->cluster.empty_work, 0);
 }
 
-/**
- * drbd_cluster_init() - set up two-phase commits of a resource
- * @res: the resource, that nobody else knows
- */
 void drbd_cluster_init(struct drbd_resource *res)
 {
 	struct drbd_cluster *cl = &res->cluster;
@@ -1340,12 +1286,7 @@ void drbd_cluster_init(struct drbd_resource *res)
 	init_waitqueue_head(&cl->wait);
 }
 
-/**
- * drbd_cluster_stop() - end what goes on by itself
- * @res: the resource, without connections, and without anybody who changes it
- *
- * Context: may sleep.
- */
+/* @res has no connections left, and no state change is in progress. */
 void drbd_cluster_stop(struct drbd_resource *res)
 {
 	struct drbd_cluster *cl = &res->cluster;

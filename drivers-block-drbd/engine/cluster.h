@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Changes that the whole cluster has to agree on
+ * Cluster-wide state changes
  *
- * core/ has the automaton of two-phase commits. This feeds it with what happens,
- * one thing at a time, and carries out what it says.
+ * The two-phase commit state machine is in core/. cluster.c feeds it events,
+ * one at a time, and carries out its actions.
  */
 #ifndef DRBD_ENGINE_CLUSTER_H
 #define DRBD_ENGINE_CLUSTER_H
@@ -24,29 +24,27 @@ struct drbd_resize_request;
 struct drbd_resource;
 
 /**
- * struct drbd_own_change - a change that this node wants
- * @modify: under the state lock: propose it in the new copies of the state; called
- *	again for each try, and a last time, with @apply, to make it
- * @prepare: optional; from a context that may sleep, before the last call of
- *	@modify
- * @arg: for the caller
- * @cause: what triggered it, for the log
- * @resize: what is wanted is another size, and not a change of the state: @modify and
- *	@prepare are not called
+ * struct drbd_own_change - a state change initiated by this node
+ * @modify: sets the new state, under the state lock; called for each attempt,
+ *   and finally with @apply set to commit it
+ * @prepare: optional; called before the final @modify, may sleep
+ * @arg: private data of the caller
+ * @cause: trigger, for the log
+ * @resize: if set, this is a size change; @modify and @prepare are not called
  * @flags: DRBD_CHG_*
- * @resume: empty transaction: that of a Primary whose data came back
- * @empty: changes nothing, tells who is there
- * @no_retry: the caller retries by itself
- * @why: result: why it was refused
- * @refused_by: result: node that refused it, DRBD_NO_NODE if none did
- * @ms: result: with @no_retry, time to wait before the next try is random below this
+ * @resume: the empty transaction of a Primary that has regained data access
+ * @empty: changes nothing; only determines the reachable nodes
+ * @no_retry: the caller handles retries
+ * @why: output: details of a refusal
+ * @refused_by: output: node that refused, or DRBD_NO_NODE
+ * @ms: output: with @no_retry, upper bound of the random backoff
  *
- * The rest is for cluster.c.
+ * The remaining members are private to cluster.c.
  *
- * @req: request as of the automaton
+ * @req: request for the state machine
  * @rv: result
- * @again: to be tried again
- * @done: completed at the end of a try
+ * @again: another attempt is needed
+ * @done: completed at the end of each attempt
  */
 struct drbd_own_change {
 	void (*modify)(struct drbd_resource *res, struct drbd_own_change *own, bool apply);
@@ -68,22 +66,22 @@ struct drbd_own_change {
 };
 
 /**
- * struct drbd_cluster - two-phase commits of a resource
- * @mutex: serialises events and their actions
- * @tp: the automaton; also written with the state lock held
- * @acts: actions of the event; with @mutex
- * @own: the change that this node put to the cluster; with @mutex
- * @timer: timers of the automaton
- * @timer_tid: transaction that each timer is for; with @mutex
- * @wait: woken when no transaction is active any more
- * @replies: answers that came with the control stream
+ * struct drbd_cluster - two-phase commit state of a resource
+ * @mutex: serializes events and their actions
+ * @tp: the state machine; written under @mutex and the state lock
+ * @acts: actions of the current event; protected by @mutex
+ * @own: our own change in progress; protected by @mutex
+ * @timer: timers of the state machine
+ * @timer_tid: transaction id of each timer; protected by @mutex
+ * @wait: woken when a transaction ends
+ * @replies: replies received on the control stream
  * @queued: number of @replies, by node id
- * @lost: nodes whose connection was lost; with the state lock
- * @work: deals with @replies and @lost
- * @empty_work: begins the empty transactions that are due
- * @empty_due: the one for a lost peer is due; with the state lock
- * @resume_due: the one for data that came back is due; with the state lock
- * @attempt: failed tries of empty transactions
+ * @lost: mask of nodes whose connection was lost; protected by the state lock
+ * @work: processes @replies and @lost
+ * @empty_work: starts empty transactions
+ * @empty_due: one is due for a lost peer; protected by the state lock
+ * @resume_due: one is due for regained data access; protected by the state lock
+ * @attempt: failed attempts of the empty transaction
  */
 struct drbd_cluster {
 	struct mutex mutex; /* events and their actions */

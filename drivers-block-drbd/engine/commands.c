@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Commands of user space
+ * Admin commands
  *
- * Each checks in the order in which the administrator's guide promises it, since tools
- * rely on which error they get. Objects may have been removed while a command waited
- * for its lock; it looks at that first.
- *
- * Source: spec/admin.md 4 to 7.
+ * The order of the checks is part of the ABI, as tools rely on which error they
+ * get. Objects may be deleted while a command waits for its lock, so each
+ * command checks for that first.
  */
 
 #include <linux/delay.h>
@@ -72,7 +70,7 @@ static enum drbd_cstate cstate_of(struct drbd_connection *conn)
 	return cstate;
 }
 
-/* What the command is about was looked up before it was its turn. */
+/* The objects were looked up before res->admin was taken; recheck them. */
 static int still_there(struct drbd_cmd *cmd, const struct drbd_resource *res)
 {
 	const struct drbd_peer_device *pd = cmd->peer_device;
@@ -103,8 +101,6 @@ static int with_admin(struct drbd_cmd *cmd, struct drbd_resource *res,
 	mutex_unlock(&res->admin);
 	return rv;
 }
-
-/* ---- resources ---- */
 
 static int check_res_opts(struct drbd_cmd *cmd, const struct drbd_res_opts *opts)
 {
@@ -159,10 +155,10 @@ static int unlink_resource(struct drbd_resource *res)
 {
 	int rv = DRBD_NO_ERROR;
 
-	/* May wait for a backing device, which must not block other resources. */
+	/* May wait for a backing device, so don't hold the global mutex. */
 	drbd_states_flush(&res->st);
 	mutex_lock(&drbd_resources_mutex);
-	/* Whoever closes a device that was deleted may be about to demote the node. */
+	/* The last close of a deleted device may be about to auto-demote. */
 	mutex_lock(&res->open);
 	mutex_lock(&res->conf);
 	if (!xa_empty(&res->connections))
@@ -300,8 +296,6 @@ static int secondary(struct drbd_cmd *cmd, bool force)
 	return with_admin(cmd, cmd->resource, do_role, &role);
 }
 
-/* ---- I/O ---- */
-
 static void thaw_devices(struct drbd_resource *res)
 {
 	struct drbd_device *dev;
@@ -312,14 +306,14 @@ static void thaw_devices(struct drbd_resource *res)
 	}
 }
 
-/* Has file systems write what they have, and wait. */
+/* Flush and freeze the file systems on all devices. */
 static int freeze_devices(struct drbd_cmd *cmd, struct drbd_resource *res)
 {
 	struct drbd_device *dev;
 	bool suspended;
 	int err;
 
-	/* What is written now would wait for the end of that. */
+	/* With I/O already suspended, the flush would block. */
 	spin_lock_irq(&res->st.lock);
 	suspended = drbd_state_suspended(&res->st.s, DRBD_OLD);
 	spin_unlock_irq(&res->st.lock);
@@ -360,7 +354,7 @@ static int do_suspend(struct drbd_cmd *cmd, struct drbd_resource *res, void *arg
 	return rv;
 }
 
-/* Nothing of applications is under way any more, or it waits for something else. */
+/* Has application I/O drained, or is it suspended for another reason? */
 static bool is_quiet(struct drbd_resource *res, bool flush_to_peers)
 {
 	const struct drbd_res_vals *v = &res->st.s.old;
@@ -383,7 +377,7 @@ static int suspend_io(struct drbd_cmd *cmd, bool freeze, bool flush_to_peers)
 	struct drbd_resource *res = cmd->device->res;
 	int rv = with_admin(cmd, res, do_suspend, &freeze);
 
-	/* Without the mutex: who resumes it ends this. */
+	/* Wait without res->admin, so that resume-io can end the wait. */
 	if (rv >= DRBD_SS_SUCCESS && rv <= DRBD_NO_ERROR &&
 	    wait_event_interruptible(res->st.wait, is_quiet(res, flush_to_peers)))
 		return DRBD_ERR_INTR;
@@ -416,15 +410,13 @@ static int resume_io(struct drbd_cmd *cmd)
 	struct drbd_resource *res = cmd->device->res;
 	int rv = with_admin(cmd, res, do_resume, NULL);
 
-	/* File systems write when they thaw, and that may still have to wait. */
+	/* Not under res->admin: thawing writes, which may still block. */
 	if (rv >= DRBD_SS_SUCCESS && rv <= DRBD_NO_ERROR)
 		thaw_devices(res);
 	return rv;
 }
 
-/* ---- devices ---- */
-
-/* Those who are connected have not heard of it in the handshake. */
+/* Connected peers did not learn of this volume in the handshake. */
 static void tell_peers(struct drbd_device *dev)
 {
 	struct drbd_connection *conn;
@@ -499,7 +491,7 @@ static int delete_device(struct drbd_device *dev)
 	bool diskless, mine;
 	int d;
 
-	/* Who closes it now is done with the state before it is removed. */
+	/* Let a concurrent close finish with the state before we remove it. */
 	mutex_lock(&res->open);
 	spin_lock_irq(&res->st.lock);
 	d = drbd_states_dev(&res->st, dev->volume);
@@ -550,7 +542,9 @@ static int detach(struct drbd_cmd *cmd, const struct drbd_detach_parms *parms)
 	bool at_once;
 	int rv;
 
-	/* The holder of res->admin may be waiting for this very backing device. */
+	/*
+	 * The holder of res->admin may be waiting for this very backing device.
+	 */
 	spin_lock_irq(&res->st.lock);
 	at_once = parms->force && drbd_req_disk(dev) > DRBD_D_ATTACHING;
 	if (at_once)
@@ -721,8 +715,6 @@ static int start_verify(struct drbd_cmd *cmd, const struct drbd_verify_parms *pa
 	return with_admin(cmd, cmd->peer_device->dev->res, do_verify, (void *)parms);
 }
 
-/* ---- connections ---- */
-
 static bool name_in_use(struct drbd_resource *res, const char *name, u32 but)
 {
 	struct drbd_connection *conn;
@@ -799,7 +791,10 @@ static int new_peer(struct drbd_cmd *cmd, const struct drbd_net_conf *conf)
 	return with_admin(cmd, cmd->resource, do_new_peer, (void *)conf);
 }
 
-/* An ordered disconnect of a Primary and a Secondary leaves the latter behind. */
+/*
+ * With fencing or quorum, a graceful disconnect between a Primary and a
+ * Secondary outdates the Secondary.
+ */
 static void modify_disconnect(struct drbd_resource *res, struct drbd_own_change *own, bool apply)
 {
 	struct drbd_connection *conn = own->arg;
@@ -839,7 +834,7 @@ static int disconnect_once(struct drbd_connection *conn, bool force, const char 
 	struct drbd_change chg;
 	enum drbd_rv rv;
 
-	/* Others may be waiting for that very peer. */
+	/* Skip res->change: its holder may be waiting for this very peer. */
 	if (force) {
 		set_bit(DRBD_CONN_FORCED, &conn->flags);
 		drbd_change_begin(&chg, &res->st, own.flags);
@@ -851,7 +846,7 @@ static int disconnect_once(struct drbd_connection *conn, bool force, const char 
 		return DRBD_SS_INTERRUPTED;
 	rv = drbd_change_cluster(res, &own);
 	up(&res->change);
-	/* In the other cases, do_disconnect() gets there another way. */
+	/* do_disconnect() retries in the other cases. */
 	if (rv < DRBD_SS_SUCCESS && rv != DRBD_SS_IS_DISKLESS &&
 	    rv != DRBD_SS_LOWER_THAN_OUTDATED && cstate_of(conn) == DRBD_C_CONNECTED)
 		drbd_change_refused(res, &own, rv, cmd);
@@ -880,7 +875,7 @@ static int do_disconnect(struct drbd_connection *conn, bool force, const char *c
 				return rv;
 			if (cstate_of(conn) == DRBD_C_STANDALONE)
 				return DRBD_NO_ERROR;
-			/* Until what is under way with the peer is over. */
+			/* Let the connect or teardown in progress finish. */
 			fsleep(10000);
 			continue;
 		case DRBD_SS_IS_DISKLESS:
@@ -892,7 +887,7 @@ static int do_disconnect(struct drbd_connection *conn, bool force, const char *c
 				drbd_openers_tell(res, cmd);
 				return rv;
 			}
-			/* Most likely udev reads it, and is through with that soon. */
+			/* The opener is most likely udev; give it a moment. */
 			waited = true;
 			wait_event_interruptible_timeout(res->st.wait, !drbd_openers_any(res), HZ);
 			continue;
@@ -940,7 +935,7 @@ static int delete_connection(struct drbd_connection *conn, bool force, struct dr
 	rv = do_disconnect(conn, force, drbd_cmd_cause(res, "del-peer"), cmd);
 	if (rv < DRBD_SS_SUCCESS)
 		return rv;
-	/* The worker may be about to start a receiver. */
+	/* The state worker may be about to start a receiver. */
 	drbd_states_flush(&res->st);
 	drbd_receiver_stop(conn);
 	drbd_req_forget(conn);
@@ -1067,8 +1062,6 @@ static int forget_peer(struct drbd_cmd *cmd, u32 peer_node_id)
 	return with_admin(cmd, cmd->resource, do_forget_peer, &peer_node_id);
 }
 
-/* ---- paths ---- */
-
 static int do_new_path(struct drbd_cmd *cmd, struct drbd_resource *res, void *arg)
 {
 	return drbd_path_add(cmd, cmd->connection, arg);
@@ -1111,9 +1104,7 @@ static int del_path(struct drbd_cmd *cmd, const struct drbd_path_ends *path)
 	return with_admin(cmd, cmd->connection->res, do_del_path, (void *)path);
 }
 
-/* ---- peer devices ---- */
-
-/* Whether the peer has a slot of the bitmap. */
+/* Allocate or free the peer's bitmap slot. */
 static int change_bitmap(struct drbd_cmd *cmd, struct drbd_peer_device *pd, bool bitmap)
 {
 	struct drbd_states *st = &pd->dev->res->st;
@@ -1212,9 +1203,9 @@ static int timeout_type(struct drbd_cmd *cmd, u32 *type)
 	return DRBD_NO_ERROR;
 }
 
-/* ---- down ---- */
-
-/* A volume that is open for reading and would lose access to good data, or -1. */
+/*
+ * A volume that is open for reading and would lose access to good data, or -1.
+ */
 static int volume_being_read(struct drbd_resource *res)
 {
 	const struct drbd_state *s = &res->st.s;
@@ -1230,7 +1221,10 @@ static int volume_being_read(struct drbd_resource *res)
 	return -1;
 }
 
-/* Primary peers that may need this node, for quorum or as the only UpToDate copy. */
+/*
+ * Primary peers that may need this node, for quorum or as the only UpToDate
+ * copy.
+ */
 static u64 dependent_primaries(struct drbd_resource *res)
 {
 	const struct drbd_state *s = &res->st.s;
@@ -1254,7 +1248,7 @@ static u64 dependent_primaries(struct drbd_resource *res)
 	return nodes;
 }
 
-/* Undo the disconnects from @left, and wait until those in @connected are back. */
+/* Reconnect the peers in @left, and wait for those in @connected. */
 static void reconnect(struct drbd_resource *res, u64 left, u64 connected)
 {
 	struct drbd_connection *conn;
@@ -1284,8 +1278,9 @@ static void reconnect(struct drbd_resource *res, u64 left, u64 connected)
 }
 
 /*
- * Disconnect from all peers or from none. The protocol can only ask one peer at a time, so
- * those that are likely to refuse go first; a later refusal takes a reconnect.
+ * Disconnect from all peers or from none. The protocol can only ask one peer at
+ * a time, so ask those that are likely to refuse first. A later refusal
+ * requires a reconnect.
  */
 static int disconnect_all(struct drbd_cmd *cmd, struct drbd_resource *res)
 {
@@ -1330,7 +1325,7 @@ static int take_down(struct drbd_cmd *cmd, struct drbd_resource *res)
 			drbd_openers_tell(res, cmd);
 		return rv;
 	}
-	/* Most likely it is udev that reads. With @going_down set, no new reader comes. */
+	/* The reader is most likely udev. going_down keeps out new ones. */
 	wait_event_interruptible_timeout(res->st.wait, volume_being_read(res) < 0, HZ);
 	volume = volume_being_read(res);
 	if (volume >= 0) {
@@ -1387,8 +1382,6 @@ static int down_resource(struct drbd_cmd *cmd)
 
 	return rv == DRBD_ERR_RES_NOT_KNOWN ? DRBD_NO_ERROR : rv;
 }
-
-/* ---- objects for the dialects ---- */
 
 static u32 resource_node_id(struct drbd_resource *res)
 {

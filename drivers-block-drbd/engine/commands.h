@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Commands of user space, and changes of the role
+ * Admin commands and role changes
  */
 #ifndef DRBD_ENGINE_COMMANDS_H
 #define DRBD_ENGINE_COMMANDS_H
@@ -10,7 +10,7 @@
 
 extern const struct drbd_commands drbd_engine_commands;
 
-/* The cause to log for a command that "down" runs as one of its steps, too. */
+/* The cause to log for a command that can also be a step of "down". */
 static inline const char *drbd_cmd_cause(struct drbd_resource *res, const char *command)
 {
 	lockdep_assert_held(&res->admin);

@@ -27,24 +27,12 @@ static void release_connection(struct kref *refs)
 	call_rcu(&conn->rcu, free_connection);
 }
 
-/**
- * drbd_connection_put() - drop a reference to a connection
- * @conn: the connection
- *
- * Context: any.
- */
 void drbd_connection_put(struct drbd_connection *conn)
 {
 	kref_put(&conn->refs, release_connection);
 }
 
-/**
- * drbd_connection_find() - find a connection by the node id of the peer
- * @res: the resource
- * @node_id: the node id
- *
- * Return: the connection with a reference, or NULL.
- */
+/* Returns a reference, or NULL. */
 struct drbd_connection *drbd_connection_find(struct drbd_resource *res, int node_id)
 {
 	struct drbd_connection *conn;
@@ -66,24 +54,13 @@ static void free_peer_device(struct kref *refs)
 	kfree_rcu(pd, rcu);
 }
 
-/**
- * drbd_peer_device_put() - drop a reference to a peer device
- * @pd: the peer device
- *
- * Context: any that may sleep.
- */
+/* May sleep. */
 void drbd_peer_device_put(struct drbd_peer_device *pd)
 {
 	kref_put(&pd->refs, free_peer_device);
 }
 
-/**
- * drbd_peer_device_find() - find a volume at a peer
- * @conn: connection to the peer
- * @volume: number of the volume
- *
- * Return: the peer device with a reference, or NULL.
- */
+/* Returns a reference, or NULL. */
 struct drbd_peer_device *drbd_peer_device_find(struct drbd_connection *conn, int volume)
 {
 	struct drbd_peer_device *pd;
@@ -96,14 +73,9 @@ struct drbd_peer_device *drbd_peer_device_find(struct drbd_connection *conn, int
 	return pd;
 }
 
-/**
- * drbd_connection_next() - walk over the connections of a resource
- * @res: the resource
- * @prev: where the walk is, referenced; NULL to begin
- *
- * Context: any that may sleep. Drops the reference to @prev.
- *
- * Return: the connection with the next node id, with a reference; NULL after the last one.
+/*
+ * Drops @prev (NULL to start) and returns a reference to the next connection in
+ * node id order, or NULL.
  */
 struct drbd_connection *drbd_connection_next(struct drbd_resource *res,
 					     struct drbd_connection *prev)
@@ -121,15 +93,9 @@ struct drbd_connection *drbd_connection_next(struct drbd_resource *res,
 	return conn;
 }
 
-/**
- * drbd_peer_device_next() - walk over the volumes at a peer
- * @conn: connection to the peer
- * @prev: where the walk is, referenced; NULL to begin
- *
- * Context: any that may sleep. Drops the reference to @prev.
- *
- * Return: the peer device with the next volume number, with a reference; NULL after the
- * last one.
+/*
+ * Drops @prev (NULL to start) and returns a reference to the next peer device
+ * in volume order, or NULL. May sleep.
  */
 struct drbd_peer_device *drbd_peer_device_next(struct drbd_connection *conn,
 					       struct drbd_peer_device *prev)
@@ -172,13 +138,9 @@ static int add_peer_device(struct drbd_connection *conn, struct drbd_device *dev
 	return 0;
 }
 
-/**
- * drbd_peer_devices_add() - add what a new object makes necessary
- * @res: the resource, with @res->conf held
- * @conn: the new connection, or NULL
- * @dev: the new device, or NULL
- *
- * Return: 0, or -ENOMEM; then drbd_peer_devices_del() cleans up.
+/*
+ * Create the peer devices for a new @conn or a new @dev; the other is NULL. On
+ * error, the caller cleans up with drbd_peer_devices_del().
  */
 int drbd_peer_devices_add(struct drbd_resource *res, struct drbd_connection *conn,
 			  struct drbd_device *dev)
@@ -209,14 +171,7 @@ static void del_peer_device(struct drbd_connection *conn, unsigned long volume)
 	drbd_peer_device_put(pd);
 }
 
-/**
- * drbd_peer_devices_del() - remove what goes with an object
- * @res: the resource, with @res->conf held
- * @conn: the connection that goes, or NULL
- * @dev: the device that goes, or NULL
- *
- * Context: may sleep.
- */
+/* Delete the peer devices of @conn or of @dev; the other is NULL. */
 void drbd_peer_devices_del(struct drbd_resource *res, struct drbd_connection *conn,
 			   struct drbd_device *dev)
 {
@@ -256,13 +211,7 @@ static void warn_unused_secret(struct drbd_connection *conn, const struct drbd_n
 		drbd_warn(conn, "shared-secret without cram-hmac-alg: no authentication\n");
 }
 
-/**
- * drbd_connection_set_conf() - tell the transport about options
- * @conn: the connection
- * @conf: the options
- *
- * Return: 0, or a negative errno if the transport refuses them.
- */
+/* Pass the options to the transport, which may reject them. */
 int drbd_connection_set_conf(struct drbd_connection *conn, const struct drbd_net_conf *conf)
 {
 	struct drbd_transport_conf tc;
@@ -272,16 +221,9 @@ int drbd_connection_set_conf(struct drbd_connection *conn, const struct drbd_net
 	return drbd_transport_set_conf(conn->transport, &tc);
 }
 
-/**
- * drbd_connection_create() - create a connection, and let it be found
- * @res: the resource, with @res->conf held; it has none with that peer
- * @node_id: of the peer
- * @conf: options
- *
- * Context: may sleep.
- *
- * Return: the connection, with a reference for the resource; or an ERR_PTR(), of
- * -EPROTONOSUPPORT if there is no such transport.
+/*
+ * @node_id must be unused. The initial reference belongs to the resource. Fails
+ * with -EPROTONOSUPPORT if the transport does not exist.
  */
 struct drbd_connection *drbd_connection_create(struct drbd_resource *res, int node_id,
 					       const struct drbd_net_conf *conf)
@@ -356,13 +298,9 @@ put:
 	return ERR_PTR(err);
 }
 
-/**
- * drbd_connection_unregister() - make a connection disappear
- * @conn: connection that is StandAlone, its receiver has ended; @res->conf is held
- *
- * Drops the reference of the resource.
- *
- * Context: may sleep; consequences of changes are through.
+/*
+ * @conn must be StandAlone, its receiver stopped and the state worker flushed.
+ * Drops the resource's reference.
  */
 void drbd_connection_unregister(struct drbd_connection *conn)
 {

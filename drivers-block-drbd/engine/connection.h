@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Connections: the peers of a resource, and its devices as these have them
+ * Connections and peer devices
  *
- * Lifetime: commands create and unregister connections. A receiver thread runs from
- * Unconnected until StandAlone. Each peer device belongs to a connection and a
- * device; it is there as soon as both are, and gone with the first of them.
+ * Connections are created and unregistered by admin commands. The receiver
+ * thread runs from Unconnected until StandAlone. A peer device exists for each
+ * pair of connection and device, for as long as both do.
  */
 #ifndef DRBD_ENGINE_CONNECTION_H
 #define DRBD_ENGINE_CONNECTION_H
@@ -22,23 +22,23 @@
 
 struct crypto_shash;
 
-/* Bytes of the largest packet on the control stream, header included. */
+/* Size of the largest control stream packet, including its header. */
 #define DRBD_CONTROL_PACKET	128
 
-/* Bits of &drbd_connection.flags. */
-#define DRBD_CONN_PING_SENT	0	/* the answer is outstanding */
-#define DRBD_CONN_DISCARD	1	/* next handshake: own data lose */
-#define DRBD_CONN_TENTATIVE	2	/* next handshake: only tell */
-#define DRBD_CONN_RECONNECT	3	/* it was Connected before */
-#define DRBD_CONN_STOP		4	/* the receiver has to end */
-#define DRBD_CONN_LEAVING	5	/* the peer disconnects in order */
-#define DRBD_CONN_FORCED	6	/* the administrator has ended it by force */
+/* Bit numbers in &drbd_connection.flags */
+#define DRBD_CONN_PING_SENT	0	/* P_PING_ACK is outstanding */
+#define DRBD_CONN_DISCARD	1	/* next handshake: discard-my-data */
+#define DRBD_CONN_TENTATIVE	2	/* next handshake: dry run */
+#define DRBD_CONN_RECONNECT	3	/* has been Connected before */
+#define DRBD_CONN_STOP		4	/* the receiver must exit */
+#define DRBD_CONN_LEAVING	5	/* peer disconnects gracefully */
+#define DRBD_CONN_FORCED	6	/* forced disconnect by the admin */
 
 /**
- * struct drbd_survivor_peer - a peer that has lost a Primary
- * @answered: mask of lost nodes about which it has got an answer
- * @lost: node id of the last one that it has more writes of
- * @dagtag: how far it has them
+ * struct drbd_survivor_peer - reconciliation state after losing a Primary
+ * @answered: mask of lost nodes for which we have answered the peer
+ * @lost: last lost node of which the peer has more writes than we do
+ * @dagtag: the peer's position in the write stream of @lost
  */
 struct drbd_survivor_peer {
 	u64 answered;
@@ -47,48 +47,50 @@ struct drbd_survivor_peer {
 };
 
 /**
- * struct drbd_connection - a peer of a resource
- * @refs: references
- * @rcu: to free it
- * @res: the resource
- * @node_id: of the peer
- * @unregistered: nobody finds it any more; with &drbd_resource.conf
+ * struct drbd_connection - the connection to one peer of a resource
+ * @refs: reference count
+ * @rcu: for deferred freeing
+ * @res: the resource, referenced
+ * @node_id: peer node id
+ * @unregistered: being deleted; protected by &drbd_resource.conf
  * @flags: DRBD_CONN_*
  * @conf: options; written with &drbd_resource.conf and the state lock held
- * @transport: how to reach the peer
- * @transport_sem: read-held while a packet is sent: a reference to the connection does not
- *	keep @transport, which is freed once @unregistered is set
- * @net: network namespace of the paths, NULL without; with &drbd_resource.conf
- * @receiver: thread that connects and receives, NULL if there is none; set under the
- *	state lock
- * @receiver_done: completed when it has ended
- * @link: what was agreed on, for packets in both directions; written by the
- *	receiver while nobody sends
+ * @transport: transport instance
+ * @transport_sem: held for reading while sending. A connection reference does
+ *   not pin @transport, which is freed once @unregistered is set.
+ * @net: network namespace of the paths, or NULL if there are none; written
+ *   under &drbd_resource.admin
+ * @receiver: thread that connects and receives, or NULL; set under the state
+ *   lock
+ * @receiver_done: completed when @receiver exits
+ * @link: negotiated protocol parameters; written by the receiver while no
+ *   sender is active
  * @ping_work: sends P_PING
  * @pong_work: sends P_PING_ACK
- * @probe_work: has the peer pinged, unless it answers a PREPARE before
- * @pings: answered pings
- * @ping_until: how long an answer that is outstanding is waited for, in jiffies
+ * @probe_work: pings the peer unless it replies to a PREPARE first
+ * @pings: number of P_PING_ACKs received
+ * @ping_until: deadline for the outstanding P_PING_ACK, in jiffies
  * @wait: woken when @pings changes
- * @buffer: DRBD_WIRE_BUFFER bytes for packets on the data stream
- * @control: start of a packet on the control stream
- * @control_len: bytes of it
- * @survivor: what the peer and this node have lost; under the state lock
- * @hs: what the handshake found out; with &drbd_cluster.mutex
- * @handshakes: handshakes begun since the peer was last Connected, or since "connect"
- * @connect_work: tries a transaction to connect
+ * @buffer: receive buffer of the data stream, DRBD_WIRE_BUFFER bytes
+ * @control: partially received control stream packet
+ * @control_len: valid bytes in @control
+ * @survivor: reconciliation state; protected by the state lock
+ * @hs: handshake result; protected by &drbd_cluster.mutex
+ * @handshakes: handshake attempts since the last Connected or "connect"
+ * @connect_work: attempts the two-phase commit that connects
  * @fence_work: fences the peer after it was lost
- * @connects: how often the peer became Connected; under the state lock
- * @fenced: that number when it was last considered to fence the peer; likewise
- * @out: what is on its way to the peer
- * @in: what comes from it
- * @integrity: digest in front of data that comes, NULL for none; from handshake to
- *	clean-up
- * @algs: algorithms for digests that both compare
- * @flush: answers to its P_FLUSH_REQUESTS, and what is passed on
+ * @connects: number of times we became Connected; protected by the state lock
+ * @fenced: @connects when fencing was last considered; protected by the state
+ *   lock
+ * @out: send side state
+ * @in: receive side state
+ * @integrity: data-integrity-alg for received data, or NULL; valid from the
+ *   handshake until cleanup
+ * @algs: csums-alg and verify-alg
+ * @flush: jobs that answer and forward the peer's P_FLUSH_REQUESTS
  * @peer_devices: &struct drbd_peer_device by volume number
- * @receiver_pid: of @receiver while it runs, 0 else
- * @debugfs: its directory
+ * @receiver_pid: pid of @receiver, or 0
+ * @debugfs: debugfs directory
  */
 struct drbd_connection {
 	struct kref refs;
@@ -131,58 +133,60 @@ struct drbd_connection {
 };
 
 /**
- * struct drbd_peer_device - a volume at a peer
- * @refs: references
- * @rcu: to free it
+ * struct drbd_peer_device - our view of one volume on one peer
+ * @refs: reference count
+ * @rcu: for deferred freeing
  * @conn: the connection, referenced
  * @dev: the device, referenced
  * @conf: options; written with &drbd_resource.conf and the state lock held
- * @debugfs: its directory
- * @compare: held from comparing the data of connected nodes to the state that follows
- * @state_mutex: held while a P_STATE is composed and sent
+ * @debugfs: debugfs directory
+ * @compare: held from a UUID comparison while Connected until the resulting
+ *   state change
+ * @state_mutex: held while a P_STATE is built and sent
  *
- * The rest is protected by the state lock.
+ * The remaining members are protected by the state lock.
  *
- * @uuids: what the peer told last
- * @uuids_valid: it did
- * @told: what the peer was told last, while @told_valid
- * @told_valid: it was told
- * @attach_untold: an attach began here or there, and it was not told since
- * @told_disk: own disk state that the peer was told last
- * @questions: what the peer was told when this node got stable, and did not answer yet
- * @quorate: the peer said that it has quorum
- * @state: the last that the peer told of its state
- * @last_conn: connection or replication state that it told then
- * @sizes: the last that the peer told of its sizes
- * @sizes_valid: it did on this connection
+ * @uuids: UUIDs last received from the peer
+ * @uuids_valid: @uuids is valid
+ * @told: UUIDs last sent to the peer
+ * @told_valid: @told is valid
+ * @attach_untold: either side began to attach since we last sent UUIDs
+ * @told_disk: our disk state as last sent to the peer
+ * @questions: UUIDs sent on becoming stable that the peer has not answered yet
+ * @quorate: the peer reported that it has quorum
+ * @state: state last received from the peer
+ * @last_conn: connection or replication state in that packet
+ * @sizes: last P_SIZES received from the peer
+ * @sizes_valid: @sizes was received on this connection
  * @sizes_count: number of its P_SIZES that have been acted on
- * @told_d_size: d_size of the last P_SIZES to the peer
- * @told_c_size: c_size of that
- * @size_retries: handshakes on this connection that were repeated because of sizes
- * @size_pinned: announce the present size as d_size, so that the peer shrinks to it
- * @grown: the device grew by P_SIZES, and no resync with the peer has started since
- * @catches_up: the resync from the peer is for &drbd_connection.survivor
- * @unreconciled: another volume prevented the reconciliation after the loss of a Primary
- * @detect_due: look for resyncs that ended while the peer was away
- * @consider_resync: compare UUIDs when the peer's state comes
- * @degraded: the peer was away before this node, then Primary, was restarted
- * @missed: what the handshake found out about a resync whose end one of the two
- *	has missed
- * @hs_state: handshake: the peer's state has come
- * @hs_uuids: handshake: its UUIDs have come
- * @hs_outdate: handshake: own disk becomes Outdated with the commit
- * @hs_superseded: handshake: the peer has newer data; valid until the next one begins
- * @logged: strategy that was logged last
- * @hs_disk: handshake: disk of the peer
- * @hs: handshake: the result
- * @lost: handshake: lost Primaries of both
- * @congested: this node is about to go ahead of the peer
- * @ahead: what was sent to the peer last was for one that is Behind
- * @sent: sectors sent to the peer on this connection
- * @received: sectors that came from it, likewise
- * @pending: requests of applications that it has not answered
- * @in: what comes from the peer
- * @resync: resync with the peer
+ * @told_d_size: d_size of the last P_SIZES sent
+ * @told_c_size: c_size of the last P_SIZES sent
+ * @size_retries: handshakes repeated on this connection because of sizes
+ * @size_pinned: send the current size as d_size, so that the peer shrinks to it
+ * @grown: P_SIZES grew the device, and no resync with the peer has started
+ *   since
+ * @catches_up: the resync from the peer is a reconciliation resync
+ * @unreconciled: another volume prevented reconciliation after losing a Primary
+ * @detect_due: check for resyncs that finished while the peer was disconnected
+ * @consider_resync: compare UUIDs when the peer's state arrives
+ * @degraded: the peer was already lost before we, then Primary, restarted
+ * @missed: handshake: which side missed the end of a resync
+ * @hs_state: handshake: the peer's state has arrived
+ * @hs_uuids: handshake: the peer's UUIDs have arrived
+ * @hs_outdate: handshake: our disk becomes Outdated on commit
+ * @hs_superseded: handshake: the peer has newer data; valid until the next
+ *   handshake
+ * @logged: resync strategy last logged
+ * @hs_disk: handshake: the peer's disk state
+ * @hs: handshake: result of the UUID comparison
+ * @lost: handshake: the Primaries that either side has lost
+ * @congested: about to switch to Ahead
+ * @ahead: the last thing sent to the peer was sent in Ahead mode
+ * @sent: sectors sent on this connection
+ * @received: sectors received on this connection
+ * @pending: application requests awaiting the peer's reply
+ * @in: receive side state
+ * @resync: resync and online verify state
  */
 struct drbd_peer_device {
 	struct kref refs;
@@ -191,8 +195,8 @@ struct drbd_peer_device {
 	struct drbd_device *dev;
 	struct drbd_peer_device_conf conf;
 	struct dentry *debugfs;
-	struct mutex compare; /* comparisons of connected nodes */
-	struct mutex state_mutex; /* order of P_STATE and the bitmap */
+	struct mutex compare; /* UUID comparison while Connected */
+	struct mutex state_mutex; /* orders P_STATE and the bitmap */
 	struct drbd_peer_uuids uuids;
 	bool uuids_valid;
 	struct drbd_uuid_comm told;
@@ -259,19 +263,19 @@ static inline bool drbd_conn_is_84(const struct drbd_connection *conn)
 	       conn->link.version <= DRBD_PROTO_84_MAX;
 }
 
-/* Answers that the peer owes for a volume */
+/* Replies we expect from the peer. */
 static inline unsigned int drbd_peer_device_pending(const struct drbd_peer_device *pd)
 {
 	return pd->pending + pd->resync.pending;
 }
 
-/* Answers that this node owes the peer for a volume */
+/* Replies the peer expects from us. */
 static inline unsigned int drbd_peer_device_unacked(const struct drbd_peer_device *pd)
 {
 	return pd->in.unacked + pd->resync.requests - pd->resync.pending;
 }
 
-/* For what is done with each request: xa_for_each() would look at 64 slots to find the end. */
+/* For the I/O path: xa_for_each() would scan 64 slots to find the end. */
 static inline struct drbd_connection *drbd_connection_from(struct drbd_resource *res,
 							   unsigned long *node)
 {
@@ -281,7 +285,7 @@ static inline struct drbd_connection *drbd_connection_from(struct drbd_resource 
 #define drbd_for_each_connection_rcu(res, node, conn)			\
 	for (node = 0; (conn = drbd_connection_from(res, &node)); node++)
 
-/* Walks that may sleep; who leaves one early has to drop the reference. */
+/* The loop body may sleep. Drop the reference when breaking out early. */
 #define drbd_for_each_connection(res, conn)				\
 	for (conn = drbd_connection_next(res, NULL); conn;		\
 	     conn = drbd_connection_next(res, conn))

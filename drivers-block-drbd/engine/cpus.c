@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * CPU affinity of the threads of a resource (cpu-mask)
+ * CPU affinity of a resource's threads (cpu-mask)
  *
- * These are its state worker, and the sender and receiver of each connection. Workqueues
- * are shared by all resources, and have a cpumask of their own in sysfs.
+ * This covers the state worker, and the sender and receiver of each connection.
+ * Workqueues are shared by all resources and have their own cpumask in sysfs.
  */
 
 #include <linux/bitmap.h>
@@ -14,7 +14,7 @@
 
 #include "cpus.h"
 
-/* Four for each hexadecimal digit that there is room for. */
+/* Four bits per hex digit of the option. */
 #define MASK_BITS	(4 * DRBD_CPU_MASK_LEN)
 
 static bool parse(const char *text, unsigned long *bits)
@@ -22,12 +22,7 @@ static bool parse(const char *text, unsigned long *bits)
 	return !bitmap_parse(text, strlen(text), bits, MASK_BITS);
 }
 
-/**
- * drbd_cpus_check() - whether a text is a mask of processors
- * @text: hexadecimal, with commas between words; empty for all processors
- *
- * Return: whether it is.
- */
+/* Is @text a valid CPU mask? An empty string means all CPUs. */
 bool drbd_cpus_check(const char *text)
 {
 	DECLARE_BITMAP(bits, MASK_BITS);
@@ -35,12 +30,9 @@ bool drbd_cpus_check(const char *text)
 	return !text[0] || parse(text, bits);
 }
 
-/**
- * drbd_cpus_apply() - apply cpu-mask to a thread
- * @res: the resource, with @res->conf held
- * @task: a thread that has started: kthread() sets the default affinity before that
- *
- * CPUs that do not exist are ignored, as long as one is left.
+/*
+ * Apply cpu-mask to @task, which must have started: kthread() resets the
+ * affinity. A mask without any online CPU is ignored.
  */
 void drbd_cpus_apply(struct drbd_resource *res, struct task_struct *task)
 {
@@ -57,7 +49,7 @@ void drbd_cpus_apply(struct drbd_resource *res, struct task_struct *task)
 			cpumask_set_cpu(cpu, mask);
 	}
 	if (!cpumask_intersects(mask, cpu_online_mask)) {
-		/* Once for the resource, not for each of its threads. */
+		/* Warn once per resource, not per thread. */
 		if (text[0] && task == res->st.worker->task)
 			drbd_warn(res, "cpu-mask %s: no such CPU is online, ignored\n", text);
 		cpumask_copy(mask, housekeeping_cpumask(HK_TYPE_KTHREAD));
@@ -66,10 +58,7 @@ void drbd_cpus_apply(struct drbd_resource *res, struct task_struct *task)
 	free_cpumask_var(mask);
 }
 
-/**
- * drbd_cpus_changed() - apply cpu-mask to all threads of a resource
- * @res: the resource, with @res->conf held
- */
+/* Apply cpu-mask to all threads. The caller holds @res->conf. */
 void drbd_cpus_changed(struct drbd_resource *res)
 {
 	struct drbd_connection *conn;

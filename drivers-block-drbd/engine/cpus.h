@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Processors that work for a resource
+ * CPU affinity of a resource's threads
  */
 #ifndef DRBD_ENGINE_CPUS_H
 #define DRBD_ENGINE_CPUS_H

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Devices: the volumes of a resource, and their block devices
+ * Device lifetime, open and release
  */
 
 #include <linux/major.h>
@@ -24,10 +24,8 @@ static bool allow_oos;
 module_param(allow_oos, bool, 0);
 MODULE_PARM_DESC(allow_oos, "Allow read-only opens on a Secondary, for debugging only");
 
-/* All devices by their minor, until the last reference is gone. */
+/* Devices by minor number; an entry stays until the last reference drops. */
 static DEFINE_XARRAY(minors);
-
-/* ---- references ---- */
 
 static void free_device(struct rcu_head *rcu)
 {
@@ -42,30 +40,19 @@ static void release_device(struct kref *refs)
 {
 	struct drbd_device *dev = container_of(refs, struct drbd_device, refs);
 
-	/* Whoever has a reference may look at its size and limits. */
+	/* Not earlier: reference holders may read the size and limits. */
 	put_disk(dev->disk);
 	xa_erase(&minors, dev->minor);
 	call_rcu(&dev->rcu, free_device);
 }
 
-/**
- * drbd_device_put() - drop a reference to a device
- * @dev: the device
- *
- * Context: any that may sleep.
- */
+/* May sleep. */
 void drbd_device_put(struct drbd_device *dev)
 {
 	kref_put(&dev->refs, release_device);
 }
 
-/**
- * drbd_device_find() - find a device by its volume number
- * @res: the resource
- * @volume: the number
- *
- * Return: the device with a reference, or NULL.
- */
+/* Returns a reference, or NULL. */
 struct drbd_device *drbd_device_find(struct drbd_resource *res, int volume)
 {
 	struct drbd_device *dev;
@@ -78,12 +65,7 @@ struct drbd_device *drbd_device_find(struct drbd_resource *res, int volume)
 	return dev;
 }
 
-/**
- * drbd_minor_find() - find a device by its minor number
- * @minor: the number
- *
- * Return: the device with a reference, or NULL; it may be unregistered.
- */
+/* Returns a reference, or NULL. The device may be unregistered. */
 struct drbd_device *drbd_minor_find(u32 minor)
 {
 	struct drbd_device *dev;
@@ -120,15 +102,9 @@ struct drbd_log_object drbd_log_minor(u32 minor)
 	return drbd_log_device(xa_load(&minors, minor));
 }
 
-/**
- * drbd_device_next() - walk over the devices of a resource
- * @res: the resource
- * @prev: where the walk is, referenced; NULL to begin
- *
- * Context: any that may sleep. Drops the reference to @prev.
- *
- * Return: the device with the next volume number, with a reference; NULL after the last
- * one.
+/*
+ * Drops @prev (NULL to start) and returns a reference to the next device in
+ * volume order, or NULL. May sleep.
  */
 struct drbd_device *drbd_device_next(struct drbd_resource *res, struct drbd_device *prev)
 {
@@ -145,9 +121,7 @@ struct drbd_device *drbd_device_next(struct drbd_resource *res, struct drbd_devi
 	return dev;
 }
 
-/* ---- open and release ---- */
-
-/* Locked. What was promised to others for as long as a cluster-wide change lasts. */
+/* Transaction id of the pending two-phase commit, or 0. */
 static u32 promise(struct drbd_resource *res)
 {
 	const struct drbd_twopc *tp = &res->cluster.tp;
@@ -155,7 +129,7 @@ static u32 promise(struct drbd_resource *res)
 	return tp->state == DRBD_TWOPC_IDLE ? 0 : tp->msg.tid;
 }
 
-/* What a read-only open depends on, and others. */
+/* Sample the state that drbd_open_next() decides on. */
 static void look(struct drbd_device *dev, struct drbd_open *open, u32 *promised)
 {
 	const struct drbd_twopc *tp = &dev->res->cluster.tp;
@@ -194,7 +168,10 @@ static void look(struct drbd_device *dev, struct drbd_open *open, u32 *promised)
 	spin_unlock_irq(&res->st.lock);
 }
 
-/* Returns false if something was promised since, that it may be against. */
+/*
+ * Count an opener. Fails if a two-phase commit was prepared or finished since
+ * @promised was sampled, as the open might conflict with it.
+ */
 static bool opened(struct drbd_device *dev, bool write, u32 promised)
 {
 	bool same;
@@ -209,7 +186,7 @@ static bool opened(struct drbd_device *dev, bool write, u32 promised)
 	return same;
 }
 
-/* Returns whether it was the last one, of those who may write. */
+/* Returns true on the last close of a writable device. */
 static bool closed(struct drbd_device *dev)
 {
 	bool last;
@@ -222,7 +199,7 @@ static bool closed(struct drbd_device *dev)
 	return last;
 }
 
-/* An open that was counted fails: those that remain are what they were before. */
+/* Undo opened(). */
 static void open_failed(struct drbd_device *dev, bool first_writer)
 {
 	spin_lock_irq(&dev->res->st.lock);
@@ -255,7 +232,7 @@ static bool auto_promote(struct drbd_device *dev, const struct drbd_open *open)
 		case DRBD_AUTO_PROMOTE_GIVE_UP:
 			break;
 		default:
-			/* Whatever is in the way may be at a peer, which does not tell. */
+			/* A peer may be refusing, and won't notify us: poll. */
 			if (time_before(jiffies, end) && !schedule_timeout_interruptible(HZ / 10))
 				continue;
 		}
@@ -371,7 +348,7 @@ static void release_disk(struct gendisk *disk)
 	struct drbd_device *dev = disk->private_data;
 	struct drbd_resource *res = dev->res;
 
-	/* disk->open_mutex keeps both as they are. */
+	/* Both are stable under disk->open_mutex. */
 	if (dev->openers == 1 && dev->writable)
 		drbd_wait_barrier_acks(dev);
 	mutex_lock(&res->open);
@@ -382,7 +359,7 @@ static void release_disk(struct gendisk *disk)
 		wake_up_all(&res->st.wait);
 	if (!res->unlinked)
 		last_closed(res);
-	/* A device that is not there any more has no part in the state. */
+	/* An unregistered device is no longer part of the state. */
 	if (!dev->unregistered) {
 		if (!dev->openers)
 			drbd_volume_fix_block_size(dev, false);
@@ -400,8 +377,6 @@ static const struct block_device_operations drbd_operations = {
 	.open = open_device,
 	.release = release_disk,
 };
-
-/* ---- life ---- */
 
 static void local_idle(struct percpu_ref *ref)
 {
@@ -433,17 +408,9 @@ static int alloc_disk(struct drbd_device *dev)
 	return 0;
 }
 
-/**
- * drbd_device_create() - create a device, and let it be found
- * @res: the resource, with @res->conf held
- * @minor: number of the block device
- * @volume: number in the resource
- * @conf: options
- *
- * Context: may sleep.
- *
- * Return: the device, with a reference for the resource; or an ERR_PTR(), of -EEXIST
- * if one of the numbers is in use.
+/*
+ * The initial reference belongs to the resource. Fails with -EEXIST if @minor
+ * or @volume is in use.
  */
 struct drbd_device *drbd_device_create(struct drbd_resource *res, u32 minor, int volume,
 				       const struct drbd_device_conf *conf)
@@ -519,7 +486,7 @@ unlist:
 del_state:
 	drbd_states_del_dev(&res->st, volume);
 put:
-	/* Another command may have found it by its minor. */
+	/* Another command may have looked it up by minor. */
 	dev->unregistered = true;
 	drbd_device_put(dev);
 	return ERR_PTR(err);
@@ -528,13 +495,9 @@ free:
 	return ERR_PTR(err);
 }
 
-/**
- * drbd_device_unregister() - make a device disappear
- * @dev: device that is Diskless and marked as unregistered
- *
- * Drops the reference of the resource. Who has it open still may close it.
- *
- * Context: may sleep; consequences of changes are through.
+/*
+ * @dev must be Diskless and marked unregistered, and the state worker flushed.
+ * Drops the resource's reference; remaining openers keep theirs.
  */
 void drbd_device_unregister(struct drbd_device *dev)
 {
@@ -545,11 +508,11 @@ void drbd_device_unregister(struct drbd_device *dev)
 	/* drbd_backing_unlink() needs the gendisk in sysfs. */
 	flush_work(&dev->release_work);
 	del_gendisk(dev->disk);
-	/* What peers have not yet confirmed as stable. */
+	/* Wait for requests that still lack a barrier ack. */
 	wait_event(res->st.wait, !READ_ONCE(dev->requests));
 	flush_work(&dev->ready_work);
 	flush_work(&dev->batch_work);
-	/* A resync may be waiting for its helper, and that for the configuration. */
+	/* A resync may wait for a helper, and the helper for res->conf. */
 	drbd_for_each_connection(res, conn) {
 		pd = drbd_peer_device_find(conn, dev->volume);
 		if (!pd)
@@ -561,7 +524,7 @@ void drbd_device_unregister(struct drbd_device *dev)
 	drbd_debugfs_del_device(dev);
 	drbd_peer_devices_del(res, NULL, dev);
 	xa_erase(&res->devices, dev->volume);
-	/* Who found it before that, in a softirq, has queued what it has to queue by then. */
+	/* Let softirqs that found the device finish queueing work. */
 	spin_lock_irq(&res->st.lock);
 	spin_unlock_irq(&res->st.lock);
 	flush_delayed_work(&dev->in_sync_work);

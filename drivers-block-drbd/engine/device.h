@@ -2,9 +2,8 @@
 /*
  * Devices: the volumes of a resource
  *
- * Lifetime: a device is created and unregistered by commands; the block layer keeps
- * a reference as long as its disk is open. The number of its minor is free again
- * when the last reference is gone.
+ * Devices are created and unregistered by admin commands. Each opener holds a
+ * reference. The minor number stays reserved until the last one is dropped.
  */
 #ifndef DRBD_ENGINE_DEVICE_H
 #define DRBD_ENGINE_DEVICE_H
@@ -20,89 +19,89 @@
 #include "resource.h"
 
 /**
- * struct drbd_device - a volume
- * @refs: references
- * @rcu: to free it
- * @res: its resource
- * @minor: number of the block device
- * @volume: number in the resource
- * @unregistered: it is being deleted
- * @disk: the block device
- * @conf: options
- * @disk_conf: options of the disk; with &drbd_resource.conf and the state lock
+ * struct drbd_device - one volume of a resource
+ * @refs: reference count
+ * @rcu: for deferred freeing
+ * @res: the resource, referenced
+ * @minor: minor number of the block device
+ * @volume: volume number within the resource
+ * @unregistered: being deleted
+ * @disk: the DRBD block device
+ * @conf: device options
+ * @disk_conf: disk options; written under &drbd_resource.conf and [S]
  * @fencing_84: fencing policy that 8.4 tools gave the disk
- * @backing: the disk; set with the state lock, until it is Diskless again
- * @local: references to @backing of those who use it
- * @local_idle: completed when @local is 0 for good
- * @release_work: lets go of @backing when nobody uses it any more
- * @attached: when the disk was attached, in jiffies
+ * @backing: the attached disk, until Diskless; set under [S]
+ * @local: references to @backing
+ * @local_idle: completed when @local is killed and has dropped to zero
+ * @release_work: releases @backing once it is unused
+ * @attached: time of the attach, in jiffies
  * @discard_my_data: parameter of that attach; applies only while Negotiating
- * @works: changes whose consequences still need @backing; under the state lock
- * @openers: how often it is open; under &drbd_resource.open and the state lock
- * @writable: somebody opened it for writing or wrote, and it was not closed by all since:
- *	the block layer does not tell whether who closes it is a writer; under the state lock
+ * @works: state changes whose deferred effects still need @backing [S]
+ * @openers: open count; written under &drbd_resource.open and [S]
+ * @writable: opened for writing, or written to, since @openers was last zero;
+ *   ->release() is not told the open mode [S]
  * @closing: drbd_wait_barrier_acks() is waiting
- * @block_size_fixed: it is open, so its logical block size stays; under the lock of the
- *	queue limits
- * @block_size_stale: the logical block size would have changed otherwise; likewise
- * @opened_by: &struct drbd_opener; under the state lock
- * @frozen: bit 0: its file system was frozen by suspend-io
- * @uuids: UUID set; under the state lock
- * @exposed: generation that a node without a disk began; under the state lock
- * @exposed_later: to be exposed when the two-phase commit ends, 0 for none; likewise
- * @seen_by_peer: UUID that a diskless peer has moved on to, 0 for none; likewise
- * @generation: held until a new generation is on disk and told, and by who relies on
- *	that none begins
- * @generating: one was due, and is not that far yet; under the state lock
- * @sb: the rest of the superblock; under the state lock
- * @md_dirty: what the superblock has is out of date; under the state lock
- * @md_changes: counts changes of its flags; likewise
- * @md_settled: what @md_changes was when all that the activity log stands for was in the
- *	bitmap on disk; likewise
- * @intervals: parts that are being worked on; under the state lock
- * @interval_serial: number of the last one that got into it; likewise
+ * @block_size_fixed: open, so the logical block size must not change; protected
+ *   by the queue limits lock
+ * @block_size_stale: a change was put off by @block_size_fixed; same lock
+ * @opened_by: list of &struct drbd_opener [S]
+ * @frozen: bit 0: suspend-io has frozen the file system
+ * @uuids: UUID set [S]
+ * @exposed: data generation started while diskless [S]
+ * @exposed_later: UUID to expose when the two-phase commit ends, or 0 [S]
+ * @seen_by_peer: UUID that a diskless peer has moved on to, or 0 [S]
+ * @generation: held until a new current UUID is on disk and sent to the peers;
+ *   also taken to keep the current UUID from changing
+ * @generating: a new current UUID is not yet on disk and sent [S]
+ * @sb: the rest of the superblock [S]
+ * @md_dirty: the superblock needs writing [S]
+ * @md_changes: counts changes of the metadata flags [S]
+ * @md_settled: @md_changes when the on-disk bitmap last covered everything in
+ *   the activity log [S]
+ * @intervals: interval tree of in-flight I/O [S]
+ * @interval_serial: serial number of the last interval inserted [S]
  * @actlog: activity log
- * @requests: requests of applications and peers that are not yet done with; under the
- *	state lock
- * @in_flight: of applications, those that were let in: reads and writes; likewise
- * @sectors: read from the disk, and written to it, likewise
- * @resync_sectors: the same for resyncs and verifies, which @sectors leaves out
- * @local_bios: bios of applications that the backing device has
- * @al_writes: writes of the activity log, likewise
- * @ready: requests that can go on, see request.c; likewise
- * @ready_work: goes on with them
- * @batches: discards and zeroes for the disk, likewise
- * @batch_work: deals with them
- * @waiting: bios that wait to be let in; likewise
- * @crash_owed: peers that may differ since this node crashed as a Primary; likewise
- * @orphaned: peers that may miss writes of a Primary that was lost; likewise
- * @synced: peers that may miss what this node got from its source, or wrote as Primary;
- *	likewise
- * @left_out: since the last new current UUID, a P_PEER_ACK left out a peer that was in sync;
- *	likewise
- * @settled: peers that this node told that it is settled, see &struct drbd_own_flags
- * @ask_work: asks for a resync that nobody started
- * @asked: how often it did, since the disk was good; under the state lock
- * @outdated: an administrator wants the disk to be Outdated
- * @partial: generation in whose slot the bitmap of a node is not complete; likewise
- * @suspended: number of short suspensions: nothing is let in; likewise
- * @read_left: peers that the next reads go to; likewise
- * @read_toggle: the next read goes to the other one; likewise
- * @bm: bitmap; under @bm_lock
+ * @requests: application and peer requests not yet freed [S]
+ * @in_flight: admitted application reads and writes [S]
+ * @sectors: sectors read from and written to the backing device [S]
+ * @resync_sectors: the same for resync and verify, not included in @sectors
+ * @local_bios: application bios in flight on the backing device
+ * @al_writes: activity log transactions written [S]
+ * @ready: writes that no longer wait for a conflicting request [S]
+ * @ready_work: processes @ready and @waiting
+ * @batches: discards, write-zeroes and write retries for the disk [S]
+ * @batch_work: processes @batches
+ * @waiting: bios waiting for admission [S]
+ * @crash_owed: peers that may differ because we crashed as Primary [S]
+ * @orphaned: peers that may lack writes of a lost Primary [S]
+ * @synced: peers that may lack data we got by resync or wrote as Primary [S]
+ * @left_out: a P_PEER_ACK omitted an in-sync peer since the last new current
+ *   UUID [S]
+ * @settled: peers we reported being settled to, see &struct drbd_own_flags
+ * @ask_work: requests a resync that neither side has started
+ * @asked: attempts of @ask_work since the disk was last good [S]
+ * @outdated: the admin has asked for the disk to be Outdated
+ * @partial: per node, the generation for which its bitmap is incomplete [S]
+ * @suspended: nesting count of internal suspensions, which block admission [S]
+ * @read_left: peers not yet used in this round of remote reads [S]
+ * @read_toggle: alternates local and remote reads for round-robin [S]
+ * @bm: bitmap
  * @bm_lock: protects @bm
- * @bm_size: held by who goes through all of @bm; for writing by who changes its size
- * @resizing: one change of the size at a time; held for long
- * @bm_sending: slots that are being sent to a peer, no bits are cleared in them; under
- *	@bm_lock
- * @bits_set: counts how often bits were set towards one peer
- * @bits_saved: what @bits_set was when all of the bitmap was on stable storage
- * @busy_at: sum of @sectors when applications were last found busy; under the state lock
- * @resync_stable: a resync as target ended stable, and no data of an unstable source was
- *	written since; under the state lock
- * @in_sync: ranges that peers have to be told about, see in_sync.c; likewise
- * @in_sync_work: tells them
- * @al_histogram: transactions of the activity log by the number of their extents
- * @debugfs: its directory
+ * @bm_size: held for reading to iterate over @bm, for writing to resize it
+ * @resizing: serializes size changes; long hold times
+ * @bm_sending: mask of bitmap slots being sent to a peer, in which no bits are
+ *   cleared; protected by @bm_lock
+ * @bits_set: counts operations that set bits for a single peer
+ * @bits_saved: @bits_set when the whole bitmap was last on stable storage
+ * @busy_at: sum of @sectors when application I/O was last detected [S]
+ * @resync_stable: our last resync as target ended stable, and nothing from an
+ *   unstable source was written since [S]
+ * @in_sync: ranges to report in P_PEERS_IN_SYNC [S]
+ * @in_sync_work: reports @in_sync
+ * @al_histogram: activity log transactions by number of updated extents
+ * @debugfs: debugfs directory
+ *
+ * [S] stands for the state lock.
  */
 struct drbd_device {
 	struct kref refs;
@@ -133,7 +132,7 @@ struct drbd_device {
 	struct drbd_exposed exposed;
 	u64 exposed_later;
 	u64 seen_by_peer;
-	struct mutex generation; /* new generations */
+	struct mutex generation; /* new current UUID */
 	bool generating;
 	struct drbd_sb sb;
 	bool md_dirty;
@@ -189,20 +188,20 @@ struct drbd_device *drbd_minor_find_from(unsigned long *minor);
 void drbd_device_put(struct drbd_device *dev);
 struct drbd_device *drbd_device_next(struct drbd_resource *res, struct drbd_device *prev);
 
-/* Sectors read from or written to the backing device since it was attached */
+/* Sectors read from or written to the backing device since the attach. */
 static inline u64 drbd_device_sectors(struct drbd_device *dev, int rw)
 {
 	return dev->sectors[rw] + atomic64_read(&dev->resync_sectors[rw]);
 }
 
-/* I/O that the backing device has not completed yet */
+/* I/O in flight on the backing device. */
 static inline unsigned int drbd_device_lower_pending(struct drbd_device *dev)
 {
 	lockdep_assert_held(&dev->res->st.lock);
 	return atomic_read(&dev->local_bios) + (dev->backing ? READ_ONCE(dev->backing->flying) : 0);
 }
 
-/* A walk that may sleep; who leaves it early has to drop the reference. */
+/* The loop body may sleep. Drop the reference when breaking out early. */
 #define drbd_for_each_device(res, dev)					\
 	for (dev = drbd_device_next(res, NULL); dev; dev = drbd_device_next(res, dev))
 

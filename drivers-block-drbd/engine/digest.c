@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Digests in front of data (data-integrity-alg)
+ * Payload digests (data-integrity-alg)
  *
- * They tell data that was damaged on its way, or that was changed while it was sent.
- * Packets without data (P_TRIM, P_ZEROES) never have one.
- *
- * Source: spec/wire.md 5.7
+ * A digest in front of the payload detects data that was corrupted in transit
+ * or modified while being sent. P_TRIM and P_ZEROES never have one.
  */
 
 #include <linux/bio.h>
@@ -17,7 +15,7 @@
 #include "payload.h"
 #include "receiver.h"
 
-/* Returns NULL without a name, or an ERR_PTR(), of which the log has the reason. */
+/* Returns NULL for an empty name. Logs errors and returns an ERR_PTR(). */
 static struct crypto_shash *get_alg(struct drbd_connection *conn, const char *name)
 {
 	struct crypto_shash *tfm;
@@ -37,14 +35,7 @@ static struct crypto_shash *get_alg(struct drbd_connection *conn, const char *na
 	return tfm;
 }
 
-/**
- * drbd_integrity_begin() - prepare digests for a connection
- * @conn: the connection; nothing with data has been sent yet
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno.
- */
+/* Set up both directions. Called by the receiver before any data is sent. */
 int drbd_integrity_begin(struct drbd_connection *conn)
 {
 	char name[DRBD_ALG_SIZE];
@@ -60,15 +51,7 @@ int drbd_integrity_begin(struct drbd_connection *conn)
 	return drbd_integrity_expect(conn, name);
 }
 
-/**
- * drbd_integrity_expect() - data that comes from now on has another digest
- * @conn: the connection
- * @name: of the algorithm, empty for none
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno.
- */
+/* Switch the algorithm for received data; an empty @name means none. */
 int drbd_integrity_expect(struct drbd_connection *conn, const char *name)
 {
 	struct crypto_shash *tfm = get_alg(conn, name);
@@ -81,10 +64,6 @@ int drbd_integrity_expect(struct drbd_connection *conn, const char *name)
 	return 0;
 }
 
-/**
- * drbd_integrity_end() - undo drbd_integrity_begin()
- * @conn: the connection; nothing is sent or received any more
- */
 void drbd_integrity_end(struct drbd_connection *conn)
 {
 	crypto_free_shash(conn->integrity);
@@ -102,16 +81,7 @@ static int update(struct shash_desc *desc, struct bio_vec *bv)
 	return err;
 }
 
-/**
- * drbd_digest_bio() - compute the digest of the data of a bio
- * @tfm: algorithm, without a key
- * @bio: the bio, as it is before it is submitted
- * @digest: gets it
- *
- * Context: may sleep.
- *
- * Return: 0, or a negative errno.
- */
+/* @tfm must be unkeyed, and the iterator of @bio not yet advanced. */
 int drbd_digest_bio(struct crypto_shash *tfm, struct bio *bio, u8 *digest)
 {
 	SHASH_DESC_ON_STACK(desc, tfm);
@@ -128,27 +98,13 @@ int drbd_digest_bio(struct crypto_shash *tfm, struct bio *bio, u8 *digest)
 	return err;
 }
 
-/**
- * drbd_integrity_bytes() - how much data of blocks a packet has
- * @conn: where it came from
- * @p: the packet
- *
- * Return: bytes, without the digest.
- */
+/* Payload size of a packet, excluding the digest. */
 u32 drbd_integrity_bytes(struct drbd_connection *conn, const struct drbd_packet *p)
 {
 	return p->data - conn->link.data_digest;
 }
 
-/**
- * drbd_integrity_head() - take the digest in front of the data of a packet
- * @conn: where it comes from
- * @digest: gets it, DRBD_WIRE_MAX_DIGEST bytes; stays as it is without data-integrity-alg
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno.
- */
+/* Receive the digest, if any; @digest has DRBD_WIRE_MAX_DIGEST bytes. */
 int drbd_integrity_head(struct drbd_connection *conn, u8 *digest)
 {
 	u32 size = conn->link.data_digest;
@@ -162,18 +118,7 @@ int drbd_integrity_head(struct drbd_connection *conn, u8 *digest)
 	return rv < 0 ? rv : -ECONNRESET;
 }
 
-/**
- * drbd_integrity_check() - check received data
- * @conn: where it came from
- * @p: the packet
- * @bio: the data, before it is submitted
- * @sector: where it belongs, for messages
- * @digest: from drbd_integrity_head()
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno.
- */
+/* Check the received payload against @digest. @sector is for the log. */
 int drbd_integrity_check(struct drbd_connection *conn, const struct drbd_packet *p,
 			 struct bio *bio, u64 sector, const u8 *digest)
 {
@@ -199,15 +144,9 @@ static void simulate_fault(struct drbd_connection *conn, int volume, struct bio 
 		drbd_fault_receive(pd->dev->minor, bio);
 }
 
-/**
- * drbd_integrity_receive() - take the data of a packet, and check its digest
- * @conn: where it comes from
- * @p: the packet, with data
- * @sector: where the data belongs, for messages
- *
- * Context: the receiver.
- *
- * Return: a bio as of drbd_payload_receive(), or an ERR_PTR().
+/*
+ * Receive and check a payload. Returns a bio as drbd_payload_receive() does, or
+ * an ERR_PTR().
  */
 struct bio *drbd_integrity_receive(struct drbd_connection *conn, const struct drbd_packet *p,
 				   u64 sector)
@@ -231,15 +170,7 @@ struct bio *drbd_integrity_receive(struct drbd_connection *conn, const struct dr
 	return ERR_PTR(rv);
 }
 
-/**
- * drbd_integrity_drain() - skip the data of a packet
- * @conn: where it comes from
- * @p: the packet, with or without data
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno.
- */
+/* Receive and discard the digest and payload, if any. */
 int drbd_integrity_drain(struct drbd_connection *conn, const struct drbd_packet *p)
 {
 	u8 digest[DRBD_WIRE_MAX_DIGEST];
@@ -250,14 +181,7 @@ int drbd_integrity_drain(struct drbd_connection *conn, const struct drbd_packet 
 	       drbd_payload_drain(conn, drbd_integrity_bytes(conn, p));
 }
 
-/**
- * drbd_integrity_sending() - compute the digest of what is about to be sent
- * @conn: to whom
- * @bio: the data
- * @digest: gets it
- *
- * Return: 0, or a negative errno, with which the connection is on its way down.
- */
+/* Digest an outgoing payload. An error tears down the connection. */
 int drbd_integrity_sending(struct drbd_connection *conn, struct bio *bio, u8 *digest)
 {
 	int err = drbd_digest_bio(conn->out.integrity, bio, digest);
@@ -269,13 +193,9 @@ int drbd_integrity_sending(struct drbd_connection *conn, struct bio *bio, u8 *di
 	return err;
 }
 
-/**
- * drbd_integrity_sent() - see whether data was changed while it was sent
- * @conn: to whom
- * @bio: the data
- * @digest: of the data before
- *
- * The peer will find out; this tells who is to blame.
+/*
+ * Warn if the payload changed while it was sent. The peer sees the mismatch
+ * too, but cannot tell that the network is not to blame.
  */
 void drbd_integrity_sent(struct drbd_connection *conn, struct bio *bio, const u8 *digest)
 {

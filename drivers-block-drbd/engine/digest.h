@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Digests in front of data (data-integrity-alg)
+ * Payload digests (data-integrity-alg)
  */
 #ifndef DRBD_ENGINE_DIGEST_H
 #define DRBD_ENGINE_DIGEST_H

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Discards and zeroes on a backing device
- *
- * Source: spec/io.md 7.2
+ * Discard and write-zeroes on a backing device
  */
 
 #include <linux/blkdev.h>
@@ -10,12 +8,6 @@
 #include "../core/discard.h"
 #include "discard.h"
 
-/**
- * drbd_can_discard() - whether a disk can give space back
- * @bdev: the disk
- *
- * Return: whether it can.
- */
 bool drbd_can_discard(struct block_device *bdev)
 {
 	return bdev_max_discard_sectors(bdev);
@@ -36,16 +28,9 @@ static int do_piece(struct block_device *bdev, const struct drbd_discard_range *
 				    BLKDEV_ZERO_NOUNMAP);
 }
 
-/**
- * drbd_discard() - discard or zero a range of a disk
- * @bdev: the disk
- * @sector: where the range begins
- * @bytes: size of it
- * @flags: DRBD_DISCARD_TRIM, DRBD_DISCARD_ZERO_OUT
- *
- * Context: may sleep, until the disk is through.
- *
- * Return: 0, or a negative errno; that is no reason to detach.
+/*
+ * Synchronously discard or zero a range. @flags is DRBD_DISCARD_TRIM and/or
+ * DRBD_DISCARD_ZERO_OUT. The caller decides whether an error fails the disk.
  */
 int drbd_discard(struct block_device *bdev, u64 sector, u32 bytes, unsigned int flags)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Discards and zeroes on a backing device
+ * Discard and write-zeroes on a backing device
  */
 #ifndef DRBD_ENGINE_DISCARD_H
 #define DRBD_ENGINE_DISCARD_H

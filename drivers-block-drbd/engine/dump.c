@@ -1,28 +1,21 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Lists of what is configured
+ * Netlink dumps of the configured objects
  *
- * An object is named by the one before it, which may be gone by then.
+ * A dump resumes from the number of the previous object (-1 to start), which
+ * may have been deleted since. The functions return false at the end.
  */
 
 #include "commands.h"
 #include "notify.h"
 #include "volume.h"
 
-/**
- * drbd_dump_resource() - list a resource
- * @res: the resource
- * @dump: gets it
- *
- * Context: may sleep.
- *
- * Return: false if it was removed.
- */
+/* Returns false if the resource has been deleted. */
 bool drbd_dump_resource(struct drbd_resource *res, struct drbd_resource_dump *dump)
 {
 	memset(&dump->state, 0, sizeof(dump->state));
 	mutex_lock(&res->conf);
-	/* Even without it, this is where the list goes on. */
+	/* Even for a deleted resource, the name is the dump's cursor. */
 	strscpy(dump->state.name, res->name);
 	if (!res->unlinked) {
 		spin_lock_irq(&res->st.lock);
@@ -34,16 +27,6 @@ bool drbd_dump_resource(struct drbd_resource *res, struct drbd_resource_dump *du
 	return !res->unlinked;
 }
 
-/**
- * drbd_dump_device() - list the next volume of a resource
- * @res: the resource
- * @after: the last one, -1 for the first
- * @dump: gets it
- *
- * Context: may sleep.
- *
- * Return: false if there is no more.
- */
 bool drbd_dump_device(struct drbd_resource *res, s32 after, struct drbd_device_dump *dump)
 {
 	unsigned long v = after + 1;
@@ -66,16 +49,6 @@ bool drbd_dump_device(struct drbd_resource *res, s32 after, struct drbd_device_d
 	return dev;
 }
 
-/**
- * drbd_dump_connection() - list the next connection of a resource
- * @res: the resource
- * @after: peer of the last one, -1 for the first
- * @dump: gets it
- *
- * Context: may sleep.
- *
- * Return: false if there is no more.
- */
 bool drbd_dump_connection(struct drbd_resource *res, s32 after,
 			  struct drbd_connection_dump *dump)
 {
@@ -111,17 +84,6 @@ static bool fill_pd(struct drbd_resource *res, struct drbd_peer_device *pd,
 	return true;
 }
 
-/**
- * drbd_dump_peer_device() - list the next peer device of a resource
- * @res: the resource
- * @volume: that of the last one, -1 for the first
- * @peer_node_id: peer of the last one
- * @dump: gets it
- *
- * Context: may sleep.
- *
- * Return: false if there is no more.
- */
 bool drbd_dump_peer_device(struct drbd_resource *res, s32 volume, s32 peer_node_id,
 			   struct drbd_peer_device_dump *dump)
 {
@@ -148,17 +110,10 @@ bool drbd_dump_peer_device(struct drbd_resource *res, s32 volume, s32 peer_node_
 	return found;
 }
 
-/**
- * drbd_dump_all() - take down all resources with all that is in them
- * @list: gets the snapshots
- *
- * Context: may sleep.
- *
- * Return: 0, or -ENOMEM.
- */
+/* Add a snapshot of each resource and its objects to @list. */
 int drbd_dump_all(struct list_head *list)
 {
-	/* Any user can ask for them, and they stay until that user has read them. */
+	/* Unprivileged users can pin these until they read them. */
 	const gfp_t gfp = GFP_NOIO | __GFP_ACCOUNT | __GFP_RETRY_MAYFAIL | __GFP_NOWARN;
 	struct drbd_snapshot *snap;
 	struct drbd_resource *res;

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The activity log and the bitmap of a device at work
+ * Activity log and bitmap updates for I/O
  *
- * A write goes to the disk only when its extents are in the activity log, and leaves
- * the log only when the bitmap says which peers may miss it. What cannot be had at
- * once is had by a work item, which writes a transaction for all that wait.
- *
- * Source: spec/metadata.md 8, spec/io.md 2.4.
+ * A write is only submitted once its extents are in the activity log, and only
+ * releases them once the bitmap records which peers may lack it. Writes to cold
+ * extents wait for a work item, which writes one transaction for all of them.
  */
 
 #include <linux/bitmap.h>
@@ -17,17 +15,7 @@
 #include "extents.h"
 #include "volume.h"
 
-/* ---- activity log ---- */
-
-/**
- * drbd_actlog_attach() - prepare the activity log of a disk
- * @dev: the device; its superblock and its backing disk are known
- * @conf: options of the disk
- *
- * Context: may sleep.
- *
- * Return: 0, or a negative errno.
- */
+/* Set up the activity log from dev->sb and the disk options. */
 int drbd_actlog_attach(struct drbd_device *dev, const struct drbd_disk_conf *conf)
 {
 	const struct drbd_md_layout *layout = &dev->sb.layout;
@@ -59,12 +47,7 @@ int drbd_actlog_attach(struct drbd_device *dev, const struct drbd_disk_conf *con
 	return err;
 }
 
-/**
- * drbd_actlog_detach() - let go of the activity log of a disk
- * @dev: the device; nobody has a reference to its disk any more
- *
- * Context: may sleep.
- */
+/* No references to the disk may be left. */
 void drbd_actlog_detach(struct drbd_device *dev)
 {
 	struct drbd_actlog *log = &dev->actlog;
@@ -84,7 +67,7 @@ static u32 count(const struct drbd_extents *ex)
 	return ex->range.last - ex->range.first + 1;
 }
 
-/* Takes those that have their extents now from a list. */
+/* Move the waiters that got their extents from @from to @to, in order. */
 static void take_ready(struct drbd_actlog *log, struct list_head *from, struct list_head *to)
 {
 	struct drbd_extents *ex, *next;
@@ -110,7 +93,6 @@ static void take_ready(struct drbd_actlog *log, struct list_head *from, struct l
 	}
 }
 
-/* With &drbd_backing.io held. */
 static int write_block(struct drbd_device *dev, const struct drbd_al_plan *plan)
 {
 	struct drbd_backing *backing = dev->backing;
@@ -177,10 +159,7 @@ static int commit(struct drbd_device *dev)
 	return err;
 }
 
-/**
- * drbd_actlog_work() - give extents to writes that wait for them
- * @work: that of the activity log
- */
+/* Activate the extents of waiting writes. */
 void drbd_actlog_work(struct work_struct *work)
 {
 	struct drbd_device *dev = container_of(work, struct drbd_device, actlog.work);
@@ -206,7 +185,7 @@ void drbd_actlog_work(struct work_struct *work)
 	}
 }
 
-/* Nobody uses an extent, or gets one; false if there always is one in use. */
+/* Lock the activity log once no extent is in use. False on timeout. */
 static bool close_log(struct drbd_device *dev)
 {
 	unsigned int tries;
@@ -218,20 +197,15 @@ static bool close_log(struct drbd_device *dev)
 		spin_unlock_irq(&dev->res->st.lock);
 		if (closed)
 			return true;
-		/* Nobody tells of the end of a write. */
+		/* There is no wakeup when the last extent is put. */
 		fsleep(50000);
 	}
 	return false;
 }
 
-/**
- * drbd_actlog_resize() - change the number of extents in the activity log
- * @dev: the device, with a reference to its disk
- * @extents: option al-extents
- *
- * Context: may sleep.
- *
- * Return: 0, or a negative errno: -EBUSY if something is written all the time.
+/*
+ * Apply a new al-extents; the caller holds a disk reference. Returns -EBUSY if
+ * writes never pause.
  */
 int drbd_actlog_resize(struct drbd_device *dev, u32 extents)
 {
@@ -249,7 +223,7 @@ int drbd_actlog_resize(struct drbd_device *dev, u32 extents)
 		kvfree(memory);
 		return -EBUSY;
 	}
-	/* The new one does not know whose bits those are. */
+	/* The new log no longer covers the old extents: save their bits. */
 	err = drbd_bm_write(dev->backing, &dev->bm, &dev->bm_lock, DRBD_BM_WRITE_CHANGED);
 	spin_lock_irq(&dev->res->st.lock);
 	if (!err) {
@@ -287,14 +261,9 @@ static void flag_disabled(struct drbd_device *dev, bool disabled)
 	drbd_volume_sync(dev);
 }
 
-/**
- * drbd_actlog_switch() - begin or stop to write transactions
- * @dev: the device, with a reference to its disk
- * @updates: option al-updates
- *
- * The metadata say that the log does not count, as long as that may be so.
- *
- * Context: may sleep.
+/*
+ * Apply al-updates; the caller holds a disk reference. DRBD_MDF_AL_DISABLED is
+ * set on disk whenever the log there may be incomplete.
  */
 void drbd_actlog_switch(struct drbd_device *dev, bool updates)
 {
@@ -314,7 +283,7 @@ void drbd_actlog_switch(struct drbd_device *dev, bool updates)
 	else if (!err)
 		drbd_al_enable(&log->al);
 	spin_unlock_irq(&dev->res->st.lock);
-	/* No extent may leave the log in between, as its bits are not on disk. */
+	/* Keep the mutex: no extent may be evicted before this commit. */
 	if (updates && !err)
 		err = commit(dev);
 	mutex_unlock(&log->commit);
@@ -322,15 +291,10 @@ void drbd_actlog_switch(struct drbd_device *dev, bool updates)
 		flag_disabled(dev, false);
 }
 
-/**
- * drbd_actlog_hold() - let no extent into the activity log, or out of it
- * @dev: the device, with a reference to its disk
- *
- * Writes to extents that are in it go on.
- *
- * Context: may sleep. drbd_actlog_release() has to follow in any case.
- *
- * Return: 0, or a negative errno if the disk does not take what is to be written first.
+/*
+ * Commit pending changes and block further transactions; writes to active
+ * extents continue. The caller holds a disk reference, and must call
+ * drbd_actlog_release() even on error.
  */
 int drbd_actlog_hold(struct drbd_device *dev)
 {
@@ -338,26 +302,16 @@ int drbd_actlog_hold(struct drbd_device *dev)
 	return commit(dev);
 }
 
-/**
- * drbd_actlog_release() - undo drbd_actlog_hold()
- * @dev: the device
- */
 void drbd_actlog_release(struct drbd_device *dev)
 {
 	mutex_unlock(&dev->actlog.commit);
 }
 
-/**
- * drbd_actlog_rewrite() - write the activity log to another place
- * @dev: the device, after drbd_actlog_hold(), with &drbd_backing.io held; its area is
- *	the new one
- * @ring: how the log is arranged there
- *
- * Each of its blocks is written, also while updates are off: tools refuse a log without.
- *
- * Context: may sleep.
- *
- * Return: 0, or a negative errno; -EINVAL if it is too small for what is in it.
+/*
+ * Write the whole activity log to the new &drbd_backing.area, with layout
+ * @ring. This is done even with al-updates off, because the tools reject
+ * uninitialized blocks. Call after drbd_actlog_hold(), with &drbd_backing.io
+ * held.
  */
 int drbd_actlog_rewrite(struct drbd_device *dev, const struct drbd_al_ring *ring)
 {
@@ -385,16 +339,9 @@ int drbd_actlog_rewrite(struct drbd_device *dev, const struct drbd_al_ring *ring
 	return err;
 }
 
-/**
- * drbd_extents_try() - get the extents of a write at once
- * @dev: the device, locked; the caller has a reference to its disk
- * @ex: gets them
- * @sector: start of the write
- * @bytes: size of it
- *
- * Context: any.
- *
- * Return: false if they cannot be had without a transaction.
+/*
+ * Fast path: get the extents of a write if that needs no transaction. The
+ * caller holds a disk reference.
  */
 bool drbd_extents_try(struct drbd_device *dev, struct drbd_extents *ex, u64 sector, u32 bytes)
 {
@@ -411,13 +358,9 @@ bool drbd_extents_try(struct drbd_device *dev, struct drbd_extents *ex, u64 sect
 	return true;
 }
 
-/**
- * drbd_extents_wait() - get the extents of a write later
- * @dev: the device, locked; the caller has a reference to its disk
- * @ex: for which drbd_extents_try() failed; its @got will be called
- * @peer: the write is that of a peer, who counts what it wants itself
- *
- * Context: any.
+/*
+ * Slow path, after drbd_extents_try() failed; @ex->got() will be called. For a
+ * @peer write, the caller accounts for &drbd_actlog.wanted.
  */
 void drbd_extents_wait(struct drbd_device *dev, struct drbd_extents *ex, bool peer)
 {
@@ -430,14 +373,9 @@ void drbd_extents_wait(struct drbd_device *dev, struct drbd_extents *ex, bool pe
 	queue_work(drbd_disk_wq, &log->work);
 }
 
-/**
- * drbd_extents_cancel() - do not wait for extents any more
- * @dev: the device, locked; the caller has a reference to its disk
- * @ex: extents of a peer's write, after drbd_extents_wait()
- *
- * Context: any.
- *
- * Return: false if it does not wait any more; then its @got is called.
+/*
+ * Cancel drbd_extents_wait() for a peer write. Returns false if it is too late;
+ * @ex->got() is then still called.
  */
 bool drbd_extents_cancel(struct drbd_device *dev, struct drbd_extents *ex)
 {
@@ -446,19 +384,14 @@ bool drbd_extents_cancel(struct drbd_device *dev, struct drbd_extents *ex)
 	if (ex->range.next > ex->range.last)
 		return false;
 	list_del_init(&ex->entry);
-	/* It may have some of them; and others wait behind it. */
+	/* Release any extents it already has, and unblock later waiters. */
 	ex->incarnation = log->incarnation;
 	drbd_extents_put(dev, ex);
 	queue_work(drbd_disk_wq, &log->work);
 	return true;
 }
 
-/**
- * drbd_extents_refuse() - tell own writes that wait for extents that they get none
- * @dev: the device, whose disk is given up
- *
- * Context: may sleep.
- */
+/* Fail the local writes that wait for extents: the disk is going away. */
 void drbd_extents_refuse(struct drbd_device *dev)
 {
 	struct drbd_actlog *log = &dev->actlog;
@@ -476,14 +409,9 @@ void drbd_extents_refuse(struct drbd_device *dev)
 	}
 }
 
-/**
- * drbd_extents_put() - a write does not need its extents any more
- * @dev: the device, locked
- * @ex: the extents; the bitmap already has what follows from the write
- *
- * Context: any.
- *
- * Return: true if an own write waits for what was put.
+/*
+ * Release the extents of a write, after updating the bitmap. Returns true if a
+ * local write is waiting for a slot that this freed.
  */
 bool drbd_extents_put(struct drbd_device *dev, struct drbd_extents *ex)
 {
@@ -498,17 +426,7 @@ bool drbd_extents_put(struct drbd_device *dev, struct drbd_extents *ex)
 	return !list_empty(&log->own);
 }
 
-/**
- * drbd_extents_active() - is anything written to a range of the device?
- * @dev: the device, locked
- * @sector: start of the range
- * @bytes: size of it
- *
- * Context: any.
- *
- * Return: whether an extent of the range is in use: its bits in the bitmap need not be
- * right.
- */
+/* Is an extent of the range in use? Its bits may then be out of date. */
 bool drbd_extents_active(struct drbd_device *dev, u64 sector, u32 bytes)
 {
 	struct drbd_actlog *log = &dev->actlog;
@@ -524,13 +442,7 @@ bool drbd_extents_active(struct drbd_device *dev, u64 sector, u32 bytes)
 	return false;
 }
 
-/* ---- bitmap ---- */
-
-/**
- * drbd_bits_nodes() - look up whose slots of the bitmap are whose
- * @dev: the device, locked
- * @slot_node: gets the node id of each slot, DRBD_NO_NODE for none; DRBD_NODES of them
- */
+/* Fill @slot_node[DRBD_NODES] with each slot's node id, or DRBD_NO_NODE. */
 void drbd_bits_nodes(struct drbd_device *dev, s8 *slot_node)
 {
 	int node, slot;
@@ -543,7 +455,10 @@ void drbd_bits_nodes(struct drbd_device *dev, s8 *slot_node)
 	}
 }
 
-/* Locked. Slots that lost bits do not tell any more what their peers have missed. */
+/*
+ * A slot with cleared bits no longer has all changes since its bitmap UUID.
+ * Needs the state lock unless @cleared is 0.
+ */
 static void note_partial(struct drbd_device *dev, u32 cleared)
 {
 	int node;
@@ -556,17 +471,10 @@ static void note_partial(struct drbd_device *dev, u32 cleared)
 	}
 }
 
-/**
- * drbd_bits_change() - change bits of a range in several slots at once
- * @dev: the device, locked
- * @set: slots in which to set bits of blocks that the range touches
- * @clear: slots in which to clear bits of blocks that it covers
- * @sector: start of the range
- * @bytes: size of it
- *
- * Context: any.
- *
- * Return: slots in which a bit is set now, and was not before.
+/*
+ * Set all bits that the range touches in the slots @set, and clear those it
+ * fully covers in the slots @clear. Returns the slots with newly set bits.
+ * Clearing needs the state lock.
  */
 u32 drbd_bits_change(struct drbd_device *dev, u32 set, u32 clear, u64 sector, u32 bytes)
 {
@@ -575,7 +483,7 @@ u32 drbd_bits_change(struct drbd_device *dev, u32 set, u32 clear, u64 sector, u3
 	unsigned long irq;
 
 	spin_lock_irqsave(&dev->bm_lock, irq);
-	/* Whoever sends a slot relies on no bit of it being cleared meanwhile. */
+	/* No bits may be cleared in a slot while it is being sent. */
 	if (layout->pages)
 		changed = drbd_bm_update(&dev->bm, set, drbd_bm_touched(layout, sector, bytes),
 					 clear & ~dev->bm_sending,
@@ -585,17 +493,7 @@ u32 drbd_bits_change(struct drbd_device *dev, u32 set, u32 clear, u64 sector, u3
 	return changed.set;
 }
 
-/**
- * drbd_bits_clear() - clear bits of a range in several slots at once
- * @dev: the device, locked
- * @slots: slots in which to clear bits of blocks that the range covers
- * @sector: start of the range
- * @bytes: size of it
- *
- * Context: any.
- *
- * Return: whether any was set before.
- */
+/* Clear the bits that the range fully covers; returns true if any was set. */
 bool drbd_bits_clear(struct drbd_device *dev, u32 slots, u64 sector, u32 bytes)
 {
 	const struct drbd_bm_range none = {};
@@ -611,34 +509,19 @@ bool drbd_bits_clear(struct drbd_device *dev, u32 slots, u64 sector, u32 bytes)
 	return changed.cleared;
 }
 
-/**
- * drbd_bits_peer() - change bits of a range towards one peer
- * @dev: the device, locked
- * @node: node id of the peer
- * @sector: start of the range
- * @bytes: size of it
- * @set: set them, else clear them
- *
- * Context: any.
- */
+/* Set or clear the bits of a range for one peer, under the state lock. */
 void drbd_bits_peer(struct drbd_device *dev, int node, u64 sector, u32 bytes, bool set)
 {
 	int slot = READ_ONCE(dev->uuids.slots[node].bitmap_index);
 
 	if (slot >= 0)
 		drbd_bits_change(dev, set ? BIT(slot) : 0, set ? 0 : BIT(slot), sector, bytes);
-	/* Who has read the new count writes the new bits: see drbd_bitmap_write(). */
+	/* Pairs with the acquire in drbd_bitmap_write(). */
 	if (set)
 		atomic_inc_return_release(&dev->bits_set);
 }
 
-/**
- * drbd_bits_of_writes() - drbd_bm_has_writes() for a peer
- * @dev: the device
- * @node: node id of the peer
- *
- * Return: whether its bits may stand for writes that it lacks.
- */
+/* May the peer's bits stand for missed writes, not just verify results? */
 bool drbd_bits_of_writes(struct drbd_device *dev, int node)
 {
 	lockdep_assert_held(&dev->res->st.lock);
@@ -646,13 +529,7 @@ bool drbd_bits_of_writes(struct drbd_device *dev, int node)
 	return drbd_bm_has_writes(&dev->bm, dev->uuids.slots[node].bitmap_index);
 }
 
-/**
- * drbd_bits_verified() - mark a difference that online verify has found
- * @dev: the device
- * @node: node id of the peer
- * @sector: start of the range
- * @bytes: size of it
- */
+/* Mark a difference found by online verify, under the state lock. */
 void drbd_bits_verified(struct drbd_device *dev, int node, u64 sector, u32 bytes)
 {
 	bool writes = drbd_bits_of_writes(dev, node);
@@ -663,16 +540,10 @@ void drbd_bits_verified(struct drbd_device *dev, int node, u64 sector, u32 bytes
 		dev->bm.verified |= drbd_bm_slot_mask(dev->uuids.slots[node].bitmap_index);
 }
 
-/**
- * drbd_bits_unsaved() - has what a resync writes to be durable before it is acknowledged?
- * @dev: the device
- *
- * The source forgets that a block is out of sync when it is acknowledged. Should the cache
- * of the disk be lost, the bitmap there has to know, or the data be safe.
- *
- * Context: any.
- *
- * Return: true if bits were set that are not on stable storage.
+/*
+ * Were bits set that are not on stable storage yet? If so, a resync write must
+ * be durable before it is acknowledged: the source then clears its bit, and
+ * after a power loss neither bitmap would know that the block is stale.
  */
 bool drbd_bits_unsaved(struct drbd_device *dev)
 {
@@ -680,14 +551,9 @@ bool drbd_bits_unsaved(struct drbd_device *dev)
 	       atomic_read(&dev->bits_set) != READ_ONCE(dev->bits_saved);
 }
 
-/**
- * drbd_bits_spared() - a write sets no bits towards some nodes, since they have got it
- * @dev: the device, locked
- * @nodes: mask of them
- *
- * Others of the generation in their slots may lack it: their bitmaps do not do for these.
- *
- * Context: any.
+/*
+ * A write set no bits for @nodes, because they got it. Another node of the same
+ * generation may lack it, so their bitmaps cannot be used for that node.
  */
 void drbd_bits_spared(struct drbd_device *dev, u64 nodes)
 {
@@ -700,17 +566,7 @@ void drbd_bits_spared(struct drbd_device *dev, u64 nodes)
 	}
 }
 
-/**
- * drbd_bits_any() - is any part of a range out of sync?
- * @dev: the device
- * @node: node id of the peer towards which, DRBD_NO_NODE for any
- * @sector: start of the range
- * @bytes: size of it
- *
- * Context: any.
- *
- * Return: whether there is a bit.
- */
+/* Is any bit of the range set for @node (DRBD_NO_NODE: for any peer)? */
 bool drbd_bits_any(struct drbd_device *dev, int node, u64 sector, u32 bytes)
 {
 	u32 slots = ~0U;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * The activity log and the bitmap of a device at work
+ * Activity log and bitmap updates for I/O
  */
 #ifndef DRBD_ENGINE_EXTENTS_H
 #define DRBD_ENGINE_EXTENTS_H
@@ -32,21 +32,23 @@ struct drbd_actlog_stats {
 };
 
 /**
- * struct drbd_actlog - activity log of a device; under the state lock
- * @commit: one transaction at a time; held before that lock is taken
- * @al: what is in it
- * @memory: of @al; NULL without a disk
- * @ring: where its blocks are
- * @incarnation: counts attaches; references of former ones are not put any more
- * @own: writes of this node that wait for extents
- * @peers: those of peers, which go first
- * @wanted: extents that writes wait for
- * @work: gets extents, and writes transactions
- * @plan: transaction that is being written; of @work
+ * struct drbd_actlog - the activity log of a device
+ * @commit: serializes transactions; nests outside the state lock
+ * @al: the set of active extents
+ * @memory: storage of @al; NULL while diskless
+ * @ring: on-disk layout
+ * @incarnation: changes on attach and detach, invalidating extent references
+ * @own: local writes waiting for extents
+ * @peers: peer writes waiting for extents; served first
+ * @wanted: number of extents that writes are waiting for
+ * @work: activates extents and writes transactions
+ * @plan: the transaction being written; protected by @commit
  * @stats: for /proc/drbd
+ *
+ * Protected by the state lock unless noted otherwise.
  */
 struct drbd_actlog {
-	struct mutex commit; /* transactions */
+	struct mutex commit; /* serializes transactions */
 	struct drbd_al al;
 	void *memory;
 	struct drbd_al_ring ring;
@@ -60,12 +62,12 @@ struct drbd_actlog {
 };
 
 /**
- * struct drbd_extents - the extents of a write
- * @entry: in a list of &struct drbd_actlog, while it waits
+ * struct drbd_extents - the activity log extents of a write
+ * @entry: entry in a wait list of &struct drbd_actlog
  * @range: the extents
- * @incarnation: of the activity log that references are of
- * @got: called when it has waited: it has them, and the transaction is on disk;
- *	false if that failed, then the disk is on its way out. May sleep.
+ * @incarnation: &drbd_actlog.incarnation when the references were taken
+ * @got: called after waiting, once the transaction is on disk; with @ok false
+ *   if the disk is failing or detaching. May sleep.
  */
 struct drbd_extents {
 	struct list_head entry;

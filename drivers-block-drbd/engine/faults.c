@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Simulated faults
- *
- * Source: spec/admin.md 2.1.
+ * Fault injection
  */
 
 #include <linux/bio.h>
@@ -42,15 +40,7 @@ static const char *const names[] = {
 	[DRBD_FAULT_RECEIVE] = "transmission of data",
 };
 
-/**
- * drbd_fault() - shall something fail now?
- * @minor: of the device that it is about
- * @fault: what
- *
- * Context: any.
- *
- * Return: whether it shall.
- */
+/* Should a fault be injected now? Any context. */
 bool drbd_fault(u32 minor, enum drbd_fault fault)
 {
 	int devs = READ_ONCE(fault_devs);
@@ -64,11 +54,7 @@ bool drbd_fault(u32 minor, enum drbd_fault fault)
 	return true;
 }
 
-/**
- * drbd_fault_receive() - maybe change data that came from a peer
- * @minor: of the device that it is for
- * @bio: the data
- */
+/* Corrupt a received payload, if that fault is enabled. */
 void drbd_fault_receive(u32 minor, struct bio *bio)
 {
 	struct bio_vec bv = bio_iovec(bio);

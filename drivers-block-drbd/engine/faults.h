@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Simulated faults, to see what becomes of them
+ * Fault injection
  */
 #ifndef DRBD_ENGINE_FAULTS_H
 #define DRBD_ENGINE_FAULTS_H
@@ -8,17 +8,17 @@
 #include <linux/blkdev.h>
 
 /**
- * enum drbd_fault - what can fail; bits of the module parameter enable_faults
- * @DRBD_FAULT_MD_WRITE: writes of metadata, the bitmap included
- * @DRBD_FAULT_MD_READ: reads of metadata
- * @DRBD_FAULT_RESYNC_WRITE: writes for a resync
- * @DRBD_FAULT_RESYNC_READ: reads for a resync
- * @DRBD_FAULT_WRITE: writes of applications, here and of peers
- * @DRBD_FAULT_READ: reads of applications, likewise
- * @DRBD_FAULT_READ_AHEAD: reads that nobody waits for
- * @DRBD_FAULT_BITMAP_ALLOC: memory for the bitmap
- * @DRBD_FAULT_PEER_ALLOC: memory for a write of a peer; ends the connection
- * @DRBD_FAULT_RECEIVE: data changes on its way from a peer
+ * enum drbd_fault - bit numbers in the module parameter enable_faults
+ * @DRBD_FAULT_MD_WRITE: metadata writes, including the bitmap
+ * @DRBD_FAULT_MD_READ: metadata reads
+ * @DRBD_FAULT_RESYNC_WRITE: resync writes
+ * @DRBD_FAULT_RESYNC_READ: resync reads
+ * @DRBD_FAULT_WRITE: application writes, local and from peers
+ * @DRBD_FAULT_READ: application reads, local and from peers
+ * @DRBD_FAULT_READ_AHEAD: readahead
+ * @DRBD_FAULT_BITMAP_ALLOC: bitmap allocation
+ * @DRBD_FAULT_PEER_ALLOC: peer write allocation; drops the connection
+ * @DRBD_FAULT_RECEIVE: corruption of received data
  */
 enum drbd_fault {
 	DRBD_FAULT_MD_WRITE = 0,
@@ -45,14 +45,7 @@ static inline bool drbd_fault(u32 minor, enum drbd_fault fault)
 static inline void drbd_fault_receive(u32 minor, struct bio *bio) {}
 #endif
 
-/**
- * drbd_submit() - submit a bio to the disk below a device, or have it fail
- * @minor: of the device
- * @fault: what it is
- * @bio: the bio
- *
- * Context: as for submit_bio_noacct().
- */
+/* submit_bio_noacct() with fault injection. */
 static inline void drbd_submit(u32 minor, enum drbd_fault fault, struct bio *bio)
 {
 	if (drbd_fault(minor, fault))

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Fencing: stopping a peer that is out of sight
+ * Fencing of unreachable peers (the fence-peer helper)
  *
- * core/ knows when that has to be done, and what the answer of the helper is worth. The
- * helper takes its time, and nothing is locked meanwhile: it looks at this resource, and
- * the peer may be back before it has ended. That makes its answer worthless.
- *
- * Source: spec/state.md 7.
+ * core/ decides when to fence and how to interpret the exit code. No lock is
+ * held while the helper runs, as it may query this resource. If the peer
+ * reconnects in the meantime, the result is ignored.
  */
 
 #include "../core/fencing.h"
@@ -14,7 +12,7 @@
 #include "fence.h"
 #include "helper.h"
 
-/* Locked. What is known of a peer; false if the connection is being deleted. */
+/* Sample the fencing inputs. Returns false if @conn is being deleted. */
 static bool look(struct drbd_connection *conn, struct drbd_fence_conn *fc)
 {
 	struct drbd_resource *res = conn->res;
@@ -41,7 +39,6 @@ static bool look(struct drbd_connection *conn, struct drbd_fence_conn *fc)
 	return true;
 }
 
-/* Locked. */
 static bool shaking_hands(struct drbd_connection *conn)
 {
 	const struct drbd_state *s = &conn->res->st.s;
@@ -55,12 +52,9 @@ static bool shaking_hands(struct drbd_connection *conn)
 	return false;
 }
 
-/**
- * drbd_fence_thaw() - do not let I/O wait for the fencing of a peer any more
- * @conn: connection to it
- * @anyway: even if it is not fenced, and not back either, as when it was lost once more
- *
- * Context: any.
+/*
+ * Resume I/O that was suspended for fencing the peer. With @anyway, do so even
+ * if the peer is neither fenced nor reconnected.
  */
 void drbd_fence_thaw(struct drbd_connection *conn, bool anyway)
 {
@@ -77,7 +71,7 @@ void drbd_fence_thaw(struct drbd_connection *conn, bool anyway)
 	drbd_change_end(&chg);
 }
 
-/* Locked, in a change. Proposes what the helper found out; returns the best disk of the peer. */
+/* Put the helper's result into the new state; returns the best peer disk. */
 static enum drbd_disk propose(struct drbd_connection *conn, const struct drbd_fence_result *result)
 {
 	struct drbd_state *s = &conn->res->st.s;
@@ -122,14 +116,9 @@ static bool take_answer(struct drbd_connection *conn, int code, unsigned int con
 	return rv >= DRBD_SS_SUCCESS && drbd_fence_succeeded(best);
 }
 
-/**
- * drbd_fence_wanted() - whether a promotion has to fence a peer first
- * @conn: connection to it
- * @unknown: only if it may have newer data than there is here
- *
- * Context: may sleep.
- *
- * Return: whether it does.
+/*
+ * Must the peer be fenced before promotion? With @unknown, only if it may have
+ * newer data than we do.
  */
 bool drbd_fence_wanted(struct drbd_connection *conn, bool unknown)
 {
@@ -146,13 +135,9 @@ bool drbd_fence_wanted(struct drbd_connection *conn, bool unknown)
 	return !drbd_fence_succeeded(fc.best_pdsk);
 }
 
-/**
- * drbd_fence_peer() - fence a peer
- * @conn: connection to it
- *
- * Context: may sleep, for as long as the helper takes.
- *
- * Return: whether it is fenced, or need not be.
+/*
+ * Run the fence-peer helper if needed, and wait for it. Returns true if the
+ * peer is fenced or need not be.
  */
 bool drbd_fence_peer(struct drbd_connection *conn)
 {
@@ -181,10 +166,7 @@ bool drbd_fence_peer(struct drbd_connection *conn)
 	return take_answer(conn, drbd_helper(conn->res, NULL, conn, "fence-peer"), connects);
 }
 
-/**
- * drbd_fence_work() - fence a peer that was lost
- * @work: that of the connection, with a reference
- */
+/* The queued work owns a connection reference. */
 void drbd_fence_work(struct work_struct *work)
 {
 	struct drbd_connection *conn = container_of(work, struct drbd_connection, fence_work);
@@ -193,13 +175,9 @@ void drbd_fence_work(struct work_struct *work)
 	drbd_connection_put(conn);
 }
 
-/**
- * drbd_fence_lost() - have a peer fenced if that is due now that it is lost
- * @conn: connection to it
- *
- * Once for each time that it was connected, however often it fails to connect after that.
- *
- * Context: the receiver.
+/*
+ * Schedule fencing after a connection loss, if the policy requires it. Happens
+ * once per established connection, not for failed reconnects.
  */
 void drbd_fence_lost(struct drbd_connection *conn)
 {

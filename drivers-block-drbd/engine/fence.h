@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Fencing: stopping a peer that is out of sight
+ * Fencing of unreachable peers
  */
 #ifndef DRBD_ENGINE_FENCE_H
 #define DRBD_ENGINE_FENCE_H

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Data generations that an administrator begins
+ * The new-current-uuid command
  *
- * Who knows that all disks have the same data, or that it does not matter what they
- * have, saves the initial resync; who knows that they differ orders one.
+ * Starts a new data generation. It can also skip the initial resync, if the
+ * admin knows that the disks are identical or their contents don't matter, or
+ * force one.
  */
 
 #include <linux/random.h>
@@ -14,7 +15,10 @@
 #include "packets.h"
 #include "volume.h"
 
-/* Locked. Peers that take part; -1 if one has to be disconnected before. */
+/*
+ * Get the masks of participating peers. Returns -1 if a peer must be
+ * disconnected first.
+ */
 static int choose_peers(struct drbd_device *dev, bool shortcut, u64 *all, u64 *diskful)
 {
 	const struct drbd_state *s = &dev->res->st.s;
@@ -38,7 +42,6 @@ static int choose_peers(struct drbd_device *dev, bool shortcut, u64 *all, u64 *d
 	return 0;
 }
 
-/* Locked. */
 static void begin_generation(struct drbd_device *dev, const u64 *random, bool clear_bitmap,
 			     u64 peers)
 {
@@ -56,7 +59,7 @@ static void begin_generation(struct drbd_device *dev, const u64 *random, bool cl
 		pd = xa_load(&conn->peer_devices, dev->volume);
 		if (!pd || !clear_bitmap || !(peers & drbd_node_mask(i)))
 			continue;
-		/* It will not tell that it has taken it over. */
+		/* The peer adopts the new UUID without confirming it. */
 		drbd_uuid_replace_slot(&dev->uuids, i, 0, 0);
 		pd->uuids.current_uuid = dev->uuids.current_uuid;
 	}
@@ -94,7 +97,9 @@ static void tell_peers(struct drbd_device *dev, u64 peers, u64 flags)
 			continue;
 		drbd_send_uuids(pd, flags);
 		if (flags & DRBD_UUID_FLAG_RESYNC) {
-			/* The peer becomes WFBitMapT without sending its state. */
+			/*
+			 * The peer becomes WFBitMapT without sending its state.
+			 */
 			drbd_send_current_state(pd);
 			drbd_compare_now(pd, DRBD_COMPARE_AFTER_UNSTABLE);
 		}
@@ -102,17 +107,7 @@ static void tell_peers(struct drbd_device *dev, u64 peers, u64 flags)
 	}
 }
 
-/**
- * drbd_admin_generation() - begin a new data generation
- * @cmd: the command, with the device
- * @parms: what else to do
- *
- * Source: spec/resync.md 7.5.
- *
- * Context: may sleep; the mutex of the administrator is held.
- *
- * Return: &enum drbd_ret.
- */
+/* The caller holds &drbd_resource.admin. Returns an &enum drbd_ret. */
 int drbd_admin_generation(struct drbd_cmd *cmd, const struct drbd_new_uuid_parms *parms)
 {
 	const u64 random[2] = { get_random_u64(), get_random_u64() };

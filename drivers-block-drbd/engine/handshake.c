@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The handshake between a transport that is up and a peer that is Connected
+ * The handshake from Connecting to Connected, and later UUID comparisons
  *
- * Both ends tell each other, for each volume, what they have. Each works out by
- * itself what follows from that: who gets data from whom, or that they must not
- * connect. The two-phase commit that makes them Connected applies these results on
- * both ends in the same change, so there is no moment in which only one of them
- * believes to be connected. Until then the UUIDs that were told must stay as they are.
+ * Both nodes send the sizes, UUIDs and state of each volume. Each then decides
+ * independently on the resync direction, or that they must not connect. The
+ * two-phase commit that makes them Connected applies these results on both
+ * sides in the same state change. Until then, the UUIDs that were sent must not
+ * change. 8.4 peers have no two-phase commit; see handshake_84.c.
  *
- * The same comparison is done again later whenever a peer's state or UUIDs say that
- * one of the two has other data than before.
+ * While Connected, the comparison is repeated whenever a peer's state or UUIDs
+ * indicate that the data on either side has changed.
  */
 
 #include <linux/log2.h>
@@ -34,8 +34,6 @@
 #include "resize.h"
 #include "volume.h"
 
-/* ---- connect transactions ---- */
-
 static void reset_pd(struct drbd_peer_device *pd)
 {
 	pd->hs_state = false;
@@ -54,12 +52,7 @@ static void reset_pd(struct drbd_peer_device *pd)
 	pd->dev->settled &= ~drbd_node_mask(pd->conn->node_id);
 }
 
-/**
- * drbd_handshake_reset() - forget what the handshake found out
- * @conn: the connection
- *
- * Context: may sleep.
- */
+/* Forget the results of the handshake. */
 void drbd_handshake_reset(struct drbd_connection *conn)
 {
 	struct drbd_peer_device *pd;
@@ -73,12 +66,7 @@ void drbd_handshake_reset(struct drbd_connection *conn)
 	spin_unlock_irq(&conn->res->st.lock);
 }
 
-/**
- * drbd_handshake_begin() - start a handshake, as the initiator or the target of a connect
- * @conn: the connection
- *
- * Context: may sleep.
- */
+/* Start a handshake, as initiator or target of the connect transaction. */
 void drbd_handshake_begin(struct drbd_connection *conn)
 {
 	struct drbd_peer_device *pd;
@@ -89,13 +77,10 @@ void drbd_handshake_begin(struct drbd_connection *conn)
 	drbd_handshake_reset(conn);
 }
 
-/**
- * drbd_handshake_quiet() - rate limit for the messages of a handshake that keeps failing
- * @conn: the connection
- *
- * A limit in messages per interval would drop some volumes of the very first handshake.
- *
- * Return: false for handshakes 1 to 4, 8, 16 and so on, and while Connected.
+/*
+ * Should the messages of a repeatedly failing handshake be suppressed? They are
+ * logged for attempts 1 to 4, 8, 16, ... and while Connected. An ordinary rate
+ * limit would drop some volumes of the very first attempt.
  */
 bool drbd_handshake_quiet(struct drbd_connection *conn)
 {
@@ -119,24 +104,14 @@ static void hold_uuids(struct drbd_connection *conn, bool hold)
 		wake_up_all(&st->wait);
 }
 
-/**
- * drbd_handshake_release() - forget the handshake, and let UUIDs change again
- * @conn: the connection
- *
- * Context: may sleep.
- */
+/* Forget the handshake, and allow the UUIDs to change again. */
 void drbd_handshake_release(struct drbd_connection *conn)
 {
 	hold_uuids(conn, false);
 	drbd_handshake_reset(conn);
 }
 
-/**
- * drbd_handshake_send() - tell the peer what there is
- * @conn: the connection
- *
- * Context: may sleep. What cannot be sent takes the connection down.
- */
+/* Send our side of the handshake. A send error tears down the connection. */
 void drbd_handshake_send(struct drbd_connection *conn)
 {
 	struct drbd_peer_device *pd;
@@ -148,7 +123,7 @@ void drbd_handshake_send(struct drbd_connection *conn)
 		rv = rv ?: drbd_send_sync_param(pd) ?: drbd_send_volume(pd);
 }
 
-/* In the change that makes the peer Connected: what the handshake found out. */
+/* Propose Connected and, with @apply, the results of the handshake. */
 static void modify_connect(struct drbd_connection *conn, bool apply)
 {
 	struct drbd_states *st = &conn->res->st;
@@ -175,7 +150,9 @@ static void modify_connect(struct drbd_connection *conn, bool apply)
 		sp->new.peer_replication = true;
 		sp->new.repl = dev->old.disk == DRBD_D_NEGOTIATING ? DRBD_R_ESTABLISHED :
 								     pd->hs.repl;
-		/* The handshake was the comparison that such a disk waits for. */
+		/*
+		 * The handshake is the comparison that Negotiating waits for.
+		 */
 		if (dev->old.disk == DRBD_D_NEGOTIATING)
 			sp->new.neg = pd->hs.repl;
 		sp->new.disk = pd->hs_disk;
@@ -186,7 +163,7 @@ static void modify_connect(struct drbd_connection *conn, bool apply)
 	}
 }
 
-/* The same change, when it is not just tried out. */
+/* modify_connect() plus the side effects of really committing it. */
 static void commit_connect(struct drbd_connection *conn)
 {
 	struct drbd_connection *other;
@@ -203,11 +180,7 @@ static void commit_connect(struct drbd_connection *conn)
 		other->survivor.answered &= ~drbd_node_mask(conn->node_id);
 }
 
-/**
- * drbd_handshake_consider() - compare with a peer as soon as its state comes
- * @res: the resource, with the state lock held
- * @node_id: of the peer
- */
+/* Compare UUIDs with the peer when its next P_STATE arrives. */
 void drbd_handshake_consider(struct drbd_resource *res, int node_id)
 {
 	struct drbd_connection *conn = xa_load(&res->connections, node_id);
@@ -220,10 +193,7 @@ void drbd_handshake_consider(struct drbd_resource *res, int node_id)
 		pd->consider_resync = true;
 }
 
-/**
- * drbd_handshake_attaches() - note where an attach makes the ends tell their UUIDs anew
- * @res: the resource, with the state lock held and a change proposed
- */
+/* Note the peers whose attach, in the proposed state, calls for new UUIDs. */
 void drbd_handshake_attaches(struct drbd_resource *res)
 {
 	struct drbd_states *st = &res->st;
@@ -235,7 +205,9 @@ void drbd_handshake_attaches(struct drbd_resource *res)
 		xa_for_each(&conn->peer_devices, volume, pd) {
 			const struct drbd_state_pd *sp = drbd_states_pd(st, node, volume);
 
-			/* For the own disk, drbd_got_state() waits until it is told. */
+			/*
+			 * For our own attach, drbd_got_state() waits instead.
+			 */
 			if (sp && sp->new.disk == DRBD_D_NEGOTIATING &&
 			    sp->old.disk != sp->new.disk)
 				pd->attach_untold = true;
@@ -243,11 +215,7 @@ void drbd_handshake_attaches(struct drbd_resource *res)
 	}
 }
 
-/**
- * drbd_handshake_modify() - propose the result of a handshake
- * @res: the resource, with the state lock held
- * @node_id: of the peer
- */
+/* Put the results of the handshake into the new state. */
 void drbd_handshake_modify(struct drbd_resource *res, int node_id)
 {
 	struct drbd_connection *conn = xa_load(&res->connections, node_id);
@@ -256,13 +224,7 @@ void drbd_handshake_modify(struct drbd_resource *res, int node_id)
 		commit_connect(conn);
 }
 
-/**
- * drbd_handshake_prepare() - do what has to be done before a peer is Connected
- * @res: the resource
- * @node_id: of the peer
- *
- * Context: may sleep.
- */
+/* The part of committing a connect that may sleep: bitmap and UUID updates. */
 void drbd_handshake_prepare(struct drbd_resource *res, int node_id)
 {
 	struct drbd_connection *conn = drbd_connection_find(res, node_id);
@@ -321,12 +283,7 @@ static void force_secondary(struct drbd_connection *conn)
 	drbd_demote_here(conn->res, true);
 }
 
-/**
- * drbd_handshake_give_up() - end a connect with both ends in StandAlone
- * @conn: the connection
- *
- * Context: may sleep.
- */
+/* Abandon the connect, and make both sides StandAlone. */
 void drbd_handshake_give_up(struct drbd_connection *conn)
 {
 	const union drbd_wire_body none = {};
@@ -377,10 +334,7 @@ static void connect_over(struct drbd_connection *conn, enum drbd_rv rv)
 	}
 }
 
-/**
- * drbd_connect_work() - try to make a peer Connected
- * @work: that of the connection
- */
+/* Initiate the two-phase commit that makes the peer Connected. */
 void drbd_connect_work(struct work_struct *work)
 {
 	struct drbd_connection *conn = container_of(to_delayed_work(work),
@@ -412,8 +366,6 @@ void drbd_connect_work(struct work_struct *work)
 	if (cstate == DRBD_C_CONNECTING)
 		connect_over(conn, rv);
 }
-
-/* ---- comparing ---- */
 
 static void setup(struct drbd_peer_device *pd, struct drbd_handshake *h)
 {
@@ -458,9 +410,11 @@ static void setup(struct drbd_peer_device *pd, struct drbd_handshake *h)
 	h->rr_conflict = conn->conf.rr_conflict;
 	h->role = st->s.old.role;
 	h->peer_role = pd->state.role;
-	/* As the peer sees it, and not as the metadata has it: they have to agree. */
+	/* Use the state we sent, so that both sides decide alike. */
 	h->disk = drbd_uuid_negotiated_disk(pd->told_disk, pd->told.flags);
-	/* Nobody uses a disk that is being attached: it may become a target under a Primary. */
+	/*
+	 * An attaching disk is unused, so even a Primary's may become a target.
+	 */
 	h->own_disk = pd->told_disk;
 	h->peer_disk = drbd_uuid_negotiated_disk(pd->state.disk, pd->uuids.flags);
 	h->stable = drbd_uuid_stable(&env);
@@ -477,7 +431,7 @@ static void setup(struct drbd_peer_device *pd, struct drbd_handshake *h)
 	h->partial = drbd_volume_partial(dev);
 }
 
-/* What else the administrator has to know, or may want to do about it. */
+/* Log the notices of a comparison and run their helpers. */
 static void act_on(struct drbd_peer_device *pd, unsigned int notices)
 {
 	static const struct {
@@ -541,7 +495,7 @@ void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 	spin_lock_irq(&dev->res->st.lock);
 	setup(pd, h);
 	h->attach = attach;
-	/* The peer decides by what it was told, and unlike a connect this is not tried again. */
+	/* The peer decides by what we sent, and an attach is not retried. */
 	if ((attach || drbd_conn_is_84(pd->conn)) && pd->told_valid && !pd->attach_untold) {
 		h->c.self = pd->told.current_uuid;
 		h->c.flags = pd->told.flags;
@@ -586,12 +540,9 @@ bool drbd_handshake_refuses_attach(struct drbd_peer_device *pd)
 	return r.outcome == DRBD_OUTCOME_DISCONNECT;
 }
 
-/**
- * drbd_handshake_strategy() - compare with a peer by UUIDs alone
- * @pd: with which peer, of which volume; locked, and its UUIDs are known
- * @h: memory to do it in
- *
- * Return: what it would take to make the data equal.
+/*
+ * Resync strategy by the UUIDs alone. The peer's UUIDs must be valid; @h is
+ * scratch space.
  */
 enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd, struct drbd_handshake *h)
 {
@@ -602,7 +553,7 @@ enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd, struct d
 	return d.strategy;
 }
 
-/* Adds the UUIDs that disconnected peers sent last. */
+/* Add the UUIDs last received from disconnected peers. */
 static void recall_uuids(struct drbd_device *dev, struct drbd_uuid_env *env)
 {
 	struct drbd_peer_device *pd;
@@ -617,8 +568,10 @@ static void recall_uuids(struct drbd_device *dev, struct drbd_uuid_env *env)
 	}
 }
 
-/* A node without a disk has seen a generation, and the peer has one, too. Returns whether
- * that is to be relabelled.
+/*
+ * We are diskless: compare our exposed UUID with the peer's current UUID.
+ * Returns true if the peer only lacks writes that can be resent, and is to get
+ * our UUID after them.
  */
 static noinline_for_stack bool compare_exposed(struct drbd_peer_device *pd)
 {
@@ -652,7 +605,7 @@ static noinline_for_stack bool compare_exposed(struct drbd_peer_device *pd)
 		relabel = true;
 		break;
 	case DRBD_EXPOSED_DISCONNECT:
-		/* A peer that is gone may have known it as older data. */
+		/* A disconnected peer may have known it as an older UUID. */
 		recall_uuids(dev, &env);
 		if (drbd_diskless_newer_peers(&dev->uuids, &env, pd->conn->node_id))
 			pd->hs_disk = DRBD_D_OUTDATED;
@@ -676,7 +629,7 @@ static noinline_for_stack bool outdated_by_peer(struct drbd_peer_device *pd)
 					     pd->told_disk, pd->hs_outdate);
 }
 
-/* Returns false if the peer was told what does not go with that. */
+/* Returns false if this contradicts the UUIDs we already sent. */
 static bool arm_relabel(struct drbd_peer_device *pd, bool relabel)
 {
 	struct drbd_states *st = &pd->dev->res->st;
@@ -705,7 +658,7 @@ static bool all_reported(struct drbd_connection *conn)
 	return any && all;
 }
 
-/* Is it possible what the handshake has come to? A commit cannot be refused. */
+/* Validate the resulting state now, as the commit cannot be refused. */
 static void try_out(struct drbd_connection *conn)
 {
 	struct drbd_change chg;
@@ -720,7 +673,7 @@ static void try_out(struct drbd_connection *conn)
 	if (!drbd_handshake_quiet(conn))
 		drbd_info(conn, "cannot connect: %s%s%s\n", drbd_rv_text(rv),
 			  chg.why.text[0] ? ": " : "", chg.why.text);
-	/* Other reasons pass, such as a resync with a third node. */
+	/* Other reasons are transient, such as a resync with a third node. */
 	if ((rv == DRBD_SS_NO_UP_TO_DATE_DISK || rv == DRBD_SS_TWO_PRIMARIES) &&
 	    conn->conf.rr_conflict != DRBD_ASB_RETRY_CONNECT)
 		conn->hs.disconnect = true;
@@ -728,7 +681,7 @@ static void try_out(struct drbd_connection *conn)
 		conn->hs.retry = true;
 }
 
-/* Is the peer a working Primary, or next to one? */
+/* Is the peer a working Primary, or connected to one? */
 static bool peer_took_over(const struct drbd_peer_device *pd)
 {
 	const struct drbd_wire_state *state = &pd->state;
@@ -740,9 +693,10 @@ static bool peer_took_over(const struct drbd_peer_device *pd)
 }
 
 /*
- * on-suspended-primary-outdated force-secondary. This is decided before the vote, because the
- * target of a connect is not told why it fails, and because a NO would end in StandAlone.
- * Returns true if this node was demoted, so that the handshake has to be repeated.
+ * on-suspended-primary-outdated force-secondary. This is decided before the
+ * vote, because the target of a connect is not told why it fails, and because a
+ * NO would end in StandAlone. Returns true if we were demoted and the handshake
+ * must be repeated.
  */
 static bool step_down(struct drbd_peer_device *pd, enum drbd_disk disk)
 {
@@ -802,7 +756,7 @@ int drbd_handshake_commit_84(struct drbd_connection *conn)
 	return 0;
 }
 
-/* The first state of the peer in this attempt. */
+/* Handle the peer's first P_STATE of this handshake. */
 static int first_state(struct drbd_peer_device *pd, const struct drbd_wire_state *state)
 {
 	struct drbd_connection *conn = pd->conn;
@@ -861,13 +815,13 @@ static int first_state(struct drbd_peer_device *pd, const struct drbd_wire_state
 	return 0;
 }
 
-/* What the replication state should be, by what the peer reports. */
+/* Derive the replication state from a P_STATE received while Connected. */
 static enum drbd_repl compare_again(struct drbd_peer_device *pd, enum drbd_disk disk,
 				    enum drbd_repl repl, const struct drbd_wire_state *state,
 				    s8 *neg)
 {
 	bool established = repl == DRBD_R_ESTABLISHED;
-	/* What was on its way when the attach began is not the answer to it. */
+	/* A P_STATE sent before our attach began is not the reply to it. */
 	bool attach = established &&
 		      (disk == DRBD_D_NEGOTIATING ? state->pdsk == DRBD_D_NEGOTIATING :
 						    state->disk == DRBD_D_NEGOTIATING);
@@ -902,7 +856,7 @@ static bool was_target(u8 conn)
 	       conn == DRBD_R_SYNC_TARGET || conn == DRBD_R_PAUSED_SYNC_T;
 }
 
-/* The peer's disk for our purposes. */
+/* The peer's disk state, corrected for packets that crossed a resync. */
 static enum drbd_disk believed_disk(const struct drbd_peer_device *pd,
 				    const struct drbd_state_pd *sp,
 				    const struct drbd_wire_state *state, u8 before)
@@ -947,7 +901,9 @@ static int later_state(struct drbd_peer_device *pd, const struct drbd_wire_state
 	before = sp->old.repl;
 	follows = drbd_behind(before, state->conn) == DRBD_BEHIND_LEAVE;
 	repl = sp->old.repl == DRBD_R_OFF ? DRBD_R_ESTABLISHED : sp->old.repl;
-	/* A diskless node has quorum through its peers, though their flag is not in the state. */
+	/*
+	 * A diskless node's quorum depends on this flag, which is not in st->s.
+	 */
 	if (own < DRBD_D_NEGOTIATING && pd->quorate != state->quorum)
 		flags = DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC;
 	pd->state = *state;
@@ -961,7 +917,7 @@ static int later_state(struct drbd_peer_device *pd, const struct drbd_wire_state
 	}
 	if (own >= DRBD_D_INCONSISTENT && drbd_resync_learned(pd, last, state, &err))
 		return err;
-	/* The peer has the volume only now, and ignored what it was told of it before. */
+	/* The peer just created the volume, and ignored our earlier packets. */
 	if (before == DRBD_R_OFF && state->conn == DRBD_C_CONNECTED)
 		drbd_send_volume(pd);
 	if (state->conn == DRBD_R_AHEAD)
@@ -979,7 +935,7 @@ static int later_state(struct drbd_peer_device *pd, const struct drbd_wire_state
 	}
 	sp = drbd_state_pd(&st->s, d, c);
 	disk = believed_disk(pd, sp, state, last);
-	/* New data may come before the old. */
+	/* The resync after Behind does not preserve write order. */
 	if (follows)
 		st->s.dev[d].new.disk = DRBD_D_INCONSISTENT;
 	if (st->s.dev[d].old.disk == DRBD_D_NEGOTIATING) {
@@ -987,7 +943,7 @@ static int later_state(struct drbd_peer_device *pd, const struct drbd_wire_state
 			sp->new.neg = neg;
 		chg.flags |= DRBD_CHG_FORCE_RECALC;
 	} else if (repl != before) {
-		/* Else a resync that has begun or ended since would be taken back. */
+		/* Don't revert a resync that started or ended meanwhile. */
 		sp->new.repl = repl;
 	}
 	st->s.conn[c].new.peer_role = state->role;
@@ -996,7 +952,7 @@ static int later_state(struct drbd_peer_device *pd, const struct drbd_wire_state
 	sp->new.resync_susp_peer = state->aftr_isp || state->user_isp;
 	if (sp->old.repl < DRBD_R_ESTABLISHED && repl >= DRBD_R_ESTABLISHED)
 		chg.flags = DRBD_CHG_HARD | (chg.flags & DRBD_CHG_FORCE_RECALC);
-	/* That its disk is lost is a fact, whoever needs it. */
+	/* A degraded peer disk is a fact; it cannot be refused. */
 	if (disk < sp->old.disk)
 		chg.flags |= DRBD_CHG_HARD;
 	rv = drbd_change_end(&chg);
@@ -1013,7 +969,7 @@ static int later_state(struct drbd_peer_device *pd, const struct drbd_wire_state
 		drbd_resync_direct(pd, true, 0);
 		spin_unlock_irq(&st->lock);
 	}
-	/* The peer has to compare as well. */
+	/* Make the peer compare too. */
 	if ((repl == DRBD_R_WF_BITMAP_S || repl == DRBD_R_WF_BITMAP_T) && before != repl &&
 	    rv != DRBD_SS_NOTHING_TO_DO && own != DRBD_D_NEGOTIATING &&
 	    state->disk != DRBD_D_NEGOTIATING && state->conn == DRBD_R_ESTABLISHED) {
@@ -1023,7 +979,7 @@ static int later_state(struct drbd_peer_device *pd, const struct drbd_wire_state
 	return 0;
 }
 
-/* Until the peer was told what the disk has, the two would not compare the same. */
+/* Until we have sent the new disk's UUIDs, the two comparisons would differ. */
 static bool still_attaching(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
@@ -1042,17 +998,7 @@ static bool still_attaching(struct drbd_peer_device *pd)
 	return attaching;
 }
 
-/**
- * drbd_got_state() - take the state of a peer
- * @pd: whose, of which volume
- * @state: the state
- *
- * Source: spec/state.md 3.5.
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno for the reason to drop the connection.
- */
+/* Handle P_STATE. An error makes the receiver drop the connection. */
 int drbd_got_state(struct drbd_peer_device *pd, const struct drbd_wire_state *state)
 {
 	struct drbd_connection *conn = pd->conn;
@@ -1083,20 +1029,14 @@ int drbd_got_state(struct drbd_peer_device *pd, const struct drbd_wire_state *st
 	}
 	if (drbd_conn_is_84(conn))
 		return drbd_sizes_peer_state(pd, state) ?: drbd_84_got_state(pd, state);
-	/* A peer can answer to the commit of an attach before that is applied here. */
+	/* The peer may answer our attach before we have applied the commit. */
 	if (state->pdsk == DRBD_D_NEGOTIATING &&
 	    wait_event_interruptible(st->wait, !still_attaching(pd)))
 		return -EINTR;
 	return drbd_sizes_peer_state(pd, state) ?: later_state(pd, state);
 }
 
-/**
- * drbd_compare_now() - compare the data of nodes that are connected
- * @pd: with which peer, of which volume
- * @kind: why
- *
- * Context: may sleep.
- */
+/* Compare UUIDs with a connected peer, and start a resync if needed. */
 void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 {
 	struct drbd_device *dev = pd->dev;
@@ -1126,14 +1066,17 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	h->peer_disk = sp->old.disk;
 	h->peer_role = st->s.conn[c].old.peer_role;
 	drbd_uuid_compare_now(h, kind, &r);
-	/* What is being synced needs no other bitmap: writes are told only if they set bits. */
+	/*
+	 * Leave the bitmap of a running resync alone: the peer is only told
+	 * about writes that newly set a bit.
+	 */
 	if (sp->old.repl != DRBD_R_ESTABLISHED) {
 		if (drbd_resync_follows(sp->old.repl, r.repl))
 			pd->resync.again = r.repl;
 		r.repl = DRBD_R_OFF;
 	}
 	considered = pd->consider_resync && r.repl != DRBD_R_OFF;
-	pd->consider_resync &= !considered;	/* not a second time */
+	pd->consider_resync &= !considered;	/* compare only once */
 	if (r.d.fix)
 		drbd_uuid_compare_fix(&dev->uuids, &pd->uuids, pd->conn->node_id, r.d.fix,
 				      dev->res->dagtag.now);
@@ -1167,7 +1110,7 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	}
 }
 
-/* Locked. How good a source a peer is, or -1. */
+/* Rank the peer as a resync source; -1 if it is unusable. */
 static int preference(struct drbd_peer_device *pd, struct drbd_handshake *h,
 		      enum drbd_strategy *strategy)
 {
@@ -1186,7 +1129,7 @@ static int preference(struct drbd_peer_device *pd, struct drbd_handshake *h,
 	return drbd_strategy_preference(d.strategy);
 }
 
-/* Locked. Returns the peer that is the best to be synced from, with a reference, or NULL. */
+/* Returns a reference to the best resync source, or NULL. */
 static struct drbd_peer_device *best_source(struct drbd_device *dev, struct drbd_handshake *h,
 					    enum drbd_strategy *strategy)
 {
@@ -1208,13 +1151,9 @@ static struct drbd_peer_device *best_source(struct drbd_device *dev, struct drbd
 	return from && kref_get_unless_zero(&from->refs) ? from : NULL;
 }
 
-/**
- * drbd_find_source() - find a peer that has the data of a Primary without a disk
- * @dev: the device, whose disk has other data
- *
- * Source: spec/state.md 3.3 (8).
- *
- * Context: the worker of the resource.
+/*
+ * Our disk differs from the data that a diskless Primary exposes: find a peer
+ * to resync from. Runs in the state worker.
  */
 void drbd_find_source(struct drbd_device *dev)
 {

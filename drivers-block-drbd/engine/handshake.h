@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * The handshake between a transport that is up and a peer that is Connected
+ * The handshake from Connecting to Connected, and later UUID comparisons
  */
 #ifndef DRBD_ENGINE_HANDSHAKE_H
 #define DRBD_ENGINE_HANDSHAKE_H

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Programs of the administrator that are called when something happens
+ * Usermode helper calls
  */
 
 #include <linux/kmod.h>
@@ -17,7 +17,7 @@
 
 #define HELPER_SIZE	80
 
-/* Upper bounds for the environment: a fixed part, and two variables per volume */
+/* Environment limits: a fixed part, plus two variables per volume */
 #define ENV_FIXED_VARS	16
 #define ENV_VAR_SIZE	(32 + sizeof_field(struct drbd_disk_conf, backing_dev))
 
@@ -39,7 +39,7 @@ static struct environment *alloc_environment(unsigned int vars)
 {
 	struct environment *env;
 
-	/* A helper that is skipped would count as one that agrees. */
+	/* Must not fail: a skipped helper would count as successful. */
 	env = kvzalloc(struct_size(env, var, vars + 1) + vars * ENV_VAR_SIZE,
 		       GFP_NOIO | __GFP_NOFAIL);
 	env->text = (char *)&env->var[vars + 1];
@@ -95,7 +95,7 @@ static void set_connection(struct environment *env, struct drbd_connection *conn
 	if (c >= 0)
 		set(env, "DRBD_CSTATE=%s", drbd_conn_name(st->s.conn[c].old.cstate));
 	spin_unlock_irq(&st->lock);
-	/* The transport goes with the connection, which may be deleted by now. */
+	/* The connection may have been unregistered, freeing its transport. */
 	lockdep_assert_held(&conn->res->conf);
 	rcu_read_lock();
 	if (!conn->unregistered)
@@ -127,7 +127,7 @@ static void set_volumes(struct environment *env, struct drbd_resource *res)
 	}
 }
 
-/* Locked. Nodes that have missed nothing, as far as the metadata know. */
+/* Nodes that have missed no writes, according to the metadata. */
 static u64 clean_nodes(struct drbd_device *dev)
 {
 	u64 nodes = 0;
@@ -164,11 +164,7 @@ static u64 up_to_date_nodes(struct drbd_resource *res, bool fence)
 	return nodes;
 }
 
-/**
- * drbd_helper_disabled() - whether no helper is ever called
- *
- * Return: true if so; it may change at any time.
- */
+/* The module parameter may change at any time. */
 bool drbd_helper_disabled(void)
 {
 	return sysfs_streq(usermode_helper, "disabled");
@@ -185,16 +181,16 @@ static struct environment *make_environment(struct drbd_resource *res, struct dr
 		vars += 2 * res->st.s.ndev;
 	}
 	env = alloc_environment(vars);
-	/* It may be changed at any time, and who writes to sysfs adds a newline. */
+	/* Copy the module parameter, which may change at any time. */
 	strscpy(env->program, usermode_helper);
-	/* The newline of "echo" */
+	/* Strip the newline that "echo" adds. */
 	strim(env->program);
 	env->program[strcspn(env->program, "\n")] = '\0';
 	if (!strcmp(env->program, "disabled")) {
 		kvfree(env);
 		return NULL;
 	}
-	/* drbdadm-84 takes the volume from its argument, not from DRBD_VOLUME. */
+	/* drbdadm-84 takes the volume from its argument, not DRBD_VOLUME. */
 	if (dev && drbd_resource_is_84(res))
 		snprintf(env->resource, sizeof(env->resource), "minor-%u", dev->minor);
 	else
@@ -218,7 +214,7 @@ static struct environment *make_environment(struct drbd_resource *res, struct dr
 	return env;
 }
 
-/* What the helper is told, as it is now. Returns NULL if there is none. */
+/* Snapshot the helper's environment. Returns NULL if helpers are disabled. */
 static struct environment *describe(struct drbd_resource *res, struct drbd_device *dev,
 				    struct drbd_connection *conn, const char *name)
 {
@@ -228,7 +224,7 @@ static struct environment *describe(struct drbd_resource *res, struct drbd_devic
 	if (drbd_resource_is_84(res) &&
 	    (!strcmp(name, "disconnected") || !strcmp(name, "quorum-lost")))
 		return NULL;
-	/* Keeps the transport and the number of volumes as they are. */
+	/* Pins the transport and the number of volumes. */
 	if (conn)
 		mutex_lock(&res->conf);
 	env = make_environment(res, dev, conn, name);
@@ -237,7 +233,7 @@ static struct environment *describe(struct drbd_resource *res, struct drbd_devic
 	return env;
 }
 
-/* Frees @env; returns the exit code. */
+/* Frees @env. Returns the exit code, or 0 if the helper cannot be run. */
 static int invoke(struct environment *env, struct drbd_resource *res, struct drbd_device *dev,
 		  struct drbd_connection *conn, const char *name)
 {
@@ -262,18 +258,9 @@ static int invoke(struct environment *env, struct drbd_resource *res, struct drb
 	return rv < 0 ? 0 : rv >> 8 & 0xff;
 }
 
-/**
- * drbd_helper() - call the helper, and wait for it
- * @res: the resource
- * @dev: the device it is about, or NULL
- * @conn: the connection it is about, or NULL
- * @name: of the event
- *
- * Source: spec/state.md 9.
- *
- * Context: may sleep, for as long as the helper takes.
- *
- * Return: exit code of the helper; 0 if there is none.
+/*
+ * Run the helper for the event @name and wait for it. @dev and @conn may be
+ * NULL. Returns its exit code, or 0 if helpers are disabled.
  */
 int drbd_helper(struct drbd_resource *res, struct drbd_device *dev, struct drbd_connection *conn,
 		const char *name)
@@ -283,7 +270,7 @@ int drbd_helper(struct drbd_resource *res, struct drbd_device *dev, struct drbd_
 	return env ? invoke(env, res, dev, conn, name) : 0;
 }
 
-/* A call that nobody waits for, with references to what it is about. */
+/* An asynchronous helper call; holds references to its objects. */
 struct call {
 	struct work_struct work;
 	struct environment *env;
@@ -314,7 +301,7 @@ static void run_call(struct work_struct *work)
 static void queue_call(struct drbd_resource *res, struct drbd_device *dev,
 		       struct drbd_connection *conn, const char *name, bool awaited)
 {
-	/* By the time of the call, the disk may be gone that it is about. */
+	/* Snapshot now: the disk may be detached by the time of the call. */
 	struct environment *env = describe(res, dev, conn, name);
 	struct call *call;
 
@@ -335,17 +322,9 @@ static void queue_call(struct drbd_resource *res, struct drbd_device *dev,
 	queue_work(drbd_helper_wq, &call->work);
 }
 
-/**
- * drbd_helper_later() - have the helper called
- * @res: the resource
- * @dev: the device it is about, or NULL
- * @conn: the connection it is about, or NULL
- * @name: of the event, static
- *
- * For who must not wait: a helper may change the resource, whose commands wait for the
- * consequences of earlier changes.
- *
- * Context: may sleep.
+/*
+ * Like drbd_helper(), without waiting; @name must be static. Needed in the
+ * state worker, as the helper may run commands that flush it. May sleep.
  */
 void drbd_helper_later(struct drbd_resource *res, struct drbd_device *dev,
 		       struct drbd_connection *conn, const char *name)
@@ -353,15 +332,10 @@ void drbd_helper_later(struct drbd_resource *res, struct drbd_device *dev,
 	queue_call(res, dev, conn, name, false);
 }
 
-/**
- * drbd_helper_first() - call the helper before the remaining effects of a state change
- * @dev: the device it is about
- * @name: of the event, static
- *
- * The wait is bounded, because the helper may run a command or do I/O that needs the
- * remaining effects.
- *
- * Context: &drbd_states.worker.
+/*
+ * Run the helper from the state worker, before the remaining effects of the
+ * state change; @name must be static. The wait is bounded, because the helper
+ * may run a command or do I/O that depends on those effects.
  */
 void drbd_helper_first(struct drbd_device *dev, const char *name)
 {

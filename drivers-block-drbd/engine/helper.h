@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Programs of the administrator that are called when something happens
+ * Usermode helper calls
  */
 #ifndef DRBD_ENGINE_HELPER_H
 #define DRBD_ENGINE_HELPER_H

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What third nodes are told about a resync
+ * Informing third nodes about a resync
  *
- * P_PEERS_IN_SYNC says that blocks are equal on several nodes, P_OUT_OF_SYNC that they
- * are different. The former is only a favour: who is not told resyncs more than needed.
- *
- * Source: spec/resync.md 3.11.
+ * P_PEERS_IN_SYNC reports blocks that are identical on several nodes,
+ * P_OUT_OF_SYNC blocks that differ. The former is only an optimization: a node
+ * that misses it resyncs more than necessary.
  */
 
 #include <linux/blkdev.h>
@@ -18,19 +17,16 @@
 #include "resync_io.h"
 #include "volume.h"
 
-/* ---- P_PEERS_IN_SYNC ---- */
-
-/* How long to wait for writes that are in the way, in ticks */
+/* Retry interval when writes are in the way, in jiffies */
 #define AGAIN	HZ
 
-/* A range that peers have to be told about. */
+/* A range to report in P_PEERS_IN_SYNC. */
 struct note {
 	struct list_head entry;
 	int node;
 	struct drbd_in_sync_range range;
 };
 
-/* Locked. */
 static void add_note(struct drbd_device *dev, int node, const struct drbd_in_sync_range *range,
 		     unsigned long delay)
 {
@@ -47,20 +43,13 @@ static void add_note(struct drbd_device *dev, int node, const struct drbd_in_syn
 		mod_delayed_work(drbd_wait_wq, &dev->in_sync_work, 0);
 }
 
-/**
- * drbd_in_sync_tell() - let others know that a range is in sync with a peer
- * @dev: the device, locked
- * @node: node id of the peer
- * @range: the range
- *
- * Context: any.
- */
+/* Report that @range is in sync with @node. Called under the state lock. */
 void drbd_in_sync_tell(struct drbd_device *dev, int node, const struct drbd_in_sync_range *range)
 {
 	add_note(dev, node, range, 0);
 }
 
-/* A function of its own for the environment's size on the stack. */
+/* Not inlined, to keep the large struct off the caller's stack. */
 static noinline_for_stack u64 resolved_uuid(struct drbd_device *dev)
 {
 	struct drbd_uuid_env env;
@@ -69,7 +58,9 @@ static noinline_for_stack u64 resolved_uuid(struct drbd_device *dev)
 	return drbd_uuid_resolved(&dev->uuids, &env, DRBD_NO_NODE, NULL);
 }
 
-/* Locked, with the marker in the tree. */
+/*
+ * Mask of the nodes on which @part is in sync, or 0 if it cannot be reported.
+ */
 static u64 nodes_in_sync(struct drbd_device *dev, int node, const struct drbd_in_sync_range *part,
 			 bool conflict)
 {
@@ -106,7 +97,7 @@ static u64 nodes_in_sync(struct drbd_device *dev, int node, const struct drbd_in
 	return nodes;
 }
 
-/* Sends a packet behind the acks: they are what makes it true for the peer as well. */
+/* Queued behind the acks, which the peer must see first. */
 struct tell_job {
 	struct drbd_job job;
 	int volume;
@@ -161,7 +152,7 @@ static void send_to(struct drbd_device *dev, u64 nodes, const struct drbd_in_syn
 	}
 }
 
-/* No write may begin between looking and telling. */
+/* The marker interval keeps writes out between the check and the send. */
 static void tell_part(struct drbd_device *dev, const struct note *note,
 		      const struct drbd_in_sync_range *part)
 {
@@ -193,7 +184,7 @@ static bool flush(struct drbd_device *dev)
 	       !drbd_data_flush(dev->backing);
 }
 
-/* Returns false if the disk fails. @stable: it was flushed. */
+/* Returns false if the flush fails. @stable: the disk is already flushed. */
 static bool tell_note(struct drbd_device *dev, struct note *note, bool *stable)
 {
 	struct drbd_in_sync_range part;
@@ -205,7 +196,7 @@ static bool tell_note(struct drbd_device *dev, struct note *note, bool *stable)
 		spin_unlock_irq(&dev->res->st.lock);
 		if (!nodes)
 			continue;
-		/* Others will clear bits: what was written has to be on stable storage. */
+		/* Peers will clear bits, so our data must be durable. */
 		if (!*stable && !flush(dev))
 			return false;
 		*stable = true;
@@ -215,10 +206,7 @@ static bool tell_note(struct drbd_device *dev, struct note *note, bool *stable)
 	return true;
 }
 
-/**
- * drbd_in_sync_work() - tell others what is in sync
- * @work: that of the device
- */
+/* Send the pending P_PEERS_IN_SYNC. */
 void drbd_in_sync_work(struct work_struct *work)
 {
 	struct drbd_device *dev = container_of(to_delayed_work(work), struct drbd_device,
@@ -240,16 +228,7 @@ void drbd_in_sync_work(struct work_struct *work)
 		drbd_volume_put_disk(dev);
 }
 
-/**
- * drbd_in_sync_got() - P_PEERS_IN_SYNC
- * @conn: from whom; locked
- * @volume: number of the volume
- * @body: the packet
- *
- * Context: softirq.
- *
- * Return: 0, or -EPROTO.
- */
+/* Handle P_PEERS_IN_SYNC, in softirq context. */
 int drbd_in_sync_got(struct drbd_connection *conn, int volume,
 		     const struct drbd_wire_in_sync *body)
 {
@@ -281,11 +260,9 @@ int drbd_in_sync_got(struct drbd_connection *conn, int volume,
 	return 0;
 }
 
-/* ---- P_OUT_OF_SYNC ---- */
-
 #define POOL_MIN	64
 
-/* Tells a peer that it misses something. */
+/* A queued P_OUT_OF_SYNC. */
 struct oos_job {
 	struct drbd_job job;
 	struct drbd_peer_device *pd;
@@ -295,20 +272,12 @@ struct oos_job {
 
 static mempool_t *pool;
 
-/**
- * drbd_in_sync_init() - make the pool of jobs
- *
- * Return: 0, or -ENOMEM.
- */
 int drbd_in_sync_init(void)
 {
 	pool = mempool_create_kmalloc_pool(POOL_MIN, sizeof(struct oos_job));
 	return pool ? 0 : -ENOMEM;
 }
 
-/**
- * drbd_in_sync_exit() - undo drbd_in_sync_init()
- */
 void drbd_in_sync_exit(void)
 {
 	mempool_destroy(pool);
@@ -358,13 +327,9 @@ static bool gets_data(struct drbd_peer_device *pd)
 	return gets;
 }
 
-/**
- * drbd_resync_tell_targets() - tell those that sync from here what they miss
- * @from: the peer, and volume, that it came from
- * @sector: where it begins
- * @bytes: its size
- *
- * Context: may sleep.
+/*
+ * A resync from @from changed this range: send P_OUT_OF_SYNC to the peers that
+ * resync from us. May sleep.
  */
 void drbd_resync_tell_targets(struct drbd_peer_device *from, u64 sector, u32 bytes)
 {

@@ -1,24 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What comes from a peer: ranges, memory, sequence numbers
- *
- * Source: spec/io.md 6
+ * Receive side helpers: range checks, throttling, sequence numbers
  */
 
 #include "incoming.h"
 #include "resize.h"
 #include "volume.h"
 
-/* ---- what is asked for again and again ---- */
-
-/**
- * drbd_conn_cstate() - look up the state of a connection
- * @conn: the connection
- *
- * Context: any, unlocked.
- *
- * Return: &enum drbd_cstate.
- */
+/* Current &enum drbd_cstate. Any context; takes the state lock. */
 u32 drbd_conn_cstate(struct drbd_connection *conn)
 {
 	struct drbd_states *st = &conn->res->st;
@@ -34,14 +23,9 @@ u32 drbd_conn_cstate(struct drbd_connection *conn)
 	return cstate;
 }
 
-/**
- * drbd_incoming_wait() - wait until something of a peer is done
- * @conn: the connection
- * @count: number of what is not done, in &drbd_incoming
- *
- * Context: the receiver.
- *
- * Return: false if the connection was lost meanwhile.
+/*
+ * Wait for a counter in &drbd_incoming to reach zero. Returns false if the
+ * connection is lost first.
  */
 bool drbd_incoming_wait(struct drbd_connection *conn, const u32 *count)
 {
@@ -52,16 +36,7 @@ bool drbd_incoming_wait(struct drbd_connection *conn, const u32 *count)
 	return !lost;
 }
 
-/**
- * drbd_incoming_range() - check what a packet is about
- * @conn: where it came from
- * @pd: of which volume
- * @p: the packet
- * @sector: where the range begins
- * @bytes: size of it
- *
- * Return: 0, or -EPROTO if the device does not have it.
- */
+/* Check that a packet's range is non-empty, aligned and within the device. */
 int drbd_incoming_range(struct drbd_connection *conn, struct drbd_peer_device *pd,
 			const struct drbd_packet *p, u64 sector, u32 bytes)
 {
@@ -84,14 +59,9 @@ static u32 pages_of(u32 bytes)
 	return DIV_ROUND_UP(bytes, PAGE_SIZE);
 }
 
-/**
- * drbd_incoming_throttle() - do not let a peer have all memory
- * @conn: the connection
- * @bytes: of what comes next; it is counted
- *
- * A limit that were kept would block what makes room.
- *
- * Context: the receiver.
+/*
+ * Account for @bytes of payload about to be received. max-buffers is only a
+ * soft limit: freeing memory may depend on packets that follow.
  */
 void drbd_incoming_throttle(struct drbd_connection *conn, u32 bytes)
 {
@@ -105,11 +75,7 @@ void drbd_incoming_throttle(struct drbd_connection *conn, u32 bytes)
 	spin_unlock_irq(&st->lock);
 }
 
-/**
- * drbd_incoming_pages_done() - pages were given back
- * @conn: the connection, locked
- * @bytes: what drbd_incoming_throttle() counted
- */
+/* Undo the accounting of drbd_incoming_throttle(). */
 void drbd_incoming_pages_done(struct drbd_connection *conn, u32 bytes)
 {
 	struct drbd_incoming *in = &conn->in;
@@ -120,26 +86,14 @@ void drbd_incoming_pages_done(struct drbd_connection *conn, u32 bytes)
 		wake_up_all(&conn->res->st.wait);
 }
 
-/**
- * drbd_device_request_done() - something does not refer to a device any more
- * @dev: the device, locked; it may be gone when the lock is released
- */
+/* The device may be freed as soon as the state lock is dropped. */
 void drbd_device_request_done(struct drbd_device *dev)
 {
 	if (!--dev->requests)
 		wake_up_all(&dev->res->st.wait);
 }
 
-/* ---- sequence numbers ---- */
-
-/**
- * drbd_next_seq() - get a sequence number for a write or an ack
- * @pd: to which peer, of which volume
- *
- * Context: any.
- *
- * Return: the number.
- */
+/* Next sequence number for a write or ack sent to the peer. */
 u32 drbd_next_seq(struct drbd_peer_device *pd)
 {
 	return atomic_inc_return(&pd->in.seq);
@@ -178,16 +132,9 @@ static bool is_ack(u32 number)
 	}
 }
 
-/**
- * drbd_seq_seen() - note the sequence number of an ack
- * @conn: where it came from
- * @number: of the packet, on the control stream
- * @volume: number of the volume
- * @body: the packet
- *
- * The effects of an ack are to be there before writes with higher numbers are looked at.
- *
- * Context: any, unlocked.
+/*
+ * Record the sequence number of an ack. Call after processing the ack, whose
+ * effects must be visible to writes with higher numbers. Any context.
  */
 void drbd_seq_seen(struct drbd_connection *conn, u32 number, int volume,
 		   const union drbd_wire_body *body)
@@ -206,16 +153,9 @@ void drbd_seq_seen(struct drbd_connection *conn, u32 number, int volume,
 	rcu_read_unlock();
 }
 
-/**
- * drbd_seq_wait() - wait until it is the turn of a write
- * @pd: of which peer, to which volume
- * @seq: its sequence number
- *
- * With two Primaries, acks of the peer that were sent before its write come first.
- *
- * Context: the receiver.
- *
- * Return: 0, or -EPROTO if these do not come.
+/*
+ * With two Primaries, hold back a write until all acks that the peer sent
+ * before it have been processed. Returns -EPROTO on timeout.
  */
 int drbd_seq_wait(struct drbd_peer_device *pd, u32 seq)
 {

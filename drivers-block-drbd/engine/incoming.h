@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What a peer writes and reads here: between the files that deal with it
- *
- * Where it says "locked", the caller holds the state lock.
+ * Internal interfaces for peer writes and reads
  */
 #ifndef DRBD_ENGINE_INCOMING_H
 #define DRBD_ENGINE_INCOMING_H
@@ -12,23 +10,22 @@
 #include "receiver.h"
 
 /**
- * struct drbd_peer_req - a write of a peer
- * @r: how far it is
- * @pd: where it came from, and what it is for; stays as long as
- *	&drbd_device.requests counts the write
+ * struct drbd_peer_req - a write received from a peer
+ * @r: request state
+ * @pd: peer device; pinned while &drbd_device.requests counts this write
  * @iv: its interval
- * @ex: its extents
- * @order: in &drbd_incoming.order
- * @job: acknowledges it
- * @work: submits it
- * @bio: its data, NULL without and when it is acknowledged
- * @sector: where it begins
- * @bytes: size of it
- * @opf: flags for the disk
- * @dagtag: position in the peer's stream of writes
+ * @ex: its activity log extents
+ * @order: entry in &drbd_incoming.order
+ * @job: sends the ack
+ * @work: submits it from process context
+ * @bio: payload; NULL if there is none, or once it is acknowledged
+ * @sector: start sector
+ * @bytes: size
+ * @opf: operation and flags for the backing device
+ * @dagtag: position in the peer's write stream
  * @epoch: serial number of its epoch
- * @extents: how many extents it needs
- * @begun: when it came, in jiffies
+ * @extents: number of activity log extents it touches
+ * @begun: time of arrival, in jiffies
  * @superseded: a concurrent local write covers it; acknowledge it unwritten
  */
 struct drbd_peer_req {
@@ -51,12 +48,12 @@ struct drbd_peer_req {
 };
 
 /**
- * struct drbd_peer_reply - a packet that waits to be sent
+ * struct drbd_peer_reply - a queued reply packet
  * @job: sends it
- * @pd: what it is about, NULL for the connection
- * @number: of the packet
- * @numbered: it has a sequence number
- * @body: the packet
+ * @pd: peer device, or NULL if the packet has no volume
+ * @number: packet type
+ * @numbered: the packet carries a sequence number
+ * @body: packet contents
  */
 struct drbd_peer_reply {
 	struct drbd_job job;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Which parts of a device are being worked on
- *
- * Source: spec/io.md 2.5; spec/resync.md 4.7.
+ * Interval tree of in-flight I/O
  */
 
 #include <linux/interval_tree_generic.h>
@@ -15,15 +13,7 @@
 
 INTERVAL_TREE_DEFINE(struct drbd_interval, rb, u64, subtree_last, FIRST, LAST, static, tree)
 
-/**
- * drbd_interval_init() - prepare an interval
- * @iv: the interval
- * @sector: its start
- * @bytes: its size, at least one sector
- * @kind: what it is
- * @node: node id of the peer, DRBD_NO_NODE for a local write
- * @unblocked: see &struct drbd_interval
- */
+/* @bytes must be at least one sector. @node is DRBD_NO_NODE for local I/O. */
 void drbd_interval_init(struct drbd_interval *iv, u64 sector, u32 bytes,
 			enum drbd_interval_kind kind, int node,
 			void (*unblocked)(struct drbd_interval *iv))
@@ -37,11 +27,7 @@ void drbd_interval_init(struct drbd_interval *iv, u64 sector, u32 bytes,
 	RB_CLEAR_NODE(&iv->rb);
 }
 
-/**
- * drbd_interval_insert() - put an interval into the tree
- * @dev: the device, locked
- * @iv: the interval; nothing happens if it is there
- */
+/* Does nothing if @iv is already in the tree. */
 void drbd_interval_insert(struct drbd_device *dev, struct drbd_interval *iv)
 {
 	lockdep_assert_held(&dev->res->st.lock);
@@ -51,14 +37,9 @@ void drbd_interval_insert(struct drbd_device *dev, struct drbd_interval *iv)
 	tree_insert(iv, &dev->intervals);
 }
 
-/**
- * drbd_interval_blocked() - has an interval to wait?
- * @dev: the device, locked
- * @iv: the interval, in the tree
- *
- * Marks those that overlap it whose results are worth nothing any more.
- *
- * Return: true if it has to; its @unblocked will be called.
+/*
+ * Must @iv, which is in the tree, wait for an overlapping interval? If so,
+ * @iv->unblocked() is called later. Also marks overlapping verify requests.
  */
 bool drbd_interval_blocked(struct drbd_device *dev, struct drbd_interval *iv)
 {
@@ -85,12 +66,9 @@ bool drbd_interval_blocked(struct drbd_device *dev, struct drbd_interval *iv)
 	return iv->waiting;
 }
 
-/**
- * drbd_interval_watch() - put the interval of a verify into the tree
- * @dev: the device, locked
- * @iv: the interval
- *
- * It waits for nobody, and is marked if it should have; or by a write that comes later.
+/*
+ * Insert a verify request. It never waits; instead, it is marked if it overlaps
+ * an earlier or later write.
  */
 void drbd_interval_watch(struct drbd_device *dev, struct drbd_interval *iv)
 {
@@ -105,7 +83,7 @@ void drbd_interval_watch(struct drbd_device *dev, struct drbd_interval *iv)
 	drbd_interval_insert(dev, iv);
 }
 
-/* What waited for a part of the device looks again. */
+/* Recheck the intervals that wait in this range. */
 static void release(struct drbd_device *dev, u64 first, u64 last)
 {
 	struct drbd_interval *iv;
@@ -117,11 +95,7 @@ static void release(struct drbd_device *dev, u64 first, u64 last)
 	}
 }
 
-/**
- * drbd_interval_remove() - take an interval out of the tree
- * @dev: the device, locked
- * @iv: the interval; nothing happens if it is not there
- */
+/* Does nothing if @iv is not in the tree. */
 void drbd_interval_remove(struct drbd_device *dev, struct drbd_interval *iv)
 {
 	lockdep_assert_held(&dev->res->st.lock);
@@ -133,12 +107,7 @@ void drbd_interval_remove(struct drbd_device *dev, struct drbd_interval *iv)
 	release(dev, iv->first, iv->last);
 }
 
-/**
- * drbd_interval_advance() - an interval gets further
- * @dev: the device, locked
- * @iv: the interval
- * @flags: &enum drbd_interval_flags to add
- */
+/* Add &enum drbd_interval_flags to @iv, which may unblock others. */
 void drbd_interval_advance(struct drbd_device *dev, struct drbd_interval *iv, u32 flags)
 {
 	lockdep_assert_held(&dev->res->st.lock);
@@ -147,15 +116,7 @@ void drbd_interval_advance(struct drbd_device *dev, struct drbd_interval *iv, u3
 		release(dev, iv->first, iv->last);
 }
 
-/**
- * drbd_interval_next() - walk over what overlaps a part of a device
- * @dev: the device, locked
- * @sector: start of the part
- * @bytes: size of it
- * @prev: the one before, NULL to begin
- *
- * Return: the next interval, or NULL.
- */
+/* Iterate over the intervals that overlap a range; @prev is NULL to start. */
 struct drbd_interval *drbd_interval_next(struct drbd_device *dev, u64 sector, u32 bytes,
 					 struct drbd_interval *prev)
 {

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Which parts of a device are being worked on
+ * Interval tree of in-flight I/O
  *
- * core/ knows which intervals have to wait for each other. Each device has a tree of
- * them, under the state lock.
+ * Each device has one, protected by the state lock. drbd_conflict() in core/
+ * decides which intervals wait for each other.
  */
 #ifndef DRBD_ENGINE_INTERVAL_H
 #define DRBD_ENGINE_INTERVAL_H
@@ -15,18 +15,17 @@
 struct drbd_device;
 
 /**
- * struct drbd_interval - a part of a device that is being worked on
- * @rb: in the tree, empty if it is not there
+ * struct drbd_interval - the sector range of an in-flight request
+ * @rb: tree node; empty if not in the tree
  * @first: first sector
- * @last: last sector, itself part of it
- * @subtree_last: for the tree
- * @id: number that packets have
- * @st: what decides about conflicts
- * @waiting: it waits for others
- * @send_only: it only waits until a resync request may be sent
- * @marked: of a verify: a write overlaps it, the result is worth nothing
- * @unblocked: it need not wait any more; called with the state lock held, in any
- *	context, so it can only get something queued
+ * @last: last sector, inclusive
+ * @subtree_last: private to the interval tree
+ * @id: block_id on the wire
+ * @st: inputs of drbd_conflict()
+ * @waiting: blocked by an overlapping interval
+ * @send_only: waits only for permission to send a resync request
+ * @marked: verify: a write overlapped it, so the result is invalid
+ * @unblocked: called when the wait ends; under the state lock, in any context
  */
 struct drbd_interval {
 	struct rb_node rb;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Resyncs that the administrator orders
- *
- * Source: spec/resync.md 7.1, 7.2.
+ * The invalidate, invalidate-remote and pause-sync commands
  */
 
 #include "../core/resync_order.h"
@@ -12,7 +10,7 @@
 
 #define PROTO_KEEP_BITS	120
 
-/* A resync with a peer that is to begin. */
+/* Argument of modify_repl(). */
 struct begin {
 	struct drbd_peer_device *pd;
 	enum drbd_repl repl;
@@ -58,7 +56,7 @@ static bool starting(struct drbd_peer_device *pd)
 	return repl == DRBD_R_STARTING_SYNC_S || repl == DRBD_R_STARTING_SYNC_T;
 }
 
-/* All of it, or what the bitmap has, to this node or to the peer. */
+/* Start a resync as @target or source, of @all blocks or the marked ones. */
 static int begin_resync(struct drbd_cmd *cmd, struct drbd_peer_device *pd, bool target, bool all)
 {
 	struct drbd_resource *res = pd->dev->res;
@@ -78,7 +76,7 @@ static int begin_resync(struct drbd_cmd *cmd, struct drbd_peer_device *pd, bool 
 		return DRBD_SS_NEED_CONNECTION;
 	if (repl_of(pd) > DRBD_R_ESTABLISHED)
 		return DRBD_SS_RESYNC_RUNNING;
-	/* The state would drop such a resync, not refuse it. */
+	/* The state rules would silently drop such a resync. */
 	if (!has_disk(pd))
 		return DRBD_SS_NO_REMOTE_DISK;
 	if (!all && pd->conn->link.version < PROTO_KEEP_BITS) {
@@ -95,7 +93,7 @@ static int begin_resync(struct drbd_cmd *cmd, struct drbd_peer_device *pd, bool 
 		return rv;
 	}
 	wait_event_interruptible(res->st.wait, !starting(pd));
-	/* A start that the loss of the peer interrupted is forgotten. */
+	/* A start that was interrupted by a connection loss is not resumed. */
 	if (repl_of(pd) < DRBD_R_ESTABLISHED || READ_ONCE(pd->conn->connects) != connects)
 		return DRBD_SS_NEED_CONNECTION;
 	return rv;
@@ -112,7 +110,7 @@ static void set_bits(struct drbd_device *dev, int node)
 	drbd_bitmap_write(dev);
 }
 
-/* Nobody is there to get data from, for now. */
+/* Invalidate the local disk while no peer is connected. */
 static int invalidate_alone(struct drbd_cmd *cmd, struct drbd_device *dev)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -125,7 +123,7 @@ static int invalidate_alone(struct drbd_cmd *cmd, struct drbd_device *dev)
 	chg.cause = "invalidate";
 	chg.verbose = true;
 	d = drbd_states_dev(st, dev->volume);
-	/* The resync would come from a peer that was not asked for. */
+	/* Otherwise a resync would start from an unrequested peer. */
 	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
 		if (drbd_state_pd(&st->s, d, c)->old.repl >= DRBD_R_ESTABLISHED) {
 			drbd_change_cancel(&chg);
@@ -159,7 +157,7 @@ static int from_any_peer(struct drbd_cmd *cmd, struct drbd_device *dev, bool all
 		drbd_peer_device_put(pd);
 		if (one != DRBD_SS_NEED_CONNECTION)
 			rv = one;
-		/* Errors of commands are greater than that. */
+		/* Values above DRBD_NO_ERROR are errors too. */
 		if (one >= DRBD_SS_SUCCESS && one <= DRBD_NO_ERROR) {
 			drbd_connection_put(conn);
 			break;
@@ -185,14 +183,9 @@ static int from_peer(struct drbd_cmd *cmd, struct drbd_device *dev, int node, bo
 	return rv;
 }
 
-/**
- * drbd_invalidate() - get the data from a peer again
- * @cmd: the command, with the device
- * @parms: from whom, and how much
- *
- * Context: may sleep; the mutex of the administrator is held.
- *
- * Return: &enum drbd_ret or &enum drbd_rv.
+/*
+ * The caller holds &drbd_resource.admin. Returns an &enum drbd_ret or &enum
+ * drbd_rv.
  */
 int drbd_invalidate(struct drbd_cmd *cmd, const struct drbd_invalidate_parms *parms)
 {
@@ -205,14 +198,14 @@ int drbd_invalidate(struct drbd_cmd *cmd, const struct drbd_invalidate_parms *pa
 		rv = from_peer(cmd, dev, parms->sync_from, parms->reset_bitmap);
 	else
 		rv = from_any_peer(cmd, dev, parms->reset_bitmap);
-	/* A source that was named and is not connected is an error. */
+	/* It is an error if an explicitly named source is not connected. */
 	if (rv == DRBD_SS_NEED_CONNECTION && parms->reset_bitmap && parms->sync_from == DRBD_UNSET)
 		rv = invalidate_alone(cmd, dev);
 	drbd_volume_put_disk(dev);
 	return rv;
 }
 
-/* The peer gets all of it when it comes back. */
+/* Make a disconnected peer get a full resync when it reconnects. */
 static int invalidate_away(struct drbd_cmd *cmd, struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
@@ -237,14 +230,9 @@ static int invalidate_away(struct drbd_cmd *cmd, struct drbd_peer_device *pd)
 	return rv;
 }
 
-/**
- * drbd_invalidate_peer() - have a peer get the data from here again
- * @cmd: the command, with the peer device
- * @reset_bitmap: all of it, else what the bitmap has
- *
- * Context: may sleep; the mutex of the administrator is held.
- *
- * Return: &enum drbd_ret or &enum drbd_rv.
+/*
+ * The caller holds &drbd_resource.admin. Returns an &enum drbd_ret or &enum
+ * drbd_rv.
  */
 int drbd_invalidate_peer(struct drbd_cmd *cmd, bool reset_bitmap)
 {
@@ -260,13 +248,7 @@ int drbd_invalidate_peer(struct drbd_cmd *cmd, bool reset_bitmap)
 	return rv;
 }
 
-/**
- * drbd_pause_sync() - pause a resync, or let it go on
- * @cmd: the command, with the peer device
- * @pause: pause it
- *
- * Return: &enum drbd_ret or &enum drbd_rv.
- */
+/* Returns an &enum drbd_ret or &enum drbd_rv. */
 int drbd_pause_sync(struct drbd_cmd *cmd, bool pause)
 {
 	struct drbd_peer_device *pd = cmd->peer_device;

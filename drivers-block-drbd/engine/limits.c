@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Limits of requests that the disk and all peers can bear
- *
- * Source: spec/io.md 7.
+ * Queue limits, stacked from the backing device and all peers
  */
 
 #include <linux/lcm.h>
@@ -30,7 +28,6 @@ static void limits_of_disk(struct drbd_device *dev, struct drbd_limits_disk *dis
 	};
 }
 
-/* Locked. */
 static void limits_of_peer(const struct drbd_peer_device *pd, struct drbd_limits_peer *peer)
 {
 	const struct drbd_connection *conn = pd->conn;
@@ -76,9 +73,9 @@ static unsigned int collect(struct drbd_device *dev, struct drbd_limits_peer *pe
 }
 
 /*
- * The backing device gets clones of the application's bios, so its rules for
- * buffers apply. Only these are taken from the stacked limits: the rest would
- * enable zones, atomic writes and secure erase, and override settings in sysfs.
+ * The backing device gets clones of the application's bios, so its buffer
+ * constraints apply. Take only these from the stacked limits: the rest would
+ * enable zones, atomic writes and secure erase, and override sysfs settings.
  */
 static void stack_backing(struct drbd_device *dev, struct block_device *bdev,
 			  struct queue_limits *lim)
@@ -99,7 +96,7 @@ static void stack_backing(struct drbd_device *dev, struct block_device *bdev,
 	lim->flags = (lim->flags & ~BLK_FLAG_MISALIGNED) | (stacked.flags & BLK_FLAG_MISALIGNED);
 }
 
-/* The read-ahead window follows io_opt, so a peer cannot make it arbitrarily large. */
+/* Readahead follows io_opt, so cap what a peer can make it. */
 static void stack_io_opt(struct queue_limits *lim, const struct drbd_limits_peer *peers,
 			 unsigned int n)
 {
@@ -125,20 +122,14 @@ static void apply(struct queue_limits *lim, const struct drbd_limits *to)
 	lim->discard_granularity = to->discard_granularity;
 	lim->max_write_zeroes_sectors = to->max_write_zeroes;
 	lim->features &= ~BLK_FEAT_ROTATIONAL;
-	/* P_SIZES does not tell whether the disk of a peer has a write cache. */
+	/* P_SIZES does not tell whether a peer's disk has a write cache. */
 	lim->features |= BLK_FEAT_WRITE_CACHE | BLK_FEAT_FUA;
 	lim->features |= BLK_FEAT_STABLE_WRITES;
 	if (to->rotational)
 		lim->features |= BLK_FEAT_ROTATIONAL;
 }
 
-/**
- * drbd_volume_check_limits() - check the limits that a peer announces
- * @pd: which peer, of which volume
- * @sizes: what it says
- *
- * Return: 0, or -EPROTO if no device can have them.
- */
+/* Reject impossible limits in a peer's P_SIZES with -EPROTO. */
 int drbd_volume_check_limits(struct drbd_peer_device *pd, const struct drbd_wire_sizes *sizes)
 {
 	const struct drbd_limits_peer peer = {
@@ -154,14 +145,9 @@ int drbd_volume_check_limits(struct drbd_peer_device *pd, const struct drbd_wire
 	return -EPROTO;
 }
 
-/**
- * drbd_volume_limits() - take the limits of the disk and of all peers
- * @dev: the device
- *
- * Nothing is frozen for that: what is under way keeps to limits that were valid when it
- * began, and who cannot bear it says so.
- *
- * Context: may sleep.
+/*
+ * Recompute the queue limits. The queue is not frozen: in-flight requests
+ * follow the old limits, and fail if they violate the new ones.
  */
 void drbd_volume_limits(struct drbd_device *dev)
 {
@@ -179,7 +165,7 @@ void drbd_volume_limits(struct drbd_device *dev)
 	int err;
 
 	peers = kzalloc_objs(*peers, DRBD_NODES, GFP_NOIO | __GFP_NOFAIL);
-	/* Of two that do this at the same time, the one that has seen more is the last. */
+	/* Lock first, so that the last updater also has the newest inputs. */
 	lim = queue_limits_start_update(dev->disk->queue);
 	has_disk = drbd_volume_get_disk(dev);
 	stack_backing(dev, has_disk ? drbd_data_bdev(dev->backing) : NULL, &lim);
@@ -203,15 +189,10 @@ void drbd_volume_limits(struct drbd_device *dev)
 	kfree(peers);
 }
 
-/**
- * drbd_volume_fix_block_size() - keep the logical block size while the device is open
- * @dev: the device
- * @fixed: it was opened; else it was closed for the last time
- *
- * A file system cannot cope with larger blocks than it was mounted with. They do
- * not get smaller either, or the peer that left could not come back.
- *
- * Context: may sleep.
+/*
+ * Pin the logical block size while the device is open. A file system cannot
+ * cope with a larger one than it was mounted with. It must not shrink either,
+ * or a peer that has left could not reconnect.
  */
 void drbd_volume_fix_block_size(struct drbd_device *dev, bool fixed)
 {
@@ -226,13 +207,7 @@ void drbd_volume_fix_block_size(struct drbd_device *dev, bool fixed)
 		drbd_volume_limits(dev);
 }
 
-/**
- * drbd_volume_max_bio() - max_bio_size of P_SIZES
- * @dev: the device
- * @protocol: version agreed with the peer
- *
- * Return: bytes.
- */
+/* The max_bio_size to send in P_SIZES, in bytes. */
 u32 drbd_volume_max_bio(struct drbd_device *dev, unsigned int protocol)
 {
 	struct drbd_limits_disk disk;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Kernel log messages, prefixed with the object that they are about
+ * Log messages, prefixed with the object they refer to
  */
 
 #include "connection.h"
@@ -26,14 +26,6 @@ struct drbd_log_object drbd_log_peer_device(const struct drbd_peer_device *pd)
 	return (struct drbd_log_object) { .res = pd->dev->res, .dev = pd->dev, .conn = pd->conn };
 }
 
-/**
- * drbd_log() - print a message with the prefix of its object
- * @level: KERN_*
- * @obj: what it is about
- * @fmt: as for printk()
- *
- * Context: any.
- */
 void drbd_log(const char *level, struct drbd_log_object obj, const char *fmt, ...)
 {
 	char device[sizeof("/65535 drbd1048575")] = "";

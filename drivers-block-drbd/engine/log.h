@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Kernel log messages, prefixed with the object that they are about
+ * Log messages, prefixed with the object they refer to:
  *
- *   resource		"drbd r0: "
- *   device		"drbd r0/0 drbd1000: "
- *   connection		"drbd r0 node1: "
- *   peer device	"drbd r0/0 drbd1000 node1: "
+ *   resource     "drbd r0: "
+ *   device       "drbd r0/0 drbd1000: "
+ *   connection   "drbd r0 node1: "
+ *   peer device  "drbd r0/0 drbd1000 node1: "
  *
- * Administrators and their tools filter the log by these prefixes.
+ * Admins and their tools filter the log by these prefixes.
  */
 #ifndef DRBD_ENGINE_LOG_H
 #define DRBD_ENGINE_LOG_H
@@ -21,7 +21,7 @@ struct drbd_peer_device;
 struct drbd_resource;
 
 /**
- * struct drbd_log_object - what a message is about
+ * struct drbd_log_object - the object a message refers to
  * @res: the resource
  * @dev: one of its devices, or NULL
  * @conn: one of its connections, or NULL; together with @dev, a peer device
@@ -39,7 +39,7 @@ struct drbd_log_object drbd_log_peer_device(const struct drbd_peer_device *pd);
 struct drbd_log_object drbd_log_minor(u32 minor);
 __printf(3, 4) void drbd_log(const char *level, struct drbd_log_object obj, const char *fmt, ...);
 
-/* @obj is a pointer to one of the four objects, or the minor of a device that exists. */
+/* @obj points to one of the four objects, or is an existing device's minor. */
 #define drbd_printk(level, obj, fmt, ...)						\
 	drbd_log(level, _Generic(obj,							\
 				 struct drbd_resource * : drbd_log_resource,		\

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The module: block device major, netlink, what all resources share
+ * Module initialization, parameters and shared workqueues
  */
 
 #include <linux/blkdev.h>
@@ -17,7 +17,7 @@
 #include "../report/debugfs.h"
 #include "../report/proc.h"
 
-/* Devices that there is memory for when no other can be had; more share it. */
+/* The mempools are sized for this many devices by default. */
 #define MINORS		32U
 #define MAX_MINORS	255
 
@@ -31,9 +31,10 @@ struct workqueue_struct *drbd_detach_wq;
 struct workqueue_struct *drbd_helper_wq;
 
 /*
- * A workqueue runs a limited number of items at a time, under memory pressure only one.
- * An item must therefore never wait for another item of its own workqueue. Work is
- * sorted by what it sleeps on, and depends only on workqueues further up in this table.
+ * A workqueue runs a limited number of items at a time, and only one under
+ * memory pressure. An item must therefore never wait for another item on its
+ * own workqueue. Work is grouped by what it may sleep on, noted below, and may
+ * only depend on workqueues earlier in this table.
  */
 static const struct {
 	struct workqueue_struct **wq;
@@ -42,17 +43,17 @@ static const struct {
 } workqueues[] = {
 	/* nothing */
 	{ &drbd_wq, "drbd", WQ_MEM_RECLAIM },
-	/* the control socket; a late P_PING_ACK costs the connection */
+	/* the control socket; a late P_PING_ACK drops the connection */
 	{ &drbd_ping_wq, "drbd_ping", WQ_MEM_RECLAIM | WQ_HIGHPRI },
 	/* the control socket */
 	{ &drbd_ack_wq, "drbd_ack", WQ_MEM_RECLAIM },
 	/* the backing device */
 	{ &drbd_disk_wq, "drbd_disk", WQ_MEM_RECLAIM },
-	/* &drbd_cluster.mutex, which is held across sends and metadata writes */
+	/* &drbd_cluster.mutex, held across sends and metadata writes */
 	{ &drbd_twopc_wq, "drbd_twopc", WQ_MEM_RECLAIM },
 	/* the end of a two-phase commit, or other work of a connection */
 	{ &drbd_wait_wq, "drbd_wait", WQ_MEM_RECLAIM },
-	/* all users of a backing device, which may never complete their I/O */
+	/* all users of a backing device, whose I/O may never complete */
 	{ &drbd_detach_wq, "drbd_detach", WQ_MEM_RECLAIM },
 	/* a usermode helper, which may run any command */
 	{ &drbd_helper_wq, "drbd_helper", 0 },
@@ -66,12 +67,7 @@ unsigned int drbd_api_version = 1;
 module_param_named(api_version, drbd_api_version, uint, 0444);
 MODULE_PARM_DESC(api_version, "Version of the netlink family drbd: 1 (8.4 tools) or 2");
 
-/**
- * drbd_reserve() - find out how large a pool has to be
- * @n: what it has to have at least
- *
- * Return: the same, or more if there are to be more devices than usual.
- */
+/* Scale the minimum size @n of a mempool with minor_count. */
 unsigned int drbd_reserve(unsigned int n)
 {
 	return n * max(minor_count, MINORS) / MINORS;
@@ -186,7 +182,7 @@ free_wq:
 static void __exit drbd_exit(void)
 {
 	drbd_proc_exit();
-	/* Helpers for what is gone may still be running. */
+	/* Helpers for deleted resources may still be running. */
 	flush_workqueue(drbd_helper_wq);
 	drbd_nl_unregister();
 	drbd_debugfs_exit();

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Options of connections, and their changes while peers are connected
+ * Changing connection options
  *
- * Both ends have to agree on some of them when they connect. When an administrator changes
- * one of these later, the peer takes it over from a packet on the data stream. That stream
- * also tells from which data on another digest counts: who sends data sends this packet.
- *
- * Source: spec/admin.md 6.3, spec/wire.md 5.2.
+ * Some options must match on both sides at connect time. If one of them is
+ * changed later, the peer adopts it from P_PROTOCOL_UPDATE. That packet also
+ * marks the point in the data stream at which the payload digest changes, so it
+ * goes through the sender.
  */
 
 #include <linux/slab.h>
@@ -22,9 +21,7 @@
 #include "receiver.h"
 #include "volume.h"
 
-/* ---- telling the peer ---- */
-
-/* P_PROTOCOL_UPDATE, in its turn; with the digest of all data after it. */
+/* A queued P_PROTOCOL_UPDATE, and the digest for all data that follows it. */
 struct update {
 	struct drbd_job job;
 	struct crypto_shash *tfm;
@@ -86,9 +83,7 @@ static void change_algs(struct drbd_connection *conn)
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 }
 
-/* ---- the command ---- */
-
-/* Locked. What the connection does at the moment. */
+/* Sample the connection state that restricts option changes. */
 static void look(struct drbd_connection *conn, struct drbd_net_link *link)
 {
 	const struct drbd_state *s = &conn->res->st.s;
@@ -142,13 +137,13 @@ static int set_conf(struct drbd_cmd *cmd, struct drbd_net_conf *conf, bool *algs
 	if (update && drbd_sender_queue(conn, &update->job))
 		update = NULL;
 	spin_unlock_irq(&res->st.lock);
-	/* The connection is gone; the next handshake tells it. */
+	/* The connection is down; the next handshake sends the options. */
 	if (update)
 		send_update(conn, &update->job, true);
 	return DRBD_NO_ERROR;
 }
 
-/* What rules read of the options, and what devices tell the block layer. */
+/* Reevaluate the state and the queue limits with the new options. */
 static void take_effect(struct drbd_connection *conn)
 {
 	struct drbd_peer_device *pd;
@@ -161,15 +156,7 @@ static void take_effect(struct drbd_connection *conn)
 		drbd_volume_limits(pd->dev);
 }
 
-/**
- * drbd_net_options_set() - change options of a connection
- * @cmd: the command, with the connection
- * @change: what to change
- *
- * Context: may sleep; the mutex of the administrator is held.
- *
- * Return: DRBD_NO_ERROR, or why not.
- */
+/* The caller holds &drbd_resource.admin. Returns an &enum drbd_ret. */
 int drbd_net_options_set(struct drbd_cmd *cmd, const struct drbd_option_change *change)
 {
 	struct drbd_connection *conn = cmd->connection;
@@ -198,8 +185,6 @@ int drbd_net_options_set(struct drbd_cmd *cmd, const struct drbd_option_change *
 	take_effect(conn);
 	return rv;
 }
-
-/* ---- what the peer tells ---- */
 
 static bool in_limits(const struct drbd_net_conf *conf, char *text, size_t size)
 {
@@ -244,15 +229,7 @@ static int adopt(struct drbd_connection *conn, const struct drbd_wire_protocol *
 	return rv;
 }
 
-/**
- * drbd_got_protocol_update() - take over options that were changed at the peer
- * @conn: the connection
- * @p: P_PROTOCOL_UPDATE
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno for the reason to drop the connection.
- */
+/* Handle P_PROTOCOL_UPDATE: adopt the options that the peer has changed. */
 int drbd_got_protocol_update(struct drbd_connection *conn, const struct drbd_packet *p)
 {
 	int rv = drbd_integrity_expect(conn, (const char *)p->tail);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Options of connections, and their changes while peers are connected
+ * Changing connection options
  */
 #ifndef DRBD_ENGINE_NET_OPTIONS_H
 #define DRBD_ENGINE_NET_OPTIONS_H

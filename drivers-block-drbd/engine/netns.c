@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Network namespaces that go
+ * Network namespace teardown
  *
- * Paths have no reference to theirs, or it could never go. So connections end before it
- * does. They are still there afterwards, without paths, and may get some elsewhere.
- *
- * Source: spec/transport.md 11.
+ * Paths hold no reference to their namespace, or it could never be destroyed.
+ * Instead, its connections are disconnected when it exits. They remain
+ * configured, without paths, and can be given paths in another namespace.
  */
 
 #include <net/net_namespace.h>
@@ -15,7 +14,7 @@
 #include "notify.h"
 #include "receiver.h"
 
-/* Whatever others want to do with it. */
+/* A forced disconnect, which does not wait for other state changes. */
 static void disconnect(struct drbd_connection *conn)
 {
 	struct drbd_states *st = &conn->res->st;
@@ -30,7 +29,7 @@ static void disconnect(struct drbd_connection *conn)
 	drbd_change_end(&chg);
 }
 
-/* Returns a connection, with a reference, after telling all of the namespace to end. */
+/* Disconnect all connections in @net; return a reference to one, or NULL. */
 static struct drbd_connection *next_connection(struct net *net)
 {
 	struct drbd_connection *conn, *found = NULL;
@@ -58,7 +57,7 @@ static void remove_paths(struct drbd_connection *conn)
 
 	while ((path = list_first_entry_or_null(&conn->transport->paths, struct drbd_path, list))) {
 		kref_get(&path->kref);
-		/* Nothing uses it any more, so this cannot fail. */
+		/* The path is unused by now, so this cannot fail. */
 		drbd_transport_remove_path(conn->transport, path);
 		drbd_notify_path_action(conn, path, DRBD_EVENT_DESTROY);
 		drbd_path_put(path);
@@ -70,7 +69,7 @@ static void leave(struct drbd_connection *conn)
 {
 	struct drbd_resource *res = conn->res;
 
-	/* Helpers that are called meanwhile may do what takes the mutex. */
+	/* Wait without res->admin, which a usermode helper may need. */
 	wait_event(res->st.wait, drbd_conn_cstate(conn) == DRBD_C_STANDALONE);
 	mutex_lock(&res->admin);
 	if (!conn->unregistered) {
@@ -95,20 +94,12 @@ static struct pernet_operations operations = {
 	.exit = net_exit,
 };
 
-/**
- * drbd_netns_init() - get to know when network namespaces go
- *
- * Return: 0, or a negative errno.
- */
 int drbd_netns_init(void)
 {
-	/* Of devices, as these go before all else. */
+	/* Device operations exit before the subsystems that we use. */
 	return register_pernet_device(&operations);
 }
 
-/**
- * drbd_netns_exit() - undo drbd_netns_init()
- */
 void drbd_netns_exit(void)
 {
 	unregister_pernet_device(&operations);

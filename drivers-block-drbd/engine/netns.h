@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Network namespaces that go
+ * Network namespace teardown
  */
 #ifndef DRBD_ENGINE_NETNS_H
 #define DRBD_ENGINE_NETNS_H

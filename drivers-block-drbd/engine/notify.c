@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What user space gets to know
+ * Netlink events, and the object snapshots for events and dumps
  */
 
 #include <linux/slab.h>
@@ -8,8 +8,6 @@
 #include "compat84.h"
 #include "notify.h"
 #include "volume.h"
-
-/* ---- objects as user space sees them ---- */
 
 void drbd_fill_resource(struct drbd_resource *res, const struct drbd_state *s,
 			enum drbd_state_when when, struct drbd_resource_state *to)
@@ -78,7 +76,7 @@ void drbd_fill_connection(struct drbd_connection *conn, const struct drbd_state 
 	to->congested = test_bit(DRBD_TRANSPORT_CONGESTED, &conn->transport->flags);
 	rcu_read_lock();
 	xa_for_each(&conn->peer_devices, volume, pd) {
-		/* On a target, @in_flight is what was requested. */
+		/* On a resync target, in_flight counts requests, not data. */
 		if (!list_empty(&pd->resync.sources))
 			to->rs_in_flight += pd->resync.in_flight;
 	}
@@ -124,7 +122,7 @@ void drbd_fill_peer_device(struct drbd_peer_device *pd, const struct drbd_state 
 	to->resync_susp_dependency = drbd_state_dependency(s, d, c, when);
 	to->resync_susp_max_parallel = v->resync_susp_max_parallel;
 	to->intentional_diskless = !pd->conf.bitmap;
-	/* A short resync can be over before the event that announces it is sent. */
+	/* A short resync may be over before its start event is sent. */
 	if (when == DRBD_NEW && sp->old.repl != sp->new.repl &&
 	    (drbd_repl_is_source(v->repl) || drbd_repl_is_target(v->repl)))
 		bits = sp->oos_bits;
@@ -141,14 +139,9 @@ void drbd_fill_peer_device(struct drbd_peer_device *pd, const struct drbd_state 
 	drbd_resync_fill(pd, to);
 }
 
-/**
- * drbd_snapshot_fill() - take down a resource with all that is in it
- * @res: the resource
- * @s: state that it has, or had
- * @when: which copy
- * @snap: from drbd_snapshot_alloc(), for as many objects as @s has
- *
- * Context: the state lock is held.
+/*
+ * Fill @snap from the @when side of @s, which is the current state or a
+ * snapshot. @snap must be allocated for as many objects as @s has.
  */
 void drbd_snapshot_fill(struct drbd_resource *res, const struct drbd_state *s,
 			enum drbd_state_when when, struct drbd_snapshot *snap)
@@ -182,16 +175,10 @@ void drbd_snapshot_fill(struct drbd_resource *res, const struct drbd_state *s,
 	rcu_read_unlock();
 }
 
-/**
- * drbd_notify_change() - tell what a change of state changed
- * @res: the resource
- * @snap: the change
- *
- * Context: the worker of the resource.
- */
+/* Send the events for a state change. Runs in the state worker. */
 void drbd_notify_change(struct drbd_resource *res, const struct drbd_state *snap)
 {
-	/* Without a gap in the sequence numbers, listeners would not notice a lost event. */
+	/* Must not fail: listeners could not detect the missing event. */
 	const gfp_t gfp = GFP_NOIO | __GFP_NOFAIL;
 	struct drbd_snapshot *old = drbd_snapshot_alloc(snap->nconn, snap->ndev, gfp);
 	struct drbd_snapshot *new = drbd_snapshot_alloc(snap->nconn, snap->ndev, gfp);
@@ -286,7 +273,7 @@ static void notify_one(struct drbd_resource *res, struct drbd_device *dev,
 		event.resource = &state->resource;
 		drbd_fill_resource(res, &res->st.s, DRBD_OLD, &state->resource);
 	}
-	/* It carries the current state, so it must not overtake the changes that led there. */
+	/* It has the current state, so must not overtake earlier changes. */
 	if (action == DRBD_EVENT_CHANGE) {
 		state->st = &res->st;
 		state->event = event;
@@ -303,14 +290,9 @@ out:
 	kfree(state);
 }
 
-/**
- * drbd_notify_object() - tell that an object came or goes, with its peer devices
- * @res: the resource
- * @dev: the device, or NULL
- * @conn: the connection, or NULL; without both it is the resource
- * @action: DRBD_EVENT_CREATE or DRBD_EVENT_DESTROY
- *
- * Context: may sleep; the object is there.
+/*
+ * Send create or destroy events for @dev or @conn and its peer devices, or for
+ * the resource if both are NULL. The object must exist. May sleep.
  */
 void drbd_notify_object(struct drbd_resource *res, struct drbd_device *dev,
 			struct drbd_connection *conn, enum drbd_event_action action)
@@ -335,36 +317,17 @@ void drbd_notify_object(struct drbd_resource *res, struct drbd_device *dev,
 		notify_one(res, dev, conn, NULL, action);
 }
 
-/**
- * drbd_notify_peer_device() - tell that something of a peer device changed
- * @pd: the peer device
- *
- * Context: may sleep.
- */
 void drbd_notify_peer_device(struct drbd_peer_device *pd)
 {
 	notify_one(pd->dev->res, pd->dev, pd->conn, pd, DRBD_EVENT_CHANGE);
 }
 
-/**
- * drbd_notify_opened() - tell that a device is open now, or no longer
- * @dev: the device
- *
- * Context: may sleep.
- */
+/* The device was opened for the first time, or closed for the last. */
 void drbd_notify_opened(struct drbd_device *dev)
 {
 	notify_one(dev->res, dev, NULL, NULL, DRBD_EVENT_CHANGE);
 }
 
-/**
- * drbd_notify_path_action() - tell about a path
- * @conn: its connection
- * @path: the path
- * @action: what happened
- *
- * Context: may sleep.
- */
 void drbd_notify_path_action(struct drbd_connection *conn, struct drbd_path *path,
 			     enum drbd_event_action action)
 {
@@ -383,29 +346,13 @@ void drbd_notify_path_action(struct drbd_connection *conn, struct drbd_path *pat
 	drbd_nl_notify(&event, 1);
 }
 
-/**
- * drbd_notify_path() - a path is in use now, or no longer
- * @transport: of which connection
- * @path: the path
- *
- * Context: may sleep.
- */
+/* Transport callback: the path became established, or ceased to be. */
 void drbd_notify_path(struct drbd_transport *transport, struct drbd_path *path)
 {
 	drbd_notify_path_action(transport->owner, path, DRBD_EVENT_CHANGE);
 }
 
-/**
- * drbd_notify_helper() - tell that a helper runs, or has run
- * @res: the resource
- * @dev: the device it is about, or NULL
- * @conn: the connection it is about, or NULL
- * @name: what for
- * @action: DRBD_EVENT_CALL or DRBD_EVENT_RESPONSE
- * @status: wait status
- *
- * Context: may sleep.
- */
+/* @action is DRBD_EVENT_CALL or DRBD_EVENT_RESPONSE, @status a wait status. */
 void drbd_notify_helper(struct drbd_resource *res, struct drbd_device *dev,
 			struct drbd_connection *conn, const char *name,
 			enum drbd_event_action action, int status)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What user space gets to know
+ * Netlink events, and the object snapshots for events and dumps
  */
 #ifndef DRBD_ENGINE_NOTIFY_H
 #define DRBD_ENGINE_NOTIFY_H

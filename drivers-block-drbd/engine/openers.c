@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Who has a device open
+ * Tracking which processes have a device open
  *
- * That is what an administrator wants to know when a change is refused because of it. The
- * block layer does not tell which open a close belongs to. It is taken for that of the same
- * process; whoever closes for others leaves a line too much until the last one has closed.
- *
- * Source: spec/admin.md 4.9, 9.1.
+ * This tells the admin why a state change was refused. The block layer does not
+ * say which open a release belongs to, so they are matched by pid. If another
+ * process closes the device, a stale entry remains until the last close.
  */
 
 #include <linux/slab.h>
@@ -17,17 +15,11 @@
 #include "device.h"
 #include "openers.h"
 
-/* More than that are not remembered, and not told. */
+/* Limits on the openers tracked, and on those reported. */
 #define MAX_OPENERS	100
 #define MAX_TOLD	10
 
-/**
- * drbd_openers_add() - remember that this process has opened a device
- * @dev: the device
- * @promoted: the resource became Primary for it
- *
- * Context: may sleep.
- */
+/* Record current as an opener. @promoted: its open auto-promoted us. */
 void drbd_openers_add(struct drbd_device *dev, bool promoted)
 {
 	struct drbd_opener *opener;
@@ -46,12 +38,7 @@ void drbd_openers_add(struct drbd_device *dev, bool promoted)
 	spin_unlock_irq(&dev->res->st.lock);
 }
 
-/**
- * drbd_openers_del() - this process has closed a device
- * @dev: the device, with @dev->openers as it is after that
- *
- * Context: may sleep.
- */
+/* Remove current from the openers, after @dev->openers was decremented. */
 void drbd_openers_del(struct drbd_device *dev)
 {
 	struct drbd_opener *opener, *next;
@@ -101,12 +88,7 @@ static void tell_device(struct drbd_cmd *cmd, struct drbd_device *dev)
 	spin_unlock_irq(&dev->res->st.lock);
 }
 
-/**
- * drbd_openers_any() - has anybody a device open?
- * @res: the resource
- *
- * Return: whether somebody has; that may change at any time.
- */
+/* Is any device open? The result may be stale on return. */
 bool drbd_openers_any(struct drbd_resource *res)
 {
 	struct drbd_device *dev;
@@ -120,13 +102,7 @@ bool drbd_openers_any(struct drbd_resource *res)
 	return any;
 }
 
-/**
- * drbd_openers_tell() - add to a reply who has devices open
- * @res: the resource
- * @cmd: the command
- *
- * Context: may sleep.
- */
+/* Add the list of openers to the reply of @cmd. */
 void drbd_openers_tell(struct drbd_resource *res, struct drbd_cmd *cmd)
 {
 	struct drbd_device *dev;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Who has a device open
+ * Tracking which processes have a device open
  */
 #ifndef DRBD_ENGINE_OPENERS_H
 #define DRBD_ENGINE_OPENERS_H
@@ -14,11 +14,12 @@ struct drbd_resource;
 
 /**
  * struct drbd_opener - a process that has opened a device
- * @entry: in the list of the device, the first one first; under the state lock
- * @comm: name of the process
- * @pid: of the process, in the initial namespace
- * @since: when it did, in nanoseconds since 1970
- * @promoted: the resource became Primary for it
+ * @entry: entry in &drbd_device.opened_by, oldest first; protected by the state
+ *   lock
+ * @comm: process name
+ * @pid: pid in the initial namespace
+ * @since: wall clock time of the open
+ * @promoted: this open auto-promoted the resource
  */
 struct drbd_opener {
 	struct list_head entry;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Packets to a peer
+ * Sending packets without a block payload
  *
- * core/ knows what packets look like. A packet is put together on the stack and is
- * handed to the transport in one piece, so that nobody gets in between, and so that
- * transports that send units never see a part of one.
+ * The wire format is defined in core/. A packet is built on the stack and
+ * passed to the transport in one piece where possible, so that message-based
+ * transports do not see fragments.
  */
 
 #include <linux/log2.h>
@@ -21,10 +21,13 @@
 #include "resize.h"
 #include "volume.h"
 
-/* The largest packet but for parts of a bitmap: P_UUIDS110 with 32 bitmap and 32 history UUIDs. */
+/*
+ * Fits all packets but bitmap parts. The largest is P_UUIDS110, with 32 bitmap
+ * and 32 history UUIDs.
+ */
 #define PACKET_SIZE	640
 
-/* What goes out after these must not wait for more. */
+/* These packets are pushed out at once, even on a corked stream. */
 static bool is_urgent(u32 number)
 {
 	switch (number) {
@@ -73,7 +76,7 @@ static int send_packet(struct drbd_connection *conn, u32 number, int volume,
 		return -EINVAL;
 	}
 	len += fixed;
-	/* Only parts of a bitmap are larger. */
+	/* Only bitmap parts don't fit. */
 	if (tail_len <= sizeof(buf) - len) {
 		memcpy(buf + len, tail, tail_len);
 		len += tail_len;
@@ -95,16 +98,16 @@ static int send_packet(struct drbd_connection *conn, u32 number, int volume,
 }
 
 /**
- * drbd_send_packet() - send a packet without data
- * @conn: to whom
- * @number: of the packet
- * @volume: number of the volume, or DRBD_NO_VOLUME
- * @body: the fixed part
- * @tail: what follows
- * @tail_len: bytes of @tail
+ * drbd_send_packet() - send a packet without a block payload
+ * @conn: the connection
+ * @number: packet type; determines the stream
+ * @volume: volume number, or DRBD_NO_VOLUME
+ * @body: fixed part
+ * @tail: variable part
+ * @tail_len: size of @tail in bytes
  *
- * Return: 0, or a negative errno; -EOPNOTSUPP for a packet that this peer does not
- * understand.
+ * Return: 0, -EOPNOTSUPP if the peer does not support the packet, or another
+ * negative errno.
  */
 int drbd_send_packet(struct drbd_connection *conn, u32 number, int volume,
 		     const union drbd_wire_body *body, const void *tail, u32 tail_len)
@@ -113,12 +116,7 @@ int drbd_send_packet(struct drbd_connection *conn, u32 number, int volume,
 	return send_packet(conn, number, volume, body, tail, tail_len, 0, false);
 }
 
-/**
- * drbd_send_lock() - keep other senders off the data stream
- * @conn: the connection
- *
- * Return: 0, and drbd_send_unlock() has to follow; or -ENOTCONN.
- */
+/* Lock the data stream for a sequence of packets. Fails with -ENOTCONN. */
 int drbd_send_lock(struct drbd_connection *conn)
 {
 	down_read(&conn->transport_sem);
@@ -130,44 +128,20 @@ int drbd_send_lock(struct drbd_connection *conn)
 	return 0;
 }
 
-/**
- * drbd_send_unlock() - undo drbd_send_lock()
- * @conn: the connection
- */
 void drbd_send_unlock(struct drbd_connection *conn)
 {
 	drbd_transport_send_end(conn->transport, DRBD_DATA_STREAM);
 	up_read(&conn->transport_sem);
 }
 
-/**
- * drbd_send_packet_locked() - drbd_send_packet() for the data stream, after drbd_send_lock()
- * @conn: to whom
- * @number: of the packet
- * @volume: number of the volume, or DRBD_NO_VOLUME
- * @body: the fixed part
- * @tail: what follows
- * @tail_len: bytes of @tail
- *
- * Return: see drbd_send_packet().
- */
+/* drbd_send_packet() on the data stream, under drbd_send_lock(). */
 int drbd_send_packet_locked(struct drbd_connection *conn, u32 number, int volume,
 			    const union drbd_wire_body *body, const void *tail, u32 tail_len)
 {
 	return send_packet(conn, number, volume, body, tail, tail_len, 0, true);
 }
 
-/**
- * drbd_send_packet_before() - send a packet that another one follows at once
- * @conn: to whom
- * @number: of the packet
- * @volume: number of the volume, or DRBD_NO_VOLUME
- * @body: the packet
- *
- * On the same stream, and with the same call of the network if possible.
- *
- * Return: see drbd_send_packet().
- */
+/* drbd_send_packet() with a hint that another packet follows immediately. */
 int drbd_send_packet_before(struct drbd_connection *conn, u32 number, int volume,
 			    const union drbd_wire_body *body)
 {
@@ -194,13 +168,6 @@ static u32 twopc_number(const struct drbd_twopc_msg *msg)
 	return DRBD_P_TWOPC_RETRY;
 }
 
-/**
- * drbd_send_twopc() - send a packet of a two-phase commit
- * @conn: to whom
- * @msg: the packet
- *
- * Return: 0, or a negative errno.
- */
 int drbd_send_twopc(struct drbd_connection *conn, const struct drbd_twopc_msg *msg)
 {
 	bool v2 = conn->link.features & DRBD_FF_2PC_V2;
@@ -232,15 +199,9 @@ int drbd_send_twopc(struct drbd_connection *conn, const struct drbd_twopc_msg *m
 	return drbd_send_packet(conn, twopc_number(msg), msg->volume, &body, NULL, 0);
 }
 
-/**
- * drbd_twopc_from_wire() - put a packet of a two-phase commit into plain form
- * @number: of the packet
- * @volume: of the header
- * @resize: the transaction is a resize
- * @body: the packet
- * @msg: the result
- *
- * Return: false if @number is not of a two-phase commit.
+/*
+ * Decode a two-phase commit packet. @resize: it belongs to a resize
+ * transaction. Returns false if @number is no such packet.
  */
 bool drbd_twopc_from_wire(u32 number, int volume, bool resize, const union drbd_wire_body *body,
 			  struct drbd_twopc_msg *msg)
@@ -305,14 +266,6 @@ bool drbd_twopc_from_wire(u32 number, int volume, bool resize, const union drbd_
 	return true;
 }
 
-/**
- * drbd_send_protocol() - send P_PROTOCOL
- * @conn: to whom
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno.
- */
 int drbd_send_protocol(struct drbd_connection *conn)
 {
 	char integrity[DRBD_ALG_SIZE];
@@ -334,12 +287,6 @@ int drbd_send_protocol(struct drbd_connection *conn)
 				conn->link.version < 87 ? 0 : strlen(integrity) + 1);
 }
 
-/**
- * drbd_send_sync_param() - send P_SYNC_PARAM89
- * @pd: to whom, about which volume
- *
- * Return: 0, or a negative errno.
- */
 int drbd_send_sync_param(struct drbd_peer_device *pd)
 {
 	struct drbd_connection *conn = pd->conn;
@@ -371,13 +318,7 @@ static void put_limits(struct drbd_wire_sizes *sizes, const struct queue_limits 
 	sizes->io_opt = lim->io_opt;
 }
 
-/**
- * drbd_send_sizes() - send P_SIZES
- * @pd: to whom, about which volume
- * @flags: DRBD_SIZE_*
- *
- * Return: 0, or a negative errno.
- */
+/* @flags is a set of DRBD_SIZE_*. */
 int drbd_send_sizes(struct drbd_peer_device *pd, unsigned int flags)
 {
 	struct drbd_device *dev = pd->dev;
@@ -388,7 +329,10 @@ int drbd_send_sizes(struct drbd_peer_device *pd, unsigned int flags)
 	sizes->max_bio_size = drbd_volume_max_bio(dev, pd->conn->link.version);
 	sizes->dds_flags = flags;
 	if (drbd_volume_get_disk(dev)) {
-		/* Not those of the device: nodes would keep telling each other what is over. */
+		/*
+		 * Not the stacked limits, or nodes would echo stale ones
+		 * forever.
+		 */
 		put_limits(sizes, bdev_limits(drbd_data_bdev(dev->backing)));
 		sizes->alignment_offset =
 			max(bdev_alignment_offset(drbd_data_bdev(dev->backing)), 0);
@@ -405,14 +349,6 @@ int drbd_send_sizes(struct drbd_peer_device *pd, unsigned int flags)
 	return drbd_send_packet(pd->conn, DRBD_P_SIZES, dev->volume, &body, NULL, 0);
 }
 
-/**
- * drbd_send_current_uuid() - send P_CURRENT_UUID
- * @pd: to whom, about which volume
- * @uuid: the current UUID
- * @weak: nodes that have no stable data
- *
- * Return: 0, or a negative errno.
- */
 int drbd_send_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 {
 	union drbd_wire_body body = {};
@@ -422,7 +358,10 @@ int drbd_send_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	return drbd_send_packet(pd->conn, DRBD_P_CURRENT_UUID, pd->dev->volume, &body, NULL, 0);
 }
 
-/* What is told to the peer; remembered, since the peer will rely on it. */
+/*
+ * Compute the UUIDs to send and remember them, as the peer will decide by them.
+ * Returns false if we are diskless.
+ */
 static noinline_for_stack bool tell(struct drbd_peer_device *pd, u64 flags,
 				    struct drbd_peer_uuids *out)
 {
@@ -463,8 +402,9 @@ static noinline_for_stack bool tell(struct drbd_peer_device *pd, u64 flags,
 	return disk;
 }
 
-/* Returns the number of UUIDs behind the fixed part, or -1 on a node without a disk. Functions
- * of their own for what they have on the stack.
+/*
+ * Returns the number of UUIDs in @tail, or -1 if we are diskless. Not inlined,
+ * to limit stack usage.
  */
 static noinline_for_stack int put_uuids(struct drbd_peer_device *pd, u64 flags,
 					struct drbd_wire_uuids *fixed, __be64 *tail)
@@ -496,12 +436,9 @@ static noinline_for_stack int put_uuids(struct drbd_peer_device *pd, u64 flags,
 	return n;
 }
 
-/**
- * drbd_send_uuids() - send P_UUIDS110, or what a node without a disk has instead
- * @pd: to whom, about which volume
- * @flags: DRBD_UUID_FLAG_* beside those that follow from the state
- *
- * Return: 0, or a negative errno.
+/*
+ * Send P_UUIDS110, or P_CURRENT_UUID if diskless. The DRBD_UUID_FLAG_* in
+ * @flags are added to those derived from the state.
  */
 int drbd_send_uuids(struct drbd_peer_device *pd, u64 flags)
 {
@@ -535,12 +472,16 @@ static int send_state(struct drbd_peer_device *pd, const struct drbd_state *s,
 	drbd_state_tell(s, d, c, when, &state);
 	state.role = role;
 	/*
-	 * DRBD 9.3 repeats the UUID comparison for each WFBitMapT of a crashed Primary, and goes
-	 * StandAlone if it has our bitmap by then. The next replication state carries the news.
+	 * DRBD 9.3 repeats the UUID comparison for each WFBitMapT of a crashed
+	 * Primary, and goes StandAlone if it has our bitmap by then. Hold this
+	 * P_STATE back until the next replication state.
 	 */
 	pd->resync.state_withheld = state.conn == DRBD_R_WF_BITMAP_T && pd->resync.bitmap_sent;
 	if (drbd_conn_is_84(pd->conn)) {
-		/* It would compare UUIDs if its own request is not applied yet. */
+		/*
+		 * The peer would compare UUIDs if its own request is not
+		 * applied yet.
+		 */
 		if (state.conn == DRBD_R_STARTING_SYNC_S ||
 		    state.conn == DRBD_R_STARTING_SYNC_T)
 			pd->resync.state_withheld = true;
@@ -557,15 +498,7 @@ static int send_state(struct drbd_peer_device *pd, const struct drbd_state *s,
 	return drbd_send_packet(pd->conn, DRBD_P_STATE, pd->dev->volume, &body, NULL, 0);
 }
 
-/**
- * drbd_send_state() - send P_STATE of a volume
- * @pd: to whom, about which volume
- * @s: state that has both
- * @when: which copy
- * @role: the role, which may be newer
- *
- * Return: 0, or a negative errno.
- */
+/* Send the @when side of @s as P_STATE, but with @role, which may be newer. */
 int drbd_send_state(struct drbd_peer_device *pd, const struct drbd_state *s,
 		    enum drbd_state_when when, enum drbd_node_role role)
 {
@@ -573,12 +506,6 @@ int drbd_send_state(struct drbd_peer_device *pd, const struct drbd_state *s,
 	return send_state(pd, s, when, role);
 }
 
-/**
- * drbd_send_current_state() - send P_STATE of a volume as it is now
- * @pd: to whom, about which volume
- *
- * Return: 0, or a negative errno.
- */
 int drbd_send_current_state(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
@@ -611,13 +538,7 @@ int drbd_send_current_state(struct drbd_peer_device *pd)
 	return rv;
 }
 
-/**
- * drbd_send_role() - send P_STATE of the resource
- * @conn: to whom
- * @role: own role
- *
- * Return: 0, or a negative errno.
- */
+/* Send our role; for a DRBD 9 peer, as a P_STATE without a volume. */
 int drbd_send_role(struct drbd_connection *conn, enum drbd_node_role role)
 {
 	const struct drbd_wire_state state = { .role = role };
@@ -637,14 +558,7 @@ int drbd_send_role(struct drbd_connection *conn, enum drbd_node_role role)
 	return drbd_send_packet(conn, DRBD_P_STATE, DRBD_NO_VOLUME, &body, NULL, 0);
 }
 
-/**
- * drbd_send_peer_dagtag() - send P_PEER_DAGTAG
- * @conn: to whom
- * @lost: node id of a Primary that was lost
- * @dagtag: how far this node received from it
- *
- * Return: 0, or a negative errno.
- */
+/* Report how far we received the write stream of the lost Primary @lost. */
 int drbd_send_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag)
 {
 	union drbd_wire_body body = {};
@@ -654,14 +568,10 @@ int drbd_send_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag)
 	return drbd_send_packet(conn, DRBD_P_PEER_DAGTAG, DRBD_NO_VOLUME, &body, NULL, 0);
 }
 
-/**
- * drbd_send_lost_primary() - send P_PEER_DAGTAG in a handshake
- * @conn: to whom
- *
- * Both may have got writes of a Primary that the other one missed. It has to be known by
- * the time when UUIDs are compared.
- *
- * Return: 0, also if there is no such Primary, or a negative errno.
+/*
+ * In the handshake, send P_PEER_DAGTAG if we have lost a Primary. Each side may
+ * have writes from it that the other lacks, and this must be known before the
+ * UUIDs are compared.
  */
 int drbd_send_lost_primary(struct drbd_connection *conn)
 {
@@ -695,14 +605,7 @@ int drbd_send_lost_primary(struct drbd_connection *conn)
 	return lost == DRBD_NO_NODE ? 0 : drbd_send_peer_dagtag(conn, lost, dagtags[lost]);
 }
 
-/**
- * drbd_send_volume() - send all that a peer has to know of a volume
- * @pd: to whom, about which volume
- *
- * Source: spec/wire.md 5.6, 7.5 (13).
- *
- * Return: 0, or a negative errno.
- */
+/* Send the sizes, UUIDs and state of a volume. */
 int drbd_send_volume(struct drbd_peer_device *pd)
 {
 	const union drbd_wire_body next = { .enable = drbd_resync_next(pd) };

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Packets to a peer
+ * Sending packets
  *
- * All of these sleep, and return 0 or a negative errno after which the connection is
- * on its way down. What is sent in one call is together on its stream.
+ * These functions sleep, and return 0 or a negative errno. A transport error
+ * also tears down the connection. Packets are never interleaved on a stream.
  */
 #ifndef DRBD_ENGINE_PACKETS_H
 #define DRBD_ENGINE_PACKETS_H

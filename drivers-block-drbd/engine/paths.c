@@ -12,7 +12,7 @@ static bool same_end(const struct drbd_address *a, const struct sockaddr_storage
 	return a->len == len && !memcmp(&a->sa, b, len);
 }
 
-/* One listener, and the peer's port is not known when it connects. */
+/* They would share a listener, which cannot see the peer's configured port. */
 static bool ambiguous(const struct drbd_path_ends *ends, const struct drbd_path *path)
 {
 	return drbd_addr_port_equal(&ends->local.sa, &path->my_addr) &&
@@ -46,7 +46,7 @@ static int clash(struct drbd_connection *conn, const struct drbd_path_ends *ends
 	return rv;
 }
 
-/* Compares with all paths there are, and none is added meanwhile. */
+/* Check a new path for conflicts with all existing ones. */
 static int drbd_path_check(const struct drbd_path_ends *ends,
 			   const struct drbd_connection *own)
 {

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Data of blocks on its way between the network and a disk
+ * Payload bios for peer and resync I/O
  *
- * What comes from a peer lands in the pages that the disk gets, and the other way
- * round. Pages and bios come from pools: whoever waits for memory here holds nothing
- * that another one needs to give some back, since disks return what they have.
+ * Data is received directly into the pages that are submitted to the disk, and
+ * sent from the pages it was read into. Pages and bios come from mempools.
  */
 
 #include <linux/mempool.h>
@@ -13,15 +12,15 @@
 #include "connection.h"
 #include "payload.h"
 
-/* Enough for the largest request twice */
+/* Enough for two requests of the maximum size */
 #define POOL_PAGES	(2 * (DRBD_WIRE_MAX_BIO / PAGE_SIZE))
 
 /**
  * struct drbd_payload - front pad of a payload bio
- * @refs: of the owner, and of the backing device, which may keep it for longer
- * @backing: where it was submitted
- * @io: tracks it there
- * @clone: what the backing device gets, so that @bio can be completed before it
+ * @refs: one for the owner, one while the backing device has the pages
+ * @backing: the disk it was submitted to
+ * @io: for disk-timeout tracking
+ * @clone: submitted in place of @bio, so that @bio can be failed early
  * @bio: must be last
  */
 struct drbd_payload {
@@ -37,11 +36,6 @@ struct drbd_payload {
 static struct bio_set bios;
 static mempool_t *pages;
 
-/**
- * drbd_payload_init() - make the pools
- *
- * Return: 0, or a negative errno.
- */
 int drbd_payload_init(void)
 {
 	int err;
@@ -56,16 +50,13 @@ int drbd_payload_init(void)
 	return err;
 }
 
-/**
- * drbd_payload_exit() - undo drbd_payload_init()
- */
 void drbd_payload_exit(void)
 {
 	bioset_exit(&bios);
 	mempool_destroy(pages);
 }
 
-/* What is still being sent must not be used anew. */
+/* Don't recycle a page that the network stack still references. */
 static void free_page_of(struct page *page)
 {
 	if (page_count(page) == 1)
@@ -83,13 +74,9 @@ static struct bio *alloc_bio(u32 bytes)
 	return bio;
 }
 
-/**
- * drbd_payload_alloc() - get pages for data that is to be read
- * @bytes: how much, up to DRBD_WIRE_MAX_BIO
- *
- * Context: may sleep.
- *
- * Return: a bio with room for it, without device, sector and operation.
+/*
+ * Allocate a bio with pages for up to DRBD_WIRE_MAX_BIO bytes. The caller sets
+ * device, sector and operation. Never fails, but may sleep.
  */
 struct bio *drbd_payload_alloc(u32 bytes)
 {
@@ -103,15 +90,10 @@ struct bio *drbd_payload_alloc(u32 bytes)
 	return bio;
 }
 
-/**
- * drbd_payload_receive() - take data from the data stream
- * @conn: whose
- * @bytes: how much, up to DRBD_WIRE_MAX_BIO
- *
- * Context: the receiver.
- *
- * Return: a bio with it, without device, sector and operation; or an ERR_PTR(), of
- * -ECONNRESET if the peer closed the stream.
+/*
+ * Receive @bytes from the data stream into a bio like that of
+ * drbd_payload_alloc(). Returns an ERR_PTR() on error; -ECONNRESET if the peer
+ * closed the stream.
  */
 struct bio *drbd_payload_receive(struct drbd_connection *conn, u32 bytes)
 {
@@ -126,15 +108,7 @@ struct bio *drbd_payload_receive(struct drbd_connection *conn, u32 bytes)
 	return bio;
 }
 
-/**
- * drbd_payload_drain() - skip data on the data stream
- * @conn: whose
- * @bytes: how much
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno.
- */
+/* Receive and discard @bytes from the data stream. */
 int drbd_payload_drain(struct drbd_connection *conn, u32 bytes)
 {
 	struct bio *bio = drbd_payload_receive(conn, bytes);
@@ -145,23 +119,13 @@ int drbd_payload_drain(struct drbd_connection *conn, u32 bytes)
 	return 0;
 }
 
-/**
- * drbd_payload_rewind() - make a bio that was at the disk whole again
- * @bio: the bio
- * @sector: where it begins
- * @bytes: how much it has
- */
+/* Reset the iterator of a payload bio. */
 void drbd_payload_rewind(struct bio *bio, u64 sector, u32 bytes)
 {
 	bio->bi_iter = (struct bvec_iter) { .bi_sector = sector, .bi_size = bytes };
 }
 
-/**
- * drbd_payload_free() - give a bio and its pages back
- * @bio: the bio
- *
- * Context: any.
- */
+/* Drop a reference; the last one frees the bio and its pages. Any context. */
 void drbd_payload_free(struct bio *bio)
 {
 	unsigned short i;
@@ -192,16 +156,10 @@ static void payload_fail(void *arg)
 	bio->bi_end_io(bio);
 }
 
-/**
- * drbd_payload_submit() - submit a payload bio to the backing device
- * @dev: the device, with a reference to its disk
- * @fault: kind of I/O, for fault injection
- * @bio: the bio
- *
- * After disk-timeout or a forced detach its bi_end_io is called with an error while the
- * backing device still has the pages. drbd_payload_free() leaves them to it.
- *
- * Context: may sleep.
+/*
+ * Submit a payload bio; the caller holds a disk reference. After disk-timeout
+ * or a forced detach, its bi_end_io is called with an error while the backing
+ * device still has the pages. drbd_payload_free() is safe even then.
  */
 void drbd_payload_submit(struct drbd_device *dev, enum drbd_fault fault, struct bio *bio)
 {
@@ -209,7 +167,7 @@ void drbd_payload_submit(struct drbd_device *dev, enum drbd_fault fault, struct 
 	u32 minor = dev->minor;
 
 	payload->backing = dev->backing;
-	/* Cannot fail: there is no integrity or crypto context to allocate. */
+	/* Cannot fail: there is no integrity or crypto context to clone. */
 	bio_init_clone(bio->bi_bdev, &payload->clone, bio, GFP_NOIO);
 	payload->clone.bi_end_io = payload_end_io;
 	refcount_inc(&payload->refs);
@@ -221,40 +179,17 @@ void drbd_payload_submit(struct drbd_device *dev, enum drbd_fault fault, struct 
 	drbd_payload_free(bio);
 }
 
-/**
- * drbd_payload_get_page() - a page for received data
- * @transport: the transport
- * @size: bytes that are wanted
- *
- * Context: may sleep.
- *
- * Return: the page.
- */
 struct page *drbd_payload_get_page(struct drbd_transport *transport, size_t size)
 {
 	return mempool_alloc(pages, GFP_NOIO);
 }
 
-/**
- * drbd_payload_put_page() - give a page back that was not used
- * @transport: the transport
- * @page: the page
- */
 void drbd_payload_put_page(struct drbd_transport *transport, struct page *page)
 {
 	free_page_of(page);
 }
 
-/**
- * drbd_payload_add_page() - take a page with received data
- * @transport: the transport
- * @sink: the bio
- * @page: the page
- * @offset: where the data begins
- * @len: how much it is
- *
- * Return: 0, or -EMSGSIZE if the bio is full.
- */
+/* Append received data to the bio @sink. */
 int drbd_payload_add_page(struct drbd_transport *transport, void *sink, struct page *page,
 			  unsigned int offset, unsigned int len)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Data of blocks on its way between the network and a disk: bios with pages of ours
+ * Payload bios for peer and resync I/O
  */
 #ifndef DRBD_ENGINE_PAYLOAD_H
 #define DRBD_ENGINE_PAYLOAD_H
@@ -23,7 +23,7 @@ void drbd_payload_rewind(struct bio *bio, u64 sector, u32 bytes);
 void drbd_payload_free(struct bio *bio);
 void drbd_payload_submit(struct drbd_device *dev, enum drbd_fault fault, struct bio *bio);
 
-/* Callbacks of the transport. */
+/* Transport callbacks */
 struct page *drbd_payload_get_page(struct drbd_transport *transport, size_t size);
 void drbd_payload_put_page(struct drbd_transport *transport, struct page *page);
 int drbd_payload_add_page(struct drbd_transport *transport, void *sink, struct page *page,

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Peer acks: which nodes have what this one wrote
+ * Sending P_PEER_ACK
  *
- * Source: spec/io.md 4.5.
+ * A peer ack tells the receivers of our writes which other nodes have them too,
+ * so that they can update their bitmaps and release activity log extents.
  */
 
 #include "../core/wire_table.h"
@@ -24,14 +25,14 @@ static void peer_ack(struct drbd_resource *res, u64 dagtag, u64 nodes, u64 sent)
 			drbd_send_packet(conn, DRBD_P_PEER_ACK, DRBD_NO_VOLUME, &body, NULL, 0);
 	}
 	spin_lock_irq(&res->st.lock);
-	/* Later writes may have been told of before. */
+	/* A peer ack for later writes may have been sent already. */
 	if (drbd_dagtag_newer_or_equal(dagtag, res->covered))
 		res->covered = dagtag;
 	spin_unlock_irq(&res->st.lock);
 	drbd_resync_covered(res);
 }
 
-/* Returns false if there was none. */
+/* Send the oldest queued peer ack. Returns false if there is none. */
 static bool send_kept(struct drbd_resource *res)
 {
 	struct drbd_req *req;
@@ -51,9 +52,10 @@ static bool send_kept(struct drbd_resource *res)
 }
 
 /*
- * The oldest write without a peer ack, if that must not wait for its completion: a SyncTarget
- * needs it, or the write is only held for an unconfirmed current UUID. The confirmation may
- * take later writes, for which peers need the activity log slots of this one.
+ * The oldest write without a peer ack, if the ack must not wait for its
+ * completion: a SyncTarget needs it, or the write is only held for an
+ * unconfirmed current UUID. The confirmation may depend on later writes, for
+ * which peers need the activity log slots of this one.
  */
 static struct drbd_req *held_write_due(struct drbd_resource *res)
 {
@@ -79,7 +81,7 @@ static bool next_held(struct drbd_resource *res, u64 *dagtag, u64 *nodes, u64 *s
 	spin_lock_irq(&res->st.lock);
 	req = held_write_due(res);
 	if (res->peer_ack.pending || !list_empty(&res->peer_acks)) {
-		/* It would count for older writes as well: theirs go first, in another run. */
+		/* Its ack would cover older writes too; send theirs first. */
 		drbd_peer_ack_held(res);
 	} else if (req) {
 		*dagtag = req->dagtag;
@@ -89,10 +91,6 @@ static bool next_held(struct drbd_resource *res, u64 *dagtag, u64 *nodes, u64 *s
 	return found;
 }
 
-/**
- * drbd_peer_ack_work() - tell peers which nodes have what was written
- * @work: that of the resource
- */
 void drbd_peer_ack_work(struct work_struct *work)
 {
 	struct drbd_resource *res = container_of(to_delayed_work(work), struct drbd_resource,
@@ -117,14 +115,9 @@ void drbd_peer_ack_work(struct work_struct *work)
 		peer_ack(res, dagtag, nodes, sent);
 }
 
-/**
- * drbd_peer_ack_lost() - tell a peer nothing of what it got on a connection that is gone
- * @res: the resource, locked
- * @node: the peer
- *
- * It gave up waiting for that, and would not know what is meant.
- *
- * Context: any.
+/*
+ * Send @node no peer acks for writes of the lost connection. It no longer waits
+ * for them, and could not match them.
  */
 void drbd_peer_ack_lost(struct drbd_resource *res, int node)
 {
@@ -135,37 +128,20 @@ void drbd_peer_ack_lost(struct drbd_resource *res, int node)
 		req->ack.sent &= ~drbd_node_mask(node);
 }
 
-/**
- * drbd_peer_ack_held() - have peer acks of held writes sent if peers wait for them
- * @res: the resource, locked
- *
- * Context: any.
- */
+/* Send peer acks for uncompleted writes if peers are waiting for them. */
 void drbd_peer_ack_held(struct drbd_resource *res)
 {
 	if (drbd_flush_waits(&res->flush_rounds, res->covered) || held_write_due(res))
 		drbd_send_peer_ack(res);
 }
 
-/**
- * drbd_send_peer_ack() - have the pending peer ack sent now
- * @res: the resource
- *
- * Context: any.
- */
+/* Send the pending peer ack now. Any context. */
 void drbd_send_peer_ack(struct drbd_resource *res)
 {
 	mod_delayed_work(drbd_ack_wq, &res->peer_ack_work, 0);
 }
 
-/**
- * drbd_delay_peer_ack() - have the pending peer ack sent if nothing follows for a while
- * @res: the resource, locked
- *
- * What is to be sent now stays so.
- *
- * Context: any.
- */
+/* Restart the peer-ack-delay timer, unless the work is already queued. */
 void drbd_delay_peer_ack(struct drbd_resource *res)
 {
 	struct delayed_work *work = &res->peer_ack_work;

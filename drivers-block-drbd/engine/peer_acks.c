@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What a peer writes here: epochs, and what follows when a write was acknowledged
- *
- * Source: spec/io.md 4.4, 4.6, 4.8 (1), 6.5, 6.6
+ * Peer writes: replies, epochs and barriers, and receiving P_PEER_ACK
  */
 
 #include <linux/mempool.h>
@@ -15,19 +13,12 @@
 #include "request.h"
 #include "volume.h"
 
-/* Packets that can be prepared without memory */
+/* Reserved replies */
 #define POOL_REPLIES	128
 
 static struct kmem_cache *cache;
 static mempool_t *pool;
 
-/* ---- packets that wait for their turn ---- */
-
-/**
- * drbd_reply_init() - make the pool
- *
- * Return: 0, or -ENOMEM.
- */
 int drbd_reply_init(void)
 {
 	cache = KMEM_CACHE(drbd_peer_reply, 0);
@@ -40,9 +31,6 @@ int drbd_reply_init(void)
 	return -ENOMEM;
 }
 
-/**
- * drbd_reply_exit() - undo drbd_reply_init()
- */
 void drbd_reply_exit(void)
 {
 	mempool_destroy(pool);
@@ -71,14 +59,8 @@ static int send_reply(struct drbd_connection *conn, struct drbd_job *job, bool c
 	return rv;
 }
 
-/**
- * drbd_reply_alloc() - prepare a packet
- * @number: of the packet
- * @pd: what it is about, NULL for the connection
- * @gfp: how to allocate it
- *
- * Return: the packet with an empty body; NULL if there is no memory and @gfp does not
- * allow to wait.
+/*
+ * @pd is NULL for a packet without a volume. Fails only if @gfp cannot block.
  */
 struct drbd_peer_reply *drbd_reply_alloc(u32 number, struct drbd_peer_device *pd, gfp_t gfp)
 {
@@ -91,22 +73,13 @@ struct drbd_peer_reply *drbd_reply_alloc(u32 number, struct drbd_peer_device *pd
 	return reply;
 }
 
-/**
- * drbd_reply_free() - forget a packet
- * @reply: the packet, which was not queued
- */
+/* Free a reply that was not queued. */
 void drbd_reply_free(struct drbd_peer_reply *reply)
 {
 	mempool_free(reply, pool);
 }
 
-/**
- * drbd_reply_queue() - have a packet sent
- * @conn: to whom, locked; if it is down, nothing is sent
- * @reply: the packet
- *
- * Context: any.
- */
+/* Queue @reply, or free it if the connection is down. */
 void drbd_reply_queue(struct drbd_connection *conn, struct drbd_peer_reply *reply)
 {
 	bool data = drbd_wire_packet(reply->number)->stream & DRBD_WIRE_DATA;
@@ -123,13 +96,11 @@ void drbd_reply_queue(struct drbd_connection *conn, struct drbd_peer_reply *repl
 	mempool_free(reply, pool);
 }
 
-/* ---- write ordering ---- */
-
 static enum drbd_write_order wanted_order(struct drbd_resource *res)
 {
 	/*
-	 * A write that flushes does not wait for those that are still at the disk: as a
-	 * barrier between epochs it is worth nothing, so none is tried.
+	 * A preflush does not wait for writes still in flight, so it cannot
+	 * separate epochs: never use the barrier method.
 	 */
 	enum drbd_write_order order = DRBD_ORDER_FLUSH;
 	struct drbd_write_order_options opts;
@@ -148,12 +119,7 @@ static enum drbd_write_order wanted_order(struct drbd_resource *res)
 	return order;
 }
 
-/**
- * drbd_write_order_update() - find out how to keep the order of writes of peers
- * @res: the resource
- *
- * Context: any that may sleep.
- */
+/* Choose the write ordering method for peer writes. */
 void drbd_write_order_update(struct drbd_resource *res)
 {
 	static const char * const names[] = { "none", "drain", "flush", "barrier" };
@@ -168,13 +134,13 @@ void drbd_write_order_update(struct drbd_resource *res)
 		drbd_info(res, "Method to ensure write ordering: %s\n", names[new]);
 }
 
-/* Returns true if the peer has to be told that completed writes may be lost. */
+/* Returns true if the peer must be told that completed writes may be lost. */
 static bool handle_flush_error(struct drbd_device *dev, int err)
 {
 	bool passed_on;
 
 	drbd_err_ratelimited(dev, "local disk FLUSH FAILED with status %d\n", err);
-	/* After disk-timeout the state must say so before the barrier is acknowledged. */
+	/* Fail the disk before the barrier is acknowledged. */
 	if (READ_ONCE(dev->backing->aborted)) {
 		if (err == -ETIMEDOUT)
 			drbd_volume_disk_error(dev);
@@ -193,8 +159,8 @@ static bool handle_flush_error(struct drbd_device *dev, int err)
  * @conn: the connection whose completed writes are to become stable
  *
  * A disk that fails a flush may have lost any write since the previous one. The
- * protocol has no negative ack for an epoch, so the connection is dropped, which
- * makes the peer mark all unconfirmed writes out of sync.
+ * protocol has no negative ack for an epoch, so the connection is dropped,
+ * which makes the peer mark all unconfirmed writes out of sync.
  *
  * Context: the receiver.
  * Return: 0, or -EIO if the epoch must not be acknowledged.
@@ -218,15 +184,6 @@ int drbd_incoming_flush(struct drbd_connection *conn)
 	return ret;
 }
 
-/* ---- epochs ---- */
-
-/**
- * drbd_incoming_epoch() - get an epoch by its number
- * @conn: of which connection, locked
- * @serial: the number
- *
- * Return: the epoch.
- */
 struct drbd_incoming_epoch *drbd_incoming_epoch(struct drbd_connection *conn, u32 serial)
 {
 	return &conn->in.epochs[serial % DRBD_INCOMING_EPOCHS];
@@ -245,13 +202,9 @@ static void confirm(struct drbd_connection *conn, struct drbd_incoming_epoch *ep
 		drbd_reply_free(reply);
 }
 
-/**
- * drbd_epochs_finish() - finish epochs that can be finished
- * @conn: of which connection, locked
- *
- * The caller sends acks, or has them sent.
- *
- * Return: true if the current one was, it is empty now.
+/*
+ * Retire finished epochs and queue their barrier acks; the caller triggers the
+ * sending. Returns true if the current epoch was finished and is now empty.
  */
 bool drbd_epochs_finish(struct drbd_connection *conn)
 {
@@ -271,10 +224,7 @@ bool drbd_epochs_finish(struct drbd_connection *conn)
 	}
 }
 
-/**
- * drbd_epochs_reset() - begin with an empty epoch
- * @conn: of which connection, locked; none of its writes is on its way
- */
+/* Start over with one empty epoch. No peer write may be in flight. */
 void drbd_epochs_reset(struct drbd_connection *conn)
 {
 	struct drbd_incoming *in = &conn->in;
@@ -319,7 +269,7 @@ static int end_epoch(struct drbd_connection *conn, u32 steps)
 		return -ECONNRESET;
 	if (steps & DRBD_EPOCH_NEW) {
 		spin_lock_irq(&conn->res->st.lock);
-		/* The last ack may have gone out meanwhile, and finished it. */
+		/* The last ack may have finished the epoch meanwhile. */
 		if (drbd_incoming_epoch(conn, in->last)->e.size)
 			in->last++;
 		spin_unlock_irq(&conn->res->st.lock);
@@ -327,15 +277,7 @@ static int end_epoch(struct drbd_connection *conn, u32 steps)
 	return 0;
 }
 
-/**
- * drbd_got_barrier() - take P_BARRIER
- * @conn: where it came from
- * @nr: number of the epoch that it ends
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno.
- */
+/* Handle P_BARRIER, which ends the epoch @nr. */
 int drbd_got_barrier(struct drbd_connection *conn, u32 nr)
 {
 	struct drbd_peer_reply *reply = drbd_reply_alloc(DRBD_P_BARRIER_ACK, NULL, GFP_NOIO);
@@ -348,7 +290,7 @@ int drbd_got_barrier(struct drbd_connection *conn, u32 nr)
 	drbd_write_order_update(conn->res);
 	spin_lock_irq(&conn->res->st.lock);
 	epoch = drbd_incoming_epoch(conn, in->last);
-	/* Without a write there is nothing to put in order, and nobody waits for it. */
+	/* An empty epoch needs no ordering, and no ack is expected. */
 	empty = !epoch->e.size;
 	if (!empty) {
 		epoch->e.nr = nr;
@@ -358,7 +300,7 @@ int drbd_got_barrier(struct drbd_connection *conn, u32 nr)
 		finished = drbd_epochs_finish(conn);
 		steps = drbd_epoch_barrier(conn->res->write_order, finished,
 					   in->last - in->first + 1 < DRBD_INCOMING_EPOCHS);
-		/* What is waited for may need room that peers make when they are told. */
+		/* We may wait for extents that only these acks can free. */
 		if (steps)
 			drbd_acks_kick(conn);
 	}
@@ -372,9 +314,10 @@ int drbd_got_barrier(struct drbd_connection *conn, u32 nr)
 	return rv;
 }
 
-/* ---- room in the activity log ---- */
-
-/* Locked. Returns whether there is room; if not, how many writes to confirm. */
+/*
+ * Is there room in the activity log? If not, @confirm is set to the number of
+ * writes to confirm.
+ */
 static bool has_room(struct drbd_connection *conn, struct drbd_device *dev, u32 extents,
 		     u32 *confirm)
 {
@@ -389,7 +332,7 @@ static bool has_room(struct drbd_connection *conn, struct drbd_device *dev, u32 
 	return drbd_epoch_headroom(&room, &epoch, confirm);
 }
 
-/* Locked. What is confirmed is after all acks, and the next write begins a new set. */
+/* Queue P_CONFIRM_STABLE behind all acks; the next write starts a new set. */
 static void confirm_stable(struct drbd_connection *conn, struct drbd_peer_reply *reply, u32 count)
 {
 	struct drbd_incoming *in = &conn->in;
@@ -402,18 +345,11 @@ static void confirm_stable(struct drbd_connection *conn, struct drbd_peer_reply 
 	drbd_reply_queue(conn, reply);
 }
 
-/**
- * drbd_incoming_room() - make sure that a write will get its extents
- * @conn: where it comes from
- * @dev: the device, with a reference to its disk
- * @extents: how many extents it needs
- *
- * Extents of writes are given back when the peer has got a barrier ack, and its barrier
- * may be behind this write.
- *
- * Context: the receiver.
- *
- * Return: 0, or -ECONNRESET if the connection was lost.
+/*
+ * Avoid a deadlock on the activity log. Extents of peer writes are only
+ * released after the peer gets a barrier ack, but the barrier may be behind
+ * this write in the stream. So if @extents more would not fit, make the earlier
+ * writes durable and confirm them early. The caller holds a disk reference.
  */
 int drbd_incoming_room(struct drbd_connection *conn, struct drbd_device *dev, u32 extents)
 {
@@ -448,8 +384,6 @@ int drbd_incoming_room(struct drbd_connection *conn, struct drbd_device *dev, u3
 	return 0;
 }
 
-/* ---- who else has a write ---- */
-
 static u64 sync_targets(struct drbd_resource *res, int volume)
 {
 	struct drbd_state *s = &res->st.s;
@@ -468,7 +402,7 @@ static u64 sync_targets(struct drbd_resource *res, int volume)
 	return nodes;
 }
 
-/* Who cannot be told that it misses something has to find out by connecting again. */
+/* Queue P_OUT_OF_SYNC. If that fails, force a reconnect instead. */
 static void tell(struct drbd_peer_req *req, int node)
 {
 	struct drbd_connection *conn = xa_load(&req->pd->conn->res->connections, node);
@@ -488,7 +422,7 @@ static void tell(struct drbd_peer_req *req, int node)
 	drbd_reply_queue(conn, reply);
 }
 
-/* Whether the disk is still the one that the write was, or will be, written to. */
+/* Is the attached disk still the one that this write belongs to? */
 static bool has_its_disk(const struct drbd_peer_req *req)
 {
 	const struct drbd_actlog *log = &req->pd->dev->actlog;
@@ -497,7 +431,6 @@ static bool has_its_disk(const struct drbd_peer_req *req)
 	       (req->r.stage < DRBD_PEER_REQ_DONE || req->ex.incarnation == log->incarnation);
 }
 
-/* Locked. */
 static void compare_left_out(struct drbd_device *dev, u64 nodes)
 {
 	int d = drbd_states_dev(&dev->res->st, dev->volume), node;
@@ -515,7 +448,7 @@ static void compare_left_out(struct drbd_device *dev, u64 nodes)
 	}
 }
 
-/* Sets &drbd_device.left_out if a peer that is in sync by its slot is not in @nodes. */
+/* Set &drbd_device.left_out if @nodes omits a peer without a bitmap UUID. */
 static void note_left_out(struct drbd_device *dev, u64 nodes)
 {
 	const struct drbd_state *s = &dev->res->st.s;
@@ -532,13 +465,16 @@ static void note_left_out(struct drbd_device *dev, u64 nodes)
 	}
 }
 
-/* Who is synced from here: the same for all writes of a device while the lock is held. */
+/* Our resync targets, cached per device while the state lock is held. */
 struct targets {
 	const struct drbd_device *dev;
 	u64 nodes;
 };
 
-/* Locked. Without @acked, nobody will ever say which nodes have it. */
+/*
+ * Update the bitmap for a write that @nodes have. Without @acked, it is unknown
+ * which nodes have it.
+ */
 static void settle(struct drbd_peer_req *req, bool acked, u64 nodes, struct targets *targets)
 {
 	struct drbd_device *dev = req->pd->dev;
@@ -572,15 +508,9 @@ static void settle(struct drbd_peer_req *req, bool acked, u64 nodes, struct targ
 	}
 }
 
-/**
- * drbd_got_peer_ack() - take P_PEER_ACK
- * @conn: where it came from
- * @dagtag: it is about all writes up to there
- * @nodes: mask of the nodes that have them
- *
- * Context: any, unlocked.
- *
- * Return: 0, or -EPROTO if it is about a write that was not acknowledged.
+/*
+ * Handle P_PEER_ACK: @nodes have all writes up to @dagtag. Fails with -EPROTO
+ * if that includes a write we have not acknowledged. Any context.
  */
 int drbd_got_peer_ack(struct drbd_connection *conn, u64 dagtag, u64 nodes)
 {
@@ -610,12 +540,7 @@ int drbd_got_peer_ack(struct drbd_connection *conn, u64 dagtag, u64 nodes)
 	return rv;
 }
 
-/**
- * drbd_incoming_forget() - no peer ack will come any more
- * @conn: from where, locked
- *
- * Those of its writes that are still on their way stay.
- */
+/* The connection is lost: release the writes that wait for a peer ack. */
 void drbd_incoming_forget(struct drbd_connection *conn)
 {
 	struct drbd_peer_req *req, *next;
@@ -630,15 +555,9 @@ void drbd_incoming_forget(struct drbd_connection *conn)
 	}
 }
 
-/**
- * drbd_peer_writes_oos() - a new sync target must not miss what others may miss
- * @res: the resource, locked
- * @node: the Primary whose writes it is about
- * @volume: number of the volume
- *
- * The bits of writes without a peer ack are set before the bitmap is sent.
- *
- * Context: any.
+/*
+ * Before sending the bitmap to a new resync target, set the bits of all writes
+ * from the Primary @node that have no peer ack yet.
  */
 void drbd_peer_writes_oos(struct drbd_resource *res, int node, int volume)
 {
@@ -654,15 +573,9 @@ void drbd_peer_writes_oos(struct drbd_resource *res, int node, int volume)
 	}
 }
 
-/**
- * drbd_peer_writes_replaced() - a resync is about to write where Primaries wrote
- * @dev: which device; locked
- * @sector: first sector
- * @bytes: size
- *
- * Those that are still on their way wait for it, and come later.
- *
- * Context: any.
+/*
+ * Mark the completed peer writes that a resync write is about to overwrite.
+ * Uncompleted ones wait for the resync write.
  */
 void drbd_peer_writes_replaced(struct drbd_device *dev, u64 sector, u32 bytes)
 {

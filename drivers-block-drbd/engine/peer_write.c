@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What a peer writes here
+ * Peer writes
  *
- * The receiver takes a write in, and goes on with the next packet. What the write has to
- * wait for (overlapping requests, the activity log, the disk) lets it go on when it is
- * there; core/peer_request.h tells what each of these steps leads to. The clean-up of a
- * connection waits until the disk has finished all its writes, so nothing that is at the
- * disk has to find out whether the connection is still the same.
- *
- * Source: spec/io.md 6
+ * The receiver accepts a write and moves on to the next packet. The write then
+ * advances asynchronously as overlapping requests, the activity log and the
+ * disk allow; core/peer_request.h defines the effects of each step. Connection
+ * cleanup waits for all writes on the disk, so completions never need to check
+ * whether the connection is still the same.
  */
 
 #include <linux/mempool.h>
@@ -26,21 +24,19 @@
 #include "resync_io.h"
 #include "volume.h"
 
-/* Writes that can be taken in without memory */
+/* Reserved peer requests */
 #define POOL_WRITES	128
 
 static struct kmem_cache *cache;
 static mempool_t *pool;
-/* What makes room for others; discards sleep in it until the disk is through. */
+/* Must make progress under memory pressure. Discards sleep on it. */
 static struct workqueue_struct *wq;
-
-/* ---- the steps of a write ---- */
 
 static int ack(struct drbd_connection *conn, struct drbd_job *job, bool cancel);
 static void unblocked(struct drbd_interval *iv);
 static void got_extents(struct drbd_extents *ex, bool ok);
 
-/* Who calls this sends acks, or has them sent. */
+/* The caller must trigger the sending of acks. */
 static void epoch_done(struct drbd_connection *conn, u32 serial)
 {
 	drbd_incoming_epoch(conn, serial)->e.active--;
@@ -136,10 +132,9 @@ static void apply_ack(struct drbd_peer_req *req, u32 fx, struct bio_list *gone)
 }
 
 /*
- * Locked. Does what a step of a write leads to; the write may be gone then.
- *
- * Acks are up to ack(), errors of the disk were dealt with before. Returns what is left:
- * DRBD_PEER_FX_SUBMIT, which needs a context that may sleep.
+ * Carry out the effects @fx; @req may be freed. Sending the ack and handling
+ * disk errors are done elsewhere. Returns DRBD_PEER_FX_SUBMIT if the caller
+ * must submit the write from a context that may sleep.
  */
 static u32 apply(struct drbd_peer_req *req, u32 fx, struct bio_list *gone)
 {
@@ -161,7 +156,7 @@ static u32 apply(struct drbd_peer_req *req, u32 fx, struct bio_list *gone)
 		drbd_peer_req_mark_other_slots(req);
 	if (fx & DRBD_PEER_FX_OUT_OF_SYNC)
 		drbd_bits_peer(pd->dev, conn->node_id, req->sector, req->bytes, true);
-	/* Without a connection it is as if it was acknowledged. */
+	/* If the connection is down, proceed as if the ack had been sent. */
 	if (fx & DRBD_PEER_FX_QUEUE_ACK && !drbd_acks_queue(conn, &req->job))
 		fx |= drbd_peer_request_ack(&req->r, DRBD_R_OFF);
 	if (fx & DRBD_PEER_FX_ACTIVE_DEC && !--in->active)
@@ -184,21 +179,15 @@ static void free_bios(struct bio_list *gone)
 		drbd_payload_free(bio);
 }
 
-/**
- * drbd_peer_req_release() - a write is settled
- * @req: the write, locked; it is gone afterwards
- * @event: DRBD_PEER_REQ_EV_PEER_ACK or DRBD_PEER_REQ_EV_FORGET
- *
- * Its device may be gone when the lock is released.
- *
- * Context: any.
+/*
+ * Free a finished write, under the state lock. @event is
+ * DRBD_PEER_REQ_EV_PEER_ACK or DRBD_PEER_REQ_EV_FORGET. The device may go away
+ * once the lock is dropped.
  */
 void drbd_peer_req_release(struct drbd_peer_req *req, enum drbd_peer_request_event event)
 {
 	apply(req, drbd_peer_request_event(&req->r, event), NULL);
 }
-
-/* ---- acknowledgments ---- */
 
 static u32 ack_number(struct drbd_connection *conn, u32 fx)
 {
@@ -232,7 +221,10 @@ static int ack(struct drbd_connection *conn, struct drbd_job *job, bool cancel)
 	number = ack_number(conn, fx);
 	if (number)
 		body.block.seq_num = drbd_next_seq(pd);
-	/* The interval goes first: whoever gets the ack may write there again. */
+	/*
+	 * Remove the interval first: after the ack, the peer may write it
+	 * again.
+	 */
 	apply(req, fx & ~DRBD_PEER_FX_EPOCH_DONE, &gone);
 	spin_unlock_irq(&conn->res->st.lock);
 	if (number) {
@@ -247,8 +239,6 @@ static int ack(struct drbd_connection *conn, struct drbd_job *job, bool cancel)
 	free_bios(&gone);
 	return rv;
 }
-
-/* ---- the disk ---- */
 
 static bool is_batch(const struct drbd_peer_req *req)
 {
@@ -280,7 +270,7 @@ static void write_done(struct bio *bio)
 	struct drbd_device *dev = req->pd->dev;
 	blk_status_t status = bio->bi_status;
 
-	/* The peer is told by the state as well; before it hears that this write failed. */
+	/* Change the disk state before the P_NEG_ACK is queued. */
 	if (status) {
 		drbd_err_ratelimited(req->pd, "write of the peer failed: %llus +%u: %d\n",
 				     req->sector, req->bytes, blk_status_to_errno(status));
@@ -294,7 +284,7 @@ static void fail_clear_range(void *req)
 	finish(req, true);
 }
 
-/* What a disk can do with a discard says nothing about it; but zeroes have to be there. */
+/* A failed discard is no disk error, but failed zeroing is. */
 static void clear_range(struct drbd_peer_req *req)
 {
 	struct drbd_device *dev = req->pd->dev;
@@ -356,7 +346,7 @@ static void disk_work(struct work_struct *work)
 	to_disk(container_of(work, struct drbd_peer_req, work));
 }
 
-/* Discards take their time; whoever submits one has other things to do. */
+/* Discards sleep until they complete, so defer them to a worker. */
 static void submit(struct drbd_peer_req *req)
 {
 	if (is_batch(req))
@@ -375,7 +365,7 @@ static void unblocked(struct drbd_interval *iv)
 		queue_work(wq, &req->work);
 }
 
-/* A disk that does not take the activity log is known to have failed by now. */
+/* If !ok, the disk is already marked failed and to_disk() fails the write. */
 static void got_extents(struct drbd_extents *ex, bool ok)
 {
 	struct drbd_peer_req *req = container_of(ex, struct drbd_peer_req, ex);
@@ -386,8 +376,6 @@ static void got_extents(struct drbd_extents *ex, bool ok)
 	spin_unlock_irq(&st->lock);
 	submit(req);
 }
-
-/* ---- packets with a write ---- */
 
 static enum drbd_peer_packet packet_of(const struct drbd_packet *p)
 {
@@ -411,7 +399,7 @@ static int check_connected(struct drbd_connection *conn)
 	return -EPROTO;
 }
 
-/* Takes a reference to the disk if there is one to write to. */
+/* Validate a write. Takes a disk reference if it sets @write->has_disk. */
 static int examine(struct drbd_peer_device *pd, struct drbd_packet *p,
 		   struct drbd_peer_write *write)
 {
@@ -439,7 +427,7 @@ static int examine(struct drbd_peer_device *pd, struct drbd_packet *p,
 		return -EPROTO;
 	}
 	write->has_disk = drbd_volume_get_disk(dev);
-	/* The error of a misaligned bio would be blamed on the disk. */
+	/* A misaligned bio would fail, and look like a disk error. */
 	if (write->has_disk && write->packet != DRBD_PEER_TRIM &&
 	    !IS_ALIGNED(write->sector << SECTOR_SHIFT | write->size,
 			bdev_logical_block_size(drbd_data_bdev(dev->backing)))) {
@@ -459,7 +447,7 @@ static int examine(struct drbd_peer_device *pd, struct drbd_packet *p,
 	return 0;
 }
 
-/* Locked. */
+/* The caller holds the state lock. */
 static void note_id(struct drbd_incoming *in, u64 id)
 {
 	if (!in->has_oldest)
@@ -469,7 +457,7 @@ static void note_id(struct drbd_incoming *in, u64 id)
 	in->youngest = id;
 }
 
-/* Without a disk; but the peer counts it. */
+/* We have no disk: send P_NEG_ACK, but keep epoch and dagtag in step. */
 static int refuse(struct drbd_peer_device *pd, struct drbd_packet *p, u32 bytes)
 {
 	const struct drbd_wire_data *w = &p->body.data;
@@ -545,7 +533,7 @@ static void drbd_resolve_concurrent_writes(struct drbd_peer_req *req)
 	}
 }
 
-/* Locked. Whether two Primaries write to the same place. */
+/* Returns true on a conflict with another Primary that cannot be resolved. */
 static bool collides(struct drbd_peer_req *req)
 {
 	struct drbd_connection *conn = req->pd->conn;
@@ -594,7 +582,7 @@ static struct drbd_peer_req *new_req(struct drbd_peer_device *pd, const struct d
 	return req;
 }
 
-/* Locked. Returns whether to submit it. */
+/* Returns true if the write can be submitted now. */
 static bool accept(struct drbd_peer_req *req, struct drbd_peer_write *write,
 		   struct drbd_peer_reply *recv_ack)
 {
@@ -608,7 +596,7 @@ static bool accept(struct drbd_peer_req *req, struct drbd_peer_write *write,
 	drbd_interval_insert(pd->dev, &req->iv);
 	write->blocked = drbd_interval_blocked(pd->dev, &req->iv);
 	fx = drbd_peer_request_accept(&req->r, write);
-	/* Who waits for this position may rely on the interval. */
+	/* Insert the interval first: waiters for this dagtag rely on it. */
 	req->dagtag = drbd_dagtag_receive(&in->dagtag, req->bytes);
 	drbd_resync_dagtag(pd->dev->res, pd->conn->node_id);
 	note_id(in, req->iv.id);
@@ -637,7 +625,7 @@ static struct drbd_peer_reply *prepare_recv_ack(const struct drbd_peer_req *req,
 	return reply;
 }
 
-/* With the data in @req. Consumes it in any case. */
+/* Start a fully received write. Consumes @req, even on error. */
 static int take(struct drbd_peer_req *req, struct drbd_peer_write *write)
 {
 	struct drbd_peer_reply *recv_ack = prepare_recv_ack(req, write);
@@ -712,9 +700,7 @@ static int got_write(struct drbd_peer_device *pd, struct drbd_packet *p)
 	return rv;
 }
 
-/* ---- other packets ---- */
-
-/* After all writes that came before. */
+/* Takes effect only after all earlier writes have completed. */
 static int got_out_of_sync(struct drbd_peer_device *pd, const struct drbd_packet *p)
 {
 	const struct drbd_wire_block *w = &p->body.block;
@@ -741,15 +727,9 @@ static int got_dagtag(struct drbd_connection *conn, u64 dagtag)
 	return 0;
 }
 
-/**
- * drbd_peer_write_packet() - take a packet on the data stream
- * @conn: where it came from
- * @pd: of which volume, NULL if it is about the connection
- * @p: the packet
- *
- * Context: the receiver.
- *
- * Return: 0, -EOPNOTSUPP for a packet of others, or another negative errno.
+/*
+ * Data stream dispatch, in the receiver. @pd is NULL for packets without a
+ * volume. Returns -EOPNOTSUPP if the packet is not handled here.
  */
 int drbd_peer_write_packet(struct drbd_connection *conn, struct drbd_peer_device *pd,
 			   struct drbd_packet *p)
@@ -772,16 +752,9 @@ int drbd_peer_write_packet(struct drbd_connection *conn, struct drbd_peer_device
 	}
 }
 
-/**
- * drbd_peer_write_control() - take a packet on the control stream
- * @conn: where it came from
- * @number: of the packet
- * @volume: number of the volume, or DRBD_NO_VOLUME
- * @body: the packet
- *
- * Context: softirq.
- *
- * Return: 0, -EOPNOTSUPP for a packet of others, or another negative errno.
+/*
+ * Control stream dispatch, in softirq context. Returns -EOPNOTSUPP if the
+ * packet is not handled here.
  */
 int drbd_peer_write_control(struct drbd_connection *conn, u32 number, int volume,
 			    const union drbd_wire_body *body)
@@ -794,13 +767,6 @@ int drbd_peer_write_control(struct drbd_connection *conn, u32 number, int volume
 	}
 }
 
-/* ---- life ---- */
-
-/**
- * drbd_peer_pool_init() - prepare for writes and reads of peers
- *
- * Return: 0, or a negative errno.
- */
 int drbd_peer_pool_init(void)
 {
 	int err = -ENOMEM;
@@ -830,9 +796,6 @@ destroy_cache:
 	return err;
 }
 
-/**
- * drbd_peer_pool_exit() - undo drbd_peer_pool_init()
- */
 void drbd_peer_pool_exit(void)
 {
 	drbd_serve_exit();
@@ -842,22 +805,13 @@ void drbd_peer_pool_exit(void)
 	kmem_cache_destroy(cache);
 }
 
-/**
- * drbd_incoming_init() - prepare a new connection
- * @conn: the connection
- */
 void drbd_incoming_init(struct drbd_connection *conn)
 {
 	INIT_LIST_HEAD(&conn->in.order);
 	INIT_LIST_HEAD(&conn->in.starved);
 }
 
-/**
- * drbd_incoming_up() - a handshake is through
- * @conn: the connection
- *
- * Context: the receiver.
- */
+/* Reset the receive side. Called by the receiver after the handshake. */
 void drbd_incoming_up(struct drbd_connection *conn)
 {
 	struct drbd_peer_device *pd;
@@ -873,7 +827,10 @@ void drbd_incoming_up(struct drbd_connection *conn)
 	drbd_write_order_update(conn->res);
 }
 
-/* Locked. What the peer has no ack of may as well have been lost on its way. */
+/*
+ * Drop unacknowledged writes that have not been submitted. To the peer, they
+ * were lost in transit.
+ */
 static void cancel_waiting(struct drbd_connection *conn, struct bio_list *gone)
 {
 	struct drbd_peer_req *req, *next;
@@ -896,13 +853,9 @@ static void cancel_waiting(struct drbd_connection *conn, struct bio_list *gone)
 	}
 }
 
-/**
- * drbd_incoming_down() - a connection is cleaned up
- * @conn: the connection; its transport is closed, nothing is sent any more
- *
- * Waits for the disk.
- *
- * Context: the receiver.
+/*
+ * Clean up the receive side and wait for the peer's I/O on the disk. Called by
+ * the receiver after the transport is closed and sending has stopped.
  */
 void drbd_incoming_down(struct drbd_connection *conn)
 {
@@ -912,7 +865,7 @@ void drbd_incoming_down(struct drbd_connection *conn)
 
 	spin_lock_irq(&st->lock);
 	cancel_waiting(conn, &gone);
-	drbd_incoming_forget(conn); /* others wait for the extents */
+	drbd_incoming_forget(conn); /* others may need the extents */
 	spin_unlock_irq(&st->lock);
 	free_bios(&gone);
 	wait_event(st->wait, !READ_ONCE(in->active) && !READ_ONCE(in->reads));

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What a peer writes and reads here
+ * Receive side of a connection: peer writes and reads
  */
 #ifndef DRBD_ENGINE_PEER_WRITE_H
 #define DRBD_ENGINE_PEER_WRITE_H
@@ -19,13 +19,13 @@ struct drbd_peer_device;
 struct drbd_peer_reply;
 struct drbd_resource;
 
-/* Epochs of a peer that may wait for disks at the same time */
+/* Maximum number of a peer's epochs that can wait for the disks at once. */
 #define DRBD_INCOMING_EPOCHS	16
 
 /**
- * struct drbd_incoming_epoch - an epoch of a peer
- * @e: the epoch
- * @reply: its P_BARRIER_ACK, since its P_BARRIER came
+ * struct drbd_incoming_epoch - an epoch of a peer's writes
+ * @e: epoch state
+ * @reply: the P_BARRIER_ACK; allocated when P_BARRIER arrives
  */
 struct drbd_incoming_epoch {
 	struct drbd_epoch_received e;
@@ -33,22 +33,25 @@ struct drbd_incoming_epoch {
 };
 
 /**
- * struct drbd_incoming - what comes from a peer; under the state lock
- * @dagtag: position in its stream of writes
- * @order: its writes, in the order of their arrival
- * @epochs: ring of epochs
- * @first: serial number of the oldest epoch; it is in @epochs[@first % size]
- * @last: that of the current one
- * @active: writes that the disk has not finished
- * @unsent: writes that were not acknowledged, those of protocol A included
- * @reads: reads at the disk, or in @starved
+ * struct drbd_incoming - receive side state of a connection
+ * @dagtag: position in the peer's write stream
+ * @order: the peer's writes, in arrival order
+ * @epochs: ring buffer, indexed by serial number modulo its size
+ * @first: serial number of the oldest epoch
+ * @last: serial number of the current epoch
+ * @active: writes not yet completed by the disk
+ * @unsent: writes not yet acknowledged, including protocol A writes
+ * @reads: reads in flight on the disk or in @starved
  * @starved: reads that wait until @read_pages is below max-buffers
- * @read_pages: pages that its reads have
- * @pages: pages that its writes have
- * @has_oldest: a write of the current epoch has not been confirmed
- * @unflushed: a write was received after the last flush; used by the receiver only
- * @oldest: the first of these, as the peer calls it
- * @youngest: the last of these
+ * @read_pages: pages held by reads
+ * @pages: pages held by writes
+ * @has_oldest: the current epoch has an unconfirmed write
+ * @unflushed: a write was received after the last flush; used by the receiver
+ *   only
+ * @oldest: the peer's block_id of the first such write
+ * @youngest: the peer's block_id of the last such write
+ *
+ * Protected by the state lock.
  */
 struct drbd_incoming {
 	struct drbd_dagtag_received dagtag;
@@ -69,10 +72,10 @@ struct drbd_incoming {
 };
 
 /**
- * struct drbd_incoming_device - what comes from a peer for a volume
- * @seq: sequence number of what was last sent to it: writes and acks
- * @seen: newest sequence number that came from it; this and the rest under the state lock
- * @unacked: writes and reads that it waits for an answer to
+ * struct drbd_incoming_device - receive side state of a peer device
+ * @seq: sequence number of the last write or ack sent to the peer
+ * @seen: highest sequence number received; protected by the state lock
+ * @unacked: writes and reads we have yet to answer; protected by the state lock
  */
 struct drbd_incoming_device {
 	atomic_t seq;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The receiver of a connection
+ * Per-connection receiver
  *
- * One thread for each connection, from Unconnected until StandAlone: it connects,
- * agrees with the peer on how to talk, takes packets from the data stream, and, when
- * the connection is lost, cleans up what is left of it before it tries again. So none
- * of these can ever overlap. Who ends a connection changes its state; that makes the
- * transport fail whatever the receiver sleeps in.
+ * One thread per connection runs from Unconnected until StandAlone. It
+ * connects, negotiates the protocol, receives the data stream and, after a
+ * connection loss, cleans up before it reconnects, so these phases never
+ * overlap. Other contexts end a connection by changing its state, which aborts
+ * any transport call that the receiver sleeps in.
  */
 
 #include <linux/blkdev.h>
@@ -34,8 +34,6 @@
 #include "resize.h"
 #include "survivors.h"
 #include "volume.h"
-
-/* ---- state of the connection ---- */
 
 static enum drbd_cstate cstate_of(struct drbd_connection *conn)
 {
@@ -68,14 +66,9 @@ static enum drbd_rv set_cstate(struct drbd_connection *conn, enum drbd_cstate cs
 	return drbd_change_end(&chg);
 }
 
-/**
- * drbd_conn_lost() - a connection has to go down
- * @conn: the connection
- * @why: Timeout to TearDown, or Disconnecting
- *
- * Does nothing if it is on its way down already: the first reason counts.
- *
- * Context: any.
+/*
+ * Tear down the connection, changing to the state @why. Does nothing if it is
+ * already going down: the first reason wins. Any context.
  */
 void drbd_conn_lost(struct drbd_connection *conn, enum drbd_cstate why)
 {
@@ -93,9 +86,7 @@ void drbd_conn_lost(struct drbd_connection *conn, enum drbd_cstate why)
 	drbd_change_end(&chg);
 }
 
-/* ---- packets on the data stream ---- */
-
-/* Returns 0, -ECONNRESET if the peer has closed the stream, or another negative errno. */
+/* Returns -ECONNRESET if the peer has closed the stream. */
 static int receive(struct drbd_connection *conn, void *buf, size_t len)
 {
 	int rv = drbd_transport_recv_buf(conn->transport, buf, len, true);
@@ -119,8 +110,9 @@ static void set_timeouts(struct drbd_connection *conn, unsigned int factor)
 				    factor ? factor * ping : MAX_SCHEDULE_TIMEOUT);
 }
 
-/* Between packets a peer may be silent, but not in a handshake. That may be over by the time
- * that its limit is reached.
+/*
+ * A peer may be idle between packets, except during the handshake. That may
+ * have completed by the time its timeout expires.
  */
 static int receive_magic(struct drbd_connection *conn, void *buf)
 {
@@ -184,8 +176,6 @@ static int receive_packet(struct drbd_connection *conn, struct drbd_packet *p)
 		return bad_packet(conn, &err);
 	return 0;
 }
-
-/* ---- agreement ---- */
 
 static bool has_others(struct drbd_connection *conn)
 {
@@ -277,7 +267,7 @@ static int agree(struct drbd_connection *conn)
 	struct drbd_packet p;
 	int rv;
 
-	/* The v08 metadata has no room for what later versions keep track of. */
+	/* v08 metadata has no room for what later versions keep track of. */
 	if (drbd_resource_is_84(conn->res))
 		own.version_max = DRBD_PROTO_84_MAX;
 	drbd_limit_offer(&own);
@@ -344,7 +334,10 @@ out:
 	return rv;
 }
 
-/* Where a secret is required, what an unauthenticated host says must not end in StandAlone. */
+/*
+ * If a secret is required, an unauthenticated host must not be able to put us
+ * into StandAlone.
+ */
 static int distrust(struct drbd_connection *conn, int err)
 {
 	return err == -ECONNREFUSED && READ_ONCE(conn->conf.cram_hmac_alg[0]) ? -EPROTO : err;
@@ -375,7 +368,7 @@ static void publish_agreement(struct drbd_connection *conn)
 	spin_unlock_irq(&conn->res->st.lock);
 }
 
-/* From a transport that is up to a peer that takes packets. */
+/* Negotiate and authenticate on a freshly connected transport. */
 static int shake_hands(struct drbd_connection *conn)
 {
 	int rv;
@@ -405,8 +398,6 @@ static int shake_hands(struct drbd_connection *conn)
 		queue_delayed_work(drbd_wait_wq, &conn->connect_work, 0);
 	return rv;
 }
-
-/* ---- what the peer says ---- */
 
 static bool same_alg(struct drbd_connection *conn, const char *own, const char *theirs,
 		     const char *what)
@@ -452,7 +443,7 @@ static int got_protocol(struct drbd_connection *conn, const struct drbd_packet *
 	return ok ? 0 : -ECONNREFUSED;
 }
 
-/* What the peer changes while it is Connected changes here as well. Locked by the caller. */
+/* Adopt algorithms that the peer changed while Connected. */
 static int adopt_algs(struct drbd_connection *conn, const struct drbd_wire_sync_param *w)
 {
 	if (!strcmp(conn->conf.verify_alg, w->verify_alg) &&
@@ -500,7 +491,7 @@ static int got_sync_param_88(struct drbd_peer_device *pd, struct drbd_packet *p)
 	return got_sync_param(pd, p);
 }
 
-/* Whether a node may be promoted can depend on them. */
+/* Notify user space: whether we may be promoted can depend on them. */
 static int tell_uuids(struct drbd_peer_device *pd, int rv)
 {
 	if (!rv)
@@ -685,7 +676,10 @@ static int take_packet(struct drbd_connection *conn)
 	}
 	drbd_cluster_wait_connected(conn);
 	changes = READ_ONCE(conn->res->st.changes);
-	/* An 8.4 peer that lacks some of our volumes has sent all initial packets. */
+	/*
+	 * An 8.4 peer that lacks some of our volumes has now sent all its
+	 * initial packets.
+	 */
 	if (drbd_conn_is_84(conn) && pd && pd->hs_state && cstate_of(conn) == DRBD_C_CONNECTING)
 		rv = drbd_handshake_commit_84(conn);
 	rv = rv ?: dispatch(conn, pd, &p);
@@ -710,7 +704,7 @@ static enum drbd_cstate reason(int err)
 	}
 }
 
-/* The peer may have closed the stream before this node has left as well. */
+/* The peer may close the stream before we have applied the disconnect. */
 static void wait_for_leave(struct drbd_connection *conn)
 {
 	if (test_bit(DRBD_CONN_LEAVING, &conn->flags))
@@ -718,7 +712,7 @@ static void wait_for_leave(struct drbd_connection *conn)
 				   msecs_to_jiffies(100 * READ_ONCE(conn->conf.ping_timeo)));
 }
 
-/* Writes that came together go to the disks together. */
+/* Keep writes plugged for as long as more data is already waiting. */
 static void submit_if_last(struct drbd_connection *conn, struct blk_plug *plug)
 {
 	struct drbd_transport_stats stats;
@@ -748,25 +742,23 @@ static void take_packets(struct drbd_connection *conn)
 		drbd_conn_lost(conn, reason(rv));
 }
 
-/* ---- the end of a connection ---- */
-
-/* State is below Connected, and nobody else does anything about it. */
+/* Release everything tied to the connection, which is below Connected. */
 static void clean_up(struct drbd_connection *conn)
 {
 	struct drbd_resource *res = conn->res;
 	struct drbd_peer_device *pd;
 	long linger = 0;
 
-	/* What the peer agreed to is to get there, with all that was sent before. */
+	/* On a graceful disconnect, let the data sent so far drain. */
 	if (test_bit(DRBD_CONN_LEAVING, &conn->flags))
 		linger = msecs_to_jiffies(100 * READ_ONCE(conn->conf.timeout));
 	else if (cstate_of(conn) == DRBD_C_DISCONNECTING || cstate_of(conn) == DRBD_C_TEAR_DOWN)
 		linger = msecs_to_jiffies(100 * READ_ONCE(conn->conf.ping_timeo));
-	/* Force is for peers that do not answer; writes wait until this is over. */
+	/* A forced disconnect must be quick: writes stall until it ends. */
 	if (test_bit(DRBD_CONN_FORCED, &conn->flags))
 		linger = min(linger, HZ / 4);
 	drbd_transport_close(conn->transport, linger);
-	/* Whoever waits for the peer, to get connected among others, need not any more. */
+	/* Release two-phase commits that wait for this peer. */
 	spin_lock_irq(&res->st.lock);
 	drbd_cluster_lost(res, conn->node_id);
 	spin_unlock_irq(&res->st.lock);
@@ -780,7 +772,7 @@ static void clean_up(struct drbd_connection *conn)
 	drbd_for_each_peer_device(conn, pd)
 		drbd_volume_need_event(pd->dev, DRBD_NEED_CONN_LOST);
 	drbd_outgoing_lost(conn);
-	/* Writes may wait for resyncs, but not the other way round. */
+	/* Resync first: writes may wait for it, but not vice versa. */
 	drbd_resync_down(conn);
 	drbd_incoming_down(conn);
 	drbd_integrity_end(conn);
@@ -797,7 +789,7 @@ static void clean_up(struct drbd_connection *conn)
 	wake_up_all(&conn->wait);
 }
 
-/* Returns whether to try again; @met: there was a peer. */
+/* Returns true to reconnect. @met: the transport had connected. */
 static bool conclude(struct drbd_connection *conn, bool met)
 {
 	bool again = cstate_of(conn) != DRBD_C_DISCONNECTING;
@@ -816,7 +808,7 @@ static bool conclude(struct drbd_connection *conn, bool met)
 	return again;
 }
 
-/* Returns whether to shake hands. */
+/* Returns true if the transport is connected. */
 static bool connect_transport(struct drbd_connection *conn)
 {
 	int rv = drbd_transport_connect(conn->transport);
@@ -830,7 +822,7 @@ static bool connect_transport(struct drbd_connection *conn)
 	case -EADDRNOTAVAIL:
 		drbd_warn(conn, "own address not found, retrying every %u s\n",
 			  READ_ONCE(conn->conf.connect_int));
-		/* Nobody tells when an address appears. */
+		/* There is no notification for a new address, so poll. */
 		schedule_timeout_interruptible(READ_ONCE(conn->conf.connect_int) * HZ);
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 		return false;
@@ -845,7 +837,7 @@ static bool connect_transport(struct drbd_connection *conn)
 	}
 }
 
-/* A peer that drops each connection must not keep two nodes busy: pause for 1 to 4 seconds. */
+/* Pause for 1 to 4 seconds, in case the peer drops every connection. */
 static void back_off(struct drbd_connection *conn, unsigned int failures)
 {
 	wait_event_idle_timeout(conn->res->st.wait, cstate_of(conn) != DRBD_C_UNCONNECTED,
@@ -895,14 +887,7 @@ static int run_receiver(void *arg)
 	return 0;
 }
 
-/**
- * drbd_receiver_start() - begin to connect
- * @conn: connection that is Unconnected
- *
- * Context: the worker of the state.
- *
- * Return: 0, or a negative errno.
- */
+/* Start the receiver of an Unconnected connection. Runs in the state worker. */
 int drbd_receiver_start(struct drbd_connection *conn)
 {
 	struct task_struct *task;
@@ -921,11 +906,9 @@ int drbd_receiver_start(struct drbd_connection *conn)
 	return 0;
 }
 
-/**
- * drbd_receiver_stop() - wait until the receiver has ended
- * @conn: connection that is, or will soon be, StandAlone
- *
- * Context: may sleep; the worker of the state, or while it has nothing to do.
+/*
+ * Wait for the receiver of a connection that is, or is about to become,
+ * StandAlone. Call from the state worker, or while that is idle.
  */
 void drbd_receiver_stop(struct drbd_connection *conn)
 {
@@ -937,11 +920,9 @@ void drbd_receiver_stop(struct drbd_connection *conn)
 	spin_lock_irq(&conn->res->st.lock);
 	conn->receiver = NULL;
 	spin_unlock_irq(&conn->res->st.lock);
-	/* It has said so itself; but not one of its instructions may be left. */
+	/* Wait until the thread has really left the module's code. */
 	kthread_stop_put(task);
 }
-
-/* ---- the control stream ---- */
 
 static void got_ping_ack(struct drbd_connection *conn)
 {
@@ -995,7 +976,7 @@ static int control_packet(struct drbd_connection *conn, const struct drbd_wire_p
 	case DRBD_P_TWOPC_YES:
 	case DRBD_P_TWOPC_NO:
 	case DRBD_P_TWOPC_RETRY:
-		/* Nothing but pings is taken before the peer is authenticated. */
+		/* Before authentication, accept nothing but pings. */
 		if (!READ_ONCE(conn->out.up))
 			break;
 		drbd_twopc_from_wire(kind->number, volume, false, body, &msg);
@@ -1005,7 +986,7 @@ static int control_packet(struct drbd_connection *conn, const struct drbd_wire_p
 	return data_control(conn, kind, volume, body);
 }
 
-/* How many bytes the packet in the buffer needs before more is known of it. */
+/* Number of bytes needed in conn->control for the next parsing step. */
 static int control_need(struct drbd_connection *conn, struct drbd_wire_header *head,
 			struct drbd_wire_error *err)
 {
@@ -1082,7 +1063,9 @@ static void control_event(struct drbd_transport *transport, enum drbd_control_ev
 	if (cstate_of(conn) < DRBD_C_CONNECTING)
 		return;
 	if (event == DRBD_CONTROL_CLOSED) {
-		/* Before both are Connected, the other stream may end with the peer's reason. */
+		/*
+		 * Before Connected, the data stream may still bring a reason.
+		 */
 		if (cstate_of(conn) == DRBD_C_CONNECTED &&
 		    !test_bit(DRBD_CONN_LEAVING, &conn->flags))
 			drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
@@ -1132,10 +1115,7 @@ const struct drbd_transport_engine drbd_transport_callbacks = {
 	.add_page = drbd_payload_add_page,
 };
 
-/**
- * drbd_ping_work() - send P_PING, and expect an answer soon
- * @work: that of the connection
- */
+/* Send P_PING and start the ping-timeout. */
 void drbd_ping_work(struct work_struct *work)
 {
 	struct drbd_connection *conn = container_of(work, struct drbd_connection, ping_work);
@@ -1144,21 +1124,18 @@ void drbd_ping_work(struct work_struct *work)
 
 	if (cstate_of(conn) < DRBD_C_CONNECTING)
 		return;
-	/* More pings give nobody more time for the answer to the first one. */
+	/* Further pings don't extend the deadline of the first. */
 	if (!test_bit(DRBD_CONN_PING_SENT, &conn->flags)) {
 		WRITE_ONCE(conn->ping_until, jiffies + ticks);
 		drbd_transport_set_rcvtimeo(conn->transport, DRBD_CONTROL_STREAM, ticks);
-		/* Pairs with control_event(), which must not see the ping without its time. */
+		/* Pairs with test_bit_acquire() in control_event(). */
 		smp_mb__before_atomic();
 		set_bit(DRBD_CONN_PING_SENT, &conn->flags);
 	}
 	drbd_send_packet(conn, DRBD_P_PING, DRBD_NO_VOLUME, &body, NULL, 0);
 }
 
-/**
- * drbd_probe_work() - a peer is late with an answer
- * @work: that of the connection
- */
+/* The peer is slow to answer a PREPARE; check that it is alive. */
 void drbd_probe_work(struct work_struct *work)
 {
 	struct drbd_connection *conn = container_of(to_delayed_work(work), struct drbd_connection,
@@ -1167,10 +1144,6 @@ void drbd_probe_work(struct work_struct *work)
 	queue_work(drbd_ping_wq, &conn->ping_work);
 }
 
-/**
- * drbd_pong_work() - answer P_PING
- * @work: that of the connection
- */
 void drbd_pong_work(struct work_struct *work)
 {
 	struct drbd_connection *conn = container_of(work, struct drbd_connection, pong_work);
@@ -1186,13 +1159,9 @@ static bool ping_answered(struct drbd_connection *conn, unsigned int before)
 					 cstate_of(conn) != DRBD_C_CONNECTED);
 }
 
-/**
- * drbd_ping_peer() - find out whether a connected peer is there
- * @conn: connection to it
- *
- * Context: may sleep.
- *
- * Return: false if it was interrupted; otherwise the peer has answered, or is lost.
+/*
+ * Wait until a connected peer answers a ping or is lost. Returns false if
+ * interrupted by a signal.
  */
 bool drbd_ping_peer(struct drbd_connection *conn)
 {
@@ -1204,14 +1173,7 @@ bool drbd_ping_peer(struct drbd_connection *conn)
 	return ping_answered(conn, before);
 }
 
-/**
- * drbd_ping_peers() - find out which of the connected peers are there
- * @res: the resource
- *
- * Context: may sleep.
- *
- * Return: false if it was interrupted; otherwise all have answered, or are lost.
- */
+/* Like drbd_ping_peer(), for all connected peers in parallel. */
 bool drbd_ping_peers(struct drbd_resource *res)
 {
 	unsigned int before[DRBD_NODES];

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * The receiver of a connection: connects, shakes hands, takes packets, cleans up
+ * Per-connection receiver
  */
 #ifndef DRBD_ENGINE_RECEIVER_H
 #define DRBD_ENGINE_RECEIVER_H
@@ -10,13 +10,13 @@
 #include "connection.h"
 
 /**
- * struct drbd_packet - a packet on the data stream
- * @head: its header
- * @kind: what it is
- * @body: the fixed part
- * @tail: what follows, of a packet without data of blocks; for the call only
- * @tail_len: bytes of @tail
- * @data: bytes of data, with a digest in front if there is one: still to be received
+ * struct drbd_packet - a packet received on the data stream
+ * @head: header
+ * @kind: description of the packet type
+ * @body: fixed part
+ * @tail: variable part, unless it is a block payload; valid only in the handler
+ * @tail_len: size of @tail in bytes
+ * @data: bytes of payload, including any digest, that the handler must receive
  */
 struct drbd_packet {
 	struct drbd_wire_header head;

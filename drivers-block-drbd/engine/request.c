@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What happens to requests of applications
+ * Application request life cycle
  *
- * core/ says what follows from what a request is told; here it is done.
- *
- * Source: spec/io.md 3.
+ * drbd_request_event() in core/ computes the effects of an event on a request;
+ * this file carries them out.
  */
 
 #include <linux/bio.h>
@@ -25,11 +24,6 @@
 static struct kmem_cache *cache;
 static mempool_t *pool;
 
-/**
- * drbd_request_pool_init() - prepare for requests
- *
- * Return: 0, or -ENOMEM.
- */
 int drbd_request_pool_init(void)
 {
 	cache = KMEM_CACHE(drbd_req, 0);
@@ -42,22 +36,13 @@ int drbd_request_pool_init(void)
 	return -ENOMEM;
 }
 
-/**
- * drbd_request_pool_exit() - undo drbd_request_pool_init()
- */
 void drbd_request_pool_exit(void)
 {
 	mempool_destroy(pool);
 	kmem_cache_destroy(cache);
 }
 
-/**
- * drbd_req_alloc() - get memory for a request
- *
- * Context: may sleep, until another one is freed.
- *
- * Return: the memory, zeroed.
- */
+/* Never fails, but may sleep until another request is freed. */
 struct drbd_req *drbd_req_alloc(void)
 {
 	struct drbd_req *req = mempool_alloc(pool, GFP_NOIO);
@@ -69,14 +54,7 @@ struct drbd_req *drbd_req_alloc(void)
 	return req;
 }
 
-/* ---- what is known of the state; locked ---- */
-
-/**
- * drbd_req_state() - look up the state of a device
- * @dev: the device, locked
- *
- * Return: the state, or NULL if the device is not part of it any more.
- */
+/* Returns NULL if the device has been removed from the state. */
 struct drbd_state_dev *drbd_req_state(struct drbd_device *dev)
 {
 	int d = drbd_states_dev(&dev->res->st, dev->volume);
@@ -84,12 +62,7 @@ struct drbd_state_dev *drbd_req_state(struct drbd_device *dev)
 	return d < 0 ? NULL : &dev->res->st.s.dev[d];
 }
 
-/**
- * drbd_req_error_io() - do all requests fail?
- * @dev: the device, locked
- *
- * Return: whether they do.
- */
+/* Must all requests fail? */
 bool drbd_req_error_io(struct drbd_device *dev)
 {
 	int d = drbd_states_dev(&dev->res->st, dev->volume);
@@ -97,23 +70,11 @@ bool drbd_req_error_io(struct drbd_device *dev)
 	return d < 0 || drbd_state_error_io(&dev->res->st.s, d, DRBD_OLD);
 }
 
-/**
- * drbd_req_suspended() - are requests held?
- * @dev: the device, locked
- *
- * Return: whether they are.
- */
 bool drbd_req_suspended(struct drbd_device *dev)
 {
 	return drbd_state_suspended(&dev->res->st.s, DRBD_OLD);
 }
 
-/**
- * drbd_req_disk() - look up the state of the disk
- * @dev: the device, locked
- *
- * Return: the state.
- */
 enum drbd_disk drbd_req_disk(struct drbd_device *dev)
 {
 	struct drbd_state_dev *sd = drbd_req_state(dev);
@@ -121,12 +82,9 @@ enum drbd_disk drbd_req_disk(struct drbd_device *dev)
 	return sd ? sd->old.disk : DRBD_D_DISKLESS;
 }
 
-/**
- * drbd_req_held() - is the completion of a write held back?
- * @dev: the device, locked; maybe of a Primary without a disk
- * @epoch: of the write
- *
- * Return: whether it waits until its generation is confirmed.
+/*
+ * Does a write of @epoch have to wait with its completion until the diskless
+ * Primary's new data generation is confirmed?
  */
 bool drbd_req_held(struct drbd_device *dev, u32 epoch)
 {
@@ -138,22 +96,13 @@ bool drbd_req_held(struct drbd_device *dev, u32 epoch)
 	return drbd_diskless_hold(&dev->exposed, &opts, epoch);
 }
 
-/* ---- the end of a request; locked ---- */
-
-/**
- * drbd_req_let_in() - there may be something that can go on
- * @dev: the device, locked
- */
+/* Restart waiting bios and requests, if there are any. */
 void drbd_req_let_in(struct drbd_device *dev)
 {
 	if (!bio_list_empty(&dev->waiting) || !list_empty(&dev->ready))
 		drbd_submit_kick(dev);
 }
 
-/**
- * drbd_req_uncount() - a request is not in flight any more
- * @req: the request, locked
- */
 void drbd_req_uncount(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
@@ -169,11 +118,7 @@ void drbd_req_uncount(struct drbd_req *req)
 		wake_up_all(&dev->res->st.wait);
 }
 
-/**
- * drbd_req_end_master() - give a bio back to the block layer
- * @req: the request, locked; drbd_req_finish() has to follow
- * @status: how it ends
- */
+/* Queue the master bio for completion by drbd_req_finish(). */
 void drbd_req_end_master(struct drbd_req *req, blk_status_t status)
 {
 	struct drbd_device *dev = req->dev;
@@ -213,7 +158,7 @@ static u32 complete_req(struct drbd_req *req)
 	    drbd_epoch_completed(&res->epoch, req->epoch, req->r.size))
 		drbd_senders_barrier(dev);
 	if (verdict.outcome == DRBD_REQ_RESTART) {
-		/* Its sectors count with the next try. */
+		/* The sectors are accounted by the retry. */
 		bdev_end_io_acct(req->master->bi_bdev, bio_op(req->master), 0, req->begun);
 		bio_list_add(&dev->waiting, req->master);
 		req->master = NULL;
@@ -229,7 +174,7 @@ static u32 complete_req(struct drbd_req *req)
 	return fx;
 }
 
-/* Something that happens to one request because of another one. */
+/* An event for one request, triggered by another request. */
 struct req_step {
 	struct drbd_req *req;
 	enum drbd_request_event event;
@@ -237,7 +182,7 @@ struct req_step {
 	bool hold;
 };
 
-/* Each step leads to two more at most, for the request behind: see drbd_req_event(). */
+/* Ring buffer. Each step adds at most two, both for the next write. */
 struct req_steps {
 	struct req_step step[8];
 	unsigned int first;
@@ -254,7 +199,7 @@ static void add_step(struct req_steps *steps, struct drbd_req *req,
 	};
 }
 
-/* Peers learn of what they miss. */
+/* Queue P_OUT_OF_SYNC for the peers that did not get the write. */
 static u32 announce_out_of_sync(struct drbd_req *req, u32 newly)
 {
 	struct drbd_resource *res = req->dev->res;
@@ -309,7 +254,7 @@ static u32 settle(struct drbd_req *req, bool *al_wanted, struct req_steps *steps
 	return fx;
 }
 
-/* Returns whether a peer ack has to go out, that the request carries then. */
+/* Returns true if a peer ack is due; @req then carries it. */
 static bool peer_ack_due(struct drbd_req *req, bool al_wanted)
 {
 	struct drbd_resource *res = req->dev->res;
@@ -330,10 +275,6 @@ static bool peer_ack_due(struct drbd_req *req, bool al_wanted)
 	return true;
 }
 
-/**
- * drbd_req_free() - free a request
- * @req: the request, locked, of which nothing is left
- */
 void drbd_req_free(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
@@ -451,14 +392,16 @@ static void carry_out(struct drbd_req *req, u32 fx, int node, struct req_steps *
 }
 
 /**
- * drbd_req_event() - something happens to a request
- * @req: the request, locked; may be gone afterwards
- * @event: what
- * @node: node id of the peer that it is about, or DRBD_NO_NODE
+ * drbd_req_event() - apply an event to a request
+ * @req: the request; may be freed on return
+ * @event: the event
+ * @node: node id of the peer concerned, or DRBD_NO_NODE
  * @hold: see drbd_request_event()
  *
- * What follows for the writes behind it is done here as well, one after the other: there
- * may be thousands of them. drbd_req_finish() has to follow when the lock is released.
+ * The event can cascade to thousands of later writes, so these are handled
+ * iteratively.
+ *
+ * Context: State lock held. Call drbd_req_finish() after dropping it.
  */
 void drbd_req_event(struct drbd_req *req, enum drbd_request_event event, int node, bool hold)
 {
@@ -486,23 +429,16 @@ void drbd_req_event(struct drbd_req *req, enum drbd_request_event event, int nod
 	}
 }
 
-/**
- * drbd_req_read_begin() - a read goes to the disk
- * @req: the read, locked; nothing has happened to it yet
- *
- * It concerns no peer, so it need not be in the list of the transfer log.
- */
+/* Start a local read. It involves no peer, so it bypasses the transfer log. */
 void drbd_req_read_begin(struct drbd_req *req)
 {
 	note(req, drbd_request_read_here(&req->r), DRBD_NO_NODE);
 }
 
-/**
- * drbd_req_read_end() - the short way to end a request that the disk has done
- * @req: the request, locked
- *
- * Return: the bio of the application, for bio_endio() without the lock; the request is gone.
- * NULL if there is more to do: it has to be told %DRBD_REQ_EV_LOCAL_OK.
+/*
+ * Fast path for a successful local completion. Frees @req and returns the
+ * master bio, to be completed after dropping the lock. If it returns NULL, the
+ * caller must use DRBD_REQ_EV_LOCAL_OK instead.
  */
 struct bio *drbd_req_read_end(struct drbd_req *req)
 {
@@ -519,7 +455,7 @@ struct bio *drbd_req_read_end(struct drbd_req *req)
 	return master;
 }
 
-/* Whether references to the pages are possible: memory of the slab has none. */
+/* Can we take references to all pages? Slab pages have no refcount. */
 static bool counted_pages(const struct drbd_req *req, struct bvec_iter all)
 {
 	struct bvec_iter iter;
@@ -532,13 +468,10 @@ static bool counted_pages(const struct drbd_req *req, struct bvec_iter all)
 	return true;
 }
 
-/**
- * drbd_req_hold_pages() - keep the pages of a request for the disk
- * @req: the request, locked, with a table of them
- * @hold: keep them, else let them go
- *
- * So whoever gets such a page from the system does not find it overwritten, or its data on
- * the disk. What the application itself does with it nobody can prevent.
+/*
+ * Get or put the pages of an aborted request, so that they are not reused while
+ * the backing device may still access them. This cannot keep the application
+ * from modifying them.
  */
 void drbd_req_hold_pages(struct drbd_req *req, bool hold)
 {
@@ -548,7 +481,7 @@ void drbd_req_hold_pages(struct drbd_req *req, bool hold)
 
 	for (i = 0; i < req->segments; i++)
 		all.bi_size += req->table[i].bv_len;
-	/* What they are may be different by the time that they are let go. */
+	/* Decide once: the page type may change before the put. */
 	if (hold)
 		req->held = counted_pages(req, all);
 	if (!req->held)
@@ -562,8 +495,8 @@ void drbd_req_hold_pages(struct drbd_req *req, bool hold)
 }
 
 /*
- * A late write goes to a detached disk, and does no harm. A late read into the pages of the
- * application would corrupt whatever they are used for by then, so that has to be waited for.
+ * A late write to a detached disk is harmless. A late read into the
+ * application's pages would corrupt memory, so only bounced reads are aborted.
  */
 static bool can_abort(const struct drbd_req *req)
 {
@@ -572,7 +505,7 @@ static bool can_abort(const struct drbd_req *req)
 	return req->table || !req->r.size || req->r.state & DRBD_REQ_BATCH;
 }
 
-/* Locked. One that the disk has, and that can do without it. */
+/* Find an abortable request that is pending on the backing device. */
 static struct drbd_req *at_disk(struct drbd_device *dev, unsigned int bucket)
 {
 	struct drbd_req *req;
@@ -585,12 +518,7 @@ static struct drbd_req *at_disk(struct drbd_device *dev, unsigned int bucket)
 	return NULL;
 }
 
-/**
- * drbd_req_abort() - let requests go on without the disk
- * @dev: the device, not locked; its disk is given up
- *
- * Context: any.
- */
+/* Let requests complete without waiting for a failed disk. Any context. */
 void drbd_req_abort(struct drbd_device *dev)
 {
 	struct drbd_resource *res = dev->res;
@@ -611,13 +539,9 @@ void drbd_req_abort(struct drbd_device *dev)
 	queue_work(drbd_wq, &res->finish_work);
 }
 
-/**
- * drbd_req_walk() - tell something to all of the transfer log
- * @res: the resource, locked
- * @event: what
- * @node: node id of the peer that it is about, or DRBD_NO_NODE
- *
- * Whoever calls it need not see to what was finished.
+/*
+ * Apply @event to every request in the transfer log. Schedules
+ * drbd_req_finish() itself.
  */
 void drbd_req_walk(struct drbd_resource *res, enum drbd_request_event event, int node)
 {
@@ -644,14 +568,9 @@ void drbd_req_walk(struct drbd_resource *res, enum drbd_request_event event, int
 	queue_work(drbd_wq, &res->finish_work);
 }
 
-/**
- * drbd_req_forget() - let no request wait for a peer that is about to be deleted
- * @conn: the connection, StandAlone
- *
- * What was frozen when the peer was lost would do so for ever: nobody could tell any more
- * that the peer is given up.
- *
- * Context: may sleep.
+/*
+ * Release the requests that were frozen when the peer was lost, before its
+ * StandAlone connection is deleted. They would otherwise wait forever.
  */
 void drbd_req_forget(struct drbd_connection *conn)
 {
@@ -663,13 +582,9 @@ void drbd_req_forget(struct drbd_connection *conn)
 	spin_unlock_irq(&res->st.lock);
 }
 
-/**
- * drbd_req_finish() - tell the block layer about finished requests, and wake senders
- * @res: the resource, not locked
- *
- * Who is woken needs the lock at once; so that is done without it.
- *
- * Context: any.
+/*
+ * Complete finished bios and wake senders. Called in any context after dropping
+ * the state lock, which the woken tasks need right away.
  */
 void drbd_req_finish(struct drbd_resource *res)
 {
@@ -679,7 +594,7 @@ void drbd_req_finish(struct drbd_resource *res)
 	struct bio *bio;
 	int node;
 
-	/* What the caller has left behind is seen here, or somebody else has taken it. */
+	/* Lockless: we see our own updates, unless already consumed. */
 	if (!READ_ONCE(res->finished.head) && !READ_ONCE(res->bad_answers) &&
 	    !READ_ONCE(res->senders_due))
 		return;
@@ -708,18 +623,12 @@ void drbd_req_finish(struct drbd_resource *res)
 	}
 }
 
-/**
- * drbd_req_finish_work() - the same for those who cannot call it
- * @work: that of the resource
- */
 void drbd_req_finish_work(struct work_struct *work)
 {
 	drbd_req_finish(container_of(work, struct drbd_resource, finish_work));
 }
 
-/* ---- what the state does to requests ---- */
-
-/* Locked. No write is left that some peer has to make durable. */
+/* Are all writes durable on the peers that must have them? */
 static bool all_written(struct drbd_device *dev)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -733,10 +642,7 @@ static bool all_written(struct drbd_device *dev)
 	return true;
 }
 
-/**
- * drbd_req_confirm() - is the generation of a diskless Primary confirmed?
- * @dev: the device, locked
- */
+/* Release held writes once a diskless Primary's generation is confirmed. */
 void drbd_req_confirm(struct drbd_device *dev)
 {
 	struct drbd_resource *res = dev->res;
@@ -762,10 +668,7 @@ void drbd_req_confirm(struct drbd_device *dev)
 		drbd_req_walk(res, DRBD_REQ_EV_GENERATION_CONFIRMED, DRBD_NO_NODE);
 }
 
-/**
- * drbd_req_published() - the state has changed
- * @res: the resource, locked
- */
+/* Apply a just committed state change to the requests. */
 void drbd_req_published(struct drbd_resource *res)
 {
 	struct drbd_connection *conn;

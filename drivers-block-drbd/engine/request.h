@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Requests of applications: on their way to the disk and to peers
+ * Application requests
  *
- * Everything about a request is under the state lock. What the block layer has to be
- * told is told after the lock was released, by drbd_req_finish(): each function that
- * may end a request says that it has to be called.
+ * Requests are protected by the state lock. Bios are not completed under it:
+ * after calling a function that may end a request, drop the lock and call
+ * drbd_req_finish().
  */
 #ifndef DRBD_ENGINE_REQUEST_H
 #define DRBD_ENGINE_REQUEST_H
@@ -17,34 +17,35 @@
 struct drbd_packet;
 
 /**
- * struct drbd_req - a request of an application
- * @r: what is known of it
+ * struct drbd_req - an application request
+ * @r: request state, local and per peer
  * @dev: the device
- * @master: the bio of the application, NULL once it is completed
- * @local: the bio for the disk, with a reference to the disk; NULL without
- * @table: pages of @local: the disk may have them for longer than the application; NULL if
- *	there is no memory for it, or nothing in it
+ * @master: the application's bio; NULL once completed
+ * @local: bio for the backing device, holding a disk reference; or NULL
+ * @table: private bvecs of @local, which may outlive @master if the request is
+ *   aborted; NULL if there is no data or the allocation failed
  * @segments: number of entries in @table
- * @few: @table, if it is small
- * @at_disk: when it went to the disk, in jiffies
+ * @few: inline storage for a small @table
+ * @at_disk: time of local submission, in jiffies
  * @op: operation and flags of @master
- * @sector: where it begins
- * @iv: its interval; not in the tree for reads and empty flushes. @iv.id is its number
- *	in packets.
- * @ex: its extents
- * @hash: in the requests by number
- * @log: in the transfer log, empty if it is not there
- * @writes: in the writes of the transfer log, likewise
- * @entry: in a queue of the device, or of peer acks
- * @counted: it counts as in flight
- * @held: there are references to the pages, for the disk
- * @bounced: @local reads into pages of its own, and their copy to @master has not begun
- * @dagtag: position in the stream of writes, of one with data
- * @epoch: number of its epoch
- * @begun: when it was let in, in jiffies
- * @sent: when it was sent last, to whomever, likewise
- * @ack: peer ack that goes out when it is freed: position, nodes that have it, nodes
- *	that got it
+ * @sector: start sector
+ * @iv: its interval; reads and empty flushes are not inserted in the tree.
+ *   @iv.id is the block_id on the wire.
+ * @ex: its activity log extents
+ * @hash: entry in &drbd_resource.requests
+ * @log: entry in the transfer log, or empty
+ * @writes: entry in &drbd_resource.writes, or empty
+ * @entry: entry in a device queue or in &drbd_resource.peer_acks
+ * @counted: counted in &drbd_device.in_flight
+ * @held: we hold references to the pages in @table
+ * @bounced: @local reads into bounce pages, and the copy to @master has not
+ *   started
+ * @dagtag: position in the write stream, for writes with data
+ * @epoch: epoch number
+ * @begun: time of admission, in jiffies
+ * @sent: time it was last sent to any peer, in jiffies
+ * @ack: peer ack to send before freeing: dagtag, nodes that have the write,
+ *   nodes it was sent to
  */
 struct drbd_req {
 	struct drbd_request r;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Which size a volume has: agreement with the peers, and changes on command
+ * Size negotiation and the resize command
  *
- * A device is as large as all of its disks can be. It grows on command: all nodes agree
- * on the new size, change to it, and begin to resync what is new, each of them with those
- * peers that the transaction says. A node that was away meanwhile follows when it connects.
- * It also grows in a handshake that finds all disks of the cluster to have more space.
- *
- * Source: spec/resync.md 8.
+ * A device is as large as its smallest backing device allows. The resize
+ * command agrees on a new size by two-phase commit (with an 8.4 peer, by
+ * P_SIZES); each node then resizes and resyncs the new area with the peers that
+ * the transaction assigns to it. A node that was disconnected follows when it
+ * reconnects. A device also grows if a handshake finds that all disks of the
+ * cluster have more space.
  */
 
 #include <linux/slab.h>
@@ -24,16 +24,13 @@
 #include "volume.h"
 
 /*
- * A peer is refused only after some more handshakes: the d_size of third nodes
- * may be stale, and udev opens a device for a moment. If the peer neither
- * refuses nor changes its size, the connection is dropped and tried again later.
+ * Refuse a peer only after several handshakes: the d_size of third nodes may be
+ * stale, and udev opens a device briefly. If the peer neither refuses nor
+ * changes its size, drop the connection and retry later.
  */
 #define RETRIES_TO_REFUSE	5
 #define RETRIES_TO_DROP		10
 
-/* ---- what is known ---- */
-
-/* Locked. */
 static void peer_sizes(struct drbd_device *dev, struct drbd_size_peer *peers)
 {
 	struct drbd_connection *conn;
@@ -52,7 +49,7 @@ static void peer_sizes(struct drbd_device *dev, struct drbd_size_peer *peers)
 	}
 }
 
-/* Locked. Others may have grown without those who are not here: these miss what is new. */
+/* Peers other than @with may lack the data in the new area. */
 static void note_growth(struct drbd_device *dev, int with)
 {
 	dev->synced |= with == DRBD_NO_NODE ? ~0ULL : ~drbd_node_mask(with);
@@ -78,9 +75,7 @@ static void tell_peers(struct drbd_device *dev, unsigned int flags)
 	}
 }
 
-/* ---- resync of what is new ---- */
-
-/* Locked. Both nodes have set the same bits, so there is nothing to be exchanged. */
+/* Both nodes have set the same bits, so skip the bitmap exchange. */
 static void start_resync(struct drbd_peer_device *pd, bool target)
 {
 	const struct drbd_state *s = &pd->dev->res->st.s;
@@ -95,7 +90,7 @@ static void start_resync(struct drbd_peer_device *pd, bool target)
 	drbd_resync_direct(pd, target, 0);
 }
 
-/* The device grew without a two-phase commit, and its peers were sent P_SIZES. */
+/* The device grew without a two-phase commit, and P_SIZES has been sent. */
 static void resync_with_neighbours(struct drbd_device *dev)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -124,7 +119,7 @@ static void resync_with_neighbours(struct drbd_device *dev)
 		};
 		struct drbd_peer_device *pd;
 
-		/* Node ids must not make the better of two disks a SyncTarget. */
+		/* Node ids must not make the better disk a SyncTarget. */
 		if (!conn || !(neighbours & drbd_node_mask(sc->node_id)) ||
 		    (sc->protocol > DRBD_PROTO_84_MAX &&
 		     drbd_state_pd(s, d, c)->old.disk != s->dev[d].old.disk))
@@ -136,7 +131,10 @@ static void resync_with_neighbours(struct drbd_device *dev)
 	}
 }
 
-/* Without a full mesh, this node can be the neighbour of a peer that is not its neighbour. */
+/*
+ * Without a full mesh, a peer may choose us as its neighbor when we did not
+ * choose it. Join the resync that it started.
+ */
 static void join_resync(struct drbd_peer_device *pd, enum drbd_repl peer_repl)
 {
 	guard(spinlock_irq)(&pd->dev->res->st.lock);
@@ -148,8 +146,6 @@ static void join_resync(struct drbd_peer_device *pd, enum drbd_repl peer_repl)
 		start_resync(pd, drbd_repl_is_source(peer_repl));
 }
 
-/* ---- sizes of a peer ---- */
-
 static bool is_attached(enum drbd_disk disk)
 {
 	return disk >= DRBD_D_NEGOTIATING && disk != DRBD_D_UNKNOWN;
@@ -160,7 +156,7 @@ static bool has_data(enum drbd_disk disk)
 	return disk >= DRBD_D_OUTDATED && disk != DRBD_D_UNKNOWN;
 }
 
-/* Fills in @here from the state, and from what the peers other than @pd announced. */
+/* Fill in @here from the state and the sizes of peers other than @pd. */
 static void describe_here(struct drbd_peer_device *pd, u64 own_max, struct drbd_size_here *here)
 {
 	struct drbd_device *dev = pd->dev;
@@ -202,7 +198,7 @@ static void describe_here(struct drbd_peer_device *pd, u64 own_max, struct drbd_
 			continue;
 		here->in_use |= has_data(sp->old.disk) ||
 				st->s.conn[c].old.peer_role == DRBD_ROLE_PRIMARY;
-		/* A connected disk holds the present size, whatever it announced before. */
+		/* A connected disk holds at least the current size. */
 		if (is_attached(sp->old.disk) && other->sizes.d_size)
 			here->smallest_attached =
 				min_not_zero(here->smallest_attached,
@@ -231,7 +227,7 @@ void drbd_sizes_to_send(struct drbd_peer_device *pd, u64 own_max, struct drbd_wi
 	sizes->d_size = drbd_size_to_announce(&here, pd->conn->link.version);
 	if (pd->size_pinned && !established)
 		sizes->d_size = here.current_size;
-	/* A diskless node passes the configured size on: 0 would reset that of the peer. */
+	/* Even when diskless, pass it on: 0 would reset the peer's setting. */
 	if (here.user_size && (here.own_max || established))
 		sizes->u_size = max(here.user_size, here.current_size);
 	pd->told_d_size = sizes->d_size;
@@ -243,10 +239,7 @@ void drbd_sizes_to_send(struct drbd_peer_device *pd, u64 own_max, struct drbd_wi
 	}
 }
 
-/**
- * drbd_sizes_forget() - reset what was negotiated on a connection that is lost
- * @pd: with which peer, of which volume
- */
+/* Reset the size negotiation after a connection loss. */
 void drbd_sizes_forget(struct drbd_peer_device *pd)
 {
 	guard(spinlock_irq)(&pd->dev->res->st.lock);
@@ -257,7 +250,7 @@ void drbd_sizes_forget(struct drbd_peer_device *pd)
 	pd->grown = false;
 }
 
-/* One evaluation of the sizes of a peer. */
+/* Inputs and result of evaluating a peer's sizes. */
 struct size_exchange {
 	struct drbd_size_offer offer;
 	struct drbd_size_here here;
@@ -271,8 +264,9 @@ static void note_new_area(struct drbd_peer_device *pd, const struct size_exchang
 	struct drbd_connection *conn;
 	unsigned long i;
 	/*
-	 * With equal UUIDs, only the node that grows first can ask for the resync
-	 * of the new area. It must not compete with a peer that has changes.
+	 * With equal UUIDs, only the node that grows first can request the
+	 * resync of the new area. It must not compete with a peer that has
+	 * changes.
 	 */
 	bool first = x->here.handshake && x->r.size > x->offer.c_size && !pd->uuids.dirty_bits &&
 		     !(pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY);
@@ -300,7 +294,9 @@ static int take_size(struct drbd_peer_device *pd, const struct size_exchange *x)
 	if (err) {
 		drbd_err(pd, "cannot follow the peer to a size of %llu KiB: %d\n", to.sectors / 2,
 			 err);
-		/* The disk can stay at its size if the cluster is not using the new one yet. */
+		/*
+		 * Keep the disk if the cluster is not using the new size yet.
+		 */
 		if (!x->here.handshake)
 			drbd_volume_disk_error(dev);
 		return err;
@@ -326,7 +322,7 @@ static void drbd_size_offer_84(struct size_exchange *x)
 		offer->diskless = true;
 }
 
-/* Changes the size as @pd->sizes demand. @state is NULL if they came without one. */
+/* Resize as @pd->sizes demand. @state is NULL if they came without P_STATE. */
 static int evaluate(struct drbd_peer_device *pd, const struct drbd_wire_state *state,
 		    bool handshake, struct size_exchange *x)
 {
@@ -362,7 +358,9 @@ static int evaluate(struct drbd_peer_device *pd, const struct drbd_wire_state *s
 	    drbd_conn_is_84(pd->conn))
 		drbd_size_offer_84(x);
 	drbd_size_receive(&x->offer, &x->here, &x->r);
-	/* An 8.4 peer takes this size at once; the handshake is not repeated. */
+	/*
+	 * An 8.4 peer takes this size at once; the handshake is not repeated.
+	 */
 	if (handshake && drbd_conn_is_84(pd->conn) && x->here.own_max && !x->offer.diskless)
 		x->r.size = min_not_zero(min_not_zero(x->here.own_max, x->offer.d_size),
 					 x->r.user_size);
@@ -381,7 +379,7 @@ static int evaluate(struct drbd_peer_device *pd, const struct drbd_wire_state *s
 	return err;
 }
 
-/* drbd_volume_limits() has adopted the block size of the peer, unless the device is open. */
+/* drbd_volume_limits() adopts the peer's block size unless we are open. */
 static bool refuses(struct drbd_peer_device *pd, const struct size_exchange *x)
 {
 	return x->r.verdict != DRBD_SIZE_APPLY ||
@@ -411,7 +409,7 @@ static void log_refusal(struct drbd_peer_device *pd, const struct size_exchange 
 	}
 }
 
-/* Whether the two may have different sizes when each has evaluated those of the other. */
+/* Might the two sides end up with different sizes after this exchange? */
 static bool sizes_differ(struct drbd_peer_device *pd, const struct size_exchange *x)
 {
 	const struct drbd_size_offer *offer = &x->offer;
@@ -421,24 +419,21 @@ static bool sizes_differ(struct drbd_peer_device *pd, const struct size_exchange
 		return true;
 	if (offer->diskless || !offer->c_size)
 		return false;
-	/* DRBD 9.3 grows in a handshake without saying so; a second one shows whether it did. */
+	/*
+	 * DRBD 9.3 grows silently in a handshake; only a second one shows
+	 * whether it did.
+	 */
 	possible = min_not_zero(min(offer->d_size, drbd_size_to_announce(&x->here,
 									 pd->conn->link.version)),
 				x->r.user_size);
 	return offer->c_size != size || (x->here.own_max && possible > size && !pd->size_retries);
 }
 
-/**
- * drbd_sizes_handshake() - agree on the size and the block size with a peer that connects
- * @pd: which peer, of which volume
- * @state: its first state, which says how far its sizes count
- *
- * Bitmaps and writes need the same size on both ends, so the connect is
- * repeated until both have announced the same one.
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno for the reason to drop the connection.
+/*
+ * Agree on size and logical block size with a connecting peer, whose first
+ * @state says how much its sizes count. Bitmaps and writes need the same size
+ * on both sides, so the handshake is repeated until both announce the same. An
+ * error drops the connection.
  */
 int drbd_sizes_handshake(struct drbd_peer_device *pd, const struct drbd_wire_state *state)
 {
@@ -479,7 +474,7 @@ int drbd_sizes_handshake(struct drbd_peer_device *pd, const struct drbd_wire_sta
 				     x.here.current_size, x.offer.c_size);
 		return -EPROTO;
 	}
-	/* Other peers answer with P_SIZES if their backing devices have grown. */
+	/* Other peers reply with P_SIZES if their disks have grown. */
 	if (smaller && x.offer.has_data && x.here.smallest_attached)
 		tell_peers(pd->dev, 0);
 	mutex_lock(&res->cluster.mutex);
@@ -493,10 +488,10 @@ static int later_sizes(struct drbd_peer_device *pd, const struct drbd_wire_state
 	struct size_exchange x;
 
 	if (evaluate(pd, state, false, &x))
-		return 0;	/* the disk has failed, which the peer learns by the state */
+		return 0;	/* the disk failed; the peer gets our state */
 	if (refuses(pd, &x)) {
 		log_refusal(pd, &x);
-		return -EPROTO;	/* the next handshake decides, with fresh sizes */
+		return -EPROTO;	/* let the next handshake decide */
 	}
 	if (x.r.size != x.here.current_size)
 		return 0;
@@ -506,7 +501,10 @@ static int later_sizes(struct drbd_peer_device *pd, const struct drbd_wire_state
 		drbd_send_sizes(pd, pd->sizes.dds_flags);
 		return 0;
 	}
-	/* A peer without data has to shrink; any other learns that the disks here have grown. */
+	/*
+	 * A peer without data must shrink; tell any other if our disks have
+	 * grown.
+	 */
 	if (x.offer.c_size > x.r.size ? !x.offer.has_data && !x.offer.diskless :
 	    !state && x.here.own_max && (x.offer.has_data || x.offer.diskless) &&
 	    drbd_size_to_announce(&x.here, pd->conn->link.version) > READ_ONCE(pd->told_d_size))
@@ -524,33 +522,17 @@ static enum drbd_repl repl_of(struct drbd_peer_device *pd)
 	return sp ? sp->old.repl : DRBD_R_OFF;
 }
 
-/**
- * drbd_sizes_peer_state() - act on the sizes of a connected peer when its state comes
- * @pd: which peer, of which volume
- * @state: the state, which is not yet applied
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno for the reason to drop the connection.
- */
+/* Act on a connected peer's sizes before its new @state is applied. */
 int drbd_sizes_peer_state(struct drbd_peer_device *pd, const struct drbd_wire_state *state)
 {
 	join_resync(pd, state->conn);
-	/* Only now it is known whether a new volume, or a disk that is attached, has data. */
+	/* Only now do we know whether a new volume or disk has data. */
 	if (pd->sizes_valid && (state->disk == DRBD_D_NEGOTIATING || repl_of(pd) == DRBD_R_OFF))
 		return later_sizes(pd, state);
 	return 0;
 }
 
-/**
- * drbd_got_sizes() - take the sizes of a peer
- * @pd: whose, of which volume
- * @sizes: the sizes
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno for the reason to drop the connection.
- */
+/* Handle P_SIZES. An error drops the connection. */
 int drbd_got_sizes(struct drbd_peer_device *pd, const struct drbd_wire_sizes *sizes)
 {
 	struct drbd_resource *res = pd->dev->res;
@@ -564,7 +546,7 @@ int drbd_got_sizes(struct drbd_peer_device *pd, const struct drbd_wire_sizes *si
 	pd->sizes_valid = true;
 	spin_unlock_irq(&res->st.lock);
 	drbd_volume_limits(pd->dev);
-	/* The peer may have committed the connect before this node has. */
+	/* The peer may have committed the connect before we have. */
 	if (pd->hs_state && drbd_conn_cstate(pd->conn) == DRBD_C_CONNECTING)
 		wait_event_timeout(res->cluster.wait, !drbd_cluster_active(res),
 				   msecs_to_jiffies(100 * READ_ONCE(res->opts.twopc_timeout)));
@@ -576,15 +558,9 @@ int drbd_got_sizes(struct drbd_peer_device *pd, const struct drbd_wire_sizes *si
 	return err;
 }
 
-/**
- * drbd_volume_wait_size() - let the device get the size that a peer has already
- * @dev: the device
- * @sector: where something begins that the peer names
- * @bytes: size of that
- *
- * Who has changed to a new size goes on at once, and this node may be slower.
- *
- * Context: the receiver.
+/*
+ * A peer that has already applied a resize may send I/O beyond our current
+ * size. Wait for our side of that transaction.
  */
 void drbd_volume_wait_size(struct drbd_device *dev, u64 sector, u32 bytes)
 {
@@ -598,13 +574,7 @@ void drbd_volume_wait_size(struct drbd_device *dev, u64 sector, u32 bytes)
 			   msecs_to_jiffies(100 * READ_ONCE(res->opts.twopc_timeout)));
 }
 
-/* ---- two-phase commits ---- */
-
-/**
- * drbd_resize_ask() - put another size to the cluster
- * @r: what is wanted
- * @req: gets it; the state lock is held
- */
+/* Build the two-phase commit request for a resize. */
 void drbd_resize_ask(const struct drbd_resize_request *r, struct drbd_twopc_request *req)
 {
 	req->resize = true;
@@ -615,14 +585,7 @@ void drbd_resize_ask(const struct drbd_resize_request *r, struct drbd_twopc_requ
 	req->diskful_primary = r->dev->res->st.s.old.role == DRBD_ROLE_PRIMARY;
 }
 
-/**
- * drbd_resize_answer() - tell how large a volume can be here
- * @res: the resource
- * @volume: its number
- * @local: gets the answer
- *
- * Context: may sleep.
- */
+/* Answer a resize PREPARE with the largest size possible here. */
 void drbd_resize_answer(struct drbd_resource *res, int volume, struct drbd_twopc_local *local)
 {
 	struct drbd_device *dev = drbd_device_find(res, volume);
@@ -653,16 +616,10 @@ void drbd_resize_answer(struct drbd_resource *res, int volume, struct drbd_twopc
 		drbd_device_put(dev);
 }
 
-/**
- * drbd_resize_decide() - choose a size that all can have
- * @r: what the administrator wants
- * @reply: what the others said
- * @size: gets the size
- *
- * Context: may sleep.
- *
- * Return: DRBD_SS_SUCCESS, DRBD_SS_NOTHING_TO_DO if the device has it; anything else, and
- * the reason is in @r->err.
+/*
+ * As the initiator, choose the new @size from the replies. Returns
+ * DRBD_SS_SUCCESS, DRBD_SS_NOTHING_TO_DO if the size is unchanged, or an error
+ * with the reason in @r->err.
  */
 enum drbd_rv drbd_resize_decide(struct drbd_resize_request *r,
 				const struct drbd_twopc_reply *reply, u64 *size)
@@ -718,7 +675,7 @@ enum drbd_rv drbd_resize_decide(struct drbd_resize_request *r,
 	}
 }
 
-/* Locked. What the peers have now is known without their telling. */
+/* After the commit, we know the peers' sizes without a P_SIZES. */
 static void note_sizes(struct drbd_device *dev, u64 size, u64 user_size)
 {
 	struct drbd_peer_device *pd;
@@ -737,7 +694,6 @@ static void note_sizes(struct drbd_device *dev, u64 size, u64 user_size)
 	}
 }
 
-/* Locked. */
 static void start_resyncs(struct drbd_device *dev, const struct drbd_twopc_apply *apply)
 {
 	struct drbd_peer_device *pd;
@@ -755,17 +711,9 @@ static void start_resyncs(struct drbd_device *dev, const struct drbd_twopc_apply
 	}
 }
 
-/**
- * drbd_resize_apply() - change to the size that the cluster agreed on
- * @res: the resource
- * @msg: PREPARE
- * @apply: the size, and who was asked by whom
- *
- * A disk that cannot follow is given up: nobody waits for one node.
- *
- * Context: may sleep.
- *
- * Return: DRBD_SS_SUCCESS.
+/*
+ * Commit a resize; @msg is its PREPARE. This cannot be refused, so a disk that
+ * cannot follow is failed.
  */
 enum drbd_rv drbd_resize_apply(struct drbd_resource *res, const struct drbd_twopc_msg *msg,
 			       const struct drbd_twopc_apply *apply)
@@ -800,9 +748,6 @@ enum drbd_rv drbd_resize_apply(struct drbd_resource *res, const struct drbd_twop
 	return DRBD_SS_SUCCESS;
 }
 
-/* ---- the command ---- */
-
-/* Locked. */
 static unsigned int describe(struct drbd_device *dev, struct drbd_resize *resize,
 			     struct drbd_resize_peer *peers)
 {
@@ -868,7 +813,7 @@ static int keep_size(struct drbd_device *dev, struct drbd_new_size *to)
 	return drbd_volume_resize(dev, to);
 }
 
-/* An activity log of another size, and metadata that have to follow the end of the disk. */
+/* Move the metadata to the end of the disk, or change its activity log size. */
 static int rearrange(struct drbd_device *dev, const struct drbd_resize_parms *parms)
 {
 	struct drbd_new_size to = { .clean = true };
@@ -879,7 +824,7 @@ static int rearrange(struct drbd_device *dev, const struct drbd_resize_parms *pa
 		return keep_size(dev, &to);
 	to.al_stripes = parms->al_stripes;
 	to.al_stripe_size_4k = parms->al_stripe_size / 4;
-	/* It may get to where the device was just cut off. */
+	/* Drain I/O: the log may grow into an area that was just cut off. */
 	spin_lock_irq(&st->lock);
 	dev->suspended++;
 	spin_unlock_irq(&st->lock);
@@ -1009,14 +954,9 @@ static int drbd_resize_with_peers(struct drbd_cmd *cmd,
 	return rv;
 }
 
-/**
- * drbd_resize() - change the size of a device
- * @cmd: the command, with the device
- * @parms: what to
- *
- * Context: may sleep; the mutex of the administrator is held.
- *
- * Return: &enum drbd_ret or &enum drbd_rv.
+/*
+ * The caller holds &drbd_resource.admin. Returns an &enum drbd_ret or &enum
+ * drbd_rv.
  */
 int drbd_resize(struct drbd_cmd *cmd, const struct drbd_resize_parms *parms)
 {
@@ -1041,7 +981,7 @@ int drbd_resize(struct drbd_cmd *cmd, const struct drbd_resize_parms *parms)
 	}
 	if (rv == DRBD_SS_SUCCESS || rv == DRBD_SS_NOTHING_TO_DO)
 		rv = result(cmd, rearrange(dev, parms));
-	/* A device without a disk takes any size; this one had a disk. */
+	/* The resize also "succeeds" if the disk failed along the way. */
 	if (rv == DRBD_NO_ERROR && percpu_ref_is_dying(&dev->local))
 		rv = DRBD_ERR_IO_MD_DISK;
 	drbd_volume_put_disk(dev);

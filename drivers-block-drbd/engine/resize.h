@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Which size a volume has: agreement with the peers, and changes on command
+ * Size negotiation and the resize command
  */
 #ifndef DRBD_ENGINE_RESIZE_H
 #define DRBD_ENGINE_RESIZE_H
@@ -11,13 +11,13 @@
 #include "connection.h"
 
 /**
- * struct drbd_resize_request - a size that the administrator wants
- * @dev: the device, with a reference to its disk
- * @user_size: the size in sectors, 0 for the largest possible
+ * struct drbd_resize_request - a resize command in progress
+ * @dev: the device; the command holds a disk reference
+ * @user_size: requested size in sectors, 0 for the largest possible
  * @flags: DRBD_SIZE_*
- * @own_max: largest size on the own disk
- * @possible: result: largest size for all
- * @err: result: why not, an &enum drbd_ret, or 0
+ * @own_max: largest size that our disk allows, in sectors
+ * @possible: output: largest size that all disks allow, in sectors
+ * @err: output: an &enum drbd_ret error, or 0
  */
 struct drbd_resize_request {
 	struct drbd_device *dev;
@@ -36,7 +36,7 @@ void drbd_sizes_to_send(struct drbd_peer_device *pd, u64 own_max, struct drbd_wi
 void drbd_sizes_forget(struct drbd_peer_device *pd);
 void drbd_volume_wait_size(struct drbd_device *dev, u64 sector, u32 bytes);
 
-/* For two-phase commits */
+/* Two-phase commit hooks */
 void drbd_resize_ask(const struct drbd_resize_request *r, struct drbd_twopc_request *req);
 void drbd_resize_answer(struct drbd_resource *res, int volume, struct drbd_twopc_local *local);
 enum drbd_rv drbd_resize_decide(struct drbd_resize_request *r,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Resources
+ * Resource creation, lookup and removal
  */
 
 #include <linux/module.h>
@@ -13,7 +13,7 @@
 #include "request.h"
 #include "resource_state.h"
 
-/* The list of resources, in the order of their names; the semaphore is for lookups */
+/* Sorted by name. Writers take the mutex and the rwsem, lookups the rwsem. */
 DEFINE_MUTEX(drbd_resources_mutex);
 LIST_HEAD(drbd_resources);
 static DECLARE_RWSEM(names);
@@ -25,12 +25,6 @@ static void last_put(struct kref *refs)
 	kfree_rcu(res, rcu);
 }
 
-/**
- * drbd_resource_put() - drop a reference to a resource
- * @res: the resource
- *
- * Context: any.
- */
 void drbd_resource_put(struct drbd_resource *res)
 {
 	kref_put(&res->refs, last_put);
@@ -47,13 +41,7 @@ static void insert(struct drbd_resource *res)
 	list_add_tail(&res->link, &next->link);
 }
 
-/**
- * drbd_resource_create() - create a resource, and let it be found
- * @name: its name, which no other has; drbd_resources_mutex is held
- * @opts: its options
- *
- * Return: the resource, with a reference for the list; or an ERR_PTR().
- */
+/* @name must be unused. The initial reference belongs to drbd_resources. */
 struct drbd_resource *drbd_resource_create(const char *name, const struct drbd_res_opts *opts)
 {
 	struct drbd_resource *res;
@@ -103,13 +91,7 @@ struct drbd_resource *drbd_resource_create(const char *name, const struct drbd_r
 	return res;
 }
 
-/**
- * drbd_resource_rename() - give a resource another name
- * @res: the resource; drbd_resources_mutex and its @conf are held
- * @name: the name, which no other has
- *
- * Context: may sleep.
- */
+/* @name must be unused. The caller also holds @res->conf. */
 void drbd_resource_rename(struct drbd_resource *res, const char *name)
 {
 	lockdep_assert_held(&drbd_resources_mutex);
@@ -120,13 +102,10 @@ void drbd_resource_rename(struct drbd_resource *res, const char *name)
 	up_write(&names);
 }
 
-/**
- * drbd_resource_unlink() - make a resource disappear
- * @res: the resource, without devices and connections, marked as unlinked;
- *	drbd_resources_mutex is held
- *
- * Drops the reference of the list. The module can be removed from now on: its exit waits for
- * those who have other references, the caller among them.
+/*
+ * @res must be marked unlinked and have no devices or connections. Drops the
+ * list's reference and the module reference; module exit waits for the
+ * remaining users, including the caller.
  */
 void drbd_resource_unlink(struct drbd_resource *res)
 {
@@ -145,14 +124,7 @@ void drbd_resource_unlink(struct drbd_resource *res)
 	module_put(THIS_MODULE);
 }
 
-/**
- * drbd_resource_find() - find a resource by its name
- * @name: the name
- *
- * Context: may sleep.
- *
- * Return: the resource with a reference, or NULL.
- */
+/* Returns a reference, or NULL. May sleep. */
 struct drbd_resource *drbd_resource_find(const char *name)
 {
 	struct drbd_resource *res, *found = NULL;
@@ -168,13 +140,9 @@ struct drbd_resource *drbd_resource_find(const char *name)
 	return found;
 }
 
-/**
- * drbd_resource_next() - find the resource that follows a name
- * @after: the name, "" for the first one
- *
- * Context: may sleep.
- *
- * Return: the resource with a reference, or NULL.
+/*
+ * Returns a reference to the first resource whose name sorts after @after (""
+ * to start), or NULL. May sleep.
  */
 struct drbd_resource *drbd_resource_next(const char *after)
 {

@@ -1,24 +1,24 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Resources: what is replicated as one, with its devices and connections
+ * Resources: a set of devices replicated together, and their connections
  *
- * Lifetime: commands create and unlink resources. Who finds one holds a reference,
- * and so does each of its devices and connections. Once it is unlinked nobody finds
- * it any more, and nothing can be added to it.
+ * Resources are created and unlinked by admin commands. Lookups, devices and
+ * connections each hold a reference. An unlinked resource can no longer be
+ * looked up or gain objects.
  *
- * Locks, in this order:
+ * Lock order:
  *
- *   &drbd_resource.admin	one administrative command at a time; held for long
- *   drbd_resources_mutex	the list of resources, their names, and new paths
- *   &drbd_resource.open	opens and releases of all devices; held for long
- *   &drbd_resource.change	one cluster-wide change at a time is prepared here
- *   &drbd_resource.conf	options and lists of objects; held for short times
- *   &drbd_cluster.mutex	the automaton of two-phase commits
- *   send locks of transports
- *   &drbd_states.lock		the state, options that its rules read, UUIDs, metadata
- *				flags, counts of opens
+ *   &drbd_resource.admin   one admin command at a time; long hold times
+ *   drbd_resources_mutex   resource list and names, adding paths
+ *   &drbd_resource.open    open and release of all devices; long hold times
+ *   &drbd_resource.change  one locally initiated cluster-wide change at a time
+ *   &drbd_resource.conf    options and object lists; short hold times
+ *   &drbd_cluster.mutex    two-phase commit state machine
+ *   transport send locks
+ *   &drbd_states.lock      the state, the options its rules read, UUIDs,
+ *                          metadata flags, open counts
  *
- * Objects of a resource are found under RCU.
+ * Devices and connections are looked up under RCU.
  */
 #ifndef DRBD_ENGINE_RESOURCE_H
 #define DRBD_ENGINE_RESOURCE_H
@@ -44,51 +44,55 @@
 struct drbd_req;
 
 /**
- * struct drbd_resource - a resource
- * @refs: references
- * @rcu: to free it
- * @link: in the list of resources
- * @name: its name; changes under drbd_resources_mutex and @conf
- * @node_id: own node id
- * @unlinked: nobody finds it any more; under @conf
- * @going_down: "down" is running: nobody may open a device
- * @explicit_primary: an administrator promoted it, and not an open
- * @try_up_to_date: promotions wait for what follows from a lost Primary
- * @awaited_helpers: calls of drbd_helper_first() whose usermode helper still runs
- * @admin: serialises commands
- * @change: serialises cluster-wide changes that begin here
- * @conf: protects @opts and the lists of objects
- * @open: serialises opens and releases of all devices
+ * struct drbd_resource - a set of devices replicated together
+ * @refs: reference count
+ * @rcu: for deferred freeing
+ * @link: entry in drbd_resources
+ * @name: changed under drbd_resources_mutex and @conf
+ * @node_id: our node id
+ * @unlinked: being deleted; protected by @conf
+ * @going_down: "down" is in progress, opens fail
+ * @explicit_primary: promoted by an admin command, not by auto-promote
+ * @try_up_to_date: a Primary was lost; promotion waits until it is decided
+ *   whether our disks become UpToDate again
+ * @awaited_helpers: usermode helpers of drbd_helper_first() still running
+ * @admin: serializes admin commands
+ * @change: serializes locally initiated cluster-wide changes
+ * @conf: protects @opts and the object lists
+ * @open: serializes open and release of all devices
  * @opts: options; written with @conf and the state lock held
  * @st: state
- * @cluster: two-phase commits
- * @log: transfer log: requests in the order in which they were begun; under the state lock
- * @writes: writes of it, likewise
- * @flushes: empty flushes that wait for barrier acks, oldest first; likewise
- * @requests: all requests by number, likewise
- * @walk: next request of a walk over the log, likewise
- * @restart_due: with the next state, requests that were held go on; likewise
- * @finished: bios to be given back to the block layer, likewise
- * @bad_answers: peers that answered what they were not asked; likewise
- * @senders_due: peers that there is something to send to; likewise
- * @finish_work: deals with these two
- * @epoch: current epoch of the log; likewise
- * @dagtag: position of this node's own stream of writes; likewise
- * @serial: number of the last request; likewise
- * @peer_ack: newest write whose peer ack was not sent; likewise
- * @peer_ack_sent: nodes that got that write; likewise
- * @peer_acks: requests that carry older peer acks; likewise
- * @peer_ack_work: sends them
- * @timeout_work: gives up peers that do not answer
- * @covered: position up to which peer acks were sent; likewise
- * @write_order: how the order of writes of peers is kept on the disks; likewise
- * @flush: P_FLUSH_REQUESTS that this node waits for as target of a resync; likewise
- * @flush_rounds: those that targets wait for, with this node as Primary; likewise
- * @parked: resync requests of peers that wait for writes of third nodes; likewise
+ * @cluster: two-phase commit state
+ * @log: the transfer log, in submission order
+ * @writes: the writes in @log
+ * @flushes: empty flushes that wait for barrier acks, oldest first
+ * @requests: all application requests, hashed by id
+ * @walk: cursor of drbd_req_walk()
+ * @restart_due: resume held requests when the state change is published
+ * @finished: bios to complete once the state lock is dropped
+ * @bad_answers: mask of peers that sent an unexpected reply
+ * @senders_due: mask of peers whose sender needs waking
+ * @finish_work: runs drbd_req_finish()
+ * @epoch: current epoch of the transfer log
+ * @dagtag: position in our own write stream
+ * @serial: id of the last request
+ * @peer_ack: newest write whose peer ack is still unsent
+ * @peer_ack_sent: mask of nodes that write was sent to
+ * @peer_acks: requests that carry older, unsent peer acks
+ * @peer_ack_work: sends @peer_acks
+ * @timeout_work: checks request and disk timeouts
+ * @covered: dagtag up to which peer acks have been sent
+ * @write_order: write ordering method used for peer writes
+ * @flush: P_FLUSH_REQUESTS we wait for as resync target
+ * @flush_rounds: P_FLUSH_REQUESTS that resync targets wait for from us as
+ *   Primary
+ * @parked: peers' resync requests that wait for writes from a third node
  * @devices: &struct drbd_device by volume number
- * @connections: &struct drbd_connection by node id of the peer
- * @last_peer: no node id in @connections is larger; grows under @conf
- * @debugfs: its directories; under @conf
+ * @connections: &struct drbd_connection by peer node id
+ * @last_peer: upper bound of the node ids in @connections; grows under @conf
+ * @debugfs: debugfs directories; protected by @conf
+ *
+ * The members from @log to @parked are protected by the state lock.
  */
 struct drbd_resource {
 	struct kref refs;
@@ -101,10 +105,10 @@ struct drbd_resource {
 	bool explicit_primary;
 	bool try_up_to_date;
 	atomic_t awaited_helpers;
-	struct mutex admin; /* commands */
+	struct mutex admin; /* admin commands */
 	struct semaphore change;
-	struct mutex conf; /* options, lists of objects */
-	struct mutex open; /* opens and releases */
+	struct mutex conf; /* options, object lists */
+	struct mutex open; /* open and release */
 	struct drbd_res_opts opts;
 	struct drbd_states st;
 	struct drbd_cluster cluster;
@@ -139,7 +143,7 @@ struct drbd_resource {
 
 unsigned int drbd_reserve(unsigned int n);
 
-/* See workqueues[] in module.c for the work that each of these may run. */
+/* See workqueues[] in module.c for what may run on each of these. */
 extern struct workqueue_struct *drbd_wq;
 extern struct workqueue_struct *drbd_ping_wq;
 extern struct workqueue_struct *drbd_ack_wq;

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What the state of a resource depends on, and what its changes lead to
+ * Inputs and effects of state changes
  *
- * core/ lists what a change leads to. Here each of these things is done: the ones
- * that cannot wait under the state lock, the others by the worker of the resource,
- * in the order of the list.
+ * core/ lists the effects of a state change. This file carries them out in list
+ * order: the urgent ones under the state lock, the rest in the state worker.
  */
 
 #include "../core/promote.h"
@@ -21,8 +20,6 @@
 #include "request.h"
 #include "resource_state.h"
 #include "volume.h"
-
-/* ---- what rules read ---- */
 
 static void refresh_pd(struct drbd_states *st, struct drbd_device *dev, unsigned int d,
 		       unsigned int c)
@@ -155,8 +152,6 @@ static void publish(struct drbd_states *st)
 	drbd_resync_published(res);
 }
 
-/* ---- what cannot wait ---- */
-
 static struct drbd_connection *conn_of(struct drbd_resource *res, const struct drbd_effect *e)
 {
 	return e->node_id == DRBD_NO_NODE ? NULL : xa_load(&res->connections, e->node_id);
@@ -168,8 +163,9 @@ static struct drbd_device *dev_of(struct drbd_resource *res, const struct drbd_e
 }
 
 /*
- * A write that bypasses the backing device is preceded by a P_STATE, which must not overtake
- * local-io-error. So hold back new requests until call_io_error_helper().
+ * A write that bypasses the backing device is preceded by a P_STATE, which must
+ * not overtake local-io-error. So hold back new requests until
+ * call_io_error_helper().
  */
 static void hold_for_helper(struct drbd_device *dev)
 {
@@ -209,7 +205,7 @@ static void do_now(struct drbd_states *st, const struct drbd_effect *e)
 		if (!conn)
 			break;
 		drbd_transport_abort(conn->transport);
-		/* Its receiver may have to wait before it cleans up. */
+		/* The receiver may be waiting before it cleans up. */
 		wake_up_all(&conn->wait);
 		break;
 	case DRBD_DO_TWOPC_LOST:
@@ -266,8 +262,6 @@ static void do_now(struct drbd_states *st, const struct drbd_effect *e)
 	}
 }
 
-/* ---- what the worker does ---- */
-
 static bool reachable(struct drbd_resource *res, const struct drbd_effect *e)
 {
 	struct drbd_state_pd *sp;
@@ -295,10 +289,10 @@ static void clear_bitmap(struct drbd_peer_device *pd)
 	guard(mutex)(&dev->generation);
 	spin_lock_irq(&st->lock);
 	sp = drbd_states_pd(st, pd->conn->node_id, dev->volume);
-	/* Since the change, the peer may have missed a generation. */
+	/* The peer may have missed a generation since the state change. */
 	clear.clear_slot = sp && sp->old.repl == DRBD_R_ESTABLISHED &&
 			   drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.current_uuid);
-	/* It was told that it lacks these blocks: others must not hear that it has them. */
+	/* We told the peer it lacks these blocks; don't mark them in sync. */
 	if (pd->told.flags & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM)
 		clear.bitmap.op = DRBD_BITMAP_KEEP;
 	spin_unlock_irq(&st->lock);
@@ -366,7 +360,7 @@ static bool due(struct drbd_device *dev)
 	return due;
 }
 
-/* A peer that was lost once more misses writes again. */
+/* Keep the request for a new UUID if the peer has been lost again. */
 static void drop_new_uuid(struct drbd_device *dev, int node_id)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -381,8 +375,9 @@ static void drop_new_uuid(struct drbd_device *dev, int node_id)
 	wake_up_all(&st->wait);
 }
 
-/* A COMMIT tells the role. What a change before that led to must not take it back, and what
- * comes after must not be told before.
+/*
+ * A two-phase COMMIT also conveys our role. A P_STATE from an earlier change
+ * must not revert that role, and a later role must not overtake the COMMIT.
  */
 static void send_state(struct drbd_peer_device *pd, const struct drbd_state *snap)
 {
@@ -528,7 +523,7 @@ static void do_later(struct drbd_states *st, const struct drbd_state *snap,
 	struct drbd_device *dev = NULL;
 	int node_id = e->node_id;
 
-	/* Also when the peer is gone, and of other resources. */
+	/* These affect other resources, and apply even if the peer is gone. */
 	if (e->kind == DRBD_DO_SUSPEND_DEPENDANTS || e->kind == DRBD_DO_RESUME_NEXT) {
 		drbd_resync_after(e->kind == DRBD_DO_SUSPEND_DEPENDANTS);
 		return;
@@ -537,7 +532,7 @@ static void do_later(struct drbd_states *st, const struct drbd_state *snap,
 		drbd_resync_announced(res, snap);
 		return;
 	}
-	/* Because of a peer, which need not be there. */
+	/* These name a peer, but its connection may be gone. */
 	if (e->kind == DRBD_DO_NEW_UUID || e->kind == DRBD_DO_DROP_NEW_UUID)
 		node_id = DRBD_NO_NODE;
 	if (node_id != DRBD_NO_NODE)
@@ -569,7 +564,7 @@ static void begin_later(struct drbd_states *st, const struct drbd_state *snap,
 
 	drbd_log_change(res, snap, cause);
 	drbd_notify_change(res, snap);
-	/* Peers must not see what follows from a commit before they see the commit. */
+	/* Peers must see the COMMIT before any of its effects. */
 	if (flags & DRBD_CHG_OWN_TWOPC) {
 		mutex_lock(&res->cluster.mutex);
 		mutex_unlock(&res->cluster.mutex);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What the state of a resource depends on, and what its changes lead to
+ * Inputs and effects of state changes
  */
 #ifndef DRBD_ENGINE_RESOURCE_STATE_H
 #define DRBD_ENGINE_RESOURCE_STATE_H

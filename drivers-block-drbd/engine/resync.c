@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Resynchronisation of a volume with a peer: what happens, and who deals with it
+ * Resync: the per-peer-device work item, state effects and packet dispatch
  */
 
 #include "../core/state_predicates.h"
@@ -16,11 +16,6 @@
 
 static struct workqueue_struct *wq;
 
-/**
- * drbd_resync_module_init() - get what all resyncs share
- *
- * Return: 0, or -ENOMEM.
- */
 int drbd_resync_module_init(void)
 {
 	wq = alloc_workqueue("drbd_resync", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
@@ -30,9 +25,6 @@ int drbd_resync_module_init(void)
 	return -ENOMEM;
 }
 
-/**
- * drbd_resync_module_exit() - undo drbd_resync_module_init()
- */
 void drbd_resync_module_exit(void)
 {
 	drbd_in_sync_exit();
@@ -41,23 +33,13 @@ void drbd_resync_module_exit(void)
 		destroy_workqueue(wq);
 }
 
-/**
- * drbd_resync_now_ms() - the time of the progress of resyncs
- *
- * Return: milliseconds.
- */
+/* Clock for the progress statistics. */
 u64 drbd_resync_now_ms(void)
 {
 	return ktime_to_ms(ktime_get());
 }
 
-/**
- * drbd_resync_progress() - a resync or verify has got on
- * @pd: with which peer, of which volume; locked
- * @left: blocks that are left
- *
- * Context: any.
- */
+/* Record the progress of a resync or verify; @left is in bitmap bits. */
 void drbd_resync_progress(struct drbd_peer_device *pd, u64 left)
 {
 	struct drbd_resync *r = &pd->resync;
@@ -68,15 +50,7 @@ void drbd_resync_progress(struct drbd_peer_device *pd, u64 left)
 	drbd_resync_kick(pd, 0);
 }
 
-/* ---- work ---- */
-
-/**
- * drbd_resync_kick() - have the work of a resync run soon
- * @pd: with which peer, of which volume; locked
- * @ms: at the latest in that many milliseconds
- *
- * Context: any.
- */
+/* Run the resync work within @ms milliseconds. */
 void drbd_resync_kick(struct drbd_peer_device *pd, unsigned int ms)
 {
 	struct drbd_resync *r = &pd->resync;
@@ -90,7 +64,6 @@ void drbd_resync_kick(struct drbd_peer_device *pd, unsigned int ms)
 	mod_delayed_work(wq, &r->work, due - jiffies);
 }
 
-/* Locked. */
 static enum drbd_repl repl_of(struct drbd_peer_device *pd)
 {
 	struct drbd_state_pd *sp = drbd_states_pd(&pd->dev->res->st, pd->conn->node_id,
@@ -113,8 +86,9 @@ static void source_sends_bitmap(struct drbd_peer_device *pd)
 		drbd_bitmap_send(pd);
 }
 
-/* The source clears bits when a block is written here, not when it is on stable storage:
- * after a crash the own bits have to be there.
+/*
+ * The source clears its bits when a block is written here, not when it is
+ * durable. So our bits must be on disk first, in case we crash.
  */
 static void target_sends_bitmap(struct drbd_peer_device *pd)
 {
@@ -129,7 +103,10 @@ static void target_sends_bitmap(struct drbd_peer_device *pd)
 	if (go) {
 		drbd_bitmap_write(pd->dev);
 		scoped_guard(mutex, &pd->state_mutex) {
-			/* drbd_resync_announced() resets it, unless it has run already. */
+			/*
+			 * Reset by drbd_resync_announced(), unless that has
+			 * run.
+			 */
 			pd->resync.bitmap_sent =
 				READ_ONCE(pd->resync.announced) == DRBD_R_WF_BITMAP_T;
 		}
@@ -139,8 +116,9 @@ static void target_sends_bitmap(struct drbd_peer_device *pd)
 	drbd_volume_put_disk(pd->dev);
 }
 
-/* A former target got all answers: another one may become active. When a resync is over, the
- * one that was wanted meanwhile begins.
+/*
+ * Once a former target has all its replies, another resync may become active.
+ * Also start a resync that was requested while the last one ran.
  */
 static void drained(struct drbd_peer_device *pd)
 {
@@ -202,8 +180,8 @@ static void drop_obsolete(struct drbd_peer_device *pd)
 }
 
 /*
- * The packets that tell the peer of a replication state have to precede the bitmap and the
- * requests that follow from it. drbd_resync_announced() runs the work again.
+ * The packets that announce a replication state must precede the bitmap and the
+ * requests that follow from it. drbd_resync_announced() reruns the work.
  */
 static bool is_announced(struct drbd_peer_device *pd)
 {
@@ -262,12 +240,6 @@ static void run(struct work_struct *work)
 	write_lazily(pd);
 }
 
-/* ---- life ---- */
-
-/**
- * drbd_resync_init() - prepare a new peer device
- * @pd: the peer device
- */
 void drbd_resync_init(struct drbd_peer_device *pd)
 {
 	INIT_DELAYED_WORK(&pd->resync.work, run);
@@ -279,7 +251,7 @@ void drbd_resync_init(struct drbd_peer_device *pd)
 	INIT_LIST_HEAD(&pd->resync.verify.stale);
 }
 
-/* What happens to one may end others, wherever they are in the lists. */
+/* Ending one request may end others, so don't iterate in place. */
 static void lose_requests(struct drbd_peer_device *pd)
 {
 	struct drbd_resync *r = &pd->resync;
@@ -300,7 +272,7 @@ static void lose_requests(struct drbd_peer_device *pd)
 	drbd_rs_forget(pd);
 }
 
-/* Nothing of it runs any more when this returns. */
+/* Stop the resync, and wait for all of its requests. */
 static void stop(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
@@ -321,16 +293,11 @@ static void stop(struct drbd_peer_device *pd)
 	r->rx_open = false;
 	r->rx_done = false;
 	spin_unlock_irq(&st->lock);
-	/* What is at the disk must not clear bits that come with the next connection. */
+	/* In-flight I/O must not clear bits set on the next connection. */
 	wait_event(st->wait, !READ_ONCE(r->requests));
 }
 
-/**
- * drbd_resync_exit() - a peer device goes away
- * @pd: the peer device; nobody finds it any more
- *
- * Context: may sleep.
- */
+/* Stop resync for good, before the peer device is deleted. */
 void drbd_resync_exit(struct drbd_peer_device *pd)
 {
 	spin_lock_irq(&pd->dev->res->st.lock);
@@ -339,18 +306,13 @@ void drbd_resync_exit(struct drbd_peer_device *pd)
 	stop(pd);
 }
 
-/**
- * drbd_resync_down() - a connection is cleaned up
- * @conn: the connection; its transport is closed, and nothing can be sent any more
- *
- * Context: the receiver.
- */
+/* Stop all resyncs with a lost peer. The transport is already closed. */
 void drbd_resync_down(struct drbd_connection *conn)
 {
 	struct drbd_states *st = &conn->res->st;
 	struct drbd_peer_device *pd;
 
-	/* The work may wait for an answer to its ping. */
+	/* The work may be waiting for a P_PING_ACK. */
 	wake_up_all(&conn->wait);
 	spin_lock_irq(&st->lock);
 	drbd_flush_down(conn);
@@ -360,11 +322,7 @@ void drbd_resync_down(struct drbd_connection *conn)
 		stop(pd);
 }
 
-/**
- * drbd_resync_fill() - tell how far a resync is
- * @pd: with which peer, of which volume; locked
- * @to: gets it
- */
+/* Fill in the resync or verify progress for user space. */
 void drbd_resync_fill(struct drbd_peer_device *pd, struct drbd_peer_device_state *to)
 {
 	const struct drbd_resync *r = &pd->resync;
@@ -386,8 +344,9 @@ void drbd_resync_fill(struct drbd_peer_device *pd, struct drbd_peer_device_state
 	to->rs_total = report.total;
 	to->rs_same_csum = r->same << to_sectors;
 	/*
-	 * drbdsetup events2 prints statistics only if they differ from those of the last event.
-	 * The start of a resync has to show out-of-sync, even if that stays 0.
+	 * drbdsetup events2 prints statistics only if they differ from the last
+	 * event's. Make the start of a resync show out-of-sync, even if it
+	 * stays 0.
 	 */
 	to->rs_dt_start_ms = report.dt_start ?: 1;
 	to->rs_paused_ms = report.paused;
@@ -399,8 +358,6 @@ void drbd_resync_fill(struct drbd_peer_device *pd, struct drbd_peer_device_state
 		to->rs_c_sync_rate = r->sync_rate;
 }
 
-/* ---- changes of the state ---- */
-
 static struct drbd_peer_device *pd_of(struct drbd_resource *res, const struct drbd_effect *e)
 {
 	struct drbd_connection *conn = NULL;
@@ -410,7 +367,7 @@ static struct drbd_peer_device *pd_of(struct drbd_resource *res, const struct dr
 	return conn ? xa_load(&conn->peer_devices, e->volume) : NULL;
 }
 
-/* A resync begins, running or paused. */
+/* Initialize a new resync, whether it starts running or paused. */
 static void start_counting(struct drbd_peer_device *pd)
 {
 	struct drbd_resync *r = &pd->resync;
@@ -499,11 +456,7 @@ static void of_peer_device_now(struct drbd_peer_device *pd, const struct drbd_ef
 	}
 }
 
-/**
- * drbd_resync_now() - do what cannot wait until a change of the state is published
- * @st: the state, locked
- * @e: what
- */
+/* Resync effects that run as part of the state change. */
 void drbd_resync_now(struct drbd_states *st, const struct drbd_effect *e)
 {
 	struct drbd_resource *res = drbd_states_resource(st);
@@ -522,7 +475,7 @@ void drbd_resync_now(struct drbd_states *st, const struct drbd_effect *e)
 	}
 }
 
-/* The peer is told before the state says so that this node gets writes. */
+/* Ask the peer to replicate writes to us, ahead of the P_STATE. */
 static void enable_replication(struct drbd_peer_device *pd)
 {
 	const union drbd_wire_body body = { .enable = 1 };
@@ -542,7 +495,7 @@ static void to_do(struct drbd_peer_device *pd, u32 todo)
 	spin_unlock_irq(&st->lock);
 }
 
-/* The peer knows that it will be asked. */
+/* The peer has been told; start sending verify requests. */
 static void ask(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
@@ -564,14 +517,7 @@ static void drain(struct drbd_peer_device *pd)
 	spin_unlock_irq(&st->lock);
 }
 
-/**
- * drbd_resync_later() - do what a change of the state leads to
- * @pd: for which peer, of which volume
- * @snap: the change
- * @e: what
- *
- * Context: the worker of the resource.
- */
+/* Deferred resync effects for a peer device, in the state worker. */
 void drbd_resync_later(struct drbd_peer_device *pd, const struct drbd_state *snap,
 		       const struct drbd_effect *e)
 {
@@ -629,13 +575,7 @@ static void announced(struct drbd_peer_device *pd, enum drbd_repl repl)
 		drbd_send_current_state(pd);
 }
 
-/**
- * drbd_resync_announced() - all packets that tell peers of a state change have been sent
- * @res: the resource
- * @snap: the change
- *
- * Context: the worker of the resource.
- */
+/* All packets announcing the change @snap have been sent. */
 void drbd_resync_announced(struct drbd_resource *res, const struct drbd_state *snap)
 {
 	struct drbd_connection *conn;
@@ -660,11 +600,7 @@ void drbd_resync_announced(struct drbd_resource *res, const struct drbd_state *s
 	}
 }
 
-/**
- * drbd_resync_both_up_to_date() - deal with bits that are left towards an Established peer
- * @dev: the device; its disk and that of the peer are UpToDate
- * @node: node id of the peer
- */
+/* Both disks are UpToDate and Established: deal with leftover bits. */
 void drbd_resync_both_up_to_date(struct drbd_device *dev, int node)
 {
 	struct drbd_connection *conn = xa_load(&dev->res->connections, node);
@@ -686,26 +622,16 @@ void drbd_resync_both_up_to_date(struct drbd_device *dev, int node)
 	drbd_resync_kick(pd, 0);
 }
 
-/**
- * drbd_resync_device_later() - do what a change of the state of a device leads to
- * @dev: the device
- * @e: what
- *
- * Context: the worker of the resource.
- */
+/* Deferred resync effects for a device, in the state worker. */
 void drbd_resync_device_later(struct drbd_device *dev, const struct drbd_effect *e)
 {
 	if (e->kind == DRBD_DO_FLUSH_REQUESTS)
 		drbd_flush_send(dev->res);
 }
 
-/**
- * drbd_resync_next() - decide on replication during resyncs on a new connection
- * @pd: with which peer, of which volume
- *
- * Both nodes decide in the same way, from what they have told each other.
- *
- * Return: whether this node wants writes of the peer while it is Inconsistent.
+/*
+ * Decide for a new connection whether we want the peer's writes while we are
+ * Inconsistent. Both sides derive the same answer from what they exchange.
  */
 bool drbd_resync_next(struct drbd_peer_device *pd)
 {
@@ -724,8 +650,6 @@ bool drbd_resync_next(struct drbd_peer_device *pd)
 	spin_unlock_irq(&st->lock);
 	return enable;
 }
-
-/* ---- packets ---- */
 
 static void replicates(struct drbd_peer_device *pd, bool enable)
 {
@@ -753,16 +677,9 @@ static void replicates_next(struct drbd_peer_device *pd, bool enable)
 	spin_unlock_irq(&st->lock);
 }
 
-/**
- * drbd_resync_packet() - take a packet of a resync on the data stream
- * @conn: from whom
- * @pd: for which volume, NULL if it is about the connection
- * @p: the packet
- *
- * Context: the receiver.
- *
- * Return: 0, -EOPNOTSUPP if it is none, or another negative errno for the reason to drop
- * the connection.
+/*
+ * Data stream dispatch, in the receiver. Returns -EOPNOTSUPP if the packet is
+ * not handled here.
  */
 int drbd_resync_packet(struct drbd_connection *conn, struct drbd_peer_device *pd,
 		       struct drbd_packet *p)
@@ -804,7 +721,6 @@ int drbd_resync_packet(struct drbd_connection *conn, struct drbd_peer_device *pd
 	}
 }
 
-/* Locked. */
 static int of_request(struct drbd_peer_device *pd, u32 number, const struct drbd_wire_block *b)
 {
 	switch (number) {
@@ -816,7 +732,10 @@ static int of_request(struct drbd_peer_device *pd, u32 number, const struct drbd
 	case DRBD_P_RS_IS_IN_SYNC:
 		return drbd_rs_got_answer(pd, DRBD_RS_GOT_SAME, b);
 	case DRBD_P_NEG_RS_DREPLY:
-		/* An 8.4 peer that is not UpToDate refuses a verify so. */
+		/*
+		 * This is how an 8.4 peer that is not UpToDate refuses a
+		 * verify.
+		 */
 		if (drbd_ov_cancelled(pd, b))
 			return 0;
 		return drbd_rs_got_answer(pd, DRBD_RS_GOT_NEG, b);
@@ -834,17 +753,9 @@ static int of_request(struct drbd_peer_device *pd, u32 number, const struct drbd
 	}
 }
 
-/**
- * drbd_resync_control() - take a packet of a resync on the control stream
- * @conn: from whom
- * @number: of the packet
- * @volume: number of the volume
- * @body: the packet
- *
- * Context: softirq.
- *
- * Return: 0, -EOPNOTSUPP if it is none, or another negative errno for the reason to drop
- * the connection.
+/*
+ * Control stream dispatch, in softirq context. Returns -EOPNOTSUPP if the
+ * packet is not handled here.
  */
 int drbd_resync_control(struct drbd_connection *conn, u32 number, int volume,
 			const union drbd_wire_body *body)

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Resynchronisation of a volume with a peer
+ * Resync of a volume with a peer
  *
- * What may sleep is done by a work item of the peer device: sending the bitmap, starting,
- * turns of the target, finishing as target. It is queued while the connection is up, and
- * ended with the clean-up of the connection. Where it says "locked", the caller holds the
- * state lock.
+ * Everything that may sleep runs in a per-peer-device work item, "the resync
+ * work": sending the bitmap, starting, and, as target, requesting blocks and
+ * finishing. The target requests a batch of blocks in each controller interval,
+ * called a turn. The work is only queued while the connection is up.
  */
 #ifndef DRBD_ENGINE_RESYNC_H
 #define DRBD_ENGINE_RESYNC_H
@@ -31,78 +31,80 @@ struct drbd_peer_device_state;
 struct drbd_resource;
 struct drbd_states;
 
-/* What the work of a resync has to do; bits of &drbd_resync.todo. */
-#define DRBD_RESYNC_SEND_BITMAP	BIT(0)	/* as source: mark what is in flight, send it */
-#define DRBD_RESYNC_ANSWER	BIT(1)	/* as target: write the bitmap, send it, start */
-#define DRBD_RESYNC_FULL_TARGET	BIT(2)	/* set all bits of all slots, start as target */
-#define DRBD_RESYNC_FULL_SOURCE	BIT(3)	/* set all bits towards the peer, start as source */
-#define DRBD_RESYNC_START	BIT(4)	/* start, as @start_target says */
-#define DRBD_RESYNC_VERIFIED	BIT(5)	/* tell that a verify is over */
+/* Pending tasks of the resync work, in &drbd_resync.todo */
+#define DRBD_RESYNC_SEND_BITMAP	BIT(0)	/* source: send the bitmap */
+#define DRBD_RESYNC_ANSWER	BIT(1)	/* target: write, send, start */
+#define DRBD_RESYNC_FULL_TARGET	BIT(2)	/* fill all slots, start */
+#define DRBD_RESYNC_FULL_SOURCE	BIT(3)	/* fill peer's slot, start */
+#define DRBD_RESYNC_START	BIT(4)	/* start as start_target says */
+#define DRBD_RESYNC_VERIFIED	BIT(5)	/* report the verify result */
 #define DRBD_RESYNC_COMPARE	BIT(6)	/* see drbd_state_compared() */
-#define DRBD_RESYNC_OBSOLETE	BIT(7)	/* clear the slot if it is obsolete */
+#define DRBD_RESYNC_OBSOLETE	BIT(7)	/* clear an obsolete slot */
 
 /**
- * struct drbd_resync - resync with a peer; under the state lock
- * @work: see above
- * @due: when it runs, if it is queued; in jiffies
- * @gone: the peer device is going away
+ * struct drbd_resync - resync state of a peer device
+ * @work: the resync work
+ * @due: when @work will run if queued, in jiffies
+ * @gone: the peer device is being deleted
  * @todo: DRBD_RESYNC_*
- * @announced: replication state after the last change whose packets have all been sent
- * @bitmap_sent: as target: the bitmap is sent, and WFBitMapT has not been left yet; under
- *	&drbd_peer_device.state_mutex
- * @state_withheld: a P_STATE was not sent because of that; likewise
- * @start_target: start as target, else as source
- * @start_direct: bitmaps were not exchanged: wait until nothing is left of what was before
- * @start_due: and not before this time, in jiffies
- * @helper_done: the helper was called for this start
+ * @announced: replication state after the last change whose packets have all
+ *   been sent
+ * @bitmap_sent: target: we sent our bitmap and are still WFBitMapT; protected
+ *   by &drbd_peer_device.state_mutex
+ * @state_withheld: a P_STATE was held back because of @bitmap_sent; same lock
+ * @start_target: start as target rather than as source
+ * @start_direct: start without a bitmap exchange, once earlier I/O has drained
+ * @start_due: earliest time for @start_direct, in jiffies
+ * @helper_done: the before-resync helper has run for this start
  * @sync_uuid_due: P_SYNC_UUID has to be sent to an 8.4 target
  * @sync_uuid_dagtag: the position in the stream of writes to send it at
- * @targets: requests of this node as target, in the order in which they were made; some
- *	may be done, and wait for those before them
- * @sources: requests of the peer
- * @delayed: requests of the peer that wait a while, as applications are busy
- * @delayed_due: when they go on, in jiffies
- * @starved: requests that wait until @pages is below max-buffers, to be read then
- * @pages: pages of requests that are being read, compared or sent
- * @unwritten: as target: pages that were received, and are not on the disk yet
- * @backlogged: as target: a turn was skipped because of them
- * @requests: requests of both kinds that there are, also those that are in no list
- * @outstanding: of @targets, those that are not done
- * @pending: those of @requests that wait for an answer or an ack of the peer
- * @in_flight: sectors that were requested, and not answered
- * @answered: sectors that were answered since the last turn
+ * @targets: our requests as target, in order; finished ones stay until those
+ *   before them are finished
+ * @sources: the peer's requests
+ * @delayed: the peer's requests, delayed in favor of application I/O
+ * @delayed_due: when @delayed is next processed, in jiffies
+ * @starved: requests that wait to be read until @pages is below max-buffers
+ * @pages: pages held by requests that are being read, compared or sent
+ * @unwritten: target: pages received but not yet written
+ * @backlogged: target: a turn was skipped because of @unwritten
+ * @requests: number of all requests, including those on no list
+ * @outstanding: number of unfinished @targets
+ * @pending: number of requests that wait for a reply or ack from the peer
+ * @in_flight: sectors requested (target) or sent (source), and not yet answered
+ * @answered: sectors answered since the last turn
  * @turn: time of the last turn, in nanoseconds
- * @turn_jiffies: the same in jiffies
- * @turn_due: when the next one is due, likewise
- * @sync_rate: KiB/s that the controller wants
- * @plan: of the controller; of the work
- * @scan: where the target is in the bitmap; of the work
- * @pass: its passes over the bitmap; of the work
- * @restart: to begin with the first bit again
- * @walk: what others were told
- * @progress: progress
- * @news: user space has to hear of the progress
- * @same: blocks that were equal by their digests
- * @held: as target: requests that wait to be discarded together with others
- * @held_since: when the first of them was held, or the last discard began; in jiffies
- * @no_more: as target: no request will follow soon
- * @granularity: of discards of the own disk, in bytes
- * @stop: request nothing until the state changes
- * @unsuccessful: a request was cancelled, or could not be made
- * @csums: as target: blocks are asked for with their digests
- * @unstable: as target: the source does not have all writes of a Primary
- * @crashed_source: as target: the source crashed as Primary
- * @remember: as source: the target reported the end before the start
- * @was_source: this node was the source of the last resync with the peer since it connected,
- *	and was no target since
- * @again: another resync has to follow the running one: replication state to begin it with,
- *	0 if there is none
- * @start_uuid: own current UUID at the start
- * @written: when the bitmap was written last, in jiffies
- * @rx: the peer's bitmap; of the receiver
- * @rx_open: part of it was received
- * @rx_done: as target: all of it was, and the resync has not started
- * @verify: online verify with the peer
+ * @turn_jiffies: time of the last turn, in jiffies
+ * @turn_due: time of the next turn, in jiffies
+ * @sync_rate: rate chosen by the controller, in KiB/s
+ * @plan: controller state; owned by @work
+ * @scan: the target's position in the bitmap; owned by @work
+ * @pass: the target's passes over the bitmap; owned by @work
+ * @restart: restart the scan at the first bit
+ * @walk: ranges reported in P_PEERS_IN_SYNC so far
+ * @progress: progress statistics
+ * @news: a progress event for user space is due
+ * @same: blocks found equal by checksum
+ * @held: target: number of requests held back for merging into one discard
+ * @held_since: when the first was held or the last discard started, in jiffies
+ * @no_more: target: no further request will follow soon
+ * @granularity: discard granularity of our disk, in bytes
+ * @stop: request nothing more until the state changes
+ * @unsuccessful: a request was canceled or could not be allocated
+ * @csums: target: this is a checksum-based resync
+ * @unstable: target: the source does not get all writes of a Primary
+ * @crashed_source: target: the source is a crashed Primary
+ * @remember: source: the target reported the end before we had started
+ * @was_source: we were the source of the last resync on this connection, and
+ *   have not been a target since
+ * @again: replication state that starts another resync after this one, or 0
+ * @start_uuid: our current UUID at the start
+ * @written: time of the last bitmap writeout, in jiffies
+ * @rx: state of receiving the peer's bitmap; owned by the receiver
+ * @rx_open: part of the peer's bitmap has been received
+ * @rx_done: target: all of it has been received, and the resync has not started
+ * @verify: online verify state
+ *
+ * Protected by the state lock unless noted otherwise.
  */
 struct drbd_resync {
 	struct delayed_work work;
@@ -164,14 +166,16 @@ struct drbd_resync {
 };
 
 /**
- * struct drbd_flush_out - answers to P_FLUSH_REQUESTS; under the state lock
+ * struct drbd_flush_out - pending replies to P_FLUSH_REQUESTS
  * @ack: sends P_FLUSH_REQUESTS_ACK
  * @forward: sends P_FLUSH_FORWARD
- * @ack_due: Primaries that an ack is due for
- * @forward_due: targets that a request is to be forwarded to
- * @ack_sequence: for each Primary, what to send
- * @forward_sequence: for each target, what to send
- * @came: drbd_flush_came() knows of the peer
+ * @ack_due: mask of Primaries for which an ack is due
+ * @forward_due: mask of targets for which a forward is due
+ * @ack_sequence: sequence number to send, per Primary
+ * @forward_sequence: sequence number to send, per target
+ * @came: drbd_flush_came() has been called for this connection
+ *
+ * Protected by the state lock.
  */
 struct drbd_flush_out {
 	struct drbd_job ack;

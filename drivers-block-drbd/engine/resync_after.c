@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Resyncs that wait for those of other devices
+ * Ordering resyncs across devices (resync-after, max_parallel_resyncs)
  *
- * The option resync-after makes chains of devices, which may be of different resources; and
- * a host may have a limit for how many devices resync or verify at the same time.
- * What all of them do at a moment is written down; core/ finds out who has to wait, and
- * then each device whose flags are not as they should be gets them changed. A change
- * in between leads to another look.
- *
- * Source: spec/resync.md 5.4, 7.3.
+ * resync-after chains devices, possibly of different resources, and the number
+ * of devices that resync or verify at once can be limited. We snapshot all
+ * devices, let core/ decide which must pause, and update their pause flags. A
+ * state change in the meantime triggers another evaluation.
  */
 
 #include <linux/moduleparam.h>
@@ -18,9 +15,7 @@
 #include "resync.h"
 #include "volume.h"
 
-/* Devices of the host, in any order, with a reference to each; and what node each of
- * their peers is.
- */
+/* A snapshot of all devices, each referenced, and their peers' node ids. */
 struct table {
 	struct drbd_order_device *devices;
 	struct drbd_order_peer *peers;
@@ -30,7 +25,7 @@ struct table {
 	u32 max;
 };
 
-/* One look at a time. */
+/* Serializes evaluations, and changes of resync-after. */
 static DEFINE_MUTEX(looking);
 
 static unsigned int max_parallel_resyncs;
@@ -153,7 +148,6 @@ static bool any_depends(const struct table *t)
 	return false;
 }
 
-/* All devices as they are now, with a reference to each. */
 static void make_table(struct table *t)
 {
 	lockdep_assert_held(&looking);
@@ -177,14 +171,7 @@ static void free_table(struct table *t)
 	kvfree(t->devices);
 }
 
-/**
- * drbd_resync_admitted() - may a resync of a device begin at once?
- * @dev: the device
- *
- * Context: may sleep.
- *
- * Return: false if there are enough of them already.
- */
+/* Does max_parallel_resyncs allow @dev to start a resync now? */
 bool drbd_resync_admitted(struct drbd_device *dev)
 {
 	u32 limit = READ_ONCE(max_parallel_resyncs), i;
@@ -204,17 +191,10 @@ bool drbd_resync_admitted(struct drbd_device *dev)
 	return may;
 }
 
-/**
- * drbd_resync_after_begin() - begin to change what a device waits for
- * @dev: the device
- * @after: minor that it is to wait for, or DRBD_RESYNC_AFTER_NONE
- *
- * Nobody else changes any of that until drbd_resync_after_end(), or else two changes
- * together might make a circle.
- *
- * Context: may sleep.
- *
- * Return: DRBD_NO_ERROR; or why it is not possible, then nothing was begun.
+/*
+ * Check that @dev may be made to wait for the minor @after. On success
+ * (DRBD_NO_ERROR), a mutex is held until drbd_resync_after_end(), so that
+ * concurrent changes cannot form a cycle.
  */
 int drbd_resync_after_begin(struct drbd_device *dev, s32 after)
 {
@@ -237,20 +217,12 @@ int drbd_resync_after_begin(struct drbd_device *dev, s32 after)
 	}
 }
 
-/**
- * drbd_resync_after_end() - it is changed
- */
 void drbd_resync_after_end(void)
 {
 	mutex_unlock(&looking);
 }
 
-/**
- * drbd_resync_after() - let resyncs wait for others, or go on
- * @pause: something may have to wait, else something may go on
- *
- * Context: may sleep.
- */
+/* Reevaluate which resyncs must @pause, or else may resume. May sleep. */
 void drbd_resync_after(bool pause)
 {
 	u32 changed = 0, i;

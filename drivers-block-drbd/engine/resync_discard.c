@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Resync as target: blocks that are all zero at the source
+ * Resync target: blocks that are all zero on the source
  *
- * They become discards, so that a disk that stores no zeroes need not begin to. As disks
- * want large discards, what is adjacent becomes one. A block waits for that until the
- * answer about the next one comes, or none will.
- *
- * Source: spec/resync.md 4.5.
+ * These are discarded rather than written, to keep a thin volume thin. Disks
+ * prefer large discards, so adjacent blocks are merged: a block is held until
+ * the reply for the next one arrives, or no more replies are expected.
  */
 
 #include <linux/blkdev.h>
@@ -18,22 +16,20 @@
 #include "resync_io.h"
 #include "volume.h"
 
-/* After that long whole chunks of the backing device are discarded, and after that long all. */
+/* Time after which whole discard chunks, and then all blocks, are submitted. */
 #define HOLD_CHUNKS	HZ
 #define HOLD_ALL	(5 * HZ)
 
-/**
- * drbd_rs_granularity() - size of requests whose data may be all zero
- * @pd: from which peer, of which volume; with a reference to the disk
- *
- * Return: bytes, or 0 for none.
+/*
+ * Request size in bytes for thin resync, or 0 if that is not used. The caller
+ * holds a disk reference.
  */
 u32 drbd_rs_granularity(struct drbd_peer_device *pd)
 {
 	struct block_device *bdev = drbd_data_bdev(pd->dev->backing);
 	u64 max_discard = (u64)bdev_max_discard_sectors(bdev) << SECTOR_SHIFT;
 
-	/* A digest tells more. */
+	/* Checksum-based resync takes precedence. */
 	if (pd->resync.csums || !(pd->conn->link.features & DRBD_FF_THIN_RESYNC))
 		return 0;
 	return drbd_resync_discard_granularity(READ_ONCE(pd->dev->disk_conf.rs_discard_granularity),
@@ -63,7 +59,7 @@ static void fail_group(void *first)
 	group_written(first, false);
 }
 
-/* What the source says to be zero has to read zeroes here. */
+/* The range must read back as zeroes afterwards. */
 static int discard(struct drbd_device *dev, u64 sector, u32 bytes)
 {
 	struct block_device *bdev = drbd_data_bdev(dev->backing);
@@ -75,7 +71,7 @@ static int discard(struct drbd_device *dev, u64 sector, u32 bytes)
 	return drbd_discard(bdev, sector, bytes, flags);
 }
 
-/* With a reference to the first one; the others wait in its list. */
+/* Discard a merged group. Drops the reference to @first. */
 static void run(struct drbd_rs *first)
 {
 	struct drbd_device *dev = first->pd->dev;
@@ -101,7 +97,7 @@ static void run(struct drbd_rs *first)
 	drbd_volume_put_disk(dev);
 }
 
-/* Locked. The requests of @merge, which are in the list one after the other, from @first on. */
+/* Submit the consecutive requests of @merge, starting at @first. */
 static void submit(struct drbd_resync *r, struct drbd_rs *first, const struct drbd_merge *merge)
 {
 	struct drbd_rs *rs = first;
@@ -121,7 +117,7 @@ static enum drbd_merge_answer answer_of(const struct drbd_rs *rs)
 {
 	if (rs->held)
 		return DRBD_MERGE_ZEROES;
-	/* What is zero, and waits for a write that conflicts with it, may still become one. */
+	/* A zero block waiting for a conflicting write may still be merged. */
 	if (rs->over || rs->r.state == DRBD_RS_WRITING ||
 	    (rs->r.state == DRBD_RS_RECEIVED && !rs->zeroes))
 		return DRBD_MERGE_DATA;
@@ -129,8 +125,9 @@ static enum drbd_merge_answer answer_of(const struct drbd_rs *rs)
 }
 
 /*
- * A range also ends with the request @cut, if that is not NULL. Answers may come in any order,
- * and the walk stops at the first that is missing: a range behind it may still grow at its start.
+ * Merge held requests; a range also ends at @cut, if not NULL. Replies can
+ * arrive in any order, so stop at the first missing one: a range after it could
+ * still grow at its start.
  */
 static void merge_up_to(struct drbd_peer_device *pd, const struct drbd_rs *cut)
 {
@@ -168,23 +165,16 @@ static void merge_up_to(struct drbd_peer_device *pd, const struct drbd_rs *cut)
 	}
 }
 
-/**
- * drbd_rs_merge() - discard what need not wait any more
- * @pd: from which peer, of which volume; locked
- *
- * Context: any.
- */
+/* Submit the held discards that cannot grow any further. */
 void drbd_rs_merge(struct drbd_peer_device *pd)
 {
 	merge_up_to(pd, NULL);
 }
 
-/**
- * drbd_rs_discard_old() - discard what has waited for too long
- * @pd: from which peer, of which volume; not locked
- *
- * Writes on both nodes wait for requests that are held. But a discard that ends inside a chunk
- * of the backing device has to write zeroes there, which allocates the chunk of a thin volume.
+/*
+ * Submit discards that have been held for too long, as writes on both nodes
+ * wait for them. Prefer ending on a chunk boundary: a partial chunk must be
+ * zeroed, which allocates it on a thin volume.
  */
 void drbd_rs_discard_old(struct drbd_peer_device *pd)
 {
@@ -207,10 +197,7 @@ void drbd_rs_discard_old(struct drbd_peer_device *pd)
 	merge_up_to(pd, cut);
 }
 
-/**
- * drbd_rs_discard_all() - discard what waits for more, of which there will be none
- * @pd: from which peer, of which volume; not locked
- */
+/* No more requests will follow: submit all held discards. */
 void drbd_rs_discard_all(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * How a resync ends
+ * Finishing a resync
  *
- * The target finds nothing that is out of sync any more, and takes over the data
- * generation of the source. It tells so by its UUIDs and, after these, its state; from
- * that the source learns it.
- *
- * Source: spec/resync.md 4.9.
+ * When the target finds no more bits set, it adopts the source's data
+ * generation. It then sends its UUIDs followed by its state, from which the
+ * source learns that the resync is over.
  */
 
 #include <linux/blkdev.h>
@@ -24,13 +22,11 @@
 #include "survivors.h"
 #include "volume.h"
 
-/* Locked. */
 static struct drbd_state_pd *state_of(struct drbd_peer_device *pd)
 {
 	return drbd_states_pd(&pd->dev->res->st, pd->conn->node_id, pd->dev->volume);
 }
 
-/* Locked. */
 static noinline_for_stack bool source_lags(struct drbd_peer_device *pd)
 {
 	struct drbd_uuid_env env;
@@ -39,7 +35,6 @@ static noinline_for_stack bool source_lags(struct drbd_peer_device *pd)
 	return drbd_uuid_lags(&env, pd->conn->node_id);
 }
 
-/* Locked. */
 static bool outcome(struct drbd_peer_device *pd, bool flushing, struct drbd_resync_over *over,
 		    struct drbd_resync_result *result)
 {
@@ -65,7 +60,7 @@ static bool outcome(struct drbd_peer_device *pd, bool flushing, struct drbd_resy
 		.flushing = flushing,
 		.primary = st->s.old.role == DRBD_ROLE_PRIMARY,
 	};
-	/* What the target told last: it may have got good by another source meanwhile. */
+	/* Use its latest report: another source may have updated it. */
 	if (!over->target && !drbd_repl_is_verify(over->repl))
 		over->peer_disk = pd->state.disk;
 	drbd_resync_finish(over, result);
@@ -73,16 +68,15 @@ static bool outcome(struct drbd_peer_device *pd, bool flushing, struct drbd_resy
 }
 
 /**
- * struct found - what the end of a resync as target tells about other peers
- * @outdated: mask of those that are Outdated
- * @split: mask of those that there is a split brain with
+ * struct found - what finishing as target reveals about other peers
+ * @outdated: mask of peers that are Outdated
+ * @split: mask of peers with which we have a split brain
  */
 struct found {
 	u64 outdated;
 	u64 split;
 };
 
-/* Locked. */
 static void take_uuids(struct drbd_peer_device *pd, const struct drbd_resync_result *result,
 		       struct found *found)
 {
@@ -99,7 +93,6 @@ static void take_uuids(struct drbd_peer_device *pd, const struct drbd_resync_res
 		drbd_slots_obsolete(dev, drbd_uuid_obsolete(&dev->uuids, &env));
 }
 
-/* Locked. */
 static void end_paused(struct drbd_device *dev, int d)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -118,7 +111,7 @@ static void end_paused(struct drbd_device *dev, int d)
 	}
 }
 
-/* Locked. With other data, this node sees the disks of its peers in another light. */
+/* Reassess the peers' disk states against our new data generation. */
 static noinline_for_stack void judge_peers(struct drbd_device *dev, int d, u64 outdated)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -155,7 +148,7 @@ static void log_end(struct drbd_peer_device *pd, const struct drbd_resync_over *
 		drbd_err(pd, "%llu blocks failed\n", over->failed);
 }
 
-/* Makes one change of it, in which nothing else can come in between. */
+/* End the resync in a single state change. */
 static bool change(struct drbd_peer_device *pd, u64 outdated, struct drbd_resync_over *over)
 {
 	struct drbd_device *dev = pd->dev;
@@ -173,7 +166,7 @@ static bool change(struct drbd_peer_device *pd, u64 outdated, struct drbd_resync
 		return false;
 	}
 	pd->questions.n = 0;
-	/* Else each of them would ask for another resync, for ever. */
+	/* Otherwise both sides would keep requesting resyncs. */
 	if (!drbd_repl_is_verify(over->repl))
 		dev->settled &= ~drbd_node_mask(pd->conn->node_id);
 	sp = state_of(pd);
@@ -181,7 +174,7 @@ static bool change(struct drbd_peer_device *pd, u64 outdated, struct drbd_resync
 	sp->new.resync_active = false;
 	sp->new.repl = result.repl;
 	sp->new.disk = result.peer_disk;
-	/* The P_STATE that reports the end is not looked at by anything else. */
+	/* The P_STATE that reports the end is not otherwise processed. */
 	sp->new.resync_susp_peer = pd->state.aftr_isp || pd->state.user_isp;
 	st->s.dev[d].new.disk = result.disk;
 	if (result.flags & DRBD_FINISH_INHERIT)
@@ -205,7 +198,9 @@ static bool change(struct drbd_peer_device *pd, u64 outdated, struct drbd_resync
 		end_paused(dev, d);
 	if (result.flags & DRBD_FINISH_TAKE_UUIDS)
 		judge_peers(dev, d, outdated);
-	/* What a target reports is a fact, even if one more voter costs the quorum. */
+	/*
+	 * The target's report is a fact, even if a new voter costs us quorum.
+	 */
 	if (!over->target)
 		chg.flags |= DRBD_CHG_HARD;
 	rv = drbd_change_end(&chg);
@@ -214,14 +209,14 @@ static bool change(struct drbd_peer_device *pd, u64 outdated, struct drbd_resync
 	return rv >= DRBD_SS_SUCCESS;
 }
 
-/* Locked. There are writes that the node may miss, or does. */
+/* Are there writes that we still lack, or may lack? */
 static bool waits(struct drbd_peer_device *pd)
 {
 	return drbd_flush_pending(&pd->dev->res->flush) ||
 	       (!pd->resync.progress.failed && drbd_volume_out_of_sync(pd->dev, pd->conn->node_id));
 }
 
-/* The UUIDs have to be on disk before anybody is told. */
+/* Adopt the source's UUIDs, and write them out before any peer is told. */
 static bool prepare(struct drbd_peer_device *pd, struct found *found)
 {
 	struct drbd_device *dev = pd->dev;
@@ -241,7 +236,7 @@ static bool prepare(struct drbd_peer_device *pd, struct found *found)
 	return go;
 }
 
-/* The handshake tells that it is a split brain. */
+/* Reconnect, so that the handshake reports the split brain. */
 static void leave(struct drbd_resource *res, u64 nodes)
 {
 	struct drbd_connection *conn;
@@ -262,13 +257,10 @@ static void tell_last(struct drbd_peer_device *pd)
 	spin_unlock_irq(&pd->dev->res->st.lock);
 }
 
-/**
- * drbd_resync_target_over() - nothing is out of sync any more, or all that is has failed
- * @pd: from which peer, of which volume
- *
- * Does nothing if this is not the moment; the next turn tries again.
- *
- * Context: the work of the resync, with a reference to the disk.
+/*
+ * Try to finish as target, when all remaining bits, if any, have failed. If
+ * that is not possible yet, the next turn retries. Runs in the resync work,
+ * with a disk reference.
  */
 void drbd_resync_target_over(struct drbd_peer_device *pd)
 {
@@ -276,7 +268,7 @@ void drbd_resync_target_over(struct drbd_peer_device *pd)
 	struct drbd_resync_over over;
 	struct found found = {};
 
-	/* By the time that it answers the ping, the source has heard of it, and has told others. */
+	/* The ping below ensures that the source has processed this. */
 	tell_last(pd);
 	flush_delayed_work(&dev->in_sync_work);
 	if (drbd_volume_uuids_held(dev) || !drbd_ping_peer(pd->conn) ||
@@ -291,13 +283,9 @@ void drbd_resync_target_over(struct drbd_peer_device *pd)
 	drbd_helper_later(dev->res, dev, pd->conn, "after-resync-target");
 }
 
-/**
- * drbd_resync_source_over() - the target has reported the end
- * @pd: which target, of which volume
- *
- * Context: the receiver, which takes nothing meanwhile, or the work of the resync.
- *
- * Return: 0, or a negative errno for the reason to drop the connection.
+/*
+ * Finish as source, after the target has reported the end. Runs in the receiver
+ * or the resync work. An error drops the connection.
  */
 int drbd_resync_source_over(struct drbd_peer_device *pd)
 {
@@ -321,14 +309,7 @@ int drbd_resync_source_over(struct drbd_peer_device *pd)
 	return 0;
 }
 
-/**
- * drbd_verify_over() - there is nothing left to compare
- * @pd: with which peer, of which volume
- *
- * Context: may sleep.
- *
- * Return: whether that ended the verify.
- */
+/* End an online verify. Returns true if the state was changed. */
 bool drbd_verify_over(struct drbd_peer_device *pd)
 {
 	struct drbd_resync_over over;
@@ -336,7 +317,7 @@ bool drbd_verify_over(struct drbd_peer_device *pd)
 	return change(pd, 0, &over);
 }
 
-/* The node that compares has come to its end, which may be anywhere. */
+/* The verify source has finished, which it may do at any position. */
 static bool learned_verify(struct drbd_peer_device *pd, u8 before,
 			   const struct drbd_wire_state *state)
 {
@@ -358,16 +339,10 @@ static bool learned_verify(struct drbd_peer_device *pd, u8 before,
 	return true;
 }
 
-/**
- * drbd_resync_learned() - does the state of a peer say that the resync is over?
- * @pd: which peer, of which volume
- * @before: connection or replication state that it told before
- * @state: its state
- * @err: gets 0, or a negative errno for the reason to drop the connection
- *
- * Context: the receiver.
- *
- * Return: true if it does: nothing else follows from this state.
+/*
+ * Does the peer's new @state, following the replication state @before, report
+ * the end of a resync? If so, it is handled here and needs no further
+ * processing, and @err is set if the connection must be dropped.
  */
 bool drbd_resync_learned(struct drbd_peer_device *pd, u8 before,
 			 const struct drbd_wire_state *state, int *err)

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * P_FLUSH_REQUESTS: before a target ends a resync, it has to hear of all writes
+ * P_FLUSH_REQUESTS
  *
- * Source: spec/resync.md 3.7.
+ * Before a target finishes a resync, it must have learned of all writes that it
+ * missed. It asks each Primary to flush its peer acks, and waits until every
+ * peer concerned has confirmed that it has passed on the resulting
+ * P_OUT_OF_SYNC.
  */
 
 #include "../core/uuid_recv.h"
@@ -14,9 +17,9 @@
 
 #define PROTO_FLUSH	123
 
-/* ---- this node as target ---- */
+/* Resync target */
 
-/* The peers that a Primary cannot ask to answer. */
+/* The peers that this Primary cannot ask to answer. */
 static u64 unserved(struct drbd_resource *res, const struct drbd_effect *e)
 {
 	struct drbd_device *dev = xa_load(&res->devices, e->volume);
@@ -28,16 +31,11 @@ static u64 unserved(struct drbd_resource *res, const struct drbd_effect *e)
 	return drbd_uuid_unserved(&env, e->node_id);
 }
 
-/**
- * drbd_flush_effect() - do what a state change demands of flush rounds
- * @res: the resource, locked
- * @e: what
- */
 void drbd_flush_effect(struct drbd_resource *res, const struct drbd_effect *e)
 {
 	switch (e->kind) {
 	case DRBD_DO_FLUSH_ROUND:
-		/* Who answers this round need not answer those before. */
+		/* An answer to this round also covers earlier ones. */
 		res->flush.sequence++;
 		break;
 	case DRBD_DO_EXPECT_FLUSH:
@@ -51,12 +49,7 @@ void drbd_flush_effect(struct drbd_resource *res, const struct drbd_effect *e)
 	}
 }
 
-/**
- * drbd_flush_send() - send the requests of a new round
- * @res: the resource
- *
- * Context: may sleep.
- */
+/* Send P_FLUSH_REQUESTS for a new round. */
 void drbd_flush_send(struct drbd_resource *res)
 {
 	struct drbd_connection *conn;
@@ -78,9 +71,7 @@ void drbd_flush_send(struct drbd_resource *res)
 	}
 }
 
-/* ---- jobs ---- */
-
-/* Takes one of those that are due, or returns false. */
+/* Take one node from the mask @due. Returns false if it is empty. */
 static bool take_due(struct drbd_connection *conn, u64 *due, const u64 *sequence,
 		     struct drbd_wire_flush *flush)
 {
@@ -125,7 +116,7 @@ static int send_forwards(struct drbd_connection *conn, struct drbd_job *job, boo
 	return rv;
 }
 
-/* Locked. @primary has sent, or this node has passed on, all that @conn has to know. */
+/* Acknowledge that everything from @primary has been sent to @conn. */
 static void queue_ack(struct drbd_connection *conn, int primary, u64 sequence)
 {
 	struct drbd_flush_out *out = &conn->flush;
@@ -137,7 +128,6 @@ static void queue_ack(struct drbd_connection *conn, int primary, u64 sequence)
 		drbd_sender_queue(conn, &out->ack);
 }
 
-/* Locked. */
 static void queue_forward(struct drbd_connection *conn, int target, u64 sequence)
 {
 	struct drbd_flush_out *out = &conn->flush;
@@ -149,9 +139,9 @@ static void queue_forward(struct drbd_connection *conn, int target, u64 sequence
 		drbd_acks_queue(conn, &out->forward);
 }
 
-/* ---- this node as Primary ---- */
+/* Primary */
 
-/* Locked. This node is going to be the source of a peer, and waits for its bitmap. */
+/* Are we waiting for the bitmap of @node, to become its resync source? */
 static bool is_awaited(struct drbd_resource *res, int node)
 {
 	const struct drbd_state *s = &res->st.s;
@@ -165,7 +155,6 @@ static bool is_awaited(struct drbd_resource *res, int node)
 	return false;
 }
 
-/* Locked. */
 static void answer(struct drbd_resource *res)
 {
 	struct drbd_connection *conn;
@@ -191,12 +180,7 @@ static void answer(struct drbd_resource *res)
 	}
 }
 
-/**
- * drbd_resync_covered() - more peer acks are on their way to all who are due them
- * @res: the resource
- *
- * Context: any.
- */
+/* &drbd_resource.covered has advanced: answer the rounds that it completes. */
 void drbd_resync_covered(struct drbd_resource *res)
 {
 	unsigned long irq;
@@ -206,7 +190,6 @@ void drbd_resync_covered(struct drbd_resource *res)
 	spin_unlock_irqrestore(&res->st.lock, irq);
 }
 
-/* Locked. */
 static u64 connected(struct drbd_resource *res)
 {
 	const struct drbd_state *s = &res->st.s;
@@ -221,10 +204,7 @@ static u64 connected(struct drbd_resource *res)
 	return nodes;
 }
 
-/**
- * drbd_resync_published() - the state has changed
- * @res: the resource, locked
- */
+/* Update the flush rounds after a state change. */
 void drbd_resync_published(struct drbd_resource *res)
 {
 	u64 nodes = connected(res);
@@ -243,15 +223,7 @@ void drbd_resync_published(struct drbd_resource *res)
 	drbd_peer_ack_held(res);
 }
 
-/**
- * drbd_flush_packet_got() - P_FLUSH_REQUESTS or P_FLUSH_REQUESTS_ACK
- * @conn: from whom
- * @p: the packet
- *
- * Context: the receiver.
- *
- * Return: 0.
- */
+/* Handle P_FLUSH_REQUESTS or P_FLUSH_REQUESTS_ACK. */
 int drbd_flush_packet_got(struct drbd_connection *conn, struct drbd_packet *p)
 {
 	const struct drbd_wire_flush *flush = &p->body.flush;
@@ -271,9 +243,8 @@ int drbd_flush_packet_got(struct drbd_connection *conn, struct drbd_packet *p)
 	return 0;
 }
 
-/* ---- this node as one that passes on ---- */
+/* Intermediate node */
 
-/* Locked. */
 static u64 shaking_hands(struct drbd_resource *res)
 {
 	const struct drbd_state *s = &res->st.s;
@@ -288,16 +259,9 @@ static u64 shaking_hands(struct drbd_resource *res)
 	return nodes;
 }
 
-/**
- * drbd_flush_forward_got() - P_FLUSH_FORWARD
- * @conn: from which Primary; locked
- * @flush: the packet
- *
- * All that followed from earlier peer acks of that Primary has to be queued by now.
- *
- * Context: softirq.
- *
- * Return: 0.
+/*
+ * Handle P_FLUSH_FORWARD from a Primary, in softirq context. All packets that
+ * result from its earlier peer acks must already be queued.
  */
 int drbd_flush_forward_got(struct drbd_connection *conn, const struct drbd_wire_flush *flush)
 {
@@ -312,10 +276,6 @@ int drbd_flush_forward_got(struct drbd_connection *conn, const struct drbd_wire_
 	return 0;
 }
 
-/**
- * drbd_flush_down() - a connection is cleaned up
- * @conn: the connection, locked
- */
 void drbd_flush_down(struct drbd_connection *conn)
 {
 	struct drbd_resource *res = conn->res;

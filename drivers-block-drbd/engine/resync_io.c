@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Requests of a resync or a verify: what both nodes have in common
+ * Resync and verify requests: code common to both sides
  *
- * A request is changed by events, under the state lock. What has to sleep is done by a
- * work item or by a job of the sender, each of which has a reference; so the end of a
- * request need not wait for them, nor they for it.
- *
- * Source: spec/resync.md 4.
+ * A request is driven by events under the state lock. Steps that sleep run in a
+ * work item or a sender job, which holds its own reference, so a request can
+ * end independently of them.
  */
 
 #include <linux/mempool.h>
@@ -20,8 +18,9 @@
 #define POOL_MIN	256
 
 /*
- * Requests that a peer may have here beyond what max-buffers lets it have in flight and
- * unwritten. A target acknowledges up to 128 MiB of deallocated blocks together.
+ * Requests that a peer may have here beyond what max-buffers allows in flight
+ * and unwritten. A target acknowledges up to 128 MiB of deallocated blocks at
+ * once.
  */
 #define EXTRA_REQUESTS	(2 * SZ_128M / SZ_4K)
 
@@ -29,11 +28,6 @@ static struct workqueue_struct *wq;
 static struct kmem_cache *cache;
 static mempool_t *pool;
 
-/**
- * drbd_rs_pool_init() - make the pool of requests
- *
- * Return: 0, or -ENOMEM.
- */
 int drbd_rs_pool_init(void)
 {
 	wq = alloc_workqueue("drbd_resync", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
@@ -46,9 +40,6 @@ int drbd_rs_pool_init(void)
 	return -ENOMEM;
 }
 
-/**
- * drbd_rs_pool_exit() - undo drbd_rs_pool_init()
- */
 void drbd_rs_pool_exit(void)
 {
 	mempool_destroy(pool);
@@ -64,12 +55,7 @@ static void run_work(struct work_struct *work)
 	rs->run(rs);
 }
 
-/**
- * drbd_rs_alloc() - get memory for a request
- * @gfp: how
- *
- * Return: the request, not yet part of anything; NULL if @gfp does not allow to wait.
- */
+/* Fails only if @gfp cannot block. */
 struct drbd_rs *drbd_rs_alloc(gfp_t gfp)
 {
 	struct drbd_rs *rs = mempool_alloc(pool, gfp);
@@ -84,10 +70,7 @@ struct drbd_rs *drbd_rs_alloc(gfp_t gfp)
 	return rs;
 }
 
-/**
- * drbd_rs_discard() - give back a request that was not used
- * @rs: the request
- */
+/* Free a request that was never passed to drbd_rs_add(). */
 void drbd_rs_discard(struct drbd_rs *rs)
 {
 	mempool_free(rs, pool);
@@ -105,15 +88,7 @@ static struct list_head *list_of(struct drbd_peer_device *pd, enum drbd_interval
 	}
 }
 
-/**
- * drbd_rs_add() - make a request part of a resync or a verify
- * @rs: the request
- * @pd: which peer, of which volume; locked
- * @kind: of a target, a source, or a verify
- * @sector: where it begins
- * @bytes: its size
- * @id: number that packets have
- */
+/* Initialize @rs and add it to the list for @kind. @id is its block_id. */
 void drbd_rs_add(struct drbd_rs *rs, struct drbd_peer_device *pd, enum drbd_interval_kind kind,
 		 u64 sector, u32 bytes, u64 id)
 {
@@ -127,23 +102,13 @@ void drbd_rs_add(struct drbd_rs *rs, struct drbd_peer_device *pd, enum drbd_inte
 	pd->dev->requests++;
 }
 
-/**
- * drbd_rs_set_pending() - note whether a request waits for the peer, for the statistics
- * @rs: the request, locked
- * @pending: it does
- */
+/* Account whether @rs waits for the peer, for the statistics. */
 void drbd_rs_set_pending(struct drbd_rs *rs, bool pending)
 {
 	rs->pd->resync.pending += pending - rs->pending;
 	rs->pending = pending;
 }
 
-/**
- * drbd_rs_put() - drop a reference to a request
- * @rs: the request, locked
- *
- * Context: any.
- */
 void drbd_rs_put(struct drbd_rs *rs)
 {
 	struct drbd_peer_device *pd = rs->pd;
@@ -165,16 +130,7 @@ void drbd_rs_put(struct drbd_rs *rs)
 		wake_up_all(&dev->res->st.wait);
 }
 
-/**
- * drbd_rs_find() - find the request that a packet is about
- * @pd: which peer, of which volume; locked
- * @kind: of a target, a source, or a verify
- * @sector: where it begins
- * @bytes: its size
- * @id: number of the packet
- *
- * Return: the request, or NULL.
- */
+/* Look up the request that a packet refers to, under the state lock. */
 struct drbd_rs *drbd_rs_find(struct drbd_peer_device *pd, enum drbd_interval_kind kind,
 			     u64 sector, u32 bytes, u64 id)
 {
@@ -191,13 +147,7 @@ struct drbd_rs *drbd_rs_find(struct drbd_peer_device *pd, enum drbd_interval_kin
 	return NULL;
 }
 
-/**
- * drbd_rs_work() - have something done for a request that may sleep
- * @rs: the request, locked
- * @run: does it, and drops a reference then
- *
- * Context: any.
- */
+/* Call @run from a workqueue, with a reference that it must drop. */
 void drbd_rs_work(struct drbd_rs *rs, void (*run)(struct drbd_rs *rs))
 {
 	rs->refs++;
@@ -220,15 +170,11 @@ static void feed_starved(struct drbd_peer_device *pd)
 	}
 }
 
-/**
- * drbd_rs_get_pages() - like drbd_rs_work(), once max-buffers allows pages for a request
- * @rs: the request, locked
- * @run: allocates them and reads the block
- *
- * The request waits, not the receiver: two receivers that wait for each other's senders would
- * deadlock. Pages come back when the disk and the sender are done, without help of the receiver.
- *
- * Context: any.
+/*
+ * Like drbd_rs_work(), but only once max-buffers allows @run to allocate the
+ * pages. The request waits rather than the receiver, as two receivers waiting
+ * for each other's senders would deadlock. Pages are freed by the disk and the
+ * sender, without the receiver's help.
  */
 void drbd_rs_get_pages(struct drbd_rs *rs, void (*run)(struct drbd_rs *rs))
 {
@@ -238,12 +184,7 @@ void drbd_rs_get_pages(struct drbd_rs *rs, void (*run)(struct drbd_rs *rs))
 	feed_starved(rs->pd);
 }
 
-/**
- * drbd_rs_put_pages() - undo drbd_rs_get_pages(), unless that was done
- * @rs: the request, locked
- *
- * Context: any.
- */
+/* Undo drbd_rs_get_pages(), under the state lock. May be called repeatedly. */
 void drbd_rs_put_pages(struct drbd_rs *rs)
 {
 	rs->pd->resync.pages -= rs->pages;
@@ -251,12 +192,7 @@ void drbd_rs_put_pages(struct drbd_rs *rs)
 	feed_starved(rs->pd);
 }
 
-/**
- * drbd_rs_too_many() - has a peer more requests here than a resync or a verify needs?
- * @pd: which peer, of which volume; locked
- *
- * Return: true if further ones have to be cancelled.
- */
+/* Does the peer have more requests here than any resync or verify needs? */
 bool drbd_rs_too_many(struct drbd_peer_device *pd)
 {
 	return pd->resync.requests >
@@ -281,13 +217,7 @@ static int send_ack(struct drbd_connection *conn, struct drbd_job *job, bool can
 	return rv;
 }
 
-/**
- * drbd_rs_ack() - answer on the control stream
- * @rs: the request, locked
- * @number: of the packet
- *
- * Context: any.
- */
+/* Queue the control stream reply @number for @rs. */
 void drbd_rs_ack(struct drbd_rs *rs, u16 number)
 {
 	rs->number = number;
@@ -296,12 +226,7 @@ void drbd_rs_ack(struct drbd_rs *rs, u16 number)
 		rs->refs++;
 }
 
-/**
- * drbd_rs_bits() - how many blocks of a request are out of sync?
- * @rs: the request
- *
- * Return: the number.
- */
+/* Number of out-of-sync bits in the range of @rs. */
 u64 drbd_rs_bits(struct drbd_rs *rs)
 {
 	struct drbd_device *dev = rs->pd->dev;
@@ -317,16 +242,10 @@ u64 drbd_rs_bits(struct drbd_rs *rs)
 	return bits;
 }
 
-/**
- * drbd_rs_submit() - send the data of a request to the disk, or get it from there
- * @rs: the request, with a bio for its data
- * @opf: what to do
- * @done: called when it is done, with the request as private data; drops the reference
- *	to the disk
- *
- * Context: may sleep.
- *
- * Return: false if there is no disk any more, or the request is not for it.
+/*
+ * Submit @rs->bio. @done finds @rs in bi_private, and must drop the disk
+ * reference. Returns false, without calling @done, if there is no disk, the
+ * request is misaligned, or a read has lost its connection.
  */
 bool drbd_rs_submit(struct drbd_rs *rs, blk_opf_t opf, bio_end_io_t *done)
 {
@@ -335,7 +254,7 @@ bool drbd_rs_submit(struct drbd_rs *rs, blk_opf_t opf, bio_end_io_t *done)
 
 	if ((!op_is_write(opf) && !READ_ONCE(rs->pd->conn->out.up)) || !drbd_volume_get_disk(dev))
 		return false;
-	/* The error of a misaligned bio would be blamed on the disk. */
+	/* A misaligned bio would fail, and look like a disk error. */
 	if (!IS_ALIGNED(rs->iv.first << SECTOR_SHIFT | rs->bytes,
 			bdev_logical_block_size(drbd_data_bdev(dev->backing)))) {
 		drbd_volume_put_disk(dev);
@@ -352,16 +271,7 @@ bool drbd_rs_submit(struct drbd_rs *rs, blk_opf_t opf, bio_end_io_t *done)
 	return true;
 }
 
-/**
- * drbd_rs_throttled() - has a request to wait, because applications are busy?
- * @pd: with which peer, of which volume; locked
- *
- * They are if they read or write the backing device, on this node or from a peer.
- *
- * Context: any.
- *
- * Return: whether it has to.
- */
+/* Must resync yield to application I/O, local or from a peer (c-min-rate)? */
 bool drbd_rs_throttled(struct drbd_peer_device *pd)
 {
 	struct drbd_resync *r = &pd->resync;
@@ -388,7 +298,7 @@ bool drbd_rs_throttled(struct drbd_peer_device *pd)
 	return drbd_resync_throttle(pd->conf.c_min_rate, &load, &dev->busy_at);
 }
 
-/* With a reference, that what follows gets. */
+/* Hand the caller's reference on to @rs->then. */
 static void was_read(struct drbd_rs *rs, bool failed)
 {
 	struct drbd_states *st = &rs->pd->dev->res->st;
@@ -423,13 +333,10 @@ static void read_block(struct drbd_rs *rs)
 		was_read(rs, true);
 }
 
-/**
- * drbd_rs_read() - read the block of a request, to look at it
- * @rs: the request, locked
- * @then: called when &drbd_rs.bio has it, or &drbd_rs.failed is set; may sleep, frees the
- *	bio, calls drbd_rs_put_pages(), and drops a reference then
- *
- * Context: any.
+/*
+ * Read the block of @rs, under the state lock. @then is called from a workqueue
+ * with @rs->bio or @rs->failed set. It must free the bio, call
+ * drbd_rs_put_pages() and drop a reference.
  */
 void drbd_rs_read(struct drbd_rs *rs, void (*then)(struct drbd_rs *rs))
 {
@@ -437,11 +344,9 @@ void drbd_rs_read(struct drbd_rs *rs, void (*then)(struct drbd_rs *rs))
 	drbd_rs_get_pages(rs, read_block);
 }
 
-/**
- * drbd_rs_disk_error() - the disk failed a request
- * @dev: the device, with a reference to its disk; not locked
- *
- * Context: any.
+/*
+ * Apply on-io-error to a failed resync I/O. The caller holds a disk reference,
+ * but not the state lock.
  */
 void drbd_rs_disk_error(struct drbd_device *dev)
 {
@@ -449,12 +354,9 @@ void drbd_rs_disk_error(struct drbd_device *dev)
 		drbd_volume_disk_error(dev);
 }
 
-/**
- * drbd_rs_take_dagtag() - up to which writes has a peer to wait with a request?
- * @pd: the peer device, its resource locked
- * @want: gets the answer
- *
- * Return: false if that cannot be told, since two Primaries write.
+/*
+ * Determine the dagtag that the peer must have reached before it answers a
+ * request. Returns false if there is none because two Primaries are writing.
  */
 bool drbd_rs_take_dagtag(struct drbd_peer_device *pd, struct drbd_resync_dagtag *want)
 {
@@ -484,13 +386,7 @@ bool drbd_rs_take_dagtag(struct drbd_peer_device *pd, struct drbd_resync_dagtag 
 					primaries, dagtags, want);
 }
 
-/**
- * drbd_rs_dagtag_waits() - has a request of a peer to wait for writes of a third node?
- * @res: the resource, locked
- * @want: for which ones
- *
- * Return: whether it has.
- */
+/* Must a peer's request still wait for the writes in @want? */
 bool drbd_rs_dagtag_waits(struct drbd_resource *res, const struct drbd_resync_dagtag *want)
 {
 	struct drbd_connection *conn = NULL;

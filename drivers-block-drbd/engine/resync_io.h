@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Requests of a resync: what target and source have in common
+ * Resync and verify requests
  */
 #ifndef DRBD_ENGINE_RESYNC_IO_H
 #define DRBD_ENGINE_RESYNC_IO_H
@@ -13,39 +13,41 @@
 struct bio;
 
 /**
- * struct drbd_rs - a request of a resync or a verify; under the state lock
- * @r: how far it is; of a resync
- * @pd: the peer, and the volume; stays as long as there are requests
- * @entry: in a list of &struct drbd_resync
- * @parked: in &drbd_resource.parked while it waits for a dagtag, in &drbd_resync.delayed
- *	while it waits since applications are busy, else empty
- * @starved: in &drbd_resync.starved
- * @pages: what it adds to &drbd_resync.pages
- * @unwritten: what it adds to &drbd_resync.unwritten
- * @iv: its interval; also has the sectors and the number that packets have
+ * struct drbd_rs - a resync or verify request
+ * @r: request state; resync only
+ * @pd: peer device; pinned while it has requests
+ * @entry: entry in a list of &struct drbd_resync
+ * @parked: entry in &drbd_resource.parked while waiting for a dagtag, or in
+ *   &drbd_resync.delayed while throttled; else empty
+ * @starved: entry in &drbd_resync.starved
+ * @pages: its share of &drbd_resync.pages
+ * @unwritten: its share of &drbd_resync.unwritten
+ * @iv: its interval, which also holds the sectors and the block_id
  * @job: sends a packet
- * @work: what needs a context that may sleep
- * @run: what @work does
- * @then: what it does when the block was read, see drbd_rs_read()
- * @bio: its data, if it has any at the moment
- * @bytes: its size
- * @number: of the packet that @job sends
- * @want: writes that the answer has to include
- * @digest: of the other node
- * @digest_size: bytes of it
- * @group: requests that are discarded together
- * @thin: source: the data need not be sent if it is all zero; target: it was asked for so
+ * @work: runs @run in process context
+ * @run: see drbd_rs_work()
+ * @then: see drbd_rs_read()
+ * @bio: payload, or NULL
+ * @bytes: size
+ * @number: type of the packet that @job sends
+ * @want: writes that the reply must include
+ * @digest: the peer's digest, or the one to send
+ * @digest_size: size of @digest in bytes
+ * @group: requests merged into one discard
+ * @thin: an all-zero block may be answered without data
  * @zeroes: the data is all zero
- * @held: target: it waits to be discarded together with others
- * @equal: source: the digest is that of the data here
- * @result: of a verify: what is to be told
- * @refs: users: the list, @job, @work or the disk
- * @counted: it is a request of this node, and counts as in flight
- * @pending: it counts in &drbd_resync.pending
- * @over: target, verify: it is done, but one before it may not be
- * @own: of a verify: this node compares
- * @failed: it could not be read, see drbd_rs_read()
- * @stale: of a verify that is over
+ * @held: target: held back for merging into a discard
+ * @equal: source: @digest matches our data
+ * @result: verify: the result to send
+ * @refs: references held by the list, @job, @work and the disk
+ * @counted: our own request, counted in &drbd_resync.in_flight
+ * @pending: counted in &drbd_resync.pending
+ * @over: target, verify: finished, but an earlier request may not be
+ * @own: verify: we do the comparison
+ * @failed: the read of drbd_rs_read() failed
+ * @stale: belongs to a verify that has ended
+ *
+ * Protected by the state lock.
  */
 struct drbd_rs {
 	struct drbd_rs_request r;

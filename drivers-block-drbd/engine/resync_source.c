@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Resync as source: what the target asks for is read, sent, and locked until it is written
+ * Resync source
  *
- * Source: spec/resync.md 4.4.
+ * Each requested block is read and sent, and stays locked against writes until
+ * the target has written it.
  */
 
 #include <linux/bio.h>
@@ -18,7 +19,7 @@
 #include "volume.h"
 
 #define PROTO_OWN_IDS	122
-/* A throttled turn serves at least that fraction of the delayed requests. */
+/* A throttled turn serves at least 1/THROTTLE_TURNS of the delayed requests. */
 #define THROTTLE_TURNS	64
 
 static int source_event(struct drbd_rs *rs, enum drbd_rs_event event);
@@ -47,7 +48,7 @@ static struct drbd_rs_source source_ctx(struct drbd_rs *rs)
 	source.thin = rs->thin;
 	source.zeroes = rs->zeroes;
 	source.wait_dagtag = drbd_rs_dagtag_waits(res, &rs->want);
-	/* Older peers lock extents of 128 MiB of the activity log against resync. */
+	/* Older peers lock 128 MiB resync extents against the activity log. */
 	source.al_active = !source.dagtags &&
 		drbd_extents_active(pd->dev, round_down(rs->iv.first, (u64)SZ_128M >> SECTOR_SHIFT),
 				    SZ_128M);
@@ -117,7 +118,7 @@ static bool all_zero(struct bio *bio)
 	return zero;
 }
 
-/* The target has sent the digest of what it has, or can do without zeroes. */
+/* The target sent a digest, or accepts a reply without all-zero data. */
 static void examine(struct drbd_rs *rs)
 {
 	u8 digest[DRBD_WIRE_MAX_DIGEST];
@@ -213,7 +214,7 @@ static void park(struct drbd_rs *rs)
 		list_add_tail(&rs->parked, &rs->pd->dev->res->parked);
 }
 
-/* Long enough for some requests of applications. */
+/* Delay the request by one turn, to let application I/O through. */
 static void delay(struct drbd_rs *rs)
 {
 	struct drbd_resync *r = &rs->pd->resync;
@@ -236,16 +237,17 @@ static bool primary(struct drbd_connection *conn)
 	return c >= 0 && conn->res->st.s.conn[c].old.peer_role == DRBD_ROLE_PRIMARY;
 }
 
-/* A Primary asks for what it needs itself. */
+/* A Primary target needs the data for its own I/O: never throttle it. */
 static bool throttled(struct drbd_peer_device *pd)
 {
 	return !primary(pd->conn) && drbd_rs_throttled(pd);
 }
 
 /*
- * How many delayed requests may go on in this turn. While applications are busy that is one:
- * to delay all by the same time would not slow down a target that keeps many in flight. A long
- * queue gets more, because writes at the target may be waiting for its requests.
+ * How many delayed requests may proceed in this turn. While applications are
+ * busy, normally one: delaying all equally would not slow down a target that
+ * keeps many in flight. A long queue gets more, because writes on the target
+ * may be waiting for these requests.
  */
 static size_t to_release(struct drbd_peer_device *pd)
 {
@@ -260,12 +262,7 @@ static size_t to_release(struct drbd_peer_device *pd)
 	return throttled(pd) ? DIV_ROUND_UP(n, THROTTLE_TURNS) : n;
 }
 
-/**
- * drbd_rs_undelay() - let requests of a peer go on that applications were first of
- * @pd: which peer, of which volume
- *
- * Context: the work of the resync.
- */
+/* Release delayed requests. Runs in the resync work. */
 void drbd_rs_undelay(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
@@ -325,7 +322,7 @@ static void release(struct drbd_rs *rs)
 	drbd_rs_put(rs);
 }
 
-/* At most one of the actions leads to another event. */
+/* At most one of the actions triggers another event. */
 static void act(struct drbd_rs *rs, int actions)
 {
 	change_bits(rs, actions);
@@ -351,7 +348,7 @@ static void act(struct drbd_rs *rs, int actions)
 		release(rs);
 }
 
-/* Locked. With DRBD_RS_RELEASE in the result the request may be gone. */
+/* If the result has DRBD_RS_RELEASE, @rs may have been freed. */
 static int source_event(struct drbd_rs *rs, enum drbd_rs_event event)
 {
 	struct drbd_rs_source ctx = source_ctx(rs);
@@ -362,10 +359,6 @@ static int source_event(struct drbd_rs *rs, enum drbd_rs_event event)
 	return actions;
 }
 
-/**
- * drbd_rs_source_lost() - the connection of a request is lost
- * @rs: the request, locked
- */
 void drbd_rs_source_lost(struct drbd_rs *rs)
 {
 	source_event(rs, DRBD_RS_LOST);
@@ -378,15 +371,7 @@ static int bad_request(struct drbd_peer_device *pd, struct drbd_packet *p)
 	return -EPROTO;
 }
 
-/**
- * drbd_rs_got_request() - the target asks for a block
- * @pd: which peer, of which volume
- * @p: the packet
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno for the reason to drop the connection.
- */
+/* Handle a resync request. An error drops the connection. */
 int drbd_rs_got_request(struct drbd_peer_device *pd, struct drbd_packet *p)
 {
 	const struct drbd_wire_block *b = &p->body.block;
@@ -412,7 +397,7 @@ int drbd_rs_got_request(struct drbd_peer_device *pd, struct drbd_packet *p)
 	memcpy(rs->digest, p->tail, p->tail_len);
 	ctx = source_ctx(rs);
 	ctx.full = drbd_rs_too_many(pd);
-	/* Data must overtake neither earlier requests nor the P_STATE that says SyncSource. */
+	/* Don't overtake earlier requests, or the P_STATE with SyncSource. */
 	ctx.throttled = !list_empty(&pd->resync.delayed) || throttled(pd) ||
 			(ctx.repl == DRBD_R_SYNC_SOURCE && pd->resync.announced != ctx.repl);
 	actions = drbd_rs_source_accept(&rs->r, &ctx);
@@ -421,16 +406,7 @@ int drbd_rs_got_request(struct drbd_peer_device *pd, struct drbd_packet *p)
 	return 0;
 }
 
-/**
- * drbd_rs_got_ack() - the target has written a block, or failed to
- * @pd: which peer, of which volume; locked
- * @event: what it is
- * @b: the packet
- *
- * Context: softirq.
- *
- * Return: 0, or -EPROTO.
- */
+/* Handle the target's ack for a block, in softirq context. */
 int drbd_rs_got_ack(struct drbd_peer_device *pd, enum drbd_rs_event event,
 		    const struct drbd_wire_block *b)
 {
@@ -444,7 +420,6 @@ int drbd_rs_got_ack(struct drbd_peer_device *pd, enum drbd_rs_event event,
 	return -EPROTO;
 }
 
-/* Locked. */
 static void unpark(struct drbd_rs *rs, bool lost)
 {
 	list_del_init(&rs->parked);
@@ -454,14 +429,9 @@ static void unpark(struct drbd_rs *rs, bool lost)
 		source_event(rs, lost ? DRBD_RS_DAGTAG_LOST : DRBD_RS_FREE);
 }
 
-/**
- * drbd_resync_dagtag() - the position in the stream of a node has advanced
- * @res: the resource, locked
- * @node: the node
- *
- * To be called when the interval of the write is in the tree.
- *
- * Context: any.
+/*
+ * The dagtag of @node has advanced: release the requests that waited for it.
+ * The interval of the new write must already be in the tree.
  */
 void drbd_resync_dagtag(struct drbd_resource *res, int node)
 {
@@ -476,11 +446,7 @@ void drbd_resync_dagtag(struct drbd_resource *res, int node)
 		unpark(rs, false);
 }
 
-/**
- * drbd_rs_dagtag_lost() - a node whose writes were waited for is gone
- * @res: the resource, locked
- * @node: the node
- */
+/* @node is lost: release the requests that waited for its writes. */
 void drbd_rs_dagtag_lost(struct drbd_resource *res, int node)
 {
 	struct drbd_rs *rs, *next;

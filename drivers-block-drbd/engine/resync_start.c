@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * How a resync starts
+ * Starting a resync
  *
- * Both nodes start on their own, after bitmaps were exchanged or all bits were set.
- *
- * Source: spec/resync.md 3.4.
+ * Each node starts independently, after the bitmaps have been exchanged or all
+ * bits have been set.
  */
 
 #include <linux/random.h>
@@ -44,12 +43,9 @@ static bool is_in(struct drbd_peer_device *pd, enum drbd_repl repl)
 	return is;
 }
 
-/**
- * drbd_resync_full() - set all bits for a resync of everything
- * @pd: with which peer, of which volume
- * @target: this node is the target: nobody has what is here
- *
- * Context: the work of the resync.
+/*
+ * Set all bits for a full resync. A target sets them for every peer, as its
+ * data is about to be replaced. Runs in the resync work.
  */
 void drbd_resync_full(struct drbd_peer_device *pd, bool target)
 {
@@ -73,7 +69,6 @@ void drbd_resync_full(struct drbd_peer_device *pd, bool target)
 	spin_unlock_irq(&st->lock);
 }
 
-/* Locked. */
 static bool other_target(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
@@ -97,7 +92,6 @@ static u8 pause_reasons(const struct drbd_pd_vals *v)
 	       (v->resync_susp_max_parallel ? DRBD_PAUSE_PARALLEL : 0);
 }
 
-/* Locked. */
 static enum drbd_repl first_state(struct drbd_peer_device *pd, bool target, bool admitted,
 				  u32 *flags)
 {
@@ -124,7 +118,6 @@ static enum drbd_repl first_state(struct drbd_peer_device *pd, bool target, bool
 	return drbd_resync_start(&first, flags);
 }
 
-/* Locked. */
 static bool use_csums(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
@@ -138,8 +131,9 @@ static bool use_csums(struct drbd_peer_device *pd)
 				     sp->old.reconcile_running);
 }
 
-/* Locked. If each of several nodes were a source of the next, they would go on to repeat what
- * they tell each other.
+/*
+ * Clear was_source on becoming a target. Otherwise a cycle of sources would
+ * relay P_PEERS_IN_SYNC forever.
  */
 static void forget_targets(struct drbd_device *dev)
 {
@@ -156,7 +150,7 @@ static void forget_targets(struct drbd_device *dev)
 	rcu_read_unlock();
 }
 
-/* Locked, and in one of the states of a target. */
+/* Set up the target side, once the replication state has changed. */
 static void became_target(struct drbd_peer_device *pd, u32 flags)
 {
 	struct drbd_device *dev = pd->dev;
@@ -189,7 +183,6 @@ static void log_start(struct drbd_peer_device *pd, bool target)
 		  target ? "target" : "source", bits << (pd->dev->bm.layout.shift - 10), bits);
 }
 
-/* Locked. */
 static enum drbd_resync_start_step next_step(struct drbd_peer_device *pd)
 {
 	struct drbd_resource *res = pd->dev->res;
@@ -210,7 +203,7 @@ static enum drbd_resync_start_step next_step(struct drbd_peer_device *pd)
 	return drbd_resync_start_step(&at);
 }
 
-/* With the reference to the disk. */
+/* The caller holds a disk reference. */
 static void begin(struct drbd_peer_device *pd, bool target)
 {
 	struct drbd_device *dev = pd->dev;
@@ -223,21 +216,21 @@ static void begin(struct drbd_peer_device *pd, bool target)
 	bool source_84 = !target && drbd_conn_is_84(pd->conn);
 	bool admitted = drbd_resync_admitted(dev);
 
-	/* So that a resync that has to wait for another device begins paused. */
+	/* A resync that depends on another device must start paused. */
 	if (READ_ONCE(dev->disk_conf.resync_after) != DRBD_NO_MINOR)
 		drbd_resync_after(true);
 	if (source_84)
 		drbd_sync_uuid_create(pd);
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "start-resync";
-	/* As a source it may have served the whole resync since it was asked. */
+	/* As source, we may have served the whole resync in the meantime. */
 	if (next_step(pd) == DRBD_START_IGNORE) {
 		drbd_change_cancel(&chg);
 		return;
 	}
 	sp = drbd_states_pd(st, pd->conn->node_id, dev->volume);
 	sp->new.repl = first_state(pd, target, admitted, &flags);
-	/* Or it would not stay paused. */
+	/* Otherwise it would not stay paused. */
 	if (!target && other_target(pd))
 		sp->new.resync_susp_other_c = true;
 	if (!admitted)
@@ -274,7 +267,7 @@ static void begin(struct drbd_peer_device *pd, bool target)
 		drbd_resync_source_over(pd);
 }
 
-/* Returns false if the helper objects. */
+/* Run the before-resync helper. Returns false if it vetoes the resync. */
 static bool call_helper(struct drbd_peer_device *pd, bool target)
 {
 	int code = drbd_helper(pd->dev->res, pd->dev, pd->conn,
@@ -300,13 +293,9 @@ void drbd_resync_start_target(struct drbd_peer_device *pd)
 		begin(pd, true);
 }
 
-/**
- * drbd_resync_direct() - start a resync for which both nodes have set the same bits
- * @pd: with which peer, of which volume; locked
- * @target: as target, else as source
- * @ms: in that many milliseconds
- *
- * Context: any.
+/*
+ * Start a resync in @ms milliseconds, without a bitmap exchange: both nodes
+ * have set the same bits.
  */
 void drbd_resync_direct(struct drbd_peer_device *pd, bool target, unsigned int ms)
 {
@@ -320,10 +309,9 @@ void drbd_resync_direct(struct drbd_peer_device *pd, bool target, unsigned int m
 	drbd_resync_kick(pd, ms);
 }
 
-/* Locked. */
 static bool postponed(struct drbd_peer_device *pd, enum drbd_repl repl)
 {
-	/* A peer that has started already need not wait for this node. */
+	/* A peer that has already started need not wait for us. */
 	const struct drbd_resync_due due = {
 		.from_ahead = repl == DRBD_R_AHEAD,
 		.rs_pending = repl == DRBD_R_AHEAD ? pd->resync.requests : 0,
@@ -335,7 +323,7 @@ static bool postponed(struct drbd_peer_device *pd, enum drbd_repl repl)
 	       (time_before(jiffies, pd->resync.start_due) || drbd_resync_postponed(&due));
 }
 
-/* Locked. Puts the start off if need be. */
+/* Like next_step(), but reschedules the start if it has to wait. */
 static enum drbd_resync_start_step due_step(struct drbd_peer_device *pd)
 {
 	const struct drbd_states *st = &pd->dev->res->st;
@@ -358,12 +346,7 @@ static enum drbd_resync_start_step due_step(struct drbd_peer_device *pd)
 	return step;
 }
 
-/**
- * drbd_resync_begin() - both bitmaps are known, or all bits are set
- * @pd: with which peer, of which volume
- *
- * Context: the work of the resync.
- */
+/* Start the resync, once the bitmap is complete. Runs in the resync work. */
 void drbd_resync_begin(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
@@ -390,7 +373,7 @@ void drbd_resync_begin(struct drbd_peer_device *pd)
 		drbd_volume_put_disk(pd->dev);
 	}
 	spin_lock_irq(&st->lock);
-	/* Unless it is put off, or there is another one to start by now. */
+	/* Unless the start was postponed, or another one is now pending. */
 	if (!(pd->resync.todo & DRBD_RESYNC_START)) {
 		pd->resync.start_direct = false;
 		pd->resync.remember = false;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Resync as target: which blocks to request, and what becomes of each request
- *
- * Source: spec/resync.md 4.2, 4.3.
+ * Resync target: choosing blocks to request, and the life cycle of a request
  */
 
 #include "../core/state_predicates.h"
@@ -32,8 +30,6 @@ static enum drbd_repl repl_of(struct drbd_peer_device *pd)
 
 	return sp ? sp->old.repl : DRBD_R_OFF;
 }
-
-/* ---- one request ---- */
 
 static struct drbd_rs_target target_ctx(struct drbd_rs *rs)
 {
@@ -75,7 +71,7 @@ static int send_request(struct drbd_connection *conn, struct drbd_job *job, bool
 		number = DRBD_P_RS_CSUM_DAGTAG_REQ;
 	else if (rs->thin)
 		number = DRBD_P_RS_THIN_DAGTAG_REQ;
-	/* Nothing of it is needed for what is sent: the answer may come before this returns. */
+	/* The reply may arrive before we return; don't use rs after this. */
 	drbd_rs_put(rs);
 	spin_unlock_irq(&res->st.lock);
 	if (!known) {
@@ -88,7 +84,7 @@ static int send_request(struct drbd_connection *conn, struct drbd_job *job, bool
 	return rv;
 }
 
-/* What cannot be read here is asked for as if it was unknown. */
+/* If our own block is unreadable, request it without a digest. */
 static void has_read(struct drbd_rs *rs)
 {
 	struct drbd_states *st = &rs->pd->dev->res->st;
@@ -104,7 +100,7 @@ static void has_read(struct drbd_rs *rs)
 	rs->bio = NULL;
 	drbd_rs_put_pages(rs);
 	rs->digest_size = max(size, 0);
-	/* The resync may be over, for whatever reason. */
+	/* The resync may have ended in the meantime. */
 	if (!drbd_repl_is_target(repl_of(rs->pd)))
 		target_event(rs, DRBD_RS_LOST);
 	target_event(rs, DRBD_RS_READ_OK);
@@ -122,7 +118,7 @@ static void target_again(struct drbd_rs *rs)
 	struct drbd_states *st = &rs->pd->dev->res->st;
 
 	spin_lock_irq(&st->lock);
-	/* The source may not be one any more. */
+	/* The peer may no longer be our source. */
 	if (rs->r.state == DRBD_RS_WAITING && !drbd_interval_blocked(rs->pd->dev, &rs->iv))
 		target_event(rs, drbd_repl_is_target(repl_of(rs->pd)) ? DRBD_RS_FREE :
 									 DRBD_RS_LOST);
@@ -130,7 +126,7 @@ static void target_again(struct drbd_rs *rs)
 	spin_unlock_irq(&st->lock);
 }
 
-/* Called while the tree is being walked, so nothing may leave it. */
+/* Called during a tree walk, so it must not remove any interval. */
 static void target_unblocked(struct drbd_interval *iv)
 {
 	struct drbd_rs *rs = container_of(iv, struct drbd_rs, iv);
@@ -167,11 +163,6 @@ static void target_send(struct drbd_rs *rs)
 		rs->refs++;
 }
 
-/**
- * drbd_rs_target_written() - the disk is through with a request
- * @rs: the request, locked
- * @ok: it has the data
- */
 void drbd_rs_target_written(struct drbd_rs *rs, bool ok)
 {
 	target_event(rs, ok ? DRBD_RS_WRITE_OK : DRBD_RS_WRITE_FAILED);
@@ -230,10 +221,7 @@ static void target_write(struct drbd_rs *rs)
 	drbd_rs_merge(rs->pd);
 }
 
-/**
- * drbd_rs_uncount() - no answer to a request is expected any more
- * @rs: the request, locked
- */
+/* No reply to @rs is expected any more. Called under the state lock. */
 void drbd_rs_uncount(struct drbd_rs *rs)
 {
 	if (rs->counted)
@@ -242,11 +230,7 @@ void drbd_rs_uncount(struct drbd_rs *rs)
 	rs->counted = false;
 }
 
-/**
- * drbd_rs_schedule() - have more blocks requested
- * @pd: which peer, of which volume; locked
- * @ms: at the latest in that many milliseconds
- */
+/* Run the next turn within @ms milliseconds. */
 void drbd_rs_schedule(struct drbd_peer_device *pd, unsigned int ms)
 {
 	struct drbd_resync *r = &pd->resync;
@@ -257,11 +241,9 @@ void drbd_rs_schedule(struct drbd_peer_device *pd, unsigned int ms)
 	drbd_resync_kick(pd, ms);
 }
 
-/**
- * drbd_rs_answered() - a request of this node was answered
- * @rs: the request, locked
- *
- * The peer may have answered all that it was asked for, before the next turn is due.
+/*
+ * Account for a reply. If nothing is in flight any more, the next turn may be
+ * brought forward.
  */
 void drbd_rs_answered(struct drbd_rs *rs)
 {
@@ -290,7 +272,7 @@ void drbd_rs_answered(struct drbd_rs *rs)
 		drbd_rs_schedule(pd, jiffies_to_msecs(delay));
 }
 
-/* Others are told in the order of the requests. */
+/* Report finished requests to third nodes, in request order. */
 static void progress(struct drbd_peer_device *pd)
 {
 	struct drbd_in_sync_range ranges[DRBD_IN_SYNC_RANGES];
@@ -308,7 +290,10 @@ static void progress(struct drbd_peer_device *pd)
 	}
 }
 
-/* The controller sees answers, not writes: a slow disk would let received data pile up. */
+/*
+ * The controller counts replies, not writes, so received data would pile up in
+ * front of a slow disk.
+ */
 static bool backlogged(struct drbd_peer_device *pd)
 {
 	struct drbd_resync *r = &pd->resync;
@@ -367,7 +352,7 @@ static void change_bits(struct drbd_rs *rs, int actions)
 		pd->resync.same += rs->bytes >> dev->bm.layout.shift;
 }
 
-/* At most one of the actions leads to another event, and that is the last one. */
+/* At most one of the actions triggers another event, and it comes last. */
 static void act(struct drbd_rs *rs, int actions)
 {
 	struct drbd_peer_device *pd = rs->pd;
@@ -403,7 +388,7 @@ static void act(struct drbd_rs *rs, int actions)
 		release(rs, actions & DRBD_RS_PROGRESS);
 }
 
-/* Locked. With DRBD_RS_RELEASE in the result the request may be gone. */
+/* If the result has DRBD_RS_RELEASE, @rs may have been freed. */
 static int target_event(struct drbd_rs *rs, enum drbd_rs_event event)
 {
 	struct drbd_rs_target ctx = target_ctx(rs);
@@ -414,10 +399,6 @@ static int target_event(struct drbd_rs *rs, enum drbd_rs_event event)
 	return actions;
 }
 
-/**
- * drbd_rs_target_lost() - the connection of a request is lost
- * @rs: the request, locked
- */
 void drbd_rs_target_lost(struct drbd_rs *rs)
 {
 	target_event(rs, DRBD_RS_LOST);
@@ -434,10 +415,7 @@ static bool abandoned_84(struct drbd_peer_device *pd)
 	       own_disk(pd->dev) < DRBD_D_INCONSISTENT;
 }
 
-/**
- * drbd_rs_cancel_waiting() - give up requests that were not sent yet
- * @pd: which peer, of which volume; locked
- */
+/* Cancel the requests that have not been sent yet. */
 void drbd_rs_cancel_waiting(struct drbd_peer_device *pd)
 {
 	struct drbd_rs *rs;
@@ -452,10 +430,7 @@ void drbd_rs_cancel_waiting(struct drbd_peer_device *pd)
 	}
 }
 
-/**
- * drbd_rs_forget() - forget requests that others were not told about
- * @pd: which peer, of which volume; locked
- */
+/* Drop finished requests that have not been reported to third nodes. */
 void drbd_rs_forget(struct drbd_peer_device *pd)
 {
 	struct drbd_rs *rs, *next;
@@ -469,14 +444,7 @@ void drbd_rs_forget(struct drbd_peer_device *pd)
 	}
 }
 
-/**
- * drbd_rs_overwritten() - the peer has newer data of blocks than this node
- * @pd: which peer, of which volume
- * @sector: first sector
- * @bytes: size
- *
- * Context: the receiver.
- */
+/* The source has newer data for this range than our pending requests bring. */
 void drbd_rs_overwritten(struct drbd_peer_device *pd, u64 sector, u32 bytes)
 {
 	struct drbd_states *st = &pd->dev->res->st;
@@ -490,15 +458,16 @@ void drbd_rs_overwritten(struct drbd_peer_device *pd, u64 sector, u32 bytes)
 	spin_unlock_irq(&st->lock);
 }
 
-/* ---- answers ---- */
-
 static int unexpected(struct drbd_peer_device *pd, const char *packet, u64 sector)
 {
 	drbd_err(pd, "%s for sector %llu, which was not requested\n", packet, sector);
 	return -EPROTO;
 }
 
-/* Data that matches no request. The source keeps the range locked until it gets an ack. */
+/*
+ * Data that matches no request. The source keeps the range locked until it gets
+ * an ack.
+ */
 static int refuse_data(struct drbd_peer_device *pd, struct drbd_packet *p,
 		       u64 sector, u32 bytes)
 {
@@ -516,7 +485,7 @@ static int refuse_data(struct drbd_peer_device *pd, struct drbd_packet *p,
 				NULL, 0);
 }
 
-/* Locked. While its job is in the queue of the sender, it is not known to the peer. */
+/* While its job is still queued, the peer cannot know the request. */
 static bool answerable(const struct drbd_rs *rs)
 {
 	return rs && rs->r.state == DRBD_RS_SENT && list_empty(&rs->job.entry);
@@ -527,15 +496,7 @@ static u64 id_of(struct drbd_peer_device *pd, u64 id)
 	return pd->conn->link.version >= PROTO_OWN_IDS ? id : DRBD_WIRE_ID_SYNCER;
 }
 
-/**
- * drbd_rs_got_data() - P_RS_DATA_REPLY
- * @pd: from which peer, for which volume
- * @p: the packet
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno for the reason to drop the connection.
- */
+/* Handle P_RS_DATA_REPLY. An error drops the connection. */
 int drbd_rs_got_data(struct drbd_peer_device *pd, struct drbd_packet *p)
 {
 	struct drbd_resource *res = pd->dev->res;
@@ -574,15 +535,7 @@ int drbd_rs_got_data(struct drbd_peer_device *pd, struct drbd_packet *p)
 	return 0;
 }
 
-/**
- * drbd_rs_got_zeroes() - P_RS_DEALLOCATED, P_RS_DEALLOCATED_ID
- * @pd: from which peer, for which volume
- * @p: the packet
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno for the reason to drop the connection.
- */
+/* Handle P_RS_DEALLOCATED[_ID]. An error drops the connection. */
 int drbd_rs_got_zeroes(struct drbd_peer_device *pd, struct drbd_packet *p)
 {
 	const struct drbd_wire_block *b = &p->body.block;
@@ -603,16 +556,7 @@ int drbd_rs_got_zeroes(struct drbd_peer_device *pd, struct drbd_packet *p)
 	return 0;
 }
 
-/**
- * drbd_rs_got_answer() - an answer without data
- * @pd: from which peer, for which volume; locked
- * @event: what it is
- * @b: the packet
- *
- * Context: softirq.
- *
- * Return: 0, or -EPROTO.
- */
+/* Handle a reply without data, in softirq context. */
 int drbd_rs_got_answer(struct drbd_peer_device *pd, enum drbd_rs_event event,
 		       const struct drbd_wire_block *b)
 {
@@ -624,8 +568,6 @@ int drbd_rs_got_answer(struct drbd_peer_device *pd, enum drbd_rs_event event,
 	drbd_rs_merge(pd);
 	return 0;
 }
-
-/* ---- turns ---- */
 
 static u64 next_bit(void *bitmap, u64 bit)
 {
@@ -675,7 +617,7 @@ static void mirror_all(struct drbd_device *dev)
 	drbd_change_end(&chg);
 }
 
-/* Returns whether requests may be made. */
+/* Returns true if more blocks may be requested. */
 static bool pass_goes_on(struct drbd_peer_device *pd, bool ahead)
 {
 	struct drbd_resource *res = pd->dev->res;
@@ -771,14 +713,7 @@ static void speed_options(struct drbd_peer_device *pd, struct drbd_resync_option
 	};
 }
 
-/**
- * drbd_rs_number() - how many blocks to request in a turn
- * @pd: which peer, of which volume
- *
- * Context: the work of the resync.
- *
- * Return: blocks of the own bitmap.
- */
+/* Run the controller. Returns the number of bits to request in this turn. */
 u32 drbd_rs_number(struct drbd_peer_device *pd)
 {
 	struct drbd_resync *r = &pd->resync;
@@ -855,7 +790,7 @@ static void note_progress(struct drbd_peer_device *pd)
 	spin_unlock_irq(&res->st.lock);
 }
 
-/* Locked. Bits have yet to be set, so this is not the time to look for them. */
+/* Is the bitmap still being filled for a full resync? */
 static bool being_filled(struct drbd_device *dev)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -869,7 +804,7 @@ static bool being_filled(struct drbd_device *dev)
 	return false;
 }
 
-/* With a reference to the disk. */
+/* The caller holds a disk reference. */
 static void turn(struct drbd_peer_device *pd)
 {
 	struct drbd_resync *r = &pd->resync;
@@ -882,7 +817,10 @@ static void turn(struct drbd_peer_device *pd)
 	set_up_scan(pd);
 	drbd_transport_stats(pd->conn->transport, DRBD_DATA_STREAM, &stats);
 	spin_lock_irq(&pd->dev->res->st.lock);
-	/* The source was not ready for the first requests. A gap would split a discard. */
+	/*
+	 * The source was not ready for the first requests. Start over, as a gap
+	 * would split a discard.
+	 */
 	if (r->unsuccessful && !r->outstanding && r->scan.discard_granularity &&
 	    pd->conn->link.features & DRBD_FF_RESYNC_DAGTAG &&
 	    drbd_volume_out_of_sync(pd->dev, pd->conn->node_id) == r->progress.total)
@@ -917,12 +855,7 @@ static void turn(struct drbd_peer_device *pd)
 		request_blocks(pd, blocks);
 }
 
-/**
- * drbd_rs_turn() - request some blocks, or find out that the resync is over
- * @pd: which peer, of which volume
- *
- * Context: the work of the resync.
- */
+/* Request more blocks, or finish the resync. Runs in the resync work. */
 void drbd_rs_turn(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Changes of the role
+ * Role changes
  *
- * core/ knows what to do after each try. A change of the role may have to wait for
- * others, for disks, or for peers to be fenced, and gives way to other changes of the
- * cluster meanwhile.
+ * core/ decides what to do after each attempt. A role change may have to wait
+ * for peers, disks or fencing, and lets other cluster-wide changes run
+ * meanwhile.
  */
 
 #include <linux/delay.h>
@@ -175,14 +175,9 @@ static void demoted(struct drbd_resource *res)
 	drbd_set_disks_ro(res, true);
 }
 
-/**
- * drbd_demote_here() - become Secondary without asking anybody
- * @res: the resource
- * @force: even if devices are open; their I/O then fails until the last one is closed
- *
- * Context: may sleep.
- *
- * Return: DRBD_SS_SUCCESS, or why not; &enum drbd_rv.
+/*
+ * Become Secondary without a two-phase commit. With @force, do so even if
+ * devices are open; their I/O then fails until the last close.
  */
 enum drbd_rv drbd_demote_here(struct drbd_resource *res, bool force)
 {
@@ -193,7 +188,10 @@ enum drbd_rv drbd_demote_here(struct drbd_resource *res, bool force)
 	drbd_change_begin(&chg, &res->st,
 			  force ? DRBD_CHG_HARD | DRBD_CHG_IGN_OPENERS : DRBD_CHG_LOCAL_ONLY);
 	chg.cause = force ? "force-secondary" : "handshake";
-	/* Readers, too: they have seen outdated data, and would keep a Primary from connecting. */
+	/*
+	 * Readers too: they have seen outdated data, and would keep a Primary
+	 * from connecting.
+	 */
 	for (d = 0; force && d < res->st.s.ndev; d++)
 		res->st.s.new.fail_io |= res->st.s.dev[d].open;
 	res->st.s.new.role = DRBD_ROLE_SECONDARY;
@@ -254,14 +252,14 @@ static enum drbd_rv try_role(struct drbd_resource *res, struct drbd_role_change 
 	if (role->primary) {
 		promoted(res, role->flags & DRBD_ROLE_LOCAL_UP_TO_DATE);
 	} else {
-		/* Who has missed the commit learns it from the states. */
+		/* Peers that missed the COMMIT learn the role from P_STATE. */
 		drbd_states_flush(&res->st);
 		tell_peers(res, false);
 	}
 	return rv;
 }
 
-/* All that was written is where it has to be, or nothing gets on anyway. */
+/* Are all writes done, or can they make no progress anyway? */
 static bool drained(struct drbd_resource *res)
 {
 	bool done;
@@ -272,7 +270,7 @@ static bool drained(struct drbd_resource *res)
 	return done;
 }
 
-/* Has peers make all that was written stable. */
+/* Make the peers flush all writes so far. */
 static void close_epoch(struct drbd_resource *res)
 {
 	spin_lock_irq(&res->st.lock);
@@ -281,7 +279,7 @@ static void close_epoch(struct drbd_resource *res)
 	spin_unlock_irq(&res->st.lock);
 }
 
-/* Before a try that begins anew. */
+/* Preparation for a fresh attempt. Returns false if interrupted. */
 static bool prepare(struct drbd_resource *res, bool primary)
 {
 	if (!primary) {
@@ -294,7 +292,7 @@ static bool prepare(struct drbd_resource *res, bool primary)
 	return !signal_pending(current);
 }
 
-/* Has peers fenced that are out of sight; returns what to do then. */
+/* Fence unreachable peers, and return the next step. */
 static enum drbd_role_step fence_peers(struct drbd_resource *res, struct drbd_role_change *role,
 				       bool unknown, struct drbd_cmd *cmd)
 {
@@ -319,7 +317,7 @@ static enum drbd_role_step fence_peers(struct drbd_resource *res, struct drbd_ro
 	return step;
 }
 
-/* @own brings the cause, and returns the details of a refusal. */
+/* @own supplies the cause, and returns the details of a refusal. */
 static enum drbd_rv set_role(struct drbd_resource *res, struct drbd_role_change *role,
 			     struct drbd_own_change *own, struct drbd_cmd *cmd)
 {
@@ -328,7 +326,7 @@ static enum drbd_rv set_role(struct drbd_resource *res, struct drbd_role_change 
 	unsigned long changes;
 	unsigned int before;
 
-	/* It succeeds only if all peers vote, which shows as well as a ping that they live. */
+	/* Skip the ping at first: a successful vote proves the peers alive. */
 	role->unpinged = role->primary && settled(res);
 	if (!role->unpinged && !prepare(res, role->primary))
 		return rv;
@@ -351,13 +349,13 @@ static enum drbd_rv set_role(struct drbd_resource *res, struct drbd_role_change 
 				drbd_change_refused(res, own, rv, cmd);
 			return rv;
 		case DRBD_ROLE_BACK_OFF:
-			/* So that those who got in each other's way do not again. */
+			/* Random backoff, so that initiators don't collide. */
 			fsleep(1000UL * get_random_u32_below(own->ms + 1));
 			if (!prepare(res, role->primary))
 				return DRBD_SS_INTERRUPTED;
 			break;
 		case DRBD_ROLE_WAIT_PING:
-			/* By then, a peer that is gone has been noticed. */
+			/* By then, a dead peer has been detected. */
 			fsleep(1000UL * max(longest_ping(res), 10U));
 			if (!prepare(res, role->primary))
 				return DRBD_SS_INTERRUPTED;
@@ -375,19 +373,7 @@ static enum drbd_rv set_role(struct drbd_resource *res, struct drbd_role_change 
 	}
 }
 
-/**
- * drbd_set_role() - change the role of this node
- * @res: the resource
- * @primary: become Primary, or else Secondary
- * @force: by force
- * @cmd: the command, for texts about what went wrong
- *
- * Source: spec/state.md 5.1, 5.2.
- *
- * Context: may sleep, for long.
- *
- * Return: DRBD_SS_SUCCESS, or another &enum drbd_rv.
- */
+/* The primary and secondary commands. May sleep for a long time. */
 enum drbd_rv drbd_set_role(struct drbd_resource *res, bool primary, bool force,
 			   struct drbd_cmd *cmd)
 {
@@ -413,14 +399,9 @@ static enum drbd_rv set_role_auto(struct drbd_resource *res, struct drbd_role_ch
 	return rv;
 }
 
-/**
- * drbd_promote_for_open() - become Primary because the current task opens a device
- * @res: the resource, with @open held
- * @refused_by: set to the node id of the peer that declined, or DRBD_NO_NODE
- *
- * Context: may sleep, for long.
- *
- * Return: DRBD_SS_SUCCESS, or another &enum drbd_rv.
+/*
+ * Auto-promote for an open by current. @refused_by is set to the peer that
+ * declined, or DRBD_NO_NODE.
  */
 enum drbd_rv drbd_promote_for_open(struct drbd_resource *res, int *refused_by)
 {
@@ -429,14 +410,9 @@ enum drbd_rv drbd_promote_for_open(struct drbd_resource *res, int *refused_by)
 	return set_role_auto(res, &role, refused_by);
 }
 
-/**
- * drbd_demote_unused() - become Secondary because nobody writes any more
- * @res: the resource, with @open held
- *
- * The last writer may have closed the device because it was killed: what ends the process must
- * not end the change.
- *
- * Context: may sleep, for long.
+/*
+ * Auto-demote after the last writer has closed. Signals are blocked: that
+ * writer may just have been killed, which must not abort the demotion.
  */
 void drbd_demote_unused(struct drbd_resource *res)
 {

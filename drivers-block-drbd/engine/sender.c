@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The sender of a connection
+ * Per-connection sender
  *
- * A thread that sends what is there to be sent on the data stream: first jobs, then
- * requests of the transfer log, in their order. A work item sends acks on the control
- * stream. It must not wait for the thread: a peer may need acks before it takes more data.
- *
- * Source: spec/io.md 4.
+ * A thread sends on the data stream: first queued jobs, then the transfer log
+ * in order. A separate work item sends acks on the control stream. It must not
+ * wait for the thread, because the peer may need acks before it accepts more
+ * data.
  */
 
 #include <linux/moduleparam.h>
@@ -25,22 +24,18 @@ static bool disable_sendpage;
 module_param(disable_sendpage, bool, 0644);
 MODULE_PARM_DESC(disable_sendpage, "Copy all data to the socket instead of passing page references");
 
-/* ---- packets ---- */
-
 /**
- * drbd_send_block() - send a packet with data of blocks
- * @conn: to whom
- * @number: of the packet
- * @volume: number of the volume
- * @body: the fixed part
- * @bio: has the data
- * @bytes: how much it has
- * @flags: of &enum drbd_send_flags; with zero copy, nobody may change the data before it is
- *	acknowledged
+ * drbd_send_block() - send a packet with a block payload
+ * @conn: the connection
+ * @number: packet type
+ * @volume: volume number
+ * @body: fixed part of the packet
+ * @bio: the payload
+ * @bytes: payload size
+ * @flags: &enum drbd_send_flags; with DRBD_SEND_ZEROCOPY the payload must not
+ *   change until it is acknowledged
  *
- * Context: may sleep.
- *
- * Return: 0, or a negative errno after which the connection is on its way down.
+ * Return: 0, or a negative errno; the connection is then being torn down.
  */
 int drbd_send_block(struct drbd_connection *conn, u32 number, int volume,
 		    const union drbd_wire_body *body, struct bio *bio, u32 bytes,
@@ -56,7 +51,7 @@ int drbd_send_block(struct drbd_connection *conn, u32 number, int volume,
 	struct drbd_wire_error err;
 	int len, fixed, rv;
 
-	/* What comes from the peer may have another one. */
+	/* The two directions may use different digest sizes. */
 	link.data_digest = digest;
 	if (drbd_wire_announce(&link, packet, volume, digest + bytes, &head, &err))
 		goto bad;
@@ -68,7 +63,7 @@ int drbd_send_block(struct drbd_connection *conn, u32 number, int volume,
 	len += fixed;
 	if (READ_ONCE(disable_sendpage))
 		flags &= ~DRBD_SEND_ZEROCOPY;
-	/* What has a digest must not change before it is on the wire. */
+	/* Digested data must not change before it is sent: no zero copy. */
 	if (digest && drbd_integrity_sending(conn, bio, buf + len))
 		return -EIO;
 	drbd_transport_send_begin(tr, DRBD_DATA_STREAM);
@@ -88,16 +83,6 @@ bad:
 	return -EPROTO;
 }
 
-/**
- * drbd_send_out_of_sync() - tell a peer that it misses something
- * @pd: which peer, of which volume
- * @sector: where that begins
- * @bytes: size of it
- *
- * Context: may sleep.
- *
- * Return: 0, or a negative errno.
- */
 int drbd_send_out_of_sync(struct drbd_peer_device *pd, u64 sector, u32 bytes)
 {
 	const union drbd_wire_body body = {
@@ -107,7 +92,7 @@ int drbd_send_out_of_sync(struct drbd_peer_device *pd, u64 sector, u32 bytes)
 	return drbd_send_packet(pd->conn, DRBD_P_OUT_OF_SYNC, pd->dev->volume, &body, NULL, 0);
 }
 
-/* @more: data follows. */
+/* @more: a data packet follows immediately. */
 static int send_barrier(struct drbd_connection *conn, u32 nr, bool more)
 {
 	const union drbd_wire_body body = { .barrier = { .barrier = nr } };
@@ -128,9 +113,7 @@ static int send_dagtag(struct drbd_connection *conn, u64 dagtag)
 	return drbd_send_packet(conn, DRBD_P_DAGTAG, DRBD_NO_VOLUME, &body, NULL, 0);
 }
 
-/* ---- what comes from the transfer log ---- */
-
-/* What a packet needs, looked up under the state lock. */
+/* What to send for one request; sampled under the state lock. */
 struct entry {
 	struct drbd_req *req;
 	struct drbd_peer_device *pd;
@@ -146,7 +129,7 @@ struct entry {
 	struct drbd_wire_write write;
 };
 
-/* The protocol is that of the time at which the write was queued for the peer. */
+/* Use the protocol that was in effect when the write was queued. */
 static struct drbd_wire_write describe_write(const struct drbd_req *req, u16 leg,
 					     enum drbd_repl repl)
 {
@@ -173,7 +156,7 @@ static struct drbd_req *next_queued(struct drbd_connection *conn)
 	return out->next;
 }
 
-/* Locked. Where a peer begins to get writes; reads have no place in the stream. */
+/* The dagtag at which the peer's write stream starts; reads have none. */
 static u64 position(struct drbd_connection *conn)
 {
 	struct drbd_req *req = next_queued(conn);
@@ -188,7 +171,7 @@ static u64 position(struct drbd_connection *conn)
 	return conn->res->dagtag.now;
 }
 
-/* Locked. Whether the next write can be sent at once as well: the peer gets both together. */
+/* Is the next write ready too, so that both can be sent together? */
 static bool has_more(struct drbd_connection *conn, const struct drbd_req *req)
 {
 	u16 ready = DRBD_LEG_QUEUED | DRBD_LEG_READY;
@@ -199,7 +182,7 @@ static bool has_more(struct drbd_connection *conn, const struct drbd_req *req)
 	return req->r.state & DRBD_REQ_WRITE && (req->r.leg[conn->node_id] & ready) == ready;
 }
 
-/* Locked. The next one to be sent: it stays until the sender has dealt with it. */
+/* Get the next request to send. It stays queued until send_entry() is done. */
 static bool take_entry(struct drbd_connection *conn, struct entry *e)
 {
 	struct drbd_req *req = next_queued(conn);
@@ -225,7 +208,9 @@ static bool take_entry(struct drbd_connection *conn, struct entry *e)
 		return true;
 	sp = drbd_states_pd(&conn->res->st, conn->node_id, dev->volume);
 	d = drbd_states_dev(&conn->res->st, dev->volume);
-	/* A write that went to the backing device is in the activity log, even if it failed. */
+	/*
+	 * A write submitted locally is in the activity log even if it failed.
+	 */
 	if (e->pd && d >= 0 &&
 	    !(conn->res->st.s.dev[d].call_local_io_error &&
 	      req->r.state & (DRBD_REQ_LOCAL_PENDING | DRBD_REQ_LOCAL_COMPLETED)))
@@ -258,7 +243,9 @@ static int send_data(struct drbd_connection *conn, const struct entry *e)
 		return drbd_send_block(conn, DRBD_P_DATA, volume, &body, req->master, req->r.size,
 				       (e->copy ? 0 : DRBD_SEND_ZEROCOPY) |
 				       (e->more ? DRBD_SEND_MORE : 0));
-	/* A discard may have been queued before this peer's limits were known. */
+	/*
+	 * A discard may have been queued before the peer's limits were known.
+	 */
 	rv = drbd_send_packet(conn, number, volume, &body, NULL, 0);
 	if (rv)
 		drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
@@ -327,7 +314,7 @@ static int tell_ended(struct drbd_connection *conn, int volume)
 	return rv ?: 1;
 }
 
-/* Returns 1 if something was sent. */
+/* Returns 1 if there may be more to send, 0 if idle, or a negative errno. */
 static int run_log(struct drbd_connection *conn)
 {
 	struct drbd_resource *res = conn->res;
@@ -381,9 +368,7 @@ static int run_log(struct drbd_connection *conn)
 	return rv ?: taken;
 }
 
-/* ---- work ---- */
-
-/* Queued packets of the control stream at which the receiver stops until half are sent. */
+/* With this many acks queued, the receiver pauses until half are sent. */
 #define MAX_ACKS	4096
 
 static struct drbd_job *next_job(struct drbd_connection *conn, struct list_head *jobs)
@@ -428,7 +413,7 @@ static void send_work(struct kthread_work *work)
 		hint(conn, DRBD_DATA_STREAM, DRBD_HINT_PUSH);
 }
 
-/* The peer gets all that there are in one go. */
+/* Send all queued acks as one batch. */
 static void send_acks(struct drbd_connection *conn)
 {
 	bool cork;
@@ -460,24 +445,19 @@ static void send_alone(struct timer_list *timer)
 	kthread_queue_work(out->sender, &out->work);
 }
 
-/**
- * drbd_acks_send() - send what was queued with drbd_acks_add()
- * @conn: the connection
- *
- * Context: the receiver.
- */
+/* Send the jobs queued by drbd_acks_add(). Called by the receiver. */
 void drbd_acks_send(struct drbd_connection *conn)
 {
 	struct drbd_transport_stats stats;
 
-	/* If more has come already, a barrier ack can go with the ack of that. */
+	/* More data has arrived: batch the barrier ack with its ack. */
 	drbd_transport_stats(conn->transport, DRBD_DATA_STREAM, &stats);
 	if (stats.unread_received && READ_ONCE(conn->conf.tcp_cork) &&
 	    READ_ONCE(conn->conf.wire_protocol) != DRBD_PROTOCOL_A) {
 		timer_reduce(&conn->out.soon, jiffies + 1);
 		return;
 	}
-	/* Whoever sends now may have looked for the last time. */
+	/* The mutex holder may already have seen an empty list. */
 	if (!mutex_trylock(&conn->out.acking)) {
 		queue_work(drbd_ack_wq, &conn->out.ack_work);
 		return;
@@ -500,14 +480,9 @@ static bool queue(struct drbd_connection *conn, struct drbd_job *job, struct lis
 	return true;
 }
 
-/**
- * drbd_sender_queue() - have something sent on the data stream
- * @conn: the connection, locked
- * @job: what
- *
- * Context: any.
- *
- * Return: false if the connection is down; the job stays with the caller then.
+/*
+ * Queue @job for the data stream, under the state lock. Returns false if the
+ * connection is down; the caller then still owns the job.
  */
 bool drbd_sender_queue(struct drbd_connection *conn, struct drbd_job *job)
 {
@@ -517,54 +492,31 @@ bool drbd_sender_queue(struct drbd_connection *conn, struct drbd_job *job)
 	return true;
 }
 
-/**
- * drbd_acks_queue() - have something sent on the control stream
- * @conn: the connection, locked
- * @job: what
- *
- * Context: any.
- *
- * Return: false if the connection is down; the job stays with the caller then.
- */
+/* Like drbd_sender_queue(), for the control stream. */
 bool drbd_acks_queue(struct drbd_connection *conn, struct drbd_job *job)
 {
 	return queue(conn, job, &conn->out.acks, &conn->out.ack_work);
 }
 
-/**
- * drbd_acks_add() - the same, for who sends acks or sees to it that somebody does
- * @conn: the connection, locked
- * @job: what
- *
- * Context: any.
- *
- * Return: see drbd_acks_queue().
+/*
+ * Like drbd_acks_queue(), but the caller must trigger the sending, with
+ * drbd_acks_send() or drbd_acks_kick().
  */
 bool drbd_acks_add(struct drbd_connection *conn, struct drbd_job *job)
 {
 	return queue(conn, job, &conn->out.acks, NULL);
 }
 
-/**
- * drbd_acks_kick() - have sent what was queued with drbd_acks_add(), if anything
- * @conn: the connection, locked
- *
- * Context: any.
- */
 void drbd_acks_kick(struct drbd_connection *conn)
 {
 	if (conn->out.up && !list_empty(&conn->out.acks))
 		queue_work(drbd_ack_wq, &conn->out.ack_work);
 }
 
-/**
- * drbd_acks_throttle() - take no more packets from a peer that does not read its acks
- * @conn: the connection
- *
- * Peers read the control stream whatever their data stream waits for, so this cannot deadlock.
- * If sending times out, the remaining jobs fail at once.
- *
- * Context: the receiver.
+/*
+ * Stall the receiver while the peer does not read its acks. This cannot
+ * deadlock, as peers read the control stream regardless of the data stream. If
+ * sending times out, the remaining jobs fail at once.
  */
 void drbd_acks_throttle(struct drbd_connection *conn)
 {
@@ -578,24 +530,12 @@ void drbd_acks_throttle(struct drbd_connection *conn)
 	wait_event_idle(st->wait, READ_ONCE(conn->out.nr_acks) <= MAX_ACKS / 2);
 }
 
-/**
- * drbd_sender_kick() - there may be something to send
- * @conn: the connection, locked
- *
- * Context: any.
- */
 void drbd_sender_kick(struct drbd_connection *conn)
 {
 	if (conn->out.up)
 		kthread_queue_work(conn->out.sender, &conn->out.work);
 }
 
-/**
- * drbd_senders_kick() - there may be something to send to anybody
- * @res: the resource, locked
- *
- * Context: any.
- */
 void drbd_senders_kick(struct drbd_resource *res)
 {
 	struct drbd_connection *conn;
@@ -607,16 +547,13 @@ void drbd_senders_kick(struct drbd_resource *res)
 	rcu_read_unlock();
 }
 
-/**
- * drbd_senders_barrier() - the completion of a write has closed an epoch
- * @dev: whose write, locked; drbd_req_finish() has to follow
+/*
+ * A write completion has closed an epoch; drbd_req_finish() must follow.
  *
- * With the barrier, peers flush while the application thinks about what to write next.
- * When epochs follow each other within a tick, neither takes long, and a packet of its own
- * costs more than that gains: the barrier goes with the next write then. But not if that
- * may be waiting for it, to get room in the activity log.
- *
- * Context: any.
+ * Sending the barrier at once lets peers flush during the application's think
+ * time. If epochs close within the same jiffy, a separate packet costs more
+ * than it gains, so the barrier goes out with the next write, unless that write
+ * may be waiting for the barrier to free activity log extents.
  */
 void drbd_senders_barrier(struct drbd_device *dev)
 {
@@ -636,13 +573,7 @@ void drbd_senders_barrier(struct drbd_device *dev)
 	rcu_read_unlock();
 }
 
-/**
- * drbd_senders_wake() - have peers sent what there is for them
- * @res: the resource, not locked
- * @nodes: mask of the peers
- *
- * Context: any.
- */
+/* Wake the senders in the mask @nodes. Called without the state lock. */
 void drbd_senders_wake(struct drbd_resource *res, u64 nodes)
 {
 	struct drbd_connection *conn;
@@ -658,14 +589,6 @@ void drbd_senders_wake(struct drbd_resource *res, u64 nodes)
 	rcu_read_unlock();
 }
 
-/* ---- life ---- */
-
-/**
- * drbd_outgoing_init() - prepare a new connection
- * @conn: the connection
- *
- * Return: 0, or a negative errno.
- */
 int drbd_outgoing_init(struct drbd_connection *conn)
 {
 	INIT_LIST_HEAD(&conn->out.jobs);
@@ -678,26 +601,17 @@ int drbd_outgoing_init(struct drbd_connection *conn)
 	conn->out.sender = kthread_run_worker(0, "drbd_s_%s_%d", conn->res->name, conn->node_id);
 	if (IS_ERR(conn->out.sender))
 		return PTR_ERR(conn->out.sender);
-	/* A thread resets its CPU affinity when it starts. */
+	/* A starting kthread resets its CPU affinity, so wait for that. */
 	kthread_flush_worker(conn->out.sender);
 	return 0;
 }
 
-/**
- * drbd_outgoing_destroy() - undo drbd_outgoing_init()
- * @conn: the connection, StandAlone
- */
 void drbd_outgoing_destroy(struct drbd_connection *conn)
 {
 	kthread_destroy_worker(conn->out.sender);
 }
 
-/**
- * drbd_outgoing_up() - a handshake is through
- * @conn: the connection
- *
- * Context: the receiver.
- */
+/* Enable sending. Called by the receiver after the handshake. */
 void drbd_outgoing_up(struct drbd_connection *conn)
 {
 	struct drbd_outgoing *out = &conn->out;
@@ -723,12 +637,7 @@ static void cancel_entries(struct drbd_connection *conn)
 		drbd_req_event(req, DRBD_REQ_EV_SEND_CANCEL, conn->node_id, false);
 }
 
-/**
- * drbd_outgoing_stop() - send nothing to a peer any more
- * @conn: the connection; its transport is closed
- *
- * Context: the receiver.
- */
+/* Stop sending and cancel all jobs. The transport is already closed. */
 void drbd_outgoing_stop(struct drbd_connection *conn)
 {
 	struct drbd_resource *res = conn->res;
@@ -736,26 +645,22 @@ void drbd_outgoing_stop(struct drbd_connection *conn)
 	spin_lock_irq(&res->st.lock);
 	WRITE_ONCE(conn->out.up, false);
 	spin_unlock_irq(&res->st.lock);
-	/* Who is in drbd_senders_wake() may still queue the work. */
+	/* drbd_senders_wake() may still be about to queue the work. */
 	synchronize_rcu();
 	timer_delete_sync(&conn->out.soon);
 	kthread_cancel_work_sync(&conn->out.work);
 	cancel_work_sync(&conn->out.ack_work);
 	cancel_work_sync(&conn->out.ahead_work);
-	/* A P_PEER_ACK that was picked for this connection must not go out on the next one. */
+	/* A P_PEER_ACK for this connection must not go out on the next. */
 	flush_work(&res->peer_ack_work.work);
 	run_jobs(conn, &conn->out.jobs, true);
 	run_jobs(conn, &conn->out.acks, true);
 }
 
-/**
- * drbd_outgoing_lost() - let requests go on without a peer
- * @conn: the connection, after drbd_outgoing_stop()
- *
- * Writes are completed that the peer may not have. So the generation that begins with its
- * loss has to have begun before.
- *
- * Context: the receiver.
+/*
+ * Let requests proceed without the peer, after drbd_outgoing_stop(). This
+ * completes writes that the peer may lack, so the new current UUID for its loss
+ * must have been generated first.
  */
 void drbd_outgoing_lost(struct drbd_connection *conn)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What is on its way to a peer
+ * Send side of a connection
  */
 #ifndef DRBD_ENGINE_SENDER_H
 #define DRBD_ENGINE_SENDER_H
@@ -23,11 +23,11 @@ struct drbd_req;
 struct drbd_resource;
 
 /**
- * struct drbd_job - something that has to be sent to a peer, in its turn
- * @entry: in a list of &struct drbd_outgoing, empty if it is in none
- * @run: sends it, may sleep, and owns it from then on: may free it; with @cancel the
- *	connection is gone, and it only gives back what the job has. Returns 0 or a
- *	negative errno, with which the connection is on its way down.
+ * struct drbd_job - a queued transmission
+ * @entry: entry in a list of &struct drbd_outgoing, or empty
+ * @run: sends the job; may sleep and may free it. With @cancel set, the
+ *   connection is gone and it only releases the job's resources. Returns 0, or
+ *   a negative errno once the connection is being torn down.
  */
 struct drbd_job {
 	struct list_head entry;
@@ -35,36 +35,36 @@ struct drbd_job {
 };
 
 /**
- * struct drbd_outgoing - what is on its way to a peer
- * @incarnation: counts handshakes: what is of a former one is not sent any more
- * @up: the handshake is through, and the connection not yet cleaned up
- * @jobs: to be sent on the data stream, before what comes from the transfer log
- * @work: sends them, and the transfer log
+ * struct drbd_outgoing - send side state of a connection
+ * @incarnation: counts handshakes, to detect work for an earlier connection
+ * @up: set from the end of the handshake until cleanup
+ * @jobs: data stream jobs; sent ahead of the transfer log
+ * @work: sends @jobs and the transfer log
  * @sender: thread that runs @work
- * @acks: to be sent on the control stream
+ * @acks: control stream jobs
  * @nr_acks: length of @acks
- * @acking: held by who does
- * @ack_work: sends them
- * @soon: has sent what waits for another packet to go with, if none came
- * @closed: when the completion of a write closed an epoch last, in jiffies
- * @epoch: epochs
- * @mix: out-of-sync entries
- * @sent: dagtags
- * @want_dagtag: P_DAGTAG goes first
+ * @acking: held while sending @acks
+ * @ack_work: sends @acks
+ * @soon: sends packets that were held back for batching, if no other follows
+ * @closed: when a write completion last closed an epoch, in jiffies
+ * @epoch: epoch and barrier state
+ * @mix: tracks out-of-sync entries in the current epoch
+ * @sent: dagtag as known to the peer
+ * @want_dagtag: send P_DAGTAG first
  * @sync_uuid_due: a volume may have &drbd_resync.sync_uuid_due set
- * @next: where the sender is in the transfer log, NULL at its end
- * @walk: what requests are told with the next state
- * @walk_due: they are
- * @since: start of request timeouts, in jiffies: the end of the handshake, or the last time
- *	that drbd_waits_for_other_peer() was true
+ * @next: the sender's position in the transfer log; NULL at the end
+ * @walk: event to apply to the transfer log when the state change is published
+ * @walk_due: @walk is valid
+ * @since: start of request timeouts, in jiffies: the end of the handshake, or
+ *   the last time that drbd_waits_for_other_peer() was true
  * @barrier_sent: when the last barrier was sent, in jiffies
- * @pending: writes and reads that an answer is expected to
- * @in_flight: sectors of writes
- * @integrity: digest in front of data, NULL for none; only @work uses it
- * @congested: there were too many of them
- * @ahead_work: does something about that
+ * @pending: writes and reads awaiting a reply
+ * @in_flight: sectors of writes in flight
+ * @integrity: data-integrity-alg for sent data, or NULL; used only by @work
+ * @congested: a congestion threshold was reached
+ * @ahead_work: applies the on-congestion policy
  *
- * All else is protected by the state lock.
+ * Protected by the state lock unless noted otherwise.
  */
 struct drbd_outgoing {
 	unsigned int incarnation;
@@ -74,7 +74,7 @@ struct drbd_outgoing {
 	struct kthread_worker *sender;
 	struct list_head acks;
 	unsigned int nr_acks;
-	struct mutex acking; /* sending acks */
+	struct mutex acking; /* held while sending acks */
 	struct work_struct ack_work;
 	struct timer_list soon;
 	unsigned long closed;

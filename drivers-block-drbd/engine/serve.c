@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Reads of peers
- *
- * Source: spec/io.md 5.5
+ * Serving reads for peers (P_DATA_REQUEST)
  */
 
 #include <linux/mempool.h>
@@ -15,22 +13,23 @@
 #include "request.h"
 #include "volume.h"
 
-/* Reads that can be served without memory */
+/* Reserved read requests */
 #define POOL_READS	32
 
-/* Reads of a peer at which its receiver waits; far more than max-io-depth allows by default. */
+/* The receiver waits at this many reads; far above the default max-io-depth. */
 #define MAX_READS	65536
 
 /**
- * struct serve - a read of a peer
- * @job: answers it; before that, its entry may be in &drbd_incoming.starved
- * @work: submits it if it had to wait there
- * @pd: where it came from, and what it is for
+ * struct serve - a read request from a peer
+ * @job: sends the reply; before that, its entry may be in
+ *   &drbd_incoming.starved
+ * @work: submits it after it has waited there
+ * @pd: peer device
  * @bio: the data
- * @id: what the peer calls it
- * @sector: where it begins
- * @bytes: size of it
- * @failed: the disk failed
+ * @id: the peer's block_id
+ * @sector: start sector
+ * @bytes: size
+ * @failed: the read failed
  */
 struct serve {
 	struct drbd_job job;
@@ -47,11 +46,6 @@ static struct kmem_cache *cache;
 static mempool_t *pool;
 static struct workqueue_struct *wq;
 
-/**
- * drbd_serve_init() - make the pool
- *
- * Return: 0, or -ENOMEM.
- */
 int drbd_serve_init(void)
 {
 	cache = KMEM_CACHE(serve, 0);
@@ -67,9 +61,6 @@ int drbd_serve_init(void)
 	return -ENOMEM;
 }
 
-/**
- * drbd_serve_exit() - undo drbd_serve_init()
- */
 void drbd_serve_exit(void)
 {
 	destroy_workqueue(wq);
@@ -77,7 +68,6 @@ void drbd_serve_exit(void)
 	kmem_cache_destroy(cache);
 }
 
-/* Locked. */
 static void served(struct serve *s)
 {
 	struct drbd_peer_device *pd = s->pd;
@@ -135,7 +125,7 @@ static int answer(struct drbd_connection *conn, struct drbd_job *job, bool cance
 	return rv;
 }
 
-/* A read that has a bio has a reference to the disk as well. */
+/* A read that has a bio also holds a disk reference. */
 static void queue_answer(struct serve *s)
 {
 	struct drbd_connection *conn = s->pd->conn;
@@ -174,7 +164,7 @@ static void read_done(struct bio *bio)
 	if (s->failed) {
 		drbd_err_ratelimited(s->pd, "read for the peer failed: %llus +%u: %d\n",
 				     s->sector, s->bytes, blk_status_to_errno(bio->bi_status));
-		/* If the disk stays attached, only the bitmap records the bad range. */
+		/* If the disk stays attached, only the bitmap records this. */
 		drbd_bits_change(dev, U32_MAX, 0, s->sector, s->bytes);
 		drbd_volume_io_error(dev);
 	}
@@ -194,7 +184,7 @@ static void refuse(struct drbd_peer_device *pd, const struct drbd_wire_block *w)
 	spin_unlock_irq(&pd->conn->res->st.lock);
 }
 
-/* With a reference to the disk. */
+/* The caller's disk reference passes to the bio. */
 static void submit(struct serve *s)
 {
 	struct bio *bio = drbd_payload_alloc(s->bytes);
@@ -229,8 +219,8 @@ static void submit_starved(struct work_struct *work)
 }
 
 /*
- * Consumes a reference to the disk. Beyond max-buffers the read waits, not the receiver: two
- * receivers that wait for each other's senders would deadlock.
+ * Consumes a disk reference. Beyond max-buffers, the read waits rather than the
+ * receiver: two receivers waiting for each other's senders would deadlock.
  */
 static void admit(struct drbd_peer_device *pd, const struct drbd_wire_block *w)
 {
@@ -260,16 +250,7 @@ static void admit(struct drbd_peer_device *pd, const struct drbd_wire_block *w)
 		submit(s);
 }
 
-/**
- * drbd_got_data_request() - take P_DATA_REQUEST
- * @conn: where it came from
- * @pd: of which volume
- * @p: the packet
- *
- * Context: the receiver.
- *
- * Return: 0, or -EPROTO.
- */
+/* Handle P_DATA_REQUEST. An error drops the connection. */
 int drbd_got_data_request(struct drbd_connection *conn, struct drbd_peer_device *pd,
 			  const struct drbd_packet *p)
 {

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Slots of the bitmap: which peer has which
+ * Bitmap slots: assignment to peers, and operations on whole slots
  *
- * A peer keeps its slot as long as this node remembers it. One that is new gets a slot
- * that nobody has used; that has tracked all changes since the metadata was made, which
- * is just what a peer with the first generation has to get.
+ * A peer keeps its slot until it is forgotten. A new peer gets an unused slot,
+ * which has tracked all changes since the metadata was created; that is exactly
+ * what a peer with the day-0 UUID needs.
  *
- * Source: spec/metadata.md 9.7.
+ * The drbd_slot_*() functions may sleep, and ignore negative slot numbers.
  */
 
 #include "../core/bitmap_slots.h"
 #include "../core/uuid_gen.h"
 #include "volume.h"
 
-/* Bits that are copied at a time, with interrupts off */
+/* Bits processed at a time with interrupts disabled */
 #define COPY_BITS	(BITS_PER_BYTE * PAGE_SIZE)
 
 static void fill(struct drbd_device *dev, int slot, bool set)
@@ -31,16 +31,10 @@ static void fill(struct drbd_device *dev, int slot, bool set)
 	up_read(&dev->bm_size);
 }
 
-/**
- * drbd_slot_fill() - set or clear a slot of the bitmap
- * @dev: the device, with a reference to its disk
- * @slot: the slot, nothing is done if it is negative
- * @set: set all bits, or else clear them
- *
- * I/O is not suspended for this. Clearing stops as soon as a write sets a bit in the slot,
+/*
+ * Set or clear all bits of a slot; the caller holds a disk reference. I/O is
+ * not suspended. Clearing stops as soon as a write sets a bit in the slot,
  * because that bit must not be lost.
- *
- * Context: may sleep.
  */
 void drbd_slot_fill(struct drbd_device *dev, int slot, bool set)
 {
@@ -51,25 +45,16 @@ void drbd_slot_fill(struct drbd_device *dev, int slot, bool set)
 	fill(dev, slot, set);
 }
 
-/**
- * drbd_slot_drop_obsolete() - clear a slot of the bitmap if it is still obsolete
- * @dev: the device, with a reference to its disk
- * @slot: the slot, nothing is done if it is negative
- *
- * Context: may sleep.
- */
+/* Clear a slot if it is still obsolete; the caller holds a disk reference. */
 void drbd_slot_drop_obsolete(struct drbd_device *dev, int slot)
 {
 	fill(dev, slot, false);
 }
 
-/**
- * drbd_slots_obsolete() - note that the bits towards some nodes do not mark a difference
- * @dev: the device
- * @nodes: mask of the nodes
- *
- * The bits stay until both disks are UpToDate and connected. If a Primary has lost a node and
- * its new current UUID has yet to arrive, what was concluded from UUIDs may be out of date.
+/*
+ * Note that the bits for @nodes mark no real difference. They are kept until
+ * both disks are UpToDate and connected. If a Primary has lost a node and its
+ * new current UUID has yet to arrive, conclusions from UUIDs may be stale.
  */
 void drbd_slots_obsolete(struct drbd_device *dev, u64 nodes)
 {
@@ -82,14 +67,6 @@ void drbd_slots_obsolete(struct drbd_device *dev, u64 nodes)
 		dev->bm.obsolete |= drbd_bm_slot_mask(dev->uuids.slots[node].bitmap_index);
 }
 
-/**
- * drbd_slot_set() - set bits in a slot of the bitmap
- * @dev: the device
- * @slot: the slot, nothing is done if it is negative
- * @bits: which
- *
- * Context: may sleep.
- */
 void drbd_slot_set(struct drbd_device *dev, int slot, struct drbd_bm_range bits)
 {
 	struct drbd_bm_range range;
@@ -107,14 +84,7 @@ void drbd_slot_set(struct drbd_device *dev, int slot, struct drbd_bm_range bits)
 	up_read(&dev->bm_size);
 }
 
-/**
- * drbd_slot_copy() - copy a slot of the bitmap
- * @dev: the device, with a reference to its disk
- * @from: the slot to copy
- * @to: the slot to overwrite; nothing is done if one of them is negative
- *
- * Context: may sleep.
- */
+/* Overwrite slot @to with slot @from; the caller holds a disk reference. */
 void drbd_slot_copy(struct drbd_device *dev, int from, int to)
 {
 	struct drbd_bm_range range;
@@ -132,14 +102,7 @@ void drbd_slot_copy(struct drbd_device *dev, int from, int to)
 	up_read(&dev->bm_size);
 }
 
-/**
- * drbd_slot_merge() - set what is set in another slot of the bitmap
- * @dev: the device
- * @from: the other slot
- * @to: the slot to change; nothing is done if one of them is negative
- *
- * Context: may sleep.
- */
+/* OR slot @from into slot @to. */
 void drbd_slot_merge(struct drbd_device *dev, int from, int to)
 {
 	struct drbd_bm_range range;
@@ -168,14 +131,7 @@ void drbd_slot_merge(struct drbd_device *dev, int from, int to)
 	up_read(&dev->bm_size);
 }
 
-/**
- * drbd_volume_clear_bitmap() - declare that nothing is out of sync towards anybody
- * @dev: the device, with a reference to its disk
- *
- * Context: may sleep.
- *
- * Return: 0, or a negative errno if it cannot be written.
- */
+/* Clear all slots and write the bitmap; the caller holds a disk reference. */
 int drbd_volume_clear_bitmap(struct drbd_device *dev)
 {
 	unsigned int page;
@@ -191,8 +147,9 @@ int drbd_volume_clear_bitmap(struct drbd_device *dev)
 	return drbd_bm_write(dev->backing, &dev->bm, &dev->bm_lock, DRBD_BM_WRITE_CHANGED);
 }
 
-/* The slot of a node is what another one misses as well, unless that node got some of it in
- * the meantime: then the bits are gone that the other one needs.
+/*
+ * One node's slot also describes what another node lacks, unless the first has
+ * been partly resynced since. Bits are then missing, so set all of them.
  */
 static void check_copy(struct drbd_device *dev, struct drbd_bitmap_todo *todo, int to)
 {
@@ -203,13 +160,7 @@ static void check_copy(struct drbd_device *dev, struct drbd_bitmap_todo *todo, i
 		drbd_slot_fill(dev, to, true);
 }
 
-/**
- * drbd_volume_move_bitmaps() - let bitmaps follow their UUIDs
- * @dev: the device
- * @moves: what happened to them
- *
- * Context: may sleep.
- */
+/* Clear and copy bitmap slots to match a change of the bitmap UUIDs. */
 void drbd_volume_move_bitmaps(struct drbd_device *dev, const struct drbd_uuid_moves *moves)
 {
 	const struct drbd_uuid_slot *slots = dev->uuids.slots;
@@ -222,7 +173,7 @@ void drbd_volume_move_bitmaps(struct drbd_device *dev, const struct drbd_uuid_mo
 			drbd_slot_fill(dev, slots[i].bitmap_index, false);
 	}
 	for (i = 0; i < moves->nr_copies; i++) {
-		/* Both slots have the same UUID then. */
+		/* Both slots have the same UUID afterwards. */
 		const struct drbd_uuid_slot *to = &slots[moves->copies[i].to];
 		struct drbd_bitmap_todo todo = {
 			.op = DRBD_BITMAP_COPY, .from = moves->copies[i].from,
@@ -236,13 +187,7 @@ void drbd_volume_move_bitmaps(struct drbd_device *dev, const struct drbd_uuid_mo
 	drbd_volume_put_disk(dev);
 }
 
-/**
- * drbd_volume_apply_handshake() - do to the bitmap what a comparison came to
- * @pd: with which peer, of which volume
- * @r: the result
- *
- * Context: may sleep.
- */
+/* Update the peer's bitmap slot as a UUID comparison has decided. */
 void drbd_volume_apply_handshake(struct drbd_peer_device *pd,
 				 const struct drbd_handshake_result *r)
 {
@@ -295,7 +240,6 @@ void drbd_volume_apply_handshake(struct drbd_peer_device *pd,
 	drbd_volume_put_disk(dev);
 }
 
-/* Locked. */
 static void get_slots(const struct drbd_device *dev, struct drbd_bm_slots *slots)
 {
 	int i;
@@ -308,7 +252,7 @@ static void get_slots(const struct drbd_device *dev, struct drbd_bm_slots *slots
 	}
 }
 
-/* Locked. The state has a copy of the flags. */
+/* Also updates the copy of the flags in the state. */
 static void set_flags(struct drbd_device *dev, int node, u32 flags)
 {
 	int d = drbd_states_dev(&dev->res->st, dev->volume);
@@ -319,16 +263,10 @@ static void set_flags(struct drbd_device *dev, int node, u32 flags)
 	dev->md_dirty = true;
 }
 
-/**
- * drbd_volume_assign_slot() - allocate a bitmap slot for a peer that has none
- * @dev: the device
- * @node: node id of the peer
- *
- * Other peers may be configured without a slot, as long as they stay StandAlone.
- *
- * Context: may sleep.
- *
- * Return: 0, also without a disk; -ENOSPC if no slot is vacant.
+/*
+ * Allocate a bitmap slot for @node if it has none. Peers can be configured
+ * without one as long as they stay StandAlone. Does nothing if diskless.
+ * Returns -ENOSPC if no slot is free.
  */
 int drbd_volume_assign_slot(struct drbd_device *dev, int node)
 {
@@ -351,15 +289,10 @@ int drbd_volume_assign_slot(struct drbd_device *dev, int node)
 	return err ? -ENOSPC : 0;
 }
 
-/**
- * drbd_volume_forget_peer() - take its slot of the bitmap from a node
- * @dev: the device
- * @node: id of the node
- * @keep: flags of the node that stay; 0 to forget the node, then there is no connection
- *
- * Context: may sleep.
- *
- * Return: 0, also without a disk; or a negative errno if it cannot be written.
+/*
+ * Release the bitmap slot of @node, keeping only the DRBD_MDF_* flags in @keep.
+ * To forget the node, pass 0; it must then have no connection. Does nothing if
+ * diskless.
  */
 int drbd_volume_forget_peer(struct drbd_device *dev, int node, u32 keep)
 {
@@ -380,7 +313,7 @@ int drbd_volume_forget_peer(struct drbd_device *dev, int node, u32 keep)
 			drbd_slot_copy(dev, release.copy_from, release.slot);
 		else
 			drbd_slot_fill(dev, release.slot, true);
-		/* In this order: what a crash leaves in between is a superset. */
+		/* Bitmap first: a crash in between leaves too many bits set. */
 		err = drbd_bm_write(dev->backing, &dev->bm, &dev->bm_lock,
 				    DRBD_BM_WRITE_CHANGED);
 	}

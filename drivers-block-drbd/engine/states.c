@@ -1,18 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The state of a resource at work
+ * State change transactions
  *
- * A change is prepared, judged and published within one critical section that
- * neither sleeps nor allocates with patience: connections are lost and disks fail
- * in any context, and whatever they find the state to be, they have to be able to
- * change it there and then. What such a change leads to can take its time. It is
- * decided from a copy of old and new, by a worker that takes one change after the
- * other, so that none is missed and none overtakes another.
+ * Connections and disks can fail in any context, so a change is prepared,
+ * validated and committed in one critical section that never sleeps. Effects
+ * that may sleep are derived from a snapshot of the old and new state and run
+ * by a single worker, in commit order.
  *
- * Memory for that copy may be short in the very moment in which a disk gets lost.
- * &drbd_states.spare takes the change then, and all that follow until the worker gets
- * to it. Their effects are listed at once, change by change, so none is lost; only the
- * log, events and peers do not see the states in between.
+ * If the snapshot cannot be allocated, the change goes to &drbd_states.spare,
+ * and later changes are merged into it until the worker picks it up. Their
+ * effects are still recorded change by change, so none is lost; only the log,
+ * netlink events and peers miss the intermediate states.
  */
 
 #include <linux/slab.h>
@@ -24,19 +22,19 @@
 #include "../report/trace.h"
 #include "states.h"
 
-/* Changes that may wait for the worker before drbd_states_throttle() delays more. */
+/* Worker backlog at which drbd_states_throttle() starts to delay. */
 #define MAX_BACKLOG	256
 
 /**
- * struct drbd_states_after - what the worker needs of a change
- * @work: for the worker
- * @st: the state
+ * struct drbd_states_after - deferred work of a state change
+ * @work: runs on &drbd_states.worker
+ * @st: the state that was changed
  * @flags: DRBD_CHG_* of the change
  * @cause: copy of &drbd_change.cause
- * @queued: it has a change, and belongs to the worker
- * @effects: what to do; listed by the worker, but for a spare
- * @snap: copy of old and new
- * @arrays: those of @snap
+ * @queued: holds a change and is owned by the worker
+ * @effects: filled in by the worker; for the spare, at commit time
+ * @snap: the old and new state
+ * @arrays: storage for the arrays of @snap
  */
 struct drbd_states_after {
 	struct kthread_work work;
@@ -55,7 +53,7 @@ static size_t arrays_size(unsigned int nconn, unsigned int ndev)
 	       (size_t)nconn * ndev * sizeof(struct drbd_state_pd);
 }
 
-/* Devices first: they have the members of 8 bytes, and so have peer devices. */
+/* Devices and peer devices first: they need 8-byte alignment. */
 static void place_arrays(struct drbd_state *s, void *memory, unsigned int nconn,
 			 unsigned int ndev)
 {
@@ -88,7 +86,7 @@ static void free_after(struct drbd_states_after *after)
 	kvfree(after);
 }
 
-/* Half of its list holds each effect once, the other half those of one more change. */
+/* The list fits each effect once, plus the effects of one more change. */
 static struct drbd_states_after *alloc_spare(struct drbd_states *st, unsigned int nconn,
 					     unsigned int ndev, gfp_t gfp)
 {
@@ -104,15 +102,6 @@ static struct drbd_states_after *alloc_spare(struct drbd_states *st, unsigned in
 	return NULL;
 }
 
-/**
- * drbd_states_init() - set up the state of a resource without objects
- * @st: the state
- * @name: of the resource
- * @node_id: own node id
- * @ops: of the owner
- *
- * Return: 0, or -ENOMEM.
- */
 int drbd_states_init(struct drbd_states *st, const char *name, int node_id,
 		     const struct drbd_states_ops *ops)
 {
@@ -132,15 +121,11 @@ int drbd_states_init(struct drbd_states *st, const char *name, int node_id,
 		drbd_states_destroy(st);
 		return -ENOMEM;
 	}
-	/* A thread resets its CPU affinity when it starts. */
+	/* A starting kthread resets its CPU affinity, so wait for that. */
 	kthread_flush_worker(st->worker);
 	return 0;
 }
 
-/**
- * drbd_states_destroy() - free what belongs to the state of a resource
- * @st: the state, without objects; nobody changes it any more
- */
 void drbd_states_destroy(struct drbd_states *st)
 {
 	if (!IS_ERR(st->worker))
@@ -150,24 +135,13 @@ void drbd_states_destroy(struct drbd_states *st)
 	kvfree(st->now.e);
 }
 
-/**
- * drbd_states_flush() - wait for the consequences of all changes so far
- * @st: the state
- *
- * Context: may sleep; not from the worker itself.
- */
+/* Wait for the effects of all changes so far. Not from the state worker. */
 void drbd_states_flush(struct drbd_states *st)
 {
 	kthread_flush_worker(st->worker);
 }
 
-/**
- * drbd_states_conn() - find the index of a connection
- * @st: the state, locked
- * @node_id: of the peer
- *
- * Return: the index, or -1.
- */
+/* Index of a connection, or -1. Needs the state lock or &drbd_resource.conf. */
 int drbd_states_conn(const struct drbd_states *st, int node_id)
 {
 	unsigned int c;
@@ -179,13 +153,7 @@ int drbd_states_conn(const struct drbd_states *st, int node_id)
 	return -1;
 }
 
-/**
- * drbd_states_dev() - find the index of a device
- * @st: the state, locked
- * @volume: its number
- *
- * Return: the index, or -1.
- */
+/* Index of a device, or -1. Needs the state lock or &drbd_resource.conf. */
 int drbd_states_dev(const struct drbd_states *st, int volume)
 {
 	unsigned int d;
@@ -197,14 +165,6 @@ int drbd_states_dev(const struct drbd_states *st, int volume)
 	return -1;
 }
 
-/**
- * drbd_states_pd() - find a peer device
- * @st: the state, locked
- * @node_id: of the peer
- * @volume: number of the device
- *
- * Return: the peer device, or NULL.
- */
 struct drbd_state_pd *drbd_states_pd(const struct drbd_states *st, int node_id, int volume)
 {
 	int c = drbd_states_conn(st, node_id), d = drbd_states_dev(st, volume);
@@ -212,7 +172,7 @@ struct drbd_state_pd *drbd_states_pd(const struct drbd_states *st, int node_id, 
 	return c < 0 || d < 0 ? NULL : drbd_state_pd(&st->s, d, c);
 }
 
-/* Memory for a vector of another size, and for what its changes lead to. */
+/* Allocations needed to resize the state vector. */
 struct room {
 	void *arrays;
 	struct drbd_states_after *spare;
@@ -243,9 +203,10 @@ static int get_room(struct drbd_states *st, struct room *room, unsigned int ncon
 	return -ENOMEM;
 }
 
-/* Move what there is into new arrays, but for the connection and the device with
- * the given indexes (-1 for none); those that are added are left as zeroes. What
- * is no longer needed is left in @room.
+/*
+ * Copy the state into the arrays of @room, leaving out the connection and the
+ * device with the given indexes (-1 for none). Added entries stay zeroed. The
+ * old allocations are returned in @room.
  */
 static void move_in(struct drbd_states *st, struct room *room, int without_c, int without_d)
 {
@@ -291,14 +252,11 @@ static void init_pd(struct drbd_state_pd *pd)
 	pd->new = pd->old;
 }
 
-/**
- * drbd_states_restore_outdated() - take an unknown peer disk state from the metadata
- * @st: the state, locked
- * @d: index of a device that has a backing device
- * @c: index of the connection
- *
- * Changes the new copy. The next change derives DRBD_MDF_PEER_OUTDATED from the peer
- * disk state, and would otherwise forget that the peer was fenced.
+/*
+ * Initialize an unknown peer disk state in the new state from the metadata;
+ * device @d must have a disk. Otherwise the next change, which derives
+ * DRBD_MDF_PEER_OUTDATED from the peer disk state, would forget that the peer
+ * was fenced.
  */
 void drbd_states_restore_outdated(struct drbd_states *st, unsigned int d, unsigned int c)
 {
@@ -309,15 +267,7 @@ void drbd_states_restore_outdated(struct drbd_states *st, unsigned int d, unsign
 		pd->new.disk = DRBD_D_OUTDATED;
 }
 
-/**
- * drbd_states_add_conn() - add a connection, StandAlone, with its peer devices
- * @st: the state
- * @node_id: of the peer; there is none with it
- *
- * Context: may sleep. The caller sees to it that no other object comes or goes.
- *
- * Return: 0, or -ENOMEM.
- */
+/* Add a StandAlone connection. The caller holds &drbd_resource.conf. */
 int drbd_states_add_conn(struct drbd_states *st, int node_id)
 {
 	struct drbd_state_conn *conn;
@@ -350,15 +300,7 @@ int drbd_states_add_conn(struct drbd_states *st, int node_id)
 	return 0;
 }
 
-/**
- * drbd_states_add_dev() - add a device, Diskless, with its peer devices
- * @st: the state
- * @volume: its number; there is none with it
- *
- * Context: may sleep. The caller sees to it that no other object comes or goes.
- *
- * Return: 0, or -ENOMEM.
- */
+/* Add a Diskless device. The caller holds &drbd_resource.conf. */
 int drbd_states_add_dev(struct drbd_states *st, int volume)
 {
 	struct drbd_state_dev *dev;
@@ -385,9 +327,7 @@ int drbd_states_add_dev(struct drbd_states *st, int volume)
 	return 0;
 }
 
-/* A vector that gets smaller needs memory as well, but its arrays can stay where
- * they are if there is none: that is only worse for the next one who adds.
- */
+/* Removal cannot fail, so retry until the smaller arrays are allocated. */
 static void shrink(struct drbd_states *st, int without_c, int without_d)
 {
 	unsigned int nconn = st->s.nconn - (without_c >= 0);
@@ -395,7 +335,7 @@ static void shrink(struct drbd_states *st, int without_c, int without_d)
 	struct room room;
 
 	while (get_room(st, &room, nconn, ndev))
-		schedule_timeout_uninterruptible(HZ / 10); /* nobody tells of memory */
+		schedule_timeout_uninterruptible(HZ / 10);
 	spin_lock_irq(&st->lock);
 	move_in(st, &room, without_c, without_d);
 	st->ops->publish(st);
@@ -403,27 +343,13 @@ static void shrink(struct drbd_states *st, int without_c, int without_d)
 	free_room(&room);
 }
 
-/**
- * drbd_states_del_conn() - remove a connection and its peer devices
- * @st: the state
- * @node_id: of the peer
- *
- * Context: may sleep. The caller sees to it that no other object comes or goes,
- * and that the consequences of the last changes are through.
- */
+/* The caller holds &drbd_resource.conf and has flushed the state worker. */
 void drbd_states_del_conn(struct drbd_states *st, int node_id)
 {
 	shrink(st, drbd_states_conn(st, node_id), -1);
 }
 
-/**
- * drbd_states_del_dev() - remove a device and its peer devices
- * @st: the state
- * @volume: its number
- *
- * Context: may sleep. The caller sees to it that no other object comes or goes,
- * and that the consequences of the last changes are through.
- */
+/* The caller holds &drbd_resource.conf and has flushed the state worker. */
 void drbd_states_del_dev(struct drbd_states *st, int volume)
 {
 	shrink(st, -1, drbd_states_dev(st, volume));
@@ -441,7 +367,10 @@ static bool repeated_later(const struct drbd_effects *list, unsigned int i)
 	return false;
 }
 
-/* Merged changes all send the last state, which must not precede the UUIDs that it relies on. */
+/*
+ * Merged changes all send the final state. Keep only the last P_STATE, so that
+ * it does not precede the UUIDs it depends on.
+ */
 static void drop_early_states(struct drbd_effects *list)
 {
 	unsigned int i, n = 0;
@@ -453,7 +382,7 @@ static void drop_early_states(struct drbd_effects *list)
 	list->n = n;
 }
 
-/* Changes are merged into a queued spare until another one has taken its place. */
+/* Changes keep being merged into a queued spare until it is replaced. */
 static void replace_spare(struct drbd_states_after *used)
 {
 	struct drbd_states *st = used->st;
@@ -470,7 +399,7 @@ static void replace_spare(struct drbd_states_after *used)
 	free_after(spare);
 }
 
-/* Consequences that may sleep. Memory for the list is a matter of time. */
+/* Run the deferred effects of one change. */
 static void run_after(struct kthread_work *work)
 {
 	struct drbd_states_after *after = container_of(work, struct drbd_states_after, work);
@@ -479,7 +408,7 @@ static void run_after(struct kthread_work *work)
 	struct drbd_effects *list = &after->effects;
 	unsigned int i;
 
-	/* This was queued in the middle of the change, before md_dirty and the like were set. */
+	/* Wait for the change that queued us to finish setting md_dirty etc. */
 	spin_lock_irq(&st->lock);
 	spin_unlock_irq(&st->lock);
 	if (list->e) {
@@ -498,13 +427,10 @@ static void run_after(struct kthread_work *work)
 	drbd_states_work_done(st);
 }
 
-/**
- * drbd_states_queue() - run work after the changes so far, and before later ones
- * @st: the state, locked
- * @work: ends with drbd_states_work_done()
- *
- * Return: false if it is not queued, because later changes would overtake it in
- * &drbd_states.spare.
+/*
+ * Queue @work on the state worker, ordered with respect to state changes. It
+ * must end with drbd_states_work_done(). Returns false, without queueing, while
+ * the spare is in use: later changes would overtake @work.
  */
 bool drbd_states_queue(struct drbd_states *st, struct kthread_work *work)
 {
@@ -516,23 +442,15 @@ bool drbd_states_queue(struct drbd_states *st, struct kthread_work *work)
 	return true;
 }
 
-/**
- * drbd_states_work_done() - take work off &drbd_states.backlog
- * @st: the state
- */
 void drbd_states_work_done(struct drbd_states *st)
 {
 	if (atomic_dec_return(&st->backlog) == MAX_BACKLOG - 1)
 		wake_up_all(&st->wait);
 }
 
-/**
- * drbd_states_throttle() - keep a peer from changing the state faster than the worker follows
- * @st: the state
- *
- * The wait is limited, since the worker may in turn be waiting for the caller.
- *
- * Context: may sleep.
+/*
+ * Keep a peer from changing the state faster than the worker can follow. The
+ * wait is bounded because the worker may itself be waiting for the caller.
  */
 void drbd_states_throttle(struct drbd_states *st)
 {
@@ -540,15 +458,15 @@ void drbd_states_throttle(struct drbd_states *st)
 }
 
 /**
- * drbd_change_begin() - take the lock, and begin a change
- * @chg: the change
- * @st: the state
+ * drbd_change_begin() - take the state lock and start a state change
+ * @chg: transaction to initialize
+ * @st: the state to change
  * @flags: DRBD_CHG_*
  *
- * The caller goes on with what it wants to change in the new copies of &st->s, and
- * ends with drbd_change_check(), drbd_change_end() or drbd_change_cancel().
+ * The caller then modifies the "new" values in @st->s and finishes with
+ * drbd_change_end() or drbd_change_cancel().
  *
- * Context: any; the lock is taken.
+ * Context: Any context. Returns with the state lock held.
  */
 void drbd_change_begin(struct drbd_change *chg, struct drbd_states *st, unsigned int flags)
 	__acquires(&st->lock)
@@ -583,7 +501,7 @@ static void compute_quorum(struct drbd_states *st)
 	}
 }
 
-/* All but the decision to do it. */
+/* Apply the implied changes, then validate the result. */
 static enum drbd_rv judge(struct drbd_change *chg)
 {
 	struct drbd_state *s = &chg->st->s;
@@ -596,10 +514,7 @@ static enum drbd_rv judge(struct drbd_change *chg)
 	return drbd_state_validate(s, chg->flags, &chg->why);
 }
 
-/**
- * drbd_change_cancel() - give a change up, and release the lock
- * @chg: the change
- */
+/* Discard the change and release the state lock. */
 void drbd_change_cancel(struct drbd_change *chg)
 	__releases(&chg->st->lock)
 {
@@ -607,21 +522,16 @@ void drbd_change_cancel(struct drbd_change *chg)
 	spin_unlock_irqrestore(&chg->st->lock, chg->irq);
 }
 
-/**
- * drbd_change_check() - find out whether a change is possible, and give it up
- * @chg: the change
- *
- * The lock stays taken: drbd_change_cancel() has to follow. What the change would
- * imply can be looked at in between.
- *
- * Return: DRBD_SS_SUCCESS or DRBD_SS_NOTHING_TO_DO, or why it is not possible.
+/*
+ * Dry run: returns what drbd_change_end() would. The lock stays held, so the
+ * caller can inspect the resulting state before drbd_change_cancel().
  */
 enum drbd_rv drbd_change_check(struct drbd_change *chg)
 {
 	return judge(chg);
 }
 
-/* Like drbd_state_snapshot(), but @to keeps its old copies. */
+/* Like drbd_state_snapshot(), but keeps the old values of @to. */
 static void extend_snapshot(struct drbd_state *to, const struct drbd_state *from)
 {
 	const struct drbd_state was = *to;
@@ -652,7 +562,10 @@ static void extend_snapshot(struct drbd_state *to, const struct drbd_state *from
 	}
 }
 
-/* Only DRBD_DO_PUT_DISK is counted, and a disk cannot go again before that has run. */
+/*
+ * Drop duplicate effects, except DRBD_DO_PUT_DISK, which is counted. Those are
+ * bounded: a disk cannot be detached again before its put has run.
+ */
 static void drop_repeated(struct drbd_effects *list)
 {
 	unsigned int i, n = 0;
@@ -690,11 +603,11 @@ static void queue_after(struct drbd_change *chg)
 }
 
 /**
- * drbd_change_end() - judge a change, make it if it is possible, release the lock
- * @chg: the change
+ * drbd_change_end() - validate and commit a change, release the state lock
+ * @chg: the transaction
  *
- * Return: DRBD_SS_SUCCESS if it is made; DRBD_SS_NOTHING_TO_DO if there was none; or
- * why it was refused, with @chg->why.
+ * Return: DRBD_SS_SUCCESS if committed, DRBD_SS_NOTHING_TO_DO if nothing
+ * changed, or the reason for the refusal, with details in @chg->why.
  */
 enum drbd_rv drbd_change_end(struct drbd_change *chg)
 	__releases(&chg->st->lock)

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * The state of a resource at work: its lock, changes, waiters, worker
+ * Resource state: locking, state change transactions and the state worker
  *
- * core/ knows what a change implies and whether it is allowed. This makes it
- * happen: all at once for those who look, and its consequences in order.
+ * core/ decides what a state change implies and whether it is valid. This code
+ * commits it atomically and runs the resulting actions ("effects") in order.
  *
- * Locking: &drbd_states.lock is taken with interrupts off, by everybody who looks
- * at more than one field, and for changes. It is the innermost lock of the engine
- * but for those of the block layer. Objects are added and removed by one task at a
- * time (the caller's configuration mutex), under the lock as well.
+ * &drbd_states.lock, "the state lock", is taken with interrupts disabled to
+ * change the state or to read more than one field. Only leaf locks such as
+ * &drbd_device.bm_lock nest inside it. Adding or removing an object takes both
+ * &drbd_resource.conf and the state lock.
  */
 #ifndef DRBD_ENGINE_STATES_H
 #define DRBD_ENGINE_STATES_H
@@ -23,25 +23,26 @@
 #include "../core/state_effects.h"
 #include "../core/state_validate.h"
 
-/* Room for the longest cause of a change, "COMM:PID auto-promote" */
+/* Fits the longest cause, "COMM:PID auto-promote". */
 #define DRBD_CAUSE_SIZE	40
 
 struct drbd_states;
 struct drbd_states_after;
 
 /**
- * struct drbd_states_ops - what the machinery needs of its owner
- * @refresh: under the lock, before a change is looked at: fill in what rules read
- *	but the state does not own: options, UUIDs, open counts, weights of bitmaps
- * @quorum: under the lock: compute the quorum of a device from the new copies
- * @publish: under the lock, right after a change: update what hot paths read
- * @now: under the lock, before a change is published: do what cannot wait
- * @later: from the worker, may sleep; @snap is what the state was before (old) and
- *	after (new) the change
- * @begin_later: from the worker, before the first @later of a change with these flags,
- *	DRBD_CHG_*, and this &drbd_change.cause; optional
+ * struct drbd_states_ops - callbacks into the owner of the state
+ * @refresh: update the inputs of the state rules that live elsewhere (options,
+ *   UUIDs, open counts, bitmap weights) before a change begins
+ * @quorum: compute the quorum of a device from the new state
+ * @publish: update what the I/O path reads, right after a commit
+ * @now: run an effect that must be atomic with the change, before the commit
+ * @later: run a deferred effect; @snap has the state before and after the
+ *   change
+ * @begin_later: optional; called before the first @later of a change with its
+ *   DRBD_CHG_* flags and &drbd_change.cause
  *
- * Neither @refresh, @quorum, @publish nor @now may sleep or allocate.
+ * @refresh, @quorum, @publish and @now run under the state lock and must not
+ * sleep or allocate. The others run in the state worker and may sleep.
  */
 struct drbd_states_ops {
 	void (*refresh)(struct drbd_states *st);
@@ -56,16 +57,16 @@ struct drbd_states_ops {
 };
 
 /**
- * struct drbd_states - state of a resource, and its machinery
- * @lock: protects @s, and what the owner says that it protects
- * @s: the vector
- * @now: list for effects that are done under @lock, with enough room
- * @spare: for the worker, taken when there is no memory in the middle of a change
- * @backlog: work items that are queued on @worker
- * @ops: of the owner
- * @worker: runs what comes after changes, one by one in their order
+ * struct drbd_states - the state of a resource
+ * @lock: the state lock; protects @s and many members of the objects
+ * @s: the state vector
+ * @now: preallocated list for the effects that run under @lock
+ * @spare: reserve, used when a change cannot allocate its work item
+ * @backlog: number of work items queued on @worker
+ * @ops: callbacks
+ * @worker: the state worker; runs deferred effects in commit order
  * @wait: woken after each change
- * @changes: number of changes so far
+ * @changes: number of committed changes
  */
 struct drbd_states {
 	spinlock_t lock; /* the state */
@@ -80,13 +81,13 @@ struct drbd_states {
 };
 
 /**
- * struct drbd_change - a change in the making
- * @st: of which state
- * @flags: DRBD_CHG_* of core/
- * @cause: what triggered it, for the log; set after drbd_change_begin()
- * @verbose: log a refusal; likewise
- * @irq: interrupt state to return to
- * @why: why it was refused
+ * struct drbd_change - a state change transaction
+ * @st: the state being changed
+ * @flags: DRBD_CHG_*
+ * @cause: trigger, for the log; may be set after drbd_change_begin()
+ * @verbose: log a refusal; may be set after drbd_change_begin()
+ * @irq: saved interrupt flags
+ * @why: details of a refusal
  */
 struct drbd_change {
 	struct drbd_states *st;

@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Requests of applications until they are on their way
+ * Application request submission
  *
- * A bio waits until the state allows it, then becomes a request. A write waits for its
- * extents in the activity log, and for what overlaps it. Then, in one go as far as the
- * state is concerned, it gets its place in the stream of writes, and it is decided who
- * gets it: the disk and each of the peers.
- *
- * Source: spec/io.md 2, 5.
+ * A bio waits until the state admits it, then becomes a request. A write next
+ * waits for its activity log extents and for overlapping requests. Finally, in
+ * one critical section, it gets its dagtag and epoch, and the local disk and
+ * the peers that receive it are chosen.
  */
 
 #include <linux/bio.h>
@@ -27,14 +25,9 @@
 #include "volume.h"
 
 static struct bio_set clones;
-/* What waits for memory that other work gives back must not keep that from running. */
+/* Separate, as its work waits for memory that other work items free. */
 static struct workqueue_struct *wq;
 
-/**
- * drbd_submit_init() - prepare for bios
- *
- * Return: 0, or a negative errno.
- */
 int drbd_submit_init(void)
 {
 	int err;
@@ -48,27 +41,16 @@ int drbd_submit_init(void)
 	return err;
 }
 
-/**
- * drbd_submit_exit() - undo drbd_submit_init()
- */
 void drbd_submit_exit(void)
 {
 	bioset_exit(&clones);
 	destroy_workqueue(wq);
 }
 
-/**
- * drbd_submit_kick() - have drbd_request_work() run
- * @dev: the device, locked
- *
- * Context: any.
- */
 void drbd_submit_kick(struct drbd_device *dev)
 {
 	queue_work(wq, &dev->ready_work);
 }
-
-/* ---- the gate; locked ---- */
 
 static bool fails_at_once(struct drbd_device *dev, bool write)
 {
@@ -76,7 +58,7 @@ static bool fails_at_once(struct drbd_device *dev, bool write)
 	       (write && dev->res->st.s.old.role != DRBD_ROLE_PRIMARY);
 }
 
-/* Logical blocks may have grown since the block layer has looked, with a new peer. */
+/* A new peer may have raised the block size since the bio was checked. */
 static bool fits(const struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
@@ -115,14 +97,12 @@ static enum drbd_admission gate_of(struct drbd_device *dev, bool write)
 	return drbd_gate(&gate);
 }
 
-/* ---- local I/O ---- */
-
 static bool is_batch(blk_opf_t op)
 {
 	return (op & REQ_OP_MASK) == REQ_OP_DISCARD || (op & REQ_OP_MASK) == REQ_OP_WRITE_ZEROES;
 }
 
-/* What nobody insisted on says nothing about the disk. Zeroes have to be there. */
+/* Failed discards and readahead are no disk errors; failed zeroing is. */
 static bool may_fail(const struct drbd_req *req)
 {
 	return (req->op & REQ_OP_MASK) == REQ_OP_DISCARD || req->op & REQ_RAHEAD;
@@ -146,7 +126,7 @@ static enum drbd_fault fault_of(blk_opf_t op)
 	return op & REQ_RAHEAD ? DRBD_FAULT_READ_AHEAD : DRBD_FAULT_READ;
 }
 
-/* Whether peers got the data of a write, so that the disk differs from theirs without it. */
+/* Does any peer get this write? If so, a local failure causes divergence. */
 static bool is_replicated(struct drbd_req *req)
 {
 	int node;
@@ -172,7 +152,7 @@ static void local_end(struct bio *bio)
 	if (error && !may_fail(req) && (!drbd_request_at_fault(error) || is_replicated(req)))
 		drbd_volume_io_error(dev);
 	bio_put(bio);
-	/* With the last reference to the disk, nothing keeps the resource. */
+	/* RCU keeps the resource alive after we drop the disk reference. */
 	rcu_read_lock();
 	spin_lock_irqsave(&res->st.lock, irq);
 	req->local = NULL;
@@ -214,7 +194,7 @@ static void bounce_done(struct bio *bio)
 	local_end(bio);
 }
 
-/* Disks discard what they can, and the rest may have to be zeroed: that takes time. */
+/* Discards may need partial zeroing, which sleeps: defer to a worker. */
 static void queue_batch(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
@@ -237,14 +217,15 @@ static void local_done(struct bio *bio)
 
 /*
  * The backing device rejected a write that peers have accepted, and failing it
- * would leave the replicas different. They wrote it from whole pages; do the same.
+ * would leave the replicas different. Peers write from whole pages, so retry
+ * with such a copy.
  */
 static blk_status_t write_copy(struct drbd_req *req)
 {
 	struct bio *copy = drbd_payload_alloc(req->r.size), *local = req->local;
 	blk_status_t status;
 
-	/* Without a table of its own the request is never aborted, so it still has its master. */
+	/* Without a private table it is never aborted, so master is valid. */
 	if (req->table)
 		local->bi_iter = (struct bvec_iter) { .bi_size = req->r.size };
 	else
@@ -273,10 +254,7 @@ static struct drbd_req *next_batch(struct drbd_device *dev)
 	return req;
 }
 
-/**
- * drbd_batch_work() - discard and zero for applications, and repeat rejected writes
- * @work: that of the device
- */
+/* Execute discards and write-zeroes, and retry rejected writes. */
 void drbd_batch_work(struct work_struct *work)
 {
 	struct drbd_device *dev = container_of(work, struct drbd_device, batch_work);
@@ -301,8 +279,6 @@ void drbd_batch_work(struct work_struct *work)
 		bio_endio(local);
 	}
 }
-
-/* ---- the start of a request; locked where it says so ---- */
 
 static bool data_accessible(struct drbd_device *dev)
 {
@@ -367,7 +343,7 @@ static void assign_legs(struct drbd_req *req)
 	}
 }
 
-/* The place of a write in the stream of writes, and in its epoch. */
+/* Assign the write its dagtag and epoch. */
 static void take_place(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
@@ -448,19 +424,19 @@ void drbd_release_flushes(struct drbd_resource *res)
 	}
 }
 
-/* Locked. Returns whether the disk is to get it. */
+/* Returns true if the write must be submitted locally. */
 static bool begin_write(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
 	const struct drbd_gate gate = look_at_gate(dev, true);
 	struct bio *local = req->local;
 
-	/* Nobody takes back what a disk gets that was given up. */
+	/* Don't submit to a failed or detaching disk. */
 	if (drbd_req_disk(dev) < DRBD_D_INCONSISTENT) {
 		req->local = NULL;
 		local = NULL;
 	}
-	/* A disk that was attached since is to get it as well. */
+	/* Also start over if a disk was attached in the meantime. */
 	if (drbd_gate_sends_back(&gate) ||
 	    (req->r.size && !local && drbd_req_disk(dev) >= DRBD_D_INCONSISTENT)) {
 		drbd_req_event(req, DRBD_REQ_EV_POSTPONE, DRBD_NO_NODE, false);
@@ -474,7 +450,7 @@ static bool begin_write(struct drbd_req *req)
 	rcu_read_lock();
 	take_place(req);
 	if (req->r.size) {
-		/* A file system that is remounted for writing does not open the device anew. */
+		/* A read-write remount does not reopen the device. */
 		dev->writable = dev->openers;
 		drbd_log_append(req);
 		assign_legs(req);
@@ -494,7 +470,7 @@ static bool begin_write(struct drbd_req *req)
 	return local;
 }
 
-/* A bio for the disk that is not needed; its request may be gone. */
+/* Free an unsubmitted local bio. Its request may already be freed. */
 static void drop_local(struct drbd_device *dev, struct bio *local)
 {
 	if (local->bi_end_io == bounce_done)
@@ -504,12 +480,12 @@ static void drop_local(struct drbd_device *dev, struct bio *local)
 }
 
 /*
- * A request has begun, and is not locked any more. @local is its bio for the disk, if any.
- * Unless that is to be @submitted, the request may be gone.
+ * Called after starting a request and dropping the state lock. Submits @local,
+ * if any, or drops it; in the latter case the request may already be freed.
  */
 static void hand_over(struct drbd_device *dev, struct bio *local, bool submitted)
 {
-	/* Peers need not wait until the disk takes it. */
+	/* Wake the senders first: local submission may block. */
 	drbd_req_finish(dev->res);
 	if (!local)
 		return;
@@ -544,14 +520,14 @@ static void unblocked(struct drbd_interval *iv)
 	drbd_submit_kick(req->dev);
 }
 
-/* Locked. It has its extents. Returns false if it has to wait for what overlaps it. */
+/* Returns false if the write has to wait for an overlapping request. */
 static bool claim_interval(struct drbd_req *req)
 {
 	drbd_interval_insert(req->dev, &req->iv);
 	return !drbd_interval_blocked(req->dev, &req->iv);
 }
 
-/* Locked. What has not begun will not go to a disk that is given up. */
+/* Drop the local bio of an unstarted request if the disk is going away. */
 static void spare_disk(struct drbd_req *req)
 {
 	if (!req->local || drbd_req_disk(req->dev) >= DRBD_D_INCONSISTENT)
@@ -560,13 +536,10 @@ static void spare_disk(struct drbd_req *req)
 	req->local = NULL;
 }
 
-/**
- * drbd_submit_spare_disk() - let writes that have not begun do without the disk
- * @dev: the device, whose disk is given up
- *
- * They may wait for other writes, and these for the end of a suspension.
- *
- * Context: may sleep.
+/*
+ * Drop the disk references of writes that have not started. They could block a
+ * detach indefinitely, by waiting for other writes that are suspended. May
+ * sleep.
  */
 void drbd_submit_spare_disk(struct drbd_device *dev)
 {
@@ -588,7 +561,7 @@ static void got_extents(struct drbd_extents *ex, bool ok)
 	struct drbd_states *st = &req->dev->res->st;
 	bool ready;
 
-	/* Without them the disk is given up, and has no part in this. */
+	/* The disk is failing or detaching; continue without it. */
 	if (!ok) {
 		drop_local(req->dev, req->local);
 		req->local = NULL;
@@ -602,14 +575,14 @@ static void got_extents(struct drbd_extents *ex, bool ok)
 		write_now(req);
 }
 
-/* Locked. Returns false if it has to wait; what it waits for lets it begin. */
+/* Returns false if the write has to wait; a callback then starts it. */
 static bool prepare_write(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
 
 	if (!req->r.size)
 		return true;
-	/* Without a bitmap, every peer gets a full resync: there is nothing to log. */
+	/* Without a bitmap every resync is a full one: no activity log. */
 	if (req->local && dev->disk_conf.bitmap) {
 		req->ex.got = got_extents;
 		if (!drbd_extents_try(dev, &req->ex, req->sector, req->r.size)) {
@@ -621,9 +594,6 @@ static bool prepare_write(struct drbd_req *req)
 	return claim_interval(req);
 }
 
-/* ---- reads ---- */
-
-/* Locked. */
 static bool readable(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
@@ -633,7 +603,7 @@ static bool readable(struct drbd_req *req)
 
 	if (!req->local)
 		return false;
-	/* Then it has all, whatever the bits say about peers. */
+	/* The bits then only describe what peers lack. */
 	if (local.disk == DRBD_D_UP_TO_DATE)
 		return true;
 	drbd_bits_nodes(dev, slot_node);
@@ -644,7 +614,6 @@ static bool readable(struct drbd_req *req)
 	return drbd_read_locally(&local);
 }
 
-/* Locked. */
 static int candidate(struct drbd_device *dev, u64 *left)
 {
 	struct drbd_read_peers peers = {};
@@ -669,7 +638,7 @@ static int candidate(struct drbd_device *dev, u64 *left)
 	return drbd_read_candidate(&peers, left);
 }
 
-/* Locked. Returns whether the disk is to be read. */
+/* Returns true if the read must be submitted locally. */
 static bool begin_read(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
@@ -710,8 +679,6 @@ static bool begin_read(struct drbd_req *req)
 	return false;
 }
 
-/* ---- from the block layer ---- */
-
 static u32 first_state(blk_opf_t op)
 {
 	if (op_is_write(op))
@@ -735,8 +702,9 @@ static struct drbd_req *make_req(struct drbd_device *dev, struct bio *bio)
 	return req;
 }
 
-/* The table of the application's bio is gone when that is completed, and the disk may still
- * be at it then.
+/*
+ * An aborted write can outlive the master bio and its bvecs, so give the clone
+ * its own copy.
  */
 static void own_table(struct drbd_req *req, struct bio *bio)
 {
@@ -759,7 +727,10 @@ static void own_table(struct drbd_req *req, struct bio *bio)
 	bio->bi_iter.bi_offset = 0;
 }
 
-/* Only a read into pages of our own can be aborted. Without memory it goes the direct way. */
+/*
+ * Only a read into bounce pages can be aborted. Returns NULL if memory is
+ * short; the caller then reads directly.
+ */
 static struct bio *alloc_bounce(struct drbd_req *req)
 {
 	unsigned int pages = DIV_ROUND_UP(req->r.size, PAGE_SIZE), left, len;
@@ -810,7 +781,10 @@ static void get_local(struct drbd_req *req)
 	req->local = bio;
 }
 
-/* It has passed the gate, and is counted. If it need not wait, it begins under one lock. */
+/*
+ * Turn an admitted and counted bio into a request. Unless it has to wait, it is
+ * started in the same critical section.
+ */
 static void admit(struct drbd_device *dev, struct bio *bio)
 {
 	bool write = op_is_write(bio->bi_opf), submit = false;
@@ -825,7 +799,7 @@ static void admit(struct drbd_device *dev, struct bio *bio)
 	trace_drbd_request_queue(req);
 	spare_disk(req);
 	local = req->local;
-	/* What was started over has to pass the checks at the entry again. */
+	/* Check here, so that restarted bios are checked again. */
 	if (fails_at_once(dev, write) || !fits(req)) {
 		drbd_req_uncount(req);
 		drbd_req_end_master(req, BLK_STS_IOERR);
@@ -847,7 +821,10 @@ static void count_in(struct drbd_device *dev, bool write)
 	dev->requests++;
 }
 
-/* Peers that are lost together are missed one by one; quorum may be gone with the next. */
+/*
+ * Ping first: peers lost together are detected one by one, and the next loss
+ * may cost us quorum.
+ */
 static bool new_generation(struct drbd_device *dev, bool write)
 {
 	bool due;
@@ -875,7 +852,7 @@ static bool drbd_bio_exceeds_limits(struct bio *bio)
 	}
 }
 
-/* Returns true if there may be more. */
+/* Returns true if there may be more to do. */
 static bool run_waiting(struct drbd_device *dev)
 {
 	struct drbd_req *req;
@@ -914,10 +891,6 @@ static bool run_waiting(struct drbd_device *dev)
 	return false;
 }
 
-/**
- * drbd_request_work() - go on with what has waited
- * @work: that of the device
- */
 void drbd_request_work(struct work_struct *work)
 {
 	struct drbd_device *dev = container_of(work, struct drbd_device, ready_work);
@@ -926,10 +899,6 @@ void drbd_request_work(struct work_struct *work)
 		cond_resched();
 }
 
-/**
- * drbd_submit_bio() - take a bio of an application
- * @bio: the bio
- */
 void drbd_submit_bio(struct bio *bio)
 {
 	struct drbd_device *dev = bio->bi_bdev->bd_disk->private_data;

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Survivors of a lost Primary
+ * Reconciliation after the loss of a Primary
  *
- * They have the same generation, and may each have got another part of its last writes. They
- * tell each other how far they got; who has less is synced from who has more.
- *
- * Source: spec/resync.md 2.7, 3.10.
+ * The surviving nodes have the same current UUID, but each may have received a
+ * different part of the last writes. They exchange their dagtags in
+ * P_PEER_DAGTAG, and the node that is behind resyncs from the other.
  */
 
 #include <linux/slab.h>
@@ -19,9 +18,7 @@
 #include "survivors.h"
 #include "volume.h"
 
-/* ---- telling ---- */
-
-/* Returns whether the peer has a disk to compare with. */
+/* Returns true if the peer has a disk to reconcile with. */
 static bool notify_volume(struct drbd_peer_device *pd, int lost, bool is_answer)
 {
 	struct drbd_resource *res = pd->dev->res;
@@ -35,7 +32,7 @@ static bool notify_volume(struct drbd_peer_device *pd, int lost, bool is_answer)
 	owed = drbd_survivors_owed(&env, lost) & drbd_node_mask(node);
 	weak = drbd_uuid_weak_nodes(&env, res->node_id);
 	current_uuid = pd->dev->uuids.current_uuid;
-	/* During a resync, this node does not compare: nor must the peer, after its end. */
+	/* We don't compare during a resync; nor must the peer afterwards. */
 	if (is_answer)
 		owed &= env.peer[node].repl == DRBD_R_ESTABLISHED;
 	else if (owed)
@@ -57,7 +54,7 @@ static void notify(struct drbd_connection *conn, struct drbd_connection *lost, b
 		drbd_send_peer_dagtag(conn, lost->node_id, READ_ONCE(lost->in.dagtag.last));
 }
 
-/* Returns whether disks waited for that. */
+/* Returns true if disks were waiting for this notification. */
 static bool notify_survivors(struct drbd_connection *lost)
 {
 	struct drbd_resource *res = lost->res;
@@ -87,7 +84,10 @@ static bool notify_survivors(struct drbd_connection *lost)
 	return true;
 }
 
-/* What a peer that is gone owed, no disk waits for any more; nor if it was @released. */
+/*
+ * Stop waiting for reconciliation with a lost peer. If that, or @released, ends
+ * the wait, let Consistent disks try to become UpToDate.
+ */
 static void settle_debts(struct drbd_connection *conn, bool released)
 {
 	struct drbd_resource *res = conn->res;
@@ -113,18 +113,14 @@ static void settle_debts(struct drbd_connection *conn, bool released)
 	spin_unlock_irq(&res->st.lock);
 }
 
-/**
- * drbd_survivors_lost() - a peer is gone, which may have been a Primary or a survivor
- * @lost: connection to it; all that it wrote is accounted for
- *
- * Context: its receiver.
+/*
+ * Called by the receiver of a lost peer, which may have been a Primary or a
+ * survivor, once all its writes are accounted for.
  */
 void drbd_survivors_lost(struct drbd_connection *lost)
 {
 	settle_debts(lost, notify_survivors(lost));
 }
-
-/* ---- comparing ---- */
 
 /* Returns false if the volume is not connected. */
 static bool compare_volume(struct drbd_peer_device *pd, struct drbd_handshake *h,
@@ -137,15 +133,16 @@ static bool compare_volume(struct drbd_peer_device *pd, struct drbd_handshake *h
 		return false;
 	*vc = (struct drbd_volume_compare) {
 		.strategy = drbd_handshake_strategy(pd, h), .repl = sp->old.repl,
-		/* Both have to come to the same result. */
+		/* Both sides must come to the same result. */
 		.disk = min(st->s.dev[drbd_states_dev(st, pd->dev->volume)].old.disk, sp->old.disk),
 	};
 	return true;
 }
 
 /*
- * One result for all volumes, as the peer has. If one volume prevents it, the others are marked
- * to be compared when both of their disks are UpToDate again.
+ * Compute one result for all volumes, as the peer does. If one volume prevents
+ * reconciliation, the others are marked to be compared once both of their disks
+ * are UpToDate again.
  */
 static enum drbd_survivor compare_volumes(struct drbd_connection *conn, struct drbd_handshake *h,
 					  s64 offset)
@@ -213,7 +210,7 @@ static void reconcile(struct drbd_connection *conn, struct drbd_connection *lost
 	}
 }
 
-/* Consistent disks that nobody has to be waited for any more. */
+/* Let Consistent disks become UpToDate if no reconciliation is pending. */
 static void confirm(struct drbd_resource *res)
 {
 	struct drbd_states *st = &res->st;
@@ -247,9 +244,10 @@ static enum whereabouts look_for(struct drbd_states *st, int node)
 	return where;
 }
 
-/* Is a node that a peer has lost gone for this one as well? If only one of two survivors
- * thought so, it would wait for the other one for ever; so make sure. What was written by
- * the node is accounted for when all is cleaned up.
+/*
+ * Have we also lost the node that @teller has lost? Ping it to be sure: if only
+ * one of two survivors thought so, it would wait for the other forever. Then
+ * wait for the cleanup, which accounts for that node's writes.
  */
 static bool is_gone(struct drbd_connection *lost, struct drbd_connection *teller)
 {
@@ -261,7 +259,7 @@ static bool is_gone(struct drbd_connection *lost, struct drbd_connection *teller
 	       look_for(st, lost->node_id) == GONE;
 }
 
-/* The peer has ignored what it was told while it still had the Primary, and would wait for it. */
+/* The peer ignored our notice while it still had the Primary; repeat it. */
 static void answer(struct drbd_connection *conn, struct drbd_connection *lost)
 {
 	u64 node = drbd_node_mask(lost->node_id);
@@ -292,15 +290,9 @@ static void hear_of_lost(struct drbd_connection *conn, struct drbd_connection *f
 	spin_unlock_irq(&st->lock);
 }
 
-/**
- * drbd_got_peer_dagtag() - a peer has lost a Primary
- * @conn: which peer
- * @lost: node id of the Primary
- * @dagtag: how far the peer received from it
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno for the reason to drop the connection.
+/*
+ * Handle P_PEER_DAGTAG: the peer has lost the Primary @lost, and has its writes
+ * up to @dagtag.
  */
 int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag)
 {
@@ -325,12 +317,9 @@ out:
 	return 0;
 }
 
-/**
- * drbd_survivor_synced() - a resync as target is over
- * @pd: from which peer, of which volume; locked
- *
- * If it was for the writes of a lost Primary, this node has them as far as the peer now. It must
- * not go back to what a third survivor has.
+/*
+ * After a reconciliation resync, we have the lost Primary's writes as far as
+ * the source did. Record that, so as not to fall back to a third survivor's.
  */
 void drbd_survivor_synced(struct drbd_peer_device *pd)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Survivors of a lost Primary
+ * Reconciliation after the loss of a Primary
  */
 #ifndef DRBD_ENGINE_SURVIVORS_H
 #define DRBD_ENGINE_SURVIVORS_H

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Peers and disks that do not answer in time
- *
- * Source: spec/io.md 10.
+ * Request timeouts: ko-count for peers, disk-timeout for the backing device
  */
 
 #include <linux/math64.h>
@@ -12,7 +10,7 @@
 #include "request.h"
 #include "volume.h"
 
-/* Locked. The oldest request that the peer has got, and not yet dealt with. */
+/* The oldest request that was sent to the peer and is not done yet. */
 static struct drbd_req *oldest(struct drbd_connection *conn, bool pending)
 {
 	struct drbd_req *req;
@@ -27,16 +25,11 @@ static struct drbd_req *oldest(struct drbd_connection *conn, bool pending)
 	return NULL;
 }
 
-/**
- * drbd_waits_for_other_peer() - may a peer be stalled through no fault of its own?
- * @conn: connection to it
- *
- * It keeps the activity log extents of a write until P_PEER_ACK, which takes the barrier
- * acks of all peers. So one slow peer can fill the activity logs of the others.
- *
- * Context: any, with the state lock held.
- *
- * Return: true if it has confirmed the oldest write, and another connected peer has not.
+/*
+ * Might the peer be stalled through no fault of its own? It keeps the activity
+ * log extents of a write until P_PEER_ACK, which needs the barrier acks of all
+ * peers, so one slow peer can fill the activity logs of the others. True if it
+ * has confirmed the oldest write and another connected peer has not.
  */
 bool drbd_waits_for_other_peer(struct drbd_connection *conn)
 {
@@ -55,7 +48,6 @@ bool drbd_waits_for_other_peer(struct drbd_connection *conn)
 	return false;
 }
 
-/* Locked. */
 static enum drbd_timeout look(struct drbd_connection *conn, int *volume)
 {
 	struct drbd_req *req = oldest(conn, true);
@@ -105,8 +97,9 @@ static void check(struct drbd_connection *conn)
 	}
 }
 
-/* Locked. Since when the disk has had its oldest request, 0 if it has none; discards go to it
- * one after the other.
+/*
+ * Submission time of the oldest request on the disk, or 0. Discards are issued
+ * one at a time, so those still queued don't count.
  */
 static u64 oldest_at_disk(struct drbd_device *dev)
 {
@@ -129,7 +122,7 @@ static bool timed_out(struct drbd_device *dev, u64 limit, u64 begun)
 	return begun && drbd_disk_timeout(get_jiffies_64(), limit, begun, dev->attached);
 }
 
-/* Returns whether to look again. */
+/* Returns true if the disk needs to be checked again. */
 static bool check_disk(struct drbd_device *dev)
 {
 	u64 limit = div_u64((u64)READ_ONCE(dev->disk_conf.disk_timeout) * HZ, 10);
@@ -138,7 +131,7 @@ static bool check_disk(struct drbd_device *dev)
 	if (!limit)
 		return false;
 	spin_lock_irq(&dev->res->st.lock);
-	/* fail_tracked is set after the disk state has changed, unlike aborted. */
+	/* Unlike aborted, fail_tracked is set after the disk state change. */
 	watch = dev->backing && !READ_ONCE(dev->backing->fail_tracked);
 	expired = watch && (timed_out(dev, limit, oldest_at_disk(dev)) ||
 			    timed_out(dev, limit, drbd_tracked_io_oldest(dev->backing)));
@@ -150,20 +143,14 @@ static bool check_disk(struct drbd_device *dev)
 	return watch;
 }
 
-/**
- * drbd_disk_timeout_start() - watch the backing device if disk-timeout is set
- * @dev: the device, after an attach or a change of its disk options
- */
+/* Start watching the disk, after an attach or a change of disk options. */
 void drbd_disk_timeout_start(struct drbd_device *dev)
 {
 	if (dev->disk_conf.disk_timeout)
 		queue_delayed_work(drbd_wq, &dev->res->timeout_work, HZ);
 }
 
-/**
- * drbd_timeout_work() - give up peers and disks that do not answer
- * @work: that of the resource; it runs as long as there is something to wait for
- */
+/* Runs once a second for as long as there is anything to watch. */
 void drbd_timeout_work(struct work_struct *work)
 {
 	struct drbd_resource *res = container_of(to_delayed_work(work), struct drbd_resource,

@@ -1,21 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The transfer log: requests in the order in which they were begun
+ * The transfer log: requests in submission order
  *
- * A request stays until nothing is expected from any peer any more. So what is in the
- * log is what a peer may not have.
- *
- * Source: spec/io.md 2.7, 2.11.
+ * A request stays in the log until no more replies are expected for it, so the
+ * log holds everything that a peer might not have yet.
  */
 
 #include "request.h"
 
-/**
- * drbd_log_write_behind() - the next write of the transfer log
- * @req: a write, locked
- *
- * Return: the write, or NULL.
- */
+/* The write that follows @req in the transfer log, or NULL. */
 struct drbd_req *drbd_log_write_behind(struct drbd_req *req)
 {
 	struct drbd_resource *res = req->dev->res;
@@ -25,10 +18,6 @@ struct drbd_req *drbd_log_write_behind(struct drbd_req *req)
 	return list_next_entry(req, writes);
 }
 
-/**
- * drbd_log_append() - put a request at the end of the transfer log
- * @req: the request, locked
- */
 void drbd_log_append(struct drbd_req *req)
 {
 	struct drbd_resource *res = req->dev->res;
@@ -44,23 +33,12 @@ void drbd_log_append(struct drbd_req *req)
 	drbd_request_log(&req->r, last && !(last->r.state & DRBD_REQ_SETTLED), last);
 }
 
-/**
- * drbd_log_next() - the next request of the transfer log
- * @req: a request of it, locked
- *
- * Return: the request, or NULL.
- */
 struct drbd_req *drbd_log_next(struct drbd_req *req)
 {
 	return list_is_last(&req->log, &req->dev->res->log) ? NULL : list_next_entry(req, log);
 }
 
-/**
- * drbd_log_remove() - take a request out of the transfer log
- * @req: the request, locked
- *
- * Whoever has come to it goes on with the next one.
- */
+/* Unlink @req, advancing all cursors that point to it. */
 void drbd_log_remove(struct drbd_req *req)
 {
 	struct drbd_resource *res = req->dev->res;
@@ -82,14 +60,7 @@ void drbd_log_remove(struct drbd_req *req)
 		wake_up_all(&res->st.wait);
 }
 
-/**
- * drbd_req_find() - look up the request that an answer is about
- * @dev: the device, locked
- * @sector: from the packet
- * @id: from the packet
- *
- * Return: the request, or NULL.
- */
+/* Look up the request that a peer's reply refers to. */
 struct drbd_req *drbd_req_find(struct drbd_device *dev, u64 sector, u64 id)
 {
 	struct drbd_req *req;
@@ -101,10 +72,7 @@ struct drbd_req *drbd_req_find(struct drbd_device *dev, u64 sector, u64 id)
 	return NULL;
 }
 
-/**
- * drbd_req_mark_in_flight() - mark what a peer may not have, before a bitmap is sent
- * @pd: which peer, of which volume; locked
- */
+/* Before sending the bitmap, set the bits of writes the peer may lack. */
 void drbd_req_mark_in_flight(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
@@ -117,13 +85,7 @@ void drbd_req_mark_in_flight(struct drbd_peer_device *pd)
 	}
 }
 
-/**
- * drbd_req_can_replay() - can all that a lost peer missed be sent again?
- * @dev: the device, locked
- * @node: node id of the peer
- *
- * Return: whether there is such a write, and none was given up.
- */
+/* Did the lost peer @node miss writes, and can all of them be resent? */
 bool drbd_req_can_replay(struct drbd_device *dev, int node)
 {
 	struct drbd_req *req;
@@ -141,14 +103,9 @@ bool drbd_req_can_replay(struct drbd_device *dev, int node)
 	return any;
 }
 
-/**
- * drbd_req_missed() - has a lost peer missed a write that is still in flight?
- * @dev: the device, locked
- * @node: node id of the peer
- *
- * Its bit will be set when the write is done, which may be after the connect.
- *
- * Return: whether there is one that cannot be sent again.
+/*
+ * Did the lost peer @node miss an in-flight write that cannot be resent? Its
+ * bits are only set when it is done, which may be after the reconnect.
  */
 bool drbd_req_missed(struct drbd_device *dev, int node)
 {
@@ -165,13 +122,9 @@ bool drbd_req_missed(struct drbd_device *dev, int node)
 	return false;
 }
 
-/**
- * drbd_req_unfinished() - are there writes in the transfer log?
- * @dev: the device, locked
- *
- * Complete or not: what is not confirmed as stable is missing on a lost peer.
- *
- * Return: whether there are.
+/*
+ * Does the device have writes in the transfer log? Even completed ones may be
+ * missing on a lost peer until their barrier is acknowledged.
  */
 bool drbd_req_unfinished(struct drbd_device *dev)
 {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Handling of the UUIDs that a peer sends, in P_UUIDS110 and P_CURRENT_UUID
+ * Processing a peer's UUIDs (P_UUIDS110 and P_CURRENT_UUID)
  */
 
 #include "../core/names.h"
@@ -19,10 +19,7 @@
 #include "receiver.h"
 #include "volume.h"
 
-/**
- * drbd_outdate_disk() - make the disk Outdated, unless it is worse
- * @dev: the device
- */
+/* Make the disk Outdated, unless its state is already worse. */
 void drbd_outdate_disk(struct drbd_device *dev)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -37,12 +34,10 @@ void drbd_outdate_disk(struct drbd_device *dev)
 	drbd_change_end(&chg);
 }
 
-/**
- * drbd_outdate_if_behind() - outdate the disk if it lacks &drbd_device.seen_by_peer
- * @dev: the device
- *
- * To be called again at the end of a two-phase commit: the UUID may have overtaken the commit
- * that demotes a Primary.
+/*
+ * Outdate the disk if it lacks &drbd_device.seen_by_peer. Called again at the
+ * end of a two-phase commit, as the UUID may have overtaken the COMMIT that
+ * demotes a Primary.
  */
 noinline_for_stack void drbd_outdate_if_behind(struct drbd_device *dev)
 {
@@ -62,12 +57,9 @@ noinline_for_stack void drbd_outdate_if_behind(struct drbd_device *dev)
 	drbd_change_end(&chg);
 }
 
-/**
- * drbd_check_sources() - end resyncs from peers that do not get what a Primary writes
- * @dev: the device
- * @weak: mask of such peers, in addition to those that Primaries have told of before
- *
- * Context: any.
+/*
+ * Abort resyncs from weak nodes, which don't get a Primary's writes: those in
+ * the mask @weak and those that Primaries reported earlier. Any context.
  */
 void drbd_check_sources(struct drbd_device *dev, u64 weak)
 {
@@ -93,7 +85,7 @@ void drbd_check_sources(struct drbd_device *dev, u64 weak)
 	drbd_change_end(&chg);
 }
 
-/* In a handshake, UUIDs have their place. */
+/* Skips peers still in the handshake, which sends the UUIDs itself. */
 static void tell_others(struct drbd_device *dev, u64 nodes)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -169,7 +161,7 @@ static void raise_peer(struct drbd_peer_device *pd)
 	drbd_change_end(&chg);
 }
 
-/* Whatever the UUIDs make possible for a disk that waits. */
+/* The new UUIDs may let a waiting disk make progress. */
 static void reconsider(struct drbd_peer_device *pd)
 {
 	struct drbd_change chg;
@@ -180,7 +172,7 @@ static void reconsider(struct drbd_peer_device *pd)
 	drbd_ask_told(pd->dev);
 }
 
-/* UUIDs must not change while they are frozen for a handshake with another peer. */
+/* Our UUIDs must not change during a handshake with another peer. */
 static bool wait_for_uuids(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
@@ -188,14 +180,9 @@ static bool wait_for_uuids(struct drbd_peer_device *pd)
 	return !wait_event_interruptible(st->wait, !drbd_volume_uuids_held(pd->dev));
 }
 
-/**
- * drbd_handshake_listens() - does it count what a peer tells of its data?
- * @conn: connection to the peer
- * @connecting: gets whether it is not Connected yet
- *
- * Context: the receiver.
- *
- * Return: false if it is left over from a try to connect that has ended.
+/*
+ * Should the peer's UUIDs and dagtags be processed? Not if they are left over
+ * from an aborted connect. Sets @connecting if it is not Connected yet.
  */
 bool drbd_handshake_listens(struct drbd_connection *conn, bool *connecting)
 {
@@ -208,23 +195,15 @@ bool drbd_handshake_listens(struct drbd_connection *conn, bool *connecting)
 	spin_unlock_irq(&st->lock);
 	if (!*connecting || drbd_conn_is_84(conn))
 		return true;
-	/* The initiator of the state change notifies the peer last; the peer's answer
-	 * cannot be compared before that.
+	/*
+	 * Wait for our own transaction step to finish, or the peer's reply
+	 * could be checked against stale two-phase commit state.
 	 */
 	guard(mutex)(&conn->res->cluster.mutex);
 	return drbd_twopc_connects(&conn->res->cluster.tp, conn->node_id);
 }
 
-/**
- * drbd_got_current_uuid() - take the current UUID of a peer
- * @pd: whose, of which volume
- * @uuid: the UUID
- * @weak: nodes that have no stable data
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno for the reason to drop the connection.
- */
+/* Handle P_CURRENT_UUID. @weak is the mask of nodes without stable data. */
 int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 {
 	struct drbd_device *dev = pd->dev;
@@ -239,7 +218,7 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 		return -EINTR;
 	spin_lock_irq(&st->lock);
 	if (!pd->uuids_valid) {
-		/* That of the last connection shows whether the peer has moved on. */
+		/* Keep the old one, to see whether the peer has moved on. */
 		u64 last = pd->uuids.current_uuid;
 
 		memset(&pd->uuids, 0, sizeof(pd->uuids));
@@ -330,7 +309,7 @@ static unsigned int store(struct drbd_peer_device *pd, const struct drbd_peer_uu
 	return drbd_conn_is_84(pd->conn) ? adjust_todo_84(pd, &env, todo) : todo;
 }
 
-/* Peers out of sight got synced by others: what was known of them is not true any more. */
+/* Disconnected peers were resynced by others: forget their disk states. */
 static void forget_outdated(struct drbd_device *dev, u64 nodes)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -358,7 +337,7 @@ static void forget_outdated(struct drbd_device *dev, u64 nodes)
 	drbd_change_end(&chg);
 }
 
-/* Those who ended a resync without this node knowing. */
+/* Detect resyncs between other nodes that finished without our knowledge. */
 static void detect(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
@@ -382,7 +361,7 @@ static void detect(struct drbd_peer_device *pd)
 	drbd_slots_obsolete(dev, moves->obsolete);
 	xa_for_each(&dev->res->connections, i, conn) {
 		other = xa_load(&conn->peer_devices, dev->volume);
-		/* So that a handshake does not begin anew. */
+		/* Avoid restarting a handshake in progress. */
 		if (other && other->told_valid && moves->changed & drbd_node_mask(i))
 			other->told.bitmap_uuid = dev->uuids.slots[i].uuid;
 	}
@@ -390,7 +369,7 @@ static void detect(struct drbd_peer_device *pd)
 	drbd_volume_move_bitmaps(dev, moves);
 	if (moves->clear)
 		forget_outdated(dev, moves->clear);
-	/* The sender need not hear what it just told, unless copies were made. */
+	/* No need to echo this to the sender, unless slots were copied. */
 	if (moves->changed || moves->clear || moves->nr_copies)
 		tell_others(dev, moves->nr_copies ? ~0ULL : ~drbd_node_mask(from));
 	kfree(moves);
@@ -416,14 +395,9 @@ static void detect_if_due(struct drbd_peer_device *pd)
 		drbd_check_sources(pd->dev, 0);
 }
 
-/**
- * drbd_handshake_applied() - do what was put off until a peer is Connected
- * @res: the resource
- *
- * Who was away does not know of resyncs between the others. In the handshake only the
- * ends of those with the peer itself were looked for.
- *
- * Context: may sleep.
+/*
+ * Run the checks deferred until a peer is Connected. The handshake only detects
+ * missed resyncs with that peer, not those between other nodes.
  */
 void drbd_handshake_applied(struct drbd_resource *res)
 {
@@ -436,15 +410,7 @@ void drbd_handshake_applied(struct drbd_resource *res)
 	}
 }
 
-/**
- * drbd_got_uuids() - take the UUIDs of a peer
- * @pd: whose, of which volume
- * @uuids: the UUIDs
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno for the reason to drop the connection.
- */
+/* Handle P_UUIDS110. An error drops the connection. */
 int drbd_got_uuids(struct drbd_peer_device *pd, const struct drbd_peer_uuids *uuids)
 {
 	struct drbd_device *dev = pd->dev;

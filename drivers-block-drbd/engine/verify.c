@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Online verify: how it begins, gets on, and ends
+ * Online verify: start, progress and end
  *
- * What it finds is marked in the bitmap on both nodes, for a later resync. The node that
- * compares decides when it is over, and the other one hears that from its state.
- *
- * Source: spec/resync.md 6.
+ * Differences are marked in the bitmap on both nodes, for a later resync. The
+ * source (VerifyS) compares the digests and decides when the verify is over;
+ * the target learns that from its state.
  */
 
 #include "../core/state_predicates.h"
@@ -15,7 +14,6 @@
 #include "resync_io.h"
 #include "volume.h"
 
-/* Locked. */
 static enum drbd_repl repl_of(struct drbd_peer_device *pd)
 {
 	struct drbd_state_pd *sp = drbd_states_pd(&pd->dev->res->st, pd->conn->node_id,
@@ -24,13 +22,7 @@ static enum drbd_repl repl_of(struct drbd_peer_device *pd)
 	return sp && pd->conn->out.up ? sp->old.repl : DRBD_R_OFF;
 }
 
-/**
- * drbd_ov_report() - log what a verify has found
- * @pd: with which peer, of which volume
- * @report: ranges
- *
- * Context: any.
- */
+/* Log the out-of-sync and skipped ranges in @report. */
 void drbd_ov_report(struct drbd_peer_device *pd, const struct drbd_verify_report *report)
 {
 	if (report->found.sectors)
@@ -41,14 +33,7 @@ void drbd_ov_report(struct drbd_peer_device *pd, const struct drbd_verify_report
 			  report->busy.sector, report->busy.sectors);
 }
 
-/* ---- life ---- */
-
-/**
- * drbd_ov_begin() - a verify begins
- * @pd: with which peer, of which volume; locked
- * @source: this node compares
- * @start: sector where it begins
- */
+/* Start a verify at sector @start, as @source or as target. */
 void drbd_ov_begin(struct drbd_peer_device *pd, bool source, u64 start)
 {
 	struct drbd_online_verify *ov = &pd->resync.verify;
@@ -61,7 +46,7 @@ void drbd_ov_begin(struct drbd_peer_device *pd, bool source, u64 start)
 	drbd_progress_start(&pd->resync.progress, ov->v.left, drbd_resync_now_ms());
 }
 
-/* Locked. What is still under way counts no more. */
+/* Mark the requests in flight as stale. The caller holds the state lock. */
 static void disown(struct drbd_online_verify *ov)
 {
 	struct drbd_rs *rs;
@@ -77,10 +62,7 @@ static void disown(struct drbd_online_verify *ov)
 	ov->outstanding = 0;
 }
 
-/**
- * drbd_ov_end() - a verify is over, or was interrupted
- * @pd: with which peer, of which volume; locked
- */
+/* The verify has finished or was interrupted. */
 void drbd_ov_end(struct drbd_peer_device *pd)
 {
 	struct drbd_online_verify *ov = &pd->resync.verify;
@@ -97,10 +79,6 @@ void drbd_ov_end(struct drbd_peer_device *pd)
 	ov->asking = false;
 }
 
-/**
- * drbd_ov_lost() - a connection is cleaned up
- * @pd: the peer, and the volume; locked
- */
 void drbd_ov_lost(struct drbd_peer_device *pd)
 {
 	struct drbd_online_verify *ov = &pd->resync.verify;
@@ -110,8 +88,6 @@ void drbd_ov_lost(struct drbd_peer_device *pd)
 	while ((rs = list_first_entry_or_null(&ov->stale, struct drbd_rs, entry)))
 		drbd_ov_settle(rs, DRBD_VERIFY_SKIP);
 }
-
-/* ---- work ---- */
 
 static bool busy(struct drbd_peer_device *pd)
 {
@@ -137,7 +113,7 @@ static void ask(struct drbd_peer_device *pd)
 	while (done < blocks && !busy(pd) && drbd_ov_ask(pd, first && !done))
 		done++;
 	spin_lock_irq(&st->lock);
-	/* The end may have been moved to where it is already. */
+	/* The stop sector may have been moved behind our position. */
 	if (ov->running && !ov->outstanding && ov->v.position >= min(ov->v.stop, ov->v.capacity))
 		ov->over = true;
 	drbd_rs_schedule(pd, ov->over ? 0 : drbd_resync_next_turn(DRBD_RESYNC_TURN_MS, done,
@@ -160,12 +136,7 @@ static void log_end(struct drbd_peer_device *pd)
 	drbd_helper_later(res, pd->dev, pd->conn, "out-of-sync");
 }
 
-/**
- * drbd_ov_done() - a verify is over, and the state says so
- * @pd: with which peer, of which volume
- *
- * Context: the work of the resync.
- */
+/* Save and report the result, after the state change that ends the verify. */
 void drbd_ov_done(struct drbd_peer_device *pd)
 {
 	if (drbd_volume_get_disk(pd->dev)) {
@@ -175,13 +146,7 @@ void drbd_ov_done(struct drbd_peer_device *pd)
 	log_end(pd);
 }
 
-/**
- * drbd_ov_work() - get on with a verify
- * @pd: with which peer, of which volume
- * @due: it is time for more requests
- *
- * Context: the work of the resync.
- */
+/* The verify part of the resync work. @due: it is time for more requests. */
 void drbd_ov_work(struct drbd_peer_device *pd, bool due)
 {
 	struct drbd_online_verify *ov = &pd->resync.verify;
@@ -196,7 +161,7 @@ void drbd_ov_work(struct drbd_peer_device *pd, bool due)
 	spin_unlock_irq(&st->lock);
 	if (!drbd_repl_is_verify(repl))
 		return;
-	/* Results must not be overtaken by the state. */
+	/* Ping first, so that our state does not overtake the results. */
 	if (over && drbd_ping_peer(pd->conn) && drbd_verify_over(pd))
 		drbd_ov_done(pd);
 	if (over || repl != DRBD_R_VERIFY_S || !due || !drbd_volume_get_disk(pd->dev))
@@ -205,11 +170,7 @@ void drbd_ov_work(struct drbd_peer_device *pd, bool due)
 	drbd_volume_put_disk(pd->dev);
 }
 
-/**
- * drbd_ov_fill() - tell how far a verify is
- * @pd: with which peer, of which volume; locked
- * @to: gets it
- */
+/* Fill in the verify progress for user space. */
 void drbd_ov_fill(struct drbd_peer_device *pd, struct drbd_peer_device_state *to)
 {
 	const struct drbd_online_verify *ov = &pd->resync.verify;
@@ -224,8 +185,6 @@ void drbd_ov_fill(struct drbd_peer_device *pd, struct drbd_peer_device_state *to
 	to->ov_skipped = v->skipped;
 }
 
-/* ---- the command ---- */
-
 static void modify(struct drbd_resource *res, struct drbd_own_change *own, bool apply)
 {
 	const struct drbd_peer_device *pd = own->arg;
@@ -235,7 +194,10 @@ static void modify(struct drbd_resource *res, struct drbd_own_change *own, bool 
 		sp->new.repl = DRBD_R_VERIFY_S;
 }
 
-/* Returns what drbd_verify_ready() says, or a positive number if one runs that ends there. */
+/*
+ * Returns the result of drbd_verify_ready(), or DRBD_SS_NOTHING_TO_DO after
+ * changing the stop sector of a running verify.
+ */
 static int prepare(struct drbd_peer_device *pd, const struct drbd_verify_parms *parms,
 		   bool differs)
 {
@@ -260,7 +222,7 @@ static int prepare(struct drbd_peer_device *pd, const struct drbd_verify_parms *
 		ov->to = parms->stop;
 		if (parms->start != U64_MAX)
 			ov->from = parms->start;
-		/* Such a peer counts the blocks from the start of the device. */
+		/* Such a peer counts blocks from the start of the device. */
 		if (ready.protocol < 90)
 			ov->from = 0;
 	} else if (ready.repl == DRBD_R_VERIFY_S && ov->running && parms->stop != U64_MAX) {
@@ -301,16 +263,9 @@ static int start(struct drbd_cmd *cmd, struct drbd_peer_device *pd,
 	return rv;
 }
 
-/**
- * drbd_start_verify() - compare a volume with a peer's
- * @cmd: the command, with the peer device
- * @parms: which part of it
- *
- * With one under way, this can only change where it ends.
- *
- * Context: may sleep; the mutex of the administrator is held.
- *
- * Return: &enum drbd_ret or &enum drbd_rv.
+/*
+ * Start a verify, or change the stop sector of a running one. The caller holds
+ * &drbd_resource.admin. Returns an &enum drbd_ret or &enum drbd_rv.
  */
 int drbd_start_verify(struct drbd_cmd *cmd, const struct drbd_verify_parms *parms)
 {

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Online verify of a volume with a peer
- *
- * Where it says "locked", the caller holds the state lock.
+ * Online verify of a volume against a peer
  */
 #ifndef DRBD_ENGINE_VERIFY_H
 #define DRBD_ENGINE_VERIFY_H
@@ -20,16 +18,18 @@ struct drbd_rs;
 struct drbd_verify_parms;
 
 /**
- * struct drbd_online_verify - online verify with a peer; under the state lock
- * @v: how far it is, or the last one was
- * @requests: those of this node if it compares, else those of the peer, in their order
- * @outstanding: number of them
- * @stale: those of a verify that was interrupted
- * @from: sector where the next one begins, if the administrator does not say
- * @to: sector where it ends
- * @running: there is one
- * @asking: this node compares, and the peer knows: it may be asked
- * @over: no request will follow
+ * struct drbd_online_verify - online verify state of a peer device
+ * @v: progress of the current or last run
+ * @requests: our requests as source, or the peer's as target, in order
+ * @outstanding: number of @requests
+ * @stale: requests of an interrupted run
+ * @from: start sector of the next run, unless the admin gives one
+ * @to: stop sector
+ * @running: a verify is in progress
+ * @asking: we are the source and the peer knows it, so requests may be sent
+ * @over: no more requests will follow
+ *
+ * Protected by the state lock.
  */
 struct drbd_online_verify {
 	struct drbd_verify v;

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Online verify: one block
+ * Online verify: comparing one block
  *
- * The node that compares asks for the digest of a block, reads the block itself when the
- * answer comes, and tells the result. Each of both holds an interval in the tree until
- * then. Nobody waits for that one; but a write that overlaps it spoils the result.
+ * The source requests the digest of a block, reads its own copy when the reply
+ * arrives, and sends the result. Meanwhile each side has an interval in the
+ * tree. It blocks nothing (but see drbd_ov_reserve()); an overlapping write
+ * invalidates the result.
  *
- * Writes that one of both had when it read, and the other one had not, would look like a
- * difference. So each packet tells up to which write of a Primary its sender had got, and
- * who receives it reads no sooner than it has them as well.
- *
- * Source: spec/resync.md 6.
+ * A write that only one side had at the time of its read would look like a
+ * difference. So with DRBD_FF_RESYNC_DAGTAG each packet carries its sender's
+ * dagtag of the Primary, and the receiver does not read before it has reached
+ * that dagtag too.
  */
 
 #include "../core/wire_compat.h"
@@ -35,13 +35,11 @@ static enum drbd_repl repl_of(struct drbd_peer_device *pd)
 	return sp ? sp->old.repl : DRBD_R_OFF;
 }
 
-/* Locked. The connection may have been lost, while something was done for it. */
+/* Has the request already ended, for example by a connection loss? */
 static bool given_up(const struct drbd_rs *rs)
 {
 	return rs->over || list_empty(&rs->entry);
 }
-
-/* ---- results ---- */
 
 static void drop(struct drbd_rs *rs)
 {
@@ -49,7 +47,7 @@ static void drop(struct drbd_rs *rs)
 	drbd_rs_put(rs);
 }
 
-/* Adjacent blocks are reported as one range, so they have to come in their order. */
+/* Account results in request order, to report adjacent blocks as one range. */
 static void account(struct drbd_peer_device *pd)
 {
 	struct drbd_online_verify *ov = &pd->resync.verify;
@@ -67,11 +65,7 @@ static void account(struct drbd_peer_device *pd)
 		drbd_resync_kick(pd, 0);
 }
 
-/**
- * drbd_ov_settle() - a block has its result
- * @rs: the request, locked; the caller needs a reference to go on with it
- * @result: the result
- */
+/* Record the result of @rs, which may drop its last reference. */
 void drbd_ov_settle(struct drbd_rs *rs, enum drbd_verify_result result)
 {
 	struct drbd_peer_device *pd = rs->pd;
@@ -89,12 +83,10 @@ void drbd_ov_settle(struct drbd_rs *rs, enum drbd_verify_result result)
 		account(pd);
 }
 
-/* ---- reading ---- */
-
 static void compare(struct drbd_rs *rs, const u8 *digest, int size);
 static void answer(struct drbd_rs *rs, const u8 *digest, int size);
 
-/* With a reference. */
+/* Digest the block that was read, and drop a reference. */
 static void compute(struct drbd_rs *rs)
 {
 	struct drbd_states *st = &rs->pd->dev->res->st;
@@ -152,7 +144,7 @@ static bool drbd_ov_reserve(struct drbd_rs *rs)
 	return !drbd_interval_blocked(rs->pd->dev, &rs->iv);
 }
 
-/* Locked. What the other one had has to be here as well. */
+/* Read the block once we have all the writes that the peer had. */
 static void read_when_due(struct drbd_rs *rs)
 {
 	struct drbd_resource *res = rs->pd->dev->res;
@@ -168,7 +160,7 @@ static void read_when_due(struct drbd_rs *rs)
 	drbd_rs_read(rs, compute);
 }
 
-/* ---- the node that compares ---- */
+/* Verify source */
 
 static int send_request(struct drbd_connection *conn, struct drbd_job *job, bool cancel)
 {
@@ -200,14 +192,9 @@ static int send_request(struct drbd_connection *conn, struct drbd_job *job, bool
 				     volume, &body, NULL, 0) : 0;
 }
 
-/**
- * drbd_ov_ask() - ask the peer for the digest of the next block
- * @pd: which peer, of which volume
- * @first: it is the first one of the verify
- *
- * Context: may sleep.
- *
- * Return: false if that is not possible now, or not necessary.
+/*
+ * Request the digest of the next block; @first for the first of the run.
+ * Returns false if there is none, or it cannot be requested now.
  */
 bool drbd_ov_ask(struct drbd_peer_device *pd, bool first)
 {
@@ -244,7 +231,7 @@ bool drbd_ov_ask(struct drbd_peer_device *pd, bool first)
 	return ok;
 }
 
-/* The peer may rely on the result when it hears that the verify is over. */
+/* Settle only after sending, so that the result precedes the end of verify. */
 static int send_result(struct drbd_connection *conn, struct drbd_job *job, bool cancel)
 {
 	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
@@ -267,7 +254,6 @@ static int send_result(struct drbd_connection *conn, struct drbd_job *job, bool 
 	return rv;
 }
 
-/* Locked. */
 static void conclude(struct drbd_rs *rs, enum drbd_verify_result result)
 {
 	rs->result = result;
@@ -302,7 +288,6 @@ static int unexpected(struct drbd_peer_device *pd, const char *packet, u64 secto
 	return -EPROTO;
 }
 
-/* Locked. */
 static struct drbd_rs *find(struct drbd_peer_device *pd, const struct drbd_wire_block *b, bool own)
 {
 	u64 id = drbd_wire_resync_id(pd->conn->link.version, b->block_id);
@@ -319,7 +304,7 @@ static int got_digest(struct drbd_peer_device *pd, const struct drbd_packet *p)
 
 	spin_lock_irq(&res->st.lock);
 	rs = find(pd, b, true);
-	/* One that is not counted any more has its answer. */
+	/* A request that is no longer counted has already had its reply. */
 	if (!rs || !rs->counted || !list_empty(&rs->job.entry)) {
 		spin_unlock_irq(&res->st.lock);
 		return unexpected(pd, p->kind->name, b->sector);
@@ -338,12 +323,9 @@ static int got_digest(struct drbd_peer_device *pd, const struct drbd_packet *p)
 	return 0;
 }
 
-/**
- * drbd_ov_cancelled() - the peer does not answer
- * @pd: which peer, of which volume; locked
- * @b: P_RS_CANCEL or P_RS_CANCEL_AHEAD
- *
- * Return: false if it is not about a verify.
+/*
+ * Handle P_RS_CANCEL[_AHEAD], under the state lock. Returns false if it does
+ * not refer to a verify request.
  */
 bool drbd_ov_cancelled(struct drbd_peer_device *pd, const struct drbd_wire_block *b)
 {
@@ -356,9 +338,8 @@ bool drbd_ov_cancelled(struct drbd_peer_device *pd, const struct drbd_wire_block
 	return true;
 }
 
-/* ---- the other node ---- */
+/* Verify target */
 
-/* Locked. */
 static void skip(struct drbd_rs *rs, u16 number)
 {
 	drbd_rs_ack(rs, number);
@@ -400,7 +381,9 @@ static int send_digest(struct drbd_connection *conn, struct drbd_job *job, bool 
 	return rv;
 }
 
-/* Without a digest it is all zero, and the block counts as different. */
+/*
+ * After a read error the digest is all zero, so the block counts as different.
+ */
 static void answer(struct drbd_rs *rs, const u8 *digest, int size)
 {
 	struct drbd_peer_device *pd = rs->pd;
@@ -423,7 +406,7 @@ static void answer(struct drbd_rs *rs, const u8 *digest, int size)
 		rs->refs++;
 }
 
-/* The first requests may overtake a COMMIT that comes by way of another node. */
+/* The first requests may overtake a COMMIT relayed by another node. */
 static bool verify_runs(struct drbd_peer_device *pd)
 {
 	enum drbd_repl repl = repl_of(pd);
@@ -458,17 +441,19 @@ static int got_request(struct drbd_peer_device *pd, const struct drbd_packet *p)
 		.node = b->dagtag ? b->dagtag_node_id : DRBD_NO_NODE, .dagtag = b->dagtag,
 	};
 	if (!verify_runs(pd) || drbd_rs_too_many(pd)) {
-		/* It has no part in the results, and so does not wait for earlier ones. */
+		/*
+		 * Not part of the results, so need not wait for earlier ones.
+		 */
 		rs->stale = true;
 		skip(rs, repl_of(pd) == DRBD_R_AHEAD ? DRBD_P_RS_CANCEL_AHEAD : DRBD_P_RS_CANCEL);
 		spin_unlock_irq(&st->lock);
 		return 0;
 	}
-	/* It tells where the verify begins. */
+	/* The first request tells us the start sector. */
 	if (!ov->running)
 		drbd_ov_begin(pd, false, b->sector);
 	ov->outstanding++;
-	/* Without verify-alg here there is no answer. */
+	/* We cannot reply without a verify-alg. */
 	if (!pd->conn->link.verify_digest)
 		disk = DRBD_D_DISKLESS;
 	switch (drbd_verify_answer(disk, repl_of(pd), false, pd->conn->link.version)) {
@@ -486,15 +471,7 @@ static int got_request(struct drbd_peer_device *pd, const struct drbd_packet *p)
 	return 0;
 }
 
-/**
- * drbd_ov_result() - the node that compares tells the result
- * @pd: which peer, of which volume; locked
- * @b: the packet
- *
- * Context: softirq.
- *
- * Return: 0, or -EPROTO.
- */
+/* Handle P_OV_RESULT[_ID], in softirq context under the state lock. */
 int drbd_ov_result(struct drbd_peer_device *pd, const struct drbd_wire_block *b)
 {
 	struct drbd_rs *rs = find(pd, b, false);
@@ -505,15 +482,7 @@ int drbd_ov_result(struct drbd_peer_device *pd, const struct drbd_wire_block *b)
 	return 0;
 }
 
-/**
- * drbd_ov_packet() - take a packet of a verify on the data stream
- * @pd: from whom, for which volume
- * @p: the packet
- *
- * Context: the receiver.
- *
- * Return: 0, or a negative errno for the reason to drop the connection.
- */
+/* Handle a verify request or reply. An error drops the connection. */
 int drbd_ov_packet(struct drbd_peer_device *pd, struct drbd_packet *p)
 {
 	switch (p->kind->number) {
@@ -525,10 +494,9 @@ int drbd_ov_packet(struct drbd_peer_device *pd, struct drbd_packet *p)
 	}
 }
 
-/**
- * drbd_ov_unparked() - writes that a block waited for are here, or will never come
- * @rs: the request, locked
- * @lost: the node that wrote is gone
+/*
+ * The writes that @rs waited for have arrived, or their node is @lost. Called
+ * under the state lock.
  */
 void drbd_ov_unparked(struct drbd_rs *rs, bool lost)
 {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What a volume has on its disk, and what follows from it
+ * Per-volume metadata: disk references, UUIDs, the superblock and disk errors
  *
- * UUIDs, flags and sizes are kept in memory under the state lock; what is on disk
- * follows when drbd_volume_sync() is called. Whoever tells a peer about a change
- * calls it before that.
+ * UUIDs, flags and sizes are kept in memory under the state lock, and written
+ * out by drbd_volume_sync(). That must be called before a peer is told about a
+ * change.
  */
 
 #include <linux/random.h>
@@ -21,38 +21,18 @@
 #include "request.h"
 #include "volume.h"
 
-/* ---- who uses the disk ---- */
-
-/**
- * drbd_volume_get_disk() - take a reference to the disk
- * @dev: the device
- *
- * Context: any.
- *
- * Return: whether there is one; it stays until drbd_volume_put_disk().
- */
+/* Take a reference to dev->backing; fails if diskless. Any context. */
 bool drbd_volume_get_disk(struct drbd_device *dev)
 {
 	return percpu_ref_tryget_live(&dev->local);
 }
 
-/**
- * drbd_volume_put_disk() - drop a reference to the disk
- * @dev: the device
- *
- * Context: any.
- */
 void drbd_volume_put_disk(struct drbd_device *dev)
 {
 	percpu_ref_put(&dev->local);
 }
 
-/**
- * drbd_volume_max_size() - the largest size that the disk allows
- * @dev: the device, with a reference to its disk
- *
- * Return: sectors.
- */
+/* Largest size the disk allows, in sectors. Needs a disk reference. */
 u64 drbd_volume_max_size(struct drbd_device *dev)
 {
 	u64 md_capacity = bdev_nr_sectors(drbd_meta_bdev(dev->backing));
@@ -60,20 +40,14 @@ u64 drbd_volume_max_size(struct drbd_device *dev)
 	struct drbd_md_layout layout = dev->sb.layout;
 	struct drbd_md_capacity max;
 
-	/* As it will be when metadata at the end of the disk have followed that. */
+	/* Assume that internal metadata has moved to the current end. */
 	drbd_md_place(backing->idx, md_capacity, &layout);
 	drbd_md_limit(backing->idx, bdev_nr_sectors(drbd_data_bdev(backing)), md_capacity, &layout,
 		      BITS_PER_LONG, &max);
 	return max.sectors;
 }
 
-/**
- * drbd_volume_out_of_sync() - how much is out of sync towards a peer
- * @dev: the device
- * @node_id: of the peer
- *
- * Return: number of bits.
- */
+/* Number of bits set for the peer. */
 u64 drbd_volume_out_of_sync(struct drbd_device *dev, int node_id)
 {
 	unsigned long irq;
@@ -85,13 +59,7 @@ u64 drbd_volume_out_of_sync(struct drbd_device *dev, int node_id)
 	return bits;
 }
 
-/* ---- UUIDs ---- */
-
-/**
- * drbd_volume_uuid_env() - the states that decide about UUIDs
- * @dev: the device, locked
- * @env: gets them
- */
+/* Collect the state that the UUID rules depend on. */
 void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 {
 	struct drbd_resource *res = dev->res;
@@ -127,7 +95,7 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 	}
 }
 
-/* Locked. A function of its own for the environment's size on the stack. */
+/* Not inlined, to keep the large struct off the caller's stack. */
 static noinline_for_stack bool is_stable(struct drbd_device *dev)
 {
 	struct drbd_uuid_env env;
@@ -136,10 +104,9 @@ static noinline_for_stack bool is_stable(struct drbd_device *dev)
 	return drbd_uuid_stable(&env);
 }
 
-/**
- * drbd_volume_refresh_uuids() - set the inputs of state rules that depend on several UUID sets
- * @dev: the device
- * @d: its index in the state
+/*
+ * Update the state rule inputs that depend on several UUID sets. @d is the
+ * device's index in the state.
  */
 void drbd_volume_refresh_uuids(struct drbd_device *dev, unsigned int d)
 {
@@ -162,12 +129,9 @@ void drbd_volume_refresh_uuids(struct drbd_device *dev, unsigned int d)
 	}
 }
 
-/**
- * drbd_volume_uuid_flags() - flags that are told with UUIDs
- * @pd: to which peer, of which volume; locked
- *
- * Return: DRBD_UUID_FLAG_* that follow from the state; STABLE and SYNC_TARGET are up to
- * drbd_uuid_tell().
+/*
+ * The DRBD_UUID_FLAG_* for this peer that follow from the state, except STABLE
+ * and SYNC_TARGET, which drbd_uuid_tell() adds.
  */
 u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 {
@@ -176,7 +140,7 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 	int c = drbd_states_conn(st, pd->conn->node_id);
 	const struct drbd_state_dev *sd = &st->s.dev[d];
 	u64 peer = drbd_node_mask(pd->conn->node_id);
-	/* What is owed to a peer is dealt with when it connects. */
+	/* Resyncs owed to a peer are only reported when it connects. */
 	bool connecting = st->s.conn[c].old.cstate < DRBD_C_CONNECTED;
 	bool attach = !connecting &&
 		      drbd_uuid_either_attaches(sd->old.disk, drbd_state_pd(&st->s, d, c)->old.disk,
@@ -210,13 +174,10 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 	return flags & DRBD_UUID_FLAGS_84;
 }
 
-/**
- * drbd_volume_foresee_disk() - find out what the disk of a peer is once it is Connected
- * @pd: which peer, of which volume; the handshake has compared
- *
- * A disk that gets good by connecting says so only later. It has to get writes at once.
- *
- * Context: the receiver.
+/*
+ * Predict the peer's disk state once Connected, after the UUID comparison. A
+ * disk that becomes UpToDate by connecting reports that only later, but must
+ * get writes from the start.
  */
 void drbd_volume_foresee_disk(struct drbd_peer_device *pd)
 {
@@ -233,12 +194,9 @@ void drbd_volume_foresee_disk(struct drbd_peer_device *pd)
 	spin_unlock_irq(&dev->res->st.lock);
 }
 
-/**
- * drbd_volume_partial() - nodes whose bitmaps are not complete
- * @dev: the device, locked
- *
- * Return: mask of nodes to which blocks were sent that changed since the generation in
- * their slots.
+/*
+ * Mask of nodes whose bitmap is incomplete: they have received some of the
+ * blocks that changed since their bitmap UUID.
  */
 u64 drbd_volume_partial(const struct drbd_device *dev)
 {
@@ -251,14 +209,10 @@ u64 drbd_volume_partial(const struct drbd_device *dev)
 	return mask;
 }
 
-/**
- * drbd_volume_settled() - this node becomes settled, or has been compared
- * @pd: with which peer, of which volume
- * @got_stable: it is about to tell that it became stable
- *
- * See &struct drbd_own_flags.
- *
- * Context: may sleep.
+/*
+ * Set the peer's bit in &drbd_device.settled, if applicable, before reporting
+ * that we became stable; clear it after a comparison. See &struct
+ * drbd_own_flags.
  */
 void drbd_volume_settled(struct drbd_peer_device *pd, bool got_stable)
 {
@@ -278,10 +232,7 @@ void drbd_volume_settled(struct drbd_peer_device *pd, bool got_stable)
 	spin_unlock_irq(&st->lock);
 }
 
-/**
- * drbd_volume_published() - the state has changed
- * @dev: the device, locked
- */
+/* Update the device after a state change. */
 void drbd_volume_published(struct drbd_device *dev)
 {
 	const struct drbd_state *s = &dev->res->st.s;
@@ -303,12 +254,7 @@ void drbd_volume_published(struct drbd_device *dev)
 	}
 }
 
-/**
- * drbd_volume_uuids_held() - have UUIDs to stay as they are?
- * @dev: the device
- *
- * Return: true while a handshake is running.
- */
+/* Is a handshake running, during which the UUIDs must not change? */
 bool drbd_volume_uuids_held(struct drbd_device *dev)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -324,10 +270,7 @@ bool drbd_volume_uuids_held(struct drbd_device *dev)
 	return held;
 }
 
-/**
- * drbd_volume_not_due() - no new generation is due any more
- * @dev: the device
- */
+/* Cancel a pending request for a new current UUID. */
 void drbd_volume_not_due(struct drbd_device *dev)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -343,7 +286,7 @@ void drbd_volume_not_due(struct drbd_device *dev)
 	wake_up_all(&st->wait);
 }
 
-/* A node without good data of its own has only @exposed to tell, and who is @weak. */
+/* Send our UUIDs to @nodes; if @exposed is set, only that and @weak. */
 static void tell_connected(struct drbd_device *dev, u64 nodes, u64 flags, u64 exposed, u64 weak)
 {
 	struct drbd_peer_device *pd;
@@ -392,7 +335,9 @@ static void new_uuid_diskless(struct drbd_device *dev)
 					   dev->res->epoch.nr);
 	}
 	exposed = dev->uuids.exposed;
-	/* For drbd_uuid_store(): UUIDs that are on their way here must not undo the new one. */
+	/*
+	 * Keep UUIDs still in flight from undoing this; see drbd_uuid_store().
+	 */
 	xa_for_each(&dev->res->connections, node, conn) {
 		struct drbd_peer_device *pd = xa_load(&conn->peer_devices, dev->volume);
 
@@ -456,16 +401,15 @@ static void new_uuid_disk(struct drbd_device *dev, bool forced)
 }
 
 /**
- * drbd_volume_new_uuid() - begin a new data generation, if one is due
+ * drbd_volume_new_uuid() - start a new data generation if one is due
  * @dev: the device
- * @forced: because of a promotion by force, and in any case
+ * @forced: forced promotion; start one in any case
  *
- * Waits for one that somebody else has begun. A peer or disk that is lost meanwhile makes the
- * next one due. Without data in reach it stays due: no disk would take its name.
+ * Waits for a concurrent call to finish. If a peer or disk is lost in the
+ * meantime, another generation becomes due. Without access to good data the
+ * request stays pending, as no disk would store the new UUID.
  *
- * Context: may sleep.
- *
- * Return: false if it was interrupted while a handshake kept the UUIDs.
+ * Return: false if interrupted while waiting for a handshake.
  */
 bool drbd_volume_new_uuid(struct drbd_device *dev, bool forced)
 {
@@ -521,13 +465,7 @@ static noinline_for_stack unsigned int need(struct drbd_device *dev, enum drbd_n
 	return drbd_uuid_need_consume(event, &state);
 }
 
-/**
- * drbd_volume_need_event() - something happened that may make a generation begin
- * @dev: the device
- * @event: what
- *
- * Context: may sleep.
- */
+/* Create or cancel a pending new current UUID, as @event requires. */
 void drbd_volume_need_event(struct drbd_device *dev, enum drbd_need_event event)
 {
 	unsigned int todo = need(dev, event);
@@ -542,12 +480,7 @@ void drbd_volume_need_event(struct drbd_device *dev, enum drbd_need_event event)
 		drbd_volume_not_due(dev);
 }
 
-/**
- * drbd_volume_skip_initial_sync() - a peer declared all data as in sync
- * @pd: which peer, of which volume
- *
- * Context: may sleep.
- */
+/* The peer ran "new-current-uuid --clear-bitmap": both disks are in sync. */
 void drbd_volume_skip_initial_sync(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
@@ -577,7 +510,7 @@ void drbd_volume_skip_initial_sync(struct drbd_peer_device *pd)
 	drbd_change_end(&chg);
 	drbd_volume_sync(dev);
 
-	/* A diskless peer trusts this disk only once it knows the new current UUID. */
+	/* A diskless peer only trusts our disk once it has the new UUID. */
 	for (node = 0; node < DRBD_NODES; node++) {
 		if (env.peer[node].configured && env.peer[node].disk == DRBD_D_DISKLESS)
 			diskless |= drbd_node_mask(node);
@@ -585,9 +518,7 @@ void drbd_volume_skip_initial_sync(struct drbd_peer_device *pd)
 	tell_connected(dev, diskless, DRBD_UUID_FLAG_SKIP_INITIAL_SYNC, 0, 0);
 }
 
-/* ---- the superblock ---- */
-
-/* Locked. What the superblock may have now, and whether that is all. */
+/* The flags that may be written now; @all is false if some must wait. */
 static u32 flags_to_store(struct drbd_device *dev, bool *all)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -600,8 +531,9 @@ static u32 flags_to_store(struct drbd_device *dev, bool *all)
 	return flags;
 }
 
-/* What the activity log stands for has to be in the bitmap before that counts alone. So has
- * what drbd_md_resync_peers() stands for.
+/*
+ * Before the superblock declares the bitmap sufficient on its own, the bitmap
+ * on disk must cover the activity log, and what drbd_md_resync_peers() implies.
  */
 static void settle_log(struct drbd_device *dev)
 {
@@ -623,7 +555,7 @@ static void settle_log(struct drbd_device *dev)
 	spin_unlock_irq(&st->lock);
 }
 
-/* Locked. Puts all that is kept elsewhere into the superblock. */
+/* Copy the in-memory metadata into @sb. */
 static void collect(struct drbd_device *dev, struct drbd_sb *sb)
 {
 	bool all;
@@ -647,7 +579,7 @@ static void collect(struct drbd_device *dev, struct drbd_sb *sb)
 	memcpy(sb->history, dev->uuids.history, sizeof(sb->history));
 }
 
-/* Locked. What a crash leaves is worth a full sync with everybody, and nothing else. */
+/* Mark activity log and bitmap invalid: a crash then forces a full sync. */
 static void mark_moving(struct drbd_sb *sb)
 {
 	int i;
@@ -658,15 +590,9 @@ static void mark_moving(struct drbd_sb *sb)
 		sb->peers[i].flags |= DRBD_MDF_PEER_FULL_SYNC;
 }
 
-/**
- * drbd_volume_put_sb() - write the superblock
- * @dev: the device
- * @backing: its disk, with @io held
- * @moving: activity log and bitmap are not there yet
- *
- * Context: may sleep.
- *
- * Return: 0, or a negative errno.
+/*
+ * Write the superblock; the caller holds @backing->io. @moving: the activity
+ * log and bitmap have not been written to their new location yet.
  */
 int drbd_volume_put_sb(struct drbd_device *dev, struct drbd_backing *backing, bool moving)
 {
@@ -688,15 +614,7 @@ int drbd_volume_put_sb(struct drbd_device *dev, struct drbd_backing *backing, bo
 	return drbd_md_write(backing, backing->area.superblock);
 }
 
-/**
- * drbd_volume_write_sb() - write the superblock if it is out of date
- * @dev: the device
- * @backing: its disk, that does not go away meanwhile
- *
- * A disk that does not take it is given up.
- *
- * Context: may sleep.
- */
+/* drbd_volume_sync() for callers that keep @backing alive otherwise. */
 void drbd_volume_write_sb(struct drbd_device *dev, struct drbd_backing *backing)
 {
 	int err = 0;
@@ -712,14 +630,7 @@ void drbd_volume_write_sb(struct drbd_device *dev, struct drbd_backing *backing)
 	}
 }
 
-/**
- * drbd_volume_sync() - write the superblock if it is out of date
- * @dev: the device
- *
- * A disk that does not take it is given up.
- *
- * Context: may sleep.
- */
+/* Write the superblock if it is dirty. An error fails the disk. */
 void drbd_volume_sync(struct drbd_device *dev)
 {
 	if (!drbd_volume_get_disk(dev))
@@ -728,12 +639,6 @@ void drbd_volume_sync(struct drbd_device *dev)
 	drbd_volume_put_disk(dev);
 }
 
-/**
- * drbd_volumes_sync() - write superblocks that are out of date
- * @res: the resource
- *
- * Context: may sleep.
- */
 void drbd_volumes_sync(struct drbd_resource *res)
 {
 	struct drbd_device *dev;
@@ -750,12 +655,6 @@ static void write_bitmap(struct drbd_device *dev)
 	drbd_volume_put_disk(dev);
 }
 
-/**
- * drbd_volumes_write_bitmap() - write bitmaps that changed
- * @res: the resource
- *
- * Context: may sleep.
- */
 void drbd_volumes_write_bitmap(struct drbd_resource *res)
 {
 	struct drbd_device *dev;
@@ -764,12 +663,7 @@ void drbd_volumes_write_bitmap(struct drbd_resource *res)
 		write_bitmap(dev);
 }
 
-/**
- * drbd_volumes_twopc_ended() - a two-phase commit is over
- * @res: the resource
- *
- * Context: may sleep.
- */
+/* Apply the UUID changes that waited for a two-phase commit to end. */
 void drbd_volumes_twopc_ended(struct drbd_resource *res)
 {
 	struct drbd_state *s = &res->st.s;
@@ -790,12 +684,7 @@ void drbd_volumes_twopc_ended(struct drbd_resource *res)
 	spin_unlock_irq(&res->st.lock);
 }
 
-/**
- * drbd_volume_disk_error() - the disk cannot keep what it has to keep
- * @dev: the device
- *
- * Context: any.
- */
+/* Fail the disk, regardless of on-io-error. Any context. */
 void drbd_volume_disk_error(struct drbd_device *dev)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -814,15 +703,9 @@ void drbd_volume_disk_error(struct drbd_device *dev)
 		drbd_req_abort(dev);
 }
 
-/**
- * drbd_volume_abort_disk() - do not wait for the disk any more
- * @dev: the device
- *
- * Nobody may get a reference to the disk any more, because others wait for it already.
- *
- * Context: may sleep.
- *
- * Return: whether there is a disk.
+/*
+ * Stop waiting for metadata I/O. Takes no disk reference, because a detach may
+ * already have killed them. Returns false if there is no disk.
  */
 bool drbd_volume_abort_disk(struct drbd_device *dev)
 {
@@ -836,15 +719,9 @@ bool drbd_volume_abort_disk(struct drbd_device *dev)
 	return is_there;
 }
 
-/**
- * drbd_volume_give_up() - the disk does not answer
- * @dev: the device
- *
- * Requests go on without it. It is closed when it has given back what it has.
- *
- * Source: spec/io.md 9.5.
- *
- * Context: may sleep.
+/*
+ * Fail an unresponsive disk and let requests continue without it. It is closed
+ * once all its I/O has completed.
  */
 void drbd_volume_give_up(struct drbd_device *dev)
 {
@@ -852,14 +729,7 @@ void drbd_volume_give_up(struct drbd_device *dev)
 		drbd_volume_disk_error(dev);
 }
 
-/**
- * drbd_volume_io_error() - the disk failed to read or write a block
- * @dev: the device
- *
- * Source: spec/io.md 9.5.
- *
- * Context: any.
- */
+/* Apply on-io-error after a data I/O error. Any context. */
 void drbd_volume_io_error(struct drbd_device *dev)
 {
 	struct drbd_states *st = &dev->res->st;

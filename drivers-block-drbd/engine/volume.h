@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What a volume has on its disk, and what follows from it
- *
- * Where it says "locked", the caller holds the state lock.
+ * Per-volume metadata, bitmap slots, size and limits
  */
 #ifndef DRBD_ENGINE_VOLUME_H
 #define DRBD_ENGINE_VOLUME_H
@@ -13,11 +11,11 @@
 #include "connection.h"
 
 /**
- * struct drbd_new_size - what to change the size of a device to
- * @sectors: the size
- * @clean: what gets added is the same on all nodes
- * @al_stripes: number of stripes of the activity log, 0 to leave them as they are
- * @al_stripe_size_4k: size of each, in blocks of 4 KiB
+ * struct drbd_new_size - arguments of drbd_volume_resize()
+ * @sectors: new size
+ * @clean: the added area is identical on all nodes
+ * @al_stripes: number of activity log stripes; 0 keeps the layout
+ * @al_stripe_size_4k: stripe size in 4 KiB blocks
  */
 struct drbd_new_size {
 	u64 sectors;

@@ -1,17 +1,16 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * The command core: what user space asks of the engine, in plain C
+ * Interface between the netlink front ends and the engine
  *
- * This is the contract between the netlink dialects, which translate messages
- * and know nothing of DRBD, and the engine, which does the work and knows
- * nothing of netlink. The engine hands over a table of functions with
- * drbd_nl_register(); it reports what happened with drbd_nl_notify().
+ * The front ends ("dialects") translate messages and know nothing about DRBD;
+ * the engine does the work and knows nothing about netlink. The engine passes a
+ * table of operations to drbd_nl_register(), and sends events with
+ * drbd_nl_notify().
  *
- * All functions of the table are called in process context, without any lock
- * of the netlink side held, and may be called concurrently, also for the same
- * object: the engine has its own locks. A command gets objects with a reference
- * held that is dropped after its reply was sent; these may be unlinked by the
- * time the command has taken its locks, so it has to check that again.
+ * All operations are called in process context without netlink locks, and may
+ * run concurrently, even on the same object. A command's objects are referenced
+ * until its reply is sent. They may be deleted before it gets its locks, so it
+ * must recheck them.
  */
 #ifndef DRBD_NETLINK_COMMAND_H
 #define DRBD_NETLINK_COMMAND_H
@@ -26,27 +25,27 @@
 
 struct net;
 
-/* The engine's objects; nobody here looks into them. */
+/* Opaque to the netlink code */
 struct drbd_resource;
 struct drbd_device;
 struct drbd_connection;
 struct drbd_peer_device;
 
-/* Minor, volume or peer node id that was not given */
+/* A minor, volume or peer node id that was not given */
 #define DRBD_UNSET		U32_MAX
 
 #define DRBD_MAX_MINOR		((1U << 20) - 1)
 
-/* Paths of a connection that there can be */
+/* Maximum number of paths per connection */
 #define DRBD_MAX_PATHS		16
 
 #define DRBD_HISTORY_UUIDS	32
 #define DRBD_HELPER_NAME_SIZE	32
 
 /**
- * struct drbd_address - address of a path's end
- * @sa: AF_INET or AF_INET6, port and address in network order
- * @len: bytes of it that are used
+ * struct drbd_address - one end of a path
+ * @sa: an AF_INET or AF_INET6 socket address
+ * @len: used size of @sa
  */
 struct drbd_address {
 	struct sockaddr_storage sa;
@@ -54,9 +53,9 @@ struct drbd_address {
 };
 
 /**
- * struct drbd_path_ends - what identifies a path of a connection
- * @local: own address
- * @remote: the peer's
+ * struct drbd_path_ends - the addresses that identify a path
+ * @local: our address
+ * @remote: the peer's address
  */
 struct drbd_path_ends {
 	struct drbd_address local;
@@ -64,19 +63,19 @@ struct drbd_path_ends {
 };
 
 /**
- * struct drbd_cmd - what a command is about
- * @resource: referenced; NULL if not needed and not named
- * @device: referenced; NULL if not needed and not named
- * @connection: referenced; NULL if not needed, or there is none for that node
+ * struct drbd_cmd - the objects that a command refers to
+ * @resource: referenced; NULL if neither needed nor named
+ * @device: referenced; NULL if neither needed nor named
+ * @connection: referenced; NULL if not needed or the peer has none
  * @peer_device: referenced; NULL if not needed
- * @resource_name: as given, also if there is no such resource; NULL if not given
- * @minor: as given, DRBD_UNSET if not
- * @volume: as given, DRBD_UNSET if not
- * @peer_node_id: as given, DRBD_UNSET if not
- * @net: network namespace of the caller, stays until the command is over
- * @texts: of the reply, see drbd_cmd_text()
+ * @resource_name: as given, even if there is no such resource; or NULL
+ * @minor: as given, or DRBD_UNSET
+ * @volume: as given, or DRBD_UNSET
+ * @peer_node_id: as given, or DRBD_UNSET
+ * @net: the caller's network namespace; valid until the command ends
+ * @texts: messages for the reply, see drbd_cmd_text()
  *
- * What is given was compared with the objects: they belong together.
+ * The objects and numbers have been checked to be consistent with each other.
  */
 struct drbd_cmd {
 	struct drbd_resource *resource;
@@ -91,21 +90,22 @@ struct drbd_cmd {
 	struct drbd_texts *texts;
 };
 
-/* Adds a text for people to the reply, cut after 255 characters. The first one
- * is the most important: all that some dialects have room for.
+/*
+ * Add a human-readable message to the reply, truncated to 255 characters. Put
+ * the most important one first: some dialects only send that.
  */
 __printf(2, 3) void drbd_cmd_text(struct drbd_cmd *cmd, const char *format, ...);
 
-/* Every command is called through this, except attach, which has to call it itself. */
+/* All commands run through this; attach calls it itself. */
 int drbd_cmd_run(struct drbd_cmd *cmd, int (*fn)(struct drbd_cmd *cmd, void *arg), void *arg);
 
 /**
- * struct drbd_resize_parms - what to resize to
- * @size: in sectors, 0 for as large as possible
- * @force: assume that peers that are not connected have space
- * @no_resync: assume that what gets added is in sync
- * @al_stripes: stripes of the activity log
- * @al_stripe_size: size of a stripe in KiB
+ * struct drbd_resize_parms - parameters of resize
+ * @size: in sectors; 0 for the largest possible
+ * @force: assume that disconnected peers have enough space
+ * @no_resync: assume that the new area is in sync
+ * @al_stripes: number of activity log stripes
+ * @al_stripe_size: stripe size in KiB
  * @al_given: @al_stripes or @al_stripe_size was given
  */
 struct drbd_resize_parms {
@@ -118,9 +118,9 @@ struct drbd_resize_parms {
 };
 
 /**
- * struct drbd_detach_parms - how to detach
- * @force: do not wait for requests of the disk
- * @intentional_diskless: the device is meant to stay without a disk
+ * struct drbd_detach_parms - parameters of detach
+ * @force: don't wait for I/O in flight on the disk
+ * @intentional_diskless: the device is meant to stay diskless
  */
 struct drbd_detach_parms {
 	bool force;
@@ -128,9 +128,9 @@ struct drbd_detach_parms {
 };
 
 /**
- * struct drbd_invalidate_parms - where to get the data from
- * @sync_from: node id of the source, DRBD_UNSET for any; not checked
- * @reset_bitmap: all blocks, otherwise those set in the bitmap
+ * struct drbd_invalidate_parms - parameters of invalidate
+ * @sync_from: node id of the source, or DRBD_UNSET for any; not validated
+ * @reset_bitmap: resync all blocks rather than those marked in the bitmap
  */
 struct drbd_invalidate_parms {
 	u32 sync_from;
@@ -138,9 +138,9 @@ struct drbd_invalidate_parms {
 };
 
 /**
- * struct drbd_new_uuid_parms - what to do along with a new current UUID
- * @clear_bitmap: declare all data as in sync
- * @force_resync: declare the own data as UpToDate, and resync the peers
+ * struct drbd_new_uuid_parms - parameters of new-current-uuid
+ * @clear_bitmap: declare all data to be in sync
+ * @force_resync: declare our data UpToDate and resync the peers
  */
 struct drbd_new_uuid_parms {
 	bool clear_bitmap;
@@ -148,9 +148,9 @@ struct drbd_new_uuid_parms {
 };
 
 /**
- * struct drbd_connect_parms - for the next handshake
- * @tentative: only tell what would happen
- * @discard_my_data: after a split brain, own data lose
+ * struct drbd_connect_parms - parameters of connect, for the next handshake
+ * @tentative: dry run
+ * @discard_my_data: resolve a split brain by discarding our changes
  */
 struct drbd_connect_parms {
 	bool tentative;
@@ -159,8 +159,8 @@ struct drbd_connect_parms {
 
 /**
  * struct drbd_verify_parms - range of an online verify
- * @start: first sector, U64_MAX for where the last one stopped
- * @stop: sector after the last, U64_MAX for the end of the device
+ * @start: first sector; U64_MAX to resume where the last run stopped
+ * @stop: end sector, exclusive; U64_MAX for the end of the device
  */
 struct drbd_verify_parms {
 	u64 start;
@@ -168,9 +168,10 @@ struct drbd_verify_parms {
 };
 
 /**
- * enum drbd_timeout_type - which timeout to wait for a peer with
+ * enum drbd_timeout_type - which timeout applies when waiting for a peer
  * @DRBD_TIMEOUT_DEFAULT: wfc-timeout
- * @DRBD_TIMEOUT_DEGRADED: degr-wfc-timeout, the peer was away before a restart
+ * @DRBD_TIMEOUT_DEGRADED: degr-wfc-timeout; the peer was lost before our
+ *   restart
  * @DRBD_TIMEOUT_PEER_OUTDATED: outdated-wfc-timeout
  */
 enum drbd_timeout_type {
@@ -180,14 +181,14 @@ enum drbd_timeout_type {
 };
 
 /**
- * struct drbd_resource_state - a resource, in events
- * @name: of it
+ * struct drbd_resource_state - a resource as reported to user space
+ * @name: resource name
  * @role: &enum drbd_node_role
- * @susp_user: I/O is suspended on request
- * @susp_no_data: I/O is suspended, there is no UpToDate data
- * @susp_fencing: I/O is suspended, fencing runs
- * @susp_quorum: I/O is suspended, there is no quorum or a new UUID is due
- * @fail_io: openers get errors
+ * @susp_user: I/O is suspended by the admin
+ * @susp_no_data: I/O is suspended for lack of UpToDate data
+ * @susp_fencing: I/O is suspended for fencing
+ * @susp_quorum: I/O is suspended for lack of quorum, or for a new current UUID
+ * @fail_io: I/O of current openers fails
  * @is_84: it is in 8.4 mode
  * @write_ordering: 0 none, 1 drain, 2 flush, 3 barrier
  */
@@ -204,30 +205,30 @@ struct drbd_resource_state {
 };
 
 /**
- * struct drbd_device_state - a device, in events
- * @resource: name of its resource
- * @volume: number in the resource
- * @minor: of it
+ * struct drbd_device_state - a device as reported to user space
+ * @resource: resource name
+ * @volume: volume number
+ * @minor: minor number
  * @disk: &enum drbd_disk
- * @intentional_diskless: is meant to have no disk
- * @has_quorum: may be written, as far as quorum is concerned
- * @is_open: somebody has it open
- * @backing_dev: path of the backing device, empty without disk
+ * @intentional_diskless: configured to have no disk
+ * @has_quorum: the device has quorum
+ * @is_open: the device is open
+ * @backing_dev: path of the backing device; empty if diskless
  * @size: in sectors
- * @read: from the disk, in sectors
- * @write: to the disk, in sectors
- * @al_writes: writes of the activity log
- * @bm_writes: writes of the bitmap
- * @upper_pending: requests of applications that are not complete
- * @lower_pending: I/O that the backing device has not completed
- * @upper_blocked: applications have to wait
- * @lower_blocked: the disk is congested
+ * @read: sectors read from the disk
+ * @write: sectors written to the disk
+ * @al_writes: activity log transactions written
+ * @bm_writes: bitmap pages written
+ * @upper_pending: application requests in flight
+ * @lower_pending: I/O in flight on the backing device
+ * @upper_blocked: application I/O is blocked
+ * @lower_blocked: the backing device is congested
  * @al_suspended: the activity log is suspended
- * @exposed_data_uuid: generation of data that was shown to applications
- * @current_uuid: 0 without disk
- * @disk_flags: flags of the metadata, 0 without disk
- * @history_given: there is a disk
- * @history_uuids: most recent one first, 0 for none
+ * @exposed_data_uuid: data generation that applications have seen
+ * @current_uuid: 0 if diskless
+ * @disk_flags: metadata flags; 0 if diskless
+ * @history_given: @history_uuids is valid
+ * @history_uuids: most recent first; unused entries are 0
  */
 struct drbd_device_state {
 	char resource[DRBD_NAME_SIZE];
@@ -256,9 +257,9 @@ struct drbd_device_state {
 };
 
 /**
- * struct drbd_path_state - a path of a connection
+ * struct drbd_path_state - a path as reported to user space
  * @ends: its addresses
- * @established: it is in use, or could be
+ * @established: it is or could be in use
  */
 struct drbd_path_state {
 	struct drbd_path_ends ends;
@@ -266,17 +267,17 @@ struct drbd_path_state {
 };
 
 /**
- * struct drbd_connection_state - a connection, in events
- * @resource: name of its resource
- * @peer_node_id: of the peer
- * @name: of the connection, never empty
+ * struct drbd_connection_state - a connection as reported to user space
+ * @resource: resource name
+ * @peer_node_id: peer node id
+ * @name: connection name; never empty
  * @cstate: &enum drbd_cstate
  * @role: &enum drbd_node_role of the peer
  * @congested: the send buffer is full
- * @ap_in_flight: sectors of application writes sent, not acknowledged
- * @rs_in_flight: sectors of resync sent, not acknowledged
- * @n_paths: how many there are in @paths
- * @paths: in the order of their creation
+ * @ap_in_flight: sectors of application writes sent but not acknowledged
+ * @rs_in_flight: sectors of resync data sent but not acknowledged
+ * @n_paths: number of @paths
+ * @paths: in order of creation
  */
 struct drbd_connection_state {
 	char resource[DRBD_NAME_SIZE];
@@ -292,42 +293,42 @@ struct drbd_connection_state {
 };
 
 /**
- * struct drbd_peer_device_state - a volume at a peer, in events
- * @resource: name of its resource
- * @volume: number in the resource
- * @minor: of the device
- * @peer_node_id: of the peer
- * @conn_name: name of the connection
+ * struct drbd_peer_device_state - a peer device as reported to user space
+ * @resource: resource name
+ * @volume: volume number
+ * @minor: minor number
+ * @peer_node_id: peer node id
+ * @conn_name: connection name
  * @repl: &enum drbd_repl
  * @disk: &enum drbd_disk of the peer
- * @resync_susp_user: paused on request
- * @resync_susp_peer: paused by the peer
- * @resync_susp_dependency: paused, another resync goes first
- * @resync_susp_max_parallel: paused, too many resyncs run
- * @intentional_diskless: it is configured without bitmap
+ * @resync_susp_user: resync paused by the admin
+ * @resync_susp_peer: resync paused by the peer
+ * @resync_susp_dependency: resync paused for another one
+ * @resync_susp_max_parallel: resync paused by max_parallel_resyncs
+ * @intentional_diskless: the peer is configured without a bitmap
  * @received: sectors
  * @sent: sectors
- * @pending: requests that the peer has not answered
- * @unacked: requests of the peer that were not answered
+ * @pending: our requests that the peer has not answered
+ * @unacked: the peer's requests that we have not answered
  * @out_of_sync: sectors
  * @resync_failed: sectors
- * @bitmap_uuid: data generation that the bitmap counts from
- * @flags: of the peer in the metadata
- * @rs_total: sectors of the resync or verify that runs, otherwise 0
- * @ov_start_sector: of the verify that runs, as the following four
- * @ov_stop_sector: of the verify
- * @ov_position: of the verify
- * @ov_left: sectors
- * @ov_skipped: sectors
- * @rs_same_csum: sectors that were equal
+ * @bitmap_uuid: data generation since which the bitmap tracks changes
+ * @flags: the peer's metadata flags
+ * @rs_total: size of the running resync or verify in sectors, or 0
+ * @ov_start_sector: start of the running verify
+ * @ov_stop_sector: end of the running verify
+ * @ov_position: position of the running verify
+ * @ov_left: sectors left to verify
+ * @ov_skipped: sectors skipped by the verify
+ * @rs_same_csum: sectors found equal by checksum
  * @rs_dt_start_ms: time since the start
- * @rs_paused_ms: time that it was paused
- * @rs_dt0_ms: time since the oldest mark
- * @rs_db0_sectors: done since the oldest mark
- * @rs_dt1_ms: time since the last mark
- * @rs_db1_sectors: done since the last mark
- * @rs_c_sync_rate: KiB/s that the controller wants
- * @uuid_flags: as the peer sent them with its UUIDs
+ * @rs_paused_ms: time spent paused
+ * @rs_dt0_ms: time since the oldest progress mark
+ * @rs_db0_sectors: progress since the oldest mark
+ * @rs_dt1_ms: time since the newest mark
+ * @rs_db1_sectors: progress since the newest mark
+ * @rs_c_sync_rate: rate chosen by the controller, in KiB/s
+ * @uuid_flags: flags that the peer sent with its UUIDs
  */
 struct drbd_peer_device_state {
 	char resource[DRBD_NAME_SIZE];
@@ -367,23 +368,13 @@ struct drbd_peer_device_state {
 	u64 uuid_flags;
 };
 
-/**
- * struct drbd_resource_dump - a resource, to show
- * @state: of it
- * @opts: its options
- */
+/* A resource in a dump. */
 struct drbd_resource_dump {
 	struct drbd_resource_state state;
 	struct drbd_res_opts opts;
 };
 
-/**
- * struct drbd_device_dump - a device, to show
- * @state: of it
- * @has_disk: the disk is Failed or better: @disk_conf counts
- * @disk_conf: options of the disk
- * @conf: options of the device
- */
+/* A device in a dump. @disk_conf is only valid with @has_disk. */
 struct drbd_device_dump {
 	struct drbd_device_state state;
 	bool has_disk;
@@ -391,21 +382,13 @@ struct drbd_device_dump {
 	struct drbd_device_conf conf;
 };
 
-/**
- * struct drbd_connection_dump - a connection, to show
- * @state: of it
- * @conf: its options; the dialects keep the secret from those who may not see it
- */
+/* A connection in a dump. The dialects hide the secret if required. */
 struct drbd_connection_dump {
 	struct drbd_connection_state state;
 	struct drbd_net_conf conf;
 };
 
-/**
- * struct drbd_peer_device_dump - a peer device, to show
- * @state: of it
- * @conf: its options
- */
+/* A peer device in a dump. */
 struct drbd_peer_device_dump {
 	struct drbd_peer_device_state state;
 	struct drbd_peer_device_conf conf;
@@ -432,14 +415,14 @@ struct drbd_dump_84 {
 };
 
 /**
- * struct drbd_snapshot - a resource with all that is in it at one time
- * @list: for its owner
+ * struct drbd_snapshot - a consistent copy of a resource and its objects
+ * @list: for use by the owner
  * @resource: the resource
- * @n_connections: how many there are
- * @connections: ordered by peer node id
- * @n_devices: how many there are
- * @devices: ordered by volume
- * @peer_devices: that of device d and connection c is number d * n_connections + c
+ * @n_connections: number of @connections
+ * @connections: the connections
+ * @n_devices: number of @devices
+ * @devices: the devices
+ * @peer_devices: indexed by device * @n_connections + connection
  */
 struct drbd_snapshot {
 	struct list_head list;
@@ -451,37 +434,37 @@ struct drbd_snapshot {
 	struct drbd_peer_device_state *peer_devices;
 };
 
-/* All zero but the numbers; NULL without memory. To be freed where it may sleep. */
+/* Returns a zeroed snapshot or NULL. Freeing it may sleep. */
 struct drbd_snapshot *drbd_snapshot_alloc(unsigned int n_connections, unsigned int n_devices,
 					  gfp_t gfp);
 void drbd_snapshot_free(struct drbd_snapshot *snapshot);
 
 /**
- * struct drbd_commands - what the engine does for user space
- * @resource_get: the resource of that name, referenced; or NULL
+ * struct drbd_commands - operations that the engine provides
+ * @resource_get: look up by name; returns a reference or NULL
  * @resource_put: drops the reference
- * @resource_node_id: own node id
- * @device_get: the device with that minor, referenced; or NULL
+ * @resource_node_id: our node id
+ * @device_get: look up by minor; returns a reference or NULL
  * @device_put: drops the reference
- * @device_resource: its resource, no reference
+ * @device_resource: its resource, without a new reference
  * @device_volume: its volume number
- * @connection_get: to the peer with that node id, referenced; or NULL
+ * @connection_get: look up by peer node id; returns a reference or NULL
  * @connection_put: drops the reference
- * @peer_device_get: the volume of the connection, referenced; or NULL
+ * @peer_device_get: look up by volume; returns a reference or NULL
  * @peer_device_put: drops the reference
- * @peer_device_device: its device, no reference
+ * @peer_device_device: its device, without a new reference
  *
- * @new_resource: no object is given, the name is in @resource_name and unchecked
+ * @new_resource: gets no object; the name in &struct drbd_cmd is not validated
  * @del_resource: needs a resource
  * @resource_options: needs a resource
- * @rename_resource: needs a resource; the name is not empty, and else unchecked
+ * @rename_resource: needs a resource; the name is non-empty, but not validated
  * @down: needs a resource
  * @primary: needs a resource
  * @secondary: needs a resource
  * @suspend_io: needs a device, acts on its resource; freeze file systems or not
  * @resume_io: needs a device, acts on its resource
- * @new_minor: needs a resource; @minor and @volume of &struct drbd_cmd say which
- *	(both unchecked), a device is given if that minor is in use
+ * @new_minor: needs a resource; minor and volume in &struct drbd_cmd are not
+ *   validated; gets a device if the minor is in use
  * @del_minor: needs a device
  * @attach: needs a device
  * @detach: needs a device
@@ -490,45 +473,44 @@ void drbd_snapshot_free(struct drbd_snapshot *snapshot);
  * @outdate: needs a device
  * @invalidate: needs a device
  * @new_current_uuid: needs a device
- * @new_peer: needs a resource and a peer node id; a connection is given if there
- *	is one already
- * @del_peer: needs a connection; by force or not
+ * @new_peer: needs a resource and a peer node id; gets a connection if one
+ *   exists
+ * @del_peer: needs a connection
  * @connect: needs a connection
- * @disconnect: needs a connection; by force or not
+ * @disconnect: needs a connection
  * @net_options: needs a connection
- * @forget_peer: needs a resource; the node id is not checked
+ * @forget_peer: needs a resource; the node id is not validated
  * @new_path: needs a connection
  * @del_path: needs a connection
  * @peer_device_options: needs a peer device
- * @invalidate_peer: needs a peer device; all blocks, or those in the bitmap
+ * @invalidate_peer: needs a peer device
  * @pause_sync: needs a peer device
  * @resume_sync: needs a peer device
  * @start_verify: needs a peer device
  * @set_fencing_84: needs a device and a connection; sets the fencing policy of
- *	the disk, and that of the connection to the strictest one of all disks
+ *   the disk, and that of the connection to the strictest one of all disks
  * @timeout_type: needs a peer device, sets &enum drbd_timeout_type
  *
- * @resource_next: the resource with the next name in the order of strcmp(),
- *	referenced; NULL after the last one
- * @resource_dump: fills in all; false if it was removed, then only the name
- * @device_dump: the device with the smallest volume > @after, which may be -1;
- *	false after the last one
- * @connection_dump: the connection with the smallest peer node id > @after
- * @peer_device_dump: the peer device that follows (@volume, @peer_node_id), these
- *	two may be -1; ordered by volume, then by peer node id
+ * @resource_next: the next resource in strcmp() order; returns a reference or
+ *   NULL
+ * @resource_dump: returns false, with only the name set, if it was deleted
+ * @device_dump: the first device with a volume above @after, which may be -1;
+ *   returns false at the end
+ * @connection_dump: the first connection with a peer node id above @after
+ * @peer_device_dump: the first peer device after (@volume, @peer_node_id),
+ *   which may be -1; ordered by volume, then by peer node id
  * @dump_84: the resource with the smallest volume > @after, if there is one;
- *	false if the resource is not in 8.4 mode
- * @snapshots: adds one of each resource to a list, with the list of resources and
- *	each resource's state locked; negative errno if it could not
+ *   false if the resource is not in 8.4 mode
+ * @snapshots: add a snapshot of each resource to a list; returns 0 or an errno
  *
- * All from @new_resource to @timeout_type are commands. They return an &enum
- * drbd_ret, an &enum drbd_rv, or a negative errno below -29 (others collide with
- * &enum drbd_rv). Texts in the reply say why.
+ * The members from @new_resource to @timeout_type are commands. They return an
+ * &enum drbd_ret, an &enum drbd_rv, or a negative errno below -29 (others
+ * collide with &enum drbd_rv), and may add messages to the reply.
  *
- * Options are in the limits of &struct drbd_option, unless DRBD_OPTION_COMMAND
- * says that the command has to check that. What can only be given to create is
- * never given to change. A command that changes options applies the change with
- * drbd_options_change() to a copy of the current ones, under its lock.
+ * Options have been checked against the limits in &struct drbd_option, unless
+ * they are marked DRBD_OPTION_COMMAND. Create-only options never appear in a
+ * change. To apply a change, a command calls drbd_options_change() on a copy of
+ * the current options, under its lock.
  */
 struct drbd_commands {
 	struct drbd_resource *(*resource_get)(const char *name);
@@ -593,7 +575,7 @@ struct drbd_commands {
 };
 
 /**
- * enum drbd_event_object - what an event is about
+ * enum drbd_event_object - the type of object in an event
  * @DRBD_EVENT_RESOURCE: &struct drbd_resource_state
  * @DRBD_EVENT_DEVICE: &struct drbd_device_state
  * @DRBD_EVENT_CONNECTION: &struct drbd_connection_state
@@ -611,16 +593,16 @@ enum drbd_event_object {
 };
 
 /**
- * enum drbd_event_action - what happened
- * @DRBD_EVENT_EXISTS: nothing; only the dialects use it
- * @DRBD_EVENT_CREATE: there is a new object
+ * enum drbd_event_action - the type of an event
+ * @DRBD_EVENT_EXISTS: part of the initial state dump; used only by the dialects
+ * @DRBD_EVENT_CREATE: the object was created
  * @DRBD_EVENT_CHANGE: its state or statistics changed
- * @DRBD_EVENT_DESTROY: it is gone
+ * @DRBD_EVENT_DESTROY: the object was deleted
  * @DRBD_EVENT_CALL: a helper is about to run
  * @DRBD_EVENT_RESPONSE: a helper has finished
- * @DRBD_EVENT_RENAME: a resource is about to get another name
+ * @DRBD_EVENT_RENAME: a resource is about to be renamed
  *
- * The numbers travel in messages of family drbd.
+ * The values are ABI of the family "drbd".
  */
 enum drbd_event_action {
 	DRBD_EVENT_EXISTS = 0,
@@ -632,13 +614,7 @@ enum drbd_event_action {
 	DRBD_EVENT_RENAME = 6,
 };
 
-/**
- * struct drbd_path_event - what happened to a path
- * @resource: name of the resource
- * @peer_node_id: of the peer
- * @conn_name: name of the connection
- * @path: the path
- */
+/* A path in an event. */
 struct drbd_path_event {
 	const char *resource;
 	u32 peer_node_id;
@@ -647,14 +623,14 @@ struct drbd_path_event {
 };
 
 /**
- * struct drbd_helper_event - a helper
- * @name: the event that it handles
- * @status: wait status, 0 before
- * @resource: name of the resource
- * @minor: of the device it is called for, DRBD_UNSET if none
- * @volume: of that device, DRBD_UNSET if none
- * @peer_node_id: of the connection it is called for, DRBD_UNSET if none
- * @conn_name: name of that connection, NULL if none
+ * struct drbd_helper_event - a usermode helper call in an event
+ * @name: handler name
+ * @status: wait status; 0 for DRBD_EVENT_CALL
+ * @resource: resource name
+ * @minor: device minor, or DRBD_UNSET
+ * @volume: volume number, or DRBD_UNSET
+ * @peer_node_id: peer node id, or DRBD_UNSET
+ * @conn_name: connection name, or NULL
  */
 struct drbd_helper_event {
 	const char *name;
@@ -667,9 +643,9 @@ struct drbd_helper_event {
 };
 
 /**
- * struct drbd_event - something to tell listeners
- * @object: what it is about
- * @action: what happened
+ * struct drbd_event - an event for listeners
+ * @object: selects the union member
+ * @action: the type of event
  * @resource: for DRBD_EVENT_RESOURCE
  * @device: for DRBD_EVENT_DEVICE
  * @connection: for DRBD_EVENT_CONNECTION
@@ -678,9 +654,9 @@ struct drbd_helper_event {
  * @helper: for DRBD_EVENT_HELPER
  * @new_name: for DRBD_EVENT_RENAME; @resource has the old one
  * @dump_84: in 8.4 mode, the resource and the volume that it is about; NULL
- *	otherwise, and for paths and renames
+ *   otherwise, and for paths and renames
  *
- * For DRBD_EVENT_DESTROY and DRBD_EVENT_RENAME the state does not matter.
+ * The object's state is ignored for DRBD_EVENT_DESTROY and DRBD_EVENT_RENAME.
  */
 struct drbd_event {
 	enum drbd_event_object object;
@@ -697,25 +673,27 @@ struct drbd_event {
 	const struct drbd_dump_84 *dump_84;
 };
 
-/* Sends events that belong together: listeners see all of them as one change.
- * May sleep, allocates with GFP_NOIO, and never fails: a message for which there
- * is no memory is missing in the sequence of numbers. The caller brings events
- * into the order in which the changes were committed.
+/*
+ * Send events that listeners see as one change. May sleep, and allocates with
+ * GFP_NOIO. If that fails, listeners see a gap in the sequence numbers. The
+ * caller must send events in the order in which the changes were committed.
  */
 void drbd_nl_notify(const struct drbd_event *events, unsigned int count);
 
-/* Sends as one change what differs between two snapshots of a resource with the
- * same connections and devices; statistics do not count.
+/*
+ * Send the differences between two snapshots, which must have the same objects,
+ * as one change. Statistics are not compared.
  */
 void drbd_nl_notify_change(const struct drbd_snapshot *old, const struct drbd_snapshot *new);
 
-/* Dialects that can be offered; those of family drbd exclude each other. */
+/* Dialects to register; the versions of "drbd" are mutually exclusive. */
 #define DRBD_NL_DRBD2		BIT(0)
 #define DRBD_NL_DRBD_V2		BIT(1)	/* drbd-utils 9 */
 #define DRBD_NL_DRBD_V1		BIT(2)	/* drbd-utils 8.4 */
 
-/* When this returns, user space can send commands. Unregistering waits for all
- * calls of the table that run; none follows. There is one engine at a time.
+/*
+ * Commands can arrive as soon as the engine is registered; there is only one.
+ * Unregistering waits for all running operations.
  */
 int drbd_nl_register(const struct drbd_commands *commands, unsigned int dialects);
 void drbd_nl_unregister(void);

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Family drbd2: the dialect that is described by a specification
+ * The generic netlink family "drbd2"
  *
- * Policies and operations are generated from Documentation/netlink/specs/drbd2.yaml.
- * A command that could not even be tried ends with an errno, the first of its texts
- * and the attribute to blame; otherwise the reply has the result of the change of
- * state, also if it was refused. Clients have to try again after some of these.
+ * Policies and operations are generated from
+ * Documentation/netlink/specs/drbd2.yaml. A command that cannot be attempted
+ * fails with an errno and an extack with its first message and the offending
+ * attribute. Otherwise the reply carries the result of the state change, even
+ * if it was refused; clients must retry after some of these results.
  */
 
 #include <linux/capability.h>
@@ -20,9 +21,9 @@
 
 /**
  * struct command - a command of the family
- * @op: which one
- * @nest: its parameters, NULL for none
- * @policy: of @nest
+ * @op: the engine's command
+ * @nest: its parameters, or NULL
+ * @policy: policy of @nest
  */
 struct command {
 	enum drbd_nl_op op;
@@ -72,7 +73,7 @@ static const struct command commands[] = {
 	COMMAND(TIMEOUT_TYPE_GET, TIMEOUT_TYPE),
 };
 
-/* Which attribute an error is about, and in which nest it is */
+/* The attribute that an error refers to, and its nest */
 static const struct {
 	u8 nest;
 	u8 attr;
@@ -96,7 +97,7 @@ static void blame(struct genl_info *info, enum drbd_ret_attr what)
 	const struct drbd_nl_nest *parms = commands[info->genlhdr->cmd].nest;
 	u8 nest = blamed[what].nest;
 
-	/* There is no room for attributes that a command does not have. */
+	/* Ignore attributes that this command does not have. */
 	if (nest != DRBD2_A_CONTEXT && (!parms || nest != parms->attr))
 		return;
 	if (info->attrs[nest])
@@ -104,7 +105,7 @@ static void blame(struct genl_info *info, enum drbd_ret_attr what)
 				nla_find_nested(info->attrs[nest], blamed[what].attr));
 }
 
-/* What was asked for, as far as it was named, in front of a text about it */
+/* Print the objects named in the request, as the prefix of a message. */
 static size_t put_object(char *to, size_t size, const struct drbd_cmd *cmd)
 {
 	size_t length = 0;
@@ -129,7 +130,7 @@ static void set_message(struct drbd_nl_request *req, struct genl_info *info, con
 
 	if (!extack)
 		return;
-	/* There is not much room; what is wrong counts more than with what. */
+	/* If space is short, drop the prefix rather than the message. */
 	length = put_object(extack->_msg_buf, sizeof(extack->_msg_buf), &req->cmd);
 	if (length + strlen(text) >= sizeof(extack->_msg_buf))
 		length = 0;
@@ -141,7 +142,7 @@ static void set_message(struct drbd_nl_request *req, struct genl_info *info, con
 	extack->_msg = extack->_msg_buf;
 }
 
-/* What an error comes to, with text and attribute; 0 if it is none */
+/* Convert a result to an errno and fill in the extack; 0 if it is no error. */
 static int to_errno(struct drbd_nl_request *req, struct genl_info *info, int result)
 {
 	const char *text = drbd_nl_text_next(req, NULL);
@@ -233,7 +234,7 @@ void drbd2_nl_post_doit(const struct genl_split_ops *ops, struct sk_buff *skb,
 	drbd_nl_request_free(info->user_ptr[0]);
 }
 
-/* The texts of a reply, one a line; left out if they do not fit */
+/* Add the messages, one per line, unless they don't fit. */
 static void put_message(struct sk_buff *skb, const struct drbd_nl_request *req)
 {
 	const char *text = drbd_nl_text_next(req, NULL);
@@ -404,7 +405,7 @@ static int doit(struct sk_buff *skb, struct genl_info *info)
 	if (result == DRBD_NO_ERROR)
 		result = drbd_nl_run(req);
 	err = to_errno(req, info, result);
-	/* Nobody else acknowledges a request that was interrupted. */
+	/* netlink_rcv_skb() sends no ack for -EINTR. */
 	if (err == -EINTR)
 		netlink_ack(skb, nlmsg_hdr(skb), err, info->extack);
 	return err ?: reply(req, info, result);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Family drbd2: what its files share
+ * The family "drbd2": internal definitions
  */
 #ifndef DRBD_NETLINK_DRBD2_H
 #define DRBD_NETLINK_DRBD2_H
@@ -10,7 +10,7 @@
 #include "fields.h"
 #include "request.h"
 
-/* Parameters of commands; the number is that of the top level */
+/* Command parameters; .attr is a top-level attribute */
 extern const struct drbd_nl_nest drbd2_resource_opts_nest;
 extern const struct drbd_nl_nest drbd2_disk_conf_nest;
 extern const struct drbd_nl_nest drbd2_net_conf_nest;
@@ -29,7 +29,7 @@ extern const struct drbd_nl_nest drbd2_invalidate_peer_nest;
 extern const struct drbd_nl_nest drbd2_suspend_io_nest;
 extern const struct drbd_nl_nest drbd2_attach_nest;
 
-/* State and statistics of objects; the number is that in the nest of the object */
+/* Object state and statistics; .attr is an attribute of the object's nest */
 extern const struct drbd_nl_nest drbd2_resource_info_nest;
 extern const struct drbd_nl_nest drbd2_device_info_nest;
 extern const struct drbd_nl_nest drbd2_connection_info_nest;

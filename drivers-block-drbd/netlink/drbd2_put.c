@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Family drbd2: lists of objects, and events
+ * The family "drbd2": dumps and events
  *
- * An object is one nest with what names it, its state and its statistics, the same
- * in lists and in events. Only lists have options.
+ * An object is one nest with its identifiers, state and statistics, the same in
+ * dumps and events. Only dumps include the options.
  */
 
 #include <linux/in.h>
@@ -15,18 +15,10 @@
 
 #define NO_PAD	(-1)
 
-/* A connection with all its paths */
+/* Fits a connection with all its paths */
 #define LARGEST_OBJECT	SZ_8K
 
-/**
- * struct context - what names an object
- * @resource: name of the resource; NULL to leave it out
- * @volume: DRBD_UNSET to leave it out
- * @minor: DRBD_UNSET to leave it out
- * @peer_node_id: DRBD_UNSET to leave it out
- * @conn_name: NULL to leave it out
- * @path: NULL to leave it out
- */
+/* Identifiers of an object. NULL and DRBD_UNSET members are omitted. */
 struct context {
 	const char *resource;
 	u32 volume;
@@ -90,7 +82,7 @@ static int put_context(struct sk_buff *skb, int attr, const struct context *cont
 	return 0;
 }
 
-/* A structure in a nest of another number than that of the top level */
+/* Put a structure in the nest @attr, rather than in @nest->attr. */
 static int put_nest(struct sk_buff *skb, int attr, const struct drbd_nl_nest *nest,
 		    const void *from)
 {

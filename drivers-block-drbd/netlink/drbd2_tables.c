@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Family drbd2: numbers of attributes
+ * The family "drbd2": attribute tables
  *
- * The specification has them in the order in which options were invented, which is
- * not that of the structures.
+ * Attributes are numbered in the order in which the options were introduced,
+ * which differs from the order in the structures.
  */
 
 #include "drbd2.h"
@@ -14,7 +14,7 @@ static_assert(DRBD_DEV_PATH_SIZE == DRBD2_DEVICE_PATH_MAX);
 static_assert(DRBD_CPU_MASK_LEN == DRBD2_CPU_MASK_SIZE);
 static_assert(sizeof_field(struct drbd_device_state, history_uuids) == DRBD2_HISTORY_UUIDS_SIZE);
 
-/* Attributes of options, in the order of the tables in core/options.c */
+/* Option attributes, in the order of the tables in core/options.c */
 static const u8 resource_opts_attrs[] = {
 	DRBD2_A_RESOURCE_OPTS_CPU_MASK,
 	DRBD2_A_RESOURCE_OPTS_ON_NO_DATA_ACCESSIBLE,
@@ -307,7 +307,7 @@ static const struct drbd_nl_field path_info_fields[] = {
 	STATE(PATH_INFO_ESTABLISHED, BOOL, drbd_path_state, established),
 };
 
-/* Nests of objects have these in common. */
+/* Every object's nest has these two. */
 #define INFO(name, number)						\
 	const struct drbd_nl_nest drbd2_##name##_info_nest = {		\
 		.attr = DRBD2_A_##number##_INFO,			\

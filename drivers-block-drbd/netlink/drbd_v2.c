@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Family drbd version 2: the dialect of drbd-utils 9
+ * The generic netlink family "drbd", version 2, used by drbd-utils 9
  *
- * Each request gets exactly one reply, with a result in its fixed header, whatever
- * went wrong; only requests that are no requests get an errno. An unknown nest is
- * one of these. Unknown attributes in a nest are ignored, for tools that know more
- * options than the kernel: that is why policies end at the nests, and attributes
- * in them are checked while they are read.
+ * Each request gets exactly one reply, with the result in its fixed header.
+ * Only malformed requests, such as those with an unknown nest, get an errno.
+ * Unknown attributes within a nest are ignored, for tools that are newer than
+ * the kernel. The policies therefore end at the nests, whose attributes are
+ * validated as they are read.
  */
 
 #include <linux/capability.h>
@@ -18,8 +18,8 @@
 
 /**
  * struct command - a command of the family
- * @op: which one
- * @nest: its parameters, NULL for none
+ * @op: the engine's command
+ * @nest: its parameters, or NULL
  */
 struct command {
 	enum drbd_nl_op op;
@@ -71,7 +71,7 @@ static const struct nla_policy policy[DRBD_V2_NEST_MAX + 1] = {
 	[DRBD_V2_START_OV_PARMS ... DRBD_V2_NEST_MAX] = { .type = NLA_NESTED },
 };
 
-/* The value of a number in the context, if it is there */
+/* Read an optional u32. Returns false if its length is wrong. */
 static bool get_u32(const struct nlattr *attr, u32 *value)
 {
 	if (!attr)
@@ -82,7 +82,7 @@ static bool get_u32(const struct nlattr *attr, u32 *value)
 	return true;
 }
 
-/* An error here means that this is no request, and is an errno. */
+/* An error here means a malformed request, and is returned as an errno. */
 static int get_context(struct drbd_nl_request *req, struct genl_info *info)
 {
 	const struct drbd_v2_header *header = genl_info_userhdr(info);
@@ -160,7 +160,7 @@ static int pre_doit(const struct genl_split_ops *ops, struct sk_buff *skb,
 	struct drbd_nl_request *req;
 	int err;
 
-	/* All tools have to be able to take everything down. */
+	/* Tools of any version must be able to run "down". */
 	if (info->genlhdr->version != DRBD_V2_VERSION && ops->cmd != DRBD_V2_DOWN) {
 		GENL_SET_ERR_MSG(info, "wrong API version");
 		return -EINVAL;
@@ -187,7 +187,7 @@ static void post_doit(const struct genl_split_ops *ops, struct sk_buff *skb,
 	drbd_nl_request_free(info->user_ptr[0]);
 }
 
-/* All texts in one nest: tools only look at the last nest. */
+/* Put all messages in one nest, as the tools only look at the last one. */
 static void put_texts(struct sk_buff *skb, const struct drbd_nl_request *req)
 {
 	const char *text = drbd_nl_text_next(req, NULL);
@@ -252,7 +252,7 @@ static int doit(struct sk_buff *skb, struct genl_info *info)
 		result = get_parms(req, info);
 	if (result == DRBD_NO_ERROR)
 		result = drbd_nl_run(req);
-	/* an errno that is no result of a state change */
+	/* An errno rather than a state change result */
 	if (result < DRBD_SS_HANDSHAKE_RETRY)
 		return result;
 	return reply(req, info, result);

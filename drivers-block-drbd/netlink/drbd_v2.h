@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Family drbd version 2: what its files share, and its numbers
+ * The family "drbd", version 2: ABI constants and internal definitions
  *
- * The numbers are those of drbd-utils 9. A specification cannot express what this
- * family does with attributes that it does not know, so they are here and not in a
- * generated header. Source: spec/netlink.md 4
+ * The numbers are those of drbd-utils 9. They are not generated, because a YAML
+ * spec cannot describe how this family treats unknown attributes.
  */
 #ifndef DRBD_NETLINK_DRBD_V2_H
 #define DRBD_NETLINK_DRBD_V2_H
@@ -14,23 +13,23 @@
 
 #define DRBD_V2_VERSION		2
 
-/* Bit in flags of a request: options that are not given become defaults */
+/* Request flag: reset the options that are not given to their defaults */
 #define DRBD_V2_SET_DEFAULTS	0x1
 
-/* Bit in nh_type: more messages of the same change follow */
+/* Flag in nh_type: more messages of the same change follow */
 #define DRBD_V2_CONTINUES	0x8000
 
-/* Bit in the type of addresses of a connection: tools compare raw types there */
+/* Set in a connection's address attributes; the tools compare raw types. */
 #define DRBD_V2_PATH_BIT	0x4000
 
-/* Attribute that aligns 64-bit values */
+/* Padding attribute for 64-bit values */
 #define DRBD_V2_PAD		0
 
 /**
- * struct drbd_v2_header - fixed header of all messages, in front of the attributes
- * @minor: of the device that is meant, or DRBD_UNSET
- * @flags: in a request, DRBD_V2_SET_DEFAULTS
- * @ret_code: in all other messages, result of the command
+ * struct drbd_v2_header - fixed header of all messages
+ * @minor: device minor, or DRBD_UNSET
+ * @flags: in requests: DRBD_V2_SET_DEFAULTS
+ * @ret_code: in all other messages: the result of the command
  */
 struct drbd_v2_header {
 	u32 minor;
@@ -143,15 +142,15 @@ enum {
 	DRBD_V2_PEER_ADDR = 2,
 };
 
-/* Single attributes of nests */
-#define DRBD_V2_INFO_TEXT		1	/* of DRBD_V2_CFG_REPLY */
-#define DRBD_V2_TIMEOUT_TYPE		1	/* of DRBD_V2_TIMEOUT_PARMS */
-#define DRBD_V2_NH_TYPE			1	/* of DRBD_V2_NOTIFICATION_HEADER */
-#define DRBD_V2_HELPER_NAME		1	/* of DRBD_V2_HELPER_INFO */
-#define DRBD_V2_HELPER_STATUS		2	/* of DRBD_V2_HELPER_INFO */
-#define DRBD_V2_RES_NEW_NAME		1	/* of DRBD_V2_RENAME_RESOURCE_INFO */
-#define DRBD_V2_HISTORY_UUIDS		14	/* of DRBD_V2_DEVICE_STATISTICS */
-#define DRBD_V2_SHARED_SECRET		1	/* of DRBD_V2_NET_CONF */
+/* Individual attributes, and the nests they are in */
+#define DRBD_V2_INFO_TEXT		1	/* CFG_REPLY */
+#define DRBD_V2_TIMEOUT_TYPE		1	/* TIMEOUT_PARMS */
+#define DRBD_V2_NH_TYPE			1	/* NOTIFICATION_HEADER */
+#define DRBD_V2_HELPER_NAME		1	/* HELPER_INFO */
+#define DRBD_V2_HELPER_STATUS		2	/* HELPER_INFO */
+#define DRBD_V2_RES_NEW_NAME		1	/* RENAME_RESOURCE_INFO */
+#define DRBD_V2_HISTORY_UUIDS		14	/* DEVICE_STATISTICS */
+#define DRBD_V2_SHARED_SECRET		1	/* NET_CONF */
 
 extern const struct drbd_nl_nest drbd_v2_disk_conf_nest;
 extern const struct drbd_nl_nest drbd_v2_res_opts_nest;

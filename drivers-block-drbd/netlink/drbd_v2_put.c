@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Family drbd version 2: lists of objects, and events
+ * The family "drbd", version 2: dumps and events
  *
- * The initial state for listeners is a list of messages that look like events, and
- * not like parts of a list: without the flag of these, and from port 0.
+ * The initial state dump consists of messages that look like events: they come
+ * from port 0 and lack NLM_F_MULTI.
  */
 
 #include <net/genetlink.h>
@@ -11,7 +11,7 @@
 #include "drbd_v2.h"
 #include "netlink.h"
 
-/* A connection with all its paths */
+/* Fits a connection with all its paths */
 #define LARGEST_OBJECT	SZ_8K
 
 static struct drbd_v2_header *put_header(struct sk_buff *skb, u32 portid, u32 seq, int flags,
@@ -36,7 +36,7 @@ static int put_addresses(struct sk_buff *skb, int local, int remote,
 	return 0;
 }
 
-/* What names an object; what is DRBD_UNSET or NULL is left out */
+/* Put an object's identifiers, omitting those that are DRBD_UNSET or NULL. */
 static int put_context(struct sk_buff *skb, const char *resource, u32 volume, u32 peer_node_id,
 		       const char *conn_name, const struct drbd_path_ends *path)
 {
@@ -265,10 +265,10 @@ static enum drbd_nl_dump_kind dump_kind(u8 cmd)
 }
 
 /**
- * struct dump - a list in this dialect
- * @list: the list
- * @last: a message is to follow when there are no more objects
- * @result: in its header
+ * struct dump - a dump in progress
+ * @list: the generic dump state
+ * @last: a final message must follow the objects
+ * @result: ret_code of that message
  */
 struct dump {
 	struct drbd_nl_dump *list;
@@ -276,7 +276,7 @@ struct dump {
 	int result;
 };
 
-/* Only one resource, if it is named; tools do that themselves for most lists */
+/* Restrict the dump to one resource, if the request names one. */
 static int dump_filter(struct dump *dump, const struct genl_info *info,
 		       struct netlink_ext_ack *extack)
 {
@@ -302,13 +302,6 @@ static int dump_filter(struct dump *dump, const struct genl_info *info,
 	return 0;
 }
 
-/**
- * drbd_v2_dump_start() - begin a list
- * @cb: for the list
- *
- * Return: 0 or a negative errno.
- * Source: spec/netlink.md 6.1
- */
 int drbd_v2_dump_start(struct netlink_callback *cb)
 {
 	const struct genl_info *info = genl_info_dump(cb);
@@ -341,12 +334,6 @@ int drbd_v2_dump_start(struct netlink_callback *cb)
 	return 0;
 }
 
-/**
- * drbd_v2_dump_done() - end a list
- * @cb: for the list
- *
- * Return: 0
- */
 int drbd_v2_dump_done(struct netlink_callback *cb)
 {
 	struct dump *dump = (struct dump *)cb->args[0];
@@ -379,7 +366,7 @@ static int dump_device(struct sk_buff *skb, const struct drbd_device_dump *dump)
 	return 0;
 }
 
-/* Those who may not see the secret do not even see that there is one. */
+/* Without privileges, omit the secret's attribute altogether. */
 static int put_net_conf(struct sk_buff *skb, const struct drbd_net_conf *conf, bool admin)
 {
 	struct nlattr *nest = nla_nest_start_noflag(skb, DRBD_V2_NET_CONF);
@@ -473,7 +460,7 @@ static int put_dumped(struct sk_buff *skb, struct netlink_callback *cb,
 	return err;
 }
 
-/* The end of the initial state, or that there is no such resource */
+/* Mark the end of the initial state, or report an unknown resource. */
 static int put_last(struct sk_buff *skb, struct netlink_callback *cb, struct dump *dump)
 {
 	bool state = dump->list->kind == DRBD_NL_DUMP_STATE;
@@ -498,14 +485,6 @@ static int put_last(struct sk_buff *skb, struct netlink_callback *cb, struct dum
 	return 0;
 }
 
-/**
- * drbd_v2_dumpit() - the next part of a list
- * @skb: to put it into
- * @cb: of the list
- *
- * Return: bytes that were put, 0 at the end, or a negative errno.
- * Source: spec/netlink.md 6.2 and 7.3
- */
 int drbd_v2_dumpit(struct sk_buff *skb, struct netlink_callback *cb)
 {
 	struct dump *dump = (struct dump *)cb->args[0];

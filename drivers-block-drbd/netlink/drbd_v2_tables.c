@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Family drbd version 2: numbers of attributes
+ * The family "drbd", version 2: attribute tables
  *
- * Holes are numbers of options that moved or are gone; tools may still know them.
- * Source: spec/netlink.md 4.4
+ * The gaps belong to options that were moved or removed; tools may still send
+ * them.
  */
 
 #include <linux/array_size.h>
@@ -11,7 +11,7 @@
 #include "drbd_v2.h"
 #include "request.h"
 
-/* Attributes of options, in the order of the tables in core/options.c */
+/* Option attributes, in the order of the tables in core/options.c */
 static const u8 disk_conf_attrs[] = {
 	1, 2, 3, 4, 6, 9, 10, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27,
 };

@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Lists of objects
+ * Dump iteration, common to all dialects
  *
- * User space reads a list in many pieces, and objects come and go meanwhile. What
- * is remembered in between are names and numbers, not objects: the next object is
- * the one that follows these, whether or not the last one still exists. So every
- * object that exists all the time is listed exactly once.
+ * Objects come and go between the parts of a dump. So the cursor consists of
+ * names and numbers rather than references, and the dump continues with
+ * whatever follows them. Every object that exists throughout is listed exactly
+ * once.
  *
- * The state for listeners of events is different. It has to fit to the events, so
- * all of it is recorded at one time.
+ * The initial state for event listeners must be consistent with the events, so
+ * it is recorded all at once.
  *
- * Generic netlink waits for requests when a family goes, but not for lists: those
- * that were begun can still be read. So each piece has to find out whether there
- * is an engine, and keep it while it works.
+ * Unregistering a generic netlink family waits for requests, but not for dumps
+ * in progress. So each part of a dump must check for the engine and pin it.
  */
 
 #include <linux/overflow.h>
@@ -24,21 +23,16 @@
 
 const struct drbd_commands *drbd_nl_commands;
 
-/* Held for reading while a list uses the engine, for writing to change it */
+/* Held for reading by dumps that use the engine, for writing to change it. */
 static DECLARE_RWSEM(engine_rwsem);
 
-/* Each holds a copy of all state until it is read, so unprivileged users get only so many. */
+/* Each state dump pins a copy of all state: limit unprivileged users. */
 #define MAX_USER_STATE_DUMPS	32
 static atomic_t user_state_dumps;
 
-/**
- * drbd_nl_set_engine() - the engine comes or goes
- * @commands: the engine, or NULL
- *
- * Waits for lists that use the engine. Requests are not waited for: there are
- * none, as no dialect is registered.
- *
- * Context: may sleep
+/*
+ * Set or clear the engine, waiting for dumps that use it. There are no
+ * requests, as no dialect is registered.
  */
 void drbd_nl_set_engine(const struct drbd_commands *commands)
 {
@@ -47,14 +41,6 @@ void drbd_nl_set_engine(const struct drbd_commands *commands)
 	up_write(&engine_rwsem);
 }
 
-/**
- * drbd_snapshot_alloc() - room for a snapshot of a resource
- * @n_connections: connections it has
- * @n_devices: devices it has
- * @gfp: flags of the allocation
- *
- * Return: the snapshot, all zero; NULL without memory.
- */
 struct drbd_snapshot *drbd_snapshot_alloc(unsigned int n_connections, unsigned int n_devices,
 					  gfp_t gfp)
 {
@@ -67,7 +53,7 @@ struct drbd_snapshot *drbd_snapshot_alloc(unsigned int n_connections, unsigned i
 	snapshot->n_connections = n_connections;
 	snapshot->n_devices = n_devices;
 	pairs = array_size(n_connections, n_devices);
-	/* one more of each: nothing is allocated for none otherwise */
+	/* Allocate one more of each, to avoid zero-sized allocations. */
 	snapshot->connections = kvcalloc(size_add(n_connections, 1),
 					 sizeof(*snapshot->connections), gfp);
 	snapshot->devices = kvcalloc(size_add(n_devices, 1), sizeof(*snapshot->devices), gfp);
@@ -80,10 +66,7 @@ struct drbd_snapshot *drbd_snapshot_alloc(unsigned int n_connections, unsigned i
 }
 EXPORT_SYMBOL_GPL(drbd_snapshot_alloc);
 
-/**
- * drbd_snapshot_free() - the end of a snapshot
- * @snapshot: the snapshot, on no list; or NULL
- */
+/* @snapshot may be NULL, and must not be on a list. */
 void drbd_snapshot_free(struct drbd_snapshot *snapshot)
 {
 	if (!snapshot)
@@ -95,13 +78,7 @@ void drbd_snapshot_free(struct drbd_snapshot *snapshot)
 }
 EXPORT_SYMBOL_GPL(drbd_snapshot_free);
 
-/**
- * drbd_nl_snapshot_events() - number of objects in a snapshot
- * @snapshot: the snapshot
- *
- * Return: how many there are, paths included.
- * Source: spec/netlink.md 12.6
- */
+/* Number of objects in a snapshot, including paths. */
 unsigned int drbd_nl_snapshot_events(const struct drbd_snapshot *snapshot)
 {
 	unsigned int i, count = 1 + snapshot->n_connections + snapshot->n_devices +
@@ -134,16 +111,10 @@ static bool path_event(const struct drbd_snapshot *snapshot, unsigned int *index
 	return false;
 }
 
-/**
- * drbd_nl_snapshot_event() - an object in a snapshot as an event
- * @snapshot: the snapshot
- * @index: below drbd_nl_snapshot_events()
- * @event: that the object exists
- * @path: room for what @event refers to
- *
- * The order is resource, connections, paths, devices, peer devices.
- *
- * Source: spec/netlink.md 7.3
+/*
+ * Describe object @index of a snapshot as a DRBD_EVENT_EXISTS. The order is
+ * resource, connections, paths, devices, peer devices. @path is storage for a
+ * path event.
  */
 void drbd_nl_snapshot_event(const struct drbd_snapshot *snapshot, unsigned int index,
 			    struct drbd_event *event, struct drbd_path_event *path)
@@ -174,12 +145,6 @@ void drbd_nl_snapshot_event(const struct drbd_snapshot *snapshot, unsigned int i
 	event->peer_device = &snapshot->peer_devices[index];
 }
 
-/**
- * drbd_nl_dump_new() - begin a list
- * @kind: of objects
- *
- * Return: the list; NULL without memory.
- */
 struct drbd_nl_dump *drbd_nl_dump_new(enum drbd_nl_dump_kind kind)
 {
 	struct drbd_nl_dump *dump = kzalloc(sizeof(*dump), GFP_KERNEL_ACCOUNT);
@@ -201,10 +166,7 @@ static void uncount(struct drbd_nl_dump *dump)
 	dump->counted = false;
 }
 
-/**
- * drbd_nl_dump_free() - end a list
- * @dump: the list, or NULL; it need not be at its end
- */
+/* @dump may be NULL, and need not be at its end. */
 void drbd_nl_dump_free(struct drbd_nl_dump *dump)
 {
 	struct drbd_snapshot *snapshot, *next;
@@ -214,17 +176,13 @@ void drbd_nl_dump_free(struct drbd_nl_dump *dump)
 	list_for_each_entry_safe(snapshot, next, &dump->snapshots, list)
 		drbd_snapshot_free(snapshot);
 	uncount(dump);
-	/* may hold a shared secret */
+	/* May hold a shared secret. */
 	kfree_sensitive(dump);
 }
 
-/**
- * drbd_nl_dump_filter() - list only what belongs to one resource
- * @dump: the list, at its begin
- * @resource: name of the resource
- *
- * Context: start of a list, which is part of a request
- * Return: false if there is no such resource; the list is empty then.
+/*
+ * Restrict a new dump to one resource; call from ->start(). Returns false,
+ * leaving the dump empty, if there is no such resource.
  */
 bool drbd_nl_dump_filter(struct drbd_nl_dump *dump, const char *resource)
 {
@@ -240,12 +198,9 @@ bool drbd_nl_dump_filter(struct drbd_nl_dump *dump, const char *resource)
 	return true;
 }
 
-/**
- * drbd_nl_dump_state() - record what DRBD_NL_DUMP_STATE lists
- * @dump: the list, at its begin
- * @admin: see drbd_nl_admin()
- *
- * Return: 0, -EBUSY if unprivileged users have too many unread ones, or another negative errno.
+/*
+ * Record the snapshots for DRBD_NL_DUMP_STATE. @admin is the result of
+ * drbd_nl_admin(). Returns -EBUSY if unprivileged users have too many pending.
  */
 int drbd_nl_dump_state(struct drbd_nl_dump *dump, bool admin)
 {
@@ -262,12 +217,12 @@ int drbd_nl_dump_state(struct drbd_nl_dump *dump, bool admin)
 	return err;
 }
 
-/* The next path of the connections that are listed behind the scenes */
+/* Get the next path, iterating over the connections internally. */
 static bool next_path(struct drbd_nl_dump *dump, struct drbd_resource *resource)
 {
 	struct drbd_connection_state *state = &dump->connection.state;
 
-	/* the same connection again, which may have other paths now */
+	/* Fetch the connection again, as its paths may have changed. */
 	while (drbd_nl_commands->connection_dump(resource, dump->peer_node_id,
 						 &dump->connection)) {
 		if (dump->path_node != state->peer_node_id)
@@ -285,7 +240,7 @@ static bool next_path(struct drbd_nl_dump *dump, struct drbd_resource *resource)
 	return false;
 }
 
-/* The next object of a resource; where it is becomes the key */
+/* Get the next object of a resource, and advance the cursor to it. */
 static bool next_object(struct drbd_nl_dump *dump, struct drbd_resource *resource)
 {
 	const struct drbd_commands *commands = drbd_nl_commands;
@@ -326,9 +281,7 @@ static bool next_object(struct drbd_nl_dump *dump, struct drbd_resource *resourc
 	}
 }
 
-/* Goes to the resource with the next name. A resource that was removed has no
- * dump, but a name, and is skipped.
- */
+/* Advance to the next resource by name, skipping deleted ones. */
 static bool next_resource(struct drbd_nl_dump *dump)
 {
 	const struct drbd_commands *commands = drbd_nl_commands;
@@ -393,13 +346,9 @@ static bool next(struct drbd_nl_dump *dump)
 	}
 }
 
-/**
- * drbd_nl_dump_peek() - the object to send next
- * @dump: the list
- *
- * It stays the same until drbd_nl_dump_advance().
- *
- * Return: 1 if there is one, 0 if there is no more, -ENODEV if the engine is gone.
+/*
+ * Get the next object, which stays current until drbd_nl_dump_advance().
+ * Returns 1 if there is one, 0 at the end, or -ENODEV if the engine is gone.
  */
 int drbd_nl_dump_peek(struct drbd_nl_dump *dump)
 {
@@ -421,10 +370,7 @@ int drbd_nl_dump_peek(struct drbd_nl_dump *dump)
 	return err ?: dump->pending;
 }
 
-/**
- * drbd_nl_dump_advance() - the object was sent
- * @dump: the list
- */
+/* The current object has been sent. */
 void drbd_nl_dump_advance(struct drbd_nl_dump *dump)
 {
 	dump->pending = false;

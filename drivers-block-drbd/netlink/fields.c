@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Members of structures as attributes
+ * Converting between structure members and attributes
  *
- * Lengths are checked here, whatever a policy has checked before: one dialect has
- * to take attributes that it does not know, and cannot have strict policies.
- * Nothing is cut: what does not fit into a member is refused.
+ * Lengths are always checked here, because one dialect must accept unknown
+ * attributes and cannot use strict policies. Values that don't fit are
+ * rejected, never truncated.
  */
 
 #include <linux/in.h>
@@ -14,7 +14,7 @@
 #include "command.h"
 #include "fields.h"
 
-/* Whether the attribute has the length that it should have; stores the value */
+/* Store the value of @attr. Returns false if its length is wrong. */
 static bool get_value(const struct nlattr *attr, enum drbd_nl_kind kind, void *member,
 		      size_t size)
 {
@@ -90,14 +90,9 @@ static enum drbd_nl_kind kind_of(const struct drbd_option *option)
 	}
 }
 
-/**
- * drbd_nl_get_fields() - read a nest into a structure
- * @tb: attributes in the nest by number
- * @nest: what there can be
- * @to: the structure; what is not given stays as it is
- * @bad: the attribute that cannot be
- *
- * Return: NULL, or the name of the attribute that cannot be.
+/*
+ * Read the attributes in @tb into @to, leaving other members unchanged. Returns
+ * NULL, or the name of the invalid attribute @bad.
  */
 const char *drbd_nl_get_fields(struct nlattr **tb, const struct drbd_nl_nest *nest, void *to,
 			       const struct nlattr **bad)
@@ -115,15 +110,9 @@ const char *drbd_nl_get_fields(struct nlattr **tb, const struct drbd_nl_nest *ne
 	return NULL;
 }
 
-/**
- * drbd_nl_get_options() - read a nest of options
- * @tb: attributes in the nest by number
- * @nest: what there can be
- * @conf: structure with options; what is not given stays as it is
- * @given: bit i for the i-th option, those that were given
- * @bad: the attribute that cannot be
- *
- * Return: NULL, or the name of the attribute that cannot be.
+/*
+ * Like drbd_nl_get_fields(), for options. Sets bit i of @given if the i-th
+ * option is present.
  */
 const char *drbd_nl_get_options(struct nlattr **tb, const struct drbd_nl_nest *nest, void *conf,
 				u64 *given, const struct nlattr **bad)
@@ -161,15 +150,7 @@ bool drbd_nl_get_address(const struct nlattr *attr, struct drbd_address *address
 	       (family == AF_INET6 && length == sizeof(struct sockaddr_in6));
 }
 
-/**
- * drbd_nl_put_fields() - send a structure
- * @skb: message
- * @nest: what is sent of it
- * @from: the structure
- * @pad: attribute to align 64-bit values with, negative if they are not aligned
- *
- * Return: 0 or -EMSGSIZE.
- */
+/* @pad is the padding attribute for 64-bit values, or negative for none. */
 int drbd_nl_put_fields(struct sk_buff *skb, const struct drbd_nl_nest *nest, const void *from,
 		       int pad)
 {
@@ -186,16 +167,7 @@ int drbd_nl_put_fields(struct sk_buff *skb, const struct drbd_nl_nest *nest, con
 	return 0;
 }
 
-/**
- * drbd_nl_put_options() - send the options of a set
- * @skb: message
- * @nest: numbers of attributes
- * @conf: structure with options
- * @without: DRBD_OPTION_*, flags of options to leave out
- * @pad: attribute to align 64-bit values with, negative if they are not aligned
- *
- * Return: 0 or -EMSGSIZE.
- */
+/* Put the options of @conf, except those with a DRBD_OPTION_* in @without. */
 int drbd_nl_put_options(struct sk_buff *skb, const struct drbd_nl_nest *nest, const void *conf,
 			u8 without, int pad)
 {
@@ -214,16 +186,7 @@ int drbd_nl_put_options(struct sk_buff *skb, const struct drbd_nl_nest *nest, co
 	return 0;
 }
 
-/**
- * drbd_nl_put_nest() - send a structure in a nest
- * @skb: message
- * @nest: the nest, and what is in it
- * @flags: NLA_F_NESTED or 0
- * @from: the structure
- * @pad: attribute to align 64-bit values with, negative if they are not aligned
- *
- * Return: 0 or -EMSGSIZE.
- */
+/* Put @from as a nest. @flags is NLA_F_NESTED or 0. */
 int drbd_nl_put_nest(struct sk_buff *skb, const struct drbd_nl_nest *nest, u16 flags,
 		     const void *from, int pad)
 {

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Members of structures as attributes
+ * Converting between structure members and attributes
  *
- * The dialects have the same structures with other numbers; tables say which.
+ * The dialects share the structures, and map them to their own attribute
+ * numbers with tables.
  */
 #ifndef DRBD_NETLINK_FIELDS_H
 #define DRBD_NETLINK_FIELDS_H
@@ -17,13 +18,13 @@ struct nlattr;
 struct sk_buff;
 
 /**
- * enum drbd_nl_kind - an attribute, and the member that it is
- * @DRBD_NL_BOOL: u8; bool
- * @DRBD_NL_FLAG: no value; bool, true if it is there
- * @DRBD_NL_BOOL32: u32; bool
+ * enum drbd_nl_kind - attribute type and the matching member type
+ * @DRBD_NL_BOOL: u8 attribute, bool member
+ * @DRBD_NL_FLAG: flag attribute, bool member
+ * @DRBD_NL_BOOL32: u32 attribute, bool member
  * @DRBD_NL_U32: u32
  * @DRBD_NL_U64: u64
- * @DRBD_NL_STRING: string with a zero at the end; char[]
+ * @DRBD_NL_STRING: NUL-terminated string attribute, char array member
  */
 enum drbd_nl_kind {
 	DRBD_NL_BOOL,
@@ -35,12 +36,12 @@ enum drbd_nl_kind {
 };
 
 /**
- * struct drbd_nl_field - an attribute
- * @name: for people
- * @attr: its number
- * @kind: of it
- * @offset: of the member
- * @size: of the member in bytes
+ * struct drbd_nl_field - maps an attribute to a structure member
+ * @name: for error messages
+ * @attr: attribute type number
+ * @kind: &enum drbd_nl_kind
+ * @offset: offset of the member
+ * @size: size of the member
  */
 struct drbd_nl_field {
 	const char *name;
@@ -56,13 +57,13 @@ struct drbd_nl_field {
 	  .size = sizeof_field(struct type, member) }
 
 /**
- * struct drbd_nl_nest - attributes that are together in a nest
- * @attr: number of the nest
- * @max: largest number in it
- * @fields: attributes in the order in which they are sent
+ * struct drbd_nl_nest - the attributes of a nest
+ * @attr: attribute type number of the nest
+ * @max: highest attribute number in it
+ * @fields: its attributes, in sending order
  * @count: number of @fields
- * @options: NULL; or the set of options that is in it, instead of @fields
- * @attrs: numbers of these, in the order of @options
+ * @options: if not NULL, it holds this option set instead of @fields
+ * @attrs: attribute numbers of @options, in their order
  */
 struct drbd_nl_nest {
 	u16 attr;
@@ -73,7 +74,7 @@ struct drbd_nl_nest {
 	const u8 *attrs;
 };
 
-/* Largest attribute number in any nest */
+/* Highest attribute number in any nest */
 #define DRBD_NL_ATTR_MAX	44
 
 const char *drbd_nl_get_fields(struct nlattr **tb, const struct drbd_nl_nest *nest, void *to,

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Which dialects user space is offered
+ * Registration of the netlink families
  *
- * Two families of the same name cannot be there at the same time, so the engine has
- * to choose between the versions of family drbd; drbd2 goes with either.
+ * Two families cannot have the same name, so the engine must choose one version
+ * of "drbd". "drbd2" can be combined with either.
  */
 
 #include <linux/capability.h>
@@ -27,16 +27,12 @@ const struct drbd_nl_dialect *const drbd_nl_dialects[] = {
 
 static unsigned int registered;
 
-/**
- * drbd_nl_admin() - whether a dump may contain secrets
- * @cb: the dump
- *
- * A dump continues in the context of the task that reads from the socket, which may be a
- * setuid program that was given it. Unlike netlink_capable(), this does not trust a request
- * with an explicit destination either.
- *
- * Return: true if both that task and the opener of the socket have CAP_SYS_ADMIN in the
- * initial user namespace.
+/*
+ * May a dump contain secrets? Only if both the reading task and the opener of
+ * the socket have CAP_SYS_ADMIN in the initial user namespace. A dump continues
+ * in the context of the reader, which may be a setuid program that was handed
+ * the socket. Unlike netlink_capable(), this does not trust a request with an
+ * explicit destination either.
  */
 bool drbd_nl_admin(const struct netlink_callback *cb)
 {
@@ -45,20 +41,16 @@ bool drbd_nl_admin(const struct netlink_callback *cb)
 			       CAP_SYS_ADMIN);
 }
 
-/**
- * drbd_nl_unregister() - do not offer any dialect any more
- *
- * Waits for requests and pieces of lists that use the engine. Lists that are not
- * at their end get an error later.
- *
- * Context: process context, without locks that commands take
+/*
+ * Waits for requests and dump calls that use the engine, so don't hold locks
+ * that commands take. Unfinished dumps get an error on their next read.
  */
 void drbd_nl_unregister(void)
 {
 	const struct drbd_nl_dialect *const *dialect;
 
 	drbd_nl_events_to(0);
-	/* Waits for commands, which may send events */
+	/* This waits for commands, which may send events. */
 	for (dialect = drbd_nl_dialects; *dialect; dialect++)
 		if (registered & (*dialect)->bit)
 			genl_unregister_family((*dialect)->family);
@@ -68,14 +60,10 @@ void drbd_nl_unregister(void)
 }
 EXPORT_SYMBOL_GPL(drbd_nl_unregister);
 
-/**
- * drbd_nl_register() - offer dialects to user space
- * @commands: the engine
- * @dialects: DRBD_NL_* of the dialects
- *
- * Context: process context, one call at a time
- * Return: 0; -EINVAL for both versions of family drbd, -EOPNOTSUPP for one that
- *	does not exist, -EBUSY if there is an engine, or an error of netlink.
+/*
+ * Register the DRBD_NL_* @dialects. Fails with -EINVAL for both versions of
+ * "drbd", -EOPNOTSUPP for an unknown dialect, or -EBUSY if an engine is already
+ * registered. Calls must be serialized.
  */
 int drbd_nl_register(const struct drbd_commands *commands, unsigned int dialects)
 {

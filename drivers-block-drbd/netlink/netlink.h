@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What the dialects share: the engine, events, dumps
+ * Definitions shared by the netlink dialects
  */
 #ifndef DRBD_NETLINK_NETLINK_H
 #define DRBD_NETLINK_NETLINK_H
@@ -13,30 +13,25 @@ struct genl_family;
 struct netlink_callback;
 struct sk_buff;
 
-/* The engine, for requests: there is one as long as a dialect is registered */
+/* The engine; valid in requests, as long as a dialect is registered. */
 extern const struct drbd_commands *drbd_nl_commands;
 void drbd_nl_set_engine(const struct drbd_commands *commands);
 
-/**
- * drbd_nl_paths() - paths of a connection that are told of
- * @connection: the connection
- *
- * Return: how many of its array are valid.
- */
+/* Number of valid entries in @connection->paths. */
 static inline unsigned int drbd_nl_paths(const struct drbd_connection_state *connection)
 {
 	return min(connection->n_paths, DRBD_MAX_PATHS);
 }
 
 /**
- * struct drbd_nl_dialect - a dialect of netlink
+ * struct drbd_nl_dialect - a netlink front end
  * @bit: DRBD_NL_*
- * @family: its family
- * @generated: what @family begins as, or NULL: generated code is read-only by the time
- *	at which the engine registers it
+ * @family: its generic netlink family
+ * @generated: template for @family, or NULL; the generated one is read-only by
+ *   the time the engine registers
  * @init: completes @family before it is registered, or NULL
- * @put_event: makes a message of an event, with that sequence number, and the flag
- *	that more follow; 0 or -EMSGSIZE
+ * @put_event: build the message for an event, with the given sequence number
+ *   and "more follow" flag; returns 0 or -EMSGSIZE
  * @notify: instead of @put_event, sends what the dialect makes of an event
  * @notify_change: likewise for a state change
  */
@@ -51,23 +46,17 @@ struct drbd_nl_dialect {
 			      const struct drbd_snapshot *new);
 };
 
-/* All dialects, NULL at the end */
+/* NULL-terminated */
 extern const struct drbd_nl_dialect *const drbd_nl_dialects[];
 
 extern const struct drbd_nl_dialect drbd_nl_drbd2;
 extern const struct drbd_nl_dialect drbd_nl_drbd_v1;
 extern const struct drbd_nl_dialect drbd_nl_drbd_v2;
 
-/**
- * enum drbd_nl_dump_kind - what a dump lists
- * @DRBD_NL_DUMP_RESOURCES: resources
- * @DRBD_NL_DUMP_DEVICES: devices
- * @DRBD_NL_DUMP_CONNECTIONS: connections
- * @DRBD_NL_DUMP_PEER_DEVICES: peer devices
- * @DRBD_NL_DUMP_PATHS: paths
- * @DRBD_NL_DUMP_STATE: all of these as they are at one time
- * @DRBD_NL_DUMP_84: volumes of resources in 8.4 mode, and such resources
- *	without a volume
+/*
+ * What a dump lists. DRBD_NL_DUMP_STATE is an atomic snapshot of all object
+ * types. DRBD_NL_DUMP_84 lists the volumes of resources in 8.4 mode, and such
+ * resources without a volume.
  */
 enum drbd_nl_dump_kind {
 	DRBD_NL_DUMP_RESOURCES,
@@ -80,28 +69,28 @@ enum drbd_nl_dump_kind {
 };
 
 /**
- * struct drbd_nl_dump - where a dump is
+ * struct drbd_nl_dump - cursor and buffers of a dump
  * @kind: what it lists
- * @filter: only @resource
+ * @filter: list only @resource
  * @inside: the objects of @resource come next
- * @recorded: @snapshots were taken
+ * @recorded: @snapshots have been taken
  * @counted: they count against the limit for unprivileged users
- * @over: there is no more
- * @pending: an object is there that was not sent
+ * @over: the end has been reached
+ * @pending: the current object has not been sent yet
  * @resource: name of the last resource
- * @volume: of the last object, or -1
- * @peer_node_id: of the last object, or -1
- * @path: number of the path to send next
+ * @volume: volume of the last object, or -1
+ * @peer_node_id: peer node id of the last object, or -1
+ * @path: index of the next path
  * @path_node: peer node id of its connection
- * @event_index: number of the event in the first of @snapshots to send next
- * @snapshots: of resources that were not sent
- * @path_event: of DRBD_NL_DUMP_PATHS and DRBD_NL_DUMP_STATE, the path to send
- * @event: of DRBD_NL_DUMP_STATE, the event to send
- * @more: of DRBD_NL_DUMP_STATE, it is not the last one of its resource
- * @parent: resource, to get at its name
- * @device: of DRBD_NL_DUMP_DEVICES, to send
- * @connection: of DRBD_NL_DUMP_CONNECTIONS, to send
- * @peer_device: of DRBD_NL_DUMP_PEER_DEVICES, to send
+ * @event_index: index of the next event in the first of @snapshots
+ * @snapshots: resources not yet sent
+ * @path_event: current path, for DRBD_NL_DUMP_PATHS and DRBD_NL_DUMP_STATE
+ * @event: current event, for DRBD_NL_DUMP_STATE
+ * @more: @event is not the last of its resource
+ * @parent: current resource
+ * @device: current device, for DRBD_NL_DUMP_DEVICES
+ * @connection: current connection, for DRBD_NL_DUMP_CONNECTIONS
+ * @peer_device: current peer device, for DRBD_NL_DUMP_PEER_DEVICES
  * @volume_84: of DRBD_NL_DUMP_84, to send
  * @first: of DRBD_NL_DUMP_84, it is the first one of its resource
  */

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Events for all dialects
+ * Event delivery for all dialects
  *
- * Listeners keep a copy of all states up to date with events, so they have to know
- * when they missed one: all messages of all dialects are numbered in one sequence.
- * A group of events that belong together may only be looked at as a whole, and a
- * listener finds its end by a flag in all messages but the last. One mutex is held
- * over numbering and sending a group, so that neither mixes with another one.
+ * Listeners mirror the state from events and must notice when they miss one, so
+ * all events share one sequence counter. A number is used up even if the
+ * message cannot be built or has no listeners.
  *
- * A number is used even if its message could not be made, or nobody listens.
+ * The events of one change form a group, in which all messages but the last
+ * have a flag set. One mutex covers numbering and sending a group, so groups
+ * never interleave.
  */
 
 #include <linux/bug.h>
@@ -18,15 +18,12 @@
 
 #include "netlink.h"
 
-/* Held while events are sent; protects what follows. */
+/* Held while sending events; protects the variables below. */
 static DEFINE_MUTEX(notify_mutex);
 static unsigned int listening;
 static u32 sequence = 2;
 
-/**
- * drbd_nl_events_to() - choose the dialects that events are sent in
- * @dialects: DRBD_NL_*, those that are registered
- */
+/* Select the DRBD_NL_* dialects in which events are sent. */
 void drbd_nl_events_to(unsigned int dialects)
 {
 	mutex_lock(&notify_mutex);
@@ -45,11 +42,10 @@ static void send_event(const struct drbd_nl_dialect *dialect, const struct drbd_
 		nlmsg_free(skb);
 		return;
 	}
-	/* It is no error that nobody listens. */
+	/* Having no listeners is not an error. */
 	genlmsg_multicast_allns(dialect->family, skb, 0, 0);
 }
 
-/* Called with notify_mutex held */
 static void notify_one(const struct drbd_event *event, bool more)
 {
 	const struct drbd_nl_dialect *const *dialect;
@@ -60,14 +56,6 @@ static void notify_one(const struct drbd_event *event, bool more)
 			send_event(*dialect, event, more);
 }
 
-/**
- * drbd_nl_notify() - tell listeners about events that belong together
- * @events: the events
- * @count: how many there are
- *
- * Context: may sleep
- * Source: spec/netlink.md 7
- */
 void drbd_nl_notify(const struct drbd_event *events, unsigned int count)
 {
 	const struct drbd_nl_dialect *const *dialect;
@@ -114,7 +102,7 @@ static bool peer_device_differs(const struct drbd_peer_device_state *a,
 	       a->resync_susp_max_parallel != b->resync_susp_max_parallel;
 }
 
-/* Whether the object that an event is about differs from what it was */
+/* Does the object's state differ between the two events? */
 static bool differs(const struct drbd_event *a, const struct drbd_event *b)
 {
 	switch (a->object) {
@@ -131,7 +119,7 @@ static bool differs(const struct drbd_event *a, const struct drbd_event *b)
 	}
 }
 
-/* As if the snapshot had no paths, which have events of their own */
+/* Map an index that skips paths, which have their own events, to a real one. */
 static unsigned int without_paths(const struct drbd_snapshot *snapshot, unsigned int index)
 {
 	unsigned int paths = drbd_nl_snapshot_events(snapshot) - 1 - snapshot->n_connections -
@@ -140,14 +128,6 @@ static unsigned int without_paths(const struct drbd_snapshot *snapshot, unsigned
 	return index <= snapshot->n_connections ? index : index + paths;
 }
 
-/**
- * drbd_nl_notify_change() - tell listeners what changed
- * @old: the resource before the change
- * @new: the resource afterwards, with the same connections and devices
- *
- * Context: may sleep
- * Source: spec/netlink.md 7.2 and 12.6
- */
 void drbd_nl_notify_change(const struct drbd_snapshot *old, const struct drbd_snapshot *new)
 {
 	unsigned int count = 1 + new->n_connections + new->n_devices +

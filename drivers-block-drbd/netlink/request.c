@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * A request of user space, whatever the dialect
+ * Request handling, common to all dialects
  *
- * Objects are looked up, and compared with each other, before the command runs.
- * The order of these checks decides which of several faults is reported; scripts
- * know it. The engine has to look again under its locks, since nothing here stays
- * as it is.
+ * Objects are looked up and cross-checked before the command runs. The order of
+ * the checks determines which error is reported, and scripts depend on it. The
+ * engine must recheck under its own locks.
  */
 
 #include <linux/array_size.h>
@@ -108,13 +107,7 @@ static const struct op ops[DRBD_NL_OPS] = {
 	OP(TIMEOUT_TYPE, PEER_DEVICE, timeout_type),
 };
 
-/**
- * drbd_cmd_text() - add a text to the reply
- * @cmd: the command
- * @format: as of printf(); the text is cut after 255 characters
- *
- * A text that does not fit is left out.
- */
+/* A message that no longer fits in the reply is dropped. */
 void drbd_cmd_text(struct drbd_cmd *cmd, const char *format, ...)
 {
 	struct drbd_texts *texts = cmd->texts;
@@ -131,13 +124,7 @@ void drbd_cmd_text(struct drbd_cmd *cmd, const char *format, ...)
 }
 EXPORT_SYMBOL_GPL(drbd_cmd_text);
 
-/**
- * drbd_nl_text_next() - the texts of a reply, one after the other
- * @req: the request
- * @text: the last one, NULL for the first
- *
- * Return: the text, NULL after the last one.
- */
+/* Iterate over the messages of a reply; @text is NULL to start. */
 const char *drbd_nl_text_next(const struct drbd_nl_request *req, const char *text)
 {
 	if (req->killed)
@@ -146,13 +133,6 @@ const char *drbd_nl_text_next(const struct drbd_nl_request *req, const char *tex
 	return text < req->texts.buffer + req->texts.used ? text : NULL;
 }
 
-/**
- * drbd_nl_request_new() - an empty request
- * @op: what is to be done
- * @net: network namespace of the caller
- *
- * Return: the request; NULL without memory.
- */
 struct drbd_nl_request *drbd_nl_request_new(enum drbd_nl_op op, struct net *net)
 {
 	struct drbd_nl_request *req = kzalloc(sizeof(*req), GFP_KERNEL);
@@ -182,10 +162,7 @@ struct drbd_nl_request *drbd_nl_request_new(enum drbd_nl_op op, struct net *net)
 	return req;
 }
 
-/**
- * drbd_nl_request_free() - the end of a request
- * @req: the request; drops all references, unless its command is still running
- */
+/* Drop a reference; a command that is still running holds another. */
 void drbd_nl_request_free(struct drbd_nl_request *req)
 {
 	const struct drbd_commands *commands = req->commands;
@@ -200,7 +177,7 @@ void drbd_nl_request_free(struct drbd_nl_request *req)
 		commands->device_put(req->cmd.device);
 	if (req->cmd.resource)
 		commands->resource_put(req->cmd.resource);
-	/* may hold a shared secret */
+	/* May hold a shared secret. */
 	kfree_sensitive(req);
 }
 
@@ -249,7 +226,7 @@ int drbd_nl_resolve(struct drbd_nl_request *req)
 	return drbd_nl_resolve_as(req, ops[req->op].need);
 }
 
-/* The same for a dialect in which the command names other objects. */
+/* Like drbd_nl_resolve(), for a dialect whose command names other objects. */
 int drbd_nl_resolve_as(struct drbd_nl_request *req, enum drbd_nl_need need)
 {
 	const struct drbd_commands *commands = req->commands;
@@ -283,26 +260,14 @@ int drbd_nl_resolve_as(struct drbd_nl_request *req, enum drbd_nl_need need)
 	return DRBD_NO_ERROR;
 }
 
-/**
- * drbd_nl_missing() - refuse a request without something
- * @req: the request
- * @name: what is missing
- *
- * Return: result of the request.
- */
+/* Reject a request that lacks the attribute @name. */
 int drbd_nl_missing(struct drbd_nl_request *req, const char *name)
 {
 	drbd_cmd_text(&req->cmd, "required attribute missing: %s", name);
 	return DRBD_ERR_MANDATORY_TAG;
 }
 
-/**
- * drbd_nl_invalid() - refuse a request with something that cannot be
- * @req: the request
- * @name: name of the attribute
- *
- * Return: result of the request.
- */
+/* Reject a request whose attribute @name is invalid. */
 int drbd_nl_invalid(struct drbd_nl_request *req, const char *name)
 {
 	drbd_cmd_text(&req->cmd, "invalid attribute value: %s", name);
@@ -351,14 +316,13 @@ static int read_options(struct drbd_nl_request *req, const struct drbd_nl_nest *
 /**
  * drbd_nl_read() - read the parameters of a request
  * @req: the request
- * @nest: what there can be
- * @tb: attributes in it by number; NULL if it is not there
- * @defaults: options that are not given go back to their defaults
- * @bad: the attribute that cannot be, or NULL
- * @missing: number of the attribute that is missing in the nest, or 0
+ * @nest: description of the parameters
+ * @tb: the parsed nest, or NULL if it is absent
+ * @defaults: reset options that are not given to their defaults
+ * @bad: set to the invalid attribute, or NULL
+ * @missing: set to the number of the missing attribute, or 0
  *
- * Return: DRBD_NO_ERROR, or why it cannot be, with a text.
- * Source: spec/netlink.md 4.1, 4.3 and 12.3
+ * Return: DRBD_NO_ERROR, or an &enum drbd_ret error after adding a message.
  */
 int drbd_nl_read(struct drbd_nl_request *req, const struct drbd_nl_nest *nest,
 		 struct nlattr **tb, bool defaults, const struct nlattr **bad, u16 *missing)
@@ -382,7 +346,7 @@ int drbd_nl_read(struct drbd_nl_request *req, const struct drbd_nl_nest *nest,
 	return name ? drbd_nl_invalid(req, name) : DRBD_NO_ERROR;
 }
 
-/* What a command cannot do without, and what the activity log gets by default */
+/* Check for required parameters, and apply the activity log defaults. */
 static int complete_parms(struct drbd_nl_request *req)
 {
 	struct drbd_resize_parms *resize = &req->parms.resize;
@@ -421,16 +385,16 @@ static int command_thread(void *data)
 
 /**
  * drbd_cmd_run() - run a command so that its caller can be killed
- * @cmd: the command; no further call for it after DRBD_ERR_INTR
+ * @cmd: the command; must not be used after DRBD_ERR_INTR
  * @fn: does the work
- * @arg: for @fn, which may outlive the caller
+ * @arg: passed to @fn, which may outlive the caller
  *
- * A command may have to wait for a backing device, a file system or a socket at a point
- * where it cannot back out. So it runs in a kernel thread. A signal to the caller is passed
- * on and ends the interruptible waits of @fn; a fatal one also lets the caller go.
+ * A command may have to wait for a backing device, a file system or a socket at
+ * a point where it cannot back out, so it runs in a kernel thread. A signal to
+ * the caller is forwarded and ends the interruptible waits of @fn; a fatal one
+ * also releases the caller.
  *
- * Context: the process that sent the request.
- *
+ * Context: the requesting process.
  * Return: the result of @fn, or DRBD_ERR_INTR if the caller was killed.
  */
 int drbd_cmd_run(struct drbd_cmd *cmd, int (*fn)(struct drbd_cmd *cmd, void *arg), void *arg)
@@ -439,7 +403,7 @@ int drbd_cmd_run(struct drbd_cmd *cmd, int (*fn)(struct drbd_cmd *cmd, void *arg
 	struct task_struct *task;
 
 	task = kthread_create(command_thread, req, "drbd_cmd/%d", task_pid_nr(current));
-	/* The command may be what ends the shortage of memory. */
+	/* Run it directly: the command may be what relieves memory pressure. */
 	if (IS_ERR(task))
 		return fn(cmd, arg);
 	req->fn = fn;
@@ -466,9 +430,7 @@ int drbd_cmd_run(struct drbd_cmd *cmd, int (*fn)(struct drbd_cmd *cmd, void *arg
 }
 EXPORT_SYMBOL_GPL(drbd_cmd_run);
 
-/**
- * drbd_nl_wait_for_commands() - wait for the commands of killed callers
- */
+/* Wait for the commands whose callers were killed. */
 void drbd_nl_wait_for_commands(void)
 {
 	wait_var_event(&command_threads, !atomic_read(&command_threads));
@@ -481,19 +443,14 @@ static int run_op(struct drbd_cmd *cmd, void *arg)
 	return ops[req->op].run(req->commands, req);
 }
 
-/**
- * drbd_nl_run() - do what was requested
- * @req: request with all parameters
- *
- * Return: result of the command.
- */
+/* Run a fully parsed request, and return the command's result. */
 int drbd_nl_run(struct drbd_nl_request *req)
 {
 	int result = complete_parms(req);
 
 	if (result != DRBD_NO_ERROR)
 		return result;
-	/* Backing devices are opened with the caller's mount namespace and device cgroup. */
+	/* Open devices in the caller's mount namespace and device cgroup. */
 	if (req->op == DRBD_NL_ATTACH)
 		return run_op(&req->cmd, req);
 	return drbd_cmd_run(&req->cmd, run_op, req);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * A request of user space, whatever the dialect
+ * Request handling, common to all dialects
  *
- * A dialect reads a message into a &struct drbd_nl_request, in this order: what it
- * is about, drbd_nl_resolve(), parameters, drbd_nl_run().
+ * A dialect fills in a &struct drbd_nl_request in this order: the object
+ * identifiers, drbd_nl_resolve(), the parameters, drbd_nl_run().
  */
 #ifndef DRBD_NETLINK_REQUEST_H
 #define DRBD_NETLINK_REQUEST_H
@@ -14,43 +14,7 @@
 #include "command.h"
 #include "fields.h"
 
-/**
- * enum drbd_nl_op - commands
- * @DRBD_NL_NONE: none; all others are named as their function in struct drbd_commands
- * @DRBD_NL_NEW_RESOURCE: &drbd_commands.new_resource
- * @DRBD_NL_DEL_RESOURCE: &drbd_commands.del_resource
- * @DRBD_NL_RESOURCE_OPTIONS: &drbd_commands.resource_options
- * @DRBD_NL_RENAME_RESOURCE: &drbd_commands.rename_resource
- * @DRBD_NL_DOWN: &drbd_commands.down
- * @DRBD_NL_PRIMARY: &drbd_commands.primary
- * @DRBD_NL_SECONDARY: &drbd_commands.secondary
- * @DRBD_NL_SUSPEND_IO: &drbd_commands.suspend_io
- * @DRBD_NL_RESUME_IO: &drbd_commands.resume_io
- * @DRBD_NL_NEW_MINOR: &drbd_commands.new_minor
- * @DRBD_NL_DEL_MINOR: &drbd_commands.del_minor
- * @DRBD_NL_ATTACH: &drbd_commands.attach
- * @DRBD_NL_DETACH: &drbd_commands.detach
- * @DRBD_NL_DISK_OPTIONS: &drbd_commands.disk_options
- * @DRBD_NL_RESIZE: &drbd_commands.resize
- * @DRBD_NL_OUTDATE: &drbd_commands.outdate
- * @DRBD_NL_INVALIDATE: &drbd_commands.invalidate
- * @DRBD_NL_NEW_CURRENT_UUID: &drbd_commands.new_current_uuid
- * @DRBD_NL_NEW_PEER: &drbd_commands.new_peer
- * @DRBD_NL_DEL_PEER: &drbd_commands.del_peer
- * @DRBD_NL_CONNECT: &drbd_commands.connect
- * @DRBD_NL_DISCONNECT: &drbd_commands.disconnect
- * @DRBD_NL_NET_OPTIONS: &drbd_commands.net_options
- * @DRBD_NL_FORGET_PEER: &drbd_commands.forget_peer
- * @DRBD_NL_NEW_PATH: &drbd_commands.new_path
- * @DRBD_NL_DEL_PATH: &drbd_commands.del_path
- * @DRBD_NL_PEER_DEVICE_OPTIONS: &drbd_commands.peer_device_options
- * @DRBD_NL_INVALIDATE_PEER: &drbd_commands.invalidate_peer
- * @DRBD_NL_PAUSE_SYNC: &drbd_commands.pause_sync
- * @DRBD_NL_RESUME_SYNC: &drbd_commands.resume_sync
- * @DRBD_NL_START_VERIFY: &drbd_commands.start_verify
- * @DRBD_NL_TIMEOUT_TYPE: &drbd_commands.timeout_type
- * @DRBD_NL_OPS: how many there are
- */
+/* Commands, named after the members of &struct drbd_commands. */
 enum drbd_nl_op {
 	DRBD_NL_NONE,
 	DRBD_NL_NEW_RESOURCE,
@@ -89,15 +53,13 @@ enum drbd_nl_op {
 };
 
 /**
- * enum drbd_nl_need - what a command is about
- * @DRBD_NL_NEED_NOTHING: nothing that exists
+ * enum drbd_nl_need - the objects that a command requires
+ * @DRBD_NL_NEED_NOTHING: none
  * @DRBD_NL_NEED_MINOR: a device, named by its minor
  * @DRBD_NL_NEED_RESOURCE: a resource
- * @DRBD_NL_NEED_PEER_NODE: a resource, and a peer node id
- * @DRBD_NL_NEED_CONNECTION: besides, there is a connection to that peer
- * @DRBD_NL_NEED_PEER_DEVICE: besides, the connection has that volume
- *
- * From DRBD_NL_NEED_RESOURCE on, each needs what those before need.
+ * @DRBD_NL_NEED_PEER_NODE: also a peer node id
+ * @DRBD_NL_NEED_CONNECTION: also a connection to that peer
+ * @DRBD_NL_NEED_PEER_DEVICE: also a volume of that connection
  */
 enum drbd_nl_need {
 	DRBD_NL_NEED_NOTHING,
@@ -109,21 +71,21 @@ enum drbd_nl_need {
 };
 
 /**
- * struct drbd_nl_parms - parameters of commands that are no options
- * @force: of a change of role, and of disconnecting
- * @freeze: of suspend_io
- * @flush_to_peers: of suspend_io
- * @discard_my_data: of attach
- * @reset_bitmap: of invalidate_peer
- * @forget: of forget_peer, DRBD_UNSET if not given
- * @new_name: of rename_resource, empty if not given
- * @detach: of detach
- * @resize: of resize
- * @invalidate: of invalidate
- * @new_uuid: of new_current_uuid
- * @connect: of connect
- * @verify: of start_verify
- * @path: of new_path and del_path
+ * struct drbd_nl_parms - command parameters other than options
+ * @force: for primary, secondary, disconnect and del_peer
+ * @freeze: for suspend_io
+ * @flush_to_peers: for suspend_io
+ * @discard_my_data: for attach
+ * @reset_bitmap: for invalidate_peer
+ * @forget: for forget_peer; DRBD_UNSET if not given
+ * @new_name: for rename_resource; empty if not given
+ * @detach: for detach
+ * @resize: for resize
+ * @invalidate: for invalidate
+ * @new_uuid: for new_current_uuid
+ * @connect: for connect
+ * @verify: for start_verify
+ * @path: for new_path and del_path
  */
 struct drbd_nl_parms {
 	bool force;
@@ -142,14 +104,14 @@ struct drbd_nl_parms {
 	struct drbd_path_ends path;
 };
 
-/* Bytes of texts in a reply, and of one of them */
+/* Size limits for all messages of a reply, and for each */
 #define DRBD_NL_TEXTS		2800
 #define DRBD_NL_TEXT		256
 
 /**
- * struct drbd_texts - texts for people, each with a zero at the end
- * @used: bytes of @buffer
- * @buffer: one after the other
+ * struct drbd_texts - human-readable messages of a reply
+ * @used: used size of @buffer
+ * @buffer: consecutive NUL-terminated strings
  */
 struct drbd_texts {
 	unsigned int used;
@@ -158,22 +120,22 @@ struct drbd_texts {
 
 /**
  * struct drbd_nl_request - a request
- * @op: what is to be done
- * @commands: who does it
- * @cmd: for the engine
- * @name: of the resource, as given
- * @texts: for the reply
+ * @op: the command
+ * @commands: the engine
+ * @cmd: passed to the engine
+ * @name: resource name, as given
+ * @texts: messages for the reply
  * @parms: parameters
- * @change: options to change
- * @conf: options to create or to change
- * @timeout_type: answer of DRBD_NL_TIMEOUT_TYPE
- * @refs: of the caller, and of the thread of drbd_cmd_run()
- * @fn: what that thread runs
- * @arg: for @fn
- * @result: of @fn
+ * @change: which options to change
+ * @conf: option values
+ * @timeout_type: result of DRBD_NL_TIMEOUT_TYPE
+ * @refs: one for the caller, one for the thread of drbd_cmd_run()
+ * @fn: function that the thread runs
+ * @arg: argument of @fn
+ * @result: return value of @fn
  * @started: the thread accepts signals
  * @done: @fn has returned
- * @killed: the caller has not waited for that, so @texts may still change
+ * @killed: the caller did not wait for @done, so @texts may still change
  */
 struct drbd_nl_request {
 	enum drbd_nl_op op;

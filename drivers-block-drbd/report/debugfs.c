@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The tree in debugfs
- *
- * Source: spec/admin.md 14.
+ * The debugfs directory tree
  */
 
 #include <linux/debugfs.h>
@@ -20,8 +18,6 @@ static struct dentry *root;
 static struct dentry *resources;
 static struct dentry *minors;
 
-/* ---- files ---- */
-
 static int open_file(struct inode *inode, struct file *file)
 {
 	const struct drbd_file *what = debugfs_get_aux(file);
@@ -29,7 +25,7 @@ static int open_file(struct inode *inode, struct file *file)
 	return single_open(file, what->show, inode->i_private);
 }
 
-/* Who removes an object waits for this, so it must not wait for I/O of that object. */
+/* Object removal waits for readers, so reclaim must not start I/O here. */
 static ssize_t read_file(struct file *file, char __user *buf, size_t size, loff_t *pos)
 {
 	unsigned int noio = memalloc_noio_save();
@@ -50,7 +46,7 @@ static const struct file_operations file_ops = {
 static struct dentry *add_dir(const char *name, struct dentry *parent,
 			      const struct drbd_file *files, void *object)
 {
-	/* There may be locks that I/O waits for. */
+	/* The caller may hold locks that I/O depends on. */
 	unsigned int noio = memalloc_noio_save();
 	struct dentry *dir = debugfs_create_dir(name, parent);
 
@@ -59,8 +55,6 @@ static struct dentry *add_dir(const char *name, struct dentry *parent,
 	memalloc_noio_restore(noio);
 	return dir;
 }
-
-/* ---- the module ---- */
 
 static int version_show(struct seq_file *m, void *unused)
 {
@@ -78,9 +72,6 @@ static int version_show(struct seq_file *m, void *unused)
 }
 DEFINE_SHOW_ATTRIBUTE(version);
 
-/**
- * drbd_debugfs_init() - make the tree, without any resource
- */
 void drbd_debugfs_init(void)
 {
 	root = debugfs_create_dir("drbd", NULL);
@@ -89,20 +80,11 @@ void drbd_debugfs_init(void)
 	minors = debugfs_create_dir("minors", root);
 }
 
-/**
- * drbd_debugfs_exit() - remove what is left, there are no resources any more
- */
 void drbd_debugfs_exit(void)
 {
 	debugfs_remove(root);
 }
 
-/* ---- resources ---- */
-
-/**
- * drbd_debugfs_add_resource() - show a resource
- * @res: the resource, that nobody else knows yet
- */
 void drbd_debugfs_add_resource(struct drbd_resource *res)
 {
 	res->debugfs.dir = add_dir(res->name, resources, drbd_resource_files, res);
@@ -122,10 +104,6 @@ static void link_minor(struct drbd_device *dev)
 	memalloc_noio_restore(noio);
 }
 
-/**
- * drbd_debugfs_rename_resource() - a resource has got another name
- * @res: the resource, with @res->conf held
- */
 void drbd_debugfs_rename_resource(struct drbd_resource *res)
 {
 	struct drbd_device *dev;
@@ -137,23 +115,11 @@ void drbd_debugfs_rename_resource(struct drbd_resource *res)
 		link_minor(dev);
 }
 
-/**
- * drbd_debugfs_del_resource() - do not show a resource any more
- * @res: the resource, without devices and connections
- *
- * Context: may sleep, not with locks that readers take.
- */
 void drbd_debugfs_del_resource(struct drbd_resource *res)
 {
 	debugfs_remove(res->debugfs.dir);
 }
 
-/* ---- devices ---- */
-
-/**
- * drbd_debugfs_add_device() - show a device
- * @dev: the device, with its resource's conf held
- */
 void drbd_debugfs_add_device(struct drbd_device *dev)
 {
 	char volume[16];
@@ -164,10 +130,6 @@ void drbd_debugfs_add_device(struct drbd_device *dev)
 	link_minor(dev);
 }
 
-/**
- * drbd_debugfs_del_device() - do not show a device any more
- * @dev: the device, with its resource's conf held
- */
 void drbd_debugfs_del_device(struct drbd_device *dev)
 {
 	char minor[16];
@@ -178,42 +140,23 @@ void drbd_debugfs_del_device(struct drbd_device *dev)
 	debugfs_remove(dev->debugfs);
 }
 
-/* ---- connections ---- */
-
-/**
- * drbd_debugfs_add_connection() - show a connection
- * @conn: the connection, with its resource's conf held, without peer devices
- */
 void drbd_debugfs_add_connection(struct drbd_connection *conn)
 {
 	conn->debugfs = add_dir(conn->conf.name, conn->res->debugfs.connections,
 				drbd_connection_files, conn);
 }
 
-/**
- * drbd_debugfs_rename_connection() - rename the directory of a connection
- * @conn: the connection, with its resource's conf held; its name may be unchanged
- */
+/* The name may be unchanged. */
 void drbd_debugfs_rename_connection(struct drbd_connection *conn)
 {
 	debugfs_change_name(conn->debugfs, "%s", conn->conf.name);
 }
 
-/**
- * drbd_debugfs_del_connection() - do not show a connection any more
- * @conn: the connection, without peer devices
- *
- * Context: may sleep, not with locks that readers take.
- */
 void drbd_debugfs_del_connection(struct drbd_connection *conn)
 {
 	debugfs_remove(conn->debugfs);
 }
 
-/**
- * drbd_debugfs_add_peer_device() - show a peer device
- * @pd: the peer device
- */
 void drbd_debugfs_add_peer_device(struct drbd_peer_device *pd)
 {
 	char volume[16];
@@ -222,12 +165,6 @@ void drbd_debugfs_add_peer_device(struct drbd_peer_device *pd)
 	pd->debugfs = add_dir(volume, pd->conn->debugfs, drbd_peer_device_files, pd);
 }
 
-/**
- * drbd_debugfs_del_peer_device() - do not show a peer device any more
- * @pd: the peer device
- *
- * Context: may sleep, not with locks that readers take.
- */
 void drbd_debugfs_del_peer_device(struct drbd_peer_device *pd)
 {
 	debugfs_remove(pd->debugfs);

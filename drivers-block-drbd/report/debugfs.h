@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * debugfs: what the engine is doing, for people who look for the reason why it does not
+ * debugfs
  *
- * Directories come and go with their objects. To remove one waits for those who are just
- * reading a file of it; so these readers take no lock but that of the state.
+ * Directories are created and removed with their objects. Removal waits for
+ * current readers, so these may take no lock but the state lock, and removal
+ * must not be called with it held.
  */
 #ifndef DRBD_REPORT_DEBUGFS_H
 #define DRBD_REPORT_DEBUGFS_H
@@ -15,10 +16,10 @@ struct drbd_peer_device;
 struct drbd_resource;
 
 /**
- * struct drbd_debugfs - directories of a resource
- * @dir: that of the resource
- * @volumes: has those of its devices
- * @connections: has those of its connections
+ * struct drbd_debugfs - debugfs directories of a resource
+ * @dir: the resource's directory
+ * @volumes: parent of its devices' directories
+ * @connections: parent of its connections' directories
  */
 struct drbd_debugfs {
 	struct dentry *dir;

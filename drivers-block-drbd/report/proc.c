@@ -4,8 +4,6 @@
  *
  * The tools take this file as the sign that the module is loaded, and read its
  * version from it. Devices are listed only if their resource is in 8.4 mode.
- *
- * Source: spec/admin.md 13.2, spec/netlink.md 2.1.
  */
 
 #include <linux/module.h>
@@ -49,7 +47,7 @@ static int show(struct seq_file *seq, void *unused)
 #else
 	seq_puts(seq, "built-in\n");
 #endif
-	/* Parsers of the 8.4 format expect the first device on the third line. */
+	/* Parsers of the 8.4 format expect the first device on line three. */
 	if (drbd_api_version != 1) {
 		seq_puts(seq, "Transports (api:1):");
 		drbd_transport_show_classes(seq);
@@ -59,19 +57,11 @@ static int show(struct seq_file *seq, void *unused)
 	return 0;
 }
 
-/**
- * drbd_proc_init() - show that the module is there
- *
- * Return: 0, or -ENOMEM.
- */
 int drbd_proc_init(void)
 {
 	return proc_create_single("drbd", 0444, NULL, show) ? 0 : -ENOMEM;
 }
 
-/**
- * drbd_proc_exit() - undo drbd_proc_init()
- */
 void drbd_proc_exit(void)
 {
 	remove_proc_entry("drbd", NULL);

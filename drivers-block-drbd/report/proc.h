@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * /proc/drbd: by this, tools recognise the module and its version
+ * /proc/drbd
  */
 #ifndef DRBD_REPORT_PROC_H
 #define DRBD_REPORT_PROC_H
 
-/* Version of the engine, of which tools look at the first two numbers. */
+/* The tools look at the first two components. */
 #define DRBD_VERSION		"9.3.3"
 
 /* With this version, drbdadm and drbdsetup use version 1 of the family drbd. */

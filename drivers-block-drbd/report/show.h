@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * The files in debugfs
+ * debugfs files
  *
- * Who reads one must not keep others waiting: what may be long is copied in pieces under
- * the state lock, and printed without it.
+ * Readers must not hold up I/O: long lists are copied in chunks under the state
+ * lock, and printed without it.
  */
 #ifndef DRBD_REPORT_SHOW_H
 #define DRBD_REPORT_SHOW_H
@@ -11,9 +11,9 @@
 #include <linux/seq_file.h>
 
 /**
- * struct drbd_file - a file in debugfs
- * @name: of the file, NULL behind the last one of a directory
- * @show: prints it; the private data of the seq_file is the object that the directory is of
+ * struct drbd_file - a debugfs file
+ * @name: file name; NULL terminates an array
+ * @show: prints the file; the seq_file's private data is the directory's object
  */
 struct drbd_file {
 	const char *name;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What debugfs shows of a connection, and of the volumes at a peer
- *
- * Source: spec/admin.md 13.1, 14; spec/transport.md 13.1.
+ * debugfs files of connections and peer devices
  */
 
 #include <linux/slab.h>
@@ -13,10 +11,8 @@
 #include "proc.h"
 #include "show.h"
 
-/* How many requests of a resync are shown */
+/* Maximum number of resync requests shown per side */
 #define REQUESTS	100
-
-/* ---- connections ---- */
 
 static int oldest_requests_show(struct seq_file *m, void *unused)
 {
@@ -99,8 +95,6 @@ const struct drbd_file drbd_connection_files[] = {
 	{ "sender_pid", sender_pid_show },
 	{}
 };
-
-/* ---- volumes at a peer ---- */
 
 static int proc_drbd_show(struct seq_file *m, void *unused)
 {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What debugfs shows of a device
- *
- * Source: spec/admin.md 14; spec/metadata.md 8.
+ * debugfs files of a device
  */
 
 #include <linux/slab.h>
@@ -15,7 +13,7 @@
 #include "../engine/volume.h"
 #include "show.h"
 
-/* How much is copied at a time under the state lock */
+/* Entries copied at a time under the state lock */
 #define SLOTS		256
 #define INTERVALS	100
 
@@ -27,15 +25,13 @@ static int oldest_requests_show(struct seq_file *m, void *unused)
 	return drbd_show_requests(m, dev->res, dev, DRBD_NO_NODE);
 }
 
-/* ---- activity log ---- */
-
 struct slot {
 	u16 nr;
 	u32 extent;
 	u32 refs;
 };
 
-/* Returns how many of the slots from @first on are in use, and how many there are. */
+/* Copy the used slots from @first on; returns their number. @all: the total. */
 static unsigned int copy_slots(struct drbd_device *dev, unsigned int first, struct slot *slots,
 			       unsigned int *all)
 {
@@ -98,8 +94,6 @@ static int al_updates_show(struct seq_file *m, void *unused)
 	return 0;
 }
 
-/* ---- data generations ---- */
-
 static int data_gen_id_show(struct seq_file *m, void *unused)
 {
 	struct drbd_device *dev = m->private;
@@ -130,8 +124,6 @@ static int ed_gen_id_show(struct seq_file *m, void *unused)
 	return 0;
 }
 
-/* ---- what holds requests back ---- */
-
 static int io_frozen_show(struct seq_file *m, void *unused)
 {
 	struct drbd_device *dev = m->private;
@@ -150,7 +142,7 @@ static int io_frozen_show(struct seq_file *m, void *unused)
 	return 0;
 }
 
-/* The one whose open made the resource Primary has a "+". */
+/* A "+" marks the opener that auto-promoted the resource. */
 static int openers_show(struct seq_file *m, void *unused)
 {
 	struct drbd_device *dev = m->private;
@@ -174,7 +166,7 @@ static const char *const kinds[] = {
 	[DRBD_INTERVAL_PEERS_IN_SYNC] = "peers-in-sync",
 };
 
-/* The first ones on the device; the rest is likely to be like them. */
+/* Shows only the first INTERVALS entries. */
 static int interval_tree_show(struct seq_file *m, void *unused)
 {
 	struct drbd_device *dev = m->private;

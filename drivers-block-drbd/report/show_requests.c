@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Requests in flight in debugfs: the oldest ones, and what they wait for
+ * debugfs: the oldest in-flight requests and what they wait for
  *
- * There may be thousands. They are looked at in pieces, so that nobody waits long for the
- * state lock; those that are old enough to be of interest are there all the time.
+ * There may be thousands of requests, so they are scanned in chunks to keep
+ * state lock hold times short. Those old enough to be of interest are not
+ * missed that way.
  */
 
 #include <linux/sched.h>
@@ -14,21 +15,21 @@
 #include "../engine/request.h"
 #include "show.h"
 
-/* How many are shown, */
+/* Number of requests shown */
 #define OLDEST		20
-/* and looked at before the lock is released: buckets, and entries of a list */
+/* Hash buckets and list entries scanned per lock hold */
 #define BUCKETS		64
 #define ENTRIES		1000
 
 /**
- * struct seen - what is shown of a request
- * @r: how far it is
- * @id: its number: the oldest has the smallest
- * @begun: when it was begun, in jiffies
- * @volume: of the device
- * @op: read, write, ...
- * @sector: where it begins
- * @sectors: size of it
+ * struct seen - snapshot of a request
+ * @r: request state
+ * @id: request id; the oldest has the lowest
+ * @begun: time of admission, in jiffies
+ * @volume: volume number
+ * @op: operation and flags
+ * @sector: start sector
+ * @sectors: size
  */
 struct seen {
 	struct drbd_request r;
@@ -50,7 +51,7 @@ static u64 age_ms(u64 begun)
 	return jiffies64_to_msecs(get_jiffies_64() - begun);
 }
 
-/* Locked. Keeps the smallest numbers in order. */
+/* Insert @req, keeping the entries with the lowest ids in order. */
 static void note(struct oldest *oldest, const struct drbd_req *req)
 {
 	unsigned int i = oldest->n;
@@ -119,14 +120,9 @@ static const char *op_name(blk_opf_t op)
 	return blk_op_str(op & REQ_OP_MASK);
 }
 
-/**
- * drbd_show_requests() - print the oldest requests of applications
- * @m: where to
- * @res: the resource
- * @dev: only those of this device, NULL for all
- * @peer: only those that this node has not yet confirmed, DRBD_NO_NODE for all
- *
- * Return: 0, or -ENOMEM.
+/*
+ * Print the oldest application requests. Filter by @dev unless it is NULL, and
+ * to those that @peer has not confirmed unless that is DRBD_NO_NODE.
  */
 int drbd_show_requests(struct seq_file *m, struct drbd_resource *res, struct drbd_device *dev,
 		       int peer)
@@ -154,8 +150,6 @@ int drbd_show_requests(struct seq_file *m, struct drbd_resource *res, struct drb
 	return 0;
 }
 
-/* ---- writes of peers ---- */
-
 struct seen_write {
 	enum drbd_peer_request_stage stage;
 	u64 id;
@@ -175,7 +169,7 @@ static const char *const stages[] = {
 	[DRBD_PEER_REQ_GONE] = "",
 };
 
-/* Those that only wait for a peer ack are as good as done, and many. */
+/* Skip the many writes that only wait for a peer ack. */
 static unsigned int find_writes(struct drbd_connection *conn, struct seen_write *seen)
 {
 	unsigned int n = 0, looked = 0;
@@ -197,13 +191,7 @@ static unsigned int find_writes(struct drbd_connection *conn, struct seen_write 
 	return n;
 }
 
-/**
- * drbd_show_peer_writes() - print the oldest writes of a peer that are worked on here
- * @m: where to
- * @conn: connection to the peer
- *
- * Return: 0, or -ENOMEM.
- */
+/* Print the peer's oldest writes in progress. */
 int drbd_show_peer_writes(struct seq_file *m, struct drbd_connection *conn)
 {
 	struct seen_write *seen = kzalloc_objs(*seen, OLDEST, GFP_NOIO);

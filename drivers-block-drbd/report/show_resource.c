@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What debugfs shows of a resource
- *
- * Source: spec/admin.md 14; spec/transport.md 13.2.
+ * debugfs files of a resource
  */
 
 #include <linux/slab.h>
@@ -11,8 +9,6 @@
 #include "../core/names.h"
 #include "../engine/notify.h"
 #include "show.h"
-
-/* ---- state ---- */
 
 static void show_resource(struct seq_file *m, const struct drbd_resource_state *r)
 {
@@ -83,8 +79,6 @@ static int members_show(struct seq_file *m, void *unused)
 	return 0;
 }
 
-/* ---- two-phase commits ---- */
-
 static const char *const twopc_states[] = {
 	[DRBD_TWOPC_ASKING] = "waits for answers",
 	[DRBD_TWOPC_ASKING_84] = "waits for the answer of an 8.4 peer",
@@ -143,9 +137,7 @@ static int state_twopc_show(struct seq_file *m, void *unused)
 	return 0;
 }
 
-/* ---- in flight ---- */
-
-/* No reference is taken to what is shown: it would delay the end of an object. */
+/* Takes no references, which would delay the removal of objects. */
 static void show_devices(struct seq_file *m, struct drbd_resource *res)
 {
 	struct drbd_device *dev;

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Changes of the state in the kernel's log: a line for each object that changed
+ * Logging of state changes, one line per changed object
  *
- * Administrators, scripts and tests read these lines, so their form does not change.
- *
- * Source: spec/admin.md 15.
+ * Admins, scripts and tests parse these lines, so keep their format stable.
  */
 
 #include <linux/seq_buf.h>
@@ -144,14 +142,7 @@ static void print_change(struct drbd_resource *res, const struct drbd_state *s, 
 	}
 }
 
-/**
- * drbd_log_change() - log a change of the state
- * @res: the resource
- * @snap: the state before (old) and after (new)
- * @cause: what triggered it
- *
- * Context: any.
- */
+/* Log the differences between the old and new state in @snap. */
 void drbd_log_change(struct drbd_resource *res, const struct drbd_state *snap, const char *cause)
 {
 	print_change(res, snap, false, cause);
@@ -167,11 +158,9 @@ static void print_declined(struct drbd_resource *res, int node_id)
 		drbd_err(res, DRBD_TEXT_DECLINED "\n", conn->conf.name, node_id);
 }
 
-/**
- * drbd_log_refusal() - log why a change is refused, and what it would have changed
- * @chg: the change, proposed and not yet cancelled
- * @rv: the reason
- * @refused_by: node id of the peer that declined it, or DRBD_NO_NODE
+/*
+ * Log why the proposed change @chg is refused, and what it would have changed.
+ * @refused_by is the peer that declined it, or DRBD_NO_NODE.
  */
 void drbd_log_refusal(struct drbd_change *chg, enum drbd_rv rv, int refused_by)
 {
@@ -185,13 +174,7 @@ void drbd_log_refusal(struct drbd_change *chg, enum drbd_rv rv, int refused_by)
 	print_change(res, &chg->st->s, true, chg->cause ?: "");
 }
 
-/**
- * drbd_log_auto_failed() - log that an open or a close could not change the role
- * @res: the resource
- * @what: "promote" or "demote"
- * @rv: the reason
- * @refused_by: node id of the peer that declined it, or DRBD_NO_NODE
- */
+/* Log a failed auto-promote or auto-demote; @what is "promote" or "demote". */
 void drbd_log_auto_failed(struct drbd_resource *res, const char *what, enum drbd_rv rv,
 			  int refused_by)
 {

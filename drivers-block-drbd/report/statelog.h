@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Changes of the state in the kernel's log
+ * Logging of state changes
  */
 #ifndef DRBD_REPORT_STATELOG_H
 #define DRBD_REPORT_STATELOG_H

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Tracepoints of the engine
+ * Tracepoints
  */
 
 #include <linux/major.h>
@@ -32,12 +32,7 @@ static bool peer_device_changes(const struct drbd_state_pd *pd)
 	return pd->old.repl != pd->new.repl || pd->old.disk != pd->new.disk;
 }
 
-/**
- * drbd_trace_change() - trace a change of the state
- * @st: the state, locked, with the change in its new copies
- *
- * Context: any.
- */
+/* Trace the change that is about to be published, under the state lock. */
 void drbd_trace_change(struct drbd_states *st)
 {
 	const struct drbd_resource *res = drbd_states_resource(st);

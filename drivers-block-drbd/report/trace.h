@@ -2,8 +2,8 @@
 /*
  * Tracepoints
  *
- * States are printed with the names that tools know them by. A peer is named by its node
- * id, several of them by a mask.
+ * States are printed by the names that the tools use. Peers are identified by
+ * node id, sets of them by a mask.
  */
 #undef TRACE_SYSTEM
 #define TRACE_SYSTEM drbd
@@ -20,7 +20,7 @@
 #include "../core/wire_table.h"
 #include "../engine/resource.h"
 
-/* What blk_fill_rwbs() needs */
+/* Buffer size for blk_fill_rwbs() */
 #define DRBD_RWBS_LEN	10
 
 struct drbd_peer_device;
@@ -129,7 +129,7 @@ DRBD_TRACE_PEER_ANSWERS
 #define drbd_show_peer_answer(packet)	__print_symbolic(packet, DRBD_TRACE_PEER_ANSWERS)
 #define drbd_show_request_ack(event)	__print_symbolic(event, DRBD_TRACE_REQUEST_ACKS)
 
-/* ---- changes of the state; those of one change follow each other ---- */
+/* State changes; the events of one change are consecutive. */
 
 TRACE_EVENT(drbd_resource_change,
 
@@ -255,7 +255,7 @@ TRACE_EVENT(drbd_peer_device_change,
 		  drbd_show_disk(__entry->old_disk), drbd_show_disk(__entry->disk))
 );
 
-/* ---- two-phase commits ---- */
+/* Two-phase commit */
 
 TRACE_EVENT(drbd_twopc_begin,
 
@@ -354,7 +354,7 @@ TRACE_EVENT(drbd_twopc_end,
 		  __entry->again ? " (to be tried again)" : "")
 );
 
-/* ---- requests of applications; a request keeps its id, and peers call it by that ---- */
+/* Application requests; the id is also their block_id on the wire. */
 
 TRACE_EVENT(drbd_request_queue,
 
@@ -478,7 +478,7 @@ TRACE_EVENT(drbd_request_complete,
 		  __entry->error)
 );
 
-/* ---- writes and reads of peers; the id is that of the peer ---- */
+/* Peer requests; the id is the one assigned by the peer. */
 
 DECLARE_EVENT_CLASS(drbd_peer_request,
 

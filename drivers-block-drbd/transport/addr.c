@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Addresses of paths
+ * Path addresses
  *
- * There is more than one notion of equal addresses. An incoming connection comes
- * from a port that nobody knows before, so it is attributed to a path by the
- * address alone. A listener is shared by paths with the same local address and
- * port. The order of addresses is that of their bytes, which both ends know from
- * their mirrored configuration: it keeps them from choosing the same role.
+ * Addresses are compared in three ways. An incoming connection has an unknown
+ * source port, so it is matched to a path by address alone. Paths with the same
+ * local address and port share a listener. And the two ends break ties by the
+ * bytewise order of the addresses, which both know from their configuration.
  */
 
 #include <linux/errno.h>
@@ -19,15 +18,7 @@
 
 #include "addr.h"
 
-/**
- * drbd_addr_check() - check an address from the configuration
- * @addr: bytes of a socket address
- * @len: how many
- *
- * Source: spec/transport.md 5.1.
- *
- * Return: 0, or -EINVAL when the length does not fit the family.
- */
+/* Check that @len fits the family of the socket address @addr. */
 int drbd_addr_check(const void *addr, int len)
 {
 	sa_family_t family;
@@ -41,18 +32,7 @@ int drbd_addr_check(const void *addr, int len)
 }
 EXPORT_SYMBOL_GPL(drbd_addr_check);
 
-/**
- * drbd_addr_equal() - whether two addresses are that of one host
- * @a: one
- * @b: the other
- *
- * Ports are ignored. The scope matters only where addresses are ambiguous
- * without it.
- *
- * Source: spec/transport.md 5.2.
- *
- * Return: true when they are equal.
- */
+/* Compare ignoring the port. The scope only matters for link-local IPv6. */
 bool drbd_addr_equal(const struct sockaddr_storage *a, const struct sockaddr_storage *b)
 {
 	const struct sockaddr_in6 *a6 = (const void *)a, *b6 = (const void *)b;
@@ -69,15 +49,7 @@ bool drbd_addr_equal(const struct sockaddr_storage *a, const struct sockaddr_sto
 }
 EXPORT_SYMBOL_GPL(drbd_addr_equal);
 
-/**
- * drbd_addr_port_equal() - whether one listener serves two addresses
- * @a: one
- * @b: the other
- *
- * Source: spec/transport.md 5.2.
- *
- * Return: true when addresses and ports are equal.
- */
+/* Compare address and port. */
 bool drbd_addr_port_equal(const struct sockaddr_storage *a, const struct sockaddr_storage *b)
 {
 	const struct sockaddr_in6 *a6 = (const void *)a, *b6 = (const void *)b;
@@ -91,18 +63,9 @@ bool drbd_addr_port_equal(const struct sockaddr_storage *a, const struct sockadd
 }
 EXPORT_SYMBOL_GPL(drbd_addr_port_equal);
 
-/**
- * drbd_addr_greater() - whether the local address is the greater one
- * @my: local address
- * @my_len: its bytes
- * @peer: address of the peer
- * @peer_len: its bytes
- *
- * The port stands before the address and decides first.
- *
- * Source: spec/transport.md 6.3, vectors 16.1.
- *
- * Return: true when it is. Never true on both ends.
+/*
+ * Bytewise comparison, so the port is more significant than the address. Never
+ * true on both ends of a path.
  */
 bool drbd_addr_greater(const void *my, int my_len, const void *peer, int peer_len)
 {
@@ -110,10 +73,7 @@ bool drbd_addr_greater(const void *my, int my_len, const void *peer, int peer_le
 }
 EXPORT_SYMBOL_GPL(drbd_addr_greater);
 
-/**
- * drbd_addr_any_port() - let the kernel choose the port
- * @addr: address to change
- */
+/* Clear the port, so that bind() picks one. */
 void drbd_addr_any_port(struct sockaddr_storage *addr)
 {
 	if (addr->ss_family == AF_INET6)

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Addresses of paths
+ * Path addresses
  *
- * They come as blobs from the configuration. Families other than AF_INET6 are
- * taken to look like AF_INET, so that a kernel that knows such a family can use
- * it. Everything here is a pure function.
+ * They come from the configuration as opaque socket addresses. Families other
+ * than AF_INET6 are assumed to have the layout of AF_INET. All functions are
+ * pure.
  */
 #ifndef DRBD_TRANSPORT_ADDR_H
 #define DRBD_TRANSPORT_ADDR_H

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Rules of connecting two nodes over TCP, for all transports that do
+ * Connection setup rules for TCP-based transports
  *
- * Both ends listen and connect at the same time, as a firewall may let only one
- * of them through. Two sockets have to result, and both ends have to mean the
- * same two. Whoever connects tells what the socket is for. The accepting end
- * always yields, so sockets that cross each other are all lost, and chance has
- * to keep both ends from doing the same again.
+ * Both ends listen and connect at the same time, as a firewall may allow only
+ * one direction. They must end up with the same two sockets. The connecting end
+ * says in the first packet which stream a socket is for. The accepting end
+ * always yields, so crossing sockets are all dropped, and a random delay keeps
+ * that from repeating.
  */
 
 #include <linux/errno.h>
@@ -20,13 +20,7 @@
 #define DRBD_TCP_FIRST_CONTROL	0xfff1
 #define DRBD_TCP_FIRST_DATA	0xfff2
 
-/**
- * drbd_tcp_first_encode() - build the first packet of a socket
- * @stream: what the socket is for
- * @buf: gets %DRBD_TCP_FIRST_SIZE bytes
- *
- * Source: spec/transport.md 6.2, dumps D1 and D2.
- */
+/* Build the first packet of a socket, DRBD_TCP_FIRST_SIZE bytes. */
 void drbd_tcp_first_encode(enum drbd_stream stream, u8 *buf)
 {
 	put_unaligned_be32(DRBD_TCP_FIRST_MAGIC, buf);
@@ -36,16 +30,9 @@ void drbd_tcp_first_encode(enum drbd_stream stream, u8 *buf)
 }
 EXPORT_SYMBOL_GPL(drbd_tcp_first_encode);
 
-/**
- * drbd_tcp_first_decode() - what a socket is for
- * @buf: its first %DRBD_TCP_FIRST_SIZE bytes
- *
- * The length is ignored.
- *
- * Source: spec/transport.md 16.2.
- *
- * Return: an &enum drbd_stream; -EINVAL when the magic is wrong, -EPROTO when it
- *	is another packet.
+/*
+ * Returns the &enum drbd_stream that a first packet names, -EINVAL for a bad
+ * magic, or -EPROTO for another packet type. The length field is ignored.
  */
 int drbd_tcp_first_decode(const u8 *buf)
 {
@@ -61,16 +48,9 @@ int drbd_tcp_first_decode(const u8 *buf)
 }
 EXPORT_SYMBOL_GPL(drbd_tcp_first_decode);
 
-/**
- * drbd_tcp_soften() - whether an attempt to connect is worth repeating
- * @err: how it failed
- *
- * A connection that is reset before it was used is one of them: the peer may
- * have chosen another one.
- *
- * Source: spec/transport.md 6.5, 16.4.
- *
- * Return: -EAGAIN when it is, else what it means.
+/*
+ * Map connect errors that are worth a retry to -EAGAIN. That includes an early
+ * reset, as the peer may have picked another socket.
  */
 int drbd_tcp_soften(int err)
 {
@@ -96,15 +76,13 @@ int drbd_tcp_soften(int err)
 EXPORT_SYMBOL_GPL(drbd_tcp_soften);
 
 /**
- * drbd_tcp_step_connected() - what to do with a socket that this node connected
- * @data: a data socket is held
- * @control: a control socket is held; not both
- * @same_path: those held are on the path of the new one
- * @greater: the local address of the path is the greater one
+ * drbd_tcp_step_connected() - decide what to do with a socket that we connected
+ * @data: we hold a data socket
+ * @control: we hold a control socket; never together with @data
+ * @same_path: the held socket is on the same path as the new one
+ * @greater: the path's local address is the greater one
  *
- * Source: spec/transport.md 6.5 step 1, 16.3.
- *
- * Return: the step; the socket is kept in any case.
+ * Return: the step to take; the new socket is always kept.
  */
 struct drbd_tcp_step drbd_tcp_step_connected(bool data, bool control, bool same_path,
 					     bool greater)
@@ -121,15 +99,13 @@ struct drbd_tcp_step drbd_tcp_step_connected(bool data, bool control, bool same_
 EXPORT_SYMBOL_GPL(drbd_tcp_step_connected);
 
 /**
- * drbd_tcp_step_accepted() - what to do with a socket that the peer connected
- * @data: a data socket is held, and alive
- * @control: a control socket is held, and alive
- * @same_path: those held are on the path of the new one
- * @stream: what the peer said that the socket is for
+ * drbd_tcp_step_accepted() - decide what to do with a socket that we accepted
+ * @data: we hold a live data socket
+ * @control: we hold a live control socket
+ * @same_path: the held sockets are on the same path as the new one
+ * @stream: the stream that the peer named for it
  *
- * Source: spec/transport.md 6.5 step 3, 16.3.
- *
- * Return: the step; the socket is kept in any case.
+ * Return: the step to take; the new socket is always kept.
  */
 struct drbd_tcp_step drbd_tcp_step_accepted(bool data, bool control, bool same_path,
 					    enum drbd_stream stream)
@@ -143,16 +119,7 @@ struct drbd_tcp_step drbd_tcp_step_accepted(bool data, bool control, bool same_p
 }
 EXPORT_SYMBOL_GPL(drbd_tcp_step_accepted);
 
-/**
- * drbd_tcp_wait_ticks() - how long to wait for the peer before trying again
- * @connect_int: seconds
- * @hz: ticks per second
- * @longer: chance
- *
- * Source: spec/transport.md 6.1, 16.5.
- *
- * Return: ticks, a seventh above or below @connect_int.
- */
+/* Retry interval in jiffies: @connect_int seconds, plus or minus a seventh. */
 unsigned long drbd_tcp_wait_ticks(u32 connect_int, unsigned int hz, bool longer)
 {
 	unsigned long ticks = (unsigned long)connect_int * hz;
@@ -161,32 +128,17 @@ unsigned long drbd_tcp_wait_ticks(u32 connect_int, unsigned int hz, bool longer)
 }
 EXPORT_SYMBOL_GPL(drbd_tcp_wait_ticks);
 
-/**
- * drbd_tcp_first_ticks() - how long to wait for the first packet
- * @ping_timeo: tenths of a second
- * @hz: ticks per second
- *
- * Source: spec/transport.md 6.1, 16.6.
- *
- * Return: ticks.
- */
+/* Timeout for the first packet in jiffies; @ping_timeo is in 0.1 s. */
 unsigned long drbd_tcp_first_ticks(u32 ping_timeo, unsigned int hz)
 {
 	return (unsigned long)ping_timeo * 4 * hz / 10;
 }
 EXPORT_SYMBOL_GPL(drbd_tcp_first_ticks);
 
-/**
- * drbd_tcp_check_ticks() - how long fresh sockets have to live
- * @sock_check_timeo: tenths of a second, 0 for @ping_timeo
- * @ping_timeo: tenths of a second
- * @hz: ticks per second
- *
- * A peer that replaced a socket closes it, which shows after a round trip.
- *
- * Source: spec/transport.md 6.1, 16.6.
- *
- * Return: ticks.
+/*
+ * How long new sockets must survive before they are used, in jiffies. If the
+ * peer has replaced one, its close shows after a round trip. The timeouts are
+ * in 0.1 s.
  */
 unsigned long drbd_tcp_check_ticks(u32 sock_check_timeo, u32 ping_timeo, unsigned int hz)
 {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Rules of connecting two nodes over TCP: what both ends have to agree on
+ * Connection setup rules that both ends of a TCP path must agree on
  *
- * Everything here is a pure function that may be called in any context.
+ * All functions are pure.
  */
 #ifndef DRBD_TRANSPORT_RULES_H
 #define DRBD_TRANSPORT_RULES_H
@@ -11,15 +11,15 @@
 
 #include "transport.h"
 
-/* Bytes of the first packet on a socket. */
+/* Size of the first packet on a socket. */
 #define DRBD_TCP_FIRST_SIZE	8
 
 /**
- * struct drbd_tcp_step - what to do with a socket that became usable
- * @drop: the sockets held so far, they are on another path
- * @replace: the socket held for the same stream
- * @coin: whether chance decides who goes on first
- * @stream: what the new socket is
+ * struct drbd_tcp_step - what to do with a new socket
+ * @drop: drop the held sockets, which are on another path
+ * @replace: drop the held socket of the same stream
+ * @coin: decide randomly whether to connect again at once
+ * @stream: the stream of the new socket
  */
 struct drbd_tcp_step {
 	bool drop;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Streams of transports
+ * Sending and receiving on a transport
  *
- * Thin wrappers: the hot path has one indirect call. What the engine has to send
- * is either memory, which is copied, or the pages of a bio, which are not if the
- * network may hold on to them. Slab pages are none that it may.
+ * These are thin wrappers, with one indirect call in the hot path. Buffers are
+ * copied. The pages of a bio are passed by reference if the network stack can
+ * take references to them, which excludes slab pages.
  */
 
 #include <linux/bio.h>
@@ -16,14 +16,14 @@
 #include "transport.h"
 
 /**
- * drbd_transport_recv() - read the data stream
+ * drbd_transport_recv() - receive from the data stream
  * @t: the transport
- * @to: where to
- * @wait: until @to is full, the receive timeout has passed, or the stream ended
+ * @to: destination
+ * @wait: wait until @to is full, the receive timeout expires or the stream ends
  *
- * Context: receiver; may sleep.
- * Return: bytes read, 0 when the peer has closed the stream; -EAGAIN when there
- *	is nothing yet, or not in time; other errors when the stream broke.
+ * Context: The receiver. May sleep.
+ * Return: bytes received, 0 if the peer has closed the stream, -EAGAIN if
+ * nothing arrived in time, or another negative errno if the stream is broken.
  */
 int drbd_transport_recv(struct drbd_transport *t, struct iov_iter *to, bool wait)
 {
@@ -31,15 +31,7 @@ int drbd_transport_recv(struct drbd_transport *t, struct iov_iter *to, bool wait
 }
 EXPORT_SYMBOL_GPL(drbd_transport_recv);
 
-/**
- * drbd_transport_recv_buf() - read the data stream into memory
- * @t: the transport
- * @buf: where to
- * @len: bytes
- * @wait: see drbd_transport_recv()
- *
- * Return: see drbd_transport_recv().
- */
+/* drbd_transport_recv() into a kernel buffer. */
 int drbd_transport_recv_buf(struct drbd_transport *t, void *buf, size_t len, bool wait)
 {
 	struct kvec vec = { .iov_base = buf, .iov_len = len };
@@ -51,15 +43,14 @@ int drbd_transport_recv_buf(struct drbd_transport *t, void *buf, size_t len, boo
 EXPORT_SYMBOL_GPL(drbd_transport_recv_buf);
 
 /**
- * drbd_transport_recv_pages() - read the data stream into fresh pages
+ * drbd_transport_recv_pages() - receive from the data stream into new pages
  * @t: the transport
- * @size: bytes
- * @sink: passed to &drbd_transport_engine.add_page, with each page in turn
+ * @size: number of bytes
+ * @sink: passed to &drbd_transport_engine.add_page with each page
  *
- * Context: receiver; may sleep.
- * Return: 0 when all of it came, -ENODATA when the peer closed the stream before,
- *	or an error as of drbd_transport_recv(). Pages that were passed on stay
- *	with the sink.
+ * Context: The receiver. May sleep.
+ * Return: 0, -ENODATA if the peer closed the stream early, or an error as for
+ * drbd_transport_recv(). Pages already added stay with @sink.
  */
 int drbd_transport_recv_pages(struct drbd_transport *t, size_t size, void *sink)
 {
@@ -68,19 +59,19 @@ int drbd_transport_recv_pages(struct drbd_transport *t, size_t size, void *sink)
 EXPORT_SYMBOL_GPL(drbd_transport_recv_pages);
 
 /**
- * drbd_transport_send() - write to a stream
+ * drbd_transport_send() - send on a stream
  * @t: the transport
- * @stream: which one
- * @from: what; memory to be copied, or pages
- * @flags: of &enum drbd_send_flags
+ * @stream: the stream
+ * @from: a buffer to copy, or pages
+ * @flags: &enum drbd_send_flags
  *
- * Copied memory is at most %DRBD_UNIT_MAX bytes, one or more whole packets less
- * their bulk data. Bulk data has calls of its own.
+ * A buffer holds at most %DRBD_UNIT_MAX bytes: one or more whole packets
+ * without their payload, which is sent by a separate call.
  *
- * Context: may sleep; the send lock of @stream is held.
- * Return: 0 when all of it was taken. After an error the stream cannot be used:
- *	-ENOTCONN when there is none, -EAGAIN when the engine gave up, or there
- *	was no space for %DRBD_SEND_NOWAIT, -ECANCELED after an abort, or another.
+ * Context: May sleep. The send lock of @stream is held.
+ * Return: 0 if everything was queued. After an error the stream is unusable:
+ * -ENOTCONN if there is none, -EAGAIN after a timeout or if %DRBD_SEND_NOWAIT
+ * found no space, -ECANCELED after an abort, or another negative errno.
  */
 int drbd_transport_send(struct drbd_transport *t, enum drbd_stream stream,
 			struct iov_iter *from, unsigned int flags)
@@ -92,17 +83,7 @@ int drbd_transport_send(struct drbd_transport *t, enum drbd_stream stream,
 }
 EXPORT_SYMBOL_GPL(drbd_transport_send);
 
-/**
- * drbd_transport_send_buf() - write memory to a stream
- * @t: the transport
- * @stream: which one
- * @buf: what, is copied
- * @len: bytes, at most %DRBD_UNIT_MAX
- * @flags: of &enum drbd_send_flags
- *
- * Context: see drbd_transport_send().
- * Return: see drbd_transport_send().
- */
+/* drbd_transport_send() of a buffer of at most DRBD_UNIT_MAX bytes. */
 int drbd_transport_send_buf(struct drbd_transport *t, enum drbd_stream stream,
 			    const void *buf, size_t len, unsigned int flags)
 {
@@ -125,14 +106,9 @@ static bool drbd_transport_may_splice(struct bio *bio)
 	return true;
 }
 
-/**
- * drbd_transport_send_bio() - write the data of a bio to the data stream
- * @t: the transport
- * @bio: the bio, stays as it is; one without data is fine
- * @flags: of &enum drbd_send_flags; pages that cannot be referenced are copied
- *
- * Context: see drbd_transport_send().
- * Return: see drbd_transport_send().
+/*
+ * drbd_transport_send() of the data of @bio, if any, on the data stream. The
+ * bio is not modified. Pages that cannot be referenced are copied.
  */
 int drbd_transport_send_bio(struct drbd_transport *t, struct bio *bio, unsigned int flags)
 {
@@ -154,14 +130,9 @@ int drbd_transport_send_bio(struct drbd_transport *t, struct bio *bio, unsigned 
 }
 EXPORT_SYMBOL_GPL(drbd_transport_send_bio);
 
-/**
- * drbd_transport_hint() - tell what is known about the traffic to come
- * @t: the transport
- * @stream: which one
- * @hint: the hint
- *
- * Context: may sleep; the send lock of @stream is held, except for
- *	%DRBD_HINT_QUICKACK, which the receiver gives.
+/*
+ * Pass a hint about upcoming traffic. May sleep. The caller holds the send lock
+ * of @stream, except for the receiver's DRBD_HINT_QUICKACK.
  */
 void drbd_transport_hint(struct drbd_transport *t, enum drbd_stream stream, enum drbd_hint hint)
 {
@@ -169,27 +140,16 @@ void drbd_transport_hint(struct drbd_transport *t, enum drbd_stream stream, enum
 }
 EXPORT_SYMBOL_GPL(drbd_transport_hint);
 
-/**
- * drbd_transport_stream_ok() - whether it makes sense to send
- * @t: the transport
- * @stream: which one
- *
- * Context: any but hard interrupts.
- * Return: true when there is such a stream.
- */
+/* Does the stream exist? Not for hardirq context. */
 bool drbd_transport_stream_ok(struct drbd_transport *t, enum drbd_stream stream)
 {
 	return t->class->stream_ok(t, stream);
 }
 EXPORT_SYMBOL_GPL(drbd_transport_stream_ok);
 
-/**
- * drbd_transport_stats() - how full the buffers of a stream are
- * @t: the transport
- * @stream: which one
- * @stats: gets the numbers, zeroes when there is no such stream
- *
- * Context: any but hard interrupts.
+/*
+ * Get the buffer usage of a stream; all zero if it does not exist. Not for
+ * hardirq context.
  */
 void drbd_transport_stats(struct drbd_transport *t, enum drbd_stream stream,
 			  struct drbd_transport_stats *stats)

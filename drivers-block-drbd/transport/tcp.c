@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * TCP transport: streams that are up
+ * TCP transport: established streams
  *
- * Sends never block in the socket. They wait here, for space, for the end of the
- * connection, or for the time after which the engine decides whether the peer is
- * gone. So a signal to the task that happens to send, which may be any task that
- * writes, cannot cut a packet in two, and the time counts from the last progress.
+ * Sends never block in the socket. They wait here for space, an abort or the
+ * send timeout. So a signal to the sending task, which can be any task that
+ * writes, cannot cut a packet in two, and the timeout counts from the last
+ * progress.
  *
- * The receiver has a thread of its own, which no signal reaches. It waits in the
- * socket. What ends its wait, or any, is that the socket is shut down. This takes
- * the socket's lock, so abort leaves it to a work item.
+ * The receiver is a kthread that gets no signals, and does block in the socket.
+ * It is woken by shutting the socket down. That takes the socket lock, so an
+ * abort defers it to a work item.
  */
 
 #include <linux/bvec.h>
@@ -22,14 +22,12 @@
 
 #include "tcp.h"
 
-/* Pages that are received into at once. */
+/* Pages filled per receive call */
 #define DRBD_TCP_RECV_PAGES	16
 
 struct workqueue_struct *drbd_tcp_wq;
 
-/*
- * May be late, and find the next connection: then the abort was undone.
- */
+/* May run late and find the next connection; the abort is cleared by then. */
 static void drbd_tcp_abort_work(struct work_struct *work)
 {
 	struct drbd_tcp *tcp = container_of(work, struct drbd_tcp, abort_work);
@@ -95,7 +93,7 @@ static void drbd_tcp_init_path(struct drbd_path *path)
 	INIT_LIST_HEAD(&p->accepted);
 }
 
-/* Without its local address a path is useless for now, but not wrong. */
+/* A missing local address is no error: it may appear later. */
 static int drbd_tcp_add_path(struct drbd_transport *t, struct drbd_path *path)
 {
 	struct drbd_tcp *tcp = drbd_tcp(t);
@@ -163,7 +161,7 @@ static int drbd_tcp_recv(struct drbd_transport *t, struct iov_iter *to, bool wai
 	return n;
 }
 
-/* Receive into pages in one go, as many as the array takes. */
+/* Receive up to DRBD_TCP_RECV_PAGES pages in one call. */
 static int drbd_tcp_recv_batch(struct drbd_transport *t, size_t *size, void *sink)
 {
 	struct bio_vec bv[DRBD_TCP_RECV_PAGES];
@@ -184,7 +182,7 @@ static int drbd_tcp_recv_batch(struct drbd_transport *t, size_t *size, void *sin
 
 	iov_iter_bvec(&to, ITER_DEST, bv, nr, len);
 	n = drbd_tcp_recv(t, &to, true);
-	/* Less than that: it was the end of the stream, or the time has passed. */
+	/* A short read means end of stream or timeout; find out which. */
 	if (n > 0 && iov_iter_count(&to))
 		n = drbd_tcp_recv(t, &to, false);
 	if (n > 0)
@@ -222,8 +220,8 @@ static bool drbd_tcp_send_broken(struct drbd_tcp_sock *s)
 }
 
 /*
- * Wait until there is space again. A socket that had none although its buffer is
- * not full lacks memory, of which no event tells.
+ * Wait for send space. If the send failed although the buffer is not full, the
+ * socket is short of memory; there is no wakeup for that, so poll.
  */
 static int drbd_tcp_wait_space(struct drbd_tcp_sock *s, enum drbd_stream stream,
 			       unsigned long *since, unsigned int *expired)

@@ -1,23 +1,23 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * TCP transport: what its files share
+ * TCP transport: internal definitions
  *
- * Who owns a socket, and for how long:
+ * Socket ownership:
+ * - An accepted socket is queued on a path until the connecting thread takes
+ *   it, the path is removed, or connecting ends.
+ * - While connecting, the sockets belong to the connecting thread.
+ * - Once published in &drbd_tcp.stream, they are only freed by close. That
+ *   pointer changes under the stream's send lock, &drbd_tcp.sock_lock and
+ *   &drbd_tcp.lock. Any one of them pins the socket: the first for sending, the
+ *   second for other sleeping operations, the last for short accesses. The
+ *   receiver needs none, as it is the one that closes.
+ * - Socket callbacks hold sk_callback_lock for reading, and find &struct
+ *   drbd_tcp_sock in sk_user_data. They are removed under the write lock, so
+ *   none runs afterwards.
  *
- * * A socket that was accepted hangs on a path until the connecting thread takes
- *   it, the path goes, or connecting ends (drbd_tcp_listen.c).
- * * While connecting, the sockets belong to the connecting thread alone.
- * * Once published in &drbd_tcp.stream they are freed by close only. The pointer
- *   changes with the send lock of the stream, &drbd_tcp.sock_lock and
- *   &drbd_tcp.lock held. Any one of these keeps the socket: the first for sends,
- *   the second for what sleeps (abort), the last for a short look. The receiver
- *   needs none, as it is the one that closes.
- * * Hooks of a socket run with its sk_callback_lock held for reading, and find
- *   &struct drbd_tcp_sock in sk_user_data. Taking the hooks out takes that lock
- *   for writing, so none runs afterwards.
- *
- * Locks: path_lock > send locks > &drbd_tcp.sock_lock > socket > &drbd_tcp.lock,
- * and path_lock > drbd_tcp_listeners_lock > listener lock > &drbd_tcp.lock.
+ * Lock order:
+ *   path_lock > send locks > &drbd_tcp.sock_lock > socket > &drbd_tcp.lock
+ *   path_lock > drbd_tcp_listeners_lock > listener lock > &drbd_tcp.lock
  */
 #ifndef DRBD_TRANSPORT_TCP_H
 #define DRBD_TRANSPORT_TCP_H
@@ -37,16 +37,17 @@ struct drbd_tls;
 /**
  * struct drbd_tcp_sock - a socket of a connection
  * @sock: the socket
- * @tcp: whom it belongs to
- * @tls: TLS state, from the start of the handshake on; else NULL
- * @list: in &drbd_tcp_path.accepted
- * @deadline: jiffies by which the first packet has to be here
- * @accepted: the peer connected it
- * @control: hooks deliver the control stream; written with the socket locked
- * @closed: the engine knows that the control stream ended; as @control
- * @data_ready: hook that was there before
- * @state_change: hook that was there before
- * @write_space: hook that was there before
+ * @tcp: the transport that owns it
+ * @tls: TLS state once the handshake has started, else NULL
+ * @list: entry in &drbd_tcp_path.accepted
+ * @deadline: for the first packet, in jiffies
+ * @accepted: accepted rather than connected by us
+ * @control: the callbacks deliver the control stream; written under the socket
+ *   lock
+ * @closed: the end of the control stream was reported; same lock
+ * @data_ready: original socket callback
+ * @state_change: original socket callback
+ * @write_space: original socket callback
  */
 struct drbd_tcp_sock {
 	struct socket *sock;
@@ -63,14 +64,14 @@ struct drbd_tcp_sock {
 };
 
 /**
- * struct drbd_tcp_path - a path
- * @path: common part
- * @listener: NULL while not connecting, or without a local address; changes with
- *	path_lock held
- * @waiter: in the paths of @listener, guarded by its lock
- * @accepted: sockets that nobody looked at yet, oldest first; guarded by
- *	&drbd_tcp.lock
- * @nr_accepted: how many
+ * struct drbd_tcp_path - a TCP path
+ * @path: generic part
+ * @listener: NULL unless connecting with a usable local address; protected by
+ *   path_lock
+ * @waiter: entry in the paths of @listener; protected by its lock
+ * @accepted: accepted sockets not yet examined, oldest first; protected by
+ *   &drbd_tcp.lock
+ * @nr_accepted: length of @accepted
  */
 struct drbd_tcp_path {
 	struct drbd_path path;
@@ -80,19 +81,19 @@ struct drbd_tcp_path {
 	unsigned int nr_accepted;
 };
 
-/* Bits of &drbd_tcp.flags. */
+/* Bit numbers in &drbd_tcp.flags */
 #define DRBD_TCP_EVENT	0
 
 /**
  * struct drbd_tcp - a TCP transport
- * @transport: common part
+ * @transport: generic part
  * @wait: the connecting thread and senders sleep here
- * @flags: %DRBD_TCP_EVENT: the connecting thread has something to look at
- * @connecting: paths have listeners; guarded by path_lock
- * @path: what the streams run on, with a reference; guarded by path_lock
- * @lock: see above
- * @sock_lock: see above
- * @stream: the streams, or NULL
+ * @flags: %DRBD_TCP_EVENT: the connecting thread has work to do
+ * @connecting: the paths are listening; protected by path_lock
+ * @path: the established path, referenced; protected by path_lock
+ * @lock: see the top of this file
+ * @sock_lock: see the top of this file
+ * @stream: the sockets of the streams, or NULL
  * @abort_work: shuts down the streams
  */
 struct drbd_tcp {
@@ -102,7 +103,7 @@ struct drbd_tcp {
 	bool connecting;
 	struct drbd_tcp_path *path;
 	spinlock_t lock; /* short looks at the streams, accepted sockets */
-	struct mutex sock_lock; /* the streams, for those who sleep */
+	struct mutex sock_lock; /* streams, for sleeping users */
 	struct drbd_tcp_sock *stream[DRBD_STREAMS];
 	struct work_struct abort_work;
 };
@@ -117,24 +118,13 @@ static inline struct drbd_tcp_path *drbd_tcp_path(struct drbd_path *path)
 	return container_of(path, struct drbd_tcp_path, path);
 }
 
-/**
- * drbd_tcp_event() - let the connecting thread look around
- * @tcp: the transport
- *
- * Context: any.
- */
+/* Wake the connecting thread. Any context. */
 static inline void drbd_tcp_event(struct drbd_tcp *tcp)
 {
 	set_bit(DRBD_TCP_EVENT, &tcp->flags);
 	wake_up(&tcp->wait);
 }
 
-/**
- * drbd_tcp_alive() - whether both directions of a socket work
- * @s: the socket
- *
- * Return: true as far as known.
- */
 static inline bool drbd_tcp_alive(const struct drbd_tcp_sock *s)
 {
 	return READ_ONCE(s->sock->sk->sk_state) == TCP_ESTABLISHED;

@@ -1,21 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Connecting two nodes over TCP
+ * TCP transport: connection setup
  *
- * One thread waits for everything at once: an attempt of this node, first packets
- * on sockets that the peer connected, changes of paths, and the abort. Whatever
- * happens sets one flag, and the thread looks at all of them again. No step
- * blocks, so a host that drops packets on one path does not delay what comes in
- * on another, and the abort is seen at once.
+ * One thread waits for everything at once: its own connect attempt, first
+ * packets on accepted sockets, path changes and an abort. Every event sets one
+ * flag, and the thread rechecks all of them. No step blocks, so a path that
+ * drops packets does not delay the others, and an abort is seen at once.
  *
- * Of all paths one is used: that of the sockets held. An attempt is made on the
- * paths in turn until one of them holds a socket; then on that one, for the other
- * socket. When both are there they have to live for a while: the peer may have
- * replaced one of them by one that it likes better, and its end then shows.
+ * Only one path is used. The paths are tried in turn until one has a socket;
+ * then only that one, for the second socket. With both in hand, we wait a while
+ * to see whether the peer has replaced and closed one of them.
  *
- * The sockets may disappear at any time. That starts nothing at once, as a peer
- * that is not waiting for us closes each socket as soon as it sees it. The next
- * attempt is when it is due.
+ * Losing a socket does not trigger an immediate retry, because a peer that is
+ * not expecting us closes every socket right away.
  */
 
 #include <linux/random.h>
@@ -27,18 +24,18 @@
 #include "rules.h"
 
 /**
- * struct drbd_tcp_dance - what the connecting thread knows
+ * struct drbd_tcp_dance - state of a connection setup
  * @tcp: the transport
- * @held: sockets that may become streams
- * @path: what @held are on, with a reference; NULL when none is held
- * @attempt: socket of the attempt under way, or NULL
- * @next: path of that or the next attempt, with a reference; NULL for the first
- * @tried: paths tried in this round
- * @attempt_until: jiffies when @attempt has failed
- * @attempt_at: jiffies of the next attempt
- * @check_at: jiffies when both @held have lived long enough
- *	or, once tlshd has them, when the TLS handshakes time out
- * @invited: the peer was the last to connect, so it is this node's turn
+ * @held: candidate sockets for the streams
+ * @path: the path of @held, referenced; NULL if none is held
+ * @attempt: socket of the connect in progress, or NULL
+ * @next: path of that or the next attempt, referenced; NULL for the first path
+ * @tried: number of paths tried in this round
+ * @attempt_until: timeout of @attempt, in jiffies
+ * @attempt_at: time of the next attempt, in jiffies
+ * @check_at: when both @held have survived long enough or, once tlshd has them,
+ *   when the TLS handshakes time out
+ * @invited: the peer connected last, so it is our turn
  */
 struct drbd_tcp_dance {
 	struct drbd_tcp *tcp;
@@ -131,7 +128,7 @@ static int dance_send_first(struct drbd_tcp_sock *s, enum drbd_stream stream)
 	return kernel_sendmsg(s->sock, &msg, &vec, 1, sizeof(buf)) == sizeof(buf) ? 0 : -EIO;
 }
 
-/* Not a byte more: what follows belongs to the stream. */
+/* Read no more than the first packet: the rest belongs to the stream. */
 static int dance_recv_first(struct drbd_tcp_sock *s)
 {
 	u8 buf[DRBD_TCP_FIRST_SIZE];
@@ -201,7 +198,7 @@ static void dance_accepted(struct drbd_tcp_dance *d, struct drbd_tcp_path *path,
 		drbd_tcp_free(d->held[stream]);
 		d->held[stream] = NULL;
 	}
-	/* The other socket is needed on this path now. */
+	/* The second socket must be on this path too. */
 	if (d->next != path)
 		dance_cancel_attempt(d);
 	dance_hold(d, path, stream, s);
@@ -212,7 +209,7 @@ static void dance_accepted(struct drbd_tcp_dance *d, struct drbd_tcp_path *path,
 		d->attempt_at = jiffies;
 }
 
-/* The path after the one tried last, or the first one. */
+/* The path after the one tried last, wrapping around. */
 static struct drbd_tcp_path *dance_following(struct drbd_tcp_dance *d)
 {
 	struct list_head *paths = &d->tcp->transport.paths;
@@ -236,9 +233,9 @@ static bool dance_other_listener(struct drbd_tcp_dance *d, struct drbd_tcp_path 
 }
 
 /*
- * An attempt failed. While nothing is held the other paths follow at once, and
- * the wait comes after the last of them. Without a local address a path is of no
- * use now, which matters only when there is no other.
+ * An attempt has failed. While no socket is held, the other paths are tried at
+ * once, and we wait only after the last. A missing local address is only an
+ * error if there is no other usable path.
  */
 static int dance_refused(struct drbd_tcp_dance *d, int err)
 {
@@ -356,7 +353,7 @@ static void dance_accept(struct drbd_tcp_dance *d)
 	}
 }
 
-/* Follow what the administrator did to the paths. */
+/* React to paths being added or removed. */
 static int dance_paths(struct drbd_tcp_dance *d)
 {
 	struct drbd_path *path;
@@ -390,7 +387,7 @@ static int dance_publish(struct drbd_tcp_dance *d)
 		   d->held[DRBD_CONTROL_STREAM]->accepted);
 	for (i = 0; i < DRBD_STREAMS; i++) {
 		drbd_tcp_tune(d->held[i], i);
-		/* It may be from a listener of other options, or older than ours. */
+		/* The listener may have had other or older settings. */
 		drbd_tcp_buffers(d->held[i]->sock, tcp->transport.conf.sndbuf_size,
 				 tcp->transport.conf.rcvbuf_size);
 	}
@@ -428,7 +425,7 @@ static const char *dance_tls_reason(int err)
 	}
 }
 
-/* Never fatal: the other end is not authenticated, and must not make us StandAlone. */
+/* Never fatal: an unauthenticated host must not make us StandAlone. */
 static int dance_tls_failed(struct drbd_tcp_dance *d, int err)
 {
 	drbd_transport_err(&d->tcp->transport, "TLS handshake failed (%d): %s\n", err,
@@ -472,9 +469,7 @@ static int dance_tls_finish(struct drbd_tcp_dance *d)
 	return dance_publish(d);
 }
 
-/*
- * Return: 1 when there is a connection, 0 to go on later, or an error.
- */
+/* Returns 1 when connected, 0 to continue later, or a negative errno. */
 static int dance_step(struct drbd_tcp_dance *d)
 {
 	bool complete = dance_complete(d);
@@ -542,14 +537,7 @@ static int dance_run(struct drbd_tcp_dance *d)
 	}
 }
 
-/**
- * drbd_tcp_connect() - see drbd_transport_connect()
- * @t: the transport
- *
- * Source: spec/transport.md 6.5.
- *
- * Return: see drbd_transport_connect().
- */
+/* See drbd_transport_connect(). */
 int drbd_tcp_connect(struct drbd_transport *t)
 {
 	struct drbd_tcp_dance d = { .tcp = drbd_tcp(t), .attempt_at = jiffies };

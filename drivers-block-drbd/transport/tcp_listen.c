@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Listening sockets of the TCP transport
+ * TCP transport: listening sockets
  *
- * All paths with the same local address and port share a listener, also those of
- * different connections: three nodes need one port. An incoming connection says
- * nothing about itself but its address, so it belongs to the path with that peer
- * address. Others are closed. Listeners exist only while a path of theirs waits
- * for a connection.
+ * All paths with the same local address and port share a listener, even across
+ * connections, so three nodes need only one port. An incoming connection is
+ * assigned to the path with its source address, or closed if there is none. A
+ * listener only exists while one of its paths is connecting.
  *
- * Sockets are accepted by a work item, which leaves them at their path. It does
- * not wait for first packets; a peer that sends none delays nobody.
+ * A work item accepts sockets and queues them on their path. It does not wait
+ * for first packets, so a silent peer delays no other.
  */
 
 #include <linux/err.h>
@@ -24,20 +23,20 @@
 
 #define DRBD_TCP_BACKLOG	64
 
-/* Sockets that wait at one path. */
+/* Maximum number of sockets queued on one path */
 #define DRBD_TCP_MAX_ACCEPTED	8
 
 /**
  * struct drbd_tcp_listener - a listening socket
- * @list: in all listeners
- * @users: paths in @paths; guarded by drbd_tcp_listeners_lock
- * @net: namespace
+ * @list: entry in drbd_tcp_listeners
+ * @users: number of @paths; protected by drbd_tcp_listeners_lock
+ * @net: network namespace
  * @addr: local address and port
  * @sock: the socket
- * @data_ready: hook that was there before
- * @accept_work: accepts
- * @lock: guards @paths
- * @paths: &drbd_tcp_path.waiter
+ * @data_ready: original socket callback
+ * @accept_work: accepts new sockets
+ * @lock: protects @paths
+ * @paths: list of &drbd_tcp_path.waiter
  */
 struct drbd_tcp_listener {
 	struct list_head list;
@@ -47,14 +46,16 @@ struct drbd_tcp_listener {
 	struct socket *sock;
 	void (*data_ready)(struct sock *sk);
 	struct work_struct accept_work;
-	spinlock_t lock; /* paths */
+	spinlock_t lock; /* protects paths */
 	struct list_head paths;
 };
 
 static LIST_HEAD(drbd_tcp_listeners);
 static DEFINE_MUTEX(drbd_tcp_listeners_lock);
 
-/* Runs on children as well until they were accepted; these have no user data. */
+/*
+ * Also runs on child sockets until they are accepted; those have no user data.
+ */
 static void drbd_tcp_listen_data_ready(struct sock *sk)
 {
 	struct drbd_tcp_listener *listener;
@@ -88,12 +89,9 @@ static void drbd_tcp_purge(struct list_head *sockets)
 }
 
 /*
- * Leave an accepted socket at its path. Of too many the oldest goes, the peer has
- * given up on it. What has to be freed is collected, as it has to wait for the
- * locks to be released.
- *
- * The listener is locked, so the path stays, and with it the transport. Both wait
- * for the sockets that were left with them.
+ * Queue an accepted socket on its path. If there are too many, the oldest,
+ * which the peer has given up on, goes to @garbage to be freed after unlocking.
+ * The listener lock pins the path and its transport.
  */
 static bool drbd_tcp_dispatch(struct drbd_tcp_listener *listener, struct drbd_tcp_sock *s,
 			      const struct sockaddr_storage *peer, struct list_head *garbage)
@@ -129,7 +127,7 @@ static void drbd_tcp_accepted(struct drbd_tcp_listener *listener, struct socket 
 	LIST_HEAD(garbage);
 	bool mine;
 
-	/* The hook of the listener is inherited. */
+	/* The socket has inherited the listener's callback. */
 	write_lock_bh(&sock->sk->sk_callback_lock);
 	WRITE_ONCE(sock->sk->sk_data_ready, listener->data_ready);
 	write_unlock_bh(&sock->sk->sk_callback_lock);
@@ -157,7 +155,7 @@ static void drbd_tcp_accept_work(struct work_struct *work)
 	unsigned int noio = memalloc_noio_save();
 	struct socket *sock;
 
-	/* Each may stand for an event that was lost: go on until there is none. */
+	/* Events coalesce, so accept until the backlog is empty. */
 	while (!kernel_accept(listener->sock, &sock, O_NONBLOCK))
 		drbd_tcp_accepted(listener, sock);
 	memalloc_noio_restore(noio);
@@ -247,13 +245,7 @@ static struct drbd_tcp_listener *drbd_tcp_listener_get(struct drbd_path *path)
 	return listener;
 }
 
-/**
- * drbd_tcp_listen() - let the peer connect on a path
- * @path: the path; it may be listening
- *
- * Context: may sleep; path_lock is held.
- * Return: 0, or why it is impossible.
- */
+/* Start listening on @path, if it is not listening yet. */
 int drbd_tcp_listen(struct drbd_tcp_path *path)
 {
 	struct drbd_tcp_listener *listener;
@@ -278,14 +270,7 @@ int drbd_tcp_listen(struct drbd_tcp_path *path)
 	return err;
 }
 
-/**
- * drbd_tcp_unlisten() - let the peer connect no more
- * @path: the path; it need not be listening
- *
- * Closes what was accepted and not used.
- *
- * Context: may sleep; path_lock is held.
- */
+/* Stop listening on @path, if it is, and close its unused sockets. */
 void drbd_tcp_unlisten(struct drbd_tcp_path *path)
 {
 	struct drbd_tcp_listener *listener = path->listener;
@@ -325,14 +310,10 @@ static bool drbd_tcp_first_pending(struct drbd_tcp_sock *s)
 	return n == -EAGAIN || (n > 0 && n < (int)sizeof(buf) && drbd_tcp_alive(s));
 }
 
-/**
- * drbd_tcp_next_accepted() - a socket of a path whose first packet can be read
- * @path: the path
- *
- * That packet may also be missing: the peer closed the socket, or took too long.
- *
- * Context: connecting thread, may sleep; path_lock is held.
- * Return: the socket, which the path forgets, or NULL.
+/*
+ * Dequeue an accepted socket whose first packet has arrived, or never will
+ * because it was closed or timed out. Returns NULL if there is none. Called by
+ * the connecting thread with path_lock held.
  */
 struct drbd_tcp_sock *drbd_tcp_next_accepted(struct drbd_tcp_path *path)
 {

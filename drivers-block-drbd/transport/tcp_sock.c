@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Sockets of the TCP transport, and their hooks
+ * TCP transport: sockets and their callbacks
  *
- * The sockets carry writes that may be needed to free memory. They allocate
- * without I/O, may use the reserves once they carry a connection, and use no
- * page fragment of the task that happens to send.
+ * The sockets carry writeback, so they allocate with GFP_NOIO, may use the
+ * memory reserves once established, and don't use the sending task's page
+ * fragment.
  *
- * A socket has the same hooks all its life. What they do depends on whom it
- * belongs to: they wake the thread that connects, or a sender that waits for
- * space, or deliver the control stream. The latter happens right in the hook,
- * which has the socket locked, so pieces cannot overtake each other.
+ * A socket keeps the same callbacks throughout. Depending on its state, they
+ * wake the connecting thread or a sender waiting for space, or deliver the
+ * control stream. Delivery happens in the callback itself, under the socket
+ * lock, which keeps it in order.
  */
 
 #include <linux/delay.h>
@@ -41,8 +41,8 @@ static struct lock_class_key drbd_tcp_sk_key[2];
 static struct lock_class_key drbd_tcp_slock_key[2];
 
 /*
- * Sockets of user space are locked before locks that writing to a disk may need.
- * Ours are locked after them.
+ * User space sockets are locked outside the locks that writeback may need, ours
+ * inside them. Give ours their own lockdep classes.
  */
 static void drbd_tcp_reclassify(struct sock *sk)
 {
@@ -61,16 +61,9 @@ static void drbd_tcp_reclassify(struct sock *sk)
 }
 #endif
 
-/**
- * drbd_tcp_buffers() - set the sizes of socket buffers
- * @sock: socket
- * @sndbuf: bytes, 0 for automatic tuning
- * @rcvbuf: bytes, 0 for automatic tuning
- *
- * The sizes are taken as they are: the administrator of a cluster knows what a
- * long link needs, whatever the limits for user space are.
- *
- * Context: may sleep.
+/*
+ * Set the socket buffer sizes in bytes; 0 means autotuning. The sysctl limits
+ * for user space deliberately don't apply.
  */
 void drbd_tcp_buffers(struct socket *sock, u32 sndbuf, u32 rcvbuf)
 {
@@ -96,13 +89,9 @@ void drbd_tcp_buffers(struct socket *sock, u32 sndbuf, u32 rcvbuf)
 	release_sock(sk);
 }
 
-/**
- * drbd_tcp_socket() - create a socket for a path
- * @path: the path
- * @step: what failed, for a message
- * @err: set on failure
- *
- * Return: the socket, or NULL.
+/*
+ * Create a socket for @path. On failure, returns NULL and sets @err, and @step
+ * for the log.
  */
 struct socket *drbd_tcp_socket(struct drbd_path *path, const char **step, int *err)
 {
@@ -155,7 +144,7 @@ static void drbd_tcp_control_closed(struct drbd_tcp_sock *s)
 	t->engine->control_event(t, DRBD_CONTROL_CLOSED);
 }
 
-/* The socket is locked. */
+/* Called with the socket locked. */
 static void drbd_tcp_control_read(struct drbd_tcp_sock *s)
 {
 	struct drbd_transport *t = &s->tcp->transport;
@@ -168,8 +157,8 @@ static void drbd_tcp_control_read(struct drbd_tcp_sock *s)
 	}
 
 	/*
-	 * TCP answers each small segment at once if it is read at once, for the sake of
-	 * senders that wait for that. No peer does, so every second one is enough.
+	 * TCP acks each small segment that is read immediately, for the sake of
+	 * senders that wait for it. No peer does, so use delayed acks.
 	 */
 	inet_csk_enter_pingpong_mode(s->sock->sk);
 	if (tcp_read_sock(s->sock->sk, &desc, drbd_tcp_control_skb) > 0)
@@ -195,9 +184,9 @@ static void drbd_tcp_data_ready(struct sock *sk)
 }
 
 /*
- * A segment may bring both the last bytes and the end of the stream. Then this
- * runs in the midst of it, before the former can be read: data_ready follows,
- * and does the rest. Nothing follows a reset.
+ * A segment may carry both the last bytes and the FIN. This then runs before
+ * the bytes can be read, and the following data_ready handles the close. No
+ * data_ready follows a reset.
  */
 static void drbd_tcp_state_change(struct sock *sk)
 {
@@ -232,12 +221,7 @@ static void drbd_tcp_write_space(struct sock *sk)
 	read_unlock_bh(&sk->sk_callback_lock);
 }
 
-/**
- * drbd_tcp_wrap() - take charge of a socket
- * @sock: the socket
- *
- * Return: NULL without memory; the socket then stays the caller's.
- */
+/* Take ownership of @sock, unless this fails and returns NULL. */
 struct drbd_tcp_sock *drbd_tcp_wrap(struct socket *sock)
 {
 	struct drbd_tcp_sock *s = kzalloc_obj(*s, GFP_NOIO);
@@ -249,13 +233,7 @@ struct drbd_tcp_sock *drbd_tcp_wrap(struct socket *sock)
 	return s;
 }
 
-/**
- * drbd_tcp_hook() - let a socket wake its transport
- * @s: the socket; its hooks are the original ones
- * @tcp: the transport
- *
- * Context: process, may be atomic.
- */
+/* Install our socket callbacks. Does not sleep. */
 void drbd_tcp_hook(struct drbd_tcp_sock *s, struct drbd_tcp *tcp)
 {
 	struct sock *sk = s->sock->sk;
@@ -272,14 +250,7 @@ void drbd_tcp_hook(struct drbd_tcp_sock *s, struct drbd_tcp *tcp)
 	write_unlock_bh(&sk->sk_callback_lock);
 }
 
-/**
- * drbd_tcp_unhook() - let a socket forget its transport
- * @s: the socket
- *
- * No hook runs afterwards.
- *
- * Context: process, may be atomic.
- */
+/* Restore the original callbacks; ours don't run afterwards. Does not sleep. */
 void drbd_tcp_unhook(struct drbd_tcp_sock *s)
 {
 	struct sock *sk = s->sock->sk;
@@ -296,9 +267,9 @@ void drbd_tcp_unhook(struct drbd_tcp_sock *s)
 }
 
 /*
- * As sk_clear_memalloc(), which has to be called with the socket locked, but takes
- * the lock of CPU hotplug. A write that frees memory may need a socket of this
- * class, and whoever holds the other lock may need memory.
+ * Open-coded sk_clear_memalloc(), which needs the socket lock but takes the CPU
+ * hotplug lock inside it. Writeback may need a socket of this class, and a
+ * holder of the hotplug lock may wait for memory.
  */
 static void drbd_tcp_clear_memalloc(struct sock *sk)
 {
@@ -322,14 +293,9 @@ static bool drbd_tcp_drained(struct sock *sk)
 	       READ_ONCE(tp->write_seq) == READ_ONCE(tp->snd_una);
 }
 
-/**
- * drbd_tcp_drain() - end what a socket has to send
- * @s: the socket; may be NULL
- * @linger: how long the peer may get nothing more of it, in ticks
- *
- * What it has not got by then is thrown away when the socket is freed.
- *
- * Context: may sleep.
+/*
+ * Shut down @s, which may be NULL, and wait for the peer to ack all data. Give
+ * up after @linger jiffies without progress; the rest is then discarded.
  */
 void drbd_tcp_drain(struct drbd_tcp_sock *s, long linger)
 {
@@ -345,19 +311,14 @@ void drbd_tcp_drain(struct drbd_tcp_sock *s, long linger)
 		if (READ_ONCE(tp->snd_una) != acked)
 			since = jiffies;
 		acked = READ_ONCE(tp->snd_una);
-		/* No callback tells when the peer has got the last of it. */
+		/* There is no callback for the last ack, so poll. */
 		fsleep(USEC_PER_MSEC);
 	}
 	if (!drbd_tcp_drained(s->sock->sk))
 		sock_no_linger(s->sock->sk);
 }
 
-/**
- * drbd_tcp_free() - close a socket
- * @s: the socket; may be NULL
- *
- * Context: may sleep; neither a send lock nor a socket is locked.
- */
+/* Close @s, which may be NULL. No send lock or socket lock may be held. */
 void drbd_tcp_free(struct drbd_tcp_sock *s)
 {
 	if (!s)
@@ -377,24 +338,16 @@ out:
 	kfree(s);
 }
 
-/**
- * drbd_tcp_tune() - prepare a socket for what it will carry
- * @s: the socket
- * @stream: which stream
- *
- * Keepalive is there for middleboxes that forget idle sessions. That the peer is
- * alive is found out on the control stream.
- *
- * Source: spec/transport.md 6.7.
- *
- * Context: may sleep.
+/*
+ * Set the socket options for @stream. TCP keepalive is only for middleboxes
+ * that drop idle sessions; liveness is checked on the control stream.
  */
 void drbd_tcp_tune(struct drbd_tcp_sock *s, enum drbd_stream stream)
 {
 	struct sock *sk = s->sock->sk;
 
 	lock_sock(sk);
-	/* An accepted socket has its own; sk_set_memalloc() adds to it. */
+	/* Accepted sockets lack these; sk_set_memalloc() only adds flags. */
 	sk->sk_allocation = GFP_NOIO;
 	sk->sk_use_task_frag = false;
 	release_sock(sk);
@@ -415,14 +368,7 @@ void drbd_tcp_tune(struct drbd_tcp_sock *s, enum drbd_stream stream)
 		tcp_sock_set_keepcnt(sk, keepcnt);
 }
 
-/**
- * drbd_tcp_start_control() - deliver the control stream from now on
- * @s: its socket
- *
- * Begins with what came before.
- *
- * Context: may sleep.
- */
+/* Start delivering the control stream, including what is already queued. */
 void drbd_tcp_start_control(struct drbd_tcp_sock *s)
 {
 	struct sock *sk = s->sock->sk;

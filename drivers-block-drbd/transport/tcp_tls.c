@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * TLS for the TCP transport
+ * TCP transport: TLS
  *
  * The first packets, which assign the sockets to the streams, are sent in clear
  * text. Then tlshd does a handshake on each socket and enables kTLS on it. The
  * node that accepted a socket is its TLS server.
  *
  * kTLS saves the socket callbacks that it finds, and restores them when the
- * socket is closed, which can be after this module was unloaded. The callbacks
- * of the transport are therefore removed for the handshake, and installed on top
- * of those of kTLS afterwards.
+ * socket is closed, which can be after this module was unloaded. Our callbacks
+ * are therefore removed for the handshake, and installed on top of those of
+ * kTLS afterwards.
  *
  * Records cannot be decrypted in softirq context, so a work item reads the
  * control stream.
@@ -49,14 +49,9 @@ struct drbd_tls {
 	u8 buf[1024];
 };
 
-/**
- * drbd_tls_recvmsg() - receive application data from a kTLS socket
- * @s: the socket
- * @to: destination; not advanced
- * @flags: as for sock_recvmsg()
- *
- * Context: may sleep.
- * Return: as sock_recvmsg(); -ECONNRESET after an alert.
+/*
+ * sock_recvmsg() for the application data of a kTLS socket. Does not advance
+ * @to. Returns -ECONNRESET after an alert.
  */
 int drbd_tls_recvmsg(struct drbd_tcp_sock *s, const struct iov_iter *to, int flags)
 {
@@ -118,16 +113,10 @@ static int drbd_tls_send_copy(struct socket *sock, struct iov_iter *from, int fl
 	return n;
 }
 
-/**
- * drbd_tls_sendmsg() - send on a kTLS socket
- * @s: the socket
- * @msg: %MSG_SPLICE_PAGES means that its pages may be referenced during the call
- *
- * %MSG_MORE is ignored for pages: unlike TCP, kTLS has no timer that would push
- * an open record if nothing follows after all.
- *
- * Context: may sleep.
- * Return: as sock_sendmsg().
+/*
+ * sock_sendmsg() for a kTLS socket. MSG_SPLICE_PAGES only allows referencing
+ * the pages during the call. MSG_MORE is ignored for pages: unlike TCP, kTLS
+ * has no timer to push an open record if nothing follows.
  */
 int drbd_tls_sendmsg(struct drbd_tcp_sock *s, struct msghdr *msg)
 {
@@ -143,7 +132,7 @@ int drbd_tls_sendmsg(struct drbd_tcp_sock *s, struct msghdr *msg)
 	if (n > 0)
 		iov_iter_advance(&msg->msg_iter, n);
 
-	/* kTLS waits for its lock interruptibly, also with MSG_DONTWAIT. */
+	/* kTLS takes its lock interruptibly, even with MSG_DONTWAIT. */
 	return n == -EINTR ? -EAGAIN : n;
 }
 
@@ -177,12 +166,6 @@ static void drbd_tls_control_work(struct work_struct *work)
 	memalloc_noio_restore(noio);
 }
 
-/**
- * drbd_tls_read_control() - schedule reading of the control stream
- * @s: its socket
- *
- * Context: any.
- */
 void drbd_tls_read_control(struct drbd_tcp_sock *s)
 {
 	queue_work(drbd_tcp_wq, &s->tls->control_work);
@@ -192,7 +175,7 @@ static void drbd_tls_done(void *data, int status, key_serial_t peer_id)
 {
 	struct drbd_tls *tls = data;
 
-	/* As a server, tlshd asks for a certificate but does not insist on one. */
+	/* As a server, tlshd requests a certificate but accepts none too. */
 	if (!status && tls->s->accepted && peer_id == TLS_NO_PEERID)
 		status = -ENOKEY;
 	WRITE_ONCE(tls->status, status == -EINPROGRESS ? -EIO : status);
@@ -200,12 +183,9 @@ static void drbd_tls_done(void *data, int status, key_serial_t peer_id)
 	complete(&tls->done);
 }
 
-/**
- * drbd_tls_start() - hand a socket to tlshd
- * @s: the socket; after an error it can only be freed
- *
- * Context: may sleep; &drbd_transport.path_lock is held.
- * Return: 0, or a negative errno; -ESRCH if tlshd does not run.
+/*
+ * Hand @s to tlshd, with path_lock held. Returns -ESRCH if tlshd is not
+ * running. After an error, @s can only be freed.
  */
 int drbd_tls_start(struct drbd_tcp_sock *s)
 {
@@ -251,24 +231,16 @@ int drbd_tls_start(struct drbd_tcp_sock *s)
 	return err;
 }
 
-/**
- * drbd_tls_status() - result of the handshake
- * @s: the socket
- *
- * Return: 0 when kTLS is enabled, -EINPROGRESS, -ENOKEY if the peer has shown no
- *	certificate, or the error that tlshd has reported.
+/*
+ * Returns 0 once kTLS is enabled, -EINPROGRESS, -ENOKEY if the peer showed no
+ * certificate, or the error that tlshd reported.
  */
 int drbd_tls_status(const struct drbd_tcp_sock *s)
 {
 	return READ_ONCE(s->tls->status);
 }
 
-/**
- * drbd_tls_free() - cancel the handshake and free the TLS state of a socket
- * @s: the socket, after drbd_tcp_unhook()
- *
- * Context: may sleep.
- */
+/* Cancel the handshake and free the TLS state, after drbd_tcp_unhook(). */
 void drbd_tls_free(struct drbd_tcp_sock *s)
 {
 	struct drbd_tls *tls = s->tls;
@@ -279,5 +251,5 @@ void drbd_tls_free(struct drbd_tcp_sock *s)
 	kfree(tls);
 }
 
-/* tlshd reports the certificate of the peer as a key, which needs this parser. */
+/* tlshd reports the peer's certificate as a key, which needs this parser. */
 MODULE_SOFTDEP("pre: x509_key_parser");

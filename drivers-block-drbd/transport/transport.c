@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What all transports have in common
+ * Transport core
  *
- * The engine sees one object and one set of functions, whatever carries the
- * bytes. What does not depend on that is done here: the list of paths, the flag
- * that stops everything, and the timer of the control stream, which decides that
- * a peer is dead on all transports alike.
+ * This holds what all transports share: the class registry, the list of paths,
+ * the abort flag, and the control stream timer that detects a dead peer.
  *
- * The timer may be set from the engine's handlers while the connection goes
- * away. The lock around arming it, and not the order of events, keeps it from
- * running on a closed transport.
+ * The engine's callbacks may rearm that timer while the connection is being
+ * closed. timer_lock keeps it from being armed on a closed transport.
  */
 
 #define pr_fmt(fmt) "drbd: " fmt
@@ -41,11 +38,11 @@ static struct drbd_transport_class *drbd_transport_find(const char *name)
 }
 
 /**
- * drbd_transport_register() - add a class of transports
+ * drbd_transport_register() - register a transport class
  * @class: the class
  *
- * Return: 0, -EINVAL when its structures are too small, -EEXIST when there is
- *	one of that name.
+ * Return: 0, -EINVAL if its structure sizes are too small, or -EEXIST if the
+ * name is taken.
  */
 int drbd_transport_register(struct drbd_transport_class *class)
 {
@@ -70,12 +67,7 @@ int drbd_transport_register(struct drbd_transport_class *class)
 }
 EXPORT_SYMBOL_GPL(drbd_transport_register);
 
-/**
- * drbd_transport_unregister() - remove a class of transports
- * @class: the class
- *
- * Transports hold a reference to the module, so there are none.
- */
+/* No instances are left, as each holds a module reference. */
 void drbd_transport_unregister(struct drbd_transport_class *class)
 {
 	mutex_lock(&drbd_transport_classes_lock);
@@ -84,12 +76,7 @@ void drbd_transport_unregister(struct drbd_transport_class *class)
 }
 EXPORT_SYMBOL_GPL(drbd_transport_unregister);
 
-/**
- * drbd_transport_show_classes() - list the transports that are loaded
- * @seq: where to
- *
- * Context: may sleep.
- */
+/* Print the names of the registered classes. */
 void drbd_transport_show_classes(struct seq_file *seq)
 {
 	const struct drbd_transport_class *class;
@@ -101,15 +88,7 @@ void drbd_transport_show_classes(struct seq_file *seq)
 }
 EXPORT_SYMBOL_GPL(drbd_transport_show_classes);
 
-/**
- * drbd_transport_choose() - name of the class that a connection gets
- * @name: option transport, may be empty
- * @balance: option load-balance-paths
- *
- * Source: spec/transport.md 2.2, vectors 16.10.
- *
- * Return: name of a class.
- */
+/* The class name that the options transport and load-balance-paths select. */
 const char *drbd_transport_choose(const char *name, bool balance)
 {
 	if (*name)
@@ -149,17 +128,17 @@ static void drbd_transport_control_timeout(struct timer_list *timer)
 }
 
 /**
- * drbd_transport_create() - make the transport of a connection
- * @name_of_class: see drbd_transport_choose(); loads the module when necessary
+ * drbd_transport_create() - create the transport of a connection
+ * @name_of_class: class name; its module is loaded if necessary
  * @engine: callbacks
- * @conf: first options
- * @resource: name of the resource, has to outlive the transport
- * @name: of the connection, has to outlive the transport
- * @owner: for the callbacks
+ * @conf: initial options
+ * @resource: resource name; must outlive the transport
+ * @name: connection name; must outlive the transport
+ * @owner: private data for the callbacks
  *
- * Context: may sleep.
- * Return: a transport without paths that is aborted until drbd_transport_rearm(),
- *	or an error pointer, -ENOENT when there is no such class.
+ * The transport has no paths, and is aborted until drbd_transport_rearm().
+ *
+ * Return: the transport or an ERR_PTR(); -ENOENT if there is no such class.
  */
 struct drbd_transport *drbd_transport_create(const char *name_of_class,
 					     const struct drbd_transport_engine *engine,
@@ -204,12 +183,7 @@ struct drbd_transport *drbd_transport_create(const char *name_of_class,
 }
 EXPORT_SYMBOL_GPL(drbd_transport_create);
 
-/**
- * drbd_transport_destroy() - free a transport
- * @t: a closed transport that nobody uses any more; its paths are removed
- *
- * Context: may sleep.
- */
+/* Remove the paths of a closed and unused transport, and free it. */
 void drbd_transport_destroy(struct drbd_transport *t)
 {
 	struct module *owner = t->class->owner;
@@ -228,8 +202,8 @@ void drbd_transport_destroy(struct drbd_transport *t)
 EXPORT_SYMBOL_GPL(drbd_transport_destroy);
 
 /*
- * Whoever has path_lock can keep a connection from coming back, which writes may
- * wait for. So none of them may wait for writes to free memory.
+ * A holder of path_lock can delay a reconnect that writeback waits for, so it
+ * must not start I/O to reclaim memory.
  */
 static unsigned int drbd_transport_lock_paths(struct drbd_transport *t)
 {
@@ -245,14 +219,7 @@ static void drbd_transport_unlock_paths(struct drbd_transport *t, unsigned int n
 	memalloc_noio_restore(noio);
 }
 
-/**
- * drbd_transport_set_conf() - change options
- * @t: the transport
- * @conf: new options; those of the transport stay as they are on error
- *
- * Context: may sleep.
- * Return: 0, or the error of the class.
- */
+/* Change the options. They stay unchanged if the class returns an error. */
 int drbd_transport_set_conf(struct drbd_transport *t, const struct drbd_transport_conf *conf)
 {
 	unsigned int noio;
@@ -267,18 +234,13 @@ int drbd_transport_set_conf(struct drbd_transport *t, const struct drbd_transpor
 }
 EXPORT_SYMBOL_GPL(drbd_transport_set_conf);
 
-/**
- * drbd_transport_timer_rearm() - for transports: something came on the control stream
- * @t: the transport
- *
- * Context: any but hard interrupts.
- */
+/* Restart the control stream timeout. Not for hardirq context. */
 void drbd_transport_timer_rearm(struct drbd_transport *t)
 {
 	long ticks;
 
 	spin_lock_bh(&t->timer_lock);
-	/* Inside, or an arrival could bring back the time from before a change. */
+	/* Read under the lock, or we could rearm with an outdated timeout. */
 	ticks = READ_ONCE(t->rcvtimeo[DRBD_CONTROL_STREAM]);
 	if (t->timer_on) {
 		if (ticks == MAX_SCHEDULE_TIMEOUT)
@@ -310,16 +272,16 @@ static void drbd_transport_timer_off(struct drbd_transport *t)
 }
 
 /**
- * drbd_transport_connect() - wait until both streams to the peer exist
+ * drbd_transport_connect() - wait until both streams are connected
  * @t: a closed transport
  *
- * On success %DRBD_TRANSPORT_RESOLVE is valid, and sends are possible. Nothing
- * of the control stream is delivered before drbd_transport_start().
+ * On success, %DRBD_TRANSPORT_RESOLVE is valid and sending is possible. The
+ * control stream is not delivered before drbd_transport_start().
  *
- * Context: receiver; sleeps without limit, until the abort.
- * Return: 0; -EAGAIN after drbd_transport_abort(); -EADDRNOTAVAIL when no path
- *	has a local address that exists; -EDESTADDRREQ when there is no path;
- *	other errors are fatal.
+ * Context: The receiver. Sleeps until connected or aborted.
+ * Return: 0; -EAGAIN after drbd_transport_abort(); -EADDRNOTAVAIL if no path's
+ * local address exists; -EDESTADDRREQ if there is no path. Other errors are
+ * fatal.
  */
 int drbd_transport_connect(struct drbd_transport *t)
 {
@@ -328,14 +290,10 @@ int drbd_transport_connect(struct drbd_transport *t)
 }
 EXPORT_SYMBOL_GPL(drbd_transport_connect);
 
-/**
- * drbd_transport_start() - let the control stream and its timer run
- * @t: a connected transport
- *
- * Delivers what has arrived meanwhile. This is not part of connect, so that the
- * engine can prepare for a new stream after it knows that there is one.
- *
- * Context: receiver; may sleep.
+/*
+ * Start delivering the control stream, including what has already arrived, and
+ * start its timer. Separate from connect, so that the engine can reset its
+ * state in between.
  */
 void drbd_transport_start(struct drbd_transport *t)
 {
@@ -345,15 +303,14 @@ void drbd_transport_start(struct drbd_transport *t)
 EXPORT_SYMBOL_GPL(drbd_transport_start);
 
 /**
- * drbd_transport_close() - take down both streams
+ * drbd_transport_close() - close both streams
  * @t: the transport, connected or not
- * @linger: how long the peer may get nothing more of what was sent, in ticks
+ * @linger: how long to wait, in jiffies, while unsent data makes no progress
  *
- * Afterwards there are no callbacks but those of the next connect. Senders that
- * wait get an error. Nothing is sent any more, not even again: the pages may belong
- * to others soon, who write something else to them.
+ * Waiting senders get an error. On return, there are no more callbacks and
+ * nothing is retransmitted, so pages sent by reference may be reused.
  *
- * Context: receiver; may sleep. The caller must not hold a send lock.
+ * Context: The receiver. May sleep. No send lock may be held.
  */
 void drbd_transport_close(struct drbd_transport *t, long linger)
 {
@@ -367,14 +324,9 @@ void drbd_transport_close(struct drbd_transport *t, long linger)
 }
 EXPORT_SYMBOL_GPL(drbd_transport_close);
 
-/**
- * drbd_transport_abort() - stop everything
- * @t: the transport
- *
- * What sleeps in connect, recv or send returns with an error soon, and nothing
- * works until drbd_transport_rearm(). Does not wait.
- *
- * Context: any.
+/*
+ * Make connect, recv and send fail, including calls in progress, until
+ * drbd_transport_rearm(). Does not wait. Any context.
  */
 void drbd_transport_abort(struct drbd_transport *t)
 {
@@ -383,32 +335,16 @@ void drbd_transport_abort(struct drbd_transport *t)
 }
 EXPORT_SYMBOL_GPL(drbd_transport_abort);
 
-/**
- * drbd_transport_rearm() - allow connections again
- * @t: a closed transport
- *
- * Context: any.
- */
+/* Allow a closed transport to connect again. Any context. */
 void drbd_transport_rearm(struct drbd_transport *t)
 {
 	clear_bit(DRBD_TRANSPORT_ABORTED, &t->flags);
 }
 EXPORT_SYMBOL_GPL(drbd_transport_rearm);
 
-/**
- * drbd_path_create() - make a path
- * @t: transport that it is for
- * @net: namespace
- * @my_addr: local address
- * @my_len: bytes of it
- * @peer_addr: address of the peer
- * @peer_len: bytes of it
- *
- * Whether the addresses collide with those of other paths is for the caller to
- * check.
- *
- * Context: may sleep.
- * Return: a path that the caller has the only reference to, or an error pointer.
+/*
+ * Allocate a path with one reference, or return an ERR_PTR(). The caller must
+ * check the addresses for conflicts with other paths.
  */
 struct drbd_path *drbd_path_create(struct drbd_transport *t, struct net *net,
 				   const void *my_addr, int my_len,
@@ -441,26 +377,13 @@ static void drbd_path_release(struct kref *kref)
 	kfree_rcu(path, rcu);
 }
 
-/**
- * drbd_path_put() - drop a reference to a path
- * @path: the path
- *
- * Context: any.
- */
 void drbd_path_put(struct drbd_path *path)
 {
 	kref_put(&path->kref, drbd_path_release);
 }
 EXPORT_SYMBOL_GPL(drbd_path_put);
 
-/**
- * drbd_transport_add_path() - add a path
- * @t: the transport
- * @path: from drbd_path_create(); its reference goes to the list
- *
- * Context: may sleep.
- * Return: 0, or the error of the class; the caller then keeps the path.
- */
+/* On success, the caller's reference passes to the transport. */
 int drbd_transport_add_path(struct drbd_transport *t, struct drbd_path *path)
 {
 	unsigned int noio;
@@ -475,14 +398,7 @@ int drbd_transport_add_path(struct drbd_transport *t, struct drbd_path *path)
 }
 EXPORT_SYMBOL_GPL(drbd_transport_add_path);
 
-/**
- * drbd_transport_remove_path() - remove a path
- * @t: the transport
- * @path: the path; needs a reference of the caller's to be used afterwards
- *
- * Context: may sleep.
- * Return: 0, or -EBUSY when the streams need it.
- */
+/* Drops the transport's reference. Fails with -EBUSY if the path is in use. */
 int drbd_transport_remove_path(struct drbd_transport *t, struct drbd_path *path)
 {
 	unsigned int noio;
@@ -501,13 +417,7 @@ int drbd_transport_remove_path(struct drbd_transport *t, struct drbd_path *path)
 }
 EXPORT_SYMBOL_GPL(drbd_transport_remove_path);
 
-/**
- * drbd_transport_set_established() - for transports: a path came or went
- * @path: the path
- * @established: whether it carries the streams now
- *
- * Context: path_lock is held.
- */
+/* Called by a transport when @path starts or stops carrying the streams. */
 void drbd_transport_set_established(struct drbd_path *path, bool established)
 {
 	struct drbd_transport *t = path->transport;
@@ -520,16 +430,10 @@ void drbd_transport_set_established(struct drbd_path *path, bool established)
 }
 EXPORT_SYMBOL_GPL(drbd_transport_set_established);
 
-/**
- * drbd_transport_set_rcvtimeo() - limit how long a stream is waited for
- * @t: the transport
- * @stream: which one
- * @ticks: %MAX_SCHEDULE_TIMEOUT for ever
- *
- * For the data stream it counts from the next recv on. For the control stream it
- * counts from now, and from each arrival.
- *
- * Context: any but hard interrupts; allowed in callbacks.
+/*
+ * Set the receive timeout in jiffies, or MAX_SCHEDULE_TIMEOUT. On the data
+ * stream it applies from the next recv; on the control stream it restarts now
+ * and with each arrival. Allowed in callbacks, but not in hardirq context.
  */
 void drbd_transport_set_rcvtimeo(struct drbd_transport *t, enum drbd_stream stream, long ticks)
 {

@@ -2,50 +2,43 @@
 /*
  * Transports: two ordered byte streams to one peer
  *
- * A connection of DRBD owns one transport. It has any number of paths, that is
- * pairs of a local and a remote address, and, once connected, two streams. The
- * data stream is pulled by one thread of the engine, the control stream is
- * pushed into the engine from where the network delivers it, so that an
- * ack costs no wake-up. There is no order between the streams.
+ * Each connection owns one transport. It has any number of paths (pairs of
+ * local and remote address) and, once connected, two streams. The receiver
+ * thread pulls the data stream. The control stream is pushed into the engine
+ * from the network's receive context, so that an ack costs no wakeup. There is
+ * no ordering between the streams.
  *
- * The life of a transport, as the engine drives it::
+ * Life cycle:
  *
- *	create
- *	  rearm > connect > start > (send, recv, ...) > close		any number of times
- *	destroy
+ *   create
+ *     rearm > connect > start > (send, recv, ...) > close    (repeatedly)
+ *   destroy
  *
  * Paths may be added and removed at any time after create.
  *
  * Contexts and locks:
+ * - Only the receiver calls connect, start, recv and close. They sleep.
+ * - send and hint are called with the stream's send lock held, by any task that
+ *   may sleep, and are not interrupted by signals.
+ * - abort may be called in any context. It makes connect, recv and send fail
+ *   until rearm. rearm only clears a flag, so the engine can call it under its
+ *   state lock, where it cannot undo the abort of a later state change.
+ * - set_rcvtimeo, get_rcvtimeo, stream_ok and stats work in softirq context.
+ * - Lock order: path_lock > data send lock > control send lock. The engine's
+ *   locks nest outside, except those taken by its callbacks (see &struct
+ *   drbd_transport_engine).
  *
- * * One thread, the receiver, calls connect, start, recv and close. Nobody else
- *   may call these at the same time. They sleep.
- * * send and hint are called with the send lock of the stream held, by any
- *   thread that may sleep; signals do not disturb them. The order of sends is
- *   the order on the stream.
- * * abort may be called in any context. It ends whatever sleeps in connect,
- *   recv or send, and makes all further calls fail until rearm. As rearm only
- *   clears a flag the engine can call it under the lock of its state, which
- *   keeps it from undoing an abort that came with a later state.
- * * set_rcvtimeo, get_rcvtimeo, stream_ok and stats may be called in softirq.
- * * Lock order: path_lock > send lock of the data stream > that of the control
- *   stream. The engine's own locks come before all of these, except for what
- *   its callbacks take (see &struct drbd_transport_engine).
- *
- * What other kinds of transports need of this interface:
- *
- * * lb-tcp: one call of send is one unit. What is copied (a header and all that
- *   belongs to it) is never split; an iterator of pages may be, between pages.
- *   Paths that come and go below a connection report through path_event.
- * * rdma: one call of send with at most %DRBD_UNIT_MAX bytes of copied data is
- *   one message, each page another. recv_pages() gives the engine pages that
- *   data already is in; the engine must not assume that it allocated them for a
- *   certain size. Hints are for sockets, and may be ignored.
- * * TLS: is up to a transport, between the first packets and publishing of the
- *   streams, within connect, as net/handshake wants a socket that nobody uses.
- *   Whether it is wanted is part of &struct drbd_transport_conf; a transport that
- *   cannot do it has to refuse that configuration. On a TLS socket the control
- *   stream is pushed by a work item, which the rules for control_data allow.
+ * Provisions for other transports:
+ * - Load balancing: each send call is one unit. A copied buffer (a header and
+ *   what belongs to it) is never split; pages may be split at page boundaries.
+ *   Paths that come and go are reported through path_event.
+ * - RDMA: a send of at most %DRBD_UNIT_MAX copied bytes is one message, and
+ *   each page another. recv_pages() may hand the engine pages that already hold
+ *   data, in any size. Hints may be ignored.
+ * - TLS: the handshake is part of connect, after the first packets and before
+ *   the streams are published, as net/handshake needs an unused socket. A
+ *   transport without TLS must reject a &struct drbd_transport_conf that asks
+ *   for it. With TLS, a work item delivers the control stream.
  */
 #ifndef DRBD_TRANSPORT_H
 #define DRBD_TRANSPORT_H
@@ -70,7 +63,7 @@ struct page;
 struct seq_file;
 struct drbd_transport;
 
-/* Copied data of one send: the buffers that some peers receive into. */
+/* Limit on copied data per send: the receive buffer size of some peers. */
 #define DRBD_UNIT_MAX	4096
 
 #define DRBD_TLS_NAME_SIZE	64
@@ -79,7 +72,7 @@ struct drbd_transport;
  * enum drbd_stream - the streams of a connection
  * @DRBD_DATA_STREAM: pulled by the receiver
  * @DRBD_CONTROL_STREAM: pushed into the engine
- * @DRBD_STREAMS: how many there are
+ * @DRBD_STREAMS: number of streams
  */
 enum drbd_stream {
 	DRBD_DATA_STREAM,
@@ -88,9 +81,9 @@ enum drbd_stream {
 };
 
 /**
- * enum drbd_control_event - what happened to the control stream
- * @DRBD_CONTROL_CLOSED: the peer closed it, or it broke; at most once per connect
- * @DRBD_CONTROL_TIMEOUT: nothing came for the time set with set_rcvtimeo
+ * enum drbd_control_event - events on the control stream
+ * @DRBD_CONTROL_CLOSED: closed by the peer or broken; at most once per connect
+ * @DRBD_CONTROL_TIMEOUT: nothing arrived within the receive timeout
  */
 enum drbd_control_event {
 	DRBD_CONTROL_CLOSED,
@@ -98,11 +91,11 @@ enum drbd_control_event {
 };
 
 /**
- * enum drbd_send_flags - how to send
- * @DRBD_SEND_MORE: more follows at once, do not hurry
- * @DRBD_SEND_ZEROCOPY: pages may be referenced after return; without it the
- *	caller may change them
- * @DRBD_SEND_NOWAIT: fail rather than wait for space
+ * enum drbd_send_flags - flags for drbd_transport_send()
+ * @DRBD_SEND_MORE: more data follows immediately
+ * @DRBD_SEND_ZEROCOPY: the pages may stay referenced after the call; without
+ *   this flag, the caller may modify them
+ * @DRBD_SEND_NOWAIT: fail rather than wait for buffer space
  */
 enum drbd_send_flags {
 	DRBD_SEND_MORE = 1,
@@ -111,11 +104,11 @@ enum drbd_send_flags {
 };
 
 /**
- * enum drbd_hint - what the engine knows about the traffic to come
- * @DRBD_HINT_CORK: collect what is sent
- * @DRBD_HINT_UNCORK: send what was collected
- * @DRBD_HINT_PUSH: send what was collected, stay corked
- * @DRBD_HINT_QUICKACK: acknowledge what was received, no answer follows soon
+ * enum drbd_hint - hints about upcoming traffic
+ * @DRBD_HINT_CORK: batch what is sent
+ * @DRBD_HINT_UNCORK: send the batch and stop batching
+ * @DRBD_HINT_PUSH: send the batch, but stay corked
+ * @DRBD_HINT_QUICKACK: ack received data now; no reply follows soon
  */
 enum drbd_hint {
 	DRBD_HINT_CORK,
@@ -125,20 +118,20 @@ enum drbd_hint {
 };
 
 /**
- * struct drbd_transport_conf - the options that transports use
- * @connect_int: seconds between attempts to connect, and that one may take
- * @ping_timeo: tenths of a second in which a peer that is alive answers
- * @sock_check_timeo: tenths of a second to wait before a fresh socket counts as
- *	established, 0 for @ping_timeo
- * @timeout: tenths of a second without progress until a send asks the engine
- *	whether it shall go on
- * @sndbuf_size: bytes, 0 for automatic tuning
- * @rcvbuf_size: bytes, 0 for automatic tuning
+ * struct drbd_transport_conf - transport options
+ * @connect_int: interval and timeout of connect attempts, in seconds
+ * @ping_timeo: time in which a live peer replies, in 0.1 s
+ * @sock_check_timeo: time a new socket must survive to count as established, in
+ *   0.1 s; 0 for @ping_timeo
+ * @timeout: time without send progress until
+ *   &drbd_transport_engine.send_timed_out is called, in 0.1 s
+ * @sndbuf_size: in bytes; 0 for autotuning
+ * @rcvbuf_size: in bytes; 0 for autotuning
  * @tls: encrypt both streams
- * @tls_keyring: serial of the keyring with the next two keys, or 0
+ * @tls_keyring: serial of the keyring that holds the following two keys, or 0
  * @tls_certificate: serial of the certificate, 0 for that of tlshd.conf
  * @tls_privkey: serial of the private key, 0 for that of tlshd.conf
- * @tls_peer_name: the name in the certificate of the peer
+ * @tls_peer_name: name expected in the peer's certificate
  */
 struct drbd_transport_conf {
 	u32 connect_int;
@@ -155,11 +148,11 @@ struct drbd_transport_conf {
 };
 
 /**
- * struct drbd_transport_stats - how full the buffers of the data stream are
- * @unread_received: bytes that came in and were not read
- * @unacked_send: bytes sent that the peer did not acknowledge
- * @send_buffer_size: bytes
- * @send_buffer_used: bytes
+ * struct drbd_transport_stats - buffer usage of a stream
+ * @unread_received: bytes received but not yet read
+ * @unacked_send: bytes sent but not yet acknowledged
+ * @send_buffer_size: in bytes
+ * @send_buffer_used: in bytes
  */
 struct drbd_transport_stats {
 	u32 unread_received;
@@ -168,27 +161,27 @@ struct drbd_transport_stats {
 	u32 send_buffer_used;
 };
 
-/* Bits of &drbd_path.flags; transports may use those from 16 on. */
+/* Bit numbers in &drbd_path.flags; 16 and up are private to the transport. */
 #define DRBD_PATH_ESTABLISHED	0
 #define DRBD_PATH_REMOVED	1
 
 /**
- * struct drbd_path - a way to the peer
- * @list: in the paths of the transport, for RCU readers as well
- * @kref: the list holds one until a grace period after removal
- * @rcu: frees the path
- * @transport: valid as long as the path is in the list, so for holders of
- *	path_lock, and for work that removal waits for
- * @net: namespace of the sockets; without a reference, the engine removes all
- *	paths when the namespace goes
+ * struct drbd_path - a pair of local and remote address
+ * @list: entry in &drbd_transport.paths
+ * @kref: reference count; the list holds one
+ * @rcu: for deferred freeing
+ * @transport: valid while the path is on the list: under path_lock, and in work
+ *   that its removal waits for
+ * @net: network namespace, not referenced; the engine removes the path when the
+ *   namespace exits
  * @flags: %DRBD_PATH_ESTABLISHED and %DRBD_PATH_REMOVED
  * @my_addr: local address
- * @peer_addr: address of the peer
- * @my_len: bytes of @my_addr
- * @peer_len: bytes of @peer_addr
+ * @peer_addr: remote address
+ * @my_len: size of @my_addr
+ * @peer_len: size of @peer_addr
  *
- * All but the flags is constant. A path is part of a larger structure of the
- * class of its transport.
+ * Only @flags changes after creation. Each transport class embeds this in a
+ * larger structure.
  */
 struct drbd_path {
 	struct list_head list;
@@ -204,20 +197,20 @@ struct drbd_path {
 };
 
 /**
- * struct drbd_transport_engine - what a transport asks of the engine
- * @control_data: takes the next piece of the control stream, of any size. One
- *	call at a time; bottom halves are disabled, in softirq or in a thread. The
- *	memory is the transport's. May call set_rcvtimeo and abort, but not send.
- * @control_event: something happened; contexts as for @control_data
- * @path_event: %DRBD_PATH_ESTABLISHED of a path changed; may sleep, is called
- *	with path_lock held
- * @send_timed_out: a send made no progress for as many times the time configured;
- *	true gives up. May sleep, is called with the send lock of the stream held.
- * @get_page: a page for received data, compound if it likes; more than the
- *	given number of bytes are not needed. May sleep to throttle.
- * @put_page: takes back one that was not passed on
- * @add_page: takes a page with received data, and its reference; sink is what
- *	the caller of recv_pages() passed. On error the page stays the caller's.
+ * struct drbd_transport_engine - callbacks from a transport into the engine
+ * @control_data: deliver the next chunk of the control stream, of any size.
+ *   Calls are serialized and have bottom halves disabled. The buffer belongs to
+ *   the transport. May call set_rcvtimeo and abort, but not send.
+ * @control_event: report an event; same context as @control_data
+ * @path_event: %DRBD_PATH_ESTABLISHED changed. Called under path_lock; may
+ *   sleep.
+ * @send_timed_out: a send has made no progress for the given number of
+ *   timeouts; returns true to give up. Called under the send lock; may sleep.
+ * @get_page: allocate a page, possibly compound, for up to the given number of
+ *   received bytes. May sleep.
+ * @put_page: free a page that was not passed to @add_page
+ * @add_page: pass a page of received data, and its reference, to the sink of
+ *   recv_pages(). On error, the caller keeps the page.
  */
 struct drbd_transport_engine {
 	void (*control_data)(struct drbd_transport *transport, const u8 *data, size_t len);
@@ -232,34 +225,34 @@ struct drbd_transport_engine {
 };
 
 /**
- * struct drbd_transport_class - a kind of transport
- * @name: as in the option of the same name; the module is drbd_transport_<name>
+ * struct drbd_transport_class - a transport implementation
+ * @name: value of the "transport" option; the module is drbd_transport_<name>
  * @owner: module
- * @transport_size: bytes of the structure that begins with &struct drbd_transport
- * @path_size: bytes of the structure that begins with &struct drbd_path
- * @list: for the registry
- * @init: prepares a transport that is zeroed but for the common part
- * @exit: undoes @init; the transport is closed, and has no paths
- * @init_path: prepares a path, cannot fail
+ * @transport_size: size of the structure that begins with &struct
+ *   drbd_transport
+ * @path_size: size of the structure that begins with &struct drbd_path
+ * @list: entry in the class registry
+ * @init: initialize a transport; all but the generic part is zeroed
+ * @exit: undo @init; the transport is closed and has no paths
+ * @init_path: initialize a path
  * @connect: see drbd_transport_connect()
  * @start: see drbd_transport_start()
- * @close: see drbd_transport_close(); path_lock is held. Takes both send locks to
- *	take the streams away, but not to free what they ran on: that may wait for
- *	memory that only a send can free.
- * @abort: wakes sleepers after the flag was set; any context
- * @add_path: a path is about to be listed; path_lock is held
- * @remove_path: a path has been taken off the list; path_lock is held. When it
- *	returns nothing of the transport uses the path any more, except with a
- *	reference of its own.
- * @may_remove_path: whether a path can be taken away now; path_lock is held
- * @set_conf: options are about to change; path_lock is held
+ * @close: see drbd_transport_close(); path_lock is held. Takes both send locks
+ *   to unpublish the streams, but frees them without: that may wait for memory
+ *   that only a send can free.
+ * @abort: wake all sleepers after the abort flag was set; any context
+ * @add_path: a path is about to be added; path_lock is held
+ * @remove_path: a path has been unlinked; path_lock is held. Afterwards the
+ *   transport may only use it with its own reference.
+ * @may_remove_path: can the path be removed now? path_lock is held
+ * @set_conf: the options are about to change; path_lock is held
  * @recv: see drbd_transport_recv()
  * @recv_pages: see drbd_transport_recv_pages()
  * @send: see drbd_transport_send()
  * @hint: see drbd_transport_hint()
  * @stream_ok: see drbd_transport_stream_ok()
  * @stats: see drbd_transport_stats(); the structure is zeroed
- * @show: tells debugfs about the transport; may sleep
+ * @show: print details for debugfs; may sleep
  */
 struct drbd_transport_class {
 	const char *name;
@@ -291,30 +284,29 @@ struct drbd_transport_class {
 	void (*show)(struct drbd_transport *transport, struct seq_file *m);
 };
 
-/* Bits of &drbd_transport.flags. */
+/* Bit numbers in &drbd_transport.flags */
 #define DRBD_TRANSPORT_ABORTED		0
 #define DRBD_TRANSPORT_CONGESTED	1
 #define DRBD_TRANSPORT_RESOLVE		2
 
 /**
- * struct drbd_transport - a connection's way to its peer
- * @class: what it is
+ * struct drbd_transport - the transport instance of a connection
+ * @class: its implementation
  * @engine: callbacks
- * @owner: the engine's connection, for its callbacks
- * @resource: name of the resource, for messages
- * @name: of the connection, for messages
+ * @owner: the engine's connection, for the callbacks
+ * @resource: resource name, for the log
+ * @name: connection name, for the log
  * @flags: %DRBD_TRANSPORT_ABORTED: see drbd_transport_abort();
- *	%DRBD_TRANSPORT_CONGESTED: the data stream is nearly full, for statistics;
- *	%DRBD_TRANSPORT_RESOLVE: set on exactly one of two connected nodes, valid
- *	after connect
- * @path_lock: guards @paths, @conf and what transports make of them
- * @paths: &drbd_path.list, readers without path_lock use RCU
- * @conf: written with path_lock held, single members may be read without
+ *   %DRBD_TRANSPORT_CONGESTED: the data send buffer is nearly full;
+ *   %DRBD_TRANSPORT_RESOLVE: set on exactly one of the two nodes after connect
+ * @path_lock: protects @paths, @conf and the state derived from them
+ * @paths: list of &struct drbd_path; also readable under RCU
+ * @conf: written under path_lock; single members may be read without it
  * @send_lock: one per stream
- * @rcvtimeo: ticks per stream, %MAX_SCHEDULE_TIMEOUT for none
- * @control_timer: runs while the control stream does
- * @timer_lock: guards @timer_on, and arming of the timer
- * @timer_on: the timer may be armed
+ * @rcvtimeo: receive timeout per stream, in jiffies, or %MAX_SCHEDULE_TIMEOUT
+ * @control_timer: receive timeout of the control stream
+ * @timer_lock: protects @timer_on and the arming of @control_timer
+ * @timer_on: @control_timer may be armed
  */
 struct drbd_transport {
 	const struct drbd_transport_class *class;
@@ -326,10 +318,10 @@ struct drbd_transport {
 	struct mutex path_lock; /* paths, options */
 	struct list_head paths;
 	struct drbd_transport_conf conf;
-	struct mutex send_lock[DRBD_STREAMS]; /* order of sends */
+	struct mutex send_lock[DRBD_STREAMS]; /* orders sends */
 	long rcvtimeo[DRBD_STREAMS];
 	struct timer_list control_timer;
-	spinlock_t timer_lock; /* arming of the timer */
+	spinlock_t timer_lock; /* protects timer_on */
 	bool timer_on;
 };
 
@@ -386,49 +378,26 @@ bool drbd_transport_stream_ok(struct drbd_transport *transport, enum drbd_stream
 void drbd_transport_stats(struct drbd_transport *transport, enum drbd_stream stream,
 			  struct drbd_transport_stats *stats);
 
-/**
- * drbd_transport_send_begin() - take the send lock of a stream
- * @transport: the transport
- * @stream: which one
- *
- * Whoever sends more than one piece holds it until the last one.
- */
+/* Take the send lock. Hold it across all pieces of a packet. */
 static inline void drbd_transport_send_begin(struct drbd_transport *transport,
 					     enum drbd_stream stream)
 {
 	mutex_lock(&transport->send_lock[stream]);
 }
 
-/**
- * drbd_transport_send_end() - release the send lock of a stream
- * @transport: the transport
- * @stream: which one
- */
 static inline void drbd_transport_send_end(struct drbd_transport *transport,
 					   enum drbd_stream stream)
 {
 	mutex_unlock(&transport->send_lock[stream]);
 }
 
-/**
- * drbd_transport_get_rcvtimeo() - how long a stream is waited for
- * @transport: the transport
- * @stream: which one
- *
- * Return: ticks, %MAX_SCHEDULE_TIMEOUT for ever.
- */
 static inline long drbd_transport_get_rcvtimeo(struct drbd_transport *transport,
 					       enum drbd_stream stream)
 {
 	return READ_ONCE(transport->rcvtimeo[stream]);
 }
 
-/**
- * drbd_transport_aborted() - whether the engine wants no more
- * @transport: the transport
- *
- * Return: true between drbd_transport_abort() and drbd_transport_rearm().
- */
+/* True between drbd_transport_abort() and drbd_transport_rearm(). */
 static inline bool drbd_transport_aborted(struct drbd_transport *transport)
 {
 	return test_bit(DRBD_TRANSPORT_ABORTED, &transport->flags);
