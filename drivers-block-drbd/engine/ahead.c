@@ -20,6 +20,8 @@ static u32 in_flight(struct drbd_connection *conn)
 	u32 sectors = conn->out.in_flight;
 	unsigned long i;
 
+	lockdep_assert_held(&conn->res->st.lock);
+
 	xa_for_each(&conn->peer_devices, i, pd)
 		sectors += pd->resync.in_flight;
 	return sectors;
@@ -42,6 +44,8 @@ void drbd_ahead_check(struct drbd_connection *conn, struct drbd_device *dev)
 	};
 	struct drbd_peer_device *pd = xa_load(&conn->peer_devices, dev->volume);
 	enum drbd_congested why;
+
+	lockdep_assert_held(&conn->res->st.lock);
 
 	if (now.policy == DRBD_CONGESTION_BLOCK || !pd || pd->congested)
 		return;
@@ -66,6 +70,8 @@ static bool take_congested(struct drbd_connection *conn)
 	unsigned long i;
 	bool any = false;
 
+	lockdep_assert_held(&conn->res->st.lock);
+
 	xa_for_each(&conn->peer_devices, i, pd) {
 		any |= pd->congested;
 		pd->congested = false;
@@ -77,6 +83,8 @@ void drbd_ahead_reset(struct drbd_connection *conn)
 {
 	struct drbd_peer_device *pd;
 	unsigned long i;
+
+	lockdep_assert_held(&conn->res->st.lock);
 
 	conn->out.congested = false;
 	take_congested(conn);
@@ -128,6 +136,8 @@ void drbd_ahead_over(struct drbd_connection *conn)
 	struct drbd_peer_device *pd;
 	unsigned long i;
 
+	lockdep_assert_held(&conn->res->st.lock);
+
 	xa_for_each(&conn->peer_devices, i, pd) {
 		struct drbd_state_pd *sp = drbd_states_pd(&conn->res->st, conn->node_id, i);
 		const struct drbd_ahead_exit at = {
@@ -150,6 +160,8 @@ bool drbd_ahead_tell(struct drbd_peer_device *pd, enum drbd_epoch_entry entry)
 	struct drbd_state_pd *sp = drbd_states_pd(&pd->dev->res->st, pd->conn->node_id,
 						  pd->dev->volume);
 
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	if (!pd->ahead && !(sp && sp->old.repl == DRBD_R_AHEAD))
 		return false;
 	return drbd_ahead_state_first(&pd->ahead, entry);
@@ -163,6 +175,8 @@ int drbd_ahead_ended(struct drbd_connection *conn)
 {
 	struct drbd_peer_device *pd;
 	unsigned long i;
+
+	lockdep_assert_held(&conn->res->st.lock);
 
 	xa_for_each(&conn->peer_devices, i, pd) {
 		struct drbd_state_pd *sp = drbd_states_pd(&conn->res->st, conn->node_id, i);

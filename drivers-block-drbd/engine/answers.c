@@ -151,6 +151,8 @@ static void deliver_barrier_ack(struct drbd_connection *conn,
 	u32 count = 0;
 	struct drbd_req *req;
 
+	lockdep_assert_held(&conn->res->st.lock);
+
 	res->walk = list_first_entry_or_null(&res->log, struct drbd_req, log);
 	while ((req = res->walk) && count < check->count) {
 		res->walk = list_is_last(&req->log, &res->log) ? NULL :

@@ -23,6 +23,8 @@ static void look_at_peers(struct drbd_device *dev, u64 *begun, u64 *two_primarie
 	struct drbd_connection *conn;
 	unsigned long node;
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	*begun = 0;
 	*two_primaries = 0;
 	xa_for_each(&dev->res->connections, node, conn) {
@@ -46,6 +48,8 @@ static noinline_for_stack int whom_to_ask(struct drbd_device *dev, bool *remind)
 	u64 begun, two_primaries;
 	int node;
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	drbd_volume_uuid_env(dev, &env);
 	look_at_peers(dev, &begun, &two_primaries);
 	node = drbd_uuid_silent_source(&env, begun);
@@ -67,6 +71,8 @@ void drbd_ask_later(struct drbd_device *dev)
 	struct drbd_states *st = &dev->res->st;
 	int d = drbd_states_dev(st, dev->volume);
 	bool remind;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	/* The caller may hold a reference to a deleted device. */
 	if (d < 0 || xa_load(&dev->res->devices, dev->volume) != dev)

@@ -343,6 +343,8 @@ static void take_uuids(struct drbd_device *dev)
 	const struct drbd_sb *sb = &dev->sb;
 	int i;
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	ids->current_uuid = sb->current_uuid;
 	ids->max_peers = sb->layout.bm_max_peers;
 	for (i = 0; i < DRBD_NODES; i++) {
@@ -365,6 +367,8 @@ static void note_degraded(struct drbd_device *dev)
 	struct drbd_connection *conn;
 	struct drbd_peer_device *pd;
 	unsigned long i;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	xa_for_each(&dev->res->connections, i, conn) {
 		pd = xa_load(&conn->peer_devices, dev->volume);

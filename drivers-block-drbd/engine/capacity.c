@@ -104,6 +104,8 @@ static void exchange_bitmap(struct resizing *z)
 	struct drbd_bm_walk walk;
 	bool more = true;
 
+	lockdep_assert_held(&z->backing->bitmap_io);
+
 	down_write(&dev->bm_size);
 	clear_tail(z);
 	spin_lock_irq(&dev->bm_lock);
@@ -146,6 +148,8 @@ static int move_metadata(struct resizing *z)
 	u64 sectors = dev->sb.effective_size;
 	bool blind = overlaps(z);
 	int err = 0;
+
+	lockdep_assert_held(&z->backing->bitmap_io);
 
 	mutex_lock(&backing->io);
 	backing->area = z->area;

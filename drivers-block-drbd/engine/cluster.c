@@ -71,6 +71,8 @@ static bool is_behind(struct drbd_device *dev)
 	struct drbd_connection *conn;
 	unsigned long node;
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	xa_for_each(&dev->res->connections, node, conn) {
 		struct drbd_peer_device *pd = xa_load(&conn->peer_devices, dev->volume);
 		int c = drbd_states_conn(st, node);
@@ -890,6 +892,8 @@ static void do_work(struct work_struct *work)
 
 void drbd_cluster_lost(struct drbd_resource *res, int node_id)
 {
+	lockdep_assert_held(&res->st.lock);
+
 	res->cluster.lost |= drbd_node_mask(node_id);
 	queue_work(drbd_twopc_wq, &res->cluster.work);
 }
@@ -1261,6 +1265,8 @@ static void do_empty(struct work_struct *work)
 /* Schedule an empty transaction to learn which nodes are still reachable. */
 void drbd_cluster_lost_peer(struct drbd_resource *res)
 {
+	lockdep_assert_held(&res->st.lock);
+
 	res->cluster.empty_due = true;
 	mod_delayed_work(drbd_wait_wq, &res->cluster.empty_work, 0);
 }
@@ -1268,6 +1274,8 @@ void drbd_cluster_lost_peer(struct drbd_resource *res)
 /* Schedule the empty transaction of a Primary that has regained data access. */
 void drbd_cluster_resume(struct drbd_resource *res)
 {
+	lockdep_assert_held(&res->st.lock);
+
 	res->cluster.resume_due = true;
 	mod_delayed_work(drbd_wait_wq, &res->cluster.empty_work, 0);
 }

@@ -150,6 +150,8 @@ int drbd_peer_devices_add(struct drbd_resource *res, struct drbd_connection *con
 	unsigned long i;
 	int err = 0;
 
+	lockdep_assert_held(&res->conf);
+
 	if (conn) {
 		xa_for_each(&res->devices, i, d)
 			err = err ?: add_peer_device(conn, d);
@@ -178,6 +180,8 @@ void drbd_peer_devices_del(struct drbd_resource *res, struct drbd_connection *co
 	struct drbd_connection *c;
 	struct drbd_peer_device *pd;
 	unsigned long i;
+
+	lockdep_assert_held(&res->conf);
 
 	if (conn) {
 		xa_for_each(&conn->peer_devices, i, pd)

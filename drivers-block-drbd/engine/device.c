@@ -126,6 +126,8 @@ static u32 promise(struct drbd_resource *res)
 {
 	const struct drbd_twopc *tp = &res->cluster.tp;
 
+	lockdep_assert_held(&res->st.lock);
+
 	return tp->state == DRBD_TWOPC_IDLE ? 0 : tp->msg.tid;
 }
 

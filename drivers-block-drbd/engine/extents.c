@@ -100,6 +100,8 @@ static int write_block(struct drbd_device *dev, const struct drbd_al_plan *plan)
 	u64 sector = backing->area.al;
 	int err;
 
+	lockdep_assert_held(&dev->backing->io);
+
 	sector += (u64)drbd_al_ring_block(&log->ring, plan->head.number) *
 		  (DRBD_MD_BLOCK_SIZE >> SECTOR_SHIFT);
 	spin_lock_irq(&dev->res->st.lock);
@@ -347,6 +349,8 @@ bool drbd_extents_try(struct drbd_device *dev, struct drbd_extents *ex, u64 sect
 {
 	struct drbd_actlog *log = &dev->actlog;
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	INIT_LIST_HEAD(&ex->entry);
 	drbd_al_range_init(&ex->range, sector, bytes);
 	if (!list_empty(&log->own) || ex->range.first != ex->range.last ||
@@ -366,6 +370,8 @@ void drbd_extents_wait(struct drbd_device *dev, struct drbd_extents *ex, bool pe
 {
 	struct drbd_actlog *log = &dev->actlog;
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	log->stats.misses++;
 	if (!peer)
 		log->wanted += count(ex);
@@ -380,6 +386,8 @@ void drbd_extents_wait(struct drbd_device *dev, struct drbd_extents *ex, bool pe
 bool drbd_extents_cancel(struct drbd_device *dev, struct drbd_extents *ex)
 {
 	struct drbd_actlog *log = &dev->actlog;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	if (ex->range.next > ex->range.last)
 		return false;
@@ -417,6 +425,8 @@ bool drbd_extents_put(struct drbd_device *dev, struct drbd_extents *ex)
 {
 	struct drbd_actlog *log = &dev->actlog;
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	if (!log->memory || ex->incarnation != log->incarnation ||
 	    drbd_al_put_range(&log->al, &ex->range) <= 0)
 		return false;
@@ -433,6 +443,8 @@ bool drbd_extents_active(struct drbd_device *dev, u64 sector, u32 bytes)
 	struct drbd_al_range range;
 	u32 extent;
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	if (!log->memory || drbd_al_range_init(&range, sector, bytes))
 		return false;
 	for (extent = range.first; extent <= range.last; extent++) {
@@ -446,6 +458,8 @@ bool drbd_extents_active(struct drbd_device *dev, u64 sector, u32 bytes)
 void drbd_bits_nodes(struct drbd_device *dev, s8 *slot_node)
 {
 	int node, slot;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	memset(slot_node, DRBD_NO_NODE, DRBD_NODES);
 	for (node = 0; node < DRBD_NODES; node++) {
@@ -499,6 +513,8 @@ bool drbd_bits_clear(struct drbd_device *dev, u32 slots, u64 sector, u32 bytes)
 	const struct drbd_bm_range none = {};
 	struct drbd_bm_changed changed = {};
 	unsigned long irq;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	spin_lock_irqsave(&dev->bm_lock, irq);
 	if (dev->bm.layout.pages)
@@ -559,6 +575,8 @@ void drbd_bits_spared(struct drbd_device *dev, u64 nodes)
 {
 	unsigned long mask = nodes;
 	int node;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	for_each_set_bit(node, &mask, DRBD_NODES) {
 		if (dev->uuids.slots[node].uuid)

@@ -20,6 +20,8 @@ static bool look(struct drbd_connection *conn, struct drbd_fence_conn *fc)
 	int c = drbd_states_conn(&res->st, conn->node_id);
 	unsigned int d;
 
+	lockdep_assert_held(&conn->res->st.lock);
+
 	if (c < 0)
 		return false;
 	*fc = (struct drbd_fence_conn) {
@@ -44,6 +46,8 @@ static bool shaking_hands(struct drbd_connection *conn)
 	const struct drbd_state *s = &conn->res->st.s;
 	int c = drbd_states_conn(&conn->res->st, conn->node_id);
 	unsigned int d;
+
+	lockdep_assert_held(&conn->res->st.lock);
 
 	for (d = 0; c >= 0 && d < s->ndev; d++) {
 		if (drbd_state_pd(s, d, c)->handshake_running)
@@ -78,6 +82,8 @@ static enum drbd_disk propose(struct drbd_connection *conn, const struct drbd_fe
 	int c = drbd_states_conn(&conn->res->st, conn->node_id);
 	enum drbd_disk best = DRBD_D_DISKLESS;
 	unsigned int d;
+
+	lockdep_assert_held(&conn->res->st.lock);
 
 	for (d = 0; d < s->ndev; d++) {
 		struct drbd_state_pd *pd = drbd_state_pd(s, d, c);

@@ -25,6 +25,8 @@ static int choose_peers(struct drbd_device *dev, bool shortcut, u64 *all, u64 *d
 	int d = drbd_states_dev(&dev->res->st, dev->volume);
 	unsigned int c;
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	*all = 0;
 	*diskful = 0;
 	for (c = 0; d >= 0 && c < s->nconn; c++) {
@@ -50,6 +52,8 @@ static void begin_generation(struct drbd_device *dev, const u64 *random, bool cl
 	struct drbd_connection *conn;
 	struct drbd_uuid_env env;
 	unsigned long i;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	drbd_volume_uuid_env(dev, &env);
 	drbd_uuid_admin_generation(&dev->uuids, &env, 0, random);

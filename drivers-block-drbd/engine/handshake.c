@@ -187,6 +187,8 @@ void drbd_handshake_consider(struct drbd_resource *res, int node_id)
 	struct drbd_peer_device *pd;
 	unsigned long i;
 
+	lockdep_assert_held(&res->st.lock);
+
 	if (!conn)
 		return;
 	xa_for_each(&conn->peer_devices, i, pd)
@@ -200,6 +202,8 @@ void drbd_handshake_attaches(struct drbd_resource *res)
 	struct drbd_connection *conn;
 	struct drbd_peer_device *pd;
 	unsigned long node, volume;
+
+	lockdep_assert_held(&res->st.lock);
 
 	xa_for_each(&res->connections, node, conn) {
 		xa_for_each(&conn->peer_devices, volume, pd) {
@@ -219,6 +223,8 @@ void drbd_handshake_attaches(struct drbd_resource *res)
 void drbd_handshake_modify(struct drbd_resource *res, int node_id)
 {
 	struct drbd_connection *conn = xa_load(&res->connections, node_id);
+
+	lockdep_assert_held(&res->st.lock);
 
 	if (conn)
 		commit_connect(conn);
@@ -547,6 +553,8 @@ bool drbd_handshake_refuses_attach(struct drbd_peer_device *pd)
 enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd, struct drbd_handshake *h)
 {
 	struct drbd_decision d;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	setup(pd, h);
 	drbd_uuid_compare(&h->c, &d);
@@ -1119,6 +1127,8 @@ static int preference(struct drbd_peer_device *pd, struct drbd_handshake *h,
 	enum drbd_disk disk = st->s.dev[drbd_states_dev(st, pd->dev->volume)].old.disk;
 	struct drbd_decision d;
 
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	if (!sp || !pd->uuids_valid || sp->old.repl < DRBD_R_ESTABLISHED ||
 	    sp->old.disk != DRBD_D_UP_TO_DATE)
 		return -1;
@@ -1138,6 +1148,8 @@ static struct drbd_peer_device *best_source(struct drbd_device *dev, struct drbd
 	struct drbd_connection *conn;
 	enum drbd_strategy with;
 	unsigned long i;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	xa_for_each(&dev->res->connections, i, conn) {
 		pd = xa_load(&conn->peer_devices, dev->volume);

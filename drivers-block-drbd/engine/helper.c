@@ -133,6 +133,8 @@ static u64 clean_nodes(struct drbd_device *dev)
 	u64 nodes = 0;
 	int i;
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	for (i = 0; i < DRBD_NODES; i++) {
 		if (dev->uuids.slots[i].flags & DRBD_MDF_NODE_EXISTS && !dev->uuids.slots[i].uuid)
 			nodes |= drbd_node_mask(i);

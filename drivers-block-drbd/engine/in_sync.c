@@ -32,6 +32,8 @@ static void add_note(struct drbd_device *dev, int node, const struct drbd_in_syn
 {
 	struct note *note = kmalloc_obj(*note, GFP_ATOMIC | __GFP_NOWARN);
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	if (!note)
 		return;
 	note->node = node;
@@ -74,6 +76,8 @@ static u64 nodes_in_sync(struct drbd_device *dev, int node, const struct drbd_in
 	int d = drbd_states_dev(&dev->res->st, dev->volume);
 	u64 uuid = resolved_uuid(dev), nodes;
 	unsigned int c;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	if (d >= 0)
 		now.disk = s->dev[d].old.disk;
@@ -241,6 +245,8 @@ int drbd_in_sync_got(struct drbd_connection *conn, int volume,
 	s8 slot_node[DRBD_NODES];
 	bool changed;
 	u32 slots;
+
+	lockdep_assert_held(&conn->res->st.lock);
 
 	sp = drbd_states_pd(&conn->res->st, conn->node_id, volume);
 	if (!dev || !sp)

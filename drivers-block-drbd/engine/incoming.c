@@ -81,6 +81,8 @@ void drbd_incoming_pages_done(struct drbd_connection *conn, u32 bytes)
 	struct drbd_incoming *in = &conn->in;
 	bool full = in->pages >= conn->conf.max_buffers;
 
+	lockdep_assert_held(&conn->res->st.lock);
+
 	in->pages -= pages_of(bytes);
 	if (full)
 		wake_up_all(&conn->res->st.wait);
@@ -89,6 +91,8 @@ void drbd_incoming_pages_done(struct drbd_connection *conn, u32 bytes)
 /* The device may be freed as soon as the state lock is dropped. */
 void drbd_device_request_done(struct drbd_device *dev)
 {
+	lockdep_assert_held(&dev->res->st.lock);
+
 	if (!--dev->requests)
 		wake_up_all(&dev->res->st.wait);
 }

@@ -45,6 +45,8 @@ bool drbd_interval_blocked(struct drbd_device *dev, struct drbd_interval *iv)
 {
 	struct drbd_interval *old;
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	iv->waiting = false;
 	for (old = tree_iter_first(&dev->intervals, iv->first, iv->last); old;
 	     old = tree_iter_next(old, iv->first, iv->last)) {
@@ -73,6 +75,8 @@ bool drbd_interval_blocked(struct drbd_device *dev, struct drbd_interval *iv)
 void drbd_interval_watch(struct drbd_device *dev, struct drbd_interval *iv)
 {
 	struct drbd_interval *old;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	iv->st.flags |= DRBD_INTERVAL_SUBMITTED;
 	for (old = tree_iter_first(&dev->intervals, iv->first, iv->last); old;

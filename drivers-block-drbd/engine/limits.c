@@ -37,6 +37,8 @@ static void limits_of_peer(const struct drbd_peer_device *pd, struct drbd_limits
 	bool told = conn->out.up && pd->sizes_valid;
 	u32 features = conn->link.features;
 
+	lockdep_assert_held(&pd->conn->res->st.lock);
+
 	*peer = (struct drbd_limits_peer) {
 		.considered = told,
 		.connected = told || cstate == DRBD_C_CONNECTED,

@@ -90,6 +90,8 @@ static void look(struct drbd_connection *conn, struct drbd_net_link *link)
 	int c = drbd_states_conn(&conn->res->st, conn->node_id);
 	unsigned int d;
 
+	lockdep_assert_held(&conn->res->st.lock);
+
 	*link = (struct drbd_net_link) {};
 	if (c < 0 || s->conn[c].old.cstate < DRBD_C_CONNECTED)
 		return;

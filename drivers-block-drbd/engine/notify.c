@@ -148,6 +148,8 @@ void drbd_snapshot_fill(struct drbd_resource *res, const struct drbd_state *s,
 {
 	unsigned int c, d;
 
+	lockdep_assert_held(&res->st.lock);
+
 	rcu_read_lock();
 	drbd_fill_resource(res, s, when, &snap->resource);
 	for (c = 0; c < s->nconn; c++) {

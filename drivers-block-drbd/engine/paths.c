@@ -55,6 +55,8 @@ static int drbd_path_check(const struct drbd_path_ends *ends,
 	unsigned long i;
 	int rv = DRBD_NO_ERROR;
 
+	lockdep_assert_held(&drbd_resources_mutex);
+
 	rcu_read_lock();
 	list_for_each_entry(other, &drbd_resources, link) {
 		xa_for_each(&other->connections, i, conn) {

@@ -123,6 +123,8 @@ void drbd_peer_ack_lost(struct drbd_resource *res, int node)
 {
 	struct drbd_req *req;
 
+	lockdep_assert_held(&res->st.lock);
+
 	res->peer_ack_sent &= ~drbd_node_mask(node);
 	list_for_each_entry(req, &res->peer_acks, entry)
 		req->ack.sent &= ~drbd_node_mask(node);
@@ -131,6 +133,8 @@ void drbd_peer_ack_lost(struct drbd_resource *res, int node)
 /* Send peer acks for uncompleted writes if peers are waiting for them. */
 void drbd_peer_ack_held(struct drbd_resource *res)
 {
+	lockdep_assert_held(&res->st.lock);
+
 	if (drbd_flush_waits(&res->flush_rounds, res->covered) || held_write_due(res))
 		drbd_send_peer_ack(res);
 }
@@ -147,6 +151,8 @@ void drbd_delay_peer_ack(struct drbd_resource *res)
 	struct delayed_work *work = &res->peer_ack_work;
 	unsigned long delay = msecs_to_jiffies(res->opts.peer_ack_delay);
 	unsigned long due = jiffies + delay;
+
+	lockdep_assert_held(&res->st.lock);
 
 	if (delayed_work_pending(work) &&
 	    (!timer_pending(&work->timer) || READ_ONCE(work->timer.expires) == due))

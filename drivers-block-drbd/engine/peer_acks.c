@@ -84,6 +84,8 @@ void drbd_reply_queue(struct drbd_connection *conn, struct drbd_peer_reply *repl
 {
 	bool data = drbd_wire_packet(reply->number)->stream & DRBD_WIRE_DATA;
 
+	lockdep_assert_held(&conn->res->st.lock);
+
 	if (reply->pd)
 		reply->pd->dev->requests++;
 	if (data ? drbd_sender_queue(conn, &reply->job) : drbd_acks_queue(conn, &reply->job)) {
@@ -186,6 +188,8 @@ int drbd_incoming_flush(struct drbd_connection *conn)
 
 struct drbd_incoming_epoch *drbd_incoming_epoch(struct drbd_connection *conn, u32 serial)
 {
+	lockdep_assert_held(&conn->res->st.lock);
+
 	return &conn->in.epochs[serial % DRBD_INCOMING_EPOCHS];
 }
 
@@ -211,6 +215,8 @@ bool drbd_epochs_finish(struct drbd_connection *conn)
 	enum drbd_write_order order = conn->res->write_order;
 	struct drbd_incoming *in = &conn->in;
 
+	lockdep_assert_held(&conn->res->st.lock);
+
 	for (;;) {
 		struct drbd_incoming_epoch *epoch = drbd_incoming_epoch(conn, in->first);
 
@@ -229,6 +235,8 @@ void drbd_epochs_reset(struct drbd_connection *conn)
 {
 	struct drbd_incoming *in = &conn->in;
 	unsigned int i;
+
+	lockdep_assert_held(&conn->res->st.lock);
 
 	for (i = 0; i < DRBD_INCOMING_EPOCHS; i++) {
 		if (in->epochs[i].reply)
@@ -328,6 +336,8 @@ static bool has_room(struct drbd_connection *conn, struct drbd_device *dev, u32 
 		.used = dev->actlog.al.used, .is_oldest = !in->has_oldest,
 	};
 
+	lockdep_assert_held(&conn->res->st.lock);
+
 	epoch.size++;
 	return drbd_epoch_headroom(&room, &epoch, confirm);
 }
@@ -336,6 +346,8 @@ static bool has_room(struct drbd_connection *conn, struct drbd_device *dev, u32 
 static void confirm_stable(struct drbd_connection *conn, struct drbd_peer_reply *reply, u32 count)
 {
 	struct drbd_incoming *in = &conn->in;
+
+	lockdep_assert_held(&conn->res->st.lock);
 
 	reply->body.confirm.oldest_block_id = in->oldest;
 	reply->body.confirm.youngest_block_id = in->youngest;
@@ -436,6 +448,8 @@ static void compare_left_out(struct drbd_device *dev, u64 nodes)
 	int d = drbd_states_dev(&dev->res->st, dev->volume), node;
 	unsigned long left_out = d < 0 ? 0 : drbd_state_compared(&dev->res->st.s, d) & ~nodes;
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	for_each_set_bit(node, &left_out, DRBD_NODES) {
 		struct drbd_connection *conn = xa_load(&dev->res->connections, node);
 		struct drbd_peer_device *pd;
@@ -487,6 +501,8 @@ static void settle(struct drbd_peer_req *req, bool acked, u64 nodes, struct targ
 	struct drbd_peer_ack_plan plan;
 	s8 slot_node[DRBD_NODES];
 	int node;
+
+	lockdep_assert_held(&req->pd->dev->res->st.lock);
 
 	if (targets->dev != dev) {
 		*targets = (struct targets) { dev, sync_targets(dev->res, dev->volume) };
@@ -546,6 +562,8 @@ void drbd_incoming_forget(struct drbd_connection *conn)
 	struct drbd_peer_req *req, *next;
 	struct targets targets = {};
 
+	lockdep_assert_held(&conn->res->st.lock);
+
 	list_for_each_entry_safe(req, next, &conn->in.order, order) {
 		if (req->r.stage != DRBD_PEER_REQ_WAIT_PEER_ACK)
 			continue;
@@ -565,6 +583,8 @@ void drbd_peer_writes_oos(struct drbd_resource *res, int node, int volume)
 	struct drbd_peer_req *req;
 	struct targets targets = {};
 
+	lockdep_assert_held(&res->st.lock);
+
 	if (!conn)
 		return;
 	list_for_each_entry(req, &conn->in.order, order) {
@@ -582,6 +602,8 @@ void drbd_peer_writes_replaced(struct drbd_device *dev, u64 sector, u32 bytes)
 	struct drbd_connection *conn;
 	struct drbd_peer_req *req;
 	unsigned long node;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	xa_for_each(&dev->res->connections, node, conn) {
 		list_for_each_entry(req, &conn->in.order, order) {

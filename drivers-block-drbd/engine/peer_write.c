@@ -540,6 +540,8 @@ static bool collides(struct drbd_peer_req *req)
 	struct drbd_device *dev = req->pd->dev;
 	struct drbd_interval *iv = NULL;
 
+	lockdep_assert_held(&req->pd->dev->res->st.lock);
+
 	if (!conn->conf.two_primaries)
 		return false;
 	if (drbd_conn_is_84(conn)) {
@@ -589,6 +591,8 @@ static bool accept(struct drbd_peer_req *req, struct drbd_peer_write *write,
 	struct drbd_peer_device *pd = req->pd;
 	struct drbd_incoming *in = &pd->conn->in;
 	u32 fx;
+
+	lockdep_assert_held(&req->pd->dev->res->st.lock);
 
 	trace_drbd_peer_request_receive(pd, req->opf, req->iv.id, req->sector, req->bytes);
 	pd->dev->requests++;
@@ -834,6 +838,8 @@ void drbd_incoming_up(struct drbd_connection *conn)
 static void cancel_waiting(struct drbd_connection *conn, struct bio_list *gone)
 {
 	struct drbd_peer_req *req, *next;
+
+	lockdep_assert_held(&conn->res->st.lock);
 
 	list_for_each_entry_safe(req, next, &conn->in.order, order) {
 		if (req->r.flags & DRBD_PEER_REQ_RECV_ACKED)

@@ -446,6 +446,8 @@ static int got_protocol(struct drbd_connection *conn, const struct drbd_packet *
 /* Adopt algorithms that the peer changed while Connected. */
 static int adopt_algs(struct drbd_connection *conn, const struct drbd_wire_sync_param *w)
 {
+	lockdep_assert_held(&conn->res->conf);
+
 	if (!strcmp(conn->conf.verify_alg, w->verify_alg) &&
 	    !strcmp(conn->conf.csums_alg, w->csums_alg))
 		return 0;

@@ -59,6 +59,8 @@ struct drbd_state_dev *drbd_req_state(struct drbd_device *dev)
 {
 	int d = drbd_states_dev(&dev->res->st, dev->volume);
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	return d < 0 ? NULL : &dev->res->st.s.dev[d];
 }
 
@@ -67,17 +69,23 @@ bool drbd_req_error_io(struct drbd_device *dev)
 {
 	int d = drbd_states_dev(&dev->res->st, dev->volume);
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	return d < 0 || drbd_state_error_io(&dev->res->st.s, d, DRBD_OLD);
 }
 
 bool drbd_req_suspended(struct drbd_device *dev)
 {
+	lockdep_assert_held(&dev->res->st.lock);
+
 	return drbd_state_suspended(&dev->res->st.s, DRBD_OLD);
 }
 
 enum drbd_disk drbd_req_disk(struct drbd_device *dev)
 {
 	struct drbd_state_dev *sd = drbd_req_state(dev);
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	return sd ? sd->old.disk : DRBD_D_DISKLESS;
 }
@@ -93,12 +101,16 @@ bool drbd_req_held(struct drbd_device *dev, u32 epoch)
 		.io_error = dev->res->opts.on_no_quorum == DRBD_NO_DATA_IO_ERROR,
 	};
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	return drbd_diskless_hold(&dev->exposed, &opts, epoch);
 }
 
 /* Restart waiting bios and requests, if there are any. */
 void drbd_req_let_in(struct drbd_device *dev)
 {
+	lockdep_assert_held(&dev->res->st.lock);
+
 	if (!bio_list_empty(&dev->waiting) || !list_empty(&dev->ready))
 		drbd_submit_kick(dev);
 }
@@ -106,6 +118,8 @@ void drbd_req_let_in(struct drbd_device *dev)
 void drbd_req_uncount(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
+
+	lockdep_assert_held(&req->dev->res->st.lock);
 
 	if (!req->counted)
 		return;
@@ -122,6 +136,8 @@ void drbd_req_uncount(struct drbd_req *req)
 void drbd_req_end_master(struct drbd_req *req, blk_status_t status)
 {
 	struct drbd_device *dev = req->dev;
+
+	lockdep_assert_held(&req->dev->res->st.lock);
 
 	trace_drbd_request_complete(req, blk_status_to_errno(status));
 	req->master->bi_status = status;
@@ -279,6 +295,8 @@ void drbd_req_free(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
 
+	lockdep_assert_held(&req->dev->res->st.lock);
+
 	if (!hlist_unhashed(&req->hash))
 		hash_del(&req->hash);
 	if (req->table != req->few)
@@ -432,6 +450,8 @@ void drbd_req_event(struct drbd_req *req, enum drbd_request_event event, int nod
 /* Start a local read. It involves no peer, so it bypasses the transfer log. */
 void drbd_req_read_begin(struct drbd_req *req)
 {
+	lockdep_assert_held(&req->dev->res->st.lock);
+
 	note(req, drbd_request_read_here(&req->r), DRBD_NO_NODE);
 }
 
@@ -444,6 +464,8 @@ struct bio *drbd_req_read_end(struct drbd_req *req)
 {
 	const struct drbd_request_verdict verdict = conditions(req->dev);
 	struct bio *master = req->master;
+
+	lockdep_assert_held(&req->dev->res->st.lock);
 
 	if (!drbd_request_read_is_over(&req->r, &verdict))
 		return NULL;
@@ -479,6 +501,8 @@ void drbd_req_hold_pages(struct drbd_req *req, bool hold)
 	struct bio_vec bv;
 	unsigned int i;
 
+	lockdep_assert_held(&req->dev->res->st.lock);
+
 	for (i = 0; i < req->segments; i++)
 		all.bi_size += req->table[i].bv_len;
 	/* Decide once: the page type may change before the put. */
@@ -509,6 +533,8 @@ static bool can_abort(const struct drbd_req *req)
 static struct drbd_req *at_disk(struct drbd_device *dev, unsigned int bucket)
 {
 	struct drbd_req *req;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	hlist_for_each_entry(req, &dev->res->requests[bucket], hash) {
 		if (req->dev == dev && req->r.state & DRBD_REQ_LOCAL_PENDING &&
@@ -546,6 +572,8 @@ void drbd_req_abort(struct drbd_device *dev)
 void drbd_req_walk(struct drbd_resource *res, enum drbd_request_event event, int node)
 {
 	struct drbd_req *req;
+
+	lockdep_assert_held(&res->st.lock);
 
 	res->walk = list_first_entry_or_null(&res->log, struct drbd_req, log);
 	while ((req = res->walk)) {
@@ -635,6 +663,8 @@ static bool all_written(struct drbd_device *dev)
 	u64 stale = drbd_state_stale_peers(&st->s, drbd_states_dev(st, dev->volume));
 	struct drbd_req *req;
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	list_for_each_entry(req, &dev->res->writes, writes) {
 		if (req->dev == dev && !drbd_request_durable(&req->r, stale))
 			return false;
@@ -652,6 +682,8 @@ void drbd_req_confirm(struct drbd_device *dev)
 	u64 peers = 0;
 	struct drbd_state_dev *sd = drbd_req_state(dev);
 	bool quorum;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	if (!dev->exposed.unconfirmed || !sd)
 		return;
@@ -674,6 +706,8 @@ void drbd_req_published(struct drbd_resource *res)
 	struct drbd_connection *conn;
 	struct drbd_device *dev;
 	unsigned long i;
+
+	lockdep_assert_held(&res->st.lock);
 
 	rcu_read_lock();
 	drbd_for_each_connection_rcu(res, i, conn) {

@@ -37,6 +37,8 @@ static void peer_sizes(struct drbd_device *dev, struct drbd_size_peer *peers)
 	struct drbd_peer_device *pd;
 	unsigned long i;
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	for (i = 0; i < DRBD_NODES; i++)
 		peers[i].seen = dev->uuids.slots[i].flags & DRBD_MDF_PEER_DEVICE_SEEN;
 	xa_for_each(&dev->res->connections, i, conn) {
@@ -52,6 +54,8 @@ static void peer_sizes(struct drbd_device *dev, struct drbd_size_peer *peers)
 /* Peers other than @with may lack the data in the new area. */
 static void note_growth(struct drbd_device *dev, int with)
 {
+	lockdep_assert_held(&dev->res->st.lock);
+
 	dev->synced |= with == DRBD_NO_NODE ? ~0ULL : ~drbd_node_mask(with);
 }
 
@@ -82,6 +86,8 @@ static void start_resync(struct drbd_peer_device *pd, bool target)
 	int d = drbd_states_dev(&pd->dev->res->st, pd->dev->volume);
 	struct drbd_state_pd *sp = drbd_states_pd(&pd->dev->res->st, pd->conn->node_id,
 						  pd->dev->volume);
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	if (!sp || sp->old.repl != DRBD_R_ESTABLISHED || sp->old.disk < DRBD_D_INCONSISTENT ||
 	    s->dev[d].old.disk < DRBD_D_INCONSISTENT)
@@ -577,6 +583,8 @@ void drbd_volume_wait_size(struct drbd_device *dev, u64 sector, u32 bytes)
 /* Build the two-phase commit request for a resize. */
 void drbd_resize_ask(const struct drbd_resize_request *r, struct drbd_twopc_request *req)
 {
+	lockdep_assert_held(&r->dev->res->st.lock);
+
 	req->resize = true;
 	req->volume = r->dev->volume;
 	req->user_size = r->user_size;
@@ -682,6 +690,8 @@ static void note_sizes(struct drbd_device *dev, u64 size, u64 user_size)
 	struct drbd_connection *conn;
 	unsigned long i;
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	dev->disk_conf.disk_size = user_size;
 	xa_for_each(&dev->res->connections, i, conn) {
 		pd = xa_load(&conn->peer_devices, dev->volume);
@@ -700,6 +710,8 @@ static void start_resyncs(struct drbd_device *dev, const struct drbd_twopc_apply
 	struct drbd_connection *conn;
 	enum drbd_twopc_resync with;
 	unsigned long i;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	note_growth(dev, DRBD_NO_NODE);
 	xa_for_each(&dev->res->connections, i, conn) {
@@ -754,6 +766,8 @@ static unsigned int describe(struct drbd_device *dev, struct drbd_resize *resize
 	const struct drbd_state *s = &dev->res->st.s;
 	int d = drbd_states_dev(&dev->res->st, dev->volume);
 	unsigned int c;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	resize->disk = d < 0 ? DRBD_D_DISKLESS : s->dev[d].old.disk;
 	resize->primary = s->old.role == DRBD_ROLE_PRIMARY;

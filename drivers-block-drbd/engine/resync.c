@@ -44,6 +44,8 @@ void drbd_resync_progress(struct drbd_peer_device *pd, u64 left)
 {
 	struct drbd_resync *r = &pd->resync;
 
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	if (!drbd_progress_note(&r->progress, left, drbd_resync_now_ms()))
 		return;
 	r->news = true;
@@ -55,6 +57,8 @@ void drbd_resync_kick(struct drbd_peer_device *pd, unsigned int ms)
 {
 	struct drbd_resync *r = &pd->resync;
 	unsigned long due = jiffies + msecs_to_jiffies(ms);
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	if (!pd->conn->out.up || r->gone)
 		return;
@@ -68,6 +72,8 @@ static enum drbd_repl repl_of(struct drbd_peer_device *pd)
 {
 	struct drbd_state_pd *sp = drbd_states_pd(&pd->dev->res->st, pd->conn->node_id,
 						  pd->dev->volume);
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	return sp && pd->conn->out.up ? sp->old.repl : DRBD_R_OFF;
 }
@@ -331,6 +337,8 @@ void drbd_resync_fill(struct drbd_peer_device *pd, struct drbd_peer_device_state
 	struct drbd_progress_report report;
 	u64 left;
 
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	if (to->repl < DRBD_R_SYNC_SOURCE || to->repl > DRBD_R_PAUSED_SYNC_T)
 		return;
 	left = drbd_progress_left(&r->progress, drbd_volume_out_of_sync(pd->dev,
@@ -461,6 +469,8 @@ void drbd_resync_now(struct drbd_states *st, const struct drbd_effect *e)
 {
 	struct drbd_resource *res = drbd_states_resource(st);
 	struct drbd_peer_device *pd = pd_of(res, e);
+
+	lockdep_assert_held(&st->lock);
 
 	switch (e->kind) {
 	case DRBD_DO_FLUSH_ROUND:
@@ -723,6 +733,8 @@ int drbd_resync_packet(struct drbd_connection *conn, struct drbd_peer_device *pd
 
 static int of_request(struct drbd_peer_device *pd, u32 number, const struct drbd_wire_block *b)
 {
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	switch (number) {
 	case DRBD_P_RS_WRITE_ACK:
 		return drbd_rs_got_ack(pd, DRBD_RS_GOT_ACK, b);

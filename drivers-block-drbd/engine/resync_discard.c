@@ -103,6 +103,8 @@ static void submit(struct drbd_resync *r, struct drbd_rs *first, const struct dr
 	struct drbd_rs *rs = first;
 	u32 n;
 
+	lockdep_assert_held(&first->pd->dev->res->st.lock);
+
 	for (n = 0; n < merge->nr; n++, rs = list_next_entry(rs, entry)) {
 		rs->held = false;
 		r->held--;
@@ -168,6 +170,8 @@ static void merge_up_to(struct drbd_peer_device *pd, const struct drbd_rs *cut)
 /* Submit the held discards that cannot grow any further. */
 void drbd_rs_merge(struct drbd_peer_device *pd)
 {
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	merge_up_to(pd, NULL);
 }
 

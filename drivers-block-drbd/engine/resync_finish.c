@@ -24,12 +24,16 @@
 
 static struct drbd_state_pd *state_of(struct drbd_peer_device *pd)
 {
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	return drbd_states_pd(&pd->dev->res->st, pd->conn->node_id, pd->dev->volume);
 }
 
 static noinline_for_stack bool source_lags(struct drbd_peer_device *pd)
 {
 	struct drbd_uuid_env env;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	drbd_volume_uuid_env(pd->dev, &env);
 	return drbd_uuid_lags(&env, pd->conn->node_id);
@@ -43,6 +47,8 @@ static bool outcome(struct drbd_peer_device *pd, bool flushing, struct drbd_resy
 	struct drbd_resync *r = &pd->resync;
 	const struct drbd_state_pd *sp = state_of(pd);
 	int d = drbd_states_dev(st, dev->volume);
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	if (!sp || d < 0 || !pd->conn->out.up)
 		return false;
@@ -83,6 +89,8 @@ static void take_uuids(struct drbd_peer_device *pd, const struct drbd_resync_res
 	struct drbd_device *dev = pd->dev;
 	struct drbd_uuid_env env;
 
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	drbd_volume_uuid_env(dev, &env);
 	dev->md_dirty = true;
 	dev->synced &= ~drbd_node_mask(pd->conn->node_id);
@@ -97,6 +105,8 @@ static void end_paused(struct drbd_device *dev, int d)
 {
 	struct drbd_states *st = &dev->res->st;
 	unsigned int c;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	for (c = 0; c < st->s.nconn; c++) {
 		struct drbd_state_pd *sp = drbd_state_pd(&st->s, d, c);
@@ -117,6 +127,8 @@ static noinline_for_stack void judge_peers(struct drbd_device *dev, int d, u64 o
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_uuid_env env;
 	unsigned int c;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	drbd_volume_uuid_env(dev, &env);
 	for (c = 0; c < st->s.nconn; c++) {
@@ -212,6 +224,8 @@ static bool change(struct drbd_peer_device *pd, u64 outdated, struct drbd_resync
 /* Are there writes that we still lack, or may lack? */
 static bool waits(struct drbd_peer_device *pd)
 {
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	return drbd_flush_pending(&pd->dev->res->flush) ||
 	       (!pd->resync.progress.failed && drbd_volume_out_of_sync(pd->dev, pd->conn->node_id));
 }

@@ -33,6 +33,8 @@ static u64 unserved(struct drbd_resource *res, const struct drbd_effect *e)
 
 void drbd_flush_effect(struct drbd_resource *res, const struct drbd_effect *e)
 {
+	lockdep_assert_held(&res->st.lock);
+
 	switch (e->kind) {
 	case DRBD_DO_FLUSH_ROUND:
 		/* An answer to this round also covers earlier ones. */
@@ -121,6 +123,8 @@ static void queue_ack(struct drbd_connection *conn, int primary, u64 sequence)
 {
 	struct drbd_flush_out *out = &conn->flush;
 
+	lockdep_assert_held(&conn->res->st.lock);
+
 	out->ack_sequence[primary] = sequence;
 	out->ack_due |= drbd_node_mask(primary);
 	out->ack.run = send_acks;
@@ -131,6 +135,8 @@ static void queue_ack(struct drbd_connection *conn, int primary, u64 sequence)
 static void queue_forward(struct drbd_connection *conn, int target, u64 sequence)
 {
 	struct drbd_flush_out *out = &conn->flush;
+
+	lockdep_assert_held(&conn->res->st.lock);
 
 	out->forward_sequence[target] = sequence;
 	out->forward_due |= drbd_node_mask(target);
@@ -148,6 +154,8 @@ static bool is_awaited(struct drbd_resource *res, int node)
 	int c = drbd_states_conn(&res->st, node);
 	unsigned int d;
 
+	lockdep_assert_held(&res->st.lock);
+
 	for (d = 0; c >= 0 && d < s->ndev; d++) {
 		if (drbd_state_pd(s, d, c)->new.repl == DRBD_R_WF_BITMAP_S)
 			return true;
@@ -161,6 +169,8 @@ static void answer(struct drbd_resource *res)
 	unsigned long node;
 	int target;
 	u64 due;
+
+	lockdep_assert_held(&res->st.lock);
 
 	xa_for_each(&res->connections, node, conn) {
 		if (drbd_flush_hold(&res->flush_rounds, node, is_awaited(res, node),
@@ -196,6 +206,8 @@ static u64 connected(struct drbd_resource *res)
 	unsigned int c;
 	u64 nodes = 0;
 
+	lockdep_assert_held(&res->st.lock);
+
 	for (c = 0; c < s->nconn; c++) {
 		if (s->conn[c].old.cstate == DRBD_C_CONNECTED &&
 		    s->conn[c].protocol >= PROTO_FLUSH)
@@ -210,6 +222,8 @@ void drbd_resync_published(struct drbd_resource *res)
 	u64 nodes = connected(res);
 	struct drbd_connection *conn;
 	unsigned long node;
+
+	lockdep_assert_held(&res->st.lock);
 
 	xa_for_each(&res->connections, node, conn) {
 		if (conn->flush.came || !(nodes & drbd_node_mask(node)))
@@ -251,6 +265,8 @@ static u64 shaking_hands(struct drbd_resource *res)
 	unsigned int c;
 	u64 nodes = 0;
 
+	lockdep_assert_held(&res->st.lock);
+
 	for (c = 0; s->ndev && c < s->nconn; c++) {
 		if (s->conn[c].old.cstate == DRBD_C_CONNECTING &&
 		    drbd_state_pd(s, 0, c)->handshake_running)
@@ -268,6 +284,8 @@ int drbd_flush_forward_got(struct drbd_connection *conn, const struct drbd_wire_
 	struct drbd_resource *res = conn->res;
 	struct drbd_connection *target;
 
+	lockdep_assert_held(&conn->res->st.lock);
+
 	if (!drbd_flush_forwards(flush->node_id, res->node_id, connected(res) | shaking_hands(res)))
 		return 0;
 	target = xa_load(&res->connections, flush->node_id);
@@ -279,6 +297,8 @@ int drbd_flush_forward_got(struct drbd_connection *conn, const struct drbd_wire_
 void drbd_flush_down(struct drbd_connection *conn)
 {
 	struct drbd_resource *res = conn->res;
+
+	lockdep_assert_held(&conn->res->st.lock);
 
 	drbd_flush_lost(&res->flush, conn->node_id, true);
 	drbd_flush_gone(&res->flush_rounds, conn->node_id);

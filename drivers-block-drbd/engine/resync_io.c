@@ -92,6 +92,8 @@ static struct list_head *list_of(struct drbd_peer_device *pd, enum drbd_interval
 void drbd_rs_add(struct drbd_rs *rs, struct drbd_peer_device *pd, enum drbd_interval_kind kind,
 		 u64 sector, u32 bytes, u64 id)
 {
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	rs->pd = pd;
 	rs->bytes = bytes;
 	rs->refs = 1;
@@ -105,6 +107,8 @@ void drbd_rs_add(struct drbd_rs *rs, struct drbd_peer_device *pd, enum drbd_inte
 /* Account whether @rs waits for the peer, for the statistics. */
 void drbd_rs_set_pending(struct drbd_rs *rs, bool pending)
 {
+	lockdep_assert_held(&rs->pd->dev->res->st.lock);
+
 	rs->pd->resync.pending += pending - rs->pending;
 	rs->pending = pending;
 }
@@ -150,6 +154,8 @@ struct drbd_rs *drbd_rs_find(struct drbd_peer_device *pd, enum drbd_interval_kin
 /* Call @run from a workqueue, with a reference that it must drop. */
 void drbd_rs_work(struct drbd_rs *rs, void (*run)(struct drbd_rs *rs))
 {
+	lockdep_assert_held(&rs->pd->dev->res->st.lock);
+
 	rs->refs++;
 	rs->run = run;
 	queue_work(wq, &rs->work);
@@ -178,6 +184,8 @@ static void feed_starved(struct drbd_peer_device *pd)
  */
 void drbd_rs_get_pages(struct drbd_rs *rs, void (*run)(struct drbd_rs *rs))
 {
+	lockdep_assert_held(&rs->pd->dev->res->st.lock);
+
 	rs->refs++;
 	rs->run = run;
 	list_add_tail(&rs->starved, &rs->pd->resync.starved);
@@ -195,6 +203,8 @@ void drbd_rs_put_pages(struct drbd_rs *rs)
 /* Does the peer have more requests here than any resync or verify needs? */
 bool drbd_rs_too_many(struct drbd_peer_device *pd)
 {
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	return pd->resync.requests >
 	       EXTRA_REQUESTS + 2 * pd->conn->conf.max_buffers * (PAGE_SIZE / SZ_4K);
 }
@@ -220,6 +230,8 @@ static int send_ack(struct drbd_connection *conn, struct drbd_job *job, bool can
 /* Queue the control stream reply @number for @rs. */
 void drbd_rs_ack(struct drbd_rs *rs, u16 number)
 {
+	lockdep_assert_held(&rs->pd->dev->res->st.lock);
+
 	rs->number = number;
 	rs->job.run = send_ack;
 	if (drbd_acks_queue(rs->pd->conn, &rs->job))
@@ -281,6 +293,8 @@ bool drbd_rs_throttled(struct drbd_peer_device *pd)
 	bool verify = r->verify.running;
 	u8 shift = dev->bm.layout.shift;
 	u64 left;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	if (!pd->conf.c_min_rate || !shift)
 		return false;
@@ -367,6 +381,8 @@ bool drbd_rs_take_dagtag(struct drbd_peer_device *pd, struct drbd_resync_dagtag 
 	int source = drbd_states_conn(&res->st, pd->conn->node_id);
 	unsigned int c;
 
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	if (device >= 0 && source >= 0 &&
 	    drbd_state_source_follows(s, device, source, DRBD_OLD))
 		own = drbd_dagtag_to_flush(&res->dagtag);
@@ -391,6 +407,8 @@ bool drbd_rs_dagtag_waits(struct drbd_resource *res, const struct drbd_resync_da
 {
 	struct drbd_connection *conn = NULL;
 	int c = drbd_states_conn(&res->st, want->node);
+
+	lockdep_assert_held(&res->st.lock);
 
 	if (c >= 0 && res->st.s.conn[c].old.cstate == DRBD_C_CONNECTED)
 		conn = xa_load(&res->connections, want->node);

@@ -354,6 +354,8 @@ static int source_event(struct drbd_rs *rs, enum drbd_rs_event event)
 	struct drbd_rs_source ctx = source_ctx(rs);
 	int actions = drbd_rs_source_event(&rs->r, event, &ctx);
 
+	lockdep_assert_held(&rs->pd->dev->res->st.lock);
+
 	if (actions > 0)
 		act(rs, actions);
 	return actions;
@@ -414,6 +416,8 @@ int drbd_rs_got_ack(struct drbd_peer_device *pd, enum drbd_rs_event event,
 	struct drbd_rs *rs = drbd_rs_find(pd, DRBD_INTERVAL_RESYNC_READ, b->sector, b->blksize,
 					  id);
 
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	if (rs && source_event(rs, event) >= 0)
 		return 0;
 	drbd_err(pd, "ack for sector %llu, which was not sent\n", b->sector);
@@ -422,6 +426,8 @@ int drbd_rs_got_ack(struct drbd_peer_device *pd, enum drbd_rs_event event,
 
 static void unpark(struct drbd_rs *rs, bool lost)
 {
+	lockdep_assert_held(&rs->pd->dev->res->st.lock);
+
 	list_del_init(&rs->parked);
 	if (rs->iv.st.kind == DRBD_INTERVAL_VERIFY)
 		drbd_ov_unparked(rs, lost);
@@ -438,6 +444,8 @@ void drbd_resync_dagtag(struct drbd_resource *res, int node)
 	struct drbd_rs *rs, *next;
 	LIST_HEAD(free);
 
+	lockdep_assert_held(&res->st.lock);
+
 	list_for_each_entry_safe(rs, next, &res->parked, parked) {
 		if (rs->want.node == node && !drbd_rs_dagtag_waits(res, &rs->want))
 			list_move_tail(&rs->parked, &free);
@@ -451,6 +459,8 @@ void drbd_rs_dagtag_lost(struct drbd_resource *res, int node)
 {
 	struct drbd_rs *rs, *next;
 	LIST_HEAD(free);
+
+	lockdep_assert_held(&res->st.lock);
 
 	list_for_each_entry_safe(rs, next, &res->parked, parked) {
 		if (rs->want.node == node)

@@ -75,6 +75,8 @@ static bool other_target(struct drbd_peer_device *pd)
 	int d = drbd_states_dev(st, pd->dev->volume);
 	unsigned int c;
 
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
 		if (st->s.conn[c].node_id != pd->conn->node_id &&
 		    drbd_repl_is_target(drbd_state_pd(&st->s, d, c)->old.repl))
@@ -104,6 +106,8 @@ static enum drbd_repl first_state(struct drbd_peer_device *pd, bool target, bool
 	struct drbd_resync_first first;
 	struct drbd_uuid_env env;
 
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	drbd_volume_uuid_env(dev, &env);
 	first = (struct drbd_resync_first) {
 		.target = target,
@@ -125,6 +129,8 @@ static bool use_csums(struct drbd_peer_device *pd)
 	const struct drbd_state_pd *sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
 	int d = drbd_states_dev(st, pd->dev->volume);
 
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	return drbd_resync_use_csums(pd->conn->link.version, conf->csums_alg[0],
 				     conf->csums_after_crash_only,
 				     st->s.dev[d].old.crashed_primary,
@@ -140,6 +146,8 @@ static void forget_targets(struct drbd_device *dev)
 	struct drbd_connection *conn;
 	struct drbd_peer_device *pd;
 	unsigned long i;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	rcu_read_lock();
 	xa_for_each(&dev->res->connections, i, conn) {
@@ -157,6 +165,8 @@ static void became_target(struct drbd_peer_device *pd, u32 flags)
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_resync *r = &pd->resync;
 	struct drbd_uuid_env env;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	forget_targets(dev);
 	r->unstable |= !!(flags & DRBD_START_UNSTABLE);
@@ -199,6 +209,8 @@ static enum drbd_resync_start_step next_step(struct drbd_peer_device *pd)
 		.no_disk = !sp ||
 			   min(res->st.s.dev[d].old.disk, sp->old.disk) < DRBD_D_INCONSISTENT,
 	};
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	return drbd_resync_start_step(&at);
 }
@@ -301,6 +313,8 @@ void drbd_resync_direct(struct drbd_peer_device *pd, bool target, unsigned int m
 {
 	struct drbd_resync *r = &pd->resync;
 
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	r->todo |= DRBD_RESYNC_START;
 	r->start_target = target;
 	r->start_direct = true;
@@ -311,6 +325,8 @@ void drbd_resync_direct(struct drbd_peer_device *pd, bool target, unsigned int m
 
 static bool postponed(struct drbd_peer_device *pd, enum drbd_repl repl)
 {
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	/* A peer that has already started need not wait for us. */
 	const struct drbd_resync_due due = {
 		.from_ahead = repl == DRBD_R_AHEAD,
@@ -330,6 +346,8 @@ static enum drbd_resync_start_step due_step(struct drbd_peer_device *pd)
 	enum drbd_resync_start_step step = next_step(pd);
 	struct drbd_resync *r = &pd->resync;
 	const struct drbd_state_pd *sp;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	if (step == DRBD_START_IGNORE)
 		return step;

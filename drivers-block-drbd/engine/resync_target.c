@@ -236,6 +236,8 @@ void drbd_rs_schedule(struct drbd_peer_device *pd, unsigned int ms)
 	struct drbd_resync *r = &pd->resync;
 	unsigned long due = jiffies + msecs_to_jiffies(ms);
 
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	if (time_before(due, r->turn_due))
 		r->turn_due = due;
 	drbd_resync_kick(pd, ms);
@@ -251,6 +253,8 @@ void drbd_rs_answered(struct drbd_rs *rs)
 	struct drbd_resync *r = &pd->resync;
 	struct drbd_resync_early early;
 	int delay;
+
+	lockdep_assert_held(&rs->pd->dev->res->st.lock);
 
 	drbd_rs_uncount(rs);
 	r->answered += rs->bytes >> SECTOR_SHIFT;
@@ -394,6 +398,8 @@ static int target_event(struct drbd_rs *rs, enum drbd_rs_event event)
 	struct drbd_rs_target ctx = target_ctx(rs);
 	int actions = drbd_rs_target_event(&rs->r, event, &ctx);
 
+	lockdep_assert_held(&rs->pd->dev->res->st.lock);
+
 	if (actions > 0)
 		act(rs, actions);
 	return actions;
@@ -421,6 +427,8 @@ void drbd_rs_cancel_waiting(struct drbd_peer_device *pd)
 	struct drbd_rs *rs;
 	LIST_HEAD(todo);
 
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	list_splice_init(&pd->resync.targets, &todo);
 	while ((rs = list_first_entry_or_null(&todo, struct drbd_rs, entry))) {
 		list_move_tail(&rs->entry, &pd->resync.targets);
@@ -434,6 +442,8 @@ void drbd_rs_cancel_waiting(struct drbd_peer_device *pd)
 void drbd_rs_forget(struct drbd_peer_device *pd)
 {
 	struct drbd_rs *rs, *next;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	list_for_each_entry_safe(rs, next, &pd->resync.targets, entry) {
 		if (!rs->over)
@@ -562,6 +572,8 @@ int drbd_rs_got_answer(struct drbd_peer_device *pd, enum drbd_rs_event event,
 {
 	struct drbd_rs *rs = drbd_rs_find(pd, DRBD_INTERVAL_RESYNC_WRITE, b->sector, b->blksize,
 					  id_of(pd, b->block_id));
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	if (!answerable(rs) || target_event(rs, event) < 0)
 		return abandoned_84(pd) ? 0 : unexpected(pd, "answer", b->sector);
@@ -796,6 +808,8 @@ static bool being_filled(struct drbd_device *dev)
 	struct drbd_states *st = &dev->res->st;
 	int d = drbd_states_dev(st, dev->volume);
 	unsigned int c;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
 		if (drbd_state_pd(&st->s, d, c)->old.repl == DRBD_R_STARTING_SYNC_T)

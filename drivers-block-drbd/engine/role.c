@@ -407,6 +407,8 @@ enum drbd_rv drbd_promote_for_open(struct drbd_resource *res, int *refused_by)
 {
 	struct drbd_role_change role = { .primary = true };
 
+	lockdep_assert_held(&res->open);
+
 	return set_role_auto(res, &role, refused_by);
 }
 
@@ -420,6 +422,8 @@ void drbd_demote_unused(struct drbd_resource *res)
 	sigset_t all, old;
 	enum drbd_rv rv;
 	int refused_by;
+
+	lockdep_assert_held(&res->open);
 
 	sigfillset(&all);
 	sigprocmask(SIG_SETMASK, &all, &old);

@@ -161,6 +161,8 @@ static u64 position(struct drbd_connection *conn)
 {
 	struct drbd_req *req = next_queued(conn);
 
+	lockdep_assert_held(&conn->res->st.lock);
+
 	if (!req)
 		return conn->res->dagtag.now;
 	list_for_each_entry_from(req, &conn->res->log, log) {
@@ -175,6 +177,8 @@ static u64 position(struct drbd_connection *conn)
 static bool has_more(struct drbd_connection *conn, const struct drbd_req *req)
 {
 	u16 ready = DRBD_LEG_QUEUED | DRBD_LEG_READY;
+
+	lockdep_assert_held(&conn->res->st.lock);
 
 	if (!conn->conf.tcp_cork || list_is_last(&req->log, &conn->res->log))
 		return false;
@@ -191,6 +195,8 @@ static bool take_entry(struct drbd_connection *conn, struct entry *e)
 	struct drbd_device *dev;
 	u16 leg;
 	int d;
+
+	lockdep_assert_held(&conn->res->st.lock);
 
 	if (!req || !(req->r.leg[conn->node_id] & DRBD_LEG_READY))
 		return false;
@@ -509,6 +515,8 @@ bool drbd_acks_add(struct drbd_connection *conn, struct drbd_job *job)
 
 void drbd_acks_kick(struct drbd_connection *conn)
 {
+	lockdep_assert_held(&conn->res->st.lock);
+
 	if (conn->out.up && !list_empty(&conn->out.acks))
 		queue_work(drbd_ack_wq, &conn->out.ack_work);
 }
@@ -532,6 +540,8 @@ void drbd_acks_throttle(struct drbd_connection *conn)
 
 void drbd_sender_kick(struct drbd_connection *conn)
 {
+	lockdep_assert_held(&conn->res->st.lock);
+
 	if (conn->out.up)
 		kthread_queue_work(conn->out.sender, &conn->out.work);
 }
@@ -540,6 +550,8 @@ void drbd_senders_kick(struct drbd_resource *res)
 {
 	struct drbd_connection *conn;
 	unsigned long i;
+
+	lockdep_assert_held(&res->st.lock);
 
 	rcu_read_lock();
 	drbd_for_each_connection_rcu(res, i, conn)
@@ -560,6 +572,8 @@ void drbd_senders_barrier(struct drbd_device *dev)
 	struct drbd_resource *res = dev->res;
 	unsigned long now = jiffies, i;
 	struct drbd_connection *conn;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	rcu_read_lock();
 	drbd_for_each_connection_rcu(res, i, conn) {

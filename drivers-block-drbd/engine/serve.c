@@ -74,6 +74,8 @@ static void served(struct serve *s)
 	struct drbd_incoming *in = &pd->conn->in;
 	struct serve *next;
 
+	lockdep_assert_held(&s->pd->dev->res->st.lock);
+
 	pd->in.unacked--;
 	in->read_pages -= DIV_ROUND_UP(s->bytes, PAGE_SIZE);
 	while (in->read_pages < pd->conn->conf.max_buffers && !list_empty(&in->starved)) {

@@ -244,6 +244,8 @@ static void get_slots(const struct drbd_device *dev, struct drbd_bm_slots *slots
 {
 	int i;
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	slots->self = dev->res->node_id;
 	slots->nr = dev->bm.layout.slots;
 	for (i = 0; i < DRBD_NODES; i++) {
@@ -256,6 +258,8 @@ static void get_slots(const struct drbd_device *dev, struct drbd_bm_slots *slots
 static void set_flags(struct drbd_device *dev, int node, u32 flags)
 {
 	int d = drbd_states_dev(&dev->res->st, dev->volume);
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	dev->uuids.slots[node].flags = flags;
 	if (d >= 0)

@@ -169,6 +169,8 @@ struct drbd_state_pd *drbd_states_pd(const struct drbd_states *st, int node_id, 
 {
 	int c = drbd_states_conn(st, node_id), d = drbd_states_dev(st, volume);
 
+	lockdep_assert_held(&st->lock);
+
 	return c < 0 || d < 0 ? NULL : drbd_state_pd(&st->s, d, c);
 }
 
@@ -261,6 +263,8 @@ static void init_pd(struct drbd_state_pd *pd)
 void drbd_states_restore_outdated(struct drbd_states *st, unsigned int d, unsigned int c)
 {
 	struct drbd_state_pd *pd = drbd_state_pd(&st->s, d, c);
+
+	lockdep_assert_held(&st->lock);
 
 	if (pd->new.repl == DRBD_R_OFF && pd->new.disk == DRBD_D_UNKNOWN &&
 	    st->s.dev[d].slot_flags[st->s.conn[c].node_id] & DRBD_MDF_PEER_OUTDATED)

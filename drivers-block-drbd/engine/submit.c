@@ -49,6 +49,8 @@ void drbd_submit_exit(void)
 
 void drbd_submit_kick(struct drbd_device *dev)
 {
+	lockdep_assert_held(&dev->res->st.lock);
+
 	queue_work(wq, &dev->ready_work);
 }
 
@@ -431,6 +433,8 @@ static bool begin_write(struct drbd_req *req)
 	const struct drbd_gate gate = look_at_gate(dev, true);
 	struct bio *local = req->local;
 
+	lockdep_assert_held(&req->dev->res->st.lock);
+
 	/* Don't submit to a failed or detaching disk. */
 	if (drbd_req_disk(dev) < DRBD_D_INCONSISTENT) {
 		req->local = NULL;
@@ -523,6 +527,8 @@ static void unblocked(struct drbd_interval *iv)
 /* Returns false if the write has to wait for an overlapping request. */
 static bool claim_interval(struct drbd_req *req)
 {
+	lockdep_assert_held(&req->dev->res->st.lock);
+
 	drbd_interval_insert(req->dev, &req->iv);
 	return !drbd_interval_blocked(req->dev, &req->iv);
 }
@@ -530,6 +536,8 @@ static bool claim_interval(struct drbd_req *req)
 /* Drop the local bio of an unstarted request if the disk is going away. */
 static void spare_disk(struct drbd_req *req)
 {
+	lockdep_assert_held(&req->dev->res->st.lock);
+
 	if (!req->local || drbd_req_disk(req->dev) >= DRBD_D_INCONSISTENT)
 		return;
 	drop_local(req->dev, req->local);
@@ -580,6 +588,8 @@ static bool prepare_write(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
 
+	lockdep_assert_held(&req->dev->res->st.lock);
+
 	if (!req->r.size)
 		return true;
 	/* Without a bitmap every resync is a full one: no activity log. */
@@ -601,6 +611,8 @@ static bool readable(struct drbd_req *req)
 	s8 slot_node[DRBD_NODES];
 	int i;
 
+	lockdep_assert_held(&req->dev->res->st.lock);
+
 	if (!req->local)
 		return false;
 	/* The bits then only describe what peers lack. */
@@ -619,6 +631,8 @@ static int candidate(struct drbd_device *dev, u64 *left)
 	struct drbd_read_peers peers = {};
 	struct drbd_connection *conn;
 	unsigned long i;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	rcu_read_lock();
 	drbd_for_each_connection_rcu(dev->res, i, conn) {
@@ -651,6 +665,8 @@ static bool begin_read(struct drbd_req *req)
 	struct drbd_connection *conn;
 	u64 left = dev->read_left;
 	int peer = DRBD_NO_NODE;
+
+	lockdep_assert_held(&req->dev->res->st.lock);
 
 	if (!choice.local || choice.policy != DRBD_READ_PREFER_LOCAL)
 		peer = candidate(dev, &left);

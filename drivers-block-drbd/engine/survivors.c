@@ -329,6 +329,8 @@ void drbd_survivor_synced(struct drbd_peer_device *pd)
 	struct drbd_peer_device *other;
 	unsigned long i;
 
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	if (!pd->catches_up)
 		return;
 	pd->catches_up = false;

@@ -15,6 +15,8 @@ static struct drbd_req *oldest(struct drbd_connection *conn, bool pending)
 {
 	struct drbd_req *req;
 
+	lockdep_assert_held(&conn->res->st.lock);
+
 	list_for_each_entry(req, &conn->res->log, log) {
 		u16 leg = req->r.leg[conn->node_id];
 
@@ -58,6 +60,8 @@ static enum drbd_timeout look(struct drbd_connection *conn, int *volume)
 		.barrier = conn->out.barrier_sent,
 		.pending = req,
 	};
+
+	lockdep_assert_held(&conn->res->st.lock);
 
 	if (!req)
 		req = oldest(conn, false);
@@ -106,6 +110,8 @@ static u64 oldest_at_disk(struct drbd_device *dev)
 	struct drbd_req *req;
 	u64 begun = 0;
 	int bucket;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	hash_for_each(dev->res->requests, bucket, req, hash) {
 		if (req->dev == dev && req->r.state & DRBD_REQ_LOCAL_PENDING &&

@@ -13,6 +13,8 @@ struct drbd_req *drbd_log_write_behind(struct drbd_req *req)
 {
 	struct drbd_resource *res = req->dev->res;
 
+	lockdep_assert_held(&req->dev->res->st.lock);
+
 	if (list_empty(&req->writes) || list_is_last(&req->writes, &res->writes))
 		return NULL;
 	return list_next_entry(req, writes);
@@ -22,6 +24,8 @@ void drbd_log_append(struct drbd_req *req)
 {
 	struct drbd_resource *res = req->dev->res;
 	struct drbd_req *last = NULL;
+
+	lockdep_assert_held(&req->dev->res->st.lock);
 
 	if (!list_empty(&res->writes))
 		last = list_last_entry(&res->writes, struct drbd_req, writes);
@@ -35,6 +39,8 @@ void drbd_log_append(struct drbd_req *req)
 
 struct drbd_req *drbd_log_next(struct drbd_req *req)
 {
+	lockdep_assert_held(&req->dev->res->st.lock);
+
 	return list_is_last(&req->log, &req->dev->res->log) ? NULL : list_next_entry(req, log);
 }
 
@@ -45,6 +51,8 @@ void drbd_log_remove(struct drbd_req *req)
 	struct drbd_req *next = drbd_log_next(req);
 	struct drbd_connection *conn;
 	unsigned long i;
+
+	lockdep_assert_held(&req->dev->res->st.lock);
 
 	if (res->walk == req)
 		res->walk = next;
@@ -65,6 +73,8 @@ struct drbd_req *drbd_req_find(struct drbd_device *dev, u64 sector, u64 id)
 {
 	struct drbd_req *req;
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	hash_for_each_possible(dev->res->requests, req, hash, id) {
 		if (req->iv.id == id && req->dev == dev && req->sector == sector)
 			return req;
@@ -79,6 +89,8 @@ void drbd_req_mark_in_flight(struct drbd_peer_device *pd)
 	int node = pd->conn->node_id;
 	struct drbd_req *req;
 
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	list_for_each_entry(req, &dev->res->writes, writes) {
 		if (req->dev == dev && req->r.size && !(req->r.leg[node] & DRBD_LEG_OK))
 			drbd_bits_peer(dev, node, req->sector, req->r.size, true);
@@ -90,6 +102,8 @@ bool drbd_req_can_replay(struct drbd_device *dev, int node)
 {
 	struct drbd_req *req;
 	bool any = false;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	list_for_each_entry(req, &dev->res->writes, writes) {
 		u16 leg = req->r.leg[node];
@@ -111,6 +125,8 @@ bool drbd_req_missed(struct drbd_device *dev, int node)
 {
 	struct drbd_req *req;
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	list_for_each_entry(req, &dev->res->writes, writes) {
 		u16 leg = req->r.leg[node];
 		bool resend = leg & (DRBD_LEG_EXPECT_RECV_ACK | DRBD_LEG_EXPECT_WRITE_ACK) &&
@@ -129,6 +145,8 @@ bool drbd_req_missed(struct drbd_device *dev, int node)
 bool drbd_req_unfinished(struct drbd_device *dev)
 {
 	struct drbd_req *req;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	list_for_each_entry(req, &dev->res->writes, writes) {
 		if (req->dev == dev)

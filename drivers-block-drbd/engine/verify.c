@@ -19,6 +19,8 @@ static enum drbd_repl repl_of(struct drbd_peer_device *pd)
 	struct drbd_state_pd *sp = drbd_states_pd(&pd->dev->res->st, pd->conn->node_id,
 						  pd->dev->volume);
 
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	return sp && pd->conn->out.up ? sp->old.repl : DRBD_R_OFF;
 }
 
@@ -37,6 +39,8 @@ void drbd_ov_report(struct drbd_peer_device *pd, const struct drbd_verify_report
 void drbd_ov_begin(struct drbd_peer_device *pd, bool source, u64 start)
 {
 	struct drbd_online_verify *ov = &pd->resync.verify;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	drbd_verify_start(&ov->v, get_capacity(pd->dev->disk), pd->dev->bm.layout.shift, start);
 	if (source)
@@ -68,6 +72,8 @@ void drbd_ov_end(struct drbd_peer_device *pd)
 	struct drbd_online_verify *ov = &pd->resync.verify;
 	struct drbd_verify_report report;
 
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	if (ov->running) {
 		drbd_verify_end(&ov->v, &report);
 		drbd_ov_report(pd, &report);
@@ -83,6 +89,8 @@ void drbd_ov_lost(struct drbd_peer_device *pd)
 {
 	struct drbd_online_verify *ov = &pd->resync.verify;
 	struct drbd_rs *rs;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	disown(ov);
 	while ((rs = list_first_entry_or_null(&ov->stale, struct drbd_rs, entry)))
@@ -175,6 +183,8 @@ void drbd_ov_fill(struct drbd_peer_device *pd, struct drbd_peer_device_state *to
 {
 	const struct drbd_online_verify *ov = &pd->resync.verify;
 	const struct drbd_verify *v = &ov->v;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	if (!ov->running)
 		return;

@@ -70,6 +70,8 @@ void drbd_ov_settle(struct drbd_rs *rs, enum drbd_verify_result result)
 {
 	struct drbd_peer_device *pd = rs->pd;
 
+	lockdep_assert_held(&rs->pd->dev->res->st.lock);
+
 	if (result == DRBD_VERIFY_OUT_OF_SYNC)
 		drbd_bits_verified(pd->dev, pd->conn->node_id, rs->iv.first, rs->bytes);
 	drbd_rs_uncount(rs);
@@ -148,6 +150,8 @@ static bool drbd_ov_reserve(struct drbd_rs *rs)
 static void read_when_due(struct drbd_rs *rs)
 {
 	struct drbd_resource *res = rs->pd->dev->res;
+
+	lockdep_assert_held(&rs->pd->dev->res->st.lock);
 
 	if (drbd_rs_dagtag_waits(res, &rs->want)) {
 		list_add_tail(&rs->parked, &res->parked);
@@ -256,6 +260,8 @@ static int send_result(struct drbd_connection *conn, struct drbd_job *job, bool 
 
 static void conclude(struct drbd_rs *rs, enum drbd_verify_result result)
 {
+	lockdep_assert_held(&rs->pd->dev->res->st.lock);
+
 	rs->result = result;
 	rs->job.run = send_result;
 	if (drbd_acks_queue(rs->pd->conn, &rs->job))
@@ -292,6 +298,8 @@ static struct drbd_rs *find(struct drbd_peer_device *pd, const struct drbd_wire_
 {
 	u64 id = drbd_wire_resync_id(pd->conn->link.version, b->block_id);
 	struct drbd_rs *rs = drbd_rs_find(pd, DRBD_INTERVAL_VERIFY, b->sector, b->blksize, id);
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	return rs && rs->own == own ? rs : NULL;
 }

@@ -67,6 +67,8 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 	int d = drbd_states_dev(&res->st, dev->volume);
 	unsigned int c;
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	memset(env, 0, sizeof(*env));
 	if (d < 0)
 		return;
@@ -166,6 +168,8 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 	};
 	u64 flags = drbd_uuid_own_flags(&own);
 
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
 	if (!drbd_conn_is_84(pd->conn))
 		return flags;
 	/* The only way to get a resync from 8.4 within one data generation. */
@@ -203,6 +207,8 @@ u64 drbd_volume_partial(const struct drbd_device *dev)
 	u64 mask = 0;
 	int i;
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	for (i = 0; i < DRBD_NODES; i++)
 		if (dev->uuids.slots[i].uuid && dev->partial[i] == dev->uuids.slots[i].uuid)
 			mask |= drbd_node_mask(i);
@@ -238,6 +244,8 @@ void drbd_volume_published(struct drbd_device *dev)
 	const struct drbd_state *s = &dev->res->st.s;
 	int d = drbd_states_dev(&dev->res->st, dev->volume);
 	unsigned int c;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	drbd_ask_later(dev);
 	if (d < 0 || s->dev[d].old.disk != DRBD_D_UP_TO_DATE)
@@ -527,6 +535,8 @@ static u32 flags_to_store(struct drbd_device *dev, bool *all)
 	u32 flags = drbd_md_flags_to_store(dev->sb.flags, wanted,
 					   dev->md_settled == dev->md_changes);
 
+	lockdep_assert_held(&dev->res->st.lock);
+
 	*all = flags == wanted;
 	return flags;
 }
@@ -560,6 +570,8 @@ static void collect(struct drbd_device *dev, struct drbd_sb *sb)
 {
 	bool all;
 	int i;
+
+	lockdep_assert_held(&dev->res->st.lock);
 
 	sb->current_uuid = dev->uuids.current_uuid;
 	sb->members = dev->res->st.s.old.members;

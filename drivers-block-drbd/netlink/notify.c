@@ -50,6 +50,8 @@ static void notify_one(const struct drbd_event *event, bool more)
 {
 	const struct drbd_nl_dialect *const *dialect;
 
+	lockdep_assert_held(&notify_mutex);
+
 	sequence++;
 	for (dialect = drbd_nl_dialects; *dialect; dialect++)
 		if (listening & (*dialect)->bit && (*dialect)->put_event)
