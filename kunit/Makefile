@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-only
-drbd_kunit-y := units_kunit.o vli_kunit.o
-drbd_kunit-y += names_kunit.o
+drbd_kunit-y := names_kunit.o
 drbd_kunit-y += wire_header_kunit.o
 drbd_kunit-y += wire_features_kunit.o
 drbd_kunit-y += wire_state_kunit.o

@@ -60,10 +60,3 @@ use_lab_kernel() {
 		KBUILD+=("KASAN_SANITIZE_$(basename "$(dirname "$file")")/$(basename "$file" .c).o=y")
 	done
 }
-
-# kmake_84 ARGUMENT...: make for drbd.ko with the 8.4 engine, into OUT-84. As an external module it needs no second
-# configuration of the kernel.
-kmake_84() {
-	kmake M="$TREE/$DRIVER" MO="$OUT-84" CONFIG_DRBD_ENGINE_84=y \
-		CONFIG_DRBD_{ENGINE_9,CORE,NETLINK,TRANSPORT,KUNIT_TEST,TRANSPORT_KUNIT_TEST}= "$@"
-}

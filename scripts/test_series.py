@@ -123,7 +123,7 @@ def fixture_template(tmp_path_factory):
         (repo.top / "patches" / part / "cover.txt").write_text(f"drbd: {part}\n\nText.\n")
     (repo.top / "series").write_text("".join(names))
     (repo.top / "MAINTAINERS.snippet").write_text("DRBD DRIVER\nF:\tdrivers/block/drbd/\n")
-    shutil.copytree(tree / DRIVER, repo.sources, ignore=shutil.ignore_patterns("old.c"))
+    shutil.copytree(tree / DRIVER, repo.sources)
     repo.git(tree, "reset", "-q", "--hard", "base")
     repo.series("export")
     return repo.top

@@ -16,6 +16,7 @@ AUTHOR = "DRBD for-7.x <drbd-dev@lists.linux.dev>"
 # Directory of the repository -> directory of the kernel tree; the first match counts.
 PLACES = {"kunit/": "drivers/block/drbd/tests/", "drivers-block-drbd/": "drivers/block/drbd/",
           "include-uapi-drbd/": "include/uapi/linux/", "Documentation/": "Documentation/"}
+DRIVER = PLACES["drivers-block-drbd/"]
 SNIPPET = "MAINTAINERS.snippet"
 ENTRY = re.compile(r"^DRBD DRIVER\n(?:.+\n)*", re.M)
 LITTER = re.compile(r".*(~|#|\.(orig|rej|bak|sw.|o))|\.#.*")
@@ -156,6 +157,8 @@ class Store:
     def sources(self, series):
         """Path in the kernel tree -> text for all that is edited directly; empty for a file that was deleted."""
         found = {path: "" for path in series.files if source_path(path) and path not in self.in_base}
+        # The driver's directory is kept whole. Of the others, only the files that the series touches are.
+        found |= {path: "" for path in self.in_base if path.startswith(DRIVER)}
         for place in PLACES:
             for file in (self.top / place).rglob("*"):
                 if file.is_file() and not LITTER.fullmatch(file.name):
