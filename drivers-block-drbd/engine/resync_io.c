@@ -34,10 +34,7 @@ int drbd_rs_pool_init(void)
 	cache = KMEM_CACHE(drbd_rs, 0);
 	if (cache)
 		pool = mempool_create_slab_pool(POOL_MIN, cache);
-	if (wq && pool)
-		return 0;
-	drbd_rs_pool_exit();
-	return -ENOMEM;
+	return wq && pool ? 0 : -ENOMEM;
 }
 
 void drbd_rs_pool_exit(void)

@@ -16,7 +16,7 @@
 
 const struct drbd_nl_dialect *const drbd_nl_dialects[] = {
 	&drbd_nl_drbd2,
-#ifdef CONFIG_BLK_DEV_DRBD
+#if IS_ENABLED(CONFIG_BLK_DEV_DRBD)
 	&drbd_nl_drbd_v1,
 #endif
 #ifdef CONFIG_DRBD_API_V2
