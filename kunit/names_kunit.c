@@ -150,3 +150,7 @@ static struct kunit_suite names_suite = {
 };
 
 kunit_test_suite(names_suite);
+
+MODULE_DESCRIPTION("KUnit tests for DRBD");
+MODULE_IMPORT_NS("DRBD_CORE");
+MODULE_LICENSE("GPL");
