@@ -98,7 +98,8 @@ def test_v08_round_trip(cluster, layout):
         change_driver(node, engine)
         assert seen(node) == before
     node.sh("drbdsetup down r0")
-    assert bits(node) == written
+    # Beyond the end of the device, the 8.4 driver writes the uninitialized rest of its last page.
+    assert {bit for bit in bits(node) if bit < before["size"] // 8} == written
 
 
 @pytest.mark.parametrize("first, second", [(OLD, NEW), pytest.param(NEW, OLD, marks=pytest.mark.long)])
