@@ -91,7 +91,7 @@ static void connect_race_test(struct kunit *test)
 	for (round = 0; round < 30; round++) {
 		test_start(round & 1 ? a : b, test_connect_fn);
 		if (round % 3)
-			usleep_range(1, 2 + get_random_u32_below(2000));
+			usleep_range(1, 2 + get_random_u32_below(2000)); /* vary the race */
 		test_start(round & 1 ? b : a, test_connect_fn);
 		KUNIT_EXPECT_EQ(test, test_join(a), 0);
 		KUNIT_EXPECT_EQ(test, test_join(b), 0);
@@ -367,9 +367,9 @@ static void connect_paths_test(struct kunit *test)
 		KUNIT_ASSERT_EQ(test, test_path(b, 1, 2, 1, 9), 0);
 		test_start(a, test_connect_fn);
 		test_start(b, test_connect_fn);
-		usleep_range(1, 2 + get_random_u32_below(5000));
+		usleep_range(1, 2 + get_random_u32_below(5000)); /* vary the race */
 		KUNIT_ASSERT_EQ(test, test_path(a, 2, 1, 2, 2), 0);
-		usleep_range(1, 2 + get_random_u32_below(5000));
+		usleep_range(1, 2 + get_random_u32_below(5000)); /* vary the race */
 		if (round & 1)
 			KUNIT_EXPECT_EQ(test, test_unpath(a, 0), 0);
 		KUNIT_ASSERT_EQ(test, test_path(b, 2, 2, 2, 1), 0);

@@ -3,8 +3,8 @@
 
 # A generator's form is not ours to choose; check-ynl sees to it that these files are what it makes. Nor is that of
 # tracepoints: TRACE_EVENT() is no C that checkpatch knows.
-handmade() { # handmade FILE: the patch without the files that ynl makes, and without tracepoints
-	awk '/^diff --git / { other = / b\/[^ ]*([-_]gen\.[ch]|\/trace\.h)$/ } !other' "$1"
+handmade() { # handmade FILE: the patch without the files that ynl makes, tracepoints, and deleted files
+	awk '/^diff --git / { other = / b\/[^ ]*([-_]gen\.[ch]|\/trace\.h)$/ } /^deleted file/ { other = 1 } !other' "$1"
 }
 
 maintained() { # maintained PART-DIRECTORY: DRBD's entry in MAINTAINERS has every file that the part adds

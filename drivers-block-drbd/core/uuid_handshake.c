@@ -386,6 +386,7 @@ static void decide_84(const struct drbd_handshake *h,
 	bool discard = h->c.flags & DRBD_UUID_FLAG_DISCARD_MY_DATA;
 	bool peer_discard = h->c.view->flags & DRBD_UUID_FLAG_DISCARD_MY_DATA;
 	bool inconsistent = h->disk == DRBD_D_INCONSISTENT;
+	bool peer_inconsistent = h->peer_disk == DRBD_D_INCONSISTENT;
 	struct drbd_decision *d = &r->d;
 
 	drbd_uuid_compare(&h->c, d);
@@ -396,7 +397,7 @@ static void decide_84(const struct drbd_handshake *h,
 	    !is_split_brain(d->strategy))
 		return;
 	/* A single Inconsistent disk is the target, whatever the UUIDs say. */
-	if (inconsistent != (h->peer_disk == DRBD_D_INCONSISTENT)) {
+	if (inconsistent != peer_inconsistent) {
 		bool full = d->strategy == DRBD_SOURCE_SET_BITMAP ||
 			    d->strategy == DRBD_TARGET_SET_BITMAP ||
 			    d->strategy == DRBD_SPLIT_BRAIN_DISCONNECT;

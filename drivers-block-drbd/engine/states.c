@@ -339,7 +339,7 @@ static void shrink(struct drbd_states *st, int without_c, int without_d)
 	struct room room;
 
 	while (get_room(st, &room, nconn, ndev))
-		schedule_timeout_uninterruptible(HZ / 10);
+		schedule_timeout_uninterruptible(HZ / 10); /* poll for memory */
 	spin_lock_irq(&st->lock);
 	move_in(st, &room, without_c, without_d);
 	st->ops->publish(st);
