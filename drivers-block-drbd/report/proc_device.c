@@ -142,7 +142,7 @@ static void drbd_proc_show_states(struct seq_file *m,
 	const char *cs;
 
 	if (drbd_resource_is_84(dev->res))
-		cs = drbd_conn_name_84(v->repl > DRBD_R_OFF ? v->repl : cstate);
+		cs = drbd_conn_name_84(v->repl > DRBD_R_OFF ? (int)v->repl : (int)cstate);
 	else if (v->repl > DRBD_R_OFF)
 		cs = drbd_repl_name(v->repl);
 	else
