@@ -385,6 +385,8 @@ def test_build_tree_follows_the_sources(repo):
     (repo.sources / "new.c").unlink()
     (repo.sources / "old.c").unlink()
     repo.series("sync")
-    assert not (copy / "new.c").exists()
+    assert not (copy / "new.c").exists() and not (copy / "old.c").exists()
+    repo.edit("old.c", "", BASE[f"{DRIVER}/old.c"])
+    repo.series("sync")
     assert (copy / "old.c").read_text() == BASE[f"{DRIVER}/old.c"]
     assert (copy / "io.c").stat().st_mtime_ns == untouched
