@@ -20,10 +20,10 @@ run-%:
 	if $(command_$*); then rm -f $$WHY; else echo "make $* failed; logs: $(BUILD)/logs" >>$$WHY; fi
 
 demo: ## boot a cluster, replicate, kill the primary, verify every byte, resynchronise
-command_demo = scripts/build-kernel uml-release && scripts/demo
+command_demo = scripts/build-kernel uml && scripts/demo
 
 demo-upgrade: ## upgrade a pair from the 8.4 driver under load, go back, and grow to three nodes
-command_demo-upgrade = k=$${LAB_KERNEL:-uml-release}; scripts/build-kernel $$k && scripts/demo --upgrade --kernel $$k
+command_demo-upgrade = scripts/build-kernel uml && scripts/demo --upgrade
 
 quick: ## incremental build, KUnit suites, lint of what is not committed; T=name adds scenarios
 command_quick = scripts/check --quick
@@ -55,7 +55,7 @@ kernels: ## all kernels of the lab, with their modules
 kunit: ## KUnit suites; T='drbd-quorum*' chooses
 	@scripts/kunit $${T:+"$$T"}
 
-sim: ## core/ as a program: suites, coverage, packets, fuzzing, clusters; N=100000: just that many cluster schedules
+sim: ## the pure files in user space: packets, fuzzing, clusters; ALL=1: more, and suites with coverage; N=100000: just that many cluster schedules
 	@$(if $(N),scripts/sim/cluster --schedules $(N) --all,scripts/sim/check)
 
 lint: ## checkpatch, sparse, coccinelle, kernel-doc, codespell, YNL, Sphinx, shellcheck, pyflakes

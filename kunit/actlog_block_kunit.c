@@ -10,6 +10,8 @@
 #include <linux/string.h>
 #include <linux/unaligned.h>
 
+#include "../meta/actlog_rules.h"
+#include "../meta/superblock_rules.h"
 #include "actlog_replay.h"
 
 #define MIB 1048576U

@@ -9,16 +9,17 @@
 #include <linux/string.h>
 #include <linux/unaligned.h>
 
-#include "../core/actlog.h"
+#include "../meta/actlog_rules.h"
+#include "../meta/superblock_rules.h"
 
 static struct drbd_al *new_al(struct kunit *test, unsigned int slots, u32 number)
 {
 	struct drbd_al *al = kunit_kzalloc(test, sizeof(*al), GFP_KERNEL);
-	void *memory = kunit_kzalloc(test, drbd_al_memory(slots), GFP_KERNEL);
+	void *memory = kunit_kzalloc(test, drbd_al_alloc_size(slots), GFP_KERNEL);
 
 	KUNIT_ASSERT_NOT_NULL(test, al);
 	KUNIT_ASSERT_NOT_NULL(test, memory);
-	memset(memory, 0x55, drbd_al_memory(slots));
+	memset(memory, 0x55, drbd_al_alloc_size(slots));
 	KUNIT_ASSERT_EQ(test, drbd_al_init(al, slots, 128, number, memory), 0);
 	return al;
 }
@@ -37,9 +38,9 @@ static unsigned int commit(struct kunit *test, struct drbd_al *al)
 	struct drbd_al_plan *plan = new_plan(test);
 	unsigned int n = 0;
 
-	while (drbd_al_begin(al, plan) == 1) {
+	while (drbd_al_tr_begin(al, plan) == 1) {
 		KUNIT_EXPECT_TRUE(test, plan->write);
-		drbd_al_end(al, true);
+		drbd_al_tr_end(al, true);
 		n++;
 	}
 	return n;
@@ -75,7 +76,7 @@ static void actlog_init_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, al->number, 5);
 	KUNIT_EXPECT_EQ(test, al->slots, 67);
 	KUNIT_EXPECT_EQ(test, al->used, 0);
-	KUNIT_EXPECT_EQ(test, drbd_al_begin(al, plan), 0);
+	KUNIT_EXPECT_EQ(test, drbd_al_tr_begin(al, plan), 0);
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 0), DRBD_AL_COLD);
 	/* the option has tighter limits, see drbd_al_clamp_slots() */
 	KUNIT_EXPECT_EQ(test, drbd_al_init(al, 0, 8, 0, memory), -EINVAL);
@@ -83,7 +84,7 @@ static void actlog_init_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_al_init(al, 6434, 8, 0, memory), -EINVAL);
 	KUNIT_EXPECT_EQ(test, drbd_al_init(al, 65535, 4096, 0, memory), -EINVAL);
 	/* 67 slots plus the list head, 67 extents, 128 buckets */
-	KUNIT_EXPECT_EQ(test, drbd_al_memory(67), 68 * 16 + 67 * 4 + 128 * 2);
+	KUNIT_EXPECT_EQ(test, drbd_al_alloc_size(67), 68 * 16 + 67 * 4 + 128 * 2);
 }
 
 /* The first transactions of a new ring, checked by their CRCs. */
@@ -109,21 +110,21 @@ static void actlog_golden_test(struct kunit *test)
 	}
 	KUNIT_EXPECT_FALSE(test, drbd_al_rewrite_begin(al, plan));
 	drbd_al_unlock(al);
-	KUNIT_EXPECT_EQ(test, drbd_al_begin(al, plan), 0);
+	KUNIT_EXPECT_EQ(test, drbd_al_tr_begin(al, plan), 0);
 
 	/* the highest slot comes first */
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 0), DRBD_AL_PENDING);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 7), DRBD_AL_PENDING);
-	KUNIT_ASSERT_EQ(test, drbd_al_begin(al, plan), 1);
+	KUNIT_ASSERT_EQ(test, drbd_al_tr_begin(al, plan), 1);
 	KUNIT_ASSERT_EQ(test, drbd_al_encode(al, plan, block), 0);
 	KUNIT_EXPECT_EQ(test, get_unaligned_be32(block + 8), 0x7a0e3de9);
-	drbd_al_end(al, true);
+	drbd_al_tr_end(al, true);
 
 	al = new_al(test, 1237, 2);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 0), DRBD_AL_PENDING);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 7), DRBD_AL_PENDING);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 1000), DRBD_AL_PENDING);
-	KUNIT_ASSERT_EQ(test, drbd_al_begin(al, plan), 1);
+	KUNIT_ASSERT_EQ(test, drbd_al_tr_begin(al, plan), 1);
 	KUNIT_EXPECT_EQ(test, plan->head.updates, 3);
 	KUNIT_EXPECT_EQ(test, plan->change[2].slot, 1234);
 	KUNIT_EXPECT_EQ(test, plan->change[2].extent, 1000);
@@ -148,7 +149,7 @@ static void actlog_life_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, al->used, 1);
 	KUNIT_EXPECT_EQ(test, al->changes, 1);
 
-	KUNIT_ASSERT_EQ(test, drbd_al_begin(al, plan), 1);
+	KUNIT_ASSERT_EQ(test, drbd_al_tr_begin(al, plan), 1);
 	KUNIT_EXPECT_TRUE(test, plan->write);
 	KUNIT_EXPECT_EQ(test, plan->head.number, 0);
 	KUNIT_EXPECT_EQ(test, plan->head.updates, 1);
@@ -158,9 +159,9 @@ static void actlog_life_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, plan->change[0].extent, 3);
 	KUNIT_EXPECT_EQ(test, plan->change[0].evicted, DRBD_AL_FREE);
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 3), DRBD_AL_COLD);
-	drbd_al_end(al, true);
+	drbd_al_tr_end(al, true);
 	KUNIT_EXPECT_EQ(test, al->number, 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_begin(al, plan), 0);
+	KUNIT_EXPECT_EQ(test, drbd_al_tr_begin(al, plan), 0);
 
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 3), DRBD_AL_HOT);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 3), DRBD_AL_HOT);
@@ -195,7 +196,7 @@ static void actlog_evict_test(struct kunit *test)
 	/* 10 is evicted, even if it is requested again at once */
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 10), DRBD_AL_COLD);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 10), DRBD_AL_PENDING);
-	KUNIT_ASSERT_EQ(test, drbd_al_begin(al, plan), 1);
+	KUNIT_ASSERT_EQ(test, drbd_al_tr_begin(al, plan), 1);
 	KUNIT_EXPECT_EQ(test, plan->head.updates, 2);
 	/* slots 3, 2, 1, 0 have 10, 11, 12, 13 */
 	KUNIT_EXPECT_EQ(test, plan->change[0].slot, 3);
@@ -204,7 +205,7 @@ static void actlog_evict_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, plan->change[1].slot, 0);
 	KUNIT_EXPECT_EQ(test, plan->change[1].extent, 10);
 	KUNIT_EXPECT_EQ(test, plan->change[1].evicted, 13);
-	drbd_al_end(al, true);
+	drbd_al_tr_end(al, true);
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 13), DRBD_AL_COLD);
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 10), DRBD_AL_HOT);
 }
@@ -220,9 +221,9 @@ static void actlog_full_test(struct kunit *test)
 		KUNIT_ASSERT_EQ(test, drbd_al_get(al, i), DRBD_AL_PENDING);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 64), DRBD_AL_FULL);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 63), DRBD_AL_PENDING);
-	KUNIT_ASSERT_EQ(test, drbd_al_begin(al, plan), 1);
+	KUNIT_ASSERT_EQ(test, drbd_al_tr_begin(al, plan), 1);
 	KUNIT_EXPECT_EQ(test, plan->head.updates, 64);
-	drbd_al_end(al, true);
+	drbd_al_tr_end(al, true);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 64), DRBD_AL_PENDING);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 65), DRBD_AL_PENDING);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 66), DRBD_AL_PENDING);
@@ -285,18 +286,18 @@ static void actlog_locked_test(struct kunit *test)
 	heat(test, al, 0, 1);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 1), DRBD_AL_PENDING);
 	KUNIT_EXPECT_FALSE(test, drbd_al_lock(al));
-	KUNIT_ASSERT_EQ(test, drbd_al_begin(al, plan), 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_begin(al, plan), -EBUSY);
+	KUNIT_ASSERT_EQ(test, drbd_al_tr_begin(al, plan), 1);
+	KUNIT_EXPECT_EQ(test, drbd_al_tr_begin(al, plan), -EBUSY);
 	KUNIT_EXPECT_FALSE(test, drbd_al_lock(al));
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 2), DRBD_AL_LOCKED);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 1), DRBD_AL_PENDING);
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 0), DRBD_AL_HOT);
-	drbd_al_end(al, true);
+	drbd_al_tr_end(al, true);
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 1), DRBD_AL_HOT);
 
 	KUNIT_EXPECT_TRUE(test, drbd_al_lock(al));
 	KUNIT_EXPECT_FALSE(test, drbd_al_lock(al));
-	KUNIT_EXPECT_EQ(test, drbd_al_begin(al, plan), -EBUSY);
+	KUNIT_EXPECT_EQ(test, drbd_al_tr_begin(al, plan), -EBUSY);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 2), DRBD_AL_LOCKED);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 1), DRBD_AL_HOT);
 	drbd_al_unlock(al);
@@ -329,9 +330,9 @@ static void actlog_failed_test(struct kunit *test)
 	heat(test, al, 0, 1);
 	KUNIT_EXPECT_EQ(test, al->start, 919);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 1), DRBD_AL_PENDING);
-	KUNIT_ASSERT_EQ(test, drbd_al_begin(al, plan), 1);
+	KUNIT_ASSERT_EQ(test, drbd_al_tr_begin(al, plan), 1);
 	KUNIT_EXPECT_EQ(test, plan->head.number, 8);
-	drbd_al_end(al, false);
+	drbd_al_tr_end(al, false);
 	KUNIT_EXPECT_EQ(test, al->number, 8);
 	KUNIT_EXPECT_EQ(test, al->changes, 0);
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 0), DRBD_AL_COLD);
@@ -341,16 +342,16 @@ static void actlog_failed_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 1), 1);
 
 	/* two windows of 919 make up 1237 slots */
-	KUNIT_ASSERT_EQ(test, drbd_al_begin(al, plan), 1);
+	KUNIT_ASSERT_EQ(test, drbd_al_tr_begin(al, plan), 1);
 	KUNIT_EXPECT_EQ(test, plan->head.number, 8);
 	KUNIT_EXPECT_EQ(test, plan->head.updates, 0);
 	KUNIT_EXPECT_EQ(test, plan->head.start, 919);
-	drbd_al_end(al, true);
+	drbd_al_tr_end(al, true);
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 1), DRBD_AL_COLD);
 	/* another failure restarts the rewrite */
-	KUNIT_ASSERT_EQ(test, drbd_al_begin(al, plan), 1);
+	KUNIT_ASSERT_EQ(test, drbd_al_tr_begin(al, plan), 1);
 	KUNIT_EXPECT_EQ(test, plan->head.start, 0);
-	drbd_al_end(al, false);
+	drbd_al_tr_end(al, false);
 	KUNIT_EXPECT_EQ(test, commit(test, al), 2);
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 1), DRBD_AL_HOT);
 }
@@ -363,12 +364,12 @@ static void actlog_disabled_test(struct kunit *test)
 	heat(test, al, 0, 1);
 	drbd_al_disable(al);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 1), DRBD_AL_PENDING);
-	KUNIT_ASSERT_EQ(test, drbd_al_begin(al, plan), 1);
+	KUNIT_ASSERT_EQ(test, drbd_al_tr_begin(al, plan), 1);
 	KUNIT_EXPECT_FALSE(test, plan->write);
 	KUNIT_EXPECT_EQ(test, plan->head.updates, 1);
-	drbd_al_end(al, false);
+	drbd_al_tr_end(al, false);
 	KUNIT_EXPECT_EQ(test, al->number, 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_begin(al, plan), 0);
+	KUNIT_EXPECT_EQ(test, drbd_al_tr_begin(al, plan), 0);
 	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 1), DRBD_AL_HOT);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 0), DRBD_AL_HOT);
 
@@ -398,8 +399,8 @@ static void actlog_disabled_limit_test(struct kunit *test)
 	drbd_al_disable(al);
 	for (i = 0; i < 3; i++)
 		KUNIT_EXPECT_EQ(test, drbd_al_get(al, i), DRBD_AL_PENDING);
-	KUNIT_ASSERT_EQ(test, drbd_al_begin(al, plan), 1);
-	drbd_al_end(al, false);
+	KUNIT_ASSERT_EQ(test, drbd_al_tr_begin(al, plan), 1);
+	drbd_al_tr_end(al, false);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 3), DRBD_AL_STARVING);
 	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 2), 1);
 	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 3), DRBD_AL_PENDING);
@@ -547,7 +548,7 @@ static void actlog_rewrite_test(struct kunit *test)
 			KUNIT_ASSERT_LT(test, i, 11);
 			KUNIT_EXPECT_TRUE(test, plan->write);
 			KUNIT_EXPECT_EQ(test, plan->head.updates, 0);
-			KUNIT_EXPECT_EQ(test, drbd_al_begin(al, plan), -EBUSY);
+			KUNIT_EXPECT_EQ(test, drbd_al_tr_begin(al, plan), -EBUSY);
 			/* the first and the ninth attempt fail */
 			drbd_al_rewrite_end(al, i != 0 && i != 8);
 			KUNIT_EXPECT_TRUE(test, al->locked);
@@ -565,7 +566,7 @@ static void actlog_rewrite_test(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, i, 9);
 		KUNIT_EXPECT_EQ(test, al->number, 18);
 		drbd_al_unlock(al);
-		KUNIT_EXPECT_EQ(test, drbd_al_begin(al, plan), 0);
+		KUNIT_EXPECT_EQ(test, drbd_al_tr_begin(al, plan), 0);
 		KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 0), DRBD_AL_HOT);
 	}
 }

@@ -15,7 +15,8 @@
 #include <linux/prandom.h>
 #include <linux/string.h>
 
-#include "../core/actlog.h"
+#include "../meta/actlog_rules.h"
+#include "../meta/superblock_rules.h"
 #include "actlog_replay.h"
 
 #define REQUESTS 40
@@ -141,7 +142,7 @@ static struct model *new_model(struct kunit *test, u64 seed)
 	m->row = row;
 	prandom_seed_state(&m->rnd, seed);
 	KUNIT_ASSERT_EQ(test, drbd_al_ring_init(&m->ring, row->stripes, row->size_4k), 0);
-	m->memory = alloc(test, drbd_al_memory(row->slots));
+	m->memory = alloc(test, drbd_al_alloc_size(row->slots));
 	m->area = alloc(test, m->ring.blocks * DRBD_MD_BLOCK_SIZE);
 	m->block = alloc(test, DRBD_MD_BLOCK_SIZE);
 	m->seen = alloc(test, m->ring.blocks * sizeof(*m->seen));
@@ -231,7 +232,7 @@ static void check_set(struct model *m)
 }
 
 /* Expected result of drbd_al_get(), or drbd_al_try_get() if @only_hot */
-static enum drbd_al_got predict(struct model *m, u32 e, bool only_hot)
+static enum drbd_al_get_result predict(struct model *m, u32 e, bool only_hot)
 {
 	bool behind = m->unwritten && !m->disabled;
 	u32 taken = 0, pending = 0;
@@ -283,7 +284,7 @@ static void advance(struct model *m, struct request_model *r)
 	r->phase = WAITING;
 	for (; r->range.next <= r->range.last; r->range.next++) {
 		u32 e = r->range.next;
-		enum drbd_al_got expect = predict(m, e, false);
+		enum drbd_al_get_result expect = predict(m, e, false);
 
 		KUNIT_ASSERT_EQ(m->test, drbd_al_get(&m->al, e), expect);
 		if (expect != DRBD_AL_HOT && expect != DRBD_AL_PENDING)
@@ -313,7 +314,7 @@ static void step_get(struct model *m)
 	first = roll(m, (m->row->extents - n) / (roll(m, 2) ? 1 : 4) + 1);
 	KUNIT_ASSERT_EQ(m->test, drbd_al_range_init(&r->range, (u64)first << 13, n << 22), 0);
 	if (n == 1) {
-		enum drbd_al_got expect = predict(m, first, true);
+		enum drbd_al_get_result expect = predict(m, first, true);
 
 		KUNIT_ASSERT_EQ(m->test, drbd_al_try_get(&m->al, first), expect);
 		if (expect == DRBD_AL_HOT) {
@@ -394,7 +395,7 @@ static void end(struct model *m, bool written)
 {
 	u32 e;
 
-	drbd_al_end(&m->al, written);
+	drbd_al_tr_end(&m->al, written);
 	count(m, written);
 	/* unreferenced extents become the most recently used, in order */
 	for (e = 0; e < m->plan.head.updates; e++) {
@@ -417,7 +418,7 @@ static void step_commit(struct model *m)
 	bool written = true;
 	u32 i;
 
-	while (written && drbd_al_begin(&m->al, &m->plan) == 1) {
+	while (written && drbd_al_tr_begin(&m->al, &m->plan) == 1) {
 		KUNIT_ASSERT_EQ(m->test, m->plan.write, !m->disabled);
 		/* other requests race with the commit */
 		for (i = roll(m, 4); i; i--)

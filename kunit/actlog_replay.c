@@ -25,6 +25,8 @@
 
 #include <asm/byteorder.h>
 
+#include "../meta/actlog_rules.h"
+#include "../meta/superblock_rules.h"
 #include "actlog_replay.h"
 
 /* The CRC of a block is computed with its CRC field set to 0. */

@@ -13,7 +13,7 @@
 #ifndef DRBD_TESTS_ACTLOG_REPLAY_H
 #define DRBD_TESTS_ACTLOG_REPLAY_H
 
-#include "../core/actlog_block.h"
+#include "../state/meta_types.h"
 
 /**
  * enum drbd_al_fault - why a block is not one of an activity log

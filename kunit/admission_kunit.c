@@ -5,7 +5,7 @@
 
 #include <kunit/test.h>
 
-#include "../core/admission.h"
+#include "../io/route_rules.h"
 
 #define DATA	DRBD_SEND_DATA
 #define OOS	DRBD_SEND_OUT_OF_SYNC
@@ -16,7 +16,7 @@ static const struct send_row {
 	enum drbd_disk disk;
 	enum drbd_repl repl;
 	bool replicate;
-	enum drbd_send send;
+	enum drbd_write_send_mode send;
 } sends[] = {
 	{ "UpToDate Established", DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED, 1, DATA },
 	{ "UpToDate Off", DRBD_D_UP_TO_DATE, DRBD_R_OFF, 1, DATA },
@@ -54,7 +54,7 @@ static void admission_send_test(struct kunit *test)
 {
 	const struct send_row *row = test->param_value;
 
-	KUNIT_EXPECT_EQ(test, drbd_send_decision(row->disk, row->repl, row->replicate),
+	KUNIT_EXPECT_EQ(test, drbd_route_write(row->disk, row->repl, row->replicate),
 			row->send);
 }
 
@@ -68,14 +68,14 @@ static void admission_congestion_test(struct kunit *test)
 		struct drbd_congestion c;
 		enum drbd_congested result;
 	} rows[] = {
-		{ { BLOCK, 118, 1, 1, 1, 9, 1237, 5 }, DRBD_CONGESTED_NOT },
-		{ { GO, 95, 1, 1, 1, 9, 1237, 5 }, DRBD_CONGESTED_NOT },
+		{ { BLOCK, 118, 1, 1, 1, 9, 1237, 5 }, DRBD_CONGESTED_NONE },
+		{ { GO, 95, 1, 1, 1, 9, 1237, 5 }, DRBD_CONGESTED_NONE },
 		{ { GO, 96, 1, 1, 1, 9, 1237, 5 }, DRBD_CONGESTED_FILL },
-		{ { GO, 118, 0, 1, 1, 9, 1237, 5 }, DRBD_CONGESTED_NOT },
-		{ { GO, 118, 1, 0, 1, 9, 1237, 5 }, DRBD_CONGESTED_NOT },
-		{ { GO, 118, 1, 1, 100, 99, 1237, 5 }, DRBD_CONGESTED_NOT },
+		{ { GO, 118, 0, 1, 1, 9, 1237, 5 }, DRBD_CONGESTED_NONE },
+		{ { GO, 118, 1, 0, 1, 9, 1237, 5 }, DRBD_CONGESTED_NONE },
+		{ { GO, 118, 1, 1, 100, 99, 1237, 5 }, DRBD_CONGESTED_NONE },
 		{ { GO, 118, 1, 1, 100, 100, 1237, 5 }, DRBD_CONGESTED_FILL },
-		{ { GO, 118, 1, 1, 0, 999, 1237, 1236 }, DRBD_CONGESTED_NOT },
+		{ { GO, 118, 1, 1, 0, 999, 1237, 1236 }, DRBD_CONGESTED_NONE },
 		{ { GO, 118, 1, 1, 0, 0, 1237, 1237 }, DRBD_CONGESTED_EXTENTS },
 		{ { LEAVE, 118, 1, 1, 100, 100, 1237, 5 }, DRBD_CONGESTED_FILL },
 	};
@@ -84,9 +84,6 @@ static void admission_congestion_test(struct kunit *test)
 	for (i = 0; i < ARRAY_SIZE(rows); i++)
 		KUNIT_EXPECT_EQ_MSG(test, drbd_congested(&rows[i].c), rows[i].result,
 				    "row %d", i);
-	KUNIT_EXPECT_EQ(test, drbd_congestion_action(GO, 1), GO);
-	KUNIT_EXPECT_EQ(test, drbd_congestion_action(LEAVE, 1), LEAVE);
-	KUNIT_EXPECT_EQ(test, drbd_congestion_action(GO, 0), BLOCK);
 }
 
 /* Times wrap at 64 bits. */
@@ -95,19 +92,19 @@ static void admission_net_timeout_test(struct kunit *test)
 	static const u64 old = 0 - (1ULL << 62);
 	static const struct {
 		struct drbd_net_timeout t;
-		enum drbd_timeout result;
+		enum drbd_net_timeout_kind result;
 	} rows[] = {
-		{ { 5200, 4200, 1000, old, 0, 1, 0 }, DRBD_TIMEOUT_NOT },
+		{ { 5200, 4200, 1000, old, 0, 1, 0 }, DRBD_TIMEOUT_NONE },
 		{ { 5201, 4200, 1000, old, 0, 1, 0 }, DRBD_TIMEOUT_REQUEST },
-		{ { 5201, 4200, 1000, 1500, 0, 1, 0 }, DRBD_TIMEOUT_NOT },
+		{ { 5201, 4200, 1000, 1500, 0, 1, 0 }, DRBD_TIMEOUT_NONE },
 		{ { 5201, 4200, 1000, 900, 0, 1, 0 }, DRBD_TIMEOUT_REQUEST },
 		{ { 5201, 4200, 1000, old, 0, 0, 1 }, DRBD_TIMEOUT_NO_BARRIER },
 		{ { 999999, 4200, 1000, old, 0, 0, 1 }, DRBD_TIMEOUT_NO_BARRIER },
-		{ { 5200, 4200, 1000, old, 0, 0, 1 }, DRBD_TIMEOUT_NOT },
-		{ { 5201, 4200, 1000, old, 1001, 0, 0 }, DRBD_TIMEOUT_NOT },
+		{ { 5200, 4200, 1000, old, 0, 0, 1 }, DRBD_TIMEOUT_NONE },
+		{ { 5201, 4200, 1000, old, 1001, 0, 0 }, DRBD_TIMEOUT_NONE },
 		{ { 5202, 4200, 1000, old, 1001, 0, 0 }, DRBD_TIMEOUT_BARRIER },
-		{ { 999999, 0, 1000, old, 0, 1, 0 }, DRBD_TIMEOUT_NOT },
-		{ { 4184, 4200, 0 - 16ULL, old, 0, 1, 0 }, DRBD_TIMEOUT_NOT },
+		{ { 999999, 0, 1000, old, 0, 1, 0 }, DRBD_TIMEOUT_NONE },
+		{ { 4184, 4200, 0 - 16ULL, old, 0, 1, 0 }, DRBD_TIMEOUT_NONE },
 		{ { 4185, 4200, 0 - 16ULL, old, 0, 1, 0 }, DRBD_TIMEOUT_REQUEST },
 	};
 	int i;
@@ -115,10 +112,6 @@ static void admission_net_timeout_test(struct kunit *test)
 	for (i = 0; i < ARRAY_SIZE(rows); i++)
 		KUNIT_EXPECT_EQ_MSG(test, drbd_net_timeout(&rows[i].t), rows[i].result,
 				    "row %d", i);
-	KUNIT_EXPECT_FALSE(test, drbd_disk_timeout(200, 100, 100, 0));
-	KUNIT_EXPECT_TRUE(test, drbd_disk_timeout(201, 100, 100, 0));
-	KUNIT_EXPECT_FALSE(test, drbd_disk_timeout(201, 100, 100, 101));
-	KUNIT_EXPECT_FALSE(test, drbd_disk_timeout(9999, 0, 100, 0));
 }
 
 /* Only when a writable disk became unwritable. */

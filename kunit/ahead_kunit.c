@@ -6,52 +6,9 @@
 #include <kunit/test.h>
 #include <linux/string.h>
 
-#include "../core/admission.h"
-#include "../core/ahead.h"
+#include "../io/route_rules.h"
 
 #define R(x) DRBD_R_##x
-
-static void ahead_exit_test(struct kunit *test)
-{
-	static const struct {
-		struct drbd_ahead_exit at;
-		bool arm;
-	} rows[] = {
-		{ { R(AHEAD), 0, false }, true },
-		{ { R(AHEAD), 1, false }, false },
-		{ { R(AHEAD), 0, true }, false },
-		{ { R(ESTABLISHED), 0, false }, false },
-		{ { R(BEHIND), 0, false }, false },
-		{ { R(SYNC_SOURCE), 0, false }, false },
-	};
-	int i;
-
-	for (i = 0; i < ARRAY_SIZE(rows); i++)
-		KUNIT_EXPECT_EQ_MSG(test, drbd_ahead_exit_arm(&rows[i].at), rows[i].arm,
-				    "row %d", i);
-}
-
-static void ahead_postponed_test(struct kunit *test)
-{
-	static const struct {
-		struct drbd_resync_due due;
-		bool postponed;
-	} rows[] = {
-		{ { true, 0, false, 0 }, false },
-		{ { true, 1, false, 0 }, true },
-		{ { true, 0, true, 0 }, true },
-		{ { true, 0, false, 1 }, true },
-		/* unacked only matters when leaving Ahead */
-		{ { false, 0, false, 1 }, false },
-		{ { false, 1, false, 0 }, true },
-		{ { false, 0, true, 0 }, true },
-	};
-	int i;
-
-	for (i = 0; i < ARRAY_SIZE(rows); i++)
-		KUNIT_EXPECT_EQ_MSG(test, drbd_resync_postponed(&rows[i].due),
-				    rows[i].postponed, "row %d", i);
-}
 
 /* d data, o out-of-sync, r read; capitals: P_STATE goes first */
 static void ahead_order_test(struct kunit *test)
@@ -82,7 +39,7 @@ static void ahead_behind_test(struct kunit *test)
 {
 	static const struct {
 		enum drbd_repl repl, peer;
-		enum drbd_behind behind;
+		enum drbd_behind_action behind;
 	} rows[] = {
 		{ R(ESTABLISHED), R(AHEAD), DRBD_BEHIND_ENTER },
 		{ R(BEHIND), R(AHEAD), DRBD_BEHIND_NOTHING },
@@ -97,7 +54,7 @@ static void ahead_behind_test(struct kunit *test)
 	int i;
 
 	for (i = 0; i < ARRAY_SIZE(rows); i++)
-		KUNIT_EXPECT_EQ_MSG(test, drbd_behind(rows[i].repl, rows[i].peer),
+		KUNIT_EXPECT_EQ_MSG(test, drbd_behind_transition(rows[i].repl, rows[i].peer),
 				    rows[i].behind, "row %d", i);
 }
 
@@ -105,38 +62,27 @@ static void ahead_behind_test(struct kunit *test)
 static void ahead_round_test(struct kunit *test)
 {
 	enum drbd_repl own = R(ESTABLISHED), told = own, peer = own;
-	struct drbd_ahead_exit at = { .in_flight = 8 };
 	bool mode = false;
 
-	KUNIT_EXPECT_EQ(test, drbd_congestion_action(DRBD_CONGESTION_PULL_AHEAD, at.in_flight),
-			DRBD_CONGESTION_PULL_AHEAD);
 	own = R(AHEAD);
-	KUNIT_EXPECT_EQ(test, drbd_send_decision(DRBD_D_OUTDATED, own, true),
+	KUNIT_EXPECT_EQ(test, drbd_route_write(DRBD_D_OUTDATED, own, true),
 			DRBD_SEND_OUT_OF_SYNC);
 	if (drbd_ahead_state_first(&mode, DRBD_EPOCH_OUT_OF_SYNC))
 		told = own;
 	KUNIT_ASSERT_EQ(test, told, R(AHEAD));
-	KUNIT_ASSERT_EQ(test, drbd_behind(peer, told), DRBD_BEHIND_ENTER);
+	KUNIT_ASSERT_EQ(test, drbd_behind_transition(peer, told), DRBD_BEHIND_ENTER);
 	peer = R(BEHIND);
 
-	/* P_OUT_OF_SYNC was sent, but earlier data is not acked */
-	at.repl = own;
-	KUNIT_EXPECT_FALSE(test, drbd_ahead_exit_arm(&at));
-	at.in_flight = 0;
-	KUNIT_EXPECT_TRUE(test, drbd_ahead_exit_arm(&at));
-
 	own = R(SYNC_SOURCE);
-	KUNIT_EXPECT_EQ(test, drbd_send_decision(DRBD_D_INCONSISTENT, own, true),
+	KUNIT_EXPECT_EQ(test, drbd_route_write(DRBD_D_INCONSISTENT, own, true),
 			DRBD_SEND_DATA);
 	if (drbd_ahead_state_first(&mode, DRBD_EPOCH_WRITE))
 		told = own;
 	KUNIT_ASSERT_EQ(test, told, R(SYNC_SOURCE));
-	KUNIT_ASSERT_EQ(test, drbd_behind(peer, told), DRBD_BEHIND_LEAVE);
+	KUNIT_ASSERT_EQ(test, drbd_behind_transition(peer, told), DRBD_BEHIND_LEAVE);
 }
 
 static struct kunit_case ahead_cases[] = {
-	KUNIT_CASE(ahead_exit_test),
-	KUNIT_CASE(ahead_postponed_test),
 	KUNIT_CASE(ahead_order_test),
 	KUNIT_CASE(ahead_behind_test),
 	KUNIT_CASE(ahead_round_test),

@@ -9,7 +9,7 @@
 #include <linux/prandom.h>
 #include <linux/string.h>
 
-#include "../core/bitmap_code.h"
+#include "../proto/bitmap_rle.h"
 
 struct vli_row {
 	u64 value;
@@ -130,7 +130,7 @@ static void rle_stream_test(struct kunit *test)
 	int i;
 
 	memset(body, 0xaa, sizeof(body));
-	drbd_rle_start(&writer, body, sizeof(body), row->first);
+	drbd_rle_writer_init(&writer, body, sizeof(body), row->first);
 	for (i = 0; row->runs[i]; i++) {
 		KUNIT_EXPECT_EQ(test, drbd_rle_add(&writer, row->runs[i]), 0);
 		total += row->runs[i];
@@ -141,7 +141,7 @@ static void rle_stream_test(struct kunit *test)
 	KUNIT_EXPECT_MEMEQ(test, body, row->body, row->size);
 	KUNIT_EXPECT_EQ(test, body[row->size], 0xaa);
 
-	KUNIT_ASSERT_EQ(test, drbd_rle_open(&reader, row->body, row->size), 0);
+	KUNIT_ASSERT_EQ(test, drbd_rle_reader_init(&reader, row->body, row->size), 0);
 	for (i = 0; row->runs[i]; i++) {
 		KUNIT_EXPECT_EQ(test, drbd_rle_next(&reader, &set, &run), 1);
 		KUNIT_EXPECT_EQ(test, run, row->runs[i]);
@@ -184,7 +184,7 @@ static void rle_broken_test(struct kunit *test)
 	int runs;
 	u64 run;
 
-	KUNIT_ASSERT_EQ(test, drbd_rle_open(&reader, row->body, row->size), row->err);
+	KUNIT_ASSERT_EQ(test, drbd_rle_reader_init(&reader, row->body, row->size), row->err);
 	if (row->err)
 		return;
 	for (runs = 0; drbd_rle_next(&reader, &set, &run) == 1; runs++)
@@ -201,7 +201,7 @@ static void rle_pad_test(struct kunit *test)
 	bool set;
 	u64 run;
 
-	KUNIT_ASSERT_EQ(test, drbd_rle_open(&reader, body, 2), 0);
+	KUNIT_ASSERT_EQ(test, drbd_rle_reader_init(&reader, body, 2), 0);
 	KUNIT_EXPECT_EQ(test, drbd_rle_next(&reader, &set, &run), 1);
 	KUNIT_EXPECT_EQ(test, run, 1);
 	KUNIT_EXPECT_FALSE(test, set);
@@ -215,7 +215,7 @@ static void rle_room_test(struct kunit *test)
 	int i;
 
 	/* A 64-bit code fills 8 of 9 bytes; 4 more runs fit into the last. */
-	drbd_rle_start(&writer, body, sizeof(body), false);
+	drbd_rle_writer_init(&writer, body, sizeof(body), false);
 	KUNIT_EXPECT_EQ(test, drbd_rle_add(&writer, DRBD_RLE_RUN_MAX), 0);
 	KUNIT_EXPECT_EQ(test, drbd_rle_add(&writer, 17), -ENOSPC);
 	KUNIT_EXPECT_EQ(test, drbd_rle_add(&writer, 0), -EINVAL);
@@ -250,7 +250,7 @@ static void rle_round_trip_test(struct kunit *test)
 		bool first = prandom_u32_state(&rnd) & 1;
 		u32 range = 1 + prandom_u32_state(&rnd) % 35;
 
-		drbd_rle_start(&writer, body, 9 + prandom_u32_state(&rnd) % 500, first);
+		drbd_rle_writer_init(&writer, body, 9 + prandom_u32_state(&rnd) % 500, first);
 		for (n = 0; ; n++) {
 			run = (u64)prandom_u32_state(&rnd) << 6;
 			runs[n] = 1 + (run & ((1ULL << range) - 1));
@@ -259,7 +259,7 @@ static void rle_round_trip_test(struct kunit *test)
 		}
 		KUNIT_ASSERT_GT(test, n, 0);
 		size = drbd_rle_finish(&writer);
-		KUNIT_ASSERT_EQ(test, drbd_rle_open(&reader, body, size), 0);
+		KUNIT_ASSERT_EQ(test, drbd_rle_reader_init(&reader, body, size), 0);
 		for (i = 0; i < n; i++) {
 			KUNIT_ASSERT_EQ(test, drbd_rle_next(&reader, &set, &run), 1);
 			KUNIT_ASSERT_EQ(test, run, runs[i]);
@@ -292,7 +292,7 @@ static void rle_garbage_test(struct kunit *test)
 		prandom_bytes_state(&rnd, body, size);
 		if (size && round % 8)
 			body[0] = (body[0] & 0xf0) | DRBD_RLE_VLI;
-		err = drbd_rle_open(&reader, body, size);
+		err = drbd_rle_reader_init(&reader, body, size);
 		if (size < 2) {
 			KUNIT_ASSERT_EQ(test, err, -ENODATA);
 			continue;
@@ -302,7 +302,7 @@ static void rle_garbage_test(struct kunit *test)
 			continue;
 		}
 		KUNIT_ASSERT_EQ(test, err, 0);
-		drbd_rle_start(&writer, out, 80, body[0] & 0x80);
+		drbd_rle_writer_init(&writer, out, 80, body[0] & 0x80);
 		while ((err = drbd_rle_next(&reader, &set, &run)) > 0)
 			KUNIT_ASSERT_EQ(test, drbd_rle_add(&writer, run), 0);
 		if (err || !writer.used) {

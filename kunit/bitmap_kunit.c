@@ -12,7 +12,7 @@
 #include <linux/prandom.h>
 #include <linux/string.h>
 
-#include "../core/bitmap.h"
+#include "../meta/bitmap_rules.h"
 
 static bool is_set(const struct drbd_bitmap *bm, int slot, u64 bit)
 {
@@ -375,7 +375,7 @@ static void bitmap_take_test(struct kunit *test)
 	box->lazy = row->lazy | 0x20;
 	box->hint = row->hint | 0x20;
 	for (page = 0; page < 5; page++) {
-		page = drbd_bm_take_page(&box->bm, row->class, page, &cleared);
+		page = drbd_bm_next_dirty_page(&box->bm, row->class, page, &cleared);
 		if (page < 5)
 			taken |= BIT(page);
 	}
@@ -398,9 +398,9 @@ static void bitmap_hint_test(struct kunit *test)
 	box->hint = 0;
 	drbd_bm_hint_extent(&box->bm, 30);
 	KUNIT_EXPECT_EQ(test, box->hint, 0);
-	drbd_bm_untake_page(&box->bm, 2);
+	drbd_bm_redirty_page(&box->bm, 2);
 	KUNIT_EXPECT_EQ(test, box->need, 4);
-	drbd_bm_untake_page(&box->bm, 3);
+	drbd_bm_redirty_page(&box->bm, 3);
 	KUNIT_EXPECT_EQ(test, box->need, 4);
 }
 
@@ -603,9 +603,9 @@ static void model_take(struct kunit *test, struct box *box)
 		page += __ffs(changed);
 	else
 		page = box->bm.layout.pages;
-	KUNIT_ASSERT_EQ(test, drbd_bm_take_page(&box->bm, DRBD_BM_WRITE_CHANGED,
-						min(page, box->bm.layout.pages - 1),
-						&cleared), page);
+	KUNIT_ASSERT_EQ(test, drbd_bm_next_dirty_page(&box->bm, DRBD_BM_WRITE_CHANGED,
+						      min(page, box->bm.layout.pages - 1),
+						      &cleared), page);
 	KUNIT_EXPECT_EQ(test, cleared, !!(box->model_lazy & BIT(page)));
 	box->model_need &= ~BIT(page);
 	box->model_lazy &= ~BIT(page);

@@ -8,7 +8,7 @@
 #include <linux/errno.h>
 #include <linux/prandom.h>
 
-#include "../core/bitmap_layout.h"
+#include "../meta/bitmap_rules.h"
 
 #define MIB		(1024 * 1024)
 #define ONE_TIB		BIT_ULL(31)	/* in sectors */
@@ -259,34 +259,34 @@ static const struct round_row rounds[] = {
 	{ "64K: the last complete block", 2050, 16, 1920, 65536, 15, 15, 15, 15 },
 	{ "1M: the last block", 4096, 20, 2048, 1048576, 1, 1, 1, 1 },
 	{ "1M: parts", 4096, 20, 1, 1048576, 0, 1, NONE },
-	{ "F6 0,4096", 20480, 12, 0, 4096, 0, 0, 0, 0 },
-	{ "F6 0,512", 20480, 12, 0, 512, 0, 0, NONE },
-	{ "F6 1,4096", 20480, 12, 1, 4096, 0, 1, NONE },
-	{ "F6 7,1024", 20480, 12, 7, 1024, 0, 1, NONE },
-	{ "F6 8,8192", 20480, 12, 8, 8192, 1, 2, 1, 2 },
-	{ "F6 4,8192", 20480, 12, 4, 8192, 0, 2, 1, 1 },
-	{ "F6 20472,4096", 20480, 12, 20472, 4096, 2559, 2559, 2559, 2559 },
-	{ "F6 20476,2048", 20480, 12, 20476, 2048, 2559, 2559, NONE },
-	{ "F6 0,2048", 20484, 12, 0, 2048, 0, 0, NONE },
-	{ "F6 20480,2048", 20484, 12, 20480, 2048, 2560, 2560, 2560, 2560 },
-	{ "F6 64K 0,65536", 20480, 16, 0, 65536, 0, 0, 0, 0 },
-	{ "F6 64K 0,4096", 20480, 16, 0, 4096, 0, 0, NONE },
-	{ "F6 64K 120,8192", 20480, 16, 120, 8192, 0, 1, NONE },
-	{ "F6 64K 128,65536", 20480, 16, 128, 65536, 1, 1, 1, 1 },
-	{ "11.11 0,4096", 2049, 12, 0, 4096, 0, 0, 0, 0 },
-	{ "11.11 0,512", 2049, 12, 0, 512, 0, 0, NONE },
-	{ "11.11 1,4096", 2049, 12, 1, 4096, 0, 1, NONE },
-	{ "11.11 8,4096", 2049, 12, 8, 4096, 1, 1, 1, 1 },
-	{ "11.11 7,8192", 2049, 12, 7, 8192, 0, 2, 1, 1 },
-	{ "11.11 0,1M", 2049, 12, 0, MIB, 0, 255, 0, 255 },
-	{ "11.11 2040,4096", 2049, 12, 2040, 4096, 255, 255, 255, 255 },
-	{ "11.11 2044,512", 2049, 12, 2044, 512, 255, 255, NONE },
-	{ "11.11 2047,1024", 2049, 12, 2047, 1024, 255, 256, 256, 256 },
-	{ "11.11 64K 0,4096", 2049, 16, 0, 4096, 0, 0, NONE },
-	{ "11.11 64K 7,8192", 2049, 16, 7, 8192, 0, 0, NONE },
-	{ "11.11 64K 0,1M", 2049, 16, 0, MIB, 0, 15, 0, 15 },
-	{ "11.11 64K 2040,4096", 2049, 16, 2040, 4096, 15, 15, NONE },
-	{ "11.11 64K 2047,1024", 2049, 16, 2047, 1024, 15, 16, 16, 16 },
+	{ "0,4096", 20480, 12, 0, 4096, 0, 0, 0, 0 },
+	{ "0,512", 20480, 12, 0, 512, 0, 0, NONE },
+	{ "1,4096", 20480, 12, 1, 4096, 0, 1, NONE },
+	{ "7,1024", 20480, 12, 7, 1024, 0, 1, NONE },
+	{ "8,8192", 20480, 12, 8, 8192, 1, 2, 1, 2 },
+	{ "4,8192", 20480, 12, 4, 8192, 0, 2, 1, 1 },
+	{ "20472,4096", 20480, 12, 20472, 4096, 2559, 2559, 2559, 2559 },
+	{ "20476,2048", 20480, 12, 20476, 2048, 2559, 2559, NONE },
+	{ "0,2048", 20484, 12, 0, 2048, 0, 0, NONE },
+	{ "20480,2048", 20484, 12, 20480, 2048, 2560, 2560, 2560, 2560 },
+	{ "64K 0,65536", 20480, 16, 0, 65536, 0, 0, 0, 0 },
+	{ "64K 0,4096", 20480, 16, 0, 4096, 0, 0, NONE },
+	{ "64K 120,8192", 20480, 16, 120, 8192, 0, 1, NONE },
+	{ "64K 128,65536", 20480, 16, 128, 65536, 1, 1, 1, 1 },
+	{ "odd size, 0,4096", 2049, 12, 0, 4096, 0, 0, 0, 0 },
+	{ "odd size, 0,512", 2049, 12, 0, 512, 0, 0, NONE },
+	{ "odd size, 1,4096", 2049, 12, 1, 4096, 0, 1, NONE },
+	{ "odd size, 8,4096", 2049, 12, 8, 4096, 1, 1, 1, 1 },
+	{ "odd size, 7,8192", 2049, 12, 7, 8192, 0, 2, 1, 1 },
+	{ "odd size, 0,1M", 2049, 12, 0, MIB, 0, 255, 0, 255 },
+	{ "odd size, 2040,4096", 2049, 12, 2040, 4096, 255, 255, 255, 255 },
+	{ "odd size, 2044,512", 2049, 12, 2044, 512, 255, 255, NONE },
+	{ "odd size, 2047,1024", 2049, 12, 2047, 1024, 255, 256, 256, 256 },
+	{ "odd size, 64K 0,4096", 2049, 16, 0, 4096, 0, 0, NONE },
+	{ "odd size, 64K 7,8192", 2049, 16, 7, 8192, 0, 0, NONE },
+	{ "odd size, 64K 0,1M", 2049, 16, 0, MIB, 0, 15, 0, 15 },
+	{ "odd size, 64K 2040,4096", 2049, 16, 2040, 4096, 15, 15, NONE },
+	{ "odd size, 64K 2047,1024", 2049, 16, 2047, 1024, 15, 16, 16, 16 },
 	/* invalid requests, or beyond the device */
 	{ "flush", 2049, 12, 0, 0, NONE, 0, NONE },
 	{ "half a sector", 2049, 12, 0, 256, NONE, 0, NONE },
@@ -312,9 +312,9 @@ static void round_test(struct kunit *test)
 	struct drbd_bm_layout layout;
 
 	KUNIT_ASSERT_EQ(test, drbd_bm_layout_init(&layout, row->capacity, 1, row->shift), 0);
-	expect_range(test, drbd_bm_touched(&layout, row->sector, row->bytes),
+	expect_range(test, drbd_bm_range_outer(&layout, row->sector, row->bytes),
 		     row->set, row->set_last);
-	expect_range(test, drbd_bm_covered(&layout, row->sector, row->bytes),
+	expect_range(test, drbd_bm_range_inner(&layout, row->sector, row->bytes),
 		     row->clear, row->clear_last);
 }
 
@@ -335,8 +335,8 @@ static void round_blocks_test(struct kunit *test)
 		bool wrong = false;
 
 		KUNIT_ASSERT_EQ(test, drbd_bm_layout_init(&layout, capacity, 3, shift), 0);
-		touched = drbd_bm_touched(&layout, sector, count * 512);
-		covered = drbd_bm_covered(&layout, sector, count * 512);
+		touched = drbd_bm_range_outer(&layout, sector, count * 512);
+		covered = drbd_bm_range_inner(&layout, sector, count * 512);
 		for (block = 0; block < layout.bits; block++) {
 			u32 first = block * spb, end = min(first + spb, capacity);
 			bool some = first < sector + count && end > sector;

@@ -7,7 +7,7 @@
 #include <linux/bits.h>
 #include <linux/errno.h>
 
-#include "../core/bitmap_slots.h"
+#include "../meta/bitmap_rules.h"
 
 #define N(id)	BIT_ULL(id)
 #define EXISTS	0x10000		/* DRBD_MDF_NODE_EXISTS */
@@ -108,7 +108,7 @@ static void slots_assign_test(struct kunit *test)
 {
 	const struct assign_row *row = test->param_value;
 	struct drbd_bm_slots slots;
-	struct drbd_bm_need need;
+	struct drbd_bm_slot_demand need;
 
 	fill(&slots, row->nr, row->map);
 	KUNIT_EXPECT_EQ(test, drbd_bm_assign_slots(&slots, row->nodes, &need), row->err);
@@ -125,7 +125,7 @@ static void slots_assign_all_test(struct kunit *test)
 {
 	static const int map[][2] = { { -1, -1 } };
 	struct drbd_bm_slots slots;
-	struct drbd_bm_need need;
+	struct drbd_bm_slot_demand need;
 	int i;
 
 	fill(&slots, 32, map);

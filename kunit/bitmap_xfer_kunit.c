@@ -12,7 +12,8 @@
 #include <linux/prandom.h>
 #include <linux/string.h>
 
-#include "../core/bitmap_xfer.h"
+#include "../meta/bitmap_rules.h"
+#include "../resync/exchange_rules.h"
 
 static bool is_set(const struct drbd_bitmap *bm, int slot, u64 bit)
 {
@@ -24,7 +25,7 @@ static bool is_set(const struct drbd_bitmap *bm, int slot, u64 bit)
 #define H100		16
 
 /* A bitmap, the peer's slot in it, and one end of a transfer */
-struct node {
+struct test_node {
 	struct drbd_bitmap bm;
 	struct drbd_bm_xfer xfer;
 	int slot;
@@ -38,7 +39,7 @@ struct node {
  * and @sizes their payload sizes. @before is the receiver's initial bitmap.
  */
 struct wire {
-	struct node from, to;
+	struct test_node from, to;
 	u8 body[DRBD_BM_PACKET_MAX];
 	struct drbd_bm_fault fault;
 	char log[64];
@@ -52,7 +53,7 @@ static struct drbd_bm_range range_of(u64 start, u64 end)
 	return (struct drbd_bm_range) { start, end };
 }
 
-static void node_init(struct kunit *test, struct node *node, u64 capacity, unsigned int slots,
+static void node_init(struct kunit *test, struct test_node *node, u64 capacity, unsigned int slots,
 		      unsigned int shift)
 {
 	struct drbd_bm_layout layout;
@@ -85,7 +86,7 @@ static struct wire *new_wire(struct kunit *test, u64 capacity, unsigned int shif
 
 static void start(struct wire *wire, unsigned int header, enum drbd_bm_mode mode)
 {
-	struct node *from = &wire->from, *to = &wire->to;
+	struct test_node *from = &wire->from, *to = &wire->to;
 
 	drbd_bm_tx_start(&from->xfer, &from->bm.layout, header, mode, to->bm.layout.shift);
 	drbd_bm_rx_start(&to->xfer, &to->bm.layout, header);
@@ -93,7 +94,7 @@ static void start(struct wire *wire, unsigned int header, enum drbd_bm_mode mode
 	memset(wire->log, 0, sizeof(wire->log));
 }
 
-static int receive_rle(struct node *node, const u8 *body, unsigned int size,
+static int receive_rle(struct test_node *node, const u8 *body, unsigned int size,
 		       struct drbd_bm_fault *fault)
 {
 	struct drbd_bm_range bits;
@@ -109,7 +110,7 @@ static int receive_rle(struct node *node, const u8 *body, unsigned int size,
 /* Transfer one packet; returns false if there was none. */
 static bool step(struct kunit *test, struct wire *wire)
 {
-	struct node *from = &wire->from, *to = &wire->to;
+	struct test_node *from = &wire->from, *to = &wire->to;
 	enum drbd_bm_packet packet;
 	unsigned int size = 0;
 	int err;
@@ -243,7 +244,7 @@ static void xfer_plain_test(struct kunit *test)
 static void xfer_fallback_test(struct kunit *test)
 {
 	struct wire *wire = new_wire(test, 8 * 90000, 12, 12);
-	struct node *from = &wire->from;
+	struct test_node *from = &wire->from;
 	u64 i;
 
 	for (i = 4; i < 43508; i += 8)
@@ -372,7 +373,7 @@ static void xfer_fault_test(struct kunit *test)
 	const struct fault_row *row = test->param_value;
 	struct wire *wire = new_wire(test, 800, 12, 12);
 	struct drbd_bm_fault fault = {};
-	struct node *to = &wire->to;
+	struct test_node *to = &wire->to;
 	int err;
 
 	memcpy(wire->body, row->body, sizeof(row->body));
@@ -397,7 +398,7 @@ static void xfer_too_late_test(struct kunit *test)
 	static const u8 run_of_1[] = { 0xe2, 0x00 }, run_of_100[] = { 0xa2, 0xdf, 0x0c };
 	struct wire *wire = new_wire(test, 800, 12, 12);
 	struct drbd_bm_fault fault = {};
-	struct node *to = &wire->to;
+	struct test_node *to = &wire->to;
 
 	start(wire, H100, DRBD_BM_PLAIN);
 	KUNIT_EXPECT_EQ(test, drbd_bm_rx_plain(&to->xfer, &to->bm, 0, wire->body, 16, &fault), 0);
@@ -419,7 +420,7 @@ static void xfer_too_late_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_bm_weight(&to->bm, 0), 100);
 	KUNIT_EXPECT_EQ(test, receive_rle(to, run_of_1, 2, &fault), -EPROTO);
 	KUNIT_EXPECT_EQ(test, fault.kind, DRBD_BM_TOO_LATE);
-	KUNIT_EXPECT_STREQ(test, drbd_bm_fault_text(DRBD_BM_FINE), "nothing wrong");
+	KUNIT_EXPECT_STREQ(test, drbd_bm_fault_text(DRBD_BM_FAULT_NONE), "nothing wrong");
 	KUNIT_EXPECT_STREQ(test, drbd_bm_fault_text(100), "unknown fault");
 }
 
@@ -474,7 +475,7 @@ static void xfer_scale_garbage_test(struct kunit *test)
 {
 	struct wire *wire = new_wire(test, 1004, 12, 16);
 	struct drbd_bm_fault fault = {};
-	struct node *to = &wire->to;
+	struct test_node *to = &wire->to;
 
 	start(wire, H100, DRBD_BM_PLAIN);
 	wire->body[15] = 0xc0;
@@ -507,7 +508,7 @@ static void xfer_saved_test(struct kunit *test)
 }
 
 /* Bits of all densities: long runs, short runs, noise. */
-static void fill_randomly(struct rnd_state *rnd, struct node *node)
+static void fill_randomly(struct rnd_state *rnd, struct test_node *node)
 {
 	u32 bits = node->bm.layout.bits, pos, len, runs = prandom_u32_state(rnd) % 40;
 	u32 i;
@@ -583,7 +584,7 @@ static void xfer_travel_test(struct kunit *test)
 	prandom_seed_state(&rnd, row->shift * 100 + row->peer_shift);
 	for (round = 0; round < 12; round++) {
 		u64 capacity = 1 + prandom_u32_state(&rnd) % (8 * 70000);
-		struct node *to = &wire->to;
+		struct test_node *to = &wire->to;
 
 		memset(&wire->from, 0, sizeof(wire->from));
 		memset(to, 0, sizeof(*to));
@@ -620,7 +621,7 @@ static void xfer_noise_test(struct kunit *test)
 	for (round = 0; round < 1000; round++) {
 		u64 capacity = 1 + prandom_u32_state(&rnd) % (8 * 40000);
 		struct drbd_bm_fault fault = {};
-		struct node *to = &wire->to;
+		struct test_node *to = &wire->to;
 		int err = 0, i;
 
 		memset(to, 0, sizeof(*to));
@@ -635,7 +636,7 @@ static void xfer_noise_test(struct kunit *test)
 			wire->body[0] |= 2;
 			err = receive_rle(to, wire->body, size, &fault);
 			KUNIT_ASSERT_TRUE(test, err == 0 || err == -EPROTO);
-			KUNIT_ASSERT_EQ(test, !err, fault.kind == DRBD_BM_FINE);
+			KUNIT_ASSERT_EQ(test, !err, fault.kind == DRBD_BM_FAULT_NONE);
 			KUNIT_ASSERT_LE(test, to->xfer.pos, to->xfer.bits);
 			KUNIT_ASSERT_TRUE(test, err || to->xfer.pos > pos);
 		}

@@ -5,7 +5,7 @@
 
 #include <kunit/test.h>
 
-#include "../core/conflict.h"
+#include "../io/route_rules.h"
 
 /*
  * @name encodes "new;old:flags". Intervals are LW, PW, RW, RR, OV or PI, with a
@@ -112,7 +112,8 @@ static void conflict_row_test(struct kunit *test)
 	struct drbd_interval_state new = parse_interval(row->name);
 	struct drbd_interval_state old = parse_interval(row->name + 4);
 
-	KUNIT_EXPECT_EQ(test, drbd_conflict(&new, &old, strchr(row->name, '!')), row->result);
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&new, &old, strchr(row->name, '!')),
+			row->result);
 }
 
 /* A peer write waits while a target that already has it requests a read. */
@@ -122,28 +123,28 @@ static void conflict_order_test(struct kunit *test)
 	struct drbd_interval_state read = { .kind = DRBD_INTERVAL_RESYNC_READ, .node = 2 };
 
 	write.serial = 5;
-	KUNIT_EXPECT_EQ(test, drbd_conflict(&read, &write, false), DRBD_CONFLICT_WAIT);
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&read, &write, false), DRBD_CONFLICT_WAIT);
 	read.serial = 6;
-	KUNIT_EXPECT_EQ(test, drbd_conflict(&read, &write, false), DRBD_CONFLICT_WAIT);
-	KUNIT_EXPECT_EQ(test, drbd_conflict(&write, &read, false), DRBD_CONFLICT_NONE);
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&read, &write, false), DRBD_CONFLICT_WAIT);
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&write, &read, false), DRBD_CONFLICT_NONE);
 	/* And vice versa, or writes could starve the read. */
 	read.serial = 4;
-	KUNIT_EXPECT_EQ(test, drbd_conflict(&read, &write, false), DRBD_CONFLICT_NONE);
-	KUNIT_EXPECT_EQ(test, drbd_conflict(&write, &read, false), DRBD_CONFLICT_WAIT);
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&read, &write, false), DRBD_CONFLICT_NONE);
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&write, &read, false), DRBD_CONFLICT_WAIT);
 	write.serial = 0;
-	KUNIT_EXPECT_EQ(test, drbd_conflict(&write, &read, false), DRBD_CONFLICT_WAIT);
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&write, &read, false), DRBD_CONFLICT_WAIT);
 	/* A waiting local write has not been sent anywhere yet. */
 	write.serial = 5;
 	read.serial = 6;
 	write.kind = DRBD_INTERVAL_LOCAL_WRITE;
-	KUNIT_EXPECT_EQ(test, drbd_conflict(&read, &write, false), DRBD_CONFLICT_NONE);
-	KUNIT_EXPECT_EQ(test, drbd_conflict(&write, &read, false), DRBD_CONFLICT_WAIT);
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&read, &write, false), DRBD_CONFLICT_NONE);
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&write, &read, false), DRBD_CONFLICT_WAIT);
 	write.kind = DRBD_INTERVAL_PEER_WRITE;
 	/* A submitted read must finish before the data changes. */
 	read.serial = 6;
 	read.flags = DRBD_INTERVAL_SUBMITTED;
 	write.serial = 5;
-	KUNIT_EXPECT_EQ(test, drbd_conflict(&write, &read, false), DRBD_CONFLICT_WAIT);
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&write, &read, false), DRBD_CONFLICT_WAIT);
 }
 
 /* An unblocked write holds off resync reads and requests for its range. */
@@ -152,16 +153,16 @@ static void conflict_unblock_test(struct kunit *test)
 	struct drbd_interval_state write = parse_interval("LW-:");
 	struct drbd_interval_state own = parse_interval("RWx:y"), read = parse_interval("RRx:");
 
-	KUNIT_EXPECT_EQ(test, drbd_conflict(&read, &write, false), DRBD_CONFLICT_NONE);
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&read, &write, false), DRBD_CONFLICT_NONE);
 	drbd_interval_unblock(&write);
-	KUNIT_EXPECT_EQ(test, drbd_conflict(&read, &write, false), DRBD_CONFLICT_WAIT);
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&read, &write, false), DRBD_CONFLICT_WAIT);
 	write = parse_interval("PWz:");
 	drbd_interval_unblock(&write);
-	KUNIT_EXPECT_EQ(test, drbd_conflict(&own, &write, true), DRBD_CONFLICT_WAIT);
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&own, &write, true), DRBD_CONFLICT_WAIT);
 	/* A request that may be sent is not submitted; peer writes go first. */
 	drbd_interval_unblock(&own);
 	write = parse_interval("PWx:");
-	KUNIT_EXPECT_EQ(test, drbd_conflict(&write, &own, false), DRBD_CONFLICT_NONE);
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&write, &own, false), DRBD_CONFLICT_NONE);
 }
 
 static void conflict_two_primaries_test(struct kunit *test)
@@ -190,11 +191,11 @@ static void conflict_yield_test(struct kunit *test)
 	struct drbd_interval_state completed = parse_interval("LW-:sbc");
 	struct drbd_interval_state waiting = parse_interval("LW-:");
 
-	KUNIT_EXPECT_EQ(test, drbd_conflict(&peer, &written, false), NO);
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&peer, &written, false), NO);
 	peer.flags |= DRBD_INTERVAL_YIELDS;
-	KUNIT_EXPECT_EQ(test, drbd_conflict(&peer, &written, false), WAITS);
-	KUNIT_EXPECT_EQ(test, drbd_conflict(&peer, &completed, false), NO);
-	KUNIT_EXPECT_EQ(test, drbd_conflict(&peer, &waiting, false), NO);
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&peer, &written, false), WAITS);
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&peer, &completed, false), NO);
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&peer, &waiting, false), NO);
 }
 
 static void conflict_reserved_verify_test(struct kunit *test)
@@ -203,8 +204,8 @@ static void conflict_reserved_verify_test(struct kunit *test)
 	struct drbd_interval_state completed = parse_interval("LW-:sbc");
 	struct drbd_interval_state waiting = parse_interval("LW-:");
 
-	KUNIT_EXPECT_EQ(test, drbd_conflict(&verify, &completed, false), WAITS);
-	KUNIT_EXPECT_EQ(test, drbd_conflict(&verify, &waiting, false), NO);
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&verify, &completed, false), WAITS);
+	KUNIT_EXPECT_EQ(test, drbd_interval_conflict(&verify, &waiting, false), NO);
 }
 
 static struct kunit_case conflict_cases[] = {

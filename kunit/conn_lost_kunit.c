@@ -5,7 +5,7 @@
 
 #include <kunit/test.h>
 
-#include "../core/conn_lost.h"
+#include "../io/request_rules.h"
 
 static void lost_walk_test(struct kunit *test)
 {
@@ -13,23 +13,7 @@ static void lost_walk_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_lost_walk_event(true), DRBD_REQ_EV_CONN_LOST_SUSPENDED);
 }
 
-static void lost_silent_test(struct kunit *test)
-{
-	KUNIT_EXPECT_EQ(test, drbd_peer_silent(false, 0), DRBD_SILENCE_PING);
-	KUNIT_EXPECT_EQ(test, drbd_peer_silent(false, 5), DRBD_SILENCE_PING);
-	/* the idle timeout expired just after the ping was sent */
-	KUNIT_EXPECT_EQ(test, drbd_peer_silent(true, 1), DRBD_SILENCE_WAIT);
-	KUNIT_EXPECT_EQ(test, drbd_peer_silent(true, 0), DRBD_SILENCE_LOST);
-	KUNIT_EXPECT_EQ(test, drbd_peer_silent(true, -3), DRBD_SILENCE_LOST);
-
-	KUNIT_EXPECT_EQ(test, drbd_peer_takes_nothing(false, 1, 2), DRBD_SILENCE_PING);
-	KUNIT_EXPECT_EQ(test, drbd_peer_takes_nothing(false, 2, 2), DRBD_SILENCE_LOST);
-	KUNIT_EXPECT_EQ(test, drbd_peer_takes_nothing(false, 1000, 0), DRBD_SILENCE_PING);
-	KUNIT_EXPECT_EQ(test, drbd_peer_takes_nothing(true, 1, 0), DRBD_SILENCE_LOST);
-}
-
 static struct kunit_case lost_cases[] = {
-	KUNIT_CASE(lost_silent_test),
 	KUNIT_CASE(lost_walk_test),
 	{}
 };

@@ -7,7 +7,8 @@
 #include <linux/limits.h>
 #include <linux/prandom.h>
 
-#include "../core/dagtag.h"
+#include "../io/epoch_rules.h"
+#include "../proto/names.h"
 
 static void dagtag_seq_test(struct kunit *test)
 {
@@ -100,19 +101,19 @@ static void dagtag_resent_test(struct kunit *test)
 {
 	struct drbd_dagtag_sent sent = {};
 
-	KUNIT_EXPECT_FALSE(test, drbd_dagtag_resent(&sent));
+	KUNIT_EXPECT_FALSE(test, drbd_dagtag_send_idle(&sent));
 	/* the peer is told the position before the resent writes */
 	drbd_dagtag_connected(&sent, 0, 100);
 	KUNIT_EXPECT_EQ(test, sent.last, 0);
 	KUNIT_EXPECT_FALSE(test, drbd_dagtag_sending(&sent, 8, 4096));
 	KUNIT_EXPECT_FALSE(test, drbd_dagtag_sending(&sent, 16, 4096));
-	KUNIT_EXPECT_TRUE(test, drbd_dagtag_resent(&sent));
+	KUNIT_EXPECT_TRUE(test, drbd_dagtag_send_idle(&sent));
 	KUNIT_EXPECT_EQ(test, sent.last, 100);
-	KUNIT_EXPECT_FALSE(test, drbd_dagtag_resent(&sent));
+	KUNIT_EXPECT_FALSE(test, drbd_dagtag_send_idle(&sent));
 	KUNIT_EXPECT_FALSE(test, drbd_dagtag_sending(&sent, 108, 4096));
-	KUNIT_EXPECT_FALSE(test, drbd_dagtag_resent(&sent));
+	KUNIT_EXPECT_FALSE(test, drbd_dagtag_send_idle(&sent));
 	drbd_dagtag_connected(&sent, 108, 108);
-	KUNIT_EXPECT_FALSE(test, drbd_dagtag_resent(&sent));
+	KUNIT_EXPECT_FALSE(test, drbd_dagtag_send_idle(&sent));
 }
 
 static void dagtag_receiver_test(struct kunit *test)
@@ -205,11 +206,11 @@ static void dagtag_peer_ack_test(struct kunit *test)
 
 static void dagtag_peer_ack_to_test(struct kunit *test)
 {
-	KUNIT_EXPECT_EQ(test, drbd_peer_ack_to(true, 118, BIT_ULL(31), 31), DRBD_PEER_ACK_SEND);
-	KUNIT_EXPECT_EQ(test, drbd_peer_ack_to(true, 110, 6, 1), DRBD_PEER_ACK_SEND);
-	KUNIT_EXPECT_EQ(test, drbd_peer_ack_to(true, 109, 6, 1), DRBD_PEER_ACK_COVER);
-	KUNIT_EXPECT_EQ(test, drbd_peer_ack_to(false, 118, 6, 1), DRBD_PEER_ACK_COVER);
-	KUNIT_EXPECT_EQ(test, drbd_peer_ack_to(true, 118, 4, 1), DRBD_PEER_ACK_COVER);
+	KUNIT_EXPECT_EQ(test, drbd_peer_ack_action(true, 118, BIT_ULL(31), 31), DRBD_PEER_ACK_SEND);
+	KUNIT_EXPECT_EQ(test, drbd_peer_ack_action(true, 110, 6, 1), DRBD_PEER_ACK_SEND);
+	KUNIT_EXPECT_EQ(test, drbd_peer_ack_action(true, 109, 6, 1), DRBD_PEER_ACK_COVER);
+	KUNIT_EXPECT_EQ(test, drbd_peer_ack_action(false, 118, 6, 1), DRBD_PEER_ACK_COVER);
+	KUNIT_EXPECT_EQ(test, drbd_peer_ack_action(true, 118, 4, 1), DRBD_PEER_ACK_COVER);
 }
 
 /*

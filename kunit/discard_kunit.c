@@ -6,7 +6,7 @@
 #include <kunit/test.h>
 #include <linux/prandom.h>
 
-#include "../core/discard.h"
+#include "../meta/size_rules.h"
 
 #define T DRBD_DISCARD_TRIM
 #define Z DRBD_DISCARD_ZERO_OUT

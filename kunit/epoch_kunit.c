@@ -6,9 +6,8 @@
 #include <kunit/test.h>
 #include <linux/prandom.h>
 
-#include "../core/epoch.h"
-#include "../core/epoch_receive.h"
-#include "../core/request.h"
+#include "../io/epoch_rules.h"
+#include "../io/request_rules.h"
 
 static void epoch_close_test(struct kunit *test)
 {
@@ -135,15 +134,15 @@ KUNIT_ARRAY_PARAM_DESC(barrier, barriers, name);
 
 static u16 leg_of(char letter)
 {
-	u16 data = DRBD_LEG_EXPECT_BARRIER_ACK | DRBD_LEG_READY;
+	u16 data = DRBD_REQ_EXP_BARRIER_ACK | DRBD_REQ_NET_READY;
 
 	switch (letter) {
-	case 'D': return data | DRBD_LEG_SENT | DRBD_LEG_OK;
-	case 'F': return data | DRBD_LEG_SENT | DRBD_LEG_OK | DRBD_LEG_DONE;
-	case 'Q': return data | DRBD_LEG_QUEUED | DRBD_LEG_PENDING;
-	case 'O': return DRBD_LEG_OUT_OF_SYNC | DRBD_LEG_QUEUED | DRBD_LEG_DONE;
-	case 'S': return data | DRBD_LEG_SENT | DRBD_LEG_OK | DRBD_LEG_REFUSED;
-	case 'R': return DRBD_LEG_PENDING | DRBD_LEG_READY | DRBD_LEG_SENT;
+	case 'D': return data | DRBD_REQ_NET_SENT | DRBD_REQ_NET_OK;
+	case 'F': return data | DRBD_REQ_NET_SENT | DRBD_REQ_NET_OK | DRBD_REQ_NET_DONE;
+	case 'Q': return data | DRBD_REQ_NET_QUEUED | DRBD_REQ_NET_PENDING;
+	case 'O': return DRBD_REQ_NET_OUT_OF_SYNC | DRBD_REQ_NET_QUEUED | DRBD_REQ_NET_DONE;
+	case 'S': return data | DRBD_REQ_NET_SENT | DRBD_REQ_NET_OK | DRBD_REQ_NET_REFUSED;
+	case 'R': return DRBD_REQ_NET_PENDING | DRBD_REQ_NET_READY | DRBD_REQ_NET_SENT;
 	default:
 		return 0;
 	}
@@ -211,35 +210,25 @@ static void epoch_confirm_stable_test(struct kunit *test)
 	}
 }
 
-/* Options as bits: 4 barrier, 2 flushes, 1 drain */
+/* Options as bits: 2 flushes, 1 drain */
 static void epoch_write_order_test(struct kunit *test)
 {
 	static const struct {
 		enum drbd_write_order wanted;
-		enum drbd_write_order of[8];
+		enum drbd_write_order of[4];
 	} rows[] = {
-		{ DRBD_ORDER_BARRIER, { 0, 1, 2, 2, 3, 3, 3, 3 } },
-		{ DRBD_ORDER_FLUSH, { 0, 1, 2, 2, 0, 1, 2, 2 } },
-		{ DRBD_ORDER_DRAIN, { 0, 1, 0, 1, 0, 1, 0, 1 } },
-		{ DRBD_ORDER_NONE, { 0, 0, 0, 0, 0, 0, 0, 0 } },
+		{ DRBD_ORDER_FLUSH, { 0, 1, 2, 2 } },
+		{ DRBD_ORDER_DRAIN, { 0, 1, 0, 1 } },
+		{ DRBD_ORDER_NONE, { 0, 0, 0, 0 } },
 	};
-	struct drbd_write_order_options v[2];
 	int i, bits;
 
 	for (i = 0; i < ARRAY_SIZE(rows); i++) {
-		for (bits = 0; bits < 8; bits++) {
-			v[0].barrier = bits & 4;
-			v[0].flushes = bits & 2;
-			v[0].drain = bits & 1;
-			KUNIT_EXPECT_EQ_MSG(test, drbd_write_order(rows[i].wanted, v, 1),
+		for (bits = 0; bits < 4; bits++)
+			KUNIT_EXPECT_EQ_MSG(test,
+					    drbd_write_order(rows[i].wanted, bits & 2, bits & 1),
 					    rows[i].of[bits], "row %d, options %d", i, bits);
-		}
 	}
-	v[0] = (struct drbd_write_order_options){ true, true, true };
-	v[1] = v[0];
-	KUNIT_EXPECT_EQ(test, drbd_write_order(DRBD_ORDER_BARRIER, v, 2), DRBD_ORDER_FLUSH);
-	v[1].flushes = false;
-	KUNIT_EXPECT_EQ(test, drbd_write_order(DRBD_ORDER_BARRIER, v, 2), DRBD_ORDER_DRAIN);
 }
 
 /* Input and expected result of drbd_epoch_may_finish() */
@@ -294,8 +283,6 @@ static void epoch_barrier_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(DRBD_ORDER_FLUSH, true, true), 0);
 	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(DRBD_ORDER_NONE, false, true),
 			DRBD_EPOCH_NEW);
-	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(DRBD_ORDER_BARRIER, false, true),
-			DRBD_EPOCH_NEW);
 	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(DRBD_ORDER_DRAIN, false, true),
 			DRBD_EPOCH_DRAIN | DRBD_EPOCH_MARK_DONE | DRBD_EPOCH_NEW);
 	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(DRBD_ORDER_FLUSH, false, true),
@@ -304,7 +291,7 @@ static void epoch_barrier_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(DRBD_ORDER_NONE, false, false),
 			DRBD_EPOCH_DRAIN | DRBD_EPOCH_MARK_DONE | DRBD_EPOCH_ACKS |
 			DRBD_EPOCH_REUSE);
-	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(DRBD_ORDER_BARRIER, false, false),
+	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(DRBD_ORDER_FLUSH, false, false),
 			DRBD_EPOCH_DRAIN | DRBD_EPOCH_FLUSH | DRBD_EPOCH_MARK_DONE |
 			DRBD_EPOCH_ACKS | DRBD_EPOCH_REUSE);
 }
@@ -312,7 +299,7 @@ static void epoch_barrier_test(struct kunit *test)
 static void epoch_headroom_test(struct kunit *test)
 {
 	struct drbd_epoch_received epoch = { .size = 10, .confirmed = 3 };
-	struct drbd_headroom room = { .need = 7, .slots = 67, .used = 60 };
+	struct drbd_al_headroom room = { .need = 7, .slots = 67, .used = 60 };
 	u32 confirm = 99;
 
 	KUNIT_EXPECT_TRUE(test, drbd_epoch_headroom(&room, &epoch, &confirm));
@@ -352,8 +339,8 @@ static void confirm(struct kunit *test, struct stream *s, struct drbd_barrier_ch
 	}
 	KUNIT_ASSERT_EQ(test, drbd_barrier_check_end(check), DRBD_BARRIER_OK);
 	for (i = 0; i < s->next && check->count; i++) {
-		if (s->leg[i] & DRBD_LEG_EXPECT_BARRIER_ACK && !(s->leg[i] & DRBD_LEG_DONE)) {
-			s->leg[i] |= DRBD_LEG_DONE;
+		if (s->leg[i] & DRBD_REQ_EXP_BARRIER_ACK && !(s->leg[i] & DRBD_REQ_NET_DONE)) {
+			s->leg[i] |= DRBD_REQ_NET_DONE;
 			check->count--;
 		}
 	}
@@ -395,7 +382,7 @@ static bool stream_ready(const struct stream *s)
 	int i;
 
 	for (i = 0; i < s->next; i++) {
-		if (s->leg[i] & DRBD_LEG_EXPECT_BARRIER_ACK && !(s->leg[i] & DRBD_LEG_DONE))
+		if (s->leg[i] & DRBD_REQ_EXP_BARRIER_ACK && !(s->leg[i] & DRBD_REQ_NET_DONE))
 			return false;
 	}
 	return true;
@@ -408,7 +395,7 @@ static bool stream_send(struct kunit *test, struct stream *s)
 
 	while (s->next < s->n && !s->leg[s->next])
 		s->next++;
-	oos = s->next < s->n && s->leg[s->next] & DRBD_LEG_OUT_OF_SYNC;
+	oos = s->next < s->n && s->leg[s->next] & DRBD_REQ_NET_OUT_OF_SYNC;
 	if (s->next == s->n || (oos && !stream_ready(s))) {
 		struct drbd_epoch_idle idle = {
 			.nr = s->now.nr,
@@ -440,8 +427,8 @@ static void confirm_stable(struct kunit *test, struct stream *s)
 	u32 n;
 
 	for (i = 0; i < s->next; i++) {
-		if ((s->leg[i] & (DRBD_LEG_EXPECT_BARRIER_ACK | DRBD_LEG_DONE)) !=
-		    DRBD_LEG_EXPECT_BARRIER_ACK)
+		if ((s->leg[i] & (DRBD_REQ_EXP_BARRIER_ACK | DRBD_REQ_NET_DONE)) !=
+		    DRBD_REQ_EXP_BARRIER_ACK)
 			continue;
 		if (oldest < 0)
 			oldest = i;

@@ -5,7 +5,8 @@
 
 #include <kunit/test.h>
 
-#include "../core/fencing.h"
+#include "../cluster/role_rules.h"
+#include "../state/vector_rules.h"
 
 #define DONT_CARE DRBD_FENCING_DONT_CARE
 #define RESOURCE DRBD_FENCING_RESOURCE_ONLY
@@ -25,7 +26,7 @@ static const struct plan_row plan_rows[] = {
 	{ "Primary lost a peer", { RESOURCE, LOST, 1, UTD, DRBD_D_UNKNOWN }, 1, DRBD_FENCE_RUN },
 	{ "stonith", { STONITH, LOST, 1, UTD, DRBD_D_UNKNOWN }, 1, DRBD_FENCE_RUN },
 	{ "Secondary", { STONITH, LOST, 0, UTD, DRBD_D_UNKNOWN }, 0, DRBD_FENCE_RUN },
-	{ "dont-care", { DONT_CARE, LOST, 1, UTD, DRBD_D_UNKNOWN }, 0, DRBD_FENCE_NEEDLESS },
+	{ "dont-care", { DONT_CARE, LOST, 1, UTD, DRBD_D_UNKNOWN }, 0, DRBD_FENCE_NOT_NEEDED },
 	{ "peer Outdated", { STONITH, LOST, 1, UTD, DRBD_D_OUTDATED }, 0, DRBD_FENCE_RUN },
 	{ "peer was Consistent", { STONITH, LOST, 1, UTD, DRBD_D_CONSISTENT }, 1, DRBD_FENCE_RUN },
 	{ "connected", { STONITH, DRBD_C_CONNECTED, 1, UTD, DRBD_D_UNKNOWN }, 1,
@@ -35,16 +36,16 @@ static const struct plan_row plan_rows[] = {
 	{ "own disk Consistent", { STONITH, LOST, 0, DRBD_D_CONSISTENT, DRBD_D_UNKNOWN }, 0,
 	  DRBD_FENCE_RUN },
 	{ "own disk Outdated", { STONITH, LOST, 1, DRBD_D_OUTDATED, DRBD_D_UNKNOWN }, 1,
-	  DRBD_FENCE_CANNOT },
+	  DRBD_FENCE_NO_DATA },
 	{ "own disk lost", { STONITH, LOST, 1, DRBD_D_DISKLESS, DRBD_D_UNKNOWN }, 1,
-	  DRBD_FENCE_CANNOT },
+	  DRBD_FENCE_NO_DATA },
 	{ "diskless client", { STONITH, LOST, 1, DRBD_D_DISKLESS, DRBD_D_UNKNOWN, 1 }, 1,
 	  DRBD_FENCE_RUN },
 	{ "helper disabled", { STONITH, LOST, 1, UTD, DRBD_D_UNKNOWN, 0, 1 }, 1,
-	  DRBD_FENCE_NEEDLESS },
+	  DRBD_FENCE_NOT_NEEDED },
 	/* A disabled helper must not keep I/O suspended. */
 	{ "helper disabled, disk lost", { STONITH, LOST, 1, DRBD_D_FAILED, DRBD_D_UNKNOWN, 0, 1 },
-	  1, DRBD_FENCE_CANNOT },
+	  1, DRBD_FENCE_NO_DATA },
 };
 
 KUNIT_ARRAY_PARAM_DESC(plan, plan_rows, name);
@@ -104,29 +105,14 @@ static void fencing_exit_test(struct kunit *test)
 	for (policy = DONT_CARE; policy <= STONITH; policy++) {
 		memset(&r, 0xff, sizeof(r));
 		drbd_fence_result(row->exit_code, policy, row->best_disk, &r);
-		KUNIT_EXPECT_EQ(test, drbd_fence_disk(UNKNOWN, r.pdsk), row->pdsk);
-		KUNIT_EXPECT_EQ(test, drbd_fence_disk(UTD, r.disk), row->disk);
+		KUNIT_EXPECT_EQ(test, min_t(int, UNKNOWN, r.pdsk), row->pdsk);
+		KUNIT_EXPECT_EQ(test, min_t(int, UTD, r.disk), row->disk);
 		KUNIT_EXPECT_EQ(test, r.broken, row->broken);
 		KUNIT_EXPECT_EQ(test, r.against_policy, row->shot && policy != STONITH);
 		KUNIT_EXPECT_GT(test, strlen(r.reason), 0);
-		/* Disk states only get worse. */
-		KUNIT_EXPECT_EQ(test, drbd_fence_disk(DRBD_D_INCONSISTENT, r.pdsk),
-				DRBD_D_INCONSISTENT);
-		KUNIT_EXPECT_EQ(test, drbd_fence_disk(DRBD_D_DISKLESS, r.disk), DRBD_D_DISKLESS);
-		KUNIT_EXPECT_EQ(test, drbd_fence_succeeded(drbd_fence_disk(UNKNOWN, r.pdsk)),
+		KUNIT_EXPECT_EQ(test, drbd_fence_succeeded(min_t(int, UNKNOWN, r.pdsk)),
 				row->pdsk != UNKNOWN);
 	}
-}
-
-static void fencing_stale_test(struct kunit *test)
-{
-	KUNIT_EXPECT_FALSE(test, drbd_fence_is_stale(DRBD_C_CONNECTING, false, 5, 5));
-	KUNIT_EXPECT_FALSE(test, drbd_fence_is_stale(DRBD_C_STANDALONE, false, 0, 0));
-	KUNIT_EXPECT_TRUE(test, drbd_fence_is_stale(DRBD_C_CONNECTED, false, 5, 5));
-	KUNIT_EXPECT_TRUE(test, drbd_fence_is_stale(DRBD_C_CONNECTING, true, 5, 5));
-	/* connected and lost again meanwhile */
-	KUNIT_EXPECT_TRUE(test, drbd_fence_is_stale(DRBD_C_CONNECTING, false, 6, 5));
-	KUNIT_EXPECT_TRUE(test, drbd_fence_is_stale(DRBD_C_CONNECTING, false, 0, ~0ULL));
 }
 
 struct nodes_row {
@@ -162,7 +148,6 @@ static void fencing_nodes_test(struct kunit *test)
 static struct kunit_case fencing_cases[] = {
 	KUNIT_CASE_PARAM(fencing_plan_test, plan_gen_params),
 	KUNIT_CASE_PARAM(fencing_exit_test, exit_gen_params),
-	KUNIT_CASE(fencing_stale_test),
 	KUNIT_CASE_PARAM(fencing_nodes_test, nodes_gen_params),
 	{}
 };

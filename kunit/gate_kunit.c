@@ -5,11 +5,11 @@
 
 #include <kunit/test.h>
 
-#include "../core/gate.h"
+#include "../io/route_rules.h"
 
 struct gate_row {
 	const char *name;
-	struct drbd_gate gate;
+	struct drbd_admit_state gate;
 	enum drbd_admission admission;
 };
 
@@ -37,22 +37,22 @@ static void gate_test(struct kunit *test)
 {
 	const struct gate_row *row = test->param_value;
 
-	KUNIT_EXPECT_EQ(test, drbd_gate(&row->gate), row->admission);
+	KUNIT_EXPECT_EQ(test, drbd_admit_request(&row->gate), row->admission);
 }
 
 static void gate_sends_back_test(struct kunit *test)
 {
 	/* Short suspensions and the limit do not affect admitted requests. */
-	struct drbd_gate gate = { .suspend_count = 1, .in_flight = 8, .limit = 8 };
+	struct drbd_admit_state gate = { .suspend_count = 1, .in_flight = 8, .limit = 8 };
 
-	KUNIT_EXPECT_FALSE(test, drbd_gate_sends_back(&gate));
-	gate = (struct drbd_gate) { .suspended = true };
-	KUNIT_EXPECT_TRUE(test, drbd_gate_sends_back(&gate));
-	gate = (struct drbd_gate) { .want_new_uuid = true };
-	KUNIT_EXPECT_TRUE(test, drbd_gate_sends_back(&gate));
-	/* drbd_gate() would readmit it at once. */
+	KUNIT_EXPECT_FALSE(test, drbd_must_readmit_write(&gate));
+	gate = (struct drbd_admit_state) { .suspended = true };
+	KUNIT_EXPECT_TRUE(test, drbd_must_readmit_write(&gate));
+	gate = (struct drbd_admit_state) { .want_new_uuid = true };
+	KUNIT_EXPECT_TRUE(test, drbd_must_readmit_write(&gate));
+	/* drbd_admit_request() would readmit it at once. */
 	gate.io_error = true;
-	KUNIT_EXPECT_FALSE(test, drbd_gate_sends_back(&gate));
+	KUNIT_EXPECT_FALSE(test, drbd_must_readmit_write(&gate));
 }
 
 static struct kunit_case gate_cases[] = {

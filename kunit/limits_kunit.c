@@ -6,7 +6,7 @@
 #include <kunit/test.h>
 #include <linux/prandom.h>
 
-#include "../core/limits.h"
+#include "../meta/size_rules.h"
 
 struct bio_row {
 	const char *name;
@@ -40,7 +40,7 @@ static void limits_max_bio_test(struct kunit *test)
 struct fault_row {
 	const char *name;
 	u32 max_bio, logical, physical;
-	enum drbd_limits_fault fault;
+	enum drbd_limits_error fault;
 };
 
 static const struct fault_row fault_rows[] = {
@@ -103,7 +103,8 @@ static void limits_good_test(struct kunit *test)
 {
 	const struct good_row *row = test->param_value;
 
-	KUNIT_EXPECT_EQ(test, drbd_bio_is_good(row->block, row->sector, row->bytes), row->good);
+	KUNIT_EXPECT_EQ(test, drbd_bio_within_limits(row->block, row->sector, row->bytes),
+			row->good);
 }
 
 #define UNSET DRBD_GRANULARITY_UNSET
@@ -197,7 +198,7 @@ static void limits_agree_test(struct kunit *test)
 	const struct drbd_limits *e = &row->limits;
 	struct drbd_limits l;
 
-	drbd_limits_agree(&row->options, row->disk, row->peers, 2, &l);
+	drbd_limits_stack(&row->options, row->disk, row->peers, 2, &l);
 	KUNIT_EXPECT_EQ(test, l.max_bio_size, e->max_bio_size);
 	KUNIT_EXPECT_EQ(test, l.logical_block_size, e->logical_block_size);
 	KUNIT_EXPECT_EQ(test, l.physical_block_size, e->physical_block_size);
@@ -241,8 +242,8 @@ static void limits_property_test(struct kunit *test)
 
 		for (i = 0; i < 4; i++)
 			peers[i] = random_peer(&rnd);
-		drbd_limits_agree(&options, disk, peers, 3, &before);
-		drbd_limits_agree(&options, disk, peers, 4, &l);
+		drbd_limits_stack(&options, disk, peers, 3, &before);
+		drbd_limits_stack(&options, disk, peers, 4, &l);
 		KUNIT_EXPECT_LE(test, l.max_bio_size, before.max_bio_size);
 		KUNIT_EXPECT_GE(test, l.logical_block_size, before.logical_block_size);
 		KUNIT_EXPECT_LE(test, l.max_discard, before.max_discard);

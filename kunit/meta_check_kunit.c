@@ -9,8 +9,7 @@
 #include <linux/string.h>
 #include <linux/unaligned.h>
 
-#include "../core/meta_check.h"
-#include "../core/meta_convert.h"
+#include "../meta/superblock_rules.h"
 
 #define UNCLEAN		"Found unclean meta data. Did you \"drbdadm apply-al\"?"
 #define NO_MAGIC	"Meta data magic not found. Did you \"drbdadm create-md\"?"
@@ -24,9 +23,9 @@
 #define MAGIC_UNCLEAN	0x8374026c
 #define MAGIC_09	0x8374026d
 
-static struct drbd_md_refusal *new_refusal(struct kunit *test)
+static struct drbd_md_error_info *new_refusal(struct kunit *test)
 {
-	struct drbd_md_refusal *why = kunit_kzalloc(test, sizeof(*why), GFP_KERNEL);
+	struct drbd_md_error_info *why = kunit_kzalloc(test, sizeof(*why), GFP_KERNEL);
 
 	KUNIT_ASSERT_NOT_NULL(test, why);
 	return why;
@@ -124,7 +123,7 @@ KUNIT_ARRAY_PARAM_DESC(device, device_rows, what);
 static void check_device_test(struct kunit *test)
 {
 	const struct device_row *row = test->param_value;
-	struct drbd_md_refusal *why = new_refusal(test);
+	struct drbd_md_error_info *why = new_refusal(test);
 
 	KUNIT_ASSERT_EQ(test, drbd_md_check_device(row->disk, row->idx, row->same, why), row->err);
 	KUNIT_EXPECT_EQ(test, why->err, row->err);
@@ -252,7 +251,7 @@ static const struct read_row read_rows[] = {
 	{ "another node's", .change = { { NODE_AT, 3 } },
 	  .err = 119, .field = "node_id", .value = 3,
 	  .text = "ambiguous node id: meta-data: 3, config: 0" },
-	{ "nobody's", .change = { { NODE_AT, -2 } },
+	{ "no node's", .change = { { NODE_AT, -2 } },
 	  .err = 119, .field = "node_id", .value = -2,
 	  .text = "ambiguous node id: meta-data: -2, config: 0" },
 	{ "v08, node 2", .v08 = true, .node_id = 2,
@@ -286,7 +285,7 @@ KUNIT_ARRAY_PARAM_DESC(read, read_rows, what);
 static void check_read_test(struct kunit *test)
 {
 	const struct read_row *row = test->param_value;
-	struct drbd_md_refusal *why = new_refusal(test);
+	struct drbd_md_error_info *why = new_refusal(test);
 	struct drbd_md_attach attach = node0;
 	u8 *block = row->v08 ? new_block_v08(test) : new_block(test);
 	struct drbd_sb *sb = new_sb(test);
@@ -298,7 +297,7 @@ static void check_read_test(struct kunit *test)
 	}
 	attach.v08_allowed = !row->forbid_v08;
 	attach.node_id = row->node_id;
-	KUNIT_ASSERT_EQ(test, drbd_md_accept(block, &attach, sb, why), row->err);
+	KUNIT_ASSERT_EQ(test, drbd_md_decode_and_check(block, &attach, sb, why), row->err);
 	KUNIT_EXPECT_EQ(test, why->err, row->err);
 	if (row->err) {
 		KUNIT_EXPECT_STREQ(test, why->field, row->field);
@@ -405,7 +404,7 @@ KUNIT_ARRAY_PARAM_DESC(layout, layout_rows, what);
 static void check_layout_test(struct kunit *test)
 {
 	const struct layout_row *row = test->param_value;
-	struct drbd_md_refusal *why = new_refusal(test);
+	struct drbd_md_error_info *why = new_refusal(test);
 	struct drbd_sb *sb = new_sb(test);
 
 	sb->layout = row->layout;
@@ -421,7 +420,7 @@ static void check_layout_test(struct kunit *test)
 /* The longest message is not truncated. */
 static void check_longest_text_test(struct kunit *test)
 {
-	struct drbd_md_refusal *why = new_refusal(test);
+	struct drbd_md_error_info *why = new_refusal(test);
 	struct drbd_sb *sb = new_sb(test);
 	static const char end[] = " device=18446744073709551615)";
 
@@ -507,7 +506,7 @@ KUNIT_ARRAY_PARAM_DESC(attach, attach_rows, what);
 static void check_attach_test(struct kunit *test)
 {
 	const struct attach_row *row = test->param_value;
-	struct drbd_md_refusal *why = new_refusal(test);
+	struct drbd_md_error_info *why = new_refusal(test);
 	struct drbd_sb *sb = new_sb(test);
 
 	if (row->attach.idx == -2) {
@@ -526,7 +525,7 @@ static void check_attach_test(struct kunit *test)
 
 static void check_shrink_test(struct kunit *test)
 {
-	struct drbd_md_refusal *why = new_refusal(test);
+	struct drbd_md_error_info *why = new_refusal(test);
 	struct drbd_sb *sb = new_sb(test);
 
 	KUNIT_EXPECT_EQ(test, drbd_md_check_shrink(sb, 130984, 0, why), 0);
@@ -562,7 +561,7 @@ static void check_noise_test(struct kunit *test)
 	static const u8 at[] = {
 		0x00, 0x04, 0x40, 0x44, 0x4c, 0x50, 0x58, 0x5c, 0x60, 0x64, 0x84, 0xa4, 0xc4,
 	};
-	struct drbd_md_refusal *why = new_refusal(test);
+	struct drbd_md_error_info *why = new_refusal(test);
 	struct drbd_md_attach attach = node0;
 	struct drbd_sb *sb = new_sb(test);
 	struct drbd_md_area area;
@@ -582,12 +581,12 @@ static void check_noise_test(struct kunit *test)
 					   block + at[(n >> 8) % ARRAY_SIZE(at)]);
 		}
 		attach.idx = (int)(prandom_u32_state(&rnd) % 5) - 3;
-		if (drbd_md_accept(block, &attach, sb, why)) {
+		if (drbd_md_decode_and_check(block, &attach, sb, why)) {
 			KUNIT_ASSERT_NE(test, why->text[0], 0);
 			continue;
 		}
 		accepted++;
-		drbd_md_locate(attach.idx, attach.md_capacity, &sb->layout, &area);
+		drbd_md_calc_area(attach.idx, attach.md_capacity, &sb->layout, &area);
 		KUNIT_ASSERT_GE(test, area.first, 0);
 		KUNIT_ASSERT_LT(test, area.last, attach.md_capacity);
 		KUNIT_ASSERT_GE(test, area.al, area.first);

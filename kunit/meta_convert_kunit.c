@@ -8,7 +8,7 @@
 #include <linux/prandom.h>
 #include <linux/unaligned.h>
 
-#include "../core/meta_convert.h"
+#include "../meta/superblock_rules.h"
 
 /* Flags read from @disk, split into @device and @peer, and written @again */
 struct flags_row {
@@ -25,7 +25,7 @@ static const struct flags_row flags_rows[] = {
 	{ "all of the device", 0x1d3, 0x1d3, 0, 0x1d3 },
 	{ "full sync", 0x08, 0, 0x8, 0x08 },
 	{ "peer outdated", 0x20, 0, 0x2, 0x20 },
-	{ "13.4", 0xbd, 0x91, 0xb, 0xbd },
+	{ "0xbd", 0xbd, 0x91, 0xb, 0xbd },
 	{ "unknown bits", 0xfffffe00, 0, 0, 0 },
 	{ "none", 0, 0, 0, 0 },
 };

@@ -6,7 +6,7 @@
 #include <kunit/test.h>
 #include <linux/bits.h>
 
-#include "../core/meta_flags.h"
+#include "../meta/superblock_rules.h"
 
 #define PRI	DRBD_ROLE_PRIMARY
 #define SEC	DRBD_ROLE_SECONDARY
@@ -150,7 +150,7 @@ static const struct data_row data_rows[] = {
 	{ "UpToDate, as is a peer", DATA(UP_TO_DATE, PRI, 1, 1), SET, SET },
 	{ "Detaching", DATA(DETACHING, SEC, 0, 0), KEEP, KEEP },
 	{ "Detaching, last data", DATA(DETACHING, PRI, 0, 0), KEEP, KEEP },
-	{ "Detaching, nobody writes", DATA(DETACHING, SEC, 0, 1), KEEP, KEEP },
+	{ "Detaching, no node writes", DATA(DETACHING, SEC, 0, 1), KEEP, KEEP },
 	{ "Detaching, Primary goes on", DATA(DETACHING, PRI, 0, 1), KEEP, CLEAR },
 	{ "Detaching, peer goes on", DATA(DETACHING, SEC, 1, 1), KEEP, CLEAR },
 	{ "Failed", DATA(FAILED, SEC, 1, 0), KEEP, KEEP },

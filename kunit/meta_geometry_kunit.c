@@ -8,7 +8,7 @@
 #include <linux/limits.h>
 #include <linux/prandom.h>
 
-#include "../core/meta_geometry.h"
+#include "../meta/superblock_rules.h"
 
 #define MIB	2048ULL
 #define GIB	(1024 * MIB)
@@ -93,15 +93,15 @@ static void geometry_internal_test(struct kunit *test)
 
 	for (i = 0; i < ARRAY_SIZE(kinds); i++) {
 		KUNIT_EXPECT_TRUE(test, drbd_md_internal(kinds[i]));
-		KUNIT_ASSERT_EQ(test, drbd_md_place(kinds[i], row->capacity, &layout), 0);
+		KUNIT_ASSERT_EQ(test, drbd_md_calc_layout(kinds[i], row->capacity, &layout), 0);
 		KUNIT_EXPECT_EQ(test, layout.md_size_sect, row->size);
 		KUNIT_EXPECT_EQ(test, layout.al_offset, row->al);
 		KUNIT_EXPECT_EQ(test, layout.bm_offset, row->bm);
 
-		KUNIT_ASSERT_EQ(test, drbd_md_find(kinds[i], row->capacity, &sector), 0);
+		KUNIT_ASSERT_EQ(test, drbd_md_sb_sector(kinds[i], row->capacity, &sector), 0);
 		KUNIT_EXPECT_EQ(test, sector, row->superblock);
 
-		drbd_md_locate(kinds[i], row->capacity, &layout, &area);
+		drbd_md_calc_area(kinds[i], row->capacity, &layout, &area);
 		KUNIT_EXPECT_EQ(test, area.superblock, row->superblock);
 		KUNIT_EXPECT_EQ(test, area.al, row->usable + row->bitmap);
 		KUNIT_EXPECT_EQ(test, area.bitmap, row->usable);
@@ -156,15 +156,15 @@ static void geometry_external_test(struct kunit *test)
 	u64 sector;
 
 	KUNIT_EXPECT_FALSE(test, drbd_md_internal(row->idx));
-	KUNIT_ASSERT_EQ(test, drbd_md_place(row->idx, row->capacity, &layout), 0);
+	KUNIT_ASSERT_EQ(test, drbd_md_calc_layout(row->idx, row->capacity, &layout), 0);
 	KUNIT_EXPECT_EQ(test, layout.md_size_sect, row->size);
 	KUNIT_EXPECT_EQ(test, layout.al_offset, 8);
 	KUNIT_EXPECT_EQ(test, layout.bm_offset, row->bm);
 
-	KUNIT_ASSERT_EQ(test, drbd_md_find(row->idx, row->capacity, &sector), 0);
+	KUNIT_ASSERT_EQ(test, drbd_md_sb_sector(row->idx, row->capacity, &sector), 0);
 	KUNIT_EXPECT_EQ(test, sector, row->superblock);
 
-	drbd_md_locate(row->idx, row->capacity, &layout, &area);
+	drbd_md_calc_area(row->idx, row->capacity, &layout, &area);
 	KUNIT_EXPECT_EQ(test, area.superblock, row->superblock);
 	KUNIT_EXPECT_EQ(test, area.al, row->superblock + 8);
 	KUNIT_EXPECT_EQ(test, area.bitmap, row->superblock + row->bm);
@@ -173,7 +173,7 @@ static void geometry_external_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, area.last, row->superblock + row->size - 1);
 }
 
-/* Layouts that drbd_md_place() rejects with @err */
+/* Layouts that drbd_md_calc_layout() rejects with @err */
 struct no_place_row {
 	const char *what;
 	int idx;
@@ -219,7 +219,7 @@ static void geometry_no_place_test(struct kunit *test)
 		.bm_offset = 3,
 	};
 
-	KUNIT_EXPECT_EQ(test, drbd_md_place(row->idx, row->capacity, &layout), row->err);
+	KUNIT_EXPECT_EQ(test, drbd_md_calc_layout(row->idx, row->capacity, &layout), row->err);
 	KUNIT_EXPECT_EQ(test, layout.md_size_sect, 1);
 	KUNIT_EXPECT_EQ(test, layout.al_offset, 2);
 	KUNIT_EXPECT_EQ(test, layout.bm_offset, 3);
@@ -229,22 +229,22 @@ static void geometry_find_test(struct kunit *test)
 {
 	u64 sector = 4711;
 
-	KUNIT_EXPECT_EQ(test, drbd_md_find(-4, GIB, &sector), -EINVAL);
-	KUNIT_EXPECT_EQ(test, drbd_md_find(S32_MIN, GIB, &sector), -EINVAL);
-	KUNIT_EXPECT_EQ(test, drbd_md_find(-3, 7, &sector), -ENOSPC);
-	KUNIT_EXPECT_EQ(test, drbd_md_find(-2, 7, &sector), -ENOSPC);
-	KUNIT_EXPECT_EQ(test, drbd_md_find(0, 7, &sector), -ENOSPC);
-	KUNIT_EXPECT_EQ(test, drbd_md_find(1, 262144 + 7, &sector), -ENOSPC);
-	KUNIT_EXPECT_EQ(test, drbd_md_find(S32_MAX, GIB, &sector), -ENOSPC);
+	KUNIT_EXPECT_EQ(test, drbd_md_sb_sector(-4, GIB, &sector), -EINVAL);
+	KUNIT_EXPECT_EQ(test, drbd_md_sb_sector(S32_MIN, GIB, &sector), -EINVAL);
+	KUNIT_EXPECT_EQ(test, drbd_md_sb_sector(-3, 7, &sector), -ENOSPC);
+	KUNIT_EXPECT_EQ(test, drbd_md_sb_sector(-2, 7, &sector), -ENOSPC);
+	KUNIT_EXPECT_EQ(test, drbd_md_sb_sector(0, 7, &sector), -ENOSPC);
+	KUNIT_EXPECT_EQ(test, drbd_md_sb_sector(1, 262144 + 7, &sector), -ENOSPC);
+	KUNIT_EXPECT_EQ(test, drbd_md_sb_sector(S32_MAX, GIB, &sector), -ENOSPC);
 	KUNIT_EXPECT_EQ(test, sector, 4711);
 
-	KUNIT_EXPECT_EQ(test, drbd_md_find(-2, 8, &sector), 0);
+	KUNIT_EXPECT_EQ(test, drbd_md_sb_sector(-2, 8, &sector), 0);
 	KUNIT_EXPECT_EQ(test, sector, 0);
-	KUNIT_EXPECT_EQ(test, drbd_md_find(-1, 15, &sector), 0);
+	KUNIT_EXPECT_EQ(test, drbd_md_sb_sector(-1, 15, &sector), 0);
 	KUNIT_EXPECT_EQ(test, sector, 0);
-	KUNIT_EXPECT_EQ(test, drbd_md_find(-1, 16, &sector), 0);
+	KUNIT_EXPECT_EQ(test, drbd_md_sb_sector(-1, 16, &sector), 0);
 	KUNIT_EXPECT_EQ(test, sector, 8);
-	KUNIT_EXPECT_EQ(test, drbd_md_find(1, 262144 + 8, &sector), 0);
+	KUNIT_EXPECT_EQ(test, drbd_md_sb_sector(1, 262144 + 8, &sector), 0);
 	KUNIT_EXPECT_EQ(test, sector, 262144);
 
 	KUNIT_EXPECT_EQ(test, drbd_md_min_sectors(-1), 2048);
@@ -350,7 +350,7 @@ static void geometry_limit_test(struct kunit *test)
 	if (row->bitmap + 72 > U32_MAX)
 		return;
 	layout.md_size_sect = row->bitmap + 72;
-	drbd_md_limit(-2, PIB, row->bitmap + 72, &layout, 64, &capacity);
+	drbd_md_calc_capacity(-2, PIB, row->bitmap + 72, &layout, 64, &capacity);
 	KUNIT_EXPECT_EQ(test, capacity.limit_md, row->sectors);
 	KUNIT_EXPECT_EQ(test, capacity.sectors, row->sectors);
 	KUNIT_EXPECT_EQ(test, capacity.remaining, PIB);
@@ -367,8 +367,8 @@ static void geometry_smallest_limit_test(struct kunit *test)
 	struct drbd_md_capacity capacity;
 
 	/* internal: the space before the metadata */
-	KUNIT_ASSERT_EQ(test, drbd_md_place(-3, GIB, &layout), 0);
-	drbd_md_limit(-3, GIB, GIB, &layout, 64, &capacity);
+	KUNIT_ASSERT_EQ(test, drbd_md_calc_layout(-3, GIB, &layout), 0);
+	drbd_md_calc_capacity(-3, GIB, GIB, &layout, 64, &capacity);
 	KUNIT_EXPECT_EQ(test, capacity.remaining, 2097072);
 	KUNIT_EXPECT_EQ(test, capacity.limit_drbd, PIB);
 	/* 8 sectors are 170 words of 64 bits for each of 3 peers */
@@ -379,18 +379,18 @@ static void geometry_smallest_limit_test(struct kunit *test)
 	layout.md_size_sect = 32768;
 	layout.al_offset = 8;
 	layout.bm_offset = 72;
-	drbd_md_limit(-2, 1000, 32768, &layout, 64, &capacity);
+	drbd_md_calc_capacity(-2, 1000, 32768, &layout, 64, &capacity);
 	KUNIT_EXPECT_EQ(test, capacity.sectors, 1000);
 	layout.md_size_sect = U32_MAX;
-	drbd_md_limit(-2, 5 * PIB, 8 * GIB, &layout, 64, &capacity);
+	drbd_md_calc_capacity(-2, 5 * PIB, 8 * GIB, &layout, 64, &capacity);
 	KUNIT_EXPECT_EQ(test, capacity.remaining, 5 * PIB);
 	KUNIT_EXPECT_EQ(test, capacity.sectors, PIB);
-	drbd_md_limit(-2, 5 * PIB, 8 * GIB, &layout, 32, &capacity);
+	drbd_md_calc_capacity(-2, 5 * PIB, 8 * GIB, &layout, 32, &capacity);
 	KUNIT_EXPECT_EQ(test, capacity.sectors, PIB);
 
 	/* 16 TiB less 128 MiB on 32-bit architectures */
 	layout.bm_bytes_per_bit = 4096;
-	drbd_md_limit(-2, PIB, GIB, &layout, 32, &capacity);
+	drbd_md_calc_capacity(-2, PIB, GIB, &layout, 32, &capacity);
 	KUNIT_EXPECT_EQ(test, capacity.limit_drbd, 34359476216);
 	KUNIT_EXPECT_EQ(test, capacity.sectors, 34359476216);
 	KUNIT_EXPECT_EQ(test, drbd_md_max_sectors(4096, 64), PIB);
@@ -435,10 +435,10 @@ static void geometry_invariants_test(struct kunit *test)
 		layout.al_stripe_size_4k = prandom_u32_state(&rnd) % 64 + 8;
 		device = (u64)prandom_u32_state(&rnd) << 32 | prandom_u32_state(&rnd);
 		device >>= prandom_u32_state(&rnd) % 40 + 23;
-		if (drbd_md_place(-3, device, &layout))
+		if (drbd_md_calc_layout(-3, device, &layout))
 			continue;
 		placed++;
-		drbd_md_locate(-3, device, &layout, &area);
+		drbd_md_calc_area(-3, device, &layout, &area);
 		KUNIT_ASSERT_GT(test, area.first, 0);
 		KUNIT_ASSERT_EQ(test, area.first, area.bitmap);
 		KUNIT_ASSERT_EQ(test, area.bitmap + area.bitmap_sectors, area.al);
@@ -448,7 +448,7 @@ static void geometry_invariants_test(struct kunit *test)
 		KUNIT_ASSERT_GE(test, area.last + 8, device);
 		KUNIT_ASSERT_EQ(test, (area.first | area.al | area.superblock) & 7, 0);
 
-		drbd_md_limit(-3, device, device, &layout, 64, &capacity);
+		drbd_md_calc_capacity(-3, device, device, &layout, 64, &capacity);
 		KUNIT_ASSERT_EQ(test, capacity.sectors, min_t(u64, area.first, PIB));
 		need = drbd_md_bits(device, layout.bm_bytes_per_bit);
 		KUNIT_ASSERT_GE(test, capacity.limit_md, device);

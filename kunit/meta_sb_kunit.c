@@ -11,7 +11,7 @@
 #include <linux/prandom.h>
 #include <linux/unaligned.h>
 
-#include "../core/meta_sb.h"
+#include "../meta/superblock_rules.h"
 
 /* 16 bytes of a block, at offset @at */
 struct golden_row {

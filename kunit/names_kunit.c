@@ -5,7 +5,7 @@
 
 #include <kunit/test.h>
 
-#include "../core/names.h"
+#include "../proto/names.h"
 
 struct state_row {
 	const char *name;
@@ -150,7 +150,3 @@ static struct kunit_suite names_suite = {
 };
 
 kunit_test_suite(names_suite);
-
-MODULE_DESCRIPTION("KUnit tests for DRBD");
-MODULE_IMPORT_NS("DRBD_CORE");
-MODULE_LICENSE("GPL");

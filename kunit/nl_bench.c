@@ -3,11 +3,13 @@
  * A bench for tests of the netlink dialects: a socket, and what it takes to use it
  */
 
+#include <kunit/static_stub.h>
 #include <linux/cred.h>
 #include <linux/file.h>
 #include <linux/net.h>
 #include <net/net_namespace.h>
 
+#include "../state/resource.h"
 #include "nl_bench.h"
 
 static void set_option(struct nl_bench *b, int option, int value)
@@ -27,39 +29,52 @@ static void find_family(struct nl_bench *b, const char *family)
 	b->id = GENL_ID_CTRL;
 	b->version = 1;
 	b->hdrsize = 0;
-	nl_begin(b, CTRL_CMD_GETFAMILY, 0);
+	drbd_test_begin(b, CTRL_CMD_GETFAMILY, 0);
 	KUNIT_ASSERT_EQ(b->test, nla_put_string(b->skb, CTRL_ATTR_FAMILY_NAME, family), 0);
-	KUNIT_ASSERT_EQ(b->test, nl_send(b), 0);
-	msg = nl_receive(b);
+	KUNIT_ASSERT_EQ(b->test, drbd_test_send(b), 0);
+	msg = drbd_test_receive(b);
 	KUNIT_ASSERT_NOT_NULL(b->test, msg);
-	attr = nl_find(b, msg, 1, CTRL_ATTR_FAMILY_ID);
+	attr = drbd_test_find(b, msg, 1, CTRL_ATTR_FAMILY_ID);
 	KUNIT_ASSERT_NOT_NULL(b->test, attr);
 	b->id = nla_get_u16(attr);
-	b->version = nla_get_u32(nl_find(b, msg, 1, CTRL_ATTR_VERSION));
-	group = nl_find(b, msg, 2, CTRL_ATTR_MCAST_GROUPS, 1);
+	b->version = nla_get_u32(drbd_test_find(b, msg, 1, CTRL_ATTR_VERSION));
+	group = drbd_test_find(b, msg, 2, CTRL_ATTR_MCAST_GROUPS, 1);
 	KUNIT_ASSERT_NOT_NULL(b->test, group);
 	attr = nla_find_nested(group, CTRL_ATTR_MCAST_GRP_NAME);
 	KUNIT_EXPECT_STREQ(b->test, nla_data(attr), "events");
 	b->group = nla_get_u32(nla_find_nested(group, CTRL_ATTR_MCAST_GRP_ID));
-	b->hdrsize = nla_get_u32(nl_find(b, msg, 1, CTRL_ATTR_HDRSIZE));
+	b->hdrsize = nla_get_u32(drbd_test_find(b, msg, 1, CTRL_ATTR_HDRSIZE));
 }
 
-int nl_bench_init(struct kunit *test, unsigned int dialects, const char *family)
+static const struct drbd_commands *fake_commands(void)
+{
+	return &drbd_fake_commands;
+}
+
+/* Listeners would get made-up events, and the tests real ones. */
+void drbd_test_skip_if_in_use(struct kunit *test)
+{
+	struct drbd_resource *res = drbd_resource_next("");
+
+	if (!res)
+		return;
+	drbd_resource_put(res);
+	kunit_skip(test, "DRBD resources exist");
+}
+
+/* Only the requests of the test's own thread get to the fake commands. */
+int drbd_test_nl_init(struct kunit *test, const char *family)
 {
 	struct nl_bench *b = kunit_kzalloc(test, sizeof(*b), GFP_KERNEL);
-	int err;
 
+	drbd_test_skip_if_in_use(test);
 	KUNIT_ASSERT_NOT_NULL(test, b);
 	b->test = test;
 	b->buffer = kunit_kmalloc(test, NL_BUFFER, GFP_KERNEL);
 	KUNIT_ASSERT_NOT_NULL(test, b->buffer);
-	nl_engine_reset();
-	nl_engine.refs = 0;
-	err = drbd_nl_register(&nl_commands, dialects);
-	/* The name is taken if the kernel has DRBD 8.4. */
-	if (err == -EEXIST)
-		kunit_skip(test, "family %s is in use", family);
-	KUNIT_ASSERT_EQ(test, err, 0);
+	drbd_fake_reset();
+	drbd_fake.refs = 0;
+	kunit_activate_static_stub(test, drbd_nl_commands, fake_commands);
 	test->priv = b;
 	KUNIT_ASSERT_EQ(test, 0, sock_create_kern(&init_net, PF_NETLINK, SOCK_RAW,
 						  NETLINK_GENERIC, &b->sock));
@@ -72,7 +87,7 @@ int nl_bench_init(struct kunit *test, unsigned int dialects, const char *family)
 	return 0;
 }
 
-void nl_bench_exit(struct kunit *test)
+void drbd_test_nl_exit(struct kunit *test)
 {
 	struct nl_bench *b = test->priv;
 
@@ -83,12 +98,11 @@ void nl_bench_exit(struct kunit *test)
 		fput(b->file);
 		flush_delayed_fput();
 	}
-	drbd_nl_unregister();
-	KUNIT_EXPECT_EQ(test, nl_engine.refs, 0);
+	KUNIT_EXPECT_EQ(test, drbd_fake.refs, 0);
 }
 
 /* Begins a request; its fixed header */
-void *nl_begin(struct nl_bench *b, u8 cmd, u16 flags)
+void *drbd_test_begin(struct nl_bench *b, u8 cmd, u16 flags)
 {
 	struct genlmsghdr *genl;
 
@@ -105,7 +119,7 @@ void *nl_begin(struct nl_bench *b, u8 cmd, u16 flags)
 	return (void *)genl + GENL_HDRLEN;
 }
 
-struct nlattr *nl_nest(struct nl_bench *b, int attr)
+struct nlattr *drbd_test_nest(struct nl_bench *b, int attr)
 {
 	struct nlattr *nest = nla_nest_start(b->skb, attr);
 
@@ -113,7 +127,7 @@ struct nlattr *nl_nest(struct nl_bench *b, int attr)
 	return nest;
 }
 
-int nl_send(struct nl_bench *b)
+int drbd_test_send(struct nl_bench *b)
 {
 	struct sockaddr_nl to = { .nl_family = AF_NETLINK };
 	struct msghdr msg = { .msg_name = &to, .msg_namelen = sizeof(to) };
@@ -127,13 +141,13 @@ int nl_send(struct nl_bench *b)
 	return sent == vec.iov_len ? 0 : sent;
 }
 
-void nl_listen(struct nl_bench *b)
+void drbd_test_listen(struct nl_bench *b)
 {
 	set_option(b, NETLINK_ADD_MEMBERSHIP, b->group);
 }
 
 /* The next message, NULL if there is none */
-struct nlmsghdr *nl_receive(struct nl_bench *b)
+struct nlmsghdr *drbd_test_receive(struct nl_bench *b)
 {
 	struct nlmsghdr *msg = b->next;
 
@@ -151,14 +165,14 @@ struct nlmsghdr *nl_receive(struct nl_bench *b)
 	return msg;
 }
 
-void nl_drain(struct nl_bench *b)
+void drbd_test_drain(struct nl_bench *b)
 {
-	while (nl_receive(b))
+	while (drbd_test_receive(b))
 		;
 }
 
-/* Goes on without a capability, or NL_ALL_CAPS, until nl_restore() */
-const struct cred *nl_drop(struct kunit *test, int cap)
+/* Goes on without a capability, or NL_ALL_CAPS, until drbd_test_restore_caps() */
+const struct cred *drbd_test_drop_cap(struct kunit *test, int cap)
 {
 	struct cred *new = prepare_creds();
 
@@ -170,13 +184,13 @@ const struct cred *nl_drop(struct kunit *test, int cap)
 	return override_creds(new);
 }
 
-void nl_restore(const struct cred *old)
+void drbd_test_restore_caps(const struct cred *old)
 {
 	put_cred(revert_creds(old));
 }
 
 /* An attribute by the numbers of the nests around it, and its own */
-struct nlattr *nl_find(struct nl_bench *b, struct nlmsghdr *msg, int depth, ...)
+struct nlattr *drbd_test_find(struct nl_bench *b, struct nlmsghdr *msg, int depth, ...)
 {
 	struct nlattr *attr = NULL;
 	va_list types;
@@ -194,13 +208,13 @@ struct nlattr *nl_find(struct nl_bench *b, struct nlmsghdr *msg, int depth, ...)
 	return attr;
 }
 
-u8 nl_cmd(const struct nlmsghdr *msg)
+u8 drbd_test_cmd(const struct nlmsghdr *msg)
 {
 	return ((struct genlmsghdr *)nlmsg_data(msg))->cmd;
 }
 
 /* The errno of a message that is an error; 1 if it is none */
-int nl_error(struct nl_bench *b, struct nlmsghdr *msg)
+int drbd_test_error(struct nl_bench *b, struct nlmsghdr *msg)
 {
 	if (!msg)
 		return 2;
@@ -208,14 +222,14 @@ int nl_error(struct nl_bench *b, struct nlmsghdr *msg)
 		((struct nlmsgerr *)nlmsg_data(msg))->error : 1;
 }
 
-const struct nlattr *nl_error_attr(struct nl_bench *b, struct nlmsghdr *msg, int type)
+const struct nlattr *drbd_test_error_attr(struct nl_bench *b, struct nlmsghdr *msg, int type)
 {
 	return nlmsg_find_attr(msg, sizeof(struct nlmsgerr), type);
 }
 
-const char *nl_error_text(struct nl_bench *b, struct nlmsghdr *msg)
+const char *drbd_test_error_text(struct nl_bench *b, struct nlmsghdr *msg)
 {
-	const struct nlattr *attr = nl_error_attr(b, msg, NLMSGERR_ATTR_MSG);
+	const struct nlattr *attr = drbd_test_error_attr(b, msg, NLMSGERR_ATTR_MSG);
 
 	return attr ? nla_data(attr) : "";
 }

@@ -11,9 +11,9 @@
 #include <kunit/test.h>
 #include <net/genetlink.h>
 
-#include "nl_engine.h"
+#include "nl_fake.h"
 
-/* For nl_drop() */
+/* For drbd_test_drop_cap() */
 #define NL_ALL_CAPS	(-1)
 
 /* Bytes of all that is received at once */
@@ -51,20 +51,21 @@ struct nl_bench {
 	int left;
 };
 
-int nl_bench_init(struct kunit *test, unsigned int dialects, const char *family);
-void nl_bench_exit(struct kunit *test);
-void *nl_begin(struct nl_bench *b, u8 cmd, u16 flags);
-struct nlattr *nl_nest(struct nl_bench *b, int attr);
-int nl_send(struct nl_bench *b);
-void nl_listen(struct nl_bench *b);
-struct nlmsghdr *nl_receive(struct nl_bench *b);
-void nl_drain(struct nl_bench *b);
-const struct cred *nl_drop(struct kunit *test, int cap);
-void nl_restore(const struct cred *old);
-struct nlattr *nl_find(struct nl_bench *b, struct nlmsghdr *msg, int depth, ...);
-u8 nl_cmd(const struct nlmsghdr *msg);
-int nl_error(struct nl_bench *b, struct nlmsghdr *msg);
-const char *nl_error_text(struct nl_bench *b, struct nlmsghdr *msg);
-const struct nlattr *nl_error_attr(struct nl_bench *b, struct nlmsghdr *msg, int type);
+void drbd_test_skip_if_in_use(struct kunit *test);
+int drbd_test_nl_init(struct kunit *test, const char *family);
+void drbd_test_nl_exit(struct kunit *test);
+void *drbd_test_begin(struct nl_bench *b, u8 cmd, u16 flags);
+struct nlattr *drbd_test_nest(struct nl_bench *b, int attr);
+int drbd_test_send(struct nl_bench *b);
+void drbd_test_listen(struct nl_bench *b);
+struct nlmsghdr *drbd_test_receive(struct nl_bench *b);
+void drbd_test_drain(struct nl_bench *b);
+const struct cred *drbd_test_drop_cap(struct kunit *test, int cap);
+void drbd_test_restore_caps(const struct cred *old);
+struct nlattr *drbd_test_find(struct nl_bench *b, struct nlmsghdr *msg, int depth, ...);
+u8 drbd_test_cmd(const struct nlmsghdr *msg);
+int drbd_test_error(struct nl_bench *b, struct nlmsghdr *msg);
+const char *drbd_test_error_text(struct nl_bench *b, struct nlmsghdr *msg);
+const struct nlattr *drbd_test_error_attr(struct nl_bench *b, struct nlmsghdr *msg, int type);
 
 #endif

@@ -12,9 +12,9 @@ struct nl_options;
 /* Number of the nest */
 #define CONTEXT		1
 
-extern const struct nl_options drbd2_options;
+extern const struct nl_options drbd2_test_options;
 
-int drbd2_init(struct kunit *test);
-void drbd2_context(struct nl_bench *b, const char *name, s64 volume, s64 minor, s64 peer);
+int drbd2_test_init(struct kunit *test);
+void drbd2_test_context(struct nl_bench *b, const char *name, s64 volume, s64 minor, s64 peer);
 
 #endif

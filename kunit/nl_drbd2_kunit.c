@@ -2,7 +2,7 @@
 /*
  * KUnit tests of family drbd2
  *
- * Expectations are literals of spec/netlink.md 8 and 12.4.
+ * Numbers are spelled out, so that a change of the ABI fails a test.
  */
 
 #include <linux/prandom.h>
@@ -14,14 +14,14 @@
 #define STATE_RESULT	3
 #define MESSAGE		4
 
-int drbd2_init(struct kunit *test)
+int drbd2_test_init(struct kunit *test)
 {
-	return nl_bench_init(test, DRBD_NL_DRBD2, "drbd2");
+	return drbd_test_nl_init(test, "drbd2");
 }
 
-void drbd2_context(struct nl_bench *b, const char *name, s64 volume, s64 minor, s64 peer)
+void drbd2_test_context(struct nl_bench *b, const char *name, s64 volume, s64 minor, s64 peer)
 {
-	struct nlattr *nest = nl_nest(b, CONTEXT);
+	struct nlattr *nest = drbd_test_nest(b, CONTEXT);
 
 	if (name)
 		nla_put_string(b->skb, 1, name);
@@ -39,8 +39,8 @@ static struct nlmsghdr *answer(struct nl_bench *b)
 {
 	struct nlmsghdr *msg;
 
-	KUNIT_ASSERT_EQ(b->test, nl_send(b), 0);
-	msg = nl_receive(b);
+	KUNIT_ASSERT_EQ(b->test, drbd_test_send(b), 0);
+	msg = drbd_test_receive(b);
 	KUNIT_ASSERT_NOT_NULL(b->test, msg);
 	KUNIT_EXPECT_EQ(b->test, msg->nlmsg_seq, b->seq);
 	KUNIT_EXPECT_FALSE(b->test, b->left > 0);
@@ -54,8 +54,8 @@ static int result(struct nl_bench *b)
 	struct nlattr *attr;
 
 	if (msg->nlmsg_type == NLMSG_ERROR)
-		return nl_error(b, msg);
-	attr = nl_find(b, msg, 1, STATE_RESULT);
+		return drbd_test_error(b, msg);
+	attr = drbd_test_find(b, msg, 1, STATE_RESULT);
 	KUNIT_ASSERT_NOT_NULL(b->test, attr);
 	return nla_get_u32(attr);
 }
@@ -92,7 +92,7 @@ KUNIT_ARRAY_PARAM_DESC(command, command_rows, name);
 
 static void put_address(struct nl_bench *b, int attr)
 {
-	struct nlattr *nest = nl_nest(b, attr);
+	struct nlattr *nest = drbd_test_nest(b, attr);
 
 	nla_put_u16(b->skb, 1, AF_INET);
 	nla_put_be16(b->skb, 2, htons(7000));
@@ -118,8 +118,8 @@ static void begin_command(struct nl_bench *b, const struct command_row *row, int
 {
 	struct nlattr *nest;
 
-	nl_begin(b, row->cmd, 0);
-	nest = nl_nest(b, CONTEXT);
+	drbd_test_begin(b, row->cmd, 0);
+	nest = drbd_test_nest(b, CONTEXT);
 	nla_put_string(b->skb, 1, "r");
 	nla_put_u32(b->skb, 2, 0);
 	nla_put_u32(b->skb, 3, 10);
@@ -131,7 +131,7 @@ static void begin_command(struct nl_bench *b, const struct command_row *row, int
 	nla_nest_end(b->skb, nest);
 	if (!row->nest)
 		return;
-	nest = nl_nest(b, row->nest);
+	nest = drbd_test_nest(b, row->nest);
 	required(b, row->cmd);
 	if (unknown)
 		nla_put_u32(b->skb, unknown, 1);
@@ -159,14 +159,14 @@ static void drbd2_command_test(struct kunit *test)
 	unsigned int i;
 
 	for (i = 0; i < ARRAY_SIZE(results); i++) {
-		nl_engine_reset();
-		nl_engine.result = results[i].result;
+		drbd_fake_reset();
+		drbd_fake.result = results[i].result;
 		begin_command(b, row, 0);
 		KUNIT_EXPECT_EQ_MSG(test, result(b), results[i].answer, "%d", results[i].result);
-		KUNIT_ASSERT_NOT_NULL(test, nl_engine.called);
-		KUNIT_EXPECT_STREQ(test, nl_engine.called, row->name);
-		KUNIT_EXPECT_EQ(test, nl_engine.calls, 1);
-		KUNIT_EXPECT_PTR_EQ(test, nl_engine.cmd.net, &init_net);
+		KUNIT_ASSERT_NOT_NULL(test, drbd_fake.called);
+		KUNIT_EXPECT_STREQ(test, drbd_fake.called, row->name);
+		KUNIT_EXPECT_EQ(test, drbd_fake.calls, 1);
+		KUNIT_EXPECT_PTR_EQ(test, drbd_fake.cmd.net, &init_net);
 	}
 }
 
@@ -181,38 +181,38 @@ static void drbd2_unknown_test(struct kunit *test)
 	if (row->nest) {
 		begin_command(b, row, 99);
 		msg = answer(b);
-		KUNIT_EXPECT_EQ(test, nl_error(b, msg), -EINVAL);
-		KUNIT_EXPECT_NE(test, strlen(nl_error_text(b, msg)), 0);
-		KUNIT_EXPECT_NOT_NULL(test, nl_error_attr(b, msg, NLMSGERR_ATTR_OFFS));
+		KUNIT_EXPECT_EQ(test, drbd_test_error(b, msg), -EINVAL);
+		KUNIT_EXPECT_NE(test, strlen(drbd_test_error_text(b, msg)), 0);
+		KUNIT_EXPECT_NOT_NULL(test, drbd_test_error_attr(b, msg, NLMSGERR_ATTR_OFFS));
 	}
 	begin_command(b, row, 0);
 	nla_put_u32(b->skb, 28, 1);
 	KUNIT_EXPECT_EQ(test, result(b), -EINVAL);
 	/* parameters of another command */
 	begin_command(b, row, 0);
-	nla_nest_end(b->skb, nl_nest(b, row->nest == 9 ? 10 : 9));
+	nla_nest_end(b->skb, drbd_test_nest(b, row->nest == 9 ? 10 : 9));
 	KUNIT_EXPECT_EQ(test, result(b), -EINVAL);
 	/* an unknown name of an object */
-	nl_begin(b, row->cmd, 0);
-	nest = nl_nest(b, CONTEXT);
+	drbd_test_begin(b, row->cmd, 0);
+	nest = drbd_test_nest(b, CONTEXT);
 	nla_put_u32(b->skb, 8, 1);
 	nla_nest_end(b->skb, nest);
 	KUNIT_EXPECT_EQ(test, result(b), -EINVAL);
-	KUNIT_EXPECT_EQ(test, nl_engine.calls, 0);
+	KUNIT_EXPECT_EQ(test, drbd_fake.calls, 0);
 }
 
 static void expect_denied(struct nl_bench *b, int cap, const struct command_row *row)
 {
-	const struct cred *old = nl_drop(b->test, cap);
+	const struct cred *old = drbd_test_drop_cap(b->test, cap);
 	struct nlmsghdr *msg;
 
 	begin_command(b, row, 0);
 	msg = answer(b);
-	KUNIT_EXPECT_EQ(b->test, nl_error(b, msg), -EPERM);
+	KUNIT_EXPECT_EQ(b->test, drbd_test_error(b, msg), -EPERM);
 	if (cap == CAP_SYS_ADMIN)
-		KUNIT_EXPECT_STREQ(b->test, nl_error_text(b, msg), "CAP_SYS_ADMIN required");
-	KUNIT_EXPECT_EQ(b->test, nl_engine.calls, 0);
-	nl_restore(old);
+		KUNIT_EXPECT_STREQ(b->test, drbd_test_error_text(b, msg), "CAP_SYS_ADMIN required");
+	KUNIT_EXPECT_EQ(b->test, drbd_fake.calls, 0);
+	drbd_test_restore_caps(old);
 }
 
 static void drbd2_capability_test(struct kunit *test)
@@ -224,18 +224,18 @@ static void drbd2_capability_test(struct kunit *test)
 /* Everybody may ask for the timeout. */
 static void drbd2_timeout_test(struct kunit *test)
 {
-	const struct cred *old = nl_drop(test, NL_ALL_CAPS);
+	const struct cred *old = drbd_test_drop_cap(test, NL_ALL_CAPS);
 	struct nl_bench *b = test->priv;
 	struct nlmsghdr *msg;
 
-	nl_engine.timeout = 1;
-	nl_begin(b, 32, 0);
-	drbd2_context(b, "r", 0, -1, 1);
+	drbd_fake.timeout = 1;
+	drbd_test_begin(b, 32, 0);
+	drbd2_test_context(b, "r", 0, -1, 1);
 	msg = answer(b);
-	nl_restore(old);
+	drbd_test_restore_caps(old);
 	KUNIT_ASSERT_EQ(test, msg->nlmsg_type, b->id);
-	KUNIT_EXPECT_EQ(test, nla_get_u32(nl_find(b, msg, 1, 5)), 1);
-	KUNIT_EXPECT_NULL(test, nl_find(b, msg, 1, STATE_RESULT));
+	KUNIT_EXPECT_EQ(test, nla_get_u32(drbd_test_find(b, msg, 1, 5)), 1);
+	KUNIT_EXPECT_NULL(test, drbd_test_find(b, msg, 1, STATE_RESULT));
 }
 
 struct resolve_row {
@@ -261,7 +261,7 @@ static const struct resolve_row resolve_rows[] = {
 	{ "no volume", 29, "r", 7, -1, 1, -EINVAL, "r volume 7 peer 1: unknown volume" },
 	{ "other resource", 16, "s", -1, 10, -1, -EINVAL,
 	  "s minor 10: minor exists in different resource" },
-	{ "forget nobody", 24, "r", -1, -1, -1, -EINVAL,
+	{ "forget no node", 24, "r", -1, -1, -1, -EINVAL,
 	  "r: required attribute missing: peer_node_id" },
 };
 
@@ -273,16 +273,17 @@ static void drbd2_resolve_test(struct kunit *test)
 	struct nl_bench *b = test->priv;
 	struct nlmsghdr *msg;
 
-	nl_begin(b, row->cmd, 0);
-	drbd2_context(b, row->name, row->volume, row->minor, row->peer);
+	drbd_test_begin(b, row->cmd, 0);
+	drbd2_test_context(b, row->name, row->volume, row->minor, row->peer);
 	msg = answer(b);
 	if (row->answer > 0) {
-		KUNIT_EXPECT_EQ(test, nla_get_u32(nl_find(b, msg, 1, STATE_RESULT)), row->answer);
+		KUNIT_EXPECT_EQ(test, nla_get_u32(drbd_test_find(b, msg, 1, STATE_RESULT)),
+				row->answer);
 		return;
 	}
-	KUNIT_EXPECT_EQ(test, nl_error(b, msg), row->answer);
-	KUNIT_EXPECT_STREQ(test, nl_error_text(b, msg), row->text);
-	KUNIT_EXPECT_EQ(test, nl_engine.calls, 0);
+	KUNIT_EXPECT_EQ(test, drbd_test_error(b, msg), row->answer);
+	KUNIT_EXPECT_STREQ(test, drbd_test_error_text(b, msg), row->text);
+	KUNIT_EXPECT_EQ(test, drbd_fake.calls, 0);
 }
 
 /* Number of each option in its nest, and name of its member's option */
@@ -340,7 +341,7 @@ static const struct nl_option_nest option_nests[] = {
 	{ 18, 0, 27, &drbd_peer_device_options },
 };
 
-const struct nl_options drbd2_options = { option_rows, ARRAY_SIZE(option_rows), option_nests };
+const struct nl_options drbd2_test_options = { option_rows, ARRAY_SIZE(option_rows), option_nests };
 
 static void put_option(struct nl_bench *b, const struct drbd_option *option, u8 attr, s64 value)
 {
@@ -359,10 +360,10 @@ static int send_option(struct nl_bench *b, u8 cmd, const struct nl_option *row,
 {
 	struct nlattr *nest;
 
-	nl_engine_reset();
-	nl_begin(b, cmd, 0);
-	drbd2_context(b, "r", 0, 10, 1);
-	nest = nl_nest(b, row->nest);
+	drbd_fake_reset();
+	drbd_test_begin(b, cmd, 0);
+	drbd2_test_context(b, "r", 0, 10, 1);
+	nest = drbd_test_nest(b, row->nest);
 	required(b, cmd);
 	put_option(b, option, row->attr, value);
 	nla_nest_end(b->skb, nest);
@@ -372,31 +373,31 @@ static int send_option(struct nl_bench *b, u8 cmd, const struct nl_option *row,
 static void drbd2_option_test(struct kunit *test)
 {
 	const struct nl_option *row = test->param_value;
-	const struct nl_option_nest *in = nl_option_nest(&drbd2_options, row->nest);
-	const struct drbd_option *option = nl_option_of(&drbd2_options, row);
+	const struct nl_option_nest *in = drbd_test_option_nest(&drbd2_test_options, row->nest);
+	const struct drbd_option *option = drbd_test_option_of(&drbd2_test_options, row);
 	struct nl_bench *b = test->priv;
 	s64 value;
 
 	KUNIT_ASSERT_NOT_NULL(test, option);
-	value = nl_other_value(option);
+	value = drbd_test_other_value(option);
 	if (in->create) {
 		KUNIT_EXPECT_EQ(test, send_option(b, in->create, row, option, value), 29);
 		if (option->type == DRBD_OPTION_STRING)
-			KUNIT_EXPECT_STREQ(test, (char *)&nl_engine.conf + option->offset, "text");
+			KUNIT_EXPECT_STREQ(test, (char *)&drbd_fake.conf + option->offset, "text");
 		else
-			KUNIT_EXPECT_EQ(test, drbd_option_number(option, &nl_engine.conf), value);
+			KUNIT_EXPECT_EQ(test, drbd_option_number(option, &drbd_fake.conf), value);
 	}
 	if (in->change) {
 		int expected = option->flags & DRBD_OPTION_INVARIANT ? -EINVAL : 29;
 
 		KUNIT_EXPECT_EQ(test, send_option(b, in->change, row, option, value), expected);
 		if (expected == 29)
-			KUNIT_EXPECT_EQ(test, nl_engine.change.given,
+			KUNIT_EXPECT_EQ(test, drbd_fake.change.given,
 					BIT_ULL(option - in->set->options));
 	}
 	if (option->type == DRBD_OPTION_BOOL) {
 		KUNIT_EXPECT_EQ(test, send_option(b, in->create ?: in->change, row, option, 2), 29);
-		KUNIT_EXPECT_EQ(test, drbd_option_number(option, &nl_engine.conf), 1);
+		KUNIT_EXPECT_EQ(test, drbd_option_number(option, &drbd_fake.conf), 1);
 	}
 	/* what is not allowed */
 	if (option->type == DRBD_OPTION_ENUM)
@@ -410,41 +411,41 @@ static void drbd2_texts_test(struct kunit *test)
 	struct nlattr *nest;
 
 	/* result of a state change: all texts, one a line */
-	nl_engine.texts[0] = "first";
-	nl_engine.texts[1] = "second";
-	nl_engine.result = -12;
-	nl_begin(b, 7, 0);
-	drbd2_context(b, "r", -1, -1, -1);
+	drbd_fake.texts[0] = "first";
+	drbd_fake.texts[1] = "second";
+	drbd_fake.result = -12;
+	drbd_test_begin(b, 7, 0);
+	drbd2_test_context(b, "r", -1, -1, -1);
 	msg = answer(b);
 	KUNIT_ASSERT_EQ(test, msg->nlmsg_type, b->id);
-	KUNIT_EXPECT_STREQ(test, "first\nsecond", nla_data(nl_find(b, msg, 1, MESSAGE)));
+	KUNIT_EXPECT_STREQ(test, "first\nsecond", nla_data(drbd_test_find(b, msg, 1, MESSAGE)));
 	/* an error: the first one */
-	nl_engine.result = 162;
-	nl_engine.texts[0] = "because\n ";
-	nl_begin(b, 7, 0);
-	drbd2_context(b, "r", -1, -1, -1);
+	drbd_fake.result = 162;
+	drbd_fake.texts[0] = "because\n ";
+	drbd_test_begin(b, 7, 0);
+	drbd2_test_context(b, "r", -1, -1, -1);
 	msg = answer(b);
-	KUNIT_EXPECT_EQ(test, nl_error(b, msg), -EINVAL);
-	KUNIT_EXPECT_STREQ(test, nl_error_text(b, msg), "r: because");
+	KUNIT_EXPECT_EQ(test, drbd_test_error(b, msg), -EINVAL);
+	KUNIT_EXPECT_STREQ(test, drbd_test_error_text(b, msg), "r: because");
 	/* no text */
-	nl_engine_reset();
-	nl_engine.result = 158;
-	nl_begin(b, 7, 0);
-	drbd2_context(b, "r", -1, -1, -1);
+	drbd_fake_reset();
+	drbd_fake.result = 158;
+	drbd_test_begin(b, 7, 0);
+	drbd2_test_context(b, "r", -1, -1, -1);
 	msg = answer(b);
-	KUNIT_EXPECT_STREQ(test, nl_error_text(b, msg), "r: unknown resource");
+	KUNIT_EXPECT_STREQ(test, drbd_test_error_text(b, msg), "r: unknown resource");
 
 	/* the attribute to blame: context (8 for "r", 8 for the minor) and nest in front */
-	nl_engine.result = 104;
-	nl_begin(b, 12, 0);
-	drbd2_context(b, "r", -1, 10, -1);
-	nest = nl_nest(b, 6);
+	drbd_fake.result = 104;
+	drbd_test_begin(b, 12, 0);
+	drbd2_test_context(b, "r", -1, 10, -1);
+	nest = drbd_test_nest(b, 6);
 	required(b, 12);
 	nla_nest_end(b->skb, nest);
 	msg = answer(b);
-	KUNIT_EXPECT_EQ(test, nl_error(b, msg), -ENOENT);
-	KUNIT_ASSERT_NOT_NULL(test, nl_error_attr(b, msg, NLMSGERR_ATTR_OFFS));
-	KUNIT_EXPECT_EQ(test, nla_get_u32(nl_error_attr(b, msg, NLMSGERR_ATTR_OFFS)),
+	KUNIT_EXPECT_EQ(test, drbd_test_error(b, msg), -ENOENT);
+	KUNIT_ASSERT_NOT_NULL(test, drbd_test_error_attr(b, msg, NLMSGERR_ATTR_OFFS));
+	KUNIT_EXPECT_EQ(test, nla_get_u32(drbd_test_error_attr(b, msg, NLMSGERR_ATTR_OFFS)),
 			NLMSG_HDRLEN + GENL_HDRLEN + 4 + 8 + 8 + 4);
 }
 
@@ -474,21 +475,21 @@ static void drbd2_missing_test(struct kunit *test)
 		const struct nlattr *attr;
 		struct nlmsghdr *msg;
 
-		nl_begin(b, rows[i].cmd, 0);
-		drbd2_context(b, "r", 0, 10, 1);
+		drbd_test_begin(b, rows[i].cmd, 0);
+		drbd2_test_context(b, "r", 0, 10, 1);
 		if (rows[i].nest)
-			nla_nest_end(b->skb, nl_nest(b, rows[i].nest));
+			nla_nest_end(b->skb, drbd_test_nest(b, rows[i].nest));
 		msg = answer(b);
-		KUNIT_EXPECT_EQ(test, nl_error(b, msg), -EINVAL);
-		KUNIT_EXPECT_STREQ(test, strstr(nl_error_text(b, msg), ": ") + 2,
+		KUNIT_EXPECT_EQ(test, drbd_test_error(b, msg), -EINVAL);
+		KUNIT_EXPECT_STREQ(test, strstr(drbd_test_error_text(b, msg), ": ") + 2,
 				   rows[i].text);
-		attr = nl_error_attr(b, msg, NLMSGERR_ATTR_MISS_TYPE);
+		attr = drbd_test_error_attr(b, msg, NLMSGERR_ATTR_MISS_TYPE);
 		if (rows[i].missing) {
 			KUNIT_ASSERT_NOT_NULL_MSG(test, attr, "%u", i);
 			KUNIT_EXPECT_EQ(test, nla_get_u32(attr), rows[i].missing);
 		}
 	}
-	KUNIT_EXPECT_EQ(test, nl_engine.calls, 0);
+	KUNIT_EXPECT_EQ(test, drbd_fake.calls, 0);
 }
 
 struct address_row {
@@ -521,15 +522,15 @@ static void drbd2_address_test(struct kunit *test)
 	unsigned int end;
 
 	for (end = 6; end <= 7; end++) {
-		const struct drbd_address *got = end == 6 ? &nl_engine.path.local :
-			&nl_engine.path.remote;
+		const struct drbd_address *got = end == 6 ? &drbd_fake.path.local :
+			&drbd_fake.path.remote;
 
-		nl_begin(b, 25, 0);
-		nest = nl_nest(b, CONTEXT);
+		drbd_test_begin(b, 25, 0);
+		nest = drbd_test_nest(b, CONTEXT);
 		nla_put_string(b->skb, 1, "r");
 		nla_put_u32(b->skb, 4, 1);
 		put_address(b, 13 - end);
-		address = nl_nest(b, end);
+		address = drbd_test_nest(b, end);
 		if (row->family)
 			nla_put_u16(b->skb, 1, row->family);
 		if (row->port)
@@ -560,77 +561,77 @@ static void drbd2_parms_test(struct kunit *test)
 
 #define PARMS(cmd, number, ...)						\
 	do {								\
-		nl_begin(b, cmd, 0);					\
-		drbd2_context(b, "r", 0, 10, 1);				\
-		nest = nl_nest(b, number);				\
+		drbd_test_begin(b, cmd, 0);				\
+		drbd2_test_context(b, "r", 0, 10, 1);				\
+		nest = drbd_test_nest(b, number);			\
 		__VA_ARGS__						\
 		nla_nest_end(b->skb, nest);				\
 		KUNIT_EXPECT_EQ(test, result(b), 29);			\
 	} while (0)
 
 	PARMS(6, 9, {});
-	KUNIT_EXPECT_FALSE(test, nl_engine.flag);
+	KUNIT_EXPECT_FALSE(test, drbd_fake.flag);
 	PARMS(6, 9, nla_put_flag(b->skb, 1););
-	KUNIT_EXPECT_TRUE(test, nl_engine.flag);
+	KUNIT_EXPECT_TRUE(test, drbd_fake.flag);
 	PARMS(8, 22, {});
-	KUNIT_EXPECT_TRUE(test, nl_engine.flag);
+	KUNIT_EXPECT_TRUE(test, drbd_fake.flag);
 	PARMS(8, 22, nla_put_u8(b->skb, 1, 0););
-	KUNIT_EXPECT_FALSE(test, nl_engine.flag);
-	KUNIT_EXPECT_TRUE(test, nl_engine.flush_to_peers);
+	KUNIT_EXPECT_FALSE(test, drbd_fake.flag);
+	KUNIT_EXPECT_TRUE(test, drbd_fake.flush_to_peers);
 	PARMS(8, 22, nla_put_u8(b->skb, 2, 0););
-	KUNIT_EXPECT_TRUE(test, nl_engine.flag);
-	KUNIT_EXPECT_FALSE(test, nl_engine.flush_to_peers);
+	KUNIT_EXPECT_TRUE(test, drbd_fake.flag);
+	KUNIT_EXPECT_FALSE(test, drbd_fake.flush_to_peers);
 	PARMS(28, 21, {});
-	KUNIT_EXPECT_TRUE(test, nl_engine.flag);
+	KUNIT_EXPECT_TRUE(test, drbd_fake.flag);
 	PARMS(28, 21, nla_put_u8(b->skb, 1, 0););
-	KUNIT_EXPECT_FALSE(test, nl_engine.flag);
+	KUNIT_EXPECT_FALSE(test, drbd_fake.flag);
 	PARMS(22, 13, nla_put_flag(b->skb, 1););
-	KUNIT_EXPECT_TRUE(test, nl_engine.flag);
+	KUNIT_EXPECT_TRUE(test, drbd_fake.flag);
 	PARMS(13, 14, nla_put_flag(b->skb, 2););
-	KUNIT_EXPECT_FALSE(test, nl_engine.detach.force);
-	KUNIT_EXPECT_TRUE(test, nl_engine.detach.intentional_diskless);
+	KUNIT_EXPECT_FALSE(test, drbd_fake.detach.force);
+	KUNIT_EXPECT_TRUE(test, drbd_fake.detach.intentional_diskless);
 	PARMS(15, 10, nla_put_flag(b->skb, 3); nla_put_u32(b->skb, 4, 2););
-	KUNIT_EXPECT_FALSE(test, nl_engine.resize.force);
-	KUNIT_EXPECT_TRUE(test, nl_engine.resize.no_resync);
-	KUNIT_EXPECT_EQ(test, nl_engine.resize.al_stripes, 2);
-	KUNIT_EXPECT_EQ(test, nl_engine.resize.al_stripe_size, 32);
-	KUNIT_EXPECT_TRUE(test, nl_engine.resize.al_given);
+	KUNIT_EXPECT_FALSE(test, drbd_fake.resize.force);
+	KUNIT_EXPECT_TRUE(test, drbd_fake.resize.no_resync);
+	KUNIT_EXPECT_EQ(test, drbd_fake.resize.al_stripes, 2);
+	KUNIT_EXPECT_EQ(test, drbd_fake.resize.al_stripe_size, 32);
+	KUNIT_EXPECT_TRUE(test, drbd_fake.resize.al_given);
 	PARMS(17, 17, nla_put_u32(b->skb, 1, 1); nla_put_u8(b->skb, 2, 0););
-	KUNIT_EXPECT_EQ(test, nl_engine.invalidate.sync_from, 1);
-	KUNIT_EXPECT_FALSE(test, nl_engine.invalidate.reset_bitmap);
+	KUNIT_EXPECT_EQ(test, drbd_fake.invalidate.sync_from, 1);
+	KUNIT_EXPECT_FALSE(test, drbd_fake.invalidate.reset_bitmap);
 	PARMS(17, 17, {});
-	KUNIT_EXPECT_EQ(test, nl_engine.invalidate.sync_from, U32_MAX);
-	KUNIT_EXPECT_TRUE(test, nl_engine.invalidate.reset_bitmap);
+	KUNIT_EXPECT_EQ(test, drbd_fake.invalidate.sync_from, U32_MAX);
+	KUNIT_EXPECT_TRUE(test, drbd_fake.invalidate.reset_bitmap);
 	PARMS(18, 12, nla_put_flag(b->skb, 1););
-	KUNIT_EXPECT_TRUE(test, nl_engine.new_uuid.clear_bitmap);
-	KUNIT_EXPECT_FALSE(test, nl_engine.new_uuid.force_resync);
+	KUNIT_EXPECT_TRUE(test, drbd_fake.new_uuid.clear_bitmap);
+	KUNIT_EXPECT_FALSE(test, drbd_fake.new_uuid.force_resync);
 	PARMS(21, 19, nla_put_flag(b->skb, 2););
-	KUNIT_EXPECT_FALSE(test, nl_engine.connect.tentative);
-	KUNIT_EXPECT_TRUE(test, nl_engine.connect.discard_my_data);
+	KUNIT_EXPECT_FALSE(test, drbd_fake.connect.tentative);
+	KUNIT_EXPECT_TRUE(test, drbd_fake.connect.discard_my_data);
 	PARMS(31, 11, {});
-	KUNIT_EXPECT_EQ(test, nl_engine.verify.start, U64_MAX);
-	KUNIT_EXPECT_EQ(test, nl_engine.verify.stop, U64_MAX);
+	KUNIT_EXPECT_EQ(test, drbd_fake.verify.start, U64_MAX);
+	KUNIT_EXPECT_EQ(test, drbd_fake.verify.stop, U64_MAX);
 	PARMS(12, 6, required(b, 12););
-	KUNIT_EXPECT_FALSE(test, nl_engine.flag);
+	KUNIT_EXPECT_FALSE(test, drbd_fake.flag);
 	PARMS(12, 6, required(b, 12); nla_nest_end(b->skb, nest);
-	      nest = nl_nest(b, 30); nla_put_flag(b->skb, 1););
-	KUNIT_EXPECT_TRUE(test, nl_engine.flag);
+	      nest = drbd_test_nest(b, 30); nla_put_flag(b->skb, 1););
+	KUNIT_EXPECT_TRUE(test, drbd_fake.flag);
 	PARMS(4, 20, nla_put_string(b->skb, 1, "other"););
-	KUNIT_EXPECT_STREQ(test, nl_engine.new_name, "other");
+	KUNIT_EXPECT_STREQ(test, drbd_fake.new_name, "other");
 #undef PARMS
-	nl_begin(b, 24, 0);
-	drbd2_context(b, "r", -1, -1, 9);
+	drbd_test_begin(b, 24, 0);
+	drbd2_test_context(b, "r", -1, -1, 9);
 	KUNIT_EXPECT_EQ(test, result(b), 29);
-	KUNIT_EXPECT_EQ(test, nl_engine.number, 9);
+	KUNIT_EXPECT_EQ(test, drbd_fake.number, 9);
 
 	/* defaults are asked for with a flag, and only where options change */
-	nl_begin(b, 3, 0);
-	drbd2_context(b, "r", -1, -1, -1);
+	drbd_test_begin(b, 3, 0);
+	drbd2_test_context(b, "r", -1, -1, -1);
 	nla_put_flag(b->skb, 2);
 	KUNIT_EXPECT_EQ(test, result(b), 29);
-	KUNIT_EXPECT_TRUE(test, nl_engine.change.defaults);
-	nl_begin(b, 1, 0);
-	drbd2_context(b, "r", -1, -1, -1);
+	KUNIT_EXPECT_TRUE(test, drbd_fake.change.defaults);
+	drbd_test_begin(b, 1, 0);
+	drbd2_test_context(b, "r", -1, -1, -1);
 	nla_put_flag(b->skb, 2);
 	KUNIT_EXPECT_EQ(test, result(b), -EINVAL);
 }
@@ -645,26 +646,26 @@ static void drbd2_long_name_test(struct kunit *test)
 
 	memset(name, 'x', sizeof(name));
 	name[128] = '\0';
-	nl_begin(b, 4, 0);
-	drbd2_context(b, "r", -1, -1, -1);
-	nest = nl_nest(b, 20);
+	drbd_test_begin(b, 4, 0);
+	drbd2_test_context(b, "r", -1, -1, -1);
+	nest = drbd_test_nest(b, 20);
 	nla_put_string(b->skb, 1, name);
 	nla_nest_end(b->skb, nest);
 	msg = answer(b);
-	KUNIT_EXPECT_EQ(test, nl_error(b, msg), -EINVAL);
-	KUNIT_EXPECT_STREQ(test, nl_error_text(b, msg),
+	KUNIT_EXPECT_EQ(test, drbd_test_error(b, msg), -EINVAL);
+	KUNIT_EXPECT_STREQ(test, drbd_test_error_text(b, msg),
 			   "r: invalid attribute value: new_name");
-	nl_begin(b, 2, 0);
-	drbd2_context(b, name, -1, -1, -1);
+	drbd_test_begin(b, 2, 0);
+	drbd2_test_context(b, name, -1, -1, -1);
 	KUNIT_EXPECT_EQ(test, result(b), -EINVAL);
 	name[127] = '\0';
-	nl_begin(b, 4, 0);
-	drbd2_context(b, "r", -1, -1, -1);
-	nest = nl_nest(b, 20);
+	drbd_test_begin(b, 4, 0);
+	drbd2_test_context(b, "r", -1, -1, -1);
+	nest = drbd_test_nest(b, 20);
 	nla_put_string(b->skb, 1, name);
 	nla_nest_end(b->skb, nest);
 	KUNIT_EXPECT_EQ(test, result(b), 29);
-	KUNIT_EXPECT_STREQ(test, nl_engine.new_name, name);
+	KUNIT_EXPECT_STREQ(test, drbd_fake.new_name, name);
 }
 
 static void soup(struct nl_bench *b, struct rnd_state *rnd, unsigned int depth)
@@ -697,32 +698,32 @@ static void drbd2_random_test(struct kunit *test)
 	unsigned int round;
 
 	prandom_seed_state(&rnd, 20261126);
-	nl_engine.resources = 2;
-	nl_engine.peers = 1;
+	drbd_fake.resources = 2;
+	drbd_fake.peers = 1;
 	for (round = 0; round < 4000; round++) {
 		const struct command_row *row;
 		bool dump = prandom_u32_state(&rnd) % 8 == 0;
 		unsigned int i, nests;
 
 		row = &command_rows[prandom_u32_state(&rnd) % ARRAY_SIZE(command_rows)];
-		nl_begin(b, dump ? 30 + prandom_u32_state(&rnd) % 14 : row->cmd,
-			 dump ? NLM_F_DUMP : 0);
+		drbd_test_begin(b, dump ? 30 + prandom_u32_state(&rnd) % 14 : row->cmd,
+				dump ? NLM_F_DUMP : 0);
 		if (prandom_u32_state(&rnd) % 4)
-			drbd2_context(b, "r", 0, 10, 1);
+			drbd2_test_context(b, "r", 0, 10, 1);
 		nests = prandom_u32_state(&rnd) % 3;
 		for (i = 0; i < nests; i++) {
-			struct nlattr *nest = nl_nest(b, i || !row->nest ?
-						      prandom_u32_state(&rnd) % 29 : row->nest);
+			int type = i || !row->nest ? prandom_u32_state(&rnd) % 29 : row->nest;
+			struct nlattr *nest = drbd_test_nest(b, type);
 
 			soup(b, &rnd, 2);
 			nla_nest_end(b->skb, nest);
 		}
-		KUNIT_ASSERT_EQ(test, nl_send(b), 0);
-		KUNIT_ASSERT_NOT_NULL_MSG(test, nl_receive(b), "round %u", round);
-		nl_drain(b);
-		KUNIT_ASSERT_EQ(test, nl_engine.refs, 0);
+		KUNIT_ASSERT_EQ(test, drbd_test_send(b), 0);
+		KUNIT_ASSERT_NOT_NULL_MSG(test, drbd_test_receive(b), "round %u", round);
+		drbd_test_drain(b);
+		KUNIT_ASSERT_EQ(test, drbd_fake.refs, 0);
 	}
-	KUNIT_EXPECT_GT(test, nl_engine.calls, 50);
+	KUNIT_EXPECT_GT(test, drbd_fake.calls, 50);
 }
 
 static struct kunit_case drbd2_cases[] = {
@@ -744,8 +745,8 @@ static struct kunit_case drbd2_cases[] = {
 
 static struct kunit_suite drbd2_suite = {
 	.name = "drbd-nl-drbd2",
-	.init = drbd2_init,
-	.exit = nl_bench_exit,
+	.init = drbd2_test_init,
+	.exit = drbd_test_nl_exit,
 	.test_cases = drbd2_cases,
 };
 

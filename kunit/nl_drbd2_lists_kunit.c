@@ -2,7 +2,7 @@
 /*
  * KUnit tests of family drbd2: lists of objects, and events
  *
- * Expectations are literals of spec/netlink.md 8.
+ * Numbers are spelled out, so that a change of the ABI fails a test.
  */
 
 #include <linux/cred.h>
@@ -12,15 +12,16 @@
 
 static void send_dump(struct nl_bench *b, u8 cmd, const char *filter)
 {
-	nl_begin(b, cmd, NLM_F_DUMP);
+	drbd_test_begin(b, cmd, NLM_F_DUMP);
 	if (filter)
-		drbd2_context(b, filter, -1, -1, -1);
-	KUNIT_ASSERT_EQ(b->test, nl_send(b), 0);
+		drbd2_test_context(b, filter, -1, -1, -1);
+	KUNIT_ASSERT_EQ(b->test, drbd_test_send(b), 0);
 }
 
 static void check_options(struct nl_bench *b, struct nlmsghdr *msg, u8 object, u8 attr, u8 nest)
 {
-	nl_expect_defaults(b, &drbd2_options, nest, nl_find(b, msg, 2, object, attr), NULL);
+	drbd_test_expect_defaults(b, &drbd2_test_options, nest,
+				  drbd_test_find(b, msg, 2, object, attr), NULL);
 }
 
 static void drbd2_dump_test(struct kunit *test)
@@ -31,54 +32,55 @@ static void drbd2_dump_test(struct kunit *test)
 	unsigned int n, i;
 	int left;
 
-	nl_engine.resources = 4;
-	nl_engine.volumes = 2;
-	nl_engine.peers = 2;
-	nl_engine.paths = DRBD_MAX_PATHS;
-	nl_engine.has_disk = true;
+	drbd_fake.resources = 4;
+	drbd_fake.volumes = 2;
+	drbd_fake.peers = 2;
+	drbd_fake.paths = DRBD_MAX_PATHS;
+	drbd_fake.has_disk = true;
 
 	send_dump(b, 33, NULL);
-	for (n = 0; (msg = nl_receive(b)) && msg->nlmsg_type == b->id; n++) {
-		KUNIT_EXPECT_EQ(test, nl_cmd(msg), 33);
+	for (n = 0; (msg = drbd_test_receive(b)) && msg->nlmsg_type == b->id; n++) {
+		KUNIT_EXPECT_EQ(test, drbd_test_cmd(msg), 33);
 		KUNIT_EXPECT_TRUE(test, msg->nlmsg_flags & NLM_F_MULTI);
-		KUNIT_EXPECT_EQ(test, nla_get_u32(nl_find(b, msg, 3, 23, 2, 1)), 1);
-		KUNIT_EXPECT_EQ(test, nla_get_u8(nl_find(b, msg, 3, 23, 2, 3)), 1);
-		KUNIT_EXPECT_EQ(test, nla_get_u32(nl_find(b, msg, 3, 23, 3, 1)), 2);
-		KUNIT_EXPECT_NULL(test, nl_find(b, msg, 2, 23, 4));
+		KUNIT_EXPECT_EQ(test, nla_get_u32(drbd_test_find(b, msg, 3, 23, 2, 1)), 1);
+		KUNIT_EXPECT_EQ(test, nla_get_u8(drbd_test_find(b, msg, 3, 23, 2, 3)), 1);
+		KUNIT_EXPECT_EQ(test, nla_get_u32(drbd_test_find(b, msg, 3, 23, 3, 1)), 2);
+		KUNIT_EXPECT_NULL(test, drbd_test_find(b, msg, 2, 23, 4));
 		check_options(b, msg, 23, 5, 7);
 	}
 	KUNIT_EXPECT_EQ(test, n, 4);
-	KUNIT_EXPECT_EQ(test, nl_error(b, msg), 1);
+	KUNIT_EXPECT_EQ(test, drbd_test_error(b, msg), 1);
 
 	send_dump(b, 33, "n001");
-	for (n = 0; (msg = nl_receive(b)) && msg->nlmsg_type == b->id; n++)
-		KUNIT_EXPECT_STREQ(test, "n001", nla_data(nl_find(b, msg, 3, 23, 1, 1)));
+	for (n = 0; (msg = drbd_test_receive(b)) && msg->nlmsg_type == b->id; n++)
+		KUNIT_EXPECT_STREQ(test, "n001", nla_data(drbd_test_find(b, msg, 3, 23, 1, 1)));
 	KUNIT_EXPECT_EQ(test, n, 1);
 
 	send_dump(b, 34, "n001");
-	for (n = 0; (msg = nl_receive(b)) && msg->nlmsg_type == b->id; n++) {
-		KUNIT_EXPECT_STREQ(test, "n001", nla_data(nl_find(b, msg, 3, 24, 1, 1)));
-		KUNIT_EXPECT_EQ(test, nla_get_u32(nl_find(b, msg, 3, 24, 1, 2)), n);
-		KUNIT_EXPECT_EQ(test, nla_get_u32(nl_find(b, msg, 3, 24, 1, 3)), 100 + n);
-		KUNIT_EXPECT_EQ(test, nla_get_u32(nl_find(b, msg, 3, 24, 2, 1)), 9);
-		KUNIT_EXPECT_EQ(test, nla_get_u8(nl_find(b, msg, 3, 24, 2, 4)), 1);
-		KUNIT_EXPECT_STREQ(test, "/dev/sdx", nla_data(nl_find(b, msg, 3, 24, 2, 5)));
-		KUNIT_EXPECT_EQ(test, nla_get_u64(nl_find(b, msg, 3, 24, 3, 1)), 1ULL << 40);
-		KUNIT_EXPECT_EQ(test, nla_len(nl_find(b, msg, 3, 24, 3, 14)), 256);
+	for (n = 0; (msg = drbd_test_receive(b)) && msg->nlmsg_type == b->id; n++) {
+		KUNIT_EXPECT_STREQ(test, "n001", nla_data(drbd_test_find(b, msg, 3, 24, 1, 1)));
+		KUNIT_EXPECT_EQ(test, nla_get_u32(drbd_test_find(b, msg, 3, 24, 1, 2)), n);
+		KUNIT_EXPECT_EQ(test, nla_get_u32(drbd_test_find(b, msg, 3, 24, 1, 3)), 100 + n);
+		KUNIT_EXPECT_EQ(test, nla_get_u32(drbd_test_find(b, msg, 3, 24, 2, 1)), 9);
+		KUNIT_EXPECT_EQ(test, nla_get_u8(drbd_test_find(b, msg, 3, 24, 2, 4)), 1);
+		KUNIT_EXPECT_STREQ(test, "/dev/sdx", nla_data(drbd_test_find(b, msg, 3, 24, 2, 5)));
+		KUNIT_EXPECT_EQ(test, nla_get_u64(drbd_test_find(b, msg, 3, 24, 3, 1)), 1ULL << 40);
+		KUNIT_EXPECT_EQ(test, nla_len(drbd_test_find(b, msg, 3, 24, 3, 14)), 256);
 		check_options(b, msg, 24, 4, 6);
 		check_options(b, msg, 24, 5, 15);
 	}
 	KUNIT_EXPECT_EQ(test, n, 2);
 
 	send_dump(b, 35, NULL);
-	for (n = 0; (msg = nl_receive(b)) && msg->nlmsg_type == b->id; n++) {
-		KUNIT_EXPECT_EQ(test, nla_get_u32(nl_find(b, msg, 3, 25, 1, 4)), 1 + n % 2);
-		KUNIT_EXPECT_EQ(test, nla_get_u32(nl_find(b, msg, 3, 25, 2, 1)), 9);
-		KUNIT_EXPECT_EQ(test, nla_get_u64(nl_find(b, msg, 3, 25, 3, 3)), 9);
-		KUNIT_EXPECT_STREQ(test, "open sesame", nla_data(nl_find(b, msg, 3, 25, 4, 1)));
+	for (n = 0; (msg = drbd_test_receive(b)) && msg->nlmsg_type == b->id; n++) {
+		KUNIT_EXPECT_EQ(test, nla_get_u32(drbd_test_find(b, msg, 3, 25, 1, 4)), 1 + n % 2);
+		KUNIT_EXPECT_EQ(test, nla_get_u32(drbd_test_find(b, msg, 3, 25, 2, 1)), 9);
+		KUNIT_EXPECT_EQ(test, nla_get_u64(drbd_test_find(b, msg, 3, 25, 3, 3)), 9);
+		KUNIT_EXPECT_STREQ(test, "open sesame",
+				   nla_data(drbd_test_find(b, msg, 3, 25, 4, 1)));
 		check_options(b, msg, 25, 4, 8);
 		i = 0;
-		nla_for_each_nested(attr, nl_find(b, msg, 1, 25), left)
+		nla_for_each_nested(attr, drbd_test_find(b, msg, 1, 25), left)
 			if (nla_type(attr) == 5) {
 				struct nlattr *info = nla_find_nested(attr, 2);
 
@@ -90,36 +92,36 @@ static void drbd2_dump_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, n, 8);
 
 	send_dump(b, 36, NULL);
-	for (n = 0; (msg = nl_receive(b)) && msg->nlmsg_type == b->id; n++) {
-		KUNIT_EXPECT_EQ(test, nla_get_u32(nl_find(b, msg, 3, 26, 1, 2)), n / 2 % 2);
-		KUNIT_EXPECT_EQ(test, nla_get_u32(nl_find(b, msg, 3, 26, 2, 1)), 16);
-		KUNIT_EXPECT_EQ(test, nla_len(nl_find(b, msg, 3, 26, 2, 4)), 1);
-		KUNIT_EXPECT_EQ(test, nla_get_u32(nl_find(b, msg, 3, 26, 3, 8)), 109);
-		KUNIT_EXPECT_EQ(test, nla_get_u64(nl_find(b, msg, 3, 26, 3, 9)), 110);
-		KUNIT_EXPECT_EQ(test, nla_get_u32(nl_find(b, msg, 3, 26, 3, 22)), 123);
-		KUNIT_EXPECT_EQ(test, nla_get_u64(nl_find(b, msg, 3, 26, 3, 23)), 124);
+	for (n = 0; (msg = drbd_test_receive(b)) && msg->nlmsg_type == b->id; n++) {
+		KUNIT_EXPECT_EQ(test, nla_get_u32(drbd_test_find(b, msg, 3, 26, 1, 2)), n / 2 % 2);
+		KUNIT_EXPECT_EQ(test, nla_get_u32(drbd_test_find(b, msg, 3, 26, 2, 1)), 16);
+		KUNIT_EXPECT_EQ(test, nla_len(drbd_test_find(b, msg, 3, 26, 2, 4)), 1);
+		KUNIT_EXPECT_EQ(test, nla_get_u32(drbd_test_find(b, msg, 3, 26, 3, 8)), 109);
+		KUNIT_EXPECT_EQ(test, nla_get_u64(drbd_test_find(b, msg, 3, 26, 3, 9)), 110);
+		KUNIT_EXPECT_EQ(test, nla_get_u32(drbd_test_find(b, msg, 3, 26, 3, 22)), 123);
+		KUNIT_EXPECT_EQ(test, nla_get_u64(drbd_test_find(b, msg, 3, 26, 3, 23)), 124);
 		check_options(b, msg, 26, 4, 18);
 	}
 	KUNIT_EXPECT_EQ(test, n, 16);
 
 	send_dump(b, 37, "n002");
-	for (n = 0; (msg = nl_receive(b)) && msg->nlmsg_type == b->id; n++) {
+	for (n = 0; (msg = drbd_test_receive(b)) && msg->nlmsg_type == b->id; n++) {
 		bool odd = n % DRBD_MAX_PATHS % 2;
 
-		KUNIT_EXPECT_EQ(test, nla_get_u16(nl_find(b, msg, 4, 27, 1, 6, 1)),
+		KUNIT_EXPECT_EQ(test, nla_get_u16(drbd_test_find(b, msg, 4, 27, 1, 6, 1)),
 				odd ? AF_INET6 : AF_INET);
-		KUNIT_EXPECT_EQ(test, ntohs(nla_get_be16(nl_find(b, msg, 4, 27, 1, 7, 2))),
+		KUNIT_EXPECT_EQ(test, ntohs(nla_get_be16(drbd_test_find(b, msg, 4, 27, 1, 7, 2))),
 				7000 + n % DRBD_MAX_PATHS);
-		KUNIT_EXPECT_EQ(test, nla_len(nl_find(b, msg, 4, 27, 1, 7, odd ? 4 : 3)),
+		KUNIT_EXPECT_EQ(test, nla_len(drbd_test_find(b, msg, 4, 27, 1, 7, odd ? 4 : 3)),
 				odd ? 16 : 4);
 	}
 	KUNIT_EXPECT_EQ(test, n, 2 * DRBD_MAX_PATHS);
 
-	send_dump(b, 36, "nobody");
-	msg = nl_receive(b);
+	send_dump(b, 36, "no node");
+	msg = drbd_test_receive(b);
 	KUNIT_ASSERT_NOT_NULL(test, msg);
-	KUNIT_EXPECT_EQ(test, nl_error(b, msg), -ENOENT);
-	KUNIT_EXPECT_STREQ(test, nl_error_text(b, msg), "unknown resource");
+	KUNIT_EXPECT_EQ(test, drbd_test_error(b, msg), -ENOENT);
+	KUNIT_EXPECT_STREQ(test, drbd_test_error_text(b, msg), "unknown resource");
 }
 
 static void drbd2_secret_test(struct kunit *test)
@@ -128,16 +130,16 @@ static void drbd2_secret_test(struct kunit *test)
 	const struct cred *old;
 	struct nlmsghdr *msg;
 
-	nl_engine.resources = 1;
-	nl_engine.peers = 1;
-	old = nl_drop(test, NL_ALL_CAPS);
+	drbd_fake.resources = 1;
+	drbd_fake.peers = 1;
+	old = drbd_test_drop_cap(test, NL_ALL_CAPS);
 	send_dump(b, 35, NULL);
-	msg = nl_receive(b);
-	nl_restore(old);
+	msg = drbd_test_receive(b);
+	drbd_test_restore_caps(old);
 	KUNIT_ASSERT_NOT_NULL(test, msg);
 	KUNIT_ASSERT_EQ(test, msg->nlmsg_type, b->id);
-	KUNIT_EXPECT_STREQ(test, "", nla_data(nl_find(b, msg, 3, 25, 4, 1)));
-	nl_drain(b);
+	KUNIT_EXPECT_STREQ(test, "", nla_data(drbd_test_find(b, msg, 3, 25, 4, 1)));
+	drbd_test_drain(b);
 }
 
 static void drbd2_state_test(struct kunit *test)
@@ -147,46 +149,47 @@ static void drbd2_state_test(struct kunit *test)
 	struct nlmsghdr *msg;
 	unsigned int n, i;
 
-	nl_engine.resources = 2;
-	nl_engine.volumes = 2;
-	nl_engine.peers = 2;
-	nl_engine.paths = 2;
+	drbd_fake.resources = 2;
+	drbd_fake.volumes = 2;
+	drbd_fake.peers = 2;
+	drbd_fake.paths = 2;
 	send_dump(b, 38, NULL);
 	for (n = 0; n < 2; n++)
 		for (i = 0; i < ARRAY_SIZE(order); i++) {
-			msg = nl_receive(b);
+			msg = drbd_test_receive(b);
 			KUNIT_ASSERT_NOT_NULL(test, msg);
 			KUNIT_ASSERT_EQ(test, msg->nlmsg_type, b->id);
-			KUNIT_EXPECT_EQ(test, nl_cmd(msg), 38);
+			KUNIT_EXPECT_EQ(test, drbd_test_cmd(msg), 38);
 			KUNIT_EXPECT_TRUE(test, msg->nlmsg_flags & NLM_F_MULTI);
-			KUNIT_EXPECT_EQ(test, nla_get_u32(nl_find(b, msg, 1, 1)), 0);
-			KUNIT_EXPECT_EQ(test, !nl_find(b, msg, 1, 2), i + 1 == ARRAY_SIZE(order));
-			KUNIT_EXPECT_NOT_NULL(test, nl_find(b, msg, 2, order[i], 2));
+			KUNIT_EXPECT_EQ(test, nla_get_u32(drbd_test_find(b, msg, 1, 1)), 0);
+			KUNIT_EXPECT_EQ(test, !drbd_test_find(b, msg, 1, 2),
+					i + 1 == ARRAY_SIZE(order));
+			KUNIT_EXPECT_NOT_NULL(test, drbd_test_find(b, msg, 2, order[i], 2));
 			KUNIT_EXPECT_STREQ(test, n ? "n001" : "n000",
-					   nla_data(nl_find(b, msg, 3, order[i], 1, 1)));
+					   nla_data(drbd_test_find(b, msg, 3, order[i], 1, 1)));
 		}
-	msg = nl_receive(b);
+	msg = drbd_test_receive(b);
 	KUNIT_ASSERT_NOT_NULL(test, msg);
 	KUNIT_EXPECT_EQ(test, msg->nlmsg_type, NLMSG_DONE);
 	/* takes no attributes */
 	send_dump(b, 38, "n001");
-	KUNIT_EXPECT_EQ(test, nl_error(b, nl_receive(b)), -EINVAL);
+	KUNIT_EXPECT_EQ(test, drbd_test_error(b, drbd_test_receive(b)), -EINVAL);
 }
 
-/* The engine goes while the states are read: they were recorded, and are complete. */
+/* The initial state is complete even if the resources go while it is read. */
 static void drbd2_state_gone_test(struct kunit *test)
 {
 	struct nl_bench *b = test->priv;
 	struct nlmsghdr *msg;
 	unsigned int n;
 
-	nl_engine.resources = 400;
+	drbd_fake.resources = 400;
 	send_dump(b, 38, NULL);
-	msg = nl_receive(b);
+	msg = drbd_test_receive(b);
 	KUNIT_ASSERT_NOT_NULL(test, msg);
-	drbd_nl_unregister();
+	drbd_fake.resources = 0;
 	for (n = 0; msg && msg->nlmsg_type == b->id; n++)
-		msg = nl_receive(b);
+		msg = drbd_test_receive(b);
 	KUNIT_EXPECT_EQ(test, n, 400);
 	KUNIT_ASSERT_NOT_NULL(test, msg);
 	KUNIT_EXPECT_EQ(test, msg->nlmsg_type, NLMSG_DONE);
@@ -214,56 +217,56 @@ static void drbd2_events_test(struct kunit *test)
 
 	KUNIT_ASSERT_NOT_NULL(test, state);
 	KUNIT_ASSERT_NOT_NULL(test, device);
-	nl_fill_resource(state, 1);
-	nl_fill_device(device, 1, 2);
+	drbd_fake_resource(state, 1);
+	drbd_fake_device(device, 1, 2);
 	events[0].resource = state;
 	events[1].device = device;
 	events[2].resource = state;
 	call.helper = &helper;
-	nl_listen(b);
+	drbd_test_listen(b);
 	drbd_nl_notify(events, 3);
 	drbd_nl_notify(&call, 1);
 
-	msg = nl_receive(b);
+	msg = drbd_test_receive(b);
 	KUNIT_ASSERT_NOT_NULL(test, msg);
 	seq = msg->nlmsg_seq;
-	KUNIT_EXPECT_EQ(test, nl_cmd(msg), 39);
-	KUNIT_EXPECT_EQ(test, nla_get_u32(nl_find(b, msg, 1, 1)), 2);
-	KUNIT_EXPECT_NOT_NULL(test, nl_find(b, msg, 1, 2));
-	KUNIT_EXPECT_NOT_NULL(test, nl_find(b, msg, 2, 3, 2));
-	KUNIT_EXPECT_NULL(test, nl_find(b, msg, 2, 3, 5));
+	KUNIT_EXPECT_EQ(test, drbd_test_cmd(msg), 39);
+	KUNIT_EXPECT_EQ(test, nla_get_u32(drbd_test_find(b, msg, 1, 1)), 2);
+	KUNIT_EXPECT_NOT_NULL(test, drbd_test_find(b, msg, 1, 2));
+	KUNIT_EXPECT_NOT_NULL(test, drbd_test_find(b, msg, 2, 3, 2));
+	KUNIT_EXPECT_NULL(test, drbd_test_find(b, msg, 2, 3, 5));
 
-	msg = nl_receive(b);
+	msg = drbd_test_receive(b);
 	KUNIT_ASSERT_NOT_NULL(test, msg);
 	KUNIT_EXPECT_EQ(test, msg->nlmsg_seq, seq + 1);
-	KUNIT_EXPECT_EQ(test, nla_get_u32(nl_find(b, msg, 1, 1)), 3);
-	KUNIT_EXPECT_NULL(test, nl_find(b, msg, 2, 4, 2));
-	KUNIT_EXPECT_NOT_NULL(test, nl_find(b, msg, 2, 4, 3));
-	KUNIT_EXPECT_EQ(test, nla_get_u32(nl_find(b, msg, 3, 4, 1, 3)), 102);
+	KUNIT_EXPECT_EQ(test, nla_get_u32(drbd_test_find(b, msg, 1, 1)), 3);
+	KUNIT_EXPECT_NULL(test, drbd_test_find(b, msg, 2, 4, 2));
+	KUNIT_EXPECT_NOT_NULL(test, drbd_test_find(b, msg, 2, 4, 3));
+	KUNIT_EXPECT_EQ(test, nla_get_u32(drbd_test_find(b, msg, 3, 4, 1, 3)), 102);
 
-	msg = nl_receive(b);
+	msg = drbd_test_receive(b);
 	KUNIT_ASSERT_NOT_NULL(test, msg);
-	KUNIT_EXPECT_EQ(test, nla_get_u32(nl_find(b, msg, 1, 1)), 4);
-	KUNIT_EXPECT_NULL(test, nl_find(b, msg, 1, 2));
-	KUNIT_EXPECT_NULL(test, nl_find(b, msg, 2, 3, 2));
-	KUNIT_EXPECT_STREQ(test, "other", nla_data(nl_find(b, msg, 2, 3, 4)));
+	KUNIT_EXPECT_EQ(test, nla_get_u32(drbd_test_find(b, msg, 1, 1)), 4);
+	KUNIT_EXPECT_NULL(test, drbd_test_find(b, msg, 1, 2));
+	KUNIT_EXPECT_NULL(test, drbd_test_find(b, msg, 2, 3, 2));
+	KUNIT_EXPECT_STREQ(test, "other", nla_data(drbd_test_find(b, msg, 2, 3, 4)));
 
-	msg = nl_receive(b);
+	msg = drbd_test_receive(b);
 	KUNIT_ASSERT_NOT_NULL(test, msg);
-	KUNIT_EXPECT_EQ(test, nl_cmd(msg), 40);
+	KUNIT_EXPECT_EQ(test, drbd_test_cmd(msg), 40);
 	KUNIT_EXPECT_EQ(test, msg->nlmsg_seq, seq + 3);
-	KUNIT_EXPECT_STREQ(test, "fence-peer", nla_data(nl_find(b, msg, 2, 16, 1)));
-	KUNIT_EXPECT_EQ(test, nla_get_u32(nl_find(b, msg, 2, 16, 2)), 0x700);
-	KUNIT_EXPECT_EQ(test, nla_get_u32(nl_find(b, msg, 2, 16, 3)), 1);
-	KUNIT_EXPECT_EQ(test, nla_get_u32(nl_find(b, msg, 2, 1, 4)), 1);
-	KUNIT_EXPECT_NULL(test, nl_find(b, msg, 2, 1, 3));
-	KUNIT_EXPECT_NULL(test, nl_receive(b));
+	KUNIT_EXPECT_STREQ(test, "fence-peer", nla_data(drbd_test_find(b, msg, 2, 16, 1)));
+	KUNIT_EXPECT_EQ(test, nla_get_u32(drbd_test_find(b, msg, 2, 16, 2)), 0x700);
+	KUNIT_EXPECT_EQ(test, nla_get_u32(drbd_test_find(b, msg, 2, 16, 3)), 1);
+	KUNIT_EXPECT_EQ(test, nla_get_u32(drbd_test_find(b, msg, 2, 1, 4)), 1);
+	KUNIT_EXPECT_NULL(test, drbd_test_find(b, msg, 2, 1, 3));
+	KUNIT_EXPECT_NULL(test, drbd_test_receive(b));
 
 	call.action = DRBD_EVENT_CALL;
 	drbd_nl_notify(&call, 1);
-	msg = nl_receive(b);
+	msg = drbd_test_receive(b);
 	KUNIT_ASSERT_NOT_NULL(test, msg);
-	KUNIT_EXPECT_NULL(test, nl_find(b, msg, 2, 16, 2));
+	KUNIT_EXPECT_NULL(test, drbd_test_find(b, msg, 2, 16, 2));
 }
 
 static struct kunit_case drbd2_lists_cases[] = {
@@ -277,8 +280,8 @@ static struct kunit_case drbd2_lists_cases[] = {
 
 static struct kunit_suite drbd2_lists_suite = {
 	.name = "drbd-nl-drbd2-lists",
-	.init = drbd2_init,
-	.exit = nl_bench_exit,
+	.init = drbd2_test_init,
+	.exit = drbd_test_nl_exit,
 	.test_cases = drbd2_lists_cases,
 };
 

@@ -8,7 +8,7 @@
 
 #include "nl_options.h"
 
-const struct nl_option_nest *nl_option_nest(const struct nl_options *all, u8 nest)
+const struct nl_option_nest *drbd_test_option_nest(const struct nl_options *all, u8 nest)
 {
 	const struct nl_option_nest *n = all->nests;
 
@@ -18,9 +18,10 @@ const struct nl_option_nest *nl_option_nest(const struct nl_options *all, u8 nes
 }
 
 /* The option in the table of the core; NULL if it is not there */
-const struct drbd_option *nl_option_of(const struct nl_options *all, const struct nl_option *where)
+const struct drbd_option *drbd_test_option_of(const struct nl_options *all,
+					      const struct nl_option *where)
 {
-	const struct drbd_option_set *set = nl_option_nest(all, where->nest)->set;
+	const struct drbd_option_set *set = drbd_test_option_nest(all, where->nest)->set;
 	unsigned int i;
 
 	for (i = 0; i < set->count; i++)
@@ -30,7 +31,7 @@ const struct drbd_option *nl_option_of(const struct nl_options *all, const struc
 }
 
 /* A value that is allowed, and is not the default */
-s64 nl_other_value(const struct drbd_option *option)
+s64 drbd_test_other_value(const struct drbd_option *option)
 {
 	if (option->type == DRBD_OPTION_BOOL)
 		return !option->def;
@@ -40,8 +41,8 @@ s64 nl_other_value(const struct drbd_option *option)
 }
 
 /* All options with their defaults but @without, and no other attribute */
-void nl_expect_defaults(struct nl_bench *b, const struct nl_options *all, u8 nest,
-			const struct nlattr *attrs, const char *without)
+void drbd_test_expect_defaults(struct nl_bench *b, const struct nl_options *all, u8 nest,
+			       const struct nlattr *attrs, const char *without)
 {
 	const struct drbd_option *option;
 	const struct nlattr *attr;
@@ -59,7 +60,7 @@ void nl_expect_defaults(struct nl_bench *b, const struct nl_options *all, u8 nes
 			KUNIT_EXPECT_NULL(b->test, attr);
 			continue;
 		}
-		option = nl_option_of(all, where);
+		option = drbd_test_option_of(all, where);
 		KUNIT_ASSERT_NOT_NULL_MSG(b->test, attr, "%s", where->desc);
 		KUNIT_ASSERT_NOT_NULL_MSG(b->test, option, "%s", where->desc);
 		count++;

@@ -47,11 +47,11 @@ struct nl_options {
 	const struct nl_option_nest *nests;
 };
 
-const struct nl_option_nest *nl_option_nest(const struct nl_options *all, u8 nest);
-const struct drbd_option *nl_option_of(const struct nl_options *all,
-				       const struct nl_option *where);
-s64 nl_other_value(const struct drbd_option *option);
-void nl_expect_defaults(struct nl_bench *b, const struct nl_options *all, u8 nest,
-			const struct nlattr *attrs, const char *without);
+const struct nl_option_nest *drbd_test_option_nest(const struct nl_options *all, u8 nest);
+const struct drbd_option *drbd_test_option_of(const struct nl_options *all,
+					      const struct nl_option *where);
+s64 drbd_test_other_value(const struct drbd_option *option);
+void drbd_test_expect_defaults(struct nl_bench *b, const struct nl_options *all, u8 nest,
+			       const struct nlattr *attrs, const char *without);
 
 #endif

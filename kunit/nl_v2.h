@@ -24,15 +24,15 @@ struct v2_header {
 	s32 code;
 };
 
-extern const struct nl_options v2_options;
-extern const u8 v2_ipv4[16];
+extern const struct nl_options drbd_test_v2_options;
+extern const u8 drbd_test_v2_ipv4[16];
 
-int v2_init(struct kunit *test);
-struct v2_header *v2_begin(struct nl_bench *b, u8 cmd, u32 minor);
-void v2_context(struct nl_bench *b, const char *name, s64 volume, s64 peer);
-struct nlmsghdr *v2_reply(struct nl_bench *b);
-struct v2_header *v2_head(struct nlmsghdr *msg);
-const char *v2_text(struct nl_bench *b, struct nlmsghdr *msg);
-int v2_result(struct nl_bench *b);
+int drbd_test_v2_init(struct kunit *test);
+struct v2_header *drbd_test_v2_begin(struct nl_bench *b, u8 cmd, u32 minor);
+void drbd_test_v2_context(struct nl_bench *b, const char *name, s64 volume, s64 peer);
+struct nlmsghdr *drbd_test_v2_reply(struct nl_bench *b);
+struct v2_header *drbd_test_v2_head(struct nlmsghdr *msg);
+const char *drbd_test_v2_text(struct nl_bench *b, struct nlmsghdr *msg);
+int drbd_test_v2_result(struct nl_bench *b);
 
 #endif

@@ -2,32 +2,53 @@
 /*
  * KUnit tests of family drbd version 2, the dialect of drbd-utils 9
  *
- * Expectations are literals of spec/netlink.md 4, 5 and 12.
+ * Numbers are spelled out, so that a change of the ABI fails a test.
  */
 
+#include <kunit/test-bug.h>
 #include <linux/prandom.h>
 #include <linux/socket.h>
 
+#include "../netlink/family.h"
+#include "../proc.h"
 #include "nl_options.h"
 #include "nl_v2.h"
 
-int v2_init(struct kunit *test)
+static void register_dialect(void *dialect)
 {
-	return nl_bench_init(test, DRBD_NL_DRBD_V2, "drbd");
+	KUNIT_EXPECT_EQ(kunit_get_current_test(), drbd_nl_register(dialect), 0);
 }
 
-struct v2_header *v2_begin(struct nl_bench *b, u8 cmd, u32 minor)
+KUNIT_DEFINE_ACTION_WRAPPER(unregister_dialect, drbd_nl_unregister,
+			    struct drbd_nl_dialect *);
+
+/* Version 2 takes the place of version 1 until the end of the test. */
+int drbd_test_v2_init(struct kunit *test)
 {
-	struct v2_header *header = nl_begin(b, cmd, 0);
+	int err;
+
+	drbd_test_skip_if_in_use(test);
+	if (drbd_api_version == 2)
+		return drbd_test_nl_init(test, "drbd");
+	drbd_nl_unregister(&drbd_nl_drbd_v1);
+	err = kunit_add_action_or_reset(test, register_dialect, &drbd_nl_drbd_v1);
+	return err ?: drbd_nl_register(&drbd_nl_drbd_v2) ?:
+	       kunit_add_action_or_reset(test, unregister_dialect, &drbd_nl_drbd_v2) ?:
+	       drbd_test_nl_init(test, "drbd");
+}
+
+struct v2_header *drbd_test_v2_begin(struct nl_bench *b, u8 cmd, u32 minor)
+{
+	struct v2_header *header = drbd_test_begin(b, cmd, 0);
 
 	header->minor = minor;
 	return header;
 }
 
 /* Context with a name, a volume, and a peer node id, each if not NULL or < 0 */
-void v2_context(struct nl_bench *b, const char *name, s64 volume, s64 peer)
+void drbd_test_v2_context(struct nl_bench *b, const char *name, s64 volume, s64 peer)
 {
-	struct nlattr *nest = nl_nest(b, CONTEXT);
+	struct nlattr *nest = drbd_test_nest(b, CONTEXT);
 
 	if (peer >= 0)
 		nla_put_u32(b->skb, 6, peer);
@@ -39,37 +60,37 @@ void v2_context(struct nl_bench *b, const char *name, s64 volume, s64 peer)
 }
 
 /* Sends, and gets the one reply that there is */
-struct nlmsghdr *v2_reply(struct nl_bench *b)
+struct nlmsghdr *drbd_test_v2_reply(struct nl_bench *b)
 {
 	struct nlmsghdr *msg;
 
-	KUNIT_ASSERT_EQ(b->test, nl_send(b), 0);
-	msg = nl_receive(b);
+	KUNIT_ASSERT_EQ(b->test, drbd_test_send(b), 0);
+	msg = drbd_test_receive(b);
 	KUNIT_ASSERT_NOT_NULL(b->test, msg);
 	KUNIT_EXPECT_EQ(b->test, msg->nlmsg_seq, b->seq);
 	KUNIT_EXPECT_NULL(b->test, b->left > 0 ? (void *)b->next : NULL);
 	return msg;
 }
 
-struct v2_header *v2_head(struct nlmsghdr *msg)
+struct v2_header *drbd_test_v2_head(struct nlmsghdr *msg)
 {
 	return nlmsg_data(msg) + GENL_HDRLEN;
 }
 
-const char *v2_text(struct nl_bench *b, struct nlmsghdr *msg)
+const char *drbd_test_v2_text(struct nl_bench *b, struct nlmsghdr *msg)
 {
-	struct nlattr *attr = nl_find(b, msg, 2, 1, 1);
+	struct nlattr *attr = drbd_test_find(b, msg, 2, 1, 1);
 
 	return attr ? nla_data(attr) : "";
 }
 
 /* Sends; the result, which must be a reply */
-int v2_result(struct nl_bench *b)
+int drbd_test_v2_result(struct nl_bench *b)
 {
-	struct nlmsghdr *msg = v2_reply(b);
+	struct nlmsghdr *msg = drbd_test_v2_reply(b);
 
 	KUNIT_ASSERT_EQ(b->test, msg->nlmsg_type, b->id);
-	return v2_head(msg)->code;
+	return drbd_test_v2_head(msg)->code;
 }
 
 static void v2_discovery_test(struct kunit *test)
@@ -141,31 +162,31 @@ static void v2_resolve_test(struct kunit *test)
 	struct nlattr *nest, *context;
 	struct nlmsghdr *msg;
 
-	v2_begin(b, row->cmd, row->minor);
-	v2_context(b, row->name, row->volume, row->peer);
+	drbd_test_v2_begin(b, row->cmd, row->minor);
+	drbd_test_v2_context(b, row->name, row->volume, row->peer);
 	context = (struct nlattr *)(b->skb->data + NLMSG_HDRLEN + GENL_HDRLEN + 8);
 	if (row->cmd == PEER_CMD) {
-		nest = nl_nest(b, 5);
+		nest = drbd_test_nest(b, 5);
 		nla_put_string(b->skb, 31, "peer5");
 		nla_nest_end(b->skb, nest);
 	}
-	msg = v2_reply(b);
+	msg = drbd_test_v2_reply(b);
 	KUNIT_ASSERT_EQ(test, msg->nlmsg_type, b->id);
-	KUNIT_EXPECT_EQ(test, nl_cmd(msg), row->cmd);
-	KUNIT_EXPECT_EQ(test, v2_head(msg)->code, row->code);
-	KUNIT_EXPECT_STREQ(test, v2_text(b, msg), row->text ?: "");
-	KUNIT_EXPECT_EQ(test, v2_head(msg)->minor, row->minor);
+	KUNIT_EXPECT_EQ(test, drbd_test_cmd(msg), row->cmd);
+	KUNIT_EXPECT_EQ(test, drbd_test_v2_head(msg)->code, row->code);
+	KUNIT_EXPECT_STREQ(test, drbd_test_v2_text(b, msg), row->text ?: "");
+	KUNIT_EXPECT_EQ(test, drbd_test_v2_head(msg)->minor, row->minor);
 	/* the context comes back as it was */
 	nest = nlmsg_attrdata(msg, GENL_HDRLEN + 8);
 	KUNIT_ASSERT_EQ(test, nest->nla_len, context->nla_len);
 	KUNIT_EXPECT_MEMEQ(test, nest, context, context->nla_len);
-	KUNIT_EXPECT_EQ(test, nl_engine.calls, row->code == 101);
+	KUNIT_EXPECT_EQ(test, drbd_fake.calls, row->code == 101);
 	if (row->code == 101) {
-		KUNIT_EXPECT_STREQ(test, nl_engine.name, row->name ?: "");
-		KUNIT_EXPECT_EQ(test, nl_engine.cmd.minor, row->minor);
-		KUNIT_EXPECT_EQ(test, nl_engine.cmd.volume, (u32)row->volume);
-		KUNIT_EXPECT_EQ(test, nl_engine.cmd.peer_node_id, (u32)row->peer);
-		KUNIT_EXPECT_PTR_EQ(test, nl_engine.cmd.net, &init_net);
+		KUNIT_EXPECT_STREQ(test, drbd_fake.name, row->name ?: "");
+		KUNIT_EXPECT_EQ(test, drbd_fake.cmd.minor, row->minor);
+		KUNIT_EXPECT_EQ(test, drbd_fake.cmd.volume, (u32)row->volume);
+		KUNIT_EXPECT_EQ(test, drbd_fake.cmd.peer_node_id, (u32)row->peer);
+		KUNIT_EXPECT_PTR_EQ(test, drbd_fake.cmd.net, &init_net);
 	}
 }
 
@@ -191,7 +212,7 @@ static const struct command_row command_rows[] = {
 
 KUNIT_ARRAY_PARAM_DESC(command, command_rows, name);
 
-const u8 v2_ipv4[16] = { AF_INET, 0, 0x1b, 0x58, 10, 0, 0, 1 };
+const u8 drbd_test_v2_ipv4[16] = { AF_INET, 0, 0x1b, 0x58, 10, 0, 0, 1 };
 
 /* What the nest of a command cannot do without */
 static void v2_required(struct nl_bench *b, u8 cmd)
@@ -210,8 +231,8 @@ static void v2_required(struct nl_bench *b, u8 cmd)
 		break;
 	case 45:
 	case 47:
-		nla_put(b->skb, 1, 16, v2_ipv4);
-		nla_put(b->skb, 2, 16, v2_ipv4);
+		nla_put(b->skb, 1, 16, drbd_test_v2_ipv4);
+		nla_put(b->skb, 2, 16, drbd_test_v2_ipv4);
 		break;
 	case 49:
 		nla_put_string(b->skb, 1, "new");
@@ -224,10 +245,10 @@ static void v2_command_with(struct nl_bench *b, const struct command_row *row,
 {
 	struct nlattr *nest;
 
-	v2_begin(b, row->cmd, NL_MINOR_R);
-	v2_context(b, "r", 0, 1);
+	drbd_test_v2_begin(b, row->cmd, NL_MINOR_R);
+	drbd_test_v2_context(b, "r", 0, 1);
 	if (row->nest) {
-		nest = nl_nest(b, row->nest);
+		nest = drbd_test_nest(b, row->nest);
 		v2_required(b, row->cmd);
 		if (more)
 			more(b, row->cmd);
@@ -245,19 +266,19 @@ static void v2_command_test(struct kunit *test)
 	unsigned int i;
 
 	for (i = 0; i < ARRAY_SIZE(results); i++) {
-		nl_engine_reset();
-		nl_engine.result = results[i];
+		drbd_fake_reset();
+		drbd_fake.result = results[i];
 		v2_command_with(b, row, NULL);
-		KUNIT_EXPECT_EQ(test, v2_result(b), results[i]);
-		KUNIT_ASSERT_NOT_NULL(test, nl_engine.called);
-		KUNIT_EXPECT_STREQ(test, nl_engine.called, row->name);
-		KUNIT_EXPECT_EQ(test, nl_engine.calls, 1);
+		KUNIT_EXPECT_EQ(test, drbd_test_v2_result(b), results[i]);
+		KUNIT_ASSERT_NOT_NULL(test, drbd_fake.called);
+		KUNIT_EXPECT_STREQ(test, drbd_fake.called, row->name);
+		KUNIT_EXPECT_EQ(test, drbd_fake.calls, 1);
 	}
 	/* an errno is no result: there is an error, and no reply */
-	nl_engine.result = -ETIMEDOUT;
+	drbd_fake.result = -ETIMEDOUT;
 	v2_command_with(b, row, NULL);
-	msg = v2_reply(b);
-	KUNIT_EXPECT_EQ(test, nl_error(b, msg), -ETIMEDOUT);
+	msg = drbd_test_v2_reply(b);
+	KUNIT_EXPECT_EQ(test, drbd_test_error(b, msg), -ETIMEDOUT);
 }
 
 /* Unknown attributes in a nest do not matter, not even with the bit that said so,
@@ -277,18 +298,18 @@ static void v2_unknown_test(struct kunit *test)
 	struct nlmsghdr *msg;
 
 	v2_command_with(b, row, add_unknown);
-	KUNIT_EXPECT_EQ(test, v2_result(b), 101);
+	KUNIT_EXPECT_EQ(test, drbd_test_v2_result(b), 101);
 
 	/* an unknown nest does */
 	v2_command_with(b, row, NULL);
-	nla_nest_end(b->skb, nl_nest(b, 35));
-	msg = v2_reply(b);
-	KUNIT_EXPECT_EQ(test, nl_error(b, msg), -EINVAL);
-	KUNIT_EXPECT_NE(test, strlen(nl_error_text(b, msg)), 0);
+	nla_nest_end(b->skb, drbd_test_nest(b, 35));
+	msg = drbd_test_v2_reply(b);
+	KUNIT_EXPECT_EQ(test, drbd_test_error(b, msg), -EINVAL);
+	KUNIT_EXPECT_NE(test, strlen(drbd_test_error_text(b, msg)), 0);
 	v2_command_with(b, row, NULL);
-	nla_nest_end(b->skb, nl_nest(b, 8));
-	KUNIT_EXPECT_EQ(test, nl_error(b, v2_reply(b)), -EINVAL);
-	KUNIT_EXPECT_EQ(test, nl_engine.calls, 1);
+	nla_nest_end(b->skb, drbd_test_nest(b, 8));
+	KUNIT_EXPECT_EQ(test, drbd_test_error(b, drbd_test_v2_reply(b)), -EINVAL);
+	KUNIT_EXPECT_EQ(test, drbd_fake.calls, 1);
 }
 
 /* Nothing but DOWN for tools of another version */
@@ -300,25 +321,25 @@ static void v2_version_test(struct kunit *test)
 
 	for (version = 0; version < 4; version++) {
 		b->version = version;
-		nl_engine_reset();
+		drbd_fake_reset();
 		v2_command_with(b, row, NULL);
 		if (version == 2 || row->cmd == 27) {
-			KUNIT_EXPECT_EQ(test, v2_result(b), 101);
+			KUNIT_EXPECT_EQ(test, drbd_test_v2_result(b), 101);
 			continue;
 		}
-		KUNIT_EXPECT_EQ(test, nl_error(b, v2_reply(b)), -EINVAL);
-		KUNIT_EXPECT_EQ(test, nl_engine.calls, 0);
+		KUNIT_EXPECT_EQ(test, drbd_test_error(b, drbd_test_v2_reply(b)), -EINVAL);
+		KUNIT_EXPECT_EQ(test, drbd_fake.calls, 0);
 	}
 }
 
 static void v2_without(struct nl_bench *b, int cap, const struct command_row *row)
 {
-	const struct cred *old = nl_drop(b->test, cap);
+	const struct cred *old = drbd_test_drop_cap(b->test, cap);
 
 	v2_command_with(b, row, NULL);
-	KUNIT_EXPECT_EQ(b->test, nl_error(b, v2_reply(b)), -EPERM);
-	KUNIT_EXPECT_EQ(b->test, nl_engine.calls, 0);
-	nl_restore(old);
+	KUNIT_EXPECT_EQ(b->test, drbd_test_error(b, drbd_test_v2_reply(b)), -EPERM);
+	KUNIT_EXPECT_EQ(b->test, drbd_fake.calls, 0);
+	drbd_test_restore_caps(old);
 }
 
 static void v2_capability_test(struct kunit *test)
@@ -378,7 +399,9 @@ static const struct nl_option_nest option_nests[] = {
 	{ 27, 0, 43, &drbd_peer_device_options },
 };
 
-const struct nl_options v2_options = { option_rows, ARRAY_SIZE(option_rows), option_nests };
+const struct nl_options drbd_test_v2_options = {
+	option_rows, ARRAY_SIZE(option_rows), option_nests
+};
 
 static void put_option(struct nl_bench *b, const struct drbd_option *option, u8 attr, s64 value)
 {
@@ -407,12 +430,12 @@ static void check_option(struct kunit *test, const struct drbd_option_set *set,
 		const struct drbd_option *o = &set->options[i];
 
 		if (o == option && o->type == DRBD_OPTION_STRING)
-			KUNIT_EXPECT_STREQ(test, (char *)&nl_engine.conf + o->offset, "text");
+			KUNIT_EXPECT_STREQ(test, (char *)&drbd_fake.conf + o->offset, "text");
 		else if (o == option)
-			KUNIT_EXPECT_EQ(test, drbd_option_number(o, &nl_engine.conf),
-					nl_other_value(o));
+			KUNIT_EXPECT_EQ(test, drbd_option_number(o, &drbd_fake.conf),
+					drbd_test_other_value(o));
 		else if (!(o->flags & DRBD_OPTION_REQUIRED) && o->type != DRBD_OPTION_STRING)
-			KUNIT_EXPECT_EQ_MSG(test, drbd_option_number(o, &nl_engine.conf), o->def,
+			KUNIT_EXPECT_EQ_MSG(test, drbd_option_number(o, &drbd_fake.conf), o->def,
 					    "%s", o->name);
 	}
 }
@@ -420,58 +443,58 @@ static void check_option(struct kunit *test, const struct drbd_option_set *set,
 static void v2_option_test(struct kunit *test)
 {
 	const struct nl_option *row = test->param_value;
-	const struct nl_option_nest *in = nl_option_nest(&v2_options, row->nest);
-	const struct drbd_option *option = nl_option_of(&v2_options, row);
+	const struct nl_option_nest *in = drbd_test_option_nest(&drbd_test_v2_options, row->nest);
+	const struct drbd_option *option = drbd_test_option_of(&drbd_test_v2_options, row);
 	struct nl_bench *b = test->priv;
 	struct nlattr *nest;
 	struct nlmsghdr *msg;
 
 	KUNIT_ASSERT_NOT_NULL(test, option);
 	if (in->create) {
-		v2_begin(b, in->create, NL_MINOR_R);
-		v2_context(b, "r", 0, 1);
-		nest = nl_nest(b, row->nest);
+		drbd_test_v2_begin(b, in->create, NL_MINOR_R);
+		drbd_test_v2_context(b, "r", 0, 1);
+		nest = drbd_test_nest(b, row->nest);
 		v2_required(b, in->create);
-		put_option(b, option, row->attr, nl_other_value(option));
+		put_option(b, option, row->attr, drbd_test_other_value(option));
 		nla_nest_end(b->skb, nest);
-		KUNIT_EXPECT_EQ(test, v2_result(b), 101);
+		KUNIT_EXPECT_EQ(test, drbd_test_v2_result(b), 101);
 		check_option(test, in->set, option);
 	}
 	if (!in->change)
 		return;
-	nl_engine_reset();
-	v2_begin(b, in->change, NL_MINOR_R);
-	v2_context(b, "r", 0, 1);
-	nest = nl_nest(b, row->nest);
-	put_option(b, option, row->attr, nl_other_value(option));
+	drbd_fake_reset();
+	drbd_test_v2_begin(b, in->change, NL_MINOR_R);
+	drbd_test_v2_context(b, "r", 0, 1);
+	nest = drbd_test_nest(b, row->nest);
+	put_option(b, option, row->attr, drbd_test_other_value(option));
 	nla_nest_end(b->skb, nest);
-	msg = v2_reply(b);
+	msg = drbd_test_v2_reply(b);
 	if (option->flags & DRBD_OPTION_INVARIANT) {
 		char text[80];
 
 		snprintf(text, sizeof(text), "can not change invariant setting: %s", option->name);
-		KUNIT_EXPECT_EQ(test, v2_head(msg)->code, 126);
-		KUNIT_EXPECT_STREQ(test, v2_text(b, msg), text);
-		KUNIT_EXPECT_EQ(test, nl_engine.calls, 0);
+		KUNIT_EXPECT_EQ(test, drbd_test_v2_head(msg)->code, 126);
+		KUNIT_EXPECT_STREQ(test, drbd_test_v2_text(b, msg), text);
+		KUNIT_EXPECT_EQ(test, drbd_fake.calls, 0);
 		return;
 	}
-	KUNIT_EXPECT_EQ(test, v2_head(msg)->code, 101);
-	KUNIT_EXPECT_EQ(test, nl_engine.change.given,
+	KUNIT_EXPECT_EQ(test, drbd_test_v2_head(msg)->code, 101);
+	KUNIT_EXPECT_EQ(test, drbd_fake.change.given,
 			BIT_ULL(option - in->set->options));
-	KUNIT_EXPECT_FALSE(test, nl_engine.change.defaults);
+	KUNIT_EXPECT_FALSE(test, drbd_fake.change.defaults);
 	if (option->type == DRBD_OPTION_STRING)
-		KUNIT_EXPECT_STREQ(test, (char *)&nl_engine.conf + option->offset, "text");
+		KUNIT_EXPECT_STREQ(test, (char *)&drbd_fake.conf + option->offset, "text");
 	else
-		KUNIT_EXPECT_EQ(test, drbd_option_number(option, &nl_engine.conf),
-				nl_other_value(option));
+		KUNIT_EXPECT_EQ(test, drbd_option_number(option, &drbd_fake.conf),
+				drbd_test_other_value(option));
 }
 
 /* Wrong lengths and values name the option. */
 static void v2_option_invalid_test(struct kunit *test)
 {
 	const struct nl_option *row = test->param_value;
-	const struct nl_option_nest *in = nl_option_nest(&v2_options, row->nest);
-	const struct drbd_option *option = nl_option_of(&v2_options, row);
+	const struct nl_option_nest *in = drbd_test_option_nest(&drbd_test_v2_options, row->nest);
+	const struct drbd_option *option = drbd_test_option_of(&drbd_test_v2_options, row);
 	struct nl_bench *b = test->priv;
 	unsigned int length;
 	static const char zeroes[300];
@@ -484,30 +507,44 @@ static void v2_option_invalid_test(struct kunit *test)
 	for (length = 0; length < 12; length++) {
 		bool good = option->type == DRBD_OPTION_STRING ? length : length == option->size;
 
-		v2_begin(b, cmd, NL_MINOR_R);
-		v2_context(b, "r", 0, 1);
-		nest = nl_nest(b, row->nest);
+		drbd_test_v2_begin(b, cmd, NL_MINOR_R);
+		drbd_test_v2_context(b, "r", 0, 1);
+		nest = drbd_test_nest(b, row->nest);
 		v2_required(b, cmd);
 		nla_put(b->skb, row->attr, length, zeroes);
 		nla_nest_end(b->skb, nest);
-		msg = v2_reply(b);
+		msg = drbd_test_v2_reply(b);
 		KUNIT_ASSERT_EQ(test, msg->nlmsg_type, b->id);
 		if (!good) {
-			KUNIT_EXPECT_EQ_MSG(test, v2_head(msg)->code, 126, "%u", length);
-			KUNIT_EXPECT_NOT_NULL(test, strstr(v2_text(b, msg),
+			KUNIT_EXPECT_EQ_MSG(test, drbd_test_v2_head(msg)->code, 126, "%u", length);
+			KUNIT_EXPECT_NOT_NULL(test, strstr(drbd_test_v2_text(b, msg),
 							   "invalid attribute value: "));
-			KUNIT_EXPECT_NOT_NULL(test, strstr(v2_text(b, msg), option->name));
+			KUNIT_EXPECT_NOT_NULL(test,
+					      strstr(drbd_test_v2_text(b, msg), option->name));
 		}
 	}
 }
 
-/* Both families tell of the same event with the same number. */
-static void v2_both_test(struct kunit *test)
+/* The reply echoes the context, however large, and still has room for texts. */
+static void v2_large_context_test(struct kunit *test)
 {
-	KUNIT_EXPECT_EQ(test, drbd_nl_register(&nl_commands, DRBD_NL_DRBD2), -EBUSY);
-	KUNIT_EXPECT_EQ(test, -EINVAL,
-			drbd_nl_register(&nl_commands, DRBD_NL_DRBD_V1 | DRBD_NL_DRBD_V2));
-	KUNIT_EXPECT_EQ(test, drbd_nl_register(&nl_commands, 0), -EOPNOTSUPP);
+	struct nl_bench *b = test->priv;
+	struct nlattr *nest, *unknown;
+	struct nlmsghdr *msg;
+
+	drbd_fake.texts[0] = "done";
+	drbd_test_v2_begin(b, 14, NO_MINOR);
+	nest = drbd_test_nest(b, CONTEXT);
+	nla_put_string(b->skb, 2, "r");
+	unknown = nla_reserve(b->skb, 99, SZ_16K);
+	KUNIT_ASSERT_NOT_NULL(test, unknown);
+	memset(nla_data(unknown), 0, SZ_16K);
+	nla_nest_end(b->skb, nest);
+	msg = drbd_test_v2_reply(b);
+	KUNIT_ASSERT_EQ(test, msg->nlmsg_type, b->id);
+	KUNIT_EXPECT_EQ(test, drbd_test_v2_head(msg)->code, drbd_fake.result);
+	KUNIT_EXPECT_NOT_NULL(test, drbd_test_find(b, msg, 2, CONTEXT, 99));
+	KUNIT_EXPECT_STREQ(test, drbd_test_v2_text(b, msg), "done");
 }
 
 /* Random attributes with a seed: each request gets exactly one answer. */
@@ -543,34 +580,35 @@ static void v2_random_test(struct kunit *test)
 	unsigned int round;
 
 	prandom_seed_state(&rnd, 20261125);
-	nl_engine.resources = 2;
-	nl_engine.peers = 1;
+	drbd_fake.resources = 2;
+	drbd_fake.peers = 1;
 	for (round = 0; round < 4000; round++) {
 		bool dump = prandom_u32_state(&rnd) % 8 == 0;
 		struct v2_header *header;
 		unsigned int nests, i;
 		struct nlmsghdr *msg;
 
-		header = nl_begin(b, prandom_u32_state(&rnd) % 52, dump ? NLM_F_DUMP : 0);
+		header = drbd_test_begin(b, prandom_u32_state(&rnd) % 52, dump ? NLM_F_DUMP : 0);
 		header->minor = prandom_u32_state(&rnd) % 2 ? 10 : prandom_u32_state(&rnd);
 		if (prandom_u32_state(&rnd) % 2)
-			v2_context(b, "r", 0, 1);
+			drbd_test_v2_context(b, "r", 0, 1);
 		nests = prandom_u32_state(&rnd) % 5;
 		for (i = 0; i < nests; i++) {
-			struct nlattr *nest = nl_nest(b, prandom_u32_state(&rnd) % 36);
+			struct nlattr *nest = drbd_test_nest(b, prandom_u32_state(&rnd) % 36);
 
 			v2_soup(b, &rnd, 2);
 			nla_nest_end(b->skb, nest);
 		}
-		KUNIT_ASSERT_EQ(test, nl_send(b), 0);
-		msg = nl_receive(b);
+		KUNIT_ASSERT_EQ(test, drbd_test_send(b), 0);
+		msg = drbd_test_receive(b);
 		KUNIT_ASSERT_NOT_NULL_MSG(test, msg, "round %u", round);
-		if (!(msg->nlmsg_flags & NLM_F_MULTI) && nl_cmd(msg) != 34 && nl_cmd(msg) != 41)
-			KUNIT_ASSERT_NULL_MSG(test, nl_receive(b), "round %u", round);
-		nl_drain(b);
-		KUNIT_ASSERT_EQ(test, nl_engine.refs, 0);
+		if (!(msg->nlmsg_flags & NLM_F_MULTI) && drbd_test_cmd(msg) != 34 &&
+		    drbd_test_cmd(msg) != 41)
+			KUNIT_ASSERT_NULL_MSG(test, drbd_test_receive(b), "round %u", round);
+		drbd_test_drain(b);
+		KUNIT_ASSERT_EQ(test, drbd_fake.refs, 0);
 	}
-	KUNIT_EXPECT_GT(test, nl_engine.calls, 50);
+	KUNIT_EXPECT_GT(test, drbd_fake.calls, 50);
 }
 
 static struct kunit_case v2_cases[] = {
@@ -582,15 +620,15 @@ static struct kunit_case v2_cases[] = {
 	KUNIT_CASE_PARAM(v2_capability_test, command_gen_params),
 	KUNIT_CASE_PARAM(v2_option_test, option_gen_params),
 	KUNIT_CASE_PARAM(v2_option_invalid_test, option_gen_params),
-	KUNIT_CASE(v2_both_test),
+	KUNIT_CASE(v2_large_context_test),
 	KUNIT_CASE(v2_random_test),
 	{ }
 };
 
 static struct kunit_suite v2_suite = {
 	.name = "drbd-nl-v2",
-	.init = v2_init,
-	.exit = nl_bench_exit,
+	.init = drbd_test_v2_init,
+	.exit = drbd_test_nl_exit,
 	.test_cases = v2_cases,
 };
 

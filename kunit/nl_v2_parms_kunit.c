@@ -2,7 +2,7 @@
 /*
  * KUnit tests of family drbd version 2: parameters of requests
  *
- * Expectations are literals of spec/netlink.md 4, 11 and 12.
+ * Numbers are spelled out, so that a change of the ABI fails a test.
  */
 
 #include <linux/socket.h>
@@ -48,15 +48,15 @@ static void v2_limit_test(struct kunit *test)
 	struct nlmsghdr *msg;
 	struct nlattr *nest;
 
-	v2_begin(b, row->cmd, NL_MINOR_R);
-	v2_context(b, "r", 0, 1);
-	nest = nl_nest(b, row->nest);
+	drbd_test_v2_begin(b, row->cmd, NL_MINOR_R);
+	drbd_test_v2_context(b, "r", 0, 1);
+	nest = drbd_test_nest(b, row->nest);
 	nla_put_u32(b->skb, row->attr, row->value);
 	nla_nest_end(b->skb, nest);
-	msg = v2_reply(b);
-	KUNIT_EXPECT_EQ(test, v2_head(msg)->code, row->text ? 126 : 101);
-	KUNIT_EXPECT_STREQ(test, v2_text(b, msg), row->text ?: "");
-	KUNIT_EXPECT_EQ(test, nl_engine.calls, !row->text);
+	msg = drbd_test_v2_reply(b);
+	KUNIT_EXPECT_EQ(test, drbd_test_v2_head(msg)->code, row->text ? 126 : 101);
+	KUNIT_EXPECT_STREQ(test, drbd_test_v2_text(b, msg), row->text ?: "");
+	KUNIT_EXPECT_EQ(test, drbd_fake.calls, !row->text);
 }
 
 struct missing_row {
@@ -106,22 +106,22 @@ static void v2_missing_test(struct kunit *test)
 	struct nlattr *nest;
 	unsigned int i;
 
-	v2_begin(b, row->cmd, NL_MINOR_R);
-	v2_context(b, "r", 0, 1);
+	drbd_test_v2_begin(b, row->cmd, NL_MINOR_R);
+	drbd_test_v2_context(b, "r", 0, 1);
 	if (row->empty) {
-		nest = nl_nest(b, row->nest);
+		nest = drbd_test_nest(b, row->nest);
 		for (i = 1; i < row->empty; i++) {
 			if (row->nest == 28)
-				nla_put(b->skb, i, 16, v2_ipv4);
+				nla_put(b->skb, i, 16, drbd_test_v2_ipv4);
 			else
 				nla_put_string(b->skb, i, "/dev/sda");
 		}
 		nla_nest_end(b->skb, nest);
 	}
-	msg = v2_reply(b);
-	KUNIT_EXPECT_EQ(test, v2_head(msg)->code, row->code);
-	KUNIT_EXPECT_STREQ(test, v2_text(b, msg), row->text);
-	KUNIT_EXPECT_EQ(test, nl_engine.calls, row->code == 101);
+	msg = drbd_test_v2_reply(b);
+	KUNIT_EXPECT_EQ(test, drbd_test_v2_head(msg)->code, row->code);
+	KUNIT_EXPECT_STREQ(test, drbd_test_v2_text(b, msg), row->text);
+	KUNIT_EXPECT_EQ(test, drbd_fake.calls, row->code == 101);
 }
 
 /* What commands get that are given nothing, and what if it is all given */
@@ -133,78 +133,78 @@ static void v2_parms_test(struct kunit *test)
 
 #define PARMS(cmd, number, ...)						\
 	do {								\
-		v2_begin(b, cmd, NL_MINOR_R);				\
-		v2_context(b, "r", 0, 1);				\
-		nest = nl_nest(b, number);				\
+		drbd_test_v2_begin(b, cmd, NL_MINOR_R);			\
+		drbd_test_v2_context(b, "r", 0, 1);			\
+		nest = drbd_test_nest(b, number);			\
 		__VA_ARGS__						\
 		nla_nest_end(b->skb, nest);				\
-		KUNIT_EXPECT_EQ(test, v2_result(b), 101);		\
+		KUNIT_EXPECT_EQ(test, drbd_test_v2_result(b), 101);	\
 	} while (0)
 
 	PARMS(13, 7, {});
-	KUNIT_EXPECT_EQ(test, nl_engine.resize.size, 0);
-	KUNIT_EXPECT_FALSE(test, nl_engine.resize.force);
-	KUNIT_EXPECT_FALSE(test, nl_engine.resize.no_resync);
-	KUNIT_EXPECT_EQ(test, nl_engine.resize.al_stripes, 1);
-	KUNIT_EXPECT_EQ(test, nl_engine.resize.al_stripe_size, 32);
-	KUNIT_EXPECT_FALSE(test, nl_engine.resize.al_given);
+	KUNIT_EXPECT_EQ(test, drbd_fake.resize.size, 0);
+	KUNIT_EXPECT_FALSE(test, drbd_fake.resize.force);
+	KUNIT_EXPECT_FALSE(test, drbd_fake.resize.no_resync);
+	KUNIT_EXPECT_EQ(test, drbd_fake.resize.al_stripes, 1);
+	KUNIT_EXPECT_EQ(test, drbd_fake.resize.al_stripe_size, 32);
+	KUNIT_EXPECT_FALSE(test, drbd_fake.resize.al_given);
 	PARMS(13, 7,
 	      nla_put_u64_64bit(b->skb, 1, 1ULL << 41, 0);
 	      nla_put_u8(b->skb, 2, 1);
 	      nla_put_u32(b->skb, 5, 64););
-	KUNIT_EXPECT_EQ(test, nl_engine.resize.size, 1ULL << 41);
-	KUNIT_EXPECT_TRUE(test, nl_engine.resize.force);
-	KUNIT_EXPECT_FALSE(test, nl_engine.resize.no_resync);
-	KUNIT_EXPECT_EQ(test, nl_engine.resize.al_stripes, 1);
-	KUNIT_EXPECT_EQ(test, nl_engine.resize.al_stripe_size, 64);
-	KUNIT_EXPECT_TRUE(test, nl_engine.resize.al_given);
+	KUNIT_EXPECT_EQ(test, drbd_fake.resize.size, 1ULL << 41);
+	KUNIT_EXPECT_TRUE(test, drbd_fake.resize.force);
+	KUNIT_EXPECT_FALSE(test, drbd_fake.resize.no_resync);
+	KUNIT_EXPECT_EQ(test, drbd_fake.resize.al_stripes, 1);
+	KUNIT_EXPECT_EQ(test, drbd_fake.resize.al_stripe_size, 64);
+	KUNIT_EXPECT_TRUE(test, drbd_fake.resize.al_given);
 	PARMS(13, 7, nla_put_u8(b->skb, 3, 1); nla_put_u32(b->skb, 4, 8););
-	KUNIT_EXPECT_TRUE(test, nl_engine.resize.no_resync);
-	KUNIT_EXPECT_EQ(test, nl_engine.resize.al_stripes, 8);
+	KUNIT_EXPECT_TRUE(test, drbd_fake.resize.no_resync);
+	KUNIT_EXPECT_EQ(test, drbd_fake.resize.al_stripes, 8);
 
 	for (i = 0; i < 2; i++) {
 		PARMS(14, 6, nla_put_u8(b->skb, 1, i););
-		KUNIT_EXPECT_EQ(test, nl_engine.flag, i);
+		KUNIT_EXPECT_EQ(test, drbd_fake.flag, i);
 		PARMS(15, 6, nla_put_u8(b->skb, 1, i););
-		KUNIT_EXPECT_EQ(test, nl_engine.flag, i);
+		KUNIT_EXPECT_EQ(test, drbd_fake.flag, i);
 		PARMS(11, 12, nla_put_u8(b->skb, 1, i););
-		KUNIT_EXPECT_EQ(test, nl_engine.flag, i);
+		KUNIT_EXPECT_EQ(test, drbd_fake.flag, i);
 		PARMS(46, 12, nla_put_u8(b->skb, 1, i););
-		KUNIT_EXPECT_EQ(test, nl_engine.flag, i);
+		KUNIT_EXPECT_EQ(test, drbd_fake.flag, i);
 		PARMS(23, 34, nla_put_u8(b->skb, 1, i););
-		KUNIT_EXPECT_EQ(test, nl_engine.flag, i);
+		KUNIT_EXPECT_EQ(test, drbd_fake.flag, i);
 		PARMS(20, 33, nla_put_u8(b->skb, 1, i););
-		KUNIT_EXPECT_EQ(test, nl_engine.flag, i);
+		KUNIT_EXPECT_EQ(test, drbd_fake.flag, i);
 		PARMS(18, 13, nla_put_u8(b->skb, 1, i); nla_put_u8(b->skb, 2, !i););
-		KUNIT_EXPECT_EQ(test, nl_engine.detach.force, i);
-		KUNIT_EXPECT_EQ(test, nl_engine.detach.intentional_diskless, !i);
+		KUNIT_EXPECT_EQ(test, drbd_fake.detach.force, i);
+		KUNIT_EXPECT_EQ(test, drbd_fake.detach.intentional_diskless, !i);
 		PARMS(16, 10, nla_put_u8(b->skb, 1, i); nla_put_u8(b->skb, 2, !i););
-		KUNIT_EXPECT_EQ(test, nl_engine.new_uuid.clear_bitmap, i);
-		KUNIT_EXPECT_EQ(test, nl_engine.new_uuid.force_resync, !i);
+		KUNIT_EXPECT_EQ(test, drbd_fake.new_uuid.clear_bitmap, i);
+		KUNIT_EXPECT_EQ(test, drbd_fake.new_uuid.force_resync, !i);
 		PARMS(10, 29, nla_put_u8(b->skb, 1, i); nla_put_u8(b->skb, 2, !i););
-		KUNIT_EXPECT_EQ(test, nl_engine.connect.tentative, i);
-		KUNIT_EXPECT_EQ(test, nl_engine.connect.discard_my_data, !i);
+		KUNIT_EXPECT_EQ(test, drbd_fake.connect.tentative, i);
+		KUNIT_EXPECT_EQ(test, drbd_fake.connect.discard_my_data, !i);
 		PARMS(19, 25, nla_put_s32(b->skb, 1, i ? -1 : 7); nla_put_u8(b->skb, 2, i););
-		KUNIT_EXPECT_EQ(test, nl_engine.invalidate.sync_from, i ? U32_MAX : 7);
-		KUNIT_EXPECT_EQ(test, nl_engine.invalidate.reset_bitmap, i);
+		KUNIT_EXPECT_EQ(test, drbd_fake.invalidate.sync_from, i ? U32_MAX : 7);
+		KUNIT_EXPECT_EQ(test, drbd_fake.invalidate.reset_bitmap, i);
 	}
 	PARMS(23, 34, {});
-	KUNIT_EXPECT_TRUE(test, nl_engine.flag);
+	KUNIT_EXPECT_TRUE(test, drbd_fake.flag);
 	PARMS(20, 33, {});
-	KUNIT_EXPECT_TRUE(test, nl_engine.flag);
+	KUNIT_EXPECT_TRUE(test, drbd_fake.flag);
 	PARMS(19, 25, {});
-	KUNIT_EXPECT_EQ(test, nl_engine.invalidate.sync_from, U32_MAX);
-	KUNIT_EXPECT_TRUE(test, nl_engine.invalidate.reset_bitmap);
+	KUNIT_EXPECT_EQ(test, drbd_fake.invalidate.sync_from, U32_MAX);
+	KUNIT_EXPECT_TRUE(test, drbd_fake.invalidate.reset_bitmap);
 	PARMS(17, 9, {});
-	KUNIT_EXPECT_EQ(test, nl_engine.verify.start, U64_MAX);
-	KUNIT_EXPECT_EQ(test, nl_engine.verify.stop, U64_MAX);
+	KUNIT_EXPECT_EQ(test, drbd_fake.verify.start, U64_MAX);
+	KUNIT_EXPECT_EQ(test, drbd_fake.verify.stop, U64_MAX);
 	PARMS(17, 9, nla_put_u64_64bit(b->skb, 1, 8, 0); nla_put_u64_64bit(b->skb, 2, 16, 0););
-	KUNIT_EXPECT_EQ(test, nl_engine.verify.start, 8);
-	KUNIT_EXPECT_EQ(test, nl_engine.verify.stop, 16);
+	KUNIT_EXPECT_EQ(test, drbd_fake.verify.start, 8);
+	KUNIT_EXPECT_EQ(test, drbd_fake.verify.stop, 16);
 	PARMS(42, 26, nla_put_u32(b->skb, 1, 31););
-	KUNIT_EXPECT_EQ(test, nl_engine.number, 31);
+	KUNIT_EXPECT_EQ(test, drbd_fake.number, 31);
 	PARMS(49, 31, nla_put_string(b->skb, 1, "other"););
-	KUNIT_EXPECT_STREQ(test, nl_engine.new_name, "other");
+	KUNIT_EXPECT_STREQ(test, drbd_fake.new_name, "other");
 #undef PARMS
 }
 
@@ -215,26 +215,26 @@ static void v2_overlay_test(struct kunit *test)
 	struct v2_header *header;
 	struct nlattr *nest;
 
-	header = v2_begin(b, 9, NO_MINOR);
+	header = drbd_test_v2_begin(b, 9, NO_MINOR);
 	header->code = 1;
-	v2_context(b, "r", -1, -1);
-	nest = nl_nest(b, 4);
+	drbd_test_v2_context(b, "r", -1, -1);
+	nest = drbd_test_nest(b, 4);
 	nla_put_u32(b->skb, 8 | 0x4000, 7);
 	nla_put_u32(b->skb, 8, 8);
 	nla_put_u8(b->skb, 3, 0);
 	nla_nest_end(b->skb, nest);
-	KUNIT_EXPECT_EQ(test, v2_result(b), 101);
-	KUNIT_EXPECT_TRUE(test, nl_engine.change.defaults);
-	KUNIT_EXPECT_EQ(test, nl_engine.change.given, BIT_ULL(7) | BIT_ULL(2));
-	KUNIT_EXPECT_EQ(test, nl_engine.conf.res_opts.peer_ack_delay, 8);
-	KUNIT_EXPECT_FALSE(test, nl_engine.conf.res_opts.auto_promote);
+	KUNIT_EXPECT_EQ(test, drbd_test_v2_result(b), 101);
+	KUNIT_EXPECT_TRUE(test, drbd_fake.change.defaults);
+	KUNIT_EXPECT_EQ(test, drbd_fake.change.given, BIT_ULL(7) | BIT_ULL(2));
+	KUNIT_EXPECT_EQ(test, drbd_fake.conf.res_opts.peer_ack_delay, 8);
+	KUNIT_EXPECT_FALSE(test, drbd_fake.conf.res_opts.auto_promote);
 
-	header = v2_begin(b, 9, NO_MINOR);
+	header = drbd_test_v2_begin(b, 9, NO_MINOR);
 	header->code = 1;
-	v2_context(b, "r", -1, -1);
-	KUNIT_EXPECT_EQ(test, v2_result(b), 101);
-	KUNIT_EXPECT_TRUE(test, nl_engine.change.defaults);
-	KUNIT_EXPECT_EQ(test, nl_engine.change.given, 0);
+	drbd_test_v2_context(b, "r", -1, -1);
+	KUNIT_EXPECT_EQ(test, drbd_test_v2_result(b), 101);
+	KUNIT_EXPECT_TRUE(test, drbd_fake.change.defaults);
+	KUNIT_EXPECT_EQ(test, drbd_fake.change.given, 0);
 }
 
 static void v2_strings_test(struct kunit *test)
@@ -254,33 +254,33 @@ static void v2_strings_test(struct kunit *test)
 	for (i = 0; i < ARRAY_SIZE(rows); i++) {
 		memset(text, 'x', sizeof(text));
 		text[rows[i].length] = '\0';
-		v2_begin(b, 49, NO_MINOR);
-		v2_context(b, "r", -1, -1);
-		nest = nl_nest(b, 31);
+		drbd_test_v2_begin(b, 49, NO_MINOR);
+		drbd_test_v2_context(b, "r", -1, -1);
+		nest = drbd_test_nest(b, 31);
 		nla_put(b->skb, 1, rows[i].length + rows[i].zero, text);
 		nla_nest_end(b->skb, nest);
-		KUNIT_EXPECT_EQ_MSG(test, v2_result(b), rows[i].code, "%u", i);
+		KUNIT_EXPECT_EQ_MSG(test, drbd_test_v2_result(b), rows[i].code, "%u", i);
 		if (rows[i].code == 101)
-			KUNIT_EXPECT_STREQ(test, nl_engine.new_name, text);
+			KUNIT_EXPECT_STREQ(test, drbd_fake.new_name, text);
 		/* the same in the context, which is read before there can be a reply */
-		v2_begin(b, 7, NO_MINOR);
-		nest = nl_nest(b, CONTEXT);
+		drbd_test_v2_begin(b, 7, NO_MINOR);
+		nest = drbd_test_nest(b, CONTEXT);
 		nla_put(b->skb, 2, rows[i].length + rows[i].zero, text);
 		nla_nest_end(b->skb, nest);
-		nest = nl_nest(b, 4);
+		nest = drbd_test_nest(b, 4);
 		nla_put_u32(b->skb, 4, 1);
 		nla_nest_end(b->skb, nest);
-		KUNIT_EXPECT_EQ(test, nl_error(b, v2_reply(b)),
+		KUNIT_EXPECT_EQ(test, drbd_test_error(b, drbd_test_v2_reply(b)),
 				rows[i].code == 101 ? 1 : -EINVAL);
 	}
 	/* what is behind the zero does not matter */
-	v2_begin(b, 49, NO_MINOR);
-	v2_context(b, "r", -1, -1);
-	nest = nl_nest(b, 31);
+	drbd_test_v2_begin(b, 49, NO_MINOR);
+	drbd_test_v2_context(b, "r", -1, -1);
+	nest = drbd_test_nest(b, 31);
 	nla_put(b->skb, 1, 6, "ab\0cd");
 	nla_nest_end(b->skb, nest);
-	KUNIT_EXPECT_EQ(test, v2_result(b), 101);
-	KUNIT_EXPECT_STREQ(test, nl_engine.new_name, "ab");
+	KUNIT_EXPECT_EQ(test, drbd_test_v2_result(b), 101);
+	KUNIT_EXPECT_STREQ(test, drbd_fake.new_name, "ab");
 }
 
 struct address_row {
@@ -313,23 +313,23 @@ static void v2_address_test(struct kunit *test)
 		struct nlattr *nest;
 		struct nlmsghdr *msg;
 
-		v2_begin(b, 45, NO_MINOR);
-		v2_context(b, "r", -1, 1);
-		nest = nl_nest(b, 28);
-		nla_put(b->skb, 3 - end, 16, v2_ipv4);
+		drbd_test_v2_begin(b, 45, NO_MINOR);
+		drbd_test_v2_context(b, "r", -1, 1);
+		nest = drbd_test_nest(b, 28);
+		nla_put(b->skb, 3 - end, 16, drbd_test_v2_ipv4);
 		if (row->length >= 0)
 			nla_put(b->skb, end, row->length, address);
 		nla_nest_end(b->skb, nest);
-		msg = v2_reply(b);
-		KUNIT_EXPECT_EQ(test, v2_head(msg)->code, row->code);
+		msg = drbd_test_v2_reply(b);
+		KUNIT_EXPECT_EQ(test, drbd_test_v2_head(msg)->code, row->code);
 		if (row->code == 101) {
-			const struct drbd_address *got = end == 1 ? &nl_engine.path.local :
-				&nl_engine.path.remote;
+			const struct drbd_address *got = end == 1 ? &drbd_fake.path.local :
+				&drbd_fake.path.remote;
 
 			KUNIT_EXPECT_EQ(test, got->len, row->length);
 			KUNIT_EXPECT_MEMEQ(test, &got->sa, address, row->length);
 		} else {
-			KUNIT_EXPECT_NOT_NULL(test, strstr(v2_text(b, msg),
+			KUNIT_EXPECT_NOT_NULL(test, strstr(drbd_test_v2_text(b, msg),
 							   end == 1 ? "my_addr" : "peer_addr"));
 		}
 	}
@@ -346,19 +346,19 @@ static void v2_texts_test(struct kunit *test)
 
 	KUNIT_ASSERT_NOT_NULL(test, text);
 	memset(text, 'a', 399);
-	nl_engine.texts[0] = "first";
-	nl_engine.texts[1] = "second\n";
-	nl_engine.texts[2] = text;
-	nl_engine.result = -12;
-	v2_begin(b, 15, NO_MINOR);
-	v2_context(b, "r", -1, -1);
-	msg = v2_reply(b);
-	nest = nl_find(b, msg, 1, 1);
+	drbd_fake.texts[0] = "first";
+	drbd_fake.texts[1] = "second\n";
+	drbd_fake.texts[2] = text;
+	drbd_fake.result = -12;
+	drbd_test_v2_begin(b, 15, NO_MINOR);
+	drbd_test_v2_context(b, "r", -1, -1);
+	msg = drbd_test_v2_reply(b);
+	nest = drbd_test_find(b, msg, 1, 1);
 	KUNIT_ASSERT_NOT_NULL(test, nest);
 	nla_for_each_nested(attr, nest, left) {
 		KUNIT_EXPECT_EQ(test, attr->nla_type, 1);
 		if (i < 2)
-			KUNIT_EXPECT_STREQ(test, (char *)nla_data(attr), nl_engine.texts[i]);
+			KUNIT_EXPECT_STREQ(test, (char *)nla_data(attr), drbd_fake.texts[i]);
 		else
 			KUNIT_EXPECT_EQ(test, strlen(nla_data(attr)), 255);
 		i++;
@@ -369,10 +369,10 @@ static void v2_texts_test(struct kunit *test)
 
 	/* more than fits */
 	for (i = 0; i < 20; i++)
-		nl_engine.texts[i] = text;
-	v2_begin(b, 15, NO_MINOR);
-	v2_context(b, "r", -1, -1);
-	KUNIT_EXPECT_EQ(test, v2_result(b), -12);
+		drbd_fake.texts[i] = text;
+	drbd_test_v2_begin(b, 15, NO_MINOR);
+	drbd_test_v2_context(b, "r", -1, -1);
+	KUNIT_EXPECT_EQ(test, drbd_test_v2_result(b), -12);
 }
 
 static void v2_timeout_type_test(struct kunit *test)
@@ -380,10 +380,10 @@ static void v2_timeout_type_test(struct kunit *test)
 	struct nl_bench *b = test->priv;
 	struct nlattr *attr;
 
-	nl_engine.timeout = 2;
-	v2_begin(b, 26, NO_MINOR);
-	v2_context(b, "r", 0, 1);
-	attr = nl_find(b, v2_reply(b), 2, 11, 1);
+	drbd_fake.timeout = 2;
+	drbd_test_v2_begin(b, 26, NO_MINOR);
+	drbd_test_v2_context(b, "r", 0, 1);
+	attr = drbd_test_find(b, drbd_test_v2_reply(b), 2, 11, 1);
 	KUNIT_ASSERT_NOT_NULL(test, attr);
 	KUNIT_EXPECT_EQ(test, nla_get_u32(attr), 2);
 }
@@ -402,8 +402,8 @@ static struct kunit_case v2_parms_cases[] = {
 
 static struct kunit_suite v2_parms_suite = {
 	.name = "drbd-nl-v2-parms",
-	.init = v2_init,
-	.exit = nl_bench_exit,
+	.init = drbd_test_v2_init,
+	.exit = drbd_test_nl_exit,
 	.test_cases = v2_parms_cases,
 };
 

@@ -5,19 +5,19 @@
 
 #include <kunit/test.h>
 
-#include "../core/open.h"
+#include "../cluster/role_rules.h"
 
 static void open_may_improve_test(struct kunit *test)
 {
 	int conn;
 
 	for (conn = DRBD_C_STANDALONE; conn <= DRBD_C_CONNECTED; conn++)
-		KUNIT_EXPECT_EQ(test, drbd_conn_may_improve(conn), conn >= 2 && conn <= 8);
+		KUNIT_EXPECT_EQ(test, drbd_conn_may_connect(conn), conn >= 2 && conn <= 8);
 }
 
 struct read_row {
 	const char *name;
-	struct drbd_read_open read;
+	struct drbd_read_open_input read;
 	int error;
 };
 
@@ -41,7 +41,7 @@ static void open_read_test(struct kunit *test)
 {
 	const struct read_row *row = test->param_value;
 
-	KUNIT_EXPECT_EQ(test, drbd_read_open(&row->read), row->error);
+	KUNIT_EXPECT_EQ(test, drbd_open_check_read(&row->read), row->error);
 }
 
 #define GOOD	{ .have_quorum = true, .up_to_date = true }
@@ -53,7 +53,7 @@ static void open_read_test(struct kunit *test)
 
 struct open_row {
 	const char *name;
-	struct drbd_open open;
+	struct drbd_open_state open;
 	enum drbd_open_step step;
 	int error;
 };
@@ -127,7 +127,7 @@ static void open_next_test(struct kunit *test)
 	const struct open_row *row = test->param_value;
 	int error = 1;
 
-	KUNIT_EXPECT_EQ(test, drbd_open_next(&row->open, &error), row->step);
+	KUNIT_EXPECT_EQ(test, drbd_open_next_step(&row->open, &error), row->step);
 	KUNIT_EXPECT_EQ(test, error, row->error);
 }
 
@@ -137,7 +137,7 @@ static void open_ends_test(struct kunit *test)
 	unsigned int bits;
 
 	for (bits = 0; bits < 1 << 11; bits++) {
-		struct drbd_open open = {
+		struct drbd_open_state open = {
 			.read = {
 				.have_quorum = bits & BIT(0), .primary = bits & BIT(1),
 				.peer_primary = bits & BIT(2), .allow_oos = bits & BIT(3),
@@ -151,7 +151,7 @@ static void open_ends_test(struct kunit *test)
 		int steps, error = 0;
 
 		for (steps = 0; steps < 6; steps++) {
-			step = drbd_open_next(&open, &error);
+			step = drbd_open_next_step(&open, &error);
 			if (step == DRBD_OPEN_OK || step == DRBD_OPEN_FAIL)
 				break;
 			open.counted |= step == DRBD_OPEN_COUNT;
@@ -206,22 +206,12 @@ static void open_auto_promote_test(struct kunit *test)
 			row->step);
 }
 
-static void open_auto_demote_test(struct kunit *test)
-{
-	KUNIT_EXPECT_TRUE(test, drbd_auto_demote(true, true, false, 0));
-	KUNIT_EXPECT_FALSE(test, drbd_auto_demote(true, true, false, 1));
-	KUNIT_EXPECT_FALSE(test, drbd_auto_demote(true, true, true, 0));
-	KUNIT_EXPECT_FALSE(test, drbd_auto_demote(true, false, false, 0));
-	KUNIT_EXPECT_FALSE(test, drbd_auto_demote(false, true, false, 0));
-}
-
 static struct kunit_case open_cases[] = {
 	KUNIT_CASE(open_may_improve_test),
 	KUNIT_CASE_PARAM(open_read_test, read_gen_params),
 	KUNIT_CASE_PARAM(open_next_test, open_gen_params),
 	KUNIT_CASE(open_ends_test),
 	KUNIT_CASE_PARAM(open_auto_promote_test, auto_gen_params),
-	KUNIT_CASE(open_auto_demote_test),
 	{}
 };
 

@@ -6,7 +6,7 @@
 #include <kunit/test.h>
 #include <linux/prandom.h>
 
-#include "../core/options.h"
+#include "../state/option_rules.h"
 
 struct option_row {
 	const struct drbd_option_set *set;
@@ -344,15 +344,15 @@ static void options_invariant_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, conf->load_balance_paths);
 	KUNIT_EXPECT_EQ(test, conf->timeout, 60);
 
-	option = drbd_options_invariant(&drbd_res_options, BIT(NODE_ID) | BIT(DELAY));
+	option = drbd_options_find_invariant(&drbd_res_options, BIT(NODE_ID) | BIT(DELAY));
 	KUNIT_ASSERT_NOT_NULL(test, option);
 	KUNIT_EXPECT_STREQ(test, option->name, "node-id");
-	KUNIT_EXPECT_NULL(test, drbd_options_invariant(&drbd_res_options, ~BIT_ULL(NODE_ID)));
-	option = drbd_options_missing(&drbd_disk_options, BIT(0) | BIT(2));
+	KUNIT_EXPECT_NULL(test, drbd_options_find_invariant(&drbd_res_options, ~BIT_ULL(NODE_ID)));
+	option = drbd_options_find_missing(&drbd_disk_options, BIT(0) | BIT(2));
 	KUNIT_ASSERT_NOT_NULL(test, option);
 	KUNIT_EXPECT_STREQ(test, option->name, "meta-dev");
-	KUNIT_EXPECT_NULL(test, drbd_options_missing(&drbd_disk_options, 0x7));
-	KUNIT_EXPECT_NULL(test, drbd_options_missing(&drbd_net_options, 0));
+	KUNIT_EXPECT_NULL(test, drbd_options_find_missing(&drbd_disk_options, 0x7));
+	KUNIT_EXPECT_NULL(test, drbd_options_find_missing(&drbd_net_options, 0));
 }
 
 /* Compare with a model that tracks the origin of each option's value. */
@@ -419,7 +419,7 @@ KUNIT_ARRAY_PARAM_DESC(net, net_rows, name);
 static void options_net_test(struct kunit *test)
 {
 	const struct net_row *row = test->param_value;
-	struct drbd_net_link link = { .both_primary = row->both_primary };
+	struct drbd_net_conf_context link = { .both_primary = row->both_primary };
 	struct drbd_net_conf *conf = kunit_kzalloc(test, sizeof(*conf), GFP_KERNEL);
 
 	KUNIT_ASSERT_NOT_NULL(test, conf);
@@ -433,8 +433,9 @@ static void options_net_test(struct kunit *test)
 
 static void options_net_change_test(struct kunit *test)
 {
-	struct drbd_net_link old_peer = { .protocol = 99 }, new_peer = { .protocol = 100 };
-	struct drbd_net_link idle = { }, resync = { .resync = true }, verify = { .verify = true };
+	struct drbd_net_conf_context old_peer = { .protocol = 99 }, new_peer = { .protocol = 100 };
+	struct drbd_net_conf_context idle = { }, resync = { .resync = true };
+	struct drbd_net_conf_context verify = { .verify = true };
 	struct drbd_net_conf *old = kunit_kzalloc(test, 2 * sizeof(*old), GFP_KERNEL);
 	struct drbd_net_conf *conf = old + 1;
 

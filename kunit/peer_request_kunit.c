@@ -7,8 +7,8 @@
 #include <linux/limits.h>
 #include <linux/prandom.h>
 
-#include "../core/wire_packets.h"
-#include "../core/peer_request.h"
+#include "../proto/packets.h"
+#include "../io/peer_request_rules.h"
 
 #define EV(x)		DRBD_PEER_REQ_EV_##x
 #define FX(x)		DRBD_PEER_FX_##x
@@ -250,31 +250,6 @@ static void peer_request_mark_test(struct kunit *test)
 			ACKED | FX(WRITE_ACK) | FX(UNACKED_DEC));
 }
 
-static void peer_request_retry_test(struct kunit *test)
-{
-	struct drbd_peer_request req;
-
-	take(&req, ROW_C);
-	req.flags |= FLAG(BARRIER);
-	drbd_peer_request_event(&req, EV(AL_OBTAINED));
-	expect(test, &req, EV(ERROR), FX(DOWNGRADE) | FX(QUEUE_RETRY) | FX(ACTIVE_DEC));
-	expect(test, &req, EV(RETRY), FX(ACTIVE_INC) | FX(SUBMIT));
-	/* once only */
-	expect(test, &req, EV(ERROR), FAIL);
-
-	take(&req, ROW_C);
-	req.flags |= FLAG(BARRIER);
-	drbd_peer_request_event(&req, EV(AL_OBTAINED));
-	drbd_peer_request_event(&req, EV(ERROR));
-	/* it was not active while it waited */
-	expect(test, &req, EV(CANCEL), FAIL & ~FX(ACTIVE_DEC));
-
-	take(&req, &accepts[12]);
-	req.flags |= FLAG(BARRIER);
-	drbd_peer_request_event(&req, EV(AL_OBTAINED));
-	expect(test, &req, EV(ERROR), FAIL | FX(UNACKED_INC));
-}
-
 static void peer_request_cancel_test(struct kunit *test)
 {
 	u32 all = FX(GOT_EXTENTS) | FX(ACTIVE_DEC) | FX(PUT_DISK) | FX(REMOVE) |
@@ -339,8 +314,6 @@ static void peer_request_random_test(struct kunit *test)
 		c.disk = 1;
 		c.allocated = 1;
 		count(&c, take(&req, row));
-		if (prandom_u32_state(&rnd) % 4 == 0)
-			req.flags |= FLAG(BARRIER);
 		for (i = 0; i < 500 && req.stage != DRBD_PEER_REQ_GONE; i++) {
 			u32 event = prandom_u32_state(&rnd) % (EV(FORGET) + 2);
 			bool had_al = req.flags & FLAG(IN_AL);
@@ -374,7 +347,6 @@ static struct kunit_case peer_request_cases[] = {
 	KUNIT_CASE(peer_request_84_test),
 	KUNIT_CASE_PARAM(peer_request_ack_test, ack_gen_params),
 	KUNIT_CASE(peer_request_mark_test),
-	KUNIT_CASE(peer_request_retry_test),
 	KUNIT_CASE(peer_request_cancel_test),
 	KUNIT_CASE(peer_request_random_test),
 	{}

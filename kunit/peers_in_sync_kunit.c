@@ -8,7 +8,7 @@
 #include <linux/limits.h>
 #include <linux/prandom.h>
 
-#include "../core/peers_in_sync.h"
+#include "../resync/resync_rules.h"
 
 #define R(x) DRBD_R_##x
 #define STEP 8192
@@ -146,7 +146,7 @@ static void in_sync_nodes_test(struct kunit *test)
 		R(OFF), R(STARTING_SYNC_S), R(STARTING_SYNC_T), R(WF_BITMAP_S), R(WF_BITMAP_T),
 		R(WF_SYNC_UUID), R(VERIFY_S), R(VERIFY_T), R(AHEAD), R(BEHIND),
 	};
-	static const struct drbd_in_sync_now quiet = { .disk = DRBD_D_UP_TO_DATE },
+	static const struct drbd_in_sync_input quiet = { .disk = DRBD_D_UP_TO_DATE },
 					     behind = { .disk = DRBD_D_OUTDATED },
 					     conflict = { .conflict = true },
 					     busy = { .al_active = true };
@@ -163,9 +163,6 @@ static void in_sync_nodes_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&quiet, peers, 5), BIT_ULL(5) | BIT_ULL(31));
 	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&conflict, peers, 5), 0);
 	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&busy, peers, 5), 0);
-	KUNIT_EXPECT_TRUE(test, drbd_in_sync_later(&conflict));
-	KUNIT_EXPECT_TRUE(test, drbd_in_sync_later(&busy));
-	KUNIT_EXPECT_FALSE(test, drbd_in_sync_later(&quiet));
 	peers[31].bits = true;
 	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&quiet, peers, 5), BIT_ULL(5));
 	peers[31].bits = false;

@@ -7,7 +7,8 @@
 #include <linux/prandom.h>
 #include <linux/string.h>
 
-#include "../core/progress.h"
+#include "../resync/rate_rules.h"
+#include "../state/resync_types.h"
 
 struct bar_row {
 	const char *name;
@@ -80,7 +81,7 @@ static void progress_marks_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_progress_speed(&p, 100000, 5000, 12), 0);
 	KUNIT_EXPECT_EQ(test, drbd_progress_eta(&p, 100000, 5000), DRBD_PROGRESS_NEVER);
 	for (i = 1; i <= 30; i++)
-		marks += drbd_progress_note(&p, 100000 - i * 1000, 5000 + i * 1000);
+		marks += drbd_progress_add_mark(&p, 100000 - i * 1000, 5000 + i * 1000);
 	KUNIT_EXPECT_EQ(test, marks, 10);
 	KUNIT_EXPECT_EQ(test, p.last, 2);
 	KUNIT_EXPECT_EQ(test, p.marks[2].time, 35000);
@@ -113,14 +114,14 @@ static void progress_stalled_test(struct kunit *test)
 	struct drbd_progress p;
 
 	drbd_progress_start(&p, 1000, 0);
-	KUNIT_EXPECT_FALSE(test, drbd_progress_note(&p, 999, 2999));
-	KUNIT_EXPECT_TRUE(test, drbd_progress_note(&p, 999, 3000));
+	KUNIT_EXPECT_FALSE(test, drbd_progress_add_mark(&p, 999, 2999));
+	KUNIT_EXPECT_TRUE(test, drbd_progress_add_mark(&p, 999, 3000));
 	/* no progress, no marks */
-	KUNIT_EXPECT_FALSE(test, drbd_progress_note(&p, 999, 100000));
+	KUNIT_EXPECT_FALSE(test, drbd_progress_add_mark(&p, 999, 100000));
 	KUNIT_EXPECT_FALSE(test, drbd_progress_stalled(&p, 180000));
 	KUNIT_EXPECT_TRUE(test, drbd_progress_stalled(&p, 180001));
 	/* a clock that goes backwards is harmless */
-	KUNIT_EXPECT_FALSE(test, drbd_progress_note(&p, 998, 1));
+	KUNIT_EXPECT_FALSE(test, drbd_progress_add_mark(&p, 998, 1));
 	KUNIT_EXPECT_FALSE(test, drbd_progress_stalled(&p, 0));
 }
 
@@ -132,7 +133,7 @@ static void progress_backwards_test(struct kunit *test)
 
 	drbd_progress_start(&p, 1000, 0);
 	p.total = 1500;
-	KUNIT_EXPECT_TRUE(test, drbd_progress_note(&p, 1400, 4000));
+	KUNIT_EXPECT_TRUE(test, drbd_progress_add_mark(&p, 1400, 4000));
 	drbd_progress_report(&p, 1500, 10000, 12, &report);
 	KUNIT_EXPECT_EQ(test, report.db0, -4000);
 	KUNIT_EXPECT_EQ(test, report.db1, -4000);
@@ -155,7 +156,7 @@ static void progress_pause_test(struct kunit *test)
 	drbd_progress_report(&p, 500, 25000, 12, &report);
 	KUNIT_EXPECT_EQ(test, report.paused, 15000);
 	KUNIT_EXPECT_EQ(test, report.dt_start, 25000);
-	KUNIT_EXPECT_FALSE(test, drbd_progress_note(&p, 400, 30000));
+	KUNIT_EXPECT_FALSE(test, drbd_progress_add_mark(&p, 400, 30000));
 	drbd_progress_resume(&p, 500, 40000);
 	KUNIT_EXPECT_EQ(test, p.paused, 30000);
 	KUNIT_EXPECT_EQ(test, p.marks[7].time, 40000);
@@ -201,7 +202,7 @@ static void progress_random_test(struct kunit *test)
 		else if (what == 2)
 			drbd_progress_resume(&p, left, now);
 		else
-			drbd_progress_note(&p, left, now);
+			drbd_progress_add_mark(&p, left, now);
 		KUNIT_ASSERT_LE(test, drbd_progress_permille(&p, left), 1000);
 		KUNIT_ASSERT_EQ(test, drbd_progress_permille(&p, left) == 1000, left == 0);
 		drbd_progress_report(&p, left, now, shift, &report);

@@ -6,7 +6,7 @@
 #include <kunit/test.h>
 #include <linux/prandom.h>
 
-#include "../core/promote.h"
+#include "../cluster/role_rules.h"
 
 /* The result of an attempt, of a wait, or of fencing */
 enum script_event {
@@ -72,7 +72,7 @@ static const struct script_row script_rows[] = {
 			       RV(CW_FAILED_BY_PEER, RETRY, 0), RV(CW_FAILED_BY_PEER, FAIL, 0) } },
 	{ "peer not fenced", 1, 0, { RV(NO_UP_TO_DATE_DISK, WAIT_DISK, 0),
 				     WAIT(0, FENCE_UNKNOWN, 0), FENCE(2, 1, FAIL, 0) } },
-	{ "nobody to fence", 1, 0, { RV(NO_UP_TO_DATE_DISK, WAIT_DISK, 0),
+	{ "no node to fence", 1, 0, { RV(NO_UP_TO_DATE_DISK, WAIT_DISK, 0),
 				     WAIT(0, FENCE_UNKNOWN, 0), FENCE(0, 0, FAIL, 0) } },
 	{ "forced data", 1, 1, { RV(NO_UP_TO_DATE_DISK, RETRY, LOCAL), RV(SUCCESS, DONE, LOCAL) } },
 	{ "no data at all", 1, 1, { RV(NO_UP_TO_DATE_DISK, RETRY, LOCAL),
@@ -128,13 +128,13 @@ static void promote_script_test(struct kunit *test)
 	do {
 		switch (s->event) {
 		case TRY:
-			step = drbd_role_next(&change, s->arg);
+			step = drbd_role_next_step(&change, s->arg);
 			break;
 		case WAITED:
-			step = drbd_role_waited(&change, s->arg);
+			step = drbd_role_step_after_wait(&change, s->arg);
 			break;
 		default:
-			step = drbd_role_fenced(&change, s->tried, s->arg);
+			step = drbd_role_step_after_fence(&change, s->tried, s->arg);
 		}
 		KUNIT_EXPECT_EQ_MSG(test, step, s->step, "step %d", (int)(s - row->steps));
 		KUNIT_EXPECT_EQ_MSG(test, change.flags, s->flags, "step %d",
@@ -167,14 +167,16 @@ static void promote_bounded_test(struct kunit *test)
 
 		while (step != DRBD_ROLE_DONE && step != DRBD_ROLE_FAIL && tries < 100) {
 			if (step == DRBD_ROLE_WAIT_DISK) {
-				step = drbd_role_waited(&change, prandom_u32_state(&rnd) % 2);
+				step = drbd_role_step_after_wait(&change,
+								 prandom_u32_state(&rnd) % 2);
 			} else if (step == DRBD_ROLE_FENCE || step == DRBD_ROLE_FENCE_UNKNOWN) {
-				step = drbd_role_fenced(&change, prandom_u32_state(&rnd) % 3,
-							prandom_u32_state(&rnd) % 2);
+				step = drbd_role_step_after_fence(&change,
+								  prandom_u32_state(&rnd) % 3,
+								  prandom_u32_state(&rnd) % 2);
 			} else {
 				int rv = -(int)(prandom_u32_state(&rnd) % 29);
 
-				step = drbd_role_next(&change, rv);
+				step = drbd_role_next_step(&change, rv);
 				if (rv != DRBD_SS_IN_TRANSIENT_STATE)
 					tries++;
 			}
@@ -256,15 +258,18 @@ static void promote_unpinged_test(struct kunit *test)
 
 	for (i = 0; i < ARRAY_SIZE(doubtful); i++) {
 		change = first;
-		KUNIT_EXPECT_EQ(test, drbd_role_next(&change, doubtful[i]), DRBD_ROLE_BACK_OFF);
+		KUNIT_EXPECT_EQ(test, drbd_role_next_step(&change, doubtful[i]),
+				DRBD_ROLE_BACK_OFF);
 		KUNIT_EXPECT_EQ(test, change.flags, 0);
 		KUNIT_EXPECT_EQ(test, change.tries, 0);
-		KUNIT_EXPECT_EQ(test, drbd_role_next(&change, DRBD_SS_NO_QUORUM), DRBD_ROLE_RETRY);
+		KUNIT_EXPECT_EQ(test, drbd_role_next_step(&change, DRBD_SS_NO_QUORUM),
+				DRBD_ROLE_RETRY);
 	}
 	change = first;
-	KUNIT_EXPECT_EQ(test, drbd_role_next(&change, DRBD_SS_SUCCESS), DRBD_ROLE_DONE);
+	KUNIT_EXPECT_EQ(test, drbd_role_next_step(&change, DRBD_SS_SUCCESS), DRBD_ROLE_DONE);
 	change = first;
-	KUNIT_EXPECT_EQ(test, drbd_role_next(&change, DRBD_SS_CW_FAILED_BY_PEER), DRBD_ROLE_FAIL);
+	KUNIT_EXPECT_EQ(test, drbd_role_next_step(&change, DRBD_SS_CW_FAILED_BY_PEER),
+			DRBD_ROLE_FAIL);
 }
 
 static struct kunit_case promote_cases[] = {

@@ -9,12 +9,12 @@
 #include <kunit/test.h>
 #include <linux/prandom.h>
 
-#include "../core/quorum.h"
+#include "../state/quorum_rules.h"
 
 #define MAX_NODES 7
 
 /**
- * struct node - one node
+ * struct test_node - one node
  * @diskful: it has a disk; otherwise it is a tiebreaker
  * @up: it is running
  * @disk: its disk
@@ -25,7 +25,7 @@
  * @links: mask of nodes it is connected to
  * @pdsk: last known disk states of the disconnected nodes
  */
-struct node {
+struct test_node {
 	bool diskful, up;
 	enum drbd_disk disk;
 	bool had_quorum, real, restore;
@@ -38,7 +38,7 @@ struct cluster {
 	struct kunit *test;
 	int count;
 	struct drbd_quorum_options options;
-	struct node nodes[MAX_NODES];
+	struct test_node nodes[MAX_NODES];
 	struct drbd_quorum_node view[DRBD_NODES];
 };
 
@@ -50,7 +50,7 @@ static bool linked(struct cluster *c, int i, int j)
 static void see(struct cluster *c, int i, int j)
 {
 	struct drbd_quorum_node *v = &c->view[j];
-	struct node *peer = &c->nodes[j];
+	struct test_node *peer = &c->nodes[j];
 
 	v->repl = linked(c, i, j) ? DRBD_R_ESTABLISHED : DRBD_R_OFF;
 	v->disk = linked(c, i, j) ? peer->disk : c->nodes[i].pdsk[j];
@@ -68,7 +68,7 @@ static void see(struct cluster *c, int i, int j)
 /* Recompute quorum on node @i; returns whether it changed. */
 static bool evaluate(struct cluster *c, int i, enum drbd_disk old_disk)
 {
-	struct node *n = &c->nodes[i];
+	struct test_node *n = &c->nodes[i];
 	struct drbd_quorum_self self = {
 		.node_id = i,
 		.disk = n->disk,
@@ -179,7 +179,7 @@ static void settle(struct cluster *c, int i, int primary)
 	for (j = 0; j < c->count; j++)
 		trusted[j] = j == i || c->nodes[j].had_quorum || quorate_neighbour(c, j);
 	for (j = 0; j < c->count; j++) {
-		struct node *n = &c->nodes[j];
+		struct test_node *n = &c->nodes[j];
 
 		if (!(reached & BIT(j)))
 			continue;
@@ -197,7 +197,7 @@ static void settle(struct cluster *c, int i, int primary)
 /* A connect transaction reaches both nodes' partitions. */
 static void join(struct cluster *c, int i, int j)
 {
-	struct node *a = &c->nodes[i], *b = &c->nodes[j];
+	struct test_node *a = &c->nodes[i], *b = &c->nodes[j];
 
 	if (i == j || linked(c, i, j) || !a->up || !b->up)
 		return;
@@ -224,7 +224,7 @@ static void crash(struct cluster *c, int i)
 
 static void boot(struct cluster *c, int i)
 {
-	struct node *n = &c->nodes[i];
+	struct test_node *n = &c->nodes[i];
 	enum drbd_disk disk = n->disk;
 
 	n->restore = n->diskful && drbd_quorum_may_restore(n->had_quorum,
@@ -263,7 +263,7 @@ static struct cluster *new_cluster(struct kunit *test, const char *disks)
 	c->count = strlen(disks);
 	c->options.quorum = DRBD_QUORUM_MAJORITY;
 	for (i = 0; i < c->count; i++) {
-		struct node *n = &c->nodes[i];
+		struct test_node *n = &c->nodes[i];
 		int j;
 
 		n->up = true;

@@ -7,7 +7,7 @@
 
 #include <kunit/test.h>
 
-#include "../core/quorum.h"
+#include "../state/quorum_rules.h"
 
 #define OFF DRBD_QUORUM_OFF
 #define MAJ DRBD_QUORUM_MAJORITY
@@ -48,36 +48,36 @@ struct vote_row {
 #define DISCONNECTED(d)	{ DRBD_R_OFF, DRBD_D_##d }
 
 static const struct vote_row vote_rows[] = {
-	{ "N1", UNKNOWN_OFF, 0, B | E | S, 1, 1, 'K', 'K' },
-	{ "N2", UNKNOWN_OFF, 0, B | E | S, 0, 1, 'Q', 'Q' },
-	{ "N3", UNKNOWN_OFF, 0, B | E | S, 0, 0, 'K', 'K' },
-	{ "N4", DISCONNECTED(OUTDATED), 0, B | E | S, 1, 1, 'O', 'O' },
-	{ "N5", DISCONNECTED(INCONSISTENT), 0, B | E | S, 1, 1, 'O', 'O' },
-	{ "N6", UNKNOWN_OFF, 0, B | E | S | O, 1, 1, 'O', 'K' },
-	{ "N7", ESTABLISHED(UP_TO_DATE), 0, B | E | S, 1, 1, 'U', 'U' },
-	{ "N8", ESTABLISHED(CONSISTENT), 0, B | E | S, 1, 1, 'P', 'P' },
-	{ "N9", ESTABLISHED(OUTDATED), 0, B | E | S, 1, 1, 'P', 'P' },
-	{ "N10", ESTABLISHED(INCONSISTENT), 0, B | E | S, 1, 1, 'P', 'P' },
-	{ "N11", ESTABLISHED(DISKLESS), 0, B | E | S, 1, 1, 'P', 'D' },
-	{ "N12", ESTABLISHED(FAILED), 0, B | E | S, 1, 1, 'P', 'P' },
-	{ "N13", ESTABLISHED(NEGOTIATING), 0, B | E | S, 1, 1, 'P', 'P' },
-	{ "N14", ESTABLISHED(DISKLESS), NO_BITMAP, E, 1, 1, 'D', 'D' },
-	{ "N15", ESTABLISHED(DISKLESS), NO_BITMAP, 0, 1, 1, '-', 'D' },
-	{ "N16", ESTABLISHED(DISKLESS), NO_BITMAP | NO_TIEBREAKER, E, 1, 1, '-', '-' },
-	{ "N17", UNKNOWN_OFF, NO_BITMAP, E, 1, 1, 'M', 'M' },
-	{ "N18", UNKNOWN_OFF, NO_BITMAP | NO_TIEBREAKER, E, 1, 1, '-', '-' },
-	{ "N19", ESTABLISHED(UP_TO_DATE), NO_READ, B | E | S, 1, 1, '-', '-' },
-	{ "N20", UNKNOWN_OFF, NO_READ, B | E | S, 1, 1, '-', '-' },
-	{ "N21", ESTABLISHED(UP_TO_DATE), NO_TIEBREAKER, B | E | S, 1, 1, 'U', 'U' },
-	{ "N22", UNKNOWN_OFF, 0, 0, 1, 1, '-', 'K' },
-	{ "N23", UNKNOWN_OFF, NO_PEER, E | S, 1, 1, 'K', '-' },
-	{ "N24", UNKNOWN_OFF, NO_PEER, E | S, 0, 1, 'Q', '-' },
-	{ "N25", UNKNOWN_OFF, NO_PEER, E, 1, 1, 'M', '-' },
-	{ "N26", UNKNOWN_OFF, NO_PEER, S | O, 1, 1, 'O', '-' },
-	{ "N27", UNKNOWN_OFF, NO_PEER, 0, 1, 1, '-', '-' },
+	{ "1", UNKNOWN_OFF, 0, B | E | S, 1, 1, 'K', 'K' },
+	{ "2", UNKNOWN_OFF, 0, B | E | S, 0, 1, 'Q', 'Q' },
+	{ "3", UNKNOWN_OFF, 0, B | E | S, 0, 0, 'K', 'K' },
+	{ "4", DISCONNECTED(OUTDATED), 0, B | E | S, 1, 1, 'O', 'O' },
+	{ "5", DISCONNECTED(INCONSISTENT), 0, B | E | S, 1, 1, 'O', 'O' },
+	{ "6", UNKNOWN_OFF, 0, B | E | S | O, 1, 1, 'O', 'K' },
+	{ "7", ESTABLISHED(UP_TO_DATE), 0, B | E | S, 1, 1, 'U', 'U' },
+	{ "8", ESTABLISHED(CONSISTENT), 0, B | E | S, 1, 1, 'P', 'P' },
+	{ "9", ESTABLISHED(OUTDATED), 0, B | E | S, 1, 1, 'P', 'P' },
+	{ "10", ESTABLISHED(INCONSISTENT), 0, B | E | S, 1, 1, 'P', 'P' },
+	{ "11", ESTABLISHED(DISKLESS), 0, B | E | S, 1, 1, 'P', 'D' },
+	{ "12", ESTABLISHED(FAILED), 0, B | E | S, 1, 1, 'P', 'P' },
+	{ "13", ESTABLISHED(NEGOTIATING), 0, B | E | S, 1, 1, 'P', 'P' },
+	{ "14", ESTABLISHED(DISKLESS), NO_BITMAP, E, 1, 1, 'D', 'D' },
+	{ "15", ESTABLISHED(DISKLESS), NO_BITMAP, 0, 1, 1, '-', 'D' },
+	{ "16", ESTABLISHED(DISKLESS), NO_BITMAP | NO_TIEBREAKER, E, 1, 1, '-', '-' },
+	{ "17", UNKNOWN_OFF, NO_BITMAP, E, 1, 1, 'M', 'M' },
+	{ "18", UNKNOWN_OFF, NO_BITMAP | NO_TIEBREAKER, E, 1, 1, '-', '-' },
+	{ "19", ESTABLISHED(UP_TO_DATE), NO_READ, B | E | S, 1, 1, '-', '-' },
+	{ "20", UNKNOWN_OFF, NO_READ, B | E | S, 1, 1, '-', '-' },
+	{ "21", ESTABLISHED(UP_TO_DATE), NO_TIEBREAKER, B | E | S, 1, 1, 'U', 'U' },
+	{ "22", UNKNOWN_OFF, 0, 0, 1, 1, '-', 'K' },
+	{ "23", UNKNOWN_OFF, NO_PEER, E | S, 1, 1, 'K', '-' },
+	{ "24", UNKNOWN_OFF, NO_PEER, E | S, 0, 1, 'Q', '-' },
+	{ "25", UNKNOWN_OFF, NO_PEER, E, 1, 1, 'M', '-' },
+	{ "26", UNKNOWN_OFF, NO_PEER, S | O, 1, 1, 'O', '-' },
+	{ "27", UNKNOWN_OFF, NO_PEER, 0, 1, 1, '-', '-' },
 	/* What an unconfigured node's disk seems to be does not matter. */
-	{ "disk of nobody", ESTABLISHED(UP_TO_DATE), NO_PEER, E | S, 1, 1, 'K', '-' },
-	{ "options of nobody", UNKNOWN_OFF, NO_PEER | NO_READ | NO_TIEBREAKER, E | S, 1, 1,
+	{ "disk of no node", ESTABLISHED(UP_TO_DATE), NO_PEER, E | S, 1, 1, 'K', '-' },
+	{ "options of no node", UNKNOWN_OFF, NO_PEER | NO_READ | NO_TIEBREAKER, E | S, 1, 1,
 	  'K', '-' },
 	/* Outdated comes before quorumless. */
 	{ "outdated, no member", UNKNOWN_OFF, 0, B | E | S | O, 0, 1, 'O', 'Q' },
@@ -177,87 +177,87 @@ struct decide_row {
 	u32 redundancy;
 	u8 had_real, had;
 	u8 voters, quorum_at, redundancy_at;
-	u8 in_sight, up_to_date;
+	u8 visible, up_to_date;
 	u8 real;
 	char how;
 };
 
 static const struct decide_row decide_rows[] = {
-	{ "T1", 'U', "", MAJ, OFF, 1, 1, 1, 1, 0, 1, 1, 1, '-' },
-	{ "T2", 'U', "U", MAJ, OFF, 1, 1, 2, 2, 0, 2, 2, 1, '-' },
-	{ "T3", 'U', "K", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 0, '-' },
-	{ "T4", 'U', "O", MAJ, OFF, 1, 1, 1, 1, 0, 1, 1, 1, '-' },
-	{ "T5", 'U', "Q", MAJ, OFF, 1, 1, 1, 1, 0, 1, 1, 1, '-' },
-	{ "T6", 'U', "Q", MAJ, OFF, 1, 0, 2, 2, 0, 1, 1, 0, '-' },
-	{ "T7", 'U', "P", MAJ, OFF, 1, 1, 2, 2, 0, 2, 1, 1, '-' },
-	{ "T8", 'U', "U U", MAJ, OFF, 1, 1, 3, 2, 0, 3, 3, 1, '-' },
-	{ "T9", 'U', "U K", MAJ, OFF, 1, 1, 3, 2, 0, 2, 2, 1, '-' },
-	{ "T10", 'U', "K K", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },
-	{ "T11", 'U', "O K", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },
-	{ "T12", 'U', "O O", MAJ, OFF, 1, 1, 1, 1, 0, 1, 1, 1, '-' },
-	{ "T13", 'U', "U Q", MAJ, OFF, 1, 1, 2, 2, 0, 2, 2, 1, '-' },
-	{ "T14", 'U', "Q Q", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },
-	{ "T15", 'U', "K Q", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },
-	{ "T16", 'U', "O Q", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },
-	{ "T17", 'U', "U U K", MAJ, OFF, 1, 1, 4, 3, 0, 3, 3, 1, '-' },
-	{ "T18", 'U', "U K K", MAJ, OFF, 1, 1, 4, 3, 0, 2, 2, 0, '-' },
-	{ "T19", 'U', "U K K", MAJ, OFF, 0, 1, 4, 3, 0, 2, 2, 0, '-' },
-	{ "T20", 'U', "U O K", MAJ, OFF, 1, 1, 4, 3, 0, 2, 2, 0, '-' },
-	{ "T21", 'U', "U O O", MAJ, OFF, 1, 1, 2, 2, 0, 2, 2, 1, '-' },
-	{ "T22", 'U', "U Q Q", MAJ, OFF, 1, 1, 2, 2, 0, 2, 2, 1, '-' },
-	{ "T23", 'U', "K K K", MAJ, OFF, 1, 1, 4, 3, 0, 1, 1, 0, '-' },
-	{ "T24", 'U', "U Q K", MAJ, OFF, 1, 1, 4, 3, 0, 2, 2, 0, '-' },
-	{ "T25", 'U', "U K K K", MAJ, OFF, 1, 1, 5, 3, 0, 2, 2, 0, '-' },
-	{ "T26", 'U', "U Q Q K", MAJ, OFF, 1, 1, 5, 3, 0, 2, 2, 0, '-' },
-	{ "T27", 'U', "U Q K K", MAJ, OFF, 1, 1, 5, 3, 0, 2, 2, 0, '-' },
-	{ "T28", 'U', "O O O K", MAJ, OFF, 1, 1, 5, 3, 0, 1, 1, 0, '-' },
-	{ "T29", 'U', "K D", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' },
-	{ "T30", 'U', "K D", MAJ, OFF, 0, 1, 2, 2, 0, 1, 1, 0, '-' },
-	{ "T31", 'U', "K M", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 0, '-' },
-	{ "T32", 'U', "K D M", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 0, '-' },
-	{ "T33", 'U', "K D D", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' },
-	{ "T34", 'U', "K D D M", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' },
-	{ "T35", 'U', "K M M", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 0, '-' },
-	{ "T36", 'U', "U K K D", MAJ, OFF, 1, 1, 4, 3, 0, 2, 2, 1, '*' },
-	{ "T37", 'U', "U K K D M", MAJ, OFF, 1, 1, 4, 3, 0, 2, 2, 0, '-' },
-	{ "T38", 'U', "K K D", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },
-	{ "T39", 'U', "Q M", MAJ, OFF, 1, 1, 1, 1, 0, 1, 1, 1, '-' },
-	{ "T40", 'U', "U U", ALL, OFF, 1, 1, 3, 3, 0, 3, 3, 1, '-' },
-	{ "T41", 'U', "U K", ALL, OFF, 1, 1, 3, 3, 0, 2, 2, 0, '-' },
-	{ "T42", 'U', "U O", ALL, OFF, 1, 1, 2, 2, 0, 2, 2, 1, '-' },
-	{ "T43", 'U', "U K D", ALL, OFF, 1, 1, 3, 3, 0, 2, 2, 0, '-' },
-	{ "T44", 'U', "U K", 2, OFF, 1, 1, 3, 2, 0, 2, 2, 1, '-' },
-	{ "T45", 'U', "K K", 1, OFF, 1, 1, 3, 1, 0, 1, 1, 1, '-' },
-	{ "T46", 'U', "O O", 2, OFF, 1, 1, 1, 2, 0, 1, 1, 0, '-' },
-	{ "T47", 'U', "U U K", 3, OFF, 1, 1, 4, 3, 0, 3, 3, 1, '-' },
-	{ "T48", 'U', "U U K K", 3, OFF, 1, 1, 5, 3, 0, 3, 3, 1, '-' },
-	{ "T49", 'U', "U P", MAJ, MAJ, 1, 1, 3, 2, 2, 3, 2, 1, '-' },
-	{ "T50", 'U', "P P", MAJ, MAJ, 1, 1, 3, 2, 2, 3, 1, 0, '-' },
-	{ "T51", 'U', "P P", MAJ, 2, 1, 1, 3, 2, 2, 3, 1, 0, '-' },
-	{ "T52", 'U', "U K", 2, 2, 1, 1, 3, 2, 2, 2, 2, 1, '-' },
-	{ "T53", 'U', "P K", 2, 2, 1, 1, 3, 2, 2, 2, 1, 0, '-' },
-	{ "T54", 'P', "P P", MAJ, 1, 1, 1, 3, 2, 1, 3, 0, 0, '-' },
-	{ "T55", 'U', "K D", MAJ, MAJ, 1, 1, 2, 2, 2, 1, 1, 1, '*' },
-	{ "T56", 'U', "K", OFF, OFF, 1, 1, 2, 0, 0, 1, 1, 1, '-' },
-	{ "T57", 'U', "K K", OFF, OFF, 1, 1, 3, 0, 0, 1, 1, 1, '-' },
-	{ "T58", 'P', "U K", MAJ, OFF, 1, 1, 3, 2, 0, 2, 1, 1, '-' },
-	{ "T59", 'O', "K", MAJ, OFF, 1, 1, 2, 2, 0, 1, 0, 0, '-' },
-	{ "T60", 'C', "U U", MAJ, OFF, 1, 1, 3, 2, 0, 3, 2, 1, '-' },
-	{ "T61", 'D', "U U", MAJ, OFF, 1, 1, 2, 2, 0, 2, 2, 1, '-' },
-	{ "T62", 'D', "U K", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' },
-	{ "T63", 'D', "U K", MAJ, OFF, 0, 1, 2, 2, 0, 1, 1, 0, '-' },
-	{ "T64", 'D', "K K", MAJ, OFF, 1, 1, 2, 2, 0, 0, 0, 0, '-' },
-	{ "T65", 'D', "Uq K", MAJ, OFF, 0, 1, 2, 2, 0, 1, 1, 1, 'N' },
-	{ "T66", 'D', "U U K", MAJ, OFF, 1, 1, 3, 2, 0, 2, 2, 1, '-' },
-	{ "T67", 'D', "U K D", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' },
-	{ "T68", 'X', "U K", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },
-	{ "T69", 'X', "Uq K", MAJ, OFF, 0, 1, 3, 2, 0, 1, 1, 1, 'N' },
-	{ "T70", 'D', "U U K K", MAJ, OFF, 1, 1, 4, 3, 0, 2, 2, 1, '*' },
-	{ "T71", 'D', "U Q", MAJ, OFF, 1, 1, 1, 1, 0, 1, 1, 1, '-' },
-	{ "T72", 'D', "U O", MAJ, OFF, 1, 1, 1, 1, 0, 1, 1, 1, '-' },
-	{ "T73", 'D', "F U", MAJ, OFF, 1, 1, 1, 1, 0, 1, 1, 1, '-' },
-	{ "T74", 'D', "Pq K", MAJ, OFF, 0, 1, 2, 2, 0, 1, 0, 0, '-' },
-	{ "T75", 'D', "U K M M", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 0, '-' },
+	{ "1", 'U', "", MAJ, OFF, 1, 1, 1, 1, 0, 1, 1, 1, '-' },
+	{ "2", 'U', "U", MAJ, OFF, 1, 1, 2, 2, 0, 2, 2, 1, '-' },
+	{ "3", 'U', "K", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 0, '-' },
+	{ "4", 'U', "O", MAJ, OFF, 1, 1, 1, 1, 0, 1, 1, 1, '-' },
+	{ "5", 'U', "Q", MAJ, OFF, 1, 1, 1, 1, 0, 1, 1, 1, '-' },
+	{ "6", 'U', "Q", MAJ, OFF, 1, 0, 2, 2, 0, 1, 1, 0, '-' },
+	{ "7", 'U', "P", MAJ, OFF, 1, 1, 2, 2, 0, 2, 1, 1, '-' },
+	{ "8", 'U', "U U", MAJ, OFF, 1, 1, 3, 2, 0, 3, 3, 1, '-' },
+	{ "9", 'U', "U K", MAJ, OFF, 1, 1, 3, 2, 0, 2, 2, 1, '-' },
+	{ "10", 'U', "K K", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },
+	{ "11", 'U', "O K", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },
+	{ "12", 'U', "O O", MAJ, OFF, 1, 1, 1, 1, 0, 1, 1, 1, '-' },
+	{ "13", 'U', "U Q", MAJ, OFF, 1, 1, 2, 2, 0, 2, 2, 1, '-' },
+	{ "14", 'U', "Q Q", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },
+	{ "15", 'U', "K Q", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },
+	{ "16", 'U', "O Q", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },
+	{ "17", 'U', "U U K", MAJ, OFF, 1, 1, 4, 3, 0, 3, 3, 1, '-' },
+	{ "18", 'U', "U K K", MAJ, OFF, 1, 1, 4, 3, 0, 2, 2, 0, '-' },
+	{ "19", 'U', "U K K", MAJ, OFF, 0, 1, 4, 3, 0, 2, 2, 0, '-' },
+	{ "20", 'U', "U O K", MAJ, OFF, 1, 1, 4, 3, 0, 2, 2, 0, '-' },
+	{ "21", 'U', "U O O", MAJ, OFF, 1, 1, 2, 2, 0, 2, 2, 1, '-' },
+	{ "22", 'U', "U Q Q", MAJ, OFF, 1, 1, 2, 2, 0, 2, 2, 1, '-' },
+	{ "23", 'U', "K K K", MAJ, OFF, 1, 1, 4, 3, 0, 1, 1, 0, '-' },
+	{ "24", 'U', "U Q K", MAJ, OFF, 1, 1, 4, 3, 0, 2, 2, 0, '-' },
+	{ "25", 'U', "U K K K", MAJ, OFF, 1, 1, 5, 3, 0, 2, 2, 0, '-' },
+	{ "26", 'U', "U Q Q K", MAJ, OFF, 1, 1, 5, 3, 0, 2, 2, 0, '-' },
+	{ "27", 'U', "U Q K K", MAJ, OFF, 1, 1, 5, 3, 0, 2, 2, 0, '-' },
+	{ "28", 'U', "O O O K", MAJ, OFF, 1, 1, 5, 3, 0, 1, 1, 0, '-' },
+	{ "29", 'U', "K D", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' },
+	{ "30", 'U', "K D", MAJ, OFF, 0, 1, 2, 2, 0, 1, 1, 0, '-' },
+	{ "31", 'U', "K M", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 0, '-' },
+	{ "32", 'U', "K D M", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 0, '-' },
+	{ "33", 'U', "K D D", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' },
+	{ "34", 'U', "K D D M", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' },
+	{ "35", 'U', "K M M", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 0, '-' },
+	{ "36", 'U', "U K K D", MAJ, OFF, 1, 1, 4, 3, 0, 2, 2, 1, '*' },
+	{ "37", 'U', "U K K D M", MAJ, OFF, 1, 1, 4, 3, 0, 2, 2, 0, '-' },
+	{ "38", 'U', "K K D", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },
+	{ "39", 'U', "Q M", MAJ, OFF, 1, 1, 1, 1, 0, 1, 1, 1, '-' },
+	{ "40", 'U', "U U", ALL, OFF, 1, 1, 3, 3, 0, 3, 3, 1, '-' },
+	{ "41", 'U', "U K", ALL, OFF, 1, 1, 3, 3, 0, 2, 2, 0, '-' },
+	{ "42", 'U', "U O", ALL, OFF, 1, 1, 2, 2, 0, 2, 2, 1, '-' },
+	{ "43", 'U', "U K D", ALL, OFF, 1, 1, 3, 3, 0, 2, 2, 0, '-' },
+	{ "44", 'U', "U K", 2, OFF, 1, 1, 3, 2, 0, 2, 2, 1, '-' },
+	{ "45", 'U', "K K", 1, OFF, 1, 1, 3, 1, 0, 1, 1, 1, '-' },
+	{ "46", 'U', "O O", 2, OFF, 1, 1, 1, 2, 0, 1, 1, 0, '-' },
+	{ "47", 'U', "U U K", 3, OFF, 1, 1, 4, 3, 0, 3, 3, 1, '-' },
+	{ "48", 'U', "U U K K", 3, OFF, 1, 1, 5, 3, 0, 3, 3, 1, '-' },
+	{ "49", 'U', "U P", MAJ, MAJ, 1, 1, 3, 2, 2, 3, 2, 1, '-' },
+	{ "50", 'U', "P P", MAJ, MAJ, 1, 1, 3, 2, 2, 3, 1, 0, '-' },
+	{ "51", 'U', "P P", MAJ, 2, 1, 1, 3, 2, 2, 3, 1, 0, '-' },
+	{ "52", 'U', "U K", 2, 2, 1, 1, 3, 2, 2, 2, 2, 1, '-' },
+	{ "53", 'U', "P K", 2, 2, 1, 1, 3, 2, 2, 2, 1, 0, '-' },
+	{ "54", 'P', "P P", MAJ, 1, 1, 1, 3, 2, 1, 3, 0, 0, '-' },
+	{ "55", 'U', "K D", MAJ, MAJ, 1, 1, 2, 2, 2, 1, 1, 1, '*' },
+	{ "56", 'U', "K", OFF, OFF, 1, 1, 2, 0, 0, 1, 1, 1, '-' },
+	{ "57", 'U', "K K", OFF, OFF, 1, 1, 3, 0, 0, 1, 1, 1, '-' },
+	{ "58", 'P', "U K", MAJ, OFF, 1, 1, 3, 2, 0, 2, 1, 1, '-' },
+	{ "59", 'O', "K", MAJ, OFF, 1, 1, 2, 2, 0, 1, 0, 0, '-' },
+	{ "60", 'C', "U U", MAJ, OFF, 1, 1, 3, 2, 0, 3, 2, 1, '-' },
+	{ "61", 'D', "U U", MAJ, OFF, 1, 1, 2, 2, 0, 2, 2, 1, '-' },
+	{ "62", 'D', "U K", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' },
+	{ "63", 'D', "U K", MAJ, OFF, 0, 1, 2, 2, 0, 1, 1, 0, '-' },
+	{ "64", 'D', "K K", MAJ, OFF, 1, 1, 2, 2, 0, 0, 0, 0, '-' },
+	{ "65", 'D', "Uq K", MAJ, OFF, 0, 1, 2, 2, 0, 1, 1, 1, 'N' },
+	{ "66", 'D', "U U K", MAJ, OFF, 1, 1, 3, 2, 0, 2, 2, 1, '-' },
+	{ "67", 'D', "U K D", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 1, '*' },
+	{ "68", 'X', "U K", MAJ, OFF, 1, 1, 3, 2, 0, 1, 1, 0, '-' },
+	{ "69", 'X', "Uq K", MAJ, OFF, 0, 1, 3, 2, 0, 1, 1, 1, 'N' },
+	{ "70", 'D', "U U K K", MAJ, OFF, 1, 1, 4, 3, 0, 2, 2, 1, '*' },
+	{ "71", 'D', "U Q", MAJ, OFF, 1, 1, 1, 1, 0, 1, 1, 1, '-' },
+	{ "72", 'D', "U O", MAJ, OFF, 1, 1, 1, 1, 0, 1, 1, 1, '-' },
+	{ "73", 'D', "F U", MAJ, OFF, 1, 1, 1, 1, 0, 1, 1, 1, '-' },
+	{ "74", 'D', "Pq K", MAJ, OFF, 0, 1, 2, 2, 0, 1, 0, 0, '-' },
+	{ "75", 'D', "U K M M", MAJ, OFF, 1, 1, 2, 2, 0, 1, 1, 0, '-' },
 	/* A quorate peer only counts on a diskless node. */
 	{ "disk, quorate", 'U', "Uq K K K", MAJ, OFF, 0, 1, 5, 3, 0, 2, 2, 0, '-' },
 	/* An odd number of voters has no tie. */
@@ -266,7 +266,7 @@ static const struct decide_row decide_rows[] = {
 	{ "no tie of 4", 'U', "K K K D", MAJ, OFF, 1, 1, 4, 3, 0, 1, 1, 0, '-' },
 	/* With quorum "all", a tiebreaker does not make up for two voters. */
 	{ "all, tie", 'U', "U K K D", ALL, OFF, 1, 1, 4, 4, 0, 2, 2, 0, '-' },
-	{ "nobody", 'D', "D D", MAJ, OFF, 1, 1, 0, 1, 0, 0, 0, 0, '-' },
+	{ "no node", 'D', "D D", MAJ, OFF, 1, 1, 0, 1, 0, 0, 0, 0, '-' },
 };
 
 KUNIT_ARRAY_PARAM_DESC(decide, decide_rows, name);
@@ -361,7 +361,7 @@ static void quorum_decide_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, result.voters, row->voters);
 	KUNIT_EXPECT_EQ(test, result.quorum_at, row->quorum_at);
 	KUNIT_EXPECT_EQ(test, result.redundancy_at, row->redundancy_at);
-	KUNIT_EXPECT_EQ(test, result.in_sight, row->in_sight);
+	KUNIT_EXPECT_EQ(test, result.visible, row->visible);
 	KUNIT_EXPECT_EQ(test, result.up_to_date, row->up_to_date);
 	KUNIT_EXPECT_EQ(test, result.real, (bool)row->real);
 	KUNIT_EXPECT_EQ(test, result.by_tiebreaker, row->how == '*');
@@ -389,7 +389,7 @@ static void quorum_need_test(struct kunit *test)
 {
 	const struct need_row *row = test->param_value;
 
-	KUNIT_EXPECT_EQ(test, drbd_quorum_need(row->setting, row->voters), row->need);
+	KUNIT_EXPECT_EQ(test, drbd_quorum_votes_needed(row->setting, row->voters), row->need);
 }
 
 /* @enforced and @restore_after are the expected results. */
@@ -451,16 +451,16 @@ struct text_row {
 
 static const struct text_row text_rows[] = {
 	{ "1 of 2 nodes visible, need 2 for quorum", DRBD_D_UP_TO_DATE,
-	  { .voters = 2, .quorum_at = 2, .redundancy_at = 2, .in_sight = 1, .up_to_date = 1 } },
+	  { .voters = 2, .quorum_at = 2, .redundancy_at = 2, .visible = 1, .up_to_date = 1 } },
 	{ "1 of 2 nodes up_to_date, need 2 for quorum-minimum-redundancy", DRBD_D_UP_TO_DATE,
-	  { .voters = 2, .quorum_at = 2, .redundancy_at = 2, .in_sight = 2, .up_to_date = 1 } },
+	  { .voters = 2, .quorum_at = 2, .redundancy_at = 2, .visible = 2, .up_to_date = 1 } },
 	{ "no UpToDate peer with quorum", DRBD_D_DISKLESS,
-	  { .voters = 3, .quorum_at = 2, .in_sight = 1, .up_to_date = 1 } },
+	  { .voters = 3, .quorum_at = 2, .visible = 1, .up_to_date = 1 } },
 	{ "no UpToDate peer with quorum", DRBD_D_ATTACHING, { .voters = 3 } },
 	{ "0 of 32 nodes visible, need 17 for quorum", DRBD_D_DETACHING,
 	  { .voters = 32, .quorum_at = 17 } },
 	{ "", DRBD_D_UP_TO_DATE,
-	  { .voters = 2, .quorum_at = 2, .redundancy_at = 2, .in_sight = 2, .up_to_date = 2 } },
+	  { .voters = 2, .quorum_at = 2, .redundancy_at = 2, .visible = 2, .up_to_date = 2 } },
 };
 
 KUNIT_ARRAY_PARAM_DESC(text, text_rows, text);

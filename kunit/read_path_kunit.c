@@ -5,7 +5,7 @@
 
 #include <kunit/test.h>
 
-#include "../core/read_path.h"
+#include "../io/route_rules.h"
 
 static void read_locally_test(struct kunit *test)
 {
@@ -53,7 +53,7 @@ static void read_candidate_test(struct kunit *test)
 static void read_stripe_test(struct kunit *test)
 {
 	static const struct {
-		enum drbd_read_balancing policy;
+		enum drbd_read_policy policy;
 		u64 sector;
 		bool remote;
 	} rows[] = {

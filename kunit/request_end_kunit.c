@@ -5,6 +5,7 @@
 
 #include <kunit/test.h>
 
+#include "../io/request_rules.h"
 #include "request_paths.h"
 
 #define EV(x)	DRBD_REQ_EV_##x
@@ -83,7 +84,7 @@ static void request_outcome_test(struct kunit *test)
 		fx = local(&req, EV(POSTPONE));
 	} else {
 		if (row->log)
-			drbd_request_log(&req, false, false);
+			drbd_request_mark_logged(&req, false, false);
 		if (row->peer_ok && row->kind & WR) {
 			ev(&req, N1, EV(NET_WRITE_C));
 			ev(&req, N1, EV(READY));
@@ -98,7 +99,7 @@ static void request_outcome_test(struct kunit *test)
 		if (row->local_ok || !row->peer_ok || row->kind & WR) {
 			local(&req, EV(LOCAL_SUBMIT));
 			req.error = row->local_ok ? 0 : -ENOSPC;
-			local(&req, row->local_ok ? EV(LOCAL_OK) : EV(LOCAL_BATCH_ERROR));
+			local(&req, row->local_ok ? EV(LOCAL_OK) : EV(LOCAL_DISCARD_ERROR));
 		}
 		fx = local(&req, EV(SUBMITTED));
 	}
@@ -120,7 +121,7 @@ static void request_eio_test(struct kunit *test)
 	struct drbd_request req;
 
 	drbd_request_init(&req, WR, 4096);
-	drbd_request_log(&req, false, false);
+	drbd_request_mark_logged(&req, false, false);
 	ev(&req, N1, EV(NET_WRITE_A));
 	ev(&req, N1, EV(READY));
 	local(&req, EV(SUBMITTED));
@@ -136,7 +137,7 @@ static void request_eio_test(struct kunit *test)
 static void write_to_both(struct drbd_request *req)
 {
 	drbd_request_init(req, WR, 4096);
-	drbd_request_log(req, false, false);
+	drbd_request_mark_logged(req, false, false);
 	ev(req, N1, EV(NET_WRITE_C));
 	ev(req, N1, EV(READY));
 	ev(req, N1, EV(SENT_OK));
@@ -243,7 +244,7 @@ static void request_legs_test(struct kunit *test)
 	const char *letter;
 
 	drbd_request_init(&req, WR, 4096);
-	drbd_request_log(&req, false, false);
+	drbd_request_mark_logged(&req, false, false);
 	for (letter = row->peer; *letter; letter++)
 		drbd_request_event(&req, request_path_event(*letter), N1, row->hold);
 	if (row->local != UNASKED)
@@ -307,7 +308,7 @@ static void request_bitmap_test(struct kunit *test)
 	const char *letter;
 
 	drbd_request_init(&req, WR, row->size);
-	drbd_request_log(&req, false, false);
+	drbd_request_mark_logged(&req, false, false);
 	local(&req, EV(LOCAL_SUBMIT));
 	local(&req, row->failed ? EV(LOCAL_WRITE_ERROR) : EV(LOCAL_OK));
 	for (letter = row->n1; *letter; letter++)
@@ -333,13 +334,13 @@ static void request_no_bitmap_test(struct kunit *test)
 
 	/* a read changes nothing */
 	drbd_request_init(&req, 0, 4096);
-	drbd_request_log(&req, false, false);
+	drbd_request_mark_logged(&req, false, false);
 	drbd_request_bitmap_plan(&req, UTD, slot_node, 3, &plan);
 	KUNIT_EXPECT_EQ(test, plan.clear | plan.set, 0);
 
 	/* a peer without slot has no effect; slots above 31 count */
 	drbd_request_init(&req, WR, 4096);
-	drbd_request_log(&req, false, false);
+	drbd_request_mark_logged(&req, false, false);
 	ev(&req, 9, EV(NET_WRITE_A));
 	ev(&req, 9, EV(READY));
 	ev(&req, 9, EV(SENT_OK));
@@ -350,16 +351,16 @@ static void request_no_bitmap_test(struct kunit *test)
 
 static void request_announce_test(struct kunit *test)
 {
-	KUNIT_EXPECT_EQ(test, drbd_request_announce(DRBD_R_AHEAD, true), EV(READY));
-	KUNIT_EXPECT_EQ(test, drbd_request_announce(DRBD_R_AHEAD, false), EV(OUT_OF_SYNC_SKIP));
+	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_AHEAD, true), EV(READY));
+	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_AHEAD, false), EV(OUT_OF_SYNC_SKIP));
 
-	KUNIT_EXPECT_EQ(test, drbd_request_announce(DRBD_R_ESTABLISHED, false),
+	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_ESTABLISHED, false),
 			EV(OUT_OF_SYNC_SKIP));
 
 	/* the target's bit may be gone while this node still has its own */
-	KUNIT_EXPECT_EQ(test, drbd_request_announce(DRBD_R_WF_BITMAP_S, false), EV(READY));
-	KUNIT_EXPECT_EQ(test, drbd_request_announce(DRBD_R_SYNC_SOURCE, false), EV(READY));
-	KUNIT_EXPECT_EQ(test, drbd_request_announce(DRBD_R_PAUSED_SYNC_S, false), EV(READY));
+	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_WF_BITMAP_S, false), EV(READY));
+	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_SYNC_SOURCE, false), EV(READY));
+	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_PAUSED_SYNC_S, false), EV(READY));
 }
 
 /* Writes settle and leave the transfer log in order. */
@@ -369,11 +370,11 @@ static void request_order_test(struct kunit *test)
 	struct drbd_request older, younger, read;
 
 	drbd_request_init(&older, WR | DRBD_REQ_IN_AL, 4096);
-	drbd_request_log(&older, false, false);
+	drbd_request_mark_logged(&older, false, false);
 	drbd_request_init(&read, 0, 4096);
-	drbd_request_log(&read, true, true);
+	drbd_request_mark_logged(&read, true, true);
 	drbd_request_init(&younger, WR, 4096);
-	drbd_request_log(&younger, true, true);
+	drbd_request_mark_logged(&younger, true, true);
 
 	ev(&older, N1, EV(NET_OUT_OF_SYNC));
 	local(&older, EV(LOCAL_SUBMIT));
@@ -401,7 +402,7 @@ static void request_order_test(struct kunit *test)
 	/* a sender still needs the older one */
 	ev(&older, N1, EV(READY));
 	KUNIT_EXPECT_EQ(test, ev(&older, N1, EV(OUT_OF_SYNC_SENT)),
-			FX(QUEUED_END) | FX(AHEAD_EXIT) | FX(UNLOG));
+			FX(AHEAD_EXIT) | FX(UNLOG));
 	KUNIT_EXPECT_EQ(test, local(&younger, EV(OLDER_UNLOGGED)), FX(UNLOG));
 }
 
@@ -415,7 +416,7 @@ static void request_tell_held_test(struct kunit *test)
 	u64 nodes, sent;
 
 	drbd_request_init(&req, WR, 4096);
-	drbd_request_log(&req, false, false);
+	drbd_request_mark_logged(&req, false, false);
 	ev(&req, N1, EV(NET_WRITE_C));
 	ev(&req, N2, EV(NET_WRITE_C));
 	ev(&req, N1, EV(READY));
@@ -426,17 +427,17 @@ static void request_tell_held_test(struct kunit *test)
 	ev(&req, N2, EV(SENT_OK));
 	ev(&req, N2, EV(CONN_LOST_SUSPENDED));
 	ev(&req, N1, EV(WRITE_ACK));
-	KUNIT_EXPECT_FALSE(test, drbd_request_tell_held(&req, OWN, &nodes, &sent));
+	KUNIT_EXPECT_FALSE(test, drbd_request_early_peer_ack(&req, OWN, &nodes, &sent));
 	local(&req, EV(LOCAL_OK));
-	KUNIT_EXPECT_FALSE(test, drbd_request_tell_held(&req, OWN, &nodes, &sent));
+	KUNIT_EXPECT_FALSE(test, drbd_request_early_peer_ack(&req, OWN, &nodes, &sent));
 	ev(&req, N1, EV(BARRIER_ACK));
-	KUNIT_EXPECT_TRUE(test, drbd_request_tell_held(&req, OWN, &nodes, &sent));
+	KUNIT_EXPECT_TRUE(test, drbd_request_early_peer_ack(&req, OWN, &nodes, &sent));
 	KUNIT_EXPECT_EQ(test, nodes, BIT_ULL(OWN) | BIT_ULL(N1));
 	KUNIT_EXPECT_EQ(test, sent, BIT_ULL(N1));
 	KUNIT_EXPECT_EQ(test, drbd_request_sent_nodes(&req), 0);
 
 	ev(&req, N2, EV(RESEND));
-	KUNIT_EXPECT_FALSE(test, drbd_request_tell_held(&req, OWN, &nodes, &sent));
+	KUNIT_EXPECT_FALSE(test, drbd_request_early_peer_ack(&req, OWN, &nodes, &sent));
 	ev(&req, N2, EV(SENT_OK));
 	ev(&req, N2, EV(WRITE_ACK));
 	ev(&req, N2, EV(BARRIER_ACK));
@@ -455,7 +456,7 @@ static enum drbd_request_outcome thawed(bool told, bool resent)
 	u64 nodes, sent;
 
 	drbd_request_init(&req, WR, 4096);
-	drbd_request_log(&req, false, false);
+	drbd_request_mark_logged(&req, false, false);
 	ev(&req, N1, EV(NET_WRITE_C));
 	ev(&req, N2, EV(NET_WRITE_C));
 	ev(&req, N1, EV(READY));
@@ -467,7 +468,7 @@ static enum drbd_request_outcome thawed(bool told, bool resent)
 	ev(&req, N1, EV(WRITE_ACK));
 	ev(&req, N1, EV(BARRIER_ACK));
 	if (told)
-		drbd_request_tell_held(&req, OWN, &nodes, &sent);
+		drbd_request_early_peer_ack(&req, OWN, &nodes, &sent);
 	if (resent) {
 		ev(&req, N2, EV(RESEND));
 		ev(&req, N2, EV(SENT_OK));
@@ -495,7 +496,7 @@ static void request_chart_test(struct kunit *test)
 	struct drbd_request req;
 
 	drbd_request_init(&req, WR | DRBD_REQ_IN_AL, 4096);
-	drbd_request_log(&req, false, false);
+	drbd_request_mark_logged(&req, false, false);
 	ev(&req, N1, EV(NET_WRITE_A));
 	ev(&req, N2, EV(NET_WRITE_C));
 	ev(&req, N1, EV(READY));
@@ -559,7 +560,7 @@ static void request_crash_test(struct kunit *test)
 	const char *letter;
 
 	drbd_request_init(&req, WR, 4096);
-	drbd_request_log(&req, false, false);
+	drbd_request_mark_logged(&req, false, false);
 	ev(&req, N2, EV(NET_WRITE_C));
 	ev(&req, N2, EV(READY));
 	ev(&req, N2, EV(SENT_OK));
@@ -600,16 +601,16 @@ static void request_read_here_test(struct kunit *test)
 
 		drbd_request_init(&slow, i & 8 ? RA : 0, 4096);
 		memcpy(&fast, &slow, sizeof(fast));
-		drbd_request_log(&slow, false, false);
+		drbd_request_mark_logged(&slow, false, false);
 		fx = local(&slow, EV(LOCAL_SUBMIT));
 		fx |= local(&slow, EV(SUBMITTED));
-		KUNIT_EXPECT_EQ(test, drbd_request_read_here(&fast), fx);
-		KUNIT_EXPECT_EQ(test, drbd_request_read_here(&fast), FX(MISUSE));
+		KUNIT_EXPECT_EQ(test, drbd_request_submit_local_read(&fast), fx);
+		KUNIT_EXPECT_EQ(test, drbd_request_submit_local_read(&fast), FX(MISUSE));
 		KUNIT_EXPECT_MEMEQ(test, &fast, &slow, sizeof(fast));
 
 		if (aborted)
 			local(&fast, EV(LOCAL_ABORT));
-		over = drbd_request_read_is_over(&fast, &verdict);
+		over = drbd_request_local_read_done(&fast, &verdict);
 		local(&slow, EV(LOCAL_OK));
 		KUNIT_EXPECT_EQ(test, drbd_request_complete(&slow, &verdict), FX(DONE));
 		KUNIT_EXPECT_EQ(test, drbd_request_settle(&slow), FX(UNLOG));

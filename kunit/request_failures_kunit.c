@@ -5,9 +5,10 @@
 
 #include <kunit/test.h>
 
+#include "../cluster/handshake_rules.h"
+#include "../io/epoch_rules.h"
+#include "../io/request_rules.h"
 #include "request_paths.h"
-#include "../core/dagtag.h"
-#include "../core/uuid_source.h"
 
 #define EV(x)	DRBD_REQ_EV_##x
 #define FX(x)	DRBD_REQ_FX_##x
@@ -40,7 +41,7 @@ static void start(struct cluster *c, char proto, enum drbd_request_event local)
 {
 	memset(c, 0, sizeof(*c));
 	drbd_request_init(&c->req, DRBD_REQ_WRITE, 4096);
-	drbd_request_log(&c->req, false, false);
+	drbd_request_mark_logged(&c->req, false, false);
 	both(c, request_path_event(proto));
 	both(c, EV(READY));
 	happen(c, EV(LOCAL_SUBMIT), DRBD_NO_NODE);
@@ -204,15 +205,15 @@ struct crash_row {
 	const char *name;
 	bool s1;
 	bool s2;
-	enum drbd_survivor on_s1;
-	enum drbd_survivor on_s2;
+	enum drbd_reconcile_dir on_s1;
+	enum drbd_reconcile_dir on_s2;
 };
 
 static const struct crash_row crashes[] = {
-	{ "a", 0, 0, DRBD_SURVIVOR_CLEAR, DRBD_SURVIVOR_CLEAR },
-	{ "b", 1, 0, DRBD_SURVIVOR_SOURCE, DRBD_SURVIVOR_TARGET },
-	{ "b, S2", 0, 1, DRBD_SURVIVOR_TARGET, DRBD_SURVIVOR_SOURCE },
-	{ "c and later", 1, 1, DRBD_SURVIVOR_CLEAR, DRBD_SURVIVOR_CLEAR },
+	{ "neither has it", 0, 0, DRBD_RECONCILE_CLEAR, DRBD_RECONCILE_CLEAR },
+	{ "S1 has it", 1, 0, DRBD_RECONCILE_SOURCE, DRBD_RECONCILE_TARGET },
+	{ "S2 has it", 0, 1, DRBD_RECONCILE_TARGET, DRBD_RECONCILE_SOURCE },
+	{ "both have it", 1, 1, DRBD_RECONCILE_CLEAR, DRBD_RECONCILE_CLEAR },
 };
 
 KUNIT_ARRAY_PARAM_DESC(crash, crashes, name);
@@ -233,8 +234,8 @@ static void failures_crash_test(struct kunit *test)
 		drbd_dagtag_receive(&s2, 4096);
 	drbd_dagtag_lost(&s1);
 	drbd_dagtag_lost(&s2);
-	KUNIT_EXPECT_EQ(test, drbd_survivor_compare(&volume, 1, s1.last - s2.last), row->on_s1);
-	KUNIT_EXPECT_EQ(test, drbd_survivor_compare(&volume, 1, s2.last - s1.last), row->on_s2);
+	KUNIT_EXPECT_EQ(test, drbd_reconcile_direction(&volume, 1, s1.last - s2.last), row->on_s1);
+	KUNIT_EXPECT_EQ(test, drbd_reconcile_direction(&volume, 1, s2.last - s1.last), row->on_s2);
 }
 
 static struct kunit_case request_failures_cases[] = {

@@ -8,6 +8,7 @@
 
 #include <kunit/test.h>
 
+#include "../io/request_rules.h"
 #include "request_paths.h"
 
 #define PEER		3
@@ -21,7 +22,6 @@
 #define SU		DRBD_REQ_HELD
 #define UG		DRBD_REQ_UNCONFIRMED
 #define STATE_BITS	(LP | LC | LK | LA | SU | UG)
-#define NOT_DONE_END	FX(NOT_DONE_END)
 
 enum kind { W, R };
 
@@ -63,17 +63,17 @@ static const struct row local_rows[] = {
 	{ "1 twice", W, "1", "", LP, EV(LOCAL_SUBMIT), 0,
 	  "", LP, 0, 0, 0, FX(MISUSE) },
 	{ "2 local-ok", W, "1", "", LP, EV(LOCAL_OK), 0,
-	  "", LC | LK, -1, 0, 0, FX(LOCAL_DEL) | FX(LOCAL_COUNT) },
+	  "", LC | LK, -1, 0, 0, FX(LOCAL_COUNT) },
 	{ "2 twice", W, "12", "", LC | LK, EV(LOCAL_OK), 0,
 	  "", LC | LK, 0, 0, 0, FX(MISUSE) },
 	{ "4 write error", W, "1", "", LP, EV(LOCAL_WRITE_ERROR), 0,
-	  "", LC, -1, 0, 0, FX(LOCAL_DEL) | FX(LOCAL_LOG) },
+	  "", LC, -1, 0, 0, FX(LOCAL_LOG) },
 	{ "6 read error", R, "1", "", LP, EV(LOCAL_READ_ERROR), 0,
-	  "", LC, -1, 0, 0, FX(LOCAL_DEL) | FX(ALL_OUT_OF_SYNC) },
+	  "", LC, -1, 0, 0, FX(ALL_OUT_OF_SYNC) },
 	{ "7 read-ahead error", R, "1", "", LP,
-	  EV(LOCAL_READ_AHEAD_ERROR), 0, "", LC, -1, 0, 0, FX(LOCAL_DEL) },
-	{ "8 discard error", W, "1", "", LP, EV(LOCAL_BATCH_ERROR), 0,
-	  "", LC, -1, 0, 0, FX(LOCAL_DEL) },
+	  EV(LOCAL_READ_AHEAD_ERROR), 0, "", LC, -1, 0, 0, 0 },
+	{ "8 discard error", W, "1", "", LP, EV(LOCAL_DISCARD_ERROR), 0,
+	  "", LC, -1, 0, 0, 0 },
 	{ "9 abort", W, "1", "", LP, EV(LOCAL_ABORT), 0,
 	  "", LP | LA, -1, 0, 0, 0 },
 	{ "9 nothing to abort", W, "", "", 0, EV(LOCAL_ABORT), 0,
@@ -85,16 +85,16 @@ static const struct row local_rows[] = {
 	 * reference.
 	 */
 	{ "3 late ok, early", W, "13", "", LP | LA,
-	  EV(LOCAL_OK), 0, "", LC | LK | LA, 0, 0, 0, FX(LOCAL_DEL) | FX(LOCAL_LATE) },
+	  EV(LOCAL_OK), 0, "", LC | LK | LA, 0, 0, 0, FX(LOCAL_LATE) },
 	{ "5 late error, early", W, "13", "", LP | LA,
-	  EV(LOCAL_WRITE_ERROR), 0, "", LC | LA, 0, 0, 0, FX(LOCAL_DEL) | FX(LOCAL_LATE) },
+	  EV(LOCAL_WRITE_ERROR), 0, "", LC | LA, 0, 0, 0, FX(LOCAL_LATE) },
 };
 
 KUNIT_ARRAY_PARAM_DESC(local, local_rows, name);
 
 static const struct row send_rows[] = {
 	{ "11 net-read", R, "", "", 0, EV(NET_READ), 0, "pq", 0, 2, 0, 1,
-	  FX(PENDING_INC) | FX(REMOTE_READ_ADD) | FX(QUEUED_BEGIN) },
+	  FX(PENDING_INC) | FX(QUEUED_BEGIN) },
 	{ "11 read here already", R, "1", "", LP, EV(NET_READ), 0,
 	  "", LP, 0, 0, 0, FX(MISUSE) },
 	{ "11 of a write", W, "", "", 0, EV(NET_READ), 0, "", 0, 0, 0, 0, FX(MISUSE) },
@@ -110,7 +110,7 @@ static const struct row send_rows[] = {
 	{ "15 net-oos", W, "", "", 0, EV(NET_OUT_OF_SYNC), 0, "oqd", 0, 0, 0, 1,
 	  FX(QUEUED_BEGIN) },
 	{ "16 ready", W, "C", "pqXC", 0, EV(READY), 0,
-	  "pqrXC", 0, 0, 0, 0, FX(NOT_DONE_BEGIN) | FX(WAKE_SENDER) },
+	  "pqrXC", 0, 0, 0, 0, FX(WAKE_SENDER) },
 	{ "16 twice", W, "C+", "pqrXC", 0, EV(READY), 0,
 	  "pqrXC", 0, 0, 0, 0, FX(MISUSE) },
 	{ "17 oos ready", W, "O", "oqd", 0, EV(READY), 0,
@@ -124,37 +124,37 @@ static const struct row send_rows[] = {
 	  "oqrd", 0, 0, 0, 0, FX(MISUSE) },
 	{ "20 sent-ok A", W, "A+", "pqrX", 0, EV(SENT_OK), 0,
 	  "rskX", 0, -2, 0, -1,
-	  FX(PENDING_DEC) | FX(FLIGHT_ADD) | FX(ACKED) | FX(QUEUED_END) },
+	  FX(PENDING_DEC) | FX(FLIGHT_ADD) | FX(ACKED) },
 	{ "21 sent-ok A refused", W, "A+n", "qrX", 0, EV(SENT_OK), 0,
-	  "rsX", 0, -1, 0, -1, FX(FLIGHT_ADD) | FX(QUEUED_END) },
+	  "rsX", 0, -1, 0, -1, FX(FLIGHT_ADD) },
 	{ "22 sent-ok C", W, "C+", "pqrXC", 0, EV(SENT_OK), 0,
-	  "prsXC", 0, -1, 0, -1, FX(FLIGHT_ADD) | FX(QUEUED_END) | FX(ACK_WAIT_BEGIN) },
+	  "prsXC", 0, -1, 0, -1, FX(FLIGHT_ADD) },
 	{ "23 sent-ok C acked", W, "C+w", "qrkXC", 0, EV(SENT_OK), 0,
-	  "rskXC", 0, -1, 0, -1, FX(FLIGHT_ADD) | FX(QUEUED_END) },
+	  "rskXC", 0, -1, 0, -1, FX(FLIGHT_ADD) },
 	{ "23 sent-ok B acked", W, "B+r", "qrkXB", 0, EV(SENT_OK), 0,
-	  "rskXB", 0, -1, 0, -1, FX(FLIGHT_ADD) | FX(QUEUED_END) },
+	  "rskXB", 0, -1, 0, -1, FX(FLIGHT_ADD) },
 	{ "24 sent-ok read", R, "R+", "pqr", 0, EV(SENT_OK), 0,
-	  "prs", 0, -1, 0, -1, FX(FLIGHT_ADD) | FX(QUEUED_END) | FX(ACK_WAIT_BEGIN) },
+	  "prs", 0, -1, 0, -1, FX(FLIGHT_ADD) },
 	{ "25 sent-ok read replied", R, "R+d", "qrkd", 0,
-	  EV(SENT_OK), 0, "rskd", 0, 0, 0, -1, FX(QUEUED_END) },
+	  EV(SENT_OK), 0, "rskd", 0, 0, 0, -1, 0 },
 	{ "22 twice", W, "C+s", "prsXC", 0, EV(SENT_OK), 0,
 	  "prsXC", 0, 0, 0, 0, FX(MISUSE) },
 	{ "22 of oos", W, "O+", "oqrd", 0, EV(SENT_OK), 0,
 	  "oqrd", 0, 0, 0, 0, FX(MISUSE) },
 	{ "26 send-fail", W, "C+", "pqrXC", 0, EV(SEND_FAIL), 0,
-	  "prXC", 0, -1, 0, -1, FX(QUEUED_END) },
+	  "prXC", 0, -1, 0, -1, 0 },
 	{ "26 send-cancel", W, "B", "pqXB", 0, EV(SEND_CANCEL), 0,
-	  "pXB", 0, -1, 0, -1, FX(QUEUED_END) },
+	  "pXB", 0, -1, 0, -1, 0 },
 	{ "26 nothing queued", W, "C+s", "prsXC", 0, EV(SEND_CANCEL), 0,
 	  "prsXC", 0, 0, 0, 0, FX(MISUSE) },
 	{ "27 cancel oos", W, "O", "oqd", 0, EV(SEND_CANCEL), 0,
-	  "d", 0, 0, 0, -1, FX(QUEUED_END) },
+	  "d", 0, 0, 0, -1, 0 },
 	{ "27 cancel ready oos", W, "O+", "oqrd", 0, EV(SEND_CANCEL), 0,
-	  "rd", 0, 0, 0, -1, FX(QUEUED_END) },
+	  "rd", 0, 0, 0, -1, 0 },
 	{ "28 oos-sent", W, "O+", "oqrd", 0, EV(OUT_OF_SYNC_SENT), 0,
-	  "rd", 0, 0, 0, -1, FX(QUEUED_END) | FX(AHEAD_EXIT) },
+	  "rd", 0, 0, 0, -1, FX(AHEAD_EXIT) },
 	{ "29 oos-sent, skipped", W, "O-", "qrd", 0,
-	  EV(OUT_OF_SYNC_SENT), 0, "rd", 0, 0, 0, -1, FX(QUEUED_END) | FX(AHEAD_EXIT) },
+	  EV(OUT_OF_SYNC_SENT), 0, "rd", 0, 0, 0, -1, FX(AHEAD_EXIT) },
 	{ "28 not ready", W, "O", "oqd", 0, EV(OUT_OF_SYNC_SENT), 0,
 	  "oqd", 0, 0, 0, 0, FX(MISUSE) },
 	{ "28 of data", W, "C+", "pqrXC", 0, EV(OUT_OF_SYNC_SENT), 0,
@@ -165,7 +165,7 @@ KUNIT_ARRAY_PARAM_DESC(send, send_rows, name);
 
 static const struct row ack_rows[] = {
 	{ "30 recv-ack", W, "B+s", "prsXB", 0, EV(RECV_ACK), 0,
-	  "rskXB", 0, -1, 0, 0, FX(PENDING_DEC) | FX(ACKED) | FX(ACK_WAIT_END) },
+	  "rskXB", 0, -1, 0, 0, FX(PENDING_DEC) | FX(ACKED) },
 	{ "31 recv-ack early", W, "B+", "pqrXB", 0, EV(RECV_ACK), 0,
 	  "qrkXB", 0, -1, 0, 0, FX(PENDING_DEC) | FX(ACKED) },
 	{ "30 of C", W, "C+s", "prsXC", 0, EV(RECV_ACK), 0,
@@ -173,9 +173,9 @@ static const struct row ack_rows[] = {
 	{ "30 of A", W, "A+", "pqrX", 0, EV(RECV_ACK), 0,
 	  "pqrX", 0, 0, 0, 0, FX(PROTOCOL_ERROR) },
 	{ "32 write-ack", W, "C+s", "prsXC", 0, EV(WRITE_ACK), 0,
-	  "rskXC", 0, -1, 0, 0, FX(PENDING_DEC) | FX(ACKED) | FX(ACK_WAIT_END) },
+	  "rskXC", 0, -1, 0, 0, FX(PENDING_DEC) | FX(ACKED) },
 	{ "32 of B", W, "B+s", "prsXB", 0, EV(WRITE_ACK), 0,
-	  "rskXB", 0, -1, 0, 0, FX(PENDING_DEC) | FX(ACKED) | FX(ACK_WAIT_END) },
+	  "rskXB", 0, -1, 0, 0, FX(PENDING_DEC) | FX(ACKED) },
 	{ "32 not sent yet", W, "C", "pqXC", 0, EV(WRITE_ACK), 0,
 	  "pqXC", 0, 0, 0, 0, FX(PROTOCOL_ERROR) },
 	{ "32 of oos", W, "O+", "oqrd", 0, EV(WRITE_ACK), 0,
@@ -190,37 +190,35 @@ static const struct row ack_rows[] = {
 	  EV(WRITE_ACK), 0, "rskXB", 0, 0, 0, 0, 0 },
 	{ "34 in sync C", W, "C+s", "prsXC", 0,
 	  EV(WRITE_ACK_IN_SYNC), 0, "rskiXC", 0, -1, 0, 0,
-	  FX(PENDING_DEC) | FX(ACKED) | FX(ACK_WAIT_END) },
+	  FX(PENDING_DEC) | FX(ACKED) },
 	{ "34 in sync A", W, "A+s", "rskX", 0,
 	  EV(WRITE_ACK_IN_SYNC), 0, "rskiX", 0, 0, 0, 0, 0 },
 	{ "34 after refusal", W, "C+sn", "rsXC", 0,
 	  EV(WRITE_ACK_IN_SYNC), 0, "rsXC", 0, 0, 0, 0, 0 },
 	{ "35 hold", W, "C+s", "prsXC", 0, EV(WRITE_ACK), 1,
-	  "rskXC", SU | UG, 0, 0, 0, FX(PENDING_DEC) | FX(ACKED) | FX(ACK_WAIT_END) },
+	  "rskXC", SU | UG, 0, 0, 0, FX(PENDING_DEC) | FX(ACKED) },
 	{ "35 hold B", W, "B+s", "prsXB", 0, EV(RECV_ACK), 1,
-	  "rskXB", SU | UG, 0, 0, 0, FX(PENDING_DEC) | FX(ACKED) | FX(ACK_WAIT_END) },
+	  "rskXB", SU | UG, 0, 0, 0, FX(PENDING_DEC) | FX(ACKED) },
 	{ "35 hold, late ack", W, "A+s", "rskX", 0, EV(WRITE_ACK), 1,
 	  "rskX", 0, 0, 0, 0, 0 },
 	{ "37 neg-ack", W, "C+s", "prsXC", 0, EV(NEG_ACK), 0,
-	  "rsXC", 0, -1, 0, 0, FX(PENDING_DEC) | FX(ACK_WAIT_END) },
+	  "rsXC", 0, -1, 0, 0, FX(PENDING_DEC) },
 	{ "37 again", W, "C+sn", "rsXC", 0, EV(NEG_ACK), 0,
 	  "rsXC", 0, 0, 0, 0, 0 },
 	{ "38 neg-ack early", W, "C+", "pqrXC", 0, EV(NEG_ACK), 0,
 	  "qrXC", 0, -1, 0, 0, FX(PENDING_DEC) },
 	{ "38 then sent", W, "C+n", "qrXC", 0, EV(SENT_OK), 0,
-	  "rsXC", 0, -1, 0, -1, FX(FLIGHT_ADD) | FX(QUEUED_END) },
+	  "rsXC", 0, -1, 0, -1, FX(FLIGHT_ADD) },
 	{ "39 neg-ack A", W, "A+s", "rskX", 0, EV(NEG_ACK), 0,
 	  "rsX", 0, 0, 0, 0, 0 },
 	{ "39 neg-ack B in sync", W, "B+si",
 	  "rskiXB", 0, EV(NEG_ACK), 0, "rsXB", 0, 0, 0, 0, 0 },
 	{ "40 neg-ack read", R, "R+s", "prs", 0, EV(NEG_ACK), 0,
-	  "rsd", 0, -1, 0, 0, FX(PENDING_DEC) | FX(FLIGHT_SUB) | FX(ACK_WAIT_END) |
-	  FX(REMOTE_READ_DEL) | NOT_DONE_END },
+	  "rsd", 0, -1, 0, 0, FX(PENDING_DEC) | FX(FLIGHT_SUB) },
 	{ "40 neg-ack read early", R, "R+", "pqr", 0, EV(NEG_ACK), 0,
-	  "qrd", 0, -2, 0, 0, FX(PENDING_DEC) | FX(REMOTE_READ_DEL) | NOT_DONE_END },
+	  "qrd", 0, -2, 0, 0, FX(PENDING_DEC) },
 	{ "41 data-received", R, "R+s", "prs", 0, EV(DATA_RECEIVED), 0,
-	  "rskd", 0, -1, 0, 0, FX(PENDING_DEC) | FX(FLIGHT_SUB) | FX(ACK_WAIT_END) |
-	  FX(REMOTE_READ_DEL) | NOT_DONE_END },
+	  "rskd", 0, -1, 0, 0, FX(PENDING_DEC) | FX(FLIGHT_SUB) },
 	{ "41 twice", R, "R+sd", "rskd", 0,
 	  EV(DATA_RECEIVED), 0, "rskd", 0, 0, 0, 0, FX(PROTOCOL_ERROR) },
 	{ "41 of a write", W, "C+s", "prsXC", 0, EV(DATA_RECEIVED), 0,
@@ -228,14 +226,14 @@ static const struct row ack_rows[] = {
 	{ "41 not sent", R, "R", "pq", 0, EV(DATA_RECEIVED), 0,
 	  "pq", 0, 0, 0, 0, FX(PROTOCOL_ERROR) },
 	{ "42 data-received early", R, "R+", "pqr", 0, EV(DATA_RECEIVED), 0,
-	  "qrkd", 0, -2, 0, 0, FX(PENDING_DEC) | FX(REMOTE_READ_DEL) | NOT_DONE_END },
+	  "qrkd", 0, -2, 0, 0, FX(PENDING_DEC) },
 	{ "43 barrier-ack", W, "A+s", "rskX", 0, EV(BARRIER_ACK), 0,
-	  "rskdX", 0, 0, -1, 0, FX(FLIGHT_SUB) | NOT_DONE_END },
+	  "rskdX", 0, 0, -1, 0, FX(FLIGHT_SUB) },
 	{ "44 barrier-ack refused", W, "C+sn", "rsXC", 0,
-	  EV(BARRIER_ACK), 0, "rsdXC", 0, 0, -1, 0, FX(FLIGHT_SUB) | NOT_DONE_END },
+	  EV(BARRIER_ACK), 0, "rsdXC", 0, 0, -1, 0, FX(FLIGHT_SUB) },
 	{ "45 barrier-ack pending", W, "C+s", "prsXC", 0,
-	  EV(BARRIER_ACK), 0, "rskdXC", 0, -1, -1, 0, FX(PENDING_DEC) | FX(FLIGHT_SUB) |
-	  FX(ACK_WAIT_END) | NOT_DONE_END | FX(BARRIER_EARLY) },
+	  EV(BARRIER_ACK), 0, "rskdXC", 0, -1, -1, 0,
+	  FX(PENDING_DEC) | FX(FLIGHT_SUB) | FX(BARRIER_EARLY) },
 	{ "45 not sent", W, "C+", "pqrXC", 0, EV(BARRIER_ACK), 0,
 	  "pqrXC", 0, 0, 0, 0, FX(PROTOCOL_ERROR) },
 	{ "46 no net bits", W, "", "", 0, EV(BARRIER_ACK), 0, "", 0, 0, 0, 0, 0 },
@@ -262,31 +260,29 @@ static const struct row loss_rows[] = {
 	{ "49 lost before ready", W, "Cx", "pXC", 0,
 	  EV(CONN_LOST), 0, "dXC", 0, -1, -1, 0, FX(PENDING_DEC) },
 	{ "49 lost before sent", W, "C+x", "prXC", 0, EV(CONN_LOST), 0,
-	  "rdXC", 0, -1, -1, 0, FX(PENDING_DEC) | NOT_DONE_END },
+	  "rdXC", 0, -1, -1, 0, FX(PENDING_DEC) },
 	{ "49 sender still busy", W, "C+", "pqrXC", 0, EV(CONN_LOST), 0,
-	  "qrdXC", 0, -1, -1, 0, FX(PENDING_DEC) | NOT_DONE_END },
+	  "qrdXC", 0, -1, -1, 0, FX(PENDING_DEC) },
 	{ "49 sender then done", W, "A+l", "qrdX", 0, EV(SENT_OK), 0,
-	  "rsdX", 0, -1, 0, -1, FX(QUEUED_END) },
+	  "rsdX", 0, -1, 0, -1, 0 },
 	{ "50 lost before ack", W, "B+s", "prsXB", 0, EV(CONN_LOST), 0,
-	  "rsdXB", 0, -1, -1, 0, FX(PENDING_DEC) | FX(FLIGHT_SUB) | FX(ACK_WAIT_END) |
-	  NOT_DONE_END },
+	  "rsdXB", 0, -1, -1, 0, FX(PENDING_DEC) | FX(FLIGHT_SUB) },
 	{ "51 lost before barrier", W, "A+s", "rskX", 0, EV(CONN_LOST), 0,
-	  "rsdX", 0, 0, -1, 0, FX(FLIGHT_SUB) | NOT_DONE_END },
+	  "rsdX", 0, 0, -1, 0, FX(FLIGHT_SUB) },
 	{ "51 acked, not sent", W, "C+wx", "rkXC", 0,
-	  EV(CONN_LOST), 0, "rdXC", 0, 0, -1, 0, NOT_DONE_END },
+	  EV(CONN_LOST), 0, "rdXC", 0, 0, -1, 0, 0 },
 	{ "51 refused", W, "C+sn", "rsXC", 0, EV(CONN_LOST), 0,
-	  "rsdXC", 0, 0, -1, 0, FX(FLIGHT_SUB) | NOT_DONE_END },
+	  "rsdXC", 0, 0, -1, 0, FX(FLIGHT_SUB) },
 	{ "52 read", R, "R+s", "prs", 0, EV(CONN_LOST), 0,
-	  "rsd", 0, -1, 0, 0, FX(PENDING_DEC) | FX(FLIGHT_SUB) | FX(ACK_WAIT_END) |
-	  FX(REMOTE_READ_DEL) | NOT_DONE_END },
+	  "rsd", 0, -1, 0, 0, FX(PENDING_DEC) | FX(FLIGHT_SUB) },
 	{ "53 suspended, A", W, "A+s", "rskX", 0, EV(CONN_LOST_SUSPENDED), 0,
-	  "rsdX", 0, 0, -1, 0, FX(FLIGHT_SUB) | NOT_DONE_END },
+	  "rsdX", 0, 0, -1, 0, FX(FLIGHT_SUB) },
 	{ "53 suspended, A unsent", W, "A+x", "prX", 0, EV(CONN_LOST_SUSPENDED), 0,
-	  "rdX", 0, -1, -1, 0, FX(PENDING_DEC) | NOT_DONE_END },
+	  "rdX", 0, -1, -1, 0, FX(PENDING_DEC) },
 	{ "53 suspended, read", R, "R+x", "pr", 0, EV(CONN_LOST_SUSPENDED), 0,
-	  "rd", 0, -1, 0, 0, FX(PENDING_DEC) | FX(REMOTE_READ_DEL) | NOT_DONE_END },
+	  "rd", 0, -1, 0, 0, FX(PENDING_DEC) },
 	{ "54 freeze", W, "C+s", "prsXC", 0, EV(CONN_LOST_SUSPENDED), 0,
-	  "prsXC", SU, 1, 0, 0, FX(FLIGHT_SUB) | FX(ACK_WAIT_END) },
+	  "prsXC", SU, 1, 0, 0, FX(FLIGHT_SUB) },
 	{ "54 freeze unsent", W, "B+x", "prXB", 0, EV(CONN_LOST_SUSPENDED), 0,
 	  "prXB", SU, 1, 0, 0, 0 },
 	{ "54 again", W, "B+xz", "prXB", SU, EV(CONN_LOST_SUSPENDED), 0,
@@ -296,9 +292,9 @@ static const struct row loss_rows[] = {
 	{ "55 refused", W, "C+sn", "rsXC", 0, EV(CONN_LOST_SUSPENDED), 0,
 	  "rsXC", 0, 0, 0, 0, FX(FLIGHT_SUB) },
 	{ "56 cancel frozen", W, "C+sz", "prsXC", SU, EV(SUSPEND_CANCEL), 0,
-	  "rsdXC", SU, -1, -1, 0, FX(PENDING_DEC) | NOT_DONE_END },
+	  "rsdXC", SU, -1, -1, 0, FX(PENDING_DEC) },
 	{ "56 cancel acked", W, "C+swz", "rskXC", 0, EV(SUSPEND_CANCEL), 0,
-	  "rsdXC", 0, 0, -1, 0, NOT_DONE_END },
+	  "rsdXC", 0, 0, -1, 0, 0 },
 	{ "57 done", W, "A+sb", "rskdX", 0, EV(SUSPEND_CANCEL), 0,
 	  "rskdX", 0, 0, 0, 0, 0 },
 	{ "57 no net bits", W, "", "", 0, EV(SUSPEND_CANCEL), 0, "", 0, 0, 0, 0, 0 },
@@ -307,7 +303,7 @@ static const struct row loss_rows[] = {
 	{ "58 not held", W, "C+s", "prsXC", 0, EV(COMPLETION_RESUME), 0,
 	  "prsXC", 0, 0, 0, 0, 0 },
 	{ "59 resend acked", W, "C+swz", "rskXC", 0, EV(RESEND), 0,
-	  "rskdXC", 0, 0, -1, 0, NOT_DONE_END },
+	  "rskdXC", 0, 0, -1, 0, 0 },
 	{ "60 resend", W, "C+sz", "prsXC", SU, EV(RESEND), 0,
 	  "pqrXC", SU, 1, 0, 1, FX(QUEUED_BEGIN) | FX(WAKE_SENDER) },
 	{ "60 resend unsent", W, "B+xz", "prXB", SU, EV(RESEND), 0,
@@ -316,16 +312,16 @@ static const struct row loss_rows[] = {
 	  "pqrXC", SU, 0, 0, 0, FX(WAKE_SENDER) },
 	{ "60 not even ready", W, "Cxz", "pXC", SU, EV(RESEND), 0,
 	  "pqrXC", SU, 1, 0, 1,
-	  FX(QUEUED_BEGIN) | FX(WAKE_SENDER) | FX(NOT_DONE_BEGIN) },
+	  FX(QUEUED_BEGIN) | FX(WAKE_SENDER) },
 	{ "60 still queued, acked", W, "C+zy", "pqrXC", SU, EV(WRITE_ACK), 0,
 	  "qrkXC", SU, -1, 0, 0, FX(PENDING_DEC) | FX(ACKED) },
 	{ "60 not lost", W, "C+s", "prsXC", 0, EV(RESEND), 0,
 	  "prsXC", 0, 0, 0, 0, 0 },
 	{ "60 resend, sent", W, "C+xzy", "pqrXC", SU,
 	  EV(SENT_OK), 0, "prsXC", SU, -1, 0, -1,
-	  FX(FLIGHT_ADD) | FX(QUEUED_END) | FX(ACK_WAIT_BEGIN) },
+	  FX(FLIGHT_ADD) },
 	{ "61 resend refused", W, "C+snz", "rsXC", 0,
-	  EV(RESEND), 0, "rsdXC", 0, 0, -1, 0, NOT_DONE_END },
+	  EV(RESEND), 0, "rsdXC", 0, 0, -1, 0, 0 },
 	{ "ack while frozen", W, "C+sz", "prsXC", SU, EV(WRITE_ACK), 0,
 	  "prsXC", SU, 0, 0, 0, FX(PROTOCOL_ERROR) },
 	{ "barrier-ack while frozen", W, "C+sz", "prsXC", SU,
@@ -355,19 +351,19 @@ static void request_row_test(struct kunit *test)
 	u32 fx;
 
 	drbd_request_init(&req, row->kind == W ? DRBD_REQ_WRITE : 0, 4096);
-	drbd_request_log(&req, false, false);
+	drbd_request_mark_logged(&req, false, false);
 	for (letter = row->path; *letter; letter++) {
 		fx = drbd_request_event(&req, request_path_event(*letter), PEER, false);
 		KUNIT_ASSERT_EQ(test, fx & (FX(MISUSE) | FX(PROTOCOL_ERROR)), 0);
 	}
-	KUNIT_ASSERT_EQ(test, req.leg[PEER] & ~DRBD_LEG_LOST, leg_bits(row->before));
+	KUNIT_ASSERT_EQ(test, req.net[PEER] & ~DRBD_REQ_NET_LOST, leg_bits(row->before));
 	KUNIT_ASSERT_EQ(test, req.state & STATE_BITS, row->state);
 	c = req.completion_refs;
 	d = req.done_refs;
 	l = req.log_refs;
 
 	fx = drbd_request_event(&req, row->event, PEER, row->hold);
-	KUNIT_EXPECT_EQ(test, req.leg[PEER] & ~DRBD_LEG_LOST, leg_bits(row->after));
+	KUNIT_EXPECT_EQ(test, req.net[PEER] & ~DRBD_REQ_NET_LOST, leg_bits(row->after));
 	KUNIT_EXPECT_EQ(test, req.state & STATE_BITS, row->state_after);
 	KUNIT_EXPECT_EQ(test, req.completion_refs - c, row->dc);
 	KUNIT_EXPECT_EQ(test, req.done_refs - d, row->dd);
@@ -387,8 +383,8 @@ static void request_late_test(struct kunit *test)
 		enum drbd_request_event end;
 		u32 fx;
 	} ends[] = {
-		{ EV(LOCAL_OK), FX(LOCAL_DEL) | FX(LOCAL_LATE) | FX(DONE) },
-		{ EV(LOCAL_WRITE_ERROR), FX(LOCAL_DEL) | FX(LOCAL_LATE) | FX(DONE) },
+		{ EV(LOCAL_OK), FX(LOCAL_LATE) | FX(DONE) },
+		{ EV(LOCAL_WRITE_ERROR), FX(LOCAL_LATE) | FX(DONE) },
 	};
 	int i;
 
@@ -397,7 +393,7 @@ static void request_late_test(struct kunit *test)
 		struct drbd_request req;
 
 		drbd_request_init(&req, DRBD_REQ_WRITE | DRBD_REQ_IN_AL, 4096);
-		drbd_request_log(&req, false, false);
+		drbd_request_mark_logged(&req, false, false);
 		ev(&req, EV(LOCAL_SUBMIT));
 		ev(&req, EV(SUBMITTED));
 		KUNIT_EXPECT_EQ(test, ev(&req, EV(LOCAL_ABORT)), FX(COMPLETE));
@@ -420,7 +416,7 @@ static void request_hold_test(struct kunit *test)
 	int other = PEER + 1;
 
 	drbd_request_init(&req, DRBD_REQ_WRITE, 4096);
-	drbd_request_log(&req, false, false);
+	drbd_request_mark_logged(&req, false, false);
 	ev(&req, EV(NET_WRITE_C));
 	drbd_request_event(&req, EV(NET_WRITE_C), other, false);
 	ev(&req, EV(READY));
@@ -448,7 +444,7 @@ static void request_hold_test(struct kunit *test)
 
 	/* confirmation without a resume, and a write held for another reason */
 	drbd_request_init(&req, DRBD_REQ_WRITE, 4096);
-	drbd_request_log(&req, false, false);
+	drbd_request_mark_logged(&req, false, false);
 	ev(&req, EV(NET_WRITE_C));
 	ev(&req, EV(READY));
 	ev(&req, EV(SUBMITTED));
@@ -468,7 +464,7 @@ static void request_hold_test(struct kunit *test)
 static void sent_c(struct drbd_request *req)
 {
 	drbd_request_init(req, DRBD_REQ_WRITE, 4096);
-	drbd_request_log(req, false, false);
+	drbd_request_mark_logged(req, false, false);
 	ev(req, EV(NET_WRITE_C));
 	ev(req, EV(READY));
 	ev(req, EV(LOCAL_SUBMIT));
@@ -479,7 +475,7 @@ static void sent_c(struct drbd_request *req)
 /* Two Primaries, the peer decides that its own write is the later one. */
 static void request_rival_test(struct kunit *test)
 {
-	const u32 acked = FX(PENDING_DEC) | FX(ACK_WAIT_END) | FX(ACKED);
+	const u32 acked = FX(PENDING_DEC) | FX(ACKED);
 	struct drbd_request_verdict verdict = {};
 	static const s8 slot_node[] = { PEER };
 	struct drbd_request_bitmap plan;
@@ -490,11 +486,11 @@ static void request_rival_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, ev(&req, EV(RETRY_WRITE)), acked);
 	KUNIT_EXPECT_EQ(test, ev(&req, EV(RETRY_WRITE)), FX(PROTOCOL_ERROR));
 	KUNIT_EXPECT_EQ(test, ev(&req, EV(LOCAL_OK)),
-			FX(LOCAL_DEL) | FX(LOCAL_COUNT) | FX(COMPLETE));
+			FX(LOCAL_COUNT) | FX(COMPLETE));
 	drbd_request_complete(&req, &verdict);
 	KUNIT_EXPECT_EQ(test, verdict.outcome, DRBD_REQ_RESTART);
 	KUNIT_EXPECT_EQ(test, ev(&req, EV(BARRIER_ACK)),
-			FX(FLIGHT_SUB) | NOT_DONE_END | FX(DONE));
+			FX(FLIGHT_SUB) | FX(DONE));
 	drbd_request_bitmap_plan(&req, DRBD_D_UP_TO_DATE, slot_node, 1, &plan);
 	KUNIT_EXPECT_EQ(test, plan.set | plan.clear, 0);
 
@@ -517,7 +513,7 @@ static void request_rival_test(struct kunit *test)
 
 	/* only writes in protocol C get such answers */
 	drbd_request_init(&req, DRBD_REQ_WRITE, 4096);
-	drbd_request_log(&req, false, false);
+	drbd_request_mark_logged(&req, false, false);
 	ev(&req, EV(NET_WRITE_B));
 	ev(&req, EV(READY));
 	KUNIT_EXPECT_EQ(test, ev(&req, EV(RETRY_WRITE)), FX(PROTOCOL_ERROR));
@@ -533,7 +529,7 @@ static void request_receive_test(struct kunit *test)
 	struct drbd_request req;
 
 	drbd_request_init(&req, 0, 4096);
-	drbd_request_log(&req, false, false);
+	drbd_request_mark_logged(&req, false, false);
 	KUNIT_EXPECT_FALSE(test, drbd_request_receive(&req, 1, true));
 	drbd_request_event(&req, DRBD_REQ_EV_NET_READ, 1, false);
 	drbd_request_event(&req, DRBD_REQ_EV_READY, 1, false);
@@ -566,7 +562,7 @@ static void request_misuse_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, ev(&req, EV(POSTPONE)), FX(MISUSE));
 
 	drbd_request_init(&req, DRBD_REQ_WRITE, 4096);
-	drbd_request_log(&req, false, false);
+	drbd_request_mark_logged(&req, false, false);
 	KUNIT_EXPECT_EQ(test, ev(&req, EV(POSTPONE)), FX(MISUSE));
 }
 

@@ -11,7 +11,7 @@
 #include <kunit/test.h>
 #include <linux/prandom.h>
 
-#include "../core/request.h"
+#include "../io/request_rules.h"
 
 #define EV(x)		DRBD_REQ_EV_##x
 #define FX(x)		DRBD_REQ_FX_##x
@@ -299,7 +299,7 @@ static void begin(struct world *w)
 	older = e->write ? older_write(w, e) : NULL;
 	drbd_request_init(&e->req, (e->write ? DRBD_REQ_WRITE : 0) |
 			  (rnd(w, 4) ? 0 : DRBD_REQ_BATCH), 4096 * (1 + rnd(w, 4)));
-	drbd_request_log(&e->req, older && !older->settled, older && !older->unlogged);
+	drbd_request_mark_logged(&e->req, older && !older->settled, older && !older->unlogged);
 	if (e->write) {
 		for (p = 0; p < PEERS; p++)
 			assign(w, e, p, w->up[p] ? rnd(w, 5) : NONE);
@@ -588,7 +588,7 @@ static void request_hostile_test(struct kunit *test)
 
 		prandom_seed_state(&state, seed);
 		drbd_request_init(&req, seed & 1 ? DRBD_REQ_WRITE : 0, 4096);
-		drbd_request_log(&req, false, false);
+		drbd_request_mark_logged(&req, false, false);
 		for (i = 0; i < 200; i++) {
 			u32 event = prandom_u32_state(&state) % (EV(OLDER_UNLOGGED) + 1);
 			u32 fx = drbd_request_event(&req, event,

@@ -5,7 +5,7 @@
 #ifndef DRBD_TESTS_REQUEST_PATHS_H
 #define DRBD_TESTS_REQUEST_PATHS_H
 
-#include "../core/request.h"
+#include "../state/io_types.h"
 
 /* What a leg gets; then what the sender, the peer and the connection do. */
 static inline enum drbd_request_event request_path_event(char letter)

@@ -5,7 +5,7 @@
 
 #include <kunit/test.h>
 
-#include "../core/request_wait.h"
+#include "../io/request_rules.h"
 #include "request_paths.h"
 
 /*

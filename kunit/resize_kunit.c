@@ -6,7 +6,7 @@
 #include <kunit/test.h>
 #include <linux/prandom.h>
 
-#include "../core/resize.h"
+#include "../meta/size_rules.h"
 
 struct layout_row {
 	const char *name;
@@ -61,7 +61,7 @@ static const struct check_row check_rows[] = {
 	{ "resync", HERE(.size = 3001), { UP(124, 0), IN(SYNC_SOURCE) }, 130 },
 	{ "paused resync", HERE(), { IN(PAUSED_SYNC_S), UP(124, 0) }, 130 },
 	{ "verify", HERE(), { IN(VERIFY_S), UP(124, 0) }, 130 },
-	{ "old peer, nobody Primary", HERE(), { UP(101, 0), DOWN(0) }, 131 },
+	{ "old peer, no node Primary", HERE(), { UP(101, 0), DOWN(0) }, 131 },
 	{ "old peer, Primary", HERE(), { UP(101, 1), DOWN(0) }, 0 },
 	{ "old peer, Primary here", HERE(.primary = 1), { UP(101, 0), DOWN(0) }, 0 },
 	{ "old peer, Primary here, Inconsistent",
@@ -103,14 +103,14 @@ static void resize_check_test(struct kunit *test)
 
 static void resize_neighbours_test(struct kunit *test)
 {
-	KUNIT_EXPECT_EQ(test, drbd_grow_neighbours(0, 3), 0);
-	KUNIT_EXPECT_EQ(test, drbd_grow_neighbours(0x7, 3), 0x4);
-	KUNIT_EXPECT_EQ(test, drbd_grow_neighbours(0xf0, 3), 0x10);
-	KUNIT_EXPECT_EQ(test, drbd_grow_neighbours(0xf7, 3), 0x14);
+	KUNIT_EXPECT_EQ(test, drbd_grow_neighbors(0, 3), 0);
+	KUNIT_EXPECT_EQ(test, drbd_grow_neighbors(0x7, 3), 0x4);
+	KUNIT_EXPECT_EQ(test, drbd_grow_neighbors(0xf0, 3), 0x10);
+	KUNIT_EXPECT_EQ(test, drbd_grow_neighbors(0xf7, 3), 0x14);
 	/* the local bit is ignored */
-	KUNIT_EXPECT_EQ(test, drbd_grow_neighbours(0x1b, 3), 0x12);
-	KUNIT_EXPECT_EQ(test, drbd_grow_neighbours(0x80000000, 0), 0x80000000);
-	KUNIT_EXPECT_EQ(test, drbd_grow_neighbours(0x80000001, 31), 0x1);
+	KUNIT_EXPECT_EQ(test, drbd_grow_neighbors(0x1b, 3), 0x12);
+	KUNIT_EXPECT_EQ(test, drbd_grow_neighbors(0x80000000, 0), 0x80000000);
+	KUNIT_EXPECT_EQ(test, drbd_grow_neighbors(0x80000001, 31), 0x1);
 }
 
 /* The neighbor relation is symmetric and links all nodes. */
@@ -130,12 +130,12 @@ static void resize_chain_test(struct kunit *test)
 
 			if (!(nodes & BIT(i)))
 				continue;
-			mask = drbd_grow_neighbours(nodes, i);
+			mask = drbd_grow_neighbors(nodes, i);
 			KUNIT_EXPECT_FALSE(test, mask & ~(u64)nodes || mask & BIT(i));
 			links += hweight64(mask);
 			for (j = 0; j < DRBD_NODES; j++) {
 				if (mask & BIT(j))
-					KUNIT_EXPECT_TRUE(test, drbd_grow_neighbours(nodes, j) &
+					KUNIT_EXPECT_TRUE(test, drbd_grow_neighbors(nodes, j) &
 							  BIT(i));
 			}
 		}

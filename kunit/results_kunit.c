@@ -6,7 +6,7 @@
 #include <kunit/test.h>
 #include <linux/errno.h>
 
-#include "../core/results.h"
+#include "../state/option_rules.h"
 
 struct result_row {
 	u16 result;

@@ -8,9 +8,10 @@
 #include <linux/prandom.h>
 #include <linux/string.h>
 
-#include "../core/resync_ctrl.h"
+#include "../resync/rate_rules.h"
+#include "../state/resync_types.h"
 
-#define TURN_NS DRBD_RESYNC_TURN_NS
+#define TURN_NS DRBD_RESYNC_TICK_NS
 
 struct turn_row {
 	u32 answered;
@@ -93,7 +94,7 @@ static void ctrl_plan_test(struct kunit *test)
 		};
 		struct drbd_resync_step step;
 
-		drbd_resync_plan_turn(plan, &options, &input, &step);
+		drbd_resync_plan_tick(plan, &options, &input, &step);
 		KUNIT_EXPECT_EQ(test, step.answered, turn->step.answered);
 		KUNIT_EXPECT_EQ(test, step.want, turn->step.want);
 		KUNIT_EXPECT_EQ(test, step.correction, turn->step.correction);
@@ -101,7 +102,7 @@ static void ctrl_plan_test(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, step.now, turn->step.now);
 		KUNIT_EXPECT_EQ(test, step.request, turn->step.request);
 		KUNIT_EXPECT_EQ(test, plan->total, turn->total);
-		drbd_resync_number(plan + 1, &options, &input, &limits, &budget);
+		drbd_resync_tick_budget(plan + 1, &options, &input, &limits, &budget);
 		KUNIT_EXPECT_EQ(test, budget.blocks4k, turn->blocks4k);
 		KUNIT_EXPECT_EQ(test, budget.rate, turn->blocks4k * 40);
 		KUNIT_EXPECT_EQ(test, budget.blocks, turn->blocks4k);
@@ -175,14 +176,14 @@ static void ctrl_no_plan_test(struct kunit *test)
 
 	KUNIT_ASSERT_NOT_NULL(test, plan);
 	drbd_resync_plan_reset(plan, 0);
-	drbd_resync_number(plan, &options, &input, &limits, &budget);
+	drbd_resync_tick_budget(plan, &options, &input, &limits, &budget);
 	KUNIT_EXPECT_EQ(test, budget.blocks4k, 6);
 	options.resync_rate = 10240;
-	drbd_resync_number(plan, &options, &input, &limits, &budget);
+	drbd_resync_tick_budget(plan, &options, &input, &limits, &budget);
 	KUNIT_EXPECT_EQ(test, budget.blocks4k, 256);
 	KUNIT_EXPECT_EQ(test, budget.rate, 10240);
 	input.in_flight = 16000;
-	drbd_resync_number(plan, &options, &input, &limits, &budget);
+	drbd_resync_tick_budget(plan, &options, &input, &limits, &budget);
 	KUNIT_EXPECT_EQ(test, budget.blocks4k, 48);
 }
 
@@ -220,7 +221,7 @@ static void ctrl_limits_test(struct kunit *test)
 			input.in_flight = i % 2 ? 0 : U32_MAX;
 			input.elapsed = 0;
 		}
-		drbd_resync_plan_turn(plan, &options, &input, &step);
+		drbd_resync_plan_tick(plan, &options, &input, &step);
 		if (options.c_max_rate)
 			KUNIT_ASSERT_LE(test, step.request, options.c_max_rate / 5);
 		KUNIT_ASSERT_LE(test, step.request, S32_MAX);
@@ -270,7 +271,7 @@ static void ctrl_converge_test(struct kunit *test)
 		input.answered = min(in_flight, row->capacity);
 		in_flight -= input.answered;
 		input.in_flight = in_flight;
-		drbd_resync_plan_turn(plan, &options, &input, &step);
+		drbd_resync_plan_tick(plan, &options, &input, &step);
 		in_flight += step.request;
 		if (i < 1000)
 			continue;
@@ -283,19 +284,19 @@ static void ctrl_converge_test(struct kunit *test)
 
 static void ctrl_next_turn_test(struct kunit *test)
 {
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_turn(25, 0, 0, false), 25);
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_turn(25, 0, 100, false), 25);
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_turn(25, 40, 100, false), 10);
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_turn(25, 40, 100, true), 25);
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_turn(25, 100, 100, false), 25);
+	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(25, 0, 0, false), 25);
+	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(25, 0, 100, false), 25);
+	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(25, 40, 100, false), 10);
+	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(25, 40, 100, true), 25);
+	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(25, 100, 100, false), 25);
 	/* merging may exceed the budget */
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_turn(25, 130, 100, false), 25);
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_turn(100, U32_MAX - 1, U32_MAX, false), 99);
+	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(25, 130, 100, false), 25);
+	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(100, U32_MAX - 1, U32_MAX, false), 99);
 }
 
 struct early_row {
 	const char *name;
-	struct drbd_resync_early early;
+	struct drbd_resync_early_input early;
 	int ticks;
 };
 
@@ -336,7 +337,7 @@ static void ctrl_early_test(struct kunit *test)
 {
 	const struct early_row *row = test->param_value;
 
-	KUNIT_EXPECT_EQ(test, drbd_resync_early_turn(&row->early), row->ticks);
+	KUNIT_EXPECT_EQ(test, drbd_resync_early_tick(&row->early), row->ticks);
 }
 
 struct throttle_row {

@@ -6,7 +6,7 @@
 #include <kunit/test.h>
 #include <linux/string.h>
 
-#include "../core/resync_finish.h"
+#include "../resync/resync_rules.h"
 
 #define D(x) DRBD_D_##x
 #define R(x) DRBD_R_##x
@@ -19,9 +19,9 @@ struct pass_row {
 };
 
 static const struct pass_row passes[] = {
-	{ "bits ahead", { true, false, false, true, 0, 5, 9 }, DRBD_PASS_GOES_ON, 9 },
-	{ "flush", { false, true, false, true, 0, 5, 9 }, DRBD_PASS_GOES_ON, 9 },
-	{ "requests", { false, false, true, true, 0, 5, 9 }, DRBD_PASS_GOES_ON, 9 },
+	{ "bits ahead", { true, false, false, true, 0, 5, 9 }, DRBD_PASS_CONTINUE, 9 },
+	{ "flush", { false, true, false, true, 0, 5, 9 }, DRBD_PASS_CONTINUE, 9 },
+	{ "requests", { false, false, true, true, 0, 5, 9 }, DRBD_PASS_CONTINUE, 9 },
 	{ "all done", { false, false, false, true, 0, 0, 9 }, DRBD_PASS_FINISHED, 0 },
 	{ "bits behind", { false, false, false, true, 0, 8, 9 }, DRBD_PASS_AGAIN, 8 },
 	{ "failures", { false, false, false, true, 1, 8, 9 }, DRBD_PASS_FINISHED, 8 },
@@ -79,7 +79,7 @@ static void finish_flush_test(struct kunit *test)
 
 struct over_row {
 	const char *name;
-	struct drbd_resync_over over;
+	struct drbd_resync_finish_input over;
 	struct drbd_resync_result result;
 };
 
@@ -178,25 +178,34 @@ static void finish_others_test(struct kunit *test)
 
 static void finish_learn_test(struct kunit *test)
 {
-	KUNIT_EXPECT_EQ(test, drbd_resync_learn(R(SYNC_SOURCE), D(INCONSISTENT), R(ESTABLISHED),
-						false), DRBD_LEARN_FINISH);
-	KUNIT_EXPECT_EQ(test, drbd_resync_learn(R(PAUSED_SYNC_S), D(CONSISTENT), R(ESTABLISHED),
-						false), DRBD_LEARN_FINISH);
-	KUNIT_EXPECT_EQ(test, drbd_resync_learn(R(WF_BITMAP_S), D(INCONSISTENT), R(ESTABLISHED),
-						false), DRBD_LEARN_REMEMBER);
-	KUNIT_EXPECT_EQ(test, drbd_resync_learn(R(SYNC_SOURCE), D(INCONSISTENT), R(WF_BITMAP_T),
-						false), DRBD_LEARN_NOTHING);
-	KUNIT_EXPECT_EQ(test, drbd_resync_learn(R(SYNC_SOURCE), D(OUTDATED), R(ESTABLISHED),
-						false), DRBD_LEARN_NOTHING);
-	KUNIT_EXPECT_EQ(test, drbd_resync_learn(R(VERIFY_S), D(CONSISTENT), R(ESTABLISHED),
-						false), DRBD_LEARN_NOTHING);
+	KUNIT_EXPECT_EQ(test,
+			drbd_resync_target_reported(R(SYNC_SOURCE), D(INCONSISTENT), R(ESTABLISHED),
+						    false), DRBD_REPORT_FINISH);
+	KUNIT_EXPECT_EQ(test,
+			drbd_resync_target_reported(R(PAUSED_SYNC_S), D(CONSISTENT), R(ESTABLISHED),
+						    false), DRBD_REPORT_FINISH);
+	KUNIT_EXPECT_EQ(test,
+			drbd_resync_target_reported(R(WF_BITMAP_S), D(INCONSISTENT), R(ESTABLISHED),
+						    false), DRBD_REPORT_FINISH_LATER);
+	KUNIT_EXPECT_EQ(test,
+			drbd_resync_target_reported(R(SYNC_SOURCE), D(INCONSISTENT), R(WF_BITMAP_T),
+						    false), DRBD_REPORT_NONE);
+	KUNIT_EXPECT_EQ(test,
+			drbd_resync_target_reported(R(SYNC_SOURCE), D(OUTDATED), R(ESTABLISHED),
+						    false), DRBD_REPORT_NONE);
+	KUNIT_EXPECT_EQ(test,
+			drbd_resync_target_reported(R(VERIFY_S), D(CONSISTENT), R(ESTABLISHED),
+						    false), DRBD_REPORT_NONE);
 	/* finished before the source started, which still sees it UpToDate */
-	KUNIT_EXPECT_EQ(test, drbd_resync_learn(R(ESTABLISHED), D(UP_TO_DATE), R(ESTABLISHED),
-						true), DRBD_LEARN_OVER);
-	KUNIT_EXPECT_EQ(test, drbd_resync_learn(R(ESTABLISHED), D(UP_TO_DATE), R(ESTABLISHED),
-						false), DRBD_LEARN_NOTHING);
-	KUNIT_EXPECT_EQ(test, drbd_resync_learn(R(ESTABLISHED), D(UP_TO_DATE), R(SYNC_TARGET),
-						true), DRBD_LEARN_NOTHING);
+	KUNIT_EXPECT_EQ(test,
+			drbd_resync_target_reported(R(ESTABLISHED), D(UP_TO_DATE), R(ESTABLISHED),
+						    true), DRBD_REPORT_SKIP_START);
+	KUNIT_EXPECT_EQ(test,
+			drbd_resync_target_reported(R(ESTABLISHED), D(UP_TO_DATE), R(ESTABLISHED),
+						    false), DRBD_REPORT_NONE);
+	KUNIT_EXPECT_EQ(test,
+			drbd_resync_target_reported(R(ESTABLISHED), D(UP_TO_DATE), R(SYNC_TARGET),
+						    true), DRBD_REPORT_NONE);
 }
 
 static struct kunit_case finish_cases[] = {

@@ -7,8 +7,7 @@
 #include <linux/prandom.h>
 #include <linux/string.h>
 
-#include "../core/resync_flow.h"
-#include "../core/resync_request.h"
+#include "../resync/resync_rules.h"
 
 #define A(x) DRBD_RS_##x
 
@@ -18,7 +17,7 @@ struct target_row {
 	struct { enum drbd_rs_event event; int actions; } steps[6];
 };
 
-#define GOT_IT (A(ANSWERED) | A(SET_ALL) | A(TELL_TARGETS) | A(RELOCK))
+#define GOT_IT (A(DEC_PENDING) | A(SET_ALL) | A(FORWARD_OOS) | A(RELOCK))
 
 static const struct target_row targets[] = {
 	{ "data", { false, true, true, true, true }, {
@@ -36,29 +35,29 @@ static const struct target_row targets[] = {
 		{ A(GOT_DATA), -EPROTO }, { A(LOST), 0 } } },
 	{ "equal", { true, true, true, false, true }, {
 		{ A(START), A(READ) }, { A(READ_OK), A(LOCK) }, { A(FREE), A(SEND) },
-		{ A(GOT_SAME), A(ANSWERED) | A(CLEAR) | A(SAME) | A(PROGRESS) | A(RELEASE) },
+		{ A(GOT_SAME), A(DEC_PENDING) | A(CLEAR) | A(SAME) | A(PROGRESS) | A(RELEASE) },
 		{ A(GOT_SAME), -EPROTO } } },
 	{ "equal, but overwritten since", { true, true, true, false, true }, {
 		{ A(START), A(READ) }, { A(READ_OK), A(LOCK) }, { A(FREE), A(SEND) },
 		{ A(OVERWRITTEN), 0 },
-		{ A(GOT_SAME), A(ANSWERED) | A(UNSUCCESSFUL) | A(RELEASE) } } },
+		{ A(GOT_SAME), A(DEC_PENDING) | A(UNSUCCESSFUL) | A(RELEASE) } } },
 	{ "digest cannot be made", { true, true, true, false, true }, {
 		{ A(START), A(READ) }, { A(READ_FAILED), A(RELEASE) } } },
 	{ "source cannot read", { false, true, true, false, true }, {
 		{ A(START), A(LOCK) }, { A(FREE), A(SEND) },
-		{ A(GOT_NEG), A(ANSWERED) | A(FAILED) | A(RELEASE) } } },
+		{ A(GOT_NEG), A(DEC_PENDING) | A(FAILED) | A(RELEASE) } } },
 	{ "cancelled", { false, true, true, false, true }, {
 		{ A(START), A(LOCK) }, { A(FREE), A(SEND) },
-		{ A(GOT_CANCEL), A(ANSWERED) | A(UNSUCCESSFUL) | A(RELEASE) } } },
+		{ A(GOT_CANCEL), A(DEC_PENDING) | A(UNSUCCESSFUL) | A(RELEASE) } } },
 	{ "source is Ahead", { false, true, true, false, true }, {
 		{ A(START), A(LOCK) }, { A(FREE), A(SEND) },
-		{ A(GOT_AHEAD), A(ANSWERED) | A(UNSUCCESSFUL) | A(STOP) | A(RELEASE) } } },
+		{ A(GOT_AHEAD), A(DEC_PENDING) | A(UNSUCCESSFUL) | A(STOP) | A(RELEASE) } } },
 	{ "disk is gone", { false, false, true, false, true }, {
 		{ A(START), A(LOCK) }, { A(FREE), A(SEND) },
-		{ A(GOT_DATA), A(ANSWERED) | A(DRAIN) | A(SEND_NEG) | A(RELEASE) } } },
+		{ A(GOT_DATA), A(DEC_PENDING) | A(DRAIN) | A(SEND_NEG) | A(RELEASE) } } },
 	{ "disk is gone, zeroes", { false, false, true, false, true }, {
 		{ A(START), A(LOCK) }, { A(FREE), A(SEND) },
-		{ A(GOT_ZEROES), A(ANSWERED) | A(SEND_NEG) | A(RELEASE) } } },
+		{ A(GOT_ZEROES), A(DEC_PENDING) | A(SEND_NEG) | A(RELEASE) } } },
 	{ "old peer, hot extent", { false, true, false, true, true }, {
 		{ A(START), A(LOCK) }, { A(GOT_DATA), -EPROTO },
 		{ A(FREE), A(UNSUCCESSFUL) | A(RELEASE) } } },
@@ -71,7 +70,7 @@ static const struct target_row targets[] = {
 		{ A(START), A(LOCK) }, { A(LOST), A(RELEASE) } } },
 	{ "lost while it waits for the answer", { false, true, true, false, true }, {
 		{ A(START), A(LOCK) }, { A(FREE), A(SEND) },
-		{ A(LOST), A(ANSWERED) | A(RELEASE) }, { A(LOST), 0 } } },
+		{ A(LOST), A(DEC_PENDING) | A(RELEASE) }, { A(LOST), 0 } } },
 	{ "lost before it is written", { false, true, true, false, true }, {
 		{ A(START), A(LOCK) }, { A(FREE), A(SEND) },
 		{ A(GOT_DATA), GOT_IT | A(RECEIVE) }, { A(LOST), A(RELEASE) } } },
@@ -201,18 +200,18 @@ static void flow_source_end_test(struct kunit *test)
 	const struct drbd_rs_request sent = { DRBD_RS_SENT, true, true };
 	struct drbd_rs_request req = sent;
 
-	KUNIT_EXPECT_EQ(test, drbd_rs_source_event(&req, A(SENDING_OVER), NULL), 0);
+	KUNIT_EXPECT_EQ(test, drbd_rs_source_event(&req, A(SEND_DONE), NULL), 0);
 	KUNIT_EXPECT_EQ(test, drbd_rs_source_event(&req, A(GOT_ACK), NULL),
-			A(ANSWERED) | A(CLEAR) | A(RELEASE));
+			A(DEC_PENDING) | A(CLEAR) | A(RELEASE));
 	req = sent;
 	KUNIT_EXPECT_EQ(test, drbd_rs_source_event(&req, A(GOT_NEG), NULL),
-			A(ANSWERED) | A(FAILED));
+			A(DEC_PENDING) | A(FAILED));
 	KUNIT_EXPECT_EQ(test, drbd_rs_source_event(&req, A(GOT_ACK), NULL), -EPROTO);
 	KUNIT_EXPECT_EQ(test, drbd_rs_source_event(&req, A(LOST), NULL), 0);
-	KUNIT_EXPECT_EQ(test, drbd_rs_source_event(&req, A(SENDING_OVER), NULL), A(RELEASE));
+	KUNIT_EXPECT_EQ(test, drbd_rs_source_event(&req, A(SEND_DONE), NULL), A(RELEASE));
 	req = sent;
-	KUNIT_EXPECT_EQ(test, drbd_rs_source_event(&req, A(LOST), NULL), A(ANSWERED));
-	KUNIT_EXPECT_EQ(test, drbd_rs_source_event(&req, A(SENDING_OVER), NULL), A(RELEASE));
+	KUNIT_EXPECT_EQ(test, drbd_rs_source_event(&req, A(LOST), NULL), A(DEC_PENDING));
+	KUNIT_EXPECT_EQ(test, drbd_rs_source_event(&req, A(SEND_DONE), NULL), A(RELEASE));
 }
 
 static void flow_source_wait_test(struct kunit *test)
@@ -242,16 +241,6 @@ static void flow_check_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_rs_source_check(1, 4096, 8), -ERANGE);
 	KUNIT_EXPECT_EQ(test, drbd_rs_source_check(8, 512, 8), -ERANGE);
 	KUNIT_EXPECT_EQ(test, drbd_rs_source_check(U64_MAX, 512, 8), -ERANGE);
-}
-
-static void flow_csums_test(struct kunit *test)
-{
-	KUNIT_EXPECT_TRUE(test, drbd_resync_use_csums(89, true, false, false, false));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_use_csums(88, true, false, false, false));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_use_csums(122, false, false, true, true));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_use_csums(122, true, true, false, false));
-	KUNIT_EXPECT_TRUE(test, drbd_resync_use_csums(122, true, true, true, false));
-	KUNIT_EXPECT_TRUE(test, drbd_resync_use_csums(122, true, true, false, true));
 }
 
 static void flow_dagtag_test(struct kunit *test)
@@ -311,7 +300,7 @@ static void on_target(struct sim *sim, enum drbd_rs_event event)
 	int actions = drbd_rs_target_event(&sim->target, event, &target);
 
 	KUNIT_ASSERT_GE(sim->test, actions, 0);
-	sim->pending += !!(actions & A(SEND)) - !!(actions & A(ANSWERED));
+	sim->pending += !!(actions & A(SEND)) - !!(actions & A(DEC_PENDING));
 	sim->failed |= !!(actions & A(FAILED));
 	if (actions & A(CLEAR)) {
 		KUNIT_ASSERT_TRUE(sim->test, sim->equal);
@@ -337,7 +326,7 @@ static void on_source(struct sim *sim, enum drbd_rs_event event)
 			      drbd_rs_source_event(&sim->source, event, &source);
 
 	KUNIT_ASSERT_GE(sim->test, actions, 0);
-	sim->unacked += !!(actions & (A(SEND) | A(SEND_ZEROES))) - !!(actions & A(ANSWERED));
+	sim->unacked += !!(actions & (A(SEND) | A(SEND_ZEROES))) - !!(actions & A(DEC_PENDING));
 	sim->failed |= !!(actions & A(FAILED));
 	if (actions & A(CLEAR)) {
 		KUNIT_ASSERT_TRUE(sim->test, sim->equal);
@@ -367,7 +356,7 @@ static void lose(struct sim *sim)
 	on_target(sim, A(LOST));
 	on_source(sim, A(LOST));
 	if (sim->source.state == DRBD_RS_SENT)
-		on_source(sim, A(SENDING_OVER));
+		on_source(sim, A(SEND_DONE));
 	if (sim->source.state == DRBD_RS_READING)
 		on_source(sim, A(READ_OK));
 	if (sim->target.state == DRBD_RS_WRITING) {
@@ -398,7 +387,7 @@ static void receive(struct sim *sim)
 	bool late = chance(sim, 50);
 
 	if (sim->source.state == DRBD_RS_SENT && !late)
-		on_source(sim, A(SENDING_OVER));
+		on_source(sim, A(SEND_DONE));
 	on_target(sim, sim->answer);
 	while (sim->target.state != DRBD_RS_DONE && sim->connected) {
 		bool ok = !chance(sim, 10);
@@ -420,7 +409,7 @@ static void receive(struct sim *sim)
 	}
 	on_source(sim, sim->answer);
 	if (late)
-		on_source(sim, A(SENDING_OVER));
+		on_source(sim, A(SEND_DONE));
 }
 
 static void flow_random_test(struct kunit *test)
@@ -470,7 +459,6 @@ static struct kunit_case flow_cases[] = {
 	KUNIT_CASE(flow_source_end_test),
 	KUNIT_CASE(flow_source_wait_test),
 	KUNIT_CASE(flow_check_test),
-	KUNIT_CASE(flow_csums_test),
 	KUNIT_CASE(flow_dagtag_test),
 	KUNIT_CASE(flow_random_test),
 	{}

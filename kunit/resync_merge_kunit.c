@@ -8,7 +8,7 @@
 #include <kunit/test.h>
 #include <linux/string.h>
 
-#include "../core/resync_merge.h"
+#include "../resync/resync_rules.h"
 
 #define MIB_SECTORS 2048
 
@@ -44,7 +44,7 @@ static void merge_walk_test(struct kunit *test)
 {
 	const struct walk_row *row = test->param_value;
 	enum drbd_merge_verdict verdict;
-	struct drbd_merge merge = { };
+	struct drbd_discard_merge merge = { };
 	char result[16] = "";
 	char name = '1';
 	u32 i;
@@ -62,11 +62,12 @@ static void merge_walk_test(struct kunit *test)
 		/* merged requests are adjacent, so a gap ends the range */
 		if (merge.nr && row->answers[i - 1] == '.')
 			from--;
-		verdict = drbd_merge_offer(&merge, (u64)(row->first + i) * MIB_SECTORS, 1 << 20,
-					   c == 'z' ? DRBD_MERGE_ZEROES :
-					   c == 'd' ? DRBD_MERGE_DATA : DRBD_MERGE_NONE,
-					   row->last && !row->answers[i + 1],
-					   (u64)row->granularity * MIB_SECTORS);
+		verdict = drbd_resync_merge_discard(&merge, (u64)(row->first + i) * MIB_SECTORS,
+						    1 << 20,
+						    c == 'z' ? DRBD_MERGE_ZEROES :
+						    c == 'd' ? DRBD_MERGE_DATA : DRBD_MERGE_NONE,
+						    row->last && !row->answers[i + 1],
+						    (u64)row->granularity * MIB_SECTORS);
 		if (verdict == DRBD_MERGE_SUBMIT || verdict == DRBD_MERGE_SUBMIT_ALL) {
 			KUNIT_EXPECT_EQ(test, merge.sector,
 					(u64)(row->first + from) * MIB_SECTORS);
@@ -75,7 +76,7 @@ static void merge_walk_test(struct kunit *test)
 				result[from + j] = name;
 			name++;
 		}
-		if (verdict != DRBD_MERGE_GO_ON)
+		if (verdict != DRBD_MERGE_CONTINUE)
 			merge.nr = 0;
 		if (verdict != DRBD_MERGE_SUBMIT)
 			i++;

@@ -6,7 +6,7 @@
 #include <kunit/test.h>
 #include <linux/prandom.h>
 
-#include "../core/resync_order.h"
+#include "../resync/rate_rules.h"
 
 #define TEST_DEVICES 8
 #define TEST_PEERS 2
@@ -72,7 +72,7 @@ static void order_pause_test(struct kunit *test)
 {
 	const struct pause_row *row = test->param_value;
 
-	KUNIT_EXPECT_EQ(test, drbd_pause_dependency_told(row->repl, row->disk, row->pause),
+	KUNIT_EXPECT_EQ(test, drbd_pause_dependency_flag(row->repl, row->disk, row->pause),
 			row->told);
 	KUNIT_EXPECT_EQ(test, drbd_pause_suspended(row->repl, row->disk, row->pause),
 			row->suspended);
@@ -146,7 +146,7 @@ static void order_check_test(struct kunit *test)
 	/* others form a loop, which must not hang */
 	table->devices[4].has_disk = true;
 	KUNIT_EXPECT_EQ(test, drbd_resync_after_check(devices, 8, 12, 13), -ELOOP);
-	KUNIT_EXPECT_TRUE(test, drbd_may_sync(devices, 8, 3));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_may_run(devices, 8, 3));
 }
 
 static void order_chain_test(struct kunit *test)
@@ -160,10 +160,10 @@ static void order_chain_test(struct kunit *test)
 	table->peers[0][0].repl = DRBD_R_SYNC_TARGET;
 	table->peers[1][0].repl = DRBD_R_SYNC_TARGET;
 	table->peers[1][1].repl = DRBD_R_OFF;
-	KUNIT_EXPECT_TRUE(test, drbd_may_sync(devices, 8, 1));
-	KUNIT_EXPECT_FALSE(test, drbd_may_sync(devices, 8, 0));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_may_run(devices, 8, 1));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_may_run(devices, 8, 0));
 	table->peers[2][1].repl = DRBD_R_VERIFY_S;
-	KUNIT_EXPECT_FALSE(test, drbd_may_sync(devices, 8, 1));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_may_run(devices, 8, 1));
 	/* both of 10, and the one of 11 that is connected */
 	KUNIT_EXPECT_EQ(test, drbd_resync_after_pause(devices, 8), 3);
 	KUNIT_EXPECT_EQ(test, table->peers[1][1].pause, 0);
@@ -184,9 +184,9 @@ static void order_chain_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_resync_after_resume(devices, 8), 2);
 	/* a chain ends where there is no disk */
 	table->peers[2][0].repl = DRBD_R_SYNC_SOURCE;
-	KUNIT_EXPECT_FALSE(test, drbd_may_sync(devices, 8, 0));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_may_run(devices, 8, 0));
 	devices[1].has_disk = false;
-	KUNIT_EXPECT_TRUE(test, drbd_may_sync(devices, 8, 0));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_may_run(devices, 8, 0));
 }
 
 /*

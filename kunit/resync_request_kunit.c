@@ -8,7 +8,8 @@
 #include <linux/prandom.h>
 #include <linux/string.h>
 
-#include "../core/resync_request.h"
+#include "../resync/rate_rules.h"
+#include "../state/resync_types.h"
 
 #define TEST_BITS 4096
 
@@ -88,7 +89,7 @@ static void request_granularity_test(struct kunit *test)
 struct ready_row {
 	const char *name;
 	struct drbd_resync_ready ready;
-	enum drbd_resync_ready_turn turn;
+	enum drbd_resync_tick_action turn;
 };
 
 static const struct ready_row readies[] = {
@@ -129,23 +130,26 @@ struct turn_row {
 	struct piece pieces[6];
 	enum drbd_resync_next end;
 	u64 cursor;
+	u32 max_size;
 };
 
 static const struct turn_row turns[] = {
 	{ "clean", { }, 12, 12, 0, 100, { }, DRBD_RESYNC_END, 4096 },
-	{ "no budget", { { 0, 9 } }, 12, 12, 0, 0, { }, DRBD_RESYNC_TURN_OVER, 0 },
+	{ "no budget", { { 0, 9 } }, 12, 12, 0, 0, { }, DRBD_RESYNC_TICK_DONE, 0 },
 	{ "one block", { { 7, 1 } }, 12, 12, 0, 100, { { 7, 1 } }, DRBD_RESYNC_END, 4096 },
 	{ "a run that starts odd", { { 7, 9 } }, 12, 12, 0, 100,
 	  { { 7, 1 }, { 8, 8 } }, DRBD_RESYNC_END, 4096 },
 	{ "1 MiB", { { 0, 600 } }, 12, 12, 0, 1000,
 	  { { 0, 256 }, { 256, 256 }, { 512, 88 } }, DRBD_RESYNC_END, 4096 },
+	{ "32 KiB protocol limit", { { 0, 20 } }, 12, 12, 0, 100,
+	  { { 0, 8 }, { 8, 8 }, { 16, 4 } }, DRBD_RESYNC_END, 4096, 32768 },
 	{ "budget rounded down", { { 0, 600 } }, 12, 12, 0, 90,
-	  { { 0, 64 } }, DRBD_RESYNC_TURN_OVER, 64 },
+	  { { 0, 64 } }, DRBD_RESYNC_TICK_DONE, 64 },
 	{ "budget rounded up", { { 0, 600 } }, 12, 12, 0, 100,
-	  { { 0, 128 } }, DRBD_RESYNC_TURN_OVER, 128 },
+	  { { 0, 128 } }, DRBD_RESYNC_TICK_DONE, 128 },
 	{ "budget left for another area", { { 0, 64 }, { 100, 30 } }, 12, 12, 0, 90,
 	  { { 0, 64 }, { 100, 4 }, { 104, 8 }, { 112, 16 } },
-	  DRBD_RESYNC_TURN_OVER, 128 },
+	  DRBD_RESYNC_TICK_DONE, 128 },
 	{ "coarse peer", { { 17, 1 }, { 40, 1 }, { 64, 1 } }, 12, 16, 0, 64,
 	  { { 16, 16 }, { 32, 16 }, { 64, 16 } }, DRBD_RESYNC_END, 4096 },
 	{ "coarse peer, grows", { { 0, 1 }, { 31, 1 } }, 12, 16, 0, 64,
@@ -155,9 +159,9 @@ static const struct turn_row turns[] = {
 	{ "thin", { { 0, 40 } }, 12, 12, 65536, 64,
 	  { { 0, 16 }, { 16, 16 }, { 32, 8 } }, DRBD_RESYNC_END, 4096 },
 	{ "thin, little left", { { 0, 40 } }, 12, 12, 65536, 40,
-	  { { 0, 16 }, { 16, 16 } }, DRBD_RESYNC_TURN_OVER, 32 },
+	  { { 0, 16 }, { 16, 16 } }, DRBD_RESYNC_TICK_DONE, 32 },
 	{ "thin, budget too small", { { 0, 40 } }, 12, 12, 65536, 2,
-	  { { 0, 16 } }, DRBD_RESYNC_TURN_OVER, 16 },
+	  { { 0, 16 } }, DRBD_RESYNC_TICK_DONE, 16 },
 };
 
 KUNIT_ARRAY_PARAM_DESC(turn, turns, name);
@@ -170,17 +174,18 @@ static void request_turn_test(struct kunit *test)
 		.next_bit = next_bit, .bitmap = bitmap, .own_shift = row->own_shift,
 		.peer_shift = row->peer_shift, .discard_granularity = row->granularity,
 		.capacity = (u64)TEST_BITS << (row->own_shift - 9),
+		.max_size = row->max_size ?: DRBD_RESYNC_MAX_SIZE,
 	};
-	struct drbd_resync_piece piece;
-	struct drbd_resync_turn turn;
+	struct drbd_resync_range piece;
+	struct drbd_resync_tick turn;
 	int i;
 
 	KUNIT_ASSERT_NOT_NULL(test, bitmap);
 	for (i = 0; i < ARRAY_SIZE(row->dirty); i++)
 		bitmap_set(bitmap, row->dirty[i].first, row->dirty[i].nr);
-	drbd_resync_turn_start(&turn, row->budget, &scan);
+	drbd_resync_tick_start(&turn, row->budget, &scan);
 	for (i = 0; i < ARRAY_SIZE(row->pieces) && row->pieces[i].blocks; i++) {
-		KUNIT_ASSERT_EQ(test, drbd_resync_next_piece(&scan, &turn, false, &piece),
+		KUNIT_ASSERT_EQ(test, drbd_resync_next_range(&scan, &turn, false, &piece),
 				DRBD_RESYNC_REQUEST);
 		KUNIT_EXPECT_EQ(test, piece.bit, row->pieces[i].bit);
 		KUNIT_EXPECT_EQ(test, piece.sector, piece.bit << (row->own_shift - 9));
@@ -188,7 +193,7 @@ static void request_turn_test(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, piece.thin,
 				row->granularity && piece.size == row->granularity);
 	}
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_piece(&scan, &turn, false, &piece), row->end);
+	KUNIT_EXPECT_EQ(test, drbd_resync_next_range(&scan, &turn, false, &piece), row->end);
 	KUNIT_EXPECT_EQ(test, scan.cursor, row->cursor);
 }
 
@@ -197,37 +202,37 @@ static void request_interrupted_test(struct kunit *test)
 	unsigned long *bitmap = kunit_kzalloc(test, TEST_BITS / 8, GFP_KERNEL);
 	struct drbd_resync_scan scan = {
 		.next_bit = next_bit, .bitmap = bitmap, .own_shift = 12, .peer_shift = 12,
-		.capacity = TEST_BITS * 8 - 5,
+		.capacity = TEST_BITS * 8 - 5, .max_size = DRBD_RESYNC_MAX_SIZE,
 	};
-	struct drbd_resync_piece piece;
-	struct drbd_resync_turn turn;
+	struct drbd_resync_range piece;
+	struct drbd_resync_tick turn;
 
 	KUNIT_ASSERT_NOT_NULL(test, bitmap);
 	bitmap_set(bitmap, 20, 1);
 	bitmap_set(bitmap, TEST_BITS - 2, 2);
-	drbd_resync_turn_start(&turn, 100, &scan);
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_piece(&scan, &turn, true, &piece),
-			DRBD_RESYNC_TURN_OVER);
+	drbd_resync_tick_start(&turn, 100, &scan);
+	KUNIT_EXPECT_EQ(test, drbd_resync_next_range(&scan, &turn, true, &piece),
+			DRBD_RESYNC_TICK_DONE);
 	KUNIT_EXPECT_EQ(test, scan.cursor, 20);
 	KUNIT_EXPECT_EQ(test, turn.requested, 0);
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_piece(&scan, &turn, false, &piece),
+	KUNIT_EXPECT_EQ(test, drbd_resync_next_range(&scan, &turn, false, &piece),
 			DRBD_RESYNC_REQUEST);
 	KUNIT_EXPECT_EQ(test, turn.requested, 1);
 	KUNIT_EXPECT_EQ(test, scan.cursor, 21);
 	/* the allocation failed */
-	drbd_resync_undo_piece(&scan, &turn, &piece);
+	drbd_resync_undo_range(&scan, &turn, &piece);
 	KUNIT_EXPECT_EQ(test, turn.requested, 0);
 	KUNIT_EXPECT_EQ(test, turn.left, 100);
 	KUNIT_EXPECT_EQ(test, scan.cursor, 20);
 	bitmap_clear(bitmap, 20, 1);
 	/* clipped at the end of the device */
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_piece(&scan, &turn, false, &piece),
+	KUNIT_EXPECT_EQ(test, drbd_resync_next_range(&scan, &turn, false, &piece),
 			DRBD_RESYNC_REQUEST);
 	KUNIT_EXPECT_EQ(test, piece.bit, TEST_BITS - 2);
 	KUNIT_EXPECT_EQ(test, piece.size, 2 * 4096 - 5 * 512);
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_piece(&scan, &turn, false, &piece),
+	KUNIT_EXPECT_EQ(test, drbd_resync_next_range(&scan, &turn, false, &piece),
 			DRBD_RESYNC_END);
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_piece(&scan, &turn, false, &piece),
+	KUNIT_EXPECT_EQ(test, drbd_resync_next_range(&scan, &turn, false, &piece),
 			DRBD_RESYNC_END);
 }
 
@@ -238,17 +243,17 @@ static void check_pass(struct kunit *test, struct rnd_state *rnd, unsigned long 
 		       struct drbd_resync_scan *scan)
 {
 	u32 k = 1U << (max(scan->own_shift, scan->peer_shift) - scan->own_shift);
-	struct drbd_resync_piece piece;
-	struct drbd_resync_turn turn;
-	enum drbd_resync_next next = DRBD_RESYNC_TURN_OVER;
+	struct drbd_resync_range piece;
+	struct drbd_resync_tick turn;
+	enum drbd_resync_next next = DRBD_RESYNC_TICK_DONE;
 	u64 behind = 0, blocks, bit;
 
 	scan->cursor = 0;
 	while (next != DRBD_RESYNC_END) {
 		u32 budget = 1 + prandom_u32_state(rnd) % 700;
 
-		drbd_resync_turn_start(&turn, budget, scan);
-		while ((next = drbd_resync_next_piece(scan, &turn, false, &piece)) ==
+		drbd_resync_tick_start(&turn, budget, scan);
+		while ((next = drbd_resync_next_range(scan, &turn, false, &piece)) ==
 		       DRBD_RESYNC_REQUEST) {
 			blocks = (piece.size + (1U << scan->own_shift) - 1) >> scan->own_shift;
 			KUNIT_ASSERT_GE(test, piece.bit, behind);
@@ -279,6 +284,7 @@ static void request_random_test(struct kunit *test)
 	for (i = 0; i < 300; i++) {
 		struct drbd_resync_scan scan = {
 			.next_bit = next_bit, .bitmap = dirty,
+			.max_size = DRBD_RESYNC_MAX_SIZE,
 			.own_shift = 12 + prandom_u32_state(&rnd) % 9,
 			.peer_shift = 12 + prandom_u32_state(&rnd) % 9,
 			.discard_granularity = prandom_u32_state(&rnd) % 2 ?

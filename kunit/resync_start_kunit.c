@@ -5,8 +5,9 @@
 
 #include <kunit/test.h>
 
-#include "../core/resync_order.h"
-#include "../core/resync_start.h"
+#include "../io/route_rules.h"
+#include "../resync/rate_rules.h"
+#include "../resync/resync_rules.h"
 
 #define R(x) DRBD_R_##x
 #define D(x) DRBD_D_##x
@@ -68,8 +69,8 @@ static void start_joins_test(struct kunit *test)
 	int i;
 
 	for (i = 0; i < ARRAY_SIZE(rows); i++)
-		KUNIT_EXPECT_EQ_MSG(test, drbd_resync_joins(rows[i].repl, rows[i].role,
-							    rows[i].disk), rows[i].joins,
+		KUNIT_EXPECT_EQ_MSG(test, drbd_resync_accept_bitmap(rows[i].repl, rows[i].role,
+								    rows[i].disk), rows[i].joins,
 				    "row %d", i);
 }
 
@@ -77,63 +78,55 @@ static void start_refuses_test(struct kunit *test)
 {
 	const enum drbd_node_role primary = DRBD_ROLE_PRIMARY, secondary = DRBD_ROLE_SECONDARY;
 
-	KUNIT_EXPECT_TRUE(test, drbd_resync_refuses(R(ESTABLISHED), primary, D(UP_TO_DATE)));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_refuses(R(ESTABLISHED), primary, D(OUTDATED)));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_refuses(R(WF_BITMAP_S), primary, D(UP_TO_DATE)));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_refuses(R(ESTABLISHED), secondary, D(UP_TO_DATE)));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_refuses(R(WF_BITMAP_T), secondary, D(OUTDATED)));
-	KUNIT_EXPECT_TRUE(test, drbd_resync_refuses(R(SYNC_TARGET), secondary, D(INCONSISTENT)));
-	KUNIT_EXPECT_TRUE(test, drbd_resync_refuses(R(PAUSED_SYNC_T), secondary, D(INCONSISTENT)));
-	KUNIT_EXPECT_TRUE(test, drbd_resync_refuses(R(VERIFY_T), secondary, D(CONSISTENT)));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_refuse_bitmap(R(ESTABLISHED), primary, D(UP_TO_DATE)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_refuse_bitmap(R(ESTABLISHED), primary, D(OUTDATED)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_refuse_bitmap(R(WF_BITMAP_S), primary, D(UP_TO_DATE)));
+	KUNIT_EXPECT_FALSE(test,
+			   drbd_resync_refuse_bitmap(R(ESTABLISHED), secondary, D(UP_TO_DATE)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_refuse_bitmap(R(WF_BITMAP_T), secondary, D(OUTDATED)));
+	KUNIT_EXPECT_TRUE(test,
+			  drbd_resync_refuse_bitmap(R(SYNC_TARGET), secondary, D(INCONSISTENT)));
+	KUNIT_EXPECT_TRUE(test,
+			  drbd_resync_refuse_bitmap(R(PAUSED_SYNC_T), secondary, D(INCONSISTENT)));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_refuse_bitmap(R(VERIFY_T), secondary, D(CONSISTENT)));
 }
 
 static void start_follows_test(struct kunit *test)
 {
-	KUNIT_EXPECT_TRUE(test, drbd_resync_follows(R(SYNC_SOURCE), R(WF_BITMAP_S)));
-	KUNIT_EXPECT_TRUE(test, drbd_resync_follows(R(SYNC_TARGET), R(WF_BITMAP_T)));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_follows(R(SYNC_SOURCE), R(OFF)));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_must_repeat(R(SYNC_SOURCE), R(WF_BITMAP_S)));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_must_repeat(R(SYNC_TARGET), R(WF_BITMAP_T)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_must_repeat(R(SYNC_SOURCE), R(OFF)));
 	/* Late duplicates */
-	KUNIT_EXPECT_FALSE(test, drbd_resync_follows(R(WF_BITMAP_S), R(WF_BITMAP_S)));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_follows(R(WF_BITMAP_T), R(WF_BITMAP_T)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_must_repeat(R(WF_BITMAP_S), R(WF_BITMAP_S)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_must_repeat(R(WF_BITMAP_T), R(WF_BITMAP_T)));
 	/* A request from a peer that has since given way */
-	KUNIT_EXPECT_FALSE(test, drbd_resync_follows(R(WF_BITMAP_T), R(WF_BITMAP_S)));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_follows(R(PAUSED_SYNC_T), R(WF_BITMAP_S)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_must_repeat(R(WF_BITMAP_T), R(WF_BITMAP_S)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_must_repeat(R(PAUSED_SYNC_T), R(WF_BITMAP_S)));
 }
 
 static void start_crossed_test(struct kunit *test)
 {
-	KUNIT_EXPECT_TRUE(test, drbd_resync_crossed(R(SYNC_SOURCE), R(PAUSED_SYNC_S)));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_crossed(R(SYNC_SOURCE), R(PAUSED_SYNC_T)));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_crossed(R(WF_BITMAP_S), R(SYNC_SOURCE)));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_both_are_source(R(SYNC_SOURCE), R(PAUSED_SYNC_S)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_both_are_source(R(SYNC_SOURCE), R(PAUSED_SYNC_T)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_both_are_source(R(WF_BITMAP_S), R(SYNC_SOURCE)));
 }
 
 /* Any node that a target fetches from must send it P_OUT_OF_SYNC. */
 static void serves_test(struct kunit *test)
 {
-	KUNIT_EXPECT_TRUE(test, drbd_resync_serves(R(SYNC_SOURCE), R(SYNC_TARGET)));
-	KUNIT_EXPECT_TRUE(test, drbd_resync_serves(R(PAUSED_SYNC_S), R(PAUSED_SYNC_T)));
-	KUNIT_EXPECT_TRUE(test, drbd_resync_serves(R(WF_BITMAP_S), R(ESTABLISHED)));
-	KUNIT_EXPECT_TRUE(test, drbd_resync_serves(R(ESTABLISHED), R(SYNC_TARGET)));
-	KUNIT_EXPECT_TRUE(test, drbd_resync_serves(R(ESTABLISHED), R(PAUSED_SYNC_T)));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_serves(R(ESTABLISHED), R(ESTABLISHED)));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_serves(R(OFF), R(SYNC_TARGET)));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_serves(R(SYNC_TARGET), R(SYNC_TARGET)));
-}
-
-static void start_helper_test(struct kunit *test)
-{
-	KUNIT_EXPECT_TRUE(test, drbd_resync_helper_agrees(true, 0));
-	KUNIT_EXPECT_TRUE(test, drbd_resync_helper_agrees(false, 0));
-	KUNIT_EXPECT_TRUE(test, drbd_resync_helper_agrees(false, 3));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_helper_agrees(true, 3));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_helper_agrees(false, 1));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_helper_agrees(true, 127));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_helper_agrees(true, -1));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_peer_is_target(R(SYNC_SOURCE), R(SYNC_TARGET)));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_peer_is_target(R(PAUSED_SYNC_S), R(PAUSED_SYNC_T)));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_peer_is_target(R(WF_BITMAP_S), R(ESTABLISHED)));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_peer_is_target(R(ESTABLISHED), R(SYNC_TARGET)));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_peer_is_target(R(ESTABLISHED), R(PAUSED_SYNC_T)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_peer_is_target(R(ESTABLISHED), R(ESTABLISHED)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_peer_is_target(R(OFF), R(SYNC_TARGET)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_peer_is_target(R(SYNC_TARGET), R(SYNC_TARGET)));
 }
 
 struct first_row {
 	const char *name;
-	struct drbd_resync_first first;
+	struct drbd_resync_start_input first;
 	enum drbd_repl repl;
 	u32 flags;
 };
@@ -201,7 +194,6 @@ static struct kunit_case start_cases[] = {
 	KUNIT_CASE(start_follows_test),
 	KUNIT_CASE(start_crossed_test),
 	KUNIT_CASE(serves_test),
-	KUNIT_CASE(start_helper_test),
 	KUNIT_CASE_PARAM(start_first_test, first_gen_params),
 	KUNIT_CASE(start_stable_test),
 	{}

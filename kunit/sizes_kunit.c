@@ -6,7 +6,7 @@
 #include <kunit/test.h>
 #include <linux/prandom.h>
 
-#include "../core/sizes.h"
+#include "../meta/size_rules.h"
 
 /*
  * Peers: K connected, with a maximum size; G gone, had a disk; N gone, never
@@ -92,7 +92,7 @@ static void sizes_agree_test(struct kunit *test)
 		.twopc_max = row->twopc_max,
 		.peers = peers,
 	};
-	struct drbd_size_answer answer;
+	struct drbd_size_result answer;
 
 	if (row->own_max == ~0ULL)
 		query.own_max = 0;
@@ -121,7 +121,7 @@ static void sizes_property_test(struct kunit *test)
 				     prandom_u32_state(&rnd) % 2000 : 0,
 			.peers = peers,
 		};
-		struct drbd_size_answer answer, more;
+		struct drbd_size_result answer, more;
 		bool gone = false;
 
 		for (i = 0; i < DRBD_NODES; i++) {
@@ -156,7 +156,7 @@ static void sizes_property_test(struct kunit *test)
 
 static void sizes_announce_test(struct kunit *test)
 {
-	struct drbd_size_here here = { .own_max = 3000 };
+	struct drbd_size_local here = { .own_max = 3000 };
 
 	KUNIT_EXPECT_EQ(test, drbd_size_to_announce(&here, 124), 3000);
 	here.smallest_attached = 2000;
@@ -179,9 +179,9 @@ static void sizes_limit_test(struct kunit *test)
 
 struct receive_row {
 	const char *name;
-	struct drbd_size_offer offer;
-	struct drbd_size_here here;
-	enum drbd_size_verdict verdict;
+	struct drbd_size_remote offer;
+	struct drbd_size_local here;
+	enum drbd_size_action verdict;
 	u64 size;
 	u64 user_size;
 };
@@ -259,12 +259,12 @@ static void sizes_receive_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, result.user_size, row->user_size);
 }
 
-static struct drbd_size_here random_node(struct rnd_state *rnd)
+static struct drbd_size_local random_node(struct rnd_state *rnd)
 {
 	u32 bits = prandom_u32_state(rnd);
 	u64 size = 1 + prandom_u32_state(rnd) % 4;
 
-	return (struct drbd_size_here) {
+	return (struct drbd_size_local) {
 		.current_size = size,
 		.own_max = bits & 3 ? size + prandom_u32_state(rnd) % 4 : 0,
 		.smallest_attached = bits & 4 ? size + prandom_u32_state(rnd) % 4 : 0,
@@ -283,13 +283,13 @@ static void sizes_handshakes_test(struct kunit *test)
 
 	prandom_seed_state(&rnd, 12);
 	for (run = 0; run < 5000; run++) {
-		struct drbd_size_here nodes[2] = { random_node(&rnd), random_node(&rnd) };
+		struct drbd_size_local nodes[2] = { random_node(&rnd), random_node(&rnd) };
 		struct drbd_size_received r[2];
 
 		for (round = 0; round < 4; round++) {
 			for (i = 0; i < 2; i++) {
-				const struct drbd_size_here *peer = &nodes[!i];
-				const struct drbd_size_offer offer = {
+				const struct drbd_size_local *peer = &nodes[!i];
+				const struct drbd_size_remote offer = {
 					.d_size = drbd_size_to_announce(peer, 124),
 					.c_size = peer->current_size,
 					.diskless = !peer->own_max,
@@ -299,7 +299,7 @@ static void sizes_handshakes_test(struct kunit *test)
 				drbd_size_receive(&offer, &nodes[i], &r[i]);
 			}
 			for (i = 0; i < 2; i++) {
-				struct drbd_size_here *node = &nodes[i];
+				struct drbd_size_local *node = &nodes[i];
 				u64 limit = drbd_size_to_announce(node, 124);
 
 				if (r[i].verdict != DRBD_SIZE_APPLY)

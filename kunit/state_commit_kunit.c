@@ -7,7 +7,7 @@
 
 #include <kunit/test.h>
 
-#include "../core/state_effects.h"
+#include "../state/change_rules.h"
 #include "state_rows.h"
 
 #define LIST_SIZE	DRBD_EFFECTS_MAX(1, ROWS_PEERS)
@@ -23,7 +23,7 @@ static struct rows_world *staged(struct kunit *test, unsigned int peers, const c
 	KUNIT_ASSERT_NOT_NULL(test, list.e);
 	rows_read(test, w, DRBD_NEW, request);
 	KUNIT_ASSERT_EQ(test, rows_change(w, flags, &why), DRBD_SS_SUCCESS);
-	drbd_state_stage(&w->s, flags, &list);
+	drbd_state_immediate_effects(&w->s, flags, &list);
 	return w;
 }
 
@@ -37,68 +37,68 @@ struct uuid_row {
 
 /* Which changes require a new current UUID */
 static const struct uuid_row uuid_rows[] = {
-	{ "a: promote", "", "role=Pri", 0, true },
-	{ "a: is Primary", "role=Pri", "p0.rs_susp_user=1", 0, false },
-	{ "b: lost", "role=Pri", "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, true },
-	{ "b: lost as Secondary", "", "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, false },
-	{ "b: outdated", "role=Pri", "p0.pdsk=Outdated", 0, true },
-	{ "b: peer detaches", "role=Pri", "p0.pdsk=Detaching", 0, true },
-	{ "b: Inconsistent peer lost its disk", "role=Pri p0.pdsk=Inconsistent",
+	{ "promote", "", "role=Pri", 0, true },
+	{ "is Primary", "role=Pri", "p0.rs_susp_user=1", 0, false },
+	{ "lost", "role=Pri", "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, true },
+	{ "lost as Secondary", "", "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, false },
+	{ "outdated", "role=Pri", "p0.pdsk=Outdated", 0, true },
+	{ "peer detaches", "role=Pri", "p0.pdsk=Detaching", 0, true },
+	{ "Inconsistent peer lost its disk", "role=Pri p0.pdsk=Inconsistent",
 	  "p0.pdsk=Failed", 0, true },
-	{ "b: Consistent peer lost", "role=Pri p0.pdsk=Consistent",
+	{ "Consistent peer lost", "role=Pri p0.pdsk=Consistent",
 	  "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, true },
-	{ "b: Outdated peer lost", "role=Pri p0.pdsk=Outdated", "c0.cs=Timeout p0.repl=Off",
+	{ "Outdated peer lost", "role=Pri p0.pdsk=Outdated", "c0.cs=Timeout p0.repl=Off",
 	  DRBD_CHG_HARD, false },
-	{ "b: Diskless peer lost", "role=Pri p0.pdsk=Diskless", "c0.cs=Timeout p0.repl=Off",
+	{ "Diskless peer lost", "role=Pri p0.pdsk=Diskless", "c0.cs=Timeout p0.repl=Off",
 	  DRBD_CHG_HARD, false },
-	{ "b: peer gets Inconsistent", "role=Pri", "p0.pdsk=Inconsistent", 0, false },
-	{ "b: sync target lost", "role=Pri p0.repl=SyncSource p0.pdsk=Inconsistent",
+	{ "peer gets Inconsistent", "role=Pri", "p0.pdsk=Inconsistent", 0, false },
+	{ "sync target lost", "role=Pri p0.repl=SyncSource p0.pdsk=Inconsistent",
 	  "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, true },
-	{ "b: somebody else's sync target lost", "role=Pri p0.pdsk=Inconsistent",
+	{ "a node else's sync target lost", "role=Pri p0.pdsk=Inconsistent",
 	  "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, true },
-	{ "b: source lost a sync target", "p0.repl=SyncSource p0.pdsk=Inconsistent",
+	{ "source lost a sync target", "p0.repl=SyncSource p0.pdsk=Inconsistent",
 	  "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, false },
-	{ "b: last data lost", "role=Pri disk=Diskless", "c0.cs=Timeout p0.repl=Off",
+	{ "last data lost", "role=Pri disk=Diskless", "c0.cs=Timeout p0.repl=Off",
 	  DRBD_CHG_HARD, true },
-	{ "b: no data anyway", "role=Pri disk=Diskless p0.pdsk=Consistent p1.pdsk=Outdated",
+	{ "no data anyway", "role=Pri disk=Diskless p0.pdsk=Consistent p1.pdsk=Outdated",
 	  "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, false },
-	{ "b: own data is back just then", "role=Pri disk=Inconsistent p0.pdsk=Consistent\n"
+	{ "own data is back just then", "role=Pri disk=Inconsistent p0.pdsk=Consistent\n"
 	  "p1.pdsk=Outdated", "disk=UpToDate c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, true },
-	{ "b: being deleted", "role=Pri unregistered=1", "c0.cs=Timeout p0.repl=Off",
+	{ "being deleted", "role=Pri unregistered=1", "c0.cs=Timeout p0.repl=Off",
 	  DRBD_CHG_HARD, false },
-	{ "b: waits for a UUID already", "role=Pri susp_uuid=1", "c0.cs=Timeout p0.repl=Off",
+	{ "waits for a UUID already", "role=Pri susp_uuid=1", "c0.cs=Timeout p0.repl=Off",
 	  DRBD_CHG_HARD, false },
-	{ "c: 8.4 Primary lost its disk", "c0.peer=Pri c0.apv=101", "p0.pdsk=Failed", 0, true },
-	{ "c: 8.4 Primary, own disk not good", "c0.peer=Pri c0.apv=101 disk=Outdated",
+	{ "8.4 Primary lost its disk", "c0.peer=Pri c0.apv=101", "p0.pdsk=Failed", 0, true },
+	{ "8.4 Primary, own disk not good", "c0.peer=Pri c0.apv=101 disk=Outdated",
 	  "p0.pdsk=Failed", 0, false },
-	{ "c: 8.4 Secondary", "c0.apv=101", "p0.pdsk=Failed", 0, false },
-	{ "c: 8.4 Primary lost", "c0.peer=Pri c0.apv=101", "c0.cs=Timeout p0.repl=Off",
+	{ "8.4 Secondary", "c0.apv=101", "p0.pdsk=Failed", 0, false },
+	{ "8.4 Primary lost", "c0.peer=Pri c0.apv=101", "c0.cs=Timeout p0.repl=Off",
 	  DRBD_CHG_HARD, false },
-	{ "c: Primary of version 9", "c0.peer=Pri", "p0.pdsk=Failed", 0, false },
-	{ "d: Diskless", "role=Pri OFF0",
+	{ "Primary of version 9", "c0.peer=Pri", "p0.pdsk=Failed", 0, false },
+	{ "Diskless", "role=Pri OFF0",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=Diskless", 0, true },
-	{ "d: Failed", "role=Pri OFF0",
+	{ "Failed", "role=Pri OFF0",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=Failed", 0, true },
-	{ "d: Outdated", "role=Pri OFF0", "p0.pdsk=Outdated", 0, true },
-	{ "d: Inconsistent", "role=Pri OFF0", "p0.pdsk=Inconsistent", 0, false },
-	{ "d: has a bitmap UUID", "role=Pri OFF0 p0.bitmap_uuid=0x800", "p0.pdsk=Outdated", 0,
+	{ "Outdated", "role=Pri OFF0", "p0.pdsk=Outdated", 0, true },
+	{ "Inconsistent", "role=Pri OFF0", "p0.pdsk=Inconsistent", 0, false },
+	{ "has a bitmap UUID", "role=Pri OFF0 p0.bitmap_uuid=0x800", "p0.pdsk=Outdated", 0,
 	  false },
-	{ "d: Secondary", "OFF0", "p0.pdsk=Outdated", 0, false },
-	{ "d: own disk not good", "role=Pri OFF0 disk=Outdated", "p0.pdsk=Outdated", 0, false },
-	{ "e: disk fails", "role=Pri", "disk=Failed", DRBD_CHG_HARD, true },
-	{ "e: disk fails as Secondary", "", "disk=Failed", DRBD_CHG_HARD, false },
-	{ "e: bad disk detached", "role=Pri disk=Inconsistent", "disk=Detaching", 0, true },
-	{ "e: still Failed", "role=Pri disk=Failed", "p0.rs_susp_user=1", 0, false },
-	{ "e: I/O error passed on", "role=Pri", "disk=Inconsistent", DRBD_CHG_HARD, false },
-	{ "e: Failed before", "role=Pri disk=Failed", "disk=Diskless", DRBD_CHG_HARD, false },
-	{ "e: negotiating disk fails", "role=Pri disk=Negotiating", "disk=Failed",
+	{ "Secondary", "OFF0", "p0.pdsk=Outdated", 0, false },
+	{ "own disk not good", "role=Pri OFF0 disk=Outdated", "p0.pdsk=Outdated", 0, false },
+	{ "disk fails", "role=Pri", "disk=Failed", DRBD_CHG_HARD, true },
+	{ "disk fails as Secondary", "", "disk=Failed", DRBD_CHG_HARD, false },
+	{ "bad disk detached", "role=Pri disk=Inconsistent", "disk=Detaching", 0, true },
+	{ "still Failed", "role=Pri disk=Failed", "p0.rs_susp_user=1", 0, false },
+	{ "I/O error passed on", "role=Pri", "disk=Inconsistent", DRBD_CHG_HARD, false },
+	{ "Failed before", "role=Pri disk=Failed", "disk=Diskless", DRBD_CHG_HARD, false },
+	{ "negotiating disk fails", "role=Pri disk=Negotiating", "disk=Failed",
 	  DRBD_CHG_HARD, true },
-	{ "e: last data", "role=Pri OFF0 p1.pdsk=Outdated", "disk=Failed", DRBD_CHG_HARD,
+	{ "last data", "role=Pri OFF0 p1.pdsk=Outdated", "disk=Failed", DRBD_CHG_HARD,
 	  true },
-	{ "e: no data before", "role=Pri disk=Outdated OFF0 p1.pdsk=Outdated", "disk=Failed",
+	{ "no data before", "role=Pri disk=Outdated OFF0 p1.pdsk=Outdated", "disk=Failed",
 	  DRBD_CHG_HARD, false },
-	{ "f: Ahead", "role=Pri", "p0.repl=Ahead p0.pdsk=Consistent", 0, true },
-	{ "f: is Ahead", "role=Pri p0.repl=Ahead p0.pdsk=Consistent", "p0.rs_susp_user=1", 0,
+	{ "Ahead", "role=Pri", "p0.repl=Ahead p0.pdsk=Consistent", 0, true },
+	{ "is Ahead", "role=Pri p0.repl=Ahead p0.pdsk=Consistent", "p0.rs_susp_user=1", 0,
 	  false },
 	{ "stays wanted", "role=Pri want_new_uuid=1", "p0.rs_susp_user=1", 0, true },
 	{ "demote", "role=Pri want_new_uuid=1", "role=Sec c0.cs=Timeout p0.repl=Off",
@@ -189,7 +189,7 @@ static const struct md_row md_rows[] = {
 	  0x80010011 },
 	{ "fails, others have no data", "c0.peer=Pri p0.pdsk=Diskless", "disk=Failed",
 	  DRBD_CHG_HARD, 0x413, 0x80010011 },
-	{ "fails, nobody writes", "", "disk=Failed", DRBD_CHG_HARD, 0x411, 0x80010011 },
+	{ "fails, no node writes", "", "disk=Failed", DRBD_CHG_HARD, 0x411, 0x80010011 },
 	{ "Negotiating", "disk=Attaching md_flags=0x91", "disk=Negotiating", 0, 0x91,
 	  0x80010010 },
 	{ "Attaching", "disk=Diskless md_flags=0x91", "disk=Attaching", 0, 0x91, 0x80010010 },
@@ -215,33 +215,38 @@ struct bits_row {
 };
 
 static const struct bits_row bits_rows[] = {
-	{ "A4 still without quorum", "OFF0 quorum=majority have_quorum=0 real_quorum=0 role=Pri",
+	{ "lost quorum: still without quorum",
+	  "OFF0 quorum=majority have_quorum=0 real_quorum=0 role=Pri",
 	  "p0.rs_susp_user=1", 0, "primary_lost_quorum=1" },
-	{ "A4 Secondary", "quorum=majority", "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD,
+	{ "lost quorum: Secondary", "quorum=majority", "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD,
 	  "primary_lost_quorum=0" },
-	{ "A19 not regained", "primary_lost_quorum=1", "p0.rs_susp_user=1", 0,
+	{ "quorum: not regained", "primary_lost_quorum=1", "p0.rs_susp_user=1", 0,
 	  "primary_lost_quorum=1" },
-	{ "A8 peer is not good", "crashed_primary=1 p0.pdsk=Outdated", "p0.rs_susp_user=1", 0,
+	{ "crashed Primary: peer is not good",
+	  "crashed_primary=1 p0.pdsk=Outdated", "p0.rs_susp_user=1", 0,
 	  "crashed_primary=1" },
-	{ "A8 own disk is not good", "crashed_primary=1 disk=Outdated", "p0.rs_susp_user=1", 0,
+	{ "crashed Primary: own disk is not good",
+	  "crashed_primary=1 disk=Outdated", "p0.rs_susp_user=1", 0,
 	  "crashed_primary=1" },
-	{ "A12 ends", "p0.repl=SyncTarget p0.resync_active=1 disk=Inconsistent\n"
+	{ "reconciliation: ends", "p0.repl=SyncTarget p0.resync_active=1 disk=Inconsistent\n"
 	  "p0.reconcile_running=1 p0.reconcile_owed=1", "p0.repl=Established p0.resync_active=0",
 	  0, "p0.reconcile_running=0 p0.reconcile_owed=0" },
-	{ "A12 becomes source", "p0.reconcile_owed=1 p0.repl=WFBitMapS p0.pdsk=Outdated",
+	{ "reconciliation: becomes source",
+	  "p0.reconcile_owed=1 p0.repl=WFBitMapS p0.pdsk=Outdated",
 	  "p0.repl=SyncSource", 0, "p0.reconcile_owed=0" },
-	{ "A12 becomes target", "p0.reconcile_owed=1 p0.repl=WFBitMapT disk=Outdated",
+	{ "reconciliation: becomes target", "p0.reconcile_owed=1 p0.repl=WFBitMapT disk=Outdated",
 	  "p0.repl=SyncTarget", 0, "p0.reconcile_owed=1" },
-	{ "A12 lost while Established", "p0.reconcile_owed=1", "c0.cs=Timeout p0.repl=Off",
+	{ "reconciliation: lost while Established",
+	  "p0.reconcile_owed=1", "c0.cs=Timeout p0.repl=Off",
 	  DRBD_CHG_HARD, "p0.reconcile_owed=1" },
-	{ "A12 Primary comes back", "OFF0 p0.reconcile_owed=1",
+	{ "reconciliation: Primary comes back", "OFF0 p0.reconcile_owed=1",
 	  "c0.cs=Connected c0.peer=Pri p0.repl=Established p0.pdsk=UpToDate", DRBD_CHG_HARD,
 	  "p0.reconcile_owed=0" },
-	{ "A12 Secondary comes back", "OFF0 p0.reconcile_owed=1",
+	{ "reconciliation: Secondary comes back", "OFF0 p0.reconcile_owed=1",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", DRBD_CHG_HARD,
 	  "p0.reconcile_owed=1" },
-	{ "A21 Secondary lost", "", "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, "c0.notice=0" },
-	{ "A21 Primary leaves", "c0.peer=Pri", "c0.cs=TearDown p0.repl=Off", 0, "c0.notice=1" },
+	{ "notice: Secondary lost", "", "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, "c0.notice=0" },
+	{ "notice: Primary leaves", "c0.peer=Pri", "c0.cs=TearDown p0.repl=Off", 0, "c0.notice=1" },
 };
 
 KUNIT_ARRAY_PARAM_DESC(bits, bits_rows, name);
@@ -268,7 +273,7 @@ static void restore_step(struct kunit *test, struct rows_world *w, const char *r
 	rows_read(test, w, DRBD_NEW, request);
 	KUNIT_EXPECT_EQ(test, rows_change(w, rv == DRBD_SS_SUCCESS ? DRBD_CHG_HARD : 0, &why), rv);
 	if (rv == DRBD_SS_SUCCESS) {
-		drbd_state_stage(&w->s, DRBD_CHG_HARD, &list);
+		drbd_state_immediate_effects(&w->s, DRBD_CHG_HARD, &list);
 		drbd_state_publish(&w->s);
 	}
 	KUNIT_EXPECT_EQ_MSG(test, w->dev[0].old.have_quorum, have_quorum, "%s", request);
@@ -306,12 +311,12 @@ static void members_test(struct kunit *test)
 	struct drbd_effects list = { .e = e, .max = ARRAY_SIZE(e) };
 
 	drbd_state_publish(&w->s);
-	drbd_state_stage(&w->s, 0, &list);
+	drbd_state_immediate_effects(&w->s, 0, &list);
 	KUNIT_ASSERT_EQ(test, list.n, 1);
 	KUNIT_EXPECT_EQ(test, e[0].kind, DRBD_DO_WAKE);
 	list.n = 0;
 	w->s.new.members = 1;
-	drbd_state_stage(&w->s, 0, &list);
+	drbd_state_immediate_effects(&w->s, 0, &list);
 	KUNIT_ASSERT_EQ(test, list.n, 2);
 	KUNIT_EXPECT_EQ(test, e[0].kind, DRBD_DO_MD_DIRTY);
 	KUNIT_EXPECT_EQ(test, e[0].volume, 0);

@@ -10,7 +10,7 @@
 #include <kunit/test.h>
 #include <linux/string.h>
 
-#include "../core/state_effects.h"
+#include "../state/change_rules.h"
 #include "state_rows.h"
 
 #define LIST_SIZE	DRBD_EFFECTS_MAX(ROWS_VOLUMES, ROWS_PEERS)
@@ -23,12 +23,12 @@ static const struct kind_name {
 	const char *name;
 } kind_names[] = {
 	NAME(SEND_DAGTAG), NAME(CLOSE_EPOCH), NAME(FLUSH_PEER_ACK), NAME(CLEAR_SYNC_MARKS),
-	NAME(FLUSH_ROUND), NAME(EXPECT_FLUSH), NAME(FORGET_FLUSH), NAME(FORGET_SLOTS),
+	NAME(FLUSH_ROUND), NAME(EXPECT_FLUSH), NAME(CANCEL_FLUSH_WAIT), NAME(RESET_BM_SLOTS),
 	NAME(GET_DISK), NAME(VERIFY_ENDED), NAME(RESYNC_RESUMED), NAME(RESYNC_PAUSED),
 	NAME(RESYNC_INIT), NAME(RESYNC_UNSTABLE), NAME(PEER_WRITES_OOS), NAME(MD_DIRTY),
 	NAME(SET_EXPOSED), NAME(BECOME_UP_TO_DATE), NAME(STOP_RECEIVER),
-	NAME(RESTART_RECEIVER), NAME(TWOPC_LOST), NAME(WALK_RESEND), NAME(WALK_CANCEL),
-	NAME(WALK_RESTART), NAME(LOST_PEER_TWOPC), NAME(PRIMARY_RESUME_TWOPC),
+	NAME(RESTART_RECEIVER), NAME(TWOPC_LOST), NAME(TL_RESEND), NAME(TL_CANCEL),
+	NAME(TL_RESTART), NAME(LOST_PEER_TWOPC), NAME(PRIMARY_RESUME_TWOPC),
 	NAME(RELEASE_UUIDS), NAME(WAKE), NAME(EVENT_RESOURCE), NAME(EVENT_CONNECTION),
 	NAME(EVENT_DEVICE), NAME(EVENT_PEER_DEVICE), NAME(CLEAR_BITMAP), NAME(SEND_UUIDS),
 	NAME(SEND_SIZES), NAME(SEND_STATE), NAME(SEND_ROLE),
@@ -68,14 +68,14 @@ struct effect_row {
 
 static const struct effect_row effect_rows[] = {
 	{ "lost peer", 1, 1, "", "c0.cs=NetworkFailure p0.repl=Off", DRBD_CHG_HARD,
-	  "CLOSE_EPOCH FORGET_FLUSH/0@1 MD_DIRTY/0 RESTART_RECEIVER@1 TWOPC_LOST@1\n"
+	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@1 MD_DIRTY/0 RESTART_RECEIVER@1 TWOPC_LOST@1\n"
 	  "LOST_PEER_TWOPC WAKE",
 	  "c0.notice=0 want_new_uuid=0",
 	  "EVENT_CONNECTION@1=1 EVENT_PEER_DEVICE/0@1 SAVE_SIZE/0 MD_SYNC/0 EXPIRE_TWOPC\n"
 	  "COMPLETE" },
 	{ "lost Primary", 2, 1, "c0.peer=Pri", "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD,
-	  "CLOSE_EPOCH FORGET_FLUSH/0@1 BECOME_UP_TO_DATE/0 MD_DIRTY/0\n"
-	  "FORGET_FLUSH@1 RESTART_RECEIVER@1 TWOPC_LOST@1 LOST_PEER_TWOPC WAKE",
+	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@1 BECOME_UP_TO_DATE/0 MD_DIRTY/0\n"
+	  "CANCEL_FLUSH_WAIT@1 RESTART_RECEIVER@1 TWOPC_LOST@1 LOST_PEER_TWOPC WAKE",
 	  "c0.notice=1 c1.notice=0",
 	  "EVENT_CONNECTION@1=1 EVENT_DEVICE/0=1 EVENT_PEER_DEVICE/0@1\n"
 	  "SEND_UUIDS/0@2 SEND_STATE/0@2 SEND_UUIDS/0@2=1\n"
@@ -85,28 +85,28 @@ static const struct effect_row effect_rows[] = {
 	  "EVENT_CONNECTION@1 SEND_UUIDS/0@1 WRITE_BITMAP/0 MD_SYNC/0 LOST_PEER_TWOPC COMPLETE" },
 	{ "own Primary loses a peer", 1, 1, "role=Pri", "c0.cs=BrokenPipe p0.repl=Off",
 	  DRBD_CHG_HARD,
-	  "CLOSE_EPOCH FORGET_FLUSH/0@1 MD_DIRTY/0 RESTART_RECEIVER@1 TWOPC_LOST@1\n"
+	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@1 MD_DIRTY/0 RESTART_RECEIVER@1 TWOPC_LOST@1\n"
 	  "LOST_PEER_TWOPC WAKE",
 	  "want_new_uuid=1",
 	  "EVENT_CONNECTION@1=1 EVENT_PEER_DEVICE/0@1 SAVE_SIZE/0 MD_SYNC/0 EXPIRE_TWOPC\n"
 	  "COMPLETE" },
 	{ "disconnect in order", 1, 1, "", "c0.cs=Disconnecting p0.repl=Off",
 	  DRBD_CHG_OWN_TWOPC,
-	  "CLOSE_EPOCH FORGET_FLUSH/0@1 MD_DIRTY/0 STOP_RECEIVER@1 TWOPC_LOST@1 WAKE", "",
+	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@1 MD_DIRTY/0 STOP_RECEIVER@1 TWOPC_LOST@1 WAKE", "",
 	  "EVENT_CONNECTION@1=1 EVENT_PEER_DEVICE/0@1 SAVE_SIZE/0 MD_SYNC/0 EXPIRE_TWOPC\n"
 	  "COMPLETE" },
 	{ "told to disconnect", 1, 1, "", "c0.cs=TearDown p0.repl=Off", DRBD_CHG_PREPARED,
-	  "CLOSE_EPOCH FORGET_FLUSH/0@1 MD_DIRTY/0 RESTART_RECEIVER@1 TWOPC_LOST@1 WAKE", "",
+	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@1 MD_DIRTY/0 RESTART_RECEIVER@1 TWOPC_LOST@1 WAKE", "",
 	  "EVENT_CONNECTION@1=1 EVENT_PEER_DEVICE/0@1 SAVE_SIZE/0 MD_SYNC/0 EXPIRE_TWOPC\n"
 	  "COMPLETE" },
 	{ "told to, without 2PC_V2", 1, 1, "c0.features=0", "c0.cs=TearDown p0.repl=Off",
 	  DRBD_CHG_PREPARED,
-	  "CLOSE_EPOCH FORGET_FLUSH/0@1 MD_DIRTY/0 RESTART_RECEIVER@1 TWOPC_LOST@1\n"
+	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@1 MD_DIRTY/0 RESTART_RECEIVER@1 TWOPC_LOST@1\n"
 	  "LOST_PEER_TWOPC WAKE", "",
 	  "EVENT_CONNECTION@1=1 EVENT_PEER_DEVICE/0@1 SAVE_SIZE/0 MD_SYNC/0 EXPIRE_TWOPC\n"
 	  "COMPLETE" },
 	{ "lost, not a member", 1, 1, "members=1", "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD,
-	  "CLOSE_EPOCH FORGET_FLUSH/0@1 MD_DIRTY/0 RESTART_RECEIVER@1 TWOPC_LOST@1 WAKE", "",
+	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@1 MD_DIRTY/0 RESTART_RECEIVER@1 TWOPC_LOST@1 WAKE", "",
 	  "EVENT_CONNECTION@1=1 EVENT_PEER_DEVICE/0@1 SAVE_SIZE/0 MD_SYNC/0 EXPIRE_TWOPC\n"
 	  "COMPLETE" },
 	{ "disconnected", 1, 1, "OFF0(Disconnecting)", "c0.cs=StandAlone", DRBD_CHG_HARD,
@@ -137,22 +137,22 @@ static const struct effect_row effect_rows[] = {
 	  "SEND_DAGTAG@1 CLOSE_EPOCH WAKE", "",
 	  "EVENT_PEER_DEVICE/0@1 CLEAR_BITMAP/0@1 SAVE_SIZE/0 MD_SYNC/0 COMPLETE" },
 	{ "the peer's disk fails", 1, 1, "role=Pri", "p0.pdsk=Failed", 0,
-	  "CLOSE_EPOCH FORGET_FLUSH/0@1 WAKE", "want_new_uuid=1",
+	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@1 WAKE", "want_new_uuid=1",
 	  "EVENT_PEER_DEVICE/0@1 SAVE_SIZE/0 MD_SYNC/0 NEW_UUID/0 COMPLETE" },
 	{ "the peer detaches", 1, 1, "role=Pri", "p0.pdsk=Detaching", 0,
-	  "CLOSE_EPOCH FORGET_FLUSH/0@1 WAKE", "want_new_uuid=1",
+	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@1 WAKE", "want_new_uuid=1",
 	  "EVENT_PEER_DEVICE/0@1 SAVE_SIZE/0 MD_SYNC/0 NEW_UUID/0 COMPLETE" },
 	{ "the last disk fails", 1, 1, "role=Pri disk=Diskless", "p0.pdsk=Failed", DRBD_CHG_HARD,
-	  "CLOSE_EPOCH FORGET_FLUSH/0@1 WAKE", "want_new_uuid=1",
+	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@1 WAKE", "want_new_uuid=1",
 	  "EVENT_PEER_DEVICE/0@1 HELPER_PRI_ON_INCON/0@1 MD_SYNC/0 COMPLETE" },
 	{ "the peer's disk fails, frozen", 1, 1, "role=Pri susp_user=1", "p0.pdsk=Failed", 0,
-	  "CLOSE_EPOCH FORGET_FLUSH/0@1 WAKE", "want_new_uuid=1",
+	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@1 WAKE", "want_new_uuid=1",
 	  "EVENT_PEER_DEVICE/0@1 SAVE_SIZE/0 MD_SYNC/0 COMPLETE" },
 	{ "the peer's disk gets bad", 1, 1, "role=Pri want_new_uuid=1", "p0.pdsk=Inconsistent",
-	  0, "FORGET_FLUSH/0@1 MD_DIRTY/0 WAKE", "want_new_uuid=1",
+	  0, "CANCEL_FLUSH_WAIT/0@1 MD_DIRTY/0 WAKE", "want_new_uuid=1",
 	  "EVENT_PEER_DEVICE/0@1 SAVE_SIZE/0 MD_SYNC/0 NEW_UUID/0 COMPLETE" },
 	{ "a UUID is due, later", 1, 1, "role=Pri want_new_uuid=1", "p0.pdsk=Outdated",
-	  0, "CLOSE_EPOCH FORGET_FLUSH/0@1 MD_DIRTY/0 WAKE", "want_new_uuid=1",
+	  0, "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@1 MD_DIRTY/0 WAKE", "want_new_uuid=1",
 	  "EVENT_PEER_DEVICE/0@1 SAVE_SIZE/0 MD_SYNC/0 COMPLETE" },
 	{ "waits for another resync", 1, 1, "", "p0.rs_susp_dependency=1", 0, "WAKE", "",
 	  "EVENT_PEER_DEVICE/0@1 SUSPEND_DEPENDANTS/0@1 SEND_STATE/0@1 SAVE_SIZE/0\n"
@@ -293,7 +293,7 @@ static const struct effect_row effect_rows[] = {
 	{ "resync as target, the source fails", 2, 1, "p1.repl=SyncTarget\n"
 	  "p1.resync_active=1 p0.rs_susp_other_c=1 disk=Inconsistent",
 	  "p1.pdsk=Failed", 0,
-	  "CLOSE_EPOCH FORGET_FLUSH/0@2 WAKE", "p1.resync_active=0 p0.rs_susp_other_c=0",
+	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@2 WAKE", "p1.resync_active=0 p0.rs_susp_other_c=0",
 	  "EVENT_PEER_DEVICE/0@1=1 EVENT_PEER_DEVICE/0@2 SEND_UUIDS/0@1 RESUME_NEXT/0@1\n"
 	  "SEND_STATE/0@1 SEND_UUIDS/0@2 RESUME_NEXT/0@2 WRITE_BITMAP_SLOT/0@2\n"
 	  "SEND_STATE/0@2 RESYNC_DRAIN/0@2 SAVE_SIZE/0 MD_SYNC/0 COMPLETE" },
@@ -311,7 +311,7 @@ static const struct effect_row effect_rows[] = {
 	  "FULL_SYNC_TARGET/0@1 SAVE_SIZE/0 SEND_STATE/0@1 SEND_STATE/0@2 MD_SYNC/0\n"
 	  "FLUSH_REQUESTS/0 COMPLETE" },
 	{ "full sync to the peer", 1, 1, "", "p0.repl=StartingSyncS", 0,
-	  "CLOSE_EPOCH FORGET_FLUSH/0@1 WAKE", "",
+	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@1 WAKE", "",
 	  "EVENT_PEER_DEVICE/0@1 FULL_SYNC_SOURCE/0@1 SAVE_SIZE/0 MD_SYNC/0 COMPLETE" },
 	{ "verify", 1, 1, "c0.verify-alg=set", "p0.repl=VerifyS", 0,
 	  "RESYNC_INIT/0@1 WAKE", "",
@@ -325,7 +325,7 @@ static const struct effect_row effect_rows[] = {
 	  "VERIFY_ENDED/0@1 WAKE", "",
 	  "EVENT_PEER_DEVICE/0@1 RESUME_NEXT/0@1 SAVE_SIZE/0 MD_SYNC/0 COMPLETE" },
 	{ "congested", 1, 1, "role=Pri", "p0.repl=Ahead p0.pdsk=Consistent", 0,
-	  "CLOSE_EPOCH FORGET_FLUSH/0@1 WAKE", "want_new_uuid=1",
+	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@1 WAKE", "want_new_uuid=1",
 	  "EVENT_PEER_DEVICE/0@1 WRITE_BITMAP_SLOT/0@1 SEND_STATE/0@1 SAVE_SIZE/0 MD_SYNC/0\n"
 	  "COMPLETE" },
 	{ "congested no more", 1, 1, "role=Pri p0.repl=Ahead p0.pdsk=Consistent",
@@ -377,7 +377,7 @@ static const struct effect_row effect_rows[] = {
 	  "EVENT_DEVICE/0 SAVE_SIZE/0 ABORT_LOCAL_IO/0 SEND_STATE/0@1 WRITE_BITMAP/0\n"
 	  "MD_SYNC/0 PUT_DISK/0 MD_SYNC/0 COMPLETE" },
 	{ "detached", 1, 1, "disk=Detaching", "disk=Diskless", DRBD_CHG_HARD,
-	  "FORGET_SLOTS/0 GET_DISK/0 WAKE", "",
+	  "RESET_BM_SLOTS/0 GET_DISK/0 WAKE", "",
 	  "EVENT_DEVICE/0 SAVE_SIZE/0 STOP_MD_TIMER/0 SEND_STATE/0@1 PUT_DISK/0 MD_SYNC/0\n"
 	  "COMPLETE" },
 	{ "I/O error passed on", 1, 1, "", "disk=Inconsistent", DRBD_CHG_HARD,
@@ -424,7 +424,7 @@ static const struct effect_row effect_rows[] = {
 	  "EVENT_PEER_DEVICE/0@1 SUSPEND_DEPENDANTS/0@1 SEND_STATE/0@1 SAVE_SIZE/0 MD_SYNC/0\n"
 	  "COMPLETE" },
 	{ "Primary that loses its disk does not", 1, 1, "role=Pri p0.peer_uuid=0x2000",
-	  "disk=Diskless", DRBD_CHG_HARD, "FORGET_SLOTS/0 GET_DISK/0 WAKE", "",
+	  "disk=Diskless", DRBD_CHG_HARD, "RESET_BM_SLOTS/0 GET_DISK/0 WAKE", "",
 	  "EVENT_DEVICE/0 SAVE_SIZE/0 STOP_MD_TIMER/0 SEND_STATE/0@1 PUT_DISK/0 MD_SYNC/0\n"
 	  "COMPLETE" },
 	{ "Primary that connects to newer data steps on", 1, 1,
@@ -448,14 +448,14 @@ static const struct effect_row effect_rows[] = {
 	  "EVENT_PEER_DEVICE/0@1 RELABEL_PREDECESSOR/0@1 SAVE_SIZE/0 MD_SYNC/0 COMPLETE" },
 	{ "quorum lost", 1, 1, "role=Pri quorum=majority", "c0.cs=NetworkFailure p0.repl=Off",
 	  DRBD_CHG_HARD,
-	  "CLOSE_EPOCH FORGET_FLUSH/0@1 MD_DIRTY/0 RESTART_RECEIVER@1 TWOPC_LOST@1\n"
+	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@1 MD_DIRTY/0 RESTART_RECEIVER@1 TWOPC_LOST@1\n"
 	  "LOST_PEER_TWOPC WAKE",
 	  "primary_lost_quorum=1 want_new_uuid=1",
 	  "EVENT_RESOURCE=1 EVENT_CONNECTION@1=1 EVENT_DEVICE/0=1 EVENT_PEER_DEVICE/0@1\n"
 	  "SAVE_SIZE/0 MD_SYNC/0 HELPER_QUORUM_LOST/0 EXPIRE_TWOPC COMPLETE" },
 	{ "quorum lost, a peer is told", 3, 1, "OFF2 quorum=majority", "c1.cs=Timeout p1.repl=Off",
 	  DRBD_CHG_HARD,
-	  "CLOSE_EPOCH FORGET_FLUSH/0@2 MD_DIRTY/0 RESTART_RECEIVER@2 TWOPC_LOST@2\n"
+	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@2 MD_DIRTY/0 RESTART_RECEIVER@2 TWOPC_LOST@2\n"
 	  "LOST_PEER_TWOPC WAKE",
 	  "primary_lost_quorum=0 susp_quorum=1",
 	  "EVENT_RESOURCE=1 EVENT_CONNECTION@2=1 EVENT_DEVICE/0=1 EVENT_PEER_DEVICE/0@2\n"
@@ -463,32 +463,32 @@ static const struct effect_row effect_rows[] = {
 	{ "quorum back", 1, 1, "OFF0 role=Pri quorum=majority have_quorum=0 real_quorum=0\n"
 	  "susp_quorum=1 primary_lost_quorum=1 +want_new_uuid",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", DRBD_CHG_HARD,
-	  "SEND_DAGTAG@1 CLOSE_EPOCH MD_DIRTY/0 WALK_RESEND@1 RELEASE_UUIDS WAKE",
+	  "SEND_DAGTAG@1 CLOSE_EPOCH MD_DIRTY/0 TL_RESEND@1 RELEASE_UUIDS WAKE",
 	  "primary_lost_quorum=0 susp_uuid=1",
 	  "EVENT_RESOURCE=1 EVENT_CONNECTION@1=1 EVENT_DEVICE/0=1 EVENT_PEER_DEVICE/0@1\n"
 	  "CLEAR_BITMAP/0@1 SEND_STATE/0@1 SAVE_SIZE/0 MD_SYNC/0 NEW_UUID/0 CLEAR_SUSP_UUID\n"
 	  "COMPLETE" },
 	{ "back with a resync, frozen", 1, 1, "OFF0 role=Pri susp_user=1",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=WFBitMapS p0.pdsk=Outdated", 0,
-	  "CLEAR_SYNC_MARKS/0@1 MD_DIRTY/0 WALK_CANCEL@1 RELEASE_UUIDS WAKE", "",
+	  "CLEAR_SYNC_MARKS/0@1 MD_DIRTY/0 TL_CANCEL@1 RELEASE_UUIDS WAKE", "",
 	  "EVENT_CONNECTION@1=1 EVENT_PEER_DEVICE/0@1 SEND_BITMAP/0@1 SEND_STATE/0@1\n"
 	  "SAVE_SIZE/0 MD_SYNC/0 COMPLETE" },
 	{ "back as target, frozen", 1, 1, "OFF0 role=Pri susp_user=1 disk=Inconsistent",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=WFBitMapT p0.pdsk=UpToDate", 0,
-	  "SEND_DAGTAG@1 CLOSE_EPOCH CLEAR_SYNC_MARKS/0@1 MD_DIRTY/0 WALK_RESEND@1\n"
+	  "SEND_DAGTAG@1 CLOSE_EPOCH CLEAR_SYNC_MARKS/0@1 MD_DIRTY/0 TL_RESEND@1\n"
 	  "RELEASE_UUIDS WAKE", "",
 	  "EVENT_CONNECTION@1=1 EVENT_PEER_DEVICE/0@1 SEND_STATE/0@1 SAVE_SIZE/0 MD_SYNC/0\n"
 	  "LOST_PEER_TWOPC COMPLETE" },
 	{ "resume", 2, 1, "OFF0 role=Pri susp_user=1", "susp_user=0", 0,
-	  "WALK_CANCEL@1 WALK_RESTART WAKE", "",
+	  "TL_CANCEL@1 TL_RESTART WAKE", "",
 	  "EVENT_RESOURCE SAVE_SIZE/0 MD_SYNC/0 COMPLETE" },
 	{ "frozen requests fail", 1, 1, "role=Pri susp_user=1 writable=1", "role=Sec",
-	  DRBD_CHG_IGN_OPENERS, "FLUSH_PEER_ACK MD_DIRTY/0 WALK_RESTART WAKE", "fail_io=1",
+	  DRBD_CHG_IGN_OPENERS, "FLUSH_PEER_ACK MD_DIRTY/0 TL_RESTART WAKE", "fail_io=1",
 	  "EVENT_RESOURCE WRITE_BITMAP/0 SAVE_SIZE/0 MD_SYNC/0 SEND_ROLE@1 COMPLETE" },
 	{ "data lost while frozen", 1, 1, "role=Pri susp_user=1 disk=Diskless",
 	  "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD,
-	  "CLOSE_EPOCH FORGET_FLUSH/0@1 RESTART_RECEIVER@1 TWOPC_LOST@1 WALK_CANCEL@1\n"
-	  "WALK_RESTART LOST_PEER_TWOPC WAKE", "want_new_uuid=1",
+	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@1 RESTART_RECEIVER@1 TWOPC_LOST@1 TL_CANCEL@1\n"
+	  "TL_RESTART LOST_PEER_TWOPC WAKE", "want_new_uuid=1",
 	  "EVENT_CONNECTION@1=1 EVENT_PEER_DEVICE/0@1 HELPER_PRI_ON_INCON/0@1 MD_SYNC/0\n"
 	  "EXPIRE_TWOPC COMPLETE" },
 	{ "promoted without data", 1, 1, "OFF0 disk=Inconsistent", "role=Pri", DRBD_CHG_HARD,
@@ -500,7 +500,7 @@ static const struct effect_row effect_rows[] = {
 	{ "data back, far members", 2, 1,
 	  "OFF1 OFF0 role=Pri disk=Diskless on-no-data=suspend-io susp_nod=1",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", DRBD_CHG_HARD,
-	  "SEND_DAGTAG@1 CLOSE_EPOCH WALK_RESEND@1 RELEASE_UUIDS WAKE", "resume_held=1",
+	  "SEND_DAGTAG@1 CLOSE_EPOCH TL_RESEND@1 RELEASE_UUIDS WAKE", "resume_held=1",
 	  "EVENT_CONNECTION@1=1 EVENT_PEER_DEVICE/0@1 SEND_STATE/0@1 SAVE_SIZE/0 MD_SYNC/0\n"
 	  "LOST_PEER_TWOPC PRIMARY_RESUME_TWOPC COMPLETE" },
 	{ "fenced", 1, 1, "OFF0 role=Pri c0.susp_fen=1 c0.fencing=resource-and-stonith\n"
@@ -510,7 +510,7 @@ static const struct effect_row effect_rows[] = {
 	{ "back before it was fenced", 1, 1, "OFF0 role=Pri c0.susp_fen=1\n"
 	  "c0.fencing=resource-and-stonith +want_new_uuid",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", 0,
-	  "SEND_DAGTAG@1 CLOSE_EPOCH MD_DIRTY/0 WALK_RESEND@1 RELEASE_UUIDS WAKE", "",
+	  "SEND_DAGTAG@1 CLOSE_EPOCH MD_DIRTY/0 TL_RESEND@1 RELEASE_UUIDS WAKE", "",
 	  "EVENT_CONNECTION@1=1 EVENT_PEER_DEVICE/0@1 CLEAR_BITMAP/0@1 SEND_STATE/0@1\n"
 	  "SAVE_SIZE/0 MD_SYNC/0 DROP_NEW_UUID/0@1 CLEAR_SUSP_FEN@1 HELPER_UNFENCE@1\n"
 	  "COMPLETE" },
@@ -518,7 +518,7 @@ static const struct effect_row effect_rows[] = {
 	  "OFF0 role=Pri c0.susp_fen=1 c0.fencing=resource-and-stonith +want_new_uuid",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate\n"
 	  "p0.1.repl=Established p0.1.pdsk=Diskless", 0,
-	  "SEND_DAGTAG@1 CLOSE_EPOCH MD_DIRTY/0 MD_DIRTY/1 WALK_RESEND@1 RELEASE_UUIDS WAKE",
+	  "SEND_DAGTAG@1 CLOSE_EPOCH MD_DIRTY/0 MD_DIRTY/1 TL_RESEND@1 RELEASE_UUIDS WAKE",
 	  "d1.want_new_uuid=1",
 	  "EVENT_CONNECTION@1=1 EVENT_PEER_DEVICE/0@1=1 EVENT_PEER_DEVICE/1@1\n"
 	  "CLEAR_BITMAP/0@1 SEND_STATE/0@1 SAVE_SIZE/0 MD_SYNC/0 SEND_STATE/1@1 SAVE_SIZE/1\n"
@@ -541,30 +541,30 @@ static const struct effect_row effect_rows[] = {
 	{ "Primary lost by its target", 2, 1, "disk=Inconsistent p0.repl=SyncTarget\n"
 	  "p0.resync_active=1 p1.rs_susp_other_c=1 p0.stable=0 c1.peer=Pri",
 	  "c1.cs=NetworkFailure p1.repl=Off", DRBD_CHG_HARD,
-	  "CLOSE_EPOCH FORGET_FLUSH/0@2 RESYNC_UNSTABLE/0@1 MD_DIRTY/0 FORGET_FLUSH@2\n"
+	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@2 RESYNC_UNSTABLE/0@1 MD_DIRTY/0 CANCEL_FLUSH_WAIT@2\n"
 	  "RESTART_RECEIVER@2 TWOPC_LOST@2 LOST_PEER_TWOPC WAKE", "c1.notice=1",
 	  "EVENT_CONNECTION@2=1 EVENT_PEER_DEVICE/0@2 SEND_UUIDS/0@1 SAVE_SIZE/0 MD_SYNC/0\n"
 	  "COMPLETE" },
 	{ "Secondary lost by a target", 2, 1, "disk=Inconsistent p0.repl=SyncTarget\n"
 	  "p0.resync_active=1 p1.rs_susp_other_c=1 p0.stable=0 c0.peer=Pri",
 	  "c1.cs=NetworkFailure p1.repl=Off", DRBD_CHG_HARD,
-	  "CLOSE_EPOCH FORGET_FLUSH/0@2 MD_DIRTY/0 RESTART_RECEIVER@2 TWOPC_LOST@2\n"
+	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@2 MD_DIRTY/0 RESTART_RECEIVER@2 TWOPC_LOST@2\n"
 	  "LOST_PEER_TWOPC WAKE", "c1.notice=0",
 	  "EVENT_CONNECTION@2=1 EVENT_PEER_DEVICE/0@2 SAVE_SIZE/0 MD_SYNC/0 COMPLETE" },
 	{ "Primary lost, the source is stable", 2, 1, "disk=Inconsistent p0.repl=SyncTarget\n"
 	  "p0.resync_active=1 p1.rs_susp_other_c=1 c1.peer=Pri",
 	  "c1.cs=NetworkFailure p1.repl=Off", DRBD_CHG_HARD,
-	  "CLOSE_EPOCH FORGET_FLUSH/0@2 MD_DIRTY/0 FORGET_FLUSH@2\n"
+	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@2 MD_DIRTY/0 CANCEL_FLUSH_WAIT@2\n"
 	  "RESTART_RECEIVER@2 TWOPC_LOST@2 LOST_PEER_TWOPC WAKE", "c1.notice=1",
 	  "EVENT_CONNECTION@2=1 EVENT_PEER_DEVICE/0@2 SEND_UUIDS/0@1 SAVE_SIZE/0 MD_SYNC/0\n"
 	  "COMPLETE" },
 	{ "resync was not needed", 2, 1, "disk=Inconsistent p0.pdsk=Inconsistent",
-	  "disk=UpToDate p0.pdsk=UpToDate", DRBD_CHG_FP_LOCAL_UP_TO_DATE,
+	  "disk=UpToDate p0.pdsk=UpToDate", DRBD_CHG_FORCE_UP_TO_DATE,
 	  "MD_DIRTY/0 WAKE", "",
 	  "EVENT_DEVICE/0=1 EVENT_PEER_DEVICE/0@1 SEND_STATE/0@2 SAVE_SIZE/0 MD_SYNC/0\n"
 	  "COMPLETE" },
 	{ "forced promote", 1, 1, "disk=Inconsistent p0.pdsk=Inconsistent",
-	  "role=Pri disk=UpToDate", DRBD_CHG_FP_LOCAL_UP_TO_DATE, "MD_DIRTY/0 WAKE",
+	  "role=Pri disk=UpToDate", DRBD_CHG_FORCE_UP_TO_DATE, "MD_DIRTY/0 WAKE",
 	  "want_new_uuid=1", "EVENT_RESOURCE=1 EVENT_DEVICE/0 SAVE_SIZE/0 MD_SYNC/0 COMPLETE" },
 };
 
@@ -619,7 +619,7 @@ static struct rows_world *settled_world(struct kunit *test, const struct effect_
 {
 	struct rows_world *w = rows_world(test, row->peers, row->volumes, row->given);
 
-	drbd_state_stage(&w->s, 0, new_list(test));
+	drbd_state_immediate_effects(&w->s, 0, new_list(test));
 	drbd_state_begin(&w->s);
 	return w;
 }
@@ -638,11 +638,11 @@ static void effect_test(struct kunit *test)
 	KUNIT_ASSERT_NOT_NULL(test, want);
 	rows_read(test, w, DRBD_NEW, row->request);
 	KUNIT_ASSERT_EQ(test, rows_change(w, row->flags, &why), DRBD_SS_SUCCESS);
-	drbd_state_stage(&w->s, row->flags, staged);
+	drbd_state_immediate_effects(&w->s, row->flags, staged);
 	drbd_state_snapshot(&snapshot->s, &w->s);
 	drbd_state_publish(&w->s);
 	KUNIT_EXPECT_FALSE(test, drbd_state_changed(&w->s));
-	drbd_state_after(&snapshot->s, row->flags, after);
+	drbd_state_deferred_effects(&snapshot->s, row->flags, after);
 
 	describe(test, staged, text);
 	expect_words(test, text, row->staged);

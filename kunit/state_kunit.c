@@ -6,13 +6,13 @@
 #include <kunit/test.h>
 #include <linux/string.h>
 
-#include "../core/state.h"
+#include "../state/vector_rules.h"
 
 #define PEERS	2
 #define VOLUMES	2
 
 struct world {
-	struct drbd_state s;
+	struct drbd_state_vector s;
 	struct drbd_state_conn conn[PEERS];
 	struct drbd_state_dev dev[VOLUMES];
 	struct drbd_state_pd pd[PEERS * VOLUMES];
@@ -27,7 +27,7 @@ static struct world *new_world(struct kunit *test)
 	unsigned int i;
 
 	KUNIT_ASSERT_NOT_NULL(test, w);
-	w->s = (struct drbd_state) {
+	w->s = (struct drbd_state_vector) {
 		.nconn = PEERS, .ndev = VOLUMES,
 		.conn = w->conn, .dev = w->dev, .pd = w->pd,
 		.old = { .role = DRBD_ROLE_SECONDARY },
@@ -55,7 +55,7 @@ static struct world *new_world(struct kunit *test)
 static void expect_change(struct kunit *test, struct world *w, bool event, bool announced)
 {
 	KUNIT_EXPECT_TRUE(test, drbd_state_changed(&w->s));
-	KUNIT_EXPECT_TRUE(test, drbd_state_pending(&w->s, 0));
+	KUNIT_EXPECT_TRUE(test, drbd_state_change_pending(&w->s, 0));
 	KUNIT_EXPECT_EQ(test, event, announced);
 	drbd_state_begin(&w->s);
 	KUNIT_EXPECT_FALSE(test, drbd_state_changed(&w->s));
@@ -125,11 +125,11 @@ static void pending_test(struct kunit *test)
 	w->dev[0].new.want_new_uuid = true;
 	w->pd[0].new.reconcile_owed = true;
 	KUNIT_EXPECT_FALSE(test, drbd_state_changed(&w->s));
-	KUNIT_EXPECT_FALSE(test, drbd_state_pending(&w->s, 0));
-	KUNIT_EXPECT_FALSE(test, drbd_state_pending(&w->s, DRBD_CHG_HARD));
-	KUNIT_EXPECT_TRUE(test, drbd_state_pending(&w->s, DRBD_CHG_FORCE_RECALC));
+	KUNIT_EXPECT_FALSE(test, drbd_state_change_pending(&w->s, 0));
+	KUNIT_EXPECT_FALSE(test, drbd_state_change_pending(&w->s, DRBD_CHG_HARD));
+	KUNIT_EXPECT_TRUE(test, drbd_state_change_pending(&w->s, DRBD_CHG_FORCE_RECALC));
 	w->pd[3].old.got_stable = true;
-	KUNIT_EXPECT_TRUE(test, drbd_state_pending(&w->s, 0));
+	KUNIT_EXPECT_TRUE(test, drbd_state_change_pending(&w->s, 0));
 	KUNIT_EXPECT_FALSE(test, drbd_state_changed(&w->s));
 }
 
@@ -199,31 +199,31 @@ static void resync_suspended_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_state_resync_suspended(&w->s, 1, 0, DRBD_NEW));
 	pd->resync_susp_user = true;
 	KUNIT_EXPECT_TRUE(test, drbd_state_resync_suspended(&w->s, 1, 0, DRBD_NEW));
-	KUNIT_EXPECT_FALSE(test, drbd_state_dependency(&w->s, 1, 0, DRBD_NEW));
+	KUNIT_EXPECT_FALSE(test, drbd_state_resync_susp_dep(&w->s, 1, 0, DRBD_NEW));
 	pd->resync_susp_user = false;
 	pd->resync_susp_peer = true;
 	KUNIT_EXPECT_TRUE(test, drbd_state_resync_suspended(&w->s, 1, 0, DRBD_NEW));
 	pd->resync_susp_peer = false;
 	pd->resync_susp_max_parallel = true;
 	KUNIT_EXPECT_TRUE(test, drbd_state_resync_suspended(&w->s, 1, 0, DRBD_NEW));
-	KUNIT_EXPECT_FALSE(test, drbd_state_dependency(&w->s, 1, 0, DRBD_NEW));
+	KUNIT_EXPECT_FALSE(test, drbd_state_resync_susp_dep(&w->s, 1, 0, DRBD_NEW));
 	pd->resync_susp_max_parallel = false;
 	pd->resync_susp_other_c = true;
-	KUNIT_EXPECT_TRUE(test, drbd_state_dependency(&w->s, 1, 0, DRBD_NEW));
+	KUNIT_EXPECT_TRUE(test, drbd_state_resync_susp_dep(&w->s, 1, 0, DRBD_NEW));
 	pd->resync_susp_other_c = false;
 	pd->resync_susp_dependency = true;
-	KUNIT_EXPECT_TRUE(test, drbd_state_dependency(&w->s, 1, 0, DRBD_NEW));
+	KUNIT_EXPECT_TRUE(test, drbd_state_resync_susp_dep(&w->s, 1, 0, DRBD_NEW));
 	KUNIT_EXPECT_TRUE(test, drbd_state_resync_suspended(&w->s, 1, 0, DRBD_NEW));
 	pd->resync_susp_dependency = false;
 	/* a source without good data */
 	pd->repl = DRBD_R_PAUSED_SYNC_S;
 	w->dev[1].new.disk = DRBD_D_INCONSISTENT;
-	KUNIT_EXPECT_TRUE(test, drbd_state_dependency(&w->s, 1, 0, DRBD_NEW));
+	KUNIT_EXPECT_TRUE(test, drbd_state_resync_susp_dep(&w->s, 1, 0, DRBD_NEW));
 	w->dev[1].new.disk = DRBD_D_OUTDATED;
-	KUNIT_EXPECT_FALSE(test, drbd_state_dependency(&w->s, 1, 0, DRBD_NEW));
+	KUNIT_EXPECT_FALSE(test, drbd_state_resync_susp_dep(&w->s, 1, 0, DRBD_NEW));
 	pd->repl = DRBD_R_PAUSED_SYNC_T;
 	w->dev[1].new.disk = DRBD_D_INCONSISTENT;
-	KUNIT_EXPECT_FALSE(test, drbd_state_dependency(&w->s, 1, 0, DRBD_NEW));
+	KUNIT_EXPECT_FALSE(test, drbd_state_resync_susp_dep(&w->s, 1, 0, DRBD_NEW));
 }
 
 static void access_test(struct kunit *test)
@@ -231,13 +231,13 @@ static void access_test(struct kunit *test)
 	struct world *w = new_world(test);
 
 	w->dev[1].new.disk = DRBD_D_CONSISTENT;
-	KUNIT_EXPECT_TRUE(test, drbd_state_data_access(&w->s, 1, DRBD_NEW));
+	KUNIT_EXPECT_TRUE(test, drbd_state_has_good_data(&w->s, 1, DRBD_NEW));
 	drbd_state_pd(&w->s, 1, 0)->new.disk = DRBD_D_CONSISTENT;
-	KUNIT_EXPECT_TRUE(test, drbd_state_data_access(&w->s, 1, DRBD_NEW));
+	KUNIT_EXPECT_TRUE(test, drbd_state_has_good_data(&w->s, 1, DRBD_NEW));
 	w->conn[1].allow_remote_read = false;
-	KUNIT_EXPECT_FALSE(test, drbd_state_data_access(&w->s, 1, DRBD_NEW));
-	KUNIT_EXPECT_TRUE(test, drbd_state_data_access(&w->s, 0, DRBD_NEW));
-	KUNIT_EXPECT_TRUE(test, drbd_state_data_access(&w->s, 1, DRBD_OLD));
+	KUNIT_EXPECT_FALSE(test, drbd_state_has_good_data(&w->s, 1, DRBD_NEW));
+	KUNIT_EXPECT_TRUE(test, drbd_state_has_good_data(&w->s, 0, DRBD_NEW));
+	KUNIT_EXPECT_TRUE(test, drbd_state_has_good_data(&w->s, 1, DRBD_OLD));
 }
 
 static void caches_test(struct kunit *test)
@@ -311,11 +311,11 @@ static void unstable_test(struct kunit *test)
 	w->conn[1].protocol = row->protocol;
 	drbd_state_pd(&w->s, 1, 1)->new.repl = row->repl;
 	w->dev[1].new.disk = row->disk;
-	KUNIT_EXPECT_EQ(test, drbd_state_unstable(&w->s, 1, DRBD_NEW), row->unstable);
-	KUNIT_EXPECT_FALSE(test, drbd_state_unstable(&w->s, 0, DRBD_NEW));
-	KUNIT_EXPECT_FALSE(test, drbd_state_unstable(&w->s, 1, DRBD_OLD));
+	KUNIT_EXPECT_EQ(test, drbd_state_blocks_new_io(&w->s, 1, DRBD_NEW), row->unstable);
+	KUNIT_EXPECT_FALSE(test, drbd_state_blocks_new_io(&w->s, 0, DRBD_NEW));
+	KUNIT_EXPECT_FALSE(test, drbd_state_blocks_new_io(&w->s, 1, DRBD_OLD));
 	drbd_state_pd(&w->s, 1, 0)->new.disk = DRBD_D_NEGOTIATING;
-	KUNIT_EXPECT_TRUE(test, drbd_state_unstable(&w->s, 1, DRBD_NEW));
+	KUNIT_EXPECT_TRUE(test, drbd_state_blocks_new_io(&w->s, 1, DRBD_NEW));
 }
 
 struct replicates_row {
@@ -375,28 +375,28 @@ static void source_follows_test(struct kunit *test)
 static void error_io_test(struct kunit *test)
 {
 	struct world *w = new_world(test);
-	struct drbd_state *s = &w->s;
+	struct drbd_state_vector *s = &w->s;
 	unsigned int i;
 
-	KUNIT_EXPECT_FALSE(test, drbd_state_error_io(s, 0, DRBD_NEW));
+	KUNIT_EXPECT_FALSE(test, drbd_state_fails_io(s, 0, DRBD_NEW));
 	w->dev[0].new.have_quorum = false;
-	KUNIT_EXPECT_FALSE(test, drbd_state_error_io(s, 0, DRBD_NEW));
+	KUNIT_EXPECT_FALSE(test, drbd_state_fails_io(s, 0, DRBD_NEW));
 	s->suspend_on_no_quorum = false;
-	KUNIT_EXPECT_TRUE(test, drbd_state_error_io(s, 0, DRBD_NEW));
-	KUNIT_EXPECT_FALSE(test, drbd_state_error_io(s, 1, DRBD_NEW));
-	KUNIT_EXPECT_FALSE(test, drbd_state_error_io(s, 0, DRBD_OLD));
+	KUNIT_EXPECT_TRUE(test, drbd_state_fails_io(s, 0, DRBD_NEW));
+	KUNIT_EXPECT_FALSE(test, drbd_state_fails_io(s, 1, DRBD_NEW));
+	KUNIT_EXPECT_FALSE(test, drbd_state_fails_io(s, 0, DRBD_OLD));
 	drbd_state_begin(s);
 	w->dev[1].new.disk = DRBD_D_DISKLESS;
 	for (i = 0; i < PEERS; i++)
 		drbd_state_pd(s, 1, i)->new.disk = DRBD_D_OUTDATED;
-	KUNIT_EXPECT_FALSE(test, drbd_state_error_io(s, 1, DRBD_NEW));
+	KUNIT_EXPECT_FALSE(test, drbd_state_fails_io(s, 1, DRBD_NEW));
 	s->suspend_on_no_data = false;
-	KUNIT_EXPECT_TRUE(test, drbd_state_error_io(s, 1, DRBD_NEW));
-	KUNIT_EXPECT_FALSE(test, drbd_state_error_io(s, 0, DRBD_NEW));
+	KUNIT_EXPECT_TRUE(test, drbd_state_fails_io(s, 1, DRBD_NEW));
+	KUNIT_EXPECT_FALSE(test, drbd_state_fails_io(s, 0, DRBD_NEW));
 	drbd_state_begin(s);
 	s->new.fail_io = true;
-	KUNIT_EXPECT_TRUE(test, drbd_state_error_io(s, 0, DRBD_NEW));
-	KUNIT_EXPECT_FALSE(test, drbd_state_error_io(s, 0, DRBD_OLD));
+	KUNIT_EXPECT_TRUE(test, drbd_state_fails_io(s, 0, DRBD_NEW));
+	KUNIT_EXPECT_FALSE(test, drbd_state_fails_io(s, 0, DRBD_OLD));
 }
 
 static void repl_test(struct kunit *test)

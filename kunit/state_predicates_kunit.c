@@ -37,7 +37,7 @@ KUNIT_ARRAY_PARAM_DESC(clamp, clamp_rows, name);
 static void clamp_test(struct kunit *test)
 {
 	const struct clamp_row *row = test->param_value;
-	const struct drbd_state_clamp *limits = drbd_state_clamp(row->repl);
+	const struct drbd_state_clamp *limits = drbd_repl_disk_limits(row->repl);
 
 	KUNIT_EXPECT_EQ(test, limits->disk_min, row->disk_min);
 	KUNIT_EXPECT_EQ(test, limits->disk_max, row->disk_max);
@@ -111,7 +111,7 @@ struct outdate_row {
 };
 
 static const struct outdate_row outdate_rows[] = {
-	{ "nobody is Primary", "", "", true },
+	{ "no node is Primary", "", "", true },
 	{ "a neighbour is", "c0.peer=Pri", "", false },
 	{ "a neighbour is, without this volume", "c0.peer=Pri p0.repl=Off", "", true },
 	{ "resync from it", "c0.peer=Pri", "p0.repl=SyncTarget", true },
@@ -130,6 +130,9 @@ static const struct outdate_row outdate_rows[] = {
 	{ "own Primary, bitmap from good data", "role=Pri", "p0.repl=WFBitMapT", true },
 	{ "own Primary, bitmap from bad data", "role=Pri p0.pdsk=Outdated", "p0.repl=WFBitMapT",
 	  false },
+	{ "own Primary, invalidate", "role=Pri", "p0.repl=StartingSyncT", false },
+	{ "own Primary, invalidate with 8.4", "role=Pri c0.apv=101",
+	  "p0.repl=StartingSyncT", true },
 	{ "own Primary, resync", "role=Pri p0.repl=SyncTarget", "", false },
 };
 
@@ -149,9 +152,11 @@ static void peer_masks_test(struct kunit *test)
 	struct rows_world *w = rows_world(test, 2, 1, "p1.pdsk=Consistent");
 
 	KUNIT_EXPECT_EQ(test, drbd_state_stale_peers(&w->s, 0), ~BIT_ULL(1));
-	KUNIT_EXPECT_EQ(test, drbd_state_compared(&w->s, 0), BIT_ULL(1));
-	KUNIT_EXPECT_EQ(test, drbd_state_compared(&rows_world(test, 2, 1, "c1.peer=Pri")->s, 0), 0);
-	KUNIT_EXPECT_EQ(test, drbd_state_compared(&rows_world(test, 2, 1, "role=Pri")->s, 0), 0);
+	KUNIT_EXPECT_EQ(test, drbd_state_compared_peers(&w->s, 0), BIT_ULL(1));
+	KUNIT_EXPECT_EQ(test,
+			drbd_state_compared_peers(&rows_world(test, 2, 1, "c1.peer=Pri")->s, 0), 0);
+	KUNIT_EXPECT_EQ(test, drbd_state_compared_peers(&rows_world(test, 2, 1, "role=Pri")->s, 0),
+			0);
 }
 
 static struct kunit_case predicates_cases[] = {

@@ -12,12 +12,11 @@
 #include <kunit/test.h>
 #include <linux/string.h>
 
-#include "../core/meta_sb.h"
-#include "../core/names.h"
-#include "../core/state.h"
-#include "../core/state_predicates.h"
-#include "../core/state_sanitize.h"
-#include "../core/state_validate.h"
+#include "../meta/superblock_rules.h"
+#include "../proto/names.h"
+#include "../state/flag_rules.h"
+#include "../state/vector_rules.h"
+#include "../state/change_rules.h"
 
 #define ROWS_PEERS	3
 #define ROWS_VOLUMES	2
@@ -25,7 +24,7 @@
 
 /* Node 0 with its peers, nodes 1 to 3. */
 struct rows_world {
-	struct drbd_state s;
+	struct drbd_state_vector s;
 	struct drbd_state_conn conn[ROWS_PEERS];
 	struct drbd_state_dev dev[ROWS_VOLUMES];
 	struct drbd_state_pd pd[ROWS_PEERS * ROWS_VOLUMES];
@@ -63,10 +62,10 @@ static const struct rows_field rows_fields[] = {
 	ROWS_VAL("fail_io", 'R', 'B', drbd_res_vals, fail_io),
 	ROWS_VAL("resume_held", 'R', 'B', drbd_res_vals, resume_held),
 	ROWS_VAL("members", 'R', 'Q', drbd_res_vals, members),
-	ROWS_CONF("quorum_on", 'R', 'B', drbd_state, quorum_on),
-	ROWS_CONF("no_quorum_susp", 'R', 'B', drbd_state, suspend_on_no_quorum),
-	ROWS_CONF("no_data_susp", 'R', 'B', drbd_state, suspend_on_no_data),
-	ROWS_CONF("peer_requests", 'R', 'B', drbd_state, peer_requests),
+	ROWS_CONF("quorum_on", 'R', 'B', drbd_state_vector, quorum_on),
+	ROWS_CONF("no_quorum_susp", 'R', 'B', drbd_state_vector, suspend_on_no_quorum),
+	ROWS_CONF("no_data_susp", 'R', 'B', drbd_state_vector, suspend_on_no_data),
+	ROWS_CONF("peer_requests", 'R', 'B', drbd_state_vector, peer_requests),
 	ROWS_VAL("cs", 'C', 'C', drbd_conn_vals, cstate),
 	ROWS_VAL("peer", 'C', 'R', drbd_conn_vals, peer_role),
 	ROWS_VAL("susp_fen", 'C', 'B', drbd_conn_vals, susp_fen),
@@ -132,7 +131,7 @@ static inline void rows_base(struct rows_world *w, unsigned int peers, unsigned 
 	unsigned int c, d, i;
 
 	memset(w, 0, sizeof(*w));
-	w->s = (struct drbd_state) {
+	w->s = (struct drbd_state_vector) {
 		.nconn = peers, .ndev = volumes,
 		.conn = w->conn, .dev = w->dev, .pd = w->pd,
 		.old = { .role = DRBD_ROLE_SECONDARY, .members = (2ULL << peers) - 1 },
@@ -346,7 +345,7 @@ static inline bool rows_off(struct rows_world *w, enum drbd_state_when when, con
 /* Words that do not map directly to a field */
 static inline bool rows_option(struct rows_world *w, unsigned int c, const char *word, size_t len)
 {
-	struct drbd_state *s = &w->s;
+	struct drbd_state_vector *s = &w->s;
 
 	if (rows_is(word, len, "quorum=majority") || rows_is(word, len, "quorum=off")) {
 		s->quorum_on = word[7] == 'm';
@@ -485,7 +484,7 @@ static inline enum drbd_rv rows_change(struct rows_world *w, unsigned int flags,
 {
 	unsigned int d;
 
-	if (!drbd_state_pending(&w->s, flags))
+	if (!drbd_state_change_pending(&w->s, flags))
 		return DRBD_SS_NOTHING_TO_DO;
 	drbd_state_sanitize(&w->s, flags);
 	for (d = 0; d < w->s.ndev; d++)

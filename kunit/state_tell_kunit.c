@@ -5,7 +5,8 @@
 
 #include <kunit/test.h>
 
-#include "../core/state_tell.h"
+#include "../proto/packets.h"
+#include "../state/vector_rules.h"
 #include "state_rows.h"
 
 struct tell_row {
@@ -46,7 +47,7 @@ static void tell_test(struct kunit *test)
 	struct rows_world *w = rows_world(test, 2, 1, row->given);
 	struct drbd_wire_state wire;
 
-	drbd_state_tell(&w->s, 0, 0, DRBD_OLD, &wire);
+	drbd_state_to_wire(&w->s, 0, 0, DRBD_OLD, &wire);
 	KUNIT_EXPECT_EQ(test, drbd_wire_state_encode(&wire, 124), row->word);
 }
 
@@ -57,17 +58,17 @@ static void tell_new_test(struct kunit *test)
 	struct drbd_wire_state wire;
 
 	rows_read(test, w, DRBD_NEW, "disk=Failed susp_user=1");
-	drbd_state_tell(&w->s, 0, 0, DRBD_NEW, &wire);
+	drbd_state_to_wire(&w->s, 0, 0, DRBD_NEW, &wire);
 	KUNIT_EXPECT_EQ(test, wire.disk, DRBD_D_FAILED);
 	KUNIT_EXPECT_TRUE(test, wire.susp);
-	drbd_state_tell(&w->s, 0, 0, DRBD_OLD, &wire);
+	drbd_state_to_wire(&w->s, 0, 0, DRBD_OLD, &wire);
 	KUNIT_EXPECT_EQ(test, wire.disk, DRBD_D_UP_TO_DATE);
 	KUNIT_EXPECT_FALSE(test, wire.susp);
 }
 
 static bool late(struct rows_world *w, u8 before, u8 told)
 {
-	return drbd_state_told_late(&w->s, 0, 0, before, told, DRBD_D_INCONSISTENT);
+	return drbd_state_report_is_stale(&w->s, 0, 0, before, told, DRBD_D_INCONSISTENT);
 }
 
 static void told_late_test(struct kunit *test)

@@ -10,7 +10,7 @@
 #include <kunit/test.h>
 #include <linux/prandom.h>
 
-#include "../core/state_effects.h"
+#include "../state/change_rules.h"
 #include "state_rows.h"
 
 #define WALKS		200
@@ -48,7 +48,7 @@ static enum drbd_disk random_disk(struct walk *walk)
 /* A random next transition of a connection */
 static unsigned int conn_event(struct walk *walk, unsigned int c)
 {
-	struct drbd_state *s = &walk->w.s;
+	struct drbd_state_vector *s = &walk->w.s;
 	struct drbd_state_conn *conn = &s->conn[c];
 	unsigned int d;
 
@@ -233,7 +233,7 @@ static void holds(struct walk *walk, bool condition, const char *what)
 /* Invariants of one device and its peer devices */
 static void check_dev(struct walk *walk, unsigned int d)
 {
-	const struct drbd_state *s = &walk->w.s;
+	const struct drbd_state_vector *s = &walk->w.s;
 	const struct drbd_state_dev *dev = &s->dev[d];
 	unsigned int c, targets = 0, active = 0;
 
@@ -244,7 +244,7 @@ static void check_dev(struct walk *walk, unsigned int d)
 	for (c = 0; c < s->nconn; c++) {
 		const struct drbd_state_conn *conn = &s->conn[c];
 		const struct drbd_pd_vals *pd = &drbd_state_pd(s, d, c)->old;
-		const struct drbd_state_clamp *limit = drbd_state_clamp(pd->repl);
+		const struct drbd_state_clamp *limit = drbd_repl_disk_limits(pd->repl);
 
 		HOLDS(walk, conn->old.cstate == DRBD_C_CONNECTED || pd->repl == DRBD_R_OFF);
 		HOLDS(walk, conn->old.cstate == DRBD_C_CONNECTED ||
@@ -266,7 +266,7 @@ static void check_dev(struct walk *walk, unsigned int d)
 /* Invariants of the resource and all its devices */
 static void check_state(struct walk *walk)
 {
-	const struct drbd_state *s = &walk->w.s;
+	const struct drbd_state_vector *s = &walk->w.s;
 	unsigned int d;
 
 	HOLDS(walk, !drbd_state_changed(s));
@@ -317,7 +317,7 @@ static bool change(struct walk *walk, unsigned int flags)
 {
 	struct drbd_effects staged = { .e = walk->staged, .max = LIST_SIZE };
 	struct drbd_effects after = { .e = walk->after, .max = LIST_SIZE };
-	struct drbd_state *s = &walk->w.s;
+	struct drbd_state_vector *s = &walk->w.s;
 	struct drbd_state_reason why;
 	enum drbd_rv rv;
 
@@ -327,10 +327,10 @@ static bool change(struct walk *walk, unsigned int flags)
 		drbd_state_begin(s);
 		return false;
 	}
-	drbd_state_stage(s, flags, &staged);
+	drbd_state_immediate_effects(s, flags, &staged);
 	HOLDS(walk, !drbd_state_starts_flush_round(s, 0) || s->dev[0].new.disk ==
 	      DRBD_D_INCONSISTENT);
-	drbd_state_after(s, flags, &after);
+	drbd_state_deferred_effects(s, flags, &after);
 	check_effects(walk, &after);
 	drbd_state_publish(s);
 	check_state(walk);
@@ -340,7 +340,7 @@ static bool change(struct walk *walk, unsigned int flags)
 /* Recalculating without a request converges quickly. */
 static void settle(struct walk *walk)
 {
-	struct drbd_state *s = &walk->w.s;
+	struct drbd_state_vector *s = &walk->w.s;
 	struct drbd_state_reason why;
 	unsigned int i;
 

@@ -10,7 +10,7 @@
 #include <linux/module.h>
 #include <linux/string.h>
 
-#include "../transport/addr.h"
+#include "../transport/path.h"
 
 /*
  * @family 0 means AF_INET. @v6_hi and @v6_lo are the first and last 16 bits of
@@ -142,14 +142,14 @@ static void addr_check_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_addr_check(&a, 28), -EINVAL);
 	KUNIT_EXPECT_EQ(test, drbd_addr_check(&a, 1), -EINVAL);
 	KUNIT_EXPECT_EQ(test, drbd_addr_check(&a, -1), -EINVAL);
-	drbd_addr_any_port(&a);
+	drbd_addr_clear_port(&a);
 	KUNIT_EXPECT_FALSE(test, ((struct sockaddr_in *)&a)->sin_port);
 
 	test_addr_build(&v6, &a);
 	KUNIT_EXPECT_EQ(test, drbd_addr_check(&a, 28), 0);
 	KUNIT_EXPECT_EQ(test, drbd_addr_check(&a, 16), -EINVAL);
 	KUNIT_EXPECT_EQ(test, drbd_addr_check(&a, 128), -EINVAL);
-	drbd_addr_any_port(&a);
+	drbd_addr_clear_port(&a);
 	KUNIT_EXPECT_FALSE(test, ((struct sockaddr_in6 *)&a)->sin6_port);
 
 	a.ss_family = 27;
@@ -174,3 +174,4 @@ kunit_test_suite(addr_suite);
 MODULE_DESCRIPTION("KUnit tests of DRBD's transports");
 MODULE_LICENSE("GPL");
 MODULE_IMPORT_NS("DRBD_TRANSPORT");
+MODULE_IMPORT_NS("EXPORTED_FOR_KUNIT_TESTING");

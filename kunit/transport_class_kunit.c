@@ -10,11 +10,11 @@
 
 static void transport_choose_test(struct kunit *test)
 {
-	KUNIT_EXPECT_STREQ(test, drbd_transport_choose("", false), "tcp");
-	KUNIT_EXPECT_STREQ(test, drbd_transport_choose("", true), "lb-tcp");
-	KUNIT_EXPECT_STREQ(test, drbd_transport_choose("tcp", true), "tcp");
-	KUNIT_EXPECT_STREQ(test, drbd_transport_choose("lb-tcp", false), "lb-tcp");
-	KUNIT_EXPECT_STREQ(test, drbd_transport_choose("rdma", true), "rdma");
+	KUNIT_EXPECT_STREQ(test, drbd_transport_class_name("", false), "tcp");
+	KUNIT_EXPECT_STREQ(test, drbd_transport_class_name("", true), "lb-tcp");
+	KUNIT_EXPECT_STREQ(test, drbd_transport_class_name("tcp", true), "tcp");
+	KUNIT_EXPECT_STREQ(test, drbd_transport_class_name("lb-tcp", false), "lb-tcp");
+	KUNIT_EXPECT_STREQ(test, drbd_transport_class_name("rdma", true), "rdma");
 }
 
 static void transport_register_test(struct kunit *test)

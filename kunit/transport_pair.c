@@ -15,6 +15,7 @@
 #include <net/net_namespace.h>
 #include <net/tcp.h>
 
+#include "../transport/tcp.h"
 #include "transport_pair.h"
 
 static struct test_node *owner(struct drbd_transport *t)
@@ -26,7 +27,7 @@ static void test_control_data(struct drbd_transport *t, const u8 *data, size_t l
 {
 	struct test_node *node = owner(t);
 
-	node->control_bad += test_bad(data, len, node->peer_seed, node->control_got);
+	node->control_bad += drbd_pair_bad(data, len, node->peer_seed, node->control_got);
 	WRITE_ONCE(node->control_got, node->control_got + len);
 	wake_up(&node->wait);
 }
@@ -83,14 +84,14 @@ static int test_add_page(struct drbd_transport *t, void *sink, struct page *page
 
 	if (WARN_ON_ONCE(node != owner(t)))
 		return -EINVAL;
-	node->sink_bad += test_bad(page_address(page) + offset, len, node->peer_seed,
-				   node->sink_got);
+	node->sink_bad += drbd_pair_bad(page_address(page) + offset, len, node->peer_seed,
+					node->sink_got);
 	node->sink_got += len;
 	test_put_page(t, page);
 	return 0;
 }
 
-static const struct drbd_transport_engine test_engine = {
+static const struct drbd_transport_owner_ops test_engine = {
 	.control_data = test_control_data,
 	.control_event = test_control_event,
 	.path_event = test_path_event,
@@ -113,7 +114,7 @@ static s64 test_sockets(void)
 	return percpu_counter_sum(tcp_prot.sockets_allocated);
 }
 
-int test_suite_init(struct kunit_suite *suite)
+int drbd_pair_suite_init(struct kunit_suite *suite)
 {
 	struct net_device *lo = init_net.loopback_dev;
 	int err;
@@ -124,7 +125,7 @@ int test_suite_init(struct kunit_suite *suite)
 	return err;
 }
 
-int test_pair_init(struct kunit *test)
+int drbd_pair_init(struct kunit *test)
 {
 	struct test_pair *pair = kunit_kzalloc(test, sizeof(*pair), GFP_KERNEL);
 	int i;
@@ -144,7 +145,7 @@ int test_pair_init(struct kunit *test)
 	return 0;
 }
 
-/* Nobody else uses TCP while a kernel boots, so sockets can be counted then. */
+/* TCP has no other user while a kernel boots, so sockets can be counted then. */
 static void test_count_sockets(struct kunit *test, s64 before)
 {
 	unsigned long limit = jiffies + TEST_LIMIT;
@@ -156,7 +157,7 @@ static void test_count_sockets(struct kunit *test, s64 before)
 	KUNIT_EXPECT_LE(test, test_sockets(), before);
 }
 
-void test_pair_exit(struct kunit *test)
+void drbd_pair_exit(struct kunit *test)
 {
 	struct test_pair *pair = test->priv;
 	int i, j;
@@ -168,7 +169,7 @@ void test_pair_exit(struct kunit *test)
 		struct test_node *node = &pair->node[i];
 
 		if (node->running)
-			test_join(node);
+			drbd_pair_join(node);
 		if (!node->t)
 			continue;
 		drbd_transport_close(node->t, HZ);
@@ -184,14 +185,14 @@ void test_pair_exit(struct kunit *test)
 	test_count_sockets(test, pair->sockets);
 }
 
-struct test_node *test_node(struct kunit *test, int nr)
+struct test_node *drbd_pair_node(struct kunit *test, int nr)
 {
 	return &((struct test_pair *)test->priv)->node[nr];
 }
 
-struct test_node *test_node_create(struct kunit *test, int nr)
+struct test_node *drbd_pair_node_create(struct kunit *test, int nr)
 {
-	struct test_node *node = test_node(test, nr);
+	struct test_node *node = drbd_pair_node(test, nr);
 	struct drbd_transport *t = drbd_transport_create("tcp", &test_engine, &test_conf, "test",
 							 node->name, node);
 
@@ -199,12 +200,12 @@ struct test_node *test_node_create(struct kunit *test, int nr)
 	node->t = t;
 	node->seed = 100 + nr;
 	node->peer_seed = 100 + (nr ^ 1);
-	drbd_transport_rearm(t);
+	drbd_transport_clear_abort(t);
 	return node;
 }
 
 /* 127.0.c.d, all of which is the loopback device. */
-int test_v4(struct sockaddr_storage *addr, u8 c, u8 d, u16 port)
+int drbd_pair_v4(struct sockaddr_storage *addr, u8 c, u8 d, u16 port)
 {
 	struct sockaddr_in *sin = (void *)addr;
 
@@ -215,7 +216,7 @@ int test_v4(struct sockaddr_storage *addr, u8 c, u8 d, u16 port)
 	return sizeof(*sin);
 }
 
-int test_v6(struct sockaddr_storage *addr, u16 port)
+int drbd_pair_v6(struct sockaddr_storage *addr, u16 port)
 {
 	struct sockaddr_in6 *sin6 = (void *)addr;
 
@@ -226,8 +227,8 @@ int test_v6(struct sockaddr_storage *addr, u16 port)
 	return sizeof(*sin6);
 }
 
-int test_path_addr(struct test_node *node, const struct sockaddr_storage *my, int my_len,
-		   const struct sockaddr_storage *peer, int peer_len)
+int drbd_pair_path_addr(struct test_node *node, const struct sockaddr_storage *my, int my_len,
+			const struct sockaddr_storage *peer, int peer_len)
 {
 	struct drbd_path *path;
 	int err;
@@ -245,16 +246,16 @@ int test_path_addr(struct test_node *node, const struct sockaddr_storage *my, in
 	return err;
 }
 
-int test_path(struct test_node *node, u8 my_c, u8 my_d, u8 peer_c, u8 peer_d)
+int drbd_pair_path(struct test_node *node, u8 my_c, u8 my_d, u8 peer_c, u8 peer_d)
 {
 	struct sockaddr_storage my, peer;
-	int my_len = test_v4(&my, my_c, my_d, TEST_PORT);
-	int peer_len = test_v4(&peer, peer_c, peer_d, TEST_PORT);
+	int my_len = drbd_pair_v4(&my, my_c, my_d, TEST_PORT);
+	int peer_len = drbd_pair_v4(&peer, peer_c, peer_d, TEST_PORT);
 
-	return test_path_addr(node, &my, my_len, &peer, peer_len);
+	return drbd_pair_path_addr(node, &my, my_len, &peer, peer_len);
 }
 
-int test_unpath(struct test_node *node, int nr)
+int drbd_pair_unpath(struct test_node *node, int nr)
 {
 	struct drbd_path *path = node->path[nr];
 	int err = drbd_transport_remove_path(node->t, path);
@@ -269,12 +270,12 @@ int test_unpath(struct test_node *node, int nr)
 }
 
 /* Nodes 0 and 1 with the addresses 127.0.0.1 and 127.0.0.2. */
-void test_make_pair(struct kunit *test)
+void drbd_pair_create(struct kunit *test)
 {
-	struct test_node *a = test_node_create(test, 0), *b = test_node_create(test, 1);
+	struct test_node *a = drbd_pair_node_create(test, 0), *b = drbd_pair_node_create(test, 1);
 
-	KUNIT_ASSERT_EQ(test, test_path(a, 0, 1, 0, 2), 0);
-	KUNIT_ASSERT_EQ(test, test_path(b, 0, 2, 0, 1), 0);
+	KUNIT_ASSERT_EQ(test, drbd_pair_path(a, 0, 1, 0, 2), 0);
+	KUNIT_ASSERT_EQ(test, drbd_pair_path(b, 0, 2, 0, 1), 0);
 }
 
 static int test_thread(void *data)
@@ -286,7 +287,7 @@ static int test_thread(void *data)
 	return 0;
 }
 
-void test_start(struct test_node *node, int (*fn)(struct test_node *node))
+void drbd_pair_start(struct test_node *node, int (*fn)(struct test_node *node))
 {
 	struct task_struct *task;
 
@@ -297,7 +298,7 @@ void test_start(struct test_node *node, int (*fn)(struct test_node *node))
 	node->running = true;
 }
 
-int test_join(struct test_node *node)
+int drbd_pair_join(struct test_node *node)
 {
 	if (!wait_for_completion_timeout(&node->done, TEST_LIMIT)) {
 		KUNIT_FAIL(node->test, "%s hangs", node->name);
@@ -309,7 +310,7 @@ int test_join(struct test_node *node)
 	return node->result;
 }
 
-int test_connect_fn(struct test_node *node)
+int drbd_pair_connect_fn(struct test_node *node)
 {
 	int err = drbd_transport_connect(node->t);
 
@@ -320,53 +321,53 @@ int test_connect_fn(struct test_node *node)
 	return err;
 }
 
-void test_connect(struct test_node *a, struct test_node *b)
+void drbd_pair_connect(struct test_node *a, struct test_node *b)
 {
-	test_start(a, test_connect_fn);
-	test_start(b, test_connect_fn);
-	KUNIT_EXPECT_EQ(a->test, test_join(a), 0);
-	KUNIT_EXPECT_EQ(a->test, test_join(b), 0);
-	KUNIT_EXPECT_NE(a->test, test_bit(DRBD_TRANSPORT_RESOLVE, &a->t->flags),
-			test_bit(DRBD_TRANSPORT_RESOLVE, &b->t->flags));
+	drbd_pair_start(a, drbd_pair_connect_fn);
+	drbd_pair_start(b, drbd_pair_connect_fn);
+	KUNIT_EXPECT_EQ(a->test, drbd_pair_join(a), 0);
+	KUNIT_EXPECT_EQ(a->test, drbd_pair_join(b), 0);
+	KUNIT_EXPECT_NE(a->test, test_bit(DRBD_TRANSPORT_TIEBREAKER, &a->t->flags),
+			test_bit(DRBD_TRANSPORT_TIEBREAKER, &b->t->flags));
 }
 
-void test_close(struct test_node *node)
+void drbd_pair_close(struct test_node *node)
 {
 	drbd_transport_close(node->t, HZ);
-	drbd_transport_rearm(node->t);
+	drbd_transport_clear_abort(node->t);
 	atomic_set(&node->closed, 0);
 }
 
-u8 test_byte(u32 seed, u64 pos)
+u8 drbd_pair_byte(u32 seed, u64 pos)
 {
 	return (u32)pos * 31 + ((u32)pos >> 8) * 7 + ((u32)(pos >> 16)) * 3 + seed;
 }
 
-void test_fill(u8 *buf, size_t len, u32 seed, u64 pos)
+void drbd_pair_fill(u8 *buf, size_t len, u32 seed, u64 pos)
 {
 	size_t i;
 
 	for (i = 0; i < len; i++)
-		buf[i] = test_byte(seed, pos + i);
+		buf[i] = drbd_pair_byte(seed, pos + i);
 }
 
-u64 test_bad(const u8 *buf, size_t len, u32 seed, u64 pos)
+u64 drbd_pair_bad(const u8 *buf, size_t len, u32 seed, u64 pos)
 {
 	u64 bad = 0;
 	size_t i;
 
 	for (i = 0; i < len; i++)
-		bad += buf[i] != test_byte(seed, pos + i);
+		bad += buf[i] != drbd_pair_byte(seed, pos + i);
 	return bad;
 }
 
 /* Up to 256 bytes from the pattern of this node. */
-int test_send(struct test_node *node, enum drbd_stream stream, u64 pos, size_t len)
+int drbd_pair_send(struct test_node *node, enum drbd_stream stream, u64 pos, size_t len)
 {
 	u8 buf[256];
 	int err;
 
-	test_fill(buf, len, node->seed, pos);
+	drbd_pair_fill(buf, len, node->seed, pos);
 	drbd_transport_send_begin(node->t, stream);
 	err = drbd_transport_send_buf(node->t, stream, buf, len, 0);
 	drbd_transport_send_end(node->t, stream);
@@ -374,27 +375,27 @@ int test_send(struct test_node *node, enum drbd_stream stream, u64 pos, size_t l
 }
 
 /* Receive up to 256 bytes, which have to be those of the pattern of the peer. */
-int test_expect(struct test_node *node, u64 pos, size_t len)
+int drbd_pair_expect(struct test_node *node, u64 pos, size_t len)
 {
 	u8 buf[256];
 	int n = drbd_transport_recv_buf(node->t, buf, len, true);
 
 	if (n > 0)
-		KUNIT_EXPECT_EQ(node->test, test_bad(buf, n, node->peer_seed, pos), 0);
+		KUNIT_EXPECT_EQ(node->test, drbd_pair_bad(buf, n, node->peer_seed, pos), 0);
 	return n;
 }
 
 /* A few bytes on both streams in both directions. */
-void test_exchange(struct test_node *a, struct test_node *b)
+void drbd_pair_exchange(struct test_node *a, struct test_node *b)
 {
 	struct kunit *test = a->test;
 
-	KUNIT_EXPECT_EQ(test, test_send(a, DRBD_DATA_STREAM, 0, 72), 0);
-	KUNIT_EXPECT_EQ(test, test_send(b, DRBD_DATA_STREAM, 0, 72), 0);
-	KUNIT_EXPECT_EQ(test, test_send(a, DRBD_CONTROL_STREAM, 0, 16), 0);
-	KUNIT_EXPECT_EQ(test, test_send(b, DRBD_CONTROL_STREAM, 0, 16), 0);
-	KUNIT_EXPECT_EQ(test, test_expect(a, 0, 72), 72);
-	KUNIT_EXPECT_EQ(test, test_expect(b, 0, 72), 72);
+	KUNIT_EXPECT_EQ(test, drbd_pair_send(a, DRBD_DATA_STREAM, 0, 72), 0);
+	KUNIT_EXPECT_EQ(test, drbd_pair_send(b, DRBD_DATA_STREAM, 0, 72), 0);
+	KUNIT_EXPECT_EQ(test, drbd_pair_send(a, DRBD_CONTROL_STREAM, 0, 16), 0);
+	KUNIT_EXPECT_EQ(test, drbd_pair_send(b, DRBD_CONTROL_STREAM, 0, 16), 0);
+	KUNIT_EXPECT_EQ(test, drbd_pair_expect(a, 0, 72), 72);
+	KUNIT_EXPECT_EQ(test, drbd_pair_expect(b, 0, 72), 72);
 	test_wait(a, READ_ONCE(a->control_got) == 16);
 	test_wait(b, READ_ONCE(b->control_got) == 16);
 }
@@ -403,7 +404,7 @@ static struct socket *test_raw(struct kunit *test, u8 d, u16 port)
 {
 	struct sockaddr_storage addr;
 	struct socket *sock;
-	int len = test_v4(&addr, 0, d, port);
+	int len = drbd_pair_v4(&addr, 0, d, port);
 
 	KUNIT_ASSERT_EQ(test, sock_create_kern(&init_net, AF_INET, SOCK_STREAM, IPPROTO_TCP,
 					       &sock), 0);
@@ -414,12 +415,12 @@ static struct socket *test_raw(struct kunit *test, u8 d, u16 port)
 }
 
 /* Connects to TEST_PORT of 127.0.0.@peer_d, as soon as someone listens there. */
-struct socket *test_raw_connect(struct kunit *test, u8 my_d, u8 peer_d)
+struct socket *drbd_pair_raw_connect(struct kunit *test, u8 my_d, u8 peer_d)
 {
 	unsigned long limit = jiffies + TEST_LIMIT;
 	struct sockaddr_storage addr;
 	struct socket *sock;
-	int len = test_v4(&addr, 0, peer_d, TEST_PORT);
+	int len = drbd_pair_v4(&addr, 0, peer_d, TEST_PORT);
 	int err;
 
 	do {
@@ -434,7 +435,7 @@ struct socket *test_raw_connect(struct kunit *test, u8 my_d, u8 peer_d)
 	return NULL;
 }
 
-struct socket *test_raw_listen(struct kunit *test, u8 my_d)
+struct socket *drbd_pair_raw_listen(struct kunit *test, u8 my_d)
 {
 	struct socket *sock = test_raw(test, my_d, TEST_PORT);
 
@@ -442,7 +443,7 @@ struct socket *test_raw_listen(struct kunit *test, u8 my_d)
 	return sock;
 }
 
-struct socket *test_raw_accept(struct kunit *test, struct socket *listener)
+struct socket *drbd_pair_raw_accept(struct kunit *test, struct socket *listener)
 {
 	struct socket *sock = NULL;
 
@@ -451,7 +452,7 @@ struct socket *test_raw_accept(struct kunit *test, struct socket *listener)
 	return sock;
 }
 
-int test_raw_send(struct socket *sock, const void *buf, size_t len)
+int drbd_pair_raw_send(struct socket *sock, const void *buf, size_t len)
 {
 	struct kvec vec = { .iov_base = (void *)buf, .iov_len = len };
 	struct msghdr msg = { .msg_flags = MSG_NOSIGNAL };
@@ -459,7 +460,7 @@ int test_raw_send(struct socket *sock, const void *buf, size_t len)
 	return kernel_sendmsg(sock, &msg, &vec, 1, len);
 }
 
-int test_raw_recv(struct socket *sock, void *buf, size_t len)
+int drbd_pair_raw_recv(struct socket *sock, void *buf, size_t len)
 {
 	struct kvec vec = { .iov_base = buf, .iov_len = len };
 	struct msghdr msg = {};

@@ -14,7 +14,6 @@
 #include <linux/completion.h>
 #include <linux/wait.h>
 
-#include "../transport/tcp.h"
 #include "../transport/transport.h"
 
 struct bio_vec;
@@ -91,38 +90,38 @@ struct test_pair {
 	s64 sockets;
 };
 
-int test_suite_init(struct kunit_suite *suite);
-int test_pair_init(struct kunit *test);
-void test_pair_exit(struct kunit *test);
+int drbd_pair_suite_init(struct kunit_suite *suite);
+int drbd_pair_init(struct kunit *test);
+void drbd_pair_exit(struct kunit *test);
 
-struct test_node *test_node(struct kunit *test, int nr);
-struct test_node *test_node_create(struct kunit *test, int nr);
-int test_v4(struct sockaddr_storage *addr, u8 c, u8 d, u16 port);
-int test_v6(struct sockaddr_storage *addr, u16 port);
-int test_path(struct test_node *node, u8 my_c, u8 my_d, u8 peer_c, u8 peer_d);
-int test_path_addr(struct test_node *node, const struct sockaddr_storage *my, int my_len,
-		   const struct sockaddr_storage *peer, int peer_len);
-int test_unpath(struct test_node *node, int nr);
-void test_make_pair(struct kunit *test);
+struct test_node *drbd_pair_node(struct kunit *test, int nr);
+struct test_node *drbd_pair_node_create(struct kunit *test, int nr);
+int drbd_pair_v4(struct sockaddr_storage *addr, u8 c, u8 d, u16 port);
+int drbd_pair_v6(struct sockaddr_storage *addr, u16 port);
+int drbd_pair_path(struct test_node *node, u8 my_c, u8 my_d, u8 peer_c, u8 peer_d);
+int drbd_pair_path_addr(struct test_node *node, const struct sockaddr_storage *my, int my_len,
+			const struct sockaddr_storage *peer, int peer_len);
+int drbd_pair_unpath(struct test_node *node, int nr);
+void drbd_pair_create(struct kunit *test);
 
-void test_start(struct test_node *node, int (*fn)(struct test_node *node));
-int test_join(struct test_node *node);
-int test_connect_fn(struct test_node *node);
-void test_connect(struct test_node *a, struct test_node *b);
-void test_close(struct test_node *node);
+void drbd_pair_start(struct test_node *node, int (*fn)(struct test_node *node));
+int drbd_pair_join(struct test_node *node);
+int drbd_pair_connect_fn(struct test_node *node);
+void drbd_pair_connect(struct test_node *a, struct test_node *b);
+void drbd_pair_close(struct test_node *node);
 
-u8 test_byte(u32 seed, u64 pos);
-void test_fill(u8 *buf, size_t len, u32 seed, u64 pos);
-u64 test_bad(const u8 *buf, size_t len, u32 seed, u64 pos);
-int test_send(struct test_node *node, enum drbd_stream stream, u64 pos, size_t len);
-int test_expect(struct test_node *node, u64 pos, size_t len);
-void test_exchange(struct test_node *a, struct test_node *b);
+u8 drbd_pair_byte(u32 seed, u64 pos);
+void drbd_pair_fill(u8 *buf, size_t len, u32 seed, u64 pos);
+u64 drbd_pair_bad(const u8 *buf, size_t len, u32 seed, u64 pos);
+int drbd_pair_send(struct test_node *node, enum drbd_stream stream, u64 pos, size_t len);
+int drbd_pair_expect(struct test_node *node, u64 pos, size_t len);
+void drbd_pair_exchange(struct test_node *a, struct test_node *b);
 
-struct socket *test_raw_connect(struct kunit *test, u8 my_d, u8 peer_d);
-struct socket *test_raw_listen(struct kunit *test, u8 my_d);
-struct socket *test_raw_accept(struct kunit *test, struct socket *listener);
-int test_raw_send(struct socket *sock, const void *buf, size_t len);
-int test_raw_recv(struct socket *sock, void *buf, size_t len);
+struct socket *drbd_pair_raw_connect(struct kunit *test, u8 my_d, u8 peer_d);
+struct socket *drbd_pair_raw_listen(struct kunit *test, u8 my_d);
+struct socket *drbd_pair_raw_accept(struct kunit *test, struct socket *listener);
+int drbd_pair_raw_send(struct socket *sock, const void *buf, size_t len);
+int drbd_pair_raw_recv(struct socket *sock, void *buf, size_t len);
 
 #define test_wait(who, condition)						\
 	KUNIT_EXPECT_NE(test, 0L,						\

@@ -6,11 +6,11 @@
 #include <kunit/test.h>
 #include <linux/errno.h>
 
-#include "../transport/rules.h"
+#include "../transport/path.h"
 
 struct first_row {
 	const char *name;
-	u8 bytes[DRBD_TCP_FIRST_SIZE];
+	u8 bytes[DRBD_TCP_FIRST_PKT_SIZE];
 	int result;
 };
 
@@ -32,16 +32,16 @@ static void rules_first_test(struct kunit *test)
 {
 	const struct first_row *row = test->param_value;
 
-	KUNIT_EXPECT_EQ(test, drbd_tcp_first_decode(row->bytes), row->result);
+	KUNIT_EXPECT_EQ(test, drbd_tcp_first_pkt_decode(row->bytes), row->result);
 }
 
 static void rules_first_encode_test(struct kunit *test)
 {
-	u8 buf[DRBD_TCP_FIRST_SIZE];
+	u8 buf[DRBD_TCP_FIRST_PKT_SIZE];
 
-	drbd_tcp_first_encode(DRBD_CONTROL_STREAM, buf);
+	drbd_tcp_first_pkt_encode(DRBD_CONTROL_STREAM, buf);
 	KUNIT_EXPECT_MEMEQ(test, buf, first_rows[0].bytes, sizeof(buf));
-	drbd_tcp_first_encode(DRBD_DATA_STREAM, buf);
+	drbd_tcp_first_pkt_encode(DRBD_DATA_STREAM, buf);
 	KUNIT_EXPECT_MEMEQ(test, buf, first_rows[1].bytes, sizeof(buf));
 }
 
@@ -52,11 +52,12 @@ static void rules_soften_test(struct kunit *test)
 	int i;
 
 	for (i = 0; i < ARRAY_SIZE(again); i++)
-		KUNIT_EXPECT_EQ_MSG(test, drbd_tcp_soften(-again[i]), -11, "%d", again[i]);
+		KUNIT_EXPECT_EQ_MSG(test, drbd_tcp_map_connect_err(-again[i]), -11, "%d", again[i]);
 	for (i = 0; i < ARRAY_SIZE(fatal); i++)
-		KUNIT_EXPECT_EQ_MSG(test, drbd_tcp_soften(-fatal[i]), -fatal[i], "%d", fatal[i]);
-	KUNIT_EXPECT_EQ(test, drbd_tcp_soften(-22), -99);
-	KUNIT_EXPECT_EQ(test, drbd_tcp_soften(-99), -99);
+		KUNIT_EXPECT_EQ_MSG(test, drbd_tcp_map_connect_err(-fatal[i]), -fatal[i], "%d",
+				    fatal[i]);
+	KUNIT_EXPECT_EQ(test, drbd_tcp_map_connect_err(-22), -99);
+	KUNIT_EXPECT_EQ(test, drbd_tcp_map_connect_err(-99), -99);
 }
 
 #define CONNECTED	(-1)
@@ -123,14 +124,15 @@ static void rules_ticks_test(struct kunit *test)
 	int i;
 
 	for (i = 0; i < ARRAY_SIZE(wait); i++) {
-		KUNIT_EXPECT_EQ(test, drbd_tcp_wait_ticks(wait[i].connect_int, wait[i].hz, true),
+		KUNIT_EXPECT_EQ(test, drbd_tcp_retry_jiffies(wait[i].connect_int, wait[i].hz, true),
 				wait[i].longer);
-		KUNIT_EXPECT_EQ(test, drbd_tcp_wait_ticks(wait[i].connect_int, wait[i].hz, false),
+		KUNIT_EXPECT_EQ(test,
+				drbd_tcp_retry_jiffies(wait[i].connect_int, wait[i].hz, false),
 				wait[i].shorter);
 	}
-	KUNIT_EXPECT_EQ(test, drbd_tcp_first_ticks(5, 250), 500);
-	KUNIT_EXPECT_EQ(test, drbd_tcp_check_ticks(0, 5, 250), 125);
-	KUNIT_EXPECT_EQ(test, drbd_tcp_check_ticks(20, 5, 250), 500);
+	KUNIT_EXPECT_EQ(test, drbd_tcp_first_pkt_jiffies(5, 250), 500);
+	KUNIT_EXPECT_EQ(test, drbd_tcp_sock_check_jiffies(0, 5, 250), 125);
+	KUNIT_EXPECT_EQ(test, drbd_tcp_sock_check_jiffies(20, 5, 250), 500);
 }
 
 static struct kunit_case rules_cases[] = {

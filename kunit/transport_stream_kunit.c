@@ -10,6 +10,7 @@
 #include <linux/slab.h>
 #include <linux/socket.h>
 
+#include "../transport/tcp.h"
 #include "transport_pair.h"
 
 #define BULK_PAGES	16
@@ -17,12 +18,12 @@
 /* Set up a connected pair. */
 static int stream_init(struct kunit *test)
 {
-	int err = test_pair_init(test);
+	int err = drbd_pair_init(test);
 
 	if (err)
 		return err;
-	test_make_pair(test);
-	test_connect(test_node(test, 0), test_node(test, 1));
+	drbd_pair_create(test);
+	drbd_pair_connect(drbd_pair_node(test, 0), drbd_pair_node(test, 1));
 	return 0;
 }
 
@@ -52,8 +53,8 @@ static struct bio *bulk_alloc(struct test_node *node, u64 pos, unsigned int skip
 			bulk_free(bio);
 			return NULL;
 		}
-		test_fill(page_address(page), PAGE_SIZE, node->seed,
-			  pos - skip + i * PAGE_SIZE);
+		drbd_pair_fill(page_address(page), PAGE_SIZE, node->seed,
+			       pos - skip + i * PAGE_SIZE);
 		__bio_add_page(bio, page, PAGE_SIZE, 0);
 	}
 	bio_advance(bio, skip);
@@ -69,7 +70,7 @@ static int bulk_send(struct test_node *node, u64 pos, unsigned int header, unsig
 
 	if (!bio)
 		return -ENOMEM;
-	test_fill(buf, header, node->seed, pos);
+	drbd_pair_fill(buf, header, node->seed, pos);
 	err = drbd_transport_send_buf(node->t, DRBD_DATA_STREAM, buf, header,
 				      flags | DRBD_SEND_MORE);
 	if (!err)
@@ -97,7 +98,7 @@ static int bulk_send_fn(struct test_node *node)
 		drbd_transport_hint(node->t, DRBD_DATA_STREAM, DRBD_HINT_UNCORK);
 		drbd_transport_send_end(node->t, DRBD_DATA_STREAM);
 		if (!err)
-			err = test_send(node, DRBD_CONTROL_STREAM, pos / BULK * 200, 200);
+			err = drbd_pair_send(node, DRBD_CONTROL_STREAM, pos / BULK * 200, 200);
 	}
 	return err;
 }
@@ -115,7 +116,7 @@ static int bulk_recv(struct test_node *node)
 		unsigned int header = 1 + (unsigned int)(pos / BULK) % 63;
 
 		drbd_transport_hint(node->t, DRBD_DATA_STREAM, DRBD_HINT_QUICKACK);
-		n = test_expect(node, pos, header);
+		n = drbd_pair_expect(node, pos, header);
 		if (n != (int)header)
 			return n;
 		node->sink_got = pos + header;
@@ -128,24 +129,24 @@ static int bulk_recv(struct test_node *node)
 
 static int bulk_recv_a_fn(struct test_node *node)
 {
-	return bulk_recv(test_node(node->test, 0));
+	return bulk_recv(drbd_pair_node(node->test, 0));
 }
 
 /* Both streams in both directions at once. */
 static void stream_bulk_test(struct kunit *test)
 {
-	struct test_node *a = test_node(test, 0), *b = test_node(test, 1);
+	struct test_node *a = drbd_pair_node(test, 0), *b = drbd_pair_node(test, 1);
 
 	a->bytes = 64 * BULK;
 	b->bytes = 64 * BULK;
-	test_start(a, bulk_send_fn);
-	test_start(b, bulk_send_fn);
+	drbd_pair_start(a, bulk_send_fn);
+	drbd_pair_start(b, bulk_send_fn);
 	/* borrow the thread of a third node */
-	test_start(test_node(test, 2), bulk_recv_a_fn);
+	drbd_pair_start(drbd_pair_node(test, 2), bulk_recv_a_fn);
 	KUNIT_EXPECT_EQ(test, bulk_recv(b), 0);
-	KUNIT_EXPECT_EQ(test, test_join(test_node(test, 2)), 0);
-	KUNIT_EXPECT_EQ(test, test_join(a), 0);
-	KUNIT_EXPECT_EQ(test, test_join(b), 0);
+	KUNIT_EXPECT_EQ(test, drbd_pair_join(drbd_pair_node(test, 2)), 0);
+	KUNIT_EXPECT_EQ(test, drbd_pair_join(a), 0);
+	KUNIT_EXPECT_EQ(test, drbd_pair_join(b), 0);
 	test_wait(a, READ_ONCE(a->control_got) == 64 * 200);
 	test_wait(b, READ_ONCE(b->control_got) == 64 * 200);
 	KUNIT_EXPECT_EQ(test, a->sink_bad, 0);
@@ -156,7 +157,7 @@ static void stream_bulk_test(struct kunit *test)
 /* Receive into the caller's pages, and without blocking. */
 static void stream_recv_test(struct kunit *test)
 {
-	struct test_node *a = test_node(test, 0), *b = test_node(test, 1);
+	struct test_node *a = drbd_pair_node(test, 0), *b = drbd_pair_node(test, 1);
 	struct drbd_transport_stats stats;
 	struct page *page = alloc_page(GFP_KERNEL);
 	struct bio_vec bv[2];
@@ -169,8 +170,8 @@ static void stream_recv_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_transport_get_rcvtimeo(b->t, DRBD_DATA_STREAM), HZ / 2);
 	KUNIT_EXPECT_EQ(test, drbd_transport_recv_buf(b->t, &byte, 1, true), -EAGAIN);
 
-	KUNIT_EXPECT_EQ(test, test_send(a, DRBD_DATA_STREAM, 0, 200), 0);
-	KUNIT_EXPECT_EQ(test, test_expect(b, 0, 30), 30);
+	KUNIT_EXPECT_EQ(test, drbd_pair_send(a, DRBD_DATA_STREAM, 0, 200), 0);
+	KUNIT_EXPECT_EQ(test, drbd_pair_expect(b, 0, 30), 30);
 	drbd_transport_stats(b->t, DRBD_DATA_STREAM, &stats);
 	KUNIT_EXPECT_EQ(test, stats.unread_received, 170);
 	/* a short read returns after the timeout, or at once */
@@ -179,14 +180,14 @@ static void stream_recv_test(struct kunit *test)
 	iov_iter_bvec(&to, ITER_DEST, bv, 2, 200);
 	KUNIT_EXPECT_EQ(test, drbd_transport_recv(b->t, &to, true), 170);
 	KUNIT_EXPECT_EQ(test, iov_iter_count(&to), 30);
-	KUNIT_EXPECT_EQ(test, test_bad(page_address(page) + 1001, 100, b->peer_seed, 30), 0);
-	KUNIT_EXPECT_EQ(test, test_bad(page_address(page) + 3, 70, b->peer_seed, 130), 0);
-	KUNIT_EXPECT_EQ(test, test_send(a, DRBD_DATA_STREAM, 200, 40), 0);
+	KUNIT_EXPECT_EQ(test, drbd_pair_bad(page_address(page) + 1001, 100, b->peer_seed, 30), 0);
+	KUNIT_EXPECT_EQ(test, drbd_pair_bad(page_address(page) + 3, 70, b->peer_seed, 130), 0);
+	KUNIT_EXPECT_EQ(test, drbd_pair_send(a, DRBD_DATA_STREAM, 200, 40), 0);
 	KUNIT_EXPECT_EQ(test, drbd_transport_recv(b->t, &to, true), 30);
-	KUNIT_EXPECT_EQ(test, test_bad(page_address(page) + 73, 30, b->peer_seed, 200), 0);
-	KUNIT_EXPECT_EQ(test, test_expect(b, 230, 20), 10);
+	KUNIT_EXPECT_EQ(test, drbd_pair_bad(page_address(page) + 73, 30, b->peer_seed, 200), 0);
+	KUNIT_EXPECT_EQ(test, drbd_pair_expect(b, 230, 20), 10);
 	/* pages are only passed on when all of them are full */
-	KUNIT_EXPECT_EQ(test, test_send(a, DRBD_DATA_STREAM, 240, 10), 0);
+	KUNIT_EXPECT_EQ(test, drbd_pair_send(a, DRBD_DATA_STREAM, 240, 10), 0);
 	KUNIT_EXPECT_EQ(test, drbd_transport_recv_pages(b->t, 20, b), -EAGAIN);
 	KUNIT_EXPECT_EQ(test, b->sink_got, 0);
 	put_page(page);
@@ -195,50 +196,50 @@ static void stream_recv_test(struct kunit *test)
 /* The peer closes in the middle of a packet. */
 static void stream_short_test(struct kunit *test)
 {
-	struct test_node *a = test_node(test, 0), *b = test_node(test, 1);
+	struct test_node *a = drbd_pair_node(test, 0), *b = drbd_pair_node(test, 1);
 
-	KUNIT_EXPECT_EQ(test, test_send(a, DRBD_DATA_STREAM, 0, 100), 0);
+	KUNIT_EXPECT_EQ(test, drbd_pair_send(a, DRBD_DATA_STREAM, 0, 100), 0);
 	/* corked, so the last bytes come in one segment with the end */
 	drbd_transport_send_begin(a->t, DRBD_CONTROL_STREAM);
 	drbd_transport_hint(a->t, DRBD_CONTROL_STREAM, DRBD_HINT_CORK);
 	drbd_transport_send_end(a->t, DRBD_CONTROL_STREAM);
-	KUNIT_EXPECT_EQ(test, test_send(a, DRBD_CONTROL_STREAM, 0, 7), 0);
-	test_close(a);
-	KUNIT_EXPECT_EQ(test, test_expect(b, 0, 16), 16);
-	KUNIT_EXPECT_EQ(test, test_expect(b, 16, 100), 84);
-	KUNIT_EXPECT_EQ(test, test_expect(b, 100, 1), 0);
+	KUNIT_EXPECT_EQ(test, drbd_pair_send(a, DRBD_CONTROL_STREAM, 0, 7), 0);
+	drbd_pair_close(a);
+	KUNIT_EXPECT_EQ(test, drbd_pair_expect(b, 0, 16), 16);
+	KUNIT_EXPECT_EQ(test, drbd_pair_expect(b, 16, 100), 84);
+	KUNIT_EXPECT_EQ(test, drbd_pair_expect(b, 100, 1), 0);
 	KUNIT_EXPECT_EQ(test, drbd_transport_recv_pages(b->t, 100, b), -ENODATA);
 	test_wait(b, atomic_read(&b->closed) == 1);
 	/* not before the last bytes were delivered */
 	KUNIT_EXPECT_EQ(test, b->closed_at, 7);
 	/* a send finds out, sooner or later */
-	while (!test_send(b, DRBD_DATA_STREAM, 0, 1))
+	while (!drbd_pair_send(b, DRBD_DATA_STREAM, 0, 1))
 		schedule_timeout_idle(1); /* the reset has to come back */
 	KUNIT_EXPECT_EQ(test, atomic_read(&b->closed), 1);
 }
 
 static void stream_short_pages_test(struct kunit *test)
 {
-	struct test_node *a = test_node(test, 0), *b = test_node(test, 1);
+	struct test_node *a = drbd_pair_node(test, 0), *b = drbd_pair_node(test, 1);
 	int i;
 
 	for (i = 0; i < 100; i++)
-		KUNIT_EXPECT_EQ(test, test_send(a, DRBD_DATA_STREAM, i * 200, 200), 0);
-	test_close(a);
+		KUNIT_EXPECT_EQ(test, drbd_pair_send(a, DRBD_DATA_STREAM, i * 200, 200), 0);
+	drbd_pair_close(a);
 	KUNIT_EXPECT_EQ(test, drbd_transport_recv_pages(b->t, 20001, b), -ENODATA);
 }
 
 /* A reset: both streams are gone at once. */
 static void stream_reset_test(struct kunit *test)
 {
-	struct test_node *a = test_node(test, 0), *b = test_node(test, 1);
+	struct test_node *a = drbd_pair_node(test, 0), *b = drbd_pair_node(test, 1);
 
 	sock_no_linger(drbd_tcp(a->t)->stream[DRBD_DATA_STREAM]->sock->sk);
 	sock_no_linger(drbd_tcp(a->t)->stream[DRBD_CONTROL_STREAM]->sock->sk);
-	test_close(a);
+	drbd_pair_close(a);
 	test_wait(b, atomic_read(&b->closed) == 1);
-	KUNIT_EXPECT_LE(test, test_expect(b, 0, 1), 0);
-	while (!test_send(b, DRBD_CONTROL_STREAM, 0, 1))
+	KUNIT_EXPECT_LE(test, drbd_pair_expect(b, 0, 1), 0);
+	while (!drbd_pair_send(b, DRBD_CONTROL_STREAM, 0, 1))
 		schedule_timeout_idle(1); /* the reset has to come back */
 }
 
@@ -248,7 +249,7 @@ static int flood_fn(struct test_node *node)
 	int err = 0;
 
 	for (pos = 0; !err && pos < node->bytes; pos += 200)
-		err = test_send(node, DRBD_DATA_STREAM, pos, 200);
+		err = drbd_pair_send(node, DRBD_DATA_STREAM, pos, 200);
 	return err;
 }
 
@@ -264,7 +265,7 @@ static void small_buffers(struct test_node *node)
 /* The peer does not read; the caller decides how long to tolerate that. */
 static void stream_timeout_test(struct kunit *test)
 {
-	struct test_node *a = test_node(test, 0), *b = test_node(test, 1);
+	struct test_node *a = drbd_pair_node(test, 0), *b = drbd_pair_node(test, 1);
 	struct drbd_transport_stats stats;
 
 	small_buffers(a);
@@ -273,8 +274,8 @@ static void stream_timeout_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, stats.send_buffer_size, SZ_16K);
 	a->patience = 3;
 	a->bytes = SZ_64M;
-	test_start(a, flood_fn);
-	KUNIT_EXPECT_EQ(test, test_join(a), -EAGAIN);
+	drbd_pair_start(a, flood_fn);
+	KUNIT_EXPECT_EQ(test, drbd_pair_join(a), -EAGAIN);
 	KUNIT_EXPECT_EQ(test, atomic_read(&a->send_timeouts), 4);
 	KUNIT_EXPECT_TRUE(test, test_bit(DRBD_TRANSPORT_CONGESTED, &a->t->flags));
 	drbd_transport_stats(a->t, DRBD_DATA_STREAM, &stats);
@@ -287,7 +288,7 @@ static void stream_timeout_test(struct kunit *test)
 	drbd_transport_send_end(a->t, DRBD_DATA_STREAM);
 	KUNIT_EXPECT_EQ(test, atomic_read(&a->send_timeouts), 4);
 	/* the other stream is not blocked */
-	KUNIT_EXPECT_EQ(test, test_send(a, DRBD_CONTROL_STREAM, 0, 16), 0);
+	KUNIT_EXPECT_EQ(test, drbd_pair_send(a, DRBD_CONTROL_STREAM, 0, 16), 0);
 	test_wait(b, READ_ONCE(b->control_got) == 16);
 }
 
@@ -302,55 +303,55 @@ static int signalled_fn(struct test_node *node)
 
 static void stream_patience_test(struct kunit *test)
 {
-	struct test_node *a = test_node(test, 0), *b = test_node(test, 1);
+	struct test_node *a = drbd_pair_node(test, 0), *b = drbd_pair_node(test, 1);
 	u64 pos;
 
 	small_buffers(a);
 	small_buffers(b);
 	a->patience = INT_MAX;
 	a->bytes = 200 * 1000;
-	test_start(a, signalled_fn);
+	drbd_pair_start(a, signalled_fn);
 	test_wait(a, atomic_read(&a->send_timeouts) >= 2);
 	for (pos = 0; pos < a->bytes; pos += 250)
-		KUNIT_EXPECT_EQ(test, test_expect(b, pos, 250), 250);
-	KUNIT_EXPECT_EQ(test, test_join(a), 0);
-	KUNIT_EXPECT_EQ(test, test_send(a, DRBD_DATA_STREAM, a->bytes, 50), 0);
+		KUNIT_EXPECT_EQ(test, drbd_pair_expect(b, pos, 250), 250);
+	KUNIT_EXPECT_EQ(test, drbd_pair_join(a), 0);
+	KUNIT_EXPECT_EQ(test, drbd_pair_send(a, DRBD_DATA_STREAM, a->bytes, 50), 0);
 	KUNIT_EXPECT_FALSE(test, test_bit(DRBD_TRANSPORT_CONGESTED, &a->t->flags));
-	KUNIT_EXPECT_EQ(test, test_expect(b, a->bytes, 50), 50);
+	KUNIT_EXPECT_EQ(test, drbd_pair_expect(b, a->bytes, 50), 50);
 }
 
 static int recv_fn(struct test_node *node)
 {
-	return test_expect(node, 0, 1);
+	return drbd_pair_expect(node, 0, 1);
 }
 
 /* An abort wakes all waiters on the streams. */
 static void stream_abort_test(struct kunit *test)
 {
-	struct test_node *a = test_node(test, 0), *b = test_node(test, 1);
+	struct test_node *a = drbd_pair_node(test, 0), *b = drbd_pair_node(test, 1);
 
 	small_buffers(a);
 	small_buffers(b);
 	a->patience = INT_MAX;
 	a->bytes = SZ_64M;
-	test_start(a, flood_fn);
+	drbd_pair_start(a, flood_fn);
 	test_wait(a, atomic_read(&a->send_timeouts) >= 1);
 	local_bh_disable();
 	drbd_transport_abort(a->t);
 	local_bh_enable();
-	KUNIT_EXPECT_EQ(test, test_join(a), -ECANCELED);
-	KUNIT_EXPECT_EQ(test, test_expect(a, 0, 1), -ECANCELED);
+	KUNIT_EXPECT_EQ(test, drbd_pair_join(a), -ECANCELED);
+	KUNIT_EXPECT_EQ(test, drbd_pair_expect(a, 0, 1), -ECANCELED);
 	/* a local abort is not reported as a close */
 	KUNIT_EXPECT_EQ(test, atomic_read(&a->closed), 0);
 	test_wait(b, atomic_read(&b->closed) == 1);
 
-	test_close(a);
-	test_close(b);
-	test_connect(a, b);
-	test_start(b, recv_fn);
+	drbd_pair_close(a);
+	drbd_pair_close(b);
+	drbd_pair_connect(a, b);
+	drbd_pair_start(b, recv_fn);
 	usleep_range(1000, 10000); /* best effort: let it sleep */
 	drbd_transport_abort(b->t);
-	KUNIT_EXPECT_EQ(test, test_join(b), -ECANCELED);
+	KUNIT_EXPECT_EQ(test, drbd_pair_join(b), -ECANCELED);
 }
 
 static int connect_only_fn(struct test_node *node)
@@ -361,18 +362,18 @@ static int connect_only_fn(struct test_node *node)
 /* Nothing is delivered before the engine is ready, and nothing is lost. */
 static void stream_start_test(struct kunit *test)
 {
-	struct test_node *a = test_node(test, 0), *b = test_node(test, 1);
+	struct test_node *a = drbd_pair_node(test, 0), *b = drbd_pair_node(test, 1);
 	struct drbd_transport_stats stats;
 
-	test_close(a);
-	test_close(b);
-	test_start(a, test_connect_fn);
-	test_start(b, connect_only_fn);
-	KUNIT_EXPECT_EQ(test, test_join(a), 0);
-	KUNIT_EXPECT_EQ(test, test_join(b), 0);
+	drbd_pair_close(a);
+	drbd_pair_close(b);
+	drbd_pair_start(a, drbd_pair_connect_fn);
+	drbd_pair_start(b, connect_only_fn);
+	KUNIT_EXPECT_EQ(test, drbd_pair_join(a), 0);
+	KUNIT_EXPECT_EQ(test, drbd_pair_join(b), 0);
 	b->control_got = 0;
-	KUNIT_EXPECT_EQ(test, test_send(a, DRBD_CONTROL_STREAM, 0, 100), 0);
-	test_close(a);
+	KUNIT_EXPECT_EQ(test, drbd_pair_send(a, DRBD_CONTROL_STREAM, 0, 100), 0);
+	drbd_pair_close(a);
 	do {
 		schedule_timeout_idle(1); /* no callback before the start */
 		drbd_transport_stats(b->t, DRBD_CONTROL_STREAM, &stats);
@@ -387,7 +388,7 @@ static void stream_start_test(struct kunit *test)
 /* The control stream's receive timeout fires repeatedly. */
 static void stream_timer_test(struct kunit *test)
 {
-	struct test_node *a = test_node(test, 0);
+	struct test_node *a = drbd_pair_node(test, 0);
 
 	drbd_transport_set_rcvtimeo(a->t, DRBD_CONTROL_STREAM, HZ / 20);
 	test_wait(a, atomic_read(&a->timeouts) == 1);
@@ -405,7 +406,7 @@ static void stream_timer_test(struct kunit *test)
 /* The sockets must be usable during memory reclaim. */
 static void stream_options_test(struct kunit *test)
 {
-	struct test_node *a = test_node(test, 0);
+	struct test_node *a = drbd_pair_node(test, 0);
 	int i;
 
 	for (i = 0; i < DRBD_STREAMS; i++) {
@@ -423,7 +424,7 @@ static void stream_options_test(struct kunit *test)
 /* Data that the peer has not accepted is dropped on close. */
 static void stream_drop_test(struct kunit *test)
 {
-	struct test_node *a = test_node(test, 0), *b = test_node(test, 1);
+	struct test_node *a = drbd_pair_node(test, 0), *b = drbd_pair_node(test, 1);
 	struct drbd_transport_stats stats = {};
 	u8 *page = kunit_kzalloc(test, PAGE_SIZE, GFP_KERNEL);
 	u64 sent = 0, got = 0;
@@ -474,9 +475,9 @@ static struct kunit_case stream_cases[] = {
 
 static struct kunit_suite stream_suite = {
 	.name = "drbd-transport-stream",
-	.suite_init = test_suite_init,
+	.suite_init = drbd_pair_suite_init,
 	.init = stream_init,
-	.exit = test_pair_exit,
+	.exit = drbd_pair_exit,
 	.test_cases = stream_cases,
 };
 

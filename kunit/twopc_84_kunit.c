@@ -5,7 +5,7 @@
 
 #include <kunit/test.h>
 
-#include "../core/twopc_84.h"
+#include "../cluster/twopc_rules.h"
 
 #define NOV	DRBD_NO_VOLUME
 #define NONE	DRBD_NO_NODE
@@ -40,12 +40,12 @@ static void start(struct bench *b, u32 mask, u32 value)
 
 static void twopc_84_packet_test(struct kunit *test)
 {
-	KUNIT_EXPECT_FALSE(test, drbd_twopc_84_of_connection(86, NOV));
-	KUNIT_EXPECT_FALSE(test, drbd_twopc_84_of_connection(99, NOV));
-	KUNIT_EXPECT_TRUE(test, drbd_twopc_84_of_connection(100, NOV));
-	KUNIT_EXPECT_TRUE(test, drbd_twopc_84_of_connection(101, NOV));
-	KUNIT_EXPECT_FALSE(test, drbd_twopc_84_of_connection(99, 0));
-	KUNIT_EXPECT_FALSE(test, drbd_twopc_84_of_connection(101, 0));
+	KUNIT_EXPECT_FALSE(test, drbd_twopc_84_is_conn_request(86, NOV));
+	KUNIT_EXPECT_FALSE(test, drbd_twopc_84_is_conn_request(99, NOV));
+	KUNIT_EXPECT_TRUE(test, drbd_twopc_84_is_conn_request(100, NOV));
+	KUNIT_EXPECT_TRUE(test, drbd_twopc_84_is_conn_request(101, NOV));
+	KUNIT_EXPECT_FALSE(test, drbd_twopc_84_is_conn_request(99, 0));
+	KUNIT_EXPECT_FALSE(test, drbd_twopc_84_is_conn_request(101, 0));
 }
 
 static void twopc_84_agreed_test(struct kunit *test)

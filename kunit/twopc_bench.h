@@ -10,7 +10,7 @@
 
 #include <kunit/test.h>
 
-#include "../core/twopc.h"
+#include "../cluster/twopc_rules.h"
 
 #define NOV	DRBD_NO_VOLUME
 #define NONE	DRBD_NO_NODE
@@ -92,14 +92,14 @@ static inline void checked(struct bench *b, enum drbd_rv rv)
 {
 	const struct drbd_twopc_local local = { .rv = rv, .max_size = 800 };
 
-	drbd_twopc_checked(&b->tp, &b->env, b->tid, &local, &b->acts);
+	drbd_twopc_check_done(&b->tp, &b->env, b->tid, &local, &b->acts);
 }
 
 static inline void shaken(struct bench *b, int peer, bool complete)
 {
 	const struct drbd_twopc_handshake hs = { .complete = complete };
 
-	drbd_twopc_shaken(&b->tp, &b->env, peer, &hs, &b->acts);
+	drbd_twopc_handshake_progress(&b->tp, &b->env, peer, &hs, &b->acts);
 }
 
 /* The one packet of a kind among the actions, sent to these nodes. */

@@ -65,10 +65,10 @@ static void twopc_alone_test(struct kunit *test)
 static void twopc_target_test(struct kunit *test)
 {
 	const struct drbd_twopc_request disconnect = { NOV, 2, 0x1f0, 0x10 };
-	const struct drbd_twopc_request nobody = { NOV, NONE, 0x1f0, 0x10 };
+	const struct drbd_twopc_request no_target = { NOV, NONE, 0x1f0, 0x10 };
 	struct bench *b = test->priv;
 
-	start(b, &nobody);
+	start(b, &no_target);
 	KUNIT_EXPECT_EQ(test, result(b), DRBD_SS_NEED_CONNECTION);
 	/*
 	 * a connection can be made while Connecting, and changed while
@@ -89,7 +89,7 @@ static void twopc_target_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_twopc_connects(&b->tp, 0));
 
 	/* an unreachable target aborts it, and the others are told */
-	drbd_twopc_unsent(&b->tp, &b->env, 4, &b->acts);
+	drbd_twopc_send_failed(&b->tp, &b->env, 4, &b->acts);
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_ABORT, 1));
 	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_HS_RELEASE)->node, 2);
 	KUNIT_EXPECT_EQ(test, result(b), DRBD_SS_NEED_CONNECTION);
@@ -97,14 +97,14 @@ static void twopc_target_test(struct kunit *test)
 
 	/* another one is just not asked */
 	start(b, &connect_2);
-	drbd_twopc_unsent(&b->tp, &b->env, 1, &b->acts);
+	drbd_twopc_send_failed(&b->tp, &b->env, 1, &b->acts);
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
 	packet(b, 2, DRBD_TWOPC_YES, 1);
 	shaken(b, 2, true);
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_COMMIT, 4));
 	KUNIT_EXPECT_LT(test, place(b, DRBD_TWOPC_SEND), place(b, DRBD_TWOPC_APPLY));
 	/* too late */
-	drbd_twopc_unsent(&b->tp, &b->env, 4, &b->acts);
+	drbd_twopc_send_failed(&b->tp, &b->env, 4, &b->acts);
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
 }
 
@@ -450,7 +450,7 @@ static void twopc_resize_test(struct kunit *test)
 	/* it can neither be interrupted nor yield */
 	prepare(b, 0, 0, NONE, NOV, 0x3, 0x1);
 	KUNIT_EXPECT_NOT_NULL(test, act(b, DRBD_TWOPC_DEFER));
-	drbd_twopc_sized(&b->tp, &b->env, DRBD_SS_SUCCESS, 650, &b->acts);
+	drbd_twopc_size_done(&b->tp, &b->env, DRBD_SS_SUCCESS, 650, &b->acts);
 	msg = sent(b, DRBD_TWOPC_COMMIT, 5);
 	KUNIT_ASSERT_NOT_NULL(test, msg);
 	KUNIT_EXPECT_EQ(test, msg->size, 650);
@@ -462,13 +462,13 @@ static void twopc_resize_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, b->acts.apply.outdate);
 	drbd_twopc_applied(&b->tp, &b->env, DRBD_SS_SUCCESS, &b->acts);
 	KUNIT_EXPECT_EQ(test, result(b), DRBD_SS_SUCCESS);
-	drbd_twopc_sized(&b->tp, &b->env, DRBD_SS_SUCCESS, 650, &b->acts);
+	drbd_twopc_size_done(&b->tp, &b->env, DRBD_SS_SUCCESS, 650, &b->acts);
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
 
 	start(b, &resize);
 	yes(b, 0, 0, 0);
 	yes(b, 2, 0, 0);
-	drbd_twopc_sized(&b->tp, &b->env, DRBD_SS_NOTHING_TO_DO, 0, &b->acts);
+	drbd_twopc_size_done(&b->tp, &b->env, DRBD_SS_NOTHING_TO_DO, 0, &b->acts);
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_ABORT, 5));
 	KUNIT_EXPECT_EQ(test, result(b), DRBD_SS_NOTHING_TO_DO);
 }

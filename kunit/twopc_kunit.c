@@ -68,7 +68,7 @@ struct chart {
 
 static const struct chart charts[] = {
 	{
-		"C1 mesh, promote", 3, "01 02 12", NONE, .event = { { PROMOTE, 0, 0 } },
+		"mesh, promote", 3, "01 02 12", NONE, .event = { { PROMOTE, 0, 0 } },
 		.log =
 		"0>1 T0 PREP ~7\n"
 		"0>2 T0 PREP ~7\n"
@@ -82,7 +82,7 @@ static const struct chart charts[] = {
 		"SU c3 m7 o0 p1\n",
 		.result = { 1 },
 	}, {
-		"C2 chain, promote", 3, "01 12", NONE, .event = { { PROMOTE, 0, 0 } },
+		"chain, promote", 3, "01 12", NONE, .event = { { PROMOTE, 0, 0 } },
 		.log =
 		"0>1 T0 PREP ~3\n"
 		"1>2 T0 PREP ~7\n"
@@ -96,7 +96,7 @@ static const struct chart charts[] = {
 		"SO c2 m7 o0 p0\n",
 		.result = { 1 },
 	}, {
-		"C3 ring, redundant path", 4, "01 13 23 02", NONE,
+		"ring, redundant path", 4, "01 13 23 02", NONE,
 		.event = { { PROMOTE, 0, 0 } },
 		.log =
 		"0>1 T0 PREP ~7\n"
@@ -118,7 +118,7 @@ static const struct chart charts[] = {
 		"SO c6 mf o0 p0\n",
 		.result = { 1 },
 	}, {
-		"C4 ring of five, crossing prepares", 5, "01 02 13 24 34", NONE,
+		"ring of five, crossing prepares", 5, "01 02 13 24 34", NONE,
 		.event = { { PROMOTE, 0, 0 } },
 		.log =
 		"0>1 T0 PREP ~7\n"
@@ -147,7 +147,7 @@ static const struct chart charts[] = {
 		"SO cc m1f o0 p0\n",
 		.result = { 1 },
 	}, {
-		"C5 connect behind a Primary", 3, "01", 0, .event = { { CONNECT, 0, 1, 2 } },
+		"connect behind a Primary", 3, "01", 0, .event = { { CONNECT, 0, 1, 2 } },
 		.log =
 		"1>0 T1 PREP ~7\n"
 		"1>2 T1 PREP ~7\n"
@@ -179,7 +179,7 @@ static const struct chart charts[] = {
 		"SU c4 mf o0 p0\n",
 		.result = { 0, 1 },
 	}, {
-		"C6 mesh, disconnect", 3, "01 02 12", NONE,
+		"mesh, disconnect", 3, "01 02 12", NONE,
 		.event = { { DISCONNECT, 0, 0, 1 } },
 		.log =
 		"0>1 T0 PREP ~7\n"
@@ -194,7 +194,7 @@ static const struct chart charts[] = {
 		"SU c3 m7 o0 p0\n",
 		.result = { 1 },
 	}, {
-		"C7 chain, disconnect splits", 3, "01 12", NONE,
+		"chain, disconnect splits", 3, "01 12", NONE,
 		.event = { { DISCONNECT, 0, 1, 2 } },
 		.log =
 		"1>0 T1 PREP ~7\n"
@@ -209,7 +209,7 @@ static const struct chart charts[] = {
 		"SU c0 m4 o0 p0\n",
 		.result = { 0, 1 },
 	}, {
-		"C8 mesh, 0 and 2 promote, 1 sees 0 first", 3, "01 02 12", NONE,
+		"mesh, 0 and 2 promote, 1 sees 0 first", 3, "01 02 12", NONE,
 		.event = { { PROMOTE, 0, 0 }, { PROMOTE, 0, 2 } },
 		.log =
 		"0>1 T0 PREP ~7\n"
@@ -230,7 +230,7 @@ static const struct chart charts[] = {
 		"SU c3 m7 o0 p1\n",
 		.result = { 1, 0, DRBD_SS_TWO_PRIMARIES },
 	}, {
-		"C9 mesh, 0 and 2 promote, 1 sees 2 first", 3, "01 02 12", NONE,
+		"mesh, 0 and 2 promote, 1 sees 2 first", 3, "01 02 12", NONE,
 		.slow = { 0, 1, 5 }, .event = { { PROMOTE, 0, 0 }, { PROMOTE, 0, 2 } },
 		.log =
 		"0>1 T0 PREP ~7\n"
@@ -258,7 +258,7 @@ static const struct chart charts[] = {
 		"SU c3 m7 o0 p1\n",
 		.result = { 1, 0, DRBD_SS_TWO_PRIMARIES },
 	}, {
-		"C10 chain of four, promote meets lost-peer", 4, "01 12 23", NONE,
+		"chain of four, promote meets lost-peer", 4, "01 12 23", NONE,
 		.event = { { PROMOTE, 0, 0 }, { EMPTY, 0, 3 } },
 		.log =
 		"0>1 T0 PREP ~3\n"
@@ -301,7 +301,7 @@ static const struct chart charts[] = {
 		"SO c4 mf o0 p0\n",
 		.result = { 1, 0, 0, 1 },
 	}, {
-		"C11 lost-peer with a Primary far away", 3, "01 12", 0, "UUC",
+		"lost-peer with a Primary far away", 3, "01 12", 0, "UUC",
 		.event = { { EMPTY, 0, 2 } },
 		.log =
 		"2>1 T2 PREP ~6\n"
@@ -316,7 +316,7 @@ static const struct chart charts[] = {
 		"SO c2 m7 o0 p0\n",
 		.result = { 0, 0, 1 },
 	}, {
-		"C12 lost-peer without a Primary", 3, "12", NONE, "UCC",
+		"lost-peer without a Primary", 3, "12", NONE, "UCC",
 		.event = { { EMPTY, 0, 1 } },
 		.log =
 		"1>2 T1 PREP ~6\n"
@@ -328,7 +328,7 @@ static const struct chart charts[] = {
 		"SC c2 m6 o0 p0\n",
 		.result = { 0, 1 },
 	}, {
-		"C12 with the hold still active", 3, "12", NONE, "UCC", 6,
+		"lost-peer with the hold still active", 3, "12", NONE, "UCC", 6,
 		.event = { { EMPTY, 0, 1 } },
 		.log =
 		"1>2 T1 PREP ~6\n"
@@ -340,7 +340,7 @@ static const struct chart charts[] = {
 		"SC c2 m6 o0 p0\n",
 		.result = { 0, 1 },
 	}, {
-		"C13 far promote with a Primary", 3, "01 12", 0, "UUO",
+		"far promote with a Primary", 3, "01 12", 0, "UUO",
 		.event = { { PROMOTE, 0, 2 } },
 		.log =
 		"2>1 T2 PREP ~6\n"
@@ -355,7 +355,7 @@ static const struct chart charts[] = {
 		"SO c2 m6 o0 p0\n",
 		.result = { 0, 0, DRBD_SS_CW_FAILED_BY_PEER },
 	}, {
-		"C14 mesh, link breaks after PREPARE", 3, "01 02 12", NONE,
+		"mesh, link breaks after PREPARE", 3, "01 02 12", NONE,
 		.event = { { PROMOTE, 0, 0 }, { CUT, 12, 0, 2 } },
 		.log =
 		"0>1 T0 PREP ~7\n"
@@ -376,7 +376,7 @@ static const struct chart charts[] = {
 		"SO c2 m7 o0 p0\n",
 		.result = { 1 },
 	}, {
-		"C15 mesh, initiator dies after PREPARE", 3, "01 02 12", NONE,
+		"mesh, initiator dies after PREPARE", 3, "01 02 12", NONE,
 		.event = { { PROMOTE, 0, 0 }, { DIE, 12, 0 }, { EMPTY, 50, 1 },
 			   { EMPTY, 50, 2 } },
 		.log =
@@ -401,7 +401,7 @@ static const struct chart charts[] = {
 		"SU c2 m6 o0 p0\n",
 		.result = { 0, 1, 1 },
 	}, {
-		"C16 mesh, demote, COMMIT gets lost", 3, "01 02 12", 0,
+		"mesh, demote, COMMIT gets lost", 3, "01 02 12", 0,
 		.event = { { DEMOTE, 0, 0 }, { CUT, 25, 0, 2 }, { EMPTY, 50, 2 } },
 		.log =
 		"0>1 T0 PREP ~7\n"
@@ -424,7 +424,7 @@ static const struct chart charts[] = {
 		.result = { 1, 0, 1 },
 	}, {
 		/* node 2's ABORT overtakes the COMMIT on its way to node 1 */
-		"C16, ABORT before COMMIT", 3, "01 02 12", 0, .slow = { 0, 1, 40 },
+		"mesh, demote, ABORT before COMMIT", 3, "01 02 12", 0, .slow = { 0, 1, 40 },
 		.event = { { DEMOTE, 0, 0 }, { CUT, 65, 0, 2 }, { EMPTY, 150, 2 } },
 		.log =
 		"0>1 T0 PREP ~7\n"
@@ -446,7 +446,7 @@ static const struct chart charts[] = {
 		"SU c2 m7 o0 p0\n",
 		.result = { 1, 0, 1 },
 	}, {
-		"C17 chain, last node hangs", 3, "01 12", NONE,
+		"chain, last node hangs", 3, "01 12", NONE,
 		.event = { { PROMOTE, 0, 0 }, { HANG, 5, 1, 2 } },
 		.log =
 		"0>1 T0 PREP ~3\n"
@@ -510,29 +510,29 @@ static void chart_request(struct sim *sim, const struct chart_event *event)
 	if (req.target != NONE)
 		req.target = event->peer;
 	if (event->what == CONNECT)
-		sim_link(sim, event->node, event->peer, false);
+		drbd_sim_link(sim, event->node, event->peer, false);
 	req.max_size = sim->node[event->node].req.max_size;
-	sim_want(sim, event->node, event->at, &req);
+	drbd_sim_want(sim, event->node, event->at, &req);
 }
 
 static void chart_event(struct sim *sim, const struct chart_event *event)
 {
 	int i;
 
-	while (sim_step(sim, event->at))
+	while (drbd_sim_step(sim, event->at))
 		;
 	switch (event->what) {
 	case CUT:
-		sim_cut(sim, event->node, event->peer, 0);
+		drbd_sim_cut(sim, event->node, event->peer, 0);
 		break;
 	case HANG:
-		sim_cut(sim, event->node, event->peer, 500);
+		drbd_sim_cut(sim, event->node, event->peer, 500);
 		break;
 	case DIE:
 		for (i = 0; i < sim->n; i++) {
 			if (i == event->node)
 				continue;
-			sim_cut(sim, event->node, i, 0);
+			drbd_sim_cut(sim, event->node, i, 0);
 			sim->node[event->node].detect_at[i] = SIM_NEVER;
 		}
 		for (i = 0; i < 2; i++)
@@ -549,7 +549,7 @@ static void chart_setup(struct sim *sim, const struct chart *chart)
 	int i;
 
 	for (c = chart->links; *c; c += c[2] ? 3 : 2)
-		sim_link(sim, c[0] - '0', c[1] - '0', true);
+		drbd_sim_link(sim, c[0] - '0', c[1] - '0', true);
 	for (i = 0; i < sim->n; i++) {
 		struct sim_node *node = &sim->node[i];
 
@@ -595,7 +595,7 @@ static void twopc_chart_test(struct kunit *test)
 	int i;
 
 	KUNIT_ASSERT_NOT_NULL(test, sim);
-	sim_init(sim, test, chart->n);
+	drbd_sim_init(sim, test, chart->n);
 	chart_setup(sim, chart);
 	for (event = chart->event; event < chart->event + ARRAY_SIZE(chart->event); event++) {
 		if (event->what != END && event->what < CUT)
@@ -606,7 +606,7 @@ static void twopc_chart_test(struct kunit *test)
 			chart_event(sim, event);
 		dead |= event->what == DIE;
 	}
-	while (sim_step(sim, SIM_NEVER))
+	while (drbd_sim_step(sim, SIM_NEVER))
 		;
 	KUNIT_EXPECT_STREQ(test, sim->log, chart->log);
 	chart_end(sim, end, sizeof(end));

@@ -42,7 +42,7 @@ static const struct mesh meshes[] = {
 	{ "promote", 400, .promote = true },
 	{ "lost-peer", 300, .empty = true },
 	{ "promote, lost-peer, resize", 400, .promote = true, .empty = true, .resize = true },
-	{ "somebody refuses", 300, .promote = true, .empty = true, .connect = true,
+	{ "a node refuses", 300, .promote = true, .empty = true, .connect = true,
 	  .refuse = true },
 	{ "connect, disconnect", 400, .promote = true, .empty = true, .connect = true },
 	{ "links break", 600, .promote = true, .empty = true, .resize = true, .cuts = true },
@@ -79,7 +79,7 @@ static void make_links(struct sim *sim)
 		parent = prandom_u32_state(&sim->rnd) % i;
 		for (k = 0; k < i; k++)
 			if (k == parent || prandom_u32_state(&sim->rnd) % 4 < dense)
-				sim_link(sim, k, i, true);
+				drbd_sim_link(sim, k, i, true);
 	}
 	for (i = 0; i < sim->n; i++)
 		sim->node[i].env.members = component(sim, i);
@@ -109,7 +109,7 @@ static bool make_connection_request(struct sim *sim, int i, struct drbd_twopc_re
 		    ((sim->packet[k].from == i && sim->packet[k].to == peer) ||
 		     (sim->packet[k].from == peer && sim->packet[k].to == i)))
 			sim->packet[k].used = false;
-	sim_link(sim, i, peer, false);
+	drbd_sim_link(sim, i, peer, false);
 	*req = (struct drbd_twopc_request) { NOV, peer, 0x1f3, env->primary ? 0x91 : 0x92 };
 	return true;
 }
@@ -137,7 +137,7 @@ static void make_request(struct sim *sim, const struct mesh *mesh, int i)
 		if (!mesh->resize)
 			return;
 		req = (struct drbd_twopc_request) {
-			0, NONE, .resize = true, .max_size = 1000 + sim_rnd(sim, 1000),
+			0, NONE, .resize = true, .max_size = 1000 + drbd_sim_rnd(sim, 1000),
 		};
 		break;
 	default:
@@ -145,7 +145,7 @@ static void make_request(struct sim *sim, const struct mesh *mesh, int i)
 			return;
 		break;
 	}
-	sim_want(sim, i, sim_soon(sim, 60), &req);
+	drbd_sim_want(sim, i, drbd_sim_soon(sim, 60), &req);
 }
 
 static void give_up_connect(struct sim *sim, int i)
@@ -158,7 +158,7 @@ static void give_up_connect(struct sim *sim, int i)
 	for (k = i + 1; k < sim->n; k++)
 		if (node->env.connecting & drbd_node_mask(k) &&
 		    node->detect_at[k] == SIM_NEVER)
-			sim_cut(sim, i, k, 0);
+			drbd_sim_cut(sim, i, k, 0);
 }
 
 static void check_node(struct sim *sim, int i)
@@ -170,7 +170,7 @@ static void check_node(struct sim *sim, int i)
 	switch (tp->state) {
 	case DRBD_TWOPC_CHECKING:
 	case DRBD_TWOPC_COLLECTING:
-	case DRBD_TWOPC_ANSWERED:
+	case DRBD_TWOPC_REPLIED:
 		KUNIT_ASSERT_NE(test, tp->parents, 0);
 		KUNIT_ASSERT_NE(test, node->timer_at[0], SIM_NEVER);
 		KUNIT_ASSERT_LE(test, node->timer_at[0], sim->now + 30000);
@@ -275,7 +275,7 @@ static void disturb(struct sim *sim, const struct mesh *mesh)
 	if (a == b || !(sim->node[a].env.connected & drbd_node_mask(b)) ||
 	    sim->node[a].detect_at[b] != SIM_NEVER)
 		return;
-	sim_cut(sim, a, b, hang ? 20000 + prandom_u32_state(&sim->rnd) % 20000 : 0);
+	drbd_sim_cut(sim, a, b, hang ? 20000 + prandom_u32_state(&sim->rnd) % 20000 : 0);
 }
 
 static void make_refusal(struct sim *sim, int i)
@@ -306,7 +306,7 @@ static void run(struct sim *sim, const struct mesh *mesh)
 		make_request(sim, mesh, i);
 		asked |= sim->node[i].want ? drbd_node_mask(i) : 0;
 	}
-	while (sim_step(sim, SIM_NEVER)) {
+	while (drbd_sim_step(sim, SIM_NEVER)) {
 		for (i = 0; i < sim->n; i++) {
 			check_node(sim, i);
 			give_up_connect(sim, i);
@@ -335,7 +335,7 @@ static void twopc_mesh_test(struct kunit *test)
 	KUNIT_ASSERT_NOT_NULL(test, sim);
 	test->priv = sim;
 	for (i = 0; i < mesh->runs; i++) {
-		sim_init(sim, test, 2 + i % (SIM_NODES - 1));
+		drbd_sim_init(sim, test, 2 + i % (SIM_NODES - 1));
 		sim->random = true;
 		sim->seed = i;
 		prandom_seed_state(&sim->rnd, i);

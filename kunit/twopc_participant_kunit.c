@@ -24,16 +24,16 @@ static const struct bad_row bad_rows[] = {
 	{ "reply without tid", { MSG(YES, 1, NONE, NOV) }, "tid", 0 },
 	{ "initiator too large", { MSG(PREPARE, 32, NONE, NOV), .tid = 1 }, "initiator", 32 },
 	{ "initiator negative", { MSG(ABORT, -1, NONE, NOV), .tid = 1 }, "initiator", -1 },
-	{ "reply for nobody", { MSG(NO, 100, NONE, NOV), .tid = 1 }, "initiator", 100 },
+	{ "reply for no node", { MSG(NO, 100, NONE, NOV), .tid = 1 }, "initiator", 100 },
 	{ "PREPARE of myself", { MSG(PREPARE, 1, NONE, NOV), .tid = 1 }, "initiator", 1 },
 	{ "COMMIT of myself", { MSG(COMMIT, 1, NONE, NOV), .tid = 1 }, "initiator", 1 },
 	{ "ABORT of myself", { MSG(ABORT, 1, NONE, NOV), .tid = 1 } },
 	{ "target too large", { MSG(PREPARE, 0, 32, NOV), .tid = 1 }, "target", 32 },
 	{ "target too small", { MSG(PREPARE, 0, -2, NOV), .tid = 1 }, "target", -2 },
 	{ "target is initiator", { MSG(PREPARE, 0, 0, NOV), .tid = 1 }, "target", 0 },
-	{ "connect to nobody",
+	{ "connect to no node",
 	  { MSG(PREPARE, 0, NONE, NOV), .tid = 1, .mask = 0x1f3, .value = 0x92 }, "target", -1 },
-	{ "disconnect from nobody",
+	{ "disconnect from no node",
 	  { MSG(PREPARE, 0, NONE, NOV), .tid = 1, .mask = 0x1f0, .value = 0x10 }, "target", -1 },
 	{ "volume too large", { MSG(PREPARE, 0, NONE, 65535), .tid = 1 }, "volume", 65535 },
 	{ "volume too small", { MSG(YES, 1, NONE, -2), .tid = 1 }, "volume", -2 },
@@ -424,7 +424,7 @@ static void twopc_connect_target_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_HS_SEND)->node, 0);
 	KUNIT_EXPECT_NULL(test, act(b, DRBD_TWOPC_SEND));
 	hs.retry = true;
-	drbd_twopc_shaken(&b->tp, &b->env, 0, &hs, &b->acts);
+	drbd_twopc_handshake_progress(&b->tp, &b->env, 0, &hs, &b->acts);
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_RETRY, 1));
 	drbd_twopc_expired(&b->tp, &b->env, b->tid, DRBD_TWOPC_TIMER_MAIN, &b->acts);
 	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_HS_RELEASE)->node, 0);
@@ -466,7 +466,7 @@ static void twopc_lost_test(struct kunit *test)
 	checked(b, DRBD_SS_SUCCESS);
 	KUNIT_ASSERT_NOT_NULL(test, sent(b, DRBD_TWOPC_PREPARE, 0x18));
 	KUNIT_EXPECT_EQ(test, sent(b, DRBD_TWOPC_PREPARE, 0x18)->nodes_to_reach, ~0x1fULL);
-	drbd_twopc_unsent(&b->tp, &b->env, 0x10, &b->acts);
+	drbd_twopc_send_failed(&b->tp, &b->env, 0x10, &b->acts);
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
 	b->env.connected = 0x15;
 	drbd_twopc_lost(&b->tp, &b->env, 3, &b->acts);
@@ -731,7 +731,7 @@ static void twopc_garbage_test(struct kunit *test)
 			drbd_twopc_expired(&b->tp, &b->env, b->tid, what >> 12 & 1, &b->acts);
 			break;
 		case 4:
-			drbd_twopc_unsent(&b->tp, &b->env, drbd_node_mask(peer), &b->acts);
+			drbd_twopc_send_failed(&b->tp, &b->env, drbd_node_mask(peer), &b->acts);
 			break;
 		case 5:
 		case 6:

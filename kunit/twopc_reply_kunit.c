@@ -8,7 +8,7 @@
 #include <kunit/test.h>
 #include <linux/prandom.h>
 
-#include "../core/twopc_reply.h"
+#include "../cluster/twopc_rules.h"
 
 /* @name spells the replies: Y yes, N no, R retry, - none yet. */
 struct vote_row {
@@ -26,7 +26,7 @@ static const struct vote_row vote_rows[] = {
 	{ "N,-", { .asked = 3, .no = 1 }, true, DRBD_SS_CW_FAILED_BY_PEER },
 	{ "R,-", { .asked = 3, .retry = 1 }, true, DRBD_SS_CONCURRENT_ST_CHG },
 	{ "N,R", { .asked = 3, .no = 1, .retry = 2 }, true, DRBD_SS_CONCURRENT_ST_CHG },
-	{ "nobody", { }, true, DRBD_SS_SUCCESS },
+	{ "no node", { }, true, DRBD_SS_SUCCESS },
 	{ "own failed, -", { .asked = 1, .own_failed = true }, true, DRBD_SS_CW_FAILED_BY_PEER },
 	{ "local abort, -,-", { .asked = 3, .local_abort = true }, true,
 	  DRBD_SS_CONCURRENT_ST_CHG },
@@ -59,7 +59,7 @@ static const struct vote_row vote_rows[] = {
 	  DRBD_SS_CONCURRENT_ST_CHG },
 	{ "connect own failed, wants retry", { HS, .own_failed = true, .hs_retry = true }, true,
 	  DRBD_SS_HANDSHAKE_RETRY },
-	{ "somebody else's handshake does not count",
+	{ "a node else's handshake does not count",
 	  { .asked = 1, .yes = 1, .hs_retry = true, .hs_disconnect = true,
 	    .hs_sizes_differ = true }, true, DRBD_SS_SUCCESS },
 };
@@ -83,25 +83,25 @@ static void twopc_answer_test(struct kunit *test)
 	};
 	int i;
 
-	KUNIT_EXPECT_EQ(test, drbd_twopc_answer(DRBD_SS_SUCCESS), DRBD_TWOPC_YES);
-	KUNIT_EXPECT_EQ(test, drbd_twopc_answer(DRBD_SS_CONCURRENT_ST_CHG), DRBD_TWOPC_RETRY);
-	KUNIT_EXPECT_EQ(test, drbd_twopc_answer(DRBD_SS_HANDSHAKE_RETRY), DRBD_TWOPC_RETRY);
+	KUNIT_EXPECT_EQ(test, drbd_twopc_reply_cmd(DRBD_SS_SUCCESS), DRBD_TWOPC_YES);
+	KUNIT_EXPECT_EQ(test, drbd_twopc_reply_cmd(DRBD_SS_CONCURRENT_ST_CHG), DRBD_TWOPC_RETRY);
+	KUNIT_EXPECT_EQ(test, drbd_twopc_reply_cmd(DRBD_SS_HANDSHAKE_RETRY), DRBD_TWOPC_RETRY);
 	for (i = 0; i < ARRAY_SIZE(no); i++)
-		KUNIT_EXPECT_EQ(test, drbd_twopc_answer(no[i]), DRBD_TWOPC_NO);
+		KUNIT_EXPECT_EQ(test, drbd_twopc_reply_cmd(no[i]), DRBD_TWOPC_NO);
 }
 
 static void twopc_count_test(struct kunit *test)
 {
 	struct drbd_twopc_votes votes = { .asked = 0x80000007 };
 
-	KUNIT_EXPECT_TRUE(test, drbd_twopc_count(&votes, 0, DRBD_TWOPC_YES));
-	KUNIT_EXPECT_TRUE(test, drbd_twopc_count(&votes, 31, DRBD_TWOPC_NO));
-	KUNIT_EXPECT_TRUE(test, drbd_twopc_count(&votes, 2, DRBD_TWOPC_RETRY));
+	KUNIT_EXPECT_TRUE(test, drbd_twopc_count_reply(&votes, 0, DRBD_TWOPC_YES));
+	KUNIT_EXPECT_TRUE(test, drbd_twopc_count_reply(&votes, 31, DRBD_TWOPC_NO));
+	KUNIT_EXPECT_TRUE(test, drbd_twopc_count_reply(&votes, 2, DRBD_TWOPC_RETRY));
 	/* not asked, or a second reply */
-	KUNIT_EXPECT_FALSE(test, drbd_twopc_count(&votes, 3, DRBD_TWOPC_YES));
-	KUNIT_EXPECT_FALSE(test, drbd_twopc_count(&votes, 0, DRBD_TWOPC_NO));
-	KUNIT_EXPECT_FALSE(test, drbd_twopc_count(&votes, 31, DRBD_TWOPC_YES));
-	KUNIT_EXPECT_FALSE(test, drbd_twopc_count(&votes, 2, DRBD_TWOPC_YES));
+	KUNIT_EXPECT_FALSE(test, drbd_twopc_count_reply(&votes, 3, DRBD_TWOPC_YES));
+	KUNIT_EXPECT_FALSE(test, drbd_twopc_count_reply(&votes, 0, DRBD_TWOPC_NO));
+	KUNIT_EXPECT_FALSE(test, drbd_twopc_count_reply(&votes, 31, DRBD_TWOPC_YES));
+	KUNIT_EXPECT_FALSE(test, drbd_twopc_count_reply(&votes, 2, DRBD_TWOPC_YES));
 	KUNIT_EXPECT_EQ(test, votes.yes, 1);
 	KUNIT_EXPECT_EQ(test, votes.no, 0x80000000);
 	KUNIT_EXPECT_EQ(test, votes.retry, 4);
@@ -165,9 +165,9 @@ static void twopc_vote_property_test(struct kunit *test)
 		for (i = 0; i < n; i++)
 			answers[i] = DRBD_TWOPC_YES + prandom_u32_state(&rnd) % 3;
 		for (i = 0; i < n; i++) {
-			KUNIT_ASSERT_TRUE(test, drbd_twopc_count(&up, i, answers[i]));
-			KUNIT_ASSERT_TRUE(test, drbd_twopc_count(&down, n - 1 - i,
-								 answers[n - 1 - i]));
+			KUNIT_ASSERT_TRUE(test, drbd_twopc_count_reply(&up, i, answers[i]));
+			KUNIT_ASSERT_TRUE(test, drbd_twopc_count_reply(&down, n - 1 - i,
+								       answers[n - 1 - i]));
 			KUNIT_ASSERT_TRUE(test, !was_ready || drbd_twopc_ready(&up));
 			was_ready = drbd_twopc_ready(&up);
 		}

@@ -5,7 +5,7 @@
 
 #include <kunit/test.h>
 
-#include "../core/twopc_rules.h"
+#include "../cluster/twopc_rules.h"
 
 /* Input and result of drbd_twopc_arbitrate() on node 1 */
 struct order_row {
@@ -75,20 +75,20 @@ struct scope_row {
 
 static const struct scope_row scope_rows[] = {
 	{ "neighbour promotes", NOV, -1, 0x3, 0x1, 1, 0, false, DRBD_TWOPC_CONNECTION },
-	{ "somebody promotes", NOV, -1, 0x3, 0x1, 4, 0, false, DRBD_TWOPC_FAR },
-	{ "who is just connecting promotes", NOV, -1, 0x3, 0x1, 4, 1, false, DRBD_TWOPC_FAR },
-	{ "neighbour connects to another", NOV, 2, 0x1f3, 0x92, 1, 0, false, DRBD_TWOPC_FAR },
+	{ "a node promotes", NOV, -1, 0x3, 0x1, 4, 0, false, DRBD_TWOPC_NOT_LOCAL },
+	{ "who is just connecting promotes", NOV, -1, 0x3, 0x1, 4, 1, false, DRBD_TWOPC_NOT_LOCAL },
+	{ "neighbour connects to another", NOV, 2, 0x1f3, 0x92, 1, 0, false, DRBD_TWOPC_NOT_LOCAL },
 	{ "connects to me", NOV, 1, 0x1f3, 0x92, 0, 1, false, DRBD_TWOPC_CONNECTION },
-	{ "connects to me, link is gone", NOV, 1, 0x1f3, 0x92, 4, 0, false, DRBD_TWOPC_FAR },
+	{ "connects to me, link is gone", NOV, 1, 0x1f3, 0x92, 4, 0, false, DRBD_TWOPC_NOT_LOCAL },
 	{ "disconnects from me", NOV, 1, 0x1f0, 0x10, 1, 0, false, DRBD_TWOPC_CONNECTION },
-	{ "disconnects from another", NOV, 2, 0x1f0, 0x10, 1, 0, false, DRBD_TWOPC_FAR },
+	{ "disconnects from another", NOV, 2, 0x1f0, 0x10, 1, 0, false, DRBD_TWOPC_NOT_LOCAL },
 	{ "detaches volume", 3, -1, 0x1e00, 0x400, 1, 0, true, DRBD_TWOPC_VOLUME },
-	{ "detaches unknown volume", 3, -1, 0x1e00, 0x400, 1, 0, false, DRBD_TWOPC_FAR },
-	{ "far node detaches volume", 3, -1, 0x1e00, 0x400, 4, 0, true, DRBD_TWOPC_FAR },
+	{ "detaches unknown volume", 3, -1, 0x1e00, 0x400, 1, 0, false, DRBD_TWOPC_NOT_LOCAL },
+	{ "far node detaches volume", 3, -1, 0x1e00, 0x400, 4, 0, true, DRBD_TWOPC_NOT_LOCAL },
 	{ "syncs me", 3, 1, 0x1f0, 0xb0, 1, 0, true, DRBD_TWOPC_VOLUME },
-	{ "syncs another", 3, 2, 0x1f0, 0xb0, 1, 0, true, DRBD_TWOPC_FAR },
+	{ "syncs another", 3, 2, 0x1f0, 0xb0, 1, 0, true, DRBD_TWOPC_NOT_LOCAL },
 	{ "empty, neighbour", NOV, -1, 0, 0, 1, 0, false, DRBD_TWOPC_CONNECTION },
-	{ "empty, far", NOV, -1, 0, 0, 4, 0, false, DRBD_TWOPC_FAR },
+	{ "empty, far", NOV, -1, 0, 0, 4, 0, false, DRBD_TWOPC_NOT_LOCAL },
 };
 
 KUNIT_ARRAY_PARAM_DESC(scope, scope_rows, name);
@@ -108,7 +108,7 @@ static void twopc_scope_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_twopc_scope(1, &msg, row->connected, row->connecting, true),
 			DRBD_TWOPC_VOLUME);
 	KUNIT_EXPECT_EQ(test, drbd_twopc_scope(1, &msg, row->connected, row->connecting, false),
-			DRBD_TWOPC_FAR);
+			DRBD_TWOPC_NOT_LOCAL);
 }
 
 /* Classification of a change; @first: COMMIT precedes the local change. */
@@ -153,7 +153,7 @@ static void twopc_kind_test(struct kunit *test)
 		.volume = row->volume, .mask = row->mask, .value = row->value,
 	};
 
-	KUNIT_EXPECT_EQ(test, drbd_twopc_verdict_first(&msg), row->first);
+	KUNIT_EXPECT_EQ(test, drbd_twopc_commit_sent_first(&msg), row->first);
 	KUNIT_EXPECT_EQ(test, drbd_twopc_is_connect(&msg), row->connect);
 	KUNIT_EXPECT_EQ(test, drbd_twopc_is_disconnect(&msg), row->disconnect);
 	KUNIT_EXPECT_EQ(test, drbd_twopc_role_value(&msg), row->role);
@@ -161,7 +161,7 @@ static void twopc_kind_test(struct kunit *test)
 
 	/* these fields are ignored in a resize */
 	msg.resize = true;
-	KUNIT_EXPECT_TRUE(test, drbd_twopc_verdict_first(&msg));
+	KUNIT_EXPECT_TRUE(test, drbd_twopc_commit_sent_first(&msg));
 	KUNIT_EXPECT_FALSE(test, drbd_twopc_is_connect(&msg));
 	KUNIT_EXPECT_FALSE(test, drbd_twopc_is_disconnect(&msg));
 	KUNIT_EXPECT_FALSE(test, drbd_twopc_is_empty(&msg));
@@ -195,7 +195,7 @@ static const struct primaries_row primaries_rows[] = {
 	{ "{0,2} in chain, initiator is the server", { 5, ~2ULL, 1, true, 5, 5 },
 	  DRBD_SS_SUCCESS },
 	{ "{0,3} in chain of four", { 9, ~0ULL, 3, false, 4, 4 }, DRBD_SS_WEAKLY_CONNECTED },
-	{ "nobody", { 0, ~0ULL, 0, true, 6, 0 }, DRBD_SS_SUCCESS },
+	{ "no node", { 0, ~0ULL, 0, true, 6, 0 }, DRBD_SS_SUCCESS },
 	{ "only me", { 1, ~0ULL, 0, true, 6, 0 }, DRBD_SS_SUCCESS },
 	{ "only another", { 4, ~2ULL, 0, true, 6, 0 }, DRBD_SS_SUCCESS },
 };

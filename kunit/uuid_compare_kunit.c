@@ -5,7 +5,7 @@
 
 #include <kunit/test.h>
 
-#include "../core/uuid_compare.h"
+#include "../cluster/compare_rules.h"
 #include "uuid_pair.h"
 
 static const struct vector vectors[] = {
@@ -128,7 +128,7 @@ static void compare_vector_test(struct kunit *test)
 {
 	const struct vector *v = test->param_value;
 	struct pair *p = make_pair(test, v);
-	struct drbd_decision d;
+	struct drbd_uuid_decision d;
 	int i;
 
 	for (i = 0; i < 2; i++) {
@@ -155,8 +155,8 @@ static void compare_changed_test(struct kunit *test)
 {
 	static const struct vector v = { "", "C=a B=b", "C=b" };
 	struct pair *p = make_pair(test, &v);
-	struct drbd_compare *c = &p->c[0];
-	struct drbd_decision d;
+	struct drbd_uuid_compare_input *c = &p->c[0];
+	struct drbd_uuid_decision d;
 
 	c->comm.current_uuid ^= DRBD_UUID_PRIMARY;
 	c->comm.bitmap_uuid ^= DRBD_UUID_PRIMARY;
@@ -187,11 +187,11 @@ static void compare_target_test(struct kunit *test)
 {
 	static const struct vector v = { "", "C=a R=c B=a", "C=b B=a" };
 	struct pair *p = make_pair(test, &v);
-	struct drbd_decision d;
+	struct drbd_uuid_decision d;
 	int i;
 
 	for (i = 0; i < 2; i++) {
-		struct drbd_compare *c = &p->c[i];
+		struct drbd_uuid_compare_input *c = &p->c[i];
 
 		drbd_uuid_compare(c, &d);
 		expect_decision(test, &d, "XA");
@@ -214,8 +214,8 @@ static void compare_unallocated_test(struct kunit *test)
 {
 	static const struct vector v = { "", "C=a n7=d H=d", "C=d" };
 	struct pair *p = make_pair(test, &v);
-	struct drbd_compare *c = &p->c[0];
-	struct drbd_decision d;
+	struct drbd_uuid_compare_input *c = &p->c[0];
+	struct drbd_uuid_decision d;
 
 	p->ids[0].slots[7].flags = 0;
 	p->ids[0].slots[7].bitmap_index = -1;

@@ -5,7 +5,7 @@
 
 #include <kunit/test.h>
 
-#include "../core/uuid_diskless.h"
+#include "../meta/uuid_rules.h"
 #include "uuid_fixture.h"
 
 static const struct drbd_diskless_opts suspend_io, io_error = { .io_error = true };
@@ -40,19 +40,19 @@ struct bump_row {
 static const struct bump_row bumps[] = {
 	{ "the peer records that all are behind", { T, ALL_ONES, T, ALL_ONES }, DRBD_D_OUTDATED,
 		T, false },
-	{ "an absent node shares (A1)", { T, ALL_ONES, 0, ALL_ONES }, DRBD_D_OUTDATED, T, true },
-	{ "a node that is not configured shares (A1)", { T, ALL_ONES, T, 0 }, DRBD_D_OUTDATED,
+	{ "an absent node shares", { T, ALL_ONES, 0, ALL_ONES }, DRBD_D_OUTDATED, T, true },
+	{ "a node that is not configured shares", { T, ALL_ONES, T, 0 }, DRBD_D_OUTDATED,
 		T, true },
-	{ "this node shares (A1)", { 0, ALL_ONES, T, ALL_ONES }, DRBD_D_OUTDATED, T, true },
+	{ "this node shares", { 0, ALL_ONES, T, ALL_ONES }, DRBD_D_OUTDATED, T, true },
 	{ "this node never has a disk", { 0, ALL_ONES, T, ALL_ONES }, DRBD_D_OUTDATED, T, false,
 		&intentional },
 	{ "the peer's own slot does not matter", { T, 0, T, ALL_ONES }, DRBD_D_OUTDATED, T,
 		false },
 	{ "the absent node never has a disk", { T, ALL_ONES, 0, ALL_ONES }, DRBD_D_DISKLESS, T,
 		false, .no_bitmap = true },
-	{ "never has a disk, nobody is behind (A2)", { 0, ALL_ONES, ALL_ONES, ALL_ONES },
+	{ "never has a disk, no node is behind", { 0, ALL_ONES, ALL_ONES, ALL_ONES },
 		DRBD_D_OUTDATED, T, true, &intentional },
-	{ "never has a disk, a stranger is behind (A2)", { 0, ALL_ONES, ALL_ONES, T },
+	{ "never has a disk, a stranger is behind", { 0, ALL_ONES, ALL_ONES, T },
 		DRBD_D_OUTDATED, T, true, &intentional },
 	{ "the absent node had it (B)", { T, ALL_ONES, T, ALL_ONES }, DRBD_D_UNKNOWN, P(U),
 		true },
@@ -75,9 +75,9 @@ KUNIT_ARRAY_PARAM_DESC(bump, bumps, name);
 /* On a node that has not created a UUID yet */
 static bool needs_uuid(const struct fixture *f, const struct drbd_diskless_opts *opts)
 {
-	static const struct drbd_exposed none;
+	static const struct drbd_exposed_uuid none;
 
-	return drbd_diskless_bump(&f->ids, &f->env, &none, opts);
+	return drbd_diskless_must_rotate(&f->ids, &f->env, &none, opts);
 }
 
 static void diskless_bump_test(struct kunit *test)
@@ -155,7 +155,7 @@ static void diskless_bump_disk_lost_test(struct kunit *test)
 static void diskless_bump_once_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, 0);
-	struct drbd_exposed exposed = {};
+	struct drbd_exposed_uuid exposed = {};
 
 	f->ids.exposed = U;
 	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
@@ -163,29 +163,33 @@ static void diskless_bump_once_test(struct kunit *test)
 	f->env.peer[2].uuids = NULL;
 	memset(f->view[1].bitmap, 0xff, sizeof(f->view[1].bitmap));
 	f->view[1].bitmap[2] = U;
-	drbd_diskless_begin(&f->ids, &f->env, &exposed, A, 1);
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_bump(&f->ids, &f->env, &exposed, &intentional));
-	drbd_diskless_shared(&exposed);
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_bump(&f->ids, &f->env, &exposed, &intentional));
+	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, A, 1);
+	KUNIT_EXPECT_FALSE(test,
+			   drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, &intentional));
+	drbd_exposed_mark_shared(&exposed);
+	KUNIT_EXPECT_TRUE(test,
+			  drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, &intentional));
 	/* Node 1 is connected to it, and may resync it. */
 	f->env.members = 0x7;
-	drbd_diskless_begin(&f->ids, &f->env, &exposed, B, 2);
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_bump(&f->ids, &f->env, &exposed, &intentional));
+	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, B, 2);
+	KUNIT_EXPECT_TRUE(test,
+			  drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, &intentional));
 	f->env.peer[2].no_bitmap = true;
-	drbd_diskless_begin(&f->ids, &f->env, &exposed, C, 3);
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_bump(&f->ids, &f->env, &exposed, &intentional));
+	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, C, 3);
+	KUNIT_EXPECT_FALSE(test,
+			   drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, &intentional));
 }
 
 /* Node 1 has moved on from U without knowing A. */
 static void diskless_overtaken_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, 0);
-	struct drbd_exposed exposed = {};
+	struct drbd_exposed_uuid exposed = {};
 
 	f->env.disk = DRBD_D_DISKLESS;
 	f->ids.exposed = U;
 	add_peer(f, 1, DRBD_D_UNKNOWN, DRBD_R_OFF);
-	drbd_diskless_begin(&f->ids, &f->env, &exposed, A, 1);
+	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, A, 1);
 	f->view[1].current_uuid = B;
 	f->view[1].history[0] = U;
 	KUNIT_EXPECT_EQ(test, drbd_diskless_compare(&f->ids, &f->env, 1, &exposed, &io_error, 0),
@@ -193,7 +197,7 @@ static void diskless_overtaken_test(struct kunit *test)
 	f->env.role = DRBD_ROLE_PRIMARY;
 	KUNIT_EXPECT_EQ(test, drbd_diskless_compare(&f->ids, &f->env, 1, &exposed, &io_error, 0),
 			DRBD_EXPOSED_RETRY);
-	drbd_diskless_used(&exposed);
+	drbd_exposed_mark_used(&exposed);
 	KUNIT_EXPECT_EQ(test, drbd_diskless_compare(&f->ids, &f->env, 1, &exposed, &io_error, 0),
 			DRBD_EXPOSED_DISCONNECT);
 }
@@ -214,15 +218,16 @@ static struct fixture *diskless_primary(struct kunit *test, u64 exposed)
 static void diskless_confirm_test(struct kunit *test)
 {
 	struct fixture *f = diskless_primary(test, P(U));
-	struct drbd_exposed exposed = {};
+	struct drbd_exposed_uuid exposed = {};
 
 	add_peer(f, 2, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
 	add_peer(f, 3, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);	/* protocol A */
 	add_peer(f, 4, DRBD_D_UNKNOWN, DRBD_R_OFF);
 	f->env.peer[3].uuids = NULL;
 	f->view[4].current_uuid = U;
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_hold(&exposed, &suspend_io, 0));
-	KUNIT_EXPECT_EQ(test, drbd_diskless_begin(&f->ids, &f->env, &exposed, NEXT, 0xffffffff),
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 0));
+	KUNIT_EXPECT_EQ(test,
+			drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, NEXT, 0xffffffff),
 			0xeULL);
 	KUNIT_EXPECT_EQ(test, f->ids.exposed, P(NEXT));
 	KUNIT_EXPECT_EQ(test, exposed.predecessors[0], P(U));
@@ -230,10 +235,10 @@ static void diskless_confirm_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->view[4].current_uuid, U);
 	KUNIT_EXPECT_EQ(test, exposed.marks, 0xeULL);
 	KUNIT_EXPECT_TRUE(test, exposed.unconfirmed);
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_hold(&exposed, &suspend_io, 0xfffffffe));
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_hold(&exposed, &suspend_io, 0xffffffff));
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_hold(&exposed, &suspend_io, 0));
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_hold(&exposed, &io_error, 0));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 0xfffffffe));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 0xffffffff));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 0));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, &io_error, 0));
 
 	/* Earlier epochs and non-durable writes do not confirm it. */
 	drbd_diskless_barrier_ack(&exposed, 1, 0xfffffffe, true);
@@ -250,18 +255,19 @@ static void diskless_confirm_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_confirm(&exposed, &f->env, 6, true));
 	KUNIT_EXPECT_FALSE(test, exposed.unconfirmed);
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_confirm(&exposed, &f->env, 6, true));
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_hold(&exposed, &suspend_io, 1));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 1));
 }
 
 /* A sync target gets missed writes by resync, and need not confirm. */
 static void diskless_sync_target_test(struct kunit *test)
 {
 	struct fixture *f = diskless_primary(test, P(U));
-	struct drbd_exposed exposed = {};
+	struct drbd_exposed_uuid exposed = {};
 
 	add_peer(f, 2, DRBD_D_INCONSISTENT, DRBD_R_ESTABLISHED);
 	add_peer(f, 3, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
-	KUNIT_EXPECT_EQ(test, drbd_diskless_begin(&f->ids, &f->env, &exposed, NEXT, 5), 0xeULL);
+	KUNIT_EXPECT_EQ(test, drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, NEXT, 5),
+			0xeULL);
 	f->env.peer[2].disk = DRBD_D_UP_TO_DATE;
 	f->env.peer[3].disk = DRBD_D_INCONSISTENT;
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_confirm(&exposed, &f->env, 0xe, false));
@@ -275,48 +281,48 @@ static void diskless_sync_target_test(struct kunit *test)
 static void diskless_unconfirmed_test(struct kunit *test)
 {
 	struct fixture *f = diskless_primary(test, A);
-	struct drbd_exposed exposed = {};
+	struct drbd_exposed_uuid exposed = {};
 	int n;
 
-	drbd_diskless_begin(&f->ids, &f->env, &exposed, B, 5);
-	drbd_diskless_begin(&f->ids, &f->env, &exposed, C, 7);
+	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, B, 5);
+	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, C, 7);
 	KUNIT_EXPECT_EQ(test, exposed.predecessors[0], P(B));
 	KUNIT_EXPECT_EQ(test, exposed.predecessors[1], A);
 	KUNIT_EXPECT_EQ(test, exposed.predecessors[2], 0);
 	/*
 	 * Writes of both are held, but only those of the last one confirm it.
 	 */
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_hold(&exposed, &suspend_io, 4));
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_hold(&exposed, &suspend_io, 5));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 4));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 5));
 	drbd_diskless_barrier_ack(&exposed, 1, 6, true);
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_confirm(&exposed, &f->env, 2, true));
 	drbd_diskless_barrier_ack(&exposed, 1, 7, true);
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_confirm(&exposed, &f->env, 2, true));
-	drbd_diskless_begin(&f->ids, &f->env, &exposed, D, 9);
+	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, D, 9);
 	KUNIT_EXPECT_EQ(test, exposed.predecessors[0], P(C));
 	KUNIT_EXPECT_EQ(test, exposed.predecessors[1], 0);
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_hold(&exposed, &suspend_io, 8));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 8));
 	/*
 	 * What was written before the last one may complete, but confirms
 	 * nothing.
 	 */
-	drbd_diskless_begin(&f->ids, &f->env, &exposed, E, 11);
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_hold(&exposed, &suspend_io, 10));
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_written(&exposed, false, true));
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_written(&exposed, true, false));
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_written(&exposed, true, true));
+	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, E, 11);
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 10));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_release_held(&exposed, false, true));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_release_held(&exposed, true, false));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_release_held(&exposed, true, true));
 	KUNIT_EXPECT_TRUE(test, exposed.unconfirmed);
 	KUNIT_EXPECT_EQ(test, exposed.predecessors[0], 0);
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_hold(&exposed, &suspend_io, 10));
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_hold(&exposed, &suspend_io, 11));
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_written(&exposed, true, true));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 10));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 11));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_release_held(&exposed, true, true));
 	drbd_diskless_confirm(&exposed, &f->env, 0, true);
-	/* Only DRBD_PREDECESSORS are remembered. */
-	drbd_diskless_begin(&f->ids, &f->env, &exposed, D, 9);
-	for (n = 0; n < DRBD_PREDECESSORS; n++)
-		drbd_diskless_begin(&f->ids, &f->env, &exposed, E + 2 * n, 10);
-	KUNIT_EXPECT_EQ(test, exposed.predecessors[DRBD_PREDECESSORS - 1], P(D));
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_hold(&exposed, &suspend_io, 9));
+	/* Only DRBD_MAX_PREDECESSORS are remembered. */
+	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, D, 9);
+	for (n = 0; n < DRBD_MAX_PREDECESSORS; n++)
+		drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, E + 2 * n, 10);
+	KUNIT_EXPECT_EQ(test, exposed.predecessors[DRBD_MAX_PREDECESSORS - 1], P(D));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_hold(&exposed, &suspend_io, 9));
 }
 
 /**
@@ -340,7 +346,7 @@ struct compare_row {
 	u64 other_bitmap;
 	u64 other_history;
 	const char *flags;
-	enum drbd_exposed_verdict verdict;
+	enum drbd_exposed_result verdict;
 };
 
 static const struct compare_row compares[] = {
@@ -376,7 +382,7 @@ static void diskless_compare_test(struct kunit *test)
 {
 	const struct compare_row *row = test->param_value;
 	struct fixture *f = setup(test, 0, 0);
-	struct drbd_exposed exposed = { .predecessors = { B, P(T) } };
+	struct drbd_exposed_uuid exposed = { .predecessors = { B, P(T) } };
 
 	f->ids.exposed = row->exposed;
 	f->env.role = has(row->flags, 'P') ? DRBD_ROLE_PRIMARY : DRBD_ROLE_SECONDARY;
@@ -431,61 +437,63 @@ static void diskless_compares_test(struct kunit *test)
 	const enum drbd_node_role primary = DRBD_ROLE_PRIMARY, secondary = DRBD_ROLE_SECONDARY;
 	const enum drbd_disk good = DRBD_D_UP_TO_DATE;
 
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_compares(secondary, DRBD_D_DISKLESS, good));
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_compares(secondary, DRBD_D_ATTACHING, good));
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_compares(primary, DRBD_D_FAILED, good));
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_compares(primary, DRBD_D_NEGOTIATING, good));
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_compares(primary, DRBD_D_FAILED, DRBD_D_OUTDATED));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_compare(secondary, DRBD_D_DISKLESS, good));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_compare(secondary, DRBD_D_ATTACHING, good));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_must_compare(primary, DRBD_D_FAILED, good));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_must_compare(primary, DRBD_D_NEGOTIATING, good));
+	KUNIT_EXPECT_FALSE(test,
+			   drbd_diskless_must_compare(primary, DRBD_D_FAILED, DRBD_D_OUTDATED));
 }
 
 static void diskless_lags_test(struct kunit *test)
 {
-	struct drbd_exposed held = { .unconfirmed = true, .predecessors = { B } }, confirmed = {};
+	struct drbd_exposed_uuid held = { .unconfirmed = true, .predecessors = { B } };
+	struct drbd_exposed_uuid confirmed = {};
 	struct fixture *f = setup(test, 0, A);
 	struct drbd_peer_uuids *view = &f->view[1];
 
 	f->ids.exposed = C;
 	view->current_uuid = C;
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_lags(&f->ids, view, &confirmed, false));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_peer_behind(&f->ids, view, &confirmed, false));
 	view->current_uuid = B;
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_lags(&f->ids, view, &confirmed, false));
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_lags(&f->ids, view, &held, false));
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_lags(&f->ids, view, &held, true));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_peer_behind(&f->ids, view, &confirmed, false));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_peer_behind(&f->ids, view, &held, false));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_peer_behind(&f->ids, view, &held, true));
 	view->current_uuid = A;
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_lags(&f->ids, view, &held, false));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_peer_behind(&f->ids, view, &held, false));
 	/* It is ahead. */
 	view->history[0] = C;
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_lags(&f->ids, view, &confirmed, false));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_peer_behind(&f->ids, view, &confirmed, false));
 }
 
 /* Peer 1 missed UUID B and can get the writes resent; don't send B before. */
 static void diskless_offer_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, 0);
-	struct drbd_exposed exposed = {};
+	struct drbd_exposed_uuid exposed = {};
 
 	add_peer(f, 1, DRBD_D_UNKNOWN, DRBD_R_OFF);
 	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
 	f->ids.exposed = P(B);
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_offer(&exposed, 1, false, A));
-	KUNIT_EXPECT_EQ(test, drbd_diskless_tell(&f->ids, &f->env, &exposed, 1), P(B));
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_offer(&exposed, 1, true, A));
-	KUNIT_EXPECT_EQ(test, drbd_diskless_tell(&f->ids, &f->env, &exposed, 1), A);
-	KUNIT_EXPECT_EQ(test, drbd_diskless_tell(&f->ids, &f->env, &exposed, 2), P(B));
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_offer(&exposed, 1, true, A));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_check_sent(&exposed, 1, false, A));
+	KUNIT_EXPECT_EQ(test, drbd_diskless_uuid_to_send(&f->ids, &f->env, &exposed, 1), P(B));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_check_sent(&exposed, 1, true, A));
+	KUNIT_EXPECT_EQ(test, drbd_diskless_uuid_to_send(&f->ids, &f->env, &exposed, 1), A);
+	KUNIT_EXPECT_EQ(test, drbd_diskless_uuid_to_send(&f->ids, &f->env, &exposed, 2), P(B));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_check_sent(&exposed, 1, true, A));
 	f->env.peer[1].repl = DRBD_R_ESTABLISHED;
-	KUNIT_EXPECT_EQ(test, drbd_diskless_tell(&f->ids, &f->env, &exposed, 1), P(B));
+	KUNIT_EXPECT_EQ(test, drbd_diskless_uuid_to_send(&f->ids, &f->env, &exposed, 1), P(B));
 
 	/* Lost again, with no resend: A would make its disk UpToDate. */
 	f->env.peer[1].repl = DRBD_R_OFF;
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_offer(&exposed, 1, false, A));
-	KUNIT_EXPECT_EQ(test, drbd_diskless_tell(&f->ids, &f->env, &exposed, 1), P(B));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_check_sent(&exposed, 1, false, A));
+	KUNIT_EXPECT_EQ(test, drbd_diskless_uuid_to_send(&f->ids, &f->env, &exposed, 1), P(B));
 }
 
 static void diskless_views_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, 0);
-	struct drbd_exposed exposed = {};
+	struct drbd_exposed_uuid exposed = {};
 
 	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
 	add_peer(f, 2, DRBD_D_CONSISTENT, DRBD_R_ESTABLISHED);
@@ -495,7 +503,7 @@ static void diskless_views_test(struct kunit *test)
 	f->view[1].current_uuid = B;
 	f->view[2].current_uuid = A;
 	f->view[3].current_uuid = A;
-	KUNIT_EXPECT_EQ(test, drbd_diskless_begin(&f->ids, &f->env, &exposed, C, 1), 0xe);
+	KUNIT_EXPECT_EQ(test, drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, C, 1), 0xe);
 	KUNIT_EXPECT_EQ(test, f->view[1].current_uuid, P(C));
 	KUNIT_EXPECT_EQ(test, f->view[1].history[0], B);
 	KUNIT_EXPECT_EQ(test, f->view[2].current_uuid, A);
@@ -503,13 +511,13 @@ static void diskless_views_test(struct kunit *test)
 
 	/* A peer with B lacks nothing until a write succeeds. */
 	f->view[4].current_uuid = B;
-	drbd_diskless_begin(&f->ids, &f->env, &exposed, D, 2);
-	KUNIT_EXPECT_FALSE(test, drbd_diskless_lags(&f->ids, &f->view[4], &exposed, true));
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_lags(&f->ids, &f->view[2], &exposed, true));
-	drbd_diskless_used(&exposed);
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_lags(&f->ids, &f->view[4], &exposed, true));
-	drbd_diskless_begin(&f->ids, &f->env, &exposed, E, 3);
-	KUNIT_EXPECT_TRUE(test, drbd_diskless_lags(&f->ids, &f->view[4], &exposed, true));
+	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, D, 2);
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_peer_behind(&f->ids, &f->view[4], &exposed, true));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_peer_behind(&f->ids, &f->view[2], &exposed, true));
+	drbd_exposed_mark_used(&exposed);
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_peer_behind(&f->ids, &f->view[4], &exposed, true));
+	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, E, 3);
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_peer_behind(&f->ids, &f->view[4], &exposed, true));
 }
 
 static struct kunit_case diskless_cases[] = {

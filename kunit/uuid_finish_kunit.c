@@ -6,7 +6,7 @@
 #include <kunit/test.h>
 #include <linux/string.h>
 
-#include "../core/uuid_finish.h"
+#include "../resync/exchange_rules.h"
 #include "uuid_fixture.h"
 
 #define UNKNOWN DRBD_UUID_UNKNOWN
@@ -28,18 +28,20 @@ static void finish_inherits_test(struct kunit *test)
 
 	source->current_uuid = B;
 	source->flags = DRBD_UUID_FLAG_STABLE;
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_inherits(&f->ids, source, secondary, good, false));
+	KUNIT_EXPECT_FALSE(test,
+			   drbd_uuid_inherits_writes(&f->ids, source, secondary, good, false));
 	KUNIT_EXPECT_TRUE(test,
-			  drbd_uuid_inherits(&f->ids, source, secondary, DRBD_D_CONSISTENT, false));
+			  drbd_uuid_inherits_writes(&f->ids, source, secondary, DRBD_D_CONSISTENT,
+						    false));
 	source->flags |= DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM;
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_inherits(&f->ids, source, secondary, good, false));
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_inherits(&f->ids, source, primary, good, false));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_inherits_writes(&f->ids, source, secondary, good, false));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_inherits_writes(&f->ids, source, primary, good, false));
 	source->flags = DRBD_UUID_FLAG_CRASHED_PRIMARY;
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_inherits(&f->ids, source, primary, good, false));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_inherits_writes(&f->ids, source, primary, good, false));
 	source->flags = 0;
 	source->current_uuid = P(A);
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_inherits(&f->ids, source, primary, good, false));
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_inherits(&f->ids, source, primary, good, true));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_inherits_writes(&f->ids, source, primary, good, false));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_inherits_writes(&f->ids, source, primary, good, true));
 }
 
 /*
@@ -244,8 +246,8 @@ struct missed_row {
 };
 
 static const struct missed_row misseds[] = {
-	{ "nobody", 0, 0, 0, 0, 124, DRBD_MISSED_NONE, DRBD_MISSED_NONE },
-	{ "nobody, with bits", 0, 0, 3, 3, 124, DRBD_MISSED_NONE, DRBD_MISSED_NONE },
+	{ "no node", 0, 0, 0, 0, 124, DRBD_MISSED_NONE, DRBD_MISSED_NONE },
+	{ "no node, with bits", 0, 0, 3, 3, 124, DRBD_MISSED_NONE, DRBD_MISSED_NONE },
 	{ "source", B, 0, 3, 0, 124, DRBD_MISSED_SOURCE, DRBD_MISSED_PEER },
 	{ "source, bits at the peer", B, 0, 0, 3, 124, DRBD_MISSED_SOURCE, DRBD_MISSED_PEER },
 	{ "source, no bits", B, 0, 0, 0, 124, DRBD_MISSED_NONE, DRBD_MISSED_NONE },
@@ -262,7 +264,7 @@ static void finish_missed_side(struct kunit *test, const struct missed_row *row,
 			       enum drbd_missed_end missed)
 {
 	struct fixture *f = setup(test, 0, A);
-	struct drbd_uuid_comm comm = {
+	struct drbd_uuids_sent comm = {
 		.bitmap_uuid = peer ? row->theirs : row->mine,
 		.bits = peer ? row->dirty : row->bits,
 	};
@@ -304,7 +306,7 @@ static void finish_missed_test(struct kunit *test)
 static void finish_source_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, P(A));
-	struct drbd_uuid_moves moves;
+	struct drbd_bitmap_moves moves;
 
 	add_peer(f, 1, DRBD_D_INCONSISTENT, DRBD_R_SYNC_SOURCE);
 	f->ids.slots[1].uuid = U;
@@ -327,7 +329,7 @@ static void finish_source_test(struct kunit *test)
 static void finish_source_own_slot_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, P(A));
-	struct drbd_uuid_moves moves;
+	struct drbd_bitmap_moves moves;
 
 	add_peer(f, 1, DRBD_D_INCONSISTENT, DRBD_R_SYNC_SOURCE);
 	f->ids.slots[1].uuid = U;
@@ -347,7 +349,7 @@ static void finish_source_own_slot_test(struct kunit *test)
 static void finish_elsewhere_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, A);
-	struct drbd_uuid_moves moves;
+	struct drbd_bitmap_moves moves;
 
 	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
 	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
@@ -378,7 +380,7 @@ static void finish_elsewhere_test(struct kunit *test)
 static void finish_elsewhere_primary_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, A);
-	struct drbd_uuid_moves moves;
+	struct drbd_bitmap_moves moves;
 
 	f->env.role = DRBD_ROLE_PRIMARY;
 	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
@@ -421,7 +423,7 @@ static void finish_elsewhere_primary_test(struct kunit *test)
 static void finish_older_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, A);
-	struct drbd_uuid_moves moves;
+	struct drbd_bitmap_moves moves;
 
 	add_peer(f, 1, DRBD_D_OUTDATED, DRBD_R_ESTABLISHED);
 	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
@@ -478,7 +480,7 @@ static void finish_older_test(struct kunit *test)
 static void finish_copied_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, A);
-	struct drbd_uuid_moves moves;
+	struct drbd_bitmap_moves moves;
 	int n;
 
 	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);

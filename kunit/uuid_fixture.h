@@ -9,7 +9,8 @@
 
 #include <kunit/test.h>
 
-#include "../core/uuid.h"
+#include "../meta/superblock_rules.h"
+#include "../meta/uuid_rules.h"
 
 #define P(uuid) ((uuid) | DRBD_UUID_PRIMARY)
 

@@ -6,7 +6,7 @@
 #include <kunit/test.h>
 #include <linux/prandom.h>
 
-#include "../core/uuid_gen.h"
+#include "../meta/uuid_rules.h"
 #include "uuid_fixture.h"
 
 static const u64 randoms[2] = { FRESH, NEXT };
@@ -79,7 +79,7 @@ static void uuid_rotate_test(struct kunit *test)
 		f->ids.slots[1].flags = DRBD_MDF_HAVE_BITMAP;
 		f->ids.slots[1].bitmap_index = 0;
 	}
-	got = drbd_uuid_rotate(&f->ids, &f->env, row->weak ? 2 : 0, 99, FRESH);
+	got = drbd_uuid_save_in_slots(&f->ids, &f->env, row->weak ? 2 : 0, 99, FRESH);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].uuid, row->after);
 	KUNIT_EXPECT_EQ(test, got, row->counts ? 2ULL : 0ULL);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].dagtag,
@@ -102,7 +102,7 @@ static void uuid_rotate_indexes_test(struct kunit *test)
 	 * 2 itself, 0 by index 2, 7 by its own; 4 and later ones by index 4 and
 	 * up
 	 */
-	KUNIT_EXPECT_EQ(test, drbd_uuid_rotate(&f->ids, &f->env, 0, 1, FRESH),
+	KUNIT_EXPECT_EQ(test, drbd_uuid_save_in_slots(&f->ids, &f->env, 0, 1, FRESH),
 			BIT_ULL(2) | BIT_ULL(0) | BIT_ULL(7));
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].uuid, 0);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[4].uuid, U);
@@ -161,7 +161,7 @@ static void uuid_new_generation_test(struct kunit *test)
 	f->ids.max_peers = 1;
 	f->ids.history[0] = A;
 	/* No node is left behind; the day-0 slots get their UUID anyway. */
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_new_generation(&f->ids, &f->env, 0, 5, randoms));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_rotate(&f->ids, &f->env, 0, 5, randoms));
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, U);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, U);
 
@@ -169,7 +169,7 @@ static void uuid_new_generation_test(struct kunit *test)
 	for (n = 0; n < DRBD_NODES; n++)
 		f->ids.slots[n].uuid = 0;
 	f->ids.history[0] = 0;
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_new_generation(&f->ids, &f->env, 0, 5, randoms));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_rotate(&f->ids, &f->env, 0, 5, randoms));
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, P(NEXT));
 	KUNIT_EXPECT_EQ(test, f->ids.exposed, P(NEXT));
 	KUNIT_EXPECT_EQ(test, f->ids.history[0], U);
@@ -178,23 +178,23 @@ static void uuid_new_generation_test(struct kunit *test)
 	/* The peer is lost; the UUID moves to its slot, not to the history. */
 	f->env.peer[1].disk = DRBD_D_UNKNOWN;
 	f->env.peer[1].repl = DRBD_R_OFF;
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_new_generation(&f->ids, &f->env, 0, 5,
-							 (const u64[]){ 1, D }));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_rotate(&f->ids, &f->env, 0, 5,
+						 (const u64[]){ 1, D }));
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].uuid, P(NEXT));
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].dagtag, 5);
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, P(D));
 	KUNIT_EXPECT_EQ(test, f->ids.history[1], 0);
 	/* No second rotation for the same loss. */
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_new_generation(&f->ids, &f->env, 0, 6,
-							  (const u64[]){ 1, E }));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_rotate(&f->ids, &f->env, 0, 6,
+						  (const u64[]){ 1, E }));
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].dagtag, 5);
 
 	/*
 	 * A sync target that is lost keeps its slot, but may have P(D) by now.
 	 */
 	f->env.peer[1].disk = DRBD_D_INCONSISTENT;
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_new_generation(&f->ids, &f->env, 0, 6,
-							 (const u64[]){ 1, E }));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_rotate(&f->ids, &f->env, 0, 6,
+						 (const u64[]){ 1, E }));
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].uuid, P(NEXT));
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, P(E));
 	KUNIT_EXPECT_EQ(test, f->ids.history[0], D);
@@ -202,12 +202,12 @@ static void uuid_new_generation_test(struct kunit *test)
 	/* The same, once, if its disk is DUnknown but it was sent P(E). */
 	f->env.peer[1].disk = DRBD_D_UNKNOWN;
 	f->env.peer[1].told = E;
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_new_generation(&f->ids, &f->env, 0, 7,
-							 (const u64[]){ 1, A }));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_rotate(&f->ids, &f->env, 0, 7,
+						 (const u64[]){ 1, A }));
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].uuid, P(NEXT));
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, P(A));
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_new_generation(&f->ids, &f->env, 0, 8,
-							  (const u64[]){ 1, B }));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_rotate(&f->ids, &f->env, 0, 8,
+						  (const u64[]){ 1, B }));
 }
 
 static void uuid_forced_test(struct kunit *test)
@@ -219,7 +219,7 @@ static void uuid_forced_test(struct kunit *test)
 	add_peer(f, 2, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
 	add_peer(f, 3, DRBD_D_INCONSISTENT, DRBD_R_OFF);
 	KUNIT_EXPECT_EQ(test, drbd_uuid_forced_mask(&f->env), 2);
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_new_generation(&f->ids, &f->env, 2, 5, randoms));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_rotate(&f->ids, &f->env, 2, 5, randoms));
 	/* The current UUID was unset, so the peers get a fresh one. */
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].uuid, FRESH);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, 0);
@@ -235,7 +235,7 @@ static void uuid_admin_test(struct kunit *test)
 	add_peer(f, 1, DRBD_D_UNKNOWN, DRBD_R_OFF);
 	f->ids.slots[1].uuid = A;
 	f->ids.slots[9].uuid = B;	/* of a former node */
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_admin_generation(&f->ids, &f->env, 5, randoms));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_rotate_by_admin(&f->ids, &f->env, 5, randoms));
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].uuid, U);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[9].uuid, U);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[0].uuid, 0);
@@ -357,8 +357,8 @@ static void uuid_random_test(struct kunit *test)
 		last = f->ids.current_uuid;
 		if (peer->disk == DRBD_D_UP_TO_DATE) {
 			peer->disk = DRBD_D_UNKNOWN;
-			bumped = drbd_uuid_new_generation(&f->ids, &f->env, 0, i,
-							  (const u64[]){ 0, next += 2 });
+			bumped = drbd_uuid_rotate(&f->ids, &f->env, 0, i,
+						  (const u64[]){ 0, next += 2 });
 			KUNIT_ASSERT_TRUE(test, bumped);
 			KUNIT_ASSERT_TRUE(test, drbd_uuid_equal(f->ids.slots[n].uuid, last));
 		} else {

@@ -6,7 +6,7 @@
 #include <kunit/test.h>
 #include <linux/prandom.h>
 
-#include "../core/uuid_handshake.h"
+#include "../cluster/handshake_rules.h"
 #include "uuid_pair.h"
 
 #define PRI DRBD_ROLE_PRIMARY
@@ -345,7 +345,7 @@ static void handshake_bitmap_test(struct kunit *test)
 	static const struct vector v = { .self = "C=a B=d n4=b", .peer = "C=b" };
 	struct pair *p = make_pair(test, &v);
 	struct drbd_handshake h = { .c = p->c[0], .other_source = DRBD_NO_NODE, .disk = INC };
-	struct drbd_decision d = { DRBD_SOURCE_COPY_BITMAP, DRBD_RULE_BITMAP_SELF_OTHER, 4 };
+	struct drbd_uuid_decision d = { DRBD_SOURCE_COPY_BITMAP, DRBD_RULE_BITMAP_SELF_OTHER, 4 };
 	struct drbd_bitmap_todo todo, late;
 
 	drbd_strategy_bitmap(&h, &d, &todo);
@@ -353,13 +353,13 @@ static void handshake_bitmap_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, todo.from, 4);
 	/* It may change until the nodes are connected. */
 	late = todo;
-	drbd_bitmap_todo_check(&late, &p->ids[0], ~BIT_ULL(4));
+	drbd_bitmap_op_recheck(&late, &p->ids[0], ~BIT_ULL(4));
 	KUNIT_EXPECT_EQ(test, late.op, DRBD_BITMAP_COPY);
-	drbd_bitmap_todo_check(&late, &p->ids[0], BIT_ULL(4));
+	drbd_bitmap_op_recheck(&late, &p->ids[0], BIT_ULL(4));
 	KUNIT_EXPECT_EQ(test, late.op, DRBD_BITMAP_SET);
 	late = todo;
 	late.from_uuid += 0x100;
-	drbd_bitmap_todo_check(&late, &p->ids[0], 0);
+	drbd_bitmap_op_recheck(&late, &p->ids[0], 0);
 	KUNIT_EXPECT_EQ(test, late.op, DRBD_BITMAP_SET);
 	/* The peer lacks what that node has received since. */
 	h.partial = BIT_ULL(4);
@@ -557,11 +557,11 @@ static void handshake_asked_test(struct kunit *test)
 	((struct drbd_peer_uuids *)h->c.view)->flags |= DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM;
 	drbd_uuid_compare_now(h, DRBD_COMPARE_DISKLESS_PRIMARY, &r);
 	KUNIT_EXPECT_EQ(test, r.repl, WFT);
-	drbd_uuid_compare_now(h, DRBD_COMPARE_ASKED, &r);
+	drbd_uuid_compare_now(h, DRBD_COMPARE_REQUESTED, &r);
 	KUNIT_EXPECT_EQ(test, r.repl, WFS);
 	/* a peer that answers this way has the better disk */
 	h->peer_disk = UTD;
-	drbd_uuid_compare_now(h, DRBD_COMPARE_ASKED, &r);
+	drbd_uuid_compare_now(h, DRBD_COMPARE_REQUESTED, &r);
 	KUNIT_EXPECT_EQ(test, r.repl, WFT);
 }
 
@@ -631,7 +631,7 @@ static void handshake_now_bitmap_test(struct kunit *test)
 static void handshake_answer_test(struct kunit *test)
 {
 	const struct hs_row hs = { .self = "C=a", .peer = "C=a", .disk = { OUT, UTD } };
-	struct drbd_questions *qs = kunit_kzalloc(test, sizeof(*qs), GFP_KERNEL);
+	struct drbd_got_stable_queue *qs = kunit_kzalloc(test, sizeof(*qs), GFP_KERNEL);
 	struct drbd_handshake *h = make_handshake(test, &hs);
 	struct drbd_peer_uuids *view = (struct drbd_peer_uuids *)h->c.view;
 	struct drbd_uuid_peer peer = { .repl = EST, .uuids = view };
@@ -641,27 +641,27 @@ static void handshake_answer_test(struct kunit *test)
 
 	KUNIT_ASSERT_NOT_NULL(test, qs);
 	view->flags = 0;
-	drbd_uuid_ask(qs, now, &peer, &told, OUT);
+	drbd_uuid_record_got_stable(qs, now, &peer, &told, OUT);
 	KUNIT_EXPECT_EQ_MSG(test, qs->n, 0, "not stable");
 	view->flags = DRBD_UUID_FLAG_STABLE;
 	peer.repl = WFS;
-	drbd_uuid_ask(qs, now, &peer, &told, OUT);
+	drbd_uuid_record_got_stable(qs, now, &peer, &told, OUT);
 	KUNIT_EXPECT_EQ_MSG(test, qs->n, 0, "a resync is running");
 	peer.repl = EST;
-	for (i = 0; i <= DRBD_QUESTIONS; i++) {
+	for (i = 0; i <= DRBD_GOT_STABLE_MAX; i++) {
 		told.current_uuid = 0x1000 * i;
-		drbd_uuid_ask(qs, now, &peer, &told, i == 1 ? OUT : UTD);
+		drbd_uuid_record_got_stable(qs, now, &peer, &told, i == 1 ? OUT : UTD);
 	}
-	KUNIT_EXPECT_EQ(test, qs->n, DRBD_QUESTIONS);
+	KUNIT_EXPECT_EQ(test, qs->n, DRBD_GOT_STABLE_MAX);
 
 	h->disk = UTD;
-	drbd_uuid_as_told(qs, DRBD_COMPARE_AFTER_UNSTABLE, h);
+	drbd_uuid_rewind_to_sent(qs, DRBD_COMPARE_AFTER_UNSTABLE, h);
 	KUNIT_EXPECT_EQ_MSG(test, h->disk, UTD, "a question of the peer");
 	view->flags |= DRBD_UUID_FLAG_RESYNC;
-	drbd_uuid_as_told(qs, DRBD_COMPARE_DISKLESS_PRIMARY, h);
+	drbd_uuid_rewind_to_sent(qs, DRBD_COMPARE_DISKLESS_PRIMARY, h);
 	KUNIT_EXPECT_EQ_MSG(test, h->disk, UTD, "another question of this node");
-	for (i = 1; i <= DRBD_QUESTIONS; i++) {
-		drbd_uuid_as_told(qs, DRBD_COMPARE_ASKED, h);
+	for (i = 1; i <= DRBD_GOT_STABLE_MAX; i++) {
+		drbd_uuid_rewind_to_sent(qs, DRBD_COMPARE_REQUESTED, h);
 		KUNIT_EXPECT_EQ(test, h->disk, i == 1 ? OUT : UTD);
 		KUNIT_EXPECT_EQ(test, h->c.self, 0x1000 * i);
 		KUNIT_EXPECT_PTR_NE(test, h->c.ids, now);
@@ -673,17 +673,17 @@ static void handshake_answer_test(struct kunit *test)
 static void handshake_claims_test(struct kunit *test)
 {
 	const struct hs_row hs = { .self = "C=a", .peer = "C=a" };
-	struct drbd_questions *qs = kunit_kzalloc(test, sizeof(*qs), GFP_KERNEL);
+	struct drbd_got_stable_queue *qs = kunit_kzalloc(test, sizeof(*qs), GFP_KERNEL);
 	struct drbd_handshake *h = make_handshake(test, &hs);
 
 	KUNIT_ASSERT_NOT_NULL(test, qs);
 	h->c.flags = DRBD_UUID_FLAG_STABLE | DRBD_UUID_FLAG_RECONNECT;
 	h->c.comm.flags = DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM;
 	h->c.sent = false;
-	drbd_uuid_as_told(qs, DRBD_COMPARE_ASKED, h);
+	drbd_uuid_rewind_to_sent(qs, DRBD_COMPARE_REQUESTED, h);
 	KUNIT_EXPECT_EQ(test, h->c.flags, DRBD_UUID_FLAG_STABLE | DRBD_UUID_FLAG_RECONNECT);
 	h->c.sent = true;
-	drbd_uuid_as_told(qs, DRBD_COMPARE_ASKED, h);
+	drbd_uuid_rewind_to_sent(qs, DRBD_COMPARE_REQUESTED, h);
 	KUNIT_EXPECT_EQ(test, h->c.flags,
 			DRBD_UUID_FLAG_STABLE | DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM);
 }

@@ -6,7 +6,7 @@
 #include <kunit/test.h>
 #include <linux/string.h>
 
-#include "../core/uuid.h"
+#include "../meta/uuid_rules.h"
 #include "uuid_fixture.h"
 
 /*
@@ -122,21 +122,21 @@ static void uuid_view_test(struct kunit *test)
 	view->history[0] = A;
 	view->bitmap[3] = D;
 	view->bitmap[4] = DRBD_UUID_UNKNOWN;
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_view_knows(view, P(A)));
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_view_knows(view, B));
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_view_knows(view, D));
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_view_knows(view, C));
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_view_knows(view, DRBD_UUID_UNKNOWN));
+	KUNIT_EXPECT_TRUE(test, drbd_peer_has_uuid(view, P(A)));
+	KUNIT_EXPECT_TRUE(test, drbd_peer_has_uuid(view, B));
+	KUNIT_EXPECT_TRUE(test, drbd_peer_has_uuid(view, D));
+	KUNIT_EXPECT_FALSE(test, drbd_peer_has_uuid(view, C));
+	KUNIT_EXPECT_FALSE(test, drbd_peer_has_uuid(view, DRBD_UUID_UNKNOWN));
 
-	drbd_uuid_view_advance(view, P(C));
-	drbd_uuid_view_advance(view, C);
+	drbd_peer_uuids_advance(view, P(C));
+	drbd_peer_uuids_advance(view, C);
 	KUNIT_EXPECT_EQ(test, view->current_uuid, C);
 	KUNIT_EXPECT_EQ(test, view->history[0], B);
 	KUNIT_EXPECT_EQ(test, view->history[1], A);
 	KUNIT_EXPECT_EQ(test, view->history[2], 0);
 
 	view->current_uuid = DRBD_UUID_JUST_CREATED;
-	drbd_uuid_view_advance(view, E);
+	drbd_peer_uuids_advance(view, E);
 	KUNIT_EXPECT_EQ(test, view->history[0], B);
 }
 

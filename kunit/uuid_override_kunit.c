@@ -5,7 +5,7 @@
 
 #include <kunit/test.h>
 
-#include "../core/uuid_override.h"
+#include "../cluster/compare_rules.h"
 #include "uuid_pair.h"
 
 struct missed_row {
@@ -39,7 +39,7 @@ static void override_missed_test(struct kunit *test)
 		.missed = row->peer ? DRBD_MISSED_PEER : DRBD_MISSED_SOURCE,
 	};
 	struct pair *p = make_pair(test, &v);
-	struct drbd_decision d;
+	struct drbd_uuid_decision d;
 
 	p->c[0].proto = row->proto;
 	p->c[0].comm.bits = row->bits;
@@ -124,7 +124,7 @@ static void override_disk_test(struct kunit *test)
 	const struct disk_row *row = test->param_value;
 	static const struct vector v = { "", "C=a", "C=a" };
 	struct pair *p = make_pair(test, &v);
-	struct drbd_decision d = { row->before, row->rule, DRBD_NO_NODE };
+	struct drbd_uuid_decision d = { row->before, row->rule, DRBD_NO_NODE };
 
 	p->c[0].proto = row->proto ?: 124;
 	p->c[1].proto = row->proto ?: 124;
@@ -133,7 +133,7 @@ static void override_disk_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, d.rule, row->rule);
 	if (!row->peer_result)
 		return;
-	d = (struct drbd_decision){ mirror(row->before), row->rule, DRBD_NO_NODE };
+	d = (struct drbd_uuid_decision){ mirror(row->before), row->rule, DRBD_NO_NODE };
 	drbd_uuid_disk_override(&p->c[1], row->peer, row->own, &d);
 	expect_decision(test, &d, row->peer_result);
 }
@@ -164,13 +164,13 @@ static void override_becoming_test(struct kunit *test)
 	const struct becoming_row *row = test->param_value;
 	const struct vector v = { "", row->self, row->peer };
 	struct pair *p = make_pair(test, &v);
-	struct drbd_decision d = { NS, RECONNECTED, DRBD_NO_NODE };
+	struct drbd_uuid_decision d = { NS, RECONNECTED, DRBD_NO_NODE };
 
 	p->view[0].flags |= DRBD_UUID_FLAG_SYNC_TARGET;
 	p->c[1].comm.flags |= DRBD_UUID_FLAG_SYNC_TARGET;
 	drbd_uuid_disk_override(&p->c[0], UTD, INC, &d);
 	expect_decision(test, &d, row->result);
-	d = (struct drbd_decision){ NS, RECONNECTED, DRBD_NO_NODE };
+	d = (struct drbd_uuid_decision){ NS, RECONNECTED, DRBD_NO_NODE };
 	drbd_uuid_disk_override(&p->c[1], INC, UTD, &d);
 	expect_decision(test, &d, row->peer_result);
 }
@@ -202,7 +202,7 @@ struct reconcile_row {
 
 static const struct reconcile_row reconciles[] = {
 	{ "no bits", { 0, 0 }, { 3, 3 }, 5, 1, "NS", "reconnected", "NS" },
-	{ "nobody is lost", { 5, 0 }, { 0, 0 }, 0, 0, "NS", "reconnected", "NS" },
+	{ "no node is lost", { 5, 0 }, { 0, 0 }, 0, 0, "NS", "reconnected", "NS" },
 	{ "bits here, named there", { 5, 0 }, { 0, 3 }, -1, 1, "SB", ONLY_BITMAP, "TB" },
 	{ "bits here, named here", { 5, 0 }, { 3, 0 }, 0, 0, "SB", ONLY_BITMAP, "TB" },
 	{ "bits there, named here", { 0, 5 }, { 3, 0 }, 0, 0, "TB", ONLY_BITMAP, "SB" },
@@ -218,10 +218,11 @@ static const struct reconcile_row reconciles[] = {
 
 KUNIT_ARRAY_PARAM_DESC(reconcile, reconciles, name);
 
-static struct drbd_decision reconciled(struct pair *p, int i, const struct drbd_lost_primary *lost,
-				       enum drbd_disk own, enum drbd_disk peer)
+static struct drbd_uuid_decision reconciled(struct pair *p, int i,
+					    const struct drbd_lost_primary *lost,
+					    enum drbd_disk own, enum drbd_disk peer)
 {
-	struct drbd_decision d = { NS, RECONNECTED, DRBD_NO_NODE };
+	struct drbd_uuid_decision d = { NS, RECONNECTED, DRBD_NO_NODE };
 
 	drbd_uuid_reconcile(&p->c[i], own, peer, lost, &d);
 	return d;
@@ -232,7 +233,7 @@ static void override_reconcile_test(struct kunit *test)
 	const struct reconcile_row *row = test->param_value;
 	static const struct vector v = { "", "C=a", "C=a" };
 	struct pair *p = make_pair(test, &v);
-	struct drbd_decision d;
+	struct drbd_uuid_decision d;
 	int i;
 
 	for (i = 0; i < 2; i++) {
@@ -256,7 +257,7 @@ static void override_reconcile_gate_test(struct kunit *test)
 	static const struct vector v = { "", "C=a", "C=a" };
 	const struct drbd_lost_primary lost = { .sent = true, .sent_node = 3 };
 	struct pair *p = make_pair(test, &v);
-	struct drbd_decision d;
+	struct drbd_uuid_decision d;
 
 	p->c[0].comm.bits = 1;
 	KUNIT_EXPECT_TRUE(test, reconciled(p, 0, &lost, UTD, UTD).reconcile);
@@ -271,7 +272,7 @@ static void override_reconcile_gate_test(struct kunit *test)
 	p->view[0].flags = DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM;
 	KUNIT_EXPECT_FALSE(test, reconciled(p, 0, &lost, UTD, UTD).reconcile);
 	p->view[0].flags = 0;
-	d = (struct drbd_decision){ SB, RECONNECTED, DRBD_NO_NODE };
+	d = (struct drbd_uuid_decision){ SB, RECONNECTED, DRBD_NO_NODE };
 	drbd_uuid_reconcile(&p->c[0], UTD, UTD, &lost, &d);
 	KUNIT_EXPECT_FALSE(test, d.reconcile);
 }

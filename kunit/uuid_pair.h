@@ -9,7 +9,9 @@
 #include <linux/kernel.h>
 #include <linux/string.h>
 
-#include "../core/uuid_compare.h"
+#include "../cluster/compare_rules.h"
+#include "../meta/superblock_rules.h"
+#include "../meta/uuid_rules.h"
 
 /* Slots 1 to 9 are for other nodes. */
 #define SELF 10
@@ -17,7 +19,7 @@
 
 /**
  * struct vector - two nodes, and what they have to come to
- * @name: number in the spec
+ * @name: of the test case
  * @self: C current, R resolved, B bitmap, nK slot of node K, H history; letters
  *	are UUIDs, "*" sets the Primary bit, "+" adds the offset, JC is 4
  * @peer: the same of the peer
@@ -129,7 +131,7 @@ static inline u64 parse_node(struct drbd_uuids *ids, int self, int peer, const c
 struct pair {
 	struct drbd_uuids ids[2];
 	struct drbd_peer_uuids view[2];
-	struct drbd_compare c[2];
+	struct drbd_uuid_compare_input c[2];
 };
 
 /* What node @i tells the other; as much of it as its protocol carries. */
@@ -156,7 +158,7 @@ static inline struct pair *make_pair(struct kunit *test, const struct vector *v)
 
 	KUNIT_ASSERT_NOT_NULL(test, p);
 	for (i = 0; i < 2; i++) {
-		struct drbd_compare *c = &p->c[i];
+		struct drbd_uuid_compare_input *c = &p->c[i];
 
 		c->self = parse_node(&p->ids[i], i ? PEER : SELF, i ? SELF : PEER,
 				     i ? v->peer : v->self);
@@ -230,8 +232,8 @@ static inline const char *code_of(enum drbd_strategy strategy)
 	}
 }
 
-/* As in the tables of the spec: "SB", or "SC(2)" with a node. */
-static inline void expect_decision(struct kunit *test, const struct drbd_decision *d,
+/* As in &vector.result: "SB", or "SC(2)" with a node. */
+static inline void expect_decision(struct kunit *test, const struct drbd_uuid_decision *d,
 				   const char *result)
 {
 	char text[16];

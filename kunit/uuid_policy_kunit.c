@@ -6,7 +6,7 @@
 #include <kunit/test.h>
 #include <linux/prandom.h>
 
-#include "../core/uuid_policy.h"
+#include "../cluster/compare_rules.h"
 
 #define PRI DRBD_ROLE_PRIMARY
 #define SEC DRBD_ROLE_SECONDARY
@@ -200,7 +200,7 @@ static void policy_strategy_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_asb_strategy(xd, SOURCE), DRBD_SOURCE_SET_BITMAP);
 	KUNIT_EXPECT_EQ(test, drbd_asb_strategy(xd, TARGET), DRBD_TARGET_SET_BITMAP);
 	KUNIT_EXPECT_EQ(test, drbd_asb_strategy(xd, BAD), xd);
-	KUNIT_EXPECT_EQ(test, drbd_full_sync(DRBD_SOURCE_COPY_BITMAP), xd);
+	KUNIT_EXPECT_EQ(test, drbd_strategy_to_full_sync(DRBD_SOURCE_COPY_BITMAP), xd);
 	KUNIT_EXPECT_EQ(test, drbd_user_strategy(true, false), DRBD_TARGET_USE_BITMAP);
 	KUNIT_EXPECT_EQ(test, drbd_user_strategy(false, true), DRBD_SOURCE_USE_BITMAP);
 	KUNIT_EXPECT_EQ(test, drbd_user_strategy(false, false), DRBD_NO_SYNC);
@@ -296,6 +296,10 @@ static const struct rr_row rrs[] = {
 	{ "if both failed", 0, DRBD_TARGET_IF_BOTH_FAILED, DRBD_RULE_BOTH_OFF,
 		DRBD_TARGET_IF_BOTH_FAILED, DEFAULT },
 	{ "no bits", 0, TB, BY_PEER, TB,
+		{ .role = PRI, .peer_role = SEC, .disk = UTD, .peer_disk = UTD } },
+	{ "no bits, full sync", 0, DRBD_TARGET_SET_BITMAP, BY_PEER, DRBD_PRIMARY_DISCONNECT,
+		{ .role = PRI, .peer_role = SEC, .disk = UTD, .peer_disk = UTD } },
+	{ "no bits, copied slot", 0, DRBD_TARGET_CLEAR_BITMAP, BY_PEER, DRBD_PRIMARY_DISCONNECT,
 		{ .role = PRI, .peer_role = SEC, .disk = UTD, .peer_disk = UTD } },
 	{ "auto-discard, no bits", DRBD_ASB_AUTO_DISCARD, TB, CRASHED, TB,
 		{ .role = PRI, .peer_role = SEC, .disk = UTD, .peer_disk = UTD } },

@@ -7,7 +7,8 @@
 #include <linux/prandom.h>
 #include <linux/string.h>
 
-#include "../core/uuid_recv.h"
+#include "../cluster/handshake_rules.h"
+#include "../resync/exchange_rules.h"
 #include "uuid_fixture.h"
 
 #define UNKNOWN DRBD_UUID_UNKNOWN
@@ -127,7 +128,7 @@ struct received_row {
 	u64 told;
 	u64 flags;
 	unsigned int todo;
-	struct drbd_recv_ctx ctx;
+	struct drbd_uuid_recv_ctx ctx;
 	int proto;
 };
 
@@ -175,7 +176,7 @@ static const struct received_row receiveds[] = {
 	{ "diskless Primary, another one is only allowed", PRI, 0, A, SEC, 9, 10, B, STABLE, 0,
 		{ .due = true, .two_primaries = true } },
 	{ "diskless Primary, of another one", PRI, 0, A, PRI, 9, 10, B, STABLE,
-		DRBD_RECV_EXPOSE | DRBD_RECV_USE_NEED,
+		DRBD_RECV_EXPOSE | DRBD_RECV_CANCEL_ROTATE,
 		{ .due = true, .two_primaries = true } },
 	{ "diskless Primary, of another one, not due", PRI, 0, A, PRI, 9, 10, B, STABLE, 0,
 		{ .two_primaries = true } },
@@ -190,22 +191,22 @@ static const struct received_row receiveds[] = {
 		{ .stable_source = true } },
 	{ "source is stable", SEC, 5, A, SEC, 9, 17, B, STABLE, 0 },
 	{ "target is unstable", SEC, 9, A, SEC, 5, 16, B, 0, 0 },
-	{ "got stable", SEC, 9, A, SEC, 9, 10, A, GOT_STABLE, DRBD_RECV_ANSWER },
+	{ "got stable", SEC, 9, A, SEC, 9, 10, A, GOT_STABLE, DRBD_RECV_REPLY },
 	{ "got stable, crashed", SEC, 9, A, SEC, 9, 10, A,
-		GOT_STABLE | DRBD_UUID_FLAG_CRASHED_PRIMARY, DRBD_RECV_ANSWER },
+		GOT_STABLE | DRBD_UUID_FLAG_CRASHED_PRIMARY, DRBD_RECV_REPLY },
 	{ "got stable, crashed, Outdated", SEC, 9, A, SEC, 6, 10, P(A),
-		GOT_STABLE | DRBD_UUID_FLAG_CRASHED_PRIMARY, DRBD_RECV_ANSWER_DISKS },
+		GOT_STABLE | DRBD_UUID_FLAG_CRASHED_PRIMARY, DRBD_RECV_REPLY_DISKS },
 	{ "got stable, lost quorum, Outdated", SEC, 9, A, SEC, 6, 10, A,
-		GOT_STABLE | DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM, DRBD_RECV_ANSWER_DISKS },
+		GOT_STABLE | DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM, DRBD_RECV_REPLY_DISKS },
 	{ "got stable, crashed, Outdated as well", SEC, 6, A, SEC, 6, 10, A,
-		GOT_STABLE | DRBD_UUID_FLAG_CRASHED_PRIMARY, DRBD_RECV_ANSWER },
+		GOT_STABLE | DRBD_UUID_FLAG_CRASHED_PRIMARY, DRBD_RECV_REPLY },
 	{ "got stable, is UpToDate as this one is not", SEC, 5, A, SEC, 9, 10, A,
-		GOT_STABLE | DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM, DRBD_RECV_ANSWER_DISKS },
+		GOT_STABLE | DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM, DRBD_RECV_REPLY_DISKS },
 	{ "got stable, is UpToDate and claims nothing", SEC, 5, A, SEC, 9, 10, A, GOT_STABLE,
-		DRBD_RECV_ANSWER },
+		DRBD_RECV_REPLY },
 	{ "got stable, crashed, other data", SEC, 9, A, SEC, 6, 10, B,
-		GOT_STABLE | DRBD_UUID_FLAG_CRASHED_PRIMARY, DRBD_RECV_ANSWER },
-	{ "got stable, Outdated", SEC, 9, A, SEC, 6, 10, A, GOT_STABLE, DRBD_RECV_ANSWER_DISKS },
+		GOT_STABLE | DRBD_UUID_FLAG_CRASHED_PRIMARY, DRBD_RECV_REPLY },
+	{ "got stable, Outdated", SEC, 9, A, SEC, 6, 10, A, GOT_STABLE, DRBD_RECV_REPLY_DISKS },
 	{ "got stable, syncing", SEC, 5, A, SEC, 9, 17, B, GOT_STABLE, 0 },
 	{ "got stable, diskless", SEC, 0, A, SEC, 9, 10, A, GOT_STABLE, 0 },
 	{ "got stable, reconciling", SEC, 9, A, SEC, 9, 10, A, GOT_STABLE, 0,
@@ -222,7 +223,7 @@ static const struct received_row receiveds[] = {
 	{ "Outdated, as it says", SEC, 9, A, SEC, 6, 10, A, STABLE, 0,
 		{ .reported = DRBD_D_OUTDATED } },
 	{ "got stable and resync", SEC, 9, A, SEC, 9, 10, A, GOT_STABLE | RESYNC,
-		DRBD_RECV_ANSWER | DRBD_RECV_COMPARE },
+		DRBD_RECV_REPLY | DRBD_RECV_COMPARE },
 };
 
 KUNIT_ARRAY_PARAM_DESC(received, receiveds, name);
@@ -253,7 +254,7 @@ static void recv_received_test(struct kunit *test)
 
 static void recv_unstable_answer_test(struct kunit *test)
 {
-	const struct drbd_recv_ctx ctx = {};
+	const struct drbd_uuid_recv_ctx ctx = {};
 	struct fixture *f = setup(test, 0, A);
 
 	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
@@ -270,7 +271,7 @@ static void recv_unstable_answer_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_DETECT);
 	f->env.peer[2].role = DRBD_ROLE_SECONDARY;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx),
-			DRBD_RECV_DETECT | DRBD_RECV_ANSWER);
+			DRBD_RECV_DETECT | DRBD_RECV_REPLY);
 	f->env.disk = DRBD_D_OUTDATED;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_DETECT);
 }
@@ -292,7 +293,7 @@ static void recv_skip_test(struct kunit *test)
 static void recv_new_current_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 1, U);
-	struct drbd_new_current result;
+	struct drbd_new_current_result result;
 
 	add_peer(f, 0, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
 	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
@@ -313,7 +314,7 @@ static void recv_recorded_test(struct kunit *test)
 {
 	const u64 old = 0xbf5c7517552e8bd6ULL, new = 0x8e7f1a437493ac9dULL;
 	struct fixture *f = setup(test, 1, old);
-	struct drbd_new_current result;
+	struct drbd_new_current_result result;
 
 	add_peer(f, 0, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
 	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
@@ -332,7 +333,7 @@ static void recv_recorded_test(struct kunit *test)
 static void recv_strong_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, U);
-	struct drbd_new_current result;
+	struct drbd_new_current_result result;
 
 	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
 	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);	/* strong, in sync */
@@ -365,7 +366,7 @@ static void recv_strong_test(struct kunit *test)
 static void recv_strong_source_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, U);
-	struct drbd_new_current result;
+	struct drbd_new_current_result result;
 
 	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
 	add_peer(f, 2, DRBD_D_INCONSISTENT, DRBD_R_SYNC_SOURCE);
@@ -385,20 +386,20 @@ static void recv_told_weak_test(struct kunit *test)
 	add_peer(f, 2, DRBD_D_OUTDATED, DRBD_R_SYNC_TARGET);
 	f->view[1].node_mask = 0xf4;
 	f->view[1].flags = DRBD_UUID_FLAG_STABLE;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_told_weak(&f->env), 0);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_reported_weak(&f->env), 0);
 	f->env.peer[1].role = DRBD_ROLE_PRIMARY;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_told_weak(&f->env), 0xf4);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_reported_weak(&f->env), 0xf4);
 	/* It has connected to the Primary since. */
 	f->env.peer[2].disk = DRBD_D_UP_TO_DATE;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_told_weak(&f->env), 0xf0);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_reported_weak(&f->env), 0xf0);
 	f->env.peer[2].disk = DRBD_D_OUTDATED;
 	/* A mask from before it was Primary lists authoritative nodes. */
 	f->view[1].flags = 0;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_told_weak(&f->env), 0);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_reported_weak(&f->env), 0);
 	f->env.peer[1].disk = DRBD_D_DISKLESS;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_told_weak(&f->env), 0xf4);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_reported_weak(&f->env), 0xf4);
 	f->env.peer[1].repl = DRBD_R_OFF;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_told_weak(&f->env), 0);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_reported_weak(&f->env), 0);
 }
 
 /*
@@ -416,25 +417,25 @@ static void recv_unserved_test(struct kunit *test)
 	f->view[1].current_uuid = A;
 	f->view[2].current_uuid = U;
 	f->view[3].current_uuid = U;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_unserved(&f->env, 1), 0);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_unreached_peers(&f->env, 1), 0);
 	f->env.peer[1].role = DRBD_ROLE_PRIMARY;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_unserved(&f->env, 1), 4);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_unreached_peers(&f->env, 1), 4);
 	/* It is just connecting. */
 	f->env.peer[1].role = DRBD_ROLE_UNKNOWN;
 	f->env.peer[1].repl = DRBD_R_OFF;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_unserved(&f->env, 1), 4);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_unreached_peers(&f->env, 1), 4);
 	/* It has connected to the Primary since. */
 	f->view[2].current_uuid = A;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_unserved(&f->env, 1), 0);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_unreached_peers(&f->env, 1), 0);
 	/* It was the last one that the Primary lost. */
 	f->view[2].flags = DRBD_UUID_FLAG_STABLE;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_unserved(&f->env, 1), 4);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_unreached_peers(&f->env, 1), 4);
 }
 
 static void recv_while_target_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, U);
-	struct drbd_new_current result;
+	struct drbd_new_current_result result;
 
 	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_SYNC_TARGET);
 	add_peer(f, 2, DRBD_D_UP_TO_DATE, DRBD_R_PAUSED_SYNC_T);
@@ -598,7 +599,7 @@ static void recv_garbage_test(struct kunit *test)
 	for (n = 1; n < 5; n++)
 		add_peer(f, n, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
 	for (round = 0; round < 5000; round++) {
-		struct drbd_recv_ctx ctx = {
+		struct drbd_uuid_recv_ctx ctx = {
 			.due = round & 1, .two_primaries = round & 2, .twopc = round & 4,
 			.stable_source = round & 8, .reconcile = round & 16,
 		};
@@ -661,7 +662,7 @@ static void recv_behind_test(struct kunit *test)
 static void recv_weak_here_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, B);
-	struct drbd_new_current result;
+	struct drbd_new_current_result result;
 
 	add_peer(f, 1, DRBD_D_DISKLESS, DRBD_R_ESTABLISHED);
 	f->ids.history[0] = A;

@@ -5,12 +5,10 @@
 
 #include <kunit/test.h>
 
-#include "../core/uuid_compare.h"
-#include "../core/uuid_finish.h"
-#include "../core/uuid_gen.h"
-#include "../core/uuid_recv.h"
-#include "../core/uuid_source.h"
-#include "../core/uuid_tell.h"
+#include "../cluster/compare_rules.h"
+#include "../resync/exchange_rules.h"
+#include "../meta/uuid_rules.h"
+#include "../cluster/handshake_rules.h"
 #include "uuid_fixture.h"
 
 #define OFF DRBD_R_OFF
@@ -40,7 +38,7 @@ struct stable_row {
 #define SEC DRBD_ROLE_SECONDARY
 
 static const struct stable_row stables[] = {
-	{ "nobody", 0x8, 0, EST, SEC, STABLE, 0, false },
+	{ "no node", 0x8, 0, EST, SEC, STABLE, 0, false },
 	{ "this node", 0x1, 0, OFF, SEC, 0, 0, true },
 	{ "node 2 by the source", 0x4, 0, EST, SEC, 0, 0, true },
 	{ "node 2 by the source, but it is away", 0x4, 0, OFF, SEC, 0, 0, false },
@@ -99,39 +97,39 @@ static void source_lost_test(struct kunit *test)
 	add_peer(f, 3, DRBD_D_DISKLESS, EST);
 	add_peer(f, 4, DRBD_D_UNKNOWN, OFF);
 	add_peer(f, 5, DRBD_D_INCONSISTENT, DRBD_R_SYNC_SOURCE);
-	KUNIT_EXPECT_EQ(test, drbd_survivors_owed(&f->env, 1), 0x24ULL);
+	KUNIT_EXPECT_EQ(test, drbd_reconcile_peers(&f->env, 1), 0x24ULL);
 	f->env.disk = DRBD_D_INCONSISTENT;
-	KUNIT_EXPECT_EQ(test, drbd_survivors_owed(&f->env, 1), 0x24ULL);
+	KUNIT_EXPECT_EQ(test, drbd_reconcile_peers(&f->env, 1), 0x24ULL);
 	f->env.disk = DRBD_D_NEGOTIATING;
-	KUNIT_EXPECT_EQ(test, drbd_survivors_owed(&f->env, 1), 0);
+	KUNIT_EXPECT_EQ(test, drbd_reconcile_peers(&f->env, 1), 0);
 }
 
 struct survivor_row {
 	const char *name;
 	struct drbd_volume_compare volumes[2];
 	s64 offset;
-	enum drbd_survivor result;
+	enum drbd_reconcile_dir result;
 };
 
 #define VOLUME(strategy) { strategy, EST, DRBD_D_CONSISTENT }
-#define END DRBD_SURVIVOR_END
+#define END DRBD_RECONCILE_NONE
 
 static const struct survivor_row survivors[] = {
-	{ "more here", { VOLUME(DRBD_NO_SYNC), VOLUME(DRBD_NO_SYNC) }, 1, DRBD_SURVIVOR_SOURCE },
+	{ "more here", { VOLUME(DRBD_NO_SYNC), VOLUME(DRBD_NO_SYNC) }, 1, DRBD_RECONCILE_SOURCE },
 	{ "more there", { VOLUME(DRBD_NO_SYNC), VOLUME(DRBD_NO_SYNC) }, -1,
-		DRBD_SURVIVOR_TARGET },
-	{ "equal", { VOLUME(DRBD_NO_SYNC), VOLUME(DRBD_NO_SYNC) }, 0, DRBD_SURVIVOR_CLEAR },
+		DRBD_RECONCILE_TARGET },
+	{ "equal", { VOLUME(DRBD_NO_SYNC), VOLUME(DRBD_NO_SYNC) }, 0, DRBD_RECONCILE_CLEAR },
 	{ "newer here", { VOLUME(DRBD_SOURCE_USE_BITMAP), VOLUME(DRBD_SOURCE_USE_BITMAP) }, -1,
-		DRBD_SURVIVOR_SOURCE },
+		DRBD_RECONCILE_SOURCE },
 	{ "newer there", { VOLUME(DRBD_TARGET_USE_BITMAP), VOLUME(DRBD_TARGET_USE_BITMAP) }, 1,
-		DRBD_SURVIVOR_TARGET },
+		DRBD_RECONCILE_TARGET },
 	{ "different", { VOLUME(DRBD_NO_SYNC), VOLUME(DRBD_TARGET_USE_BITMAP) }, 1, END },
 	{ "something else", { VOLUME(DRBD_SPLIT_BRAIN), VOLUME(DRBD_SPLIT_BRAIN) }, 1, END },
 	{ "full sync", { VOLUME(DRBD_SOURCE_SET_BITMAP), VOLUME(DRBD_SOURCE_SET_BITMAP) }, 1,
 		END },
 	{ "syncing", { VOLUME(DRBD_NO_SYNC), { DRBD_NO_SYNC, SST, UTD } }, 1, END },
 	{ "UpToDate", { VOLUME(DRBD_NO_SYNC), { DRBD_NO_SYNC, EST, UTD } }, 1,
-		DRBD_SURVIVOR_SOURCE },
+		DRBD_RECONCILE_SOURCE },
 	{ "Outdated", { VOLUME(DRBD_NO_SYNC), { DRBD_NO_SYNC, EST, OUT } }, 1, END },
 };
 
@@ -141,8 +139,8 @@ static void source_survivor_test(struct kunit *test)
 {
 	const struct survivor_row *row = test->param_value;
 
-	KUNIT_EXPECT_EQ(test, drbd_survivor_compare(row->volumes, 2, row->offset), row->result);
-	KUNIT_EXPECT_EQ(test, drbd_survivor_compare(row->volumes, 0, row->offset), END);
+	KUNIT_EXPECT_EQ(test, drbd_reconcile_direction(row->volumes, 2, row->offset), row->result);
+	KUNIT_EXPECT_EQ(test, drbd_reconcile_direction(row->volumes, 0, row->offset), END);
 }
 
 static void join(struct fixture *f, int n, int index, enum drbd_disk disk, enum drbd_repl repl)
@@ -153,22 +151,22 @@ static void join(struct fixture *f, int n, int index, enum drbd_disk disk, enum 
 
 static void told(struct fixture *f, struct fixture *by)
 {
-	drbd_uuid_tell(&by->ids, &by->env, f->ids.self, 0, 0, &by->out);
+	drbd_uuid_build_packet(&by->ids, &by->env, f->ids.self, 0, 0, &by->out);
 	drbd_uuid_store(&f->ids, &f->env, by->ids.self, &by->out, 0, false);
 }
 
 static void expect_strategy(struct kunit *test, struct fixture *f, struct fixture *peer,
 			    enum drbd_strategy strategy, int node)
 {
-	struct drbd_compare c = {
+	struct drbd_uuid_compare_input c = {
 		.ids = &f->ids,
 		.view = &f->view[peer->ids.self],
 		.peer = peer->ids.self,
 		.proto = DRBD_PROTO_9_MAX,
 		.wire_protocol = 'C',
-		.self = drbd_uuid_resolved(&f->ids, &f->env, peer->ids.self, NULL),
+		.self = drbd_uuid_to_send(&f->ids, &f->env, peer->ids.self, NULL),
 	};
-	struct drbd_decision d;
+	struct drbd_uuid_decision d;
 
 	drbd_uuid_compare(&c, &d);
 	KUNIT_EXPECT_EQ(test, d.strategy, strategy);
@@ -183,8 +181,8 @@ static void source_behind_test(struct kunit *test)
 {
 	const u64 first[2] = { FRESH, B }, second[2] = { FRESH, C };
 	struct fixture *a = setup(test, 0, A), *b = setup(test, 1, A), *c = setup(test, 2, A);
-	struct drbd_new_current news;
-	struct drbd_uuid_moves moves;
+	struct drbd_new_current_result news;
+	struct drbd_bitmap_moves moves;
 
 	a->env.role = PRI;
 	join(a, 1, 0, UTD, EST);
@@ -195,7 +193,7 @@ static void source_behind_test(struct kunit *test)
 	join(c, 1, 1, DRBD_D_UNKNOWN, OFF);
 	b->env.peer[0].role = PRI;
 
-	KUNIT_ASSERT_TRUE(test, drbd_uuid_new_generation(&a->ids, &a->env, 0, 1, first));
+	KUNIT_ASSERT_TRUE(test, drbd_uuid_rotate(&a->ids, &a->env, 0, 1, first));
 	KUNIT_EXPECT_EQ(test, drbd_uuid_weak_nodes(&a->env, 0), ~3ULL);
 	drbd_uuid_received_new_current(&b->ids, &b->env, a->ids.current_uuid, ~3ULL, 1, FRESH,
 				       &news);
@@ -208,7 +206,7 @@ static void source_behind_test(struct kunit *test)
 
 	join(a, 1, 0, DRBD_D_UNKNOWN, OFF);
 	join(b, 0, 0, DRBD_D_UNKNOWN, OFF);
-	KUNIT_ASSERT_TRUE(test, drbd_uuid_new_generation(&a->ids, &a->env, 0, 2, second));
+	KUNIT_ASSERT_TRUE(test, drbd_uuid_rotate(&a->ids, &a->env, 0, 2, second));
 	KUNIT_EXPECT_EQ(test, a->ids.current_uuid, P(C));
 	KUNIT_EXPECT_EQ(test, a->ids.slots[1].uuid, P(B));
 	KUNIT_EXPECT_EQ(test, a->ids.slots[2].uuid, A);
@@ -296,10 +294,10 @@ static void source_ask_test(struct kunit *test)
 			.role = row->role[i], .uuids = &view[i],
 		};
 	}
-	KUNIT_EXPECT_EQ(test, drbd_uuid_ask_source(ids, &env, 0), row->node);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_pick_source(ids, &env, 0), row->node);
 	env.peer[1].uuids = NULL;
 	env.peer[2].uuids = NULL;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_ask_source(ids, &env, 0), DRBD_NO_NODE);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_pick_source(ids, &env, 0), DRBD_NO_NODE);
 }
 
 /* The peer is unstable because of this node or a Primary neighbor of it. */
@@ -310,13 +308,13 @@ static void source_ask_unstable_test(struct kunit *test)
 	f->env.disk = DRBD_D_OUTDATED;
 	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
 	add_peer(f, 2, DRBD_D_DISKLESS, DRBD_R_ESTABLISHED);
-	KUNIT_EXPECT_EQ(test, drbd_uuid_ask_source(&f->ids, &f->env, 0), DRBD_NO_NODE);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_pick_source(&f->ids, &f->env, 0), DRBD_NO_NODE);
 	f->view[1].node_mask = 1;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_ask_source(&f->ids, &f->env, 0), 1);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_pick_source(&f->ids, &f->env, 0), 1);
 	f->view[1].node_mask = 4;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_ask_source(&f->ids, &f->env, 0), 1);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_pick_source(&f->ids, &f->env, 0), 1);
 	f->env.peer[2].repl = DRBD_R_OFF;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_ask_source(&f->ids, &f->env, 0), DRBD_NO_NODE);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_pick_source(&f->ids, &f->env, 0), DRBD_NO_NODE);
 }
 
 static void source_follow_test(struct kunit *test)
@@ -327,23 +325,23 @@ static void source_follow_test(struct kunit *test)
 	add_peer(f, 2, DRBD_D_DISKLESS, DRBD_R_ESTABLISHED);
 	f->view[1].current_uuid = B;
 	f->view[2].current_uuid = B;
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_may_follow(&f->ids, &f->env));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_may_upgrade_disk(&f->ids, &f->env));
 	f->env.peer[2].role = DRBD_ROLE_PRIMARY;
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_may_follow(&f->ids, &f->env));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_may_upgrade_disk(&f->ids, &f->env));
 	f->env.peer[2].disk = DRBD_D_UP_TO_DATE;
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_may_follow(&f->ids, &f->env));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_may_upgrade_disk(&f->ids, &f->env));
 	f->env.peer[2].disk = DRBD_D_DISKLESS;
 	f->view[2].current_uuid = P(A);
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_may_follow(&f->ids, &f->env));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_may_upgrade_disk(&f->ids, &f->env));
 	f->view[2].current_uuid = 0;
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_may_follow(&f->ids, &f->env));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_may_upgrade_disk(&f->ids, &f->env));
 	f->view[2].current_uuid = B;
 	f->env.disk = DRBD_D_CONSISTENT;
 	f->view[1].flags = STABLE;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_ask_source(&f->ids, &f->env, 0), 1);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_pick_source(&f->ids, &f->env, 0), 1);
 	f->env.peer[2].repl = DRBD_R_OFF;
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_may_follow(&f->ids, &f->env));
-	KUNIT_EXPECT_EQ(test, drbd_uuid_ask_source(&f->ids, &f->env, 0), DRBD_NO_NODE);
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_may_upgrade_disk(&f->ids, &f->env));
+	KUNIT_EXPECT_EQ(test, drbd_uuid_pick_source(&f->ids, &f->env, 0), DRBD_NO_NODE);
 }
 
 static void source_silent_test(struct kunit *test)
@@ -353,19 +351,19 @@ static void source_silent_test(struct kunit *test)
 	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
 	add_peer(f, 2, DRBD_D_UP_TO_DATE, DRBD_R_WF_BITMAP_T);
 	add_peer(f, 3, DRBD_D_UP_TO_DATE, DRBD_R_WF_BITMAP_T);
-	KUNIT_EXPECT_EQ(test, drbd_uuid_silent_source(&f->env, 0), 2);
-	KUNIT_EXPECT_EQ(test, drbd_uuid_silent_source(&f->env, BIT_ULL(2)), 3);
-	KUNIT_EXPECT_EQ(test, drbd_uuid_silent_source(&f->env, BIT_ULL(2) | BIT_ULL(3)),
+	KUNIT_EXPECT_EQ(test, drbd_uuid_stalled_source(&f->env, 0), 2);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_stalled_source(&f->env, BIT_ULL(2)), 3);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_stalled_source(&f->env, BIT_ULL(2) | BIT_ULL(3)),
 			DRBD_NO_NODE);
 	f->env.peer[2].configured = false;
 	f->env.peer[3].repl = DRBD_R_WF_BITMAP_S;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_silent_source(&f->env, 0), DRBD_NO_NODE);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_stalled_source(&f->env, 0), DRBD_NO_NODE);
 
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_yields(DRBD_R_WF_BITMAP_T, OUT, 1, 2));
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_yields(DRBD_R_WF_BITMAP_T, UTD, 1, 2));
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_yields(DRBD_R_WF_BITMAP_T, OUT, 2, 1));
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_yields(DRBD_R_ESTABLISHED, OUT, 1, 2));
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_yields(DRBD_R_WF_BITMAP_S, OUT, 1, 2));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_must_become_source(DRBD_R_WF_BITMAP_T, OUT, 1, 2));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_must_become_source(DRBD_R_WF_BITMAP_T, UTD, 1, 2));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_must_become_source(DRBD_R_WF_BITMAP_T, OUT, 2, 1));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_must_become_source(DRBD_R_ESTABLISHED, OUT, 1, 2));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_must_become_source(DRBD_R_WF_BITMAP_S, OUT, 1, 2));
 }
 
 /* Node 1 has A, and the Primary 2 without a disk has gone on to B. */
@@ -379,15 +377,15 @@ static void source_lags_test(struct kunit *test)
 	f->view[1].current_uuid = A;
 	f->view[1].flags = STABLE;
 	f->view[2].current_uuid = P(B);
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_lags(&f->env, 1));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_peer_lags(&f->env, 1));
 	f->env.peer[2].role = DRBD_ROLE_PRIMARY;
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_lags(&f->env, 1));
-	KUNIT_EXPECT_EQ(test, drbd_uuid_ask_source(&f->ids, &f->env, 0), DRBD_NO_NODE);
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_peer_lags(&f->env, 1));
+	KUNIT_EXPECT_EQ(test, drbd_uuid_pick_source(&f->ids, &f->env, 0), DRBD_NO_NODE);
 	/* It reports a later generation before the Primary does. */
 	f->view[1].current_uuid = C;
 	f->view[1].history[0] = B;
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_lags(&f->env, 1));
-	KUNIT_EXPECT_EQ(test, drbd_uuid_ask_source(&f->ids, &f->env, 0), 1);
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_peer_lags(&f->env, 1));
+	KUNIT_EXPECT_EQ(test, drbd_uuid_pick_source(&f->ids, &f->env, 0), 1);
 }
 
 static struct kunit_case source_cases[] = {

@@ -5,7 +5,7 @@
 
 #include <kunit/test.h>
 
-#include "../core/uuid_strategy.h"
+#include "../cluster/compare_rules.h"
 
 static void strategy_names_test(struct kunit *test)
 {

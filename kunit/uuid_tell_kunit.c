@@ -5,8 +5,7 @@
 
 #include <kunit/test.h>
 
-#include "../core/uuid_gen.h"
-#include "../core/uuid_tell.h"
+#include "../meta/uuid_rules.h"
 #include "uuid_fixture.h"
 
 struct weak_row {
@@ -112,11 +111,11 @@ static void uuid_resolved_test(struct kunit *test)
 	add_peer(f, 2, DRBD_D_UP_TO_DATE, DRBD_R_PAUSED_SYNC_T);
 	f->view[1].current_uuid = A;
 	f->view[2].current_uuid = B;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_resolved(&f->ids, &f->env, 1, &flags), C);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_to_send(&f->ids, &f->env, 1, &flags), C);
 	KUNIT_EXPECT_EQ(test, flags, 0);
-	KUNIT_EXPECT_EQ(test, drbd_uuid_resolved(&f->ids, &f->env, 2, &flags), A);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_to_send(&f->ids, &f->env, 2, &flags), A);
 	KUNIT_EXPECT_EQ(test, flags, DRBD_UUID_FLAG_SYNC_TARGET);
-	KUNIT_EXPECT_EQ(test, drbd_uuid_resolved(&f->ids, &f->env, 2, NULL), A);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_to_send(&f->ids, &f->env, 2, NULL), A);
 
 	/* Running or paused, it does not have their generations yet. */
 	KUNIT_EXPECT_EQ(test, drbd_uuid_slot_as_sent(&f->ids, &f->env, 1), DRBD_UUID_UNKNOWN);
@@ -140,11 +139,11 @@ static void uuid_resolved_test(struct kunit *test)
 	f->env.peer[1].repl = DRBD_R_SYNC_TARGET;
 	f->env.peer[1].configured = false;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_slot_as_sent(&f->ids, &f->env, 1), 0);
-	KUNIT_EXPECT_EQ(test, drbd_uuid_resolved(&f->ids, &f->env, 2, NULL), C);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_to_send(&f->ids, &f->env, 2, NULL), C);
 	f->env.peer[1].configured = true;
 	f->env.peer[1].uuids = NULL;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_slot_as_sent(&f->ids, &f->env, 1), 0);
-	KUNIT_EXPECT_EQ(test, drbd_uuid_resolved(&f->ids, &f->env, 2, NULL), C);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_to_send(&f->ids, &f->env, 2, NULL), C);
 }
 
 static void uuid_sent_mask_test(struct kunit *test)
@@ -177,10 +176,10 @@ static void uuid_sent_mask_test(struct kunit *test)
 	f->ids.slots[5].uuid = A;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_sent_mask(&f->ids, 2, 124, &unalloc), 7ULL);
 	KUNIT_EXPECT_EQ(test, unalloc, 0);
-	drbd_uuid_tell(&f->ids, &f->env, 2, 0, 0, &f->out);
+	drbd_uuid_build_packet(&f->ids, &f->env, 2, 0, 0, &f->out);
 	KUNIT_EXPECT_EQ(test, f->out.flags, DRBD_UUID_FLAG_STABLE | DRBD_UUID_FLAG_HAS_UNALLOC);
 	KUNIT_EXPECT_EQ(test, f->out.node_mask, 0);
-	drbd_uuid_tell(&f->ids, &f->env, 2, 0, DRBD_UUID_FLAG_NEW_DATAGEN, &f->out);
+	drbd_uuid_build_packet(&f->ids, &f->env, 2, 0, DRBD_UUID_FLAG_NEW_DATAGEN, &f->out);
 	KUNIT_EXPECT_EQ(test, f->out.node_mask, ~6ULL);
 }
 
@@ -196,7 +195,7 @@ static void uuid_tell_test(struct kunit *test)
 	f->ids.slots[2].uuid = 0xbf5c7517552e8bd6ULL;
 	f->ids.slots[3].uuid = 0xbf5c7517552e8bd6ULL;
 	f->ids.history[0] = 0xbf5c7517552e8bd6ULL;
-	drbd_uuid_tell(&f->ids, &f->env, 1, 0, DRBD_UUID_FLAG_NEW_DATAGEN, &f->out);
+	drbd_uuid_build_packet(&f->ids, &f->env, 1, 0, DRBD_UUID_FLAG_NEW_DATAGEN, &f->out);
 	KUNIT_EXPECT_EQ(test, f->out.current_uuid, 0x8e7f1a437493ac9dULL);
 	KUNIT_EXPECT_EQ(test, f->out.dirty_bits, 0);
 	KUNIT_EXPECT_EQ(test, f->out.flags, 0x0300000000001030ULL);
@@ -213,19 +212,19 @@ static void uuid_tell_test(struct kunit *test)
 	/* And that of a Secondary next to a Primary. */
 	f->env.role = DRBD_ROLE_SECONDARY;
 	f->env.peer[1].role = DRBD_ROLE_PRIMARY;
-	drbd_uuid_tell(&f->ids, &f->env, 2, 6, DRBD_UUID_FLAG_RECONNECT, &f->out);
+	drbd_uuid_build_packet(&f->ids, &f->env, 2, 6, DRBD_UUID_FLAG_RECONNECT, &f->out);
 	KUNIT_EXPECT_EQ(test, f->out.flags, 0x0300000000001100ULL);
 	KUNIT_EXPECT_EQ(test, f->out.dirty_bits, 6);
 	KUNIT_EXPECT_EQ(test, f->out.node_mask, 2);
 	f->env.peer[1].role = DRBD_ROLE_SECONDARY;
-	drbd_uuid_tell(&f->ids, &f->env, 2, 0, 0, &f->out);
+	drbd_uuid_build_packet(&f->ids, &f->env, 2, 0, 0, &f->out);
 	KUNIT_EXPECT_EQ(test, f->out.flags, 0x0300000000001020ULL);
 	KUNIT_EXPECT_EQ(test, f->out.node_mask, 0);
 }
 
 struct own_row {
 	const char *name;
-	struct drbd_own_flags own;
+	struct drbd_uuid_flag_input own;
 	u64 flags;
 };
 
@@ -291,18 +290,18 @@ static void claims_test(struct kunit *test)
 		add_peer(f, n, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
 		f->view[n].current_uuid = A;
 	}
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_claims(&f->ids, &f->env, 1, true));
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims(&f->ids, &f->env, 1, false));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, true));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, false));
 
 	f->view[1].dirty_bits = 7;
 	f->view[3].dirty_bits = 7;
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims(&f->ids, &f->env, 1, true));
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_claims(&f->ids, &f->env, 3, true));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, true));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 3, true));
 	/* The peer is stable and made no claim. */
 	f->view[1].flags = DRBD_UUID_FLAG_STABLE;
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_claims(&f->ids, &f->env, 1, true));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, true));
 	f->view[1].flags |= LOST;
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims(&f->ids, &f->env, 1, true));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, true));
 }
 
 /* No claim against other data, or with a disk that is not UpToDate. */
@@ -312,17 +311,17 @@ static void claims_nothing_test(struct kunit *test)
 
 	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
 	f->view[1].current_uuid = B;
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims(&f->ids, &f->env, 1, true));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, true));
 	f->view[1].current_uuid = A;
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_claims(&f->ids, &f->env, 1, true));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, true));
 	f->env.peer[1].disk = DRBD_D_OUTDATED;
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims(&f->ids, &f->env, 1, true));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, true));
 	f->env.peer[1].disk = DRBD_D_UP_TO_DATE;
 	f->env.disk = DRBD_D_CONSISTENT;
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims(&f->ids, &f->env, 1, true));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, true));
 	f->env.disk = DRBD_D_UP_TO_DATE;
 	f->env.peer[1].uuids = NULL;
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims(&f->ids, &f->env, 1, true));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, true));
 }
 
 /* A Primary that reads remotely marks disks with other data Consistent. */

@@ -7,7 +7,7 @@
 #include <linux/prandom.h>
 #include <linux/string.h>
 
-#include "../core/verify.h"
+#include "../resync/resync_rules.h"
 
 struct ready_row {
 	const char *name;
@@ -125,21 +125,21 @@ static void verify_stop_test(struct kunit *test)
 
 static void verify_answer_test(struct kunit *test)
 {
-	KUNIT_EXPECT_EQ(test, drbd_verify_answer(D(UP_TO_DATE), R(VERIFY_T), false, 118),
-			DRBD_VERIFY_ANSWER_DIGEST);
-	KUNIT_EXPECT_EQ(test, drbd_verify_answer(D(INCONSISTENT), R(AHEAD), false, 118),
-			DRBD_VERIFY_ANSWER_CANCEL);
-	KUNIT_EXPECT_EQ(test, drbd_verify_answer(D(UP_TO_DATE), R(AHEAD), true, 118),
-			DRBD_VERIFY_ANSWER_AHEAD);
-	KUNIT_EXPECT_EQ(test, drbd_verify_answer(D(UP_TO_DATE), R(AHEAD), false, 115),
-			DRBD_VERIFY_ANSWER_AHEAD);
+	KUNIT_EXPECT_EQ(test, drbd_verify_reply_type(D(UP_TO_DATE), R(VERIFY_T), false, 118),
+			DRBD_VERIFY_REPLY_DIGEST);
+	KUNIT_EXPECT_EQ(test, drbd_verify_reply_type(D(INCONSISTENT), R(AHEAD), false, 118),
+			DRBD_VERIFY_REPLY_CANCEL);
+	KUNIT_EXPECT_EQ(test, drbd_verify_reply_type(D(UP_TO_DATE), R(AHEAD), true, 118),
+			DRBD_VERIFY_REPLY_AHEAD);
+	KUNIT_EXPECT_EQ(test, drbd_verify_reply_type(D(UP_TO_DATE), R(AHEAD), false, 115),
+			DRBD_VERIFY_REPLY_AHEAD);
 	/* 8.4 does not know that packet */
-	KUNIT_EXPECT_EQ(test, drbd_verify_answer(D(UP_TO_DATE), R(AHEAD), false, 101),
-			DRBD_VERIFY_ANSWER_DIGEST);
-	KUNIT_EXPECT_EQ(test, drbd_verify_answer(D(OUTDATED), R(VERIFY_T), true, 110),
-			DRBD_VERIFY_ANSWER_CANCEL);
-	KUNIT_EXPECT_EQ(test, drbd_verify_answer(D(OUTDATED), R(VERIFY_T), true, 101),
-			DRBD_VERIFY_ANSWER_DIGEST);
+	KUNIT_EXPECT_EQ(test, drbd_verify_reply_type(D(UP_TO_DATE), R(AHEAD), false, 101),
+			DRBD_VERIFY_REPLY_DIGEST);
+	KUNIT_EXPECT_EQ(test, drbd_verify_reply_type(D(OUTDATED), R(VERIFY_T), true, 110),
+			DRBD_VERIFY_REPLY_CANCEL);
+	KUNIT_EXPECT_EQ(test, drbd_verify_reply_type(D(OUTDATED), R(VERIFY_T), true, 101),
+			DRBD_VERIFY_REPLY_DIGEST);
 }
 
 struct compare_row {

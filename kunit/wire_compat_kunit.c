@@ -5,7 +5,7 @@
 
 #include <kunit/test.h>
 
-#include "../core/wire_compat.h"
+#include "../proto/packet_table.h"
 
 struct number_row {
 	const char *name;
@@ -82,8 +82,9 @@ static void wire_compat_permitted_test(struct kunit *test)
 				continue;
 			number = drbd_wire_number_for(&link, numbers[j].number);
 			KUNIT_EXPECT_EQ_MSG(test,
-					    drbd_wire_permitted(&link, drbd_wire_packet(number),
-								&err),
+					    drbd_wire_check_supported(&link,
+								      drbd_wire_packet(number),
+								      &err),
 					    0, "%s, version %u", numbers[j].name, link.version);
 		}
 	}

@@ -6,12 +6,12 @@
 #include <kunit/test.h>
 #include <linux/prandom.h>
 
-#include "../core/wire_features.h"
+#include "../proto/header.h"
 
 #define OK		DRBD_WIRE_AGREED
 #define NO_COMMON	DRBD_WIRE_NO_COMMON_VERSION
-#define GAP		DRBD_WIRE_EARLY_NINE
-#define DAGTAG		DRBD_WIRE_EARLY_DAGTAG
+#define GAP		DRBD_WIRE_PEER_9_TOO_OLD
+#define DAGTAG		DRBD_WIRE_BROKEN_DAGTAG
 
 /* This node is 0 and expects node 1. */
 static const struct drbd_wire_offer own = { 86, 0x3ff, 124, 0, 1 };
@@ -69,7 +69,7 @@ static void wire_features_agree_test(struct kunit *test)
 	struct drbd_wire_offer peer = { row->min, row->features, row->max, 1, 0 };
 	struct drbd_wire_agreement agreed;
 
-	KUNIT_EXPECT_EQ(test, drbd_wire_agree(&own, &peer, false, &agreed), row->verdict);
+	KUNIT_EXPECT_EQ(test, drbd_wire_negotiate(&own, &peer, false, &agreed), row->verdict);
 	KUNIT_EXPECT_EQ(test, agreed.version, row->version);
 	KUNIT_EXPECT_EQ(test, agreed.features, row->agreed);
 }
@@ -87,13 +87,13 @@ struct node_row {
 static const struct node_row nodes[] = {
 	{ "as expected", 124, false, 1, 0, OK },
 	{ "one of several", 124, true, 1, 0, OK },
-	{ "other peer", 124, false, 2, 0, DRBD_WIRE_OTHER_PEER, true },
-	{ "other receiver", 124, false, 1, 2, DRBD_WIRE_OTHER_SELF, true },
-	{ "both, the peer first", 124, false, 2, 2, DRBD_WIRE_OTHER_PEER, true },
-	{ "exchanged", 118, false, 0, 1, DRBD_WIRE_OTHER_PEER, true },
-	{ "all ones", 124, false, 0xffffffff, 0, DRBD_WIRE_OTHER_PEER, true },
+	{ "other peer", 124, false, 2, 0, DRBD_WIRE_WRONG_PEER_ID, true },
+	{ "other receiver", 124, false, 1, 2, DRBD_WIRE_WRONG_OWN_ID, true },
+	{ "both, the peer first", 124, false, 2, 2, DRBD_WIRE_WRONG_PEER_ID, true },
+	{ "exchanged", 118, false, 0, 1, DRBD_WIRE_WRONG_PEER_ID, true },
+	{ "all ones", 124, false, 0xffffffff, 0, DRBD_WIRE_WRONG_PEER_ID, true },
 	{ "8.4 has no ids", 101, false, 0, 0, OK },
-	{ "8.4 and a third node", 101, true, 0, 0, DRBD_WIRE_MULTIPLE },
+	{ "8.4 and a third node", 101, true, 0, 0, DRBD_WIRE_84_MULTI_PEER },
 	{ "gap before multiple", 117, true, 0, 0, GAP },
 };
 
@@ -106,9 +106,9 @@ static void wire_features_node_test(struct kunit *test)
 	struct drbd_wire_agreement agreed;
 	enum drbd_wire_verdict verdict;
 
-	verdict = drbd_wire_agree(&own, &peer, row->multiple, &agreed);
+	verdict = drbd_wire_negotiate(&own, &peer, row->multiple, &agreed);
 	KUNIT_EXPECT_EQ(test, verdict, row->verdict);
-	KUNIT_EXPECT_EQ(test, drbd_wire_retry(verdict), row->retry);
+	KUNIT_EXPECT_EQ(test, drbd_wire_verdict_retries(verdict), row->retry);
 }
 
 /* A node with a restricted version range */
@@ -119,18 +119,18 @@ static void wire_features_restricted_test(struct kunit *test)
 	static const struct drbd_wire_offer v9 = { 86, 0x3ff, 124, 1, 0 };
 	struct drbd_wire_agreement agreed;
 
-	KUNIT_EXPECT_EQ(test, drbd_wire_agree(&new_only, &v84, false, &agreed), NO_COMMON);
+	KUNIT_EXPECT_EQ(test, drbd_wire_negotiate(&new_only, &v84, false, &agreed), NO_COMMON);
 	KUNIT_EXPECT_EQ(test, agreed.version, 0);
-	KUNIT_EXPECT_EQ(test, drbd_wire_agree(&new_only, &v9, false, &agreed), OK);
+	KUNIT_EXPECT_EQ(test, drbd_wire_negotiate(&new_only, &v9, false, &agreed), OK);
 	KUNIT_EXPECT_EQ(test, agreed.version, 124);
 }
 
 static void wire_features_retry_test(struct kunit *test)
 {
-	KUNIT_EXPECT_FALSE(test, drbd_wire_retry(NO_COMMON));
-	KUNIT_EXPECT_FALSE(test, drbd_wire_retry(GAP));
-	KUNIT_EXPECT_FALSE(test, drbd_wire_retry(DAGTAG));
-	KUNIT_EXPECT_FALSE(test, drbd_wire_retry(DRBD_WIRE_MULTIPLE));
+	KUNIT_EXPECT_FALSE(test, drbd_wire_verdict_retries(NO_COMMON));
+	KUNIT_EXPECT_FALSE(test, drbd_wire_verdict_retries(GAP));
+	KUNIT_EXPECT_FALSE(test, drbd_wire_verdict_retries(DAGTAG));
+	KUNIT_EXPECT_FALSE(test, drbd_wire_verdict_retries(DRBD_WIRE_84_MULTI_PEER));
 }
 
 struct version_row {
@@ -173,10 +173,10 @@ static void wire_features_symmetry_test(struct kunit *test)
 			prandom_u32_state(&rnd) % 0x400, 0, 1, 0 };
 		a.version_max = a.version_min + prandom_u32_state(&rnd) % 20;
 		b.version_max = b.version_min + prandom_u32_state(&rnd) % 20;
-		verdict = drbd_wire_agree(&a, &b, false, &here);
-		if (verdict == GAP || drbd_wire_agree(&b, &a, false, &there) == GAP)
+		verdict = drbd_wire_negotiate(&a, &b, false, &here);
+		if (verdict == GAP || drbd_wire_negotiate(&b, &a, false, &there) == GAP)
 			continue;
-		KUNIT_ASSERT_EQ(test, drbd_wire_agree(&b, &a, false, &there), verdict);
+		KUNIT_ASSERT_EQ(test, drbd_wire_negotiate(&b, &a, false, &there), verdict);
 		KUNIT_ASSERT_EQ(test, here.version, there.version);
 		KUNIT_ASSERT_EQ(test, here.features, there.features);
 		if (verdict != OK)

@@ -6,7 +6,7 @@
 #include <kunit/test.h>
 #include <linux/prandom.h>
 
-#include "../core/wire_header.h"
+#include "../proto/header.h"
 
 #define D	DRBD_WIRE_DATA
 #define C	DRBD_WIRE_CONTROL

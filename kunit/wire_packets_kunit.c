@@ -7,7 +7,7 @@
 #include <linux/hex.h>
 #include <linux/prandom.h>
 
-#include "../core/wire_table.h"
+#include "../proto/packet_table.h"
 
 #define D	DRBD_WIRE_DATA
 #define C	DRBD_WIRE_CONTROL
@@ -282,8 +282,8 @@ static void golden_encode(struct kunit *test, const struct golden_row *row,
 	int fs = drbd_wire_fixed_size(&row->link, packet);
 
 	KUNIT_ASSERT_NOT_NULL(test, out);
-	KUNIT_ASSERT_EQ(test, drbd_wire_announce(&row->link, packet, row->vnr, row->tail,
-						 &head, &err), 0);
+	KUNIT_ASSERT_EQ(test, drbd_wire_build_header(&row->link, packet, row->vnr, row->tail,
+						     &head, &err), 0);
 	/* 8.4 sends volume 0 in connection packets. */
 	head.vnr = row->vnr;
 	KUNIT_ASSERT_EQ(test, drbd_wire_header_encode(&head, out, DRBD_WIRE_MAX_HEADER), hs);
@@ -318,7 +318,7 @@ static void wire_packets_golden_test(struct kunit *test)
 	KUNIT_ASSERT_GT(test, hs, 0);
 	KUNIT_EXPECT_EQ(test, head.vnr, row->vnr);
 	KUNIT_EXPECT_EQ(test, head.len, len - hs);
-	packet = drbd_wire_accept(&row->link, row->stream, &head, &err);
+	packet = drbd_wire_check_header(&row->link, row->stream, &head, &err);
 	KUNIT_ASSERT_NOT_NULL_MSG(test, packet, "%s: %s", err.packet, err.field);
 	KUNIT_EXPECT_STREQ(test, packet->name, row->name);
 
@@ -709,7 +709,7 @@ static void wire_packets_garbage_test(struct kunit *test)
 			continue;
 		}
 		KUNIT_ASSERT_LE(test, fs, len);
-		if (drbd_wire_permitted(link, packet, &err))
+		if (drbd_wire_check_supported(link, packet, &err))
 			continue;
 		KUNIT_ASSERT_EQ_MSG(test, drbd_wire_encode(link, packet, body, out, fs, &err),
 				    fs, "%s", packet->name);

@@ -6,7 +6,7 @@
 #include <kunit/test.h>
 #include <linux/prandom.h>
 
-#include "../core/wire_state.h"
+#include "../proto/packets.h"
 
 #define UNKNOWN		DRBD_ROLE_UNKNOWN
 #define PRIMARY		DRBD_ROLE_PRIMARY
@@ -170,7 +170,7 @@ static const struct mirror_row mirrors[] = {
 	{ "aftr_isp", 0x40000, 0x80000 },
 	{ "user_isp", 0x100000, 0x80000 },
 	{ "both", 0x140000, 0x80000 },
-	{ "peer_isp is nobody's wish", 0x80000, 0 },
+	{ "peer_isp is no node's wish", 0x80000, 0 },
 	{ "susp", 0x20000, 0 },
 	{ "susp_nod, susp_fen", 0x600000, 0 },
 	{ "quorum", 0x800000, 0 },
@@ -258,7 +258,7 @@ static const struct no_change_row no_changes[] = {
 	{ "my role", 124, { 0xc, 0x4 } },
 	{ "my role, too", 124, { 0xf, 0x5 } },
 	{ "role 3", 124, { 0x3, 0x3 } },
-	{ "conn that nobody asks for", 124, { 0x1f0, 0x100 } },
+	{ "conn that no node asks for", 124, { 0x1f0, 0x100 } },
 	{ "StandAlone", 124, { 0x1f0, 0 } },
 	{ "conn 31", 124, { 0x1f0, 0x1f0 } },
 	{ "disk 10", 124, { 0x1e00, 0x1400 } },

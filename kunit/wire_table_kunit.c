@@ -6,7 +6,7 @@
 #include <kunit/test.h>
 #include <linux/prandom.h>
 
-#include "../core/wire_table.h"
+#include "../proto/packet_table.h"
 
 #define D	DRBD_WIRE_DATA
 #define C	DRBD_WIRE_CONTROL
@@ -142,22 +142,22 @@ static void wire_table_catalogue_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, packet->tail != DRBD_WIRE_TAIL_NONE, row->tail);
 	KUNIT_EXPECT_EQ(test, drbd_wire_fixed_size(&link, packet), row->len);
 
-	KUNIT_EXPECT_EQ(test, drbd_wire_permitted(&link, packet, &err), 0);
+	KUNIT_EXPECT_EQ(test, drbd_wire_check_supported(&link, packet, &err), 0);
 	if (row->first) {
 		link.version = row->first - 1;
-		KUNIT_EXPECT_EQ(test, drbd_wire_permitted(&link, packet, &err), -EPROTO);
+		KUNIT_EXPECT_EQ(test, drbd_wire_check_supported(&link, packet, &err), -EPROTO);
 		expect_error(test, &err, row->name, "version", row->first - 1);
 	}
 	link.version = row->last;
-	KUNIT_EXPECT_EQ(test, drbd_wire_permitted(&link, packet, &err), 0);
+	KUNIT_EXPECT_EQ(test, drbd_wire_check_supported(&link, packet, &err), 0);
 	if (row->last < LAST) {
 		link.version = row->last + 1;
-		KUNIT_EXPECT_EQ(test, drbd_wire_permitted(&link, packet, &err), -EPROTO);
+		KUNIT_EXPECT_EQ(test, drbd_wire_check_supported(&link, packet, &err), -EPROTO);
 		expect_error(test, &err, row->name, "version", row->last + 1);
 	}
 	if (row->features) {
 		link = (struct drbd_wire_link) { row->last, 0x3ff & ~row->features };
-		KUNIT_EXPECT_EQ(test, drbd_wire_permitted(&link, packet, &err), -EPROTO);
+		KUNIT_EXPECT_EQ(test, drbd_wire_check_supported(&link, packet, &err), -EPROTO);
 		expect_error(test, &err, row->name, "feature", row->features);
 	}
 	link = (struct drbd_wire_link) { row->last, 0x3ff };
@@ -175,25 +175,26 @@ static void wire_table_accept_test(struct kunit *test)
 
 	if (row->tail)
 		return;
-	KUNIT_EXPECT_PTR_EQ(test, drbd_wire_accept(&link, stream, &head, &err),
+	KUNIT_EXPECT_PTR_EQ(test, drbd_wire_check_header(&link, stream, &head, &err),
 			    drbd_wire_packet(row->number));
 	head.vnr = DRBD_NO_VOLUME;
 	if (row->scope == VOLUME) {
-		KUNIT_EXPECT_NULL(test, drbd_wire_accept(&link, stream, &head, &err));
+		KUNIT_EXPECT_NULL(test, drbd_wire_check_header(&link, stream, &head, &err));
 		expect_error(test, &err, row->name, "volume", 0xffff);
 	} else {
-		KUNIT_EXPECT_NOT_NULL(test, drbd_wire_accept(&link, stream, &head, &err));
+		KUNIT_EXPECT_NOT_NULL(test, drbd_wire_check_header(&link, stream, &head, &err));
 	}
 	head.vnr = 5;
 	if (row->stream != (D | C)) {
-		KUNIT_EXPECT_NULL(test, drbd_wire_accept(&link, (D | C) & ~stream, &head, &err));
+		KUNIT_EXPECT_NULL(test,
+				  drbd_wire_check_header(&link, (D | C) & ~stream, &head, &err));
 		expect_error(test, &err, row->name, "stream", (D | C) & ~stream);
 	}
 	head.len++;
-	KUNIT_EXPECT_NULL(test, drbd_wire_accept(&link, stream, &head, &err));
+	KUNIT_EXPECT_NULL(test, drbd_wire_check_header(&link, stream, &head, &err));
 	expect_error(test, &err, row->name, "length", row->len_last + 1);
 	head.len = row->len_last - 1;	/* or almost 4 GiB */
-	KUNIT_EXPECT_NULL(test, drbd_wire_accept(&link, stream, &head, &err));
+	KUNIT_EXPECT_NULL(test, drbd_wire_check_header(&link, stream, &head, &err));
 	expect_error(test, &err, row->name, "length", (u32)(row->len_last - 1));
 }
 
@@ -211,7 +212,7 @@ static void wire_table_unknown_test(struct kunit *test)
 			continue;
 		}
 		head.number = number;
-		KUNIT_ASSERT_NULL(test, drbd_wire_accept(&link, C, &head, &err));
+		KUNIT_ASSERT_NULL(test, drbd_wire_check_header(&link, C, &head, &err));
 		KUNIT_ASSERT_STREQ(test, err.field, "command");
 		KUNIT_ASSERT_EQ(test, err.value, number);
 	}
@@ -346,7 +347,7 @@ static void wire_table_length_test(struct kunit *test)
 
 	KUNIT_ASSERT_NOT_NULL(test, known);
 	fixed = drbd_wire_fixed_size(&row->link, known);
-	packet = drbd_wire_accept(&row->link, D, &head, &err);
+	packet = drbd_wire_check_header(&row->link, D, &head, &err);
 	if (row->field) {
 		KUNIT_EXPECT_NULL(test, packet);
 		KUNIT_EXPECT_STREQ(test, err.packet, known->name);
@@ -359,8 +360,8 @@ static void wire_table_length_test(struct kunit *test)
 	/* What must not be received is not sent either. */
 	if (row->len < fixed)
 		return;
-	KUNIT_EXPECT_EQ(test, drbd_wire_announce(&row->link, known, vnr, row->len - fixed,
-						 &head, &err), row->field ? -EPROTO : 0);
+	KUNIT_EXPECT_EQ(test, drbd_wire_build_header(&row->link, known, vnr, row->len - fixed,
+						     &head, &err), row->field ? -EPROTO : 0);
 	if (row->field)
 		return;
 	KUNIT_EXPECT_EQ(test, head.len, row->len);
@@ -377,28 +378,28 @@ static void wire_table_announce_test(struct kunit *test)
 	struct drbd_wire_error err = { "", "", 0 };
 
 	/* 16 bits of length */
-	KUNIT_EXPECT_EQ(test, drbd_wire_announce(&link, data, 0, 65024, &head, &err), 0);
+	KUNIT_EXPECT_EQ(test, drbd_wire_build_header(&link, data, 0, 65024, &head, &err), 0);
 	KUNIT_EXPECT_EQ(test, head.format, H80);
-	KUNIT_EXPECT_EQ(test, drbd_wire_announce(&link, data, 0, 65536, &head, &err), -EPROTO);
+	KUNIT_EXPECT_EQ(test, drbd_wire_build_header(&link, data, 0, 65536, &head, &err), -EPROTO);
 	expect_error(test, &err, "P_DATA", "length", 65560);
 	link.version = 95;
-	KUNIT_EXPECT_EQ(test, drbd_wire_announce(&link, data, 0, 65536, &head, &err), 0);
+	KUNIT_EXPECT_EQ(test, drbd_wire_build_header(&link, data, 0, 65536, &head, &err), 0);
 	KUNIT_EXPECT_EQ(test, head.format, H95);
-	KUNIT_EXPECT_EQ(test, drbd_wire_announce(&link, data, 0, 32256, &head, &err), 0);
+	KUNIT_EXPECT_EQ(test, drbd_wire_build_header(&link, data, 0, 32256, &head, &err), 0);
 	KUNIT_EXPECT_EQ(test, head.format, H80);
 	/* neither 8-byte format has a volume */
-	KUNIT_EXPECT_EQ(test, drbd_wire_announce(&link, data, 1, 512, &head, &err), -EPROTO);
+	KUNIT_EXPECT_EQ(test, drbd_wire_build_header(&link, data, 1, 512, &head, &err), -EPROTO);
 	expect_error(test, &err, "P_DATA", "volume", 1);
-	KUNIT_EXPECT_EQ(test, drbd_wire_announce(&link, data, 1, 65536, &head, &err), -EPROTO);
+	KUNIT_EXPECT_EQ(test, drbd_wire_build_header(&link, data, 1, 65536, &head, &err), -EPROTO);
 	expect_error(test, &err, "P_DATA", "volume", 1);
 	link.version = 100;
-	KUNIT_EXPECT_EQ(test, drbd_wire_announce(&link, data, 1, 512, &head, &err), 0);
+	KUNIT_EXPECT_EQ(test, drbd_wire_build_header(&link, data, 1, 512, &head, &err), 0);
 	/* 32 bits of length */
 	link.version = 124;
-	KUNIT_EXPECT_EQ(test, drbd_wire_announce(&link, data, 0, 0xfffffff8, &head, &err),
+	KUNIT_EXPECT_EQ(test, drbd_wire_build_header(&link, data, 0, 0xfffffff8, &head, &err),
 			-EPROTO);
 	expect_error(test, &err, "P_DATA", "length", 0x100000010);
-	KUNIT_EXPECT_EQ(test, drbd_wire_announce(&link, data, -1, 512, &head, &err), -EPROTO);
+	KUNIT_EXPECT_EQ(test, drbd_wire_build_header(&link, data, -1, 512, &head, &err), -EPROTO);
 	expect_error(test, &err, "P_DATA", "volume", 0xffff);
 }
 
@@ -503,7 +504,7 @@ static void wire_table_garbage_test(struct kunit *test)
 			KUNIT_ASSERT_EQ(test, hs, -EPROTO);
 			continue;
 		}
-		packet = drbd_wire_accept(&link, stream, &head, &err);
+		packet = drbd_wire_check_header(&link, stream, &head, &err);
 		if (!packet)
 			continue;
 		accepted++;

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Speaks family drbd2 for a scenario, with the kernel's own ynl library. Runs in a test machine.
 
-drbd2_agent.py TREE DIRECTORY
+drbd2_agent.py TREE DIRECTORY events|no-events
 
 Takes one request after the other, JSON from the fifo DIRECTORY/in, and answers to DIRECTORY/out:
 
@@ -17,6 +17,8 @@ Takes one request after the other, JSON from the fifo DIRECTORY/in, and answers 
 {"objects": true}                       -> {"objects": [[KIND, {...}], ...], "gaps": N, "log": [...]}:
                                            what the notifications since the start add up to, how many
                                            of them are missing, and what happened since the last time
+
+With no-events it does not subscribe to notifications, and knows neither "wait" nor "objects".
 """
 
 import json
@@ -26,7 +28,8 @@ import sys
 import time
 
 sys.dont_write_bytecode = True
-TREE, FIFOS = map(pathlib.Path, sys.argv[1:])
+TREE, FIFOS = map(pathlib.Path, sys.argv[1:3])
+EVENTS = sys.argv[3] == "events"
 sys.path.insert(0, str(TREE / "tools/net/ynl/pyynl"))
 from lib import NlError, YnlFamily  # noqa: E402
 
@@ -142,7 +145,7 @@ def answer(family, world, request):
 
 def main():
     """Until somebody ends it."""
-    family, world, request = YnlFamily(SPEC, ""), World(), {}
+    family, world, request = YnlFamily(SPEC, ""), World() if EVENTS else None, {}
     while "end" not in request:
         request = json.loads((FIFOS / "in").read_text())
         try:

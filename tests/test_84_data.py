@@ -454,6 +454,7 @@ def test_84_sizes_on_command(cluster):
         pair.expect(primary, "Connected .* UpToDate/Diskless")
         primary.sh(f"drbdsetup resize 0 --size={mib}M")
         wait_size(lab, mib)
+        pair.adm(other, "apply-al")
         other.sh(f"drbdsetup attach 0 {DISK} {DISK} internal --size={mib}M")
         pair.synced()
         demote(pair, primary)

@@ -38,8 +38,13 @@ class Page:
             steps = re.findall(r"^(\w+)# (.*)\n((?:(?!\w+# ).+\n)*)", "".join(self.sections.pop(title)), re.M)
             assert steps, f"no commands in '{title}'"
             for who, command, output in steps:
-                step = instead.get(command.split()[0], lambda node: run(node, command, output))
-                self.lab.parallel(step, self.groups[who])
+                stand_in = instead.get(command.split()[0])
+                if stand_in:
+                    # Not in parallel: a machine dies with the thread that has started it.
+                    for node in self.groups[who]:
+                        stand_in(node)
+                else:
+                    self.lab.parallel(lambda node: run(node, command, output), self.groups[who])
 
     def assert_followed(self):
         """No section with an example is left."""
@@ -175,12 +180,12 @@ def test_guide_upgrade(cluster):
 
     for primary, secondary in pair, pair[::-1]:
         page = Page("upgrade.rst", lab, primary=[primary], secondary=[secondary])
-        convert, enlarge, config, *start = page.sections.pop("Step 2: convert the metadata")
-        page.sections = {"metadata": [convert, enlarge], "start": start}
-        page.follow("metadata", lvextend=lvextend)
+        convert, config, *start = page.sections.pop("Step 2: convert the metadata")
+        page.sections = {"metadata": [convert], "start": start}
+        page.follow("metadata")
         install([secondary], config)
         secondary.engine = "9"
-        page.follow("start")
+        page.follow("start", lvextend=lvextend)
 
     lab[2].sh(f"dmsetup create lv {table(72)}")
     install(lab, without_quorum(Page("setup.rst", lab)).replace("/dev/vda", VOLUME))

@@ -14,8 +14,8 @@ SETUP = "/lib/drbd/drbdsetup-84"
 
 # One step a line: the nodes (A, B), and a command. `s` is drbdsetup, `adm` drbdadm, and `edit` runs sed on the
 # resource file. After each step the cluster comes to rest, and both nodes are looked at. With "~" only the exit
-# code counts, because 8.4 has more than one outcome, or (after shrinking) a wrong count of bits for a while. For "!"
-# see RESULTS. "cut" and "heal" are about the network.
+# code counts, because 8.4 has a wrong count of bits for a while after shrinking. With "&" the next step follows at
+# once. For "!" see RESULTS. "cut" and "heal" are about the network.
 ALONE = """
 A s show all
 A s role 0
@@ -71,7 +71,7 @@ A dd if=/dev/urandom of=/dev/drbd0 bs=64k count=2 oflag=direct status=none
 A exec 9</dev/drbd0; s secondary 0
 A exec 9</dev/drbd0; s down r0
 A s detach 0
-!A s invalidate 0
+A s invalidate 0
 A s suspend-io 0
 A s resume-io 0
 A s connect r0 $A:7000 $B:7000 --discard-my-data
@@ -105,6 +105,7 @@ A s down r1
 A s wait-connect 0 --wfc-timeout=1 --degr-wfc-timeout=1 --outdated-wfc-timeout=1
 A s net-options $A:7000 $B:7000 --ko-count=9
 A s net-options $A:7000 $B:7000 --protocol=C
+!A s net-options $A:7000 $B:7000 --unplug-watermark=16 && s show r0 | grep -q unplug-watermark
 A s net-options $A:7000 $B:7000 --set-defaults --protocol=B
 A s disconnect $A:7000 $B:7000
 A s disconnect $A:7000 $B:7000
@@ -138,7 +139,7 @@ AB adm adjust r0
 B adm verify r0
 A s verify 0 --start=1M --stop=2M
 !B adm outdate r0
-!A adm invalidate r0
+A adm invalidate r0
 B adm invalidate r0
 A adm invalidate-remote r0
 B adm detach r0
@@ -167,8 +168,10 @@ B adm disconnect r0
 B adm primary r0
 AB dd if=/dev/urandom of=/dev/drbd0 bs=64k count=2 oflag=direct status=none
 B adm secondary r0
-~AB adm connect r0
-~AB adm disconnect r0 || :
+AB : >/tmp/hold
+&AB adm connect r0
+&AB until grep -q ^split-brain /tmp/calls; do sleep 0.1; done
+AB rm /tmp/hold
 AB adm cstate r0
 B adm connect --discard-my-data r0
 A adm connect r0
@@ -178,12 +181,14 @@ AB adm -d adjust r0
 A adm disconnect r0
 B adm primary r0
 A adm connect r0
-A : >/tmp/calls
 cut
-A cat /tmp/calls
+A adm invalidate-remote r0
+B adm invalidate r0
+B adm primary r0
 B adm down r0
 B adm up r0
 B adm primary r0
+AB cat /tmp/calls
 heal
 A adm secondary r0
 B adm primary r0
@@ -210,14 +215,16 @@ adm() {{ drbdadm "$@"; }}
 edit() {{ sed -i "$1" /etc/drbd.d/r0.res; }}
 """
 
-# What a handler such as crm-fence-peer.sh reads. Only node0 can outdate its peer.
+# What a handler such as crm-fence-peer.sh reads. Only node0 can outdate its peer. A split brain is held until
+# both nodes have seen it; otherwise one of them may just lose the connection.
 HANDLER = """#!/bin/sh
 echo "$1 $DRBD_RESOURCE $DRBD_MINOR $DRBD_PEER $DRBD_PEER_AF $DRBD_PEER_ADDRESS $DRBD_CONF" >>/tmp/calls
+while [ -e /tmp/hold ]; do sleep 0.1; done
 [ "$1 $DRBD_PEER" != "fence-peer node1" ] || exit 4
 """
 
 OPTIONS = {
-    "net": {"protocol": "C", "connect-int": 2, "ping-int": 3, "ping-timeout": 100, "timeout": 19},
+    "net": {"protocol": "C", "ping-timeout": 100, "timeout": 90},
     "disk": {"c-plan-ahead": 0, "resync-rate": "100M"},
     "handlers": {name: f'"/bin/sh /tmp/handler {name}"' for name in ("fence-peer", "split-brain")},
 }
@@ -229,25 +236,33 @@ NOISE = [
     (r"(?m)^\s+(\[[=>.]+\] sync'ed|finish:).*\n", ""),
 ]
 
-# Where we differ from the 8.4 driver on purpose: in what is printed, (pattern, replacement) for both,
+# The same in the history of a connection: which thread notices first that the socket is closed, and whether it does so
+# before this node leaves for a split brain, too.
+RACES = [("BrokenPipe", "NetworkFailure"), ("NetworkFailure Disconnecting", "Disconnecting")]
+
+# Where we differ from the 8.4 driver on purpose; upgrade.rst tells users. See also test_one_role_for_all_volumes.
+# In what is printed, (pattern, replacement) for both,
 EXPLAINED = [
     # Another version of the driver.
     (r"(?m)^(version:|srcversion:|built-in).*\n", ""),
     # 8.4 stops writing its activity log while all bits are set, and shows that as the last flag.
     (r"(?m)( [rs][-a][-p][-u][-dbna])s$", r"\1-"),
 ]
-# in states that one of the drivers passes through on the way to the next stable one,
-PASSING = set()
+# in states that only 8.4 passes through, likewise for its histories,
+PASSING = [
+    # We stay in WFConnection until the handshake is over, and connect all volumes at once.
+    ("WFReportParams ", ""),
+    # We check a disk before it is Attaching.
+    ("Attaching Diskless ", ""),
+]
 # and in the results of the steps that are marked with "!": the exit codes of 8.4 and of our driver.
 RESULTS = {
     # 8.4 stores a size that the disk does not have, and then cannot attach it with that option.
     "!A s resize 0 --size=1G": (0, 10),
-    # Both refuse: 8.4 for lack of a connection, we because the Primary would have no data.
-    "!A s invalidate 0": (11, 17),
-    # 8.4 reports success, but a connected disk stays UpToDate.
+    # The option has no effect in either driver; we do not store it.
+    "!A s net-options $A:7000 $B:7000 --unplug-watermark=16 && s show r0 | grep -q unplug-watermark": (0, 1),
+    # 8.4 reports success to the handler that fences it, but a connected disk stays UpToDate.
     "!B adm outdate r0": (0, 20),
-    # The disk of a Primary cannot become the target of a resync on request.
-    "!A adm invalidate r0": (0, 11),
 }
 
 UNSETTLED = re.compile(r"cs:(?!Unconfigured|StandAlone|WFConnection|Connected|PausedSync)|Attaching|Negotiating|Failed")
@@ -292,7 +307,7 @@ def histories(node):
     seen = collections.defaultdict(list)
 
     def note(key, value):
-        if value not in PASSING and seen[key][-1:] != [value]:
+        if seen[key][-1:] != [value]:
             seen[key].append(value)
 
     (node.directory / "events").write_text(node.sh("cat /tmp/events2 /tmp/events"))
@@ -304,6 +319,12 @@ def histories(node):
             continue
         fields = dict(word.partition(":")[::2] for word in words)
         name = " ".join([kind] + [fields.pop(key) for key in ("name", "conn-name", "volume") if key in fields])
+        # events2 calls WFReportParams Connected; the handshake is over when the role of the peer is known.
+        if node.engine == "84" and kind == "connection":
+            if fields.get("role", "Unknown") != "Unknown":
+                fields["connection"] = "Connected"
+            elif fields.get("connection") == "Connected":
+                fields["connection"] = "WFReportParams"
         if kind == "helper":
             seen[f"events2 {name} {fields['helper']}"].append(f"{action} {fields.get('status', '')}")
         elif action != "change":
@@ -314,10 +335,11 @@ def histories(node):
                                      node.sh("cat /tmp/events")):
         for key, value in zip(("cs", "role", "peer", "disk", "pdsk", "flags"), values):
             note(f"events {minor} {key}", value)
-    # 8.4 makes some of its checks in Attaching, we make them before.
-    for key, values in seen.items():
-        seen[key] = re.sub(r"\b(Attaching Diskless )+", "", " ".join(values)).split() if key.endswith("disk") else values
-    return [f"{node.name} {key}: {value}" for key in sorted(seen) for value in seen[key]]
+    for key in sorted(seen):
+        history = " ".join(seen[key])
+        for states, replacement in (PASSING if node.engine == "84" else []) + RACES:
+            history = history.replace(states, replacement)
+        yield from (f"{node.name} {key}: {value}" for value in history.split())
 
 
 def transcript(lab, script):
@@ -333,7 +355,7 @@ def transcript(lab, script):
     cut = False
     for number, step in enumerate(script.strip().splitlines()):
         who, _, command = step.partition(" ")
-        nodes = [lab["AB".index(letter)] for letter in who.lstrip("~!")] if command else []
+        nodes = [lab["AB".index(letter)] for letter in who.lstrip("~!&")] if command else []
         seen = []
         if not command:
             cut = who == "cut"
@@ -346,8 +368,8 @@ def transcript(lab, script):
             # The texts for people that follow the error code are our own.
             codes = re.findall(r"(?:Failure|failed): \(-?\d+\)", done.err) if done.rc else []
             seen += [f"exit {done.rc} {codes}", *clean(done.out).splitlines()]
-        procs = rest(lab, cut)
-        if who[0] not in "~!":
+        procs = rest(lab, cut) if who[0] != "&" else []
+        if who[0] not in "~!&":
             for node, text in zip(lab, procs):
                 seen += [f"{node.name}: {line}" for line in text.splitlines()]
             for node in nodes:
@@ -363,15 +385,39 @@ def transcript(lab, script):
 @pytest.mark.parametrize("script", [ALONE, TOGETHER], ids=["alone", "together"])
 def test_same_as_84(cluster, script):
     """The same commands, mistakes and failures lead to the same with the base kernel's 8.4 driver and with ours."""
-    seen = {}
-    for engine in "84", "9v1":
-        lab = cluster(2, engine=engine, disks=DISKS, capture=False)
-        seen[engine] = list(transcript(lab, script))
-        (lab.directory / "transcript").write_text("\n".join(seen[engine]) + "\n")
+    def record(lab):
+        seen = list(transcript(lab, script))
+        (lab.directory / "transcript").write_text("\n".join(seen) + "\n")
         for node in lab:
             node.stop()
-    differences = list(difflib.unified_diff(seen["84"], seen["9v1"], "8.4", "ours", lineterm="", n=0))
+        return seen
+
+    labs = [cluster(2, engine=engine, disks=DISKS, capture=False) for engine in ("84", "9v1")]
+    differences = list(difflib.unified_diff(*labs[0].parallel(record, labs), "8.4", "ours", lineterm="", n=0))
     assert not differences, "\n".join(differences)
+
+
+@pytest.mark.long
+def test_one_role_for_all_volumes(cluster):
+    """8.4 has a role for each volume. Here a request for one minor acts on all, and needs data for all."""
+    node, = cluster(1, engine="9v1", disks=DISKS, capture=False)
+    steps = [  # with the minors that are Primary afterwards, in 8.4 and in our driver
+        ("s primary 0 --force", "0", ""),
+        ("s attach 1 /dev/vdb /dev/vdb internal; s primary 0 --force", "0", "0 1"),
+        ("s primary 1 --force", "0 1", "0 1"),
+        ("exec 9</dev/drbd1; s secondary 0", "1", "0 1"),
+        ("s secondary 1", "", ""),
+    ]
+    for column, engine in enumerate(("84", "9v1")):
+        node.load_engine(engine)
+        node.sh(ENVIRONMENT + "drbdmeta --force 0 v08 /dev/vda internal create-md && "
+                "drbdmeta --force 1 v08 /dev/vdb internal create-md && s new-resource r0 && "
+                "s new-minor r0 0 0 && s new-minor r0 1 1 && s attach 0 /dev/vda /dev/vda internal")
+        for command, *minors in steps:
+            node.run(ENVIRONMENT + command)
+            primary = re.findall(r"(\d): cs:\w+ ro:Primary", node.sh("cat /proc/drbd"))
+            assert primary == minors[column].split(), f"{engine}: {command}"
+        node.sh(f"{SETUP} down r0")
 
 
 @pytest.mark.long

@@ -20,13 +20,13 @@ INTERNAL = -1
 class Ynl:
     """Family drbd2 on a node."""
 
-    def __init__(self, node, peers, disk="/dev/vda"):
+    def __init__(self, node, peers, disk="/dev/vda", events=True):
         self.node, self.disk, self.fifos = node, disk, "/run/drbd2"
         self.peers = peers                      # node id -> (name, address)
         self.sent = set()                       # commands that got a reply, and their parameters as COMMAND.ATTRIBUTE
         node.sh(f"rm -rf {self.fifos}; mkdir -p {self.fifos}; mkfifo {self.fifos}/in {self.fifos}/out")
         self.process = node.spawn(f"exec /usr/bin/python3 -B {node.host_path(HERE)}/drbd2_agent.py "
-                                  f"{node.host_path(TREE)} {self.fifos}")
+                                  f"{node.host_path(TREE)} {self.fifos} {'events' if events else 'no-events'}")
 
     def ask(self, timeout=300, **request):
         """One request of the agent."""

@@ -41,7 +41,7 @@ def close(resource):
 
 
 def wait_for_flush(node):
-    node.wait_until("grep -qs wait_for_io /proc/[0-9]*/stack")
+    node.wait_until("grep -qs drbd_md_io_wait /proc/[0-9]*/stack")
 
 
 def held_fsync(lab, peer):
@@ -128,7 +128,7 @@ def test_external_superblock_waits_for_the_data(cluster):
     superblock = "dd if=/dev/vdb bs=4k count=1 iflag=direct status=none | sha256sum"
     before = lab[0].sh(superblock)
     demoting = lab[0].spawn("drbdsetup secondary r0")
-    lab[0].wait_until("! pgrep -x drbdsetup || grep -qs wait_for_io /proc/[0-9]*/stack")
+    lab[0].wait_until("! pgrep -x drbdsetup || grep -qs drbd_md_io_wait /proc/[0-9]*/stack")
     assert lab[0].sh(superblock) == before
     lab[0].sh(RELEASE)
     demoting.check(60)

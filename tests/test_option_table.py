@@ -4,7 +4,7 @@ The names are read from the driver. Each needs a row, which is one of:
 
   effect(SCENARIO)        the scenario depends on the value that it sets
   refused(SCENARIO)       every value other than the default is refused, and the scenario shows that
-  read_by(PATH, MEMBER)   no scenario shows the effect; all that is checked is that the engine reads the member
+  read_by(PATH, MEMBER)   no scenario shows the effect; all that is checked is that PATH reads the member
   always(REASON)          the driver does what the option asks for, whatever its value
 
 A scenario has to name the option, or the word given after it, in its own text or in a definition that it uses.
@@ -44,16 +44,16 @@ TABLE = {
         "on-no-data-accessible": effect("test_no_data_accessible"),
         "auto-promote": effect("test_writer_is_killed"),
         "node-id": effect("test_wrong_settings"),
-        "peer-ack-window": read_by("engine", "opts.peer_ack_window"),
-        "twopc-timeout": read_by("engine", "opts.twopc_timeout"),
-        "twopc-retry-timeout": read_by("engine", "opts.twopc_retry_timeout"),
-        "peer-ack-delay": read_by("engine", "opts.peer_ack_delay"),
-        "auto-promote-timeout": read_by("engine", "opts.auto_promote_timeout"),
+        "peer-ack-window": read_by("io", "opts.peer_ack_window"),
+        "twopc-timeout": read_by("cluster", "opts.twopc_timeout"),
+        "twopc-retry-timeout": read_by("cluster", "opts.twopc_retry_timeout"),
+        "peer-ack-delay": read_by("io", "opts.peer_ack_delay"),
+        "auto-promote-timeout": read_by("cluster", "opts.auto_promote_timeout"),
         "max-io-depth": effect("test_max_io_depth"),
         "quorum": effect("test_promotion_meets_dead_peers"),
         "on-no-quorum": effect("test_detach_while_frozen"),
         "quorum-minimum-redundancy": effect("test_connection_options"),
-        "on-suspended-primary-outdated": read_by("engine", "opts.on_susp_primary_outdated"),
+        "on-suspended-primary-outdated": read_by("cluster", "opts.on_susp_primary_outdated"),
         "drbd8-compat-mode": effect("test_84_mode_by_drbd2"),
         "drbd8-api-compatibility": effect("test_84_mode_by_drbd2", "explicit-drbd8-compat"),
     },
@@ -73,7 +73,7 @@ TABLE = {
         "read-balancing": effect("test_who_answers_reads"),
         "unplug-watermark": refused(BY_NETLINK),
         "al-updates": effect("test_write_ordering_options"),
-        "discard-zeroes-if-aligned": read_by("engine", "conf.discard_zeroes_if_aligned"),
+        "discard-zeroes-if-aligned": read_by("io", "conf.discard_zeroes_if_aligned"),
         "rs-discard-granularity": effect("test_thin_resync"),
         "disable-write-same": always("the block layer has no WRITE SAME"),
         "bitmap": effect("test_disk_without_bitmap"),
@@ -92,24 +92,24 @@ TABLE = {
         "sndbuf-size": read_by("transport", "conf.sndbuf_size"),
         "rcvbuf-size": read_by("transport", "conf.rcvbuf_size"),
         "ko-count": effect("test_connection_options"),
-        "max-epoch-size": read_by("engine", "conf.max_epoch_size"),
+        "max-epoch-size": read_by("io", "conf.max_epoch_size"),
         "after-sb-0pri": effect("test_split_brain_policies"),
         "after-sb-1pri": effect("test_split_brain_policies"),
-        "after-sb-2pri": read_by("engine/handshake.c", "after_sb_2p"),
-        "rr-conflict": read_by("engine", "conf.rr_conflict"),
+        "after-sb-2pri": read_by("cluster/handshake.c", "after_sb_2p"),
+        "rr-conflict": read_by("cluster", "conf.rr_conflict"),
         "on-congestion": effect("test_slow_link"),
         "congestion-fill": effect("test_slow_link"),
         "congestion-extents": effect("test_congestion_extents"),
         "allow-two-primaries": effect("test_two_primaries"),
-        "tcp-cork": read_by("engine", "conf.tcp_cork"),
-        "always-asbp": read_by("engine", "always_asbp"),
+        "tcp-cork": read_by("io", "conf.tcp_cork"),
+        "always-asbp": read_by("cluster", "always_asbp"),
         "use-rle": effect("test_sequences.py::test_diskless_client"),
         "fencing": effect("test_lost_peer"),
         "_name": effect("test_connection_options"),
         "csums-after-crash-only": effect("test_tentative_connect"),
         "socket-check-timeout": read_by("transport/tcp_connect.c", "sock_check_timeo"),
         "transport": refused("test_refusals", "--transport=pigeon"),
-        "max-buffers": read_by("engine", "conf.max_buffers"),
+        "max-buffers": read_by("io", "conf.max_buffers"),
         "allow-remote-read": effect("test_connection_options"),
         "tls": effect("test_tls_replicates"),
         "tls-privkey": read_by("transport/tcp_tls.c", "conf.tls_privkey"),
@@ -121,20 +121,20 @@ TABLE = {
     },
     "device": {
         "max-bio-size": effect("test_device_options"),
-        "diskless": read_by("engine", "conf.intentional_diskless"),
+        "diskless": read_by("cluster", "conf.intentional_diskless"),
         "block-size": effect("test_device_options"),
         "discard-granularity": effect("test_device_options"),
     },
     "peer_device": {
         "resync-rate": effect("test_pauses_and_progress"),
         "c-plan-ahead": effect("test_pauses_and_progress"),
-        "c-delay-target": read_by("engine/resync_target.c", "conf.c_delay_target"),
-        "c-fill-target": read_by("engine/resync_target.c", "conf.c_fill_target"),
-        "c-max-rate": read_by("engine/resync_target.c", "conf.c_max_rate"),
-        "c-min-rate": read_by("engine", "conf.c_min_rate"),
-        "bitmap": read_by("engine", "pd.conf.bitmap"),
-        "resync-without-replication": read_by("engine", "conf.resync_without_replication"),
-        "peer-tiebreaker": read_by("engine", "conf.peer_tiebreaker"),
+        "c-delay-target": read_by("resync/target.c", "conf.c_delay_target"),
+        "c-fill-target": read_by("resync/target.c", "conf.c_fill_target"),
+        "c-max-rate": read_by("resync/target.c", "conf.c_max_rate"),
+        "c-min-rate": read_by("resync", "conf.c_min_rate"),
+        "bitmap": read_by("cluster", "pd.conf.bitmap"),
+        "resync-without-replication": read_by("resync", "conf.resync_without_replication"),
+        "peer-tiebreaker": read_by("cluster", "conf.peer_tiebreaker"),
     },
     # Members of struct drbd_nl_parms, with the name of the list of attributes that has them.
     "parameters": {
@@ -166,11 +166,12 @@ TABLE = {
 
 
 def names_in_the_driver():
-    """{set: names}: the options of core/options.c, and the parameters of both netlink families."""
+    """{set: names}: the options of state/option_rules.c, and the parameters of both netlink families."""
     found = {name: set(re.findall(r'\bdrbd_\w+, \w+,\s+"([^"]+)"', body)) for name, body in re.findall(
-        r"struct drbd_option (\w+)_options\[\] = \{(.*?)\n\};", (DRIVER / "core/options.c").read_text(), re.S)}
+        r"struct drbd_option (\w+)_options\[\] = \{(.*?)\n\};", (DRIVER / "state/option_rules.c").read_text(), re.S)}
     found["parameters"] = {
-        f"{nest.replace('inval_', 'invalidate_')} {member}" for file in DRIVER.glob("netlink/*_tables.c")
+        f"{nest.replace('inval_', 'invalidate_')} {member}"
+        for file in (DRIVER / "netlink/drbd2.c", DRIVER / "netlink/drbd_v2.c")
         for nest, body in re.findall(r"drbd_nl_field (\w+)_fields\[\] = \{(.*?)\n\};", file.read_text(), re.S)
         for member in re.findall(r"PARM\(\w+,\s+\w+,\s+([\w.]+)\)", body)}
     return found

@@ -17,7 +17,8 @@ from drbdlab.workload import AckedWriter
 
 ENGINES = {"v09": ("9", "84"), "v08": ("9v1", "84"), "own": ("9v1", "9v1")}
 KINDS = os.environ.get("PAIRS", ",".join(ENGINES)).split(",")
-NET = {"protocol": "C", "ping-timeout": "30", "ping-int": "2", "timeout": "15", "ko-count": "0", "connect-int": "2"}
+# timeout > ping-timeout: the 8.4 driver pings anew whenever a send times out, and would never miss the answer.
+NET = {"protocol": "C", "ping-timeout": "30", "ping-int": "2", "timeout": "40", "ko-count": "0", "connect-int": "2"}
 FAST = {"c-plan-ahead": "0", "resync-rate": "100M", "c-min-rate": "0"}
 SYNCED = "Connected .* UpToDate/UpToDate"
 
@@ -328,6 +329,23 @@ def test_84_full_resync_and_pause(cluster, kind, command):
 
 
 @kinds()
+@pytest.mark.parametrize("command", ["invalidate", "invalidate-remote"])
+def test_84_primary_invalidated(cluster, kind, command):
+    """The disk of a Primary under load is replaced by that of its peer, and no write is lost."""
+    _, pair = mixed_pair(cluster, kind)
+    for primary, other in pair.both_ways():
+        pair.scribble(primary, 256, seek=2304, device="/dev/vda")
+        pair.primary(primary)
+        writer = load(pair, primary)
+        count = len(resyncs(primary))
+        pair.adm(primary if command == "invalidate" else other, command)
+        writes_on(writer, primary)
+        pair.synced()
+        assert len(resyncs(primary)) == count + 1
+        take_over(pair, writer, primary, other)
+
+
+@kinds()
 def test_84_checksum_resync(cluster, kind):
     """With csums-alg only the blocks that differ are sent."""
     _, pair = mixed_pair(cluster, kind, net={"csums-alg": "sha256"})
@@ -548,6 +566,30 @@ def test_84_volumes(cluster, kind):
     for node, disk, volume in zip(lab, ("/dev/vda", "/dev/vdb"), range(2)):
         pair.scribble(node, device=disk)
         node.sh(f"drbdsetup invalidate {volume}")
+    pair.identical()
+
+
+@long
+@pytest.mark.parametrize("kind", ["v08", "own"])
+@pytest.mark.parametrize("start", ["primary --force", "new-current-uuid --clear-bitmap"], ids=["force", "clear"])
+def test_84_volume_added_to_primary(cluster, kind, start):
+    """A new volume of a resource that is in use is started in the ways of 8.4."""
+    lab, pair = mixed_pair(cluster, kind)
+    pair.primary(lab[0])
+    pair.volumes.append((1, "/dev/vdb", "internal"))
+    pair.install()
+    lab.all(f"drbdadm --force create-md {pair.name}/1")
+    for node in lab:
+        pair.adm(node, "adjust")
+    for node in lab:
+        node.wait_until("grep ' 1: cs:Connected .* ds:Inconsistent/Inconsistent' /proc/drbd")
+    assert lab[0].run("drbdsetup primary 1").rc == 17
+    if "force" in start:
+        pair.scribble(lab[0], device="/dev/vdb")
+    lab[0].sh(f"drbdadm {start} {pair.name}/1")
+    pair.synced()
+    pair.scribble(lab[0], seek=100, device="/dev/drbd1")
+    pair.secondary(lab[0])
     pair.identical()
 
 

@@ -60,6 +60,26 @@ def kill(node, resource, mib):
     resource.up([node])
 
 
+@long
+def test_grow_and_restripe(cluster):
+    """One command takes all the space that a larger activity log leaves; without the space, nothing changes."""
+    lab, resource = bring_up(cluster, nodes=2, capture=False)
+    restripe = "drbdsetup resize 0 --al-stripes=4 --al-stripe-size-kB=512"
+    resource.primary(lab[0])
+    data = Fio(resource.device, 4 * MIB, offset=(SMALL - 5) * MIB)
+    data.write(lab[0])
+    assert "(169)" in lab[0].run(restripe).err
+    assert set(map(size, lab)) == {SMALL}
+    lab.parallel(lambda node: lower(node, LARGE))
+    lab[0].sh(restripe)
+    wait_size(lab, LARGE - 2)
+    in_sync(lab, resource)
+    data.verify(lab[0])
+    resource.secondary(lab[0])
+    resource.down()
+    assert "al-stripes 4;" in lab[0].sh(f"drbdadm apply-al {resource.name} && drbdadm dump-md {resource.name}")
+
+
 def test_grow_while_writing(cluster):
     """The disks grow, then the device, and the application writes all the time."""
     # drbd-trace.py does not follow a size that changes by a two-phase commit

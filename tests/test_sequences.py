@@ -31,7 +31,7 @@ ALWAYS = (
     Known(r"P_DAGTAG|dagtag is (G, recorded 0|0, recorded G), in: P_RS_DAGTAG_REQ",
           "that a node has got on is told whenever there is nothing else to send"),
     Known(r"uuid_flags is \S*PRIMARY_LOST_QUORUM\S*, recorded \S*RECONNECT",
-          "with RECONNECT, bits of writes that the peer misses could be dropped (core/uuid_tell.c)"),
+          "with RECONNECT, bits of writes that the peer misses could be dropped (meta/uuid_rules.c)"),
     Known(r"not recorded: P_RS_(CANCEL|DAGTAG_REQ)",
           "asked for before the source was ready: it says so, and is asked again (wire.md 5.9)"),
 )

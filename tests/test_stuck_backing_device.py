@@ -48,7 +48,7 @@ def wait_pending(node):
 def kill_stuck(node, command):
     """Start drbdsetup, and end it with SIGTERM while the kernel waits for the backing device on its behalf."""
     running = node.spawn(f"exec drbdsetup {command}")
-    node.wait_until("grep -qsE 'wait_for_io|bdev_freeze' /proc/[0-9]*/stack")
+    node.wait_until("grep -qsE 'drbd_md_io_wait|bdev_freeze' /proc/[0-9]*/stack")
     running.kill()
     assert running.done.wait(30), f"'{command}' survives SIGTERM"
 

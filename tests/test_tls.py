@@ -38,7 +38,7 @@ class Authority:
 
 @pytest.fixture
 def authority(tmp_path):
-    subprocess.run([TOP / "scripts/get-tlshd"], check=True)
+    subprocess.run([TOP / "scripts/drbdlab/get-tlshd"], check=True)
     return Authority(tmp_path, "cluster")
 
 

@@ -1,171 +1,32 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Interface between the netlink front ends and the engine
+ * Interface between the netlink front ends and the admin commands
  *
- * The front ends ("dialects") translate messages and know nothing about DRBD;
- * the engine does the work and knows nothing about netlink. The engine passes a
- * table of operations to drbd_nl_register(), and sends events with
- * drbd_nl_notify().
+ * The front ends ("dialects") only translate messages. They reach the driver
+ * through &struct drbd_commands, whose operations know nothing about netlink.
  *
  * All operations are called in process context without netlink locks, and may
  * run concurrently, even on the same object. A command's objects are referenced
  * until its reply is sent. They may be deleted before it gets its locks, so it
  * must recheck them.
  */
-#ifndef DRBD_NETLINK_COMMAND_H
-#define DRBD_NETLINK_COMMAND_H
+#ifndef DRBD_COMMAND_H
+#define DRBD_COMMAND_H
 
 #include <linux/bits.h>
 #include <linux/list.h>
 #include <linux/socket.h>
 
-#include "../core/options.h"
-#include "../core/results.h"
-#include "../core/types.h"
-
-struct net;
-
-/* Opaque to the netlink code */
-struct drbd_resource;
-struct drbd_device;
-struct drbd_connection;
-struct drbd_peer_device;
-
-/* A minor, volume or peer node id that was not given */
-#define DRBD_UNSET		U32_MAX
-
-#define DRBD_MAX_MINOR		((1U << 20) - 1)
-
-/* Maximum number of paths per connection */
-#define DRBD_MAX_PATHS		16
+#include "../state/admin.h"
+#include "../state/observer.h"
+#include "../state/option_rules.h"
 
 #define DRBD_HISTORY_UUIDS	32
 #define DRBD_HELPER_NAME_SIZE	32
 
-/**
- * struct drbd_address - one end of a path
- * @sa: an AF_INET or AF_INET6 socket address
- * @len: used size of @sa
- */
-struct drbd_address {
-	struct sockaddr_storage sa;
-	unsigned int len;
-};
-
-/**
- * struct drbd_path_ends - the addresses that identify a path
- * @local: our address
- * @remote: the peer's address
- */
-struct drbd_path_ends {
-	struct drbd_address local;
-	struct drbd_address remote;
-};
-
-/**
- * struct drbd_cmd - the objects that a command refers to
- * @resource: referenced; NULL if neither needed nor named
- * @device: referenced; NULL if neither needed nor named
- * @connection: referenced; NULL if not needed or the peer has none
- * @peer_device: referenced; NULL if not needed
- * @resource_name: as given, even if there is no such resource; or NULL
- * @minor: as given, or DRBD_UNSET
- * @volume: as given, or DRBD_UNSET
- * @peer_node_id: as given, or DRBD_UNSET
- * @net: the caller's network namespace; valid until the command ends
- * @texts: messages for the reply, see drbd_cmd_text()
- *
- * The objects and numbers have been checked to be consistent with each other.
- */
-struct drbd_cmd {
-	struct drbd_resource *resource;
-	struct drbd_device *device;
-	struct drbd_connection *connection;
-	struct drbd_peer_device *peer_device;
-	const char *resource_name;
-	u32 minor;
-	u32 volume;
-	u32 peer_node_id;
-	struct net *net;
-	struct drbd_texts *texts;
-};
-
-/*
- * Add a human-readable message to the reply, truncated to 255 characters. Put
- * the most important one first: some dialects only send that.
- */
-__printf(2, 3) void drbd_cmd_text(struct drbd_cmd *cmd, const char *format, ...);
-
-/* All commands run through this; attach calls it itself. */
-int drbd_cmd_run(struct drbd_cmd *cmd, int (*fn)(struct drbd_cmd *cmd, void *arg), void *arg);
-
-/**
- * struct drbd_resize_parms - parameters of resize
- * @size: in sectors; 0 for the largest possible
- * @force: assume that disconnected peers have enough space
- * @no_resync: assume that the new area is in sync
- * @al_stripes: number of activity log stripes
- * @al_stripe_size: stripe size in KiB
- * @al_given: @al_stripes or @al_stripe_size was given
- */
-struct drbd_resize_parms {
-	u64 size;
-	bool force;
-	bool no_resync;
-	u32 al_stripes;
-	u32 al_stripe_size;
-	bool al_given;
-};
-
-/**
- * struct drbd_detach_parms - parameters of detach
- * @force: don't wait for I/O in flight on the disk
- * @intentional_diskless: the device is meant to stay diskless
- */
-struct drbd_detach_parms {
-	bool force;
-	bool intentional_diskless;
-};
-
-/**
- * struct drbd_invalidate_parms - parameters of invalidate
- * @sync_from: node id of the source, or DRBD_UNSET for any; not validated
- * @reset_bitmap: resync all blocks rather than those marked in the bitmap
- */
-struct drbd_invalidate_parms {
-	u32 sync_from;
-	bool reset_bitmap;
-};
-
-/**
- * struct drbd_new_uuid_parms - parameters of new-current-uuid
- * @clear_bitmap: declare all data to be in sync
- * @force_resync: declare our data UpToDate and resync the peers
- */
-struct drbd_new_uuid_parms {
-	bool clear_bitmap;
-	bool force_resync;
-};
-
-/**
- * struct drbd_connect_parms - parameters of connect, for the next handshake
- * @tentative: dry run
- * @discard_my_data: resolve a split brain by discarding our changes
- */
-struct drbd_connect_parms {
-	bool tentative;
-	bool discard_my_data;
-};
-
-/**
- * struct drbd_verify_parms - range of an online verify
- * @start: first sector; U64_MAX to resume where the last run stopped
- * @stop: end sector, exclusive; U64_MAX for the end of the device
- */
-struct drbd_verify_parms {
-	u64 start;
-	u64 stop;
-};
+/* All commands run through this; attach does so by &drbd_cmd.run. */
+int drbd_cmd_run(struct drbd_cmd *cmd,
+		 int (*fn)(struct drbd_cmd *cmd, void *arg), void *arg);
 
 /**
  * enum drbd_timeout_type - which timeout applies when waiting for a peer
@@ -262,7 +123,7 @@ struct drbd_device_state {
  * @established: it is or could be in use
  */
 struct drbd_path_state {
-	struct drbd_path_ends ends;
+	struct drbd_path_addrs ends;
 	bool established;
 };
 
@@ -290,82 +151,6 @@ struct drbd_connection_state {
 	u64 rs_in_flight;
 	unsigned int n_paths;
 	struct drbd_path_state paths[DRBD_MAX_PATHS];
-};
-
-/**
- * struct drbd_peer_device_state - a peer device as reported to user space
- * @resource: resource name
- * @volume: volume number
- * @minor: minor number
- * @peer_node_id: peer node id
- * @conn_name: connection name
- * @repl: &enum drbd_repl
- * @disk: &enum drbd_disk of the peer
- * @resync_susp_user: resync paused by the admin
- * @resync_susp_peer: resync paused by the peer
- * @resync_susp_dependency: resync paused for another one
- * @resync_susp_max_parallel: resync paused by max_parallel_resyncs
- * @intentional_diskless: the peer is configured without a bitmap
- * @received: sectors
- * @sent: sectors
- * @pending: our requests that the peer has not answered
- * @unacked: the peer's requests that we have not answered
- * @out_of_sync: sectors
- * @resync_failed: sectors
- * @bitmap_uuid: data generation since which the bitmap tracks changes
- * @flags: the peer's metadata flags
- * @rs_total: size of the running resync or verify in sectors, or 0
- * @ov_start_sector: start of the running verify
- * @ov_stop_sector: end of the running verify
- * @ov_position: position of the running verify
- * @ov_left: sectors left to verify
- * @ov_skipped: sectors skipped by the verify
- * @rs_same_csum: sectors found equal by checksum
- * @rs_dt_start_ms: time since the start
- * @rs_paused_ms: time spent paused
- * @rs_dt0_ms: time since the oldest progress mark
- * @rs_db0_sectors: progress since the oldest mark
- * @rs_dt1_ms: time since the newest mark
- * @rs_db1_sectors: progress since the newest mark
- * @rs_c_sync_rate: rate chosen by the controller, in KiB/s
- * @uuid_flags: flags that the peer sent with its UUIDs
- */
-struct drbd_peer_device_state {
-	char resource[DRBD_NAME_SIZE];
-	u32 volume;
-	u32 minor;
-	u32 peer_node_id;
-	char conn_name[DRBD_CONN_NAME_SIZE];
-	u32 repl;
-	u32 disk;
-	bool resync_susp_user;
-	bool resync_susp_peer;
-	bool resync_susp_dependency;
-	bool resync_susp_max_parallel;
-	bool intentional_diskless;
-	u64 received;
-	u64 sent;
-	u32 pending;
-	u32 unacked;
-	u64 out_of_sync;
-	u64 resync_failed;
-	u64 bitmap_uuid;
-	u32 flags;
-	u64 rs_total;
-	u64 ov_start_sector;
-	u64 ov_stop_sector;
-	u64 ov_position;
-	u64 ov_left;
-	u64 ov_skipped;
-	u64 rs_same_csum;
-	u64 rs_dt_start_ms;
-	u64 rs_paused_ms;
-	u64 rs_dt0_ms;
-	u64 rs_db0_sectors;
-	u64 rs_dt1_ms;
-	u64 rs_db1_sectors;
-	u32 rs_c_sync_rate;
-	u64 uuid_flags;
 };
 
 /* A resource in a dump. */
@@ -435,12 +220,12 @@ struct drbd_snapshot {
 };
 
 /* Returns a zeroed snapshot or NULL. Freeing it may sleep. */
-struct drbd_snapshot *drbd_snapshot_alloc(unsigned int n_connections, unsigned int n_devices,
-					  gfp_t gfp);
+struct drbd_snapshot *drbd_snapshot_alloc(unsigned int n_connections,
+					  unsigned int n_devices, gfp_t gfp);
 void drbd_snapshot_free(struct drbd_snapshot *snapshot);
 
 /**
- * struct drbd_commands - operations that the engine provides
+ * struct drbd_commands - admin commands, object lookup and dumps
  * @resource_get: look up by name; returns a reference or NULL
  * @resource_put: drops the reference
  * @resource_node_id: our node id
@@ -551,8 +336,8 @@ struct drbd_commands {
 	int (*disconnect)(struct drbd_cmd *cmd, bool force);
 	int (*net_options)(struct drbd_cmd *cmd, const struct drbd_option_change *change);
 	int (*forget_peer)(struct drbd_cmd *cmd, u32 peer_node_id);
-	int (*new_path)(struct drbd_cmd *cmd, const struct drbd_path_ends *path);
-	int (*del_path)(struct drbd_cmd *cmd, const struct drbd_path_ends *path);
+	int (*new_path)(struct drbd_cmd *cmd, const struct drbd_path_addrs *path);
+	int (*del_path)(struct drbd_cmd *cmd, const struct drbd_path_addrs *path);
 	int (*peer_device_options)(struct drbd_cmd *cmd, const struct drbd_option_change *change);
 	int (*invalidate_peer)(struct drbd_cmd *cmd, bool reset_bitmap);
 	int (*pause_sync)(struct drbd_cmd *cmd);
@@ -574,6 +359,8 @@ struct drbd_commands {
 	int (*snapshots)(struct list_head *snapshots);
 };
 
+const struct drbd_commands *drbd_nl_commands(void);
+
 /**
  * enum drbd_event_object - the type of object in an event
  * @DRBD_EVENT_RESOURCE: &struct drbd_resource_state
@@ -590,28 +377,6 @@ enum drbd_event_object {
 	DRBD_EVENT_PEER_DEVICE,
 	DRBD_EVENT_PATH,
 	DRBD_EVENT_HELPER,
-};
-
-/**
- * enum drbd_event_action - the type of an event
- * @DRBD_EVENT_EXISTS: part of the initial state dump; used only by the dialects
- * @DRBD_EVENT_CREATE: the object was created
- * @DRBD_EVENT_CHANGE: its state or statistics changed
- * @DRBD_EVENT_DESTROY: the object was deleted
- * @DRBD_EVENT_CALL: a helper is about to run
- * @DRBD_EVENT_RESPONSE: a helper has finished
- * @DRBD_EVENT_RENAME: a resource is about to be renamed
- *
- * The values are ABI of the family "drbd".
- */
-enum drbd_event_action {
-	DRBD_EVENT_EXISTS = 0,
-	DRBD_EVENT_CREATE = 1,
-	DRBD_EVENT_CHANGE = 2,
-	DRBD_EVENT_DESTROY = 3,
-	DRBD_EVENT_CALL = 4,
-	DRBD_EVENT_RESPONSE = 5,
-	DRBD_EVENT_RENAME = 6,
 };
 
 /* A path in an event. */
@@ -684,18 +449,7 @@ void drbd_nl_notify(const struct drbd_event *events, unsigned int count);
  * Send the differences between two snapshots, which must have the same objects,
  * as one change. Statistics are not compared.
  */
-void drbd_nl_notify_change(const struct drbd_snapshot *old, const struct drbd_snapshot *new);
-
-/* Dialects to register; the versions of "drbd" are mutually exclusive. */
-#define DRBD_NL_DRBD2		BIT(0)
-#define DRBD_NL_DRBD_V2		BIT(1)	/* drbd-utils 9 */
-#define DRBD_NL_DRBD_V1		BIT(2)	/* drbd-utils 8.4 */
-
-/*
- * Commands can arrive as soon as the engine is registered; there is only one.
- * Unregistering waits for all running operations.
- */
-int drbd_nl_register(const struct drbd_commands *commands, unsigned int dialects);
-void drbd_nl_unregister(void);
+void drbd_nl_notify_change(const struct drbd_snapshot *old,
+			   const struct drbd_snapshot *new);
 
 #endif

@@ -2,13 +2,11 @@
 /*
  * The family "drbd2": internal definitions
  */
-#ifndef DRBD_NETLINK_DRBD2_H
-#define DRBD_NETLINK_DRBD2_H
+#ifndef DRBD_DRBD2_H
+#define DRBD_DRBD2_H
 
-#include "command.h"
 #include "drbd2-gen.h"
-#include "fields.h"
-#include "request.h"
+#include "message.h"
 
 /* Command parameters; .attr is a top-level attribute */
 extern const struct drbd_nl_nest drbd2_resource_opts_nest;

@@ -1,15 +1,21 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * Family drbd version 1: the dialect of the DRBD 8.4 tools
+ */
+
+#include <linux/capability.h>
+
+#include "../meta/uuid_rules.h"
+#include "drbd_v1.h"
+#include "family.h"
+
+/*
+ * Family drbd version 1: the dialect of the DRBD 8.4 tools
  *
  * The operations and their policies are the generated ones in drbd_nl_gen.c.
  * Each request gets exactly one reply, with the result in its fixed header;
  * only malformed requests get an errno.
  */
-
-#include <linux/capability.h>
-
-#include "drbd_v1.h"
 
 #define COMMAND(cmd, object, op) \
 	[DRBD_ADM_##cmd] = { DRBD_NL_NEED_##object, DRBD_NL_##op }
@@ -47,7 +53,7 @@ static const struct {
 };
 
 /* The results that 8.4 does not have, as the nearest ones that it has */
-static int ret_code(int rv)
+static int drbd_v1_ret_code(int rv)
 {
 	switch (rv) {
 	case DRBD_SS_INTERRUPTED:
@@ -70,7 +76,8 @@ static int ret_code(int rv)
 	}
 }
 
-static int read_context(struct drbd_v1_request *v1, struct genl_info *info)
+static int drbd_v1_read_context(struct drbd_v1_request *v1,
+				struct genl_info *info)
 {
 	const struct nlattr *nest = v1->attrs[DRBD_NLA_CFG_CONTEXT];
 	struct drbd_nl_request *req = v1->req;
@@ -86,7 +93,8 @@ static int read_context(struct drbd_v1_request *v1, struct genl_info *info)
 			req->cmd.volume = nla_get_u32(attr);
 			break;
 		case DRBD_A_DRBD_CFG_CONTEXT_CTX_RESOURCE_NAME:
-			valid = nla_strscpy(req->name, attr, sizeof(req->name)) >= 0;
+			valid = nla_strscpy(req->name, attr,
+					    sizeof(req->name)) >= 0;
 			req->cmd.resource_name = req->name;
 			break;
 		case DRBD_A_DRBD_CFG_CONTEXT_CTX_MY_ADDR:
@@ -97,7 +105,8 @@ static int read_context(struct drbd_v1_request *v1, struct genl_info *info)
 			break;
 		}
 		if (!valid) {
-			NL_SET_ERR_MSG_ATTR(info->extack, attr, "invalid name or address");
+			NL_SET_ERR_MSG_ATTR(info->extack, attr,
+					    "invalid name or address");
 			return -EINVAL;
 		}
 	}
@@ -126,7 +135,8 @@ int drbd_pre_doit(const struct genl_split_ops *ops, struct sk_buff *skb,
 		GENL_SET_ERR_MSG(info, "wrong API version");
 		return -EINVAL;
 	}
-	if (ops->flags & GENL_ADMIN_PERM && !netlink_capable(skb, CAP_SYS_ADMIN)) {
+	if (ops->flags & GENL_ADMIN_PERM &&
+	    !netlink_capable(skb, CAP_SYS_ADMIN)) {
 		GENL_SET_ERR_MSG(info, "CAP_SYS_ADMIN required");
 		return -EPERM;
 	}
@@ -141,35 +151,21 @@ int drbd_pre_doit(const struct genl_split_ops *ops, struct sk_buff *skb,
 	v1->req = drbd_nl_request_new(DRBD_NL_NONE, genl_info_net(info));
 	if (v1->req) {
 		v1->req->cmd.minor = header->minor;
-		err = read_context(v1, info);
+		err = drbd_v1_read_context(v1, info);
 	}
 	if (err)
 		drbd_post_doit(ops, skb, info);
 	return err;
 }
 
-/* The tools only look at the last nest, so all texts go into one. */
-static void put_texts(struct sk_buff *skb, const struct drbd_nl_request *req)
-{
-	const char *text = drbd_nl_text_next(req, NULL);
-	struct nlattr *nest;
-
-	nest = text ? nla_nest_start_noflag(skb, DRBD_NLA_CFG_REPLY) : NULL;
-	if (!nest)
-		return;
-	while (text && !nla_put_string(skb, DRBD_A_DRBD_CFG_REPLY_INFO_TEXT, text))
-		text = drbd_nl_text_next(req, text);
-	nla_nest_end(skb, nest);
-}
-
-static int v1_doit(struct sk_buff *skb, struct genl_info *info)
+static int drbd_v1_doit(struct sk_buff *skb, struct genl_info *info)
 {
 	struct drbd_v1_request *v1 = info->user_ptr[0];
 	const struct nlattr *context = v1->attrs[DRBD_NLA_CFG_CONTEXT];
-	struct drbd_genlmsghdr *header;
 	u8 cmd = info->genlhdr->cmd;
 	struct sk_buff *reply;
 	int rv, err = 0;
+	bool status;
 
 	rv = drbd_v1_resolve(v1, commands[cmd].need);
 	if (rv == DRBD_NO_ERROR && cmd != DRBD_ADM_GET_STATUS)
@@ -177,47 +173,32 @@ static int v1_doit(struct sk_buff *skb, struct genl_info *info)
 	if (rv < DRBD_SS_HANDSHAKE_RETRY)
 		return rv;
 
-	reply = genlmsg_new(GENLMSG_DEFAULT_SIZE, GFP_KERNEL);
+	status = rv == DRBD_NO_ERROR && cmd == DRBD_ADM_GET_STATUS;
+	reply = drbd_genl_reply_new(info, status ? NULL : context);
 	if (!reply)
 		return -ENOMEM;
-	header = drbd_v1_put_header(reply, info->snd_portid, info->snd_seq, 0,
-				    cmd, v1->req->cmd.minor);
-	if (!header)
-		err = -EMSGSIZE;
-	else if (rv == DRBD_NO_ERROR && cmd == DRBD_ADM_GET_STATUS)
+	if (status)
 		err = drbd_v1_put_status(reply, &v1->dump,
 					 netlink_capable(skb, CAP_SYS_ADMIN));
-	else if (context)
-		err = nla_put(reply, context->nla_type, nla_len(context),
-			      nla_data(context));
-	if (!err && rv == DRBD_NO_ERROR && cmd == DRBD_ADM_GET_TIMEOUT_TYPE)
+	if (rv == DRBD_NO_ERROR && cmd == DRBD_ADM_GET_TIMEOUT_TYPE)
 		err = timeout_parms_to_skb(reply, &(struct timeout_parms) {
 			.timeout_type = v1->req->timeout_type });
 	if (err) {
 		nlmsg_free(reply);
 		return err;
 	}
-	header->ret_code = ret_code(rv);
-	put_texts(reply, v1->req);
-	genlmsg_end(reply, header);
-	return genlmsg_reply(reply, info);
-}
-
-static struct drbd_genlmsghdr *put_dump_header(struct sk_buff *skb,
-					       struct netlink_callback *cb, u32 minor)
-{
-	return drbd_v1_put_header(skb, NETLINK_CB(cb->skb).portid,
-				  cb->nlh->nlmsg_seq, NLM_F_MULTI,
-				  genl_info_dump(cb)->genlhdr->cmd, minor);
+	return drbd_genl_reply(reply, info, v1->req, drbd_v1_ret_code(rv));
 }
 
 /* Add what the dump lists of the current volume, which may be nothing. */
-static int dump_volume(struct sk_buff *skb, struct netlink_callback *cb,
-		       struct drbd_nl_dump *list)
+static int drbd_v1_dump_volume(struct sk_buff *skb, struct netlink_callback *cb,
+			       struct drbd_nl_dump *list)
 {
 	u8 cmd = genl_info_dump(cb)->genlhdr->cmd;
-	bool once = cmd == DRBD_ADM_GET_RESOURCES || cmd == DRBD_ADM_GET_CONNECTIONS;
-	bool peer = cmd == DRBD_ADM_GET_CONNECTIONS || cmd == DRBD_ADM_GET_PEER_DEVICES;
+	bool once = cmd == DRBD_ADM_GET_RESOURCES ||
+		    cmd == DRBD_ADM_GET_CONNECTIONS;
+	bool peer = cmd == DRBD_ADM_GET_CONNECTIONS ||
+		    cmd == DRBD_ADM_GET_PEER_DEVICES;
 	struct drbd_dump_84 *dump = &list->volume_84;
 	struct drbd_genlmsghdr *header;
 	struct drbd_v1_view view;
@@ -228,8 +209,8 @@ static int dump_volume(struct sk_buff *skb, struct netlink_callback *cb,
 		return 0;
 	if (peer && !view.ends)
 		return 0;
-	header = put_dump_header(skb, cb, view.device && !once ?
-				 view.device->minor : DRBD_UNSET);
+	header = drbd_genl_put_dump(skb, cb, view.device && !once ?
+				    view.device->minor : DRBD_UNSET);
 	if (!header)
 		return -EMSGSIZE;
 	switch (cmd) {
@@ -245,13 +226,15 @@ static int dump_volume(struct sk_buff *skb, struct netlink_callback *cb,
 	case DRBD_ADM_GET_CONNECTIONS:
 		err = drbd_v1_put_object(skb, &view, DRBD_EVENT_CONNECTION, true) ?:
 		      drbd_v1_put_net_conf(skb, &dump->connection.conf,
-					   drbd_nl_admin(cb));
+					   drbd_nl_may_dump_secrets(cb));
 		break;
 	case DRBD_ADM_GET_PEER_DEVICES:
-		err = drbd_v1_put_object(skb, &view, DRBD_EVENT_PEER_DEVICE, true);
+		err = drbd_v1_put_object(skb, &view, DRBD_EVENT_PEER_DEVICE,
+					 true);
 		break;
 	default:
-		err = drbd_v1_put_status(skb, dump, drbd_nl_admin(cb));
+		err = drbd_v1_put_status(skb, dump,
+					 drbd_nl_may_dump_secrets(cb));
 	}
 	if (err)
 		genlmsg_cancel(skb, header);
@@ -261,8 +244,9 @@ static int dump_volume(struct sk_buff *skb, struct netlink_callback *cb,
 }
 
 /* Add the current object of the initial state, which looks like an event. */
-static int dump_existing(struct sk_buff *skb, struct netlink_callback *cb,
-			 struct drbd_nl_dump *list)
+static int drbd_v1_dump_initial_state(struct sk_buff *skb,
+				      struct netlink_callback *cb,
+				      struct drbd_nl_dump *list)
 {
 	const struct drbd_snapshot *snapshot =
 		list_first_entry(&list->snapshots, struct drbd_snapshot, list);
@@ -291,14 +275,15 @@ struct dump_ctx {
 };
 
 /* The end of the initial state, or the answer to an unknown resource name */
-static int dump_trailer(struct sk_buff *skb, struct netlink_callback *cb, bool state)
+static int drbd_v1_dump_trailer(struct sk_buff *skb,
+				struct netlink_callback *cb, bool state)
 {
 	struct drbd_notification_header nh = { .nh_type = NOTIFY_EXISTS };
 	struct drbd_genlmsghdr *header;
 
-	header = !state ? put_dump_header(skb, cb, DRBD_UNSET) :
-		 drbd_v1_put_header(skb, 0, cb->nlh->nlmsg_seq, 0,
-				    DRBD_ADM_INITIAL_STATE_DONE, DRBD_UNSET);
+	header = !state ? drbd_genl_put_dump(skb, cb, DRBD_UNSET) :
+		 drbd_genl_put(skb, &drbd_v1_family, cb->nlh->nlmsg_seq,
+			       DRBD_ADM_INITIAL_STATE_DONE, DRBD_UNSET);
 	if (!header || (state && drbd_notification_header_to_skb(skb, &nh))) {
 		genlmsg_cancel(skb, header);
 		return -EMSGSIZE;
@@ -309,32 +294,34 @@ static int dump_trailer(struct sk_buff *skb, struct netlink_callback *cb, bool s
 	return 0;
 }
 
-static int v1_dumpit(struct sk_buff *skb, struct netlink_callback *cb)
+static int drbd_v1_dumpit(struct sk_buff *skb, struct netlink_callback *cb)
 {
 	struct dump_ctx *ctx = (void *)cb->ctx;
 	struct drbd_nl_dump *list = ctx->list;
 	bool state = list->kind == DRBD_NL_DUMP_STATE;
-	int err;
+	int err = 0;
 
 	if (state && !list->recorded) {
-		err = drbd_nl_dump_state(list, drbd_nl_admin(cb));
+		err = drbd_nl_dump_take_snapshots(list,
+						  drbd_nl_may_dump_secrets(cb));
 		if (err)
 			return err;
 	}
-	while ((err = drbd_nl_dump_peek(list)) > 0) {
-		err = state ? dump_existing(skb, cb, list) : dump_volume(skb, cb, list);
+	while (drbd_nl_dump_peek(list)) {
+		err = state ? drbd_v1_dump_initial_state(skb, cb, list) :
+			      drbd_v1_dump_volume(skb, cb, list);
 		if (err)
 			break;
 		drbd_nl_dump_advance(list);
 	}
 	if (!err && ctx->trailer_due) {
-		err = dump_trailer(skb, cb, state);
+		err = drbd_v1_dump_trailer(skb, cb, state);
 		ctx->trailer_due = err;
 	}
 	return skb->len ?: err;
 }
 
-static int v1_dump_start(struct netlink_callback *cb)
+static int drbd_v1_dump_start(struct netlink_callback *cb)
 {
 	const struct genl_info *info = genl_info_dump(cb);
 	const struct nlattr *attr = info->attrs[DRBD_NLA_CFG_CONTEXT];
@@ -343,7 +330,8 @@ static int v1_dump_start(struct netlink_callback *cb)
 	bool state = cmd == DRBD_ADM_GET_INITIAL_STATE;
 
 	NL_ASSERT_CTX_FITS(struct dump_ctx);
-	ctx->list = drbd_nl_dump_new(state ? DRBD_NL_DUMP_STATE : DRBD_NL_DUMP_84);
+	ctx->list =
+		drbd_nl_dump_new(state ? DRBD_NL_DUMP_STATE : DRBD_NL_DUMP_84);
 	if (!ctx->list)
 		return -ENOMEM;
 	ctx->trailer_due = state;
@@ -359,7 +347,7 @@ static int v1_dump_start(struct netlink_callback *cb)
 	return -ENODEV;
 }
 
-static int v1_dump_done(struct netlink_callback *cb)
+static int drbd_v1_dump_done(struct netlink_callback *cb)
 {
 	struct dump_ctx *ctx = (void *)cb->ctx;
 
@@ -370,13 +358,13 @@ static int v1_dump_done(struct netlink_callback *cb)
 /* The generated operations name one handler for each command. */
 #define DOIT(name) \
 	int drbd_nl_##name##_doit(struct sk_buff *skb, struct genl_info *info) \
-		__alias(v1_doit)
+		__alias(drbd_v1_doit)
 #define DUMPIT(name) \
 	int drbd_nl_##name##_dumpit(struct sk_buff *skb, struct netlink_callback *cb) \
-		__alias(v1_dumpit)
+		__alias(drbd_v1_dumpit)
 #define DONE(name) \
 	int drbd_adm_dump_##name##_done(struct netlink_callback *cb) \
-		__alias(v1_dump_done)
+		__alias(drbd_v1_dump_done)
 
 DOIT(get_status);
 DOIT(new_minor);
@@ -417,15 +405,15 @@ DONE(peer_devices);
 static struct genl_split_ops v1_ops[ARRAY_SIZE(drbd_nl_ops)];
 
 /* Here every dump has state, which the generated operations do not expect. */
-static void v1_init(void)
+static void drbd_v1_init(void)
 {
 	unsigned int i;
 
 	for (i = 0; i < ARRAY_SIZE(v1_ops); i++) {
 		v1_ops[i] = drbd_nl_ops[i];
 		if (v1_ops[i].flags & GENL_CMD_CAP_DUMP) {
-			v1_ops[i].start = v1_dump_start;
-			v1_ops[i].done = v1_dump_done;
+			v1_ops[i].start = drbd_v1_dump_start;
+			v1_ops[i].done = drbd_v1_dump_done;
 		}
 	}
 }
@@ -448,10 +436,706 @@ struct genl_family drbd_v1_family = {
 	.n_mcgrps = ARRAY_SIZE(v1_groups),
 };
 
-const struct drbd_nl_dialect drbd_nl_drbd_v1 = {
-	.bit = DRBD_NL_DRBD_V1,
+struct drbd_nl_dialect drbd_nl_drbd_v1 = {
 	.family = &drbd_v1_family,
-	.init = v1_init,
+	.init = drbd_v1_init,
 	.notify = drbd_v1_notify,
 	.notify_change = drbd_v1_notify_change,
 };
+
+/*
+ * Family drbd version 1: commands
+ *
+ * In 8.4, a resource has its one connection from the start, and "connect" only
+ * gives it addresses and options. It is the same here: the peer is added
+ * together with the resource, so that fencing, resync options and a paused
+ * resync have their place before there is a network configuration. A request
+ * of version 1 thus becomes a short sequence of admin commands.
+ *
+ * Resources that are not in 8.4 mode are out of the reach of version 1.
+ */
+
+static int drbd_v1_run_op(struct drbd_v1_request *v1, enum drbd_nl_op op)
+{
+	/* The previous command may still be running. */
+	if (v1->req->killed)
+		return DRBD_ERR_INTR;
+	v1->req->op = op;
+	return drbd_nl_run(v1->req);
+}
+
+static bool drbd_v1_succeeded(int rv)
+{
+	return rv >= DRBD_SS_SUCCESS && rv <= DRBD_NO_ERROR;
+}
+
+static int drbd_v1_read_nest(struct drbd_v1_request *v1,
+			     const struct drbd_nl_nest *nest,
+			     enum drbd_v1_read how)
+{
+	if (v1->req->killed)
+		return DRBD_ERR_INTR;
+	return drbd_v1_read_options(v1->req, v1->attrs, nest, how);
+}
+
+static int drbd_v1_read_and_run(struct drbd_v1_request *v1, enum drbd_nl_op op,
+				const struct drbd_nl_nest *nest,
+				enum drbd_v1_read how)
+{
+	int rv = drbd_v1_read_nest(v1, nest, how);
+
+	return rv == DRBD_NO_ERROR ? drbd_v1_run_op(v1, op) : rv;
+}
+
+static int drbd_v1_invalid_request(struct drbd_v1_request *v1, const char *text)
+{
+	drbd_cmd_text(&v1->req->cmd, "%s", text);
+	return DRBD_ERR_INVALID_REQUEST;
+}
+
+static bool same_address(const struct drbd_address *a,
+			 const struct drbd_address *b)
+{
+	return a->len == b->len && !memcmp(&a->sa, &b->sa, a->len);
+}
+
+/* The addresses that v1->dump has, or NULL if it is StandAlone */
+static const struct drbd_path_addrs *drbd_v1_current_addresses(struct drbd_v1_request *v1)
+{
+	return drbd_v1_addresses(&v1->dump.connection.state);
+}
+
+static int find_by_addresses(struct drbd_v1_request *v1)
+{
+	const struct drbd_commands *commands = v1->req->commands;
+	struct drbd_cmd *cmd = &v1->req->cmd;
+	const struct drbd_path_addrs *ends;
+	struct drbd_resource *res;
+	char *name = v1->req->name;
+
+	if (cmd->resource)
+		return drbd_v1_invalid_request(v1, "no resource name expected");
+	if (cmd->device)
+		return drbd_v1_invalid_request(v1, "no minor number expected");
+	for (*name = '\0'; (res = commands->resource_next(name));) {
+		ends = commands->dump_84(res, -1, &v1->dump) ? drbd_v1_current_addresses(v1) :
+							       NULL;
+		if (ends && same_address(&ends->local, &v1->ends.local) &&
+		    same_address(&ends->remote, &v1->ends.remote)) {
+			cmd->resource = res;
+			return DRBD_NO_ERROR;
+		}
+		commands->resource_dump(res, &v1->dump.resource);
+		commands->resource_put(res);
+		strscpy(v1->req->name, v1->dump.resource.state.name);
+	}
+	return drbd_v1_invalid_request(v1, "unknown connection");
+}
+
+/* Complete the objects of the request, and describe them in v1->dump. */
+static int drbd_v1_find_objects(struct drbd_v1_request *v1)
+{
+	const struct drbd_commands *commands = v1->req->commands;
+	struct drbd_cmd *cmd = &v1->req->cmd;
+	struct drbd_resource *res = cmd->resource;
+	s32 volume = 0;
+
+	if (cmd->device) {
+		res = commands->device_resource(cmd->device);
+		volume = commands->device_volume(cmd->device);
+	}
+	if (!commands->dump_84(res, volume - 1, &v1->dump))
+		return drbd_v1_invalid_request(v1,
+					       "resource is not in 8.4 mode");
+	if (!cmd->resource)
+		cmd->resource =
+			commands->resource_get(v1->dump.resource.state.name);
+	if (cmd->device &&
+	    (cmd->resource != res || !v1->dump.has_device ||
+	     v1->dump.device.state.volume != volume))
+		return DRBD_ERR_MINOR_INVALID;
+	cmd->peer_node_id = !v1->dump.resource.opts.node_id;
+	if (!cmd->connection)
+		cmd->connection =
+			commands->connection_get(res, cmd->peer_node_id);
+	if (cmd->connection && cmd->device && !cmd->peer_device)
+		cmd->peer_device =
+			commands->peer_device_get(cmd->connection, volume);
+	return DRBD_NO_ERROR;
+}
+
+/**
+ * drbd_v1_resolve() - find the objects of a request
+ * @v1: the request, with its context
+ * @need: DRBD_NL_NEED_NOTHING, _MINOR, _RESOURCE, or _CONNECTION for one that
+ *	is named by its addresses
+ *
+ * Return: DRBD_NO_ERROR, or the result of the request.
+ */
+int drbd_v1_resolve(struct drbd_v1_request *v1, enum drbd_nl_need need)
+{
+	bool by_addresses = need == DRBD_NL_NEED_CONNECTION;
+	struct drbd_cmd *cmd = &v1->req->cmd;
+	int rv;
+
+	rv = drbd_nl_resolve_as(v1->req,
+				by_addresses ? DRBD_NL_NEED_NOTHING : need);
+	if (rv == DRBD_NO_ERROR && by_addresses)
+		rv = find_by_addresses(v1);
+	if (rv == DRBD_NO_ERROR && (cmd->resource || cmd->device))
+		rv = drbd_v1_find_objects(v1);
+	return rv;
+}
+
+/* A resource has no peer if it is new, or if "down" has failed half way. */
+static int drbd_v1_add_peer(struct drbd_v1_request *v1)
+{
+	struct drbd_net_conf *conf = &v1->req->conf.net_conf;
+	struct drbd_cmd *cmd = &v1->req->cmd;
+	int rv = DRBD_NO_ERROR;
+
+	if (!cmd->connection) {
+		drbd_options_default(&drbd_net_options, conf);
+		strscpy(conf->name, "peer");
+		conf->fencing_policy = v1->dump.fencing;
+		rv = drbd_v1_run_op(v1, DRBD_NL_NEW_PEER);
+		if (rv == DRBD_NO_ERROR)
+			rv = drbd_v1_find_objects(v1);
+	}
+	if (rv == DRBD_NO_ERROR &&
+	    (!cmd->connection || (cmd->device && !cmd->peer_device)))
+		rv = drbd_v1_invalid_request(v1, "unknown connection");
+	return rv;
+}
+
+static int drbd_v1_new_resource(struct drbd_v1_request *v1)
+{
+	struct drbd_nl_request *req = v1->req;
+	struct drbd_cmd *cmd = &req->cmd;
+	int rv;
+
+	if (cmd->resource)
+		return v1->exclusive ? drbd_v1_invalid_request(v1, "resource exists") :
+				       DRBD_NO_ERROR;
+	if (cmd->device)
+		return drbd_v1_invalid_request(v1, "no minor number expected");
+	rv = drbd_v1_read_nest(v1, &drbd_v1_res_opts, DRBD_V1_CREATE);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	req->conf.res_opts.drbd8_compat_mode = true;
+	rv = drbd_v1_run_op(v1, DRBD_NL_NEW_RESOURCE);
+	if (rv == DRBD_NO_ERROR)
+		rv = drbd_v1_resolve(v1, DRBD_NL_NEED_RESOURCE);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	rv = drbd_v1_add_peer(v1);
+	/* This is refused if a concurrent request has added the peer. */
+	if (rv != DRBD_NO_ERROR &&
+	    drbd_v1_run_op(v1, DRBD_NL_DEL_RESOURCE) == DRBD_ERR_NET_CONFIGURED)
+		rv = DRBD_NO_ERROR;
+	return rv;
+}
+
+static int drbd_v1_del_resource(struct drbd_v1_request *v1)
+{
+	struct drbd_cmd *cmd = &v1->req->cmd;
+	int rv;
+
+	if (drbd_v1_current_addresses(v1))
+		return DRBD_ERR_NET_CONFIGURED;
+	if (v1->dump.has_device)
+		return DRBD_ERR_RES_IN_USE;
+	if (cmd->connection) {
+		rv = drbd_v1_run_op(v1, DRBD_NL_DEL_PEER);
+		if (!drbd_v1_succeeded(rv))
+			return rv;
+		/* The next command would find that it is gone, and fail. */
+		v1->req->commands->connection_put(cmd->connection);
+		cmd->connection = NULL;
+	}
+	return drbd_v1_run_op(v1, DRBD_NL_DEL_RESOURCE);
+}
+
+static int drbd_v1_new_minor(struct drbd_v1_request *v1)
+{
+	if (v1->req->cmd.device && v1->exclusive)
+		return DRBD_ERR_MINOR_OR_VOLUME_EXISTS;
+	drbd_options_default(&drbd_device_options, &v1->req->conf);
+	return drbd_v1_run_op(v1, DRBD_NL_NEW_MINOR);
+}
+
+static int do_set_fencing(struct drbd_cmd *cmd, void *arg)
+{
+	struct drbd_nl_request *req = arg;
+
+	return req->commands->set_fencing_84(cmd,
+					     req->conf.net_conf.fencing_policy);
+}
+
+static int drbd_v1_set_fencing(struct drbd_v1_request *v1, u32 policy)
+{
+	struct drbd_nl_request *req = v1->req;
+
+	if (req->killed)
+		return DRBD_ERR_INTR;
+	req->conf.net_conf.fencing_policy = policy;
+	return drbd_cmd_run(&req->cmd, do_set_fencing, req);
+}
+
+/*
+ * Fencing comes first, because it decides the state in which a disk attaches.
+ * The resync options cannot fail once they are read: they precede an attach,
+ * which may start a resync, and follow a change, which may be refused.
+ */
+static int drbd_v1_configure_disk(struct drbd_v1_request *v1, bool attach)
+{
+	enum drbd_v1_read how = attach ? DRBD_V1_CREATE : v1->change;
+	u32 old = attach ? DRBD_FENCING_DONT_CARE : v1->dump.fencing;
+	struct drbd_nl_request *req = v1->req;
+	int rv;
+
+	if (attach && v1->dump.device.state.disk != DRBD_D_DISKLESS)
+		return DRBD_ERR_DISK_CONFIGURED;
+	if (!attach && !v1->dump.device.has_disk)
+		return DRBD_ERR_NO_DISK;
+	rv = drbd_v1_read_nest(v1, &drbd_v1_disk_conf, how);
+	if (rv == DRBD_NO_ERROR)
+		rv = drbd_v1_read_nest(v1, &drbd_v1_resync_conf, how);
+	if (rv == DRBD_NO_ERROR)
+		rv = drbd_v1_read_nest(v1, &drbd_v1_fencing_conf, how);
+	if (rv == DRBD_NO_ERROR && req->change.given)
+		rv = drbd_v1_set_fencing(v1, req->conf.net_conf.fencing_policy);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+
+	if (!attach)
+		rv = drbd_v1_read_and_run(v1, DRBD_NL_DISK_OPTIONS,
+					  &drbd_v1_disk_conf, how);
+	if (rv == DRBD_NO_ERROR)
+		rv = drbd_v1_read_and_run(v1, DRBD_NL_PEER_DEVICE_OPTIONS,
+					  &drbd_v1_resync_conf, how);
+	if (rv == DRBD_NO_ERROR && attach)
+		rv = drbd_v1_read_and_run(v1, DRBD_NL_ATTACH,
+					  &drbd_v1_disk_conf, how);
+	/* An interrupted attach may still succeed; a concurrent one has. */
+	if (!drbd_v1_succeeded(rv) && rv != DRBD_ERR_INTR &&
+	    rv != DRBD_ERR_DISK_CONFIGURED)
+		drbd_v1_set_fencing(v1, old);
+	return rv;
+}
+
+/* A StandAlone connection has no addresses in 8.4; others may use them. */
+static int drbd_v1_del_path(struct drbd_v1_request *v1)
+{
+	const struct drbd_connection_state *conn = &v1->dump.connection.state;
+	unsigned int i;
+	int rv;
+
+	if (v1->req->killed)
+		return DRBD_ERR_INTR;
+	rv = drbd_v1_find_objects(v1);
+	if (rv == DRBD_NO_ERROR && drbd_v1_current_addresses(v1))
+		return DRBD_ERR_NET_CONFIGURED;
+	for (i = 0; rv == DRBD_NO_ERROR && i < drbd_nl_path_count(conn); i++) {
+		v1->req->parms.path = conn->paths[i].ends;
+		rv = drbd_v1_run_op(v1, DRBD_NL_DEL_PATH);
+	}
+	return rv;
+}
+
+static int drbd_v1_connect(struct drbd_v1_request *v1)
+{
+	const struct drbd_path_addrs *ends = drbd_v1_current_addresses(v1);
+	int rv;
+
+	if (!v1->ends.local.len || !v1->ends.remote.len)
+		return drbd_v1_invalid_request(v1, "connection endpoint(s) missing");
+	if (ends && same_address(&ends->local, &v1->ends.local))
+		return DRBD_ERR_LOCAL_ADDR;
+	if (ends && same_address(&ends->remote, &v1->ends.remote))
+		return DRBD_ERR_PEER_ADDR;
+	rv = drbd_v1_del_path(v1);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	v1->req->parms.path = v1->ends;
+	rv = drbd_v1_run_op(v1, DRBD_NL_NEW_PATH);
+	if (rv == DRBD_NO_ERROR)
+		rv = drbd_v1_read_and_run(v1, DRBD_NL_NET_OPTIONS,
+					  &drbd_v1_net_conf, DRBD_V1_RESET);
+	if (rv == DRBD_NO_ERROR)
+		rv = drbd_v1_run_op(v1, DRBD_NL_CONNECT);
+	if (!drbd_v1_succeeded(rv))
+		drbd_v1_del_path(v1);
+	return rv;
+}
+
+static int drbd_v1_disconnect(struct drbd_v1_request *v1)
+{
+	int rv = drbd_v1_run_op(v1, DRBD_NL_DISCONNECT);
+
+	if (drbd_v1_succeeded(rv) && drbd_v1_del_path(v1) == DRBD_NO_ERROR)
+		drbd_v1_read_and_run(v1, DRBD_NL_NET_OPTIONS, &drbd_v1_net_conf,
+				     DRBD_V1_RESET);
+	return rv;
+}
+
+/* Without a peer, 8.4 only invalidates if it is StandAlone and has @role. */
+static int drbd_v1_invalidate(struct drbd_v1_request *v1, enum drbd_nl_op op,
+			      enum drbd_node_role role)
+{
+	const struct drbd_dump_84 *dump = &v1->dump;
+
+	if (dump->device.has_disk &&
+	    dump->peer_device.state.repl == DRBD_R_OFF &&
+	    (drbd_v1_current_addresses(v1) ||
+	     dump->resource.state.role != role))
+		return DRBD_SS_NEED_CONNECTION;
+	return drbd_v1_run_op(v1, op);
+}
+
+/*
+ * In 8.4, a volume that is added to a Primary starts as Secondary, and a forced
+ * promotion starts its initial resync. Here it is Primary already.
+ */
+static int drbd_v1_promote(struct drbd_v1_request *v1)
+{
+	const struct drbd_dump_84 *dump = &v1->dump;
+	enum drbd_disk peer_disk = dump->peer_device.state.disk;
+
+	if (dump->resource.state.role != DRBD_ROLE_PRIMARY ||
+	    dump->device.state.disk != DRBD_D_INCONSISTENT ||
+	    !drbd_uuid_unset(dump->device.state.current_uuid) ||
+	    (peer_disk > DRBD_D_INCONSISTENT && peer_disk != DRBD_D_UNKNOWN))
+		return drbd_v1_run_op(v1, DRBD_NL_PRIMARY);
+	if (!v1->req->parms.force)
+		return DRBD_SS_NO_UP_TO_DATE_DISK;
+	v1->req->parms.new_uuid.force_resync = true;
+	return drbd_v1_run_op(v1, DRBD_NL_NEW_CURRENT_UUID);
+}
+
+/**
+ * drbd_v1_run() - carry out a request
+ * @v1: the request, resolved
+ * @op: the admin command that it corresponds to
+ *
+ * Return: &enum drbd_ret, &enum drbd_rv or a negative errno, like a command.
+ */
+int drbd_v1_run(struct drbd_v1_request *v1, enum drbd_nl_op op)
+{
+	int rv = drbd_v1_read_parms(v1->req, v1->attrs);
+
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	if (op == DRBD_NL_NEW_RESOURCE)
+		return drbd_v1_new_resource(v1);
+	if (op == DRBD_NL_DEL_RESOURCE)
+		return drbd_v1_del_resource(v1);
+	if (op != DRBD_NL_DOWN)
+		rv = drbd_v1_add_peer(v1);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	switch (op) {
+	case DRBD_NL_RESOURCE_OPTIONS:
+		return drbd_v1_read_and_run(v1, op, &drbd_v1_res_opts,
+					    v1->change);
+	case DRBD_NL_NET_OPTIONS:
+		return drbd_v1_read_and_run(v1, op, &drbd_v1_net_conf,
+					    v1->change);
+	case DRBD_NL_NEW_MINOR:
+		return drbd_v1_new_minor(v1);
+	case DRBD_NL_ATTACH:
+	case DRBD_NL_DISK_OPTIONS:
+		return drbd_v1_configure_disk(v1, op == DRBD_NL_ATTACH);
+	case DRBD_NL_CONNECT:
+		return drbd_v1_connect(v1);
+	case DRBD_NL_DISCONNECT:
+		return drbd_v1_disconnect(v1);
+	case DRBD_NL_PRIMARY:
+		return drbd_v1_promote(v1);
+	case DRBD_NL_INVALIDATE:
+		return drbd_v1_invalidate(v1, op, DRBD_ROLE_SECONDARY);
+	case DRBD_NL_INVALIDATE_PEER:
+		return drbd_v1_invalidate(v1, op, DRBD_ROLE_PRIMARY);
+	default:
+		return drbd_v1_run_op(v1, op);
+	}
+}
+
+/*
+ * Family drbd version 1: options and parameters
+ *
+ * Version 1 groups options differently than the driver. Its disk options
+ * include those of the resync, which belong to the peer device, and fencing,
+ * which belongs to the connection. Options that it cannot name are never
+ * touched, not even by DRBD_GENL_F_SET_DEFAULTS.
+ */
+
+#define RES(attr, kind, member) \
+	DRBD_NL_FIELD(DRBD_A_RES_OPTS_##attr, kind, drbd_res_opts, member)
+#define DISK(attr, kind, member) \
+	DRBD_NL_FIELD(DRBD_A_DISK_CONF_##attr, kind, drbd_disk_conf, member)
+#define RESYNC(attr, kind, member) \
+	DRBD_NL_FIELD(DRBD_A_DISK_CONF_##attr, kind, drbd_peer_device_conf, member)
+#define NET(attr, kind, member) \
+	DRBD_NL_FIELD(DRBD_A_NET_CONF_##attr, kind, drbd_net_conf, member)
+#define PARM(attr, kind, member) \
+	DRBD_NL_FIELD(DRBD_A_##attr, kind, drbd_nl_parms, member)
+
+static const struct drbd_nl_field res_opts_fields[] = {
+	RES(CPU_MASK, STRING, cpu_mask),
+	RES(ON_NO_DATA, U32, on_no_data),
+};
+
+static const struct drbd_nl_field disk_conf_fields[] = {
+	DISK(BACKING_DEV, STRING, backing_dev),
+	DISK(META_DEV, STRING, meta_dev),
+	DISK(META_DEV_IDX, U32, meta_dev_idx),
+	DISK(DISK_SIZE, U64, disk_size),
+	DISK(ON_IO_ERROR, U32, on_io_error),
+	DISK(RESYNC_AFTER, U32, resync_after),
+	DISK(AL_EXTENTS, U32, al_extents),
+	DISK(DISK_BARRIER, BOOL, disk_barrier),
+	DISK(DISK_FLUSHES, BOOL, disk_flushes),
+	DISK(DISK_DRAIN, BOOL, disk_drain),
+	DISK(MD_FLUSHES, BOOL, md_flushes),
+	DISK(DISK_TIMEOUT, U32, disk_timeout),
+	DISK(READ_BALANCING, U32, read_balancing),
+	DISK(AL_UPDATES, BOOL, al_updates),
+	DISK(DISCARD_ZEROES_IF_ALIGNED, BOOL, discard_zeroes_if_aligned),
+	DISK(RS_DISCARD_GRANULARITY, U32, rs_discard_granularity),
+	DISK(DISABLE_WRITE_SAME, BOOL, disable_write_same),
+};
+
+static const struct drbd_nl_field resync_conf_fields[] = {
+	RESYNC(RESYNC_RATE, U32, resync_rate),
+	RESYNC(C_PLAN_AHEAD, U32, c_plan_ahead),
+	RESYNC(C_DELAY_TARGET, U32, c_delay_target),
+	RESYNC(C_FILL_TARGET, U32, c_fill_target),
+	RESYNC(C_MAX_RATE, U32, c_max_rate),
+	RESYNC(C_MIN_RATE, U32, c_min_rate),
+};
+
+static const struct drbd_nl_field fencing_conf_fields[] = {
+	DRBD_NL_FIELD(DRBD_A_DISK_CONF_FENCING, U32, drbd_net_conf,
+		      fencing_policy),
+};
+
+static const struct drbd_nl_field net_conf_fields[] = {
+	NET(SHARED_SECRET, STRING, shared_secret),
+	NET(CRAM_HMAC_ALG, STRING, cram_hmac_alg),
+	NET(INTEGRITY_ALG, STRING, integrity_alg),
+	NET(VERIFY_ALG, STRING, verify_alg),
+	NET(CSUMS_ALG, STRING, csums_alg),
+	NET(WIRE_PROTOCOL, U32, wire_protocol),
+	NET(CONNECT_INT, U32, connect_int),
+	NET(TIMEOUT, U32, timeout),
+	NET(PING_INT, U32, ping_int),
+	NET(PING_TIMEO, U32, ping_timeo),
+	NET(SNDBUF_SIZE, U32, sndbuf_size),
+	NET(RCVBUF_SIZE, U32, rcvbuf_size),
+	NET(KO_COUNT, U32, ko_count),
+	NET(MAX_BUFFERS, U32, max_buffers),
+	NET(MAX_EPOCH_SIZE, U32, max_epoch_size),
+	NET(AFTER_SB_0P, U32, after_sb_0p),
+	NET(AFTER_SB_1P, U32, after_sb_1p),
+	NET(AFTER_SB_2P, U32, after_sb_2p),
+	NET(RR_CONFLICT, U32, rr_conflict),
+	NET(ON_CONGESTION, U32, on_congestion),
+	NET(CONG_FILL, U32, cong_fill),
+	NET(CONG_EXTENTS, U32, cong_extents),
+	NET(TWO_PRIMARIES, BOOL, two_primaries),
+	NET(TCP_CORK, BOOL, tcp_cork),
+	NET(ALWAYS_ASBP, BOOL, always_asbp),
+	NET(USE_RLE, BOOL, use_rle),
+	NET(CSUMS_AFTER_CRASH_ONLY, BOOL, csums_after_crash_only),
+	NET(SOCK_CHECK_TIMEO, U32, sock_check_timeo),
+};
+
+#define FIELDS(nest, name) \
+	.attr = DRBD_NLA_##nest, .fields = name##_fields, \
+	.count = ARRAY_SIZE(name##_fields)
+#define OPTIONS(name, nest, set) \
+	const struct drbd_nl_nest drbd_v1_##name = { \
+		FIELDS(nest, name), .options = &(set) }
+
+OPTIONS(res_opts, RESOURCE_OPTS, drbd_res_options);
+OPTIONS(disk_conf, DISK_CONF, drbd_disk_options);
+OPTIONS(resync_conf, DISK_CONF, drbd_peer_device_options);
+OPTIONS(fencing_conf, DISK_CONF, drbd_net_options);
+OPTIONS(net_conf, NET_CONF, drbd_net_options);
+
+static const struct drbd_nl_field connect_fields[] = {
+	PARM(NET_CONF_DISCARD_MY_DATA, BOOL, connect.discard_my_data),
+	PARM(NET_CONF_TENTATIVE, BOOL, connect.tentative),
+};
+
+static const struct drbd_nl_field set_role_fields[] = {
+	PARM(SET_ROLE_PARMS_ASSUME_UPTODATE, BOOL, force),
+};
+
+static const struct drbd_nl_field resize_fields[] = {
+	PARM(RESIZE_PARMS_RESIZE_SIZE, U64, resize.size),
+	PARM(RESIZE_PARMS_RESIZE_FORCE, BOOL, resize.force),
+	PARM(RESIZE_PARMS_NO_RESYNC, BOOL, resize.no_resync),
+	PARM(RESIZE_PARMS_AL_STRIPES, U32, resize.al_stripes),
+	PARM(RESIZE_PARMS_AL_STRIPE_SIZE, U32, resize.al_stripe_size),
+};
+
+static const struct drbd_nl_field start_ov_fields[] = {
+	PARM(START_OV_PARMS_OV_START_SECTOR, U64, verify.start),
+	PARM(START_OV_PARMS_OV_STOP_SECTOR, U64, verify.stop),
+};
+
+static const struct drbd_nl_field new_uuid_fields[] = {
+	PARM(NEW_C_UUID_PARMS_CLEAR_BM, BOOL, new_uuid.clear_bitmap),
+};
+
+static const struct drbd_nl_field disconnect_fields[] = {
+	PARM(DISCONNECT_PARMS_FORCE_DISCONNECT, BOOL, force),
+};
+
+static const struct drbd_nl_field detach_fields[] = {
+	PARM(DETACH_PARMS_FORCE_DETACH, BOOL, detach.force),
+};
+
+static const struct drbd_nl_nest parms_nests[] = {
+	{ FIELDS(NET_CONF, connect) },
+	{ FIELDS(SET_ROLE_PARMS, set_role) },
+	{ FIELDS(RESIZE_PARMS, resize) },
+	{ FIELDS(START_OV_PARMS, start_ov) },
+	{ FIELDS(NEW_C_UUID_PARMS, new_uuid) },
+	{ FIELDS(DISCONNECT_PARMS, disconnect) },
+	{ FIELDS(DETACH_PARMS, detach) },
+};
+
+static int drbd_v1_read_fields(struct drbd_nl_request *req,
+			       struct nlattr **attrs,
+			       const struct drbd_nl_nest *nest,
+			       struct nlattr **tb, void *to)
+{
+	const struct nlattr *bad;
+	const char *name;
+
+	memset(tb, 0, (DRBD_NL_ATTR_MAX + 1) * sizeof(*tb));
+	if (!attrs || !attrs[nest->attr])
+		return DRBD_NO_ERROR;
+	if (nla_parse_nested_deprecated(tb, DRBD_NL_ATTR_MAX, attrs[nest->attr],
+					NULL, NULL))
+		return drbd_nl_invalid_attr(req, "nest");
+	name = drbd_nl_get_fields(tb, nest, to, &bad);
+	return name ? drbd_nl_invalid_attr(req, name) : DRBD_NO_ERROR;
+}
+
+/**
+ * drbd_v1_read_parms() - read all parameters that are not options
+ * @req: the request, gets them in @req->parms
+ * @attrs: all DRBD_NLA_* of the message
+ *
+ * Return: DRBD_NO_ERROR, or DRBD_ERR_MANDATORY_TAG with a text.
+ */
+int drbd_v1_read_parms(struct drbd_nl_request *req, struct nlattr **attrs)
+{
+	struct nlattr *tb[DRBD_NL_ATTR_MAX + 1];
+	int i, rv = DRBD_NO_ERROR;
+
+	/* In 8.4, suspend-io only stops new requests. */
+	req->parms.freeze = false;
+	req->parms.flush_to_peers = false;
+	for (i = 0; i < ARRAY_SIZE(parms_nests) && rv == DRBD_NO_ERROR; i++)
+		rv = drbd_v1_read_fields(req, attrs, &parms_nests[i], tb,
+					 &req->parms);
+	return rv;
+}
+
+/**
+ * drbd_v1_read_options() - read and check one set of options
+ * @req: the request, gets them in @req->conf and @req->change
+ * @attrs: all DRBD_NLA_* of the message, or NULL for none
+ * @nest: which options
+ * @how: what becomes of those that are not given
+ *
+ * Return: DRBD_NO_ERROR, or DRBD_ERR_MANDATORY_TAG with a text.
+ */
+int drbd_v1_read_options(struct drbd_nl_request *req, struct nlattr **attrs,
+			 const struct drbd_nl_nest *nest, enum drbd_v1_read how)
+{
+	const struct drbd_option_set *set = nest->options;
+	struct nlattr *tb[DRBD_NL_ATTR_MAX + 1];
+	char text[DRBD_OPTION_TEXT_SIZE];
+	unsigned int i;
+	int rv;
+
+	drbd_options_default(set, &req->conf);
+	req->change = (struct drbd_option_change) { .values = &req->conf };
+	rv = drbd_v1_read_fields(req, attrs, nest, tb, &req->conf);
+	for (i = 0; i < nest->count && rv == DRBD_NO_ERROR; i++) {
+		const struct drbd_nl_field *field = &nest->fields[i];
+		const struct drbd_option *opt =
+			drbd_option_by_offset(set, field->offset);
+		bool invariant = opt->flags & DRBD_OPTION_INVARIANT;
+		bool given = tb[field->attr];
+
+		if (!given && how == DRBD_V1_CREATE &&
+		    opt->flags & DRBD_OPTION_REQUIRED)
+			return drbd_nl_missing_attr(req, opt->name);
+		if (given && invariant && how != DRBD_V1_CREATE) {
+			drbd_cmd_text(&req->cmd,
+				      "cannot change invariant setting");
+			return DRBD_ERR_MANDATORY_TAG;
+		}
+		if (!drbd_option_check(opt, &req->conf, text, sizeof(text)))
+			return drbd_nl_invalid_attr(req, text);
+		if (given || (how != DRBD_V1_CHANGE && !invariant))
+			req->change.given |= BIT_ULL(opt - set->options);
+	}
+	return rv;
+}
+
+int drbd_v1_put_res_opts(struct sk_buff *skb, const struct drbd_res_opts *opts)
+{
+	struct nlattr *nest = nla_nest_start(skb, DRBD_NLA_RESOURCE_OPTS);
+	char mask[DRBD_CPU_MASK_SIZE];
+
+	/* The tools reject the whole nest if the mask is longer. */
+	strscpy(mask, opts->cpu_mask);
+	if (!nest || nla_put_string(skb, DRBD_A_RES_OPTS_CPU_MASK, mask) ||
+	    nla_put_u32(skb, DRBD_A_RES_OPTS_ON_NO_DATA, opts->on_no_data))
+		return -EMSGSIZE;
+	nla_nest_end(skb, nest);
+	return 0;
+}
+
+/*
+ * max_bio_bvecs and unplug_watermark have no effect in the 8.4 driver either.
+ * They are accepted, and reported with their defaults.
+ */
+int drbd_v1_put_disk_conf(struct sk_buff *skb, const struct drbd_dump_84 *dump)
+{
+	struct nlattr *nest = nla_nest_start(skb, DRBD_NLA_DISK_CONF);
+
+	if (!nest ||
+	    drbd_nl_put_fields(skb, &drbd_v1_disk_conf, &dump->device.disk_conf, 0) ||
+	    drbd_nl_put_fields(skb, &drbd_v1_resync_conf, &dump->peer_device.conf, 0) ||
+	    nla_put_u32(skb, DRBD_A_DISK_CONF_FENCING, dump->fencing) ||
+	    nla_put_u32(skb, DRBD_A_DISK_CONF_MAX_BIO_BVECS, DRBD_MAX_BIO_BVECS_DEF))
+		return -EMSGSIZE;
+	nla_nest_end(skb, nest);
+	return 0;
+}
+
+/* Unless the reader is @admin, the shared secret is erased from @conf. */
+int drbd_v1_put_net_conf(struct sk_buff *skb, struct drbd_net_conf *conf,
+			 bool admin)
+{
+	struct nlattr *nest = nla_nest_start(skb, DRBD_NLA_NET_CONF);
+
+	if (!admin)
+		memzero_explicit(conf->shared_secret,
+				 sizeof(conf->shared_secret));
+	if (!nest || drbd_nl_put_fields(skb, &drbd_v1_net_conf, conf, 0) ||
+	    nla_put_u32(skb, DRBD_A_NET_CONF_UNPLUG_WATERMARK,
+			DRBD_UNPLUG_WATERMARK_DEF))
+		return -EMSGSIZE;
+	nla_nest_end(skb, nest);
+	return 0;
+}

@@ -2,14 +2,15 @@
 /*
  * Family drbd version 1: the dialect of the DRBD 8.4 tools
  */
-#ifndef DRBD_NETLINK_DRBD_V1_H
-#define DRBD_NETLINK_DRBD_V1_H
+#ifndef DRBD_V1_H
+#define DRBD_V1_H
 
 #include "../drbd_nl_gen.h"
-#include "netlink.h"
-#include "request.h"
+#include "../proto/names.h"
+#include "drbd_header.h"
+#include "message.h"
 
-/* The part of a nest that belongs to one set of options of the engine */
+/* The part of a nest that belongs to one &struct drbd_option_set */
 extern const struct drbd_nl_nest drbd_v1_res_opts;
 extern const struct drbd_nl_nest drbd_v1_disk_conf;
 extern const struct drbd_nl_nest drbd_v1_resync_conf;
@@ -29,7 +30,8 @@ enum drbd_v1_read {
 };
 
 int drbd_v1_read_options(struct drbd_nl_request *req, struct nlattr **attrs,
-			 const struct drbd_nl_nest *nest, enum drbd_v1_read how);
+			 const struct drbd_nl_nest *nest,
+			 enum drbd_v1_read how);
 int drbd_v1_read_parms(struct drbd_nl_request *req, struct nlattr **attrs);
 int drbd_v1_put_res_opts(struct sk_buff *skb, const struct drbd_res_opts *opts);
 int drbd_v1_put_disk_conf(struct sk_buff *skb, const struct drbd_dump_84 *dump);
@@ -38,7 +40,7 @@ int drbd_v1_put_net_conf(struct sk_buff *skb, struct drbd_net_conf *conf,
 
 /**
  * struct drbd_v1_request - a request of version 1
- * @req: what the commands of the engine get, one after the other
+ * @req: what the admin commands get, one after the other
  * @attrs: the nests of the message
  * @ends: the addresses in its context; of length 0 if not given
  * @change: DRBD_V1_RESET with DRBD_GENL_F_SET_DEFAULTS, else DRBD_V1_CHANGE
@@ -48,7 +50,7 @@ int drbd_v1_put_net_conf(struct sk_buff *skb, struct drbd_net_conf *conf,
 struct drbd_v1_request {
 	struct drbd_nl_request *req;
 	struct nlattr *attrs[DRBD_NLA_MAX + 1];
-	struct drbd_path_ends ends;
+	struct drbd_path_addrs ends;
 	enum drbd_v1_read change;
 	bool exclusive;
 	struct drbd_dump_84 dump;
@@ -61,7 +63,7 @@ int drbd_v1_run(struct drbd_v1_request *v1, enum drbd_nl_op op);
  * 8.4 forgets addresses and net options whenever it becomes StandAlone, and
  * "drbdadm adjust" reconnects for that reason. Returns NULL in that state.
  */
-static inline const struct drbd_path_ends *
+static inline const struct drbd_path_addrs *
 drbd_v1_addresses(const struct drbd_connection_state *conn)
 {
 	if (conn->cstate == DRBD_C_STANDALONE || !conn->n_paths)
@@ -75,7 +77,7 @@ struct drbd_v1_view {
 	const struct drbd_connection_state *connection;
 	const struct drbd_device_state *device;
 	const struct drbd_peer_device_state *peer_device;
-	const struct drbd_path_ends *ends;
+	const struct drbd_path_addrs *ends;
 };
 
 /* Why DRBD_NLA_STATE_INFO is sent: a SIB_*, and what goes with it */
@@ -87,20 +89,21 @@ struct drbd_v1_reason {
 
 extern struct genl_family drbd_v1_family;
 
-void drbd_v1_view_dump(const struct drbd_dump_84 *dump, struct drbd_v1_view *view);
+void drbd_v1_view_dump(const struct drbd_dump_84 *dump,
+		       struct drbd_v1_view *view);
 void drbd_v1_view_snapshot(const struct drbd_snapshot *snapshot, unsigned int d,
 			   struct drbd_v1_view *view);
 union drbd_state drbd_v1_state(const struct drbd_v1_view *view);
-struct drbd_genlmsghdr *drbd_v1_put_header(struct sk_buff *skb, u32 portid, u32 seq,
-					   int flags, u8 cmd, u32 minor);
 int drbd_v1_put_context(struct sk_buff *skb, const struct drbd_v1_view *view,
 			bool volume, bool addresses);
 int drbd_v1_put_state_info(struct sk_buff *skb, const struct drbd_v1_view *view,
 			   const struct drbd_v1_reason *reason);
-int drbd_v1_put_status(struct sk_buff *skb, struct drbd_dump_84 *dump, bool admin);
+int drbd_v1_put_status(struct sk_buff *skb, struct drbd_dump_84 *dump,
+		       bool admin);
 int drbd_v1_put_object(struct sk_buff *skb, const struct drbd_v1_view *view,
 		       enum drbd_event_object object, bool info);
-int drbd_v1_put_notification(struct sk_buff *skb, const struct drbd_v1_view *view,
+int drbd_v1_put_notification(struct sk_buff *skb,
+			     const struct drbd_v1_view *view,
 			     enum drbd_event_object object, u32 seq, u32 type);
 
 void drbd_v1_notify(const struct drbd_event *event);

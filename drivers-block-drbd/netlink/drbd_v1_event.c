@@ -1,5 +1,338 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
+ * Family drbd version 1: states, statistics and events
+ */
+
+#include "../meta/superblock_rules.h"
+#include "drbd_v1.h"
+
+/*
+ * Family drbd version 1: states and statistics
+ */
+
+/* Sectors that one bit of the bitmap stands for in 8.4 */
+#define BIT_SECTORS_SHIFT	3
+
+static const struct drbd_connection_state no_connection;
+static const struct drbd_peer_device_state no_peer_device = {
+	.repl = DRBD_R_OFF, .disk = DRBD_D_UNKNOWN,
+};
+
+void drbd_v1_view_dump(const struct drbd_dump_84 *dump,
+		       struct drbd_v1_view *view)
+{
+	*view = (struct drbd_v1_view) {
+		.resource = &dump->resource.state,
+		.connection = &dump->connection.state,
+		.device = dump->has_device ? &dump->device.state : NULL,
+		.peer_device = dump->has_device ? &dump->peer_device.state : NULL,
+		.ends = drbd_v1_addresses(&dump->connection.state),
+	};
+}
+
+/* The view of device @d of a snapshot, or of no device if it has fewer. */
+void drbd_v1_view_snapshot(const struct drbd_snapshot *snapshot, unsigned int d,
+			   struct drbd_v1_view *view)
+{
+	bool peer = snapshot->n_connections;
+
+	*view = (struct drbd_v1_view) {
+		.resource = &snapshot->resource,
+		.connection = peer ? snapshot->connections : &no_connection,
+	};
+	view->ends = drbd_v1_addresses(view->connection);
+	if (d >= snapshot->n_devices)
+		return;
+	view->device = &snapshot->devices[d];
+	view->peer_device = peer ? &snapshot->peer_devices[d] : &no_peer_device;
+}
+
+/* 8.4 has no Detaching: it goes through Failed. */
+static enum drbd_disk_state drbd_v1_disk_state(u32 disk)
+{
+	return disk > DRBD_D_DETACHING ? disk - 1 : disk;
+}
+
+/* Roles, connection states and replication states have the same numbers. */
+union drbd_state drbd_v1_state(const struct drbd_v1_view *view)
+{
+	const struct drbd_peer_device_state *pd = view->peer_device;
+	const struct drbd_resource_state *res = view->resource;
+	union drbd_state s = {};
+
+	s.role = res->role;
+	s.susp = res->susp_user || res->susp_quorum;
+	s.susp_nod = res->susp_no_data;
+	s.susp_fen = res->susp_fencing;
+	s.peer = view->connection->role;
+	s.conn = view->connection->cstate;
+	if (!view->device)
+		return s;
+	if (pd->repl > DRBD_R_OFF)
+		s.conn = pd->repl;
+	s.disk = drbd_v1_disk_state(view->device->disk);
+	s.pdsk = drbd_v1_disk_state(drbd_peer_disk_84(pd->disk, pd->repl));
+	s.aftr_isp = pd->resync_susp_dependency || pd->resync_susp_max_parallel;
+	s.peer_isp = pd->resync_susp_peer;
+	s.user_isp = pd->resync_susp_user;
+	return s;
+}
+
+int drbd_v1_put_context(struct sk_buff *skb, const struct drbd_v1_view *view,
+			bool volume, bool addresses)
+{
+	struct nlattr *nest = nla_nest_start_noflag(skb, DRBD_NLA_CFG_CONTEXT);
+	const struct drbd_path_addrs *ends = view->ends;
+
+	if (!nest)
+		return -EMSGSIZE;
+	if (volume && view->device &&
+	    nla_put_u32(skb, DRBD_A_DRBD_CFG_CONTEXT_CTX_VOLUME,
+			view->device->volume))
+		return -EMSGSIZE;
+	if (nla_put_string(skb, DRBD_A_DRBD_CFG_CONTEXT_CTX_RESOURCE_NAME,
+			   view->resource->name))
+		return -EMSGSIZE;
+	if (addresses && ends &&
+	    (nla_put(skb, DRBD_A_DRBD_CFG_CONTEXT_CTX_MY_ADDR,
+		     ends->local.len, &ends->local.sa) ||
+	     nla_put(skb, DRBD_A_DRBD_CFG_CONTEXT_CTX_PEER_ADDR,
+		     ends->remote.len, &ends->remote.sa)))
+		return -EMSGSIZE;
+	nla_nest_end(skb, nest);
+	return 0;
+}
+
+static u32 drbd_v1_disk_flags(const struct drbd_v1_view *view)
+{
+	return drbd_sb_flags_to_v08(view->device->disk_flags,
+				    view->peer_device->flags);
+}
+
+#define PUT_U32(attr, value) nla_put_u32(skb, DRBD_A_STATE_INFO_##attr, value)
+#define PUT_U64(attr, value) \
+	nla_put_u64_64bit(skb, DRBD_A_STATE_INFO_##attr, value, 0)
+#define PUT_BITS(attr, sectors) \
+	PUT_U64(attr, ((sectors) + BIT(BIT_SECTORS_SHIFT) - 1) >> BIT_SECTORS_SHIFT)
+
+static int put_disk_info(struct sk_buff *skb, const struct drbd_v1_view *view)
+{
+	const struct drbd_peer_device_state *pd = view->peer_device;
+	const struct drbd_device_state *dev = view->device;
+	const u64 uuids[UI_SIZE] = {
+		[UI_CURRENT] = dev->current_uuid,
+		[UI_BITMAP] = pd->bitmap_uuid,
+		[UI_HISTORY_START] = dev->history_uuids[0],
+		[UI_HISTORY_END] = dev->history_uuids[1],
+	};
+
+	if (nla_put(skb, DRBD_A_STATE_INFO_UUIDS, sizeof(uuids), uuids) ||
+	    PUT_U32(DISK_FLAGS, drbd_v1_disk_flags(view)) ||
+	    PUT_BITS(BITS_TOTAL, dev->size) ||
+	    PUT_BITS(BITS_OOS, pd->out_of_sync))
+		return -EMSGSIZE;
+	if (pd->repl >= DRBD_R_SYNC_SOURCE &&
+	    pd->repl <= DRBD_R_PAUSED_SYNC_T &&
+	    (PUT_BITS(BITS_RS_TOTAL, pd->rs_total) ||
+	     PUT_BITS(BITS_RS_FAILED, pd->resync_failed)))
+		return -EMSGSIZE;
+	return 0;
+}
+
+/* Not state_info_to_skb(): the tools go by which attributes are present. */
+int drbd_v1_put_state_info(struct sk_buff *skb, const struct drbd_v1_view *view,
+			   const struct drbd_v1_reason *reason)
+{
+	struct nlattr *nest = nla_nest_start_noflag(skb, DRBD_NLA_STATE_INFO);
+	const struct drbd_peer_device_state *pd = view->peer_device;
+	const struct drbd_device_state *dev = view->device;
+	u32 state = drbd_v1_state(view).i;
+
+	if (!nest || PUT_U32(SIB_REASON, reason->sib) ||
+	    PUT_U32(CURRENT_STATE, state) ||
+	    PUT_U64(ED_UUID, dev->exposed_data_uuid) ||
+	    PUT_U64(CAPACITY, dev->size) ||
+	    PUT_U64(SEND_CNT, pd->sent) || PUT_U64(RECV_CNT, pd->received) ||
+	    PUT_U64(READ_CNT, dev->read) || PUT_U64(WRIT_CNT, dev->write) ||
+	    PUT_U64(AL_WRIT_CNT, dev->al_writes) ||
+	    PUT_U64(BM_WRIT_CNT, dev->bm_writes) ||
+	    PUT_U32(AP_BIO_CNT, dev->upper_pending) ||
+	    /* The sum of these two is all that is known, and all that is shown. */
+	    PUT_U32(AP_PENDING_CNT, pd->pending) || PUT_U32(RS_PENDING_CNT, 0))
+		return -EMSGSIZE;
+	if (dev->history_given && put_disk_info(skb, view))
+		return -EMSGSIZE;
+	if (reason->sib == SIB_STATE_CHANGE &&
+	    (PUT_U32(PREV_STATE, reason->prev.i) || PUT_U32(NEW_STATE, state)))
+		return -EMSGSIZE;
+	if (reason->helper &&
+	    nla_put_string(skb, DRBD_A_STATE_INFO_HELPER, reason->helper->name))
+		return -EMSGSIZE;
+	if (reason->sib == SIB_HELPER_POST &&
+	    PUT_U32(HELPER_EXIT_CODE, reason->helper->status))
+		return -EMSGSIZE;
+	nla_nest_end(skb, nest);
+	return 0;
+}
+
+/* The attributes of a reply to DRBD_ADM_GET_STATUS */
+int drbd_v1_put_status(struct sk_buff *skb, struct drbd_dump_84 *dump,
+		       bool admin)
+{
+	const struct drbd_v1_reason reason = { .sib = SIB_GET_STATUS_REPLY };
+	struct drbd_v1_view view;
+
+	drbd_v1_view_dump(dump, &view);
+	if (drbd_v1_put_context(skb, &view, true, true) ||
+	    (view.device && drbd_v1_put_res_opts(skb, &dump->resource.opts)) ||
+	    (dump->device.has_disk && drbd_v1_put_disk_conf(skb, dump)) ||
+	    (view.ends &&
+	     drbd_v1_put_net_conf(skb, &dump->connection.conf, admin)) ||
+	    (view.device && drbd_v1_put_state_info(skb, &view, &reason)))
+		return -EMSGSIZE;
+	return 0;
+}
+
+static int drbd_v1_put_resource(struct sk_buff *skb,
+				const struct drbd_v1_view *view, bool with_info)
+{
+	union drbd_state s = drbd_v1_state(view);
+	struct resource_info info = {
+		.res_role = s.role,
+		.res_susp = s.susp,
+		.res_susp_nod = s.susp_nod,
+		.res_susp_fen = s.susp_fen,
+	};
+	struct resource_statistics stats = {
+		.res_stat_write_ordering = view->resource->write_ordering,
+	};
+
+	return (with_info ? resource_info_to_skb(skb, &info) : 0) ?:
+	       resource_statistics_to_skb(skb, &stats);
+}
+
+static int drbd_v1_put_connection(struct sk_buff *skb,
+				  const struct drbd_v1_view *view,
+				  bool with_info)
+{
+	struct connection_info info = {
+		.conn_connection_state = view->connection->cstate,
+		.conn_role = view->connection->role,
+	};
+	struct connection_statistics stats = {
+		.conn_congested = view->connection->congested,
+	};
+
+	return (with_info ? connection_info_to_skb(skb, &info) : 0) ?:
+	       connection_statistics_to_skb(skb, &stats);
+}
+
+static int drbd_v1_put_device(struct sk_buff *skb,
+			      const struct drbd_v1_view *view, bool with_info)
+{
+	const struct drbd_device_state *dev = view->device;
+	struct device_info info = { .dev_disk_state = drbd_v1_disk_state(dev->disk) };
+	struct device_statistics stats = {
+		.dev_size = dev->size,
+		.dev_read = dev->read,
+		.dev_write = dev->write,
+		.dev_al_writes = dev->al_writes,
+		.dev_bm_writes = dev->bm_writes,
+		.dev_upper_pending = dev->upper_pending,
+		.dev_lower_pending = dev->lower_pending,
+		.dev_upper_blocked = dev->upper_blocked,
+		.dev_al_suspended = dev->al_suspended,
+		.dev_exposed_data_uuid = dev->exposed_data_uuid,
+		.dev_current_uuid = dev->current_uuid,
+	};
+
+	if (dev->history_given) {
+		stats.dev_disk_flags = drbd_v1_disk_flags(view);
+		stats.history_uuids_len = sizeof(stats.history_uuids);
+		memcpy(stats.history_uuids, dev->history_uuids,
+		       sizeof(stats.history_uuids));
+	}
+	return (with_info ? device_info_to_skb(skb, &info) : 0) ?:
+	       device_statistics_to_skb(skb, &stats);
+}
+
+static int drbd_v1_put_peer_device(struct sk_buff *skb,
+				   const struct drbd_v1_view *view,
+				   bool with_info)
+{
+	const struct drbd_peer_device_state *pd = view->peer_device;
+	union drbd_state s = drbd_v1_state(view);
+	struct peer_device_info info = {
+		.peer_repl_state = pd->repl,
+		.peer_disk_state = s.pdsk,
+		.peer_resync_susp_user = s.user_isp,
+		.peer_resync_susp_peer = s.peer_isp,
+		.peer_resync_susp_dependency = s.aftr_isp,
+	};
+	struct peer_device_statistics stats = {
+		.peer_dev_received = pd->received,
+		.peer_dev_sent = pd->sent,
+		.peer_dev_pending = pd->pending,
+		.peer_dev_unacked = pd->unacked,
+		.peer_dev_out_of_sync = pd->out_of_sync,
+		.peer_dev_resync_failed = pd->resync_failed,
+		.peer_dev_bitmap_uuid = pd->bitmap_uuid,
+		.peer_dev_flags = pd->flags & (DRBD_MDF_PEER_DEVICE_SEEN - 1),
+	};
+
+	return (with_info ? peer_device_info_to_skb(skb, &info) : 0) ?:
+	       peer_device_statistics_to_skb(skb, &stats);
+}
+
+static const struct {
+	u8 cmd;
+	bool volume;
+	bool addresses;
+	int (*put)(struct sk_buff *skb, const struct drbd_v1_view *view,
+		   bool with_info);
+} objects[] = {
+	[DRBD_EVENT_RESOURCE] = { DRBD_ADM_RESOURCE_STATE, false, false,
+				  drbd_v1_put_resource },
+	[DRBD_EVENT_DEVICE] = { DRBD_ADM_DEVICE_STATE, true, false,
+				drbd_v1_put_device },
+	[DRBD_EVENT_CONNECTION] = { DRBD_ADM_CONNECTION_STATE, false, true,
+				    drbd_v1_put_connection },
+	[DRBD_EVENT_PEER_DEVICE] = { DRBD_ADM_PEER_DEVICE_STATE, true, true,
+				     drbd_v1_put_peer_device },
+};
+
+/* The context, the state if @info, and the statistics of an object */
+int drbd_v1_put_object(struct sk_buff *skb, const struct drbd_v1_view *view,
+		       enum drbd_event_object object, bool info)
+{
+	return drbd_v1_put_context(skb, view, objects[object].volume,
+				   objects[object].addresses) ?:
+	       objects[object].put(skb, view, info);
+}
+
+/* A whole message as "drbdsetup events2" reads it; @type is of NOTIFY_*. */
+int drbd_v1_put_notification(struct sk_buff *skb,
+			     const struct drbd_v1_view *view,
+			     enum drbd_event_object object, u32 seq, u32 type)
+{
+	u32 minor = object == DRBD_EVENT_DEVICE ? view->device->minor :
+						  DRBD_UNSET;
+	struct drbd_notification_header nh = { .nh_type = type };
+	bool info = (type & ~NOTIFY_FLAGS) != NOTIFY_DESTROY;
+	struct drbd_genlmsghdr *header;
+
+	header = drbd_genl_put(skb, &drbd_v1_family, seq, objects[object].cmd,
+			       minor);
+	if (!header || drbd_notification_header_to_skb(skb, &nh) ||
+	    drbd_v1_put_object(skb, view, object, info)) {
+		genlmsg_cancel(skb, header);
+		return -EMSGSIZE;
+	}
+	genlmsg_end(skb, header);
+	return 0;
+}
+
+/*
  * Family drbd version 1: events
  *
  * There are two streams in the one multicast group, each with its own sequence
@@ -12,21 +345,20 @@
  * StandAlone.
  */
 
-#include "drbd_v1.h"
-
 /* Protected by the mutex that the callers hold while they send events */
 static u32 event_seq = 2, notification_seq = 2;
 
-static void multicast(struct sk_buff *skb, int err)
+static void drbd_v1_multicast(struct sk_buff *skb, int err)
 {
 	if (err)
 		nlmsg_free(skb);
 	else
-		genlmsg_multicast_allns(&drbd_v1_family, skb, 0, DRBD_NLGRP_EVENTS);
+		genlmsg_multicast_allns(&drbd_v1_family, skb, 0,
+					DRBD_NLGRP_EVENTS);
 }
 
-static void send_event(const struct drbd_v1_view *view,
-		       const struct drbd_v1_reason *reason)
+static void drbd_v1_send_event(const struct drbd_v1_view *view,
+			       const struct drbd_v1_reason *reason)
 {
 	struct sk_buff *skb = genlmsg_new(GENLMSG_DEFAULT_SIZE, GFP_NOIO);
 	struct drbd_genlmsghdr *header;
@@ -35,28 +367,29 @@ static void send_event(const struct drbd_v1_view *view,
 	event_seq++;
 	if (!skb)
 		return;
-	header = drbd_v1_put_header(skb, 0, event_seq, 0, DRBD_ADM_EVENT,
-				    view->device->minor);
+	header = drbd_genl_put(skb, &drbd_v1_family, event_seq, DRBD_ADM_EVENT,
+			       view->device->minor);
 	err = !header || drbd_v1_put_context(skb, view, true, true) ||
 	      drbd_v1_put_state_info(skb, view, reason);
 	if (!err)
 		genlmsg_end(skb, header);
-	multicast(skb, err);
+	drbd_v1_multicast(skb, err);
 }
 
-static void send_notification(const struct drbd_v1_view *view,
-			      enum drbd_event_object object, u32 type)
+static void drbd_v1_send_notification(const struct drbd_v1_view *view,
+				      enum drbd_event_object object, u32 type)
 {
 	struct sk_buff *skb = genlmsg_new(GENLMSG_DEFAULT_SIZE, GFP_NOIO);
 
 	notification_seq++;
 	if (skb)
-		multicast(skb, drbd_v1_put_notification(skb, view, object,
-							notification_seq, type));
+		drbd_v1_multicast(skb,
+				  drbd_v1_put_notification(skb, view, object,
+							   notification_seq, type));
 }
 
-static void send_helper(const struct drbd_v1_view *view,
-			const struct drbd_event *event)
+static void drbd_v1_send_helper(const struct drbd_v1_view *view,
+				const struct drbd_event *event)
 {
 	const struct drbd_helper_event *helper = event->helper;
 	const struct drbd_v1_reason reason = {
@@ -70,21 +403,21 @@ static void send_helper(const struct drbd_v1_view *view,
 	int err;
 
 	if (view->device)
-		send_event(view, &reason);
+		drbd_v1_send_event(view, &reason);
 	notification_seq++;
 	skb = genlmsg_new(GENLMSG_DEFAULT_SIZE, GFP_NOIO);
 	if (!skb)
 		return;
 	strscpy(info.helper_name, helper->name);
 	info.helper_name_len = strlen(info.helper_name);
-	header = drbd_v1_put_header(skb, 0, notification_seq, 0, DRBD_ADM_HELPER,
-				    helper->minor);
+	header = drbd_genl_put(skb, &drbd_v1_family, notification_seq,
+			       DRBD_ADM_HELPER, helper->minor);
 	err = !header || drbd_v1_put_context(skb, view, true, true) ||
 	      drbd_notification_header_to_skb(skb, &nh) ||
 	      drbd_helper_info_to_skb(skb, &info);
 	if (!err)
 		genlmsg_end(skb, header);
-	multicast(skb, err);
+	drbd_v1_multicast(skb, err);
 }
 
 /* An event outside of a state change */
@@ -97,39 +430,41 @@ void drbd_v1_notify(const struct drbd_event *event)
 		return;
 	drbd_v1_view_dump(event->dump_84, &view);
 	if (event->object == DRBD_EVENT_HELPER) {
-		send_helper(&view, event);
+		drbd_v1_send_helper(&view, event);
 	} else if (event->action == DRBD_EVENT_CHANGE) {
 		if (event->object == DRBD_EVENT_PEER_DEVICE && view.device &&
 		    view.peer_device->rs_total)
-			send_event(&view, &progress);
+			drbd_v1_send_event(&view, &progress);
 	} else if (event->object == DRBD_EVENT_RESOURCE ||
 		   (event->object == DRBD_EVENT_DEVICE && view.device) ||
 		   (event->object == DRBD_EVENT_PEER_DEVICE && view.device && view.ends)) {
-		send_notification(&view, event->object, event->action);
+		drbd_v1_send_notification(&view, event->object, event->action);
 	}
 }
 
 /* Notifications that belong together; all but the last have NOTIFY_CONTINUES. */
 struct notification_group {
-	const struct drbd_path_ends *ends;
+	const struct drbd_path_addrs *ends;
 	struct drbd_v1_view view;
 	enum drbd_event_object object;
 	u32 type;
 	bool pending;
 };
 
-static void group_flush(struct notification_group *group, u32 flags)
+static void drbd_v1_group_flush(struct notification_group *group, u32 flags)
 {
 	if (group->pending)
-		send_notification(&group->view, group->object, group->type | flags);
+		drbd_v1_send_notification(&group->view, group->object,
+					  group->type | flags);
 	group->pending = false;
 }
 
-static void group_add(struct notification_group *group,
-		      const struct drbd_snapshot *snapshot, unsigned int d,
-		      enum drbd_event_object object, u32 type)
+static void drbd_v1_group_add(struct notification_group *group,
+			      const struct drbd_snapshot *snapshot,
+			      unsigned int d, enum drbd_event_object object,
+			      u32 type)
 {
-	group_flush(group, NOTIFY_CONTINUES);
+	drbd_v1_group_flush(group, NOTIFY_CONTINUES);
 	drbd_v1_view_snapshot(snapshot, d, &group->view);
 	group->view.ends = group->ends;
 	group->object = object;
@@ -138,8 +473,10 @@ static void group_add(struct notification_group *group,
 }
 
 /* Whether version 1 can see a change of the object; @d selects the device. */
-static bool changed(const struct drbd_snapshot *old, const struct drbd_snapshot *new,
-		    unsigned int d, enum drbd_event_object object)
+static bool drbd_v1_object_changed(const struct drbd_snapshot *old,
+				   const struct drbd_snapshot *new,
+				   unsigned int d,
+				   enum drbd_event_object object)
 {
 	struct drbd_v1_view a, b;
 	union drbd_state diff;
@@ -151,25 +488,28 @@ static bool changed(const struct drbd_snapshot *old, const struct drbd_snapshot 
 	case DRBD_EVENT_RESOURCE:
 		return diff.role || diff.susp || diff.susp_nod || diff.susp_fen;
 	case DRBD_EVENT_CONNECTION:
-		return diff.peer || a.connection->cstate != b.connection->cstate;
+		return diff.peer ||
+		       a.connection->cstate != b.connection->cstate;
 	case DRBD_EVENT_DEVICE:
 		return diff.disk;
 	default:
-		return diff.pdsk || diff.aftr_isp || diff.peer_isp || diff.user_isp ||
+		return diff.pdsk || diff.aftr_isp || diff.peer_isp ||
+		       diff.user_isp ||
 		       a.peer_device->repl != b.peer_device->repl;
 	}
 }
 
-static void group_add_changes(struct notification_group *group,
-			      const struct drbd_snapshot *old,
-			      const struct drbd_snapshot *new,
-			      enum drbd_event_object object, unsigned int count)
+static void drbd_v1_group_add_changes(struct notification_group *group,
+				      const struct drbd_snapshot *old,
+				      const struct drbd_snapshot *new,
+				      enum drbd_event_object object,
+				      unsigned int count)
 {
 	unsigned int d;
 
 	for (d = 0; d < count; d++) {
-		if (changed(old, new, d, object))
-			group_add(group, new, d, object, NOTIFY_CHANGE);
+		if (drbd_v1_object_changed(old, new, d, object))
+			drbd_v1_group_add(group, new, d, object, NOTIFY_CHANGE);
 	}
 }
 
@@ -188,27 +528,35 @@ void drbd_v1_notify_change(const struct drbd_snapshot *old,
 	drbd_v1_view_snapshot(new, 0, &after);
 	group.ends = after.ends ?: before.ends;
 	if (!before.ends && after.ends) {
-		group_add(&group, old, 0, DRBD_EVENT_CONNECTION, NOTIFY_CREATE);
+		drbd_v1_group_add(&group, old, 0, DRBD_EVENT_CONNECTION,
+				  NOTIFY_CREATE);
 		for (d = 0; d < old->n_devices; d++)
-			group_add(&group, old, d, DRBD_EVENT_PEER_DEVICE, NOTIFY_CREATE);
-		group_flush(&group, 0);
+			drbd_v1_group_add(&group, old, d,
+					  DRBD_EVENT_PEER_DEVICE,
+					  NOTIFY_CREATE);
+		drbd_v1_group_flush(&group, 0);
 	}
-	group_add_changes(&group, old, new, DRBD_EVENT_RESOURCE, 1);
-	group_add_changes(&group, old, new, DRBD_EVENT_CONNECTION, 1);
-	group_add_changes(&group, old, new, DRBD_EVENT_DEVICE, new->n_devices);
-	group_add_changes(&group, old, new, DRBD_EVENT_PEER_DEVICE, new->n_devices);
-	group_flush(&group, 0);
+	drbd_v1_group_add_changes(&group, old, new, DRBD_EVENT_RESOURCE, 1);
+	drbd_v1_group_add_changes(&group, old, new, DRBD_EVENT_CONNECTION, 1);
+	drbd_v1_group_add_changes(&group, old, new, DRBD_EVENT_DEVICE,
+				  new->n_devices);
+	drbd_v1_group_add_changes(&group, old, new, DRBD_EVENT_PEER_DEVICE,
+				  new->n_devices);
+	drbd_v1_group_flush(&group, 0);
 	if (before.ends && !after.ends) {
 		for (d = 0; d < new->n_devices; d++)
-			group_add(&group, new, d, DRBD_EVENT_PEER_DEVICE, NOTIFY_DESTROY);
-		group_add(&group, new, 0, DRBD_EVENT_CONNECTION, NOTIFY_DESTROY);
-		group_flush(&group, 0);
+			drbd_v1_group_add(&group, new, d,
+					  DRBD_EVENT_PEER_DEVICE,
+					  NOTIFY_DESTROY);
+		drbd_v1_group_add(&group, new, 0, DRBD_EVENT_CONNECTION,
+				  NOTIFY_DESTROY);
+		drbd_v1_group_flush(&group, 0);
 	}
 	for (d = 0; d < new->n_devices; d++) {
 		drbd_v1_view_snapshot(old, d, &before);
 		drbd_v1_view_snapshot(new, d, &after);
 		reason.prev = drbd_v1_state(&before);
 		if (reason.prev.i != drbd_v1_state(&after).i)
-			send_event(&after, &reason);
+			drbd_v1_send_event(&after, &reason);
 	}
 }

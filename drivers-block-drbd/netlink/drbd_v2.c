@@ -9,16 +9,236 @@
  * validated as they are read.
  */
 
+#include <linux/array_size.h>
 #include <linux/capability.h>
 #include <net/genetlink.h>
 
+#include "../proto/names.h"
+#include "drbd_header.h"
 #include "drbd_v2.h"
-#include "netlink.h"
-#include "request.h"
+#include "family.h"
+#include "message.h"
+
+/*
+ * Attribute tables
+ *
+ * The gaps belong to options that were moved or removed; tools may still send
+ * them.
+ */
+
+/* Option attributes, in the order of the tables in state/option_rules.c */
+static const u8 disk_conf_attrs[] = {
+	1, 2, 3, 4, 6, 9, 10, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27,
+};
+
+static const u8 res_opts_attrs[] = {
+	1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16,
+};
+
+static const u8 net_conf_attrs[] = {
+	1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 15, 17, 18, 19, 20, 21, 22, 23,
+	24, 26, 27, 29, 30, 31, 33, 34, 35, 36, 37, 38, 39, 40, 41, 42, 43, 44,
+};
+
+static const u8 device_conf_attrs[] = {
+	1, 2, 3, 4,
+};
+
+static const u8 peer_device_opts_attrs[] = {
+	1, 2, 3, 4, 5, 6, 7, 8, 9,
+};
+
+#define OPTIONS(name, number, set)					\
+	static const struct drbd_nl_nest drbd_v2_##name##_nest = {	\
+		.attr = DRBD_V2_##number, .max = DRBD_NL_ATTR_MAX,	\
+		.options = &(set), .attrs = name##_attrs }
+
+OPTIONS(disk_conf, DISK_CONF, drbd_disk_options);
+OPTIONS(res_opts, RES_OPTS, drbd_res_options);
+OPTIONS(net_conf, NET_CONF, drbd_net_options);
+OPTIONS(device_conf, DEVICE_CONF, drbd_device_options);
+OPTIONS(peer_device_opts, PEER_DEVICE_OPTS, drbd_peer_device_options);
+
+#define PARM(number, kind, member)	DRBD_NL_FIELD(number, kind, drbd_nl_parms, member)
+
+static const struct drbd_nl_field set_role_fields[] = {
+	PARM(1, BOOL, force),
+};
+
+static const struct drbd_nl_field resize_fields[] = {
+	PARM(1, U64, resize.size),
+	PARM(2, BOOL, resize.force),
+	PARM(3, BOOL, resize.no_resync),
+	PARM(4, U32, resize.al_stripes),
+	PARM(5, U32, resize.al_stripe_size),
+};
+
+static const struct drbd_nl_field start_ov_fields[] = {
+	PARM(1, U64, verify.start),
+	PARM(2, U64, verify.stop),
+};
+
+static const struct drbd_nl_field new_uuid_fields[] = {
+	PARM(1, BOOL, new_uuid.clear_bitmap),
+	PARM(2, BOOL, new_uuid.force_resync),
+};
+
+static const struct drbd_nl_field disconnect_fields[] = {
+	PARM(1, BOOL, force),
+};
+
+static const struct drbd_nl_field detach_fields[] = {
+	PARM(1, BOOL, detach.force),
+	PARM(2, BOOL, detach.intentional_diskless),
+};
+
+static const struct drbd_nl_field invalidate_fields[] = {
+	PARM(1, U32, invalidate.sync_from),
+	PARM(2, BOOL, invalidate.reset_bitmap),
+};
+
+static const struct drbd_nl_field forget_peer_fields[] = {
+	PARM(1, U32, forget),
+};
+
+static const struct drbd_nl_field connect_fields[] = {
+	PARM(1, BOOL, connect.tentative),
+	PARM(2, BOOL, connect.discard_my_data),
+};
+
+static const struct drbd_nl_field rename_fields[] = {
+	PARM(1, STRING, new_name),
+};
+
+static const struct drbd_nl_field inval_peer_fields[] = {
+	PARM(1, BOOL, reset_bitmap),
+};
+
+static const struct drbd_nl_field suspend_io_fields[] = {
+	PARM(1, BOOL, freeze),
+};
+
+#define STATE(object, number, kind, member)				\
+	DRBD_NL_FIELD(number, kind, drbd_##object##_state, member)
+
+static const struct drbd_nl_field resource_info_fields[] = {
+	STATE(resource, 1, U32, role),
+	STATE(resource, 2, BOOL, susp_user),
+	STATE(resource, 3, BOOL, susp_no_data),
+	STATE(resource, 4, BOOL, susp_fencing),
+	STATE(resource, 5, BOOL, susp_quorum),
+	STATE(resource, 6, BOOL, fail_io),
+};
+
+static const struct drbd_nl_field device_info_fields[] = {
+	STATE(device, 1, U32, disk),
+	STATE(device, 2, BOOL, intentional_diskless),
+	STATE(device, 3, BOOL, has_quorum),
+	STATE(device, 5, BOOL, is_open),
+	STATE(device, 4, STRING, backing_dev),
+};
+
+static const struct drbd_nl_field connection_info_fields[] = {
+	STATE(connection, 1, U32, cstate),
+	STATE(connection, 2, U32, role),
+};
+
+static const struct drbd_nl_field peer_device_info_fields[] = {
+	STATE(peer_device, 1, U32, repl),
+	STATE(peer_device, 2, U32, disk),
+	STATE(peer_device, 3, BOOL32, resync_susp_user),
+	STATE(peer_device, 4, BOOL32, resync_susp_peer),
+	STATE(peer_device, 5, BOOL32, resync_susp_dependency),
+	STATE(peer_device, 6, BOOL, intentional_diskless),
+	STATE(peer_device, 7, BOOL32, resync_susp_max_parallel),
+};
+
+static const struct drbd_nl_field path_info_fields[] = {
+	STATE(path, 1, BOOL, established),
+};
+
+static const struct drbd_nl_field resource_statistics_fields[] = {
+	STATE(resource, 1, U32, write_ordering),
+};
+
+static const struct drbd_nl_field device_statistics_fields[] = {
+	STATE(device, 1, U64, size),
+	STATE(device, 2, U64, read),
+	STATE(device, 3, U64, write),
+	STATE(device, 4, U64, al_writes),
+	STATE(device, 5, U64, bm_writes),
+	STATE(device, 6, U32, upper_pending),
+	STATE(device, 7, U32, lower_pending),
+	STATE(device, 8, BOOL, upper_blocked),
+	STATE(device, 9, BOOL, lower_blocked),
+	STATE(device, 10, BOOL, al_suspended),
+	STATE(device, 11, U64, exposed_data_uuid),
+	STATE(device, 12, U64, current_uuid),
+	STATE(device, 13, U32, disk_flags),
+};
+
+static const struct drbd_nl_field connection_statistics_fields[] = {
+	STATE(connection, 1, BOOL, congested),
+	STATE(connection, 2, U64, ap_in_flight),
+	STATE(connection, 3, U64, rs_in_flight),
+};
+
+static const struct drbd_nl_field peer_device_statistics_fields[] = {
+	STATE(peer_device, 1, U64, received),
+	STATE(peer_device, 2, U64, sent),
+	STATE(peer_device, 3, U32, pending),
+	STATE(peer_device, 4, U32, unacked),
+	STATE(peer_device, 5, U64, out_of_sync),
+	STATE(peer_device, 6, U64, resync_failed),
+	STATE(peer_device, 7, U64, bitmap_uuid),
+	STATE(peer_device, 9, U32, flags),
+	STATE(peer_device, 10, U64, rs_total),
+	STATE(peer_device, 11, U64, ov_start_sector),
+	STATE(peer_device, 12, U64, ov_stop_sector),
+	STATE(peer_device, 13, U64, ov_position),
+	STATE(peer_device, 14, U64, ov_left),
+	STATE(peer_device, 15, U64, ov_skipped),
+	STATE(peer_device, 16, U64, rs_same_csum),
+	STATE(peer_device, 17, U64, rs_dt_start_ms),
+	STATE(peer_device, 18, U64, rs_paused_ms),
+	STATE(peer_device, 19, U64, rs_dt0_ms),
+	STATE(peer_device, 20, U64, rs_db0_sectors),
+	STATE(peer_device, 21, U64, rs_dt1_ms),
+	STATE(peer_device, 22, U64, rs_db1_sectors),
+	STATE(peer_device, 23, U32, rs_c_sync_rate),
+	STATE(peer_device, 24, U64, uuid_flags),
+};
+
+#define NEST(name, number)						\
+	static const struct drbd_nl_nest drbd_v2_##name##_nest = {	\
+		.attr = DRBD_V2_##number, .max = DRBD_NL_ATTR_MAX,	\
+		.fields = name##_fields, .count = ARRAY_SIZE(name##_fields) }
+
+NEST(set_role, SET_ROLE_PARMS);
+NEST(resize, RESIZE_PARMS);
+NEST(start_ov, START_OV_PARMS);
+NEST(new_uuid, NEW_C_UUID_PARMS);
+NEST(disconnect, DISCONNECT_PARMS);
+NEST(detach, DETACH_PARMS);
+NEST(invalidate, INVALIDATE_PARMS);
+NEST(forget_peer, FORGET_PEER_PARMS);
+NEST(connect, CONNECT_PARMS);
+NEST(rename, RENAME_RESOURCE_PARMS);
+NEST(inval_peer, INVAL_PEER_PARMS);
+NEST(suspend_io, SUSPEND_IO_PARMS);
+NEST(resource_info, RESOURCE_INFO);
+NEST(device_info, DEVICE_INFO);
+NEST(connection_info, CONNECTION_INFO);
+NEST(peer_device_info, PEER_DEVICE_INFO);
+NEST(path_info, PATH_INFO);
+NEST(resource_statistics, RESOURCE_STATISTICS);
+NEST(device_statistics, DEVICE_STATISTICS);
+NEST(connection_statistics, CONNECTION_STATISTICS);
+NEST(peer_device_statistics, PEER_DEVICE_STATISTICS);
 
 /**
  * struct command - a command of the family
- * @op: the engine's command
+ * @op: the admin command
  * @nest: its parameters, or NULL
  */
 struct command {
@@ -83,16 +303,18 @@ static bool get_u32(const struct nlattr *attr, u32 *value)
 }
 
 /* An error here means a malformed request, and is returned as an errno. */
-static int get_context(struct drbd_nl_request *req, struct genl_info *info)
+static int drbd_v2_get_context(struct drbd_nl_request *req,
+			       struct genl_info *info)
 {
-	const struct drbd_v2_header *header = genl_info_userhdr(info);
+	const struct drbd_genlmsghdr *header = genl_info_userhdr(info);
 	struct nlattr *tb[DRBD_V2_CTX_MAX + 1], *name;
 	int err;
 
 	req->cmd.minor = header->minor;
 	if (!info->attrs[DRBD_V2_CFG_CONTEXT])
 		return 0;
-	err = nla_parse_nested_deprecated(tb, DRBD_V2_CTX_MAX, info->attrs[DRBD_V2_CFG_CONTEXT],
+	err = nla_parse_nested_deprecated(tb, DRBD_V2_CTX_MAX,
+					  info->attrs[DRBD_V2_CFG_CONTEXT],
 					  NULL, info->extack);
 	if (err)
 		return err;
@@ -100,68 +322,76 @@ static int get_context(struct drbd_nl_request *req, struct genl_info *info)
 	if (name) {
 		if (strnlen(nla_data(name), nla_len(name)) == nla_len(name) ||
 		    nla_strscpy(req->name, name, sizeof(req->name)) < 0) {
-			NL_SET_ERR_MSG_ATTR(info->extack, name, "invalid ctx_resource_name");
+			NL_SET_ERR_MSG_ATTR(info->extack, name,
+					    "invalid ctx_resource_name");
 			return -EINVAL;
 		}
 		req->cmd.resource_name = req->name;
 	}
 	if (!get_u32(tb[DRBD_V2_CTX_VOLUME], &req->cmd.volume) ||
 	    !get_u32(tb[DRBD_V2_CTX_PEER_NODE_ID], &req->cmd.peer_node_id)) {
-		NL_SET_ERR_MSG_ATTR(info->extack, info->attrs[DRBD_V2_CFG_CONTEXT],
+		NL_SET_ERR_MSG_ATTR(info->extack,
+				    info->attrs[DRBD_V2_CFG_CONTEXT],
 				    "invalid ctx_volume or ctx_peer_node_id");
 		return -EINVAL;
 	}
 	return 0;
 }
 
-static int get_path(struct drbd_nl_request *req, const struct nlattr *nest)
+static int drbd_v2_get_path(struct drbd_nl_request *req,
+			    const struct nlattr *nest)
 {
 	static const char *const names[] = { "my_addr", "peer_addr" };
-	struct drbd_path_ends *path = &req->parms.path;
+	struct drbd_path_addrs *path = &req->parms.path;
 	struct nlattr *tb[DRBD_V2_PEER_ADDR + 1];
 	unsigned int i;
 
-	if (!nest || nla_parse_nested_deprecated(tb, DRBD_V2_PEER_ADDR, nest, NULL, NULL))
-		return drbd_nl_missing(req, names[0]);
+	if (!nest || nla_parse_nested_deprecated(tb, DRBD_V2_PEER_ADDR, nest,
+						 NULL, NULL))
+		return drbd_nl_missing_attr(req, names[0]);
 	for (i = 0; i < ARRAY_SIZE(names); i++) {
 		if (!tb[DRBD_V2_MY_ADDR + i])
-			return drbd_nl_missing(req, names[i]);
+			return drbd_nl_missing_attr(req, names[i]);
 		if (!drbd_nl_get_address(tb[DRBD_V2_MY_ADDR + i],
 					 i ? &path->remote : &path->local))
-			return drbd_nl_invalid(req, names[i]);
+			return drbd_nl_invalid_attr(req, names[i]);
 	}
 	return DRBD_NO_ERROR;
 }
 
-static int get_parms(struct drbd_nl_request *req, struct genl_info *info)
+static int drbd_v2_get_parms(struct drbd_nl_request *req,
+			     struct genl_info *info)
 {
 	const struct drbd_nl_nest *nest = commands[info->genlhdr->cmd].nest;
-	const struct drbd_v2_header *header = genl_info_userhdr(info);
+	const struct drbd_genlmsghdr *header = genl_info_userhdr(info);
 	struct nlattr *tb[DRBD_NL_ATTR_MAX + 1], *attr;
 	const struct nlattr *bad;
 	u16 missing;
 
 	if (req->op == DRBD_NL_NEW_PATH || req->op == DRBD_NL_DEL_PATH)
-		return get_path(req, info->attrs[DRBD_V2_PATH_PARMS]);
+		return drbd_v2_get_path(req, info->attrs[DRBD_V2_PATH_PARMS]);
 	if (!nest)
 		return DRBD_NO_ERROR;
 	attr = info->attrs[nest->attr];
 	if (!attr && req->op == DRBD_NL_NEW_PEER)
-		return drbd_nl_missing(req, "net_conf");
-	if (attr && nla_parse_nested_deprecated(tb, nest->max, attr, NULL, NULL))
-		return drbd_nl_invalid(req, "nest");
-	return drbd_nl_read(req, nest, attr ? tb : NULL, header->flags & DRBD_V2_SET_DEFAULTS,
-			    &bad, &missing);
+		return drbd_nl_missing_attr(req, "net_conf");
+	if (attr &&
+	    nla_parse_nested_deprecated(tb, nest->max, attr, NULL, NULL))
+		return drbd_nl_invalid_attr(req, "nest");
+	return drbd_nl_read_parms(req, nest, attr ? tb : NULL,
+				  header->flags & DRBD_GENL_F_SET_DEFAULTS,
+				  &bad, &missing);
 }
 
-static int pre_doit(const struct genl_split_ops *ops, struct sk_buff *skb,
-		    struct genl_info *info)
+static int drbd_v2_pre_doit(const struct genl_split_ops *ops,
+			    struct sk_buff *skb, struct genl_info *info)
 {
 	struct drbd_nl_request *req;
 	int err;
 
 	/* Tools of any version must be able to run "down". */
-	if (info->genlhdr->version != DRBD_V2_VERSION && ops->cmd != DRBD_V2_DOWN) {
+	if (info->genlhdr->version != DRBD_V2_VERSION &&
+	    ops->cmd != DRBD_V2_DOWN) {
 		GENL_SET_ERR_MSG(info, "wrong API version");
 		return -EINVAL;
 	}
@@ -172,7 +402,7 @@ static int pre_doit(const struct genl_split_ops *ops, struct sk_buff *skb,
 	req = drbd_nl_request_new(commands[ops->cmd].op, genl_info_net(info));
 	if (!req)
 		return -ENOMEM;
-	err = get_context(req, info);
+	err = drbd_v2_get_context(req, info);
 	if (err) {
 		drbd_nl_request_free(req);
 		return err;
@@ -181,26 +411,10 @@ static int pre_doit(const struct genl_split_ops *ops, struct sk_buff *skb,
 	return 0;
 }
 
-static void post_doit(const struct genl_split_ops *ops, struct sk_buff *skb,
-		      struct genl_info *info)
+static void drbd_v2_post_doit(const struct genl_split_ops *ops,
+			      struct sk_buff *skb, struct genl_info *info)
 {
 	drbd_nl_request_free(info->user_ptr[0]);
-}
-
-/* Put all messages in one nest, as the tools only look at the last one. */
-static void put_texts(struct sk_buff *skb, const struct drbd_nl_request *req)
-{
-	const char *text = drbd_nl_text_next(req, NULL);
-	struct nlattr *nest;
-
-	if (!text)
-		return;
-	nest = nla_nest_start_noflag(skb, DRBD_V2_CFG_REPLY);
-	if (!nest)
-		return;
-	while (text && !nla_put_string(skb, DRBD_V2_INFO_TEXT, text))
-		text = drbd_nl_text_next(req, text);
-	nla_nest_end(skb, nest);
 }
 
 static int put_timeout_type(struct sk_buff *skb, u32 type)
@@ -213,57 +427,577 @@ static int put_timeout_type(struct sk_buff *skb, u32 type)
 	return 0;
 }
 
-static int reply(struct drbd_nl_request *req, struct genl_info *info, int result)
-{
-	const struct drbd_v2_header *request = genl_info_userhdr(info);
-	const struct nlattr *context = info->attrs[DRBD_V2_CFG_CONTEXT];
-	struct sk_buff *skb = genlmsg_new(NLMSG_GOODSIZE, GFP_KERNEL);
-	struct drbd_v2_header *header;
-	int err = 0;
-
-	if (!skb)
-		return -ENOMEM;
-	header = genlmsg_put_reply(skb, info, &drbd_v2_family, 0, info->genlhdr->cmd);
-	if (!header) {
-		nlmsg_free(skb);
-		return -EMSGSIZE;
-	}
-	header->minor = request->minor;
-	header->ret_code = result;
-	if (context)
-		err = nla_put(skb, context->nla_type, nla_len(context), nla_data(context));
-	if (!err && req->op == DRBD_NL_TIMEOUT_TYPE && result == DRBD_NO_ERROR)
-		err = put_timeout_type(skb, req->timeout_type);
-	if (err) {
-		nlmsg_free(skb);
-		return err;
-	}
-	put_texts(skb, req);
-	genlmsg_end(skb, header);
-	return genlmsg_reply(skb, info);
-}
-
-static int doit(struct sk_buff *skb, struct genl_info *info)
+static int drbd_v2_doit(struct sk_buff *skb, struct genl_info *info)
 {
 	struct drbd_nl_request *req = info->user_ptr[0];
 	int result = drbd_nl_resolve(req);
+	struct sk_buff *reply;
 
 	if (result == DRBD_NO_ERROR)
-		result = get_parms(req, info);
+		result = drbd_v2_get_parms(req, info);
 	if (result == DRBD_NO_ERROR)
 		result = drbd_nl_run(req);
 	/* An errno rather than a state change result */
 	if (result < DRBD_SS_HANDSHAKE_RETRY)
 		return result;
-	return reply(req, info, result);
+
+	reply = drbd_genl_reply_new(info, info->attrs[DRBD_V2_CFG_CONTEXT]);
+	if (!reply)
+		return -ENOMEM;
+	if (req->op == DRBD_NL_TIMEOUT_TYPE && result == DRBD_NO_ERROR &&
+	    put_timeout_type(reply, req->timeout_type)) {
+		nlmsg_free(reply);
+		return -EMSGSIZE;
+	}
+	return drbd_genl_reply(reply, info, req, result);
+}
+
+/*
+ * Dumps and events
+ *
+ * The initial state dump consists of messages that look like events: they come
+ * from port 0 and lack NLM_F_MULTI.
+ */
+
+/* Fits a connection with all its paths */
+#define LARGEST_OBJECT	SZ_8K
+
+static struct genl_family drbd_v2_family;
+
+static int put_addresses(struct sk_buff *skb, int local, int remote,
+			 const struct drbd_path_addrs *ends)
+{
+	if (nla_put(skb, local, ends->local.len, &ends->local.sa) ||
+	    nla_put(skb, remote, ends->remote.len, &ends->remote.sa))
+		return -EMSGSIZE;
+	return 0;
+}
+
+/* Put an object's identifiers, omitting those that are DRBD_UNSET or NULL. */
+static int drbd_v2_put_context(struct sk_buff *skb, const char *resource,
+			       u32 volume, u32 peer_node_id,
+			       const char *conn_name,
+			       const struct drbd_path_addrs *path)
+{
+	struct nlattr *nest = nla_nest_start_noflag(skb, DRBD_V2_CFG_CONTEXT);
+
+	if (!nest)
+		return -EMSGSIZE;
+	if (peer_node_id != DRBD_UNSET &&
+	    nla_put_u32(skb, DRBD_V2_CTX_PEER_NODE_ID, peer_node_id))
+		return -EMSGSIZE;
+	if (volume != DRBD_UNSET &&
+	    nla_put_u32(skb, DRBD_V2_CTX_VOLUME, volume))
+		return -EMSGSIZE;
+	if (nla_put_string(skb, DRBD_V2_CTX_RESOURCE_NAME, resource))
+		return -EMSGSIZE;
+	if (path && put_addresses(skb, DRBD_V2_CTX_MY_ADDR,
+				  DRBD_V2_CTX_PEER_ADDR, path))
+		return -EMSGSIZE;
+	if (conn_name && nla_put_string(skb, DRBD_V2_CTX_CONN_NAME, conn_name))
+		return -EMSGSIZE;
+	nla_nest_end(skb, nest);
+	return 0;
+}
+
+static int put_notification_header(struct sk_buff *skb, u32 type)
+{
+	struct nlattr *nest =
+		nla_nest_start_noflag(skb, DRBD_V2_NOTIFICATION_HEADER);
+
+	if (!nest || nla_put_u32(skb, DRBD_V2_NH_TYPE, type))
+		return -EMSGSIZE;
+	nla_nest_end(skb, nest);
+	return 0;
+}
+
+static int put_nest(struct sk_buff *skb, const struct drbd_nl_nest *nest,
+		    const void *from)
+{
+	return drbd_nl_put_nest(skb, nest, 0, from, DRBD_V2_PAD);
+}
+
+static int put_device_statistics(struct sk_buff *skb,
+				 const struct drbd_device_state *state)
+{
+	struct nlattr *nest =
+		nla_nest_start_noflag(skb, DRBD_V2_DEVICE_STATISTICS);
+
+	if (!nest ||
+	    drbd_nl_put_fields(skb, &drbd_v2_device_statistics_nest, state,
+			       DRBD_V2_PAD) ||
+	    nla_put(skb, DRBD_V2_HISTORY_UUIDS,
+		    state->history_given ? sizeof(state->history_uuids) : 0,
+		    state->history_uuids))
+		return -EMSGSIZE;
+	nla_nest_end(skb, nest);
+	return 0;
+}
+
+static int drbd_v2_put_paths(struct sk_buff *skb,
+			     const struct drbd_connection_state *state)
+{
+	struct nlattr *nest = nla_nest_start_noflag(skb, DRBD_V2_PATH_PARMS);
+	unsigned int i;
+
+	if (!nest)
+		return -EMSGSIZE;
+	for (i = 0; i < drbd_nl_path_count(state); i++)
+		if (put_addresses(skb, DRBD_V2_MY_ADDR | DRBD_V2_PATH_BIT,
+				  DRBD_V2_PEER_ADDR | DRBD_V2_PATH_BIT,
+				  &state->paths[i].ends))
+			return -EMSGSIZE;
+	nla_nest_end(skb, nest);
+	return 0;
+}
+
+static int put_new_name(struct sk_buff *skb, const char *name)
+{
+	struct nlattr *nest =
+		nla_nest_start_noflag(skb, DRBD_V2_RENAME_RESOURCE_INFO);
+
+	if (!nest || nla_put_string(skb, DRBD_V2_RES_NEW_NAME, name))
+		return -EMSGSIZE;
+	nla_nest_end(skb, nest);
+	return 0;
+}
+
+static int drbd_v2_put_helper(struct sk_buff *skb,
+			      const struct drbd_helper_event *helper)
+{
+	struct nlattr *nest = nla_nest_start_noflag(skb, DRBD_V2_HELPER_INFO);
+	char name[DRBD_HELPER_NAME_SIZE];
+
+	strscpy(name, helper->name, sizeof(name));
+	if (!nest || nla_put_string(skb, DRBD_V2_HELPER_NAME, name) ||
+	    nla_put_u32(skb, DRBD_V2_HELPER_STATUS, helper->status))
+		return -EMSGSIZE;
+	nla_nest_end(skb, nest);
+	return 0;
+}
+
+static int drbd_v2_put_resource_event(struct sk_buff *skb,
+				      const struct drbd_event *event, u32 type)
+{
+	const struct drbd_resource_state *state = event->resource;
+	bool info = event->action != DRBD_EVENT_DESTROY &&
+		    event->action != DRBD_EVENT_RENAME;
+
+	if (drbd_v2_put_context(skb, state->name, DRBD_UNSET, DRBD_UNSET, NULL,
+				NULL) ||
+	    put_notification_header(skb, type) ||
+	    (info && put_nest(skb, &drbd_v2_resource_info_nest, state)) ||
+	    put_nest(skb, &drbd_v2_resource_statistics_nest, state) ||
+	    (event->new_name && put_new_name(skb, event->new_name)))
+		return -EMSGSIZE;
+	return 0;
+}
+
+static int drbd_v2_put_device_event(struct sk_buff *skb,
+				    const struct drbd_event *event, u32 type)
+{
+	const struct drbd_device_state *state = event->device;
+
+	if (drbd_v2_put_context(skb, state->resource, state->volume, DRBD_UNSET,
+				NULL, NULL) ||
+	    put_notification_header(skb, type) ||
+	    (event->action != DRBD_EVENT_DESTROY &&
+	     put_nest(skb, &drbd_v2_device_info_nest, state)) ||
+	    put_device_statistics(skb, state))
+		return -EMSGSIZE;
+	return 0;
+}
+
+static int drbd_v2_put_connection_event(struct sk_buff *skb,
+					const struct drbd_event *event,
+					u32 type)
+{
+	const struct drbd_connection_state *state = event->connection;
+
+	if (drbd_v2_put_context(skb, state->resource, DRBD_UNSET,
+				state->peer_node_id, state->name, NULL) ||
+	    put_notification_header(skb, type) ||
+	    (event->action != DRBD_EVENT_DESTROY &&
+	     put_nest(skb, &drbd_v2_connection_info_nest, state)) ||
+	    drbd_v2_put_paths(skb, state) ||
+	    put_nest(skb, &drbd_v2_connection_statistics_nest, state))
+		return -EMSGSIZE;
+	return 0;
+}
+
+static int drbd_v2_put_peer_device_event(struct sk_buff *skb,
+					 const struct drbd_event *event,
+					 u32 type)
+{
+	const struct drbd_peer_device_state *state = event->peer_device;
+
+	if (drbd_v2_put_context(skb, state->resource, state->volume,
+				state->peer_node_id, state->conn_name, NULL) ||
+	    put_notification_header(skb, type) ||
+	    (event->action != DRBD_EVENT_DESTROY &&
+	     put_nest(skb, &drbd_v2_peer_device_info_nest, state)) ||
+	    put_nest(skb, &drbd_v2_peer_device_statistics_nest, state))
+		return -EMSGSIZE;
+	return 0;
+}
+
+static int drbd_v2_put_path_event(struct sk_buff *skb,
+				  const struct drbd_event *event, u32 type)
+{
+	const struct drbd_path_event *path = event->path;
+
+	if (drbd_v2_put_context(skb, path->resource, DRBD_UNSET,
+				path->peer_node_id, path->conn_name,
+				&path->path->ends) ||
+	    put_notification_header(skb, type) ||
+	    put_nest(skb, &drbd_v2_path_info_nest, path->path))
+		return -EMSGSIZE;
+	return 0;
+}
+
+static int drbd_v2_put_helper_event(struct sk_buff *skb,
+				    const struct drbd_event *event, u32 type)
+{
+	const struct drbd_helper_event *helper = event->helper;
+
+	if (drbd_v2_put_context(skb, helper->resource, helper->volume,
+				helper->peer_node_id, helper->conn_name,
+				NULL) ||
+	    put_notification_header(skb, type) ||
+	    drbd_v2_put_helper(skb, helper))
+		return -EMSGSIZE;
+	return 0;
+}
+
+static const struct {
+	u8 cmd;
+	int (*put)(struct sk_buff *skb, const struct drbd_event *event, u32 type);
+} events[] = {
+	[DRBD_EVENT_RESOURCE] = { DRBD_V2_RESOURCE_STATE,
+				  drbd_v2_put_resource_event },
+	[DRBD_EVENT_DEVICE] = { DRBD_V2_DEVICE_STATE,
+				drbd_v2_put_device_event },
+	[DRBD_EVENT_CONNECTION] = { DRBD_V2_CONNECTION_STATE,
+				    drbd_v2_put_connection_event },
+	[DRBD_EVENT_PEER_DEVICE] = { DRBD_V2_PEER_DEVICE_STATE,
+				     drbd_v2_put_peer_device_event },
+	[DRBD_EVENT_PATH] = { DRBD_V2_PATH_STATE, drbd_v2_put_path_event },
+	[DRBD_EVENT_HELPER] = { DRBD_V2_HELPER, drbd_v2_put_helper_event },
+};
+
+static u32 drbd_v2_event_minor(const struct drbd_event *event)
+{
+	if (event->object == DRBD_EVENT_DEVICE)
+		return event->device->minor;
+	return event->object == DRBD_EVENT_HELPER ? event->helper->minor :
+						    DRBD_UNSET;
+}
+
+static int drbd_v2_put_event(struct sk_buff *skb,
+			     const struct drbd_event *event, u32 seq, bool more)
+{
+	u32 type = event->action | (more ? DRBD_V2_CONTINUES : 0);
+	struct drbd_genlmsghdr *header;
+
+	header = drbd_genl_put(skb, &drbd_v2_family, seq,
+			       events[event->object].cmd,
+			       drbd_v2_event_minor(event));
+	if (!header)
+		return -EMSGSIZE;
+	if (events[event->object].put(skb, event, type)) {
+		genlmsg_cancel(skb, header);
+		return -EMSGSIZE;
+	}
+	genlmsg_end(skb, header);
+	return 0;
+}
+
+static enum drbd_nl_dump_kind drbd_v2_dump_kind(u8 cmd)
+{
+	switch (cmd) {
+	case DRBD_V2_GET_RESOURCES:
+		return DRBD_NL_DUMP_RESOURCES;
+	case DRBD_V2_GET_DEVICES:
+		return DRBD_NL_DUMP_DEVICES;
+	case DRBD_V2_GET_CONNECTIONS:
+		return DRBD_NL_DUMP_CONNECTIONS;
+	case DRBD_V2_GET_PEER_DEVICES:
+		return DRBD_NL_DUMP_PEER_DEVICES;
+	case DRBD_V2_GET_PATHS:
+		return DRBD_NL_DUMP_PATHS;
+	default:
+		return DRBD_NL_DUMP_STATE;
+	}
+}
+
+/**
+ * struct dump - a dump in progress
+ * @list: the generic dump state
+ * @last: a final message must follow the objects
+ * @result: ret_code of that message
+ */
+struct dump {
+	struct drbd_nl_dump *list;
+	bool last;
+	int result;
+};
+
+/* Restrict the dump to one resource, if the request names one. */
+static int drbd_v2_dump_filter(struct dump *dump, const struct genl_info *info,
+			       struct netlink_ext_ack *extack)
+{
+	struct nlattr *tb[DRBD_V2_CTX_MAX + 1], *attr;
+	char name[DRBD_NAME_SIZE];
+	int err;
+
+	attr = info->attrs ? info->attrs[DRBD_V2_CFG_CONTEXT] : NULL;
+	if (!attr || dump->list->kind == DRBD_NL_DUMP_RESOURCES)
+		return 0;
+	err = nla_parse_nested_deprecated(tb, DRBD_V2_CTX_MAX, attr, NULL,
+					  extack);
+	if (err)
+		return err;
+	attr = tb[DRBD_V2_CTX_RESOURCE_NAME];
+	if (!attr)
+		return 0;
+	if (nla_strscpy(name, attr, sizeof(name)) < 0 ||
+	    !drbd_nl_dump_filter(dump->list, name)) {
+		dump->list->over = true;
+		dump->last = true;
+		dump->result = DRBD_ERR_RES_NOT_KNOWN;
+	}
+	return 0;
+}
+
+static int drbd_v2_dump_start(struct netlink_callback *cb)
+{
+	const struct genl_info *info = genl_info_dump(cb);
+	struct dump *dump;
+	int err = 0;
+
+	if (info->genlhdr->version != DRBD_V2_VERSION) {
+		NL_SET_ERR_MSG(cb->extack, "wrong API version");
+		return -EINVAL;
+	}
+	dump = kzalloc(sizeof(*dump), GFP_KERNEL);
+	if (!dump)
+		return -ENOMEM;
+	dump->list = drbd_nl_dump_new(drbd_v2_dump_kind(info->genlhdr->cmd));
+	if (!dump->list) {
+		kfree(dump);
+		return -ENOMEM;
+	}
+	if (dump->list->kind == DRBD_NL_DUMP_STATE)
+		dump->last = true;
+	else
+		err = drbd_v2_dump_filter(dump, info, cb->extack);
+	if (err) {
+		drbd_nl_dump_free(dump->list);
+		kfree(dump);
+		return err;
+	}
+	cb->min_dump_alloc = LARGEST_OBJECT;
+	cb->args[0] = (long)dump;
+	return 0;
+}
+
+static int drbd_v2_dump_done(struct netlink_callback *cb)
+{
+	struct dump *dump = (struct dump *)cb->args[0];
+
+	drbd_nl_dump_free(dump->list);
+	kfree(dump);
+	return 0;
+}
+
+static int drbd_v2_dump_resource(struct sk_buff *skb,
+				 const struct drbd_resource_dump *dump)
+{
+	if (drbd_v2_put_context(skb, dump->state.name, DRBD_UNSET, DRBD_UNSET,
+				NULL, NULL) ||
+	    put_nest(skb, &drbd_v2_res_opts_nest, &dump->opts) ||
+	    put_nest(skb, &drbd_v2_resource_info_nest, &dump->state) ||
+	    put_nest(skb, &drbd_v2_resource_statistics_nest, &dump->state))
+		return -EMSGSIZE;
+	return 0;
+}
+
+static int drbd_v2_dump_device(struct sk_buff *skb,
+			       const struct drbd_device_dump *dump)
+{
+	const struct drbd_device_state *state = &dump->state;
+
+	if (drbd_v2_put_context(skb, state->resource, state->volume, DRBD_UNSET,
+				NULL, NULL) ||
+	    (dump->has_disk &&
+	     put_nest(skb, &drbd_v2_disk_conf_nest, &dump->disk_conf)) ||
+	    put_nest(skb, &drbd_v2_device_conf_nest, &dump->conf) ||
+	    put_nest(skb, &drbd_v2_device_info_nest, state) ||
+	    put_device_statistics(skb, state))
+		return -EMSGSIZE;
+	return 0;
+}
+
+/* Without privileges, omit the secret's attribute altogether. */
+static int put_net_conf(struct sk_buff *skb, const struct drbd_net_conf *conf,
+			bool admin)
+{
+	struct nlattr *nest = nla_nest_start_noflag(skb, DRBD_V2_NET_CONF);
+
+	if (!nest ||
+	    drbd_nl_put_options(skb, &drbd_v2_net_conf_nest, conf,
+				admin ? 0 : DRBD_OPTION_SECRET, DRBD_V2_PAD))
+		return -EMSGSIZE;
+	nla_nest_end(skb, nest);
+	return 0;
+}
+
+static int drbd_v2_dump_connection(struct sk_buff *skb,
+				   const struct drbd_connection_dump *dump,
+				   bool admin)
+{
+	const struct drbd_connection_state *state = &dump->state;
+
+	if (drbd_v2_put_context(skb, state->resource, DRBD_UNSET,
+				state->peer_node_id, state->name, NULL) ||
+	    put_net_conf(skb, &dump->conf, admin) ||
+	    drbd_v2_put_paths(skb, state) ||
+	    put_nest(skb, &drbd_v2_connection_info_nest, state) ||
+	    put_nest(skb, &drbd_v2_connection_statistics_nest, state))
+		return -EMSGSIZE;
+	return 0;
+}
+
+static int drbd_v2_dump_peer_device(struct sk_buff *skb,
+				    const struct drbd_peer_device_dump *dump)
+{
+	const struct drbd_peer_device_state *state = &dump->state;
+
+	if (drbd_v2_put_context(skb, state->resource, state->volume,
+				state->peer_node_id, state->conn_name, NULL) ||
+	    put_nest(skb, &drbd_v2_peer_device_info_nest, state) ||
+	    put_nest(skb, &drbd_v2_peer_device_statistics_nest, state) ||
+	    put_nest(skb, &drbd_v2_peer_device_opts_nest, &dump->conf))
+		return -EMSGSIZE;
+	return 0;
+}
+
+static int drbd_v2_dump_path(struct sk_buff *skb,
+			     const struct drbd_path_event *path)
+{
+	if (drbd_v2_put_context(skb, path->resource, DRBD_UNSET,
+				path->peer_node_id, path->conn_name,
+				&path->path->ends) ||
+	    put_nest(skb, &drbd_v2_path_info_nest, path->path))
+		return -EMSGSIZE;
+	return 0;
+}
+
+static int drbd_v2_put_object(struct sk_buff *skb, struct netlink_callback *cb,
+			      struct drbd_nl_dump *list)
+{
+	switch (list->kind) {
+	case DRBD_NL_DUMP_RESOURCES:
+		return drbd_v2_dump_resource(skb, &list->parent);
+	case DRBD_NL_DUMP_DEVICES:
+		return drbd_v2_dump_device(skb, &list->device);
+	case DRBD_NL_DUMP_CONNECTIONS:
+		return drbd_v2_dump_connection(skb, &list->connection,
+					       drbd_nl_may_dump_secrets(cb));
+	case DRBD_NL_DUMP_PEER_DEVICES:
+		return drbd_v2_dump_peer_device(skb, &list->peer_device);
+	case DRBD_NL_DUMP_PATHS:
+		return drbd_v2_dump_path(skb, &list->path_event);
+	default:
+		return -EINVAL;
+	}
+}
+
+static u32 drbd_v2_dump_minor(const struct drbd_nl_dump *list)
+{
+	if (list->kind == DRBD_NL_DUMP_DEVICES)
+		return list->device.state.minor;
+	if (list->kind != DRBD_NL_DUMP_PEER_DEVICES)
+		return DRBD_UNSET;
+	return list->filter ? list->peer_device.state.volume :
+			      list->peer_device.state.minor;
+}
+
+static int drbd_v2_put_dump_msg(struct sk_buff *skb,
+				struct netlink_callback *cb,
+				struct drbd_nl_dump *list)
+{
+	struct drbd_genlmsghdr *header;
+	int err;
+
+	if (list->kind == DRBD_NL_DUMP_STATE)
+		return drbd_v2_put_event(skb, &list->event, cb->nlh->nlmsg_seq,
+					 list->more);
+	header = drbd_genl_put_dump(skb, cb, drbd_v2_dump_minor(list));
+	if (!header)
+		return -EMSGSIZE;
+	err = drbd_v2_put_object(skb, cb, list);
+	if (err)
+		genlmsg_cancel(skb, header);
+	else
+		genlmsg_end(skb, header);
+	return err;
+}
+
+/* Mark the end of the initial state, or report an unknown resource. */
+static int drbd_v2_put_trailer(struct sk_buff *skb, struct netlink_callback *cb,
+			       struct dump *dump)
+{
+	bool state = dump->list->kind == DRBD_NL_DUMP_STATE;
+	struct drbd_genlmsghdr *header;
+
+	if (state)
+		header = drbd_genl_put(skb, &drbd_v2_family, cb->nlh->nlmsg_seq,
+				       DRBD_V2_INITIAL_STATE_DONE, DRBD_UNSET);
+	else
+		header = drbd_genl_put_dump(skb, cb, DRBD_UNSET);
+	if (!header)
+		return -EMSGSIZE;
+	if (!state) {
+		header->ret_code = dump->result;
+	} else if (put_notification_header(skb, DRBD_EVENT_EXISTS)) {
+		genlmsg_cancel(skb, header);
+		return -EMSGSIZE;
+	}
+	genlmsg_end(skb, header);
+	dump->last = false;
+	return 0;
+}
+
+static int drbd_v2_dumpit(struct sk_buff *skb, struct netlink_callback *cb)
+{
+	struct dump *dump = (struct dump *)cb->args[0];
+	struct drbd_nl_dump *list = dump->list;
+	int err = 0;
+
+	if (list->kind == DRBD_NL_DUMP_STATE && !list->recorded) {
+		err = drbd_nl_dump_take_snapshots(list,
+						  drbd_nl_may_dump_secrets(cb));
+		if (err)
+			return err;
+	}
+	while (drbd_nl_dump_peek(list)) {
+		err = drbd_v2_put_dump_msg(skb, cb, list);
+		if (err)
+			return skb->len ?: err;
+		drbd_nl_dump_advance(list);
+	}
+	if (dump->last)
+		err = drbd_v2_put_trailer(skb, cb, dump);
+	return skb->len ?: err;
 }
 
 #define DO(number)							\
 	{								\
 		.cmd = DRBD_V2_##number,				\
-		.pre_doit = pre_doit,					\
-		.doit = doit,						\
-		.post_doit = post_doit,					\
+		.pre_doit = drbd_v2_pre_doit,				\
+		.doit = drbd_v2_doit,					\
+		.post_doit = drbd_v2_post_doit,				\
 		.policy = policy,					\
 		.maxattr = DRBD_V2_NEST_MAX,				\
 		.flags = GENL_ADMIN_PERM | GENL_CMD_CAP_DO,		\
@@ -324,8 +1058,8 @@ static const struct genl_multicast_group groups[] = {
 	{ "events", },
 };
 
-struct genl_family drbd_v2_family = {
-	.hdrsize = sizeof(struct drbd_v2_header),
+static struct genl_family drbd_v2_family = {
+	.hdrsize = sizeof(struct drbd_genlmsghdr),
 	.name = "drbd",
 	.version = DRBD_V2_VERSION,
 	.netnsok = true,
@@ -336,4 +1070,9 @@ struct genl_family drbd_v2_family = {
 	.resv_start_op = DRBD_V2_GET_PATHS + 1,
 	.mcgrps = groups,
 	.n_mcgrps = ARRAY_SIZE(groups),
+};
+
+struct drbd_nl_dialect drbd_nl_drbd_v2 = {
+	.family = &drbd_v2_family,
+	.put_event = drbd_v2_put_event,
 };

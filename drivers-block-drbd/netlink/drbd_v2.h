@@ -1,20 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * The family "drbd", version 2: ABI constants and internal definitions
+ * The family "drbd", version 2: ABI constants
  *
  * The numbers are those of drbd-utils 9. They are not generated, because a YAML
  * spec cannot describe how this family treats unknown attributes.
  */
-#ifndef DRBD_NETLINK_DRBD_V2_H
-#define DRBD_NETLINK_DRBD_V2_H
-
-#include "command.h"
-#include "fields.h"
+#ifndef DRBD_V2_H
+#define DRBD_V2_H
 
 #define DRBD_V2_VERSION		2
-
-/* Request flag: reset the options that are not given to their defaults */
-#define DRBD_V2_SET_DEFAULTS	0x1
 
 /* Flag in nh_type: more messages of the same change follow */
 #define DRBD_V2_CONTINUES	0x8000
@@ -24,20 +18,6 @@
 
 /* Padding attribute for 64-bit values */
 #define DRBD_V2_PAD		0
-
-/**
- * struct drbd_v2_header - fixed header of all messages
- * @minor: device minor, or DRBD_UNSET
- * @flags: in requests: DRBD_V2_SET_DEFAULTS
- * @ret_code: in all other messages: the result of the command
- */
-struct drbd_v2_header {
-	u32 minor;
-	union {
-		u32 flags;
-		s32 ret_code;
-	};
-};
 
 enum {
 	DRBD_V2_NEW_MINOR = 5,
@@ -143,51 +123,11 @@ enum {
 };
 
 /* Individual attributes, and the nests they are in */
-#define DRBD_V2_INFO_TEXT		1	/* CFG_REPLY */
 #define DRBD_V2_TIMEOUT_TYPE		1	/* TIMEOUT_PARMS */
 #define DRBD_V2_NH_TYPE			1	/* NOTIFICATION_HEADER */
 #define DRBD_V2_HELPER_NAME		1	/* HELPER_INFO */
 #define DRBD_V2_HELPER_STATUS		2	/* HELPER_INFO */
 #define DRBD_V2_RES_NEW_NAME		1	/* RENAME_RESOURCE_INFO */
 #define DRBD_V2_HISTORY_UUIDS		14	/* DEVICE_STATISTICS */
-#define DRBD_V2_SHARED_SECRET		1	/* NET_CONF */
-
-extern const struct drbd_nl_nest drbd_v2_disk_conf_nest;
-extern const struct drbd_nl_nest drbd_v2_res_opts_nest;
-extern const struct drbd_nl_nest drbd_v2_net_conf_nest;
-extern const struct drbd_nl_nest drbd_v2_device_conf_nest;
-extern const struct drbd_nl_nest drbd_v2_peer_device_opts_nest;
-extern const struct drbd_nl_nest drbd_v2_set_role_nest;
-extern const struct drbd_nl_nest drbd_v2_resize_nest;
-extern const struct drbd_nl_nest drbd_v2_start_ov_nest;
-extern const struct drbd_nl_nest drbd_v2_new_uuid_nest;
-extern const struct drbd_nl_nest drbd_v2_disconnect_nest;
-extern const struct drbd_nl_nest drbd_v2_detach_nest;
-extern const struct drbd_nl_nest drbd_v2_invalidate_nest;
-extern const struct drbd_nl_nest drbd_v2_forget_peer_nest;
-extern const struct drbd_nl_nest drbd_v2_connect_nest;
-extern const struct drbd_nl_nest drbd_v2_rename_nest;
-extern const struct drbd_nl_nest drbd_v2_inval_peer_nest;
-extern const struct drbd_nl_nest drbd_v2_suspend_io_nest;
-
-extern const struct drbd_nl_nest drbd_v2_resource_info_nest;
-extern const struct drbd_nl_nest drbd_v2_device_info_nest;
-extern const struct drbd_nl_nest drbd_v2_connection_info_nest;
-extern const struct drbd_nl_nest drbd_v2_peer_device_info_nest;
-extern const struct drbd_nl_nest drbd_v2_path_info_nest;
-extern const struct drbd_nl_nest drbd_v2_resource_statistics_nest;
-extern const struct drbd_nl_nest drbd_v2_device_statistics_nest;
-extern const struct drbd_nl_nest drbd_v2_connection_statistics_nest;
-extern const struct drbd_nl_nest drbd_v2_peer_device_statistics_nest;
-
-struct genl_family;
-struct netlink_callback;
-struct sk_buff;
-
-extern struct genl_family drbd_v2_family;
-
-int drbd_v2_dump_start(struct netlink_callback *cb);
-int drbd_v2_dumpit(struct sk_buff *skb, struct netlink_callback *cb);
-int drbd_v2_dump_done(struct netlink_callback *cb);
 
 #endif

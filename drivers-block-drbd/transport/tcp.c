@@ -69,7 +69,7 @@ static void drbd_tcp_close(struct drbd_transport *t, long linger)
 
 	drbd_tcp_drain(s[DRBD_DATA_STREAM], linger);
 	for (i = 0; i < DRBD_STREAMS; i++)
-		drbd_tcp_free(s[i]);
+		drbd_tcp_sock_free(s[i]);
 	if (tcp->path) {
 		drbd_transport_set_established(&tcp->path->path, false);
 		drbd_path_put(&tcp->path->path);
@@ -108,36 +108,43 @@ static int drbd_tcp_add_path(struct drbd_transport *t, struct drbd_path *path)
 	return 0;
 }
 
-static bool drbd_tcp_may_remove_path(struct drbd_transport *t, struct drbd_path *path)
+static bool drbd_tcp_may_remove_path(struct drbd_transport *t,
+				     struct drbd_path *path)
 {
 	return !test_bit(DRBD_PATH_ESTABLISHED, &path->flags);
 }
 
-static void drbd_tcp_remove_path(struct drbd_transport *t, struct drbd_path *path)
+static void drbd_tcp_remove_path(struct drbd_transport *t,
+				 struct drbd_path *path)
 {
 	drbd_tcp_unlisten(drbd_tcp_path(path));
 	drbd_tcp_event(drbd_tcp(t));
 }
 
-static int drbd_tcp_set_conf(struct drbd_transport *t, const struct drbd_transport_conf *conf)
+static int drbd_tcp_set_conf(struct drbd_transport *t,
+			     const struct drbd_transport_conf *conf)
 {
 	struct drbd_tcp *tcp = drbd_tcp(t);
 	int i;
 
-	if (conf->tls != t->conf.tls && READ_ONCE(tcp->stream[DRBD_DATA_STREAM]))
+	if (conf->tls != t->conf.tls &&
+	    READ_ONCE(tcp->stream[DRBD_DATA_STREAM]))
 		return -EISCONN;
-	if (conf->sndbuf_size == t->conf.sndbuf_size && conf->rcvbuf_size == t->conf.rcvbuf_size)
+	if (conf->sndbuf_size == t->conf.sndbuf_size &&
+	    conf->rcvbuf_size == t->conf.rcvbuf_size)
 		return 0;
 	mutex_lock(&tcp->sock_lock);
 	for (i = 0; i < DRBD_STREAMS; i++)
 		if (tcp->stream[i])
-			drbd_tcp_buffers(tcp->stream[i]->sock, conf->sndbuf_size,
-					 conf->rcvbuf_size);
+			drbd_tcp_set_bufsizes(tcp->stream[i]->sock,
+					      conf->sndbuf_size,
+					      conf->rcvbuf_size);
 	mutex_unlock(&tcp->sock_lock);
 	return 0;
 }
 
-static int drbd_tcp_recv(struct drbd_transport *t, struct iov_iter *to, bool wait)
+static int drbd_tcp_recv(struct drbd_transport *t, struct iov_iter *to,
+			 bool wait)
 {
 	struct drbd_tcp_sock *s = drbd_tcp(t)->stream[DRBD_DATA_STREAM];
 	int flags = MSG_NOSIGNAL | (wait ? MSG_WAITALL : MSG_DONTWAIT);
@@ -162,7 +169,8 @@ static int drbd_tcp_recv(struct drbd_transport *t, struct iov_iter *to, bool wai
 }
 
 /* Receive up to DRBD_TCP_RECV_PAGES pages in one call. */
-static int drbd_tcp_recv_batch(struct drbd_transport *t, size_t *size, void *sink)
+static int drbd_tcp_recv_batch(struct drbd_transport *t, size_t *size,
+			       void *sink)
 {
 	struct bio_vec bv[DRBD_TCP_RECV_PAGES];
 	struct iov_iter to;
@@ -170,11 +178,12 @@ static int drbd_tcp_recv_batch(struct drbd_transport *t, size_t *size, void *sin
 	int nr, i, n;
 
 	for (nr = 0; nr < DRBD_TCP_RECV_PAGES && len < *size; nr++) {
-		struct page *page = t->engine->get_page(t, *size - len);
+		struct page *page = t->ops->get_page(t, *size - len);
 
 		if (!page)
 			break;
-		bvec_set_page(&bv[nr], page, min_t(size_t, page_size(page), *size - len), 0);
+		bvec_set_page(&bv[nr], page,
+			      min_t(size_t, page_size(page), *size - len), 0);
 		len += bv[nr].bv_len;
 	}
 	if (!nr)
@@ -190,7 +199,8 @@ static int drbd_tcp_recv_batch(struct drbd_transport *t, size_t *size, void *sin
 	else if (!n)
 		n = -ENODATA;
 	for (i = 0; !n && i < nr; i++) {
-		n = t->engine->add_page(t, sink, bv[i].bv_page, 0, bv[i].bv_len);
+		n = t->ops->add_page(t, sink, bv[i].bv_page, 0,
+				     bv[i].bv_len);
 		if (n)
 			break;
 		*size -= bv[i].bv_len;
@@ -198,11 +208,12 @@ static int drbd_tcp_recv_batch(struct drbd_transport *t, size_t *size, void *sin
 	}
 	for (i = 0; i < nr; i++)
 		if (bv[i].bv_page)
-			t->engine->put_page(t, bv[i].bv_page);
+			t->ops->put_page(t, bv[i].bv_page);
 	return n;
 }
 
-static int drbd_tcp_recv_pages(struct drbd_transport *t, size_t size, void *sink)
+static int drbd_tcp_recv_pages(struct drbd_transport *t, size_t size,
+			       void *sink)
 {
 	int err = 0;
 
@@ -215,8 +226,9 @@ static bool drbd_tcp_send_broken(struct drbd_tcp_sock *s)
 {
 	struct sock *sk = s->sock->sk;
 
-	return READ_ONCE(sk->sk_err) || (READ_ONCE(sk->sk_shutdown) & SEND_SHUTDOWN) ||
-		drbd_transport_aborted(&s->tcp->transport);
+	return READ_ONCE(sk->sk_err) ||
+	       (READ_ONCE(sk->sk_shutdown) & SEND_SHUTDOWN) ||
+	       drbd_transport_aborted(&s->tcp->transport);
 }
 
 /*
@@ -232,7 +244,7 @@ static int drbd_tcp_wait_space(struct drbd_tcp_sock *s, enum drbd_stream stream,
 	struct sock *sk = s->sock->sk;
 
 	if (passed >= limit) {
-		if (t->engine->send_timed_out(t, stream, ++*expired))
+		if (t->ops->send_timed_out(t, stream, ++*expired))
 			return -EAGAIN;
 		*since = jiffies;
 		passed = 0;
@@ -242,12 +254,14 @@ static int drbd_tcp_wait_space(struct drbd_tcp_sock *s, enum drbd_stream stream,
 					min(limit - passed, 1UL + HZ / 50));
 	else
 		wait_event_idle_timeout(s->tcp->wait,
-					sk_stream_is_writeable(sk) || drbd_tcp_send_broken(s),
+					sk_stream_is_writeable(sk) ||
+					drbd_tcp_send_broken(s),
 					limit - passed);
 	return drbd_transport_aborted(t) ? -ECANCELED : 0;
 }
 
-static void drbd_tcp_congestion(struct drbd_tcp_sock *s, enum drbd_stream stream)
+static void drbd_tcp_congestion(struct drbd_tcp_sock *s,
+				enum drbd_stream stream)
 {
 	struct sock *sk = s->sock->sk;
 
@@ -259,7 +273,8 @@ static void drbd_tcp_congestion(struct drbd_tcp_sock *s, enum drbd_stream stream
 static int drbd_tcp_send_some(struct drbd_tcp_sock *s, struct msghdr *msg)
 {
 	unsigned int noreclaim = memalloc_noreclaim_save();
-	int n = drbd_tcp_has_tls(s) ? drbd_tls_sendmsg(s, msg) : sock_sendmsg(s->sock, msg);
+	int n = drbd_tcp_has_tls(s) ? drbd_tls_sendmsg(s, msg) :
+				      sock_sendmsg(s->sock, msg);
 
 	memalloc_noreclaim_restore(noreclaim);
 	return n;
@@ -303,7 +318,8 @@ static int drbd_tcp_send(struct drbd_transport *t, enum drbd_stream stream,
 	return min(n, 0);
 }
 
-static void drbd_tcp_hint(struct drbd_transport *t, enum drbd_stream stream, enum drbd_hint hint)
+static void drbd_tcp_hint(struct drbd_transport *t, enum drbd_stream stream,
+			  enum drbd_hint hint)
 {
 	struct drbd_tcp_sock *s = drbd_tcp(t)->stream[stream];
 	struct sock *sk;
@@ -319,7 +335,8 @@ static void drbd_tcp_hint(struct drbd_transport *t, enum drbd_stream stream, enu
 		tcp_sock_set_cork(sk, false);
 		break;
 	case DRBD_HINT_PUSH:
-		if (READ_ONCE(tcp_sk(sk)->write_seq) != READ_ONCE(tcp_sk(sk)->snd_nxt))
+		if (READ_ONCE(tcp_sk(sk)->write_seq) !=
+		    READ_ONCE(tcp_sk(sk)->snd_nxt))
 			tcp_sock_set_nodelay(sk);
 		break;
 	case DRBD_HINT_QUICKACK:
@@ -328,7 +345,8 @@ static void drbd_tcp_hint(struct drbd_transport *t, enum drbd_stream stream, enu
 	}
 }
 
-static bool drbd_tcp_stream_ok(struct drbd_transport *t, enum drbd_stream stream)
+static bool drbd_tcp_stream_ok(struct drbd_transport *t,
+			       enum drbd_stream stream)
 {
 	return READ_ONCE(drbd_tcp(t)->stream[stream]);
 }
@@ -342,17 +360,23 @@ static void drbd_tcp_stats(struct drbd_transport *t, enum drbd_stream stream,
 	spin_lock_bh(&tcp->lock);
 	if (tcp->stream[stream]) {
 		tp = tcp_sk(tcp->stream[stream]->sock->sk);
-		stats->unread_received = READ_ONCE(tp->rcv_nxt) - READ_ONCE(tp->copied_seq);
-		stats->unacked_send = READ_ONCE(tp->write_seq) - READ_ONCE(tp->snd_una);
-		stats->send_buffer_size = READ_ONCE(((struct sock *)tp)->sk_sndbuf);
-		stats->send_buffer_used = READ_ONCE(((struct sock *)tp)->sk_wmem_queued);
+		stats->unread_received =
+			READ_ONCE(tp->rcv_nxt) - READ_ONCE(tp->copied_seq);
+		stats->unacked_send =
+			READ_ONCE(tp->write_seq) - READ_ONCE(tp->snd_una);
+		stats->send_buffer_size =
+			READ_ONCE(((struct sock *)tp)->sk_sndbuf);
+		stats->send_buffer_used =
+			READ_ONCE(((struct sock *)tp)->sk_wmem_queued);
 	}
 	spin_unlock_bh(&tcp->lock);
 }
 
 static void drbd_tcp_show(struct drbd_transport *t, struct seq_file *m)
 {
-	static const char *const names[DRBD_STREAMS] = { "data stream", "control stream" };
+	static const char *const names[DRBD_STREAMS] = {
+		"data stream", "control stream",
+	};
 	struct drbd_transport_stats stats;
 	int i;
 
@@ -362,10 +386,14 @@ static void drbd_tcp_show(struct drbd_transport *t, struct seq_file *m)
 			continue;
 		drbd_transport_stats(t, i, &stats);
 		seq_printf(m, "%s\n", names[i]);
-		seq_printf(m, "unread receive buffer: %u Byte\n", stats.unread_received);
-		seq_printf(m, "unacked send buffer: %u Byte\n", stats.unacked_send);
-		seq_printf(m, "send buffer size: %u Byte\n", stats.send_buffer_size);
-		seq_printf(m, "send buffer used: %u Byte\n", stats.send_buffer_used);
+		seq_printf(m, "unread receive buffer: %u Byte\n",
+			   stats.unread_received);
+		seq_printf(m, "unacked send buffer: %u Byte\n",
+			   stats.unacked_send);
+		seq_printf(m, "send buffer size: %u Byte\n",
+			   stats.send_buffer_size);
+		seq_printf(m, "send buffer used: %u Byte\n",
+			   stats.send_buffer_used);
 	}
 }
 
@@ -417,7 +445,8 @@ static int __init drbd_tcp_module_init(void)
 {
 	int err;
 
-	drbd_tcp_wq = alloc_workqueue("drbd_tcp", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
+	drbd_tcp_wq =
+		alloc_workqueue("drbd_tcp", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
 	if (!drbd_tcp_wq)
 		return -ENOMEM;
 	err = drbd_transport_register(&drbd_tcp_class);

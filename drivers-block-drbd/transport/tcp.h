@@ -19,8 +19,8 @@
  *   path_lock > send locks > &drbd_tcp.sock_lock > socket > &drbd_tcp.lock
  *   path_lock > drbd_tcp_listeners_lock > listener lock > &drbd_tcp.lock
  */
-#ifndef DRBD_TRANSPORT_TCP_H
-#define DRBD_TRANSPORT_TCP_H
+#ifndef DRBD_TCP_H
+#define DRBD_TCP_H
 
 #include <linux/jiffies.h>
 #include <linux/net.h>
@@ -34,49 +34,28 @@ struct drbd_tcp;
 struct drbd_tcp_listener;
 struct drbd_tls;
 
-/**
- * struct drbd_tcp_sock - a socket of a connection
- * @sock: the socket
- * @tcp: the transport that owns it
- * @tls: TLS state once the handshake has started, else NULL
- * @list: entry in &drbd_tcp_path.accepted
- * @deadline: for the first packet, in jiffies
- * @accepted: accepted rather than connected by us
- * @control: the callbacks deliver the control stream; written under the socket
- *   lock
- * @closed: the end of the control stream was reported; same lock
- * @data_ready: original socket callback
- * @state_change: original socket callback
- * @write_space: original socket callback
- */
 struct drbd_tcp_sock {
 	struct socket *sock;
 	struct drbd_tcp *tcp;
-	struct drbd_tls *tls;
-	struct list_head list;
-	unsigned long deadline;
-	bool accepted;
-	bool control;
-	bool closed;
+	struct drbd_tls *tls;	/* once the handshake has started */
+	struct list_head list;	/* in drbd_tcp_path.accepted */
+	unsigned long deadline;	/* for the first packet, in jiffies */
+	bool accepted;		/* accepted rather than connected by us */
+	bool control;	/* deliver the control stream; under socket lock */
+	bool closed;		/* its end was reported; same lock */
+	/* the original callbacks of the socket */
 	void (*data_ready)(struct sock *sk);
 	void (*state_change)(struct sock *sk);
 	void (*write_space)(struct sock *sk);
 };
 
-/**
- * struct drbd_tcp_path - a TCP path
- * @path: generic part
- * @listener: NULL unless connecting with a usable local address; protected by
- *   path_lock
- * @waiter: entry in the paths of @listener; protected by its lock
- * @accepted: accepted sockets not yet examined, oldest first; protected by
- *   &drbd_tcp.lock
- * @nr_accepted: length of @accepted
- */
 struct drbd_tcp_path {
 	struct drbd_path path;
+	/* only while connecting; under path_lock */
 	struct drbd_tcp_listener *listener;
+	/* in the listener's paths; under its lock */
 	struct list_head waiter;
+	/* sockets not yet examined, oldest first; under drbd_tcp.lock */
 	struct list_head accepted;
 	unsigned int nr_accepted;
 };
@@ -84,28 +63,17 @@ struct drbd_tcp_path {
 /* Bit numbers in &drbd_tcp.flags */
 #define DRBD_TCP_EVENT	0
 
-/**
- * struct drbd_tcp - a TCP transport
- * @transport: generic part
- * @wait: the connecting thread and senders sleep here
- * @flags: %DRBD_TCP_EVENT: the connecting thread has work to do
- * @connecting: the paths are listening; protected by path_lock
- * @path: the established path, referenced; protected by path_lock
- * @lock: see the top of this file
- * @sock_lock: see the top of this file
- * @stream: the sockets of the streams, or NULL
- * @abort_work: shuts down the streams
- */
 struct drbd_tcp {
 	struct drbd_transport transport;
-	wait_queue_head_t wait;
+	wait_queue_head_t wait;		/* connecting thread and senders */
 	unsigned long flags;
-	bool connecting;
+	bool connecting;		/* paths listen; under path_lock */
+	/* established, referenced; under path_lock */
 	struct drbd_tcp_path *path;
-	spinlock_t lock; /* short looks at the streams, accepted sockets */
-	struct mutex sock_lock; /* streams, for sleeping users */
+	spinlock_t lock;		/* streams (atomic), accepted sockets */
+	struct mutex sock_lock;		/* streams, for sleeping users */
 	struct drbd_tcp_sock *stream[DRBD_STREAMS];
-	struct work_struct abort_work;
+	struct work_struct abort_work;	/* shuts down the streams */
 };
 
 static inline struct drbd_tcp *drbd_tcp(struct drbd_transport *transport)
@@ -136,14 +104,15 @@ static inline bool drbd_tcp_has_tls(const struct drbd_tcp_sock *s)
 }
 
 /* tcp_sock.c */
-struct socket *drbd_tcp_socket(struct drbd_path *path, const char **step, int *err);
-void drbd_tcp_buffers(struct socket *sock, u32 sndbuf, u32 rcvbuf);
-struct drbd_tcp_sock *drbd_tcp_wrap(struct socket *sock);
-void drbd_tcp_hook(struct drbd_tcp_sock *s, struct drbd_tcp *tcp);
-void drbd_tcp_unhook(struct drbd_tcp_sock *s);
+struct socket *drbd_tcp_create_socket(struct drbd_path *path, const char **step,
+				      int *err);
+void drbd_tcp_set_bufsizes(struct socket *sock, u32 sndbuf, u32 rcvbuf);
+struct drbd_tcp_sock *drbd_tcp_sock_alloc(struct socket *sock);
+void drbd_tcp_set_callbacks(struct drbd_tcp_sock *s, struct drbd_tcp *tcp);
+void drbd_tcp_restore_callbacks(struct drbd_tcp_sock *s);
 void drbd_tcp_drain(struct drbd_tcp_sock *s, long linger);
-void drbd_tcp_free(struct drbd_tcp_sock *s);
-void drbd_tcp_tune(struct drbd_tcp_sock *s, enum drbd_stream stream);
+void drbd_tcp_sock_free(struct drbd_tcp_sock *s);
+void drbd_tcp_set_sockopts(struct drbd_tcp_sock *s, enum drbd_stream stream);
 void drbd_tcp_start_control(struct drbd_tcp_sock *s);
 
 /* tcp_listen.c */
@@ -157,7 +126,8 @@ int drbd_tcp_connect(struct drbd_transport *transport);
 /* tcp_tls.c */
 int drbd_tls_start(struct drbd_tcp_sock *s);
 int drbd_tls_status(const struct drbd_tcp_sock *s);
-int drbd_tls_recvmsg(struct drbd_tcp_sock *s, const struct iov_iter *to, int flags);
+int drbd_tls_recvmsg(struct drbd_tcp_sock *s, const struct iov_iter *to,
+		     int flags);
 int drbd_tls_sendmsg(struct drbd_tcp_sock *s, struct msghdr *msg);
 void drbd_tls_read_control(struct drbd_tcp_sock *s);
 void drbd_tls_free(struct drbd_tcp_sock *s);

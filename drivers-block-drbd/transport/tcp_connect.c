@@ -19,43 +19,39 @@
 #include <linux/sched/mm.h>
 #include <linux/unaligned.h>
 
-#include "addr.h"
+#include "path.h"
 #include "tcp.h"
-#include "rules.h"
 
-/**
- * struct drbd_tcp_dance - state of a connection setup
- * @tcp: the transport
- * @held: candidate sockets for the streams
- * @path: the path of @held, referenced; NULL if none is held
- * @attempt: socket of the connect in progress, or NULL
- * @next: path of that or the next attempt, referenced; NULL for the first path
- * @tried: number of paths tried in this round
- * @attempt_until: timeout of @attempt, in jiffies
- * @attempt_at: time of the next attempt, in jiffies
- * @check_at: when both @held have survived long enough or, once tlshd has them,
- *   when the TLS handshakes time out
- * @invited: the peer connected last, so it is our turn
- */
-struct drbd_tcp_dance {
+/* State of a connection setup; times are in jiffies */
+struct drbd_tcp_setup {
 	struct drbd_tcp *tcp;
-	struct drbd_tcp_sock *held[DRBD_STREAMS];
-	struct drbd_tcp_path *path;
-	struct drbd_tcp_sock *attempt;
+	struct drbd_tcp_sock *held[DRBD_STREAMS];	/* candidates */
+	struct drbd_tcp_path *path;	/* of @held, referenced; or NULL */
+	struct drbd_tcp_sock *attempt;	/* connect in progress, or NULL */
+	/*
+	 * path of that or the next attempt, referenced; NULL for the first path
+	 */
 	struct drbd_tcp_path *next;
-	unsigned int tried;
-	unsigned long attempt_until;
+	unsigned int tried;	/* number of paths tried in this round */
+	unsigned long attempt_until;	/* timeout of @attempt, in jiffies */
+	/* time of the next attempt, in jiffies */
 	unsigned long attempt_at;
+	/*
+	 * when both @held have survived long enough or, once tlshd has them,
+	 * when the TLS handshakes time out
+	 */
 	unsigned long check_at;
-	bool invited;
+	bool invited;		/* the peer connected last, so we are next */
 };
 
-static const struct drbd_transport_conf *dance_conf(struct drbd_tcp_dance *d)
+static const struct drbd_transport_conf *
+tcp_setup_conf(struct drbd_tcp_setup *d)
 {
 	return &d->tcp->transport.conf;
 }
 
-static void dance_point(struct drbd_tcp_path **where, struct drbd_tcp_path *path)
+static void tcp_setup_set_path(struct drbd_tcp_path **where,
+			       struct drbd_tcp_path *path)
 {
 	if (path)
 		kref_get(&path->path.kref);
@@ -64,74 +60,82 @@ static void dance_point(struct drbd_tcp_path **where, struct drbd_tcp_path *path
 	*where = path;
 }
 
-static void dance_drop(struct drbd_tcp_dance *d, enum drbd_stream stream)
+static void tcp_setup_drop(struct drbd_tcp_setup *d, enum drbd_stream stream)
 {
-	drbd_tcp_free(d->held[stream]);
+	drbd_tcp_sock_free(d->held[stream]);
 	d->held[stream] = NULL;
 	if (!d->held[DRBD_DATA_STREAM] && !d->held[DRBD_CONTROL_STREAM])
-		dance_point(&d->path, NULL);
+		tcp_setup_set_path(&d->path, NULL);
 }
 
-static void dance_drop_all(struct drbd_tcp_dance *d)
+static void tcp_setup_drop_all(struct drbd_tcp_setup *d)
 {
-	dance_drop(d, DRBD_DATA_STREAM);
-	dance_drop(d, DRBD_CONTROL_STREAM);
+	tcp_setup_drop(d, DRBD_DATA_STREAM);
+	tcp_setup_drop(d, DRBD_CONTROL_STREAM);
 }
 
-static void dance_drop_dead(struct drbd_tcp_dance *d)
+static void tcp_setup_drop_dead(struct drbd_tcp_setup *d)
 {
 	int i;
 
 	for (i = 0; i < DRBD_STREAMS; i++)
 		if (d->held[i] && !drbd_tcp_alive(d->held[i]))
-			dance_drop(d, i);
+			tcp_setup_drop(d, i);
 }
 
-static void dance_cancel_attempt(struct drbd_tcp_dance *d)
+static void tcp_setup_cancel_attempt(struct drbd_tcp_setup *d)
 {
-	drbd_tcp_free(d->attempt);
+	drbd_tcp_sock_free(d->attempt);
 	d->attempt = NULL;
 }
 
-static bool dance_complete(struct drbd_tcp_dance *d)
+static bool tcp_setup_complete(struct drbd_tcp_setup *d)
 {
 	return d->held[DRBD_DATA_STREAM] && d->held[DRBD_CONTROL_STREAM];
 }
 
-static void dance_attempt_later(struct drbd_tcp_dance *d)
+static void tcp_setup_attempt_later(struct drbd_tcp_setup *d)
 {
+	u32 interval = READ_ONCE(tcp_setup_conf(d)->connect_int);
+
 	d->tried = 0;
-	d->attempt_at = jiffies + drbd_tcp_wait_ticks(READ_ONCE(dance_conf(d)->connect_int), HZ,
-						      get_random_u32_below(2));
+	d->attempt_at = jiffies + drbd_tcp_retry_jiffies(interval, HZ,
+							 get_random_u32_below(2));
 }
 
-static void dance_hold(struct drbd_tcp_dance *d, struct drbd_tcp_path *path,
-		       enum drbd_stream stream, struct drbd_tcp_sock *s)
+static void tcp_setup_hold(struct drbd_tcp_setup *d, struct drbd_tcp_path *path,
+			   enum drbd_stream stream, struct drbd_tcp_sock *s)
 {
+	const struct drbd_transport_conf *conf = tcp_setup_conf(d);
+
 	d->held[stream] = s;
-	dance_point(&d->path, path);
-	dance_point(&d->next, path);
-	if (!dance_complete(d))
+	tcp_setup_set_path(&d->path, path);
+	tcp_setup_set_path(&d->next, path);
+	if (!tcp_setup_complete(d))
 		return;
-	dance_cancel_attempt(d);
-	d->check_at = jiffies + drbd_tcp_check_ticks(READ_ONCE(dance_conf(d)->sock_check_timeo),
-						     READ_ONCE(dance_conf(d)->ping_timeo), HZ);
+	tcp_setup_cancel_attempt(d);
+	d->check_at = jiffies +
+		drbd_tcp_sock_check_jiffies(READ_ONCE(conf->sock_check_timeo),
+					    READ_ONCE(conf->ping_timeo), HZ);
 }
 
-static int dance_send_first(struct drbd_tcp_sock *s, enum drbd_stream stream)
+static int tcp_setup_send_first(struct drbd_tcp_sock *s,
+				enum drbd_stream stream)
 {
-	u8 buf[DRBD_TCP_FIRST_SIZE];
+	u8 buf[DRBD_TCP_FIRST_PKT_SIZE];
 	struct kvec vec = { .iov_base = buf, .iov_len = sizeof(buf) };
 	struct msghdr msg = { .msg_flags = MSG_DONTWAIT | MSG_NOSIGNAL };
 
-	drbd_tcp_first_encode(stream, buf);
-	return kernel_sendmsg(s->sock, &msg, &vec, 1, sizeof(buf)) == sizeof(buf) ? 0 : -EIO;
+	drbd_tcp_first_pkt_encode(stream, buf);
+	if (kernel_sendmsg(s->sock, &msg, &vec, 1, sizeof(buf)) != sizeof(buf))
+		return -EIO;
+	return 0;
 }
 
 /* Read no more than the first packet: the rest belongs to the stream. */
-static int dance_recv_first(struct drbd_tcp_sock *s)
+static int tcp_setup_recv_first(struct drbd_tcp_sock *s)
 {
-	u8 buf[DRBD_TCP_FIRST_SIZE];
+	u8 buf[DRBD_TCP_FIRST_PKT_SIZE];
 	struct kvec vec = { .iov_base = buf, .iov_len = sizeof(buf) };
 	struct msghdr msg = {};
 	int n;
@@ -141,7 +145,7 @@ static int dance_recv_first(struct drbd_tcp_sock *s)
 		return n;
 	if (n < (int)sizeof(buf))
 		return -EIO;
-	n = drbd_tcp_first_decode(buf);
+	n = drbd_tcp_first_pkt_decode(buf);
 	if (n == -EINVAL)
 		drbd_transport_err(&s->tcp->transport,
 				   "Wrong magic value 0x%08x in receive_first_packet\n",
@@ -149,68 +153,73 @@ static int dance_recv_first(struct drbd_tcp_sock *s)
 	return n;
 }
 
-static void dance_connected(struct drbd_tcp_dance *d)
+static void tcp_setup_connected(struct drbd_tcp_setup *d)
 {
 	struct drbd_tcp_path *path = d->next;
 	struct drbd_tcp_sock *s = d->attempt;
 	struct drbd_tcp_step step;
+	bool greater;
 
 	d->attempt = NULL;
 	d->invited = false;
-	dance_attempt_later(d);
-	step = drbd_tcp_step_connected(d->held[DRBD_DATA_STREAM], d->held[DRBD_CONTROL_STREAM],
-				       d->path == path,
-				       drbd_addr_greater(&path->path.my_addr, path->path.my_len,
-							 &path->path.peer_addr,
-							 path->path.peer_len));
+	tcp_setup_attempt_later(d);
+	greater = drbd_addr_greater(&path->path.my_addr, path->path.my_len,
+				    &path->path.peer_addr, path->path.peer_len);
+	step = drbd_tcp_step_connected(d->held[DRBD_DATA_STREAM],
+				       d->held[DRBD_CONTROL_STREAM],
+				       d->path == path, greater);
 	if (step.drop) {
-		drbd_transport_info(&d->tcp->transport, "initial paths crossed A - fail over\n");
-		dance_drop_all(d);
+		drbd_transport_info(&d->tcp->transport,
+				    "initial paths crossed A - fail over\n");
+		tcp_setup_drop_all(d);
 	}
-	if (dance_send_first(s, step.stream))
-		drbd_tcp_free(s);
+	if (tcp_setup_send_first(s, step.stream))
+		drbd_tcp_sock_free(s);
 	else
-		dance_hold(d, path, step.stream, s);
+		tcp_setup_hold(d, path, step.stream, s);
 }
 
-static void dance_accepted(struct drbd_tcp_dance *d, struct drbd_tcp_path *path,
-			   struct drbd_tcp_sock *s)
+static void tcp_setup_accepted(struct drbd_tcp_setup *d,
+			       struct drbd_tcp_path *path,
+			       struct drbd_tcp_sock *s)
 {
 	struct drbd_transport *t = &d->tcp->transport;
 	struct drbd_tcp_step step;
-	int stream = dance_recv_first(s);
+	int stream = tcp_setup_recv_first(s);
 
 	if (stream < 0) {
-		drbd_transport_info(t, "Error receiving initial packet: %d\n", stream);
-		drbd_tcp_free(s);
+		drbd_transport_info(t, "Error receiving initial packet: %d\n",
+				    stream);
+		drbd_tcp_sock_free(s);
 		return;
 	}
 
-	step = drbd_tcp_step_accepted(d->held[DRBD_DATA_STREAM], d->held[DRBD_CONTROL_STREAM],
+	step = drbd_tcp_step_accepted(d->held[DRBD_DATA_STREAM],
+				      d->held[DRBD_CONTROL_STREAM],
 				      d->path == path, stream);
 	if (step.drop) {
 		drbd_transport_info(t, "initial paths crossed P - fail over\n");
-		dance_drop_all(d);
+		tcp_setup_drop_all(d);
 	}
 	if (step.replace) {
 		drbd_transport_info(t, "initial packet %c crossed\n",
 				    stream == DRBD_DATA_STREAM ? 'S' : 'M');
-		drbd_tcp_free(d->held[stream]);
+		drbd_tcp_sock_free(d->held[stream]);
 		d->held[stream] = NULL;
 	}
 	/* The second socket must be on this path too. */
 	if (d->next != path)
-		dance_cancel_attempt(d);
-	dance_hold(d, path, stream, s);
+		tcp_setup_cancel_attempt(d);
+	tcp_setup_hold(d, path, stream, s);
 	d->invited = true;
 	if (step.coin && get_random_u32_below(2))
-		dance_attempt_later(d);
+		tcp_setup_attempt_later(d);
 	else
 		d->attempt_at = jiffies;
 }
 
 /* The path after the one tried last, wrapping around. */
-static struct drbd_tcp_path *dance_following(struct drbd_tcp_dance *d)
+static struct drbd_tcp_path *tcp_setup_next_path(struct drbd_tcp_setup *d)
 {
 	struct list_head *paths = &d->tcp->transport.paths;
 	struct drbd_path *path;
@@ -222,7 +231,8 @@ static struct drbd_tcp_path *dance_following(struct drbd_tcp_dance *d)
 	return drbd_tcp_path(path);
 }
 
-static bool dance_other_listener(struct drbd_tcp_dance *d, struct drbd_tcp_path *but)
+static bool tcp_setup_other_listener(struct drbd_tcp_setup *d,
+				     struct drbd_tcp_path *but)
 {
 	struct drbd_path *path;
 
@@ -237,30 +247,31 @@ static bool dance_other_listener(struct drbd_tcp_dance *d, struct drbd_tcp_path 
  * once, and we wait only after the last. A missing local address is only an
  * error if there is no other usable path.
  */
-static int dance_refused(struct drbd_tcp_dance *d, int err)
+static int tcp_setup_refused(struct drbd_tcp_setup *d, int err)
 {
 	struct drbd_transport *t = &d->tcp->transport;
 	unsigned int tried = d->tried + 1;
 
-	dance_cancel_attempt(d);
-	err = drbd_tcp_soften(err);
-	if (err == -EADDRNOTAVAIL && (d->path || dance_other_listener(d, d->next)))
+	tcp_setup_cancel_attempt(d);
+	err = drbd_tcp_map_connect_err(err);
+	if (err == -EADDRNOTAVAIL &&
+	    (d->path || tcp_setup_other_listener(d, d->next)))
 		err = -EAGAIN;
 	if (err != -EAGAIN)
 		return err;
 
-	dance_attempt_later(d);
+	tcp_setup_attempt_later(d);
 	if (d->path)
 		return 0;
 	if (tried < list_count_nodes(&t->paths)) {
 		d->tried = tried;
 		d->attempt_at = jiffies;
 	}
-	dance_point(&d->next, dance_following(d));
+	tcp_setup_set_path(&d->next, tcp_setup_next_path(d));
 	return 0;
 }
 
-static int dance_start_attempt(struct drbd_tcp_dance *d)
+static int tcp_setup_start_attempt(struct drbd_tcp_setup *d)
 {
 	struct drbd_transport *t = &d->tcp->transport;
 	struct sockaddr_storage my;
@@ -270,46 +281,47 @@ static int dance_start_attempt(struct drbd_tcp_dance *d)
 	int err;
 
 	if (!d->next)
-		dance_point(&d->next, dance_following(d));
+		tcp_setup_set_path(&d->next, tcp_setup_next_path(d));
 	if (!d->next->listener)
-		return dance_refused(d, -EADDRNOTAVAIL);
+		return tcp_setup_refused(d, -EADDRNOTAVAIL);
 	path = &d->next->path;
 
-	sock = drbd_tcp_socket(path, &step, &err);
+	sock = drbd_tcp_create_socket(path, &step, &err);
 	if (!sock)
 		goto fail;
-	d->attempt = drbd_tcp_wrap(sock);
+	d->attempt = drbd_tcp_sock_alloc(sock);
 	if (!d->attempt) {
 		sock_release(sock);
 		return -ENOMEM;
 	}
-	drbd_tcp_hook(d->attempt, d->tcp);
+	drbd_tcp_set_callbacks(d->attempt, d->tcp);
 
 	step = "bind before connect";
 	my = path->my_addr;
-	drbd_addr_any_port(&my);
+	drbd_addr_clear_port(&my);
 	err = kernel_bind(sock, (struct sockaddr_unsized *)&my, path->my_len);
 	if (err)
 		goto fail;
 
 	step = "connect";
-	d->attempt_until = jiffies + READ_ONCE(dance_conf(d)->connect_int) * HZ;
-	err = kernel_connect(sock, (struct sockaddr_unsized *)&path->peer_addr, path->peer_len,
-			     O_NONBLOCK);
+	d->attempt_until =
+		jiffies + READ_ONCE(tcp_setup_conf(d)->connect_int) * HZ;
+	err = kernel_connect(sock, (struct sockaddr_unsized *)&path->peer_addr,
+			     path->peer_len, O_NONBLOCK);
 	if (err == -EINPROGRESS)
 		return 0;
 	if (!err) {
-		dance_connected(d);
+		tcp_setup_connected(d);
 		return 0;
 	}
 fail:
-	err = dance_refused(d, err);
+	err = tcp_setup_refused(d, err);
 	if (err && err != -EADDRNOTAVAIL)
 		drbd_transport_err(t, "%s failed, err = %d\n", step, err);
 	return err;
 }
 
-static int dance_attempt(struct drbd_tcp_dance *d)
+static int tcp_setup_attempt(struct drbd_tcp_setup *d)
 {
 	struct drbd_path *path;
 	int err;
@@ -317,14 +329,15 @@ static int dance_attempt(struct drbd_tcp_dance *d)
 	if (!d->attempt) {
 		if (time_before(jiffies, d->attempt_at))
 			return 0;
-		return dance_start_attempt(d);
+		return tcp_setup_start_attempt(d);
 	}
 
 	path = &d->next->path;
-	err = kernel_connect(d->attempt->sock, (struct sockaddr_unsized *)&path->peer_addr,
+	err = kernel_connect(d->attempt->sock,
+			     (struct sockaddr_unsized *)&path->peer_addr,
 			     path->peer_len, O_NONBLOCK);
 	if (!err) {
-		dance_connected(d);
+		tcp_setup_connected(d);
 		return 0;
 	}
 	if (err == -EALREADY) {
@@ -332,39 +345,40 @@ static int dance_attempt(struct drbd_tcp_dance *d)
 			return 0;
 		err = -ETIMEDOUT;
 	}
-	err = dance_refused(d, err);
+	err = tcp_setup_refused(d, err);
 	if (err && err != -EADDRNOTAVAIL)
-		drbd_transport_err(&d->tcp->transport, "connect failed, err = %d\n", err);
+		drbd_transport_err(&d->tcp->transport,
+				   "connect failed, err = %d\n", err);
 	return err;
 }
 
-static void dance_accept(struct drbd_tcp_dance *d)
+static void tcp_setup_accept(struct drbd_tcp_setup *d)
 {
 	struct drbd_tcp_sock *s;
 	struct drbd_path *path;
 
 	list_for_each_entry(path, &d->tcp->transport.paths, list) {
-		while (!dance_complete(d)) {
+		while (!tcp_setup_complete(d)) {
 			s = drbd_tcp_next_accepted(drbd_tcp_path(path));
 			if (!s)
 				break;
-			dance_accepted(d, drbd_tcp_path(path), s);
+			tcp_setup_accepted(d, drbd_tcp_path(path), s);
 		}
 	}
 }
 
 /* React to paths being added or removed. */
-static int dance_paths(struct drbd_tcp_dance *d)
+static int tcp_setup_paths(struct drbd_tcp_setup *d)
 {
 	struct drbd_path *path;
 	int err = -EDESTADDRREQ;
 	bool any = false;
 
 	if (d->path && test_bit(DRBD_PATH_REMOVED, &d->path->path.flags))
-		dance_drop_all(d);
+		tcp_setup_drop_all(d);
 	if (d->next && test_bit(DRBD_PATH_REMOVED, &d->next->path.flags)) {
-		dance_cancel_attempt(d);
-		dance_point(&d->next, NULL);
+		tcp_setup_cancel_attempt(d);
+		tcp_setup_set_path(&d->next, NULL);
 		d->attempt_at = jiffies;
 	}
 	list_for_each_entry(path, &d->tcp->transport.paths, list) {
@@ -378,18 +392,19 @@ static int dance_paths(struct drbd_tcp_dance *d)
 	return any ? 0 : err;
 }
 
-static int dance_publish(struct drbd_tcp_dance *d)
+static int tcp_setup_publish(struct drbd_tcp_setup *d)
 {
 	struct drbd_tcp *tcp = d->tcp;
 	int i;
 
-	assign_bit(DRBD_TRANSPORT_RESOLVE, &tcp->transport.flags,
+	assign_bit(DRBD_TRANSPORT_TIEBREAKER, &tcp->transport.flags,
 		   d->held[DRBD_CONTROL_STREAM]->accepted);
 	for (i = 0; i < DRBD_STREAMS; i++) {
-		drbd_tcp_tune(d->held[i], i);
+		drbd_tcp_set_sockopts(d->held[i], i);
 		/* The listener may have had other or older settings. */
-		drbd_tcp_buffers(d->held[i]->sock, tcp->transport.conf.sndbuf_size,
-				 tcp->transport.conf.rcvbuf_size);
+		drbd_tcp_set_bufsizes(d->held[i]->sock,
+				      tcp->transport.conf.sndbuf_size,
+				      tcp->transport.conf.rcvbuf_size);
 	}
 
 	drbd_transport_send_begin(&tcp->transport, DRBD_DATA_STREAM);
@@ -405,13 +420,13 @@ static int dance_publish(struct drbd_tcp_dance *d)
 	drbd_transport_send_end(&tcp->transport, DRBD_CONTROL_STREAM);
 	drbd_transport_send_end(&tcp->transport, DRBD_DATA_STREAM);
 
-	dance_point(&tcp->path, d->path);
-	dance_point(&d->path, NULL);
+	tcp_setup_set_path(&tcp->path, d->path);
+	tcp_setup_set_path(&d->path, NULL);
 	drbd_transport_set_established(&tcp->path->path, true);
 	return 1;
 }
 
-static const char *dance_tls_reason(int err)
+static const char *tcp_setup_tls_reason(int err)
 {
 	switch (err) {
 	case -ESRCH:
@@ -426,32 +441,33 @@ static const char *dance_tls_reason(int err)
 }
 
 /* Never fatal: an unauthenticated host must not make us StandAlone. */
-static int dance_tls_failed(struct drbd_tcp_dance *d, int err)
+static int tcp_setup_tls_failed(struct drbd_tcp_setup *d, int err)
 {
-	drbd_transport_err(&d->tcp->transport, "TLS handshake failed (%d): %s\n", err,
-			   dance_tls_reason(err));
-	dance_drop_all(d);
+	drbd_transport_err(&d->tcp->transport,
+			   "TLS handshake failed (%d): %s\n", err,
+			   tcp_setup_tls_reason(err));
+	tcp_setup_drop_all(d);
 	d->invited = false;
-	dance_attempt_later(d);
+	tcp_setup_attempt_later(d);
 	return 0;
 }
 
-static int dance_tls_start(struct drbd_tcp_dance *d)
+static int tcp_setup_tls_start(struct drbd_tcp_setup *d)
 {
 	int err = drbd_tls_start(d->held[DRBD_CONTROL_STREAM]) ?:
 		  drbd_tls_start(d->held[DRBD_DATA_STREAM]);
 
-	d->check_at = jiffies + dance_conf(d)->timeout * HZ / 10;
-	return err ? dance_tls_failed(d, err) : 0;
+	d->check_at = jiffies + tcp_setup_conf(d)->timeout * HZ / 10;
+	return err ? tcp_setup_tls_failed(d, err) : 0;
 }
 
-static int dance_tls_finish(struct drbd_tcp_dance *d)
+static int tcp_setup_tls_finish(struct drbd_tcp_setup *d)
 {
 	bool pending = false;
 	int i, err;
 
-	if (!dance_conf(d)->tls) {
-		dance_drop_all(d);
+	if (!tcp_setup_conf(d)->tls) {
+		tcp_setup_drop_all(d);
 		return 0;
 	}
 	for (i = 0; i < DRBD_STREAMS; i++) {
@@ -459,65 +475,72 @@ static int dance_tls_finish(struct drbd_tcp_dance *d)
 		if (err == -EINPROGRESS)
 			pending = true;
 		else if (err)
-			return dance_tls_failed(d, err);
+			return tcp_setup_tls_failed(d, err);
 	}
 	if (pending)
-		return time_before(jiffies, d->check_at) ? 0 : dance_tls_failed(d, -ETIMEDOUT);
+		return time_before(jiffies, d->check_at) ?
+			       0 :
+			       tcp_setup_tls_failed(d, -ETIMEDOUT);
 
 	for (i = 0; i < DRBD_STREAMS; i++)
-		drbd_tcp_hook(d->held[i], d->tcp);
-	return dance_publish(d);
+		drbd_tcp_set_callbacks(d->held[i], d->tcp);
+	return tcp_setup_publish(d);
 }
 
 /* Returns 1 when connected, 0 to continue later, or a negative errno. */
-static int dance_step(struct drbd_tcp_dance *d)
+static int tcp_setup_step(struct drbd_tcp_setup *d)
 {
-	bool complete = dance_complete(d);
-	int err = dance_paths(d);
+	bool complete = tcp_setup_complete(d);
+	int err = tcp_setup_paths(d);
 
 	if (err)
 		return err;
-	if (dance_complete(d) && drbd_tcp_has_tls(d->held[DRBD_DATA_STREAM]))
-		return dance_tls_finish(d);
-	dance_drop_dead(d);
-	if (dance_complete(d) && IS_ENABLED(CONFIG_DRBD_TLS) && dance_conf(d)->tls)
-		return time_before(jiffies, d->check_at) ? 0 : dance_tls_start(d);
-	if (dance_complete(d))
-		return time_before(jiffies, d->check_at) ? 0 : dance_publish(d);
+	if (tcp_setup_complete(d) &&
+	    drbd_tcp_has_tls(d->held[DRBD_DATA_STREAM]))
+		return tcp_setup_tls_finish(d);
+	tcp_setup_drop_dead(d);
+	if (tcp_setup_complete(d) && IS_ENABLED(CONFIG_DRBD_TLS) &&
+	    tcp_setup_conf(d)->tls)
+		return time_before(jiffies, d->check_at) ? 0 :
+							tcp_setup_tls_start(d);
+	if (tcp_setup_complete(d))
+		return time_before(jiffies, d->check_at) ? 0 :
+							   tcp_setup_publish(d);
 	if (complete && d->invited)
 		d->attempt_at = jiffies;
 
-	dance_accept(d);
-	if (dance_complete(d))
+	tcp_setup_accept(d);
+	if (tcp_setup_complete(d))
 		return 0;
-	return dance_attempt(d);
+	return tcp_setup_attempt(d);
 }
 
-static unsigned long dance_earlier(unsigned long a, unsigned long b)
+static unsigned long tcp_setup_earlier(unsigned long a, unsigned long b)
 {
 	return time_before(a, b) ? a : b;
 }
 
-static long dance_sleep(struct drbd_tcp_dance *d)
+static long tcp_setup_sleep(struct drbd_tcp_setup *d)
 {
 	struct drbd_tcp_sock *s;
 	struct drbd_path *path;
 	unsigned long when;
 
-	if (dance_complete(d)) {
+	if (tcp_setup_complete(d)) {
 		when = d->check_at;
 	} else {
 		when = d->attempt ? d->attempt_until : d->attempt_at;
 		spin_lock_bh(&d->tcp->lock);
 		list_for_each_entry(path, &d->tcp->transport.paths, list)
-			list_for_each_entry(s, &drbd_tcp_path(path)->accepted, list)
-				when = dance_earlier(when, s->deadline);
+			list_for_each_entry(s, &drbd_tcp_path(path)->accepted,
+					    list)
+				when = tcp_setup_earlier(when, s->deadline);
 		spin_unlock_bh(&d->tcp->lock);
 	}
 	return time_after(when, jiffies) ? when - jiffies : 0;
 }
 
-static int dance_run(struct drbd_tcp_dance *d)
+static int tcp_setup_run(struct drbd_tcp_setup *d)
 {
 	struct drbd_transport *t = &d->tcp->transport;
 	long sleep;
@@ -527,20 +550,22 @@ static int dance_run(struct drbd_tcp_dance *d)
 		if (drbd_transport_aborted(t))
 			return -EAGAIN;
 		mutex_lock(&t->path_lock);
-		err = dance_step(d);
-		sleep = dance_sleep(d);
+		err = tcp_setup_step(d);
+		sleep = tcp_setup_sleep(d);
 		mutex_unlock(&t->path_lock);
 		if (err)
 			return err;
 		wait_event_idle_timeout(d->tcp->wait,
-					test_and_clear_bit(DRBD_TCP_EVENT, &d->tcp->flags), sleep);
+					test_and_clear_bit(DRBD_TCP_EVENT,
+							   &d->tcp->flags),
+					sleep);
 	}
 }
 
 /* See drbd_transport_connect(). */
 int drbd_tcp_connect(struct drbd_transport *t)
 {
-	struct drbd_tcp_dance d = { .tcp = drbd_tcp(t), .attempt_at = jiffies };
+	struct drbd_tcp_setup d = { .tcp = drbd_tcp(t), .attempt_at = jiffies };
 	unsigned int noio = memalloc_noio_save();
 	struct drbd_path *path;
 	int err;
@@ -549,7 +574,7 @@ int drbd_tcp_connect(struct drbd_transport *t)
 	d.tcp->connecting = true;
 	mutex_unlock(&t->path_lock);
 
-	err = dance_run(&d);
+	err = tcp_setup_run(&d);
 
 	mutex_lock(&t->path_lock);
 	d.tcp->connecting = false;
@@ -557,9 +582,9 @@ int drbd_tcp_connect(struct drbd_transport *t)
 		drbd_tcp_unlisten(drbd_tcp_path(path));
 	mutex_unlock(&t->path_lock);
 
-	dance_cancel_attempt(&d);
-	dance_drop_all(&d);
-	dance_point(&d.next, NULL);
+	tcp_setup_cancel_attempt(&d);
+	tcp_setup_drop_all(&d);
+	tcp_setup_set_path(&d.next, NULL);
 	memalloc_noio_restore(noio);
 	return err > 0 ? 0 : err;
 }

@@ -17,37 +17,25 @@
 #include <net/net_namespace.h>
 #include <trace/events/sock.h>
 
-#include "addr.h"
+#include "path.h"
 #include "tcp.h"
-#include "rules.h"
 
 #define DRBD_TCP_BACKLOG	64
 
 /* Maximum number of sockets queued on one path */
 #define DRBD_TCP_MAX_ACCEPTED	8
 
-/**
- * struct drbd_tcp_listener - a listening socket
- * @list: entry in drbd_tcp_listeners
- * @users: number of @paths; protected by drbd_tcp_listeners_lock
- * @net: network namespace
- * @addr: local address and port
- * @sock: the socket
- * @data_ready: original socket callback
- * @accept_work: accepts new sockets
- * @lock: protects @paths
- * @paths: list of &drbd_tcp_path.waiter
- */
+/* A listening socket */
 struct drbd_tcp_listener {
-	struct list_head list;
-	unsigned int users;
+	struct list_head list;	/* in drbd_tcp_listeners */
+	unsigned int users;	/* paths; under drbd_tcp_listeners_lock */
 	struct net *net;
 	struct sockaddr_storage addr;
 	struct socket *sock;
-	void (*data_ready)(struct sock *sk);
+	void (*data_ready)(struct sock *sk);	/* the original callback */
 	struct work_struct accept_work;
-	spinlock_t lock; /* protects paths */
-	struct list_head paths;
+	spinlock_t lock;	/* protects paths */
+	struct list_head paths;	/* by drbd_tcp_path.waiter */
 };
 
 static LIST_HEAD(drbd_tcp_listeners);
@@ -68,8 +56,9 @@ static void drbd_tcp_listen_data_ready(struct sock *sk)
 	read_unlock_bh(&sk->sk_callback_lock);
 }
 
-static struct drbd_tcp_path *drbd_tcp_find_path(struct drbd_tcp_listener *listener,
-						const struct sockaddr_storage *peer)
+static struct drbd_tcp_path *
+drbd_tcp_find_path(struct drbd_tcp_listener *listener,
+		   const struct sockaddr_storage *peer)
 {
 	struct drbd_tcp_path *path;
 
@@ -85,7 +74,7 @@ static void drbd_tcp_purge(struct list_head *sockets)
 	struct drbd_tcp_sock *s, *next;
 
 	list_for_each_entry_safe(s, next, sockets, list)
-		drbd_tcp_free(s);
+		drbd_tcp_sock_free(s);
 }
 
 /*
@@ -93,8 +82,10 @@ static void drbd_tcp_purge(struct list_head *sockets)
  * which the peer has given up on, goes to @garbage to be freed after unlocking.
  * The listener lock pins the path and its transport.
  */
-static bool drbd_tcp_dispatch(struct drbd_tcp_listener *listener, struct drbd_tcp_sock *s,
-			      const struct sockaddr_storage *peer, struct list_head *garbage)
+static bool drbd_tcp_dispatch(struct drbd_tcp_listener *listener,
+			      struct drbd_tcp_sock *s,
+			      const struct sockaddr_storage *peer,
+			      struct list_head *garbage)
 {
 	struct drbd_tcp_path *path;
 	struct drbd_tcp *tcp;
@@ -103,10 +94,10 @@ static bool drbd_tcp_dispatch(struct drbd_tcp_listener *listener, struct drbd_tc
 	if (!path)
 		return false;
 	tcp = drbd_tcp(path->path.transport);
-	drbd_tcp_hook(s, tcp);
+	drbd_tcp_set_callbacks(s, tcp);
 	s->accepted = true;
 	s->deadline = jiffies +
-		drbd_tcp_first_ticks(READ_ONCE(tcp->transport.conf.ping_timeo), HZ);
+		drbd_tcp_first_pkt_jiffies(READ_ONCE(tcp->transport.conf.ping_timeo), HZ);
 	spin_lock_bh(&tcp->lock);
 	list_add_tail(&s->list, &path->accepted);
 	if (++path->nr_accepted > DRBD_TCP_MAX_ACCEPTED) {
@@ -115,12 +106,13 @@ static bool drbd_tcp_dispatch(struct drbd_tcp_listener *listener, struct drbd_tc
 	}
 	spin_unlock_bh(&tcp->lock);
 	list_for_each_entry(s, garbage, list)
-		drbd_tcp_unhook(s);
+		drbd_tcp_restore_callbacks(s);
 	drbd_tcp_event(tcp);
 	return true;
 }
 
-static void drbd_tcp_accepted(struct drbd_tcp_listener *listener, struct socket *sock)
+static void drbd_tcp_accepted(struct drbd_tcp_listener *listener,
+			      struct socket *sock)
 {
 	struct sockaddr_storage peer = {};
 	struct drbd_tcp_sock *s;
@@ -132,7 +124,9 @@ static void drbd_tcp_accepted(struct drbd_tcp_listener *listener, struct socket 
 	WRITE_ONCE(sock->sk->sk_data_ready, listener->data_ready);
 	write_unlock_bh(&sock->sk->sk_callback_lock);
 
-	s = kernel_getpeername(sock, (struct sockaddr *)&peer) < 0 ? NULL : drbd_tcp_wrap(sock);
+	s = kernel_getpeername(sock, (struct sockaddr *)&peer) < 0 ?
+		    NULL :
+		    drbd_tcp_sock_alloc(sock);
 	if (!s) {
 		sock_release(sock);
 		return;
@@ -143,7 +137,7 @@ static void drbd_tcp_accepted(struct drbd_tcp_listener *listener, struct socket 
 	spin_unlock(&listener->lock);
 	if (!mine) {
 		net_info_ratelimited("drbd: Closing unexpected connection from %pISc\n", &peer);
-		drbd_tcp_free(s);
+		drbd_tcp_sock_free(s);
 	}
 	drbd_tcp_purge(&garbage);
 }
@@ -180,7 +174,8 @@ static bool drbd_tcp_listen_silent(int err)
 		err == -EADDRINUSE || err == -EADDRNOTAVAIL;
 }
 
-static struct drbd_tcp_listener *drbd_tcp_listener_create(struct drbd_path *path)
+static struct drbd_tcp_listener *
+drbd_tcp_listener_create(struct drbd_path *path)
 {
 	struct drbd_tcp_listener *listener;
 	const char *step;
@@ -195,12 +190,13 @@ static struct drbd_tcp_listener *drbd_tcp_listener_create(struct drbd_path *path
 	INIT_LIST_HEAD(&listener->paths);
 	listener->net = path->net;
 	listener->addr = path->my_addr;
-	listener->sock = drbd_tcp_socket(path, &step, &err);
+	listener->sock = drbd_tcp_create_socket(path, &step, &err);
 	if (!listener->sock)
 		goto fail;
 
 	step = "bind before listen";
-	err = kernel_bind(listener->sock, (struct sockaddr_unsized *)&path->my_addr,
+	err = kernel_bind(listener->sock,
+			  (struct sockaddr_unsized *)&path->my_addr,
 			  path->my_len);
 	if (err)
 		goto fail_sock;
@@ -217,7 +213,8 @@ static struct drbd_tcp_listener *drbd_tcp_listener_create(struct drbd_path *path
 	if (!err)
 		return listener;
 	if (!drbd_tcp_listen_silent(err))
-		drbd_transport_err(path->transport, "%s failed, err = %d\n", step, err);
+		drbd_transport_err(path->transport, "%s failed, err = %d\n",
+				   step, err);
 	drbd_tcp_listener_free(listener);
 	return ERR_PTR(err);
 
@@ -225,7 +222,8 @@ fail_sock:
 	sock_release(listener->sock);
 fail:
 	if (!drbd_tcp_listen_silent(err))
-		drbd_transport_err(path->transport, "%s failed, err = %d\n", step, err);
+		drbd_transport_err(path->transport, "%s failed, err = %d\n",
+				   step, err);
 	kfree(listener);
 	return ERR_PTR(err);
 }
@@ -301,13 +299,15 @@ void drbd_tcp_unlisten(struct drbd_tcp_path *path)
 
 static bool drbd_tcp_first_pending(struct drbd_tcp_sock *s)
 {
-	u8 buf[DRBD_TCP_FIRST_SIZE];
+	u8 buf[DRBD_TCP_FIRST_PKT_SIZE];
 	struct kvec vec = { .iov_base = buf, .iov_len = sizeof(buf) };
 	struct msghdr msg = {};
 	int n;
 
-	n = kernel_recvmsg(s->sock, &msg, &vec, 1, sizeof(buf), MSG_PEEK | MSG_DONTWAIT);
-	return n == -EAGAIN || (n > 0 && n < (int)sizeof(buf) && drbd_tcp_alive(s));
+	n = kernel_recvmsg(s->sock, &msg, &vec, 1, sizeof(buf),
+			   MSG_PEEK | MSG_DONTWAIT);
+	return n == -EAGAIN ||
+	       (n > 0 && n < (int)sizeof(buf) && drbd_tcp_alive(s));
 }
 
 /*
@@ -326,7 +326,8 @@ struct drbd_tcp_sock *drbd_tcp_next_accepted(struct drbd_tcp_path *path)
 	spin_unlock_bh(&tcp->lock);
 
 	list_for_each_entry_safe(s, next, &sockets, list) {
-		if (drbd_tcp_first_pending(s) && time_before(jiffies, s->deadline))
+		if (drbd_tcp_first_pending(s) &&
+		    time_before(jiffies, s->deadline))
 			continue;
 		list_del_init(&s->list);
 		found = s;

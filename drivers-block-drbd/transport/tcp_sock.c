@@ -26,7 +26,8 @@
 
 static unsigned int keepidle = 23;
 module_param(keepidle, uint, 0644);
-MODULE_PARM_DESC(keepidle, "seconds until an idle data socket is probed, 0 for the system's value");
+MODULE_PARM_DESC(keepidle,
+		 "seconds until an idle data socket is probed, 0 for the system's value");
 
 static unsigned int keepintvl = 23;
 module_param(keepintvl, uint, 0644);
@@ -49,11 +50,15 @@ static void drbd_tcp_reclassify(struct sock *sk)
 	if (WARN_ON_ONCE(!sock_allow_reclassification(sk)))
 		return;
 	if (sk->sk_family == AF_INET6)
-		sock_lock_init_class_and_name(sk, "slock-AF_INET6-DRBD", &drbd_tcp_slock_key[1],
-					      "sk_lock-AF_INET6-DRBD", &drbd_tcp_sk_key[1]);
+		sock_lock_init_class_and_name(sk, "slock-AF_INET6-DRBD",
+					      &drbd_tcp_slock_key[1],
+					      "sk_lock-AF_INET6-DRBD",
+					      &drbd_tcp_sk_key[1]);
 	else
-		sock_lock_init_class_and_name(sk, "slock-AF_INET-DRBD", &drbd_tcp_slock_key[0],
-					      "sk_lock-AF_INET-DRBD", &drbd_tcp_sk_key[0]);
+		sock_lock_init_class_and_name(sk, "slock-AF_INET-DRBD",
+					      &drbd_tcp_slock_key[0],
+					      "sk_lock-AF_INET-DRBD",
+					      &drbd_tcp_sk_key[0]);
 }
 #else
 static void drbd_tcp_reclassify(struct sock *sk)
@@ -65,7 +70,7 @@ static void drbd_tcp_reclassify(struct sock *sk)
  * Set the socket buffer sizes in bytes; 0 means autotuning. The sysctl limits
  * for user space deliberately don't apply.
  */
-void drbd_tcp_buffers(struct socket *sock, u32 sndbuf, u32 rcvbuf)
+void drbd_tcp_set_bufsizes(struct socket *sock, u32 sndbuf, u32 rcvbuf)
 {
 	const struct proto_ops *ops = READ_ONCE(sock->ops);
 	struct sock *sk = sock->sk;
@@ -93,21 +98,23 @@ void drbd_tcp_buffers(struct socket *sock, u32 sndbuf, u32 rcvbuf)
  * Create a socket for @path. On failure, returns NULL and sets @err, and @step
  * for the log.
  */
-struct socket *drbd_tcp_socket(struct drbd_path *path, const char **step, int *err)
+struct socket *drbd_tcp_create_socket(struct drbd_path *path, const char **step,
+				      int *err)
 {
 	struct drbd_transport *t = path->transport;
 	struct socket *sock;
 
 	*step = "sock_create_kern";
-	*err = sock_create_kern(path->net, path->my_addr.ss_family, SOCK_STREAM, IPPROTO_TCP,
-				&sock);
+	*err = sock_create_kern(path->net, path->my_addr.ss_family, SOCK_STREAM,
+				IPPROTO_TCP, &sock);
 	if (*err)
 		return NULL;
 	drbd_tcp_reclassify(sock->sk);
 	sock->sk->sk_allocation = GFP_NOIO;
 	sock->sk->sk_use_task_frag = false;
 	sock_set_reuseaddr(sock->sk);
-	drbd_tcp_buffers(sock, READ_ONCE(t->conf.sndbuf_size), READ_ONCE(t->conf.rcvbuf_size));
+	drbd_tcp_set_bufsizes(sock, READ_ONCE(t->conf.sndbuf_size),
+			      READ_ONCE(t->conf.rcvbuf_size));
 	return sock;
 }
 
@@ -128,7 +135,7 @@ static int drbd_tcp_control_skb(read_descriptor_t *desc, struct sk_buff *skb,
 	while ((n = skb_seq_read(done, &data, &seq))) {
 		n = min_t(unsigned int, n, len - done);
 		if (!drbd_transport_aborted(t))
-			t->engine->control_data(t, data, n);
+			t->ops->control_data(t, data, n);
 		done += n;
 	}
 	return len;
@@ -141,7 +148,7 @@ static void drbd_tcp_control_closed(struct drbd_tcp_sock *s)
 	if (s->closed || drbd_transport_aborted(t))
 		return;
 	s->closed = true;
-	t->engine->control_event(t, DRBD_CONTROL_CLOSED);
+	t->ops->control_event(t, DRBD_CONTROL_CLOSED);
 }
 
 /* Called with the socket locked. */
@@ -201,7 +208,8 @@ static void drbd_tcp_state_change(struct sock *sk)
 			drbd_tls_read_control(s);
 		else if (s->control &&
 			 (sk->sk_state == TCP_CLOSE ||
-			  (!drbd_tcp_alive(s) && skb_queue_empty(&sk->sk_receive_queue))))
+			  (!drbd_tcp_alive(s) &&
+			   skb_queue_empty(&sk->sk_receive_queue))))
 			drbd_tcp_control_closed(s);
 	}
 	read_unlock_bh(&sk->sk_callback_lock);
@@ -222,7 +230,7 @@ static void drbd_tcp_write_space(struct sock *sk)
 }
 
 /* Take ownership of @sock, unless this fails and returns NULL. */
-struct drbd_tcp_sock *drbd_tcp_wrap(struct socket *sock)
+struct drbd_tcp_sock *drbd_tcp_sock_alloc(struct socket *sock)
 {
 	struct drbd_tcp_sock *s = kzalloc_obj(*s, GFP_NOIO);
 
@@ -234,7 +242,7 @@ struct drbd_tcp_sock *drbd_tcp_wrap(struct socket *sock)
 }
 
 /* Install our socket callbacks. Does not sleep. */
-void drbd_tcp_hook(struct drbd_tcp_sock *s, struct drbd_tcp *tcp)
+void drbd_tcp_set_callbacks(struct drbd_tcp_sock *s, struct drbd_tcp *tcp)
 {
 	struct sock *sk = s->sock->sk;
 
@@ -251,7 +259,7 @@ void drbd_tcp_hook(struct drbd_tcp_sock *s, struct drbd_tcp *tcp)
 }
 
 /* Restore the original callbacks; ours don't run afterwards. Does not sleep. */
-void drbd_tcp_unhook(struct drbd_tcp_sock *s)
+void drbd_tcp_restore_callbacks(struct drbd_tcp_sock *s)
 {
 	struct sock *sk = s->sock->sk;
 
@@ -307,7 +315,8 @@ void drbd_tcp_drain(struct drbd_tcp_sock *s, long linger)
 		return;
 	tp = tcp_sk(s->sock->sk);
 	kernel_sock_shutdown(s->sock, SHUT_RDWR);
-	while (!drbd_tcp_drained(s->sock->sk) && time_before(jiffies, since + linger)) {
+	while (!drbd_tcp_drained(s->sock->sk) &&
+	       time_before(jiffies, since + linger)) {
 		if (READ_ONCE(tp->snd_una) != acked)
 			since = jiffies;
 		acked = READ_ONCE(tp->snd_una);
@@ -319,13 +328,13 @@ void drbd_tcp_drain(struct drbd_tcp_sock *s, long linger)
 }
 
 /* Close @s, which may be NULL. No send lock or socket lock may be held. */
-void drbd_tcp_free(struct drbd_tcp_sock *s)
+void drbd_tcp_sock_free(struct drbd_tcp_sock *s)
 {
 	if (!s)
 		return;
 	if (!s->sock)
 		goto out;
-	drbd_tcp_unhook(s);
+	drbd_tcp_restore_callbacks(s);
 	if (drbd_tcp_has_tls(s))
 		drbd_tls_free(s);
 	kernel_sock_shutdown(s->sock, SHUT_RDWR);
@@ -342,7 +351,7 @@ out:
  * Set the socket options for @stream. TCP keepalive is only for middleboxes
  * that drop idle sessions; liveness is checked on the control stream.
  */
-void drbd_tcp_tune(struct drbd_tcp_sock *s, enum drbd_stream stream)
+void drbd_tcp_set_sockopts(struct drbd_tcp_sock *s, enum drbd_stream stream)
 {
 	struct sock *sk = s->sock->sk;
 

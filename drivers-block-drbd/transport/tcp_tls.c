@@ -27,33 +27,25 @@
 
 #include "tcp.h"
 
-/**
- * struct drbd_tls - TLS state of a socket
- * @s: the socket
- * @tcp: its transport
- * @status: -EINPROGRESS, then the result of the handshake
- * @submitted: net/handshake has accepted the request
- * @done: drbd_tls_done() no longer uses this struct
- * @control_work: reads the control stream
- * @peer_name: expected in the certificate of the TLS server
- * @buf: receive buffer of @control_work
- */
+/* TLS state of a socket */
 struct drbd_tls {
 	struct drbd_tcp_sock *s;
 	struct drbd_tcp *tcp;
-	int status;
-	bool submitted;
-	struct completion done;
-	struct work_struct control_work;
+	int status;	/* -EINPROGRESS, then the result of the handshake */
+	bool submitted;	/* net/handshake has accepted the request */
+	struct completion done;	/* drbd_tls_done() no longer uses this struct */
+	struct work_struct control_work;	/* reads the control stream */
+	/* expected in the certificate of the TLS server */
 	char peer_name[DRBD_TLS_NAME_SIZE];
-	u8 buf[1024];
+	u8 buf[1024];	/* receive buffer of @control_work */
 };
 
 /*
  * sock_recvmsg() for the application data of a kTLS socket. Does not advance
  * @to. Returns -ECONNRESET after an alert.
  */
-int drbd_tls_recvmsg(struct drbd_tcp_sock *s, const struct iov_iter *to, int flags)
+int drbd_tls_recvmsg(struct drbd_tcp_sock *s, const struct iov_iter *to,
+		     int flags)
 {
 	union {
 		struct cmsghdr hdr;
@@ -94,7 +86,8 @@ int drbd_tls_recvmsg(struct drbd_tcp_sock *s, const struct iov_iter *to, int fla
 }
 
 /* kTLS takes references on the pages of a bvec, but copies from a kvec. */
-static int drbd_tls_send_copy(struct socket *sock, struct iov_iter *from, int flags)
+static int drbd_tls_send_copy(struct socket *sock, struct iov_iter *from,
+			      int flags)
 {
 	size_t offset = from->bvec->bv_offset + from->iov_offset;
 	struct page *page = from->bvec->bv_page + (offset >> PAGE_SHIFT);
@@ -102,7 +95,8 @@ static int drbd_tls_send_copy(struct socket *sock, struct iov_iter *from, int fl
 	struct kvec vec;
 	int n;
 
-	vec.iov_len = min(iov_iter_single_seg_count(from), PAGE_SIZE - offset_in_page(offset));
+	vec.iov_len = min(iov_iter_single_seg_count(from),
+			  PAGE_SIZE - offset_in_page(offset));
 	if (vec.iov_len < iov_iter_count(from))
 		msg.msg_flags |= MSG_MORE;
 	vec.iov_base = kmap_local_page(page) + offset_in_page(offset);
@@ -125,7 +119,8 @@ int drbd_tls_sendmsg(struct drbd_tcp_sock *s, struct msghdr *msg)
 
 	if (iov_iter_is_bvec(&msg->msg_iter))
 		tls.msg_flags &= ~(MSG_SPLICE_PAGES | MSG_MORE);
-	if (iov_iter_is_bvec(&msg->msg_iter) && !(msg->msg_flags & MSG_SPLICE_PAGES))
+	if (iov_iter_is_bvec(&msg->msg_iter) &&
+	    !(msg->msg_flags & MSG_SPLICE_PAGES))
 		n = drbd_tls_send_copy(s->sock, &tls.msg_iter, tls.msg_flags);
 	else
 		n = sock_sendmsg(s->sock, &tls);
@@ -138,7 +133,8 @@ int drbd_tls_sendmsg(struct drbd_tcp_sock *s, struct msghdr *msg)
 
 static void drbd_tls_control_work(struct work_struct *work)
 {
-	struct drbd_tls *tls = container_of(work, struct drbd_tls, control_work);
+	struct drbd_tls *tls =
+		container_of(work, struct drbd_tls, control_work);
 	struct kvec vec = { .iov_base = tls->buf, .iov_len = sizeof(tls->buf) };
 	struct drbd_transport *t = &tls->tcp->transport;
 	unsigned int noio = memalloc_noio_save();
@@ -154,11 +150,11 @@ static void drbd_tls_control_work(struct work_struct *work)
 
 		local_bh_disable();
 		if (n > 0) {
-			t->engine->control_data(t, tls->buf, n);
+			t->ops->control_data(t, tls->buf, n);
 			drbd_transport_timer_rearm(t);
 		} else {
 			s->closed = true;
-			t->engine->control_event(t, DRBD_CONTROL_CLOSED);
+			t->ops->control_event(t, DRBD_CONTROL_CLOSED);
 		}
 		local_bh_enable();
 		cond_resched();
@@ -203,7 +199,7 @@ int drbd_tls_start(struct drbd_tcp_sock *s)
 	struct file *file;
 	int err;
 
-	drbd_tcp_unhook(s);
+	drbd_tcp_restore_callbacks(s);
 	file = sock_alloc_file(s->sock, 0, NULL);
 	if (IS_ERR(file)) {
 		s->sock = NULL;	/* released by sock_alloc_file() */
@@ -240,7 +236,7 @@ int drbd_tls_status(const struct drbd_tcp_sock *s)
 	return READ_ONCE(s->tls->status);
 }
 
-/* Cancel the handshake and free the TLS state, after drbd_tcp_unhook(). */
+/* Cancel the handshake and free it, after drbd_tcp_restore_callbacks(). */
 void drbd_tls_free(struct drbd_tcp_sock *s)
 {
 	struct drbd_tls *tls = s->tls;

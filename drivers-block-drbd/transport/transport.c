@@ -1,26 +1,30 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Transport core
+ * The transport interface
  *
  * This holds what all transports share: the class registry, the list of paths,
  * the abort flag, and the control stream timer that detects a dead peer.
  *
- * The engine's callbacks may rearm that timer while the connection is being
+ * The owner's callbacks may rearm that timer while the connection is being
  * closed. timer_lock keeps it from being armed on a closed transport.
  */
 
 #define pr_fmt(fmt) "drbd: " fmt
 
+#include <linux/bio.h>
+#include <linux/bvec.h>
 #include <linux/err.h>
+#include <linux/export.h>
 #include <linux/kmod.h>
 #include <linux/module.h>
+#include <linux/net.h>
 #include <linux/rculist.h>
 #include <linux/sched/mm.h>
 #include <linux/seq_file.h>
 #include <linux/slab.h>
 #include <linux/string.h>
 
-#include "addr.h"
+#include "path.h"
 #include "transport.h"
 
 static LIST_HEAD(drbd_transport_classes);
@@ -37,13 +41,7 @@ static struct drbd_transport_class *drbd_transport_find(const char *name)
 	return NULL;
 }
 
-/**
- * drbd_transport_register() - register a transport class
- * @class: the class
- *
- * Return: 0, -EINVAL if its structure sizes are too small, or -EEXIST if the
- * name is taken.
- */
+/* Returns -EINVAL for too small structure sizes, -EEXIST for a taken name. */
 int drbd_transport_register(struct drbd_transport_class *class)
 {
 	int err = 0;
@@ -60,7 +58,8 @@ int drbd_transport_register(struct drbd_transport_class *class)
 	mutex_unlock(&drbd_transport_classes_lock);
 
 	if (err)
-		pr_err("transport class '%s' already registered\n", class->name);
+		pr_err("transport class '%s' already registered\n",
+		       class->name);
 	else
 		pr_info("registered transport class '%s'\n", class->name);
 	return err;
@@ -89,13 +88,13 @@ void drbd_transport_show_classes(struct seq_file *seq)
 EXPORT_SYMBOL_GPL(drbd_transport_show_classes);
 
 /* The class name that the options transport and load-balance-paths select. */
-const char *drbd_transport_choose(const char *name, bool balance)
+const char *drbd_transport_class_name(const char *name, bool balance)
 {
 	if (*name)
 		return name;
 	return balance ? "lb-tcp" : "tcp";
 }
-EXPORT_SYMBOL_GPL(drbd_transport_choose);
+EXPORT_SYMBOL_GPL(drbd_transport_class_name);
 
 static struct drbd_transport_class *drbd_transport_try_get(const char *name)
 {
@@ -124,26 +123,27 @@ static void drbd_transport_control_timeout(struct timer_list *timer)
 {
 	struct drbd_transport *t = timer_container_of(t, timer, control_timer);
 
-	t->engine->control_event(t, DRBD_CONTROL_TIMEOUT);
+	t->ops->control_event(t, DRBD_CONTROL_TIMEOUT);
 }
 
 /**
  * drbd_transport_create() - create the transport of a connection
  * @name_of_class: class name; its module is loaded if necessary
- * @engine: callbacks
+ * @ops: callbacks
  * @conf: initial options
  * @resource: resource name; must outlive the transport
  * @name: connection name; must outlive the transport
  * @owner: private data for the callbacks
  *
- * The transport has no paths, and is aborted until drbd_transport_rearm().
+ * It has no paths yet, and is aborted until drbd_transport_clear_abort().
  *
  * Return: the transport or an ERR_PTR(); -ENOENT if there is no such class.
  */
-struct drbd_transport *drbd_transport_create(const char *name_of_class,
-					     const struct drbd_transport_engine *engine,
-					     const struct drbd_transport_conf *conf,
-					     const char *resource, const char *name, void *owner)
+struct drbd_transport *
+drbd_transport_create(const char *name_of_class,
+		      const struct drbd_transport_owner_ops *ops,
+		      const struct drbd_transport_conf *conf,
+		      const char *resource, const char *name, void *owner)
 {
 	struct drbd_transport_class *class = drbd_transport_get(name_of_class);
 	struct drbd_transport *t;
@@ -158,7 +158,7 @@ struct drbd_transport *drbd_transport_create(const char *name_of_class,
 	}
 
 	t->class = class;
-	t->engine = engine;
+	t->ops = ops;
 	t->owner = owner;
 	t->resource = resource;
 	t->name = name;
@@ -213,14 +213,16 @@ static unsigned int drbd_transport_lock_paths(struct drbd_transport *t)
 	return noio;
 }
 
-static void drbd_transport_unlock_paths(struct drbd_transport *t, unsigned int noio)
+static void drbd_transport_unlock_paths(struct drbd_transport *t,
+					unsigned int noio)
 {
 	mutex_unlock(&t->path_lock);
 	memalloc_noio_restore(noio);
 }
 
 /* Change the options. They stay unchanged if the class returns an error. */
-int drbd_transport_set_conf(struct drbd_transport *t, const struct drbd_transport_conf *conf)
+int drbd_transport_set_conf(struct drbd_transport *t,
+			    const struct drbd_transport_conf *conf)
 {
 	unsigned int noio;
 	int err;
@@ -275,7 +277,7 @@ static void drbd_transport_timer_off(struct drbd_transport *t)
  * drbd_transport_connect() - wait until both streams are connected
  * @t: a closed transport
  *
- * On success, %DRBD_TRANSPORT_RESOLVE is valid and sending is possible. The
+ * On success, %DRBD_TRANSPORT_TIEBREAKER is valid and sending is possible. The
  * control stream is not delivered before drbd_transport_start().
  *
  * Context: The receiver. Sleeps until connected or aborted.
@@ -292,7 +294,7 @@ EXPORT_SYMBOL_GPL(drbd_transport_connect);
 
 /*
  * Start delivering the control stream, including what has already arrived, and
- * start its timer. Separate from connect, so that the engine can reset its
+ * start its timer. Separate from connect, so that the owner can reset its
  * state in between.
  */
 void drbd_transport_start(struct drbd_transport *t)
@@ -326,7 +328,7 @@ EXPORT_SYMBOL_GPL(drbd_transport_close);
 
 /*
  * Make connect, recv and send fail, including calls in progress, until
- * drbd_transport_rearm(). Does not wait. Any context.
+ * drbd_transport_clear_abort(). Does not wait. Any context.
  */
 void drbd_transport_abort(struct drbd_transport *t)
 {
@@ -336,11 +338,11 @@ void drbd_transport_abort(struct drbd_transport *t)
 EXPORT_SYMBOL_GPL(drbd_transport_abort);
 
 /* Allow a closed transport to connect again. Any context. */
-void drbd_transport_rearm(struct drbd_transport *t)
+void drbd_transport_clear_abort(struct drbd_transport *t)
 {
 	clear_bit(DRBD_TRANSPORT_ABORTED, &t->flags);
 }
-EXPORT_SYMBOL_GPL(drbd_transport_rearm);
+EXPORT_SYMBOL_GPL(drbd_transport_clear_abort);
 
 /*
  * Allocate a path with one reference, or return an ERR_PTR(). The caller must
@@ -352,7 +354,8 @@ struct drbd_path *drbd_path_create(struct drbd_transport *t, struct net *net,
 {
 	struct drbd_path *path;
 
-	if (drbd_addr_check(my_addr, my_len) || drbd_addr_check(peer_addr, peer_len))
+	if (drbd_addr_check(my_addr, my_len) ||
+	    drbd_addr_check(peer_addr, peer_len))
 		return ERR_PTR(-EINVAL);
 	path = kzalloc(t->class->path_size, GFP_NOIO);
 	if (!path)
@@ -426,7 +429,7 @@ void drbd_transport_set_established(struct drbd_path *path, bool established)
 	if (test_bit(DRBD_PATH_ESTABLISHED, &path->flags) == established)
 		return;
 	assign_bit(DRBD_PATH_ESTABLISHED, &path->flags, established);
-	t->engine->path_event(t, path);
+	t->ops->path_event(t, path);
 }
 EXPORT_SYMBOL_GPL(drbd_transport_set_established);
 
@@ -435,13 +438,172 @@ EXPORT_SYMBOL_GPL(drbd_transport_set_established);
  * stream it applies from the next recv; on the control stream it restarts now
  * and with each arrival. Allowed in callbacks, but not in hardirq context.
  */
-void drbd_transport_set_rcvtimeo(struct drbd_transport *t, enum drbd_stream stream, long ticks)
+void drbd_transport_set_rcvtimeo(struct drbd_transport *t,
+				 enum drbd_stream stream, long ticks)
 {
 	WRITE_ONCE(t->rcvtimeo[stream], ticks);
 	if (stream == DRBD_CONTROL_STREAM)
 		drbd_transport_timer_rearm(t);
 }
 EXPORT_SYMBOL_GPL(drbd_transport_set_rcvtimeo);
+
+/*
+ * Sending and receiving on a transport
+ *
+ * These are thin wrappers, with one indirect call in the hot path. Buffers are
+ * copied. The pages of a bio are passed by reference if the network stack can
+ * take references to them, which excludes slab pages.
+ */
+
+/**
+ * drbd_transport_recv() - receive from the data stream
+ * @t: the transport
+ * @to: destination
+ * @wait: wait until @to is full, the receive timeout expires or the stream ends
+ *
+ * Context: The receiver. May sleep.
+ * Return: bytes received, 0 if the peer has closed the stream, -EAGAIN if
+ * nothing arrived in time, or another negative errno if the stream is broken.
+ */
+int drbd_transport_recv(struct drbd_transport *t, struct iov_iter *to,
+			bool wait)
+{
+	return t->class->recv(t, to, wait);
+}
+EXPORT_SYMBOL_GPL(drbd_transport_recv);
+
+/* drbd_transport_recv() into a kernel buffer. */
+int drbd_transport_recv_buf(struct drbd_transport *t, void *buf, size_t len,
+			    bool wait)
+{
+	struct kvec vec = { .iov_base = buf, .iov_len = len };
+	struct iov_iter to;
+
+	iov_iter_kvec(&to, ITER_DEST, &vec, 1, len);
+	return t->class->recv(t, &to, wait);
+}
+EXPORT_SYMBOL_GPL(drbd_transport_recv_buf);
+
+/**
+ * drbd_transport_recv_pages() - receive from the data stream into new pages
+ * @t: the transport
+ * @size: number of bytes
+ * @sink: passed to &drbd_transport_owner_ops.add_page with each page
+ *
+ * Context: The receiver. May sleep.
+ * Return: 0, -ENODATA if the peer closed the stream early, or an error as for
+ * drbd_transport_recv(). Pages already added stay with @sink.
+ */
+int drbd_transport_recv_pages(struct drbd_transport *t, size_t size, void *sink)
+{
+	return t->class->recv_pages(t, size, sink);
+}
+EXPORT_SYMBOL_GPL(drbd_transport_recv_pages);
+
+/**
+ * drbd_transport_send() - send on a stream
+ * @t: the transport
+ * @stream: the stream
+ * @from: a buffer to copy, or pages
+ * @flags: &enum drbd_send_flags
+ *
+ * A buffer holds at most %DRBD_SEND_COPY_MAX bytes: one or more whole packets
+ * without their payload, which is sent by a separate call.
+ *
+ * Context: May sleep. The send lock of @stream is held.
+ * Return: 0 if everything was queued. After an error the stream is unusable:
+ * -ENOTCONN if there is none, -EAGAIN after a timeout or if %DRBD_SEND_NOWAIT
+ * found no space, -ECANCELED after an abort, or another negative errno.
+ */
+static int drbd_transport_send(struct drbd_transport *t,
+			       enum drbd_stream stream,
+			       struct iov_iter *from, unsigned int flags)
+{
+	lockdep_assert_held(&t->send_lock[stream]);
+	if (drbd_transport_aborted(t))
+		return -ECANCELED;
+	return t->class->send(t, stream, from, flags);
+}
+
+/* drbd_transport_send() of a buffer of at most DRBD_SEND_COPY_MAX bytes. */
+int drbd_transport_send_buf(struct drbd_transport *t, enum drbd_stream stream,
+			    const void *buf, size_t len, unsigned int flags)
+{
+	struct kvec vec = { .iov_base = (void *)buf, .iov_len = len };
+	struct iov_iter from;
+
+	iov_iter_kvec(&from, ITER_SOURCE, &vec, 1, len);
+	return drbd_transport_send(t, stream, &from,
+				   flags & ~DRBD_SEND_ZEROCOPY);
+}
+EXPORT_SYMBOL_GPL(drbd_transport_send_buf);
+
+static bool drbd_transport_may_splice(struct bio *bio)
+{
+	struct bvec_iter iter;
+	struct bio_vec bv;
+
+	bio_for_each_bvec(bv, bio, iter)
+		if (!sendpages_ok(bv.bv_page, bv.bv_len, bv.bv_offset))
+			return false;
+	return true;
+}
+
+/*
+ * drbd_transport_send() of the data of @bio, if any, on the data stream. The
+ * bio is not modified. Pages that cannot be referenced are copied.
+ */
+int drbd_transport_send_bio(struct drbd_transport *t, struct bio *bio,
+			    unsigned int flags)
+{
+	struct bvec_iter iter;
+	struct iov_iter from;
+	struct bio_vec bv;
+	int segments = 0;
+
+	if (!bio_has_data(bio))
+		return 0;
+	if ((flags & DRBD_SEND_ZEROCOPY) && !drbd_transport_may_splice(bio))
+		flags &= ~DRBD_SEND_ZEROCOPY;
+	bio_for_each_bvec(bv, bio, iter)
+		segments++;
+	iov_iter_bvec(&from, ITER_SOURCE,
+		      __bvec_iter_bvec(bio->bi_io_vec, bio->bi_iter), segments,
+		      bio->bi_iter.bi_size);
+	from.iov_offset = bio->bi_iter.bi_offset;
+	return drbd_transport_send(t, DRBD_DATA_STREAM, &from, flags);
+}
+EXPORT_SYMBOL_GPL(drbd_transport_send_bio);
+
+/*
+ * Pass a hint about upcoming traffic. May sleep. The caller holds the send lock
+ * of @stream, except for the receiver's DRBD_HINT_QUICKACK.
+ */
+void drbd_transport_hint(struct drbd_transport *t, enum drbd_stream stream,
+			 enum drbd_hint hint)
+{
+	t->class->hint(t, stream, hint);
+}
+EXPORT_SYMBOL_GPL(drbd_transport_hint);
+
+/* Does the stream exist? Not for hardirq context. */
+bool drbd_transport_stream_ok(struct drbd_transport *t, enum drbd_stream stream)
+{
+	return t->class->stream_ok(t, stream);
+}
+EXPORT_SYMBOL_GPL(drbd_transport_stream_ok);
+
+/*
+ * Get the buffer usage of a stream; all zero if it does not exist. Not for
+ * hardirq context.
+ */
+void drbd_transport_stats(struct drbd_transport *t, enum drbd_stream stream,
+			  struct drbd_transport_stats *stats)
+{
+	memset(stats, 0, sizeof(*stats));
+	t->class->stats(t, stream, stats);
+}
+EXPORT_SYMBOL_GPL(drbd_transport_stats);
 
 MODULE_DESCRIPTION("Transports of DRBD");
 MODULE_LICENSE("GPL");

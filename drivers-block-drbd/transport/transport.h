@@ -4,14 +4,14 @@
  *
  * Each connection owns one transport. It has any number of paths (pairs of
  * local and remote address) and, once connected, two streams. The receiver
- * thread pulls the data stream. The control stream is pushed into the engine
+ * thread pulls the data stream. The control stream is pushed into the owner
  * from the network's receive context, so that an ack costs no wakeup. There is
  * no ordering between the streams.
  *
  * Life cycle:
  *
  *   create
- *     rearm > connect > start > (send, recv, ...) > close    (repeatedly)
+ *     clear_abort > connect > start > (send, recv, ...) > close  (repeatedly)
  *   destroy
  *
  * Paths may be added and removed at any time after create.
@@ -21,20 +21,20 @@
  * - send and hint are called with the stream's send lock held, by any task that
  *   may sleep, and are not interrupted by signals.
  * - abort may be called in any context. It makes connect, recv and send fail
- *   until rearm. rearm only clears a flag, so the engine can call it under its
- *   state lock, where it cannot undo the abort of a later state change.
+ *   until clear_abort. That only clears a flag, so the owner can call it under
+ *   its state lock, where it cannot undo the abort of a later state change.
  * - set_rcvtimeo, get_rcvtimeo, stream_ok and stats work in softirq context.
- * - Lock order: path_lock > data send lock > control send lock. The engine's
+ * - Lock order: path_lock > data send lock > control send lock. The owner's
  *   locks nest outside, except those taken by its callbacks (see &struct
- *   drbd_transport_engine).
+ *   drbd_transport_owner_ops).
  *
  * Provisions for other transports:
  * - Load balancing: each send call is one unit. A copied buffer (a header and
  *   what belongs to it) is never split; pages may be split at page boundaries.
  *   Paths that come and go are reported through path_event.
- * - RDMA: a send of at most %DRBD_UNIT_MAX copied bytes is one message, and
- *   each page another. recv_pages() may hand the engine pages that already hold
- *   data, in any size. Hints may be ignored.
+ * - RDMA: a send of at most %DRBD_SEND_COPY_MAX copied bytes is one message,
+ *   and each page another. recv_pages() may hand the owner pages that already
+ *   hold data, in any size. Hints may be ignored.
  * - TLS: the handshake is part of connect, after the first packets and before
  *   the streams are published, as net/handshake needs an unused socket. A
  *   transport without TLS must reject a &struct drbd_transport_conf that asks
@@ -64,56 +64,33 @@ struct seq_file;
 struct drbd_transport;
 
 /* Limit on copied data per send: the receive buffer size of some peers. */
-#define DRBD_UNIT_MAX	4096
+#define DRBD_SEND_COPY_MAX	4096
 
 #define DRBD_TLS_NAME_SIZE	64
 
-/**
- * enum drbd_stream - the streams of a connection
- * @DRBD_DATA_STREAM: pulled by the receiver
- * @DRBD_CONTROL_STREAM: pushed into the engine
- * @DRBD_STREAMS: number of streams
- */
 enum drbd_stream {
-	DRBD_DATA_STREAM,
-	DRBD_CONTROL_STREAM,
+	DRBD_DATA_STREAM,	/* pulled by the receiver */
+	DRBD_CONTROL_STREAM,	/* pushed into the owner */
 	DRBD_STREAMS,
 };
 
-/**
- * enum drbd_control_event - events on the control stream
- * @DRBD_CONTROL_CLOSED: closed by the peer or broken; at most once per connect
- * @DRBD_CONTROL_TIMEOUT: nothing arrived within the receive timeout
- */
 enum drbd_control_event {
-	DRBD_CONTROL_CLOSED,
-	DRBD_CONTROL_TIMEOUT,
+	DRBD_CONTROL_CLOSED,	/* or broken; at most once per connect */
+	DRBD_CONTROL_TIMEOUT,	/* nothing arrived within the receive timeout */
 };
 
-/**
- * enum drbd_send_flags - flags for drbd_transport_send()
- * @DRBD_SEND_MORE: more data follows immediately
- * @DRBD_SEND_ZEROCOPY: the pages may stay referenced after the call; without
- *   this flag, the caller may modify them
- * @DRBD_SEND_NOWAIT: fail rather than wait for buffer space
- */
 enum drbd_send_flags {
-	DRBD_SEND_MORE = 1,
-	DRBD_SEND_ZEROCOPY = 2,
-	DRBD_SEND_NOWAIT = 4,
+	DRBD_SEND_MORE = 1,	/* more data follows immediately */
+	DRBD_SEND_ZEROCOPY = 2,	/* the pages may stay referenced */
+	DRBD_SEND_NOWAIT = 4,	/* fail rather than wait for buffer space */
 };
 
-/**
- * enum drbd_hint - hints about upcoming traffic
- * @DRBD_HINT_CORK: batch what is sent
- * @DRBD_HINT_UNCORK: send the batch and stop batching
- * @DRBD_HINT_PUSH: send the batch, but stay corked
- * @DRBD_HINT_QUICKACK: ack received data now; no reply follows soon
- */
+/* Hints about upcoming traffic */
 enum drbd_hint {
-	DRBD_HINT_CORK,
-	DRBD_HINT_UNCORK,
-	DRBD_HINT_PUSH,
+	DRBD_HINT_CORK,		/* batch what is sent */
+	DRBD_HINT_UNCORK,	/* send the batch and stop batching */
+	DRBD_HINT_PUSH,		/* send the batch, but stay corked */
+	/* ack received data now; no reply follows soon */
 	DRBD_HINT_QUICKACK,
 };
 
@@ -124,7 +101,7 @@ enum drbd_hint {
  * @sock_check_timeo: time a new socket must survive to count as established, in
  *   0.1 s; 0 for @ping_timeo
  * @timeout: time without send progress until
- *   &drbd_transport_engine.send_timed_out is called, in 0.1 s
+ *   &drbd_transport_owner_ops.send_timed_out is called, in 0.1 s
  * @sndbuf_size: in bytes; 0 for autotuning
  * @rcvbuf_size: in bytes; 0 for autotuning
  * @tls: encrypt both streams
@@ -147,13 +124,7 @@ struct drbd_transport_conf {
 	char tls_peer_name[DRBD_TLS_NAME_SIZE];
 };
 
-/**
- * struct drbd_transport_stats - buffer usage of a stream
- * @unread_received: bytes received but not yet read
- * @unacked_send: bytes sent but not yet acknowledged
- * @send_buffer_size: in bytes
- * @send_buffer_used: in bytes
- */
+/* Buffer usage of a stream, in bytes */
 struct drbd_transport_stats {
 	u32 unread_received;
 	u32 unacked_send;
@@ -165,31 +136,25 @@ struct drbd_transport_stats {
 #define DRBD_PATH_ESTABLISHED	0
 #define DRBD_PATH_REMOVED	1
 
-/**
- * struct drbd_path - a pair of local and remote address
- * @list: entry in &drbd_transport.paths
- * @kref: reference count; the list holds one
- * @rcu: for deferred freeing
- * @transport: valid while the path is on the list: under path_lock, and in work
- *   that its removal waits for
- * @net: network namespace, not referenced; the engine removes the path when the
- *   namespace exits
- * @flags: %DRBD_PATH_ESTABLISHED and %DRBD_PATH_REMOVED
- * @my_addr: local address
- * @peer_addr: remote address
- * @my_len: size of @my_addr
- * @peer_len: size of @peer_addr
- *
- * Only @flags changes after creation. Each transport class embeds this in a
- * larger structure.
+/*
+ * A pair of local and remote address, embedded by each transport class. Only
+ * @flags changes after creation.
  */
 struct drbd_path {
-	struct list_head list;
-	struct kref kref;
+	struct list_head list;	/* entry in drbd_transport.paths */
+	struct kref kref;	/* the list holds one reference */
 	struct rcu_head rcu;
+	/*
+	 * valid while the path is on the list: under path_lock, and in work
+	 * that its removal waits for
+	 */
 	struct drbd_transport *transport;
+	/*
+	 * network namespace, not referenced; the owner removes the path when
+	 * the namespace exits
+	 */
 	struct net *net;
-	unsigned long flags;
+	unsigned long flags;	/* DRBD_PATH_* */
 	struct sockaddr_storage my_addr;
 	struct sockaddr_storage peer_addr;
 	int my_len;
@@ -197,7 +162,7 @@ struct drbd_path {
 };
 
 /**
- * struct drbd_transport_engine - callbacks from a transport into the engine
+ * struct drbd_transport_owner_ops - callbacks from a transport into the owner
  * @control_data: deliver the next chunk of the control stream, of any size.
  *   Calls are serialized and have bottom halves disabled. The buffer belongs to
  *   the transport. May call set_rcvtimeo and abort, but not send.
@@ -212,15 +177,17 @@ struct drbd_path {
  * @add_page: pass a page of received data, and its reference, to the sink of
  *   recv_pages(). On error, the caller keeps the page.
  */
-struct drbd_transport_engine {
-	void (*control_data)(struct drbd_transport *transport, const u8 *data, size_t len);
-	void (*control_event)(struct drbd_transport *transport, enum drbd_control_event event);
-	void (*path_event)(struct drbd_transport *transport, struct drbd_path *path);
-	bool (*send_timed_out)(struct drbd_transport *transport, enum drbd_stream stream,
-			       unsigned int times);
-	struct page *(*get_page)(struct drbd_transport *transport, size_t size);
-	void (*put_page)(struct drbd_transport *transport, struct page *page);
-	int (*add_page)(struct drbd_transport *transport, void *sink, struct page *page,
+struct drbd_transport_owner_ops {
+	void (*control_data)(struct drbd_transport *t, const u8 *data,
+			     size_t len);
+	void (*control_event)(struct drbd_transport *t,
+			      enum drbd_control_event event);
+	void (*path_event)(struct drbd_transport *t, struct drbd_path *path);
+	bool (*send_timed_out)(struct drbd_transport *t,
+			       enum drbd_stream stream, unsigned int times);
+	struct page *(*get_page)(struct drbd_transport *t, size_t size);
+	void (*put_page)(struct drbd_transport *t, struct page *page);
+	int (*add_page)(struct drbd_transport *t, void *sink, struct page *page,
 			unsigned int offset, unsigned int len);
 };
 
@@ -261,44 +228,46 @@ struct drbd_transport_class {
 	size_t path_size;
 	struct list_head list;
 
-	int (*init)(struct drbd_transport *transport);
-	void (*exit)(struct drbd_transport *transport);
+	int (*init)(struct drbd_transport *t);
+	void (*exit)(struct drbd_transport *t);
 	void (*init_path)(struct drbd_path *path);
-	int (*connect)(struct drbd_transport *transport);
-	void (*start)(struct drbd_transport *transport);
-	void (*close)(struct drbd_transport *transport, long linger);
-	void (*abort)(struct drbd_transport *transport);
-	int (*add_path)(struct drbd_transport *transport, struct drbd_path *path);
-	void (*remove_path)(struct drbd_transport *transport, struct drbd_path *path);
-	bool (*may_remove_path)(struct drbd_transport *transport, struct drbd_path *path);
-	int (*set_conf)(struct drbd_transport *transport, const struct drbd_transport_conf *conf);
-	int (*recv)(struct drbd_transport *transport, struct iov_iter *to, bool wait);
-	int (*recv_pages)(struct drbd_transport *transport, size_t size, void *sink);
-	int (*send)(struct drbd_transport *transport, enum drbd_stream stream,
+	int (*connect)(struct drbd_transport *t);
+	void (*start)(struct drbd_transport *t);
+	void (*close)(struct drbd_transport *t, long linger);
+	void (*abort)(struct drbd_transport *t);
+	int (*add_path)(struct drbd_transport *t, struct drbd_path *path);
+	void (*remove_path)(struct drbd_transport *t, struct drbd_path *path);
+	bool (*may_remove_path)(struct drbd_transport *t,
+				struct drbd_path *path);
+	int (*set_conf)(struct drbd_transport *t,
+			const struct drbd_transport_conf *conf);
+	int (*recv)(struct drbd_transport *t, struct iov_iter *to, bool wait);
+	int (*recv_pages)(struct drbd_transport *t, size_t size, void *sink);
+	int (*send)(struct drbd_transport *t, enum drbd_stream stream,
 		    struct iov_iter *from, unsigned int flags);
-	void (*hint)(struct drbd_transport *transport, enum drbd_stream stream,
+	void (*hint)(struct drbd_transport *t, enum drbd_stream stream,
 		     enum drbd_hint hint);
-	bool (*stream_ok)(struct drbd_transport *transport, enum drbd_stream stream);
-	void (*stats)(struct drbd_transport *transport, enum drbd_stream stream,
+	bool (*stream_ok)(struct drbd_transport *t, enum drbd_stream stream);
+	void (*stats)(struct drbd_transport *t, enum drbd_stream stream,
 		      struct drbd_transport_stats *stats);
-	void (*show)(struct drbd_transport *transport, struct seq_file *m);
+	void (*show)(struct drbd_transport *t, struct seq_file *m);
 };
 
 /* Bit numbers in &drbd_transport.flags */
 #define DRBD_TRANSPORT_ABORTED		0
 #define DRBD_TRANSPORT_CONGESTED	1
-#define DRBD_TRANSPORT_RESOLVE		2
+#define DRBD_TRANSPORT_TIEBREAKER	2
 
 /**
  * struct drbd_transport - the transport instance of a connection
  * @class: its implementation
- * @engine: callbacks
- * @owner: the engine's connection, for the callbacks
+ * @ops: callbacks
+ * @owner: the connection, for the callbacks
  * @resource: resource name, for the log
  * @name: connection name, for the log
  * @flags: %DRBD_TRANSPORT_ABORTED: see drbd_transport_abort();
  *   %DRBD_TRANSPORT_CONGESTED: the data send buffer is nearly full;
- *   %DRBD_TRANSPORT_RESOLVE: set on exactly one of the two nodes after connect
+ *   %DRBD_TRANSPORT_TIEBREAKER: set on exactly one of the nodes after connect
  * @path_lock: protects @paths, @conf and the state derived from them
  * @paths: list of &struct drbd_path; also readable under RCU
  * @conf: written under path_lock; single members may be read without it
@@ -310,37 +279,38 @@ struct drbd_transport_class {
  */
 struct drbd_transport {
 	const struct drbd_transport_class *class;
-	const struct drbd_transport_engine *engine;
+	const struct drbd_transport_owner_ops *ops;
 	void *owner;
 	const char *resource;
 	const char *name;
 	unsigned long flags;
-	struct mutex path_lock; /* paths, options */
+	struct mutex path_lock;			/* paths, options */
 	struct list_head paths;
 	struct drbd_transport_conf conf;
-	struct mutex send_lock[DRBD_STREAMS]; /* orders sends */
+	struct mutex send_lock[DRBD_STREAMS];	/* orders sends */
 	long rcvtimeo[DRBD_STREAMS];
 	struct timer_list control_timer;
-	spinlock_t timer_lock; /* protects timer_on */
+	spinlock_t timer_lock;			/* protects timer_on */
 	bool timer_on;
 };
 
 #define drbd_transport_info(transport, fmt, ...) \
-	pr_info_ratelimited("drbd %s %s: " fmt, (transport)->resource, (transport)->name, \
-			    ##__VA_ARGS__)
+	pr_info_ratelimited("drbd %s %s: " fmt, (transport)->resource, \
+			    (transport)->name, ##__VA_ARGS__)
 #define drbd_transport_err(transport, fmt, ...) \
-	pr_err_ratelimited("drbd %s %s: " fmt, (transport)->resource, (transport)->name, \
-			   ##__VA_ARGS__)
+	pr_err_ratelimited("drbd %s %s: " fmt, (transport)->resource, \
+			   (transport)->name, ##__VA_ARGS__)
 
 int drbd_transport_register(struct drbd_transport_class *class);
 void drbd_transport_unregister(struct drbd_transport_class *class);
 void drbd_transport_show_classes(struct seq_file *seq);
-const char *drbd_transport_choose(const char *name, bool balance);
+const char *drbd_transport_class_name(const char *name, bool balance);
 
-struct drbd_transport *drbd_transport_create(const char *name_of_class,
-					     const struct drbd_transport_engine *engine,
-					     const struct drbd_transport_conf *conf,
-					     const char *resource, const char *name, void *owner);
+struct drbd_transport *
+drbd_transport_create(const char *name_of_class,
+		      const struct drbd_transport_owner_ops *ops,
+		      const struct drbd_transport_conf *conf,
+		      const char *resource, const char *name, void *owner);
 void drbd_transport_destroy(struct drbd_transport *transport);
 int drbd_transport_set_conf(struct drbd_transport *transport,
 			    const struct drbd_transport_conf *conf);
@@ -349,33 +319,40 @@ int drbd_transport_connect(struct drbd_transport *transport);
 void drbd_transport_start(struct drbd_transport *transport);
 void drbd_transport_close(struct drbd_transport *transport, long linger);
 void drbd_transport_abort(struct drbd_transport *transport);
-void drbd_transport_rearm(struct drbd_transport *transport);
+void drbd_transport_clear_abort(struct drbd_transport *transport);
 
-struct drbd_path *drbd_path_create(struct drbd_transport *transport, struct net *net,
-				   const void *my_addr, int my_len,
-				   const void *peer_addr, int peer_len);
+struct drbd_path *drbd_path_create(struct drbd_transport *transport,
+				   struct net *net, const void *my_addr,
+				   int my_len, const void *peer_addr,
+				   int peer_len);
 void drbd_path_put(struct drbd_path *path);
-int drbd_transport_add_path(struct drbd_transport *transport, struct drbd_path *path);
-int drbd_transport_remove_path(struct drbd_transport *transport, struct drbd_path *path);
+int drbd_transport_add_path(struct drbd_transport *transport,
+			    struct drbd_path *path);
+int drbd_transport_remove_path(struct drbd_transport *transport,
+			       struct drbd_path *path);
 void drbd_transport_set_established(struct drbd_path *path, bool established);
 
-void drbd_transport_set_rcvtimeo(struct drbd_transport *transport, enum drbd_stream stream,
-				 long ticks);
+void drbd_transport_set_rcvtimeo(struct drbd_transport *transport,
+				 enum drbd_stream stream, long ticks);
 void drbd_transport_timer_rearm(struct drbd_transport *transport);
 
-int drbd_transport_recv(struct drbd_transport *transport, struct iov_iter *to, bool wait);
-int drbd_transport_recv_buf(struct drbd_transport *transport, void *buf, size_t len, bool wait);
-int drbd_transport_recv_pages(struct drbd_transport *transport, size_t size, void *sink);
-int drbd_transport_send(struct drbd_transport *transport, enum drbd_stream stream,
-			struct iov_iter *from, unsigned int flags);
-int drbd_transport_send_buf(struct drbd_transport *transport, enum drbd_stream stream,
-			    const void *buf, size_t len, unsigned int flags);
+int drbd_transport_recv(struct drbd_transport *transport, struct iov_iter *to,
+			bool wait);
+int drbd_transport_recv_buf(struct drbd_transport *transport, void *buf,
+			    size_t len, bool wait);
+int drbd_transport_recv_pages(struct drbd_transport *transport, size_t size,
+			      void *sink);
+int drbd_transport_send_buf(struct drbd_transport *transport,
+			    enum drbd_stream stream, const void *buf,
+			    size_t len, unsigned int flags);
 int drbd_transport_send_bio(struct drbd_transport *transport, struct bio *bio,
 			    unsigned int flags);
-void drbd_transport_hint(struct drbd_transport *transport, enum drbd_stream stream,
-			 enum drbd_hint hint);
-bool drbd_transport_stream_ok(struct drbd_transport *transport, enum drbd_stream stream);
-void drbd_transport_stats(struct drbd_transport *transport, enum drbd_stream stream,
+void drbd_transport_hint(struct drbd_transport *transport,
+			 enum drbd_stream stream, enum drbd_hint hint);
+bool drbd_transport_stream_ok(struct drbd_transport *transport,
+			      enum drbd_stream stream);
+void drbd_transport_stats(struct drbd_transport *transport,
+			  enum drbd_stream stream,
 			  struct drbd_transport_stats *stats);
 
 /* Take the send lock. Hold it across all pieces of a packet. */
@@ -397,7 +374,7 @@ static inline long drbd_transport_get_rcvtimeo(struct drbd_transport *transport,
 	return READ_ONCE(transport->rcvtimeo[stream]);
 }
 
-/* True between drbd_transport_abort() and drbd_transport_rearm(). */
+/* True between drbd_transport_abort() and drbd_transport_clear_abort(). */
 static inline bool drbd_transport_aborted(struct drbd_transport *transport)
 {
 	return test_bit(DRBD_TRANSPORT_ABORTED, &transport->flags);

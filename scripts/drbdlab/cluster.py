@@ -58,6 +58,10 @@ class Cluster:
     disks_in       directory for the disks' images instead of the run's
     """
 
+    # What is asked of the driver after a failure.
+    status_command = ("drbdsetup status --verbose --statistics 2>&1; cat /proc/drbd; "
+                      "cd /sys/kernel/debug/drbd/resources && grep -r . .")
+
     def __init__(self, nodes=2, kernel="release", engine="84", disks=(64 * MIB,), nics=1,
                  name="lab", keep=False, append="", accel=None, disks_in=None):
         count = nodes
@@ -222,9 +226,7 @@ class Cluster:
             if not node.running:
                 continue
             try:
-                command = node.spawn("drbdsetup status --verbose --statistics 2>&1; cat /proc/drbd; "
-                                     "cd /sys/kernel/debug/drbd/resources && grep -r . .; "
-                                     "echo w > /proc/sysrq-trigger; dmesg | tail -n 200")
+                command = node.spawn(f"{self.status_command}; echo w > /proc/sysrq-trigger; dmesg | tail -n 200")
                 command.wait(60)
                 (node.directory / "status.txt").write_text(command.out + command.err)
             except Exception as error:  # pylint: disable=broad-except

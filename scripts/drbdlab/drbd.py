@@ -9,7 +9,8 @@ import os
 import re
 import shlex
 
-GLOBAL = """global { usage-count no; }
+# drbdadm gives most commands 5 s, which loading a module can exceed on a busy host.
+GLOBAL = """global { usage-count no; cmd-timeout-short 120; }
 common { }
 include "/etc/drbd.d/*.res";
 """
@@ -110,14 +111,22 @@ class Resource:
             mine = {str(minor) for minor, _, _ in self.volumes}
             seen = [line for line in lines if line[0] in mine]
             return ([s[2] for s in seen], [s[1] for s in seen], [s[3] for s in seen])
-        out = node.run("; echo -; ".join(f"drbdadm {what} {self.name}"
-                                         for what in ("role", "cstate", "dstate"))).out
-        return tuple(part.split() for part in out.split("-\n"))
+        # What drbdadm role, cstate and dstate print, from one process instead of ten.
+        roles, cstates, disks = [], [], {}
+        for line in node.run(f"drbdsetup events2 --now {self.name}").out.splitlines():
+            kind, values = line.split()[1], dict(re.findall(r"(\S+?):(\S*)", line))
+            if kind == "resource":
+                roles.append(values["role"])
+            elif kind == "connection":
+                cstates.append(values["connection"])
+            elif kind in ("device", "peer-device"):
+                disks.setdefault(values["volume"], []).append(values.get("disk") or values["peer-disk"])
+        return roles, cstates, ["/".join(states) for states in disks.values()]
 
     def wait(self, node, cstate=None, dstate=None, role=None, timeout=600, poll=None):
         """Wait until every volume of `node` is in these states (regular expressions)."""
         wanted = {"role": role, "cstate": cstate, "dstate": dstate}
-        for _ in node.polls(timeout, 0.3):
+        for _ in node.polls(timeout, 1):
             seen = dict(zip(("role", "cstate", "dstate"), self.states(node)))
             if all(want is None or (seen[what] and all(re.fullmatch(want, s) for s in seen[what]))
                    for what, want in wanted.items()):

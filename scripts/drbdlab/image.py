@@ -36,8 +36,8 @@ def uml_kernel(kernel):
 
 
 def modules_dir(kernel, engine):
-    """Module tree (lib/modules/RELEASE) of `kernel` with drbd.ko of `engine` ("84")."""
-    path = BUILD / "modules" / f"{kernel}-{engine.removesuffix('v1')}"
+    """Module tree (lib/modules/RELEASE) of `kernel` with drbd.ko of `engine` ("84"); LAB_MODULES overrides it."""
+    path = pathlib.Path(os.environ.get("LAB_MODULES") or BUILD / "modules" / f"{kernel}-{engine.removesuffix('v1')}")
     if not path.exists():
         raise KernelMissing(f"{path} is missing: run scripts/build-kernel {kernel}")
     return path

@@ -9,7 +9,7 @@ import sys
 
 from . import Cluster, terminate_in_order
 
-MODULES = ("drbd_kunit", "drbd_transport_kunit")
+MODULES = ("drbd", "drbd_transport_kunit")
 
 
 def main(directory, glob="*"):
@@ -17,7 +17,7 @@ def main(directory, glob="*"):
     def run(node):
         module = MODULES[node.number]
         try:
-            node.sh(f"modprobe kunit filter_glob={shlex.quote(glob)} && modprobe {module}", timeout=900)
+            node.sh(f"modprobe kunit enable=1 filter_glob={shlex.quote(glob)} && modprobe {module}", timeout=900)
             # The suites check for leaked sockets only when they are built in.
             node.wait_until("grep '^TCP: inuse 0 .* alloc 0 ' /proc/net/sockstat")
         finally:

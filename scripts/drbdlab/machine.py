@@ -288,7 +288,7 @@ class Machine:
                 if asked != size == before:
                     break
 
-    def wait_until(self, command, timeout=300, interval=0.3):
+    def wait_until(self, command, timeout=300, interval=0.7):
         """Repeat a command until it succeeds; returns its output."""
         for _ in self.polls(timeout, interval):
             last = self.run(command)

@@ -16,7 +16,7 @@ class NetError(Exception):
 
 
 def dies_with_us(argv):
-    """argv such that the process gets SIGKILL when this one ends, however it ends."""
+    """argv such that the process gets SIGKILL when the calling thread ends, however it ends."""
     return ["setpriv", "--pdeathsig", "KILL", "--", *argv]
 
 

@@ -3,7 +3,7 @@
 import collections
 import re
 
-from .csource import Symbols, braces, code_of, declared_names, line_code, units, used_names
+from .csource import Symbols, braces, code_of, declared_names, line_code, reference_pattern, referenced_file, units, used_names
 from .model import BASE, is_c
 
 
@@ -64,8 +64,29 @@ def compare(before, after):
             warnings.append(f"{line.first} uses {name.lstrip('.')} in {path}, which does not exist at that point")
         elif isinstance(was, set) and was and not was & now:
             warnings.append(f"{line.first} uses {name.lstrip('.')}, whose declaration has changed, in a line of "
-                            f"{path} that {line.last} removes: check with scripts/bisect --parts")
+                            f"{path} that {line.last} removes: check with scripts/bisect")
     return errors, list(dict.fromkeys(warnings))
+
+
+def dangling(series):
+    """Sentences on files that a patch adds without compiling them, and on references to what the tree does not have."""
+    first_use = {}
+    for path, lines in series.files.items():
+        pattern = reference_pattern(path)
+        for line in (line for line in lines if line.first is not BASE):
+            if re.search(r"(?<![\w/])spec/", line.text):
+                yield f"{line.first} refers to spec/ in {path}, which the kernel tree does not have"
+            for target in (referenced_file(path, name) for name in (pattern.findall(line.text) if pattern else ())):
+                first_use[target] = min(line.first, first_use.get(target, line.first))
+                if target in series.files and line.first < series.birth(target):
+                    yield f"{line.first} names {target} in {path} before {series.birth(target)} adds it"
+    for path in series.files:
+        birth = series.birth(path)
+        if path.endswith(".c") and birth is not BASE and first_use.get(path) is not birth:
+            yield f"{birth} adds {path} without compiling it"
+    for patch in series.patches:
+        if re.search(r"(?<![\w/])spec/", patch.message):
+            yield f"the message of {patch} refers to spec/, which the kernel tree does not have"
 
 
 def inversions(series):

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The cluster simulation of drivers/block/drbd/tests/sim*.c as a program: runs seeds on all cores, says what the runs
+ * The cluster simulation of model/ as a program: runs seeds on all cores, says what the runs
  * did, and makes the first one that fails shorter.
  */
 #include <linux/types.h>
@@ -15,7 +15,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "tests/sim_world.h"
+#include "model/sim_world.h"
 
 #define MAX_JOBS 64
 #define MAX_KINDS 64

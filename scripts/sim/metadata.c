@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Metadata on a file, read and written with core/.
+ * Metadata on a file, read and written by the driver's code.
  *
  *   metadata read  IDX DATA_FILE MD_FILE            prints what is there, and whether it encodes to the same bytes
  *   metadata write IDX DATA_FILE MD_FILE EXTENT...  leaves metadata as of a Primary that crashed after it wrote to these
@@ -11,11 +11,10 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "driver/core/actlog.h"
-#include "driver/tests/actlog_replay.h"
-#include "driver/core/bitmap_layout.h"
-#include "driver/core/meta_check.h"
-#include "driver/core/meta_convert.h"
+#include "meta/actlog_rules.h"
+#include "actlog_replay.h"
+#include "meta/bitmap_rules.h"
+#include "meta/superblock_rules.h"
 
 #define die(...) (printf(__VA_ARGS__), putchar('\n'), exit(1))
 
@@ -60,9 +59,9 @@ static bool same(const u8 *a, const u8 *b, bool v08)
 
 static void accept(const u8 *block, struct drbd_sb *sb)
 {
-	struct drbd_md_refusal why;
+	struct drbd_md_error_info why;
 
-	if (drbd_md_accept(block, &attach, sb, &why))
+	if (drbd_md_decode_and_check(block, &attach, sb, &why))
 		die("refused: %s (%s)", why.text, why.field);
 	attach.node_id = sb->node_id;
 	if (drbd_md_check_attach(sb, &attach, &why))
@@ -136,21 +135,21 @@ static void crash(struct drbd_sb *sb, const struct drbd_md_area *area, int n, ch
 
 	free(load_ring(sb, area, &ring));
 	slots = drbd_al_clamp_slots(1237, ring.blocks);
-	if (drbd_al_init(&al, slots, ring.blocks, 0, malloc(drbd_al_memory(slots))))
+	if (drbd_al_init(&al, slots, ring.blocks, 0, malloc(drbd_al_alloc_size(slots))))
 		die("no activity log");
 	for (int i = 0; i < n; i++) {
 		u32 one = strtoul(extents[i], NULL, 0);
-		enum drbd_al_got got = drbd_al_get(&al, one);
+		enum drbd_al_get_result got = drbd_al_get(&al, one);
 
 		drbd_al_put(&al, one);
 		if (got == DRBD_AL_HOT)
 			continue;
 		if (got != DRBD_AL_PENDING)
 			die("extent %s: cannot get it", extents[i]);
-		if (drbd_al_begin(&al, &plan) < 0 || !plan.write || drbd_al_encode(&al, &plan, block))
+		if (drbd_al_tr_begin(&al, &plan) < 0 || !plan.write || drbd_al_encode(&al, &plan, block))
 			die("extent %s: nothing to write", extents[i]);
 		put(area->al + (u64)drbd_al_ring_block(&ring, plan.head.number) * DRBD_MD_BLOCK_SECT, block, sizeof(block));
-		drbd_al_end(&al, true);
+		drbd_al_tr_end(&al, true);
 	}
 	for (unsigned int i = 0; i < al.slots; i++)
 		if (al.extent[i] != DRBD_AL_FREE)
@@ -184,11 +183,11 @@ int main(int argc, char **argv)
 		.bits_per_long = BITS_PER_LONG, .v08_allowed = true, .node_id = -1, .bitmap = true,
 	};
 	fd = open(argv[4], O_RDWR);
-	if (fd < 0 || drbd_md_find(attach.idx, attach.md_capacity, &superblock))
+	if (fd < 0 || drbd_md_sb_sector(attach.idx, attach.md_capacity, &superblock))
 		die("no place for metadata");
 	get(superblock, block, sizeof(block));
 	accept(block, &sb);
-	drbd_md_locate(attach.idx, attach.md_capacity, &sb.layout, &area);
+	drbd_md_calc_area(attach.idx, attach.md_capacity, &sb.layout, &area);
 	if (!strcmp(argv[1], "read"))
 		return show(&sb, &area, block);
 	crash(&sb, &area, argc - 5, argv + 5);

@@ -1,4 +1,4 @@
-"""Metadata on files: drbdmeta creates, core/ reads and encodes; core/ writes those of a crash, drbdmeta repairs."""
+"""Metadata on files: drbdmeta creates, the driver reads and encodes; the driver writes those of a crash, drbdmeta repairs."""
 import os
 import pathlib
 import re
@@ -62,19 +62,19 @@ def one(where, version, kind, mib, options, extents):
         check(f"{name}: create-md", False, text)
         return
     code, fields, text = read(index, data, meta)
-    check(f"{name}: made by drbdmeta, read and encoded by core/", not code and ["same", "1"] in fields, text)
+    check(f"{name}: made by drbdmeta, read and encoded by the driver", not code and ["same", "1"] in fields, text)
 
     code, text = run(str(OUT / "metadata"), "write", index, data, meta, *map(str, extents))
-    check(f"{name}: written by core/", not code, text)
+    check(f"{name}: written by the driver", not code, text)
     hot = {int(line.split()[1]) for line in text.splitlines() if line.startswith("hot ")}
     code, text = read(index, data, meta)[::2]
-    check(f"{name}: not clean, so core/ refuses it", code and "unclean" in text, text)
+    check(f"{name}: not clean, so the driver refuses it", code and "unclean" in text, text)
     code, text = run(*drbdmeta, "apply-al")
     check(f"{name}: apply-al", not code and "ASSERT" not in text, text)
     code, text = run(*drbdmeta, "dump-md")
     check(f"{name}: dump-md", not code and "1122334455667789" in text.upper(), text)
     code, fields, text = read(index, data, meta)
-    check(f"{name}: made clean by drbdmeta, read and encoded by core/", not code and ["same", "1"] in fields, text)
+    check(f"{name}: made clean by drbdmeta, read and encoded by the driver", not code and ["same", "1"] in fields, text)
 
     # every slot has the bits of just the hot extents
     facts = {f[0]: f[1] for f in fields}
@@ -83,7 +83,7 @@ def one(where, version, kind, mib, options, extents):
     want = [(slot, extent * bits, min((extent + 1) * bits, end))
             for slot in range(int(facts["peers"])) for extent in sorted(hot) if extent * bits < end]
     got = sorted(tuple(map(int, f[1:])) for f in fields if f[0] == "bits")
-    check(f"{name}: apply-al found the extents that core/ logged", merged(want) == got,
+    check(f"{name}: apply-al found the extents that the driver logged", merged(want) == got,
           f"want {merged(want)[:4]}, got {got[:4]}")
 
 

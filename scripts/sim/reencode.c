@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Reads packets from stdin, decodes and encodes each with core/, and compares the bytes.
+ * Reads packets from stdin, decodes and encodes each with proto/, and compares the bytes.
  * Record: le32 version, features, stream (1 D, 2 C), digests (data, verify, csums, auth: a byte each), length; bytes.
  * Prints one line for each record: "same", "pad" (differs in padding only), or "FAIL ...".
  */
 #include <stdio.h>
 #include <stdlib.h>
-#include "driver/core/wire_packets.h"
-#include "driver/core/wire_table.h"
+#include "proto/packets.h"
+#include "proto/packet_table.h"
 
 /* 0: same, 1: other padding, -1: another field */
 static int compare(const struct drbd_wire_link *link, const struct drbd_wire_packet *packet,
@@ -55,14 +55,14 @@ static void one(const struct drbd_wire_link *link, u32 stream, const u8 *buf, u3
 	hs = drbd_wire_header_decode(buf, len, link->version, stream, &head, &err);
 	if (hs < 0 || hs + head.len != len)
 		goto fail;
-	packet = drbd_wire_accept(link, stream, &head, &err);
+	packet = drbd_wire_check_header(link, stream, &head, &err);
 	if (!packet)
 		goto fail;
 	fs = drbd_wire_decode(link, packet, buf + hs, len - hs, &body, &err);
 	if (fs < 0 || drbd_wire_check_tail(packet, &body, buf + hs + fs, len - hs - fs, &err))
 		goto fail;
 	/* 8.4 names volume 0 in what is about the connection; pings may have an older format. */
-	if (drbd_wire_announce(link, packet, head.vnr, len - hs - fs, &sent, &err))
+	if (drbd_wire_build_header(link, packet, head.vnr, len - hs - fs, &sent, &err))
 		goto fail;
 	sent.vnr = head.vnr;
 	if (packet->stream & DRBD_WIRE_CONTROL)

@@ -4,7 +4,8 @@
  */
 #include "fuzz.h"
 #include <linux/crc32c.h>
-#include "driver/tests/actlog_replay.h"
+#include "meta/actlog_rules.h"
+#include "actlog_replay.h"
 
 #define BLOCKS 8
 /* Slots that the table has room for here; what a block says about others is ignored. */

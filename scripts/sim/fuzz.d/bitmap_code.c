@@ -3,7 +3,7 @@
  * The code of compressed bitmaps: each stream of runs has one form only
  */
 #include "fuzz.h"
-#include "driver/core/bitmap_code.h"
+#include "proto/bitmap_rle.h"
 
 static void body(const u8 *buf, size_t size)
 {
@@ -15,14 +15,14 @@ static void body(const u8 *buf, size_t size)
 	unsigned int last;
 	int rv;
 
-	rv = drbd_rle_open(&reader, buf, size);
+	rv = drbd_rle_reader_init(&reader, buf, size);
 	if (rv) {
 		CHECK(rv == -ENODATA ? size < 2 : (rv == -EOPNOTSUPP && (buf[0] & 15) != 2));
 		return;
 	}
 	expected = buf[0] & 0x80;
 	bits = reader.bits;
-	drbd_rle_start(&writer, out, sizeof(out), expected);
+	drbd_rle_writer_init(&writer, out, sizeof(out), expected);
 	while ((rv = drbd_rle_next(&reader, &set, &run)) > 0) {
 		CHECK(set == expected && run && run <= DRBD_RLE_RUN_MAX);
 		CHECK(reader.pos <= reader.bits);

@@ -3,7 +3,7 @@
  * Layouts of bitmaps, and from requests to bits and back
  */
 #include "fuzz.h"
-#include "driver/core/bitmap_layout.h"
+#include "meta/bitmap_rules.h"
 
 static void place(const struct drbd_bm_layout *l, struct input *in)
 {
@@ -26,8 +26,8 @@ static void request(const struct drbd_bm_layout *l, struct input *in)
 
 	if (!(take(in, 1) & 1))
 		sector %= l->capacity + 2;
-	touched = drbd_bm_touched(l, sector, bytes);
-	covered = drbd_bm_covered(l, sector, bytes);
+	touched = drbd_bm_range_outer(l, sector, bytes);
+	covered = drbd_bm_range_inner(l, sector, bytes);
 	CHECK(touched.start <= touched.end && touched.end <= l->bits && covered.start <= covered.end && covered.end <= l->bits);
 	if (bytes % 512 || !count || sector >= l->capacity) {
 		CHECK(touched.start == touched.end && covered.start == covered.end);

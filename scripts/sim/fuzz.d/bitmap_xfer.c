@@ -3,7 +3,7 @@
  * Exchange of bitmaps: packets of a peer against a naive model, then what was received is sent on
  */
 #include "fuzz.h"
-#include "driver/core/bitmap_xfer.h"
+#include "resync/exchange_rules.h"
 
 /* Sectors, and pages of 4 KiB of bits for it with 4 slots. */
 #define MAX_SECTORS	(8 * 65536)
@@ -76,7 +76,7 @@ static void model_plain(const struct drbd_bm_xfer *xfer, const u8 *body, unsigne
 
 static void check_fault(const struct drbd_bm_fault *fault)
 {
-	CHECK(fault->kind != DRBD_BM_FINE && *drbd_bm_fault_text(fault->kind));
+	CHECK(fault->kind != DRBD_BM_FAULT_NONE && *drbd_bm_fault_text(fault->kind));
 }
 
 static bool receive(struct drbd_bm_xfer *xfer, struct drbd_bitmap *bm, int slot, bool rle, const u8 *body, unsigned int size)

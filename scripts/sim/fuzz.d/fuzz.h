@@ -3,7 +3,7 @@
  * What the fuzz targets share: numbers from the input, and an oracle that stops
  *
  * An input starts with a few bytes that choose the circumstances; the rest is what a peer or a disk presents, and is
- * given to core/ where it is, so that the address sanitizer sees a read behind its end.
+ * given to the driver where it is, so that the address sanitizer sees a read behind its end.
  */
 #ifndef FUZZ_H
 #define FUZZ_H
@@ -11,8 +11,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <linux/types.h>
-#include "driver/core/wire_packets.h"
-#include "driver/core/wire_table.h"
+#include "proto/packets.h"
+#include "proto/packet_table.h"
 
 int LLVMFuzzerTestOneInput(const u8 *data, size_t size);
 

@@ -3,7 +3,7 @@
  * Headers in all three formats, the agreement on versions, and whether a packet with that header may come
  */
 #include "fuzz.h"
-#include "driver/core/wire_features.h"
+#include "proto/header.h"
 
 static void header(const struct drbd_wire_link *link, u32 stream, const u8 *buf, u32 len)
 {
@@ -32,7 +32,7 @@ static void header(const struct drbd_wire_link *link, u32 stream, const u8 *buf,
 		CHECK(drbd_wire_header_decode(buf, rv, link->version, stream, &again, &err) == -EAGAIN);
 	CHECK(drbd_wire_header_encode(&head, out, size - 1) == -EMSGSIZE);
 
-	packet = drbd_wire_accept(link, stream, &head, &err);
+	packet = drbd_wire_check_header(link, stream, &head, &err);
 	if (!packet) {
 		check_error(&err, NULL);
 		return;
@@ -42,7 +42,7 @@ static void header(const struct drbd_wire_link *link, u32 stream, const u8 *buf,
 	/* What may come, in the format for it, could have been sent. */
 	if (drbd_wire_header_format(link->version, (u64)head.len + 8) != head.format)
 		return;
-	CHECK(!drbd_wire_announce(link, packet, head.vnr, head.len - drbd_wire_fixed_size(link, packet), &again, &err));
+	CHECK(!drbd_wire_build_header(link, packet, head.vnr, head.len - drbd_wire_fixed_size(link, packet), &again, &err));
 	CHECK(again.len == head.len && again.number == head.number && again.format == head.format);
 	CHECK(packet->scope == DRBD_WIRE_CONNECTION ? again.vnr == DRBD_NO_VOLUME : again.vnr == head.vnr);
 }
@@ -55,14 +55,14 @@ static void agree(struct input *in)
 	enum drbd_wire_verdict verdict;
 	bool multiple = take(in, 1) & 1;
 
-	verdict = drbd_wire_agree(&own, &peer, multiple, &agreed);
-	CHECK(!drbd_wire_retry(verdict) || agreed.version >= 110);
+	verdict = drbd_wire_negotiate(&own, &peer, multiple, &agreed);
+	CHECK(!drbd_wire_verdict_retries(verdict) || agreed.version >= 110);
 	if (verdict != DRBD_WIRE_AGREED)
 		return;
 	CHECK(drbd_wire_version_valid(agreed.version) && agreed.version >= peer.version_min);
 	CHECK(!(agreed.features & ~(own.features & peer.features)));
 	if (peer.version_max && !multiple) {
-		CHECK(drbd_wire_agree(&peer, &own, false, &back) == DRBD_WIRE_AGREED);
+		CHECK(drbd_wire_negotiate(&peer, &own, false, &back) == DRBD_WIRE_AGREED);
 		CHECK(back.version == agreed.version && back.features == agreed.features);
 	}
 }

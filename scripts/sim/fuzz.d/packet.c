@@ -5,7 +5,7 @@
  * The header is made to fit, so that each input gets as far as its payload.
  */
 #include "fuzz.h"
-#include "driver/core/wire_compat.h"
+#include "proto/packet_table.h"
 
 /* Same but for padding, and numbers that are no verdict. */
 static void compare(const struct drbd_wire_link *link, const struct drbd_wire_packet *packet, const u8 *a, const u8 *b)
@@ -42,7 +42,7 @@ static void received(const struct drbd_wire_link *link, const struct drbd_wire_p
 	u8 out[DRBD_WIRE_MAX_FIXED], twice[DRBD_WIRE_MAX_FIXED];
 	int fixed;
 
-	if (!drbd_wire_accept(link, stream, &head, &err)) {
+	if (!drbd_wire_check_header(link, stream, &head, &err)) {
 		check_error(&err, packet->name);
 		/* Whoever calls without asking first reads nothing wrong, either. */
 		fixed = drbd_wire_decode(link, packet, buf, len, &body, &err);

@@ -3,7 +3,7 @@
  * State words: announcements, and requests for a change
  */
 #include "fuzz.h"
-#include "driver/core/names.h"
+#include "proto/names.h"
 
 #define KNOWN	GENMASK(23, 0)
 

@@ -3,8 +3,7 @@
  * Superblocks of both versions: what is accepted makes sense, and is written as it was read
  */
 #include "fuzz.h"
-#include "driver/core/meta_check.h"
-#include "driver/core/meta_convert.h"
+#include "meta/superblock_rules.h"
 
 /* The decoded form has padding in it. */
 static void same(const struct drbd_sb *a, const struct drbd_sb *b, u32 flags)
@@ -47,16 +46,16 @@ static void round_trip(const u64 *block)
 static void attach(const u64 *block, const struct drbd_md_attach *attach)
 {
 	static struct drbd_sb sb;
-	struct drbd_md_refusal why = {};
+	struct drbd_md_error_info why = {};
 	struct drbd_md_capacity max;
 	struct drbd_md_area area;
 	u64 capacity = attach->md_capacity, used = 0;
 
-	if (drbd_md_accept(block, attach, &sb, &why)) {
+	if (drbd_md_decode_and_check(block, attach, &sb, &why)) {
 		CHECK(why.err && why.field && *why.text && strnlen(why.text, sizeof(why.text)) < sizeof(why.text));
 		return;
 	}
-	drbd_md_locate(attach->idx, capacity, &sb.layout, &area);
+	drbd_md_calc_area(attach->idx, capacity, &sb.layout, &area);
 	CHECK(area.first >= 0 && area.last >= area.first && (u64)area.last < capacity);
 	CHECK(area.superblock >= area.first && area.superblock + 7 <= area.last);
 	CHECK(area.al >= area.first && area.al + (s64)drbd_md_al_blocks(&sb.layout) * 8 - 1 <= area.last);
@@ -65,7 +64,7 @@ static void attach(const u64 *block, const struct drbd_md_attach *attach)
 	CHECK(area.al >= area.superblock + 8 || area.al + (s64)drbd_md_al_blocks(&sb.layout) * 8 <= area.superblock);
 	CHECK(area.bitmap >= area.al + (s64)drbd_md_al_blocks(&sb.layout) * 8 || area.bitmap + area.bitmap_sectors <= area.al);
 	CHECK((u64)area.bitmap_sectors >= drbd_md_bitmap_sectors(sb.effective_size, sb.layout.bm_max_peers, sb.layout.bm_bytes_per_bit));
-	drbd_md_limit(attach->idx, attach->backing_capacity, capacity, &sb.layout, attach->bits_per_long, &max);
+	drbd_md_calc_capacity(attach->idx, attach->backing_capacity, capacity, &sb.layout, attach->bits_per_long, &max);
 	CHECK(max.sectors <= DRBD_MAX_SECTORS && drbd_md_bitmap_sectors(max.sectors, sb.layout.bm_max_peers,
 		sb.layout.bm_bytes_per_bit) <= (u64)area.bitmap_sectors + 7);
 	/* each slot exists, and belongs to one node at most, which is another one */
@@ -124,7 +123,7 @@ int LLVMFuzzerTestOneInput(const u8 *data, size_t size)
 
 		if (drbd_sb_identify(block) == DRBD_SB_V09)
 			l.bm_max_peers = clamp_t(u32, get_unaligned_be32((u8 *)block + 0x58), 1, 32);
-		if (!drbd_md_place(a.idx, a.md_capacity, &l)) {
+		if (!drbd_md_calc_layout(a.idx, a.md_capacity, &l)) {
 			put_unaligned_be32(l.md_size_sect, (u8 *)block + 0x40);
 			put_unaligned_be32(l.al_offset, (u8 *)block + 0x44);
 			put_unaligned_be32(l.bm_offset, (u8 *)block + 0x4c);

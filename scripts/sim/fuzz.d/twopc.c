@@ -6,8 +6,7 @@
  * the automaton wants no more than its caller has room for, and sends only what can be encoded, to nodes that are there.
  */
 #include "fuzz.h"
-#include "driver/core/twopc.h"
-#include "driver/core/twopc_84.h"
+#include "cluster/twopc_rules.h"
 
 #define ME 1
 
@@ -55,7 +54,7 @@ static void check_sent(const struct node *node, const struct drbd_twopc_msg *msg
 	}
 	for (int i = 0; i < 2; i++) {
 		CHECK(drbd_wire_encode(&links[i], packet, &body, out, sizeof(out), &err) > 0);
-		CHECK(!drbd_wire_announce(&links[i], packet, msg->volume, 0, &head, &err));
+		CHECK(!drbd_wire_build_header(&links[i], packet, msg->volume, 0, &head, &err));
 	}
 	CHECK(msg->tid && (msg->initiator == node->tp.me || msg->cmd != DRBD_TWOPC_PREPARE || msg->initiator >= 0));
 }
@@ -244,13 +243,13 @@ static void local_event(struct node *node, struct input *in, u8 what, int peer)
 
 	switch (what) {
 	case 0:
-		drbd_twopc_checked(&node->tp, &node->env, drbd_twopc_active(&node->tp).tid, &local, &node->acts);
+		drbd_twopc_check_done(&node->tp, &node->env, drbd_twopc_active(&node->tp).tid, &local, &node->acts);
 		break;
 	case 1:
-		drbd_twopc_shaken(&node->tp, &node->env, peer, &hs, &node->acts);
+		drbd_twopc_handshake_progress(&node->tp, &node->env, peer, &hs, &node->acts);
 		break;
 	case 2:
-		drbd_twopc_sized(&node->tp, &node->env, rv, 1000, &node->acts);
+		drbd_twopc_size_done(&node->tp, &node->env, rv, 1000, &node->acts);
 		break;
 	case 3:
 		drbd_twopc_applied(&node->tp, &node->env, rv, &node->acts);
@@ -268,7 +267,7 @@ static void local_event(struct node *node, struct input *in, u8 what, int peer)
 		drbd_twopc_interrupt(&node->tp, &node->env, &node->acts);
 		break;
 	case 7:
-		drbd_twopc_unsent(&node->tp, &node->env, drbd_node_mask(peer), &node->acts);
+		drbd_twopc_send_failed(&node->tp, &node->env, drbd_node_mask(peer), &node->acts);
 		break;
 	default:
 		drbd_twopc_84_replied(&node->tp, &node->env, peer, rv, &node->acts);

@@ -3,9 +3,9 @@
  * UUID packets of a peer: what a node remembers of them, does then, and decides when it shakes hands
  */
 #include "fuzz.h"
-#include "driver/core/uuid_gen.h"
-#include "driver/core/uuid_handshake.h"
-#include "driver/core/uuid_recv.h"
+#include "state/flag_rules.h"
+#include "meta/uuid_rules.h"
+#include "cluster/handshake_rules.h"
 
 #define SELF 0
 
@@ -19,7 +19,7 @@ static bool receive(const struct drbd_wire_link *link, const u8 *buf, u32 len, s
 	union drbd_wire_body body;
 	int fixed, n, i;
 
-	if (!drbd_wire_accept(link, DRBD_WIRE_DATA, &head, &err))
+	if (!drbd_wire_check_header(link, DRBD_WIRE_DATA, &head, &err))
 		return false;
 	fixed = drbd_wire_decode(link, packet, buf, len, &body, &err);
 	if (fixed < 0 || drbd_wire_check_tail(packet, &body, buf + fixed, len - fixed, &err))
@@ -104,11 +104,11 @@ int LLVMFuzzerTestOneInput(const u8 *data, size_t size)
 	static struct drbd_peer_uuids views[DRBD_NODES], got;
 	struct input in = { data, size };
 	struct drbd_wire_link link = take_link(&in);
-	struct drbd_recv_ctx ctx = {};
+	struct drbd_uuid_recv_ctx ctx = {};
 	struct drbd_handshake h = {};
 	struct drbd_handshake_result r;
 	struct drbd_compare_now now;
-	struct drbd_new_current current;
+	struct drbd_new_current_result current;
 	u16 len = take(&in, 1) * 8;
 	unsigned int todo;
 	int peer, n;
@@ -159,7 +159,7 @@ int LLVMFuzzerTestOneInput(const u8 *data, size_t size)
 		ids.history[n] = take_uuid(&in, &got);
 
 	flags = take(&in, 1);
-	ctx = (struct drbd_recv_ctx) { flags & 1, flags & 2, flags & 4, flags & 8, flags & 16 };
+	ctx = (struct drbd_uuid_recv_ctx) { flags & 1, flags & 2, flags & 4, flags & 8, flags & 16 };
 	drbd_uuid_store(&ids, &env, peer, &got, take_uuid(&in, &got), flags & 32);
 	CHECK(views[peer].bitmap_mask == got.bitmap_mask);
 	CHECK(!(ids.slots[SELF].flags & DRBD_MDF_NODE_EXISTS));
@@ -167,12 +167,12 @@ int LLVMFuzzerTestOneInput(const u8 *data, size_t size)
 	CHECK(!(todo & ~GENMASK(15, 0)));
 
 	flags = take(&in, 1);
-	h.c = (struct drbd_compare) {
+	h.c = (struct drbd_uuid_compare_input) {
 		.ids = &ids, .view = &views[peer], .peer = peer, .proto = link.version, .wire_protocol = "ABC"[flags % 3],
 		.resolve_conflicts = flags & 4, .connecting = flags & 8, .sent = flags & 16, .self = take_uuid(&in, &got),
 		.flags = take(&in, 2), .missed = take(&in, 1) % 3,
 	};
-	h.c.comm = (struct drbd_uuid_comm) { h.c.self, ids.slots[peer].uuid, h.c.flags, take(&in, 1) };
+	h.c.comm = (struct drbd_uuids_sent) { h.c.self, ids.slots[peer].uuid, h.c.flags, take(&in, 1) };
 	if (flags & 0x80)
 		h.c.self = ids.current_uuid;
 	flags = take(&in, 1);

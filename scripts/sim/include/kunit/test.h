@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * KUnit for programs: enough of it to run the suites of core/ in user space, where they build in a second and the
+ * KUnit for programs: enough of it to run the pure suites in user space, where they build in a second and the
  * compiler's sanitizers look on. What a suite means by these macros is what Documentation/dev-tools/kunit says.
  */
 #ifndef SIM_KUNIT_H

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What core/ and its suites use of the kernel's headers, for a build as a program. The other headers here only include
+ * What the pure files and their suites use of the kernel's headers, for a build as a program. The other headers here only include
  * this one.
  */
 #ifndef SIM_TYPES_H

@@ -1,0 +1,931 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Attaching and detaching a backing device
+ *
+ * An attach reads and checks the metadata while the device is still Diskless,
+ * loads bitmap and activity log while it is Attaching, and only then involves
+ * the peers. A detach only changes the state; the disk is released by a work
+ * item, because I/O on it may take arbitrarily long to drain.
+ */
+
+#include <linux/blkdev.h>
+#include <linux/log2.h>
+#include <linux/slab.h>
+
+#include "../io/peer_request.h"
+#include "../io/request.h"
+#include "../meta/backing.h"
+#include "../meta/bitmap.h"
+#include "../meta/bitmap_rules.h"
+#include "../meta/capacity.h"
+#include "../meta/faults.h"
+#include "../meta/metadata.h"
+#include "../meta/size_rules.h"
+#include "../meta/superblock_rules.h"
+#include "../proto/names.h"
+#include "../resync/resync.h"
+#include "../state/log.h"
+#include "../state/quorum_rules.h"
+#include "attach.h"
+#include "twopc.h"
+
+static void drbd_drop_bitmap(struct drbd_device *dev)
+{
+	struct drbd_bm_buffer buffer;
+	unsigned int pages = dev->bm.layout.pages;
+
+	spin_lock_irq(&dev->bm_lock);
+	buffer = dev->bm.buffer;
+	memset(&dev->bm, 0, sizeof(dev->bm));
+	spin_unlock_irq(&dev->bm_lock);
+	drbd_bitmap_free(&buffer, 0, pages);
+}
+
+static int drbd_attach_alloc_bitmap(struct drbd_device *dev, u64 sectors,
+				    struct drbd_bm_layout *layout,
+				    struct drbd_bm_buffer *buffer)
+{
+	int err;
+
+	err = drbd_bm_layout_init(layout, sectors, dev->sb.layout.bm_max_peers,
+				  ilog2(dev->sb.layout.bm_bytes_per_bit));
+	if (err)
+		return err;
+	if (drbd_fault(dev->minor, DRBD_FAULT_BITMAP_ALLOC))
+		return -ENOMEM;
+	return drbd_bitmap_alloc(buffer, 0, layout->pages);
+}
+
+static int drbd_attach_load_bitmap(struct drbd_device *dev,
+				   struct drbd_backing *backing, u64 sectors)
+{
+	struct drbd_bm_buffer buffer;
+	struct drbd_bm_layout layout;
+	struct drbd_bm_walk walk;
+	int err;
+
+	err = drbd_attach_alloc_bitmap(dev, sectors, &layout, &buffer);
+	if (err)
+		return err;
+	spin_lock_irq(&dev->bm_lock);
+	drbd_bm_setup(&dev->bm, &layout, &buffer, &walk);
+	spin_unlock_irq(&dev->bm_lock);
+	err = drbd_bm_load(backing, &dev->bm);
+	while (!err && drbd_bm_walk_page(&dev->bm, &walk))
+		cond_resched();
+	if (err)
+		drbd_drop_bitmap(dev);
+	return err;
+}
+
+/*
+ * Add a bitmap to a disk that was attached without one and has no peers. Writes
+ * were not tracked so far, so all bits are set. The superblock keeps
+ * DRBD_MDF_PEER_FULL_SYNC until they are on disk.
+ *
+ * The caller holds a disk reference, res->admin and res->conf.
+ */
+int drbd_bitmap_enable(struct drbd_device *dev)
+{
+	struct drbd_bm_buffer buffer;
+	struct drbd_bm_layout layout;
+	struct drbd_bm_walk walk;
+	struct drbd_bitmap bm;
+	unsigned int page;
+	int err;
+
+	err = drbd_attach_alloc_bitmap(dev, dev->sb.effective_size, &layout,
+				       &buffer);
+	if (err)
+		return err;
+	drbd_bm_setup(&bm, &layout, &buffer, &walk);
+	for (page = 0; page < layout.pages; page++) {
+		drbd_bm_fill_page(&bm, page, ~0U, true);
+		cond_resched();
+	}
+	err = drbd_bm_write(dev->backing, &bm, &dev->bm_lock,
+			    DRBD_BM_WRITE_ALL);
+	if (err) {
+		drbd_bitmap_free(&buffer, 0, layout.pages);
+		drbd_fail_disk(dev);
+		return err;
+	}
+	spin_lock_irq(&dev->res->st.lock);
+	spin_lock(&dev->bm_lock);
+	dev->bm = bm;
+	spin_unlock(&dev->bm_lock);
+	dev->disk_conf.bitmap = true;
+	dev->md_dirty = true;
+	spin_unlock_irq(&dev->res->st.lock);
+	if (dev->disk_conf.al_updates)
+		drbd_actlog_set_updates(dev, true);
+	drbd_md_sync(dev);
+	return 0;
+}
+
+struct drbd_attach_ctx {
+	struct drbd_cmd *cmd;
+	struct drbd_device *dev;
+	struct drbd_disk_conf conf;
+	struct drbd_backing *opened;
+	bool discard_my_data;
+	bool meta_failed;
+	struct drbd_backing *backing;
+	struct drbd_md_attach md;
+	struct drbd_md_error_info why;
+	bool attaching;
+};
+
+static int drbd_attach_refuse(struct drbd_attach_ctx *a)
+{
+	drbd_cmd_text(a->cmd, "%s", a->why.text);
+	return a->why.err;
+}
+
+static int drbd_attach_open_backing(struct drbd_attach_ctx *a)
+{
+	const char *path = a->meta_failed ? a->conf.meta_dev :
+					    a->conf.backing_dev;
+	unsigned int block;
+	int err;
+
+	swap(a->backing, a->opened);
+	if (IS_ERR(a->backing)) {
+		err = PTR_ERR(a->backing);
+		drbd_cmd_text(a->cmd, "open(\"%s\") failed with %d", path, err);
+		a->backing = NULL;
+		return a->meta_failed ? DRBD_ERR_OPEN_MD_DISK :
+					DRBD_ERR_OPEN_DISK;
+	}
+	a->backing->no_flush = !a->conf.md_flushes;
+	a->backing->flush_data = drbd_disk_flushes(&a->conf);
+	a->backing->minor = a->dev->minor;
+	a->backing->timeout = a->conf.disk_timeout * HZ / 10;
+	err = drbd_backing_link(a->backing, a->dev->disk);
+	if (err) {
+		drbd_cmd_text(a->cmd,
+			      "bd_link_disk_holder(\"%s\") failed with %d",
+			      a->conf.backing_dev, err);
+		return DRBD_ERR_OPEN_DISK;
+	}
+	block = bdev_logical_block_size(drbd_data_bdev(a->backing));
+	if (READ_ONCE(a->dev->block_size_fixed) &&
+	    block > queue_logical_block_size(a->dev->disk->queue)) {
+		drbd_cmd_text(a->cmd,
+			      "%s has a logical block size of %u, but the device is open with %u",
+			      a->conf.backing_dev, block,
+			      queue_logical_block_size(a->dev->disk->queue));
+		return DRBD_ERR_INVALID_REQUEST;
+	}
+	return DRBD_NO_ERROR;
+}
+
+static void drbd_attach_init_md_check(struct drbd_attach_ctx *a)
+{
+	struct drbd_resource *res = a->dev->res;
+	struct drbd_peer_device *pd;
+	struct drbd_connection *conn;
+	unsigned long i;
+	unsigned int c;
+	int d;
+
+	a->md = (struct drbd_md_attach) {
+		.idx = a->conf.meta_dev_idx,
+		.backing_capacity = bdev_nr_sectors(drbd_data_bdev(a->backing)),
+		.md_capacity = bdev_nr_sectors(drbd_meta_bdev(a->backing)),
+		.bits_per_long = BITS_PER_LONG,
+		.v08_allowed = res->opts.drbd8_compat_mode,
+		.node_id = res->node_id,
+		.bitmap = a->conf.bitmap,
+		.disk_size = a->conf.disk_size,
+		.virtual_size = get_capacity(a->dev->disk),
+	};
+	rcu_read_lock();
+	xa_for_each(&res->connections, i, conn) {
+		pd = xa_load(&conn->peer_devices, a->dev->volume);
+		a->md.peers |= drbd_node_mask(i);
+		if (pd && pd->conf.bitmap)
+			a->md.bitmap_peers |= drbd_node_mask(i);
+	}
+	rcu_read_unlock();
+	spin_lock_irq(&res->st.lock);
+	a->md.primary = res->st.s.old.role == DRBD_ROLE_PRIMARY;
+	a->md.exposed_uuid = a->dev->uuids.exposed;
+	d = drbd_states_dev(&res->st, a->dev->volume);
+	for (c = 0; d >= 0 && c < res->st.s.nconn; c++)
+		a->md.peer_up_to_date |=
+			drbd_state_pd(&res->st.s, d, c)->old.disk ==
+			DRBD_D_UP_TO_DATE;
+	spin_unlock_irq(&res->st.lock);
+}
+
+/* Derive the flags that a v08 superblock implies, or has no room for. */
+static void drbd_complete_v08(struct drbd_resource *res, struct drbd_sb *sb)
+{
+	struct drbd_sb_peer *peer = &sb->peers[!res->node_id];
+	struct drbd_connection *conn;
+
+	if (sb->flags & DRBD_MDF_PRIMARY_IND)
+		sb->flags |= DRBD_MDF_CRASHED_PRIMARY;
+	/* The device must not grow beyond the size that the peer agreed to. */
+	peer->flags |= DRBD_MDF_NODE_EXISTS | DRBD_MDF_PEER_DEVICE_SEEN;
+
+	/* With fencing, the disk is only Consistent until the peer is known. */
+	guard(spinlock_irq)(&res->st.lock);
+	conn = xa_load(&res->connections, !res->node_id);
+	if (conn && conn->conf.fencing_policy != DRBD_FENCING_DONT_CARE)
+		peer->flags |= DRBD_MDF_PEER_FENCING;
+}
+
+static int drbd_attach_read_md(struct drbd_attach_ctx *a, struct drbd_sb *sb)
+{
+	struct drbd_backing *backing = a->backing;
+	bool same_bdev = drbd_data_bdev(backing) == drbd_meta_bdev(backing);
+	u64 sector;
+	int err;
+
+	if (drbd_md_check_device(DRBD_D_DISKLESS, a->conf.meta_dev_idx,
+				 same_bdev, &a->why))
+		return drbd_attach_refuse(a);
+	drbd_attach_init_md_check(a);
+	if (drbd_md_sb_sector(a->md.idx, a->md.md_capacity, &sector)) {
+		drbd_cmd_text(a->cmd, "the device has no room for metadata");
+		return DRBD_ERR_MD_DISK_TOO_SMALL;
+	}
+	mutex_lock(&backing->io);
+	err = drbd_md_read(backing, sector);
+	if (!err &&
+	    drbd_md_decode_and_check(backing->block, &a->md, sb, &a->why))
+		err = 1;
+	mutex_unlock(&backing->io);
+	if (err < 0) {
+		drbd_cmd_text(a->cmd, "Error while reading metadata.");
+		return DRBD_ERR_IO_MD_DISK;
+	}
+	if (err || drbd_md_check_attach(sb, &a->md, &a->why))
+		return drbd_attach_refuse(a);
+	if (sb->v08)
+		drbd_complete_v08(a->dev->res, sb);
+	drbd_md_calc_area(a->md.idx, a->md.md_capacity, &sb->layout,
+			  &backing->area);
+	return DRBD_NO_ERROR;
+}
+
+static int drbd_set_disk_state(struct drbd_device *dev, enum drbd_disk disk,
+			       unsigned int flags, const char *cause,
+			       struct drbd_cmd *cmd)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_change chg;
+	enum drbd_rv rv;
+	int d;
+
+	drbd_change_begin(&chg, st, flags);
+	chg.cause = cause;
+	d = drbd_states_dev(st, dev->volume);
+	if (d < 0) {
+		drbd_change_cancel(&chg);
+		return DRBD_ERR_MINOR_INVALID;
+	}
+	st->s.dev[d].new.disk = disk;
+	rv = drbd_change_end(&chg);
+	if (rv < DRBD_SS_SUCCESS && rv != DRBD_SS_IN_TRANSIENT_STATE && cmd &&
+	    chg.why.text[0])
+		drbd_cmd_text(cmd, "%s", chg.why.text);
+	return rv;
+}
+
+/* Assign bitmap slots to peers. We already checked that there are enough. */
+static void drbd_attach_assign_slots(struct drbd_attach_ctx *a,
+				     struct drbd_sb *sb)
+{
+	struct drbd_bm_slots slots = {
+		.self = a->md.node_id,
+		.nr = sb->layout.bm_max_peers,
+	};
+	struct drbd_bm_slot_demand need;
+	int i;
+
+	for (i = 0; i < DRBD_NODES; i++) {
+		slots.index[i] = sb->peers[i].bitmap_index;
+		slots.flags[i] = sb->peers[i].flags;
+	}
+	drbd_bm_assign_slots(&slots, a->md.bitmap_peers, &need);
+	for (i = 0; i < DRBD_NODES; i++) {
+		sb->peers[i].bitmap_index = slots.index[i];
+		sb->peers[i].flags = slots.flags[i];
+	}
+}
+
+static void drbd_attach_load_uuids(struct drbd_device *dev)
+{
+	struct drbd_uuids *ids = &dev->uuids;
+	const struct drbd_sb *sb = &dev->sb;
+	int i;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	ids->current_uuid = sb->current_uuid;
+	ids->max_peers = sb->layout.bm_max_peers;
+	for (i = 0; i < DRBD_NODES; i++) {
+		ids->slots[i] = (struct drbd_uuid_slot) {
+			.uuid = sb->peers[i].bitmap_uuid,
+			.dagtag = sb->peers[i].bitmap_dagtag,
+			.flags = sb->peers[i].flags,
+			.bitmap_index = sb->peers[i].bitmap_index,
+		};
+		if (sb->peers[i].bitmap_index >= 0)
+			ids->slots[i].flags |= DRBD_MDF_HAVE_BITMAP;
+	}
+	memcpy(ids->history, sb->history, sizeof(ids->history));
+	drbd_uuid_set_primary(ids, dev->res->st.s.old.role);
+}
+
+/* Note which peers were already lost before we restarted as Primary. */
+static void drbd_attach_note_degraded(struct drbd_device *dev)
+{
+	struct drbd_resource *res = dev->res;
+	struct drbd_connection *conn;
+	struct drbd_peer_device *pd;
+	unsigned long i;
+
+	lockdep_assert_held(&res->st.lock);
+
+	xa_for_each(&res->connections, i, conn) {
+		pd = xa_load(&conn->peer_devices, dev->volume);
+		if (pd)
+			pd->degraded = drbd_md_degraded(dev->sb.flags,
+							dev->sb.peers[i].flags,
+							res->st.s.old.role);
+	}
+}
+
+static void drbd_attach_install_backing(struct drbd_attach_ctx *a)
+{
+	struct drbd_device *dev = a->dev;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_state_dev *sd;
+	bool crashed;
+	int d, i;
+
+	reinit_completion(&dev->local_idle);
+	spin_lock_irq(&st->lock);
+	dev->backing = a->backing;
+	dev->attached = get_jiffies_64();
+	dev->discard_my_data = a->discard_my_data;
+	dev->disk_conf = a->conf;
+	dev->conf.intentional_diskless = false;
+	dev->sectors[READ] = 0;
+	dev->sectors[WRITE] = 0;
+	dev->md_dirty = true;
+	drbd_attach_load_uuids(dev);
+	drbd_dagtag_attach(&dev->res->dagtag,
+			   drbd_uuid_max_dagtag(&dev->uuids));
+	for (i = 0; i < DRBD_NODES; i++) {
+		dev->partial[i] = dev->uuids.slots[i].uuid;
+		/* A disk without data has nothing that peers could lack. */
+		if (!drbd_uuid_unset(dev->uuids.current_uuid) &&
+		    dev->sb.flags & DRBD_MDF_CONSISTENT &&
+		    drbd_volume_out_of_sync(dev, i))
+			dev->synced |= drbd_node_mask(i);
+	}
+	drbd_attach_note_degraded(dev);
+	d = drbd_states_dev(st, dev->volume);
+	sd = &st->s.dev[d];
+	sd->md_flags = dev->sb.flags;
+	sd->md_v08 = dev->sb.v08;
+	for (i = 0; i < DRBD_NODES; i++)
+		sd->slot_flags[i] = dev->uuids.slots[i].flags;
+	crashed = dev->sb.flags & DRBD_MDF_CRASHED_PRIMARY;
+	sd->restore_quorum =
+		drbd_quorum_may_restore(dev->sb.flags & DRBD_MDF_HAVE_QUORUM,
+					dev->sb.flags & DRBD_MDF_WAS_UP_TO_DATE,
+					dev->sb.members, dev->res->node_id);
+	if (crashed &&
+	    !(st->s.old.role == DRBD_ROLE_PRIMARY && st->s.old.susp_nod) &&
+	    !dev->uuids.exposed && !sd->old.want_new_uuid) {
+		sd->old.crashed_primary = true;
+		dev->crash_owed = ~0ULL;
+	}
+	if (dev->sb.flags & DRBD_MDF_PRIMARY_LOST_QUORUM &&
+	    !sd->old.have_quorum)
+		sd->old.primary_lost_quorum = true;
+	spin_unlock_irq(&st->lock);
+	percpu_ref_reinit(&dev->local);
+	drbd_write_order_update(dev->res);
+	drbd_disk_timeout_start(dev);
+	a->backing = NULL;
+}
+
+/* Compute the device size that all known disks allow. */
+static int drbd_attach_calc_size(struct drbd_attach_ctx *a,
+				 const struct drbd_sb *sb, u64 *size)
+{
+	struct drbd_size_query query = {
+		.node_id = a->md.node_id,
+		/* Peers may have agreed on more while we were diskless. */
+		.last_agreed = max(sb->effective_size, a->md.virtual_size),
+		.user_size = a->conf.disk_size,
+	};
+	struct drbd_size_peer *peers =
+		kzalloc_objs(*peers, DRBD_NODES, GFP_NOIO);
+	struct drbd_size_result answer = {};
+	struct drbd_md_capacity max;
+	struct drbd_peer_device *pd;
+	struct drbd_connection *conn;
+	unsigned long i;
+
+	if (!peers)
+		return -ENOMEM;
+	drbd_md_calc_capacity(a->md.idx, a->md.backing_capacity,
+			      a->md.md_capacity, &sb->layout, BITS_PER_LONG,
+			      &max);
+	query.own_max = max.sectors;
+	query.peers = peers;
+	/* A node that is not configured here may have a disk too. */
+	for (i = 0; i < DRBD_NODES; i++) {
+		u32 flags = sb->peers[i].flags;
+
+		peers[i].seen = flags & DRBD_MDF_PEER_DEVICE_SEEN ||
+				(flags & DRBD_MDF_NODE_EXISTS &&
+				 !(a->md.peers & drbd_node_mask(i)));
+	}
+	rcu_read_lock();
+	xa_for_each(&a->dev->res->connections, i, conn) {
+		pd = xa_load(&conn->peer_devices, a->dev->volume);
+		if (!pd || !pd->sizes_valid)
+			continue;
+		if (pd->sizes.d_size)
+			peers[i].max_size =
+				max(pd->sizes.d_size, a->md.virtual_size);
+		peers[i].known = true;
+		/* Don't grow beyond the size shared with connected peers. */
+		if (a->md.virtual_size)
+			query.own_max = min(query.own_max, query.last_agreed);
+	}
+	rcu_read_unlock();
+	drbd_size_agree(&query, &answer);
+	kfree(peers);
+	*size = answer.size;
+	return 0;
+}
+
+/*
+ * We crashed as resync target, so other peers may lack any block that we were
+ * to receive.
+ */
+static void drbd_attach_merge_resync_bits(struct drbd_device *dev)
+{
+	u64 peers = drbd_md_resync_peers(&dev->sb);
+	unsigned int slot;
+	int i;
+
+	for (i = 0; i < DRBD_NODES; i++) {
+		if (!(peers & drbd_node_mask(i)))
+			continue;
+		for (slot = 0; slot < dev->bm.layout.slots; slot++)
+			drbd_bm_slot_merge(dev, dev->sb.peers[i].bitmap_index,
+					   slot);
+	}
+}
+
+/*
+ * Metadata that has a current UUID before its first attach was prepared by
+ * management software for backing devices that read as zeroes. The area by
+ * which a device in use has grown may hold anything, and is always resynced.
+ */
+static bool drbd_new_area_is_clean(const struct drbd_attach_ctx *a)
+{
+	const struct drbd_sb *sb = &a->dev->sb;
+	struct drbd_attach_area area = {
+		.reads_zeroes = a->conf.discard_zeroes_if_aligned,
+		.just_created = drbd_uuid_unset(sb->current_uuid),
+		.was_up_to_date = sb->flags & DRBD_MDF_WAS_UP_TO_DATE,
+		.rs_granularity = a->conf.rs_discard_granularity,
+		.no_uuids = !memchr_inv(sb->history, 0, sizeof(sb->history)),
+	};
+	int i;
+
+	for (i = 0; i < DRBD_NODES; i++)
+		area.no_uuids &= !sb->peers[i].bitmap_uuid;
+	return !sb->effective_size && drbd_attach_area_is_clean(&area);
+}
+
+/*
+ * Set the bits for changes that the bitmap did not track: the area by which the
+ * device has grown, and pending full syncs.
+ */
+static int drbd_attach_mark_new_blocks(struct drbd_attach_ctx *a, u64 size)
+{
+	struct drbd_device *dev = a->dev;
+	u64 old = min_not_zero(dev->sb.effective_size,
+			       (u64)get_capacity(dev->disk));
+	unsigned int shift = dev->bm.layout.shift - SECTOR_SHIFT;
+	struct drbd_bm_range fresh = { old >> shift, dev->bm.layout.bits };
+	struct drbd_bm_range all = { 0, dev->bm.layout.bits };
+	bool all_slots = drbd_md_bits_lost(dev->sb.flags);
+	bool mark = old < size && !drbd_new_area_is_clean(a);
+	unsigned int slot;
+	int i;
+
+	for (slot = 0; mark && slot < dev->bm.layout.slots; slot++)
+		drbd_bm_slot_set(dev, slot, fresh);
+	drbd_attach_merge_resync_bits(dev);
+	for (i = 0; i < DRBD_NODES; i++) {
+		if (dev->sb.peers[i].flags & DRBD_MDF_PEER_FULL_SYNC) {
+			drbd_bm_slot_set(dev, dev->sb.peers[i].bitmap_index,
+					 all);
+			all_slots |= dev->sb.peers[i].bitmap_index < 0;
+		}
+		dev->sb.peers[i].flags &= ~DRBD_MDF_PEER_FULL_SYNC;
+	}
+	/* Unused slots too: a future peer will rely on them. */
+	for (slot = 0; all_slots && slot < dev->bm.layout.slots; slot++)
+		drbd_bm_slot_set(dev, slot, all);
+	return drbd_bm_write(a->backing, &dev->bm, &dev->bm_lock,
+			     DRBD_BM_WRITE_CHANGED);
+}
+
+/* Old versions set MDF_NODE_EXISTS wrongly, which would skew quorum. */
+static void drbd_clear_excess_nodes(struct drbd_attach_ctx *a)
+{
+	struct drbd_device *dev = a->dev;
+	u64 excess = drbd_md_excess_nodes(&dev->sb, a->md.node_id, a->md.peers);
+	int i;
+
+	if (!excess)
+		return;
+	drbd_warn(dev, "Clearing excess MDF_NODE_EXISTS flags\n");
+	for (i = 0; i < DRBD_NODES; i++) {
+		if (excess & drbd_node_mask(i))
+			dev->sb.peers[i].flags &= ~DRBD_MDF_NODE_EXISTS;
+	}
+}
+
+static int drbd_attach_setup_disk(struct drbd_attach_ctx *a)
+{
+	struct drbd_device *dev = a->dev;
+	u64 size;
+	int err;
+
+	if (drbd_attach_calc_size(a, &dev->sb, &size))
+		return DRBD_ERR_NOMEM;
+	if (drbd_md_check_shrink(&dev->sb, size, a->conf.disk_size, &a->why))
+		return drbd_attach_refuse(a);
+	drbd_clear_excess_nodes(a);
+	drbd_attach_assign_slots(a, &dev->sb);
+	/* With "bitmap no", dev->bm stays empty and ignores all changes. */
+	err = a->conf.bitmap ? drbd_attach_load_bitmap(dev, a->backing,
+						       size) : 0;
+	if (!err) {
+		err = drbd_attach_mark_new_blocks(a, size);
+		if (err)
+			drbd_drop_bitmap(dev);
+	}
+	if (err)
+		return err == -ENOMEM ? DRBD_ERR_NOMEM_BITMAP :
+					DRBD_ERR_IO_MD_DISK;
+	err = drbd_actlog_attach(dev, &a->conf);
+	if (err) {
+		drbd_drop_bitmap(dev);
+		return err == -ENOMEM ? DRBD_ERR_NOMEM : DRBD_ERR_MD_INVALID;
+	}
+	dev->sb.effective_size = size;
+	dev->sb.flags &= ~DRBD_MDF_AL_DISABLED;
+	if (dev->actlog.al.disabled)
+		dev->sb.flags |= DRBD_MDF_AL_DISABLED;
+	err = drbd_resync_after_begin(dev, a->conf.resync_after);
+	if (err != DRBD_NO_ERROR) {
+		drbd_actlog_detach(dev);
+		drbd_drop_bitmap(dev);
+		return err;
+	}
+	drbd_attach_install_backing(a);
+	drbd_resync_after_end();
+	/* Must be on disk before the first write that is not logged. */
+	if (dev->actlog.al.disabled)
+		drbd_md_sync(dev);
+	drbd_update_limits(dev);
+	if (set_capacity_and_notify(dev->disk, size))
+		drbd_info(dev, "size is %llu KiB\n", size / 2);
+	return DRBD_NO_ERROR;
+}
+
+static void drbd_attach_modify(struct drbd_resource *res,
+			       struct drbd_local_change *own, bool apply)
+{
+	struct drbd_device *dev = own->arg;
+	int d = drbd_states_dev(&res->st, dev->volume);
+	unsigned int c;
+
+	if (d < 0)
+		return;
+	res->st.s.dev[d].new.disk = DRBD_D_NEGOTIATING;
+	for (c = 0; c < res->st.s.nconn; c++)
+		drbd_states_restore_outdated(&res->st, d, c);
+}
+
+static bool drbd_attach_should_retry(int rv)
+{
+	if (rv != DRBD_SS_IN_TRANSIENT_STATE)
+		return false;
+	/* Wait for a handshake or another transient state to end. */
+	return !schedule_timeout_interruptible(HZ / 10);
+}
+
+static int drbd_attach_negotiate(struct drbd_attach_ctx *a)
+{
+	struct drbd_resource *res = a->dev->res;
+	struct drbd_local_change own = {
+		.modify = drbd_attach_modify,
+		.arg = a->dev,
+		.cause = "attach",
+	};
+	enum drbd_rv rv;
+
+	do {
+		if (down_interruptible(&res->change))
+			return DRBD_ERR_INTR;
+		rv = drbd_change_cluster(res, &own);
+		up(&res->change);
+	} while (drbd_attach_should_retry(rv));
+	if (rv < DRBD_SS_SUCCESS)
+		drbd_change_refused(res, &own, rv, a->cmd);
+	if (rv == DRBD_SS_CW_FAILED_BY_PEER)
+		drbd_cmd_text(a->cmd,
+			      "Probably this node is marked as intentional diskless on a peer");
+	return rv;
+}
+
+/* Reject disk options that would have no effect. Returns &enum drbd_ret. */
+int drbd_disk_conf_supported(struct drbd_cmd *cmd,
+			     const struct drbd_disk_conf *conf)
+{
+	if (conf->unplug_watermark == DRBD_UNPLUG_WATERMARK)
+		return DRBD_NO_ERROR;
+	drbd_cmd_text(cmd,
+		      "unplug-watermark: %u is not supported, only the default",
+		      conf->unplug_watermark);
+	return DRBD_ERR_INVALID_REQUEST;
+}
+
+static int drbd_attach_locked(struct drbd_attach_ctx *a)
+{
+	struct drbd_device *dev = a->dev;
+	int rv;
+
+	rv = drbd_disk_conf_supported(a->cmd, &a->conf);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	/* drbd_attach_setup_disk() repeats this check under the lock. */
+	rv = drbd_resync_after_begin(dev, a->conf.resync_after);
+	if (rv != DRBD_NO_ERROR) {
+		drbd_cmd_text(a->cmd,
+			      "resync-after: minor %d cannot be waited for",
+			      a->conf.resync_after);
+		return rv;
+	}
+	drbd_resync_after_end();
+	rv = drbd_attach_open_backing(a);
+	if (rv == DRBD_NO_ERROR)
+		rv = drbd_attach_read_md(a, &dev->sb);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	do {
+		rv = drbd_set_disk_state(dev, DRBD_D_ATTACHING,
+					 DRBD_CHG_LOCAL_ONLY, "attach", a->cmd);
+	} while (drbd_attach_should_retry(rv));
+	if (rv < DRBD_SS_SUCCESS)
+		return rv;
+	a->attaching = true;
+	mutex_lock(&dev->resizing);
+	rv = drbd_attach_setup_disk(a);
+	mutex_unlock(&dev->resizing);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	rv = drbd_attach_negotiate(a);
+	if (rv < DRBD_SS_SUCCESS)
+		return rv;
+	drbd_md_sync(dev);
+	drbd_resync_after_update(true);
+	kobject_uevent(&disk_to_dev(dev->disk)->kobj, KOBJ_CHANGE);
+	return DRBD_NO_ERROR;
+}
+
+/* Get the disk state and, optionally, the matching backing device. */
+static enum drbd_disk drbd_get_disk_and_backing(struct drbd_device *dev,
+						struct drbd_backing **backing)
+{
+	struct drbd_states *st = &dev->res->st;
+	enum drbd_disk disk = DRBD_D_DISKLESS;
+	int d;
+
+	spin_lock_irq(&st->lock);
+	d = drbd_states_dev(st, dev->volume);
+	if (d >= 0)
+		disk = st->s.dev[d].old.disk;
+	if (backing)
+		*backing = dev->backing;
+	spin_unlock_irq(&st->lock);
+	return disk;
+}
+
+static enum drbd_disk drbd_get_disk_state(struct drbd_device *dev)
+{
+	return drbd_get_disk_and_backing(dev, NULL);
+}
+
+static bool drbd_disk_is_transient(struct drbd_device *dev)
+{
+	enum drbd_disk disk = drbd_get_disk_state(dev);
+
+	return disk == DRBD_D_ATTACHING || disk == DRBD_D_NEGOTIATING ||
+	       disk == DRBD_D_DETACHING;
+}
+
+static void drbd_attach_ctx_free(struct drbd_attach_ctx *a)
+{
+	if (!IS_ERR_OR_NULL(a->opened))
+		drbd_backing_close(a->opened);
+	if (a->backing)
+		drbd_backing_close(a->backing);
+	kfree(a);
+}
+
+static int drbd_attach_run(struct drbd_cmd *cmd, void *arg)
+{
+	struct drbd_device *dev = cmd->device;
+	struct drbd_attach_ctx *a = arg;
+	enum drbd_disk disk;
+	int rv;
+
+	if (mutex_lock_interruptible(&dev->res->admin)) {
+		drbd_attach_ctx_free(a);
+		return DRBD_ERR_INTR;
+	}
+	rv = DRBD_ERR_DISK_CONFIGURED;
+	if (dev->unregistered)
+		rv = DRBD_ERR_MINOR_INVALID;
+	else if (drbd_get_disk_state(dev) == DRBD_D_DISKLESS && !dev->backing)
+		rv = drbd_attach_locked(a);
+	/* The gendisk can be deleted once the mutex is released. */
+	if (a->backing)
+		drbd_backing_unlink(a->backing);
+	mutex_unlock(&dev->res->admin);
+	disk = a->backing ? DRBD_D_DISKLESS : DRBD_D_FAILED;
+	if (rv != DRBD_NO_ERROR && a->attaching)
+		drbd_set_disk_state(dev, disk, DRBD_CHG_HARD, "attach", NULL);
+	drbd_attach_ctx_free(a);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	if (wait_event_interruptible(dev->res->st.wait,
+				     !drbd_disk_is_transient(dev)))
+		return DRBD_ERR_INTR;
+	disk = drbd_get_disk_state(dev);
+	if (disk > DRBD_D_FAILED)
+		return DRBD_NO_ERROR;
+	drbd_cmd_text(cmd, "attach negotiation ended in unexpected state %s",
+		      drbd_disk_name(disk));
+	return disk == DRBD_D_FAILED ? DRBD_ERR_IO_MD_DISK :
+				       DRBD_ERR_DATA_NOT_CURRENT;
+}
+
+/*
+ * Must run in the requesting process, which the paths are relative to. With
+ * @discard_my_data the disk loses a split brain with a connected peer. Returns
+ * an &enum drbd_ret or &enum drbd_rv.
+ */
+int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf,
+		bool discard_my_data)
+{
+	struct drbd_attach_ctx *a = kzalloc_obj(*a, GFP_NOIO);
+
+	if (!a)
+		return DRBD_ERR_NOMEM;
+	a->cmd = cmd;
+	a->dev = cmd->device;
+	a->conf = *conf;
+	a->discard_my_data = discard_my_data;
+	/* A failure is reported later; other errors take priority. */
+	a->opened = drbd_backing_open(conf->backing_dev, conf->meta_dev,
+				      conf->meta_dev_idx, &a->meta_failed);
+	return cmd->run(cmd, drbd_attach_run, a);
+}
+
+/*
+ * Finish a detach. Queued when the last state change effect that needs the disk
+ * has run. This is the only place that waits for all I/O on the disk, which may
+ * take arbitrarily long.
+ */
+void drbd_volume_release_disk(struct work_struct *work)
+{
+	struct drbd_device *dev =
+		container_of(work, struct drbd_device, release_work);
+	struct drbd_backing *backing;
+	enum drbd_disk disk = drbd_get_disk_and_backing(dev, &backing);
+
+	if (!backing)
+		return;
+	if (disk != DRBD_D_FAILED && disk != DRBD_D_DETACHING &&
+	    disk != DRBD_D_DISKLESS)
+		return;
+	/* In-flight I/O may still change the bitmap. */
+	if (!percpu_ref_is_dying(&dev->local))
+		percpu_ref_kill(&dev->local);
+	drbd_submit_drop_disk_refs(dev);
+	wait_for_completion(&dev->local_idle);
+	if (disk != DRBD_D_DISKLESS) {
+		if (disk == DRBD_D_DETACHING)
+			drbd_bm_write(backing, &dev->bm, &dev->bm_lock,
+				      DRBD_BM_WRITE_CHANGED);
+		drbd_md_sync_backing(dev, backing);
+		drbd_set_disk_state(dev, DRBD_D_DISKLESS, DRBD_CHG_HARD,
+				    "go-diskless", NULL);
+		return;
+	}
+	/* The next attach may start as soon as dev->backing is NULL. */
+	drbd_actlog_detach(dev);
+	drbd_drop_bitmap(dev);
+	drbd_backing_unlink(backing);
+	spin_lock_irq(&dev->res->st.lock);
+	dev->backing = NULL;
+	memset(dev->sectors, 0, sizeof(dev->sectors));
+	atomic64_set(&dev->resync_sectors[READ], 0);
+	atomic64_set(&dev->resync_sectors[WRITE], 0);
+	dev->al_writes = 0;
+	spin_unlock_irq(&dev->res->st.lock);
+	drbd_backing_close(backing);
+	drbd_update_limits(dev);
+	wake_up_all(&dev->res->st.wait);
+}
+
+static void drbd_detach_modify(struct drbd_resource *res,
+			       struct drbd_local_change *own, bool apply)
+{
+	struct drbd_device *dev = own->arg;
+	int d = drbd_states_dev(&res->st, dev->volume);
+
+	if (d >= 0)
+		res->st.s.dev[d].new.disk = DRBD_D_DETACHING;
+}
+
+static int drbd_detach_forced(struct drbd_device *dev, struct drbd_cmd *cmd)
+{
+	int rv = DRBD_SS_SUCCESS;
+
+	/* Abort first: the effects of the change must not wait for the disk. */
+	if (!drbd_volume_abort_disk(dev))
+		return DRBD_SS_NOTHING_TO_DO;
+	/* A detach may already be waiting for the disk. */
+	if (drbd_get_disk_state(dev) > DRBD_D_FAILED)
+		rv = drbd_set_disk_state(dev, DRBD_D_DETACHING, DRBD_CHG_HARD,
+					 "detach", cmd);
+	drbd_req_abort(dev);
+	return rv == DRBD_SS_IS_DISKLESS ? DRBD_SS_NOTHING_TO_DO : rv;
+}
+
+static bool drbd_detach_done(struct drbd_device *dev)
+{
+	return drbd_get_disk_state(dev) != DRBD_D_DETACHING &&
+	       !READ_ONCE(dev->backing);
+}
+
+/*
+ * The caller holds &drbd_resource.admin, unless the detach is forced. @cmd gets
+ * error texts and may be NULL. Returns an &enum drbd_ret or &enum drbd_rv.
+ */
+int drbd_detach(struct drbd_device *dev, const struct drbd_detach_parms *parms,
+		struct drbd_cmd *cmd)
+{
+	struct drbd_resource *res = dev->res;
+	struct drbd_local_change own = {
+		.modify = drbd_detach_modify,
+		.arg = dev,
+	};
+	bool intentional = dev->conf.intentional_diskless;
+	enum drbd_rv rv;
+
+	if (parms->force) {
+		dev->conf.intentional_diskless |= parms->intentional_diskless;
+		rv = drbd_detach_forced(dev, cmd);
+		if (rv < DRBD_SS_SUCCESS)
+			dev->conf.intentional_diskless = intentional;
+		return rv;
+	}
+	own.cause = drbd_cmd_cause(res, "detach");
+	if (down_interruptible(&res->change))
+		return DRBD_ERR_INTR;
+	dev->conf.intentional_diskless |= parms->intentional_diskless;
+	rv = drbd_change_cluster(res, &own);
+	up(&res->change);
+	if (rv == DRBD_SS_IS_DISKLESS)
+		rv = DRBD_SS_NOTHING_TO_DO;
+	if (rv < DRBD_SS_SUCCESS) {
+		dev->conf.intentional_diskless = intentional;
+		drbd_change_refused(res, &own, rv, cmd);
+		return rv;
+	}
+	if (wait_event_interruptible(res->st.wait, drbd_detach_done(dev)))
+		return DRBD_ERR_INTR;
+	return rv;
+}

@@ -1,0 +1,339 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Changing the options of connections and resources
+ *
+ * Some options must match on both sides at connect time. If one of them is
+ * changed later, the peer adopts it from P_PROTOCOL_UPDATE. That packet also
+ * marks the point in the data stream at which the payload digest changes, so it
+ * goes through the sender.
+ */
+
+#include <crypto/hash.h>
+#include <linux/bitmap.h>
+#include <linux/cpumask.h>
+#include <linux/sched.h>
+#include <linux/sched/isolation.h>
+#include <linux/sched/task.h>
+#include <linux/slab.h>
+
+#include "../io/sender.h"
+#include "../meta/capacity.h"
+#include "../net/crypto.h"
+#include "../net/receive.h"
+#include "../net/send.h"
+#include "../proto/packet_table.h"
+#include "../state/log.h"
+#include "../state/vector_rules.h"
+#include "config.h"
+#include "objects.h"
+
+/* A queued P_PROTOCOL_UPDATE, and the digest for all data that follows it. */
+struct protocol_update {
+	struct drbd_send_work job;
+	struct crypto_shash *tfm;
+	union drbd_wire_body body;
+	char alg[DRBD_ALG_SIZE];
+};
+
+static int drbd_send_protocol_update(struct drbd_connection *conn,
+				     struct drbd_send_work *job, bool cancel)
+{
+	struct protocol_update *update = container_of(job, typeof(*update),
+						      job);
+	int rv = 0;
+
+	if (!cancel) {
+		rv = drbd_send_packet(conn, DRBD_P_PROTOCOL_UPDATE,
+				      DRBD_NO_VOLUME, &update->body,
+				      update->alg, strlen(update->alg) + 1);
+		swap(conn->out.integrity, update->tfm);
+	}
+	crypto_free_shash(update->tfm);
+	kfree(update);
+	return rv;
+}
+
+static struct protocol_update *
+drbd_protocol_update_alloc(const struct drbd_net_conf *conf)
+{
+	struct protocol_update *update = kzalloc_obj(*update, GFP_NOIO);
+
+	if (!update)
+		return NULL;
+	update->job.run = drbd_send_protocol_update;
+	update->body.protocol = (struct drbd_wire_protocol) {
+		.protocol = conf->wire_protocol,
+		.after_sb_0p = conf->after_sb_0p,
+		.after_sb_1p = conf->after_sb_1p,
+		.after_sb_2p = conf->after_sb_2p,
+		.two_primaries = conf->two_primaries,
+	};
+	strscpy(update->alg, conf->integrity_alg);
+	if (!update->alg[0])
+		return update;
+	update->tfm = crypto_alloc_shash(update->alg, 0, 0);
+	if (!IS_ERR(update->tfm))
+		return update;
+	kfree(update);
+	return NULL;
+}
+
+/* Both nodes have to use the same algorithms. */
+static void drbd_net_options_change_algs(struct drbd_connection *conn)
+{
+	struct drbd_peer_device *pd;
+	int err;
+
+	mutex_lock(&conn->res->conf);
+	err = drbd_crypto_alloc(conn);
+	mutex_unlock(&conn->res->conf);
+	drbd_for_each_peer_device(conn, pd)
+		err = err ?: drbd_send_sync_param(pd);
+	if (err)
+		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+}
+
+/* Sample the connection state that restricts option changes. */
+static void drbd_net_options_sample_link(struct drbd_connection *conn,
+					 struct drbd_net_conf_context *link)
+{
+	const struct drbd_state_vector *s = &conn->res->st.s;
+	int c = drbd_states_conn(&conn->res->st, conn->node_id);
+	unsigned int d;
+
+	lockdep_assert_held(&conn->res->st.lock);
+
+	*link = (struct drbd_net_conf_context) {};
+	if (c < 0 || s->conn[c].old.cstate < DRBD_C_CONNECTED)
+		return;
+	link->protocol = conn->link.version;
+	link->both_primary = s->old.role == DRBD_ROLE_PRIMARY &&
+			     s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY;
+	for (d = 0; d < s->ndev; d++) {
+		enum drbd_repl repl = drbd_state_pd(s, d, c)->old.repl;
+
+		link->verify |= repl == DRBD_R_VERIFY_S ||
+				repl == DRBD_R_VERIFY_T;
+		link->resync |= repl > DRBD_R_ESTABLISHED &&
+				repl != DRBD_R_VERIFY_S &&
+				repl != DRBD_R_VERIFY_T;
+	}
+}
+
+static int drbd_net_options_apply(struct drbd_cmd *cmd,
+				  struct drbd_net_conf *conf, bool *algs)
+{
+	struct drbd_connection *conn = cmd->connection;
+	struct drbd_resource *res = conn->res;
+	struct protocol_update *update = NULL;
+	struct drbd_net_conf_context link;
+	int rv;
+
+	spin_lock_irq(&res->st.lock);
+	drbd_net_options_sample_link(conn, &link);
+	spin_unlock_irq(&res->st.lock);
+	rv = drbd_net_conf_check(conf, &conn->conf, &link);
+	if (rv == DRBD_NO_ERROR)
+		rv = drbd_crypto_check_conf(cmd, conf);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	if (drbd_connection_set_conf(conn, conf)) {
+		drbd_cmd_text(cmd, "tls: cannot be switched while connected");
+		return DRBD_ERR_INVALID_REQUEST;
+	}
+	if (link.protocol >= drbd_wire_packet(DRBD_P_PROTOCOL_UPDATE)->since) {
+		update = drbd_protocol_update_alloc(conf);
+		if (!update)
+			return DRBD_ERR_NOMEM;
+	}
+	*algs = link.protocol &&
+		(strcmp(conf->verify_alg, conn->conf.verify_alg) ||
+		 strcmp(conf->csums_alg, conn->conf.csums_alg));
+	spin_lock_irq(&res->st.lock);
+	conn->conf = *conf;
+	if (update && drbd_sender_queue(conn, &update->job))
+		update = NULL;
+	spin_unlock_irq(&res->st.lock);
+	/* The connection is down; the next handshake sends the options. */
+	if (update)
+		drbd_send_protocol_update(conn, &update->job, true);
+	return DRBD_NO_ERROR;
+}
+
+/* Reevaluate the state and the queue limits with the new options. */
+static void drbd_net_options_reevaluate(struct drbd_connection *conn)
+{
+	struct drbd_peer_device *pd;
+	struct drbd_change chg;
+
+	drbd_change_begin(&chg, &conn->res->st,
+			  DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC);
+	chg.cause = "net-options";
+	drbd_change_end(&chg);
+	drbd_for_each_peer_device(conn, pd)
+		drbd_update_limits(pd->dev);
+}
+
+/* The caller holds &drbd_resource.admin. Returns an &enum drbd_ret. */
+int drbd_net_options_set(struct drbd_cmd *cmd,
+			 const struct drbd_option_change *change)
+{
+	struct drbd_connection *conn = cmd->connection;
+	struct drbd_net_conf *conf;
+	bool algs = false;
+	int rv;
+
+	conf = kmalloc_obj(*conf, GFP_NOIO);
+	if (!conf)
+		return DRBD_ERR_NOMEM;
+	mutex_lock(&conn->res->conf);
+	*conf = conn->conf;
+	drbd_options_change(&drbd_net_options, conf, change);
+	/* The name has no default. */
+	if (!conf->name[0])
+		strscpy(conf->name, conn->conf.name);
+	rv = conn->unregistered ? DRBD_ERR_INVALID_REQUEST :
+				  drbd_net_options_apply(cmd, conf, &algs);
+	if (rv == DRBD_NO_ERROR)
+		drbd_debugfs_ops->rename_connection(conn);
+	mutex_unlock(&conn->res->conf);
+	kfree_sensitive(conf);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	if (algs)
+		drbd_net_options_change_algs(conn);
+	drbd_net_options_reevaluate(conn);
+	return rv;
+}
+
+static bool drbd_net_conf_in_range(const struct drbd_net_conf *conf, char *text,
+				   size_t size)
+{
+	unsigned int i;
+
+	for (i = 0; i < drbd_net_options.count; i++) {
+		if (!drbd_option_check(&drbd_net_options.options[i], conf, text,
+				       size))
+			return false;
+	}
+	return true;
+}
+
+static int drbd_net_options_adopt_peer(struct drbd_connection *conn,
+				       const struct drbd_wire_protocol *w)
+{
+	const struct drbd_net_conf_context link = {};
+	char text[DRBD_OPTION_TEXT_SIZE];
+	struct drbd_net_conf *conf;
+	int rv = -ECONNREFUSED;
+
+	conf = kmalloc_obj(*conf, GFP_NOIO);
+	if (!conf)
+		return -ENOMEM;
+	mutex_lock(&conn->res->conf);
+	*conf = conn->conf;
+	conf->wire_protocol = w->protocol;
+	conf->after_sb_0p = drbd_wire_after_sb_mirror(w->after_sb_0p);
+	conf->after_sb_1p = drbd_wire_after_sb_mirror(w->after_sb_1p);
+	conf->after_sb_2p = drbd_wire_after_sb_mirror(w->after_sb_2p);
+	conf->two_primaries = w->two_primaries;
+	if (!drbd_net_conf_in_range(conf, text, sizeof(text))) {
+		drbd_err(conn, "changed %s\n", text);
+	} else if (drbd_net_conf_check(conf, NULL, &link) != DRBD_NO_ERROR) {
+		drbd_err(conn,
+			 "changed options, they do not go with those here\n");
+	} else {
+		spin_lock_irq(&conn->res->st.lock);
+		conn->conf = *conf;
+		spin_unlock_irq(&conn->res->st.lock);
+		rv = 0;
+	}
+	mutex_unlock(&conn->res->conf);
+	kfree_sensitive(conf);
+	return rv;
+}
+
+/* Handle P_PROTOCOL_UPDATE: adopt the options that the peer has changed. */
+int drbd_got_protocol_update(struct drbd_connection *conn,
+			     struct drbd_peer_device *pd, struct drbd_packet *p)
+{
+	int rv = drbd_integrity_set_rx_alg(conn, (const char *)p->tail);
+
+	if (!rv)
+		rv = drbd_net_options_adopt_peer(conn, &p->body.protocol);
+	if (!rv)
+		drbd_net_options_reevaluate(conn);
+	return rv;
+}
+
+/*
+ * CPU affinity of a resource's threads (cpu-mask)
+ *
+ * This covers the state worker, and the sender and receiver of each connection.
+ * Workqueues are shared by all resources and have their own cpumask in sysfs.
+ */
+
+/* Four bits per hex digit of the option. */
+#define MASK_BITS	(4 * DRBD_CPU_MASK_LEN)
+
+static bool drbd_cpu_mask_parse(const char *text, unsigned long *bits)
+{
+	return !bitmap_parse(text, strlen(text), bits, MASK_BITS);
+}
+
+/* Is @text a valid CPU mask? An empty string means all CPUs. */
+bool drbd_cpus_check(const char *text)
+{
+	DECLARE_BITMAP(bits, MASK_BITS);
+
+	return !text[0] || drbd_cpu_mask_parse(text, bits);
+}
+
+/*
+ * Apply cpu-mask to @task, which must have started: kthread() resets the
+ * affinity. A mask without any online CPU is ignored.
+ */
+void drbd_cpus_apply(struct drbd_resource *res, struct task_struct *task)
+{
+	const char *text = res->opts.cpu_mask;
+	DECLARE_BITMAP(bits, MASK_BITS);
+	cpumask_var_t mask;
+	unsigned int cpu;
+
+	lockdep_assert_held(&res->conf);
+	if (!zalloc_cpumask_var(&mask, GFP_NOIO))
+		return;
+	if (text[0] && drbd_cpu_mask_parse(text, bits)) {
+		for_each_set_bit(cpu, bits,
+				 min_t(unsigned int, nr_cpu_ids, MASK_BITS))
+			cpumask_set_cpu(cpu, mask);
+	}
+	if (!cpumask_intersects(mask, cpu_online_mask)) {
+		/* Warn once per resource, not per thread. */
+		if (text[0] && task == res->st.worker->task)
+			drbd_warn(res, "cpu-mask %s: no such CPU is online, ignored\n", text);
+		cpumask_copy(mask, housekeeping_cpumask(HK_TYPE_KTHREAD));
+	}
+	set_cpus_allowed_ptr(task, mask);
+	free_cpumask_var(mask);
+}
+
+/* Apply cpu-mask to all threads. The caller holds @res->conf. */
+void drbd_cpus_changed(struct drbd_resource *res)
+{
+	struct drbd_connection *conn;
+	struct task_struct *receiver;
+
+	drbd_cpus_apply(res, res->st.worker->task);
+	drbd_for_each_connection(res, conn) {
+		drbd_cpus_apply(res, conn->out.sender->task);
+		spin_lock_irq(&res->st.lock);
+		receiver = conn->receiver ? get_task_struct(conn->receiver) :
+					    NULL;
+		spin_unlock_irq(&res->st.lock);
+		if (receiver) {
+			drbd_cpus_apply(res, receiver);
+			put_task_struct(receiver);
+		}
+	}
+}

@@ -1,0 +1,361 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Life cycle of a connection
+ *
+ * One thread per connection runs from Unconnected until StandAlone. It
+ * connects, negotiates the protocol, receives the data stream and, after a
+ * connection loss, cleans up before it reconnects, so these phases never
+ * overlap. Other contexts end a connection by changing its state, which aborts
+ * any transport call that the receiver sleeps in.
+ */
+
+#include <linux/blkdev.h>
+#include <linux/kthread.h>
+#include <linux/sched/signal.h>
+
+#include "../io/new_uuid.h"
+#include "../io/peer_request.h"
+#include "../io/sender.h"
+#include "../meta/capacity.h"
+#include "../meta/helper.h"
+#include "../meta/metadata.h"
+#include "../net/crypto.h"
+#include "../net/receive.h"
+#include "../net/send.h"
+#include "../proto/packet_table.h"
+#include "../resync/resync.h"
+#include "../state/log.h"
+#include "config.h"
+#include "connect.h"
+#include "handshake.h"
+#include "resize.h"
+#include "role.h"
+#include "twopc.h"
+#include "uuid.h"
+
+static enum drbd_rv drbd_conn_set_cstate(struct drbd_connection *conn,
+					 enum drbd_cstate cstate,
+					 unsigned int flags)
+{
+	struct drbd_change chg;
+	int c;
+
+	drbd_change_begin(&chg, &conn->res->st, flags);
+	chg.cause = cstate == DRBD_C_CONNECTING ? "connecting" : "disconnected";
+	c = drbd_states_conn(&conn->res->st, conn->node_id);
+	if (c < 0) {
+		drbd_change_cancel(&chg);
+		return DRBD_SS_NEED_CONNECTION;
+	}
+	drbd_state_set_cstate(&conn->res->st.s, c, cstate);
+	return drbd_change_end(&chg);
+}
+
+/* Set up the layers above net/ and start the handshake. */
+static int drbd_conn_start_handshake(struct drbd_connection *conn)
+{
+	int rv;
+
+	drbd_outgoing_up(conn);
+	drbd_incoming_up(conn);
+	drbd_set_recv_timeout(conn, 10);
+	drbd_handshake_reset(conn);
+	rv = drbd_send_protocol(conn);
+	if (!rv && drbd_conn_is_84(conn))
+		return drbd_84_start_handshake(conn);
+	if (!rv && conn->res->node_id < conn->node_id)
+		queue_delayed_work(drbd_wait_wq, &conn->connect_work, 0);
+	return rv;
+}
+
+static int drbd_receive_one_packet(struct drbd_connection *conn)
+{
+	struct drbd_peer_device *pd = NULL;
+	unsigned long changes;
+	struct drbd_packet p;
+	int rv;
+
+	rv = drbd_receive_packet(conn, &p);
+	if (rv)
+		return rv;
+	if (p.kind->scope != DRBD_WIRE_CONNECTION &&
+	    p.head.vnr != DRBD_NO_VOLUME) {
+		pd = drbd_peer_device_find(conn, p.head.vnr);
+		if (!pd)
+			drbd_info_ratelimited(conn, "%s for volume %d, which is not here\n",
+					      p.kind->name, p.head.vnr);
+	}
+	drbd_cluster_wait_connected(conn);
+	changes = READ_ONCE(conn->res->st.changes);
+	/*
+	 * An 8.4 peer that lacks some of our volumes has now sent all its
+	 * initial packets.
+	 */
+	if (drbd_conn_is_84(conn) && pd && pd->hs_state &&
+	    drbd_conn_cstate(conn) == DRBD_C_CONNECTING)
+		rv = drbd_handshake_commit_84(conn);
+	rv = rv ?: drbd_dispatch_data_packet(conn, pd, &p);
+	if (pd)
+		drbd_peer_device_put(pd);
+	if (READ_ONCE(conn->res->st.changes) != changes)
+		drbd_state_throttle_peer(&conn->res->st);
+	return rv;
+}
+
+static enum drbd_cstate drbd_errno_to_cstate(int err)
+{
+	switch (err) {
+	case -ECONNREFUSED:
+		return DRBD_C_DISCONNECTING;
+	case -EPROTO:
+		return DRBD_C_PROTOCOL_ERROR;
+	case -EAGAIN:
+		return DRBD_C_NETWORK_FAILURE;
+	default:
+		return DRBD_C_BROKEN_PIPE;
+	}
+}
+
+/* The peer may close the stream before we have applied the disconnect. */
+static void drbd_wait_graceful_disconnect(struct drbd_connection *conn)
+{
+	unsigned int ms = 100 * READ_ONCE(conn->conf.ping_timeo);
+
+	if (test_bit(DRBD_CONN_PEER_LEAVING, &conn->flags))
+		wait_event_timeout(conn->res->st.wait,
+				   drbd_conn_cstate(conn) < DRBD_C_CONNECTING,
+				   msecs_to_jiffies(ms));
+}
+
+/* Keep writes plugged for as long as more data is already waiting. */
+static void drbd_receiver_unplug_if_idle(struct drbd_connection *conn,
+					 struct blk_plug *plug)
+{
+	struct drbd_transport_stats stats;
+
+	drbd_transport_stats(conn->transport, DRBD_DATA_STREAM, &stats);
+	if (stats.unread_received)
+		return;
+	blk_finish_plug(plug);
+	blk_start_plug(plug);
+}
+
+static void drbd_receive_loop(struct drbd_connection *conn)
+{
+	struct blk_plug plug;
+	int rv;
+
+	blk_start_plug(&plug);
+	do {
+		drbd_receiver_unplug_if_idle(conn, &plug);
+		drbd_acks_throttle(conn);
+		rv = drbd_receive_one_packet(conn);
+	} while (!rv && drbd_conn_cstate(conn) >= DRBD_C_CONNECTING);
+	blk_finish_plug(&plug);
+	if (rv == -EPIPE || rv == -ECONNRESET)
+		drbd_wait_graceful_disconnect(conn);
+	if (rv)
+		drbd_conn_lost(conn, drbd_errno_to_cstate(rv));
+}
+
+/* Release everything tied to the connection, which is below Connected. */
+static void drbd_conn_cleanup(struct drbd_connection *conn)
+{
+	struct drbd_resource *res = conn->res;
+	struct drbd_peer_device *pd;
+	long linger = 0;
+
+	/* On a graceful disconnect, let the data sent so far drain. */
+	if (test_bit(DRBD_CONN_PEER_LEAVING, &conn->flags))
+		linger = msecs_to_jiffies(100 * READ_ONCE(conn->conf.timeout));
+	else if (drbd_conn_cstate(conn) == DRBD_C_DISCONNECTING ||
+		 drbd_conn_cstate(conn) == DRBD_C_TEAR_DOWN)
+		linger = msecs_to_jiffies(100 *
+					  READ_ONCE(conn->conf.ping_timeo));
+	/* A forced disconnect must be quick: writes stall until it ends. */
+	if (test_bit(DRBD_CONN_FORCED, &conn->flags))
+		linger = min(linger, HZ / 4);
+	drbd_transport_close(conn->transport, linger);
+	/* Release two-phase commits that wait for this peer. */
+	spin_lock_irq(&res->st.lock);
+	drbd_cluster_conn_lost(res, conn->node_id);
+	spin_unlock_irq(&res->st.lock);
+	flush_work(&res->cluster.work);
+	cancel_delayed_work_sync(&conn->connect_work);
+	cancel_delayed_work_sync(&conn->probe_work);
+	flush_work(&conn->ping_work);
+	flush_work(&conn->pong_work);
+	drbd_outgoing_stop(conn);
+	drbd_handshake_release(conn);
+	drbd_for_each_peer_device(conn, pd)
+		drbd_new_uuid_event(pd->dev, DRBD_ROT_EV_CONN_LOST);
+	drbd_outgoing_lost(conn);
+	/* Resync first: writes may wait for it, but not vice versa. */
+	drbd_resync_down(conn);
+	drbd_incoming_down(conn);
+	drbd_integrity_end(conn);
+	drbd_write_bitmaps(res);
+	drbd_for_each_peer_device(conn, pd) {
+		spin_lock_irq(&res->st.lock);
+		pd->sent = 0;
+		pd->received = 0;
+		spin_unlock_irq(&res->st.lock);
+		drbd_md_sync(pd->dev);
+		drbd_sizes_reset(pd);
+		drbd_update_limits(pd->dev);
+	}
+	wake_up_all(&conn->wait);
+}
+
+/* Returns true to reconnect. @was_up: the transport had connected. */
+static bool drbd_conn_finish_disconnect(struct drbd_connection *conn,
+					bool was_up)
+{
+	bool again = drbd_conn_cstate(conn) != DRBD_C_DISCONNECTING;
+	enum drbd_rv rv;
+
+	if (was_up)
+		drbd_info(conn, "Connection closed\n");
+	/* Promotion waits for this, so it cannot wait for the helper. */
+	if (drbd_conn_is_84(conn) && !drbd_resource_is_84(conn->res))
+		drbd_reconcile_peer_lost(conn);
+	drbd_fence_on_conn_loss(conn);
+	if (was_up)
+		drbd_helper(conn->res, NULL, conn, "disconnected");
+	if (again) {
+		rv = drbd_conn_set_cstate(conn, DRBD_C_UNCONNECTED,
+					  DRBD_CHG_HARD);
+		again = rv >= DRBD_SS_SUCCESS &&
+			drbd_conn_cstate(conn) == DRBD_C_UNCONNECTED;
+	}
+	drbd_reconcile_peer_lost(conn);
+	if (!again)
+		drbd_conn_set_cstate(conn, DRBD_C_STANDALONE, DRBD_CHG_HARD);
+	return again;
+}
+
+/* Returns true if the transport is connected. */
+static bool drbd_conn_connect_transport(struct drbd_connection *conn)
+{
+	int rv = drbd_transport_connect(conn->transport);
+	unsigned int secs = READ_ONCE(conn->conf.connect_int);
+
+	switch (rv) {
+	case 0:
+		return true;
+	case -EAGAIN:
+		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+		return false;
+	case -EADDRNOTAVAIL:
+		drbd_warn(conn, "own address not found, retrying every %u s\n",
+			  secs);
+		/* There is no notification for a new address, so poll. */
+		schedule_timeout_interruptible(secs * HZ);
+		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+		return false;
+	case -EDESTADDRREQ:
+		drbd_err(conn, "no path\n");
+		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
+		return false;
+	default:
+		drbd_err(conn, "failed to connect: %d\n", rv);
+		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
+		return false;
+	}
+}
+
+/* Pause for 1 to 4 seconds, in case the peer drops every connection. */
+static void drbd_reconnect_backoff(struct drbd_connection *conn,
+				   unsigned int failures)
+{
+	wait_event_idle_timeout(conn->res->st.wait,
+				drbd_conn_cstate(conn) != DRBD_C_UNCONNECTED,
+				HZ << min(failures / 3, 2U));
+}
+
+static int drbd_receiver_thread(void *arg)
+{
+	struct drbd_connection *conn = arg;
+	unsigned int failures = 0;
+	unsigned int connects;
+	bool was_up;
+	int rv;
+
+	WRITE_ONCE(conn->receiver_pid, task_pid_nr(current));
+	WRITE_ONCE(conn->handshakes, 0);
+	mutex_lock(&conn->res->conf);
+	drbd_cpus_apply(conn->res, current);
+	mutex_unlock(&conn->res->conf);
+	while (drbd_conn_set_cstate(conn, DRBD_C_CONNECTING,
+				    DRBD_CHG_LOCAL_ONLY) >= DRBD_SS_SUCCESS) {
+		spin_lock_irq(&conn->res->st.lock);
+		drbd_transport_clear_abort(conn->transport);
+		connects = conn->connects;
+		spin_unlock_irq(&conn->res->st.lock);
+		if (drbd_conn_cstate(conn) != DRBD_C_CONNECTING)
+			drbd_transport_abort(conn->transport);
+		was_up = drbd_conn_connect_transport(conn);
+		if (was_up) {
+			rv = drbd_conn_negotiate(conn) ?:
+			     drbd_conn_start_handshake(conn);
+			if (rv)
+				drbd_conn_lost(conn, drbd_errno_to_cstate(rv));
+			else
+				drbd_receive_loop(conn);
+		}
+		drbd_conn_cleanup(conn);
+		if (!drbd_conn_finish_disconnect(conn, was_up))
+			break;
+		flush_signals(current);
+		if (was_up && READ_ONCE(conn->connects) == connects)
+			failures++;
+		else
+			failures = 0;
+		drbd_reconnect_backoff(conn, failures);
+	}
+	if (drbd_conn_cstate(conn) != DRBD_C_STANDALONE) {
+		drbd_conn_cleanup(conn);
+		drbd_conn_finish_disconnect(conn, false);
+	}
+	WRITE_ONCE(conn->receiver_pid, 0);
+	complete_all(&conn->receiver_done);
+	return 0;
+}
+
+/* Start the receiver of an Unconnected connection. Runs in the state worker. */
+int drbd_receiver_start(struct drbd_connection *conn)
+{
+	struct task_struct *task;
+
+	drbd_receiver_stop(conn);
+	task = kthread_create(drbd_receiver_thread, conn, "drbd_r_%s_%d",
+			      conn->res->name, conn->node_id);
+	if (IS_ERR(task)) {
+		drbd_conn_set_cstate(conn, DRBD_C_STANDALONE, DRBD_CHG_HARD);
+		return PTR_ERR(task);
+	}
+	reinit_completion(&conn->receiver_done);
+	spin_lock_irq(&conn->res->st.lock);
+	conn->receiver = get_task_struct(task);
+	spin_unlock_irq(&conn->res->st.lock);
+	wake_up_process(task);
+	return 0;
+}
+
+/*
+ * Wait for the receiver of a connection that is, or is about to become,
+ * StandAlone. Call from the state worker, or while that is idle.
+ */
+void drbd_receiver_stop(struct drbd_connection *conn)
+{
+	struct task_struct *task = conn->receiver;
+
+	if (!task)
+		return;
+	wait_for_completion(&conn->receiver_done);
+	spin_lock_irq(&conn->res->st.lock);
+	conn->receiver = NULL;
+	spin_unlock_irq(&conn->res->st.lock);
+	/* Wait until the thread has really left the module's code. */
+	kthread_stop_put(task);
+}

@@ -1,0 +1,229 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Disconnecting at the request of the admin
+ *
+ * A graceful disconnect is a two-phase commit, which a peer that depends on
+ * this node may refuse. A forced one is local.
+ */
+
+#include <linux/delay.h>
+#include <linux/sched/signal.h>
+
+#include "disconnect.h"
+#include "role.h"
+#include "twopc.h"
+
+/*
+ * With fencing or quorum, a graceful disconnect between a Primary and a
+ * Secondary outdates the Secondary.
+ */
+static void drbd_disconnect_modify(struct drbd_resource *res,
+				   struct drbd_local_change *own, bool apply)
+{
+	struct drbd_connection *conn = own->arg;
+	struct drbd_state_vector *s = &res->st.s;
+	int c = drbd_states_conn(&res->st, conn->node_id);
+	struct drbd_state_conn *sc;
+	unsigned int d;
+
+	if (c < 0)
+		return;
+	sc = &s->conn[c];
+	if (!(own->flags & DRBD_CHG_HARD) &&
+	    sc->old.cstate == DRBD_C_CONNECTED &&
+	    sc->old.peer_role != s->old.role &&
+	    (sc->fencing != DRBD_FENCING_DONT_CARE || s->quorum_on)) {
+		for (d = 0; d < s->ndev; d++) {
+			struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+
+			if (sc->old.peer_role == DRBD_ROLE_PRIMARY &&
+			    s->dev[d].new.disk > DRBD_D_OUTDATED)
+				s->dev[d].new.disk = DRBD_D_OUTDATED;
+			else if (s->old.role == DRBD_ROLE_PRIMARY &&
+				 pd->new.disk > DRBD_D_OUTDATED)
+				pd->new.disk = DRBD_D_OUTDATED;
+		}
+	}
+	drbd_state_set_cstate(s, c, DRBD_C_DISCONNECTING);
+}
+
+static int drbd_try_disconnect(struct drbd_connection *conn, bool force,
+			       const char *cause, struct drbd_cmd *cmd)
+{
+	struct drbd_resource *res = conn->res;
+	struct drbd_local_change own = {
+		.modify = drbd_disconnect_modify,
+		.arg = conn,
+		.cause = cause,
+		.flags = force ? DRBD_CHG_HARD : DRBD_CHG_IGN_OUTD,
+	};
+	struct drbd_change chg;
+	enum drbd_rv rv;
+
+	/* Skip res->change: its holder may be waiting for this very peer. */
+	if (force) {
+		set_bit(DRBD_CONN_FORCED, &conn->flags);
+		drbd_change_begin(&chg, &res->st, own.flags);
+		chg.cause = cause;
+		drbd_disconnect_modify(res, &own, true);
+		return drbd_change_end(&chg);
+	}
+	if (down_interruptible(&res->change))
+		return DRBD_SS_INTERRUPTED;
+	rv = drbd_change_cluster(res, &own);
+	up(&res->change);
+	/* drbd_conn_disconnect() retries in the other cases. */
+	if (rv < DRBD_SS_SUCCESS && rv != DRBD_SS_IS_DISKLESS &&
+	    rv != DRBD_SS_LOWER_THAN_OUTDATED &&
+	    drbd_conn_cstate(conn) == DRBD_C_CONNECTED)
+		drbd_change_refused(res, &own, rv, cmd);
+	return rv;
+}
+
+int drbd_conn_disconnect(struct drbd_connection *conn, bool force,
+			 const char *cause, struct drbd_cmd *cmd)
+{
+	struct drbd_resource *res = conn->res;
+	bool waited = false;
+	int rv;
+
+	for (;;) {
+		rv = drbd_try_disconnect(conn, force, cause, cmd);
+		switch (rv) {
+		case DRBD_SS_CW_FAILED_BY_PEER:
+		case DRBD_SS_NEED_CONNECTION:
+		case DRBD_SS_IN_TRANSIENT_STATE:
+			if (drbd_conn_cstate(conn) == DRBD_C_CONNECTED ||
+			    signal_pending(current))
+				return rv;
+			if (drbd_conn_cstate(conn) == DRBD_C_STANDALONE)
+				return DRBD_NO_ERROR;
+			/* Let the connect or teardown in progress finish. */
+			fsleep(10000);
+			continue;
+		case DRBD_SS_IS_DISKLESS:
+		case DRBD_SS_LOWER_THAN_OUTDATED:
+			force = true;
+			continue;
+		case DRBD_SS_NO_UP_TO_DATE_DISK:
+			if (waited ||
+			    READ_ONCE(res->st.s.old.role) == DRBD_ROLE_PRIMARY) {
+				drbd_openers_report(res, cmd);
+				return rv;
+			}
+			/* The opener is most likely udev; give it a moment. */
+			waited = true;
+			wait_event_interruptible_timeout(res->st.wait,
+							 !drbd_openers_any(res), HZ);
+			continue;
+		case DRBD_SS_ALREADY_STANDALONE:
+			return DRBD_NO_ERROR;
+		}
+		if (rv < DRBD_SS_SUCCESS)
+			return rv;
+		/* Scripts written for 8.4 connect again right away. */
+		wait_event_interruptible_timeout(res->st.wait,
+						 drbd_conn_cstate(conn) == DRBD_C_STANDALONE,
+						 drbd_resource_is_84(res) ? 30 * HZ : HZ);
+		return DRBD_NO_ERROR;
+	}
+}
+
+/*
+ * Primary peers that may need this node, for quorum or as the only UpToDate
+ * copy.
+ */
+static u64 drbd_dependent_primaries(struct drbd_resource *res)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	unsigned int c, d;
+	u64 nodes = 0;
+	bool needed;
+
+	guard(spinlock_irq)(&res->st.lock);
+	needed = s->quorum_on;
+	for (d = 0; d < s->ndev; d++) {
+		bool only = s->dev[d].old.disk == DRBD_D_UP_TO_DATE;
+
+		for (c = 0; c < s->nconn; c++)
+			only &= drbd_state_pd(s, d, c)->old.disk !=
+				DRBD_D_UP_TO_DATE;
+		needed |= only;
+	}
+	for (c = 0; needed && c < s->nconn; c++) {
+		if (s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY)
+			nodes |= drbd_node_mask(s->conn[c].node_id);
+	}
+	return nodes;
+}
+
+/* Reconnect the peers in @left, and wait for those in @connected. */
+static void drbd_down_undo_disconnects(struct drbd_resource *res, u64 left,
+				       u64 connected)
+{
+	struct drbd_connection *conn;
+	struct drbd_change chg;
+	long timeout;
+
+	drbd_for_each_connection(res, conn) {
+		timeout = READ_ONCE(conn->conf.timeout) * HZ / 10;
+		if (!(left & drbd_node_mask(conn->node_id)))
+			continue;
+		/* The receiver may still be cleaning up. */
+		wait_event_timeout(res->st.wait,
+				   drbd_conn_cstate(conn) == DRBD_C_STANDALONE,
+				   timeout);
+		drbd_states_flush(&res->st);
+		drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
+		chg.cause = "down-failed";
+		drbd_state_set_cstate(&res->st.s,
+				      drbd_states_conn(&res->st, conn->node_id),
+				      DRBD_C_UNCONNECTED);
+		drbd_change_end(&chg);
+	}
+	drbd_for_each_connection(res, conn) {
+		timeout = READ_ONCE(conn->conf.connect_int) * HZ;
+		if (left & connected & drbd_node_mask(conn->node_id))
+			wait_event_interruptible_timeout(res->st.wait,
+							 drbd_conn_cstate(conn) == DRBD_C_CONNECTED,
+							 timeout);
+	}
+}
+
+/*
+ * Disconnect from all peers or from none. The protocol can only ask one peer at
+ * a time, so ask those that are likely to refuse first. A later refusal
+ * requires a reconnect.
+ */
+int drbd_down_disconnect_all(struct drbd_cmd *cmd, struct drbd_resource *res)
+{
+	u64 first = drbd_dependent_primaries(res);
+	const u64 passes[] = { first, ~first };
+	u64 connected = 0;
+	u64 left = 0;
+	struct drbd_connection *conn;
+	unsigned int i;
+	int rv;
+
+	for (i = 0; i < ARRAY_SIZE(passes); i++) {
+		drbd_for_each_connection(res, conn) {
+			enum drbd_cstate before = drbd_conn_cstate(conn);
+			u64 node = drbd_node_mask(conn->node_id);
+
+			if (!(passes[i] & node) ||
+			    before <= DRBD_C_DISCONNECTING)
+				continue;
+			rv = drbd_conn_disconnect(conn, false, "down", cmd);
+			if (rv != DRBD_NO_ERROR) {
+				drbd_connection_put(conn);
+				drbd_down_undo_disconnects(res, left,
+							   connected);
+				return rv;
+			}
+			left |= node;
+			if (before == DRBD_C_CONNECTED)
+				connected |= node;
+		}
+	}
+	return DRBD_NO_ERROR;
+}

@@ -1,0 +1,400 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Packet handlers, and the tables through which net/ and meta/ call upward
+ *
+ * Handlers of the data stream run in the receiver thread and may sleep. Those
+ * of the control stream may run in softirq context.
+ */
+
+#include <linux/unaligned.h>
+
+#include "../io/peer_request.h"
+#include "../io/request.h"
+#include "../meta/metadata.h"
+#include "../net/crypto.h"
+#include "../net/receive.h"
+#include "../net/send.h"
+#include "../proto/header.h"
+#include "../proto/packet_table.h"
+#include "../resync/resync.h"
+#include "../state/log.h"
+#include "config.h"
+#include "dispatch.h"
+#include "handshake.h"
+#include "resize.h"
+#include "twopc.h"
+#include "uuid.h"
+
+static bool drbd_opt_matches(struct drbd_connection *conn, bool equal,
+			     const char *what)
+{
+	if (!equal)
+		drbd_err(conn, "incompatible %s settings\n", what);
+	return equal;
+}
+
+static bool drbd_alg_matches(struct drbd_connection *conn, const char *own,
+			     const char *theirs, const char *what)
+{
+	return drbd_opt_matches(conn, !strcmp(own, theirs), what);
+}
+
+static int drbd_rx_protocol(struct drbd_connection *conn,
+			    struct drbd_peer_device *pd, struct drbd_packet *p)
+{
+	const struct drbd_wire_protocol *w = &p->body.protocol;
+	const struct drbd_net_conf *conf = &conn->conf;
+	u32 sb_0p = drbd_wire_after_sb_mirror(w->after_sb_0p);
+	u32 sb_1p = drbd_wire_after_sb_mirror(w->after_sb_1p);
+	u32 sb_2p = drbd_wire_after_sb_mirror(w->after_sb_2p);
+	bool ok;
+
+	mutex_lock(&conn->res->conf);
+	ok = drbd_opt_matches(conn, conf->wire_protocol == w->protocol, "protocol") &&
+	     drbd_opt_matches(conn, conf->after_sb_0p == sb_0p, "after-sb-0pri") &&
+	     drbd_opt_matches(conn, conf->after_sb_1p == sb_1p, "after-sb-1pri") &&
+	     drbd_opt_matches(conn, conf->after_sb_2p == sb_2p, "after-sb-2pri") &&
+	     drbd_opt_matches(conn, conf->two_primaries == w->two_primaries,
+			      "allow-two-primaries") &&
+	     drbd_alg_matches(conn, conf->integrity_alg,
+			      p->tail_len ? (char *)p->tail : "",
+			      "data-integrity-alg");
+	mutex_unlock(&conn->res->conf);
+	if (ok && w->conn_flags & 1 &&
+	    test_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags)) {
+		drbd_err(conn, "incompatible discard-my-data settings\n");
+		ok = false;
+	}
+	if (w->conn_flags & 2)
+		set_bit(DRBD_CONN_TENTATIVE, &conn->flags);
+	return ok ? 0 : -ECONNREFUSED;
+}
+
+/* Adopt algorithms that the peer changed while Connected. */
+static int drbd_adopt_peer_algs(struct drbd_connection *conn,
+				const struct drbd_wire_sync_param *w)
+{
+	lockdep_assert_held(&conn->res->conf);
+
+	if (!strcmp(conn->conf.verify_alg, w->verify_alg) &&
+	    !strcmp(conn->conf.csums_alg, w->csums_alg))
+		return 0;
+	spin_lock_irq(&conn->res->st.lock);
+	strscpy(conn->conf.verify_alg, w->verify_alg);
+	strscpy(conn->conf.csums_alg, w->csums_alg);
+	spin_unlock_irq(&conn->res->st.lock);
+	drbd_info_ratelimited(conn, "it uses verify-alg \"%s\" and csums-alg \"%s\" now\n",
+			      w->verify_alg, w->csums_alg);
+	return drbd_crypto_alloc(conn) ? -ECONNREFUSED : 0;
+}
+
+static int drbd_rx_sync_param(struct drbd_connection *conn,
+			      struct drbd_peer_device *pd,
+			      struct drbd_packet *p)
+{
+	const struct drbd_wire_sync_param *w = &p->body.sync_param;
+	int rv = 0;
+
+	mutex_lock(&conn->res->conf);
+	strscpy(conn->algs.theirs, w->verify_alg);
+	if (drbd_resource_is_84(conn->res))
+		drbd_84_adopt_rates(pd, w);
+	if (drbd_conn_cstate(conn) >= DRBD_C_CONNECTED)
+		rv = drbd_adopt_peer_algs(conn, w);
+	else if (!drbd_alg_matches(conn, conn->conf.csums_alg, w->csums_alg,
+				   "csums-alg"))
+		rv = -ECONNREFUSED;
+	else if (strcmp(conn->conf.verify_alg, w->verify_alg))
+		drbd_warn_ratelimited(conn,
+				      "verify-alg is \"%s\" here and \"%s\" there: online verify is not possible\n",
+				      conn->conf.verify_alg, w->verify_alg);
+	mutex_unlock(&conn->res->conf);
+	return rv;
+}
+
+/* Before protocol 89 there is no csums-alg, and before 88 no verify-alg. */
+static int drbd_rx_sync_param_88(struct drbd_connection *conn,
+				 struct drbd_peer_device *pd,
+				 struct drbd_packet *p)
+{
+	struct drbd_wire_sync_param *w = &p->body.sync_param;
+
+	strscpy(w->verify_alg, p->tail_len ? (char *)p->tail : "");
+	scoped_guard(spinlock_irq, &pd->dev->res->st.lock)
+		strscpy(w->csums_alg, pd->conn->conf.csums_alg);
+	return drbd_rx_sync_param(conn, pd, p);
+}
+
+/* Notify user space: whether we may be promoted can depend on them. */
+static int drbd_notify_uuids_received(struct drbd_peer_device *pd, int rv)
+{
+	if (!rv)
+		drbd_event_ops->peer_device(pd);
+	return rv;
+}
+
+static int drbd_rx_uuids_84(struct drbd_connection *conn,
+			    struct drbd_peer_device *pd, struct drbd_packet *p)
+{
+	const struct drbd_wire_uuids *w = &p->body.uuids;
+	int self = pd->dev->res->node_id;
+	struct drbd_peer_uuids uuids = {
+		.current_uuid = w->current_uuid,
+		.dirty_bits = w->dirty_bits,
+		.flags = w->uuid_flags,
+		.bitmap_mask = drbd_node_mask(self),
+		.history = { w->history[0], w->history[1] },
+	};
+
+	memset64(uuids.bitmap, DRBD_UUID_UNKNOWN, DRBD_NODES);
+	uuids.bitmap[self] = w->bitmap_uuid;
+	return drbd_notify_uuids_received(pd, drbd_got_uuids(pd, &uuids));
+}
+
+static int drbd_rx_uuids110(struct drbd_connection *conn,
+			    struct drbd_peer_device *pd, struct drbd_packet *p)
+{
+	const struct drbd_wire_uuids *w = &p->body.uuids;
+	struct drbd_peer_uuids uuids = {
+		.current_uuid = w->current_uuid,
+		.dirty_bits = w->dirty_bits,
+		.flags = w->uuid_flags,
+		.node_mask = w->node_mask,
+		.bitmap_mask = w->bitmap_uuids_mask,
+	};
+	unsigned int n = p->tail_len / sizeof(u64);
+	unsigned int i = 0;
+	unsigned int node;
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		uuids.bitmap[node] = DRBD_UUID_UNKNOWN;
+		if (w->bitmap_uuids_mask & drbd_node_mask(node) && i < n)
+			uuids.bitmap[node] =
+				get_unaligned_be64(p->tail + 8 * i++);
+	}
+	for (node = 0; node < DRBD_HISTORY_UUIDS && i < n; node++)
+		uuids.history[node] = get_unaligned_be64(p->tail + 8 * i++);
+	return drbd_notify_uuids_received(pd, drbd_got_uuids(pd, &uuids));
+}
+
+static int drbd_rx_state(struct drbd_connection *conn,
+			 struct drbd_peer_device *pd, struct drbd_packet *p)
+{
+	struct drbd_wire_error err;
+	struct drbd_wire_state state;
+	struct drbd_change chg;
+	int c;
+
+	if (drbd_wire_state_decode(p->body.state, conn->link.version, &state,
+				   &err))
+		return drbd_bad_packet(conn, &err);
+	/* 8.4 has no quorum to lose. */
+	state.quorum |= drbd_conn_is_84(conn);
+	if (p->head.vnr != DRBD_NO_VOLUME)
+		return pd ? drbd_got_state(pd, &state) : 0;
+	if (state.role != DRBD_ROLE_SECONDARY)
+		return 0;
+	drbd_change_begin(&chg, &conn->res->st, DRBD_CHG_HARD);
+	chg.cause = "peer-state";
+	c = drbd_states_conn(&conn->res->st, conn->node_id);
+	if (c >= 0 && conn->res->st.s.conn[c].old.cstate == DRBD_C_CONNECTED)
+		conn->res->st.s.conn[c].new.peer_role = DRBD_ROLE_SECONDARY;
+	drbd_change_end(&chg);
+	return 0;
+}
+
+static int drbd_rx_twopc(struct drbd_connection *conn,
+			 struct drbd_peer_device *pd, struct drbd_packet *p)
+{
+	struct drbd_twopc_msg msg;
+	bool resize = false;
+
+	if (p->kind->number == DRBD_P_TWOPC_COMMIT ||
+	    p->kind->number == DRBD_P_TWOPC_ABORT) {
+		mutex_lock(&conn->res->cluster.mutex);
+		resize = drbd_twopc_is_resize(&conn->res->cluster.tp,
+					      p->body.twopc.initiator_node_id,
+					      p->body.twopc.tid);
+		mutex_unlock(&conn->res->cluster.mutex);
+	}
+	drbd_twopc_from_wire(p->kind->number, p->head.vnr, resize, &p->body,
+			     &msg);
+	if (drbd_twopc_is_disconnect(&msg) && msg.cmd == DRBD_TWOPC_PREPARE &&
+	    msg.target == conn->res->node_id && msg.initiator == conn->node_id)
+		set_bit(DRBD_CONN_PEER_LEAVING, &conn->flags);
+	drbd_cluster_packet(conn, &msg);
+	return 0;
+}
+
+static int drbd_rx_request_84(struct drbd_connection *conn,
+			      struct drbd_peer_device *pd,
+			      struct drbd_packet *p)
+{
+	int rv = drbd_cluster_request_84(conn, p, pd);
+
+	/* The peer may be a diskless Primary now. */
+	drbd_84_rotate_uuids(conn);
+	return rv;
+}
+
+static int drbd_rx_sizes(struct drbd_connection *conn,
+			 struct drbd_peer_device *pd, struct drbd_packet *p)
+{
+	return drbd_got_sizes(pd, &p->body.sizes);
+}
+
+static int drbd_rx_current_uuid(struct drbd_connection *conn,
+				struct drbd_peer_device *pd,
+				struct drbd_packet *p)
+{
+	const struct drbd_wire_uuids *w = &p->body.uuids;
+	int rv = drbd_got_current_uuid(pd, w->current_uuid, w->node_mask);
+
+	return drbd_notify_uuids_received(pd, rv);
+}
+
+static int drbd_rx_peer_dagtag(struct drbd_connection *conn,
+			       struct drbd_peer_device *pd,
+			       struct drbd_packet *p)
+{
+	return drbd_got_peer_dagtag(conn, p->body.dagtag.node_id,
+				    p->body.dagtag.dagtag);
+}
+
+static int drbd_rx_disconnect(struct drbd_connection *conn,
+			      struct drbd_peer_device *pd,
+			      struct drbd_packet *p)
+{
+	drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
+	return 0;
+}
+
+static int drbd_rx_reply_84(struct drbd_connection *conn, u32 number,
+			    int volume, const union drbd_wire_body *body)
+{
+	drbd_cluster_reply_84(conn, body->retcode);
+	return 0;
+}
+
+static int drbd_rx_twopc_reply(struct drbd_connection *conn, u32 number,
+			       int volume, const union drbd_wire_body *body)
+{
+	struct drbd_twopc_msg msg;
+
+	drbd_twopc_from_wire(number, volume, false, body, &msg);
+	drbd_cluster_reply(conn, &msg);
+	return 0;
+}
+
+/* Some acks are used by both application requests and resync. */
+static int drbd_rx_block_ack(struct drbd_connection *conn, u32 number,
+			     int volume, const union drbd_wire_body *body)
+{
+	int rv = drbd_request_control(conn, number, volume, body);
+
+	if (rv == -EOPNOTSUPP)
+		rv = drbd_resync_control(conn, number, volume, body);
+	if (!rv)
+		drbd_seq_seen(conn, number, volume, body);
+	return rv;
+}
+
+static const struct drbd_data_handler data_handlers[DRBD_NR_HANDLERS] = {
+	[DRBD_P_PROTOCOL] = { drbd_rx_protocol },
+	[DRBD_P_PROTOCOL_UPDATE] = { drbd_got_protocol_update },
+	[DRBD_P_SYNC_PARAM] = { drbd_rx_sync_param_88, DRBD_RX_VOLUME },
+	[DRBD_P_SYNC_PARAM89] = { drbd_rx_sync_param, DRBD_RX_VOLUME },
+	[DRBD_P_SIZES] = { drbd_rx_sizes, DRBD_RX_VOLUME },
+	[DRBD_P_UUIDS] = { drbd_rx_uuids_84, DRBD_RX_VOLUME },
+	[DRBD_P_UUIDS110] = { drbd_rx_uuids110, DRBD_RX_VOLUME },
+	[DRBD_P_CURRENT_UUID] = { drbd_rx_current_uuid, DRBD_RX_VOLUME },
+	[DRBD_P_STATE] = { drbd_rx_state },
+	[DRBD_P_TWOPC_PREPARE] = { drbd_rx_twopc },
+	[DRBD_P_TWOPC_PREP_RSZ] = { drbd_rx_twopc },
+	[DRBD_P_TWOPC_COMMIT] = { drbd_rx_twopc },
+	[DRBD_P_TWOPC_ABORT] = { drbd_rx_twopc },
+	[DRBD_P_STATE_CHG_REQ] = { drbd_rx_request_84 },
+	[DRBD_P_CONN_ST_CHG_REQ] = { drbd_rx_request_84 },
+	[DRBD_P_DISCONNECT] = { drbd_rx_disconnect },
+	[DRBD_P_PEER_DAGTAG] = { drbd_rx_peer_dagtag },
+
+	[DRBD_P_BARRIER] = { drbd_peer_write_packet, DRBD_RX_IO },
+	[DRBD_P_DAGTAG] = { drbd_peer_write_packet, DRBD_RX_IO },
+	[DRBD_P_DATA] = { drbd_peer_write_packet, DRBD_RX_IO },
+	[DRBD_P_TRIM] = { drbd_peer_write_packet, DRBD_RX_IO },
+	[DRBD_P_ZEROES] = { drbd_peer_write_packet, DRBD_RX_IO },
+	[DRBD_P_OUT_OF_SYNC] = { drbd_peer_write_packet, DRBD_RX_IO },
+	[DRBD_P_DATA_REQUEST] = { drbd_peer_write_packet, DRBD_RX_IO },
+	[DRBD_P_DATA_REPLY] = { drbd_request_packet, DRBD_RX_IO },
+
+	[DRBD_P_BITMAP] = { drbd_resync_packet, DRBD_RX_IO },
+	[DRBD_P_COMPRESSED_BITMAP] = { drbd_resync_packet, DRBD_RX_IO },
+	[DRBD_P_SYNC_UUID] = { drbd_resync_packet, DRBD_RX_IO },
+	[DRBD_P_RS_DATA_REQUEST] = { drbd_resync_packet, DRBD_RX_IO },
+	[DRBD_P_RS_DAGTAG_REQ] = { drbd_resync_packet, DRBD_RX_IO },
+	[DRBD_P_RS_THIN_REQ] = { drbd_resync_packet, DRBD_RX_IO },
+	[DRBD_P_RS_THIN_DAGTAG_REQ] = { drbd_resync_packet, DRBD_RX_IO },
+	[DRBD_P_CSUM_RS_REQUEST] = { drbd_resync_packet, DRBD_RX_IO },
+	[DRBD_P_RS_CSUM_DAGTAG_REQ] = { drbd_resync_packet, DRBD_RX_IO },
+	[DRBD_P_RS_DATA_REPLY] = { drbd_resync_packet, DRBD_RX_IO },
+	[DRBD_P_RS_DEALLOCATED] = { drbd_resync_packet, DRBD_RX_IO },
+	[DRBD_P_RS_DEALLOCATED_ID] = { drbd_resync_packet, DRBD_RX_IO },
+	[DRBD_P_OV_REQUEST] = { drbd_resync_packet, DRBD_RX_IO },
+	[DRBD_P_OV_DAGTAG_REQ] = { drbd_resync_packet, DRBD_RX_IO },
+	[DRBD_P_OV_REPLY] = { drbd_resync_packet, DRBD_RX_IO },
+	[DRBD_P_OV_DAGTAG_REPLY] = { drbd_resync_packet, DRBD_RX_IO },
+	[DRBD_P_ENABLE_REPLICATION] = { drbd_resync_packet, DRBD_RX_IO },
+	[DRBD_P_ENABLE_REPLICATION_NEXT] = { drbd_resync_packet,
+					     DRBD_RX_VOLUME | DRBD_RX_IO },
+	[DRBD_P_FLUSH_REQUESTS] = { drbd_resync_packet, DRBD_RX_IO },
+	[DRBD_P_FLUSH_REQUESTS_ACK] = { drbd_resync_packet, DRBD_RX_IO },
+};
+
+static const drbd_control_fn control_handlers[DRBD_NR_HANDLERS] = {
+	[DRBD_P_TWOPC_YES] = drbd_rx_twopc_reply,
+	[DRBD_P_TWOPC_NO] = drbd_rx_twopc_reply,
+	[DRBD_P_TWOPC_RETRY] = drbd_rx_twopc_reply,
+	[DRBD_P_STATE_CHG_REPLY] = drbd_rx_reply_84,
+	[DRBD_P_CONN_ST_CHG_REPLY] = drbd_rx_reply_84,
+
+	[DRBD_P_RECV_ACK] = drbd_rx_block_ack,
+	[DRBD_P_WRITE_ACK] = drbd_rx_block_ack,
+	[DRBD_P_WRITE_ACK_IN_SYNC] = drbd_rx_block_ack,
+	[DRBD_P_NEG_ACK] = drbd_rx_block_ack,
+	[DRBD_P_SUPERSEDED] = drbd_rx_block_ack,
+	[DRBD_P_RETRY_WRITE] = drbd_rx_block_ack,
+	[DRBD_P_NEG_DREPLY] = drbd_rx_block_ack,
+	[DRBD_P_BARRIER_ACK] = drbd_request_control,
+	[DRBD_P_CONFIRM_STABLE] = drbd_request_control,
+	[DRBD_P_PEER_ACK] = drbd_peer_write_control,
+
+	[DRBD_P_RS_WRITE_ACK] = drbd_rx_block_ack,
+	[DRBD_P_RS_NEG_ACK] = drbd_rx_block_ack,
+	[DRBD_P_RS_IS_IN_SYNC] = drbd_rx_block_ack,
+	[DRBD_P_NEG_RS_DREPLY] = drbd_rx_block_ack,
+	[DRBD_P_RS_CANCEL] = drbd_rx_block_ack,
+	[DRBD_P_RS_CANCEL_AHEAD] = drbd_rx_block_ack,
+	[DRBD_P_OV_RESULT] = drbd_rx_block_ack,
+	[DRBD_P_OV_RESULT_ID] = drbd_rx_block_ack,
+	[DRBD_P_FLUSH_FORWARD] = drbd_resync_control,
+	[DRBD_P_PEERS_IN_SYNC] = drbd_resync_control,
+};
+
+static const struct drbd_net_ops net_ops = {
+	.data = data_handlers,
+	.control = control_handlers,
+	.missed_write = drbd_req_missed_by_peer,
+	.waits_for_other_peer = drbd_waits_for_other_peer,
+};
+
+static const struct drbd_meta_ops meta_ops = {
+	.abort_requests = drbd_req_abort,
+	.schedule_resync_request = drbd_resync_request_schedule,
+	.both_up_to_date = drbd_resync_both_up_to_date,
+};
+
+void __init drbd_dispatch_init(void)
+{
+	drbd_meta_ops = &meta_ops;
+	drbd_net_ops = &net_ops;
+}

@@ -1,0 +1,607 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Inputs and effects of state changes
+ *
+ * The rules in state/ list the effects of a state change. This file carries
+ * them out in list order: the urgent ones under the state lock, the rest in the
+ * state worker.
+ */
+
+#include "../io/new_uuid.h"
+#include "../io/peer_request.h"
+#include "../io/request.h"
+#include "../meta/bitmap.h"
+#include "../meta/helper.h"
+#include "../meta/metadata.h"
+#include "../meta/superblock_rules.h"
+#include "../net/send.h"
+#include "../resync/resync.h"
+#include "../state/connection.h"
+#include "../state/log.h"
+#include "../state/quorum_rules.h"
+#include "connect.h"
+#include "effects.h"
+#include "handshake.h"
+#include "resize.h"
+#include "role.h"
+#include "twopc.h"
+
+static void drbd_state_refresh_peer(struct drbd_states *st,
+				    struct drbd_device *dev, unsigned int d,
+				    unsigned int c)
+{
+	struct drbd_resource *res = drbd_states_resource(st);
+	struct drbd_state_pd *sp = drbd_state_pd(&st->s, d, c);
+	int node = st->s.conn[c].node_id;
+	struct drbd_connection *conn = xa_load(&res->connections, node);
+	struct drbd_peer_device *pd =
+		conn ? xa_load(&conn->peer_devices, dev->volume) : NULL;
+
+	sp->bitmap_uuid = dev->uuids.slots[node].uuid;
+	sp->oos_bits = drbd_volume_out_of_sync(dev, node);
+	if (!pd)
+		return;
+	sp->bitmap = pd->conf.bitmap;
+	sp->uuids_received = pd->uuids_valid;
+	sp->current_uuid = pd->uuids_valid ? pd->uuids.current_uuid : 0;
+	sp->lags = pd->uuids_valid &&
+		   drbd_diskless_peer_behind(&dev->uuids, &pd->uuids,
+					     &dev->exposed,
+					     !st->s.suspend_on_no_quorum);
+	sp->stable = pd->uuids_valid && pd->uuids.flags & DRBD_UUID_FLAG_STABLE;
+}
+
+static void drbd_state_refresh_inputs(struct drbd_states *st)
+{
+	struct drbd_resource *res = drbd_states_resource(st);
+	struct drbd_state_vector *s = &st->s;
+	unsigned int c, d, i;
+
+	s->quorum_on = res->opts.quorum != DRBD_QUORUM_OFF;
+	s->suspend_on_no_quorum = res->opts.on_no_quorum ==
+				  DRBD_NO_DATA_SUSPEND_IO;
+	s->suspend_on_no_data = res->opts.on_no_data == DRBD_NO_DATA_SUSPEND_IO;
+	s->peer_requests = false;
+	for (c = 0; c < s->nconn; c++) {
+		struct drbd_state_conn *sc = &s->conn[c];
+		struct drbd_connection *conn =
+			xa_load(&res->connections, sc->node_id);
+
+		if (!conn)
+			continue;
+		sc->fencing = conn->conf.fencing_policy;
+		sc->two_primaries = conn->conf.two_primaries;
+		sc->verify_alg = conn->conf.verify_alg[0];
+		sc->allow_remote_read = conn->conf.allow_remote_read;
+		s->peer_requests |= !list_empty(&conn->in.order);
+	}
+	for (d = 0; d < s->ndev; d++) {
+		struct drbd_state_dev *sd = &s->dev[d];
+		struct drbd_device *dev = xa_load(&res->devices, sd->volume);
+
+		if (!dev)
+			continue;
+		sd->current_uuid = dev->uuids.current_uuid;
+		sd->exposed_uuid = dev->uuids.exposed;
+		sd->open = dev->openers;
+		sd->writable = dev->writable;
+		/* In 8.4, a reader prevents a demotion just like a writer. */
+		sd->writable |= dev->openers && drbd_resource_is_84(dev->res);
+		sd->unregistered = dev->unregistered;
+		sd->call_local_io_error =
+			dev->disk_conf.on_io_error == DRBD_IO_ERROR_CALL_HELPER;
+		for (i = 0; i < DRBD_NODES; i++)
+			sd->slot_flags[i] = dev->uuids.slots[i].flags;
+		for (c = 0; c < s->nconn; c++)
+			drbd_state_refresh_peer(st, dev, d, c);
+		drbd_volume_refresh_uuids(dev, d);
+	}
+}
+
+static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
+				      struct drbd_quorum_result *result)
+{
+	struct drbd_resource *res = drbd_states_resource(st);
+	struct drbd_state_dev *sd = &st->s.dev[d];
+	struct drbd_device *dev = xa_load(&res->devices, sd->volume);
+	struct drbd_quorum_node nodes[DRBD_NODES] = {};
+	const struct drbd_quorum_options options = {
+		.quorum = res->opts.quorum,
+		.redundancy = res->opts.quorum_min_redundancy,
+	};
+	struct drbd_quorum_counts counts;
+	const struct drbd_quorum_self self = {
+		.node_id = res->node_id,
+		.disk = sd->new.disk,
+		.old_disk = sd->old.disk,
+		.intentional_diskless = dev && dev->conf.intentional_diskless,
+		.had_quorum = sd->old.have_quorum,
+		.members = st->s.new.members,
+	};
+	unsigned int c, i;
+
+	for (i = 0; i < DRBD_NODES; i++) {
+		nodes[i].has_bitmap = sd->slot_flags[i] & DRBD_MDF_HAVE_BITMAP;
+		nodes[i].exists = sd->slot_flags[i] & DRBD_MDF_NODE_EXISTS;
+		nodes[i].seen = sd->slot_flags[i] & DRBD_MDF_PEER_DEVICE_SEEN;
+		nodes[i].outdated = sd->slot_flags[i] & DRBD_MDF_PEER_OUTDATED;
+	}
+	for (c = 0; c < st->s.nconn; c++) {
+		const struct drbd_state_pd *sp = drbd_state_pd(&st->s, d, c);
+		struct drbd_quorum_node *node = &nodes[st->s.conn[c].node_id];
+		struct drbd_connection *conn = xa_load(&res->connections,
+						       st->s.conn[c].node_id);
+		struct drbd_peer_device *pd =
+			conn ? xa_load(&conn->peer_devices, sd->volume) : NULL;
+
+		node->configured = true;
+		node->repl = sp->new.repl;
+		node->disk = sp->new.disk;
+		node->bitmap = sp->bitmap;
+		node->tiebreaker = !pd || pd->conf.peer_tiebreaker;
+		node->remote_read = st->s.conn[c].allow_remote_read;
+		node->quorate = pd && pd->quorate;
+	}
+	drbd_quorum_count(&self, nodes, &counts);
+	drbd_quorum_decide(&options, &counts, sd->old.quorum, result);
+}
+
+static void drbd_state_published(struct drbd_states *st)
+{
+	struct drbd_resource *res = drbd_states_resource(st);
+	unsigned int d, i;
+
+	for (d = 0; d < st->s.ndev; d++) {
+		struct drbd_state_dev *sd = &st->s.dev[d];
+		struct drbd_device *dev = xa_load(&res->devices, sd->volume);
+
+		if (!dev)
+			continue;
+		for (i = 0; i < DRBD_NODES; i++)
+			dev->uuids.slots[i].flags = sd->slot_flags[i];
+	}
+	drbd_req_state_changed(res);
+	drbd_flush_state_changed(res);
+}
+
+/*
+ * A write that bypasses the backing device is preceded by a P_STATE, which must
+ * not overtake local-io-error. So hold back new requests until
+ * drbd_call_io_error_helper().
+ */
+static void drbd_hold_io_for_helper(struct drbd_device *dev)
+{
+	const struct drbd_state_dev *sd = drbd_req_state(dev);
+
+	if (sd->new.disk == DRBD_D_FAILED && sd->call_local_io_error)
+		dev->suspended++;
+}
+
+static void drbd_state_effect_atomic(struct drbd_states *st,
+				     const struct drbd_effect *e)
+{
+	struct drbd_resource *res = drbd_states_resource(st);
+	struct drbd_connection *conn = NULL;
+	struct drbd_device *dev = NULL;
+	unsigned long n;
+	unsigned int i;
+
+	if (e->node_id != DRBD_NO_NODE)
+		conn = xa_load(&res->connections, e->node_id);
+	if (e->volume != DRBD_NO_VOLUME)
+		dev = xa_load(&res->devices, e->volume);
+	switch (e->kind) {
+	case DRBD_DO_MD_DIRTY:
+		if (!dev)
+			break;
+		dev->md_dirty = true;
+		dev->md_changes++;
+		break;
+	case DRBD_DO_SET_EXPOSED:
+		if (dev)
+			drbd_uuid_set_exposed(&dev->uuids, e->arg,
+					      st->s.new.role);
+		break;
+	case DRBD_DO_GET_DISK:
+		if (!dev)
+			break;
+		dev->works++;
+		drbd_hold_io_for_helper(dev);
+		break;
+	case DRBD_DO_STOP_RECEIVER:
+	case DRBD_DO_RESTART_RECEIVER:
+		if (!conn)
+			break;
+		drbd_transport_abort(conn->transport);
+		/* The receiver may be waiting before it cleans up. */
+		wake_up_all(&conn->wait);
+		break;
+	case DRBD_DO_TWOPC_LOST:
+		if (conn)
+			set_bit(DRBD_CONN_RECONNECT, &conn->flags);
+		drbd_cluster_conn_lost(res, e->node_id);
+		break;
+	case DRBD_DO_LOST_PEER_TWOPC:
+		drbd_cluster_queue_empty_twopc(res);
+		break;
+	case DRBD_DO_PRIMARY_RESUME_TWOPC:
+		drbd_cluster_queue_resume(res);
+		break;
+	case DRBD_DO_BECOME_UP_TO_DATE:
+		res->try_up_to_date = true;
+		break;
+	case DRBD_DO_RELEASE_UUIDS:
+		for (i = 0; i < st->s.ndev * st->s.nconn; i++)
+			st->s.pd[i].handshake_running = false;
+		break;
+	case DRBD_DO_SEND_DAGTAG:
+		if (conn)
+			conn->out.want_dagtag = true;
+		break;
+	case DRBD_DO_CLOSE_EPOCH:
+		drbd_epoch_close(&res->epoch);
+		break;
+	case DRBD_DO_FLUSH_PEER_ACK:
+		drbd_send_peer_ack(res);
+		xa_for_each(&res->devices, n, dev)
+			dev->synced |= e->arg;
+		break;
+	case DRBD_DO_TL_RESEND:
+		if (conn) {
+			conn->out.walk = DRBD_REQ_EV_RESEND;
+			conn->out.walk_due = true;
+		}
+		break;
+	case DRBD_DO_TL_CANCEL:
+		if (conn) {
+			conn->out.walk = DRBD_REQ_EV_SUSPEND_CANCEL;
+			conn->out.walk_due = true;
+		}
+		break;
+	case DRBD_DO_TL_RESTART:
+		res->restart_due = true;
+		break;
+	case DRBD_DO_PEER_WRITES_OOS:
+		drbd_peer_writes_set_oos(res, e->node_id, e->volume);
+		break;
+	default:
+		drbd_resync_effect(st, e);
+		break;
+	}
+}
+
+static bool drbd_effect_peer_established(struct drbd_resource *res,
+					 const struct drbd_effect *e)
+{
+	struct drbd_state_pd *sp;
+	bool ok;
+
+	spin_lock_irq(&res->st.lock);
+	sp = drbd_states_pd(&res->st, e->node_id, e->volume);
+	ok = sp && sp->old.repl >= DRBD_R_ESTABLISHED;
+	spin_unlock_irq(&res->st.lock);
+	return ok;
+}
+
+static void drbd_effect_clear_bitmap(struct drbd_peer_device *pd)
+{
+	struct drbd_handshake_result clear = { .bitmap.op = DRBD_BITMAP_CLEAR };
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_state_pd *sp;
+
+	/* An 8.4 peer keeps its bits as well, for the next resync. */
+	if (drbd_conn_is_84(pd->conn))
+		return;
+	if (wait_event_interruptible(st->wait, !drbd_uuids_frozen(dev)))
+		return;
+	guard(mutex)(&dev->generation);
+	spin_lock_irq(&st->lock);
+	sp = drbd_states_pd(st, pd->conn->node_id, dev->volume);
+	/* The peer may have missed a generation since the state change. */
+	clear.clear_slot = sp && sp->old.repl == DRBD_R_ESTABLISHED &&
+			   drbd_uuid_equal(pd->uuids.current_uuid,
+					   dev->uuids.current_uuid);
+	/* We told the peer it lacks these blocks; don't mark them in sync. */
+	if (pd->told.flags & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM)
+		clear.bitmap.op = DRBD_BITMAP_KEEP;
+	spin_unlock_irq(&st->lock);
+	if (clear.clear_slot)
+		drbd_bm_apply_handshake(pd, &clear);
+}
+
+static void drbd_relabel_peer_generation(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_state_pd *sp;
+	bool armed;
+
+	spin_lock_irq(&st->lock);
+	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	armed = sp && sp->predecessor_armed;
+	if (armed) {
+		sp->predecessor_armed = false;
+		pd->dev->exposed.offers[pd->conn->node_id] = 0;
+		drbd_peer_uuids_advance(&pd->uuids, pd->dev->uuids.exposed);
+	}
+	spin_unlock_irq(&st->lock);
+	if (armed)
+		drbd_send_uuids(pd, 0);
+}
+
+static void drbd_effect_clear_susp_uuid(struct drbd_states *st)
+{
+	struct drbd_change chg;
+	unsigned int d;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "new-uuid";
+	for (d = 0; d < st->s.ndev; d++) {
+		if (st->s.dev[d].old.want_new_uuid &&
+		    drbd_state_has_good_data(&st->s, d, DRBD_OLD)) {
+			drbd_change_cancel(&chg);
+			return;
+		}
+	}
+	st->s.new.susp_uuid = false;
+	drbd_change_end(&chg);
+}
+
+static void drbd_state_put_disk(struct drbd_device *dev)
+{
+	bool last;
+
+	spin_lock_irq(&dev->res->st.lock);
+	last = !--dev->works;
+	spin_unlock_irq(&dev->res->st.lock);
+	if (last)
+		queue_work(drbd_detach_wq, &dev->release_work);
+}
+
+static bool drbd_new_uuid_due(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	bool due;
+	int d;
+
+	spin_lock_irq(&st->lock);
+	d = drbd_states_dev(st, dev->volume);
+	due = d >= 0 && (st->s.dev[d].old.want_new_uuid || dev->generating);
+	spin_unlock_irq(&st->lock);
+	return due;
+}
+
+/* Keep the request for a new UUID if the peer has been lost again. */
+static void drbd_effect_drop_new_uuid(struct drbd_device *dev, int node_id)
+{
+	struct drbd_states *st = &dev->res->st;
+	int c, d;
+
+	spin_lock_irq(&st->lock);
+	c = drbd_states_conn(st, node_id);
+	d = drbd_states_dev(st, dev->volume);
+	if (c >= 0 && d >= 0 &&
+	    drbd_state_fencing_end(&st->s, c, DRBD_OLD) ==
+		    DRBD_FENCING_RECONNECTED)
+		st->s.dev[d].old.want_new_uuid = false;
+	spin_unlock_irq(&st->lock);
+	wake_up_all(&st->wait);
+}
+
+/*
+ * A two-phase COMMIT also conveys our role. A P_STATE from an earlier change
+ * must not revert that role, and a later role must not overtake the COMMIT.
+ */
+static void drbd_effect_send_state(struct drbd_peer_device *pd,
+				   const struct drbd_state_vector *snap)
+{
+	struct drbd_resource *res = pd->dev->res;
+	enum drbd_node_role role;
+
+	do {
+		role = READ_ONCE(res->st.s.old.role);
+		if (role != snap->new.role) {
+			mutex_lock(&res->cluster.mutex);
+			mutex_unlock(&res->cluster.mutex);
+		}
+		drbd_send_state(pd, snap, DRBD_NEW, role);
+	} while (READ_ONCE(res->st.s.old.role) != role);
+}
+
+static void drbd_peer_device_effect(struct drbd_peer_device *pd,
+				    const struct drbd_state_vector *snap,
+				    const struct drbd_effect *e)
+{
+	switch (e->kind) {
+	case DRBD_DO_CLEAR_BITMAP:
+		drbd_effect_clear_bitmap(pd);
+		break;
+	case DRBD_DO_SEND_UUIDS:
+		if (e->arg == DRBD_EFFECT_GOT_STABLE)
+			drbd_uuid_mark_settled(pd, true);
+		drbd_send_uuids(pd, e->arg == DRBD_EFFECT_GOT_STABLE ?
+				    DRBD_UUID_FLAG_GOT_STABLE : 0);
+		break;
+	case DRBD_DO_SEND_SIZES:
+		drbd_send_sizes(pd, 0);
+		break;
+	case DRBD_DO_SEND_STATE:
+		drbd_effect_send_state(pd, snap);
+		if (drbd_conn_is_84(pd->conn) &&
+		    READ_ONCE(pd->told_disk) == DRBD_D_NEGOTIATING)
+			queue_delayed_work(drbd_wait_wq,
+					   &pd->conn->connect_work, 0);
+		break;
+	case DRBD_DO_RELABEL_PREDECESSOR:
+		drbd_relabel_peer_generation(pd);
+		break;
+	case DRBD_DO_HELPER_PRI_ON_INCON:
+		drbd_helper_call_async(pd->dev->res, pd->dev, pd->conn,
+				       "pri-on-incon-degr");
+		break;
+	default:
+		drbd_resync_effect_deferred(pd, snap, e);
+		break;
+	}
+}
+
+static void drbd_call_io_error_helper(struct drbd_device *dev)
+{
+	drbd_helper_call_bounded(dev, "local-io-error");
+	spin_lock_irq(&dev->res->st.lock);
+	dev->suspended--;
+	drbd_req_kick_waiting(dev);
+	spin_unlock_irq(&dev->res->st.lock);
+}
+
+static void drbd_device_effect(struct drbd_device *dev,
+			       const struct drbd_effect *e)
+{
+	switch (e->kind) {
+	case DRBD_DO_MD_SYNC:
+		if (drbd_resource_is_84(dev->res))
+			drbd_84_rotate_uuid(dev, !dev->res->node_id);
+		drbd_md_sync(dev);
+		break;
+	case DRBD_DO_PUT_DISK:
+		drbd_state_put_disk(dev);
+		break;
+	case DRBD_DO_WRITE_BITMAP:
+	case DRBD_DO_WRITE_BITMAP_SLOT:
+		drbd_write_bitmaps(dev->res);
+		break;
+	case DRBD_DO_NEW_UUID:
+		if (drbd_new_uuid_due(dev))
+			drbd_volume_new_uuid(dev, false);
+		break;
+	case DRBD_DO_DROP_NEW_UUID:
+		drbd_effect_drop_new_uuid(dev, e->node_id);
+		break;
+	case DRBD_DO_RESYNC_COMPARE:
+		drbd_find_sync_source(dev);
+		break;
+	case DRBD_DO_HELPER_IO_ERROR:
+		drbd_call_io_error_helper(dev);
+		break;
+	case DRBD_DO_HELPER_QUORUM_LOST:
+		drbd_helper_call_async(dev->res, dev, NULL, "quorum-lost");
+		break;
+	default:
+		drbd_resync_device_effect(dev, e);
+		break;
+	}
+}
+
+static void drbd_connection_effect(struct drbd_connection *conn,
+				   const struct drbd_state_vector *snap,
+				   const struct drbd_effect *e)
+{
+	switch (e->kind) {
+	case DRBD_DO_SEND_ROLE:
+		drbd_send_role(conn, snap->new.role);
+		break;
+	case DRBD_DO_START_RECEIVER:
+		drbd_receiver_start(conn);
+		break;
+	case DRBD_DO_CLEAR_SUSP_FEN:
+		drbd_fence_resume_io(conn, false);
+		break;
+	case DRBD_DO_HELPER_UNFENCE:
+		drbd_helper_call_async(conn->res, NULL, conn, "unfence-peer");
+		break;
+	default:
+		break;
+	}
+}
+
+static void drbd_resource_effect(struct drbd_resource *res,
+				 const struct drbd_effect *e)
+{
+	switch (e->kind) {
+	case DRBD_DO_CLEAR_SUSP_UUID:
+		drbd_effect_clear_susp_uuid(&res->st);
+		break;
+	case DRBD_DO_LOST_PEER_TWOPC:
+	case DRBD_DO_PRIMARY_RESUME_TWOPC:
+		spin_lock_irq(&res->st.lock);
+		drbd_state_effect_atomic(&res->st, e);
+		spin_unlock_irq(&res->st.lock);
+		break;
+	case DRBD_DO_EXPIRE_TWOPC:
+		drbd_cluster_expire(res);
+		break;
+	default:
+		break;
+	}
+}
+
+static void drbd_state_effect_deferred(struct drbd_states *st,
+				       const struct drbd_state_vector *snap,
+				       const struct drbd_effect *e)
+{
+	struct drbd_resource *res = drbd_states_resource(st);
+	struct drbd_connection *conn = NULL;
+	struct drbd_peer_device *pd = NULL;
+	struct drbd_device *dev = NULL;
+	int node_id = e->node_id;
+
+	/* These affect other resources, and apply even if the peer is gone. */
+	if (e->kind == DRBD_DO_SUSPEND_DEPENDANTS ||
+	    e->kind == DRBD_DO_RESUME_NEXT) {
+		drbd_resync_after_update(e->kind == DRBD_DO_SUSPEND_DEPENDANTS);
+		return;
+	}
+	if (e->kind == DRBD_DO_COMPLETE) {
+		drbd_resync_change_sent(res, snap);
+		return;
+	}
+	/* These name a peer, but its connection may be gone. */
+	if (e->kind == DRBD_DO_NEW_UUID || e->kind == DRBD_DO_DROP_NEW_UUID)
+		node_id = DRBD_NO_NODE;
+	if (node_id != DRBD_NO_NODE)
+		conn = drbd_connection_find(res, node_id);
+	if (e->volume != DRBD_NO_VOLUME)
+		dev = drbd_device_find(res, e->volume);
+	if (conn && dev &&
+	    (e->kind == DRBD_DO_HELPER_PRI_ON_INCON ||
+	     drbd_effect_peer_established(res, e)))
+		pd = drbd_peer_device_find(conn, e->volume);
+	if (pd)
+		drbd_peer_device_effect(pd, snap, e);
+	if (conn && e->volume == DRBD_NO_VOLUME)
+		drbd_connection_effect(conn, snap, e);
+	if (dev && node_id == DRBD_NO_NODE)
+		drbd_device_effect(dev, e);
+	if (node_id == DRBD_NO_NODE && e->volume == DRBD_NO_VOLUME)
+		drbd_resource_effect(res, e);
+	if (pd)
+		drbd_peer_device_put(pd);
+	if (dev)
+		drbd_device_put(dev);
+	if (conn)
+		drbd_connection_put(conn);
+}
+
+static void drbd_state_change_announce(struct drbd_states *st,
+				       const struct drbd_state_vector *snap,
+				       unsigned int flags, const char *cause)
+{
+	struct drbd_resource *res = drbd_states_resource(st);
+
+	drbd_log_change(res, snap, cause);
+	drbd_event_ops->state_change(res, snap);
+	/* Peers must see the COMMIT before any of its effects. */
+	if (flags & DRBD_CHG_OWN_TWOPC) {
+		mutex_lock(&res->cluster.mutex);
+		mutex_unlock(&res->cluster.mutex);
+	}
+}
+
+const struct drbd_states_ops drbd_resource_state_ops = {
+	.refresh = drbd_state_refresh_inputs,
+	.quorum = drbd_state_compute_quorum,
+	.publish = drbd_state_published,
+	.now = drbd_state_effect_atomic,
+	.begin_later = drbd_state_change_announce,
+	.later = drbd_state_effect_deferred,
+};

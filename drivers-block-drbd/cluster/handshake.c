@@ -1,0 +1,1328 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * The handshake from Connecting to Connected, and later UUID comparisons
+ *
+ * Both nodes send the sizes, UUIDs and state of each volume. Each then decides
+ * independently on the resync direction, or that they must not connect. The
+ * two-phase commit that makes them Connected applies these results on both
+ * sides in the same state change. Until then, the UUIDs that were sent must not
+ * change. 8.4 peers have no two-phase commit; see handshake_84.c.
+ *
+ * While Connected, the comparison is repeated whenever a peer's state or UUIDs
+ * indicate that the data on either side has changed.
+ */
+
+#include <linux/log2.h>
+#include <linux/random.h>
+
+#include "../io/request.h"
+#include "../io/route_rules.h"
+#include "../meta/bitmap.h"
+#include "../meta/helper.h"
+#include "../meta/metadata.h"
+#include "../meta/uuid_rules.h"
+#include "../net/receive.h"
+#include "../net/send.h"
+#include "../proto/names.h"
+#include "../proto/packet_table.h"
+#include "../resync/resync.h"
+#include "../resync/resync_rules.h"
+#include "../state/log.h"
+#include "../state/vector_rules.h"
+#include "handshake.h"
+#include "handshake_rules.h"
+#include "resize.h"
+#include "role.h"
+#include "twopc.h"
+
+static void drbd_handshake_reset_volume(struct drbd_peer_device *pd)
+{
+	pd->hs_state = false;
+	pd->hs_uuids = false;
+	pd->hs_outdate = false;
+	pd->uuids_valid = false;
+	pd->told_valid = false;
+	pd->sizes_valid = false;
+	pd->consider_resync = false;
+	pd->catches_up = false;
+	pd->unreconciled = false;
+	pd->missed = DRBD_MISSED_NONE;
+	pd->hs = (struct drbd_handshake_result) {};
+	pd->lost = (struct drbd_lost_primary) {};
+	pd->questions.n = 0;
+	pd->dev->settled &= ~drbd_node_mask(pd->conn->node_id);
+}
+
+void drbd_handshake_reset(struct drbd_connection *conn)
+{
+	struct drbd_peer_device *pd;
+	unsigned long i;
+
+	spin_lock_irq(&conn->res->st.lock);
+	xa_for_each(&conn->peer_devices, i, pd)
+		drbd_handshake_reset_volume(pd);
+	conn->hs = (struct drbd_twopc_handshake) {};
+	conn->reconcile.answered = 0;
+	spin_unlock_irq(&conn->res->st.lock);
+}
+
+/* Start a handshake, as initiator or target of the connect transaction. */
+void drbd_handshake_begin(struct drbd_connection *conn)
+{
+	struct drbd_peer_device *pd;
+
+	WRITE_ONCE(conn->handshakes, conn->handshakes + 1);
+	drbd_for_each_peer_device(conn, pd)
+		pd->hs_superseded = false;
+	drbd_handshake_reset(conn);
+}
+
+/*
+ * Should the messages of a repeatedly failing handshake be suppressed? They are
+ * logged for attempts 1 to 4, 8, 16, ... and while Connected. An ordinary rate
+ * limit would drop some volumes of the very first attempt.
+ */
+bool drbd_handshake_log_suppressed(struct drbd_connection *conn)
+{
+	unsigned int n = READ_ONCE(conn->handshakes);
+
+	return n > 4 && !is_power_of_2(n);
+}
+
+static void drbd_handshake_hold_uuids(struct drbd_connection *conn, bool hold)
+{
+	struct drbd_states *st = &conn->res->st;
+	unsigned int d;
+	int c;
+
+	spin_lock_irq(&st->lock);
+	c = drbd_states_conn(st, conn->node_id);
+	for (d = 0; c >= 0 && d < st->s.ndev; d++)
+		drbd_state_pd(&st->s, d, c)->handshake_running = hold;
+	spin_unlock_irq(&st->lock);
+	if (!hold)
+		wake_up_all(&st->wait);
+}
+
+/* Forget the handshake, and allow the UUIDs to change again. */
+void drbd_handshake_release(struct drbd_connection *conn)
+{
+	drbd_handshake_hold_uuids(conn, false);
+	drbd_handshake_reset(conn);
+}
+
+/*
+ * In the handshake, send P_PEER_DAGTAG if we have lost a Primary. Each side may
+ * have writes from it that the other lacks, and this must be known before the
+ * UUIDs are compared.
+ */
+static int drbd_send_lost_primary(struct drbd_connection *conn)
+{
+	struct drbd_states *st = &conn->res->st;
+	u64 others = 0, connected = 0, dagtags[DRBD_NODES] = {};
+	struct drbd_peer_device *pd;
+	unsigned long i;
+	unsigned int c;
+	int lost;
+
+	if (!(conn->link.features & DRBD_FF_RECONCILE_RECONNECT))
+		return 0;
+	spin_lock_irq(&st->lock);
+	for (c = 0; c < st->s.nconn; c++) {
+		const struct drbd_state_conn *sc = &st->s.conn[c];
+		struct drbd_connection *other =
+			xa_load(&conn->res->connections, sc->node_id);
+
+		if (!other || other == conn)
+			continue;
+		others |= drbd_node_mask(sc->node_id);
+		if (sc->old.cstate == DRBD_C_CONNECTED)
+			connected |= drbd_node_mask(sc->node_id);
+		dagtags[sc->node_id] = other->in.dagtag.last;
+	}
+	lost = drbd_lost_primary(others, connected, dagtags);
+	xa_for_each(&conn->peer_devices, i, pd) {
+		pd->lost.sent = lost != DRBD_NO_NODE;
+		pd->lost.sent_node = lost;
+	}
+	spin_unlock_irq(&st->lock);
+	if (lost == DRBD_NO_NODE)
+		return 0;
+	return drbd_send_peer_dagtag(conn, lost, dagtags[lost]);
+}
+
+/* Send the sizes, UUIDs and state of a volume. */
+int drbd_send_volume(struct drbd_peer_device *pd)
+{
+	const union drbd_wire_body next = {
+		.enable = drbd_resync_negotiate_replication(pd),
+	};
+	int rv = 0;
+
+	if (pd->conn->link.features & DRBD_FF_RESYNC_WITHOUT_REPLICATION)
+		rv = drbd_send_packet(pd->conn, DRBD_P_ENABLE_REPLICATION_NEXT,
+				      pd->dev->volume, &next, NULL, 0);
+	return rv ?: drbd_send_sizes(pd, 0) ?: drbd_send_uuids(pd, 0) ?:
+	       drbd_send_current_state(pd);
+}
+
+/* Send our side of the handshake. A send error tears down the connection. */
+void drbd_handshake_send(struct drbd_connection *conn)
+{
+	struct drbd_peer_device *pd;
+	int rv;
+
+	drbd_handshake_hold_uuids(conn, true);
+	rv = drbd_send_lost_primary(conn);
+	drbd_for_each_peer_device(conn, pd)
+		rv = rv ?: drbd_send_sync_param(pd) ?: drbd_send_volume(pd);
+}
+
+/* Propose Connected and, with @apply, the results of the handshake. */
+static void drbd_connect_propose(struct drbd_connection *conn, bool apply)
+{
+	struct drbd_states *st = &conn->res->st;
+	struct drbd_peer_device *pd;
+	int c = drbd_states_conn(st, conn->node_id);
+	unsigned int d;
+
+	if (c < 0)
+		return;
+	drbd_state_set_cstate(&st->s, c, DRBD_C_CONNECTED);
+	if (!apply)
+		return;
+	for (d = 0; d < st->s.ndev; d++) {
+		struct drbd_state_dev *dev = &st->s.dev[d];
+		struct drbd_state_pd *sp = drbd_state_pd(&st->s, d, c);
+
+		pd = xa_load(&conn->peer_devices, dev->volume);
+		if (!pd || !pd->hs_state)
+			continue;
+		if (!drbd_conn_is_84(conn) ||
+		    st->s.conn[c].new.peer_role != DRBD_ROLE_PRIMARY)
+			st->s.conn[c].new.peer_role = pd->state.role;
+		pd->quorate = pd->state.quorum;
+		sp->new.replication = true;
+		sp->new.peer_replication = true;
+		sp->new.repl = pd->hs.repl;
+		/* This is the comparison that Negotiating waits for. */
+		if (dev->old.disk == DRBD_D_NEGOTIATING) {
+			sp->new.repl = DRBD_R_ESTABLISHED;
+			sp->new.neg = pd->hs.repl;
+		}
+		sp->new.disk = pd->hs_disk;
+		sp->new.resync_susp_peer = pd->state.aftr_isp ||
+					   pd->state.user_isp;
+		sp->new.reconcile_running = pd->hs.d.reconcile;
+		if (pd->hs_outdate && dev->new.disk > DRBD_D_OUTDATED)
+			dev->new.disk = DRBD_D_OUTDATED;
+	}
+}
+
+/* drbd_connect_propose() plus the side effects of really committing it. */
+static void drbd_connect_commit(struct drbd_connection *conn)
+{
+	struct drbd_connection *other;
+	struct drbd_peer_device *pd;
+	unsigned long i;
+
+	drbd_connect_propose(conn, true);
+	conn->connects++;
+	WRITE_ONCE(conn->handshakes, 0);
+	clear_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags);
+	xa_for_each(&conn->peer_devices, i, pd)
+		pd->detect_due = pd->hs_state && !drbd_conn_is_84(conn);
+	xa_for_each(&conn->res->connections, i, other)
+		other->reconcile.answered &= ~drbd_node_mask(conn->node_id);
+}
+
+/* Compare UUIDs with the peer when its next P_STATE arrives. */
+void drbd_handshake_arm_compare(struct drbd_resource *res, int node_id)
+{
+	struct drbd_connection *conn = xa_load(&res->connections, node_id);
+	struct drbd_peer_device *pd;
+	unsigned long i;
+
+	lockdep_assert_held(&res->st.lock);
+
+	if (!conn)
+		return;
+	xa_for_each(&conn->peer_devices, i, pd)
+		pd->consider_resync = true;
+}
+
+/* Note the peers whose attach, in the proposed state, calls for new UUIDs. */
+void drbd_handshake_note_attaches(struct drbd_resource *res)
+{
+	struct drbd_states *st = &res->st;
+	struct drbd_connection *conn;
+	struct drbd_peer_device *pd;
+	unsigned long node, volume;
+
+	lockdep_assert_held(&res->st.lock);
+
+	xa_for_each(&res->connections, node, conn) {
+		xa_for_each(&conn->peer_devices, volume, pd) {
+			const struct drbd_state_pd *sp =
+				drbd_states_pd(st, node, volume);
+
+			/* For a local attach, drbd_got_state() waits. */
+			if (sp && sp->new.disk == DRBD_D_NEGOTIATING &&
+			    sp->old.disk != sp->new.disk)
+				pd->attach_untold = true;
+		}
+	}
+}
+
+/* Put the results of the handshake into the new state. */
+void drbd_handshake_modify(struct drbd_resource *res, int node_id)
+{
+	struct drbd_connection *conn = xa_load(&res->connections, node_id);
+
+	lockdep_assert_held(&res->st.lock);
+
+	if (conn)
+		drbd_connect_commit(conn);
+}
+
+/* The part of committing a connect that may sleep: bitmap and UUID updates. */
+void drbd_handshake_prepare(struct drbd_resource *res, int node_id)
+{
+	struct drbd_connection *conn = drbd_connection_find(res, node_id);
+	struct drbd_peer_device *pd;
+
+	if (!conn)
+		return;
+	drbd_for_each_peer_device(conn, pd) {
+		if (pd->hs_state)
+			drbd_bm_apply_handshake(pd, &pd->hs);
+	}
+	drbd_transport_set_rcvtimeo(conn->transport, DRBD_DATA_STREAM,
+				    MAX_SCHEDULE_TIMEOUT);
+	drbd_connection_put(conn);
+}
+
+static void drbd_connect_modify(struct drbd_resource *res,
+				struct drbd_local_change *own, bool apply)
+{
+	if (apply)
+		drbd_connect_commit(own->arg);
+	else
+		drbd_connect_propose(own->arg, false);
+}
+
+static void drbd_connect_prepare(struct drbd_resource *res,
+				 struct drbd_local_change *own)
+{
+	struct drbd_connection *conn = own->arg;
+
+	drbd_handshake_prepare(res, conn->node_id);
+}
+
+static void drbd_outdate_sync_targets(struct drbd_connection *conn,
+				      bool superseded)
+{
+	struct drbd_states *st = &conn->res->st;
+	struct drbd_peer_device *pd;
+	struct drbd_change chg;
+	unsigned int d;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	chg.cause = "connect-failed";
+	for (d = 0; d < st->s.ndev; d++) {
+		struct drbd_state_dev *dev = &st->s.dev[d];
+
+		pd = xa_load(&conn->peer_devices, dev->volume);
+		if (!pd || dev->new.disk <= DRBD_D_OUTDATED)
+			continue;
+		if ((superseded && pd->hs_superseded) ||
+		    pd->hs.repl == DRBD_R_WF_BITMAP_T ||
+		    drbd_repl_is_target(pd->hs.repl))
+			dev->new.disk = DRBD_D_OUTDATED;
+	}
+	drbd_change_end(&chg);
+}
+
+static void drbd_force_secondary(struct drbd_connection *conn)
+{
+	drbd_warn(conn, "forced demotion (on-suspended-primary-outdated)\n");
+	drbd_demote_local(conn->res, true);
+}
+
+/* Abandon the connect, and make both sides StandAlone. */
+void drbd_handshake_abort(struct drbd_connection *conn)
+{
+	const union drbd_wire_body none = {};
+
+	set_bit(DRBD_CONN_PEER_LEAVING, &conn->flags);
+	if (!drbd_conn_is_84(conn))
+		drbd_send_packet(conn, DRBD_P_DISCONNECT, DRBD_NO_VOLUME, &none,
+				 NULL, 0);
+	drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
+}
+
+static void drbd_connect_handle_result(struct drbd_connection *conn,
+				       enum drbd_rv rv)
+{
+	struct drbd_resource *res = conn->res;
+	struct drbd_twopc_connect_try attempt = {
+		.rv = rv,
+		.failures = max(READ_ONCE(conn->handshakes), 1U) - 1,
+		.retry_connect = conn->conf.rr_conflict == DRBD_ASB_RETRY_CONNECT,
+		.no_data_error = res->opts.on_no_data == DRBD_NO_DATA_IO_ERROR,
+		.force_secondary = res->opts.on_susp_primary_outdated ==
+				   DRBD_SUSPENDED_PRIMARY_SECONDARY,
+	};
+	struct drbd_twopc_connect_next next;
+
+	spin_lock_irq(&res->st.lock);
+	attempt.primary = res->st.s.old.role == DRBD_ROLE_PRIMARY;
+	attempt.suspended = drbd_state_suspended(&res->st.s, DRBD_OLD);
+	spin_unlock_irq(&res->st.lock);
+	next = drbd_twopc_after_connect(&attempt);
+	if (next.outdate)
+		drbd_outdate_sync_targets(conn, false);
+	if (next.demote)
+		drbd_force_secondary(conn);
+	switch (next.step) {
+	case DRBD_TWOPC_CONNECTED:
+		break;
+	case DRBD_TWOPC_CONNECT_AGAIN:
+	case DRBD_TWOPC_CONNECT_READERS:
+		queue_delayed_work(drbd_wait_wq, &conn->connect_work,
+				   msecs_to_jiffies(next.delay_ms +
+						    get_random_u32_below(20)));
+		break;
+	case DRBD_TWOPC_CONNECT_GIVE_UP:
+		drbd_handshake_abort(conn);
+		break;
+	case DRBD_TWOPC_CONNECT_LOST:
+		drbd_info(conn, "failure to connect: %s; retrying\n",
+			  drbd_rv_text(rv));
+		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+		break;
+	}
+}
+
+/* Initiate the two-phase commit that makes the peer Connected. */
+void drbd_connect_work(struct work_struct *work)
+{
+	struct drbd_connection *conn =
+		container_of(work, struct drbd_connection, connect_work.work);
+	struct drbd_resource *res = conn->res;
+	struct drbd_local_change own = {
+		.modify = drbd_connect_modify,
+		.prepare = drbd_connect_prepare,
+		.arg = conn,
+		.no_retry = true,
+		.cause = "connected",
+	};
+	enum drbd_rv rv;
+	bool connecting;
+	int c;
+
+	if (drbd_conn_is_84(conn)) {
+		drbd_84_check_attach(conn);
+		return;
+	}
+	if (down_trylock(&res->change)) {
+		queue_delayed_work(drbd_wait_wq, &conn->connect_work,
+				   msecs_to_jiffies(50));
+		return;
+	}
+	spin_lock_irq(&res->st.lock);
+	c = drbd_states_conn(&res->st, conn->node_id);
+	connecting = c >= 0 &&
+		     res->st.s.conn[c].old.cstate == DRBD_C_CONNECTING;
+	spin_unlock_irq(&res->st.lock);
+	rv = connecting ? drbd_change_cluster(res, &own) : DRBD_SS_SUCCESS;
+	up(&res->change);
+	if (connecting)
+		drbd_connect_handle_result(conn, rv);
+}
+
+static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
+					struct drbd_handshake *h)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_connection *conn = pd->conn;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_uuid_env env;
+	int c = drbd_states_conn(st, conn->node_id);
+	int d = drbd_states_dev(st, dev->volume);
+	int i;
+
+	memset(h, 0, sizeof(*h));
+	drbd_volume_uuid_env(dev, &env);
+	h->c = (struct drbd_uuid_compare_input) {
+		.ids = &dev->uuids,
+		.view = &pd->uuids,
+		.peer = conn->node_id,
+		.proto = conn->link.version,
+		.wire_protocol = 'A' + conn->conf.wire_protocol - DRBD_PROTOCOL_A,
+		.resolve_conflicts = test_bit(DRBD_TRANSPORT_TIEBREAKER,
+					      &conn->transport->flags),
+		.connecting = st->s.conn[c].old.cstate < DRBD_C_CONNECTED,
+		.sent = pd->told_valid,
+		.flags = d < 0 ? 0 : drbd_volume_uuid_flags(pd),
+		.comm = pd->told,
+		.missed = pd->missed,
+	};
+	h->c.self = drbd_uuid_to_send(&dev->uuids, &env, conn->node_id,
+				      &h->c.flags);
+	if (drbd_uuid_stable(&env))
+		h->c.flags |= DRBD_UUID_FLAG_STABLE;
+	h->c.flags |=
+		pd->told.flags &
+		(DRBD_UUID_FLAG_HAS_UNALLOC | DRBD_UUID_UNALLOC_NODE |
+		 DRBD_UUID_FLAG_RESYNC | DRBD_UUID_FLAG_GOT_STABLE |
+		 DRBD_UUID_FLAG_DISKLESS_PRIMARY | DRBD_UUID_FLAG_NEW_DATAGEN);
+	h->sb = (struct drbd_split_brain) {
+		.policy = { conn->conf.after_sb_0p, conn->conf.after_sb_1p,
+			    conn->conf.after_sb_2p },
+		.always = conn->conf.always_asbp,
+		.quorum = st->s.quorum_on,
+		.quorate = d >= 0 && st->s.dev[d].old.have_quorum,
+		.peer_quorate = pd->state.quorum,
+	};
+	h->lost = pd->lost;
+	h->rr_conflict = conn->conf.rr_conflict;
+	h->role = st->s.old.role;
+	h->peer_role = pd->state.role;
+	/* Use the state we sent, so that both sides decide alike. */
+	h->disk = drbd_uuid_negotiated_disk(pd->told_disk, pd->told.flags);
+	/* An attaching disk is unused; even a Primary's may become a target. */
+	h->own_disk = pd->told_disk;
+	h->peer_disk =
+		drbd_uuid_negotiated_disk(pd->state.disk, pd->uuids.flags);
+	h->stable = drbd_uuid_stable(&env);
+	h->peer_lags = drbd_diskless_peer_behind(&dev->uuids, &pd->uuids,
+						 &dev->exposed,
+						 !st->s.suspend_on_no_quorum);
+	h->last_disk = drbd_uuid_last_disk(&env);
+	h->dry_run = test_bit(DRBD_CONN_TENTATIVE, &conn->flags);
+	h->other_source = DRBD_NO_NODE;
+	for (i = 0; i < DRBD_NODES; i++) {
+		if (i != conn->node_id && env.peer[i].configured &&
+		    drbd_repl_is_target(env.peer[i].repl))
+			h->other_source = i;
+	}
+	h->partial = drbd_bm_partial_nodes(dev);
+}
+
+/* Log the notices of a comparison and run their helpers. */
+static void drbd_handshake_handle_notices(struct drbd_peer_device *pd,
+					  unsigned int notices)
+{
+	static const struct {
+		unsigned int notice;
+		const char *name;
+	} helpers[] = {
+		{ DRBD_HS_INITIAL_SPLIT_BRAIN, "initial-split-brain" },
+		{ DRBD_HS_SPLIT_BRAIN, "split-brain" },
+		{ DRBD_HS_PRI_LOST_AFTER_SB, "pri-lost-after-sb" },
+		{ DRBD_HS_PRI_LOST, "pri-lost" },
+	};
+	struct drbd_resource *res = pd->dev->res;
+	unsigned int i;
+
+	if (notices & DRBD_HS_BAD_POLICY)
+		drbd_err(pd, "that after-sb policy is not for this case\n");
+	if (notices & DRBD_HS_REVERTING)
+		drbd_warn(pd, "going back to older data\n");
+	if (notices & DRBD_HS_NOT_REVERTING)
+		drbd_warn(pd, "ignoring discard-my-data\n");
+	if (notices & DRBD_HS_NO_SOURCE)
+		drbd_err(pd, "a resync is needed, but both disks are Inconsistent\n");
+	if (notices & DRBD_HS_SPLIT_BRAIN)
+		drbd_err(pd, "split brain, not resolved: disconnecting\n");
+	for (i = 0; i < ARRAY_SIZE(helpers); i++) {
+		if (notices & helpers[i].notice)
+			drbd_helper(res, pd->dev, pd->conn, helpers[i].name);
+	}
+}
+
+static void drbd_log_uuid_decision(struct drbd_peer_device *pd,
+				   const struct drbd_handshake *h,
+				   const struct drbd_uuid_decision *d)
+{
+	if (drbd_handshake_log_suppressed(pd->conn) &&
+	    d->strategy == pd->logged)
+		return;
+	pd->logged = d->strategy;
+	drbd_info(pd, "%s by rule %s; self %016llX, peer %016llX\n",
+		  drbd_strategy_name(d->strategy), drbd_rule_name(d->rule),
+		  h->c.self, pd->uuids.current_uuid);
+	if (h->dry_run)
+		drbd_info(pd, "dry-run connect: nothing is changed, disconnecting\n");
+}
+
+/*
+ * Compare UUIDs, log the result and call helpers; may sleep. @attach: the nodes
+ * are connected already.
+ */
+void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
+			    struct drbd_handshake_result *r)
+{
+	struct drbd_device *dev = pd->dev;
+	unsigned int notices = 0;
+	struct drbd_handshake *h;
+	enum drbd_rv rv;
+
+	h = kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
+	spin_lock_irq(&dev->res->st.lock);
+	drbd_handshake_init_compare(pd, h);
+	h->attach = attach;
+	/* The peer decides by what we sent, and an attach is not retried. */
+	if ((attach || drbd_conn_is_84(pd->conn)) && pd->told_valid &&
+	    !pd->attach_untold) {
+		h->c.self = pd->told.current_uuid;
+		h->c.flags = pd->told.flags;
+	}
+	drbd_uuid_handshake(h, r);
+	if (r->outcome == DRBD_OUTCOME_DEMOTE) {
+		notices = r->notices;
+		spin_unlock_irq(&dev->res->st.lock);
+		rv = drbd_demote_local(dev->res, false);
+		spin_lock_irq(&dev->res->st.lock);
+		drbd_handshake_init_compare(pd, h);
+		h->attach = attach;
+		h->demotion = rv >= DRBD_SS_SUCCESS ? DRBD_DEMOTION_DONE :
+						      DRBD_DEMOTION_FAILED;
+		drbd_uuid_handshake(h, r);
+	}
+	if (r->d.fix)
+		drbd_uuid_compare_fix(&dev->uuids, &pd->uuids,
+				      pd->conn->node_id, r->d.fix,
+				      dev->res->dagtag.now);
+	spin_unlock_irq(&dev->res->st.lock);
+	drbd_log_uuid_decision(pd, h, &r->d);
+	kfree(h);
+	drbd_handshake_handle_notices(pd, notices | r->notices);
+}
+
+/* Dry run of drbd_handshake_compare() for a Negotiating local disk */
+bool drbd_handshake_refuses_attach(struct drbd_peer_device *pd)
+{
+	struct drbd_handshake *h __free(kfree) =
+		kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
+	struct drbd_handshake_result r;
+
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	if (!drbd_states_pd(&pd->dev->res->st, pd->conn->node_id,
+			    pd->dev->volume))
+		return false;
+	drbd_handshake_init_compare(pd, h);
+	h->attach = true;
+	drbd_uuid_handshake(h, &r);
+	return r.outcome == DRBD_OUTCOME_DISCONNECT;
+}
+
+/*
+ * Resync strategy by the UUIDs alone. The peer's UUIDs must be valid; @h is
+ * scratch space.
+ */
+enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd,
+					   struct drbd_handshake *h)
+{
+	struct drbd_uuid_decision d;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	drbd_handshake_init_compare(pd, h);
+	drbd_uuid_compare(&h->c, &d);
+	return d.strategy;
+}
+
+/* Add the UUIDs last received from disconnected peers. */
+static void drbd_add_last_peer_uuids(struct drbd_device *dev,
+				     struct drbd_uuid_env *env)
+{
+	struct drbd_peer_device *pd;
+	struct drbd_connection *conn;
+	unsigned long node;
+
+	lockdep_assert_held(&dev->res->st.lock);
+	xa_for_each(&dev->res->connections, node, conn) {
+		pd = xa_load(&conn->peer_devices, dev->volume);
+		if (pd)
+			env->peer[node].uuids = &pd->uuids;
+	}
+}
+
+/*
+ * We are diskless: compare our exposed UUID with the peer's current UUID.
+ * Returns true if the peer only lacks writes that can be resent, and is to get
+ * our UUID after them.
+ */
+static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	const struct drbd_diskless_opts opts = {
+		.intentional = dev->conf.intentional_diskless,
+		.io_error = dev->res->opts.on_no_quorum == DRBD_NO_DATA_IO_ERROR,
+	};
+	bool relabel = false;
+	bool can_replay;
+	struct drbd_uuid_env env;
+
+	spin_lock_irq(&st->lock);
+	drbd_volume_uuid_env(dev, &env);
+	can_replay = drbd_state_suspended(&st->s, DRBD_OLD) &&
+		     drbd_req_can_replay(dev, pd->conn->node_id);
+	switch (drbd_diskless_compare(&dev->uuids, &env, pd->conn->node_id,
+				      &dev->exposed, &opts, can_replay)) {
+	case DRBD_EXPOSED_SAME:
+		break;
+	case DRBD_EXPOSED_ADOPT:
+		drbd_uuid_set_exposed(&dev->uuids, pd->uuids.current_uuid,
+				      st->s.old.role);
+		break;
+	case DRBD_EXPOSED_RETRY:
+		pd->conn->hs.retry = true;
+		break;
+	case DRBD_EXPOSED_OUTDATED:
+		pd->hs_disk = min(pd->hs_disk, DRBD_D_OUTDATED);
+		break;
+	case DRBD_EXPOSED_RELABEL:
+		relabel = true;
+		break;
+	case DRBD_EXPOSED_DISCONNECT:
+		/* A disconnected peer may have known it as an older UUID. */
+		drbd_add_last_peer_uuids(dev, &env);
+		if (drbd_diskless_newer_peers(&dev->uuids, &env,
+					      pd->conn->node_id))
+			pd->hs_disk = DRBD_D_OUTDATED;
+		else
+			pd->conn->hs.disconnect = true;
+		break;
+	}
+	spin_unlock_irq(&st->lock);
+	return relabel;
+}
+
+static noinline_for_stack bool
+drbd_outdated_by_peer(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_uuid_env env;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	drbd_volume_uuid_env(dev, &env);
+	return pd->state.disk == DRBD_D_DISKLESS &&
+	       env.peer[pd->conn->node_id].uuids &&
+	       drbd_uuid_outdated_at_connect(&dev->uuids, &env,
+					     pd->conn->node_id, pd->state.role,
+					     pd->told_disk, pd->hs_outdate);
+}
+
+/* Returns false if this contradicts the UUIDs we already sent. */
+static bool drbd_handshake_arm_relabel(struct drbd_peer_device *pd,
+				       bool relabel)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	int node = pd->conn->node_id;
+	struct drbd_state_pd *sp;
+
+	guard(spinlock_irq)(&st->lock);
+	sp = drbd_states_pd(st, node, pd->dev->volume);
+	if (sp)
+		sp->predecessor_armed = relabel;
+	return drbd_diskless_check_sent(&pd->dev->exposed, node, relabel,
+					pd->uuids.current_uuid);
+}
+
+static bool drbd_handshake_complete(struct drbd_connection *conn)
+{
+	struct drbd_peer_device *pd;
+	unsigned long i;
+	bool all = true;
+	bool any = false;
+
+	rcu_read_lock();
+	xa_for_each(&conn->peer_devices, i, pd) {
+		any = true;
+		all &= pd->hs_state;
+	}
+	rcu_read_unlock();
+	return any && all;
+}
+
+/* Validate the resulting state now, as the commit cannot be refused. */
+static void drbd_handshake_validate_state(struct drbd_connection *conn)
+{
+	struct drbd_change chg;
+	enum drbd_rv rv;
+
+	drbd_change_begin(&chg, &conn->res->st, DRBD_CHG_PREPARE);
+	drbd_connect_propose(conn, true);
+	rv = drbd_change_check(&chg);
+	drbd_change_cancel(&chg);
+	if (rv >= DRBD_SS_SUCCESS)
+		return;
+	if (!drbd_handshake_log_suppressed(conn))
+		drbd_info(conn, "cannot connect: %s%s%s\n", drbd_rv_text(rv),
+			  chg.why.text[0] ? ": " : "", chg.why.text);
+	/* Other reasons are transient, such as a resync with a third node. */
+	if ((rv == DRBD_SS_NO_UP_TO_DATE_DISK || rv == DRBD_SS_TWO_PRIMARIES) &&
+	    conn->conf.rr_conflict != DRBD_ASB_RETRY_CONNECT)
+		conn->hs.disconnect = true;
+	else
+		conn->hs.retry = true;
+}
+
+/* Is the peer a working Primary, or connected to one? */
+static bool drbd_peer_took_over(const struct drbd_peer_device *pd)
+{
+	const struct drbd_wire_state *state = &pd->state;
+
+	if (pd->conn->conf.two_primaries || !state->quorum || state->susp_nod ||
+	    state->susp_fen)
+		return false;
+	return state->role == DRBD_ROLE_PRIMARY ||
+	       (state->disk == DRBD_D_UP_TO_DATE &&
+		!(pd->uuids.flags & DRBD_UUID_FLAG_STABLE));
+}
+
+/*
+ * on-suspended-primary-outdated force-secondary. This is decided before the
+ * vote, because the target of a connect is not told why it fails, and because a
+ * NO would end in StandAlone. Returns true if we were demoted and the handshake
+ * must be repeated.
+ */
+static bool drbd_handshake_force_secondary(struct drbd_peer_device *pd,
+					   enum drbd_disk disk)
+{
+	struct drbd_connection *conn = pd->conn;
+	struct drbd_resource *res = conn->res;
+	const struct drbd_state_vector *s = &res->st.s;
+	bool demote;
+
+	if (test_bit(DRBD_CONN_TENTATIVE, &conn->flags))
+		return false;
+	spin_lock_irq(&res->st.lock);
+	pd->hs_superseded = pd->state.disk >= DRBD_D_NEGOTIATING &&
+			    drbd_uuid_superseded(&pd->dev->uuids, disk,
+						 &pd->uuids, pd->hs.d.strategy);
+	demote = res->opts.on_susp_primary_outdated ==
+		 DRBD_SUSPENDED_PRIMARY_SECONDARY &&
+		 s->old.role == DRBD_ROLE_PRIMARY &&
+		 drbd_state_suspended(s, DRBD_OLD) &&
+		 (pd->hs_superseded ||
+		  ((s->old.susp_quorum || s->old.susp_nod) &&
+		   drbd_peer_took_over(pd)));
+	spin_unlock_irq(&res->st.lock);
+	if (!demote)
+		return false;
+	drbd_force_secondary(conn);
+	drbd_outdate_sync_targets(conn, true);
+	return true;
+}
+
+/*
+ * Make an 8.4 peer Connected; volumes that it has not reported stay Off. Runs
+ * in the receiver, which drops the connection on error.
+ */
+int drbd_handshake_commit_84(struct drbd_connection *conn)
+{
+	struct drbd_resource *res = conn->res;
+	struct drbd_change chg;
+	enum drbd_rv rv;
+
+	scoped_guard(mutex, &res->cluster.mutex) {
+		if (!conn->hs.retry && !conn->hs.disconnect)
+			drbd_handshake_validate_state(conn);
+		if (conn->hs.retry || conn->hs.disconnect)
+			return conn->hs.disconnect ? -ECONNREFUSED : -EAGAIN;
+		drbd_handshake_prepare(res, conn->node_id);
+		drbd_change_begin(&chg, &res->st, DRBD_CHG_HARD);
+		chg.cause = "connected";
+		drbd_connect_commit(conn);
+		res->st.s.new.members |= drbd_node_mask(conn->node_id);
+		rv = drbd_change_end(&chg);
+	}
+	if (rv < DRBD_SS_SUCCESS)
+		return -EAGAIN;
+	drbd_84_rotate_uuids(conn);
+	drbd_md_sync_all(res);
+	return 0;
+}
+
+/* Handle the peer's first P_STATE of this handshake. */
+static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
+					const struct drbd_wire_state *state)
+{
+	struct drbd_connection *conn = pd->conn;
+	struct drbd_resource *res = conn->res;
+	enum drbd_disk disk = DRBD_D_DISKLESS;
+	bool relabel = false;
+	int d, err;
+
+	/* A diskless 8.4 peer sends no UUIDs. */
+	if (drbd_conn_is_84(conn) && state->disk < DRBD_D_NEGOTIATING)
+		pd->hs_uuids = true;
+	if (pd->hs_state || !pd->hs_uuids)
+		return 0;
+	err = drbd_sizes_handshake(pd, state);
+	if (err)
+		return err;
+	spin_lock_irq(&res->st.lock);
+	d = drbd_states_dev(&res->st, pd->dev->volume);
+	if (d >= 0)
+		disk = res->st.s.dev[d].old.disk;
+	pd->state = *state;
+	pd->last_conn = state->conn;
+	pd->hs_disk = state->disk;
+	pd->hs = (struct drbd_handshake_result) {
+		.outcome = DRBD_OUTCOME_CONNECT,
+		.repl = DRBD_R_ESTABLISHED,
+	};
+	spin_unlock_irq(&res->st.lock);
+	if (disk >= DRBD_D_NEGOTIATING && state->disk >= DRBD_D_NEGOTIATING)
+		drbd_handshake_compare(pd, false, &pd->hs);
+	else if (!drbd_conn_is_84(conn) &&
+		 drbd_diskless_must_compare(READ_ONCE(res->st.s.old.role), disk,
+					    state->disk))
+		relabel = drbd_compare_exposed(pd);
+	pd->hs_outdate = drbd_outdated_by_peer(pd);
+	if (pd->hs.outdate)
+		drbd_outdate_disk(pd->dev);
+	if (!drbd_handshake_arm_relabel(pd, relabel)) {
+		drbd_info(pd, "needs another generation named; reconnecting\n");
+		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+		return 0;
+	}
+	if (drbd_handshake_force_secondary(pd, disk))
+		pd->hs.outcome = DRBD_OUTCOME_RETRY;
+	drbd_predict_peer_disk(pd);
+	pd->missed = DRBD_MISSED_NONE;
+	mutex_lock(&res->cluster.mutex);
+	pd->hs_state = true;
+	conn->hs.retry |= pd->hs.outcome == DRBD_OUTCOME_RETRY;
+	conn->hs.disconnect |= pd->hs.outcome == DRBD_OUTCOME_DISCONNECT;
+	conn->hs.complete = drbd_handshake_complete(conn);
+	if (conn->hs.complete && !conn->hs.retry && !conn->hs.disconnect)
+		drbd_handshake_validate_state(conn);
+	mutex_unlock(&res->cluster.mutex);
+	if (drbd_conn_is_84(conn))
+		return conn->hs.complete ? drbd_handshake_commit_84(conn) : 0;
+	drbd_cluster_handshake_progress(conn);
+	return 0;
+}
+
+/* Derive the replication state from a P_STATE received while Connected. */
+static enum drbd_repl
+drbd_repl_from_peer_state(struct drbd_peer_device *pd, enum drbd_disk disk,
+			  enum drbd_repl repl,
+			  const struct drbd_wire_state *state, s8 *neg)
+{
+	bool established = repl == DRBD_R_ESTABLISHED;
+	/* A P_STATE sent before our attach began is not the reply to it. */
+	u8 reported = disk == DRBD_D_NEGOTIATING ? state->pdsk : state->disk;
+	bool attach = established && reported == DRBD_D_NEGOTIATING;
+	bool starting = established && (state->conn == DRBD_R_STARTING_SYNC_S ||
+					state->conn == DRBD_R_STARTING_SYNC_T);
+	bool crashed = established && state->conn == DRBD_R_WF_BITMAP_T &&
+		       pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY;
+	struct drbd_handshake_result r;
+
+	*neg = DRBD_NEG_PENDING;
+	if (disk < DRBD_D_NEGOTIATING || state->disk < DRBD_D_NEGOTIATING ||
+	    !pd->uuids_valid)
+		return repl;
+	if (starting)
+		return state->conn == DRBD_R_STARTING_SYNC_S ?
+		       DRBD_R_WF_BITMAP_T : DRBD_R_WF_BITMAP_S;
+	if (!attach && !pd->consider_resync && !crashed)
+		return repl;
+	pd->consider_resync = false;
+	drbd_handshake_compare(pd, attach, &r);
+	if (r.outcome != DRBD_OUTCOME_CONNECT) {
+		*neg = DRBD_NEG_NO_RESULT;
+		return attach ? repl : DRBD_R_OFF;
+	}
+	drbd_bm_apply_handshake(pd, &r);
+	*neg = r.repl;
+	return r.repl;
+}
+
+static bool peer_was_sync_target(u8 conn)
+{
+	return conn == DRBD_R_STARTING_SYNC_T || conn == DRBD_R_WF_BITMAP_T ||
+	       conn == DRBD_R_SYNC_TARGET || conn == DRBD_R_PAUSED_SYNC_T;
+}
+
+/* The peer's disk state, corrected for packets that crossed a resync. */
+static enum drbd_disk
+drbd_effective_peer_disk(const struct drbd_peer_device *pd,
+			 const struct drbd_state_pd *sp,
+			 const struct drbd_wire_state *state, u8 before)
+{
+	enum drbd_disk disk =
+		drbd_uuid_negotiated_disk(state->disk, pd->uuids.flags);
+	struct drbd_states *st = &pd->dev->res->st;
+
+	if (peer_was_sync_target(before) && sp->old.repl > DRBD_R_ESTABLISHED &&
+	    (sp->old.disk == DRBD_D_INCONSISTENT ||
+	     sp->old.disk == DRBD_D_CONSISTENT) &&
+	    state->conn > DRBD_R_ESTABLISHED &&
+	    state->conn < DRBD_R_SYNC_SOURCE)
+		return DRBD_D_INCONSISTENT;
+	if (drbd_state_report_is_stale(&st->s,
+				       drbd_states_dev(st, pd->dev->volume),
+				       drbd_states_conn(st, pd->conn->node_id),
+				       before, state->conn, disk))
+		return DRBD_D_UP_TO_DATE;
+	return disk;
+}
+
+static int drbd_receive_state_connected(struct drbd_peer_device *pd,
+					const struct drbd_wire_state *state)
+{
+	struct drbd_connection *conn = pd->conn;
+	struct drbd_states *st = &conn->res->st;
+	unsigned int flags = DRBD_CHG_LOCAL_ONLY;
+	enum drbd_disk own = DRBD_D_DISKLESS;
+	enum drbd_disk disk;
+	u8 last = pd->last_conn;
+	enum drbd_repl before, repl;
+	struct drbd_state_pd *sp;
+	struct drbd_change chg;
+	enum drbd_rv rv;
+	int c, d;
+	int err;
+	s8 neg = DRBD_NEG_PENDING;
+	bool follows;
+
+	spin_lock_irq(&st->lock);
+	sp = drbd_states_pd(st, conn->node_id, pd->dev->volume);
+	d = drbd_states_dev(st, pd->dev->volume);
+	if (!sp) {
+		spin_unlock_irq(&st->lock);
+		return 0;
+	}
+	own = st->s.dev[d].old.disk;
+	before = sp->old.repl;
+	follows = drbd_behind_transition(before, state->conn) ==
+		  DRBD_BEHIND_LEAVE;
+	repl = sp->old.repl == DRBD_R_OFF ? DRBD_R_ESTABLISHED : sp->old.repl;
+	/* A diskless node's quorum depends on this, which is not in st->s. */
+	if (own < DRBD_D_NEGOTIATING && pd->quorate != state->quorum)
+		flags = DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC;
+	pd->state = *state;
+	pd->quorate = state->quorum;
+	pd->last_conn = state->conn;
+	spin_unlock_irq(&st->lock);
+	if (drbd_resync_both_are_source(before, state->conn)) {
+		drbd_warn(pd, "is a source, too; reconnecting\n");
+		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+		return 0;
+	}
+	if (own >= DRBD_D_INCONSISTENT &&
+	    drbd_resync_peer_reports_end(pd, last, state, &err))
+		return err;
+	/* The peer just created the volume, and ignored our earlier packets. */
+	if (before == DRBD_R_OFF && state->conn == DRBD_C_CONNECTED)
+		drbd_send_volume(pd);
+	if (state->conn == DRBD_R_AHEAD)
+		repl = DRBD_R_BEHIND;
+	else
+		repl = drbd_repl_from_peer_state(pd, own, repl, state, &neg);
+
+	drbd_change_begin(&chg, st, flags);
+	chg.cause = "peer-state";
+	c = drbd_states_conn(st, conn->node_id);
+	d = drbd_states_dev(st, pd->dev->volume);
+	if (c < 0 || d < 0 || st->s.conn[c].old.cstate != DRBD_C_CONNECTED) {
+		drbd_change_cancel(&chg);
+		return 0;
+	}
+	sp = drbd_state_pd(&st->s, d, c);
+	disk = drbd_effective_peer_disk(pd, sp, state, last);
+	/* The resync after Behind does not preserve write order. */
+	if (follows)
+		st->s.dev[d].new.disk = DRBD_D_INCONSISTENT;
+	if (st->s.dev[d].old.disk == DRBD_D_NEGOTIATING) {
+		if (neg != DRBD_NEG_PENDING)
+			sp->new.neg = neg;
+		chg.flags |= DRBD_CHG_FORCE_RECALC;
+	} else if (repl != before) {
+		/* Don't revert a resync that started or ended meanwhile. */
+		sp->new.repl = repl;
+	}
+	st->s.conn[c].new.peer_role = state->role;
+	if (state->disk != DRBD_D_NEGOTIATING)
+		sp->new.disk = disk;
+	sp->new.resync_susp_peer = state->aftr_isp || state->user_isp;
+	if (sp->old.repl < DRBD_R_ESTABLISHED && repl >= DRBD_R_ESTABLISHED)
+		chg.flags = DRBD_CHG_HARD | (chg.flags & DRBD_CHG_FORCE_RECALC);
+	/* A degraded peer disk is a fact; it cannot be refused. */
+	if (disk < sp->old.disk)
+		chg.flags |= DRBD_CHG_HARD;
+	rv = drbd_change_end(&chg);
+	if (rv < DRBD_SS_SUCCESS) {
+		drbd_err(pd, "its state is refused: %s%s%s\n", drbd_rv_text(rv),
+			 chg.why.text[0] ? ": " : "", chg.why.text);
+		return -ECONNREFUSED;
+	}
+	if (disk < DRBD_D_UP_TO_DATE)
+		drbd_abort_weak_resyncs(pd->dev, 0);
+	drbd_md_sync(pd->dev);
+	if (follows) {
+		spin_lock_irq(&st->lock);
+		drbd_resync_start_direct(pd, true, 0);
+		spin_unlock_irq(&st->lock);
+	}
+	/* Make the peer compare too. */
+	if ((repl == DRBD_R_WF_BITMAP_S || repl == DRBD_R_WF_BITMAP_T) &&
+	    before != repl && rv != DRBD_SS_NOTHING_TO_DO &&
+	    own != DRBD_D_NEGOTIATING && state->disk != DRBD_D_NEGOTIATING &&
+	    state->conn == DRBD_R_ESTABLISHED) {
+		drbd_send_uuids(pd, 0);
+		drbd_send_current_state(pd);
+	}
+	return 0;
+}
+
+/* Until we have sent the new disk's UUIDs, the two comparisons would differ. */
+static bool drbd_attach_uuids_unsent(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	bool attaching = false;
+	int c, d;
+
+	spin_lock_irq(&st->lock);
+	c = drbd_states_conn(st, pd->conn->node_id);
+	d = drbd_states_dev(st, pd->dev->volume);
+	if (c >= 0 && d >= 0 && st->s.conn[c].old.cstate == DRBD_C_CONNECTED)
+		attaching = st->s.dev[d].old.disk == DRBD_D_ATTACHING ||
+			    (st->s.dev[d].old.disk == DRBD_D_NEGOTIATING &&
+			     drbd_state_pd(&st->s, d, c)->old.repl >=
+				     DRBD_R_ESTABLISHED &&
+			     READ_ONCE(pd->told_disk) != DRBD_D_NEGOTIATING);
+	spin_unlock_irq(&st->lock);
+	return attaching;
+}
+
+/* Handle P_STATE. An error makes the receiver drop the connection. */
+int drbd_got_state(struct drbd_peer_device *pd,
+		   const struct drbd_wire_state *state)
+{
+	struct drbd_connection *conn = pd->conn;
+	struct drbd_states *st = &conn->res->st;
+	enum drbd_cstate cstate = DRBD_C_STANDALONE;
+	bool bitmap = true;
+	int c;
+
+	spin_lock_irq(&st->lock);
+	c = drbd_states_conn(st, conn->node_id);
+	/* The volume may have been deleted since the packet was dispatched. */
+	if (c >= 0 && drbd_states_dev(st, pd->dev->volume) >= 0) {
+		cstate = st->s.conn[c].old.cstate;
+		bitmap = drbd_states_pd(st, conn->node_id,
+					pd->dev->volume)->bitmap;
+	}
+	spin_unlock_irq(&st->lock);
+	if (cstate == DRBD_C_CONNECTING) {
+		if (drbd_conn_is_84(conn) ||
+		    drbd_twopc_connects(&conn->res->cluster.tp, conn->node_id))
+			return drbd_receive_state_handshake(pd, state);
+		return 0;
+	}
+	if (cstate != DRBD_C_CONNECTED)
+		return 0;
+	if (state->disk > DRBD_D_DISKLESS && !bitmap) {
+		drbd_err(pd, "has a disk, but is configured not to\n");
+		return -ECONNREFUSED;
+	}
+	if (drbd_conn_is_84(conn))
+		return drbd_sizes_peer_state(pd, state) ?:
+		       drbd_84_got_state(pd, state);
+	/* The peer may answer our attach before we have applied the commit. */
+	if (state->pdsk == DRBD_D_NEGOTIATING &&
+	    wait_event_interruptible(st->wait, !drbd_attach_uuids_unsent(pd)))
+		return -EINTR;
+	return drbd_sizes_peer_state(pd, state) ?:
+	       drbd_receive_state_connected(pd, state);
+}
+
+/* Compare UUIDs with a connected peer, and start a resync if needed. */
+void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_handshake_result todo = {};
+	struct drbd_compare_now r = {};
+	struct drbd_state_pd *sp;
+	struct drbd_handshake *h __free(kfree) =
+		kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
+	struct drbd_change chg;
+	bool considered;
+	int c, d;
+
+	guard(mutex)(&pd->compare);
+	spin_lock_irq(&st->lock);
+	c = drbd_states_conn(st, pd->conn->node_id);
+	d = drbd_states_dev(st, dev->volume);
+	if (c < 0 || d < 0 || !pd->uuids_valid ||
+	    st->s.dev[d].old.disk < DRBD_D_INCONSISTENT ||
+	    st->s.conn[c].old.cstate != DRBD_C_CONNECTED ||
+	    drbd_state_pd(&st->s, d, c)->old.disk < DRBD_D_INCONSISTENT) {
+		spin_unlock_irq(&st->lock);
+		return;
+	}
+	sp = drbd_state_pd(&st->s, d, c);
+	drbd_handshake_init_compare(pd, h);
+	h->disk = st->s.dev[d].old.disk;
+	drbd_uuid_rewind_to_sent(&pd->questions, kind, h);
+	h->peer_disk = sp->old.disk;
+	h->peer_role = st->s.conn[c].old.peer_role;
+	drbd_uuid_compare_now(h, kind, &r);
+	/*
+	 * Leave the bitmap of a running resync alone: the peer is only told
+	 * about writes that newly set a bit.
+	 */
+	if (sp->old.repl != DRBD_R_ESTABLISHED) {
+		if (drbd_resync_must_repeat(sp->old.repl, r.repl))
+			pd->resync.again = r.repl;
+		r.repl = DRBD_R_OFF;
+	}
+	considered = pd->consider_resync && r.repl != DRBD_R_OFF;
+	pd->consider_resync &= !considered;	/* compare only once */
+	if (r.d.fix)
+		drbd_uuid_compare_fix(&dev->uuids, &pd->uuids,
+				      pd->conn->node_id, r.d.fix,
+				      dev->res->dagtag.now);
+	if (r.discharge && sp->old.reconcile_owed) {
+		sp->old.reconcile_owed = false;
+		drbd_state_begin(&st->s);
+		if (!drbd_state_hold_active(&st->s))
+			drbd_cluster_queue_empty_twopc(dev->res);
+	}
+	spin_unlock_irq(&st->lock);
+
+	if (r.reconnect)
+		drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
+	if (!r.take_disk && r.repl == DRBD_R_OFF)
+		return;
+	drbd_log_uuid_decision(pd, h, &r.d);
+	todo.bitmap = r.bitmap;
+	if (!r.take_disk)
+		drbd_bm_apply_handshake(pd, &todo);
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "compare-uuids";
+	d = drbd_states_dev(st, dev->volume);
+	sp = drbd_states_pd(st, pd->conn->node_id, dev->volume);
+	if (sp && r.take_disk)
+		st->s.dev[d].new.disk = sp->old.disk;
+	else if (sp && sp->old.repl == DRBD_R_ESTABLISHED)
+		sp->new.repl = r.repl;
+	if (drbd_change_end(&chg) < DRBD_SS_SUCCESS && considered) {
+		guard(spinlock_irq)(&st->lock);
+		pd->consider_resync = pd->uuids_valid;
+	}
+}
+
+/* Rank the peer as a resync source; -1 if it is unusable. */
+static int drbd_sync_source_preference(struct drbd_peer_device *pd,
+				       struct drbd_handshake *h,
+				       enum drbd_strategy *strategy)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_state_pd *sp =
+		drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	enum drbd_disk disk =
+		st->s.dev[drbd_states_dev(st, pd->dev->volume)].old.disk;
+	struct drbd_uuid_decision d;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	if (!sp || !pd->uuids_valid || sp->old.repl < DRBD_R_ESTABLISHED ||
+	    sp->old.disk != DRBD_D_UP_TO_DATE)
+		return -1;
+	drbd_handshake_init_compare(pd, h);
+	drbd_uuid_compare(&h->c, &d);
+	drbd_uuid_disk_override(&h->c, disk, DRBD_D_UP_TO_DATE, &d);
+	*strategy = d.strategy;
+	return drbd_strategy_preference(d.strategy);
+}
+
+/* Returns a reference to the best resync source, or NULL. */
+static struct drbd_peer_device *
+drbd_best_sync_source(struct drbd_device *dev, struct drbd_handshake *h,
+		      enum drbd_strategy *strategy)
+{
+	int best = drbd_strategy_preference(DRBD_UNRELATED_DATA);
+	int value;
+	struct drbd_peer_device *from = NULL;
+	struct drbd_peer_device *pd;
+	struct drbd_connection *conn;
+	enum drbd_strategy with;
+	unsigned long i;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	xa_for_each(&dev->res->connections, i, conn) {
+		pd = xa_load(&conn->peer_devices, dev->volume);
+		value = pd ? drbd_sync_source_preference(pd, h, &with) : -1;
+		if (value <= best)
+			continue;
+		best = value;
+		from = pd;
+		*strategy = with;
+	}
+	return from && kref_get_unless_zero(&from->refs) ? from : NULL;
+}
+
+/*
+ * Our disk differs from the data that a diskless Primary exposes: find a peer
+ * to resync from. Runs in the state worker.
+ */
+void drbd_find_sync_source(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	enum drbd_strategy strategy = DRBD_UNRELATED_DATA;
+	struct drbd_peer_device *from = NULL;
+	struct drbd_state_pd *sp;
+	struct drbd_uuid_env env;
+	struct drbd_handshake *h;
+	struct drbd_change chg;
+	bool syncs = false;
+	bool follow;
+	int d;
+
+	h = kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
+	rcu_read_lock();
+	spin_lock_irq(&st->lock);
+	d = drbd_states_dev(st, dev->volume);
+	if (d >= 0 && st->s.dev[d].old.disk >= DRBD_D_INCONSISTENT)
+		from = drbd_best_sync_source(dev, h, &strategy);
+	if (d >= 0)
+		st->s.dev[d].old.try_resync_from = DRBD_NO_NODE;
+	if (from) {
+		sp = drbd_states_pd(st, from->conn->node_id, dev->volume);
+		syncs = drbd_repl_is_target(sp->old.repl);
+	}
+	drbd_volume_uuid_env(dev, &env);
+	follow = drbd_uuid_may_upgrade_disk(&dev->uuids, &env);
+	spin_unlock_irq(&st->lock);
+	rcu_read_unlock();
+	kfree(h);
+	if (!from)
+		return;
+	if (strategy == DRBD_NO_SYNC && follow) {
+		drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+		chg.cause = "compare-uuids";
+		d = drbd_states_dev(st, dev->volume);
+		if (d >= 0)
+			st->s.dev[d].new.disk = DRBD_D_UP_TO_DATE;
+		drbd_change_end(&chg);
+	} else if (strategy != DRBD_NO_SYNC &&
+		   (!syncs || READ_ONCE(from->resync.unstable))) {
+		drbd_send_uuids(from, DRBD_UUID_FLAG_RESYNC |
+					      DRBD_UUID_FLAG_DISKLESS_PRIMARY);
+		drbd_compare_now(from, DRBD_COMPARE_DISKLESS_PRIMARY);
+	}
+	drbd_peer_device_put(from);
+}

@@ -1,0 +1,1281 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * From the UUIDs of two nodes to a resync decision
+ *
+ * The order of the steps matters. Disk states override the crash heuristics,
+ * split-brain policies resolve what the UUIDs leave open, discard-my-data
+ * overrides both, and protecting a Primary's data comes last. Each step only
+ * uses what both nodes know, so that their results mirror each other.
+ *
+ * The handshake modifies nothing; its result only takes effect if the connect
+ * transaction commits.
+ */
+
+#include <linux/bitfield.h>
+#include <linux/string.h>
+
+#include "../meta/superblock_rules.h"
+#include "../meta/uuid_rules.h"
+#include "../resync/exchange_rules.h"
+#include "../state/vector_rules.h"
+#include "handshake_rules.h"
+
+/* Who was Primary at a crash no longer matters if a node is Primary now. */
+enum drbd_repl drbd_strategy_repl(enum drbd_strategy strategy,
+				  enum drbd_node_role role,
+				  enum drbd_node_role peer_role)
+{
+	bool primary = role == DRBD_ROLE_PRIMARY;
+	bool peer_primary = peer_role == DRBD_ROLE_PRIMARY;
+
+	if ((strategy == DRBD_SOURCE_IF_BOTH_FAILED ||
+	     strategy == DRBD_TARGET_IF_BOTH_FAILED) &&
+	    (primary || peer_primary)) {
+		if (primary && peer_primary)
+			return DRBD_R_ESTABLISHED;
+		return primary ? DRBD_R_WF_BITMAP_S : DRBD_R_WF_BITMAP_T;
+	}
+	if (drbd_strategy_is_source(strategy))
+		return DRBD_R_WF_BITMAP_S;
+	if (drbd_strategy_is_target(strategy))
+		return DRBD_R_WF_BITMAP_T;
+	return DRBD_R_ESTABLISHED;
+}
+
+/* Rank of a peer as sync source: higher is better, 0 is unusable. */
+int drbd_strategy_preference(enum drbd_strategy strategy)
+{
+	switch (strategy) {
+	case DRBD_NO_SYNC:
+		return 5;
+	case DRBD_TARGET_IF_BOTH_FAILED:
+		return 4;
+	case DRBD_TARGET_USE_BITMAP:
+		return 3;
+	case DRBD_TARGET_SET_BITMAP:
+		return 2;
+	case DRBD_TARGET_CLEAR_BITMAP:
+		return 1;
+	default:
+		return 0;
+	}
+}
+
+static void plan_copy_bitmap(const struct drbd_uuids *ids, int node,
+			     bool partial, struct drbd_bitmap_todo *todo)
+{
+	int index = drbd_uuid_free_index(ids);
+
+	if (partial) {
+		todo->op = DRBD_BITMAP_SET;
+	} else if (ids->slots[node].flags & DRBD_MDF_HAVE_BITMAP) {
+		todo->op = DRBD_BITMAP_COPY;
+		todo->from = node;
+		todo->from_uuid = ids->slots[node].uuid;
+	} else if (index >= 0) {
+		todo->op = DRBD_BITMAP_COPY_FREE;
+		todo->from = index;
+	} else {
+		todo->op = DRBD_BITMAP_SET;
+	}
+}
+
+static void plan_full_resync(const struct drbd_handshake *h, bool source,
+			     struct drbd_bitmap_todo *todo)
+{
+	const struct drbd_uuid_compare_input *c = &h->c;
+
+	if (drbd_uuid_unset(c->ids->current_uuid)) {
+		/* The disk's contents are unknown, except for resynced data. */
+		if (h->other_source == DRBD_NO_NODE)
+			todo->op = DRBD_BITMAP_SET_ALL;
+		else if (source)
+			todo->op = DRBD_BITMAP_SET;
+		return;
+	}
+	todo->op = DRBD_BITMAP_SET;
+	/* This allows resuming an interrupted full resync. */
+	if (source && !drbd_uuid_unset(c->view->current_uuid))
+		todo->slot_uuid = c->view->current_uuid;
+}
+
+/*
+ * Does the disk match its generation exactly? Partial resyncs and the last
+ * writes of a crashed Primary are only recorded in its own bitmap.
+ */
+static bool disk_matches_generation(const struct drbd_handshake *h)
+{
+	return h->disk > DRBD_D_OUTDATED &&
+	       !(h->c.flags & (DRBD_UUID_FLAG_CRASHED_PRIMARY |
+			       DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM));
+}
+
+/*
+ * Determine how to prepare the bitmap. The caller does it while no writes are
+ * in flight, and repeats the handshake if it fails.
+ *
+ * A sync target compares with its source's UUID. If it also becomes target of
+ * this peer, it additionally lacks what the other source has not delivered yet,
+ * as that resync may be paused and then cancelled.
+ *
+ * Another node's bitmap is only usable if it is complete, which it is not after
+ * a partial resync to that node. Likewise, the local bitmap must not be cleared
+ * if the disk may differ from others of its generation.
+ */
+void drbd_strategy_bitmap(const struct drbd_handshake *h,
+			  const struct drbd_uuid_decision *d,
+			  struct drbd_bitmap_todo *todo)
+{
+	u64 merge = 0;
+
+	if (h->other_source != DRBD_NO_NODE)
+		merge = drbd_node_mask(h->other_source);
+	memset(todo, 0, sizeof(*todo));
+	todo->from = DRBD_NO_NODE;
+	switch (d->strategy) {
+	case DRBD_SOURCE_COPY_BITMAP:
+		plan_copy_bitmap(h->c.ids, d->node,
+				 h->partial & drbd_node_mask(d->node), todo);
+		break;
+	case DRBD_TARGET_CLEAR_BITMAP:
+		if (disk_matches_generation(h))
+			todo->op = DRBD_BITMAP_CLEAR;
+		todo->merge = merge;
+		break;
+	case DRBD_TARGET_USE_BITMAP:
+		todo->merge = merge;
+		break;
+	case DRBD_SOURCE_SET_BITMAP:
+		plan_full_resync(h, true, todo);
+		break;
+	case DRBD_TARGET_SET_BITMAP:
+		plan_full_resync(h, false, todo);
+		break;
+	default:
+		break;
+	}
+}
+
+static bool is_split_brain(enum drbd_strategy strategy)
+{
+	return strategy == DRBD_SPLIT_BRAIN ||
+	       strategy == DRBD_SPLIT_BRAIN_DISCONNECT;
+}
+
+/* Returns false if this node must be demoted first. */
+static bool apply_split_brain_policies(const struct drbd_handshake *h,
+				       struct drbd_handshake_result *r)
+{
+	int self = h->c.ids->self;
+	struct drbd_split_brain sb = h->sb;
+	enum drbd_asb_verdict verdict;
+
+	sb.proto = h->c.proto;
+	sb.resolve_conflicts = h->c.resolve_conflicts;
+	sb.role = h->role;
+	sb.peer_role = h->peer_role;
+	sb.was_primary = h->c.ids->slots[h->c.peer].uuid & DRBD_UUID_PRIMARY;
+	sb.peer_was_primary = h->c.view->bitmap[self] & DRBD_UUID_PRIMARY;
+	sb.bits = h->c.comm.bits;
+	sb.peer_bits = h->c.view->dirty_bits;
+	/* Decide as before the demotion, or the verdict would change. */
+	if (h->demotion == DRBD_DEMOTION_DONE)
+		sb.role = DRBD_ROLE_PRIMARY;
+
+	verdict = drbd_after_split_brain(&sb);
+	if (verdict == DRBD_ASB_BAD_POLICY)
+		r->notices |= DRBD_HS_BAD_POLICY;
+	if (verdict == DRBD_ASB_TARGET_IF_DEMOTED) {
+		if (h->demotion == DRBD_DEMOTION_NONE)
+			return false;
+		if (h->demotion == DRBD_DEMOTION_FAILED) {
+			r->notices |= DRBD_HS_PRI_LOST_AFTER_SB;
+			verdict = DRBD_ASB_UNRESOLVED;
+		}
+	}
+	r->d.strategy = drbd_asb_strategy(r->d.strategy, verdict);
+	return true;
+}
+
+/* Returns false if this node must be demoted first. */
+static bool resolve_split_brain(const struct drbd_handshake *h, bool discard,
+				bool peer_discard,
+				struct drbd_handshake_result *r)
+{
+	bool ambiguous = r->d.strategy == DRBD_SPLIT_BRAIN_DISCONNECT;
+	enum drbd_strategy user = drbd_user_strategy(discard, peer_discard);
+
+	r->notices |= DRBD_HS_INITIAL_SPLIT_BRAIN;
+	if ((!ambiguous || h->sb.always) && !apply_split_brain_policies(h, r))
+		return false;
+	if (r->d.strategy == DRBD_SPLIT_BRAIN_DISCONNECT &&
+	    user != DRBD_NO_SYNC)
+		r->d.strategy = ambiguous ? drbd_strategy_to_full_sync(user) :
+					    user;
+	if (r->d.strategy == DRBD_SPLIT_BRAIN_DISCONNECT)
+		r->notices |= DRBD_HS_SPLIT_BRAIN;
+	return true;
+}
+
+/* Only repeat a resync whose end was missed if its source is UpToDate. */
+static void filter_missed_finish(const struct drbd_handshake *h,
+				 struct drbd_handshake_result *r)
+{
+	switch (r->d.rule) {
+	case DRBD_RULE_SOURCE_MISSED_FINISH:
+	case DRBD_RULE_SOURCE_PEER_MISSED_FINISH:
+	case DRBD_RULE_TARGET_PEER_MISSED_FINISH:
+	case DRBD_RULE_TARGET_MISSED_FINISH:
+		break;
+	default:
+		return;
+	}
+	if (r->d.strategy == DRBD_SOURCE_USE_BITMAP &&
+	    h->disk != DRBD_D_UP_TO_DATE) {
+		r->d.strategy = DRBD_NO_SYNC;
+	} else if (r->d.strategy == DRBD_TARGET_USE_BITMAP &&
+		   h->peer_disk != DRBD_D_UP_TO_DATE) {
+		r->d.strategy = DRBD_NO_SYNC;
+		r->clear_slot = true;
+	}
+}
+
+static enum drbd_outcome strategy_to_outcome(enum drbd_strategy strategy)
+{
+	if (drbd_strategy_determined(strategy))
+		return DRBD_OUTCOME_CONNECT;
+	if (strategy == DRBD_RETRY_CONNECT ||
+	    strategy == DRBD_PRIMARY_RECONNECT)
+		return DRBD_OUTCOME_RETRY;
+	return DRBD_OUTCOME_DISCONNECT;
+}
+
+static void apply_discard_and_rr_conflict(const struct drbd_handshake *h,
+					  bool discard, bool peer_discard,
+					  struct drbd_handshake_result *r)
+{
+	struct drbd_rr_conflict rr = {
+		.policy = h->rr_conflict,
+		.role = h->role,
+		.peer_role = h->peer_role,
+		.disk = h->own_disk,
+		.peer_disk = h->peer_disk,
+		.bits = h->c.comm.bits || h->c.view->dirty_bits ||
+			h->c.proto <= DRBD_PROTO_84_MAX,
+		.attach = h->attach,
+	};
+	enum drbd_strategy before = r->d.strategy;
+	bool ignored, call_helper;
+
+	r->d.strategy = drbd_discard_reversed(before, discard, peer_discard,
+					      h->c.proto, h->disk, h->peer_disk,
+					      &ignored);
+	if (ignored)
+		r->notices |= DRBD_HS_NOT_REVERTING;
+	else if (r->d.strategy != before)
+		r->notices |= DRBD_HS_REVERTING;
+	r->d.strategy =
+		drbd_rr_conflict(r->d.strategy, r->d.rule, &rr, &call_helper);
+	if (call_helper)
+		r->notices |= DRBD_HS_PRI_LOST;
+}
+
+/*
+ * A sync target reports its source's current UUID but its own old history, so
+ * an attaching disk of a generation in between matches neither.
+ */
+static bool attach_meets_sync_target(const struct drbd_handshake *h,
+				     enum drbd_strategy strategy)
+{
+	return h->attach &&
+	       (h->c.flags | h->c.view->flags) & DRBD_UUID_FLAG_SYNC_TARGET &&
+	       (is_split_brain(strategy) || strategy == DRBD_UNRELATED_DATA);
+}
+
+/* Is the local disk the only UpToDate one known, with a Primary neighbor? */
+bool drbd_uuid_last_disk(const struct drbd_uuid_env *env)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (drbd_uuid_connected(&env->peer[n]) &&
+		    env->peer[n].disk == DRBD_D_UP_TO_DATE)
+			return false;
+	}
+	return env->disk == DRBD_D_UP_TO_DATE && !drbd_uuid_stable(env);
+}
+
+/*
+ * Connecting outdates a peer that cannot reach the Primary. With this node as
+ * its target, no UpToDate disk would be left. The peer must first connect to
+ * the Primary, or give way.
+ */
+static bool would_lose_last_disk(const struct drbd_handshake *h,
+				 const struct drbd_uuid_decision *d)
+{
+	return h->last_disk && h->c.connecting &&
+	       (d->strategy == DRBD_TARGET_IF_BOTH_FAILED ||
+		(d->strategy == DRBD_TARGET_USE_BITMAP &&
+		 d->rule == DRBD_RULE_CRASHED_PRIMARY)) &&
+	       h->peer_role != DRBD_ROLE_PRIMARY &&
+	       h->c.view->flags & DRBD_UUID_FLAG_STABLE;
+}
+
+/*
+ * The other side of would_lose_last_disk(). Connecting would outdate this disk
+ * anyway. If it is Outdated before the next handshake,
+ * drbd_uuid_disk_override() makes the peer the source.
+ */
+static bool must_outdate_first(const struct drbd_handshake *h,
+			       enum drbd_strategy strategy)
+{
+	u64 flags = h->c.view->flags;
+
+	return h->c.connecting && !h->dry_run && h->stable &&
+	       strategy == DRBD_SOURCE_IF_BOTH_FAILED &&
+	       h->role == DRBD_ROLE_SECONDARY &&
+	       h->disk == DRBD_D_UP_TO_DATE &&
+	       h->peer_disk == DRBD_D_UP_TO_DATE &&
+	       !(flags & DRBD_UUID_FLAG_STABLE) &&
+	       !(flags & DRBD_UUID_FLAG_DISCARD_MY_DATA);
+}
+
+/* This Primary would read stale data from the peer; let it catch up first. */
+static bool primary_would_roll_back(const struct drbd_handshake *h,
+				    enum drbd_strategy strategy)
+{
+	return h->peer_lags && h->c.connecting &&
+	       h->role == DRBD_ROLE_PRIMARY &&
+	       h->own_disk <= DRBD_D_INCONSISTENT &&
+	       h->peer_disk == DRBD_D_UP_TO_DATE &&
+	       (drbd_strategy_is_target(strategy) || strategy == DRBD_NO_SYNC);
+}
+
+/*
+ * A Primary makes its neighbor unstable, but a split brain with the Primary
+ * itself is real. Ignoring it at attach would make the diverged disk UpToDate.
+ * The policies that go by roles must not decide either: the attaching disk of
+ * a Primary does not hold the data that the Primary exposes.
+ */
+static bool attach_with_primary(const struct drbd_handshake *h)
+{
+	return h->attach && (h->role == DRBD_ROLE_PRIMARY ||
+			     h->peer_role == DRBD_ROLE_PRIMARY);
+}
+
+static void handshake_decide(const struct drbd_handshake *h,
+			     struct drbd_handshake_result *r)
+{
+	bool discard = h->c.flags & DRBD_UUID_FLAG_DISCARD_MY_DATA;
+	bool peer_discard = h->c.view->flags & DRBD_UUID_FLAG_DISCARD_MY_DATA;
+	bool stable = h->stable && (h->c.view->flags & DRBD_UUID_FLAG_STABLE);
+
+	drbd_uuid_compare(&h->c, &r->d);
+	drbd_uuid_missed_without_bits(&h->c, h->role, &r->d);
+	if (attach_meets_sync_target(h, r->d.strategy))
+		r->d.strategy = DRBD_RETRY_CONNECT;
+	if (!drbd_strategy_determined(r->d.strategy) &&
+	    !is_split_brain(r->d.strategy))
+		return;
+	drbd_uuid_disk_override(&h->c, h->disk, h->peer_disk, &r->d);
+	if (!h->attach)
+		drbd_uuid_reconcile(&h->c, h->disk, h->peer_disk, &h->lost,
+				    &r->d);
+	/* This may change once a Primary's writes have arrived. */
+	if (r->d.strategy == DRBD_SPLIT_BRAIN && !stable)
+		r->d.strategy = attach_with_primary(h) ?
+				DRBD_SPLIT_BRAIN_DISCONNECT : DRBD_NO_SYNC;
+	if (is_split_brain(r->d.strategy) &&
+	    !resolve_split_brain(h, discard, peer_discard, r)) {
+		r->outcome = DRBD_OUTCOME_DEMOTE;
+		return;
+	}
+	apply_discard_and_rr_conflict(h, discard, peer_discard, r);
+	filter_missed_finish(h, r);
+	r->outdate = must_outdate_first(h, r->d.strategy);
+	if (r->outdate || would_lose_last_disk(h, &r->d) ||
+	    primary_would_roll_back(h, r->d.strategy))
+		r->d.strategy = DRBD_RETRY_CONNECT;
+}
+
+/* The peer runs the rules of DRBD 8.4, and our result has to mirror its own. */
+static void handshake_decide_84(const struct drbd_handshake *h,
+				struct drbd_handshake_result *r)
+{
+	bool discard = h->c.flags & DRBD_UUID_FLAG_DISCARD_MY_DATA;
+	bool peer_discard = h->c.view->flags & DRBD_UUID_FLAG_DISCARD_MY_DATA;
+	bool inconsistent = h->disk == DRBD_D_INCONSISTENT;
+	bool peer_inconsistent = h->peer_disk == DRBD_D_INCONSISTENT;
+	struct drbd_uuid_decision *d = &r->d;
+
+	drbd_uuid_compare(&h->c, d);
+	if (d->rule == DRBD_RULE_BOTH_OFF && d->strategy != DRBD_NO_SYNC &&
+	    h->role == DRBD_ROLE_PRIMARY && h->peer_role == DRBD_ROLE_PRIMARY)
+		d->strategy = DRBD_SPLIT_BRAIN_DISCONNECT;
+	if (!drbd_strategy_determined(d->strategy) &&
+	    !is_split_brain(d->strategy))
+		return;
+	/* A single Inconsistent disk is the target, whatever the UUIDs say. */
+	if (inconsistent != peer_inconsistent) {
+		bool full = d->strategy == DRBD_SOURCE_SET_BITMAP ||
+			    d->strategy == DRBD_TARGET_SET_BITMAP ||
+			    d->strategy == DRBD_SPLIT_BRAIN_DISCONNECT;
+
+		d->strategy = inconsistent ? DRBD_TARGET_USE_BITMAP :
+					     DRBD_SOURCE_USE_BITMAP;
+		if (full)
+			d->strategy = drbd_strategy_to_full_sync(d->strategy);
+	}
+	if (is_split_brain(d->strategy) &&
+	    !resolve_split_brain(h, discard, peer_discard, r)) {
+		r->outcome = DRBD_OUTCOME_DEMOTE;
+		return;
+	}
+	if (inconsistent && h->peer_disk == DRBD_D_INCONSISTENT &&
+	    d->strategy != DRBD_NO_SYNC)
+		r->notices |= DRBD_HS_NO_SOURCE;
+	apply_discard_and_rr_conflict(h, discard, peer_discard, r);
+}
+
+/*
+ * Decide how to connect two disks, in a handshake or on attach. Call once; the
+ * result only takes effect when the transaction commits, except that @r->d.fix
+ * must be applied whatever the outcome.
+ */
+void drbd_uuid_handshake(const struct drbd_handshake *h,
+			 struct drbd_handshake_result *r)
+{
+	memset(r, 0, sizeof(*r));
+	if (h->c.proto <= DRBD_PROTO_84_MAX)
+		handshake_decide_84(h, r);
+	else
+		handshake_decide(h, r);
+	if (r->notices & DRBD_HS_NO_SOURCE)
+		r->outcome = DRBD_OUTCOME_DISCONNECT;
+	else if (r->outcome != DRBD_OUTCOME_DEMOTE)
+		r->outcome = strategy_to_outcome(r->d.strategy);
+	if (r->outcome != DRBD_OUTCOME_CONNECT)
+		return;
+	if (h->dry_run) {
+		r->outcome = DRBD_OUTCOME_DISCONNECT;
+		r->clear_slot = false;
+		return;
+	}
+	r->repl = drbd_strategy_repl(r->d.strategy, h->role, h->peer_role);
+	r->peer_disk = h->peer_disk;
+	if (r->repl == DRBD_R_ESTABLISHED && h->stable && !h->attach &&
+	    ((h->peer_disk == DRBD_D_OUTDATED &&
+	      h->disk >= DRBD_D_CONSISTENT) ||
+	     (h->peer_disk == DRBD_D_CONSISTENT &&
+	      h->disk == DRBD_D_UP_TO_DATE && h->role == DRBD_ROLE_PRIMARY)))
+		r->peer_disk = h->disk;
+	drbd_strategy_bitmap(h, &r->d, &r->bitmap);
+}
+
+/*
+ * Does a peer with a disk have newer data than this node exposes? True if its
+ * current UUID is a successor, or if rr-conflict refused a resync from it.
+ * @strategy is from drbd_uuid_handshake(), or DRBD_NO_SYNC without a disk.
+ */
+bool drbd_uuid_superseded(const struct drbd_uuids *ids, enum drbd_disk disk,
+			  const struct drbd_peer_uuids *view,
+			  enum drbd_strategy strategy)
+{
+	u64 own = disk >= DRBD_D_CONSISTENT ? ids->current_uuid : ids->exposed;
+
+	if (strategy == DRBD_PRIMARY_RECONNECT ||
+	    strategy == DRBD_PRIMARY_DISCONNECT)
+		return true;
+	if (disk >= DRBD_D_CONSISTENT && !drbd_strategy_is_target(strategy))
+		return false;
+	return !drbd_uuid_unset(own) &&
+	       !drbd_uuid_equal(view->current_uuid, own) &&
+	       drbd_peer_has_uuid(view, own);
+}
+
+/*
+ * An apparent split brain after an unstable period: the UpToDate node has all
+ * the data. But without quorum, a crashed Primary may have writes that no other
+ * node has; returns false for such a real split brain.
+ */
+static bool resolve_after_unstable(const struct drbd_handshake *h,
+				   struct drbd_uuid_decision *d)
+{
+	u64 loser = 0;
+
+	if (d->strategy != DRBD_SPLIT_BRAIN)
+		return true;
+	if (h->peer_disk == DRBD_D_UP_TO_DATE && h->disk < DRBD_D_UP_TO_DATE) {
+		d->strategy = DRBD_TARGET_USE_BITMAP;
+		loser = h->c.flags;
+	} else if (h->disk == DRBD_D_UP_TO_DATE &&
+		   h->peer_disk < DRBD_D_UP_TO_DATE) {
+		d->strategy = DRBD_SOURCE_USE_BITMAP;
+		loser = h->c.view->flags;
+	}
+	return h->sb.quorum || !(loser & DRBD_UUID_FLAG_CRASHED_PRIMARY);
+}
+
+/*
+ * In a comparison by disk states, one node lacks good data. That outweighs the
+ * crashed-Primary flag, on which the nodes may no longer agree.
+ */
+static void weaken_crashed_primary_rule(enum drbd_disk own, enum drbd_disk peer,
+					struct drbd_uuid_decision *d)
+{
+	if (d->rule != DRBD_RULE_CRASHED_PRIMARY || own == peer)
+		return;
+	d->rule = DRBD_RULE_BOTH_OFF;
+	d->strategy = drbd_strategy_is_source(d->strategy) ?
+		      DRBD_SOURCE_IF_BOTH_FAILED : DRBD_TARGET_IF_BOTH_FAILED;
+}
+
+/*
+ * A Primary would refuse to lose its data, and rr-conflict only applies while
+ * connecting.
+ */
+static bool primary_would_be_target(const struct drbd_handshake *h,
+				    enum drbd_strategy strategy)
+{
+	if (drbd_strategy_is_target(strategy))
+		return h->role == DRBD_ROLE_PRIMARY &&
+		       h->disk >= DRBD_D_CONSISTENT;
+	return drbd_strategy_is_source(strategy) &&
+	       h->peer_role == DRBD_ROLE_PRIMARY &&
+	       h->peer_disk >= DRBD_D_CONSISTENT;
+}
+
+/*
+ * Compare the UUIDs of two connected nodes; policies do not apply.
+ *
+ * After an unstable period, disk states are ignored: targets that finish at the
+ * same time would choose opposite directions.
+ *
+ * Only UpToDate peers are asked for a resync. If this node no longer is, and
+ * the peer is no better, the peer is a sync target by now. This node then
+ * becomes its source and pauses until its own disk is good again.
+ */
+void drbd_uuid_compare_now(const struct drbd_handshake *h,
+			   enum drbd_compare_kind kind,
+			   struct drbd_compare_now *r)
+{
+	enum drbd_disk disk = h->disk;
+
+	if (kind == DRBD_COMPARE_REQUESTED && h->peer_disk < DRBD_D_UP_TO_DATE)
+		disk = DRBD_D_UP_TO_DATE;
+	memset(r, 0, sizeof(*r));
+	r->repl = DRBD_R_OFF;
+	r->bitmap.from = DRBD_NO_NODE;
+	drbd_uuid_compare(&h->c, &r->d);
+	if (kind == DRBD_COMPARE_AFTER_UNSTABLE) {
+		r->reconnect = !resolve_after_unstable(h, &r->d);
+	} else {
+		weaken_crashed_primary_rule(disk, h->peer_disk, &r->d);
+		drbd_uuid_disk_override(&h->c, disk, h->peer_disk, &r->d);
+	}
+	if (r->reconnect || !drbd_strategy_determined(r->d.strategy) ||
+	    primary_would_be_target(h, r->d.strategy))
+		return;
+	r->repl = drbd_strategy_repl(r->d.strategy, h->role, h->peer_role);
+	if (r->repl == DRBD_R_ESTABLISHED) {
+		r->repl = DRBD_R_OFF;
+		r->discharge = h->peer_disk == DRBD_D_UP_TO_DATE &&
+			       h->disk == DRBD_D_CONSISTENT;
+		/* With bits set it may differ, and will ask for a resync. */
+		r->take_disk =
+			h->disk == DRBD_D_OUTDATED &&
+			((h->peer_disk == DRBD_D_UP_TO_DATE &&
+			  !h->c.comm.bits && !h->c.view->dirty_bits) ||
+			 (h->peer_disk == DRBD_D_CONSISTENT && h->stable));
+		return;
+	}
+	drbd_strategy_bitmap(h, &r->d, &r->bitmap);
+}
+
+/*
+ * Rewind @h to what the peer based its answer on, consuming the oldest entry of
+ * @qs; @h is valid until the next drbd_uuid_record_got_stable(). Deciding on
+ * the present state could make both nodes the source, or neither.
+ */
+void drbd_uuid_rewind_to_sent(struct drbd_got_stable_queue *qs,
+			      enum drbd_compare_kind kind,
+			      struct drbd_handshake *h)
+{
+	const u64 claims = DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM |
+			   DRBD_UUID_FLAG_RECONNECT;
+	const struct drbd_got_stable_sent *q = &qs->ring[qs->first];
+
+	if (kind != DRBD_COMPARE_DISKLESS_PRIMARY && qs->n &&
+	    h->c.view->flags & DRBD_UUID_FLAG_RESYNC) {
+		h->c.ids = &q->ids;
+		h->c.self = q->self;
+		h->c.flags = q->flags;
+		h->disk = q->disk;
+		drbd_uuid_drop_got_stable(qs);
+	} else if (h->c.sent) {
+		h->c.flags = (h->c.flags & ~claims) |
+			     (h->c.comm.flags & claims);
+	}
+}
+
+/*
+ * Processing the UUIDs received from a peer
+ *
+ * The same packet is used in handshakes, after a Primary rotated its UUID, at
+ * the end of a resync and when a node's stability changes. What to do with it
+ * depends on the states.
+ *
+ * Received UUIDs must not enter the local history. They include bitmap UUIDs of
+ * unrelated nodes and of a vacant slot, which would make two nodes find a false
+ * common ancestor, or miss a real one.
+ */
+
+static bool env_has_disk(const struct drbd_uuid_env *env)
+{
+	return env->disk >= DRBD_D_NEGOTIATING;
+}
+
+/*
+ * Does this Primary rotate UUIDs without storing them on its disk? A sync
+ * target does too, unless the exposed UUID is that of its disk.
+ */
+static bool rotates_without_disk(const struct drbd_uuids *ids,
+				 const struct drbd_uuid_env *env)
+{
+	return env->role == DRBD_ROLE_PRIMARY &&
+	       (env->disk == DRBD_D_DISKLESS ||
+		(env->disk < DRBD_D_UP_TO_DATE &&
+		 !drbd_uuid_equal(ids->current_uuid, ids->exposed)));
+}
+
+/* The peer's packet may have crossed such a Primary's new UUID. */
+static bool peer_uuid_crossed(const struct drbd_uuids *ids,
+			      const struct drbd_uuid_env *env,
+			      const struct drbd_peer_uuids *view,
+			      u64 told_current)
+{
+	return rotates_without_disk(ids, env) &&
+	       drbd_uuid_equal(view->current_uuid, ids->exposed) &&
+	       drbd_uuid_equal(told_current, ids->exposed);
+}
+
+static bool mark_existing_nodes(struct drbd_uuids *ids,
+				const struct drbd_peer_uuids *got)
+{
+	int unalloc = -1;
+	int n;
+	bool dirty = false;
+
+	if (got->flags & DRBD_UUID_FLAG_HAS_UNALLOC)
+		unalloc = FIELD_GET(DRBD_UUID_UNALLOC_NODE, got->flags);
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (n == ids->self || n == unalloc ||
+		    !(got->bitmap_mask & drbd_node_mask(n)) ||
+		    (ids->slots[n].flags &
+		     (DRBD_MDF_HAVE_BITMAP | DRBD_MDF_NODE_EXISTS)))
+			continue;
+		ids->slots[n].flags |= DRBD_MDF_NODE_EXISTS;
+		dirty = true;
+	}
+	return dirty;
+}
+
+/*
+ * Store the UUIDs @got from peer @from in its view, which must exist and be
+ * zeroed at first. @told_current is the current UUID last sent to it.
+ * @unconfirmed: this diskless Primary is in a handshake and has no confirmation
+ * that the peer has the exposed generation.
+ *
+ * Returns true if the metadata is dirty because a new node became known.
+ */
+bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
+		     int from, const struct drbd_peer_uuids *got,
+		     u64 told_current, bool unconfirmed)
+{
+	struct drbd_peer_uuids *view = env->peer[from].uuids;
+	u64 keep = 0;
+	int n;
+
+	/* A peer without a disk has not adopted the UUID. */
+	if (!unconfirmed && env->peer[from].disk >= DRBD_D_INCONSISTENT &&
+	    peer_uuid_crossed(ids, env, view, told_current))
+		keep = view->current_uuid;
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *other = &env->peer[n];
+
+		/* Only a real UUID that becomes 0 means a finished resync. */
+		if (drbd_uuid_is_valid(view->bitmap[n]) && !got->bitmap[n] &&
+		    n != from && other->configured && other->uuids)
+			other->uuids->bitmap[from] = 0;
+	}
+	*view = *got;
+	if (keep)
+		drbd_peer_uuids_advance(view, keep);
+	if (env->peer[from].proto < 110)
+		view->flags = (view->flags & DRBD_UUID_FLAGS_84) |
+			      DRBD_UUID_FLAG_STABLE;
+	return env_has_disk(env) && env->peer[from].proto >= 110 &&
+	       mark_existing_nodes(ids, got);
+}
+
+/* Never adopt an unset UUID; it would turn good data into none. */
+static unsigned int uuids_received_with_disk(const struct drbd_uuids *ids,
+					     const struct drbd_uuid_peer *peer)
+{
+	unsigned int todo = DRBD_RECV_DETECT;
+
+	if (drbd_uuid_unset(peer->uuids->current_uuid))
+		return todo;
+	if (peer->repl == DRBD_R_ESTABLISHED &&
+	    drbd_uuid_unset(ids->current_uuid) &&
+	    (peer->uuids->flags & DRBD_UUID_FLAG_SKIP_INITIAL_SYNC))
+		todo |= DRBD_RECV_SKIP_SYNC;
+	if (peer->uuids->flags & DRBD_UUID_FLAG_NEW_DATAGEN)
+		todo |= DRBD_RECV_NEW_CURRENT;
+	return todo;
+}
+
+static unsigned int
+uuids_received_diskless(const struct drbd_uuids *ids,
+			const struct drbd_uuid_env *env,
+			const struct drbd_uuid_peer *peer,
+			const struct drbd_uuid_recv_ctx *ctx)
+{
+	bool distrusted = peer->disk == DRBD_D_CONSISTENT &&
+			  ctx->reported == DRBD_D_UP_TO_DATE;
+	/* Without another Primary, a different generation is an older one. */
+	bool due = ctx->two_primaries && ctx->due &&
+		   drbd_uuid_authoritative(env);
+	unsigned int todo;
+
+	/* Undo distrust_peer(), unless the peer itself reports Consistent. */
+	if (drbd_uuid_equal(peer->uuids->current_uuid, ids->exposed))
+		return distrusted ? DRBD_RECV_RAISE_PEER : 0;
+	if (distrusted && env->role == DRBD_ROLE_SECONDARY &&
+	    drbd_peer_has_uuid(peer->uuids, ids->exposed))
+		return DRBD_RECV_RAISE_PEER;
+	if (peer->repl != DRBD_R_ESTABLISHED ||
+	    peer->disk != DRBD_D_UP_TO_DATE ||
+	    drbd_uuid_unset(peer->uuids->current_uuid))
+		return 0;
+	todo = ctx->twopc ? DRBD_RECV_EXPOSE_LATER : DRBD_RECV_EXPOSE;
+	if (env->role == DRBD_ROLE_SECONDARY)
+		return todo;
+	return due ? todo | DRBD_RECV_CANCEL_ROTATE : 0;
+}
+
+/*
+ * The comparison after an unstable period ignores disk states. With equal UUIDs
+ * and a crashed-Primary or lost-quorum flag, the worse disk could become the
+ * source. Answer so that both nodes compare disk states instead.
+ */
+static bool worse_disk_could_win(const struct drbd_uuids *ids,
+				 const struct drbd_uuid_env *env,
+				 const struct drbd_uuid_peer *peer)
+{
+	u64 claims = DRBD_UUID_FLAG_CRASHED_PRIMARY |
+		     DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM;
+	bool good = env->disk == DRBD_D_UP_TO_DATE;
+	bool peer_good = peer->disk == DRBD_D_UP_TO_DATE;
+
+	return (good ? !peer_good : peer_good && peer->uuids->flags & claims) &&
+	       drbd_uuid_equal(ids->current_uuid, peer->uuids->current_uuid);
+}
+
+/*
+ * An unstable node normally leaves the comparison until it is stable. It need
+ * not wait if its only Primary neighbor asks, which happens when that one was
+ * resynced and abandoned another source of the same generation. But a disk must
+ * not become UpToDate that way: there may be another Primary beyond.
+ */
+static bool may_compare_uuids(const struct drbd_uuid_env *env, int from)
+{
+	return drbd_uuid_stable(env) ||
+	       (env->disk == DRBD_D_UP_TO_DATE &&
+		drbd_uuid_authoritative(env) == drbd_node_mask(from));
+}
+
+static unsigned int uuids_received_requests(const struct drbd_uuids *ids,
+					    const struct drbd_uuid_env *env,
+					    int from)
+{
+	const struct drbd_uuid_peer *peer = &env->peer[from];
+	u64 flags = peer->uuids->flags;
+	unsigned int todo = 0;
+
+	if ((flags & DRBD_UUID_FLAG_GOT_STABLE) &&
+	    peer->repl == DRBD_R_ESTABLISHED && may_compare_uuids(env, from) &&
+	    env_has_disk(env))
+		todo |= worse_disk_could_win(ids, env, peer) ?
+			DRBD_RECV_REPLY_DISKS : DRBD_RECV_REPLY;
+	if (flags & DRBD_UUID_FLAG_RESYNC)
+		todo |= flags & DRBD_UUID_FLAG_DISKLESS_PRIMARY ?
+			DRBD_RECV_COMPARE_DISKLESS : DRBD_RECV_COMPARE;
+	return todo;
+}
+
+/* Returns the DRBD_RECV_* actions; call after drbd_uuid_store(). */
+unsigned int drbd_uuid_received(const struct drbd_uuids *ids,
+				const struct drbd_uuid_env *env, int from,
+				const struct drbd_uuid_recv_ctx *ctx)
+{
+	const struct drbd_uuid_peer *peer = &env->peer[from];
+	const struct drbd_peer_uuids *view = peer->uuids;
+	bool stable = view->flags & DRBD_UUID_FLAG_STABLE;
+	unsigned int todo = 0;
+
+	if (peer->role == DRBD_ROLE_PRIMARY && stable &&
+	    drbd_uuid_weak_sources(env, view->node_mask))
+		todo |= DRBD_RECV_ABORT_WEAK;
+	if (peer->proto < 110 && env->role == DRBD_ROLE_PRIMARY &&
+	    !env_has_disk(env) && !drbd_uuid_connected(peer) &&
+	    !drbd_uuid_equal(view->current_uuid, ids->exposed))
+		return todo | DRBD_RECV_DROP;
+	if (env_has_disk(env))
+		todo |= uuids_received_with_disk(ids, peer);
+	else
+		todo |= uuids_received_diskless(ids, env, peer, ctx);
+	if (drbd_uuid_peer_is_current(ids, env->disk, peer, ctx->reported))
+		todo |= DRBD_RECV_RAISE_PEER;
+	if ((peer->repl == DRBD_R_SYNC_TARGET ||
+	     peer->repl == DRBD_R_PAUSED_SYNC_T) &&
+	    !stable && !ctx->stable_source)
+		todo |= DRBD_RECV_UNSTABLE;
+	if (peer->proto >= 110 && !ctx->reconcile)
+		todo |= uuids_received_requests(ids, env, from);
+	return todo;
+}
+
+/*
+ * Handle SKIP_INITIAL_SYNC. The caller has cleared all bitmaps on disk; it
+ * makes both disks UpToDate and informs the diskless neighbors.
+ */
+void drbd_uuid_skip_initial_sync(struct drbd_uuids *ids,
+				 const struct drbd_uuid_env *env, int from)
+{
+	drbd_uuid_set_current(ids, env->peer[from].uuids->current_uuid,
+			      env->role);
+	drbd_uuid_set_slot(ids, from, 0, 0);
+}
+
+/*
+ * A target only gets a generation's data at the end of the resync. This applies
+ * from the moment that the resync is agreed: if the connection were lost, a
+ * disk that had adopted the UUID would pass for having the data.
+ */
+static bool is_sync_target_of(const struct drbd_uuid_peer *peer)
+{
+	return peer->configured && (peer->repl == DRBD_R_SYNC_TARGET ||
+				    peer->repl == DRBD_R_PAUSED_SYNC_T ||
+				    peer->repl == DRBD_R_WF_BITMAP_T ||
+				    peer->repl == DRBD_R_STARTING_SYNC_T ||
+				    peer->repl == DRBD_R_BEHIND);
+}
+
+static bool peer_wants_uuids(const struct drbd_uuid_peer *peer, bool got_slot)
+{
+	if (!drbd_uuid_connected(peer))
+		return false;
+	switch (peer->repl) {
+	case DRBD_R_WF_BITMAP_S:
+	case DRBD_R_SYNC_SOURCE:
+	case DRBD_R_PAUSED_SYNC_S:
+	case DRBD_R_ESTABLISHED:
+		return true;
+	default:
+		return got_slot || peer->disk == DRBD_D_DISKLESS;
+	}
+}
+
+/*
+ * Nodes that get the Primary's writes but are not connected to this one have
+ * the same data at this moment, unless they are still Inconsistent.
+ */
+static u64 follow_strong_nodes(struct drbd_uuids *ids,
+			       const struct drbd_uuid_env *env, u64 uuid,
+			       u64 weak, u64 dagtag)
+{
+	u64 mask = 0;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (n == ids->self || (weak & drbd_node_mask(n)) ||
+		    !ids->slots[n].uuid ||
+		    (drbd_uuid_connected(&env->peer[n]) &&
+		     env->peer[n].disk == DRBD_D_INCONSISTENT))
+			continue;
+		drbd_uuid_replace_slot(ids, n, uuid, dagtag);
+		mask |= drbd_node_mask(n);
+	}
+	return mask;
+}
+
+/*
+ * A Primary, now at @dagtag, rotated its current UUID to @uuid. The nodes in
+ * @weak do not get its writes. @fresh is a random UUID.
+ *
+ * The UUID is not adopted by a weak node, which misses the writes; by an
+ * Inconsistent one, which the Primary tracks by its old UUID; or by a
+ * Negotiating one, whose peers are about to judge it by its UUID.
+ *
+ * A weak node can be UpToDate if it attached and compared with peers that did
+ * not know this generation either. It is outdated, or it would adopt the next.
+ *
+ * The old UUID always goes to the history: a node outside @weak that has not
+ * been told yet must still find it.
+ */
+void drbd_uuid_received_new_current(struct drbd_uuids *ids,
+				    const struct drbd_uuid_env *env, u64 uuid,
+				    u64 weak, u64 dagtag, u64 fresh,
+				    struct drbd_new_current_result *result)
+{
+	u64 old = ids->current_uuid;
+	u64 got = 0;
+	int n;
+
+	memset(result, 0, sizeof(*result));
+	result->views_only = (weak & drbd_node_mask(ids->self)) ||
+			     env->disk <= DRBD_D_INCONSISTENT;
+	result->outdate = (weak & drbd_node_mask(ids->self)) &&
+			  env->disk == DRBD_D_UP_TO_DATE &&
+			  env->role == DRBD_ROLE_SECONDARY &&
+			  drbd_uuid_is_behind(ids, uuid);
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (!is_sync_target_of(&env->peer[n]))
+			continue;
+		result->views_only = true;
+		if (env->peer[n].uuids)
+			drbd_peer_uuids_advance(env->peer[n].uuids, uuid);
+	}
+	if (!result->views_only) {
+		if (env->disk == DRBD_D_UP_TO_DATE)
+			got = drbd_uuid_save_in_slots(ids, env, weak, dagtag,
+						      fresh);
+		result->slots =
+			got | follow_strong_nodes(ids, env, uuid, weak, dagtag);
+		drbd_uuid_set_current(ids, uuid, env->role);
+		drbd_uuid_push_history(ids, old);
+	}
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (peer_wants_uuids(&env->peer[n], got & drbd_node_mask(n)))
+			result->tell |= drbd_node_mask(n);
+	}
+}
+
+static bool uuid_is_ancestor(const struct drbd_uuids *ids, u64 uuid)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (n != ids->self && drbd_uuid_equal(ids->slots[n].uuid, uuid))
+			return true;
+	}
+	return drbd_uuid_in_history(ids->history, uuid);
+}
+
+/*
+ * Has a diskless node exposed newer data (@seen) than this disk has?
+ *
+ * Such a node only connects to its own generation and older ones, so an unknown
+ * UUID is a newer one. A Primary that was left behind like this must not
+ * outdate the disks that have it; they may be the last good ones.
+ */
+bool drbd_uuid_is_behind(const struct drbd_uuids *ids, u64 seen)
+{
+	return !drbd_uuid_unset(seen) &&
+	       !drbd_uuid_equal(seen, ids->current_uuid) &&
+	       !uuid_is_ancestor(ids, seen);
+}
+
+/*
+ * Handle P_CURRENT_UUID from diskless peer @from; returns DRBD_RECV_* actions.
+ * Updates its view, which must exist, and adds the sender to @weak. A disk
+ * cannot stay UpToDate if the peer has exposed newer data.
+ */
+unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
+					struct drbd_uuid_env *env, int from,
+					u64 uuid, u64 *weak)
+{
+	struct drbd_uuid_peer *peer = &env->peer[from];
+	u64 last = peer->uuids->current_uuid;
+	bool unknown = drbd_uuid_is_behind(ids, uuid);
+	unsigned int todo = 0;
+
+	*weak |= drbd_node_mask(from);
+	peer->uuids->node_mask = *weak;
+	peer->uuids->current_uuid = uuid;
+	if (!(ids->slots[from].flags & DRBD_MDF_HAVE_BITMAP))
+		ids->slots[from].flags |= DRBD_MDF_NODE_EXISTS;
+	if (peer->role == DRBD_ROLE_PRIMARY &&
+	    drbd_uuid_weak_sources(env, *weak))
+		todo |= DRBD_RECV_ABORT_WEAK;
+	if (peer->role == DRBD_ROLE_UNKNOWN) {
+		todo |= DRBD_RECV_GOT_CURRENT;
+		if (unknown && drbd_uuid_equal(last, ids->current_uuid) &&
+		    env->disk > DRBD_D_OUTDATED)
+			todo |= DRBD_RECV_OUTDATE_CONNECT;
+		return todo;
+	}
+	if (drbd_uuid_unset(uuid) || (env->disk != DRBD_D_DISKLESS &&
+				      drbd_uuid_equal(uuid, ids->current_uuid)))
+		return todo;
+	if (drbd_uuid_connected(peer) && env->disk == DRBD_D_UP_TO_DATE) {
+		if (peer->role == DRBD_ROLE_PRIMARY)
+			todo |= DRBD_RECV_NEW_CURRENT;
+		else if (unknown && !drbd_uuid_is_behind(ids, last))
+			todo |= DRBD_RECV_OUTDATE;
+	}
+	/* A Secondary reports what it saw last, which may be stale. */
+	if (env->disk == DRBD_D_DISKLESS && env->role == DRBD_ROLE_PRIMARY &&
+	    peer->role == DRBD_ROLE_PRIMARY)
+		todo |= DRBD_RECV_EXPOSE;
+	return todo;
+}
+
+/*
+ * Does @seen, the new exposed UUID of a diskless peer, outdate this disk? Never
+ * on a Primary, which cannot give up its data, nor next to one, whose new UUID
+ * may just have reached the diskless peer first.
+ */
+bool drbd_uuid_outdated_by(const struct drbd_uuids *ids,
+			   const struct drbd_uuid_env *env, u64 seen)
+{
+	return env->role == DRBD_ROLE_SECONDARY &&
+	       env->disk > DRBD_D_OUTDATED && drbd_uuid_stable(env) &&
+	       drbd_uuid_is_behind(ids, seen);
+}
+
+/*
+ * Does the commit of a connect to diskless peer @from outdate this disk?
+ * @moved_on: drbd_uuid_received_current() returned DRBD_RECV_OUTDATE_CONNECT.
+ *
+ * @moved_on is false after a restart of either node. But the peer refuses an
+ * UpToDate disk that is unrelated to its exposed UUID, so an unknown UUID is a
+ * newer one, if any disk has it. The weak nodes show whether the peer is
+ * connected to such a disk. A Primary that is not may have made the UUID in
+ * vain: follow_diskless_primary() only makes this disk Consistent then.
+ */
+bool drbd_uuid_outdated_at_connect(const struct drbd_uuids *ids,
+				   const struct drbd_uuid_env *env, int from,
+				   enum drbd_node_role role,
+				   enum drbd_disk told_disk, bool moved_on)
+{
+	const struct drbd_peer_uuids *view = env->peer[from].uuids;
+	/* A real mask has its high bits set; a Secondary may send 0. */
+	bool served = view->node_mask >> DRBD_NODES &&
+		      ~(view->node_mask | drbd_node_mask(ids->self));
+
+	if (!drbd_uuid_outdated_by(ids, env, view->current_uuid))
+		return false;
+	return (served && told_disk == DRBD_D_UP_TO_DATE) ||
+	       (moved_on && role == DRBD_ROLE_SECONDARY);
+}
+
+/*
+ * Choosing a sync source: stability, reconciliation and resync requests
+ *
+ * A source with a Primary neighbor gets writes that its target does not. A
+ * resync from it only yields current data if another peer closes that gap.
+ */
+
+static bool repl_awaits_resync(enum drbd_repl repl)
+{
+	return drbd_repl_is_target(repl) || repl == DRBD_R_WF_BITMAP_T ||
+	       repl == DRBD_R_WF_SYNC_UUID || repl == DRBD_R_STARTING_SYNC_T ||
+	       repl == DRBD_R_BEHIND;
+}
+
+/* The source is a target itself, and may indirectly wait for this node. */
+static bool source_is_target_itself(const struct drbd_uuid_peer *peer)
+{
+	return peer->repl == DRBD_R_PAUSED_SYNC_T &&
+	       peer->disk < DRBD_D_UP_TO_DATE;
+}
+
+/*
+ * May this disk become UpToDate because an UpToDate peer has the same UUID?
+ *
+ * The peer's UUIDs may predate the last generation of a diskless Primary. If a
+ * connected Primary has another UUID, a resync is needed, even if that Primary
+ * has got a good disk since.
+ */
+bool drbd_uuid_may_upgrade_disk(const struct drbd_uuids *ids,
+				const struct drbd_uuid_env *env)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (peer->configured && drbd_uuid_connected(peer) &&
+		    peer->role == DRBD_ROLE_PRIMARY &&
+		    (peer->disk == DRBD_D_DISKLESS ||
+		     peer->disk == DRBD_D_UP_TO_DATE) &&
+		    peer->uuids && peer->uuids->current_uuid &&
+		    !drbd_uuid_equal(peer->uuids->current_uuid,
+				     ids->current_uuid))
+			return false;
+	}
+	return true;
+}
+
+static bool usable_sync_source(const struct drbd_uuid_env *env, int self, int n,
+			       u64 two_primaries)
+{
+	const struct drbd_uuid_peer *peer = &env->peer[n];
+
+	if (!peer->configured || peer->repl != DRBD_R_ESTABLISHED ||
+	    peer->disk != DRBD_D_UP_TO_DATE || !peer->uuids ||
+	    (peer->uuids->flags & DRBD_UUID_FLAG_SYNC_TARGET) ||
+	    drbd_uuid_peer_lags(env, n))
+		return false;
+	return (peer->uuids->flags & DRBD_UUID_FLAG_STABLE) ||
+	       drbd_sync_stable_source(env, self, n, two_primaries);
+}
+
+/*
+ * Find a peer to ask for a resync, or DRBD_NO_NODE.
+ *
+ * Resyncs are started by handshakes and by nodes becoming stable. Neither
+ * happens for a target whose source was Outdated, unstable or weak while its
+ * good peers stayed connected, nor for a Consistent disk whose peer did not yet
+ * know a diskless Primary's newer data when they compared.
+ *
+ * After DRBD_RESYNC_REQUEST_MS in that state, the caller sends P_UUIDS110 with
+ * DRBD_UUID_FLAG_RESYNC and DRBD_UUID_FLAG_DISKLESS_PRIMARY and compares with
+ * DRBD_COMPARE_DISKLESS_PRIMARY. It sets drbd_uuid_flag_input.settled, which
+ * makes both nodes consider disk states if the UUIDs are equal. It does not ask
+ * if the administrator outdated the disk or if reconciliation is pending.
+ */
+int drbd_uuid_pick_source(const struct drbd_uuids *ids,
+			  const struct drbd_uuid_env *env, u64 two_primaries)
+{
+	int found = DRBD_NO_NODE;
+	int n;
+
+	if (env->disk != DRBD_D_INCONSISTENT && env->disk != DRBD_D_OUTDATED &&
+	    (env->disk != DRBD_D_CONSISTENT ||
+	     drbd_uuid_may_upgrade_disk(ids, env)))
+		return DRBD_NO_NODE;
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (!peer->configured)
+			continue;
+		if (repl_awaits_resync(peer->repl) &&
+		    !source_is_target_itself(peer))
+			return DRBD_NO_NODE;
+		if (!usable_sync_source(env, ids->self, n, two_primaries))
+			continue;
+		if (found == DRBD_NO_NODE ||
+		    (peer->role == DRBD_ROLE_PRIMARY &&
+		     env->peer[found].role != DRBD_ROLE_PRIMARY))
+			found = n;
+	}
+	return found;
+}
+
+/*
+ * Find a source whose bitmap has not @begun to arrive, or DRBD_NO_NODE.
+ *
+ * Connected nodes compare at different times, so one may wait for a source that
+ * knows of no resync. After DRBD_RESYNC_REQUEST_MS the caller asks as for
+ * drbd_uuid_pick_source(), but does not compare again.
+ */
+int drbd_uuid_stalled_source(const struct drbd_uuid_env *env, u64 begun)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (env->peer[n].configured &&
+		    env->peer[n].repl == DRBD_R_WF_BITMAP_T &&
+		    !(begun & drbd_node_mask(n)))
+			return n;
+	}
+	return DRBD_NO_NODE;
+}
+
+/*
+ * The peer asks for a resync while both wait for each other's bitmap. Returns
+ * true if this node must become the source; a peer with a good disk already is.
+ */
+bool drbd_uuid_must_become_source(enum drbd_repl repl, enum drbd_disk peer_disk,
+				  int self, int peer)
+{
+	return repl == DRBD_R_WF_BITMAP_T && peer_disk <= DRBD_D_OUTDATED &&
+	       self < peer;
+}
+
+/*
+ * The lost Primary to report to a connecting peer; DRBD_NO_NODE unless there is
+ * exactly one. @others are the configured peers except the connecting one, and
+ * @dagtags the last dagtags received, by node id.
+ */
+int drbd_lost_primary(u64 others, u64 connected, const u64 *dagtags)
+{
+	int found = DRBD_NO_NODE;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (!(others & ~connected & drbd_node_mask(n)) || !dagtags[n])
+			continue;
+		if (found != DRBD_NO_NODE)
+			return DRBD_NO_NODE;
+		found = n;
+	}
+	return found;
+}
+
+/*
+ * Mask of the peers to reconcile with after losing Primary @lost. Each has some
+ * of its last writes; none may be UpToDate until they have compared.
+ */
+u64 drbd_reconcile_peers(const struct drbd_uuid_env *env, int lost)
+{
+	u64 mask = 0;
+	int n;
+
+	if (env->disk < DRBD_D_INCONSISTENT)
+		return 0;
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (n != lost && drbd_uuid_connected(&env->peer[n]) &&
+		    env->peer[n].disk >= DRBD_D_INCONSISTENT)
+			mask |= drbd_node_mask(n);
+	}
+	return mask;
+}
+
+/*
+ * Direction of the reconciliation; @offset is the last local dagtag of the lost
+ * Primary minus the peer's. Dagtags count the writes of all volumes, so there
+ * is one result for all. After the resync, the target takes over the peer's
+ * dagtag if the Primary is still away.
+ */
+enum drbd_reconcile_dir
+drbd_reconcile_direction(const struct drbd_volume_compare *volumes, int nr,
+			 s64 offset)
+{
+	int i;
+
+	for (i = 0; i < nr; i++) {
+		if (volumes[i].repl > DRBD_R_ESTABLISHED ||
+		    volumes[i].disk < DRBD_D_CONSISTENT ||
+		    volumes[i].strategy != volumes[0].strategy)
+			return DRBD_RECONCILE_NONE;
+	}
+	if (!nr)
+		return DRBD_RECONCILE_NONE;
+	switch (volumes[0].strategy) {
+	case DRBD_SOURCE_USE_BITMAP:
+		return DRBD_RECONCILE_SOURCE;
+	case DRBD_TARGET_USE_BITMAP:
+		return DRBD_RECONCILE_TARGET;
+	case DRBD_NO_SYNC:
+		if (offset)
+			return offset > 0 ? DRBD_RECONCILE_SOURCE :
+					    DRBD_RECONCILE_TARGET;
+		return DRBD_RECONCILE_CLEAR;
+	default:
+		return DRBD_RECONCILE_NONE;
+	}
+}

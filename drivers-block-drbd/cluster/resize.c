@@ -1,0 +1,1107 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Size negotiation and the resize command
+ *
+ * A device is as large as its smallest backing device allows. The resize
+ * command agrees on a new size by two-phase commit (with an 8.4 peer, by
+ * P_SIZES); each node then resizes and resyncs the new area with the peers that
+ * the transaction assigns to it. A node that was disconnected follows when it
+ * reconnects. A device also grows if a handshake finds that all disks of the
+ * cluster have more space.
+ */
+
+#include <linux/blkdev.h>
+#include <linux/slab.h>
+
+#include "../io/request.h"
+#include "../meta/capacity.h"
+#include "../meta/metadata.h"
+#include "../meta/size_rules.h"
+#include "../net/send.h"
+#include "../proto/packet_table.h"
+#include "../resync/resync.h"
+#include "../state/log.h"
+#include "../transport/transport.h"
+#include "compare_rules.h"
+#include "handshake.h"
+#include "resize.h"
+#include "twopc.h"
+
+/*
+ * Refuse a peer only after several handshakes: the d_size of third nodes may be
+ * stale, and udev opens a device briefly. If the peer neither refuses nor
+ * changes its size, drop the connection and retry later.
+ */
+#define RETRIES_TO_REFUSE	5
+#define RETRIES_TO_DROP		10
+
+static void drbd_sizes_sample_peers(struct drbd_device *dev,
+				    struct drbd_size_peer *peers)
+{
+	struct drbd_connection *conn;
+	struct drbd_peer_device *pd;
+	unsigned long i;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	for (i = 0; i < DRBD_NODES; i++)
+		peers[i].seen = dev->uuids.slots[i].flags &
+				DRBD_MDF_PEER_DEVICE_SEEN;
+	xa_for_each(&dev->res->connections, i, conn) {
+		pd = xa_load(&conn->peer_devices, dev->volume);
+		if (!pd)
+			continue;
+		if (pd->sizes.d_size)
+			peers[i].max_size =
+				max(pd->sizes.d_size, get_capacity(dev->disk));
+		peers[i].known = pd->sizes_valid;
+	}
+}
+
+/* Peers other than @with may lack the data in the new area. */
+static void drbd_resize_note_growth(struct drbd_device *dev, int with)
+{
+	lockdep_assert_held(&dev->res->st.lock);
+
+	dev->synced |= with == DRBD_NO_NODE ? ~0ULL : ~drbd_node_mask(with);
+}
+
+static void drbd_send_sizes_to_peers(struct drbd_device *dev,
+				     unsigned int flags)
+{
+	struct drbd_connection *conn;
+	struct drbd_peer_device *other;
+	struct drbd_state_pd *sp;
+	bool connected;
+
+	drbd_for_each_connection(dev->res, conn) {
+		spin_lock_irq(&dev->res->st.lock);
+		sp = drbd_states_pd(&dev->res->st, conn->node_id, dev->volume);
+		connected = sp && sp->old.repl >= DRBD_R_ESTABLISHED;
+		spin_unlock_irq(&dev->res->st.lock);
+		other = connected ? drbd_peer_device_find(conn, dev->volume) :
+				    NULL;
+		if (!other)
+			continue;
+		drbd_send_sizes(other, flags);
+		drbd_peer_device_put(other);
+	}
+}
+
+/* Both nodes have set the same bits, so skip the bitmap exchange. */
+static void drbd_grow_start_resync(struct drbd_peer_device *pd, bool target)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	int d = drbd_states_dev(st, pd->dev->volume);
+	struct drbd_state_pd *sp;
+
+	lockdep_assert_held(&st->lock);
+
+	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	if (!sp || sp->old.repl != DRBD_R_ESTABLISHED ||
+	    sp->old.disk < DRBD_D_INCONSISTENT ||
+	    st->s.dev[d].old.disk < DRBD_D_INCONSISTENT)
+		return;
+	pd->grown = false;
+	drbd_resync_start_direct(pd, target, 0);
+}
+
+/* The device grew without a two-phase commit, and P_SIZES has been sent. */
+static void drbd_grow_resync_neighbors(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	const struct drbd_state_vector *s = &st->s;
+	u64 diskful = 0;
+	u64 neighbors;
+	unsigned int c;
+	int d;
+
+	guard(rcu)();
+	guard(spinlock_irq)(&st->lock);
+	d = drbd_states_dev(st, dev->volume);
+	for (c = 0; d >= 0 && c < s->nconn; c++) {
+		const struct drbd_state_pd *sp = drbd_state_pd(s, d, c);
+
+		if (sp->old.repl >= DRBD_R_ESTABLISHED &&
+		    sp->old.disk >= DRBD_D_INCONSISTENT)
+			diskful |= drbd_node_mask(s->conn[c].node_id);
+	}
+	neighbors = drbd_grow_neighbors(diskful, s->node_id);
+	for (c = 0; neighbors && c < s->nconn; c++) {
+		const struct drbd_state_conn *sc = &s->conn[c];
+		struct drbd_connection *conn =
+			xa_load(&dev->res->connections, sc->node_id);
+		struct drbd_grow_peer peer = {
+			.node_id = s->node_id,
+			.peer_id = sc->node_id,
+			.protocol = sc->protocol,
+			.primary = s->old.role == DRBD_ROLE_PRIMARY,
+			.peer_primary = sc->old.peer_role == DRBD_ROLE_PRIMARY,
+		};
+		struct drbd_peer_device *pd;
+
+		/* Node ids must not make the better disk a SyncTarget. */
+		if (!conn || !(neighbors & drbd_node_mask(sc->node_id)) ||
+		    (sc->protocol > DRBD_PROTO_84_MAX &&
+		     drbd_state_pd(s, d, c)->old.disk != s->dev[d].old.disk))
+			continue;
+		peer.resolves = test_bit(DRBD_TRANSPORT_TIEBREAKER,
+					 &conn->transport->flags);
+		pd = xa_load(&conn->peer_devices, dev->volume);
+		if (pd && pd->grown)
+			drbd_grow_start_resync(pd, !drbd_grow_is_source(&peer));
+	}
+}
+
+/*
+ * Without a full mesh, a peer may choose us as its neighbor when we did not
+ * choose it. Join the resync that it started.
+ */
+static void drbd_grow_join_resync(struct drbd_peer_device *pd,
+				  enum drbd_repl peer_repl)
+{
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	if (!pd->grown || peer_repl <= DRBD_R_ESTABLISHED)
+		return;
+	pd->grown = false;
+	if ((drbd_repl_is_source(peer_repl) ||
+	     drbd_repl_is_target(peer_repl)) &&
+	    drbd_volume_out_of_sync(pd->dev, pd->conn->node_id))
+		drbd_grow_start_resync(pd, drbd_repl_is_source(peer_repl));
+}
+
+static bool disk_is_attached(enum drbd_disk disk)
+{
+	return disk >= DRBD_D_NEGOTIATING && disk != DRBD_D_UNKNOWN;
+}
+
+static bool disk_has_data(enum drbd_disk disk)
+{
+	return disk >= DRBD_D_OUTDATED && disk != DRBD_D_UNKNOWN;
+}
+
+/* Fill in @here from the state and the sizes of peers other than @pd. */
+static void drbd_sizes_sample_local(struct drbd_peer_device *pd, u64 own_max,
+				    struct drbd_size_local *here)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	int d = drbd_states_dev(st, dev->volume);
+	int node;
+	enum drbd_disk disk = d < 0 ? DRBD_D_DISKLESS : st->s.dev[d].old.disk;
+	bool attaching = disk == DRBD_D_ATTACHING || disk == DRBD_D_NEGOTIATING;
+
+	lockdep_assert_held(&st->lock);
+	*here = (struct drbd_size_local) {
+		.current_size = get_capacity(dev->disk),
+		.own_max = attaching || disk_is_attached(disk) ? own_max : 0,
+		.user_size = dev->disk_conf.disk_size,
+		.has_data = attaching ? dev->sb.flags & DRBD_MDF_CONSISTENT :
+					disk_has_data(disk),
+		.in_use = st->s.old.role == DRBD_ROLE_PRIMARY,
+		.complete = true,
+	};
+	guard(rcu)();
+	for (node = 0; d >= 0 && node < DRBD_NODES; node++) {
+		struct drbd_connection *conn =
+			xa_load(&dev->res->connections, node);
+		struct drbd_peer_device *other;
+		const struct drbd_state_pd *sp;
+		int c = drbd_states_conn(st, node);
+
+		if (node == dev->res->node_id || node == pd->conn->node_id)
+			continue;
+		other = conn ? xa_load(&conn->peer_devices, dev->volume) : NULL;
+		if (!other || c < 0) {
+			if (dev->uuids.slots[node].flags &
+			    (DRBD_MDF_NODE_EXISTS | DRBD_MDF_PEER_DEVICE_SEEN))
+				here->complete = false;
+			continue;
+		}
+		sp = drbd_state_pd(&st->s, d, c);
+		if (sp->bitmap && (sp->old.repl != DRBD_R_ESTABLISHED ||
+				   sp->old.disk != DRBD_D_UP_TO_DATE))
+			here->complete = false;
+		if (sp->old.repl < DRBD_R_ESTABLISHED)
+			continue;
+		if (disk_has_data(sp->old.disk) ||
+		    st->s.conn[c].old.peer_role == DRBD_ROLE_PRIMARY)
+			here->in_use = true;
+		/* A connected disk holds at least the current size. */
+		if (disk_is_attached(sp->old.disk) && other->sizes.d_size)
+			here->smallest_attached =
+				min_not_zero(here->smallest_attached,
+					     max(other->sizes.d_size,
+						 here->current_size));
+	}
+}
+
+/* Fill in d_size, u_size and c_size. @own_max is 0 without a disk. */
+static void drbd_sizes_to_send(struct drbd_peer_device *pd, u64 own_max,
+			       struct drbd_wire_sizes *sizes)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	const struct drbd_state_pd *sp;
+	struct drbd_size_local here;
+	bool established;
+
+	guard(spinlock_irq)(&st->lock);
+	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	established = sp && sp->old.repl >= DRBD_R_ESTABLISHED;
+	drbd_sizes_sample_local(pd, own_max, &here);
+	sizes->c_size = here.current_size;
+	sizes->d_size = drbd_size_to_announce(&here, pd->conn->link.version);
+	if (pd->size_pinned && !established)
+		sizes->d_size = here.current_size;
+	/* Even when diskless, pass it on: 0 would reset the peer's setting. */
+	if (here.user_size && (here.own_max || established))
+		sizes->u_size = max(here.user_size, here.current_size);
+	pd->told_d_size = sizes->d_size;
+	pd->told_c_size = sizes->c_size;
+	if (sizes->dds_flags & DRBD_SIZE_ASK_84) {
+		sizes->dds_flags &= ~DRBD_SIZE_ASK_84;
+		sizes->u_size = here.user_size;
+		sizes->c_size = 0;
+	}
+}
+
+static void drbd_sizes_put_limits(struct drbd_wire_sizes *sizes,
+				  const struct queue_limits *lim)
+{
+	sizes->physical_block_size = lim->physical_block_size;
+	sizes->logical_block_size = lim->logical_block_size;
+	sizes->io_min = lim->io_min;
+	sizes->io_opt = lim->io_opt;
+}
+
+/* @flags is a set of DRBD_SIZE_*. */
+int drbd_send_sizes(struct drbd_peer_device *pd, unsigned int flags)
+{
+	struct drbd_device *dev = pd->dev;
+	union drbd_wire_body body = {};
+	struct drbd_wire_sizes *sizes = &body.sizes;
+	u64 own_max = 0;
+
+	sizes->max_bio_size = drbd_volume_max_bio(dev, pd->conn->link.version);
+	sizes->dds_flags = flags;
+	if (drbd_get_ldev(dev)) {
+		struct block_device *bdev = drbd_data_bdev(dev->backing);
+
+		/* Not the stacked limits: nodes would echo stale ones. */
+		drbd_sizes_put_limits(sizes, bdev_limits(bdev));
+		sizes->alignment_offset = max(bdev_alignment_offset(bdev), 0);
+		own_max = drbd_volume_max_size(dev);
+		sizes->discard_enabled = !!bdev_max_discard_sectors(bdev);
+		sizes->bm_block_shift = ilog2(dev->sb.layout.bm_bytes_per_bit) -
+					DRBD_BM_SHIFT_MIN;
+		drbd_put_ldev(dev);
+	} else {
+		drbd_sizes_put_limits(sizes, &dev->disk->queue->limits);
+	}
+	drbd_sizes_to_send(pd, own_max, sizes);
+	return drbd_send_packet(pd->conn, DRBD_P_SIZES, dev->volume, &body,
+				NULL, 0);
+}
+
+/* Reset the size negotiation after a connection loss. */
+void drbd_sizes_reset(struct drbd_peer_device *pd)
+{
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	pd->told_d_size = 0;
+	pd->told_c_size = 0;
+	pd->size_retries = 0;
+	pd->size_pinned = false;
+	pd->grown = false;
+}
+
+/* Inputs and result of evaluating a peer's sizes. */
+struct size_exchange {
+	struct drbd_size_remote offer;
+	struct drbd_size_local here;
+	struct drbd_size_received r;
+};
+
+static void drbd_sizes_note_new_area(struct drbd_peer_device *pd,
+				     const struct size_exchange *x)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_peer_device *other;
+	struct drbd_connection *conn;
+	unsigned long i;
+	/*
+	 * With equal UUIDs, only the node that grows first can request the
+	 * resync of the new area. It must not compete with a peer that has
+	 * changes.
+	 */
+	bool first = x->here.handshake && x->r.size > x->offer.c_size &&
+		     !pd->uuids.dirty_bits &&
+		     !(pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY);
+
+	guard(rcu)();
+	guard(spinlock_irq)(&dev->res->st.lock);
+	drbd_resize_note_growth(dev, first ? DRBD_NO_NODE : pd->conn->node_id);
+	xa_for_each(&dev->res->connections, i, conn) {
+		const struct drbd_state_pd *sp =
+			drbd_states_pd(&dev->res->st, i, dev->volume);
+
+		other = xa_load(&conn->peer_devices, dev->volume);
+		if (other && sp && sp->old.repl == DRBD_R_ESTABLISHED)
+			other->grown = true;
+	}
+}
+
+static int drbd_sizes_follow_peer(struct drbd_peer_device *pd,
+				  const struct size_exchange *x)
+{
+	const struct drbd_resize_args to = {
+		.sectors = x->r.size,
+		.clean = pd->sizes.dds_flags & DRBD_SIZE_NO_RESYNC,
+	};
+	struct drbd_device *dev = pd->dev;
+	int err = drbd_volume_resize(dev, &to);
+
+	if (err) {
+		drbd_err(pd,
+			 "cannot follow the peer to a size of %llu KiB: %d\n",
+			 to.sectors / 2, err);
+		/* Keep the disk if the new size is not in use yet. */
+		if (!x->here.handshake)
+			drbd_fail_disk(dev);
+		return err;
+	}
+	if (x->here.own_max && to.sectors > x->here.current_size && !to.clean)
+		drbd_sizes_note_new_area(pd, x);
+	return 0;
+}
+
+/*
+ * Protocols up to 101 have no transaction for a resize. On each P_SIZES both
+ * nodes change to the largest size that the two disks and u_size allow, and a
+ * node without a disk follows the other. Treat that size as the peer's c_size.
+ */
+static void drbd_size_offer_84(struct size_exchange *x)
+{
+	struct drbd_size_remote *offer = &x->offer;
+
+	if (x->here.own_max && !offer->diskless)
+		offer->c_size =
+			min_not_zero(min(x->here.own_max, offer->d_size),
+				     offer->u_size);
+	else if (!offer->c_size)
+		offer->diskless = true;
+}
+
+/* Resize as @pd->sizes demand. @state is NULL if they came without P_STATE. */
+static int drbd_sizes_evaluate(struct drbd_peer_device *pd,
+			       const struct drbd_wire_state *state,
+			       bool handshake, struct size_exchange *x)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	enum drbd_disk disk = DRBD_D_DISKLESS;
+	const struct drbd_state_pd *sp;
+	u64 own_max = 0;
+	int err = 0;
+
+	mutex_lock(&dev->resizing);
+	if (drbd_get_ldev(dev)) {
+		own_max = drbd_volume_max_size(dev);
+		drbd_put_ldev(dev);
+	}
+	spin_lock_irq(&st->lock);
+	sp = drbd_states_pd(st, pd->conn->node_id, dev->volume);
+	if (state)
+		disk = drbd_uuid_negotiated_disk(state->disk, pd->uuids.flags);
+	else if (sp)
+		disk = sp->old.disk;
+	x->offer = (struct drbd_size_remote) {
+		.d_size = pd->sizes.d_size,
+		.u_size = pd->sizes.u_size,
+		.c_size = pd->sizes.c_size,
+		.diskless = !disk_is_attached(disk),
+		.has_data = disk_has_data(disk) ||
+			    (handshake && disk_is_attached(disk) &&
+			     pd->uuids.flags & DRBD_UUID_FLAG_SYNC_TARGET),
+	};
+	drbd_sizes_sample_local(pd, own_max, &x->here);
+	x->here.handshake = handshake;
+	if (x->offer.diskless && sp && sp->bitmap)
+		x->here.complete = false;
+	if (!state && sp && sp->old.repl == DRBD_R_ESTABLISHED &&
+	    drbd_conn_is_84(pd->conn))
+		drbd_size_offer_84(x);
+	drbd_size_receive(&x->offer, &x->here, &x->r);
+	/* An 8.4 peer takes this size at once, without another handshake. */
+	if (handshake && drbd_conn_is_84(pd->conn) && x->here.own_max &&
+	    !x->offer.diskless)
+		x->r.size = min_not_zero(min_not_zero(x->here.own_max,
+						      x->offer.d_size),
+					 x->r.user_size);
+	if (x->r.verdict == DRBD_SIZE_APPLY && x->here.own_max)
+		dev->disk_conf.disk_size = x->r.user_size;
+	else if (x->r.verdict == DRBD_SIZE_APPLY && !x->offer.diskless)
+		dev->disk_conf.disk_size = x->offer.u_size;
+	spin_unlock_irq(&st->lock);
+	if (x->r.verdict == DRBD_SIZE_APPLY &&
+	    x->r.size != x->here.current_size)
+		err = drbd_sizes_follow_peer(pd, x);
+	mutex_unlock(&dev->resizing);
+	if (!err && x->r.verdict == DRBD_SIZE_APPLY &&
+	    x->r.size != x->here.current_size) {
+		drbd_send_sizes_to_peers(dev, pd->sizes.dds_flags);
+		drbd_grow_resync_neighbors(dev);
+	}
+	return err;
+}
+
+/* drbd_update_limits() adopts the peer's block size unless we are open. */
+static bool drbd_sizes_unacceptable(struct drbd_peer_device *pd,
+				    const struct size_exchange *x)
+{
+	return x->r.verdict != DRBD_SIZE_APPLY ||
+	       (!x->offer.diskless &&
+		pd->sizes.logical_block_size >
+			queue_logical_block_size(pd->dev->disk->queue));
+}
+
+static void drbd_sizes_log_refusal(struct drbd_peer_device *pd,
+				   const struct size_exchange *x)
+{
+	switch (x->r.verdict) {
+	case DRBD_SIZE_BOGUS:
+		drbd_err_ratelimited(pd,
+				     "Peer sent bogus sizes, disconnecting\n");
+		break;
+	case DRBD_SIZE_TOO_SMALL:
+		drbd_err_ratelimited(pd,
+				     "The peer's disk size is too small! (%llu < %llu sectors)\n",
+				     x->r.size, x->here.current_size);
+		break;
+	case DRBD_SIZE_TOO_BIG:
+		drbd_err_ratelimited(pd, "Peer's size does not fit here (%llu > %llu sectors)\n",
+				     x->offer.c_size, x->here.own_max);
+		break;
+	case DRBD_SIZE_APPLY:
+		drbd_err_ratelimited(pd,
+				     "refused: its logical block size is %u, but the device is open with %u\n",
+				     pd->sizes.logical_block_size,
+				     queue_logical_block_size(pd->dev->disk->queue));
+		break;
+	}
+}
+
+/* Might the two sides end up with different sizes after this exchange? */
+static bool drbd_sizes_differ(struct drbd_peer_device *pd,
+			      const struct size_exchange *x)
+{
+	const struct drbd_size_remote *offer = &x->offer;
+	u64 size = x->r.size;
+	u64 told = pd->told_c_size;
+	u64 possible;
+
+	if (x->here.own_max &&
+	    (size != x->here.current_size || (told && told != size)))
+		return true;
+	if (offer->diskless || !offer->c_size)
+		return false;
+	/*
+	 * DRBD 9.3 grows silently in a handshake; only a second one shows
+	 * whether it did.
+	 */
+	possible = drbd_size_to_announce(&x->here, pd->conn->link.version);
+	possible = min_not_zero(min(offer->d_size, possible), x->r.user_size);
+	return offer->c_size != size ||
+	       (x->here.own_max && possible > size && !pd->size_retries);
+}
+
+/*
+ * Agree on size and logical block size with a connecting peer, whose first
+ * @state says how much its sizes count. Bitmaps and writes need the same size
+ * on both sides, so the handshake is repeated until both announce the same. An
+ * error drops the connection.
+ */
+int drbd_sizes_handshake(struct drbd_peer_device *pd,
+			 const struct drbd_wire_state *state)
+{
+	struct drbd_connection *conn = pd->conn;
+	struct drbd_resource *res = conn->res;
+	bool refused, differ, smaller;
+	struct size_exchange x;
+	int err;
+
+	if (!pd->sizes_valid)
+		return 0;
+	err = drbd_sizes_evaluate(pd, state, true, &x);
+	if (err)
+		return err;
+	refused = drbd_sizes_unacceptable(pd, &x);
+	if (drbd_conn_is_84(conn)) {
+		if (refused)
+			drbd_sizes_log_refusal(pd, &x);
+		return refused ? -ECONNREFUSED : 0;
+	}
+	smaller = x.r.size < x.offer.c_size;
+
+	spin_lock_irq(&res->st.lock);
+	differ = refused || drbd_sizes_differ(pd, &x);
+	pd->size_retries += differ;
+	pd->size_pinned |= smaller && !x.offer.has_data && !x.offer.diskless;
+	spin_unlock_irq(&res->st.lock);
+	if (!differ)
+		return 0;
+
+	if (refused && pd->size_retries >= RETRIES_TO_REFUSE) {
+		drbd_sizes_log_refusal(pd, &x);
+		drbd_handshake_abort(conn);
+		return -ECONNREFUSED;
+	}
+	if (pd->size_retries >= RETRIES_TO_DROP) {
+		drbd_err_ratelimited(pd, "no common size (%llu sectors here, %llu there)\n",
+				     x.here.current_size, x.offer.c_size);
+		return -EPROTO;
+	}
+	/* Other peers reply with P_SIZES if their disks have grown. */
+	if (smaller && x.offer.has_data && x.here.smallest_attached)
+		drbd_send_sizes_to_peers(pd->dev, 0);
+	mutex_lock(&res->cluster.mutex);
+	conn->hs.sizes_differ = true;
+	mutex_unlock(&res->cluster.mutex);
+	return 0;
+}
+
+static int drbd_sizes_evaluate_connected(struct drbd_peer_device *pd,
+					 const struct drbd_wire_state *state)
+{
+	struct size_exchange x;
+	bool send;
+
+	if (drbd_sizes_evaluate(pd, state, false, &x))
+		return 0;	/* the disk failed; the peer gets our state */
+	if (drbd_sizes_unacceptable(pd, &x)) {
+		drbd_sizes_log_refusal(pd, &x);
+		return -EPROTO;	/* let the next handshake decide */
+	}
+	if (x.r.size != x.here.current_size)
+		return 0;
+	/* An 8.4 peer asks for a reply with a c_size of 0. */
+	if (!state && !pd->sizes.c_size && pd->sizes.d_size &&
+	    drbd_conn_is_84(pd->conn)) {
+		drbd_send_sizes(pd, pd->sizes.dds_flags);
+		return 0;
+	}
+	/* A peer without data must shrink; tell others if our disks grew. */
+	if (x.offer.c_size > x.r.size)
+		send = !x.offer.has_data && !x.offer.diskless;
+	else
+		send = !state && x.here.own_max &&
+		       (x.offer.has_data || x.offer.diskless) &&
+		       drbd_size_to_announce(&x.here, pd->conn->link.version) >
+		       READ_ONCE(pd->told_d_size);
+	if (send)
+		drbd_send_sizes(pd, 0);
+	return 0;
+}
+
+/* Act on a connected peer's sizes before its new @state is applied. */
+int drbd_sizes_peer_state(struct drbd_peer_device *pd,
+			  const struct drbd_wire_state *state)
+{
+	drbd_grow_join_resync(pd, state->conn);
+	/* Only now do we know whether a new volume or disk has data. */
+	if (pd->sizes_valid &&
+	    (state->disk == DRBD_D_NEGOTIATING ||
+	     drbd_peer_repl(pd) == DRBD_R_OFF))
+		return drbd_sizes_evaluate_connected(pd, state);
+	return 0;
+}
+
+/* Handle P_SIZES. An error drops the connection. */
+int drbd_got_sizes(struct drbd_peer_device *pd,
+		   const struct drbd_wire_sizes *sizes)
+{
+	struct drbd_resource *res = pd->dev->res;
+	unsigned int ms = 100 * READ_ONCE(res->opts.twopc_timeout);
+	int err = drbd_volume_check_limits(pd, sizes);
+
+	if (err)
+		return err;
+	spin_lock_irq(&res->st.lock);
+	pd->sizes = *sizes;
+	pd->sizes.dds_flags &= ~DRBD_SIZE_ASK_84;
+	pd->sizes_valid = true;
+	spin_unlock_irq(&res->st.lock);
+	drbd_update_limits(pd->dev);
+	/* The peer may have committed the connect before we have. */
+	if (pd->hs_state && drbd_conn_cstate(pd->conn) == DRBD_C_CONNECTING)
+		wait_event_timeout(res->cluster.wait,
+				   !drbd_twopc_in_progress(res),
+				   msecs_to_jiffies(ms));
+	if (drbd_peer_repl(pd) == DRBD_R_OFF)
+		return 0;
+	err = drbd_sizes_evaluate_connected(pd, NULL);
+	WRITE_ONCE(pd->sizes_count, pd->sizes_count + 1);
+	wake_up_all(&res->st.wait);
+	return err;
+}
+
+void drbd_resize_fill_request(const struct drbd_resize_request *r,
+			      struct drbd_twopc_request *req)
+{
+	lockdep_assert_held(&r->dev->res->st.lock);
+
+	req->resize = true;
+	req->volume = r->dev->volume;
+	req->user_size = r->user_size;
+	req->dds_flags = r->flags;
+	req->max_size = r->own_max;
+	req->diskful_primary = r->dev->res->st.s.old.role == DRBD_ROLE_PRIMARY;
+}
+
+/* Answer a resize PREPARE with the largest size possible here. */
+void drbd_resize_prepare_reply(struct drbd_resource *res, int volume,
+			       struct drbd_twopc_local *local)
+{
+	struct drbd_device *dev = drbd_device_find(res, volume);
+	struct drbd_states *st = &res->st;
+	enum drbd_disk disk = DRBD_D_DISKLESS;
+	unsigned int c;
+	u64 max = 0;
+	int d;
+
+	*local = (struct drbd_twopc_local) { .rv = DRBD_SS_SUCCESS };
+	if (dev && drbd_get_ldev(dev)) {
+		max = drbd_volume_max_size(dev);
+		drbd_put_ldev(dev);
+	}
+	spin_lock_irq(&st->lock);
+	d = drbd_states_dev(st, volume);
+	if (dev && d >= 0 && max)
+		disk = st->s.dev[d].old.disk;
+	local->diskful_primary = st->s.old.role == DRBD_ROLE_PRIMARY &&
+				 disk >= DRBD_D_INCONSISTENT;
+	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
+		if (drbd_state_pd(&st->s, d, c)->old.repl > DRBD_R_ESTABLISHED)
+			local->rv = DRBD_SS_RESYNC_RUNNING;
+	}
+	spin_unlock_irq(&st->lock);
+	local->max_size = drbd_size_limit(disk, max);
+	if (dev)
+		drbd_device_put(dev);
+}
+
+/*
+ * As the initiator, choose the new @size from the replies. Returns
+ * DRBD_SS_SUCCESS, DRBD_SS_NOTHING_TO_DO if the size is unchanged, or an error
+ * with the reason in @r->err.
+ */
+enum drbd_rv drbd_resize_decide(struct drbd_resize_request *r,
+				const struct drbd_twopc_reply *reply, u64 *size)
+{
+	struct drbd_device *dev = r->dev;
+	struct drbd_size_query query = {
+		.node_id = dev->res->node_id,
+		.own_max = r->own_max,
+		.last_agreed = dev->sb.effective_size,
+		.user_size = r->user_size,
+		.flags = r->flags,
+		.twopc_max = reply->max_size,
+	};
+	struct drbd_size_apply apply = {
+		.current_size = get_capacity(dev->disk),
+		.last_agreed = query.last_agreed,
+		.user_size = r->user_size,
+		.command = true,
+	};
+	struct drbd_size_result answer;
+	struct drbd_size_peer *peers;
+	int i;
+
+	peers = kzalloc_objs(*peers, DRBD_NODES, GFP_NOIO);
+	if (!peers) {
+		r->err = DRBD_ERR_NOMEM;
+		return DRBD_SS_UNKNOWN_ERROR;
+	}
+	spin_lock_irq(&dev->res->st.lock);
+	drbd_sizes_sample_peers(dev, peers);
+	spin_unlock_irq(&dev->res->st.lock);
+	for (i = 0; i < DRBD_NODES; i++)
+		peers[i].answered = reply->reachable_nodes & drbd_node_mask(i);
+	query.peers = peers;
+	drbd_size_agree(&query, &answer);
+	kfree(peers);
+	r->possible = answer.size;
+	if (answer.assumed)
+		drbd_warn(dev, "peers that are away are assumed to have space for %llu KiB\n",
+			  answer.size / 2);
+	apply.size = answer.size;
+	*size = answer.size;
+	if (answer.user_too_big) {
+		r->err = DRBD_ERR_DISK_TOO_SMALL;
+		return DRBD_SS_UNKNOWN_ERROR;
+	}
+	switch (drbd_size_change(&apply)) {
+	case DRBD_SIZE_UNCHANGED:
+		return DRBD_SS_NOTHING_TO_DO;
+	case DRBD_SIZE_ERR_NO_FIT:
+		r->err = DRBD_ERR_MD_LAYOUT_NO_FIT;
+		return DRBD_SS_UNKNOWN_ERROR;
+	case DRBD_SIZE_ERR_IMPLICIT_SHRINK:
+		r->err = DRBD_ERR_IMPLICIT_SHRINK;
+		return DRBD_SS_UNKNOWN_ERROR;
+	default:
+		return DRBD_SS_SUCCESS;
+	}
+}
+
+/* After the commit, we know the peers' sizes without a P_SIZES. */
+static void drbd_resize_note_sizes(struct drbd_device *dev, u64 size,
+				   u64 user_size)
+{
+	struct drbd_peer_device *pd;
+	struct drbd_connection *conn;
+	unsigned long i;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	dev->disk_conf.disk_size = user_size;
+	xa_for_each(&dev->res->connections, i, conn) {
+		pd = xa_load(&conn->peer_devices, dev->volume);
+		if (!pd || !pd->sizes_valid)
+			continue;
+		pd->sizes.c_size = size;
+		pd->sizes.u_size = user_size;
+		if (pd->sizes.d_size)
+			pd->sizes.d_size = max(pd->sizes.d_size, size);
+	}
+}
+
+static void drbd_resize_start_resyncs(struct drbd_device *dev,
+				      const struct drbd_twopc_apply *apply)
+{
+	struct drbd_peer_device *pd;
+	struct drbd_connection *conn;
+	enum drbd_twopc_resync with;
+	unsigned long i;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	drbd_resize_note_growth(dev, DRBD_NO_NODE);
+	xa_for_each(&dev->res->connections, i, conn) {
+		pd = xa_load(&conn->peer_devices, dev->volume);
+		with = drbd_twopc_resize_resync(dev->res->node_id, i,
+						apply->primary_nodes,
+						apply->parents,
+						apply->children);
+		if (pd && with != DRBD_TWOPC_RESYNC_NONE)
+			drbd_grow_start_resync(pd,
+					       with == DRBD_TWOPC_RESYNC_TARGET);
+	}
+}
+
+/*
+ * Commit a resize; @msg is its PREPARE. This cannot be refused, so a disk that
+ * cannot follow is failed.
+ */
+enum drbd_rv drbd_resize_apply(struct drbd_resource *res,
+			       const struct drbd_twopc_msg *msg,
+			       const struct drbd_twopc_apply *apply)
+{
+	struct drbd_device *dev = drbd_device_find(res, msg->volume);
+	const struct drbd_resize_args to = {
+		.sectors = apply->size,
+		.clean = msg->dds_flags & DRBD_SIZE_NO_RESYNC,
+	};
+	bool grows;
+	int err;
+
+	if (!dev)
+		return DRBD_SS_SUCCESS;
+	mutex_lock(&dev->resizing);
+	grows = apply->size > get_capacity(dev->disk);
+	err = drbd_volume_resize(dev, &to);
+	if (err) {
+		drbd_err(dev, "cannot follow the cluster to a size of %llu KiB: %d\n",
+			 apply->size / 2, err);
+		drbd_fail_disk(dev);
+		set_capacity_and_notify(dev->disk, apply->size);
+	}
+	rcu_read_lock();
+	spin_lock_irq(&res->st.lock);
+	drbd_resize_note_sizes(dev, apply->size, msg->size);
+	if (!err && grows && !to.clean)
+		drbd_resize_start_resyncs(dev, apply);
+	spin_unlock_irq(&res->st.lock);
+	rcu_read_unlock();
+	mutex_unlock(&dev->resizing);
+	drbd_device_put(dev);
+	return DRBD_SS_SUCCESS;
+}
+
+static unsigned int drbd_resize_sample_state(struct drbd_device *dev,
+					     struct drbd_resize *resize,
+					     struct drbd_resize_peer *peers)
+{
+	const struct drbd_state_vector *s = &dev->res->st.s;
+	int d = drbd_states_dev(&dev->res->st, dev->volume);
+	unsigned int c;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	resize->disk = d < 0 ? DRBD_D_DISKLESS : s->dev[d].old.disk;
+	resize->primary = s->old.role == DRBD_ROLE_PRIMARY;
+	resize->peers = peers;
+	for (c = 0; d >= 0 && c < s->nconn; c++)
+		peers[c] = (struct drbd_resize_peer) {
+			.conn = s->conn[c].old.cstate,
+			.repl = drbd_state_pd(s, d, c)->old.repl,
+			.protocol = s->conn[c].protocol,
+			.primary = s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY,
+			.pdsk = drbd_state_pd(s, d, c)->old.disk,
+		};
+	return d < 0 ? 0 : s->nconn;
+}
+
+static int drbd_resize_check_parms(struct drbd_device *dev,
+				   const struct drbd_resize_parms *parms,
+				   u64 own_max)
+{
+	struct drbd_resize resize = {
+		.size = parms->size,
+		.no_resync = parms->no_resync,
+		.change_al = parms->al_given,
+		.al_stripes = parms->al_stripes,
+		.al_stripe_kib = parms->al_stripe_size,
+		.own_max = own_max,
+	};
+	struct drbd_resize_peer *peers;
+	int rv;
+
+	peers = kzalloc_objs(*peers, DRBD_NODES, GFP_NOIO);
+	if (!peers)
+		return DRBD_ERR_NOMEM;
+	spin_lock_irq(&dev->res->st.lock);
+	resize.count = drbd_resize_sample_state(dev, &resize, peers);
+	spin_unlock_irq(&dev->res->st.lock);
+	rv = drbd_resize_check(&resize);
+	kfree(peers);
+	return rv ?: DRBD_NO_ERROR;
+}
+
+static bool drbd_device_io_idle(struct drbd_device *dev)
+{
+	struct drbd_resource *res = dev->res;
+	struct drbd_connection *conn;
+	unsigned long i;
+	bool idle;
+
+	rcu_read_lock();
+	spin_lock_irq(&res->st.lock);
+	idle = !dev->in_flight[READ] && !dev->in_flight[WRITE];
+	xa_for_each(&res->connections, i, conn)
+		idle &= !conn->in.active;
+	spin_unlock_irq(&res->st.lock);
+	rcu_read_unlock();
+	return idle;
+}
+
+static int drbd_resize_md_only(struct drbd_device *dev,
+			       struct drbd_resize_args *to)
+{
+	guard(mutex)(&dev->resizing);
+	to->sectors = get_capacity(dev->disk);
+	return drbd_volume_resize(dev, to);
+}
+
+/* Move the metadata to the end of the disk, or change its activity log size. */
+static int drbd_resize_relayout_md(struct drbd_device *dev,
+				   const struct drbd_resize_parms *parms)
+{
+	struct drbd_resize_args to = { .clean = true };
+	struct drbd_states *st = &dev->res->st;
+	int err = 0;
+
+	if (!parms->al_given)
+		return drbd_resize_md_only(dev, &to);
+	to.al_stripes = parms->al_stripes;
+	to.al_stripe_size_4k = parms->al_stripe_size / 4;
+	/* Drain I/O: the log may grow into an area that was just cut off. */
+	spin_lock_irq(&st->lock);
+	dev->suspended++;
+	spin_unlock_irq(&st->lock);
+	err = wait_event_interruptible(st->wait, drbd_device_io_idle(dev));
+	if (!err)
+		err = drbd_resize_md_only(dev, &to);
+	spin_lock_irq(&st->lock);
+	dev->suspended--;
+	drbd_req_kick_waiting(dev);
+	spin_unlock_irq(&st->lock);
+	return err;
+}
+
+static int drbd_resize_errno_to_ret(struct drbd_cmd *cmd, int err)
+{
+	switch (err) {
+	case 0:
+		return DRBD_NO_ERROR;
+	case -ERESTARTSYS:
+		return DRBD_ERR_INTR;
+	case -ENOMEM:
+		return DRBD_ERR_NOMEM_BITMAP;
+	case -E2BIG:
+		drbd_cmd_text(cmd, "that activity log is too small for the option al-extents");
+		return DRBD_ERR_MD_LAYOUT_NO_FIT;
+	case -EINVAL:
+	case -ENOSPC:
+	case -EOVERFLOW:
+		return DRBD_ERR_MD_LAYOUT_NO_FIT;
+	default:
+		return DRBD_ERR_IO_MD_DISK;
+	}
+}
+
+static int drbd_resize_twopc(struct drbd_cmd *cmd,
+			     struct drbd_resize_request *r)
+{
+	struct drbd_local_change own = { .resize = r, .cause = "resize" };
+	struct drbd_resource *res = r->dev->res;
+	enum drbd_rv rv;
+
+	if (down_interruptible(&res->change))
+		return DRBD_ERR_INTR;
+	rv = drbd_change_cluster(res, &own);
+	up(&res->change);
+	if (rv < DRBD_SS_SUCCESS && !r->err)
+		drbd_change_refused(res, &own, rv, cmd);
+	if (!r->err)
+		return rv;
+	if (r->err == DRBD_ERR_DISK_TOO_SMALL)
+		drbd_cmd_text(cmd, "the peers' disks have space for %llu KiB",
+			      r->possible / 2);
+	return r->err;
+}
+
+/* The peer knows both disks once it has our P_SIZES, so it resizes first. */
+static int drbd_resize_ask_84(struct drbd_peer_device *pd, u64 user_size,
+			      unsigned int flags)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	unsigned int count = READ_ONCE(pd->sizes_count);
+
+	scoped_guard(spinlock_irq, &st->lock)
+		pd->dev->disk_conf.disk_size = user_size;
+	if (drbd_send_sizes(pd, flags | DRBD_SIZE_ASK_84))
+		return DRBD_SS_NEED_CONNECTION;
+	if (wait_event_interruptible(st->wait,
+				     READ_ONCE(pd->sizes_count) != count ||
+				     drbd_peer_repl(pd) == DRBD_R_OFF))
+		return DRBD_ERR_INTR;
+	return drbd_peer_repl(pd) == DRBD_R_OFF ? DRBD_SS_NEED_CONNECTION :
+					   DRBD_SS_SUCCESS;
+}
+
+static int drbd_resize_with_84(struct drbd_cmd *cmd,
+			       struct drbd_peer_device *pd,
+			       struct drbd_resize_request *r)
+{
+	const struct drbd_twopc_reply no_replies = {};
+	struct drbd_device *dev = r->dev;
+	u64 old_user_size = dev->disk_conf.disk_size;
+	struct drbd_resize_args to = {
+		.clean = r->flags & DRBD_SIZE_NO_RESYNC,
+	};
+	int rv;
+
+	if (disk_is_attached(pd->state.disk)) {
+		rv = drbd_resize_ask_84(pd, r->user_size, r->flags);
+		if (rv != DRBD_SS_SUCCESS ||
+		    r->user_size <= get_capacity(dev->disk))
+			return rv;
+		drbd_cmd_text(cmd, "the peer's disk has space for %llu KiB",
+			      (u64)get_capacity(dev->disk) / 2);
+		drbd_resize_ask_84(pd, old_user_size, r->flags);
+		return DRBD_ERR_DISK_TOO_SMALL;
+	}
+	rv = drbd_resize_decide(r, &no_replies, &to.sectors);
+	if (rv != DRBD_SS_SUCCESS)
+		return r->err ?: rv;
+	scoped_guard(mutex, &dev->resizing)
+		rv = drbd_resize_errno_to_ret(cmd,
+					      drbd_volume_resize(dev, &to));
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	scoped_guard(spinlock_irq, &dev->res->st.lock) {
+		dev->disk_conf.disk_size = r->user_size;
+		drbd_resize_note_growth(dev, DRBD_NO_NODE);
+	}
+	drbd_send_sizes_to_peers(dev, r->flags);
+	return DRBD_SS_SUCCESS;
+}
+
+static int drbd_resize_with_peers(struct drbd_cmd *cmd,
+				  struct drbd_resize_request *r)
+{
+	struct drbd_peer_device *pd = NULL;
+	struct drbd_connection *conn;
+	int rv;
+
+	/* An 8.4 peer is the only one. */
+	conn = drbd_connection_next(r->dev->res, NULL);
+	if (conn) {
+		pd = drbd_peer_device_find(conn, r->dev->volume);
+		drbd_connection_put(conn);
+	}
+	if (pd && drbd_peer_repl(pd) != DRBD_R_OFF &&
+	    drbd_conn_is_84(pd->conn))
+		rv = drbd_resize_with_84(cmd, pd, r);
+	else
+		rv = drbd_resize_twopc(cmd, r);
+	if (pd)
+		drbd_peer_device_put(pd);
+	return rv;
+}
+
+/* The caller holds res->admin. Returns an enum drbd_ret or drbd_rv. */
+int drbd_resize(struct drbd_cmd *cmd, const struct drbd_resize_parms *parms)
+{
+	struct drbd_device *dev = cmd->device;
+	struct drbd_resize_request r = {
+		.dev = dev,
+		.user_size = parms->size,
+		.flags = (parms->force ? DRBD_SIZE_ASSUME_SPACE : 0) |
+			 (parms->no_resync ? DRBD_SIZE_NO_RESYNC : 0),
+	};
+	struct drbd_md_layout layout;
+	int rv;
+
+	if (!drbd_get_ldev(dev))
+		return DRBD_ERR_NO_DISK;
+	layout = dev->sb.layout;
+	if (parms->al_given) {
+		layout.al_stripes = parms->al_stripes;
+		layout.al_stripe_size_4k = parms->al_stripe_size / 4;
+	}
+	r.own_max = drbd_volume_max_size_with(dev, layout);
+	rv = drbd_resize_check_parms(dev, parms, r.own_max);
+	/* The new log comes first, unless a shrink has to make room for it. */
+	if (rv == DRBD_NO_ERROR && parms->al_given &&
+	    (!parms->size || r.own_max >= get_capacity(dev->disk)))
+		rv = drbd_resize_errno_to_ret(cmd,
+					      drbd_resize_relayout_md(dev,
+								      parms));
+	if (rv == DRBD_NO_ERROR)
+		rv = drbd_resize_with_peers(cmd, &r);
+	if (rv == DRBD_SS_NOTHING_TO_DO) {
+		spin_lock_irq(&dev->res->st.lock);
+		dev->disk_conf.disk_size = parms->size;
+		spin_unlock_irq(&dev->res->st.lock);
+	}
+	if (rv == DRBD_SS_SUCCESS || rv == DRBD_SS_NOTHING_TO_DO)
+		rv = drbd_resize_errno_to_ret(cmd,
+					      drbd_resize_relayout_md(dev,
+								      parms));
+	/* The resize also "succeeds" if the disk failed along the way. */
+	if (rv == DRBD_NO_ERROR && percpu_ref_is_dying(&dev->local))
+		rv = DRBD_ERR_IO_MD_DISK;
+	drbd_put_ldev(dev);
+	return rv;
+}

@@ -1,0 +1,389 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * The invalidate, invalidate-remote, pause-sync and verify commands
+ *
+ * Starting a resync or verify with a connected peer is a cluster-wide state
+ * change. Without a peer, invalidation only sets bits for the next connect.
+ */
+
+#include "../meta/bitmap.h"
+#include "../meta/metadata.h"
+#include "../resync/rate_rules.h"
+#include "../resync/resync_rules.h"
+#include "resync_cmds.h"
+#include "twopc.h"
+
+#define PROTO_KEEP_BITS	120
+
+struct repl_change {
+	struct drbd_peer_device *pd;
+	enum drbd_repl repl;
+};
+
+static void drbd_repl_modify(struct drbd_resource *res,
+			     struct drbd_local_change *own, bool apply)
+{
+	const struct repl_change *to = own->arg;
+	struct drbd_state_pd *sp;
+
+	sp = drbd_states_pd(&res->st, to->pd->conn->node_id,
+			    to->pd->dev->volume);
+	if (sp)
+		sp->new.repl = to->repl;
+}
+
+static bool drbd_peer_has_disk(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_state_pd *sp;
+
+	guard(spinlock_irq)(&st->lock);
+	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	return sp && sp->old.disk > DRBD_D_FAILED;
+}
+
+static bool drbd_resync_is_starting(struct drbd_peer_device *pd)
+{
+	enum drbd_repl repl = drbd_peer_repl(pd);
+
+	return repl == DRBD_R_STARTING_SYNC_S || repl == DRBD_R_STARTING_SYNC_T;
+}
+
+/* Start a resync as @target or source, of @all blocks or the marked ones. */
+static int drbd_invalidate_start_resync(struct drbd_cmd *cmd,
+					struct drbd_peer_device *pd,
+					bool target, bool all)
+{
+	struct drbd_resource *res = pd->dev->res;
+	struct repl_change begin = { .pd = pd };
+	struct drbd_local_change own = {
+		.modify = drbd_repl_modify,
+		.arg = &begin,
+		.flags = all ? 0 : DRBD_CHG_CLUSTER_WIDE,
+		.cause = target ? "invalidate" : "invalidate-remote",
+	};
+	unsigned int connects;
+	enum drbd_rv rv;
+
+	if (all)
+		begin.repl = target ? DRBD_R_STARTING_SYNC_T :
+				      DRBD_R_STARTING_SYNC_S;
+	else
+		begin.repl = target ? DRBD_R_WF_BITMAP_T : DRBD_R_WF_BITMAP_S;
+	if (drbd_peer_repl(pd) < DRBD_R_ESTABLISHED)
+		return DRBD_SS_NEED_CONNECTION;
+	if (drbd_peer_repl(pd) > DRBD_R_ESTABLISHED)
+		return DRBD_SS_RESYNC_RUNNING;
+	/* The state rules would silently drop such a resync. */
+	if (!drbd_peer_has_disk(pd))
+		return DRBD_SS_NO_REMOTE_DISK;
+	if (!all && pd->conn->link.version < PROTO_KEEP_BITS) {
+		drbd_cmd_text(cmd, "Need protocol level 120 to initiate bitmap based resync");
+		return DRBD_ERR_APV_TOO_LOW;
+	}
+	if (down_interruptible(&res->change))
+		return DRBD_ERR_INTR;
+	connects = READ_ONCE(pd->conn->connects);
+	rv = drbd_change_cluster(res, &own);
+	up(&res->change);
+	if (rv < DRBD_SS_SUCCESS) {
+		drbd_change_refused(res, &own, rv, cmd);
+		return rv;
+	}
+	wait_event_interruptible(res->st.wait, !drbd_resync_is_starting(pd));
+	/* A start that was interrupted by a connection loss is not resumed. */
+	if (drbd_peer_repl(pd) < DRBD_R_ESTABLISHED ||
+	    READ_ONCE(pd->conn->connects) != connects)
+		return DRBD_SS_NEED_CONNECTION;
+	return rv;
+}
+
+static void drbd_invalidate_set_bits(struct drbd_device *dev, int node)
+{
+	int slot;
+
+	for (slot = 0; slot < dev->bm.layout.slots; slot++) {
+		if (node == DRBD_NO_NODE ||
+		    slot == dev->uuids.slots[node].bitmap_index)
+			drbd_bm_slot_fill(dev, slot, true);
+	}
+	drbd_bitmap_write(dev);
+}
+
+/* Invalidate the local disk while no peer is connected. */
+static int drbd_invalidate_disconnected(struct drbd_cmd *cmd,
+					struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_change chg;
+	enum drbd_rv rv;
+	unsigned int c;
+	int d;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "invalidate";
+	chg.verbose = true;
+	d = drbd_states_dev(st, dev->volume);
+	/* Otherwise a resync would start from an unrequested peer. */
+	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
+		if (drbd_state_pd(&st->s, d, c)->old.repl >=
+		    DRBD_R_ESTABLISHED) {
+			drbd_change_cancel(&chg);
+			return DRBD_SS_NEED_CONNECTION;
+		}
+	}
+	if (d >= 0)
+		st->s.dev[d].new.disk = DRBD_D_INCONSISTENT;
+	rv = drbd_change_end(&chg);
+	if (rv < DRBD_SS_SUCCESS) {
+		if (chg.why.text[0])
+			drbd_cmd_text(cmd, "%s", chg.why.text);
+		return rv;
+	}
+	drbd_invalidate_set_bits(dev, DRBD_NO_NODE);
+	drbd_md_sync(dev);
+	return rv;
+}
+
+static int drbd_invalidate_from_any_peer(struct drbd_cmd *cmd,
+					 struct drbd_device *dev, bool all)
+{
+	int rv = DRBD_SS_NEED_CONNECTION;
+	int one;
+	struct drbd_connection *conn;
+	struct drbd_peer_device *pd;
+
+	drbd_for_each_connection(dev->res, conn) {
+		pd = drbd_peer_device_find(conn, dev->volume);
+		if (!pd)
+			continue;
+		one = drbd_invalidate_start_resync(cmd, pd, true, all);
+		drbd_peer_device_put(pd);
+		if (one != DRBD_SS_NEED_CONNECTION)
+			rv = one;
+		/* Values above DRBD_NO_ERROR are errors too. */
+		if (one >= DRBD_SS_SUCCESS && one <= DRBD_NO_ERROR) {
+			drbd_connection_put(conn);
+			break;
+		}
+	}
+	return rv;
+}
+
+static int drbd_invalidate_from_peer(struct drbd_cmd *cmd,
+				     struct drbd_device *dev, int node,
+				     bool all)
+{
+	struct drbd_connection *conn = drbd_connection_find(dev->res, node);
+	struct drbd_peer_device *pd =
+		conn ? drbd_peer_device_find(conn, dev->volume) : NULL;
+	int rv = DRBD_ERR_INVALID_REQUEST;
+
+	if (pd) {
+		rv = drbd_invalidate_start_resync(cmd, pd, true, all);
+		drbd_peer_device_put(pd);
+	} else {
+		drbd_cmd_text(cmd, "no peer with node id %d has volume %d",
+			      node, dev->volume);
+	}
+	if (conn)
+		drbd_connection_put(conn);
+	return rv;
+}
+
+/* The caller holds res->admin. Returns an enum drbd_ret or drbd_rv. */
+int drbd_invalidate(struct drbd_cmd *cmd,
+		    const struct drbd_invalidate_parms *parms)
+{
+	struct drbd_device *dev = cmd->device;
+	int rv;
+
+	if (!drbd_get_ldev(dev))
+		return DRBD_ERR_NO_DISK;
+	if (parms->sync_from != DRBD_UNSET)
+		rv = drbd_invalidate_from_peer(cmd, dev, parms->sync_from,
+					       parms->reset_bitmap);
+	else
+		rv = drbd_invalidate_from_any_peer(cmd, dev,
+						   parms->reset_bitmap);
+	/* It is an error if an explicitly named source is not connected. */
+	if (rv == DRBD_SS_NEED_CONNECTION && parms->reset_bitmap &&
+	    parms->sync_from == DRBD_UNSET)
+		rv = drbd_invalidate_disconnected(cmd, dev);
+	drbd_put_ldev(dev);
+	return rv;
+}
+
+/* Make a disconnected peer get a full resync when it reconnects. */
+static int drbd_invalidate_disconnected_peer(struct drbd_cmd *cmd,
+					     struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_state_pd *sp;
+	struct drbd_change chg;
+	enum drbd_rv rv;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "invalidate-remote";
+	chg.verbose = true;
+	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	if (!sp || st->s.old.role != DRBD_ROLE_PRIMARY) {
+		drbd_change_cancel(&chg);
+		return DRBD_SS_NEED_CONNECTION;
+	}
+	sp->new.disk = DRBD_D_INCONSISTENT;
+	rv = drbd_change_end(&chg);
+	if (rv >= DRBD_SS_SUCCESS)
+		drbd_invalidate_set_bits(pd->dev, pd->conn->node_id);
+	else if (chg.why.text[0])
+		drbd_cmd_text(cmd, "%s", chg.why.text);
+	return rv;
+}
+
+/* The caller holds res->admin. Returns an enum drbd_ret or drbd_rv. */
+int drbd_invalidate_peer(struct drbd_cmd *cmd, bool reset_bitmap)
+{
+	struct drbd_peer_device *pd = cmd->peer_device;
+	int rv;
+
+	if (!drbd_get_ldev(pd->dev))
+		return DRBD_ERR_NO_DISK;
+	rv = drbd_invalidate_start_resync(cmd, pd, false, reset_bitmap);
+	if (rv == DRBD_SS_NEED_CONNECTION && reset_bitmap)
+		rv = drbd_invalidate_disconnected_peer(cmd, pd);
+	drbd_put_ldev(pd->dev);
+	return rv;
+}
+
+/* Returns an &enum drbd_ret or &enum drbd_rv. */
+int drbd_pause_sync(struct drbd_cmd *cmd, bool pause)
+{
+	struct drbd_peer_device *pd = cmd->peer_device;
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_order_peer peer = {};
+	enum drbd_pause_error err;
+	struct drbd_state_pd *sp;
+	struct drbd_change chg;
+	enum drbd_rv rv;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = pause ? "pause-sync" : "resume-sync";
+	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	if (!sp) {
+		drbd_change_cancel(&chg);
+		return pause ? DRBD_ERR_PAUSE_IS_SET : DRBD_ERR_PAUSE_IS_CLEAR;
+	}
+	peer.repl = sp->old.repl;
+	peer.pause =
+		(sp->old.resync_susp_user ? DRBD_PAUSE_USER : 0) |
+		(sp->old.resync_susp_peer ? DRBD_PAUSE_PEER : 0) |
+		(sp->old.resync_susp_dependency ? DRBD_PAUSE_DEPENDENCY : 0);
+	err = drbd_pause_user(&peer, pause);
+	if (err == DRBD_PAUSE_IS_SET || err == DRBD_PAUSE_IS_CLEAR) {
+		drbd_change_cancel(&chg);
+		return err;
+	}
+	sp->new.resync_susp_user = pause;
+	rv = drbd_change_end(&chg);
+	if (rv < DRBD_SS_SUCCESS && chg.why.text[0])
+		drbd_cmd_text(cmd, "%s", chg.why.text);
+	return rv < DRBD_SS_SUCCESS || err == DRBD_PAUSE_OK ? (int)rv :
+							      (int)err;
+}
+
+/*
+ * Returns the result of drbd_verify_ready(), or DRBD_SS_NOTHING_TO_DO after
+ * changing the stop sector of a running verify.
+ */
+static int drbd_ov_check_start(struct drbd_peer_device *pd,
+			       const struct drbd_verify_parms *parms,
+			       bool differs)
+{
+	struct drbd_online_verify *ov = &pd->resync.verify;
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_verify_ready ready = {
+		.algorithm = pd->conn->conf.verify_alg[0],
+		.algorithm_differs = differs,
+		.protocol = pd->conn->link.version,
+		.repl = DRBD_R_OFF,
+	};
+	const struct drbd_state_pd *sp;
+	int rv;
+
+	spin_lock_irq(&st->lock);
+	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	if (sp) {
+		int d = drbd_states_dev(st, pd->dev->volume);
+
+		ready.repl = sp->old.repl;
+		ready.peer_disk = sp->old.disk;
+		ready.disk = st->s.dev[d].old.disk;
+	}
+	rv = drbd_verify_ready(&ready);
+	if (!rv) {
+		ov->to = parms->stop;
+		if (parms->start != U64_MAX)
+			ov->from = parms->start;
+		/* Such a peer counts blocks from the start of the device. */
+		if (ready.protocol < 90)
+			ov->from = 0;
+	} else if (ready.repl == DRBD_R_VERIFY_S && ov->running &&
+		   parms->stop != U64_MAX) {
+		drbd_verify_start_source(&ov->v, parms->stop, ready.protocol);
+		rv = DRBD_SS_NOTHING_TO_DO;
+	}
+	spin_unlock_irq(&st->lock);
+	return rv;
+}
+
+static int drbd_ov_start(struct drbd_cmd *cmd, struct drbd_peer_device *pd,
+			 const struct drbd_verify_parms *parms)
+{
+	struct drbd_connection *conn = pd->conn;
+	struct drbd_resource *res = conn->res;
+	struct repl_change to = { .pd = pd, .repl = DRBD_R_VERIFY_S };
+	struct drbd_local_change own = {
+		.modify = drbd_repl_modify,
+		.arg = &to,
+		.cause = "verify",
+	};
+	bool differs;
+	int rv;
+
+	mutex_lock(&res->conf);
+	differs = strcmp(conn->conf.verify_alg, conn->algs.theirs);
+	rv = drbd_ov_check_start(pd, parms, differs);
+	if (rv == -EINVAL) {
+		drbd_cmd_text(cmd,
+			      "Online verify refused: local verify-alg \"%s\" differs from peer verify-alg \"%s\"",
+			      conn->conf.verify_alg, conn->algs.theirs);
+		rv = DRBD_ERR_VERIFY_ALG;
+	}
+	mutex_unlock(&res->conf);
+	if (rv)
+		return rv;
+	if (down_interruptible(&res->change))
+		return DRBD_ERR_INTR;
+	rv = drbd_change_cluster(res, &own);
+	up(&res->change);
+	if (rv < DRBD_SS_SUCCESS)
+		drbd_change_refused(res, &own, rv, cmd);
+	return rv;
+}
+
+/*
+ * Start a verify, or change the stop sector of a running one. The caller holds
+ * &drbd_resource.admin. Returns an &enum drbd_ret or &enum drbd_rv.
+ */
+int drbd_start_verify(struct drbd_cmd *cmd,
+		      const struct drbd_verify_parms *parms)
+{
+	struct drbd_peer_device *pd = cmd->peer_device;
+	int rv;
+
+	if (!drbd_get_ldev(pd->dev))
+		return DRBD_ERR_NO_DISK;
+	rv = drbd_ov_start(cmd, pd, parms);
+	drbd_put_ldev(pd->dev);
+	return rv;
+}

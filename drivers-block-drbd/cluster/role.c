@@ -1,0 +1,835 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Role changes, openers and fencing
+ *
+ * A role change is a series of attempts; role_rules.c decides what to do after
+ * each. It may have to wait for peers, disks or fencing, and lets other
+ * cluster-wide changes run meanwhile.
+ */
+
+#include <linux/blkdev.h>
+#include <linux/delay.h>
+#include <linux/random.h>
+#include <linux/sched/signal.h>
+#include <linux/slab.h>
+#include <linux/time.h>
+#include <linux/timekeeping.h>
+
+#include "../io/new_uuid.h"
+#include "../io/request.h"
+#include "../io/sender.h"
+#include "../meta/helper.h"
+#include "../meta/metadata.h"
+#include "../net/receive.h"
+#include "../net/send.h"
+#include "../state/change_rules.h"
+#include "../state/device.h"
+#include "../state/log.h"
+#include "role.h"
+#include "role_rules.h"
+#include "twopc.h"
+
+static void drbd_role_modify(struct drbd_resource *res,
+			     struct drbd_local_change *own, bool apply)
+{
+	const struct drbd_role_change *role = own->arg;
+	struct drbd_state_vector *s = &res->st.s;
+	unsigned int c, d;
+
+	s->new.role = role->primary ? DRBD_ROLE_PRIMARY : DRBD_ROLE_SECONDARY;
+	for (d = 0; role->primary && d < s->ndev; d++) {
+		bool good = false;
+		enum drbd_disk disk;
+
+		for (c = 0; c < s->nconn; c++) {
+			struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+
+			good |= pd->new.disk == DRBD_D_UP_TO_DATE;
+			pd->new.disk = drbd_promote_peer_disk(role->flags,
+							      pd->new.disk,
+							      false);
+		}
+		disk = drbd_promote_own_disk(role->flags, s->dev[d].new.disk,
+					     good);
+		if (disk == s->dev[d].new.disk)
+			continue;
+		s->dev[d].new.disk = disk;
+		for (c = 0; c < s->nconn; c++) {
+			if (drbd_repl_is_target(drbd_state_pd(s, d, c)->new.repl))
+				drbd_state_set_cstate(s, c, DRBD_C_TEAR_DOWN);
+		}
+	}
+}
+
+static bool drbd_promote_state_settled(struct drbd_resource *res)
+{
+	struct drbd_state_vector *s = &res->st.s;
+	unsigned int c, d;
+	bool all = true;
+
+	/* With two nodes, there is no reconciliation. */
+	if (drbd_resource_is_84(res))
+		return true;
+	spin_lock_irq(&res->st.lock);
+	for (d = 0; d < s->ndev; d++) {
+		struct drbd_promote_settle one = {
+			.try_up_to_date_pending = res->try_up_to_date,
+			.disk = s->dev[d].old.disk,
+		};
+
+		for (c = 0; c < s->nconn; c++) {
+			const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+
+			one.consistent_peer |= pd->old.disk ==
+					       DRBD_D_CONSISTENT;
+			one.reconciling |= pd->old.reconcile_running;
+		}
+		all &= drbd_promote_settled(&one, 1);
+	}
+	spin_unlock_irq(&res->st.lock);
+	return all;
+}
+
+static unsigned int drbd_max_ping_ms(struct drbd_resource *res)
+{
+	struct drbd_connection *conn;
+	unsigned int longest = 0;
+	unsigned long i;
+
+	rcu_read_lock();
+	xa_for_each(&res->connections, i, conn)
+		longest = max(longest, READ_ONCE(conn->conf.ping_timeo));
+	rcu_read_unlock();
+	return 100 * longest;
+}
+
+static void drbd_promote_wait_settled(struct drbd_resource *res)
+{
+	unsigned int ms = 100 * READ_ONCE(res->opts.auto_promote_timeout) +
+			  drbd_max_ping_ms(res);
+
+	wait_event_interruptible_timeout(res->st.wait,
+					 drbd_promote_state_settled(res),
+					 msecs_to_jiffies(ms));
+}
+
+static unsigned int drbd_count_up_to_date(struct drbd_resource *res)
+{
+	unsigned int n = 0;
+	unsigned int d;
+
+	spin_lock_irq(&res->st.lock);
+	for (d = 0; d < res->st.s.ndev; d++)
+		n += res->st.s.dev[d].old.disk == DRBD_D_UP_TO_DATE;
+	spin_unlock_irq(&res->st.lock);
+	return n;
+}
+
+static void drbd_role_send_to_peers(struct drbd_resource *res,
+				    bool consider_resync)
+{
+	struct drbd_connection *conn;
+	struct drbd_peer_device *pd;
+
+	drbd_for_each_connection(res, conn) {
+		drbd_for_each_peer_device(conn, pd) {
+			struct drbd_state_pd *sp;
+			bool connected;
+
+			spin_lock_irq(&res->st.lock);
+			sp = drbd_states_pd(&res->st, conn->node_id,
+					    pd->dev->volume);
+			connected = sp && sp->old.repl >= DRBD_R_ESTABLISHED;
+			pd->consider_resync |= connected && consider_resync;
+			spin_unlock_irq(&res->st.lock);
+			if (!connected)
+				continue;
+			if (consider_resync)
+				drbd_send_uuids(pd, 0);
+			drbd_send_current_state(pd);
+		}
+	}
+}
+
+/* In 8.4 mode a Secondary is a read-only disk for lsblk, LVM and udev rules. */
+static void drbd_set_disks_ro(struct drbd_resource *res, bool read_only)
+{
+	struct drbd_device *dev;
+
+	if (!drbd_resource_is_84(res))
+		return;
+	drbd_for_each_device(res, dev)
+		set_disk_ro(dev->disk, read_only);
+}
+
+static void drbd_after_promote(struct drbd_resource *res, bool forced)
+{
+	struct drbd_connection *conn;
+	struct drbd_device *dev;
+
+	drbd_set_disks_ro(res, false);
+	drbd_for_each_connection(res, conn)
+		clear_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags);
+	if (forced) {
+		drbd_for_each_device(res, dev)
+			drbd_volume_new_uuid(dev, true);
+	}
+	drbd_role_send_to_peers(res, forced);
+	drbd_md_sync_all(res);
+	if (res->opts.auto_promote)
+		return;
+	drbd_for_each_device(res, dev)
+		kobject_uevent(&disk_to_dev(dev->disk)->kobj, KOBJ_CHANGE);
+}
+
+static void drbd_after_demote(struct drbd_resource *res)
+{
+	struct drbd_device *dev;
+	unsigned long i;
+
+	spin_lock_irq(&res->st.lock);
+	xa_for_each(&res->devices, i, dev) {
+		u64 before = dev->uuids.current_uuid;
+
+		drbd_uuid_set_primary(&dev->uuids, DRBD_ROLE_SECONDARY);
+		dev->md_dirty |= dev->uuids.current_uuid != before;
+	}
+	spin_unlock_irq(&res->st.lock);
+	drbd_md_sync_all(res);
+	drbd_set_disks_ro(res, true);
+}
+
+/*
+ * Become Secondary without a two-phase commit. With @force, do so even if
+ * devices are open; their I/O then fails until the last close.
+ */
+enum drbd_rv drbd_demote_local(struct drbd_resource *res, bool force)
+{
+	struct drbd_change chg;
+	enum drbd_rv rv;
+	unsigned int d;
+
+	drbd_change_begin(&chg, &res->st,
+			  force ? DRBD_CHG_HARD | DRBD_CHG_IGN_OPENERS :
+				  DRBD_CHG_LOCAL_ONLY);
+	chg.cause = force ? "force-secondary" : "handshake";
+	/*
+	 * Readers too: they have seen outdated data, and would keep a Primary
+	 * from connecting.
+	 */
+	for (d = 0; force && d < res->st.s.ndev; d++)
+		res->st.s.new.fail_io |= res->st.s.dev[d].open;
+	res->st.s.new.role = DRBD_ROLE_SECONDARY;
+	rv = drbd_change_end(&chg);
+	if (rv >= DRBD_SS_SUCCESS) {
+		res->explicit_primary = false;
+		drbd_after_demote(res);
+	}
+	return rv;
+}
+
+static unsigned int drbd_role_chg_flags(const struct drbd_role_change *role)
+{
+	unsigned int flags = 0;
+
+	if (role->flags & DRBD_ROLE_LOCAL_UP_TO_DATE)
+		flags |= DRBD_CHG_FORCE_UP_TO_DATE;
+	if (role->flags & DRBD_ROLE_IGNORE_OPENERS)
+		flags |= DRBD_CHG_IGN_OPENERS;
+	return flags;
+}
+
+static void drbd_role_log_force(struct drbd_resource *res,
+				const struct drbd_role_change *role)
+{
+	if (!role->force)
+		return;
+	if (role->flags & DRBD_ROLE_LOCAL_UP_TO_DATE)
+		drbd_warn(res, "Forced to consider local data as UpToDate!\n");
+	if (role->flags & DRBD_ROLE_OUTDATE_PEERS)
+		drbd_warn(res, "Forced to consider peers as Outdated!\n");
+	if (role->flags & DRBD_ROLE_IGNORE_OPENERS)
+		drbd_warn(res, "forced demotion\n");
+}
+
+static enum drbd_rv drbd_try_set_role(struct drbd_resource *res,
+				      struct drbd_role_change *role,
+				      struct drbd_local_change *own)
+{
+	enum drbd_rv rv;
+
+	*own = (struct drbd_local_change) {
+		.modify = drbd_role_modify,
+		.arg = role,
+		.flags = drbd_role_chg_flags(role),
+		.no_retry = role->primary,
+		.cause = own->cause,
+		.refused_by = DRBD_NO_NODE,
+	};
+	if (down_interruptible(&res->change))
+		return DRBD_SS_INTERRUPTED;
+	if (role->unused && res->explicit_primary) {
+		up(&res->change);
+		return DRBD_SS_NOTHING_TO_DO;
+	}
+	rv = drbd_change_cluster(res, own);
+	if (rv >= DRBD_SS_SUCCESS && !role->primary)
+		drbd_after_demote(res);
+	up(&res->change);
+	if (rv >= DRBD_SS_SUCCESS && rv != DRBD_SS_NOTHING_TO_DO)
+		drbd_role_log_force(res, role);
+	if (rv < DRBD_SS_SUCCESS || rv == DRBD_SS_NOTHING_TO_DO)
+		return rv;
+	if (role->primary) {
+		drbd_after_promote(res,
+				   role->flags & DRBD_ROLE_LOCAL_UP_TO_DATE);
+	} else {
+		/* Peers that missed the COMMIT learn the role from P_STATE. */
+		drbd_states_flush(&res->st);
+		drbd_role_send_to_peers(res, false);
+	}
+	return rv;
+}
+
+/* Are all writes done, or can they make no progress anyway? */
+static bool drbd_demote_writes_drained(struct drbd_resource *res)
+{
+	bool done;
+
+	spin_lock_irq(&res->st.lock);
+	done = list_empty(&res->writes) ||
+	       drbd_state_suspended(&res->st.s, DRBD_OLD);
+	spin_unlock_irq(&res->st.lock);
+	return done;
+}
+
+/* Make the peers flush all writes so far. */
+static void drbd_demote_close_epoch(struct drbd_resource *res)
+{
+	spin_lock_irq(&res->st.lock);
+	drbd_epoch_close(&res->epoch);
+	drbd_senders_kick(res);
+	spin_unlock_irq(&res->st.lock);
+}
+
+/* Preparation for a fresh attempt. Returns false if interrupted. */
+static bool drbd_role_prepare_attempt(struct drbd_resource *res, bool primary)
+{
+	if (!primary) {
+		drbd_demote_close_epoch(res);
+		return !wait_event_interruptible(res->st.wait,
+						 drbd_demote_writes_drained(res));
+	}
+	if (!drbd_ping_peers(res))
+		return false;
+	drbd_promote_wait_settled(res);
+	return !signal_pending(current);
+}
+
+/* Handlers that were written for 8.4 can expect to be retried. */
+static bool drbd_fence_for_promotion(struct drbd_connection *conn, bool force,
+				     bool unknown)
+{
+	bool retry = drbd_resource_is_84(conn->res) && !force;
+	int tries = retry ? DRBD_ROLE_TRIES : 1;
+
+	do {
+		if (drbd_fence_peer(conn))
+			return true;
+	} while (--tries && !signal_pending(current) &&
+		 drbd_fence_wanted(conn, unknown));
+	return false;
+}
+
+/* Fence unreachable peers, and return the next step. */
+static enum drbd_role_step drbd_role_fence_peers(struct drbd_resource *res,
+						 struct drbd_role_change *role,
+						 bool unknown,
+						 struct drbd_cmd *cmd)
+{
+	unsigned int tried = 0;
+	unsigned int failed = 0;
+	struct drbd_connection *conn;
+	enum drbd_role_step step;
+
+	drbd_for_each_connection(res, conn) {
+		if (!drbd_fence_wanted(conn, unknown))
+			continue;
+		tried++;
+		if (drbd_fence_for_promotion(conn, role->force, unknown))
+			continue;
+		failed++;
+		if (cmd)
+			drbd_cmd_text(cmd,
+				      "peer %s (id: %d) could not be fenced",
+				      conn->conf.name, conn->node_id);
+	}
+	step = drbd_role_step_after_fence(role, tried, failed);
+	if (role->split_brain)
+		drbd_warn(res, "Forced into split brain situation!\n");
+	return step;
+}
+
+/* @own supplies the cause, and returns the details of a refusal. */
+static enum drbd_rv __drbd_set_role(struct drbd_resource *res,
+				    struct drbd_role_change *role,
+				    struct drbd_local_change *own,
+				    struct drbd_cmd *cmd)
+{
+	enum drbd_role_step step = DRBD_ROLE_BACK_OFF;
+	enum drbd_rv rv = DRBD_SS_INTERRUPTED;
+	unsigned long changes;
+	unsigned int before, after;
+	bool unknown;
+
+	/* Skip the ping at first: a successful vote proves the peers alive. */
+	role->unpinged = role->primary && drbd_promote_state_settled(res);
+	if (!role->unpinged && !drbd_role_prepare_attempt(res, role->primary))
+		return rv;
+	for (;;) {
+		before = drbd_count_up_to_date(res);
+		changes = READ_ONCE(res->st.changes);
+		rv = drbd_try_set_role(res, role, own);
+		step = drbd_role_next_step(role, rv);
+		if (step == DRBD_ROLE_WAIT_DISK) {
+			drbd_states_flush(&res->st);
+			drbd_promote_wait_settled(res);
+			after = drbd_count_up_to_date(res);
+			step = drbd_role_step_after_wait(role, after > before);
+		}
+		unknown = step == DRBD_ROLE_FENCE_UNKNOWN;
+		if (step == DRBD_ROLE_FENCE || unknown)
+			step = drbd_role_fence_peers(res, role, unknown, cmd);
+		switch (step) {
+		case DRBD_ROLE_DONE:
+		case DRBD_ROLE_FAIL:
+			if (rv < DRBD_SS_SUCCESS && cmd)
+				drbd_change_refused(res, own, rv, cmd);
+			return rv;
+		case DRBD_ROLE_BACK_OFF:
+			/* Random backoff, so that initiators don't collide. */
+			fsleep(1000UL * get_random_u32_below(own->ms + 1));
+			if (!drbd_role_prepare_attempt(res, role->primary))
+				return DRBD_SS_INTERRUPTED;
+			break;
+		case DRBD_ROLE_WAIT_PING:
+			/* By then, a dead peer has been detected. */
+			fsleep(1000UL * max(drbd_max_ping_ms(res), 10U));
+			if (!drbd_role_prepare_attempt(res, role->primary))
+				return DRBD_SS_INTERRUPTED;
+			break;
+		case DRBD_ROLE_WAIT_CHANGE:
+			wait_event_interruptible_timeout(res->st.wait,
+							 READ_ONCE(res->st.changes) != changes,
+							 HZ / 10);
+			break;
+		default:
+			break;
+		}
+		if (signal_pending(current))
+			return DRBD_SS_INTERRUPTED;
+	}
+}
+
+/* The primary and secondary commands. May sleep for a long time. */
+enum drbd_rv drbd_set_role(struct drbd_resource *res, bool primary, bool force,
+			   struct drbd_cmd *cmd)
+{
+	struct drbd_role_change role = { .primary = primary, .force = force };
+	struct drbd_local_change own = {
+		.cause = drbd_cmd_cause(res, primary ? "primary" : "secondary"),
+	};
+
+	return __drbd_set_role(res, &role, &own, cmd);
+}
+
+static enum drbd_rv drbd_set_role_auto(struct drbd_resource *res,
+				       struct drbd_role_change *role,
+				       int *refused_by)
+{
+	char cause[DRBD_CAUSE_SIZE];
+	struct drbd_local_change own = {
+		.cause = cause,
+		.refused_by = DRBD_NO_NODE,
+	};
+	enum drbd_rv rv;
+
+	snprintf(cause, sizeof(cause), "%s:%d auto-%s", current->comm,
+		 task_pid_nr(current), role->primary ? "promote" : "demote");
+	rv = __drbd_set_role(res, role, &own, NULL);
+	*refused_by = own.refused_by;
+	return rv;
+}
+
+/*
+ * Auto-promote for an open by current. @refused_by is set to the peer that
+ * declined, or DRBD_NO_NODE.
+ */
+enum drbd_rv drbd_promote_for_open(struct drbd_resource *res, int *refused_by)
+{
+	struct drbd_role_change role = { .primary = true };
+
+	lockdep_assert_held(&res->open);
+
+	return drbd_set_role_auto(res, &role, refused_by);
+}
+
+/*
+ * Auto-demote after the last writer has closed. Signals are blocked: that
+ * writer may just have been killed, which must not abort the demotion.
+ */
+void drbd_demote_after_close(struct drbd_resource *res)
+{
+	struct drbd_role_change role = { .unused = true };
+	sigset_t all, old;
+	enum drbd_rv rv;
+	int refused_by;
+
+	lockdep_assert_held(&res->open);
+
+	sigfillset(&all);
+	sigprocmask(SIG_SETMASK, &all, &old);
+	rv = drbd_set_role_auto(res, &role, &refused_by);
+	sigprocmask(SIG_SETMASK, &old, NULL);
+	if (rv < DRBD_SS_SUCCESS)
+		drbd_log_auto_failed(res, "demote", rv, refused_by);
+}
+
+/*
+ * Tracking which processes have a device open
+ *
+ * This tells the admin why a state change was refused. The block layer does not
+ * say which open a release belongs to, so they are matched by pid. If another
+ * process closes the device, a stale entry remains until the last close.
+ */
+
+/* Limits on the openers tracked, and on those reported. */
+#define MAX_OPENERS		100
+#define MAX_OPENERS_SHOWN	10
+
+/* Record current as an opener. @promoted: its open auto-promoted us. */
+void drbd_openers_add(struct drbd_device *dev, bool promoted)
+{
+	struct drbd_opener *opener;
+
+	if (READ_ONCE(dev->openers) > MAX_OPENERS)
+		return;
+	opener = kmalloc_obj(*opener, GFP_NOIO);
+	if (!opener)
+		return;
+	get_task_comm(opener->comm, current);
+	opener->pid = task_pid_nr(current);
+	opener->since = ktime_get_real();
+	opener->promoted = promoted;
+	spin_lock_irq(&dev->res->st.lock);
+	list_add_tail(&opener->entry, &dev->opened_by);
+	spin_unlock_irq(&dev->res->st.lock);
+}
+
+/* Remove current from the openers, after @dev->openers was decremented. */
+void drbd_openers_del(struct drbd_device *dev)
+{
+	struct drbd_opener *opener, *next;
+	LIST_HEAD(gone);
+
+	spin_lock_irq(&dev->res->st.lock);
+	list_for_each_entry_safe(opener, next, &dev->opened_by, entry) {
+		if (dev->openers &&
+		    (opener->pid != task_pid_nr(current) || !list_empty(&gone)))
+			continue;
+		list_move_tail(&opener->entry, &gone);
+	}
+	spin_unlock_irq(&dev->res->st.lock);
+	list_for_each_entry_safe(opener, next, &gone, entry)
+		kfree(opener);
+}
+
+static void drbd_opener_report(struct drbd_cmd *cmd, u32 minor,
+			       const struct drbd_opener *opener, bool last)
+{
+	time64_t seconds = ktime_divns(opener->since, NSEC_PER_SEC);
+	struct tm tm;
+
+	time64_to_tm(seconds, -sys_tz.tz_minuteswest * 60, &tm);
+	drbd_cmd_text(cmd,
+		      "%sdrbd%u opened by %s (pid %d) at %04ld-%02d-%02d %02d:%02d:%02d.%03lld",
+		      last ? "[...]" : "", minor, opener->comm, opener->pid,
+		      tm.tm_year + 1900, tm.tm_mon + 1, tm.tm_mday,
+		      tm.tm_hour, tm.tm_min, tm.tm_sec,
+		      ktime_to_ms(opener->since) - 1000 * seconds);
+}
+
+static void drbd_openers_report_device(struct drbd_cmd *cmd,
+				       struct drbd_device *dev)
+{
+	struct drbd_opener *opener;
+	unsigned int n = 0;
+
+	spin_lock_irq(&dev->res->st.lock);
+	if (dev->openers)
+		drbd_cmd_text(cmd, "/dev/drbd%u open_cnt:%u, writable:%u; list of openers follows",
+			      dev->minor, dev->openers, dev->writable);
+	list_for_each_entry(opener, &dev->opened_by, entry) {
+		if (n++ < MAX_OPENERS_SHOWN)
+			drbd_opener_report(cmd, dev->minor, opener, false);
+	}
+	if (n > MAX_OPENERS_SHOWN) {
+		opener = list_last_entry(&dev->opened_by, struct drbd_opener,
+					 entry);
+		drbd_opener_report(cmd, dev->minor, opener, true);
+	}
+	spin_unlock_irq(&dev->res->st.lock);
+}
+
+/* Is any device open? The result may be stale on return. */
+bool drbd_openers_any(struct drbd_resource *res)
+{
+	struct drbd_device *dev;
+	unsigned long i;
+	bool any = false;
+
+	rcu_read_lock();
+	xa_for_each(&res->devices, i, dev)
+		any |= READ_ONCE(dev->openers);
+	rcu_read_unlock();
+	return any;
+}
+
+/* Add the list of openers to the reply of @cmd. */
+void drbd_openers_report(struct drbd_resource *res, struct drbd_cmd *cmd)
+{
+	struct drbd_device *dev;
+
+	drbd_for_each_device(res, dev)
+		drbd_openers_report_device(cmd, dev);
+}
+
+/*
+ * Fencing of unreachable peers (the fence-peer helper)
+ *
+ * No lock is held while the helper runs, as it may query this resource. If the
+ * peer reconnects in the meantime, the result is ignored.
+ */
+
+/* Sample the fencing inputs. Returns false if @conn is being deleted. */
+static bool drbd_fence_sample_state(struct drbd_connection *conn,
+				    struct drbd_fence_conn *fc)
+{
+	struct drbd_resource *res = conn->res;
+	const struct drbd_state_vector *s = &res->st.s;
+	int c = drbd_states_conn(&res->st, conn->node_id);
+	unsigned int d;
+
+	lockdep_assert_held(&conn->res->st.lock);
+
+	if (c < 0)
+		return false;
+	*fc = (struct drbd_fence_conn) {
+		.fencing = conn->conf.fencing_policy,
+		.conn = s->conn[c].old.cstate,
+		.primary = s->old.role == DRBD_ROLE_PRIMARY,
+		.intentional_diskless = s->ndev,
+		.helper_disabled = drbd_helper_disabled(),
+	};
+	for (d = 0; d < s->ndev; d++) {
+		struct drbd_device *dev =
+			xa_load(&res->devices, s->dev[d].volume);
+
+		fc->best_disk = max(fc->best_disk, s->dev[d].old.disk);
+		fc->best_pdsk =
+			max(fc->best_pdsk, drbd_state_pd(s, d, c)->old.disk);
+		fc->intentional_diskless &= dev &&
+					    dev->conf.intentional_diskless;
+	}
+	return true;
+}
+
+static bool drbd_conn_in_handshake(struct drbd_connection *conn)
+{
+	const struct drbd_state_vector *s = &conn->res->st.s;
+	int c = drbd_states_conn(&conn->res->st, conn->node_id);
+	unsigned int d;
+
+	lockdep_assert_held(&conn->res->st.lock);
+
+	for (d = 0; c >= 0 && d < s->ndev; d++) {
+		if (drbd_state_pd(s, d, c)->handshake_running)
+			return true;
+	}
+	return false;
+}
+
+/*
+ * Resume I/O that was suspended for fencing the peer. With @anyway, do so even
+ * if the peer is neither fenced nor reconnected.
+ */
+void drbd_fence_resume_io(struct drbd_connection *conn, bool anyway)
+{
+	struct drbd_states *st = &conn->res->st;
+	struct drbd_change chg;
+	int c;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "after-fencing";
+	c = drbd_states_conn(st, conn->node_id);
+	if (c >= 0 && (anyway || drbd_state_fencing_end(&st->s, c, DRBD_OLD) !=
+					 DRBD_FENCING_PENDING))
+		st->s.conn[c].new.susp_fen = false;
+	drbd_change_end(&chg);
+}
+
+/* Put the helper's result into the new state; returns the best peer disk. */
+static enum drbd_disk
+drbd_fence_propose_result(struct drbd_connection *conn,
+			  const struct drbd_fence_result *result)
+{
+	struct drbd_state_vector *s = &conn->res->st.s;
+	int c = drbd_states_conn(&conn->res->st, conn->node_id);
+	enum drbd_disk best = DRBD_D_DISKLESS;
+	unsigned int d;
+
+	lockdep_assert_held(&conn->res->st.lock);
+
+	for (d = 0; d < s->ndev; d++) {
+		struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+
+		/* DUnknown sorts above Outdated, so it is limited as well. */
+		pd->new.disk = min(pd->new.disk, result->pdsk);
+		s->dev[d].new.disk = min(s->dev[d].new.disk, result->disk);
+		best = max(best, pd->new.disk);
+	}
+	return best;
+}
+
+static bool drbd_fence_apply_exit_code(struct drbd_connection *conn, int code,
+				       unsigned int connects)
+{
+	struct drbd_resource *res = conn->res;
+	struct drbd_fence_result result;
+	struct drbd_fence_conn fc;
+	struct drbd_change chg;
+	enum drbd_disk best;
+	enum drbd_rv rv;
+
+	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "fence-peer";
+	if (!drbd_fence_sample_state(conn, &fc) ||
+	    fc.conn >= DRBD_C_CONNECTED || drbd_conn_in_handshake(conn) ||
+	    conn->connects != connects) {
+		/* Fence again if the handshake fails. */
+		if (drbd_conn_in_handshake(conn))
+			conn->fenced = conn->connects - 1;
+		drbd_change_cancel(&chg);
+		drbd_info(conn,
+			  "ignoring the fence-peer exit code, it came back\n");
+		return false;
+	}
+	drbd_fence_result(code, fc.fencing, fc.best_disk, &result);
+	best = drbd_fence_propose_result(conn, &result);
+	rv = drbd_change_end(&chg);
+	if (result.broken || result.against_policy)
+		drbd_err(conn, "fence-peer helper returned %d (%s)\n", code,
+			 result.reason);
+	else
+		drbd_info(conn, "fence-peer helper returned %d (%s)\n", code,
+			  result.reason);
+	return rv >= DRBD_SS_SUCCESS && drbd_fence_succeeded(best);
+}
+
+/*
+ * Release the requests that were frozen when the peer was lost, before its
+ * StandAlone connection is deleted. They would otherwise wait forever.
+ */
+void drbd_req_release_peer(struct drbd_connection *conn)
+{
+	struct drbd_resource *res = conn->res;
+
+	drbd_fence_resume_io(conn, true);
+	spin_lock_irq(&res->st.lock);
+	drbd_req_walk(res, DRBD_REQ_EV_SUSPEND_CANCEL, conn->node_id);
+	spin_unlock_irq(&res->st.lock);
+}
+
+/*
+ * Must the peer be fenced before promotion? With @unknown, only if it may have
+ * newer data than we do.
+ */
+bool drbd_fence_wanted(struct drbd_connection *conn, bool unknown)
+{
+	struct drbd_fence_conn fc;
+	bool known;
+
+	spin_lock_irq(&conn->res->st.lock);
+	known = drbd_fence_sample_state(conn, &fc);
+	spin_unlock_irq(&conn->res->st.lock);
+	if (!known || fc.conn >= DRBD_C_CONNECTED)
+		return false;
+	if (unknown)
+		return fc.best_pdsk == DRBD_D_UNKNOWN &&
+		       fc.best_disk == DRBD_D_CONSISTENT;
+	return !drbd_fence_succeeded(fc.best_pdsk);
+}
+
+/*
+ * Run the fence-peer helper if needed, and wait for it. Returns true if the
+ * peer is fenced or need not be.
+ */
+bool drbd_fence_peer(struct drbd_connection *conn)
+{
+	struct drbd_fence_conn fc;
+	unsigned int connects;
+	bool known;
+	int code;
+
+	spin_lock_irq(&conn->res->st.lock);
+	known = drbd_fence_sample_state(conn, &fc);
+	connects = conn->connects;
+	spin_unlock_irq(&conn->res->st.lock);
+	if (!known)
+		return false;
+	switch (drbd_fence_plan(&fc)) {
+	case DRBD_FENCE_CONNECTED:
+		return false;
+	case DRBD_FENCE_NO_DATA:
+		drbd_warn(conn, "not fenced, there is no good data here\n");
+		drbd_fence_resume_io(conn, true);
+		return false;
+	case DRBD_FENCE_NOT_NEEDED:
+		return true;
+	case DRBD_FENCE_RUN:
+		break;
+	}
+	code = drbd_helper(conn->res, NULL, conn, "fence-peer");
+	return drbd_fence_apply_exit_code(conn, code, connects);
+}
+
+/* The queued work owns a connection reference. */
+void drbd_fence_work(struct work_struct *work)
+{
+	struct drbd_connection *conn =
+		container_of(work, struct drbd_connection, fence_work);
+
+	drbd_fence_peer(conn);
+	drbd_connection_put(conn);
+}
+
+/*
+ * Schedule fencing after a connection loss, if the policy requires it. Happens
+ * once per established connection, not for failed reconnects.
+ */
+void drbd_fence_on_conn_loss(struct drbd_connection *conn)
+{
+	struct drbd_fence_conn fc;
+	bool due;
+
+	spin_lock_irq(&conn->res->st.lock);
+	due = conn->connects != conn->fenced &&
+	      drbd_fence_sample_state(conn, &fc) && drbd_fence_at_teardown(&fc);
+	conn->fenced = conn->connects;
+	spin_unlock_irq(&conn->res->st.lock);
+	if (!due)
+		return;
+	kref_get(&conn->refs);
+	if (!queue_work(drbd_helper_wq, &conn->fence_work))
+		drbd_connection_put(conn);
+}

@@ -1,0 +1,1374 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Cluster-wide state changes (two-phase commit)
+ *
+ * Events come from admin commands, receivers, replies in softirq context,
+ * timers and lost connections. The state machine handles one at a time under
+ * the state lock, so it sees a consistent state, and returns a list of actions.
+ * These may sleep and run under &drbd_cluster.mutex, so lists do not
+ * interleave.
+ *
+ * Requests are handled directly by the receiver, because the packets after them
+ * depend on the outcome. Events from atomic context are deferred to a work
+ * item.
+ */
+
+#include <linux/bitfield.h>
+#include <linux/delay.h>
+#include <linux/random.h>
+#include <linux/sched/signal.h>
+#include <linux/slab.h>
+
+#include "../meta/metadata.h"
+#include "../meta/superblock_rules.h"
+#include "../net/receive.h"
+#include "../net/send.h"
+#include "../proto/names.h"
+#include "../proto/packets.h"
+#include "../state/connection.h"
+#include "../state/log.h"
+#include "../state/trace.h"
+#include "../state/vector_rules.h"
+#include "handshake.h"
+#include "handshake_rules.h"
+#include "resize.h"
+#include "role_rules.h"
+#include "twopc.h"
+#include "twopc_rules.h"
+#include "uuid.h"
+
+/* Ping a peer that has not replied to a PREPARE within this time. */
+#define PROBE_MS	20
+
+/* Limit on unprocessed replies per peer; each PREPARE gets only one. */
+#define MAX_REPLIES	256
+
+struct twopc_queued_reply {
+	struct llist_node node;
+	int from;
+	enum drbd_rv rv_84;	/* of P_STATE_CHG_REPLY; 0 if @msg is a vote */
+	struct drbd_twopc_msg msg;
+};
+
+/* Results of an action list, to be fed back into the state machine. */
+struct twopc_followup {
+	u64 unsent;
+	bool checked;
+	u32 check_tid;
+	struct drbd_twopc_local local;
+	bool sized;
+	u64 size;
+	bool applied;
+	enum drbd_rv rv;
+	bool defer;
+	unsigned int defer_ms;
+	const char *bad_field;
+	s64 bad_value;
+};
+
+/* Has a diskless peer seen newer data than we have? */
+static bool drbd_device_behind_diskless_peer(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_connection *conn;
+	unsigned long node;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	xa_for_each(&dev->res->connections, node, conn) {
+		struct drbd_peer_device *pd =
+			xa_load(&conn->peer_devices, dev->volume);
+		int c = drbd_states_conn(st, node);
+
+		if (pd && c >= 0 &&
+		    st->s.conn[c].old.cstate >= DRBD_C_CONNECTING &&
+		    pd->uuids_valid && pd->state.disk == DRBD_D_DISKLESS &&
+		    drbd_uuid_is_behind(&dev->uuids, pd->uuids.current_uuid))
+			return true;
+	}
+	return false;
+}
+
+static bool drbd_twopc_has_data(struct drbd_resource *res, unsigned int d)
+{
+	const struct drbd_state_dev *sd = &res->st.s.dev[d];
+	struct drbd_device *dev = xa_load(&res->devices, sd->volume);
+
+	return drbd_state_has_good_data(&res->st.s, d, DRBD_OLD) &&
+	       (sd->old.disk != DRBD_D_UP_TO_DATE || !dev ||
+		!drbd_device_behind_diskless_peer(dev));
+}
+
+static void drbd_twopc_fill_env(struct drbd_resource *res,
+				struct drbd_twopc_env *env)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	unsigned int c, d;
+
+	*env = (struct drbd_twopc_env) {
+		.members = s->old.members,
+		.primary = s->old.role == DRBD_ROLE_PRIMARY,
+		.quorate = drbd_state_all_quorate(s, DRBD_OLD),
+		.known_volume = true,
+		.no_volumes = !s->ndev,
+		.twopc_timeout = res->opts.twopc_timeout,
+		.retry_timeout = res->opts.twopc_retry_timeout,
+		.auto_promote_timeout = res->opts.auto_promote_timeout,
+	};
+	for (d = 0; d < s->ndev; d++) {
+		env->data_access |= drbd_twopc_has_data(res, d);
+		env->have_disk |= s->dev[d].old.disk > DRBD_D_DISKLESS;
+		env->reader |= s->dev[d].open && !s->dev[d].writable &&
+			       !s->old.fail_io;
+	}
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_conn *sc = &s->conn[c];
+		u64 node = drbd_node_mask(sc->node_id);
+		struct drbd_connection *conn =
+			xa_load(&res->connections, sc->node_id);
+		bool quorate = s->ndev > 0;
+
+		env->configured |= node;
+		for (d = 0; d < s->ndev; d++) {
+			if (drbd_state_pd(s, d, c)->bitmap)
+				env->diskful |= node;
+			else
+				env->diskless |= node;
+		}
+		if (!conn)
+			continue;
+		env->ping_timeout =
+			max(env->ping_timeout, conn->conf.ping_timeo);
+		if (sc->two_primaries)
+			env->two_primaries |= node;
+		if (sc->old.cstate == DRBD_C_CONNECTING)
+			env->connecting |= node;
+		if (sc->old.cstate != DRBD_C_CONNECTED)
+			continue;
+		env->connected |= node;
+		if (sc->protocol < DRBD_PROTO_9_MIN)
+			env->peers_84 |= node;
+		if (sc->old.peer_role == DRBD_ROLE_PRIMARY)
+			env->primary_peers |= node;
+		for (d = 0; d < s->ndev && quorate; d++) {
+			struct drbd_peer_device *pd =
+				xa_load(&conn->peer_devices, s->dev[d].volume);
+
+			quorate = pd && pd->quorate;
+		}
+		env->peer_quorate |= quorate;
+	}
+}
+
+static void drbd_twopc_propose_volume(struct drbd_states *st, int peer, int d,
+				      u32 mask, u32 val)
+{
+	int c = drbd_states_conn(st, peer);
+	struct drbd_state_pd *pd = drbd_state_pd(&st->s, d, c);
+	unsigned int conn = FIELD_GET(DRBD_STATE_CONN, val);
+
+	if (mask & DRBD_STATE_DISK)
+		st->s.dev[d].new.disk = FIELD_GET(DRBD_STATE_DISK, val);
+	if (mask & DRBD_STATE_PDSK)
+		pd->new.disk = FIELD_GET(DRBD_STATE_PDSK, val);
+	if (mask & DRBD_STATE_CONN && conn > DRBD_R_OFF)
+		pd->new.repl = conn;
+}
+
+/* Translate a peer's request into our new state. */
+static enum drbd_rv drbd_twopc_propose_remote(struct drbd_states *st,
+					      const struct drbd_twopc_msg *msg)
+{
+	struct drbd_wire_change change = {
+		.mask = msg->mask,
+		.val = msg->value,
+	};
+	int c = drbd_states_conn(st, msg->initiator);
+	bool all = msg->volume == DRBD_NO_VOLUME;
+	enum drbd_rv rv;
+	unsigned int conn, d;
+
+	if (c < 0)
+		return DRBD_SS_NEED_CONNECTION;
+	rv = drbd_wire_change_from_peer(&change, st->s.conn[c].protocol);
+	if (rv != DRBD_SS_SUCCESS)
+		return rv;
+	conn = FIELD_GET(DRBD_STATE_CONN, change.val);
+	for (d = 0; d < st->s.ndev; d++) {
+		struct drbd_state_pd *pd = drbd_state_pd(&st->s, d, c);
+		u32 mask = change.mask;
+
+		if (!all && msg->volume != st->s.dev[d].volume)
+			continue;
+		/* Don't outdate a disk that is already in a worse state. */
+		if (drbd_twopc_is_disconnect(msg) &&
+		    st->s.dev[d].old.disk < DRBD_D_OUTDATED)
+			mask &= ~DRBD_STATE_DISK;
+		if (drbd_twopc_is_disconnect(msg) &&
+		    pd->old.disk < DRBD_D_OUTDATED)
+			mask &= ~DRBD_STATE_PDSK;
+		drbd_twopc_propose_volume(st, msg->initiator, d, mask,
+					  change.val);
+		if (!all && change.mask & DRBD_STATE_CONN && conn == DRBD_R_OFF)
+			pd->new.repl = DRBD_R_OFF;
+	}
+	/* An 8.4 peer asks to be promoted for each volume. */
+	if (change.mask & DRBD_STATE_PEER &&
+	    (all || st->s.conn[c].protocol <= DRBD_PROTO_84_MAX))
+		st->s.conn[c].new.peer_role =
+			FIELD_GET(DRBD_STATE_PEER, change.val);
+	if (!all)
+		return rv;
+	if (change.mask & DRBD_STATE_CONN && conn <= DRBD_C_CONNECTED)
+		drbd_state_set_cstate(&st->s, c, conn);
+	return rv;
+}
+
+static bool twopc_is_repeated_connect(struct drbd_resource *res,
+				      const struct drbd_twopc_msg *msg)
+{
+	struct drbd_connection *conn;
+
+	guard(rcu)();
+	conn = xa_load(&res->connections, msg->initiator);
+	return conn && drbd_twopc_is_connect(msg) &&
+	       drbd_handshake_log_suppressed(conn);
+}
+
+static enum drbd_rv drbd_twopc_check_remote(struct drbd_resource *res,
+					    const struct drbd_twopc_msg *msg)
+{
+	static DEFINE_RATELIMIT_STATE(declined, DEFAULT_RATELIMIT_INTERVAL,
+				      DEFAULT_RATELIMIT_BURST);
+	struct drbd_change chg;
+	enum drbd_rv rv;
+
+	drbd_change_begin(&chg, &res->st, DRBD_CHG_PREPARE);
+	chg.cause = "remote";
+	rv = drbd_twopc_propose_remote(&res->st, msg);
+	if (rv == DRBD_SS_SUCCESS)
+		rv = drbd_change_check(&chg);
+	if (rv < DRBD_SS_SUCCESS && !twopc_is_repeated_connect(res, msg) &&
+	    __ratelimit(&declined))
+		drbd_log_change_failed(&chg, rv, DRBD_NO_NODE);
+	drbd_change_cancel(&chg);
+	return rv == DRBD_SS_NOTHING_TO_DO ? DRBD_SS_SUCCESS : rv;
+}
+
+static void drbd_twopc_outdate_disks(struct drbd_states *st)
+{
+	unsigned int d;
+
+	for (d = 0; d < st->s.ndev; d++) {
+		if (st->s.dev[d].new.disk > DRBD_D_OUTDATED)
+			st->s.dev[d].new.disk = DRBD_D_OUTDATED;
+	}
+}
+
+static void drbd_promote_consistent_disks(struct drbd_states *st)
+{
+	unsigned int d;
+
+	if (drbd_state_hold_active(&st->s))
+		return;
+	for (d = 0; d < st->s.ndev; d++) {
+		if (st->s.dev[d].new.disk == DRBD_D_CONSISTENT &&
+		    !drbd_state_foreign_primary(&st->s, d))
+			st->s.dev[d].new.disk = DRBD_D_UP_TO_DATE;
+	}
+}
+
+static void drbd_twopc_outdate_peer(struct drbd_resource *res, int peer)
+{
+	struct drbd_states *st = &res->st;
+	int c = drbd_states_conn(st, peer);
+	unsigned int d;
+
+	for (d = 0; d < st->s.ndev; d++) {
+		struct drbd_device *dev =
+			xa_load(&res->devices, st->s.dev[d].volume);
+		struct drbd_state_pd *pd;
+
+		if (c < 0 && dev) {
+			st->s.dev[d].slot_flags[peer] |= DRBD_MDF_PEER_OUTDATED;
+			dev->md_dirty = true;
+		}
+		if (c < 0)
+			continue;
+		pd = drbd_state_pd(&st->s, d, c);
+		if (pd->new.disk > DRBD_D_OUTDATED)
+			pd->new.disk = DRBD_D_OUTDATED;
+	}
+}
+
+static void drbd_outdate_indirect_peers(struct drbd_states *st, u64 far)
+{
+	unsigned int c, d;
+
+	for (c = 0; c < st->s.nconn; c++) {
+		if (!(far & drbd_node_mask(st->s.conn[c].node_id)))
+			continue;
+		for (d = 0; d < st->s.ndev; d++) {
+			struct drbd_state_pd *pd = drbd_state_pd(&st->s, d, c);
+			bool is_far = pd->bitmap &&
+				      pd->new.repl < DRBD_R_ESTABLISHED;
+
+			pd->new.disk =
+				drbd_promote_peer_disk(0, pd->new.disk, is_far);
+		}
+	}
+}
+
+/* P_STATE carries the peer's role, but only if there are volumes. */
+static void drbd_twopc_set_peer_role(struct drbd_states *st, int peer,
+				     u64 primary_nodes)
+{
+	int c = drbd_states_conn(st, peer);
+	bool primary = primary_nodes & drbd_node_mask(peer);
+
+	if (c >= 0)
+		st->s.conn[c].new.peer_role = primary ? DRBD_ROLE_PRIMARY :
+							DRBD_ROLE_SECONDARY;
+}
+
+static void drbd_twopc_propose(struct drbd_resource *res,
+			       const struct drbd_twopc_msg *msg,
+			       const struct drbd_twopc_apply *apply)
+{
+	struct drbd_cluster *cl = &res->cluster;
+	struct drbd_states *st = &res->st;
+	struct drbd_device *dev;
+	unsigned long volume;
+
+	if (drbd_twopc_is_connect(msg) ||
+	    apply->primary_nodes & ~drbd_node_mask(res->node_id)) {
+		xa_for_each(&res->devices, volume, dev)
+			drbd_exposed_mark_shared(&dev->exposed);
+	}
+	if (apply->initiator) {
+		if (drbd_twopc_is_connect(msg))
+			drbd_twopc_set_peer_role(st, msg->target,
+						 apply->primary_nodes);
+		if (cl->own->modify)
+			cl->own->modify(res, cl->own, true);
+		if (apply->far_nodes)
+			drbd_outdate_indirect_peers(st, apply->far_nodes);
+	} else if (apply->scope != DRBD_TWOPC_NOT_LOCAL) {
+		drbd_twopc_propose_remote(st, msg);
+		/* A forced promotion: the peer's data is now authoritative. */
+		if (drbd_twopc_role_value(msg) == DRBD_ROLE_PRIMARY &&
+		    msg->mask & DRBD_STATE_DISK)
+			drbd_handshake_arm_compare(res, msg->initiator);
+		if (drbd_twopc_is_connect(msg))
+			drbd_handshake_modify(res, msg->initiator);
+	}
+	st->s.new.members = apply->members;
+	if (apply->peer_outdated)
+		drbd_twopc_outdate_peer(res, msg->initiator);
+	if (apply->outdate)
+		drbd_twopc_outdate_disks(st);
+	else if (apply->confirm)
+		drbd_promote_consistent_disks(st);
+}
+
+/* We kept quorum, so the nodes on the other side have lost it. */
+static void drbd_twopc_drop_departed(struct drbd_states *st, u64 departed)
+{
+	struct drbd_change chg;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC);
+	if (!st->s.quorum_on || !drbd_state_all_quorate(&st->s, DRBD_OLD)) {
+		drbd_change_cancel(&chg);
+		return;
+	}
+	chg.cause = "members";
+	st->s.new.members &= ~departed;
+	drbd_change_end(&chg);
+}
+
+static enum drbd_rv
+drbd_twopc_commit_local(struct drbd_resource *res,
+			const struct drbd_twopc_msg *msg,
+			const struct drbd_twopc_apply *apply)
+{
+	struct drbd_local_change *own = res->cluster.own;
+	unsigned int flags = DRBD_CHG_PREPARED;
+	struct drbd_change chg;
+	enum drbd_rv rv;
+
+	if (apply->initiator)
+		flags = DRBD_CHG_OWN_TWOPC | own->flags;
+	if (apply->initiator && own->prepare)
+		own->prepare(res, own);
+	if (!apply->initiator && drbd_twopc_is_connect(msg) &&
+	    apply->scope != DRBD_TWOPC_NOT_LOCAL)
+		drbd_handshake_prepare(res, msg->initiator);
+	if (apply->recalc || drbd_twopc_is_empty(msg))
+		flags |= DRBD_CHG_FORCE_RECALC;
+	/* Once we have agreed we cannot refuse: the others commit anyway. */
+	if (!apply->initiator || drbd_twopc_is_connect(msg))
+		flags |= DRBD_CHG_HARD;
+	drbd_change_begin(&chg, &res->st, flags);
+	if (apply->initiator)
+		chg.cause = own->cause;
+	else if (drbd_twopc_is_connect(msg) && msg->target == res->node_id)
+		chg.cause = "connected";
+	else
+		chg.cause = "remote";
+	drbd_twopc_propose(res, msg, apply);
+	/* On an indirectly connected node, only the members change. */
+	if (drbd_twopc_is_disconnect(msg) &&
+	    res->st.s.new.members != res->st.s.old.members)
+		chg.flags |= DRBD_CHG_FORCE_RECALC;
+	drbd_handshake_note_attaches(res);
+	rv = drbd_change_end(&chg);
+	if (rv < DRBD_SS_SUCCESS)
+		drbd_err_ratelimited(res,
+				     "a change that the cluster agreed on fails here: %s%s%s\n",
+				     drbd_rv_text(rv),
+				     chg.why.text[0] ? ": " : "", chg.why.text);
+	if (rv >= DRBD_SS_SUCCESS)
+		drbd_handshake_applied(res);
+	if (rv >= DRBD_SS_SUCCESS && apply->departed)
+		drbd_twopc_drop_departed(&res->st, apply->departed);
+	drbd_md_sync_all(res);
+	return rv == DRBD_SS_NOTHING_TO_DO ? DRBD_SS_SUCCESS : rv;
+}
+
+/* Returns the mask of nodes to which sending failed. */
+static u64 drbd_twopc_send_to_nodes(struct drbd_resource *res, u64 nodes,
+				    const struct drbd_twopc_msg *msg)
+{
+	u64 unsent = 0;
+	int node;
+
+	trace_drbd_twopc_send(res, nodes, msg);
+	for (node = 0; node < DRBD_NODES; node++) {
+		struct drbd_connection *conn;
+
+		if (!(nodes & drbd_node_mask(node)))
+			continue;
+		conn = drbd_connection_find(res, node);
+		if (!conn || drbd_send_twopc(conn, msg))
+			unsent |= drbd_node_mask(node);
+		else if (msg->cmd == DRBD_TWOPC_PREPARE)
+			queue_delayed_work(drbd_wq, &conn->probe_work,
+					   msecs_to_jiffies(PROBE_MS));
+		if (conn)
+			drbd_connection_put(conn);
+	}
+	return unsent;
+}
+
+/*
+ * On a graceful disconnect, the peer closes its streams as soon as it has the
+ * COMMIT, possibly before we have applied it. That is not a network failure.
+ */
+static void drbd_twopc_set_leaving(struct drbd_cluster *cl,
+				   const struct drbd_local_change *own,
+				   bool leaving)
+{
+	struct drbd_resource *res =
+		container_of(cl, struct drbd_resource, cluster);
+	struct drbd_connection *conn;
+
+	if (FIELD_GET(DRBD_STATE_CONN, own->req.mask & own->req.value) !=
+	    DRBD_C_DISCONNECTING)
+		return;
+	conn = drbd_connection_find(res, own->req.target);
+	if (!conn)
+		return;
+	assign_bit(DRBD_CONN_PEER_LEAVING, &conn->flags, leaving);
+	drbd_connection_put(conn);
+}
+
+static void drbd_twopc_finish_own(struct drbd_resource *res, enum drbd_rv rv,
+				  bool again, unsigned int ms)
+{
+	struct drbd_cluster *cl = &res->cluster;
+	struct drbd_local_change *own = cl->own;
+
+	if (!own)
+		return;
+	if (rv < DRBD_SS_SUCCESS)
+		drbd_twopc_set_leaving(cl, own, false);
+	trace_drbd_twopc_end(res, rv, again);
+	cl->own = NULL;
+	own->rv = rv;
+	own->again = again;
+	own->ms = ms;
+	complete(&own->done);
+}
+
+static void twopc_call_on_conn(struct drbd_resource *res, int node,
+			       void (*what)(struct drbd_connection *conn))
+{
+	struct drbd_connection *conn = drbd_connection_find(res, node);
+
+	if (!conn)
+		return;
+	what(conn);
+	drbd_connection_put(conn);
+}
+
+/* If this fails the connection is lost, which ends the wait for a reply. */
+static void drbd_send_request_84(struct drbd_resource *res, int node,
+				 const struct drbd_twopc_msg *msg)
+{
+	struct drbd_connection *conn = drbd_connection_find(res, node);
+	union drbd_wire_body body = {
+		.change = { .mask = msg->mask, .val = msg->value },
+	};
+	u32 number = DRBD_P_STATE_CHG_REQ;
+
+	if (!conn)
+		return;
+	body.change = drbd_wire_change_to_peer(body.change, conn->link.version);
+	if (drbd_twopc_84_is_conn_request(conn->link.version, msg->volume))
+		number = DRBD_P_CONN_ST_CHG_REQ;
+	if (drbd_send_packet(conn, number, max(msg->volume, 0), &body, NULL, 0))
+		drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
+	else
+		queue_delayed_work(drbd_wq, &conn->probe_work,
+				   msecs_to_jiffies(PROBE_MS));
+	drbd_connection_put(conn);
+}
+
+static void drbd_twopc_run_action(struct drbd_resource *res,
+				  const struct drbd_twopc_action *a,
+				  struct twopc_followup *f)
+{
+	struct drbd_cluster *cl = &res->cluster;
+
+	switch (a->act) {
+	case DRBD_TWOPC_SEND:
+		f->unsent |= drbd_twopc_send_to_nodes(res, a->nodes, a->msg);
+		break;
+	case DRBD_TWOPC_CHECK:
+		f->checked = true;
+		f->check_tid = a->msg->tid;
+		if (a->msg->resize)
+			drbd_resize_prepare_reply(res, a->msg->volume,
+						  &f->local);
+		else
+			f->local = (struct drbd_twopc_local) {
+				.rv = drbd_twopc_check_remote(res, a->msg),
+				.max_size = DRBD_TWOPC_SIZE_UNLIMITED,
+			};
+		break;
+	case DRBD_TWOPC_HS_RESET:
+		twopc_call_on_conn(res, a->node, drbd_handshake_begin);
+		break;
+	case DRBD_TWOPC_HS_SEND:
+		twopc_call_on_conn(res, a->node, drbd_handshake_send);
+		break;
+	case DRBD_TWOPC_HS_RELEASE:
+		twopc_call_on_conn(res, a->node, drbd_handshake_release);
+		break;
+	case DRBD_TWOPC_WRITE_BITMAP:
+		drbd_write_bitmaps(res);
+		break;
+	case DRBD_TWOPC_APPLY:
+		f->applied = true;
+		if (a->msg->resize)
+			f->rv = drbd_resize_apply(res, a->msg, &cl->acts.apply);
+		else
+			f->rv = drbd_twopc_commit_local(res, a->msg,
+							&cl->acts.apply);
+		break;
+	case DRBD_TWOPC_START_TIMER:
+		cl->timer_tid[a->timer] = drbd_twopc_active(&cl->tp).tid;
+		mod_delayed_work(drbd_twopc_wq, &cl->timer[a->timer],
+				 msecs_to_jiffies(a->ms));
+		break;
+	case DRBD_TWOPC_STOP_TIMER:
+		cancel_delayed_work(&cl->timer[a->timer]);
+		break;
+	case DRBD_TWOPC_DEFER:
+		f->defer = true;
+		f->defer_ms = a->ms;
+		break;
+	case DRBD_TWOPC_WAIT:
+		drbd_twopc_finish_own(res, DRBD_SS_CONCURRENT_ST_CHG, true,
+				      a->ms);
+		break;
+	case DRBD_TWOPC_BACK_OFF:
+		drbd_twopc_finish_own(res, DRBD_SS_TIMEOUT, true, a->ms);
+		break;
+	case DRBD_TWOPC_DONE:
+		if (cl->own)
+			cl->own->refused_by =
+				a->rv == DRBD_SS_CW_FAILED_BY_PEER ?
+				a->node : DRBD_NO_NODE;
+		drbd_twopc_finish_own(res, a->rv, false, a->ms);
+		break;
+	case DRBD_TWOPC_ENDED:
+		drbd_volumes_twopc_ended(res);
+		wake_up_all(&cl->wait);
+		break;
+	case DRBD_TWOPC_BAD_PACKET:
+		f->bad_field = a->field;
+		f->bad_value = a->value;
+		break;
+	case DRBD_TWOPC_SIZE:
+		f->sized = true;
+		f->rv = drbd_resize_decide(cl->own->resize, &cl->tp.reply,
+					   &f->size);
+		break;
+	case DRBD_TWOPC_SEND_84:
+		drbd_send_request_84(res, a->node, a->msg);
+		break;
+	}
+}
+
+static bool drbd_twopc_next_actions(struct drbd_resource *res,
+				    struct twopc_followup *f)
+{
+	struct drbd_cluster *cl = &res->cluster;
+	struct drbd_twopc_env env;
+
+	if (!f->unsent && !f->checked && !f->sized && !f->applied)
+		return false;
+	spin_lock_irq(&res->st.lock);
+	drbd_twopc_fill_env(res, &env);
+	if (f->unsent) {
+		drbd_twopc_send_failed(&cl->tp, &env, f->unsent, &cl->acts);
+		f->unsent = 0;
+	} else if (f->checked) {
+		f->checked = false;
+		drbd_twopc_check_done(&cl->tp, &env, f->check_tid, &f->local,
+				      &cl->acts);
+	} else if (f->sized) {
+		f->sized = false;
+		drbd_twopc_size_done(&cl->tp, &env, f->rv, f->size, &cl->acts);
+	} else {
+		f->applied = false;
+		drbd_twopc_applied(&cl->tp, &env, f->rv, &cl->acts);
+	}
+	spin_unlock_irq(&res->st.lock);
+	return true;
+}
+
+/* Run the pending actions, and those that follow from their results. */
+static void drbd_twopc_run_actions(struct drbd_resource *res,
+				   struct twopc_followup *f)
+{
+	unsigned int i;
+
+	lockdep_assert_held(&res->cluster.mutex);
+	do {
+		for (i = 0; i < res->cluster.acts.n; i++)
+			drbd_twopc_run_action(res, &res->cluster.acts.action[i],
+					      f);
+	} while (drbd_twopc_next_actions(res, f));
+}
+
+/* Bracket a call into the state machine; the end runs its actions. */
+static void drbd_twopc_event_begin(struct drbd_resource *res,
+				   struct drbd_twopc_env *env)
+	__acquires(&res->st.lock)
+{
+	spin_lock_irq(&res->st.lock);
+	drbd_twopc_fill_env(res, env);
+}
+
+static void drbd_twopc_event_end(struct drbd_resource *res)
+	__releases(&res->st.lock)
+{
+	struct twopc_followup f = {};
+
+	spin_unlock_irq(&res->st.lock);
+	drbd_twopc_run_actions(res, &f);
+}
+
+/*
+ * Handle PREPARE, COMMIT or ABORT. Called by the receiver, which may have to
+ * wait here for another transaction to end.
+ */
+void drbd_cluster_packet(struct drbd_connection *conn,
+			 const struct drbd_twopc_msg *msg)
+{
+	struct drbd_resource *res = conn->res;
+	struct drbd_cluster *cl = &res->cluster;
+	struct drbd_twopc_env env;
+	bool waited = false;
+	struct twopc_followup f;
+
+	trace_drbd_twopc_receive(res, drbd_node_mask(conn->node_id), msg);
+	do {
+		f = (struct twopc_followup) {};
+		mutex_lock(&cl->mutex);
+		spin_lock_irq(&res->st.lock);
+		drbd_twopc_fill_env(res, &env);
+		env.known_volume = msg->volume == DRBD_NO_VOLUME ||
+				   drbd_states_dev(&res->st, msg->volume) >= 0;
+		drbd_twopc_packet(&cl->tp, &env, conn->node_id, msg, waited,
+				  &cl->acts);
+		spin_unlock_irq(&res->st.lock);
+		drbd_twopc_run_actions(res, &f);
+		mutex_unlock(&cl->mutex);
+		if (f.defer)
+			wait_event_timeout(cl->wait,
+					   !drbd_twopc_in_progress(res),
+					   msecs_to_jiffies(f.defer_ms));
+		waited = true;
+	} while (f.defer);
+	if (f.bad_field) {
+		drbd_err(conn, "two-phase commit with bad %s %lld\n",
+			 f.bad_field, f.bad_value);
+		drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
+	}
+}
+
+/* An 8.4 peer takes an Outdated disk for UpToDate, and may rely on it. */
+static enum drbd_rv drbd_check_request_84(struct drbd_connection *conn,
+					  const struct drbd_twopc_msg *msg)
+{
+	struct drbd_states *st = &conn->res->st;
+
+	scoped_guard(spinlock_irq, &st->lock) {
+		int c = drbd_states_conn(st, conn->node_id);
+		int d = drbd_states_dev(st, msg->volume);
+
+		if (c < 0 || st->s.conn[c].old.cstate != DRBD_C_CONNECTED)
+			return DRBD_SS_IN_TRANSIENT_STATE;
+		if (drbd_twopc_role_value(msg) == DRBD_ROLE_PRIMARY && d >= 0 &&
+		    st->s.dev[d].old.disk == DRBD_D_OUTDATED &&
+		    drbd_state_pd(&st->s, d, c)->old.disk <= DRBD_D_FAILED)
+			return DRBD_SS_NO_UP_TO_DATE_DISK;
+	}
+	return drbd_twopc_check_remote(conn->res, msg);
+}
+
+static void drbd_apply_request_84(struct drbd_connection *conn,
+				  const struct drbd_twopc_msg *msg,
+				  bool ign_outd)
+{
+	struct drbd_resource *res = conn->res;
+	struct drbd_peer_device *pd;
+	struct drbd_change chg;
+	unsigned long volume;
+
+	drbd_change_begin(&chg, &res->st, DRBD_CHG_PREPARED | DRBD_CHG_HARD |
+			  (ign_outd ? DRBD_CHG_IGN_OUTD : 0));
+	chg.cause = "remote";
+	drbd_twopc_propose_remote(&res->st, msg);
+	xa_for_each(&conn->peer_devices, volume, pd) {
+		if (drbd_twopc_role_value(msg) != DRBD_ROLE_UNKNOWN &&
+		    (msg->volume == DRBD_NO_VOLUME || msg->volume == volume))
+			pd->state.role = drbd_twopc_role_value(msg);
+	}
+	drbd_change_end(&chg);
+	drbd_md_sync_all(res);
+}
+
+/*
+ * Handle P_STATE_CHG_REQ or P_CONN_ST_CHG_REQ in the receiver. The reply is
+ * sent before the change, which may close the connection. An error drops it.
+ */
+int drbd_cluster_request_84(struct drbd_connection *conn,
+			    const struct drbd_packet *p, bool known_volume)
+{
+	const struct drbd_twopc_84_request req = {
+		.protocol = conn->link.version,
+		.connection = p->kind->number == DRBD_P_CONN_ST_CHG_REQ,
+		.known_volume = known_volume,
+		.mask = p->body.change.mask,
+		.value = p->body.change.val & p->body.change.mask,
+	};
+	struct drbd_twopc_msg msg = {
+		.cmd = DRBD_TWOPC_PREPARE,
+		.initiator = conn->node_id,
+		.target = conn->res->node_id,
+		.volume = p->head.vnr,
+		.mask = req.mask,
+		.value = req.value,
+	};
+	union drbd_wire_body reply = {};
+	struct drbd_twopc_84_next next;
+	bool agreed = false;
+	int err;
+
+	/* Before protocol 100 a disconnect is requested for volume 0. */
+	if (req.connection ||
+	    drbd_twopc_conn_value(&msg) == DRBD_C_DISCONNECTING)
+		msg.volume = DRBD_NO_VOLUME;
+
+	guard(mutex)(&conn->res->cluster.mutex);
+	next = drbd_twopc_84_received(&conn->res->cluster.tp, &req);
+	if (next.step == DRBD_TWOPC_84_BAD) {
+		drbd_err(conn, "state change request for unknown volume %d\n",
+			 p->head.vnr);
+		return -EPROTO;
+	}
+	if (next.step == DRBD_TWOPC_84_CHECK) {
+		next.rv = drbd_check_request_84(conn, &msg);
+		agreed = next.rv >= DRBD_SS_SUCCESS;
+	}
+	if (agreed && drbd_twopc_is_disconnect(&msg))
+		set_bit(DRBD_CONN_PEER_LEAVING, &conn->flags);
+	reply.retcode = next.rv;
+	err = drbd_send_packet(conn, req.connection ? DRBD_P_CONN_ST_CHG_REPLY :
+						      DRBD_P_STATE_CHG_REPLY,
+			       p->head.vnr, &reply, NULL, 0);
+	if (!err && agreed)
+		drbd_apply_request_84(conn, &msg, next.ign_outd);
+	return err;
+}
+
+/* Are we applying our own transaction to connect this peer? */
+static bool drbd_twopc_applying_connect(struct drbd_connection *conn)
+{
+	struct drbd_resource *res = conn->res;
+	const struct drbd_twopc *tp = &res->cluster.tp;
+
+	guard(spinlock_irq)(&res->st.lock);
+	return tp->state == DRBD_TWOPC_APPLYING &&
+	       tp->msg.initiator == res->node_id &&
+	       drbd_twopc_connects(tp, conn->node_id);
+}
+
+/*
+ * Wait until our commit that connects the peer has taken effect. The peer may
+ * be done already, and what it sends next is not part of the handshake.
+ */
+void drbd_cluster_wait_connected(struct drbd_connection *conn)
+{
+	struct drbd_cluster *cl = &conn->res->cluster;
+
+	wait_event_interruptible(cl->wait,
+				 READ_ONCE(cl->tp.state) != DRBD_TWOPC_APPLYING ||
+				 !drbd_twopc_applying_connect(conn));
+}
+
+static void drbd_twopc_queue_reply(struct drbd_connection *conn,
+				   const struct drbd_twopc_msg *msg,
+				   enum drbd_rv rv_84)
+{
+	atomic_t *queued = &conn->res->cluster.queued[conn->node_id];
+	struct twopc_queued_reply *reply = NULL;
+
+	if (atomic_inc_return(queued) <= MAX_REPLIES)
+		reply = kmalloc_obj(*reply, GFP_ATOMIC);
+	if (!reply) {
+		atomic_dec(queued);
+		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+		return;
+	}
+	cancel_delayed_work(&conn->probe_work);
+	reply->from = conn->node_id;
+	reply->rv_84 = rv_84;
+	reply->msg = *msg;
+	llist_add(&reply->node, &conn->res->cluster.replies);
+	queue_work(drbd_twopc_wq, &conn->res->cluster.work);
+}
+
+/* Queue a YES, NO or RETRY reply for processing. Any context. */
+void drbd_cluster_reply(struct drbd_connection *conn,
+			const struct drbd_twopc_msg *msg)
+{
+	drbd_twopc_queue_reply(conn, msg, 0);
+}
+
+/* Likewise for P_STATE_CHG_REPLY or P_CONN_ST_CHG_REPLY of an 8.4 peer */
+void drbd_cluster_reply_84(struct drbd_connection *conn, s32 retcode)
+{
+	const struct drbd_twopc_msg none = {};
+
+	drbd_twopc_queue_reply(conn, &none,
+			       retcode ?: DRBD_SS_CW_FAILED_BY_PEER);
+}
+
+static void drbd_twopc_process_reply(struct drbd_resource *res,
+				     struct twopc_queued_reply *reply)
+{
+	struct drbd_cluster *cl = &res->cluster;
+	struct drbd_twopc_msg *msg = &reply->msg;
+	struct drbd_twopc_env env;
+
+	if (reply->rv_84) {
+		drbd_twopc_event_begin(res, &env);
+		drbd_twopc_84_replied(&cl->tp, &env, reply->from, reply->rv_84,
+				      &cl->acts);
+		drbd_twopc_event_end(res);
+		return;
+	}
+	/* The packet does not say which kind of transaction it answers. */
+	msg->resize = drbd_twopc_is_resize(&cl->tp, msg->initiator, msg->tid);
+	if (msg->resize)
+		swap(msg->size, msg->weak_nodes);
+	trace_drbd_twopc_receive(res, drbd_node_mask(reply->from), msg);
+	drbd_twopc_event_begin(res, &env);
+	drbd_twopc_packet(&cl->tp, &env, reply->from, msg, false, &cl->acts);
+	drbd_twopc_event_end(res);
+}
+
+/* Handle replies first: they arrived before the connection was lost. */
+static void drbd_twopc_work(struct work_struct *work)
+{
+	struct drbd_resource *res =
+		container_of(work, struct drbd_resource, cluster.work);
+	struct drbd_cluster *cl = &res->cluster;
+	struct twopc_queued_reply *reply, *next;
+	struct drbd_twopc_env env;
+	struct llist_node *list;
+	u64 lost;
+	int node;
+
+	mutex_lock(&cl->mutex);
+	spin_lock_irq(&res->st.lock);
+	lost = cl->lost;
+	cl->lost = 0;
+	spin_unlock_irq(&res->st.lock);
+	list = llist_reverse_order(llist_del_all(&cl->replies));
+	llist_for_each_entry_safe(reply, next, list, node) {
+		drbd_twopc_process_reply(res, reply);
+		atomic_dec(&cl->queued[reply->from]);
+		kfree(reply);
+	}
+	for (node = 0; node < DRBD_NODES; node++) {
+		if (!(lost & drbd_node_mask(node)))
+			continue;
+		drbd_twopc_event_begin(res, &env);
+		drbd_twopc_lost(&cl->tp, &env, node, &cl->acts);
+		drbd_twopc_event_end(res);
+	}
+	mutex_unlock(&cl->mutex);
+}
+
+void drbd_cluster_conn_lost(struct drbd_resource *res, int node_id)
+{
+	lockdep_assert_held(&res->st.lock);
+
+	res->cluster.lost |= drbd_node_mask(node_id);
+	queue_work(drbd_twopc_wq, &res->cluster.work);
+}
+
+/* Feed the handshake progress in @conn->hs to the state machine. */
+void drbd_cluster_handshake_progress(struct drbd_connection *conn)
+{
+	struct drbd_resource *res = conn->res;
+	struct drbd_twopc_env env;
+
+	mutex_lock(&res->cluster.mutex);
+	drbd_twopc_event_begin(res, &env);
+	drbd_twopc_handshake_progress(&res->cluster.tp, &env, conn->node_id,
+				      &conn->hs, &res->cluster.acts);
+	drbd_twopc_event_end(res);
+	mutex_unlock(&res->cluster.mutex);
+}
+
+/* After a close, recheck a PREPARE that waits for read-only openers. */
+void drbd_cluster_readers_closed(struct drbd_resource *res)
+{
+	struct drbd_cluster *cl = &res->cluster;
+	struct twopc_followup f = {};
+
+	mutex_lock(&cl->mutex);
+	if (cl->tp.state == DRBD_TWOPC_CHECKING && cl->tp.readers_waited) {
+		cl->acts.n = 0;
+		f.checked = true;
+		f.check_tid = cl->tp.msg.tid;
+		f.local = (struct drbd_twopc_local) {
+			.rv = drbd_twopc_check_remote(res, &cl->tp.msg),
+			.max_size = DRBD_TWOPC_SIZE_UNLIMITED,
+		};
+		drbd_twopc_run_actions(res, &f);
+	}
+	mutex_unlock(&cl->mutex);
+}
+
+static void drbd_twopc_timer_expired(struct drbd_resource *res,
+				     enum drbd_twopc_timer timer)
+{
+	struct drbd_cluster *cl = &res->cluster;
+	struct drbd_twopc_env env;
+
+	mutex_lock(&cl->mutex);
+	/* Restarted while we waited, maybe for another transaction? */
+	if (!delayed_work_pending(&cl->timer[timer])) {
+		drbd_twopc_event_begin(res, &env);
+		drbd_twopc_expired(&cl->tp, &env, cl->timer_tid[timer], timer,
+				   &cl->acts);
+		drbd_twopc_event_end(res);
+	}
+	mutex_unlock(&cl->mutex);
+}
+
+static void drbd_twopc_timeout_work(struct work_struct *work)
+{
+	struct drbd_resource *res = container_of(work, struct drbd_resource,
+						 cluster.timer[DRBD_TWOPC_TIMER_MAIN].work);
+
+	drbd_twopc_timer_expired(res, DRBD_TWOPC_TIMER_MAIN);
+}
+
+static void drbd_twopc_readers_work(struct work_struct *work)
+{
+	struct drbd_resource *res = container_of(work, struct drbd_resource,
+						 cluster.timer[DRBD_TWOPC_TIMER_READERS].work);
+
+	drbd_twopc_timer_expired(res, DRBD_TWOPC_TIMER_READERS);
+}
+
+/* End the active transaction early if there is no peer left to wait for. */
+void drbd_cluster_expire(struct drbd_resource *res)
+{
+	struct drbd_twopc_env env;
+
+	spin_lock_irq(&res->st.lock);
+	drbd_twopc_fill_env(res, &env);
+	/* Recheck: the state change that triggered this may be stale. */
+	if (drbd_twopc_in_progress(res) && !env.connected && !env.connecting)
+		mod_delayed_work(drbd_twopc_wq,
+				 &res->cluster.timer[DRBD_TWOPC_TIMER_MAIN], 0);
+	spin_unlock_irq(&res->st.lock);
+}
+
+static void drbd_twopc_fill_request(const struct drbd_state_vector *s,
+				    const struct drbd_state_cw *cw,
+				    struct drbd_local_change *own)
+{
+	struct drbd_twopc_request *req = &own->req;
+	unsigned int conn = 0;
+	unsigned int c, d;
+
+	req->volume = cw->volume;
+	req->target = cw->target;
+	for (c = 0; c < s->nconn && s->conn[c].node_id != cw->target; c++)
+		;
+	for (d = 0; d < s->ndev; d++) {
+		const struct drbd_state_dev *dev = &s->dev[d];
+		const struct drbd_state_pd *pd =
+			c < s->nconn ? drbd_state_pd(s, d, c) : NULL;
+
+		if (cw->volume != DRBD_NO_VOLUME && cw->volume != dev->volume)
+			continue;
+		if (dev->old.disk != dev->new.disk &&
+		    cw->kind != DRBD_CW_DEMOTE) {
+			req->mask |= DRBD_STATE_DISK;
+			req->value |=
+				FIELD_PREP(DRBD_STATE_DISK, dev->new.disk);
+		}
+		if (pd && cw->kind == DRBD_CW_DISCONNECT &&
+		    pd->old.disk != pd->new.disk &&
+		    pd->new.disk == DRBD_D_OUTDATED) {
+			req->mask |= DRBD_STATE_PDSK;
+			req->value |=
+				FIELD_PREP(DRBD_STATE_PDSK, DRBD_D_OUTDATED);
+		}
+		if (pd && cw->volume != DRBD_NO_VOLUME)
+			conn = pd->new.repl;
+	}
+	switch (cw->kind) {
+	case DRBD_CW_PROMOTE:
+	case DRBD_CW_DEMOTE:
+		req->mask |= DRBD_STATE_ROLE;
+		req->value |= s->new.role;
+		break;
+	case DRBD_CW_CONNECT:
+		req->mask = DRBD_STATE_ROLE | DRBD_STATE_CONN;
+		req->value = s->new.role |
+			     FIELD_PREP(DRBD_STATE_CONN, DRBD_C_CONNECTED);
+		break;
+	case DRBD_CW_ATTACH:
+	case DRBD_CW_DETACH:
+		break;
+	case DRBD_CW_DISCONNECT:
+		conn = DRBD_C_DISCONNECTING;
+		fallthrough;
+	default:
+		req->mask |= DRBD_STATE_CONN;
+		req->value |= FIELD_PREP(DRBD_STATE_CONN, conn);
+		break;
+	}
+}
+
+static bool drbd_no_peer_connected(const struct drbd_state_vector *s)
+{
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].old.cstate == DRBD_C_CONNECTED)
+			return false;
+	}
+	return true;
+}
+
+/* Complete an empty transaction when no peer is connected. */
+static enum drbd_rv drbd_twopc_commit_alone(struct drbd_resource *res,
+					    struct drbd_local_change *own,
+					    struct drbd_change *chg)
+{
+	res->st.s.new.members = drbd_node_mask(res->node_id);
+	if (own->resume)
+		res->st.s.new.resume_held = false;
+	drbd_promote_consistent_disks(&res->st);
+	chg->flags |= DRBD_CHG_FORCE_RECALC;
+	return drbd_change_end(chg);
+}
+
+/*
+ * Start one attempt. Returns false if it has already ended, with the result in
+ * @own->rv.
+ */
+static bool drbd_twopc_start_attempt(struct drbd_resource *res,
+				     struct drbd_local_change *own)
+{
+	struct drbd_cluster *cl = &res->cluster;
+	struct drbd_state_cw cw = { .kind = DRBD_CW_NONE };
+	struct drbd_state_vector *s = &res->st.s;
+	unsigned int attempt = own->req.attempt;
+	unsigned int d;
+	struct drbd_twopc_env env;
+	struct drbd_change chg;
+	struct twopc_followup f = {};
+	enum drbd_rv rv = DRBD_SS_SUCCESS;
+	u32 tid = get_random_u32() ?: 1;
+
+	own->again = false;
+	reinit_completion(&own->done);
+	own->req = (struct drbd_twopc_request) {
+		.volume = DRBD_NO_VOLUME,
+		.target = DRBD_NO_NODE,
+		.resume = own->resume,
+		.no_retry = own->no_retry,
+		.attempt = attempt,
+	};
+	drbd_change_begin(&chg, &res->st, own->flags);
+	chg.cause = own->cause;
+	drbd_twopc_fill_env(res, &env);
+	if (own->resize) {
+		drbd_resize_fill_request(own->resize, &own->req);
+	} else if (own->empty) {
+		if (drbd_no_peer_connected(s)) {
+			own->rv = drbd_twopc_commit_alone(res, own, &chg);
+			return false;
+		}
+	} else {
+		own->modify(res, own, false);
+		drbd_state_cluster_wide(s, own->flags, &cw);
+		/* An 8.4 peer learns of a demotion from P_STATE alone. */
+		if (cw.kind == DRBD_CW_NONE ||
+		    (cw.kind == DRBD_CW_DEMOTE && env.peers_84)) {
+			own->rv = drbd_change_end(&chg);
+			own->why = chg.why;
+			return false;
+		}
+		drbd_twopc_fill_request(s, &cw, own);
+		if (cw.kind == DRBD_CW_PROMOTE) {
+			env.data_access = false;
+			for (d = 0; d < s->ndev; d++)
+				env.data_access |=
+					drbd_state_has_good_data(s, d,
+								 DRBD_NEW);
+		}
+		rv = drbd_change_check(&chg);
+		own->why = chg.why;
+		drbd_state_begin(s);
+	}
+	cl->own = own;
+	trace_drbd_twopc_begin(res, tid, &own->req);
+	drbd_twopc_start(&cl->tp, &env, &own->req, rv, tid, &cl->acts);
+	drbd_change_cancel(&chg);
+	drbd_twopc_set_leaving(cl, own, true);
+	drbd_twopc_run_actions(res, &f);
+	return true;
+}
+
+static void drbd_twopc_abort_own(struct drbd_resource *res)
+{
+	struct drbd_cluster *cl = &res->cluster;
+	struct drbd_twopc_env env;
+
+	mutex_lock(&cl->mutex);
+	if (cl->own) {
+		drbd_twopc_event_begin(res, &env);
+		drbd_twopc_interrupt(&cl->tp, &env, &cl->acts);
+		drbd_twopc_event_end(res);
+	}
+	mutex_unlock(&cl->mutex);
+}
+
+/*
+ * Change the state, by two-phase commit if necessary. May sleep for a long
+ * time. The caller holds @res->change or otherwise excludes concurrent callers.
+ */
+enum drbd_rv drbd_change_cluster(struct drbd_resource *res,
+				 struct drbd_local_change *own)
+{
+	struct drbd_cluster *cl = &res->cluster;
+	bool waits;
+
+	init_completion(&own->done);
+	own->refused_by = DRBD_NO_NODE;
+	do {
+		mutex_lock(&cl->mutex);
+		waits = drbd_twopc_start_attempt(res, own);
+		mutex_unlock(&cl->mutex);
+		if (waits && wait_for_completion_interruptible(&own->done)) {
+			drbd_twopc_abort_own(res);
+			wait_for_completion(&own->done);
+			return own->again ? DRBD_SS_INTERRUPTED : own->rv;
+		}
+		if (!own->again)
+			break;
+		if (own->rv == DRBD_SS_TIMEOUT)
+			/* Random, so that initiators don't collide again. */
+			fsleep(1000UL * get_random_u32_below(own->ms + 1));
+		else
+			wait_event_interruptible_timeout(cl->wait,
+							 !drbd_twopc_in_progress(res),
+							 msecs_to_jiffies(own->ms));
+	} while (!signal_pending(current));
+	return own->again ? DRBD_SS_INTERRUPTED : own->rv;
+}
+
+/*
+ * Log why drbd_change_cluster() failed with @rv, and add the reason to @cmd, if
+ * not NULL.
+ */
+void drbd_change_refused(struct drbd_resource *res,
+			 struct drbd_local_change *own, enum drbd_rv rv,
+			 struct drbd_cmd *cmd)
+{
+	struct drbd_connection *conn;
+	struct drbd_change chg;
+
+	/* Propose it again, so that the log shows what was requested. */
+	drbd_change_begin(&chg, &res->st, own->flags);
+	chg.cause = own->cause;
+	chg.why = own->why;
+	if (own->modify)
+		own->modify(res, own, false);
+	drbd_log_change_failed(&chg, rv, own->refused_by);
+	drbd_change_cancel(&chg);
+	if (!cmd)
+		return;
+	if (own->why.text[0])
+		drbd_cmd_text(cmd, "%s", own->why.text);
+	if (rv != DRBD_SS_CW_FAILED_BY_PEER || own->refused_by == DRBD_NO_NODE)
+		return;
+	conn = drbd_connection_find(res, own->refused_by);
+	if (conn) {
+		drbd_cmd_text(cmd, DRBD_TEXT_DECLINED, conn->conf.name,
+			      conn->node_id);
+		drbd_connection_put(conn);
+	}
+}
+
+static void drbd_twopc_empty_modify(struct drbd_resource *res,
+				    struct drbd_local_change *own, bool apply)
+{
+	if (own->resume)
+		res->st.s.new.resume_held = false;
+}
+
+static void drbd_twopc_empty_work(struct work_struct *work)
+{
+	struct drbd_resource *res =
+		container_of(work, struct drbd_resource,
+			     cluster.empty_work.work);
+	struct drbd_cluster *cl = &res->cluster;
+	struct drbd_local_change own = {
+		.modify = drbd_twopc_empty_modify,
+		.empty = true,
+		.no_retry = true,
+	};
+	unsigned int delay = 0;
+	enum drbd_rv rv;
+	bool again;
+
+	/* Another change is in progress; try again shortly. */
+	if (down_trylock(&res->change)) {
+		queue_delayed_work(drbd_wait_wq, &cl->empty_work,
+				   msecs_to_jiffies(20));
+		return;
+	}
+	spin_lock_irq(&res->st.lock);
+	own.resume = !cl->empty_due && cl->resume_due &&
+		     res->st.s.old.resume_held;
+	if (!cl->empty_due && !own.resume) {
+		cl->resume_due = false;
+		spin_unlock_irq(&res->st.lock);
+		up(&res->change);
+		return;
+	}
+	if (own.resume)
+		cl->resume_due = false;
+	cl->empty_due = false;
+	spin_unlock_irq(&res->st.lock);
+	own.cause = own.resume ? "primary-resume" : "lost-peer";
+	own.req.attempt = cl->attempt;
+	rv = drbd_change_cluster(res, &own);
+	up(&res->change);
+	spin_lock_irq(&res->st.lock);
+	/*
+	 * Requeue rather than loop, to let in other changes that may not need
+	 * the unresponsive peer.
+	 */
+	if (rv == DRBD_SS_TIMEOUT || rv == DRBD_SS_CONCURRENT_ST_CHG) {
+		cl->attempt = own.req.attempt;
+		cl->empty_due |= !own.resume;
+		cl->resume_due |= own.resume;
+		delay = get_random_u32_below(own.ms + 1);
+	} else {
+		cl->attempt = 0;
+		if (!own.resume)
+			res->try_up_to_date = false;
+	}
+	again = cl->empty_due || cl->resume_due;
+	spin_unlock_irq(&res->st.lock);
+	wake_up_all(&res->st.wait);
+	if (again)
+		queue_delayed_work(drbd_wait_wq, &cl->empty_work,
+				   msecs_to_jiffies(delay));
+}
+
+/* Schedule an empty transaction to learn which nodes are still reachable. */
+void drbd_cluster_queue_empty_twopc(struct drbd_resource *res)
+{
+	lockdep_assert_held(&res->st.lock);
+
+	res->cluster.empty_due = true;
+	mod_delayed_work(drbd_wait_wq, &res->cluster.empty_work, 0);
+}
+
+/* Schedule the empty transaction of a Primary that has regained data access. */
+void drbd_cluster_queue_resume(struct drbd_resource *res)
+{
+	lockdep_assert_held(&res->st.lock);
+
+	res->cluster.resume_due = true;
+	mod_delayed_work(drbd_wait_wq, &res->cluster.empty_work, 0);
+}
+
+void drbd_cluster_init(struct drbd_resource *res)
+{
+	struct drbd_cluster *cl = &res->cluster;
+
+	mutex_init(&cl->mutex);
+	drbd_twopc_init(&cl->tp, res->node_id);
+	INIT_DELAYED_WORK(&cl->timer[DRBD_TWOPC_TIMER_MAIN],
+			  drbd_twopc_timeout_work);
+	INIT_DELAYED_WORK(&cl->timer[DRBD_TWOPC_TIMER_READERS],
+			  drbd_twopc_readers_work);
+	INIT_DELAYED_WORK(&cl->empty_work, drbd_twopc_empty_work);
+	INIT_WORK(&cl->work, drbd_twopc_work);
+	init_llist_head(&cl->replies);
+	init_waitqueue_head(&cl->wait);
+}
+
+/* @res has no connections left, and no state change is in progress. */
+void drbd_cluster_stop(struct drbd_resource *res)
+{
+	struct drbd_cluster *cl = &res->cluster;
+	struct twopc_queued_reply *reply, *next;
+
+	cancel_delayed_work_sync(&cl->empty_work);
+	cancel_delayed_work_sync(&cl->timer[DRBD_TWOPC_TIMER_MAIN]);
+	cancel_delayed_work_sync(&cl->timer[DRBD_TWOPC_TIMER_READERS]);
+	cancel_work_sync(&cl->work);
+	llist_for_each_entry_safe(reply, next, llist_del_all(&cl->replies), node)
+		kfree(reply);
+}

@@ -1,0 +1,355 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Stateless rules of the two-phase commit
+ *
+ * A node takes part in one transaction at a time, and can only abort one that
+ * it initiated. Priority (the lower node id) therefore only applies when a
+ * node's own attempt meets another one. In all other collisions the later
+ * transaction gets RETRY, and randomized exponential backoff separates them.
+ *
+ * Data only flows between neighbors. A node that reaches a Primary only
+ * indirectly is "weak" and gets none of its writes, so two Primaries that are
+ * not neighbors would diverge. The exception is diskless Primaries that use the
+ * same servers, which order the writes.
+ */
+
+#include <linux/bitops.h>
+#include <linux/minmax.h>
+
+#include "twopc_rules.h"
+
+/*
+ * Handle a PREPARE for @new from @from while @active, received from @parents,
+ * may be running. The initiator's next transaction can overtake the previous
+ * outcome on another path, and then waits. On a parent's path nothing
+ * overtakes, and waiting would block the outcome.
+ */
+enum drbd_twopc_order drbd_twopc_arbitrate(int me, struct drbd_twopc_id active,
+					   u64 parents,
+					   struct drbd_twopc_id new, int from)
+{
+	if (active.initiator == DRBD_NO_NODE)
+		return DRBD_TWOPC_ORDER_ACCEPT;
+	if (active.initiator == new.initiator) {
+		if (active.tid == new.tid)
+			return DRBD_TWOPC_ORDER_DUPLICATE;
+		return parents & drbd_node_mask(from) ? DRBD_TWOPC_ORDER_BUSY :
+							DRBD_TWOPC_ORDER_WAIT;
+	}
+	if (active.initiator == me && new.initiator < me)
+		return DRBD_TWOPC_ORDER_YIELD;
+	return DRBD_TWOPC_ORDER_BUSY;
+}
+
+/*
+ * An unmatched ABORT is still forwarded: nodes beyond this one may have been
+ * prepared although this node does not, or no longer, take part.
+ */
+enum drbd_twopc_end drbd_twopc_match_end(struct drbd_twopc_id active,
+					 const struct drbd_twopc_msg *end)
+{
+	if (active.initiator == end->initiator && active.tid == end->tid)
+		return DRBD_TWOPC_END_EXECUTE;
+	return end->cmd == DRBD_TWOPC_ABORT ? DRBD_TWOPC_END_FORWARD :
+					      DRBD_TWOPC_END_IGNORE;
+}
+
+/*
+ * A volume that does not exist here must not block the nodes that have it. A
+ * resize affects every node that has the volume.
+ */
+enum drbd_twopc_scope drbd_twopc_scope(int me, const struct drbd_twopc_msg *msg,
+				       u64 connected, u64 connecting,
+				       bool known_volume)
+{
+	u64 near = connected;
+
+	if (msg->resize)
+		return known_volume ? DRBD_TWOPC_VOLUME : DRBD_TWOPC_NOT_LOCAL;
+	if (msg->target != DRBD_NO_NODE && msg->target != me)
+		return DRBD_TWOPC_NOT_LOCAL;
+	if (drbd_twopc_conn_value(msg) >= 0)
+		near |= connecting;
+	if (!(near & drbd_node_mask(msg->initiator)))
+		return DRBD_TWOPC_NOT_LOCAL;
+	if (msg->volume == DRBD_NO_VOLUME)
+		return DRBD_TWOPC_CONNECTION;
+	return known_volume ? DRBD_TWOPC_VOLUME : DRBD_TWOPC_NOT_LOCAL;
+}
+
+/*
+ * Does the initiator send COMMIT before it applies the change? It does for a
+ * demotion, so that the peers know first, and for a connect or disconnect,
+ * where COMMIT uses that connection; not for a promotion. Not valid for empty
+ * transactions.
+ */
+bool drbd_twopc_commit_sent_first(const struct drbd_twopc_msg *msg)
+{
+	if (msg->resize)
+		return true;
+	switch (drbd_twopc_conn_value(msg)) {
+	case DRBD_C_CONNECTED:
+		return msg->volume == DRBD_NO_VOLUME;
+	case DRBD_C_DISCONNECTING:
+	case DRBD_R_VERIFY_S:
+	case DRBD_R_WF_BITMAP_S:
+		return true;
+	case -1:
+		break;
+	default:
+		return false;
+	}
+	if (drbd_twopc_role_value(msg) != DRBD_ROLE_UNKNOWN)
+		return drbd_twopc_role_value(msg) == DRBD_ROLE_SECONDARY;
+	return msg->mask & DRBD_TWOPC_DISK_MASK;
+}
+
+/* May these nodes be Primary together? Checked on promote and connect. */
+enum drbd_rv drbd_twopc_check_primaries(const struct drbd_twopc_primaries *p)
+{
+	u64 servers = ~p->weak_nodes;
+
+	if (hweight64(p->primary_nodes) <= 1)
+		return DRBD_SS_SUCCESS;
+	if (!(p->two_primaries & p->configured))
+		return DRBD_SS_TWO_PRIMARIES;
+	if (!(p->primary_nodes & p->weak_nodes))
+		return DRBD_SS_SUCCESS;
+	if (!servers)
+		return DRBD_SS_WEAKLY_CONNECTED;
+	if (p->primary_nodes & drbd_node_mask(p->me) && p->have_disk)
+		return DRBD_SS_WEAKLY_CONNECTED;
+	if (servers & p->configured & ~p->two_primaries)
+		return DRBD_SS_TWO_PRIMARIES;
+	return DRBD_SS_SUCCESS;
+}
+
+/*
+ * Exclusive upper bound for the random delay after failed @attempt (from 1).
+ * @retry_timeout is in 0.1 s; @connections counts Connecting and Connected.
+ */
+unsigned int drbd_twopc_backoff_ms(unsigned int retry_timeout,
+				   unsigned int connections,
+				   unsigned int attempt)
+{
+	return retry_timeout * 100 * connections << min(attempt, 5U);
+}
+
+/*
+ * The members after a commit. @reachable is NULL if the commit has no
+ * trustworthy mask; @joining is always included.
+ *
+ * The mask may include dead nodes but must include all live ones. When a
+ * disconnect splits the cluster, at most one side may drop the other before
+ * computing quorum, or both halves would have it.
+ */
+u64 drbd_twopc_members(u64 members, const u64 *reachable, u64 joining)
+{
+	return ((reachable ? *reachable : members) | joining) &
+	       DRBD_TWOPC_REAL_NODES;
+}
+
+#define CONNECT_AGAIN_MS	50
+#define CONNECT_READERS_MS	100
+#define CONNECT_CONFLICT_MS	1000
+
+/* Capped: a Connecting peer drops the link after 10 * ping-timeout idle. */
+static unsigned int connect_delay_ms(unsigned int first_ms,
+				     unsigned int failures)
+{
+	return min(first_ms << min(failures / 2, 5U), CONNECT_CONFLICT_MS);
+}
+
+/*
+ * The initiator's next step after a connect attempt. A Primary is only demoted
+ * or outdated as a result if its I/O is suspended.
+ */
+struct drbd_twopc_connect_next
+drbd_twopc_after_connect(const struct drbd_twopc_connect_try *attempt)
+{
+	struct drbd_twopc_connect_next next = {
+		.step = DRBD_TWOPC_CONNECT_AGAIN,
+	};
+
+	if (attempt->rv >= DRBD_SS_SUCCESS) {
+		next.step = DRBD_TWOPC_CONNECTED;
+		return next;
+	}
+	switch (attempt->rv) {
+	case DRBD_SS_TIMEOUT:
+	case DRBD_SS_CONCURRENT_ST_CHG:
+		next.delay_ms =
+			connect_delay_ms(CONNECT_AGAIN_MS, attempt->failures);
+		return next;
+	case DRBD_SS_PRIMARY_READER:
+		next.step = DRBD_TWOPC_CONNECT_READERS;
+		next.delay_ms =
+			connect_delay_ms(CONNECT_READERS_MS, attempt->failures);
+		return next;
+	case DRBD_SS_CW_FAILED_BY_PEER:
+	case DRBD_SS_TWO_PRIMARIES:
+		/* With force-secondary, the other Primary may yet step down. */
+		if (!attempt->retry_connect &&
+		    !(attempt->force_secondary &&
+		      (attempt->primary ||
+		       attempt->rv == DRBD_SS_TWO_PRIMARIES)))
+			next.step = DRBD_TWOPC_CONNECT_GIVE_UP;
+		next.demote = attempt->primary && attempt->suspended &&
+			      attempt->force_secondary;
+		break;
+	case DRBD_SS_HANDSHAKE_RETRY:
+		break;
+	case DRBD_SS_HANDSHAKE_DISCONNECT:
+		next.step = DRBD_TWOPC_CONNECT_GIVE_UP;
+		break;
+	default:
+		next.step = DRBD_TWOPC_CONNECT_LOST;
+		return next;
+	}
+	next.outdate = !attempt->primary ||
+		       (attempt->suspended &&
+			(attempt->no_data_error || attempt->force_secondary));
+	if (next.step == DRBD_TWOPC_CONNECT_AGAIN)
+		next.delay_ms = CONNECT_CONFLICT_MS;
+	return next;
+}
+
+/*
+ * Resync direction for the area that a resize added. Without a diskful Primary,
+ * the data spreads from the initiator along the paths of the PREPARE (@parents,
+ * @children). On a tie the lower node id is the source.
+ */
+enum drbd_twopc_resync drbd_twopc_resize_resync(int me, int peer,
+						u64 diskful_primaries,
+						u64 parents, u64 children)
+{
+	u64 peer_mask = drbd_node_mask(peer);
+	bool i_am, it_is;
+
+	if (diskful_primaries) {
+		i_am = diskful_primaries & drbd_node_mask(me);
+		it_is = diskful_primaries & peer_mask;
+	} else {
+		i_am = children & peer_mask;
+		it_is = parents & peer_mask;
+	}
+	if (i_am && (!it_is || me < peer))
+		return DRBD_TWOPC_RESYNC_SOURCE;
+	return it_is ? DRBD_TWOPC_RESYNC_TARGET : DRBD_TWOPC_RESYNC_NONE;
+}
+
+/*
+ * Collecting and evaluating the replies to a PREPARE
+ *
+ * The initiator and each forwarding node wait for replies in the same way.
+ * RETRY ends the wait at once: the transaction will be repeated and should make
+ * way for the one that it collided with. A refusal, however, waits for a
+ * connect handshake in progress. Its result is more useful than the refusal,
+ * and both endpoints must reach the same conclusion.
+ */
+
+/* Is the outcome decided? */
+bool drbd_twopc_ready(const struct drbd_twopc_votes *votes)
+{
+	if (votes->local_abort || votes->retry)
+		return true;
+	if (votes->hs_needed && !votes->hs_complete)
+		return false;
+	return votes->own_failed || votes->no || votes->yes == votes->asked;
+}
+
+/* The outcome, once drbd_twopc_ready() */
+enum drbd_rv drbd_twopc_verdict(const struct drbd_twopc_votes *votes)
+{
+	if (votes->local_abort || votes->retry)
+		return DRBD_SS_CONCURRENT_ST_CHG;
+	if (votes->hs_needed && votes->hs_retry)
+		return DRBD_SS_HANDSHAKE_RETRY;
+	if (votes->hs_needed && votes->hs_disconnect)
+		return DRBD_SS_HANDSHAKE_DISCONNECT;
+	if (votes->no || votes->own_failed)
+		return DRBD_SS_CW_FAILED_BY_PEER;
+	/* Unlike DRBD_SS_HANDSHAKE_RETRY, this neither outdates nor demotes. */
+	if (votes->hs_needed && votes->hs_sizes_differ)
+		return DRBD_SS_CONCURRENT_ST_CHG;
+	return DRBD_SS_SUCCESS;
+}
+
+/* The reply to the parents for a drbd_twopc_verdict() */
+enum drbd_twopc_cmd drbd_twopc_reply_cmd(enum drbd_rv verdict)
+{
+	switch (verdict) {
+	case DRBD_SS_SUCCESS:
+		return DRBD_TWOPC_YES;
+	case DRBD_SS_CONCURRENT_ST_CHG:
+	case DRBD_SS_HANDSHAKE_RETRY:
+		return DRBD_TWOPC_RETRY;
+	default:
+		return DRBD_TWOPC_NO;
+	}
+}
+
+/* Returns false if @from was not asked or has already replied. */
+bool drbd_twopc_count_reply(struct drbd_twopc_votes *votes, int from,
+			    enum drbd_twopc_cmd answer)
+{
+	u64 node = drbd_node_mask(from);
+
+	if (!(node & votes->asked & ~(votes->yes | votes->no | votes->retry)))
+		return false;
+	if (answer == DRBD_TWOPC_YES)
+		votes->yes |= node;
+	else if (answer == DRBD_TWOPC_NO)
+		votes->no |= node;
+	else
+		votes->retry |= node;
+	return true;
+}
+
+/* Merge a YES. Weak nodes are a complement, so unknown node ids are weak. */
+void drbd_twopc_merge(struct drbd_twopc_reply *sum,
+		      const struct drbd_twopc_msg *yes)
+{
+	sum->reachable_nodes |= yes->reachable_nodes & DRBD_TWOPC_REAL_NODES;
+	sum->primary_nodes |= yes->primary_nodes & DRBD_TWOPC_REAL_NODES;
+	sum->weak_nodes |= yes->weak_nodes;
+	sum->max_size = min(sum->max_size, yes->size);
+}
+
+/* First protocol version with volumes and P_CONN_ST_CHG_REQ */
+#define PROTO_VOLUMES		100
+/* First protocol version with two-phase commit */
+#define PROTO_TWOPC		110
+
+/* True for P_CONN_ST_CHG_REQ, false for P_STATE_CHG_REQ */
+bool drbd_twopc_84_is_conn_request(int protocol, s32 volume)
+{
+	return protocol >= PROTO_VOLUMES && volume == DRBD_NO_VOLUME;
+}
+
+struct drbd_twopc_84_next
+drbd_twopc_84_received(const struct drbd_twopc *tp,
+		       const struct drbd_twopc_84_request *req)
+{
+	struct drbd_twopc_84_next next = { .step = DRBD_TWOPC_84_BAD };
+
+	if (req->protocol >= PROTO_TWOPC)
+		return next;
+	if (!req->connection && !req->known_volume) {
+		/* The peer removed a volume that does not exist here. */
+		if (req->mask == DRBD_TWOPC_CONN_MASK &&
+		    req->value == DRBD_R_OFF << DRBD_TWOPC_CONN_SHIFT) {
+			next.step = DRBD_TWOPC_84_REPLY;
+			next.rv = DRBD_SS_NOTHING_TO_DO;
+		}
+		return next;
+	}
+	if (tp->state != DRBD_TWOPC_IDLE) {
+		next.step = DRBD_TWOPC_84_REPLY;
+		next.rv = DRBD_SS_CONCURRENT_ST_CHG;
+		return next;
+	}
+	next.step = DRBD_TWOPC_84_CHECK;
+	next.ign_outd = req->connection;
+	return next;
+}

@@ -1,0 +1,280 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* Rules and state machine of the two-phase commit */
+#ifndef DRBD_TWOPC_RULES_H
+#define DRBD_TWOPC_RULES_H
+
+#include <linux/bits.h>
+
+#include "../proto/names.h"
+#include "../state/cluster_types.h"
+
+/* nodes_to_reach of an ABORT from a node that lost its last parent */
+#define DRBD_TWOPC_ALL_NODES		(~0ULL)
+
+/* The bits of a node mask that are valid node ids */
+#define DRBD_TWOPC_REAL_NODES		GENMASK_ULL(DRBD_NODES - 1, 0)
+
+/* Size limit of a diskless node, in sectors */
+#define DRBD_TWOPC_SIZE_UNLIMITED	BIT_ULL(41)
+
+/* Fields of the state word in mask and value */
+#define DRBD_TWOPC_ROLE_SHIFT		0
+#define DRBD_TWOPC_ROLE_MASK		(3U << DRBD_TWOPC_ROLE_SHIFT)
+#define DRBD_TWOPC_CONN_SHIFT		4
+#define DRBD_TWOPC_CONN_MASK		(31U << DRBD_TWOPC_CONN_SHIFT)
+#define DRBD_TWOPC_DISK_SHIFT		9
+#define DRBD_TWOPC_DISK_MASK		(15U << DRBD_TWOPC_DISK_SHIFT)
+
+/* The requested connection or replication state, or -1 if unchanged */
+static inline int drbd_twopc_conn_value(const struct drbd_twopc_msg *msg)
+{
+	if (msg->resize ||
+	    (msg->mask & DRBD_TWOPC_CONN_MASK) != DRBD_TWOPC_CONN_MASK)
+		return -1;
+	return (msg->value & DRBD_TWOPC_CONN_MASK) >> DRBD_TWOPC_CONN_SHIFT;
+}
+
+/*
+ * The initiator's new role, or DRBD_ROLE_UNKNOWN if this is not a role change.
+ * A connect also carries the role, but does not change it.
+ */
+static inline enum drbd_node_role
+drbd_twopc_role_value(const struct drbd_twopc_msg *msg)
+{
+	if (msg->resize || msg->mask & DRBD_TWOPC_CONN_MASK ||
+	    (msg->mask & DRBD_TWOPC_ROLE_MASK) != DRBD_TWOPC_ROLE_MASK)
+		return DRBD_ROLE_UNKNOWN;
+	return (msg->value & DRBD_TWOPC_ROLE_MASK) >> DRBD_TWOPC_ROLE_SHIFT;
+}
+
+/* For a volume, the same value (Off) means its removal. */
+static inline bool drbd_twopc_is_connect(const struct drbd_twopc_msg *msg)
+{
+	return msg->volume == DRBD_NO_VOLUME &&
+	       drbd_twopc_conn_value(msg) == DRBD_C_CONNECTED;
+}
+
+static inline bool drbd_twopc_is_disconnect(const struct drbd_twopc_msg *msg)
+{
+	return msg->volume == DRBD_NO_VOLUME &&
+	       drbd_twopc_conn_value(msg) == DRBD_C_DISCONNECTING;
+}
+
+/* An empty transaction changes no state but establishes who is reachable. */
+static inline bool drbd_twopc_is_empty(const struct drbd_twopc_msg *msg)
+{
+	return !msg->resize && !msg->mask;
+}
+
+/* What to do with a PREPARE */
+enum drbd_twopc_order {
+	DRBD_TWOPC_ORDER_ACCEPT,
+	DRBD_TWOPC_ORDER_DUPLICATE,	/* of the active transaction */
+	DRBD_TWOPC_ORDER_YIELD,		/* abort ours, then accept */
+	DRBD_TWOPC_ORDER_WAIT,		/* the active one is about to end */
+	DRBD_TWOPC_ORDER_BUSY,		/* reply RETRY */
+};
+
+/* What to do with a COMMIT or ABORT */
+enum drbd_twopc_end {
+	DRBD_TWOPC_END_EXECUTE,	/* and forward */
+	DRBD_TWOPC_END_FORWARD,
+	DRBD_TWOPC_END_IGNORE,
+};
+
+/* The initiator's view of the Primaries after the change */
+struct drbd_twopc_primaries {
+	u64 primary_nodes;
+	u64 weak_nodes;		/* not connected to all of them */
+	int me;
+	bool have_disk;
+	u64 configured;
+	u64 two_primaries;	/* peers with allow-two-primaries */
+};
+
+enum drbd_twopc_connect_step {
+	DRBD_TWOPC_CONNECTED,
+	DRBD_TWOPC_CONNECT_AGAIN,	/* keep the transport and retry */
+	/* retry when local readers have closed */
+	DRBD_TWOPC_CONNECT_READERS,
+	DRBD_TWOPC_CONNECT_GIVE_UP,	/* send P_DISCONNECT */
+	DRBD_TWOPC_CONNECT_LOST,	/* treat as a network failure */
+};
+
+/* Result of a connect attempt, and the policies */
+struct drbd_twopc_connect_try {
+	enum drbd_rv rv;
+	unsigned int failures;	/* in a row, before this attempt */
+	bool retry_connect;	/* rr-conflict */
+	bool primary;
+	bool suspended;
+	bool no_data_error;	/* on-no-data-accessible io-error */
+	bool force_secondary;	/* on-suspended-primary-outdated */
+};
+
+struct drbd_twopc_connect_next {
+	enum drbd_twopc_connect_step step;
+	unsigned int delay_ms;
+	bool outdate;	/* disks that would have been sync targets */
+	bool demote;	/* even if a device is open */
+};
+
+/* This node's part in resyncing the new area with a peer after a resize */
+enum drbd_twopc_resync {
+	DRBD_TWOPC_RESYNC_NONE,
+	DRBD_TWOPC_RESYNC_SOURCE,
+	DRBD_TWOPC_RESYNC_TARGET,
+};
+
+enum drbd_twopc_order drbd_twopc_arbitrate(int me, struct drbd_twopc_id active,
+					   u64 parents,
+					   struct drbd_twopc_id new, int from);
+enum drbd_twopc_end drbd_twopc_match_end(struct drbd_twopc_id active,
+					 const struct drbd_twopc_msg *end);
+enum drbd_twopc_scope drbd_twopc_scope(int me, const struct drbd_twopc_msg *msg,
+				       u64 connected, u64 connecting,
+				       bool known_volume);
+bool drbd_twopc_commit_sent_first(const struct drbd_twopc_msg *msg);
+enum drbd_rv drbd_twopc_check_primaries(const struct drbd_twopc_primaries *p);
+unsigned int drbd_twopc_backoff_ms(unsigned int retry_timeout,
+				   unsigned int connections,
+				   unsigned int attempt);
+u64 drbd_twopc_members(u64 members, const u64 *reachable, u64 joining);
+struct drbd_twopc_connect_next
+drbd_twopc_after_connect(const struct drbd_twopc_connect_try *attempt);
+enum drbd_twopc_resync drbd_twopc_resize_resync(int me, int peer,
+						u64 diskful_primaries,
+						u64 parents, u64 children);
+
+bool drbd_twopc_ready(const struct drbd_twopc_votes *votes);
+enum drbd_rv drbd_twopc_verdict(const struct drbd_twopc_votes *votes);
+enum drbd_twopc_cmd drbd_twopc_reply_cmd(enum drbd_rv verdict);
+bool drbd_twopc_count_reply(struct drbd_twopc_votes *votes, int from,
+			    enum drbd_twopc_cmd answer);
+void drbd_twopc_merge(struct drbd_twopc_reply *sum,
+		      const struct drbd_twopc_msg *yes);
+
+/*
+ * State machine of the two-phase commit: initiator, participant and forwarder
+ *
+ * There is one struct drbd_twopc per resource. Each event is one call, made
+ * under the resource's state lock. It updates the struct and fills a list of
+ * actions that the caller executes in order. No pointers are kept.
+ */
+
+/* Snapshot of the resource: node masks, flags, and timeouts in 0.1 s */
+struct drbd_twopc_env {
+	u64 connected;
+	u64 connecting;
+	u64 configured;
+	u64 two_primaries;		/* peers with allow-two-primaries */
+	u64 primary_peers;
+	u64 peers_84;		/* connected with a protocol before 110 */
+	u64 members;
+	u64 diskful;			/* "bitmap yes" on some volume */
+	u64 diskless;			/* "bitmap no" on some volume */
+	bool primary;
+	/* some volume has access to data that is not known to be stale */
+	bool data_access;
+	bool have_disk;			/* on some volume */
+	bool reader;			/* some volume is open read-only */
+	bool quorate;			/* on all volumes */
+	bool peer_quorate;		/* some neighbor, on all volumes */
+	bool known_volume;		/* that of a PREPARE exists here */
+	bool no_volumes;		/* and thus no handshake packets */
+	unsigned int twopc_timeout;
+	unsigned int retry_timeout;
+	unsigned int auto_promote_timeout;
+	unsigned int ping_timeout;	/* largest of all connections */
+};
+
+/* A state change initiated by this node */
+struct drbd_twopc_request {
+	s32 volume;		/* or DRBD_NO_VOLUME */
+	s8 target;		/* node id, or DRBD_NO_NODE */
+	u32 mask;		/* of the state word; 0 if empty */
+	u32 value;
+	bool resume;		/* an empty transaction, applied last */
+	bool resize;		/* enables the next four members */
+	u64 user_size;		/* in sectors, 0 for none */
+	u16 dds_flags;
+	u64 max_size;		/* or DRBD_TWOPC_SIZE_UNLIMITED */
+	bool diskful_primary;
+	bool no_retry;
+	unsigned int attempt;	/* initially 0 */
+};
+
+/* Result of a participant's DRBD_TWOPC_CHECK */
+struct drbd_twopc_local {
+	enum drbd_rv rv;
+	u64 max_size;		/* resize only */
+	bool diskful_primary;	/* resize only */
+};
+
+void drbd_twopc_init(struct drbd_twopc *tp, int me);
+struct drbd_twopc_id drbd_twopc_active(const struct drbd_twopc *tp);
+bool drbd_twopc_is_resize(const struct drbd_twopc *tp, int initiator, u32 tid);
+bool drbd_twopc_connects(const struct drbd_twopc *tp, int peer);
+
+void drbd_twopc_start(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
+		      struct drbd_twopc_request *req, enum drbd_rv rv, u32 tid,
+		      struct drbd_twopc_actions *acts);
+void drbd_twopc_packet(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
+		       int from, const struct drbd_twopc_msg *msg, bool waited,
+		       struct drbd_twopc_actions *acts);
+void drbd_twopc_send_failed(struct drbd_twopc *tp,
+			    const struct drbd_twopc_env *env, u64 nodes,
+			    struct drbd_twopc_actions *acts);
+void drbd_twopc_check_done(struct drbd_twopc *tp,
+			   const struct drbd_twopc_env *env, u32 tid,
+			   const struct drbd_twopc_local *local,
+			   struct drbd_twopc_actions *acts);
+void drbd_twopc_handshake_progress(struct drbd_twopc *tp,
+				   const struct drbd_twopc_env *env, int peer,
+				   const struct drbd_twopc_handshake *hs,
+				   struct drbd_twopc_actions *acts);
+void drbd_twopc_size_done(struct drbd_twopc *tp,
+			  const struct drbd_twopc_env *env, enum drbd_rv rv,
+			  u64 size, struct drbd_twopc_actions *acts);
+void drbd_twopc_applied(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
+			enum drbd_rv rv, struct drbd_twopc_actions *acts);
+void drbd_twopc_lost(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
+		     int peer, struct drbd_twopc_actions *acts);
+void drbd_twopc_expired(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
+			u32 tid, enum drbd_twopc_timer timer,
+			struct drbd_twopc_actions *acts);
+void drbd_twopc_interrupt(struct drbd_twopc *tp,
+			  const struct drbd_twopc_env *env,
+			  struct drbd_twopc_actions *acts);
+
+/* How to handle a request of an 8.4 peer */
+enum drbd_twopc_84_step {
+	DRBD_TWOPC_84_REPLY,	/* change nothing */
+	DRBD_TWOPC_84_CHECK,	/* validate, reply, and only then apply */
+	DRBD_TWOPC_84_BAD,	/* protocol error */
+};
+
+/* P_STATE_CHG_REQ or P_CONN_ST_CHG_REQ of a peer */
+struct drbd_twopc_84_request {
+	int protocol;
+	bool connection;	/* it is P_CONN_ST_CHG_REQ */
+	bool known_volume;
+	u32 mask;		/* of the state word, in the peer's view */
+	u32 value;
+};
+
+struct drbd_twopc_84_next {
+	enum drbd_twopc_84_step step;
+	enum drbd_rv rv;	/* for DRBD_TWOPC_84_REPLY */
+	bool ign_outd;	/* leave disks alone that are worse than Outdated */
+};
+
+bool drbd_twopc_84_is_conn_request(int protocol, s32 volume);
+void drbd_twopc_84_replied(struct drbd_twopc *tp,
+			   const struct drbd_twopc_env *env, int from,
+			   enum drbd_rv rv, struct drbd_twopc_actions *acts);
+struct drbd_twopc_84_next
+drbd_twopc_84_received(const struct drbd_twopc *tp,
+		       const struct drbd_twopc_84_request *req);
+
+#endif

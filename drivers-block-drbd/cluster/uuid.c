@@ -1,0 +1,1195 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * UUID updates: from peers, by command, and after the loss of a Primary
+ *
+ * The rules decide under the state lock and return a list of actions, which are
+ * carried out here because they may sleep. Updates wait while a handshake is
+ * running, since that peer decides on the UUIDs that it was sent.
+ */
+
+#include <linux/random.h>
+#include <linux/slab.h>
+
+#include "../io/new_uuid.h"
+#include "../meta/bitmap.h"
+#include "../meta/metadata.h"
+#include "../meta/superblock_rules.h"
+#include "../meta/uuid_rules.h"
+#include "../net/receive.h"
+#include "../net/send.h"
+#include "../proto/names.h"
+#include "../resync/exchange_rules.h"
+#include "../resync/resync.h"
+#include "../state/log.h"
+#include "../state/vector_rules.h"
+#include "handshake.h"
+#include "handshake_rules.h"
+#include "twopc.h"
+#include "uuid.h"
+
+/* Make the disk Outdated, unless its state is already worse. */
+void drbd_outdate_disk(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_change chg;
+	int d;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	chg.cause = "peer-uuids";
+	d = drbd_states_dev(st, dev->volume);
+	if (d >= 0 && st->s.dev[d].new.disk > DRBD_D_OUTDATED)
+		st->s.dev[d].new.disk = DRBD_D_OUTDATED;
+	drbd_change_end(&chg);
+}
+
+/*
+ * Outdate the disk if it lacks &drbd_device.seen_by_peer. Called again at the
+ * end of a two-phase commit, as the UUID may have overtaken the COMMIT that
+ * demotes a Primary.
+ */
+noinline_for_stack void drbd_outdate_if_behind(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_uuid_env env;
+	struct drbd_change chg;
+
+	if (!READ_ONCE(dev->seen_by_peer))
+		return;
+	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	chg.cause = "peer-uuids";
+	drbd_volume_uuid_env(dev, &env);
+	if (drbd_uuid_outdated_by(&dev->uuids, &env, dev->seen_by_peer))
+		st->s.dev[drbd_states_dev(st, dev->volume)].new.disk =
+			DRBD_D_OUTDATED;
+	if (dev->res->cluster.tp.state == DRBD_TWOPC_IDLE)
+		dev->seen_by_peer = 0;
+	drbd_change_end(&chg);
+}
+
+/* Skips peers still in the handshake, which sends the UUIDs itself. */
+static void drbd_send_uuids_to_nodes(struct drbd_device *dev, u64 nodes)
+{
+	struct drbd_states *st = &dev->res->st;
+	int node;
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		struct drbd_connection *conn;
+		struct drbd_peer_device *pd;
+		struct drbd_state_pd *sp;
+		bool connected;
+
+		if (!(nodes & drbd_node_mask(node)))
+			continue;
+		spin_lock_irq(&st->lock);
+		sp = drbd_states_pd(st, node, dev->volume);
+		connected = sp && sp->old.repl >= DRBD_R_ESTABLISHED;
+		spin_unlock_irq(&st->lock);
+		conn = connected ? drbd_connection_find(dev->res, node) : NULL;
+		pd = conn ? drbd_peer_device_find(conn, dev->volume) : NULL;
+		if (pd) {
+			drbd_send_uuids(pd, 0);
+			drbd_peer_device_put(pd);
+		}
+		if (conn)
+			drbd_connection_put(conn);
+	}
+}
+
+static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
+					u64 weak)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_new_current_result r;
+	struct drbd_uuid_env env;
+
+	spin_lock_irq(&st->lock);
+	drbd_volume_uuid_env(dev, &env);
+	drbd_uuid_received_new_current(&dev->uuids, &env, uuid, weak,
+				       pd->conn->in.dagtag.last,
+				       get_random_u64(), &r);
+	if (!r.views_only) {
+		drbd_uuid_set_exposed(&dev->uuids, dev->uuids.current_uuid,
+				      st->s.old.role);
+		dev->md_dirty = true;
+		dev->left_out = false;
+	}
+	spin_unlock_irq(&st->lock);
+	if (r.outdate)
+		drbd_outdate_disk(dev);
+	drbd_md_sync(dev);
+	drbd_send_uuids_to_nodes(dev, r.tell);
+}
+
+static void drbd_set_exposed_uuid(struct drbd_device *dev, u64 uuid)
+{
+	struct drbd_states *st = &dev->res->st;
+
+	spin_lock_irq(&st->lock);
+	drbd_uuid_set_exposed(&dev->uuids, uuid, st->s.old.role);
+	dev->exposed_later = 0;
+	spin_unlock_irq(&st->lock);
+}
+
+static void drbd_set_peer_up_to_date(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_state_pd *sp;
+	struct drbd_change chg;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "peer-uuids";
+	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	if (sp)
+		sp->new.disk = DRBD_D_UP_TO_DATE;
+	drbd_change_end(&chg);
+}
+
+/* The new UUIDs may let a waiting disk make progress. */
+static void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd)
+{
+	struct drbd_change chg;
+
+	drbd_change_begin(&chg, &pd->dev->res->st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "peer-uuids";
+	drbd_change_end(&chg);
+	drbd_resync_request_recheck(pd->dev);
+}
+
+/* Our UUIDs must not change during a handshake with another peer. */
+static bool drbd_wait_uuids_unfrozen(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+
+	return !wait_event_interruptible(st->wait, !drbd_uuids_frozen(pd->dev));
+}
+
+/*
+ * Should the peer's UUIDs and dagtags be processed? Not if they are left over
+ * from an aborted connect. Sets @connecting if it is not Connected yet.
+ */
+bool drbd_peer_uuids_expected(struct drbd_connection *conn, bool *connecting)
+{
+	struct drbd_states *st = &conn->res->st;
+	int c;
+
+	spin_lock_irq(&st->lock);
+	c = drbd_states_conn(st, conn->node_id);
+	*connecting = c >= 0 && st->s.conn[c].old.cstate < DRBD_C_CONNECTED;
+	spin_unlock_irq(&st->lock);
+	if (!*connecting || drbd_conn_is_84(conn))
+		return true;
+	/*
+	 * Wait for our own transaction step to finish, or the peer's reply
+	 * could be checked against stale two-phase commit state.
+	 */
+	guard(mutex)(&conn->res->cluster.mutex);
+	return drbd_twopc_connects(&conn->res->cluster.tp, conn->node_id);
+}
+
+/* Handle P_CURRENT_UUID. @weak is the mask of nodes without stable data. */
+int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_uuid_env env;
+	unsigned int todo;
+	bool connecting;
+
+	if (!drbd_peer_uuids_expected(pd->conn, &connecting))
+		return 0;
+	if (!connecting && !drbd_wait_uuids_unfrozen(pd))
+		return -EINTR;
+	spin_lock_irq(&st->lock);
+	if (!pd->uuids_valid) {
+		/* Keep the old one, to see whether the peer has moved on. */
+		u64 last = pd->uuids.current_uuid;
+
+		memset(&pd->uuids, 0, sizeof(pd->uuids));
+		pd->uuids.current_uuid = last;
+		memset(pd->uuids.bitmap, 0xff, sizeof(pd->uuids.bitmap));
+		pd->uuids_valid = true;
+	}
+	drbd_volume_uuid_env(dev, &env);
+	todo = drbd_uuid_received_current(&dev->uuids, &env, pd->conn->node_id,
+					  uuid, &weak);
+	pd->hs_uuids |= connecting || todo & DRBD_RECV_GOT_CURRENT;
+	pd->hs_outdate |= !!(todo & DRBD_RECV_OUTDATE_CONNECT);
+	if (todo & DRBD_RECV_OUTDATE)
+		dev->seen_by_peer = uuid;
+	spin_unlock_irq(&st->lock);
+	if (todo & DRBD_RECV_ABORT_WEAK)
+		drbd_abort_weak_resyncs(dev, weak);
+	if (todo & DRBD_RECV_NEW_CURRENT)
+		drbd_adopt_new_current_uuid(pd, uuid, weak);
+	if (todo & DRBD_RECV_OUTDATE)
+		drbd_outdate_if_behind(dev);
+	if (todo & DRBD_RECV_EXPOSE)
+		drbd_set_exposed_uuid(dev, uuid);
+	return 0;
+}
+
+/*
+ * In 8.4 the node with the disk starts new data generations, also on behalf of
+ * a diskless Primary, which follows. That Primary accepts no other data.
+ */
+static unsigned int drbd_84_uuid_actions(struct drbd_peer_device *pd,
+					 const struct drbd_uuid_env *env,
+					 unsigned int todo)
+{
+	const struct drbd_uuid_peer *peer = &env->peer[pd->conn->node_id];
+	struct drbd_device *dev = pd->dev;
+
+	/* The end of a resync is not derived from UUIDs. */
+	todo &= ~DRBD_RECV_DETECT;
+	if (env->role != DRBD_ROLE_PRIMARY || !drbd_uuid_connected(peer) ||
+	    drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.exposed))
+		return todo;
+	if (peer->disk != DRBD_D_UP_TO_DATE)
+		return env->disk < DRBD_D_NEGOTIATING ? DRBD_RECV_DROP : todo;
+	if (env->disk < DRBD_D_NEGOTIATING)
+		return todo | DRBD_RECV_EXPOSE;
+	/* The peer may be reacting to a detach that is not applied here yet. */
+	if (drbd_twopc_in_progress(dev->res))
+		return todo | DRBD_RECV_EXPOSE_LATER;
+	return todo;
+}
+
+static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
+					  const struct drbd_peer_uuids *got,
+					  bool connecting)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	int node = pd->conn->node_id;
+	int d = drbd_states_dev(st, dev->volume);
+	struct drbd_uuid_recv_ctx ctx = {};
+	struct drbd_uuid_env env;
+	struct drbd_state_pd *sp;
+	unsigned int todo;
+	bool unconfirmed;
+
+	drbd_volume_uuid_env(dev, &env);
+	env.peer[node].uuids = &pd->uuids;
+	if (!pd->uuids_valid)
+		memset(&pd->uuids, 0, sizeof(pd->uuids));
+	pd->uuids_valid = true;
+	unconfirmed = drbd_conn_is_84(pd->conn) ||
+		      (connecting && dev->exposed.marks & drbd_node_mask(node));
+	if (drbd_uuid_store(&dev->uuids, &env, node, got, pd->told.current_uuid,
+			    unconfirmed))
+		dev->md_dirty = true;
+	if (!(pd->uuids.flags & DRBD_UUID_FLAG_STABLE))
+		pd->questions.n = 0;
+	pd->hs_uuids = true;
+	sp = drbd_states_pd(st, node, dev->volume);
+	if (!sp || d < 0)
+		return 0;
+	ctx.due = st->s.dev[d].old.want_new_uuid;
+	ctx.two_primaries = pd->conn->conf.two_primaries;
+	ctx.twopc = dev->res->cluster.tp.state != DRBD_TWOPC_IDLE;
+	ctx.stable_source =
+		drbd_sync_stable_source(&env, dev->res->node_id, node,
+					ctx.two_primaries ? ~0ULL : 0);
+	ctx.reconcile = sp->old.reconcile_running;
+	ctx.reported = pd->state.disk;
+	if (pd->uuids.flags & DRBD_UUID_FLAG_GOT_STABLE &&
+	    !pd->uuids.dirty_bits && !connecting)
+		sp->old.got_stable = true;
+	todo = drbd_uuid_received(&dev->uuids, &env, node, &ctx);
+	return drbd_conn_is_84(pd->conn) ? drbd_84_uuid_actions(pd, &env,
+								todo) :
+					   todo;
+}
+
+/* Disconnected peers were resynced by others: forget their disk states. */
+static void drbd_forget_outdated_peers(struct drbd_device *dev, u64 nodes)
+{
+	struct drbd_states *st = &dev->res->st;
+	int d, c, node;
+	struct drbd_change chg;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	chg.cause = "peer-uuids";
+	d = drbd_states_dev(st, dev->volume);
+	for (node = 0; d >= 0 && node < DRBD_NODES; node++) {
+		struct drbd_state_pd *sp;
+
+		if (!(nodes & drbd_node_mask(node)) ||
+		    node == dev->res->node_id)
+			continue;
+		dev->uuids.slots[node].flags &= ~DRBD_MDF_PEER_OUTDATED;
+		st->s.dev[d].slot_flags[node] &= ~DRBD_MDF_PEER_OUTDATED;
+		c = drbd_states_conn(st, node);
+		if (c < 0)
+			continue;
+		sp = drbd_state_pd(&st->s, d, c);
+		if (sp->old.repl == DRBD_R_OFF &&
+		    (sp->old.disk == DRBD_D_INCONSISTENT ||
+		     sp->old.disk == DRBD_D_OUTDATED))
+			sp->new.disk = DRBD_D_UNKNOWN;
+	}
+	drbd_change_end(&chg);
+}
+
+/* Detect resyncs between other nodes that finished without our knowledge. */
+static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_bitmap_moves *moves;
+	struct drbd_peer_device *other;
+	struct drbd_connection *conn;
+	int from = pd->conn->node_id;
+	struct drbd_uuid_env env;
+	unsigned long i;
+
+	moves = kzalloc_obj(*moves, GFP_NOIO | __GFP_NOFAIL);
+	spin_lock_irq(&st->lock);
+	drbd_volume_uuid_env(dev, &env);
+	if (env.peer[from].repl == DRBD_R_OFF) {
+		pd->missed = drbd_uuid_detect_missed(&dev->uuids, &env, from,
+						     &pd->told);
+		dev->md_dirty = true;
+	}
+	drbd_uuid_detect_finished(&dev->uuids, &env, from,
+				  drbd_bm_partial_nodes(dev), moves);
+	dev->md_dirty |= moves->changed || moves->clear;
+	drbd_bm_mark_obsolete(dev, moves->obsolete);
+	xa_for_each(&dev->res->connections, i, conn) {
+		other = xa_load(&conn->peer_devices, dev->volume);
+		/* Avoid restarting a handshake in progress. */
+		if (other && other->told_valid &&
+		    moves->changed & drbd_node_mask(i))
+			other->told.bitmap_uuid = dev->uuids.slots[i].uuid;
+	}
+	spin_unlock_irq(&st->lock);
+	drbd_volume_move_bitmaps(dev, moves);
+	if (moves->clear)
+		drbd_forget_outdated_peers(dev, moves->clear);
+	/* No need to echo this to the sender, unless slots were copied. */
+	if (moves->changed || moves->clear || moves->nr_copies)
+		drbd_send_uuids_to_nodes(dev, moves->nr_copies ?
+					 ~0ULL : ~drbd_node_mask(from));
+	kfree(moves);
+}
+
+static void drbd_check_after_connect(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_state_pd *sp;
+	bool due = false;
+	bool connected;
+	int d;
+
+	spin_lock_irq(&st->lock);
+	d = drbd_states_dev(st, pd->dev->volume);
+	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	connected = sp && pd->detect_due;
+	if (connected)
+		due = pd->uuids_valid && sp->old.repl == DRBD_R_ESTABLISHED &&
+		      st->s.dev[d].old.disk >= DRBD_D_OUTDATED;
+	pd->detect_due = false;
+	spin_unlock_irq(&st->lock);
+	if (due)
+		drbd_detect_finished_resyncs(pd);
+	if (connected)
+		drbd_abort_weak_resyncs(pd->dev, 0);
+}
+
+/*
+ * Run the checks deferred until a peer is Connected. The handshake only detects
+ * missed resyncs with that peer, not those between other nodes.
+ */
+void drbd_handshake_applied(struct drbd_resource *res)
+{
+	struct drbd_connection *conn;
+	struct drbd_peer_device *pd;
+
+	drbd_for_each_connection(res, conn) {
+		drbd_for_each_peer_device(conn, pd)
+			drbd_check_after_connect(pd);
+	}
+}
+
+/* The peer ran "new-current-uuid --clear-bitmap": both disks are in sync. */
+static void drbd_volume_skip_initial_sync(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_uuid_env env;
+	struct drbd_state_pd *sp;
+	struct drbd_change chg;
+	u64 diskless = 0;
+	int d, node;
+
+	if (drbd_get_ldev(dev)) {
+		if (drbd_volume_clear_bitmap(dev))
+			drbd_fail_disk(dev);
+		drbd_put_ldev(dev);
+	}
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "skip-initial-sync";
+	drbd_volume_uuid_env(dev, &env);
+	drbd_uuid_skip_initial_sync(&dev->uuids, &env, pd->conn->node_id);
+	dev->md_dirty = true;
+	d = drbd_states_dev(st, dev->volume);
+	sp = drbd_states_pd(st, pd->conn->node_id, dev->volume);
+	if (sp) {
+		st->s.dev[d].new.disk = DRBD_D_UP_TO_DATE;
+		sp->new.disk = DRBD_D_UP_TO_DATE;
+	}
+	drbd_change_end(&chg);
+	drbd_md_sync(dev);
+
+	/* A diskless peer only trusts our disk once it has the new UUID. */
+	for (node = 0; node < DRBD_NODES; node++) {
+		if (env.peer[node].configured &&
+		    env.peer[node].disk == DRBD_D_DISKLESS)
+			diskless |= drbd_node_mask(node);
+	}
+	drbd_send_uuids_to_connected(dev, diskless,
+				     DRBD_UUID_FLAG_SKIP_INITIAL_SYNC, 0, 0);
+}
+
+/* Handle P_UUIDS110. An error drops the connection. */
+int drbd_got_uuids(struct drbd_peer_device *pd,
+		   const struct drbd_peer_uuids *uuids)
+{
+	struct drbd_device *dev = pd->dev;
+	unsigned int todo;
+	bool connecting;
+
+	if (!drbd_peer_uuids_expected(pd->conn, &connecting))
+		return 0;
+	if (!connecting && !drbd_wait_uuids_unfrozen(pd))
+		return -EINTR;
+	spin_lock_irq(&dev->res->st.lock);
+	todo = drbd_store_peer_uuids(pd, uuids, connecting);
+	if (todo & DRBD_RECV_EXPOSE_LATER)
+		dev->exposed_later = uuids->current_uuid;
+	spin_unlock_irq(&dev->res->st.lock);
+	if (todo & DRBD_RECV_DROP) {
+		drbd_err(pd,
+			 "Can only connect to data with current UUID=%016llX\n",
+			 dev->uuids.exposed);
+		return -ECONNREFUSED;
+	}
+	if (todo & DRBD_RECV_ABORT_WEAK)
+		drbd_abort_weak_resyncs(dev, uuids->node_mask);
+	if (todo & DRBD_RECV_UNSTABLE)
+		WRITE_ONCE(pd->resync.unstable, true);
+	if (todo & DRBD_RECV_SKIP_SYNC)
+		drbd_volume_skip_initial_sync(pd);
+	if (todo & DRBD_RECV_NEW_CURRENT)
+		drbd_adopt_new_current_uuid(pd, uuids->current_uuid,
+					    uuids->node_mask);
+	if (todo & DRBD_RECV_DETECT)
+		drbd_detect_finished_resyncs(pd);
+	drbd_md_sync(dev);
+	if (todo & DRBD_RECV_EXPOSE)
+		drbd_set_exposed_uuid(dev, uuids->current_uuid);
+	if (todo & DRBD_RECV_CANCEL_ROTATE)
+		drbd_cancel_new_uuid(dev);
+	if (todo & DRBD_RECV_RAISE_PEER && !connecting)
+		drbd_set_peer_up_to_date(pd);
+	if (todo & DRBD_RECV_REPLY)
+		drbd_send_uuids(pd, DRBD_UUID_FLAG_RESYNC);
+	if (todo & (DRBD_RECV_REPLY | DRBD_RECV_COMPARE))
+		drbd_compare_now(pd, DRBD_COMPARE_AFTER_UNSTABLE);
+	if (todo & DRBD_RECV_REPLY_DISKS) {
+		drbd_send_uuids(pd, DRBD_UUID_FLAG_RESYNC |
+					    DRBD_UUID_FLAG_DISKLESS_PRIMARY);
+		drbd_compare_now(pd, DRBD_COMPARE_DISKLESS_PRIMARY);
+	}
+	if (todo & DRBD_RECV_COMPARE)
+		drbd_uuid_mark_settled(pd, false);
+	if (todo & DRBD_RECV_COMPARE_DISKLESS && !drbd_resync_request_yield(pd))
+		drbd_compare_now(pd, DRBD_COMPARE_REQUESTED);
+	if (!connecting)
+		drbd_uuids_reevaluate_state(pd);
+	return 0;
+}
+
+/*
+ * The new-current-uuid command
+ *
+ * Starts a new data generation. It can also skip the initial resync, if the
+ * admin knows that the disks are identical or their contents don't matter, or
+ * force one.
+ */
+
+/*
+ * Get the masks of participating peers. Returns -1 if a peer must be
+ * disconnected first.
+ */
+static int drbd_new_uuid_select_peers(struct drbd_device *dev, bool shortcut,
+				      u64 *all, u64 *diskful)
+{
+	const struct drbd_state_vector *s = &dev->res->st.s;
+	int d = drbd_states_dev(&dev->res->st, dev->volume);
+	unsigned int c;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	*all = 0;
+	*diskful = 0;
+	for (c = 0; d >= 0 && c < s->nconn; c++) {
+		const struct drbd_state_pd *sp = drbd_state_pd(s, d, c);
+		u64 node = drbd_node_mask(s->conn[c].node_id);
+
+		if (sp->old.repl == DRBD_R_OFF)
+			continue;
+		if (!shortcut || sp->old.repl != DRBD_R_ESTABLISHED)
+			return -1;
+		*all |= node;
+		if (sp->old.disk >= DRBD_D_INCONSISTENT)
+			*diskful |= node;
+	}
+	return 0;
+}
+
+static void drbd_new_uuid_rotate(struct drbd_device *dev, const u64 *random,
+				 bool clear_bitmap, u64 peers)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_peer_device *pd;
+	struct drbd_connection *conn;
+	struct drbd_uuid_env env;
+	unsigned long i;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	drbd_volume_uuid_env(dev, &env);
+	drbd_uuid_rotate_by_admin(&dev->uuids, &env, 0, random);
+	drbd_uuid_set_exposed(&dev->uuids, dev->uuids.current_uuid,
+			      st->s.old.role);
+	dev->md_dirty = true;
+	xa_for_each(&dev->res->connections, i, conn) {
+		pd = xa_load(&conn->peer_devices, dev->volume);
+		if (!pd || !clear_bitmap || !(peers & drbd_node_mask(i)))
+			continue;
+		/* The peer adopts the new UUID without confirming it. */
+		drbd_uuid_replace_slot(&dev->uuids, i, 0, 0);
+		pd->uuids.current_uuid = dev->uuids.current_uuid;
+	}
+}
+
+static void drbd_new_uuid_set_up_to_date(struct drbd_device *dev, u64 peers)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_change chg;
+	unsigned int c;
+	int d;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "new-current-uuid";
+	d = drbd_states_dev(st, dev->volume);
+	if (d >= 0)
+		st->s.dev[d].new.disk = DRBD_D_UP_TO_DATE;
+	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
+		if (peers & drbd_node_mask(st->s.conn[c].node_id))
+			drbd_state_pd(&st->s, d, c)->new.disk =
+				DRBD_D_UP_TO_DATE;
+	}
+	drbd_change_end(&chg);
+}
+
+static void drbd_new_uuid_send_to_peers(struct drbd_device *dev, u64 peers,
+					u64 flags)
+{
+	struct drbd_peer_device *pd;
+	struct drbd_connection *conn;
+
+	drbd_for_each_connection(dev->res, conn) {
+		if (!(peers & drbd_node_mask(conn->node_id)))
+			continue;
+		pd = drbd_peer_device_find(conn, dev->volume);
+		if (!pd)
+			continue;
+		drbd_send_uuids(pd, flags);
+		if (flags & DRBD_UUID_FLAG_RESYNC) {
+			/* The peer enters WFBitMapT without telling us. */
+			drbd_send_current_state(pd);
+			drbd_compare_now(pd, DRBD_COMPARE_AFTER_UNSTABLE);
+		}
+		drbd_peer_device_put(pd);
+	}
+}
+
+/* The caller holds &drbd_resource.admin. Returns an &enum drbd_ret. */
+int drbd_force_new_current_uuid(struct drbd_cmd *cmd,
+				const struct drbd_new_uuid_parms *parms)
+{
+	const u64 random[2] = { get_random_u64(), get_random_u64() };
+	struct drbd_device *dev = cmd->device;
+	struct drbd_states *st = &dev->res->st;
+	bool special = parms->clear_bitmap || parms->force_resync;
+	bool shortcut;
+	int rv = DRBD_NO_ERROR;
+	u64 all, diskful;
+
+	if (!drbd_get_ldev(dev))
+		return DRBD_ERR_NO_DISK;
+	if (wait_event_interruptible(st->wait, !drbd_uuids_frozen(dev))) {
+		drbd_put_ldev(dev);
+		return DRBD_ERR_INTR;
+	}
+	mutex_lock(&dev->generation);
+	spin_lock_irq(&st->lock);
+	shortcut = special && drbd_uuid_equal(dev->uuids.current_uuid,
+					      DRBD_UUID_JUST_CREATED);
+	if (drbd_new_uuid_select_peers(dev, shortcut, &all, &diskful))
+		rv = DRBD_ERR_CONNECTED;
+	else
+		drbd_new_uuid_rotate(dev, random, parms->clear_bitmap, diskful);
+	spin_unlock_irq(&st->lock);
+	if (rv == DRBD_NO_ERROR && parms->clear_bitmap &&
+	    drbd_volume_clear_bitmap(dev)) {
+		drbd_cmd_text(cmd, "Writing bitmap failed");
+		rv = DRBD_ERR_IO_MD_DISK;
+	}
+	if (rv == DRBD_NO_ERROR)
+		drbd_md_sync(dev);
+	mutex_unlock(&dev->generation);
+	if (rv != DRBD_NO_ERROR)
+		goto out;
+	if (parms->clear_bitmap) {
+		drbd_new_uuid_send_to_peers(dev, all,
+					    DRBD_UUID_FLAG_SKIP_INITIAL_SYNC);
+		drbd_new_uuid_set_up_to_date(dev, diskful);
+	} else if (parms->force_resync) {
+		drbd_new_uuid_set_up_to_date(dev, 0);
+		drbd_new_uuid_send_to_peers(dev, diskful,
+					    DRBD_UUID_FLAG_RESYNC);
+		drbd_new_uuid_send_to_peers(dev, all & ~diskful, 0);
+	}
+	drbd_md_sync(dev);
+out:
+	drbd_put_ldev(dev);
+	return rv;
+}
+
+/*
+ * Requesting a resync that neither side started
+ *
+ * A resync normally starts in the handshake, or when a node reports that it has
+ * become stable. A node can miss both: its source had no good data at the time,
+ * or the two compared UUIDs at different moments and one now waits for the
+ * other. So a node that stays without good data while a peer has it requests a
+ * resync.
+ */
+
+/*
+ * Get the masks of peers whose bitmap has started to arrive, and of peers with
+ * allow-two-primaries.
+ */
+static void drbd_resync_request_peer_masks(struct drbd_device *dev, u64 *begun,
+					   u64 *two_primaries)
+{
+	struct drbd_connection *conn;
+	unsigned long node;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	*begun = 0;
+	*two_primaries = 0;
+	xa_for_each(&dev->res->connections, node, conn) {
+		struct drbd_peer_device *pd =
+			xa_load(&conn->peer_devices, dev->volume);
+
+		if (pd && (READ_ONCE(pd->resync.rx_open) || pd->resync.rx_done))
+			*begun |= drbd_node_mask(node);
+		if (conn->conf.two_primaries)
+			*two_primaries |= drbd_node_mask(node);
+	}
+}
+
+/*
+ * Pick the node to ask, or DRBD_NO_NODE. @remind is set if we already wait for
+ * that node as our source.
+ */
+static noinline_for_stack int
+drbd_resync_request_pick_source(struct drbd_device *dev, bool *remind)
+{
+	const struct drbd_state_pd *sp;
+	struct drbd_uuid_env env;
+	u64 begun, two_primaries;
+	int node;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	drbd_volume_uuid_env(dev, &env);
+	drbd_resync_request_peer_masks(dev, &begun, &two_primaries);
+	node = drbd_uuid_stalled_source(&env, begun);
+	*remind = node != DRBD_NO_NODE;
+	/* An 8.4 peer cannot be asked, and it is the only peer. */
+	if (dev->res->st.s.nconn == 1 &&
+	    dev->res->st.s.conn[0].protocol <= DRBD_PROTO_84_MAX)
+		return DRBD_NO_NODE;
+	if (*remind || dev->outdated)
+		return node;
+	node = drbd_uuid_pick_source(&dev->uuids, &env, two_primaries);
+	if (node == DRBD_NO_NODE)
+		return DRBD_NO_NODE;
+	sp = drbd_states_pd(&dev->res->st, node, dev->volume);
+	if (!sp || sp->old.reconcile_owed || sp->old.reconcile_running)
+		return DRBD_NO_NODE;
+	return node;
+}
+
+/* Schedule a resync request if needed, after a state or UUID change. */
+void drbd_resync_request_schedule(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	int d = drbd_states_dev(st, dev->volume);
+	bool remind;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	/* The caller may hold a reference to a deleted device. */
+	if (d < 0 || xa_load(&dev->res->devices, dev->volume) != dev)
+		return;
+	if (st->s.dev[d].old.disk == DRBD_D_UP_TO_DATE) {
+		dev->asked = 0;
+		dev->outdated = false;
+		return;
+	}
+	if (st->s.dev[d].old.disk >= DRBD_D_INCONSISTENT &&
+	    dev->asked < DRBD_RESYNC_REQUEST_TRIES &&
+	    !delayed_work_pending(&dev->ask_work) &&
+	    drbd_resync_request_pick_source(dev, &remind) != DRBD_NO_NODE)
+		queue_delayed_work(drbd_wait_wq, &dev->ask_work,
+				   msecs_to_jiffies(DRBD_RESYNC_REQUEST_MS));
+}
+
+/* drbd_resync_request_schedule() for callers that don't hold the state lock. */
+void drbd_resync_request_recheck(struct drbd_device *dev)
+{
+	spin_lock_irq(&dev->res->st.lock);
+	drbd_resync_request_schedule(dev);
+	spin_unlock_irq(&dev->res->st.lock);
+}
+
+/*
+ * If we and the requesting peer each wait for the other to be the source, and
+ * it falls to us, become the source. Returns true in that case.
+ */
+bool drbd_resync_request_yield(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	int node = pd->conn->node_id;
+	struct drbd_state_pd *sp;
+	struct drbd_change chg;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "resync-request";
+	sp = drbd_states_pd(st, node, pd->dev->volume);
+	if (!sp || !drbd_uuid_must_become_source(sp->old.repl, sp->old.disk,
+						 pd->dev->res->node_id, node)) {
+		drbd_change_cancel(&chg);
+		return false;
+	}
+	sp->new.repl = DRBD_R_WF_BITMAP_S;
+	drbd_change_end(&chg);
+	return true;
+}
+
+static struct drbd_peer_device *
+drbd_resync_request_get_source(struct drbd_device *dev, bool *remind)
+{
+	struct drbd_peer_device *pd = NULL;
+	struct drbd_connection *conn;
+	int node;
+
+	spin_lock_irq(&dev->res->st.lock);
+	node = drbd_resync_request_pick_source(dev, remind);
+	conn = node == DRBD_NO_NODE ? NULL :
+				      xa_load(&dev->res->connections, node);
+	pd = conn ? xa_load(&conn->peer_devices, dev->volume) : NULL;
+	if (pd && kref_get_unless_zero(&pd->refs)) {
+		dev->asked++;
+		/* Makes both sides take the disk states into account. */
+		dev->settled |= drbd_node_mask(node);
+	} else {
+		pd = NULL;
+	}
+	spin_unlock_irq(&dev->res->st.lock);
+	return pd;
+}
+
+void drbd_resync_request_work(struct work_struct *work)
+{
+	struct drbd_device *dev = container_of(to_delayed_work(work),
+					       struct drbd_device, ask_work);
+	struct drbd_peer_device *pd = NULL;
+	bool remind;
+
+	if (!drbd_uuids_frozen(dev))
+		pd = drbd_resync_request_get_source(dev, &remind);
+	if (pd) {
+		drbd_info(pd, "asking for a resync\n");
+		drbd_send_uuids(pd, DRBD_UUID_FLAG_RESYNC |
+					    DRBD_UUID_FLAG_DISKLESS_PRIMARY);
+		if (!remind)
+			drbd_compare_now(pd, DRBD_COMPARE_DISKLESS_PRIMARY);
+		drbd_uuid_mark_settled(pd, false);
+		drbd_peer_device_put(pd);
+	}
+	drbd_resync_request_recheck(dev);
+}
+
+/*
+ * Reconciliation after the loss of a Primary
+ *
+ * The surviving nodes have the same current UUID, but each may have received a
+ * different part of the last writes. They exchange their dagtags in
+ * P_PEER_DAGTAG, and the node that is behind resyncs from the other.
+ */
+
+/* Returns true if the peer has a disk to reconcile with. */
+static bool drbd_reconcile_notify_volume(struct drbd_peer_device *pd, int lost,
+					 bool is_reply)
+{
+	struct drbd_resource *res = pd->dev->res;
+	int node = pd->conn->node_id;
+	struct drbd_uuid_env env;
+	struct drbd_state_pd *sp;
+	u64 current_uuid, weak;
+	bool owed;
+
+	spin_lock_irq(&res->st.lock);
+	sp = drbd_states_pd(&res->st, node, pd->dev->volume);
+	drbd_volume_uuid_env(pd->dev, &env);
+	owed = drbd_reconcile_peers(&env, lost) & drbd_node_mask(node);
+	weak = drbd_uuid_weak_nodes(&env, res->node_id);
+	current_uuid = pd->dev->uuids.current_uuid;
+	/* We don't compare during a resync; nor must the peer afterwards. */
+	if (is_reply)
+		owed &= env.peer[node].repl == DRBD_R_ESTABLISHED;
+	else if (owed)
+		sp->old.reconcile_owed = true;
+	spin_unlock_irq(&res->st.lock);
+	if (owed)
+		drbd_send_current_uuid(pd, current_uuid, weak);
+	return owed;
+}
+
+static void drbd_reconcile_notify_peer(struct drbd_connection *conn,
+				       struct drbd_connection *lost,
+				       bool is_reply)
+{
+	struct drbd_peer_device *pd;
+	bool told = false;
+
+	drbd_for_each_peer_device(conn, pd)
+		told |= drbd_reconcile_notify_volume(pd, lost->node_id,
+						     is_reply);
+	if (told)
+		drbd_send_peer_dagtag(conn, lost->node_id,
+				      READ_ONCE(lost->in.dagtag.last));
+}
+
+/* Returns true if disks were waiting for this notification. */
+static bool drbd_reconcile_notify_peers(struct drbd_connection *lost)
+{
+	struct drbd_resource *res = lost->res;
+	struct drbd_connection *conn;
+	bool due;
+	int c;
+
+	spin_lock_irq(&res->st.lock);
+	c = drbd_states_conn(&res->st, lost->node_id);
+	due = c >= 0 && res->st.s.conn[c].old.lost_primary_notice;
+	spin_unlock_irq(&res->st.lock);
+	if (!due)
+		return false;
+
+	drbd_for_each_connection(res, conn) {
+		if (conn != lost)
+			drbd_reconcile_notify_peer(conn, lost, false);
+	}
+	spin_lock_irq(&res->st.lock);
+	c = drbd_states_conn(&res->st, lost->node_id);
+	if (c >= 0)
+		res->st.s.conn[c].old.lost_primary_notice = false;
+	spin_unlock_irq(&res->st.lock);
+	wake_up_all(&res->st.wait);
+	return true;
+}
+
+/*
+ * Stop waiting for reconciliation with a lost peer. If that, or @released, ends
+ * the wait, let Consistent disks try to become UpToDate.
+ */
+static void drbd_reconcile_drop_peer(struct drbd_connection *conn,
+				     bool released)
+{
+	struct drbd_resource *res = conn->res;
+	struct drbd_state_vector *s = &res->st.s;
+	unsigned int d;
+	int c;
+
+	spin_lock_irq(&res->st.lock);
+	c = drbd_states_conn(&res->st, conn->node_id);
+	for (d = 0; c >= 0 && d < s->ndev; d++) {
+		struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+
+		released |= pd->old.reconcile_owed || pd->old.reconcile_running;
+		pd->old.reconcile_owed = false;
+		pd->old.reconcile_running = false;
+		pd->predecessor_armed = false;
+	}
+	drbd_state_begin(s);
+	for (d = 0; released && !drbd_state_hold_active(s) && d < s->ndev;
+	     d++) {
+		if (s->dev[d].old.disk == DRBD_D_CONSISTENT)
+			drbd_cluster_queue_empty_twopc(res);
+	}
+	spin_unlock_irq(&res->st.lock);
+}
+
+/*
+ * Called by the receiver of a lost peer, which may have been a Primary or a
+ * node to reconcile with, once all its writes are accounted for.
+ */
+void drbd_reconcile_peer_lost(struct drbd_connection *lost)
+{
+	drbd_reconcile_drop_peer(lost, drbd_reconcile_notify_peers(lost));
+}
+
+/* Returns false if the volume is not connected. */
+static bool drbd_reconcile_compare_volume(struct drbd_peer_device *pd,
+					  struct drbd_handshake *h,
+					  struct drbd_volume_compare *vc)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_state_pd *sp =
+		drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	int d = drbd_states_dev(st, pd->dev->volume);
+
+	if (!sp || sp->old.repl < DRBD_R_ESTABLISHED || !pd->uuids_valid)
+		return false;
+	*vc = (struct drbd_volume_compare) {
+		.strategy = drbd_handshake_strategy(pd, h),
+		.repl = sp->old.repl,
+		/* Both sides must come to the same result. */
+		.disk = min(st->s.dev[d].old.disk, sp->old.disk),
+	};
+	return true;
+}
+
+/*
+ * Compute one result for all volumes, as the peer does. If one volume prevents
+ * reconciliation, the others are marked to be compared once both of their disks
+ * are UpToDate again.
+ */
+static enum drbd_reconcile_dir
+drbd_reconcile_compare(struct drbd_connection *conn, struct drbd_handshake *h,
+		       s64 offset)
+{
+	enum drbd_reconcile_dir what = DRBD_RECONCILE_NONE;
+	struct drbd_volume_compare vc[2];
+	struct drbd_peer_device *pd;
+	unsigned long i;
+	int n = 0;
+
+	xa_for_each(&conn->peer_devices, i, pd) {
+		if (!drbd_reconcile_compare_volume(pd, h, &vc[n]))
+			continue;
+		pd->unreconciled =
+			drbd_reconcile_direction(&vc[n], 1, offset) !=
+			DRBD_RECONCILE_NONE;
+		if (!n || what != DRBD_RECONCILE_NONE)
+			what = drbd_reconcile_direction(vc, n + 1, offset);
+		n = 1;
+	}
+	return what;
+}
+
+/* The peer has the writes of @lost up to @dagtag. */
+static void drbd_reconcile_start(struct drbd_connection *conn,
+				 struct drbd_connection *lost, u64 dagtag)
+{
+	const struct drbd_handshake_result clear = {
+		.bitmap.op = DRBD_BITMAP_CLEAR,
+	};
+	struct drbd_states *st = &conn->res->st;
+	struct drbd_peer_device *pd;
+	enum drbd_reconcile_dir what;
+	struct drbd_state_pd *sp;
+	struct drbd_handshake *h;
+	struct drbd_change chg;
+	unsigned long i;
+
+	h = kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "reconcile";
+	what = drbd_reconcile_compare(conn, h, lost->in.dagtag.last - dagtag);
+	if (what == DRBD_RECONCILE_TARGET) {
+		conn->reconcile.lost = lost->node_id;
+		conn->reconcile.dagtag = dagtag;
+	}
+	xa_for_each(&conn->peer_devices, i, pd) {
+		sp = drbd_states_pd(st, conn->node_id, pd->dev->volume);
+		if (!sp)
+			continue;
+		sp->old.reconcile_owed = false;
+		sp->new.reconcile_owed = false;
+		if (what == DRBD_RECONCILE_NONE ||
+		    sp->old.repl != DRBD_R_ESTABLISHED)
+			continue;
+		pd->unreconciled = false;
+		if (what == DRBD_RECONCILE_CLEAR)
+			continue;
+		pd->catches_up |= what == DRBD_RECONCILE_TARGET;
+		sp->new.repl = what == DRBD_RECONCILE_SOURCE ?
+			       DRBD_R_WF_BITMAP_S : DRBD_R_WF_BITMAP_T;
+		sp->new.reconcile_running = true;
+	}
+	drbd_change_end(&chg);
+	kfree(h);
+	if (what != DRBD_RECONCILE_CLEAR)
+		return;
+	drbd_for_each_peer_device(conn, pd) {
+		if (READ_ONCE(pd->uuids_valid))
+			drbd_bm_apply_handshake(pd, &clear);
+	}
+}
+
+/* Let Consistent disks become UpToDate if no reconciliation is pending. */
+static void drbd_reconcile_check_done(struct drbd_resource *res)
+{
+	struct drbd_states *st = &res->st;
+	unsigned int d;
+
+	spin_lock_irq(&st->lock);
+	drbd_state_begin(&st->s);
+	for (d = 0; d < st->s.ndev; d++) {
+		if (st->s.dev[d].old.disk == DRBD_D_CONSISTENT &&
+		    !drbd_state_hold_active(&st->s))
+			drbd_cluster_queue_empty_twopc(res);
+	}
+	spin_unlock_irq(&st->lock);
+}
+
+enum node_status { NODE_CONNECTED, NODE_LEAVING, NODE_GONE };
+
+static enum node_status drbd_node_status(struct drbd_connection *conn)
+{
+	struct drbd_states *st = &conn->res->st;
+	enum drbd_cstate cstate;
+	int c;
+
+	guard(spinlock_irq)(&st->lock);
+	c = drbd_states_conn(st, conn->node_id);
+	if (c < 0)
+		return NODE_GONE;
+	cstate = st->s.conn[c].old.cstate;
+	if (cstate == DRBD_C_CONNECTED)
+		return NODE_CONNECTED;
+	if (st->s.conn[c].old.lost_primary_notice ||
+	    (cstate >= DRBD_C_TIMEOUT && cstate <= DRBD_C_TEAR_DOWN))
+		return NODE_LEAVING;
+	return NODE_GONE;
+}
+
+/*
+ * Have we also lost the node that @peer has lost? Ping it to be sure: if only
+ * one of the two thought so, it would wait for the other forever. Then wait for
+ * the cleanup, which accounts for that node's writes.
+ */
+static bool drbd_confirm_node_lost(struct drbd_connection *lost,
+				   struct drbd_connection *peer)
+{
+	if (!drbd_ping_peer(lost))
+		return false;
+	if (wait_event_interruptible(lost->res->st.wait,
+				     drbd_node_status(lost) != NODE_LEAVING ||
+				     drbd_node_status(peer) != NODE_CONNECTED))
+		return false;
+	return drbd_node_status(lost) == NODE_GONE;
+}
+
+/* The peer ignored our notice while it still had the Primary; repeat it. */
+static void drbd_reconcile_reply(struct drbd_connection *conn,
+				 struct drbd_connection *lost)
+{
+	u64 node = drbd_node_mask(lost->node_id);
+	bool first;
+
+	spin_lock_irq(&conn->res->st.lock);
+	first = !(conn->reconcile.answered & node);
+	conn->reconcile.answered |= node;
+	spin_unlock_irq(&conn->res->st.lock);
+	if (first)
+		drbd_reconcile_notify_peer(conn, lost, true);
+}
+
+static void drbd_handshake_note_lost_primary(struct drbd_connection *conn,
+					     struct drbd_connection *from,
+					     u64 dagtag)
+{
+	struct drbd_states *st = &conn->res->st;
+	u64 own = READ_ONCE(from->in.dagtag.last);
+	struct drbd_peer_device *pd;
+	unsigned long i;
+
+	spin_lock_irq(&st->lock);
+	xa_for_each(&conn->peer_devices, i, pd) {
+		pd->lost.received = true;
+		pd->lost.received_node = from->node_id;
+		pd->lost.offset_known = own;
+		pd->lost.offset = own - dagtag;
+	}
+	spin_unlock_irq(&st->lock);
+}
+
+/*
+ * Handle P_PEER_DAGTAG: the peer has lost the Primary @lost, and has its writes
+ * up to @dagtag.
+ */
+int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag)
+{
+	struct drbd_connection *from;
+	bool connecting;
+
+	if (!drbd_peer_uuids_expected(conn, &connecting))
+		return 0;
+	from = drbd_connection_find(conn->res, lost);
+	if (!from || from == conn)
+		goto out;
+	if (connecting) {
+		drbd_handshake_note_lost_primary(conn, from, dagtag);
+	} else if (drbd_confirm_node_lost(from, conn)) {
+		drbd_reconcile_reply(conn, from);
+		drbd_reconcile_start(conn, from, dagtag);
+		drbd_reconcile_check_done(conn->res);
+	}
+out:
+	if (from)
+		drbd_connection_put(from);
+	return 0;
+}
+
+/* Apply the UUID changes that waited for a two-phase commit to end. */
+void drbd_volumes_twopc_ended(struct drbd_resource *res)
+{
+	struct drbd_state_vector *s = &res->st.s;
+	struct drbd_device *dev;
+	unsigned int d;
+
+	drbd_for_each_device(res, dev)
+		drbd_outdate_if_behind(dev);
+	spin_lock_irq(&res->st.lock);
+	for (d = 0; d < s->ndev; d++) {
+		dev = xa_load(&res->devices, s->dev[d].volume);
+		if (!dev || !dev->exposed_later)
+			continue;
+		if (s->dev[d].old.disk < DRBD_D_INCONSISTENT)
+			drbd_uuid_set_exposed(&dev->uuids, dev->exposed_later,
+					      s->old.role);
+		dev->exposed_later = 0;
+	}
+	spin_unlock_irq(&res->st.lock);
+}

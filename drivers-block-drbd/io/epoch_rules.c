@@ -1,0 +1,682 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Write epochs, barriers, dagtags and peer acks
+ *
+ * Concurrent writes may reach a disk in any order, but a write issued after
+ * another one completed must not overtake it on any replica. The write stream
+ * is therefore divided into epochs; completing a write closes its epoch.
+ * P_BARRIER makes the peer keep two epochs apart, and P_BARRIER_ACK confirms
+ * that the older one is on stable storage. Activity log extents stay active
+ * until then.
+ *
+ * Epochs are per resource. Each sender derives from the epoch numbers of its
+ * entries when a barrier is due on its connection.
+ */
+
+#include <linux/bits.h>
+#include <linux/minmax.h>
+
+#include "epoch_rules.h"
+#include "request_rules.h"
+
+/*
+ * Older peers cannot confirm part of an epoch, so two nodes with full activity
+ * logs could deadlock.
+ */
+#define PROTO_CONFIRM_STABLE	114
+
+/* Returns true if a new epoch began; the caller then wakes the senders. */
+bool drbd_epoch_close(struct drbd_epoch *epoch)
+{
+	if (!epoch->writes)
+		return false;
+	epoch->nr++;
+	epoch->writes = 0;
+	return true;
+}
+
+/*
+ * Add a write to the current epoch and return its number; empty flushes do not
+ * count. Publish the write's dagtag first: a sender that sees the epoch closed
+ * must also see that a write is being added.
+ */
+u32 drbd_epoch_add(struct drbd_epoch *epoch, u32 size)
+{
+	if (size)
+		epoch->writes++;
+	return epoch->nr;
+}
+
+/*
+ * Close the epoch if the write just added filled it. @batch is set for discard
+ * and write-zeroes; @lowest_protocol is over all connections.
+ */
+bool drbd_epoch_limit(struct drbd_epoch *epoch, u32 max_epoch_size, bool batch,
+		      unsigned int lowest_protocol)
+{
+	if (batch && lowest_protocol < PROTO_CONFIRM_STABLE)
+		max_epoch_size = 1;
+	return epoch->writes >= max_epoch_size && drbd_epoch_close(epoch);
+}
+
+/* Completing a write of epoch @nr to the application closes that epoch. */
+bool drbd_epoch_completed(struct drbd_epoch *epoch, u32 nr, u32 size)
+{
+	return size && nr == epoch->nr && drbd_epoch_close(epoch);
+}
+
+void drbd_epoch_add_out_of_sync(struct drbd_epoch_mix *mix, u32 nr)
+{
+	mix->any = true;
+	mix->nr = nr;
+}
+
+/*
+ * Called before adding a write that sends data to the peer of @mix.
+ *
+ * An out-of-sync entry only becomes ready once all older writes are confirmed,
+ * so the sender ends their epoch while it waits. Data of another volume queued
+ * behind the entry must not join that epoch, as it would follow its barrier.
+ */
+bool drbd_epoch_close_before_data(struct drbd_epoch *epoch,
+				  const struct drbd_epoch_mix *mix)
+{
+	return mix->any && mix->nr == epoch->nr && drbd_epoch_close(epoch);
+}
+
+bool drbd_epoch_reached(u32 nr, u32 since)
+{
+	return (s32)(nr - since) >= 0;
+}
+
+static bool epoch_sender_advance(struct drbd_epoch_sender *sender, u32 nr,
+				 u32 *barrier)
+{
+	bool due = sender->writes;
+
+	*barrier = sender->nr;
+	sender->nr = nr;
+	sender->writes = 0;
+	return due;
+}
+
+/*
+ * Account for an entry of epoch @nr that is about to be sent. Returns true if
+ * P_BARRIER with number @barrier must be sent first.
+ */
+bool drbd_epoch_send(struct drbd_epoch_sender *sender,
+		     enum drbd_epoch_entry entry, u32 nr, u32 *barrier)
+{
+	bool due = false;
+
+	if (!sender->tracking && entry == DRBD_EPOCH_WRITE) {
+		sender->tracking = true;
+		sender->nr = nr;
+		sender->writes = 0;
+	}
+	if (sender->tracking && sender->nr != nr)
+		due = epoch_sender_advance(sender, nr, barrier);
+	if (entry == DRBD_EPOCH_WRITE)
+		sender->writes++;
+	return due;
+}
+
+/*
+ * Must an idle sender send P_BARRIER with number @barrier?
+ *
+ * Not while a write is being added: its epoch is unknown here, so the barrier
+ * could precede a write of the epoch that it ends. The exception is an
+ * out-of-sync entry that is not ready, as it waits for this very barrier's ack.
+ */
+bool drbd_epoch_send_idle(struct drbd_epoch_sender *sender,
+			  const struct drbd_epoch_idle *idle, u32 *barrier)
+{
+	if (!sender->tracking || sender->nr == idle->nr)
+		return false;
+	if (!idle->dagtag_seen && !idle->next_not_ready)
+		return false;
+	return epoch_sender_advance(sender, idle->nr, barrier);
+}
+
+/*
+ * Validate P_BARRIER_ACK for epoch @nr with set size @n: continue with
+ * drbd_barrier_check_entry() and drbd_barrier_check_end(). On success, apply
+ * DRBD_REQ_EV_BARRIER_ACK to the same entries.
+ */
+void drbd_barrier_ack_begin(struct drbd_barrier_check *check, u32 nr, u32 n)
+{
+	*check = (struct drbd_barrier_check) { .nr = nr, .claimed = n };
+}
+
+/* Likewise for P_CONFIRM_STABLE, which names a range of block ids. */
+void drbd_confirm_stable_begin(struct drbd_barrier_check *check, u64 oldest,
+			       u64 youngest, u32 n)
+{
+	*check = (struct drbd_barrier_check) {
+		.partial = true, .claimed = n,
+		.oldest = oldest, .youngest = youngest,
+	};
+}
+
+/*
+ * Call for each transfer log entry in order, starting no later than the oldest
+ * one that is not done for the peer. @net is the entry's state for that peer;
+ * entries not meant for it are skipped, as it may lack some volumes. Returns
+ * false when no more entries are needed.
+ */
+bool drbd_barrier_check_entry(struct drbd_barrier_check *check, u64 id,
+			      u32 epoch, u16 net)
+{
+	if (!(net & DRBD_REQ_EXP_BARRIER_ACK) || net & DRBD_REQ_NET_DONE)
+		return true;
+	if (!check->found) {
+		check->found = true;
+		check->epoch = epoch;
+		check->bad_oldest = check->partial && id != check->oldest;
+	} else if (epoch != check->epoch) {
+		return false;
+	}
+	if (net & DRBD_REQ_NET_QUEUED)
+		check->not_sent = true;
+	check->count++;
+	if (net & DRBD_REQ_NET_REFUSED)
+		check->refused++;
+	check->complete = check->partial && id == check->youngest;
+	return !check->complete;
+}
+
+/* Anything but DRBD_BARRIER_OK is a protocol error. */
+enum drbd_barrier_verdict
+drbd_barrier_check_end(const struct drbd_barrier_check *check)
+{
+	if (check->bad_oldest || (check->partial && !check->found))
+		return DRBD_BARRIER_BAD_OLDEST;
+	if (check->partial && !check->complete)
+		return DRBD_BARRIER_BAD_YOUNGEST;
+	if (!check->partial && (!check->found || check->nr != check->epoch))
+		return DRBD_BARRIER_BAD_NUMBER;
+	if (check->claimed > check->count ||
+	    check->claimed < check->count - check->refused)
+		return DRBD_BARRIER_BAD_COUNT;
+	return check->not_sent ? DRBD_BARRIER_NOT_SENT : DRBD_BARRIER_OK;
+}
+
+/*
+ * Write epochs and barriers, receiving side
+ *
+ * P_BARRIER_ACK promises that the writes of an epoch are on stable storage.
+ * Draining achieves that only without a volatile write cache; flushing always
+ * does.
+ *
+ * The acks of the individual writes must precede the barrier ack, or the sender
+ * would see an epoch confirmed while it still waits for some of its writes.
+ */
+
+/* The strongest method, up to @wanted, that the options of a volume allow. */
+enum drbd_write_order drbd_write_order(enum drbd_write_order wanted,
+				       bool flushes, bool drain)
+{
+	if (wanted == DRBD_ORDER_FLUSH && !flushes)
+		wanted = DRBD_ORDER_DRAIN;
+	if (wanted == DRBD_ORDER_DRAIN && !drain)
+		wanted = DRBD_ORDER_NONE;
+	return wanted;
+}
+
+/*
+ * May @epoch be finished? If so, the caller sends P_BARRIER_ACK, except during
+ * @cleanup after connection loss, and then checks the next epoch.
+ */
+bool drbd_epoch_may_finish(const struct drbd_epoch_received *epoch, bool oldest,
+			   enum drbd_write_order order, bool cleanup)
+{
+	if (!epoch->size || epoch->active || !oldest)
+		return false;
+	if (cleanup)
+		return true;
+	if (!(epoch->flags & DRBD_EPOCH_HAS_NUMBER))
+		return false;
+	return epoch->flags & DRBD_EPOCH_BARRIER_DONE ||
+	       order == DRBD_ORDER_NONE;
+}
+
+u32 drbd_epoch_set_size(const struct drbd_epoch_received *epoch)
+{
+	return epoch->size - epoch->confirmed;
+}
+
+/*
+ * Returns the enum drbd_epoch_steps for a P_BARRIER. @finished: the epoch could
+ * be finished as soon as it had its number. Without a new epoch object
+ * (@have_new), the current one must be drained and reused.
+ */
+u32 drbd_epoch_barrier(enum drbd_write_order order, bool finished,
+		       bool have_new)
+{
+	bool waits = order == DRBD_ORDER_FLUSH || order == DRBD_ORDER_DRAIN;
+	u32 steps = 0;
+
+	if (finished)
+		return 0;
+	if (waits || !have_new) {
+		steps |= DRBD_EPOCH_DRAIN | DRBD_EPOCH_MARK_DONE;
+		if (order >= DRBD_ORDER_FLUSH)
+			steps |= DRBD_EPOCH_FLUSH;
+	}
+	if (have_new)
+		return steps | DRBD_EPOCH_NEW;
+	return steps | DRBD_EPOCH_ACKS | DRBD_EPOCH_REUSE;
+}
+
+/**
+ * drbd_epoch_headroom() - does a received write fit into the activity log?
+ * @room: its demand
+ * @epoch: current epoch, with the write already counted
+ * @confirm: result: set size for P_CONFIRM_STABLE, 0 if none is to be sent
+ *
+ * Extents of received writes stay active until the peer ack, which follows the
+ * barrier ack, which follows a barrier. An epoch that fills the log by itself
+ * would deadlock. In that case the caller drains, flushes as configured, waits
+ * until all acks are sent, sends P_CONFIRM_STABLE for the older writes of the
+ * epoch, adds @confirm to @epoch->confirmed and starts the next range with this
+ * write. Peers before protocol 114 lack that packet and instead put each
+ * discard or write-zeroes into an epoch of its own.
+ *
+ * Return: true if the write fits.
+ */
+bool drbd_epoch_headroom(const struct drbd_al_headroom *room,
+			 const struct drbd_epoch_received *epoch, u32 *confirm)
+{
+	*confirm = 0;
+	if (room->need <= room->slots - min(room->used, room->slots))
+		return true;
+	if (!room->is_oldest)
+		*confirm = epoch->size - epoch->confirmed - 1;
+	return false;
+}
+
+/*
+ * Data generation tags (dagtags) and peer acks
+ *
+ * The Secondaries of a Primary are also replicas of each other, but cannot see
+ * what the others received. The Primary tells them: each write has a dagtag,
+ * and P_PEER_ACK says which nodes have the writes up to a dagtag. Until then
+ * the receiver keeps the write's activity log extent active, because it may
+ * differ from any other node there.
+ *
+ * Dagtags and sequence numbers wrap and are compared by signed difference.
+ */
+
+/* First protocol version with dagtags and peer acks */
+#define PROTO_PEER_ACK	110
+
+bool drbd_seq_newer(u32 a, u32 b)
+{
+	return (s32)(a - b) > 0;
+}
+
+/* Have all packets before @seq been seen? @seen is the last in sequence. */
+bool drbd_seq_due(u32 seq, u32 seen)
+{
+	return !drbd_seq_newer(seq - 1, seen);
+}
+
+bool drbd_dagtag_newer_or_equal(u64 a, u64 b)
+{
+	return (s64)(a - b) >= 0;
+}
+
+/* Assign a dagtag to a request. @size is in bytes; 0 for reads and flushes. */
+u64 drbd_dagtag_write(struct drbd_dagtag *dagtag, u32 size)
+{
+	dagtag->now += size >> DRBD_SECTOR_SHIFT;
+	return dagtag->now;
+}
+
+/* Continue from @stored, the highest dagtag of a bitmap UUID on disk. */
+void drbd_dagtag_attach(struct drbd_dagtag *dagtag, u64 stored)
+{
+	if (drbd_dagtag_newer_or_equal(dagtag->now, stored))
+		return;
+	/* Several volumes may be attached before the first request. */
+	dagtag->attach_from = drbd_dagtag_to_flush(dagtag);
+	dagtag->attach_to = stored;
+	dagtag->now = stored;
+}
+
+/*
+ * The position that peer acks must reach to cover all writes so far. A jump
+ * caused by an attach is ignored, as no request could be waited for in it.
+ */
+u64 drbd_dagtag_to_flush(const struct drbd_dagtag *dagtag)
+{
+	return dagtag->now == dagtag->attach_to ? dagtag->attach_from :
+						  dagtag->now;
+}
+
+/*
+ * Record the initial P_DAGTAG for a peer. @from is the position before the
+ * first write still to be sent to it, or @now; a higher value would make the
+ * peer rely on writes that it lacks. It learns @now when the sender is idle.
+ */
+void drbd_dagtag_connected(struct drbd_dagtag_sent *sent, u64 from, u64 now)
+{
+	sent->known = true;
+	sent->last = from;
+	sent->newest = now;
+}
+
+/*
+ * Account for a write of @size bytes that is about to be sent. Returns true if
+ * P_DAGTAG with the position before the write must be sent first (protocol 110
+ * and later).
+ */
+bool drbd_dagtag_sending(struct drbd_dagtag_sent *sent, u64 dagtag, u32 size)
+{
+	bool needed = !sent->known ||
+		      sent->last != dagtag - (size >> DRBD_SECTOR_SHIFT);
+
+	if (!sent->known || drbd_dagtag_newer_or_equal(dagtag, sent->newest))
+		sent->newest = dagtag;
+	sent->known = true;
+	sent->last = dagtag;
+	return needed;
+}
+
+/*
+ * Called when the sender is idle; returns true if P_DAGTAG with @sent->last
+ * must be sent. The last write sent may be followed by writes that this peer
+ * does not get. Its position would lag until the next write, and resync
+ * requests that depend on the later ones would stall.
+ */
+bool drbd_dagtag_send_idle(struct drbd_dagtag_sent *sent)
+{
+	if (!sent->known || sent->last == sent->newest)
+		return false;
+	sent->last = sent->newest;
+	return true;
+}
+
+/*
+ * Assign a dagtag to a P_DATA, P_TRIM or P_ZEROES of @size bytes. That includes
+ * writes rejected for lack of a disk, as the peer counts them. The caller
+ * publishes the position after inserting the write's interval.
+ */
+u64 drbd_dagtag_receive(struct drbd_dagtag_received *received, u32 size)
+{
+	received->last += size >> DRBD_SECTOR_SHIFT;
+	received->fresh = true;
+	return received->last;
+}
+
+void drbd_dagtag_receive_set(struct drbd_dagtag_received *received, u64 dagtag)
+{
+	received->last = dagtag;
+	received->fresh = true;
+}
+
+/* After connection loss, the position is still used for reconciliation. */
+void drbd_dagtag_lost(struct drbd_dagtag_received *received)
+{
+	received->fresh = false;
+}
+
+/**
+ * drbd_peer_ack_write() - account for a write that leaves the transfer log
+ * @ack: the resource's pending peer ack
+ * @nodes: mask of the node ids that have the write
+ * @dagtag: dagtag of the write
+ * @al_wanted: the write held the last reference to an extent, and local writes
+ *	are waiting for the activity log
+ * @window: option peer-ack-window, in sectors
+ *
+ * Call in order, for non-empty writes only. One write is held back, so that a
+ * single P_PEER_ACK covers consecutive writes with the same @nodes. The caller
+ * rearms the peer-ack-delay timer each time.
+ *
+ * Return: true if the previously pending peer ack must be sent now.
+ */
+bool drbd_peer_ack_write(struct drbd_peer_ack *ack, u64 nodes, u64 dagtag,
+			 bool al_wanted, u32 window)
+{
+	bool send = ack->pending &&
+		    (ack->nodes != nodes || al_wanted ||
+		     drbd_dagtag_newer_or_equal(dagtag, ack->last + window));
+
+	if (send || !ack->pending)
+		ack->last = dagtag;
+	ack->pending = true;
+	ack->nodes = nodes;
+	ack->dagtag = dagtag;
+	return send;
+}
+
+/*
+ * Returns true if a pending peer ack must be sent now. Called when
+ * peer-ack-delay expires, on demotion, P_CONFIRM_STABLE and P_FLUSH_REQUESTS,
+ * and when the last writer closes the device.
+ */
+bool drbd_peer_ack_flush(struct drbd_peer_ack *ack)
+{
+	bool send = ack->pending;
+
+	ack->pending = false;
+	return send;
+}
+
+/* Only peers that were sent the write, see drbd_request_sent_nodes(). */
+enum drbd_peer_ack_action drbd_peer_ack_action(bool connected,
+					       unsigned int protocol,
+					       u64 sent_nodes, int node)
+{
+	if (connected && protocol >= PROTO_PEER_ACK &&
+	    sent_nodes & drbd_node_mask(node))
+		return DRBD_PEER_ACK_SEND;
+	return DRBD_PEER_ACK_COVER;
+}
+
+/*
+ * @acked need not match a write exactly: DRBD 9.3 does not count the writes
+ * that it rejects, so the positions may differ.
+ */
+bool drbd_peer_ack_covers(u64 acked, u64 dagtag)
+{
+	return drbd_dagtag_newer_or_equal(acked, dagtag);
+}
+
+/**
+ * drbd_peer_ack_plan() - apply P_PEER_ACK to a received write
+ * @write: the write
+ * @nodes: mask of the nodes that have the write, from the packet
+ * @sync_targets: mask of the node ids towards which this node is SyncSource,
+ *	PausedSyncS or WFBitMapS
+ * @slot_node: node id of each bitmap slot, %DRBD_NO_NODE for vacant slots
+ * @slots: number of slots, at most 64
+ * @plan: result; update the bitmap atomically, then put the extents
+ *
+ * The sender's slot is left alone unless the sender itself lacks the write: a
+ * disk that it had only briefly has no bit for it. Sync targets that missed the
+ * write get P_OUT_OF_SYNC, as no other node tells them.
+ *
+ * Bits stay set if a resync has overwritten the write: a source that lost the
+ * Primary may have supplied older data than the other nodes have.
+ */
+void drbd_peer_ack_plan(const struct drbd_received_write *write, u64 nodes,
+			u64 sync_targets, const s8 *slot_node,
+			unsigned int slots, struct drbd_peer_ack_plan *plan)
+{
+	unsigned int slot;
+
+	plan->clear = 0;
+	plan->set = 0;
+	plan->tell = sync_targets & ~nodes & ~drbd_node_mask(write->sender);
+	if (!write->has_disk)
+		return;
+
+	for (slot = 0; slot < slots; slot++) {
+		int node = slot_node[slot];
+
+		if (node == write->sender &&
+		    (!nodes || nodes & drbd_node_mask(node)))
+			continue;
+		if (write->failed || node == DRBD_NO_NODE ||
+		    !(nodes & drbd_node_mask(node)))
+			plan->set |= BIT_ULL(slot);
+		else if (!write->replaced)
+			plan->clear |= BIT_ULL(slot);
+	}
+}
+
+/* The peer ack will never arrive: assume that no other node has the write. */
+void drbd_peer_ack_lost_plan(const struct drbd_received_write *write,
+			     u64 sync_targets, const s8 *slot_node,
+			     unsigned int slots,
+			     struct drbd_peer_ack_plan *plan)
+{
+	drbd_peer_ack_plan(write, 0, sync_targets, slot_node, slots, plan);
+}
+
+/*
+ * P_FLUSH_REQUESTS handling on the Primary and on forwarding nodes
+ *
+ * A sync target must not finish before it knows of every block that it missed.
+ * For a write that began before the resync it gets P_OUT_OF_SYNC instead of
+ * data: from the Primary once the write has completed everywhere, or from
+ * another Secondary once the Primary's peer ack shows that the target lacks it.
+ * So the Primary acks the flush on the stream that carries its own
+ * P_OUT_OF_SYNC packets, and has each Secondary do the same: P_FLUSH_FORWARD
+ * follows the peer ack, and the Secondary's ack follows its P_OUT_OF_SYNC.
+ *
+ * A target may start a new round before it has all acks. The newest round
+ * covers the older ones.
+ */
+
+/*
+ * Handle P_FLUSH_REQUESTS from @target. @dagtag is drbd_dagtag_to_flush();
+ * @connected is the mask of peers with protocol 123 or later, including
+ * @target. The caller then queues the pending peer ack and calls
+ * drbd_flush_due_rounds() for all connections, as there may be nothing to wait
+ * for.
+ */
+void drbd_flush_requested(struct drbd_flush_primary *primary, int target,
+			  u64 sequence, u64 dagtag, u64 connected)
+{
+	primary->round[target] = (struct drbd_flush_round) {
+		.sequence = sequence, .dagtag = dagtag, .owed = connected,
+	};
+}
+
+/*
+ * Returns true if nothing may be sent to @node yet, because this node is
+ * waiting for its bitmap (@awaited) to become its sync source. Until then @node
+ * only gets P_OUT_OF_SYNC, and might finish before it sees them. The round is
+ * therefore extended to the @dagtag at the end of the wait.
+ */
+bool drbd_flush_hold(struct drbd_flush_primary *primary, int node, bool awaited,
+		     u64 dagtag)
+{
+	struct drbd_flush_round *round = &primary->round[node];
+
+	if (round->held && !awaited)
+		round->dagtag = dagtag;
+	round->held = awaited;
+	return awaited;
+}
+
+/*
+ * Returns the mask of targets whose round is now due for @node, once each; send
+ * drbd_flush_reply_type() for them. @acked is the position up to which peer
+ * acks were sent to @node or not needed. Call whenever it changes, after
+ * sending the peer ack, unless drbd_flush_hold() returns true.
+ */
+u64 drbd_flush_due_rounds(struct drbd_flush_primary *primary, int node,
+			  u64 acked)
+{
+	u64 due = 0;
+	int target;
+
+	for (target = 0; target < DRBD_NODES; target++) {
+		struct drbd_flush_round *round = &primary->round[target];
+
+		if (!(round->owed & drbd_node_mask(node)) ||
+		    !drbd_dagtag_newer_or_equal(acked, round->dagtag))
+			continue;
+		round->owed &= ~drbd_node_mask(node);
+		due |= drbd_node_mask(target);
+	}
+	return due;
+}
+
+/*
+ * Is a target waiting for peer acks beyond @acked? Those of suspended writes
+ * must then be sent with drbd_request_early_peer_ack().
+ */
+bool drbd_flush_target_waiting(const struct drbd_flush_primary *primary,
+			       u64 acked)
+{
+	int target;
+
+	for (target = 0; target < DRBD_NODES; target++) {
+		const struct drbd_flush_round *round = &primary->round[target];
+
+		if (round->owed &&
+		    !drbd_dagtag_newer_or_equal(acked, round->dagtag))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * Rewind @acked before a write is resent. It may already have had an early peer
+ * ack, but its new recipients need one too.
+ */
+u64 drbd_flush_rewind_acked(u64 acked, u64 dagtag)
+{
+	return drbd_dagtag_newer_or_equal(acked, dagtag) ? dagtag - 1 : acked;
+}
+
+enum drbd_flush_reply_type drbd_flush_reply_type(int target, int node)
+{
+	return target == node ? DRBD_FLUSH_ACK : DRBD_FLUSH_FORWARD;
+}
+
+/*
+ * @node connected with protocol 123 or later. A target waits for all its
+ * UpToDate peers, including those that were not connected to this node when it
+ * asked. The caller then calls drbd_flush_due_rounds() for @node.
+ */
+void drbd_flush_peer_connected(struct drbd_flush_primary *primary, int node)
+{
+	int target;
+
+	for (target = 0; target < DRBD_NODES; target++) {
+		if (primary->round[target].sequence)
+			primary->round[target].owed |= drbd_node_mask(node);
+	}
+}
+
+/* @node disconnected; it will ask again if it needs to. */
+void drbd_flush_peer_lost(struct drbd_flush_primary *primary, int node)
+{
+	int target;
+
+	primary->round[node] = (struct drbd_flush_round) { };
+	for (target = 0; target < DRBD_NODES; target++)
+		primary->round[target].owed &= ~drbd_node_mask(node);
+}
+
+/*
+ * Should a P_FLUSH_FORWARD for @target be answered? If so, the caller queues
+ * P_FLUSH_REQUESTS_ACK to @target, with the packet's sequence number and
+ * sender, behind all P_OUT_OF_SYNC that result from that sender's peer acks.
+ *
+ * @connected includes peers in the handshake: they may have committed already,
+ * and are answered once this node has. A disconnected target does not wait for
+ * this node.
+ */
+bool drbd_flush_should_forward(int target, int own_id, u64 connected)
+{
+	/* @target comes from the network. */
+	return target >= 0 && target < DRBD_NODES && target != own_id &&
+	       connected & drbd_node_mask(target);
+}

@@ -1,0 +1,196 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * Write epochs, barriers, dagtags and peer acks
+ */
+#ifndef DRBD_EPOCH_RULES_H
+#define DRBD_EPOCH_RULES_H
+
+#include <linux/bits.h>
+
+#include "../state/io_types.h"
+#include "../state/resync_types.h"
+
+/* Type of a transfer log entry */
+enum drbd_epoch_entry {
+	DRBD_EPOCH_WRITE,	/* data of a write */
+	/* P_OUT_OF_SYNC, or nothing if it is to be skipped */
+	DRBD_EPOCH_OUT_OF_SYNC,
+	DRBD_EPOCH_READ,	/* P_DATA_REQUEST */
+};
+
+/* Input of drbd_epoch_send_idle() */
+struct drbd_epoch_idle {
+	u32 nr;			/* current epoch of the resource */
+	bool dagtag_seen; /* the sender has seen the resource's newest dagtag */
+	/* the next entry is an out-of-sync entry that is not ready */
+	bool next_not_ready;
+};
+
+/* Result of validating a barrier ack */
+enum drbd_barrier_verdict {
+	DRBD_BARRIER_OK,		/* valid */
+	/* not the oldest epoch, or nothing to confirm at all */
+	DRBD_BARRIER_BAD_NUMBER,
+	/* the set size does not match the writes sent */
+	DRBD_BARRIER_BAD_COUNT,
+	DRBD_BARRIER_NOT_SENT, /* covers writes that have not been sent yet */
+	/* P_CONFIRM_STABLE does not begin with the oldest write */
+	DRBD_BARRIER_BAD_OLDEST,
+	DRBD_BARRIER_BAD_YOUNGEST, /* its last write is not in the same epoch */
+};
+
+/* State for validating a barrier ack */
+struct drbd_barrier_check {
+	bool partial;		/* it is a P_CONFIRM_STABLE */
+	u32 nr;			/* epoch number in a P_BARRIER_ACK */
+	u64 oldest;		/* block id in a P_CONFIRM_STABLE */
+	u64 youngest;		/* block id in a P_CONFIRM_STABLE */
+	u32 claimed;		/* number of writes in the packet */
+	bool found;		/* the oldest write was seen */
+	u32 epoch;		/* its epoch, the expected value of @nr */
+	u32 count; /* writes counted, the expected value of @claimed */
+	/* of these, rejected writes that the peer may not have counted */
+	u32 refused;
+	bool complete;		/* the last write that it covers was seen */
+	bool not_sent;		/* one of them is still queued for sending */
+	bool bad_oldest;	/* @oldest does not match the oldest write */
+};
+
+bool drbd_epoch_close(struct drbd_epoch *epoch);
+u32 drbd_epoch_add(struct drbd_epoch *epoch, u32 size);
+bool drbd_epoch_limit(struct drbd_epoch *epoch, u32 max_epoch_size, bool batch,
+		      unsigned int lowest_protocol);
+bool drbd_epoch_completed(struct drbd_epoch *epoch, u32 nr, u32 size);
+void drbd_epoch_add_out_of_sync(struct drbd_epoch_mix *mix, u32 nr);
+bool drbd_epoch_close_before_data(struct drbd_epoch *epoch,
+				  const struct drbd_epoch_mix *mix);
+bool drbd_epoch_reached(u32 nr, u32 since);
+
+bool drbd_epoch_send(struct drbd_epoch_sender *sender,
+		     enum drbd_epoch_entry entry, u32 nr, u32 *barrier);
+bool drbd_epoch_send_idle(struct drbd_epoch_sender *sender,
+			  const struct drbd_epoch_idle *idle, u32 *barrier);
+
+void drbd_barrier_ack_begin(struct drbd_barrier_check *check, u32 nr, u32 n);
+void drbd_confirm_stable_begin(struct drbd_barrier_check *check, u64 oldest,
+			       u64 youngest, u32 n);
+bool drbd_barrier_check_entry(struct drbd_barrier_check *check, u64 id,
+			      u32 epoch, u16 net);
+enum drbd_barrier_verdict
+drbd_barrier_check_end(const struct drbd_barrier_check *check);
+
+/* State of a received epoch */
+enum drbd_epoch_flags {
+	DRBD_EPOCH_HAS_NUMBER = BIT(0),		/* its P_BARRIER was received */
+	DRBD_EPOCH_BARRIER_DONE = BIT(1), /* the writes are on stable storage */
+};
+
+/* What to do for a P_BARRIER, in this order */
+enum drbd_epoch_steps {
+	/* wait until no write is active, or the connection is lost */
+	DRBD_EPOCH_DRAIN = BIT(0),
+	/* flush all volumes; if one fails, fall back to drain */
+	DRBD_EPOCH_FLUSH = BIT(1),
+	/* set DRBD_EPOCH_BARRIER_DONE, and try to finish it */
+	DRBD_EPOCH_MARK_DONE = BIT(2),
+	DRBD_EPOCH_ACKS = BIT(3), /* wait until all acknowledgments are sent */
+	DRBD_EPOCH_NEW = BIT(4),	/* start a new epoch */
+	/* reuse the epoch object, which is finished by now */
+	DRBD_EPOCH_REUSE = BIT(5),
+};
+
+/* Activity log demand of a received write */
+struct drbd_al_headroom {
+	u32 need; /* extents needed by all waiting writes, including this one */
+	u32 slots;	/* size of the activity log */
+	u32 used;	/* slots in use */
+	bool is_oldest;	/* it is the first unconfirmed write of its epoch */
+};
+
+enum drbd_write_order drbd_write_order(enum drbd_write_order wanted,
+				       bool flushes, bool drain);
+
+bool drbd_epoch_may_finish(const struct drbd_epoch_received *epoch, bool oldest,
+			   enum drbd_write_order order, bool cleanup);
+u32 drbd_epoch_set_size(const struct drbd_epoch_received *epoch);
+u32 drbd_epoch_barrier(enum drbd_write_order order, bool finished,
+		       bool have_new);
+bool drbd_epoch_headroom(const struct drbd_al_headroom *room,
+			 const struct drbd_epoch_received *epoch, u32 *confirm);
+
+/*
+ * A dagtag is a position in a Primary's stream of writes, counted in 512-byte
+ * sectors. The dagtag of a write is the position just after it.
+ */
+
+/* How to handle a peer ack for one peer */
+enum drbd_peer_ack_action {
+	DRBD_PEER_ACK_SEND,	/* send P_PEER_ACK */
+	DRBD_PEER_ACK_COVER,	/* only record that the dagtag is covered */
+};
+
+/* Effect of P_PEER_ACK on one received write */
+struct drbd_peer_ack_plan {
+	u64 clear;	/* bitmap slots in which to clear the range */
+	u64 set;	/* bitmap slots in which to set the range */
+	u64 tell;	/* mask of the node ids that get P_OUT_OF_SYNC for it */
+};
+
+/* A received write that waits for P_PEER_ACK */
+struct drbd_received_write {
+	int sender;	/* node id of the Primary that sent it */
+	bool has_disk;	/* there is a bitmap to update */
+	bool failed;	/* the local write failed */
+	bool replaced;	/* a resync has overwritten the range since */
+};
+
+bool drbd_seq_newer(u32 a, u32 b);
+bool drbd_seq_due(u32 seq, u32 seen);
+bool drbd_dagtag_newer_or_equal(u64 a, u64 b);
+
+u64 drbd_dagtag_write(struct drbd_dagtag *dagtag, u32 size);
+void drbd_dagtag_attach(struct drbd_dagtag *dagtag, u64 stored);
+u64 drbd_dagtag_to_flush(const struct drbd_dagtag *dagtag);
+bool drbd_dagtag_send_idle(struct drbd_dagtag_sent *sent);
+void drbd_dagtag_connected(struct drbd_dagtag_sent *sent, u64 from, u64 now);
+bool drbd_dagtag_sending(struct drbd_dagtag_sent *sent, u64 dagtag, u32 size);
+u64 drbd_dagtag_receive(struct drbd_dagtag_received *received, u32 size);
+void drbd_dagtag_receive_set(struct drbd_dagtag_received *received, u64 dagtag);
+void drbd_dagtag_lost(struct drbd_dagtag_received *received);
+
+bool drbd_peer_ack_write(struct drbd_peer_ack *ack, u64 nodes, u64 dagtag,
+			 bool al_wanted, u32 window);
+bool drbd_peer_ack_flush(struct drbd_peer_ack *ack);
+enum drbd_peer_ack_action drbd_peer_ack_action(bool connected,
+					       unsigned int protocol,
+					       u64 sent_nodes, int node);
+bool drbd_peer_ack_covers(u64 acked, u64 dagtag);
+void drbd_peer_ack_plan(const struct drbd_received_write *write, u64 nodes,
+			u64 sync_targets, const s8 *slot_node,
+			unsigned int slots, struct drbd_peer_ack_plan *plan);
+void drbd_peer_ack_lost_plan(const struct drbd_received_write *write,
+			     u64 sync_targets, const s8 *slot_node,
+			     unsigned int slots,
+			     struct drbd_peer_ack_plan *plan);
+
+/* What a Primary sends to a node for a round of P_FLUSH_REQUESTS */
+enum drbd_flush_reply_type {
+	DRBD_FLUSH_ACK,		/* P_FLUSH_REQUESTS_ACK, on the data stream */
+	DRBD_FLUSH_FORWARD,	/* P_FLUSH_FORWARD, on the control stream */
+};
+
+void drbd_flush_requested(struct drbd_flush_primary *primary, int target,
+			  u64 sequence, u64 dagtag, u64 connected);
+bool drbd_flush_hold(struct drbd_flush_primary *primary, int node, bool awaited,
+		     u64 dagtag);
+u64 drbd_flush_due_rounds(struct drbd_flush_primary *primary, int node,
+			  u64 acked);
+bool drbd_flush_target_waiting(const struct drbd_flush_primary *primary,
+			       u64 acked);
+u64 drbd_flush_rewind_acked(u64 acked, u64 dagtag);
+enum drbd_flush_reply_type drbd_flush_reply_type(int target, int node);
+void drbd_flush_peer_connected(struct drbd_flush_primary *primary, int node);
+void drbd_flush_peer_lost(struct drbd_flush_primary *primary, int node);
+bool drbd_flush_should_forward(int target, int own_id, u64 connected);
+
+#endif

@@ -1,0 +1,248 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Replying to P_FLUSH_REQUESTS, as a Primary or as an intermediate node
+ *
+ * A reply tells a sync target that all P_OUT_OF_SYNC for earlier writes were
+ * sent; see drbd_flush_requested(). A newer round covers the older ones, so one
+ * embedded job per stream is enough and nothing is allocated.
+ */
+
+#include "../net/send.h"
+#include "../proto/packet_table.h"
+#include "epoch_rules.h"
+#include "request.h"
+#include "sender.h"
+
+/* Take one node from the mask @due. Returns false if it is empty. */
+static bool drbd_flush_take_due(struct drbd_connection *conn, u64 *due,
+				const u64 *sequence,
+				struct drbd_wire_flush *flush)
+{
+	bool any;
+
+	spin_lock_irq(&conn->res->st.lock);
+	any = *due;
+	if (any) {
+		flush->node_id = __ffs64(*due);
+		flush->flush_sequence = sequence[flush->node_id];
+		*due &= ~drbd_node_mask(flush->node_id);
+	}
+	spin_unlock_irq(&conn->res->st.lock);
+	return any;
+}
+
+static int drbd_flush_send_acks(struct drbd_connection *conn,
+				struct drbd_send_work *job, bool cancel)
+{
+	struct drbd_flush_replies *out =
+		container_of(job, struct drbd_flush_replies, ack);
+	union drbd_wire_body body = {};
+	int rv = 0;
+
+	while (!rv && drbd_flush_take_due(conn, &out->ack_due,
+					  out->ack_sequence, &body.flush)) {
+		if (!cancel)
+			rv = drbd_send_packet(conn, DRBD_P_FLUSH_REQUESTS_ACK,
+					      DRBD_NO_VOLUME, &body, NULL, 0);
+	}
+	return rv;
+}
+
+static int drbd_flush_send_forwards(struct drbd_connection *conn,
+				    struct drbd_send_work *job, bool cancel)
+{
+	struct drbd_flush_replies *out =
+		container_of(job, struct drbd_flush_replies, forward);
+	union drbd_wire_body body = {};
+	int rv = 0;
+
+	while (!rv && drbd_flush_take_due(conn, &out->forward_due,
+					  out->forward_sequence, &body.flush)) {
+		if (!cancel)
+			rv = drbd_send_packet(conn, DRBD_P_FLUSH_FORWARD,
+					      DRBD_NO_VOLUME, &body, NULL, 0);
+	}
+	return rv;
+}
+
+/* Acknowledge that everything from @primary has been sent to @conn. */
+static void drbd_flush_queue_ack(struct drbd_connection *conn, int primary,
+				 u64 sequence)
+{
+	struct drbd_flush_replies *out = &conn->flush;
+
+	lockdep_assert_held(&conn->res->st.lock);
+
+	out->ack_sequence[primary] = sequence;
+	out->ack_due |= drbd_node_mask(primary);
+	out->ack.run = drbd_flush_send_acks;
+	if (out->came && list_empty(&out->ack.entry))
+		drbd_sender_queue(conn, &out->ack);
+}
+
+static void drbd_flush_queue_forward(struct drbd_connection *conn, int target,
+				     u64 sequence)
+{
+	struct drbd_flush_replies *out = &conn->flush;
+
+	lockdep_assert_held(&conn->res->st.lock);
+
+	out->forward_sequence[target] = sequence;
+	out->forward_due |= drbd_node_mask(target);
+	out->forward.run = drbd_flush_send_forwards;
+	if (list_empty(&out->forward.entry))
+		drbd_acks_queue(conn, &out->forward);
+}
+
+/* Primary */
+
+/* Are we waiting for the bitmap of @node, to become its resync source? */
+static bool drbd_flush_waits_for_bitmap(struct drbd_resource *res, int node)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	int c = drbd_states_conn(&res->st, node);
+	unsigned int d;
+
+	lockdep_assert_held(&res->st.lock);
+
+	for (d = 0; c >= 0 && d < s->ndev; d++) {
+		if (drbd_state_pd(s, d, c)->new.repl == DRBD_R_WF_BITMAP_S)
+			return true;
+	}
+	return false;
+}
+
+static void drbd_flush_answer_rounds(struct drbd_resource *res)
+{
+	struct drbd_connection *conn;
+	unsigned long node;
+	int target;
+	u64 due;
+
+	lockdep_assert_held(&res->st.lock);
+
+	xa_for_each(&res->connections, node, conn) {
+		if (drbd_flush_hold(&res->flush_rounds, node,
+				    drbd_flush_waits_for_bitmap(res, node),
+				    drbd_dagtag_to_flush(&res->dagtag)))
+			continue;
+		due = drbd_flush_due_rounds(&res->flush_rounds, node,
+					    res->covered);
+		for (target = 0; due && target < DRBD_NODES; target++) {
+			u64 sequence = res->flush_rounds.round[target].sequence;
+
+			if (!(due & drbd_node_mask(target)))
+				continue;
+			if (drbd_flush_reply_type(target, node) ==
+			    DRBD_FLUSH_ACK)
+				drbd_flush_queue_ack(conn, res->node_id,
+						     sequence);
+			else
+				drbd_flush_queue_forward(conn, target,
+							 sequence);
+		}
+	}
+}
+
+/* &drbd_resource.covered has advanced: answer the rounds that it completes. */
+void drbd_flush_peer_acks_sent(struct drbd_resource *res)
+{
+	unsigned long irq;
+
+	spin_lock_irqsave(&res->st.lock, irq);
+	drbd_flush_answer_rounds(res);
+	spin_unlock_irqrestore(&res->st.lock, irq);
+}
+
+static u64 drbd_flush_capable_peers(struct drbd_resource *res)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	unsigned int c;
+	u64 nodes = 0;
+
+	lockdep_assert_held(&res->st.lock);
+
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].old.cstate == DRBD_C_CONNECTED &&
+		    s->conn[c].protocol >= DRBD_PROTO_FLUSH)
+			nodes |= drbd_node_mask(s->conn[c].node_id);
+	}
+	return nodes;
+}
+
+/* Update the flush rounds after a state change. */
+void drbd_flush_state_changed(struct drbd_resource *res)
+{
+	u64 nodes = drbd_flush_capable_peers(res);
+	struct drbd_connection *conn;
+	unsigned long node;
+
+	lockdep_assert_held(&res->st.lock);
+
+	xa_for_each(&res->connections, node, conn) {
+		if (conn->flush.came || !(nodes & drbd_node_mask(node)))
+			continue;
+		conn->flush.came = true;
+		drbd_flush_peer_connected(&res->flush_rounds, node);
+		if (conn->flush.ack_due && list_empty(&conn->flush.ack.entry))
+			drbd_sender_queue(conn, &conn->flush.ack);
+	}
+	drbd_flush_answer_rounds(res);
+	drbd_peer_ack_kick_early(res);
+}
+
+/* Handle P_FLUSH_REQUESTS from a resync target. */
+void drbd_flush_got_request(struct drbd_connection *conn, u64 sequence)
+{
+	struct drbd_resource *res = conn->res;
+
+	lockdep_assert_held(&res->st.lock);
+
+	drbd_flush_requested(&res->flush_rounds, conn->node_id, sequence,
+			     drbd_dagtag_to_flush(&res->dagtag),
+			     drbd_flush_capable_peers(res));
+	drbd_send_peer_ack(res);
+	drbd_flush_answer_rounds(res);
+}
+
+/* Intermediate node */
+
+static u64 drbd_peers_in_handshake(struct drbd_resource *res)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	unsigned int c;
+	u64 nodes = 0;
+
+	lockdep_assert_held(&res->st.lock);
+
+	for (c = 0; s->ndev && c < s->nconn; c++) {
+		if (s->conn[c].old.cstate == DRBD_C_CONNECTING &&
+		    drbd_state_pd(s, 0, c)->handshake_running)
+			nodes |= drbd_node_mask(s->conn[c].node_id);
+	}
+	return nodes;
+}
+
+/*
+ * Handle P_FLUSH_FORWARD from a Primary, in softirq context. All packets that
+ * result from its earlier peer acks must already be queued.
+ */
+int drbd_got_flush_forward(struct drbd_connection *conn,
+			   const struct drbd_wire_flush *flush)
+{
+	struct drbd_resource *res = conn->res;
+	struct drbd_connection *target;
+	u64 connected;
+
+	lockdep_assert_held(&res->st.lock);
+
+	connected = drbd_flush_capable_peers(res) |
+		    drbd_peers_in_handshake(res);
+	if (!drbd_flush_should_forward(flush->node_id, res->node_id, connected))
+		return 0;
+	target = xa_load(&res->connections, flush->node_id);
+	if (target)
+		drbd_flush_queue_ack(target, conn->node_id,
+				     flush->flush_sequence);
+	return 0;
+}

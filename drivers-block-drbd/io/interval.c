@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Interval tree of in-flight I/O
+ *
+ * Overlapping requests must be applied in the same order on all replicas. A
+ * blocked request does not sleep; it stays in the tree and gets a callback.
+ */
+
+#include <linux/interval_tree_generic.h>
+
+#include "../state/device.h"
+#include "interval.h"
+
+#define FIRST(iv)	((iv)->first)
+#define LAST(iv)	((iv)->last)
+
+INTERVAL_TREE_DEFINE(struct drbd_interval, rb, u64, subtree_last, FIRST, LAST,
+		     static, itree)
+
+/* @bytes must be at least one sector. @node is DRBD_NO_NODE for local I/O. */
+void drbd_interval_init(struct drbd_interval *iv, u64 sector, u32 bytes,
+			enum drbd_interval_kind kind, int node,
+			void (*unblocked)(struct drbd_interval *iv))
+{
+	*iv = (struct drbd_interval) {
+		.first = sector,
+		.last = sector + (bytes >> SECTOR_SHIFT) - 1,
+		.st = { .kind = kind, .node = node },
+		.unblocked = unblocked,
+	};
+	RB_CLEAR_NODE(&iv->rb);
+}
+
+/* Does nothing if @iv is already in the tree. */
+void drbd_interval_insert(struct drbd_device *dev, struct drbd_interval *iv)
+{
+	lockdep_assert_held(&dev->res->st.lock);
+	if (!RB_EMPTY_NODE(&iv->rb))
+		return;
+	iv->st.serial = ++dev->interval_serial;
+	itree_insert(iv, &dev->intervals);
+}
+
+/*
+ * Must @iv, which is in the tree, wait for an overlapping interval? If so,
+ * @iv->unblocked() is called later. Also marks overlapping verify requests.
+ */
+bool drbd_interval_blocked(struct drbd_device *dev, struct drbd_interval *iv)
+{
+	struct drbd_interval *old;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	iv->waiting = false;
+	for (old = itree_iter_first(&dev->intervals, iv->first, iv->last); old;
+	     old = itree_iter_next(old, iv->first, iv->last)) {
+		if (old == iv)
+			continue;
+		switch (drbd_interval_conflict(&iv->st, &old->st,
+					       iv->send_only)) {
+		case DRBD_CONFLICT_NONE:
+			break;
+		case DRBD_CONFLICT_MARK:
+			old->marked = true;
+			break;
+		case DRBD_CONFLICT_WAIT:
+			iv->waiting = true;
+			break;
+		}
+	}
+	if (!iv->waiting)
+		drbd_interval_unblock(&iv->st);
+	return iv->waiting;
+}
+
+/*
+ * Insert a verify request. It never waits; instead, it is marked if it overlaps
+ * an earlier or later write.
+ */
+void drbd_interval_insert_verify(struct drbd_device *dev,
+				 struct drbd_interval *iv)
+{
+	struct drbd_interval *old;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	iv->st.flags |= DRBD_INTERVAL_SUBMITTED;
+	for (old = itree_iter_first(&dev->intervals, iv->first, iv->last); old;
+	     old = itree_iter_next(old, iv->first, iv->last)) {
+		if (drbd_interval_conflict(&iv->st, &old->st, false) ==
+		    DRBD_CONFLICT_WAIT)
+			iv->marked = true;
+	}
+	drbd_interval_insert(dev, iv);
+}
+
+/* Recheck the intervals that wait in this range. */
+static void drbd_interval_wake_waiters(struct drbd_device *dev, u64 first,
+				       u64 last)
+{
+	struct drbd_interval *iv;
+
+	for (iv = itree_iter_first(&dev->intervals, first, last); iv;
+	     iv = itree_iter_next(iv, first, last)) {
+		if (iv->waiting && !drbd_interval_blocked(dev, iv))
+			iv->unblocked(iv);
+	}
+}
+
+/* Does nothing if @iv is not in the tree. */
+void drbd_interval_remove(struct drbd_device *dev, struct drbd_interval *iv)
+{
+	lockdep_assert_held(&dev->res->st.lock);
+	if (RB_EMPTY_NODE(&iv->rb))
+		return;
+	itree_remove(iv, &dev->intervals);
+	RB_CLEAR_NODE(&iv->rb);
+	iv->waiting = false;
+	drbd_interval_wake_waiters(dev, iv->first, iv->last);
+}
+
+/* Add &enum drbd_interval_flags to @iv, which may unblock others. */
+void drbd_interval_advance(struct drbd_device *dev, struct drbd_interval *iv,
+			   u32 flags)
+{
+	lockdep_assert_held(&dev->res->st.lock);
+	iv->st.flags |= flags;
+	if (flags & (DRBD_INTERVAL_BACKING_COMPLETED | DRBD_INTERVAL_COMPLETED))
+		drbd_interval_wake_waiters(dev, iv->first, iv->last);
+}
+
+/* Iterate over the intervals that overlap a range; @prev is NULL to start. */
+struct drbd_interval *drbd_interval_next(struct drbd_device *dev, u64 sector,
+					 u32 bytes, struct drbd_interval *prev)
+{
+	u64 last = sector + (bytes >> SECTOR_SHIFT) - 1;
+
+	lockdep_assert_held(&dev->res->st.lock);
+	return prev ? itree_iter_next(prev, sector, last) :
+		      itree_iter_first(&dev->intervals, sector, last);
+}

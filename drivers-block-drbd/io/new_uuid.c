@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Rotation of the current UUID
+ *
+ * Before the first write that a node misses, a Primary starts a new data
+ * generation: it ends the write epoch, stores the new UUID and sends it.
+ */
+
+#include <linux/random.h>
+
+#include "../meta/metadata.h"
+#include "../net/receive.h"
+#include "../net/send.h"
+#include "../state/log.h"
+#include "new_uuid.h"
+#include "request.h"
+
+/* Cancel a pending request for a new current UUID. */
+void drbd_cancel_new_uuid(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	int d;
+
+	spin_lock_irq(&st->lock);
+	d = drbd_states_dev(st, dev->volume);
+	if (d >= 0) {
+		st->s.dev[d].old.want_new_uuid = false;
+		st->s.dev[d].new.want_new_uuid = false;
+	}
+	spin_unlock_irq(&st->lock);
+	wake_up_all(&st->wait);
+}
+
+/* Send our UUIDs to @nodes; if @exposed is set, only that and @weak. */
+void drbd_send_uuids_to_connected(struct drbd_device *dev, u64 nodes, u64 flags,
+				  u64 exposed, u64 weak)
+{
+	struct drbd_peer_device *pd;
+	struct drbd_connection *conn;
+	int node;
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		struct drbd_state_pd *sp;
+		bool connected;
+
+		if (!(nodes & drbd_node_mask(node)))
+			continue;
+		spin_lock_irq(&dev->res->st.lock);
+		sp = drbd_states_pd(&dev->res->st, node, dev->volume);
+		connected = sp && sp->old.repl >= DRBD_R_ESTABLISHED;
+		spin_unlock_irq(&dev->res->st.lock);
+		conn = connected ? drbd_connection_find(dev->res, node) : NULL;
+		pd = conn ? drbd_peer_device_find(conn, dev->volume) : NULL;
+		if (pd && exposed)
+			drbd_send_current_uuid(pd, exposed, weak);
+		else if (pd)
+			drbd_send_uuids(pd, flags);
+		if (pd)
+			drbd_peer_device_put(pd);
+		if (conn)
+			drbd_connection_put(conn);
+	}
+}
+
+static void drbd_new_uuid_diskless(struct drbd_device *dev)
+{
+	const struct drbd_diskless_opts opts = {
+		.intentional = dev->conf.intentional_diskless,
+		.io_error =
+			dev->res->opts.on_no_quorum == DRBD_NO_DATA_IO_ERROR,
+	};
+	u64 tell = 0;
+	u64 exposed, weak;
+	struct drbd_connection *conn;
+	struct drbd_uuid_env env;
+	unsigned long node;
+
+	spin_lock_irq(&dev->res->st.lock);
+	drbd_volume_uuid_env(dev, &env);
+	if (drbd_diskless_must_rotate(&dev->uuids, &env, &dev->exposed,
+				      &opts)) {
+		drbd_epoch_close(&dev->res->epoch);
+		tell = drbd_diskless_rotate_uuid(&dev->uuids, &env,
+						 &dev->exposed,
+						 get_random_u64(),
+						 dev->res->epoch.nr);
+	}
+	exposed = dev->uuids.exposed;
+	/* Keep UUIDs in flight from undoing this; see drbd_uuid_store(). */
+	xa_for_each(&dev->res->connections, node, conn) {
+		struct drbd_peer_device *pd =
+			xa_load(&conn->peer_devices, dev->volume);
+
+		if (pd && tell & drbd_node_mask(node))
+			pd->told = (struct drbd_uuids_sent) {
+				.current_uuid = exposed,
+			};
+	}
+	weak = drbd_uuid_weak_nodes(&env, dev->res->node_id);
+	spin_unlock_irq(&dev->res->st.lock);
+	drbd_send_uuids_to_connected(dev, tell, 0, exposed, weak);
+}
+
+/*
+ * A connected 8.4 peer does not adopt a new current UUID, so there must be
+ * none unless the peer misses writes and no bitmap UUID records that yet.
+ * Returns false if so; otherwise adds such a peer to @weak.
+ */
+static bool drbd_may_rotate_uuid_84(const struct drbd_uuids *ids,
+				    const struct drbd_uuid_env *env, u64 *weak)
+{
+	int node;
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		const struct drbd_uuid_peer *peer = &env->peer[node];
+
+		if (!drbd_uuid_connected(peer) ||
+		    peer->proto > DRBD_PROTO_84_MAX)
+			continue;
+		*weak |= drbd_node_mask(node);
+		return drbd_uuid_unset(ids->current_uuid) ||
+		       (!ids->slots[node].uuid &&
+			peer->disk != DRBD_D_UP_TO_DATE);
+	}
+	return true;
+}
+
+static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
+{
+	struct drbd_states *st = &dev->res->st;
+	u64 random[2] = { get_random_u64(), get_random_u64() };
+	struct drbd_uuid_env env;
+	bool made = false;
+	u64 weak;
+
+	spin_lock_irq(&st->lock);
+	drbd_volume_uuid_env(dev, &env);
+	weak = forced ? drbd_uuid_forced_mask(&env) : 0;
+	if (drbd_may_rotate_uuid_84(&dev->uuids, &env, &weak))
+		made = drbd_uuid_rotate(&dev->uuids, &env, weak,
+					dev->res->dagtag.now, random);
+	else	/* for discard-younger-primary and discard-older-primary */
+		drbd_uuid_set_primary(&dev->uuids, env.role);
+	if (made) {
+		drbd_uuid_set_exposed(&dev->uuids, dev->uuids.current_uuid,
+				      st->s.old.role);
+		dev->md_dirty = true;
+		drbd_epoch_close(&dev->res->epoch);
+	}
+	spin_unlock_irq(&st->lock);
+	if (!made)
+		return;
+	drbd_md_sync(dev);
+	drbd_info(dev, "new current UUID %016llX\n", dev->uuids.current_uuid);
+	drbd_send_uuids_to_connected(dev, ~0ULL,
+				     forced ? 0 : DRBD_UUID_FLAG_NEW_DATAGEN,
+				     0, 0);
+}
+
+/**
+ * drbd_volume_new_uuid() - start a new data generation if one is due
+ * @dev: the device
+ * @forced: forced promotion; start one in any case
+ *
+ * Waits for a concurrent call to finish. If a peer or disk is lost in the
+ * meantime, another generation becomes due. Without access to good data the
+ * request stays pending, as no disk would store the new UUID.
+ *
+ * Return: false if interrupted while waiting for a handshake.
+ */
+bool drbd_volume_new_uuid(struct drbd_device *dev, bool forced)
+{
+	struct drbd_states *st = &dev->res->st;
+	bool own_data;
+	int d;
+
+	if (wait_event_interruptible(st->wait, !drbd_uuids_frozen(dev)))
+		return false;
+	guard(mutex)(&dev->generation);
+	spin_lock_irq(&st->lock);
+	d = drbd_states_dev(st, dev->volume);
+	if (d < 0 || !(forced || st->s.dev[d].old.want_new_uuid) ||
+	    !drbd_state_has_good_data(&st->s, d, DRBD_OLD)) {
+		spin_unlock_irq(&st->lock);
+		return true;
+	}
+	st->s.dev[d].old.want_new_uuid = false;
+	dev->generating = true;
+	own_data = st->s.dev[d].old.disk == DRBD_D_UP_TO_DATE;
+	spin_unlock_irq(&st->lock);
+	if (own_data)
+		drbd_new_uuid_on_disk(dev, forced);
+	else
+		drbd_new_uuid_diskless(dev);
+	spin_lock_irq(&st->lock);
+	dev->generating = false;
+	spin_unlock_irq(&st->lock);
+	return true;
+}
+
+static noinline_for_stack unsigned int
+drbd_new_uuid_evaluate(struct drbd_device *dev, enum drbd_rotation_event event)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_rotation_state state = {};
+	struct drbd_uuid_env env;
+	int d;
+
+	spin_lock_irq(&st->lock);
+	d = drbd_states_dev(st, dev->volume);
+	if (d >= 0) {
+		const struct drbd_state_dev *sd = &st->s.dev[d];
+
+		drbd_volume_uuid_env(dev, &env);
+		state = (struct drbd_rotation_state) {
+			.due = sd->old.want_new_uuid || dev->generating,
+			.suspended = drbd_state_suspended(&st->s, DRBD_OLD),
+			.quorum = sd->old.have_quorum,
+			.accessible = drbd_uuid_data_accessible(&env),
+			.lost_quorum = sd->old.primary_lost_quorum,
+			.unfinished = drbd_req_unfinished(dev),
+		};
+	}
+	spin_unlock_irq(&st->lock);
+	return drbd_rotation_actions(event, &state);
+}
+
+/* Create or cancel a pending new current UUID, as @event requires. */
+void drbd_new_uuid_event(struct drbd_device *dev,
+			 enum drbd_rotation_event event)
+{
+	unsigned int todo = drbd_new_uuid_evaluate(dev, event);
+
+	if (todo & DRBD_ROT_PING) {
+		drbd_ping_peers(dev->res);
+		todo = drbd_new_uuid_evaluate(dev, event);
+	}
+	if (todo & DRBD_ROT_CREATE)
+		drbd_volume_new_uuid(dev, false);
+	else if (todo & (DRBD_ROT_CLEAR | DRBD_ROT_CLEAR_FIRST))
+		drbd_cancel_new_uuid(dev);
+}

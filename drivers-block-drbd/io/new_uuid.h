@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * Rotation of the current UUID
+ */
+#ifndef DRBD_NEW_UUID_H
+#define DRBD_NEW_UUID_H
+
+#include "../meta/uuid_rules.h"
+#include "../state/device.h"
+
+bool drbd_volume_new_uuid(struct drbd_device *dev, bool forced);
+void drbd_new_uuid_event(struct drbd_device *dev,
+			 enum drbd_rotation_event event);
+void drbd_cancel_new_uuid(struct drbd_device *dev);
+void drbd_send_uuids_to_connected(struct drbd_device *dev, u64 nodes, u64 flags,
+				  u64 exposed, u64 weak);
+
+#endif

@@ -1,0 +1,301 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Serving reads for peers (P_DATA_REQUEST)
+ *
+ * The receiver submits the read and the sender sends the reply. Only an
+ * UpToDate disk serves reads; after P_NEG_DREPLY the peer tries another node.
+ */
+
+#include <linux/blkdev.h>
+#include <linux/mempool.h>
+#include <linux/slab.h>
+
+#include "../meta/backing.h"
+#include "../meta/faults.h"
+#include "../meta/metadata.h"
+#include "../net/payload.h"
+#include "../net/receive.h"
+#include "../net/send.h"
+#include "../state/log.h"
+#include "../state/trace.h"
+#include "peer_request.h"
+#include "request.h"
+#include "sender.h"
+
+#define POOL_READS	32
+
+/* The receiver waits at this many reads; far above the default max-io-depth. */
+#define MAX_READS	65536
+
+struct drbd_peer_read {
+	struct drbd_send_work job;	/* first in &drbd_incoming.starved */
+	struct work_struct work;	/* submits it after waiting there */
+	struct drbd_peer_device *pd;
+	struct bio *bio;
+	u64 id;				/* the peer's block_id */
+	u64 sector;
+	u32 bytes;
+	bool failed;
+};
+
+static struct kmem_cache *read_cache;
+static mempool_t *read_pool;
+static struct workqueue_struct *read_wq;
+
+int drbd_peer_read_init(void)
+{
+	read_cache = KMEM_CACHE(drbd_peer_read, 0);
+	if (!read_cache)
+		return -ENOMEM;
+	read_pool = mempool_create_slab_pool(POOL_READS, read_cache);
+	if (read_pool)
+		read_wq = alloc_workqueue("drbd_read",
+					  WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
+	if (read_wq)
+		return 0;
+	mempool_destroy(read_pool);
+	kmem_cache_destroy(read_cache);
+	return -ENOMEM;
+}
+
+void drbd_peer_read_exit(void)
+{
+	destroy_workqueue(read_wq);
+	mempool_destroy(read_pool);
+	kmem_cache_destroy(read_cache);
+}
+
+static void drbd_peer_read_done(struct drbd_peer_read *rd)
+{
+	struct drbd_peer_device *pd = rd->pd;
+	struct drbd_incoming *in = &pd->conn->in;
+	struct drbd_peer_read *next;
+
+	lockdep_assert_held(&rd->pd->dev->res->st.lock);
+
+	pd->in.unacked--;
+	in->read_pages -= DIV_ROUND_UP(rd->bytes, PAGE_SIZE);
+	while (in->read_pages < pd->conn->conf.max_buffers &&
+	       !list_empty(&in->starved)) {
+		next = list_first_entry(&in->starved, struct drbd_peer_read,
+					job.entry);
+		list_del_init(&next->job.entry);
+		in->read_pages += DIV_ROUND_UP(next->bytes, PAGE_SIZE);
+		queue_work(read_wq, &next->work);
+	}
+	drbd_device_request_done(pd->dev);
+}
+
+static int drbd_peer_read_send_reply(struct drbd_peer_read *rd)
+{
+	struct drbd_connection *conn = rd->pd->conn;
+	union drbd_wire_body body = {};
+
+	if (!rd->failed) {
+		body.data.sector = rd->sector;
+		body.data.block_id = rd->id;
+		drbd_payload_rewind(rd->bio, rd->sector, rd->bytes);
+		return drbd_send_block(conn, DRBD_P_DATA_REPLY,
+				       rd->pd->dev->volume, &body, rd->bio,
+				       rd->bytes, DRBD_SEND_ZEROCOPY);
+	}
+	body.block.sector = rd->sector;
+	body.block.block_id = rd->id;
+	body.block.blksize = rd->bytes;
+	body.block.seq_num = drbd_next_seq(rd->pd);
+	return drbd_send_packet(conn, DRBD_P_NEG_DREPLY, rd->pd->dev->volume,
+				&body, NULL, 0);
+}
+
+static int drbd_peer_read_reply_job(struct drbd_connection *conn,
+				    struct drbd_send_work *job, bool cancel)
+{
+	struct drbd_peer_read *rd =
+		container_of(job, struct drbd_peer_read, job);
+	int rv = 0;
+
+	if (!cancel) {
+		trace_drbd_peer_request_ack(rd->pd, rd->id, rd->sector,
+					    rd->bytes,
+					    rd->failed ? DRBD_P_NEG_DREPLY :
+					    DRBD_P_DATA_REPLY);
+		rv = drbd_peer_read_send_reply(rd);
+	}
+	if (rd->bio)
+		drbd_payload_free(rd->bio);
+	spin_lock_irq(&conn->res->st.lock);
+	if (!cancel && !rd->failed)
+		rd->pd->sent += rd->bytes >> SECTOR_SHIFT;
+	drbd_peer_read_done(rd);
+	spin_unlock_irq(&conn->res->st.lock);
+	mempool_free(rd, read_pool);
+	return rv;
+}
+
+/* A read that has a bio also holds a disk reference. */
+static void drbd_peer_read_queue_reply(struct drbd_peer_read *rd)
+{
+	struct drbd_connection *conn = rd->pd->conn;
+	struct drbd_device *dev = rd->pd->dev;
+	struct bio *bio = rd->bio;
+	unsigned long irq;
+	bool queued;
+
+	spin_lock_irqsave(&conn->res->st.lock, irq);
+	if (!rd->failed)
+		dev->sectors[READ] += rd->bytes >> SECTOR_SHIFT;
+	if (bio)
+		drbd_put_ldev(dev);
+	queued = drbd_sender_queue(conn, &rd->job);
+	if (!queued)
+		drbd_peer_read_done(rd);
+	if (!--conn->in.reads || conn->in.reads == MAX_READS - 1)
+		wake_up_all(&conn->res->st.wait);
+	spin_unlock_irqrestore(&conn->res->st.lock, irq);
+	if (queued)
+		return;
+	if (bio)
+		drbd_payload_free(bio);
+	mempool_free(rd, read_pool);
+}
+
+static void drbd_peer_read_endio(struct bio *bio)
+{
+	struct drbd_peer_read *rd = bio->bi_private;
+	struct drbd_peer_device *pd = rd->pd;
+	struct drbd_device *dev = pd->dev;
+
+	rd->failed = bio->bi_status;
+	trace_drbd_peer_request_complete(pd, rd->id, rd->sector, rd->bytes,
+					 blk_status_to_errno(bio->bi_status));
+	if (rd->failed) {
+		drbd_err_ratelimited(rd->pd, "read for the peer failed: %llus +%u: %d\n",
+				     rd->sector, rd->bytes,
+				     blk_status_to_errno(bio->bi_status));
+		/* If the disk stays attached, only the bitmap records this. */
+		drbd_oos_update(dev, U32_MAX, 0, rd->sector, rd->bytes);
+		drbd_handle_io_error(dev);
+	}
+	drbd_peer_read_queue_reply(rd);
+}
+
+static void drbd_peer_read_nack(struct drbd_peer_device *pd,
+				const struct drbd_wire_block *w)
+{
+	struct drbd_peer_reply *reply;
+
+	reply = drbd_block_reply_alloc(DRBD_P_NEG_DREPLY, pd, w->sector,
+				       w->block_id, w->blksize);
+	spin_lock_irq(&pd->conn->res->st.lock);
+	drbd_reply_queue(pd->conn, reply);
+	spin_unlock_irq(&pd->conn->res->st.lock);
+}
+
+/* The caller's disk reference passes to the bio. */
+static void drbd_peer_read_submit(struct drbd_peer_read *rd)
+{
+	struct bio *bio = drbd_payload_alloc(rd->bytes);
+	struct drbd_peer_device *pd = rd->pd;
+
+	rd->bio = bio;
+	bio_set_dev(bio, drbd_data_bdev(pd->dev->backing));
+	bio->bi_iter.bi_sector = rd->sector;
+	bio->bi_opf = REQ_OP_READ;
+	bio->bi_private = rd;
+	bio->bi_end_io = drbd_peer_read_endio;
+	trace_drbd_peer_request_submit(pd, REQ_OP_READ, rd->id, rd->sector,
+				       rd->bytes);
+	drbd_payload_submit(pd->dev, DRBD_FAULT_READ, bio);
+}
+
+static void drbd_peer_read_submit_work(struct work_struct *work)
+{
+	struct drbd_peer_read *rd =
+		container_of(work, struct drbd_peer_read, work);
+	struct drbd_device *dev = rd->pd->dev;
+	bool disk = drbd_get_ldev(dev);
+
+	spin_lock_irq(&dev->res->st.lock);
+	rd->failed = !disk || !rd->pd->conn->out.up ||
+		    drbd_req_disk(dev) != DRBD_D_UP_TO_DATE;
+	spin_unlock_irq(&dev->res->st.lock);
+	if (!rd->failed) {
+		drbd_peer_read_submit(rd);
+		return;
+	}
+	if (disk)
+		drbd_put_ldev(dev);
+	drbd_peer_read_queue_reply(rd);
+}
+
+/*
+ * Consumes a disk reference. Beyond max-buffers, the read waits rather than the
+ * receiver: two receivers waiting for each other's senders would deadlock.
+ */
+static void drbd_peer_read_start(struct drbd_peer_device *pd,
+				 const struct drbd_wire_block *w)
+{
+	struct drbd_peer_read *rd = mempool_alloc(read_pool, GFP_NOIO);
+	struct drbd_incoming *in = &pd->conn->in;
+	bool starved;
+
+	trace_drbd_peer_request_receive(pd, REQ_OP_READ, w->block_id, w->sector,
+					w->blksize);
+	*rd = (struct drbd_peer_read) {
+		.job.run = drbd_peer_read_reply_job, .pd = pd,
+		.id = w->block_id, .sector = w->sector, .bytes = w->blksize,
+	};
+	INIT_WORK(&rd->work, drbd_peer_read_submit_work);
+	spin_lock_irq(&pd->conn->res->st.lock);
+	pd->dev->requests++;
+	pd->in.unacked++;
+	in->reads++;
+	starved = in->read_pages >= pd->conn->conf.max_buffers;
+	if (starved)
+		list_add_tail(&rd->job.entry, &in->starved);
+	else
+		in->read_pages += DIV_ROUND_UP(rd->bytes, PAGE_SIZE);
+	spin_unlock_irq(&pd->conn->res->st.lock);
+	if (starved)
+		drbd_put_ldev(pd->dev);
+	else
+		drbd_peer_read_submit(rd);
+}
+
+/* Handle P_DATA_REQUEST. An error drops the connection. */
+int drbd_got_data_request(struct drbd_connection *conn,
+			  struct drbd_peer_device *pd,
+			  const struct drbd_packet *p)
+{
+	const struct drbd_wire_block *w = &p->body.block;
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	enum drbd_repl repl = DRBD_R_OFF;
+	struct drbd_state_pd *sp;
+	bool usable = false;
+	bool disk;
+
+	if (drbd_check_packet_range(pd, p, w->sector, w->blksize))
+		return -EPROTO;
+	wait_event_idle(st->wait, READ_ONCE(conn->in.reads) < MAX_READS);
+	disk = drbd_conn_cstate(conn) != DRBD_C_CONNECTING &&
+	       drbd_get_ldev(dev);
+	spin_lock_irq(&st->lock);
+	sp = drbd_states_pd(st, conn->node_id, dev->volume);
+	if (sp) {
+		repl = sp->old.repl;
+		usable = disk && drbd_req_disk(dev) == DRBD_D_UP_TO_DATE;
+	}
+	spin_unlock_irq(&st->lock);
+	if (disk && (!usable || repl == DRBD_R_AHEAD))
+		drbd_put_ldev(dev);
+	if (repl == DRBD_R_AHEAD) {
+		drbd_err(pd, "%s while this node is Ahead\n", p->kind->name);
+		return -EPROTO;
+	}
+	if (usable)
+		drbd_peer_read_start(pd, w);
+	else
+		drbd_peer_read_nack(pd, w);
+	return 0;
+}

@@ -1,0 +1,712 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Replies to application requests, peer acks and request timeouts
+ *
+ * Acks arrive on the control stream, in softirq context. Read data arrives on
+ * the data stream and is received directly into the application's pages.
+ */
+
+#include <linux/bio.h>
+#include <linux/hashtable.h>
+#include <linux/math64.h>
+#include <linux/uio.h>
+
+#include "../meta/backing.h"
+#include "../meta/metadata.h"
+#include "../meta/uuid_rules.h"
+#include "../net/crypto.h"
+#include "../net/receive.h"
+#include "../net/send.h"
+#include "../proto/packet_table.h"
+#include "../state/log.h"
+#include "request.h"
+#include "route_rules.h"
+#include "sender.h"
+
+static int drbd_req_unknown_reply(struct drbd_connection *conn,
+				  const char *what, u64 sector, u64 id)
+{
+	drbd_err(conn, "%s for an unknown request: sector %llu, id 0x%llx\n",
+		 what, sector, id);
+	return -EPROTO;
+}
+
+static int drbd_req_got_ack(struct drbd_connection *conn, int volume,
+			    const struct drbd_wire_block *w,
+			    enum drbd_request_event event, const char *name)
+{
+	struct drbd_resource *res = conn->res;
+	struct drbd_req *req = NULL;
+	struct drbd_device *dev;
+	unsigned long irq;
+	bool unsure;
+
+	rcu_read_lock();
+	spin_lock_irqsave(&res->st.lock, irq);
+	dev = xa_load(&res->devices, volume);
+	if (dev)
+		req = drbd_req_find(dev, w->sector, w->block_id);
+	if (req)
+		drbd_req_event(req, event, conn->node_id,
+			       drbd_req_awaits_uuid_ack(dev, req->epoch));
+	/* The request is already done, but the peer may lack the data. */
+	unsure = dev && !req && event == DRBD_REQ_EV_NEG_ACK && w->blksize &&
+		 w->sector < get_capacity(dev->disk);
+	if (unsure)
+		drbd_oos_update_peer(dev, conn->node_id, w->sector, w->blksize,
+				     true);
+	spin_unlock_irqrestore(&res->st.lock, irq);
+	rcu_read_unlock();
+	drbd_req_finish(res);
+	if (req || unsure)
+		return 0;
+	return drbd_req_unknown_reply(conn, name, w->sector, w->block_id);
+}
+
+/* Before protocol 122, resync uses some of the same ack packets. */
+static int drbd_got_write_ack(struct drbd_connection *conn, u32 number,
+			      int volume, const struct drbd_wire_block *w)
+{
+	switch (drbd_wire_ack_meaning(conn->link.version, number,
+				      w->block_id)) {
+	case DRBD_ACK_RECEIVED:
+		return drbd_req_got_ack(conn, volume, w, DRBD_REQ_EV_RECV_ACK,
+					"P_RECV_ACK");
+	case DRBD_ACK_WRITTEN:
+		return drbd_req_got_ack(conn, volume, w, DRBD_REQ_EV_WRITE_ACK,
+					"P_WRITE_ACK");
+	case DRBD_ACK_WRITTEN_IN_SYNC:
+		return drbd_req_got_ack(conn, volume, w,
+					DRBD_REQ_EV_WRITE_ACK_IN_SYNC,
+					"P_WRITE_ACK_IN_SYNC");
+	case DRBD_ACK_FAILED:
+		return drbd_req_got_ack(conn, volume, w, DRBD_REQ_EV_NEG_ACK,
+					"P_NEG_ACK");
+	default:
+		return -EOPNOTSUPP;
+	}
+}
+
+/*
+ * Is every write of the exposed generation that @peer has acknowledged also on
+ * its stable storage? Unacknowledged writes are ignored: they cannot complete
+ * yet anyway, and may be waiting on the peer for activity log slots that only
+ * the completion of held writes releases.
+ */
+static bool drbd_exposed_writes_durable(struct drbd_device *dev, int peer)
+{
+	struct drbd_req *req;
+
+	lockdep_assert_held(&dev->res->st.lock);
+	list_for_each_entry(req, &dev->res->writes, writes) {
+		if (req->dev == dev &&
+		    drbd_epoch_reached(req->epoch, dev->exposed.epoch) &&
+		    req->r.net[peer] & DRBD_REQ_EXP_BARRIER_ACK &&
+		    !(req->r.net[peer] &
+		      (DRBD_REQ_NET_PENDING | DRBD_REQ_NET_DONE)))
+			return false;
+	}
+	return true;
+}
+
+static bool drbd_req_expects_barrier_ack(const struct drbd_req *req, int peer)
+{
+	u16 net = req->r.net[peer];
+
+	return net & DRBD_REQ_EXP_BARRIER_ACK && !(net & DRBD_REQ_NET_DONE);
+}
+
+/* True if a connected peer has yet to confirm a write of @dev as stable. */
+bool drbd_barrier_ack_pending(struct drbd_device *dev)
+{
+	const struct drbd_state_vector *s = &dev->res->st.s;
+	struct drbd_req *req;
+	unsigned int c;
+
+	lockdep_assert_held(&dev->res->st.lock);
+	list_for_each_entry(req, &dev->res->writes, writes) {
+		for (c = 0; req->dev == dev && c < s->nconn; c++) {
+			if (s->conn[c].old.cstate == DRBD_C_CONNECTED &&
+			    drbd_req_expects_barrier_ack(req,
+							 s->conn[c].node_id))
+				return true;
+		}
+	}
+	return false;
+}
+
+static bool drbd_barriers_acked(struct drbd_device *dev)
+{
+	guard(spinlock_irq)(&dev->res->st.lock);
+	return drbd_state_suspended(&dev->res->st.s, DRBD_OLD) ||
+	       !drbd_barrier_ack_pending(dev);
+}
+
+/*
+ * On the last writer's close, wait until connected peers have all writes on
+ * stable storage. With protocol A or B, this is how user space knows that it
+ * can use the data on another node.
+ */
+void drbd_wait_barrier_acks(struct drbd_device *dev)
+{
+	struct drbd_resource *res = dev->res;
+
+	if (!drbd_barriers_acked(dev)) {
+		spin_lock_irq(&res->st.lock);
+		dev->closing = true;
+		drbd_epoch_close(&res->epoch);
+		drbd_senders_kick(res);
+		spin_unlock_irq(&res->st.lock);
+		wait_event_killable(res->st.wait, drbd_barriers_acked(dev));
+		WRITE_ONCE(dev->closing, false);
+	}
+	if (delayed_work_pending(&res->peer_ack_work))
+		drbd_send_peer_ack(res);
+}
+
+static void drbd_barrier_ack_apply(struct drbd_connection *conn,
+				   const struct drbd_barrier_check *check)
+{
+	struct drbd_resource *res = conn->res;
+	int peer = conn->node_id;
+	struct drbd_device *dev;
+	unsigned long i;
+	u32 count = 0;
+	struct drbd_req *req;
+
+	lockdep_assert_held(&conn->res->st.lock);
+
+	res->walk = list_first_entry_or_null(&res->log, struct drbd_req, log);
+	while ((req = res->walk) && count < check->count) {
+		res->walk = drbd_log_next(req);
+		if (!(req->r.state & DRBD_REQ_WRITE) ||
+		    !drbd_req_expects_barrier_ack(req, peer) ||
+		    req->epoch != check->epoch)
+			continue;
+		count++;
+		drbd_req_event(req, DRBD_REQ_EV_BARRIER_ACK, peer, false);
+	}
+	res->walk = NULL;
+	xa_for_each(&res->devices, i, dev) {
+		if (dev->exposed.marks & drbd_node_mask(peer)) {
+			bool durable = drbd_exposed_writes_durable(dev, peer);
+
+			drbd_diskless_barrier_ack(&dev->exposed, peer,
+						  check->epoch, durable);
+		}
+		drbd_req_confirm_generation(dev);
+		if (READ_ONCE(dev->closing) || res->st.s.old.susp_user)
+			wake_up_all(&res->st.wait);
+	}
+	drbd_release_flushes(res);
+	drbd_peer_ack_kick_early(res);
+}
+
+/*
+ * The 8.4 driver never acknowledges an epoch in which it has refused a write.
+ * It does drain and flush it, so the ack of a later epoch covers both. That is
+ * why a superseded write is repeated too: there must be a later epoch.
+ */
+static bool drbd_barrier_ack_skips(const struct drbd_barrier_check *check)
+{
+	return check->refused && !check->not_sent &&
+	       !drbd_epoch_reached(check->epoch, check->nr);
+}
+
+static int drbd_got_barrier_ack(struct drbd_connection *conn,
+				struct drbd_barrier_check *check)
+{
+	struct drbd_resource *res = conn->res;
+	enum drbd_barrier_verdict verdict;
+	struct drbd_req *req;
+	unsigned long irq;
+
+	rcu_read_lock();
+	spin_lock_irqsave(&res->st.lock, irq);
+again:
+	list_for_each_entry(req, &res->writes, writes) {
+		if (!drbd_barrier_check_entry(check, req->iv.id, req->epoch,
+					      req->r.net[conn->node_id]))
+			break;
+	}
+	if (drbd_conn_is_84(conn) && drbd_barrier_ack_skips(check)) {
+		drbd_barrier_ack_apply(conn, check);
+		drbd_barrier_ack_begin(check, check->nr, check->claimed);
+		goto again;
+	}
+	verdict = drbd_barrier_check_end(check);
+	if (verdict == DRBD_BARRIER_OK)
+		drbd_barrier_ack_apply(conn, check);
+	spin_unlock_irqrestore(&res->st.lock, irq);
+	rcu_read_unlock();
+	drbd_req_finish(res);
+	if (verdict == DRBD_BARRIER_OK)
+		return 0;
+	drbd_err(conn, "bad barrier ack %u with %u writes, expected %u with %u (%d)\n",
+		 check->nr, check->claimed, check->epoch, check->count,
+		 verdict);
+	return -EPROTO;
+}
+
+/*
+ * Control stream dispatch, in softirq context. Returns -EOPNOTSUPP if the
+ * packet is not handled here.
+ */
+int drbd_request_control(struct drbd_connection *conn, u32 number, int volume,
+			 const union drbd_wire_body *body)
+{
+	struct drbd_barrier_check check;
+	int rv;
+
+	switch (number) {
+	case DRBD_P_RECV_ACK:
+	case DRBD_P_WRITE_ACK:
+	case DRBD_P_WRITE_ACK_IN_SYNC:
+	case DRBD_P_RS_WRITE_ACK:
+	case DRBD_P_NEG_ACK:
+		return drbd_got_write_ack(conn, number, volume, &body->block);
+	case DRBD_P_SUPERSEDED:
+	case DRBD_P_RETRY_WRITE:
+		return drbd_req_got_ack(conn, volume, &body->block,
+					DRBD_REQ_EV_RETRY_WRITE,
+					drbd_wire_packet(number)->name);
+	case DRBD_P_NEG_DREPLY:
+		return drbd_req_got_ack(conn, volume, &body->block,
+					DRBD_REQ_EV_NEG_ACK, "P_NEG_DREPLY");
+	case DRBD_P_BARRIER_ACK:
+		drbd_barrier_ack_begin(&check, body->barrier.barrier,
+				       body->barrier.set_size);
+		return drbd_got_barrier_ack(conn, &check);
+	case DRBD_P_CONFIRM_STABLE:
+		drbd_confirm_stable_begin(&check, body->confirm.oldest_block_id,
+					  body->confirm.youngest_block_id,
+					  body->confirm.set_size);
+		rv = drbd_got_barrier_ack(conn, &check);
+		if (!rv)
+			drbd_send_peer_ack(conn->res);
+		return rv;
+	default:
+		return -EOPNOTSUPP;
+	}
+}
+
+static int drbd_recv_into_bio(struct drbd_connection *conn, struct bio *bio,
+			      u32 bytes)
+{
+	struct bvec_iter iter;
+	struct iov_iter to;
+	struct bio_vec bv;
+	int segments = 0;
+	int rv;
+
+	bio_for_each_bvec(bv, bio, iter)
+		segments++;
+	iov_iter_bvec(&to, ITER_DEST,
+		      __bvec_iter_bvec(bio->bi_io_vec, bio->bi_iter), segments,
+		      bytes);
+	to.iov_offset = bio->bi_iter.bi_offset;
+	rv = drbd_transport_recv(conn->transport, &to, true);
+	if (rv < 0)
+		return rv;
+	return rv == bytes ? 0 : -ECONNRESET;
+}
+
+static int drbd_got_data_reply(struct drbd_connection *conn,
+			       struct drbd_peer_device *pd,
+			       struct drbd_packet *p)
+{
+	struct drbd_resource *res = conn->res;
+	const struct drbd_wire_data *w = &p->body.data;
+	u32 bytes = drbd_integrity_bytes(conn, p);
+	u8 digest[DRBD_WIRE_MAX_DIGEST];
+	struct bio *master = NULL;
+	struct drbd_req *req;
+	int rv;
+
+	spin_lock_irq(&res->st.lock);
+	req = drbd_req_find(pd->dev, w->sector, w->block_id);
+	if (req && req->r.size == bytes &&
+	    drbd_request_receive(&req->r, conn->node_id, true))
+		master = req->master;
+	spin_unlock_irq(&res->st.lock);
+	if (!master)
+		return drbd_req_unknown_reply(conn, "P_DATA_REPLY", w->sector,
+					      w->block_id);
+	rv = drbd_integrity_recv_digest(conn, digest) ?:
+	     drbd_recv_into_bio(conn, master, bytes) ?:
+	     drbd_integrity_check(conn, p, master, w->sector, digest);
+	spin_lock_irq(&res->st.lock);
+	if (rv) {
+		drbd_request_receive(&req->r, conn->node_id, false);
+	} else {
+		pd->received += bytes >> SECTOR_SHIFT;
+		drbd_req_event(req, DRBD_REQ_EV_DATA_RECEIVED, conn->node_id,
+			       false);
+	}
+	spin_unlock_irq(&res->st.lock);
+	drbd_req_finish(res);
+	return rv;
+}
+
+/*
+ * Data stream dispatch, in the receiver. Returns -EOPNOTSUPP if the packet is
+ * not handled here.
+ */
+int drbd_request_packet(struct drbd_connection *conn,
+			struct drbd_peer_device *pd, struct drbd_packet *p)
+{
+	if (p->kind->number != DRBD_P_DATA_REPLY)
+		return -EOPNOTSUPP;
+	return drbd_got_data_reply(conn, pd, p);
+}
+
+/*
+ * Sending P_PEER_ACK
+ *
+ * A peer ack tells the receivers of our writes which other nodes have them too,
+ * so that they can update their bitmaps and release activity log extents.
+ */
+
+static void drbd_peer_ack_send_all(struct drbd_resource *res, u64 dagtag,
+				   u64 nodes, u64 sent)
+{
+	const union drbd_wire_body body = {
+		.dagtag = { .dagtag = dagtag, .mask = nodes },
+	};
+	struct drbd_connection *conn;
+	bool up;
+
+	drbd_for_each_connection(res, conn) {
+		spin_lock_irq(&res->st.lock);
+		up = conn->out.up;
+		spin_unlock_irq(&res->st.lock);
+		if (drbd_peer_ack_action(up, conn->link.version, sent,
+					 conn->node_id) == DRBD_PEER_ACK_SEND)
+			drbd_send_packet(conn, DRBD_P_PEER_ACK, DRBD_NO_VOLUME,
+					 &body, NULL, 0);
+	}
+	spin_lock_irq(&res->st.lock);
+	/* A peer ack for later writes may have been sent already. */
+	if (drbd_dagtag_newer_or_equal(dagtag, res->covered))
+		res->covered = dagtag;
+	spin_unlock_irq(&res->st.lock);
+	drbd_flush_peer_acks_sent(res);
+}
+
+/* Send the oldest queued peer ack. Returns false if there is none. */
+static bool drbd_peer_ack_send_queued(struct drbd_resource *res)
+{
+	struct drbd_req *req;
+
+	spin_lock_irq(&res->st.lock);
+	req = list_first_entry_or_null(&res->peer_acks, struct drbd_req, entry);
+	if (req)
+		list_del(&req->entry);
+	spin_unlock_irq(&res->st.lock);
+	if (!req)
+		return false;
+	drbd_peer_ack_send_all(res, req->ack.dagtag, req->ack.nodes,
+			       req->ack.sent);
+	spin_lock_irq(&res->st.lock);
+	drbd_req_free(req);
+	spin_unlock_irq(&res->st.lock);
+	return true;
+}
+
+/*
+ * The oldest write without a peer ack, if the ack must not wait for its
+ * completion: a SyncTarget needs it, or the write is only held for an
+ * unconfirmed current UUID. The confirmation may depend on later writes, for
+ * which peers need the activity log slots of this one.
+ */
+static struct drbd_req *drbd_peer_ack_due_early(struct drbd_resource *res)
+{
+	struct drbd_req *req;
+
+	lockdep_assert_held(&res->st.lock);
+	list_for_each_entry(req, &res->writes, writes) {
+		if (drbd_dagtag_newer_or_equal(res->covered, req->dagtag))
+			continue;
+		if (drbd_flush_target_waiting(&res->flush_rounds,
+					      res->covered) ||
+		    (req->r.state & DRBD_REQ_UNCONFIRMED &&
+		     drbd_request_durable(&req->r, 0)))
+			return req;
+		break;
+	}
+	return NULL;
+}
+
+static bool drbd_peer_ack_next_held(struct drbd_resource *res, u64 *dagtag,
+				    u64 *nodes, u64 *sent)
+{
+	struct drbd_req *req;
+	bool found = false;
+
+	spin_lock_irq(&res->st.lock);
+	req = drbd_peer_ack_due_early(res);
+	if (res->peer_ack.pending || !list_empty(&res->peer_acks)) {
+		/* Its ack would cover older writes too; send theirs first. */
+		drbd_peer_ack_kick_early(res);
+	} else if (req) {
+		*dagtag = req->dagtag;
+		found = drbd_request_early_peer_ack(&req->r, res->node_id,
+						    nodes, sent);
+	}
+	spin_unlock_irq(&res->st.lock);
+	return found;
+}
+
+void drbd_peer_ack_work(struct work_struct *work)
+{
+	struct drbd_resource *res =
+		container_of(work, struct drbd_resource, peer_ack_work.work);
+	u64 nodes, dagtag, sent;
+	bool idle, pending;
+
+	do {
+		while (drbd_peer_ack_send_queued(res))
+			;
+		spin_lock_irq(&res->st.lock);
+		nodes = res->peer_ack.nodes;
+		dagtag = res->peer_ack.dagtag;
+		sent = res->peer_ack_sent;
+		idle = list_empty(&res->peer_acks);
+		pending = idle && drbd_peer_ack_flush(&res->peer_ack);
+		spin_unlock_irq(&res->st.lock);
+		if (pending)
+			drbd_peer_ack_send_all(res, dagtag, nodes, sent);
+	} while (!idle);
+	while (drbd_peer_ack_next_held(res, &dagtag, &nodes, &sent))
+		drbd_peer_ack_send_all(res, dagtag, nodes, sent);
+}
+
+/*
+ * Send @node no peer acks for writes of the lost connection. It no longer waits
+ * for them, and could not match them.
+ */
+void drbd_peer_ack_lost(struct drbd_resource *res, int node)
+{
+	struct drbd_req *req;
+
+	lockdep_assert_held(&res->st.lock);
+
+	res->peer_ack_sent &= ~drbd_node_mask(node);
+	list_for_each_entry(req, &res->peer_acks, entry)
+		req->ack.sent &= ~drbd_node_mask(node);
+}
+
+/* Send peer acks for uncompleted writes if peers are waiting for them. */
+void drbd_peer_ack_kick_early(struct drbd_resource *res)
+{
+	lockdep_assert_held(&res->st.lock);
+
+	if (drbd_flush_target_waiting(&res->flush_rounds, res->covered) ||
+	    drbd_peer_ack_due_early(res))
+		drbd_send_peer_ack(res);
+}
+
+/* Send the pending peer ack now. Any context. */
+void drbd_send_peer_ack(struct drbd_resource *res)
+{
+	mod_delayed_work(drbd_ack_wq, &res->peer_ack_work, 0);
+}
+
+/* Restart the peer-ack-delay timer, unless the work is already queued. */
+void drbd_delay_peer_ack(struct drbd_resource *res)
+{
+	struct delayed_work *work = &res->peer_ack_work;
+	unsigned long delay = msecs_to_jiffies(res->opts.peer_ack_delay);
+	unsigned long due = jiffies + delay;
+
+	lockdep_assert_held(&res->st.lock);
+
+	if (delayed_work_pending(work) &&
+	    (!timer_pending(&work->timer) ||
+	     READ_ONCE(work->timer.expires) == due))
+		return;
+	mod_delayed_work(drbd_ack_wq, work, delay);
+}
+
+/* Request timeouts: ko-count for peers, disk-timeout for the backing device */
+
+/* The oldest request that was sent to the peer and is not done yet. */
+static struct drbd_req *
+drbd_oldest_request_at_peer(struct drbd_connection *conn, bool pending)
+{
+	struct drbd_req *req;
+
+	lockdep_assert_held(&conn->res->st.lock);
+
+	list_for_each_entry(req, &conn->res->log, log) {
+		u16 net = req->r.net[conn->node_id];
+
+		if (net & DRBD_REQ_NET_SENT && !(net & DRBD_REQ_NET_DONE) &&
+		    (!pending || net & DRBD_REQ_NET_PENDING))
+			return req;
+	}
+	return NULL;
+}
+
+/*
+ * Might the peer be stalled through no fault of its own? It keeps the activity
+ * log extents of a write until P_PEER_ACK, which needs the barrier acks of all
+ * peers, so one slow peer can fill the activity logs of the others. True if it
+ * has confirmed the oldest write and another connected peer has not.
+ */
+bool drbd_waits_for_other_peer(struct drbd_connection *conn)
+{
+	const u16 mask = DRBD_REQ_EXP_BARRIER_ACK | DRBD_REQ_NET_DONE |
+			 DRBD_REQ_NET_LOST;
+	struct drbd_req *req;
+	int node;
+
+	lockdep_assert_held(&conn->res->st.lock);
+	req = list_first_entry_or_null(&conn->res->writes, struct drbd_req,
+				       writes);
+	if (!req || !(req->r.net[conn->node_id] & DRBD_REQ_NET_DONE))
+		return false;
+	for (node = 0; node < DRBD_NODES; node++) {
+		if ((req->r.net[node] & mask) == DRBD_REQ_EXP_BARRIER_ACK)
+			return true;
+	}
+	return false;
+}
+
+static enum drbd_net_timeout_kind
+drbd_net_timeout_evaluate(struct drbd_connection *conn, int *volume)
+{
+	struct drbd_req *req = drbd_oldest_request_at_peer(conn, true);
+	u64 tenths = (u64)conn->conf.timeout * conn->conf.ko_count;
+	struct drbd_net_timeout t = {
+		.now = get_jiffies_64(),
+		.limit = div_u64(tenths * HZ, 10),
+		.connected = conn->out.since,
+		.barrier = conn->out.barrier_sent,
+		.pending = req,
+	};
+
+	lockdep_assert_held(&conn->res->st.lock);
+
+	if (!req)
+		req = drbd_oldest_request_at_peer(conn, false);
+	if (!req)
+		return DRBD_TIMEOUT_NONE;
+	t.sent = req->sent;
+	t.same_epoch = req->epoch == conn->out.epoch.nr;
+	*volume = req->dev->volume;
+	return drbd_net_timeout(&t);
+}
+
+static void drbd_net_timeout_check(struct drbd_connection *conn)
+{
+	enum drbd_net_timeout_kind what = DRBD_TIMEOUT_NONE;
+	int volume = 0;
+
+	spin_lock_irq(&conn->res->st.lock);
+	if (drbd_waits_for_other_peer(conn))
+		conn->out.since = get_jiffies_64();
+	if (conn->out.up)
+		what = drbd_net_timeout_evaluate(conn, &volume);
+	spin_unlock_irq(&conn->res->st.lock);
+	switch (what) {
+	case DRBD_TIMEOUT_NONE:
+		break;
+	case DRBD_TIMEOUT_NO_BARRIER:
+		drbd_warn(conn, "no barrier sent for long after a write to volume %d\n",
+			  volume);
+		break;
+	case DRBD_TIMEOUT_REQUEST:
+	case DRBD_TIMEOUT_BARRIER:
+		drbd_warn(conn,
+			  "failed to %s for volume %d within %u.%u s x %u\n",
+			  what == DRBD_TIMEOUT_REQUEST ? "finish a request" :
+			  "answer a barrier",
+			  volume, conn->conf.timeout / 10,
+			  conn->conf.timeout % 10, conn->conf.ko_count);
+		drbd_conn_lost(conn, DRBD_C_TIMEOUT);
+		break;
+	}
+}
+
+/*
+ * Submission time of the oldest request on the disk, or 0. Discards are issued
+ * one at a time, so those still queued don't count.
+ */
+static u64 drbd_oldest_local_io(struct drbd_device *dev)
+{
+	struct drbd_req *req;
+	u64 begun = 0;
+	int bucket;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	hash_for_each(dev->res->requests, bucket, req, hash) {
+		if (req->dev == dev && req->r.state & DRBD_REQ_LOCAL_PENDING &&
+		    !(req->r.state & DRBD_REQ_LOCAL_ABORTED) &&
+		    !(req->r.state & DRBD_REQ_BATCH &&
+		      !list_empty(&req->entry)) &&
+		    (!begun || time_before64(req->at_disk, begun)))
+			begun = req->at_disk;
+	}
+	return begun;
+}
+
+static bool drbd_io_expired(struct drbd_device *dev, u64 limit, u64 begun)
+{
+	u64 now = get_jiffies_64();
+
+	return begun && time_after64(now, begun + limit) &&
+	       time_after64(now, dev->attached + limit);
+}
+
+/* Returns true if the disk needs to be checked again. */
+static bool drbd_disk_timeout_check(struct drbd_device *dev)
+{
+	u64 limit =
+		div_u64((u64)READ_ONCE(dev->disk_conf.disk_timeout) * HZ, 10);
+	bool watch, expired;
+
+	if (!limit)
+		return false;
+	spin_lock_irq(&dev->res->st.lock);
+	/* Unlike aborted, fail_tracked is set after the disk state change. */
+	watch = dev->backing && !READ_ONCE(dev->backing->fail_tracked);
+	expired = watch &&
+		  (drbd_io_expired(dev, limit, drbd_oldest_local_io(dev)) ||
+		   drbd_io_expired(dev, limit,
+				   drbd_tracked_io_oldest(dev->backing)));
+	spin_unlock_irq(&dev->res->st.lock);
+	if (expired) {
+		drbd_err(dev, "Local backing device failed to meet the disk-timeout\n");
+		drbd_fail_hung_disk(dev);
+	}
+	return watch;
+}
+
+/* Start watching the disk, after an attach or a change of disk options. */
+void drbd_disk_timeout_start(struct drbd_device *dev)
+{
+	if (dev->disk_conf.disk_timeout)
+		queue_delayed_work(drbd_wq, &dev->res->timeout_work, HZ);
+}
+
+/* Runs once a second for as long as there is anything to watch. */
+void drbd_timeout_work(struct work_struct *work)
+{
+	struct drbd_resource *res =
+		container_of(work, struct drbd_resource, timeout_work.work);
+	struct drbd_connection *conn;
+	struct drbd_device *dev;
+	bool more = false;
+
+	drbd_for_each_connection(res, conn)
+		drbd_net_timeout_check(conn);
+	drbd_for_each_device(res, dev)
+		more |= drbd_disk_timeout_check(dev);
+	spin_lock_irq(&res->st.lock);
+	more |= !list_empty(&res->log);
+	spin_unlock_irq(&res->st.lock);
+	if (more)
+		queue_delayed_work(drbd_wq, &res->timeout_work, HZ);
+}

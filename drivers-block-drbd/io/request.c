@@ -1,0 +1,921 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Application requests and the transfer log
+ *
+ * drbd_request_event() computes the effects of an event on a request; this file
+ * carries them out. A request stays in the transfer log, in submission order,
+ * until no more replies are expected for it, so the log holds everything that a
+ * peer might not have yet.
+ */
+
+#include <linux/bio.h>
+#include <linux/hashtable.h>
+#include <linux/mempool.h>
+#include <linux/slab.h>
+#include <linux/string_choices.h>
+
+#include "../meta/metadata.h"
+#include "../meta/uuid_rules.h"
+#include "../net/receive.h"
+#include "../state/log.h"
+#include "../state/trace.h"
+#include "../state/vector_rules.h"
+#include "request.h"
+#include "sender.h"
+
+#define POOL_REQUESTS	128
+
+static struct kmem_cache *req_cache;
+static mempool_t *req_pool;
+
+int drbd_request_pool_init(void)
+{
+	req_cache = KMEM_CACHE(drbd_req, 0);
+	if (!req_cache)
+		return -ENOMEM;
+	req_pool = mempool_create_slab_pool(drbd_mempool_size(POOL_REQUESTS),
+					    req_cache);
+	if (req_pool)
+		return 0;
+	kmem_cache_destroy(req_cache);
+	return -ENOMEM;
+}
+
+void drbd_request_pool_exit(void)
+{
+	mempool_destroy(req_pool);
+	kmem_cache_destroy(req_cache);
+}
+
+/* Never fails, but may sleep until another request is freed. */
+struct drbd_req *drbd_req_alloc(void)
+{
+	struct drbd_req *req = mempool_alloc(req_pool, GFP_NOIO);
+
+	memset(req, 0, sizeof(*req));
+	INIT_LIST_HEAD(&req->log);
+	INIT_LIST_HEAD(&req->writes);
+	INIT_LIST_HEAD(&req->entry);
+	return req;
+}
+
+static struct drbd_req *drbd_log_next_write(struct drbd_req *req)
+{
+	struct drbd_resource *res = req->dev->res;
+
+	lockdep_assert_held(&res->st.lock);
+
+	if (list_empty(&req->writes) ||
+	    list_is_last(&req->writes, &res->writes))
+		return NULL;
+	return list_next_entry(req, writes);
+}
+
+/* Returns NULL if the device has been removed from the state. */
+struct drbd_state_dev *drbd_req_state(struct drbd_device *dev)
+{
+	int d = drbd_states_dev(&dev->res->st, dev->volume);
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	return d < 0 ? NULL : &dev->res->st.s.dev[d];
+}
+
+/* Must all requests fail? */
+bool drbd_req_error_io(struct drbd_device *dev)
+{
+	int d = drbd_states_dev(&dev->res->st, dev->volume);
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	return d < 0 || drbd_state_fails_io(&dev->res->st.s, d, DRBD_OLD);
+}
+
+bool drbd_req_suspended(struct drbd_device *dev)
+{
+	lockdep_assert_held(&dev->res->st.lock);
+
+	return drbd_state_suspended(&dev->res->st.s, DRBD_OLD);
+}
+
+enum drbd_disk drbd_req_disk(struct drbd_device *dev)
+{
+	struct drbd_state_dev *sd = drbd_req_state(dev);
+
+	return sd ? sd->old.disk : DRBD_D_DISKLESS;
+}
+
+/*
+ * Does a write of @epoch have to wait with its completion until the diskless
+ * Primary's new data generation is confirmed?
+ */
+bool drbd_req_awaits_uuid_ack(struct drbd_device *dev, u32 epoch)
+{
+	const struct drbd_diskless_opts opts = {
+		.intentional = dev->conf.intentional_diskless,
+		.io_error =
+			dev->res->opts.on_no_quorum == DRBD_NO_DATA_IO_ERROR,
+	};
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	return drbd_diskless_must_hold(&dev->exposed, &opts, epoch);
+}
+
+/* Restart waiting bios and requests, if there are any. */
+void drbd_req_kick_waiting(struct drbd_device *dev)
+{
+	lockdep_assert_held(&dev->res->st.lock);
+
+	if (!bio_list_empty(&dev->waiting) || !list_empty(&dev->ready))
+		drbd_submit_kick(dev);
+}
+
+void drbd_req_dec_in_flight(struct drbd_req *req)
+{
+	struct drbd_device *dev = req->dev;
+
+	lockdep_assert_held(&req->dev->res->st.lock);
+
+	if (!req->counted)
+		return;
+	req->counted = false;
+	dev->in_flight[op_is_write(req->op)]--;
+	if (dev->res->st.s.old.susp_user)
+		wake_up_all(&dev->res->st.wait);
+	drbd_req_kick_waiting(dev);
+	if (dev->suspended)
+		wake_up_all(&dev->res->st.wait);
+}
+
+/* Queue the master bio for completion by drbd_req_finish(). */
+void drbd_req_end_master(struct drbd_req *req, blk_status_t status)
+{
+	struct drbd_device *dev = req->dev;
+
+	lockdep_assert_held(&req->dev->res->st.lock);
+
+	trace_drbd_request_complete(req, blk_status_to_errno(status));
+	req->master->bi_status = status;
+	bio_end_io_acct(req->master, req->begun);
+	bio_list_add(&dev->res->finished, req->master);
+	req->master = NULL;
+}
+
+static struct drbd_request_verdict
+drbd_req_completion_conditions(struct drbd_device *dev)
+{
+	const struct drbd_state_vector *s = &dev->res->st.s;
+
+	return (struct drbd_request_verdict) {
+		.error_all = drbd_req_error_io(dev),
+		.no_quorum = !s->suspend_on_no_quorum &&
+			     !drbd_state_all_quorate(s, DRBD_OLD),
+	};
+}
+
+static u32 drbd_req_complete(struct drbd_req *req)
+{
+	struct drbd_device *dev = req->dev;
+	struct drbd_resource *res = dev->res;
+	struct drbd_request_verdict verdict =
+		drbd_req_completion_conditions(dev);
+	int d = drbd_states_dev(&res->st, dev->volume);
+	u32 fx;
+
+	if (d >= 0) {
+		verdict.stale_here = res->st.s.dev[d].old.disk !=
+				     DRBD_D_UP_TO_DATE;
+		verdict.stale = drbd_state_stale_peers(&res->st.s, d);
+	}
+	fx = drbd_request_complete(&req->r, &verdict);
+	drbd_req_dec_in_flight(req);
+	if (req->r.state & DRBD_REQ_WRITE && req->r.state & DRBD_REQ_ON_LOG &&
+	    drbd_epoch_completed(&res->epoch, req->epoch, req->r.size))
+		drbd_senders_barrier(dev);
+	if (verdict.outcome == DRBD_REQ_RESTART) {
+		/* The sectors are accounted by the retry. */
+		bdev_end_io_acct(req->master->bi_bdev, bio_op(req->master), 0,
+				 req->begun);
+		bio_list_add(&dev->waiting, req->master);
+		req->master = NULL;
+		drbd_req_kick_waiting(dev);
+	} else {
+		if (req->r.state & DRBD_REQ_WRITE && !verdict.error)
+			drbd_exposed_mark_used(&dev->exposed);
+		drbd_interval_advance(dev, &req->iv, DRBD_INTERVAL_COMPLETED);
+		drbd_req_end_master(req, errno_to_blk_status(verdict.error));
+	}
+	if (req->r.state & DRBD_REQ_POSTPONED)
+		drbd_interval_remove(dev, &req->iv);
+	return fx;
+}
+
+/* An event for one request, triggered by another request. */
+struct req_step {
+	struct drbd_req *req;
+	enum drbd_request_event event;
+	int node;
+	bool hold;
+};
+
+/* Ring buffer. Each step adds at most two, both for the next write. */
+struct req_steps {
+	struct req_step step[8];
+	unsigned int first;
+	unsigned int n;
+};
+
+static void drbd_req_add_step(struct req_steps *steps, struct drbd_req *req,
+			      enum drbd_request_event event, int node)
+{
+	unsigned int i = (steps->first + steps->n) % ARRAY_SIZE(steps->step);
+
+	if (WARN_ON_ONCE(steps->n == ARRAY_SIZE(steps->step)))
+		return;
+	steps->step[i] = (struct req_step) { req, event, node, false };
+	steps->n++;
+}
+
+/* Queue P_OUT_OF_SYNC for the peers that did not get the write. */
+static u32 drbd_req_queue_oos(struct drbd_req *req, u32 newly)
+{
+	struct drbd_resource *res = req->dev->res;
+	struct drbd_connection *conn;
+	unsigned long i;
+	u32 fx = 0;
+
+	rcu_read_lock();
+	drbd_for_each_connection_rcu(res, i, conn) {
+		int slot = req->dev->uuids.slots[i].bitmap_index;
+		enum drbd_request_event event;
+		struct drbd_state_pd *sp;
+
+		if (!(req->r.net[i] & DRBD_REQ_NET_OUT_OF_SYNC))
+			continue;
+		sp = drbd_states_pd(&res->st, i, req->dev->volume);
+		event = drbd_request_oos_event(sp ? sp->old.repl : DRBD_R_OFF,
+					       slot >= 0 && newly & BIT(slot));
+		fx |= drbd_request_event(&req->r, event, i, false);
+		res->senders_due |= drbd_node_mask(i);
+	}
+	rcu_read_unlock();
+	return fx;
+}
+
+static u32 drbd_req_done(struct drbd_req *req, bool *al_wanted,
+			 struct req_steps *steps)
+{
+	struct drbd_device *dev = req->dev;
+	struct drbd_req *behind = drbd_log_next_write(req);
+	struct drbd_request_bitmap plan;
+	s8 slot_node[DRBD_NODES];
+	u32 fx = 0;
+	u32 newly = 0;
+
+	drbd_interval_remove(dev, &req->iv);
+	if (req->r.state & DRBD_REQ_WRITE && req->r.size) {
+		drbd_bm_slot_to_node_map(dev, slot_node);
+		drbd_request_bitmap_plan(&req->r, drbd_req_disk(dev), slot_node,
+					 dev->bm.layout.slots, &plan);
+		if (plan.set || plan.clear)
+			newly = drbd_oos_update(dev, plan.set, plan.clear,
+						req->sector, req->r.size);
+		if (!list_empty(&req->log)) {
+			u64 ok = drbd_request_ok_nodes(&req->r,
+						       dev->res->node_id);
+
+			drbd_bm_mark_partial_nodes(dev, ok);
+			fx |= drbd_req_queue_oos(req, newly);
+		}
+	}
+	fx |= drbd_request_settle(&req->r);
+	if (fx & DRBD_REQ_FX_AL_PUT)
+		*al_wanted = drbd_actlog_put(dev, &req->ex);
+	if (behind && behind->r.state & DRBD_REQ_PREV_UNSETTLED)
+		drbd_req_add_step(steps, behind, DRBD_REQ_EV_OLDER_SETTLED,
+				  DRBD_NO_NODE);
+	return fx;
+}
+
+/* Returns true if a peer ack is due; @req then carries it. */
+static bool drbd_req_peer_ack_due(struct drbd_req *req, bool al_wanted)
+{
+	struct drbd_resource *res = req->dev->res;
+	u64 nodes = res->peer_ack.nodes;
+	u64 dagtag = res->peer_ack.dagtag;
+	u64 sent = res->peer_ack_sent;
+
+	if (!(req->r.state & DRBD_REQ_WRITE) || !req->r.size)
+		return false;
+	res->peer_ack_sent = drbd_request_sent_nodes(&req->r);
+	drbd_delay_peer_ack(res);
+	if (!drbd_peer_ack_write(&res->peer_ack,
+				 drbd_request_ok_nodes(&req->r, res->node_id),
+				 req->dagtag, al_wanted,
+				 res->opts.peer_ack_window))
+		return false;
+	req->ack.nodes = nodes;
+	req->ack.dagtag = dagtag;
+	req->ack.sent = sent;
+	return true;
+}
+
+void drbd_req_free(struct drbd_req *req)
+{
+	struct drbd_device *dev = req->dev;
+
+	lockdep_assert_held(&req->dev->res->st.lock);
+
+	if (!hlist_unhashed(&req->hash))
+		hash_del(&req->hash);
+	if (req->table != req->few)
+		kfree(req->table);
+	mempool_free(req, req_pool);
+	if (!--dev->requests && wq_has_sleeper(&dev->res->st.wait))
+		wake_up_all(&dev->res->st.wait);
+}
+
+/* Unlink @req, advancing all cursors that point to it. */
+static void drbd_log_remove(struct drbd_req *req)
+{
+	struct drbd_resource *res = req->dev->res;
+	struct drbd_req *next = drbd_log_next(req);
+	struct drbd_connection *conn;
+	unsigned long i;
+
+	lockdep_assert_held(&req->dev->res->st.lock);
+
+	if (res->walk == req)
+		res->walk = next;
+	rcu_read_lock();
+	drbd_for_each_connection_rcu(res, i, conn) {
+		if (conn->out.next == req)
+			conn->out.next = next;
+	}
+	rcu_read_unlock();
+	list_del_init(&req->log);
+	list_del_init(&req->writes);
+	if (req->r.state & DRBD_REQ_WRITE && list_empty(&res->writes))
+		wake_up_all(&res->st.wait);
+}
+
+static void drbd_req_unlog(struct drbd_req *req, bool al_wanted,
+			   struct req_steps *steps)
+{
+	struct drbd_resource *res = req->dev->res;
+	struct drbd_req *behind = drbd_log_next_write(req);
+	bool logged = !list_empty(&req->log);
+	bool keep = false;
+
+	if (logged) {
+		drbd_log_remove(req);
+		keep = drbd_req_peer_ack_due(req, al_wanted);
+	}
+	if (logged && behind && behind->r.state & DRBD_REQ_PREV_LOGGED)
+		drbd_req_add_step(steps, behind, DRBD_REQ_EV_OLDER_UNLOGGED,
+				  DRBD_NO_NODE);
+	drbd_req_dec_in_flight(req);
+	drbd_interval_remove(req->dev, &req->iv);
+	if (!keep) {
+		drbd_req_free(req);
+		return;
+	}
+	hash_del(&req->hash);
+	INIT_HLIST_NODE(&req->hash);
+	list_add_tail(&req->entry, &res->peer_acks);
+	mod_delayed_work(drbd_ack_wq, &res->peer_ack_work, 0);
+}
+
+static void drbd_req_count_pending(struct drbd_req *req,
+				   struct drbd_connection *conn, int n)
+{
+	struct drbd_peer_device *pd =
+		xa_load(&conn->peer_devices, req->dev->volume);
+
+	conn->out.pending += n;
+	if (pd)
+		pd->pending += n;
+}
+
+static void drbd_req_account_peer(struct drbd_req *req, u32 fx,
+				  struct drbd_connection *conn)
+{
+	if (fx & DRBD_REQ_FX_FLIGHT_ADD)
+		conn->out.in_flight += drbd_request_payload(&req->r);
+	if (fx & DRBD_REQ_FX_FLIGHT_SUB)
+		conn->out.in_flight -= drbd_request_payload(&req->r);
+	if (fx & DRBD_REQ_FX_PENDING_INC)
+		drbd_req_count_pending(req, conn, 1);
+	if (fx & DRBD_REQ_FX_PENDING_DEC)
+		drbd_req_count_pending(req, conn, -1);
+	if (fx & DRBD_REQ_FX_QUEUED_BEGIN && !conn->out.next)
+		conn->out.next = req;
+	if (fx & DRBD_REQ_FX_WAKE_SENDER)
+		conn->res->senders_due |= drbd_node_mask(conn->node_id);
+	if (fx & DRBD_REQ_FX_AHEAD_EXIT ||
+	    (fx & DRBD_REQ_FX_FLIGHT_SUB && !conn->out.in_flight &&
+	     conn->out.congested))
+		drbd_ahead_check_drained(conn);
+}
+
+static void drbd_req_account_local(struct drbd_req *req, u32 fx, int node)
+{
+	struct drbd_device *dev = req->dev;
+
+	if (WARN_ON_ONCE(fx & DRBD_REQ_FX_MISUSE))
+		drbd_err(dev, "request in state 0x%x\n", req->r.state);
+	if (fx & DRBD_REQ_FX_LOCAL_COUNT)
+		dev->sectors[op_is_write(req->op)] += req->r.size >>
+						      SECTOR_SHIFT;
+	if (fx & DRBD_REQ_FX_LOCAL_LOG)
+		drbd_err(dev, "%s error of the disk at sector %llu+%u: %d\n",
+			 str_write_read(op_is_write(req->op)), req->sector,
+			 req->r.size >> SECTOR_SHIFT, req->r.error);
+	if (fx & DRBD_REQ_FX_LOCAL_ADD)
+		req->at_disk = get_jiffies_64();
+	if (fx & DRBD_REQ_FX_LOCAL_LATE)
+		drbd_warn_ratelimited(dev, "delayed completion of aborted local request\n");
+	if (fx & DRBD_REQ_FX_BARRIER_EARLY)
+		drbd_warn(dev,
+			  "barrier ack of node %d before its ack of a write\n",
+			  node);
+}
+
+static void drbd_req_apply_effects(struct drbd_req *req, u32 fx, int node,
+				   struct req_steps *steps)
+{
+	struct drbd_device *dev = req->dev;
+	struct drbd_connection *conn;
+	bool al_wanted = false;
+
+	drbd_req_account_local(req, fx, node);
+	if (fx & DRBD_REQ_FX_ALL_OUT_OF_SYNC)
+		drbd_oos_update(dev, ~0U, 0, req->sector, req->r.size);
+	if (node != DRBD_NO_NODE) {
+		rcu_read_lock();
+		conn = xa_load(&dev->res->connections, node);
+		if (conn)
+			drbd_req_account_peer(req, fx, conn);
+		rcu_read_unlock();
+	}
+	for (;;) {
+		if (fx & DRBD_REQ_FX_COMPLETE) {
+			fx &= ~DRBD_REQ_FX_COMPLETE;
+			fx |= drbd_req_complete(req);
+		} else if (fx & DRBD_REQ_FX_DONE) {
+			fx &= ~DRBD_REQ_FX_DONE;
+			fx |= drbd_req_done(req, &al_wanted, steps);
+		} else {
+			break;
+		}
+	}
+	if (fx & DRBD_REQ_FX_UNLOG)
+		drbd_req_unlog(req, al_wanted, steps);
+}
+
+/**
+ * drbd_req_event() - apply an event to a request
+ * @req: the request; may be freed on return
+ * @event: the event
+ * @node: node id of the peer concerned, or DRBD_NO_NODE
+ * @hold: see drbd_request_event()
+ *
+ * The event can cascade to thousands of later writes, so these are handled
+ * iteratively.
+ *
+ * Context: State lock held. Call drbd_req_finish() after dropping it.
+ */
+void drbd_req_event(struct drbd_req *req, enum drbd_request_event event,
+		    int node, bool hold)
+{
+	struct drbd_device *dev = req->dev;
+	struct req_steps steps __uninitialized;
+	struct req_step *step;
+	u32 fx;
+
+	lockdep_assert_held(&dev->res->st.lock);
+	steps.step[0] = (struct req_step) { req, event, node, hold };
+	steps.first = 0;
+	steps.n = 1;
+	while (steps.n) {
+		step = &steps.step[steps.first];
+		req = step->req;
+		node = step->node;
+		trace_drbd_request_ack(req, step->event, node);
+		fx = drbd_request_event(&req->r, step->event, node, step->hold);
+		steps.first = (steps.first + 1) % ARRAY_SIZE(steps.step);
+		steps.n--;
+		if (fx & DRBD_REQ_FX_PROTOCOL_ERROR)
+			dev->res->bad_answers |= drbd_node_mask(node);
+		else
+			drbd_req_apply_effects(req, fx, node, &steps);
+	}
+}
+
+/* Start a local read. It involves no peer, so it bypasses the transfer log. */
+void drbd_req_read_begin(struct drbd_req *req)
+{
+	lockdep_assert_held(&req->dev->res->st.lock);
+
+	drbd_req_account_local(req, drbd_request_submit_local_read(&req->r),
+			       DRBD_NO_NODE);
+}
+
+/*
+ * Fast path for a successful local completion. Frees @req and returns the
+ * master bio, to be completed after dropping the lock. If it returns NULL, the
+ * caller must use DRBD_REQ_EV_LOCAL_OK instead.
+ */
+struct bio *drbd_req_read_end(struct drbd_req *req)
+{
+	const struct drbd_request_verdict verdict =
+		drbd_req_completion_conditions(req->dev);
+	struct bio *master = req->master;
+
+	lockdep_assert_held(&req->dev->res->st.lock);
+
+	if (!drbd_request_local_read_done(&req->r, &verdict))
+		return NULL;
+	trace_drbd_request_complete(req, 0);
+	req->dev->sectors[READ] += req->r.size >> SECTOR_SHIFT;
+	bio_end_io_acct(master, req->begun);
+	drbd_req_dec_in_flight(req);
+	drbd_req_free(req);
+	return master;
+}
+
+/* Can we take references to all pages? Slab pages have no refcount. */
+static bool drbd_req_pages_refcounted(const struct drbd_req *req,
+				      struct bvec_iter all)
+{
+	struct bvec_iter iter;
+	struct bio_vec bv;
+
+	for_each_bvec(bv, req->table, iter, all) {
+		if (PageSlab(bv.bv_page) || !page_count(bv.bv_page))
+			return false;
+	}
+	return true;
+}
+
+/*
+ * Get or put the pages of an aborted request, so that they are not reused while
+ * the backing device may still access them. This cannot keep the application
+ * from modifying them.
+ */
+void drbd_req_hold_pages(struct drbd_req *req, bool hold)
+{
+	struct bvec_iter all = {}, iter;
+	struct bio_vec bv;
+	unsigned int i;
+
+	lockdep_assert_held(&req->dev->res->st.lock);
+
+	for (i = 0; i < req->segments; i++)
+		all.bi_size += req->table[i].bv_len;
+	/* Decide once: the page type may change before the put. */
+	if (hold)
+		req->held = drbd_req_pages_refcounted(req, all);
+	if (!req->held)
+		return;
+	for_each_bvec(bv, req->table, iter, all) {
+		if (hold)
+			get_page(bv.bv_page);
+		else
+			put_page(bv.bv_page);
+	}
+}
+
+/*
+ * A late write to a detached disk is harmless. A late read into the
+ * application's pages would corrupt memory, so only bounced reads are aborted.
+ */
+static bool drbd_req_can_abort(const struct drbd_req *req)
+{
+	if (!(req->r.state & DRBD_REQ_WRITE))
+		return req->bounced;
+	return req->table || !req->r.size || req->r.state & DRBD_REQ_BATCH;
+}
+
+/* Find an abortable request that is pending on the backing device. */
+static struct drbd_req *drbd_req_find_abortable(struct drbd_device *dev,
+						unsigned int bucket)
+{
+	struct drbd_req *req;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	hlist_for_each_entry(req, &dev->res->requests[bucket], hash) {
+		if (req->dev == dev && req->r.state & DRBD_REQ_LOCAL_PENDING &&
+		    !(req->r.state & DRBD_REQ_LOCAL_ABORTED) &&
+		    drbd_req_can_abort(req))
+			return req;
+	}
+	return NULL;
+}
+
+/* Let requests complete without waiting for a failed disk. Any context. */
+void drbd_req_abort(struct drbd_device *dev)
+{
+	struct drbd_resource *res = dev->res;
+	unsigned int bucket;
+	struct drbd_req *req;
+	unsigned long irq;
+
+	spin_lock_irqsave(&res->st.lock, irq);
+	for (bucket = 0; bucket < HASH_SIZE(res->requests); bucket++) {
+		while ((req = drbd_req_find_abortable(dev, bucket))) {
+			drbd_req_hold_pages(req, true);
+			drbd_req_event(req, DRBD_REQ_EV_LOCAL_ABORT,
+				       DRBD_NO_NODE, false);
+		}
+	}
+	if (dev->backing)
+		queue_work(drbd_wq, &dev->backing->fail_work);
+	spin_unlock_irqrestore(&res->st.lock, irq);
+	queue_work(drbd_wq, &res->finish_work);
+}
+
+/*
+ * Apply @event to every request in the transfer log. Schedules
+ * drbd_req_finish() itself.
+ */
+void drbd_req_walk(struct drbd_resource *res, enum drbd_request_event event,
+		   int node)
+{
+	struct drbd_req *req;
+
+	lockdep_assert_held(&res->st.lock);
+
+	res->walk = list_first_entry_or_null(&res->log, struct drbd_req, log);
+	while ((req = res->walk)) {
+		res->walk = drbd_log_next(req);
+		if (event == DRBD_REQ_EV_RESEND &&
+		    req->r.state & DRBD_REQ_WRITE &&
+		    req->r.net[node] & DRBD_REQ_NET_PENDING)
+			res->covered = drbd_flush_rewind_acked(res->covered,
+							       req->dagtag);
+		drbd_req_event(req, event, node, false);
+	}
+	if (event == DRBD_REQ_EV_RESEND) {
+		struct drbd_connection *conn;
+
+		rcu_read_lock();
+		conn = xa_load(&res->connections, node);
+		if (conn && !list_empty(&res->log))
+			conn->out.next = list_first_entry(&res->log,
+							  struct drbd_req, log);
+		rcu_read_unlock();
+	}
+	drbd_release_flushes(res);
+	queue_work(drbd_wq, &res->finish_work);
+}
+
+/*
+ * Complete finished bios and wake senders. Called in any context after dropping
+ * the state lock, which the woken tasks need right away.
+ */
+void drbd_req_finish(struct drbd_resource *res)
+{
+	struct bio_list done = BIO_EMPTY_LIST;
+	unsigned long irq;
+	struct bio *bio;
+	u64 senders;
+	u64 bad;
+	int node;
+
+	/* Lockless: we see our own updates, unless already consumed. */
+	if (!READ_ONCE(res->finished.head) && !READ_ONCE(res->bad_answers) &&
+	    !READ_ONCE(res->senders_due))
+		return;
+	spin_lock_irqsave(&res->st.lock, irq);
+	bio_list_merge_init(&done, &res->finished);
+	bad = res->bad_answers;
+	res->bad_answers = 0;
+	senders = res->senders_due;
+	res->senders_due = 0;
+	spin_unlock_irqrestore(&res->st.lock, irq);
+	drbd_senders_wake(res, senders);
+	while ((bio = bio_list_pop(&done)))
+		bio_endio(bio);
+	for (node = 0; bad && node < DRBD_NODES; node++) {
+		struct drbd_connection *conn;
+
+		if (!(bad & drbd_node_mask(node)))
+			continue;
+		rcu_read_lock();
+		conn = xa_load(&res->connections, node);
+		if (conn) {
+			drbd_err(conn, "unexpected answer to a request\n");
+			drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
+		}
+		rcu_read_unlock();
+	}
+}
+
+void drbd_req_finish_work(struct work_struct *work)
+{
+	drbd_req_finish(container_of(work, struct drbd_resource, finish_work));
+}
+
+/* Are all writes durable on the peers that must have them? */
+static bool drbd_writes_all_durable(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	u64 stale = drbd_state_stale_peers(&st->s,
+					   drbd_states_dev(st, dev->volume));
+	struct drbd_req *req;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	list_for_each_entry(req, &dev->res->writes, writes) {
+		if (req->dev == dev && !drbd_request_durable(&req->r, stale))
+			return false;
+	}
+	return true;
+}
+
+/* Release held writes once a diskless Primary's generation is confirmed. */
+void drbd_req_confirm_generation(struct drbd_device *dev)
+{
+	struct drbd_resource *res = dev->res;
+	struct drbd_connection *conn;
+	struct drbd_uuid_env env;
+	unsigned long i;
+	u64 peers = 0;
+	struct drbd_state_dev *sd = drbd_req_state(dev);
+	bool quorum;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	if (!dev->exposed.unconfirmed || !sd)
+		return;
+	rcu_read_lock();
+	drbd_for_each_connection_rcu(res, i, conn) {
+		if (conn->conf.wire_protocol == DRBD_PROTOCOL_C)
+			peers |= drbd_node_mask(i);
+	}
+	rcu_read_unlock();
+	drbd_volume_uuid_env(dev, &env);
+	quorum = res->opts.on_no_quorum == DRBD_NO_DATA_IO_ERROR ||
+		 sd->old.quorum;
+	if (drbd_diskless_confirm(&dev->exposed, &env, peers, quorum) ||
+	    drbd_diskless_release_held(&dev->exposed,
+				       drbd_writes_all_durable(dev), quorum))
+		drbd_req_walk(res, DRBD_REQ_EV_GENERATION_CONFIRMED,
+			      DRBD_NO_NODE);
+}
+
+/* Apply a just committed state change to the requests. */
+void drbd_req_state_changed(struct drbd_resource *res)
+{
+	struct drbd_connection *conn;
+	struct drbd_device *dev;
+	unsigned long i;
+
+	lockdep_assert_held(&res->st.lock);
+
+	rcu_read_lock();
+	drbd_for_each_connection_rcu(res, i, conn) {
+		if (conn->out.walk_due)
+			drbd_req_walk(res, conn->out.walk, i);
+		conn->out.walk_due = false;
+		drbd_sender_kick(conn);
+	}
+	if (res->restart_due)
+		drbd_req_walk(res, DRBD_REQ_EV_COMPLETION_RESUME, DRBD_NO_NODE);
+	res->restart_due = false;
+	xa_for_each(&res->devices, i, dev) {
+		drbd_device_state_changed(dev);
+		drbd_req_confirm_generation(dev);
+		drbd_req_kick_waiting(dev);
+	}
+	rcu_read_unlock();
+	if (!list_empty(&res->flushes)) {
+		drbd_release_flushes(res);
+		queue_work(drbd_wq, &res->finish_work);
+	}
+	drbd_peer_ack_kick_early(res);
+}
+
+void drbd_log_append(struct drbd_req *req)
+{
+	struct drbd_resource *res = req->dev->res;
+	struct drbd_req *last = NULL;
+
+	lockdep_assert_held(&req->dev->res->st.lock);
+
+	if (!list_empty(&res->writes))
+		last = list_last_entry(&res->writes, struct drbd_req, writes);
+	list_add_tail(&req->log, &res->log);
+	if (req->r.state & DRBD_REQ_WRITE)
+		list_add_tail(&req->writes, &res->writes);
+	if (!delayed_work_pending(&res->timeout_work))
+		queue_delayed_work(drbd_wq, &res->timeout_work, HZ);
+	drbd_request_mark_logged(&req->r,
+				 last && !(last->r.state & DRBD_REQ_SETTLED),
+				 last);
+}
+
+struct drbd_req *drbd_log_next(struct drbd_req *req)
+{
+	lockdep_assert_held(&req->dev->res->st.lock);
+
+	if (list_is_last(&req->log, &req->dev->res->log))
+		return NULL;
+	return list_next_entry(req, log);
+}
+
+/* Look up the request that a peer's reply refers to. */
+struct drbd_req *drbd_req_find(struct drbd_device *dev, u64 sector, u64 id)
+{
+	struct drbd_req *req;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	hash_for_each_possible(dev->res->requests, req, hash, id) {
+		if (req->iv.id == id && req->dev == dev &&
+		    req->sector == sector)
+			return req;
+	}
+	return NULL;
+}
+
+/* Before sending the bitmap, set the bits of writes the peer may lack. */
+void drbd_req_mark_in_flight(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	int node = pd->conn->node_id;
+	struct drbd_req *req;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	list_for_each_entry(req, &dev->res->writes, writes) {
+		if (req->dev == dev && req->r.size &&
+		    !(req->r.net[node] & DRBD_REQ_NET_OK))
+			drbd_oos_update_peer(dev, node, req->sector,
+					     req->r.size, true);
+	}
+}
+
+/* Did the lost peer @node miss writes, and can all of them be resent? */
+bool drbd_req_can_replay(struct drbd_device *dev, int node)
+{
+	struct drbd_req *req;
+	bool any = false;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	list_for_each_entry(req, &dev->res->writes, writes) {
+		u16 net = req->r.net[node];
+
+		if (req->dev != dev || !(net & DRBD_REQ_EXP_BARRIER_ACK))
+			continue;
+		if (net & DRBD_REQ_NET_DONE && !(net & DRBD_REQ_NET_OK))
+			return false;
+		any = any ||
+		      (net & DRBD_REQ_NET_LOST && net & DRBD_REQ_NET_PENDING);
+	}
+	return any;
+}
+
+/*
+ * Did the lost peer @node miss an in-flight write that cannot be resent? Its
+ * bits are only set when it is done, which may be after the reconnect.
+ */
+bool drbd_req_missed_by_peer(struct drbd_device *dev, int node)
+{
+	struct drbd_req *req;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	list_for_each_entry(req, &dev->res->writes, writes) {
+		u16 net = req->r.net[node];
+		bool resend = net & (DRBD_REQ_EXP_RECV_ACK |
+				     DRBD_REQ_EXP_WRITE_ACK) &&
+			      !(net & DRBD_REQ_NET_DONE);
+
+		if (req->dev == dev && req->r.size &&
+		    !(net & DRBD_REQ_NET_OK) && !resend)
+			return true;
+	}
+	return false;
+}
+
+/*
+ * Does the device have writes in the transfer log? Even completed ones may be
+ * missing on a lost peer until their barrier is acknowledged.
+ */
+bool drbd_req_unfinished(struct drbd_device *dev)
+{
+	struct drbd_req *req;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	list_for_each_entry(req, &dev->res->writes, writes) {
+		if (req->dev == dev)
+			return true;
+	}
+	return false;
+}

@@ -1,0 +1,391 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Admission, routing and ordering of application requests
+ *
+ * A request that is not admitted yet holds no resources and needs no attention
+ * on a state change, so this is where new requests wait. Requests that are
+ * going to fail skip most of the waiting.
+ */
+
+#include <linux/bitops.h>
+
+#include "../state/vector_rules.h"
+#include "route_rules.h"
+
+/*
+ * The current UUID is only rotated while I/O is not suspended, since the
+ * rotation may turn out to be unnecessary on resume. Without quorum or data it
+ * stays pending for the next successful write. A request admitted with
+ * @state->io_error set must be failed, whatever the state is by then.
+ */
+enum drbd_admission drbd_admit_request(const struct drbd_admit_state *state)
+{
+	if (!state->io_error &&
+	    (state->suspended || state->suspend_count || state->unstable))
+		return DRBD_ADMIT_WAIT;
+	if (!state->io_error && state->want_new_uuid)
+		return DRBD_ADMIT_NEW_UUID;
+	return state->in_flight < state->limit ? DRBD_ADMIT : DRBD_ADMIT_WAIT;
+}
+
+/*
+ * Must an admitted write go through admission again? It may have waited a long
+ * time for the activity log or a conflicting write. If a replica was lost
+ * meanwhile, the write must not happen under the old UUID.
+ */
+bool drbd_must_readmit_write(const struct drbd_admit_state *state)
+{
+	return !state->io_error && (state->suspended || state->want_new_uuid);
+}
+
+/*
+ * Per-peer routing of application writes, congestion and request timeouts
+ *
+ * Each write is routed atomically with respect to state changes. For every
+ * peer, the write is then either replicated, announced with P_OUT_OF_SYNC, or
+ * recorded in the bitmap.
+ */
+
+/* First protocol version with Ahead/Behind */
+#define PROTO_AHEAD	96
+
+/*
+ * @replicate is false during a resync without replication. The caller closes
+ * the epoch when the result changes for a peer.
+ */
+enum drbd_write_send_mode drbd_route_write(enum drbd_disk peer_disk,
+					   enum drbd_repl repl, bool replicate)
+{
+	bool resyncs = repl >= DRBD_R_WF_BITMAP_T && repl < DRBD_R_AHEAD;
+
+	if (peer_disk == DRBD_D_UP_TO_DATE)
+		return DRBD_SEND_DATA;
+	if (peer_disk == DRBD_D_INCONSISTENT && replicate &&
+	    (repl == DRBD_R_ESTABLISHED || resyncs))
+		return DRBD_SEND_DATA;
+
+	/* A paused source may not know yet that its target is Inconsistent. */
+	if (repl == DRBD_R_AHEAD || repl == DRBD_R_WF_BITMAP_S ||
+	    (repl == DRBD_R_PAUSED_SYNC_S && peer_disk == DRBD_D_CONSISTENT))
+		return DRBD_SEND_OUT_OF_SYNC;
+	if (repl >= DRBD_R_ESTABLISHED &&
+	    (peer_disk == DRBD_D_OUTDATED ||
+	     (peer_disk == DRBD_D_INCONSISTENT && !replicate)))
+		return DRBD_SEND_OUT_OF_SYNC;
+	return DRBD_SEND_NOTHING;
+}
+
+/*
+ * Must P_STATE precede the next write, on the same stream? @told is the local
+ * disk state last reported to the peer.
+ *
+ * A peer marks writes from a diskless node as out of sync towards that node,
+ * whose activity log does not cover them. It must therefore learn of the lost
+ * disk before the first write that the disk missed. The sender checks this for
+ * each P_DATA, P_TRIM and P_ZEROES.
+ */
+bool drbd_state_before_data(enum drbd_disk told, enum drbd_disk disk)
+{
+	return told >= DRBD_D_INCONSISTENT && disk < DRBD_D_INCONSISTENT;
+}
+
+enum drbd_congested drbd_congested(const struct drbd_congestion *congestion)
+{
+	if (congestion->policy == DRBD_CONGESTION_BLOCK ||
+	    congestion->protocol < PROTO_AHEAD || !congestion->sends_data ||
+	    !congestion->up_to_date)
+		return DRBD_CONGESTED_NONE;
+	if (congestion->fill && congestion->in_flight >= congestion->fill)
+		return DRBD_CONGESTED_FILL;
+	if (congestion->hot_extents >= congestion->extents)
+		return DRBD_CONGESTED_EXTENTS;
+	return DRBD_CONGESTED_NONE;
+}
+
+static bool timeout_expired(u64 now, u64 since, u64 limit)
+{
+	return (s64)(now - since - limit) > 0;
+}
+
+/*
+ * @t describes the oldest sent request that is pending or, failing that, not
+ * done. The peer is not to blame for a barrier that this node has not sent.
+ */
+enum drbd_net_timeout_kind drbd_net_timeout(const struct drbd_net_timeout *t)
+{
+	if (!t->limit || !timeout_expired(t->now, t->sent, t->limit) ||
+	    !timeout_expired(t->now, t->connected, t->limit))
+		return DRBD_TIMEOUT_NONE;
+	if (t->pending)
+		return DRBD_TIMEOUT_REQUEST;
+	if (t->same_epoch)
+		return DRBD_TIMEOUT_NO_BARRIER;
+	if (timeout_expired(t->now, t->barrier, t->limit))
+		return DRBD_TIMEOUT_BARRIER;
+	return DRBD_TIMEOUT_NONE;
+}
+
+/*
+ * Routing of application reads
+ *
+ * A read may go to any replica with current data. Peers with a weaker protocol
+ * may lag behind completed writes until the next barrier, so those with the
+ * strongest protocol are preferred and share the load.
+ */
+
+/* log2 of the smallest stripe, in sectors */
+#define STRIPE_MIN_SHIFT	6
+
+bool drbd_read_locally(const struct drbd_read_local *local)
+{
+	if (local->disk == DRBD_D_UP_TO_DATE)
+		return true;
+	if (local->disk != DRBD_D_INCONSISTENT)
+		return false;
+	return local->without_bitmap || (local->slots && !local->any_bit);
+}
+
+/*
+ * Pick a peer round-robin; DRBD_NO_NODE if there is none. @left is per-device
+ * state, initially 0; races on it are harmless.
+ */
+int drbd_read_candidate(const struct drbd_read_peers *peers, u64 *left)
+{
+	u64 mask = *left & (peers->c | peers->b | peers->a);
+	int node;
+
+	if (!mask)
+		mask = peers->c ?: peers->b ?: peers->a;
+	if (!mask)
+		return DRBD_NO_NODE;
+	node = __ffs64(mask);
+	*left = mask & ~drbd_node_mask(node);
+	return node;
+}
+
+/* Does the stripe of @sector belong to the peer? */
+bool drbd_read_stripe(enum drbd_read_policy policy, u64 sector)
+{
+	unsigned int shift = STRIPE_MIN_SHIFT + policy - DRBD_READ_32K_STRIPING;
+
+	return (sector >> shift) & 1;
+}
+
+static bool read_prefers_remote(const struct drbd_read_choice *choice,
+				bool *toggle)
+{
+	switch (choice->policy) {
+	case DRBD_READ_PREFER_LOCAL:
+	case DRBD_READ_WHEN_CONGESTED: /* bdi congestion is gone */
+		return false;
+	case DRBD_READ_PREFER_REMOTE:
+		return true;
+	case DRBD_READ_ROUND_ROBIN:
+		*toggle = !*toggle;
+		return !*toggle;
+	case DRBD_READ_LEAST_PENDING:
+		return choice->local_count > choice->remote_count;
+	default:
+		return drbd_read_stripe(choice->policy, choice->sector);
+	}
+}
+
+/* @toggle is per-device round-robin state, initially false. */
+enum drbd_read_from drbd_read_choose(const struct drbd_read_choice *choice,
+				     bool *toggle)
+{
+	if (!choice->local)
+		return choice->candidate ? DRBD_READ_REMOTE : DRBD_READ_FAIL;
+	if (choice->candidate && read_prefers_remote(choice, toggle))
+		return DRBD_READ_REMOTE;
+	return DRBD_READ_LOCAL;
+}
+
+/*
+ * Ordering of overlapping requests
+ *
+ * All replicas must apply overlapping writes in the same order, and a resync
+ * must not restore data that a write has just replaced. No thread sleeps for
+ * this: a blocked request stays in the interval tree until its blockers are
+ * gone.
+ *
+ * Application writes take precedence over resync requests in flight, but not
+ * over those whose reply has arrived. Each block is delayed only once, so the
+ * resync terminates. One peer's stream is ordered by itself; a write must not
+ * wait for a reply from the same peer, which would be queued behind it.
+ */
+
+static bool iv_is_app_write(const struct drbd_interval_state *i)
+{
+	return i->kind == DRBD_INTERVAL_LOCAL_WRITE ||
+	       i->kind == DRBD_INTERVAL_PEER_WRITE;
+}
+
+static bool iv_is_resync(const struct drbd_interval_state *i)
+{
+	return i->kind == DRBD_INTERVAL_RESYNC_WRITE ||
+	       i->kind == DRBD_INTERVAL_RESYNC_READ;
+}
+
+static bool iv_is_write(const struct drbd_interval_state *i)
+{
+	return iv_is_app_write(i) || i->kind == DRBD_INTERVAL_RESYNC_WRITE;
+}
+
+static bool iv_same_peer(const struct drbd_interval_state *a,
+			 const struct drbd_interval_state *b)
+{
+	return a->node != DRBD_NO_NODE && a->node == b->node;
+}
+
+/*
+ * A local write waits until the replicas agree on the order; anything else only
+ * until the backing device has completed.
+ */
+static bool interval_finished(const struct drbd_interval_state *new,
+			      const struct drbd_interval_state *old)
+{
+	if (new->kind == DRBD_INTERVAL_VERIFY &&
+	    new->flags & DRBD_INTERVAL_RESERVED)
+		return false;
+	if (new->kind == DRBD_INTERVAL_LOCAL_WRITE ||
+	    new->flags & DRBD_INTERVAL_YIELDS)
+		return old->flags & DRBD_INTERVAL_COMPLETED;
+	return old->flags & DRBD_INTERVAL_BACKING_COMPLETED;
+}
+
+/*
+ * The sync target may already have a peer write that is still waiting here, and
+ * its resync read must not return the older data. So these two go in arrival
+ * order. Local writes are only sent once they are submitted.
+ */
+static bool interval_older(const struct drbd_interval_state *a,
+			   const struct drbd_interval_state *b)
+{
+	return a->serial && (!b->serial || a->serial < b->serial);
+}
+
+static bool interval_blocks(const struct drbd_interval_state *new,
+			    const struct drbd_interval_state *old)
+{
+	if (old->flags & DRBD_INTERVAL_SUBMITTED)
+		return true;
+	if (new->kind == DRBD_INTERVAL_RESYNC_READ &&
+	    old->kind == DRBD_INTERVAL_PEER_WRITE)
+		return interval_older(old, new);
+	if (new->kind == DRBD_INTERVAL_PEER_WRITE &&
+	    old->kind == DRBD_INTERVAL_RESYNC_READ && interval_older(new, old))
+		return false;
+	if (iv_is_app_write(new) && iv_is_resync(old))
+		return old->flags & DRBD_INTERVAL_RECEIVED ||
+		       !iv_same_peer(new, old);
+	return new->kind == DRBD_INTERVAL_RESYNC_WRITE &&
+	       old->kind == DRBD_INTERVAL_RESYNC_WRITE &&
+	       old->flags & DRBD_INTERVAL_READY_TO_SEND;
+}
+
+/*
+ * Check @new against the overlapping @old. With @send_only, ask whether a
+ * resync request may be sent rather than submitted.
+ */
+enum drbd_conflict drbd_interval_conflict(const struct drbd_interval_state *new,
+					  const struct drbd_interval_state *old,
+					  bool send_only)
+{
+	if (new->kind == DRBD_INTERVAL_LOCAL_WRITE &&
+	    old->flags & DRBD_INTERVAL_RESERVED)
+		return DRBD_CONFLICT_WAIT;
+	if (iv_is_write(new)) {
+		if (old->kind == DRBD_INTERVAL_VERIFY)
+			return DRBD_CONFLICT_MARK;
+	} else if (old->kind == DRBD_INTERVAL_RESYNC_READ ||
+		   old->kind == DRBD_INTERVAL_VERIFY ||
+		   old->kind == DRBD_INTERVAL_PEERS_IN_SYNC) {
+		return DRBD_CONFLICT_NONE;
+	}
+	if (send_only && old->kind == DRBD_INTERVAL_PEER_WRITE &&
+	    iv_same_peer(new, old))
+		return DRBD_CONFLICT_NONE;
+	if (interval_finished(new, old) || !interval_blocks(new, old))
+		return DRBD_CONFLICT_NONE;
+	return DRBD_CONFLICT_WAIT;
+}
+
+/*
+ * Called when nothing blocks @i any more. A write counts as submitted from here
+ * on; otherwise a resync could read the data about to be replaced and pass it
+ * off as new. Resync requests only count once sent, read or written.
+ */
+void drbd_interval_unblock(struct drbd_interval_state *i)
+{
+	if (iv_is_app_write(i))
+		i->flags |= DRBD_INTERVAL_SUBMITTED;
+}
+
+/*
+ * Is @old, which overlaps a peer write, a concurrent local write? With two
+ * Primaries, neither node knows which order the other one chose.
+ */
+bool drbd_conflict_two_primaries(const struct drbd_interval_state *old)
+{
+	return old->kind == DRBD_INTERVAL_LOCAL_WRITE &&
+	       old->flags & DRBD_INTERVAL_SUBMITTED &&
+	       !(old->flags & DRBD_INTERVAL_COMPLETED);
+}
+
+/*
+ * Ahead/Behind: send P_OUT_OF_SYNC instead of data to a congested peer
+ *
+ * The peer interprets the data stream according to the state it was last told.
+ * If it took P_OUT_OF_SYNC as part of Established, it would keep trusting its
+ * disk; if it took data as part of Ahead, it would wait for a resync that is
+ * already over. So P_STATE precedes the first packet of the other kind, in both
+ * directions. The sender emits it, as only the sender knows the order.
+ *
+ * Ahead ends when all earlier writes are acked and all P_OUT_OF_SYNC packets
+ * are sent. All other activity with the peer must have finished too, because no
+ * bitmap exchange follows that could repair a mismatch.
+ */
+
+/*
+ * Must P_STATE precede @entry? @out_of_sync_mode is per peer device and false
+ * on connect.
+ *
+ * A due barrier goes first. An out-of-sync entry counts even if it is skipped,
+ * as the peer must enter Behind before it can leave it. A sender that goes idle
+ * with @out_of_sync_mode set while no longer Ahead also sends P_STATE, and
+ * clears the flag.
+ */
+bool drbd_ahead_state_first(bool *out_of_sync_mode, enum drbd_epoch_entry entry)
+{
+	bool wanted = entry == DRBD_EPOCH_OUT_OF_SYNC;
+
+	if (entry == DRBD_EPOCH_READ || *out_of_sync_mode == wanted)
+		return false;
+	*out_of_sync_mode = wanted;
+	return true;
+}
+
+/* An 8.4 peer signals SyncSource with P_SYNC_UUID when it leaves Ahead. */
+enum drbd_behind_action drbd_behind_transition(enum drbd_repl repl,
+					       enum drbd_repl peer_repl)
+{
+	if (peer_repl == DRBD_R_AHEAD)
+		return repl == DRBD_R_BEHIND ? DRBD_BEHIND_NOTHING :
+					       DRBD_BEHIND_ENTER;
+	if (repl == DRBD_R_BEHIND && peer_repl == DRBD_R_SYNC_SOURCE)
+		return DRBD_BEHIND_LEAVE;
+	return DRBD_BEHIND_NOTHING;
+}
+
+/*
+ * Does the peer resync from this node, so that it needs P_OUT_OF_SYNC? The
+ * target of a full resync may pick any node with the data. That node stays
+ * Established and only knows from the state that the peer reported (@told).
+ */
+bool drbd_resync_peer_is_target(enum drbd_repl repl, u8 told)
+{
+	return drbd_repl_is_source(repl) || repl == DRBD_R_WF_BITMAP_S ||
+	       (repl == DRBD_R_ESTABLISHED &&
+		(told == DRBD_R_SYNC_TARGET || told == DRBD_R_PAUSED_SYNC_T));
+}

@@ -1,0 +1,419 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Bitmap allocation, write-out, slot assignment and operations on whole slots
+ *
+ * A peer keeps its slot until it is forgotten. A new peer gets an unused slot,
+ * which has tracked all changes since the metadata was created; that is exactly
+ * what a peer with the day-0 UUID needs.
+ *
+ * Operations on whole slots may sleep, and ignore negative slot numbers.
+ */
+
+#include <linux/bitmap.h>
+#include <linux/slab.h>
+
+#include "backing.h"
+#include "bitmap.h"
+#include "bitmap_rules.h"
+#include "metadata.h"
+#include "uuid_rules.h"
+
+/* Bits processed at a time with interrupts disabled */
+#define COPY_BITS	(BITS_PER_BYTE * PAGE_SIZE)
+
+/* Free pages @from to @pages - 1 and the arrays. @buffer may be empty. */
+void drbd_bitmap_free(struct drbd_bm_buffer *buffer, unsigned int from,
+		      unsigned int pages)
+{
+	unsigned int i;
+
+	for (i = from; buffer->pages && i < pages; i++)
+		free_page((unsigned long)buffer->pages[i]);
+	kvfree(buffer->pages);
+	bitmap_free(buffer->need);
+	bitmap_free(buffer->lazy);
+	bitmap_free(buffer->hint);
+	*buffer = (struct drbd_bm_buffer) {};
+}
+
+/*
+ * Allocate the arrays for a bitmap of @pages pages, and the pages from index
+ * @from on. The caller supplies those below @from.
+ */
+int drbd_bitmap_alloc(struct drbd_bm_buffer *buffer, unsigned int from,
+		      unsigned int pages)
+{
+	gfp_t gfp = GFP_NOIO | __GFP_ZERO | __GFP_RETRY_MAYFAIL | __GFP_NOWARN;
+	unsigned int i;
+
+	*buffer = (struct drbd_bm_buffer) {
+		.pages = kvcalloc(pages, sizeof(*buffer->pages), GFP_NOIO),
+		.need = bitmap_zalloc(pages, GFP_NOIO),
+		.lazy = bitmap_zalloc(pages, GFP_NOIO),
+		.hint = bitmap_zalloc(pages, GFP_NOIO),
+	};
+	if (!buffer->pages || !buffer->need || !buffer->lazy || !buffer->hint)
+		goto fail;
+	for (i = from; i < pages; i++) {
+		buffer->pages[i] = (void *)__get_free_page(gfp);
+		if (!buffer->pages[i])
+			goto fail;
+		cond_resched();
+	}
+	return 0;
+fail:
+	drbd_bitmap_free(buffer, from, pages);
+	return -ENOMEM;
+}
+
+/*
+ * Write out changed bitmap pages; the caller holds a disk reference. On an I/O
+ * error, fails the disk and returns false.
+ */
+bool drbd_bitmap_write(struct drbd_device *dev)
+{
+	u32 set = atomic_read_acquire(&dev->bits_set);
+
+	if (drbd_bm_write(dev->backing, &dev->bm, &dev->bm_lock,
+			  DRBD_BM_WRITE_CHANGED) ||
+	    (set != READ_ONCE(dev->bits_saved) &&
+	     drbd_md_flush(dev->backing))) {
+		drbd_fail_disk(dev);
+		return false;
+	}
+	WRITE_ONCE(dev->bits_saved, set);
+	return true;
+}
+
+static void drbd_bm_slot_fill_pages(struct drbd_device *dev, int slot, bool set)
+{
+	unsigned int page;
+
+	down_read(&dev->bm_size);
+	for (page = 0; slot >= 0 && page < dev->bm.layout.pages; page++) {
+		spin_lock_irq(&dev->bm_lock);
+		if (set || dev->bm.obsolete & BIT(slot))
+			drbd_bm_fill_page(&dev->bm, page, BIT(slot), set);
+		spin_unlock_irq(&dev->bm_lock);
+		cond_resched();
+	}
+	up_read(&dev->bm_size);
+}
+
+/*
+ * Set or clear all bits of a slot; the caller holds a disk reference. I/O is
+ * not suspended. Clearing stops as soon as a write sets a bit in the slot,
+ * because that bit must not be lost.
+ */
+void drbd_bm_slot_fill(struct drbd_device *dev, int slot, bool set)
+{
+	if (!set) {
+		guard(spinlock_irq)(&dev->bm_lock);
+		dev->bm.obsolete |= drbd_bm_slot_mask(slot);
+	}
+	drbd_bm_slot_fill_pages(dev, slot, set);
+}
+
+/* Clear a slot if it is still obsolete; the caller holds a disk reference. */
+void drbd_bm_clear_obsolete(struct drbd_device *dev, int slot)
+{
+	drbd_bm_slot_fill_pages(dev, slot, false);
+}
+
+/*
+ * Note that the bits for @nodes mark no real difference. They are kept until
+ * both disks are UpToDate and connected. If a Primary has lost a node and its
+ * new current UUID has yet to arrive, conclusions from UUIDs may be stale.
+ */
+void drbd_bm_mark_obsolete(struct drbd_device *dev, u64 nodes)
+{
+	unsigned long mask = dev->left_out ? 0 : nodes;
+	int node;
+
+	lockdep_assert_held(&dev->res->st.lock);
+	guard(spinlock)(&dev->bm_lock);
+	for_each_set_bit(node, &mask, DRBD_NODES)
+		dev->bm.obsolete |=
+			drbd_bm_slot_mask(dev->uuids.slots[node].bitmap_index);
+}
+
+void drbd_bm_slot_set(struct drbd_device *dev, int slot,
+		      struct drbd_bm_range bits)
+{
+	struct drbd_bm_range range;
+
+	if (slot < 0)
+		return;
+	down_read(&dev->bm_size);
+	for (range.start = bits.start; range.start < bits.end;
+	     range.start = range.end) {
+		range.end = min_t(u64, range.start + COPY_BITS, bits.end);
+		spin_lock_irq(&dev->bm_lock);
+		drbd_bm_set(&dev->bm, slot, range);
+		spin_unlock_irq(&dev->bm_lock);
+		cond_resched();
+	}
+	up_read(&dev->bm_size);
+}
+
+/* Overwrite slot @to with slot @from; the caller holds a disk reference. */
+static void drbd_bm_slot_copy(struct drbd_device *dev, int from, int to)
+{
+	struct drbd_bm_range range;
+
+	if (from < 0 || to < 0)
+		return;
+	down_read(&dev->bm_size);
+	for (range.start = 0; range.start < dev->bm.layout.bits;
+	     range.start = range.end) {
+		range.end = min_t(u64, range.start + COPY_BITS,
+				  dev->bm.layout.bits);
+		spin_lock_irq(&dev->bm_lock);
+		drbd_bm_copy(&dev->bm, from, to, range);
+		spin_unlock_irq(&dev->bm_lock);
+		cond_resched();
+	}
+	up_read(&dev->bm_size);
+}
+
+/* OR slot @from into slot @to. */
+void drbd_bm_slot_merge(struct drbd_device *dev, int from, int to)
+{
+	struct drbd_bm_range range, run;
+
+	if (from < 0 || to < 0)
+		return;
+	down_read(&dev->bm_size);
+	for (range.start = 0; range.start < dev->bm.layout.bits;
+	     range.start = range.end) {
+		range.end = min_t(u64, range.start + COPY_BITS,
+				  dev->bm.layout.bits);
+		spin_lock_irq(&dev->bm_lock);
+		for (run = range; run.start < range.end; run.end = range.end) {
+			run.start = drbd_bm_find_set(&dev->bm, from, run);
+			if (run.start == DRBD_BM_NONE)
+				break;
+			run.end = drbd_bm_find_clear(&dev->bm, from, run);
+			if (run.end == DRBD_BM_NONE)
+				run.end = range.end;
+			drbd_bm_set(&dev->bm, to, run);
+			run.start = run.end;
+		}
+		spin_unlock_irq(&dev->bm_lock);
+		cond_resched();
+	}
+	up_read(&dev->bm_size);
+}
+
+/* Clear all slots and write the bitmap; the caller holds a disk reference. */
+int drbd_volume_clear_bitmap(struct drbd_device *dev)
+{
+	unsigned int page;
+
+	down_read(&dev->bm_size);
+	for (page = 0; page < dev->bm.layout.pages; page++) {
+		spin_lock_irq(&dev->bm_lock);
+		drbd_bm_fill_page(&dev->bm, page, ~0U, false);
+		spin_unlock_irq(&dev->bm_lock);
+		cond_resched();
+	}
+	up_read(&dev->bm_size);
+	return drbd_bm_write(dev->backing, &dev->bm, &dev->bm_lock,
+			     DRBD_BM_WRITE_CHANGED);
+}
+
+/*
+ * One node's slot also describes what another node lacks, unless the first has
+ * been partly resynced since. Bits are then missing, so set all of them.
+ */
+static void drbd_bm_slot_copy_recheck(struct drbd_device *dev,
+				      struct drbd_bitmap_todo *todo, int to)
+{
+	spin_lock_irq(&dev->res->st.lock);
+	drbd_bitmap_op_recheck(todo, &dev->uuids, drbd_bm_partial_nodes(dev));
+	spin_unlock_irq(&dev->res->st.lock);
+	if (todo->op == DRBD_BITMAP_SET)
+		drbd_bm_slot_fill(dev, to, true);
+}
+
+/* Clear and copy bitmap slots to match a change of the bitmap UUIDs. */
+void drbd_volume_move_bitmaps(struct drbd_device *dev,
+			      const struct drbd_bitmap_moves *moves)
+{
+	const struct drbd_uuid_slot *slots = dev->uuids.slots;
+	int i;
+
+	if ((!moves->clear && !moves->nr_copies) || !drbd_get_ldev(dev))
+		return;
+	for (i = 0; i < DRBD_NODES; i++) {
+		if (moves->clear & drbd_node_mask(i))
+			drbd_bm_slot_fill(dev, slots[i].bitmap_index, false);
+	}
+	for (i = 0; i < moves->nr_copies; i++) {
+		/* Both slots have the same UUID afterwards. */
+		const struct drbd_uuid_slot *to = &slots[moves->copies[i].to];
+		struct drbd_bitmap_todo todo = {
+			.op = DRBD_BITMAP_COPY, .from = moves->copies[i].from,
+			.from_uuid = to->uuid,
+		};
+
+		drbd_bm_slot_copy(dev, slots[todo.from].bitmap_index,
+				  to->bitmap_index);
+		drbd_bm_slot_copy_recheck(dev, &todo, to->bitmap_index);
+	}
+	drbd_bitmap_write(dev);
+	drbd_put_ldev(dev);
+}
+
+/* Update the peer's bitmap slot as a UUID comparison has decided. */
+void drbd_bm_apply_handshake(struct drbd_peer_device *pd,
+			     const struct drbd_handshake_result *r)
+{
+	struct drbd_device *dev = pd->dev;
+	const struct drbd_uuid_slot *slots = dev->uuids.slots;
+	struct drbd_bitmap_todo todo = r->bitmap;
+	int node = pd->conn->node_id;
+	int slot, from;
+
+	if (!drbd_get_ldev(dev))
+		return;
+	slot = slots[node].bitmap_index;
+	spin_lock_irq(&dev->res->st.lock);
+	drbd_bitmap_op_recheck(&todo, &dev->uuids, drbd_bm_partial_nodes(dev));
+	spin_unlock_irq(&dev->res->st.lock);
+	switch (todo.op) {
+	case DRBD_BITMAP_KEEP:
+		break;
+	case DRBD_BITMAP_COPY:
+		drbd_bm_slot_merge(dev, slots[todo.from].bitmap_index, slot);
+		drbd_bm_slot_copy_recheck(dev, &todo, slot);
+		break;
+	case DRBD_BITMAP_COPY_FREE:
+		drbd_bm_slot_merge(dev, todo.from, slot);
+		break;
+	case DRBD_BITMAP_CLEAR:
+		drbd_bm_slot_fill(dev, slot, false);
+		break;
+	case DRBD_BITMAP_SET:
+		drbd_bm_slot_fill(dev, slot, true);
+		break;
+	case DRBD_BITMAP_SET_ALL:
+		for (from = 0; from < dev->bm.layout.slots; from++)
+			drbd_bm_slot_fill(dev, from, true);
+		break;
+	}
+	for (from = 0; from < DRBD_NODES; from++) {
+		if (todo.merge & drbd_node_mask(from))
+			drbd_bm_slot_merge(dev, slots[from].bitmap_index, slot);
+	}
+	if (todo.op != DRBD_BITMAP_KEEP || todo.merge)
+		drbd_bitmap_write(dev);
+	spin_lock_irq(&dev->res->st.lock);
+	if (r->clear_slot)
+		drbd_uuid_replace_slot(&dev->uuids, node, 0, 0);
+	if (todo.slot_uuid)
+		drbd_uuid_replace_slot(&dev->uuids, node, todo.slot_uuid,
+				       dev->res->dagtag.now);
+	dev->md_dirty |= r->clear_slot || todo.slot_uuid;
+	spin_unlock_irq(&dev->res->st.lock);
+	drbd_md_sync(dev);
+	drbd_put_ldev(dev);
+}
+
+static void drbd_bm_get_slot_table(const struct drbd_device *dev,
+				   struct drbd_bm_slots *slots)
+{
+	int i;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	slots->self = dev->res->node_id;
+	slots->nr = dev->bm.layout.slots;
+	for (i = 0; i < DRBD_NODES; i++) {
+		slots->index[i] = dev->uuids.slots[i].bitmap_index;
+		slots->flags[i] = dev->uuids.slots[i].flags &
+				  ~DRBD_MDF_HAVE_BITMAP;
+	}
+}
+
+/* Also updates the copy of the flags in the state. */
+static void drbd_set_peer_flags(struct drbd_device *dev, int node, u32 flags)
+{
+	int d = drbd_states_dev(&dev->res->st, dev->volume);
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	dev->uuids.slots[node].flags = flags;
+	if (d >= 0)
+		dev->res->st.s.dev[d].slot_flags[node] = flags;
+	dev->md_dirty = true;
+}
+
+/*
+ * Allocate a bitmap slot for @node if it has none. Peers can be configured
+ * without one as long as they stay StandAlone. Does nothing if diskless.
+ * Returns -ENOSPC if no slot is free.
+ */
+int drbd_volume_assign_slot(struct drbd_device *dev, int node)
+{
+	struct drbd_bm_slots slots;
+	struct drbd_bm_slot_demand need;
+	int err;
+
+	if (!drbd_get_ldev(dev))
+		return 0;
+	spin_lock_irq(&dev->res->st.lock);
+	drbd_bm_get_slot_table(dev, &slots);
+	err = drbd_bm_assign_slots(&slots, drbd_node_mask(node), &need);
+	if (!err && need.needed) {
+		dev->uuids.slots[node].bitmap_index = slots.index[node];
+		drbd_set_peer_flags(dev, node,
+				    slots.flags[node] | DRBD_MDF_HAVE_BITMAP);
+	}
+	spin_unlock_irq(&dev->res->st.lock);
+	drbd_md_sync(dev);
+	drbd_put_ldev(dev);
+	return err ? -ENOSPC : 0;
+}
+
+/*
+ * Release the bitmap slot of @node, keeping only the DRBD_MDF_* flags in @keep.
+ * To forget the node, pass 0; it must then have no connection. Does nothing if
+ * diskless.
+ */
+int drbd_volume_forget_peer(struct drbd_device *dev, int node, u32 keep)
+{
+	struct drbd_bm_release release;
+	struct drbd_bm_slots slots;
+	int err;
+
+	if (!drbd_get_ldev(dev))
+		return 0;
+	spin_lock_irq(&dev->res->st.lock);
+	drbd_bm_get_slot_table(dev, &slots);
+	err = drbd_bm_release_slot(&slots, node, keep, &release);
+	spin_unlock_irq(&dev->res->st.lock);
+	if (err)
+		goto out;
+	if (release.slot >= 0) {
+		if (release.copy_from >= 0)
+			drbd_bm_slot_copy(dev, release.copy_from, release.slot);
+		else
+			drbd_bm_slot_fill(dev, release.slot, true);
+		/* Bitmap first: a crash in between leaves too many bits set. */
+		err = drbd_bm_write(dev->backing, &dev->bm, &dev->bm_lock,
+				    DRBD_BM_WRITE_CHANGED);
+		if (err) {
+			drbd_fail_disk(dev);
+			goto out;
+		}
+	}
+	spin_lock_irq(&dev->res->st.lock);
+	drbd_uuid_forget_peer(&dev->uuids, node, keep);
+	drbd_set_peer_flags(dev, node, dev->uuids.slots[node].flags);
+	spin_unlock_irq(&dev->res->st.lock);
+	drbd_md_sync(dev);
+out:
+	drbd_put_ldev(dev);
+	return err;
+}

@@ -1,0 +1,733 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * The out-of-sync bitmap: geometry, bit operations and slot assignment
+ *
+ * There is one bit per block and peer; the bits of one peer form a slot. Before
+ * an extent is evicted from the activity log, its bits in all slots must be on
+ * stable storage. The slots are therefore interleaved in 32-bit words, so that
+ * the bits of an extent span at most two pages for any number of slots and any
+ * block size. With one slot this is the DRBD 8.4 bitmap.
+ *
+ * The number of slots is fixed when the metadata is created and is independent
+ * of the configured peers.
+ */
+
+#include <asm/byteorder.h>
+#include <linux/align.h>
+#include <linux/bitmap.h>
+#include <linux/bitops.h>
+#include <linux/bits.h>
+#include <linux/errno.h>
+#include <linux/math.h>
+#include <linux/math64.h>
+#include <linux/minmax.h>
+#include <linux/unaligned.h>
+
+#include "../proto/names.h"
+#include "actlog_rules.h"
+#include "bitmap_rules.h"
+
+static const struct drbd_bm_range empty_range;
+
+/*
+ * @capacity is in sectors and may be 0. Returns -EINVAL if @slots or @shift is
+ * out of range, and -ENOMEM above DRBD_BM_PAGES_MAX.
+ */
+int drbd_bm_layout_init(struct drbd_bm_layout *layout, u64 capacity,
+			unsigned int slots, unsigned int shift)
+{
+	unsigned int sector_shift = shift - DRBD_SECTOR_SHIFT;
+	u64 bits, words, pages;
+
+	if (slots < 1 || slots > DRBD_BM_SLOTS_MAX)
+		return -EINVAL;
+	if (shift < DRBD_BM_SHIFT_MIN || shift > DRBD_BM_SHIFT_MAX)
+		return -EINVAL;
+
+	bits = capacity >> sector_shift;
+	if (capacity & ((1U << sector_shift) - 1))
+		bits++;
+	words = ALIGN(bits, 64) / 32;
+	pages = DIV_ROUND_UP_ULL(words * slots, DRBD_BM_PAGE_WORDS);
+	if (pages > DRBD_BM_PAGES_MAX)
+		return -ENOMEM;
+
+	*layout = (struct drbd_bm_layout) {
+		.capacity = capacity,
+		.bits = bits,
+		.words = words,
+		.pages = pages,
+		.slots = slots,
+		.shift = shift,
+	};
+	return 0;
+}
+
+/* Byte offset of @bit in the bitmap; within the byte it is BIT(@bit % 8). */
+u64 drbd_bm_byte(const struct drbd_bm_layout *layout, unsigned int slot,
+		 u64 bit)
+{
+	return 4 * drbd_bm_word(layout, slot, bit / 32) + bit % 32 / 8;
+}
+
+unsigned int drbd_bm_page(const struct drbd_bm_layout *layout,
+			  unsigned int slot, u64 bit)
+{
+	return drbd_bm_byte(layout, slot, bit) >> DRBD_BM_PAGE_SHIFT;
+}
+
+/*
+ * First bit of @slot after the page that holds @bit, possibly beyond the end of
+ * the bitmap. Used to split long ranges that are processed under a lock.
+ */
+u64 drbd_bm_page_end(const struct drbd_bm_layout *layout, unsigned int slot,
+		     u64 bit)
+{
+	u64 page = drbd_bm_page(layout, slot, bit);
+	u64 next = (page + 1) * DRBD_BM_PAGE_WORDS - slot;
+
+	return 32 * div_u64(next + layout->slots - 1, layout->slots);
+}
+
+/* The sectors of a request, clipped to the device; empty if unaligned. */
+static struct drbd_bm_range bm_clip_sectors(const struct drbd_bm_layout *layout,
+					    u64 sector, u32 bytes)
+{
+	u32 count = bytes >> DRBD_SECTOR_SHIFT;
+
+	if (bytes % (1U << DRBD_SECTOR_SHIFT) || !count ||
+	    sector >= layout->capacity)
+		return empty_range;
+	return (struct drbd_bm_range) {
+		.start = sector,
+		.end = sector + min_t(u64, count, layout->capacity - sector),
+	};
+}
+
+/* Bits of all blocks that a request overlaps: the range to set */
+struct drbd_bm_range drbd_bm_range_outer(const struct drbd_bm_layout *layout,
+					 u64 sector, u32 bytes)
+{
+	struct drbd_bm_range range = bm_clip_sectors(layout, sector, bytes);
+	unsigned int sector_shift = layout->shift - DRBD_SECTOR_SHIFT;
+
+	if (range.start >= range.end)
+		return empty_range;
+	return (struct drbd_bm_range) {
+		.start = range.start >> sector_shift,
+		.end = ((range.end - 1) >> sector_shift) + 1,
+	};
+}
+
+/*
+ * Bits of the blocks that a request covers completely: the range to clear. A
+ * partial last block counts if the request reaches the end of the device.
+ */
+struct drbd_bm_range drbd_bm_range_inner(const struct drbd_bm_layout *layout,
+					 u64 sector, u32 bytes)
+{
+	struct drbd_bm_range range = bm_clip_sectors(layout, sector, bytes);
+	unsigned int sector_shift = layout->shift - DRBD_SECTOR_SHIFT;
+
+	if (range.start >= range.end)
+		return empty_range;
+	range.start = (range.start + (1U << sector_shift) - 1) >> sector_shift;
+	if (range.end == layout->capacity)
+		range.end = layout->bits;
+	else
+		range.end >>= sector_shift;
+	return range.start < range.end ? range : empty_range;
+}
+
+/*
+ * Convert a range of set bits from 2^@from to 2^@to bytes per bit, rounding
+ * outwards. With smaller blocks, the result may exceed the device.
+ */
+struct drbd_bm_range drbd_bm_rescale(struct drbd_bm_range bits,
+				     unsigned int from, unsigned int to)
+{
+	if (bits.start >= bits.end)
+		return empty_range;
+	if (from >= to)
+		return (struct drbd_bm_range) {
+			.start = bits.start << (from - to),
+			.end = bits.end << (from - to),
+		};
+	return (struct drbd_bm_range) {
+		.start = bits.start >> (to - from),
+		.end = ((bits.end - 1) >> (to - from)) + 1,
+	};
+}
+
+/* Bits of an activity log extent, clipped to the device */
+struct drbd_bm_range drbd_bm_extent_bits(const struct drbd_bm_layout *layout,
+					 u64 extent)
+{
+	unsigned int order = DRBD_AL_EXTENT_SHIFT - layout->shift;
+
+	if (!layout->bits || extent > (layout->bits - 1) >> order)
+		return empty_range;
+	return (struct drbd_bm_range) {
+		.start = extent << order,
+		.end = min((extent + 1) << order, layout->bits),
+	};
+}
+
+/* Pages that hold an extent's bits in all slots; at most two */
+struct drbd_bm_range drbd_bm_extent_pages(const struct drbd_bm_layout *layout,
+					  u64 extent)
+{
+	struct drbd_bm_range bits = drbd_bm_extent_bits(layout, extent);
+
+	if (bits.start >= bits.end)
+		return empty_range;
+	return (struct drbd_bm_range) {
+		.start = drbd_bm_page(layout, 0, bits.start),
+		.end = drbd_bm_page(layout, layout->slots - 1,
+				    bits.end - 1) + 1,
+	};
+}
+
+/*
+ * The in-memory out-of-sync bitmap
+ *
+ * A set bit means that a block may differ between this node and the peer that
+ * owns the slot. The whole bitmap is in memory while a disk is attached, in its
+ * on-disk layout, so bitmap I/O is plain page I/O.
+ *
+ * The weight of each slot is exact; zero ends a resync. Setting a bit flags its
+ * page "need": the change must survive a crash. Clearing a bit flags it "lazy":
+ * losing the change only causes a redundant resync. Only actual changes dirty a
+ * page, so writing to a block that is already out of sync is free.
+ *
+ * The flags are protected by the same lock as the bits. Writeout clears them
+ * before it copies or submits the page, so a concurrent change redirties it.
+ */
+
+static bool bm_slot_valid(const struct drbd_bitmap *bm, int slot)
+{
+	return slot >= 0 && slot < bm->layout.slots;
+}
+
+static __le32 *bm_word_ptr(const struct drbd_bitmap *bm, u64 word)
+{
+	return bm->buffer.pages[word / DRBD_BM_PAGE_WORDS] +
+	       word % DRBD_BM_PAGE_WORDS;
+}
+
+static u32 bm_get_word(const struct drbd_bitmap *bm, unsigned int slot,
+		       u64 index)
+{
+	u64 word = drbd_bm_word(&bm->layout, slot, index);
+
+	return le32_to_cpu(*bm_word_ptr(bm, word));
+}
+
+/* Replace the bits in @mask; returns the number of bits that changed. */
+static u32 bm_update_word(struct drbd_bitmap *bm, unsigned int slot, u64 index,
+			  u32 mask, u32 bits)
+{
+	u64 word = drbd_bm_word(&bm->layout, slot, index);
+	__le32 *p = bm_word_ptr(bm, word);
+	u32 old = le32_to_cpu(*p);
+	u32 changed = (old ^ bits) & mask;
+
+	if (bits & mask) {
+		bm->obsolete &= ~BIT(slot);
+		bm->verified &= ~BIT(slot);
+	}
+	if (!changed)
+		return 0;
+	*p = cpu_to_le32(old ^ changed);
+	bm->weight[slot] += hweight32(bits & changed);
+	bm->weight[slot] -= hweight32(old & changed);
+	if (bits & changed)
+		__set_bit(word / DRBD_BM_PAGE_WORDS, bm->buffer.need);
+	if (old & changed)
+		__set_bit(word / DRBD_BM_PAGE_WORDS, bm->buffer.lazy);
+	return hweight32(changed);
+}
+
+static struct drbd_bm_range bm_clip_range(const struct drbd_bitmap *bm,
+					  struct drbd_bm_range bits)
+{
+	bits.end = min(bits.end, bm->layout.bits);
+	if (bits.start >= bits.end)
+		bits = (struct drbd_bm_range) {};
+	return bits;
+}
+
+/*
+ * Initialize @bm on pages that were read from disk or zeroed. The weights are
+ * valid once @walk has been completed with drbd_bm_walk_page().
+ */
+void drbd_bm_setup(struct drbd_bitmap *bm, const struct drbd_bm_layout *layout,
+		   const struct drbd_bm_buffer *buffer,
+		   struct drbd_bm_walk *walk)
+{
+	*bm = (struct drbd_bitmap) { .layout = *layout, .buffer = *buffer };
+	*walk = (struct drbd_bm_walk) { .recount = true };
+}
+
+/**
+ * drbd_bm_change_size() - resize a bitmap
+ * @bm: the bitmap
+ * @layout: the new layout, differing only in size
+ * @buffer: as many of the old pages and flags as fit, followed by zeroed ones
+ * @set: mark the new blocks out of sync
+ * @walk: output, to be completed with drbd_bm_walk_page()
+ *
+ * Bits beyond the old end may be left over from a larger bitmap or from user
+ * space applying the activity log, so new bits need initializing even if they
+ * are to be clear. They must not be used until the walk is complete, and bits
+ * that are cut off must be clear. I/O to the rest of the device may continue,
+ * and the weights stay exact.
+ *
+ * Return: 0, or -EINVAL if the number of slots or the block size differs.
+ */
+int drbd_bm_change_size(struct drbd_bitmap *bm,
+			const struct drbd_bm_layout *layout,
+			const struct drbd_bm_buffer *buffer, bool set,
+			struct drbd_bm_walk *walk)
+{
+	u64 bits = bm->layout.bits;
+
+	if (layout->slots != bm->layout.slots ||
+	    layout->shift != bm->layout.shift)
+		return -EINVAL;
+
+	*walk = (struct drbd_bm_walk) {
+		.start = bits, .page = layout->pages, .set = set,
+	};
+	if (layout->bits > bits)
+		walk->page = drbd_bm_page(layout, 0, bits);
+	bm->layout = *layout;
+	bm->buffer = *buffer;
+	return 0;
+}
+
+/* New bits are not part of the weight yet, whatever their value. */
+static void bm_init_word(struct drbd_bitmap *bm, unsigned int slot, u64 index,
+			 u32 mask, bool set)
+{
+	bm->weight[slot] += hweight32(bm_get_word(bm, slot, index) & mask);
+	bm_update_word(bm, slot, index, mask, set ? U32_MAX : 0);
+}
+
+/*
+ * Process the next page of @walk; false when done. The slots are interleaved,
+ * so going by page reads memory once and in order.
+ */
+bool drbd_bm_walk_page(struct drbd_bitmap *bm, struct drbd_bm_walk *walk)
+{
+	const struct drbd_bm_layout *layout = &bm->layout;
+	unsigned int i;
+	u32 mask, slot;
+	u64 index;
+
+	if (walk->page >= layout->pages)
+		return false;
+
+	index = div_u64_rem((u64)walk->page * DRBD_BM_PAGE_WORDS, layout->slots,
+			    &slot);
+	for (i = 0; i < DRBD_BM_PAGE_WORDS && index < layout->words; i++) {
+		mask = drbd_bm_word_mask(index, walk->recount ? 0 : walk->start,
+					 layout->bits);
+		if (walk->recount)
+			bm->weight[slot] +=
+				hweight32(bm_get_word(bm, slot, index) & mask);
+		else
+			bm_init_word(bm, slot, index, mask, walk->set);
+		if (++slot == layout->slots) {
+			slot = 0;
+			index++;
+		}
+	}
+	walk->page++;
+	return true;
+}
+
+static u64 bm_update_range(struct drbd_bitmap *bm, int slot,
+			   struct drbd_bm_range bits, u32 value)
+{
+	u64 index, changed = 0;
+	u32 mask;
+
+	if (!bm_slot_valid(bm, slot))
+		return 0;
+	bits = bm_clip_range(bm, bits);
+	for (index = bits.start / 32; 32 * index < bits.end; index++) {
+		mask = drbd_bm_word_mask(index, bits.start, bits.end);
+		changed += bm_update_word(bm, slot, index, mask, value);
+	}
+	return changed;
+}
+
+/* Returns the number of bits changed, as do the other modifiers below. */
+u64 drbd_bm_set(struct drbd_bitmap *bm, int slot, struct drbd_bm_range bits)
+{
+	return bm_update_range(bm, slot, bits, U32_MAX);
+}
+
+u64 drbd_bm_clear(struct drbd_bitmap *bm, int slot, struct drbd_bm_range bits)
+{
+	return bm_update_range(bm, slot, bits, 0);
+}
+
+/* Set or clear all bits on @page that belong to the slots in mask @slots. */
+u64 drbd_bm_fill_page(struct drbd_bitmap *bm, unsigned int page, u32 slots,
+		      bool set)
+{
+	const struct drbd_bm_layout *layout = &bm->layout;
+	u64 index, changed = 0;
+	unsigned int i;
+	u32 mask, slot;
+
+	if (page >= layout->pages)
+		return 0;
+	index = div_u64_rem((u64)page * DRBD_BM_PAGE_WORDS, layout->slots,
+			    &slot);
+	for (i = 0; i < DRBD_BM_PAGE_WORDS && index < layout->words; i++) {
+		mask = drbd_bm_word_mask(index, 0, layout->bits);
+		if (slots & BIT(slot))
+			changed += bm_update_word(bm, slot, index, mask,
+						  set ? U32_MAX : 0);
+		if (++slot == layout->slots) {
+			slot = 0;
+			index++;
+		}
+	}
+	return changed;
+}
+
+/*
+ * Set @touched in the slots @set, and clear @covered in those of @clear that
+ * are not in @set. All slots change in one call, so that a concurrent slot copy
+ * cannot see half of the update.
+ */
+struct drbd_bm_changed drbd_bm_update(struct drbd_bitmap *bm,
+				      u32 set, struct drbd_bm_range touched,
+				      u32 clear, struct drbd_bm_range covered)
+{
+	struct drbd_bm_changed changed = {};
+	int slot;
+
+	for (slot = 0; slot < bm->layout.slots; slot++) {
+		if (set & BIT(slot) && drbd_bm_set(bm, slot, touched))
+			changed.set |= BIT(slot);
+		if (clear & ~set & BIT(slot) &&
+		    drbd_bm_clear(bm, slot, covered))
+			changed.cleared |= BIT(slot);
+	}
+	return changed;
+}
+
+u64 drbd_bm_copy(struct drbd_bitmap *bm, int from, int to,
+		 struct drbd_bm_range bits)
+{
+	u64 index, changed = 0;
+	u32 mask;
+
+	if (!bm_slot_valid(bm, from) || !bm_slot_valid(bm, to))
+		return 0;
+	bits = bm_clip_range(bm, bits);
+	for (index = bits.start / 32; 32 * index < bits.end; index++) {
+		mask = drbd_bm_word_mask(index, bits.start, bits.end);
+		changed += bm_update_word(bm, to, index, mask,
+					  bm_get_word(bm, from, index));
+	}
+	return changed;
+}
+
+u64 drbd_bm_weight(const struct drbd_bitmap *bm, int slot)
+{
+	return bm_slot_valid(bm, slot) ? bm->weight[slot] : 0;
+}
+
+u64 drbd_bm_count(const struct drbd_bitmap *bm, int slot,
+		  struct drbd_bm_range bits)
+{
+	u64 index, count = 0;
+
+	if (!bm_slot_valid(bm, slot))
+		return 0;
+	bits = bm_clip_range(bm, bits);
+	for (index = bits.start / 32; 32 * index < bits.end; index++) {
+		u32 mask = drbd_bm_word_mask(index, bits.start, bits.end);
+
+		count += hweight32(bm_get_word(bm, slot, index) & mask);
+	}
+	return count;
+}
+
+static u64 bm_find_bit(const struct drbd_bitmap *bm, int slot,
+		       struct drbd_bm_range bits, u32 flip)
+{
+	u64 index;
+	u32 word;
+
+	if (!bm_slot_valid(bm, slot))
+		return DRBD_BM_NONE;
+	bits = bm_clip_range(bm, bits);
+	for (index = bits.start / 32; 32 * index < bits.end; index++) {
+		word = (bm_get_word(bm, slot, index) ^ flip) &
+			drbd_bm_word_mask(index, bits.start, bits.end);
+		if (word)
+			return 32 * index + __ffs(word);
+	}
+	return DRBD_BM_NONE;
+}
+
+/* Returns the first set bit in @bits, or DRBD_BM_NONE. */
+u64 drbd_bm_find_set(const struct drbd_bitmap *bm, int slot,
+		     struct drbd_bm_range bits)
+{
+	return bm_find_bit(bm, slot, bits, 0);
+}
+
+/* Returns the first clear bit in @bits, or DRBD_BM_NONE. */
+u64 drbd_bm_find_clear(const struct drbd_bitmap *bm, int slot,
+		       struct drbd_bm_range bits)
+{
+	return bm_find_bit(bm, slot, bits, U32_MAX);
+}
+
+/*
+ * Mask of those @slots that have any of @bits set. An Inconsistent disk may be
+ * read where no peer's slot has a bit set.
+ */
+u32 drbd_bm_dirty_slots(const struct drbd_bitmap *bm, u32 slots,
+			struct drbd_bm_range bits)
+{
+	u32 dirty = 0;
+	int slot;
+
+	for (slot = 0; slot < bm->layout.slots; slot++) {
+		if (slots & BIT(slot) &&
+		    drbd_bm_find_set(bm, slot, bits) != DRBD_BM_NONE)
+			dirty |= BIT(slot);
+	}
+	return dirty;
+}
+
+/* OR @count unaligned __le32 words into @slot, starting at its word @word. */
+u64 drbd_bm_merge(struct drbd_bitmap *bm, int slot, u64 word, const void *words,
+		  unsigned int count)
+{
+	const u8 *p = words;
+	u64 changed = 0;
+	u32 mask;
+
+	if (!bm_slot_valid(bm, slot))
+		return 0;
+	for (; count && word < bm->layout.words; count--, word++, p += 4) {
+		mask = get_unaligned_le32(p) &
+		       drbd_bm_word_mask(word, 0, bm->layout.bits);
+		changed += bm_update_word(bm, slot, word, mask, U32_MAX);
+	}
+	return changed;
+}
+
+/*
+ * Copy up to @count words of @slot, starting at its word @word, to unaligned
+ * __le32 @words. Bits beyond the end read as 0. Returns the number copied.
+ */
+unsigned int drbd_bm_extract(const struct drbd_bitmap *bm, int slot, u64 word,
+			     void *words, unsigned int count)
+{
+	unsigned int i;
+	u8 *p = words;
+
+	if (!bm_slot_valid(bm, slot))
+		return 0;
+	for (i = 0; i < count && word < bm->layout.words; i++, word++, p += 4) {
+		u32 mask = drbd_bm_word_mask(word, 0, bm->layout.bits);
+
+		put_unaligned_le32(bm_get_word(bm, slot, word) & mask, p);
+	}
+	return i;
+}
+
+/* Flag the pages of an activity log extent that is being evicted. */
+void drbd_bm_hint_extent(struct drbd_bitmap *bm, u64 extent)
+{
+	struct drbd_bm_range pages = drbd_bm_extent_pages(&bm->layout, extent);
+
+	for (; pages.start < pages.end; pages.start++)
+		__set_bit(pages.start, bm->buffer.hint);
+}
+
+static bool bm_page_dirty(const struct drbd_bitmap *bm, unsigned int page)
+{
+	return test_bit(page, bm->buffer.need) ||
+	       test_bit(page, bm->buffer.lazy);
+}
+
+/* Consumes the hints of clean pages, too. */
+static unsigned int bm_next_hinted_page(struct drbd_bitmap *bm,
+					unsigned int page)
+{
+	unsigned int pages = bm->layout.pages;
+
+	while ((page = find_next_bit(bm->buffer.hint, pages, page)) < pages) {
+		__clear_bit(page, bm->buffer.hint);
+		if (bm_page_dirty(bm, page))
+			break;
+	}
+	return page;
+}
+
+/*
+ * Find the next page to write from @page on, and mark it clean; returns at
+ * least layout.pages if there is none. Sets @cleared if bits were cleared on
+ * it: the resynced data must then be on stable storage before the page is.
+ *
+ * Copy or submit the page after this call. An earlier write of the same page
+ * may still be in flight; callers that need the page on disk, such as the
+ * activity log, must wait for those as well.
+ */
+unsigned int drbd_bm_next_dirty_page(struct drbd_bitmap *bm,
+				     enum drbd_bm_class class,
+				     unsigned int page, bool *cleared)
+{
+	unsigned int pages = bm->layout.pages;
+
+	if (class == DRBD_BM_WRITE_HINTED)
+		page = bm_next_hinted_page(bm, page);
+	else if (class == DRBD_BM_WRITE_LAZY)
+		page = find_next_bit(bm->buffer.lazy, pages, page);
+	else if (class == DRBD_BM_WRITE_CHANGED)
+		page = min(find_next_bit(bm->buffer.need, pages, page),
+			   find_next_bit(bm->buffer.lazy, pages, page));
+
+	if (page < pages) {
+		*cleared |= test_bit(page, bm->buffer.lazy);
+		__clear_bit(page, bm->buffer.need);
+		__clear_bit(page, bm->buffer.lazy);
+	}
+	return page;
+}
+
+/* Redirty a page whose write failed. */
+void drbd_bm_redirty_page(struct drbd_bitmap *bm, unsigned int page)
+{
+	if (page < bm->layout.pages)
+		__set_bit(page, bm->buffer.need);
+}
+
+/*
+ * Assignment of bitmap slots to nodes
+ *
+ * The metadata has a fixed number of slots and maps node ids to them. Vacant
+ * slots track all writes since the metadata was created ("day 0"). A new node
+ * that has the day-0 data takes over such a slot with its contents and needs no
+ * full sync. A released slot must therefore be made equal to the other vacant
+ * slots, or be set completely if there is none to copy from.
+ *
+ * The day-0 UUID is kept in the entries of node ids that were never used, which
+ * have neither a slot nor flags.
+ */
+
+u32 drbd_bm_all_slots(const struct drbd_bm_slots *slots)
+{
+	return (u32)((1ULL << slots->nr) - 1);
+}
+
+/* Accepts any @node_id; returns DRBD_BM_NO_SLOT if it has no slot. */
+int drbd_bm_slot_of(const struct drbd_bm_slots *slots, int node_id)
+{
+	int slot;
+
+	if (node_id < 0 || node_id >= DRBD_NODES || node_id == slots->self)
+		return DRBD_BM_NO_SLOT;
+	slot = slots->index[node_id];
+	return slot >= 0 && slot < slots->nr ? slot : DRBD_BM_NO_SLOT;
+}
+
+static u32 bm_nodes_to_slots(const struct drbd_bm_slots *slots, u64 nodes)
+{
+	u32 left = nodes, mask = 0;	/* only 32 node ids */
+	int slot;
+
+	for (; left; left &= left - 1) {
+		slot = drbd_bm_slot_of(slots, __ffs(left));
+		if (slot != DRBD_BM_NO_SLOT)
+			mask |= BIT(slot);
+	}
+	return mask;
+}
+
+static u32 bm_vacant_slots(const struct drbd_bm_slots *slots)
+{
+	return drbd_bm_all_slots(slots) & ~bm_nodes_to_slots(slots, U64_MAX);
+}
+
+int drbd_bm_vacant_slot(const struct drbd_bm_slots *slots)
+{
+	u32 vacant = bm_vacant_slots(slots);
+
+	return vacant ? __ffs(vacant) : DRBD_BM_NO_SLOT;
+}
+
+/*
+ * Assign a slot to each node in @nodes that has none, or change nothing and
+ * return -ENOSPC. @need is always filled in. The slots keep their day-0 bits.
+ */
+int drbd_bm_assign_slots(struct drbd_bm_slots *slots, u64 nodes,
+			 struct drbd_bm_slot_demand *need)
+{
+	u64 missing = 0;
+	int i;
+
+	for (i = 0; i < DRBD_NODES; i++) {
+		if (i != slots->self &&
+		    drbd_bm_slot_of(slots, i) == DRBD_BM_NO_SLOT)
+			missing |= nodes & drbd_node_mask(i);
+	}
+	need->needed = hweight64(missing);
+	need->available = hweight32(bm_vacant_slots(slots));
+	if (need->needed > need->available)
+		return -ENOSPC;
+
+	for (i = 0; i < DRBD_NODES; i++) {
+		if (missing & drbd_node_mask(i))
+			slots->index[i] = drbd_bm_vacant_slot(slots);
+	}
+	return 0;
+}
+
+/* A node id that was never used holds the day-0 UUID. */
+static bool bm_node_never_used(const struct drbd_bm_slots *slots, int node_id)
+{
+	return node_id != slots->self &&
+	       slots->index[node_id] == DRBD_BM_NO_SLOT &&
+	       !slots->flags[node_id];
+}
+
+/*
+ * Release the slot of @node_id and clear its flags except @keep_flags (0 to
+ * forget the node). The copy sources in @release are chosen first: afterwards
+ * the node's own slot is vacant and its entry may look unused.
+ */
+int drbd_bm_release_slot(struct drbd_bm_slots *slots, int node_id,
+			 u32 keep_flags, struct drbd_bm_release *release)
+{
+	int i;
+
+	if (node_id < 0 || node_id >= DRBD_NODES || node_id == slots->self)
+		return -EINVAL;
+
+	release->slot = drbd_bm_slot_of(slots, node_id);
+	release->copy_from = drbd_bm_vacant_slot(slots);
+	release->day0 = DRBD_NO_NODE;
+	if (!(slots->flags[node_id] & keep_flags)) {
+		for (i = 0; i < DRBD_NODES && release->day0 == DRBD_NO_NODE;
+		     i++) {
+			if (bm_node_never_used(slots, i))
+				release->day0 = i;
+		}
+	}
+	slots->index[node_id] = DRBD_BM_NO_SLOT;
+	slots->flags[node_id] &= keep_flags;
+	return 0;
+}

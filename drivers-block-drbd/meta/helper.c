@@ -1,0 +1,396 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Usermode helper calls
+ */
+
+#include <linux/in.h>
+#include <linux/in6.h>
+#include <linux/kmod.h>
+#include <linux/moduleparam.h>
+#include <linux/slab.h>
+#include <linux/string.h>
+#include <linux/umh.h>
+#include <linux/workqueue.h>
+
+#include "../proto/names.h"
+#include "../state/log.h"
+#include "../transport/transport.h"
+#include "helper.h"
+#include "metadata.h"
+#include "superblock_rules.h"
+
+#define HELPER_SIZE	80
+
+/* Environment limits: a fixed part, plus two variables per volume */
+#define ENV_FIXED_VARS	16
+#define ENV_VAR_SIZE	(32 + sizeof_field(struct drbd_disk_conf, backing_dev))
+
+static char usermode_helper[HELPER_SIZE] = "/sbin/drbdadm";
+module_param_string(usermode_helper, usermode_helper, sizeof(usermode_helper),
+		    0644);
+MODULE_PARM_DESC(usermode_helper, "Program to call, or \"disabled\"");
+
+/* The helper's arguments and environment; the strings follow @var in memory. */
+struct drbd_helper_env {
+	char program[HELPER_SIZE];
+	char resource[DRBD_NAME_SIZE];
+	char *text;
+	unsigned int size;
+	unsigned int n;
+	char *var[];
+};
+
+static struct drbd_helper_env *drbd_helper_alloc_env(unsigned int vars)
+{
+	struct drbd_helper_env *env;
+
+	/* Must not fail: a skipped helper would count as successful. */
+	env = kvzalloc(struct_size(env, var, vars + 1) + vars * ENV_VAR_SIZE,
+		       GFP_NOIO | __GFP_NOFAIL);
+	env->text = (char *)&env->var[vars + 1];
+	env->size = vars;
+	return env;
+}
+
+static __printf(2, 3) void drbd_helper_setenv(struct drbd_helper_env *env,
+					      const char *format, ...)
+{
+	va_list args;
+
+	if (WARN_ON_ONCE(env->n == env->size))
+		return;
+	env->var[env->n++] = env->text;
+	va_start(args, format);
+	env->text += vscnprintf(env->text, ENV_VAR_SIZE, format, args) + 1;
+	va_end(args);
+}
+
+static const char *drbd_helper_af_name(const struct sockaddr_storage *addr)
+{
+	switch (addr->ss_family) {
+	case AF_INET:
+		return "ipv4";
+	case AF_INET6:
+		return "ipv6";
+	default:
+		return "ssocks";
+	}
+}
+
+static void drbd_helper_env_address(struct drbd_helper_env *env,
+				    const char *who,
+				    const struct sockaddr_storage *addr)
+{
+	const struct sockaddr_in6 *in6 = (const void *)addr;
+	const struct sockaddr_in *in4 = (const void *)addr;
+
+	drbd_helper_setenv(env, "DRBD_%s_AF=%s", who,
+			   drbd_helper_af_name(addr));
+	if (addr->ss_family == AF_INET6)
+		drbd_helper_setenv(env, "DRBD_%s_ADDRESS=%pI6", who,
+				   &in6->sin6_addr);
+	else
+		drbd_helper_setenv(env, "DRBD_%s_ADDRESS=%pI4", who,
+				   &in4->sin_addr);
+}
+
+static void drbd_helper_env_connection(struct drbd_helper_env *env,
+				       struct drbd_connection *conn)
+{
+	struct drbd_states *st = &conn->res->st;
+	struct drbd_path *path = NULL;
+	int c;
+
+	drbd_helper_setenv(env, "DRBD_PEER_NODE_ID=%d", conn->node_id);
+	spin_lock_irq(&st->lock);
+	c = drbd_states_conn(st, conn->node_id);
+	if (c >= 0)
+		drbd_helper_setenv(env, "DRBD_CSTATE=%s",
+				   drbd_conn_name(st->s.conn[c].old.cstate));
+	spin_unlock_irq(&st->lock);
+	/* The connection may have been unregistered, freeing its transport. */
+	lockdep_assert_held(&conn->res->conf);
+	rcu_read_lock();
+	if (!conn->unregistered)
+		path = list_first_or_null_rcu(&conn->transport->paths,
+					      struct drbd_path, list);
+	if (path) {
+		drbd_helper_env_address(env, "MY", &path->my_addr);
+		drbd_helper_env_address(env, "PEER", &path->peer_addr);
+	}
+	rcu_read_unlock();
+}
+
+static void drbd_helper_env_backing_dev(struct drbd_helper_env *env,
+					struct drbd_device *dev,
+					const char *name)
+{
+	if (!drbd_get_ldev(dev))
+		return;
+	drbd_helper_setenv(env, "%s=%s", name, dev->disk_conf.backing_dev);
+	drbd_put_ldev(dev);
+}
+
+static void drbd_helper_env_volumes(struct drbd_helper_env *env,
+				    struct drbd_resource *res)
+{
+	struct drbd_device *dev;
+	char name[32];
+
+	drbd_for_each_device(res, dev) {
+		drbd_helper_setenv(env, "DRBD_MINOR_%d=%u", dev->volume,
+				   dev->minor);
+		snprintf(name, sizeof(name), "DRBD_BACKING_DEV_%d",
+			 dev->volume);
+		drbd_helper_env_backing_dev(env, dev, name);
+	}
+}
+
+/* Nodes that have missed no writes, according to the metadata. */
+static u64 drbd_helper_clean_nodes(struct drbd_device *dev)
+{
+	u64 nodes = 0;
+	int i;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	for (i = 0; i < DRBD_NODES; i++) {
+		if (dev->uuids.slots[i].flags & DRBD_MDF_NODE_EXISTS &&
+		    !dev->uuids.slots[i].uuid)
+			nodes |= drbd_node_mask(i);
+	}
+	return nodes;
+}
+
+static u64 drbd_helper_up_to_date_nodes(struct drbd_resource *res, bool fence)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	u64 nodes = ~0ULL;
+	unsigned int c, d;
+	bool primary;
+
+	spin_lock_irq(&res->st.lock);
+	primary = s->old.role == DRBD_ROLE_PRIMARY;
+	for (d = 0; d < s->ndev; d++) {
+		struct drbd_device *dev =
+			xa_load(&res->devices, s->dev[d].volume);
+		struct drbd_up_to_date_volume volume = {
+			.disk = s->dev[d].old.disk,
+		};
+
+		for (c = 0; c < s->nconn; c++) {
+			if (drbd_state_pd(s, d, c)->old.disk ==
+			    DRBD_D_UP_TO_DATE)
+				volume.peers |=
+					drbd_node_mask(s->conn[c].node_id);
+		}
+		if (dev)
+			volume.clean = drbd_helper_clean_nodes(dev);
+		nodes &= drbd_up_to_date_nodes(&volume, 1, res->node_id,
+					       fence || primary);
+	}
+	spin_unlock_irq(&res->st.lock);
+	return nodes;
+}
+
+/* The module parameter may change at any time. */
+bool drbd_helper_disabled(void)
+{
+	return sysfs_streq(usermode_helper, "disabled");
+}
+
+static struct drbd_helper_env *
+drbd_helper_build_env(struct drbd_resource *res, struct drbd_device *dev,
+		      struct drbd_connection *conn, const char *name)
+{
+	unsigned int vars = ENV_FIXED_VARS;
+	struct drbd_helper_env *env;
+
+	if (conn && !dev) {
+		lockdep_assert_held(&res->conf);
+		vars += 2 * res->st.s.ndev;
+	}
+	env = drbd_helper_alloc_env(vars);
+	/* Copy the module parameter, which may change at any time. */
+	strscpy(env->program, usermode_helper);
+	/* Strip the newline that "echo" adds. */
+	strim(env->program);
+	env->program[strcspn(env->program, "\n")] = '\0';
+	if (!strcmp(env->program, "disabled")) {
+		kvfree(env);
+		return NULL;
+	}
+	/* drbdadm-84 takes the volume from its argument, not DRBD_VOLUME. */
+	if (dev && drbd_resource_is_84(res))
+		snprintf(env->resource, sizeof(env->resource), "minor-%u",
+			 dev->minor);
+	else
+		strscpy(env->resource, res->name);
+	drbd_helper_setenv(env, "HOME=/");
+	drbd_helper_setenv(env, "TERM=linux");
+	drbd_helper_setenv(env, "PATH=/sbin:/usr/sbin:/bin:/usr/bin");
+	if (dev) {
+		drbd_helper_setenv(env, "DRBD_MINOR=%u", dev->minor);
+		drbd_helper_setenv(env, "DRBD_VOLUME=%d", dev->volume);
+		drbd_helper_env_backing_dev(env, dev, "DRBD_BACKING_DEV");
+	}
+	if (conn) {
+		drbd_helper_env_connection(env, conn);
+		if (!dev)
+			drbd_helper_env_volumes(env, res);
+	}
+	if (strstr(name, "fence")) {
+		bool fence = !strcmp(name, "fence-peer");
+
+		drbd_helper_setenv(env, "UP_TO_DATE_NODES=0x%08llX",
+				   drbd_helper_up_to_date_nodes(res, fence));
+	}
+	return env;
+}
+
+/* Snapshot the helper's environment. Returns NULL if helpers are disabled. */
+static struct drbd_helper_env *
+drbd_helper_snapshot_env(struct drbd_resource *res, struct drbd_device *dev,
+			 struct drbd_connection *conn, const char *name)
+{
+	struct drbd_helper_env *env;
+
+	/* drbdadm-84 would fail with "unknown command". */
+	if (drbd_resource_is_84(res) &&
+	    (!strcmp(name, "disconnected") || !strcmp(name, "quorum-lost")))
+		return NULL;
+	/* Pins the transport and the number of volumes. */
+	if (conn)
+		mutex_lock(&res->conf);
+	env = drbd_helper_build_env(res, dev, conn, name);
+	if (conn)
+		mutex_unlock(&res->conf);
+	return env;
+}
+
+/* Frees @env. Returns the exit code, or 0 if the helper cannot be run. */
+static int drbd_helper_exec(struct drbd_helper_env *env,
+			    struct drbd_resource *res, struct drbd_device *dev,
+			    struct drbd_connection *conn, const char *name)
+{
+	const struct drbd_log_object obj = {
+		.res = res, .dev = dev, .conn = conn,
+	};
+	char *argv[4] = { env->program, (char *)name, env->resource };
+	int rv;
+
+	drbd_md_sync_all(res);
+	drbd_event_ops->helper(res, dev, conn, name, DRBD_EVENT_CALL, 0);
+	drbd_log(KERN_INFO, obj, "helper command: %s %s\n", env->program, name);
+	rv = call_usermodehelper(env->program, argv, env->var, UMH_WAIT_PROC);
+	drbd_event_ops->helper(res, dev, conn, name, DRBD_EVENT_RESPONSE, rv);
+	if (rv < 0)
+		drbd_log(KERN_ERR, obj,
+			 "helper command: %s %s cannot be run: %d\n",
+			 env->program, name, rv);
+	else if (rv)
+		drbd_log(KERN_INFO, obj,
+			 "helper command: %s %s exit code %d (0x%x)\n",
+			 env->program, name, rv >> 8 & 0xff, rv);
+	else
+		drbd_log(KERN_INFO, obj, "helper command: %s %s exit code 0\n",
+			 env->program, name);
+	kvfree(env);
+	return rv < 0 ? 0 : rv >> 8 & 0xff;
+}
+
+/*
+ * Run the helper for the event @name and wait for it. @dev and @conn may be
+ * NULL. Returns its exit code, or 0 if helpers are disabled.
+ */
+int drbd_helper(struct drbd_resource *res, struct drbd_device *dev,
+		struct drbd_connection *conn, const char *name)
+{
+	struct drbd_helper_env *env =
+		drbd_helper_snapshot_env(res, dev, conn, name);
+
+	return env ? drbd_helper_exec(env, res, dev, conn, name) : 0;
+}
+
+/* An asynchronous helper call; holds references to its objects. */
+struct drbd_helper_call {
+	struct work_struct work;
+	struct drbd_helper_env *env;
+	struct drbd_resource *res;
+	struct drbd_device *dev;
+	struct drbd_connection *conn;
+	const char *name;
+	bool awaited;
+};
+
+static void drbd_helper_work(struct work_struct *work)
+{
+	struct drbd_helper_call *call = container_of(work,
+						     struct drbd_helper_call,
+						     work);
+
+	drbd_helper_exec(call->env, call->res, call->dev, call->conn,
+			 call->name);
+	if (call->awaited) {
+		atomic_dec(&call->res->awaited_helpers);
+		wake_up_all(&call->res->st.wait);
+	}
+	if (call->conn)
+		drbd_connection_put(call->conn);
+	if (call->dev)
+		drbd_device_put(call->dev);
+	drbd_resource_put(call->res);
+	kfree(call);
+}
+
+static void drbd_helper_queue(struct drbd_resource *res,
+			      struct drbd_device *dev,
+			      struct drbd_connection *conn, const char *name,
+			      bool awaited)
+{
+	/* Snapshot now: the disk may be detached by the time of the call. */
+	struct drbd_helper_env *env =
+		drbd_helper_snapshot_env(res, dev, conn, name);
+	struct drbd_helper_call *call;
+
+	if (!env)
+		return;
+	call = kmalloc_obj(*call, GFP_NOIO | __GFP_NOFAIL);
+	*call = (struct drbd_helper_call) {
+		.env = env, .res = res, .dev = dev, .conn = conn, .name = name,
+		.awaited = awaited,
+	};
+	if (awaited)
+		atomic_inc(&res->awaited_helpers);
+	kref_get(&res->refs);
+	if (dev)
+		kref_get(&dev->refs);
+	if (conn)
+		kref_get(&conn->refs);
+	INIT_WORK(&call->work, drbd_helper_work);
+	queue_work(drbd_helper_wq, &call->work);
+}
+
+/*
+ * Like drbd_helper(), without waiting; @name must be static. Needed in the
+ * state worker, as the helper may run commands that flush it. May sleep.
+ */
+void drbd_helper_call_async(struct drbd_resource *res, struct drbd_device *dev,
+			    struct drbd_connection *conn, const char *name)
+{
+	drbd_helper_queue(res, dev, conn, name, false);
+}
+
+/*
+ * Run the helper from the state worker, before the remaining effects of the
+ * state change; @name must be static. The wait is bounded, because the helper
+ * may run a command or do I/O that depends on those effects.
+ */
+void drbd_helper_call_bounded(struct drbd_device *dev, const char *name)
+{
+	struct drbd_resource *res = dev->res;
+
+	drbd_helper_queue(res, dev, NULL, name, true);
+	wait_event_idle_timeout(res->st.wait,
+				!atomic_read(&res->awaited_helpers), 10 * HZ);
+}

@@ -1,0 +1,452 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Per-volume metadata: disk references, UUIDs, the superblock and disk errors
+ *
+ * UUIDs, flags and sizes are kept in memory under the state lock, and written
+ * out by drbd_md_sync(). That must be called before a peer is told about a
+ * change.
+ */
+
+#include <linux/blkdev.h>
+#include <linux/percpu-refcount.h>
+
+#include "../state/log.h"
+#include "actlog.h"
+#include "backing.h"
+#include "bitmap.h"
+#include "bitmap_rules.h"
+#include "metadata.h"
+#include "superblock_rules.h"
+#include "uuid_rules.h"
+
+const struct drbd_meta_ops *drbd_meta_ops __ro_after_init;
+
+/* Take a reference to dev->backing; fails if diskless. Any context. */
+bool drbd_get_ldev(struct drbd_device *dev)
+{
+	return percpu_ref_tryget_live(&dev->local);
+}
+
+void drbd_put_ldev(struct drbd_device *dev)
+{
+	percpu_ref_put(&dev->local);
+}
+
+/* Like drbd_volume_max_size(), if the metadata had @layout. */
+u64 drbd_volume_max_size_with(struct drbd_device *dev,
+			      struct drbd_md_layout layout)
+{
+	u64 md_capacity = bdev_nr_sectors(drbd_meta_bdev(dev->backing));
+	struct drbd_backing *backing = dev->backing;
+	struct drbd_md_capacity max;
+
+	/* Assume that internal metadata has moved to the current end. */
+	drbd_md_calc_layout(backing->idx, md_capacity, &layout);
+	drbd_md_calc_capacity(backing->idx,
+			      bdev_nr_sectors(drbd_data_bdev(backing)),
+			      md_capacity, &layout, BITS_PER_LONG, &max);
+	return max.sectors;
+}
+
+/* Largest size the disk allows, in sectors. Needs a disk reference. */
+u64 drbd_volume_max_size(struct drbd_device *dev)
+{
+	return drbd_volume_max_size_with(dev, dev->sb.layout);
+}
+
+/* Number of bits set for the peer. */
+u64 drbd_volume_out_of_sync(struct drbd_device *dev, int node_id)
+{
+	unsigned long flags;
+	u64 bits;
+
+	spin_lock_irqsave(&dev->bm_lock, flags);
+	bits = drbd_bm_weight(&dev->bm, dev->uuids.slots[node_id].bitmap_index);
+	spin_unlock_irqrestore(&dev->bm_lock, flags);
+	return bits;
+}
+
+/* Collect the state that the UUID rules depend on. */
+void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
+{
+	struct drbd_resource *res = dev->res;
+	struct drbd_state_vector *s = &res->st.s;
+	int d = drbd_states_dev(&res->st, dev->volume);
+	unsigned int c;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	memset(env, 0, sizeof(*env));
+	if (d < 0)
+		return;
+	env->role = s->old.role;
+	env->disk = s->dev[d].old.disk;
+	env->members = s->old.members;
+	env->owed = dev->crash_owed | dev->orphaned | dev->synced;
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_conn *sc = &s->conn[c];
+		const struct drbd_state_pd *sp = drbd_state_pd(s, d, c);
+		struct drbd_connection *conn =
+			xa_load(&res->connections, sc->node_id);
+		struct drbd_peer_device *pd =
+			conn ? xa_load(&conn->peer_devices, dev->volume) : NULL;
+
+		env->peer[sc->node_id] = (struct drbd_uuid_peer) {
+			.configured = true,
+			.remote_read = sc->allow_remote_read,
+			.no_bitmap = !sp->bitmap,
+			.role = sc->old.peer_role,
+			.disk = sp->old.disk,
+			.repl = sp->old.repl,
+			.proto = sc->protocol,
+			.told = pd ? pd->told.current_uuid : 0,
+			.uuids = pd && pd->uuids_valid ? &pd->uuids : NULL,
+		};
+	}
+}
+
+/*
+ * Update the state rule inputs that depend on several UUID sets. @d is the
+ * device's index in the state.
+ */
+void drbd_volume_refresh_uuids(struct drbd_device *dev, unsigned int d)
+{
+	struct drbd_state_vector *s = &dev->res->st.s;
+	bool client = s->old.role == DRBD_ROLE_SECONDARY &&
+		      s->dev[d].old.disk == DRBD_D_DISKLESS;
+	struct drbd_uuid_env env;
+	unsigned int c;
+
+	lockdep_assert_held(&dev->res->st.lock);
+	drbd_volume_uuid_env(dev, &env);
+	for (c = 0; c < s->nconn; c++) {
+		struct drbd_state_pd *sp = drbd_state_pd(s, d, c);
+		int node = s->conn[c].node_id;
+		const struct drbd_peer_uuids *view = env.peer[node].uuids;
+
+		sp->uuids_stale = view &&
+				  drbd_uuid_stale(&dev->uuids, &env, node);
+		sp->has_exposed = client && view &&
+				  drbd_peer_has_uuid(view, dev->uuids.exposed);
+		sp->newer_peers = client && view ?
+			drbd_diskless_newer_peers(&dev->uuids, &env, node) : 0;
+	}
+}
+
+/*
+ * Predict the peer's disk state once Connected, after the UUID comparison. A
+ * disk that becomes UpToDate by connecting reports that only later, but must
+ * get writes from the start.
+ */
+void drbd_predict_peer_disk(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	int node = pd->conn->node_id;
+	struct drbd_uuid_env env;
+	enum drbd_disk disk;
+
+	if (pd->state.disk != DRBD_D_OUTDATED &&
+	    pd->state.disk != DRBD_D_CONSISTENT)
+		return;
+	spin_lock_irq(&dev->res->st.lock);
+	drbd_volume_uuid_env(dev, &env);
+	if (env.peer[node].uuids) {
+		disk = max(pd->hs_disk, pd->hs.peer_disk);
+		pd->hs_disk = drbd_diskless_peer_disk(&dev->uuids, &env, node,
+						      disk);
+	}
+	spin_unlock_irq(&dev->res->st.lock);
+}
+
+/*
+ * Mask of nodes whose bitmap is incomplete: they have received some of the
+ * blocks that changed since their bitmap UUID.
+ */
+u64 drbd_bm_partial_nodes(const struct drbd_device *dev)
+{
+	u64 mask = 0;
+	int i;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	for (i = 0; i < DRBD_NODES; i++)
+		if (dev->uuids.slots[i].uuid &&
+		    dev->partial[i] == dev->uuids.slots[i].uuid)
+			mask |= drbd_node_mask(i);
+	return mask;
+}
+
+/*
+ * Set the peer's bit in &drbd_device.settled, if applicable, before reporting
+ * that we became stable; clear it after a comparison. See &struct
+ * drbd_uuid_flag_input.
+ */
+void drbd_uuid_mark_settled(struct drbd_peer_device *pd, bool got_stable)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	int node = pd->conn->node_id;
+	struct drbd_uuid_env env;
+
+	spin_lock_irq(&st->lock);
+	if (!got_stable) {
+		dev->settled &= ~drbd_node_mask(node);
+	} else {
+		drbd_volume_uuid_env(dev, &env);
+		if (drbd_uuid_claims_newer(&dev->uuids, &env, node,
+					   drbd_oos_from_writes(dev, node)))
+			dev->settled |= drbd_node_mask(node);
+	}
+	spin_unlock_irq(&st->lock);
+}
+
+/* Update the device after a state change. */
+void drbd_device_state_changed(struct drbd_device *dev)
+{
+	const struct drbd_state_vector *s = &dev->res->st.s;
+	int d = drbd_states_dev(&dev->res->st, dev->volume);
+	unsigned int c;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	drbd_meta_ops->schedule_resync_request(dev);
+	if (d < 0 || s->dev[d].old.disk != DRBD_D_UP_TO_DATE)
+		return;
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_pd *sp = drbd_state_pd(s, d, c);
+
+		if (sp->old.disk != DRBD_D_UP_TO_DATE ||
+		    sp->old.repl != DRBD_R_ESTABLISHED)
+			continue;
+		dev->crash_owed &= ~drbd_node_mask(s->conn[c].node_id);
+		dev->orphaned &= ~drbd_node_mask(s->conn[c].node_id);
+		dev->synced &= ~drbd_node_mask(s->conn[c].node_id);
+		drbd_meta_ops->both_up_to_date(dev, s->conn[c].node_id);
+	}
+}
+
+/* Is a handshake running, during which the UUIDs must not change? */
+bool drbd_uuids_frozen(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	bool held = false;
+	unsigned int c;
+	int d;
+
+	spin_lock_irq(&st->lock);
+	d = drbd_states_dev(st, dev->volume);
+	for (c = 0; d >= 0 && c < st->s.nconn; c++)
+		held |= drbd_state_pd(&st->s, d, c)->handshake_running;
+	spin_unlock_irq(&st->lock);
+	return held;
+}
+
+/* The flags that may be written now; @all is false if some must wait. */
+static u32 drbd_md_storable_flags(struct drbd_device *dev, bool *all)
+{
+	struct drbd_states *st = &dev->res->st;
+	int d = drbd_states_dev(st, dev->volume);
+	u32 wanted = d < 0 ? dev->sb.flags : st->s.dev[d].md_flags;
+	u32 flags = drbd_md_flags_to_store(dev->sb.flags, wanted,
+					   dev->md_settled == dev->md_changes);
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	*all = flags == wanted;
+	return flags;
+}
+
+/*
+ * Before the superblock declares the bitmap sufficient on its own, the bitmap
+ * on disk must cover the activity log, and what drbd_md_resync_peers() implies.
+ */
+static void drbd_md_write_bitmap_before_flags(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	u32 changes;
+	bool all;
+
+	if (!READ_ONCE(dev->md_dirty))
+		return;
+	spin_lock_irq(&st->lock);
+	changes = dev->md_changes;
+	drbd_md_storable_flags(dev, &all);
+	all = all && dev->sb.flags & DRBD_MDF_CONSISTENT;
+	spin_unlock_irq(&st->lock);
+	if (all || !drbd_bitmap_write(dev))
+		return;
+	spin_lock_irq(&st->lock);
+	dev->md_settled = changes;
+	spin_unlock_irq(&st->lock);
+}
+
+/* Copy the in-memory metadata into @sb. */
+static void drbd_md_fill_superblock(struct drbd_device *dev, struct drbd_sb *sb)
+{
+	bool all;
+	int i;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	sb->current_uuid = dev->uuids.current_uuid;
+	sb->members = dev->res->st.s.old.members;
+	sb->node_id = dev->res->node_id;
+	sb->flags = drbd_md_storable_flags(dev, &all);
+	dev->md_dirty |= !all;
+	for (i = 0; i < DRBD_NODES; i++) {
+		const struct drbd_uuid_slot *slot = &dev->uuids.slots[i];
+
+		sb->peers[i] = (struct drbd_sb_peer) {
+			.bitmap_uuid = slot->uuid,
+			.bitmap_dagtag = slot->dagtag,
+			.flags = slot->flags & ~DRBD_MDF_HAVE_BITMAP,
+			.bitmap_index = slot->bitmap_index,
+		};
+	}
+	memcpy(sb->history, dev->uuids.history, sizeof(sb->history));
+}
+
+/* Mark activity log and bitmap invalid: a crash then forces a full sync. */
+static void drbd_md_mark_moving(struct drbd_sb *sb)
+{
+	int i;
+
+	sb->flags |= DRBD_MDF_AL_DISABLED;
+	sb->flags &= ~DRBD_MDF_PRIMARY_IND;
+	for (i = 0; i < DRBD_NODES; i++)
+		sb->peers[i].flags |= DRBD_MDF_PEER_FULL_SYNC;
+}
+
+/*
+ * Write the superblock; the caller holds @backing->io. @moving: the activity
+ * log and bitmap have not been written to their new location yet.
+ */
+int drbd_md_write_superblock(struct drbd_device *dev,
+			     struct drbd_backing *backing, bool moving)
+{
+	int err;
+
+	moving |= backing->torn;
+	spin_lock_irq(&dev->res->st.lock);
+	dev->md_dirty = moving;
+	drbd_md_fill_superblock(dev, &dev->sb);
+	if (moving)
+		drbd_md_mark_moving(&dev->sb);
+	spin_unlock_irq(&dev->res->st.lock);
+	if (dev->sb.flags & DRBD_MDF_CONSISTENT) {
+		err = drbd_flush_before_md(backing);
+		if (err)
+			return err;
+	}
+	drbd_sb_encode(&dev->sb, dev->disk_conf.bitmap, backing->block);
+	return drbd_md_write(backing, backing->area.superblock);
+}
+
+/* drbd_md_sync() for callers that keep @backing alive otherwise. */
+void drbd_md_sync_backing(struct drbd_device *dev, struct drbd_backing *backing)
+{
+	int err = 0;
+
+	drbd_md_write_bitmap_before_flags(dev);
+	mutex_lock(&backing->io);
+	if (READ_ONCE(dev->md_dirty))
+		err = drbd_md_write_superblock(dev, backing, false);
+	mutex_unlock(&backing->io);
+	if (err) {
+		drbd_err(dev, "cannot write metadata: %d\n", err);
+		drbd_fail_disk(dev);
+	}
+}
+
+/* Write the superblock if it is dirty. An error fails the disk. */
+void drbd_md_sync(struct drbd_device *dev)
+{
+	if (!drbd_get_ldev(dev))
+		return;
+	drbd_md_sync_backing(dev, dev->backing);
+	drbd_put_ldev(dev);
+}
+
+void drbd_md_sync_all(struct drbd_resource *res)
+{
+	struct drbd_device *dev;
+
+	drbd_for_each_device(res, dev)
+		drbd_md_sync(dev);
+}
+
+void drbd_write_bitmaps(struct drbd_resource *res)
+{
+	struct drbd_device *dev;
+
+	drbd_for_each_device(res, dev) {
+		if (!drbd_get_ldev(dev))
+			continue;
+		drbd_bitmap_write(dev);
+		drbd_put_ldev(dev);
+	}
+}
+
+/* Fail the disk, regardless of on-io-error. Any context. */
+void drbd_fail_disk(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_change chg;
+	bool aborted;
+	int d;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	chg.cause = "local-io-error";
+	d = drbd_states_dev(st, dev->volume);
+	if (d >= 0 && st->s.dev[d].new.disk > DRBD_D_FAILED)
+		st->s.dev[d].new.disk = DRBD_D_FAILED;
+	aborted = dev->backing && READ_ONCE(dev->backing->aborted);
+	drbd_change_end(&chg);
+	if (aborted)
+		drbd_meta_ops->abort_requests(dev);
+}
+
+/*
+ * Stop waiting for metadata I/O. Takes no disk reference, because a detach may
+ * already have killed them. Returns false if there is no disk.
+ */
+bool drbd_volume_abort_disk(struct drbd_device *dev)
+{
+	bool attached;
+
+	spin_lock_irq(&dev->res->st.lock);
+	attached = dev->backing;
+	if (attached)
+		drbd_backing_abort(dev->backing);
+	spin_unlock_irq(&dev->res->st.lock);
+	return attached;
+}
+
+/*
+ * Fail an unresponsive disk and let requests continue without it. It is closed
+ * once all its I/O has completed.
+ */
+void drbd_fail_hung_disk(struct drbd_device *dev)
+{
+	if (drbd_volume_abort_disk(dev))
+		drbd_fail_disk(dev);
+}
+
+/* Apply on-io-error after a data I/O error. Any context. */
+void drbd_handle_io_error(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_change chg;
+	int d;
+
+	if (READ_ONCE(dev->disk_conf.on_io_error) != DRBD_IO_ERROR_PASS_ON) {
+		drbd_fail_disk(dev);
+		return;
+	}
+	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	chg.cause = "local-io-error";
+	d = drbd_states_dev(st, dev->volume);
+	if (d >= 0 && st->s.dev[d].new.disk > DRBD_D_INCONSISTENT)
+		st->s.dev[d].new.disk = DRBD_D_INCONSISTENT;
+	drbd_change_end(&chg);
+}

@@ -1,0 +1,542 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Device size, queue limits and discards
+ *
+ * A device is as large as its smallest replica allows. Connected peers announce
+ * their capacity. An absent peer that had a disk may have no more than the last
+ * agreed size, so the device does not grow beyond that unless the administrator
+ * overrides it.
+ *
+ * Data must not be truncated by accident. Once there is usable data, a peer
+ * with a smaller disk is rejected; only an explicitly configured size shrinks
+ * it.
+ */
+
+#include <linux/align.h>
+#include <linux/bitops.h>
+#include <linux/bits.h>
+#include <linux/log2.h>
+#include <linux/math64.h>
+#include <linux/minmax.h>
+#include <linux/string.h>
+
+#include "../proto/packet_table.h"
+#include "size_rules.h"
+
+/* Smallest limit of the peers, 0 for none; @all_known if no disk is absent */
+static u64 size_peers_limit(const struct drbd_size_query *query,
+			    bool *all_known)
+{
+	u64 limit = 0;
+	int i;
+
+	*all_known = true;
+	for (i = 0; i < DRBD_NODES; i++) {
+		const struct drbd_size_peer *peer = &query->peers[i];
+
+		if (i == query->node_id)
+			continue;
+		if (peer->answered)
+			limit = min_not_zero(limit, query->twopc_max);
+		else if (peer->known)
+			limit = min_not_zero(limit, peer->max_size);
+		else if (peer->seen)
+			*all_known = false;
+	}
+	return limit;
+}
+
+void drbd_size_agree(const struct drbd_size_query *query,
+		     struct drbd_size_result *result)
+{
+	bool all_known;
+	u64 limit = size_peers_limit(query, &all_known);
+	u64 size = min_not_zero(limit, query->own_max);
+
+	memset(result, 0, sizeof(*result));
+	if (!all_known) {
+		if (!(query->flags & DRBD_SIZE_ASSUME_SPACE))
+			size = min_not_zero(size, query->last_agreed);
+		else
+			result->assumed = size > query->last_agreed;
+	}
+	if (query->user_size > size)
+		result->user_too_big = true;
+	else if (query->user_size)
+		size = query->user_size;
+	result->size = size;
+}
+
+/* d_size for P_SIZES; 0 on a diskless node that knows of no disk */
+u64 drbd_size_to_announce(const struct drbd_size_local *local,
+			  unsigned int protocol)
+{
+	if (protocol < 112)
+		return local->own_max;
+	return min_not_zero(local->own_max, local->smallest_attached);
+}
+
+/* The local limit in a resize; pass Diskless for an unknown volume. */
+u64 drbd_size_limit(enum drbd_disk disk, u64 own_max)
+{
+	return disk >= DRBD_D_NEGOTIATING ? own_max : DRBD_SIZE_UNLIMITED;
+}
+
+/* Only a peer that shares the data may raise or reset the configured size. */
+static u64 size_new_user_size(const struct drbd_size_remote *remote,
+			      const struct drbd_size_local *local)
+{
+	if (local->handshake || (!remote->u_size && !remote->has_data))
+		return min_not_zero(local->user_size, remote->u_size);
+	return remote->u_size;
+}
+
+/* Only a resize command with an explicit size may truncate data. */
+static bool size_shrink_requested(u64 size,
+				  const struct drbd_size_remote *remote,
+				  const struct drbd_size_local *local)
+{
+	return !local->handshake && remote->has_data && size == remote->u_size;
+}
+
+static bool size_must_not_shrink(const struct drbd_size_local *local)
+{
+	return local->has_data || local->in_use;
+}
+
+/*
+ * The c_size of a new disk is merely its capacity. It is an agreed size only if
+ * the peer has data, or is diskless and connected to a disk.
+ */
+static bool size_adopt_from_peer(const struct drbd_size_remote *remote,
+				 const struct drbd_size_local *local)
+{
+	bool agreed = remote->has_data || (remote->diskless && remote->d_size);
+
+	if (remote->c_size > local->current_size)
+		return agreed || (!local->handshake && !remote->diskless &&
+				  local->has_data);
+	return remote->c_size && !size_must_not_shrink(local) &&
+	       (agreed || !remote->diskless);
+}
+
+static void size_receive_diskful(const struct drbd_size_remote *remote,
+				 const struct drbd_size_local *local,
+				 struct drbd_size_received *result)
+{
+	bool adopts = size_adopt_from_peer(remote, local);
+	u64 size = adopts ? remote->c_size : local->current_size;
+	u64 limit = min_not_zero(local->own_max, remote->d_size);
+
+	result->user_size = size_new_user_size(remote, local);
+	limit = min_not_zero(limit, result->user_size);
+	if (local->handshake) {
+		limit = min_not_zero(limit, local->smallest_attached);
+	} else if (remote->diskless && size_must_not_shrink(local)) {
+		/* Its d_size is second-hand and may predate the last growth. */
+		limit = max(limit, local->current_size);
+	}
+
+	if (size > limit && limit >= local->current_size) {
+		if (!local->handshake && size > local->own_max &&
+		    size_must_not_shrink(local))
+			result->verdict = DRBD_SIZE_TOO_BIG;
+		return;
+	}
+	if (size > limit ||
+	    (local->handshake && local->has_data && local->complete))
+		size = limit;
+	result->size = size;
+	if (size < local->current_size && size_must_not_shrink(local) &&
+	    !size_shrink_requested(size, remote, local))
+		result->verdict = DRBD_SIZE_TOO_SMALL;
+}
+
+static void size_receive_diskless(const struct drbd_size_remote *remote,
+				  const struct drbd_size_local *local,
+				  struct drbd_size_received *result)
+{
+	u64 limit = min_not_zero(remote->u_size, remote->d_size);
+	u64 size = min_not_zero(remote->c_size, limit);
+
+	if (!size || (local->current_size && remote->diskless))
+		return;
+	if (size < local->current_size && local->in_use &&
+	    !size_shrink_requested(size, remote, local)) {
+		/* If it has the space, the peer grows instead. */
+		if (limit >= local->current_size)
+			return;
+		result->verdict = DRBD_SIZE_TOO_SMALL;
+	} else if (size > local->current_size && local->current_size) {
+		if (!remote->has_data &&
+		    (local->in_use || local->smallest_attached))
+			return;
+		if (local->smallest_attached && local->smallest_attached < size)
+			return;
+	}
+	result->size = size;
+}
+
+/*
+ * Evaluate a peer's P_SIZES. The peer does not know all of @here and may reach
+ * a different size; the caller repeats the handshake until they agree.
+ */
+void drbd_size_receive(const struct drbd_size_remote *remote,
+		       const struct drbd_size_local *local,
+		       struct drbd_size_received *result)
+{
+	result->verdict = DRBD_SIZE_APPLY;
+	result->size = local->current_size;
+	result->user_size = local->user_size;
+	if (drbd_wire_sizes_bogus(remote->d_size, remote->u_size,
+				  remote->c_size))
+		result->verdict = DRBD_SIZE_BOGUS;
+	else if (local->own_max)
+		size_receive_diskful(remote, local, result);
+	else
+		size_receive_diskless(remote, local, result);
+}
+
+enum drbd_size_change drbd_size_change(const struct drbd_size_apply *apply)
+{
+	if (apply->size < apply->last_agreed) {
+		if (apply->user_size > apply->size)
+			return DRBD_SIZE_ERR_NO_FIT;
+		if (!apply->user_size && apply->command)
+			return DRBD_SIZE_ERR_IMPLICIT_SHRINK;
+	}
+	if (apply->size == apply->current_size)
+		return DRBD_SIZE_UNCHANGED;
+	if (apply->size < apply->current_size)
+		return DRBD_SIZE_SHRUNK;
+	return apply->current_size ? DRBD_SIZE_GREW : DRBD_SIZE_GREW_FROM_ZERO;
+}
+
+/* If not, the bits of the area that an attach adds must be set. */
+bool drbd_attach_area_is_clean(const struct drbd_attach_area *area)
+{
+	return area->reads_zeroes && !area->just_created &&
+	       (area->was_up_to_date ||
+		(area->rs_granularity && area->no_uuids));
+}
+
+/*
+ * The resize command and the resync of the new area
+ *
+ * The new area differs between nodes, so each pair must agree on a source
+ * without negotiating. A Primary is the source, as it may write there at once;
+ * otherwise the node ids decide. With peers that lack two-phase commit for
+ * resizing, the new size spreads through P_SIZES, and each node only resyncs
+ * with its neighbors in node id order. That reaches all nodes without a resync
+ * between every pair.
+ */
+
+#define AL_KIB_MIN		32
+#define AL_KIB_MAX		(16 * 1024 * 1024)
+#define AL_STRIPES_MAX		1024
+#define AL_STRIPE_KIB_MIN	4
+
+enum drbd_resize_error drbd_al_layout_check(u32 stripes, u32 stripe_kib)
+{
+	u64 kib = (u64)stripes * stripe_kib;
+
+	if (stripes > AL_STRIPES_MAX || kib > AL_KIB_MAX)
+		return DRBD_RESIZE_AL_TOO_BIG;
+	if (stripe_kib < AL_STRIPE_KIB_MIN || kib < AL_KIB_MIN)
+		return DRBD_RESIZE_AL_TOO_SMALL;
+	return stripe_kib % 4 ? DRBD_RESIZE_INVALID : DRBD_RESIZE_OK;
+}
+
+static bool resize_legacy_peer(const struct drbd_resize_peer *peer)
+{
+	return peer->repl == DRBD_R_ESTABLISHED && peer->protocol < 111;
+}
+
+static bool resize_needs_primary(const struct drbd_resize *resize)
+{
+	bool old = false;
+	unsigned int i;
+
+	if (resize->primary && resize->disk == DRBD_D_UP_TO_DATE)
+		return false;
+	for (i = 0; i < resize->count; i++) {
+		const struct drbd_resize_peer *peer = &resize->peers[i];
+
+		if (!resize_legacy_peer(peer))
+			continue;
+		if (peer->primary && peer->pdsk == DRBD_D_UP_TO_DATE)
+			return false;
+		old = true;
+	}
+	return old;
+}
+
+enum drbd_resize_error drbd_resize_check(const struct drbd_resize *resize)
+{
+	unsigned int i;
+
+	if (resize->disk < DRBD_D_NEGOTIATING)
+		return DRBD_RESIZE_NO_DISK;
+	for (i = 0; i < resize->count; i++) {
+		if (resize->peers[i].repl > DRBD_R_ESTABLISHED)
+			return DRBD_RESIZE_RESYNC;
+	}
+	if (resize->size > resize->own_max)
+		return DRBD_RESIZE_DISK_TOO_SMALL;
+	if (resize_needs_primary(resize))
+		return DRBD_RESIZE_NO_PRIMARY;
+	for (i = 0; resize->no_resync && i < resize->count; i++) {
+		if (resize->peers[i].conn == DRBD_C_CONNECTED &&
+		    resize->peers[i].protocol < 93)
+			return DRBD_RESIZE_NEED_APV_93;
+	}
+	if (resize->change_al)
+		return drbd_al_layout_check(resize->al_stripes,
+					    resize->al_stripe_kib);
+	return DRBD_RESIZE_OK;
+}
+
+/* Resize by P_SIZES: the next lower and next higher node id in @diskful */
+u64 drbd_grow_neighbors(u64 diskful, int node_id)
+{
+	u64 lower = diskful & (drbd_node_mask(node_id) - 1);
+	u64 higher = diskful & ~(drbd_node_mask(node_id) - 1) &
+		     ~drbd_node_mask(node_id);
+	u64 mask = 0;
+
+	if (lower)
+		mask |= BIT_ULL(fls64(lower) - 1);
+	if (higher)
+		mask |= BIT_ULL(__ffs64(higher));
+	return mask;
+}
+
+/* Resize by P_SIZES: is this node the sync source for the new area? */
+bool drbd_grow_is_source(const struct drbd_grow_peer *p)
+{
+	if (p->primary != p->peer_primary)
+		return p->primary;
+	return p->protocol >= 111 ? p->node_id < p->peer_id : p->resolves;
+}
+
+/*
+ * Queue limits, stacked from the backing device and the peers
+ *
+ * A request goes unchanged to the disk and to all peers, so each of them must
+ * be able to handle it. A peer's limits only become known when it connects and
+ * can change, so the limits are recomputed each time.
+ *
+ * The logical block size follows the connected peers. File systems depend on
+ * it, so the block-size option can keep it large enough for future peers.
+ */
+
+#define SECTOR		512U
+#define BLOCK_MAX	4096U
+
+/* Largest request in bytes that a protocol version allows */
+u32 drbd_protocol_max_bio(unsigned int protocol)
+{
+	if (protocol < 95)
+		return 32U << 10;
+	return protocol < 100 ? 128U << 10 : DRBD_MAX_BIO_SIZE;
+}
+
+u32 drbd_peer_max_bio(u32 announced, unsigned int protocol)
+{
+	return min(announced, drbd_protocol_max_bio(protocol));
+}
+
+u32 drbd_max_bio_to_announce(const struct drbd_limits_disk *disk,
+			     unsigned int protocol)
+{
+	u32 limit = drbd_protocol_max_bio(protocol);
+
+	return disk ? min(disk->max_bio_size, limit) : limit;
+}
+
+enum drbd_limits_error
+drbd_peer_limits_check(const struct drbd_limits_peer *peer)
+{
+	u32 logical = peer->logical_block_size;
+	u32 physical = peer->physical_block_size;
+
+	if (logical && (!is_power_of_2(logical) || logical < SECTOR ||
+			logical > BLOCK_MAX))
+		return DRBD_LIMITS_LOGICAL;
+	if (physical && !is_power_of_2(physical))
+		return DRBD_LIMITS_PHYSICAL;
+	if (!IS_ALIGNED(peer->max_bio_size, SECTOR) ||
+	    peer->max_bio_size < max(logical, SECTOR))
+		return DRBD_LIMITS_MAX_BIO;
+	return DRBD_LIMITS_OK;
+}
+
+/*
+ * Check a bio against the current limits. The block layer may have used stale
+ * ones, and some disks report success for requests that they cannot perform.
+ */
+bool drbd_bio_within_limits(u32 logical_block_size, u64 sector, u32 bytes)
+{
+	return bytes <= DRBD_MAX_DISCARD * SECTOR &&
+	       IS_ALIGNED(bytes, logical_block_size) &&
+	       IS_ALIGNED(sector, logical_block_size / SECTOR);
+}
+
+static void limits_stack_disk(struct drbd_limits *limits,
+			      const struct drbd_limits_disk *disk)
+{
+	limits->max_bio_size = min(limits->max_bio_size, disk->max_bio_size);
+	limits->logical_block_size =
+		max(limits->logical_block_size, disk->logical_block_size);
+	limits->physical_block_size =
+		max(limits->physical_block_size, disk->physical_block_size);
+	limits->io_min = max(limits->io_min, disk->io_min);
+	limits->rotational = disk->rotational;
+}
+
+static void limits_stack_peer(struct drbd_limits *limits,
+			      const struct drbd_limits_peer *peer)
+{
+	limits->max_bio_size = min(limits->max_bio_size, peer->max_bio_size);
+	limits->logical_block_size =
+		max(limits->logical_block_size, peer->logical_block_size);
+	limits->physical_block_size =
+		max(limits->physical_block_size, peer->physical_block_size);
+	limits->io_min = max(limits->io_min, peer->io_min);
+}
+
+static void limits_set_discard(struct drbd_limits *limits, u32 option,
+			       const struct drbd_limits_disk *disk, bool trim,
+			       bool wsame)
+{
+	u32 granularity = option;
+	u32 largest = wsame ? DRBD_MAX_DISCARD : DRBD_MAX_DISCARD_OLD;
+
+	if (!trim || !option)
+		return;
+	if (option == DRBD_GRANULARITY_UNSET) {
+		if (disk && !disk->max_discard)
+			return;
+		granularity = SECTOR;
+	}
+	if (disk && disk->max_discard) {
+		granularity = max(granularity, disk->discard_granularity);
+		largest = min(largest, disk->max_discard);
+	}
+	if (granularity / SECTOR > largest)
+		return;
+	limits->max_discard = largest;
+	limits->discard_granularity = granularity;
+}
+
+/* Stack the limits of @disk (NULL if diskless) and of @count @peers. */
+void drbd_limits_stack(const struct drbd_limits_options *options,
+		       const struct drbd_limits_disk *disk,
+		       const struct drbd_limits_peer *peers, unsigned int count,
+		       struct drbd_limits *limits)
+{
+	bool trim = true, wsame = true, wzeroes = true;
+	unsigned int i;
+
+	memset(limits, 0, sizeof(*limits));
+	limits->max_bio_size = min(options->max_bio_size, DRBD_MAX_BIO_SIZE);
+	limits->logical_block_size = max(options->block_size, SECTOR);
+	limits->rotational = true;
+	if (disk)
+		limits_stack_disk(limits, disk);
+	for (i = 0; i < count; i++) {
+		const struct drbd_limits_peer *peer = &peers[i];
+
+		if (peer->considered)
+			limits_stack_peer(limits, peer);
+		if (!peer->connected)
+			continue;
+		trim = trim && peer->trim;
+		wsame = wsame && peer->wsame;
+		wzeroes = wzeroes && peer->wzeroes && !peer->integrity;
+	}
+	limits->physical_block_size = max(limits->physical_block_size,
+					  limits->logical_block_size);
+	limits->io_min = max(limits->io_min, limits->physical_block_size);
+	limits_set_discard(limits, options->discard_granularity, disk, trim,
+			   wsame);
+	if (wzeroes)
+		limits->max_write_zeroes = DRBD_MAX_DISCARD;
+}
+
+/*
+ * Splitting discards into discard and zero-out for the backing device
+ *
+ * Replicas must stay identical. A device only discards whole chunks, so the
+ * partial chunks at both ends would differ between devices of different
+ * geometry; they are zeroed instead. This is only used on devices whose whole
+ * chunks read back as zeroes after a discard.
+ */
+
+/* In sectors; keeps the byte count within 32 bits. */
+#define DISCARD_MAX_SECTORS		4194304U
+
+/* @granularity (0 if unknown) and @alignment are in bytes. */
+void drbd_discard_geometry(u32 granularity, u32 alignment, u32 max_sectors,
+			   struct drbd_discard_geometry *geometry)
+{
+	u32 largest = min(max_sectors, DISCARD_MAX_SECTORS);
+
+	geometry->granularity = max(granularity >> DRBD_SECTOR_SHIFT, 1U);
+	geometry->offset =
+		(alignment >> DRBD_SECTOR_SHIFT) % geometry->granularity;
+	geometry->max = largest - largest % geometry->granularity;
+}
+
+/* Zero out a peer's discard unless discarding is known to yield zeroes. */
+unsigned int drbd_discard_peer_flags(unsigned int flags, bool can_discard,
+				     bool zeroes_if_aligned)
+{
+	return can_discard && zeroes_if_aligned ? flags :
+						  flags | DRBD_DISCARD_ZERO_OUT;
+}
+
+static void discard_split_off(struct drbd_discard_range *left,
+			      struct drbd_discard_range *piece, u32 sectors)
+{
+	piece->sector = left->sector;
+	piece->sectors = sectors;
+	left->sector += sectors;
+	left->sectors -= sectors;
+}
+
+/*
+ * Split the next @piece off @left; false if nothing is left. A failed piece
+ * fails the request but is no reason to detach.
+ */
+bool drbd_discard_next(const struct drbd_discard_geometry *geometry,
+		       unsigned int flags, struct drbd_discard_range *left,
+		       struct drbd_discard_range *piece,
+		       enum drbd_discard_op *op)
+{
+	u32 chunk = geometry->granularity;
+	u32 in_chunk, whole;
+
+	if (!left->sectors)
+		return false;
+	*op = DRBD_DISCARD_ZERO;
+	if (!(flags & DRBD_DISCARD_TRIM))
+		*op = DRBD_DISCARD_ZERO_KEEP;
+	if (flags != DRBD_DISCARD_TRIM || !geometry->max ||
+	    left->sectors < chunk) {
+		discard_split_off(left, piece, left->sectors);
+		return true;
+	}
+
+	div_u64_rem(left->sector + chunk - geometry->offset, chunk, &in_chunk);
+	if (in_chunk) {
+		discard_split_off(left, piece,
+				  left->sectors / 2 < chunk ? left->sectors :
+							      chunk - in_chunk);
+		return true;
+	}
+	whole = left->sectors - left->sectors % chunk;
+	*op = DRBD_DISCARD;
+	discard_split_off(left, piece, min(whole, geometry->max));
+	return true;
+}

@@ -1,0 +1,281 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * Device size, queue limits and discards
+ */
+#ifndef DRBD_SIZE_RULES_H
+#define DRBD_SIZE_RULES_H
+
+#include <linux/bits.h>
+
+#include "../proto/names.h"
+#include "../state/option_rules.h"
+
+/* Resize flags, as in P_SIZES and P_TWOPC_PREP_RSZ */
+#define DRBD_SIZE_ASSUME_SPACE	1	/* absent peers have the space */
+#define DRBD_SIZE_NO_RESYNC	2	/* do not resync the new area */
+#define DRBD_SIZE_ASK_84	8	/* local: 8.4 peer is to resize and reply */
+
+/* Size limit of a diskless node in a resize */
+#define DRBD_SIZE_UNLIMITED	BIT_ULL(41)
+
+struct drbd_size_peer {
+	u64 max_size;	/* largest size that it announced, 0 if it never did */
+	bool known;	/* it announced it on the current connection */
+	bool seen;	/* it has been seen with a disk */
+	bool answered;	/* it agreed to the resize in progress */
+};
+
+/* What the size of a device depends on */
+struct drbd_size_query {
+	int node_id;
+	u64 own_max;		/* of the local disk, 0 if diskless */
+	u64 last_agreed;	/* 0 if none */
+	u64 user_size;		/* configured size, 0 for the maximum */
+	unsigned int flags;	/* DRBD_SIZE_* */
+	u64 twopc_max;		/* limit of all participants of a resize */
+	const struct drbd_size_peer *peers;	/* by node id */
+};
+
+struct drbd_size_result {
+	u64 size;		/* 0 if no node has a disk */
+	bool user_too_big;	/* the configured size is ignored */
+	bool assumed;		/* absent peers are assumed to have the space */
+};
+
+/* A peer's P_SIZES */
+struct drbd_size_remote {
+	/* capacity of its disk, or of the disks that it knows of */
+	u64 d_size;
+	u64 u_size;	/* its configured size, 0 if none */
+	u64 c_size;	/* current size of its device */
+	bool diskless;
+	bool has_data;	/* Outdated or better, or SyncTarget of such */
+};
+
+/* Local state when sizes are exchanged with a peer */
+struct drbd_size_local {
+	u64 current_size;
+	u64 own_max;	/* of the local disk, 0 if diskless */
+	u64 user_size;	/* configured size, 0 if none */
+	u64 smallest_attached;	/* among the other connected disks, or 0 */
+	bool handshake;	/* the sizes are part of a connect */
+	bool has_data;	/* the local disk is Outdated or better */
+	bool in_use;	/* Primary, or another peer is Primary or has data */
+	bool complete;	/* the sizes of all disks of the cluster are known */
+};
+
+/*
+ * What to do about a peer's sizes. The errors drop the connection; during a
+ * handshake, they end the connect with a disconnect.
+ */
+enum drbd_size_action {
+	DRBD_SIZE_APPLY,
+	DRBD_SIZE_BOGUS,	/* the sizes are inconsistent */
+	DRBD_SIZE_TOO_SMALL,	/* the device would shrink */
+	DRBD_SIZE_TOO_BIG,	/* the peer's device does not fit here */
+};
+
+struct drbd_size_received {
+	enum drbd_size_action verdict;
+	u64 size;	/* size to apply, or the one that is refused */
+	u64 user_size;	/* configured size from now on */
+};
+
+enum drbd_size_change {
+	DRBD_SIZE_UNCHANGED,
+	DRBD_SIZE_SHRUNK,
+	DRBD_SIZE_GREW,
+	DRBD_SIZE_GREW_FROM_ZERO,
+	DRBD_SIZE_ERR_NO_FIT,	/* the metadata leaves too little space */
+	DRBD_SIZE_ERR_IMPLICIT_SHRINK,	/* shrinking was not requested */
+};
+
+struct drbd_size_apply {
+	u64 size;
+	u64 current_size;
+	u64 last_agreed;	/* 0 if none */
+	u64 user_size;	/* configured size, 0 if none */
+	bool command;	/* requested by the administrator, not by a peer */
+};
+
+/* What is known about the area that an attach adds */
+struct drbd_attach_area {
+	bool reads_zeroes;	/* discard-zeroes-if-aligned */
+	bool just_created;	/* the current UUID is that of new metadata */
+	bool was_up_to_date;
+	bool rs_granularity;	/* rs-discard-granularity is configured */
+	bool no_uuids;		/* all bitmap and history UUIDs are 0 */
+};
+
+void drbd_size_agree(const struct drbd_size_query *query,
+		     struct drbd_size_result *answer);
+u64 drbd_size_to_announce(const struct drbd_size_local *here,
+			  unsigned int protocol);
+u64 drbd_size_limit(enum drbd_disk disk, u64 own_max);
+void drbd_size_receive(const struct drbd_size_remote *offer,
+		       const struct drbd_size_local *here,
+		       struct drbd_size_received *result);
+enum drbd_size_change drbd_size_change(const struct drbd_size_apply *apply);
+bool drbd_attach_area_is_clean(const struct drbd_attach_area *area);
+
+/* Resize errors; the values are netlink return codes */
+enum drbd_resize_error {
+	DRBD_RESIZE_OK = 0,
+	DRBD_RESIZE_DISK_TOO_SMALL = 111,
+	DRBD_RESIZE_RESYNC = 130,	/* a resync or verify is running */
+	DRBD_RESIZE_NO_PRIMARY = 131,	/* old peers need one as sync source */
+	DRBD_RESIZE_NO_DISK = 138,
+	DRBD_RESIZE_NEED_APV_93 = 153,	/* a peer cannot skip the resync */
+	/* stripe size not a multiple of 4 KiB */
+	DRBD_RESIZE_INVALID = 162,
+	DRBD_RESIZE_AL_TOO_BIG = 167,
+	DRBD_RESIZE_AL_TOO_SMALL = 168,
+};
+
+struct drbd_resize_peer {
+	enum drbd_cstate conn;
+	enum drbd_repl repl;
+	unsigned int protocol;
+	bool primary;
+	enum drbd_disk pdsk;
+};
+
+/* A resize command */
+struct drbd_resize {
+	u64 size;		/* requested size, 0 for the largest possible */
+	bool no_resync;		/* do not resync the new area */
+	bool change_al;		/* apply @al_stripes and @al_stripe_kib */
+	u32 al_stripes;
+	u32 al_stripe_kib;
+	enum drbd_disk disk;
+	u64 own_max;		/* largest size that the local disk allows */
+	bool primary;
+	const struct drbd_resize_peer *peers;
+	unsigned int count;	/* number of @peers */
+};
+
+struct drbd_grow_peer {
+	int node_id;
+	int peer_id;
+	bool primary;
+	bool peer_primary;
+	unsigned int protocol;
+	bool resolves;	/* this node resolves conflicts on the connection */
+};
+
+enum drbd_resize_error drbd_al_layout_check(u32 stripes, u32 stripe_kib);
+enum drbd_resize_error drbd_resize_check(const struct drbd_resize *resize);
+u64 drbd_grow_neighbors(u64 diskful, int node_id);
+bool drbd_grow_is_source(const struct drbd_grow_peer *p);
+
+/* Largest discard or write-zeroes in sectors; less for peers without WSAME */
+#define DRBD_MAX_DISCARD	(128U << 11)
+#define DRBD_MAX_DISCARD_OLD	(4U << 11)
+
+/* Configured limits of a device, in bytes */
+struct drbd_limits_options {
+	u32 max_bio_size;
+	u32 block_size;			/* smallest logical block size */
+	u32 discard_granularity;	/* 0: off; or DRBD_GRANULARITY_UNSET */
+};
+
+/*
+ * Limits of the backing device, in bytes except @max_discard, which is in
+ * sectors and 0 if discard is unsupported
+ */
+struct drbd_limits_disk {
+	u32 max_bio_size;
+	u32 logical_block_size;
+	u32 physical_block_size;
+	u32 io_min;
+	u32 max_discard;
+	u32 discard_granularity;
+	bool rotational;
+};
+
+/* Features and limits of a peer; sizes are in bytes, 0 if not reported */
+struct drbd_limits_peer {
+	bool considered;	/* it sent its sizes on this connection */
+	bool connected;
+	bool trim;
+	bool wsame;		/* it supports large discards */
+	bool wzeroes;
+	bool integrity;		/* data sent to it carries a digest */
+	u32 max_bio_size;
+	u32 logical_block_size;
+	u32 physical_block_size;
+	u32 io_min;
+	u32 io_opt;
+};
+
+/*
+ * The resulting queue limits, in bytes except @max_discard and
+ * @max_write_zeroes, which are in sectors (0 if unsupported).
+ *
+ * Other limits are constant: stable writes are on; secure erase, zone append,
+ * atomic writes, nowait and unmapping write-zeroes are off. The caller must set
+ * these after stacking the disk's limits, which enables some of them.
+ */
+struct drbd_limits {
+	u32 max_bio_size;
+	u32 logical_block_size;
+	u32 physical_block_size;
+	u32 io_min;
+	u32 max_discard;
+	u32 discard_granularity;
+	u32 max_write_zeroes;
+	bool rotational;
+};
+
+/* Which limit announced by a peer is invalid */
+enum drbd_limits_error {
+	DRBD_LIMITS_OK,
+	DRBD_LIMITS_MAX_BIO,
+	DRBD_LIMITS_LOGICAL,
+	DRBD_LIMITS_PHYSICAL,
+};
+
+u32 drbd_protocol_max_bio(unsigned int protocol);
+u32 drbd_peer_max_bio(u32 announced, unsigned int protocol);
+u32 drbd_max_bio_to_announce(const struct drbd_limits_disk *disk,
+			     unsigned int protocol);
+enum drbd_limits_error
+drbd_peer_limits_check(const struct drbd_limits_peer *peer);
+bool drbd_bio_within_limits(u32 logical_block_size, u64 sector, u32 bytes);
+void drbd_limits_stack(const struct drbd_limits_options *options,
+		       const struct drbd_limits_disk *disk,
+		       const struct drbd_limits_peer *peers, unsigned int count,
+		       struct drbd_limits *limits);
+
+/* Discard flags */
+#define DRBD_DISCARD_TRIM	1	/* may deallocate */
+#define DRBD_DISCARD_ZERO_OUT	2	/* must read back as zeroes */
+
+/* Discard limits of a backing device, in sectors */
+struct drbd_discard_geometry {
+	u32 granularity;
+	u32 offset;	/* alignment, below @granularity */
+	u32 max;	/* a multiple of @granularity; 0 for no discards */
+};
+
+enum drbd_discard_op {
+	DRBD_DISCARD,
+	DRBD_DISCARD_ZERO,	/* zero it out, deallocating if possible */
+	DRBD_DISCARD_ZERO_KEEP,	/* zero it out without deallocating */
+};
+
+struct drbd_discard_range {
+	u64 sector;
+	u32 sectors;
+};
+
+void drbd_discard_geometry(u32 granularity, u32 alignment, u32 max_sectors,
+			   struct drbd_discard_geometry *geometry);
+unsigned int drbd_discard_peer_flags(unsigned int flags, bool can_discard,
+				     bool zeroes_if_aligned);
+bool drbd_discard_next(const struct drbd_discard_geometry *geometry,
+		       unsigned int flags, struct drbd_discard_range *left,
+		       struct drbd_discard_range *piece,
+		       enum drbd_discard_op *op);
+
+#endif

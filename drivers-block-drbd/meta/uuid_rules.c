@@ -1,0 +1,1225 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Data generation UUIDs of a device
+ *
+ * The contents of two disks do not tell which is newer. So whenever a Primary
+ * continues without a node that had the same data, it rotates its current UUID.
+ * For each node left behind it keeps the old one as a bitmap UUID, together
+ * with a bitmap of the changes since. When that node returns, the place where
+ * its current UUID is found determines the direction of the resync and the
+ * bitmap to use.
+ *
+ * The invariant: if two nodes differ, one of them has both the out-of-sync bits
+ * and a bitmap UUID that matches the other's data. Extra rotations are
+ * harmless, so slots are filled even for nodes never seen. A UUID dropped from
+ * a slot goes to the history, where it still proves a common ancestor.
+ *
+ * The caller holds the lock of the UUID set.
+ */
+
+#include <linux/bitfield.h>
+#include <linux/bitops.h>
+#include <linux/string.h>
+
+#include "superblock_rules.h"
+#include "uuid_rules.h"
+
+#define SLOT_IN_USE	(DRBD_MDF_HAVE_BITMAP | DRBD_MDF_NODE_EXISTS)
+
+static u64 uuid_with_primary_bit(u64 uuid, enum drbd_node_role role)
+{
+	if (drbd_uuid_unset(uuid))
+		return uuid & ~DRBD_UUID_PRIMARY;
+	if (role == DRBD_ROLE_PRIMARY)
+		return uuid | DRBD_UUID_PRIMARY;
+	return uuid & ~DRBD_UUID_PRIMARY;
+}
+
+bool drbd_uuid_in_history(const u64 *history, u64 uuid)
+{
+	int i;
+
+	for (i = 0; i < DRBD_HISTORY_UUIDS && history[i]; i++) {
+		if (drbd_uuid_equal(history[i], uuid))
+			return true;
+	}
+	return false;
+}
+
+/* Slots of nonexistent nodes are never cleared or sent, so ignore them. */
+static bool uuid_in_slots(const struct drbd_uuids *ids, u64 uuid)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (n != ids->self &&
+		    drbd_uuid_equal(ids->slots[n].uuid, uuid) &&
+		    ids->slots[n].flags & SLOT_IN_USE)
+			return true;
+	}
+	return false;
+}
+
+static void uuid_history_prepend(u64 *history, u64 uuid)
+{
+	if (history[0])
+		memmove(&history[1], &history[0],
+			(DRBD_HISTORY_UUIDS - 1) * sizeof(*history));
+	history[0] = uuid;
+}
+
+/*
+ * Add @uuid to the history; returns true if that changed it. A UUID that peers
+ * find anyway, as current or bitmap UUID, takes no entry. The first entry is
+ * made even if a slot has it: it is the day-0 UUID and must remain findable.
+ */
+bool drbd_uuid_push_history(struct drbd_uuids *ids, u64 uuid)
+{
+	uuid &= ~DRBD_UUID_PRIMARY;
+	if (drbd_uuid_unset(uuid) || drbd_uuid_equal(uuid, DRBD_UUID_UNKNOWN) ||
+	    drbd_uuid_equal(uuid, ids->current_uuid))
+		return false;
+	if (ids->history[0] && (uuid_in_slots(ids, uuid) ||
+				drbd_uuid_in_history(ids->history, uuid)))
+		return false;
+	uuid_history_prepend(ids->history, uuid);
+	return true;
+}
+
+/* Does the peer have generation @uuid or a descendant of it? */
+bool drbd_peer_has_uuid(const struct drbd_peer_uuids *view, u64 uuid)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (drbd_uuid_is_valid(view->bitmap[n]) &&
+		    drbd_uuid_equal(view->bitmap[n], uuid))
+			return true;
+	}
+	return drbd_uuid_equal(view->current_uuid, uuid) ||
+	       drbd_uuid_in_history(view->history, uuid);
+}
+
+/*
+ * Anticipate that a peer adopts @uuid, pushing its old UUID to its history. A
+ * resync from that peer may end before it reports this, and this node would
+ * then not know the ancestor of its own data.
+ */
+void drbd_peer_uuids_advance(struct drbd_peer_uuids *view, u64 uuid)
+{
+	u64 old = view->current_uuid & ~DRBD_UUID_PRIMARY;
+
+	view->current_uuid = uuid;
+	if (!drbd_uuid_unset(old) && !drbd_uuid_equal(old, uuid) &&
+	    !drbd_uuid_in_history(view->history, old))
+		uuid_history_prepend(view->history, old);
+}
+
+/* Set the bitmap UUID of @node; 0 means that it has the current generation. */
+void drbd_uuid_set_slot(struct drbd_uuids *ids, int node, u64 uuid, u64 dagtag)
+{
+	ids->slots[node].uuid = uuid;
+	ids->slots[node].dagtag = uuid ? dagtag : 0;
+}
+
+/* Like drbd_uuid_set_slot(), but push the old value to the history. */
+void drbd_uuid_replace_slot(struct drbd_uuids *ids, int node, u64 uuid,
+			    u64 dagtag)
+{
+	u64 old = ids->slots[node].uuid;
+
+	drbd_uuid_set_slot(ids, node, uuid, dagtag);
+	drbd_uuid_push_history(ids, old);
+}
+
+void drbd_uuid_set_exposed(struct drbd_uuids *ids, u64 uuid,
+			   enum drbd_node_role role)
+{
+	if (drbd_uuid_equal(uuid, ids->exposed) ||
+	    drbd_uuid_equal(uuid, DRBD_UUID_JUST_CREATED))
+		return;
+	ids->exposed = uuid_with_primary_bit(uuid, role);
+}
+
+/*
+ * Set the current UUID, with the Primary bit from @role. If writing the
+ * metadata fails, the caller must restore the old one: a UUID that is not on
+ * stable storage must not be announced.
+ */
+void drbd_uuid_set_current(struct drbd_uuids *ids, u64 uuid,
+			   enum drbd_node_role role)
+{
+	ids->current_uuid = uuid_with_primary_bit(uuid, role);
+	drbd_uuid_set_exposed(ids, uuid, role);
+}
+
+/*
+ * Update the Primary bit on attach or demotion. Not on promotion: the bit tells
+ * who created a generation, so it is set with the next rotation.
+ */
+void drbd_uuid_set_primary(struct drbd_uuids *ids, enum drbd_node_role role)
+{
+	ids->current_uuid = uuid_with_primary_bit(ids->current_uuid, role);
+}
+
+/* The dagtag from which the resource continues after an attach */
+u64 drbd_uuid_max_dagtag(const struct drbd_uuids *ids)
+{
+	u64 dagtag = 0;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (n != ids->self && ids->slots[n].uuid &&
+		    ids->slots[n].dagtag > dagtag)
+			dagtag = ids->slots[n].dagtag;
+	}
+	return dagtag;
+}
+
+/*
+ * Rotation of data generation UUIDs on a node with a disk
+ *
+ * A Primary must rotate its current UUID before a write that a node with the
+ * same data will miss. An extra rotation is harmless, but a missing one makes
+ * different disks look equal, so any plausible reason triggers one. One loss
+ * needs only one: a slot that already holds an older UUID identifies that node,
+ * and its bitmap has all changes since.
+ */
+
+static unsigned long uuid_used_bitmap_indexes(const struct drbd_uuids *ids)
+{
+	unsigned long used = 0;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		int index = ids->slots[n].bitmap_index;
+
+		if (n != ids->self && index >= 0 && index < DRBD_NODES)
+			used |= BIT(index);
+	}
+	return used;
+}
+
+/* Take the lowest free index; with at most 31 peers there always is one. */
+static int take_free_bitmap_index(unsigned long *used)
+{
+	int index = __ffs(~*used);
+
+	*used |= BIT(index);
+	return index;
+}
+
+/* Lowest vacant bitmap slot, which tracks all changes since day 0, or -1 */
+int drbd_uuid_free_index(const struct drbd_uuids *ids)
+{
+	unsigned long used = uuid_used_bitmap_indexes(ids);
+	int index = take_free_bitmap_index(&used);
+
+	return index < ids->max_peers ? index : -1;
+}
+
+/* Is this peer left behind by a new generation? */
+static bool uuid_peer_left_behind(const struct drbd_uuid_peer *peer,
+				  const struct drbd_uuid_slot *slot, bool weak)
+{
+	/* Connected, and never had a disk */
+	if (peer->disk == DRBD_D_DISKLESS &&
+	    !(slot->flags & DRBD_MDF_HAVE_BITMAP))
+		return false;
+	if (weak)
+		return true;
+	return peer->disk <= DRBD_D_UNKNOWN && peer->disk != DRBD_D_NEGOTIATING;
+}
+
+/**
+ * drbd_uuid_save_in_slots() - save the current UUID for nodes left behind
+ * @ids: the UUID set
+ * @env: peer states
+ * @weak: nodes that do not get the Primary's writes
+ * @dagtag: dagtag of the resource
+ * @fresh: a random UUID, used if the current one is unset
+ *
+ * Slots with an older UUID keep it, since their bitmaps started with it.
+ * Unconfigured node ids get one too, so that a node that joins later with the
+ * day-0 data is recognized; they only count if a bitmap slot tracks them.
+ *
+ * Return: mask of the nodes whose bitmap UUID is now the current UUID.
+ */
+u64 drbd_uuid_save_in_slots(struct drbd_uuids *ids,
+			    const struct drbd_uuid_env *env, u64 weak,
+			    u64 dagtag, u64 fresh)
+{
+	u64 prev = drbd_uuid_unset(ids->current_uuid) ? fresh :
+							ids->current_uuid;
+	unsigned long used = uuid_used_bitmap_indexes(ids);
+	u64 got = 0;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		struct drbd_uuid_slot *slot = &ids->slots[n];
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (n == ids->self || (slot->uuid && slot->uuid != prev))
+			continue;
+		if (peer->configured) {
+			if (!uuid_peer_left_behind(peer, slot,
+						   weak & drbd_node_mask(n)))
+				continue;
+			got |= drbd_node_mask(n);
+		} else {
+			int index = slot->bitmap_index;
+
+			if (index < 0)
+				index = take_free_bitmap_index(&used);
+			if (index < ids->max_peers)
+				got |= drbd_node_mask(n);
+		}
+		drbd_uuid_set_slot(ids, n, prev, dagtag);
+	}
+	return got;
+}
+
+/*
+ * Is there a current UUID and no other one? Management software may create all
+ * disks with the same "day 0" UUID. A resync copies the current UUID into
+ * vacant slots, which does not end day 0.
+ */
+bool drbd_uuid_is_day0(const struct drbd_uuids *ids)
+{
+	int n;
+
+	if (drbd_uuid_unset(ids->current_uuid) ||
+	    memchr_inv(ids->history, 0, sizeof(ids->history)))
+		return false;
+	for (n = 0; n < DRBD_NODES; n++) {
+		u64 uuid = ids->slots[n].uuid;
+
+		if (n != ids->self && uuid &&
+		    !drbd_uuid_equal(uuid, ids->current_uuid))
+			return false;
+	}
+	return true;
+}
+
+/*
+ * A disconnected sync target may have finished just before it was lost, and
+ * adopted the current UUID. Its slot still holds its previous one.
+ */
+static bool lost_target_may_have_uuid(const struct drbd_uuids *ids,
+				      const struct drbd_uuid_env *env)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (peer->configured && !drbd_uuid_connected(peer) &&
+		    (peer->disk == DRBD_D_INCONSISTENT ||
+		     drbd_uuid_equal(peer->told, ids->current_uuid)))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * Rotate the current UUID; returns false if no node is left behind. @weak nodes
+ * are left behind regardless of their state. The caller writes the metadata and
+ * closes the epoch before it announces the new UUID.
+ */
+bool drbd_uuid_rotate(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
+		      u64 weak, u64 dagtag, const u64 random[2])
+{
+	bool day0 = drbd_uuid_is_day0(ids);
+	u64 old = ids->current_uuid;
+	u64 got = drbd_uuid_save_in_slots(ids, env, weak, dagtag, random[0]);
+
+	if (!got && !day0 && !lost_target_may_have_uuid(ids, env))
+		return false;
+	drbd_uuid_set_current(ids, random[1], env->role);
+	if (!got || day0)
+		drbd_uuid_push_history(ids, old);
+	return true;
+}
+
+/* A forced promotion leaves the connected Inconsistent peers behind. */
+u64 drbd_uuid_forced_mask(const struct drbd_uuid_env *env)
+{
+	u64 mask = 0;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (peer->configured && peer->repl == DRBD_R_ESTABLISHED &&
+		    peer->disk == DRBD_D_INCONSISTENT)
+			mask |= drbd_node_mask(n);
+	}
+	return mask;
+}
+
+/*
+ * new-current-uuid. All slots are cleared first, including unconfigured ones: a
+ * node that joins later could match one whose bitmap has been cleared.
+ */
+bool drbd_uuid_rotate_by_admin(struct drbd_uuids *ids,
+			       const struct drbd_uuid_env *env, u64 dagtag,
+			       const u64 random[2])
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (n != ids->self)
+			drbd_uuid_replace_slot(ids, n, 0, dagtag);
+	}
+	return drbd_uuid_rotate(ids, env, 0, dagtag, random);
+}
+
+/*
+ * This node becomes sync target of @source, running or paused. A disk without
+ * data adopts the source's bitmap UUID for it, so that an interrupted initial
+ * resync can be resumed. Other nodes are left behind once data arrives.
+ */
+void drbd_uuid_start_target(struct drbd_uuids *ids,
+			    const struct drbd_uuid_env *env, int source,
+			    u64 dagtag, u64 fresh)
+{
+	u64 mine = env->peer[source].uuids->bitmap[ids->self];
+
+	if (drbd_uuid_unset(ids->current_uuid) && drbd_uuid_is_valid(mine))
+		drbd_uuid_set_current(ids, mine, env->role);
+	drbd_uuid_save_in_slots(ids, env, 0, dagtag, fresh);
+}
+
+/*
+ * Create the UUID that an 8.4 sync target has during the resync. Send it with
+ * P_SYNC_UUID once it is on stable storage.
+ */
+u64 drbd_uuid_start_source_84(struct drbd_uuids *ids, int target, u64 dagtag,
+			      u64 fresh)
+{
+	u64 old = ids->slots[target].uuid;
+	u64 uuid = drbd_uuid_unset(old) ? fresh : old + DRBD_UUID_SYNC_OFFSET;
+
+	drbd_uuid_replace_slot(ids, target, uuid, dagtag);
+	return uuid;
+}
+
+/* Handle P_SYNC_UUID from an 8.4 source. */
+void drbd_uuid_got_sync_uuid(struct drbd_uuids *ids,
+			     const struct drbd_uuid_env *env, int source,
+			     u64 uuid)
+{
+	drbd_uuid_set_current(ids, uuid, env->role);
+	drbd_uuid_set_slot(ids, source, 0, 0);
+}
+
+/*
+ * Free the slot of @node, keeping the flags in @keep (0 to forget the node). A
+ * slot without flags goes back to tracking day 0; the caller has already copied
+ * the bitmap of a vacant slot.
+ */
+void drbd_uuid_forget_peer(struct drbd_uuids *ids, int node, u32 keep)
+{
+	struct drbd_uuid_slot *slot = &ids->slots[node];
+	int n;
+
+	slot->flags &= keep & ~DRBD_MDF_HAVE_BITMAP;
+	slot->bitmap_index = -1;
+	drbd_uuid_set_slot(ids, node, 0, 0);
+	if (slot->flags)
+		return;
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_slot *unused = &ids->slots[n];
+
+		if (n != ids->self && n != node && unused->bitmap_index == -1 &&
+		    !unused->flags) {
+			drbd_uuid_set_slot(ids, node, unused->uuid,
+					   unused->dagtag);
+			return;
+		}
+	}
+}
+
+/*
+ * When to perform a pending rotation of the current UUID
+ *
+ * A state change only marks the rotation as pending; the next request triggers
+ * it and waits for it. That way, peers lost at the same time are left behind
+ * with the same UUID, and an idle Primary does not rotate at all. If writes
+ * were in flight when a peer was lost, the rotation precedes their completion.
+ *
+ * Nothing is rotated while I/O is suspended, since the peer may return and get
+ * the writes resent. The rotation must then happen before I/O resumes.
+ */
+
+/* Returns DRBD_ROT_* actions. The caller serializes them per device. */
+unsigned int drbd_rotation_actions(enum drbd_rotation_event event,
+				   const struct drbd_rotation_state *state)
+{
+	bool may_create = state->quorum && state->accessible;
+
+	if (!state->due)
+		return 0;
+	switch (event) {
+	case DRBD_ROT_EV_REQUEST:
+		/*
+		 * Without quorum or data, stay pending: the peer will miss what
+		 * is written once they are back.
+		 */
+		if (state->suspended || !may_create)
+			return 0;
+		return DRBD_ROT_PING | DRBD_ROT_CREATE | DRBD_ROT_CLEAR;
+	case DRBD_ROT_EV_CONN_LOST:
+		if (state->suspended || !may_create || state->lost_quorum ||
+		    !state->unfinished)
+			return 0;
+		/* Clear first, not to miss a second loss during the ping. */
+		return DRBD_ROT_CLEAR_FIRST | DRBD_ROT_PING | DRBD_ROT_CREATE;
+	case DRBD_ROT_EV_UNSUSPEND:
+		return DRBD_ROT_HOLD | DRBD_ROT_CREATE | DRBD_ROT_CLEAR;
+	case DRBD_ROT_EV_DISK_FAILED:
+		if (state->suspended)
+			return 0;
+		return DRBD_ROT_CREATE | DRBD_ROT_CLEAR;
+	case DRBD_ROT_EV_FENCED:
+	case DRBD_ROT_EV_RESUME_IO:
+	case DRBD_ROT_EV_PEER_REBOOTED:
+		/* These resume I/O right afterwards. */
+		return DRBD_ROT_CREATE | DRBD_ROT_CLEAR;
+	case DRBD_ROT_EV_PEER_BACK:
+	case DRBD_ROT_EV_DEMOTED:
+		return DRBD_ROT_CLEAR;
+	}
+	return 0;
+}
+
+/*
+ * Data generations of a diskless node
+ *
+ * A diskless Primary cannot store UUIDs, and what it remembers of absent peers
+ * is unreliable, since a third node may have resynced them. So it relies on the
+ * bitmap UUIDs of its UpToDate peers, and rotates the UUID when one of them
+ * believes that an unreachable node has the same data.
+ *
+ * It sends the new UUID and continues without waiting. A peer that is lost just
+ * then has either the new UUID and the first writes, or neither. The generation
+ * is therefore unconfirmed until its data is known to be on all relevant peers.
+ * If I/O is suspended on quorum loss, its writes are not completed until then,
+ * so that they can be resent to a peer that only has a predecessor. Only a
+ * barrier ack confirms it; a UUID packet may precede the data.
+ *
+ * A generation without writes is never confirmed. If a peer with that UUID is
+ * lost, the next write still needs a rotation, or the peer could not tell that
+ * it missed the write.
+ */
+
+/* Do the UUIDs of peer @p say that some absent node has the same data? */
+static bool peer_sees_absent_in_sync(const struct drbd_uuids *ids,
+				     const struct drbd_uuid_env *env, int p,
+				     bool intentional, u64 absent)
+{
+	const u64 *bitmap = env->peer[p].uuids->bitmap;
+	bool all_with = true;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (n == p)
+			continue;
+		if (n != ids->self && peer->configured &&
+		    drbd_uuid_is_valid(bitmap[n]))
+			all_with = false;
+		if (bitmap[n] || (n == ids->self && intentional) ||
+		    (peer->configured && peer->no_bitmap) ||
+		    (absent && drbd_uuid_connected(peer) &&
+		     peer->disk == DRBD_D_UP_TO_DATE))
+			continue;
+		return true;
+	}
+	return intentional && all_with && !absent;
+}
+
+/*
+ * May an inaccessible disk have the exposed data? That includes the detached
+ * disk of a connected peer, which the other peers may not know of.
+ */
+static bool absent_disk_may_have_uuid(const struct drbd_uuid_peer *peer,
+				      u64 exposed)
+{
+	if (drbd_uuid_connected(peer))
+		return peer->disk < DRBD_D_NEGOTIATING && !peer->no_bitmap &&
+		       peer->uuids &&
+		       drbd_uuid_equal(peer->uuids->current_uuid, exposed);
+	if (peer->disk < DRBD_D_INCONSISTENT || peer->disk > DRBD_D_UNKNOWN)
+		return false;
+	/* Not seen since this node started, so it may have anything. */
+	if (!peer->uuids)
+		return true;
+	if (peer->uuids->flags & DRBD_UUID_FLAG_SYNC_TARGET)
+		return false;
+	return !peer->uuids->current_uuid ||
+	       drbd_uuid_equal(peer->uuids->current_uuid, exposed);
+}
+
+/*
+ * Must a diskless Primary perform a pending UUID rotation? Peers that stay away
+ * need only one. Only the exposed UUID and the node id of @ids are used.
+ */
+bool drbd_diskless_must_rotate(const struct drbd_uuids *ids,
+			       const struct drbd_uuid_env *env,
+			       const struct drbd_exposed_uuid *exposed,
+			       const struct drbd_diskless_opts *opts)
+{
+	bool newest = drbd_uuid_equal(exposed->newest, ids->exposed);
+	u64 absent = newest ? exposed->absent : 0;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (!peer->configured || absent & drbd_node_mask(n))
+			continue;
+		if (absent_disk_may_have_uuid(peer, ids->exposed))
+			return true;
+		if (drbd_uuid_connected(peer) && peer->proto >= 110 &&
+		    peer->uuids && peer->disk == DRBD_D_UP_TO_DATE &&
+		    peer_sees_absent_in_sync(ids, env, n, opts->intentional,
+					     absent))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * An Inconsistent peer gets the data through a resync, after which there may be
+ * no barrier left for it to ack.
+ */
+static void exposed_unmark_sync_targets(struct drbd_exposed_uuid *exposed,
+					const struct drbd_uuid_env *env)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (drbd_uuid_connected(&env->peer[n]) &&
+		    env->peer[n].disk == DRBD_D_INCONSISTENT)
+			exposed->marks &= ~drbd_node_mask(n);
+	}
+}
+
+/*
+ * Start generation @uuid on a diskless Primary; @epoch is the one after the
+ * epoch just closed. Returns the mask of peers to send P_CURRENT_UUID to, and
+ * advances their views in @env.
+ */
+u64 drbd_diskless_rotate_uuid(struct drbd_uuids *ids, struct drbd_uuid_env *env,
+			      struct drbd_exposed_uuid *exposed, u64 uuid,
+			      u32 epoch)
+{
+	u64 mask = 0;
+	int n;
+
+	if (!exposed->unconfirmed) {
+		memset(exposed->predecessors, 0, sizeof(exposed->predecessors));
+		exposed->held = epoch;
+	}
+	memmove(&exposed->predecessors[1], &exposed->predecessors[0],
+		(DRBD_MAX_PREDECESSORS - 1) * sizeof(u64));
+	exposed->predecessors[0] = ids->exposed;
+	exposed->epoch = epoch;
+	if (!drbd_uuid_equal(exposed->unused, ids->exposed))
+		exposed->last_used = ids->exposed;
+	drbd_uuid_set_exposed(ids, uuid, env->role);
+	exposed->unused = ids->exposed;
+	exposed->newest = ids->exposed;
+	exposed->absent = 0;
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (!drbd_uuid_connected(&env->peer[n])) {
+			/* A member's disk may be resynced at any time. */
+			if (env->peer[n].configured &&
+			    (env->peer[n].no_bitmap ||
+			     !(env->members & drbd_node_mask(n))))
+				exposed->absent |= drbd_node_mask(n);
+			continue;
+		}
+		mask |= drbd_node_mask(n);
+		/* Outdated and Consistent peers get no writes, nor the UUID. */
+		if (env->peer[n].uuids &&
+		    env->peer[n].disk != DRBD_D_OUTDATED &&
+		    env->peer[n].disk != DRBD_D_CONSISTENT)
+			drbd_peer_uuids_advance(env->peer[n].uuids,
+						ids->exposed);
+	}
+	exposed->marks |= mask;
+	exposed_unmark_sync_targets(exposed, env);
+	exposed->unconfirmed = true;
+	return mask;
+}
+
+/*
+ * @peer acked @epoch. @all_durable: all writes of this generation that it has
+ * acked are on stable storage there.
+ */
+void drbd_diskless_barrier_ack(struct drbd_exposed_uuid *exposed, int peer,
+			       u32 epoch, bool all_durable)
+{
+	if (all_durable && (s32)(epoch - exposed->epoch) >= 0)
+		exposed->marks &= ~drbd_node_mask(peer);
+}
+
+/*
+ * Check after each barrier ack and state change; returns true if the generation
+ * was confirmed just now, so that held writes may complete. @protocol_c is the
+ * mask of peers whose acks imply durability. @real_quorum is the computed
+ * quorum, or true if I/O is not suspended on quorum loss.
+ */
+bool drbd_diskless_confirm(struct drbd_exposed_uuid *exposed,
+			   const struct drbd_uuid_env *env, u64 protocol_c,
+			   bool real_quorum)
+{
+	int n;
+
+	if (!exposed->unconfirmed)
+		return false;
+	exposed_unmark_sync_targets(exposed, env);
+	if (!real_quorum)
+		return false;
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (drbd_uuid_connected(&env->peer[n]) &&
+		    env->peer[n].disk == DRBD_D_UP_TO_DATE &&
+		    (protocol_c & exposed->marks & drbd_node_mask(n)))
+			return false;
+	}
+	exposed->unconfirmed = false;
+	return true;
+}
+
+/*
+ * May held writes of earlier generations complete? Check if
+ * drbd_diskless_confirm() returns false. @durable: no write since epoch
+ * @exposed->held still has to become durable on a peer.
+ *
+ * The application may not write again until they complete, so they cannot wait
+ * for the new generation to be confirmed. Afterwards, a peer that lacks them
+ * can no longer catch up through resent writes.
+ */
+bool drbd_diskless_release_held(struct drbd_exposed_uuid *exposed, bool durable,
+				bool real_quorum)
+{
+	if (!exposed->unconfirmed || exposed->held == exposed->epoch ||
+	    !durable || !real_quorum)
+		return false;
+	exposed->held = exposed->epoch;
+	memset(exposed->predecessors, 0, sizeof(exposed->predecessors));
+	return true;
+}
+
+/*
+ * Must a write of @epoch wait for confirmation? If so, the caller closes the
+ * epoch at once: its barrier brings the confirmation, and would otherwise wait
+ * for the completion.
+ */
+bool drbd_diskless_must_hold(const struct drbd_exposed_uuid *exposed,
+			     const struct drbd_diskless_opts *opts, u32 epoch)
+{
+	return exposed->unconfirmed && !opts->io_error &&
+	       (s32)(epoch - exposed->held) >= 0;
+}
+
+static bool exposed_is_predecessor(const struct drbd_exposed_uuid *exposed,
+				   u64 uuid)
+{
+	int i;
+
+	for (i = 0; i < DRBD_MAX_PREDECESSORS && exposed->predecessors[i];
+	     i++) {
+		if (drbd_uuid_equal(exposed->predecessors[i], uuid))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * Mask of the peers whose data descends from that of @peer. After a node
+ * reverted to older data, two peers may each have the other's current UUID in
+ * their history; the one with the exposed UUID then counts as newer.
+ */
+u64 drbd_diskless_newer_peers(const struct drbd_uuids *ids,
+			      const struct drbd_uuid_env *env, int peer)
+{
+	const struct drbd_peer_uuids *view = env->peer[peer].uuids;
+	u64 mask = 0;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_peer_uuids *other = env->peer[n].uuids;
+
+		if (!env->peer[n].configured || !other ||
+		    drbd_uuid_equal(other->current_uuid, view->current_uuid) ||
+		    !drbd_peer_has_uuid(other, view->current_uuid))
+			continue;
+		if (drbd_uuid_equal(other->current_uuid, ids->exposed) ||
+		    !drbd_peer_has_uuid(view, other->current_uuid))
+			mask |= drbd_node_mask(n);
+	}
+	return mask;
+}
+
+/* This node's last UUID has no writes, and the peer continued without it. */
+static bool unused_uuid_superseded(const struct drbd_uuids *ids,
+				   const struct drbd_uuid_env *env,
+				   const struct drbd_peer_uuids *view,
+				   const struct drbd_exposed_uuid *exposed)
+{
+	return drbd_uuid_equal(exposed->unused, ids->exposed) &&
+	       !drbd_uuid_data_accessible(env) &&
+	       !drbd_uuid_equal(view->current_uuid, exposed->last_used) &&
+	       !exposed_is_predecessor(exposed, view->current_uuid) &&
+	       drbd_peer_has_uuid(view, exposed->last_used);
+}
+
+/*
+ * Does the handshake need drbd_diskless_compare()? A Primary also reads from
+ * its peers while its own disk is attaching or detaching.
+ */
+bool drbd_diskless_must_compare(enum drbd_node_role role, enum drbd_disk disk,
+				enum drbd_disk peer_disk)
+{
+	if (peer_disk != DRBD_D_UP_TO_DATE)
+		return false;
+	return role == DRBD_ROLE_PRIMARY ? disk < DRBD_D_NEGOTIATING :
+					   disk == DRBD_D_DISKLESS;
+}
+
+/*
+ * Compare an UpToDate @peer with the exposed UUID during the handshake.
+ * @can_replay: I/O is still suspended, and the peer missed at least one write,
+ * all of which can be resent.
+ */
+enum drbd_exposed_result
+drbd_diskless_compare(const struct drbd_uuids *ids,
+		      const struct drbd_uuid_env *env, int peer,
+		      const struct drbd_exposed_uuid *exposed,
+		      const struct drbd_diskless_opts *opts, bool can_replay)
+{
+	const struct drbd_peer_uuids *view = env->peer[peer].uuids;
+
+	if (!ids->exposed)
+		return DRBD_EXPOSED_ADOPT;
+	if (drbd_uuid_equal(view->current_uuid, ids->exposed))
+		return DRBD_EXPOSED_SAME;
+	if (drbd_peer_has_uuid(view, ids->exposed))
+		return env->role == DRBD_ROLE_PRIMARY ? DRBD_EXPOSED_RETRY :
+							DRBD_EXPOSED_ADOPT;
+	if (drbd_diskless_newer_peers(ids, env, peer))
+		return DRBD_EXPOSED_OUTDATED;
+	if (unused_uuid_superseded(ids, env, view, exposed))
+		return env->role == DRBD_ROLE_PRIMARY ? DRBD_EXPOSED_RETRY :
+							DRBD_EXPOSED_ADOPT;
+	if (exposed->unconfirmed && can_replay &&
+	    exposed_is_predecessor(exposed, view->current_uuid))
+		return DRBD_EXPOSED_RELABEL;
+	if (exposed->unconfirmed && !opts->io_error)
+		return DRBD_EXPOSED_OUTDATED;
+	return DRBD_EXPOSED_DISCONNECT;
+}
+
+/* The UUID to send: the exposed one, or an offer during a handshake */
+u64 drbd_diskless_uuid_to_send(const struct drbd_uuids *ids,
+			       const struct drbd_uuid_env *env,
+			       const struct drbd_exposed_uuid *exposed,
+			       int peer)
+{
+	if (exposed->offers[peer] && !drbd_uuid_connected(&env->peer[peer]))
+		return exposed->offers[peer];
+	return ids->exposed;
+}
+
+/*
+ * Returns false if the UUID sent to @peer does not fit the handshake result, so
+ * that the handshake must be repeated. @uuid is the peer's current UUID;
+ * @relabel is set for DRBD_EXPOSED_RELABEL.
+ *
+ * A disk becomes Consistent when a diskless Primary presents another UUID (see
+ * follow_diskless_primary()), and then takes neither writes nor a new UUID. So
+ * a peer that is to be relabeled must be sent its own UUID. No other peer may
+ * be, as that would make it UpToDate.
+ */
+bool drbd_diskless_check_sent(struct drbd_exposed_uuid *exposed, int peer,
+			      bool relabel, u64 uuid)
+{
+	u64 before = exposed->offers[peer];
+
+	exposed->offers[peer] = relabel ? uuid : 0;
+	return drbd_uuid_equal(before, exposed->offers[peer]);
+}
+
+/*
+ * May the peer lack writes that were completed here?
+ *
+ * A Primary that is a sync target rotates UUIDs like a diskless one, but its
+ * handshake uses those of its disk. A generation whose writes are all held or
+ * failed may be abandoned, as possibly no disk has it.
+ */
+bool drbd_diskless_peer_behind(const struct drbd_uuids *ids,
+			       const struct drbd_peer_uuids *view,
+			       const struct drbd_exposed_uuid *exposed,
+			       bool io_error)
+{
+	if (drbd_uuid_unset(ids->exposed) ||
+	    drbd_peer_has_uuid(view, ids->exposed))
+		return false;
+	if (drbd_uuid_equal(exposed->unused, ids->exposed) &&
+	    drbd_peer_has_uuid(view, exposed->last_used))
+		return false;
+	return !exposed->unconfirmed || io_error ||
+	       (exposed->predecessors[0] &&
+		!exposed_is_predecessor(exposed, view->current_uuid));
+}
+
+/*
+ * The peer's disk state to assume on connect. With the UUID that this diskless
+ * Primary exposes, the peer becomes UpToDate (see follow_diskless_primary())
+ * but reports that only later. Writes until then must be replicated to it, not
+ * marked out of sync.
+ */
+enum drbd_disk drbd_diskless_peer_disk(const struct drbd_uuids *ids,
+				       const struct drbd_uuid_env *env,
+				       int peer, enum drbd_disk disk)
+{
+	const struct drbd_peer_uuids *view = env->peer[peer].uuids;
+
+	if (env->role == DRBD_ROLE_PRIMARY && env->disk == DRBD_D_DISKLESS &&
+	    (disk == DRBD_D_OUTDATED || disk == DRBD_D_CONSISTENT) &&
+	    drbd_uuid_equal(view->current_uuid, ids->exposed) &&
+	    !(view->flags & DRBD_UUID_FLAG_SYNC_TARGET))
+		return DRBD_D_UP_TO_DATE;
+	return disk;
+}
+
+/*
+ * Building the UUID packet for a peer
+ *
+ * The peer decides on these values, so they must hold when it does. A sync
+ * target reports the generation that it is going to have, and flags that it
+ * does not have it yet.
+ */
+
+/*
+ * Are connected nodes comparing UUIDs for an attach? This stays true once this
+ * node has its result, which may be before it sends its UUIDs. @reported is the
+ * disk state that the peer last reported.
+ */
+bool drbd_uuid_either_attaches(enum drbd_disk disk, enum drbd_disk peer_disk,
+			       enum drbd_disk reported)
+{
+	return disk == DRBD_D_NEGOTIATING ||
+	       (disk > DRBD_D_INCONSISTENT && peer_disk >= DRBD_D_NEGOTIATING &&
+		reported <= DRBD_D_NEGOTIATING);
+}
+
+/*
+ * The basic DRBD_UUID_FLAG_* for a peer.
+ *
+ * If both nodes send RECONNECT, there is no resync and the bits are dropped. A
+ * node whose bits stand for writes that a peer of the same generation lacks
+ * therefore sends PRIMARY_LOST_QUORUM instead, which makes it the source. This
+ * applies to:
+ * - a Primary that lost quorum together with the peer and could not rotate its
+ *   UUID, or whose peer got this generation from a third node;
+ * - a Primary's neighbor, whose bits come from that Primary's peer acks;
+ * - a node whose lost Primary is back, or was lost together with others, so
+ *   that no reconciliation takes place;
+ * - a resynced node, whose source may have had more of a crashed or lost
+ *   Primary's last writes than its peers;
+ * - an attach, as a detached disk missed writes without a lost connection.
+ */
+u64 drbd_uuid_own_flags(const struct drbd_uuid_flag_input *own)
+{
+	bool owes = own->settled ||
+		    (own->missing &&
+		     (own->primary || own->lost_quorum || own->synced ||
+		      own->unstable || own->orphaned || own->attach));
+	u64 flags = 0;
+
+	if (own->discard)
+		flags |= DRBD_UUID_FLAG_DISCARD_MY_DATA;
+	if (own->inconsistent)
+		flags |= DRBD_UUID_FLAG_INCONSISTENT;
+	if (own->crashed)
+		flags |= DRBD_UUID_FLAG_CRASHED_PRIMARY;
+	if (own->lost_quorum || owes)
+		flags |= DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM;
+	if (own->was_connected && !own->crashed && !owes)
+		flags |= DRBD_UUID_FLAG_RECONNECT;
+	return flags;
+}
+
+/*
+ * On becoming stable, should this node claim to have more than peer @to
+ * (drbd_uuid_flag_input.settled)? @bits is drbd_bm_has_writes() for it.
+ *
+ * If both have bits and both claim, the direction depends on the connection,
+ * and three nodes could resync in a cycle with no good copy left. So the higher
+ * node id defers, unless the other was already stable and did not claim.
+ */
+bool drbd_uuid_claims_newer(const struct drbd_uuids *ids,
+			    const struct drbd_uuid_env *env, int to, bool bits)
+{
+	const struct drbd_uuid_peer *peer = &env->peer[to];
+
+	if (!bits || env->disk != DRBD_D_UP_TO_DATE ||
+	    peer->disk != DRBD_D_UP_TO_DATE || !peer->uuids ||
+	    !drbd_uuid_equal(peer->uuids->current_uuid, ids->current_uuid))
+		return false;
+	return ids->self < to || !peer->uuids->dirty_bits ||
+	       (peer->uuids->flags & DRBD_UUID_FLAG_STABLE &&
+		!(peer->uuids->flags & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM));
+}
+
+/*
+ * The current UUID to send to @to: that of this node's sync source, if it has
+ * another one, with DRBD_UUID_FLAG_SYNC_TARGET set in @flags (may be NULL).
+ * Using the local UUID would start a resync that the running one obsoletes.
+ */
+u64 drbd_uuid_to_send(const struct drbd_uuids *ids,
+		      const struct drbd_uuid_env *env, int to, u64 *flags)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (n == to || !peer->configured || !peer->uuids ||
+		    peer->repl != DRBD_R_SYNC_TARGET)
+			continue;
+		if (flags)
+			*flags |= DRBD_UUID_FLAG_SYNC_TARGET;
+		return peer->uuids->current_uuid;
+	}
+	return ids->current_uuid;
+}
+
+/*
+ * Has the current UUID changed since it was sent to @to? Never on a diskless
+ * Primary, which may send a predecessor on purpose; see
+ * drbd_diskless_check_sent().
+ */
+bool drbd_uuid_stale(const struct drbd_uuids *ids,
+		     const struct drbd_uuid_env *env, int to)
+{
+	u64 told = env->peer[to].told;
+
+	if (env->disk >= DRBD_D_NEGOTIATING)
+		return !drbd_uuid_equal(told,
+					drbd_uuid_to_send(ids, env, to, NULL));
+	return env->role == DRBD_ROLE_SECONDARY &&
+	       !drbd_uuid_equal(told, ids->exposed);
+}
+
+/*
+ * The bitmap UUID to send for @node. 0 would claim that it has the same
+ * generation, so send DRBD_UUID_UNKNOWN while still resyncing from it.
+ */
+u64 drbd_uuid_slot_as_sent(const struct drbd_uuids *ids,
+			   const struct drbd_uuid_env *env, int node)
+{
+	const struct drbd_uuid_peer *peer = &env->peer[node];
+	u64 uuid = ids->slots[node].uuid;
+
+	if (node == ids->self)
+		return 0;
+	if (uuid || !peer->configured || !peer->uuids)
+		return uuid;
+	if (peer->repl != DRBD_R_SYNC_TARGET &&
+	    peer->repl != DRBD_R_PAUSED_SYNC_T)
+		return uuid;
+	if (!peer->uuids->current_uuid ||
+	    drbd_uuid_equal(peer->uuids->current_uuid, ids->current_uuid))
+		return uuid;
+	return DRBD_UUID_UNKNOWN;
+}
+
+/*
+ * Mask of the node ids whose bitmap UUIDs are sent to @to. It includes the
+ * local id, where peers look for a 0 after a resync, and one vacant slot that
+ * represents the day-0 bitmap; @unalloc returns its id or -1.
+ */
+u64 drbd_uuid_sent_mask(const struct drbd_uuids *ids, int to, int proto,
+			int *unalloc)
+{
+	bool may_unalloc = proto >= 116 && drbd_uuid_free_index(ids) >= 0;
+	u64 mask = drbd_node_mask(ids->self);
+	int n;
+
+	*unalloc = -1;
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_slot *slot = &ids->slots[n];
+
+		if (n == ids->self)
+			continue;
+		if (slot->flags & SLOT_IN_USE) {
+			mask |= drbd_node_mask(n);
+		} else if (may_unalloc && *unalloc < 0 && n != to &&
+			   slot->uuid) {
+			*unalloc = n;
+			mask |= drbd_node_mask(n);
+		}
+	}
+	return mask;
+}
+
+/* A node is stable if it is Primary or has no Primary neighbor. */
+bool drbd_uuid_stable(const struct drbd_uuid_env *env)
+{
+	return env->role == DRBD_ROLE_PRIMARY || !drbd_uuid_authoritative(env);
+}
+
+/* Mask of the connected Primaries */
+u64 drbd_uuid_authoritative(const struct drbd_uuid_env *env)
+{
+	u64 mask = 0;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (drbd_uuid_connected(&env->peer[n]) &&
+		    env->peer[n].role == DRBD_ROLE_PRIMARY)
+			mask |= drbd_node_mask(n);
+	}
+	return mask;
+}
+
+/*
+ * Mask of the nodes that do not get this node's writes: all but the reachable
+ * ones with usable data. The bits of nonexistent node ids are set, up to 63.
+ */
+u64 drbd_uuid_weak_nodes(const struct drbd_uuid_env *env, int self)
+{
+	u64 strong = env->disk == DRBD_D_UP_TO_DATE ? drbd_node_mask(self) : 0;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (!env->peer[n].configured)
+			continue;
+		switch (env->peer[n].disk) {
+		case DRBD_D_INCONSISTENT:
+			/* Disconnected peers keep this state, too. */
+			if (drbd_uuid_connected(&env->peer[n]))
+				strong |= drbd_node_mask(n);
+			break;
+		case DRBD_D_CONSISTENT:
+			/* It may deem itself UpToDate, with unexposed data. */
+			if (env->role != DRBD_ROLE_PRIMARY ||
+			    env->disk == DRBD_D_UP_TO_DATE)
+				strong |= drbd_node_mask(n);
+			break;
+		case DRBD_D_NEGOTIATING:
+		case DRBD_D_UP_TO_DATE:
+			strong |= drbd_node_mask(n);
+			break;
+		default:
+			break;
+		}
+	}
+	return ~strong;
+}
+
+/* Is the local disk or that of a readable peer UpToDate? */
+bool drbd_uuid_data_accessible(const struct drbd_uuid_env *env)
+{
+	int n;
+
+	if (env->disk == DRBD_D_UP_TO_DATE)
+		return true;
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (peer->configured && peer->remote_read &&
+		    peer->disk == DRBD_D_UP_TO_DATE)
+			return true;
+	}
+	return false;
+}
+
+/*
+ * Build the UUIDs for peer @to, adding to the given DRBD_UUID_FLAG_* @flags.
+ * For protocols below 110, the caller only sends the peer's slot, two history
+ * entries and DRBD_UUID_FLAGS_84.
+ */
+void drbd_uuid_build_packet(const struct drbd_uuids *ids,
+			    const struct drbd_uuid_env *env, int to,
+			    u64 dirty_bits, u64 flags,
+			    struct drbd_peer_uuids *out)
+{
+	bool stable = drbd_uuid_stable(env);
+	int unalloc, n;
+
+	out->current_uuid = drbd_uuid_to_send(ids, env, to, &flags);
+	out->dirty_bits = dirty_bits;
+	if (stable)
+		flags |= DRBD_UUID_FLAG_STABLE;
+	out->node_mask = 0;
+	if (!stable)
+		out->node_mask = drbd_uuid_authoritative(env);
+	/* Weak nodes are sent on connect and with a new generation. */
+	if ((env->role == DRBD_ROLE_PRIMARY &&
+	     !drbd_uuid_connected(&env->peer[to])) ||
+	    (flags & DRBD_UUID_FLAG_NEW_DATAGEN))
+		out->node_mask = drbd_uuid_weak_nodes(env, ids->self);
+	out->bitmap_mask =
+		drbd_uuid_sent_mask(ids, to, env->peer[to].proto, &unalloc);
+	for (n = 0; n < DRBD_NODES; n++) {
+		out->bitmap[n] = DRBD_UUID_UNKNOWN;
+		if (out->bitmap_mask & drbd_node_mask(n))
+			out->bitmap[n] = drbd_uuid_slot_as_sent(ids, env, n);
+	}
+	if (unalloc >= 0)
+		flags |= DRBD_UUID_FLAG_HAS_UNALLOC |
+			 FIELD_PREP(DRBD_UUID_UNALLOC_NODE, (u64)unalloc);
+	out->flags = flags;
+	memcpy(out->history, ids->history, sizeof(out->history));
+}
+
+/*
+ * Recheck @todo when the connect commits. The node whose bitmap is to be copied
+ * may have been resynced meanwhile; fall back to a full resync then.
+ */
+void drbd_bitmap_op_recheck(struct drbd_bitmap_todo *todo,
+			    const struct drbd_uuids *ids, u64 partial)
+{
+	if (todo->op == DRBD_BITMAP_COPY &&
+	    ((partial & drbd_node_mask(todo->from)) ||
+	     !drbd_uuid_equal(ids->slots[todo->from].uuid, todo->from_uuid)))
+		todo->op = DRBD_BITMAP_SET;
+}
+
+void drbd_uuid_drop_got_stable(struct drbd_got_stable_queue *qs)
+{
+	qs->first = (qs->first + 1) % DRBD_GOT_STABLE_MAX;
+	qs->n--;
+}
+
+/*
+ * Remember a GOT_STABLE packet (@told) that the peer is going to answer. A peer
+ * that is unstable or resyncing does not answer. On overflow, the oldest entry
+ * is dropped.
+ */
+void drbd_uuid_record_got_stable(struct drbd_got_stable_queue *qs,
+				 const struct drbd_uuids *ids,
+				 const struct drbd_uuid_peer *peer,
+				 const struct drbd_peer_uuids *told,
+				 enum drbd_disk disk)
+{
+	struct drbd_got_stable_sent *q;
+
+	if (!peer->uuids || !(peer->uuids->flags & DRBD_UUID_FLAG_STABLE) ||
+	    peer->repl != DRBD_R_ESTABLISHED)
+		return;
+	if (qs->n == DRBD_GOT_STABLE_MAX)
+		drbd_uuid_drop_got_stable(qs);
+	q = &qs->ring[(qs->first + qs->n++) % DRBD_GOT_STABLE_MAX];
+	q->ids = *ids;
+	q->self = told->current_uuid;
+	q->flags = told->flags;
+	q->disk = disk;
+}

@@ -1,0 +1,315 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * Data generation UUIDs
+ */
+#ifndef DRBD_UUID_RULES_H
+#define DRBD_UUID_RULES_H
+
+#include <linux/bits.h>
+#include <linux/types.h>
+
+#include "../state/cluster_types.h"
+#include "../state/meta_types.h"
+
+/* Current UUID of freshly created metadata */
+#define DRBD_UUID_JUST_CREATED	4ULL
+/* In a peer's UUIDs: it does not track that node, or cannot tell. */
+#define DRBD_UUID_UNKNOWN	(~0ULL)
+/* Added to a bitmap UUID to form the sync UUID for an 8.4 peer */
+#define DRBD_UUID_SYNC_OFFSET	0x0001000000000000ULL
+
+/* Flags of P_UUIDS and P_UUIDS110 */
+#define DRBD_UUID_FLAG_DISCARD_MY_DATA		BIT_ULL(0)
+#define DRBD_UUID_FLAG_CRASHED_PRIMARY		BIT_ULL(1)
+#define DRBD_UUID_FLAG_INCONSISTENT		BIT_ULL(2)
+#define DRBD_UUID_FLAG_SKIP_INITIAL_SYNC	BIT_ULL(3)
+#define DRBD_UUID_FLAG_NEW_DATAGEN		BIT_ULL(4)
+#define DRBD_UUID_FLAG_STABLE			BIT_ULL(5)
+#define DRBD_UUID_FLAG_GOT_STABLE		BIT_ULL(6)
+#define DRBD_UUID_FLAG_RESYNC			BIT_ULL(7)
+#define DRBD_UUID_FLAG_RECONNECT		BIT_ULL(8)
+#define DRBD_UUID_FLAG_DISKLESS_PRIMARY		BIT_ULL(9)
+#define DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM	BIT_ULL(10)
+#define DRBD_UUID_FLAG_SYNC_TARGET		BIT_ULL(11)
+#define DRBD_UUID_FLAG_HAS_UNALLOC		BIT_ULL(12)
+/* With HAS_UNALLOC: the node id of the unallocated slot */
+#define DRBD_UUID_UNALLOC_NODE			GENMASK_ULL(63, 56)
+/* The flags that 8.4 knows */
+#define DRBD_UUID_FLAGS_84			GENMASK_ULL(3, 0)
+
+/*
+ * State of a device towards one peer. Keep this small: &struct drbd_uuid_env
+ * has 32 of them and lives on the stack.
+ */
+struct drbd_uuid_peer {
+	bool configured:1;		/* the rest is only valid if set */
+	bool remote_read:1;		/* reads may go to this peer */
+	bool no_bitmap:1;		/* it is intentionally diskless */
+	u8 role;			/* enum drbd_node_role */
+	u8 disk;			/* enum drbd_disk */
+	u8 repl;			/* enum drbd_repl */
+	u16 proto;
+	u64 told;			/* current UUID last sent to it, or 0 */
+	struct drbd_peer_uuids *uuids;	/* last received ("view"), or NULL */
+};
+
+/* The states that the UUID rules depend on */
+struct drbd_uuid_env {
+	enum drbd_node_role role;
+	enum drbd_disk disk;
+	/*
+	 * mask of the nodes that may lack the last writes of a crashed Primary,
+	 * this one or another, and have not been found in sync since; see
+	 * struct drbd_uuid_flag_input
+	 */
+	u64 owed;
+	u64 members;	/* mask of the nodes that may be online */
+	struct drbd_uuid_peer peer[DRBD_NODES];	/* by node id */
+};
+
+/* True for a current UUID that identifies no data */
+static inline bool drbd_uuid_unset(u64 uuid)
+{
+	return drbd_uuid_equal(uuid, 0) ||
+	       drbd_uuid_equal(uuid, DRBD_UUID_JUST_CREATED);
+}
+
+/* True for a bitmap UUID that identifies a generation */
+static inline bool drbd_uuid_is_valid(u64 uuid)
+{
+	return uuid && uuid != DRBD_UUID_UNKNOWN;
+}
+
+static inline bool drbd_uuid_connected(const struct drbd_uuid_peer *peer)
+{
+	return peer->configured && peer->repl >= DRBD_R_ESTABLISHED;
+}
+
+bool drbd_uuid_push_history(struct drbd_uuids *ids, u64 uuid);
+bool drbd_uuid_in_history(const u64 *history, u64 uuid);
+bool drbd_peer_has_uuid(const struct drbd_peer_uuids *view, u64 uuid);
+void drbd_peer_uuids_advance(struct drbd_peer_uuids *view, u64 uuid);
+void drbd_uuid_set_slot(struct drbd_uuids *ids, int node, u64 uuid, u64 dagtag);
+void drbd_uuid_replace_slot(struct drbd_uuids *ids, int node, u64 uuid,
+			    u64 dagtag);
+void drbd_uuid_set_current(struct drbd_uuids *ids, u64 uuid,
+			   enum drbd_node_role role);
+void drbd_uuid_set_exposed(struct drbd_uuids *ids, u64 uuid,
+			   enum drbd_node_role role);
+void drbd_uuid_set_primary(struct drbd_uuids *ids, enum drbd_node_role role);
+u64 drbd_uuid_max_dagtag(const struct drbd_uuids *ids);
+
+int drbd_uuid_free_index(const struct drbd_uuids *ids);
+u64 drbd_uuid_save_in_slots(struct drbd_uuids *ids,
+			    const struct drbd_uuid_env *env, u64 weak,
+			    u64 dagtag, u64 fresh);
+bool drbd_uuid_is_day0(const struct drbd_uuids *ids);
+bool drbd_uuid_rotate(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
+		      u64 weak, u64 dagtag, const u64 random[2]);
+u64 drbd_uuid_forced_mask(const struct drbd_uuid_env *env);
+bool drbd_uuid_rotate_by_admin(struct drbd_uuids *ids,
+			       const struct drbd_uuid_env *env, u64 dagtag,
+			       const u64 random[2]);
+void drbd_uuid_start_target(struct drbd_uuids *ids,
+			    const struct drbd_uuid_env *env, int source,
+			    u64 dagtag, u64 fresh);
+u64 drbd_uuid_start_source_84(struct drbd_uuids *ids, int target, u64 dagtag,
+			      u64 fresh);
+void drbd_uuid_got_sync_uuid(struct drbd_uuids *ids,
+			     const struct drbd_uuid_env *env, int source,
+			     u64 uuid);
+void drbd_uuid_forget_peer(struct drbd_uuids *ids, int node, u32 keep);
+
+/* Events that may trigger a pending rotation */
+enum drbd_rotation_event {
+	DRBD_ROT_EV_REQUEST,	/* an application request arrived */
+	DRBD_ROT_EV_CONN_LOST,
+	DRBD_ROT_EV_UNSUSPEND,	/* a state change is about to resume I/O */
+	/* a peer's UpToDate one, or a Primary's */
+	DRBD_ROT_EV_DISK_FAILED,
+	DRBD_ROT_EV_FENCED,	/* all peers are known to be Outdated at most */
+	DRBD_ROT_EV_RESUME_IO,	/* the administrator resumes I/O */
+	DRBD_ROT_EV_PEER_REBOOTED,	/* it lost writes that it was sent */
+	DRBD_ROT_EV_PEER_BACK,	/* the peer being fenced is connected again */
+	DRBD_ROT_EV_DEMOTED,
+};
+
+struct drbd_rotation_state {
+	bool due;		/* a rotation is pending */
+	bool suspended;		/* I/O is suspended */
+	bool quorum;
+	bool accessible;	/* data is accessible */
+	/* lost quorum as Primary, and has not regained it */
+	bool lost_quorum;
+	bool unfinished;	/* there are incomplete writes */
+};
+
+/* Actions returned by drbd_rotation_actions(), in this order */
+#define DRBD_ROT_CLEAR_FIRST	BIT(0)	/* clear the pending flag */
+#define DRBD_ROT_HOLD		BIT(1)	/* keep susp_uuid set */
+#define DRBD_ROT_PING		BIT(2)	/* ping all peers and wait */
+#define DRBD_ROT_CREATE		BIT(3)	/* rotate the UUID */
+#define DRBD_ROT_CLEAR		BIT(4)	/* clear the flag, wake waiters */
+
+unsigned int drbd_rotation_actions(enum drbd_rotation_event event,
+				   const struct drbd_rotation_state *state);
+
+struct drbd_diskless_opts {
+	bool intentional;	/* it is intentionally diskless */
+	/* without quorum, I/O fails rather than being suspended */
+	bool io_error;
+};
+
+/* How an UpToDate peer relates to the exposed data */
+enum drbd_exposed_result {
+	DRBD_EXPOSED_SAME,	/* it has the exposed generation */
+	DRBD_EXPOSED_ADOPT,	/* adopt its generation and announce it */
+	/*
+	 * it is newer than what this Primary exposes; possibly demote by force,
+	 * then retry
+	 */
+	DRBD_EXPOSED_RETRY,
+	DRBD_EXPOSED_OUTDATED,	/* it is older; treat it as Outdated at most */
+	/*
+	 * it only lacks writes that can be resent; treat it as UpToDate and
+	 * send it the new UUID after those
+	 */
+	DRBD_EXPOSED_RELABEL,
+	DRBD_EXPOSED_DISCONNECT,	/* it has other data */
+};
+
+/* Call when a write completes successfully to the application. */
+static inline void drbd_exposed_mark_used(struct drbd_exposed_uuid *exposed)
+{
+	exposed->unused = 0;
+}
+
+/* Call when any two nodes connect, or another node is Primary. */
+static inline void drbd_exposed_mark_shared(struct drbd_exposed_uuid *exposed)
+{
+	exposed->newest = 0;
+}
+
+bool drbd_diskless_must_rotate(const struct drbd_uuids *ids,
+			       const struct drbd_uuid_env *env,
+			       const struct drbd_exposed_uuid *exposed,
+			       const struct drbd_diskless_opts *opts);
+u64 drbd_diskless_rotate_uuid(struct drbd_uuids *ids, struct drbd_uuid_env *env,
+			      struct drbd_exposed_uuid *exposed, u64 uuid,
+			      u32 epoch);
+void drbd_diskless_barrier_ack(struct drbd_exposed_uuid *exposed, int peer,
+			       u32 epoch, bool all_durable);
+bool drbd_diskless_confirm(struct drbd_exposed_uuid *exposed,
+			   const struct drbd_uuid_env *env, u64 protocol_c,
+			   bool real_quorum);
+bool drbd_diskless_release_held(struct drbd_exposed_uuid *exposed, bool durable,
+				bool real_quorum);
+bool drbd_diskless_must_hold(const struct drbd_exposed_uuid *exposed,
+			     const struct drbd_diskless_opts *opts, u32 epoch);
+u64 drbd_diskless_newer_peers(const struct drbd_uuids *ids,
+			      const struct drbd_uuid_env *env, int peer);
+bool drbd_diskless_must_compare(enum drbd_node_role role, enum drbd_disk disk,
+				enum drbd_disk peer_disk);
+enum drbd_exposed_result
+drbd_diskless_compare(const struct drbd_uuids *ids,
+		      const struct drbd_uuid_env *env, int peer,
+		      const struct drbd_exposed_uuid *exposed,
+		      const struct drbd_diskless_opts *opts, bool can_replay);
+u64 drbd_diskless_uuid_to_send(const struct drbd_uuids *ids,
+			       const struct drbd_uuid_env *env,
+			       const struct drbd_exposed_uuid *exposed,
+			       int peer);
+bool drbd_diskless_check_sent(struct drbd_exposed_uuid *exposed, int peer,
+			      bool relabel, u64 uuid);
+bool drbd_diskless_peer_behind(const struct drbd_uuids *ids,
+			       const struct drbd_peer_uuids *view,
+			       const struct drbd_exposed_uuid *exposed,
+			       bool io_error);
+enum drbd_disk drbd_diskless_peer_disk(const struct drbd_uuids *ids,
+				       const struct drbd_uuid_env *env,
+				       int peer, enum drbd_disk disk);
+
+/**
+ * struct drbd_uuid_flag_input - input for the UUID flags sent to a peer
+ * @discard: discard-my-data is set on this connection
+ * @inconsistent: the metadata says that the disk is not consistent
+ * @crashed: this node is a crashed Primary or was resynced from one, and this
+ *	peer has not been found in sync or resynced since
+ * @lost_quorum: this node lost quorum as Primary, and has not regained it
+ * @primary: this node is Primary
+ * @unstable: this node has a Primary neighbor
+ * @was_connected: the peer has been connected since this node started
+ * @missing: drbd_bm_has_writes() for the peer, or it missed writes in flight
+ *	that cannot be resent
+ * @attach: one of the two attaches a disk, see drbd_uuid_either_attaches()
+ * @orphaned: this node has writes without a peer ack from a lost Primary that
+ *	it did not report to the peer; until the peer is found in sync
+ * @synced: the bits for the peer predate this node's start or demotion, or
+ *	drbd_uuid_inherits_writes() held for a resync since both were last
+ *	connected and UpToDate
+ * @settled: this node sent DRBD_UUID_FLAG_GOT_STABLE with a claim (see
+ *	drbd_uuid_claims_newer()), until the two have compared or resynced; or
+ *	it asks for a resync (see drbd_uuid_pick_source())
+ */
+struct drbd_uuid_flag_input {
+	bool discard;
+	bool inconsistent;
+	bool crashed;
+	bool lost_quorum;
+	bool primary;
+	bool unstable;
+	bool was_connected;
+	bool missing;
+	bool attach;
+	bool orphaned;
+	bool synced;
+	bool settled;
+};
+
+bool drbd_uuid_either_attaches(enum drbd_disk disk, enum drbd_disk peer_disk,
+			       enum drbd_disk reported);
+u64 drbd_uuid_own_flags(const struct drbd_uuid_flag_input *own);
+bool drbd_uuid_claims_newer(const struct drbd_uuids *ids,
+			    const struct drbd_uuid_env *env, int to, bool bits);
+u64 drbd_uuid_to_send(const struct drbd_uuids *ids,
+		      const struct drbd_uuid_env *env, int to, u64 *flags);
+bool drbd_uuid_stale(const struct drbd_uuids *ids,
+		     const struct drbd_uuid_env *env, int to);
+u64 drbd_uuid_slot_as_sent(const struct drbd_uuids *ids,
+			   const struct drbd_uuid_env *env, int node);
+u64 drbd_uuid_sent_mask(const struct drbd_uuids *ids, int to, int proto,
+			int *unalloc);
+bool drbd_uuid_stable(const struct drbd_uuid_env *env);
+u64 drbd_uuid_authoritative(const struct drbd_uuid_env *env);
+u64 drbd_uuid_weak_nodes(const struct drbd_uuid_env *env, int self);
+bool drbd_uuid_data_accessible(const struct drbd_uuid_env *env);
+void drbd_uuid_build_packet(const struct drbd_uuids *ids,
+			    const struct drbd_uuid_env *env, int to,
+			    u64 dirty_bits, u64 flags,
+			    struct drbd_peer_uuids *out);
+
+/* Overwrite the bitmap of node @to with that of node @from. */
+struct drbd_uuid_copy {
+	s8 from;
+	s8 to;
+};
+
+/* Bitmap updates that follow from changed bitmap UUIDs */
+struct drbd_bitmap_moves {
+	u64 changed;	/* mask of nodes whose UUIDs changed */
+	u64 clear;	/* mask of nodes whose bitmaps have to be cleared */
+	u64 obsolete;	/* nodes to clear once both disks are UpToDate */
+	int nr_copies;
+	struct drbd_uuid_copy copies[2 * DRBD_NODES];	/* in this order */
+};
+
+void drbd_bitmap_op_recheck(struct drbd_bitmap_todo *todo,
+			    const struct drbd_uuids *ids, u64 partial);
+void drbd_uuid_record_got_stable(struct drbd_got_stable_queue *qs,
+				 const struct drbd_uuids *ids,
+				 const struct drbd_uuid_peer *peer,
+				 const struct drbd_peer_uuids *told,
+				 enum drbd_disk disk);
+void drbd_uuid_drop_got_stable(struct drbd_got_stable_queue *qs);
+
+#endif

@@ -1,0 +1,668 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Receiving: framing, feature negotiation, authentication, dispatch, keep-alive
+ *
+ * The data stream is read by the connection's receiver thread. The control
+ * stream is parsed in the transport's callback, so its handlers must not sleep.
+ */
+
+#include <linux/jiffies.h>
+#include <linux/moduleparam.h>
+#include <linux/unaligned.h>
+#include <linux/workqueue.h>
+
+#include "../proto/header.h"
+#include "../proto/packet_table.h"
+#include "../state/log.h"
+#include "crypto.h"
+#include "payload.h"
+#include "receive.h"
+#include "send.h"
+
+const struct drbd_net_ops *drbd_net_ops __ro_after_init;
+
+/*
+ * Tear down the connection, changing to the state @why. Does nothing if it is
+ * already going down: the first reason wins. Any context.
+ */
+void drbd_conn_lost(struct drbd_connection *conn, enum drbd_cstate why)
+{
+	struct drbd_change chg;
+	int c;
+
+	drbd_change_begin(&chg, &conn->res->st, DRBD_CHG_HARD);
+	chg.cause = why == DRBD_C_DISCONNECTING ? "connection-dropped" :
+						  "connection-lost";
+	c = drbd_states_conn(&conn->res->st, conn->node_id);
+	if (c < 0 || conn->res->st.s.conn[c].old.cstate < DRBD_C_CONNECTING) {
+		drbd_change_cancel(&chg);
+		return;
+	}
+	drbd_state_set_cstate(&conn->res->st.s, c, why);
+	drbd_change_end(&chg);
+}
+
+/* Returns -ECONNRESET if the peer has closed the stream. */
+static int drbd_recv_all(struct drbd_connection *conn, void *buf, size_t len)
+{
+	int rv = drbd_transport_recv_buf(conn->transport, buf, len, true);
+
+	if (rv < 0)
+		return rv;
+	return rv == len ? 0 : -ECONNRESET;
+}
+
+int drbd_bad_packet(struct drbd_connection *conn,
+		    const struct drbd_wire_error *err)
+{
+	drbd_err(conn, "%s: bad %s 0x%llx\n", err->packet, err->field,
+		 err->value);
+	return -EPROTO;
+}
+
+/* Time out the data stream after @factor times ping-timeout; 0 for never. */
+void drbd_set_recv_timeout(struct drbd_connection *conn, unsigned int factor)
+{
+	long ping = msecs_to_jiffies(100 * READ_ONCE(conn->conf.ping_timeo));
+
+	drbd_transport_set_rcvtimeo(conn->transport, DRBD_DATA_STREAM,
+				    factor ? factor * ping :
+					     MAX_SCHEDULE_TIMEOUT);
+}
+
+/*
+ * A peer may be idle between packets, except during the handshake. That may
+ * have completed by the time its timeout expires.
+ */
+static int drbd_recv_magic(struct drbd_connection *conn, void *buf)
+{
+	int rv;
+
+	for (;;) {
+		rv = drbd_recv_all(conn, buf, DRBD_WIRE_MAGIC_SIZE);
+		if (rv != -EAGAIN || drbd_conn_cstate(conn) != DRBD_C_CONNECTED)
+			return rv;
+		drbd_set_recv_timeout(conn, 0);
+	}
+}
+
+static int drbd_recv_header(struct drbd_connection *conn,
+			    struct drbd_wire_header *head)
+{
+	u8 buf[DRBD_WIRE_MAX_HEADER];
+	struct drbd_wire_error err;
+	int size, rv;
+
+	rv = drbd_recv_magic(conn, buf);
+	if (rv)
+		return rv;
+	size = drbd_wire_header_size(buf);
+	if (size < 0) {
+		drbd_err(conn, "wrong magic value 0x%08x\n",
+			 get_unaligned_be32(buf));
+		return -EPROTO;
+	}
+	rv = drbd_recv_all(conn, buf + DRBD_WIRE_MAGIC_SIZE,
+			   size - DRBD_WIRE_MAGIC_SIZE);
+	if (rv)
+		return rv;
+	if (drbd_wire_header_decode(buf, size, conn->link.version,
+				    DRBD_WIRE_DATA, head, &err) < 0)
+		return drbd_bad_packet(conn, &err);
+	return 0;
+}
+
+int drbd_receive_packet(struct drbd_connection *conn, struct drbd_packet *p)
+{
+	struct drbd_wire_error err;
+	u32 fixed, len;
+	int rv;
+
+	rv = drbd_recv_header(conn, &p->head);
+	if (rv)
+		return rv;
+	p->kind = drbd_wire_check_header(&conn->link, DRBD_WIRE_DATA, &p->head,
+					 &err);
+	if (!p->kind)
+		return drbd_bad_packet(conn, &err);
+	fixed = drbd_wire_fixed_size(&conn->link, p->kind);
+	p->data = p->kind->tail == DRBD_WIRE_TAIL_DATA ? p->head.len - fixed :
+							 0;
+	len = p->head.len - p->data;
+	if (len > DRBD_WIRE_BUFFER_SIZE) {
+		drbd_wire_fail(&err, p->kind->name, "length", p->head.len);
+		return drbd_bad_packet(conn, &err);
+	}
+	rv = len ? drbd_recv_all(conn, conn->buffer, len) : 0;
+	if (rv)
+		return rv;
+	p->tail = conn->buffer + fixed;
+	p->tail_len = len - fixed;
+	if (drbd_wire_decode(&conn->link, p->kind, conn->buffer, fixed,
+			     &p->body, &err) < 0 ||
+	    drbd_wire_check_tail(p->kind, &p->body, p->tail, p->tail_len, &err))
+		return drbd_bad_packet(conn, &err);
+	return 0;
+}
+
+static bool drbd_has_other_connections(struct drbd_connection *conn)
+{
+	struct drbd_connection *other;
+	unsigned long i;
+	bool others = false;
+
+	rcu_read_lock();
+	xa_for_each(&conn->res->connections, i, other)
+		others |= other != conn;
+	rcu_read_unlock();
+	return others;
+}
+
+static const char *drbd_wire_verdict_text(enum drbd_wire_verdict verdict)
+{
+	switch (verdict) {
+	case DRBD_WIRE_AGREED:
+		return "agreed";
+	case DRBD_WIRE_NO_COMMON_VERSION:
+		return "incompatible DRBD dialects";
+	case DRBD_WIRE_PEER_9_TOO_OLD:
+		return "the peer's DRBD 9 is too old";
+	case DRBD_WIRE_BROKEN_DAGTAG:
+		return "the peer's resync is not compatible";
+	case DRBD_WIRE_84_MULTI_PEER:
+		return "the peer can have only one connection, there are more here";
+	case DRBD_WIRE_WRONG_PEER_ID:
+		return "peer presented an unexpected node id";
+	case DRBD_WIRE_WRONG_OWN_ID:
+		return "peer expects another node id than mine";
+	}
+	return "not agreed";
+}
+
+static unsigned int protocol_version_min = DRBD_PROTO_84_MIN;
+static unsigned int protocol_version_max = DRBD_PROTO_9_MAX;
+
+static int drbd_param_set_version(const char *text,
+				  const struct kernel_param *kp)
+{
+	unsigned int proto;
+	int err = kstrtouint(text, 0, &proto);
+
+	if (err)
+		return err;
+	if (!drbd_wire_version_valid(proto))
+		return -ERANGE;
+	WRITE_ONCE(*(unsigned int *)kp->arg, proto);
+	return 0;
+}
+
+static const struct kernel_param_ops version_ops = {
+	.set = drbd_param_set_version,
+	.get = param_get_uint,
+};
+module_param_cb(protocol_version_min, &version_ops, &protocol_version_min,
+		0644);
+MODULE_PARM_DESC(protocol_version_min,
+		 "Do not connect to peers that only speak older versions");
+module_param_cb(protocol_version_max, &version_ops, &protocol_version_max,
+		0644);
+MODULE_PARM_DESC(protocol_version_max, "Do not offer newer versions to peers");
+
+/* Offer no more than the releases that had protocol_version_max did. */
+static void drbd_limit_offer(struct drbd_wire_offer *offer)
+{
+	const u32 v84 = DRBD_FF_TRIM | DRBD_FF_THIN_RESYNC | DRBD_FF_WSAME |
+			DRBD_FF_WZEROES;
+	u32 proto = min(offer->version_max, READ_ONCE(protocol_version_max));
+
+	offer->version_max = proto;
+	if (proto < DRBD_PROTO_84_MAX)
+		offer->features = 0;
+	else if (proto < 121)
+		offer->features &= v84;
+	else if (proto == 121)
+		offer->features &= v84 | DRBD_FF_2PC_V2 | DRBD_FF_RS_SKIP_UUID;
+}
+
+static int drbd_negotiate_features(struct drbd_connection *conn)
+{
+	struct drbd_wire_offer own = {
+		.version_min = READ_ONCE(protocol_version_min),
+		.features = DRBD_FF_ALL,
+		.version_max = DRBD_PROTO_9_MAX,
+		.sender_node_id = conn->res->node_id,
+		.receiver_node_id = conn->node_id,
+	};
+	union drbd_wire_body body = {};
+	struct drbd_wire_agreement agreed;
+	enum drbd_wire_verdict verdict;
+	struct drbd_packet p;
+	int rv;
+
+	/* v08 metadata has no room for what later versions keep track of. */
+	if (drbd_resource_is_84(conn->res))
+		own.version_max = DRBD_PROTO_84_MAX;
+	drbd_limit_offer(&own);
+	body.offer = own;
+	conn->link = (struct drbd_wire_link) {
+		.version = DRBD_WIRE_NO_VERSION,
+	};
+	rv = drbd_send_packet(conn, DRBD_P_CONNECTION_FEATURES, DRBD_NO_VOLUME,
+			      &body, NULL, 0);
+	if (rv)
+		return rv;
+	rv = drbd_receive_packet(conn, &p);
+	if (rv)
+		return rv;
+	if (p.kind->number != DRBD_P_CONNECTION_FEATURES) {
+		drbd_err(conn, "expected P_CONNECTION_FEATURES, not %s\n",
+			 p.kind->name);
+		return -EPROTO;
+	}
+	verdict = drbd_wire_negotiate(&own, &p.body.offer,
+				      drbd_has_other_connections(conn),
+				      &agreed);
+	if (verdict == DRBD_WIRE_AGREED) {
+		conn->link.version = agreed.version;
+		conn->link.features = agreed.features;
+		drbd_info(conn, "agreed on protocol %u, features 0x%x\n",
+			  agreed.version, agreed.features);
+		return 0;
+	}
+	drbd_err(conn, "%s (protocol %u to %u, node ids %u and %u)\n",
+		 drbd_wire_verdict_text(verdict), p.body.offer.version_min,
+		 p.body.offer.version_max, p.body.offer.sender_node_id,
+		 p.body.offer.receiver_node_id);
+	return drbd_wire_verdict_retries(verdict) ? -EAGAIN : -ECONNREFUSED;
+}
+
+static int drbd_authenticate(struct drbd_connection *conn)
+{
+	struct drbd_auth auth;
+	struct drbd_packet p;
+	int rv;
+
+	rv = drbd_auth_begin(&auth, conn);
+	if (rv <= 0)
+		return rv;
+	rv = drbd_auth_send_challenge(&auth, conn);
+	if (rv)
+		goto out;
+	conn->link.auth_digest = auth.size;
+	rv = drbd_receive_packet(conn, &p);
+	if (rv)
+		goto out;
+	if (p.kind->number != DRBD_P_AUTH_CHALLENGE) {
+		drbd_err(conn, "expected P_AUTH_CHALLENGE, not %s\n",
+			 p.kind->name);
+		rv = -EPROTO;
+		goto out;
+	}
+	rv = drbd_auth_respond(&auth, conn, p.tail, p.tail_len);
+	if (rv)
+		goto out;
+	rv = drbd_receive_packet(conn, &p);
+	if (rv)
+		goto out;
+	if (p.kind->number != DRBD_P_AUTH_RESPONSE ||
+	    !drbd_auth_check(&auth, conn, p.tail, p.tail_len)) {
+		drbd_err(conn, "authentication failed\n");
+		rv = -EPROTO;
+	}
+out:
+	drbd_auth_end(&auth);
+	return rv;
+}
+
+/*
+ * If a secret is required, an unauthenticated host must not be able to put us
+ * into StandAlone.
+ */
+static int drbd_unauthenticated_error(struct drbd_connection *conn, int err)
+{
+	if (err == -ECONNREFUSED && READ_ONCE(conn->conf.cram_hmac_alg[0]))
+		return -EPROTO;
+	return err;
+}
+
+static int drbd_conn_alloc_algs(struct drbd_connection *conn)
+{
+	int err;
+
+	mutex_lock(&conn->res->conf);
+	err = drbd_crypto_alloc(conn);
+	mutex_unlock(&conn->res->conf);
+	return err ? -ECONNREFUSED : 0;
+}
+
+static void drbd_conn_publish_features(struct drbd_connection *conn)
+{
+	struct drbd_state_conn *sc;
+	int c;
+
+	spin_lock_irq(&conn->res->st.lock);
+	c = drbd_states_conn(&conn->res->st, conn->node_id);
+	if (c >= 0) {
+		sc = &conn->res->st.s.conn[c];
+		sc->protocol = conn->link.version;
+		sc->features = conn->link.features;
+	}
+	spin_unlock_irq(&conn->res->st.lock);
+}
+
+/* Negotiate and authenticate on a freshly connected transport. */
+int drbd_conn_negotiate(struct drbd_connection *conn)
+{
+	int rv;
+
+	conn->control_len = 0;
+	clear_bit(DRBD_CONN_PING_SENT, &conn->flags);
+	clear_bit(DRBD_CONN_PEER_LEAVING, &conn->flags);
+	clear_bit(DRBD_CONN_FORCED, &conn->flags);
+	drbd_set_recv_timeout(conn, 4);
+	drbd_transport_set_rcvtimeo(conn->transport, DRBD_CONTROL_STREAM,
+				    READ_ONCE(conn->conf.ping_int) * HZ);
+	drbd_transport_start(conn->transport);
+	rv = drbd_unauthenticated_error(conn, drbd_negotiate_features(conn));
+	rv = rv ?: drbd_authenticate(conn);
+	rv = rv ?: drbd_integrity_begin(conn);
+	rv = rv ?: drbd_conn_alloc_algs(conn);
+	if (rv)
+		return rv;
+	drbd_conn_publish_features(conn);
+	return 0;
+}
+
+static int drbd_unexpected_packet(struct drbd_connection *conn,
+				  const struct drbd_wire_packet *kind)
+{
+	drbd_err(conn, "%s is not expected now\n", kind->name);
+	return -EPROTO;
+}
+
+/* @pd is NULL if the packet names no volume, or one that we don't have. */
+int drbd_dispatch_data_packet(struct drbd_connection *conn,
+			      struct drbd_peer_device *pd,
+			      struct drbd_packet *p)
+{
+	const struct drbd_data_handler *handler;
+	u32 number = p->kind->number;
+	int rv = -EOPNOTSUPP;
+
+	if (number == DRBD_P_DELAY_PROBE || number == DRBD_P_UNPLUG_REMOTE)
+		return 0;
+	if (number >= DRBD_NR_HANDLERS || !drbd_net_ops->data[number].fn)
+		return drbd_unexpected_packet(conn, p->kind);
+	handler = &drbd_net_ops->data[number];
+	if (handler->flags & DRBD_RX_VOLUME && !pd)
+		return 0;
+	if (!(handler->flags & DRBD_RX_IO))
+		return handler->fn(conn, pd, p);
+	if (conn->out.up && (pd || p->kind->scope == DRBD_WIRE_CONNECTION))
+		rv = handler->fn(conn, pd, p);
+	return rv == -EOPNOTSUPP ? drbd_unexpected_packet(conn, p->kind) : rv;
+}
+
+static void drbd_got_ping_ack(struct drbd_connection *conn)
+{
+	clear_bit(DRBD_CONN_PING_SENT, &conn->flags);
+	drbd_transport_set_rcvtimeo(conn->transport, DRBD_CONTROL_STREAM,
+				    READ_ONCE(conn->conf.ping_int) * HZ);
+	conn->pings++;
+	wake_up_all(&conn->wait);
+}
+
+static int drbd_dispatch_control_packet(struct drbd_connection *conn,
+					const struct drbd_wire_packet *kind,
+					s32 volume,
+					const union drbd_wire_body *body)
+{
+	u32 number = kind->number;
+	int rv = -EOPNOTSUPP;
+
+	switch (number) {
+	case DRBD_P_PING:
+		queue_work(drbd_ping_wq, &conn->pong_work);
+		return 0;
+	case DRBD_P_PING_ACK:
+		drbd_got_ping_ack(conn);
+		return 0;
+	case DRBD_P_DELAY_PROBE:
+		return 0;
+	}
+	/* Before authentication, accept nothing but pings. */
+	if (READ_ONCE(conn->out.up) && number < DRBD_NR_HANDLERS &&
+	    drbd_net_ops->control[number])
+		rv = drbd_net_ops->control[number](conn, number, volume, body);
+	return rv == -EOPNOTSUPP ? drbd_unexpected_packet(conn, kind) : rv;
+}
+
+/* Number of bytes needed in conn->control for the next parsing step. */
+static int drbd_control_bytes_needed(struct drbd_connection *conn,
+				     struct drbd_wire_header *head,
+				     struct drbd_wire_error *err)
+{
+	int size;
+
+	if (conn->control_len < DRBD_WIRE_MAGIC_SIZE)
+		return DRBD_WIRE_MAGIC_SIZE;
+	size = drbd_wire_header_size(conn->control);
+	if (size < 0)
+		return drbd_wire_fail(err, "header", "magic",
+				      get_unaligned_be32(conn->control));
+	if (conn->control_len < size)
+		return size;
+	if (drbd_wire_header_decode(conn->control, size, conn->link.version,
+				    DRBD_WIRE_CONTROL, head, err) < 0)
+		return -EPROTO;
+	if (!drbd_wire_check_header(&conn->link, DRBD_WIRE_CONTROL, head, err))
+		return -EPROTO;
+	if (size + head->len > sizeof(conn->control))
+		return drbd_wire_fail(err, "header", "length", head->len);
+	return size + head->len;
+}
+
+static int drbd_control_decode(struct drbd_connection *conn,
+			       const struct drbd_wire_header *head,
+			       struct drbd_wire_error *err)
+{
+	const struct drbd_wire_packet *kind = drbd_wire_packet(head->number);
+	union drbd_wire_body body;
+
+	if (drbd_wire_decode(&conn->link, kind,
+			     conn->control + conn->control_len - head->len,
+			     head->len, &body, err) < 0)
+		return -EPROTO;
+	conn->control_len = 0;
+	err->packet = NULL;
+	return drbd_dispatch_control_packet(conn, kind, head->vnr, &body);
+}
+
+static void drbd_recv_control_data(struct drbd_transport *transport,
+				   const u8 *data, size_t len)
+{
+	struct drbd_connection *conn = transport->owner;
+	struct drbd_wire_header head;
+	struct drbd_wire_error err = {};
+	int need, take, rv = 0;
+
+	for (;;) {
+		need = drbd_control_bytes_needed(conn, &head, &err);
+		if (need < 0) {
+			rv = need;
+			break;
+		}
+		if (need > conn->control_len) {
+			if (!len)
+				return;
+			take = min_t(size_t, need - conn->control_len, len);
+			memcpy(conn->control + conn->control_len, data, take);
+			conn->control_len += take;
+			data += take;
+			len -= take;
+			continue;
+		}
+		rv = drbd_control_decode(conn, &head, &err);
+		if (rv)
+			break;
+	}
+	if (err.packet)
+		drbd_bad_packet(conn, &err);
+	drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
+}
+
+static void drbd_recv_control_event(struct drbd_transport *transport,
+				    enum drbd_control_event event)
+{
+	struct drbd_connection *conn = transport->owner;
+
+	if (drbd_conn_cstate(conn) < DRBD_C_CONNECTING)
+		return;
+	if (event == DRBD_CONTROL_CLOSED) {
+		/* Before Connected, the data stream may still tell why. */
+		if (drbd_conn_cstate(conn) == DRBD_C_CONNECTED &&
+		    !test_bit(DRBD_CONN_PEER_LEAVING, &conn->flags))
+			drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+		return;
+	}
+	/*
+	 * The receive timeout serves as both idle and ping timeout, and may
+	 * have been armed before the ping was sent.
+	 */
+	if (!test_bit_acquire(DRBD_CONN_PING_SENT, &conn->flags)) {
+		queue_work(drbd_ping_wq, &conn->ping_work);
+	} else if (time_after(READ_ONCE(conn->ping_until), jiffies)) {
+		drbd_transport_timer_rearm(transport);
+	} else {
+		drbd_err(conn, "PingAck did not arrive in time.\n");
+		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+	}
+}
+
+/*
+ * A slow peer disk is no reason to disconnect as long as the peer answers
+ * pings, up to ko-count times. The control stream never waits for a disk.
+ */
+static bool drbd_send_timed_out(struct drbd_transport *transport,
+				enum drbd_stream stream, unsigned int times)
+{
+	struct drbd_connection *conn = transport->owner;
+	u32 ko_count = READ_ONCE(conn->conf.ko_count);
+
+	spin_lock_irq(&conn->res->st.lock);
+	if (drbd_net_ops->waits_for_other_peer(conn))
+		ko_count = 0;
+	spin_unlock_irq(&conn->res->st.lock);
+	if (drbd_conn_cstate(conn) < DRBD_C_CONNECTING ||
+	    stream == DRBD_CONTROL_STREAM || (ko_count && times >= ko_count))
+		return true;
+	drbd_info(conn, "takes no data for %u times %u.%u s\n", times,
+		  conn->conf.timeout / 10, conn->conf.timeout % 10);
+	queue_work(drbd_ping_wq, &conn->ping_work);
+	return false;
+}
+
+/* Transport callback: the path became established, or ceased to be. */
+static void drbd_path_changed(struct drbd_transport *transport,
+			      struct drbd_path *path)
+{
+	drbd_event_ops->path(transport->owner, path, DRBD_EVENT_CHANGE);
+}
+
+const struct drbd_transport_owner_ops drbd_transport_callbacks = {
+	.control_data = drbd_recv_control_data,
+	.control_event = drbd_recv_control_event,
+	.path_event = drbd_path_changed,
+	.send_timed_out = drbd_send_timed_out,
+	.get_page = drbd_payload_get_page,
+	.put_page = drbd_payload_put_page,
+	.add_page = drbd_payload_add_page,
+};
+
+/* Send P_PING and start the ping-timeout. */
+void drbd_ping_work(struct work_struct *work)
+{
+	struct drbd_connection *conn =
+		container_of(work, struct drbd_connection, ping_work);
+	unsigned long ticks =
+		msecs_to_jiffies(100 * READ_ONCE(conn->conf.ping_timeo));
+	const union drbd_wire_body body = {};
+
+	if (drbd_conn_cstate(conn) < DRBD_C_CONNECTING)
+		return;
+	/* Further pings don't extend the deadline of the first. */
+	if (!test_bit(DRBD_CONN_PING_SENT, &conn->flags)) {
+		WRITE_ONCE(conn->ping_until, jiffies + ticks);
+		drbd_transport_set_rcvtimeo(conn->transport,
+					    DRBD_CONTROL_STREAM, ticks);
+		/* Pairs with the acquire in drbd_recv_control_event(). */
+		smp_mb__before_atomic();
+		set_bit(DRBD_CONN_PING_SENT, &conn->flags);
+	}
+	drbd_send_packet(conn, DRBD_P_PING, DRBD_NO_VOLUME, &body, NULL, 0);
+}
+
+/* The peer is slow to answer a PREPARE; check that it is alive. */
+void drbd_twopc_ping_work(struct work_struct *work)
+{
+	struct drbd_connection *conn =
+		container_of(work, struct drbd_connection, probe_work.work);
+
+	queue_work(drbd_ping_wq, &conn->ping_work);
+}
+
+void drbd_ping_ack_work(struct work_struct *work)
+{
+	struct drbd_connection *conn =
+		container_of(work, struct drbd_connection, pong_work);
+	const union drbd_wire_body body = {};
+
+	if (drbd_conn_cstate(conn) >= DRBD_C_CONNECTING)
+		drbd_send_packet(conn, DRBD_P_PING_ACK, DRBD_NO_VOLUME, &body,
+				 NULL, 0);
+}
+
+static bool drbd_wait_ping_ack(struct drbd_connection *conn,
+			       unsigned int before)
+{
+	return !wait_event_interruptible(conn->wait,
+					 READ_ONCE(conn->pings) != before ||
+					 drbd_conn_cstate(conn) != DRBD_C_CONNECTED);
+}
+
+/*
+ * Wait until a connected peer answers a ping or is lost. Returns false if
+ * interrupted by a signal.
+ */
+bool drbd_ping_peer(struct drbd_connection *conn)
+{
+	unsigned int before = READ_ONCE(conn->pings);
+
+	if (drbd_conn_cstate(conn) != DRBD_C_CONNECTED)
+		return true;
+	queue_work(drbd_ping_wq, &conn->ping_work);
+	return drbd_wait_ping_ack(conn, before);
+}
+
+/* Like drbd_ping_peer(), for all connected peers in parallel. */
+bool drbd_ping_peers(struct drbd_resource *res)
+{
+	unsigned int before[DRBD_NODES];
+	struct drbd_connection *conn;
+	bool all = true;
+	u64 asked = 0;
+
+	drbd_for_each_connection(res, conn) {
+		if (drbd_conn_cstate(conn) != DRBD_C_CONNECTED)
+			continue;
+		before[conn->node_id] = READ_ONCE(conn->pings);
+		asked |= drbd_node_mask(conn->node_id);
+		queue_work(drbd_ping_wq, &conn->ping_work);
+	}
+	drbd_for_each_connection(res, conn) {
+		if (asked & drbd_node_mask(conn->node_id))
+			all = all &&
+			      drbd_wait_ping_ack(conn, before[conn->node_id]);
+	}
+	return all;
+}

@@ -1,0 +1,627 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Sending packets without a block payload
+ *
+ * The wire format is defined in proto/. A packet is built on the stack and
+ * passed to the transport in one piece where possible, so that message-based
+ * transports do not see fragments.
+ */
+
+#include <linux/slab.h>
+
+#include "../meta/actlog.h"
+#include "../meta/metadata.h"
+#include "../meta/uuid_rules.h"
+#include "../proto/packet_table.h"
+#include "../state/log.h"
+#include "../state/vector_rules.h"
+#include "receive.h"
+#include "send.h"
+
+/*
+ * Fits all packets but bitmap parts. The largest is P_UUIDS110, with 32 bitmap
+ * and 32 history UUIDs.
+ */
+#define PACKET_SIZE	640
+
+/* These packets are pushed out at once, even on a corked stream. */
+static bool drbd_packet_is_urgent(u32 number)
+{
+	switch (number) {
+	case DRBD_P_PING:
+	case DRBD_P_PING_ACK:
+	case DRBD_P_TWOPC_PREPARE:
+	case DRBD_P_TWOPC_COMMIT:
+	case DRBD_P_TWOPC_ABORT:
+	case DRBD_P_TWOPC_YES:
+	case DRBD_P_TWOPC_NO:
+	case DRBD_P_TWOPC_RETRY:
+	case DRBD_P_DISCONNECT:
+	case DRBD_P_STATE_CHG_REQ:
+	case DRBD_P_STATE_CHG_REPLY:
+	case DRBD_P_CONN_ST_CHG_REQ:
+	case DRBD_P_CONN_ST_CHG_REPLY:
+		return true;
+	default:
+		return false;
+	}
+}
+
+static int __drbd_send_packet(struct drbd_connection *conn, u32 number,
+			      int volume, const union drbd_wire_body *body,
+			      const void *tail, u32 tail_len,
+			      unsigned int flags, bool locked)
+{
+	const struct drbd_wire_packet *packet = drbd_wire_packet(number);
+	struct drbd_transport *tr = conn->transport;
+	struct drbd_wire_header head;
+	struct drbd_wire_error err;
+	enum drbd_stream stream;
+	u8 buf[PACKET_SIZE];
+	int len, fixed, rv;
+
+	lockdep_assert_held(&conn->transport_sem);
+	if (READ_ONCE(conn->unregistered))
+		return -ENOTCONN;
+	if (drbd_wire_build_header(&conn->link, packet, volume, tail_len, &head,
+				   &err)) {
+		drbd_err(conn, "cannot send %s: %s 0x%llx\n", err.packet,
+			 err.field, err.value);
+		return -EOPNOTSUPP;
+	}
+	len = drbd_wire_header_encode(&head, buf, sizeof(buf));
+	fixed = drbd_wire_encode(&conn->link, packet, body, buf + len,
+				 sizeof(buf) - len, &err);
+	if (len < 0 || fixed < 0) {
+		drbd_err(conn, "cannot encode %s: %s 0x%llx\n", err.packet,
+			 err.field, err.value);
+		return -EINVAL;
+	}
+	len += fixed;
+	/* Only bitmap parts don't fit. */
+	if (tail_len <= sizeof(buf) - len) {
+		memcpy(buf + len, tail, tail_len);
+		len += tail_len;
+		tail_len = 0;
+	}
+	stream = packet->stream & DRBD_WIRE_DATA ? DRBD_DATA_STREAM :
+						   DRBD_CONTROL_STREAM;
+	if (!locked)
+		drbd_transport_send_begin(tr, stream);
+	rv = drbd_transport_send_buf(tr, stream, buf, len,
+				     tail_len ? DRBD_SEND_MORE : flags);
+	if (!rv && tail_len)
+		rv = drbd_transport_send_buf(tr, stream, tail, tail_len, flags);
+	if (!rv && drbd_packet_is_urgent(number))
+		drbd_transport_hint(tr, stream, DRBD_HINT_PUSH);
+	if (!locked)
+		drbd_transport_send_end(tr, stream);
+	if (rv)
+		drbd_conn_lost(conn, rv == -EAGAIN ? DRBD_C_TIMEOUT :
+						     DRBD_C_NETWORK_FAILURE);
+	return rv;
+}
+
+/*
+ * Send a packet with fixed part @body and variable part @tail on the stream
+ * that its type uses. Returns -EOPNOTSUPP if the peer does not support it.
+ */
+int drbd_send_packet(struct drbd_connection *conn, u32 number, int volume,
+		     const union drbd_wire_body *body, const void *tail,
+		     u32 tail_len)
+{
+	guard(rwsem_read)(&conn->transport_sem);
+	return __drbd_send_packet(conn, number, volume, body, tail, tail_len, 0,
+				  false);
+}
+
+/* Lock the data stream for a sequence of packets. Fails with -ENOTCONN. */
+int drbd_send_lock(struct drbd_connection *conn)
+{
+	down_read(&conn->transport_sem);
+	if (READ_ONCE(conn->unregistered)) {
+		up_read(&conn->transport_sem);
+		return -ENOTCONN;
+	}
+	drbd_transport_send_begin(conn->transport, DRBD_DATA_STREAM);
+	return 0;
+}
+
+void drbd_send_unlock(struct drbd_connection *conn)
+{
+	drbd_transport_send_end(conn->transport, DRBD_DATA_STREAM);
+	up_read(&conn->transport_sem);
+}
+
+/* drbd_send_packet() on the data stream, under drbd_send_lock(). */
+int drbd_send_packet_locked(struct drbd_connection *conn, u32 number,
+			    int volume, const union drbd_wire_body *body,
+			    const void *tail, u32 tail_len)
+{
+	return __drbd_send_packet(conn, number, volume, body, tail, tail_len, 0,
+				  true);
+}
+
+/* drbd_send_packet() with a hint that another packet follows immediately. */
+int drbd_send_packet_more(struct drbd_connection *conn, u32 number, int volume,
+			  const union drbd_wire_body *body)
+{
+	guard(rwsem_read)(&conn->transport_sem);
+	return __drbd_send_packet(conn, number, volume, body, NULL, 0,
+				  DRBD_SEND_MORE, false);
+}
+
+static u32 drbd_twopc_packet_number(const struct drbd_twopc_msg *msg)
+{
+	switch (msg->cmd) {
+	case DRBD_TWOPC_PREPARE:
+		return msg->resize ? DRBD_P_TWOPC_PREP_RSZ :
+				     DRBD_P_TWOPC_PREPARE;
+	case DRBD_TWOPC_COMMIT:
+		return DRBD_P_TWOPC_COMMIT;
+	case DRBD_TWOPC_ABORT:
+		return DRBD_P_TWOPC_ABORT;
+	case DRBD_TWOPC_YES:
+		return DRBD_P_TWOPC_YES;
+	case DRBD_TWOPC_NO:
+		return DRBD_P_TWOPC_NO;
+	case DRBD_TWOPC_RETRY:
+		break;
+	}
+	return DRBD_P_TWOPC_RETRY;
+}
+
+int drbd_send_twopc(struct drbd_connection *conn,
+		    const struct drbd_twopc_msg *msg)
+{
+	bool v2 = conn->link.features & DRBD_FF_2PC_V2;
+	union drbd_wire_body body = {};
+
+	if (msg->cmd >= DRBD_TWOPC_YES) {
+		body.reply = (struct drbd_wire_twopc_reply) {
+			.tid = msg->tid, .initiator_node_id = msg->initiator,
+			.reachable_nodes = msg->reachable_nodes,
+			.primary_nodes = msg->primary_nodes,
+			.weak_nodes = msg->resize ? msg->size : msg->weak_nodes,
+		};
+		return drbd_send_packet(conn, drbd_twopc_packet_number(msg),
+					msg->volume, &body, NULL, 0);
+	}
+	body.twopc = (struct drbd_wire_twopc) {
+		.tid = msg->tid,
+		.flags = v2 ? DRBD_WIRE_HAS_FLAGS | msg->flags : 0,
+		.initiator_node_id = msg->initiator,
+		.target_node_id = msg->target,
+		.nodes_to_reach = msg->nodes_to_reach,
+		.user_size = msg->size,
+		.change = { .mask = msg->mask, .val = msg->value },
+		.dds_flags = msg->dds_flags,
+		.primary_nodes = msg->primary_nodes,
+		.verdict = msg->resize ? msg->size : msg->reachable_nodes,
+	};
+	if (msg->cmd != DRBD_TWOPC_PREPARE && !msg->resize && !v2)
+		body.twopc.verdict = drbd_wire_twopc_verdict(body.twopc.change);
+	return drbd_send_packet(conn, drbd_twopc_packet_number(msg),
+				msg->volume, &body, NULL, 0);
+}
+
+/*
+ * Decode a two-phase commit packet. @resize: it belongs to a resize
+ * transaction. Returns false if @number is no such packet.
+ */
+bool drbd_twopc_from_wire(u32 number, int volume, bool resize,
+			  const union drbd_wire_body *body,
+			  struct drbd_twopc_msg *msg)
+{
+	const struct drbd_wire_twopc_reply *reply = &body->reply;
+	const struct drbd_wire_twopc *req = &body->twopc;
+
+	*msg = (struct drbd_twopc_msg) { .volume = volume, .resize = resize };
+	switch (number) {
+	case DRBD_P_TWOPC_PREPARE:
+	case DRBD_P_TWOPC_PREP_RSZ:
+		msg->cmd = DRBD_TWOPC_PREPARE;
+		msg->resize = number == DRBD_P_TWOPC_PREP_RSZ;
+		break;
+	case DRBD_P_TWOPC_COMMIT:
+		msg->cmd = DRBD_TWOPC_COMMIT;
+		break;
+	case DRBD_P_TWOPC_ABORT:
+		msg->cmd = DRBD_TWOPC_ABORT;
+		break;
+	case DRBD_P_TWOPC_YES:
+		msg->cmd = DRBD_TWOPC_YES;
+		break;
+	case DRBD_P_TWOPC_NO:
+		msg->cmd = DRBD_TWOPC_NO;
+		break;
+	case DRBD_P_TWOPC_RETRY:
+		msg->cmd = DRBD_TWOPC_RETRY;
+		break;
+	default:
+		return false;
+	}
+	if (msg->cmd >= DRBD_TWOPC_YES) {
+		msg->tid = reply->tid;
+		msg->initiator = reply->initiator_node_id;
+		msg->target = DRBD_NO_NODE;
+		msg->reachable_nodes = reply->reachable_nodes;
+		msg->primary_nodes = reply->primary_nodes;
+		if (resize)
+			msg->size = reply->weak_nodes;
+		else
+			msg->weak_nodes = reply->weak_nodes;
+		return true;
+	}
+	msg->tid = req->tid;
+	msg->flags = req->flags &
+		     (DRBD_TWOPC_HAS_REACHABLE | DRBD_TWOPC_PRI_INCAPABLE);
+	msg->initiator = req->initiator_node_id;
+	msg->target = req->target_node_id;
+	msg->nodes_to_reach = req->nodes_to_reach;
+	msg->dds_flags = req->dds_flags;
+	if (msg->cmd == DRBD_TWOPC_PREPARE) {
+		msg->size = req->user_size;
+		msg->mask = req->change.mask;
+		msg->value = req->change.val;
+		return true;
+	}
+	msg->primary_nodes = req->primary_nodes;
+	if (resize)
+		msg->size = req->verdict;
+	else if (req->flags & DRBD_WIRE_HAS_REACHABLE)
+		msg->reachable_nodes = req->verdict;
+	return true;
+}
+
+int drbd_send_protocol(struct drbd_connection *conn)
+{
+	char integrity[DRBD_ALG_SIZE];
+	union drbd_wire_body body = {};
+	u32 len;
+
+	spin_lock_irq(&conn->res->st.lock);
+	body.protocol = (struct drbd_wire_protocol) {
+		.protocol = conn->conf.wire_protocol,
+		.after_sb_0p = conn->conf.after_sb_0p,
+		.after_sb_1p = conn->conf.after_sb_1p,
+		.after_sb_2p = conn->conf.after_sb_2p,
+		.two_primaries = conn->conf.two_primaries,
+	};
+	if (test_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags))
+		body.protocol.conn_flags |= 1;
+	if (test_bit(DRBD_CONN_TENTATIVE, &conn->flags))
+		body.protocol.conn_flags |= 2;
+	strscpy_pad(integrity, conn->conf.integrity_alg);
+	spin_unlock_irq(&conn->res->st.lock);
+	len = conn->link.version < 87 ? 0 : strlen(integrity) + 1;
+	return drbd_send_packet(conn, DRBD_P_PROTOCOL, DRBD_NO_VOLUME, &body,
+				integrity, len);
+}
+
+int drbd_send_sync_param(struct drbd_peer_device *pd)
+{
+	struct drbd_connection *conn = pd->conn;
+	union drbd_wire_body body = {};
+	const char *alg = body.sync_param.verify_alg;
+	u32 number;
+
+	spin_lock_irq(&conn->res->st.lock);
+	body.sync_param = (struct drbd_wire_sync_param) {
+		.resync_rate = pd->conf.resync_rate,
+		.c_plan_ahead = pd->conf.c_plan_ahead,
+		.c_delay_target = pd->conf.c_delay_target,
+		.c_fill_target = pd->conf.c_fill_target,
+		.c_max_rate = pd->conf.c_max_rate,
+	};
+	strscpy(body.sync_param.verify_alg, conn->conf.verify_alg);
+	strscpy(body.sync_param.csums_alg, conn->conf.csums_alg);
+	spin_unlock_irq(&conn->res->st.lock);
+	number = drbd_wire_number_for(&conn->link, DRBD_P_SYNC_PARAM89);
+	/* Only protocol 88 has verify-alg behind the fixed part. */
+	return drbd_send_packet(conn, number, pd->dev->volume, &body, alg,
+				conn->link.version == 88 ? strlen(alg) + 1 : 0);
+}
+
+int drbd_send_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
+{
+	union drbd_wire_body body = {};
+
+	body.uuids.current_uuid = uuid;
+	body.uuids.node_mask = weak;
+	return drbd_send_packet(pd->conn, DRBD_P_CURRENT_UUID, pd->dev->volume,
+				&body, NULL, 0);
+}
+
+/* Not inlined, to keep the large struct off the caller's stack. */
+static noinline_for_stack bool drbd_device_is_stable(struct drbd_device *dev)
+{
+	struct drbd_uuid_env env;
+
+	drbd_volume_uuid_env(dev, &env);
+	return drbd_uuid_stable(&env);
+}
+
+/*
+ * The DRBD_UUID_FLAG_* for this peer that follow from the state, except STABLE
+ * and SYNC_TARGET, which drbd_uuid_build_packet() adds.
+ */
+u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
+{
+	struct drbd_connection *conn = pd->conn;
+	struct drbd_device *dev = pd->dev;
+	int node = conn->node_id;
+	struct drbd_states *st = &dev->res->st;
+	int d = drbd_states_dev(st, dev->volume);
+	int c = drbd_states_conn(st, node);
+	const struct drbd_state_dev *sd = &st->s.dev[d];
+	u64 peer = drbd_node_mask(node);
+	/* Resyncs owed to a peer are only reported when it connects. */
+	bool connecting = st->s.conn[c].old.cstate < DRBD_C_CONNECTED;
+	bool attach =
+		!connecting &&
+		drbd_uuid_either_attaches(sd->old.disk,
+					  drbd_state_pd(&st->s, d, c)->old.disk,
+					  pd->state.disk);
+	const struct drbd_uuid_flag_input own = {
+		.discard = test_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags) ||
+			   (attach && sd->old.disk == DRBD_D_NEGOTIATING &&
+			    dev->discard_my_data),
+		.inconsistent = !(sd->md_flags & DRBD_MDF_CONSISTENT),
+		.crashed = sd->old.crashed_primary ||
+			   (connecting && dev->crash_owed & peer),
+		.lost_quorum = sd->old.primary_lost_quorum,
+		.primary = st->s.old.role == DRBD_ROLE_PRIMARY,
+		.unstable = !drbd_device_is_stable(dev),
+		.was_connected = test_bit(DRBD_CONN_RECONNECT, &conn->flags),
+		.missing = (connecting || attach) &&
+			   (drbd_oos_from_writes(dev, node) ||
+			    drbd_net_ops->missed_write(dev, node)),
+		.attach = attach,
+		.orphaned = dev->orphaned & peer && !pd->lost.sent,
+		.synced = dev->synced & peer,
+		.settled = dev->settled & peer,
+	};
+	u64 flags = drbd_uuid_own_flags(&own);
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	if (!drbd_conn_is_84(pd->conn))
+		return flags;
+	/* The only way to get a resync from 8.4 within one data generation. */
+	if (flags & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM)
+		flags |= DRBD_UUID_FLAG_CRASHED_PRIMARY;
+	return flags & DRBD_UUID_FLAGS_84;
+}
+
+/*
+ * Compute the UUIDs to send and remember them, as the peer will decide by them.
+ * Returns false if we are diskless.
+ */
+static noinline_for_stack bool
+drbd_uuids_prepare_send(struct drbd_peer_device *pd, u64 flags,
+			struct drbd_peer_uuids *out)
+{
+	struct drbd_device *dev = pd->dev;
+	int node = pd->conn->node_id;
+	struct drbd_uuid_env env;
+	bool disk;
+	u64 bits;
+
+	spin_lock_irq(&dev->res->st.lock);
+	drbd_volume_uuid_env(dev, &env);
+	disk = env.disk >= DRBD_D_NEGOTIATING;
+	if (disk) {
+		bits = drbd_volume_out_of_sync(dev, node);
+		drbd_uuid_build_packet(&dev->uuids, &env, node,
+				       bits, flags | drbd_volume_uuid_flags(pd),
+				       out);
+		/* 8.4 has no DRBD_UUID_UNKNOWN. */
+		if (drbd_conn_is_84(pd->conn))
+			out->bitmap[node] =
+				dev->uuids.slots[node].uuid;
+		pd->told = (struct drbd_uuids_sent) {
+			.current_uuid = out->current_uuid,
+			.bitmap_uuid = dev->uuids.slots[node].uuid,
+			.flags = out->flags,
+			.bits = bits,
+		};
+		if (flags & DRBD_UUID_FLAG_GOT_STABLE)
+			drbd_uuid_record_got_stable(&pd->questions, &dev->uuids,
+						    &env.peer[node], out,
+						    pd->told_disk);
+	} else {
+		out->current_uuid = drbd_diskless_uuid_to_send(&dev->uuids,
+							       &env,
+							       &dev->exposed,
+							       node);
+		out->node_mask = drbd_uuid_weak_nodes(&env, dev->res->node_id);
+		pd->told = (struct drbd_uuids_sent) {
+			.current_uuid = out->current_uuid,
+		};
+	}
+	pd->told_valid = true;
+	pd->attach_untold = false;
+	spin_unlock_irq(&dev->res->st.lock);
+	return disk;
+}
+
+/*
+ * Returns the number of UUIDs in @tail, or -1 if we are diskless. Not inlined,
+ * to limit stack usage.
+ */
+static noinline_for_stack int drbd_uuids_encode(struct drbd_peer_device *pd,
+						u64 flags,
+						struct drbd_wire_uuids *fixed,
+						__be64 *tail)
+{
+	struct drbd_peer_uuids uuids;
+	bool disk = drbd_uuids_prepare_send(pd, flags, &uuids);
+	int n = 0, i;
+
+	*fixed = (struct drbd_wire_uuids) {
+		.current_uuid = uuids.current_uuid,
+		.node_mask = uuids.node_mask,
+	};
+	if (!disk)
+		return -1;
+	fixed->dirty_bits = uuids.dirty_bits;
+	fixed->uuid_flags = uuids.flags;
+	if (drbd_conn_is_84(pd->conn)) {
+		fixed->uuid_flags &= DRBD_UUID_FLAGS_84;
+		fixed->bitmap_uuid = uuids.bitmap[pd->conn->node_id];
+		memcpy(fixed->history, uuids.history, sizeof(fixed->history));
+		return 0;
+	}
+	fixed->bitmap_uuids_mask = uuids.bitmap_mask;
+	for (i = 0; i < DRBD_NODES; i++) {
+		if (uuids.bitmap_mask & drbd_node_mask(i))
+			tail[n++] = cpu_to_be64(uuids.bitmap[i]);
+	}
+	for (i = 0; i < DRBD_HISTORY_UUIDS; i++)
+		tail[n++] = cpu_to_be64(uuids.history[i]);
+	return n;
+}
+
+/*
+ * Send P_UUIDS110, or P_CURRENT_UUID if diskless. The DRBD_UUID_FLAG_* in
+ * @flags are added to those derived from the state.
+ */
+int drbd_send_uuids(struct drbd_peer_device *pd, u64 flags)
+{
+	__be64 tail[DRBD_NODES + DRBD_HISTORY_UUIDS];
+	union drbd_wire_body body = {};
+	int n = drbd_uuids_encode(pd, flags, &body.uuids, tail);
+
+	if (drbd_conn_is_84(pd->conn))
+		return n < 0 ? 0 : drbd_send_packet(pd->conn, DRBD_P_UUIDS,
+						    pd->dev->volume, &body,
+						    NULL, 0);
+	if (n < 0)
+		return drbd_send_current_uuid(pd, body.uuids.current_uuid,
+					      body.uuids.node_mask);
+	return drbd_send_packet(pd->conn, DRBD_P_UUIDS110, pd->dev->volume,
+				&body, tail, n * sizeof(tail[0]));
+}
+
+static int __drbd_send_state(struct drbd_peer_device *pd,
+			     const struct drbd_state_vector *s,
+			     enum drbd_state_when when,
+			     enum drbd_node_role role)
+{
+	union drbd_wire_body body = {};
+	struct drbd_wire_state state;
+	unsigned int c, d;
+
+	lockdep_assert_held(&pd->state_mutex);
+	for (c = 0; c < s->nconn && s->conn[c].node_id != pd->conn->node_id;
+	     c++)
+		;
+	for (d = 0; d < s->ndev && s->dev[d].volume != pd->dev->volume; d++)
+		;
+	if (c == s->nconn || d == s->ndev)
+		return 0;
+	drbd_state_to_wire(s, d, c, when, &state);
+	state.role = role;
+	/*
+	 * DRBD 9.3 repeats the UUID comparison for each WFBitMapT of a crashed
+	 * Primary, and goes StandAlone if it has our bitmap by then. Hold this
+	 * P_STATE back until the next replication state.
+	 */
+	pd->resync.state_withheld = state.conn == DRBD_R_WF_BITMAP_T &&
+				    pd->resync.bitmap_sent;
+	if (drbd_conn_is_84(pd->conn)) {
+		/*
+		 * The peer would compare UUIDs if its own request is not
+		 * applied yet.
+		 */
+		if (state.conn == DRBD_R_STARTING_SYNC_S ||
+		    state.conn == DRBD_R_STARTING_SYNC_T)
+			pd->resync.state_withheld = true;
+		/* It answers only the first state above Diskless. */
+		if (state.disk == DRBD_D_ATTACHING)
+			state.disk = DRBD_D_DISKLESS;
+	}
+	if (pd->resync.state_withheld)
+		return 0;
+	body.state = drbd_wire_state_encode(&state, pd->conn->link.version);
+	WRITE_ONCE(pd->told_disk, state.disk);
+	if (state.disk == DRBD_D_NEGOTIATING)
+		wake_up_all(&pd->dev->res->st.wait);
+	return drbd_send_packet(pd->conn, DRBD_P_STATE, pd->dev->volume, &body,
+				NULL, 0);
+}
+
+/* Send the @when side of @s as P_STATE, but with @role, which may be newer. */
+int drbd_send_state(struct drbd_peer_device *pd,
+		    const struct drbd_state_vector *s,
+		    enum drbd_state_when when, enum drbd_node_role role)
+{
+	guard(mutex)(&pd->state_mutex);
+	return __drbd_send_state(pd, s, when, role);
+}
+
+int drbd_send_current_state(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_state_conn conn = {};
+	struct drbd_state_dev *dev;
+	struct drbd_state_pd one = {};
+	struct drbd_state_vector s;
+	int c, d, rv = 0;
+
+	dev = kmalloc_obj(*dev, GFP_NOIO | __GFP_NOFAIL);
+	guard(mutex)(&pd->state_mutex);
+	spin_lock_irq(&st->lock);
+	c = drbd_states_conn(st, pd->conn->node_id);
+	d = drbd_states_dev(st, pd->dev->volume);
+	if (c >= 0 && d >= 0) {
+		s = st->s;
+		conn = st->s.conn[c];
+		*dev = st->s.dev[d];
+		one = *drbd_state_pd(&st->s, d, c);
+		s.nconn = 1;
+		s.ndev = 1;
+		s.conn = &conn;
+		s.dev = dev;
+		s.pd = &one;
+	}
+	spin_unlock_irq(&st->lock);
+	if (c >= 0 && d >= 0)
+		rv = __drbd_send_state(pd, &s, DRBD_OLD, s.old.role);
+	kfree(dev);
+	return rv;
+}
+
+/* Send our role; for a DRBD 9 peer, as a P_STATE without a volume. */
+int drbd_send_role(struct drbd_connection *conn, enum drbd_node_role role)
+{
+	const struct drbd_wire_state state = { .role = role };
+	union drbd_wire_body body = {};
+	struct drbd_peer_device *pd;
+	int rv = 0;
+
+	/* In 8.4 the role belongs to the volume. */
+	if (drbd_conn_is_84(conn)) {
+		drbd_for_each_peer_device(conn, pd) {
+			if (READ_ONCE(pd->resync.announced) >=
+			    DRBD_R_ESTABLISHED)
+				rv = rv ?: drbd_send_current_state(pd);
+		}
+		return rv;
+	}
+	body.state = drbd_wire_state_encode(&state, conn->link.version);
+	return drbd_send_packet(conn, DRBD_P_STATE, DRBD_NO_VOLUME, &body, NULL,
+				0);
+}
+
+/* Report how far we received the write stream of the lost Primary @lost. */
+int drbd_send_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag)
+{
+	union drbd_wire_body body = {};
+
+	body.dagtag.dagtag = dagtag;
+	body.dagtag.node_id = lost;
+	return drbd_send_packet(conn, DRBD_P_PEER_DAGTAG, DRBD_NO_VOLUME, &body,
+				NULL, 0);
+}

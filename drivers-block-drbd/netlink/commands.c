@@ -1,0 +1,1406 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Admin commands
+ *
+ * The order of the checks is part of the ABI, as tools rely on which error they
+ * get. Objects may be deleted while a command waits for its lock, so each
+ * command checks for that first.
+ */
+
+#include <kunit/static_stub.h>
+#include <linux/moduleparam.h>
+#include <linux/slab.h>
+#include <net/net_namespace.h>
+
+#include "../cluster/attach.h"
+#include "../cluster/config.h"
+#include "../cluster/connect.h"
+#include "../cluster/disconnect.h"
+#include "../cluster/handshake.h"
+#include "../cluster/netns.h"
+#include "../cluster/objects.h"
+#include "../cluster/resize.h"
+#include "../cluster/resync_cmds.h"
+#include "../cluster/role.h"
+#include "../cluster/role_rules.h"
+#include "../cluster/twopc.h"
+#include "../cluster/uuid.h"
+#include "../io/new_uuid.h"
+#include "../io/peer_request.h"
+#include "../io/request.h"
+#include "../meta/bitmap.h"
+#include "../meta/capacity.h"
+#include "../meta/metadata.h"
+#include "../net/crypto.h"
+#include "../net/send.h"
+#include "../proto/names.h"
+#include "../resync/resync.h"
+#include "../state/log.h"
+#include "../state/quorum_rules.h"
+#include "../state/vector_rules.h"
+#include "commands.h"
+#include "compat84.h"
+#include "events.h"
+
+static bool strict_names = true;
+module_param(strict_names, bool, 0644);
+MODULE_PARM_DESC(strict_names, "Names have only letters, digits, and + . _ -");
+
+#define TEXT_NAMESPACE "connection assigned to a different network namespace"
+
+static int drbd_adm_check_name(struct drbd_cmd *cmd, const char *name,
+			       bool is_84)
+{
+	const char *text = NULL;
+	int rv =
+		drbd_name_check(name, READ_ONCE(strict_names) && !is_84, &text);
+
+	if (rv != DRBD_NO_ERROR && text)
+		drbd_cmd_text(cmd, "%s", text);
+	return rv;
+}
+
+static int drbd_cmd_invalid(struct drbd_cmd *cmd, const char *text)
+{
+	drbd_cmd_text(cmd, "%s", text);
+	return DRBD_ERR_INVALID_REQUEST;
+}
+
+static void drbd_cmd_add_reason(struct drbd_cmd *cmd,
+				const struct drbd_state_reason *why)
+{
+	if (why->text[0])
+		drbd_cmd_text(cmd, "%s", why->text);
+}
+
+static bool drbd_cmd_device_deleted(const struct drbd_cmd *cmd)
+{
+	const struct drbd_peer_device *pd = cmd->peer_device;
+	const struct drbd_device *dev = pd ? pd->dev : cmd->device;
+
+	return dev && dev->unregistered;
+}
+
+static bool drbd_cmd_connection_deleted(const struct drbd_cmd *cmd)
+{
+	const struct drbd_peer_device *pd = cmd->peer_device;
+	const struct drbd_connection *conn = pd ? pd->conn : cmd->connection;
+
+	return conn && conn->unregistered;
+}
+
+/* The objects were looked up before res->admin was taken; recheck them. */
+static int drbd_cmd_check_objects(struct drbd_cmd *cmd,
+				  const struct drbd_resource *res)
+{
+	if (res->unlinked)
+		return DRBD_ERR_RES_NOT_KNOWN;
+	if (drbd_cmd_device_deleted(cmd))
+		return DRBD_ERR_MINOR_INVALID;
+	if (drbd_cmd_connection_deleted(cmd))
+		return drbd_cmd_invalid(cmd, "unknown connection");
+	return DRBD_NO_ERROR;
+}
+
+static int drbd_cmd_run_locked(struct drbd_cmd *cmd, struct drbd_resource *res,
+			       int (*what)(struct drbd_cmd *cmd,
+					   struct drbd_resource *res,
+					   void *arg),
+			       void *arg)
+{
+	int rv;
+
+	if (mutex_lock_interruptible(&res->admin))
+		return DRBD_ERR_INTR;
+	rv = drbd_cmd_check_objects(cmd, res);
+	if (rv == DRBD_NO_ERROR)
+		rv = what(cmd, res, arg);
+	mutex_unlock(&res->admin);
+	return rv;
+}
+
+static int drbd_adm_check_res_opts(struct drbd_cmd *cmd,
+				   const struct drbd_res_opts *opts)
+{
+	if (!drbd_cpus_check(opts->cpu_mask)) {
+		drbd_cmd_text(cmd, "cpu-mask: \"%s\" is not a CPU mask",
+			      opts->cpu_mask);
+		return DRBD_ERR_INVALID_REQUEST;
+	}
+	return DRBD_NO_ERROR;
+}
+
+static int drbd_adm_new_resource(struct drbd_cmd *cmd,
+				 const struct drbd_res_opts *opts)
+{
+	const char *name = cmd->resource_name ?: "";
+	struct drbd_resource *res;
+	int rv;
+
+	res = drbd_resource_find(name);
+	if (res) {
+		drbd_resource_put(res);
+		return DRBD_NO_ERROR;
+	}
+	rv = drbd_adm_check_name(cmd, name, opts->drbd8_compat_mode);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	rv = drbd_adm_check_res_opts(cmd, opts);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	if (!drbd_node_id_valid(opts)) {
+		drbd_cmd_text(cmd, "node id %u out of range", opts->node_id);
+		return DRBD_ERR_INVALID_REQUEST;
+	}
+	mutex_lock(&drbd_resources_mutex);
+	res = drbd_resource_find(name);
+	if (res) {
+		drbd_resource_put(res);
+		mutex_unlock(&drbd_resources_mutex);
+		return DRBD_NO_ERROR;
+	}
+	res = drbd_resource_create(name, opts);
+	if (!IS_ERR(res)) {
+		mutex_lock(&res->conf);
+		drbd_cpus_changed(res);
+		mutex_unlock(&res->conf);
+		drbd_notify_object(res, NULL, NULL, DRBD_EVENT_CREATE);
+	}
+	mutex_unlock(&drbd_resources_mutex);
+	if (!IS_ERR(res))
+		return DRBD_NO_ERROR;
+	return PTR_ERR(res) == -ENOMEM ? DRBD_ERR_NOMEM :
+					 DRBD_ERR_INVALID_REQUEST;
+}
+
+static int unlink_resource(struct drbd_resource *res)
+{
+	int rv = DRBD_NO_ERROR;
+
+	/* May wait for a backing device, so don't hold the global mutex. */
+	drbd_states_flush(&res->st);
+	mutex_lock(&drbd_resources_mutex);
+	/* The last close of a deleted device may be about to auto-demote. */
+	mutex_lock(&res->open);
+	mutex_lock(&res->conf);
+	if (!xa_empty(&res->connections))
+		rv = DRBD_ERR_NET_CONFIGURED;
+	else if (!xa_empty(&res->devices))
+		rv = DRBD_ERR_RES_IN_USE;
+	if (rv == DRBD_NO_ERROR)
+		res->unlinked = true;
+	mutex_unlock(&res->conf);
+	mutex_unlock(&res->open);
+	if (rv == DRBD_NO_ERROR) {
+		drbd_notify_object(res, NULL, NULL, DRBD_EVENT_DESTROY);
+		drbd_resource_unlink(res);
+	}
+	mutex_unlock(&drbd_resources_mutex);
+	return rv;
+}
+
+static int do_del_resource(struct drbd_cmd *cmd, struct drbd_resource *res,
+			   void *arg)
+{
+	return unlink_resource(res);
+}
+
+static int drbd_adm_del_resource(struct drbd_cmd *cmd)
+{
+	return drbd_cmd_run_locked(cmd, cmd->resource, do_del_resource, NULL);
+}
+
+static int drbd_adm_resource_options(struct drbd_cmd *cmd,
+				     const struct drbd_option_change *change)
+{
+	struct drbd_resource *res = cmd->resource;
+	struct drbd_res_opts *opts;
+	struct drbd_change chg;
+	int rv;
+
+	opts = kmalloc_obj(*opts, GFP_NOIO);
+	if (!opts)
+		return DRBD_ERR_NOMEM;
+	mutex_lock(&res->conf);
+	if (res->unlinked) {
+		mutex_unlock(&res->conf);
+		kfree(opts);
+		return DRBD_ERR_RES_NOT_KNOWN;
+	}
+	*opts = res->opts;
+	drbd_options_change(&drbd_res_options, opts, change);
+	opts->node_id = res->node_id;
+	rv = drbd_compat84_change_opts(cmd, res, opts, change);
+	if (rv == DRBD_NO_ERROR)
+		rv = drbd_adm_check_res_opts(cmd, opts);
+	if (rv != DRBD_NO_ERROR) {
+		mutex_unlock(&res->conf);
+		kfree(opts);
+		return rv;
+	}
+	drbd_change_begin(&chg, &res->st,
+			  DRBD_CHG_LOCAL_ONLY | DRBD_CHG_FORCE_RECALC);
+	res->opts = *opts;
+	drbd_change_cancel(&chg);
+	drbd_change_begin(&chg, &res->st,
+			  DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC);
+	chg.cause = "resource-options";
+	drbd_change_end(&chg);
+	drbd_cpus_changed(res);
+	mutex_unlock(&res->conf);
+	kfree(opts);
+	return DRBD_NO_ERROR;
+}
+
+static int do_rename_resource(struct drbd_cmd *cmd, struct drbd_resource *res,
+			      void *arg)
+{
+	struct drbd_resource_state state = {};
+	struct drbd_resource *other;
+	const char *new_name = arg;
+	const struct drbd_event event = {
+		.object = DRBD_EVENT_RESOURCE, .action = DRBD_EVENT_RENAME,
+		.resource = &state, .new_name = new_name,
+	};
+	struct drbd_device *dev;
+	int rv = drbd_adm_check_name(cmd, new_name, false);
+
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	mutex_lock(&drbd_resources_mutex);
+	other = drbd_resource_find(new_name);
+	if (other) {
+		drbd_resource_put(other);
+		mutex_unlock(&drbd_resources_mutex);
+		drbd_cmd_text(cmd, "Cannot rename to %s: a resource with that name already exists",
+			      new_name);
+		return DRBD_ERR_ALREADY_EXISTS;
+	}
+	drbd_info(res, "Renaming to %s\n", new_name);
+	strscpy(state.name, res->name);
+	drbd_nl_notify(&event, 1);
+	mutex_lock(&res->conf);
+	drbd_resource_rename(res, new_name);
+	drbd_debugfs_ops->rename_resource(res);
+	mutex_unlock(&res->conf);
+	drbd_for_each_device(res, dev)
+		kobject_uevent(&disk_to_dev(dev->disk)->kobj, KOBJ_CHANGE);
+	mutex_unlock(&drbd_resources_mutex);
+	return DRBD_NO_ERROR;
+}
+
+static int drbd_adm_rename_resource(struct drbd_cmd *cmd, const char *new_name)
+{
+	return drbd_cmd_run_locked(cmd, cmd->resource, do_rename_resource,
+				   (void *)new_name);
+}
+
+static int do_set_role(struct drbd_cmd *cmd, struct drbd_resource *res,
+		       void *arg)
+{
+	const struct drbd_role_change *role = arg;
+	enum drbd_rv rv;
+
+	if (role->primary)
+		res->explicit_primary = true;
+	rv = drbd_set_role(res, role->primary, role->force, cmd);
+	if (role->primary ? rv < DRBD_SS_SUCCESS : rv >= DRBD_SS_SUCCESS)
+		res->explicit_primary = false;
+	if (rv == DRBD_SS_DEVICE_IN_USE)
+		drbd_openers_report(res, cmd);
+	return rv;
+}
+
+static int drbd_adm_primary(struct drbd_cmd *cmd, bool force)
+{
+	struct drbd_role_change role = { .primary = true, .force = force };
+
+	return drbd_cmd_run_locked(cmd, cmd->resource, do_set_role, &role);
+}
+
+static int drbd_adm_secondary(struct drbd_cmd *cmd, bool force)
+{
+	struct drbd_role_change role = { .force = force };
+
+	return drbd_cmd_run_locked(cmd, cmd->resource, do_set_role, &role);
+}
+
+static void thaw_devices(struct drbd_resource *res)
+{
+	struct drbd_device *dev;
+
+	drbd_for_each_device(res, dev) {
+		if (test_and_clear_bit(0, &dev->frozen))
+			bdev_thaw(dev->disk->part0);
+	}
+}
+
+/* Flush and freeze the file systems on all devices. */
+static int freeze_devices(struct drbd_cmd *cmd, struct drbd_resource *res)
+{
+	struct drbd_device *dev;
+	bool suspended;
+	int err;
+
+	/* With I/O already suspended, the flush would block. */
+	spin_lock_irq(&res->st.lock);
+	suspended = drbd_state_suspended(&res->st.s, DRBD_OLD);
+	spin_unlock_irq(&res->st.lock);
+	if (suspended)
+		return DRBD_NO_ERROR;
+	drbd_for_each_device(res, dev) {
+		if (test_and_set_bit(0, &dev->frozen))
+			continue;
+		err = bdev_freeze(dev->disk->part0);
+		if (!err)
+			continue;
+		clear_bit(0, &dev->frozen);
+		drbd_cmd_text(cmd,
+			      "cannot freeze the file system on drbd%u: %d",
+			      dev->minor, err);
+		drbd_device_put(dev);
+		thaw_devices(res);
+		return DRBD_ERR_INVALID_REQUEST;
+	}
+	return DRBD_NO_ERROR;
+}
+
+static int do_suspend_io(struct drbd_cmd *cmd, struct drbd_resource *res,
+			 void *arg)
+{
+	const bool *freeze = arg;
+	struct drbd_change chg;
+	int rv = DRBD_NO_ERROR;
+
+	if (*freeze)
+		rv = freeze_devices(cmd, res);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "suspend-io";
+	res->st.s.new.susp_user = true;
+	rv = drbd_change_end(&chg);
+	drbd_cmd_add_reason(cmd, &chg.why);
+	if (rv < DRBD_SS_SUCCESS)
+		thaw_devices(res);
+	return rv;
+}
+
+/* Has application I/O drained, or is it suspended for another reason? */
+static bool drbd_app_io_drained(struct drbd_resource *res, bool flush_to_peers)
+{
+	const struct drbd_res_vals *v = &res->st.s.old;
+	struct drbd_device *dev;
+	unsigned long i;
+	bool quiet = true;
+
+	spin_lock_irq(&res->st.lock);
+	xa_for_each(&res->devices, i, dev)
+		quiet &= !dev->in_flight[READ] && !dev->in_flight[WRITE] &&
+			 !(flush_to_peers && drbd_barrier_ack_pending(dev));
+	quiet |= !v->susp_user || v->susp_nod || v->susp_quorum ||
+		 v->susp_uuid || drbd_state_susp_fen(&res->st.s, DRBD_OLD);
+	spin_unlock_irq(&res->st.lock);
+	return quiet;
+}
+
+static int drbd_adm_suspend_io(struct drbd_cmd *cmd, bool freeze,
+			       bool flush_to_peers)
+{
+	struct drbd_resource *res = cmd->device->res;
+	int rv = drbd_cmd_run_locked(cmd, res, do_suspend_io, &freeze);
+
+	/* Wait without res->admin, so that resume-io can end the wait. */
+	if (rv >= DRBD_SS_SUCCESS && rv <= DRBD_NO_ERROR &&
+	    wait_event_interruptible(res->st.wait,
+				     drbd_app_io_drained(res, flush_to_peers)))
+		return DRBD_ERR_INTR;
+	return rv;
+}
+
+static int do_resume_io(struct drbd_cmd *cmd, struct drbd_resource *res,
+			void *arg)
+{
+	struct drbd_device *dev;
+	struct drbd_change chg;
+	unsigned int c;
+	enum drbd_rv rv;
+
+	drbd_for_each_device(res, dev)
+		drbd_new_uuid_event(dev, DRBD_ROT_EV_RESUME_IO);
+	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "resume-io";
+	res->st.s.new.susp_user = false;
+	res->st.s.new.susp_nod = false;
+	res->st.s.new.susp_quorum = false;
+	for (c = 0; c < res->st.s.nconn; c++)
+		res->st.s.conn[c].new.susp_fen = false;
+	rv = drbd_change_end(&chg);
+	drbd_cmd_add_reason(cmd, &chg.why);
+	return rv;
+}
+
+static int drbd_adm_resume_io(struct drbd_cmd *cmd)
+{
+	struct drbd_resource *res = cmd->device->res;
+	int rv = drbd_cmd_run_locked(cmd, res, do_resume_io, NULL);
+
+	/* Not under res->admin: thawing writes, which may still block. */
+	if (rv >= DRBD_SS_SUCCESS && rv <= DRBD_NO_ERROR)
+		thaw_devices(res);
+	return rv;
+}
+
+/* Connected peers did not learn of this volume in the handshake. */
+static void drbd_announce_new_volume(struct drbd_device *dev)
+{
+	struct drbd_connection *conn;
+	struct drbd_peer_device *pd;
+
+	drbd_for_each_connection(dev->res, conn) {
+		if (drbd_conn_cstate(conn) != DRBD_C_CONNECTED)
+			continue;
+		pd = drbd_peer_device_find(conn, dev->volume);
+		if (!pd)
+			continue;
+		if (!drbd_send_sync_param(pd))
+			drbd_send_volume(pd);
+		drbd_peer_device_put(pd);
+	}
+}
+
+static int do_new_minor(struct drbd_cmd *cmd, struct drbd_resource *res,
+			void *arg)
+{
+	const struct drbd_device_conf *conf = arg;
+	const char *text = drbd_device_conf_check(conf);
+	struct drbd_device *dev;
+
+	if (cmd->minor > DRBD_MAX_MINOR)
+		return drbd_cmd_invalid(cmd, "requested minor out of range");
+	if (cmd->volume > DRBD_MAX_VOLUME)
+		return drbd_cmd_invalid(cmd,
+					"requested volume id out of range");
+	if (text)
+		return drbd_cmd_invalid(cmd, text);
+	if (cmd->device && !cmd->device->unregistered)
+		return DRBD_NO_ERROR;
+	mutex_lock(&res->conf);
+	dev = res->unlinked ? ERR_PTR(-ENOENT) :
+			drbd_device_create(res, cmd->minor, cmd->volume, conf);
+	mutex_unlock(&res->conf);
+	if (!IS_ERR(dev)) {
+		drbd_notify_object(res, dev, NULL, DRBD_EVENT_CREATE);
+		drbd_announce_new_volume(dev);
+		return DRBD_NO_ERROR;
+	}
+	switch (PTR_ERR(dev)) {
+	case -EEXIST:
+		return DRBD_ERR_MINOR_OR_VOLUME_EXISTS;
+	case -ENOENT:
+		return DRBD_ERR_RES_NOT_KNOWN;
+	default:
+		return DRBD_ERR_NOMEM;
+	}
+}
+
+static int drbd_adm_new_minor(struct drbd_cmd *cmd,
+			      const struct drbd_device_conf *conf)
+{
+	return drbd_cmd_run_locked(cmd, cmd->resource, do_new_minor,
+				   (void *)conf);
+}
+
+static void drbd_modify_repl_off(struct drbd_resource *res,
+				 struct drbd_local_change *own, bool apply)
+{
+	struct drbd_device *dev = own->arg;
+	int d = drbd_states_dev(&res->st, dev->volume);
+	unsigned int c;
+
+	for (c = 0; d >= 0 && c < res->st.s.nconn; c++)
+		drbd_state_pd(&res->st.s, d, c)->new.repl = DRBD_R_OFF;
+}
+
+static int delete_device(struct drbd_device *dev)
+{
+	struct drbd_resource *res = dev->res;
+	struct drbd_local_change own = {
+		.modify = drbd_modify_repl_off, .arg = dev,
+		.cause = drbd_cmd_cause(res, "del-minor"),
+	};
+	bool diskless, mine;
+	int d;
+
+	/* Let a concurrent close finish with the state before we remove it. */
+	mutex_lock(&res->open);
+	spin_lock_irq(&res->st.lock);
+	d = drbd_states_dev(&res->st, dev->volume);
+	diskless = d >= 0 && res->st.s.dev[d].old.disk == DRBD_D_DISKLESS &&
+		   !dev->backing;
+	mine = diskless && !dev->unregistered;
+	if (mine)
+		dev->unregistered = true;
+	spin_unlock_irq(&res->st.lock);
+	mutex_unlock(&res->open);
+	if (d < 0 || (diskless && !mine))
+		return DRBD_ERR_MINOR_INVALID;
+	if (!diskless)
+		return DRBD_ERR_MINOR_CONFIGURED;
+	if (test_and_clear_bit(0, &dev->frozen))
+		bdev_thaw(dev->disk->part0);
+	down(&res->change);
+	drbd_change_cluster(res, &own);
+	up(&res->change);
+	drbd_states_flush(&res->st);
+	drbd_notify_object(res, dev, NULL, DRBD_EVENT_DESTROY);
+	drbd_device_unregister(dev);
+	return DRBD_NO_ERROR;
+}
+
+static int do_del_minor(struct drbd_cmd *cmd, struct drbd_resource *res,
+			void *arg)
+{
+	return delete_device(cmd->device);
+}
+
+static int drbd_adm_del_minor(struct drbd_cmd *cmd)
+{
+	return drbd_cmd_run_locked(cmd, cmd->device->res, do_del_minor, NULL);
+}
+
+static int do_detach(struct drbd_cmd *cmd, struct drbd_resource *res, void *arg)
+{
+	int rv = drbd_detach(cmd->device, arg, cmd);
+
+	if (rv == DRBD_SS_NO_UP_TO_DATE_DISK)
+		drbd_openers_report(res, cmd);
+	return rv;
+}
+
+static int drbd_adm_detach(struct drbd_cmd *cmd,
+			   const struct drbd_detach_parms *parms)
+{
+	struct drbd_device *dev = cmd->device;
+	struct drbd_resource *res = dev->res;
+	bool at_once;
+	int rv;
+
+	/*
+	 * The holder of res->admin may be waiting for this very backing device.
+	 */
+	spin_lock_irq(&res->st.lock);
+	at_once = parms->force && drbd_req_disk(dev) > DRBD_D_ATTACHING;
+	if (at_once)
+		dev->requests++;	/* delays drbd_device_unregister() */
+	spin_unlock_irq(&res->st.lock);
+	if (!at_once)
+		return drbd_cmd_run_locked(cmd, res, do_detach, (void *)parms);
+	rv = drbd_detach(dev, parms, cmd);
+	spin_lock_irq(&res->st.lock);
+	drbd_device_request_done(dev);
+	spin_unlock_irq(&res->st.lock);
+	return rv;
+}
+
+static int change_disk_options(struct drbd_cmd *cmd, struct drbd_device *dev,
+			       const struct drbd_disk_conf *conf)
+{
+	struct drbd_resource *res = dev->res;
+	bool bitmap = dev->disk_conf.bitmap;
+	int rv, err = 0;
+
+	if (bitmap && !conf->bitmap)
+		return drbd_cmd_invalid(cmd, "Online freeing of the bitmap not supported");
+	rv = drbd_disk_conf_supported(cmd, conf);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	rv = drbd_resync_after_begin(dev, conf->resync_after);
+	if (rv != DRBD_NO_ERROR) {
+		drbd_cmd_text(cmd,
+			      "resync-after: minor %d cannot be waited for",
+			      conf->resync_after);
+		return rv;
+	}
+	if (conf->al_extents != dev->disk_conf.al_extents)
+		err = drbd_actlog_resize(dev, conf->al_extents);
+	if (err) {
+		drbd_resync_after_end();
+		drbd_cmd_text(cmd, "Try again without changing current al-extents setting");
+		return DRBD_ERR_NOMEM;
+	}
+	if (bitmap && conf->al_updates != dev->disk_conf.al_updates)
+		drbd_actlog_set_updates(dev, conf->al_updates);
+	spin_lock_irq(&res->st.lock);
+	dev->disk_conf = *conf;
+	dev->disk_conf.bitmap = bitmap;
+	spin_unlock_irq(&res->st.lock);
+	drbd_resync_after_end();
+	dev->backing->no_flush = !conf->md_flushes;
+	dev->backing->flush_data = drbd_disk_flushes(conf);
+	dev->backing->timeout = conf->disk_timeout * HZ / 10;
+	drbd_disk_timeout_start(dev);
+	if (bitmap || !conf->bitmap)
+		return DRBD_NO_ERROR;
+	err = drbd_bitmap_enable(dev);
+	if (!err)
+		return DRBD_NO_ERROR;
+	drbd_cmd_text(cmd, "Failed to allocate bitmap: %pe", ERR_PTR(err));
+	return err == -ENOMEM ? DRBD_ERR_NOMEM : DRBD_ERR_IO_MD_DISK;
+}
+
+static int do_disk_options(struct drbd_cmd *cmd, struct drbd_resource *res,
+			   void *arg)
+{
+	struct drbd_device *dev = cmd->device;
+	struct drbd_disk_conf *conf;
+	int rv = DRBD_ERR_NOMEM;
+
+	if (!drbd_get_ldev(dev))
+		return DRBD_ERR_NO_DISK;
+	conf = kmalloc_obj(*conf, GFP_NOIO);
+	if (conf) {
+		mutex_lock(&res->conf);
+		*conf = dev->disk_conf;
+		drbd_options_change(&drbd_disk_options, conf, arg);
+		rv = change_disk_options(cmd, dev, conf);
+		mutex_unlock(&res->conf);
+		drbd_write_order_update(res);
+	}
+	drbd_put_ldev(dev);
+	kfree(conf);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	drbd_update_limits(dev);
+	drbd_resync_after_update(true);
+	drbd_resync_after_update(false);
+	return rv;
+}
+
+static int drbd_adm_disk_options(struct drbd_cmd *cmd,
+				 const struct drbd_option_change *change)
+{
+	return drbd_cmd_run_locked(cmd, cmd->device->res, do_disk_options,
+				   (void *)change);
+}
+
+static int do_outdate(struct drbd_cmd *cmd, struct drbd_resource *res,
+		      void *arg)
+{
+	struct drbd_change chg;
+	enum drbd_rv rv;
+	int d;
+
+	drbd_change_begin(&chg, &res->st, 0);
+	chg.cause = "outdate";
+	chg.verbose = true;
+	d = drbd_states_dev(&res->st, cmd->device->volume);
+	if (d < 0) {
+		drbd_change_cancel(&chg);
+		return DRBD_ERR_MINOR_INVALID;
+	}
+	res->st.s.dev[d].new.disk = DRBD_D_OUTDATED;
+	rv = drbd_change_end(&chg);
+	drbd_cmd_add_reason(cmd, &chg.why);
+	if (rv >= DRBD_SS_SUCCESS)
+		WRITE_ONCE(cmd->device->outdated, true);
+	return rv;
+}
+
+static int drbd_adm_outdate(struct drbd_cmd *cmd)
+{
+	return drbd_cmd_run_locked(cmd, cmd->device->res, do_outdate, NULL);
+}
+
+static int do_resize(struct drbd_cmd *cmd, struct drbd_resource *res, void *arg)
+{
+	return drbd_resize(cmd, arg);
+}
+
+static int drbd_adm_resize(struct drbd_cmd *cmd,
+			   const struct drbd_resize_parms *parms)
+{
+	return drbd_cmd_run_locked(cmd, cmd->device->res, do_resize,
+				   (void *)parms);
+}
+
+static int do_invalidate(struct drbd_cmd *cmd, struct drbd_resource *res,
+			 void *arg)
+{
+	return drbd_invalidate(cmd, arg);
+}
+
+static int drbd_adm_invalidate(struct drbd_cmd *cmd,
+			       const struct drbd_invalidate_parms *parms)
+{
+	return drbd_cmd_run_locked(cmd, cmd->device->res, do_invalidate,
+				   (void *)parms);
+}
+
+static int do_new_uuid(struct drbd_cmd *cmd, struct drbd_resource *res,
+		       void *arg)
+{
+	return drbd_force_new_current_uuid(cmd, arg);
+}
+
+static int drbd_adm_new_current_uuid(struct drbd_cmd *cmd,
+				     const struct drbd_new_uuid_parms *parms)
+{
+	return drbd_cmd_run_locked(cmd, cmd->device->res, do_new_uuid,
+				   (void *)parms);
+}
+
+static int do_invalidate_peer(struct drbd_cmd *cmd, struct drbd_resource *res,
+			      void *arg)
+{
+	const bool *reset_bitmap = arg;
+
+	return drbd_invalidate_peer(cmd, *reset_bitmap);
+}
+
+static int drbd_adm_invalidate_peer(struct drbd_cmd *cmd, bool reset_bitmap)
+{
+	return drbd_cmd_run_locked(cmd, cmd->peer_device->dev->res,
+				   do_invalidate_peer, &reset_bitmap);
+}
+
+static int do_start_verify(struct drbd_cmd *cmd, struct drbd_resource *res,
+			   void *arg)
+{
+	return drbd_start_verify(cmd, arg);
+}
+
+static int drbd_adm_start_verify(struct drbd_cmd *cmd,
+				 const struct drbd_verify_parms *parms)
+{
+	return drbd_cmd_run_locked(cmd, cmd->peer_device->dev->res,
+				   do_start_verify, (void *)parms);
+}
+
+static bool drbd_conn_name_in_use(struct drbd_resource *res, const char *name,
+				  u32 but)
+{
+	struct drbd_connection *conn;
+	unsigned long i;
+
+	xa_for_each(&res->connections, i, conn) {
+		if (i != but && !strcmp(conn->conf.name, name))
+			return true;
+	}
+	return false;
+}
+
+static int do_new_peer(struct drbd_cmd *cmd, struct drbd_resource *res,
+		       void *arg)
+{
+	const struct drbd_net_conf *conf = arg;
+	const struct drbd_net_conf_context link = {};
+	struct drbd_connection *conn;
+	struct drbd_device *dev;
+	bool no_bitmap = false, has_84 = false;
+	int rv;
+
+	if (cmd->connection) {
+		drbd_cmd_text(cmd,
+			      "Connection for peer node id %u already exists",
+			      cmd->peer_node_id);
+		return DRBD_ERR_INVALID_REQUEST;
+	}
+	rv = drbd_compat84_new_peer(cmd, res);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	if (cmd->peer_node_id >= DRBD_NODES ||
+	    cmd->peer_node_id == res->node_id)
+		return drbd_cmd_invalid(cmd,
+					"peer node id out of range, or my own");
+	drbd_for_each_connection(res, conn)
+		has_84 |= drbd_conn_is_84(conn) && READ_ONCE(conn->out.up);
+	if (has_84)
+		return drbd_cmd_invalid(cmd,
+					"Cannot add a peer while connected to a DRBD 8.4 peer");
+	rv = drbd_adm_check_name(cmd, conf->name, false);
+	if (rv == DRBD_NO_ERROR)
+		rv = drbd_crypto_check_conf(cmd, conf);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	drbd_for_each_device(res, dev)
+		no_bitmap |= READ_ONCE(dev->backing) && !dev->disk_conf.bitmap;
+	if (no_bitmap)
+		return drbd_cmd_invalid(cmd,
+					"Cannot add a peer while having a disk without an allocated bitmap");
+	mutex_lock(&res->conf);
+	if (drbd_conn_name_in_use(res, conf->name, DRBD_UNSET)) {
+		mutex_unlock(&res->conf);
+		drbd_cmd_text(cmd, "name already exists");
+		return DRBD_ERR_ALREADY_EXISTS;
+	}
+	rv = drbd_net_conf_check(conf, NULL, &link);
+	if (rv != DRBD_NO_ERROR) {
+		mutex_unlock(&res->conf);
+		return rv;
+	}
+	conn = drbd_connection_create(res, cmd->peer_node_id, conf);
+	if (!IS_ERR(conn))
+		drbd_cpus_apply(res, conn->out.sender->task);
+	mutex_unlock(&res->conf);
+	if (!IS_ERR(conn)) {
+		drbd_notify_object(res, NULL, conn, DRBD_EVENT_CREATE);
+		return DRBD_NO_ERROR;
+	}
+	if (PTR_ERR(conn) == -ENOMEM)
+		return DRBD_ERR_NOMEM;
+	drbd_cmd_text(cmd, "transport \"%s\": %pe",
+		      drbd_transport_class_name(conf->transport_name,
+						conf->load_balance_paths),
+		      conn);
+	return DRBD_ERR_CREATE_TRANSPORT;
+}
+
+static int drbd_adm_new_peer(struct drbd_cmd *cmd,
+			     const struct drbd_net_conf *conf)
+{
+	return drbd_cmd_run_locked(cmd, cmd->resource, do_new_peer,
+				   (void *)conf);
+}
+
+static int drbd_cmd_check_netns(struct drbd_cmd *cmd)
+{
+	if (cmd->connection->net && cmd->connection->net != cmd->net)
+		return drbd_cmd_invalid(cmd, TEXT_NAMESPACE);
+	return DRBD_NO_ERROR;
+}
+
+static int do_disconnect_peer(struct drbd_cmd *cmd, struct drbd_resource *res,
+			      void *arg)
+{
+	const bool *force = arg;
+	int rv = drbd_cmd_check_netns(cmd);
+
+	return rv == DRBD_NO_ERROR ? drbd_conn_disconnect(cmd->connection, *force,
+							  "disconnect", cmd) :
+				     rv;
+}
+
+static int drbd_adm_disconnect(struct drbd_cmd *cmd, bool force)
+{
+	return drbd_cmd_run_locked(cmd, cmd->connection->res,
+				   do_disconnect_peer, &force);
+}
+
+static int delete_connection(struct drbd_connection *conn, bool force,
+			     struct drbd_cmd *cmd)
+{
+	struct drbd_resource *res = conn->res;
+	struct drbd_path *path;
+	int rv;
+
+	if (conn->unregistered)
+		return DRBD_NO_ERROR;
+	rv = drbd_conn_disconnect(conn, force, drbd_cmd_cause(res, "del-peer"),
+				  cmd);
+	if (rv < DRBD_SS_SUCCESS)
+		return rv;
+	/* The state worker may be about to start a receiver. */
+	drbd_states_flush(&res->st);
+	drbd_receiver_stop(conn);
+	drbd_req_release_peer(conn);
+	drbd_states_flush(&res->st);
+	list_for_each_entry(path, &conn->transport->paths, list)
+		drbd_notify_path_action(conn, path, DRBD_EVENT_DESTROY);
+	drbd_notify_object(res, NULL, conn, DRBD_EVENT_DESTROY);
+	mutex_lock(&res->conf);
+	drbd_connection_unregister(conn);
+	mutex_unlock(&res->conf);
+	return DRBD_NO_ERROR;
+}
+
+static int do_del_peer(struct drbd_cmd *cmd, struct drbd_resource *res,
+		       void *arg)
+{
+	const bool *force = arg;
+	int rv = drbd_cmd_check_netns(cmd);
+
+	return rv == DRBD_NO_ERROR ?
+		       delete_connection(cmd->connection, *force, cmd) :
+		       rv;
+}
+
+static int drbd_adm_del_peer(struct drbd_cmd *cmd, bool force)
+{
+	return drbd_cmd_run_locked(cmd, cmd->connection->res, do_del_peer,
+				   &force);
+}
+
+static int do_connect_peer(struct drbd_cmd *cmd, struct drbd_resource *res,
+			   void *arg)
+{
+	const struct drbd_connect_parms *parms = arg;
+	struct drbd_connection *conn = cmd->connection;
+	struct drbd_peer_device *pd;
+	struct drbd_change chg;
+	enum drbd_rv rv;
+	int c;
+
+	if (drbd_conn_cstate(conn) != DRBD_C_STANDALONE)
+		return DRBD_ERR_NET_CONFIGURED;
+	if (list_empty(&conn->transport->paths))
+		return drbd_cmd_invalid(cmd, "connection endpoint(s) missing");
+	if (drbd_cmd_check_netns(cmd) != DRBD_NO_ERROR)
+		return DRBD_ERR_INVALID_REQUEST;
+	drbd_for_each_peer_device(conn, pd) {
+		if (pd->conf.bitmap &&
+		    drbd_volume_assign_slot(pd->dev, conn->node_id)) {
+			drbd_cmd_text(cmd,
+				      "Not enough free bitmap slots: volume %d has none for node id %d",
+				      pd->dev->volume, conn->node_id);
+			drbd_peer_device_put(pd);
+			return DRBD_ERR_INVALID_REQUEST;
+		}
+	}
+	drbd_states_flush(&res->st);
+	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "connect";
+	if (parms->discard_my_data && res->st.s.old.role == DRBD_ROLE_PRIMARY) {
+		drbd_change_cancel(&chg);
+		return DRBD_ERR_DISCARD_IMPOSSIBLE;
+	}
+	assign_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags,
+		   parms->discard_my_data);
+	assign_bit(DRBD_CONN_TENTATIVE, &conn->flags, parms->tentative);
+	c = drbd_states_conn(&res->st, conn->node_id);
+	if (c >= 0)
+		drbd_state_set_cstate(&res->st.s, c, DRBD_C_UNCONNECTED);
+	rv = drbd_change_end(&chg);
+	drbd_cmd_add_reason(cmd, &chg.why);
+	return rv;
+}
+
+static int drbd_adm_connect(struct drbd_cmd *cmd,
+			    const struct drbd_connect_parms *parms)
+{
+	return drbd_cmd_run_locked(cmd, cmd->connection->res, do_connect_peer,
+				   (void *)parms);
+}
+
+static int do_net_options(struct drbd_cmd *cmd, struct drbd_resource *res,
+			  void *arg)
+{
+	const struct drbd_option_change *change = arg;
+	const struct drbd_net_conf *given = change->values;
+	int rv;
+
+	if (given->name[0] && strcmp(given->name, cmd->connection->conf.name)) {
+		rv = drbd_adm_check_name(cmd, given->name, false);
+		if (rv != DRBD_NO_ERROR)
+			return rv;
+		if (drbd_conn_name_in_use(res, given->name, DRBD_UNSET)) {
+			drbd_cmd_text(cmd, "name already exists");
+			return DRBD_ERR_ALREADY_EXISTS;
+		}
+	}
+	return drbd_net_options_set(cmd, change);
+}
+
+static int drbd_adm_net_options(struct drbd_cmd *cmd,
+				const struct drbd_option_change *change)
+{
+	return drbd_cmd_run_locked(cmd, cmd->connection->res, do_net_options,
+				   (void *)change);
+}
+
+static int drbd_adm_set_fencing_84(struct drbd_cmd *cmd, u32 policy)
+{
+	return drbd_cmd_run_locked(cmd, cmd->device->res,
+				   drbd_compat84_set_fencing, &policy);
+}
+
+static int do_forget_peer(struct drbd_cmd *cmd, struct drbd_resource *res,
+			  void *arg)
+{
+	struct drbd_connection *conn;
+	struct drbd_device *dev;
+	const u32 *node_id = arg;
+	int err = 0;
+
+	if (*node_id >= DRBD_NODES)
+		return DRBD_ERR_INVALID_PEER_NODE_ID;
+	conn = drbd_connection_find(res, *node_id);
+	if (conn) {
+		drbd_connection_put(conn);
+		return DRBD_ERR_NET_CONFIGURED;
+	}
+	drbd_for_each_device(res, dev)
+		err = err ?: drbd_volume_forget_peer(dev, *node_id, 0);
+	if (err == -EINVAL)
+		return DRBD_ERR_INVALID_PEER_NODE_ID;
+	return err ? DRBD_ERR_IO_MD_DISK : DRBD_NO_ERROR;
+}
+
+static int drbd_adm_forget_peer(struct drbd_cmd *cmd, u32 peer_node_id)
+{
+	return drbd_cmd_run_locked(cmd, cmd->resource, do_forget_peer,
+				   &peer_node_id);
+}
+
+static int do_new_path(struct drbd_cmd *cmd, struct drbd_resource *res,
+		       void *arg)
+{
+	return drbd_path_add(cmd, cmd->connection, arg);
+}
+
+static int drbd_adm_new_path(struct drbd_cmd *cmd,
+			     const struct drbd_path_addrs *path)
+{
+	return drbd_cmd_run_locked(cmd, cmd->connection->res, do_new_path,
+				   (void *)path);
+}
+
+static int do_del_path(struct drbd_cmd *cmd, struct drbd_resource *res,
+		       void *arg)
+{
+	struct drbd_connection *conn = cmd->connection;
+	struct drbd_path *path;
+	unsigned int count;
+	int rv = drbd_cmd_check_netns(cmd);
+
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	/* Events of earlier state changes still name the path. */
+	drbd_states_flush(&res->st);
+	path = drbd_path_find(conn, arg, &count);
+	if (count == 1 && drbd_conn_cstate(conn) >= DRBD_C_CONNECTING)
+		rv = drbd_cmd_invalid(cmd, "Can not delete last path, use disconnect first!");
+	else if (!path)
+		rv = drbd_cmd_invalid(cmd, "no such path");
+	else if (drbd_transport_remove_path(conn->transport, path))
+		rv = drbd_cmd_invalid(cmd, "del_path on transport failed");
+	else
+		drbd_notify_path_action(conn, path, DRBD_EVENT_DESTROY);
+	if (path)
+		drbd_path_put(path);
+	if (rv == DRBD_NO_ERROR && count == 1)
+		conn->net = NULL;
+	return rv;
+}
+
+static int drbd_adm_del_path(struct drbd_cmd *cmd,
+			     const struct drbd_path_addrs *path)
+{
+	return drbd_cmd_run_locked(cmd, cmd->connection->res, do_del_path,
+				   (void *)path);
+}
+
+/* Allocate or free the peer's bitmap slot. */
+static int drbd_change_bitmap_slot(struct drbd_cmd *cmd,
+				   struct drbd_peer_device *pd, bool bitmap)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_state_pd *sp;
+	bool disks;
+	int d;
+
+	spin_lock_irq(&st->lock);
+	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	d = drbd_states_dev(st, pd->dev->volume);
+	disks = sp && st->s.dev[d].old.disk > DRBD_D_DISKLESS &&
+		sp->old.repl >= DRBD_R_ESTABLISHED &&
+		sp->old.disk > DRBD_D_DISKLESS;
+	if (bitmap || !disks)
+		pd->conf.bitmap = bitmap;
+	spin_unlock_irq(&st->lock);
+	if (!bitmap && disks)
+		return drbd_cmd_invalid(cmd, "Can not drop the bitmap when both sides have a disk");
+	if (!bitmap)
+		return drbd_volume_forget_peer(pd->dev, pd->conn->node_id,
+					       DRBD_MDF_NODE_EXISTS) ?
+			       DRBD_ERR_IO_MD_DISK :
+			       DRBD_NO_ERROR;
+	if (!drbd_volume_assign_slot(pd->dev, pd->conn->node_id))
+		return DRBD_NO_ERROR;
+	spin_lock_irq(&st->lock);
+	pd->conf.bitmap = false;
+	spin_unlock_irq(&st->lock);
+	return drbd_cmd_invalid(cmd, "No bitmap slot available in meta-data");
+}
+
+static int do_pd_options(struct drbd_cmd *cmd, struct drbd_resource *res,
+			 void *arg)
+{
+	struct drbd_peer_device *pd = cmd->peer_device;
+	struct drbd_peer_device_conf conf;
+	struct drbd_change chg;
+	int rv = DRBD_NO_ERROR;
+	bool bitmap;
+
+	mutex_lock(&res->conf);
+	conf = pd->conf;
+	drbd_options_change(&drbd_peer_device_options, &conf, arg);
+	bitmap = conf.bitmap != pd->conf.bitmap;
+	if (bitmap)
+		rv = drbd_change_bitmap_slot(cmd, pd, conf.bitmap);
+	if (rv == DRBD_NO_ERROR) {
+		drbd_change_begin(&chg, &res->st,
+				  DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC);
+		chg.cause = "peer-device-options";
+		pd->conf = conf;
+		drbd_change_end(&chg);
+	}
+	mutex_unlock(&res->conf);
+	if (rv == DRBD_NO_ERROR && bitmap)
+		drbd_notify_peer_device(pd);
+	if (rv == DRBD_NO_ERROR && drbd_resource_is_84(res) &&
+	    drbd_conn_cstate(pd->conn) == DRBD_C_CONNECTED)
+		drbd_send_sync_param(pd);
+	return rv;
+}
+
+static int drbd_adm_peer_device_options(struct drbd_cmd *cmd,
+					const struct drbd_option_change *change)
+{
+	return drbd_cmd_run_locked(cmd, cmd->peer_device->dev->res,
+				   do_pd_options, (void *)change);
+}
+
+static int do_pause_sync(struct drbd_cmd *cmd, struct drbd_resource *res,
+			 void *arg)
+{
+	const bool *pause = arg;
+
+	return drbd_pause_sync(cmd, *pause);
+}
+
+static int drbd_adm_pause_sync(struct drbd_cmd *cmd)
+{
+	bool pause = true;
+
+	return drbd_cmd_run_locked(cmd, cmd->peer_device->dev->res,
+				   do_pause_sync, &pause);
+}
+
+static int drbd_adm_resume_sync(struct drbd_cmd *cmd)
+{
+	bool pause = false;
+
+	return drbd_cmd_run_locked(cmd, cmd->peer_device->dev->res,
+				   do_pause_sync, &pause);
+}
+
+static int drbd_adm_timeout_type(struct drbd_cmd *cmd, u32 *type)
+{
+	struct drbd_peer_device *pd = cmd->peer_device;
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_state_pd *sp;
+
+	spin_lock_irq(&st->lock);
+	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	*type = pd->degraded ? DRBD_TIMEOUT_DEGRADED : DRBD_TIMEOUT_DEFAULT;
+	if (sp && sp->old.disk == DRBD_D_OUTDATED)
+		*type = DRBD_TIMEOUT_PEER_OUTDATED;
+	spin_unlock_irq(&st->lock);
+	return DRBD_NO_ERROR;
+}
+
+/*
+ * A volume that is open for reading and would lose access to good data, or -1.
+ */
+static int drbd_find_dependent_reader(struct drbd_resource *res)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	struct drbd_device *dev;
+	unsigned int d;
+
+	guard(spinlock_irq)(&res->st.lock);
+	for (d = 0; d < s->ndev; d++) {
+		dev = xa_load(&res->devices, s->dev[d].volume);
+		if (dev && dev->openers && !dev->writable &&
+		    drbd_state_has_good_data(s, d, DRBD_OLD))
+			return dev->volume;
+	}
+	return -1;
+}
+
+static int drbd_resource_down(struct drbd_cmd *cmd, struct drbd_resource *res)
+{
+	const struct drbd_detach_parms parms = {};
+	struct drbd_connection *conn;
+	struct drbd_device *dev;
+	int rv, volume;
+
+	rv = drbd_set_role(res, false, false, cmd);
+	if (rv < DRBD_SS_SUCCESS) {
+		drbd_cmd_text(cmd, "failed to demote");
+		if (rv == DRBD_SS_DEVICE_IN_USE ||
+		    rv == DRBD_SS_NO_UP_TO_DATE_DISK)
+			drbd_openers_report(res, cmd);
+		return rv;
+	}
+	/* The reader is most likely udev. going_down keeps out new ones. */
+	wait_event_interruptible_timeout(res->st.wait,
+					 drbd_find_dependent_reader(res) < 0, HZ);
+	volume = drbd_find_dependent_reader(res);
+	if (volume >= 0) {
+		drbd_err(res, "State change failed: %s (%d)\n",
+			 drbd_rv_text(DRBD_SS_NO_UP_TO_DATE_DISK),
+			 DRBD_SS_NO_UP_TO_DATE_DISK);
+		drbd_cmd_text(cmd,
+			      "failed to detach: volume %d is open for reading",
+			      volume);
+		drbd_openers_report(res, cmd);
+		return DRBD_SS_NO_UP_TO_DATE_DISK;
+	}
+	rv = drbd_down_disconnect_all(cmd, res);
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	drbd_for_each_connection(res, conn) {
+		rv = delete_connection(conn, false, cmd);
+		if (rv != DRBD_NO_ERROR) {
+			drbd_connection_put(conn);
+			return rv;
+		}
+	}
+	drbd_for_each_device(res, dev) {
+		rv = drbd_detach(dev, &parms, cmd);
+		if (rv < DRBD_SS_SUCCESS || rv > DRBD_NO_ERROR) {
+			drbd_cmd_text(cmd, "failed to detach");
+			drbd_device_put(dev);
+			return rv;
+		}
+		rv = delete_device(dev);
+		if (rv != DRBD_NO_ERROR) {
+			drbd_cmd_text(cmd, "failed to delete volume");
+			drbd_device_put(dev);
+			return rv;
+		}
+	}
+	return unlink_resource(res);
+}
+
+static int do_down_resource(struct drbd_cmd *cmd, struct drbd_resource *res,
+			    void *arg)
+{
+	int rv;
+
+	spin_lock_irq(&res->st.lock);
+	res->going_down = true;
+	spin_unlock_irq(&res->st.lock);
+	rv = drbd_resource_down(cmd, res);
+	spin_lock_irq(&res->st.lock);
+	res->going_down = false;
+	spin_unlock_irq(&res->st.lock);
+	return rv;
+}
+
+static int drbd_adm_down(struct drbd_cmd *cmd)
+{
+	int rv =
+		drbd_cmd_run_locked(cmd, cmd->resource, do_down_resource, NULL);
+
+	return rv == DRBD_ERR_RES_NOT_KNOWN ? DRBD_NO_ERROR : rv;
+}
+
+static u32 drbd_adm_resource_node_id(struct drbd_resource *res)
+{
+	/* See drbd_compat84_new_peer(). */
+	if (drbd_resource_is_84(res) && xa_empty(&res->connections))
+		return DRBD_UNSET;
+	return res->node_id;
+}
+
+static struct drbd_device *drbd_adm_device_get(u32 minor)
+{
+	struct drbd_device *dev = drbd_minor_find(minor);
+
+	if (dev && dev->unregistered) {
+		drbd_device_put(dev);
+		return NULL;
+	}
+	return dev;
+}
+
+static struct drbd_resource *drbd_adm_device_resource(struct drbd_device *dev)
+{
+	return dev->res;
+}
+
+static u32 drbd_adm_device_volume(struct drbd_device *dev)
+{
+	return dev->volume;
+}
+
+static struct drbd_connection *drbd_adm_connection_get(struct drbd_resource *res,
+						       u32 peer_node_id)
+{
+	return drbd_connection_find(res, peer_node_id);
+}
+
+static struct drbd_peer_device *drbd_adm_peer_device_get(struct drbd_connection *conn,
+							 u32 volume)
+{
+	return drbd_peer_device_find(conn, volume);
+}
+
+static struct drbd_device *drbd_adm_peer_device_device(struct drbd_peer_device *pd)
+{
+	return pd->dev;
+}
+
+static const struct drbd_commands drbd_adm_commands = {
+	.resource_get = drbd_resource_find,
+	.resource_put = drbd_resource_put,
+	.resource_node_id = drbd_adm_resource_node_id,
+	.device_get = drbd_adm_device_get,
+	.device_put = drbd_device_put,
+	.device_resource = drbd_adm_device_resource,
+	.device_volume = drbd_adm_device_volume,
+	.connection_get = drbd_adm_connection_get,
+	.connection_put = drbd_connection_put,
+	.peer_device_get = drbd_adm_peer_device_get,
+	.peer_device_put = drbd_peer_device_put,
+	.peer_device_device = drbd_adm_peer_device_device,
+	.new_resource = drbd_adm_new_resource,
+	.del_resource = drbd_adm_del_resource,
+	.resource_options = drbd_adm_resource_options,
+	.rename_resource = drbd_adm_rename_resource,
+	.down = drbd_adm_down,
+	.primary = drbd_adm_primary,
+	.secondary = drbd_adm_secondary,
+	.suspend_io = drbd_adm_suspend_io,
+	.resume_io = drbd_adm_resume_io,
+	.new_minor = drbd_adm_new_minor,
+	.del_minor = drbd_adm_del_minor,
+	.attach = drbd_attach,
+	.detach = drbd_adm_detach,
+	.disk_options = drbd_adm_disk_options,
+	.resize = drbd_adm_resize,
+	.outdate = drbd_adm_outdate,
+	.invalidate = drbd_adm_invalidate,
+	.new_current_uuid = drbd_adm_new_current_uuid,
+	.new_peer = drbd_adm_new_peer,
+	.del_peer = drbd_adm_del_peer,
+	.connect = drbd_adm_connect,
+	.disconnect = drbd_adm_disconnect,
+	.net_options = drbd_adm_net_options,
+	.forget_peer = drbd_adm_forget_peer,
+	.new_path = drbd_adm_new_path,
+	.del_path = drbd_adm_del_path,
+	.peer_device_options = drbd_adm_peer_device_options,
+	.invalidate_peer = drbd_adm_invalidate_peer,
+	.pause_sync = drbd_adm_pause_sync,
+	.resume_sync = drbd_adm_resume_sync,
+	.start_verify = drbd_adm_start_verify,
+	.set_fencing_84 = drbd_adm_set_fencing_84,
+	.timeout_type = drbd_adm_timeout_type,
+	.resource_next = drbd_resource_next,
+	.resource_dump = drbd_dump_resource,
+	.device_dump = drbd_dump_device,
+	.connection_dump = drbd_dump_connection,
+	.peer_device_dump = drbd_dump_peer_device,
+	.dump_84 = drbd_compat84_dump,
+	.snapshots = drbd_snapshot_all_resources,
+};
+
+const struct drbd_commands *drbd_nl_commands(void)
+{
+	KUNIT_STATIC_STUB_REDIRECT(drbd_nl_commands);
+	return &drbd_adm_commands;
+}

@@ -1,0 +1,244 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * 8.4 mode of a resource
+ *
+ * A resource in 8.4 mode is what DRBD 8.4 knows: two nodes, and no automatic
+ * promotion. The mode is chosen when the resource is created.
+ *
+ * Neither the configuration nor the metadata nor the protocol of 8.4 has node
+ * ids. The driver needs them as array indices, so the two nodes are 0 and 1.
+ */
+
+#include "../cluster/config.h"
+#include "../state/connection.h"
+#include "../state/device.h"
+#include "compat84.h"
+#include "events.h"
+
+bool drbd_node_id_valid(const struct drbd_res_opts *opts)
+{
+	if (drbd_opts_are_84(opts))
+		return opts->node_id <= 1 || opts->node_id == DRBD_UNSET;
+	return opts->node_id < DRBD_NODES;
+}
+
+/**
+ * drbd_compat84_change_opts() - keep the mode across a change of options
+ * @cmd: the command, gets a text on failure
+ * @res: the resource
+ * @opts: its options with @change applied
+ * @change: the request
+ *
+ * Resetting options to their defaults neither ends 8.4 mode nor enables
+ * auto-promote in it. Asking for either by name is an error.
+ *
+ * Return: DRBD_NO_ERROR or DRBD_ERR_INVALID_REQUEST.
+ */
+int drbd_compat84_change_opts(struct drbd_cmd *cmd, struct drbd_resource *res,
+			      struct drbd_res_opts *opts,
+			      const struct drbd_option_change *change)
+{
+	const struct drbd_option_change named = {
+		.given = change->given, .values = change->values,
+	};
+	struct drbd_res_opts asked = res->opts;
+
+	lockdep_assert_held(&res->conf);
+	drbd_options_change(&drbd_res_options, &asked, &named);
+	if (drbd_opts_are_84(&asked) != drbd_resource_is_84(res)) {
+		drbd_cmd_text(cmd,
+			      "8.4 mode can only be chosen for a new resource");
+		return DRBD_ERR_INVALID_REQUEST;
+	}
+	if (!drbd_resource_is_84(res))
+		return DRBD_NO_ERROR;
+	if (asked.auto_promote) {
+		drbd_cmd_text(cmd, "auto-promote: not available in 8.4 mode");
+		return DRBD_ERR_INVALID_REQUEST;
+	}
+	opts->drbd8_compat_mode = true;
+	opts->auto_promote = false;
+	return DRBD_NO_ERROR;
+}
+
+static u64 drbd_compat84_swap_nodes(u64 nodes)
+{
+	return (nodes & ~3ULL) | (nodes & 1) << 1 | (nodes & 2) >> 1;
+}
+
+static void swap_device_nodes(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	int d = drbd_states_dev(st, dev->volume);
+
+	dev->uuids.self = dev->res->node_id;
+	swap(dev->uuids.slots[0], dev->uuids.slots[1]);
+	swap(dev->partial[0], dev->partial[1]);
+	if (d >= 0)
+		swap(st->s.dev[d].slot_flags[0], st->s.dev[d].slot_flags[1]);
+	dev->crash_owed = drbd_compat84_swap_nodes(dev->crash_owed);
+	dev->orphaned = drbd_compat84_swap_nodes(dev->orphaned);
+	dev->synced = drbd_compat84_swap_nodes(dev->synced);
+	dev->settled = drbd_compat84_swap_nodes(dev->settled);
+}
+
+/* Exchange the ids 0 and 1, unless DRBD 9 metadata has recorded the own id. */
+static bool swap_node_ids(struct drbd_resource *res)
+{
+	struct drbd_state_vector *s = &res->st.s;
+	struct drbd_device *dev;
+	unsigned long i;
+
+	guard(mutex)(&res->conf);
+	guard(mutex)(&res->cluster.mutex);
+	guard(spinlock_irq)(&res->st.lock);
+	xa_for_each(&res->devices, i, dev) {
+		if (dev->backing && !dev->sb.v08)
+			return false;
+	}
+	res->node_id = !res->node_id;
+	res->opts.node_id = res->node_id;
+	res->cluster.tp.me = res->node_id;
+	s->node_id = res->node_id;
+	s->old.members = drbd_node_mask(res->node_id);
+	s->new.members = s->old.members;
+	xa_for_each(&res->devices, i, dev)
+		swap_device_nodes(dev);
+	return true;
+}
+
+/**
+ * drbd_compat84_new_peer() - prepare a resource for its peer
+ * @cmd: the command, with the node id of the peer
+ * @res: the resource
+ *
+ * Given a configuration without node ids, drbd-utils 9 create the resource
+ * without one, and derive that of the peer from the addresses. The own id is
+ * the other one.
+ *
+ * Return: DRBD_NO_ERROR or DRBD_ERR_INVALID_REQUEST.
+ */
+int drbd_compat84_new_peer(struct drbd_cmd *cmd, struct drbd_resource *res)
+{
+	lockdep_assert_held(&res->admin);
+	if (!drbd_resource_is_84(res))
+		return DRBD_NO_ERROR;
+	if (!xa_empty(&res->connections))
+		drbd_cmd_text(cmd, "drbd8 compat mode allows one peer at max");
+	else if (cmd->peer_node_id > 1)
+		drbd_cmd_text(cmd, "peer node id %u: 8.4 mode has only 0 and 1",
+			      cmd->peer_node_id);
+	else if (cmd->peer_node_id == res->node_id && !swap_node_ids(res))
+		drbd_cmd_text(cmd,
+			      "peer node id %u is the own id in the meta-data",
+			      cmd->peer_node_id);
+	else
+		return DRBD_NO_ERROR;
+	return DRBD_ERR_INVALID_REQUEST;
+}
+
+/**
+ * drbd_compat84_set_fencing() - set the fencing policy of a disk
+ * @cmd: the command, with the device and the connection
+ * @res: their resource
+ * @policy: points to a u32 with the &enum drbd_fencing
+ *
+ * In 8.4, fencing is a disk option, and the strictest policy of all attached
+ * disks applies. The device need not have its disk yet.
+ *
+ * Return: DRBD_NO_ERROR, or why the connection cannot have the policy.
+ */
+int drbd_compat84_set_fencing(struct drbd_cmd *cmd, struct drbd_resource *res,
+			      void *policy)
+{
+	const struct drbd_option *option = drbd_option_by_offset(&drbd_net_options,
+								 offsetof(struct drbd_net_conf,
+									  fencing_policy));
+	struct drbd_net_conf conf = { .fencing_policy = *(u32 *)policy };
+	const struct drbd_option_change change = {
+		.given = BIT_ULL(option - drbd_net_options.options),
+		.values = &conf,
+	};
+	struct drbd_device *dev;
+	int rv;
+
+	lockdep_assert_held(&res->admin);
+	drbd_for_each_device(res, dev) {
+		if (dev != cmd->device && READ_ONCE(dev->backing))
+			conf.fencing_policy = max(conf.fencing_policy,
+						  dev->fencing_84);
+	}
+	if (conf.fencing_policy != cmd->connection->conf.fencing_policy) {
+		rv = drbd_net_options_set(cmd, &change);
+		if (rv != DRBD_NO_ERROR)
+			return rv;
+	}
+	WRITE_ONCE(cmd->device->fencing_84, *(u32 *)policy);
+	return DRBD_NO_ERROR;
+}
+
+static void drbd_compat84_dump_volume(struct drbd_device *dev,
+				      struct drbd_connection *conn,
+				      struct drbd_dump_84 *dump)
+{
+	const struct drbd_state_vector *s = &dev->res->st.s;
+	int d = drbd_states_dev(&dev->res->st, dev->volume);
+	struct drbd_peer_device *pd;
+
+	if (d < 0)
+		return;
+	dump->has_device = true;
+	drbd_fill_device_state(dev, s, d, DRBD_OLD, &dump->device.state);
+	dump->device.has_disk = s->dev[d].old.disk >= DRBD_D_FAILED;
+	dump->device.disk_conf = dev->disk_conf;
+	dump->fencing = READ_ONCE(dev->fencing_84);
+	pd = conn ? xa_load(&conn->peer_devices, dev->volume) : NULL;
+	if (pd) {
+		drbd_fill_peer_device_state(pd, s, d, 0, DRBD_OLD,
+					    &dump->peer_device.state);
+		dump->peer_device.conf = pd->conf;
+	} else {
+		dump->peer_device.state.repl = DRBD_R_OFF;
+		dump->peer_device.state.disk = DRBD_D_UNKNOWN;
+	}
+}
+
+/**
+ * drbd_compat84_dump() - describe one volume the way 8.4 sees it
+ * @res: the resource
+ * @after: take the first volume with a larger number than this
+ * @dump: filled in, including the shared secret
+ *
+ * Return: false if @res is not in 8.4 mode, or has been deleted; in the latter
+ * case @dump still has its name and state.
+ */
+bool drbd_compat84_dump(struct drbd_resource *res, s32 after,
+			struct drbd_dump_84 *dump)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	struct drbd_connection *conn = NULL;
+	unsigned long volume = after + 1;
+	struct drbd_device *dev;
+
+	if (!drbd_resource_is_84(res))
+		return false;
+	memset(dump, 0, sizeof(*dump));
+	guard(rcu)();
+	guard(spinlock_irq)(&res->st.lock);
+	drbd_fill_resource_state(res, s, DRBD_OLD, &dump->resource.state);
+	if (READ_ONCE(res->unlinked))
+		return false;
+	dump->resource.opts = res->opts;
+	if (s->nconn)
+		conn = xa_load(&res->connections, s->conn[0].node_id);
+	if (conn) {
+		dump->has_peer = true;
+		drbd_fill_connection_state(conn, s, 0, DRBD_OLD,
+					   &dump->connection.state);
+		dump->connection.conf = conn->conf;
+	}
+	dev = xa_find(&res->devices, &volume, ULONG_MAX, XA_PRESENT);
+	if (dev)
+		drbd_compat84_dump_volume(dev, conn, dump);
+	return true;
+}

@@ -1,0 +1,573 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Events and dumps of the configured objects
+ */
+
+#include <linux/slab.h>
+
+#include "../meta/metadata.h"
+#include "../proto/names.h"
+#include "../resync/resync.h"
+#include "../transport/transport.h"
+#include "commands.h"
+#include "compat84.h"
+#include "events.h"
+
+/*
+ * Netlink events, and the object snapshots for events and dumps
+ */
+
+void drbd_fill_resource_state(struct drbd_resource *res,
+			      const struct drbd_state_vector *s,
+			      enum drbd_state_when when,
+			      struct drbd_resource_state *to)
+{
+	const struct drbd_res_vals *v = drbd_state_res_vals(s, when);
+
+	strscpy(to->name, res->name);
+	to->role = v->role;
+	to->susp_user = v->susp_user;
+	to->susp_no_data = v->susp_nod;
+	to->susp_fencing = drbd_state_susp_fen(s, when);
+	to->susp_quorum = v->susp_quorum || v->susp_uuid;
+	to->fail_io = v->fail_io;
+	to->is_84 = drbd_resource_is_84(res);
+	to->write_ordering = res->write_order;
+}
+
+void drbd_fill_device_state(struct drbd_device *dev,
+			    const struct drbd_state_vector *s, unsigned int d,
+			    enum drbd_state_when when,
+			    struct drbd_device_state *to)
+{
+	const struct drbd_dev_vals *v = drbd_state_dev_vals(&s->dev[d], when);
+
+	strscpy(to->resource, dev->res->name);
+	to->volume = dev->volume;
+	to->minor = dev->minor;
+	to->disk = v->disk;
+	to->intentional_diskless = dev->conf.intentional_diskless;
+	to->has_quorum = v->have_quorum;
+	to->is_open = dev->openers;
+	to->size = get_capacity(dev->disk);
+	to->exposed_data_uuid = dev->uuids.exposed;
+	to->read = drbd_device_sectors(dev, READ);
+	to->write = drbd_device_sectors(dev, WRITE);
+	to->al_writes = dev->al_writes;
+	to->upper_pending = dev->in_flight[READ] + dev->in_flight[WRITE];
+	to->lower_pending = drbd_device_lower_pending(dev);
+	to->upper_blocked = !bio_list_empty(&dev->waiting) || dev->suspended ||
+			    (drbd_state_suspended(s, when) &&
+			     !drbd_state_res_vals(s, when)->fail_io);
+	if (v->disk <= DRBD_D_FAILED)
+		return;
+	strscpy(to->backing_dev, dev->disk_conf.backing_dev);
+	to->bm_writes = dev->backing ? dev->backing->bitmap_writes : 0;
+	to->al_suspended = !dev->disk_conf.bitmap;
+	to->current_uuid = dev->uuids.current_uuid;
+	to->disk_flags = s->dev[d].md_flags;
+	to->history_given = true;
+	memcpy(to->history_uuids, dev->uuids.history,
+	       sizeof(to->history_uuids));
+}
+
+void drbd_fill_connection_state(struct drbd_connection *conn,
+				const struct drbd_state_vector *s,
+				unsigned int c, enum drbd_state_when when,
+				struct drbd_connection_state *to)
+{
+	const struct drbd_conn_vals *v =
+		drbd_state_conn_vals(&s->conn[c], when);
+	struct drbd_peer_device *pd;
+	struct drbd_path *path;
+	unsigned long volume;
+
+	strscpy(to->resource, conn->res->name);
+	to->peer_node_id = conn->node_id;
+	strscpy(to->name, conn->conf.name);
+	to->cstate = v->cstate;
+	to->role = v->peer_role;
+	to->ap_in_flight = conn->out.in_flight;
+	to->congested =
+		test_bit(DRBD_TRANSPORT_CONGESTED, &conn->transport->flags);
+	rcu_read_lock();
+	xa_for_each(&conn->peer_devices, volume, pd) {
+		/* On a resync target, in_flight counts requests, not data. */
+		if (!list_empty(&pd->resync.sources))
+			to->rs_in_flight += pd->resync.in_flight;
+	}
+	to->n_paths = 0;
+	list_for_each_entry_rcu(path, &conn->transport->paths, list) {
+		struct drbd_path_state *p = &to->paths[to->n_paths];
+
+		if (to->n_paths == DRBD_MAX_PATHS)
+			break;
+		drbd_fill_path_state(path, p);
+		to->n_paths++;
+	}
+	rcu_read_unlock();
+}
+
+void drbd_fill_path_state(struct drbd_path *path, struct drbd_path_state *to)
+{
+	to->ends.local.sa = path->my_addr;
+	to->ends.local.len = path->my_len;
+	to->ends.remote.sa = path->peer_addr;
+	to->ends.remote.len = path->peer_len;
+	to->established = test_bit(DRBD_PATH_ESTABLISHED, &path->flags);
+}
+
+void drbd_fill_peer_device_state(struct drbd_peer_device *pd,
+				 const struct drbd_state_vector *s,
+				 unsigned int d, unsigned int c,
+				 enum drbd_state_when when,
+				 struct drbd_peer_device_state *to)
+{
+	const struct drbd_state_pd *sp = drbd_state_pd(s, d, c);
+	const struct drbd_pd_vals *v = drbd_state_pd_vals(sp, when);
+	int node = pd->conn->node_id;
+	u64 bits;
+
+	strscpy(to->resource, pd->dev->res->name);
+	to->volume = pd->dev->volume;
+	to->minor = pd->dev->minor;
+	to->peer_node_id = node;
+	strscpy(to->conn_name, pd->conn->conf.name);
+	to->repl = v->repl;
+	to->disk = v->disk;
+	to->resync_susp_user = v->resync_susp_user;
+	to->resync_susp_peer = v->resync_susp_peer;
+	to->resync_susp_dependency = drbd_state_resync_susp_dep(s, d, c, when);
+	to->resync_susp_max_parallel = v->resync_susp_max_parallel;
+	to->intentional_diskless = !pd->conf.bitmap;
+	/* A short resync may be over before its start event is sent. */
+	if (when == DRBD_NEW && sp->old.repl != sp->new.repl &&
+	    (drbd_repl_is_source(v->repl) || drbd_repl_is_target(v->repl)))
+		bits = sp->oos_bits;
+	else
+		bits = drbd_volume_out_of_sync(pd->dev, node);
+	to->out_of_sync = bits
+			  << ((pd->dev->bm.layout.shift ?: DRBD_BM_SHIFT_MIN) -
+			      SECTOR_SHIFT);
+	to->sent = pd->sent;
+	to->received = pd->received;
+	to->pending = drbd_peer_device_pending(pd);
+	to->bitmap_uuid = pd->dev->uuids.slots[node].uuid;
+	to->unacked = drbd_peer_device_unacked(pd);
+	to->flags = pd->dev->uuids.slots[node].flags;
+	to->uuid_flags = pd->uuids_valid ? pd->uuids.flags : 0;
+	drbd_resync_fill_stats(pd, to);
+}
+
+/*
+ * Fill @snap from the @when side of @s, which is the current state or a
+ * snapshot. @snap must be allocated for as many objects as @s has.
+ */
+void drbd_snapshot_fill(struct drbd_resource *res,
+			const struct drbd_state_vector *s,
+			enum drbd_state_when when, struct drbd_snapshot *snap)
+{
+	unsigned int c, d;
+
+	lockdep_assert_held(&res->st.lock);
+
+	rcu_read_lock();
+	drbd_fill_resource_state(res, s, when, &snap->resource);
+	for (c = 0; c < s->nconn; c++) {
+		struct drbd_connection *conn =
+			xa_load(&res->connections, s->conn[c].node_id);
+
+		if (conn)
+			drbd_fill_connection_state(conn, s, c, when,
+						   &snap->connections[c]);
+	}
+	for (d = 0; d < s->ndev; d++) {
+		struct drbd_device *dev =
+			xa_load(&res->devices, s->dev[d].volume);
+
+		if (dev)
+			drbd_fill_device_state(dev, s, d, when,
+					       &snap->devices[d]);
+		for (c = 0; c < s->nconn; c++) {
+			struct drbd_connection *conn =
+				xa_load(&res->connections, s->conn[c].node_id);
+			struct drbd_peer_device *pd =
+				conn ? xa_load(&conn->peer_devices,
+					       s->dev[d].volume) :
+				       NULL;
+
+			if (pd)
+				drbd_fill_peer_device_state(pd, s, d, c, when,
+							    &snap->peer_devices[d * s->nconn + c]);
+		}
+	}
+	rcu_read_unlock();
+}
+
+/* Send the events for a state change. Runs in the state worker. */
+void drbd_notify_change(struct drbd_resource *res,
+			const struct drbd_state_vector *snap)
+{
+	/* Must not fail: listeners could not detect the missing event. */
+	const gfp_t gfp = GFP_NOIO | __GFP_NOFAIL;
+	struct drbd_snapshot *old =
+		drbd_snapshot_alloc(snap->nconn, snap->ndev, gfp);
+	struct drbd_snapshot *new =
+		drbd_snapshot_alloc(snap->nconn, snap->ndev, gfp);
+
+	spin_lock_irq(&res->st.lock);
+	drbd_snapshot_fill(res, snap, DRBD_OLD, old);
+	drbd_snapshot_fill(res, snap, DRBD_NEW, new);
+	spin_unlock_irq(&res->st.lock);
+	drbd_nl_notify_change(old, new);
+	drbd_snapshot_free(old);
+	drbd_snapshot_free(new);
+}
+
+static bool drbd_notify_find_indexes(struct drbd_resource *res, int volume,
+				     int node, unsigned int *d, unsigned int *c)
+{
+	int dev = drbd_states_dev(&res->st, volume),
+	    conn = drbd_states_conn(&res->st, node);
+
+	*d = dev;
+	*c = conn;
+	return (volume == DRBD_NO_VOLUME || dev >= 0) &&
+	       (node == DRBD_NO_NODE || conn >= 0);
+}
+
+/* For &drbd_event.dump_84; to be freed with kfree_sensitive(). */
+static struct drbd_dump_84 *drbd_event_dump_84(struct drbd_resource *res,
+					       struct drbd_device *dev)
+{
+	struct drbd_dump_84 *dump;
+
+	if (!drbd_resource_is_84(res))
+		return NULL;
+	dump = kmalloc_obj(*dump, GFP_NOIO | __GFP_NOFAIL);
+	drbd_compat84_dump(res, dev ? dev->volume - 1 : DRBD_MAX_VOLUME, dump);
+	if (dev && dump->device.state.volume != dev->volume)
+		dump->has_device = false;
+	return dump;
+}
+
+/* An event about one object, outside of a state change */
+struct single_event {
+	struct kthread_work work;
+	struct drbd_states *st;
+	struct drbd_event event;
+	union {
+		struct drbd_resource_state resource;
+		struct drbd_device_state device;
+		struct drbd_connection_state connection;
+		struct drbd_peer_device_state peer_device;
+	};
+};
+
+static void drbd_notify_object_work(struct kthread_work *work)
+{
+	struct single_event *state =
+		container_of(work, struct single_event, work);
+
+	drbd_nl_notify(&state->event, 1);
+	drbd_states_work_done(state->st);
+	kfree_sensitive(state->event.dump_84);
+	kfree(state);
+}
+
+static void drbd_notify_single_object(struct drbd_resource *res,
+				      struct drbd_device *dev,
+				      struct drbd_connection *conn,
+				      struct drbd_peer_device *pd,
+				      enum drbd_event_action action)
+{
+	struct drbd_event event = {
+		.action = action,
+		.dump_84 = drbd_event_dump_84(res, dev),
+	};
+	struct single_event *state;
+	unsigned int c, d;
+	bool known;
+
+	state = kzalloc_obj(*state, GFP_NOIO | __GFP_NOFAIL);
+	spin_lock_irq(&res->st.lock);
+	known = drbd_notify_find_indexes(res,
+					 dev ? dev->volume : DRBD_NO_VOLUME,
+					 conn ? conn->node_id : DRBD_NO_NODE,
+					 &d, &c);
+	if (!known ||
+	    (action == DRBD_EVENT_CHANGE && dev && dev->unregistered)) {
+		spin_unlock_irq(&res->st.lock);
+		goto out;
+	}
+	if (pd) {
+		event.object = DRBD_EVENT_PEER_DEVICE;
+		event.peer_device = &state->peer_device;
+		drbd_fill_peer_device_state(pd, &res->st.s, d, c, DRBD_OLD,
+					    &state->peer_device);
+	} else if (conn) {
+		event.object = DRBD_EVENT_CONNECTION;
+		event.connection = &state->connection;
+		drbd_fill_connection_state(conn, &res->st.s, c, DRBD_OLD,
+					   &state->connection);
+	} else if (dev) {
+		event.object = DRBD_EVENT_DEVICE;
+		event.device = &state->device;
+		drbd_fill_device_state(dev, &res->st.s, d, DRBD_OLD,
+				       &state->device);
+	} else {
+		event.object = DRBD_EVENT_RESOURCE;
+		event.resource = &state->resource;
+		drbd_fill_resource_state(res, &res->st.s, DRBD_OLD,
+					 &state->resource);
+	}
+	/* It has the current state, so must not overtake earlier changes. */
+	if (action == DRBD_EVENT_CHANGE) {
+		state->st = &res->st;
+		state->event = event;
+		kthread_init_work(&state->work, drbd_notify_object_work);
+		if (drbd_states_queue(&res->st, &state->work))
+			state = NULL;
+	}
+	spin_unlock_irq(&res->st.lock);
+	if (action != DRBD_EVENT_CHANGE)
+		drbd_nl_notify(&event, 1);
+out:
+	if (state)
+		kfree_sensitive(event.dump_84);
+	kfree(state);
+}
+
+/*
+ * Send create or destroy events for @dev or @conn and its peer devices, or for
+ * the resource if both are NULL. The object must exist. May sleep.
+ */
+void drbd_notify_object(struct drbd_resource *res, struct drbd_device *dev,
+			struct drbd_connection *conn,
+			enum drbd_event_action action)
+{
+	struct drbd_peer_device *pd;
+	struct drbd_connection *c;
+	unsigned long i;
+
+	if (action == DRBD_EVENT_CREATE)
+		drbd_notify_single_object(res, dev, conn, NULL, action);
+	if (conn) {
+		xa_for_each(&conn->peer_devices, i, pd)
+			drbd_notify_single_object(res, pd->dev, conn, pd,
+						  action);
+	} else if (dev) {
+		xa_for_each(&res->connections, i, c) {
+			pd = xa_load(&c->peer_devices, dev->volume);
+			if (pd)
+				drbd_notify_single_object(res, dev, c, pd,
+							  action);
+		}
+	}
+	if (action == DRBD_EVENT_DESTROY)
+		drbd_notify_single_object(res, dev, conn, NULL, action);
+}
+
+void drbd_notify_peer_device(struct drbd_peer_device *pd)
+{
+	drbd_notify_single_object(pd->dev->res, pd->dev, pd->conn, pd,
+				  DRBD_EVENT_CHANGE);
+}
+
+/* The device was opened for the first time, or closed for the last. */
+void drbd_notify_opened(struct drbd_device *dev)
+{
+	drbd_notify_single_object(dev->res, dev, NULL, NULL, DRBD_EVENT_CHANGE);
+}
+
+void drbd_notify_path_action(struct drbd_connection *conn,
+			     struct drbd_path *path,
+			     enum drbd_event_action action)
+{
+	struct drbd_path_state state;
+	const struct drbd_path_event path_event = {
+		.resource = conn->res->name,
+		.peer_node_id = conn->node_id,
+		.conn_name = conn->conf.name,
+		.path = &state,
+	};
+	const struct drbd_event event = {
+		.object = DRBD_EVENT_PATH, .action = action, .path = &path_event,
+	};
+
+	drbd_fill_path_state(path, &state);
+	drbd_nl_notify(&event, 1);
+}
+
+/* @action is DRBD_EVENT_CALL or DRBD_EVENT_RESPONSE, @status a wait status. */
+void drbd_notify_helper(struct drbd_resource *res, struct drbd_device *dev,
+			struct drbd_connection *conn, const char *name,
+			enum drbd_event_action action, int status)
+{
+	const struct drbd_helper_event helper = {
+		.name = name,
+		.status = status,
+		.resource = res->name,
+		.minor = dev ? dev->minor : DRBD_UNSET,
+		.volume = dev ? dev->volume : DRBD_UNSET,
+		.peer_node_id = conn ? conn->node_id : DRBD_UNSET,
+		.conn_name = conn ? conn->conf.name : NULL,
+	};
+	const struct drbd_event event = {
+		.object = DRBD_EVENT_HELPER, .action = action, .helper = &helper,
+		.dump_84 = drbd_event_dump_84(res, dev),
+	};
+
+	drbd_nl_notify(&event, 1);
+	kfree_sensitive(event.dump_84);
+}
+
+/*
+ * Netlink dumps of the configured objects
+ *
+ * A dump resumes from the number of the previous object (-1 to start), which
+ * may have been deleted since. The functions return false at the end.
+ */
+
+/* Returns false if the resource has been deleted. */
+bool drbd_dump_resource(struct drbd_resource *res,
+			struct drbd_resource_dump *dump)
+{
+	memset(&dump->state, 0, sizeof(dump->state));
+	mutex_lock(&res->conf);
+	/* Even for a deleted resource, the name is the dump's cursor. */
+	strscpy(dump->state.name, res->name);
+	if (!res->unlinked) {
+		spin_lock_irq(&res->st.lock);
+		drbd_fill_resource_state(res, &res->st.s, DRBD_OLD,
+					 &dump->state);
+		spin_unlock_irq(&res->st.lock);
+		dump->opts = res->opts;
+	}
+	mutex_unlock(&res->conf);
+	return !res->unlinked;
+}
+
+bool drbd_dump_device(struct drbd_resource *res, s32 after,
+		      struct drbd_device_dump *dump)
+{
+	unsigned long v = after + 1;
+	struct drbd_device *dev;
+	int d;
+
+	memset(&dump->state, 0, sizeof(dump->state));
+	mutex_lock(&res->conf);
+	dev = res->unlinked ? NULL :
+			      xa_find(&res->devices, &v, ULONG_MAX, XA_PRESENT);
+	if (dev) {
+		spin_lock_irq(&res->st.lock);
+		d = drbd_states_dev(&res->st, dev->volume);
+		drbd_fill_device_state(dev, &res->st.s, d, DRBD_OLD,
+				       &dump->state);
+		dump->has_disk = res->st.s.dev[d].old.disk >= DRBD_D_FAILED;
+		spin_unlock_irq(&res->st.lock);
+		dump->disk_conf = dev->disk_conf;
+		dump->conf = dev->conf;
+	}
+	mutex_unlock(&res->conf);
+	return dev;
+}
+
+bool drbd_dump_connection(struct drbd_resource *res, s32 after,
+			  struct drbd_connection_dump *dump)
+{
+	unsigned long i = after + 1;
+	struct drbd_connection *conn;
+	int c;
+
+	memset(&dump->state, 0, sizeof(dump->state));
+	mutex_lock(&res->conf);
+	conn = res->unlinked ?
+		       NULL :
+		       xa_find(&res->connections, &i, ULONG_MAX, XA_PRESENT);
+	if (conn) {
+		spin_lock_irq(&res->st.lock);
+		c = drbd_states_conn(&res->st, conn->node_id);
+		drbd_fill_connection_state(conn, &res->st.s, c, DRBD_OLD,
+					   &dump->state);
+		spin_unlock_irq(&res->st.lock);
+		dump->conf = conn->conf;
+	}
+	mutex_unlock(&res->conf);
+	return conn;
+}
+
+static bool drbd_fill_peer_device_dump(struct drbd_resource *res,
+				       struct drbd_peer_device *pd,
+				       struct drbd_peer_device_dump *dump)
+{
+	int c, d;
+
+	spin_lock_irq(&res->st.lock);
+	d = drbd_states_dev(&res->st, pd->dev->volume);
+	c = drbd_states_conn(&res->st, pd->conn->node_id);
+	drbd_fill_peer_device_state(pd, &res->st.s, d, c, DRBD_OLD,
+				    &dump->state);
+	spin_unlock_irq(&res->st.lock);
+	dump->conf = pd->conf;
+	return true;
+}
+
+bool drbd_dump_peer_device(struct drbd_resource *res, s32 volume,
+			   s32 peer_node_id, struct drbd_peer_device_dump *dump)
+{
+	struct drbd_connection *conn;
+	struct drbd_peer_device *pd;
+	struct drbd_device *dev;
+	unsigned long v, i;
+	bool found = false;
+
+	memset(&dump->state, 0, sizeof(dump->state));
+	mutex_lock(&res->conf);
+	xa_for_each_start(&res->devices, v, dev, max(volume, 0)) {
+		xa_for_each(&res->connections, i, conn) {
+			if (found ||
+			    ((s32)v == volume && (s32)i <= peer_node_id))
+				continue;
+			pd = xa_load(&conn->peer_devices, v);
+			if (pd)
+				found = drbd_fill_peer_device_dump(res, pd,
+								   dump);
+		}
+		if (found)
+			break;
+	}
+	mutex_unlock(&res->conf);
+	return found;
+}
+
+/* Add a snapshot of each resource and its objects to @list. */
+int drbd_snapshot_all_resources(struct list_head *list)
+{
+	/* Unprivileged users can pin these until they read them. */
+	const gfp_t gfp = GFP_NOIO | __GFP_ACCOUNT | __GFP_RETRY_MAYFAIL |
+			  __GFP_NOWARN;
+	struct drbd_snapshot *snap;
+	struct drbd_resource *res;
+	int err = 0;
+
+	mutex_lock(&drbd_resources_mutex);
+	list_for_each_entry(res, &drbd_resources, link) {
+		mutex_lock(&res->conf);
+		snap = drbd_snapshot_alloc(res->st.s.nconn, res->st.s.ndev,
+					   gfp);
+		if (snap) {
+			spin_lock_irq(&res->st.lock);
+			drbd_snapshot_fill(res, &res->st.s, DRBD_OLD, snap);
+			spin_unlock_irq(&res->st.lock);
+		}
+		mutex_unlock(&res->conf);
+		if (!snap) {
+			err = -ENOMEM;
+			break;
+		}
+		list_add_tail(&snap->list, list);
+	}
+	mutex_unlock(&drbd_resources_mutex);
+	return err;
+}

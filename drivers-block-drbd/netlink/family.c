@@ -1,0 +1,570 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Registration, dumps and event delivery, common to all dialects
+ */
+
+#include <linux/bug.h>
+#include <linux/capability.h>
+#include <linux/mutex.h>
+#include <linux/overflow.h>
+#include <linux/sched/mm.h>
+#include <linux/slab.h>
+#include <linux/string.h>
+#include <net/genetlink.h>
+#include <net/sock.h>
+
+#include "../state/resource.h"
+#include "family.h"
+#include "message.h"
+
+/*
+ * May a dump contain secrets? Only if both the reading task and the opener of
+ * the socket have CAP_SYS_ADMIN in the initial user namespace. A dump continues
+ * in the context of the reader, which may be a setuid program that was handed
+ * the socket. Unlike netlink_capable(), this does not trust a request with an
+ * explicit destination either.
+ */
+bool drbd_nl_may_dump_secrets(const struct netlink_callback *cb)
+{
+	return ns_capable_noaudit(&init_user_ns, CAP_SYS_ADMIN) &&
+	       file_ns_capable(NETLINK_CB(cb->skb).sk->sk_socket->file,
+			       &init_user_ns, CAP_SYS_ADMIN);
+}
+
+/*
+ * Dump iteration, common to all dialects
+ *
+ * Objects come and go between the parts of a dump. So the cursor consists of
+ * names and numbers rather than references, and the dump continues with
+ * whatever follows them. Every object that exists throughout is listed exactly
+ * once.
+ *
+ * The initial state for event listeners must be consistent with the events, so
+ * it is recorded all at once.
+ */
+
+/* Each state dump pins a copy of all state: limit unprivileged users. */
+#define MAX_USER_STATE_DUMPS	32
+static atomic_t user_state_dumps;
+
+struct drbd_snapshot *drbd_snapshot_alloc(unsigned int n_connections,
+					  unsigned int n_devices, gfp_t gfp)
+{
+	struct drbd_snapshot *snapshot = kzalloc(sizeof(*snapshot), gfp);
+	size_t pairs;
+
+	if (!snapshot)
+		return NULL;
+	INIT_LIST_HEAD(&snapshot->list);
+	snapshot->n_connections = n_connections;
+	snapshot->n_devices = n_devices;
+	pairs = array_size(n_connections, n_devices);
+	/* Allocate one more of each, to avoid zero-sized allocations. */
+	snapshot->connections = kvcalloc(size_add(n_connections, 1),
+					 sizeof(*snapshot->connections), gfp);
+	snapshot->devices = kvcalloc(size_add(n_devices, 1),
+				     sizeof(*snapshot->devices), gfp);
+	snapshot->peer_devices = kvcalloc(size_add(pairs, 1),
+					  sizeof(*snapshot->peer_devices), gfp);
+	if (snapshot->connections && snapshot->devices &&
+	    snapshot->peer_devices)
+		return snapshot;
+	drbd_snapshot_free(snapshot);
+	return NULL;
+}
+
+/* @snapshot may be NULL, and must not be on a list. */
+void drbd_snapshot_free(struct drbd_snapshot *snapshot)
+{
+	if (!snapshot)
+		return;
+	kvfree(snapshot->connections);
+	kvfree(snapshot->devices);
+	kvfree(snapshot->peer_devices);
+	kfree(snapshot);
+}
+
+/* Number of objects in a snapshot, including paths. */
+unsigned int drbd_nl_snapshot_count(const struct drbd_snapshot *snapshot)
+{
+	unsigned int i, count = 1 + snapshot->n_connections +
+				snapshot->n_devices +
+				snapshot->n_connections * snapshot->n_devices;
+
+	for (i = 0; i < snapshot->n_connections; i++)
+		count += drbd_nl_path_count(&snapshot->connections[i]);
+	return count;
+}
+
+static bool drbd_nl_snapshot_path(const struct drbd_snapshot *snapshot,
+				  unsigned int *index, struct drbd_event *event,
+				  struct drbd_path_event *path)
+{
+	unsigned int i;
+
+	for (i = 0; i < snapshot->n_connections; i++) {
+		const struct drbd_connection_state *connection =
+			&snapshot->connections[i];
+
+		if (*index < drbd_nl_path_count(connection)) {
+			path->resource = connection->resource;
+			path->peer_node_id = connection->peer_node_id;
+			path->conn_name = connection->name;
+			path->path = &connection->paths[*index];
+			event->object = DRBD_EVENT_PATH;
+			event->path = path;
+			return true;
+		}
+		*index -= drbd_nl_path_count(connection);
+	}
+	return false;
+}
+
+/*
+ * Describe object @index of a snapshot as a DRBD_EVENT_EXISTS. The order is
+ * resource, connections, paths, devices, peer devices. @path is storage for a
+ * path event.
+ */
+void drbd_nl_snapshot_event(const struct drbd_snapshot *snapshot,
+			    unsigned int index, struct drbd_event *event,
+			    struct drbd_path_event *path)
+{
+	event->action = DRBD_EVENT_EXISTS;
+	event->new_name = NULL;
+	if (index == 0) {
+		event->object = DRBD_EVENT_RESOURCE;
+		event->resource = &snapshot->resource;
+		return;
+	}
+	index--;
+	if (index < snapshot->n_connections) {
+		event->object = DRBD_EVENT_CONNECTION;
+		event->connection = &snapshot->connections[index];
+		return;
+	}
+	index -= snapshot->n_connections;
+	if (drbd_nl_snapshot_path(snapshot, &index, event, path))
+		return;
+	if (index < snapshot->n_devices) {
+		event->object = DRBD_EVENT_DEVICE;
+		event->device = &snapshot->devices[index];
+		return;
+	}
+	index -= snapshot->n_devices;
+	event->object = DRBD_EVENT_PEER_DEVICE;
+	event->peer_device = &snapshot->peer_devices[index];
+}
+
+struct drbd_nl_dump *drbd_nl_dump_new(enum drbd_nl_dump_kind kind)
+{
+	struct drbd_nl_dump *dump = kzalloc(sizeof(*dump), GFP_KERNEL_ACCOUNT);
+
+	if (!dump)
+		return NULL;
+	dump->commands = drbd_nl_commands();
+	dump->kind = kind;
+	dump->volume = -1;
+	dump->peer_node_id = -1;
+	dump->path_node = DRBD_UNSET;
+	INIT_LIST_HEAD(&dump->snapshots);
+	return dump;
+}
+
+static void drbd_nl_dump_unaccount(struct drbd_nl_dump *dump)
+{
+	if (dump->counted)
+		atomic_dec(&user_state_dumps);
+	dump->counted = false;
+}
+
+/* @dump may be NULL, and need not be at its end. */
+void drbd_nl_dump_free(struct drbd_nl_dump *dump)
+{
+	struct drbd_snapshot *snapshot, *next;
+
+	if (!dump)
+		return;
+	list_for_each_entry_safe(snapshot, next, &dump->snapshots, list)
+		drbd_snapshot_free(snapshot);
+	drbd_nl_dump_unaccount(dump);
+	/* May hold a shared secret. */
+	kfree_sensitive(dump);
+}
+
+/*
+ * Restrict a new dump to one resource; call from ->start(). Returns false,
+ * leaving the dump empty, if there is no such resource.
+ */
+bool drbd_nl_dump_filter(struct drbd_nl_dump *dump, const char *resource)
+{
+	struct drbd_resource *found = dump->commands->resource_get(resource);
+
+	dump->filter = true;
+	dump->over = !found;
+	if (!found)
+		return false;
+	dump->commands->resource_put(found);
+	strscpy(dump->resource, resource, sizeof(dump->resource));
+	dump->inside = true;
+	return true;
+}
+
+/*
+ * Record the snapshots for DRBD_NL_DUMP_STATE. @admin is the result of
+ * drbd_nl_may_dump_secrets(). Returns -EBUSY if unprivileged users have too many pending.
+ */
+int drbd_nl_dump_take_snapshots(struct drbd_nl_dump *dump, bool admin)
+{
+	if (!admin &&
+	    !atomic_add_unless(&user_state_dumps, 1, MAX_USER_STATE_DUMPS))
+		return -EBUSY;
+	dump->counted = !admin;
+	dump->recorded = true;
+	return dump->commands->snapshots(&dump->snapshots);
+}
+
+/* Get the next path, iterating over the connections internally. */
+static bool drbd_nl_next_path(struct drbd_nl_dump *dump,
+			      struct drbd_resource *resource)
+{
+	struct drbd_connection_state *state = &dump->connection.state;
+
+	/* Fetch the connection again, as its paths may have changed. */
+	while (dump->commands->connection_dump(resource, dump->peer_node_id,
+					       &dump->connection)) {
+		if (dump->path_node != state->peer_node_id)
+			dump->path = 0;
+		dump->path_node = state->peer_node_id;
+		if (dump->path < drbd_nl_path_count(state)) {
+			dump->path_event.resource = state->resource;
+			dump->path_event.peer_node_id = state->peer_node_id;
+			dump->path_event.conn_name = state->name;
+			dump->path_event.path = &state->paths[dump->path++];
+			return true;
+		}
+		dump->peer_node_id = state->peer_node_id;
+	}
+	return false;
+}
+
+/* Get the next object of a resource, and advance the cursor to it. */
+static bool drbd_nl_next_object(struct drbd_nl_dump *dump,
+				struct drbd_resource *resource)
+{
+	const struct drbd_commands *commands = dump->commands;
+
+	switch (dump->kind) {
+	case DRBD_NL_DUMP_RESOURCES:
+		/* Only with a filter; the resource is its own single object. */
+		dump->inside = false;
+		return commands->resource_dump(resource, &dump->parent);
+	case DRBD_NL_DUMP_DEVICES:
+		if (!commands->device_dump(resource, dump->volume,
+					   &dump->device))
+			return false;
+		dump->volume = dump->device.state.volume;
+		return true;
+	case DRBD_NL_DUMP_CONNECTIONS:
+		if (!commands->connection_dump(resource, dump->peer_node_id,
+					       &dump->connection))
+			return false;
+		dump->peer_node_id = dump->connection.state.peer_node_id;
+		return true;
+	case DRBD_NL_DUMP_PEER_DEVICES:
+		if (!commands->peer_device_dump(resource, dump->volume,
+						dump->peer_node_id,
+						&dump->peer_device))
+			return false;
+		dump->volume = dump->peer_device.state.volume;
+		dump->peer_node_id = dump->peer_device.state.peer_node_id;
+		return true;
+	case DRBD_NL_DUMP_PATHS:
+		return drbd_nl_next_path(dump, resource);
+	case DRBD_NL_DUMP_84:
+		if (!commands->dump_84(resource, dump->volume,
+				       &dump->volume_84))
+			return false;
+		dump->first = dump->volume < 0;
+		dump->volume = dump->volume_84.has_device ?
+				       dump->volume_84.device.state.volume :
+				       DRBD_MAX_VOLUME;
+		return dump->first || dump->volume_84.has_device;
+	default:
+		return false;
+	}
+}
+
+/* Advance to the next resource by name, skipping deleted ones. */
+static bool drbd_nl_next_resource(struct drbd_nl_dump *dump)
+{
+	const struct drbd_commands *commands = dump->commands;
+	struct drbd_resource *resource;
+	bool found = false;
+
+	while (!found && !dump->filter) {
+		resource = commands->resource_next(dump->resource);
+		if (!resource)
+			break;
+		found = commands->resource_dump(resource, &dump->parent);
+		commands->resource_put(resource);
+		strscpy(dump->resource, dump->parent.state.name,
+			sizeof(dump->resource));
+	}
+	dump->volume = -1;
+	dump->peer_node_id = -1;
+	dump->path_node = DRBD_UNSET;
+	return found;
+}
+
+static bool drbd_nl_next_event(struct drbd_nl_dump *dump)
+{
+	struct drbd_snapshot *snapshot;
+	unsigned int count;
+
+	while (!list_empty(&dump->snapshots)) {
+		snapshot = list_first_entry(&dump->snapshots,
+					    struct drbd_snapshot, list);
+		count = drbd_nl_snapshot_count(snapshot);
+		if (dump->event_index < count) {
+			drbd_nl_snapshot_event(snapshot, dump->event_index++,
+					       &dump->event, &dump->path_event);
+			dump->more = dump->event_index < count;
+			return true;
+		}
+		list_del(&snapshot->list);
+		drbd_snapshot_free(snapshot);
+		dump->event_index = 0;
+	}
+	drbd_nl_dump_unaccount(dump);
+	return false;
+}
+
+static bool drbd_nl_dump_next(struct drbd_nl_dump *dump)
+{
+	if (dump->kind == DRBD_NL_DUMP_RESOURCES && !dump->filter)
+		return drbd_nl_next_resource(dump);
+	for (;;) {
+		struct drbd_resource *resource;
+		bool found = false;
+
+		if (!dump->inside && !drbd_nl_next_resource(dump))
+			return false;
+		dump->inside = true;
+		resource = dump->commands->resource_get(dump->resource);
+		if (resource) {
+			found = drbd_nl_next_object(dump, resource);
+			dump->commands->resource_put(resource);
+		}
+		if (found)
+			return true;
+		dump->inside = false;
+	}
+}
+
+/*
+ * Get the next object, which stays current until drbd_nl_dump_advance().
+ * Returns false at the end.
+ */
+bool drbd_nl_dump_peek(struct drbd_nl_dump *dump)
+{
+	if (dump->pending || dump->over)
+		return dump->pending;
+	if (dump->kind == DRBD_NL_DUMP_STATE)
+		dump->pending = drbd_nl_next_event(dump);
+	else
+		dump->pending = drbd_nl_dump_next(dump);
+	dump->over = !dump->pending;
+	return dump->pending;
+}
+
+/* The current object has been sent. */
+void drbd_nl_dump_advance(struct drbd_nl_dump *dump)
+{
+	dump->pending = false;
+}
+
+/*
+ * Event delivery for all dialects
+ *
+ * Listeners mirror the state from events and must notice when they miss one, so
+ * all events share one sequence counter. A number is used up even if the
+ * message cannot be built or has no listeners.
+ *
+ * The events of one change form a group, in which all messages but the last
+ * have a flag set. One mutex covers numbering and sending a group, so groups
+ * never interleave.
+ */
+
+/* Held while sending events; protects the variables below. */
+static DEFINE_MUTEX(notify_mutex);
+static LIST_HEAD(dialects);
+static u32 sequence = 2;
+
+/* Requests can arrive as soon as the family is registered. */
+int drbd_nl_register(struct drbd_nl_dialect *dialect)
+{
+	int err;
+
+	if (dialect->init)
+		dialect->init();
+	err = genl_register_family(dialect->family);
+	if (err)
+		return err;
+	mutex_lock(&notify_mutex);
+	list_add_tail(&dialect->list, &dialects);
+	mutex_unlock(&notify_mutex);
+	return 0;
+}
+
+/*
+ * Waits for requests. Unfinished dumps, and commands whose caller was killed,
+ * hold a module reference instead.
+ */
+void drbd_nl_unregister(struct drbd_nl_dialect *dialect)
+{
+	mutex_lock(&notify_mutex);
+	list_del(&dialect->list);
+	mutex_unlock(&notify_mutex);
+	genl_unregister_family(dialect->family);
+}
+
+static void drbd_nl_send_event(const struct drbd_nl_dialect *dialect,
+			       const struct drbd_event *event, bool more)
+{
+	struct sk_buff *skb = nlmsg_new(NLMSG_GOODSIZE, GFP_NOIO);
+
+	if (!skb)
+		return;
+	if (dialect->put_event(skb, event, sequence, more)) {
+		nlmsg_free(skb);
+		return;
+	}
+	/* Having no listeners is not an error. */
+	genlmsg_multicast_allns(dialect->family, skb, 0, 0);
+}
+
+static void drbd_nl_notify_one(const struct drbd_event *event, bool more)
+{
+	const struct drbd_nl_dialect *dialect;
+
+	lockdep_assert_held(&notify_mutex);
+
+	sequence++;
+	list_for_each_entry(dialect, &dialects, list)
+		if (dialect->put_event)
+			drbd_nl_send_event(dialect, event, more);
+}
+
+void drbd_nl_notify(const struct drbd_event *events, unsigned int count)
+{
+	const struct drbd_nl_dialect *dialect;
+	unsigned int i, noio = memalloc_noio_save();
+
+	mutex_lock(&notify_mutex);
+	for (i = 0; i < count; i++) {
+		drbd_nl_notify_one(&events[i], i + 1 < count);
+		list_for_each_entry(dialect, &dialects, list)
+			if (dialect->notify)
+				dialect->notify(&events[i]);
+	}
+	mutex_unlock(&notify_mutex);
+	memalloc_noio_restore(noio);
+}
+
+static bool resource_differs(const struct drbd_resource_state *a,
+			     const struct drbd_resource_state *b)
+{
+	return a->role != b->role || a->susp_user != b->susp_user ||
+	       a->susp_no_data != b->susp_no_data ||
+	       a->susp_fencing != b->susp_fencing ||
+	       a->susp_quorum != b->susp_quorum || a->fail_io != b->fail_io;
+}
+
+static bool connection_differs(const struct drbd_connection_state *a,
+			       const struct drbd_connection_state *b)
+{
+	return a->cstate != b->cstate || a->role != b->role;
+}
+
+static bool device_differs(const struct drbd_device_state *a,
+			   const struct drbd_device_state *b)
+{
+	return a->disk != b->disk || a->has_quorum != b->has_quorum;
+}
+
+static bool peer_device_differs(const struct drbd_peer_device_state *a,
+				const struct drbd_peer_device_state *b)
+{
+	return a->disk != b->disk || a->repl != b->repl ||
+	       a->resync_susp_user != b->resync_susp_user ||
+	       a->resync_susp_peer != b->resync_susp_peer ||
+	       a->resync_susp_dependency != b->resync_susp_dependency ||
+	       a->resync_susp_max_parallel != b->resync_susp_max_parallel;
+}
+
+/* Does the object's state differ between the two events? */
+static bool drbd_nl_event_differs(const struct drbd_event *a,
+				  const struct drbd_event *b)
+{
+	switch (a->object) {
+	case DRBD_EVENT_RESOURCE:
+		return resource_differs(a->resource, b->resource);
+	case DRBD_EVENT_CONNECTION:
+		return connection_differs(a->connection, b->connection);
+	case DRBD_EVENT_DEVICE:
+		return device_differs(a->device, b->device);
+	case DRBD_EVENT_PEER_DEVICE:
+		return peer_device_differs(a->peer_device, b->peer_device);
+	default:
+		return false;
+	}
+}
+
+/* Map an index that skips paths, which have their own events, to a real one. */
+static unsigned int drbd_nl_index_skip_paths(const struct drbd_snapshot *snapshot,
+					     unsigned int index)
+{
+	unsigned int paths = drbd_nl_snapshot_count(snapshot) - 1 -
+			     snapshot->n_connections - snapshot->n_devices -
+			     snapshot->n_connections * snapshot->n_devices;
+
+	return index <= snapshot->n_connections ? index : index + paths;
+}
+
+void drbd_nl_notify_change(const struct drbd_snapshot *old,
+			   const struct drbd_snapshot *new)
+{
+	unsigned int count = 1 + new->n_connections + new->n_devices +
+		new->n_connections * new->n_devices;
+	const struct drbd_nl_dialect *dialect;
+	struct drbd_event before, after, last = { };
+	unsigned int i, noio = memalloc_noio_save();
+	struct drbd_path_event path;
+	bool any = false;
+
+	if (WARN_ON_ONCE(old->n_connections != new->n_connections ||
+			 old->n_devices != new->n_devices))
+		goto out;
+	mutex_lock(&notify_mutex);
+	for (i = 0; i < count; i++) {
+		drbd_nl_snapshot_event(old, drbd_nl_index_skip_paths(old, i),
+				       &before, &path);
+		drbd_nl_snapshot_event(new, drbd_nl_index_skip_paths(new, i),
+				       &after, &path);
+		if (!drbd_nl_event_differs(&before, &after))
+			continue;
+		if (any)
+			drbd_nl_notify_one(&last, true);
+		last = after;
+		last.action = DRBD_EVENT_CHANGE;
+		any = true;
+	}
+	if (any)
+		drbd_nl_notify_one(&last, false);
+	list_for_each_entry(dialect, &dialects, list)
+		if (dialect->notify_change)
+			dialect->notify_change(old, new);
+	mutex_unlock(&notify_mutex);
+out:
+	memalloc_noio_restore(noio);
+}

@@ -1,0 +1,259 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * Requests and attributes, common to all dialects
+ */
+#ifndef DRBD_MESSAGE_H
+#define DRBD_MESSAGE_H
+
+#include <linux/completion.h>
+#include <linux/refcount.h>
+#include <linux/stddef.h>
+#include <linux/types.h>
+
+#include "../state/option_rules.h"
+#include "command.h"
+
+/*
+ * Converting between structure members and attributes
+ *
+ * The dialects share the structures, and map them to their own attribute
+ * numbers with tables.
+ */
+
+struct drbd_address;
+struct nlattr;
+struct sk_buff;
+
+/**
+ * enum drbd_nl_kind - attribute type and the matching member type
+ * @DRBD_NL_BOOL: u8 attribute, bool member
+ * @DRBD_NL_FLAG: flag attribute, bool member
+ * @DRBD_NL_BOOL32: u32 attribute, bool member
+ * @DRBD_NL_U32: u32
+ * @DRBD_NL_U64: u64
+ * @DRBD_NL_STRING: NUL-terminated string attribute, char array member
+ */
+enum drbd_nl_kind {
+	DRBD_NL_BOOL,
+	DRBD_NL_FLAG,
+	DRBD_NL_BOOL32,
+	DRBD_NL_U32,
+	DRBD_NL_U64,
+	DRBD_NL_STRING,
+};
+
+/**
+ * struct drbd_nl_field - maps an attribute to a structure member
+ * @name: for error messages
+ * @attr: attribute type number
+ * @kind: &enum drbd_nl_kind
+ * @offset: offset of the member
+ * @size: size of the member
+ */
+struct drbd_nl_field {
+	const char *name;
+	u16 attr;
+	u8 kind;
+	u16 offset;
+	u16 size;
+};
+
+#define DRBD_NL_FIELD(number, what, type, member...)			\
+	{ .name = #member, .attr = number, .kind = DRBD_NL_##what,	\
+	  .offset = offsetof(struct type, member),			\
+	  .size = sizeof_field(struct type, member) }
+
+/**
+ * struct drbd_nl_nest - the attributes of a nest
+ * @attr: attribute type number of the nest
+ * @max: highest attribute number in it
+ * @fields: its attributes, in sending order
+ * @count: number of @fields
+ * @options: if not NULL, it holds this option set instead of @fields
+ * @attrs: attribute numbers of @options, in their order
+ */
+struct drbd_nl_nest {
+	u16 attr;
+	u16 max;
+	const struct drbd_nl_field *fields;
+	unsigned int count;
+	const struct drbd_option_set *options;
+	const u8 *attrs;
+};
+
+/* Highest attribute number in any nest */
+#define DRBD_NL_ATTR_MAX	44
+
+const char *drbd_nl_get_fields(struct nlattr **tb,
+			       const struct drbd_nl_nest *nest, void *to,
+			       const struct nlattr **bad);
+const char *drbd_nl_get_options(struct nlattr **tb,
+				const struct drbd_nl_nest *nest, void *conf,
+				u64 *given, const struct nlattr **bad);
+bool drbd_nl_get_address(const struct nlattr *attr,
+			 struct drbd_address *address);
+int drbd_nl_put_fields(struct sk_buff *skb, const struct drbd_nl_nest *nest,
+		       const void *from, int pad);
+int drbd_nl_put_options(struct sk_buff *skb, const struct drbd_nl_nest *nest,
+			const void *conf, u8 without, int pad);
+int drbd_nl_put_nest(struct sk_buff *skb, const struct drbd_nl_nest *nest,
+		     u16 flags, const void *from, int pad);
+
+/*
+ * Request handling, common to all dialects
+ *
+ * A dialect fills in a &struct drbd_nl_request in this order: the object
+ * identifiers, drbd_nl_resolve(), the parameters, drbd_nl_run().
+ */
+
+/* Commands, named after the members of &struct drbd_commands. */
+enum drbd_nl_op {
+	DRBD_NL_NONE,
+	DRBD_NL_NEW_RESOURCE,
+	DRBD_NL_DEL_RESOURCE,
+	DRBD_NL_RESOURCE_OPTIONS,
+	DRBD_NL_RENAME_RESOURCE,
+	DRBD_NL_DOWN,
+	DRBD_NL_PRIMARY,
+	DRBD_NL_SECONDARY,
+	DRBD_NL_SUSPEND_IO,
+	DRBD_NL_RESUME_IO,
+	DRBD_NL_NEW_MINOR,
+	DRBD_NL_DEL_MINOR,
+	DRBD_NL_ATTACH,
+	DRBD_NL_DETACH,
+	DRBD_NL_DISK_OPTIONS,
+	DRBD_NL_RESIZE,
+	DRBD_NL_OUTDATE,
+	DRBD_NL_INVALIDATE,
+	DRBD_NL_NEW_CURRENT_UUID,
+	DRBD_NL_NEW_PEER,
+	DRBD_NL_DEL_PEER,
+	DRBD_NL_CONNECT,
+	DRBD_NL_DISCONNECT,
+	DRBD_NL_NET_OPTIONS,
+	DRBD_NL_FORGET_PEER,
+	DRBD_NL_NEW_PATH,
+	DRBD_NL_DEL_PATH,
+	DRBD_NL_PEER_DEVICE_OPTIONS,
+	DRBD_NL_INVALIDATE_PEER,
+	DRBD_NL_PAUSE_SYNC,
+	DRBD_NL_RESUME_SYNC,
+	DRBD_NL_START_VERIFY,
+	DRBD_NL_TIMEOUT_TYPE,
+	DRBD_NL_OPS,
+};
+
+/**
+ * enum drbd_nl_need - the objects that a command requires
+ * @DRBD_NL_NEED_NOTHING: none
+ * @DRBD_NL_NEED_MINOR: a device, named by its minor
+ * @DRBD_NL_NEED_RESOURCE: a resource
+ * @DRBD_NL_NEED_PEER_NODE: also a peer node id
+ * @DRBD_NL_NEED_CONNECTION: also a connection to that peer
+ * @DRBD_NL_NEED_PEER_DEVICE: also a volume of that connection
+ */
+enum drbd_nl_need {
+	DRBD_NL_NEED_NOTHING,
+	DRBD_NL_NEED_MINOR,
+	DRBD_NL_NEED_RESOURCE,
+	DRBD_NL_NEED_PEER_NODE,
+	DRBD_NL_NEED_CONNECTION,
+	DRBD_NL_NEED_PEER_DEVICE,
+};
+
+/**
+ * struct drbd_nl_parms - command parameters other than options
+ * @force: for primary, secondary, disconnect and del_peer
+ * @freeze: for suspend_io
+ * @flush_to_peers: for suspend_io
+ * @discard_my_data: for attach
+ * @reset_bitmap: for invalidate_peer
+ * @forget: for forget_peer; DRBD_UNSET if not given
+ * @new_name: for rename_resource; empty if not given
+ * @detach: for detach
+ * @resize: for resize
+ * @invalidate: for invalidate
+ * @new_uuid: for new_current_uuid
+ * @connect: for connect
+ * @verify: for start_verify
+ * @path: for new_path and del_path
+ */
+struct drbd_nl_parms {
+	bool force;
+	bool freeze;
+	bool flush_to_peers;
+	bool discard_my_data;
+	bool reset_bitmap;
+	u32 forget;
+	char new_name[DRBD_NAME_SIZE];
+	struct drbd_detach_parms detach;
+	struct drbd_resize_parms resize;
+	struct drbd_invalidate_parms invalidate;
+	struct drbd_new_uuid_parms new_uuid;
+	struct drbd_connect_parms connect;
+	struct drbd_verify_parms verify;
+	struct drbd_path_addrs path;
+};
+
+/**
+ * struct drbd_nl_request - a request
+ * @op: the command
+ * @commands: implements @op
+ * @cmd: passed to the command
+ * @name: resource name, as given
+ * @texts: messages for the reply
+ * @parms: parameters
+ * @change: which options to change
+ * @conf: option values
+ * @timeout_type: result of DRBD_NL_TIMEOUT_TYPE
+ * @refs: one for the caller, one for the thread of drbd_cmd_run()
+ * @fn: function that the thread runs
+ * @arg: argument of @fn
+ * @result: return value of @fn
+ * @started: the thread accepts signals
+ * @done: @fn has returned
+ * @killed: the caller did not wait for @done, so @texts may still change
+ */
+struct drbd_nl_request {
+	enum drbd_nl_op op;
+	const struct drbd_commands *commands;
+	struct drbd_cmd cmd;
+	char name[DRBD_NAME_SIZE];
+	struct drbd_texts texts;
+	struct drbd_nl_parms parms;
+	struct drbd_option_change change;
+	union {
+		struct drbd_res_opts res_opts;
+		struct drbd_disk_conf disk_conf;
+		struct drbd_net_conf net_conf;
+		struct drbd_device_conf device_conf;
+		struct drbd_peer_device_conf peer_device_conf;
+	} conf;
+	u32 timeout_type;
+	refcount_t refs;
+	int (*fn)(struct drbd_cmd *cmd, void *arg);
+	void *arg;
+	int result;
+	struct completion started;
+	struct completion done;
+	bool killed;
+};
+
+struct drbd_nl_request *drbd_nl_request_new(enum drbd_nl_op op,
+					    struct net *net);
+void drbd_nl_request_free(struct drbd_nl_request *req);
+const char *drbd_nl_text_next(const struct drbd_nl_request *req,
+			      const char *text);
+
+int drbd_nl_resolve(struct drbd_nl_request *req);
+int drbd_nl_resolve_as(struct drbd_nl_request *req, enum drbd_nl_need need);
+int drbd_nl_read_parms(struct drbd_nl_request *req,
+		       const struct drbd_nl_nest *nest, struct nlattr **tb,
+		       bool defaults, const struct nlattr **bad, u16 *missing);
+int drbd_nl_run(struct drbd_nl_request *req);
+
+int drbd_nl_missing_attr(struct drbd_nl_request *req, const char *name);
+int drbd_nl_invalid_attr(struct drbd_nl_request *req, const char *name);
+
+#endif

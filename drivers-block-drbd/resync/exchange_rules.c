@@ -1,0 +1,946 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Bitmap exchange, and UUID updates at the end of a resync
+ *
+ * On the wire a bit always represents 4 KiB, whatever block size the nodes use.
+ * The receiver ORs the bits in, so duplicates are harmless but a lost bit is
+ * not; all rounding is outwards.
+ *
+ * Both sides track the bit and word position. A plain packet starts on a 64-bit
+ * word, even if the preceding compressed packet ended inside that word.
+ *
+ * With a block size other than 4 KiB, existing peers expect plain packet sizes
+ * that cannot be met, so everything is compressed. Runs are rounded to the
+ * larger block size, as the receiver would do anyway, which makes them long
+ * enough to always compress.
+ */
+
+#include <linux/array_size.h>
+#include <linux/bitops.h>
+#include <linux/bits.h>
+#include <linux/errno.h>
+#include <linux/math64.h>
+#include <linux/minmax.h>
+#include <linux/string.h>
+#include <linux/unaligned.h>
+
+#include "../meta/bitmap_rules.h"
+#include "../meta/superblock_rules.h"
+#include "../meta/uuid_rules.h"
+#include "../proto/names.h"
+#include "../state/vector_rules.h"
+#include "exchange_rules.h"
+
+/* log2 of the bytes per bit on the wire */
+#define WIRE_SHIFT	12
+
+/*
+ * @shift and @peer_shift are log2 of the bytes per bit; the peer's defaults to
+ * 12. @agreed is the protocol version.
+ */
+enum drbd_bm_mode drbd_bm_xfer_mode(bool use_rle, unsigned int agreed,
+				    unsigned int shift, unsigned int peer_shift)
+{
+	if (agreed < DRBD_PROTO_RLE_MIN)
+		return DRBD_BM_PLAIN;
+	if (shift != WIRE_SHIFT || peer_shift != WIRE_SHIFT)
+		return DRBD_BM_RLE;
+	return use_rle ? DRBD_BM_RLE_IF_SMALLER : DRBD_BM_PLAIN;
+}
+
+/* Both nodes must have agreed on the device size in @layout. */
+void drbd_bm_rx_start(struct drbd_bm_xfer *xfer,
+		      const struct drbd_bm_layout *layout, unsigned int header)
+{
+	u64 sectors = layout->capacity;
+
+	*xfer = (struct drbd_bm_xfer) {
+		.bits = (sectors >> (WIRE_SHIFT - DRBD_SECTOR_SHIFT)) +
+			!!(sectors & 7),
+		.header = header,
+		.chunk = (DRBD_BM_PACKET_MAX - header) / 8,
+		.shift = layout->shift,
+		.unit = layout->shift,
+	};
+	xfer->words = (xfer->bits + 63) / 64;
+}
+
+void drbd_bm_tx_start(struct drbd_bm_xfer *xfer,
+		      const struct drbd_bm_layout *layout, unsigned int header,
+		      enum drbd_bm_mode mode, unsigned int peer_shift)
+{
+	drbd_bm_rx_start(xfer, layout, header);
+	xfer->unit = max_t(u8, layout->shift, peer_shift);
+	xfer->mode = mode;
+}
+
+static void bm_xfer_account(struct drbd_bm_xfer *xfer,
+			    enum drbd_bm_packet packet, unsigned int size)
+{
+	xfer->packets[packet]++;
+	xfer->bytes[packet] += xfer->header + size;
+}
+
+/*
+ * End of the run that contains wire bit @pos, rounded to the larger block size.
+ * Such a block is set if any local bit in it is, so a run of set blocks
+ * continues past a clear bit if the same or the next block has a set one.
+ */
+static u64 bm_xfer_run_end(const struct drbd_bm_xfer *xfer,
+			   const struct drbd_bitmap *bm, int slot, u64 pos,
+			   bool *set)
+{
+	unsigned int scale = xfer->unit - WIRE_SHIFT;
+	unsigned int own = xfer->unit - xfer->shift;
+	u64 block = pos >> scale;
+	struct drbd_bm_range range = { block << own, U64_MAX };
+	u64 bit, clear;
+
+	bit = drbd_bm_find_set(bm, slot, range);
+	*set = bit != DRBD_BM_NONE && bit >> own == block;
+	if (bit == DRBD_BM_NONE)
+		return xfer->bits;
+	if (!*set)
+		return min((bit >> own) << scale, xfer->bits);
+
+	while (bit != DRBD_BM_NONE) {
+		range = (struct drbd_bm_range) { bit, U64_MAX };
+		clear = drbd_bm_find_clear(bm, slot, range);
+		if (clear == DRBD_BM_NONE)
+			return xfer->bits;
+		block = ((clear - 1) >> own) + 1;
+		range = (struct drbd_bm_range) { clear, (block + 1) << own };
+		bit = drbd_bm_find_set(bm, slot, range);
+	}
+	return min(block << scale, xfer->bits);
+}
+
+/* Returns false if a plain packet should be sent instead. */
+static bool bm_xfer_encode_rle(struct drbd_bm_xfer *xfer,
+			       const struct drbd_bitmap *bm, int slot, u8 *body,
+			       unsigned int *size)
+{
+	struct drbd_rle_writer writer;
+	u64 pos = xfer->pos;
+	u64 end;
+	bool set;
+
+	end = bm_xfer_run_end(xfer, bm, slot, pos, &set);
+	drbd_rle_writer_init(&writer, body, DRBD_BM_PACKET_MAX - xfer->header,
+			     set);
+	while (!drbd_rle_add(&writer, end - pos)) {
+		pos = end;
+		if (pos == xfer->bits)
+			break;
+		end = bm_xfer_run_end(xfer, bm, slot, pos, &set);
+	}
+	if (xfer->mode == DRBD_BM_RLE_IF_SMALLER &&
+	    writer.total < 8 * drbd_rle_code_bytes(&writer))
+		return false;
+
+	*size = drbd_rle_finish(&writer);
+	xfer->pos = pos;
+	xfer->word = pos / 64;
+	xfer->done = pos == xfer->bits;
+	return true;
+}
+
+/* Set bits [start, end) in a plain packet. */
+static void bm_xfer_set_bits(u8 *image, unsigned int start, unsigned int end)
+{
+	for (; start < end && start % 8; start++)
+		image[start / 8] |= BIT(start % 8);
+	for (; start + 8 <= end; start += 8)
+		image[start / 8] = 0xff;
+	for (; start < end; start++)
+		image[start / 8] |= BIT(start % 8);
+}
+
+static void bm_xfer_encode_plain(struct drbd_bm_xfer *xfer,
+				 const struct drbd_bitmap *bm, int slot,
+				 u8 *body, unsigned int *size)
+{
+	unsigned int count = min_t(u64, xfer->chunk, xfer->words - xfer->word);
+	u64 first = 64 * xfer->word;
+	u64 last = min(first + 64 * (u64)count, xfer->bits);
+	u64 pos, end;
+	bool set;
+
+	if (xfer->unit == WIRE_SHIFT) {
+		drbd_bm_extract(bm, slot, 2 * xfer->word, body, 2 * count);
+	} else {
+		memset(body, 0, 8 * count);
+		for (pos = first; pos < last; pos = end) {
+			end = min(bm_xfer_run_end(xfer, bm, slot, pos, &set),
+				  last);
+			if (set)
+				bm_xfer_set_bits(body, pos - first,
+						 end - first);
+		}
+	}
+	*size = 8 * count;
+	xfer->word += count;
+	xfer->pos = last;
+	xfer->done = !count;
+}
+
+/*
+ * Build the next packet. @body must hold DRBD_BM_PACKET_MAX bytes minus the
+ * header; @size returns the payload length.
+ */
+enum drbd_bm_packet drbd_bm_tx_next(struct drbd_bm_xfer *xfer,
+				    const struct drbd_bitmap *bm, int slot,
+				    u8 *body, unsigned int *size)
+{
+	enum drbd_bm_packet packet = DRBD_BM_SEND_PLAIN;
+
+	if (xfer->done)
+		return DRBD_BM_SEND_NOTHING;
+	if (xfer->mode != DRBD_BM_PLAIN && xfer->pos < xfer->bits &&
+	    bm_xfer_encode_rle(xfer, bm, slot, body, size))
+		packet = DRBD_BM_SEND_RLE;
+	else
+		bm_xfer_encode_plain(xfer, bm, slot, body, size);
+	bm_xfer_account(xfer, packet, *size);
+	return packet;
+}
+
+static int bm_xfer_error(struct drbd_bm_fault *fault,
+			 enum drbd_bm_fault_kind kind, u64 got, u64 want)
+{
+	fault->kind = kind;
+	fault->got = got;
+	fault->want = want;
+	return -EPROTO;
+}
+
+/* Merge one 64-bit wire word into a bitmap with larger blocks. */
+static void bm_xfer_merge_scaled(struct drbd_bm_xfer *xfer,
+				 struct drbd_bitmap *bm, int slot, u64 first,
+				 u64 word)
+{
+	unsigned int scale = xfer->shift - WIRE_SHIFT;
+	u64 own;
+
+	while (word) {
+		own = (first + __ffs64(word)) >> scale;
+		drbd_bm_set(bm, slot, (struct drbd_bm_range) { own, own + 1 });
+		if ((own + 1) << scale >= first + 64)
+			break;
+		word &= ~0ULL << (((own + 1) << scale) - first);
+	}
+}
+
+/*
+ * Merge a P_BITMAP into @slot; bounded work, so a spinlock may be held. Returns
+ * 0, or -EPROTO with @fault set. Sets @xfer->done on the last packet.
+ */
+int drbd_bm_rx_plain(struct drbd_bm_xfer *xfer, struct drbd_bitmap *bm,
+		     int slot, const u8 *body, unsigned int size,
+		     struct drbd_bm_fault *fault)
+{
+	unsigned int count = min_t(u64, xfer->chunk, xfer->words - xfer->word);
+	unsigned int i;
+	u64 first, word;
+
+	if (xfer->done)
+		return bm_xfer_error(fault, DRBD_BM_TOO_LATE, size, 0);
+	if (size != 8 * count)
+		return bm_xfer_error(fault, DRBD_BM_WRONG_SIZE, size,
+				     8 * count);
+
+	if (xfer->shift == WIRE_SHIFT) {
+		drbd_bm_merge(bm, slot, 2 * xfer->word, body, 2 * count);
+	} else {
+		for (i = 0; i < count; i++) {
+			first = 64 * (xfer->word + i);
+			word = get_unaligned_le64(body + 8 * i);
+			if (xfer->bits - first < 64)
+				word &= GENMASK_ULL(xfer->bits - first - 1, 0);
+			bm_xfer_merge_scaled(xfer, bm, slot, first, word);
+		}
+	}
+	xfer->word += count;
+	xfer->pos = min(64 * xfer->word, xfer->bits);
+	xfer->done = !count;
+	bm_xfer_account(xfer, DRBD_BM_SEND_PLAIN, size);
+	return 0;
+}
+
+/*
+ * Start decoding a P_COMPRESSED_BITMAP. A few bytes can set all bits of a
+ * device, too much for a spinlock, so the caller fetches the runs with
+ * drbd_bm_rx_rle_next(); @body must stay valid until then. Returns 0, or
+ * -EPROTO with @fault set.
+ */
+int drbd_bm_rx_rle(struct drbd_bm_xfer *xfer, const u8 *body, unsigned int size,
+		   struct drbd_bm_fault *fault)
+{
+	unsigned int room = DRBD_BM_PACKET_MAX - xfer->header;
+	int err;
+
+	if (xfer->done)
+		return bm_xfer_error(fault, DRBD_BM_TOO_LATE, size, 0);
+	if (size > room)
+		return bm_xfer_error(fault, DRBD_BM_TOO_LONG, size, room);
+	err = drbd_rle_reader_init(&xfer->reader, body, size);
+	if (err == -ENODATA)
+		return bm_xfer_error(fault, DRBD_BM_NO_CODE, size,
+				     DRBD_RLE_BODY_MIN);
+	if (err)
+		return bm_xfer_error(fault, DRBD_BM_UNKNOWN_ENCODING,
+				     DRBD_RLE_ENCODING(body[0]), DRBD_RLE_VLI);
+	bm_xfer_account(xfer, DRBD_BM_SEND_RLE, size);
+	return 0;
+}
+
+/*
+ * Returns 1 with the next range of local bits to @set, 0 at the end of the
+ * packet (check @xfer->done), or -EPROTO with @fault set.
+ */
+int drbd_bm_rx_rle_next(struct drbd_bm_xfer *xfer, struct drbd_bm_range *set,
+			struct drbd_bm_fault *fault)
+{
+	struct drbd_bm_range range;
+	bool is_set;
+	u64 run;
+	int ret;
+
+	while ((ret = drbd_rle_next(&xfer->reader, &is_set, &run)) > 0) {
+		if (run > xfer->bits - xfer->pos)
+			return bm_xfer_error(fault, DRBD_BM_OVERFLOW,
+					     xfer->pos + run, xfer->bits);
+		range.start = xfer->pos;
+		xfer->pos += run;
+		range.end = xfer->pos;
+		if (is_set) {
+			*set = drbd_bm_rescale(range, WIRE_SHIFT, xfer->shift);
+			return 1;
+		}
+	}
+	if (ret < 0)
+		return bm_xfer_error(fault, DRBD_BM_BROKEN_CODE,
+				     xfer->reader.pos, xfer->reader.bits);
+	xfer->word = xfer->pos / 64;
+	xfer->done = xfer->pos == xfer->bits;
+	return 0;
+}
+
+/* Size of an uncompressed transfer, including headers and terminator */
+u64 drbd_bm_xfer_plain_bytes(const struct drbd_bm_xfer *xfer)
+{
+	u64 packets = div_u64(xfer->words + xfer->chunk - 1, xfer->chunk) + 1;
+
+	return packets * xfer->header + 8 * xfer->words;
+}
+
+/* Savings of a completed transfer through compression, in per mille */
+unsigned int drbd_bm_xfer_saved(const struct drbd_bm_xfer *xfer)
+{
+	u64 plain = drbd_bm_xfer_plain_bytes(xfer);
+	u64 bytes =
+		xfer->bytes[DRBD_BM_SEND_PLAIN] + xfer->bytes[DRBD_BM_SEND_RLE];
+
+	if (bytes >= plain)
+		return 0;
+	return div64_u64(1000 * (plain - bytes), plain);
+}
+
+const char *drbd_bm_fault_text(enum drbd_bm_fault_kind kind)
+{
+	static const char *const texts[] = {
+		[DRBD_BM_FAULT_NONE] = "nothing wrong",
+		[DRBD_BM_WRONG_SIZE] = "wrong size of a plain bitmap",
+		[DRBD_BM_NO_CODE] = "compressed bitmap without code",
+		[DRBD_BM_TOO_LONG] = "compressed bitmap too long",
+		[DRBD_BM_UNKNOWN_ENCODING] = "unknown encoding of a bitmap",
+		[DRBD_BM_BROKEN_CODE] = "incomplete run length",
+		[DRBD_BM_OVERFLOW] = "bitmap overflow",
+		[DRBD_BM_TOO_LATE] = "bitmap is complete already",
+	};
+
+	return kind < ARRAY_SIZE(texts) ? texts[kind] : "unknown fault";
+}
+
+/*
+ * UUID updates at the end of a resync, local or between other nodes
+ *
+ * Only the target knows that a resync has ended. It announces that by sending
+ * UUIDs with the source's generation. The packet can be lost with the
+ * connection, so at the next handshake a source that still has a bitmap UUID
+ * for a node of its own generation infers the end. Both sides must derive who
+ * missed it from the exchanged values only; one that acted on newer knowledge
+ * would wait for a bitmap that never comes.
+ *
+ * Third nodes use the same inference to track nodes that they are not connected
+ * to.
+ */
+
+/* Is @peer known to have generation @uuid already, not just as a target? */
+static bool peer_has_generation(const struct drbd_uuid_peer *peer, u64 uuid)
+{
+	if (!peer->configured || !peer->uuids ||
+	    peer->disk < DRBD_D_INCONSISTENT || peer->disk == DRBD_D_UNKNOWN ||
+	    peer->uuids->flags & DRBD_UUID_FLAG_SYNC_TARGET)
+		return false;
+	return drbd_uuid_equal(peer->uuids->current_uuid, uuid);
+}
+
+/* The peer may have advanced since the source last saw it. */
+static bool peer_behind_source(const struct drbd_uuid_peer *peer,
+			       const struct drbd_peer_uuids *source,
+			       u64 tracked)
+{
+	return !peer->uuids ||
+	       drbd_uuid_equal(peer->uuids->current_uuid, tracked) ||
+	       drbd_uuid_in_history(source->history, peer->uuids->current_uuid);
+}
+
+/**
+ * drbd_uuid_resync_finished() - adopt the source's UUIDs after a resync
+ * @ids: the UUID set
+ * @env: peer states; the view of the source is updated
+ * @source: node id of the source
+ * @start: local current UUID when the resync began
+ * @dagtag: dagtag of the resource
+ *
+ * Only for a stable, complete resync. Nodes that are behind the source are now
+ * behind this node too; their bitmaps hold the blocks that the resync changed.
+ *
+ * Return: mask of the peers that turn out to be Outdated.
+ */
+u64 drbd_uuid_resync_finished(struct drbd_uuids *ids,
+			      const struct drbd_uuid_env *env, int source,
+			      u64 start, u64 dagtag)
+{
+	struct drbd_peer_uuids *view = env->peer[source].uuids;
+	u64 behind = 0;
+	u64 outdated = 0;
+	u64 old = ids->current_uuid;
+	bool same = drbd_uuid_equal(start, view->current_uuid);
+	int n;
+
+	for (n = DRBD_HISTORY_UUIDS - 1; n >= 0; n--)
+		drbd_uuid_push_history(ids, view->history[n]);
+	for (n = 0; n < DRBD_NODES; n++) {
+		drbd_uuid_push_history(ids, view->bitmap[n]);
+		if (drbd_uuid_is_valid(view->bitmap[n]) &&
+		    !peer_has_generation(&env->peer[n], view->current_uuid))
+			behind |= drbd_node_mask(n);
+	}
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (n == ids->self ||
+		    !(ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP))
+			continue;
+		if (!(behind & drbd_node_mask(n))) {
+			drbd_uuid_replace_slot(ids, n, 0, dagtag);
+			continue;
+		}
+		/* In the same generation, the old bitmap UUID stays valid. */
+		if (!same || !drbd_uuid_is_valid(ids->slots[n].uuid))
+			drbd_uuid_replace_slot(ids, n, start, dagtag);
+		if (env->peer[n].configured &&
+		    env->peer[n].disk >= DRBD_D_CONSISTENT &&
+		    peer_behind_source(&env->peer[n], view, view->bitmap[n]))
+			outdated |= drbd_node_mask(n);
+	}
+	drbd_uuid_set_current(ids, view->current_uuid, env->role);
+	drbd_uuid_push_history(ids, old);
+
+	for (n = 0; n < DRBD_NODES; n++)
+		view->bitmap[n] = n == ids->self ? 0 : ids->slots[n].uuid;
+	view->dirty_bits = 0;
+	memcpy(view->history, ids->history, sizeof(view->history));
+	return outdated;
+}
+
+/*
+ * On entering WFBitMapT: may the resync bring writes that other nodes with the
+ * source's UUID lack? If so, they are added to drbd_uuid_env.owed. @role and
+ * @disk are the source's; @verified: all bits are from online verify.
+ *
+ * Disks with the same current UUID can differ in the last writes of a Primary
+ * that crashed or lost quorum or its connections. A resync within one
+ * generation is about such writes, unless it repairs what online verify found.
+ * A Primary and its neighbors set PRIMARY_LOST_QUORUM for any bit (see
+ * drbd_uuid_own_flags()), so that flag only counts from a stable Secondary.
+ */
+bool drbd_uuid_inherits_writes(const struct drbd_uuids *ids,
+			       const struct drbd_peer_uuids *source,
+			       enum drbd_node_role role, enum drbd_disk disk,
+			       bool verified)
+{
+	if (source->flags & DRBD_UUID_FLAG_CRASHED_PRIMARY ||
+	    disk == DRBD_D_CONSISTENT)
+		return true;
+	if (drbd_uuid_equal(ids->current_uuid, source->current_uuid))
+		return !verified;
+	return role != DRBD_ROLE_PRIMARY &&
+	       source->flags & DRBD_UUID_FLAG_STABLE &&
+	       source->flags & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM;
+}
+
+/*
+ * Mask of the nodes whose bits are mere leftovers of the finished resync. Call
+ * after drbd_uuid_resync_finished(), if the disk becomes UpToDate.
+ *
+ * A sync target sets the bits of all slots for what it receives.
+ * P_PEERS_IN_SYNC clears them, but is not sent for busy extents, nor about
+ * nodes that are not connected to the source.
+ */
+u64 drbd_uuid_obsolete(const struct drbd_uuids *ids,
+		       const struct drbd_uuid_env *env)
+{
+	u64 mask = 0;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP &&
+		    !ids->slots[n].uuid)
+			mask |= drbd_node_mask(n);
+	}
+	return env->role == DRBD_ROLE_PRIMARY ? 0 : mask & ~env->owed;
+}
+
+static bool has_generation(const u64 *history, u64 current_uuid, u64 uuid)
+{
+	return drbd_uuid_equal(current_uuid, uuid) ||
+	       drbd_uuid_in_history(history, uuid);
+}
+
+/* True if neither node knows the other's current UUID */
+static bool uuids_diverged(const struct drbd_uuids *ids,
+			   const struct drbd_peer_uuids *view)
+{
+	u64 ours = ids->current_uuid;
+	u64 theirs = view->current_uuid;
+	int n;
+
+	if (drbd_uuid_unset(ours) || drbd_uuid_unset(theirs) ||
+	    has_generation(ids->history, ours, theirs) ||
+	    has_generation(view->history, theirs, ours))
+		return false;
+	for (n = 0; n < DRBD_NODES; n++) {
+		if ((n != ids->self &&
+		     drbd_uuid_equal(ids->slots[n].uuid, theirs)) ||
+		    drbd_uuid_equal(view->bitmap[n], ours))
+			return false;
+	}
+	return true;
+}
+
+/*
+ * Mask of the paused sync sources that this node now has a split brain with;
+ * the caller disconnects them. @ids is from after drbd_uuid_resync_finished(),
+ * @env from before the end of the resync.
+ *
+ * An old disk can be the target of two nodes that have diverged from it. If it
+ * resynced from both in turn, both would count as ancestors of its data, and
+ * the split brain would never be detected.
+ */
+u64 drbd_uuid_split_sources(const struct drbd_uuids *ids,
+			    const struct drbd_uuid_env *env)
+{
+	u64 mask = 0;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (peer->configured && peer->uuids &&
+		    peer->repl == DRBD_R_PAUSED_SYNC_T &&
+		    uuids_diverged(ids, peer->uuids))
+			mask |= drbd_node_mask(n);
+	}
+	return mask;
+}
+
+/* Equal current UUIDs, and not because either node is a sync target */
+static bool same_generation(const struct drbd_uuids *ids,
+			    const struct drbd_uuid_env *env, int from)
+{
+	const struct drbd_peer_uuids *view = env->peer[from].uuids;
+	u64 flags = view->flags;
+	u64 own = drbd_uuid_to_send(ids, env, from, &flags);
+
+	return drbd_uuid_equal(view->current_uuid, own) &&
+	       !(flags & DRBD_UUID_FLAG_SYNC_TARGET);
+}
+
+/*
+ * Did either node miss the end of a resync? Called when the UUIDs of @from
+ * arrive in a handshake; the result is valid until its state is processed.
+ * Without any bits, the bitmap UUID is simply cleared, in @ids and @comm; peers
+ * before protocol 124 still need the resync.
+ */
+enum drbd_missed_end drbd_uuid_detect_missed(struct drbd_uuids *ids,
+					     const struct drbd_uuid_env *env,
+					     int from,
+					     struct drbd_uuids_sent *comm)
+{
+	const struct drbd_peer_uuids *view = env->peer[from].uuids;
+	u64 mine = comm->bitmap_uuid;
+	u64 theirs = view->bitmap[ids->self];
+	bool bits = comm->bits || view->dirty_bits;
+	bool mark = bits || env->peer[from].proto < 124;
+
+	if (!same_generation(ids, env, from))
+		return DRBD_MISSED_NONE;
+	if (!mine && drbd_uuid_is_valid(theirs) &&
+	    !drbd_uuid_equal(theirs, ids->current_uuid))
+		return mark ? DRBD_MISSED_PEER : DRBD_MISSED_NONE;
+	if (theirs || !drbd_uuid_is_valid(mine) ||
+	    drbd_uuid_equal(mine, ids->current_uuid))
+		return DRBD_MISSED_NONE;
+	if (!bits) {
+		drbd_uuid_replace_slot(ids, from, 0, 0);
+		comm->bitmap_uuid = 0;
+	}
+	return mark ? DRBD_MISSED_SOURCE : DRBD_MISSED_NONE;
+}
+
+/* Find a slot with bitmap UUID @uuid, preferring one with a bitmap. */
+static int uuid_find_slot(const struct drbd_uuids *ids, u64 uuid)
+{
+	int found = DRBD_NO_NODE;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_slot *slot = &ids->slots[n];
+
+		if (n == ids->self || !drbd_uuid_is_valid(slot->uuid) ||
+		    !drbd_uuid_equal(slot->uuid, uuid))
+			continue;
+		if (slot->flags & DRBD_MDF_HAVE_BITMAP)
+			return n;
+		if (found == DRBD_NO_NODE)
+			found = n;
+	}
+	return found;
+}
+
+/*
+ * If @from has no complete bitmap, leave @to alone; its own has more bits set.
+ * A node gets at most one copy in each of the two passes, which bounds
+ * @moves->copies.
+ */
+static void uuid_copy_slot(struct drbd_uuids *ids, int from, int to,
+			   u64 partial, struct drbd_bitmap_moves *moves)
+{
+	bool has_bitmap = ids->slots[to].flags & DRBD_MDF_HAVE_BITMAP;
+
+	if (has_bitmap && (!(ids->slots[from].flags & DRBD_MDF_HAVE_BITMAP) ||
+			   (partial & drbd_node_mask(from))))
+		return;
+	drbd_uuid_replace_slot(ids, to, ids->slots[from].uuid,
+			       ids->slots[from].dagtag);
+	moves->changed |= drbd_node_mask(to);
+	if (has_bitmap)
+		moves->copies[moves->nr_copies++] =
+			(struct drbd_uuid_copy) { from, to };
+}
+
+/*
+ * Does the sender report that node @n has the sender's generation? For the
+ * sender itself, its bitmap UUID for this node tells.
+ */
+static bool reported_in_sync(const struct drbd_peer_uuids *view, int from,
+			     int self, int n, bool same)
+{
+	return !view->bitmap[n] || (n == from && same && !view->bitmap[self]);
+}
+
+/*
+ * Node @n has the generation of @from. Even if that is the local one, its bits
+ * must stay if they may stand for differences within the generation: a
+ * Primary's writes since it lost the node, the last writes of a crashed
+ * Primary, or parts that an Inconsistent or Outdated disk lacks. The same goes
+ * for a sender that has lost the Primary, and for nodes synced from it.
+ */
+static void uuid_node_resynced(struct drbd_uuids *ids,
+			       const struct drbd_uuid_env *env, int from, int n,
+			       bool same, u64 partial,
+			       struct drbd_bitmap_moves *moves)
+{
+	int found;
+
+	if (same) {
+		drbd_uuid_replace_slot(ids, n, 0, 0);
+		moves->changed |= drbd_node_mask(n);
+		if (n != from && env->role != DRBD_ROLE_PRIMARY &&
+		    env->disk > DRBD_D_OUTDATED &&
+		    env->peer[from].disk != DRBD_D_OUTDATED &&
+		    env->peer[from].disk != DRBD_D_CONSISTENT &&
+		    !(env->owed & drbd_node_mask(n)))
+			moves->clear |= drbd_node_mask(n);
+		if (n == from && env->role != DRBD_ROLE_PRIMARY &&
+		    env->disk == DRBD_D_UP_TO_DATE &&
+		    env->peer[n].repl == DRBD_R_ESTABLISHED &&
+		    env->peer[n].disk == DRBD_D_INCONSISTENT &&
+		    !(env->owed & drbd_node_mask(n)))
+			moves->obsolete |= drbd_node_mask(n);
+		return;
+	}
+	/* A sync target may yet lose its source. */
+	if (env->peer[from].uuids->flags & DRBD_UUID_FLAG_SYNC_TARGET)
+		return;
+	/* A running resync uses the sender's slot. */
+	if (n == from && env->peer[from].repl > DRBD_R_ESTABLISHED)
+		return;
+	found = uuid_find_slot(ids, env->peer[from].uuids->current_uuid);
+	if (found != DRBD_NO_NODE && found != n &&
+	    (s64)(ids->slots[found].dagtag - ids->slots[n].dagtag) > 0)
+		uuid_copy_slot(ids, found, n, partial, moves);
+}
+
+/* The sender has the same bitmap UUID for two nodes; do likewise. */
+static void uuid_follow_slot_copy(struct drbd_uuids *ids, u64 uuid, int n,
+				  u64 partial, struct drbd_bitmap_moves *moves)
+{
+	int found = uuid_find_slot(ids, uuid);
+
+	if (found == DRBD_NO_NODE ||
+	    !(ids->slots[found].flags & DRBD_MDF_HAVE_BITMAP))
+		return;
+	if (ids->slots[n].uuid && !drbd_uuid_equal(ids->slots[n].uuid, uuid))
+		uuid_copy_slot(ids, found, n, partial, moves);
+}
+
+static void uuid_detect_slot_copies(struct drbd_uuids *ids,
+				    const struct drbd_uuid_env *env, int from,
+				    u64 partial,
+				    struct drbd_bitmap_moves *moves)
+{
+	const u64 *bitmap = env->peer[from].uuids->bitmap;
+	int a, b;
+
+	for (a = 0; a < DRBD_NODES; a++) {
+		if (a == ids->self || a == from ||
+		    drbd_uuid_connected(&env->peer[a]) ||
+		    !drbd_uuid_is_valid(bitmap[a]))
+			continue;
+		for (b = a + 1; b < DRBD_NODES; b++) {
+			if (b == ids->self || b == from ||
+			    drbd_uuid_connected(&env->peer[b]) ||
+			    !drbd_uuid_equal(bitmap[a], bitmap[b]))
+				continue;
+			uuid_follow_slot_copy(ids, bitmap[a], a, partial,
+					      moves);
+			uuid_follow_slot_copy(ids, bitmap[a], b, partial,
+					      moves);
+		}
+	}
+}
+
+/**
+ * drbd_uuid_detect_finished() - detect resyncs that ended between other nodes
+ * @ids: the UUID set
+ * @env: peer states
+ * @from: node id of the peer whose UUIDs arrived; it is established, or has a
+ *	different generation
+ * @partial: mask of the nodes whose bitmaps are incomplete, because some blocks
+ *	were resynced to them since their bitmap UUID was set
+ * @moves: returns what changed
+ *
+ * The caller updates the bitmaps while no writes are in flight, and sends the
+ * new UUIDs. For a peer in the handshake it also updates the record of what was
+ * sent, or that handshake would restart.
+ */
+void drbd_uuid_detect_finished(struct drbd_uuids *ids,
+			       const struct drbd_uuid_env *env, int from,
+			       u64 partial, struct drbd_bitmap_moves *moves)
+{
+	const struct drbd_peer_uuids *view = env->peer[from].uuids;
+	bool same = same_generation(ids, env, from);
+	int n;
+
+	memset(moves, 0, sizeof(*moves));
+	if (same && env->peer[from].repl == DRBD_R_OFF)
+		return;
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (n == ids->self || !ids->slots[n].uuid ||
+		    !(ids->slots[n].flags &
+		      (DRBD_MDF_HAVE_BITMAP | DRBD_MDF_NODE_EXISTS)))
+			continue;
+		if (n != from && peer->configured &&
+		    peer->repl > DRBD_R_ESTABLISHED)
+			continue;
+		if (reported_in_sync(view, from, ids->self, n, same))
+			uuid_node_resynced(ids, env, from, n, same, partial,
+					   moves);
+	}
+	uuid_detect_slot_copies(ids, env, from, partial, moves);
+}
+
+/*
+ * Mask of the @weak nodes that this node resyncs from. Those resyncs must be
+ * aborted: a Primary's peer acks set bits for data that a weak node lacks.
+ */
+u64 drbd_uuid_weak_sources(const struct drbd_uuid_env *env, u64 weak)
+{
+	u64 mask = 0;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (peer->configured && (weak & drbd_node_mask(n)) &&
+		    (peer->repl == DRBD_R_SYNC_TARGET ||
+		     peer->repl == DRBD_R_PAUSED_SYNC_T))
+			mask |= drbd_node_mask(n);
+	}
+	return mask;
+}
+
+/* Is its node_mask the weak nodes? An unstable node's means something else. */
+static bool node_mask_is_weak(const struct drbd_uuid_peer *peer)
+{
+	return drbd_uuid_connected(peer) && peer->role == DRBD_ROLE_PRIMARY &&
+	       peer->uuids &&
+	       (peer->disk < DRBD_D_NEGOTIATING ||
+		(peer->uuids->flags & DRBD_UUID_FLAG_STABLE));
+}
+
+/*
+ * Mask of the nodes that miss the writes of the connected Primaries, except
+ * those that have become UpToDate since. Pass it to drbd_uuid_weak_sources()
+ * when a Primary has connected (its role was unknown when its UUIDs arrived)
+ * and when a resync as target starts.
+ */
+u64 drbd_uuid_reported_weak(const struct drbd_uuid_env *env)
+{
+	u64 weak = 0;
+	u64 good = 0;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (!peer->configured)
+			continue;
+		if (peer->disk == DRBD_D_UP_TO_DATE)
+			good |= drbd_node_mask(n);
+		if (node_mask_is_weak(peer))
+			weak |= peer->uuids->node_mask;
+	}
+	return weak & ~good;
+}
+
+/*
+ * Mask of the peers that get neither peer acks nor P_FLUSH_FORWARD from
+ * @primary. A Primary without data does not outdate the nodes that it is not
+ * connected to. They have another generation, or at least no Primary neighbor;
+ * one that has connected to it since has the same UUID and is unstable.
+ */
+u64 drbd_uuid_unreached_peers(const struct drbd_uuid_env *env, int primary)
+{
+	const struct drbd_peer_uuids *told = env->peer[primary].uuids;
+	u64 mask = 0;
+	int n;
+
+	/* In the change that connects it, @env does not have its role yet. */
+	if (!told || (drbd_uuid_connected(&env->peer[primary]) &&
+		      !node_mask_is_weak(&env->peer[primary])))
+		return 0;
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_peer_uuids *view = env->peer[n].uuids;
+
+		if (told->node_mask & drbd_node_mask(n) && view &&
+		    (!drbd_uuid_equal(view->current_uuid, told->current_uuid) ||
+		     (view->flags & DRBD_UUID_FLAG_STABLE &&
+		      env->peer[n].role == DRBD_ROLE_SECONDARY)))
+			mask |= drbd_node_mask(n);
+	}
+	return mask;
+}
+
+/*
+ * Is the peer UpToDate again? This node marked it Outdated at the end of a
+ * resync because of its UUID, which now matches. The peer's own state never
+ * changed, so it reports nothing. Check when its UUIDs arrive and when the
+ * local disk becomes UpToDate.
+ */
+bool drbd_uuid_peer_is_current(const struct drbd_uuids *ids,
+			       enum drbd_disk disk,
+			       const struct drbd_uuid_peer *peer,
+			       enum drbd_disk reported)
+{
+	return disk == DRBD_D_UP_TO_DATE && peer->disk == DRBD_D_OUTDATED &&
+	       peer->uuids && peer->repl == DRBD_R_ESTABLISHED &&
+	       reported == DRBD_D_UP_TO_DATE &&
+	       drbd_uuid_equal(ids->current_uuid, peer->uuids->current_uuid);
+}
+
+/* Does this node get the peer's writes or resync data? */
+static bool repl_delivers_data(enum drbd_repl repl)
+{
+	return repl == DRBD_R_ESTABLISHED || repl == DRBD_R_WF_BITMAP_S ||
+	       (repl >= DRBD_R_SYNC_SOURCE && repl <= DRBD_R_PAUSED_SYNC_T);
+}
+
+/*
+ * A peer that is itself being resynced cannot close the gap: the resync from it
+ * is dropped when the one from the unstable source ends.
+ */
+static bool peer_is_stable_source(const struct drbd_uuid_peer *peer,
+				  u64 authoritative, u64 two_primaries, int n)
+{
+	if (!peer->configured || !repl_delivers_data(peer->repl))
+		return false;
+	if (authoritative & drbd_node_mask(n))
+		return true;
+	if (peer->role == DRBD_ROLE_PRIMARY &&
+	    !(two_primaries & drbd_node_mask(n)))
+		return true;
+	return drbd_repl_is_target(peer->repl) &&
+	       peer->disk == DRBD_D_UP_TO_DATE && peer->uuids &&
+	       (peer->uuids->flags & DRBD_UUID_FLAG_STABLE);
+}
+
+/*
+ * Does another peer close the gap of unstable @source? Its UUIDs must have been
+ * received. @two_primaries is the mask of peers with allow-two-primaries.
+ */
+bool drbd_sync_stable_source(const struct drbd_uuid_env *env, int self,
+			     int source, u64 two_primaries)
+{
+	const struct drbd_peer_uuids *view = env->peer[source].uuids;
+	u64 authoritative =
+		view->flags & DRBD_UUID_FLAG_STABLE ? 0 : view->node_mask;
+	int n;
+
+	if (authoritative & drbd_node_mask(self))
+		return true;
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (n != source &&
+		    peer_is_stable_source(&env->peer[n], authoritative,
+					  two_primaries, n))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * Does peer @node lack the generation that a diskless Primary neighbor exposes?
+ * It may consider itself UpToDate, but its sync target must not, or it would
+ * adopt the next UUID without the data of this one.
+ */
+bool drbd_uuid_peer_lags(const struct drbd_uuid_env *env, int node)
+{
+	const struct drbd_peer_uuids *view = env->peer[node].uuids;
+	int n;
+
+	for (n = 0; view && n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (drbd_uuid_connected(peer) &&
+		    peer->role == DRBD_ROLE_PRIMARY &&
+		    peer->disk == DRBD_D_DISKLESS && peer->uuids &&
+		    !drbd_uuid_unset(peer->uuids->current_uuid) &&
+		    !drbd_peer_has_uuid(view, peer->uuids->current_uuid))
+			return true;
+	}
+	return false;
+}

@@ -1,0 +1,883 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * The end of a resync, and telling third nodes about it
+ *
+ * When the target finds no more bits set, it adopts the source's data
+ * generation. It then sends its UUIDs followed by its state, from which the
+ * source learns that the resync is over.
+ */
+
+#include <linux/blkdev.h>
+#include <linux/completion.h>
+#include <linux/mempool.h>
+#include <linux/slab.h>
+
+#include "../io/request.h"
+#include "../io/sender.h"
+#include "../meta/backing.h"
+#include "../meta/bitmap.h"
+#include "../meta/helper.h"
+#include "../meta/metadata.h"
+#include "../meta/uuid_rules.h"
+#include "../net/receive.h"
+#include "../net/send.h"
+#include "../proto/names.h"
+#include "../proto/packet_table.h"
+#include "../state/log.h"
+#include "../state/vector_rules.h"
+#include "exchange_rules.h"
+#include "resync.h"
+#include "resync_io.h"
+#include "resync_rules.h"
+
+/*
+ * After a reconciliation resync, we have the lost Primary's writes as far as
+ * the source did. Record that, so as not to fall back to a third node's.
+ */
+static void drbd_reconcile_finished(struct drbd_peer_device *pd)
+{
+	struct drbd_connection *conn = pd->conn;
+	struct drbd_connection *lost;
+	struct drbd_states *st = &conn->res->st;
+	int c = drbd_states_conn(st, conn->reconcile.lost);
+	struct drbd_peer_device *other;
+	unsigned long i;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	if (!pd->catches_up)
+		return;
+	pd->catches_up = false;
+	xa_for_each(&conn->peer_devices, i, other) {
+		if (other->catches_up)
+			return;
+	}
+	lost = xa_load(&conn->res->connections, conn->reconcile.lost);
+	if (lost && c >= 0 && st->s.conn[c].old.cstate != DRBD_C_CONNECTED)
+		WRITE_ONCE(lost->in.dagtag.last, conn->reconcile.dagtag);
+}
+
+static noinline_for_stack bool drbd_source_lags(struct drbd_peer_device *pd)
+{
+	struct drbd_uuid_env env;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	drbd_volume_uuid_env(pd->dev, &env);
+	return drbd_uuid_peer_lags(&env, pd->conn->node_id);
+}
+
+static bool drbd_resync_compute_result(struct drbd_peer_device *pd,
+				       bool flushing,
+				       struct drbd_resync_finish_input *input,
+				       struct drbd_resync_result *result)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_resync *r = &pd->resync;
+	const struct drbd_state_pd *sp = drbd_pd_state(pd);
+	int d = drbd_states_dev(st, dev->volume);
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	if (!sp || d < 0 || !pd->conn->out.up)
+		return false;
+	*input = (struct drbd_resync_finish_input) {
+		.target = drbd_repl_is_target(sp->old.repl),
+		.repl = sp->old.repl,
+		.disk = st->s.dev[d].old.disk,
+		.peer_disk = sp->old.disk,
+		.failed = r->progress.failed,
+		.stable = drbd_resync_ends_stable(r->unstable,
+						  dev->resync_stable),
+		.source_crashed = r->crashed_source,
+		.source_lags = drbd_source_lags(pd),
+		.has_uuids = pd->uuids_valid,
+		.protocol = pd->conn->link.version,
+		.flushing = flushing,
+		.primary = st->s.old.role == DRBD_ROLE_PRIMARY,
+	};
+	/* Use its latest report: another source may have updated it. */
+	if (!input->target && !drbd_repl_is_verify(input->repl))
+		input->peer_disk = pd->state.disk;
+	drbd_resync_finish(input, result);
+	return !(result->flags & DRBD_FINISH_IGNORE);
+}
+
+/* Masks of the peers that finishing as target reveals something about */
+struct drbd_resync_findings {
+	u64 outdated;
+	u64 split;	/* we have a split brain with them */
+};
+
+static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
+				    const struct drbd_resync_result *result,
+				    struct drbd_resync_findings *found)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_uuid_env env;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	drbd_volume_uuid_env(dev, &env);
+	dev->md_dirty = true;
+	dev->synced &= ~drbd_node_mask(pd->conn->node_id);
+	found->outdated = drbd_uuid_resync_finished(&dev->uuids, &env,
+						    pd->conn->node_id,
+						    pd->resync.start_uuid,
+						    dev->res->dagtag.now);
+	found->split = drbd_uuid_split_sources(&dev->uuids, &env);
+	if (result->disk == DRBD_D_UP_TO_DATE &&
+	    !(result->flags & DRBD_FINISH_INHERIT))
+		drbd_bm_mark_obsolete(dev,
+				      drbd_uuid_obsolete(&dev->uuids, &env));
+}
+
+static void drbd_resync_end_paused(struct drbd_device *dev, int d)
+{
+	struct drbd_states *st = &dev->res->st;
+	unsigned int c;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	for (c = 0; c < st->s.nconn; c++) {
+		struct drbd_state_pd *sp = drbd_state_pd(&st->s, d, c);
+		struct drbd_peer_device *pd =
+			drbd_device_peer(dev, st->s.conn[c].node_id);
+
+		if (pd && drbd_resync_not_needed(sp->new.repl,
+						 pd->resync.crashed_source,
+						 sp->new.disk))
+			sp->new.repl = DRBD_R_ESTABLISHED;
+	}
+}
+
+/* Reassess the peers' disk states against our new data generation. */
+static noinline_for_stack void
+drbd_resync_reassess_peers(struct drbd_device *dev, int d, u64 outdated)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_uuid_env env;
+	unsigned int c;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	drbd_volume_uuid_env(dev, &env);
+	for (c = 0; c < st->s.nconn; c++) {
+		struct drbd_state_pd *sp = drbd_state_pd(&st->s, d, c);
+		int node = st->s.conn[c].node_id;
+		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+		if (outdated & drbd_node_mask(node) &&
+		    sp->new.disk > DRBD_D_OUTDATED)
+			sp->new.disk = DRBD_D_OUTDATED;
+		else if (pd && drbd_uuid_peer_is_current(&dev->uuids,
+							 st->s.dev[d].new.disk,
+							 &env.peer[node],
+							 pd->state.disk))
+			sp->new.disk = DRBD_D_UP_TO_DATE;
+	}
+}
+
+static void drbd_resync_log_end(struct drbd_peer_device *pd,
+				const struct drbd_resync_finish_input *input)
+{
+	struct drbd_resync *r = &pd->resync;
+	u64 now = drbd_resync_now_ms();
+	unsigned int shift = pd->dev->bm.layout.shift ?: DRBD_BM_SHIFT_MIN;
+
+	drbd_info(pd, "resync done as %s%s (total %llu ms; paused %llu ms; %llu KB)\n",
+		  input->target ? "target" : "source",
+		  input->target && !input->stable ? ", unstable" : "",
+		  now - r->progress.start, r->progress.paused,
+		  r->progress.total << (shift - 10));
+	if (input->failed)
+		drbd_err(pd, "%llu blocks failed\n", input->failed);
+}
+
+/* End the resync in a single state change. */
+static bool
+drbd_resync_finish_state_change(struct drbd_peer_device *pd, u64 outdated,
+				struct drbd_resync_finish_input *input)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_resync_result result;
+	struct drbd_state_pd *sp;
+	struct drbd_change chg;
+	enum drbd_rv rv;
+	int d;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "resync-finished";
+	if (!drbd_resync_compute_result(pd, false, input, &result)) {
+		drbd_change_cancel(&chg);
+		return false;
+	}
+	pd->questions.n = 0;
+	/* Otherwise both sides would keep requesting resyncs. */
+	if (!drbd_repl_is_verify(input->repl))
+		dev->settled &= ~drbd_node_mask(pd->conn->node_id);
+	sp = drbd_pd_state(pd);
+	d = drbd_states_dev(st, dev->volume);
+	sp->new.resync_active = false;
+	sp->new.repl = result.repl;
+	sp->new.disk = result.peer_disk;
+	/* The P_STATE that reports the end is not otherwise processed. */
+	sp->new.resync_susp_peer = pd->state.aftr_isp || pd->state.user_isp;
+	st->s.dev[d].new.disk = result.disk;
+	if (result.flags & DRBD_FINISH_INHERIT)
+		dev->crash_owed = ~drbd_node_mask(pd->conn->node_id);
+	if (result.flags & DRBD_FINISH_CRASHED)
+		st->s.dev[d].new.crashed_primary = true;
+	if (input->target) {
+		sp->new.reconcile_running = false;
+		drbd_reconcile_finished(pd);
+	}
+	if (input->target && !input->failed && input->stable)
+		dev->resync_stable = true;
+	if (result.flags & DRBD_FINISH_CLEAR_SLOT) {
+		drbd_uuid_replace_slot(&dev->uuids, pd->conn->node_id, 0, 0);
+		dev->md_dirty = true;
+		/* An 8.4 target does not send the UUID that it has now. */
+		if (drbd_conn_is_84(pd->conn))
+			drbd_peer_uuids_advance(&pd->uuids,
+						dev->uuids.current_uuid);
+	}
+	if (result.flags & DRBD_FINISH_END_PAUSED)
+		drbd_resync_end_paused(dev, d);
+	if (result.flags & DRBD_FINISH_TAKE_UUIDS)
+		drbd_resync_reassess_peers(dev, d, outdated);
+	/* The target's report is a fact, even if a new voter costs quorum. */
+	if (!input->target)
+		chg.flags |= DRBD_CHG_HARD;
+	rv = drbd_change_end(&chg);
+	if (rv < DRBD_SS_SUCCESS)
+		drbd_err(pd, "the end of a resync is refused: %s (%d)\n",
+			 drbd_rv_text(rv), rv);
+	return rv >= DRBD_SS_SUCCESS;
+}
+
+/* Are there writes that we still lack, or may lack? */
+static bool drbd_resync_writes_missing(struct drbd_peer_device *pd)
+{
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	return drbd_flush_pending(&pd->dev->res->flush) ||
+	       (!pd->resync.progress.failed &&
+		drbd_volume_out_of_sync(pd->dev, pd->conn->node_id));
+}
+
+/* Adopt the source's UUIDs, and write them out before any peer is told. */
+static bool drbd_resync_finish_prepare(struct drbd_peer_device *pd,
+				       struct drbd_resync_findings *found)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_resync_result result;
+	struct drbd_resync_finish_input input;
+	bool go;
+
+	drbd_bitmap_write(dev);
+	spin_lock_irq(&st->lock);
+	go = drbd_resync_compute_result(pd, drbd_resync_writes_missing(pd),
+					&input, &result) &&
+	     input.target;
+	if (go && result.flags & DRBD_FINISH_TAKE_UUIDS)
+		drbd_resync_adopt_uuids(pd, &result, found);
+	spin_unlock_irq(&st->lock);
+	if (go)
+		drbd_md_sync(dev);
+	return go;
+}
+
+/* Reconnect, so that the handshake reports the split brain. */
+static void drbd_resync_drop_split_brain_peers(struct drbd_resource *res,
+					       u64 nodes)
+{
+	struct drbd_connection *conn;
+
+	drbd_for_each_connection(res, conn) {
+		if (nodes & drbd_node_mask(conn->node_id))
+			drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+	}
+}
+
+static void drbd_resync_report_last_range(struct drbd_peer_device *pd)
+{
+	struct drbd_in_sync_range range;
+
+	spin_lock_irq(&pd->dev->res->st.lock);
+	if (drbd_in_sync_end(&pd->resync.walk, &range))
+		drbd_in_sync_report(pd->dev, pd->conn->node_id, &range);
+	spin_unlock_irq(&pd->dev->res->st.lock);
+}
+
+/*
+ * Try to finish as target, when all remaining bits, if any, have failed. If
+ * that is not possible yet, the next tick retries. Runs in the resync work,
+ * with a disk reference.
+ */
+void drbd_resync_finish_target(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_resync_finish_input input;
+	struct drbd_resync_findings found = {};
+
+	/* The ping below ensures that the source has processed this. */
+	drbd_resync_report_last_range(pd);
+	flush_delayed_work(&dev->in_sync_work);
+	if (drbd_uuids_frozen(dev) || !drbd_ping_peer(pd->conn) ||
+	    drbd_uuids_frozen(dev) || !drbd_resync_finish_prepare(pd, &found))
+		return;
+	if (!drbd_resync_finish_state_change(pd, found.outdated, &input))
+		return;
+	drbd_resync_log_end(pd, &input);
+	drbd_resync_drop_split_brain_peers(dev->res, found.split);
+	drbd_bitmap_write(dev);
+	drbd_md_sync(dev);
+	drbd_helper_call_async(dev->res, dev, pd->conn, "after-resync-target");
+}
+
+/*
+ * Finish as source, after the target has reported the end. Runs in the receiver
+ * or the resync work. An error drops the connection.
+ */
+int drbd_resync_finish_source(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_resync_finish_input input;
+
+	flush_delayed_work(&dev->in_sync_work);
+	do {
+		if (wait_event_interruptible(dev->res->st.wait,
+					     !drbd_uuids_frozen(dev)) ||
+		    !drbd_ping_peer(pd->conn))
+			return -EINTR;
+	} while (drbd_uuids_frozen(dev));
+	if (!drbd_resync_finish_state_change(pd, 0, &input))
+		return 0;
+	drbd_resync_log_end(pd, &input);
+	drbd_resync_write_bitmap(dev);
+	drbd_md_sync(dev);
+	return 0;
+}
+
+/* End an online verify. Returns true if the state was changed. */
+bool drbd_verify_finish(struct drbd_peer_device *pd)
+{
+	struct drbd_resync_finish_input input;
+
+	return drbd_resync_finish_state_change(pd, 0, &input);
+}
+
+/* The verify source has finished, which it may do at any position. */
+static bool drbd_verify_peer_ended(struct drbd_peer_device *pd, u8 before,
+				   const struct drbd_wire_state *state)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	const struct drbd_state_pd *sp;
+	bool ended;
+
+	spin_lock_irq(&st->lock);
+	sp = drbd_pd_state(pd);
+	ended = sp && sp->old.repl == DRBD_R_VERIFY_T &&
+	       state->conn == DRBD_R_ESTABLISHED &&
+	       (before == DRBD_R_VERIFY_S || pd->resync.verify.running);
+	spin_unlock_irq(&st->lock);
+	if (!ended || !drbd_verify_finish(pd))
+		return false;
+	spin_lock_irq(&st->lock);
+	pd->resync.todo |= DRBD_RESYNC_VERIFIED;
+	drbd_resync_kick(pd, 0);
+	spin_unlock_irq(&st->lock);
+	return true;
+}
+
+/*
+ * Does the peer's new @state, following the replication state @before, report
+ * the end of a resync? If so, it is handled here and needs no further
+ * processing, and @err is set if the connection must be dropped.
+ */
+bool drbd_resync_peer_reports_end(struct drbd_peer_device *pd, u8 before,
+				  const struct drbd_wire_state *state, int *err)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	enum drbd_target_report learn = DRBD_REPORT_NONE;
+	const struct drbd_resync *r = &pd->resync;
+	const struct drbd_state_pd *sp;
+
+	*err = 0;
+	if (drbd_verify_peer_ended(pd, before, state))
+		return true;
+	if (drbd_conn_is_84(pd->conn)) {
+		*err = drbd_resync_reported_84(pd);
+		return *err;
+	}
+	spin_lock_irq(&st->lock);
+	sp = drbd_pd_state(pd);
+	if (sp &&
+	    (before == DRBD_R_STARTING_SYNC_T || before == DRBD_R_WF_BITMAP_T ||
+	     before == DRBD_R_SYNC_TARGET || before == DRBD_R_PAUSED_SYNC_T))
+		learn = drbd_resync_target_reported(sp->old.repl, sp->old.disk,
+						    state->conn,
+						    r->start_direct &&
+						    !r->start_target);
+	if (learn == DRBD_REPORT_FINISH_LATER ||
+	    learn == DRBD_REPORT_SKIP_START)
+		pd->resync.remember = true;
+	spin_unlock_irq(&st->lock);
+	if (learn == DRBD_REPORT_FINISH)
+		*err = drbd_resync_finish_source(pd);
+	return learn == DRBD_REPORT_FINISH || learn == DRBD_REPORT_FINISH_LATER;
+}
+
+/*
+ * P_FLUSH_REQUESTS
+ *
+ * Before a target finishes a resync, it must have learned of all writes that it
+ * missed. It asks each Primary to flush its peer acks, and waits until every
+ * peer concerned has confirmed that it has passed on the resulting
+ * P_OUT_OF_SYNC.
+ */
+
+/* The peers that this Primary cannot ask to answer. */
+static u64 drbd_flush_unreachable_peers(struct drbd_resource *res,
+					const struct drbd_effect *e)
+{
+	struct drbd_device *dev = xa_load(&res->devices, e->volume);
+	struct drbd_uuid_env env;
+
+	if (!dev)
+		return 0;
+	drbd_volume_uuid_env(dev, &env);
+	return drbd_uuid_unreached_peers(&env, e->node_id);
+}
+
+void drbd_flush_effect(struct drbd_resource *res, const struct drbd_effect *e)
+{
+	lockdep_assert_held(&res->st.lock);
+
+	switch (e->kind) {
+	case DRBD_DO_FLUSH_ROUND:
+		/* An answer to this round also covers earlier ones. */
+		res->flush.sequence++;
+		break;
+	case DRBD_DO_EXPECT_FLUSH:
+		res->flush.pending[e->node_id] |=
+			e->arg & ~drbd_flush_unreachable_peers(res, e);
+		break;
+	case DRBD_DO_CANCEL_FLUSH_WAIT:
+		drbd_flush_lost(&res->flush, e->node_id,
+				e->volume == DRBD_NO_VOLUME);
+		break;
+	default:
+		break;
+	}
+}
+
+/* Send P_FLUSH_REQUESTS for a new round. */
+void drbd_flush_send(struct drbd_resource *res)
+{
+	struct drbd_connection *conn;
+	union drbd_wire_body body = {};
+	bool ask;
+	int c;
+
+	drbd_for_each_connection(res, conn) {
+		spin_lock_irq(&res->st.lock);
+		c = drbd_states_conn(&res->st, conn->node_id);
+		ask = c >= 0 && conn->out.up &&
+		      conn->link.version >= DRBD_PROTO_FLUSH &&
+		      res->st.s.conn[c].old.cstate == DRBD_C_CONNECTED &&
+		      res->flush.pending[conn->node_id];
+		body.flush.flush_sequence = res->flush.sequence;
+		spin_unlock_irq(&res->st.lock);
+		if (ask)
+			drbd_send_packet(conn, DRBD_P_FLUSH_REQUESTS,
+					 DRBD_NO_VOLUME, &body, NULL, 0);
+	}
+}
+
+/* Handle P_FLUSH_REQUESTS or P_FLUSH_REQUESTS_ACK. */
+int drbd_got_flush_packet(struct drbd_connection *conn, struct drbd_packet *p)
+{
+	const struct drbd_wire_flush *flush = &p->body.flush;
+	struct drbd_resource *res = conn->res;
+
+	spin_lock_irq(&res->st.lock);
+	if (p->kind->number == DRBD_P_FLUSH_REQUESTS_ACK)
+		drbd_flush_ack(&res->flush, flush->flush_sequence,
+			       flush->node_id, conn->node_id);
+	else
+		drbd_flush_got_request(conn, flush->flush_sequence);
+	spin_unlock_irq(&res->st.lock);
+	return 0;
+}
+
+void drbd_flush_down(struct drbd_connection *conn)
+{
+	struct drbd_resource *res = conn->res;
+
+	lockdep_assert_held(&conn->res->st.lock);
+
+	drbd_flush_lost(&res->flush, conn->node_id, true);
+	drbd_flush_peer_lost(&res->flush_rounds, conn->node_id);
+	conn->flush.ack_due = 0;
+	conn->flush.forward_due = 0;
+	conn->flush.came = false;
+}
+
+/*
+ * Informing third nodes about a resync
+ *
+ * P_PEERS_IN_SYNC reports blocks that are identical on several nodes,
+ * P_OUT_OF_SYNC blocks that differ. The former is only an optimization: a node
+ * that misses it resyncs more than necessary.
+ */
+
+/* Retry interval when writes are in the way, in jiffies */
+#define IN_SYNC_RETRY	HZ
+
+/* A range to report in P_PEERS_IN_SYNC. */
+struct drbd_in_sync_note {
+	struct list_head entry;
+	int node;
+	struct drbd_in_sync_range range;
+};
+
+static void drbd_in_sync_queue_range(struct drbd_device *dev, int node,
+				     const struct drbd_in_sync_range *range,
+				     unsigned long delay)
+{
+	struct drbd_in_sync_note *note = kmalloc_obj(*note,
+						     GFP_ATOMIC | __GFP_NOWARN);
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	if (!note)
+		return;
+	note->node = node;
+	note->range = *range;
+	list_add_tail(&note->entry, &dev->in_sync);
+	if (delay)
+		queue_delayed_work(drbd_wait_wq, &dev->in_sync_work, delay);
+	else
+		mod_delayed_work(drbd_wait_wq, &dev->in_sync_work, 0);
+}
+
+/* Report that @range is in sync with @node. Called under the state lock. */
+void drbd_in_sync_report(struct drbd_device *dev, int node,
+			 const struct drbd_in_sync_range *range)
+{
+	drbd_in_sync_queue_range(dev, node, range, 0);
+}
+
+/* Not inlined, to keep the large struct off the caller's stack. */
+static noinline_for_stack u64 drbd_resolved_uuid(struct drbd_device *dev)
+{
+	struct drbd_uuid_env env;
+
+	drbd_volume_uuid_env(dev, &env);
+	return drbd_uuid_to_send(&dev->uuids, &env, DRBD_NO_NODE, NULL);
+}
+
+/* Mask of the nodes on which @part is in sync; 0 if it cannot be reported. */
+static u64 drbd_nodes_in_sync(struct drbd_device *dev, int node,
+			      const struct drbd_in_sync_range *part,
+			      bool conflict)
+{
+	u32 bytes = part->sectors << SECTOR_SHIFT;
+	struct drbd_in_sync_input now = {
+		.conflict = conflict,
+		.al_active = drbd_actlog_in_use(dev, part->sector, bytes),
+	};
+	struct drbd_in_sync_peer peers[DRBD_NODES] = {};
+	const struct drbd_state_vector *s = &dev->res->st.s;
+	int d = drbd_states_dev(&dev->res->st, dev->volume);
+	u64 uuid = drbd_resolved_uuid(dev);
+	u64 nodes;
+	unsigned int c;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	if (d >= 0)
+		now.disk = s->dev[d].old.disk;
+	for (c = 0; d >= 0 && c < s->nconn; c++) {
+		int other = s->conn[c].node_id;
+		struct drbd_peer_device *pd = drbd_device_peer(dev, other);
+
+		if (!pd || dev->uuids.slots[other].bitmap_index < 0)
+			continue;
+		peers[other].repl = drbd_state_pd(s, d, c)->old.repl;
+		peers[other].disk = drbd_state_pd(s, d, c)->old.disk;
+		peers[other].differs =
+			!pd->uuids_valid ||
+			!drbd_uuid_equal(pd->uuids.current_uuid, uuid);
+		peers[other].bits =
+			drbd_oos_test_range(dev, other, part->sector, bytes);
+	}
+	nodes = drbd_in_sync_nodes(&now, peers, node);
+	/* Retry after the writes, or others keep their bits until reconnect. */
+	if (!nodes && (now.conflict || now.al_active))
+		drbd_in_sync_queue_range(dev, node, part, IN_SYNC_RETRY);
+	return nodes;
+}
+
+/* Queued behind the acks, which the peer must see first. */
+struct in_sync_job {
+	struct drbd_send_work job;
+	int volume;
+	union drbd_wire_body body;
+	struct completion done;
+};
+
+static int drbd_in_sync_send_job(struct drbd_connection *conn,
+				 struct drbd_send_work *job, bool cancel)
+{
+	struct in_sync_job *tell = container_of(job, struct in_sync_job, job);
+	int rv = 0;
+
+	if (!cancel)
+		rv = drbd_send_packet(conn, DRBD_P_PEERS_IN_SYNC, tell->volume,
+				      &tell->body, NULL, 0);
+	complete(&tell->done);
+	return rv;
+}
+
+static void drbd_in_sync_send_to_nodes(struct drbd_device *dev, u64 nodes,
+				       const struct drbd_in_sync_range *part)
+{
+	struct in_sync_job tell = {
+		.job.run = drbd_in_sync_send_job,
+		.volume = dev->volume,
+		.body.in_sync.sector = part->sector,
+		.body.in_sync.size = part->sectors << SECTOR_SHIFT,
+		.body.in_sync.mask = nodes,
+	};
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_connection *conn;
+	bool queued;
+
+	init_completion(&tell.done);
+	drbd_for_each_connection(dev->res, conn) {
+		int c;
+
+		if (!(nodes & drbd_node_mask(conn->node_id)) ||
+		    drbd_conn_is_84(conn))
+			continue;
+		reinit_completion(&tell.done);
+		spin_lock_irq(&st->lock);
+		c = drbd_states_conn(st, conn->node_id);
+		queued = c >= 0 &&
+			 st->s.conn[c].old.cstate == DRBD_C_CONNECTED &&
+			 drbd_acks_queue(conn, &tell.job);
+		spin_unlock_irq(&st->lock);
+		if (queued)
+			wait_for_completion(&tell.done);
+	}
+}
+
+/* The marker interval keeps writes out between the check and the send. */
+static void drbd_in_sync_report_part(struct drbd_device *dev,
+				     const struct drbd_in_sync_note *note,
+				     const struct drbd_in_sync_range *part)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_interval marker;
+	u64 nodes;
+
+	drbd_interval_init(&marker, part->sector, part->sectors << SECTOR_SHIFT,
+			   DRBD_INTERVAL_PEERS_IN_SYNC, DRBD_NO_NODE, NULL);
+	marker.st.flags = DRBD_INTERVAL_SUBMITTED;
+	spin_lock_irq(&st->lock);
+	drbd_interval_insert(dev, &marker);
+	nodes = drbd_nodes_in_sync(dev, note->node, part,
+				   drbd_interval_blocked(dev, &marker));
+	marker.waiting = false;
+	if (!nodes)
+		drbd_interval_remove(dev, &marker);
+	spin_unlock_irq(&st->lock);
+	if (!nodes)
+		return;
+	drbd_in_sync_send_to_nodes(dev, nodes, part);
+	spin_lock_irq(&st->lock);
+	drbd_interval_remove(dev, &marker);
+	spin_unlock_irq(&st->lock);
+}
+
+/* Returns false if the flush fails. @stable: the disk is already flushed. */
+static bool drbd_in_sync_report_range(struct drbd_device *dev,
+				      struct drbd_in_sync_note *note,
+				      bool *stable)
+{
+	struct drbd_in_sync_range part;
+	u64 nodes;
+
+	while (drbd_in_sync_split(&note->range.sector, &note->range.sectors,
+				  &part)) {
+		spin_lock_irq(&dev->res->st.lock);
+		nodes = drbd_nodes_in_sync(dev, note->node, &part, false);
+		spin_unlock_irq(&dev->res->st.lock);
+		if (!nodes)
+			continue;
+		/* Peers will clear bits, so our data must be durable. */
+		if (!*stable && drbd_disk_flushes(&dev->disk_conf) &&
+		    drbd_data_flush(dev->backing)) {
+			drbd_rs_disk_error(dev);
+			return false;
+		}
+		*stable = true;
+		drbd_in_sync_report_part(dev, note, &part);
+		cond_resched();
+	}
+	return true;
+}
+
+/* Send the pending P_PEERS_IN_SYNC. */
+void drbd_in_sync_work(struct work_struct *work)
+{
+	struct drbd_device *dev =
+		container_of(work, struct drbd_device, in_sync_work.work);
+	struct drbd_in_sync_note *note, *next;
+	bool stable = false;
+	bool disk, go;
+	LIST_HEAD(notes);
+
+	spin_lock_irq(&dev->res->st.lock);
+	list_splice_init(&dev->in_sync, &notes);
+	spin_unlock_irq(&dev->res->st.lock);
+	disk = drbd_get_ldev(dev);
+	go = disk;
+	list_for_each_entry_safe(note, next, &notes, entry) {
+		go = go && drbd_in_sync_report_range(dev, note, &stable);
+		kfree(note);
+	}
+	if (disk)
+		drbd_put_ldev(dev);
+}
+
+/* Handle P_PEERS_IN_SYNC, in softirq context. */
+int drbd_got_peers_in_sync(struct drbd_connection *conn, int volume,
+			   const struct drbd_wire_in_sync *body)
+{
+	struct drbd_device *dev = xa_load(&conn->res->devices, volume);
+	const struct drbd_in_sync_range range = {
+		.sector = body->sector, .sectors = body->size >> SECTOR_SHIFT,
+	};
+	struct drbd_peer_device *pd;
+	struct drbd_state_pd *sp;
+	s8 slot_node[DRBD_NODES];
+	bool changed, bits;
+	u32 slots;
+
+	lockdep_assert_held(&conn->res->st.lock);
+
+	sp = drbd_states_pd(&conn->res->st, conn->node_id, volume);
+	if (!dev || !sp)
+		return 0;
+	if (drbd_in_sync_check(body->sector, body->size,
+			       get_capacity(dev->disk))) {
+		drbd_err(conn, "P_PEERS_IN_SYNC: sector %llu, %u bytes: outside of volume %d\n",
+			 body->sector, body->size, volume);
+		return -EPROTO;
+	}
+	drbd_bm_slot_to_node_map(dev, slot_node);
+	bits = drbd_oos_test_range(dev, conn->node_id, body->sector,
+				   body->size);
+	slots = drbd_in_sync_slots(body->mask, bits, slot_node, DRBD_NODES);
+	changed = drbd_oos_clear(dev, slots, body->sector, body->size);
+	pd = xa_load(&conn->peer_devices, volume);
+	if (drbd_in_sync_repeat(pd && pd->resync.was_source, changed))
+		drbd_in_sync_report(dev, conn->node_id, &range);
+	return 0;
+}
+
+#define POOL_MIN	64
+
+/* A queued P_OUT_OF_SYNC. */
+struct oos_job {
+	struct drbd_send_work job;
+	struct drbd_peer_device *pd;
+	u64 sector;
+	u32 bytes;
+};
+
+static mempool_t *oos_pool;
+
+int drbd_in_sync_init(void)
+{
+	oos_pool = mempool_create_kmalloc_pool(POOL_MIN,
+					       sizeof(struct oos_job));
+	return oos_pool ? 0 : -ENOMEM;
+}
+
+void drbd_in_sync_exit(void)
+{
+	mempool_destroy(oos_pool);
+}
+
+static int drbd_send_oos_job(struct drbd_connection *conn,
+			     struct drbd_send_work *job, bool cancel)
+{
+	struct oos_job *oos = container_of(job, struct oos_job, job);
+	int rv = 0;
+
+	if (!cancel)
+		rv = drbd_send_out_of_sync(oos->pd, oos->sector, oos->bytes);
+	drbd_peer_device_put(oos->pd);
+	mempool_free(oos, oos_pool);
+	return rv;
+}
+
+static void drbd_queue_out_of_sync(struct drbd_peer_device *pd, u64 sector,
+				   u32 bytes)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	struct oos_job *oos = mempool_alloc(oos_pool, GFP_NOIO);
+	bool queued;
+
+	*oos = (struct oos_job) {
+		.job.run = drbd_send_oos_job, .pd = pd,
+		.sector = sector, .bytes = bytes,
+	};
+	kref_get(&pd->refs);
+	spin_lock_irq(&st->lock);
+	queued = drbd_sender_queue(pd->conn, &oos->job);
+	spin_unlock_irq(&st->lock);
+	if (queued)
+		return;
+	drbd_peer_device_put(pd);
+	mempool_free(oos, oos_pool);
+}
+
+static bool drbd_peer_is_sync_target(struct drbd_peer_device *pd)
+{
+	struct drbd_state_pd *sp;
+
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	sp = drbd_pd_state(pd);
+	return sp && drbd_resync_peer_is_target(sp->old.repl, pd->last_conn);
+}
+
+/*
+ * A resync from @from changed this range: send P_OUT_OF_SYNC to the peers that
+ * resync from us. May sleep.
+ */
+void drbd_resync_forward_out_of_sync(struct drbd_peer_device *from, u64 sector,
+				     u32 bytes)
+{
+	struct drbd_connection *conn;
+	struct drbd_peer_device *pd;
+
+	drbd_for_each_connection(from->dev->res, conn) {
+		if (conn == from->conn)
+			continue;
+		pd = drbd_peer_device_find(conn, from->dev->volume);
+		if (!pd)
+			continue;
+		if (drbd_peer_is_sync_target(pd))
+			drbd_queue_out_of_sync(pd, sector, bytes);
+		drbd_peer_device_put(pd);
+	}
+}

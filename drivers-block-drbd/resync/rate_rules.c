@@ -1,0 +1,975 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Rate control, request selection, ordering and progress of resyncs
+ *
+ * A resync should use the spare bandwidth of network and disks without filling
+ * buffers that delay application I/O. The bandwidth is unknown, so the
+ * controller regulates the amount in flight: each tick requests what was
+ * answered in the previous one, plus a correction towards the configured fill
+ * or delay target. Replies lag by a round trip, and correcting the whole
+ * difference each tick would overshoot. So each correction is spread over the
+ * ticks of the plan, and planned corrections count as already made.
+ *
+ * Inputs are clamped to values beyond any real device, so that the sums cannot
+ * overflow.
+ */
+
+#include <linux/bitops.h>
+#include <linux/bits.h>
+#include <linux/errno.h>
+#include <linux/kernel.h>
+#include <linux/limits.h>
+#include <linux/math.h>
+#include <linux/math64.h>
+#include <linux/minmax.h>
+#include <linux/string.h>
+
+#include "../state/resync_types.h"
+#include "rate_rules.h"
+
+/* Sectors per tick: 32 GiB in 100 ms */
+#define MAX_TICK_SECTORS	(32U << 21)
+
+#define SECOND_NS	1000000000ULL
+#define TICKS_PER_SECOND (1000 / DRBD_RESYNC_TICK_MS)
+#define SHIFT_4K	12
+
+/* Up to this many application sectors still count as idle. */
+#define IDLE_SECTORS	64
+
+/* Call when a resync or verify starts and when c-plan-ahead changes. */
+void drbd_resync_plan_reset(struct drbd_resync_plan *plan, u32 ticks)
+{
+	memset(plan, 0, sizeof(*plan));
+	plan->nr = min_t(u32, ticks, DRBD_RESYNC_PLAN_MAX);
+}
+
+/* Sectors that should be in flight */
+static s32 resync_target_in_flight(const struct drbd_resync_plan *plan,
+				   const struct drbd_resync_options *options,
+				   u32 answered, u32 in_flight, u64 elapsed)
+{
+	u64 rate = (u64)options->resync_rate * 2;
+	u64 delay = min(options->c_delay_target, 100U) * (SECOND_NS / 10);
+	u64 want;
+
+	if (!answered && !in_flight)
+		want = div_u64(rate, TICKS_PER_SECOND) * plan->nr;
+	else if (options->c_fill_target)
+		want = options->c_fill_target;
+	else
+		want = div_u64(answered * delay, (u32)elapsed);
+	return min_t(u64, want, MAX_TICK_SECTORS);
+}
+
+/* Run the controller for one tick; @plan must span at least one. */
+void drbd_resync_plan_tick(struct drbd_resync_plan *plan,
+			   const struct drbd_resync_options *options,
+			   const struct drbd_resync_input *input,
+			   struct drbd_resync_step *step)
+{
+	u32 elapsed = clamp(input->elapsed, 1ULL, SECOND_NS);
+	u64 answered = min(input->answered, MAX_TICK_SECTORS);
+	s32 in_flight = min(input->in_flight, MAX_TICK_SECTORS);
+	s32 request;
+	int i;
+
+	if (elapsed < DRBD_RESYNC_TICK_NS)
+		answered = div_u64(answered * DRBD_RESYNC_TICK_NS, elapsed);
+	step->answered = min_t(u64, answered, MAX_TICK_SECTORS);
+	step->want = resync_target_in_flight(plan, options, step->answered,
+					     in_flight, elapsed);
+	step->correction = step->want - in_flight - plan->total;
+	step->each = step->correction / plan->nr;
+	for (i = 0; i < plan->nr; i++)
+		plan->entry[i] += step->each;
+	plan->total += (s64)step->each * plan->nr;
+
+	step->now = plan->entry[plan->head];
+	plan->entry[plan->head] = 0;
+	plan->head = (plan->head + 1) % plan->nr;
+	plan->total -= step->now;
+
+	request = max(step->answered + step->now, 0);
+	step->request = request;
+	/* Convert KiB/s to sectors per tick. */
+	if (options->c_max_rate)
+		step->request = min(step->request,
+				    (u32)div_u64((u64)options->c_max_rate * 2,
+						 TICKS_PER_SECOND));
+}
+
+static void resync_set_budget(u32 blocks4k,
+			      const struct drbd_resync_options *options,
+			      u32 in_flight,
+			      const struct drbd_resync_limits *limits,
+			      struct drbd_resync_budget *budget)
+{
+	u64 sectors = (u64)options->max_buffers *
+		      (limits->page_size >> DRBD_SECTOR_SHIFT);
+	u64 room = sectors > in_flight ? sectors - in_flight : 0;
+	u8 shift = max(limits->own_shift, limits->peer_shift);
+	u32 unit = 1U << (shift - SHIFT_4K);
+
+	if (room < (u64)blocks4k * 8)
+		blocks4k = room / 8;
+	budget->blocks4k = round_up(blocks4k, unit);
+	budget->rate = budget->blocks4k * 4 * TICKS_PER_SECOND;
+	budget->blocks = budget->blocks4k >> (limits->own_shift - SHIFT_4K);
+}
+
+/*
+ * Limit @request (sectors) by max-buffers and round it up to the larger of the
+ * two bitmap block sizes, as less would never clear a bit in the coarser
+ * bitmap. The rounding may exceed the limits by less than one block.
+ */
+void drbd_resync_budget(u32 request, const struct drbd_resync_options *options,
+			u32 in_flight, const struct drbd_resync_limits *limits,
+			struct drbd_resync_budget *budget)
+{
+	resync_set_budget(request / 8, options, in_flight, limits, budget);
+}
+
+/* The budget of the next tick, from the controller or the fixed rate */
+void drbd_resync_tick_budget(struct drbd_resync_plan *plan,
+			     const struct drbd_resync_options *options,
+			     const struct drbd_resync_input *input,
+			     const struct drbd_resync_limits *limits,
+			     struct drbd_resync_budget *budget)
+{
+	struct drbd_resync_step step;
+
+	if (!plan->nr) {
+		resync_set_budget(options->resync_rate / (4 * TICKS_PER_SECOND),
+				  options, input->in_flight, limits, budget);
+		return;
+	}
+	drbd_resync_plan_tick(plan, options, input, &step);
+	drbd_resync_budget(step.request, options, input->in_flight, limits,
+			   budget);
+}
+
+/*
+ * Time from the start of this tick to the next one. A tick that requested only
+ * @done of @number blocks is shortened in proportion, unless it was @cut_short
+ * by failed requests.
+ */
+u32 drbd_resync_next_tick(u32 tick, u32 done, u32 number, bool cut_short)
+{
+	if (!done || done >= number || cut_short)
+		return tick;
+	return div_u64((u64)tick * done, number);
+}
+
+/*
+ * All requests were answered early. Returns the jiffies until the next tick
+ * should start, or -EAGAIN to leave the timer alone.
+ *
+ * Otherwise the disks would idle after a tick of a few small requests. Requests
+ * below the maximum size are weighted up for their overhead. A fixed rate is a
+ * limit too: each tick requests a tenth of it, so ticks must not follow as fast
+ * as the peer replies.
+ */
+int drbd_resync_early_tick(const struct drbd_resync_early_input *early)
+{
+	u32 rate = min_not_zero(early->c_max_rate, early->fixed_rate);
+	u32 tick = early->hz / TICKS_PER_SECOND;
+	/* Round up, so that a single sector counts. */
+	u32 kib = DIV_ROUND_UP(min(early->answered, MAX_TICK_SECTORS), 2);
+	u64 interval = 0;
+	u32 cost;
+
+	if (!kib || early->answered < early->in_flight)
+		return -EAGAIN;
+	if (early->target && early->unsuccessful)
+		return -EAGAIN;
+	if (kib < rate / TICKS_PER_SECOND / 2 && early->elapsed < tick / 2)
+		return 0;
+	cost = kib * max(1U, early->max_bio_size / kib);
+	if (rate)
+		interval = div_u64((u64)cost * early->hz, rate);
+	if (interval <= early->elapsed)
+		return 0;
+	if (interval < tick)
+		return interval - early->elapsed;
+	return -EAGAIN;
+}
+
+/*
+ * Must a resync request yield to application I/O? @events_last keeps
+ * @load->events from the last time that applications were busy.
+ */
+bool drbd_resync_throttle(u32 c_min_rate, const struct drbd_resync_load *load,
+			  s64 *events_last)
+{
+	s64 done;
+
+	if (!c_min_rate)
+		return false;
+	if (!load->al_active && load->events - *events_last <= IDLE_SECTORS)
+		return false;
+	*events_last = load->events;
+	/* Don't throttle a resync that is losing ground. */
+	if (load->done <= 0)
+		return false;
+	done = min(load->done, S64_MAX >> 20) << (load->shift - 10);
+	return div_u64(done, max(load->seconds, 1U)) > c_min_rate;
+}
+
+/*
+ * Choosing the next resync requests on the sync target
+ *
+ * Large requests are efficient, but small dirty areas should not cause large
+ * transfers. So a request grows while its next unit has dirty bits, up to the
+ * natural alignment of its position. This keeps requests aligned and within 1
+ * MiB boundaries.
+ *
+ * The unit is the larger of the two nodes' bitmap blocks. With less, the
+ * coarser bitmap would never clear a bit and the resync would restart forever.
+ */
+
+/*
+ * After a cancelled request, wait for those in flight. The source cancels
+ * requests that conflict with writes, and would cancel an immediate retry too.
+ */
+enum drbd_resync_tick_action
+drbd_resync_ready(const struct drbd_resync_ready *ready)
+{
+	if (ready->source_ahead || !ready->has_disk)
+		return DRBD_RESYNC_STOP;
+	if (ready->send_buffer_full)
+		return DRBD_RESYNC_SKIP;
+	if (ready->unsuccessful && ready->outstanding)
+		return DRBD_RESYNC_DRAIN;
+	return DRBD_RESYNC_GO;
+}
+
+/* Largest naturally aligned request at @step, both in units of 1 << @shift */
+u32 drbd_resync_align_limit(u64 step, unsigned int shift)
+{
+	u32 most = 1U << (DRBD_RESYNC_MAX_SHIFT - shift);
+	u32 within = step & (most - 1);
+
+	return within ? within & -within : most;
+}
+
+/* Round @steps (below 2^62) to the nearest power of two; ties round up. */
+u64 drbd_resync_round_budget(u64 steps)
+{
+	u64 below;
+
+	if (!steps)
+		return 0;
+	below = 1ULL << (fls64(steps) - 1);
+	return (steps - below) * 2 >= below ? below * 2 : below;
+}
+
+/*
+ * Request size in bytes for a thin resync, or 0 for none. @configured is
+ * rs-discard-granularity; the others are backing device limits in bytes.
+ */
+u32 drbd_resync_discard_granularity(u32 configured, u32 granularity,
+				    u64 max_discard)
+{
+	u32 size;
+
+	if (!configured || !max_discard)
+		return 0;
+	granularity = max(granularity, 512U);
+	size = min3((u64)DIV_ROUND_UP_ULL(configured, granularity) *
+		    granularity, max_discard, (u64)DRBD_RESYNC_MAX_SIZE);
+	if (size < granularity && granularity % size)
+		return 0;
+	return size;
+}
+
+static u64 scan_nr_bits(const struct drbd_resync_scan *scan)
+{
+	unsigned int shift = scan->own_shift - DRBD_SECTOR_SHIFT;
+
+	return (scan->capacity + BIT_ULL(shift) - 1) >> shift;
+}
+
+static unsigned int scan_step_shift(const struct drbd_resync_scan *scan)
+{
+	return max(scan->own_shift, scan->peer_shift);
+}
+
+/* Local bitmap blocks per request unit */
+static u32 blocks_per_step(const struct drbd_resync_scan *scan)
+{
+	return 1U << (scan_step_shift(scan) - scan->own_shift);
+}
+
+static u32 granularity_blocks(const struct drbd_resync_scan *scan)
+{
+	return scan->discard_granularity >> scan->own_shift;
+}
+
+/*
+ * Start a tick of @number blocks. The caller counts @tick->left as in flight
+ * until the tick ends, so that early replies cannot start the next tick.
+ */
+void drbd_resync_tick_start(struct drbd_resync_tick *tick, u32 number,
+			    const struct drbd_resync_scan *scan)
+{
+	tick->left = max(number, granularity_blocks(scan));
+	tick->requested = 0;
+	tick->end = 0;
+	tick->last_blocks = 0;
+}
+
+/* Number of units from @bit on that form one request */
+static u32 resync_request_units(const struct drbd_resync_scan *scan, u64 bit,
+				u64 budget)
+{
+	unsigned int shift = scan_step_shift(scan);
+	u32 k = blocks_per_step(scan);
+	u32 steps = 1;
+	u32 limit;
+
+	limit = drbd_resync_align_limit(bit >> (shift - scan->own_shift),
+					shift);
+	limit = min(limit, scan->max_size >> shift);
+	limit = min_t(u64, limit,
+		      drbd_resync_round_budget(DIV_ROUND_UP_ULL(budget, k)));
+	while (steps < limit && steps << shift != scan->discard_granularity) {
+		u64 from = bit + (u64)steps * k;
+
+		if (scan->next_bit(scan->bitmap, from) >=
+		    min(from + k, scan_nr_bits(scan)))
+			break;
+		steps++;
+	}
+	return steps;
+}
+
+static void resync_fill_request(const struct drbd_resync_scan *scan, u64 bit,
+				u32 blocks, struct drbd_resync_range *piece)
+{
+	u64 sector = bit << (scan->own_shift - DRBD_SECTOR_SHIFT);
+	u64 sectors = (u64)blocks << (scan->own_shift - DRBD_SECTOR_SHIFT);
+
+	sectors = min(sectors, scan->capacity - sector);
+	piece->bit = bit;
+	piece->sector = sector;
+	piece->size = sectors << DRBD_SECTOR_SHIFT;
+	piece->thin = piece->size == scan->discard_granularity;
+}
+
+/*
+ * Find the next request and advance the cursor. If it cannot be made, the
+ * caller calls drbd_resync_undo_range() and ends the tick. It also ends the
+ * tick when a request is cancelled, provided that it has requested anything.
+ */
+enum drbd_resync_next drbd_resync_next_range(struct drbd_resync_scan *scan,
+					     struct drbd_resync_tick *tick,
+					     bool throttled,
+					     struct drbd_resync_range *piece)
+{
+	u64 bits = scan_nr_bits(scan);
+	u32 blocks;
+	u64 bit;
+
+	if (tick->left <= 0 || tick->left < granularity_blocks(scan))
+		return DRBD_RESYNC_TICK_DONE;
+	bit = scan->cursor < bits ? scan->next_bit(scan->bitmap, scan->cursor) :
+				    bits;
+	if (bit >= bits) {
+		scan->cursor = bits;
+		return DRBD_RESYNC_END;
+	}
+	bit = round_down(bit, (u64)blocks_per_step(scan));
+	scan->cursor = bit;
+	if (throttled)
+		return DRBD_RESYNC_TICK_DONE;
+	/* Don't let requests shrink with the budget within one dirty area. */
+	if (bit == tick->end && tick->left < tick->last_blocks)
+		return DRBD_RESYNC_TICK_DONE;
+
+	blocks = resync_request_units(scan, bit, tick->left) *
+		 blocks_per_step(scan);
+	resync_fill_request(scan, bit, blocks, piece);
+	scan->cursor = min(bit + blocks, bits);
+	tick->left -= blocks;
+	tick->requested += blocks;
+	tick->end = bit + blocks;
+	tick->last_blocks = blocks;
+	return DRBD_RESYNC_REQUEST;
+}
+
+/* Roll back the last drbd_resync_next_range(). */
+void drbd_resync_undo_range(struct drbd_resync_scan *scan,
+			    struct drbd_resync_tick *tick,
+			    const struct drbd_resync_range *piece)
+{
+	scan->cursor = piece->bit;
+	tick->left += tick->last_blocks;
+	tick->requested -= tick->last_blocks;
+	tick->end = piece->bit;
+}
+
+/*
+ * Scheduling of resyncs across the devices of a node
+ *
+ * Volumes often share a disk or a link, where concurrent resyncs are slower
+ * than sequential ones. The administrator can order them with resync-after or
+ * limit their number.
+ *
+ * Dependencies form chains of minors, and a device waits for all its
+ * predecessors. Pausing one device can pause others earlier in the table, so
+ * passes repeat until nothing changes. A run only sets or only clears flags,
+ * which bounds the passes by the number of devices.
+ */
+
+static bool repl_is_source(enum drbd_repl repl)
+{
+	return repl == DRBD_R_SYNC_SOURCE || repl == DRBD_R_PAUSED_SYNC_S;
+}
+
+/* The dependency flag for P_STATE; an Inconsistent source must wait. */
+bool drbd_pause_dependency_flag(enum drbd_repl repl, enum drbd_disk disk,
+				unsigned int pause)
+{
+	return pause & (DRBD_PAUSE_DEPENDENCY | DRBD_PAUSE_OTHER) ||
+	       (repl_is_source(repl) && disk <= DRBD_D_INCONSISTENT);
+}
+
+bool drbd_pause_suspended(enum drbd_repl repl, enum drbd_disk disk,
+			  unsigned int pause)
+{
+	return pause & (DRBD_PAUSE_USER | DRBD_PAUSE_PEER |
+			DRBD_PAUSE_PARALLEL) ||
+	       drbd_pause_dependency_flag(repl, disk, pause);
+}
+
+/* Map a resync state to its paused or running form; others are unchanged. */
+enum drbd_repl drbd_pause_repl(enum drbd_repl repl, bool suspended)
+{
+	switch (repl) {
+	case DRBD_R_SYNC_SOURCE:
+	case DRBD_R_PAUSED_SYNC_S:
+		return suspended ? DRBD_R_PAUSED_SYNC_S : DRBD_R_SYNC_SOURCE;
+	case DRBD_R_SYNC_TARGET:
+	case DRBD_R_PAUSED_SYNC_T:
+		return suspended ? DRBD_R_PAUSED_SYNC_T : DRBD_R_SYNC_TARGET;
+	default:
+		return repl;
+	}
+}
+
+/*
+ * pause-sync (@set) or resume-sync. With DRBD_PAUSE_AFTER_DEP and
+ * DRBD_PAUSE_PEER_DEP, the flag is cleared but the resync stays paused.
+ */
+enum drbd_pause_error drbd_pause_user(struct drbd_order_peer *peer, bool set)
+{
+	if (!!(peer->pause & DRBD_PAUSE_USER) == set)
+		return set ? DRBD_PAUSE_IS_SET : DRBD_PAUSE_IS_CLEAR;
+	peer->pause ^= DRBD_PAUSE_USER;
+	if (set || (peer->repl != DRBD_R_PAUSED_SYNC_S &&
+		    peer->repl != DRBD_R_PAUSED_SYNC_T))
+		return DRBD_PAUSE_OK;
+	if (peer->pause & DRBD_PAUSE_DEPENDENCY)
+		return DRBD_PAUSE_AFTER_DEP;
+	return peer->pause & DRBD_PAUSE_PEER ? DRBD_PAUSE_PEER_DEP :
+					       DRBD_PAUSE_OK;
+}
+
+/* Index of @minor if it has a disk; otherwise @nr, which ends a chain */
+static u32 resync_find_minor(const struct drbd_order_device *devices, u32 nr,
+			     s32 minor)
+{
+	u32 i;
+
+	for (i = 0; i < nr; i++)
+		if (devices[i].minor == minor && devices[i].has_disk)
+			break;
+	return i;
+}
+
+/* May @minor resync after @after? Returns -ELOOP for a dependency cycle. */
+int drbd_resync_after_check(const struct drbd_order_device *devices, u32 nr,
+			    s32 minor, s32 after)
+{
+	u32 steps, at;
+
+	if (after < DRBD_NO_MINOR)
+		return -EINVAL;
+	/* More steps than devices means a cycle among the others. */
+	for (steps = 0; steps <= nr; steps++) {
+		if (after == minor)
+			return -ELOOP;
+		at = resync_find_minor(devices, nr, after);
+		if (at == nr)
+			return 0;
+		after = devices[at].after;
+	}
+	return -ELOOP;
+}
+
+/* Does @device block the devices that depend on it? */
+static bool resync_blocks_dependents(const struct drbd_order_device *device)
+{
+	u32 i;
+
+	for (i = 0; i < device->nr_peers; i++) {
+		const struct drbd_order_peer *peer = &device->peers[i];
+
+		if (peer->repl >= DRBD_R_SYNC_SOURCE &&
+		    peer->repl <= DRBD_R_PAUSED_SYNC_T)
+			return true;
+		if (peer->pause &
+		    (DRBD_PAUSE_DEPENDENCY | DRBD_PAUSE_PEER | DRBD_PAUSE_USER))
+			return true;
+	}
+	return false;
+}
+
+/* Is the device at index @device free of blocking predecessors? */
+bool drbd_resync_may_run(const struct drbd_order_device *devices, u32 nr,
+			 u32 device)
+{
+	s32 after = devices[device].after;
+	u32 steps, at;
+
+	for (steps = 0; steps < nr; steps++) {
+		at = resync_find_minor(devices, nr, after);
+		if (at == nr)
+			return true;
+		if (resync_blocks_dependents(&devices[at]))
+			return false;
+		after = devices[at].after;
+	}
+	return true;
+}
+
+static u32 resync_set_dependency(struct drbd_order_device *device, bool set)
+{
+	u32 changed = 0;
+	u32 i;
+
+	for (i = 0; i < device->nr_peers; i++) {
+		struct drbd_order_peer *peer = &device->peers[i];
+
+		if (!!(peer->pause & DRBD_PAUSE_DEPENDENCY) == set ||
+		    (set && peer->repl == DRBD_R_OFF))
+			continue;
+		peer->pause ^= DRBD_PAUSE_DEPENDENCY;
+		changed++;
+	}
+	return changed;
+}
+
+static u32 resync_apply_dependencies(struct drbd_order_device *devices, u32 nr,
+				     bool set)
+{
+	u32 changed = 0;
+	u32 before, i;
+
+	do {
+		before = changed;
+		for (i = 0; i < nr; i++)
+			if (drbd_resync_may_run(devices, nr, i) != set)
+				changed += resync_set_dependency(&devices[i],
+								 set);
+	} while (changed != before);
+	return changed;
+}
+
+/*
+ * Call after a resync started or paused, or the configuration changed. Returns
+ * the number of dependency flags set.
+ */
+u32 drbd_resync_after_pause(struct drbd_order_device *devices, u32 nr)
+{
+	return resync_apply_dependencies(devices, nr, true);
+}
+
+/*
+ * Call after a resync ended or resumed, or a device was removed. Returns the
+ * number of dependency flags cleared.
+ */
+u32 drbd_resync_after_resume(struct drbd_order_device *devices, u32 nr)
+{
+	return resync_apply_dependencies(devices, nr, false);
+}
+
+static bool repl_is_verify(enum drbd_repl repl)
+{
+	return repl == DRBD_R_VERIFY_S || repl == DRBD_R_VERIFY_T;
+}
+
+static bool repl_is_resync(enum drbd_repl repl)
+{
+	return repl == DRBD_R_SYNC_SOURCE || repl == DRBD_R_SYNC_TARGET;
+}
+
+static bool repl_is_paused(enum drbd_repl repl)
+{
+	return repl == DRBD_R_PAUSED_SYNC_S || repl == DRBD_R_PAUSED_SYNC_T;
+}
+
+/* Will it be resyncing once the state reflects the flags? */
+static bool resync_counts_as_running(const struct drbd_order_device *device)
+{
+	u32 i;
+
+	for (i = 0; i < device->nr_peers; i++) {
+		const struct drbd_order_peer *peer = &device->peers[i];
+
+		if (repl_is_verify(peer->repl) ||
+		    (repl_is_resync(peer->repl) &&
+		     !(peer->pause & DRBD_PAUSE_PARALLEL)) ||
+		    (repl_is_paused(peer->repl) && !peer->pause))
+			return true;
+	}
+	return false;
+}
+
+static bool resync_waits_for_limit(const struct drbd_order_device *device)
+{
+	u32 i;
+
+	for (i = 0; i < device->nr_peers; i++)
+		if (repl_is_paused(device->peers[i].repl) &&
+		    device->peers[i].pause == DRBD_PAUSE_PARALLEL)
+			return true;
+	return false;
+}
+
+static bool resync_can_pause(const struct drbd_order_device *device)
+{
+	u32 i;
+
+	for (i = 0; i < device->nr_peers; i++)
+		if (repl_is_verify(device->peers[i].repl))
+			return false;
+	return resync_counts_as_running(device);
+}
+
+static u32 resync_count_running(const struct drbd_order_device *devices, u32 nr)
+{
+	u32 taken = 0;
+	u32 i;
+
+	for (i = 0; i < nr; i++)
+		taken += resync_counts_as_running(&devices[i]);
+	return taken;
+}
+
+/* If not, the resync starts with DRBD_PAUSE_PARALLEL. @limit 0 means none. */
+bool drbd_resync_admit(const struct drbd_order_device *devices, u32 nr,
+		       u32 device, u32 limit)
+{
+	return !limit || resync_counts_as_running(&devices[device]) ||
+	       resync_count_running(devices, nr) < limit;
+}
+
+static u32 resync_unpause_parallel(struct drbd_order_device *device)
+{
+	u32 changed = 0;
+	u32 i;
+
+	for (i = 0; i < device->nr_peers; i++) {
+		changed += !!(device->peers[i].pause & DRBD_PAUSE_PARALLEL);
+		device->peers[i].pause &= ~DRBD_PAUSE_PARALLEL;
+	}
+	return changed;
+}
+
+static u32 resync_pause_parallel(struct drbd_order_device *device)
+{
+	u32 changed = 0;
+	u32 i;
+
+	for (i = 0; i < device->nr_peers; i++) {
+		struct drbd_order_peer *peer = &device->peers[i];
+
+		if ((!repl_is_resync(peer->repl) &&
+		     !repl_is_paused(peer->repl)) ||
+		    peer->pause & DRBD_PAUSE_PARALLEL)
+			continue;
+		peer->pause |= DRBD_PAUSE_PARALLEL;
+		changed++;
+	}
+	return changed;
+}
+
+static bool device_has_resync(const struct drbd_order_device *device)
+{
+	u32 i;
+
+	for (i = 0; i < device->nr_peers; i++)
+		if (repl_is_resync(device->peers[i].repl) ||
+		    repl_is_paused(device->peers[i].repl))
+			return true;
+	return false;
+}
+
+static bool resource_resyncs(const struct drbd_order_device *devices, u32 nr,
+			     u32 resource)
+{
+	u32 i;
+
+	for (i = 0; i < nr; i++)
+		if (devices[i].resource == resource &&
+		    resync_counts_as_running(&devices[i]))
+			return true;
+	return false;
+}
+
+/* Next device to resume, preferring resources that are already resyncing */
+static u32 resync_next_waiting(const struct drbd_order_device *devices, u32 nr)
+{
+	u32 other = nr;
+	u32 i;
+
+	for (i = 0; i < nr; i++) {
+		if (!resync_waits_for_limit(&devices[i]))
+			continue;
+		if (resource_resyncs(devices, nr, devices[i].resource))
+			return i;
+		if (other == nr)
+			other = i;
+	}
+	return other;
+}
+
+/*
+ * Enforce max_parallel_resyncs (@limit, 0 for none) after it was changed, or
+ * after a resync or verify ended or paused. Only devices that can actually run
+ * are resumed; a verify cannot be paused. Returns the number of flags changed.
+ */
+u32 drbd_resync_parallel(struct drbd_order_device *devices, u32 nr, u32 limit)
+{
+	u32 taken = resync_count_running(devices, nr);
+	u32 changed = 0;
+	u32 i;
+
+	for (i = 0; i < nr && limit && taken > limit; i++) {
+		if (!resync_can_pause(&devices[i]))
+			continue;
+		changed += resync_pause_parallel(&devices[i]);
+		taken--;
+	}
+	for (i = 0; i < nr; i++)
+		if (!limit || resync_counts_as_running(&devices[i]) ||
+		    !device_has_resync(&devices[i]))
+			changed += resync_unpause_parallel(&devices[i]);
+	while (limit && taken < limit &&
+	       (i = resync_next_waiting(devices, nr)) < nr) {
+		changed += resync_unpause_parallel(&devices[i]);
+		taken++;
+	}
+	return changed;
+}
+
+/*
+ * Progress of a resync or online verify: marks, speed and time to finish
+ *
+ * A ring of marks covers roughly the last half minute. User space and the
+ * resync throttle compare against an old and a recent mark, which is more
+ * current than the overall average and steadier than the last sample. Writes
+ * can add blocks faster than the resync removes them, so differences are
+ * signed.
+ */
+
+/* Above any real device; keeps the products below within 64 bits. */
+#define MAX_ETA_BLOCKS	BIT_ULL(40)
+#define MAX_ETA_SECONDS	(12ULL * 24 * 3600)
+
+#define BAR_CELLS	20
+
+static const struct drbd_progress_mark *old_mark(const struct drbd_progress *p)
+{
+	return &p->marks[(p->last + 2) % DRBD_PROGRESS_MARKS];
+}
+
+static const struct drbd_progress_mark *
+recent_mark(const struct drbd_progress *p)
+{
+	return &p->marks[(p->last + 7) % DRBD_PROGRESS_MARKS];
+}
+
+static u64 sub_or_zero(u64 now, u64 then)
+{
+	return now > then ? now - then : 0;
+}
+
+static s32 progress_seconds(u64 ms)
+{
+	return clamp(div_u64(ms, 1000), 1ULL, MAX_ETA_SECONDS);
+}
+
+static s64 progress_blocks_done(u64 before, u64 after)
+{
+	return (s64)min(before, MAX_ETA_BLOCKS) -
+	       (s64)min(after, MAX_ETA_BLOCKS);
+}
+
+/* Multiply, as left-shifting a negative number is undefined. */
+static s64 to_sectors(s64 blocks, unsigned int shift)
+{
+	return blocks * (1LL << (shift - DRBD_SECTOR_SHIFT));
+}
+
+static u64 paused_until(const struct drbd_progress *p, u64 now)
+{
+	return p->paused +
+	       (p->is_paused ? sub_or_zero(now, p->pause_start) : 0);
+}
+
+void drbd_progress_start(struct drbd_progress *p, u64 blocks, u64 now)
+{
+	memset(p, 0, sizeof(*p));
+	p->total = blocks;
+	p->start = now;
+	drbd_progress_restart_marks(p, blocks, now);
+}
+
+void drbd_progress_restart_marks(struct drbd_progress *p, u64 left, u64 now)
+{
+	int i;
+
+	for (i = 0; i < DRBD_PROGRESS_MARKS; i++) {
+		p->marks[i].time = now;
+		p->marks[i].left = left;
+	}
+	p->last = 0;
+}
+
+/*
+ * Add a mark if one is due, and return true so that user space is notified. No
+ * marks are added without progress, so their age reveals a stall.
+ */
+bool drbd_progress_add_mark(struct drbd_progress *p, u64 left, u64 now)
+{
+	const struct drbd_progress_mark *newest = &p->marks[p->last];
+
+	if (p->is_paused || newest->left == left ||
+	    sub_or_zero(now, newest->time) < DRBD_PROGRESS_MARK_MS)
+		return false;
+	p->last = (p->last + 1) % DRBD_PROGRESS_MARKS;
+	p->marks[p->last].time = now;
+	p->marks[p->last].left = left;
+	return true;
+}
+
+void drbd_progress_pause(struct drbd_progress *p, u64 now)
+{
+	if (p->is_paused)
+		return;
+	p->is_paused = true;
+	p->pause_start = now;
+}
+
+void drbd_progress_resume(struct drbd_progress *p, u64 left, u64 now)
+{
+	if (!p->is_paused)
+		return;
+	p->paused = paused_until(p, now);
+	p->is_paused = false;
+	drbd_progress_restart_marks(p, left, now);
+}
+
+/*
+ * Blocks left for bitmap weight @weight. Failed blocks stay out of sync but are
+ * not retried; an application write may have cleared them since.
+ */
+u64 drbd_progress_left(const struct drbd_progress *p, u64 weight)
+{
+	return sub_or_zero(weight, p->failed);
+}
+
+void drbd_progress_report(const struct drbd_progress *p, u64 left, u64 now,
+			  unsigned int shift,
+			  struct drbd_progress_report *report)
+{
+	memset(report, 0, sizeof(*report));
+	if (!left)
+		return;
+	report->total = to_sectors(min(p->total, MAX_ETA_BLOCKS), shift);
+	report->dt_start = sub_or_zero(now, p->start);
+	report->paused = paused_until(p, now);
+	report->dt0 = sub_or_zero(now, old_mark(p)->time);
+	report->db0 = to_sectors(progress_blocks_done(old_mark(p)->left, left),
+				 shift);
+	report->dt1 = sub_or_zero(now, recent_mark(p)->time);
+	report->db1 = to_sectors(progress_blocks_done(recent_mark(p)->left,
+						      left), shift);
+}
+
+/* Rounds down: 1000 only if nothing is left. */
+unsigned int drbd_progress_permille(const struct drbd_progress *p, u64 left)
+{
+	u64 total = min(p->total, MAX_ETA_BLOCKS);
+
+	if (!left)
+		return 1000;
+	if (left >= total)
+		return 0;
+	return 1000 - (u32)div64_u64(left * 1000 + total - 1, total);
+}
+
+/* In KiB/s */
+static s64 progress_rate(s64 blocks, u64 ms, unsigned int shift)
+{
+	return div_s64(blocks * (1LL << (shift - 10)), progress_seconds(ms));
+}
+
+/* Recent speed in KiB/s; negative if the resync is losing ground */
+s64 drbd_progress_speed(const struct drbd_progress *p, u64 left, u64 now,
+			unsigned int shift)
+{
+	const struct drbd_progress_mark *mark = old_mark(p);
+
+	return progress_rate(progress_blocks_done(mark->left, left),
+			     sub_or_zero(now, mark->time), shift);
+}
+
+/* Average speed in KiB/s, excluding pauses; may be negative */
+s64 drbd_progress_average(const struct drbd_progress *p, u64 left, u64 now,
+			  unsigned int shift)
+{
+	u64 active =
+		sub_or_zero(sub_or_zero(now, p->start), paused_until(p, now));
+
+	return progress_rate(progress_blocks_done(p->total, left), active,
+			     shift);
+}
+
+/* Seconds to finish at the recent speed, or DRBD_PROGRESS_NEVER */
+u64 drbd_progress_eta(const struct drbd_progress *p, u64 left, u64 now)
+{
+	const struct drbd_progress_mark *mark = old_mark(p);
+	s64 done = progress_blocks_done(mark->left, left);
+
+	if (!left)
+		return 0;
+	if (done <= 0)
+		return DRBD_PROGRESS_NEVER;
+	return div64_u64(min(left, MAX_ETA_BLOCKS) *
+			 progress_seconds(sub_or_zero(now, mark->time)), done);
+}
+
+bool drbd_progress_stalled(const struct drbd_progress *p, u64 now)
+{
+	return sub_or_zero(now, old_mark(p)->time) > DRBD_PROGRESS_STALLED_MS;
+}
+
+void drbd_progress_bar(unsigned int permille, char bar[DRBD_PROGRESS_BAR])
+{
+	unsigned int done = min(permille, 1000U) / (1000 / BAR_CELLS);
+	unsigned int shafts = done ? done - 1 : 0;
+	char *at = bar;
+
+	*at++ = '[';
+	memset(at, '=', shafts);
+	at += shafts;
+	*at++ = '>';
+	memset(at, '.', BAR_CELLS - done);
+	at += BAR_CELLS - done;
+	*at++ = ']';
+	*at = 0;
+}

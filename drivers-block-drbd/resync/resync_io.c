@@ -1,0 +1,478 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Resync and verify requests: code common to both sides
+ *
+ * A request is driven by events under the state lock. Steps that sleep run in a
+ * work item or a sender job, which holds its own reference, so a request can
+ * end independently of them.
+ */
+
+#include <linux/blkdev.h>
+#include <linux/mempool.h>
+#include <linux/sizes.h>
+#include <linux/slab.h>
+
+#include "../io/peer_request.h"
+#include "../io/sender.h"
+#include "../meta/actlog.h"
+#include "../meta/backing.h"
+#include "../meta/faults.h"
+#include "../meta/metadata.h"
+#include "../net/payload.h"
+#include "../net/send.h"
+#include "../state/log.h"
+#include "rate_rules.h"
+#include "resync.h"
+#include "resync_io.h"
+
+#define POOL_MIN	256
+
+/*
+ * Requests that a peer may have here beyond what max-buffers allows in flight
+ * and unwritten. A target acknowledges up to 128 MiB of deallocated blocks at
+ * once.
+ */
+#define EXTRA_REQUESTS	(2 * SZ_128M / SZ_4K)
+
+static struct workqueue_struct *rs_wq;
+static struct kmem_cache *rs_cache;
+static mempool_t *rs_pool;
+
+int drbd_rs_pool_init(void)
+{
+	rs_wq = alloc_workqueue("drbd_resync_io", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
+	rs_cache = KMEM_CACHE(drbd_rs, 0);
+	if (rs_cache)
+		rs_pool = mempool_create_slab_pool(POOL_MIN, rs_cache);
+	return rs_wq && rs_pool ? 0 : -ENOMEM;
+}
+
+void drbd_rs_pool_exit(void)
+{
+	mempool_destroy(rs_pool);
+	kmem_cache_destroy(rs_cache);
+	if (rs_wq)
+		destroy_workqueue(rs_wq);
+}
+
+static void drbd_rs_work_fn(struct work_struct *work)
+{
+	struct drbd_rs *rs = container_of(work, struct drbd_rs, work);
+
+	rs->run(rs);
+}
+
+/* Fails only if @gfp cannot block. */
+struct drbd_rs *drbd_rs_alloc(gfp_t gfp)
+{
+	struct drbd_rs *rs = mempool_alloc(rs_pool, gfp);
+
+	if (!rs)
+		return NULL;
+	memset(rs, 0, sizeof(*rs));
+	INIT_LIST_HEAD(&rs->parked);
+	INIT_LIST_HEAD(&rs->group);
+	INIT_LIST_HEAD(&rs->job.entry);
+	INIT_WORK(&rs->work, drbd_rs_work_fn);
+	return rs;
+}
+
+/* Free a request that was never passed to drbd_rs_add(). */
+void drbd_rs_free_unused(struct drbd_rs *rs)
+{
+	mempool_free(rs, rs_pool);
+}
+
+static struct list_head *drbd_rs_list(struct drbd_peer_device *pd,
+				      enum drbd_interval_kind kind)
+{
+	switch (kind) {
+	case DRBD_INTERVAL_RESYNC_WRITE:
+		return &pd->resync.targets;
+	case DRBD_INTERVAL_RESYNC_READ:
+		return &pd->resync.sources;
+	default:
+		return &pd->resync.verify.requests;
+	}
+}
+
+/* Initialize @rs and add it to the list for @kind. @id is its block_id. */
+void drbd_rs_add(struct drbd_rs *rs, struct drbd_peer_device *pd,
+		 enum drbd_interval_kind kind, u64 sector, u32 bytes, u64 id)
+{
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	rs->pd = pd;
+	rs->bytes = bytes;
+	rs->refs = 1;
+	drbd_interval_init(&rs->iv, sector, bytes, kind, pd->conn->node_id,
+			   NULL);
+	rs->iv.id = id;
+	list_add_tail(&rs->entry, drbd_rs_list(pd, kind));
+	pd->resync.requests++;
+	pd->dev->requests++;
+}
+
+/* Account whether @rs waits for the peer, for the statistics. */
+void drbd_rs_set_pending(struct drbd_rs *rs, bool pending)
+{
+	lockdep_assert_held(&rs->pd->dev->res->st.lock);
+
+	rs->pd->resync.pending += pending - rs->pending;
+	rs->pending = pending;
+}
+
+void drbd_rs_put(struct drbd_rs *rs)
+{
+	struct drbd_peer_device *pd = rs->pd;
+	struct drbd_device *dev = pd->dev;
+
+	lockdep_assert_held(&dev->res->st.lock);
+	if (--rs->refs)
+		return;
+	drbd_rs_set_pending(rs, false);
+	list_del(&rs->entry);
+	list_del_init(&rs->parked);
+	if (rs->bio)
+		drbd_payload_free(rs->bio);
+	drbd_rs_put_pages(rs);
+	mempool_free(rs, rs_pool);
+	pd->resync.requests--;
+	dev->requests--;
+	if (!dev->requests || !pd->resync.requests)
+		wake_up_all(&dev->res->st.wait);
+}
+
+/* Look up the request that a packet refers to, under the state lock. */
+struct drbd_rs *drbd_rs_find(struct drbd_peer_device *pd,
+			     enum drbd_interval_kind kind, u64 sector,
+			     u32 bytes, u64 id)
+{
+	struct drbd_interval *iv = NULL;
+	struct drbd_rs *rs;
+
+	while ((iv = drbd_interval_next(pd->dev, sector, SECTOR_SIZE, iv))) {
+		if (iv->st.kind != kind || iv->first != sector || iv->id != id)
+			continue;
+		rs = container_of(iv, struct drbd_rs, iv);
+		if (rs->pd == pd && rs->bytes == bytes)
+			return rs;
+	}
+	return NULL;
+}
+
+/* Call @run from a workqueue, with a reference that it must drop. */
+void drbd_rs_work(struct drbd_rs *rs, void (*run)(struct drbd_rs *rs))
+{
+	lockdep_assert_held(&rs->pd->dev->res->st.lock);
+
+	rs->refs++;
+	rs->run = run;
+	queue_work(rs_wq, &rs->work);
+}
+
+static void drbd_rs_grant_pages(struct drbd_peer_device *pd)
+{
+	struct drbd_resync *r = &pd->resync;
+	struct drbd_rs *rs;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+	while (r->pages < pd->conn->conf.max_buffers &&
+	       !list_empty(&r->starved)) {
+		rs = list_first_entry(&r->starved, struct drbd_rs, starved);
+		list_del(&rs->starved);
+		rs->pages = DIV_ROUND_UP(rs->bytes, PAGE_SIZE);
+		r->pages += rs->pages;
+		queue_work(rs_wq, &rs->work);
+	}
+}
+
+/*
+ * Like drbd_rs_work(), but only once max-buffers allows @run to allocate the
+ * pages. The request waits rather than the receiver, as two receivers waiting
+ * for each other's senders would deadlock. Pages are freed by the disk and the
+ * sender, without the receiver's help.
+ */
+void drbd_rs_get_pages(struct drbd_rs *rs, void (*run)(struct drbd_rs *rs))
+{
+	lockdep_assert_held(&rs->pd->dev->res->st.lock);
+
+	rs->refs++;
+	rs->run = run;
+	list_add_tail(&rs->starved, &rs->pd->resync.starved);
+	drbd_rs_grant_pages(rs->pd);
+}
+
+/* Undo drbd_rs_get_pages(), under the state lock. May be called repeatedly. */
+void drbd_rs_put_pages(struct drbd_rs *rs)
+{
+	rs->pd->resync.pages -= rs->pages;
+	rs->pages = 0;
+	drbd_rs_grant_pages(rs->pd);
+}
+
+/* Does the peer have more requests here than any resync or verify needs? */
+bool drbd_rs_over_limit(struct drbd_peer_device *pd)
+{
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	return pd->resync.requests > EXTRA_REQUESTS +
+	       2 * pd->conn->conf.max_buffers * (PAGE_SIZE / SZ_4K);
+}
+
+static int drbd_rs_send_ack(struct drbd_connection *conn,
+			    struct drbd_send_work *job, bool cancel)
+{
+	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
+	const union drbd_wire_body body = {
+		.block.sector = rs->iv.first,
+		.block.block_id = rs->iv.id,
+		.block.blksize = rs->bytes,
+		.block.seq_num = cancel ? 0 : drbd_next_seq(rs->pd),
+	};
+	int rv = 0;
+
+	if (!cancel)
+		rv = drbd_send_packet(conn, rs->number, rs->pd->dev->volume,
+				      &body, NULL, 0);
+	/* Without P_RS_CANCEL, only a reconnect ends the peer's wait. */
+	if (rv == -EOPNOTSUPP)
+		drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
+	spin_lock_irq(&conn->res->st.lock);
+	drbd_rs_put(rs);
+	spin_unlock_irq(&conn->res->st.lock);
+	return rv;
+}
+
+/* Queue the control stream reply @number for @rs. */
+void drbd_rs_ack(struct drbd_rs *rs, u16 number)
+{
+	lockdep_assert_held(&rs->pd->dev->res->st.lock);
+
+	rs->number = number;
+	rs->job.run = drbd_rs_send_ack;
+	if (drbd_acks_queue(rs->pd->conn, &rs->job))
+		rs->refs++;
+}
+
+/* Number of out-of-sync bits in the range of @rs. */
+u64 drbd_rs_count_oos_bits(struct drbd_rs *rs)
+{
+	struct drbd_device *dev = rs->pd->dev;
+	int slot = dev->uuids.slots[rs->pd->conn->node_id].bitmap_index;
+	unsigned long irq;
+	u64 bits = 0;
+
+	spin_lock_irqsave(&dev->bm_lock, irq);
+	if (dev->bm.layout.pages)
+		bits = drbd_bm_count(&dev->bm, slot,
+				     drbd_bm_range_outer(&dev->bm.layout,
+							 rs->iv.first,
+							 rs->bytes));
+	spin_unlock_irqrestore(&dev->bm_lock, irq);
+	return bits;
+}
+
+/*
+ * Submit @rs->bio. @done finds @rs in bi_private, and must drop the disk
+ * reference. Returns false, without calling @done, if there is no disk, the
+ * request is misaligned, or a read has lost its connection.
+ */
+bool drbd_rs_submit(struct drbd_rs *rs, blk_opf_t opf, bio_end_io_t *done)
+{
+	struct drbd_device *dev = rs->pd->dev;
+	struct bio *bio = rs->bio;
+
+	if ((!op_is_write(opf) && !READ_ONCE(rs->pd->conn->out.up)) ||
+	    !drbd_get_ldev(dev))
+		return false;
+	/* A misaligned bio would fail, and look like a disk error. */
+	if (!IS_ALIGNED(rs->iv.first << SECTOR_SHIFT | rs->bytes,
+			bdev_logical_block_size(drbd_data_bdev(dev->backing)))) {
+		drbd_put_ldev(dev);
+		return false;
+	}
+	atomic64_add(rs->bytes >> SECTOR_SHIFT,
+		     &dev->resync_sectors[op_is_write(opf)]);
+	bio_set_dev(bio, drbd_data_bdev(dev->backing));
+	bio->bi_iter.bi_sector = rs->iv.first;
+	bio->bi_opf = opf;
+	bio->bi_end_io = done;
+	bio->bi_private = rs;
+	drbd_payload_submit(dev,
+			    op_is_write(opf) ? DRBD_FAULT_RESYNC_WRITE :
+			    DRBD_FAULT_RESYNC_READ,
+			    bio);
+	return true;
+}
+
+/* Must resync yield to application I/O, local or from a peer (c-min-rate)? */
+bool drbd_rs_throttled(struct drbd_peer_device *pd)
+{
+	struct drbd_resync *r = &pd->resync;
+	struct drbd_device *dev = pd->dev;
+	struct drbd_progress_report report;
+	struct drbd_resync_load load;
+	bool verify = r->verify.running;
+	u8 shift = dev->bm.layout.shift;
+	u64 left;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	if (!pd->conf.c_min_rate || !shift)
+		return false;
+	left = verify ? r->verify.v.left : drbd_resync_bits_left(pd);
+	drbd_progress_report(&r->progress, left, drbd_resync_now_ms(), shift,
+			     &report);
+	load = (struct drbd_resync_load) {
+		.events = dev->sectors[READ] + dev->sectors[WRITE],
+		.al_active = dev->in_flight[WRITE],
+		.done = report.db1 >> (shift - SECTOR_SHIFT),
+		.seconds = div_u64(report.dt1, MSEC_PER_SEC),
+		.shift = shift,
+	};
+	return drbd_resync_throttle(pd->conf.c_min_rate, &load, &dev->busy_at);
+}
+
+/* Like drbd_rs_throttled(), but takes the state lock. */
+bool drbd_rs_check_throttle(struct drbd_peer_device *pd)
+{
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	return drbd_rs_throttled(pd);
+}
+
+/* Older peers lock 128 MiB resync extents against the activity log. */
+bool drbd_rs_extent_in_al(struct drbd_rs *rs)
+{
+	u64 sector = round_down(rs->iv.first, (u64)SZ_128M >> SECTOR_SHIFT);
+
+	return drbd_actlog_in_use(rs->pd->dev, sector, SZ_128M);
+}
+
+/* The body of a packet that describes @rs and the dagtag it depends on */
+struct drbd_wire_block drbd_rs_wire_block(const struct drbd_rs *rs)
+{
+	return (struct drbd_wire_block) {
+		.sector = rs->iv.first,
+		.block_id = rs->iv.id,
+		.blksize = rs->bytes,
+		.dagtag = rs->want.dagtag,
+		.dagtag_node_id = rs->want.dagtag ? rs->want.node : 0,
+	};
+}
+
+/* Record the dagtag that the peer's packet @b depends on. */
+void drbd_rs_want_dagtag(struct drbd_rs *rs, const struct drbd_wire_block *b)
+{
+	rs->want.node = b->dagtag ? b->dagtag_node_id : DRBD_NO_NODE;
+	rs->want.dagtag = b->dagtag;
+}
+
+/* Hand the caller's reference on to @rs->then. */
+static void drbd_rs_read_complete(struct drbd_rs *rs, bool failed)
+{
+	struct drbd_states *st = &rs->pd->dev->res->st;
+	unsigned long irq;
+
+	spin_lock_irqsave(&st->lock, irq);
+	rs->failed = failed;
+	drbd_rs_work(rs, rs->then);
+	drbd_rs_put(rs);
+	spin_unlock_irqrestore(&st->lock, irq);
+}
+
+static void drbd_rs_read_endio(struct bio *bio)
+{
+	struct drbd_rs *rs = bio->bi_private;
+	struct drbd_device *dev = rs->pd->dev;
+	bool failed = bio->bi_status;
+
+	if (failed) {
+		drbd_err_ratelimited(dev, "cannot read a block to compare at sector %llu: %d\n",
+				     rs->iv.first,
+				     blk_status_to_errno(bio->bi_status));
+		drbd_rs_disk_error(dev);
+	}
+	drbd_rs_read_complete(rs, failed);
+	drbd_put_ldev(dev);
+}
+
+static void drbd_rs_read_submit(struct drbd_rs *rs)
+{
+	rs->bio = drbd_payload_alloc(rs->bytes);
+	if (!drbd_rs_submit(rs, REQ_OP_READ, drbd_rs_read_endio))
+		drbd_rs_read_complete(rs, true);
+}
+
+/*
+ * Read the block of @rs, under the state lock. @then is called from a workqueue
+ * with @rs->bio or @rs->failed set. It must free the bio, call
+ * drbd_rs_put_pages() and drop a reference.
+ */
+void drbd_rs_read(struct drbd_rs *rs, void (*then)(struct drbd_rs *rs))
+{
+	rs->then = then;
+	drbd_rs_get_pages(rs, drbd_rs_read_submit);
+}
+
+/*
+ * Apply on-io-error to a failed resync I/O. The caller holds a disk reference,
+ * but not the state lock.
+ */
+void drbd_rs_disk_error(struct drbd_device *dev)
+{
+	if (READ_ONCE(dev->disk_conf.on_io_error) != DRBD_IO_ERROR_PASS_ON)
+		drbd_fail_disk(dev);
+}
+
+/*
+ * Determine the dagtag that the peer must have reached before it answers a
+ * request. Returns false if there is none because two Primaries are writing.
+ */
+bool drbd_rs_take_dagtag(struct drbd_peer_device *pd,
+			 struct drbd_resync_dagtag *want)
+{
+	struct drbd_resource *res = pd->dev->res;
+	const struct drbd_state_vector *s = &res->st.s;
+	u64 dagtags[DRBD_NODES] = {}, primaries = 0, own = 0;
+	int device = drbd_states_dev(&res->st, pd->dev->volume);
+	int source = drbd_states_conn(&res->st, pd->conn->node_id);
+	unsigned int c;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	if (device >= 0 && source >= 0 &&
+	    drbd_state_source_follows(s, device, source, DRBD_OLD))
+		own = drbd_dagtag_to_flush(&res->dagtag);
+
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_conn *sc = &s->conn[c];
+		struct drbd_connection *conn =
+			xa_load(&res->connections, sc->node_id);
+
+		if (!conn || sc->old.cstate != DRBD_C_CONNECTED)
+			continue;
+		if (sc->old.peer_role == DRBD_ROLE_PRIMARY)
+			primaries |= drbd_node_mask(sc->node_id);
+		if (conn->in.dagtag.fresh)
+			dagtags[sc->node_id] = conn->in.dagtag.last;
+	}
+	return !drbd_resync_take_dagtag(res->node_id,
+					s->old.role == DRBD_ROLE_PRIMARY, own,
+					primaries, dagtags, want);
+}
+
+/* Must a peer's request still wait for the writes in @want? */
+bool drbd_rs_dagtag_waits(struct drbd_resource *res,
+			  const struct drbd_resync_dagtag *want)
+{
+	struct drbd_connection *conn = NULL;
+	int c = drbd_states_conn(&res->st, want->node);
+
+	lockdep_assert_held(&res->st.lock);
+
+	if (c >= 0 && res->st.s.conn[c].old.cstate == DRBD_C_CONNECTED)
+		conn = xa_load(&res->connections, want->node);
+	return drbd_resync_wait_dagtag(want, res->node_id, conn,
+				       conn ? conn->in.dagtag.last : 0);
+}

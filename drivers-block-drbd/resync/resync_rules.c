@@ -1,0 +1,1055 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * State machines of a resync: start, requests, end, and online verify
+ *
+ * Both nodes start independently after the bitmap exchange. The worker must not
+ * block on the helper or on a cluster-wide state change, which may need the
+ * worker to make progress. So the start is polled, and the only state kept is
+ * whether the helper has run.
+ *
+ * A source with a Primary neighbor gets writes that its target does not, and is
+ * called unstable. A resync from only such sources reduces the work for the
+ * next one, but does not yield a complete data generation.
+ */
+
+#include <linux/bug.h>
+#include <linux/errno.h>
+#include <linux/math.h>
+#include <linux/math64.h>
+#include <linux/minmax.h>
+#include <linux/string.h>
+
+#include "../io/epoch_rules.h"
+#include "../state/vector_rules.h"
+#include "rate_rules.h"
+#include "resync_rules.h"
+
+/*
+ * A bitmap arrived while Established: enter WFBitMapT before replying?
+ *
+ * The source waits indefinitely for the reply. Connected nodes decide on a
+ * resync from the same UUIDs, but at different times. After losing a Primary,
+ * one may decide against it because it is about to resync from a third node,
+ * while the other has already started.
+ */
+bool drbd_resync_accept_bitmap(enum drbd_repl repl, enum drbd_node_role role,
+			       enum drbd_disk disk)
+{
+	return repl == DRBD_R_ESTABLISHED && disk >= DRBD_D_INCONSISTENT &&
+	       !drbd_resync_refuse_bitmap(repl, role, disk);
+}
+
+/*
+ * Must an unexpected bitmap be refused? A Primary must not lose the data that
+ * it exposes, and a verify or resync that the peer is out of step with cannot
+ * be restarted. No packet can tell the peer, which would wait forever, so the
+ * caller disconnects and lets the next handshake decide.
+ */
+bool drbd_resync_refuse_bitmap(enum drbd_repl repl, enum drbd_node_role role,
+			       enum drbd_disk disk)
+{
+	if (drbd_repl_is_target(repl) || drbd_repl_is_verify(repl))
+		return true;
+	return repl == DRBD_R_ESTABLISHED && role == DRBD_ROLE_PRIMARY &&
+	       disk >= DRBD_D_CONSISTENT;
+}
+
+/*
+ * Must @wanted, the result of a UUID comparison during resync state @repl, be
+ * entered once the nodes are Established again?
+ *
+ * The running resync may not cover it. But a late duplicate of the same request
+ * is dropped, and so is a request to become source of the current source: a
+ * target has nothing that its source lacks.
+ */
+bool drbd_resync_must_repeat(enum drbd_repl repl, enum drbd_repl wanted)
+{
+	if (repl == DRBD_R_WF_BITMAP_T || drbd_repl_is_target(repl))
+		return wanted == DRBD_R_WF_BITMAP_T && wanted != repl;
+	return wanted != DRBD_R_OFF && wanted != repl;
+}
+
+/*
+ * Both nodes compared UUIDs at different times, became source, and took each
+ * other's bitmap for the reply. The caller disconnects. @told is the state that
+ * the peer reports.
+ */
+bool drbd_resync_both_are_source(enum drbd_repl repl, u8 told)
+{
+	return drbd_repl_is_source(repl) && drbd_repl_is_source(told);
+}
+
+/*
+ * Without a bitmap exchange, the target does not wait for its source, which
+ * serves it anyway. It may thus finish before the source has started.
+ */
+enum drbd_resync_start_step
+drbd_resync_start_step(const struct drbd_resync_starting *at)
+{
+	if (at->repl < DRBD_R_ESTABLISHED || at->no_disk ||
+	    (at->repl >= DRBD_R_SYNC_SOURCE &&
+	     at->repl <= DRBD_R_PAUSED_SYNC_T))
+		return DRBD_START_IGNORE;
+	if (!at->target && at->repl == DRBD_R_ESTABLISHED && at->over)
+		return DRBD_START_IGNORE;
+	if (!at->helper_done)
+		return DRBD_START_HELPER;
+	return at->state_busy ? DRBD_START_LATER : DRBD_START_GO;
+}
+
+/*
+ * The initial replication state; @flags returns enum drbd_resync_start_flags.
+ * The caller includes the results of drbd_resync_admit() and
+ * drbd_resync_may_run() in @first->pause. A source that is itself a target
+ * starts paused; drbd_state_sanitize() chooses among several sources.
+ */
+enum drbd_repl drbd_resync_start(const struct drbd_resync_start_input *first,
+				 u32 *flags)
+{
+	enum drbd_repl repl = first->target ? DRBD_R_SYNC_TARGET :
+					      DRBD_R_SYNC_SOURCE;
+	u8 pause = first->pause;
+
+	*flags = 0;
+	if (!first->target) {
+		if (first->other_target)
+			pause |= DRBD_PAUSE_OTHER;
+		if (first->reported)
+			*flags |= DRBD_START_FINISH;
+	} else {
+		if (!first->other_target)
+			*flags |= DRBD_START_CLEAR_STABLE;
+		if (!first->source_stable && !first->stable_source)
+			*flags |= DRBD_START_UNSTABLE;
+		if (first->source_crashed)
+			*flags |= DRBD_START_NOTE_CRASHED;
+	}
+	return drbd_pause_repl(repl,
+			       drbd_pause_suspended(repl, first->disk, pause));
+}
+
+/*
+ * Does the target have a complete data generation? @device_stable: another
+ * resync ended stable, and no data from an unstable source was written since.
+ * The caller sets that mark if this returns true.
+ */
+bool drbd_resync_ends_stable(bool resync_unstable, bool device_stable)
+{
+	return !resync_unstable || device_stable;
+}
+
+/*
+ * State machine of a resync request, on the sync target and the sync source
+ *
+ * A bit may only be cleared when both copies are known to be equal, and a
+ * failure may only leave too many bits set. So the target sets the bits for all
+ * other peers before it writes, clears the source's bit when the data is on
+ * disk, and the source clears its bit on the ack. An interruption leaves the
+ * bit set on at least one side, and the next bitmap exchange merges them.
+ *
+ * Each request gets exactly one reply. One that cannot be served is cancelled
+ * rather than retried; the next bitmap pass finds its bits again.
+ *
+ * The target's ack can arrive before the source's send call has returned, so
+ * the request on the source ends with whichever comes last.
+ */
+
+/* First protocol version with P_RS_CANCEL_AHEAD */
+#define PROTO_CANCEL_AHEAD	115
+
+/**
+ * drbd_resync_take_dagtag() - determine the writes that a reply must include
+ * @self: local node id
+ * @primary: this node is Primary
+ * @own: local dagtag
+ * @primaries: mask of the peers that are Primary
+ * @dagtags: by node id, the last dagtag received on the current connection, or
+ *	0
+ * @result: result
+ *
+ * Call after inserting the interval, so that later writes conflict with it.
+ *
+ * Return: 0, or -EPROTO if two Primaries write; the caller then disconnects.
+ */
+int drbd_resync_take_dagtag(int self, bool primary, u64 own, u64 primaries,
+			    const u64 *dagtags,
+			    struct drbd_resync_dagtag *result)
+{
+	int node;
+
+	result->node = primary ? self : DRBD_NO_NODE;
+	result->dagtag = primary ? own : 0;
+	if (primary)
+		return 0;
+	for (node = 0; node < DRBD_NODES; node++) {
+		if (!(primaries & drbd_node_mask(node)) || !dagtags[node])
+			continue;
+		if (result->node != DRBD_NO_NODE)
+			return -EPROTO;
+		result->node = node;
+		result->dagtag = dagtags[node];
+	}
+	return 0;
+}
+
+/*
+ * Must the source wait for writes of @want->node, whose last dagtag here is
+ * @last? Not if that node is not @connected; the target then notices that this
+ * source does not get all writes.
+ */
+bool drbd_resync_wait_dagtag(const struct drbd_resync_dagtag *want, int self,
+			     bool connected, u64 last)
+{
+	return want->dagtag && want->node != self && connected &&
+	       !drbd_dagtag_newer_or_equal(last, want->dagtag);
+}
+
+static int rs_req_finish(struct drbd_rs_request *req, int actions)
+{
+	req->state = DRBD_RS_DONE;
+	return actions | DRBD_RS_RELEASE;
+}
+
+static int rs_req_set_state(struct drbd_rs_request *req,
+			    enum drbd_rs_state state, int actions)
+{
+	req->state = state;
+	return actions;
+}
+
+static bool rs_event_is_reply(enum drbd_rs_event event)
+{
+	return event >= DRBD_RS_GOT_DATA && event <= DRBD_RS_GOT_AHEAD;
+}
+
+static int rs_target_got_reply(struct drbd_rs_request *req,
+			       enum drbd_rs_event event,
+			       const struct drbd_rs_target *target)
+{
+	int actions = DRBD_RS_DEC_PENDING;
+
+	switch (event) {
+	case DRBD_RS_GOT_SAME:
+		/* A newer write, announced on the other stream, overtook it. */
+		if (req->overwritten)
+			return rs_req_finish(req,
+					     actions | DRBD_RS_UNSUCCESSFUL);
+		return rs_req_finish(req, actions | DRBD_RS_CLEAR |
+				     DRBD_RS_SAME |
+				     DRBD_RS_PROGRESS);
+	case DRBD_RS_GOT_NEG:
+		return rs_req_finish(req, actions | DRBD_RS_FAILED);
+	case DRBD_RS_GOT_AHEAD:
+		actions |= DRBD_RS_STOP;
+		fallthrough;
+	case DRBD_RS_GOT_CANCEL:
+		return rs_req_finish(req, actions | DRBD_RS_UNSUCCESSFUL);
+	default:
+		break;
+	}
+	if (!target->has_disk) {
+		if (event == DRBD_RS_GOT_DATA)
+			actions |= DRBD_RS_DRAIN;
+		return rs_req_finish(req, actions | DRBD_RS_SEND_NEG);
+	}
+	if (!target->source_stable)
+		actions |= DRBD_RS_UNSTABLE;
+	actions |= DRBD_RS_SET_ALL | DRBD_RS_FORWARD_OOS | DRBD_RS_RELOCK;
+	actions |= event == DRBD_RS_GOT_DATA ? DRBD_RS_RECEIVE : DRBD_RS_MERGE;
+	return rs_req_set_state(req, DRBD_RS_RECEIVED, actions);
+}
+
+static int rs_target_conn_lost(struct drbd_rs_request *req)
+{
+	switch (req->state) {
+	case DRBD_RS_NEW:
+	case DRBD_RS_WAITING:
+	case DRBD_RS_RECEIVED:
+		return rs_req_finish(req, 0);
+	case DRBD_RS_SENT:
+		return rs_req_finish(req, DRBD_RS_DEC_PENDING);
+	default:
+		/* Under disk I/O; it ends on completion. */
+		req->lost = true;
+		return 0;
+	}
+}
+
+/*
+ * Returns a mask of enum drbd_rs_action, or -EPROTO for an unexpected reply.
+ * After DRBD_RS_LOST, a request under disk I/O continues until completion, but
+ * its ack cannot be sent.
+ */
+int drbd_rs_target_event(struct drbd_rs_request *req, enum drbd_rs_event event,
+			 const struct drbd_rs_target *target)
+{
+	if (event == DRBD_RS_LOST)
+		return rs_target_conn_lost(req);
+	if (event == DRBD_RS_OVERWRITTEN) {
+		req->overwritten = true;
+		return 0;
+	}
+	if (rs_event_is_reply(event)) {
+		if (req->state != DRBD_RS_SENT)
+			return -EPROTO;
+		return rs_target_got_reply(req, event, target);
+	}
+
+	if (event == DRBD_RS_START && req->state == DRBD_RS_NEW) {
+		if (target->csums)
+			return rs_req_set_state(req, DRBD_RS_READING,
+						DRBD_RS_READ);
+		return rs_req_set_state(req, DRBD_RS_WAITING, DRBD_RS_LOCK);
+	}
+	if (event == DRBD_RS_READ_OK && req->state == DRBD_RS_READING) {
+		if (req->lost)
+			return rs_req_finish(req, 0);
+		return rs_req_set_state(req, DRBD_RS_WAITING, DRBD_RS_LOCK);
+	}
+	if (event == DRBD_RS_READ_FAILED && req->state == DRBD_RS_READING)
+		return rs_req_finish(req, 0);
+	if (event == DRBD_RS_FREE && req->state == DRBD_RS_WAITING) {
+		if (!target->dagtags && target->al_active)
+			return rs_req_finish(req, DRBD_RS_UNSUCCESSFUL);
+		return rs_req_set_state(req, DRBD_RS_SENT, DRBD_RS_SEND);
+	}
+	if (event == DRBD_RS_FREE && req->state == DRBD_RS_RECEIVED)
+		return rs_req_set_state(req, DRBD_RS_WRITING, DRBD_RS_WRITE);
+	if (event == DRBD_RS_WRITE_OK && req->state == DRBD_RS_WRITING)
+		return rs_req_finish(req, DRBD_RS_CLEAR | DRBD_RS_SEND_ACK |
+				     DRBD_RS_PROGRESS);
+	if (event == DRBD_RS_WRITE_FAILED && req->state == DRBD_RS_WRITING)
+		return rs_req_finish(req, DRBD_RS_SET | DRBD_RS_FAILED |
+				     DRBD_RS_SEND_NEG |
+				     DRBD_RS_IO_ERROR);
+	WARN_ON_ONCE(1);
+	return 0;
+}
+
+/* Validate a received request; an error is a protocol error. */
+int drbd_rs_source_check(u64 sector, u32 size, u64 capacity)
+{
+	u32 sectors = size >> DRBD_SECTOR_SHIFT;
+
+	if (!sectors || size & ((1U << DRBD_SECTOR_SHIFT) - 1) ||
+	    size > DRBD_RESYNC_MAX_SIZE)
+		return -EINVAL;
+	if (sector >= capacity || sectors > capacity - sector)
+		return -ERANGE;
+	return 0;
+}
+
+static int rs_source_next_wait(struct drbd_rs_request *req,
+			       const struct drbd_rs_source *source)
+{
+	if (source->wait_dagtag)
+		return rs_req_set_state(req, DRBD_RS_NEW, DRBD_RS_PARK);
+	return rs_req_set_state(req, DRBD_RS_WAITING, DRBD_RS_LOCK);
+}
+
+/* The target of a full resync may pick a source that stays Established. */
+static bool resync_runs(const struct drbd_rs_source *source)
+{
+	return drbd_repl_is_source(source->repl) ||
+	       source->repl == DRBD_R_AHEAD ||
+	       (source->repl >= DRBD_R_ESTABLISHED &&
+		drbd_repl_is_target(source->told));
+}
+
+/*
+ * Accept a new request on the source; returns a mask of enum drbd_rs_action.
+ *
+ * Requests are cancelled during the bitmap exchange, as data could overtake
+ * P_OUT_OF_SYNC. So are requests outside a resync: they may have overtaken the
+ * P_STATE that announces it, and the target will ask again.
+ */
+int drbd_rs_source_accept(struct drbd_rs_request *req,
+			  const struct drbd_rs_source *source)
+{
+	if (source->repl == DRBD_R_WF_BITMAP_S ||
+	    source->repl == DRBD_R_STARTING_SYNC_S)
+		return rs_req_finish(req, DRBD_RS_DRAIN | DRBD_RS_SEND_CANCEL);
+	if (source->disk < DRBD_D_OUTDATED)
+		return rs_req_finish(req, DRBD_RS_DRAIN |
+				     (source->repl == DRBD_R_PAUSED_SYNC_S ?
+				      DRBD_RS_SEND_CANCEL : DRBD_RS_SEND_NEG));
+	if (source->repl == DRBD_R_AHEAD &&
+	    source->protocol >= PROTO_CANCEL_AHEAD)
+		return rs_req_finish(req, DRBD_RS_DRAIN | DRBD_RS_SEND_AHEAD);
+	if (!resync_runs(source) || source->full)
+		return rs_req_finish(req, DRBD_RS_DRAIN | DRBD_RS_SEND_CANCEL);
+	if (source->throttled)
+		return rs_req_set_state(req, DRBD_RS_NEW,
+					DRBD_RS_RECEIVE | DRBD_RS_DELAY);
+	return rs_source_next_wait(req, source) | DRBD_RS_RECEIVE;
+}
+
+static int rs_source_cancel(const struct drbd_rs_source *source)
+{
+	if (source->repl == DRBD_R_AHEAD &&
+	    source->protocol >= PROTO_CANCEL_AHEAD)
+		return DRBD_RS_SEND_AHEAD;
+	return DRBD_RS_SEND_CANCEL;
+}
+
+static int rs_source_read_done(struct drbd_rs_request *req, bool ok,
+			       const struct drbd_rs_source *source)
+{
+	if (!source->connected)
+		return rs_req_finish(req, 0);
+	if (source->repl == DRBD_R_AHEAD)
+		return rs_req_finish(req, rs_source_cancel(source));
+	if (source->peer_disk < DRBD_D_INCONSISTENT)
+		return rs_req_finish(req,
+				     source->dagtags ? DRBD_RS_SEND_CANCEL : 0);
+	/* DRBD 9 peers without dagtags could deadlock on the activity log. */
+	if (source->protocol >= DRBD_PROTO_9_MIN && !source->dagtags &&
+	    source->al_active)
+		return rs_req_finish(req, DRBD_RS_SEND_CANCEL);
+	if (!ok)
+		return rs_req_finish(req, DRBD_RS_SEND_NEG | DRBD_RS_FAILED);
+	if (source->digest_equal)
+		return rs_req_finish(req, DRBD_RS_CLEAR | DRBD_RS_SAME |
+				     DRBD_RS_SEND_SAME);
+	req->sending = true;
+	req->unacked = true;
+	return rs_req_set_state(req, DRBD_RS_SENT,
+				source->thin && source->zeroes ?
+				DRBD_RS_SEND_ZEROES : DRBD_RS_SEND);
+}
+
+/* Handle the ack, the end of the send call, or connection loss. */
+static int rs_source_sent(struct drbd_rs_request *req, enum drbd_rs_event event)
+{
+	int actions = 0;
+
+	if (event == DRBD_RS_SEND_DONE) {
+		req->sending = false;
+	} else if (req->unacked) {
+		req->unacked = false;
+		actions = DRBD_RS_DEC_PENDING;
+		if (event == DRBD_RS_GOT_ACK)
+			actions |= DRBD_RS_CLEAR;
+		else if (event == DRBD_RS_GOT_NEG)
+			actions |= DRBD_RS_FAILED;
+	} else if (event != DRBD_RS_LOST) {
+		return -EPROTO;
+	}
+	return req->sending || req->unacked ? actions :
+					      rs_req_finish(req, actions);
+}
+
+/* Returns a mask of enum drbd_rs_action, or -EPROTO for an unexpected ack. */
+int drbd_rs_source_event(struct drbd_rs_request *req, enum drbd_rs_event event,
+			 const struct drbd_rs_source *source)
+{
+	bool ack = event == DRBD_RS_GOT_ACK || event == DRBD_RS_GOT_NEG;
+
+	if (ack && req->state != DRBD_RS_SENT)
+		return -EPROTO;
+	if (req->state == DRBD_RS_SENT &&
+	    (ack || event == DRBD_RS_SEND_DONE || event == DRBD_RS_LOST))
+		return rs_source_sent(req, event);
+	if (event == DRBD_RS_LOST) {
+		if (req->state == DRBD_RS_NEW || req->state == DRBD_RS_WAITING)
+			return rs_req_finish(req, 0);
+		return 0;
+	}
+
+	if (event == DRBD_RS_FREE && req->state == DRBD_RS_NEW)
+		return rs_source_next_wait(req, source);
+	if (event == DRBD_RS_DAGTAG_LOST && req->state == DRBD_RS_NEW)
+		return rs_req_finish(req, rs_source_cancel(source));
+	if (event == DRBD_RS_FREE && req->state == DRBD_RS_WAITING)
+		return rs_req_set_state(req, DRBD_RS_READING, DRBD_RS_READ);
+	if ((event == DRBD_RS_READ_OK || event == DRBD_RS_READ_FAILED) &&
+	    req->state == DRBD_RS_READING)
+		return rs_source_read_done(req, event == DRBD_RS_READ_OK,
+					   source);
+	WARN_ON_ONCE(1);
+	return 0;
+}
+
+/*
+ * Merging of resync discards
+ *
+ * A thin resync gets request-sized replies, but backing devices want large
+ * discards and ignore small ones. So the requests are walked in order and
+ * adjacent deallocated ones are merged. A range stays open while the following
+ * request is unanswered, and must be closed when none will follow.
+ */
+
+/* 128 MiB in sectors */
+#define MERGE_ALIGN	262144ULL
+
+static bool discard_merge_aligned(u64 sector, u64 granularity)
+{
+	u64 rem;
+
+	div64_u64_rem(sector, max(granularity, MERGE_ALIGN), &rem);
+	return !rem;
+}
+
+/**
+ * drbd_resync_merge_discard() - process the next outstanding request
+ * @merge: the range merged so far; the caller resets it by zeroing nr
+ * @sector: first sector of the request
+ * @size: size of the request in bytes
+ * @answer: its reply
+ * @last: no request follows: end of a pass, pause, abort or disconnect
+ * @granularity: discard granularity of the backing device in sectors
+ *
+ * Requests that are still unsubmitted after a walk stay for the next one.
+ *
+ * Return: what to do.
+ */
+enum drbd_merge_verdict
+drbd_resync_merge_discard(struct drbd_discard_merge *merge, u64 sector,
+			  u32 size, enum drbd_merge_reply answer, bool last,
+			  u64 granularity)
+{
+	bool adjacent = merge->sector + merge->sectors == sector;
+
+	if (merge->nr && (!adjacent || answer == DRBD_MERGE_DATA))
+		return DRBD_MERGE_SUBMIT;
+	if (answer != DRBD_MERGE_ZEROES)
+		return merge->nr ? DRBD_MERGE_KEEP : DRBD_MERGE_CONTINUE;
+	if (!merge->nr) {
+		merge->sector = sector;
+		merge->sectors = 0;
+	}
+	merge->nr++;
+	merge->sectors += size >> DRBD_SECTOR_SHIFT;
+	if (last ||
+	    discard_merge_aligned(merge->sector + merge->sectors, granularity))
+		return DRBD_MERGE_SUBMIT_ALL;
+	return DRBD_MERGE_CONTINUE;
+}
+
+/*
+ * End of a resync: bitmap passes, flushes and the final state change
+ *
+ * While the sync target walks its bitmap, bits get set before the cursor: by
+ * writes that are not replicated to it, by cancelled requests, and by reports
+ * from third nodes. So it makes further passes until nothing is left. Without
+ * replication this may never converge, so replication is enabled when a pass
+ * fails to halve the remainder.
+ *
+ * Even then, P_OUT_OF_SYNC for earlier writes may still be in flight, possibly
+ * via another node, and a short resync could finish before they arrive. So each
+ * Primary is asked to flush, and a pass only ends once all nodes that could
+ * report one of its writes have acked.
+ */
+
+/* Updates @pass->last_weight at the end of a pass. */
+enum drbd_resync_pass_end drbd_resync_pass_end(struct drbd_resync_pass *pass)
+{
+	u64 last = pass->last_weight;
+
+	if (pass->bits_ahead || pass->flushing || pass->outstanding)
+		return DRBD_PASS_CONTINUE;
+	pass->last_weight = pass->weight;
+	if (pass->all_mirror)
+		return !pass->failed && pass->weight ? DRBD_PASS_AGAIN :
+						       DRBD_PASS_FINISHED;
+	if (!pass->failed && pass->weight && pass->weight < last / 2)
+		return DRBD_PASS_AGAIN;
+	return DRBD_PASS_MIRROR;
+}
+
+/* Handle P_FLUSH_REQUESTS_ACK from @sender for the writes of @primary. */
+void drbd_flush_ack(struct drbd_flush *flush, u64 sequence, int primary,
+		    int sender)
+{
+	/* @primary comes from the network. */
+	if (sequence < flush->sequence || primary < 0 || primary >= DRBD_NODES)
+		return;
+	flush->pending[primary] &= ~drbd_node_mask(sender);
+}
+
+/* Stop waiting for @node, which is @disconnected or no longer UpToDate. */
+void drbd_flush_lost(struct drbd_flush *flush, int node, bool disconnected)
+{
+	int i;
+
+	if (disconnected)
+		flush->pending[node] = 0;
+	for (i = 0; i < DRBD_NODES; i++)
+		flush->pending[i] &= ~drbd_node_mask(node);
+}
+
+bool drbd_flush_pending(const struct drbd_flush *flush)
+{
+	int i;
+
+	for (i = 0; i < DRBD_NODES; i++)
+		if (flush->pending[i])
+			return true;
+	return false;
+}
+
+static void resync_finish_target(const struct drbd_resync_finish_input *over,
+				 struct drbd_resync_result *result)
+{
+	/* An unstable resync does not improve the disk state. */
+	if (!over->stable)
+		return;
+	result->disk = over->source_lags ? DRBD_D_OUTDATED : over->peer_disk;
+	if (over->source_crashed)
+		result->flags |= DRBD_FINISH_INHERIT;
+	if (over->peer_disk < DRBD_D_UP_TO_DATE && over->source_crashed)
+		result->flags |= DRBD_FINISH_CRASHED;
+	if (result->disk == DRBD_D_UP_TO_DATE)
+		result->flags |= DRBD_FINISH_END_PAUSED;
+	if (over->has_uuids)
+		result->flags |= DRBD_FINISH_TAKE_UUIDS;
+}
+
+/*
+ * Does the target have this node's current UUID? Only a Primary rotates UUIDs,
+ * and if that is this node, it told the target. An 8.4 source always clears the
+ * bitmap UUID.
+ */
+static bool resync_target_has_uuid(const struct drbd_resync_finish_input *over)
+{
+	return over->protocol <= DRBD_PROTO_84_MAX ||
+	       (over->primary && over->peer_disk == DRBD_D_UP_TO_DATE);
+}
+
+/* State after a resync or verify; call once the peer has answered a ping. */
+void drbd_resync_finish(const struct drbd_resync_finish_input *over,
+			struct drbd_resync_result *result)
+{
+	*result = (struct drbd_resync_result) {
+		.repl = over->repl,
+		.disk = over->disk,
+		.peer_disk = over->peer_disk,
+	};
+	if (over->repl <= DRBD_R_ESTABLISHED || over->repl == DRBD_R_BEHIND) {
+		result->flags = DRBD_FINISH_IGNORE;
+		return;
+	}
+	/* Wait for a flushing Primary, or for the source's own resync. */
+	if (over->target &&
+	    (over->flushing ||
+	     (over->peer_disk < DRBD_D_OUTDATED && !over->failed))) {
+		result->flags = DRBD_FINISH_IGNORE;
+		return;
+	}
+	result->repl = DRBD_R_ESTABLISHED;
+	/* Differences found by a verify are left to a later resync. */
+	if (over->repl == DRBD_R_VERIFY_S || over->repl == DRBD_R_VERIFY_T)
+		return;
+	if (over->failed) {
+		/* Failed blocks leave the target Inconsistent. */
+		result->disk = over->target ? DRBD_D_INCONSISTENT : over->disk;
+		result->peer_disk = over->target ? over->peer_disk :
+						   DRBD_D_INCONSISTENT;
+	} else if (over->target) {
+		resync_finish_target(over, result);
+	} else if (resync_target_has_uuid(over)) {
+		result->flags = DRBD_FINISH_CLEAR_SLOT;
+	}
+}
+
+/*
+ * Can a paused resync be dropped because another one made the disk UpToDate?
+ * UpToDate disks are equal, except for that of a crashed Primary, whose last
+ * writes may differ. All nodes must resync from such a source, unless it is a
+ * sync target itself, possibly of this node.
+ */
+bool drbd_resync_not_needed(enum drbd_repl repl, bool source_crashed,
+			    enum drbd_disk source_disk)
+{
+	return repl == DRBD_R_PAUSED_SYNC_T &&
+	       (!source_crashed || source_disk <= DRBD_D_INCONSISTENT);
+}
+
+/*
+ * The sync target reports replication state @reported. @peer_disk is its
+ * previous disk state. @starting: this node is about to become source without a
+ * bitmap exchange.
+ */
+enum drbd_target_report drbd_resync_target_reported(enum drbd_repl repl,
+						    enum drbd_disk peer_disk,
+						    enum drbd_repl reported,
+						    bool starting)
+{
+	if (reported == DRBD_R_ESTABLISHED && repl == DRBD_R_ESTABLISHED &&
+	    starting)
+		return DRBD_REPORT_SKIP_START;
+	if (reported != DRBD_R_ESTABLISHED ||
+	    (peer_disk != DRBD_D_INCONSISTENT &&
+	     peer_disk != DRBD_D_CONSISTENT))
+		return DRBD_REPORT_NONE;
+	switch (repl) {
+	case DRBD_R_SYNC_SOURCE:
+	case DRBD_R_PAUSED_SYNC_S:
+		return DRBD_REPORT_FINISH;
+	case DRBD_R_WF_BITMAP_S:
+		return DRBD_REPORT_FINISH_LATER;
+	default:
+		return DRBD_REPORT_NONE;
+	}
+}
+
+/*
+ * P_PEERS_IN_SYNC: telling other nodes which blocks a resync brought in sync
+ *
+ * Several nodes may have out-of-sync bits for a node that was away. It resyncs
+ * from one of them, and the others would later resync the same blocks again. So
+ * a node that knows blocks to be equal on several nodes tells all of them.
+ *
+ * The claim must still be true when it is received. The marker interval blocks
+ * new writes but not earlier ones, and a write that some node has acked need
+ * not be in any bitmap yet. Such a write holds its activity log extent, so
+ * extents in use are never announced. Announcing nothing is always safe.
+ *
+ * Clear bits imply equal data only within one generation: a node that is behind
+ * has no bits for what it missed. The other nodes do have them, and ignore its
+ * announcements for those blocks.
+ */
+
+static u64 in_sync_step(u64 sector)
+{
+	return sector >> DRBD_IN_SYNC_STEP_SHIFT;
+}
+
+static void in_sync_set_range(const struct drbd_in_sync_walk *walk, u64 first,
+			      u64 last, struct drbd_in_sync_range *range)
+{
+	range->sector = first << DRBD_IN_SYNC_STEP_SHIFT;
+	range->sectors =
+		min((last + 1) << DRBD_IN_SYNC_STEP_SHIFT, walk->capacity) -
+		range->sector;
+}
+
+/*
+ * The oldest outstanding resync request (@size bytes, not 0) is done. Call in
+ * request order, before it leaves the outstanding list. Returns the number of
+ * @ranges to announce, at most DRBD_IN_SYNC_RANGES. They consist of whole
+ * steps; whether the rest of a step is in sync is left to drbd_in_sync_nodes().
+ */
+unsigned int drbd_in_sync_done(struct drbd_in_sync_walk *walk, u64 sector,
+			       u32 size, struct drbd_in_sync_range *ranges)
+{
+	u64 end = sector + (size >> DRBD_SECTOR_SHIFT);
+	u64 first = in_sync_step(sector);
+	u64 last = in_sync_step(end - 1);
+	bool border = end == walk->capacity ||
+		      !(end & ((1ULL << DRBD_IN_SYNC_STEP_SHIFT) - 1));
+	unsigned int n = 0;
+
+	if (walk->open && walk->step != first)
+		in_sync_set_range(walk, walk->step, walk->step, &ranges[n++]);
+	if (border)
+		in_sync_set_range(walk, first, last, &ranges[n++]);
+	else if (first != last)
+		in_sync_set_range(walk, first, last - 1, &ranges[n++]);
+	walk->open = !border;
+	walk->step = last;
+	return n;
+}
+
+/* At the end of the resync; returns true if there is a last @range. */
+bool drbd_in_sync_end(struct drbd_in_sync_walk *walk,
+		      struct drbd_in_sync_range *range)
+{
+	if (!walk->open)
+		return false;
+	in_sync_set_range(walk, walk->step, walk->step, range);
+	walk->open = false;
+	return true;
+}
+
+/* Split off the next @part within one extent; false if nothing is left. */
+bool drbd_in_sync_split(u64 *sector, u64 *sectors,
+			struct drbd_in_sync_range *part)
+{
+	u64 border = (in_sync_step(*sector) + 1) << DRBD_IN_SYNC_STEP_SHIFT;
+
+	if (!*sectors)
+		return false;
+	part->sector = *sector;
+	part->sectors = min(*sectors, border - *sector);
+	*sector += part->sectors;
+	*sectors -= part->sectors;
+	return true;
+}
+
+/*
+ * A peer is not told what a sync target receives from a third node. If that
+ * node was behind, the target may be too, without this node having bits for it.
+ * Its disk state is then worse than the local one.
+ */
+static bool may_be_in_sync(enum drbd_repl repl, enum drbd_disk disk,
+			   enum drbd_disk own)
+{
+	switch (repl) {
+	case DRBD_R_ESTABLISHED:
+		return disk >= min(own, DRBD_D_CONSISTENT);
+	case DRBD_R_SYNC_SOURCE:
+	case DRBD_R_SYNC_TARGET:
+	case DRBD_R_PAUSED_SYNC_S:
+	case DRBD_R_PAUSED_SYNC_T:
+		return true;
+	default:
+		return false;
+	}
+}
+
+/*
+ * Mask of the nodes that have the same data in the range, 0 to announce
+ * nothing. @peers is indexed by node id, with non-peers Off; @node is the one
+ * that was resynced. Other generations are excluded, except for @node and the
+ * other sync targets of an UpToDate disk, whose bitmap is complete after the
+ * bitmap exchange.
+ *
+ * The caller holds the marker interval until it has sent the mask to each
+ * connected node in it.
+ */
+u64 drbd_in_sync_nodes(const struct drbd_in_sync_input *now,
+		       const struct drbd_in_sync_peer peers[DRBD_NODES],
+		       int node)
+{
+	u64 nodes = drbd_node_mask(node);
+	int n;
+
+	if (now->conflict || now->al_active || peers[node].bits)
+		return 0;
+	for (n = 0; n < DRBD_NODES; n++) {
+		bool target = now->disk == DRBD_D_UP_TO_DATE &&
+			      (peers[n].repl == DRBD_R_SYNC_SOURCE ||
+			       peers[n].repl == DRBD_R_PAUSED_SYNC_S);
+
+		if (may_be_in_sync(peers[n].repl, peers[n].disk, now->disk) &&
+		    !peers[n].bits && (!peers[n].differs || target))
+			nodes |= drbd_node_mask(n);
+	}
+	return nodes;
+}
+
+/* Validate a received range; an error is a protocol error. */
+int drbd_in_sync_check(u64 sector, u32 size, u64 capacity)
+{
+	u64 sectors = size >> DRBD_SECTOR_SHIFT;
+
+	if (!sectors || size & ((1U << DRBD_SECTOR_SHIFT) - 1))
+		return -EINVAL;
+	if (sector >= capacity || sectors > capacity - sector)
+		return -ERANGE;
+	return 0;
+}
+
+/*
+ * Mask of the bitmap slots in which P_PEERS_IN_SYNC for @nodes clears the fully
+ * covered blocks. None if the range has @bits for the sender, whose view is
+ * then stale. @slot_node maps slots to node ids or DRBD_NO_NODE.
+ */
+u64 drbd_in_sync_slots(u64 nodes, bool bits, const s8 *slot_node,
+		       unsigned int slots)
+{
+	unsigned int slot;
+	u64 mask = 0;
+
+	if (bits)
+		return 0;
+	for (slot = 0; slot < slots; slot++) {
+		if (slot_node[slot] != DRBD_NO_NODE &&
+		    nodes & drbd_node_mask(slot_node[slot]))
+			mask |= 1ULL << slot;
+	}
+	return mask;
+}
+
+/*
+ * Announce a received range in turn? This node may know nodes that the sender
+ * does not. To avoid a ping-pong, only do so if bits were @changed, or if this
+ * node is the sender's (last) sync @source, whose bits may just have been
+ * cleared by an ack. Only one of two nodes can be the source.
+ */
+bool drbd_in_sync_repeat(bool source, bool changed)
+{
+	return changed || source;
+}
+
+/*
+ * Online verify: position, results and reporting
+ *
+ * Verify compares digests while applications write. It must not delay them, so
+ * blocks that overlap a write are skipped. Differences are marked in the bitmap
+ * and repaired by a later resync.
+ *
+ * Each block gets exactly one result on each side, even if it is cancelled. The
+ * number of blocks without a result tells both when the verify is finished and
+ * where to resume after an interruption.
+ *
+ * Adjacent results are merged, so that a damaged area does not flood the log.
+ */
+
+#define PROTO_VERIFY	88
+#define PROTO_STOP	97
+#define PROTO_NO_STOP	100
+#define PROTO_CANCEL	110
+
+static u64 verify_block_sectors(const struct drbd_verify *v)
+{
+	return 1ULL << (v->shift - DRBD_SECTOR_SHIFT);
+}
+
+static u64 verify_to_blocks(const struct drbd_verify *v, u64 sectors)
+{
+	return (sectors + verify_block_sectors(v) - 1) >>
+	       (v->shift - DRBD_SECTOR_SHIFT);
+}
+
+/* Returns 0, a negative enum drbd_rv, or -EINVAL if the algorithms differ. */
+int drbd_verify_ready(const struct drbd_verify_ready *ready)
+{
+	if (ready->repl < DRBD_R_ESTABLISHED)
+		return DRBD_SS_NEED_CONNECTION;
+	if (!ready->algorithm)
+		return DRBD_SS_NO_VERIFY_ALG;
+	if (ready->algorithm_differs)
+		return -EINVAL;
+	if (ready->protocol < PROTO_VERIFY)
+		return DRBD_SS_NOT_SUPPORTED;
+	if (ready->repl != DRBD_R_ESTABLISHED)
+		return DRBD_SS_RESYNC_RUNNING;
+	if (ready->disk < DRBD_D_INCONSISTENT)
+		return DRBD_SS_NO_LOCAL_DISK;
+	if (ready->peer_disk < DRBD_D_INCONSISTENT ||
+	    ready->peer_disk == DRBD_D_UNKNOWN)
+		return DRBD_SS_NO_REMOTE_DISK;
+	return 0;
+}
+
+/*
+ * @capacity must not be 0. On VerifyT, @start is the sector of the first
+ * request, or 0 before protocol 90.
+ */
+void drbd_verify_start(struct drbd_verify *v, u64 capacity, unsigned int shift,
+		       u64 start)
+{
+	memset(v, 0, sizeof(*v));
+	v->capacity = capacity;
+	v->shift = shift;
+	v->start = round_down(min(start, capacity - 1),
+			      verify_block_sectors(v));
+	v->stop = DRBD_VERIFY_NO_STOP;
+	v->position = v->start;
+	v->left = verify_to_blocks(v, capacity - v->start);
+}
+
+/*
+ * Make this side VerifyS. Peers with some protocol versions would wait for the
+ * rest of the device, so @stop is ignored for them.
+ */
+void drbd_verify_start_source(struct drbd_verify *v, u64 stop,
+			      unsigned int protocol)
+{
+	v->source = true;
+	if (protocol >= PROTO_STOP && protocol != PROTO_NO_STOP)
+		v->stop = stop;
+}
+
+/* Returns false when done. The @first request is made even beyond the stop. */
+bool drbd_verify_next(struct drbd_verify *v, bool first, u64 *sector, u32 *size)
+{
+	u64 sectors;
+
+	if (v->position >= v->capacity || (!first && v->position >= v->stop))
+		return false;
+	sectors = min(verify_block_sectors(v), v->capacity - v->position);
+	*sector = v->position;
+	*size = sectors << DRBD_SECTOR_SHIFT;
+	v->position += sectors;
+	return true;
+}
+
+/* Check when the request arrives and again after reading the block. */
+enum drbd_verify_reply_type drbd_verify_reply_type(enum drbd_disk disk,
+						   enum drbd_repl repl,
+						   bool conflict,
+						   unsigned int protocol)
+{
+	if (disk < DRBD_D_OUTDATED)
+		return DRBD_VERIFY_REPLY_CANCEL;
+	if (repl == DRBD_R_AHEAD && protocol >= PROTO_CANCEL_AHEAD)
+		return DRBD_VERIFY_REPLY_AHEAD;
+	/* An 8.4 peer would never finish after a cancel. */
+	if (conflict && protocol >= PROTO_CANCEL)
+		return DRBD_VERIFY_REPLY_CANCEL;
+	return DRBD_VERIFY_REPLY_DIGEST;
+}
+
+enum drbd_verify_result
+drbd_verify_compare(const struct drbd_verify_compare *compare)
+{
+	if (!compare->has_disk || compare->conflict ||
+	    (!compare->dagtags && compare->al_active))
+		return DRBD_VERIFY_SKIP;
+	if (compare->read_failed || !compare->digest_equal)
+		return DRBD_VERIFY_OUT_OF_SYNC;
+	return DRBD_VERIFY_IN_SYNC;
+}
+
+static void verify_flush_range(struct drbd_verify_range *range,
+			       struct drbd_verify_range *report)
+{
+	*report = *range;
+	range->sectors = 0;
+}
+
+static void verify_merge_range(struct drbd_verify_range *range, u64 sector,
+			       u64 sectors, struct drbd_verify_range *report)
+{
+	if (range->sectors && range->sector + range->sectors == sector) {
+		range->sectors += sectors;
+		return;
+	}
+	verify_flush_range(range, report);
+	range->sector = sector;
+	range->sectors = sectors;
+}
+
+/*
+ * Account for a block's result, on either side; cancelled counts as skipped.
+ * @report returns what to log now. Returns true if the verify is finished.
+ */
+bool drbd_verify_result(struct drbd_verify *v, u64 sector, u32 size,
+			enum drbd_verify_result result,
+			struct drbd_verify_report *report)
+{
+	u64 sectors = size >> DRBD_SECTOR_SHIFT;
+
+	memset(report, 0, sizeof(*report));
+	if (v->left)
+		v->left--;
+	if (result == DRBD_VERIFY_OUT_OF_SYNC)
+		verify_merge_range(&v->found, sector, sectors, &report->found);
+	else
+		verify_flush_range(&v->found, &report->found);
+	if (result == DRBD_VERIFY_SKIP) {
+		v->skipped += sectors;
+		verify_merge_range(&v->busy, sector, sectors, &report->busy);
+	} else {
+		verify_flush_range(&v->busy, &report->busy);
+	}
+	return !v->left || (v->source && sector + sectors >= v->stop);
+}
+
+/* Return the ranges that remain to be logged. */
+void drbd_verify_end(struct drbd_verify *v, struct drbd_verify_report *report)
+{
+	verify_flush_range(&v->found, &report->found);
+	verify_flush_range(&v->busy, &report->busy);
+}
+
+/* Default start sector of the next verify; 0 if this one reached the end */
+u64 drbd_verify_resume(const struct drbd_verify *v)
+{
+	u64 blocks = verify_to_blocks(v, v->capacity) - v->left;
+
+	return v->left ? blocks << (v->shift - DRBD_SECTOR_SHIFT) : 0;
+}

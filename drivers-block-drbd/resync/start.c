@@ -1,0 +1,987 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Bitmap exchange and the start of a resync
+ *
+ * The source sends its bitmap. The target ORs it into its own and sends back
+ * the result, which the source ORs in too, so both end up with the same bits.
+ * Each node then starts independently; for a full resync, once it has set all
+ * bits.
+ */
+
+#include <linux/blkdev.h>
+#include <linux/moduleparam.h>
+#include <linux/random.h>
+#include <linux/slab.h>
+
+#include "../io/request.h"
+#include "../io/route_rules.h"
+#include "../meta/bitmap.h"
+#include "../meta/helper.h"
+#include "../meta/metadata.h"
+#include "../meta/uuid_rules.h"
+#include "../net/receive.h"
+#include "../net/send.h"
+#include "../proto/names.h"
+#include "../proto/packet_table.h"
+#include "../state/log.h"
+#include "../state/option_rules.h"
+#include "../state/vector_rules.h"
+#include "exchange_rules.h"
+#include "rate_rules.h"
+#include "resync.h"
+#include "resync_rules.h"
+
+/* First protocol version with checksum-based resync */
+#define PROTO_CSUMS	89
+/* Retry interval if a resync cannot start yet */
+#define POSTPONE_MS	100
+
+/* Size of a packet header; it was doubled in protocol 100. */
+static unsigned int drbd_bitmap_header_size(struct drbd_connection *conn)
+{
+	return conn->link.version >= 100 ? 16 : 8;
+}
+
+static void drbd_bitmap_set_sending(struct drbd_device *dev, int slot,
+				    bool sending)
+{
+	spin_lock_irq(&dev->bm_lock);
+	if (sending)
+		dev->bm_sending |= BIT(slot);
+	else
+		dev->bm_sending &= ~BIT(slot);
+	spin_unlock_irq(&dev->bm_lock);
+}
+
+/* Finish setting all bits for a full sync, if that was interrupted. */
+static void drbd_bitmap_complete_fill(struct drbd_peer_device *pd, int slot)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	int node = pd->conn->node_id;
+	int d;
+	bool due;
+
+	spin_lock_irq(&st->lock);
+	due = dev->uuids.slots[node].flags & DRBD_MDF_PEER_FULL_SYNC;
+	spin_unlock_irq(&st->lock);
+	if (!due)
+		return;
+	drbd_bm_slot_fill(dev, slot, true);
+	drbd_bitmap_write(dev);
+	spin_lock_irq(&st->lock);
+	d = drbd_states_dev(st, dev->volume);
+	dev->uuids.slots[node].flags &= ~DRBD_MDF_PEER_FULL_SYNC;
+	if (d >= 0)
+		st->s.dev[d].slot_flags[node] &= ~DRBD_MDF_PEER_FULL_SYNC;
+	dev->md_dirty = true;
+	spin_unlock_irq(&st->lock);
+	drbd_md_sync(dev);
+}
+
+static int drbd_bitmap_send_packet(struct drbd_peer_device *pd,
+				   enum drbd_bm_packet packet, const u8 *part,
+				   unsigned int size)
+{
+	union drbd_wire_body body = {};
+
+	if (packet == DRBD_BM_SEND_PLAIN)
+		return drbd_send_packet_locked(pd->conn, DRBD_P_BITMAP,
+					       pd->dev->volume, &body, part,
+					       size);
+	body.encoding = part[0];
+	return drbd_send_packet_locked(pd->conn, DRBD_P_COMPRESSED_BITMAP,
+				       pd->dev->volume, &body,
+				       part + sizeof(body.encoding),
+				       size - sizeof(body.encoding));
+}
+
+/* DRBD 9.3 and 8.4 accept no other packet in the middle of a bitmap. */
+static int drbd_bitmap_send_packets(struct drbd_peer_device *pd,
+				    struct drbd_bm_xfer *tx, int slot, u8 *part)
+{
+	enum drbd_bm_packet packet;
+	unsigned int size;
+	int rv;
+
+	rv = drbd_send_lock(pd->conn);
+	if (rv)
+		return rv;
+	while (!rv) {
+		packet = drbd_bm_tx_next(tx, &pd->dev->bm, slot, part, &size);
+		if (packet == DRBD_BM_SEND_NOTHING)
+			break;
+		rv = drbd_bitmap_send_packet(pd, packet, part, size);
+		cond_resched();
+	}
+	drbd_send_unlock(pd->conn);
+	return rv;
+}
+
+static void drbd_bitmap_log_sent(struct drbd_peer_device *pd,
+				 const struct drbd_bm_xfer *tx)
+{
+	drbd_info(pd,
+		  "sent bitmap [packets plain(bytes) %llu(%llu), RLE %llu(%llu)], compression %u%%\n",
+		  tx->packets[DRBD_BM_SEND_PLAIN],
+		  tx->bytes[DRBD_BM_SEND_PLAIN], tx->packets[DRBD_BM_SEND_RLE],
+		  tx->bytes[DRBD_BM_SEND_RLE], drbd_bm_xfer_saved(tx) / 10);
+}
+
+/*
+ * The caller holds a disk reference. Bits set during the transfer reach the
+ * peer by other packets.
+ */
+static void drbd_bitmap_send_slot(struct drbd_peer_device *pd, int slot)
+{
+	struct drbd_connection *conn = pd->conn;
+	unsigned int peer_shift = DRBD_BM_SHIFT_MIN + pd->sizes.bm_block_shift;
+	struct drbd_device *dev = pd->dev;
+	struct drbd_bm_xfer tx;
+	enum drbd_bm_mode mode;
+	u8 *part;
+	int rv;
+
+	part = kmalloc(DRBD_BM_PACKET_MAX, GFP_NOIO | __GFP_NOFAIL);
+	down_read(&dev->bm_size);
+	mode = drbd_bm_xfer_mode(READ_ONCE(conn->conf.use_rle),
+				 conn->link.version, dev->bm.layout.shift,
+				 peer_shift);
+	drbd_bm_tx_start(&tx, &dev->bm.layout, drbd_bitmap_header_size(conn),
+			 mode, peer_shift);
+	drbd_bitmap_set_sending(dev, slot, true);
+	rv = drbd_bitmap_send_packets(pd, &tx, slot, part);
+	drbd_bitmap_set_sending(dev, slot, false);
+	up_read(&dev->bm_size);
+	kfree(part);
+	if (!rv)
+		drbd_bitmap_log_sent(pd, &tx);
+}
+
+/*
+ * Wait for a UUID comparison that may still be changing the peer's bitmap, and
+ * would undo the start of the resync. No new one can do so, as the replication
+ * state is already beyond Established.
+ */
+void drbd_wait_uuid_compare(struct drbd_peer_device *pd)
+{
+	mutex_lock(&pd->compare);
+	mutex_unlock(&pd->compare);
+}
+
+void drbd_bitmap_send(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	int slot;
+
+	if (!drbd_get_ldev(dev))
+		return;
+	slot = READ_ONCE(dev->uuids.slots[pd->conn->node_id].bitmap_index);
+	if (slot >= 0) {
+		drbd_bitmap_complete_fill(pd, slot);
+		drbd_bitmap_send_slot(pd, slot);
+	}
+	drbd_put_ldev(dev);
+}
+
+static int drbd_bitmap_bad_packet(struct drbd_peer_device *pd,
+				  struct drbd_packet *p,
+				  const struct drbd_bm_fault *fault)
+{
+	drbd_err(pd, "%s: %s: %llu, and not %llu\n", p->kind->name,
+		 drbd_bm_fault_text(fault->kind), fault->got, fault->want);
+	return -EPROTO;
+}
+
+static int drbd_bitmap_merge_rle(struct drbd_peer_device *pd,
+				 struct drbd_packet *p, int slot,
+				 struct drbd_bm_fault *fault)
+{
+	const u32 fixed = sizeof(p->body.encoding);
+	struct drbd_bm_xfer *rx = &pd->resync.rx;
+	struct drbd_bm_range set;
+	int rv;
+
+	rv = drbd_bm_rx_rle(rx, p->tail - fixed, p->tail_len + fixed, fault);
+	while (!rv) {
+		rv = drbd_bm_rx_rle_next(rx, &set, fault);
+		if (rv <= 0)
+			break;
+		drbd_bm_slot_set(pd->dev, slot, set);
+		rv = 0;
+	}
+	return rv;
+}
+
+static int drbd_bitmap_merge_plain(struct drbd_peer_device *pd,
+				   struct drbd_packet *p, int slot,
+				   struct drbd_bm_fault *fault)
+{
+	struct drbd_device *dev = pd->dev;
+	int rv;
+
+	spin_lock_irq(&dev->bm_lock);
+	rv = drbd_bm_rx_plain(&pd->resync.rx, &dev->bm, slot, p->tail,
+			      p->tail_len, fault);
+	spin_unlock_irq(&dev->bm_lock);
+	return rv;
+}
+
+/* The caller holds a disk reference. */
+static int drbd_bitmap_merge_packet(struct drbd_peer_device *pd,
+				    struct drbd_packet *p, int slot)
+{
+	struct drbd_resync *r = &pd->resync;
+	struct drbd_bm_fault fault = {};
+	int rv;
+
+	if (!READ_ONCE(r->rx_open)) {
+		drbd_wait_uuid_compare(pd);
+		drbd_bm_rx_start(&r->rx, &pd->dev->bm.layout,
+				 drbd_bitmap_header_size(pd->conn));
+		WRITE_ONCE(r->rx_open, true);
+	}
+	if (p->kind->number == DRBD_P_BITMAP)
+		rv = drbd_bitmap_merge_plain(pd, p, slot, &fault);
+	else
+		rv = drbd_bitmap_merge_rle(pd, p, slot, &fault);
+	return rv < 0 ? drbd_bitmap_bad_packet(pd, p, &fault) : 0;
+}
+
+static bool drbd_bitmap_may_receive(struct drbd_peer_device *pd)
+{
+	struct drbd_resource *res = pd->dev->res;
+	int c;
+
+	guard(spinlock_irq)(&res->st.lock);
+	if (!drbd_pd_state(pd) || !pd->conn->out.up)
+		return true;
+	c = drbd_states_conn(&res->st, pd->conn->node_id);
+	return drbd_req_disk(pd->dev) != DRBD_D_NEGOTIATING ||
+	       res->st.s.conn[c].old.cstate < DRBD_C_CONNECTING;
+}
+
+/* Even an unexpected source waits for our bitmap in reply. */
+static void drbd_bitmap_join_resync(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_state_pd *sp;
+	struct drbd_change chg;
+	bool refuse;
+	int d;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "receive-bitmap";
+	sp = drbd_pd_state(pd);
+	d = drbd_states_dev(st, pd->dev->volume);
+	if (sp && d >= 0 &&
+	    drbd_resync_accept_bitmap(sp->old.repl, st->s.old.role,
+				      st->s.dev[d].old.disk))
+		sp->new.repl = DRBD_R_WF_BITMAP_T;
+	refuse = sp && d >= 0 &&
+		 drbd_resync_refuse_bitmap(sp->old.repl, st->s.old.role,
+					   st->s.dev[d].old.disk);
+	drbd_change_end(&chg);
+	if (!refuse)
+		return;
+	drbd_warn(pd, "cannot accept a bitmap now; reconnecting\n");
+	drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
+}
+
+static void drbd_bitmap_received(struct drbd_peer_device *pd)
+{
+	struct drbd_resource *res = pd->dev->res;
+	struct drbd_resync *r = &pd->resync;
+	enum drbd_repl repl;
+
+	spin_lock_irq(&res->st.lock);
+	r->rx_open = false;
+	repl = drbd_pd_repl(pd);
+	if (repl == DRBD_R_WF_BITMAP_T) {
+		r->todo |= DRBD_RESYNC_REPLY_BITMAP;
+		r->start_target = true;
+		r->rx_done = true;
+	} else if (repl == DRBD_R_WF_BITMAP_S) {
+		r->todo |= DRBD_RESYNC_START;
+		r->start_target = false;
+	}
+	drbd_resync_kick(pd, 0);
+	spin_unlock_irq(&res->st.lock);
+	drbd_info_ratelimited(pd, "received bitmap, %llu bits are set now\n",
+			      drbd_volume_out_of_sync(pd->dev,
+						      pd->conn->node_id));
+}
+
+/* Receive P_BITMAP or P_COMPRESSED_BITMAP. */
+int drbd_receive_bitmap(struct drbd_peer_device *pd, struct drbd_packet *p)
+{
+	struct drbd_cluster *cl = &pd->dev->res->cluster;
+	struct drbd_device *dev = pd->dev;
+	int rv = 0;
+	int slot;
+
+	/*
+	 * Let our own two-phase commit take effect. Don't wait for a peer's:
+	 * its COMMIT may follow this packet in the stream.
+	 */
+	if (wait_event_interruptible(cl->wait, READ_ONCE(cl->tp.state) !=
+				     DRBD_TWOPC_APPLYING) ||
+	    wait_event_interruptible(dev->res->st.wait,
+				     drbd_bitmap_may_receive(pd)))
+		return -EINTR;
+	if (!drbd_get_ldev(dev))
+		return 0;
+	slot = READ_ONCE(dev->uuids.slots[pd->conn->node_id].bitmap_index);
+	if (slot >= 0)
+		rv = drbd_bitmap_merge_packet(pd, p, slot);
+	if (!rv && slot >= 0 && pd->resync.rx.done) {
+		drbd_bitmap_join_resync(pd);
+		drbd_bitmap_received(pd);
+	}
+	drbd_put_ldev(dev);
+	return rv;
+}
+
+static bool drbd_repl_state_is(struct drbd_peer_device *pd, enum drbd_repl repl)
+{
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	return drbd_pd_repl(pd) == repl;
+}
+
+/*
+ * Set all bits for a full resync. A target sets them for every peer, as its
+ * data is about to be replaced. Runs in the resync work.
+ */
+void drbd_resync_set_all_bits(struct drbd_peer_device *pd, bool target)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_uuid_slot *own = &dev->uuids.slots[pd->conn->node_id];
+	unsigned int slot;
+
+	if (!drbd_repl_state_is(pd, target ? DRBD_R_STARTING_SYNC_T :
+				DRBD_R_STARTING_SYNC_S) ||
+	    !drbd_get_ldev(dev))
+		return;
+	if (target) {
+		for (slot = 0; slot < dev->bm.layout.slots; slot++)
+			drbd_bm_slot_fill(dev, slot, true);
+	} else {
+		drbd_bm_slot_fill(dev, READ_ONCE(own->bitmap_index), true);
+	}
+	drbd_bitmap_write(dev);
+	drbd_put_ldev(dev);
+	spin_lock_irq(&st->lock);
+	pd->resync.todo |= DRBD_RESYNC_START;
+	pd->resync.start_target = target;
+	drbd_resync_kick(pd, 0);
+	spin_unlock_irq(&st->lock);
+}
+
+static bool drbd_other_target(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	int d = drbd_states_dev(st, pd->dev->volume);
+	unsigned int c;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
+		if (st->s.conn[c].node_id != pd->conn->node_id &&
+		    drbd_repl_is_target(drbd_state_pd(&st->s, d, c)->old.repl))
+			return true;
+	}
+	return false;
+}
+
+static u8 drbd_pause_reasons(const struct drbd_pd_vals *v)
+{
+	return (v->resync_susp_user ? DRBD_PAUSE_USER : 0) |
+	       (v->resync_susp_peer ? DRBD_PAUSE_PEER : 0) |
+	       (v->resync_susp_dependency ? DRBD_PAUSE_DEPENDENCY : 0) |
+	       (v->resync_susp_other_c ? DRBD_PAUSE_OTHER : 0) |
+	       (v->resync_susp_max_parallel ? DRBD_PAUSE_PARALLEL : 0);
+}
+
+static enum drbd_repl drbd_resync_initial_state(struct drbd_peer_device *pd,
+						bool target, bool admitted,
+						u32 *flags)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	int node = pd->conn->node_id;
+	int self = dev->res->node_id;
+	const struct drbd_state_pd *sp = drbd_states_pd(st, node, dev->volume);
+	const struct drbd_peer_uuids *view = &pd->uuids;
+	u64 two = pd->conn->conf.two_primaries ? ~0ULL : 0;
+	struct drbd_resync_start_input first;
+	struct drbd_uuid_env env;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	drbd_volume_uuid_env(dev, &env);
+	first = (struct drbd_resync_start_input) {
+		.target = target,
+		.pause = drbd_pause_reasons(&sp->old) |
+			 (admitted ? 0 : DRBD_PAUSE_PARALLEL),
+		.disk = env.disk,
+		.other_target = drbd_other_target(pd),
+		.source_stable = view->flags & DRBD_UUID_FLAG_STABLE,
+		.stable_source = drbd_sync_stable_source(&env, self, node, two),
+		.source_crashed = view->flags & DRBD_UUID_FLAG_CRASHED_PRIMARY,
+		.reported = pd->resync.remember,
+	};
+	return drbd_resync_start(&first, flags);
+}
+
+/*
+ * Abort resyncs from weak nodes, which don't get a Primary's writes: those in
+ * the mask @weak and those that Primaries reported earlier. Any context.
+ */
+void drbd_abort_weak_resyncs(struct drbd_device *dev, u64 weak)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_uuid_env env;
+	struct drbd_change chg;
+	unsigned int c;
+	u64 nodes;
+	int d;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	chg.cause = "unstable-source";
+	drbd_volume_uuid_env(dev, &env);
+	nodes = drbd_uuid_weak_sources(&env,
+				       weak | drbd_uuid_reported_weak(&env));
+	d = drbd_states_dev(st, dev->volume);
+	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
+		struct drbd_state_pd *sp = drbd_state_pd(&st->s, d, c);
+
+		if (!(nodes & drbd_node_mask(st->s.conn[c].node_id)))
+			continue;
+		sp->new.repl = DRBD_R_ESTABLISHED;
+	}
+	drbd_change_end(&chg);
+}
+
+static bool drbd_use_csums(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	const struct drbd_net_conf *conf = &pd->conn->conf;
+	const struct drbd_state_pd *sp = drbd_pd_state(pd);
+	int d = drbd_states_dev(st, pd->dev->volume);
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	return pd->conn->link.version >= PROTO_CSUMS && conf->csums_alg[0] &&
+	       (!conf->csums_after_crash_only ||
+		st->s.dev[d].old.crashed_primary || sp->old.reconcile_running);
+}
+
+/*
+ * Clear was_source on becoming a target. Otherwise a cycle of sources would
+ * relay P_PEERS_IN_SYNC forever.
+ */
+static void drbd_clear_was_source(struct drbd_device *dev)
+{
+	struct drbd_connection *conn;
+	struct drbd_peer_device *pd;
+	unsigned long i;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	rcu_read_lock();
+	xa_for_each(&dev->res->connections, i, conn) {
+		pd = xa_load(&conn->peer_devices, dev->volume);
+		if (pd)
+			pd->resync.was_source = false;
+	}
+	rcu_read_unlock();
+}
+
+/* Set up the target side, once the replication state has changed. */
+static void drbd_resync_init_target(struct drbd_peer_device *pd, u32 flags)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_resync *r = &pd->resync;
+	int d = drbd_states_dev(st, dev->volume);
+	int c = drbd_states_conn(st, pd->conn->node_id);
+	struct drbd_uuid_env env;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	drbd_clear_was_source(dev);
+	r->unstable |= !!(flags & DRBD_START_UNSTABLE);
+	r->crashed_source = flags & DRBD_START_NOTE_CRASHED;
+	r->csums = drbd_use_csums(pd);
+	r->start_uuid = dev->uuids.current_uuid;
+	if (!pd->uuids_valid)
+		return;
+	drbd_volume_uuid_env(dev, &env);
+	if (!drbd_state_resync_rolls_back(&st->s, d, c))
+		drbd_uuid_set_exposed(&dev->uuids, pd->uuids.current_uuid,
+				      st->s.old.role);
+	drbd_uuid_start_target(&dev->uuids, &env, pd->conn->node_id,
+			       dev->res->dagtag.now, get_random_u64());
+	r->start_uuid = dev->uuids.current_uuid;
+	dev->md_dirty = true;
+}
+
+static void drbd_resync_log_start(struct drbd_peer_device *pd, bool target)
+{
+	u64 bits = drbd_volume_out_of_sync(pd->dev, pd->conn->node_id);
+
+	drbd_info(pd,
+		  "began resync as %s (will sync %llu KB [%llu bits set])\n",
+		  target ? "target" : "source",
+		  bits << (pd->dev->bm.layout.shift - 10), bits);
+}
+
+static enum drbd_resync_start_step
+drbd_resync_start_next_step(struct drbd_peer_device *pd)
+{
+	struct drbd_resource *res = pd->dev->res;
+	struct drbd_resync *r = &pd->resync;
+	struct drbd_state_pd *sp = drbd_pd_state(pd);
+	const struct drbd_resync_starting at = {
+		.target = r->start_target,
+		.repl = drbd_resync_repl(pd),
+		.helper_done = r->helper_done,
+		.state_busy = res->cluster.tp.state != DRBD_TWOPC_IDLE &&
+			      !drbd_conn_is_84(pd->conn),
+		.over = r->remember,
+		.no_disk = !sp || sp->old.disk < DRBD_D_INCONSISTENT ||
+			   drbd_req_disk(pd->dev) < DRBD_D_INCONSISTENT,
+	};
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	return drbd_resync_start_step(&at);
+}
+
+/* The caller holds a disk reference. */
+static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
+					   bool target)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_state_pd *sp;
+	struct drbd_change chg;
+	bool over = false;
+	enum drbd_rv rv;
+	u32 flags = 0;
+	bool source_84 = !target && drbd_conn_is_84(pd->conn);
+	bool admitted = drbd_resync_admitted(dev);
+
+	/* A resync that depends on another device must start paused. */
+	if (READ_ONCE(dev->disk_conf.resync_after) != DRBD_NO_MINOR)
+		drbd_resync_after_update(true);
+	if (source_84)
+		drbd_sync_uuid_create(pd);
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "start-resync";
+	/* As source, we may have served the whole resync in the meantime. */
+	if (drbd_resync_start_next_step(pd) == DRBD_START_IGNORE) {
+		drbd_change_cancel(&chg);
+		return;
+	}
+	sp = drbd_pd_state(pd);
+	sp->new.repl = drbd_resync_initial_state(pd, target, admitted, &flags);
+	/* Otherwise it would not stay paused. */
+	if (!target && drbd_other_target(pd))
+		sp->new.resync_susp_other_c = true;
+	if (!admitted)
+		sp->new.resync_susp_max_parallel = true;
+	if (source_84) {
+		/* It will not report that, not even if the resync is paused. */
+		sp->new.disk = DRBD_D_INCONSISTENT;
+		drbd_sync_uuid_queue(pd);
+	}
+	rv = drbd_change_end(&chg);
+	if (rv < DRBD_SS_SUCCESS) {
+		drbd_warn(pd, "resync cannot start: %s (%d)\n",
+			  drbd_rv_text(rv), rv);
+		return;
+	}
+	spin_lock_irq(&st->lock);
+	if (flags & DRBD_START_CLEAR_STABLE)
+		dev->resync_stable = false;
+	sp = drbd_pd_state(pd);
+	if (sp && drbd_repl_is_target(sp->old.repl))
+		drbd_resync_init_target(pd, flags);
+	if (sp && drbd_repl_is_source(sp->old.repl))
+		pd->resync.was_source = true;
+	if (sp && drbd_repl_is_source(sp->old.repl) &&
+	    flags & DRBD_START_FINISH) {
+		over = true;
+		pd->resync.remember = false;
+	}
+	spin_unlock_irq(&st->lock);
+	drbd_md_sync(dev);
+	drbd_resync_log_start(pd, target);
+	if (target)
+		drbd_abort_weak_resyncs(dev, 0);
+	drbd_resync_after_update(true);
+	if (over)
+		drbd_resync_finish_source(pd);
+}
+
+/* Run the before-resync helper. Returns false if it vetoes the resync. */
+static bool drbd_before_resync_helper(struct drbd_peer_device *pd, bool target)
+{
+	int code = drbd_helper(pd->dev->res, pd->dev, pd->conn,
+			       target ? "before-resync-target" :
+			       "before-resync-source");
+
+	/* Exit code 3 of before-resync-source is no veto. */
+	if (!code || (!target && code == 3))
+		return true;
+	drbd_err(pd,
+		 "before-resync-%s handler returned %d, dropping connection\n",
+		 target ? "target" : "source", code);
+	drbd_conn_lost(pd->conn, DRBD_C_DISCONNECTING);
+	return false;
+}
+
+/* Start at once as the target of an 8.4 peer; needs a disk reference. */
+void drbd_resync_start_target(struct drbd_peer_device *pd)
+{
+	if (drbd_before_resync_helper(pd, true))
+		drbd_resync_start_state_change(pd, true);
+}
+
+/*
+ * Start a resync in @ms milliseconds, without a bitmap exchange: both nodes
+ * have set the same bits.
+ */
+void drbd_resync_start_direct(struct drbd_peer_device *pd, bool target,
+			      unsigned int ms)
+{
+	struct drbd_resync *r = &pd->resync;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	r->todo |= DRBD_RESYNC_START;
+	r->start_target = target;
+	r->start_direct = true;
+	r->start_due = jiffies + msecs_to_jiffies(ms);
+	r->remember = false;
+	drbd_resync_kick(pd, ms);
+}
+
+/* Must a timer-started resync (after Ahead/Behind or a resize) wait? */
+static bool drbd_resync_start_must_wait(struct drbd_peer_device *pd,
+					enum drbd_repl repl)
+{
+	const struct drbd_resync *r = &pd->resync;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	/* A peer that has already started need not wait for us. */
+	return r->start_direct &&
+	       (time_before(jiffies, r->start_due) || r->outstanding ||
+		(repl == DRBD_R_AHEAD && (r->requests || pd->in.unacked)));
+}
+
+/* The next step of the start; reschedules it if it has to wait. */
+static enum drbd_resync_start_step
+drbd_resync_start_due_step(struct drbd_peer_device *pd)
+{
+	enum drbd_resync_start_step step = drbd_resync_start_next_step(pd);
+	struct drbd_resync *r = &pd->resync;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	if (step == DRBD_START_IGNORE)
+		return step;
+	if (drbd_resync_start_must_wait(pd, drbd_pd_repl(pd))) {
+		r->todo |= DRBD_RESYNC_START;
+		drbd_resync_kick(pd, POSTPONE_MS);
+		return DRBD_START_LATER;
+	}
+	if (step == DRBD_START_LATER) {
+		r->todo |= DRBD_RESYNC_START;
+		drbd_resync_kick(pd, DRBD_RESYNC_START_BUSY_MS);
+	}
+	return step;
+}
+
+/* Start the resync, once the bitmap is complete. Runs in the resync work. */
+void drbd_resync_begin(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	enum drbd_resync_start_step step;
+	bool target;
+
+	if (drbd_conn_is_84(pd->conn) && READ_ONCE(pd->resync.start_target)) {
+		drbd_sync_uuid_await(pd);
+		wake_up_all(&st->wait);
+		return;
+	}
+	do {
+		spin_lock_irq(&st->lock);
+		step = drbd_resync_start_due_step(pd);
+		target = pd->resync.start_target;
+		if (step == DRBD_START_HELPER)
+			pd->resync.helper_done = true;
+		spin_unlock_irq(&st->lock);
+		if (step == DRBD_START_HELPER &&
+		    !drbd_before_resync_helper(pd, target))
+			return;
+	} while (step == DRBD_START_HELPER);
+	if (step == DRBD_START_GO && drbd_get_ldev(pd->dev)) {
+		drbd_resync_start_state_change(pd, target);
+		drbd_put_ldev(pd->dev);
+	}
+	spin_lock_irq(&st->lock);
+	/* Unless the start was postponed, or another one is now pending. */
+	if (!(pd->resync.todo & DRBD_RESYNC_START)) {
+		pd->resync.start_direct = false;
+		pd->resync.remember = false;
+	}
+	spin_unlock_irq(&st->lock);
+	wake_up_all(&st->wait);
+}
+
+/*
+ * Ordering resyncs across devices (resync-after, max_parallel_resyncs)
+ *
+ * resync-after chains devices, possibly of different resources, and the number
+ * of devices that resync or verify at once can be limited. We snapshot all
+ * devices, compute which must pause, and update their pause flags. A state
+ * change in the meantime triggers another evaluation.
+ */
+
+/* A snapshot of all devices, each referenced, and their peers' node ids. */
+struct drbd_order_table {
+	struct drbd_order_device *devices;
+	struct drbd_order_peer *peers;
+	s8 *nodes;
+	struct drbd_device **devs;
+	u32 nr;
+	u32 max;
+};
+
+/* Serializes evaluations, and changes of resync-after. */
+static DEFINE_MUTEX(resync_order_mutex);
+
+static unsigned int max_parallel_resyncs;
+
+static int drbd_set_max_parallel(const char *val, const struct kernel_param *kp)
+{
+	int err = param_set_uint(val, kp);
+
+	if (!err && drbd_wq)
+		drbd_resync_after_update(false);
+	return err;
+}
+
+static const struct kernel_param_ops max_parallel_ops = {
+	.set = drbd_set_max_parallel, .get = param_get_uint,
+};
+
+module_param_cb(max_parallel_resyncs, &max_parallel_ops, &max_parallel_resyncs,
+		0644);
+MODULE_PARM_DESC(max_parallel_resyncs,
+		 "Volumes that may resync or verify at the same time, 0 for all");
+
+static void drbd_resync_order_add_device(struct drbd_order_table *t,
+					 struct drbd_device *dev, u32 resource)
+{
+	struct drbd_order_device *to = &t->devices[t->nr];
+	struct drbd_states *st = &dev->res->st;
+	unsigned int c;
+	int d;
+
+	to->minor = dev->minor;
+	to->resource = resource;
+	to->after = DRBD_NO_MINOR;
+	to->peers = &t->peers[t->nr * DRBD_NODES];
+	to->nr_peers = 0;
+	spin_lock_irq(&st->lock);
+	d = drbd_states_dev(st, dev->volume);
+	to->has_disk = d >= 0 && st->s.dev[d].old.disk > DRBD_D_FAILED;
+	if (to->has_disk)
+		to->after = dev->disk_conf.resync_after;
+	for (c = 0; d >= 0 && c < st->s.nconn && c < DRBD_NODES; c++) {
+		const struct drbd_pd_vals *v =
+			&drbd_state_pd(&st->s, d, c)->old;
+		struct drbd_order_peer *peer = &to->peers[to->nr_peers];
+
+		t->nodes[t->nr * DRBD_NODES + to->nr_peers++] =
+			st->s.conn[c].node_id;
+		peer->repl = v->repl;
+		peer->pause = drbd_pause_reasons(v);
+	}
+	spin_unlock_irq(&st->lock);
+	kref_get(&dev->refs);
+	t->devs[t->nr++] = dev;
+}
+
+static void drbd_resync_order_add_all(struct drbd_order_table *t)
+{
+	struct drbd_resource *res;
+	struct drbd_device *dev;
+	u32 nr = 0;
+
+	for (res = drbd_resource_next(""); res;) {
+		struct drbd_resource *prev = res;
+
+		drbd_for_each_device(res, dev) {
+			if (t->nr < t->max)
+				drbd_resync_order_add_device(t, dev, nr);
+		}
+		nr++;
+		res = drbd_resource_next(prev->name);
+		drbd_resource_put(prev);
+	}
+}
+
+static void drbd_resync_order_set_pause(const struct drbd_order_table *t, u32 i)
+{
+	const struct drbd_order_device *order = &t->devices[i];
+	struct drbd_device *dev = t->devs[i];
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_state_pd *sp;
+	struct drbd_change chg;
+	u32 p;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	chg.cause = "resync-after";
+	for (p = 0; p < order->nr_peers; p++) {
+		sp = drbd_states_pd(st, t->nodes[i * DRBD_NODES + p],
+				    dev->volume);
+		if (!sp)
+			continue;
+		sp->new.resync_susp_dependency =
+			order->peers[p].pause & DRBD_PAUSE_DEPENDENCY;
+		sp->new.resync_susp_max_parallel =
+			order->peers[p].pause & DRBD_PAUSE_PARALLEL;
+	}
+	drbd_change_end(&chg);
+}
+
+static u32 drbd_count_devices(void)
+{
+	struct drbd_resource *res;
+	struct drbd_device *dev;
+	u32 n = 0;
+
+	for (res = drbd_resource_next(""); res;) {
+		struct drbd_resource *prev = res;
+
+		drbd_for_each_device(res, dev)
+			n++;
+		res = drbd_resource_next(prev->name);
+		drbd_resource_put(prev);
+	}
+	return n;
+}
+
+static bool drbd_any_resync_after(const struct drbd_order_table *t)
+{
+	u32 i;
+
+	for (i = 0; i < t->nr; i++) {
+		if (t->devices[i].after != DRBD_NO_MINOR)
+			return true;
+	}
+	return false;
+}
+
+static void drbd_resync_order_snapshot(struct drbd_order_table *t)
+{
+	lockdep_assert_held(&resync_order_mutex);
+	*t = (struct drbd_order_table) { .max = drbd_count_devices() };
+	t->devices =
+		kvcalloc(t->max, sizeof(*t->devices), GFP_NOIO | __GFP_NOFAIL);
+	t->peers = kvcalloc(t->max, DRBD_NODES * sizeof(*t->peers),
+			    GFP_NOIO | __GFP_NOFAIL);
+	t->nodes = kvcalloc(t->max, DRBD_NODES, GFP_NOIO | __GFP_NOFAIL);
+	t->devs = kvcalloc(t->max, sizeof(*t->devs), GFP_NOIO | __GFP_NOFAIL);
+	drbd_resync_order_add_all(t);
+}
+
+static void drbd_resync_order_free(struct drbd_order_table *t)
+{
+	u32 i;
+
+	for (i = 0; i < t->nr; i++)
+		drbd_device_put(t->devs[i]);
+	kvfree(t->devs);
+	kvfree(t->nodes);
+	kvfree(t->peers);
+	kvfree(t->devices);
+}
+
+/* Does max_parallel_resyncs allow @dev to start a resync now? */
+bool drbd_resync_admitted(struct drbd_device *dev)
+{
+	u32 limit = READ_ONCE(max_parallel_resyncs);
+	u32 i;
+	bool may = true;
+	struct drbd_order_table t;
+
+	if (!limit)
+		return true;
+	mutex_lock(&resync_order_mutex);
+	drbd_resync_order_snapshot(&t);
+	for (i = 0; i < t.nr; i++) {
+		if (t.devs[i] == dev)
+			may = drbd_resync_admit(t.devices, t.nr, i, limit);
+	}
+	drbd_resync_order_free(&t);
+	mutex_unlock(&resync_order_mutex);
+	return may;
+}
+
+/*
+ * Check that @dev may be made to wait for the minor @after. On success
+ * (DRBD_NO_ERROR), a mutex is held until drbd_resync_after_end(), so that
+ * concurrent changes cannot form a cycle.
+ */
+int drbd_resync_after_begin(struct drbd_device *dev, s32 after)
+{
+	struct drbd_order_table t;
+	int err;
+
+	mutex_lock(&resync_order_mutex);
+	drbd_resync_order_snapshot(&t);
+	err = drbd_resync_after_check(t.devices, t.nr, dev->minor, after);
+	drbd_resync_order_free(&t);
+	if (err)
+		mutex_unlock(&resync_order_mutex);
+	switch (err) {
+	case 0:
+		return DRBD_NO_ERROR;
+	case -ELOOP:
+		return DRBD_ERR_RESYNC_AFTER_CYCLE;
+	default:
+		return DRBD_ERR_RESYNC_AFTER;
+	}
+}
+
+void drbd_resync_after_end(void)
+{
+	mutex_unlock(&resync_order_mutex);
+}
+
+/* Reevaluate which resyncs must @pause, or else may resume. May sleep. */
+void drbd_resync_after_update(bool pause)
+{
+	u32 changed = 0;
+	u32 i;
+	struct drbd_order_table t;
+
+	mutex_lock(&resync_order_mutex);
+	drbd_resync_order_snapshot(&t);
+	if (drbd_any_resync_after(&t) || !pause)
+		changed = pause ? drbd_resync_after_pause(t.devices, t.nr) :
+				  drbd_resync_after_resume(t.devices, t.nr);
+	changed += drbd_resync_parallel(t.devices, t.nr,
+					READ_ONCE(max_parallel_resyncs));
+	for (i = 0; changed && i < t.nr; i++)
+		drbd_resync_order_set_pause(&t, i);
+	drbd_resync_order_free(&t);
+	mutex_unlock(&resync_order_mutex);
+}

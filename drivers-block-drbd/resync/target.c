@@ -1,0 +1,1114 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * The SyncTarget side of a resync
+ *
+ * The target drives the resync: in each tick it requests as many out-of-sync
+ * blocks as the controller allows. A request stays in the interval tree until
+ * its data is written, which orders it against application writes.
+ */
+
+#include <linux/blkdev.h>
+
+#include "../io/peer_request.h"
+#include "../io/request.h"
+#include "../io/sender.h"
+#include "../meta/backing.h"
+#include "../meta/bitmap.h"
+#include "../meta/metadata.h"
+#include "../meta/size_rules.h"
+#include "../net/crypto.h"
+#include "../net/payload.h"
+#include "../net/receive.h"
+#include "../net/send.h"
+#include "../proto/packet_table.h"
+#include "../state/log.h"
+#include "../state/vector_rules.h"
+#include "rate_rules.h"
+#include "resync.h"
+#include "resync_io.h"
+#include "resync_rules.h"
+
+#define PROTO_OWN_IDS	122
+
+static int drbd_target_event(struct drbd_rs *rs, enum drbd_rs_event event);
+
+static struct drbd_rs_target drbd_target_context(struct drbd_rs *rs)
+{
+	struct drbd_peer_device *pd = rs->pd;
+
+	return (struct drbd_rs_target) {
+		.csums = pd->resync.csums,
+		.has_disk = drbd_req_disk(pd->dev) >= DRBD_D_INCONSISTENT,
+		.dagtags = pd->conn->link.features & DRBD_FF_RESYNC_DAGTAG,
+		.al_active = drbd_actlog_in_use(pd->dev, rs->iv.first,
+						rs->bytes),
+		.source_stable = pd->uuids_valid &&
+				 pd->uuids.flags & DRBD_UUID_FLAG_STABLE,
+	};
+}
+
+static int drbd_rs_send_request(struct drbd_connection *conn,
+				struct drbd_send_work *job, bool cancel)
+{
+	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
+	bool dagtags = conn->link.features & DRBD_FF_RESYNC_DAGTAG;
+	bool known = true;
+	bool go;
+	struct drbd_resource *res = conn->res;
+	u8 digest_size = rs->digest_size;
+	u8 digest[DRBD_WIRE_MAX_DIGEST];
+	u32 number = DRBD_P_RS_DAGTAG_REQ;
+	union drbd_wire_body body = {};
+	int volume = rs->pd->dev->volume;
+	int rv = 0;
+
+	spin_lock_irq(&res->st.lock);
+	go = !cancel && rs->r.state == DRBD_RS_SENT;
+	if (go && dagtags)
+		known = drbd_rs_take_dagtag(rs->pd, &rs->want);
+	body.block = drbd_rs_wire_block(rs);
+	memcpy(digest, rs->digest, digest_size);
+	if (digest_size)
+		number = DRBD_P_RS_CSUM_DAGTAG_REQ;
+	else if (rs->thin)
+		number = DRBD_P_RS_THIN_DAGTAG_REQ;
+	/* The reply may arrive before we return; don't use rs after this. */
+	drbd_rs_put(rs);
+	spin_unlock_irq(&res->st.lock);
+	if (!known) {
+		drbd_err(conn, "two Primaries write during a resync\n");
+		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
+	} else if (go) {
+		rv = drbd_send_packet(conn,
+				      drbd_wire_number_for(&conn->link, number),
+				      volume, &body, digest, digest_size);
+	}
+	return rv;
+}
+
+/* If our own block is unreadable, request it without a digest. */
+static void drbd_rs_target_csum_read_done(struct drbd_rs *rs)
+{
+	struct drbd_states *st = &rs->pd->dev->res->st;
+	struct bio *bio = rs->bio;
+	int size = -EIO;
+
+	if (!rs->failed) {
+		drbd_payload_rewind(bio, rs->iv.first, rs->bytes);
+		size = drbd_csums_digest(rs->pd->conn, bio, rs->digest);
+	}
+	drbd_payload_free(bio);
+	spin_lock_irq(&st->lock);
+	rs->bio = NULL;
+	drbd_rs_put_pages(rs);
+	rs->digest_size = max(size, 0);
+	/* The resync may have ended in the meantime. */
+	if (!drbd_repl_is_target(drbd_pd_repl(rs->pd)))
+		drbd_target_event(rs, DRBD_RS_LOST);
+	drbd_target_event(rs, DRBD_RS_READ_OK);
+	drbd_rs_put(rs);
+	spin_unlock_irq(&st->lock);
+}
+
+static void drbd_rs_target_recheck(struct drbd_rs *rs)
+{
+	struct drbd_states *st = &rs->pd->dev->res->st;
+
+	spin_lock_irq(&st->lock);
+	/* The peer may no longer be our source. */
+	if (rs->r.state == DRBD_RS_WAITING &&
+	    !drbd_interval_blocked(rs->pd->dev, &rs->iv))
+		drbd_target_event(rs,
+				  drbd_repl_is_target(drbd_pd_repl(rs->pd)) ?
+				  DRBD_RS_FREE : DRBD_RS_LOST);
+	drbd_rs_put(rs);
+	spin_unlock_irq(&st->lock);
+}
+
+/* Called during a tree walk, so it must not remove any interval. */
+static void drbd_rs_target_unblocked(struct drbd_interval *iv)
+{
+	struct drbd_rs *rs = container_of(iv, struct drbd_rs, iv);
+
+	if (rs->r.state == DRBD_RS_WAITING &&
+	    (!(rs->pd->conn->link.features & DRBD_FF_RESYNC_DAGTAG) ||
+	     !drbd_repl_is_target(drbd_pd_repl(rs->pd))))
+		drbd_rs_work(rs, drbd_rs_target_recheck);
+	else
+		drbd_target_event(rs, DRBD_RS_FREE);
+}
+
+static void drbd_rs_target_lock(struct drbd_rs *rs)
+{
+	rs->iv.send_only = true;
+	drbd_interval_insert(rs->pd->dev, &rs->iv);
+	if (!drbd_interval_blocked(rs->pd->dev, &rs->iv))
+		drbd_target_event(rs, DRBD_RS_FREE);
+}
+
+static void drbd_rs_target_relock(struct drbd_rs *rs)
+{
+	rs->iv.send_only = false;
+	drbd_interval_advance(rs->pd->dev, &rs->iv, DRBD_INTERVAL_RECEIVED);
+	if (!drbd_interval_blocked(rs->pd->dev, &rs->iv))
+		drbd_target_event(rs, DRBD_RS_FREE);
+}
+
+static void drbd_rs_target_send(struct drbd_rs *rs)
+{
+	drbd_interval_advance(rs->pd->dev, &rs->iv,
+			      DRBD_INTERVAL_READY_TO_SEND);
+	rs->job.run = drbd_rs_send_request;
+	if (drbd_sender_queue(rs->pd->conn, &rs->job))
+		rs->refs++;
+}
+
+static void drbd_rs_target_written(struct drbd_rs *rs, bool ok)
+{
+	drbd_target_event(rs, ok ? DRBD_RS_WRITE_OK : DRBD_RS_WRITE_FAILED);
+}
+
+static void drbd_rs_target_write_complete(struct drbd_rs *rs, bool ok)
+{
+	struct drbd_states *st = &rs->pd->dev->res->st;
+	struct bio *bio = rs->bio;
+	unsigned long irq;
+
+	spin_lock_irqsave(&st->lock, irq);
+	rs->bio = NULL;
+	drbd_rs_target_written(rs, ok);
+	drbd_rs_put(rs);
+	spin_unlock_irqrestore(&st->lock, irq);
+	drbd_payload_free(bio);
+}
+
+static void drbd_rs_target_write_endio(struct bio *bio)
+{
+	struct drbd_rs *rs = bio->bi_private;
+	struct drbd_device *dev = rs->pd->dev;
+	bool ok = !bio->bi_status;
+
+	if (!ok)
+		drbd_err_ratelimited(dev, "cannot write resync data at sector %llu: %d\n",
+				     rs->iv.first,
+				     blk_status_to_errno(bio->bi_status));
+	drbd_rs_target_write_complete(rs, ok);
+	if (!ok)
+		drbd_rs_disk_error(dev);
+	drbd_put_ldev(dev);
+}
+
+static void drbd_rs_submit_write(struct drbd_rs *rs)
+{
+	blk_opf_t opf = REQ_OP_WRITE;
+
+	if (drbd_oos_unsaved(rs->pd->dev))
+		opf |= REQ_FUA;
+	if (!drbd_rs_submit(rs, opf, drbd_rs_target_write_endio))
+		drbd_rs_target_write_complete(rs, false);
+}
+
+static void drbd_rs_target_write(struct drbd_rs *rs)
+{
+	drbd_interval_advance(rs->pd->dev, &rs->iv, DRBD_INTERVAL_SUBMITTED);
+	drbd_peer_writes_replaced(rs->pd->dev, rs->iv.first, rs->bytes);
+	if (rs->zeroes) {
+		rs->held = true;
+		if (!rs->pd->resync.held++)
+			rs->pd->resync.held_since = jiffies;
+	} else {
+		drbd_rs_work(rs, drbd_rs_submit_write);
+	}
+	drbd_rs_merge(rs->pd);
+}
+
+/* No reply to @rs is expected any more. Called under the state lock. */
+void drbd_rs_clear_in_flight(struct drbd_rs *rs)
+{
+	if (rs->counted)
+		rs->pd->resync.in_flight -= rs->bytes >> SECTOR_SHIFT;
+	drbd_rs_set_pending(rs, false);
+	rs->counted = false;
+}
+
+/* Run the next tick within @ms milliseconds. */
+void drbd_rs_schedule(struct drbd_peer_device *pd, unsigned int ms)
+{
+	struct drbd_resync *r = &pd->resync;
+	unsigned long due = jiffies + msecs_to_jiffies(ms);
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	if (time_before(due, r->tick_due))
+		r->tick_due = due;
+	drbd_resync_kick(pd, ms);
+}
+
+/*
+ * Account for a reply. If nothing is in flight any more, the next tick may be
+ * brought forward.
+ */
+void drbd_rs_account_reply(struct drbd_rs *rs)
+{
+	struct drbd_peer_device *pd = rs->pd;
+	struct drbd_resync *r = &pd->resync;
+	struct drbd_resync_early_input early;
+	u32 version = pd->conn->link.version;
+	int delay;
+
+	lockdep_assert_held(&rs->pd->dev->res->st.lock);
+
+	drbd_rs_clear_in_flight(rs);
+	r->answered += rs->bytes >> SECTOR_SHIFT;
+	if (r->in_flight)
+		return;
+	early = (struct drbd_resync_early_input) {
+		.target = rs->iv.st.kind == DRBD_INTERVAL_RESYNC_WRITE,
+		.unsuccessful = r->unsuccessful,
+		.answered = r->answered,
+		.in_flight = r->in_flight,
+		.elapsed = jiffies - r->tick_jiffies,
+		.hz = HZ,
+		.c_max_rate = READ_ONCE(pd->conf.c_max_rate),
+		.max_bio_size = drbd_protocol_max_bio(version) >> 10,
+		.fixed_rate = pd->conf.c_plan_ahead ? 0 : pd->conf.resync_rate,
+	};
+	delay = drbd_resync_early_tick(&early);
+	if (delay >= 0)
+		drbd_rs_schedule(pd, jiffies_to_msecs(delay));
+}
+
+/* Report finished requests to third nodes, in request order. */
+static void drbd_rs_target_report_done(struct drbd_peer_device *pd)
+{
+	struct drbd_in_sync_range ranges[DRBD_IN_SYNC_RANGES];
+	struct drbd_resync *r = &pd->resync;
+	struct drbd_rs *rs;
+	unsigned int i;
+	unsigned int n;
+
+	while ((rs = list_first_entry_or_null(&r->targets, struct drbd_rs,
+					      entry)) &&
+	       rs->over) {
+		n = drbd_in_sync_done(&r->walk, rs->iv.first, rs->bytes,
+				      ranges);
+		for (i = 0; i < n; i++)
+			drbd_in_sync_report(pd->dev, pd->conn->node_id,
+					    &ranges[i]);
+		rs->over = false;
+		list_del_init(&rs->entry);
+		drbd_rs_put(rs);
+	}
+}
+
+/*
+ * The controller counts replies, not writes, so received data would pile up in
+ * front of a slow disk.
+ */
+static bool drbd_rs_backlogged(struct drbd_peer_device *pd)
+{
+	struct drbd_resync *r = &pd->resync;
+
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	r->backlogged = r->unwritten >= pd->conn->conf.max_buffers;
+	return r->backlogged;
+}
+
+static void drbd_rs_backlog_dec(struct drbd_rs *rs)
+{
+	struct drbd_resync *r = &rs->pd->resync;
+
+	r->unwritten -= rs->unwritten;
+	if (r->backlogged && r->unwritten < rs->pd->conn->conf.max_buffers) {
+		r->backlogged = false;
+		drbd_rs_schedule(rs->pd, 0);
+	}
+}
+
+static void drbd_rs_target_release(struct drbd_rs *rs, bool done)
+{
+	struct drbd_peer_device *pd = rs->pd;
+
+	drbd_rs_backlog_dec(rs);
+	drbd_rs_clear_in_flight(rs);
+	drbd_interval_remove(pd->dev, &rs->iv);
+	pd->resync.outstanding--;
+	if (done) {
+		rs->over = true;
+	} else {
+		list_del_init(&rs->entry);
+		drbd_rs_put(rs);
+	}
+	drbd_rs_target_report_done(pd);
+	if (!pd->resync.outstanding && drbd_pd_repl(pd) != DRBD_R_SYNC_TARGET)
+		drbd_resync_kick(pd, 0);
+}
+
+static void drbd_rs_target_update_bitmap(struct drbd_rs *rs, int actions)
+{
+	struct drbd_peer_device *pd = rs->pd;
+	struct drbd_device *dev = pd->dev;
+	int node = pd->conn->node_id;
+
+	if (actions & DRBD_RS_SET_ALL)
+		drbd_oos_update(dev, GENMASK(dev->bm.layout.slots - 1, 0), 0,
+				rs->iv.first, rs->bytes);
+	if (actions & DRBD_RS_SET)
+		drbd_oos_update_peer(dev, node, rs->iv.first, rs->bytes, true);
+	if (actions & DRBD_RS_CLEAR)
+		drbd_oos_update_peer(dev, node, rs->iv.first, rs->bytes, false);
+	if (actions & DRBD_RS_FAILED)
+		pd->resync.progress.failed += drbd_rs_count_oos_bits(rs);
+	if (actions & DRBD_RS_SAME)
+		pd->resync.same += rs->bytes >> dev->bm.layout.shift;
+}
+
+/* At most one of the actions triggers another event, and it comes last. */
+static void drbd_rs_target_run_actions(struct drbd_rs *rs, int actions)
+{
+	struct drbd_peer_device *pd = rs->pd;
+	struct drbd_resync *r = &pd->resync;
+
+	if (actions & DRBD_RS_DEC_PENDING)
+		drbd_rs_account_reply(rs);
+	drbd_rs_target_update_bitmap(rs, actions);
+	if (actions & DRBD_RS_UNSUCCESSFUL)
+		r->unsuccessful = true;
+	if (actions & DRBD_RS_STOP)
+		r->stop = true;
+	if (actions & DRBD_RS_UNSTABLE)
+		pd->dev->resync_stable = false;
+	if (actions & DRBD_RS_SEND_ACK)
+		drbd_rs_ack(rs, DRBD_P_RS_WRITE_ACK);
+	if (actions & DRBD_RS_SEND_NEG)
+		drbd_rs_ack(rs, pd->conn->link.version >= PROTO_OWN_IDS ?
+			    DRBD_P_RS_NEG_ACK : DRBD_P_NEG_ACK);
+	if (actions & DRBD_RS_MERGE)
+		rs->zeroes = true;
+	if (actions & DRBD_RS_READ)
+		drbd_rs_read(rs, drbd_rs_target_csum_read_done);
+	else if (actions & DRBD_RS_LOCK)
+		drbd_rs_target_lock(rs);
+	else if (actions & DRBD_RS_SEND)
+		drbd_rs_target_send(rs);
+	else if (actions & DRBD_RS_RELOCK)
+		drbd_rs_target_relock(rs);
+	else if (actions & DRBD_RS_WRITE)
+		drbd_rs_target_write(rs);
+	if (actions & DRBD_RS_RELEASE)
+		drbd_rs_target_release(rs, actions & DRBD_RS_PROGRESS);
+}
+
+/* If the result has DRBD_RS_RELEASE, @rs may have been freed. */
+static int drbd_target_event(struct drbd_rs *rs, enum drbd_rs_event event)
+{
+	struct drbd_rs_target ctx = drbd_target_context(rs);
+	int actions = drbd_rs_target_event(&rs->r, event, &ctx);
+
+	lockdep_assert_held(&rs->pd->dev->res->st.lock);
+
+	if (actions > 0)
+		drbd_rs_target_run_actions(rs, actions);
+	return actions;
+}
+
+void drbd_rs_target_lost(struct drbd_rs *rs)
+{
+	drbd_target_event(rs, DRBD_RS_LOST);
+}
+
+/*
+ * An 8.4 source drops requests without an answer once it knows that our disk
+ * is gone. So they are cancelled then, and answers that still come are ignored.
+ */
+static bool drbd_rs_abandoned_84(struct drbd_peer_device *pd)
+{
+	lockdep_assert_held(&pd->dev->res->st.lock);
+	return drbd_conn_is_84(pd->conn) &&
+	       drbd_req_disk(pd->dev) < DRBD_D_INCONSISTENT;
+}
+
+/* Cancel the requests that have not been sent yet. */
+void drbd_rs_cancel_waiting(struct drbd_peer_device *pd)
+{
+	struct drbd_rs *rs;
+	LIST_HEAD(todo);
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	list_splice_init(&pd->resync.targets, &todo);
+	while ((rs = list_first_entry_or_null(&todo, struct drbd_rs, entry))) {
+		list_move_tail(&rs->entry, &pd->resync.targets);
+		if (!rs->over &&
+		    (rs->r.state == DRBD_RS_WAITING ||
+		     (rs->r.state == DRBD_RS_SENT && drbd_rs_abandoned_84(pd))))
+			drbd_target_event(rs, DRBD_RS_LOST);
+	}
+}
+
+/* Drop finished requests that have not been reported to third nodes. */
+void drbd_rs_drop_finished(struct drbd_peer_device *pd)
+{
+	struct drbd_rs *rs, *next;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	list_for_each_entry_safe(rs, next, &pd->resync.targets, entry) {
+		if (!rs->over)
+			continue;
+		rs->over = false;
+		list_del_init(&rs->entry);
+		drbd_rs_put(rs);
+	}
+}
+
+/* The source has newer data for this range than our pending requests bring. */
+void drbd_rs_overwritten(struct drbd_peer_device *pd, u64 sector, u32 bytes)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_interval *iv = NULL;
+
+	spin_lock_irq(&st->lock);
+	while ((iv = drbd_interval_next(pd->dev, sector, bytes, iv))) {
+		if (iv->st.kind == DRBD_INTERVAL_RESYNC_WRITE &&
+		    iv->st.node == pd->conn->node_id)
+			drbd_target_event(container_of(iv, struct drbd_rs, iv),
+					  DRBD_RS_OVERWRITTEN);
+	}
+	spin_unlock_irq(&st->lock);
+}
+
+static int drbd_rs_unexpected_reply(struct drbd_peer_device *pd,
+				    const char *packet, u64 sector)
+{
+	drbd_err(pd, "%s for sector %llu, which was not requested\n", packet,
+		 sector);
+	return -EPROTO;
+}
+
+/*
+ * Data that matches no request. The source keeps the range locked until it gets
+ * an ack.
+ */
+static int drbd_rs_refuse_data(struct drbd_peer_device *pd,
+			       struct drbd_packet *p, u64 sector, u32 bytes)
+{
+	const union drbd_wire_body body = {
+		.block.sector = sector,
+		.block.block_id = DRBD_WIRE_ID_SYNCER,
+		.block.blksize = bytes,
+		.block.seq_num = drbd_next_seq(pd),
+	};
+
+	scoped_guard(spinlock_irq, &pd->dev->res->st.lock) {
+		if (!drbd_rs_abandoned_84(pd))
+			return drbd_rs_unexpected_reply(pd, p->kind->name,
+							sector);
+	}
+	return drbd_send_packet(pd->conn, DRBD_P_NEG_ACK, pd->dev->volume,
+				&body, NULL, 0);
+}
+
+/* While its job is still queued, the peer cannot know the request. */
+static bool drbd_rs_awaits_reply(const struct drbd_rs *rs)
+{
+	return rs && rs->r.state == DRBD_RS_SENT && list_empty(&rs->job.entry);
+}
+
+static u64 drbd_rs_block_id(struct drbd_peer_device *pd, u64 id)
+{
+	return drbd_wire_resync_id(pd->conn->link.version, id);
+}
+
+/* Handle P_RS_DATA_REPLY. An error drops the connection. */
+int drbd_rs_got_data(struct drbd_peer_device *pd, struct drbd_packet *p)
+{
+	struct drbd_resource *res = pd->dev->res;
+	const struct drbd_wire_data *d = &p->body.data;
+	struct drbd_device *dev = pd->dev;
+	u32 bytes = drbd_integrity_bytes(pd->conn, p);
+	int actions = -EPROTO;
+	struct drbd_rs *rs;
+	struct bio *bio;
+
+	if (bytes > DRBD_RESYNC_MAX_SIZE || bytes & (SECTOR_SIZE - 1))
+		return drbd_rs_unexpected_reply(pd, p->kind->name, d->sector);
+	bio = drbd_integrity_receive(pd->conn, p, d->sector);
+	if (IS_ERR(bio))
+		return PTR_ERR(bio);
+	spin_lock_irq(&res->st.lock);
+	rs = drbd_rs_find(pd, DRBD_INTERVAL_RESYNC_WRITE, d->sector, bytes,
+			  drbd_rs_block_id(pd, d->block_id));
+	if (drbd_rs_awaits_reply(rs)) {
+		pd->received += bytes >> SECTOR_SHIFT;
+		if (drbd_req_disk(dev) >= DRBD_D_INCONSISTENT) {
+			rs->unwritten = DIV_ROUND_UP(bytes, PAGE_SIZE);
+			pd->resync.unwritten += rs->unwritten;
+			rs->bio = bio;
+			bio = NULL;
+		}
+		actions = drbd_target_event(rs, DRBD_RS_GOT_DATA);
+	}
+	spin_unlock_irq(&res->st.lock);
+	if (bio)
+		drbd_payload_free(bio);
+	if (actions < 0)
+		return drbd_rs_refuse_data(pd, p, d->sector, bytes);
+	if (actions & DRBD_RS_FORWARD_OOS)
+		drbd_resync_forward_out_of_sync(pd, d->sector, bytes);
+	return 0;
+}
+
+/* Handle P_RS_DEALLOCATED[_ID]. An error drops the connection. */
+int drbd_rs_got_zeroes(struct drbd_peer_device *pd, struct drbd_packet *p)
+{
+	const struct drbd_wire_block *b = &p->body.block;
+	struct drbd_resource *res = pd->dev->res;
+	int actions = -EPROTO;
+	struct drbd_rs *rs;
+
+	spin_lock_irq(&res->st.lock);
+	rs = drbd_rs_find(pd, DRBD_INTERVAL_RESYNC_WRITE, b->sector, b->blksize,
+			  drbd_rs_block_id(pd, b->block_id));
+	if (drbd_rs_awaits_reply(rs) && rs->thin)
+		actions = drbd_target_event(rs, DRBD_RS_GOT_ZEROES);
+	spin_unlock_irq(&res->st.lock);
+	if (actions < 0)
+		return drbd_rs_refuse_data(pd, p, b->sector, b->blksize);
+	if (actions & DRBD_RS_FORWARD_OOS)
+		drbd_resync_forward_out_of_sync(pd, b->sector, b->blksize);
+	return 0;
+}
+
+/* Handle a reply without data, in softirq context. */
+int drbd_rs_got_reply(struct drbd_peer_device *pd, enum drbd_rs_event event,
+		      const struct drbd_wire_block *b)
+{
+	struct drbd_rs *rs = drbd_rs_find(pd, DRBD_INTERVAL_RESYNC_WRITE,
+					  b->sector, b->blksize,
+					  drbd_rs_block_id(pd, b->block_id));
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	if (drbd_rs_awaits_reply(rs) && drbd_target_event(rs, event) >= 0)
+		drbd_rs_merge(pd);
+	else if (!drbd_rs_abandoned_84(pd))
+		return drbd_rs_unexpected_reply(pd, "answer", b->sector);
+	return 0;
+}
+
+static u64 drbd_rs_next_bit(void *bitmap, u64 bit)
+{
+	struct drbd_peer_device *pd = bitmap;
+	struct drbd_device *dev = pd->dev;
+	const struct drbd_bm_layout *layout = &dev->bm.layout;
+	int slot = dev->uuids.slots[pd->conn->node_id].bitmap_index;
+	struct drbd_bm_range range = { .start = bit };
+	u64 found = DRBD_BM_NONE;
+
+	while (range.start < layout->bits && found == DRBD_BM_NONE) {
+		range.end = min(drbd_bm_page_end(layout, slot, range.start),
+				layout->bits);
+		spin_lock_irq(&dev->bm_lock);
+		found = drbd_bm_find_set(&dev->bm, slot, range);
+		spin_unlock_irq(&dev->bm_lock);
+		range.start = range.end;
+		cond_resched();
+	}
+	return found;
+}
+
+static bool drbd_all_peers_replicate(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	int d = drbd_states_dev(st, dev->volume);
+	unsigned int c;
+
+	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
+		if (!drbd_state_pd(&st->s, d, c)->old.peer_replication)
+			return false;
+	}
+	return true;
+}
+
+static void drbd_enable_all_replication(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_change chg;
+	unsigned int c;
+	int d;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "enable-replication";
+	d = drbd_states_dev(st, dev->volume);
+	for (c = 0; d >= 0 && c < st->s.nconn; c++)
+		drbd_state_pd(&st->s, d, c)->new.peer_replication = true;
+	drbd_change_end(&chg);
+}
+
+/* Returns true if more blocks may be requested. */
+static bool drbd_resync_pass_continue(struct drbd_peer_device *pd, bool ahead)
+{
+	struct drbd_resource *res = pd->dev->res;
+	struct drbd_resync *r = &pd->resync;
+	enum drbd_resync_pass_end end;
+
+	spin_lock_irq(&res->st.lock);
+	r->pass.bits_ahead = ahead;
+	r->pass.flushing = drbd_flush_pending(&res->flush);
+	r->pass.outstanding = r->outstanding;
+	r->pass.all_mirror = drbd_all_peers_replicate(pd->dev);
+	r->pass.failed = r->progress.failed;
+	r->pass.weight = drbd_volume_out_of_sync(pd->dev, pd->conn->node_id);
+	end = drbd_resync_pass_end(&r->pass);
+	spin_unlock_irq(&res->st.lock);
+	switch (end) {
+	case DRBD_PASS_CONTINUE:
+		return true;
+	case DRBD_PASS_AGAIN:
+		r->scan.cursor = 0;
+		return true;
+	case DRBD_PASS_MIRROR:
+		drbd_enable_all_replication(pd->dev);
+		return false;
+	case DRBD_PASS_FINISHED:
+		drbd_resync_finish_target(pd);
+		return false;
+	}
+	return false;
+}
+
+static bool drbd_rs_make_request(struct drbd_peer_device *pd,
+				 const struct drbd_resync_range *piece)
+{
+	struct drbd_resource *res = pd->dev->res;
+	struct drbd_resync *r = &pd->resync;
+	struct drbd_rs *rs = drbd_rs_alloc(GFP_NOWAIT | __GFP_NOWARN);
+	bool ok;
+
+	if (!rs) {
+		WRITE_ONCE(r->unsuccessful, true);
+		return false;
+	}
+	spin_lock_irq(&res->st.lock);
+	ok = pd->conn->out.up && !r->gone &&
+	     drbd_pd_repl(pd) == DRBD_R_SYNC_TARGET;
+	if (ok) {
+		drbd_rs_add(rs, pd, DRBD_INTERVAL_RESYNC_WRITE, piece->sector,
+			    piece->size, drbd_rs_block_id(pd, ++res->serial));
+		rs->iv.unblocked = drbd_rs_target_unblocked;
+		rs->counted = true;
+		rs->thin = piece->thin;
+		r->no_more = false;
+		r->outstanding++;
+		r->in_flight += piece->size >> SECTOR_SHIFT;
+		drbd_rs_set_pending(rs, true);
+		drbd_target_event(rs, DRBD_RS_START);
+	}
+	spin_unlock_irq(&res->st.lock);
+	if (!ok)
+		drbd_rs_free_unused(rs);
+	return ok;
+}
+
+static u8 drbd_peer_bm_shift(const struct drbd_peer_device *pd)
+{
+	return DRBD_BM_SHIFT_MIN + pd->sizes.bm_block_shift;
+}
+
+/*
+ * Request size in bytes for thin resync, or 0 if that is not used. The caller
+ * holds a disk reference.
+ */
+static u32 drbd_rs_granularity(struct drbd_peer_device *pd)
+{
+	struct block_device *bdev = drbd_data_bdev(pd->dev->backing);
+	u64 max_discard = (u64)bdev_max_discard_sectors(bdev) << SECTOR_SHIFT;
+	u32 size = READ_ONCE(pd->dev->disk_conf.rs_discard_granularity);
+
+	/* Checksum-based resync takes precedence. */
+	if (pd->resync.csums ||
+	    !(pd->conn->link.features & DRBD_FF_THIN_RESYNC))
+		return 0;
+	return drbd_resync_discard_granularity(size,
+					       bdev_discard_granularity(bdev),
+					       max_discard);
+}
+
+static void drbd_resync_init_scan(struct drbd_peer_device *pd)
+{
+	struct drbd_resync_scan *scan = &pd->resync.scan;
+
+	scan->next_bit = drbd_rs_next_bit;
+	scan->bitmap = pd;
+	scan->capacity = get_capacity(pd->dev->disk);
+	scan->own_shift = pd->dev->bm.layout.shift;
+	scan->peer_shift = drbd_peer_bm_shift(pd);
+	scan->discard_granularity = drbd_rs_granularity(pd);
+	scan->max_size = drbd_protocol_max_bio(pd->conn->link.version);
+	pd->resync.granularity =
+		bdev_discard_granularity(drbd_data_bdev(pd->dev->backing));
+}
+
+static void drbd_resync_get_options(struct drbd_peer_device *pd,
+				    struct drbd_resync_options *options)
+{
+	const struct drbd_peer_device_conf *conf = &pd->conf;
+
+	*options = (struct drbd_resync_options) {
+		.resync_rate = conf->resync_rate,
+		.c_plan_ahead = conf->c_plan_ahead,
+		.c_delay_target = conf->c_delay_target,
+		.c_fill_target = conf->c_fill_target,
+		.c_max_rate = conf->c_max_rate,
+		.c_min_rate = conf->c_min_rate,
+		.max_buffers = pd->conn->conf.max_buffers,
+	};
+}
+
+/* Run the controller. Returns the number of bits to request in this tick. */
+u32 drbd_resync_controller_step(struct drbd_peer_device *pd)
+{
+	struct drbd_resync *r = &pd->resync;
+	const struct drbd_resync_limits limits = {
+		.page_size = PAGE_SIZE,
+		.own_shift = pd->dev->bm.layout.shift,
+		.peer_shift = drbd_peer_bm_shift(pd),
+	};
+	struct drbd_resync_options options;
+	struct drbd_resync_budget budget;
+	struct drbd_resync_input input;
+	u64 now = ktime_get_ns();
+
+	spin_lock_irq(&pd->dev->res->st.lock);
+	drbd_resync_get_options(pd, &options);
+	if (r->plan.nr != options.c_plan_ahead)
+		drbd_resync_plan_reset(&r->plan, options.c_plan_ahead);
+	input = (struct drbd_resync_input) {
+		.answered = r->answered,
+		.in_flight = r->in_flight,
+		.elapsed = now - r->tick,
+	};
+	drbd_resync_tick_budget(&r->plan, &options, &input, &limits, &budget);
+	r->answered = 0;
+	r->tick = now;
+	r->tick_jiffies = jiffies;
+	r->sync_rate = budget.rate;
+	spin_unlock_irq(&pd->dev->res->st.lock);
+	return budget.blocks;
+}
+
+static void drbd_resync_request_blocks(struct drbd_peer_device *pd, u32 blocks)
+{
+	struct drbd_resync *r = &pd->resync;
+	struct drbd_resync_range piece;
+	struct drbd_resync_tick tick;
+	bool cut_short = false;
+	u32 delay;
+
+	drbd_resync_tick_start(&tick, blocks, &r->scan);
+	while (drbd_resync_next_range(&r->scan, &tick,
+				      drbd_rs_check_throttle(pd),
+				      &piece) == DRBD_RESYNC_REQUEST) {
+		if (drbd_rs_make_request(pd, &piece))
+			continue;
+		drbd_resync_undo_range(&r->scan, &tick, &piece);
+		cut_short = true;
+		break;
+	}
+	delay = drbd_resync_next_tick(DRBD_RESYNC_TICK_MS, tick.requested,
+				      blocks, cut_short);
+	spin_lock_irq(&pd->dev->res->st.lock);
+	drbd_rs_schedule(pd, delay);
+	spin_unlock_irq(&pd->dev->res->st.lock);
+}
+
+/* Is the bitmap still being filled for a full resync? */
+static bool drbd_full_sync_starting(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	int d = drbd_states_dev(st, dev->volume);
+	unsigned int c;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
+		if (drbd_state_pd(&st->s, d, c)->old.repl ==
+		    DRBD_R_STARTING_SYNC_T)
+			return true;
+	}
+	return false;
+}
+
+/* The caller holds a disk reference. */
+static void drbd_resync_make_requests(struct drbd_peer_device *pd)
+{
+	struct drbd_resync *r = &pd->resync;
+	struct drbd_transport_stats stats;
+	struct drbd_resync_ready ready;
+	enum drbd_resync_tick_action now;
+	bool wait, ahead;
+	u32 blocks;
+
+	drbd_resync_init_scan(pd);
+	drbd_transport_stats(pd->conn->transport, DRBD_DATA_STREAM, &stats);
+	spin_lock_irq(&pd->dev->res->st.lock);
+	/*
+	 * The source was not ready for the first requests. Start over, as a gap
+	 * would split a discard.
+	 */
+	if (r->unsuccessful && !r->outstanding && r->scan.discard_granularity &&
+	    pd->conn->link.features & DRBD_FF_RESYNC_DAGTAG &&
+	    drbd_volume_out_of_sync(pd->dev, pd->conn->node_id) ==
+	    r->progress.total)
+		r->restart = true;
+	if (r->restart)
+		r->scan.cursor = 0;
+	r->restart = false;
+	ready = (struct drbd_resync_ready) {
+		.has_disk = drbd_req_disk(pd->dev) >= DRBD_D_INCONSISTENT,
+		.source_ahead = r->stop,
+		.send_buffer_full =
+			stats.send_buffer_used > stats.send_buffer_size / 2,
+		.unsuccessful = r->unsuccessful,
+		.outstanding = r->outstanding,
+	};
+	r->tick_due = jiffies + msecs_to_jiffies(DRBD_RESYNC_TICK_MS);
+	drbd_resync_kick(pd, DRBD_RESYNC_TICK_MS);
+	wait = drbd_full_sync_starting(pd->dev);
+	spin_unlock_irq(&pd->dev->res->st.lock);
+	if (wait)
+		return;
+	ahead = drbd_rs_next_bit(pd, r->scan.cursor) != DRBD_BM_NONE;
+	now = drbd_resync_ready(&ready);
+	if (!ahead || now == DRBD_RESYNC_DRAIN)
+		drbd_rs_discard_all(pd);
+	else
+		drbd_rs_discard_old(pd);
+	if (!drbd_resync_pass_continue(pd, ahead) || now != DRBD_RESYNC_GO ||
+	    drbd_rs_backlogged(pd))
+		return;
+	WRITE_ONCE(r->unsuccessful, false);
+	blocks = drbd_resync_controller_step(pd);
+	if (blocks || r->scan.discard_granularity)
+		drbd_resync_request_blocks(pd, blocks);
+}
+
+/* Request more blocks, or finish the resync. Runs in the resync work. */
+void drbd_resync_target_tick(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	int slot = dev->uuids.slots[pd->conn->node_id].bitmap_index;
+
+	if (slot < 0 || !drbd_get_ldev(dev))
+		return;
+	scoped_guard(spinlock_irq, &dev->res->st.lock)
+		drbd_resync_progress(pd, drbd_resync_bits_left(pd));
+	drbd_resync_make_requests(pd);
+	if (time_after(jiffies, pd->resync.written + 2 * HZ)) {
+		pd->resync.written = jiffies;
+		drbd_bitmap_write(dev);
+	}
+	drbd_put_ldev(dev);
+}
+
+/*
+ * Resync target: blocks that are all zero on the source
+ *
+ * These are discarded rather than written, to keep a thin volume thin. Disks
+ * prefer large discards, so adjacent blocks are merged: a block is held until
+ * the reply for the next one arrives, or no more replies are expected.
+ */
+
+/* Time after which whole discard chunks, and then all blocks, are submitted. */
+#define HOLD_CHUNKS	HZ
+#define HOLD_ALL	(5 * HZ)
+
+/* Drops the reference to @first. */
+static void drbd_rs_group_written(struct drbd_rs *first, bool ok)
+{
+	struct drbd_states *st = &first->pd->dev->res->st;
+	struct drbd_rs *rs;
+	LIST_HEAD(group);
+
+	spin_lock_irq(&st->lock);
+	list_splice_init(&first->group, &group);
+	drbd_rs_target_written(first, ok);
+	while ((rs = list_first_entry_or_null(&group, struct drbd_rs, group))) {
+		list_del_init(&rs->group);
+		drbd_rs_target_written(rs, ok);
+	}
+	drbd_rs_put(first);
+	spin_unlock_irq(&st->lock);
+}
+
+static void drbd_rs_group_fail(void *first)
+{
+	drbd_rs_group_written(first, false);
+}
+
+/* The range must read back as zeroes afterwards. */
+static int drbd_rs_discard_range(struct drbd_device *dev, u64 sector, u32 bytes)
+{
+	struct block_device *bdev = drbd_data_bdev(dev->backing);
+	bool aligned = READ_ONCE(dev->disk_conf.discard_zeroes_if_aligned);
+	unsigned int flags;
+
+	flags = drbd_discard_peer_flags(DRBD_DISCARD_TRIM,
+					drbd_can_discard(bdev), aligned);
+	atomic64_add(bytes >> SECTOR_SHIFT, &dev->resync_sectors[WRITE]);
+	return drbd_issue_discard(bdev, sector, bytes, flags);
+}
+
+/* Discard a merged group. Drops the reference to @first. */
+static void drbd_rs_discard_work(struct drbd_rs *first)
+{
+	struct drbd_device *dev = first->pd->dev;
+	u64 sector = first->iv.first;
+	u32 bytes = first->bytes;
+	struct drbd_tracked_io io;
+	struct drbd_rs *rs;
+	bool ok;
+
+	list_for_each_entry(rs, &first->group, group)
+		bytes += rs->bytes;
+	if (!drbd_get_ldev(dev)) {
+		drbd_rs_group_fail(first);
+		return;
+	}
+	if (drbd_tracked_io_begin(dev->backing, &io, drbd_rs_group_fail,
+				  first)) {
+		ok = !drbd_rs_discard_range(dev, sector, bytes);
+		if (ok && drbd_oos_unsaved(dev))
+			ok = !drbd_data_flush(dev->backing);
+		if (drbd_tracked_io_end(dev->backing, &io))
+			drbd_rs_group_written(first, ok);
+		if (!ok)
+			drbd_rs_disk_error(dev);
+	}
+	drbd_put_ldev(dev);
+}
+
+/* Submit the consecutive requests of @merge, starting at @first. */
+static void drbd_rs_discard_submit(struct drbd_resync *r, struct drbd_rs *first,
+				   const struct drbd_discard_merge *merge)
+{
+	struct drbd_rs *rs = first;
+	u32 n;
+
+	lockdep_assert_held(&first->pd->dev->res->st.lock);
+
+	for (n = 0; n < merge->nr; n++, rs = list_next_entry(rs, entry)) {
+		rs->held = false;
+		r->held--;
+		if (rs != first)
+			list_add_tail(&rs->group, &first->group);
+	}
+	r->held_since = jiffies;
+	drbd_rs_work(first, drbd_rs_discard_work);
+}
+
+static enum drbd_merge_reply drbd_rs_merge_class(const struct drbd_rs *rs)
+{
+	if (rs->held)
+		return DRBD_MERGE_ZEROES;
+	/* A zero block waiting for a conflicting write may still be merged. */
+	if (rs->over || rs->r.state == DRBD_RS_WRITING ||
+	    (rs->r.state == DRBD_RS_RECEIVED && !rs->zeroes))
+		return DRBD_MERGE_DATA;
+	return DRBD_MERGE_NONE;
+}
+
+/*
+ * Merge held requests; a range also ends at @cut, if not NULL. Replies can
+ * arrive in any order, so stop at the first missing one: a range after it could
+ * still grow at its start.
+ */
+static void drbd_rs_merge_up_to(struct drbd_peer_device *pd,
+				const struct drbd_rs *cut)
+{
+	struct drbd_resync *r = &pd->resync;
+	struct drbd_discard_merge merge = {};
+	struct drbd_rs *first = NULL;
+	struct drbd_rs *rs;
+	u64 granularity = r->granularity >> SECTOR_SHIFT;
+
+	if (!r->held)
+		return;
+	rs = list_first_entry(&r->targets, struct drbd_rs, entry);
+	while (!list_entry_is_head(rs, &r->targets, entry)) {
+		enum drbd_merge_reply answer = drbd_rs_merge_class(rs);
+		bool last =
+			rs == cut ||
+			(r->no_more && list_is_last(&rs->entry, &r->targets));
+
+		if (!merge.nr)
+			first = rs;
+		switch (drbd_resync_merge_discard(&merge, rs->iv.first,
+						  rs->bytes, answer, last,
+						  granularity)) {
+		case DRBD_MERGE_SUBMIT:
+			drbd_rs_discard_submit(r, first, &merge);
+			merge.nr = 0;
+			continue;
+		case DRBD_MERGE_SUBMIT_ALL:
+			drbd_rs_discard_submit(r, first, &merge);
+			merge.nr = 0;
+			break;
+		case DRBD_MERGE_KEEP:
+		case DRBD_MERGE_CONTINUE:
+			break;
+		}
+		if (answer == DRBD_MERGE_NONE)
+			return;
+		rs = list_next_entry(rs, entry);
+	}
+}
+
+/* Submit the held discards that cannot grow any further. */
+void drbd_rs_merge(struct drbd_peer_device *pd)
+{
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	drbd_rs_merge_up_to(pd, NULL);
+}
+
+/*
+ * Submit discards that have been held for too long, as writes on both nodes
+ * wait for them. Prefer ending on a chunk boundary: a partial chunk must be
+ * zeroed, which allocates it on a thin volume.
+ */
+void drbd_rs_discard_old(struct drbd_peer_device *pd)
+{
+	struct drbd_resync *r = &pd->resync;
+	u32 chunk = max(r->granularity >> SECTOR_SHIFT, 1U);
+	u32 within;
+	struct drbd_rs *cut = NULL;
+	struct drbd_rs *rs;
+	bool all;
+
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	if (!r->held || time_before(jiffies, r->held_since + HOLD_CHUNKS))
+		return;
+	all = time_after(jiffies, r->held_since + HOLD_ALL);
+	list_for_each_entry(rs, &r->targets, entry) {
+		if (drbd_rs_merge_class(rs) == DRBD_MERGE_NONE)
+			break;
+		div_u64_rem(rs->iv.first + (rs->bytes >> SECTOR_SHIFT), chunk,
+			    &within);
+		if (rs->held && (all || !within))
+			cut = rs;
+	}
+	drbd_rs_merge_up_to(pd, cut);
+}
+
+/* No more requests will follow: submit all held discards. */
+void drbd_rs_discard_all(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+
+	spin_lock_irq(&st->lock);
+	pd->resync.no_more = true;
+	drbd_rs_merge(pd);
+	spin_unlock_irq(&st->lock);
+}

@@ -1,0 +1,712 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Online verify
+ *
+ * Differences are marked in the bitmap on both nodes, for a later resync. The
+ * source (VerifyS) compares the digests and decides when the verify is over;
+ * the target learns that from its state.
+ */
+
+#include <linux/blkdev.h>
+#include <linux/string.h>
+
+#include "../io/peer_request.h"
+#include "../io/request.h"
+#include "../io/sender.h"
+#include "../meta/bitmap.h"
+#include "../meta/helper.h"
+#include "../meta/metadata.h"
+#include "../net/crypto.h"
+#include "../net/payload.h"
+#include "../net/receive.h"
+#include "../net/send.h"
+#include "../proto/packet_table.h"
+#include "../state/log.h"
+#include "../state/vector_rules.h"
+#include "rate_rules.h"
+#include "resync.h"
+#include "resync_io.h"
+#include "verify.h"
+
+static bool drbd_ov_send_next_request(struct drbd_peer_device *pd, bool first);
+static void drbd_ov_request_done(struct drbd_rs *rs,
+				 enum drbd_verify_result result);
+
+/* Log the out-of-sync and skipped ranges in @report. */
+static void drbd_ov_report(struct drbd_peer_device *pd,
+			   const struct drbd_verify_report *report)
+{
+	if (report->found.sectors)
+		drbd_err(pd, "Out of sync: start=%llu, size=%llu (sectors)\n",
+			 report->found.sector, report->found.sectors);
+	if (report->busy.sectors)
+		drbd_warn(pd, "Skipped verify, too busy: start=%llu, size=%llu (sectors)\n",
+			  report->busy.sector, report->busy.sectors);
+}
+
+/* Start a verify at sector @start, as @source or as target. */
+void drbd_ov_begin(struct drbd_peer_device *pd, bool source, u64 start)
+{
+	struct drbd_online_verify *ov = &pd->resync.verify;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	drbd_verify_start(&ov->v, get_capacity(pd->dev->disk),
+			  pd->dev->bm.layout.shift, start);
+	if (source)
+		drbd_verify_start_source(&ov->v, ov->to,
+					 pd->conn->link.version);
+	ov->running = true;
+	ov->over = false;
+	drbd_progress_start(&pd->resync.progress, ov->v.left,
+			    drbd_resync_now_ms());
+}
+
+/* Mark the requests in flight as stale. The caller holds the state lock. */
+static void drbd_ov_mark_requests_stale(struct drbd_online_verify *ov)
+{
+	struct drbd_rs *rs;
+
+	while ((rs = list_first_entry_or_null(&ov->requests, struct drbd_rs,
+					      entry))) {
+		rs->stale = true;
+		list_move_tail(&rs->entry, &ov->stale);
+		if (!rs->over)
+			continue;
+		list_del_init(&rs->entry);
+		drbd_rs_put(rs);
+	}
+	ov->outstanding = 0;
+}
+
+/* The verify has finished or was interrupted. */
+void drbd_ov_end(struct drbd_peer_device *pd)
+{
+	struct drbd_online_verify *ov = &pd->resync.verify;
+	struct drbd_verify_report report;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	if (ov->running) {
+		drbd_verify_end(&ov->v, &report);
+		drbd_ov_report(pd, &report);
+		ov->from = drbd_verify_resume(&ov->v);
+	}
+	drbd_ov_mark_requests_stale(ov);
+	ov->running = false;
+	ov->over = false;
+	ov->asking = false;
+}
+
+void drbd_ov_lost(struct drbd_peer_device *pd)
+{
+	struct drbd_online_verify *ov = &pd->resync.verify;
+	struct drbd_rs *rs;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	drbd_ov_mark_requests_stale(ov);
+	while ((rs = list_first_entry_or_null(&ov->stale, struct drbd_rs,
+					      entry)))
+		drbd_ov_request_done(rs, DRBD_VERIFY_SKIP);
+}
+
+static void drbd_ov_make_requests(struct drbd_peer_device *pd)
+{
+	struct drbd_online_verify *ov = &pd->resync.verify;
+	struct drbd_states *st = &pd->dev->res->st;
+	bool first = ov->v.position == ov->v.start;
+	u32 blocks = drbd_resync_controller_step(pd);
+	u32 done = 0;
+	u32 delay;
+
+	spin_lock_irq(&st->lock);
+	pd->resync.tick_due = jiffies + msecs_to_jiffies(DRBD_RESYNC_TICK_MS);
+	spin_unlock_irq(&st->lock);
+	while (done < blocks && !drbd_rs_check_throttle(pd) &&
+	       drbd_ov_send_next_request(pd, first && !done))
+		done++;
+	spin_lock_irq(&st->lock);
+	/* The stop sector may have been moved behind our position. */
+	if (ov->running && !ov->outstanding &&
+	    ov->v.position >= min(ov->v.stop, ov->v.capacity))
+		ov->over = true;
+	delay = drbd_resync_next_tick(DRBD_RESYNC_TICK_MS, done, blocks, false);
+	drbd_rs_schedule(pd, ov->over ? 0 : delay);
+	spin_unlock_irq(&st->lock);
+}
+
+static void drbd_ov_log_end(struct drbd_peer_device *pd)
+{
+	struct drbd_resource *res = pd->dev->res;
+	const struct drbd_verify *v = &pd->resync.verify.v;
+	u64 bits = drbd_volume_out_of_sync(pd->dev, pd->conn->node_id);
+
+	drbd_info(pd, "Online verify done (%llu ms; %llu KB skipped)\n",
+		  drbd_resync_now_ms() - pd->resync.progress.start,
+		  v->skipped / 2);
+	if (!bits)
+		return;
+	drbd_alert(pd, "Online verify found %llu %uk blocks out of sync!\n",
+		   bits, 1U << (pd->dev->bm.layout.shift - 10));
+	drbd_helper_call_async(res, pd->dev, pd->conn, "out-of-sync");
+}
+
+/* Save and report the result, after the state change that ends the verify. */
+void drbd_ov_done(struct drbd_peer_device *pd)
+{
+	drbd_resync_write_bitmap(pd->dev);
+	drbd_ov_log_end(pd);
+}
+
+/* The verify part of the resync work. @due: it is time for more requests. */
+void drbd_ov_work(struct drbd_peer_device *pd, bool due)
+{
+	struct drbd_online_verify *ov = &pd->resync.verify;
+	struct drbd_states *st = &pd->dev->res->st;
+	enum drbd_repl repl;
+	bool over;
+
+	spin_lock_irq(&st->lock);
+	repl = drbd_resync_repl(pd);
+	over = ov->over && !ov->outstanding;
+	due = due && ov->asking;
+	spin_unlock_irq(&st->lock);
+	if (!drbd_repl_is_verify(repl))
+		return;
+	/* Ping first, so that our state does not overtake the results. */
+	if (over && drbd_ping_peer(pd->conn) && drbd_verify_finish(pd))
+		drbd_ov_done(pd);
+	if (over || repl != DRBD_R_VERIFY_S || !due || !drbd_get_ldev(pd->dev))
+		return;
+	drbd_ov_make_requests(pd);
+	drbd_put_ldev(pd->dev);
+}
+
+/* Fill in the verify progress for user space. */
+void drbd_ov_fill_stats(struct drbd_peer_device *pd,
+			struct drbd_peer_device_state *to)
+{
+	const struct drbd_online_verify *ov = &pd->resync.verify;
+	const struct drbd_verify *v = &ov->v;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	if (!ov->running)
+		return;
+	to->ov_start_sector = v->start;
+	to->ov_stop_sector = v->stop;
+	to->ov_left = v->left << (v->shift - SECTOR_SHIFT);
+	to->ov_position = v->source ? v->position :
+			  v->capacity - min(v->capacity, to->ov_left);
+	to->ov_skipped = v->skipped;
+}
+
+/*
+ * Online verify: comparing one block
+ *
+ * The source requests the digest of a block, reads its own copy when the reply
+ * arrives, and sends the result. Meanwhile each side has an interval in the
+ * tree. It blocks nothing (but see drbd_ov_reserve()); an overlapping write
+ * invalidates the result.
+ *
+ * A write that only one side had at the time of its read would look like a
+ * difference. So with DRBD_FF_RESYNC_DAGTAG each packet carries its sender's
+ * dagtag of the Primary, and the receiver does not read before it has reached
+ * that dagtag too.
+ */
+
+/* Has the request already ended, for example by a connection loss? */
+static bool drbd_ov_request_ended(const struct drbd_rs *rs)
+{
+	return rs->over || list_empty(&rs->entry);
+}
+
+static void drbd_ov_request_put(struct drbd_rs *rs)
+{
+	list_del_init(&rs->entry);
+	drbd_rs_put(rs);
+}
+
+/* Account results in request order, to report adjacent blocks as one range. */
+static void drbd_ov_account_results(struct drbd_peer_device *pd)
+{
+	struct drbd_online_verify *ov = &pd->resync.verify;
+	struct drbd_verify_report lines;
+	struct drbd_rs *rs;
+
+	while ((rs = list_first_entry_or_null(&ov->requests, struct drbd_rs,
+					      entry)) &&
+	       rs->over) {
+		ov->over |= drbd_verify_result(&ov->v, rs->iv.first, rs->bytes,
+					       rs->result, &lines);
+		ov->outstanding--;
+		drbd_ov_report(pd, &lines);
+		drbd_ov_request_put(rs);
+	}
+	drbd_resync_progress(pd, ov->v.left);
+	if (!ov->outstanding && ov->over)
+		drbd_resync_kick(pd, 0);
+}
+
+/* Record the result of @rs, which may drop its last reference. */
+static void drbd_ov_request_done(struct drbd_rs *rs,
+				 enum drbd_verify_result result)
+{
+	struct drbd_peer_device *pd = rs->pd;
+
+	lockdep_assert_held(&rs->pd->dev->res->st.lock);
+
+	if (result == DRBD_VERIFY_OUT_OF_SYNC)
+		drbd_oos_set_by_verify(pd->dev, pd->conn->node_id, rs->iv.first,
+				       rs->bytes);
+	drbd_rs_clear_in_flight(rs);
+	drbd_interval_remove(pd->dev, &rs->iv);
+	list_del_init(&rs->parked);
+	rs->result = result;
+	rs->over = true;
+	if (rs->stale)
+		drbd_ov_request_put(rs);
+	else
+		drbd_ov_account_results(pd);
+}
+
+static void drbd_ov_compare_digest(struct drbd_rs *rs, const u8 *digest,
+				   int size);
+static void drbd_ov_queue_digest(struct drbd_rs *rs, const u8 *digest,
+				 int size);
+
+/* Digest the block that was read, and drop a reference. */
+static void drbd_ov_digest_block(struct drbd_rs *rs)
+{
+	struct drbd_states *st = &rs->pd->dev->res->st;
+	struct bio *bio = rs->bio;
+	u8 digest[DRBD_WIRE_MAX_DIGEST] = {};
+	int size = -EIO;
+
+	if (!rs->failed) {
+		drbd_payload_rewind(bio, rs->iv.first, rs->bytes);
+		size = drbd_verify_digest(rs->pd->conn, bio, digest);
+	}
+	drbd_payload_free(bio);
+	spin_lock_irq(&st->lock);
+	rs->bio = NULL;
+	drbd_rs_put_pages(rs);
+	if (!drbd_ov_request_ended(rs) && rs->own)
+		drbd_ov_compare_digest(rs, digest, size);
+	else if (!drbd_ov_request_ended(rs))
+		drbd_ov_queue_digest(rs, digest, size);
+	drbd_rs_put(rs);
+	spin_unlock_irq(&st->lock);
+}
+
+/*
+ * Without dagtags the peer reads at once, so it may miss any local write that
+ * it has not confirmed yet. Such a write is still in the tree.
+ */
+static void drbd_ov_watch(struct drbd_rs *rs)
+{
+	struct drbd_device *dev = rs->pd->dev;
+	struct drbd_interval *iv = NULL;
+
+	drbd_interval_insert_verify(dev, &rs->iv);
+	if (rs->pd->conn->link.features & DRBD_FF_RESYNC_DAGTAG)
+		return;
+	while ((iv = drbd_interval_next(dev, rs->iv.first, rs->bytes, iv)))
+		rs->iv.marked |= iv->st.kind == DRBD_INTERVAL_LOCAL_WRITE;
+}
+
+static void drbd_ov_unblocked(struct drbd_interval *iv)
+{
+	drbd_rs_read(container_of(iv, struct drbd_rs, iv),
+		     drbd_ov_digest_block);
+}
+
+/*
+ * An 8.4 peer that compares cannot skip a block, and does not notice our
+ * writes. Wait until it has confirmed those under way, and hold back new ones
+ * until its result.
+ */
+static bool drbd_ov_reserve(struct drbd_rs *rs)
+{
+	rs->iv.st.flags |= DRBD_INTERVAL_RESERVED;
+	rs->iv.unblocked = drbd_ov_unblocked;
+	drbd_interval_insert(rs->pd->dev, &rs->iv);
+	return !drbd_interval_blocked(rs->pd->dev, &rs->iv);
+}
+
+/* Read the block once we have all the writes that the peer had. */
+static void drbd_ov_read_after_dagtag(struct drbd_rs *rs)
+{
+	struct drbd_resource *res = rs->pd->dev->res;
+
+	lockdep_assert_held(&rs->pd->dev->res->st.lock);
+
+	if (drbd_rs_dagtag_waits(res, &rs->want)) {
+		list_add_tail(&rs->parked, &res->parked);
+		return;
+	}
+	if (!rs->own && !drbd_conn_is_84(rs->pd->conn))
+		drbd_ov_watch(rs);
+	else if (!rs->own && !drbd_ov_reserve(rs))
+		return;
+	drbd_rs_read(rs, drbd_ov_digest_block);
+}
+
+/* Verify source */
+
+static int drbd_ov_send_request(struct drbd_connection *conn,
+				struct drbd_send_work *job, bool cancel)
+{
+	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
+	struct drbd_resource *res = conn->res;
+	u32 nr = drbd_wire_number_for(&conn->link, DRBD_P_OV_DAGTAG_REQ);
+	bool known = true;
+	bool go;
+	union drbd_wire_body body = {};
+	int volume = rs->pd->dev->volume;
+
+	spin_lock_irq(&res->st.lock);
+	go = !cancel && !drbd_ov_request_ended(rs);
+	if (go && conn->link.features & DRBD_FF_RESYNC_DAGTAG)
+		known = drbd_rs_take_dagtag(rs->pd, &rs->want);
+	body.block = drbd_rs_wire_block(rs);
+	drbd_rs_put(rs);
+	spin_unlock_irq(&res->st.lock);
+	if (!known) {
+		drbd_err(conn, "two Primaries write during a verify\n");
+		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
+		return -EPROTO;
+	}
+	return go ? drbd_send_packet(conn, nr, volume, &body, NULL, 0) : 0;
+}
+
+/*
+ * Request the digest of the next block; @first for the first of the run.
+ * Returns false if there is none, or it cannot be requested now.
+ */
+static bool drbd_ov_send_next_request(struct drbd_peer_device *pd, bool first)
+{
+	struct drbd_resync *r = &pd->resync;
+	struct drbd_online_verify *ov = &r->verify;
+	struct drbd_resource *res = pd->dev->res;
+	struct drbd_rs *rs = drbd_rs_alloc(GFP_NOWAIT | __GFP_NOWARN);
+	u64 sector;
+	bool ok;
+	u32 size;
+
+	if (!rs)
+		return false;
+	spin_lock_irq(&res->st.lock);
+	ok = pd->conn->out.up && !r->gone &&
+	     drbd_pd_repl(pd) == DRBD_R_VERIFY_S &&
+	     list_empty(&r->starved) &&
+	     drbd_verify_next(&ov->v, first, &sector, &size);
+	if (ok) {
+		drbd_rs_add(rs, pd, DRBD_INTERVAL_VERIFY, sector, size,
+			    drbd_wire_resync_id(pd->conn->link.version,
+						++res->serial));
+		rs->own = true;
+		rs->counted = true;
+		r->in_flight += size >> SECTOR_SHIFT;
+		drbd_rs_set_pending(rs, true);
+		ov->outstanding++;
+		drbd_ov_watch(rs);
+		rs->job.run = drbd_ov_send_request;
+		if (drbd_sender_queue(pd->conn, &rs->job))
+			rs->refs++;
+	}
+	spin_unlock_irq(&res->st.lock);
+	if (!ok)
+		drbd_rs_free_unused(rs);
+	return ok;
+}
+
+/* Settle only after sending, so that the result precedes the end of verify. */
+static int drbd_ov_send_result(struct drbd_connection *conn,
+			       struct drbd_send_work *job, bool cancel)
+{
+	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
+	const union drbd_wire_body body = {
+		.block.sector = rs->iv.first,
+		.block.block_id = rs->iv.id,
+		.block.blksize = rs->bytes,
+		.block.seq_num = drbd_next_seq(rs->pd),
+		.block.result = rs->result,
+	};
+	u32 nr = drbd_wire_number_for(&conn->link, DRBD_P_OV_RESULT_ID);
+	int rv = 0;
+
+	if (!cancel)
+		rv = drbd_send_packet(conn, nr, rs->pd->dev->volume, &body,
+				      NULL, 0);
+	spin_lock_irq(&conn->res->st.lock);
+	if (!drbd_ov_request_ended(rs))
+		drbd_ov_request_done(rs, rs->result);
+	drbd_rs_put(rs);
+	spin_unlock_irq(&conn->res->st.lock);
+	return rv;
+}
+
+static void drbd_ov_queue_result(struct drbd_rs *rs,
+				 enum drbd_verify_result result)
+{
+	lockdep_assert_held(&rs->pd->dev->res->st.lock);
+
+	rs->result = result;
+	rs->job.run = drbd_ov_send_result;
+	if (drbd_acks_queue(rs->pd->conn, &rs->job))
+		rs->refs++;
+}
+
+static void drbd_ov_compare_digest(struct drbd_rs *rs, const u8 *digest,
+				   int size)
+{
+	struct drbd_peer_device *pd = rs->pd;
+	const u32 features = pd->conn->link.features;
+	const struct drbd_verify_compare c = {
+		.has_disk = drbd_req_disk(pd->dev) >= DRBD_D_INCONSISTENT,
+		.conflict = rs->iv.marked,
+		.dagtags = features & DRBD_FF_RESYNC_DAGTAG,
+		.al_active = !(features & DRBD_FF_RESYNC_DAGTAG) &&
+			     !drbd_conn_is_84(pd->conn) &&
+			     drbd_rs_extent_in_al(rs),
+		.read_failed = size < 0,
+		.digest_equal = size == rs->digest_size &&
+				!memcmp(digest, rs->digest, size),
+	};
+
+	drbd_ov_queue_result(rs, drbd_verify_compare(&c));
+}
+
+static int drbd_ov_unexpected_reply(struct drbd_peer_device *pd,
+				    const char *packet, u64 sector)
+{
+	drbd_err(pd, "%s for sector %llu, which was not asked for\n", packet,
+		 sector);
+	return -EPROTO;
+}
+
+static struct drbd_rs *drbd_ov_find_request(struct drbd_peer_device *pd,
+					    const struct drbd_wire_block *b,
+					    bool own)
+{
+	u64 id = drbd_wire_resync_id(pd->conn->link.version, b->block_id);
+	struct drbd_rs *rs = drbd_rs_find(pd, DRBD_INTERVAL_VERIFY, b->sector,
+					  b->blksize, id);
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	return rs && rs->own == own ? rs : NULL;
+}
+
+static int drbd_ov_got_digest(struct drbd_peer_device *pd,
+			      const struct drbd_packet *p)
+{
+	const struct drbd_wire_block *b = &p->body.block;
+	struct drbd_resource *res = pd->dev->res;
+	struct drbd_rs *rs;
+
+	spin_lock_irq(&res->st.lock);
+	rs = drbd_ov_find_request(pd, b, true);
+	/* A request that is no longer counted has already had its reply. */
+	if (!rs || !rs->counted || !list_empty(&rs->job.entry)) {
+		spin_unlock_irq(&res->st.lock);
+		return drbd_ov_unexpected_reply(pd, p->kind->name, b->sector);
+	}
+	drbd_rs_account_reply(rs);
+	rs->digest_size = p->tail_len;
+	memcpy(rs->digest, p->tail, p->tail_len);
+	drbd_rs_want_dagtag(rs, b);
+	if (drbd_req_disk(pd->dev) < DRBD_D_INCONSISTENT)
+		drbd_ov_queue_result(rs, DRBD_VERIFY_SKIP);
+	else
+		drbd_ov_read_after_dagtag(rs);
+	spin_unlock_irq(&res->st.lock);
+	return 0;
+}
+
+/*
+ * Handle P_RS_CANCEL[_AHEAD], under the state lock. Returns false if it does
+ * not refer to a verify request.
+ */
+bool drbd_ov_cancelled(struct drbd_peer_device *pd,
+		       const struct drbd_wire_block *b)
+{
+	struct drbd_rs *rs = drbd_ov_find_request(pd, b, true);
+
+	if (!rs || !rs->counted)
+		return false;
+	drbd_rs_account_reply(rs);
+	drbd_ov_request_done(rs, DRBD_VERIFY_SKIP);
+	return true;
+}
+
+/* Verify target */
+
+static void drbd_ov_cancel_request(struct drbd_rs *rs, u16 number)
+{
+	drbd_rs_ack(rs, number);
+	drbd_ov_request_done(rs, DRBD_VERIFY_SKIP);
+}
+
+static int drbd_ov_send_digest(struct drbd_connection *conn,
+			       struct drbd_send_work *job, bool cancel)
+{
+	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
+	struct drbd_resource *res = conn->res;
+	u32 nr = drbd_wire_number_for(&conn->link, DRBD_P_OV_DAGTAG_REPLY);
+	bool known = true;
+	bool go;
+	union drbd_wire_body body = {};
+	int volume = rs->pd->dev->volume;
+	int rv = 0;
+
+	spin_lock_irq(&res->st.lock);
+	go = !cancel && !drbd_ov_request_ended(rs);
+	if (go && conn->link.features & DRBD_FF_RESYNC_DAGTAG)
+		known = drbd_rs_take_dagtag(rs->pd, &rs->want);
+	body.block = drbd_rs_wire_block(rs);
+	spin_unlock_irq(&res->st.lock);
+	if (!known) {
+		drbd_err(conn, "two Primaries write during a verify\n");
+		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
+		rv = -EPROTO;
+	} else if (go) {
+		rv = drbd_send_packet(conn, nr, volume, &body, rs->digest,
+				      rs->digest_size);
+	}
+	spin_lock_irq(&res->st.lock);
+	drbd_rs_put(rs);
+	spin_unlock_irq(&res->st.lock);
+	return rv;
+}
+
+/* After a read error the digest is all zero, so the block differs. */
+static void drbd_ov_queue_digest(struct drbd_rs *rs, const u8 *digest, int size)
+{
+	struct drbd_peer_device *pd = rs->pd;
+
+	switch (drbd_verify_reply_type(drbd_req_disk(pd->dev), drbd_pd_repl(pd),
+				       rs->iv.marked, pd->conn->link.version)) {
+	case DRBD_VERIFY_REPLY_DIGEST:
+		break;
+	case DRBD_VERIFY_REPLY_CANCEL:
+		drbd_ov_cancel_request(rs, DRBD_P_RS_CANCEL);
+		return;
+	case DRBD_VERIFY_REPLY_AHEAD:
+		drbd_ov_cancel_request(rs, DRBD_P_RS_CANCEL_AHEAD);
+		return;
+	}
+	rs->digest_size = size > 0 ? size : pd->conn->link.verify_digest;
+	memcpy(rs->digest, digest, rs->digest_size);
+	rs->job.run = drbd_ov_send_digest;
+	if (drbd_sender_queue(pd->conn, &rs->job))
+		rs->refs++;
+}
+
+/* The first requests may overtake a COMMIT relayed by another node. */
+static bool drbd_ov_running(struct drbd_peer_device *pd)
+{
+	enum drbd_repl repl = drbd_pd_repl(pd);
+
+	if (drbd_req_disk(pd->dev) < DRBD_D_INCONSISTENT)
+		return false;
+	return repl == DRBD_R_VERIFY_T ||
+	       (repl == DRBD_R_ESTABLISHED &&
+		(pd->last_conn == DRBD_R_VERIFY_S ||
+		 drbd_twopc_in_progress(pd->dev->res)));
+}
+
+static int drbd_ov_got_request(struct drbd_peer_device *pd,
+			       const struct drbd_packet *p)
+{
+	const struct drbd_wire_block *b = &p->body.block;
+	struct drbd_online_verify *ov = &pd->resync.verify;
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	enum drbd_disk disk;
+	struct drbd_rs *rs;
+
+	drbd_volume_wait_size(dev, b->sector, b->blksize);
+	if (drbd_rs_source_check(b->sector, b->blksize,
+				 get_capacity(dev->disk))) {
+		drbd_err(pd,
+			 "%s: sector %llu, %u bytes: outside of the volume\n",
+			 p->kind->name, b->sector, b->blksize);
+		return -EPROTO;
+	}
+	rs = drbd_rs_alloc(GFP_NOIO);
+	spin_lock_irq(&st->lock);
+	disk = drbd_req_disk(dev);
+	drbd_rs_add(rs, pd, DRBD_INTERVAL_VERIFY, b->sector, b->blksize,
+		    drbd_wire_resync_id(pd->conn->link.version, b->block_id));
+	drbd_rs_want_dagtag(rs, b);
+	if (!drbd_ov_running(pd) || drbd_rs_over_limit(pd)) {
+		/* Not part of the results: need not wait for earlier ones. */
+		rs->stale = true;
+		drbd_ov_cancel_request(rs, drbd_pd_repl(pd) == DRBD_R_AHEAD ?
+				       DRBD_P_RS_CANCEL_AHEAD :
+				       DRBD_P_RS_CANCEL);
+		spin_unlock_irq(&st->lock);
+		return 0;
+	}
+	/* The first request tells us the start sector. */
+	if (!ov->running)
+		drbd_ov_begin(pd, false, b->sector);
+	ov->outstanding++;
+	/* We cannot reply without a verify-alg. */
+	if (!pd->conn->link.verify_digest)
+		disk = DRBD_D_DISKLESS;
+	switch (drbd_verify_reply_type(disk, drbd_pd_repl(pd), false,
+				       pd->conn->link.version)) {
+	case DRBD_VERIFY_REPLY_DIGEST:
+		drbd_ov_read_after_dagtag(rs);
+		break;
+	case DRBD_VERIFY_REPLY_CANCEL:
+		drbd_ov_cancel_request(rs, DRBD_P_RS_CANCEL);
+		break;
+	case DRBD_VERIFY_REPLY_AHEAD:
+		drbd_ov_cancel_request(rs, DRBD_P_RS_CANCEL_AHEAD);
+		break;
+	}
+	spin_unlock_irq(&st->lock);
+	return 0;
+}
+
+/* Handle P_OV_RESULT[_ID], in softirq context under the state lock. */
+int drbd_ov_result(struct drbd_peer_device *pd, const struct drbd_wire_block *b)
+{
+	struct drbd_rs *rs = drbd_ov_find_request(pd, b, false);
+
+	if (!rs || !rs->digest_size)
+		return drbd_ov_unexpected_reply(pd, "result", b->sector);
+	drbd_ov_request_done(rs, b->result);
+	return 0;
+}
+
+/* Handle a verify request or reply. An error drops the connection. */
+int drbd_ov_packet(struct drbd_peer_device *pd, struct drbd_packet *p)
+{
+	switch (p->kind->number) {
+	case DRBD_P_OV_REPLY:
+	case DRBD_P_OV_DAGTAG_REPLY:
+		return drbd_ov_got_digest(pd, p);
+	default:
+		return drbd_ov_got_request(pd, p);
+	}
+}
+
+/*
+ * The writes that @rs waited for have arrived, or their node is @lost. Called
+ * under the state lock.
+ */
+void drbd_ov_dagtag_reached(struct drbd_rs *rs, bool lost)
+{
+	if (!lost)
+		drbd_ov_read_after_dagtag(rs);
+	else if (rs->own)
+		drbd_ov_queue_result(rs, DRBD_VERIFY_SKIP);
+	else
+		drbd_ov_cancel_request(rs, DRBD_P_RS_CANCEL);
+}

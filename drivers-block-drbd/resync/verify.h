@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * Online verify of a volume against a peer
+ */
+#ifndef DRBD_VERIFY_H
+#define DRBD_VERIFY_H
+
+#include <linux/list.h>
+
+#include "../proto/packets.h"
+#include "resync_rules.h"
+
+struct drbd_packet;
+struct drbd_peer_device;
+struct drbd_peer_device_state;
+struct drbd_rs;
+
+void drbd_ov_begin(struct drbd_peer_device *pd, bool source, u64 start);
+void drbd_ov_end(struct drbd_peer_device *pd);
+void drbd_ov_lost(struct drbd_peer_device *pd);
+void drbd_ov_work(struct drbd_peer_device *pd, bool due);
+void drbd_ov_done(struct drbd_peer_device *pd);
+void drbd_ov_fill_stats(struct drbd_peer_device *pd,
+			struct drbd_peer_device_state *to);
+void drbd_ov_dagtag_reached(struct drbd_rs *rs, bool lost);
+int drbd_ov_packet(struct drbd_peer_device *pd, struct drbd_packet *p);
+int drbd_ov_result(struct drbd_peer_device *pd,
+		   const struct drbd_wire_block *b);
+bool drbd_ov_cancelled(struct drbd_peer_device *pd,
+		       const struct drbd_wire_block *b);
+
+#endif

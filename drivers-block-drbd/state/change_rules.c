@@ -1,0 +1,1444 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Implied state changes, and the validation of state changes
+ *
+ * A state change request only names the event, e.g. a lost connection. Its
+ * consequences (outdating a disk, pausing a resync, suspending I/O) are all
+ * derived here, so that they do not depend on who noticed the event. A rule may
+ * also cancel a request that no longer makes sense.
+ *
+ * Each rule is a function. Tables define their order, and a rule sees the
+ * results of earlier ones. A rule is applied to all devices and peers before
+ * the next one, so the result does not depend on the order of the peers. Rules
+ * that upgrade the local disk because of one peer use raise_disk(), or the next
+ * state change would revert the upgrade.
+ *
+ * Quorum is not computed here: drbd_state_sanitize() applies the rules that
+ * quorum depends on, drbd_state_sanitize_io() those that depend on quorum.
+ */
+
+#include <linux/array_size.h>
+#include <linux/kernel.h>
+#include <linux/minmax.h>
+
+#include "change_rules.h"
+#include "meta_types.h"
+#include "quorum_rules.h"
+#include "vector_rules.h"
+
+/* Iteration context; device rules have no conn or pd. */
+struct rule_ctx {
+	struct drbd_state_vector *s;
+	struct drbd_state_dev *dev;
+	struct drbd_state_conn *conn;
+	struct drbd_state_pd *pd;
+	unsigned int d;
+	unsigned int c;
+	unsigned int flags;
+};
+
+/* Upgrade the local disk as far as all replication states allow. */
+static void raise_disk(const struct rule_ctx *at, enum drbd_disk disk)
+{
+	const struct drbd_state_clamp *limit;
+	unsigned int c;
+
+	for (c = 0; c < at->s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
+
+		limit = drbd_repl_disk_limits(pd->new.repl);
+		disk = min_t(unsigned int, disk, limit->disk_max);
+	}
+	at->dev->new.disk = max(at->dev->new.disk, disk);
+}
+
+static void reset_peer_roles(struct drbd_state_vector *s)
+{
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].new.cstate < DRBD_C_CONNECTED)
+			s->conn[c].new.peer_role = DRBD_ROLE_UNKNOWN;
+	}
+}
+
+static void cancel_detach(const struct rule_ctx *at)
+{
+	if (at->dev->old.disk == DRBD_D_DISKLESS &&
+	    at->dev->new.disk == DRBD_D_DETACHING)
+		at->dev->new.disk = DRBD_D_DISKLESS;
+}
+
+static void cancel_outdate(const struct rule_ctx *at)
+{
+	if ((at->flags & DRBD_CHG_IGN_OUTD) &&
+	    at->dev->old.disk < DRBD_D_OUTDATED &&
+	    at->dev->new.disk == DRBD_D_OUTDATED)
+		at->dev->new.disk = at->dev->old.disk;
+}
+
+static bool peer_negotiates(const struct drbd_state_pd *pd)
+{
+	return pd->new.disk >= DRBD_D_NEGOTIATING && pd->new.repl != DRBD_R_OFF;
+}
+
+/* Does a connected Primary write to a different data generation? */
+static bool primary_differs(const struct rule_ctx *at)
+{
+	unsigned int c;
+
+	for (c = 0; c < at->s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
+
+		if (at->s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY &&
+		    pd->new.disk == DRBD_D_UP_TO_DATE &&
+		    !drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid))
+			return true;
+	}
+	return drbd_state_foreign_primary(at->s, at->d);
+}
+
+/*
+ * Combine the UUID comparisons with all peers into a disk state; Negotiating
+ * while one is pending. If the disk could not be reconciled with some peer, it
+ * is detached, as both nodes would otherwise assume equal data. That peer is
+ * tolerated if it is Inconsistent and this disk becomes a sync target.
+ */
+static enum drbd_disk negotiated_disk(const struct rule_ctx *at)
+{
+	bool target = false, up_to_date = false;
+	bool without = false, unclear = false;
+	unsigned int c;
+
+	for (c = 0; c < at->s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
+
+		if (!peer_negotiates(pd))
+			continue;
+		if (pd->new.neg == DRBD_NEG_PENDING)
+			return DRBD_D_NEGOTIATING;
+		if (pd->new.neg == DRBD_NEG_NO_RESULT &&
+		    pd->new.disk == DRBD_D_INCONSISTENT)
+			unclear = true;
+		else if (pd->new.neg == DRBD_NEG_NO_RESULT)
+			without = true;
+		if (pd->new.neg == DRBD_R_WF_BITMAP_T)
+			target = true;
+		if (pd->new.disk == DRBD_D_UP_TO_DATE)
+			up_to_date = true;
+	}
+	if (without || (unclear && !target))
+		return DRBD_D_DETACHING;
+	if (target)
+		return DRBD_D_INCONSISTENT;
+	/* In sync with a peer, but that peer may lag behind a Primary. */
+	if (up_to_date)
+		return primary_differs(at) ? DRBD_D_OUTDATED :
+					     DRBD_D_UP_TO_DATE;
+	/* The peer that has the writes this disk missed is gone. */
+	if (at->s->new.role == DRBD_ROLE_PRIMARY && at->dev->exposed_uuid &&
+	    !drbd_uuid_equal(at->dev->current_uuid, at->dev->exposed_uuid))
+		return DRBD_D_DETACHING;
+	return drbd_state_disk_from_md(at->s, at->d);
+}
+
+/*
+ * An Inconsistent source still exchanges bitmaps, as the target waits for that,
+ * and pauses afterwards; see drbd_state_resync_susp_dep().
+ */
+static void take_negotiated_repl(struct drbd_state_pd *pd)
+{
+	pd->new.repl = pd->new.neg;
+	if (pd->new.neg == DRBD_NEG_NO_RESULT)
+		pd->new.repl = DRBD_R_ESTABLISHED;
+}
+
+/*
+ * An attach while connected completes when all peers have compared UUIDs.
+ * Losing one peer does not complete it: the others may have newer data.
+ */
+static void finish_negotiation(const struct rule_ctx *at)
+{
+	enum drbd_disk disk;
+	unsigned int c;
+
+	if (at->dev->new.disk != DRBD_D_NEGOTIATING)
+		return;
+	if (at->dev->old.disk != DRBD_D_NEGOTIATING) {
+		for (c = 0; c < at->s->nconn; c++)
+			drbd_state_pd(at->s, at->d, c)->new.neg =
+				DRBD_NEG_PENDING;
+	}
+	disk = negotiated_disk(at);
+	if (disk == DRBD_D_NEGOTIATING)
+		return;
+	at->dev->new.disk = disk;
+	for (c = 0; c < at->s->nconn; c++) {
+		struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
+
+		if (at->s->conn[c].new.cstate == DRBD_C_CONNECTED &&
+		    peer_negotiates(pd) && pd->new.neg != DRBD_NEG_PENDING)
+			take_negotiated_repl(pd);
+	}
+}
+
+/*
+ * A sync target with nothing left to fetch may have become UpToDate just before
+ * the connection was lost. It must still count as a voter, or both partitions
+ * could consider themselves the last one with good data.
+ */
+static bool sync_target_may_have_finished(const struct drbd_state_pd *pd)
+{
+	return pd->old.repl == DRBD_R_SYNC_SOURCE && !pd->oos_bits;
+}
+
+/* Reset what is no longer known about a disconnected peer. */
+static void reset_lost_peer(const struct rule_ctx *at)
+{
+	struct drbd_state_pd *pd = at->pd;
+
+	if (pd->new.repl < DRBD_R_ESTABLISHED) {
+		pd->new.resync_susp_peer = false;
+		if (pd->new.disk < DRBD_D_INCONSISTENT ||
+		    pd->new.disk > DRBD_D_UNKNOWN ||
+		    sync_target_may_have_finished(pd))
+			pd->new.disk = DRBD_D_UNKNOWN;
+		if (pd->old.repl >= DRBD_R_ESTABLISHED)
+			pd->new.resync_active = false;
+	}
+}
+
+static void reset_resync_dependency(const struct rule_ctx *at)
+{
+	if (at->conn->new.cstate == DRBD_C_STANDALONE &&
+	    at->dev->new.disk == DRBD_D_DISKLESS &&
+	    at->s->new.role == DRBD_ROLE_SECONDARY)
+		at->pd->new.resync_susp_dependency = false;
+}
+
+/* Resync and online verify need a disk on both sides. */
+static void abort_resync(const struct rule_ctx *at)
+{
+	struct drbd_state_pd *pd = at->pd;
+
+	if (pd->new.repl > DRBD_R_ESTABLISHED &&
+	    (at->dev->new.disk <= DRBD_D_FAILED ||
+	     pd->new.disk <= DRBD_D_FAILED)) {
+		/* The handshake found the peer's data stale; keep that. */
+		if (pd->new.repl == DRBD_R_WF_BITMAP_S &&
+		    pd->new.disk == DRBD_D_UP_TO_DATE)
+			pd->new.disk = DRBD_D_OUTDATED;
+		if (at->conn->new.cstate == DRBD_C_CONNECTED)
+			pd->new.repl = DRBD_R_ESTABLISHED;
+		else
+			pd->new.repl = DRBD_R_OFF;
+		pd->new.resync_active = false;
+		pd->new.reconcile_running = false;
+	}
+}
+
+static void suspend_for_fencing(const struct rule_ctx *at)
+{
+	if (at->conn->fencing == DRBD_FENCING_RESOURCE_AND_STONITH &&
+	    at->s->new.role == DRBD_ROLE_PRIMARY &&
+	    at->pd->new.repl < DRBD_R_ESTABLISHED &&
+	    at->pd->new.disk == DRBD_D_UNKNOWN &&
+	    (at->s->old.role != DRBD_ROLE_PRIMARY ||
+	     at->pd->old.disk != DRBD_D_UNKNOWN))
+		at->conn->new.susp_fen = true;
+}
+
+/* Switch the sync source only if that saves this many bits. */
+#define SWITCH_TARGET_BITS	256
+
+static bool sync_source_candidate(const struct drbd_state_pd *pd)
+{
+	return drbd_repl_is_target(pd->new.repl) &&
+	       !pd->new.resync_susp_dependency && !pd->new.resync_susp_peer &&
+	       !pd->new.resync_susp_user && !pd->new.resync_susp_max_parallel &&
+	       pd->new.disk >= DRBD_D_OUTDATED;
+}
+
+/*
+ * Choose the peer to resync from. Switching has a cost, so a running resync is
+ * only abandoned for a clearly smaller one, and only after its requests have
+ * drained.
+ */
+static struct drbd_state_pd *best_sync_source(const struct rule_ctx *at)
+{
+	struct drbd_state_pd *desired = NULL, *current_pd = NULL;
+	struct drbd_state_pd *active = NULL;
+	unsigned int c;
+
+	for (c = 0; c < at->s->nconn; c++) {
+		struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
+
+		if (pd->new.resync_active)
+			active = pd;
+		if (!sync_source_candidate(pd) ||
+		    drbd_state_resync_rolls_back(at->s, at->d, c))
+			continue;
+		if (pd->old.repl == DRBD_R_SYNC_TARGET)
+			current_pd = pd;
+		if (!desired || pd->oos_bits <= desired->oos_bits)
+			desired = pd;
+	}
+	if (current_pd &&
+	    current_pd->oos_bits < desired->oos_bits + SWITCH_TARGET_BITS)
+		desired = current_pd;
+	return active && active != desired ? NULL : desired;
+}
+
+/* A device resyncs from one peer at a time; pause the others. */
+static void select_sync_source(const struct rule_ctx *at)
+{
+	struct drbd_state_pd *desired = best_sync_source(at);
+	unsigned int c;
+
+	if (desired)
+		desired->new.resync_active = true;
+	for (c = 0; c < at->s->nconn; c++) {
+		struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
+
+		pd->new.resync_susp_other_c = desired && pd != desired;
+		if (drbd_repl_is_target(pd->new.repl))
+			pd->new.repl = pd == desired ? DRBD_R_SYNC_TARGET :
+						       DRBD_R_PAUSED_SYNC_T;
+	}
+}
+
+/* Don't act as sync source while being a sync target. */
+static void pause_new_source(const struct rule_ctx *at)
+{
+	unsigned int c;
+
+	if (at->pd->new.repl != DRBD_R_SYNC_SOURCE ||
+	    at->pd->old.repl == DRBD_R_SYNC_SOURCE)
+		return;
+	for (c = 0; c < at->s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
+
+		if (c != at->c && drbd_repl_is_target(pd->new.repl))
+			at->pd->new.resync_susp_other_c = true;
+	}
+}
+
+static void update_source_pause(const struct rule_ctx *at)
+{
+	if (!drbd_repl_is_source(at->pd->new.repl))
+		return;
+	if (drbd_state_resync_suspended(at->s, at->d, at->c, DRBD_NEW))
+		at->pd->new.repl = DRBD_R_PAUSED_SYNC_S;
+	else
+		at->pd->new.repl = DRBD_R_SYNC_SOURCE;
+}
+
+/* A full resync makes the disk Inconsistent towards all peers. */
+static void pause_other_peers(const struct rule_ctx *at)
+{
+	unsigned int c;
+
+	if (at->pd->new.repl != DRBD_R_STARTING_SYNC_T ||
+	    at->pd->old.repl == DRBD_R_STARTING_SYNC_T)
+		return;
+	for (c = 0; c < at->s->nconn; c++) {
+		struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
+
+		if (c != at->c && pd->new.disk >= DRBD_D_INCONSISTENT &&
+		    pd->new.repl == DRBD_R_ESTABLISHED)
+			pd->new.repl = DRBD_R_PAUSED_SYNC_T;
+	}
+}
+
+/* 8.4 does not allow a Consistent disk while connected. */
+static void no_consistent_for_84(const struct rule_ctx *at)
+{
+	if (at->conn->protocol >= 110 ||
+	    at->pd->new.repl < DRBD_R_ESTABLISHED ||
+	    at->pd->new.repl >= DRBD_R_AHEAD)
+		return;
+	if (at->dev->new.disk == DRBD_D_CONSISTENT)
+		at->dev->new.disk = DRBD_D_UP_TO_DATE;
+	/* Nor an Outdated one, once the UUIDs of two disks were compared. */
+	if (at->dev->new.disk == DRBD_D_OUTDATED &&
+	    at->pd->new.disk >= DRBD_D_INCONSISTENT &&
+	    (at->pd->old.repl == DRBD_R_OFF ||
+	     at->pd->old.disk == DRBD_D_NEGOTIATING ||
+	     at->dev->old.disk == DRBD_D_NEGOTIATING))
+		at->dev->new.disk = DRBD_D_UP_TO_DATE;
+	if (at->pd->new.disk == DRBD_D_CONSISTENT)
+		at->pd->new.disk = DRBD_D_UP_TO_DATE;
+}
+
+static void clamp_disks(const struct rule_ctx *at)
+{
+	const struct drbd_state_clamp *limit =
+		drbd_repl_disk_limits(at->pd->new.repl);
+
+	at->dev->new.disk = clamp_t(unsigned int, at->dev->new.disk,
+				    limit->disk_min, limit->disk_max);
+	at->pd->new.disk = clamp_t(unsigned int, at->pd->new.disk,
+				   limit->pdsk_min, limit->pdsk_max);
+}
+
+static void cancel_peer_detach(const struct rule_ctx *at)
+{
+	if (at->pd->old.disk == DRBD_D_DISKLESS &&
+	    (at->pd->new.disk == DRBD_D_FAILED ||
+	     at->pd->new.disk == DRBD_D_DETACHING))
+		at->pd->new.disk = DRBD_D_DISKLESS;
+}
+
+/* The peer has just attached a disk with the same current UUID. */
+static bool peer_attached_same_uuid(const struct rule_ctx *at)
+{
+	return at->pd->old.disk == DRBD_D_NEGOTIATING &&
+	       drbd_uuid_equal(at->pd->current_uuid, at->dev->current_uuid);
+}
+
+/* A resync from a node that lost the Primary can undo that Primary's writes. */
+static bool misses_writes(const struct rule_ctx *at)
+{
+	unsigned int c;
+
+	for (c = 0; c < at->s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
+
+		if (c != at->c &&
+		    at->s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY &&
+		    pd->new.disk == DRBD_D_UP_TO_DATE &&
+		    pd->new.repl == DRBD_R_ESTABLISHED &&
+		    pd->old.repl == DRBD_R_ESTABLISHED && pd->oos_bits)
+			return true;
+	}
+	return false;
+}
+
+/*
+ * An Outdated disk with the same data as a stable peer takes that peer's disk
+ * state. On connect, leftover bitmap bits are meaningless (otherwise there
+ * would be a resync); later they do mean missing data. Even an UpToDate peer
+ * may be unaware of a generation that a diskless Primary has started.
+ *
+ * A disk may only be Consistent while no Primary is connected: a Primary sends
+ * P_OUT_OF_SYNC to an Outdated disk, but nothing to a Consistent one.
+ */
+static void upgrade_outdated_disk(const struct rule_ctx *at)
+{
+	const struct drbd_state_pd *pd = at->pd;
+
+	if (pd->new.repl == DRBD_R_ESTABLISHED &&
+	    at->dev->new.disk == DRBD_D_OUTDATED && !primary_differs(at) &&
+	    !misses_writes(at) &&
+	    (pd->new.disk == DRBD_D_UP_TO_DATE ||
+	     (pd->new.disk == DRBD_D_CONSISTENT &&
+	      !drbd_state_peer_is_primary(at->s))) &&
+	    pd->uuids_received && pd->stable &&
+	    (pd->old.repl < DRBD_R_ESTABLISHED ||
+	     (!pd->oos_bits &&
+	      (pd->old.got_stable || pd->old.disk == DRBD_D_OUTDATED) &&
+	      drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid)) ||
+	     peer_attached_same_uuid(at)))
+		raise_disk(at, pd->new.disk);
+}
+
+/*
+ * The peer that outdated this disk is gone, and a stable UpToDate peer has the
+ * same data. Not with a Primary connected: its writes were missed meanwhile.
+ */
+static void undo_outdate(const struct rule_ctx *at)
+{
+	unsigned int c;
+
+	if (at->pd->old.repl != DRBD_R_WF_BITMAP_T ||
+	    at->pd->new.repl != DRBD_R_OFF ||
+	    at->dev->new.disk != DRBD_D_OUTDATED ||
+	    drbd_state_peer_is_primary(at->s) ||
+	    !drbd_state_may_be_up_to_date(at->s, at->d))
+		return;
+	for (c = 0; c < at->s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
+
+		if (pd->new.disk == DRBD_D_UP_TO_DATE && pd->stable &&
+		    drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid))
+			raise_disk(at, DRBD_D_UP_TO_DATE);
+	}
+}
+
+/*
+ * A disk with the same data as a connecting Primary is UpToDate. This must
+ * happen in the same change, as a Primary sends nothing to a Consistent disk.
+ */
+static bool joins_primary(const struct rule_ctx *at)
+{
+	const struct drbd_state_pd *pd = at->pd;
+
+	return pd->old.repl < DRBD_R_ESTABLISHED &&
+	       pd->new.repl == DRBD_R_ESTABLISHED &&
+	       at->conn->new.peer_role == DRBD_ROLE_PRIMARY &&
+	       pd->new.disk == DRBD_D_UP_TO_DATE &&
+	       drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid);
+}
+
+/* Consistent becomes UpToDate once a peer rules out newer data. */
+static void settle_consistent(const struct rule_ctx *at)
+{
+	const struct drbd_state_pd *pd = at->pd;
+
+	if (at->dev->new.disk != DRBD_D_CONSISTENT)
+		return;
+	if ((pd->old.repl < DRBD_R_ESTABLISHED &&
+	     pd->new.repl >= DRBD_R_ESTABLISHED &&
+	     drbd_state_may_be_up_to_date(at->s, at->d)) ||
+	    (pd->new.disk == DRBD_D_UP_TO_DATE && pd->stable &&
+	     (pd->old.disk == DRBD_D_CONSISTENT ||
+	      peer_attached_same_uuid(at))) ||
+	    joins_primary(at))
+		raise_disk(at, DRBD_D_UP_TO_DATE);
+}
+
+/*
+ * A resync from a Consistent source ends in Consistent. With an UpToDate
+ * Primary connected, use Outdated instead: a Consistent disk would silently
+ * miss its writes, whereas an Outdated one can resync from it.
+ */
+static void outdate_instead_of_consistent(const struct rule_ctx *at)
+{
+	if (at->dev->old.disk >= DRBD_D_INCONSISTENT &&
+	    at->dev->old.disk <= DRBD_D_OUTDATED &&
+	    at->dev->new.disk == DRBD_D_CONSISTENT &&
+	    at->pd->new.disk == DRBD_D_UP_TO_DATE &&
+	    at->conn->new.peer_role == DRBD_ROLE_PRIMARY)
+		at->dev->new.disk = DRBD_D_OUTDATED;
+}
+
+/* got_stable applies to one state change only. */
+static void consume_got_stable(const struct rule_ctx *at)
+{
+	at->pd->new.got_stable = false;
+}
+
+/*
+ * A Diskless Primary that connects knows the newest data generation. A resync
+ * need not change the current UUID, so a matching UUID proves nothing about a
+ * disk that may be in the middle of one.
+ */
+static void follow_diskless_primary(const struct rule_ctx *at)
+{
+	/* An 8.4 peer without a disk sends no UUID; it checks ours itself. */
+	if (at->conn->protocol <= DRBD_PROTO_84_MAX)
+		return;
+	if (at->conn->old.peer_role != DRBD_ROLE_UNKNOWN ||
+	    at->conn->new.peer_role != DRBD_ROLE_PRIMARY ||
+	    at->pd->new.disk != DRBD_D_DISKLESS ||
+	    at->dev->new.disk < DRBD_D_NEGOTIATING)
+		return;
+	if (drbd_uuid_equal(at->pd->current_uuid, at->dev->current_uuid) &&
+	    at->dev->new.disk >= DRBD_D_OUTDATED) {
+		raise_disk(at, DRBD_D_UP_TO_DATE);
+		return;
+	}
+	at->dev->new.try_resync_from = at->conn->node_id;
+	if (at->dev->new.disk == DRBD_D_UP_TO_DATE)
+		at->dev->new.disk = DRBD_D_CONSISTENT;
+}
+
+/*
+ * A Primary reads from peers until its own disk is good. For peers that are
+ * just connecting, the handshake decides.
+ */
+static bool reads_from_peers(const struct rule_ctx *at)
+{
+	return at->dev->new.disk == DRBD_D_DISKLESS ||
+	       (at->dev->new.disk <= DRBD_D_INCONSISTENT &&
+		at->pd->old.repl >= DRBD_R_ESTABLISHED &&
+		drbd_state_resync_rolls_back(at->s, at->d, at->c));
+}
+
+/* A diskless node does not trust data other than what it has exposed. */
+static void distrust_peer(const struct rule_ctx *at)
+{
+	struct drbd_state_pd *pd = at->pd;
+	bool other = !drbd_uuid_equal(pd->current_uuid, at->dev->exposed_uuid);
+
+	if (!reads_from_peers(at) || pd->new.disk != DRBD_D_UP_TO_DATE ||
+	    pd->predecessor_armed || !other)
+		return;
+	/* A Secondary follows newer data, see distrust_older_peer(). */
+	if (at->s->new.role == DRBD_ROLE_SECONDARY && pd->has_exposed)
+		return;
+	if (at->conn->features & DRBD_STATE_FF_RS_SKIP_UUID) {
+		if (pd->old.disk == DRBD_D_UP_TO_DATE || !at->dev->exposed_uuid)
+			return;
+	} else if (pd->old.disk != DRBD_D_UNKNOWN ||
+		   at->s->new.role != DRBD_ROLE_PRIMARY) {
+		return;
+	}
+	pd->new.disk = DRBD_D_CONSISTENT;
+}
+
+/*
+ * A diskless node must not read from peers of two data generations, or write to
+ * both under one new UUID. While a Primary is connected, a peer may simply not
+ * have reported its new UUID yet.
+ */
+static void distrust_older_peer(const struct rule_ctx *at)
+{
+	if (at->pd->new.disk == DRBD_D_UP_TO_DATE &&
+	    drbd_state_peer_superseded(at->s, at->d, at->c) &&
+	    !drbd_state_peer_is_primary(at->s))
+		at->pd->new.disk = DRBD_D_CONSISTENT;
+}
+
+static void set_peer_replication(const struct rule_ctx *at)
+{
+	bool connected = at->conn->new.cstate == DRBD_C_CONNECTED;
+	bool before = at->dev->old.disk == DRBD_D_INCONSISTENT &&
+		      at->conn->old.cstate == DRBD_C_CONNECTED;
+
+	if ((connected && at->dev->new.disk == DRBD_D_INCONSISTENT &&
+	     !before) ||
+	    (drbd_repl_is_target(at->pd->new.repl) &&
+	     !drbd_repl_is_target(at->pd->old.repl)))
+		at->pd->new.peer_replication = at->pd->peer_replicate_next;
+}
+
+/* Must mirror the peer's set_peer_replication(). */
+static void set_replication(const struct rule_ctx *at)
+{
+	struct drbd_state_pd *pd = at->pd;
+	bool connected = at->conn->new.cstate == DRBD_C_CONNECTED;
+	bool before = pd->old.disk == DRBD_D_INCONSISTENT &&
+		      at->conn->old.cstate == DRBD_C_CONNECTED;
+
+	if ((connected && pd->new.disk == DRBD_D_INCONSISTENT && !before) ||
+	    (drbd_repl_is_source(pd->new.repl) &&
+	     !drbd_repl_is_source(pd->old.repl)))
+		pd->new.replication = pd->replicate_next ||
+				      pd->old.replication_early;
+	if (pd->old.disk == DRBD_D_INCONSISTENT &&
+	    pd->new.disk != DRBD_D_INCONSISTENT)
+		pd->new.replication = true;
+	if (pd->new.repl != DRBD_R_WF_BITMAP_S)
+		pd->new.replication_early = false;
+}
+
+/*
+ * Apply P_ENABLE_REPLICATION. It can arrive while this node is still in
+ * WFBitMapS, and set_replication() must not override it afterwards.
+ */
+void drbd_state_want_replication(struct drbd_state_pd *pd, bool enable)
+{
+	pd->new.replication = enable;
+	pd->new.replication_early = enable &&
+				    pd->old.repl == DRBD_R_WF_BITMAP_S;
+}
+
+typedef void (*rule_fn)(const struct rule_ctx *at);
+
+static void apply_rule_to_devs(struct drbd_state_vector *s, unsigned int flags,
+			       rule_fn apply)
+{
+	struct rule_ctx at = { .s = s, .flags = flags };
+
+	for (at.d = 0; at.d < s->ndev; at.d++) {
+		at.dev = &s->dev[at.d];
+		apply(&at);
+	}
+}
+
+static void apply_rule_to_peers(struct drbd_state_vector *s, unsigned int flags,
+				rule_fn apply)
+{
+	struct rule_ctx at = { .s = s, .flags = flags };
+
+	for (at.d = 0; at.d < s->ndev; at.d++) {
+		at.dev = &s->dev[at.d];
+		for (at.c = 0; at.c < s->nconn; at.c++) {
+			at.conn = &s->conn[at.c];
+			at.pd = drbd_state_pd(s, at.d, at.c);
+			apply(&at);
+		}
+	}
+}
+
+/* Apply the rules that quorum depends on. */
+void drbd_state_sanitize(struct drbd_state_vector *s, unsigned int flags)
+{
+	static const rule_fn dev_rules[] = {
+		cancel_detach, cancel_outdate, finish_negotiation,
+	};
+	static const rule_fn peer_rules[] = {
+		reset_lost_peer, reset_resync_dependency, abort_resync,
+		suspend_for_fencing,
+	};
+	static const rule_fn resync_rules[] = {
+		pause_new_source, update_source_pause, pause_other_peers,
+		no_consistent_for_84, clamp_disks, cancel_peer_detach,
+		upgrade_outdated_disk, undo_outdate, settle_consistent,
+		outdate_instead_of_consistent, consume_got_stable,
+		follow_diskless_primary, distrust_peer, distrust_older_peer,
+		set_peer_replication, set_replication,
+	};
+	unsigned int i;
+
+	reset_peer_roles(s);
+	for (i = 0; i < ARRAY_SIZE(dev_rules); i++)
+		apply_rule_to_devs(s, flags, dev_rules[i]);
+	for (i = 0; i < ARRAY_SIZE(peer_rules); i++)
+		apply_rule_to_peers(s, flags, peer_rules[i]);
+	apply_rule_to_devs(s, flags, select_sync_source);
+	for (i = 0; i < ARRAY_SIZE(resync_rules); i++)
+		apply_rule_to_peers(s, flags, resync_rules[i]);
+}
+
+/* Only a committed change may clear restore_quorum, so use a copy. */
+static void enforce_quorum(const struct rule_ctx *at)
+{
+	struct drbd_dev_vals *new = &at->dev->new;
+	bool restore = at->dev->restore_quorum;
+
+	new->quorum = at->dev->quorum_computed.quorum;
+	new->have_quorum = drbd_quorum_enforced(at->s->quorum_on, new->quorum,
+						new->disk, &restore);
+}
+
+/*
+ * Another Secondary may have received more of the Primary's last writes. An 8.4
+ * Primary has no other peer.
+ */
+static void consistent_after_lost_primary(const struct rule_ctx *at)
+{
+	const struct drbd_state_vector *s = at->s;
+	bool lost = false;
+	unsigned int c;
+
+	if (at->dev->new.disk != DRBD_D_UP_TO_DATE ||
+	    s->old.role != DRBD_ROLE_SECONDARY)
+		return;
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY)
+			return;
+		if (s->conn[c].protocol > DRBD_PROTO_84_MAX &&
+		    drbd_state_lost_primary(&s->conn[c], at->flags))
+			lost = true;
+	}
+	if (lost && !drbd_state_has_newest_data(s, at->d, at->flags))
+		at->dev->new.disk = DRBD_D_CONSISTENT;
+}
+
+/* Members that are not directly connected */
+static u64 far_members(const struct drbd_state_vector *s)
+{
+	u64 far = s->new.members & ~drbd_node_mask(s->node_id);
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].new.cstate == DRBD_C_CONNECTED)
+			far &= ~drbd_node_mask(s->conn[c].node_id);
+	}
+	return far;
+}
+
+/* Suspend I/O until data is accessible and far-away nodes are outdated. */
+static void suspend_without_data(struct drbd_state_vector *s)
+{
+	bool primary = s->new.role == DRBD_ROLE_PRIMARY;
+	bool without = false, lost = false, gained = false;
+	unsigned int d;
+
+	for (d = 0; primary && d < s->ndev; d++) {
+		bool before = drbd_state_has_good_data(s, d, DRBD_OLD);
+		bool was_primary = s->old.role == DRBD_ROLE_PRIMARY;
+
+		if (!drbd_state_has_good_data(s, d, DRBD_NEW)) {
+			without = true;
+			lost = lost || !was_primary || before;
+		} else {
+			gained = gained || !was_primary || !before;
+		}
+	}
+	if (without) {
+		if (lost && s->suspend_on_no_data)
+			s->new.susp_nod = true;
+		return;
+	}
+	if (gained && s->suspend_on_no_data && far_members(s))
+		s->new.resume_held = true;
+	s->new.susp_nod = s->new.resume_held;
+}
+
+/* A pending new current UUID must be on disk before I/O resumes. */
+static void suspend_for_new_uuid(struct drbd_state_vector *s)
+{
+	unsigned int d;
+
+	if (s->old.susp_uuid || !drbd_state_suspended(s, DRBD_OLD) ||
+	    drbd_state_suspended(s, DRBD_NEW))
+		return;
+	for (d = 0; d < s->ndev; d++) {
+		if (s->dev[d].new.want_new_uuid)
+			s->new.susp_uuid = true;
+	}
+}
+
+/* After a forced demotion, fail I/O while the device is open for writing. */
+static void fail_io_on_demote(struct drbd_state_vector *s, unsigned int flags)
+{
+	unsigned int d;
+
+	if (!(flags & DRBD_CHG_IGN_OPENERS) ||
+	    s->old.role != DRBD_ROLE_PRIMARY ||
+	    s->new.role != DRBD_ROLE_SECONDARY)
+		return;
+	for (d = 0; d < s->ndev; d++) {
+		if (s->dev[d].writable)
+			s->new.fail_io = true;
+	}
+}
+
+/* Apply the remaining rules; quorum_computed must be set for each device. */
+void drbd_state_sanitize_io(struct drbd_state_vector *s, unsigned int flags)
+{
+	apply_rule_to_devs(s, flags, consistent_after_lost_primary);
+	apply_rule_to_devs(s, flags, enforce_quorum);
+	suspend_without_data(s);
+	s->new.susp_quorum = s->suspend_on_no_quorum &&
+			     !drbd_state_all_quorate(s, DRBD_NEW);
+	suspend_for_new_uuid(s);
+	fail_io_on_demote(s, flags);
+}
+
+/*
+ * Validation of state changes
+ *
+ * Hard rules reject impossible transitions. Soft rules protect data and users
+ * from harmful requests; they do not apply to DRBD_CHG_HARD changes such as a
+ * lost connection. Most only reject a change that makes things worse, so an
+ * existing problem does not block an unrelated request.
+ *
+ * The order of the rules is ABI: the first failing rule determines the error
+ * code, and user space reacts differently to each.
+ */
+
+/*
+ * Iteration context. Device rules have no conn or pd, connection rules no dev
+ * or pd.
+ */
+struct check_ctx {
+	const struct drbd_state_vector *s;
+	const struct drbd_state_dev *dev;
+	const struct drbd_state_conn *conn;
+	const struct drbd_state_pd *pd;
+	struct drbd_state_reason *why;
+	unsigned int d;
+	unsigned int flags;
+};
+
+typedef enum drbd_rv (*check_fn)(const struct check_ctx *at);
+
+static bool state_promotes(const struct drbd_state_vector *s)
+{
+	return s->old.role != DRBD_ROLE_PRIMARY &&
+	       s->new.role == DRBD_ROLE_PRIMARY;
+}
+
+static bool any_handshake_running(const struct drbd_state_vector *s)
+{
+	unsigned int i;
+
+	for (i = 0; i < s->ndev * s->nconn; i++) {
+		if (s->pd[i].handshake_running &&
+		    s->pd[i].old.repl == DRBD_R_OFF)
+			return true;
+	}
+	return false;
+}
+
+static enum drbd_rv check_cstate_transition(const struct check_ctx *at)
+{
+	enum drbd_cstate old = at->conn->old.cstate, new = at->conn->new.cstate;
+
+	if (old == new)
+		return DRBD_SS_SUCCESS;
+	if (old == DRBD_C_STANDALONE && new == DRBD_C_DISCONNECTING)
+		return DRBD_SS_ALREADY_STANDALONE;
+	if (old == DRBD_C_STANDALONE && new != DRBD_C_UNCONNECTED)
+		return DRBD_SS_NEED_CONNECTION;
+	if (old >= DRBD_C_TIMEOUT && old <= DRBD_C_TEAR_DOWN &&
+	    new != DRBD_C_UNCONNECTED && new != DRBD_C_DISCONNECTING)
+		return DRBD_SS_IN_TRANSIENT_STATE;
+	if (old == DRBD_C_DISCONNECTING && new != DRBD_C_STANDALONE)
+		return DRBD_SS_IN_TRANSIENT_STATE;
+	return DRBD_SS_SUCCESS;
+}
+
+static enum drbd_rv check_disk_transition(const struct check_ctx *at)
+{
+	if (at->dev->old.disk == DRBD_D_DISKLESS &&
+	    (at->dev->new.disk == DRBD_D_FAILED ||
+	     at->dev->new.disk == DRBD_D_DETACHING))
+		return DRBD_SS_IS_DISKLESS;
+	return DRBD_SS_SUCCESS;
+}
+
+static enum drbd_rv check_single_primary(const struct check_ctx *at)
+{
+	if (state_promotes(at->s) && !at->conn->two_primaries &&
+	    at->conn->new.peer_role == DRBD_ROLE_PRIMARY)
+		return DRBD_SS_TWO_PRIMARIES;
+	/* The last writes of a lost 8.4 Primary may still be in flight here. */
+	if (state_promotes(at->s) && at->conn->old.lost_primary_notice &&
+	    at->conn->protocol <= DRBD_PROTO_84_MAX)
+		return DRBD_SS_IN_TRANSIENT_STATE;
+	return DRBD_SS_SUCCESS;
+}
+
+static enum drbd_rv check_promotion(const struct check_ctx *at)
+{
+	if (!state_promotes(at->s))
+		return DRBD_SS_SUCCESS;
+	if (any_handshake_running(at->s))
+		return DRBD_SS_IN_TRANSIENT_STATE;
+	return at->s->new.fail_io ? DRBD_SS_DEVICE_IN_USE : DRBD_SS_SUCCESS;
+}
+
+static enum drbd_rv check_cstate_request(const struct check_ctx *at)
+{
+	enum drbd_cstate old = at->conn->old.cstate, new = at->conn->new.cstate;
+
+	if (old == DRBD_C_STANDALONE && new == DRBD_C_DISCONNECTING)
+		return DRBD_SS_ALREADY_STANDALONE;
+	if (old < DRBD_C_UNCONNECTED && new == DRBD_C_CONNECTING)
+		return DRBD_SS_NO_NET_CONFIG;
+	if (old == DRBD_C_UNCONNECTED && new == DRBD_C_DISCONNECTING)
+		return DRBD_SS_IN_TRANSIENT_STATE;
+	return DRBD_SS_SUCCESS;
+}
+
+/* A peer may not become Primary while this node is, or has readers. */
+static enum drbd_rv check_peer_promotion(const struct check_ctx *at)
+{
+	const struct drbd_state_vector *s = at->s;
+	unsigned int d;
+
+	if (at->conn->two_primaries ||
+	    at->conn->old.peer_role == DRBD_ROLE_PRIMARY ||
+	    at->conn->new.peer_role != DRBD_ROLE_PRIMARY)
+		return DRBD_SS_SUCCESS;
+	if (s->new.role == DRBD_ROLE_PRIMARY)
+		return DRBD_SS_TWO_PRIMARIES;
+	if (s->new.fail_io)
+		return DRBD_SS_SUCCESS;
+	for (d = 0; d < s->ndev; d++) {
+		if (s->dev[d].open && !s->dev[d].writable) {
+			at->why->volume = s->dev[d].volume;
+			return DRBD_SS_PRIMARY_READER;
+		}
+	}
+	return DRBD_SS_SUCCESS;
+}
+
+static enum drbd_rv check_disk_in_handshake(const struct check_ctx *at)
+{
+	enum drbd_disk old = at->dev->old.disk, new = at->dev->new.disk;
+
+	/* The handshake must compare the disk that the peer was told about. */
+	if (any_handshake_running(at->s) &&
+	    ((old < DRBD_D_ATTACHING && new == DRBD_D_ATTACHING) ||
+	     (old == DRBD_D_ATTACHING && new >= DRBD_D_NEGOTIATING) ||
+	     (old > DRBD_D_DETACHING && new == DRBD_D_DETACHING)))
+		return DRBD_SS_IN_TRANSIENT_STATE;
+	return DRBD_SS_SUCCESS;
+}
+
+static enum drbd_rv check_demote_writers(const struct check_ctx *at)
+{
+	if (at->s->old.role == DRBD_ROLE_PRIMARY &&
+	    at->s->new.role != DRBD_ROLE_PRIMARY && at->dev->writable &&
+	    !(at->flags & DRBD_CHG_IGN_OPENERS))
+		return DRBD_SS_DEVICE_IN_USE;
+	return DRBD_SS_SUCCESS;
+}
+
+static enum drbd_rv check_has_disk(const struct check_ctx *at)
+{
+	if (at->dev->old.disk == DRBD_D_DISKLESS &&
+	    at->dev->new.disk > DRBD_D_ATTACHING)
+		return DRBD_SS_IS_DISKLESS;
+	return DRBD_SS_SUCCESS;
+}
+
+/* Outdating must not upgrade a disk, except at the end of a resync. */
+static enum drbd_rv check_outdate(const struct check_ctx *at)
+{
+	enum drbd_disk old = at->dev->old.disk;
+	unsigned int c;
+
+	if (at->dev->new.disk != DRBD_D_OUTDATED || old >= DRBD_D_OUTDATED ||
+	    old == DRBD_D_ATTACHING || old == DRBD_D_NEGOTIATING)
+		return DRBD_SS_SUCCESS;
+	for (c = 0; c < at->s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
+
+		if (pd->old.repl == DRBD_R_SYNC_TARGET &&
+		    pd->new.repl == DRBD_R_ESTABLISHED)
+			return DRBD_SS_SUCCESS;
+	}
+	return DRBD_SS_LOWER_THAN_OUTDATED;
+}
+
+/* Is the local disk about to be resynced to another data generation? */
+static bool disk_gets_other_generation(const struct check_ctx *at)
+{
+	unsigned int c;
+
+	for (c = 0; c < at->s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
+
+		if ((pd->new.repl == DRBD_R_WF_BITMAP_T ||
+		     drbd_repl_is_target(pd->new.repl)) &&
+		    pd->current_uuid &&
+		    !drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * Is it ambiguous which data a promotion would expose? UpToDate peers can have
+ * different generations if they have not connected to each other yet, and the
+ * local disk is no help while it waits for a resync. Continuing from the older
+ * generation would cause a split brain. The newer one counts even if its source
+ * is not UpToDate: when the resync ends, the peers with the older one become
+ * Outdated.
+ */
+static bool exposed_data_ambiguous(const struct check_ctx *at)
+{
+	const struct drbd_state_vector *s = at->s;
+	u64 uuid = 0;
+	unsigned int c;
+
+	if (at->dev->new.disk < DRBD_D_INCONSISTENT ||
+	    at->dev->new.disk == DRBD_D_UP_TO_DATE)
+		return false;
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(s, at->d, c);
+
+		if (!s->conn[c].allow_remote_read ||
+		    pd->new.disk != DRBD_D_UP_TO_DATE || !pd->current_uuid)
+			continue;
+		if (uuid && !drbd_uuid_equal(pd->current_uuid, uuid))
+			return true;
+		uuid = pd->current_uuid;
+		if (drbd_uuid_equal(uuid, at->dev->current_uuid) &&
+		    disk_gets_other_generation(at))
+			return true;
+	}
+	return false;
+}
+
+/* A Primary or a reader must keep access to UpToDate data. */
+static enum drbd_rv check_data_access(const struct check_ctx *at)
+{
+	bool before = drbd_state_has_good_data(at->s, at->d, DRBD_OLD);
+
+	if (state_promotes(at->s) && exposed_data_ambiguous(at))
+		return DRBD_SS_NO_UP_TO_DATE_DISK;
+
+	if (drbd_state_has_good_data(at->s, at->d, DRBD_NEW))
+		return DRBD_SS_SUCCESS;
+	if (at->s->new.role == DRBD_ROLE_PRIMARY &&
+	    (at->s->old.role != DRBD_ROLE_PRIMARY || before))
+		return DRBD_SS_NO_UP_TO_DATE_DISK;
+	if (at->dev->open && !at->dev->writable && before)
+		return DRBD_SS_NO_UP_TO_DATE_DISK;
+	return DRBD_SS_SUCCESS;
+}
+
+static enum drbd_rv check_quorum(const struct check_ctx *at)
+{
+	const struct drbd_state_quorum *q = &at->dev->quorum_computed;
+	const struct drbd_quorum_result result = {
+		.voters = q->voters,
+		.quorum_at = q->quorum_at,
+		.redundancy_at = q->redundancy_at,
+		.visible = q->up_to_date + q->present,
+		.up_to_date = q->up_to_date,
+	};
+
+	if (at->s->new.role != DRBD_ROLE_PRIMARY || at->dev->new.have_quorum ||
+	    (at->s->old.role == DRBD_ROLE_PRIMARY && !at->dev->old.have_quorum))
+		return DRBD_SS_SUCCESS;
+	drbd_quorum_text(at->why->text, DRBD_STATE_TEXT_SIZE, at->dev->new.disk,
+			 &result);
+	return DRBD_SS_NO_QUORUM;
+}
+
+/* Only one disk of a volume may be Negotiating at a time. */
+static enum drbd_rv check_single_negotiating(const struct check_ctx *at)
+{
+	unsigned int negotiating = at->dev->new.disk == DRBD_D_NEGOTIATING;
+	unsigned int c;
+
+	for (c = 0; c < at->s->nconn; c++) {
+		if (drbd_state_pd(at->s, at->d, c)->new.disk ==
+		    DRBD_D_NEGOTIATING)
+			negotiating++;
+	}
+	return negotiating > 1 ? DRBD_SS_IN_TRANSIENT_STATE : DRBD_SS_SUCCESS;
+}
+
+static bool needs_fencing(const struct check_ctx *at, enum drbd_state_when when)
+{
+	const struct drbd_pd_vals *pd = drbd_state_pd_vals(at->pd, when);
+
+	return drbd_state_res_vals(at->s, when)->role == DRBD_ROLE_PRIMARY &&
+	       pd->repl < DRBD_R_ESTABLISHED && pd->disk > DRBD_D_OUTDATED;
+}
+
+static enum drbd_rv check_peer_fenced(const struct check_ctx *at)
+{
+	if (at->conn->fencing >= DRBD_FENCING_RESOURCE_ONLY &&
+	    needs_fencing(at, DRBD_NEW) && !needs_fencing(at, DRBD_OLD))
+		return DRBD_SS_PRIMARY_NOP;
+	return DRBD_SS_SUCCESS;
+}
+
+/* Should not trigger: drbd_state_sanitize() aborts such resyncs. */
+static enum drbd_rv check_resync_disks(const struct check_ctx *at)
+{
+	const struct drbd_pd_vals *old = &at->pd->old, *new = &at->pd->new;
+	bool before = old->repl > DRBD_R_ESTABLISHED;
+
+	if (new->repl <= DRBD_R_ESTABLISHED)
+		return DRBD_SS_SUCCESS;
+	if (at->dev->new.disk < DRBD_D_INCONSISTENT &&
+	    !(before && at->dev->old.disk < DRBD_D_INCONSISTENT))
+		return DRBD_SS_NO_LOCAL_DISK;
+	if (new->disk < DRBD_D_INCONSISTENT &&
+	    !(before && old->disk < DRBD_D_INCONSISTENT))
+		return DRBD_SS_NO_REMOTE_DISK;
+	return DRBD_SS_SUCCESS;
+}
+
+static enum drbd_rv check_connected_outdate(const struct check_ctx *at)
+{
+	if (at->dev->old.disk > DRBD_D_OUTDATED &&
+	    at->dev->new.disk == DRBD_D_OUTDATED &&
+	    (!drbd_state_may_be_outdated(at->s, at->d) ||
+	     (at->conn->protocol <= DRBD_PROTO_84_MAX &&
+	      at->pd->new.repl == DRBD_R_ESTABLISHED)))
+		return DRBD_SS_CONNECTED_OUTDATES;
+	return DRBD_SS_SUCCESS;
+}
+
+static enum drbd_rv check_verify(const struct check_ctx *at)
+{
+	if (!drbd_repl_is_verify(at->pd->new.repl) ||
+	    drbd_repl_is_verify(at->pd->old.repl))
+		return DRBD_SS_SUCCESS;
+	if (!at->conn->verify_alg)
+		return DRBD_SS_NO_VERIFY_ALG;
+	return at->conn->protocol < 88 ? DRBD_SS_NOT_SUPPORTED :
+					 DRBD_SS_SUCCESS;
+}
+
+static bool repl_starts_sync(enum drbd_repl repl)
+{
+	return repl == DRBD_R_STARTING_SYNC_S || repl == DRBD_R_STARTING_SYNC_T;
+}
+
+static enum drbd_rv check_repl_transition(const struct check_ctx *at)
+{
+	enum drbd_repl old = at->pd->old.repl, new = at->pd->new.repl;
+
+	if ((drbd_repl_is_source(old) && new == DRBD_R_WF_BITMAP_S) ||
+	    (drbd_repl_is_target(old) && new == DRBD_R_WF_BITMAP_T))
+		return DRBD_SS_RESYNC_RUNNING;
+	if (repl_starts_sync(new) && old != new && old > DRBD_R_ESTABLISHED)
+		return DRBD_SS_RESYNC_RUNNING;
+	if (drbd_repl_is_verify(new) && old < DRBD_R_ESTABLISHED)
+		return DRBD_SS_NEED_CONNECTION;
+	if (drbd_repl_is_verify(new) && old != new && old > DRBD_R_ESTABLISHED)
+		return DRBD_SS_RESYNC_RUNNING;
+	if (repl_starts_sync(new) && old < DRBD_R_ESTABLISHED)
+		return DRBD_SS_NEED_CONNECTION;
+	if ((new == DRBD_R_SYNC_SOURCE || new == DRBD_R_SYNC_TARGET) &&
+	    at->conn->old.cstate < DRBD_C_CONNECTED)
+		return DRBD_SS_NEED_CONNECTION;
+	return DRBD_SS_SUCCESS;
+}
+
+/*
+ * Don't overwrite good data, possibly the last copy, with known bad data. Both
+ * sides check, as each knows its own disk best.
+ */
+static enum drbd_rv check_full_sync_source(const struct check_ctx *at)
+{
+	enum drbd_disk source = at->dev->old.disk, target = at->pd->old.disk;
+
+	if (!repl_starts_sync(at->pd->new.repl) ||
+	    at->pd->old.repl == at->pd->new.repl)
+		return DRBD_SS_SUCCESS;
+	if (at->pd->new.repl == DRBD_R_STARTING_SYNC_T)
+		swap(source, target);
+	return target == DRBD_D_UP_TO_DATE && source <= DRBD_D_OUTDATED ?
+	       DRBD_SS_NO_UP_TO_DATE_DISK : DRBD_SS_SUCCESS;
+}
+
+/* A peer configured with "bitmap no" may not attach. */
+static enum drbd_rv check_peer_bitmap(const struct check_ctx *at)
+{
+	if (!at->pd->bitmap && at->pd->old.disk == DRBD_D_DISKLESS &&
+	    at->pd->new.disk > DRBD_D_DISKLESS &&
+	    at->pd->new.disk != DRBD_D_UNKNOWN)
+		return DRBD_SS_ATTACH_NO_BITMAP;
+	return DRBD_SS_SUCCESS;
+}
+
+/* Run all @checks for each peer in turn, with pd set if @at has a device. */
+static enum drbd_rv check_each_peer(struct check_ctx *at,
+				    const check_fn *checks, unsigned int n)
+{
+	unsigned int c, i;
+
+	for (c = 0; c < at->s->nconn; c++) {
+		at->conn = &at->s->conn[c];
+		at->pd = at->dev ? drbd_state_pd(at->s, at->d, c) : NULL;
+		at->why->node_id = at->conn->node_id;
+		for (i = 0; i < n; i++) {
+			enum drbd_rv rv = checks[i](at);
+
+			if (rv < DRBD_SS_SUCCESS)
+				return rv;
+		}
+	}
+	at->why->node_id = DRBD_NO_NODE;
+	return DRBD_SS_SUCCESS;
+}
+
+static enum drbd_rv check_each_device(struct check_ctx *at,
+				      const check_fn *dev_checks,
+				      unsigned int ndev_checks,
+				      const check_fn *pd_checks,
+				      unsigned int npd_checks)
+{
+	enum drbd_rv rv;
+	unsigned int i;
+
+	for (at->d = 0; at->d < at->s->ndev; at->d++) {
+		at->dev = &at->s->dev[at->d];
+		at->why->volume = at->dev->volume;
+		for (i = 0; i < ndev_checks; i++) {
+			rv = dev_checks[i](at);
+			if (rv < DRBD_SS_SUCCESS)
+				return rv;
+		}
+		rv = check_each_peer(at, pd_checks, npd_checks);
+		if (rv < DRBD_SS_SUCCESS)
+			return rv;
+	}
+	at->why->volume = DRBD_NO_VOLUME;
+	return DRBD_SS_SUCCESS;
+}
+
+static void state_clear_reason(struct drbd_state_reason *why)
+{
+	why->volume = DRBD_NO_VOLUME;
+	why->node_id = DRBD_NO_NODE;
+	why->text[0] = 0;
+}
+
+/* Apply the hard rules to a sanitized state; fills in @why on failure. */
+enum drbd_rv drbd_state_check_hard(const struct drbd_state_vector *s,
+				   struct drbd_state_reason *why)
+{
+	static const check_fn conn_checks[] = { check_cstate_transition };
+	static const check_fn dev_checks[] = { check_disk_transition };
+	struct check_ctx at = { .s = s, .why = why };
+	enum drbd_rv rv;
+
+	state_clear_reason(why);
+	rv = check_each_peer(&at, conn_checks, ARRAY_SIZE(conn_checks));
+	if (rv < DRBD_SS_SUCCESS)
+		return rv;
+	return check_each_device(&at, dev_checks, ARRAY_SIZE(dev_checks), NULL,
+				 0);
+}
+
+/* Apply the soft rules to a sanitized state; fills in @why on failure. */
+enum drbd_rv drbd_state_check_soft(const struct drbd_state_vector *s,
+				   unsigned int flags,
+				   struct drbd_state_reason *why)
+{
+	static const check_fn primary_checks[] = { check_single_primary };
+	static const check_fn conn_checks[] = {
+		check_cstate_request, check_peer_promotion,
+	};
+	static const check_fn dev_checks[] = {
+		check_disk_in_handshake, check_demote_writers, check_has_disk,
+		check_outdate, check_data_access, check_quorum,
+	};
+	static const check_fn pd_checks[] = {
+		check_single_negotiating, check_peer_fenced, check_resync_disks,
+		check_connected_outdate, check_verify, check_repl_transition,
+		check_full_sync_source, check_peer_bitmap,
+	};
+	struct check_ctx at = { .s = s, .flags = flags, .why = why };
+	enum drbd_rv rv;
+
+	state_clear_reason(why);
+	rv = check_each_peer(&at, primary_checks, ARRAY_SIZE(primary_checks));
+	if (rv < DRBD_SS_SUCCESS)
+		return rv;
+	rv = check_promotion(&at);
+	if (rv < DRBD_SS_SUCCESS)
+		return rv;
+	rv = check_each_peer(&at, conn_checks, ARRAY_SIZE(conn_checks));
+	if (rv < DRBD_SS_SUCCESS)
+		return rv;
+	return check_each_device(&at, dev_checks, ARRAY_SIZE(dev_checks),
+				 pd_checks, ARRAY_SIZE(pd_checks));
+}
+
+enum drbd_rv drbd_state_validate(const struct drbd_state_vector *s,
+				 unsigned int flags,
+				 struct drbd_state_reason *why)
+{
+	enum drbd_rv rv = drbd_state_check_hard(s, why);
+
+	if (rv < DRBD_SS_SUCCESS || (flags & DRBD_CHG_HARD))
+		return rv;
+	return drbd_state_check_soft(s, flags, why);
+}
+
+static bool twopc_for_role(const struct drbd_state_vector *s,
+			   struct drbd_state_cw *cw)
+{
+	if (s->old.role == s->new.role)
+		return false;
+	cw->last = s->new.role != DRBD_ROLE_PRIMARY;
+	cw->kind = cw->last ? DRBD_CW_DEMOTE : DRBD_CW_PROMOTE;
+	return true;
+}
+
+static bool twopc_for_conn(const struct drbd_state_conn *conn,
+			   struct drbd_state_cw *cw)
+{
+	if (conn->old.cstate == conn->new.cstate)
+		return false;
+	if (conn->new.cstate == DRBD_C_CONNECTED)
+		cw->kind = DRBD_CW_CONNECT;
+	else if (conn->old.cstate == DRBD_C_CONNECTED &&
+		 conn->new.cstate == DRBD_C_DISCONNECTING)
+		cw->kind = DRBD_CW_DISCONNECT;
+	else
+		return false;
+	cw->target = conn->node_id;
+	cw->last = true;
+	return true;
+}
+
+/* An attach is cluster-wide if a peer has a disk and no peer runs 8.4. */
+static bool twopc_for_attach(const struct drbd_state_vector *s, unsigned int d)
+{
+	bool peer_disk = false;
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].old.cstate != DRBD_C_CONNECTED)
+			continue;
+		if (s->conn[c].protocol < 110)
+			return false;
+		if (drbd_state_pd(s, d, c)->old.disk > DRBD_D_DISKLESS)
+			peer_disk = true;
+	}
+	return peer_disk;
+}
+
+static bool twopc_for_disk(const struct drbd_state_vector *s, unsigned int d,
+			   struct drbd_state_cw *cw)
+{
+	enum drbd_disk old = s->dev[d].old.disk, new = s->dev[d].new.disk;
+	unsigned int c;
+
+	cw->volume = s->dev[d].volume;
+	cw->target = DRBD_NO_NODE;
+	cw->last = true;
+	if (old == DRBD_D_ATTACHING && new == DRBD_D_NEGOTIATING &&
+	    twopc_for_attach(s, d)) {
+		cw->kind = DRBD_CW_ATTACH;
+		return true;
+	}
+	if (old == new || new != DRBD_D_DETACHING)
+		return false;
+	for (c = 0; c < s->nconn; c++) {
+		if (drbd_state_pd(s, d, c)->old.repl >= DRBD_R_ESTABLISHED) {
+			cw->kind = DRBD_CW_DETACH;
+			return true;
+		}
+	}
+	return false;
+}
+
+static bool twopc_for_repl(const struct drbd_state_vector *s, unsigned int d,
+			   unsigned int c, unsigned int flags,
+			   struct drbd_state_cw *cw)
+{
+	enum drbd_repl old = drbd_state_pd(s, d, c)->old.repl;
+	enum drbd_repl new = drbd_state_pd(s, d, c)->new.repl;
+	bool established = old == DRBD_R_ESTABLISHED;
+
+	cw->target = s->conn[c].node_id;
+	cw->last = drbd_repl_is_verify(new) || new == DRBD_R_WF_BITMAP_S;
+	if (old == new || old < DRBD_R_ESTABLISHED)
+		return false;
+	if (repl_starts_sync(new))
+		cw->kind = DRBD_CW_FULL_SYNC;
+	else if (established && drbd_repl_is_verify(new))
+		cw->kind = DRBD_CW_VERIFY;
+	else if (established && (flags & DRBD_CHG_CLUSTER_WIDE) &&
+		 (new == DRBD_R_WF_BITMAP_S || new == DRBD_R_WF_BITMAP_T))
+		cw->kind = DRBD_CW_BITMAP_SYNC;
+	else if (established && new == DRBD_R_OFF &&
+		 s->conn[c].new.cstate == DRBD_C_CONNECTED)
+		cw->kind = DRBD_CW_REMOVE_VOLUME;
+	return cw->kind != DRBD_CW_NONE;
+}
+
+/*
+ * Determine whether the request in @s, not yet sanitized, needs a two-phase
+ * commit. Empty and resize transactions change no state and are started
+ * directly. The caller must only request a bitmap-based resync from peers with
+ * protocol 120 or later.
+ */
+void drbd_state_cluster_wide(const struct drbd_state_vector *s,
+			     unsigned int flags, struct drbd_state_cw *cw)
+{
+	const unsigned int never = DRBD_CHG_HARD | DRBD_CHG_LOCAL_ONLY |
+				   DRBD_CHG_PREPARE | DRBD_CHG_PREPARED |
+				   DRBD_CHG_OWN_TWOPC;
+	static const struct drbd_state_cw none = {
+		.volume = DRBD_NO_VOLUME,
+		.target = DRBD_NO_NODE,
+	};
+	unsigned int c, d;
+
+	*cw = none;
+	if ((flags & never) || twopc_for_role(s, cw))
+		return;
+	for (c = 0; c < s->nconn; c++) {
+		if (twopc_for_conn(&s->conn[c], cw))
+			return;
+	}
+	for (d = 0; d < s->ndev; d++) {
+		if (twopc_for_disk(s, d, cw))
+			return;
+		for (c = 0; c < s->nconn; c++) {
+			if (twopc_for_repl(s, d, c, flags, cw))
+				return;
+		}
+	}
+	*cw = none;
+}

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Lookup and references of connections and peer devices
+ */
+
+#include <linux/rcupdate.h>
+#include <linux/slab.h>
+#include <linux/xarray.h>
+
+#include "connection.h"
+
+static void drbd_connection_free_rcu(struct rcu_head *rcu)
+{
+	struct drbd_connection *conn =
+		container_of(rcu, struct drbd_connection, rcu);
+
+	kfree(conn->buffer);
+	kfree_sensitive(conn);
+}
+
+static void drbd_connection_release(struct kref *refs)
+{
+	struct drbd_connection *conn =
+		container_of(refs, struct drbd_connection, refs);
+
+	drbd_resource_put(conn->res);
+	call_rcu(&conn->rcu, drbd_connection_free_rcu);
+}
+
+void drbd_connection_put(struct drbd_connection *conn)
+{
+	kref_put(&conn->refs, drbd_connection_release);
+}
+
+/* Returns a reference, or NULL. */
+struct drbd_connection *drbd_connection_find(struct drbd_resource *res,
+					     int node_id)
+{
+	struct drbd_connection *conn;
+
+	rcu_read_lock();
+	conn = xa_load(&res->connections, node_id);
+	if (conn && !kref_get_unless_zero(&conn->refs))
+		conn = NULL;
+	rcu_read_unlock();
+	return conn;
+}
+
+static void drbd_peer_device_release(struct kref *refs)
+{
+	struct drbd_peer_device *pd =
+		container_of(refs, struct drbd_peer_device, refs);
+
+	drbd_connection_put(pd->conn);
+	drbd_device_put(pd->dev);
+	kfree_rcu(pd, rcu);
+}
+
+/* May sleep. */
+void drbd_peer_device_put(struct drbd_peer_device *pd)
+{
+	kref_put(&pd->refs, drbd_peer_device_release);
+}
+
+/* Returns a reference, or NULL. */
+struct drbd_peer_device *drbd_peer_device_find(struct drbd_connection *conn,
+					       int volume)
+{
+	struct drbd_peer_device *pd;
+
+	rcu_read_lock();
+	pd = xa_load(&conn->peer_devices, volume);
+	if (pd && !kref_get_unless_zero(&pd->refs))
+		pd = NULL;
+	rcu_read_unlock();
+	return pd;
+}
+
+/*
+ * Drops @prev (NULL to start) and returns a reference to the next connection in
+ * node id order, or NULL.
+ */
+struct drbd_connection *drbd_connection_next(struct drbd_resource *res,
+					     struct drbd_connection *prev)
+{
+	unsigned long index = prev ? prev->node_id + 1 : 0;
+	struct drbd_connection *conn;
+
+	rcu_read_lock();
+	conn = xa_find(&res->connections, &index, ULONG_MAX, XA_PRESENT);
+	while (conn && !kref_get_unless_zero(&conn->refs))
+		conn = xa_find_after(&res->connections, &index, ULONG_MAX,
+				     XA_PRESENT);
+	rcu_read_unlock();
+	if (prev)
+		drbd_connection_put(prev);
+	return conn;
+}
+
+/*
+ * Drops @prev (NULL to start) and returns a reference to the next peer device
+ * in volume order, or NULL. May sleep.
+ */
+struct drbd_peer_device *drbd_peer_device_next(struct drbd_connection *conn,
+					       struct drbd_peer_device *prev)
+{
+	unsigned long index = prev ? prev->dev->volume + 1 : 0;
+	struct drbd_peer_device *pd;
+
+	rcu_read_lock();
+	pd = xa_find(&conn->peer_devices, &index, ULONG_MAX, XA_PRESENT);
+	while (pd && !kref_get_unless_zero(&pd->refs))
+		pd = xa_find_after(&conn->peer_devices, &index, ULONG_MAX,
+				   XA_PRESENT);
+	rcu_read_unlock();
+	if (prev)
+		drbd_peer_device_put(prev);
+	return pd;
+}
+
+/* Current &enum drbd_cstate. Any context; takes the state lock. */
+u32 drbd_conn_cstate(struct drbd_connection *conn)
+{
+	struct drbd_states *st = &conn->res->st;
+	enum drbd_cstate cstate = DRBD_C_STANDALONE;
+	unsigned long irq;
+	int c;
+
+	spin_lock_irqsave(&st->lock, irq);
+	c = drbd_states_conn(st, conn->node_id);
+	if (c >= 0)
+		cstate = st->s.conn[c].old.cstate;
+	spin_unlock_irqrestore(&st->lock, irq);
+	return cstate;
+}
+
+/* Current replication state. Takes the state lock. */
+enum drbd_repl drbd_peer_repl(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	const struct drbd_state_pd *sp;
+
+	guard(spinlock_irq)(&st->lock);
+	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	return sp ? sp->old.repl : DRBD_R_OFF;
+}

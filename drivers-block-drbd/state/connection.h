@@ -1,0 +1,524 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * Connections and peer devices
+ *
+ * Connections are created and unregistered by admin commands. The receiver
+ * thread runs from Unconnected until StandAlone. A peer device exists for each
+ * pair of connection and device, for as long as both do.
+ */
+#ifndef DRBD_CONNECTION_H
+#define DRBD_CONNECTION_H
+
+#include <linux/completion.h>
+#include <linux/kthread.h>
+#include <linux/rwsem.h>
+#include <linux/timer.h>
+#include <linux/workqueue.h>
+
+#include "../proto/packets.h"
+#include "../transport/transport.h"
+#include "device.h"
+#include "meta_types.h"
+#include "resource.h"
+
+struct crypto_shash;
+struct drbd_connection;
+
+/* Size of the largest control stream packet, including its header. */
+#define DRBD_CONTROL_PACKET_MAX	128
+
+/* Bit numbers in &drbd_connection.flags */
+#define DRBD_CONN_PING_SENT		0 /* P_PING_ACK is outstanding */
+#define DRBD_CONN_DISCARD_MY_DATA	1 /* next handshake: discard-my-data */
+#define DRBD_CONN_TENTATIVE		2 /* next handshake: dry run */
+#define DRBD_CONN_RECONNECT		3 /* has been Connected before */
+#define DRBD_CONN_PEER_LEAVING		4 /* peer disconnects gracefully */
+#define DRBD_CONN_FORCED		5 /* forced disconnect by the admin */
+
+/* Reconciliation state after losing a Primary */
+struct drbd_reconcile_peer {
+	/* mask of lost nodes for which we have answered the peer */
+	u64 answered;
+	/* last lost node of which the peer has more writes than we do */
+	int lost;
+	u64 dagtag;	/* the peer's position in the write stream of @lost */
+};
+
+/* Block digest algorithms of a connection */
+struct drbd_algs {
+	/* held for reading to use them, for writing to replace them */
+	struct rw_semaphore lock;
+	struct crypto_shash *verify;	/* verify-alg, or NULL */
+	struct crypto_shash *csums;	/* csums-alg, or NULL */
+	/* the peer's verify-alg; protected by &drbd_resource.conf */
+	char theirs[DRBD_ALG_SIZE];
+};
+
+/* A queued transmission */
+struct drbd_send_work {
+	/* entry in a list of struct drbd_outgoing, or empty */
+	struct list_head entry;
+	/*
+	 * sends the job; may sleep and may free it. With @cancel set, the
+	 * connection is gone and it only releases the job's resources. Returns
+	 * 0, or a negative errno once the connection is being torn down.
+	 */
+	int (*run)(struct drbd_connection *conn, struct drbd_send_work *job,
+		   bool cancel);
+};
+
+/* Pending replies to P_FLUSH_REQUESTS. Protected by the state lock. */
+struct drbd_flush_replies {
+	struct drbd_send_work ack; /* sends P_FLUSH_REQUESTS_ACK */
+	struct drbd_send_work forward; /* sends P_FLUSH_FORWARD */
+	u64 ack_due;		/* mask of Primaries for which an ack is due */
+	u64 forward_due;	/* mask of targets for which a forward is due */
+	u64 ack_sequence[DRBD_NODES]; /* sequence number to send, per Primary */
+	/* sequence number to send, per target */
+	u64 forward_sequence[DRBD_NODES];
+	/* drbd_flush_peer_connected() has been called for this connection */
+	bool came;
+};
+
+/* Maximum number of a peer's epochs that can wait for the disks at once. */
+#define DRBD_INCOMING_EPOCHS	16
+
+/* An epoch of a peer's writes */
+struct drbd_incoming_epoch {
+	struct drbd_epoch_received e;
+	/* the P_BARRIER_ACK; allocated when P_BARRIER arrives */
+	struct drbd_peer_reply *reply;
+};
+
+/* Receive side state of a connection. Protected by the state lock. */
+struct drbd_incoming {
+	/* position in the peer's write stream */
+	struct drbd_dagtag_received dagtag;
+	struct list_head order; /* the peer's writes, in arrival order */
+	/* ring buffer, indexed by serial number modulo its size */
+	struct drbd_incoming_epoch epochs[DRBD_INCOMING_EPOCHS];
+	u32 first;	/* serial number of the oldest epoch */
+	u32 last;	/* serial number of the current epoch */
+	u32 active;	/* writes not yet completed by the disk */
+	/* writes not yet acknowledged, including protocol A writes */
+	u32 unsent;
+	u32 reads;	/* reads in flight on the disk or in @starved */
+	/* reads that wait until @read_pages is below max-buffers */
+	struct list_head starved;
+	u32 read_pages;	/* pages held by reads */
+	u32 pages;	/* pages held by writes */
+	bool has_oldest; /* the current epoch has an unconfirmed write */
+	bool unflushed;	/* a write came after the last flush; receiver only */
+	u64 oldest;	/* the peer's block_id of the first unconfirmed write */
+	u64 youngest;	/* and of the last one */
+};
+
+/*
+ * Send side state of a connection. Protected by the state lock unless noted
+ * otherwise.
+ */
+struct drbd_outgoing {
+	/* counts handshakes, to detect work for an earlier connection */
+	unsigned int incarnation;
+	bool up; /* set from the end of the handshake until cleanup */
+	/* data stream jobs; sent ahead of the transfer log */
+	struct list_head jobs;
+	struct kthread_work work;	/* sends @jobs and the transfer log */
+	struct kthread_worker *sender;	/* thread that runs @work */
+	struct list_head acks;		/* control stream jobs */
+	unsigned int nr_acks;
+	struct mutex acking;		/* held while sending @acks */
+	struct work_struct ack_work;	/* sends @acks */
+	/* sends packets held back for batching, if no other follows */
+	struct timer_list soon;
+	/* when a write completion last closed an epoch, in jiffies */
+	unsigned long closed;
+	struct drbd_epoch_sender epoch;
+	/* tracks out-of-sync entries in the current epoch */
+	struct drbd_epoch_mix mix;
+	struct drbd_dagtag_sent sent;	/* dagtag as known to the peer */
+	bool want_dagtag;		/* send P_DAGTAG first */
+	/* a volume may have &drbd_resync.sync_uuid_due set */
+	bool sync_uuid_due;
+	/* the sender's position in the transfer log; NULL at the end */
+	struct drbd_req *next;
+	/* transfer log event to apply when the state change is published */
+	enum drbd_request_event walk;
+	bool walk_due;			/* @walk is valid */
+	/*
+	 * start of request timeouts, in jiffies: the end of the handshake, or
+	 * the last time that drbd_waits_for_other_peer() was true
+	 */
+	u64 since;
+	u64 barrier_sent; /* when the last barrier was sent, in jiffies */
+	u32 pending;			/* writes and reads awaiting a reply */
+	u32 in_flight;			/* sectors of writes in flight */
+	/* data-integrity-alg for sent data, or NULL; used only by @work */
+	struct crypto_shash *integrity;
+	bool congested;			/* a congestion threshold was reached */
+	struct work_struct ahead_work;	/* applies the on-congestion policy */
+};
+
+/* Receive side state of a peer device */
+struct drbd_incoming_device {
+	/* sequence number of the last write or ack sent to the peer */
+	atomic_t seq;
+	u32 seen;	/* highest one received; under the state lock */
+	u32 unacked;	/* requests to answer; under the state lock */
+};
+
+/* Online verify state of a peer device. Protected by the state lock. */
+struct drbd_online_verify {
+	struct drbd_verify v;	/* progress of the current or last run */
+	/* our requests as source, or the peer's as target, in order */
+	struct list_head requests;
+	unsigned int outstanding; /* number of @requests */
+	struct list_head stale;	/* requests of an interrupted run */
+	u64 from; /* start sector of the next run, unless the admin gives one */
+	u64 to;			/* stop sector */
+	bool running;		/* a verify is in progress */
+	/* we are the source and the peer knows it, so requests may be sent */
+	bool asking;
+	bool over;		/* no more requests will follow */
+};
+
+/*
+ * Resync state of a peer device. Protected by the state lock unless noted
+ * otherwise.
+ */
+struct drbd_resync {
+	struct delayed_work work;
+	unsigned long due;	/* when @work will run if queued, in jiffies */
+	bool gone;		/* the peer device is being deleted */
+	u32 todo;		/* DRBD_RESYNC_* */
+	/* replication state of the last change that was fully sent */
+	enum drbd_repl announced;
+	/*
+	 * target: we sent our bitmap and are still WFBitMapT; protected by
+	 * &drbd_peer_device.state_mutex
+	 */
+	bool bitmap_sent;
+	/* a P_STATE was held back because of @bitmap_sent; same lock */
+	bool state_withheld;
+	bool start_target;	/* start as target rather than as source */
+	/* start without a bitmap exchange, once earlier I/O has drained */
+	bool start_direct;
+	/* earliest time for @start_direct, in jiffies */
+	unsigned long start_due;
+	bool helper_done; /* the before-resync helper has run for this start */
+	bool sync_uuid_due; /* P_SYNC_UUID has to be sent to an 8.4 target */
+	/* the position in the stream of writes to send it at */
+	u64 sync_uuid_dagtag;
+	struct list_head targets; /* our requests as target, retired in order */
+	struct list_head sources; /* the peer's requests */
+	/* the peer's requests, delayed in favor of application I/O */
+	struct list_head delayed;
+	/* when @delayed is next processed, in jiffies */
+	unsigned long delayed_due;
+	/* requests that wait to be read until @pages is below max-buffers */
+	struct list_head starved;
+	/* pages held by requests that are being read, compared or sent */
+	u32 pages;
+	u32 unwritten;		/* target: pages received but not yet written */
+	bool backlogged;	/* target: skipped a tick for @unwritten */
+	/* number of all requests, including those on no list */
+	unsigned int requests;
+	unsigned int outstanding; /* number of unfinished @targets */
+	/* number of requests that wait for a reply or ack from the peer */
+	unsigned int pending;
+	/* sectors requested (target) or sent (source), and not yet answered */
+	u32 in_flight;
+	u32 answered;		/* sectors answered since the last tick */
+	u64 tick;		/* time of the last tick, in nanoseconds */
+	unsigned long tick_jiffies; /* time of the last tick, in jiffies */
+	unsigned long tick_due;	/* time of the next tick, in jiffies */
+	u32 sync_rate;		/* rate chosen by the controller, in KiB/s */
+	struct drbd_resync_plan plan; /* controller state; owned by @work */
+	/* the target's position in the bitmap; owned by @work */
+	struct drbd_resync_scan scan;
+	/* the target's passes over the bitmap; owned by @work */
+	struct drbd_resync_pass pass;
+	bool restart;		/* restart the scan at the first bit */
+	/* ranges reported in P_PEERS_IN_SYNC so far */
+	struct drbd_in_sync_walk walk;
+	struct drbd_progress progress;
+	bool news;		/* a progress event for user space is due */
+	u64 same;		/* blocks found equal by checksum */
+	/* target: number of requests held back for merging into one discard */
+	u32 held;
+	/* when the first was held or the last discard started, in jiffies */
+	unsigned long held_since;
+	bool no_more; /* target: no further request will follow soon */
+	u32 granularity;	/* discard granularity of our disk, in bytes */
+	bool stop; /* request nothing more until the state changes */
+	/* a request was canceled or could not be allocated */
+	bool unsuccessful;
+	bool csums;		/* target: this is a checksum-based resync */
+	/* target: the source does not get all writes of a Primary */
+	bool unstable;
+	bool crashed_source;	/* target: the source is a crashed Primary */
+	/* source: the target reported the end before we had started */
+	bool remember;
+	/* source of this connection's last resync, not a target since */
+	bool was_source;
+	/* replication state that starts another resync after this one, or 0 */
+	enum drbd_repl again;
+	u64 start_uuid;		/* our current UUID at the start */
+	/* time of the last bitmap writeout, in jiffies */
+	unsigned long written;
+	/* state of receiving the peer's bitmap; owned by the receiver */
+	struct drbd_bm_xfer rx;
+	bool rx_open; /* part of the peer's bitmap has been received */
+	/* target: all of it has been received, the resync has not started */
+	bool rx_done;
+	struct drbd_online_verify verify;
+};
+
+/**
+ * struct drbd_connection - the connection to one peer of a resource
+ * @refs: reference count
+ * @rcu: for deferred freeing
+ * @res: the resource, referenced
+ * @node_id: peer node id
+ * @unregistered: being deleted; protected by &drbd_resource.conf
+ * @flags: DRBD_CONN_*
+ * @conf: options; written with &drbd_resource.conf and the state lock held
+ * @transport: transport instance
+ * @transport_sem: held for reading while sending. A connection reference does
+ *   not pin @transport, which is freed once @unregistered is set.
+ * @net: network namespace of the paths, or NULL if there are none; written
+ *   under &drbd_resource.admin
+ * @receiver: thread that connects and receives, or NULL; set under the state
+ *   lock
+ * @receiver_done: completed when @receiver exits
+ * @link: negotiated protocol parameters; written by the receiver while no
+ *   sender is active
+ * @ping_work: sends P_PING
+ * @pong_work: sends P_PING_ACK
+ * @probe_work: pings the peer unless it replies to a PREPARE first
+ * @pings: number of P_PING_ACKs received
+ * @ping_until: deadline for the outstanding P_PING_ACK, in jiffies
+ * @wait: woken when @pings changes
+ * @buffer: receive buffer of the data stream, DRBD_WIRE_BUFFER_SIZE bytes
+ * @control: partially received control stream packet
+ * @control_len: valid bytes in @control
+ * @reconcile: reconciliation state; protected by the state lock
+ * @hs: handshake result; protected by &drbd_cluster.mutex
+ * @handshakes: handshake attempts since the last Connected or "connect"
+ * @connect_work: attempts the two-phase commit that connects
+ * @fence_work: fences the peer after it was lost
+ * @connects: number of times we became Connected; protected by the state lock
+ * @fenced: @connects when fencing was last considered; protected by the state
+ *   lock
+ * @out: send side state
+ * @in: receive side state
+ * @integrity: data-integrity-alg for received data, or NULL; valid from the
+ *   handshake until cleanup
+ * @algs: csums-alg and verify-alg
+ * @flush: jobs that answer and forward the peer's P_FLUSH_REQUESTS
+ * @peer_devices: &struct drbd_peer_device by volume number
+ * @receiver_pid: pid of @receiver, or 0
+ * @debugfs: debugfs directory
+ */
+struct drbd_connection {
+	struct kref refs;
+	struct rcu_head rcu;
+	struct drbd_resource *res;
+	int node_id;
+	bool unregistered;
+	unsigned long flags;
+	struct drbd_net_conf conf;
+	struct drbd_transport *transport;
+	struct rw_semaphore transport_sem;
+	struct net *net;
+	struct task_struct *receiver;
+	struct completion receiver_done;
+	struct drbd_wire_link link;
+	struct work_struct ping_work;
+	struct work_struct pong_work;
+	struct delayed_work probe_work;
+	unsigned int pings;
+	unsigned long ping_until;
+	wait_queue_head_t wait;
+	u8 *buffer;
+	u8 control[DRBD_CONTROL_PACKET_MAX];
+	unsigned int control_len;
+	struct drbd_reconcile_peer reconcile;
+	struct drbd_twopc_handshake hs;
+	unsigned int handshakes;
+	struct delayed_work connect_work;
+	struct work_struct fence_work;
+	unsigned int connects;
+	unsigned int fenced;
+	struct drbd_outgoing out;
+	struct drbd_incoming in;
+	struct crypto_shash *integrity;
+	struct drbd_algs algs;
+	struct drbd_flush_replies flush;
+	struct xarray peer_devices;
+	pid_t receiver_pid;
+	struct dentry *debugfs;
+};
+
+/**
+ * struct drbd_peer_device - our view of one volume on one peer
+ * @refs: reference count
+ * @rcu: for deferred freeing
+ * @conn: the connection, referenced
+ * @dev: the device, referenced
+ * @conf: options; written with &drbd_resource.conf and the state lock held
+ * @debugfs: debugfs directory
+ * @compare: held from a UUID comparison while Connected until the resulting
+ *   state change
+ * @state_mutex: held while a P_STATE is built and sent
+ *
+ * The remaining members are protected by the state lock.
+ *
+ * @uuids: UUIDs last received from the peer
+ * @uuids_valid: @uuids is valid
+ * @told: UUIDs last sent to the peer
+ * @told_valid: @told is valid
+ * @attach_untold: either side began to attach since we last sent UUIDs
+ * @told_disk: our disk state as last sent to the peer
+ * @questions: UUIDs sent on becoming stable that the peer has not answered yet
+ * @quorate: the peer reported that it has quorum
+ * @state: state last received from the peer
+ * @last_conn: connection or replication state in that packet
+ * @sizes: last P_SIZES received from the peer
+ * @sizes_valid: @sizes was received on this connection
+ * @sizes_count: number of its P_SIZES that have been acted on
+ * @told_d_size: d_size of the last P_SIZES sent
+ * @told_c_size: c_size of the last P_SIZES sent
+ * @size_retries: handshakes repeated on this connection because of sizes
+ * @size_pinned: send the current size as d_size, so that the peer shrinks to it
+ * @grown: P_SIZES grew the device, and no resync with the peer has started
+ *   since
+ * @catches_up: the resync from the peer is a reconciliation resync
+ * @unreconciled: another volume prevented reconciliation after losing a Primary
+ * @detect_due: check for resyncs that finished while the peer was disconnected
+ * @consider_resync: compare UUIDs when the peer's state arrives
+ * @degraded: the peer was already lost before we, then Primary, restarted
+ * @missed: handshake: which side missed the end of a resync
+ * @hs_state: handshake: the peer's state has arrived
+ * @hs_uuids: handshake: the peer's UUIDs have arrived
+ * @hs_outdate: handshake: our disk becomes Outdated on commit
+ * @hs_superseded: handshake: the peer has newer data; valid until the next
+ *   handshake
+ * @logged: resync strategy last logged
+ * @hs_disk: handshake: the peer's disk state
+ * @hs: handshake: result of the UUID comparison
+ * @lost: handshake: the Primaries that either side has lost
+ * @congested: about to switch to Ahead
+ * @ahead: the last thing sent to the peer was sent in Ahead mode
+ * @sent: sectors sent on this connection
+ * @received: sectors received on this connection
+ * @pending: application requests awaiting the peer's reply
+ * @in: receive side state
+ * @resync: resync and online verify state
+ */
+struct drbd_peer_device {
+	struct kref refs;
+	struct rcu_head rcu;
+	struct drbd_connection *conn;
+	struct drbd_device *dev;
+	struct drbd_peer_device_conf conf;
+	struct dentry *debugfs;
+	struct mutex compare; /* UUID comparison while Connected */
+	struct mutex state_mutex; /* orders P_STATE and the bitmap */
+	struct drbd_peer_uuids uuids;
+	bool uuids_valid;
+	struct drbd_uuids_sent told;
+	bool told_valid;
+	bool attach_untold;
+	enum drbd_disk told_disk;
+	struct drbd_got_stable_queue questions;
+	bool quorate;
+	struct drbd_wire_state state;
+	u8 last_conn;
+	struct drbd_wire_sizes sizes;
+	bool sizes_valid;
+	unsigned int sizes_count;
+	u64 told_d_size;
+	u64 told_c_size;
+	unsigned int size_retries;
+	bool size_pinned;
+	bool grown;
+	bool catches_up;
+	bool unreconciled;
+	bool detect_due;
+	bool consider_resync;
+	bool degraded;
+	enum drbd_missed_end missed;
+	bool hs_state;
+	bool hs_uuids;
+	bool hs_outdate;
+	bool hs_superseded;
+	enum drbd_strategy logged;
+	enum drbd_disk hs_disk;
+	struct drbd_handshake_result hs;
+	struct drbd_lost_primary lost;
+	bool congested;
+	bool ahead;
+	u64 sent;
+	u64 received;
+	unsigned int pending;
+	struct drbd_incoming_device in;
+	struct drbd_resync resync;
+};
+
+struct drbd_connection *drbd_connection_find(struct drbd_resource *res,
+					     int node_id);
+void drbd_connection_put(struct drbd_connection *conn);
+u32 drbd_conn_cstate(struct drbd_connection *conn);
+enum drbd_repl drbd_peer_repl(struct drbd_peer_device *pd);
+
+struct drbd_peer_device *drbd_peer_device_find(struct drbd_connection *conn,
+					       int volume);
+struct drbd_connection *drbd_connection_next(struct drbd_resource *res,
+					     struct drbd_connection *prev);
+struct drbd_peer_device *drbd_peer_device_next(struct drbd_connection *conn,
+					       struct drbd_peer_device *prev);
+void drbd_peer_device_put(struct drbd_peer_device *pd);
+
+/* Whether the protocol that was agreed on is one of DRBD 8.4 or older */
+static inline bool drbd_conn_is_84(const struct drbd_connection *conn)
+{
+	return conn->link.version != DRBD_WIRE_NO_VERSION &&
+	       conn->link.version <= DRBD_PROTO_84_MAX;
+}
+
+/* Replies we expect from the peer. */
+static inline unsigned int
+drbd_peer_device_pending(const struct drbd_peer_device *pd)
+{
+	return pd->pending + pd->resync.pending;
+}
+
+/* Replies the peer expects from us. */
+static inline unsigned int
+drbd_peer_device_unacked(const struct drbd_peer_device *pd)
+{
+	return pd->in.unacked + pd->resync.requests - pd->resync.pending;
+}
+
+/* For the I/O path: xa_for_each() would scan 64 slots to find the end. */
+static inline struct drbd_connection *
+drbd_connection_from(struct drbd_resource *res, unsigned long *node)
+{
+	return xa_find(&res->connections, node, READ_ONCE(res->last_peer),
+		       XA_PRESENT);
+}
+
+#define drbd_for_each_connection_rcu(res, node, conn)			\
+	for (node = 0; (conn = drbd_connection_from(res, &node)); node++)
+
+/* The loop body may sleep. Drop the reference when breaking out early. */
+#define drbd_for_each_connection(res, conn)				\
+	for (conn = drbd_connection_next(res, NULL); conn;		\
+	     conn = drbd_connection_next(res, conn))
+
+#define drbd_for_each_peer_device(conn, pd)				\
+	for (pd = drbd_peer_device_next(conn, NULL); pd;		\
+	     pd = drbd_peer_device_next(conn, pd))
+
+#endif

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Device lookup and references
+ */
+
+#include <linux/slab.h>
+
+#include "connection.h"
+#include "log.h"
+
+/* Devices by minor number; an entry stays until the last reference drops. */
+static DEFINE_XARRAY(minors);
+
+void drbd_device_free_rcu(struct rcu_head *rcu)
+{
+	struct drbd_device *dev = container_of(rcu, struct drbd_device, rcu);
+
+	percpu_ref_exit(&dev->local);
+	drbd_resource_put(dev->res);
+	kfree(dev);
+}
+
+static void drbd_device_release(struct kref *refs)
+{
+	struct drbd_device *dev = container_of(refs, struct drbd_device, refs);
+
+	/* Not earlier: reference holders may read the size and limits. */
+	put_disk(dev->disk);
+	xa_erase(&minors, dev->minor);
+	call_rcu(&dev->rcu, drbd_device_free_rcu);
+}
+
+/* May sleep. */
+void drbd_device_put(struct drbd_device *dev)
+{
+	kref_put(&dev->refs, drbd_device_release);
+}
+
+/* Returns a reference, or NULL. */
+struct drbd_device *drbd_device_find(struct drbd_resource *res, int volume)
+{
+	struct drbd_device *dev;
+
+	rcu_read_lock();
+	dev = xa_load(&res->devices, volume);
+	if (dev && !kref_get_unless_zero(&dev->refs))
+		dev = NULL;
+	rcu_read_unlock();
+	return dev;
+}
+
+/* Fails with -EEXIST if the minor is in use. The last put removes the entry. */
+int drbd_minor_insert(struct drbd_device *dev)
+{
+	int err = xa_insert(&minors, dev->minor, dev, GFP_NOIO);
+
+	return err == -EBUSY ? -EEXIST : err;
+}
+
+/* Returns a reference, or NULL. The device may be unregistered. */
+struct drbd_device *drbd_minor_find(u32 minor)
+{
+	struct drbd_device *dev;
+
+	rcu_read_lock();
+	dev = xa_load(&minors, minor);
+	if (dev && !kref_get_unless_zero(&dev->refs))
+		dev = NULL;
+	rcu_read_unlock();
+	return dev;
+}
+
+/*
+ * Returns a reference to the first device at or above *@minor, which is
+ * updated, or NULL. The device may be unregistered.
+ */
+struct drbd_device *drbd_minor_find_from(unsigned long *minor)
+{
+	struct drbd_device *dev;
+
+	guard(rcu)();
+	xa_for_each_start(&minors, *minor, dev, *minor) {
+		if (kref_get_unless_zero(&dev->refs))
+			return dev;
+	}
+	return NULL;
+}
+
+/* For drbd_printk(); the caller keeps the device from being freed. */
+struct drbd_log_object drbd_log_minor(u32 minor)
+{
+	return drbd_log_device(xa_load(&minors, minor));
+}
+
+/*
+ * Drops @prev (NULL to start) and returns a reference to the next device in
+ * volume order, or NULL. May sleep.
+ */
+struct drbd_device *drbd_device_next(struct drbd_resource *res,
+				     struct drbd_device *prev)
+{
+	unsigned long index = prev ? prev->volume + 1 : 0;
+	struct drbd_device *dev;
+
+	rcu_read_lock();
+	dev = xa_find(&res->devices, &index, ULONG_MAX, XA_PRESENT);
+	while (dev && !kref_get_unless_zero(&dev->refs))
+		dev = xa_find_after(&res->devices, &index, ULONG_MAX,
+				    XA_PRESENT);
+	rcu_read_unlock();
+	if (prev)
+		drbd_device_put(prev);
+	return dev;
+}

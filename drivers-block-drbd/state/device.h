@@ -1,0 +1,232 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * Devices: the volumes of a resource
+ *
+ * Devices are created and unregistered by admin commands. Each opener holds a
+ * reference. The minor number stays reserved until the last one is dropped.
+ */
+#ifndef DRBD_DEVICE_H
+#define DRBD_DEVICE_H
+
+#include <linux/blkdev.h>
+#include <linux/percpu-refcount.h>
+#include <linux/rwsem.h>
+
+#include "meta_types.h"
+#include "option_rules.h"
+#include "resource.h"
+
+/* Counters of an activity log since the attach */
+struct drbd_actlog_stats {
+	unsigned long hits;	/* writes that found their extent active */
+	unsigned long misses;	/* writes that had to wait for the worker */
+	unsigned long starving;	/* attempts that found all slots in use */
+	unsigned long locked;	/* attempts during a transaction */
+	unsigned long changed;	/* slots that were given another extent */
+};
+
+/*
+ * The activity log of a device. Protected by the state lock unless noted
+ * otherwise.
+ */
+struct drbd_actlog {
+	/* serializes transactions; nests outside the state lock */
+	struct mutex commit;
+	struct drbd_al al;		/* the set of active extents */
+	void *memory; /* storage of @al; NULL while diskless */
+	struct drbd_al_ring ring;	/* on-disk layout */
+	/* changes on attach and detach, invalidating extent references */
+	u32 incarnation;
+	struct list_head own;		/* local writes waiting for extents */
+	/* peer writes waiting for extents; served first */
+	struct list_head peers;
+	u32 wanted; /* number of extents that writes are waiting for */
+	struct work_struct work; /* activates extents and writes transactions */
+	/* the transaction being written; protected by @commit */
+	struct drbd_al_plan plan;
+	struct drbd_actlog_stats stats;	/* for /proc/drbd */
+};
+
+/**
+ * struct drbd_device - one volume of a resource
+ * @refs: reference count
+ * @rcu: for deferred freeing
+ * @res: the resource, referenced
+ * @minor: minor number of the block device
+ * @volume: volume number within the resource
+ * @unregistered: being deleted
+ * @disk: the DRBD block device
+ * @conf: device options
+ * @disk_conf: disk options; written under &drbd_resource.conf and [S]
+ * @fencing_84: fencing policy that 8.4 tools gave the disk
+ * @backing: the attached disk, until Diskless; set under [S]
+ * @local: references to @backing
+ * @local_idle: completed when @local is killed and has dropped to zero
+ * @release_work: releases @backing once it is unused
+ * @attached: time of the attach, in jiffies
+ * @discard_my_data: parameter of that attach; applies only while Negotiating
+ * @works: state changes whose deferred effects still need @backing [S]
+ * @openers: open count; written under &drbd_resource.open and [S]
+ * @writable: opened for writing, or written to, since @openers was last zero;
+ *   ->release() is not told the open mode [S]
+ * @closing: drbd_wait_barrier_acks() is waiting
+ * @block_size_fixed: open, so the logical block size must not change; protected
+ *   by the queue limits lock
+ * @block_size_stale: a change was put off by @block_size_fixed; same lock
+ * @opened_by: list of &struct drbd_opener [S]
+ * @frozen: bit 0: suspend-io has frozen the file system
+ * @uuids: UUID set [S]
+ * @exposed: data generation started while diskless [S]
+ * @exposed_later: UUID to expose when the two-phase commit ends, or 0 [S]
+ * @seen_by_peer: UUID that a diskless peer has moved on to, or 0 [S]
+ * @generation: held until a new current UUID is on disk and sent to the peers;
+ *   also taken to keep the current UUID from changing
+ * @generating: a new current UUID is not yet on disk and sent [S]
+ * @sb: the rest of the superblock [S]
+ * @md_dirty: the superblock needs writing [S]
+ * @md_changes: counts changes of the metadata flags [S]
+ * @md_settled: @md_changes when the on-disk bitmap last covered everything in
+ *   the activity log [S]
+ * @intervals: interval tree of in-flight I/O [S]
+ * @interval_serial: serial number of the last interval inserted [S]
+ * @actlog: activity log
+ * @requests: application and peer requests not yet freed [S]
+ * @in_flight: admitted application reads and writes [S]
+ * @sectors: sectors read from and written to the backing device [S]
+ * @resync_sectors: the same for resync and verify, not included in @sectors
+ * @local_bios: application bios in flight on the backing device
+ * @al_writes: activity log transactions written [S]
+ * @ready: writes that no longer wait for a conflicting request [S]
+ * @ready_work: processes @ready and @waiting
+ * @batches: discards, write-zeroes and write retries for the disk [S]
+ * @batch_work: processes @batches
+ * @waiting: bios waiting for admission [S]
+ * @crash_owed: peers that may differ because we crashed as Primary [S]
+ * @orphaned: peers that may lack writes of a lost Primary [S]
+ * @synced: peers that may lack data we got by resync or wrote as Primary [S]
+ * @left_out: a P_PEER_ACK omitted an in-sync peer since the last new current
+ *   UUID [S]
+ * @settled: peers we reported being settled to, see
+ *   &struct drbd_uuid_flag_input
+ * @ask_work: requests a resync that neither side has started
+ * @asked: attempts of @ask_work since the disk was last good [S]
+ * @outdated: the admin has asked for the disk to be Outdated
+ * @partial: per node, the generation for which its bitmap is incomplete [S]
+ * @suspended: nesting count of internal suspensions, which block admission [S]
+ * @read_left: peers not yet used in this round of remote reads [S]
+ * @read_toggle: alternates local and remote reads for round-robin [S]
+ * @bm: bitmap
+ * @bm_lock: protects @bm
+ * @bm_size: held for reading to iterate over @bm, for writing to resize it
+ * @resizing: serializes size changes; long hold times
+ * @bm_sending: mask of bitmap slots being sent to a peer, in which no bits are
+ *   cleared; protected by @bm_lock
+ * @bits_set: counts operations that set bits for a single peer
+ * @bits_saved: @bits_set when the whole bitmap was last on stable storage
+ * @busy_at: sum of @sectors when application I/O was last detected [S]
+ * @resync_stable: our last resync as target ended stable, and nothing from an
+ *   unstable source was written since [S]
+ * @in_sync: ranges to report in P_PEERS_IN_SYNC [S]
+ * @in_sync_work: reports @in_sync
+ * @al_histogram: activity log transactions by number of updated extents
+ * @debugfs: debugfs directory
+ *
+ * [S] stands for the state lock.
+ */
+struct drbd_device {
+	struct kref refs;
+	struct rcu_head rcu;
+	struct drbd_resource *res;
+	u32 minor;
+	int volume;
+	bool unregistered;
+	struct gendisk *disk;
+	struct drbd_device_conf conf;
+	struct drbd_disk_conf disk_conf;
+	u32 fencing_84;
+	struct drbd_backing *backing;
+	struct percpu_ref local;
+	struct completion local_idle;
+	struct work_struct release_work;
+	u64 attached;
+	bool discard_my_data;
+	unsigned int works;
+	unsigned int openers;
+	bool writable;
+	bool closing;
+	bool block_size_fixed;
+	bool block_size_stale;
+	struct list_head opened_by;
+	unsigned long frozen;
+	struct drbd_uuids uuids;
+	struct drbd_exposed_uuid exposed;
+	u64 exposed_later;
+	u64 seen_by_peer;
+	struct mutex generation; /* new current UUID */
+	bool generating;
+	struct drbd_sb sb;
+	bool md_dirty;
+	u32 md_changes;
+	u32 md_settled;
+	struct rb_root_cached intervals;
+	u64 interval_serial;
+	struct drbd_actlog actlog;
+	unsigned int requests;
+	unsigned int in_flight[2];
+	u64 sectors[2];
+	atomic64_t resync_sectors[2];
+	atomic_t local_bios;
+	u64 al_writes;
+	struct list_head ready;
+	struct work_struct ready_work;
+	struct list_head batches;
+	struct work_struct batch_work;
+	struct bio_list waiting;
+	u64 crash_owed;
+	u64 orphaned;
+	u64 synced;
+	bool left_out;
+	u64 settled;
+	struct delayed_work ask_work;
+	unsigned int asked;
+	bool outdated;
+	u64 partial[DRBD_NODES];
+	unsigned int suspended;
+	u64 read_left;
+	bool read_toggle;
+	struct drbd_bitmap bm;
+	spinlock_t bm_lock; /* the bitmap */
+	struct rw_semaphore bm_size;
+	struct mutex resizing; /* changes of the size */
+	u32 bm_sending;
+	atomic_t bits_set;
+	u32 bits_saved;
+	s64 busy_at;
+	bool resync_stable;
+	struct list_head in_sync;
+	struct delayed_work in_sync_work;
+	u32 al_histogram[DRBD_AL_UPDATES + 1];
+	struct dentry *debugfs;
+};
+
+struct drbd_device *drbd_device_find(struct drbd_resource *res, int volume);
+int drbd_minor_insert(struct drbd_device *dev);
+struct drbd_device *drbd_minor_find(u32 minor);
+struct drbd_device *drbd_minor_find_from(unsigned long *minor);
+void drbd_device_free_rcu(struct rcu_head *rcu);
+void drbd_device_put(struct drbd_device *dev);
+struct drbd_device *drbd_device_next(struct drbd_resource *res,
+				     struct drbd_device *prev);
+
+/* Sectors read from or written to the backing device since the attach. */
+static inline u64 drbd_device_sectors(struct drbd_device *dev, int rw)
+{
+	return dev->sectors[rw] + atomic64_read(&dev->resync_sectors[rw]);
+}
+
+/* The loop body may sleep. Drop the reference when breaking out early. */
+#define drbd_for_each_device(res, dev)					\
+	for (dev = drbd_device_next(res, NULL); dev;			\
+	     dev = drbd_device_next(res, dev))
+
+#endif

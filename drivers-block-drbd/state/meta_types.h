@@ -1,0 +1,249 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * Types of meta/ that resources, devices and connections embed
+ */
+#ifndef DRBD_META_TYPES_H
+#define DRBD_META_TYPES_H
+
+#include <linux/types.h>
+
+#include "../proto/names.h"
+
+/* Capacity of one transaction block */
+#define DRBD_AL_UPDATES		64
+
+/* The set of active extents */
+struct drbd_al {
+	/* @slots slots, followed by the head of the idle list */
+	struct drbd_al_slot *slot;
+	/* committed extent of each slot; pending ones are in @slot */
+	u32 *extent;
+	u16 *bucket;	/* first slot of each hash bucket */
+	unsigned int hash_bits; /* log2 of the number of buckets */
+	u32 blocks;	/* size of the on-disk ring buffer, in 4 KiB blocks */
+	u32 number;	/* number of the next transaction */
+	/* transactions until the ring reflects all of @extent, normally 0 */
+	u32 unwritten;
+	u16 slots;
+	u16 used;	/* number of slots with references */
+	u16 free;	/* head of the list of slots without an extent */
+	u16 start;	/* first slot of the context of the next transaction */
+	u16 changes;	/* number of slots that the next transaction changes */
+	/* a transaction is being written, or the set is under maintenance */
+	bool locked;
+	/* a request found no slot; no new references until one is released */
+	bool starving;
+	bool disabled;	/* transactions are not written */
+	/* the slots that change, in order; last, for cache locality */
+	u16 changing[DRBD_AL_UPDATES];
+};
+
+/* @slot changes from extent @evicted (or DRBD_AL_FREE) to @extent. */
+struct drbd_al_change {
+	u32 extent;
+	u32 evicted;
+	u16 slot;
+};
+
+/* Header of struct drbd_al_disk_block in CPU byte order; @number wraps. */
+struct drbd_al_head {
+	u32 number;
+	u16 type;
+	u16 updates;
+	u16 slots;
+	u16 start;
+};
+
+/* A planned transaction */
+struct drbd_al_plan {
+	struct drbd_al_head head;	/* for drbd_al_encode() */
+	/*
+	 * false if there is nothing to write: drbd_al_tr_end() can follow at
+	 * once
+	 */
+	bool write;
+	/*
+	 * the head.updates slots that change; the bitmap pages of each evicted
+	 * extent must be written before the transaction
+	 */
+	struct drbd_al_change change[DRBD_AL_UPDATES];
+};
+
+/* Geometry of the on-disk ring buffer */
+struct drbd_al_ring {
+	u32 stripes;	/* number of stripes, at least 1 */
+	/* size of each stripe in blocks of 4 KiB, at least 1 */
+	u32 stripe_blocks;
+	/* product of the two, DRBD_AL_BLOCKS_MIN to DRBD_AL_BLOCKS_MAX */
+	u32 blocks;
+};
+
+#define DRBD_BM_SLOTS_MAX	32
+
+/* Bitmap memory, provided by the caller */
+struct drbd_bm_buffer {
+	__le32 **pages;	/* 4 KiB pages, at least as many as the layout needs */
+	/* per-page flag: a bit was set since the page was written */
+	unsigned long *need;
+	/* per-page flag: a bit was cleared since the page was written */
+	unsigned long *lazy;
+	/* per-page flag: write before the next activity log transaction */
+	unsigned long *hint;
+};
+
+/* Geometry of a bitmap */
+struct drbd_bm_layout {
+	u64 capacity;	/* size of the device, in sectors */
+	u64 bits;	/* valid bits in each slot */
+	u64 words;	/* 32-bit words in each slot, always an even number */
+	unsigned int pages; /* 4 KiB pages of all slots together */
+	u8 slots; /* number of interleaved slots, 1 to DRBD_BM_SLOTS_MAX */
+	u8 shift;	/* log2 of the bytes per bit */
+};
+
+/*
+ * The out-of-sync bitmap of a device. Setting a bit, even one that is already
+ * set, removes its slot from @obsolete and @verified. Bits beyond the end are
+ * undefined and are never counted, found or sent.
+ */
+struct drbd_bitmap {
+	struct drbd_bm_layout layout;
+	struct drbd_bm_buffer buffer;	/* the pages and their dirty flags */
+	/* for each slot, the number of bits set */
+	u64 weight[DRBD_BM_SLOTS_MAX];
+	u32 obsolete; /* slots whose bits are known not to mark a difference */
+	/* slots in which only online verify has marked differences */
+	u32 verified;
+};
+
+/* Number of unconfirmed generations that are remembered */
+#define DRBD_MAX_PREDECESSORS	4
+
+/* The data generation that a diskless node exposes */
+struct drbd_exposed_uuid {
+	/* previous generations, newest first, to the last confirmed one */
+	u64 predecessors[DRBD_MAX_PREDECESSORS];
+	u32 epoch;	/* first epoch of this generation */
+	u32 held;	/* first epoch of the oldest unconfirmed generation */
+	/*
+	 * not all relevant peers are known to have data of this generation;
+	 * publish after @marks
+	 */
+	bool unconfirmed;
+	u64 marks;	/* mask of the peers that have not confirmed it */
+	/* the generation started here, until a write in it succeeds */
+	u64 unused;
+	/* the last generation before it that may contain writes */
+	u64 last_used;
+	/* UUID last created here; 0 once a node in @absent may have it */
+	u64 newest;
+	/*
+	 * mask of the peers that were left behind with an older UUID than
+	 * @newest
+	 */
+	u64 absent;
+	/* by node id, a predecessor to send in the handshake instead, or 0 */
+	u64 offers[DRBD_NODES];
+};
+
+#define DRBD_HISTORY_UUIDS	32
+
+/* Metadata layout as stored in the superblock */
+struct drbd_md_layout {
+	/* a power of two from DRBD_BM_BLOCK_MIN to DRBD_BM_BLOCK_MAX */
+	u32 bm_bytes_per_bit;
+	u32 bm_max_peers;	/* bitmap slots, interleaved in one bitmap */
+	u32 al_stripes;
+	u32 al_stripe_size_4k;	/* size of each stripe, in blocks of 4 KiB */
+	u32 md_size_sect;	/* size of all the metadata, in sectors */
+	/* first sector of the activity log, relative to the superblock */
+	s32 al_offset;
+	/* first sector of the bitmap, relative to the superblock */
+	s32 bm_offset;
+};
+
+/* Per-peer part of the superblock */
+struct drbd_sb_peer {
+	/* UUID of the data that the peer had when it was last in sync */
+	u64 bitmap_uuid;
+	u64 bitmap_dagtag; /* dagtag at which @bitmap_uuid was set; 0 if none */
+	u32 flags;		/* DRBD_MDF_PEER_* and others */
+	s32 bitmap_index;	/* slot of the bitmap, or -1 */
+};
+
+/*
+ * In-memory superblock, independent of the on-disk format. Too large for the
+ * stack.
+ */
+struct drbd_sb {
+	bool v08; /* the on-disk format is version 8 and must stay so */
+	/* size that all nodes agreed on, in sectors; 0 if never */
+	u64 effective_size;
+	u64 current_uuid; /* UUID of the data; bit 0: written by a Primary */
+	u64 members;		/* nodes of the partition that had quorum */
+	u64 device_uuid;	/* set by user space, not interpreted */
+	u32 flags;		/* DRBD_MDF_* */
+	u32 al_nr_extents;	/* number of activity log slots */
+	/* last agreed maximum request size in bytes (8.4 only) */
+	u32 la_peer_max_bio_size;
+	s32 node_id;		/* local node id, or -1 if not yet known */
+	struct drbd_md_layout layout;
+	/* indexed by node id; the local node's entry is unused */
+	struct drbd_sb_peer peers[DRBD_NODES];
+	/* previous UUIDs, newest first, padded with 0 */
+	u64 history[DRBD_HISTORY_UUIDS];
+};
+
+/* What the local metadata records about another node */
+struct drbd_uuid_slot {
+	/*
+	 * the bitmap UUID: 0 if that node has the current generation, otherwise
+	 * the generation that it was last known to have
+	 */
+	u64 uuid;
+	/* the resource's dagtag when @uuid was set; 0 if @uuid is 0 */
+	u64 dagtag;
+	/*
+	 * per-peer metadata flags; only DRBD_MDF_HAVE_BITMAP and
+	 * DRBD_MDF_NODE_EXISTS are interpreted
+	 */
+	u32 flags;
+	int bitmap_index;	/* its slot in the on-disk bitmap, -1 if none */
+};
+
+/* The UUID set of a device */
+struct drbd_uuids {
+	u64 current_uuid;	/* identifies the data on the local disk */
+	/* identifies the data last exposed to applications; not persistent */
+	u64 exposed;
+	int self;		/* local node id */
+	int max_peers;		/* number of slots in the on-disk bitmap */
+	struct drbd_uuid_slot slots[DRBD_NODES]; /* indexed by node id */
+	/* older generations, newest first, padded with 0 */
+	u64 history[DRBD_HISTORY_UUIDS];
+};
+
+/* The UUIDs that a node sends to a peer */
+struct drbd_peer_uuids {
+	u64 current_uuid; /* its current UUID, or that of its sync source */
+	u64 dirty_bits;	/* number of out-of-sync bits for the receiver */
+	u64 flags;	/* DRBD_UUID_FLAG_* */
+	/* weak nodes, or, from an unstable node, the authoritative ones */
+	u64 node_mask;
+	u64 bitmap_mask; /* node ids for which @bitmap is valid */
+	/* bitmap UUIDs by node id, DRBD_UUID_UNKNOWN where not known */
+	u64 bitmap[DRBD_NODES];
+	/* older generations, newest first, padded with 0 */
+	u64 history[DRBD_HISTORY_UUIDS];
+};
+
+/* Set if the node was Primary when the UUID became current; not compared. */
+#define DRBD_UUID_PRIMARY	1ULL
+
+/* Compare two UUIDs, ignoring the Primary bit. */
+static inline bool drbd_uuid_equal(u64 a, u64 b)
+{
+	return !((a ^ b) & ~DRBD_UUID_PRIMARY);
+}
+
+#endif

@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Quorum calculation
+ *
+ * A partition may only write if no other one can. The basic rule is that a
+ * majority of the nodes with a disk must be reachable. Two refinements keep a
+ * cluster running while nodes leave one by one:
+ * - Nodes that cannot take over do not vote: Outdated ones, and those that left
+ *   a partition with quorum. This is how the last node standing keeps quorum.
+ *   As the latter could connect to each other, this only applies if the
+ *   unreachable nodes could not form a quorum and none of them is in an unknown
+ *   state.
+ * - With an even number of voters, diskless nodes break the tie. Both halves
+ *   may see the same tiebreaker one after the other, so it can only preserve
+ *   quorum, never restore it.
+ *
+ * A diskless node has no metadata about unconfigured nodes. It trusts UpToDate
+ * peers that have quorum.
+ *
+ * The real quorum is computed even if the option is off. I/O is subject to the
+ * enforced quorum, which is always true while the option is off, and which the
+ * last node with quorum keeps across a reboot. The tiebreaker must use the real
+ * one, or enabling the option would let it preserve a quorum that never was.
+ */
+
+#include <linux/kernel.h>
+#include <linux/string.h>
+
+#include "quorum_rules.h"
+
+/*
+ * @restore is initialized from drbd_quorum_may_restore() on attach. It is
+ * cleared once there is real quorum or the disk is no longer UpToDate.
+ */
+bool drbd_quorum_enforced(bool configured, bool real, enum drbd_disk disk,
+			  bool *restore)
+{
+	if (real || !configured) {
+		*restore = false;
+		return true;
+	}
+	switch (disk) {
+	case DRBD_D_UP_TO_DATE:
+		return *restore;
+	case DRBD_D_ATTACHING:
+	case DRBD_D_NEGOTIATING:
+		/* The attach has not finished yet. */
+		return false;
+	default:
+		*restore = false;
+		return false;
+	}
+}
+
+/* Explain why quorum is missing. Returns the length, 0 for no message. */
+int drbd_quorum_text(char *text, size_t size, enum drbd_disk disk,
+		     const struct drbd_quorum_result *result)
+{
+	if (disk <= DRBD_D_ATTACHING)
+		return scnprintf(text, size, "no UpToDate peer with quorum");
+	if (result->visible < result->quorum_at)
+		return scnprintf(text, size,
+				 "%u of %u nodes visible, need %u for quorum",
+				 result->visible, result->voters,
+				 result->quorum_at);
+	if (result->up_to_date < result->redundancy_at)
+		return scnprintf(text, size,
+				 "%u of %u nodes up_to_date, need %u for quorum-minimum-redundancy",
+				 result->up_to_date, result->voters,
+				 result->redundancy_at);
+	if (size)
+		text[0] = '\0';
+	return 0;
+}
+
+/* Number of nodes that option value @setting requires; 0 if it is off */
+unsigned int drbd_quorum_votes_needed(u32 setting, unsigned int voters)
+{
+	switch (setting) {
+	case DRBD_QUORUM_MAJORITY:
+		return voters / 2 + 1;
+	case DRBD_QUORUM_ALL:
+		return voters;
+	default:
+		return setting;
+	}
+}
+
+/* Metadata is only available once Attaching has been committed. */
+static bool quorum_without_metadata(const struct drbd_quorum_self *self)
+{
+	return self->disk <= DRBD_D_ATTACHING ||
+	       self->old_disk < DRBD_D_ATTACHING;
+}
+
+enum drbd_vote drbd_quorum_own_vote(const struct drbd_quorum_self *self)
+{
+	if (quorum_without_metadata(self)) {
+		if (self->disk != DRBD_D_DISKLESS)
+			return DRBD_VOTE_NONE;
+		return self->intentional_diskless ? DRBD_VOTE_DISKLESS :
+						    DRBD_VOTE_UNKNOWN;
+	}
+	return self->disk == DRBD_D_UP_TO_DATE ? DRBD_VOTE_UP_TO_DATE :
+						 DRBD_VOTE_PRESENT;
+}
+
+static bool quorum_node_votes(const struct drbd_quorum_node *node,
+			      bool diskless, bool intentional)
+{
+	if (diskless)
+		return node->configured && node->remote_read &&
+		       (!intentional || node->tiebreaker);
+	if (!node->has_bitmap && !node->exists && !node->seen)
+		return false;
+	if (!node->configured)
+		return true;
+	return node->remote_read && (!intentional || node->tiebreaker);
+}
+
+enum drbd_vote drbd_quorum_vote(const struct drbd_quorum_self *self,
+				int node_id,
+				const struct drbd_quorum_node *node)
+{
+	bool intentional = node->configured ? !node->bitmap : !node->seen;
+	bool diskless = quorum_without_metadata(self);
+
+	if (!quorum_node_votes(node, diskless, intentional))
+		return DRBD_VOTE_NONE;
+	if (node->configured && node->repl > DRBD_R_OFF) {
+		if (node->disk == DRBD_D_DISKLESS)
+			return intentional || diskless ? DRBD_VOTE_DISKLESS :
+							 DRBD_VOTE_PRESENT;
+		return node->disk == DRBD_D_UP_TO_DATE ? DRBD_VOTE_UP_TO_DATE :
+							 DRBD_VOTE_PRESENT;
+	}
+	if (intentional)
+		return DRBD_VOTE_MISSING;
+	if (node->configured && node->disk <= DRBD_D_OUTDATED)
+		return DRBD_VOTE_OUTDATED;
+	if (!diskless && node->outdated)
+		return DRBD_VOTE_OUTDATED;
+	if (self->had_quorum && !(self->members & drbd_node_mask(node_id)))
+		return DRBD_VOTE_QUORUMLESS;
+	return DRBD_VOTE_UNKNOWN;
+}
+
+/* @nodes is indexed by node id; the local entry is ignored. */
+void drbd_quorum_count(const struct drbd_quorum_self *self,
+		       const struct drbd_quorum_node nodes[DRBD_NODES],
+		       struct drbd_quorum_counts *counts)
+{
+	bool diskless = quorum_without_metadata(self);
+	int i;
+
+	memset(counts, 0, sizeof(*counts));
+	counts->votes[drbd_quorum_own_vote(self)]++;
+	for (i = 0; i < DRBD_NODES; i++) {
+		enum drbd_vote vote;
+
+		if (i == self->node_id)
+			continue;
+		vote = drbd_quorum_vote(self, i, &nodes[i]);
+		counts->votes[vote]++;
+		if (diskless && vote == DRBD_VOTE_UP_TO_DATE &&
+		    nodes[i].quorate)
+			counts->quorate_peers++;
+	}
+}
+
+/* Even number of voters, one vote short, and most tiebreakers reachable */
+static bool quorum_kept_by_tiebreaker(const struct drbd_quorum_counts *counts,
+				      const struct drbd_quorum_result *result)
+{
+	unsigned int diskless = counts->votes[DRBD_VOTE_DISKLESS];
+	unsigned int all = diskless + counts->votes[DRBD_VOTE_MISSING];
+
+	return result->voters && result->voters % 2 == 0 &&
+	       result->visible + 1 == result->quorum_at &&
+	       diskless >= all / 2 + 1;
+}
+
+void drbd_quorum_decide(const struct drbd_quorum_options *options,
+			const struct drbd_quorum_counts *counts,
+			bool had_real_quorum, struct drbd_quorum_result *result)
+{
+	unsigned int quorumless = counts->votes[DRBD_VOTE_QUORUMLESS];
+	unsigned int unknown = counts->votes[DRBD_VOTE_UNKNOWN];
+	unsigned int unreachable, voters;
+
+	memset(result, 0, sizeof(*result));
+	result->up_to_date = counts->votes[DRBD_VOTE_UP_TO_DATE];
+	result->visible =
+		result->up_to_date + counts->votes[DRBD_VOTE_PRESENT];
+
+	unreachable = counts->votes[DRBD_VOTE_OUTDATED] + quorumless + unknown;
+	voters = unreachable + result->visible;
+	if (unreachable >= drbd_quorum_votes_needed(options->quorum, voters))
+		unknown += quorumless;
+	result->voters = unknown ? voters : result->visible;
+
+	result->quorum_at =
+		drbd_quorum_votes_needed(options->quorum, result->voters);
+	result->redundancy_at =
+		drbd_quorum_votes_needed(options->redundancy, result->voters);
+	result->by_peer = counts->quorate_peers > 0;
+	result->real = result->by_peer ||
+		       (result->visible >= result->quorum_at &&
+			result->up_to_date >= result->redundancy_at);
+	if (!result->real && had_real_quorum &&
+	    quorum_kept_by_tiebreaker(counts, result)) {
+		result->by_tiebreaker = true;
+		result->real = true;
+	}
+}
+
+/*
+ * May quorum be restored after a reboot? The first three arguments come from
+ * the metadata. If this node was the only member and had quorum, no other node
+ * can have gained quorum since.
+ */
+bool drbd_quorum_may_restore(bool had_quorum, bool was_up_to_date, u64 members,
+			     int node_id)
+{
+	return had_quorum && was_up_to_date &&
+	       members == drbd_node_mask(node_id);
+}

@@ -1,0 +1,220 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * Resources: a set of devices replicated together, and their connections
+ *
+ * Resources are created and unlinked by admin commands. Lookups, devices and
+ * connections each hold a reference. An unlinked resource can no longer be
+ * looked up or gain objects.
+ *
+ * Lock order:
+ *
+ *   &drbd_resource.admin   one admin command at a time; long hold times
+ *   drbd_resources_mutex   resource list and names, adding paths
+ *   &drbd_resource.open    open and release of all devices; long hold times
+ *   &drbd_resource.change  one locally initiated cluster-wide change at a time
+ *   &drbd_resource.conf    options and object lists; short hold times
+ *   &drbd_cluster.mutex    two-phase commit state machine
+ *   transport send locks
+ *   &drbd_states.lock      the state, the options its rules read, UUIDs,
+ *                          metadata flags, open counts
+ *
+ * Devices and connections are looked up under RCU.
+ */
+#ifndef DRBD_RESOURCE_H
+#define DRBD_RESOURCE_H
+
+#include <linux/bio.h>
+#include <linux/hashtable.h>
+#include <linux/kref.h>
+#include <linux/llist.h>
+#include <linux/mutex.h>
+#include <linux/semaphore.h>
+#include <linux/xarray.h>
+
+#include "admin.h"
+#include "change.h"
+#include "cluster_types.h"
+#include "io_types.h"
+#include "observer.h"
+#include "option_rules.h"
+#include "resync_types.h"
+
+struct drbd_req;
+
+/* Two-phase commit state of a resource */
+struct drbd_cluster {
+	struct mutex mutex; /* serializes events and their actions */
+	/* the state machine; written under @mutex and the state lock */
+	struct drbd_twopc tp;
+	/* actions of the current event; protected by @mutex */
+	struct drbd_twopc_actions acts;
+	/* our own change in progress; protected by @mutex */
+	struct drbd_local_change *own;
+	struct delayed_work timer[2];
+	/* transaction id of each timer; protected by @mutex */
+	u32 timer_tid[2];
+	wait_queue_head_t wait;		/* woken when a transaction ends */
+	struct llist_head replies; /* replies received on the control stream */
+	atomic_t queued[DRBD_NODES];	/* number of @replies, by node id */
+	/* mask of nodes whose connection was lost; under the state lock */
+	u64 lost;
+	struct work_struct work;	/* processes @replies and @lost */
+	struct delayed_work empty_work;	/* starts empty transactions */
+	/* one is due for a lost peer; protected by the state lock */
+	bool empty_due;
+	/* one is due for regained data access; protected by the state lock */
+	bool resume_due;
+	unsigned int attempt; /* failed attempts of the empty transaction */
+};
+
+/* Debugfs directories of a resource */
+struct drbd_debugfs {
+	struct dentry *dir;
+	struct dentry *volumes;
+	struct dentry *connections;
+};
+
+/**
+ * struct drbd_resource - a set of devices replicated together
+ * @refs: reference count
+ * @rcu: for deferred freeing
+ * @link: entry in drbd_resources
+ * @name: changed under drbd_resources_mutex and @conf
+ * @node_id: our node id
+ * @unlinked: being deleted; protected by @conf
+ * @going_down: "down" is in progress, opens fail
+ * @explicit_primary: promoted by an admin command, not by auto-promote
+ * @try_up_to_date: a Primary was lost; promotion waits until it is decided
+ *   whether our disks become UpToDate again
+ * @awaited_helpers: helpers of drbd_helper_call_bounded() still running
+ * @admin: serializes admin commands
+ * @change: serializes locally initiated cluster-wide changes
+ * @conf: protects @opts and the object lists
+ * @open: serializes open and release of all devices
+ * @opts: options; written with @conf and the state lock held
+ * @st: state
+ * @cluster: two-phase commit state
+ * @log: the transfer log, in submission order
+ * @writes: the writes in @log
+ * @flushes: empty flushes that wait for barrier acks, oldest first
+ * @requests: all application requests, hashed by id
+ * @walk: cursor of drbd_req_walk()
+ * @restart_due: resume held requests when the state change is published
+ * @finished: bios to complete once the state lock is dropped
+ * @bad_answers: mask of peers that sent an unexpected reply
+ * @senders_due: mask of peers whose sender needs waking
+ * @finish_work: runs drbd_req_finish()
+ * @epoch: current epoch of the transfer log
+ * @dagtag: position in our own write stream
+ * @serial: id of the last request
+ * @peer_ack: newest write whose peer ack is still unsent
+ * @peer_ack_sent: mask of nodes that write was sent to
+ * @peer_acks: requests that carry older, unsent peer acks
+ * @peer_ack_work: sends @peer_acks
+ * @timeout_work: checks request and disk timeouts
+ * @covered: dagtag up to which peer acks have been sent
+ * @write_order: write ordering method used for peer writes
+ * @flush: P_FLUSH_REQUESTS we wait for as resync target
+ * @flush_rounds: P_FLUSH_REQUESTS that resync targets wait for from us as
+ *   Primary
+ * @parked: peers' resync requests that wait for writes from a third node
+ * @devices: &struct drbd_device by volume number
+ * @connections: &struct drbd_connection by peer node id
+ * @last_peer: upper bound of the node ids in @connections; grows under @conf
+ * @debugfs: debugfs directories; protected by @conf
+ *
+ * The members from @log to @parked are protected by the state lock.
+ */
+struct drbd_resource {
+	struct kref refs;
+	struct rcu_head rcu;
+	struct list_head link;
+	char name[DRBD_NAME_SIZE];
+	int node_id;
+	bool unlinked;
+	bool going_down;
+	bool explicit_primary;
+	bool try_up_to_date;
+	atomic_t awaited_helpers;
+	struct mutex admin; /* admin commands */
+	struct semaphore change;
+	struct mutex conf; /* options, object lists */
+	struct mutex open; /* open and release */
+	struct drbd_res_opts opts;
+	struct drbd_states st;
+	struct drbd_cluster cluster;
+	struct list_head log;
+	struct list_head writes;
+	struct list_head flushes;
+	DECLARE_HASHTABLE(requests, 10);
+	struct drbd_req *walk;
+	bool restart_due;
+	struct bio_list finished;
+	u64 bad_answers;
+	u64 senders_due;
+	struct work_struct finish_work;
+	struct drbd_epoch epoch;
+	struct drbd_dagtag dagtag;
+	u64 serial;
+	struct drbd_peer_ack peer_ack;
+	u64 peer_ack_sent;
+	struct list_head peer_acks;
+	struct delayed_work peer_ack_work;
+	struct delayed_work timeout_work;
+	u64 covered;
+	enum drbd_write_order write_order;
+	struct drbd_flush flush;
+	struct drbd_flush_primary flush_rounds;
+	struct list_head parked;
+	struct xarray devices;
+	struct xarray connections;
+	int last_peer;
+	struct drbd_debugfs debugfs;
+};
+
+int drbd_check_minor_count(void);
+unsigned int drbd_mempool_size(unsigned int n);
+int drbd_workqueues_init(void);
+void drbd_workqueues_exit(void);
+
+/* See workqueues[] in workqueue.c for what may run on each of these. */
+extern struct workqueue_struct *drbd_wq;
+extern struct workqueue_struct *drbd_ping_wq;
+extern struct workqueue_struct *drbd_ack_wq;
+extern struct workqueue_struct *drbd_disk_wq;
+extern struct workqueue_struct *drbd_twopc_wq;
+extern struct workqueue_struct *drbd_wait_wq;
+extern struct workqueue_struct *drbd_detach_wq;
+extern struct workqueue_struct *drbd_helper_wq;
+
+extern struct mutex drbd_resources_mutex;
+extern struct list_head drbd_resources;
+
+void drbd_resource_list_add(struct drbd_resource *res);
+void drbd_resource_list_del(struct drbd_resource *res);
+void drbd_resource_rename(struct drbd_resource *res, const char *name);
+struct drbd_resource *drbd_resource_find(const char *name);
+struct drbd_resource *drbd_resource_next(const char *after);
+void drbd_resource_put(struct drbd_resource *res);
+bool drbd_twopc_in_progress(struct drbd_resource *res);
+
+/* Whether @res is in 8.4 mode, see compat84.c. This never changes. */
+static inline bool drbd_resource_is_84(const struct drbd_resource *res)
+{
+	return res->opts.drbd8_compat_mode;
+}
+
+static inline struct drbd_resource *drbd_states_resource(struct drbd_states *st)
+{
+	return container_of(st, struct drbd_resource, st);
+}
+
+/* The cause to log for a command that can also be a step of "down". */
+static inline const char *drbd_cmd_cause(struct drbd_resource *res,
+					 const char *command)
+{
+	lockdep_assert_held(&res->admin);
+	return res->going_down ? "down" : command;
+}
+
+#endif

@@ -1,0 +1,749 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * The state vector of a resource
+ *
+ * The state rules cross object boundaries: disk rules look at roles and
+ * connections, connection rules at disks. All objects of a resource therefore
+ * change state atomically. Each field has two copies. While a change is being
+ * prepared, the rest of the driver sees the old copy and the rules can inspect
+ * the transition. Aborting needs no undo.
+ *
+ * Auxiliary flags that the rules modify, such as want_new_uuid, have two copies
+ * for the same reason, but do not count as a state change.
+ */
+
+#include <linux/minmax.h>
+#include <linux/string.h>
+
+#include "../proto/packets.h"
+#include "flag_rules.h"
+#include "meta_types.h"
+#include "vector_rules.h"
+
+/* Begin a state change, or abort one. */
+void drbd_state_begin(struct drbd_state_vector *s)
+{
+	unsigned int i;
+
+	s->new = s->old;
+	for (i = 0; i < s->nconn; i++)
+		s->conn[i].new = s->conn[i].old;
+	for (i = 0; i < s->ndev; i++)
+		s->dev[i].new = s->dev[i].old;
+	for (i = 0; i < s->ndev * s->nconn; i++)
+		s->pd[i].new = s->pd[i].old;
+}
+
+/*
+ * Commit the new state. If there are lockless readers, the caller must make the
+ * auxiliary flags visible to them first and want_new_uuid last.
+ */
+void drbd_state_publish(struct drbd_state_vector *s)
+{
+	unsigned int i;
+
+	s->old = s->new;
+	for (i = 0; i < s->nconn; i++)
+		s->conn[i].old = s->conn[i].new;
+	for (i = 0; i < s->ndev; i++)
+		s->dev[i].old = s->dev[i].new;
+	for (i = 0; i < s->ndev * s->nconn; i++)
+		s->pd[i].old = s->pd[i].new;
+}
+
+/*
+ * Copy the state for drbd_state_deferred_effects(), before it is published.
+ * The arrays of @to must be as large as those of @from.
+ */
+void drbd_state_snapshot(struct drbd_state_vector *to,
+			 const struct drbd_state_vector *from)
+{
+	struct drbd_state_conn *conn = to->conn;
+	struct drbd_state_dev *dev = to->dev;
+	struct drbd_state_pd *pd = to->pd;
+
+	*to = *from;
+	to->conn = memcpy(conn, from->conn, from->nconn * sizeof(*conn));
+	to->dev = memcpy(dev, from->dev, from->ndev * sizeof(*dev));
+	to->pd = memcpy(pd, from->pd, from->ndev * from->nconn * sizeof(*pd));
+}
+
+/* Propose a connection state. Anything below Connected implies Off. */
+void drbd_state_set_cstate(struct drbd_state_vector *s, unsigned int c,
+			   enum drbd_cstate cstate)
+{
+	unsigned int d;
+
+	s->conn[c].new.cstate = cstate;
+	if (cstate == DRBD_C_CONNECTED)
+		return;
+	for (d = 0; d < s->ndev; d++)
+		drbd_state_pd(s, d, c)->new.repl = DRBD_R_OFF;
+}
+
+/* drbd_state_*_event(): does the change need a netlink event for the object? */
+bool drbd_state_res_event(const struct drbd_state_vector *s)
+{
+	const struct drbd_res_vals *o = &s->old, *n = &s->new;
+
+	return o->role != n->role || o->susp_user != n->susp_user ||
+	       o->susp_nod != n->susp_nod || o->susp_quorum != n->susp_quorum ||
+	       o->susp_uuid != n->susp_uuid || o->fail_io != n->fail_io ||
+	       drbd_state_susp_fen(s, DRBD_OLD) !=
+		       drbd_state_susp_fen(s, DRBD_NEW);
+}
+
+bool drbd_state_conn_event(const struct drbd_state_conn *conn)
+{
+	return conn->old.cstate != conn->new.cstate ||
+	       conn->old.peer_role != conn->new.peer_role;
+}
+
+bool drbd_state_dev_event(const struct drbd_state_dev *dev)
+{
+	return dev->old.disk != dev->new.disk ||
+	       dev->old.have_quorum != dev->new.have_quorum;
+}
+
+bool drbd_state_pd_event(const struct drbd_state_pd *pd)
+{
+	const struct drbd_pd_vals *o = &pd->old, *n = &pd->new;
+
+	return o->disk != n->disk || o->repl != n->repl ||
+	       o->resync_susp_user != n->resync_susp_user ||
+	       o->resync_susp_peer != n->resync_susp_peer ||
+	       o->resync_susp_dependency != n->resync_susp_dependency ||
+	       o->resync_susp_other_c != n->resync_susp_other_c ||
+	       o->resync_susp_max_parallel != n->resync_susp_max_parallel;
+}
+
+static bool state_pd_changed(const struct drbd_state_pd *pd)
+{
+	const struct drbd_pd_vals *o = &pd->old, *n = &pd->new;
+
+	return drbd_state_pd_event(pd) ||
+	       o->resync_active != n->resync_active ||
+	       o->replication != n->replication ||
+	       o->peer_replication != n->peer_replication ||
+	       o->replication_early != n->replication_early;
+}
+
+bool drbd_state_changed(const struct drbd_state_vector *s)
+{
+	unsigned int i;
+
+	if (drbd_state_res_event(s))
+		return true;
+	for (i = 0; i < s->nconn; i++) {
+		if (drbd_state_conn_event(&s->conn[i]) ||
+		    s->conn[i].old.susp_fen != s->conn[i].new.susp_fen)
+			return true;
+	}
+	for (i = 0; i < s->ndev; i++) {
+		if (drbd_state_dev_event(&s->dev[i]) ||
+		    s->dev[i].old.quorum != s->dev[i].new.quorum)
+			return true;
+	}
+	for (i = 0; i < s->ndev * s->nconn; i++) {
+		if (state_pd_changed(&s->pd[i]))
+			return true;
+	}
+	return false;
+}
+
+/* Called before sanitizing. False means DRBD_SS_NOTHING_TO_DO. */
+bool drbd_state_change_pending(const struct drbd_state_vector *s,
+			       unsigned int flags)
+{
+	unsigned int i;
+
+	if ((flags & DRBD_CHG_FORCE_RECALC) || drbd_state_changed(s))
+		return true;
+	for (i = 0; i < s->ndev * s->nconn; i++) {
+		if (s->pd[i].old.got_stable)
+			return true;
+	}
+	return false;
+}
+
+bool drbd_repl_is_target(enum drbd_repl repl)
+{
+	return repl == DRBD_R_SYNC_TARGET || repl == DRBD_R_PAUSED_SYNC_T;
+}
+
+bool drbd_repl_is_source(enum drbd_repl repl)
+{
+	return repl == DRBD_R_SYNC_SOURCE || repl == DRBD_R_PAUSED_SYNC_S;
+}
+
+bool drbd_repl_is_sync(enum drbd_repl repl)
+{
+	return drbd_repl_is_source(repl) || drbd_repl_is_target(repl);
+}
+
+/* Unlike drbd_repl_is_sync(), this includes online verify. */
+bool drbd_repl_in_resync(enum drbd_repl repl)
+{
+	return repl >= DRBD_R_SYNC_SOURCE && repl <= DRBD_R_PAUSED_SYNC_T;
+}
+
+bool drbd_repl_is_verify(enum drbd_repl repl)
+{
+	return repl == DRBD_R_VERIFY_S || repl == DRBD_R_VERIFY_T;
+}
+
+bool drbd_state_susp_fen(const struct drbd_state_vector *s,
+			 enum drbd_state_when when)
+{
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		if (drbd_state_conn_vals(&s->conn[c], when)->susp_fen)
+			return true;
+	}
+	return false;
+}
+
+bool drbd_state_suspended(const struct drbd_state_vector *s,
+			  enum drbd_state_when when)
+{
+	const struct drbd_res_vals *res = drbd_state_res_vals(s, when);
+
+	return res->susp_user || res->susp_nod || res->susp_quorum ||
+	       res->susp_uuid || drbd_state_susp_fen(s, when);
+}
+
+bool drbd_state_all_quorate(const struct drbd_state_vector *s,
+			    enum drbd_state_when when)
+{
+	unsigned int d;
+
+	for (d = 0; d < s->ndev; d++) {
+		if (!drbd_state_dev_vals(&s->dev[d], when)->have_quorum)
+			return false;
+	}
+	return true;
+}
+
+/* Is any peer Primary in the proposed state? */
+bool drbd_state_peer_is_primary(const struct drbd_state_vector *s)
+{
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY)
+			return true;
+	}
+	return false;
+}
+
+/*
+ * Is reconciliation after the loss of a Primary pending? Until the remaining
+ * nodes agree on its last writes, none of them may become UpToDate.
+ */
+bool drbd_state_hold_active(const struct drbd_state_vector *s)
+{
+	unsigned int i;
+
+	for (i = 0; i < s->nconn; i++) {
+		if (s->conn[i].new.lost_primary_notice)
+			return true;
+	}
+	for (i = 0; i < s->ndev * s->nconn; i++) {
+		if (s->pd[i].new.reconcile_owed ||
+		    s->pd[i].new.reconcile_running)
+			return true;
+	}
+	return false;
+}
+
+/*
+ * The resync dependency as reported to the peer and to user space. An
+ * Inconsistent sync source waits for its own resync.
+ */
+bool drbd_state_resync_susp_dep(const struct drbd_state_vector *s,
+				unsigned int d, unsigned int c,
+				enum drbd_state_when when)
+{
+	const struct drbd_pd_vals *pd =
+		drbd_state_pd_vals(drbd_state_pd(s, d, c), when);
+
+	return pd->resync_susp_dependency || pd->resync_susp_other_c ||
+	       (drbd_repl_is_source(pd->repl) &&
+		drbd_state_dev_vals(&s->dev[d], when)->disk <=
+			DRBD_D_INCONSISTENT);
+}
+
+bool drbd_state_resync_suspended(const struct drbd_state_vector *s,
+				 unsigned int d, unsigned int c,
+				 enum drbd_state_when when)
+{
+	const struct drbd_pd_vals *pd =
+		drbd_state_pd_vals(drbd_state_pd(s, d, c), when);
+
+	return pd->resync_susp_user || pd->resync_susp_peer ||
+	       pd->resync_susp_max_parallel ||
+	       drbd_state_resync_susp_dep(s, d, c, when);
+}
+
+/* Is there UpToDate data to read, locally or on a peer? */
+bool drbd_state_has_good_data(const struct drbd_state_vector *s, unsigned int d,
+			      enum drbd_state_when when)
+{
+	unsigned int c;
+
+	if (drbd_state_dev_vals(&s->dev[d], when)->disk == DRBD_D_UP_TO_DATE)
+		return true;
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_pd_vals *pd =
+			drbd_state_pd_vals(drbd_state_pd(s, d, c), when);
+
+		if (s->conn[c].allow_remote_read &&
+		    pd->disk == DRBD_D_UP_TO_DATE)
+			return true;
+	}
+	return false;
+}
+
+/*
+ * Must new I/O wait? During bitmap exchange or disk negotiation it is not known
+ * which blocks a write would put out of sync. That includes a Negotiating peer:
+ * it gets no writes yet, but may already have been found to be in sync.
+ */
+bool drbd_state_blocks_new_io(const struct drbd_state_vector *s, unsigned int d,
+			      enum drbd_state_when when)
+{
+	enum drbd_disk disk = drbd_state_dev_vals(&s->dev[d], when)->disk;
+	unsigned int c;
+
+	if (disk == DRBD_D_ATTACHING || disk == DRBD_D_NEGOTIATING)
+		return true;
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_pd_vals *pd =
+			drbd_state_pd_vals(drbd_state_pd(s, d, c), when);
+
+		if (pd->disk == DRBD_D_NEGOTIATING)
+			return true;
+		switch (pd->repl) {
+		case DRBD_R_WF_BITMAP_T:
+		case DRBD_R_WF_SYNC_UUID:
+			return true;
+		case DRBD_R_WF_BITMAP_S:
+			if (s->conn[c].protocol < 96)
+				return true;
+			break;
+		default:
+			break;
+		}
+	}
+	return false;
+}
+
+bool drbd_state_fails_io(const struct drbd_state_vector *s, unsigned int d,
+			 enum drbd_state_when when)
+{
+	return (!s->suspend_on_no_quorum &&
+		!drbd_state_dev_vals(&s->dev[d], when)->have_quorum) ||
+	       (!s->suspend_on_no_data &&
+		!drbd_state_has_good_data(s, d, when)) ||
+	       drbd_state_res_vals(s, when)->fail_io;
+}
+
+/*
+ * A node is stable if it is Primary or has no Primary neighbor, i.e. its data
+ * does not change through another node's writes.
+ */
+bool drbd_state_device_stable(const struct drbd_state_vector *s, unsigned int d,
+			      enum drbd_state_when when)
+{
+	unsigned int c;
+
+	if (drbd_state_res_vals(s, when)->role == DRBD_ROLE_PRIMARY)
+		return true;
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+		const struct drbd_conn_vals *conn =
+			drbd_state_conn_vals(&s->conn[c], when);
+
+		if (drbd_state_pd_vals(pd, when)->repl >= DRBD_R_ESTABLISHED &&
+		    conn->peer_role == DRBD_ROLE_PRIMARY)
+			return false;
+	}
+	return true;
+}
+
+/* Are writes replicated to this peer with their data? */
+bool drbd_state_replicates(const struct drbd_pd_vals *pd)
+{
+	return pd->disk == DRBD_D_UP_TO_DATE ||
+	       (pd->disk == DRBD_D_INCONSISTENT && pd->replication &&
+		(pd->repl == DRBD_R_ESTABLISHED ||
+		 (pd->repl >= DRBD_R_WF_BITMAP_T && pd->repl < DRBD_R_AHEAD)));
+}
+
+/*
+ * May resync requests to source @c depend on this Primary's writes?
+ *
+ * A Primary normally asks its sync source to wait until it has received all
+ * writes so far. An Outdated source receives none and would wait forever. The
+ * dependency is unnecessary if no writes are possible, and for online verify,
+ * which changes no data.
+ */
+bool drbd_state_source_follows(const struct drbd_state_vector *s,
+			       unsigned int d, unsigned int c,
+			       enum drbd_state_when when)
+{
+	const struct drbd_pd_vals *pd =
+		drbd_state_pd_vals(drbd_state_pd(s, d, c), when);
+
+	return drbd_state_replicates(pd) ||
+	       (!drbd_repl_is_verify(pd->repl) &&
+		drbd_state_has_good_data(s, d, when));
+}
+
+/*
+ * Predicates on disk states, shared by the state rules
+ *
+ * UpToDate asserts that no node has a newer write. That is only safe if each
+ * node that could have one is either connected or known not to have it; the
+ * metadata records what was last seen of disconnected nodes. Conversely, a disk
+ * must not be marked Outdated while a Primary writes to it.
+ */
+
+#define CLAMP(_dmin, _dmax, _pmin, _pmax) {	\
+	.disk_min = DRBD_D_##_dmin,		\
+	.disk_max = DRBD_D_##_dmax,		\
+	.pdsk_min = DRBD_D_##_pmin,		\
+	.pdsk_max = DRBD_D_##_pmax,		\
+}
+
+static const struct drbd_state_clamp clamps[] = {
+	[DRBD_R_OFF] = CLAMP(DISKLESS, UP_TO_DATE, INCONSISTENT, UNKNOWN),
+	[DRBD_R_ESTABLISHED] = CLAMP(DISKLESS, UP_TO_DATE, DISKLESS, UP_TO_DATE),
+	[DRBD_R_STARTING_SYNC_S] = CLAMP(INCONSISTENT, UP_TO_DATE, INCONSISTENT, CONSISTENT),
+	[DRBD_R_STARTING_SYNC_T] = CLAMP(INCONSISTENT, OUTDATED, INCONSISTENT, UP_TO_DATE),
+	[DRBD_R_WF_BITMAP_S] = CLAMP(INCONSISTENT, UP_TO_DATE, INCONSISTENT, CONSISTENT),
+	[DRBD_R_WF_BITMAP_T] = CLAMP(INCONSISTENT, OUTDATED, INCONSISTENT, UP_TO_DATE),
+	[DRBD_R_WF_SYNC_UUID] = CLAMP(INCONSISTENT, OUTDATED, INCONSISTENT, UP_TO_DATE),
+	[DRBD_R_SYNC_SOURCE] = CLAMP(INCONSISTENT, UP_TO_DATE, INCONSISTENT, INCONSISTENT),
+	[DRBD_R_SYNC_TARGET] = CLAMP(INCONSISTENT, INCONSISTENT, INCONSISTENT, UP_TO_DATE),
+	[DRBD_R_VERIFY_S] = CLAMP(INCONSISTENT, UP_TO_DATE, INCONSISTENT, UP_TO_DATE),
+	[DRBD_R_VERIFY_T] = CLAMP(INCONSISTENT, UP_TO_DATE, INCONSISTENT, UP_TO_DATE),
+	[DRBD_R_PAUSED_SYNC_S] = CLAMP(INCONSISTENT, UP_TO_DATE, INCONSISTENT, CONSISTENT),
+	[DRBD_R_PAUSED_SYNC_T] = CLAMP(INCONSISTENT, INCONSISTENT, INCONSISTENT, UP_TO_DATE),
+	[DRBD_R_AHEAD] = CLAMP(INCONSISTENT, UP_TO_DATE, INCONSISTENT, CONSISTENT),
+	[DRBD_R_BEHIND] = CLAMP(INCONSISTENT, OUTDATED, INCONSISTENT, UP_TO_DATE),
+};
+
+/* The disk states that are compatible with replication state @repl */
+const struct drbd_state_clamp *drbd_repl_disk_limits(enum drbd_repl repl)
+{
+	return &clamps[repl];
+}
+
+/*
+ * Is there a connected diskless Primary with a different current UUID? It has
+ * continued with the data of nodes that are not connected to this one. A
+ * Primary that reported no UUID has seen no data yet and does not count.
+ */
+bool drbd_state_foreign_primary(const struct drbd_state_vector *s,
+				unsigned int d)
+{
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+
+		if (s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY &&
+		    pd->new.disk < DRBD_D_NEGOTIATING && pd->current_uuid &&
+		    !drbd_uuid_equal(pd->current_uuid, s->dev[d].current_uuid))
+			return true;
+	}
+	return false;
+}
+
+/* True if this node, subject to fencing, cannot have newer data unnoticed. */
+static bool node_cannot_be_newer(const struct drbd_state_vector *s,
+				 unsigned int d, int node_id)
+{
+	u32 slot = s->dev[d].slot_flags[node_id];
+	enum drbd_disk pdsk = DRBD_D_UNKNOWN;
+	bool bitmap = true;
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+
+		if (s->conn[c].node_id != node_id)
+			continue;
+		pdsk = pd->new.disk;
+		bitmap = pd->bitmap;
+	}
+	switch (pdsk) {
+	case DRBD_D_INCONSISTENT:
+	case DRBD_D_OUTDATED:
+	case DRBD_D_CONSISTENT:
+	case DRBD_D_UP_TO_DATE:
+		return true;
+	case DRBD_D_DISKLESS:
+		if (!(slot & DRBD_MDF_PEER_DEVICE_SEEN))
+			return true;
+		break;
+	default:
+		break;
+	}
+	return !bitmap || (slot & DRBD_MDF_PEER_OUTDATED);
+}
+
+/* May a Consistent disk become UpToDate? */
+bool drbd_state_may_be_up_to_date(const struct drbd_state_vector *s,
+				  unsigned int d)
+{
+	int node;
+
+	if (drbd_state_hold_active(s) || drbd_state_foreign_primary(s, d))
+		return false;
+	for (node = 0; node < DRBD_NODES; node++) {
+		u32 slot = s->dev[d].slot_flags[node];
+
+		if (node == s->node_id || !(slot & DRBD_MDF_PEER_FENCING) ||
+		    !(slot & (DRBD_MDF_HAVE_BITMAP | DRBD_MDF_NODE_EXISTS)))
+			continue;
+		if (!node_cannot_be_newer(s, d, node))
+			return false;
+	}
+	return true;
+}
+
+static bool repl_outdates(enum drbd_repl repl)
+{
+	return repl == DRBD_R_WF_SYNC_UUID || repl == DRBD_R_WF_BITMAP_T ||
+	       repl == DRBD_R_STARTING_SYNC_T || repl == DRBD_R_BEHIND ||
+	       drbd_repl_is_target(repl);
+}
+
+/*
+ * A disk may not become Outdated while a Primary writes to it, other than for a
+ * resync. Only with an 8.4 peer can a Primary invalidate its own disk.
+ */
+bool drbd_state_may_be_outdated(const struct drbd_state_vector *s,
+				unsigned int d)
+{
+	bool primary = s->new.role == DRBD_ROLE_PRIMARY;
+	bool neighbor = false, target = false;
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+
+		if (primary) {
+			if (pd->new.disk == DRBD_D_UP_TO_DATE &&
+			    (pd->new.repl == DRBD_R_WF_BITMAP_T ||
+			     (pd->new.repl == DRBD_R_STARTING_SYNC_T &&
+			      s->conn[c].protocol <= DRBD_PROTO_84_MAX)))
+				return true;
+			continue;
+		}
+		if (repl_outdates(pd->new.repl))
+			target = true;
+		if (pd->new.repl == DRBD_R_OFF ||
+		    s->conn[c].new.peer_role != DRBD_ROLE_PRIMARY)
+			continue;
+		neighbor = true;
+		if (pd->new.disk == DRBD_D_DISKLESS &&
+		    pd->old.repl == DRBD_R_OFF &&
+		    pd->new.repl == DRBD_R_ESTABLISHED)
+			return true;
+	}
+	return !primary && (!neighbor || target);
+}
+
+/* Does this change lose a Primary other than by a graceful disconnect? */
+bool drbd_state_lost_primary(const struct drbd_state_conn *conn,
+			     unsigned int flags)
+{
+	if (conn->old.peer_role != DRBD_ROLE_PRIMARY ||
+	    conn->old.cstate != DRBD_C_CONNECTED)
+		return false;
+	return (conn->new.cstate >= DRBD_C_TIMEOUT &&
+		conn->new.cstate <= DRBD_C_PROTOCOL_ERROR) ||
+	       (conn->new.cstate == DRBD_C_DISCONNECTING &&
+		(flags & DRBD_CHG_HARD));
+}
+
+/*
+ * After the loss of a Primary, is the local data known to be the newest? It is
+ * if the Primary had no good disk and no other peer can have received a write
+ * that this node missed.
+ */
+bool drbd_state_has_newest_data(const struct drbd_state_vector *s,
+				unsigned int d, unsigned int flags)
+{
+	bool lost = false;
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+
+		if (drbd_state_lost_primary(&s->conn[c], flags)) {
+			if (pd->old.disk > DRBD_D_OUTDATED)
+				return false;
+			lost = true;
+		} else if (pd->new.disk >= DRBD_D_CONSISTENT) {
+			return false;
+		}
+	}
+	return lost;
+}
+
+/*
+ * Would a resync from peer @c roll back this Primary's writes?
+ *
+ * A disk attached to a Primary may be older than that of a peer which itself
+ * lags. The resync from that peer must wait until it has caught up.
+ */
+bool drbd_state_resync_rolls_back(const struct drbd_state_vector *s,
+				  unsigned int d, unsigned int c)
+{
+	return s->new.role == DRBD_ROLE_PRIMARY &&
+	       drbd_state_pd(s, d, c)->lags &&
+	       !drbd_uuid_equal(s->dev[d].current_uuid, s->dev[d].exposed_uuid);
+}
+
+/*
+ * Does an UpToDate peer have newer data than peer @c? Always false unless this
+ * node is a diskless Secondary.
+ */
+bool drbd_state_peer_superseded(const struct drbd_state_vector *s,
+				unsigned int d, unsigned int c)
+{
+	u64 newer = drbd_state_pd(s, d, c)->newer_peers;
+	unsigned int other;
+
+	for (other = 0; newer && other < s->nconn; other++) {
+		if (newer & drbd_node_mask(s->conn[other].node_id) &&
+		    drbd_state_pd(s, d, other)->new.disk == DRBD_D_UP_TO_DATE)
+			return true;
+	}
+	return false;
+}
+
+/* Mask of the nodes that are not UpToDate peers in the committed state */
+u64 drbd_state_stale_peers(const struct drbd_state_vector *s, unsigned int d)
+{
+	u64 good = 0;
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		if (drbd_state_pd(s, d, c)->old.disk == DRBD_D_UP_TO_DATE)
+			good |= drbd_node_mask(s->conn[c].node_id);
+	}
+	return ~good;
+}
+
+/*
+ * Mask of the peers whose UUIDs were compared after the last Primary went away,
+ * according to the committed state. The P_PEER_ACK of a write that was held
+ * until the demotion arrives after that comparison; if it omits one of these
+ * peers, the comparison must be repeated.
+ */
+u64 drbd_state_compared_peers(const struct drbd_state_vector *s, unsigned int d)
+{
+	if (s->old.role == DRBD_ROLE_PRIMARY ||
+	    s->dev[d].old.disk != DRBD_D_UP_TO_DATE ||
+	    !drbd_state_device_stable(s, d, DRBD_OLD))
+		return 0;
+	return ~drbd_state_stale_peers(s, d);
+}
+
+/* The disk state according to the metadata, when no peer determines it */
+enum drbd_disk drbd_state_disk_from_md(const struct drbd_state_vector *s,
+				       unsigned int d)
+{
+	return drbd_md_initial_disk(s->dev[d].md_flags,
+				    drbd_state_may_be_up_to_date(s, d));
+}
+
+/*
+ * Conversion between the state vector and P_STATE
+ *
+ * The state word has fewer bits than there are reasons to suspend I/O or a
+ * resync. The peer only needs to know that there is one, so several reasons
+ * share a bit.
+ */
+
+/* Build the state word for device @d and the peer of connection @c. */
+void drbd_state_to_wire(const struct drbd_state_vector *s, unsigned int d,
+			unsigned int c, enum drbd_state_when when,
+			struct drbd_wire_state *wire)
+{
+	const struct drbd_pd_vals *pd =
+		drbd_state_pd_vals(drbd_state_pd(s, d, c), when);
+	const struct drbd_conn_vals *conn =
+		drbd_state_conn_vals(&s->conn[c], when);
+	const struct drbd_dev_vals *dev = drbd_state_dev_vals(&s->dev[d], when);
+	const struct drbd_res_vals *res = drbd_state_res_vals(s, when);
+
+	*wire = (struct drbd_wire_state) {
+		.role = res->role,
+		.peer = conn->peer_role,
+		.conn = drbd_wire_conn(conn->cstate, pd->repl),
+		.disk = dev->disk,
+		.pdsk = pd->disk,
+		.susp = res->susp_user || res->susp_quorum || res->susp_uuid,
+		.aftr_isp = drbd_state_resync_susp_dep(s, d, c, when),
+		.peer_isp = pd->resync_susp_peer,
+		.user_isp = pd->resync_susp_user,
+		.susp_nod = res->susp_nod,
+		.susp_fen = drbd_state_susp_fen(s, when),
+		.quorum = dev->have_quorum,
+	};
+}
+
+/*
+ * Does a P_STATE refer to a finished resync, so that the peer's disk stays
+ * UpToDate? It reports @told and @disk; @before is the connection or
+ * replication state that the peer reported last.
+ *
+ * A source may finish while a P_STATE of its target is in flight. That must be
+ * told apart from an invalidated peer, which becomes sync target of all
+ * Established peers and announces this by P_STATE only. Such a peer has not
+ * reported a resync before. 8.4 need not have reported one either, but has no
+ * third node.
+ */
+bool drbd_state_report_is_stale(const struct drbd_state_vector *s,
+				unsigned int d, unsigned int c, u8 before,
+				u8 told, enum drbd_disk disk)
+{
+	const struct drbd_pd_vals *pd = &drbd_state_pd(s, d, c)->old;
+
+	if (pd->disk != DRBD_D_UP_TO_DATE || pd->repl != DRBD_R_ESTABLISHED ||
+	    disk != DRBD_D_INCONSISTENT || told <= DRBD_R_SYNC_SOURCE)
+		return false;
+	return s->conn[c].protocol <= DRBD_PROTO_84_MAX ||
+	       before == DRBD_R_SYNC_TARGET || before == DRBD_R_PAUSED_SYNC_T;
+}
+
+/*
+ * Mask of the nodes with the newest data, passed to helpers. @primary_or_fence:
+ * this node is Primary, or the helper is fence-peer.
+ */
+u64 drbd_up_to_date_nodes(const struct drbd_up_to_date_volume *volumes,
+			  unsigned int count, int node_id,
+			  bool primary_or_fence)
+{
+	u64 nodes = ~0ULL;
+	unsigned int i;
+
+	for (i = 0; i < count; i++) {
+		const struct drbd_up_to_date_volume *v = &volumes[i];
+
+		if (v->disk == DRBD_D_DISKLESS)
+			continue;
+		if (primary_or_fence)
+			nodes &= drbd_node_mask(node_id) | v->peers;
+		else if (v->disk == DRBD_D_UP_TO_DATE)
+			nodes &= drbd_node_mask(node_id) | v->peers | v->clean;
+	}
+	return nodes;
+}

@@ -1,0 +1,348 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * The state vector of a resource, with an old and a new copy of each field
+ *
+ * A state change is a transaction: drbd_state_begin(), modify the new copies,
+ * drbd_state_change_pending(), sanitize and validate (change_rules.h),
+ * drbd_state_immediate_effects() and drbd_state_publish(). To abort, call
+ * drbd_state_begin() again. The caller holds the resource's state lock
+ * throughout; nothing here locks, allocates or sleeps.
+ */
+#ifndef DRBD_VECTOR_RULES_H
+#define DRBD_VECTOR_RULES_H
+
+#include <linux/bits.h>
+#include <linux/types.h>
+
+#include "../proto/names.h"
+#include "../proto/packets.h"
+
+/* Wire feature flags that the state rules depend on */
+#define DRBD_STATE_FF_2PC_V2		0x20
+#define DRBD_STATE_FF_RS_SKIP_UUID	0x40
+
+/* State change flags */
+#define DRBD_CHG_HARD			BIT(0)	/* cannot be refused */
+#define DRBD_CHG_LOCAL_ONLY		BIT(1)	/* never cluster-wide */
+#define DRBD_CHG_PREPARE		BIT(2)	/* 2PC participant: check */
+#define DRBD_CHG_PREPARED		BIT(3)	/* 2PC participant: apply */
+#define DRBD_CHG_OWN_TWOPC		BIT(4)	/* 2PC initiator: apply */
+#define DRBD_CHG_FORCE_RECALC		BIT(5)	/* even without a change */
+#define DRBD_CHG_IGN_OUTD		BIT(6)	/* don't outdate bad disk */
+#define DRBD_CHG_CLUSTER_WIDE		BIT(7)	/* WFBitMapS/T via 2PC */
+#define DRBD_CHG_IGN_OPENERS		BIT(8)	/* demote while open */
+#define DRBD_CHG_FORCE_UP_TO_DATE	BIT(9)	/* forced promotion */
+
+/* UUID comparison results for an attach, in addition to enum drbd_repl */
+#define DRBD_NEG_PENDING	(-1)
+#define DRBD_NEG_NO_RESULT	0
+
+/* Selects the committed (old) or the proposed (new) copy of the state. */
+enum drbd_state_when {
+	DRBD_OLD,
+	DRBD_NEW,
+};
+
+/*
+ * State of a resource. drbd_state_changed() ignores @resume_held and @members.
+ */
+struct drbd_res_vals {
+	enum drbd_node_role role;
+	bool susp_user;		/* I/O suspended by the administrator */
+	bool susp_nod;		/* I/O suspended, no access to UpToDate data */
+	bool susp_quorum;	/* I/O suspended, a volume has no quorum */
+	/* I/O suspended until the worker has written a new current UUID */
+	bool susp_uuid;
+	/* fail all I/O until the last close after a forced demotion */
+	bool fail_io;
+	/* keep @susp_nod set until the "primary-resume" two-phase commit */
+	bool resume_held;
+	u64 members;		/* mask of nodes that may be online */
+};
+
+/*
+ * State of a connection. drbd_state_changed() ignores @lost_primary_notice and
+ * @was_primary.
+ */
+struct drbd_conn_vals {
+	enum drbd_cstate cstate;
+	enum drbd_node_role peer_role;
+	bool susp_fen;	/* I/O suspended until this peer is fenced */
+	/* the other peers must be told that this Primary was lost */
+	bool lost_primary_notice;
+	/* the peer was lost as Primary and has not reconnected since */
+	bool was_primary;
+};
+
+/*
+ * State of a device. drbd_state_changed() ignores the members from
+ * @want_new_uuid on.
+ */
+struct drbd_dev_vals {
+	enum drbd_disk disk;
+	bool have_quorum; /* quorum as enforced, always set if quorum is off */
+	bool quorum;			/* quorum as computed */
+	bool want_new_uuid; /* rotate the current UUID before the next write */
+	bool primary_lost_quorum;	/* was Primary without quorum */
+	/* crashed as Primary and has not resynced since */
+	bool crashed_primary;
+	bool forced_detach;
+	/*
+	 * node id of a Diskless Primary that connected with a different UUID,
+	 * or DRBD_NO_NODE; the worker looks for a peer with its data
+	 */
+	s8 try_resync_from;
+};
+
+/*
+ * State of a peer device. drbd_state_changed() ignores the members from
+ * @got_stable on.
+ */
+struct drbd_pd_vals {
+	enum drbd_disk disk;	/* the peer's disk state */
+	enum drbd_repl repl;
+	bool resync_susp_user;
+	bool resync_susp_peer;
+	/* resync paused by a resync-after dependency */
+	bool resync_susp_dependency;
+	/* resync paused for a resync on another connection */
+	bool resync_susp_other_c;
+	/* resync paused, too many resyncs on this node */
+	bool resync_susp_max_parallel;
+	/* this peer is the one active sync source of the device */
+	bool resync_active;
+	/* replicate writes to the peer while it is Inconsistent */
+	bool replication;
+	/* the peer replicates writes while this node is Inconsistent */
+	bool peer_replication;
+	/* the peer asked for @replication while still in WFBitMapS */
+	bool replication_early;
+	/* the peer just became stable, and no bits are out of sync */
+	bool got_stable;
+	/* a reconciliation resync is due after the loss of a Primary */
+	bool reconcile_owed;
+	bool reconcile_running;
+	/* UUID comparison for an attach: DRBD_NEG_* or enum drbd_repl */
+	s8 neg;
+};
+
+/* Result of the quorum calculation for a device */
+struct drbd_state_quorum {
+	bool quorum;	/* has quorum; set if quorum is off */
+	u8 up_to_date;	/* nodes with UpToDate data, this one included */
+	u8 present; /* present nodes that are not UpToDate, this one included */
+	u8 voters;	/* number of voting nodes */
+	u8 quorum_at;	/* nodes that have to be present */
+	u8 redundancy_at; /* nodes that have to be UpToDate */
+};
+
+/* A connection in the state vector */
+struct drbd_state_conn {
+	int node_id;
+	struct drbd_conn_vals old;
+	struct drbd_conn_vals new;
+	unsigned int protocol;	/* agreed protocol version */
+	u32 features;		/* agreed DRBD_STATE_FF_* flags */
+	enum drbd_fencing fencing;
+	bool two_primaries;
+	bool verify_alg;	/* a verify algorithm is configured */
+	bool allow_remote_read;
+};
+
+/* A device in the state vector */
+struct drbd_state_dev {
+	int volume;
+	struct drbd_dev_vals old;
+	struct drbd_dev_vals new;
+	/* set by the caller before drbd_state_sanitize_io() */
+	struct drbd_state_quorum quorum_computed;
+	u64 current_uuid;
+	/* UUID of the data exposed to applications, 0 if none */
+	u64 exposed_uuid;
+	u32 md_flags;		/* DRBD_MDF_* of the metadata */
+	/* per-peer metadata flags (DRBD_MDF_PEER_* etc.), by node id */
+	u32 slot_flags[DRBD_NODES];
+	bool md_v08;		/* the metadata is in the format of DRBD 8.4 */
+	/* the node may keep the quorum it had before a reboot */
+	bool restore_quorum;
+	bool open;
+	bool writable;		/* the device is open for writing */
+	bool unregistered;	/* the device is being deleted */
+	bool call_local_io_error; /* on-io-error is call-local-io-error */
+};
+
+/* A peer device in the state vector */
+struct drbd_state_pd {
+	struct drbd_pd_vals old;
+	struct drbd_pd_vals new;
+	u64 current_uuid;	/* the peer's current UUID */
+	u64 bitmap_uuid;	/* local bitmap UUID for the peer */
+	u64 oos_bits;		/* out-of-sync bits for the peer */
+	/* on a diskless Secondary, see drbd_diskless_newer_peers(); else 0 */
+	u64 newer_peers;
+	bool bitmap;		/* the peer may have a disk ("bitmap yes") */
+	/* the initial handshake packets have been sent */
+	bool handshake_running;
+	bool uuids_received;	/* the full UUID set of the peer was received */
+	bool uuids_stale;	/* see drbd_uuid_stale() */
+	bool stable; /* the peer's last UUID packet said that it is stable */
+	/* @new.replication once the peer becomes Inconsistent */
+	bool replicate_next;
+	/* @new.peer_replication once this node becomes Inconsistent */
+	bool peer_replicate_next;
+	/* diskless: relabel the peer's UUID once it is UpToDate */
+	bool predecessor_armed;
+	bool lags;		/* see drbd_diskless_peer_behind() */
+	/* the peer has the exposed data generation or a descendant of it */
+	bool has_exposed;
+};
+
+/* State vector of a resource */
+struct drbd_state_vector {
+	int node_id;
+	unsigned int nconn;
+	unsigned int ndev;
+	struct drbd_state_conn *conn;	/* @nconn connections, in any order */
+	struct drbd_state_dev *dev;	/* @ndev devices, in any order */
+	/* @ndev * @nconn peer devices; use drbd_state_pd() */
+	struct drbd_state_pd *pd;
+	struct drbd_res_vals old;	/* committed state */
+	struct drbd_res_vals new;	/* proposed state */
+	bool quorum_on;			/* quorum is configured */
+	/* suspend rather than fail I/O without quorum */
+	bool suspend_on_no_quorum;
+	/* suspend rather than fail I/O without UpToDate data */
+	bool suspend_on_no_data;
+	/* peer writes are in flight or unacked, and not yet in the bitmap */
+	bool peer_requests;
+};
+
+/* @d and @c are indexes into @s->dev and @s->conn, here and in all rules. */
+static inline struct drbd_state_pd *
+drbd_state_pd(const struct drbd_state_vector *s, unsigned int d, unsigned int c)
+{
+	return &s->pd[d * s->nconn + c];
+}
+
+static inline const struct drbd_res_vals *
+drbd_state_res_vals(const struct drbd_state_vector *s,
+		    enum drbd_state_when when)
+{
+	return when == DRBD_OLD ? &s->old : &s->new;
+}
+
+static inline const struct drbd_conn_vals *
+drbd_state_conn_vals(const struct drbd_state_conn *conn,
+		     enum drbd_state_when when)
+{
+	return when == DRBD_OLD ? &conn->old : &conn->new;
+}
+
+static inline const struct drbd_dev_vals *
+drbd_state_dev_vals(const struct drbd_state_dev *dev, enum drbd_state_when when)
+{
+	return when == DRBD_OLD ? &dev->old : &dev->new;
+}
+
+static inline const struct drbd_pd_vals *
+drbd_state_pd_vals(const struct drbd_state_pd *pd, enum drbd_state_when when)
+{
+	return when == DRBD_OLD ? &pd->old : &pd->new;
+}
+
+void drbd_state_begin(struct drbd_state_vector *s);
+void drbd_state_publish(struct drbd_state_vector *s);
+void drbd_state_snapshot(struct drbd_state_vector *to,
+			 const struct drbd_state_vector *from);
+void drbd_state_set_cstate(struct drbd_state_vector *s, unsigned int c,
+			   enum drbd_cstate cstate);
+bool drbd_state_changed(const struct drbd_state_vector *s);
+bool drbd_state_change_pending(const struct drbd_state_vector *s,
+			       unsigned int flags);
+bool drbd_state_res_event(const struct drbd_state_vector *s);
+bool drbd_state_conn_event(const struct drbd_state_conn *conn);
+bool drbd_state_dev_event(const struct drbd_state_dev *dev);
+bool drbd_state_pd_event(const struct drbd_state_pd *pd);
+
+bool drbd_repl_is_target(enum drbd_repl repl);
+bool drbd_repl_is_source(enum drbd_repl repl);
+bool drbd_repl_is_sync(enum drbd_repl repl);
+bool drbd_repl_in_resync(enum drbd_repl repl);
+bool drbd_repl_is_verify(enum drbd_repl repl);
+
+bool drbd_state_susp_fen(const struct drbd_state_vector *s,
+			 enum drbd_state_when when);
+bool drbd_state_suspended(const struct drbd_state_vector *s,
+			  enum drbd_state_when when);
+bool drbd_state_all_quorate(const struct drbd_state_vector *s,
+			    enum drbd_state_when when);
+bool drbd_state_peer_is_primary(const struct drbd_state_vector *s);
+bool drbd_state_hold_active(const struct drbd_state_vector *s);
+bool drbd_state_resync_susp_dep(const struct drbd_state_vector *s,
+				unsigned int d, unsigned int c,
+				enum drbd_state_when when);
+bool drbd_state_resync_suspended(const struct drbd_state_vector *s,
+				 unsigned int d, unsigned int c,
+				 enum drbd_state_when when);
+bool drbd_state_has_good_data(const struct drbd_state_vector *s, unsigned int d,
+			      enum drbd_state_when when);
+bool drbd_state_blocks_new_io(const struct drbd_state_vector *s, unsigned int d,
+			      enum drbd_state_when when);
+bool drbd_state_fails_io(const struct drbd_state_vector *s, unsigned int d,
+			 enum drbd_state_when when);
+bool drbd_state_device_stable(const struct drbd_state_vector *s, unsigned int d,
+			      enum drbd_state_when when);
+bool drbd_state_replicates(const struct drbd_pd_vals *pd);
+bool drbd_state_source_follows(const struct drbd_state_vector *s,
+			       unsigned int d, unsigned int c,
+			       enum drbd_state_when when);
+
+/* Inclusive limits of the local (disk) and the peer's (pdsk) disk state */
+struct drbd_state_clamp {
+	u8 disk_min;
+	u8 disk_max;
+	u8 pdsk_min;
+	u8 pdsk_max;
+};
+
+const struct drbd_state_clamp *drbd_repl_disk_limits(enum drbd_repl repl);
+bool drbd_state_may_be_up_to_date(const struct drbd_state_vector *s,
+				  unsigned int d);
+bool drbd_state_foreign_primary(const struct drbd_state_vector *s,
+				unsigned int d);
+bool drbd_state_may_be_outdated(const struct drbd_state_vector *s,
+				unsigned int d);
+bool drbd_state_lost_primary(const struct drbd_state_conn *conn,
+			     unsigned int flags);
+bool drbd_state_has_newest_data(const struct drbd_state_vector *s,
+				unsigned int d, unsigned int flags);
+bool drbd_state_resync_rolls_back(const struct drbd_state_vector *s,
+				  unsigned int d, unsigned int c);
+bool drbd_state_peer_superseded(const struct drbd_state_vector *s,
+				unsigned int d, unsigned int c);
+u64 drbd_state_stale_peers(const struct drbd_state_vector *s, unsigned int d);
+u64 drbd_state_compared_peers(const struct drbd_state_vector *s,
+			      unsigned int d);
+enum drbd_disk drbd_state_disk_from_md(const struct drbd_state_vector *s,
+				       unsigned int d);
+
+void drbd_state_to_wire(const struct drbd_state_vector *s, unsigned int d,
+			unsigned int c, enum drbd_state_when when,
+			struct drbd_wire_state *wire);
+bool drbd_state_report_is_stale(const struct drbd_state_vector *s,
+				unsigned int d, unsigned int c, u8 before,
+				u8 told, enum drbd_disk disk);
+
+/* Per-volume input of drbd_up_to_date_nodes() */
+struct drbd_up_to_date_volume {
+	enum drbd_disk disk;	/* local disk state */
+	u64 peers;		/* mask of peers whose disk is UpToDate */
+	/* existing nodes without a bitmap UUID, which missed no writes */
+	u64 clean;
+};
+
+u64 drbd_up_to_date_nodes(const struct drbd_up_to_date_volume *volumes,
+			  unsigned int count, int node_id,
+			  bool primary_or_fence);
+
+#endif

@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Tracepoint definitions; they read the structures of all layers.
+ */
+
+#include <linux/major.h>
+
+#include "cluster/twopc_rules.h"
+#include "io/request.h"
+
+#define CREATE_TRACE_POINTS
+#include "state/trace.h"

@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Addresses and connection rules for transports
+ */
+
+#include <kunit/visibility.h>
+#include <linux/errno.h>
+#include <linux/export.h>
+#include <linux/in.h>
+#include <linux/in6.h>
+#include <linux/minmax.h>
+#include <linux/string.h>
+#include <linux/unaligned.h>
+#include <net/ipv6.h>
+
+#include "path.h"
+
+/*
+ * Path addresses
+ *
+ * Addresses are compared in three ways. An incoming connection has an unknown
+ * source port, so it is matched to a path by address alone. Paths with the same
+ * local address and port share a listener. And the two ends break ties by the
+ * bytewise order of the addresses, which both know from their configuration.
+ */
+
+/* Check that @len fits the family of the socket address @addr. */
+int drbd_addr_check(const void *addr, int len)
+{
+	sa_family_t family;
+
+	if (len < (int)sizeof(family))
+		return -EINVAL;
+	memcpy(&family, addr, sizeof(family));
+	if (family == AF_INET6)
+		return len == sizeof(struct sockaddr_in6) ? 0 : -EINVAL;
+	return len == sizeof(struct sockaddr_in) ? 0 : -EINVAL;
+}
+EXPORT_SYMBOL_IF_KUNIT(drbd_addr_check);
+
+/* Compare ignoring the port. The scope only matters for link-local IPv6. */
+bool drbd_addr_equal(const struct sockaddr_storage *a,
+		     const struct sockaddr_storage *b)
+{
+	const struct sockaddr_in6 *a6 = (const void *)a, *b6 = (const void *)b;
+	const struct sockaddr_in *a4 = (const void *)a, *b4 = (const void *)b;
+
+	if (a->ss_family != b->ss_family)
+		return false;
+	if (a->ss_family != AF_INET6)
+		return a4->sin_addr.s_addr == b4->sin_addr.s_addr;
+	if (!ipv6_addr_equal(&a6->sin6_addr, &b6->sin6_addr))
+		return false;
+	return !(ipv6_addr_type(&a6->sin6_addr) & IPV6_ADDR_LINKLOCAL) ||
+		a6->sin6_scope_id == b6->sin6_scope_id;
+}
+EXPORT_SYMBOL_GPL(drbd_addr_equal);
+
+/* Compare address and port. */
+bool drbd_addr_port_equal(const struct sockaddr_storage *a,
+			  const struct sockaddr_storage *b)
+{
+	const struct sockaddr_in6 *a6 = (const void *)a, *b6 = (const void *)b;
+	const struct sockaddr_in *a4 = (const void *)a, *b4 = (const void *)b;
+
+	if (!drbd_addr_equal(a, b))
+		return false;
+	if (a->ss_family == AF_INET6)
+		return a6->sin6_port == b6->sin6_port;
+	return a4->sin_port == b4->sin_port;
+}
+EXPORT_SYMBOL_GPL(drbd_addr_port_equal);
+
+/*
+ * Bytewise comparison, so the port is more significant than the address. Never
+ * true on both ends of a path.
+ */
+bool drbd_addr_greater(const void *my, int my_len, const void *peer,
+		       int peer_len)
+{
+	return memcmp(my, peer, min(my_len, peer_len)) > 0;
+}
+EXPORT_SYMBOL_GPL(drbd_addr_greater);
+
+/* Clear the port, so that bind() picks one. */
+void drbd_addr_clear_port(struct sockaddr_storage *addr)
+{
+	if (addr->ss_family == AF_INET6)
+		((struct sockaddr_in6 *)addr)->sin6_port = 0;
+	else
+		((struct sockaddr_in *)addr)->sin_port = 0;
+}
+EXPORT_SYMBOL_GPL(drbd_addr_clear_port);
+
+/*
+ * Connection setup rules for TCP-based transports
+ *
+ * Both ends listen and connect at the same time, as a firewall may allow only
+ * one direction. They must end up with the same two sockets. The connecting end
+ * says in the first packet which stream a socket is for. The accepting end
+ * always yields, so crossing sockets are all dropped, and a random delay keeps
+ * that from repeating.
+ */
+
+#define DRBD_TCP_FIRST_MAGIC	0x83740267
+#define DRBD_TCP_FIRST_CONTROL	0xfff1
+#define DRBD_TCP_FIRST_DATA	0xfff2
+
+/* Build the first packet of a socket, DRBD_TCP_FIRST_PKT_SIZE bytes. */
+void drbd_tcp_first_pkt_encode(enum drbd_stream stream, u8 *buf)
+{
+	put_unaligned_be32(DRBD_TCP_FIRST_MAGIC, buf);
+	put_unaligned_be16(stream == DRBD_DATA_STREAM ? DRBD_TCP_FIRST_DATA :
+			   DRBD_TCP_FIRST_CONTROL, buf + 4);
+	put_unaligned_be16(0, buf + 6);
+}
+EXPORT_SYMBOL_GPL(drbd_tcp_first_pkt_encode);
+
+/*
+ * Returns the &enum drbd_stream that a first packet names, -EINVAL for a bad
+ * magic, or -EPROTO for another packet type. The length field is ignored.
+ */
+int drbd_tcp_first_pkt_decode(const u8 *buf)
+{
+	if (get_unaligned_be32(buf) != DRBD_TCP_FIRST_MAGIC)
+		return -EINVAL;
+	switch (get_unaligned_be16(buf + 4)) {
+	case DRBD_TCP_FIRST_CONTROL:
+		return DRBD_CONTROL_STREAM;
+	case DRBD_TCP_FIRST_DATA:
+		return DRBD_DATA_STREAM;
+	}
+	return -EPROTO;
+}
+EXPORT_SYMBOL_GPL(drbd_tcp_first_pkt_decode);
+
+/*
+ * Map connect errors that are worth a retry to -EAGAIN. That includes an early
+ * reset, as the peer may have picked another socket.
+ */
+int drbd_tcp_map_connect_err(int err)
+{
+	switch (err) {
+	case -ETIMEDOUT:
+	case -EINPROGRESS:
+	case -EINTR:
+	case -ERESTARTSYS:
+	case -ECONNREFUSED:
+	case -ECONNRESET:
+	case -ECONNABORTED:
+	case -ENETUNREACH:
+	case -ENETDOWN:
+	case -EHOSTDOWN:
+	case -EHOSTUNREACH:
+	case -EAGAIN:
+		return -EAGAIN;
+	case -EINVAL:
+		return -EADDRNOTAVAIL;
+	}
+	return err;
+}
+EXPORT_SYMBOL_GPL(drbd_tcp_map_connect_err);
+
+/**
+ * drbd_tcp_step_connected() - decide what to do with a socket that we connected
+ * @data: we hold a data socket
+ * @control: we hold a control socket; never together with @data
+ * @same_path: the held socket is on the same path as the new one
+ * @greater: the path's local address is the greater one
+ *
+ * Return: the step to take; the new socket is always kept.
+ */
+struct drbd_tcp_step drbd_tcp_step_connected(bool data, bool control,
+					     bool same_path, bool greater)
+{
+	struct drbd_tcp_step step = {};
+
+	step.drop = (data || control) && !same_path;
+	if (step.drop || !(data || control))
+		step.stream = greater ? DRBD_DATA_STREAM : DRBD_CONTROL_STREAM;
+	else
+		step.stream = data ? DRBD_CONTROL_STREAM : DRBD_DATA_STREAM;
+	return step;
+}
+EXPORT_SYMBOL_GPL(drbd_tcp_step_connected);
+
+/**
+ * drbd_tcp_step_accepted() - decide what to do with a socket that we accepted
+ * @data: we hold a live data socket
+ * @control: we hold a live control socket
+ * @same_path: the held sockets are on the same path as the new one
+ * @stream: the stream that the peer named for it
+ *
+ * Return: the step to take; the new socket is always kept.
+ */
+struct drbd_tcp_step drbd_tcp_step_accepted(bool data, bool control,
+					    bool same_path,
+					    enum drbd_stream stream)
+{
+	struct drbd_tcp_step step = { .stream = stream };
+
+	step.drop = (data || control) && !same_path;
+	step.replace = !step.drop &&
+		       (stream == DRBD_DATA_STREAM ? data : control);
+	step.coin = step.replace;
+	return step;
+}
+EXPORT_SYMBOL_GPL(drbd_tcp_step_accepted);
