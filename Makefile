@@ -55,8 +55,8 @@ kernels: ## all kernels of the lab, with their modules
 kunit: ## KUnit suites; T='drbd-quorum*' chooses
 	@scripts/kunit $${T:+"$$T"}
 
-sim: ## the pure files in user space: packets, fuzzing, clusters; ALL=1: more, and suites with coverage; N=100000: just that many cluster schedules
-	@$(if $(N),scripts/sim/cluster --schedules $(N) --all,scripts/sim/check)
+sim: ## the driver in user space: packets, fuzzing, simulated clusters; ALL=1: more, sanitizers, coverage, mutants; N=100000: just that many clusters, from a random seed
+	@$(if $(N),scripts/base && scripts/sim/cluster --seed $$(date +%s) --schedules $(N) --jobs $$(nproc) --all,scripts/sim/check)
 
 lint: ## checkpatch, sparse, coccinelle, kernel-doc, codespell, YNL, Sphinx, shellcheck, pyflakes
 	@scripts/lint
@@ -72,8 +72,9 @@ scenarios: ## cluster scenarios; T=name chooses, ALL=1 takes the long ones, too;
 	@LAB_KERNEL=$(KERNEL) scripts/scenarios $${T:+"$$T"}
 
 bench: ## speed as ratios, measured in one run
-	@scripts/build-kernel uml-release release
+	@scripts/build-kernel uml-release release uml
 	@scripts/bench
+	@scripts/bench --kernel release --smp 2 --only write,read,resync
 
 mbox: ## one threaded mbox a part, accepted by b4 and git am
 	@scripts/mbox --check

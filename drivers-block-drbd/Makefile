@@ -133,7 +133,6 @@ drbd-y += tests/bitmap_xfer_kunit.o
 drbd-y += tests/uuid_kunit.o
 drbd-y += tests/uuid_gen_kunit.o
 drbd-y += tests/uuid_tell_kunit.o
-drbd-y += tests/uuid_need_kunit.o
 drbd-y += tests/uuid_diskless_kunit.o
 drbd-y += tests/uuid_recv_kunit.o
 drbd-y += tests/uuid_finish_kunit.o

@@ -280,6 +280,7 @@ static void oldest_requests_scan(struct drbd_resource *res, unsigned int bucket,
 	spin_lock_irq(&res->st.lock);
 	for (i = 0; i < BUCKETS; i++) {
 		hlist_for_each_entry(req, &res->requests[bucket + i], hash) {
+			drbd_req_collect_local(req);
 			if (request_matches_filter(req, dev, peer))
 				oldest_requests_insert(oldest, req);
 		}
@@ -346,7 +347,7 @@ int drbd_debugfs_show_requests(struct seq_file *m, struct drbd_resource *res,
 }
 
 struct peer_write_snapshot {
-	enum drbd_peer_request_stage stage;
+	enum drbd_peer_req_stage stage;
 	u64 id;
 	u64 begun;
 	int volume;
@@ -355,12 +356,11 @@ struct peer_write_snapshot {
 };
 
 static const char *const stages[] = {
+	[DRBD_PEER_REQ_HELD] = "epoch",
 	[DRBD_PEER_REQ_WAIT_CONFLICT] = "turn",
 	[DRBD_PEER_REQ_WAIT_AL] = "activity-log",
 	[DRBD_PEER_REQ_SUBMITTED] = "disk",
-	[DRBD_PEER_REQ_DONE] = "ack",
 	[DRBD_PEER_REQ_WAIT_PEER_ACK] = "peer-ack",
-	[DRBD_PEER_REQ_GONE] = "",
 };
 
 /* Skip the many writes that only wait for a peer ack. */
@@ -374,10 +374,10 @@ static unsigned int snapshot_peer_writes(struct drbd_connection *conn,
 	list_for_each_entry(req, &conn->in.order, order) {
 		if (n == OLDEST || looked++ == ENTRIES)
 			break;
-		if (req->r.stage == DRBD_PEER_REQ_WAIT_PEER_ACK)
+		if (req->stage == DRBD_PEER_REQ_WAIT_PEER_ACK)
 			continue;
 		seen[n++] = (struct peer_write_snapshot) {
-			.stage = req->r.stage, .id = req->iv.id, .begun = req->begun,
+			.stage = req->stage, .id = req->iv.id, .begun = req->begun,
 			.volume = req->pd->dev->volume, .sector = req->sector,
 			.bytes = req->bytes,
 		};
@@ -557,7 +557,8 @@ static void show_devices(struct seq_file *m, struct drbd_resource *res)
 	rcu_read_lock();
 	xa_for_each(&res->devices, i, dev)
 		seq_printf(m, "%lu\t%u\t%u\t%s\t%u\n", i,
-			   READ_ONCE(dev->in_flight[READ]),
+			   READ_ONCE(dev->in_flight[READ]) +
+			   drbd_device_direct_reads(dev),
 			   READ_ONCE(dev->in_flight[WRITE]),
 			   str_yes_no(!bio_list_empty(&dev->waiting)),
 			   READ_ONCE(dev->requests));
@@ -647,16 +648,14 @@ static unsigned int snapshot_actlog_slots(struct drbd_device *dev,
 	const struct drbd_al *al = &dev->actlog.al;
 	unsigned int i, n = 0;
 
-	spin_lock_irq(&dev->res->st.lock);
+	guard(spinlock_irq)(&dev->actlog.lock);
 	*all = dev->actlog.memory ? al->slots : 0;
 	for (i = first; i < *all && i < first + SLOTS; i++) {
-		if (al->extent[i] == DRBD_AL_FREE && !al->slot[i].refs)
-			continue;
-		slots[n++] = (struct slot) {
-			.nr = i, .extent = al->extent[i], .refs = al->slot[i].refs,
-		};
+		u32 refs = drbd_al_slot_refs(al, i);
+
+		if (al->extent[i] != DRBD_AL_FREE || refs)
+			slots[n++] = (struct slot) { i, al->extent[i], refs };
 	}
-	spin_unlock_irq(&dev->res->st.lock);
 	return n;
 }
 
@@ -745,7 +744,7 @@ static int io_frozen_show(struct seq_file *m, void *unused)
 	spin_lock_irq(&dev->res->st.lock);
 	suspended = drbd_req_suspended(dev);
 	suspensions = dev->suspended;
-	in_flight = dev->in_flight[READ] + dev->in_flight[WRITE];
+	in_flight = drbd_device_in_flight(dev);
 	waiting = !bio_list_empty(&dev->waiting);
 	spin_unlock_irq(&dev->res->st.lock);
 	seq_printf(m, "v: 0\n\nsuspended: %s\nshort suspensions: %u\nin flight: %u\n",
@@ -880,33 +879,24 @@ static int transport_show(struct seq_file *m, void *unused)
 static int connection_debug_show(struct seq_file *m, void *unused)
 {
 	struct drbd_connection *conn = m->private;
-	struct drbd_outgoing out;
-	struct drbd_incoming *in;
-	u32 active, unsent, reads, pages, epochs;
+	const struct drbd_outgoing *out = &conn->out;
+	const struct drbd_incoming *in = &conn->in;
 
-	spin_lock_irq(&conn->res->st.lock);
-	out = conn->out;
-	in = &conn->in;
-	active = in->active;
-	unsent = in->unsent;
-	reads = in->reads;
-	pages = in->pages;
-	epochs = in->last - in->first + 1;
-	spin_unlock_irq(&conn->res->st.lock);
 	seq_printf(m, "agreed_pro_version: %u\nfeatures: 0x%x\n",
 		   READ_ONCE(conn->link.version),
 		   READ_ONCE(conn->link.features));
-	seq_printf(m, "up: %s\nincarnation: %u\n", str_yes_no(out.up),
-		   out.incarnation);
+	guard(spinlock_irq)(&conn->res->st.lock);
+	seq_printf(m, "up: %s\nincarnation: %u\n", str_yes_no(out->up),
+		   out->incarnation);
 	seq_printf(m, "requests without an answer: %u\nsectors in flight: %u\n",
-		   out.pending, out.in_flight);
-	seq_printf(m, "epoch: %u\nwrites in it: %u\n", out.epoch.nr,
-		   out.epoch.writes);
+		   out->pending, out->in_flight);
+	seq_printf(m, "epoch: %u\nwrites in it: %u\n", out->epoch.nr,
+		   out->epoch.writes);
 	seq_printf(m,
-		   "writes of the peer at the disk: %u\nnot acknowledged: %u\n",
-		   active, unsent);
+		   "writes of the peer at the disk: %u\nnot released: %u\n",
+		   in->active, in->writes);
 	seq_printf(m, "reads of the peer: %u\npages of the peer: %u\nepochs of the peer: %u\n",
-		   reads, pages, epochs);
+		   in->reads, in->pages, in->last - in->first + 1);
 	return 0;
 }
 

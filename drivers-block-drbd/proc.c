@@ -186,13 +186,13 @@ static void drbd_proc_show_actlog(struct seq_file *m, struct drbd_device *dev)
 	if (details >= 1 && log->memory) {
 		/* There is no cache of resync extents, but parsers expect one. */
 		seq_puts(m, "\tresync: used:0/0 hits:0 misses:0 starving:0 locked:0 changed:0\n");
-		seq_printf(m, "\tact_log: used:%u/%u hits:%lu misses:%lu starving:%lu locked:%lu changed:%lu\n",
-			   log->al.used, log->al.slots, log->stats.hits,
-			   log->stats.misses, log->stats.starving,
-			   log->stats.locked, log->stats.changed);
+		seq_printf(m, "\tact_log: used:%u/%u hits:%lu misses:%lu starving:%lu locked:0 changed:%lu\n",
+			   drbd_al_used(&log->al), log->al.slots,
+			   log->stats.hits, log->stats.misses,
+			   log->stats.starving, log->stats.changed);
 	}
 	if (details >= 2)
-		seq_printf(m, "\tblocked on activity log: %u\n", log->wanted);
+		seq_printf(m, "\tblocked on activity log: %u\n", log->blocked);
 }
 
 /* 8.4 has no state Detaching; its disks are Failed on their way out. */
@@ -240,7 +240,7 @@ static void drbd_proc_show_states(struct seq_file *m,
 	seq_printf(m, " lo:%u pe:%u ua:%u ap:%u ep:%u wo:%c oos:%llu\n",
 		   drbd_device_lower_pending(dev), drbd_peer_device_pending(pd),
 		   drbd_peer_device_unacked(pd),
-		   dev->in_flight[READ] + dev->in_flight[WRITE],
+		   drbd_device_in_flight(dev),
 		   conn->in.last - conn->in.first + 1,
 		   "ndf"[dev->res->write_order], bits << (shift - 10));
 	if (v->repl == DRBD_R_SYNC_SOURCE || v->repl == DRBD_R_SYNC_TARGET ||

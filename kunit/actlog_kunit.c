@@ -32,39 +32,62 @@ static struct drbd_al_plan *new_plan(struct kunit *test)
 	return plan;
 }
 
-/* Commit all changes; returns the number of transactions. */
-static unsigned int commit(struct kunit *test, struct drbd_al *al)
-{
-	struct drbd_al_plan *plan = new_plan(test);
-	unsigned int n = 0;
+enum got { HOT, PENDING, FULL };
 
-	while (drbd_al_tr_begin(al, plan) == 1) {
-		KUNIT_EXPECT_TRUE(test, plan->write);
-		drbd_al_tr_end(al, true);
-		n++;
-	}
+static enum got get_range(struct drbd_al *al, struct drbd_al_range *range)
+{
+	if (!drbd_al_get(al, range))
+		return FULL;
+	return drbd_al_active(al, range) ? HOT : PENDING;
+}
+
+static enum got get(struct drbd_al *al, u32 extent)
+{
+	return get_range(al, &(struct drbd_al_range) { extent, extent, extent });
+}
+
+static bool try_get(struct drbd_al *al, u32 extent)
+{
+	return drbd_al_try_get(al, &(struct drbd_al_range) { extent, extent, extent });
+}
+
+/* Drop a reference whose range was not kept; true for the last one. */
+static bool put(struct drbd_al *al, u32 extent)
+{
+	struct drbd_al_range range = { extent, extent, extent + 1 };
+
+	while (upper_32_bits(atomic64_read(&al->slot[range.slot].state)) != extent)
+		range.slot++;
+	return drbd_al_put(al, &range);
+}
+
+/* Commit all changes; returns the number of transactions. */
+static unsigned int commit(struct drbd_al *al)
+{
+	static struct drbd_al_plan plan;
+	unsigned int n;
+
+	for (n = 0; drbd_al_tr_begin(al, &plan); n++)
+		drbd_al_tr_end(al, &plan, !al->disabled);
 	return n;
 }
 
-/* Activate @n extents, starting at @first. */
+/* Activate and reference @n extents, starting at @first. */
 static void heat(struct kunit *test, struct drbd_al *al, u32 first, unsigned int n)
 {
-	unsigned int i;
-
-	for (i = 0; i < n; i++) {
-		if (al->changes == DRBD_AL_UPDATES)
-			commit(test, al);
-		KUNIT_ASSERT_EQ(test, drbd_al_get(al, first + i), DRBD_AL_PENDING);
-	}
-	commit(test, al);
+	while (n--)
+		KUNIT_ASSERT_EQ(test, get(al, first++), PENDING);
+	commit(al);
 }
 
-static void put(struct kunit *test, struct drbd_al *al, u32 first, unsigned int n)
+static u32 crc_of(struct kunit *test, struct drbd_al *al, struct drbd_al_plan *plan)
 {
-	unsigned int i;
+	u8 *block = kunit_kzalloc(test, DRBD_MD_BLOCK_SIZE, GFP_KERNEL);
 
-	for (i = 0; i < n; i++)
-		KUNIT_ASSERT_EQ(test, drbd_al_put(al, first + i), 1);
+	KUNIT_ASSERT_NOT_NULL(test, block);
+	KUNIT_ASSERT_EQ(test, drbd_al_block_encode(block, &plan->head, plan->change, al->extent),
+			0);
+	return get_unaligned_be32(block + 8);
 }
 
 static void actlog_init_test(struct kunit *test)
@@ -75,16 +98,13 @@ static void actlog_init_test(struct kunit *test)
 
 	KUNIT_EXPECT_EQ(test, al->number, 5);
 	KUNIT_EXPECT_EQ(test, al->slots, 67);
-	KUNIT_EXPECT_EQ(test, al->used, 0);
-	KUNIT_EXPECT_EQ(test, drbd_al_tr_begin(al, plan), 0);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 0), DRBD_AL_COLD);
+	KUNIT_EXPECT_FALSE(test, drbd_al_tr_begin(al, plan));
+	KUNIT_EXPECT_FALSE(test, try_get(al, 0));
 	/* the option has tighter limits, see drbd_al_clamp_slots() */
 	KUNIT_EXPECT_EQ(test, drbd_al_init(al, 0, 8, 0, memory), -EINVAL);
 	KUNIT_EXPECT_EQ(test, drbd_al_init(al, 1, 8, 0, memory), 0);
 	KUNIT_EXPECT_EQ(test, drbd_al_init(al, 6434, 8, 0, memory), -EINVAL);
 	KUNIT_EXPECT_EQ(test, drbd_al_init(al, 65535, 4096, 0, memory), -EINVAL);
-	/* 67 slots plus the list head, 67 extents, 128 buckets */
-	KUNIT_EXPECT_EQ(test, drbd_al_alloc_size(67), 68 * 16 + 67 * 4 + 128 * 2);
 }
 
 /* The first transactions of a new ring, checked by their CRCs. */
@@ -94,268 +114,125 @@ static void actlog_golden_test(struct kunit *test)
 				     0xef0def24, 0x3a823141, 0xa1400921, 0x74cfd744 };
 	struct drbd_al *al = new_al(test, 1237, 0);
 	struct drbd_al_plan *plan = new_plan(test);
-	u8 *block = kunit_kzalloc(test, DRBD_MD_BLOCK_SIZE, GFP_KERNEL);
 	int i;
 
-	KUNIT_ASSERT_NOT_NULL(test, block);
-	KUNIT_ASSERT_TRUE(test, drbd_al_lock(al));
 	KUNIT_ASSERT_EQ(test, drbd_al_rewrite(al, 8), 0);
 	for (i = 0; i < 8; i++) {
 		KUNIT_ASSERT_TRUE(test, drbd_al_rewrite_begin(al, plan));
-		KUNIT_EXPECT_EQ(test, plan->head.number, i);
-		KUNIT_EXPECT_EQ(test, plan->head.updates, 0);
-		KUNIT_ASSERT_EQ(test, drbd_al_encode(al, plan, block), 0);
-		KUNIT_EXPECT_EQ(test, get_unaligned_be32(block + 8), crcs[i]);
-		drbd_al_rewrite_end(al, true);
+		KUNIT_EXPECT_EQ(test, crc_of(test, al, plan), crcs[i]);
+		drbd_al_tr_end(al, plan, true);
 	}
 	KUNIT_EXPECT_FALSE(test, drbd_al_rewrite_begin(al, plan));
-	drbd_al_unlock(al);
-	KUNIT_EXPECT_EQ(test, drbd_al_tr_begin(al, plan), 0);
+	KUNIT_EXPECT_FALSE(test, drbd_al_tr_begin(al, plan));
 
 	/* the highest slot comes first */
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 0), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 7), DRBD_AL_PENDING);
-	KUNIT_ASSERT_EQ(test, drbd_al_tr_begin(al, plan), 1);
-	KUNIT_ASSERT_EQ(test, drbd_al_encode(al, plan, block), 0);
-	KUNIT_EXPECT_EQ(test, get_unaligned_be32(block + 8), 0x7a0e3de9);
-	drbd_al_tr_end(al, true);
+	KUNIT_EXPECT_EQ(test, get(al, 0), PENDING);
+	KUNIT_EXPECT_EQ(test, get(al, 7), PENDING);
+	KUNIT_ASSERT_TRUE(test, drbd_al_tr_begin(al, plan));
+	KUNIT_EXPECT_EQ(test, crc_of(test, al, plan), 0x7a0e3de9);
 
 	al = new_al(test, 1237, 2);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 0), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 7), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 1000), DRBD_AL_PENDING);
-	KUNIT_ASSERT_EQ(test, drbd_al_tr_begin(al, plan), 1);
-	KUNIT_EXPECT_EQ(test, plan->head.updates, 3);
-	KUNIT_EXPECT_EQ(test, plan->change[2].slot, 1234);
-	KUNIT_EXPECT_EQ(test, plan->change[2].extent, 1000);
-	KUNIT_EXPECT_EQ(test, plan->change[2].evicted, DRBD_AL_FREE);
-	KUNIT_ASSERT_EQ(test, drbd_al_encode(al, plan, block), 0);
-	KUNIT_EXPECT_EQ(test, get_unaligned_be32(block + 8), 0x6532f1a3);
+	KUNIT_EXPECT_EQ(test, get(al, 0), PENDING);
+	KUNIT_EXPECT_EQ(test, get(al, 7), PENDING);
+	KUNIT_EXPECT_EQ(test, get(al, 1000), PENDING);
+	KUNIT_ASSERT_TRUE(test, drbd_al_tr_begin(al, plan));
+	KUNIT_EXPECT_EQ(test, crc_of(test, al, plan), 0x6532f1a3);
 }
 
 /* Life cycle of an extent */
 static void actlog_life_test(struct kunit *test)
 {
 	struct drbd_al *al = new_al(test, 67, 0);
-	struct drbd_al_plan *plan = new_plan(test);
 
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 3), DRBD_AL_COLD);
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 3), -ENOENT);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 3), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, al->used, 1);
+	KUNIT_EXPECT_EQ(test, get(al, 3), PENDING);
 	/* a pending extent misses the fast path, but can be shared */
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 3), DRBD_AL_COLD);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 3), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, al->used, 1);
+	KUNIT_EXPECT_FALSE(test, try_get(al, 3));
+	KUNIT_EXPECT_EQ(test, get(al, 3), PENDING);
+	KUNIT_EXPECT_EQ(test, drbd_al_used(al), 1);
 	KUNIT_EXPECT_EQ(test, al->changes, 1);
-
-	KUNIT_ASSERT_EQ(test, drbd_al_tr_begin(al, plan), 1);
-	KUNIT_EXPECT_TRUE(test, plan->write);
-	KUNIT_EXPECT_EQ(test, plan->head.number, 0);
-	KUNIT_EXPECT_EQ(test, plan->head.updates, 1);
-	KUNIT_EXPECT_EQ(test, plan->head.slots, 67);
-	KUNIT_EXPECT_EQ(test, plan->head.start, 0);
-	KUNIT_EXPECT_EQ(test, plan->change[0].slot, 66);
-	KUNIT_EXPECT_EQ(test, plan->change[0].extent, 3);
-	KUNIT_EXPECT_EQ(test, plan->change[0].evicted, DRBD_AL_FREE);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 3), DRBD_AL_COLD);
-	drbd_al_tr_end(al, true);
-	KUNIT_EXPECT_EQ(test, al->number, 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_tr_begin(al, plan), 0);
-
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 3), DRBD_AL_HOT);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 3), DRBD_AL_HOT);
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 3), 0);
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 3), 0);
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 3), 0);
-	KUNIT_EXPECT_EQ(test, al->used, 1);
+	KUNIT_EXPECT_EQ(test, commit(al), 1);
+	KUNIT_EXPECT_TRUE(test, try_get(al, 3));
+	KUNIT_EXPECT_FALSE(test, put(al, 3));
+	KUNIT_EXPECT_FALSE(test, put(al, 3));
 	KUNIT_EXPECT_TRUE(test, drbd_al_in_use(al, 3));
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 3), 1);
+	KUNIT_EXPECT_TRUE(test, put(al, 3));
 	KUNIT_EXPECT_FALSE(test, drbd_al_in_use(al, 3));
 	KUNIT_EXPECT_FALSE(test, drbd_al_in_use(al, 4));
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 3), -ENOENT);
-	KUNIT_EXPECT_EQ(test, al->used, 0);
+	KUNIT_EXPECT_EQ(test, drbd_al_used(al), 0);
 	/* it stays in the log */
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 3), DRBD_AL_HOT);
-	KUNIT_EXPECT_EQ(test, al->used, 1);
+	KUNIT_EXPECT_EQ(test, get(al, 3), HOT);
 }
 
-/* Without a free slot, the least recently used extent is evicted. */
+/* An extent that is hit between cold writes is never evicted. */
 static void actlog_evict_test(struct kunit *test)
 {
 	struct drbd_al *al = new_al(test, 4, 0);
 	struct drbd_al_plan *plan = new_plan(test);
+	u32 i;
 
-	heat(test, al, 10, 4);
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 12), 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 10), 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 13), 1);
-	/* use it again, so that 10 is the oldest idle one */
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 12), DRBD_AL_HOT);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 20), DRBD_AL_PENDING);
-	/* 10 is evicted, even if it is requested again at once */
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 10), DRBD_AL_COLD);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 10), DRBD_AL_PENDING);
-	KUNIT_ASSERT_EQ(test, drbd_al_tr_begin(al, plan), 1);
-	KUNIT_EXPECT_EQ(test, plan->head.updates, 2);
-	/* slots 3, 2, 1, 0 have 10, 11, 12, 13 */
-	KUNIT_EXPECT_EQ(test, plan->change[0].slot, 3);
-	KUNIT_EXPECT_EQ(test, plan->change[0].extent, 20);
-	KUNIT_EXPECT_EQ(test, plan->change[0].evicted, 10);
-	KUNIT_EXPECT_EQ(test, plan->change[1].slot, 0);
-	KUNIT_EXPECT_EQ(test, plan->change[1].extent, 10);
-	KUNIT_EXPECT_EQ(test, plan->change[1].evicted, 13);
-	drbd_al_tr_end(al, true);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 13), DRBD_AL_COLD);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 10), DRBD_AL_HOT);
+	heat(test, al, 100, 1);
+	for (i = 0; i < 20; i++) {
+		KUNIT_ASSERT_TRUE(test, put(al, 100));
+		KUNIT_ASSERT_EQ(test, get(al, i), PENDING);
+		KUNIT_ASSERT_TRUE(test, drbd_al_tr_begin(al, plan));
+		KUNIT_EXPECT_EQ(test, plan->evicts, i >= 3);
+		KUNIT_EXPECT_EQ(test, plan->change[0].evicted, i >= 3 ? i - 3 : DRBD_AL_FREE);
+		/* the evicted extent is cold before it has left the disk */
+		KUNIT_EXPECT_FALSE(test, i >= 3 && try_get(al, i - 3));
+		KUNIT_ASSERT_TRUE(test, try_get(al, 100));
+		drbd_al_tr_end(al, plan, true);
+		put(al, i);
+	}
 }
 
-/* A transaction holds at most 64 changes. */
-static void actlog_full_test(struct kunit *test)
+/* Changes queue up during a transaction, which takes the oldest 64. */
+static void actlog_queue_test(struct kunit *test)
 {
 	struct drbd_al *al = new_al(test, 67, 0);
 	struct drbd_al_plan *plan = new_plan(test);
 	u32 i;
 
-	for (i = 0; i < 64; i++)
-		KUNIT_ASSERT_EQ(test, drbd_al_get(al, i), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 64), DRBD_AL_FULL);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 63), DRBD_AL_PENDING);
-	KUNIT_ASSERT_EQ(test, drbd_al_tr_begin(al, plan), 1);
-	KUNIT_EXPECT_EQ(test, plan->head.updates, 64);
-	drbd_al_tr_end(al, true);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 64), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 65), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 66), DRBD_AL_PENDING);
-	/* starving takes precedence over a full transaction */
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 67), DRBD_AL_STARVING);
-}
-
-static void actlog_starving_test(struct kunit *test)
-{
-	struct drbd_al *al = new_al(test, 67, 0);
-
-	heat(test, al, 0, 67);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 0), DRBD_AL_HOT);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 100), DRBD_AL_STARVING);
-	/* no request overtakes, not even for an active extent */
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 0), DRBD_AL_STARVING);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 0), DRBD_AL_STARVING);
-	KUNIT_EXPECT_FALSE(test, drbd_al_lock(al));
-	/* until the last reference to an extent is dropped */
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 0), 0);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 100), DRBD_AL_STARVING);
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 0), 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 1), DRBD_AL_HOT);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 100), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 101), DRBD_AL_STARVING);
+	KUNIT_EXPECT_EQ(test, get(al, 0), PENDING);
+	KUNIT_ASSERT_TRUE(test, drbd_al_tr_begin(al, plan));
+	for (i = 1; i < 67; i++)
+		KUNIT_ASSERT_EQ(test, get(al, i), PENDING);
+	drbd_al_tr_end(al, plan, true);
+	KUNIT_EXPECT_TRUE(test, try_get(al, 0));
+	KUNIT_EXPECT_FALSE(test, try_get(al, 1));
+	KUNIT_ASSERT_TRUE(test, drbd_al_tr_begin(al, plan));
+	drbd_al_tr_end(al, plan, true);
+	KUNIT_EXPECT_TRUE(test, try_get(al, 64));
+	KUNIT_EXPECT_FALSE(test, try_get(al, 65));
+	KUNIT_EXPECT_EQ(test, get(al, 67), FULL);
 	/* a pending slot only becomes reusable after the commit */
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 100), 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 101), DRBD_AL_STARVING);
-	KUNIT_EXPECT_EQ(test, commit(test, al), 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 101), DRBD_AL_PENDING);
+	KUNIT_EXPECT_TRUE(test, put(al, 66));
+	KUNIT_EXPECT_EQ(test, get(al, 67), FULL);
+	KUNIT_EXPECT_EQ(test, commit(al), 1);
+	KUNIT_EXPECT_EQ(test, get(al, 67), PENDING);
 }
 
-/* A reference can be dropped before its transaction, and taken again. */
-static void actlog_cancel_test(struct kunit *test)
+/* A sequential writer meets no cold extent after the first three. */
+static void actlog_prefetch_test(struct kunit *test)
 {
-	struct drbd_al *al = new_al(test, 4, 0);
+	struct drbd_al *al = new_al(test, 200, 0);
+	unsigned int transactions = 0;
+	u32 i;
 
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 1), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 2), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 1), 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 1), -ENOENT);
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 2), 1);
-	KUNIT_EXPECT_EQ(test, al->used, 0);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 2), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, al->used, 1);
-	KUNIT_EXPECT_EQ(test, al->changes, 2);
-	KUNIT_EXPECT_EQ(test, commit(test, al), 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 1), DRBD_AL_HOT);
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 1), 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 2), 1);
-	KUNIT_EXPECT_EQ(test, al->used, 0);
+	for (i = 10; i < 1010; i++) {
+		KUNIT_ASSERT_EQ(test, get(al, i), i < 13 ? PENDING : HOT);
+		drbd_al_prefetch(al, i, 1010);
+		transactions += commit(al);
+		put(al, i);
+	}
+	KUNIT_EXPECT_LT(test, transactions, 1000 / 4);
+	/* nothing beyond the end, and nothing for a scattered write */
+	KUNIT_EXPECT_FALSE(test, try_get(al, 1010));
+	KUNIT_EXPECT_EQ(test, get(al, 100), PENDING);
+	drbd_al_prefetch(al, 100, 1010);
+	KUNIT_EXPECT_EQ(test, al->changes, 1);
 }
 
-/* The log does not change while a transaction is being written. */
-static void actlog_locked_test(struct kunit *test)
-{
-	struct drbd_al *al = new_al(test, 67, 0);
-	struct drbd_al_plan *plan = new_plan(test);
-
-	heat(test, al, 0, 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 1), DRBD_AL_PENDING);
-	KUNIT_EXPECT_FALSE(test, drbd_al_lock(al));
-	KUNIT_ASSERT_EQ(test, drbd_al_tr_begin(al, plan), 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_tr_begin(al, plan), -EBUSY);
-	KUNIT_EXPECT_FALSE(test, drbd_al_lock(al));
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 2), DRBD_AL_LOCKED);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 1), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 0), DRBD_AL_HOT);
-	drbd_al_tr_end(al, true);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 1), DRBD_AL_HOT);
-
-	KUNIT_EXPECT_TRUE(test, drbd_al_lock(al));
-	KUNIT_EXPECT_FALSE(test, drbd_al_lock(al));
-	KUNIT_EXPECT_EQ(test, drbd_al_tr_begin(al, plan), -EBUSY);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 2), DRBD_AL_LOCKED);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 1), DRBD_AL_HOT);
-	drbd_al_unlock(al);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 2), DRBD_AL_PENDING);
-}
-
-/* A log that is about to be replaced grants no references. */
-static void actlog_closed_test(struct kunit *test)
-{
-	struct drbd_al *al = new_al(test, 67, 0);
-
-	heat(test, al, 0, 1);
-	KUNIT_EXPECT_FALSE(test, drbd_al_close(al));
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 0), 1);
-	KUNIT_EXPECT_TRUE(test, drbd_al_close(al));
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 0), DRBD_AL_STARVING);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 0), DRBD_AL_STARVING);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 1), DRBD_AL_STARVING);
-	drbd_al_unlock(al);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 0), DRBD_AL_HOT);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 1), DRBD_AL_PENDING);
-}
-
-/* Requests proceed after a failure, but no extent counts as active. */
-static void actlog_failed_test(struct kunit *test)
-{
-	struct drbd_al *al = new_al(test, 1237, 7);
-	struct drbd_al_plan *plan = new_plan(test);
-
-	heat(test, al, 0, 1);
-	KUNIT_EXPECT_EQ(test, al->start, 919);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 1), DRBD_AL_PENDING);
-	KUNIT_ASSERT_EQ(test, drbd_al_tr_begin(al, plan), 1);
-	KUNIT_EXPECT_EQ(test, plan->head.number, 8);
-	drbd_al_tr_end(al, false);
-	KUNIT_EXPECT_EQ(test, al->number, 8);
-	KUNIT_EXPECT_EQ(test, al->changes, 0);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 0), DRBD_AL_COLD);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 1), DRBD_AL_COLD);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 1), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 1), 0);
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 1), 1);
-
-	/* two windows of 919 make up 1237 slots */
-	KUNIT_ASSERT_EQ(test, drbd_al_tr_begin(al, plan), 1);
-	KUNIT_EXPECT_EQ(test, plan->head.number, 8);
-	KUNIT_EXPECT_EQ(test, plan->head.updates, 0);
-	KUNIT_EXPECT_EQ(test, plan->head.start, 919);
-	drbd_al_tr_end(al, true);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 1), DRBD_AL_COLD);
-	/* another failure restarts the rewrite */
-	KUNIT_ASSERT_EQ(test, drbd_al_tr_begin(al, plan), 1);
-	KUNIT_EXPECT_EQ(test, plan->head.start, 0);
-	drbd_al_tr_end(al, false);
-	KUNIT_EXPECT_EQ(test, commit(test, al), 2);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 1), DRBD_AL_HOT);
-}
-
+/* After logging was off, extents must be on disk before they count as active. */
 static void actlog_disabled_test(struct kunit *test)
 {
 	struct drbd_al *al = new_al(test, 1237, 0);
@@ -363,47 +240,24 @@ static void actlog_disabled_test(struct kunit *test)
 
 	heat(test, al, 0, 1);
 	drbd_al_disable(al);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 1), DRBD_AL_PENDING);
-	KUNIT_ASSERT_EQ(test, drbd_al_tr_begin(al, plan), 1);
-	KUNIT_EXPECT_FALSE(test, plan->write);
-	KUNIT_EXPECT_EQ(test, plan->head.updates, 1);
-	drbd_al_tr_end(al, false);
+	heat(test, al, 1, 1);
 	KUNIT_EXPECT_EQ(test, al->number, 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_tr_begin(al, plan), 0);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 1), DRBD_AL_HOT);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 0), DRBD_AL_HOT);
+	KUNIT_EXPECT_TRUE(test, try_get(al, 1));
 
-	/* extents must be on disk before they count as active again */
 	drbd_al_enable(al);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 1), DRBD_AL_COLD);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 1), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, commit(test, al), 2);
-	KUNIT_EXPECT_EQ(test, al->number, 3);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 1), DRBD_AL_HOT);
+	KUNIT_EXPECT_FALSE(test, try_get(al, 1));
+	KUNIT_EXPECT_EQ(test, get(al, 1), PENDING);
+	KUNIT_ASSERT_TRUE(test, drbd_al_tr_begin(al, plan));
+	KUNIT_EXPECT_TRUE(test, plan->evicts);
+	/* two windows of 919 make up 1237 slots */
+	KUNIT_EXPECT_EQ(test, commit(al), 2);
+	KUNIT_EXPECT_TRUE(test, try_get(al, 1));
 
 	/* nothing to do if nothing changed meanwhile */
 	drbd_al_disable(al);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 1), DRBD_AL_HOT);
 	drbd_al_enable(al);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 1), DRBD_AL_HOT);
-	KUNIT_EXPECT_EQ(test, commit(test, al), 0);
-}
-
-/* The limit on extents in use also applies with logging disabled. */
-static void actlog_disabled_limit_test(struct kunit *test)
-{
-	struct drbd_al *al = new_al(test, 3, 0);
-	struct drbd_al_plan *plan = new_plan(test);
-	u32 i;
-
-	drbd_al_disable(al);
-	for (i = 0; i < 3; i++)
-		KUNIT_EXPECT_EQ(test, drbd_al_get(al, i), DRBD_AL_PENDING);
-	KUNIT_ASSERT_EQ(test, drbd_al_tr_begin(al, plan), 1);
-	drbd_al_tr_end(al, false);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 3), DRBD_AL_STARVING);
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 2), 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 3), DRBD_AL_PENDING);
+	KUNIT_EXPECT_TRUE(test, try_get(al, 1));
+	KUNIT_EXPECT_EQ(test, commit(al), 0);
 }
 
 struct range_row {
@@ -442,63 +296,25 @@ static void actlog_range_init_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, range.next, row->first);
 }
 
-/* Two requests of the maximum size cannot deadlock. */
-static void actlog_range_test(struct kunit *test)
-{
-	struct drbd_al *al = new_al(test, 67, 0);
-	struct drbd_al_range a, b, c;
-
-	KUNIT_ASSERT_EQ(test, drbd_al_range_init(&a, 8, 128U << 20), 0);
-	KUNIT_ASSERT_EQ(test, drbd_al_range_init(&b, (100 << 13) + 8, 128U << 20), 0);
-	KUNIT_ASSERT_EQ(test, drbd_al_range_init(&c, 200 << 13, 4096), 0);
-
-	KUNIT_EXPECT_EQ(test, drbd_al_get_range(al, &a), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, a.next, 33);
-	KUNIT_EXPECT_EQ(test, drbd_al_get_range(al, &b), DRBD_AL_FULL);
-	KUNIT_EXPECT_EQ(test, b.next, 131);
-	KUNIT_EXPECT_EQ(test, drbd_al_get_range(al, &c), DRBD_AL_FULL);
-	KUNIT_EXPECT_EQ(test, commit(test, al), 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_get_range(al, &b), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, b.next, 133);
-	KUNIT_EXPECT_EQ(test, drbd_al_get_range(al, &c), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, commit(test, al), 1);
-	/* already holds all of them */
-	KUNIT_EXPECT_EQ(test, drbd_al_get_range(al, &a), DRBD_AL_HOT);
-	KUNIT_EXPECT_EQ(test, al->used, 67);
-
-	KUNIT_EXPECT_EQ(test, drbd_al_put_range(al, &a), 33);
-	KUNIT_EXPECT_EQ(test, a.next, a.first);
-	KUNIT_EXPECT_EQ(test, drbd_al_put_range(al, &a), 0);
-	KUNIT_EXPECT_EQ(test, drbd_al_get_range(al, &a), DRBD_AL_HOT);
-	KUNIT_EXPECT_EQ(test, drbd_al_put_range(al, &c), 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_put_range(al, &b), 33);
-	KUNIT_EXPECT_EQ(test, al->used, 33);
-
-	/* a missing reference is reported, the others are still dropped */
-	KUNIT_EXPECT_EQ(test, drbd_al_put(al, 5), 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_put_range(al, &a), -ENOENT);
-	KUNIT_EXPECT_EQ(test, al->used, 0);
-}
-
 /* A waiting request keeps its extents and resumes where it stopped. */
-static void actlog_range_partial_test(struct kunit *test)
+static void actlog_range_test(struct kunit *test)
 {
 	struct drbd_al *al = new_al(test, 8, 0);
 	struct drbd_al_range range;
 
 	heat(test, al, 100, 5);
 	KUNIT_ASSERT_EQ(test, drbd_al_range_init(&range, 0, 5 * 4194304), 0);
-	KUNIT_EXPECT_EQ(test, drbd_al_get_range(al, &range), DRBD_AL_STARVING);
+	KUNIT_EXPECT_EQ(test, get_range(al, &range), FULL);
 	KUNIT_EXPECT_EQ(test, range.next, 3);
-	KUNIT_EXPECT_EQ(test, al->used, 8);
-	KUNIT_EXPECT_EQ(test, commit(test, al), 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_get_range(al, &range), DRBD_AL_STARVING);
-	put(test, al, 100, 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_get_range(al, &range), DRBD_AL_STARVING);
+	KUNIT_EXPECT_EQ(test, commit(al), 1);
+	put(al, 100);
+	KUNIT_EXPECT_EQ(test, get_range(al, &range), FULL);
 	KUNIT_EXPECT_EQ(test, range.next, 4);
-	put(test, al, 101, 1);
-	KUNIT_EXPECT_EQ(test, drbd_al_get_range(al, &range), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, drbd_al_put_range(al, &range), 5);
+	put(al, 101);
+	KUNIT_EXPECT_EQ(test, get_range(al, &range), PENDING);
+	KUNIT_EXPECT_TRUE(test, drbd_al_put(al, &range));
+	KUNIT_EXPECT_FALSE(test, drbd_al_put(al, &range));
+	KUNIT_EXPECT_EQ(test, drbd_al_used(al), 3);
 }
 
 /* The context window of the largest log wraps after the last slot. */
@@ -508,12 +324,11 @@ static void actlog_window_test(struct kunit *test)
 	struct drbd_al_plan *plan = new_plan(test);
 	u32 i;
 
-	KUNIT_ASSERT_TRUE(test, drbd_al_lock(al));
 	KUNIT_ASSERT_EQ(test, drbd_al_rewrite(al, 128), 0);
 	for (i = 0; i < 128; i++) {
 		KUNIT_ASSERT_TRUE(test, drbd_al_rewrite_begin(al, plan));
 		KUNIT_EXPECT_EQ(test, plan->head.start, i % 72 * 919);
-		drbd_al_rewrite_end(al, true);
+		drbd_al_tr_end(al, plan, true);
 	}
 	KUNIT_EXPECT_FALSE(test, drbd_al_rewrite_begin(al, plan));
 
@@ -528,7 +343,7 @@ static void actlog_window_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, al->start, 0);
 }
 
-/* Each block is written once, under the lock, even if logging is disabled. */
+/* Each block is written once, even if logging is disabled. */
 static void actlog_rewrite_test(struct kunit *test)
 {
 	struct drbd_al *al = new_al(test, 6433, 0xfffffffe);
@@ -540,18 +355,14 @@ static void actlog_rewrite_test(struct kunit *test)
 		al->number = 0xfffffffe;
 		if (disabled)
 			drbd_al_disable(al);
-		KUNIT_ASSERT_TRUE(test, drbd_al_lock(al));
 		KUNIT_EXPECT_EQ(test, drbd_al_rewrite(al, 7), -EINVAL);
 		KUNIT_EXPECT_FALSE(test, drbd_al_rewrite_begin(al, plan));
 		KUNIT_EXPECT_EQ(test, drbd_al_rewrite(al, 9), 0);
 		for (i = 0; drbd_al_rewrite_begin(al, plan); i++) {
 			KUNIT_ASSERT_LT(test, i, 11);
-			KUNIT_EXPECT_TRUE(test, plan->write);
 			KUNIT_EXPECT_EQ(test, plan->head.updates, 0);
-			KUNIT_EXPECT_EQ(test, drbd_al_tr_begin(al, plan), -EBUSY);
 			/* the first and the ninth attempt fail */
-			drbd_al_rewrite_end(al, i != 0 && i != 8);
-			KUNIT_EXPECT_TRUE(test, al->locked);
+			drbd_al_tr_end(al, plan, i != 0 && i != 8);
 			if (i == 8)
 				break;
 		}
@@ -562,29 +373,12 @@ static void actlog_rewrite_test(struct kunit *test)
 		/* on another disk, from the beginning */
 		KUNIT_EXPECT_EQ(test, drbd_al_rewrite(al, 9), 0);
 		for (i = 0; drbd_al_rewrite_begin(al, plan); i++)
-			drbd_al_rewrite_end(al, true);
+			drbd_al_tr_end(al, plan, true);
 		KUNIT_EXPECT_EQ(test, i, 9);
 		KUNIT_EXPECT_EQ(test, al->number, 18);
-		drbd_al_unlock(al);
-		KUNIT_EXPECT_EQ(test, drbd_al_tr_begin(al, plan), 0);
-		KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 0), DRBD_AL_HOT);
+		KUNIT_EXPECT_FALSE(test, drbd_al_tr_begin(al, plan));
+		KUNIT_EXPECT_TRUE(test, try_get(al, 0));
 	}
-}
-
-/* Extents count as inactive until the ring has been rewritten. */
-static void actlog_rewrite_unlocked_test(struct kunit *test)
-{
-	struct drbd_al *al = new_al(test, 67, 0);
-
-	heat(test, al, 0, 1);
-	KUNIT_ASSERT_TRUE(test, drbd_al_lock(al));
-	KUNIT_EXPECT_EQ(test, drbd_al_rewrite(al, 8), 0);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 0), DRBD_AL_COLD);
-	/* rewrite aborted: regular transactions write the rest */
-	drbd_al_unlock(al);
-	KUNIT_EXPECT_EQ(test, drbd_al_get(al, 0), DRBD_AL_PENDING);
-	KUNIT_EXPECT_EQ(test, commit(test, al), 8);
-	KUNIT_EXPECT_EQ(test, drbd_al_try_get(al, 0), DRBD_AL_HOT);
 }
 
 static struct kunit_case actlog_cases[] = {
@@ -592,20 +386,13 @@ static struct kunit_case actlog_cases[] = {
 	KUNIT_CASE(actlog_golden_test),
 	KUNIT_CASE(actlog_life_test),
 	KUNIT_CASE(actlog_evict_test),
-	KUNIT_CASE(actlog_full_test),
-	KUNIT_CASE(actlog_starving_test),
-	KUNIT_CASE(actlog_cancel_test),
-	KUNIT_CASE(actlog_locked_test),
-	KUNIT_CASE(actlog_closed_test),
-	KUNIT_CASE(actlog_failed_test),
+	KUNIT_CASE(actlog_queue_test),
+	KUNIT_CASE(actlog_prefetch_test),
 	KUNIT_CASE(actlog_disabled_test),
-	KUNIT_CASE(actlog_disabled_limit_test),
 	KUNIT_CASE_PARAM(actlog_range_init_test, range_gen_params),
 	KUNIT_CASE(actlog_range_test),
-	KUNIT_CASE(actlog_range_partial_test),
 	KUNIT_CASE(actlog_window_test),
 	KUNIT_CASE(actlog_rewrite_test),
-	KUNIT_CASE(actlog_rewrite_unlocked_test),
 	{}
 };
 

@@ -3,7 +3,7 @@
  * KUnit test of the activity log against a naive model, with crashes
  *
  * Random requests get and put extents, a submitter commits, writes fail, and
- * logging is disabled and enabled. The model must predict each result. After
+ * logging is disabled and enabled. Only idle extents may be evicted. After
  * each complete or torn write, the ring is replayed as after a crash and must
  * list:
  * - each extent that a request was allowed to write to,
@@ -30,14 +30,12 @@ enum phase { IDLE, WAITING, HELD, RUNNING };
  * @heat: COLD: not in the log
  * @refs: references of all requests
  * @running: references of requests that were allowed to write
- * @stamp: when the last reference was dropped
  * @unstable: its bitmap changes are not on disk
  */
 struct extent_model {
 	enum heat heat;
 	u32 refs;
 	u32 running;
-	u32 stamp;
 	bool unstable;
 };
 
@@ -89,8 +87,7 @@ KUNIT_ARRAY_PARAM_DESC(config, configs, name);
  * @hot: extents listed by the replay
  * @extent: the extents
  * @request: the requests
- * @now: logical clock
- * @starving: expected state of @al
+ * @key: the extent last seen in each slot of @al
  * @disabled: expected state of @al
  * @exempt: the ring has been incomplete since logging was disabled
  * @unwritten: expected state of @al
@@ -111,8 +108,7 @@ struct model {
 	u8 *hot;
 	struct extent_model *extent;
 	struct request_model request[REQUESTS];
-	u32 now;
-	bool starving;
+	u32 *key;
 	bool disabled;
 	bool exempt;
 	u32 unwritten;
@@ -132,6 +128,12 @@ static void *alloc(struct kunit *test, size_t size)
 	return p;
 }
 
+static void encode(struct model *m, void *block)
+{
+	KUNIT_ASSERT_EQ(m->test, drbd_al_block_encode(block, &m->plan.head, m->plan.change,
+						      m->al.extent), 0);
+}
+
 static struct model *new_model(struct kunit *test, u64 seed)
 {
 	const struct config_row *row = test->param_value;
@@ -147,6 +149,8 @@ static struct model *new_model(struct kunit *test, u64 seed)
 	m->block = alloc(test, DRBD_MD_BLOCK_SIZE);
 	m->seen = alloc(test, m->ring.blocks * sizeof(*m->seen));
 	m->slot = alloc(test, DRBD_AL_EXTENTS_MAX * sizeof(u32));
+	m->key = alloc(test, row->slots * sizeof(u32));
+	memset(m->key, 0xff, row->slots * sizeof(u32));
 	m->hot = alloc(test, row->extents);
 	m->extent = alloc(test, row->extents * sizeof(*m->extent));
 	for (i = 0; i < m->ring.blocks; i++)
@@ -156,15 +160,12 @@ static struct model *new_model(struct kunit *test, u64 seed)
 	/* Unless it starts at 0, prefill the ring with transactions. */
 	if (!row->number)
 		return m;
-	KUNIT_ASSERT_TRUE(test, drbd_al_lock(&m->al));
 	KUNIT_ASSERT_EQ(test, drbd_al_rewrite(&m->al, m->ring.blocks), 0);
 	while (drbd_al_rewrite_begin(&m->al, &m->plan)) {
 		i = drbd_al_ring_block(&m->ring, m->plan.head.number);
-		KUNIT_ASSERT_EQ(test, drbd_al_encode(&m->al, &m->plan,
-						     m->area + i * DRBD_MD_BLOCK_SIZE), 0);
-		drbd_al_rewrite_end(&m->al, true);
+		encode(m, m->area + i * DRBD_MD_BLOCK_SIZE);
+		drbd_al_tr_end(&m->al, &m->plan, true);
 	}
-	drbd_al_unlock(&m->al);
 	return m;
 }
 
@@ -225,48 +226,44 @@ static void check_set(struct model *m)
 		used += !!m->extent[e].refs;
 		pending += m->extent[e].heat == PENDING;
 	}
-	KUNIT_ASSERT_EQ(m->test, m->al.used, used);
+	KUNIT_ASSERT_EQ(m->test, drbd_al_used(&m->al), used);
 	KUNIT_ASSERT_EQ(m->test, m->al.changes, pending);
-	KUNIT_ASSERT_EQ(m->test, m->al.starving, m->starving);
 	KUNIT_ASSERT_EQ(m->test, m->al.unwritten, m->unwritten);
 }
 
-/* Expected result of drbd_al_get(), or drbd_al_try_get() if @only_hot */
-static enum drbd_al_get_result predict(struct model *m, u32 e, bool only_hot)
+/* Follow the choice of slots, which must not hit an extent that is needed. */
+static void observe(struct model *m)
 {
-	bool behind = m->unwritten && !m->disabled;
-	u32 taken = 0, pending = 0;
-	u32 oldest = m->row->extents;
-	u32 i;
+	u32 i, e;
 
-	if (m->starving)
-		return DRBD_AL_STARVING;
-	if (only_hot && (m->extent[e].heat != HOT || behind))
-		return DRBD_AL_COLD;
-	if (m->extent[e].heat != COLD) {
-		m->extent[e].refs++;
-		return m->extent[e].heat == PENDING || behind ? DRBD_AL_PENDING : DRBD_AL_HOT;
+	for (i = 0; i < m->row->slots; i++) {
+		e = m->key[i];
+		if (e == DRBD_AL_FREE || e == upper_32_bits(atomic64_read(&m->al.slot[i].state)))
+			continue;
+		KUNIT_ASSERT_EQ(m->test, m->extent[e].heat, HOT);
+		KUNIT_ASSERT_EQ(m->test, m->extent[e].refs, 0);
+		m->extent[e].heat = COLD;
 	}
-	for (i = 0; i < m->row->extents; i++) {
-		taken += m->extent[i].heat != COLD;
-		pending += m->extent[i].heat == PENDING;
-		if (m->extent[i].heat == HOT && !m->extent[i].refs &&
-		    (oldest == m->row->extents || m->extent[i].stamp < m->extent[oldest].stamp))
-			oldest = i;
+	for (i = 0; i < m->row->slots; i++) {
+		e = upper_32_bits(atomic64_read(&m->al.slot[i].state));
+		if (e == m->key[i])
+			continue;
+		KUNIT_ASSERT_LT(m->test, e, m->row->extents);
+		KUNIT_ASSERT_EQ(m->test, m->extent[e].heat, COLD);
+		m->extent[e].heat = PENDING;
+		m->key[i] = e;
 	}
-	if (m->al.locked)
-		return DRBD_AL_LOCKED;
-	if (taken == m->row->slots && oldest == m->row->extents) {
-		m->starving = true;
-		return DRBD_AL_STARVING;
+}
+
+static bool is_active(struct model *m, const struct drbd_al_range *range)
+{
+	u32 e;
+
+	for (e = range->first; e <= range->last; e++) {
+		if (m->extent[e].heat != HOT)
+			return false;
 	}
-	if (pending == DRBD_AL_UPDATES)
-		return DRBD_AL_FULL;
-	if (taken == m->row->slots)
-		m->extent[oldest].heat = COLD;
-	m->extent[e].heat = PENDING;
-	m->extent[e].refs = 1;
-	return DRBD_AL_PENDING;
+	return !m->unwritten || m->disabled;
 }
 
 static void set_running(struct model *m, struct request_model *r)
@@ -278,21 +275,34 @@ static void set_running(struct model *m, struct request_model *r)
 		m->extent[e].running++;
 }
 
-/* Get the remaining extents one by one, checking each result. */
+static void run_if_active(struct model *m, struct request_model *r)
+{
+	bool active = is_active(m, &r->range);
+
+	KUNIT_ASSERT_EQ(m->test, drbd_al_active(&m->al, &r->range), active);
+	if (active)
+		set_running(m, r);
+}
+
+/* Get the remaining extents; that may only fail if no slot is idle. */
 static void advance(struct model *m, struct request_model *r)
 {
-	r->phase = WAITING;
-	for (; r->range.next <= r->range.last; r->range.next++) {
-		u32 e = r->range.next;
-		enum drbd_al_get_result expect = predict(m, e, false);
+	u32 e = r->range.next;
+	u32 busy = 0;
 
-		KUNIT_ASSERT_EQ(m->test, drbd_al_get(&m->al, e), expect);
-		if (expect != DRBD_AL_HOT && expect != DRBD_AL_PENDING)
-			return;
+	r->phase = drbd_al_get(&m->al, &r->range) ? HELD : WAITING;
+	observe(m);
+	while (e < r->range.next)
+		m->extent[e++].refs++;
+	if (r->phase == HELD) {
+		drbd_al_prefetch(&m->al, r->range.last, m->row->extents);
+		observe(m);
+		run_if_active(m, r);
+		return;
 	}
-	r->phase = HELD;
-	if (drbd_al_get_range(&m->al, &r->range) == DRBD_AL_HOT)
-		set_running(m, r);
+	for (e = 0; e < m->row->extents; e++)
+		busy += m->extent[e].refs || m->extent[e].heat == PENDING;
+	KUNIT_ASSERT_EQ(m->test, busy, m->row->slots);
 }
 
 static void step_get(struct model *m)
@@ -313,17 +323,14 @@ static void step_get(struct model *m)
 	/* prefers a quarter of the device */
 	first = roll(m, (m->row->extents - n) / (roll(m, 2) ? 1 : 4) + 1);
 	KUNIT_ASSERT_EQ(m->test, drbd_al_range_init(&r->range, (u64)first << 13, n << 22), 0);
-	if (n == 1) {
-		enum drbd_al_get_result expect = predict(m, first, true);
-
-		KUNIT_ASSERT_EQ(m->test, drbd_al_try_get(&m->al, first), expect);
-		if (expect == DRBD_AL_HOT) {
-			r->range.next++;
-			set_running(m, r);
-			return;
-		}
+	if (n > 1 || !is_active(m, &r->range)) {
+		KUNIT_ASSERT_FALSE(m->test, drbd_al_try_get(&m->al, &r->range));
+		advance(m, r);
+		return;
 	}
-	advance(m, r);
+	KUNIT_ASSERT_TRUE(m->test, drbd_al_try_get(&m->al, &r->range));
+	m->extent[first].refs++;
+	set_running(m, r);
 }
 
 /* A request ends, or is cancelled while it waits. */
@@ -341,14 +348,9 @@ static void step_put(struct model *m)
 			x->running--;
 			x->unstable |= !roll(m, 2);
 		}
-		if (--x->refs)
-			continue;
-		released++;
-		x->stamp = ++m->now;
-		if (x->heat == HOT)
-			m->starving = false;
+		released += !--x->refs;
 	}
-	KUNIT_ASSERT_EQ(m->test, drbd_al_put_range(&m->al, &r->range), released);
+	KUNIT_ASSERT_EQ(m->test, drbd_al_put(&m->al, &r->range), released > 0);
 	r->phase = IDLE;
 }
 
@@ -367,9 +369,10 @@ static bool write_transaction(struct model *m)
 		if (change->evicted == DRBD_AL_FREE)
 			continue;
 		KUNIT_EXPECT_NE(m->test, m->extent[change->evicted].heat, HOT);
+		KUNIT_EXPECT_TRUE(m->test, m->plan.evicts);
 		m->extent[change->evicted].unstable = false;
 	}
-	KUNIT_ASSERT_EQ(m->test, drbd_al_encode(&m->al, &m->plan, m->block), 0);
+	encode(m, m->block);
 	/* neither the old nor the new content */
 	memcpy(at, m->block, torn);
 	at[4] ^= 0x55;
@@ -395,46 +398,33 @@ static void end(struct model *m, bool written)
 {
 	u32 e;
 
-	drbd_al_tr_end(&m->al, written);
+	drbd_al_tr_end(&m->al, &m->plan, written);
 	count(m, written);
-	/* unreferenced extents become the most recently used, in order */
 	for (e = 0; e < m->plan.head.updates; e++) {
 		struct extent_model *x = &m->extent[m->plan.change[e].extent];
 
 		KUNIT_EXPECT_EQ(m->test, x->heat, PENDING);
 		x->heat = HOT;
-		if (x->refs)
-			continue;
-		x->stamp = ++m->now;
-		m->starving = false;
 	}
 	if (!m->disabled && !m->unwritten)
 		m->exempt = false;
 }
 
-/* The submitter commits when no request can make progress. */
 static void step_commit(struct model *m)
 {
 	bool written = true;
 	u32 i;
 
-	while (written && drbd_al_tr_begin(&m->al, &m->plan) == 1) {
-		KUNIT_ASSERT_EQ(m->test, m->plan.write, !m->disabled);
+	while (written && drbd_al_tr_begin(&m->al, &m->plan)) {
 		/* other requests race with the commit */
 		for (i = roll(m, 4); i; i--)
 			step_get(m);
-		if (m->disabled) {
-			end(m, false);
-			continue;
-		}
-		written = write_transaction(m);
+		written = !m->disabled && write_transaction(m);
 		end(m, written);
+		for (i = 0; i < REQUESTS; i++)
+			if (m->request[i].phase == HELD)
+				run_if_active(m, &m->request[i]);
 	}
-	if (!written)
-		return;
-	for (i = 0; i < REQUESTS; i++)
-		if (m->request[i].phase == HELD)
-			set_running(m, &m->request[i]);
 }
 
 static void step_disable(struct model *m)
@@ -460,8 +450,6 @@ static void step_rewrite(struct model *m)
 	bool written = true;
 	u32 i;
 
-	if (!drbd_al_lock(&m->al))
-		return;
 	KUNIT_ASSERT_EQ(m->test, drbd_al_rewrite(&m->al, m->ring.blocks), 0);
 	m->unwritten = m->ring.blocks;
 	while (written && drbd_al_rewrite_begin(&m->al, &m->plan)) {
@@ -469,12 +457,8 @@ static void step_rewrite(struct model *m)
 		for (i = roll(m, 4); i; i--)
 			step_get(m);
 		written = write_transaction(m);
-		drbd_al_rewrite_end(&m->al, written);
-		count(m, written);
+		end(m, written);
 	}
-	drbd_al_unlock(&m->al);
-	if (!m->disabled && !m->unwritten)
-		m->exempt = false;
 }
 
 /* A crash at this point would find the newest transaction in the ring. */

@@ -24,7 +24,7 @@ static bool is_set(const struct drbd_bitmap *bm, int slot, u64 bit)
 
 /*
  * A bitmap and its model. @model has one byte per bit, slot after slot, and
- * @before its contents before the operation. @model_need and @model_lazy are
+ * @before its contents before the operation. @model_dirty and @model_cleared are
  * the expected page flags.
  */
 struct box {
@@ -32,11 +32,11 @@ struct box {
 	struct drbd_bm_walk walk;
 	u8 pages[MAX_PAGES][DRBD_BM_PAGE_SIZE] __aligned(8);
 	__le32 *page[MAX_PAGES];
-	unsigned long need, lazy, hint;
+	unsigned long dirty, cleared;
 	struct rnd_state rnd;
 	u8 model[MAX_BITS];
 	u8 before[MAX_BITS];
-	unsigned long model_need, model_lazy;
+	unsigned long model_dirty, model_cleared;
 };
 
 static struct drbd_bm_range range_of(u64 start, u64 end)
@@ -48,9 +48,8 @@ static struct drbd_bm_buffer buffer_of(struct box *box)
 {
 	return (struct drbd_bm_buffer) {
 		.pages = box->page,
-		.need = &box->need,
-		.lazy = &box->lazy,
-		.hint = &box->hint,
+		.dirty = &box->dirty,
+		.cleared = &box->cleared,
 	};
 }
 
@@ -68,7 +67,7 @@ static struct box *new_box(struct kunit *test, u64 bits, unsigned int slots)
 	KUNIT_ASSERT_LE(test, layout.pages, MAX_PAGES);
 	buffer = buffer_of(box);
 	drbd_bm_setup(&box->bm, &layout, &buffer, &box->walk);
-	while (drbd_bm_walk_page(&box->bm, &box->walk))
+	while (drbd_bm_walk_step(&box->bm, &box->walk))
 		;
 	return box;
 }
@@ -87,7 +86,7 @@ static int resize(struct box *box, u64 bits, bool set)
 	err = drbd_bm_change_size(&box->bm, &layout, &buffer, set, &box->walk);
 	if (err)
 		return err;
-	while (drbd_bm_walk_page(&box->bm, &box->walk))
+	while (drbd_bm_walk_step(&box->bm, &box->walk))
 		;
 	return 0;
 }
@@ -156,12 +155,12 @@ static void bitmap_basics_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, is_set(bm, 1, 11));
 	KUNIT_EXPECT_FALSE(test, is_set(bm, 1, 25));
 	KUNIT_EXPECT_FALSE(test, is_set(bm, 0, 12));
-	KUNIT_EXPECT_EQ(test, drbd_bm_find_set(bm, 1, range_of(0, 100)), 12);
-	KUNIT_EXPECT_EQ(test, drbd_bm_find_set(bm, 1, range_of(13, 100)), 13);
-	KUNIT_EXPECT_EQ(test, drbd_bm_find_set(bm, 1, range_of(25, 100)), DRBD_BM_NONE);
-	KUNIT_EXPECT_EQ(test, drbd_bm_find_set(bm, 1, range_of(0, 12)), DRBD_BM_NONE);
-	KUNIT_EXPECT_EQ(test, drbd_bm_find_clear(bm, 1, range_of(12, 100)), 25);
-	KUNIT_EXPECT_EQ(test, drbd_bm_find_clear(bm, 1, range_of(12, 25)), DRBD_BM_NONE);
+	KUNIT_EXPECT_EQ(test, drbd_bm_find(bm, 1, range_of(0, 100), true), 12);
+	KUNIT_EXPECT_EQ(test, drbd_bm_find(bm, 1, range_of(13, 100), true), 13);
+	KUNIT_EXPECT_EQ(test, drbd_bm_find(bm, 1, range_of(25, 100), true), DRBD_BM_NONE);
+	KUNIT_EXPECT_EQ(test, drbd_bm_find(bm, 1, range_of(0, 12), true), DRBD_BM_NONE);
+	KUNIT_EXPECT_EQ(test, drbd_bm_find(bm, 1, range_of(12, 100), false), 25);
+	KUNIT_EXPECT_EQ(test, drbd_bm_find(bm, 1, range_of(12, 25), false), DRBD_BM_NONE);
 	KUNIT_EXPECT_EQ(test, drbd_bm_set(bm, 1, range_of(20, 10)), 0);
 }
 
@@ -173,9 +172,9 @@ static void bitmap_end_test(struct kunit *test)
 
 	KUNIT_EXPECT_EQ(test, drbd_bm_set(bm, 0, range_of(90, U64_MAX)), 10);
 	KUNIT_EXPECT_EQ(test, drbd_bm_set(bm, 0, range_of(100, 128)), 0);
-	KUNIT_EXPECT_EQ(test, drbd_bm_find_set(bm, 0, range_of(100, U64_MAX)), DRBD_BM_NONE);
-	KUNIT_EXPECT_EQ(test, drbd_bm_find_set(bm, 0, range_of(U64_MAX, U64_MAX)), DRBD_BM_NONE);
-	KUNIT_EXPECT_EQ(test, drbd_bm_find_clear(bm, 0, range_of(90, U64_MAX)), DRBD_BM_NONE);
+	KUNIT_EXPECT_EQ(test, drbd_bm_find(bm, 0, range_of(100, U64_MAX), true), DRBD_BM_NONE);
+	KUNIT_EXPECT_EQ(test, drbd_bm_find(bm, 0, range_of(U64_MAX, U64_MAX), true), DRBD_BM_NONE);
+	KUNIT_EXPECT_EQ(test, drbd_bm_find(bm, 0, range_of(90, U64_MAX), false), DRBD_BM_NONE);
 	KUNIT_EXPECT_EQ(test, drbd_bm_count(bm, 0, range_of(99, 1000)), 1);
 	KUNIT_EXPECT_FALSE(test, is_set(bm, 0, 100));
 	KUNIT_EXPECT_FALSE(test, is_set(bm, 0, U64_MAX));
@@ -214,10 +213,10 @@ static void bitmap_no_slot_test(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, drbd_bm_weight(bm, slots[i]), 0);
 		KUNIT_EXPECT_EQ(test, drbd_bm_count(bm, slots[i], all), 0);
 		KUNIT_EXPECT_FALSE(test, is_set(bm, slots[i], 0));
-		KUNIT_EXPECT_EQ(test, drbd_bm_find_set(bm, slots[i], all), DRBD_BM_NONE);
-		KUNIT_EXPECT_EQ(test, drbd_bm_find_clear(bm, slots[i], all), DRBD_BM_NONE);
-		KUNIT_EXPECT_EQ(test, drbd_bm_copy(bm, slots[i], 1, all), 0);
-		KUNIT_EXPECT_EQ(test, drbd_bm_copy(bm, 1, slots[i], all), 0);
+		KUNIT_EXPECT_EQ(test, drbd_bm_find(bm, slots[i], all, true), DRBD_BM_NONE);
+		KUNIT_EXPECT_EQ(test, drbd_bm_find(bm, slots[i], all, false), DRBD_BM_NONE);
+		KUNIT_EXPECT_EQ(test, drbd_bm_copy(bm, slots[i], 1, all, false), 0);
+		KUNIT_EXPECT_EQ(test, drbd_bm_copy(bm, 1, slots[i], all, false), 0);
 		KUNIT_EXPECT_EQ(test, drbd_bm_merge(bm, slots[i], 0, words, 4), 0);
 		KUNIT_EXPECT_EQ(test, drbd_bm_extract(bm, slots[i], 0, words, 4), 0);
 	}
@@ -238,12 +237,12 @@ static void bitmap_garbage_test(struct kunit *test)
 	memset(box->pages, 0xff, sizeof(box->pages));
 	drbd_bm_setup(bm, &layout, &buffer, &box->walk);
 	KUNIT_EXPECT_EQ(test, drbd_bm_weight(bm, 0), 0);
-	KUNIT_EXPECT_TRUE(test, drbd_bm_walk_page(bm, &box->walk));
-	KUNIT_EXPECT_FALSE(test, drbd_bm_walk_page(bm, &box->walk));
+	KUNIT_EXPECT_TRUE(test, drbd_bm_walk_step(bm, &box->walk));
+	KUNIT_EXPECT_FALSE(test, drbd_bm_walk_step(bm, &box->walk));
 	for (slot = 0; slot < 3; slot++) {
 		KUNIT_EXPECT_EQ(test, drbd_bm_weight(bm, slot), 100);
 		KUNIT_EXPECT_EQ(test, drbd_bm_clear(bm, slot, range_of(0, U64_MAX)), 100);
-		KUNIT_EXPECT_EQ(test, drbd_bm_find_set(bm, slot, range_of(0, U64_MAX)),
+		KUNIT_EXPECT_EQ(test, drbd_bm_find(bm, slot, range_of(0, U64_MAX), true),
 				DRBD_BM_NONE);
 		KUNIT_EXPECT_EQ(test, drbd_bm_extract(bm, slot, 0, words, 4), 4);
 		KUNIT_EXPECT_NULL(test, memchr_inv(words, 0, sizeof(words)));
@@ -287,7 +286,7 @@ static void bitmap_resize_test(struct kunit *test)
 
 	memset(box->pages, row->fill, sizeof(box->pages));
 	drbd_bm_setup(&box->bm, &layout, &buffer, &box->walk);
-	while (drbd_bm_walk_page(&box->bm, &box->walk))
+	while (drbd_bm_walk_step(&box->bm, &box->walk))
 		;
 	KUNIT_ASSERT_EQ(test, resize(box, row->to, row->set), 0);
 	KUNIT_EXPECT_EQ(test, box->bm.layout.bits, row->to);
@@ -295,7 +294,7 @@ static void bitmap_resize_test(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, drbd_bm_weight(&box->bm, slot), row->weight);
 		KUNIT_EXPECT_EQ(test, drbd_bm_count(&box->bm, slot, range_of(0, U64_MAX)),
 				row->weight);
-		KUNIT_EXPECT_EQ(test, drbd_bm_find_set(&box->bm, slot, range_of(0, U64_MAX)),
+		KUNIT_EXPECT_EQ(test, drbd_bm_find(&box->bm, slot, range_of(0, U64_MAX), true),
 				row->first);
 	}
 }
@@ -321,87 +320,23 @@ static void bitmap_marks_test(struct kunit *test)
 	struct box *box = new_box(test, 30000, 3);
 	struct drbd_bitmap *bm = &box->bm;
 
-	KUNIT_EXPECT_EQ(test, box->need | box->lazy | box->hint, 0);
+	KUNIT_EXPECT_EQ(test, box->dirty | box->cleared, 0);
 	drbd_bm_clear(bm, 0, range_of(0, 30000));
-	KUNIT_EXPECT_EQ(test, box->lazy, 0);
+	KUNIT_EXPECT_EQ(test, box->cleared, 0);
 	drbd_bm_set(bm, 0, range_of(0, 10944));
-	KUNIT_EXPECT_EQ(test, box->need, 1);
+	KUNIT_EXPECT_EQ(test, box->dirty, 1);
 	drbd_bm_set(bm, 1, range_of(0, 10913));
-	KUNIT_EXPECT_EQ(test, box->need, 3);
-	KUNIT_EXPECT_EQ(test, box->lazy, 0);
-	box->need = 0;
+	KUNIT_EXPECT_EQ(test, box->dirty, 3);
+	KUNIT_EXPECT_EQ(test, box->cleared, 0);
+	box->dirty = 0;
 	drbd_bm_set(bm, 1, range_of(0, 10913));
-	KUNIT_EXPECT_EQ(test, box->need, 0);
+	KUNIT_EXPECT_EQ(test, box->dirty, 0);
 	drbd_bm_clear(bm, 1, range_of(10912, 30000));
-	KUNIT_EXPECT_EQ(test, box->need, 0);
-	KUNIT_EXPECT_EQ(test, box->lazy, 2);
-	drbd_bm_copy(bm, 1, 2, range_of(0, 30000));
-	KUNIT_EXPECT_EQ(test, box->need, 1);
-	KUNIT_EXPECT_EQ(test, box->hint, 0);
-}
-
-struct take_row {
-	const char *name;
-	unsigned int class;
-	unsigned long need, lazy, hint;	/* beforehand; there are pages 0 to 4 */
-	unsigned long taken;
-	unsigned long need_left, lazy_left, hint_left;
-};
-
-static const struct take_row takes[] = {
-	{ "all", DRBD_BM_WRITE_ALL, 0x2, 0x4, 0x8, 0x1f, 0, 0, 0x8 },
-	{ "changed", DRBD_BM_WRITE_CHANGED, 0x3, 0x6, 0x8, 0x7, 0, 0, 0x8 },
-	{ "nothing changed", DRBD_BM_WRITE_CHANGED, 0, 0, 0x1f, 0, 0, 0, 0x1f },
-	{ "only set", DRBD_BM_WRITE_CHANGED, 0x11, 0, 0, 0x11, 0, 0, 0 },
-	{ "only cleared", DRBD_BM_WRITE_CHANGED, 0, 0x11, 0, 0x11, 0, 0, 0 },
-	{ "hinted", DRBD_BM_WRITE_HINTED, 0x3, 0x4, 0x1d, 0x5, 0x2, 0, 0 },
-	{ "none hinted", DRBD_BM_WRITE_HINTED, 0x3, 0x4, 0, 0, 0x3, 0x4, 0 },
-	{ "lazy", DRBD_BM_WRITE_LAZY, 0x3, 0x6, 0, 0x6, 0x1, 0, 0 },
-	{ "none lazy", DRBD_BM_WRITE_LAZY, 0x1f, 0, 0x1f, 0, 0x1f, 0, 0x1f },
-};
-
-KUNIT_ARRAY_PARAM_DESC(take, takes, name);
-
-static void bitmap_take_test(struct kunit *test)
-{
-	const struct take_row *row = test->param_value;
-	struct box *box = new_box(test, 5 * 32768, 1);
-	unsigned long taken = 0;
-	bool cleared = false;
-	unsigned int page;
-
-	/* Page 5 does not exist. */
-	box->need = row->need | 0x20;
-	box->lazy = row->lazy | 0x20;
-	box->hint = row->hint | 0x20;
-	for (page = 0; page < 5; page++) {
-		page = drbd_bm_next_dirty_page(&box->bm, row->class, page, &cleared);
-		if (page < 5)
-			taken |= BIT(page);
-	}
-	KUNIT_EXPECT_EQ(test, taken, row->taken);
-	KUNIT_EXPECT_EQ(test, cleared, !!(row->taken & row->lazy));
-	KUNIT_EXPECT_EQ(test, box->need & 0x1f, row->need_left);
-	KUNIT_EXPECT_EQ(test, box->lazy & 0x1f, row->lazy_left);
-	KUNIT_EXPECT_EQ(test, box->hint & 0x1f, row->hint_left);
-}
-
-static void bitmap_hint_test(struct kunit *test)
-{
-	struct box *box = new_box(test, 30000, 3);
-
-	drbd_bm_hint_extent(&box->bm, 11);
-	KUNIT_EXPECT_EQ(test, box->hint, 2);
-	box->hint = 0;
-	drbd_bm_hint_extent(&box->bm, 10);
-	KUNIT_EXPECT_EQ(test, box->hint, 3);
-	box->hint = 0;
-	drbd_bm_hint_extent(&box->bm, 30);
-	KUNIT_EXPECT_EQ(test, box->hint, 0);
-	drbd_bm_redirty_page(&box->bm, 2);
-	KUNIT_EXPECT_EQ(test, box->need, 4);
-	drbd_bm_redirty_page(&box->bm, 3);
-	KUNIT_EXPECT_EQ(test, box->need, 4);
+	KUNIT_EXPECT_EQ(test, box->dirty, 2);
+	KUNIT_EXPECT_EQ(test, box->cleared, 2);
+	box->dirty = 0;
+	drbd_bm_copy(bm, 1, 2, range_of(0, 30000), false);
+	KUNIT_EXPECT_EQ(test, box->dirty, 1);
 }
 
 static void bitmap_update_test(struct kunit *test)
@@ -482,10 +417,9 @@ static void model_marks(struct box *box)
 			if (box->model[i] == box->before[i])
 				continue;
 			page = (bit / 32 * box->bm.layout.slots + slot) / 1024;
-			if (box->model[i])
-				box->model_need |= BIT(page);
-			else
-				box->model_lazy |= BIT(page);
+			box->model_dirty |= BIT(page);
+			if (!box->model[i])
+				box->model_cleared |= BIT(page);
 		}
 	}
 }
@@ -506,8 +440,8 @@ static void model_compare(struct kunit *test, struct box *box, int step, int op)
 		KUNIT_ASSERT_EQ_MSG(test, drbd_bm_weight(&box->bm, slot), weight,
 				    "step %d op %d slot %u", step, op, slot);
 	}
-	KUNIT_ASSERT_EQ_MSG(test, box->need, box->model_need, "step %d op %d", step, op);
-	KUNIT_ASSERT_EQ_MSG(test, box->lazy, box->model_lazy, "step %d op %d", step, op);
+	KUNIT_ASSERT_EQ_MSG(test, box->dirty, box->model_dirty, "step %d op %d", step, op);
+	KUNIT_ASSERT_EQ_MSG(test, box->cleared, box->model_cleared, "step %d op %d", step, op);
 }
 
 static struct drbd_bm_range random_range(struct box *box)
@@ -532,8 +466,8 @@ static void model_find(struct kunit *test, struct box *box, unsigned int slot,
 			clear = min(clear, bit);
 		}
 	}
-	KUNIT_ASSERT_EQ(test, drbd_bm_find_set(&box->bm, slot, bits), set);
-	KUNIT_ASSERT_EQ(test, drbd_bm_find_clear(&box->bm, slot, bits), clear);
+	KUNIT_ASSERT_EQ(test, drbd_bm_find(&box->bm, slot, bits, true), set);
+	KUNIT_ASSERT_EQ(test, drbd_bm_find(&box->bm, slot, bits, false), clear);
 	KUNIT_ASSERT_EQ(test, drbd_bm_count(&box->bm, slot, bits), count);
 	KUNIT_ASSERT_EQ(test, drbd_bm_dirty_slots(&box->bm, BIT(slot), bits),
 			count ? BIT(slot) : 0);
@@ -583,32 +517,14 @@ static void model_resize(struct kunit *test, struct box *box)
 	/*
 	 * The model cannot predict flags caused by garbage beyond the old end.
 	 */
-	box->model_need = box->need;
-	box->model_lazy = box->lazy;
+	box->model_dirty = box->dirty;
+	box->model_cleared = box->cleared;
 	for (slot = 0; slot < box->bm.layout.slots; slot++) {
 		for (bit = 0; bit < new_bits; bit++)
 			*model_bit(box, slot, bit) = bit >= bits ? set :
 				box->before[slot * bits + bit];
 	}
 	memcpy(box->before, box->model, sizeof(box->before));
-}
-
-static void model_take(struct kunit *test, struct box *box)
-{
-	unsigned int page = prandom_u32_state(&box->rnd) % box->bm.layout.pages;
-	unsigned long changed = (box->model_need | box->model_lazy) >> page;
-	bool cleared = false;
-
-	if (changed)
-		page += __ffs(changed);
-	else
-		page = box->bm.layout.pages;
-	KUNIT_ASSERT_EQ(test, drbd_bm_next_dirty_page(&box->bm, DRBD_BM_WRITE_CHANGED,
-						      min(page, box->bm.layout.pages - 1),
-						      &cleared), page);
-	KUNIT_EXPECT_EQ(test, cleared, !!(box->model_lazy & BIT(page)));
-	box->model_need &= ~BIT(page);
-	box->model_lazy &= ~BIT(page);
 }
 
 static void model_update(struct kunit *test, struct box *box, struct drbd_bm_range bits)
@@ -632,34 +548,33 @@ static void model_update(struct kunit *test, struct box *box, struct drbd_bm_ran
 	KUNIT_ASSERT_EQ(test, changed.cleared, want.cleared);
 }
 
-static void model_fill(struct kunit *test, struct box *box)
+/* An empty or full slot takes shortcuts. */
+static void model_fill(struct kunit *test, struct box *box, unsigned int slot, bool set)
 {
-	unsigned int page = prandom_u32_state(&box->rnd) % (box->bm.layout.pages + 1);
-	u32 slots = prandom_u32_state(&box->rnd);
-	bool set = prandom_u32_state(&box->rnd) & 1;
-	unsigned int slot;
-	u64 bit, changed = 0;
+	struct drbd_bm_range all = { 0, U64_MAX };
 
-	for (slot = 0; slot < box->bm.layout.slots; slot++) {
-		if (!(slots & BIT(slot)))
-			continue;
-		for (bit = 0; bit < box->bm.layout.bits; bit++) {
-			if ((bit / 32 * box->bm.layout.slots + slot) / 1024 == page)
-				changed += model_put(box, slot, range_of(bit, bit + 1), set);
-		}
-	}
-	KUNIT_ASSERT_EQ(test, drbd_bm_fill_page(&box->bm, page, slots, set), changed);
+	KUNIT_ASSERT_EQ(test, (set ? drbd_bm_set : drbd_bm_clear)(&box->bm, slot, all),
+			model_put(box, slot, all, set));
+}
+
+static void model_write(struct box *box)
+{
+	box->dirty = 0;
+	box->cleared = 0;
+	box->model_dirty = 0;
+	box->model_cleared = 0;
 }
 
 static void model_copy(struct kunit *test, struct box *box, unsigned int from,
-		       unsigned int to, struct drbd_bm_range bits)
+		       unsigned int to, struct drbd_bm_range bits, bool merge)
 {
 	u64 bit, changed = 0;
 
 	for (bit = bits.start; bit < bits.end && bit < box->bm.layout.bits; bit++)
 		changed += model_put(box, to, range_of(bit, bit + 1),
-				     *model_bit(box, from, bit));
-	KUNIT_ASSERT_EQ(test, drbd_bm_copy(&box->bm, from, to, bits), changed);
+				     *model_bit(box, from, bit) ||
+				     (merge && *model_bit(box, to, bit)));
+	KUNIT_ASSERT_EQ(test, drbd_bm_copy(&box->bm, from, to, bits, merge), changed);
 }
 
 struct model_row {
@@ -687,7 +602,7 @@ static void bitmap_model_test(struct kunit *test)
 	prandom_seed_state(&box->rnd, row->bits);
 	prandom_bytes_state(&box->rnd, box->pages, sizeof(box->pages));
 	drbd_bm_setup(&box->bm, &layout, &buffer, &box->walk);
-	while (drbd_bm_walk_page(&box->bm, &box->walk))
+	while (drbd_bm_walk_step(&box->bm, &box->walk))
 		;
 	model_load(box);
 	for (step = 0; step < 100; step++) {
@@ -706,15 +621,15 @@ static void bitmap_model_test(struct kunit *test)
 		else if (op == 4)
 			model_update(test, box, bits);
 		else if (op == 5)
-			model_copy(test, box, slot, other, bits);
+			model_copy(test, box, slot, other, bits, step & 1);
 		else if (op == 6)
 			model_words(test, box, slot, other);
 		else if (op == 7)
 			model_resize(test, box);
 		else if (op == 8)
-			model_fill(test, box);
+			model_fill(test, box, slot, step & 1);
 		else
-			model_take(test, box);
+			model_write(box);
 		model_marks(box);
 		model_compare(test, box, step, op);
 		model_find(test, box, slot, bits);
@@ -732,8 +647,6 @@ static struct kunit_case bitmap_cases[] = {
 	KUNIT_CASE_PARAM(bitmap_resize_test, resize_gen_params),
 	KUNIT_CASE(bitmap_resize_refused_test),
 	KUNIT_CASE(bitmap_marks_test),
-	KUNIT_CASE_PARAM(bitmap_take_test, take_gen_params),
-	KUNIT_CASE(bitmap_hint_test),
 	KUNIT_CASE(bitmap_update_test),
 	KUNIT_CASE_PARAM(bitmap_model_test, model_gen_params),
 	{}

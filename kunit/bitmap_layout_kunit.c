@@ -106,38 +106,6 @@ static void place_test(struct kunit *test)
 	}
 }
 
-struct page_end_row {
-	u64 bit;
-	unsigned int slots;
-	unsigned int slot;
-	u64 last;
-};
-
-static const struct page_end_row page_ends[] = {
-	{ 0, 1, 0, 32767 }, { 32768, 1, 0, 65535 }, { 0, 3, 0, 10943 }, { 0, 3, 1, 10911 },
-	{ 0, 3, 2, 10911 }, { 10912, 3, 0, 10943 }, { 10912, 3, 1, 21855 }, { 0, 7, 0, 4703 },
-	{ 0, 7, 6, 4671 }, { 4640, 7, 3, 4671 }, { 0, 31, 0, 1087 }, { 0, 31, 30, 1055 },
-};
-
-static void page_end_test(struct kunit *test)
-{
-	struct drbd_bm_layout layout;
-	int i;
-
-	for (i = 0; i < ARRAY_SIZE(page_ends); i++) {
-		const struct page_end_row *row = &page_ends[i];
-		unsigned int page;
-		u64 end;
-
-		KUNIT_ASSERT_EQ(test, drbd_bm_layout_init(&layout, ONE_TIB, row->slots, 12), 0);
-		end = drbd_bm_page_end(&layout, row->slot, row->bit);
-		KUNIT_EXPECT_EQ_MSG(test, end, row->last + 1, "row %d", i);
-		page = drbd_bm_page(&layout, row->slot, row->bit);
-		KUNIT_EXPECT_EQ(test, drbd_bm_page(&layout, row->slot, end - 1), page);
-		KUNIT_EXPECT_EQ(test, drbd_bm_page(&layout, row->slot, end), page + 1);
-	}
-}
-
 struct extent_row {
 	u64 extent;
 	unsigned int slots;
@@ -403,7 +371,6 @@ static void word_mask_test(struct kunit *test)
 static struct kunit_case bitmap_layout_cases[] = {
 	KUNIT_CASE_PARAM(size_test, size_gen_params),
 	KUNIT_CASE(place_test),
-	KUNIT_CASE(page_end_test),
 	KUNIT_CASE(extent_test),
 	KUNIT_CASE(extent_device_end_test),
 	KUNIT_CASE(extent_two_pages_test),

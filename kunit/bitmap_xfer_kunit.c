@@ -31,7 +31,7 @@ struct test_node {
 	int slot;
 	u8 pages[MAX_PAGES][DRBD_BM_PAGE_SIZE] __aligned(8);
 	__le32 *page[MAX_PAGES];
-	unsigned long need, lazy, hint;
+	unsigned long dirty, cleared;
 };
 
 /*
@@ -59,7 +59,7 @@ static void node_init(struct kunit *test, struct test_node *node, u64 capacity, 
 	struct drbd_bm_layout layout;
 	struct drbd_bm_walk walk;
 	struct drbd_bm_buffer buffer = {
-		.pages = node->page, .need = &node->need, .lazy = &node->lazy, .hint = &node->hint,
+		.pages = node->page, .dirty = &node->dirty, .cleared = &node->cleared,
 	};
 	int i;
 
@@ -68,7 +68,7 @@ static void node_init(struct kunit *test, struct test_node *node, u64 capacity, 
 	KUNIT_ASSERT_EQ(test, drbd_bm_layout_init(&layout, capacity, slots, shift), 0);
 	KUNIT_ASSERT_LE(test, layout.pages, MAX_PAGES);
 	drbd_bm_setup(&node->bm, &layout, &buffer, &walk);
-	while (drbd_bm_walk_page(&node->bm, &walk))
+	while (drbd_bm_walk_step(&node->bm, &walk))
 		;
 	node->slot = slots - 1;
 }

@@ -302,7 +302,7 @@ static void dagtag_lost_plan_test(struct kunit *test)
 	struct drbd_received_write write = { .sender = 0, .has_disk = true };
 	struct drbd_peer_ack_plan plan;
 
-	drbd_peer_ack_lost_plan(&write, 0x4, slots, ARRAY_SIZE(slots), &plan);
+	drbd_peer_ack_plan(&write, 0, 0x4, slots, ARRAY_SIZE(slots), &plan);
 	KUNIT_EXPECT_EQ(test, plan.clear, 0);
 	KUNIT_EXPECT_EQ(test, plan.set, 0xe);
 	KUNIT_EXPECT_EQ(test, plan.tell, 0x4);

@@ -231,90 +231,6 @@ static void epoch_write_order_test(struct kunit *test)
 	}
 }
 
-/* Input and expected result of drbd_epoch_may_finish() */
-struct finish_row {
-	const char *name;
-	u32 size;
-	u32 active;
-	bool number;
-	bool oldest;
-	bool done;
-	enum drbd_write_order order;
-	bool cleanup;
-	bool result;
-};
-
-static const struct finish_row finishes[] = {
-	{ "finish", 3, 0, 1, 1, 1, DRBD_ORDER_FLUSH, 0, true },
-	{ "empty", 0, 0, 1, 1, 1, DRBD_ORDER_FLUSH, 0, false },
-	{ "active", 3, 1, 1, 1, 1, DRBD_ORDER_FLUSH, 0, false },
-	{ "no number", 3, 0, 0, 1, 1, DRBD_ORDER_FLUSH, 0, false },
-	{ "cleanup", 3, 0, 0, 1, 0, DRBD_ORDER_FLUSH, 1, true },
-	{ "not oldest", 3, 0, 1, 0, 1, DRBD_ORDER_FLUSH, 0, false },
-	{ "flush not done", 3, 0, 1, 1, 0, DRBD_ORDER_FLUSH, 0, false },
-	{ "drain not done", 3, 0, 1, 1, 0, DRBD_ORDER_DRAIN, 0, false },
-	{ "none", 3, 0, 1, 1, 0, DRBD_ORDER_NONE, 0, true },
-	{ "cleanup, active", 3, 1, 1, 1, 0, DRBD_ORDER_FLUSH, 1, false },
-	{ "one write", 1, 0, 1, 1, 0, DRBD_ORDER_FLUSH, 0, false },
-};
-
-KUNIT_ARRAY_PARAM_DESC(finish, finishes, name);
-
-static void epoch_finish_test(struct kunit *test)
-{
-	const struct finish_row *row = test->param_value;
-	struct drbd_epoch_received epoch = {
-		.size = row->size,
-		.active = row->active,
-		.flags = (row->number ? DRBD_EPOCH_HAS_NUMBER : 0) |
-			 (row->done ? DRBD_EPOCH_BARRIER_DONE : 0),
-	};
-
-	KUNIT_EXPECT_EQ(test, drbd_epoch_may_finish(&epoch, row->oldest, row->order,
-						    row->cleanup), row->result);
-}
-
-static void epoch_barrier_test(struct kunit *test)
-{
-	struct drbd_epoch_received epoch = { .size = 5, .confirmed = 2 };
-
-	KUNIT_EXPECT_EQ(test, drbd_epoch_set_size(&epoch), 3);
-
-	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(DRBD_ORDER_FLUSH, true, true), 0);
-	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(DRBD_ORDER_NONE, false, true),
-			DRBD_EPOCH_NEW);
-	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(DRBD_ORDER_DRAIN, false, true),
-			DRBD_EPOCH_DRAIN | DRBD_EPOCH_MARK_DONE | DRBD_EPOCH_NEW);
-	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(DRBD_ORDER_FLUSH, false, true),
-			DRBD_EPOCH_DRAIN | DRBD_EPOCH_FLUSH | DRBD_EPOCH_MARK_DONE |
-			DRBD_EPOCH_NEW);
-	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(DRBD_ORDER_NONE, false, false),
-			DRBD_EPOCH_DRAIN | DRBD_EPOCH_MARK_DONE | DRBD_EPOCH_ACKS |
-			DRBD_EPOCH_REUSE);
-	KUNIT_EXPECT_EQ(test, drbd_epoch_barrier(DRBD_ORDER_FLUSH, false, false),
-			DRBD_EPOCH_DRAIN | DRBD_EPOCH_FLUSH | DRBD_EPOCH_MARK_DONE |
-			DRBD_EPOCH_ACKS | DRBD_EPOCH_REUSE);
-}
-
-static void epoch_headroom_test(struct kunit *test)
-{
-	struct drbd_epoch_received epoch = { .size = 10, .confirmed = 3 };
-	struct drbd_al_headroom room = { .need = 7, .slots = 67, .used = 60 };
-	u32 confirm = 99;
-
-	KUNIT_EXPECT_TRUE(test, drbd_epoch_headroom(&room, &epoch, &confirm));
-	KUNIT_EXPECT_EQ(test, confirm, 0);
-	room.need = 8;
-	KUNIT_EXPECT_FALSE(test, drbd_epoch_headroom(&room, &epoch, &confirm));
-	KUNIT_EXPECT_EQ(test, confirm, 6);
-	room.is_oldest = true;
-	KUNIT_EXPECT_FALSE(test, drbd_epoch_headroom(&room, &epoch, &confirm));
-	KUNIT_EXPECT_EQ(test, confirm, 0);
-	room.used = 70;
-	room.need = 1;
-	KUNIT_EXPECT_FALSE(test, drbd_epoch_headroom(&room, &epoch, &confirm));
-}
-
 #define LOG_MAX	64
 
 /* A transfer log of @n entries, its sender, and the receiver's epoch */
@@ -326,7 +242,7 @@ struct stream {
 	struct drbd_epoch now;
 	struct drbd_epoch_mix mix;
 	struct drbd_epoch_sender sender;
-	struct drbd_epoch_received received;
+	u32 unconfirmed;
 };
 
 static void confirm(struct kunit *test, struct stream *s, struct drbd_barrier_check *check)
@@ -350,9 +266,9 @@ static void peer_counts(struct kunit *test, struct stream *s, u32 nr)
 {
 	struct drbd_barrier_check check;
 
-	drbd_barrier_ack_begin(&check, nr, drbd_epoch_set_size(&s->received));
+	drbd_barrier_ack_begin(&check, nr, s->unconfirmed);
 	confirm(test, s, &check);
-	memset(&s->received, 0, sizeof(s->received));
+	s->unconfirmed = 0;
 }
 
 static void stream_add(struct stream *s, u32 what)
@@ -413,7 +329,7 @@ static bool stream_send(struct kunit *test, struct stream *s)
 		peer_counts(test, s, nr);
 	if (!oos) {
 		s->leg[s->next] = leg_of('D');
-		s->received.size++;
+		s->unconfirmed++;
 	}
 	s->next++;
 	return true;
@@ -435,12 +351,12 @@ static void confirm_stable(struct kunit *test, struct stream *s)
 		youngest = newest;
 		newest = i;
 	}
-	if (s->received.size < s->received.confirmed + 2)
+	if (s->unconfirmed < 2)
 		return;
-	n = drbd_epoch_set_size(&s->received) - 1;
+	n = s->unconfirmed - 1;
 	drbd_confirm_stable_begin(&check, oldest, youngest, n);
 	confirm(test, s, &check);
-	s->received.confirmed += n;
+	s->unconfirmed -= n;
 }
 
 /* The peer's counts match the expected ones, and nothing is left waiting. */
@@ -484,9 +400,6 @@ static struct kunit_case epoch_cases[] = {
 	KUNIT_CASE(epoch_barrier_expected_test),
 	KUNIT_CASE(epoch_confirm_stable_test),
 	KUNIT_CASE(epoch_write_order_test),
-	KUNIT_CASE_PARAM(epoch_finish_test, finish_gen_params),
-	KUNIT_CASE(epoch_barrier_test),
-	KUNIT_CASE(epoch_headroom_test),
 	KUNIT_CASE(epoch_stream_test),
 	{}
 };

@@ -522,7 +522,8 @@ static const struct name_row name_rows[] = {
 	{ "delete", "a\x7f", 162, 162 },
 	{ "colon", "a:b", 162, 101 }, { "at", "a@b", 162, 101 }, { "comma", "a,b", 162, 101 },
 	{ "utf-8", "gr\303\266\303\237e", 162, 101 },
-	{ "dash", "-x", 101, 101 }, { "hidden", ".hidden", 101, 101 }, { "dots", "..", 101, 101 },
+	{ "dash", "-x", 101, 101 }, { "hidden", ".hidden", 101, 101 }, { "dots", "..", 162, 162 },
+	{ "dot", ".", 162, 162 },
 	{ "long", A127, 101, 101 },
 };
 
@@ -534,6 +535,11 @@ static void options_name_test(struct kunit *test)
 	const char *text;
 
 	KUNIT_EXPECT_EQ(test, drbd_name_check(row->name, true, &text), row->strict);
+	if (row->name[0] == '.' && row->strict == 162) {
+		KUNIT_EXPECT_EQ(test, drbd_name_check(row->name, false, &text), row->other);
+		KUNIT_EXPECT_NOT_NULL(test, strstr(text, "reserved"));
+		return;
+	}
 	if (row->strict == 162)
 		KUNIT_EXPECT_STREQ(test, text,
 				   "invalid name (strict_names=1 allows only [0-9A-Za-z+._-])");

@@ -588,42 +588,11 @@ static void request_crash_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, plan.set, row->nodes & 2 ? 0 : 1);
 }
 
-/* The read fast paths are equivalent to the events. */
-static void request_read_here_test(struct kunit *test)
-{
-	unsigned int i;
-
-	for (i = 0; i < 16; i++) {
-		struct drbd_request_verdict verdict = { .error_all = i & 1, .no_quorum = i & 2 };
-		struct drbd_request slow, fast;
-		bool aborted = i & 4, over;
-		u32 fx;
-
-		drbd_request_init(&slow, i & 8 ? RA : 0, 4096);
-		memcpy(&fast, &slow, sizeof(fast));
-		drbd_request_mark_logged(&slow, false, false);
-		fx = local(&slow, EV(LOCAL_SUBMIT));
-		fx |= local(&slow, EV(SUBMITTED));
-		KUNIT_EXPECT_EQ(test, drbd_request_submit_local_read(&fast), fx);
-		KUNIT_EXPECT_EQ(test, drbd_request_submit_local_read(&fast), FX(MISUSE));
-		KUNIT_EXPECT_MEMEQ(test, &fast, &slow, sizeof(fast));
-
-		if (aborted)
-			local(&fast, EV(LOCAL_ABORT));
-		over = drbd_request_local_read_done(&fast, &verdict);
-		local(&slow, EV(LOCAL_OK));
-		KUNIT_EXPECT_EQ(test, drbd_request_complete(&slow, &verdict), FX(DONE));
-		KUNIT_EXPECT_EQ(test, drbd_request_settle(&slow), FX(UNLOG));
-		KUNIT_EXPECT_EQ(test, over, !aborted && verdict.outcome == DRBD_REQ_SUCCESS);
-	}
-}
-
 static struct kunit_case request_end_cases[] = {
 	KUNIT_CASE_PARAM(request_outcome_test, outcome_gen_params),
 	KUNIT_CASE(request_eio_test),
 	KUNIT_CASE(request_stale_test),
 	KUNIT_CASE(request_durable_test),
-	KUNIT_CASE(request_read_here_test),
 	KUNIT_CASE_PARAM(request_legs_test, legs_gen_params),
 	KUNIT_CASE_PARAM(request_bitmap_test, bitmap_gen_params),
 	KUNIT_CASE(request_no_bitmap_test),

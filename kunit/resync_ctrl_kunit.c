@@ -294,6 +294,37 @@ static void ctrl_next_turn_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(100, U32_MAX - 1, U32_MAX, false), 99);
 }
 
+/* Ticks that max-buffers cuts short add up to the configured rate. */
+static void ctrl_refill_test(struct kunit *test)
+{
+	struct drbd_resync_options options = {
+		.resync_rate = 409600, .c_max_rate = 204800, .c_fill_target = 100,
+		.max_buffers = 2048,
+	};
+	struct drbd_resync_input input = {
+		.answered = 8192, .in_flight = 8192, .elapsed = 1000000,
+	};
+	struct drbd_resync_plan *plan = kunit_kzalloc(test, sizeof(*plan), GFP_KERNEL);
+	struct drbd_resync_limits limits = { 4096, 12, 12 };
+	struct drbd_resync_budget budget;
+
+	KUNIT_ASSERT_NOT_NULL(test, plan);
+	drbd_resync_tick_budget(plan, &options, &input, &limits, &budget);
+	KUNIT_EXPECT_EQ(test, budget.refill_level, options.max_buffers * 8 / 2);
+	KUNIT_EXPECT_EQ(test, (u64)budget.refill_ns * options.resync_rate,
+			budget.blocks4k * 4000000000ULL);
+
+	drbd_resync_plan_reset(plan, 20);
+	drbd_resync_tick_budget(plan, &options, &input, &limits, &budget);
+	KUNIT_EXPECT_EQ(test, budget.refill_level, options.c_fill_target);
+	KUNIT_EXPECT_EQ(test, (u64)budget.refill_ns * options.c_max_rate,
+			budget.blocks4k * 4000000000ULL);
+
+	options.c_max_rate = 10240;
+	drbd_resync_tick_budget(plan, &options, &input, &limits, &budget);
+	KUNIT_EXPECT_EQ(test, budget.refill_level, 0);
+}
+
 struct early_row {
 	const char *name;
 	struct drbd_resync_early_input early;
@@ -384,6 +415,7 @@ static struct kunit_case ctrl_cases[] = {
 	KUNIT_CASE(ctrl_limits_test),
 	KUNIT_CASE_PARAM(ctrl_converge_test, link_gen_params),
 	KUNIT_CASE(ctrl_next_turn_test),
+	KUNIT_CASE(ctrl_refill_test),
 	KUNIT_CASE_PARAM(ctrl_early_test, early_gen_params),
 	KUNIT_CASE_PARAM(ctrl_throttle_test, throttle_gen_params),
 	{}

@@ -110,9 +110,11 @@ static void request_ready_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_resync_ready(&row->ready), row->turn);
 }
 
-static u64 next_bit(void *bitmap, u64 bit)
+static u64 find(void *bitmap, u64 start, u64 end, bool set)
 {
-	return find_next_bit(bitmap, TEST_BITS, bit);
+	while (start < end && test_bit(start, bitmap) != set)
+		start++;
+	return start;
 }
 
 struct piece {
@@ -171,7 +173,7 @@ static void request_turn_test(struct kunit *test)
 	const struct turn_row *row = test->param_value;
 	unsigned long *bitmap = kunit_kzalloc(test, TEST_BITS / 8, GFP_KERNEL);
 	struct drbd_resync_scan scan = {
-		.next_bit = next_bit, .bitmap = bitmap, .own_shift = row->own_shift,
+		.find = find, .bitmap = bitmap, .own_shift = row->own_shift,
 		.peer_shift = row->peer_shift, .discard_granularity = row->granularity,
 		.capacity = (u64)TEST_BITS << (row->own_shift - 9),
 		.max_size = row->max_size ?: DRBD_RESYNC_MAX_SIZE,
@@ -201,7 +203,7 @@ static void request_interrupted_test(struct kunit *test)
 {
 	unsigned long *bitmap = kunit_kzalloc(test, TEST_BITS / 8, GFP_KERNEL);
 	struct drbd_resync_scan scan = {
-		.next_bit = next_bit, .bitmap = bitmap, .own_shift = 12, .peer_shift = 12,
+		.find = find, .bitmap = bitmap, .own_shift = 12, .peer_shift = 12,
 		.capacity = TEST_BITS * 8 - 5, .max_size = DRBD_RESYNC_MAX_SIZE,
 	};
 	struct drbd_resync_range piece;
@@ -283,7 +285,7 @@ static void request_random_test(struct kunit *test)
 	prandom_seed_state(&rnd, 31);
 	for (i = 0; i < 300; i++) {
 		struct drbd_resync_scan scan = {
-			.next_bit = next_bit, .bitmap = dirty,
+			.find = find, .bitmap = dirty,
 			.max_size = DRBD_RESYNC_MAX_SIZE,
 			.own_shift = 12 + prandom_u32_state(&rnd) % 9,
 			.peer_shift = 12 + prandom_u32_state(&rnd) % 9,

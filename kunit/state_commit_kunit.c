@@ -67,7 +67,7 @@ static const struct uuid_row uuid_rows[] = {
 	{ "being deleted", "role=Pri unregistered=1", "c0.cs=Timeout p0.repl=Off",
 	  DRBD_CHG_HARD, false },
 	{ "waits for a UUID already", "role=Pri susp_uuid=1", "c0.cs=Timeout p0.repl=Off",
-	  DRBD_CHG_HARD, false },
+	  DRBD_CHG_HARD, true },
 	{ "8.4 Primary lost its disk", "c0.peer=Pri c0.apv=101", "p0.pdsk=Failed", 0, true },
 	{ "8.4 Primary, own disk not good", "c0.peer=Pri c0.apv=101 disk=Outdated",
 	  "p0.pdsk=Failed", 0, false },

@@ -38,7 +38,7 @@ static const struct kind_name {
 	NAME(SEND_ENABLE_REPLICATION), NAME(SAVE_SIZE), NAME(HELPER_PRI_ON_INCON),
 	NAME(HELPER_IO_ERROR), NAME(HELPER_QUORUM_LOST), NAME(HELPER_UNFENCE),
 	NAME(ABORT_LOCAL_IO), NAME(MD_SYNC), NAME(STOP_MD_TIMER), NAME(PUT_DISK),
-	NAME(RESYNC_COMPARE), NAME(NEW_UUID), NAME(DROP_NEW_UUID), NAME(FLUSH_REQUESTS),
+	NAME(RESYNC_COMPARE), NAME(NEW_UUID), NAME(FLUSH_REQUESTS),
 	NAME(START_RECEIVER), NAME(CLEAR_SUSP_FEN), NAME(CLEAR_SUSP_UUID), NAME(EXPIRE_TWOPC),
 	NAME(COMPLETE),
 };
@@ -470,7 +470,7 @@ static const struct effect_row effect_rows[] = {
 	  "COMPLETE" },
 	{ "back with a resync, frozen", 1, 1, "OFF0 role=Pri susp_user=1",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=WFBitMapS p0.pdsk=Outdated", 0,
-	  "CLEAR_SYNC_MARKS/0@1 MD_DIRTY/0 TL_CANCEL@1 RELEASE_UUIDS WAKE", "",
+	  "CLEAR_SYNC_MARKS/0@1 MD_DIRTY/0 TL_RESEND@1 RELEASE_UUIDS WAKE", "",
 	  "EVENT_CONNECTION@1=1 EVENT_PEER_DEVICE/0@1 SEND_BITMAP/0@1 SEND_STATE/0@1\n"
 	  "SAVE_SIZE/0 MD_SYNC/0 COMPLETE" },
 	{ "back as target, frozen", 1, 1, "OFF0 role=Pri susp_user=1 disk=Inconsistent",
@@ -512,7 +512,7 @@ static const struct effect_row effect_rows[] = {
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", 0,
 	  "SEND_DAGTAG@1 CLOSE_EPOCH MD_DIRTY/0 TL_RESEND@1 RELEASE_UUIDS WAKE", "",
 	  "EVENT_CONNECTION@1=1 EVENT_PEER_DEVICE/0@1 CLEAR_BITMAP/0@1 SEND_STATE/0@1\n"
-	  "SAVE_SIZE/0 MD_SYNC/0 DROP_NEW_UUID/0@1 CLEAR_SUSP_FEN@1 HELPER_UNFENCE@1\n"
+	  "SAVE_SIZE/0 MD_SYNC/0 CLEAR_SUSP_FEN@1 HELPER_UNFENCE@1\n"
 	  "COMPLETE" },
 	{ "back before it was fenced, one volume without its data", 1, 2,
 	  "OFF0 role=Pri c0.susp_fen=1 c0.fencing=resource-and-stonith +want_new_uuid",
@@ -522,7 +522,7 @@ static const struct effect_row effect_rows[] = {
 	  "d1.want_new_uuid=1",
 	  "EVENT_CONNECTION@1=1 EVENT_PEER_DEVICE/0@1=1 EVENT_PEER_DEVICE/1@1\n"
 	  "CLEAR_BITMAP/0@1 SEND_STATE/0@1 SAVE_SIZE/0 MD_SYNC/0 SEND_STATE/1@1 SAVE_SIZE/1\n"
-	  "MD_SYNC/1 DROP_NEW_UUID/0@1 CLEAR_SUSP_FEN@1 COMPLETE" },
+	  "MD_SYNC/1 CLEAR_SUSP_FEN@1 COMPLETE" },
 	{ "one volume is not fenced", 1, 2, "OFF0 role=Pri c0.susp_fen=1\n"
 	  "c0.fencing=resource-and-stonith", "p0.pdsk=Outdated", 0, "MD_DIRTY/0 WAKE", "",
 	  "EVENT_PEER_DEVICE/0@1 SAVE_SIZE/0 MD_SYNC/0 SAVE_SIZE/1 MD_SYNC/1 COMPLETE" },

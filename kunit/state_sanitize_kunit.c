@@ -166,6 +166,8 @@ static const struct rule_row rule_rows[] = {
 	  "p0.rs_susp_user=1", 0, "" },
 	{ "8.4 upgrade: not while Ahead", 1, "disk=Consistent c0.apv=101 p0.pdsk=Consistent",
 	  "p0.repl=Ahead", 0, "" },
+	{ "a failed disk is not upgraded", 1, "disk=Failed", "disk=UpToDate p0.rs_susp_user=1", 0,
+	  "disk=Failed" },
 	{ "peer disk fails: while detached", 1, "p0.pdsk=Diskless", "p0.pdsk=Detaching", 0,
 	  "p0.pdsk=Diskless" },
 	{ "follow peer: to Consistent", 1, "disk=Outdated p0.pdsk=Consistent p0.+got_stable", "", 0,

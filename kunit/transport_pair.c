@@ -62,43 +62,11 @@ static bool test_send_timed_out(struct drbd_transport *t, enum drbd_stream strea
 	return atomic_inc_return(&node->send_timeouts) > node->patience;
 }
 
-static struct page *test_get_page(struct drbd_transport *t, size_t size)
-{
-	struct page *page = alloc_pages(GFP_KERNEL | __GFP_COMP, size > 3 * PAGE_SIZE ? 1 : 0);
-
-	if (page)
-		atomic_inc(&owner(t)->pages);
-	return page;
-}
-
-static void test_put_page(struct drbd_transport *t, struct page *page)
-{
-	atomic_dec(&owner(t)->pages);
-	put_page(page);
-}
-
-static int test_add_page(struct drbd_transport *t, void *sink, struct page *page,
-			 unsigned int offset, unsigned int len)
-{
-	struct test_node *node = sink;
-
-	if (WARN_ON_ONCE(node != owner(t)))
-		return -EINVAL;
-	node->sink_bad += drbd_pair_bad(page_address(page) + offset, len, node->peer_seed,
-					node->sink_got);
-	node->sink_got += len;
-	test_put_page(t, page);
-	return 0;
-}
-
 static const struct drbd_transport_owner_ops test_engine = {
 	.control_data = test_control_data,
 	.control_event = test_control_event,
 	.path_event = test_path_event,
 	.send_timed_out = test_send_timed_out,
-	.get_page = test_get_page,
-	.put_page = test_put_page,
-	.add_page = test_add_page,
 };
 
 /* Short times: each is a delay that tests do not depend on. */
@@ -178,9 +146,7 @@ void drbd_pair_exit(struct kunit *test)
 			KUNIT_EXPECT_EQ(test, kref_read(&node->path[j]->kref), 1);
 			drbd_path_put(node->path[j]);
 		}
-		KUNIT_EXPECT_EQ(test, atomic_read(&node->pages), 0);
 		KUNIT_EXPECT_EQ(test, node->control_bad, 0);
-		KUNIT_EXPECT_EQ(test, node->sink_bad, 0);
 	}
 	test_count_sockets(test, pair->sockets);
 }
@@ -374,15 +340,29 @@ int drbd_pair_send(struct test_node *node, enum drbd_stream stream, u64 pos, siz
 	return err;
 }
 
-/* Receive up to 256 bytes, which have to be those of the pattern of the peer. */
+/*
+ * Receive @len bytes, which have to be those of the pattern of the peer.
+ * Returns fewer if the stream ends or times out.
+ */
 int drbd_pair_expect(struct test_node *node, u64 pos, size_t len)
 {
+	struct iov_iter to;
+	size_t got = 0;
 	u8 buf[256];
-	int n = drbd_transport_recv_buf(node->t, buf, len, true);
+	int n;
 
-	if (n > 0)
-		KUNIT_EXPECT_EQ(node->test, drbd_pair_bad(buf, n, node->peer_seed, pos), 0);
-	return n;
+	while (got < len) {
+		struct kvec vec = { .iov_base = buf, .iov_len = min(len - got, sizeof(buf)) };
+
+		iov_iter_kvec(&to, ITER_DEST, &vec, 1, vec.iov_len);
+		n = drbd_transport_recv(node->t, &to, true);
+		if (n <= 0)
+			return got ?: n;
+		if (drbd_pair_bad(buf, n, node->peer_seed, pos + got))
+			KUNIT_FAIL(node->test, "wrong data at %llu", pos + got);
+		got += n;
+	}
+	return got;
 }
 
 /* A few bytes on both streams in both directions. */

@@ -47,9 +47,6 @@ struct bio_vec;
  * @path_events: how many
  * @patience: how often to go on after a send timed out
  * @send_timeouts: how many there were
- * @sink_got: bytes that came in pages
- * @sink_bad: how many of them were not those of the pattern
- * @pages: pages of the transport
  * @bytes: for @fn
  */
 struct test_node {
@@ -74,9 +71,6 @@ struct test_node {
 	atomic_t path_events;
 	int patience;
 	atomic_t send_timeouts;
-	u64 sink_got;
-	u64 sink_bad;
-	atomic_t pages;
 	u64 bytes;
 };
 

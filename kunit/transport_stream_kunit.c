@@ -103,26 +103,15 @@ static int bulk_send_fn(struct test_node *node)
 	return err;
 }
 
-/*
- * Receive what bulk_send_fn() sends: the header into a buffer, half of the rest
- * into pages.
- */
+/* Receive what bulk_send_fn() sends. */
 static int bulk_recv(struct test_node *node)
 {
-	int err, n;
 	u64 pos;
 
 	for (pos = 0; pos < node->bytes; pos += BULK) {
-		unsigned int header = 1 + (unsigned int)(pos / BULK) % 63;
-
 		drbd_transport_hint(node->t, DRBD_DATA_STREAM, DRBD_HINT_QUICKACK);
-		n = drbd_pair_expect(node, pos, header);
-		if (n != (int)header)
-			return n;
-		node->sink_got = pos + header;
-		err = drbd_transport_recv_pages(node->t, BULK - header, node);
-		if (err)
-			return err;
+		if (drbd_pair_expect(node, pos, BULK) != BULK)
+			return -ENODATA;
 	}
 	return 0;
 }
@@ -149,9 +138,6 @@ static void stream_bulk_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_pair_join(b), 0);
 	test_wait(a, READ_ONCE(a->control_got) == 64 * 200);
 	test_wait(b, READ_ONCE(b->control_got) == 64 * 200);
-	KUNIT_EXPECT_EQ(test, a->sink_bad, 0);
-	KUNIT_EXPECT_EQ(test, b->sink_bad, 0);
-	KUNIT_EXPECT_EQ(test, a->sink_got, 64 * BULK);
 }
 
 /* Receive into the caller's pages, and without blocking. */
@@ -162,22 +148,21 @@ static void stream_recv_test(struct kunit *test)
 	struct page *page = alloc_page(GFP_KERNEL);
 	struct bio_vec bv[2];
 	struct iov_iter to;
-	u8 byte;
 
 	KUNIT_ASSERT_NOT_NULL(test, page);
-	KUNIT_EXPECT_EQ(test, drbd_transport_recv_buf(b->t, &byte, 1, false), -EAGAIN);
+	bvec_set_page(&bv[0], page, 100, 1001);
+	bvec_set_page(&bv[1], page, 100, 3);
+	iov_iter_bvec(&to, ITER_DEST, bv, 2, 200);
+	KUNIT_EXPECT_EQ(test, drbd_transport_recv(b->t, &to, false), -EAGAIN);
 	drbd_transport_set_rcvtimeo(b->t, DRBD_DATA_STREAM, HZ / 2);
 	KUNIT_EXPECT_EQ(test, drbd_transport_get_rcvtimeo(b->t, DRBD_DATA_STREAM), HZ / 2);
-	KUNIT_EXPECT_EQ(test, drbd_transport_recv_buf(b->t, &byte, 1, true), -EAGAIN);
+	KUNIT_EXPECT_EQ(test, drbd_transport_recv(b->t, &to, true), -EAGAIN);
 
 	KUNIT_EXPECT_EQ(test, drbd_pair_send(a, DRBD_DATA_STREAM, 0, 200), 0);
 	KUNIT_EXPECT_EQ(test, drbd_pair_expect(b, 0, 30), 30);
 	drbd_transport_stats(b->t, DRBD_DATA_STREAM, &stats);
 	KUNIT_EXPECT_EQ(test, stats.unread_received, 170);
-	/* a short read returns after the timeout, or at once */
-	bvec_set_page(&bv[0], page, 100, 1001);
-	bvec_set_page(&bv[1], page, 100, 3);
-	iov_iter_bvec(&to, ITER_DEST, bv, 2, 200);
+	/* it returns what there is */
 	KUNIT_EXPECT_EQ(test, drbd_transport_recv(b->t, &to, true), 170);
 	KUNIT_EXPECT_EQ(test, iov_iter_count(&to), 30);
 	KUNIT_EXPECT_EQ(test, drbd_pair_bad(page_address(page) + 1001, 100, b->peer_seed, 30), 0);
@@ -186,10 +171,6 @@ static void stream_recv_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_transport_recv(b->t, &to, true), 30);
 	KUNIT_EXPECT_EQ(test, drbd_pair_bad(page_address(page) + 73, 30, b->peer_seed, 200), 0);
 	KUNIT_EXPECT_EQ(test, drbd_pair_expect(b, 230, 20), 10);
-	/* pages are only passed on when all of them are full */
-	KUNIT_EXPECT_EQ(test, drbd_pair_send(a, DRBD_DATA_STREAM, 240, 10), 0);
-	KUNIT_EXPECT_EQ(test, drbd_transport_recv_pages(b->t, 20, b), -EAGAIN);
-	KUNIT_EXPECT_EQ(test, b->sink_got, 0);
 	put_page(page);
 }
 
@@ -208,7 +189,6 @@ static void stream_short_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_pair_expect(b, 0, 16), 16);
 	KUNIT_EXPECT_EQ(test, drbd_pair_expect(b, 16, 100), 84);
 	KUNIT_EXPECT_EQ(test, drbd_pair_expect(b, 100, 1), 0);
-	KUNIT_EXPECT_EQ(test, drbd_transport_recv_pages(b->t, 100, b), -ENODATA);
 	test_wait(b, atomic_read(&b->closed) == 1);
 	/* not before the last bytes were delivered */
 	KUNIT_EXPECT_EQ(test, b->closed_at, 7);
@@ -216,17 +196,6 @@ static void stream_short_test(struct kunit *test)
 	while (!drbd_pair_send(b, DRBD_DATA_STREAM, 0, 1))
 		schedule_timeout_idle(1); /* the reset has to come back */
 	KUNIT_EXPECT_EQ(test, atomic_read(&b->closed), 1);
-}
-
-static void stream_short_pages_test(struct kunit *test)
-{
-	struct test_node *a = drbd_pair_node(test, 0), *b = drbd_pair_node(test, 1);
-	int i;
-
-	for (i = 0; i < 100; i++)
-		KUNIT_EXPECT_EQ(test, drbd_pair_send(a, DRBD_DATA_STREAM, i * 200, 200), 0);
-	drbd_pair_close(a);
-	KUNIT_EXPECT_EQ(test, drbd_transport_recv_pages(b->t, 20001, b), -ENODATA);
 }
 
 /* A reset: both streams are gone at once. */
@@ -427,7 +396,9 @@ static void stream_drop_test(struct kunit *test)
 	struct test_node *a = drbd_pair_node(test, 0), *b = drbd_pair_node(test, 1);
 	struct drbd_transport_stats stats = {};
 	u8 *page = kunit_kzalloc(test, PAGE_SIZE, GFP_KERNEL);
+	struct kvec vec = { .iov_base = page, .iov_len = PAGE_SIZE };
 	u64 sent = 0, got = 0;
+	struct iov_iter to;
 	u32 before;
 	int err = 0, n;
 
@@ -451,8 +422,11 @@ static void stream_drop_test(struct kunit *test)
 	KUNIT_ASSERT_GT(test, stats.unacked_send, PAGE_SIZE);
 	drbd_transport_close(a->t, 0);
 	drbd_transport_set_rcvtimeo(b->t, DRBD_DATA_STREAM, TEST_LIMIT);
-	while ((n = drbd_transport_recv_buf(b->t, page, PAGE_SIZE, true)) > 0)
-		got += n;
+	do {
+		iov_iter_kvec(&to, ITER_DEST, &vec, 1, PAGE_SIZE);
+		n = drbd_transport_recv(b->t, &to, true);
+		got += max(n, 0);
+	} while (n > 0);
 	KUNIT_EXPECT_GT(test, got, 0);
 	KUNIT_EXPECT_LT(test, got, sent - stats.unacked_send + PAGE_SIZE);
 }
@@ -461,7 +435,6 @@ static struct kunit_case stream_cases[] = {
 	KUNIT_CASE_SLOW(stream_bulk_test),
 	KUNIT_CASE(stream_recv_test),
 	KUNIT_CASE(stream_short_test),
-	KUNIT_CASE(stream_short_pages_test),
 	KUNIT_CASE(stream_reset_test),
 	KUNIT_CASE_SLOW(stream_timeout_test),
 	KUNIT_CASE_SLOW(stream_patience_test),

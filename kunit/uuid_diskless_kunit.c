@@ -178,6 +178,11 @@ static void diskless_bump_once_test(struct kunit *test)
 	drbd_diskless_rotate_uuid(&f->ids, &f->env, &exposed, C, 3);
 	KUNIT_EXPECT_FALSE(test,
 			   drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, &intentional));
+	/* Its own detached disk has that UUID. */
+	f->env.disk = DRBD_D_DISKLESS;
+	f->ids.current_uuid = C;
+	KUNIT_EXPECT_TRUE(test,
+			  drbd_diskless_must_rotate(&f->ids, &f->env, &exposed, &intentional));
 }
 
 /* Node 1 has moved on from U without knowing A. */

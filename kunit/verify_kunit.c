@@ -195,9 +195,16 @@ static void verify_report_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, report.found.sectors, 8);
 	KUNIT_EXPECT_EQ(test, report.busy.sectors, 0);
 	KUNIT_EXPECT_EQ(test, v.skipped, 8);
-	KUNIT_EXPECT_EQ(test, v.left, 4);
-	/* interrupted after 6 of 10 blocks */
-	KUNIT_EXPECT_EQ(test, drbd_verify_resume(&v), 48);
+	KUNIT_EXPECT_EQ(test, v.left, 3);
+	/* interrupted after 7 of 10 blocks */
+	KUNIT_EXPECT_EQ(test, drbd_verify_resume(&v), 56);
+
+	/* The source has smaller blocks, then larger ones. */
+	drbd_verify_start(&v, 16, 13, 0);
+	KUNIT_EXPECT_FALSE(test, drbd_verify_result(&v, 0, 4096, DRBD_VERIFY_IN_SYNC, &report));
+	KUNIT_EXPECT_TRUE(test, drbd_verify_result(&v, 8, 4096, DRBD_VERIFY_IN_SYNC, &report));
+	drbd_verify_start(&v, 16, 12, 0);
+	KUNIT_EXPECT_TRUE(test, drbd_verify_result(&v, 0, 8192, DRBD_VERIFY_IN_SYNC, &report));
 }
 
 static void add_up(u64 *sum, const struct drbd_verify_range *range)

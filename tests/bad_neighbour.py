@@ -241,7 +241,13 @@ def unread_acks():
 
     def held():
         return int(sh("grep '^drbd_rs ' /proc/slabinfo").split()[1])
-    until(lambda: held() > 4000, "takes no requests")
+    seen = [0]
+
+    def stalled():
+        """The receiver stops at 4096 unsent answers, and goes on at half of that."""
+        seen.append(held())
+        return seen[-1] == seen[-2] > 2048
+    until(stalled, "takes no requests")
     for number in range(count):
         assert number % 2000 or held() < 6000
         peer.reading.set()

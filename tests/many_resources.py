@@ -13,9 +13,9 @@ TREE, COUNT, ME, ADDRESSES = pathlib.Path(sys.argv[1]), int(sys.argv[2]), int(sy
 sys.path.insert(0, str(TREE / "tools/net/ynl/pyynl"))
 from lib import YnlFamily  # noqa: E402
 
-# The loss of the last node is noticed before a two-phase commit or another connection times out.
-IMPATIENT = {"ping-timeo": 150, "ping-int": 15, "timeout": 100}
-PATIENT = {"ping-timeo": 300, "ping-int": 120, "timeout": 250}
+# Pings of so many connections keep a test machine busy. Only the loss of the last node has to be noticed soon.
+IMPATIENT = {"ping-timeo": 300, "ping-int": 30, "timeout": 250}
+PATIENT = {**IMPATIENT, "ping-int": 120}
 family = YnlFamily(str(TREE / "Documentation/netlink/specs/drbd2.yaml"), "")
 
 

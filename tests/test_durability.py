@@ -41,7 +41,7 @@ def close(resource):
 
 
 def wait_for_flush(node):
-    node.wait_until("grep -qs drbd_md_io_wait /proc/[0-9]*/stack")
+    node.wait_until("grep -q '[1-9]' /sys/block/$(dmsetup info -c --noheadings -o blkdevname lower)/inflight")
 
 
 def held_fsync(lab, peer):
@@ -79,6 +79,29 @@ def test_fsync_does_not_wait_with_protocol_a(cluster):
 
 
 @long
+def test_later_epochs_are_received_during_a_flush(cluster):
+    """With protocol B they complete, reach the disk only after the flush, and do so even without the Primary."""
+    lab, resource = bring_up(cluster, protocol="B")
+    lab[0].wait_until("drbdsetup status r0 --json | grep -q 'ap-in-flight.: 0'")
+    later = "dd if=/dev/vda bs=4k skip=1 count=20 iflag=direct status=none | sha256sum"
+    before = lab[1].sh(later)
+    lab[1].sh(HOLD)
+    lab[0].sh("dd if=/dev/urandom of=/dev/drbd0 bs=4k count=21 oflag=direct conv=nocreat", 60)
+    wait_for_flush(lab[1])
+    assert lab[1].sh(later) == before
+    lab[0].sh("drbdadm disconnect --force r0")
+    lab[1].wait_until("! drbdadm cstate r0 | grep -x Connected")
+    lab[1].sh(RELEASE)
+    lab[1].wait_until("drbdadm cstate r0 | grep -x Connecting")
+    assert lab[1].sh(later) == lab[0].sh(later) != before
+    resource.reconnect(lab[0])
+    in_sync(lab, resource)
+    close(resource)
+    resource.secondary(lab[0])
+    finish(lab, resource)
+
+
+@long
 @pytest.mark.parametrize("diskless,policy", [(False, "io-error"), (True, "io-error"), (True, "suspend-io")])
 def test_peer_is_lost_during_fsync(cluster, diskless, policy):
     """It succeeds if a disk has the data, fails if none has, or waits for the peer if I/O is suspended."""
@@ -96,6 +119,28 @@ def test_peer_is_lost_during_fsync(cluster, diskless, policy):
     established(resource, resource.members)
     close(resource)
     resource.secondary(lab[0])
+    finish(lab, resource)
+
+
+@long
+def test_peer_reboots_while_it_is_fenced(cluster):
+    """It comes back without a write that it has acknowledged. That cannot be resent, so it takes a resync."""
+    lab, resource = bring_up(cluster)
+    lab[0].write_file("/run/helper", '#!/bin/bash\nwhile [ $1 = fence-peer -a ! -e /run/go ]; do sleep 0.2; done\n')
+    lab[0].sh("chmod +x /run/helper; echo /run/helper > /sys/module/drbd/parameters/usermode_helper; "
+              "drbdsetup net-options r0 1 --fencing=resource-and-stonith")
+    lab[1].sh(HOLD)
+    lab[0].sh(f"{WRITE} conv=nocreat", 60)
+    lab[0].sh("drbdadm disconnect --force r0")
+    lab[0].wait_until("drbdsetup status r0 | grep -q suspended:fencing")
+    lab[1].sh(f"{RELEASE} && drbdadm down r0 && dd if=/dev/zero of=/dev/vda bs=4k count=1 oflag=direct conv=nocreat && "
+              "drbdadm up r0")
+    lab[0].sh("drbdadm connect r0")
+    in_sync(lab, resource)
+    lab[0].sh("touch /run/go")
+    close(resource)
+    resource.secondary(lab[0])
+    assert_identical(resource)
     finish(lab, resource)
 
 

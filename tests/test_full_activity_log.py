@@ -12,7 +12,7 @@ SCATTER = (f"fio --name=scatter --filename=/dev/drbd0 --rw=write:{APART - 4096} 
            f"--io_size={PLACES * 4096} --verify=pattern --verify_pattern=%o --verify_state_save=0")
 
 
-def bring_up(cluster, slots, net=None):
+def bring_up(cluster, slots, net=None, options=None):
     """Node N has an activity log of slots[N] extents, or no disk for None."""
     lab = cluster(len(slots), engine="9", disks=DISKS)
     diskful = [node for node in lab if slots[node.number]]
@@ -21,7 +21,7 @@ def bring_up(cluster, slots, net=None):
         f"truncate -s {size} /tmp/sparse && "
         f"echo 0 {size // 512} linear $(losetup -f --show /tmp/sparse) 0 | dmsetup create sparse"), diskful)
     resource = Resource(lab, volumes=((0, DISK),), diskless=[node for node in lab if node not in diskful],
-                        options={"options": {"auto-promote": "no"}, "net": {**NET, **(net or {})}})
+                        options={"options": {"auto-promote": "no", **(options or {})}, "net": {**NET, **(net or {})}})
     resource.install()
     resource.create_md(diskful)
     resource.up()
@@ -69,5 +69,45 @@ def test_hung_peer_fills_the_log_of_another(cluster):
     assert view(resource, writer)[2][good.name][0] == "Connected" and losses(writer) == 1
     writer.sh(f"{SCATTER} --verify_only --direct=1")
     hung.sh("dmsetup resume sparse")
+    resource.secondary(writer)
+    finish(lab, resource)
+
+
+def fill_the_log(lab, resource):
+    """The second node hangs, so that writes of the third wait for room in the log of the first."""
+    good, hung, writer = lab
+    resource.primary(writer)
+    writer.sh("dd if=/dev/zero of=/dev/drbd0 bs=4k count=1 oflag=direct conv=nocreat")
+    hung.sh("dmsetup suspend --nolockfs sparse")
+    load = writer.spawn(f"{SCATTER} --do_verify=0 --end_fsync=1")
+    good.wait_until(f"awk 'NR > 3 && $3 > 0 {{ n++ }} END {{ exit n < {SLOTS} }}' "
+                    "/sys/kernel/debug/drbd/resources/r0/volumes/0/act_log_extents")
+    return load
+
+
+@long
+def test_detach_with_a_full_log(cluster):
+    """Writes that wait for room do not keep the disk open."""
+    lab, resource = bring_up(cluster, (SLOTS, 1237, 1237), {"ko-count": "0"})
+    load = fill_the_log(lab, resource)
+    lab[0].sh("drbdsetup detach 0 --force", timeout=120)
+    lab[0].wait_until("dmsetup info -c --noheadings -o open sparse | grep -qw 0", timeout=120)
+    lab[1].sh("dmsetup resume sparse")
+    load.check(300)
+    resource.secondary(lab[2])
+    finish(lab, resource)
+
+
+@long
+def test_frozen_writes_fill_the_log_of_a_peer(cluster):
+    """The Primary loses quorum with the hung peer. The good one is not dropped, and lets the other connect again."""
+    lab, resource = bring_up(cluster, (SLOTS, 1237, 1237), {"ko-count": "2"},
+                             {"quorum": "all", "on-no-quorum": "suspend-io"})
+    load, writer = fill_the_log(lab, resource), lab[2]
+    writer.wait_until("drbdsetup status r0 | grep -q suspended:quorum")
+    lab[1].sh("dmsetup resume sparse")
+    load.check(300)
+    assert losses(writer) == 1
+    writer.sh(f"{SCATTER} --verify_only --direct=1")
     resource.secondary(writer)
     finish(lab, resource)

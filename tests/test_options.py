@@ -169,6 +169,30 @@ def test_write_ordering_options(cluster):
     node.sh("drbdsetup down r0")
 
 
+@long
+def test_suspend_waits_for_direct_reads(cluster):
+    """Reads that bypass the state lock count as pending, suspend-io waits for them, and then holds back new ones."""
+    node = alone(cluster, "/dev/mapper/lower",
+                 "echo 0 $(blockdev --getsz /dev/vda) linear /dev/vda 0 | dmsetup create lower")
+    read = "dd if=/dev/drbd0 of=/dev/null bs=4k count=1 iflag=direct"
+    # The first read after a change of the state is not direct.
+    node.sh(f"{read} && dmsetup suspend lower")
+    reader = node.spawn(read)
+    node.wait_until("drbdsetup status r0 --statistics --verbose | grep upper-pending:1")
+    suspend = node.spawn("drbdsetup suspend-io 0")
+    node.wait_until("drbdsetup status r0 | grep suspended:user")
+    held = node.spawn(read)
+    node.wait_until("grep -q back:.yes /sys/kernel/debug/drbd/minors/0/io_frozen")
+    assert not suspend.done.is_set()
+    node.sh("dmsetup resume lower")
+    suspend.check(120)
+    reader.check(120)
+    assert not held.done.is_set()
+    node.sh("drbdsetup resume-io 0")
+    held.check(120)
+    node.sh("drbdsetup down r0")
+
+
 def test_max_io_depth(cluster):
     """No more writes are in flight than the option says; a larger value admits more at once."""
     node = alone(cluster, "/dev/mapper/lower",

@@ -570,26 +570,26 @@ def test_84_volumes(cluster, kind):
 
 
 @long
-@pytest.mark.parametrize("kind", ["v08", "own"])
+@pytest.mark.parametrize("kind, number", [("v08", 0), ("v08", 1), ("v09", 1), ("own", 0)])
 @pytest.mark.parametrize("start", ["primary --force", "new-current-uuid --clear-bitmap"], ids=["force", "clear"])
-def test_84_volume_added_to_primary(cluster, kind, start):
+def test_84_volume_added_to_primary(cluster, kind, number, start):
     """A new volume of a resource that is in use is started in the ways of 8.4."""
     lab, pair = mixed_pair(cluster, kind)
-    pair.primary(lab[0])
+    primary = lab[number]
+    pair.primary(primary)
     pair.volumes.append((1, "/dev/vdb", "internal"))
     pair.install()
     lab.all(f"drbdadm --force create-md {pair.name}/1")
     for node in lab:
         pair.adm(node, "adjust")
-    for node in lab:
-        node.wait_until("grep ' 1: cs:Connected .* ds:Inconsistent/Inconsistent' /proc/drbd")
-    assert lab[0].run("drbdsetup primary 1").rc == 17
+    primary.wait_until("grep ' 1: cs:Connected .* ds:Inconsistent/Inconsistent' /proc/drbd")
+    assert primary.run("drbdsetup primary 1").rc == 17
     if "force" in start:
-        pair.scribble(lab[0], device="/dev/vdb")
-    lab[0].sh(f"drbdadm {start} {pair.name}/1")
+        pair.scribble(primary, device="/dev/vdb")
+    primary.sh(f"drbdadm {start} {pair.name}/1")
     pair.synced()
-    pair.scribble(lab[0], seek=100, device="/dev/drbd1")
-    pair.secondary(lab[0])
+    pair.scribble(primary, seek=100, device="/dev/drbd1")
+    pair.secondary(primary)
     pair.identical()
 
 

@@ -42,6 +42,8 @@ COUNTED = (
           "whether the bitmap of node 0 has come in before the target tells its UUIDs once more"),
 )
 CLEARED = (
+    Known(r"n[12]->n[12] D 1: not recorded: P_UUIDS110 .*uuid_flags=STABLE node_mask=\{\} ",
+          "the two that follow tell each other the new UUID, or a later resync between them would use the old one"),
     Known(r"n\d->n[12] D 1: pdsk is UpToDate, recorded Inconsistent",
           "whether node 0 told the peer or the receiver first that it is UpToDate"),
 )

@@ -56,26 +56,30 @@ static int drbd_attach_alloc_bitmap(struct drbd_device *dev, u64 sectors,
 	return drbd_bitmap_alloc(buffer, 0, layout->pages);
 }
 
-static int drbd_attach_load_bitmap(struct drbd_device *dev,
-				   struct drbd_backing *backing, u64 sectors)
+static noinline_for_stack int
+drbd_attach_load_bitmap(struct drbd_device *dev, struct drbd_backing *backing,
+			u64 sectors)
 {
 	struct drbd_bm_buffer buffer;
 	struct drbd_bm_layout layout;
 	struct drbd_bm_walk walk;
+	struct drbd_bitmap bm;
 	int err;
 
 	err = drbd_attach_alloc_bitmap(dev, sectors, &layout, &buffer);
 	if (err)
 		return err;
-	spin_lock_irq(&dev->bm_lock);
-	drbd_bm_setup(&dev->bm, &layout, &buffer, &walk);
-	spin_unlock_irq(&dev->bm_lock);
-	err = drbd_bm_load(backing, &dev->bm);
-	while (!err && drbd_bm_walk_page(&dev->bm, &walk))
+	drbd_bm_setup(&bm, &layout, &buffer, &walk);
+	err = drbd_bm_load(backing, &bm);
+	if (err) {
+		drbd_bitmap_free(&buffer, 0, layout.pages);
+		return err;
+	}
+	while (drbd_bm_walk_step(&bm, &walk))
 		cond_resched();
-	if (err)
-		drbd_drop_bitmap(dev);
-	return err;
+	guard(spinlock_irq)(&dev->bm_lock);
+	dev->bm = bm;
+	return 0;
 }
 
 /*
@@ -91,7 +95,6 @@ int drbd_bitmap_enable(struct drbd_device *dev)
 	struct drbd_bm_layout layout;
 	struct drbd_bm_walk walk;
 	struct drbd_bitmap bm;
-	unsigned int page;
 	int err;
 
 	err = drbd_attach_alloc_bitmap(dev, dev->sb.effective_size, &layout,
@@ -99,12 +102,10 @@ int drbd_bitmap_enable(struct drbd_device *dev)
 	if (err)
 		return err;
 	drbd_bm_setup(&bm, &layout, &buffer, &walk);
-	for (page = 0; page < layout.pages; page++) {
-		drbd_bm_fill_page(&bm, page, ~0U, true);
+	walk = (struct drbd_bm_walk) { .set = true };
+	while (drbd_bm_walk_step(&bm, &walk))
 		cond_resched();
-	}
-	err = drbd_bm_write(dev->backing, &bm, &dev->bm_lock,
-			    DRBD_BM_WRITE_ALL);
+	err = drbd_bm_write(dev->backing, &bm, &dev->bm_lock);
 	if (err) {
 		drbd_bitmap_free(&buffer, 0, layout.pages);
 		drbd_fail_disk(dev);
@@ -118,9 +119,9 @@ int drbd_bitmap_enable(struct drbd_device *dev)
 	dev->md_dirty = true;
 	spin_unlock_irq(&dev->res->st.lock);
 	if (dev->disk_conf.al_updates)
-		drbd_actlog_set_updates(dev, true);
+		err = drbd_actlog_set_updates(dev, true);
 	drbd_md_sync(dev);
-	return 0;
+	return err;
 }
 
 struct drbd_attach_ctx {
@@ -157,6 +158,8 @@ static int drbd_attach_open_backing(struct drbd_attach_ctx *a)
 		return a->meta_failed ? DRBD_ERR_OPEN_MD_DISK :
 					DRBD_ERR_OPEN_DISK;
 	}
+	scoped_guard(spinlock_irq, &a->dev->res->st.lock)
+		a->dev->attaching = a->backing;
 	a->backing->no_flush = !a->conf.md_flushes;
 	a->backing->flush_data = drbd_disk_flushes(&a->conf);
 	a->backing->minor = a->dev->minor;
@@ -371,12 +374,13 @@ static void drbd_attach_install_backing(struct drbd_attach_ctx *a)
 	reinit_completion(&dev->local_idle);
 	spin_lock_irq(&st->lock);
 	dev->backing = a->backing;
+	dev->backing->interruptible = false;
+	dev->attaching = NULL;
 	dev->attached = get_jiffies_64();
 	dev->discard_my_data = a->discard_my_data;
 	dev->disk_conf = a->conf;
 	dev->conf.intentional_diskless = false;
-	dev->sectors[READ] = 0;
-	dev->sectors[WRITE] = 0;
+	drbd_device_reset_sectors(dev);
 	dev->md_dirty = true;
 	drbd_attach_load_uuids(dev);
 	drbd_dagtag_attach(&dev->res->dagtag,
@@ -522,28 +526,23 @@ static int drbd_attach_mark_new_blocks(struct drbd_attach_ctx *a, u64 size)
 			       (u64)get_capacity(dev->disk));
 	unsigned int shift = dev->bm.layout.shift - SECTOR_SHIFT;
 	struct drbd_bm_range fresh = { old >> shift, dev->bm.layout.bits };
-	struct drbd_bm_range all = { 0, dev->bm.layout.bits };
-	bool all_slots = drbd_md_bits_lost(dev->sb.flags);
-	bool mark = old < size && !drbd_new_area_is_clean(a);
-	unsigned int slot;
+	u32 full = drbd_md_bits_lost(dev->sb.flags) ? DRBD_BM_ALL_SLOTS : 0;
 	int i;
 
-	for (slot = 0; mark && slot < dev->bm.layout.slots; slot++)
-		drbd_bm_slot_set(dev, slot, fresh);
+	if (old < size && !drbd_new_area_is_clean(a))
+		drbd_bm_slots_set(dev, DRBD_BM_ALL_SLOTS, fresh);
 	drbd_attach_merge_resync_bits(dev);
 	for (i = 0; i < DRBD_NODES; i++) {
-		if (dev->sb.peers[i].flags & DRBD_MDF_PEER_FULL_SYNC) {
-			drbd_bm_slot_set(dev, dev->sb.peers[i].bitmap_index,
-					 all);
-			all_slots |= dev->sb.peers[i].bitmap_index < 0;
-		}
-		dev->sb.peers[i].flags &= ~DRBD_MDF_PEER_FULL_SYNC;
+		struct drbd_sb_peer *peer = &dev->sb.peers[i];
+
+		/* For a node without a slot, all: it may get an unused one. */
+		if (peer->flags & DRBD_MDF_PEER_FULL_SYNC)
+			full |= drbd_bm_slot_mask(peer->bitmap_index) ?:
+				DRBD_BM_ALL_SLOTS;
+		peer->flags &= ~DRBD_MDF_PEER_FULL_SYNC;
 	}
-	/* Unused slots too: a future peer will rely on them. */
-	for (slot = 0; all_slots && slot < dev->bm.layout.slots; slot++)
-		drbd_bm_slot_set(dev, slot, all);
-	return drbd_bm_write(a->backing, &dev->bm, &dev->bm_lock,
-			     DRBD_BM_WRITE_CHANGED);
+	drbd_bm_slots_set(dev, full, DRBD_BM_ALL_BITS);
+	return drbd_bm_write(a->backing, &dev->bm, &dev->bm_lock);
 }
 
 /* Old versions set MDF_NODE_EXISTS wrongly, which would skew quorum. */
@@ -768,6 +767,8 @@ static int drbd_attach_run(struct drbd_cmd *cmd, void *arg)
 		rv = DRBD_ERR_MINOR_INVALID;
 	else if (drbd_get_disk_state(dev) == DRBD_D_DISKLESS && !dev->backing)
 		rv = drbd_attach_locked(a);
+	scoped_guard(spinlock_irq, &dev->res->st.lock)
+		dev->attaching = NULL;
 	/* The gendisk can be deleted once the mutex is released. */
 	if (a->backing)
 		drbd_backing_unlink(a->backing);
@@ -790,6 +791,14 @@ static int drbd_attach_run(struct drbd_cmd *cmd, void *arg)
 				       DRBD_ERR_DATA_NOT_CURRENT;
 }
 
+static bool drbd_disk_is_detaching(struct drbd_device *dev)
+{
+	struct drbd_backing *backing;
+	enum drbd_disk disk = drbd_get_disk_and_backing(dev, &backing);
+
+	return backing && disk != DRBD_D_ATTACHING && disk <= DRBD_D_FAILED;
+}
+
 /*
  * Must run in the requesting process, which the paths are relative to. With
  * @discard_my_data the disk loses a split brain with a connected peer. Returns
@@ -806,6 +815,12 @@ int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf,
 	a->dev = cmd->device;
 	a->conf = *conf;
 	a->discard_my_data = discard_my_data;
+	/* Let a detach finish, unless it hangs with its disk. */
+	if (drbd_disk_is_detaching(a->dev) &&
+	    wait_event_interruptible_timeout(a->dev->res->st.wait,
+					     !READ_ONCE(a->dev->backing),
+					     5 * HZ) > 0)
+		flush_work(&a->dev->release_work);
 	/* A failure is reported later; other errors take priority. */
 	a->opened = drbd_backing_open(conf->backing_dev, conf->meta_dev,
 				      conf->meta_dev_idx, &a->meta_failed);
@@ -834,10 +849,11 @@ void drbd_volume_release_disk(struct work_struct *work)
 		percpu_ref_kill(&dev->local);
 	drbd_submit_drop_disk_refs(dev);
 	wait_for_completion(&dev->local_idle);
+	/* Prefetching extents holds no disk reference. */
+	cancel_work_sync(&dev->actlog.work);
 	if (disk != DRBD_D_DISKLESS) {
 		if (disk == DRBD_D_DETACHING)
-			drbd_bm_write(backing, &dev->bm, &dev->bm_lock,
-				      DRBD_BM_WRITE_CHANGED);
+			drbd_bm_write(backing, &dev->bm, &dev->bm_lock);
 		drbd_md_sync_backing(dev, backing);
 		drbd_set_disk_state(dev, DRBD_D_DISKLESS, DRBD_CHG_HARD,
 				    "go-diskless", NULL);
@@ -849,11 +865,12 @@ void drbd_volume_release_disk(struct work_struct *work)
 	drbd_backing_unlink(backing);
 	spin_lock_irq(&dev->res->st.lock);
 	dev->backing = NULL;
-	memset(dev->sectors, 0, sizeof(dev->sectors));
+	drbd_device_reset_sectors(dev);
 	atomic64_set(&dev->resync_sectors[READ], 0);
 	atomic64_set(&dev->resync_sectors[WRITE], 0);
 	dev->al_writes = 0;
 	spin_unlock_irq(&dev->res->st.lock);
+	drbd_write_order_update(dev->res);
 	drbd_backing_close(backing);
 	drbd_update_limits(dev);
 	wake_up_all(&dev->res->st.wait);
@@ -891,6 +908,28 @@ static bool drbd_detach_done(struct drbd_device *dev)
 }
 
 /*
+ * A new current UUID must reach the peers before the disk is left behind, or it
+ * could end up as the only one of the newest generation, and Outdated.
+ */
+static enum drbd_rv drbd_detach_change(struct drbd_device *dev,
+				       struct drbd_local_change *own)
+{
+	struct drbd_resource *res = dev->res;
+	enum drbd_rv rv = DRBD_SS_INTERRUPTED;
+
+	scoped_guard(spinlock_irq, &res->st.lock)
+		drbd_device_suspend(dev);
+	if (!mutex_lock_interruptible(&dev->generation)) {
+		mutex_unlock(&dev->generation);
+		rv = drbd_change_cluster(res, own);
+	}
+	guard(spinlock_irq)(&res->st.lock);
+	dev->suspended--;
+	drbd_req_kick_waiting(dev);
+	return rv;
+}
+
+/*
  * The caller holds &drbd_resource.admin, unless the detach is forced. @cmd gets
  * error texts and may be NULL. Returns an &enum drbd_ret or &enum drbd_rv.
  */
@@ -916,7 +955,7 @@ int drbd_detach(struct drbd_device *dev, const struct drbd_detach_parms *parms,
 	if (down_interruptible(&res->change))
 		return DRBD_ERR_INTR;
 	dev->conf.intentional_diskless |= parms->intentional_diskless;
-	rv = drbd_change_cluster(res, &own);
+	rv = drbd_detach_change(dev, &own);
 	up(&res->change);
 	if (rv == DRBD_SS_IS_DISKLESS)
 		rv = DRBD_SS_NOTHING_TO_DO;

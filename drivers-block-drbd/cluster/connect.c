@@ -11,6 +11,7 @@
 
 #include <linux/blkdev.h>
 #include <linux/kthread.h>
+#include <linux/sched/mm.h>
 #include <linux/sched/signal.h>
 
 #include "../io/new_uuid.h"
@@ -75,7 +76,8 @@ static int drbd_receive_one_packet(struct drbd_connection *conn)
 	struct drbd_packet p;
 	int rv;
 
-	rv = drbd_receive_packet(conn, &p);
+	rv = drbd_receive_packet(conn, &p) ?:
+	     drbd_incoming_order_packet(conn, p.kind->number);
 	if (rv)
 		return rv;
 	if (p.kind->scope != DRBD_WIRE_CONNECTION &&
@@ -127,19 +129,6 @@ static void drbd_wait_graceful_disconnect(struct drbd_connection *conn)
 				   msecs_to_jiffies(ms));
 }
 
-/* Keep writes plugged for as long as more data is already waiting. */
-static void drbd_receiver_unplug_if_idle(struct drbd_connection *conn,
-					 struct blk_plug *plug)
-{
-	struct drbd_transport_stats stats;
-
-	drbd_transport_stats(conn->transport, DRBD_DATA_STREAM, &stats);
-	if (stats.unread_received)
-		return;
-	blk_finish_plug(plug);
-	blk_start_plug(plug);
-}
-
 static void drbd_receive_loop(struct drbd_connection *conn)
 {
 	struct blk_plug plug;
@@ -147,15 +136,14 @@ static void drbd_receive_loop(struct drbd_connection *conn)
 
 	blk_start_plug(&plug);
 	do {
-		drbd_receiver_unplug_if_idle(conn, &plug);
 		drbd_acks_throttle(conn);
 		rv = drbd_receive_one_packet(conn);
-	} while (!rv && drbd_conn_cstate(conn) >= DRBD_C_CONNECTING);
+	} while (!rv && !drbd_transport_aborted(conn->transport));
+	drbd_incoming_commit(conn);
 	blk_finish_plug(&plug);
 	if (rv == -EPIPE || rv == -ECONNRESET)
 		drbd_wait_graceful_disconnect(conn);
-	if (rv)
-		drbd_conn_lost(conn, drbd_errno_to_cstate(rv));
+	drbd_conn_lost(conn, drbd_errno_to_cstate(rv));
 }
 
 /* Release everything tied to the connection, which is below Connected. */
@@ -164,6 +152,7 @@ static void drbd_conn_cleanup(struct drbd_connection *conn)
 	struct drbd_resource *res = conn->res;
 	struct drbd_peer_device *pd;
 	long linger = 0;
+	bool rebooted;
 
 	/* On a graceful disconnect, let the data sent so far drain. */
 	if (test_bit(DRBD_CONN_PEER_LEAVING, &conn->flags))
@@ -187,8 +176,9 @@ static void drbd_conn_cleanup(struct drbd_connection *conn)
 	flush_work(&conn->pong_work);
 	drbd_outgoing_stop(conn);
 	drbd_handshake_release(conn);
+	rebooted = test_and_clear_bit(DRBD_CONN_PEER_REBOOTED, &conn->flags);
 	drbd_for_each_peer_device(conn, pd)
-		drbd_new_uuid_event(pd->dev, DRBD_ROT_EV_CONN_LOST);
+		drbd_new_uuid_after_conn_loss(pd->dev, rebooted);
 	drbd_outgoing_lost(conn);
 	/* Resync first: writes may wait for it, but not vice versa. */
 	drbd_resync_down(conn);
@@ -275,6 +265,8 @@ static void drbd_reconnect_backoff(struct drbd_connection *conn,
 
 static int drbd_receiver_thread(void *arg)
 {
+	/* Writeback may be waiting for this thread, even while it connects. */
+	unsigned int noio = memalloc_noio_save();
 	struct drbd_connection *conn = arg;
 	unsigned int failures = 0;
 	unsigned int connects;
@@ -317,6 +309,7 @@ static int drbd_receiver_thread(void *arg)
 		drbd_conn_cleanup(conn);
 		drbd_conn_finish_disconnect(conn, false);
 	}
+	memalloc_noio_restore(noio);
 	WRITE_ONCE(conn->receiver_pid, 0);
 	complete_all(&conn->receiver_done);
 	return 0;

@@ -219,9 +219,6 @@ static int drbd_rx_twopc(struct drbd_connection *conn,
 	}
 	drbd_twopc_from_wire(p->kind->number, p->head.vnr, resize, &p->body,
 			     &msg);
-	if (drbd_twopc_is_disconnect(&msg) && msg.cmd == DRBD_TWOPC_PREPARE &&
-	    msg.target == conn->res->node_id && msg.initiator == conn->node_id)
-		set_bit(DRBD_CONN_PEER_LEAVING, &conn->flags);
 	drbd_cluster_packet(conn, &msg);
 	return 0;
 }
@@ -290,8 +287,12 @@ static int drbd_rx_twopc_reply(struct drbd_connection *conn, u32 number,
 static int drbd_rx_block_ack(struct drbd_connection *conn, u32 number,
 			     int volume, const union drbd_wire_body *body)
 {
-	int rv = drbd_request_control(conn, number, volume, body);
+	int rv;
 
+	if (drbd_req_batch_ack(conn, number, volume, &body->block))
+		return 0;
+	drbd_req_apply_acks(conn);
+	rv = drbd_request_control(conn, number, volume, body);
 	if (rv == -EOPNOTSUPP)
 		rv = drbd_resync_control(conn, number, volume, body);
 	if (!rv)
@@ -383,6 +384,8 @@ static const drbd_control_fn control_handlers[DRBD_NR_HANDLERS] = {
 static const struct drbd_net_ops net_ops = {
 	.data = data_handlers,
 	.control = control_handlers,
+	.control_end = drbd_req_apply_acks,
+	.idle = drbd_incoming_commit,
 	.missed_write = drbd_req_missed_by_peer,
 	.waits_for_other_peer = drbd_waits_for_other_peer,
 };

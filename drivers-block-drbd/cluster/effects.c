@@ -81,6 +81,7 @@ static void drbd_state_refresh_inputs(struct drbd_states *st)
 
 		if (!dev)
 			continue;
+		dev->io.valid = false;
 		sd->current_uuid = dev->uuids.current_uuid;
 		sd->exposed_uuid = dev->uuids.exposed;
 		sd->open = dev->openers;
@@ -157,6 +158,8 @@ static void drbd_state_published(struct drbd_states *st)
 
 		if (!dev)
 			continue;
+		dev->io.valid = false;
+		WRITE_ONCE(dev->direct_reads, false);
 		for (i = 0; i < DRBD_NODES; i++)
 			dev->uuids.slots[i].flags = sd->slot_flags[i];
 	}
@@ -174,7 +177,7 @@ static void drbd_hold_io_for_helper(struct drbd_device *dev)
 	const struct drbd_state_dev *sd = drbd_req_state(dev);
 
 	if (sd->new.disk == DRBD_D_FAILED && sd->call_local_io_error)
-		dev->suspended++;
+		drbd_device_suspend(dev);
 }
 
 static void drbd_state_effect_atomic(struct drbd_states *st,
@@ -337,8 +340,8 @@ static void drbd_effect_clear_susp_uuid(struct drbd_states *st)
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "new-uuid";
 	for (d = 0; d < st->s.ndev; d++) {
-		if (st->s.dev[d].old.want_new_uuid &&
-		    drbd_state_has_good_data(&st->s, d, DRBD_OLD)) {
+		/* The change that made it due again repeats this effect. */
+		if (drbd_state_must_rotate_uuid(&st->s, d)) {
 			drbd_change_cancel(&chg);
 			return;
 		}
@@ -369,23 +372,6 @@ static bool drbd_new_uuid_due(struct drbd_device *dev)
 	due = d >= 0 && (st->s.dev[d].old.want_new_uuid || dev->generating);
 	spin_unlock_irq(&st->lock);
 	return due;
-}
-
-/* Keep the request for a new UUID if the peer has been lost again. */
-static void drbd_effect_drop_new_uuid(struct drbd_device *dev, int node_id)
-{
-	struct drbd_states *st = &dev->res->st;
-	int c, d;
-
-	spin_lock_irq(&st->lock);
-	c = drbd_states_conn(st, node_id);
-	d = drbd_states_dev(st, dev->volume);
-	if (c >= 0 && d >= 0 &&
-	    drbd_state_fencing_end(&st->s, c, DRBD_OLD) ==
-		    DRBD_FENCING_RECONNECTED)
-		st->s.dev[d].old.want_new_uuid = false;
-	spin_unlock_irq(&st->lock);
-	wake_up_all(&st->wait);
 }
 
 /*
@@ -474,9 +460,6 @@ static void drbd_device_effect(struct drbd_device *dev,
 		if (drbd_new_uuid_due(dev))
 			drbd_volume_new_uuid(dev, false);
 		break;
-	case DRBD_DO_DROP_NEW_UUID:
-		drbd_effect_drop_new_uuid(dev, e->node_id);
-		break;
 	case DRBD_DO_RESYNC_COMPARE:
 		drbd_find_sync_source(dev);
 		break;
@@ -555,8 +538,8 @@ static void drbd_state_effect_deferred(struct drbd_states *st,
 		drbd_resync_change_sent(res, snap);
 		return;
 	}
-	/* These name a peer, but its connection may be gone. */
-	if (e->kind == DRBD_DO_NEW_UUID || e->kind == DRBD_DO_DROP_NEW_UUID)
+	/* This may name a peer, but its connection may be gone. */
+	if (e->kind == DRBD_DO_NEW_UUID)
 		node_id = DRBD_NO_NODE;
 	if (node_id != DRBD_NO_NODE)
 		conn = drbd_connection_find(res, node_id);

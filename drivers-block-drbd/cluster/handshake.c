@@ -651,6 +651,32 @@ static void drbd_add_last_peer_uuids(struct drbd_device *dev,
 }
 
 /*
+ * Go back to the peer's generation if ours was started in vain: no write has
+ * completed in it, and it was sent to no other disk.
+ */
+static bool drbd_exposed_revert(struct drbd_peer_device *pd,
+				struct drbd_uuid_env *env)
+{
+	struct drbd_device *dev = pd->dev;
+	int n;
+
+	if (!drbd_uuid_equal(dev->exposed.unused, dev->uuids.exposed) ||
+	    !drbd_uuid_equal(dev->exposed.last_used, pd->uuids.current_uuid))
+		return false;
+	drbd_add_last_peer_uuids(dev, env);
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *other = &env->peer[n];
+
+		if (other->uuids && !other->no_bitmap &&
+		    drbd_peer_has_uuid(other->uuids, dev->uuids.exposed))
+			return false;
+	}
+	drbd_uuid_set_exposed(&dev->uuids, pd->uuids.current_uuid, env->role);
+	dev->exposed.unconfirmed = false;
+	return true;
+}
+
+/*
  * We are diskless: compare our exposed UUID with the peer's current UUID.
  * Returns true if the peer only lacks writes that can be resent, and is to get
  * our UUID after them.
@@ -663,6 +689,7 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 		.intentional = dev->conf.intentional_diskless,
 		.io_error = dev->res->opts.on_no_quorum == DRBD_NO_DATA_IO_ERROR,
 	};
+	enum drbd_exposed_result result;
 	bool relabel = false;
 	bool can_replay;
 	struct drbd_uuid_env env;
@@ -671,8 +698,13 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 	drbd_volume_uuid_env(dev, &env);
 	can_replay = drbd_state_suspended(&st->s, DRBD_OLD) &&
 		     drbd_req_can_replay(dev, pd->conn->node_id);
-	switch (drbd_diskless_compare(&dev->uuids, &env, pd->conn->node_id,
-				      &dev->exposed, &opts, can_replay)) {
+	result = drbd_diskless_compare(&dev->uuids, &env, pd->conn->node_id,
+				       &dev->exposed, &opts, can_replay);
+	if ((result == DRBD_EXPOSED_OUTDATED ||
+	     result == DRBD_EXPOSED_DISCONNECT) &&
+	    drbd_exposed_revert(pd, &env))
+		result = DRBD_EXPOSED_RETRY;
+	switch (result) {
 	case DRBD_EXPOSED_SAME:
 		break;
 	case DRBD_EXPOSED_ADOPT:
@@ -683,7 +715,12 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 		pd->conn->hs.retry = true;
 		break;
 	case DRBD_EXPOSED_OUTDATED:
-		pd->hs_disk = min(pd->hs_disk, DRBD_D_OUTDATED);
+		/* See drbd_outdated_by_primary(). */
+		pd->hs_disk = DRBD_D_OUTDATED;
+		if (env.role == DRBD_ROLE_PRIMARY &&
+		    !drbd_diskless_peer_behind(&dev->uuids, &pd->uuids,
+					       &dev->exposed, opts.io_error))
+			pd->hs_disk = DRBD_D_CONSISTENT;
 		break;
 	case DRBD_EXPOSED_RELABEL:
 		relabel = true;
@@ -692,10 +729,13 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 		/* A disconnected peer may have known it as an older UUID. */
 		drbd_add_last_peer_uuids(dev, &env);
 		if (drbd_diskless_newer_peers(&dev->uuids, &env,
-					      pd->conn->node_id))
+					      pd->conn->node_id)) {
 			pd->hs_disk = DRBD_D_OUTDATED;
-		else
-			pd->conn->hs.disconnect = true;
+			break;
+		}
+		drbd_err(pd, "has current UUID %016llX, but we need %016llX\n",
+			 pd->uuids.current_uuid, dev->uuids.exposed);
+		pd->conn->hs.disconnect = true;
 		break;
 	}
 	spin_unlock_irq(&st->lock);
@@ -849,6 +889,28 @@ int drbd_handshake_commit_84(struct drbd_connection *conn)
 	return 0;
 }
 
+/*
+ * Only unacknowledged writes are resent after a suspension. A peer that has
+ * rebooted may have lost the others with its cache, and needs a resync instead.
+ * Returns true if the handshake must be repeated for that.
+ */
+static bool drbd_handshake_peer_rebooted(struct drbd_peer_device *pd)
+{
+	struct drbd_connection *conn = pd->conn;
+
+	guard(spinlock_irq)(&conn->res->st.lock);
+	if (pd->hs.outcome != DRBD_OUTCOME_CONNECT ||
+	    pd->hs.repl != DRBD_R_ESTABLISHED ||
+	    pd->state.disk < DRBD_D_OUTDATED ||
+	    (drbd_conn_is_84(conn) ? pd->state.disk == DRBD_D_UP_TO_DATE :
+				pd->uuids.flags & DRBD_UUID_FLAG_RECONNECT) ||
+	    !drbd_req_acked_unstable(pd->dev, conn->node_id))
+		return false;
+	drbd_req_walk(conn->res, DRBD_REQ_EV_SUSPEND_CANCEL, conn->node_id);
+	set_bit(DRBD_CONN_PEER_REBOOTED, &conn->flags);
+	return true;
+}
+
 /* Handle the peer's first P_STATE of this handshake. */
 static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 					const struct drbd_wire_state *state)
@@ -888,6 +950,10 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 	pd->hs_outdate = drbd_outdated_by_peer(pd);
 	if (pd->hs.outdate)
 		drbd_outdate_disk(pd->dev);
+	if (drbd_handshake_peer_rebooted(pd)) {
+		drbd_info(pd, "may have lost acknowledged writes; reconnecting\n");
+		return -EAGAIN;
+	}
 	if (!drbd_handshake_arm_relabel(pd, relabel)) {
 		drbd_info(pd, "needs another generation named; reconnecting\n");
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
@@ -977,6 +1043,19 @@ drbd_effective_peer_disk(const struct drbd_peer_device *pd,
 	return disk;
 }
 
+/*
+ * A diskless Primary with another UUID only makes a disk Consistent, because
+ * that generation may have no completed writes. If the Primary knows that it
+ * has, it reports the disk as Outdated. That must outlast the connection.
+ */
+static bool drbd_outdated_by_primary(const struct drbd_peer_device *pd)
+{
+	return pd->state.role == DRBD_ROLE_PRIMARY &&
+	       pd->state.disk == DRBD_D_DISKLESS &&
+	       pd->state.pdsk == DRBD_D_OUTDATED && pd->uuids_valid &&
+	       drbd_uuid_is_behind(&pd->dev->uuids, pd->uuids.current_uuid);
+}
+
 static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 					const struct drbd_wire_state *state)
 {
@@ -1043,6 +1122,11 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	/* The resync after Behind does not preserve write order. */
 	if (follows)
 		st->s.dev[d].new.disk = DRBD_D_INCONSISTENT;
+	if (st->s.dev[d].new.disk == DRBD_D_CONSISTENT &&
+	    drbd_outdated_by_primary(pd)) {
+		st->s.dev[d].new.disk = DRBD_D_OUTDATED;
+		chg.flags |= DRBD_CHG_HARD;
+	}
 	if (st->s.dev[d].old.disk == DRBD_D_NEGOTIATING) {
 		if (neg != DRBD_NEG_PENDING)
 			sp->new.neg = neg;
@@ -1124,17 +1208,17 @@ int drbd_got_state(struct drbd_peer_device *pd,
 					pd->dev->volume)->bitmap;
 	}
 	spin_unlock_irq(&st->lock);
+	if (cstate < DRBD_C_CONNECTING)
+		return 0;
+	if (state->disk > DRBD_D_DISKLESS && !bitmap) {
+		drbd_err(pd, "has a disk, but is configured not to\n");
+		return -ECONNREFUSED;
+	}
 	if (cstate == DRBD_C_CONNECTING) {
 		if (drbd_conn_is_84(conn) ||
 		    drbd_twopc_connects(&conn->res->cluster.tp, conn->node_id))
 			return drbd_receive_state_handshake(pd, state);
 		return 0;
-	}
-	if (cstate != DRBD_C_CONNECTED)
-		return 0;
-	if (state->disk > DRBD_D_DISKLESS && !bitmap) {
-		drbd_err(pd, "has a disk, but is configured not to\n");
-		return -ECONNREFUSED;
 	}
 	if (drbd_conn_is_84(conn))
 		return drbd_sizes_peer_state(pd, state) ?:
@@ -1214,9 +1298,10 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	chg.cause = "compare-uuids";
 	d = drbd_states_dev(st, dev->volume);
 	sp = drbd_states_pd(st, pd->conn->node_id, dev->volume);
-	if (sp && r.take_disk)
+	/* Don't undo fencing: the peer may be fenced too by now. */
+	if (sp && r.take_disk && !dev->outdated)
 		st->s.dev[d].new.disk = sp->old.disk;
-	else if (sp && sp->old.repl == DRBD_R_ESTABLISHED)
+	else if (sp && !r.take_disk && sp->old.repl == DRBD_R_ESTABLISHED)
 		sp->new.repl = r.repl;
 	if (drbd_change_end(&chg) < DRBD_SS_SUCCESS && considered) {
 		guard(spinlock_irq)(&st->lock);

@@ -160,6 +160,9 @@ static bool drbd_84_must_compare(const struct drbd_84_states *now,
 	/* Older states of the peer do not show our disk yet. */
 	if (now->disk == DRBD_D_NEGOTIATING)
 		return state->pdsk >= DRBD_D_NEGOTIATING;
+	/* 8.4 does not report that an attach has ended in Inconsistent. */
+	if (reported_before == DRBD_D_NEGOTIATING)
+		reported_before = DRBD_D_INCONSISTENT;
 	return now->peer_disk == DRBD_D_NEGOTIATING ||
 	       state->conn == DRBD_R_WF_BITMAP_S ||
 	       state->conn == DRBD_R_WF_BITMAP_T ||

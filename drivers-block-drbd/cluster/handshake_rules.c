@@ -322,6 +322,23 @@ static bool would_lose_last_disk(const struct drbd_handshake *h,
 }
 
 /*
+ * The peer has writes that our Primary lacks. Connecting would outdate it, and
+ * they would be lost without notice. Wait until that Primary is demoted, or
+ * makes it a split brain.
+ */
+static bool would_outdate_newer_data(const struct drbd_handshake *h,
+				     enum drbd_strategy strategy)
+{
+	return h->c.connecting && !h->stable && h->sb.quorate &&
+	       h->disk == DRBD_D_UP_TO_DATE &&
+	       h->peer_disk == DRBD_D_UP_TO_DATE &&
+	       h->peer_role != DRBD_ROLE_PRIMARY &&
+	       h->c.view->flags & DRBD_UUID_FLAG_STABLE &&
+	       h->c.view->dirty_bits && drbd_strategy_is_target(strategy) &&
+	       !drbd_uuid_equal(h->c.self, h->c.view->current_uuid);
+}
+
+/*
  * The other side of would_lose_last_disk(). Connecting would outdate this disk
  * anyway. If it is Outdated before the next handshake,
  * drbd_uuid_disk_override() makes the peer the source.
@@ -394,6 +411,7 @@ static void handshake_decide(const struct drbd_handshake *h,
 	filter_missed_finish(h, r);
 	r->outdate = must_outdate_first(h, r->d.strategy);
 	if (r->outdate || would_lose_last_disk(h, &r->d) ||
+	    would_outdate_newer_data(h, r->d.strategy) ||
 	    primary_would_roll_back(h, r->d.strategy))
 		r->d.strategy = DRBD_RETRY_CONNECT;
 }
@@ -495,25 +513,28 @@ bool drbd_uuid_superseded(const struct drbd_uuids *ids, enum drbd_disk disk,
 
 /*
  * An apparent split brain after an unstable period: the UpToDate node has all
- * the data. But without quorum, a crashed Primary may have writes that no other
- * node has; returns false for such a real split brain.
+ * the data. But without quorum, a crashed Primary or a node with bits set may
+ * have writes that no other node has; returns false in that case.
  */
 static bool resolve_after_unstable(const struct drbd_handshake *h,
 				   struct drbd_uuid_decision *d)
 {
-	u64 loser = 0;
+	u64 loser = 0, bits = 0;
 
 	if (d->strategy != DRBD_SPLIT_BRAIN)
 		return true;
 	if (h->peer_disk == DRBD_D_UP_TO_DATE && h->disk < DRBD_D_UP_TO_DATE) {
 		d->strategy = DRBD_TARGET_USE_BITMAP;
 		loser = h->c.flags;
+		bits = h->c.comm.bits;
 	} else if (h->disk == DRBD_D_UP_TO_DATE &&
 		   h->peer_disk < DRBD_D_UP_TO_DATE) {
 		d->strategy = DRBD_SOURCE_USE_BITMAP;
 		loser = h->c.view->flags;
+		bits = h->c.view->dirty_bits;
 	}
-	return h->sb.quorum || !(loser & DRBD_UUID_FLAG_CRASHED_PRIMARY);
+	return h->sb.quorum ||
+	       !(bits || loser & DRBD_UUID_FLAG_CRASHED_PRIMARY);
 }
 
 /*
@@ -696,8 +717,13 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 	u64 keep = 0;
 	int n;
 
-	/* A peer without a disk has not adopted the UUID. */
+	/*
+	 * A peer without a disk has not adopted the UUID. Nor has an
+	 * Inconsistent one yet, which matters when an attach compares with it.
+	 */
 	if (!unconfirmed && env->peer[from].disk >= DRBD_D_INCONSISTENT &&
+	    (env->peer[from].disk != DRBD_D_INCONSISTENT ||
+	     env->disk != DRBD_D_NEGOTIATING) &&
 	    peer_uuid_crossed(ids, env, view, told_current))
 		keep = view->current_uuid;
 	for (n = 0; n < DRBD_NODES; n++) {
@@ -733,6 +759,23 @@ static unsigned int uuids_received_with_disk(const struct drbd_uuids *ids,
 	if (peer->uuids->flags & DRBD_UUID_FLAG_NEW_DATAGEN)
 		todo |= DRBD_RECV_NEW_CURRENT;
 	return todo;
+}
+
+/*
+ * Two Primaries may rotate at the same time. If each node adopted the UUID that
+ * it got last, they would end up in different generations. That of the lower
+ * node id wins; returns true if the one from @from only goes to the history.
+ */
+bool drbd_uuid_rotation_crossed(const struct drbd_uuids *ids,
+				const struct drbd_uuid_env *env, int from)
+{
+	u64 primaries = drbd_uuid_authoritative(env);
+
+	if (env->role == DRBD_ROLE_PRIMARY)
+		primaries |= drbd_node_mask(ids->self);
+	return env->disk == DRBD_D_UP_TO_DATE &&
+	       primaries & (drbd_node_mask(from) - 1) &&
+	       !drbd_peer_has_uuid(env->peer[from].uuids, ids->current_uuid);
 }
 
 static unsigned int
@@ -1020,7 +1063,8 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 				      drbd_uuid_equal(uuid, ids->current_uuid)))
 		return todo;
 	if (drbd_uuid_connected(peer) && env->disk == DRBD_D_UP_TO_DATE) {
-		if (peer->role == DRBD_ROLE_PRIMARY)
+		/* In a reconciliation, a Primary sends that of its old disk. */
+		if (unknown && peer->role == DRBD_ROLE_PRIMARY)
 			todo |= DRBD_RECV_NEW_CURRENT;
 		else if (unknown && !drbd_uuid_is_behind(ids, last))
 			todo |= DRBD_RECV_OUTDATE;

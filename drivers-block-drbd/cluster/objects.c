@@ -14,6 +14,7 @@
 #include "../io/peer_request.h"
 #include "../io/request.h"
 #include "../io/sender.h"
+#include "../meta/actlog.h"
 #include "../net/crypto.h"
 #include "../net/receive.h"
 #include "../proto/packets.h"
@@ -58,6 +59,7 @@ struct drbd_resource *drbd_resource_create(const char *name,
 	res->opts = *opts;
 	drbd_compat84_init_opts(&res->opts);
 	res->node_id = res->opts.node_id;
+	mutex_init(&res->v1);
 	mutex_init(&res->admin);
 	mutex_init(&res->conf);
 	mutex_init(&res->open);
@@ -268,7 +270,9 @@ struct drbd_connection *drbd_connection_create(struct drbd_resource *res,
 	err = drbd_outgoing_init(conn);
 	if (err)
 		goto put;
-	drbd_incoming_init(conn);
+	err = drbd_incoming_init(conn);
+	if (err)
+		goto stop_sender;
 	INIT_LIST_HEAD(&conn->flush.ack.entry);
 	INIT_LIST_HEAD(&conn->flush.forward.entry);
 	drbd_warn_unused_secret(conn, conf);
@@ -302,6 +306,7 @@ del_state:
 destroy:
 	drbd_transport_destroy(conn->transport);
 stop_sender:
+	drbd_incoming_destroy(conn);
 	drbd_outgoing_destroy(conn);
 put:
 	drbd_connection_put(conn);
@@ -329,6 +334,7 @@ void drbd_connection_unregister(struct drbd_connection *conn)
 	cancel_work_sync(&conn->ping_work);
 	cancel_work_sync(&conn->pong_work);
 	synchronize_rcu();
+	drbd_incoming_destroy(conn);
 	drbd_outgoing_destroy(conn);
 	drbd_transport_destroy(conn->transport);
 	drbd_crypto_free(conn);
@@ -398,12 +404,10 @@ struct drbd_device *drbd_device_create(struct drbd_resource *res, u32 minor,
 	init_rwsem(&dev->bm_size);
 	mutex_init(&dev->resizing);
 	dev->intervals = RB_ROOT_CACHED;
-	mutex_init(&dev->actlog.commit);
-	INIT_LIST_HEAD(&dev->actlog.own);
-	INIT_LIST_HEAD(&dev->actlog.peers);
-	INIT_WORK(&dev->actlog.work, drbd_actlog_work);
+	drbd_actlog_init(dev);
 	INIT_LIST_HEAD(&dev->ready);
 	INIT_WORK(&dev->ready_work, drbd_request_work);
+	INIT_WORK(&dev->unblock_work, drbd_req_unblock_work);
 	INIT_LIST_HEAD(&dev->in_sync);
 	INIT_DELAYED_WORK(&dev->in_sync_work, drbd_in_sync_work);
 	INIT_LIST_HEAD(&dev->batches);
@@ -413,6 +417,10 @@ struct drbd_device *drbd_device_create(struct drbd_resource *res, u32 minor,
 	init_completion(&dev->local_idle);
 	INIT_DELAYED_WORK(&dev->ask_work, drbd_resync_request_work);
 	INIT_WORK(&dev->release_work, drbd_volume_release_disk);
+	err = -ENOMEM;
+	dev->reads = alloc_percpu_gfp(struct drbd_read_counters, GFP_NOIO);
+	if (!dev->reads)
+		goto free;
 	err = percpu_ref_init(&dev->local, drbd_backing_ref_release,
 			      PERCPU_REF_INIT_DEAD | PERCPU_REF_ALLOW_REINIT,
 			      GFP_NOIO);
@@ -470,6 +478,7 @@ void drbd_device_unregister(struct drbd_device *dev)
 	/* Wait for requests that still lack a barrier ack. */
 	wait_event(res->st.wait, !READ_ONCE(dev->requests));
 	flush_work(&dev->ready_work);
+	flush_work(&dev->unblock_work);
 	flush_work(&dev->batch_work);
 	/* A resync may wait for a helper, and the helper for res->conf. */
 	drbd_for_each_connection(res, conn) {

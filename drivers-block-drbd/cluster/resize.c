@@ -103,6 +103,15 @@ static void drbd_grow_start_resync(struct drbd_peer_device *pd, bool target)
 	    st->s.dev[d].old.disk < DRBD_D_INCONSISTENT)
 		return;
 	pd->grown = false;
+	/* A source that has missed writes would undo them. Reconnect instead. */
+	if (target && st->s.dev[d].old.disk == DRBD_D_UP_TO_DATE &&
+	    !drbd_conn_is_84(pd->conn) &&
+	    (sp->old.disk != DRBD_D_UP_TO_DATE ||
+	     (!drbd_uuid_unset(pd->uuids.current_uuid) &&
+	      !drbd_peer_has_uuid(&pd->uuids, pd->dev->uuids.current_uuid)))) {
+		drbd_transport_abort(pd->conn->transport);
+		return;
+	}
 	drbd_resync_start_direct(pd, target, 0);
 }
 
@@ -874,6 +883,7 @@ static int drbd_resize_check_parms(struct drbd_device *dev,
 		.own_max = own_max,
 	};
 	struct drbd_resize_peer *peers;
+	bool stale;
 	int rv;
 
 	peers = kzalloc_objs(*peers, DRBD_NODES, GFP_NOIO);
@@ -881,9 +891,16 @@ static int drbd_resize_check_parms(struct drbd_device *dev,
 		return DRBD_ERR_NOMEM;
 	spin_lock_irq(&dev->res->st.lock);
 	resize.count = drbd_resize_sample_state(dev, &resize, peers);
+	stale = drbd_req_disk(dev) != DRBD_D_UP_TO_DATE &&
+		~drbd_state_stale_peers(&dev->res->st.s,
+					drbd_states_dev(&dev->res->st,
+							dev->volume));
 	spin_unlock_irq(&dev->res->st.lock);
 	rv = drbd_resize_check(&resize);
 	kfree(peers);
+	/* The initiator may become the source for the new area. */
+	if (!rv && stale)
+		return DRBD_SS_NO_UP_TO_DATE_DISK;
 	return rv ?: DRBD_NO_ERROR;
 }
 
@@ -896,7 +913,7 @@ static bool drbd_device_io_idle(struct drbd_device *dev)
 
 	rcu_read_lock();
 	spin_lock_irq(&res->st.lock);
-	idle = !dev->in_flight[READ] && !dev->in_flight[WRITE];
+	idle = !drbd_device_in_flight(dev);
 	xa_for_each(&res->connections, i, conn)
 		idle &= !conn->in.active;
 	spin_unlock_irq(&res->st.lock);
@@ -926,7 +943,7 @@ static int drbd_resize_relayout_md(struct drbd_device *dev,
 	to.al_stripe_size_4k = parms->al_stripe_size / 4;
 	/* Drain I/O: the log may grow into an area that was just cut off. */
 	spin_lock_irq(&st->lock);
-	dev->suspended++;
+	drbd_device_suspend(dev);
 	spin_unlock_irq(&st->lock);
 	err = wait_event_interruptible(st->wait, drbd_device_io_idle(dev));
 	if (!err)
@@ -1013,8 +1030,12 @@ static int drbd_resize_with_84(struct drbd_cmd *cmd,
 
 	if (disk_is_attached(pd->state.disk)) {
 		rv = drbd_resize_ask_84(pd, r->user_size, r->flags);
-		if (rv != DRBD_SS_SUCCESS ||
-		    r->user_size <= get_capacity(dev->disk))
+		if (rv != DRBD_SS_SUCCESS) {
+			guard(spinlock_irq)(&dev->res->st.lock);
+			dev->disk_conf.disk_size = old_user_size;
+			return rv;
+		}
+		if (r->user_size <= get_capacity(dev->disk))
 			return rv;
 		drbd_cmd_text(cmd, "the peer's disk has space for %llu KiB",
 			      (u64)get_capacity(dev->disk) / 2);

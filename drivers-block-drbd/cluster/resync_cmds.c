@@ -100,13 +100,11 @@ static int drbd_invalidate_start_resync(struct drbd_cmd *cmd,
 
 static void drbd_invalidate_set_bits(struct drbd_device *dev, int node)
 {
-	int slot;
-
-	for (slot = 0; slot < dev->bm.layout.slots; slot++) {
-		if (node == DRBD_NO_NODE ||
-		    slot == dev->uuids.slots[node].bitmap_index)
-			drbd_bm_slot_fill(dev, slot, true);
-	}
+	if (node == DRBD_NO_NODE)
+		drbd_bm_slots_set(dev, DRBD_BM_ALL_SLOTS, DRBD_BM_ALL_BITS);
+	else
+		drbd_bm_slot_fill(dev, dev->uuids.slots[node].bitmap_index,
+				  true);
 	drbd_bitmap_write(dev);
 }
 
@@ -132,14 +130,19 @@ static int drbd_invalidate_disconnected(struct drbd_cmd *cmd,
 			return DRBD_SS_NEED_CONNECTION;
 		}
 	}
-	if (d >= 0)
+	if (d >= 0) {
 		st->s.dev[d].new.disk = DRBD_D_INCONSISTENT;
+		/* With protocol A or B, that would make this disk the source. */
+		st->s.dev[d].new.crashed_primary = false;
+	}
 	rv = drbd_change_end(&chg);
 	if (rv < DRBD_SS_SUCCESS) {
 		if (chg.why.text[0])
 			drbd_cmd_text(cmd, "%s", chg.why.text);
 		return rv;
 	}
+	scoped_guard(spinlock_irq, &st->lock)
+		dev->crash_owed = 0;
 	drbd_invalidate_set_bits(dev, DRBD_NO_NODE);
 	drbd_md_sync(dev);
 	return rv;

@@ -408,13 +408,13 @@ static enum drbd_rv __drbd_set_role(struct drbd_resource *res,
 			return rv;
 		case DRBD_ROLE_BACK_OFF:
 			/* Random backoff, so that initiators don't collide. */
-			fsleep(1000UL * get_random_u32_below(own->ms + 1));
+			msleep_interruptible(get_random_u32_below(own->ms + 1));
 			if (!drbd_role_prepare_attempt(res, role->primary))
 				return DRBD_SS_INTERRUPTED;
 			break;
 		case DRBD_ROLE_WAIT_PING:
 			/* By then, a dead peer has been detected. */
-			fsleep(1000UL * max(drbd_max_ping_ms(res), 10U));
+			msleep_interruptible(max(drbd_max_ping_ms(res), 10U));
 			if (!drbd_role_prepare_attempt(res, role->primary))
 				return DRBD_SS_INTERRUPTED;
 			break;

@@ -365,6 +365,7 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 	st->s.new.members = apply->members;
 	if (apply->peer_outdated)
 		drbd_twopc_outdate_peer(res, msg->initiator);
+	cl->weak = apply->outdate;
 	if (apply->outdate)
 		drbd_twopc_outdate_disks(st);
 	else if (apply->confirm)
@@ -482,6 +483,22 @@ static void drbd_twopc_set_leaving(struct drbd_cluster *cl,
 	drbd_connection_put(conn);
 }
 
+static void drbd_twopc_peer_leaves(struct drbd_connection *conn)
+{
+	set_bit(DRBD_CONN_PEER_LEAVING, &conn->flags);
+}
+
+/* A peer that is still Connected at the end of a transaction is staying. */
+static void drbd_twopc_peers_stay(struct drbd_resource *res)
+{
+	struct drbd_connection *conn;
+
+	drbd_for_each_connection(res, conn) {
+		if (drbd_conn_cstate(conn) == DRBD_C_CONNECTED)
+			clear_bit(DRBD_CONN_PEER_LEAVING, &conn->flags);
+	}
+}
+
 static void drbd_twopc_finish_own(struct drbd_resource *res, enum drbd_rv rv,
 				  bool again, unsigned int ms)
 {
@@ -547,6 +564,10 @@ static void drbd_twopc_run_action(struct drbd_resource *res,
 	case DRBD_TWOPC_CHECK:
 		f->checked = true;
 		f->check_tid = a->msg->tid;
+		if (drbd_twopc_is_disconnect(a->msg) &&
+		    a->msg->target == res->node_id)
+			twopc_call_on_conn(res, a->msg->initiator,
+					   drbd_twopc_peer_leaves);
 		if (a->msg->resize)
 			drbd_resize_prepare_reply(res, a->msg->volume,
 						  &f->local);
@@ -603,6 +624,7 @@ static void drbd_twopc_run_action(struct drbd_resource *res,
 		drbd_twopc_finish_own(res, a->rv, false, a->ms);
 		break;
 	case DRBD_TWOPC_ENDED:
+		drbd_twopc_peers_stay(res);
 		drbd_volumes_twopc_ended(res);
 		wake_up_all(&cl->wait);
 		break;
@@ -1215,7 +1237,7 @@ enum drbd_rv drbd_change_cluster(struct drbd_resource *res,
 			break;
 		if (own->rv == DRBD_SS_TIMEOUT)
 			/* Random, so that initiators don't collide again. */
-			fsleep(1000UL * get_random_u32_below(own->ms + 1));
+			msleep_interruptible(get_random_u32_below(own->ms + 1));
 		else
 			wait_event_interruptible_timeout(cl->wait,
 							 !drbd_twopc_in_progress(res),

@@ -69,30 +69,7 @@ noinline_for_stack void drbd_outdate_if_behind(struct drbd_device *dev)
 /* Skips peers still in the handshake, which sends the UUIDs itself. */
 static void drbd_send_uuids_to_nodes(struct drbd_device *dev, u64 nodes)
 {
-	struct drbd_states *st = &dev->res->st;
-	int node;
-
-	for (node = 0; node < DRBD_NODES; node++) {
-		struct drbd_connection *conn;
-		struct drbd_peer_device *pd;
-		struct drbd_state_pd *sp;
-		bool connected;
-
-		if (!(nodes & drbd_node_mask(node)))
-			continue;
-		spin_lock_irq(&st->lock);
-		sp = drbd_states_pd(st, node, dev->volume);
-		connected = sp && sp->old.repl >= DRBD_R_ESTABLISHED;
-		spin_unlock_irq(&st->lock);
-		conn = connected ? drbd_connection_find(dev->res, node) : NULL;
-		pd = conn ? drbd_peer_device_find(conn, dev->volume) : NULL;
-		if (pd) {
-			drbd_send_uuids(pd, 0);
-			drbd_peer_device_put(pd);
-		}
-		if (conn)
-			drbd_connection_put(conn);
-	}
+	drbd_send_uuids_to_connected(dev, nodes, 0, 0, 0);
 }
 
 static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
@@ -294,9 +271,15 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	ctx.reconcile = sp->old.reconcile_running;
 	ctx.reported = pd->state.disk;
 	if (pd->uuids.flags & DRBD_UUID_FLAG_GOT_STABLE &&
-	    !pd->uuids.dirty_bits && !connecting)
+	    !pd->uuids.dirty_bits && !connecting && !dev->outdated)
 		sp->old.got_stable = true;
 	todo = drbd_uuid_received(&dev->uuids, &env, node, &ctx);
+	if (todo & DRBD_RECV_NEW_CURRENT &&
+	    drbd_uuid_rotation_crossed(&dev->uuids, &env, node)) {
+		todo &= ~DRBD_RECV_NEW_CURRENT;
+		dev->md_dirty |=
+			drbd_uuid_push_history(&dev->uuids, got->current_uuid);
+	}
 	return drbd_conn_is_84(pd->conn) ? drbd_84_uuid_actions(pd, &env,
 								todo) :
 					   todo;
@@ -421,6 +404,7 @@ static void drbd_volume_skip_initial_sync(struct drbd_peer_device *pd)
 	struct drbd_state_pd *sp;
 	struct drbd_change chg;
 	u64 diskless = 0;
+	unsigned int c;
 	int d, node;
 
 	if (drbd_get_ldev(dev)) {
@@ -439,6 +423,11 @@ static void drbd_volume_skip_initial_sync(struct drbd_peer_device *pd)
 		st->s.dev[d].new.disk = DRBD_D_UP_TO_DATE;
 		sp->new.disk = DRBD_D_UP_TO_DATE;
 	}
+	/* Other disks skip it too, but may report that only after a write. */
+	for (c = 0; sp && c < st->s.nconn; c++) {
+		if (drbd_state_pd(&st->s, d, c)->old.repl == DRBD_R_ESTABLISHED)
+			drbd_state_pd(&st->s, d, c)->new.replication = true;
+	}
 	drbd_change_end(&chg);
 	drbd_md_sync(dev);
 
@@ -450,6 +439,8 @@ static void drbd_volume_skip_initial_sync(struct drbd_peer_device *pd)
 	}
 	drbd_send_uuids_to_connected(dev, diskless,
 				     DRBD_UUID_FLAG_SKIP_INITIAL_SYNC, 0, 0);
+	drbd_send_uuids_to_nodes(dev, ~diskless &
+				      ~drbd_node_mask(pd->conn->node_id));
 }
 
 /* Handle P_UUIDS110. An error drops the connection. */
@@ -652,13 +643,14 @@ int drbd_force_new_current_uuid(struct drbd_cmd *cmd,
 	if (rv == DRBD_NO_ERROR)
 		drbd_md_sync(dev);
 	mutex_unlock(&dev->generation);
-	if (rv != DRBD_NO_ERROR)
+	/* Only a disk without a history may be declared UpToDate this way. */
+	if (rv != DRBD_NO_ERROR || !shortcut)
 		goto out;
 	if (parms->clear_bitmap) {
 		drbd_new_uuid_send_to_peers(dev, all,
 					    DRBD_UUID_FLAG_SKIP_INITIAL_SYNC);
 		drbd_new_uuid_set_up_to_date(dev, diskful);
-	} else if (parms->force_resync) {
+	} else {
 		drbd_new_uuid_set_up_to_date(dev, 0);
 		drbd_new_uuid_send_to_peers(dev, diskful,
 					    DRBD_UUID_FLAG_RESYNC);
@@ -727,8 +719,11 @@ drbd_resync_request_pick_source(struct drbd_device *dev, bool *remind)
 	if (dev->res->st.s.nconn == 1 &&
 	    dev->res->st.s.conn[0].protocol <= DRBD_PROTO_84_MAX)
 		return DRBD_NO_NODE;
-	if (*remind || dev->outdated)
+	if (*remind || (dev->outdated && env.disk == DRBD_D_OUTDATED))
 		return node;
+	/* With two Primaries, a resync from one would not keep us current. */
+	if (dev->res->cluster.weak && drbd_uuid_authoritative(&env))
+		return DRBD_NO_NODE;
 	node = drbd_uuid_pick_source(&dev->uuids, &env, two_primaries);
 	if (node == DRBD_NO_NODE)
 		return DRBD_NO_NODE;
@@ -1179,8 +1174,10 @@ void drbd_volumes_twopc_ended(struct drbd_resource *res)
 	struct drbd_device *dev;
 	unsigned int d;
 
-	drbd_for_each_device(res, dev)
+	drbd_for_each_device(res, dev) {
 		drbd_outdate_if_behind(dev);
+		drbd_resync_request_recheck(dev);
+	}
 	spin_lock_irq(&res->st.lock);
 	for (d = 0; d < s->ndev; d++) {
 		dev = xa_load(&res->devices, s->dev[d].volume);

@@ -2,129 +2,33 @@
 /*
  * Epochs of peer writes: P_BARRIER, P_CONFIRM_STABLE and P_PEER_ACK
  *
- * A barrier ack promises that the writes of an epoch are on stable storage, so
- * the receiver drains and flushes before it starts the next one. A write then
- * keeps its activity log extents until P_PEER_ACK says which other nodes have
- * it. Replies come from a mempool, as writeback on the peer depends on them.
+ * No write may reach a disk before the previous epoch is on stable storage. The
+ * receiver does not wait for that. It queues writes, which take no part in
+ * conflicts, the activity log or the dagtag until drbd_epochs_advance() starts
+ * them. Other packets are handled once that queue is empty.
+ *
+ * The state lock is taken once for a batch of received writes, in
+ * drbd_incoming_commit(), and once for a batch of completed ones, in
+ * drbd_acks_send().
+ *
+ * An acknowledged write keeps its activity log extents until P_PEER_ACK says
+ * which other nodes have it.
  */
 
-#include <linux/mempool.h>
 #include <linux/slab.h>
 
 #include "../meta/backing.h"
 #include "../meta/metadata.h"
+#include "../net/payload.h"
 #include "../net/receive.h"
 #include "../net/send.h"
 #include "../proto/packet_table.h"
 #include "../state/log.h"
+#include "../state/trace.h"
 #include "../state/vector_rules.h"
 #include "peer_request.h"
 #include "request.h"
 #include "sender.h"
-
-#define POOL_REPLIES	128
-
-static struct kmem_cache *reply_cache;
-static mempool_t *reply_pool;
-
-int drbd_reply_init(void)
-{
-	reply_cache = KMEM_CACHE(drbd_peer_reply, 0);
-	if (!reply_cache)
-		return -ENOMEM;
-	reply_pool = mempool_create_slab_pool(POOL_REPLIES, reply_cache);
-	if (reply_pool)
-		return 0;
-	kmem_cache_destroy(reply_cache);
-	return -ENOMEM;
-}
-
-void drbd_reply_exit(void)
-{
-	mempool_destroy(reply_pool);
-	kmem_cache_destroy(reply_cache);
-}
-
-static int drbd_reply_send(struct drbd_connection *conn,
-			   struct drbd_send_work *job, bool cancel)
-{
-	struct drbd_peer_reply *reply =
-		container_of(job, struct drbd_peer_reply, job);
-	struct drbd_peer_device *pd = reply->pd;
-	int rv = 0;
-
-	if (!cancel) {
-		if (reply->numbered)
-			reply->body.block.seq_num = drbd_next_seq(pd);
-		rv = drbd_send_packet(conn, reply->number,
-				      pd ? pd->dev->volume : DRBD_NO_VOLUME,
-				      &reply->body, NULL, 0);
-	}
-	mempool_free(reply, reply_pool);
-	if (!pd)
-		return rv;
-	spin_lock_irq(&conn->res->st.lock);
-	drbd_device_request_done(pd->dev);
-	spin_unlock_irq(&conn->res->st.lock);
-	drbd_peer_device_put(pd);
-	return rv;
-}
-
-/*
- * @pd is NULL for a packet without a volume. Fails only if @gfp cannot block.
- */
-struct drbd_peer_reply *drbd_reply_alloc(u32 number,
-					 struct drbd_peer_device *pd, gfp_t gfp)
-{
-	struct drbd_peer_reply *reply = mempool_alloc(reply_pool, gfp);
-
-	if (reply)
-		*reply = (struct drbd_peer_reply) {
-			.job.run = drbd_reply_send, .number = number, .pd = pd,
-		};
-	return reply;
-}
-
-/* A reply with a sequence number that names a block. May sleep. */
-struct drbd_peer_reply *
-drbd_block_reply_alloc(u32 number, struct drbd_peer_device *pd, u64 sector,
-		       u64 id, u32 bytes)
-{
-	struct drbd_peer_reply *reply = drbd_reply_alloc(number, pd, GFP_NOIO);
-
-	reply->numbered = true;
-	reply->body.block.sector = sector;
-	reply->body.block.block_id = id;
-	reply->body.block.blksize = bytes;
-	return reply;
-}
-
-/* Free a reply that was not queued. */
-void drbd_reply_free(struct drbd_peer_reply *reply)
-{
-	mempool_free(reply, reply_pool);
-}
-
-/* Queue @reply, or free it if the connection is down. */
-void drbd_reply_queue(struct drbd_connection *conn,
-		      struct drbd_peer_reply *reply)
-{
-	bool data = drbd_wire_packet(reply->number)->stream & DRBD_WIRE_DATA;
-
-	lockdep_assert_held(&conn->res->st.lock);
-
-	if (reply->pd)
-		reply->pd->dev->requests++;
-	if (data ? drbd_sender_queue(conn, &reply->job) :
-	    drbd_acks_queue(conn, &reply->job)) {
-		if (reply->pd)
-			kref_get(&reply->pd->refs);
-		return;
-	}
-	if (reply->pd)
-		drbd_device_request_done(reply->pd->dev);
-	mempool_free(reply, reply_pool);
-}
 
 static enum drbd_write_order drbd_write_order_select(struct drbd_resource *res)
 {
@@ -163,273 +67,399 @@ void drbd_write_order_update(struct drbd_resource *res)
 			  names[new]);
 }
 
-/* Returns true if the peer must be told that completed writes may be lost. */
-static bool drbd_handle_flush_error(struct drbd_device *dev, int err)
-{
-	bool passed_on;
-
-	drbd_err_ratelimited(dev, "local disk FLUSH FAILED with status %d\n",
-			     err);
-	/* Fail the disk before the barrier is acknowledged. */
-	if (READ_ONCE(dev->backing->aborted)) {
-		if (err == -ETIMEDOUT)
-			drbd_fail_disk(dev);
-		return false;
-	}
-	spin_lock_irq(&dev->res->st.lock);
-	passed_on = dev->disk_conf.on_io_error == DRBD_IO_ERROR_PASS_ON &&
-		    drbd_req_disk(dev) == DRBD_D_INCONSISTENT;
-	spin_unlock_irq(&dev->res->st.lock);
-	drbd_handle_io_error(dev);
-	return !passed_on;
-}
-
 /*
- * Flush all volumes, in the receiver. Returns -EIO if the epoch must not be
- * acknowledged.
- *
  * A disk that fails a flush may have lost any write since the previous one. The
  * protocol has no negative ack for an epoch, so the connection is dropped,
  * which makes the peer mark all unconfirmed writes out of sync.
  */
-int drbd_incoming_flush(struct drbd_connection *conn)
+static void drbd_handle_flush_error(struct drbd_peer_device *pd, int err)
 {
-	struct drbd_device *dev;
-	int ret = 0;
-	int err;
+	struct drbd_device *dev = pd->dev;
+	bool passed_on;
 
-	conn->in.unflushed = false;
-	drbd_for_each_device(conn->res, dev) {
-		if (!drbd_get_ldev(dev))
-			continue;
-		err = drbd_data_flush(dev->backing);
-		if (err && drbd_handle_flush_error(dev, err))
-			ret = -EIO;
-		drbd_put_ldev(dev);
-	}
-	if (ret)
-		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
-	return ret;
-}
-
-struct drbd_incoming_epoch *drbd_incoming_epoch(struct drbd_connection *conn,
-						u32 serial)
-{
-	lockdep_assert_held(&conn->res->st.lock);
-
-	return &conn->in.epochs[serial % DRBD_INCOMING_EPOCHS];
-}
-
-static void drbd_epoch_queue_barrier_ack(struct drbd_connection *conn,
-					 struct drbd_incoming_epoch *epoch)
-{
-	struct drbd_peer_reply *reply = epoch->reply;
-
-	epoch->reply = NULL;
-	if (!reply)
+	drbd_err_ratelimited(dev, "local disk FLUSH FAILED with status %d\n",
+			     err);
+	/* The disk has been abandoned, and its state says so. */
+	if (READ_ONCE(dev->backing->fail_tracked))
 		return;
-	reply->body.barrier.barrier = epoch->e.nr;
-	reply->body.barrier.set_size = drbd_epoch_set_size(&epoch->e);
-	if (!drbd_acks_add(conn, &reply->job))
-		drbd_reply_free(reply);
+	scoped_guard(spinlock_irqsave, &dev->res->st.lock)
+		passed_on = drbd_req_disk(dev) == DRBD_D_INCONSISTENT &&
+			dev->disk_conf.on_io_error == DRBD_IO_ERROR_PASS_ON;
+	drbd_handle_io_error(dev);
+	if (!passed_on)
+		drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
+}
+
+static void drbd_epoch_flush_put(struct drbd_connection *conn)
+{
+	/* See drbd_incoming_destroy(). */
+	guard(rcu)();
+	if (atomic_dec_and_test(&conn->in.flushes))
+		drbd_incoming_kick(conn);
+}
+
+static void drbd_epoch_flush_endio(struct bio *bio)
+{
+	struct drbd_peer_device *pd = bio->bi_private;
+	struct drbd_connection *conn = pd->conn;
+
+	if (bio->bi_status)
+		drbd_handle_flush_error(pd, blk_status_to_errno(bio->bi_status));
+	drbd_payload_free(bio);
+	drbd_put_ldev(pd->dev);
+	drbd_epoch_flush_put(conn);
+}
+
+/* Flush the volumes that were written to, in parallel. */
+static void drbd_epoch_flush(struct drbd_connection *conn)
+{
+	struct drbd_peer_device *pd;
+	struct bio *bio;
+
+	drbd_for_each_peer_device(conn, pd) {
+		if (!pd->in.unflushed)
+			continue;
+		pd->in.unflushed = false;
+		if (!drbd_get_ldev(pd->dev))
+			continue;
+		bio = drbd_payload_alloc_flush();
+		bio_set_dev(bio, drbd_data_bdev(pd->dev->backing));
+		bio->bi_opf = REQ_OP_WRITE | REQ_PREFLUSH | REQ_SYNC;
+		bio->bi_private = pd;
+		bio->bi_end_io = drbd_epoch_flush_endio;
+		atomic_inc(&conn->in.flushes);
+		drbd_payload_submit(pd->dev, DRBD_FAULT_WRITE, bio);
+	}
+	drbd_epoch_flush_put(conn);
 }
 
 /*
- * Retire finished epochs and queue their barrier acks; the caller triggers the
- * sending. Returns true if the current epoch was finished and is now empty.
+ * Start the writes of the oldest epoch that is not stable. If it has ended, or
+ * is to be confirmed early, drain and flush it; then go on to the next one.
+ * Returns 1 if the caller must call drbd_epoch_flush(), else 0 or -EPROTO.
  */
-bool drbd_epochs_finish(struct drbd_connection *conn)
+static int drbd_epochs_advance(struct drbd_connection *conn)
 {
 	enum drbd_write_order order = conn->res->write_order;
 	struct drbd_incoming *in = &conn->in;
+	int rv;
 
 	lockdep_assert_held(&conn->res->st.lock);
 
-	for (;;) {
-		struct drbd_incoming_epoch *epoch =
-			drbd_incoming_epoch(conn, in->first);
-
-		if (!drbd_epoch_may_finish(&epoch->e, true, order,
-					   !conn->out.up))
-			return false;
-		drbd_epoch_queue_barrier_ack(conn, epoch);
-		epoch->e = (struct drbd_epoch_received) {};
-		if (in->first == in->last)
-			return true;
-		in->first++;
-	}
-}
-
-/* Start over with one empty epoch. No peer write may be in flight. */
-void drbd_epochs_reset(struct drbd_connection *conn)
-{
-	struct drbd_incoming *in = &conn->in;
-	unsigned int i;
-
-	lockdep_assert_held(&conn->res->st.lock);
-
-	for (i = 0; i < DRBD_INCOMING_EPOCHS; i++) {
-		if (in->epochs[i].reply)
-			drbd_reply_free(in->epochs[i].reply);
-		in->epochs[i] = (struct drbd_incoming_epoch) {};
-	}
-	in->first = 0;
-	in->last = 0;
-	in->has_oldest = false;
-}
-
-static bool drbd_epoch_mark_barrier_done(struct drbd_connection *conn)
-{
-	struct drbd_incoming *in = &conn->in;
-	bool finished;
-
-	spin_lock_irq(&conn->res->st.lock);
-	drbd_incoming_epoch(conn, in->last)->e.flags |= DRBD_EPOCH_BARRIER_DONE;
-	finished = drbd_epochs_finish(conn);
-	spin_unlock_irq(&conn->res->st.lock);
-	return finished;
-}
-
-static int drbd_epoch_end(struct drbd_connection *conn, u32 steps)
-{
-	struct drbd_incoming *in = &conn->in;
-
-	if (steps & DRBD_EPOCH_DRAIN && !drbd_incoming_wait(conn, &in->active))
-		return -ECONNRESET;
-	if (steps & DRBD_EPOCH_FLUSH && drbd_incoming_flush(conn))
-		return -ECONNRESET;
-	if (steps & DRBD_EPOCH_MARK_DONE && drbd_epoch_mark_barrier_done(conn))
-		return 0;
-	if (steps & DRBD_EPOCH_ACKS && !drbd_incoming_wait(conn, &in->unsent))
-		return -ECONNRESET;
-	if (steps & DRBD_EPOCH_NEW) {
-		spin_lock_irq(&conn->res->st.lock);
-		/* The last ack may have finished the epoch meanwhile. */
-		if (drbd_incoming_epoch(conn, in->last)->e.size)
-			in->last++;
-		spin_unlock_irq(&conn->res->st.lock);
+	while (!atomic_read_acquire(&in->flushes)) {
+		rv = drbd_peer_writes_start(conn);
+		if (rv || (in->writing == in->last && !in->confirm))
+			return rv;
+		if (in->active && (order != DRBD_ORDER_NONE || in->confirm))
+			break;
+		if (in->unflushed && order == DRBD_ORDER_FLUSH) {
+			in->unflushed = false;
+			atomic_set(&in->flushes, 1);
+			return 1;
+		}
+		if (in->confirm) {
+			in->confirm = DRBD_CONFIRM_DUE;
+			break;
+		}
+		WRITE_ONCE(in->writing, in->writing + 1);
 	}
 	return 0;
+}
+
+/* The acks of the writes of an epoch must precede its barrier ack. */
+static bool drbd_barrier_ack_due(struct drbd_incoming *in)
+{
+	return in->first != in->writing &&
+	       !drbd_incoming_epoch(in, in->first)->active;
+}
+
+static void drbd_unplug(void)
+{
+	struct blk_plug *plug = current->plug;
+
+	if (plug) {
+		blk_finish_plug(plug);
+		blk_start_plug(plug);
+	}
+}
+
+/*
+ * Do all that has become possible. @more: the caller knows that another packet
+ * has arrived.
+ */
+static void drbd_incoming_run_and_unlock(struct drbd_connection *conn,
+					 bool more)
+	__releases(&conn->res->st.lock)
+{
+	struct drbd_incoming *in = &conn->in;
+	int rv = drbd_epochs_advance(conn);
+	bool ack = !list_empty(&in->recv_acks) ||
+		   in->confirm == DRBD_CONFIRM_DUE;
+	LIST_HEAD(ready);
+
+	if (!ack && drbd_barrier_ack_due(in)) {
+		/* Save a packet if the ack of a write will follow soon. */
+		ack = !(more || in->active) || !conn->conf.tcp_cork ||
+		      conn->conf.wire_protocol == DRBD_PROTOCOL_A;
+		if (!ack)
+			timer_reduce(&in->ack_timer, jiffies + 1);
+	}
+	list_splice_init(&in->ready, &ready);
+	spin_unlock_irq(&conn->res->st.lock);
+
+	drbd_incoming_wake(conn);
+	if (rv < 0)
+		drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
+	if (ack)
+		drbd_acks_send(conn);
+	if (rv > 0)
+		drbd_epoch_flush(conn);
+	drbd_peer_writes_submit(&ready);
+	drbd_unplug();
+}
+
+void drbd_incoming_work(struct work_struct *work)
+{
+	struct drbd_connection *conn =
+		container_of(work, struct drbd_connection, in.work);
+	struct blk_plug plug;
+
+	blk_start_plug(&plug);
+	spin_lock_irq(&conn->res->st.lock);
+	drbd_incoming_run_and_unlock(conn, false);
+	blk_finish_plug(&plug);
+}
+
+/* Pass on the I/O that the receiver has collected, before it waits. */
+void drbd_incoming_commit(struct drbd_connection *conn)
+{
+	if (list_empty(&conn->in.batch)) {
+		drbd_unplug();
+		return;
+	}
+	spin_lock_irq(&conn->res->st.lock);
+	drbd_peer_writes_queue(conn);
+	drbd_incoming_run_and_unlock(conn, false);
+}
+
+static void drbd_epoch_end(struct drbd_connection *conn, u32 nr, bool more)
+{
+	struct drbd_incoming *in = &conn->in;
+
+	in->epoch_open = false;
+	spin_lock_irq(&conn->res->st.lock);
+	drbd_peer_writes_queue(conn);
+	drbd_incoming_epoch(in, in->last++)->nr = nr;
+	drbd_incoming_run_and_unlock(conn, more);
 }
 
 /* Handle P_BARRIER, which ends the epoch @nr. */
 int drbd_got_barrier(struct drbd_connection *conn, u32 nr)
 {
-	struct drbd_peer_reply *reply =
-		drbd_reply_alloc(DRBD_P_BARRIER_ACK, NULL, GFP_NOIO);
 	struct drbd_incoming *in = &conn->in;
-	struct drbd_incoming_epoch *epoch;
-	bool finished, empty, have_new;
-	u32 steps = 0;
+
+	/* An empty epoch needs no ordering, and no ack is expected. */
+	if (!in->epoch_open)
+		return 0;
+	drbd_epoch_end(conn, nr, conn->read_ahead.len);
+	return drbd_incoming_wait(conn, in->last - READ_ONCE(in->first) <
+					DRBD_INCOMING_EPOCHS);
+}
+
+/* Wait until all ended epochs are stable, and all writes have been started. */
+int drbd_incoming_settle(struct drbd_connection *conn)
+{
+	struct drbd_incoming *in = &conn->in;
+
+	if (!list_empty(&in->batch))
+		drbd_incoming_commit(conn);
+	return drbd_incoming_wait(conn, READ_ONCE(in->writing) == in->last &&
+					!READ_ONCE(in->confirm) &&
+					list_empty(&in->held));
+}
+
+/* Keep the packet @number from overtaking the writes before it. */
+int drbd_incoming_order_packet(struct drbd_connection *conn, u32 number)
+{
+	switch (number) {
+	case DRBD_P_DATA:
+	case DRBD_P_TRIM:
+	case DRBD_P_ZEROES:
+	case DRBD_P_BARRIER:
+	case DRBD_P_UNPLUG_REMOTE:
+		return 0;
+	case DRBD_P_DATA_REQUEST:
+		if (conn->in.async)
+			break;
+		/* With protocol C, the peer has completed none of them. */
+		if (!list_empty(&conn->in.batch))
+			drbd_incoming_commit(conn);
+		return 0;
+	}
+	return drbd_incoming_settle(conn);
+}
+
+/*
+ * Get the peer to release the writes received so far, although their P_BARRIER
+ * is still to come. Another write of the same epoch must follow.
+ */
+int drbd_incoming_confirm(struct drbd_connection *conn)
+{
+	struct drbd_incoming *in = &conn->in;
+	int rv = drbd_incoming_settle(conn);
+
+	if (rv)
+		return rv;
+	spin_lock_irq(&conn->res->st.lock);
+	if (drbd_incoming_epoch(in, in->last)->size && !drbd_conn_is_84(conn))
+		in->confirm = DRBD_CONFIRM_WANTED;
+	drbd_incoming_run_and_unlock(conn, false);
+	return 0;
+}
+
+static void drbd_acks_encode(struct drbd_connection *conn, u32 number,
+			     int volume, const union drbd_wire_body *body)
+{
+	const struct drbd_wire_packet *packet = drbd_wire_packet(number);
+	struct drbd_incoming *in = &conn->in;
+	u8 *buf = in->acks + in->acks_len;
+	struct drbd_wire_header head;
+	struct drbd_wire_error err;
+	int len, fixed;
+
+	lockdep_assert_held(&conn->out.acking);
+
+	if (WARN_ON_ONCE(drbd_wire_build_header(&conn->link, packet, volume, 0,
+						&head, &err)))
+		return;
+	len = drbd_wire_header_encode(&head, buf, DRBD_WIRE_MAX_HEADER);
+	if (WARN_ON_ONCE(len < 0))
+		return;
+	fixed = drbd_wire_encode(&conn->link, packet, body, buf + len,
+				 DRBD_WIRE_MAX_FIXED, &err);
+	if (!WARN_ON_ONCE(fixed < 0))
+		in->acks_len += len + fixed;
+}
+
+/* Add the ack @number for @req to those that drbd_acks_send() collects. */
+void drbd_acks_add(struct drbd_peer_req *req, u32 number)
+{
+	union drbd_wire_body body;
+
+	body.block = (struct drbd_wire_block) {
+		.sector = req->sector, .block_id = req->iv.id,
+		.blksize = req->bytes, .seq_num = drbd_next_seq(req->pd),
+	};
+	trace_drbd_peer_request_ack(req->pd, req->iv.id, req->sector,
+				    req->bytes, number);
+	drbd_acks_encode(req->pd->conn, number, req->pd->dev->volume, &body);
+}
+
+/* Add P_BARRIER_ACK or P_CONFIRM_STABLE. Returns false if neither is due. */
+static bool drbd_acks_add_stable(struct drbd_connection *conn, bool connected)
+{
+	struct drbd_incoming *in = &conn->in;
+	struct drbd_incoming_epoch *epoch = drbd_incoming_epoch(in, in->first);
+	union drbd_wire_body body = {};
+	u32 number;
+
+	if (drbd_barrier_ack_due(in)) {
+		number = DRBD_P_BARRIER_ACK;
+		body.barrier.barrier = epoch->nr;
+		body.barrier.set_size = epoch->size;
+		WRITE_ONCE(in->first, in->first + 1);
+	} else if (in->confirm == DRBD_CONFIRM_DUE) {
+		number = DRBD_P_CONFIRM_STABLE;
+		body.confirm.oldest_block_id = in->oldest;
+		body.confirm.youngest_block_id = in->youngest;
+		body.confirm.set_size = epoch->size;
+		WRITE_ONCE(in->confirm, DRBD_CONFIRM_NONE);
+		drbd_incoming_kick(conn);
+	} else {
+		return false;
+	}
+	epoch->size = 0;
+	if (connected)
+		drbd_acks_encode(conn, number, DRBD_NO_VOLUME, &body);
+	return true;
+}
+
+/* Fill the buffer, consuming @done. Returns true if there may be more. */
+static bool drbd_acks_collect(struct drbd_connection *conn,
+			      struct llist_node **done)
+{
+	struct drbd_incoming *in = &conn->in;
+	struct drbd_peer_req *req;
+	bool connected;
+
+	guard(spinlock_irq)(&conn->res->st.lock);
+	connected = drbd_incoming_connected(conn);
+	while (in->acks_len + DRBD_WIRE_MAX_HEADER + DRBD_WIRE_MAX_FIXED <=
+	       sizeof(in->acks)) {
+		if (!list_empty(&in->recv_acks)) {
+			req = list_first_entry(&in->recv_acks,
+					       struct drbd_peer_req, recv_ack);
+			list_del_init(&req->recv_ack);
+			if (connected)
+				drbd_acks_add(req, DRBD_P_RECV_ACK);
+		} else if (*done) {
+			req = llist_entry(*done, struct drbd_peer_req, done);
+			*done = (*done)->next;
+			drbd_peer_req_finish(req, connected);
+			if (!in->active &&
+			    (in->writing != in->last || in->confirm))
+				drbd_incoming_kick(conn);
+		} else if (!drbd_acks_add_stable(conn, connected)) {
+			return false;
+		}
+	}
+	return true;
+}
+
+/*
+ * Finish the writes that the disk has completed, and send all acks that are
+ * due. This waits for the control stream only.
+ */
+void drbd_acks_send(struct drbd_connection *conn)
+{
+	struct drbd_incoming *in = &conn->in;
+	struct drbd_transport *tr = conn->transport;
+	struct llist_node *done;
+	bool more;
 	int rv;
 
-	drbd_write_order_update(conn->res);
-	spin_lock_irq(&conn->res->st.lock);
-	epoch = drbd_incoming_epoch(conn, in->last);
-	/* An empty epoch needs no ordering, and no ack is expected. */
-	empty = !epoch->e.size;
-	if (!empty) {
-		epoch->e.nr = nr;
-		epoch->e.flags |= DRBD_EPOCH_HAS_NUMBER;
-		epoch->reply = reply;
-		in->has_oldest = false;
-		finished = drbd_epochs_finish(conn);
-		have_new = in->last - in->first + 1 < DRBD_INCOMING_EPOCHS;
-		steps = drbd_epoch_barrier(conn->res->write_order, finished,
-					   have_new);
-		/* We may wait for extents that only these acks can free. */
-		if (steps)
-			drbd_acks_kick(conn);
-	}
-	spin_unlock_irq(&conn->res->st.lock);
-	if (empty) {
-		drbd_reply_free(reply);
-		return 0;
-	}
-	rv = drbd_epoch_end(conn, steps);
-	drbd_acks_send(conn);
-	return rv;
+	guard(mutex)(&conn->out.acking);
+	done = llist_reverse_order(llist_del_all(&in->done));
+	/* The ack of a resync write precedes that of a write that waited. */
+	drbd_acks_run_jobs(conn);
+	do {
+		more = drbd_acks_collect(conn, &done);
+		drbd_incoming_wake(conn);
+		if (!in->acks_len)
+			break;
+		drbd_transport_send_begin(tr, DRBD_CONTROL_STREAM);
+		rv = drbd_transport_send_buf(tr, DRBD_CONTROL_STREAM, in->acks,
+					     in->acks_len, 0);
+		drbd_transport_send_end(tr, DRBD_CONTROL_STREAM);
+		in->acks_len = 0;
+		if (rv)
+			drbd_conn_lost(conn, rv == -EAGAIN ? DRBD_C_TIMEOUT :
+					     DRBD_C_NETWORK_FAILURE);
+	} while (more);
 }
 
-/*
- * Is there room in the activity log? If not, @confirm is set to the number of
- * writes to confirm.
- */
-static bool drbd_al_has_headroom(struct drbd_connection *conn,
-				 struct drbd_device *dev, u32 extents,
-				 u32 *confirm)
+/* Refuse a request, from the receiver. */
+int drbd_send_neg_ack(struct drbd_peer_device *pd, u32 number, u64 sector,
+		      u64 id, u32 bytes)
 {
-	struct drbd_incoming *in = &conn->in;
-	struct drbd_epoch_received epoch =
-		drbd_incoming_epoch(conn, in->last)->e;
-	const struct drbd_al_headroom room = {
-		.need = dev->actlog.wanted + extents,
-		.slots = dev->actlog.al.slots,
-		.used = dev->actlog.al.used,
-		.is_oldest = !in->has_oldest,
+	union drbd_wire_body body = {
+		.block = { .sector = sector, .block_id = id, .blksize = bytes },
 	};
 
-	lockdep_assert_held(&conn->res->st.lock);
-
-	epoch.size++;
-	return drbd_epoch_headroom(&room, &epoch, confirm);
-}
-
-/* Queue P_CONFIRM_STABLE behind all acks; the next write starts a new set. */
-static void drbd_confirm_stable(struct drbd_connection *conn,
-				struct drbd_peer_reply *reply, u32 count)
-{
-	struct drbd_incoming *in = &conn->in;
-
-	lockdep_assert_held(&conn->res->st.lock);
-
-	reply->body.confirm.oldest_block_id = in->oldest;
-	reply->body.confirm.youngest_block_id = in->youngest;
-	reply->body.confirm.set_size = count;
-	drbd_incoming_epoch(conn, in->last)->e.confirmed += count;
-	in->has_oldest = false;
-	drbd_reply_queue(conn, reply);
-}
-
-/*
- * Avoid a deadlock on the activity log. Extents of peer writes are only
- * released after the peer gets a barrier ack, but the barrier may be behind
- * this write in the stream. So if @extents more would not fit, make the earlier
- * writes durable and confirm them early. The caller holds a disk reference.
- */
-int drbd_peer_write_ensure_al_room(struct drbd_connection *conn,
-				   struct drbd_device *dev, u32 extents)
-{
-	struct drbd_states *st = &conn->res->st;
-	struct drbd_incoming *in = &conn->in;
-	struct drbd_peer_reply *reply;
-	u32 count = 0;
-	bool room;
-
-	/* Writes of an 8.4 peer release their extents with the ack. */
-	if (drbd_conn_is_84(conn))
-		return 0;
-	spin_lock_irq(&st->lock);
-	room = drbd_al_has_headroom(conn, dev, extents, &count);
-	spin_unlock_irq(&st->lock);
-	if (room || !count)
-		return 0;
-	if (!drbd_incoming_wait(conn, &in->active))
-		return -ECONNRESET;
-	if (READ_ONCE(conn->res->write_order) >= DRBD_ORDER_FLUSH &&
-	    drbd_incoming_flush(conn))
-		return -ECONNRESET;
-	if (!drbd_incoming_wait(conn, &in->unsent))
-		return -ECONNRESET;
-	reply = drbd_reply_alloc(DRBD_P_CONFIRM_STABLE, NULL, GFP_NOIO);
-	spin_lock_irq(&st->lock);
-	room = drbd_al_has_headroom(conn, dev, extents, &count);
-	if (!room && count)
-		drbd_confirm_stable(conn, reply, count);
-	spin_unlock_irq(&st->lock);
-	if (room || !count)
-		drbd_reply_free(reply);
-	return 0;
+	guard(mutex)(&pd->conn->out.acking);
+	body.block.seq_num = drbd_next_seq(pd);
+	return drbd_send_packet(pd->conn, number, pd->dev->volume, &body, NULL,
+				0);
 }
 
 static u64 drbd_sync_target_mask(struct drbd_device *dev)
@@ -451,22 +481,71 @@ static u64 drbd_sync_target_mask(struct drbd_device *dev)
 	return nodes;
 }
 
+/*
+ * The slots of the nodes that we resync from. Their bits may stand for a newer
+ * write that we did not get, so the peer ack of an older one must leave them.
+ */
+static u32 drbd_sync_source_slots(struct drbd_device *dev)
+{
+	struct drbd_state_vector *s = &dev->res->st.s;
+	int d = drbd_states_dev(&dev->res->st, dev->volume);
+	unsigned int c;
+	u32 slots = 0;
+
+	for (c = 0; d >= 0 && c < s->nconn; c++) {
+		enum drbd_repl repl = drbd_state_pd(s, d, c)->old.repl;
+		int slot = dev->uuids.slots[s->conn[c].node_id].bitmap_index;
+
+		if (drbd_repl_is_target(repl) || repl == DRBD_R_WF_BITMAP_T ||
+		    repl == DRBD_R_STARTING_SYNC_T)
+			slots |= drbd_bm_slot_mask(slot);
+	}
+	return slots;
+}
+
+/* A queued P_OUT_OF_SYNC */
+struct drbd_out_of_sync_job {
+	struct drbd_send_work job;
+	struct drbd_peer_device *pd;
+	u64 sector;
+	u32 bytes;
+};
+
+static int drbd_out_of_sync_job_run(struct drbd_connection *conn,
+				    struct drbd_send_work *job, bool cancel)
+{
+	struct drbd_out_of_sync_job *oos =
+		container_of(job, struct drbd_out_of_sync_job, job);
+	int rv = 0;
+
+	if (!cancel)
+		rv = drbd_send_out_of_sync(oos->pd, oos->sector, oos->bytes);
+	drbd_peer_device_put(oos->pd);
+	kfree(oos);
+	return rv;
+}
+
 /* Queue P_OUT_OF_SYNC. If that fails, force a reconnect instead. */
 static void drbd_peer_req_queue_out_of_sync(struct drbd_peer_req *req, int node)
 {
 	struct drbd_peer_device *pd = drbd_device_peer(req->pd->dev, node);
-	struct drbd_peer_reply *reply;
+	struct drbd_out_of_sync_job *oos;
 
 	if (!pd)
 		return;
-	reply = drbd_reply_alloc(DRBD_P_OUT_OF_SYNC, pd, GFP_ATOMIC);
-	if (!reply) {
+	oos = kmalloc_obj(*oos, GFP_ATOMIC | __GFP_NOWARN);
+	if (!oos) {
 		drbd_transport_abort(pd->conn->transport);
 		return;
 	}
-	reply->body.block.sector = req->sector;
-	reply->body.block.blksize = req->bytes;
-	drbd_reply_queue(pd->conn, reply);
+	*oos = (struct drbd_out_of_sync_job) {
+		.job.run = drbd_out_of_sync_job_run, .pd = pd,
+		.sector = req->sector, .bytes = req->bytes,
+	};
+	if (drbd_sender_queue(pd->conn, &oos->job))
+		kref_get(&pd->refs);
+	else
+		kfree(oos);
 }
 
 /* Is the attached disk still the one that this write belongs to? */
@@ -474,7 +553,7 @@ static bool drbd_peer_req_same_disk(const struct drbd_peer_req *req)
 {
 	const struct drbd_actlog *log = &req->pd->dev->actlog;
 
-	return log->memory && (req->r.stage < DRBD_PEER_REQ_DONE ||
+	return log->memory && (req->stage < DRBD_PEER_REQ_WAIT_PEER_ACK ||
 			       req->ex.incarnation == log->incarnation);
 }
 
@@ -515,54 +594,55 @@ static void drbd_note_left_out(struct drbd_device *dev, u64 nodes)
 	}
 }
 
-/* Our resync targets, cached per device while the state lock is held. */
-struct drbd_sync_targets {
+/* Consecutive writes mostly have one plan. Valid under the state lock. */
+struct drbd_plan_cache {
 	const struct drbd_device *dev;
-	u64 nodes;
+	struct drbd_received_write write;
+	struct drbd_peer_ack_plan plan;
 };
 
 /*
  * Update the bitmap for a write that @nodes have. Without @acked, it is unknown
- * which nodes have it.
+ * which nodes have it, and @nodes is 0.
  */
 static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
 					u64 nodes,
-					struct drbd_sync_targets *targets)
+					struct drbd_plan_cache *cache)
 {
 	struct drbd_device *dev = req->pd->dev;
 	const struct drbd_received_write write = {
 		.sender = req->pd->conn->node_id,
 		.has_disk = drbd_peer_req_same_disk(req),
-		.failed = req->r.flags & DRBD_PEER_REQ_FAILED,
-		.replaced = req->r.flags & DRBD_PEER_REQ_REPLACED,
+		.failed = req->failed,
+		.replaced = req->flags & DRBD_PEER_REQ_REPLACED,
 	};
-	struct drbd_peer_ack_plan plan;
+	struct drbd_peer_ack_plan *plan = &cache->plan;
 	s8 slot_node[DRBD_NODES];
 	int node;
 
 	lockdep_assert_held(&req->pd->dev->res->st.lock);
 
-	if (targets->dev != dev) {
-		u64 others = nodes & ~drbd_node_mask(write.sender);
-
-		targets->dev = dev;
-		targets->nodes = drbd_sync_target_mask(dev);
-		drbd_bm_mark_partial_nodes(dev, others);
+	if (cache->dev != dev || cache->write.has_disk != write.has_disk ||
+	    cache->write.failed != write.failed ||
+	    cache->write.replaced != write.replaced) {
+		cache->dev = dev;
+		cache->write = write;
+		drbd_bm_mark_partial_nodes(dev, nodes &
+					   ~drbd_node_mask(write.sender));
 		if (acked) {
 			drbd_note_left_out(dev, nodes);
 			drbd_compare_left_out(dev, nodes);
 		}
+		drbd_bm_slot_to_node_map(dev, slot_node);
+		drbd_peer_ack_plan(&write, nodes, drbd_sync_target_mask(dev),
+				   slot_node, dev->bm.layout.slots, plan);
+		plan->clear &= ~drbd_sync_source_slots(dev);
 	}
-	drbd_bm_slot_to_node_map(dev, slot_node);
-	if (acked)
-		drbd_peer_ack_plan(&write, nodes, targets->nodes, slot_node,
-				   DRBD_NODES, &plan);
-	else
-		drbd_peer_ack_lost_plan(&write, targets->nodes, slot_node,
-					DRBD_NODES, &plan);
-	drbd_oos_update(dev, plan.set, plan.clear, req->sector, req->bytes);
-	for (node = 0; plan.tell && node < DRBD_NODES; node++) {
-		if (plan.tell & drbd_node_mask(node))
+	if (plan->set | plan->clear)
+		drbd_oos_update(dev, plan->set, plan->clear, req->sector,
+				req->bytes);
+	for (node = 0; plan->tell && node < DRBD_NODES; node++) {
+		if (plan->tell & drbd_node_mask(node))
 			drbd_peer_req_queue_out_of_sync(req, node);
 	}
 }
@@ -575,45 +655,66 @@ int drbd_got_peer_ack(struct drbd_connection *conn, u64 dagtag, u64 nodes)
 {
 	struct drbd_states *st = &conn->res->st;
 	struct drbd_peer_req *req, *next;
-	struct drbd_sync_targets targets = {};
+	struct drbd_plan_cache cache = {};
 	unsigned long irq;
 	u64 bad = 0;
 	int rv = 0;
 
 	spin_lock_irqsave(&st->lock, irq);
 	list_for_each_entry_safe(req, next, &conn->in.order, order) {
-		if (!drbd_peer_ack_covers(dagtag, req->dagtag))
+		if (req->stage == DRBD_PEER_REQ_HELD ||
+		    !drbd_peer_ack_covers(dagtag, req->dagtag))
 			break;
-		if (req->r.stage != DRBD_PEER_REQ_WAIT_PEER_ACK) {
+		if (req->stage != DRBD_PEER_REQ_WAIT_PEER_ACK) {
 			bad = req->dagtag;
 			rv = -EPROTO;
 			break;
 		}
-		drbd_peer_req_update_bitmap(req, true, nodes, &targets);
-		drbd_peer_req_release(req, DRBD_PEER_REQ_EV_PEER_ACK);
+		drbd_peer_req_update_bitmap(req, true, nodes, &cache);
+		drbd_peer_req_free(req);
 	}
 	spin_unlock_irqrestore(&st->lock, irq);
+	drbd_incoming_wake(conn);
 	if (rv)
 		drbd_err(conn, "P_PEER_ACK for dagtag %llu, write with dagtag %llu is not done\n",
 			 dagtag, bad);
 	return rv;
 }
 
-/* The connection is lost: release the writes that wait for a peer ack. */
-void drbd_peer_writes_release_unacked(struct drbd_connection *conn)
+/*
+ * The connection is lost: release the writes that wait for a peer ack. Returns
+ * true if no write is left.
+ */
+static bool drbd_peer_writes_forget(struct drbd_connection *conn)
 {
 	struct drbd_peer_req *req, *next;
-	struct drbd_sync_targets targets = {};
+	struct drbd_plan_cache cache = {};
 
-	lockdep_assert_held(&conn->res->st.lock);
-
+	guard(spinlock_irq)(&conn->res->st.lock);
 	list_for_each_entry_safe(req, next, &conn->in.order, order) {
-		if (req->r.stage != DRBD_PEER_REQ_WAIT_PEER_ACK)
+		if (req->stage != DRBD_PEER_REQ_WAIT_PEER_ACK)
 			continue;
 		req->pd->dev->orphaned |= ~drbd_node_mask(conn->node_id);
-		drbd_peer_req_update_bitmap(req, false, 0, &targets);
-		drbd_peer_req_release(req, DRBD_PEER_REQ_EV_FORGET);
+		drbd_peer_req_update_bitmap(req, false, 0, &cache);
+		drbd_peer_req_free(req);
 	}
+	return !conn->in.writes;
+}
+
+/*
+ * After a connection loss, wait until the remaining writes are stable. They may
+ * need the extents of those before them, so release these as they finish.
+ */
+void drbd_incoming_drain(struct drbd_connection *conn)
+{
+	struct drbd_incoming *in = &conn->in;
+	wait_queue_head_t *wait = &conn->res->st.wait;
+
+	drbd_incoming_kick(conn);
+	wait_event(*wait, drbd_peer_writes_forget(conn));
+	/* No P_BARRIER will end the last epoch. */
+	drbd_epoch_end(conn, 0, false);
+	wait_event(*wait, READ_ONCE(in->first) == in->last);
 }
 
 /*
@@ -624,15 +725,16 @@ void drbd_peer_writes_set_oos(struct drbd_resource *res, int node, int volume)
 {
 	struct drbd_connection *conn = xa_load(&res->connections, node);
 	struct drbd_peer_req *req;
-	struct drbd_sync_targets targets = {};
+	struct drbd_plan_cache cache = {};
 
 	lockdep_assert_held(&res->st.lock);
 
 	if (!conn)
 		return;
 	list_for_each_entry(req, &conn->in.order, order) {
-		if (req->pd->dev->volume == volume)
-			drbd_peer_req_update_bitmap(req, false, 0, &targets);
+		if (req->pd->dev->volume == volume &&
+		    req->stage != DRBD_PEER_REQ_HELD)
+			drbd_peer_req_update_bitmap(req, false, 0, &cache);
 	}
 }
 
@@ -651,10 +753,10 @@ void drbd_peer_writes_replaced(struct drbd_device *dev, u64 sector, u32 bytes)
 	xa_for_each(&dev->res->connections, node, conn) {
 		list_for_each_entry(req, &conn->in.order, order) {
 			if (req->pd->dev == dev &&
-			    req->r.stage >= DRBD_PEER_REQ_DONE &&
+			    req->stage == DRBD_PEER_REQ_WAIT_PEER_ACK &&
 			    req->sector < sector + (bytes >> SECTOR_SHIFT) &&
 			    sector < req->sector + (req->bytes >> SECTOR_SHIFT))
-				req->r.flags |= DRBD_PEER_REQ_REPLACED;
+				req->flags |= DRBD_PEER_REQ_REPLACED;
 		}
 	}
 }

@@ -176,7 +176,7 @@ bool drbd_barrier_check_entry(struct drbd_barrier_check *check, u64 id,
 	} else if (epoch != check->epoch) {
 		return false;
 	}
-	if (net & DRBD_REQ_NET_QUEUED)
+	if (drbd_request_net_unsent(net))
 		check->not_sent = true;
 	check->count++;
 	if (net & DRBD_REQ_NET_REFUSED)
@@ -201,17 +201,6 @@ drbd_barrier_check_end(const struct drbd_barrier_check *check)
 	return check->not_sent ? DRBD_BARRIER_NOT_SENT : DRBD_BARRIER_OK;
 }
 
-/*
- * Write epochs and barriers, receiving side
- *
- * P_BARRIER_ACK promises that the writes of an epoch are on stable storage.
- * Draining achieves that only without a volatile write cache; flushing always
- * does.
- *
- * The acks of the individual writes must precede the barrier ack, or the sender
- * would see an epoch confirmed while it still waits for some of its writes.
- */
-
 /* The strongest method, up to @wanted, that the options of a volume allow. */
 enum drbd_write_order drbd_write_order(enum drbd_write_order wanted,
 				       bool flushes, bool drain)
@@ -221,78 +210,6 @@ enum drbd_write_order drbd_write_order(enum drbd_write_order wanted,
 	if (wanted == DRBD_ORDER_DRAIN && !drain)
 		wanted = DRBD_ORDER_NONE;
 	return wanted;
-}
-
-/*
- * May @epoch be finished? If so, the caller sends P_BARRIER_ACK, except during
- * @cleanup after connection loss, and then checks the next epoch.
- */
-bool drbd_epoch_may_finish(const struct drbd_epoch_received *epoch, bool oldest,
-			   enum drbd_write_order order, bool cleanup)
-{
-	if (!epoch->size || epoch->active || !oldest)
-		return false;
-	if (cleanup)
-		return true;
-	if (!(epoch->flags & DRBD_EPOCH_HAS_NUMBER))
-		return false;
-	return epoch->flags & DRBD_EPOCH_BARRIER_DONE ||
-	       order == DRBD_ORDER_NONE;
-}
-
-u32 drbd_epoch_set_size(const struct drbd_epoch_received *epoch)
-{
-	return epoch->size - epoch->confirmed;
-}
-
-/*
- * Returns the enum drbd_epoch_steps for a P_BARRIER. @finished: the epoch could
- * be finished as soon as it had its number. Without a new epoch object
- * (@have_new), the current one must be drained and reused.
- */
-u32 drbd_epoch_barrier(enum drbd_write_order order, bool finished,
-		       bool have_new)
-{
-	bool waits = order == DRBD_ORDER_FLUSH || order == DRBD_ORDER_DRAIN;
-	u32 steps = 0;
-
-	if (finished)
-		return 0;
-	if (waits || !have_new) {
-		steps |= DRBD_EPOCH_DRAIN | DRBD_EPOCH_MARK_DONE;
-		if (order >= DRBD_ORDER_FLUSH)
-			steps |= DRBD_EPOCH_FLUSH;
-	}
-	if (have_new)
-		return steps | DRBD_EPOCH_NEW;
-	return steps | DRBD_EPOCH_ACKS | DRBD_EPOCH_REUSE;
-}
-
-/**
- * drbd_epoch_headroom() - does a received write fit into the activity log?
- * @room: its demand
- * @epoch: current epoch, with the write already counted
- * @confirm: result: set size for P_CONFIRM_STABLE, 0 if none is to be sent
- *
- * Extents of received writes stay active until the peer ack, which follows the
- * barrier ack, which follows a barrier. An epoch that fills the log by itself
- * would deadlock. In that case the caller drains, flushes as configured, waits
- * until all acks are sent, sends P_CONFIRM_STABLE for the older writes of the
- * epoch, adds @confirm to @epoch->confirmed and starts the next range with this
- * write. Peers before protocol 114 lack that packet and instead put each
- * discard or write-zeroes into an epoch of its own.
- *
- * Return: true if the write fits.
- */
-bool drbd_epoch_headroom(const struct drbd_al_headroom *room,
-			 const struct drbd_epoch_received *epoch, u32 *confirm)
-{
-	*confirm = 0;
-	if (room->need <= room->slots - min(room->used, room->slots))
-		return true;
-	if (!room->is_oldest)
-		*confirm = epoch->size - epoch->confirmed - 1;
-	return false;
 }
 
 /*
@@ -527,15 +444,6 @@ void drbd_peer_ack_plan(const struct drbd_received_write *write, u64 nodes,
 	}
 }
 
-/* The peer ack will never arrive: assume that no other node has the write. */
-void drbd_peer_ack_lost_plan(const struct drbd_received_write *write,
-			     u64 sync_targets, const s8 *slot_node,
-			     unsigned int slots,
-			     struct drbd_peer_ack_plan *plan)
-{
-	drbd_peer_ack_plan(write, 0, sync_targets, slot_node, slots, plan);
-}
-
 /*
  * P_FLUSH_REQUESTS handling on the Primary and on forwarding nodes
  *
@@ -561,6 +469,7 @@ void drbd_peer_ack_lost_plan(const struct drbd_received_write *write,
 void drbd_flush_requested(struct drbd_flush_primary *primary, int target,
 			  u64 sequence, u64 dagtag, u64 connected)
 {
+	primary->targets |= drbd_node_mask(target);
 	primary->round[target] = (struct drbd_flush_round) {
 		.sequence = sequence, .dagtag = dagtag, .owed = connected,
 	};
@@ -595,7 +504,7 @@ u64 drbd_flush_due_rounds(struct drbd_flush_primary *primary, int node,
 	u64 due = 0;
 	int target;
 
-	for (target = 0; target < DRBD_NODES; target++) {
+	for (target = 0; primary->targets >> target; target++) {
 		struct drbd_flush_round *round = &primary->round[target];
 
 		if (!(round->owed & drbd_node_mask(node)) ||
@@ -616,7 +525,7 @@ bool drbd_flush_target_waiting(const struct drbd_flush_primary *primary,
 {
 	int target;
 
-	for (target = 0; target < DRBD_NODES; target++) {
+	for (target = 0; primary->targets >> target; target++) {
 		const struct drbd_flush_round *round = &primary->round[target];
 
 		if (round->owed &&
@@ -649,7 +558,7 @@ void drbd_flush_peer_connected(struct drbd_flush_primary *primary, int node)
 {
 	int target;
 
-	for (target = 0; target < DRBD_NODES; target++) {
+	for (target = 0; primary->targets >> target; target++) {
 		if (primary->round[target].sequence)
 			primary->round[target].owed |= drbd_node_mask(node);
 	}
@@ -660,6 +569,7 @@ void drbd_flush_peer_lost(struct drbd_flush_primary *primary, int node)
 {
 	int target;
 
+	primary->targets &= ~drbd_node_mask(node);
 	primary->round[node] = (struct drbd_flush_round) { };
 	for (target = 0; target < DRBD_NODES; target++)
 		primary->round[target].owed &= ~drbd_node_mask(node);

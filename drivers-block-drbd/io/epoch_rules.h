@@ -79,44 +79,8 @@ bool drbd_barrier_check_entry(struct drbd_barrier_check *check, u64 id,
 enum drbd_barrier_verdict
 drbd_barrier_check_end(const struct drbd_barrier_check *check);
 
-/* State of a received epoch */
-enum drbd_epoch_flags {
-	DRBD_EPOCH_HAS_NUMBER = BIT(0),		/* its P_BARRIER was received */
-	DRBD_EPOCH_BARRIER_DONE = BIT(1), /* the writes are on stable storage */
-};
-
-/* What to do for a P_BARRIER, in this order */
-enum drbd_epoch_steps {
-	/* wait until no write is active, or the connection is lost */
-	DRBD_EPOCH_DRAIN = BIT(0),
-	/* flush all volumes; if one fails, fall back to drain */
-	DRBD_EPOCH_FLUSH = BIT(1),
-	/* set DRBD_EPOCH_BARRIER_DONE, and try to finish it */
-	DRBD_EPOCH_MARK_DONE = BIT(2),
-	DRBD_EPOCH_ACKS = BIT(3), /* wait until all acknowledgments are sent */
-	DRBD_EPOCH_NEW = BIT(4),	/* start a new epoch */
-	/* reuse the epoch object, which is finished by now */
-	DRBD_EPOCH_REUSE = BIT(5),
-};
-
-/* Activity log demand of a received write */
-struct drbd_al_headroom {
-	u32 need; /* extents needed by all waiting writes, including this one */
-	u32 slots;	/* size of the activity log */
-	u32 used;	/* slots in use */
-	bool is_oldest;	/* it is the first unconfirmed write of its epoch */
-};
-
 enum drbd_write_order drbd_write_order(enum drbd_write_order wanted,
 				       bool flushes, bool drain);
-
-bool drbd_epoch_may_finish(const struct drbd_epoch_received *epoch, bool oldest,
-			   enum drbd_write_order order, bool cleanup);
-u32 drbd_epoch_set_size(const struct drbd_epoch_received *epoch);
-u32 drbd_epoch_barrier(enum drbd_write_order order, bool finished,
-		       bool have_new);
-bool drbd_epoch_headroom(const struct drbd_al_headroom *room,
-			 const struct drbd_epoch_received *epoch, u32 *confirm);
 
 /*
  * A dagtag is a position in a Primary's stream of writes, counted in 512-byte
@@ -168,10 +132,6 @@ bool drbd_peer_ack_covers(u64 acked, u64 dagtag);
 void drbd_peer_ack_plan(const struct drbd_received_write *write, u64 nodes,
 			u64 sync_targets, const s8 *slot_node,
 			unsigned int slots, struct drbd_peer_ack_plan *plan);
-void drbd_peer_ack_lost_plan(const struct drbd_received_write *write,
-			     u64 sync_targets, const s8 *slot_node,
-			     unsigned int slots,
-			     struct drbd_peer_ack_plan *plan);
 
 /* What a Primary sends to a node for a round of P_FLUSH_REQUESTS */
 enum drbd_flush_reply_type {

@@ -112,7 +112,8 @@ static bool drbd_flush_waits_for_bitmap(struct drbd_resource *res, int node)
 	return false;
 }
 
-static void drbd_flush_answer_rounds(struct drbd_resource *res)
+/* Answer the rounds that &drbd_resource.covered completes. */
+void drbd_flush_answer_rounds(struct drbd_resource *res)
 {
 	struct drbd_connection *conn;
 	unsigned long node;
@@ -142,16 +143,6 @@ static void drbd_flush_answer_rounds(struct drbd_resource *res)
 							 sequence);
 		}
 	}
-}
-
-/* &drbd_resource.covered has advanced: answer the rounds that it completes. */
-void drbd_flush_peer_acks_sent(struct drbd_resource *res)
-{
-	unsigned long irq;
-
-	spin_lock_irqsave(&res->st.lock, irq);
-	drbd_flush_answer_rounds(res);
-	spin_unlock_irqrestore(&res->st.lock, irq);
 }
 
 static u64 drbd_flush_capable_peers(struct drbd_resource *res)

@@ -41,6 +41,21 @@ void drbd_interval_insert(struct drbd_device *dev, struct drbd_interval *iv)
 	itree_insert(iv, &dev->intervals);
 }
 
+void drbd_interval_set_waiting(struct drbd_device *dev,
+			       struct drbd_interval *iv, bool waiting)
+{
+	dev->intervals_waiting += waiting - iv->waiting;
+	iv->waiting = waiting;
+}
+
+/* Make DRBD_INTERVAL_BACKING_COMPLETED exact, now and from now on. */
+void drbd_interval_end_lazy(struct drbd_interval *iv)
+{
+	if (atomic_read(&iv->lazy) != DRBD_LAZY_OFF &&
+	    atomic_xchg(&iv->lazy, DRBD_LAZY_OFF) == DRBD_LAZY_COMPLETED)
+		iv->st.flags |= DRBD_INTERVAL_BACKING_COMPLETED;
+}
+
 /*
  * Must @iv, which is in the tree, wait for an overlapping interval? If so,
  * @iv->unblocked() is called later. Also marks overlapping verify requests.
@@ -48,14 +63,15 @@ void drbd_interval_insert(struct drbd_device *dev, struct drbd_interval *iv)
 bool drbd_interval_blocked(struct drbd_device *dev, struct drbd_interval *iv)
 {
 	struct drbd_interval *old;
+	bool waiting = false;
 
 	lockdep_assert_held(&dev->res->st.lock);
 
-	iv->waiting = false;
 	for (old = itree_iter_first(&dev->intervals, iv->first, iv->last); old;
 	     old = itree_iter_next(old, iv->first, iv->last)) {
 		if (old == iv)
 			continue;
+		drbd_interval_end_lazy(old);
 		switch (drbd_interval_conflict(&iv->st, &old->st,
 					       iv->send_only)) {
 		case DRBD_CONFLICT_NONE:
@@ -64,13 +80,14 @@ bool drbd_interval_blocked(struct drbd_device *dev, struct drbd_interval *iv)
 			old->marked = true;
 			break;
 		case DRBD_CONFLICT_WAIT:
-			iv->waiting = true;
+			waiting = true;
 			break;
 		}
 	}
-	if (!iv->waiting)
+	drbd_interval_set_waiting(dev, iv, waiting);
+	if (!waiting)
 		drbd_interval_unblock(&iv->st);
-	return iv->waiting;
+	return waiting;
 }
 
 /*
@@ -87,6 +104,7 @@ void drbd_interval_insert_verify(struct drbd_device *dev,
 	iv->st.flags |= DRBD_INTERVAL_SUBMITTED;
 	for (old = itree_iter_first(&dev->intervals, iv->first, iv->last); old;
 	     old = itree_iter_next(old, iv->first, iv->last)) {
+		drbd_interval_end_lazy(old);
 		if (drbd_interval_conflict(&iv->st, &old->st, false) ==
 		    DRBD_CONFLICT_WAIT)
 			iv->marked = true;
@@ -100,6 +118,8 @@ static void drbd_interval_wake_waiters(struct drbd_device *dev, u64 first,
 {
 	struct drbd_interval *iv;
 
+	if (!dev->intervals_waiting)
+		return;
 	for (iv = itree_iter_first(&dev->intervals, first, last); iv;
 	     iv = itree_iter_next(iv, first, last)) {
 		if (iv->waiting && !drbd_interval_blocked(dev, iv))
@@ -115,7 +135,7 @@ void drbd_interval_remove(struct drbd_device *dev, struct drbd_interval *iv)
 		return;
 	itree_remove(iv, &dev->intervals);
 	RB_CLEAR_NODE(&iv->rb);
-	iv->waiting = false;
+	drbd_interval_set_waiting(dev, iv, false);
 	drbd_interval_wake_waiters(dev, iv->first, iv->last);
 }
 

@@ -4,6 +4,12 @@
  *
  * Before the first write that a node misses, a Primary starts a new data
  * generation: it ends the write epoch, stores the new UUID and sends it.
+ *
+ * A state change only marks the rotation as due; the next request triggers it
+ * and waits for it. That way, peers lost at the same time are left behind with
+ * the same UUID, and an idle Primary does not rotate at all. While I/O is
+ * suspended, the rotation waits, since the peer may return and get the writes
+ * resent. It then happens before I/O resumes.
  */
 
 #include <linux/random.h>
@@ -125,15 +131,36 @@ static bool drbd_may_rotate_uuid_84(const struct drbd_uuids *ids,
 	return true;
 }
 
+/*
+ * If the disk has failed meanwhile, it is unknown which UUID it holds. An
+ * UpToDate peer must then get the new one, to recognize the disk either way.
+ * Without such a peer, go back to @old, so that the disk can be attached again.
+ */
+static bool drbd_new_uuid_revert(struct drbd_device *dev, u64 old)
+{
+	struct drbd_states *st = &dev->res->st;
+	int d;
+
+	guard(spinlock_irq)(&st->lock);
+	d = drbd_states_dev(st, dev->volume);
+	if (d < 0 || st->s.dev[d].old.disk > DRBD_D_FAILED ||
+	    drbd_state_has_good_data(&st->s, d, DRBD_OLD))
+		return false;
+	drbd_uuid_set_current(&dev->uuids, old, st->s.old.role);
+	dev->md_dirty = true;
+	return true;
+}
+
 static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 {
 	struct drbd_states *st = &dev->res->st;
 	u64 random[2] = { get_random_u64(), get_random_u64() };
 	struct drbd_uuid_env env;
 	bool made = false;
-	u64 weak;
+	u64 old, weak;
 
 	spin_lock_irq(&st->lock);
+	old = dev->uuids.current_uuid;
 	drbd_volume_uuid_env(dev, &env);
 	weak = forced ? drbd_uuid_forced_mask(&env) : 0;
 	if (drbd_may_rotate_uuid_84(&dev->uuids, &env, &weak))
@@ -151,6 +178,8 @@ static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 	if (!made)
 		return;
 	drbd_md_sync(dev);
+	if (drbd_new_uuid_revert(dev, old))
+		return;
 	drbd_info(dev, "new current UUID %016llX\n", dev->uuids.current_uuid);
 	drbd_send_uuids_to_connected(dev, ~0ULL,
 				     forced ? 0 : DRBD_UUID_FLAG_NEW_DATAGEN,
@@ -163,8 +192,8 @@ static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
  * @forced: forced promotion; start one in any case
  *
  * Waits for a concurrent call to finish. If a peer or disk is lost in the
- * meantime, another generation becomes due. Without access to good data the
- * request stays pending, as no disk would store the new UUID.
+ * meantime, another generation becomes due. Without quorum or access to good
+ * data, it stays due.
  *
  * Return: false if interrupted while waiting for a handshake.
  */
@@ -179,8 +208,8 @@ bool drbd_volume_new_uuid(struct drbd_device *dev, bool forced)
 	guard(mutex)(&dev->generation);
 	spin_lock_irq(&st->lock);
 	d = drbd_states_dev(st, dev->volume);
-	if (d < 0 || !(forced || st->s.dev[d].old.want_new_uuid) ||
-	    !drbd_state_has_good_data(&st->s, d, DRBD_OLD)) {
+	if (d < 0 || !(forced ? drbd_state_has_good_data(&st->s, d, DRBD_OLD) :
+				drbd_state_must_rotate_uuid(&st->s, d))) {
 		spin_unlock_irq(&st->lock);
 		return true;
 	}
@@ -198,45 +227,31 @@ bool drbd_volume_new_uuid(struct drbd_device *dev, bool forced)
 	return true;
 }
 
-static noinline_for_stack unsigned int
-drbd_new_uuid_evaluate(struct drbd_device *dev, enum drbd_rotation_event event)
+static bool drbd_new_uuid_urgent(struct drbd_device *dev, bool even_suspended)
 {
 	struct drbd_states *st = &dev->res->st;
-	struct drbd_rotation_state state = {};
-	struct drbd_uuid_env env;
 	int d;
 
-	spin_lock_irq(&st->lock);
+	guard(spinlock_irq)(&st->lock);
 	d = drbd_states_dev(st, dev->volume);
-	if (d >= 0) {
-		const struct drbd_state_dev *sd = &st->s.dev[d];
-
-		drbd_volume_uuid_env(dev, &env);
-		state = (struct drbd_rotation_state) {
-			.due = sd->old.want_new_uuid || dev->generating,
-			.suspended = drbd_state_suspended(&st->s, DRBD_OLD),
-			.quorum = sd->old.have_quorum,
-			.accessible = drbd_uuid_data_accessible(&env),
-			.lost_quorum = sd->old.primary_lost_quorum,
-			.unfinished = drbd_req_unfinished(dev),
-		};
-	}
-	spin_unlock_irq(&st->lock);
-	return drbd_rotation_actions(event, &state);
+	if (d < 0 ||
+	    !(drbd_state_must_rotate_uuid(&st->s, d) || dev->generating))
+		return false;
+	return even_suspended || (!drbd_state_suspended(&st->s, DRBD_OLD) &&
+				  drbd_req_unfinished(dev));
 }
 
-/* Create or cancel a pending new current UUID, as @event requires. */
-void drbd_new_uuid_event(struct drbd_device *dev,
-			 enum drbd_rotation_event event)
+/*
+ * A connection was lost: start the new generation before the writes in flight
+ * complete without that peer. If it has @rebooted, resending cannot make up for
+ * them, so do that even while I/O is suspended.
+ */
+void drbd_new_uuid_after_conn_loss(struct drbd_device *dev, bool rebooted)
 {
-	unsigned int todo = drbd_new_uuid_evaluate(dev, event);
-
-	if (todo & DRBD_ROT_PING) {
-		drbd_ping_peers(dev->res);
-		todo = drbd_new_uuid_evaluate(dev, event);
-	}
-	if (todo & DRBD_ROT_CREATE)
+	if (!drbd_new_uuid_urgent(dev, rebooted))
+		return;
+	/* Other peers may be gone too, and quorum with them. */
+	drbd_ping_peers(dev->res);
+	if (drbd_new_uuid_urgent(dev, rebooted))
 		drbd_volume_new_uuid(dev, false);
-	else if (todo & (DRBD_ROT_CLEAR | DRBD_ROT_CLEAR_FIRST))
-		drbd_cancel_new_uuid(dev);
 }

@@ -2,11 +2,11 @@
 /*
  * Writes on behalf of a peer
  *
- * The receiver accepts a write and moves on to the next packet. The write then
- * advances asynchronously as overlapping requests, the activity log and the
- * disk allow; drbd_peer_request_event() computes the effects of each step.
- * Connection cleanup waits for all writes on the disk, so completions never
- * need to check whether the connection is still the same.
+ * The receiver collects writes in a batch, and queues them when the stream runs
+ * dry. A write is started when its epoch has its turn, see epoch.c, and then
+ * advances as overlapping requests, the activity log and the disk allow.
+ * Connection cleanup waits for all started writes, so completions never need to
+ * check whether the connection is still the same.
  */
 
 #include <linux/blkdev.h>
@@ -37,31 +37,30 @@ static void drbd_dagtag_advanced(struct drbd_connection *conn)
 		drbd_io_ops->dagtag_advanced(conn->res, conn->node_id);
 }
 
-/*
- * Wait for a counter in &drbd_incoming to reach zero. Returns false if the
- * connection is lost first.
- */
-bool drbd_incoming_wait(struct drbd_connection *conn, const u32 *count)
+bool drbd_incoming_connected(struct drbd_connection *conn)
 {
-	bool lost = false;
+	struct drbd_states *st = &conn->res->st;
+	int c = drbd_states_conn(st, conn->node_id);
 
-	wait_event(conn->res->st.wait, !READ_ONCE(*count) ||
-		   (lost = drbd_conn_cstate(conn) < DRBD_C_CONNECTING));
-	return !lost;
+	lockdep_assert_held(&st->lock);
+
+	return c >= 0 && st->s.conn[c].old.cstate == DRBD_C_CONNECTED;
 }
 
 /*
  * A peer that has already applied a resize may send I/O beyond our current
  * size. Wait for our side of that transaction.
  */
-void drbd_volume_wait_size(struct drbd_device *dev, u64 sector, u32 bytes)
+void drbd_volume_wait_size(struct drbd_peer_device *pd, u64 sector, u32 bytes)
 {
+	struct drbd_device *dev = pd->dev;
 	struct drbd_resource *res = dev->res;
 	u64 end = sector + (bytes >> SECTOR_SHIFT);
 	unsigned int ms = 100 * READ_ONCE(res->opts.twopc_timeout);
 
 	if (end <= get_capacity(dev->disk))
 		return;
+	drbd_incoming_commit(pd->conn);
 	wait_event_timeout(res->cluster.wait, end <= get_capacity(dev->disk) ||
 			   !drbd_twopc_in_progress(res), msecs_to_jiffies(ms));
 }
@@ -74,7 +73,7 @@ int drbd_check_packet_range(struct drbd_peer_device *pd,
 	u64 capacity;
 	u32 block = queue_logical_block_size(pd->dev->disk->queue);
 
-	drbd_volume_wait_size(pd->dev, sector, bytes);
+	drbd_volume_wait_size(pd, sector, bytes);
 	capacity = get_capacity(pd->dev->disk);
 	if (bytes && !(bytes & (block - 1)) &&
 	    !(sector & ((block >> SECTOR_SHIFT) - 1)) && sector <= capacity &&
@@ -86,32 +85,24 @@ int drbd_check_packet_range(struct drbd_peer_device *pd,
 }
 
 /*
- * Account for @bytes of payload about to be received. max-buffers is only a
- * soft limit: freeing memory may depend on packets that follow.
+ * Pause while max-buffers are in use. Writes that wait for an earlier epoch are
+ * sure to proceed. For others it is only a soft limit, as they may depend on
+ * packets that follow.
  */
-static void drbd_incoming_throttle(struct drbd_connection *conn, u32 bytes)
+static int drbd_incoming_throttle(struct drbd_connection *conn)
 {
-	struct drbd_states *st = &conn->res->st;
+	u32 limit = READ_ONCE(conn->conf.max_buffers);
 	struct drbd_incoming *in = &conn->in;
+	int rv;
 
-	wait_event_timeout(st->wait, READ_ONCE(in->pages) <
-			   READ_ONCE(conn->conf.max_buffers), HZ / 10);
-	spin_lock_irq(&st->lock);
-	in->pages += DIV_ROUND_UP(bytes, PAGE_SIZE);
-	spin_unlock_irq(&st->lock);
-}
-
-/* Undo the accounting of drbd_incoming_throttle(). */
-static void drbd_incoming_pages_done(struct drbd_connection *conn, u32 bytes)
-{
-	struct drbd_incoming *in = &conn->in;
-	bool full = in->pages >= conn->conf.max_buffers;
-
-	lockdep_assert_held(&conn->res->st.lock);
-
-	in->pages -= DIV_ROUND_UP(bytes, PAGE_SIZE);
-	if (full)
-		wake_up_all(&conn->res->st.wait);
+	if (READ_ONCE(in->pages) < limit)
+		return 0;
+	drbd_incoming_commit(conn);
+	rv = drbd_incoming_wait(conn, READ_ONCE(in->pages) < limit ||
+				list_empty(&in->held));
+	wait_event_idle_timeout(conn->res->st.wait,
+				READ_ONCE(in->pages) < limit, HZ / 10);
+	return rv;
 }
 
 /* The device may be freed as soon as the state lock is dropped. */
@@ -129,7 +120,7 @@ u32 drbd_next_seq(struct drbd_peer_device *pd)
 	return atomic_inc_return(&pd->in.seq);
 }
 
-static void drbd_seq_update(struct drbd_peer_device *pd, u32 seq)
+void drbd_seq_update(struct drbd_peer_device *pd, u32 seq)
 {
 	if (!drbd_seq_newer(seq, pd->in.seen))
 		return;
@@ -193,36 +184,50 @@ static int drbd_seq_wait(struct drbd_peer_device *pd, u32 seq)
 	struct drbd_states *st = &conn->res->st;
 	unsigned int ms = 100 * READ_ONCE(conn->conf.ping_timeo);
 
-	if (conn->conf.two_primaries &&
-	    !wait_event_timeout(st->wait,
-				drbd_seq_due(seq, READ_ONCE(pd->in.seen)) ||
-				drbd_conn_cstate(conn) < DRBD_C_CONNECTING,
-				msecs_to_jiffies(ms))) {
-		drbd_err(conn, "Timed out waiting for missing ack packets; disconnecting\n");
-		return -EPROTO;
-	}
-	spin_lock_irq(&st->lock);
-	drbd_seq_update(pd, seq);
-	spin_unlock_irq(&st->lock);
-	return 0;
+	if (!conn->conf.two_primaries ||
+	    drbd_seq_due(seq, READ_ONCE(pd->in.seen)))
+		return 0;
+	/* The numbers of the writes in the batch are not yet recorded. */
+	drbd_incoming_commit(conn);
+	if (wait_event_timeout(st->wait,
+			       drbd_seq_due(seq, READ_ONCE(pd->in.seen)) ||
+			       drbd_conn_cstate(conn) < DRBD_C_CONNECTING,
+			       msecs_to_jiffies(ms)))
+		return 0;
+	drbd_err(conn, "Timed out waiting for missing ack packets; disconnecting\n");
+	return -EPROTO;
 }
 
-#define POOL_WRITES	128
+/* Each connection has its own reserve, as only its peer can release a write. */
+#define POOL_WRITES	8
+
+/* The receiver waits at this many writes; far above any max-epoch-size. */
+#define MAX_WRITES	65536
+
+/* A batch ends at this size; a write counts as at least BATCH_MIN_BYTES. */
+#define BATCH_BYTES	SZ_128K
+#define BATCH_MIN_BYTES	SZ_4K
 
 static struct kmem_cache *write_cache;
-static mempool_t *write_pool;
-/* Must make progress under memory pressure. Discards sleep on it. */
+/* Must make progress under memory pressure. Waits for the backing devices. */
 static struct workqueue_struct *write_wq;
 
-static void drbd_peer_req_got_extents(struct drbd_al_ref *ex, bool ok);
-
-/* The caller must trigger the sending of acks. */
-static void drbd_epoch_write_done(struct drbd_connection *conn, u32 serial)
+/* Have drbd_incoming_work() called. Any context. */
+void drbd_incoming_kick(struct drbd_connection *conn)
 {
-	drbd_incoming_epoch(conn, serial)->e.active--;
-	if (!--conn->in.unsent)
-		wake_up_all(&conn->res->st.wait);
-	drbd_epochs_finish(conn);
+	queue_work(write_wq, &conn->in.work);
+}
+
+static bool drbd_peer_req_is_discard(const struct drbd_peer_req *req)
+{
+	return req->flags & (DRBD_PEER_REQ_TRIM | DRBD_PEER_REQ_ZERO_OUT);
+}
+
+static u32 drbd_peer_req_pages(const struct drbd_peer_req *req)
+{
+	if (drbd_peer_req_is_discard(req))
+		return 0;
+	return DIV_ROUND_UP(req->bytes, PAGE_SIZE);
 }
 
 /*
@@ -231,7 +236,7 @@ static void drbd_epoch_write_done(struct drbd_connection *conn, u32 serial)
  */
 static bool drbd_peer_req_needs_al(const struct drbd_peer_req *req)
 {
-	return req->r.flags & (DRBD_PEER_REQ_PEER_ACKED |
+	return req->flags & (DRBD_PEER_REQ_PEER_ACKED |
 			       DRBD_PEER_REQ_MARK_OUT_OF_SYNC) ||
 	       req->pd->dev->bm.layout.slots > 1;
 }
@@ -246,217 +251,154 @@ static void drbd_peer_req_mark_other_slots(const struct drbd_peer_req *req)
 			req->bytes);
 }
 
-static u32 drbd_peer_req_get_extents(struct drbd_peer_req *req)
+/* The write has its extents, or needs none. */
+static void drbd_peer_req_ready(struct drbd_peer_req *req)
+{
+	struct drbd_connection *conn = req->pd->conn;
+	struct drbd_device *dev = req->pd->dev;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	dev->actlog.wanted -= req->extents;
+	if (req->flags & DRBD_PEER_REQ_IN_AL &&
+	    !(req->flags & DRBD_PEER_REQ_PEER_ACKED))
+		drbd_peer_req_mark_other_slots(req);
+	if (req->flags & DRBD_PEER_REQ_MARK_OUT_OF_SYNC)
+		drbd_oos_update_peer(dev, conn->node_id, req->sector,
+				     req->bytes, true);
+	req->failed = drbd_req_disk(dev) < DRBD_D_INCONSISTENT;
+	req->stage = DRBD_PEER_REQ_SUBMITTED;
+	list_add_tail(&req->entry, &conn->in.ready);
+}
+
+static void drbd_peer_req_got_extents(struct drbd_al_ref *ex, bool ok)
+{
+	struct drbd_peer_req *req = container_of(ex, struct drbd_peer_req, ex);
+	struct drbd_connection *conn = req->pd->conn;
+
+	guard(spinlock_irq)(&conn->res->st.lock);
+	req->flags |= DRBD_PEER_REQ_IN_AL;
+	drbd_peer_req_ready(req);
+	req->failed |= !ok;
+	drbd_incoming_kick(conn);
+}
+
+static void drbd_peer_req_get_extents(struct drbd_peer_req *req)
 {
 	struct drbd_device *dev = req->pd->dev;
 
-	if (!drbd_peer_req_needs_al(req))
-		return drbd_peer_request_event(&req->r, DRBD_PEER_REQ_EV_NO_AL);
-	req->ex.got = drbd_peer_req_got_extents;
-	if (drbd_actlog_try_get(dev, &req->ex, req->sector, req->bytes))
-		return drbd_peer_request_event(&req->r,
-					       DRBD_PEER_REQ_EV_AL_OBTAINED);
-	drbd_actlog_get_async(dev, &req->ex, true);
-	return 0;
+	if (!drbd_peer_req_needs_al(req)) {
+		drbd_peer_req_ready(req);
+	} else if (drbd_actlog_try_get(dev, &req->ex, req->sector,
+				       req->bytes)) {
+		req->flags |= DRBD_PEER_REQ_IN_AL;
+		drbd_peer_req_ready(req);
+	} else {
+		req->stage = DRBD_PEER_REQ_WAIT_AL;
+		req->ex.got = drbd_peer_req_got_extents;
+		drbd_actlog_get_async(dev, &req->ex, true);
+	}
 }
 
-static void drbd_peer_req_account(struct drbd_peer_req *req, u32 fx)
+/* The device may go away once the state lock is dropped. */
+void drbd_peer_req_free(struct drbd_peer_req *req)
+{
+	struct drbd_incoming *in = &req->pd->conn->in;
+	struct drbd_device *dev = req->pd->dev;
+
+	if (req->flags & DRBD_PEER_REQ_IN_AL)
+		drbd_actlog_put(dev, &req->ex);
+	list_del(&req->order);
+	list_del(&req->recv_ack);
+	in->writes--;
+	mempool_free(req, &in->pool);
+	drbd_device_request_done(dev);
+}
+
+/* Release all that a write does not need to wait for its peer ack. */
+static void drbd_peer_req_retire(struct drbd_peer_req *req)
+{
+	struct drbd_incoming *in = &req->pd->conn->in;
+
+	if (req->stage != DRBD_PEER_REQ_HELD) {
+		drbd_incoming_epoch(in, req->epoch)->active--;
+		in->active--;
+	}
+	if (req->flags & DRBD_PEER_REQ_WRITE_ACK)
+		req->pd->in.unacked--;
+	in->pages -= drbd_peer_req_pages(req);
+	drbd_interval_remove(req->pd->dev, &req->iv);
+	drbd_put_ldev(req->pd->dev);
+}
+
+/* Drop a write that was not submitted. To the peer, it was lost in transit. */
+static void drbd_peer_req_drop(struct drbd_peer_req *req)
+{
+	if (req->bio)
+		drbd_payload_free(req->bio);
+	drbd_peer_req_retire(req);
+	drbd_peer_req_free(req);
+}
+
+/* Update the bitmap for a completed write; returns the ack to send, or 0. */
+static u32 drbd_peer_req_result(struct drbd_peer_req *req, enum drbd_repl repl)
 {
 	struct drbd_connection *conn = req->pd->conn;
-	struct drbd_incoming_epoch *epoch =
-		drbd_incoming_epoch(conn, req->epoch);
+	struct drbd_device *dev = req->pd->dev;
 
-	if (fx & DRBD_PEER_FX_EPOCH_SIZE)
-		epoch->e.size++;
-	if (fx & DRBD_PEER_FX_EPOCH_ACTIVE) {
-		epoch->e.active++;
-		conn->in.unsent++;
-	}
-	if (fx & DRBD_PEER_FX_UNACKED_INC)
-		req->pd->in.unacked++;
-	if (fx & DRBD_PEER_FX_ACTIVE_INC)
-		conn->in.active++;
-	if (fx & DRBD_PEER_FX_WANT_EXTENTS)
-		req->pd->dev->actlog.wanted += req->extents;
-	if (fx & DRBD_PEER_FX_ORDER)
-		list_add_tail(&req->order, &conn->in.order);
-}
-
-static void drbd_peer_req_retire(struct drbd_peer_req *req, u32 fx,
-				 struct bio_list *to_free)
-{
-	struct drbd_peer_device *pd = req->pd;
-	struct drbd_device *dev = pd->dev;
-
-	if (fx & DRBD_PEER_FX_SET_IN_SYNC)
-		drbd_oos_update_peer(dev, pd->conn->node_id, req->sector,
-				     req->bytes, false);
-	if (fx & DRBD_PEER_FX_UNACKED_DEC)
-		pd->in.unacked--;
-	if (fx & DRBD_PEER_FX_REMOVE)
-		drbd_interval_remove(dev, &req->iv);
-	if (fx & DRBD_PEER_FX_FREE_PAGES && req->bio) {
-		bio_list_add(to_free, req->bio);
-		req->bio = NULL;
-		drbd_incoming_pages_done(pd->conn, req->bytes);
-	}
-	if (fx & DRBD_PEER_FX_AL_PUT)
-		drbd_actlog_put(dev, &req->ex);
-	if (fx & DRBD_PEER_FX_FREE) {
-		list_del(&req->order);
-		mempool_free(req, write_pool);
-		drbd_device_request_done(dev);
-	}
-}
-
-/*
- * Carry out the effects @fx; @req may be freed. Sending the ack and handling
- * disk errors are done elsewhere. Returns DRBD_PEER_FX_SUBMIT if the caller
- * must submit the write from a context that may sleep.
- */
-static u32 drbd_peer_req_apply_effects(struct drbd_peer_req *req, u32 fx,
-				       struct bio_list *to_free)
-{
-	struct drbd_peer_device *pd = req->pd;
-	struct drbd_connection *conn = pd->conn;
-	struct drbd_incoming *in = &conn->in;
-	u32 epoch = req->epoch;
-
-	lockdep_assert_held(&conn->res->st.lock);
-	if (WARN_ON_ONCE(fx &
-			 (DRBD_PEER_FX_MISUSE | DRBD_PEER_FX_PROTOCOL_ERROR)))
-		return 0;
-	drbd_peer_req_account(req, fx);
-	if (fx & DRBD_PEER_FX_QUEUE_AL)
-		fx |= drbd_peer_req_get_extents(req);
-	if (fx & DRBD_PEER_FX_GOT_EXTENTS)
-		pd->dev->actlog.wanted -= req->extents;
-	if (fx & DRBD_PEER_FX_SUBMIT && req->r.flags & DRBD_PEER_REQ_IN_AL &&
-	    !(req->r.flags & DRBD_PEER_REQ_PEER_ACKED))
-		drbd_peer_req_mark_other_slots(req);
-	if (fx & DRBD_PEER_FX_OUT_OF_SYNC)
-		drbd_oos_update_peer(pd->dev, conn->node_id, req->sector,
-				     req->bytes, true);
-	/* If the connection is down, proceed as if the ack had been sent. */
-	if (fx & DRBD_PEER_FX_QUEUE_ACK && !drbd_acks_queue(conn, &req->job))
-		fx |= drbd_peer_request_ack(&req->r, DRBD_R_OFF);
-	if (fx & DRBD_PEER_FX_ACTIVE_DEC && !--in->active)
-		wake_up_all(&conn->res->st.wait);
-	if (fx & DRBD_PEER_FX_PUT_DISK)
-		drbd_put_ldev(pd->dev);
-	drbd_peer_req_retire(req, fx, to_free);
-	if (fx & DRBD_PEER_FX_EPOCH_DONE) {
-		drbd_epoch_write_done(conn, epoch);
-		drbd_acks_kick(conn);
-	}
-	return fx & DRBD_PEER_FX_SUBMIT;
-}
-
-static u32 drbd_peer_req_event(struct drbd_peer_req *req,
-			       enum drbd_peer_request_event event,
-			       struct bio_list *to_free)
-{
-	u32 fx = drbd_peer_request_event(&req->r, event);
-
-	return drbd_peer_req_apply_effects(req, fx, to_free);
-}
-
-static void drbd_free_payloads(struct bio_list *to_free)
-{
-	struct bio *bio;
-
-	while ((bio = bio_list_pop(to_free)))
-		drbd_payload_free(bio);
-}
-
-/*
- * Free a finished write, under the state lock. @event is
- * DRBD_PEER_REQ_EV_PEER_ACK or DRBD_PEER_REQ_EV_FORGET. The device may go away
- * once the lock is dropped.
- */
-void drbd_peer_req_release(struct drbd_peer_req *req,
-			   enum drbd_peer_request_event event)
-{
-	drbd_peer_req_event(req, event, NULL);
-}
-
-static u32 drbd_peer_req_ack_type(struct drbd_connection *conn, u32 fx)
-{
-	if (fx & DRBD_PEER_FX_NEG_ACK)
+	/* P_NEG_ACK is sent in any protocol: silence means success. */
+	if (req->failed) {
+		if (!(req->flags & DRBD_PEER_REQ_NO_DISK))
+			drbd_oos_update_peer(dev, conn->node_id, req->sector,
+					     req->bytes, true);
 		return DRBD_P_NEG_ACK;
-	if (fx & DRBD_PEER_FX_WRITE_ACK)
-		return DRBD_P_WRITE_ACK;
-	if (!(fx & DRBD_PEER_FX_WRITE_ACK_IN_SYNC))
+	}
+	dev->sectors[WRITE] += req->bytes >> SECTOR_SHIFT;
+	if (!(req->flags & DRBD_PEER_REQ_WRITE_ACK))
 		return 0;
+	if (!(req->flags & DRBD_PEER_REQ_MAY_SET_IN_SYNC) ||
+	    repl < DRBD_R_SYNC_SOURCE || repl > DRBD_R_PAUSED_SYNC_T)
+		return DRBD_P_WRITE_ACK;
+	drbd_oos_update_peer(dev, conn->node_id, req->sector, req->bytes,
+			     false);
 	if (conn->link.version <
 	    drbd_wire_packet(DRBD_P_WRITE_ACK_IN_SYNC)->since)
 		return DRBD_P_RS_WRITE_ACK;
 	return DRBD_P_WRITE_ACK_IN_SYNC;
 }
 
-static int drbd_peer_req_send_ack(struct drbd_connection *conn,
-				  struct drbd_send_work *job, bool cancel)
+/* Acknowledge a completed write, from drbd_acks_send(). May free it. */
+void drbd_peer_req_finish(struct drbd_peer_req *req, bool connected)
 {
-	struct drbd_peer_req *req =
-		container_of(job, struct drbd_peer_req, job);
-	struct drbd_peer_device *pd = req->pd;
-	int volume = pd->dev->volume;
-	int rv = 0;
-	union drbd_wire_body body = {
-		.block.sector = req->sector,
-		.block.block_id = req->iv.id,
-		.block.blksize = req->bytes,
-	};
-	struct bio_list to_free = BIO_EMPTY_LIST;
-	struct drbd_state_pd *sp;
-	u32 epoch = req->epoch;
-	u32 fx, number;
+	enum drbd_repl repl = connected ? drbd_pd_repl(req->pd) : DRBD_R_OFF;
+	u32 number = drbd_peer_req_result(req, repl);
 
-	spin_lock_irq(&conn->res->st.lock);
-	sp = drbd_states_pd(&conn->res->st, conn->node_id, volume);
-	fx = drbd_peer_request_ack(&req->r,
-				   sp && !cancel ? sp->old.repl : DRBD_R_OFF);
-	number = drbd_peer_req_ack_type(conn, fx);
-	if (number)
-		body.block.seq_num = drbd_next_seq(pd);
-	/* Remove the interval first: after the ack, the peer may rewrite it. */
-	drbd_peer_req_apply_effects(req, fx & ~DRBD_PEER_FX_EPOCH_DONE,
-				    &to_free);
-	spin_unlock_irq(&conn->res->st.lock);
-	if (number) {
-		trace_drbd_peer_request_ack(pd, body.block.block_id,
-					    body.block.sector,
-					    body.block.blksize, number);
-		rv = drbd_send_packet(conn, number, volume, &body, NULL, 0);
-	}
-	spin_lock_irq(&conn->res->st.lock);
-	if (fx & DRBD_PEER_FX_EPOCH_DONE)
-		drbd_epoch_write_done(conn, epoch);
-	spin_unlock_irq(&conn->res->st.lock);
-	drbd_free_payloads(&to_free);
-	return rv;
-}
+	lockdep_assert_held(&req->pd->dev->res->st.lock);
 
-static bool drbd_peer_req_is_discard(const struct drbd_peer_req *req)
-{
-	return req->r.flags & (DRBD_PEER_REQ_TRIM | DRBD_PEER_REQ_ZERO_OUT);
+	/* A local write that waited for this one is numbered after the ack. */
+	if (number && (repl >= DRBD_R_ESTABLISHED ||
+		       (connected && req->flags & DRBD_PEER_REQ_NO_DISK)))
+		drbd_acks_add(req, number);
+	drbd_peer_req_retire(req);
+	req->stage = DRBD_PEER_REQ_WAIT_PEER_ACK;
+	if (!(req->flags & DRBD_PEER_REQ_PEER_ACKED))
+		drbd_peer_req_free(req);
 }
 
 static void drbd_peer_req_complete(struct drbd_peer_req *req, bool failed)
 {
-	struct drbd_states *st = &req->pd->conn->res->st;
-	struct bio_list to_free = BIO_EMPTY_LIST;
-	unsigned long irq;
+	struct drbd_connection *conn = req->pd->conn;
 
 	trace_drbd_peer_request_complete(req->pd, req->iv.id, req->sector,
 					 req->bytes, failed ? -EIO : 0);
-	spin_lock_irqsave(&st->lock, irq);
-	if (!failed)
-		req->pd->dev->sectors[WRITE] += req->bytes >> SECTOR_SHIFT;
-	drbd_peer_req_event(req, failed ? DRBD_PEER_REQ_EV_ERROR :
-			    DRBD_PEER_REQ_EV_OK, &to_free);
-	spin_unlock_irqrestore(&st->lock, irq);
-	drbd_free_payloads(&to_free);
+	if (req->bio)
+		drbd_payload_free(req->bio);
+	req->bio = NULL;
+	req->failed = failed;
+	/* See drbd_incoming_destroy(). */
+	guard(rcu)();
+	if (llist_add(&req->done, &conn->in.done))
+		drbd_acks_kick(conn);
 }
 
 static void drbd_peer_req_endio(struct bio *bio)
@@ -481,11 +423,13 @@ static void drbd_peer_req_discard_timeout(void *req)
 }
 
 /* A failed discard is no disk error, but failed zeroing is. */
-static void drbd_peer_req_discard(struct drbd_peer_req *req)
+static void drbd_peer_req_discard_work(struct work_struct *work)
 {
+	struct drbd_peer_req *req =
+		container_of(work, struct drbd_peer_req, work);
 	struct drbd_device *dev = req->pd->dev;
 	struct block_device *bdev = drbd_data_bdev(dev->backing);
-	bool zeroes = req->r.flags & DRBD_PEER_REQ_ZERO_OUT;
+	bool zeroes = req->flags & DRBD_PEER_REQ_ZERO_OUT;
 	unsigned int flags = zeroes ? DRBD_DISCARD_ZERO_OUT : 0;
 	bool aligned = READ_ONCE(dev->disk_conf.discard_zeroes_if_aligned);
 	struct drbd_backing *backing = dev->backing;
@@ -494,7 +438,7 @@ static void drbd_peer_req_discard(struct drbd_peer_req *req)
 	u32 bytes = req->bytes;
 	int err;
 
-	if (req->r.flags & DRBD_PEER_REQ_TRIM)
+	if (req->flags & DRBD_PEER_REQ_TRIM)
 		flags |= DRBD_DISCARD_TRIM;
 	flags = drbd_discard_peer_flags(flags, drbd_can_discard(bdev), aligned);
 	if (!drbd_tracked_io_begin(backing, &io, drbd_peer_req_discard_timeout,
@@ -508,27 +452,21 @@ static void drbd_peer_req_discard(struct drbd_peer_req *req)
 	drbd_peer_req_complete(req, err);
 }
 
-static void drbd_peer_req_submit_bio(struct drbd_peer_req *req)
+static void drbd_peer_req_submit(struct drbd_peer_req *req)
 {
 	struct drbd_device *dev = req->pd->dev;
 	struct bio *bio = req->bio;
-	bool usable;
 
-	spin_lock_irq(&dev->res->st.lock);
-	usable = drbd_req_disk(dev) >= DRBD_D_INCONSISTENT;
-	spin_unlock_irq(&dev->res->st.lock);
-	if (!usable) {
-		drbd_peer_req_complete(req, true);
-		return;
-	}
-	if (req->superseded) {
-		drbd_peer_req_complete(req, false);
+	if (req->failed || req->superseded) {
+		drbd_peer_req_complete(req, req->failed);
 		return;
 	}
 	trace_drbd_peer_request_submit(req->pd, req->opf, req->iv.id,
 				       req->sector, req->bytes);
+	/* Discards sleep until they complete. */
 	if (drbd_peer_req_is_discard(req)) {
-		drbd_peer_req_discard(req);
+		INIT_WORK(&req->work, drbd_peer_req_discard_work);
+		queue_work(write_wq, &req->work);
 		return;
 	}
 	bio_set_dev(bio, drbd_data_bdev(dev->backing));
@@ -539,39 +477,20 @@ static void drbd_peer_req_submit_bio(struct drbd_peer_req *req)
 	drbd_payload_submit(dev, DRBD_FAULT_WRITE, bio);
 }
 
-static void drbd_peer_req_submit_work(struct work_struct *work)
+void drbd_peer_writes_submit(struct list_head *ready)
 {
-	drbd_peer_req_submit_bio(container_of(work, struct drbd_peer_req,
-					      work));
-}
+	struct drbd_peer_req *req, *next;
 
-/* Discards sleep until they complete, so defer them to a worker. */
-static void drbd_peer_req_submit(struct drbd_peer_req *req)
-{
-	if (drbd_peer_req_is_discard(req))
-		queue_work(write_wq, &req->work);
-	else
-		drbd_peer_req_submit_bio(req);
+	list_for_each_entry_safe(req, next, ready, entry)
+		drbd_peer_req_submit(req);
 }
 
 static void drbd_peer_req_unblocked(struct drbd_interval *iv)
 {
 	struct drbd_peer_req *req = container_of(iv, struct drbd_peer_req, iv);
 
-	if (drbd_peer_req_event(req, DRBD_PEER_REQ_EV_UNBLOCKED, NULL))
-		queue_work(write_wq, &req->work);
-}
-
-/* If !ok, the disk is already marked failed, so submitting fails the write. */
-static void drbd_peer_req_got_extents(struct drbd_al_ref *ex, bool ok)
-{
-	struct drbd_peer_req *req = container_of(ex, struct drbd_peer_req, ex);
-	struct drbd_states *st = &req->pd->conn->res->st;
-
-	spin_lock_irq(&st->lock);
-	drbd_peer_req_event(req, DRBD_PEER_REQ_EV_AL_OBTAINED, NULL);
-	spin_unlock_irq(&st->lock);
-	drbd_peer_req_submit(req);
+	drbd_peer_req_get_extents(req);
+	drbd_incoming_kick(req->pd->conn);
 }
 
 static enum drbd_peer_packet drbd_peer_write_type(const struct drbd_packet *p)
@@ -588,15 +507,19 @@ static enum drbd_peer_packet drbd_peer_write_type(const struct drbd_packet *p)
 
 static int drbd_peer_write_allowed(struct drbd_connection *conn)
 {
-	enum drbd_cstate cstate = drbd_conn_cstate(conn);
+	enum drbd_cstate cstate;
 
+	/* A later connection loss is noticed when the write is started. */
+	if (conn->in.connected)
+		return 0;
+	cstate = drbd_conn_cstate(conn);
+	conn->in.connected = cstate == DRBD_C_CONNECTED;
 	if (cstate != DRBD_C_CONNECTING)
-		return cstate == DRBD_C_CONNECTED ? 0 : -ECONNRESET;
+		return conn->in.connected ? 0 : -ECONNRESET;
 	drbd_err(conn, "it writes before it is connected\n");
 	return -EPROTO;
 }
 
-/* Validate a write. Takes a disk reference if it sets @write->has_disk. */
 static int drbd_peer_write_validate(struct drbd_peer_device *pd,
 				    struct drbd_packet *p,
 				    struct drbd_peer_write *write)
@@ -606,12 +529,11 @@ static int drbd_peer_write_validate(struct drbd_peer_device *pd,
 	struct drbd_device *dev = pd->dev;
 	enum drbd_peer_packet packet = drbd_peer_write_type(p);
 	struct drbd_peer_fault fault;
-	struct drbd_state_pd *sp;
 	u32 size;
 
 	size = packet == DRBD_PEER_DATA ? drbd_integrity_bytes(conn, p) :
 					  w->size;
-	drbd_volume_wait_size(dev, w->sector, size);
+	drbd_volume_wait_size(pd, w->sector, size);
 	*write = (struct drbd_peer_write) {
 		.packet = packet,
 		.sector = w->sector,
@@ -628,35 +550,21 @@ static int drbd_peer_write_validate(struct drbd_peer_device *pd,
 			 write->sector, write->size);
 		return -EPROTO;
 	}
-	write->has_disk = drbd_get_ldev(dev);
-	/* A misaligned bio would fail, and look like a disk error. */
-	if (write->has_disk && write->packet != DRBD_PEER_TRIM &&
-	    !IS_ALIGNED(write->sector << SECTOR_SHIFT | write->size,
-			bdev_logical_block_size(drbd_data_bdev(dev->backing)))) {
-		drbd_put_ldev(dev);
-		drbd_err(pd, "%s: %llus +%u is misaligned\n", p->kind->name,
-			 write->sector, write->size);
-		return -EPROTO;
-	}
-	spin_lock_irq(&dev->res->st.lock);
-	sp = drbd_states_pd(&dev->res->st, conn->node_id, dev->volume);
-	write->peer_disk = sp ? sp->old.disk : DRBD_D_UNKNOWN;
-	if (write->has_disk && drbd_req_disk(dev) < DRBD_D_INCONSISTENT) {
-		write->has_disk = false;
-		drbd_put_ldev(dev);
-	}
-	spin_unlock_irq(&dev->res->st.lock);
 	return 0;
 }
 
-/* The caller holds the state lock. */
-static void drbd_epoch_note_block_id(struct drbd_incoming *in, u64 id)
+/* Count a write in the current epoch and in the dagtag, which is returned. */
+static u64 drbd_peer_write_count(struct drbd_connection *conn, u64 id,
+				 u32 bytes)
 {
-	if (!in->has_oldest)
+	struct drbd_incoming *in = &conn->in;
+	u64 dagtag = drbd_dagtag_receive(&in->dagtag, bytes);
+
+	if (!drbd_incoming_epoch(in, in->writing)->size++)
 		in->oldest = id;
-	in->has_oldest = true;
-	in->unflushed = true;
 	in->youngest = id;
+	drbd_dagtag_advanced(conn);
+	return dagtag;
 }
 
 /* We have no disk: send P_NEG_ACK, but keep epoch and dagtag in step. */
@@ -665,23 +573,17 @@ static int drbd_peer_write_nack_diskless(struct drbd_peer_device *pd,
 {
 	const struct drbd_wire_data *w = &p->body.data;
 	struct drbd_connection *conn = pd->conn;
-	struct drbd_incoming *in = &conn->in;
-	struct drbd_peer_reply *reply;
 	int rv;
 
-	rv = drbd_integrity_drain(conn, p);
+	rv = drbd_incoming_settle(conn) ?: drbd_recv_discard(conn, p->data);
 	if (rv)
 		return rv;
-	reply = drbd_block_reply_alloc(DRBD_P_NEG_ACK, pd, w->sector,
-				       w->block_id, bytes);
 	spin_lock_irq(&conn->res->st.lock);
-	drbd_incoming_epoch(conn, in->last)->e.size++;
-	drbd_dagtag_receive(&in->dagtag, bytes);
-	drbd_dagtag_advanced(conn);
-	drbd_epoch_note_block_id(in, w->block_id);
-	drbd_reply_queue(conn, reply);
+	drbd_seq_update(pd, w->seq_num);
+	drbd_peer_write_count(conn, w->block_id, bytes);
 	spin_unlock_irq(&conn->res->st.lock);
-	return 0;
+	return drbd_send_neg_ack(pd, DRBD_P_NEG_ACK, w->sector, w->block_id,
+				 bytes);
 }
 
 /*
@@ -761,19 +663,176 @@ static bool drbd_peer_req_conflicts(struct drbd_peer_req *req)
 	return false;
 }
 
-static struct drbd_peer_req *drbd_peer_req_alloc(struct drbd_peer_device *pd,
-						 const struct drbd_wire_data *w,
-						 u32 bytes)
+/* Move the batch of the receiver to the writes that wait to be started. */
+void drbd_peer_writes_queue(struct drbd_connection *conn)
 {
-	struct drbd_peer_req *req = mempool_alloc(write_pool, GFP_NOIO);
+	bool connected = drbd_incoming_connected(conn);
+	struct drbd_incoming *in = &conn->in;
+	struct drbd_peer_req *req;
 
+	list_for_each_entry(req, &in->batch, entry) {
+		struct drbd_peer_device *pd = req->pd;
+		const struct drbd_state_pd *sp = drbd_pd_state(pd);
+
+		if (sp && sp->old.disk < DRBD_D_INCONSISTENT) {
+			req->flags |= DRBD_PEER_REQ_MARK_OUT_OF_SYNC;
+			req->flags &= ~DRBD_PEER_REQ_MAY_SET_IN_SYNC;
+		}
+		if (!connected)
+			req->flags &= ~DRBD_PEER_REQ_RECV_ACKED;
+		if (req->flags & DRBD_PEER_REQ_RECV_ACKED)
+			list_add_tail(&req->recv_ack, &in->recv_acks);
+		if (req->flags & DRBD_PEER_REQ_WRITE_ACK)
+			pd->in.unacked++;
+		if (req->bio)
+			pd->received += req->bytes >> SECTOR_SHIFT;
+		drbd_seq_update(pd, req->seq);
+		pd->dev->requests++;
+		in->pages += drbd_peer_req_pages(req);
+		in->writes++;
+		list_add_tail(&req->order, &in->order);
+	}
+	list_splice_tail_init(&in->batch, &in->held);
+	in->batch_bytes = 0;
+}
+
+/*
+ * Must a write that is not yet submitted be written although the connection is
+ * lost? After P_RECV_ACK, the Primary may have completed it. Once started, it
+ * counts in the dagtag by which the other Secondaries will compare their data
+ * with ours.
+ *
+ * But it must not wait for something that waits for the cleanup: a resync to
+ * this disk, or a suspended local write.
+ */
+static bool drbd_peer_req_survives(const struct drbd_peer_req *req)
+{
+	if (drbd_req_disk(req->pd->dev) <= DRBD_D_INCONSISTENT ||
+	    req->pd->conn->conf.two_primaries)
+		return false;
+	return req->flags & DRBD_PEER_REQ_RECV_ACKED ||
+	       req->stage != DRBD_PEER_REQ_HELD;
+}
+
+/*
+ * Extents of peer writes are only released after the peer gets a barrier ack,
+ * but the barrier is behind this write in the stream. If the epoch could fill
+ * the activity log, its earlier writes have to be confirmed first. Those of an
+ * 8.4 peer release their extents with the ack.
+ */
+static bool drbd_peer_req_needs_confirm(struct drbd_peer_req *req)
+{
+	struct drbd_actlog *log = &req->pd->dev->actlog;
+
+	return req->flags & DRBD_PEER_REQ_PEER_ACKED &&
+	       drbd_incoming_epoch(&req->pd->conn->in, req->epoch)->size &&
+	       log->wanted + req->extents + drbd_al_used(&log->al) >
+	       log->al.slots;
+}
+
+static void drbd_peer_req_start(struct drbd_peer_req *req)
+{
+	struct drbd_peer_device *pd = req->pd;
+	struct drbd_incoming *in = &pd->conn->in;
+	struct drbd_device *dev = pd->dev;
+
+	drbd_incoming_epoch(in, req->epoch)->active++;
+	in->active++;
+	/* Pairs with drbd_got_out_of_sync(): a write is held or active. */
+	smp_wmb();
+	list_del(&req->entry);
+	if (drbd_req_disk(dev) < DRBD_D_INCONSISTENT) {
+		req->flags |= DRBD_PEER_REQ_NO_DISK;
+		req->flags &= ~DRBD_PEER_REQ_PEER_ACKED;
+		req->failed = true;
+		req->stage = DRBD_PEER_REQ_SUBMITTED;
+		list_add_tail(&req->entry, &in->ready);
+	} else {
+		/* Without a volatile cache, a completed write is stable. */
+		if ((!req->bio || !(req->opf & REQ_FUA)) &&
+		    bdev_write_cache(drbd_data_bdev(dev->backing))) {
+			pd->in.unflushed = true;
+			in->unflushed = true;
+		}
+		dev->actlog.wanted += req->extents;
+		req->stage = DRBD_PEER_REQ_WAIT_CONFLICT;
+		drbd_interval_insert(dev, &req->iv);
+		if (!drbd_interval_blocked(dev, &req->iv))
+			drbd_peer_req_get_extents(req);
+	}
+	/* Insert the interval first: waiters for this dagtag rely on it. */
+	req->dagtag = drbd_peer_write_count(pd->conn, req->iv.id, req->bytes);
+}
+
+/*
+ * Start the held writes of the epoch that has its turn, in order. Returns
+ * -EPROTO for a conflict with a local write.
+ */
+int drbd_peer_writes_start(struct drbd_connection *conn)
+{
+	bool connected = drbd_incoming_connected(conn);
+	struct drbd_incoming *in = &conn->in;
+	struct drbd_peer_req *req, *next;
+
+	list_for_each_entry_safe(req, next, &in->held, entry) {
+		if (req->epoch != in->writing || in->confirm)
+			break;
+		if (!connected && !drbd_peer_req_survives(req)) {
+			list_del(&req->entry);
+			drbd_peer_req_drop(req);
+		} else if (connected && drbd_peer_req_needs_confirm(req)) {
+			WRITE_ONCE(in->confirm, DRBD_CONFIRM_WANTED);
+		} else if (!drbd_peer_req_conflicts(req)) {
+			drbd_peer_req_start(req);
+		} else {
+			return -EPROTO;
+		}
+	}
+	return 0;
+}
+
+/*
+ * Writes are only freed by P_PEER_ACK. If there are too many, or no memory for
+ * another, ask the peer for one.
+ */
+static struct drbd_peer_req *drbd_peer_req_alloc(struct drbd_connection *conn)
+{
+	const gfp_t gfp = GFP_NOIO | __GFP_NORETRY | __GFP_NOWARN;
+	struct drbd_incoming *in = &conn->in;
+	struct drbd_peer_req *req = NULL;
+	u32 writes;
+
+	for (;;) {
+		writes = READ_ONCE(in->writes);
+		if (writes < MAX_WRITES)
+			req = kmem_cache_alloc(write_cache, gfp) ?:
+			      mempool_alloc(&in->pool, GFP_NOWAIT);
+		if (req)
+			return req;
+		if (drbd_incoming_confirm(conn) ||
+		    drbd_conn_cstate(conn) < DRBD_C_CONNECTING)
+			return NULL;
+		/* There is no wakeup for free memory. */
+		wait_event_idle_timeout(conn->res->st.wait,
+					READ_ONCE(in->writes) != writes,
+					HZ / 10);
+	}
+}
+
+static void drbd_peer_req_init(struct drbd_peer_req *req,
+			       struct drbd_peer_device *pd,
+			       const struct drbd_wire_data *w,
+			       const struct drbd_peer_write *write)
+{
 	*req = (struct drbd_peer_req) {
+		.flags = drbd_peer_write_flags(write),
 		.pd = pd,
 		.sector = w->sector,
-		.bytes = bytes,
+		.bytes = write->size,
 		.opf = REQ_OP_WRITE,
-		.job.run = drbd_peer_req_send_ack,
-		.extents = drbd_al_extents(w->sector, bytes),
+		.seq = w->seq_num,
+		.epoch = pd->conn->in.last,
+		.extents = drbd_al_extents(w->sector, write->size),
 		.begun = get_jiffies_64(),
 	};
 	if (w->dp_flags & DRBD_DP_RW_SYNC)
@@ -783,128 +842,75 @@ static struct drbd_peer_req *drbd_peer_req_alloc(struct drbd_peer_device *pd,
 	if (w->dp_flags & DRBD_DP_FLUSH)
 		req->opf |= REQ_PREFLUSH;
 	INIT_LIST_HEAD(&req->ex.entry);
-	INIT_WORK(&req->work, drbd_peer_req_submit_work);
-	drbd_interval_init(&req->iv, w->sector, bytes, DRBD_INTERVAL_PEER_WRITE,
-			   pd->conn->node_id, drbd_peer_req_unblocked);
+	INIT_LIST_HEAD(&req->recv_ack);
+	drbd_interval_init(&req->iv, w->sector, write->size,
+			   DRBD_INTERVAL_PEER_WRITE, pd->conn->node_id,
+			   drbd_peer_req_unblocked);
 	req->iv.id = w->block_id;
-	return req;
 }
 
-/* Returns true if the write can be submitted now. */
-static bool drbd_peer_req_accept(struct drbd_peer_req *req,
-				 struct drbd_peer_write *write,
-				 struct drbd_peer_reply *recv_ack)
-{
-	struct drbd_peer_device *pd = req->pd;
-	struct drbd_incoming *in = &pd->conn->in;
-	u32 fx;
-
-	lockdep_assert_held(&req->pd->dev->res->st.lock);
-
-	trace_drbd_peer_request_receive(pd, req->opf, req->iv.id, req->sector,
-					req->bytes);
-	pd->dev->requests++;
-	req->epoch = in->last;
-	drbd_interval_insert(pd->dev, &req->iv);
-	write->blocked = drbd_interval_blocked(pd->dev, &req->iv);
-	fx = drbd_peer_request_accept(&req->r, write);
-	/* Insert the interval first: waiters for this dagtag rely on it. */
-	req->dagtag = drbd_dagtag_receive(&in->dagtag, req->bytes);
-	drbd_dagtag_advanced(pd->conn);
-	drbd_epoch_note_block_id(in, req->iv.id);
-	if (write->packet == DRBD_PEER_DATA)
-		pd->received += req->bytes >> SECTOR_SHIFT;
-	if (recv_ack && fx & DRBD_PEER_FX_RECV_ACK) {
-		trace_drbd_peer_request_ack(pd, req->iv.id, req->sector,
-					    req->bytes, DRBD_P_RECV_ACK);
-		drbd_reply_queue(pd->conn, recv_ack);
-	}
-	return drbd_peer_req_apply_effects(req, fx, NULL);
-}
-
-/* Start a fully received write. Consumes @req, even on error. */
-static int drbd_peer_req_start(struct drbd_peer_req *req,
-			       struct drbd_peer_write *write)
-{
-	struct drbd_peer_reply *recv_ack = NULL;
-	struct drbd_device *dev = req->pd->dev;
-	struct drbd_states *st = &dev->res->st;
-	bool now = false;
-	bool collision;
-
-	if (drbd_peer_write_wants_recv_ack(write))
-		recv_ack = drbd_block_reply_alloc(DRBD_P_RECV_ACK, req->pd,
-						  req->sector, req->iv.id,
-						  req->bytes);
-	spin_lock_irq(&st->lock);
-	collision = drbd_peer_req_conflicts(req);
-	if (!collision)
-		now = drbd_peer_req_accept(req, write, recv_ack);
-	else if (req->bio)
-		drbd_incoming_pages_done(req->pd->conn, req->bytes);
-	spin_unlock_irq(&st->lock);
-	if (!collision) {
-		if (now)
-			drbd_peer_req_submit(req);
-		return 0;
-	}
-	if (recv_ack)
-		drbd_reply_free(recv_ack);
-	if (req->bio)
-		drbd_payload_free(req->bio);
-	mempool_free(req, write_pool);
-	drbd_put_ldev(dev);
-	return -EPROTO;
-}
-
+/* Add a write to the batch. On success, it takes over the disk reference. */
 static int drbd_peer_write_receive(struct drbd_peer_device *pd,
 				   struct drbd_packet *p,
-				   struct drbd_peer_write *write)
+				   const struct drbd_peer_write *write)
 {
 	struct drbd_connection *conn = pd->conn;
-	struct drbd_peer_req *req = drbd_peer_req_alloc(pd, &p->body.data,
-							write->size);
-	struct bio *bio;
+	struct drbd_incoming *in = &conn->in;
+	struct drbd_device *dev = pd->dev;
+	struct drbd_peer_req *req;
+	struct bio *bio = NULL;
 
-	if (write->packet != DRBD_PEER_DATA)
-		return drbd_peer_req_start(req, write);
-	drbd_incoming_throttle(conn, write->size);
-	bio = drbd_integrity_receive(conn, p, write->sector);
-	if (!IS_ERR(bio)) {
-		req->bio = bio;
-		return drbd_peer_req_start(req, write);
+	/* A misaligned bio would fail, and look like a disk error. */
+	if (write->packet != DRBD_PEER_TRIM &&
+	    !IS_ALIGNED(write->sector << SECTOR_SHIFT | write->size,
+			bdev_logical_block_size(drbd_data_bdev(dev->backing)))) {
+		drbd_err(pd, "%s: %llus +%u is misaligned\n", p->kind->name,
+			 write->sector, write->size);
+		return -EPROTO;
 	}
-	spin_lock_irq(&conn->res->st.lock);
-	drbd_incoming_pages_done(conn, write->size);
-	spin_unlock_irq(&conn->res->st.lock);
-	mempool_free(req, write_pool);
-	drbd_put_ldev(pd->dev);
-	return PTR_ERR(bio);
+	if (drbd_fault(dev->minor, DRBD_FAULT_PEER_ALLOC))
+		return -ENOMEM;
+	req = drbd_peer_req_alloc(conn);
+	if (!req)
+		return -ECONNRESET;
+	if (write->packet == DRBD_PEER_DATA)
+		bio = drbd_integrity_receive(conn, p, write->sector);
+	if (IS_ERR(bio)) {
+		mempool_free(req, &in->pool);
+		return PTR_ERR(bio);
+	}
+	drbd_peer_req_init(req, pd, &p->body.data, write);
+	req->bio = bio;
+	trace_drbd_peer_request_receive(pd, req->opf, req->iv.id, req->sector,
+					req->bytes);
+	/* During a resync, all protocols ask for P_WRITE_ACK. */
+	in->async |= !(req->flags & DRBD_PEER_REQ_WRITE_ACK) ||
+		     READ_ONCE(conn->conf.wire_protocol) != DRBD_PROTOCOL_C;
+	list_add_tail(&req->entry, &in->batch);
+	in->batch_bytes += max_t(u32, req->bytes, BATCH_MIN_BYTES);
+	if (in->batch_bytes >= BATCH_BYTES)
+		drbd_incoming_commit(conn);
+	return 0;
 }
 
 static int drbd_got_write(struct drbd_peer_device *pd, struct drbd_packet *p)
 {
 	struct drbd_connection *conn = pd->conn;
 	struct drbd_peer_write write;
-	u32 extents;
 	int rv;
 
 	rv = drbd_peer_write_allowed(conn) ?:
 	     drbd_seq_wait(pd, p->body.data.seq_num) ?:
-	     drbd_peer_write_validate(pd, p, &write);
+	     drbd_peer_write_validate(pd, p, &write) ?:
+	     drbd_incoming_throttle(conn);
 	if (rv)
 		return rv;
-	if (!write.has_disk)
+	conn->in.epoch_open = true;
+	if (!drbd_get_ldev(pd->dev))
 		return drbd_peer_write_nack_diskless(pd, p, write.size);
-	if (drbd_fault(pd->dev->minor, DRBD_FAULT_PEER_ALLOC)) {
+	rv = drbd_peer_write_receive(pd, p, &write);
+	if (rv)
 		drbd_put_ldev(pd->dev);
-		return -ENOMEM;
-	}
-	extents = drbd_al_extents(write.sector, write.size);
-	rv = drbd_peer_write_ensure_al_room(conn, pd->dev, extents);
-	if (!rv)
-		return drbd_peer_write_receive(pd, p, &write);
-	drbd_put_ldev(pd->dev);
 	return rv;
 }
 
@@ -917,8 +923,9 @@ static int drbd_got_out_of_sync(struct drbd_peer_device *pd,
 
 	if (drbd_check_packet_range(pd, p, w->sector, w->blksize))
 		return -EPROTO;
-	if (!drbd_incoming_wait(conn, &conn->in.active) ||
-	    !drbd_incoming_wait(conn, &conn->in.unsent))
+	/* No write is held any more; pairs with drbd_peer_req_start(). */
+	smp_rmb();
+	if (drbd_incoming_wait(conn, !READ_ONCE(conn->in.active)))
 		return -ECONNRESET;
 	drbd_io_ops->overwritten(pd, w->sector, w->blksize);
 	spin_lock_irq(&conn->res->st.lock);
@@ -976,47 +983,59 @@ int drbd_peer_write_control(struct drbd_connection *conn, u32 number,
 
 int drbd_peer_pool_init(void)
 {
-	int err = -ENOMEM;
-
 	write_cache = KMEM_CACHE(drbd_peer_req, 0);
 	if (!write_cache)
 		return -ENOMEM;
-	write_pool = mempool_create_slab_pool(drbd_mempool_size(POOL_WRITES),
-					      write_cache);
-	if (!write_pool)
-		goto destroy_cache;
 	write_wq = alloc_workqueue("drbd_peer", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
 	if (!write_wq)
-		goto destroy_pool;
-	err = drbd_reply_init();
-	if (err)
-		goto destroy_wq;
-	err = drbd_peer_read_init();
-	if (!err)
+		goto destroy_cache;
+	if (!drbd_peer_read_init())
 		return 0;
-	drbd_reply_exit();
-destroy_wq:
 	destroy_workqueue(write_wq);
-destroy_pool:
-	mempool_destroy(write_pool);
 destroy_cache:
 	kmem_cache_destroy(write_cache);
-	return err;
+	return -ENOMEM;
 }
 
 void drbd_peer_pool_exit(void)
 {
 	drbd_peer_read_exit();
-	drbd_reply_exit();
 	destroy_workqueue(write_wq);
-	mempool_destroy(write_pool);
 	kmem_cache_destroy(write_cache);
 }
 
-void drbd_incoming_init(struct drbd_connection *conn)
+static void drbd_barrier_ack_timer(struct timer_list *timer)
 {
-	INIT_LIST_HEAD(&conn->in.order);
-	INIT_LIST_HEAD(&conn->in.starved);
+	drbd_acks_kick(container_of(timer, struct drbd_connection,
+				    in.ack_timer));
+}
+
+/* drbd_incoming_destroy() must be called even if this fails. */
+int drbd_incoming_init(struct drbd_connection *conn)
+{
+	struct drbd_incoming *in = &conn->in;
+
+	INIT_LIST_HEAD(&in->order);
+	INIT_LIST_HEAD(&in->held);
+	INIT_LIST_HEAD(&in->ready);
+	INIT_LIST_HEAD(&in->recv_acks);
+	INIT_LIST_HEAD(&in->starved);
+	INIT_LIST_HEAD(&in->batch);
+	INIT_WORK(&in->work, drbd_incoming_work);
+	timer_setup(&in->ack_timer, drbd_barrier_ack_timer, 0);
+	return mempool_init_slab_pool(&in->pool, POOL_WRITES, write_cache);
+}
+
+/*
+ * A completion queues work after it has let the cleanup proceed, so an RCU
+ * grace period must have passed since drbd_incoming_down().
+ */
+void drbd_incoming_destroy(struct drbd_connection *conn)
+{
+	disable_work_sync(&conn->in.work);
+	timer_shutdown_sync(&conn->in.ack_timer);
+	cancel_work_sync(&conn->out.ack_work);
+	mempool_exit(&conn->in.pool);
 }
 
 /* Reset the receive side. Called by the receiver after the handshake. */
@@ -1025,8 +1044,9 @@ void drbd_incoming_up(struct drbd_connection *conn)
 	struct drbd_peer_device *pd;
 	unsigned long i;
 
+	conn->in.connected = false;
+	conn->in.async = false;
 	spin_lock_irq(&conn->res->st.lock);
-	drbd_epochs_reset(conn);
 	rcu_read_lock();
 	xa_for_each(&conn->peer_devices, i, pd)
 		pd->in = (struct drbd_incoming_device) {};
@@ -1035,31 +1055,22 @@ void drbd_incoming_up(struct drbd_connection *conn)
 	drbd_write_order_update(conn->res);
 }
 
-/*
- * Drop unacknowledged writes that have not been submitted. To the peer, they
- * were lost in transit.
- */
-static void drbd_peer_writes_cancel(struct drbd_connection *conn,
-				    struct bio_list *to_free)
+/* Drop the started writes that still wait, and need not be written. */
+static void drbd_peer_writes_cancel(struct drbd_connection *conn)
 {
 	struct drbd_peer_req *req, *next;
 
-	lockdep_assert_held(&conn->res->st.lock);
-
+	guard(spinlock_irq)(&conn->res->st.lock);
 	list_for_each_entry_safe(req, next, &conn->in.order, order) {
-		if (req->r.flags & DRBD_PEER_REQ_RECV_ACKED)
+		struct drbd_device *dev = req->pd->dev;
+
+		if (drbd_peer_req_survives(req))
 			continue;
-		switch (req->r.stage) {
-		case DRBD_PEER_REQ_WAIT_AL:
-			if (!drbd_actlog_cancel_get(req->pd->dev, &req->ex))
-				break;
-			fallthrough;
-		case DRBD_PEER_REQ_WAIT_CONFLICT:
-			drbd_peer_req_event(req, DRBD_PEER_REQ_EV_CANCEL,
-					    to_free);
-			break;
-		default:
-			break;
+		if (req->stage == DRBD_PEER_REQ_WAIT_CONFLICT ||
+		    (req->stage == DRBD_PEER_REQ_WAIT_AL &&
+		     drbd_actlog_cancel_get(dev, &req->ex))) {
+			dev->actlog.wanted -= req->extents;
+			drbd_peer_req_drop(req);
 		}
 	}
 }
@@ -1072,22 +1083,11 @@ void drbd_incoming_down(struct drbd_connection *conn)
 {
 	struct drbd_states *st = &conn->res->st;
 	struct drbd_incoming *in = &conn->in;
-	struct bio_list to_free = BIO_EMPTY_LIST;
 
+	drbd_peer_writes_cancel(conn);
+	drbd_incoming_drain(conn);
+	wait_event(st->wait, !READ_ONCE(in->reads));
 	spin_lock_irq(&st->lock);
-	drbd_peer_writes_cancel(conn, &to_free);
-	/* Other writes may need the extents. */
-	drbd_peer_writes_release_unacked(conn);
-	spin_unlock_irq(&st->lock);
-	drbd_free_payloads(&to_free);
-	wait_event(st->wait, !READ_ONCE(in->active) && !READ_ONCE(in->reads));
-	/* No P_BARRIER will end the last epoch. */
-	if (in->unflushed &&
-	    READ_ONCE(conn->res->write_order) >= DRBD_ORDER_FLUSH)
-		drbd_incoming_flush(conn);
-	spin_lock_irq(&st->lock);
-	drbd_peer_writes_release_unacked(conn);
-	drbd_epochs_reset(conn);
 	drbd_dagtag_lost(&in->dagtag);
 	spin_unlock_irq(&st->lock);
 }

@@ -15,50 +15,82 @@
 
 struct drbd_packet;
 
+/* Life cycle of a received write */
+enum drbd_peer_req_stage {
+	DRBD_PEER_REQ_HELD,		/* waits for an earlier epoch */
+	DRBD_PEER_REQ_WAIT_CONFLICT,	/* waits for an overlapping interval */
+	DRBD_PEER_REQ_WAIT_AL,		/* waits for the activity log */
+	DRBD_PEER_REQ_SUBMITTED,	/* not yet written and acknowledged */
+	DRBD_PEER_REQ_WAIT_PEER_ACK,	/* waits for a peer ack */
+};
+
 /* A write received from a peer */
 struct drbd_peer_req {
-	struct drbd_peer_request r;
+	enum drbd_peer_req_stage stage;
+	u32 flags;			/* enum drbd_peer_request_flags */
 	/* peer device; pinned while drbd_device.requests counts this write */
 	struct drbd_peer_device *pd;
 	struct drbd_interval iv;	/* its interval */
 	struct drbd_al_ref ex;		/* its activity log extents */
 	struct list_head order;		/* entry in drbd_incoming.order */
-	struct drbd_send_work job;	/* sends the ack */
-	struct work_struct work;	/* submits it from process context */
-	/* payload; NULL if there is none, or once it is acknowledged */
+	struct list_head entry;		/* in its batch, held or ready */
+	struct list_head recv_ack;	/* in its recv_acks, or empty */
+	struct llist_node done;		/* in its done */
+	struct work_struct work;	/* runs a discard */
+	/* payload; NULL if there is none, or once it is written */
 	struct bio *bio;
 	u64 sector;
 	u32 bytes;
 	blk_opf_t opf; /* operation and flags for the backing device */
 	u64 dagtag; /* position in the peer's write stream */
+	u32 seq;			/* sequence number of the packet */
 	u32 epoch;			/* serial number of its epoch */
 	u32 extents; /* number of activity log extents it touches */
 	u64 begun;			/* time of arrival, in jiffies */
 	/* a concurrent local write covers it; acknowledge it unwritten */
 	bool superseded;
+	bool failed;
 };
 
-/* A queued reply packet */
-struct drbd_peer_reply {
-	struct drbd_send_work job;	/* sends it */
-	/* peer device, or NULL if the packet has no volume */
-	struct drbd_peer_device *pd;
-	u32 number;
-	bool numbered; /* the packet carries a sequence number */
-	union drbd_wire_body body;
-};
+static inline struct drbd_incoming_epoch *
+drbd_incoming_epoch(struct drbd_incoming *in, u32 serial)
+{
+	return &in->epochs[serial % DRBD_INCOMING_EPOCHS];
+}
+
+/* Wake the receiver if it waits for the progress of writes. */
+static inline void drbd_incoming_wake(struct drbd_connection *conn)
+{
+	if (wq_has_sleeper(&conn->res->st.wait))
+		wake_up_all(&conn->res->st.wait);
+}
+
+/* Wait in the receiver. Returns -ECONNRESET if the connection is lost first. */
+#define drbd_incoming_wait(conn, condition)				\
+({									\
+	bool __lost = false;						\
+									\
+	wait_event_idle((conn)->res->st.wait, (condition) ||		\
+			(__lost = drbd_conn_cstate(conn) < DRBD_C_CONNECTING)); \
+	__lost ? -ECONNRESET : 0;					\
+})
 
 /* peer_request.c */
-bool drbd_incoming_wait(struct drbd_connection *conn, const u32 *count);
-void drbd_volume_wait_size(struct drbd_device *dev, u64 sector, u32 bytes);
+void drbd_volume_wait_size(struct drbd_peer_device *pd, u64 sector, u32 bytes);
 void drbd_device_request_done(struct drbd_device *dev);
-void drbd_peer_req_release(struct drbd_peer_req *req,
-			   enum drbd_peer_request_event event);
+bool drbd_incoming_connected(struct drbd_connection *conn);
+void drbd_incoming_kick(struct drbd_connection *conn);
+void drbd_peer_writes_queue(struct drbd_connection *conn);
+int drbd_peer_writes_start(struct drbd_connection *conn);
+void drbd_peer_writes_submit(struct list_head *ready);
+void drbd_peer_req_finish(struct drbd_peer_req *req, bool connected);
+void drbd_peer_req_free(struct drbd_peer_req *req);
 int drbd_check_packet_range(struct drbd_peer_device *pd,
 			    const struct drbd_packet *p, u64 sector, u32 bytes);
 int drbd_peer_pool_init(void);
 void drbd_peer_pool_exit(void);
-void drbd_incoming_init(struct drbd_connection *conn);
+int drbd_incoming_init(struct drbd_connection *conn);
+void drbd_incoming_destroy(struct drbd_connection *conn);
 void drbd_incoming_up(struct drbd_connection *conn);
 void drbd_incoming_down(struct drbd_connection *conn);
 int drbd_peer_write_packet(struct drbd_connection *conn,
@@ -66,6 +98,7 @@ int drbd_peer_write_packet(struct drbd_connection *conn,
 int drbd_peer_write_control(struct drbd_connection *conn, u32 number,
 			    int volume, const union drbd_wire_body *body);
 u32 drbd_next_seq(struct drbd_peer_device *pd);
+void drbd_seq_update(struct drbd_peer_device *pd, u32 seq);
 void drbd_seq_seen(struct drbd_connection *conn, u32 number, int volume,
 		   const union drbd_wire_body *body);
 
@@ -77,27 +110,18 @@ int drbd_got_data_request(struct drbd_connection *conn,
 			  const struct drbd_packet *p);
 
 /* epoch.c */
-int drbd_reply_init(void);
-void drbd_reply_exit(void);
-struct drbd_peer_reply *drbd_reply_alloc(u32 number,
-					 struct drbd_peer_device *pd,
-					 gfp_t gfp);
-struct drbd_peer_reply *
-drbd_block_reply_alloc(u32 number, struct drbd_peer_device *pd, u64 sector,
-		       u64 id, u32 bytes);
-void drbd_reply_free(struct drbd_peer_reply *reply);
-void drbd_reply_queue(struct drbd_connection *conn,
-		      struct drbd_peer_reply *reply);
-struct drbd_incoming_epoch *drbd_incoming_epoch(struct drbd_connection *conn,
-						u32 serial);
-bool drbd_epochs_finish(struct drbd_connection *conn);
-void drbd_epochs_reset(struct drbd_connection *conn);
+void drbd_incoming_work(struct work_struct *work);
+void drbd_incoming_commit(struct drbd_connection *conn);
+int drbd_incoming_settle(struct drbd_connection *conn);
+int drbd_incoming_order_packet(struct drbd_connection *conn, u32 number);
+int drbd_incoming_confirm(struct drbd_connection *conn);
+void drbd_incoming_drain(struct drbd_connection *conn);
 int drbd_got_barrier(struct drbd_connection *conn, u32 nr);
-int drbd_peer_write_ensure_al_room(struct drbd_connection *conn,
-				   struct drbd_device *dev, u32 extents);
-int drbd_incoming_flush(struct drbd_connection *conn);
+void drbd_acks_add(struct drbd_peer_req *req, u32 number);
+void drbd_acks_send(struct drbd_connection *conn);
+int drbd_send_neg_ack(struct drbd_peer_device *pd, u32 number, u64 sector,
+		      u64 id, u32 bytes);
 int drbd_got_peer_ack(struct drbd_connection *conn, u64 dagtag, u64 nodes);
-void drbd_peer_writes_release_unacked(struct drbd_connection *conn);
 void drbd_peer_writes_set_oos(struct drbd_resource *res, int node, int volume);
 void drbd_peer_writes_replaced(struct drbd_device *dev, u64 sector, u32 bytes);
 void drbd_write_order_update(struct drbd_resource *res);

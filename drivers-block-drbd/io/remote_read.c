@@ -97,7 +97,8 @@ static int drbd_peer_read_send_reply(struct drbd_peer_read *rd)
 		drbd_payload_rewind(rd->bio, rd->sector, rd->bytes);
 		return drbd_send_block(conn, DRBD_P_DATA_REPLY,
 				       rd->pd->dev->volume, &body, rd->bio,
-				       rd->bytes, DRBD_SEND_ZEROCOPY);
+				       rd->bytes,
+				       drbd_payload_send_flags(rd->bio));
 	}
 	body.block.sector = rd->sector;
 	body.block.block_id = rd->id;
@@ -177,18 +178,6 @@ static void drbd_peer_read_endio(struct bio *bio)
 		drbd_handle_io_error(dev);
 	}
 	drbd_peer_read_queue_reply(rd);
-}
-
-static void drbd_peer_read_nack(struct drbd_peer_device *pd,
-				const struct drbd_wire_block *w)
-{
-	struct drbd_peer_reply *reply;
-
-	reply = drbd_block_reply_alloc(DRBD_P_NEG_DREPLY, pd, w->sector,
-				       w->block_id, w->blksize);
-	spin_lock_irq(&pd->conn->res->st.lock);
-	drbd_reply_queue(pd->conn, reply);
-	spin_unlock_irq(&pd->conn->res->st.lock);
 }
 
 /* The caller's disk reference passes to the bio. */
@@ -293,9 +282,9 @@ int drbd_got_data_request(struct drbd_connection *conn,
 		drbd_err(pd, "%s while this node is Ahead\n", p->kind->name);
 		return -EPROTO;
 	}
-	if (usable)
-		drbd_peer_read_start(pd, w);
-	else
-		drbd_peer_read_nack(pd, w);
+	if (!usable)
+		return drbd_send_neg_ack(pd, DRBD_P_NEG_DREPLY, w->sector,
+					 w->block_id, w->blksize);
+	drbd_peer_read_start(pd, w);
 	return 0;
 }

@@ -19,6 +19,7 @@
 #include "../net/send.h"
 #include "../proto/packet_table.h"
 #include "../state/log.h"
+#include "peer_request.h"
 #include "request.h"
 #include "route_rules.h"
 #include "sender.h"
@@ -55,36 +56,77 @@ static int drbd_req_got_ack(struct drbd_connection *conn, int volume,
 	if (unsure)
 		drbd_oos_update_peer(dev, conn->node_id, w->sector, w->blksize,
 				     true);
-	spin_unlock_irqrestore(&res->st.lock, irq);
+	drbd_req_unlock(res, irq);
 	rcu_read_unlock();
-	drbd_req_finish(res);
 	if (req || unsure)
 		return 0;
 	return drbd_req_unknown_reply(conn, name, w->sector, w->block_id);
 }
 
-/* Before protocol 122, resync uses some of the same ack packets. */
-static int drbd_got_write_ack(struct drbd_connection *conn, u32 number,
-			      int volume, const struct drbd_wire_block *w)
+/* Apply the acks that drbd_req_batch_ack() has collected. */
+void drbd_req_apply_acks(struct drbd_connection *conn)
 {
+	struct drbd_ack_batch *batch = &conn->out.received;
+	struct drbd_batched_ack *ack = batch->ack, *end = ack + batch->n;
+	struct drbd_resource *res = conn->res;
+	struct drbd_peer_device *pd = NULL;
+	unsigned long irq;
+
+	if (!batch->n)
+		return;
+	batch->n = 0;
+	guard(rcu)();
+	spin_lock_irqsave(&res->st.lock, irq);
+	for (; ack < end; ack++) {
+		struct drbd_req *req;
+
+		if (!pd || pd->dev->volume != ack->volume)
+			pd = xa_load(&conn->peer_devices, ack->volume);
+		req = pd ? drbd_req_find(pd->dev, ack->sector, ack->id) : NULL;
+		if (!req)
+			break;
+		drbd_req_event(req, ack->event, conn->node_id,
+			       drbd_req_awaits_uuid_ack(pd->dev, req->epoch));
+		drbd_seq_update(pd, ack->seq);
+	}
+	drbd_req_unlock(res, irq);
+	if (ack < end) {
+		drbd_req_unknown_reply(conn, "ack", ack->sector, ack->id);
+		drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
+	}
+}
+
+/*
+ * Collect the successful ack of a write, so that acks that arrive together are
+ * applied in one critical section. Returns false for any other packet; before
+ * protocol 122, resync uses some of the same numbers.
+ */
+bool drbd_req_batch_ack(struct drbd_connection *conn, u32 number, int volume,
+			const struct drbd_wire_block *w)
+{
+	struct drbd_ack_batch *batch = &conn->out.received;
+	enum drbd_request_event event;
+
 	switch (drbd_wire_ack_meaning(conn->link.version, number,
 				      w->block_id)) {
 	case DRBD_ACK_RECEIVED:
-		return drbd_req_got_ack(conn, volume, w, DRBD_REQ_EV_RECV_ACK,
-					"P_RECV_ACK");
+		event = DRBD_REQ_EV_RECV_ACK;
+		break;
 	case DRBD_ACK_WRITTEN:
-		return drbd_req_got_ack(conn, volume, w, DRBD_REQ_EV_WRITE_ACK,
-					"P_WRITE_ACK");
+		event = DRBD_REQ_EV_WRITE_ACK;
+		break;
 	case DRBD_ACK_WRITTEN_IN_SYNC:
-		return drbd_req_got_ack(conn, volume, w,
-					DRBD_REQ_EV_WRITE_ACK_IN_SYNC,
-					"P_WRITE_ACK_IN_SYNC");
-	case DRBD_ACK_FAILED:
-		return drbd_req_got_ack(conn, volume, w, DRBD_REQ_EV_NEG_ACK,
-					"P_NEG_ACK");
+		event = DRBD_REQ_EV_WRITE_ACK_IN_SYNC;
+		break;
 	default:
-		return -EOPNOTSUPP;
+		return false;
 	}
+	batch->ack[batch->n++] = (struct drbd_batched_ack) {
+		w->sector, w->block_id, w->seq_num, volume, event,
+	};
+	if (batch->n == ARRAY_SIZE(batch->ack))
+		drbd_req_apply_acks(conn);
+	return true;
 }
 
 /*
@@ -171,22 +213,13 @@ static void drbd_barrier_ack_apply(struct drbd_connection *conn,
 	int peer = conn->node_id;
 	struct drbd_device *dev;
 	unsigned long i;
-	u32 count = 0;
-	struct drbd_req *req;
+	u32 count;
 
 	lockdep_assert_held(&conn->res->st.lock);
 
-	res->walk = list_first_entry_or_null(&res->log, struct drbd_req, log);
-	while ((req = res->walk) && count < check->count) {
-		res->walk = drbd_log_next(req);
-		if (!(req->r.state & DRBD_REQ_WRITE) ||
-		    !drbd_req_expects_barrier_ack(req, peer) ||
-		    req->epoch != check->epoch)
-			continue;
-		count++;
-		drbd_req_event(req, DRBD_REQ_EV_BARRIER_ACK, peer, false);
-	}
-	res->walk = NULL;
+	for (count = 0; count < check->count; count++)
+		drbd_req_event(drbd_log_oldest_unconfirmed(conn, false),
+			       DRBD_REQ_EV_BARRIER_ACK, peer, false);
 	xa_for_each(&res->devices, i, dev) {
 		if (dev->exposed.marks & drbd_node_mask(peer)) {
 			bool durable = drbd_exposed_writes_durable(dev, peer);
@@ -224,11 +257,10 @@ static int drbd_got_barrier_ack(struct drbd_connection *conn,
 	rcu_read_lock();
 	spin_lock_irqsave(&res->st.lock, irq);
 again:
-	list_for_each_entry(req, &res->writes, writes) {
-		if (!drbd_barrier_check_entry(check, req->iv.id, req->epoch,
-					      req->r.net[conn->node_id]))
-			break;
-	}
+	req = drbd_log_oldest_unconfirmed(conn, false);
+	while (req && drbd_barrier_check_entry(check, req->iv.id, req->epoch,
+					       req->r.net[conn->node_id]))
+		req = drbd_log_next_write(req);
 	if (drbd_conn_is_84(conn) && drbd_barrier_ack_skips(check)) {
 		drbd_barrier_ack_apply(conn, check);
 		drbd_barrier_ack_begin(check, check->nr, check->claimed);
@@ -237,9 +269,8 @@ again:
 	verdict = drbd_barrier_check_end(check);
 	if (verdict == DRBD_BARRIER_OK)
 		drbd_barrier_ack_apply(conn, check);
-	spin_unlock_irqrestore(&res->st.lock, irq);
+	drbd_req_unlock(res, irq);
 	rcu_read_unlock();
-	drbd_req_finish(res);
 	if (verdict == DRBD_BARRIER_OK)
 		return 0;
 	drbd_err(conn, "bad barrier ack %u with %u writes, expected %u with %u (%d)\n",
@@ -259,12 +290,13 @@ int drbd_request_control(struct drbd_connection *conn, u32 number, int volume,
 	int rv;
 
 	switch (number) {
-	case DRBD_P_RECV_ACK:
-	case DRBD_P_WRITE_ACK:
-	case DRBD_P_WRITE_ACK_IN_SYNC:
-	case DRBD_P_RS_WRITE_ACK:
 	case DRBD_P_NEG_ACK:
-		return drbd_got_write_ack(conn, number, volume, &body->block);
+		if (drbd_wire_ack_meaning(conn->link.version, number,
+					  body->block.block_id) !=
+		    DRBD_ACK_FAILED)
+			return -EOPNOTSUPP;
+		return drbd_req_got_ack(conn, volume, &body->block,
+					DRBD_REQ_EV_NEG_ACK, "P_NEG_ACK");
 	case DRBD_P_SUPERSEDED:
 	case DRBD_P_RETRY_WRITE:
 		return drbd_req_got_ack(conn, volume, &body->block,
@@ -297,7 +329,6 @@ static int drbd_recv_into_bio(struct drbd_connection *conn, struct bio *bio,
 	struct iov_iter to;
 	struct bio_vec bv;
 	int segments = 0;
-	int rv;
 
 	bio_for_each_bvec(bv, bio, iter)
 		segments++;
@@ -305,10 +336,7 @@ static int drbd_recv_into_bio(struct drbd_connection *conn, struct bio *bio,
 		      __bvec_iter_bvec(bio->bi_io_vec, bio->bi_iter), segments,
 		      bytes);
 	to.iov_offset = bio->bi_iter.bi_offset;
-	rv = drbd_transport_recv(conn->transport, &to, true);
-	if (rv < 0)
-		return rv;
-	return rv == bytes ? 0 : -ECONNRESET;
+	return drbd_recv_iter(conn, &to);
 }
 
 static int drbd_got_data_reply(struct drbd_connection *conn,
@@ -321,6 +349,7 @@ static int drbd_got_data_reply(struct drbd_connection *conn,
 	u8 digest[DRBD_WIRE_MAX_DIGEST];
 	struct bio *master = NULL;
 	struct drbd_req *req;
+	unsigned long irq;
 	int rv;
 
 	spin_lock_irq(&res->st.lock);
@@ -335,7 +364,7 @@ static int drbd_got_data_reply(struct drbd_connection *conn,
 	rv = drbd_integrity_recv_digest(conn, digest) ?:
 	     drbd_recv_into_bio(conn, master, bytes) ?:
 	     drbd_integrity_check(conn, p, master, w->sector, digest);
-	spin_lock_irq(&res->st.lock);
+	spin_lock_irqsave(&res->st.lock, irq);
 	if (rv) {
 		drbd_request_receive(&req->r, conn->node_id, false);
 	} else {
@@ -343,8 +372,7 @@ static int drbd_got_data_reply(struct drbd_connection *conn,
 		drbd_req_event(req, DRBD_REQ_EV_DATA_RECEIVED, conn->node_id,
 			       false);
 	}
-	spin_unlock_irq(&res->st.lock);
-	drbd_req_finish(res);
+	drbd_req_unlock(res, irq);
 	return rv;
 }
 
@@ -374,12 +402,10 @@ static void drbd_peer_ack_send_all(struct drbd_resource *res, u64 dagtag,
 		.dagtag = { .dagtag = dagtag, .mask = nodes },
 	};
 	struct drbd_connection *conn;
-	bool up;
 
 	drbd_for_each_connection(res, conn) {
-		spin_lock_irq(&res->st.lock);
-		up = conn->out.up;
-		spin_unlock_irq(&res->st.lock);
+		bool up = READ_ONCE(conn->out.up);
+
 		if (drbd_peer_ack_action(up, conn->link.version, sent,
 					 conn->node_id) == DRBD_PEER_ACK_SEND)
 			drbd_send_packet(conn, DRBD_P_PEER_ACK, DRBD_NO_VOLUME,
@@ -389,8 +415,8 @@ static void drbd_peer_ack_send_all(struct drbd_resource *res, u64 dagtag,
 	/* A peer ack for later writes may have been sent already. */
 	if (drbd_dagtag_newer_or_equal(dagtag, res->covered))
 		res->covered = dagtag;
+	drbd_flush_answer_rounds(res);
 	spin_unlock_irq(&res->st.lock);
-	drbd_flush_peer_acks_sent(res);
 }
 
 /* Send the oldest queued peer ack. Returns false if there is none. */
@@ -417,7 +443,8 @@ static bool drbd_peer_ack_send_queued(struct drbd_resource *res)
  * The oldest write without a peer ack, if the ack must not wait for its
  * completion: a SyncTarget needs it, or the write is only held for an
  * unconfirmed current UUID. The confirmation may depend on later writes, for
- * which peers need the activity log slots of this one.
+ * which peers need the activity log slots of this one. So may a stalled peer,
+ * and the two-phase commit that ends the suspension is behind those writes.
  */
 static struct drbd_req *drbd_peer_ack_due_early(struct drbd_resource *res)
 {
@@ -427,7 +454,8 @@ static struct drbd_req *drbd_peer_ack_due_early(struct drbd_resource *res)
 	list_for_each_entry(req, &res->writes, writes) {
 		if (drbd_dagtag_newer_or_equal(res->covered, req->dagtag))
 			continue;
-		if (drbd_flush_target_waiting(&res->flush_rounds,
+		if (res->peer_stalled ||
+		    drbd_flush_target_waiting(&res->flush_rounds,
 					      res->covered) ||
 		    (req->r.state & DRBD_REQ_UNCONFIRMED &&
 		     drbd_request_durable(&req->r, 0)))
@@ -453,6 +481,10 @@ static bool drbd_peer_ack_next_held(struct drbd_resource *res, u64 *dagtag,
 		found = drbd_request_early_peer_ack(&req->r, res->node_id,
 						    nodes, sent);
 	}
+	/* Without a local bio, nothing else lets our own resync pass it. */
+	if (found)
+		drbd_interval_advance(req->dev, &req->iv,
+				      DRBD_INTERVAL_BACKING_COMPLETED);
 	spin_unlock_irq(&res->st.lock);
 	return found;
 }
@@ -566,7 +598,7 @@ bool drbd_waits_for_other_peer(struct drbd_connection *conn)
 				       writes);
 	if (!req || !(req->r.net[conn->node_id] & DRBD_REQ_NET_DONE))
 		return false;
-	for (node = 0; node < DRBD_NODES; node++) {
+	drbd_request_for_each_peer(&req->r, node) {
 		if ((req->r.net[node] & mask) == DRBD_REQ_EXP_BARRIER_ACK)
 			return true;
 	}
@@ -642,6 +674,7 @@ static u64 drbd_oldest_local_io(struct drbd_device *dev)
 	lockdep_assert_held(&dev->res->st.lock);
 
 	hash_for_each(dev->res->requests, bucket, req, hash) {
+		drbd_req_collect_local(req);
 		if (req->dev == dev && req->r.state & DRBD_REQ_LOCAL_PENDING &&
 		    !(req->r.state & DRBD_REQ_LOCAL_ABORTED) &&
 		    !(req->r.state & DRBD_REQ_BATCH &&
@@ -691,6 +724,25 @@ void drbd_disk_timeout_start(struct drbd_device *dev)
 		queue_delayed_work(drbd_wq, &dev->res->timeout_work, HZ);
 }
 
+/* Suspended writes get no peer acks, and can fill the activity log of a peer. */
+static bool drbd_any_peer_stalled(struct drbd_resource *res)
+{
+	struct drbd_connection *conn;
+	struct drbd_req *req;
+	unsigned long i;
+
+	if (!drbd_state_suspended(&res->st.s, DRBD_OLD))
+		return false;
+	guard(rcu)();
+	drbd_for_each_connection_rcu(res, i, conn) {
+		req = drbd_oldest_request_at_peer(conn, false);
+		if (conn->out.up && req &&
+		    time_after64(get_jiffies_64(), req->sent + HZ))
+			return true;
+	}
+	return false;
+}
+
 /* Runs once a second for as long as there is anything to watch. */
 void drbd_timeout_work(struct work_struct *work)
 {
@@ -706,6 +758,9 @@ void drbd_timeout_work(struct work_struct *work)
 		more |= drbd_disk_timeout_check(dev);
 	spin_lock_irq(&res->st.lock);
 	more |= !list_empty(&res->log);
+	res->peer_stalled = drbd_any_peer_stalled(res);
+	if (res->peer_stalled)
+		drbd_peer_ack_kick_early(res);
 	spin_unlock_irq(&res->st.lock);
 	if (more)
 		queue_delayed_work(drbd_wq, &res->timeout_work, HZ);

@@ -21,6 +21,7 @@
 #include "../state/trace.h"
 #include "../state/vector_rules.h"
 #include "request.h"
+#include "route_rules.h"
 #include "sender.h"
 
 #define POOL_REQUESTS	128
@@ -47,11 +48,13 @@ void drbd_request_pool_exit(void)
 	kmem_cache_destroy(req_cache);
 }
 
-/* Never fails, but may sleep until another request is freed. */
-struct drbd_req *drbd_req_alloc(void)
+/* Never fails if @gfp allows it to sleep until another request is freed. */
+struct drbd_req *drbd_req_alloc(gfp_t gfp)
 {
-	struct drbd_req *req = mempool_alloc(req_pool, GFP_NOIO);
+	struct drbd_req *req = mempool_alloc(req_pool, gfp);
 
+	if (!req)
+		return NULL;
 	memset(req, 0, sizeof(*req));
 	INIT_LIST_HEAD(&req->log);
 	INIT_LIST_HEAD(&req->writes);
@@ -59,7 +62,7 @@ struct drbd_req *drbd_req_alloc(void)
 	return req;
 }
 
-static struct drbd_req *drbd_log_next_write(struct drbd_req *req)
+struct drbd_req *drbd_log_next_write(struct drbd_req *req)
 {
 	struct drbd_resource *res = req->dev->res;
 
@@ -81,28 +84,60 @@ struct drbd_state_dev *drbd_req_state(struct drbd_device *dev)
 	return d < 0 ? NULL : &dev->res->st.s.dev[d];
 }
 
-/* Must all requests fail? */
-bool drbd_req_error_io(struct drbd_device *dev)
+static void drbd_io_state_update(struct drbd_device *dev)
 {
+	const struct drbd_state_vector *s = &dev->res->st.s;
 	int d = drbd_states_dev(&dev->res->st, dev->volume);
+	struct drbd_io_state *io = &dev->io;
+	unsigned int c;
 
+	*io = (struct drbd_io_state) {
+		.valid = d >= 0,
+		.error = d < 0 || drbd_state_fails_io(s, d, DRBD_OLD),
+		.suspended = drbd_state_suspended(s, DRBD_OLD),
+		.quorate = drbd_state_all_quorate(s, DRBD_OLD),
+		.disk = DRBD_D_DISKLESS,
+		.stale = ~0ULL,
+	};
+	if (d < 0)
+		return;
+	io->unstable = drbd_state_blocks_new_io(s, d, DRBD_OLD);
+	io->disk = s->dev[d].old.disk;
+	io->stale = drbd_state_stale_peers(s, d);
+	io->accessible = io->disk == DRBD_D_UP_TO_DATE || ~io->stale;
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_pd_vals *pd = &drbd_state_pd(s, d, c)->old;
+		enum drbd_write_send_mode mode =
+			drbd_route_write(pd->disk, pd->repl, pd->replication);
+
+		if (mode == DRBD_SEND_DATA)
+			io->send_data |= drbd_node_mask(s->conn[c].node_id);
+		else if (mode == DRBD_SEND_OUT_OF_SYNC)
+			io->send_oos |= drbd_node_mask(s->conn[c].node_id);
+	}
+}
+
+/*
+ * Evaluating the state takes loops over all volumes and peers, so it is done
+ * once after each change, not for each request.
+ */
+const struct drbd_io_state *drbd_io_state(struct drbd_device *dev)
+{
 	lockdep_assert_held(&dev->res->st.lock);
 
-	return d < 0 || drbd_state_fails_io(&dev->res->st.s, d, DRBD_OLD);
+	if (unlikely(!dev->io.valid))
+		drbd_io_state_update(dev);
+	return &dev->io;
 }
 
 bool drbd_req_suspended(struct drbd_device *dev)
 {
-	lockdep_assert_held(&dev->res->st.lock);
-
-	return drbd_state_suspended(&dev->res->st.s, DRBD_OLD);
+	return drbd_io_state(dev)->suspended;
 }
 
 enum drbd_disk drbd_req_disk(struct drbd_device *dev)
 {
-	struct drbd_state_dev *sd = drbd_req_state(dev);
-
-	return sd ? sd->old.disk : DRBD_D_DISKLESS;
+	return drbd_io_state(dev)->disk;
 }
 
 /*
@@ -122,12 +157,12 @@ bool drbd_req_awaits_uuid_ack(struct drbd_device *dev, u32 epoch)
 	return drbd_diskless_must_hold(&dev->exposed, &opts, epoch);
 }
 
-/* Restart waiting bios and requests, if there are any. */
+/* Restart waiting bios, if there are any. */
 void drbd_req_kick_waiting(struct drbd_device *dev)
 {
 	lockdep_assert_held(&dev->res->st.lock);
 
-	if (!bio_list_empty(&dev->waiting) || !list_empty(&dev->ready))
+	if (!bio_list_empty(&dev->waiting))
 		drbd_submit_kick(dev);
 }
 
@@ -148,7 +183,7 @@ void drbd_req_dec_in_flight(struct drbd_req *req)
 		wake_up_all(&dev->res->st.wait);
 }
 
-/* Queue the master bio for completion by drbd_req_finish(). */
+/* Queue the master bio for completion by drbd_req_unlock(). */
 void drbd_req_end_master(struct drbd_req *req, blk_status_t status)
 {
 	struct drbd_device *dev = req->dev;
@@ -162,32 +197,41 @@ void drbd_req_end_master(struct drbd_req *req, blk_status_t status)
 	req->master = NULL;
 }
 
-static struct drbd_request_verdict
-drbd_req_completion_conditions(struct drbd_device *dev)
+/*
+ * A completed write stays in the interval tree, for online verify, until the
+ * slowest peer has confirmed it. Rewrites would pile up there. As writes retire
+ * in order, @req can stand in for the older ones that it covers.
+ */
+static void drbd_req_replace_intervals(struct drbd_req *req)
 {
-	const struct drbd_state_vector *s = &dev->res->st.s;
+	const u32 over = DRBD_INTERVAL_COMPLETED |
+			 DRBD_INTERVAL_BACKING_COMPLETED;
+	struct drbd_device *dev = req->dev;
+	struct drbd_interval *iv, *next;
 
-	return (struct drbd_request_verdict) {
-		.error_all = drbd_req_error_io(dev),
-		.no_quorum = !s->suspend_on_no_quorum &&
-			     !drbd_state_all_quorate(s, DRBD_OLD),
-	};
+	for (iv = drbd_interval_next(dev, req->sector, req->r.size, NULL); iv;
+	     iv = next) {
+		next = drbd_interval_next(dev, req->sector, req->r.size, iv);
+		if (iv->st.kind == DRBD_INTERVAL_LOCAL_WRITE &&
+		    (iv->st.flags & over) == over &&
+		    iv->first >= req->iv.first && iv->last <= req->iv.last)
+			drbd_interval_remove(dev, iv);
+	}
 }
 
 static u32 drbd_req_complete(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
 	struct drbd_resource *res = dev->res;
-	struct drbd_request_verdict verdict =
-		drbd_req_completion_conditions(dev);
-	int d = drbd_states_dev(&res->st, dev->volume);
+	const struct drbd_io_state *io = drbd_io_state(dev);
+	struct drbd_request_verdict verdict = {
+		.error_all = io->error,
+		.no_quorum = !res->st.s.suspend_on_no_quorum && !io->quorate,
+		.stale_here = io->disk != DRBD_D_UP_TO_DATE,
+		.stale = io->stale,
+	};
 	u32 fx;
 
-	if (d >= 0) {
-		verdict.stale_here = res->st.s.dev[d].old.disk !=
-				     DRBD_D_UP_TO_DATE;
-		verdict.stale = drbd_state_stale_peers(&res->st.s, d);
-	}
 	fx = drbd_request_complete(&req->r, &verdict);
 	drbd_req_dec_in_flight(req);
 	if (req->r.state & DRBD_REQ_WRITE && req->r.state & DRBD_REQ_ON_LOG &&
@@ -203,6 +247,8 @@ static u32 drbd_req_complete(struct drbd_req *req)
 	} else {
 		if (req->r.state & DRBD_REQ_WRITE && !verdict.error)
 			drbd_exposed_mark_used(&dev->exposed);
+		if (!list_empty(&req->writes))
+			drbd_req_replace_intervals(req);
 		drbd_interval_advance(dev, &req->iv, DRBD_INTERVAL_COMPLETED);
 		drbd_req_end_master(req, errno_to_blk_status(verdict.error));
 	}
@@ -241,12 +287,10 @@ static void drbd_req_add_step(struct req_steps *steps, struct drbd_req *req,
 static u32 drbd_req_queue_oos(struct drbd_req *req, u32 newly)
 {
 	struct drbd_resource *res = req->dev->res;
-	struct drbd_connection *conn;
-	unsigned long i;
 	u32 fx = 0;
+	int i;
 
-	rcu_read_lock();
-	drbd_for_each_connection_rcu(res, i, conn) {
+	drbd_request_for_each_peer(&req->r, i) {
 		int slot = req->dev->uuids.slots[i].bitmap_index;
 		enum drbd_request_event event;
 		struct drbd_state_pd *sp;
@@ -259,8 +303,29 @@ static u32 drbd_req_queue_oos(struct drbd_req *req, u32 newly)
 		fx |= drbd_request_event(&req->r, event, i, false);
 		res->senders_due |= drbd_node_mask(i);
 	}
-	rcu_read_unlock();
 	return fx;
+}
+
+/* Set the bits for all nodes that lack @req. Returns the slots that changed. */
+static u32 drbd_req_update_bitmap(struct drbd_req *req)
+{
+	struct drbd_device *dev = req->dev;
+	struct drbd_request_bitmap plan;
+	s8 slot_node[DRBD_NODES];
+	int node;
+
+	/* A peer that the write was not sent to is like a vacant slot. */
+	memset(slot_node, DRBD_NO_NODE, sizeof(slot_node));
+	drbd_request_for_each_peer(&req->r, node) {
+		if (dev->uuids.slots[node].bitmap_index >= 0)
+			slot_node[dev->uuids.slots[node].bitmap_index] = node;
+	}
+	drbd_request_bitmap_plan(&req->r, drbd_req_disk(dev), slot_node,
+				 dev->bm.layout.slots, &plan);
+	if (!plan.set && !plan.clear)
+		return 0;
+	return drbd_oos_update(dev, plan.set, plan.clear, req->sector,
+			       req->r.size);
 }
 
 static u32 drbd_req_done(struct drbd_req *req, bool *al_wanted,
@@ -268,19 +333,12 @@ static u32 drbd_req_done(struct drbd_req *req, bool *al_wanted,
 {
 	struct drbd_device *dev = req->dev;
 	struct drbd_req *behind = drbd_log_next_write(req);
-	struct drbd_request_bitmap plan;
-	s8 slot_node[DRBD_NODES];
 	u32 fx = 0;
-	u32 newly = 0;
 
 	drbd_interval_remove(dev, &req->iv);
 	if (req->r.state & DRBD_REQ_WRITE && req->r.size) {
-		drbd_bm_slot_to_node_map(dev, slot_node);
-		drbd_request_bitmap_plan(&req->r, drbd_req_disk(dev), slot_node,
-					 dev->bm.layout.slots, &plan);
-		if (plan.set || plan.clear)
-			newly = drbd_oos_update(dev, plan.set, plan.clear,
-						req->sector, req->r.size);
+		u32 newly = drbd_req_update_bitmap(req);
+
 		if (!list_empty(&req->log)) {
 			u64 ok = drbd_request_ok_nodes(&req->r,
 						       dev->res->node_id);
@@ -352,6 +410,10 @@ static void drbd_log_remove(struct drbd_req *req)
 	drbd_for_each_connection_rcu(res, i, conn) {
 		if (conn->out.next == req)
 			conn->out.next = next;
+		if (conn->out.confirmed[false] == req)
+			conn->out.confirmed[false] = NULL;
+		if (conn->out.confirmed[true] == req)
+			conn->out.confirmed[true] = NULL;
 	}
 	rcu_read_unlock();
 	list_del_init(&req->log);
@@ -450,7 +512,8 @@ static void drbd_req_apply_effects(struct drbd_req *req, u32 fx, int node,
 	bool al_wanted = false;
 
 	drbd_req_account_local(req, fx, node);
-	if (fx & DRBD_REQ_FX_ALL_OUT_OF_SYNC)
+	/* After a write error too, before the block can be read again. */
+	if (fx & (DRBD_REQ_FX_ALL_OUT_OF_SYNC | DRBD_REQ_FX_LOCAL_LOG))
 		drbd_oos_update(dev, ~0U, 0, req->sector, req->r.size);
 	if (node != DRBD_NO_NODE) {
 		rcu_read_lock();
@@ -484,7 +547,7 @@ static void drbd_req_apply_effects(struct drbd_req *req, u32 fx, int node,
  * The event can cascade to thousands of later writes, so these are handled
  * iteratively.
  *
- * Context: State lock held. Call drbd_req_finish() after dropping it.
+ * Context: State lock held. Drop it with drbd_req_unlock().
  */
 void drbd_req_event(struct drbd_req *req, enum drbd_request_event event,
 		    int node, bool hold)
@@ -495,6 +558,9 @@ void drbd_req_event(struct drbd_req *req, enum drbd_request_event event,
 	u32 fx;
 
 	lockdep_assert_held(&dev->res->st.lock);
+	/* Replies, connection loss, and whatever else may end the request */
+	if (event >= DRBD_REQ_EV_RECV_ACK)
+		drbd_req_collect_local(req);
 	steps.step[0] = (struct req_step) { req, event, node, hold };
 	steps.first = 0;
 	steps.n = 1;
@@ -513,36 +579,16 @@ void drbd_req_event(struct drbd_req *req, enum drbd_request_event event,
 	}
 }
 
-/* Start a local read. It involves no peer, so it bypasses the transfer log. */
-void drbd_req_read_begin(struct drbd_req *req)
-{
-	lockdep_assert_held(&req->dev->res->st.lock);
-
-	drbd_req_account_local(req, drbd_request_submit_local_read(&req->r),
-			       DRBD_NO_NODE);
-}
-
 /*
- * Fast path for a successful local completion. Frees @req and returns the
- * master bio, to be completed after dropping the lock. If it returns NULL, the
- * caller must use DRBD_REQ_EV_LOCAL_OK instead.
+ * Catch up on a completion that drbd_req_local_complete() has left to us. This
+ * never ends @req, which then still waits for a peer.
  */
-struct bio *drbd_req_read_end(struct drbd_req *req)
+void drbd_req_collect_local(struct drbd_req *req)
 {
-	const struct drbd_request_verdict verdict =
-		drbd_req_completion_conditions(req->dev);
-	struct bio *master = req->master;
-
-	lockdep_assert_held(&req->dev->res->st.lock);
-
-	if (!drbd_request_local_read_done(&req->r, &verdict))
-		return NULL;
-	trace_drbd_request_complete(req, 0);
-	req->dev->sectors[READ] += req->r.size >> SECTOR_SHIFT;
-	bio_end_io_acct(master, req->begun);
-	drbd_req_dec_in_flight(req);
-	drbd_req_free(req);
-	return master;
+	drbd_interval_end_lazy(&req->iv);
+	if (req->iv.st.flags & DRBD_INTERVAL_BACKING_COMPLETED &&
+	    req->r.state & DRBD_REQ_LOCAL_PENDING)
+		drbd_req_event(req, DRBD_REQ_EV_LOCAL_OK, DRBD_NO_NODE, false);
 }
 
 /* Can we take references to all pages? Slab pages have no refcount. */
@@ -607,6 +653,7 @@ static struct drbd_req *drbd_req_find_abortable(struct drbd_device *dev,
 	lockdep_assert_held(&dev->res->st.lock);
 
 	hlist_for_each_entry(req, &dev->res->requests[bucket], hash) {
+		drbd_req_collect_local(req);
 		if (req->dev == dev && req->r.state & DRBD_REQ_LOCAL_PENDING &&
 		    !(req->r.state & DRBD_REQ_LOCAL_ABORTED) &&
 		    drbd_req_can_abort(req))
@@ -637,9 +684,19 @@ void drbd_req_abort(struct drbd_device *dev)
 	queue_work(drbd_wq, &res->finish_work);
 }
 
+/* Will a resync bring peer @node the writes that it has missed on @dev? */
+static bool drbd_peer_gets_resync(struct drbd_device *dev, int node)
+{
+	struct drbd_state_pd *sp =
+		drbd_states_pd(&dev->res->st, node, dev->volume);
+
+	return sp && (sp->old.repl == DRBD_R_WF_BITMAP_S ||
+		      drbd_repl_is_source(sp->old.repl));
+}
+
 /*
  * Apply @event to every request in the transfer log. Schedules
- * drbd_req_finish() itself.
+ * drbd_req_finish_work() itself.
  */
 void drbd_req_walk(struct drbd_resource *res, enum drbd_request_event event,
 		   int node)
@@ -651,6 +708,12 @@ void drbd_req_walk(struct drbd_resource *res, enum drbd_request_event event,
 	res->walk = list_first_entry_or_null(&res->log, struct drbd_req, log);
 	while ((req = res->walk)) {
 		res->walk = drbd_log_next(req);
+		if (event == DRBD_REQ_EV_RESEND &&
+		    drbd_peer_gets_resync(req->dev, node)) {
+			drbd_req_event(req, DRBD_REQ_EV_SUSPEND_CANCEL, node,
+				       false);
+			continue;
+		}
 		if (event == DRBD_REQ_EV_RESEND &&
 		    req->r.state & DRBD_REQ_WRITE &&
 		    req->r.net[node] & DRBD_REQ_NET_PENDING)
@@ -673,39 +736,29 @@ void drbd_req_walk(struct drbd_resource *res, enum drbd_request_event event,
 }
 
 /*
- * Complete finished bios and wake senders. Called in any context after dropping
- * the state lock, which the woken tasks need right away.
+ * Drop the state lock, and only then complete finished bios and wake senders:
+ * the woken tasks need it right away. Any context.
  */
-void drbd_req_finish(struct drbd_resource *res)
+void drbd_req_unlock(struct drbd_resource *res, unsigned long irq)
+	__releases(&res->st.lock)
 {
-	struct bio_list done = BIO_EMPTY_LIST;
-	unsigned long irq;
+	struct bio_list done = res->finished;
+	u64 senders = res->senders_due;
+	u64 bad = res->bad_answers;
 	struct bio *bio;
-	u64 senders;
-	u64 bad;
-	int node;
 
-	/* Lockless: we see our own updates, unless already consumed. */
-	if (!READ_ONCE(res->finished.head) && !READ_ONCE(res->bad_answers) &&
-	    !READ_ONCE(res->senders_due))
-		return;
-	spin_lock_irqsave(&res->st.lock, irq);
-	bio_list_merge_init(&done, &res->finished);
-	bad = res->bad_answers;
-	res->bad_answers = 0;
-	senders = res->senders_due;
+	bio_list_init(&res->finished);
 	res->senders_due = 0;
+	res->bad_answers = 0;
 	spin_unlock_irqrestore(&res->st.lock, irq);
 	drbd_senders_wake(res, senders);
 	while ((bio = bio_list_pop(&done)))
 		bio_endio(bio);
-	for (node = 0; bad && node < DRBD_NODES; node++) {
+	for (; bad; bad &= bad - 1) {
 		struct drbd_connection *conn;
 
-		if (!(bad & drbd_node_mask(node)))
-			continue;
 		rcu_read_lock();
-		conn = xa_load(&res->connections, node);
+		conn = xa_load(&res->connections, __ffs64(bad));
 		if (conn) {
 			drbd_err(conn, "unexpected answer to a request\n");
 			drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
@@ -716,15 +769,18 @@ void drbd_req_finish(struct drbd_resource *res)
 
 void drbd_req_finish_work(struct work_struct *work)
 {
-	drbd_req_finish(container_of(work, struct drbd_resource, finish_work));
+	struct drbd_resource *res =
+		container_of(work, struct drbd_resource, finish_work);
+	unsigned long irq;
+
+	spin_lock_irqsave(&res->st.lock, irq);
+	drbd_req_unlock(res, irq);
 }
 
 /* Are all writes durable on the peers that must have them? */
 static bool drbd_writes_all_durable(struct drbd_device *dev)
 {
-	struct drbd_states *st = &dev->res->st;
-	u64 stale = drbd_state_stale_peers(&st->s,
-					   drbd_states_dev(st, dev->volume));
+	u64 stale = drbd_io_state(dev)->stale;
 	struct drbd_req *req;
 
 	lockdep_assert_held(&dev->res->st.lock);
@@ -827,6 +883,31 @@ struct drbd_req *drbd_log_next(struct drbd_req *req)
 	return list_next_entry(req, log);
 }
 
+/*
+ * The oldest write that the peer has yet to confirm as stable, or NULL. The log
+ * is as long as the slowest peer lags, so each peer remembers the last write
+ * that it has passed, and looks at each one only once.
+ */
+struct drbd_req *drbd_log_oldest_unconfirmed(struct drbd_connection *conn,
+					     bool protocol_c)
+{
+	u16 bit = protocol_c ? DRBD_REQ_EXP_WRITE_ACK : DRBD_REQ_EXP_BARRIER_ACK;
+	struct drbd_req **passed = &conn->out.confirmed[protocol_c];
+	struct drbd_req *req;
+
+	lockdep_assert_held(&conn->res->st.lock);
+
+	req = list_prepare_entry(*passed, &conn->res->writes, writes);
+	list_for_each_entry_continue(req, &conn->res->writes, writes) {
+		u16 net = req->r.net[conn->node_id];
+
+		if (net & bit && !(net & DRBD_REQ_NET_DONE))
+			return req;
+		*passed = req;
+	}
+	return NULL;
+}
+
 /* Look up the request that a peer's reply refers to. */
 struct drbd_req *drbd_req_find(struct drbd_device *dev, u64 sector, u64 id)
 {
@@ -878,6 +959,22 @@ bool drbd_req_can_replay(struct drbd_device *dev, int node)
 		      (net & DRBD_REQ_NET_LOST && net & DRBD_REQ_NET_PENDING);
 	}
 	return any;
+}
+
+/* Did the lost peer @node ack writes that it has not confirmed as stable? */
+bool drbd_req_acked_unstable(struct drbd_device *dev, int node)
+{
+	const u16 acked = DRBD_REQ_NET_LOST | DRBD_REQ_NET_OK;
+	struct drbd_req *req;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	list_for_each_entry(req, &dev->res->writes, writes) {
+		if (req->dev == dev &&
+		    (req->r.net[node] & (acked | DRBD_REQ_NET_DONE)) == acked)
+			return true;
+	}
+	return false;
 }
 
 /*

@@ -3,8 +3,8 @@
  * Application requests
  *
  * Requests are protected by the state lock. Bios are not completed under it:
- * after calling a function that may end a request, drop the lock and call
- * drbd_req_finish().
+ * after calling a function that may end a request, drop the lock with
+ * drbd_req_unlock().
  */
 #ifndef DRBD_REQUEST_H
 #define DRBD_REQUEST_H
@@ -135,36 +135,40 @@ void drbd_submit_drop_disk_refs(struct drbd_device *dev);
 void drbd_release_flushes(struct drbd_resource *res);
 void drbd_submit_bio(struct bio *bio);
 void drbd_request_work(struct work_struct *work);
+void drbd_req_unblock_work(struct work_struct *work);
 void drbd_req_discard_work(struct work_struct *work);
 
 /* request.c */
 struct drbd_req *drbd_log_next(struct drbd_req *req);
+struct drbd_req *drbd_log_next_write(struct drbd_req *req);
+struct drbd_req *drbd_log_oldest_unconfirmed(struct drbd_connection *conn,
+					     bool protocol_c);
 void drbd_log_append(struct drbd_req *req);
 struct drbd_req *drbd_req_find(struct drbd_device *dev, u64 sector, u64 id);
 void drbd_req_mark_in_flight(struct drbd_peer_device *pd);
 bool drbd_req_can_replay(struct drbd_device *dev, int node);
+bool drbd_req_acked_unstable(struct drbd_device *dev, int node);
 bool drbd_req_missed_by_peer(struct drbd_device *dev, int node);
 bool drbd_req_unfinished(struct drbd_device *dev);
 int drbd_request_pool_init(void);
 void drbd_request_pool_exit(void);
-struct drbd_req *drbd_req_alloc(void);
+struct drbd_req *drbd_req_alloc(gfp_t gfp);
 void drbd_req_free(struct drbd_req *req);
 struct drbd_state_dev *drbd_req_state(struct drbd_device *dev);
-bool drbd_req_error_io(struct drbd_device *dev);
+const struct drbd_io_state *drbd_io_state(struct drbd_device *dev);
 bool drbd_req_suspended(struct drbd_device *dev);
 enum drbd_disk drbd_req_disk(struct drbd_device *dev);
 void drbd_req_kick_waiting(struct drbd_device *dev);
 void drbd_req_dec_in_flight(struct drbd_req *req);
 void drbd_req_end_master(struct drbd_req *req, blk_status_t status);
-void drbd_req_read_begin(struct drbd_req *req);
-struct bio *drbd_req_read_end(struct drbd_req *req);
+void drbd_req_collect_local(struct drbd_req *req);
 void drbd_req_hold_pages(struct drbd_req *req, bool hold);
 void drbd_req_abort(struct drbd_device *dev);
 void drbd_req_event(struct drbd_req *req, enum drbd_request_event event,
 		    int node, bool hold);
 void drbd_req_walk(struct drbd_resource *res, enum drbd_request_event event,
 		   int node);
-void drbd_req_finish(struct drbd_resource *res);
+void drbd_req_unlock(struct drbd_resource *res, unsigned long irq);
 void drbd_req_finish_work(struct work_struct *work);
 bool drbd_req_awaits_uuid_ack(struct drbd_device *dev, u32 epoch);
 void drbd_req_state_changed(struct drbd_resource *res);
@@ -183,11 +187,14 @@ bool drbd_barrier_ack_pending(struct drbd_device *dev);
 void drbd_wait_barrier_acks(struct drbd_device *dev);
 int drbd_request_packet(struct drbd_connection *conn,
 			struct drbd_peer_device *pd, struct drbd_packet *p);
+bool drbd_req_batch_ack(struct drbd_connection *conn, u32 number, int volume,
+			const struct drbd_wire_block *w);
+void drbd_req_apply_acks(struct drbd_connection *conn);
 int drbd_request_control(struct drbd_connection *conn, u32 number, int volume,
 			 const union drbd_wire_body *body);
 
 /* flush.c */
-void drbd_flush_peer_acks_sent(struct drbd_resource *res);
+void drbd_flush_answer_rounds(struct drbd_resource *res);
 void drbd_flush_state_changed(struct drbd_resource *res);
 int drbd_got_flush_forward(struct drbd_connection *conn,
 			   const struct drbd_wire_flush *flush);

@@ -158,6 +158,7 @@ static void req_sender_event(struct drbd_request_change *to,
 			to->fx |= DRBD_REQ_FX_MISUSE;
 		to->net &= ~(NET_OOS | NET_QUEUED);
 	}
+	to->net &= ~DRBD_REQ_NET_SENDING;
 }
 
 /* A peer can only reply to what is or was being sent on this connection. */
@@ -238,13 +239,14 @@ static void req_got_barrier_ack(struct drbd_request_change *to)
 {
 	if (!drbd_request_net_unconfirmed(to->net))
 		return;
-	if (to->net & NET_QUEUED || to->net & DRBD_REQ_NET_LOST) {
+	if (drbd_request_net_unsent(to->net) || to->net & DRBD_REQ_NET_LOST) {
 		to->fx |= DRBD_REQ_FX_PROTOCOL_ERROR;
 		return;
 	}
 	if (to->net & NET_PENDING) {
 		to->net = (to->net & ~NET_PENDING) | NET_OK;
-		to->fx |= DRBD_REQ_FX_BARRIER_EARLY;
+		if (to->net & (NET_EXP_RECV | NET_EXP_WRITE))
+			to->fx |= DRBD_REQ_FX_BARRIER_EARLY;
 	}
 	to->net |= NET_DONE;
 }
@@ -294,7 +296,7 @@ static void req_resend(struct drbd_request_change *to,
 	to->net &= ~(NET_SENT | DRBD_REQ_NET_LOST);
 	to->net |= NET_QUEUED | NET_READY;
 	to->fx |= DRBD_REQ_FX_WAKE_SENDER;
-	for (other = 0; other < DRBD_NODES; other++) {
+	drbd_request_for_each_peer(req, other) {
 		if (other != node && req->net[other] & NET_OK)
 			to->state |= DRBD_REQ_IN_DOUBT;
 	}
@@ -565,6 +567,8 @@ u32 drbd_request_apply(struct drbd_request *req, int node,
 				 !!(*net & NET_QUEUED);
 		fx |= req_net_effects(new, *net, to->net);
 		*net = to->net;
+		if (*net)
+			req->peers |= drbd_node_mask(node);
 	}
 
 	if (completion && !req->completion_refs)
@@ -582,7 +586,7 @@ u64 drbd_request_ok_nodes(const struct drbd_request *req, int own_id)
 	u64 nodes = 0;
 	int node;
 
-	for (node = 0; node < DRBD_NODES; node++) {
+	drbd_request_for_each_peer(req, node) {
 		if (req->net[node] & NET_OK)
 			nodes |= drbd_node_mask(node);
 	}
@@ -600,7 +604,7 @@ u64 drbd_request_sent_nodes(const struct drbd_request *req)
 	u64 nodes = 0;
 	int node;
 
-	for (node = 0; node < DRBD_NODES; node++) {
+	drbd_request_for_each_peer(req, node) {
 		if ((req->net[node] & (NET_SENT | DRBD_REQ_NET_LOST)) ==
 		    NET_SENT)
 			nodes |= drbd_node_mask(node);
@@ -638,7 +642,7 @@ bool drbd_request_early_peer_ack(struct drbd_request *req, int own_id,
 
 	if (req->state & (DRBD_REQ_SUBMITTING | DRBD_REQ_LOCAL_PENDING))
 		return false;
-	for (node = 0; node < DRBD_NODES; node++) {
+	drbd_request_for_each_peer(req, node) {
 		u16 net = req->net[node];
 
 		if (net & NET_QUEUED ||
@@ -648,7 +652,7 @@ bool drbd_request_early_peer_ack(struct drbd_request *req, int own_id,
 	}
 	*nodes = drbd_request_ok_nodes(req, own_id);
 	*sent = drbd_request_sent_nodes(req);
-	for (node = 0; node < DRBD_NODES; node++) {
+	drbd_request_for_each_peer(req, node) {
 		if (req_may_resend(req->net[node])) {
 			*nodes &= ~drbd_node_mask(node);
 			req->state |= DRBD_REQ_IN_DOUBT;
@@ -668,7 +672,7 @@ bool drbd_request_durable(const struct drbd_request *req, u64 stale)
 {
 	int node;
 
-	for (node = 0; node < DRBD_NODES; node++) {
+	drbd_request_for_each_peer(req, node) {
 		u16 net = req->net[node];
 
 		if ((net & (NET_EXP_BARRIER | NET_DONE)) == NET_EXP_BARRIER &&
@@ -683,7 +687,7 @@ static bool req_any_replica_ok(const struct drbd_request *req)
 {
 	int node;
 
-	for (node = 0; node < DRBD_NODES; node++) {
+	drbd_request_for_each_peer(req, node) {
 		if (req->net[node] & NET_OK)
 			return true;
 	}
@@ -704,14 +708,16 @@ req_write_outcome(const struct drbd_request *req,
 	bool refused = false;
 	int node;
 
-	if (verdict->stale_here && req->state & DRBD_REQ_IN_DOUBT)
+	if (verdict->stale_here &&
+	    (req->state & DRBD_REQ_IN_DOUBT ||
+	     (u32)~(verdict->stale | req->peers)))
 		return DRBD_REQ_RESTART;
 	if (!verdict->stale_here) {
 		if (req->state & DRBD_REQ_LOCAL_OK)
 			return DRBD_REQ_SUCCESS;
 		refused = req->state & DRBD_REQ_LOCAL_COMPLETED;
 	}
-	for (node = 0; node < DRBD_NODES; node++) {
+	drbd_request_for_each_peer(req, node) {
 		if (verdict->stale & drbd_node_mask(node))
 			continue;
 		if (req->net[node] & NET_OK)
@@ -731,7 +737,7 @@ static bool req_recipient_lost(const struct drbd_request *req)
 {
 	int node;
 
-	for (node = 0; node < DRBD_NODES; node++) {
+	drbd_request_for_each_peer(req, node) {
 		if ((req->net[node] & (NET_EXP_BARRIER | DRBD_REQ_NET_LOST)) ==
 		    (NET_EXP_BARRIER | DRBD_REQ_NET_LOST))
 			return true;
@@ -868,32 +874,6 @@ u32 drbd_request_settle(struct drbd_request *req)
 	return drbd_request_apply(req, DRBD_NO_NODE, &to);
 }
 
-#define READ_AT_DISK	(DRBD_REQ_ON_LOG | DRBD_REQ_LOCAL_PENDING)
-
-/*
- * Fast path for a local read, right after drbd_request_init(). Equivalent to
- * drbd_request_mark_logged(), DRBD_REQ_EV_LOCAL_SUBMIT and
- * DRBD_REQ_EV_SUBMITTED; the submitter's reference passes to the disk.
- */
-u32 drbd_request_submit_local_read(struct drbd_request *req)
-{
-	if ((req->state & ~DRBD_REQ_READ_AHEAD) != DRBD_REQ_SUBMITTING)
-		return DRBD_REQ_FX_MISUSE;
-	req->state = (req->state & DRBD_REQ_READ_AHEAD) | READ_AT_DISK;
-	return DRBD_REQ_FX_LOCAL_ADD;
-}
-
-/*
- * Fast path for a successful local read: true if DRBD_REQ_EV_LOCAL_OK would
- * only complete the master bio and free the request.
- */
-bool drbd_request_local_read_done(const struct drbd_request *req,
-				  const struct drbd_request_verdict *verdict)
-{
-	return (req->state & ~DRBD_REQ_READ_AHEAD) == READ_AT_DISK &&
-	       !verdict->error_all && !verdict->no_quorum;
-}
-
 static void req_net_waits(u16 net, u64 node, struct drbd_request_wait *wait)
 {
 	if (net & DRBD_REQ_NET_QUEUED)
@@ -916,7 +896,7 @@ void drbd_request_wait(const struct drbd_request *req,
 		.resume = req->state & DRBD_REQ_HELD && !finished,
 		.generation = req->state & DRBD_REQ_UNCONFIRMED && !finished,
 	};
-	for (node = 0; node < DRBD_NODES; node++)
+	drbd_request_for_each_peer(req, node)
 		req_net_waits(req->net[node], drbd_node_mask(node), wait);
 	if (wait->disk || wait->resume || wait->generation || wait->send ||
 	    wait->answer || wait->stable)

@@ -8,6 +8,7 @@
 #ifndef DRBD_REQUEST_RULES_H
 #define DRBD_REQUEST_RULES_H
 
+#include <linux/bitops.h>
 #include <linux/bits.h>
 
 #include "../proto/names.h"
@@ -43,6 +44,8 @@ enum drbd_req_net_bits {
 	DRBD_REQ_NET_REFUSED = BIT(12),
 	/* read data is being received into the bio; must not complete */
 	DRBD_REQ_NET_RECEIVING = BIT(13),
+	/* still queued, but being sent; the peer may already confirm it */
+	DRBD_REQ_NET_SENDING = BIT(14),
 	/* at least one of these is set if the request involves the peer */
 	DRBD_REQ_NET_MASK = 0xff,
 };
@@ -105,7 +108,11 @@ struct drbd_request {
 	u16 log_refs; /* it leaves the transfer log when this becomes 0 */
 	/* enum drbd_req_net_bits of each peer, by node id */
 	u16 net[DRBD_NODES];
+	u32 peers;	/* mask of the entries of @net that are in use */
 };
+
+#define drbd_request_for_each_peer(req, node) \
+	for (u32 __m = (req)->peers; __m && (node = __ffs64(__m), true); __m &= __m - 1)
 
 /* Complete the master bio, fail it, or retry it as a new request */
 enum drbd_request_outcome {
@@ -134,9 +141,6 @@ struct drbd_request_bitmap {
 };
 
 void drbd_request_init(struct drbd_request *req, u32 state, u32 size);
-u32 drbd_request_submit_local_read(struct drbd_request *req);
-bool drbd_request_local_read_done(const struct drbd_request *req,
-				  const struct drbd_request_verdict *verdict);
 void drbd_request_mark_logged(struct drbd_request *req, bool unsettled,
 			      bool logged);
 u32 drbd_request_payload(const struct drbd_request *req);
@@ -193,6 +197,11 @@ static inline bool drbd_request_net_carries(u32 state, u16 net)
 static inline bool drbd_request_net_unconfirmed(u16 net)
 {
 	return (net & (NET_EXP_BARRIER | NET_DONE)) == NET_EXP_BARRIER;
+}
+
+static inline bool drbd_request_net_unsent(u16 net)
+{
+	return (net & (NET_QUEUED | DRBD_REQ_NET_SENDING)) == NET_QUEUED;
 }
 
 void drbd_request_count(struct drbd_request *req);

@@ -6,9 +6,15 @@
  * in order. A separate work item sends acks on the control stream. It must not
  * wait for the thread, because the peer may need acks before it accepts more
  * data.
+ *
+ * Requests that fit into the socket buffer are sent in batches. As that does
+ * not wait for the peer, a submitter may do it instead of waking the thread.
  */
 
 #include <linux/moduleparam.h>
+#include <linux/net.h>
+#include <linux/sizes.h>
+#include <linux/slab.h>
 
 #include "../net/crypto.h"
 #include "../net/receive.h"
@@ -24,23 +30,131 @@
 #include "route_rules.h"
 #include "sender.h"
 
+/* Requests that are taken from the transfer log at once */
+#define SEND_BATCH	32
+/* How much socket buffer a submitter fills, and for how many peers */
+#define INLINE_SPACE	SZ_512K
+#define INLINE_PEERS	2
+
 static bool disable_sendpage;
 module_param(disable_sendpage, bool, 0644);
 MODULE_PARM_DESC(disable_sendpage,
 		 "Copy all data to the socket instead of passing page references");
 
+/* What to send for one request; sampled under the state lock. */
+struct drbd_send_entry {
+	struct drbd_req *req;
+	struct drbd_peer_device *pd;
+	enum drbd_epoch_entry kind;
+	bool barrier;
+	u32 barrier_nr;
+	bool dagtag;
+	u64 dagtag_before;
+	bool state;
+	bool out_of_sync;
+	bool copy;
+	bool more;
+	struct drbd_wire_write write;
+	int error;
+};
+
 /*
- * Send a packet with @bio as payload. With DRBD_SEND_ZEROCOPY the payload must
- * not change until it is acknowledged. An error tears the connection down.
+ * TCP transmits all full segments at the end of each call, MSG_MORE or not. So
+ * packets are gathered while the data stream is locked, and sent in one call.
  */
-int drbd_send_block(struct drbd_connection *conn, u32 number, int volume,
-		    const union drbd_wire_body *body, struct bio *bio,
-		    u32 bytes, unsigned int flags)
+struct drbd_send_batch {
+	struct drbd_send_entry entry[SEND_BATCH];	/* under out.sending */
+	struct bio_vec vec[3 * SEND_BATCH];
+	unsigned int vecs;
+	size_t bytes;
+	unsigned int flags;	/* for all of @vec */
+	struct page *headers;	/* append-only, as the socket may refer to it */
+	unsigned int used;	/* bytes of @headers */
+};
+
+/* Returns false if the packet cannot be added to the batch. */
+static bool drbd_gather_packet(struct drbd_send_batch *b, const void *header,
+			       u32 len, struct bio *bio, unsigned int flags)
+{
+	unsigned int n = b->vecs + 1;
+	struct bvec_iter iter;
+	struct bio_vec bv;
+
+	if (!b->vecs && (!b->headers || b->used + len > PAGE_SIZE)) {
+		if (b->headers)
+			put_page(b->headers);
+		b->headers = alloc_page(GFP_NOWAIT);
+		b->used = 0;
+	}
+	if (!b->headers || b->used + len > PAGE_SIZE || n > ARRAY_SIZE(b->vec))
+		return false;
+	if (bio) {
+		bio_for_each_bvec(bv, bio, iter) {
+			if (n == ARRAY_SIZE(b->vec))
+				return false;
+			if (!sendpages_ok(bv.bv_page, bv.bv_len, bv.bv_offset))
+				flags &= ~DRBD_SEND_ZEROCOPY;
+			b->vec[n++] = bv;
+		}
+		b->bytes += bio->bi_iter.bi_size;
+	} else {
+		flags |= DRBD_SEND_ZEROCOPY;
+	}
+	/* If one payload has to be copied, all are. */
+	if (b->vecs && !(b->flags & DRBD_SEND_ZEROCOPY))
+		flags &= ~DRBD_SEND_ZEROCOPY;
+	memcpy(page_address(b->headers) + b->used, header, len);
+	bvec_set_page(&b->vec[b->vecs], b->headers, len, b->used);
+	b->used += len;
+	b->bytes += len;
+	b->vecs = n;
+	b->flags = flags;
+	return true;
+}
+
+static int drbd_send_gathered(struct drbd_connection *conn, unsigned int flags)
+{
+	struct drbd_send_batch *b = conn->out.batch;
+	struct iov_iter from;
+
+	if (!b->vecs)
+		return 0;
+	iov_iter_bvec(&from, ITER_SOURCE, b->vec, b->vecs, b->bytes);
+	b->vecs = 0;
+	b->bytes = 0;
+	return drbd_transport_send(conn->transport, DRBD_DATA_STREAM, &from,
+				   b->flags | flags);
+}
+
+static int drbd_send_result(struct drbd_connection *conn, int rv)
+{
+	if (rv)
+		drbd_conn_lost(conn, rv == -EAGAIN ? DRBD_C_TIMEOUT :
+			       DRBD_C_NETWORK_FAILURE);
+	return rv;
+}
+
+/* Send the gathered packets, and unlock the data stream. */
+static int drbd_send_flush_unlock(struct drbd_connection *conn)
+{
+	int rv = drbd_send_gathered(conn, 0);
+
+	drbd_transport_send_end(conn->transport, DRBD_DATA_STREAM);
+	return drbd_send_result(conn, rv);
+}
+
+/*
+ * drbd_send_block() with the data stream locked. @bio may be NULL; otherwise it
+ * is in use until drbd_send_flush_unlock().
+ */
+static int __drbd_send_block(struct drbd_connection *conn, u32 number,
+			     int volume, const union drbd_wire_body *body,
+			     struct bio *bio, u32 bytes, unsigned int flags)
 {
 	const struct drbd_wire_packet *packet = drbd_wire_packet(number);
 	u8 buf[DRBD_WIRE_MAX_HEADER + DRBD_WIRE_MAX_FIXED +
 	       DRBD_WIRE_MAX_DIGEST];
-	struct crypto_shash *tfm = conn->out.integrity;
+	struct crypto_shash *tfm = bio ? conn->out.integrity : NULL;
 	u32 digest = tfm ? crypto_shash_digestsize(tfm) : 0;
 	struct drbd_wire_link link = conn->link;
 	struct drbd_transport *tr = conn->transport;
@@ -64,23 +178,38 @@ int drbd_send_block(struct drbd_connection *conn, u32 number, int volume,
 		flags &= ~DRBD_SEND_ZEROCOPY;
 	if (digest && drbd_integrity_digest_tx(conn, bio, buf + len))
 		return -EIO;
-	drbd_transport_send_begin(tr, DRBD_DATA_STREAM);
-	rv = drbd_transport_send_buf(tr, DRBD_DATA_STREAM, buf, len + digest,
+	if (!digest &&
+	    drbd_gather_packet(conn->out.batch, buf, len, bytes ? bio : NULL,
+			       flags))
+		return 0;
+	rv = drbd_send_gathered(conn, DRBD_SEND_MORE) ?:
+	     drbd_transport_send_buf(tr, DRBD_DATA_STREAM, buf, len + digest,
 				     bytes ? DRBD_SEND_MORE : 0);
-	if (!rv)
+	if (!rv && bytes)
 		rv = drbd_transport_send_bio(tr, bio, flags);
-	drbd_transport_send_end(tr, DRBD_DATA_STREAM);
 	if (!rv && digest)
 		drbd_integrity_recheck_tx(conn, bio, buf + len);
-	if (rv)
-		drbd_conn_lost(conn, rv == -EAGAIN ? DRBD_C_TIMEOUT :
-			       DRBD_C_NETWORK_FAILURE);
-	return rv;
+	return drbd_send_result(conn, rv);
 bad:
 	drbd_err(conn, "cannot send %s: %s 0x%llx\n", err.packet, err.field,
 		 err.value);
 	drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
 	return -EPROTO;
+}
+
+/*
+ * Send a packet with @bio as payload. With DRBD_SEND_ZEROCOPY the payload must
+ * not change until it is acknowledged. An error tears the connection down.
+ */
+int drbd_send_block(struct drbd_connection *conn, u32 number, int volume,
+		    const union drbd_wire_body *body, struct bio *bio,
+		    u32 bytes, unsigned int flags)
+{
+	int rv;
+
+	drbd_transport_send_begin(conn->transport, DRBD_DATA_STREAM);
+	rv = __drbd_send_block(conn, number, volume, body, bio, bytes, flags);
+	return drbd_send_flush_unlock(conn) ?: rv;
 }
 
 int drbd_send_out_of_sync(struct drbd_peer_device *pd, u64 sector, u32 bytes)
@@ -93,57 +222,25 @@ int drbd_send_out_of_sync(struct drbd_peer_device *pd, u64 sector, u32 bytes)
 				&body, NULL, 0);
 }
 
-/* @more: a data packet follows immediately. */
-static int drbd_send_barrier(struct drbd_connection *conn, u32 nr, bool more)
+static int drbd_send_barrier(struct drbd_connection *conn, u32 nr,
+			     unsigned int flags)
 {
 	const union drbd_wire_body body = { .barrier = { .barrier = nr } };
 
-	spin_lock_irq(&conn->res->st.lock);
-	conn->out.barrier_sent = get_jiffies_64();
-	spin_unlock_irq(&conn->res->st.lock);
-	if (more)
-		return drbd_send_packet_more(conn, DRBD_P_BARRIER,
-					     DRBD_NO_VOLUME, &body);
-	return drbd_send_packet(conn, DRBD_P_BARRIER, DRBD_NO_VOLUME, &body,
-				NULL, 0);
+	return __drbd_send_block(conn, DRBD_P_BARRIER, DRBD_NO_VOLUME, &body,
+				 NULL, 0, flags);
 }
 
-static int drbd_send_dagtag(struct drbd_connection *conn, u64 dagtag)
+static int drbd_send_dagtag(struct drbd_connection *conn, u64 dagtag,
+			    unsigned int flags)
 {
 	const union drbd_wire_body body = { .dagtag = { .dagtag = dagtag } };
 
 	if (drbd_conn_is_84(conn))
 		return 0;
-	return drbd_send_packet(conn, DRBD_P_DAGTAG, DRBD_NO_VOLUME, &body,
-				NULL, 0);
+	return __drbd_send_block(conn, DRBD_P_DAGTAG, DRBD_NO_VOLUME, &body,
+				 NULL, 0, flags);
 }
-
-/* Must a P_STATE precede @entry, because we entered or left Ahead mode? */
-static bool drbd_ahead_needs_state(struct drbd_peer_device *pd,
-				   enum drbd_epoch_entry entry)
-{
-	lockdep_assert_held(&pd->dev->res->st.lock);
-
-	if (!pd->ahead && drbd_pd_repl(pd) != DRBD_R_AHEAD)
-		return false;
-	return drbd_ahead_state_first(&pd->ahead, entry);
-}
-
-/* What to send for one request; sampled under the state lock. */
-struct drbd_send_entry {
-	struct drbd_req *req;
-	struct drbd_peer_device *pd;
-	enum drbd_epoch_entry kind;
-	bool barrier;
-	u32 barrier_nr;
-	bool dagtag;
-	u64 dagtag_before;
-	bool state;
-	bool out_of_sync;
-	bool copy;
-	bool more;
-	struct drbd_wire_write write;
-};
 
 /* Use the protocol that was in effect when the write was queued. */
 static struct drbd_wire_write drbd_req_wire_write(const struct drbd_req *req,
@@ -191,9 +288,9 @@ static u64 drbd_sender_start_dagtag(struct drbd_connection *conn)
 	return conn->res->dagtag.now;
 }
 
-/* Is the next write ready too, so that both can be sent together? */
-static bool drbd_sender_next_write_ready(struct drbd_connection *conn,
-					 const struct drbd_req *req)
+/* Is the next request ready too, so that both can be sent together? */
+static bool drbd_sender_next_ready(struct drbd_connection *conn,
+				   const struct drbd_req *req)
 {
 	u16 ready = DRBD_REQ_NET_QUEUED | DRBD_REQ_NET_READY;
 
@@ -202,57 +299,72 @@ static bool drbd_sender_next_write_ready(struct drbd_connection *conn,
 	if (!conn->conf.tcp_cork || list_is_last(&req->log, &conn->res->log))
 		return false;
 	req = list_next_entry(req, log);
-	return req->r.state & DRBD_REQ_WRITE &&
-	       (req->r.net[conn->node_id] & ready) == ready;
+	return (req->r.net[conn->node_id] & ready) == ready;
 }
 
-/* Get the next request to send. It stays queued until it has been sent. */
-static bool drbd_sender_next_request(struct drbd_connection *conn,
-				     struct drbd_send_entry *e)
+static bool drbd_write_needs_state(struct drbd_req *req,
+				   struct drbd_peer_device *pd)
 {
-	struct drbd_req *req = drbd_sender_peek(conn);
-	struct drbd_outgoing *out = &conn->out;
 	struct drbd_state_dev *sd;
-	struct drbd_state_pd *sp;
-	struct drbd_device *dev;
-	u16 net;
+
+	if (!drbd_state_before_data(pd->told_disk, drbd_req_disk(req->dev)))
+		return false;
+	sd = drbd_req_state(req->dev);
+	/* A write submitted locally is in the activity log, even if failed. */
+	return sd && !(sd->call_local_io_error && req->r.state &
+		       (DRBD_REQ_LOCAL_PENDING | DRBD_REQ_LOCAL_COMPLETED));
+}
+
+/*
+ * Prepare @e for sending @req, if that is ready; it stays queued until it has
+ * been sent. A @batch only takes data and reads that need no P_STATE.
+ */
+static bool drbd_sender_take(struct drbd_connection *conn, struct drbd_req *req,
+			     struct drbd_send_entry *e, bool batch)
+{
+	u16 ready = DRBD_REQ_NET_QUEUED | DRBD_REQ_NET_READY;
+	struct drbd_outgoing *out = &conn->out;
+	u16 net = req->r.net[conn->node_id];
+	enum drbd_repl repl = DRBD_R_OFF;
+	bool ahead = false;
 
 	lockdep_assert_held(&conn->res->st.lock);
 
-	if (!req || !(req->r.net[conn->node_id] & DRBD_REQ_NET_READY))
+	if ((net & ready) != ready)
 		return false;
-	dev = req->dev;
-	net = req->r.net[conn->node_id];
 	*e = (struct drbd_send_entry) { .req = req, .kind = DRBD_EPOCH_READ };
-	e->pd = xa_load(&conn->peer_devices, dev->volume);
 	if (req->r.state & DRBD_REQ_WRITE)
 		e->kind = net & DRBD_REQ_EXP_BARRIER_ACK ?
 			  DRBD_EPOCH_WRITE : DRBD_EPOCH_OUT_OF_SYNC;
+	e->pd = xa_load(&conn->peer_devices, req->dev->volume);
+	if (e->pd) {
+		repl = drbd_pd_repl(e->pd);
+		ahead = e->pd->ahead || repl == DRBD_R_AHEAD;
+		e->state = e->kind == DRBD_EPOCH_WRITE &&
+			   drbd_write_needs_state(req, e->pd);
+	}
+	if (batch && (ahead || e->state || e->kind == DRBD_EPOCH_OUT_OF_SYNC))
+		return false;
+	req->r.net[conn->node_id] |= DRBD_REQ_NET_SENDING;
 	e->barrier = drbd_epoch_send(&out->epoch, e->kind, req->epoch,
 				     &e->barrier_nr);
+	if (e->barrier)
+		out->barrier_sent = get_jiffies_64();
 	e->out_of_sync = net & DRBD_REQ_NET_OUT_OF_SYNC;
-	e->state = e->pd && drbd_ahead_needs_state(e->pd, e->kind);
+	if (ahead)
+		e->state |= drbd_ahead_state_first(&e->pd->ahead, e->kind);
+	e->more = drbd_sender_next_ready(conn, req);
 	if (e->kind != DRBD_EPOCH_WRITE)
 		return true;
-	sp = drbd_states_pd(&conn->res->st, conn->node_id, dev->volume);
-	sd = drbd_req_state(dev);
-	/* A write submitted locally is in the activity log, even if failed. */
-	if (e->pd && sd &&
-	    !(sd->call_local_io_error && req->r.state &
-	      (DRBD_REQ_LOCAL_PENDING | DRBD_REQ_LOCAL_COMPLETED)))
-		e->state |= drbd_state_before_data(e->pd->told_disk,
-						   sd->old.disk);
 	e->dagtag = drbd_dagtag_sending(&out->sent, req->dagtag, req->r.size);
 	e->dagtag_before = req->dagtag - (req->r.size >> SECTOR_SHIFT);
-	e->write = drbd_req_wire_write(req, net,
-				       sp ? sp->old.repl : DRBD_R_OFF);
+	e->write = drbd_req_wire_write(req, net, repl);
 	e->copy = !(net & (DRBD_REQ_EXP_RECV_ACK | DRBD_REQ_EXP_WRITE_ACK));
-	e->more = drbd_sender_next_write_ready(conn, req);
 	return true;
 }
 
 static int drbd_send_write(struct drbd_connection *conn,
-			   const struct drbd_send_entry *e)
+			   const struct drbd_send_entry *e, unsigned int flags)
 {
 	struct drbd_req *req = e->req;
 	union drbd_wire_body body = {
@@ -268,69 +380,154 @@ static int drbd_send_write(struct drbd_connection *conn,
 	int volume = req->dev->volume;
 
 	trace_drbd_request_send(req, conn->node_id);
-	if (number == DRBD_P_DATA)
-		return drbd_send_block(conn, DRBD_P_DATA, volume, &body,
-				       req->master, req->r.size,
-				       (e->copy ? 0 : DRBD_SEND_ZEROCOPY) |
-				       (e->more ? DRBD_SEND_MORE : 0));
-	return drbd_send_packet(conn, number, volume, &body, NULL, 0);
+	if (number != DRBD_P_DATA)
+		return __drbd_send_block(conn, number, volume, &body, NULL, 0,
+					 flags);
+	if (!e->copy)
+		flags |= DRBD_SEND_ZEROCOPY;
+	return __drbd_send_block(conn, number, volume, &body, req->master,
+				 req->r.size, flags);
 }
 
-static int drbd_send_read(struct drbd_connection *conn, struct drbd_req *req)
-{
-	const union drbd_wire_body body = {
-		.block.sector = req->sector,
-		.block.block_id = req->iv.id,
-		.block.blksize = req->r.size,
-	};
-
-	trace_drbd_request_send(req, conn->node_id);
-	return drbd_send_packet(conn, DRBD_P_DATA_REQUEST, req->dev->volume,
-				&body, NULL, 0);
-}
-
+/* Called with the data stream locked. */
 static int drbd_sender_send_request(struct drbd_connection *conn,
-				    struct drbd_send_entry *e)
+				    const struct drbd_send_entry *e)
 {
-	enum drbd_request_event event = DRBD_REQ_EV_SENT_OK;
+	unsigned int flags = e->more ? DRBD_SEND_MORE : 0;
+	union drbd_wire_body body = {};
+	u32 number = DRBD_P_OUT_OF_SYNC;
+	struct drbd_req *req = e->req;
 	int rv = 0;
 
 	if (e->barrier)
 		rv = drbd_send_barrier(conn, e->barrier_nr,
-				       e->kind == DRBD_EPOCH_WRITE);
-	if (!rv && e->state)
-		rv = drbd_send_current_state(e->pd);
+				       e->kind == DRBD_EPOCH_OUT_OF_SYNC ?
+				       0 : DRBD_SEND_MORE);
+	if (!rv && e->state) {
+		rv = drbd_send_flush_unlock(conn) ?:
+		     drbd_send_current_state(e->pd);
+		drbd_transport_send_begin(conn->transport, DRBD_DATA_STREAM);
+	}
 	if (!rv && e->dagtag)
-		rv = drbd_send_dagtag(conn, e->dagtag_before);
+		rv = drbd_send_dagtag(conn, e->dagtag_before, DRBD_SEND_MORE);
+	if (rv)
+		return rv;
 	switch (e->kind) {
 	case DRBD_EPOCH_WRITE:
-		if (!rv)
-			rv = drbd_send_write(conn, e);
-		break;
+		return drbd_send_write(conn, e, flags);
 	case DRBD_EPOCH_OUT_OF_SYNC:
-		if (!rv && e->out_of_sync && e->pd)
-			rv = drbd_send_out_of_sync(e->pd, e->req->sector,
-						   e->req->r.size);
-		event = DRBD_REQ_EV_OUT_OF_SYNC_SENT;
+		if (!e->out_of_sync || !e->pd)
+			return 0;
 		break;
 	case DRBD_EPOCH_READ:
-		if (!rv)
-			rv = drbd_send_read(conn, e->req);
+		trace_drbd_request_send(req, conn->node_id);
+		number = DRBD_P_DATA_REQUEST;
+		body.block.block_id = req->iv.id;
 		break;
 	}
+	body.block.sector = req->sector;
+	body.block.blksize = req->r.size;
+	return __drbd_send_block(conn, number, req->dev->volume, &body, NULL, 0,
+				 flags);
+}
+
+static void drbd_sender_request_sent(struct drbd_connection *conn,
+				     const struct drbd_send_entry *e)
+{
+	enum drbd_request_event event =
+		e->error ? DRBD_REQ_EV_SEND_FAIL : DRBD_REQ_EV_SENT_OK;
+
+	if (e->kind == DRBD_EPOCH_OUT_OF_SYNC)
+		event = DRBD_REQ_EV_OUT_OF_SYNC_SENT;
+	e->req->sent = get_jiffies_64();
+	if (!e->error && e->pd)
+		e->pd->sent += drbd_request_payload(&e->req->r);
+	drbd_req_event(e->req, event, conn->node_id, false);
+}
+
+/* Is there a request, a barrier or a dagtag that has not been sent? */
+static bool drbd_sender_has_work(struct drbd_connection *conn)
+{
+	struct drbd_outgoing *out = &conn->out;
+
+	return drbd_sender_peek(conn) || out->sent.last != out->sent.newest ||
+	       (out->epoch.tracking && out->epoch.nr != conn->res->epoch.nr);
+}
+
+/*
+ * Send the first @n entries of &drbd_outgoing.batch, and unlock the data
+ * stream. Returns drbd_sender_has_work(), or a negative errno.
+ */
+static int drbd_sender_send_batch(struct drbd_connection *conn, unsigned int n)
+{
+	struct drbd_send_entry *e, *batch = conn->out.batch->entry;
+	unsigned long irq;
+	int rv = 0;
+
+	for (e = batch; e < batch + n; e++) {
+		rv = rv ?: drbd_sender_send_request(conn, e);
+		e->error = rv;
+	}
+	/* To the earlier ones, a failure here is like a loss on the way. */
+	rv = drbd_send_flush_unlock(conn) ?: rv;
+	batch[n - 1].error = rv;
 	/* The peer's protocol lacks the packet; resync after a reconnect. */
 	if (rv == -EOPNOTSUPP || rv == -EINVAL)
 		drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
-	if (rv && e->kind != DRBD_EPOCH_OUT_OF_SYNC)
-		event = DRBD_REQ_EV_SEND_FAIL;
-	spin_lock_irq(&conn->res->st.lock);
-	e->req->sent = get_jiffies_64();
-	if (!rv && e->pd)
-		e->pd->sent += drbd_request_payload(&e->req->r);
-	drbd_req_event(e->req, event, conn->node_id, false);
-	spin_unlock_irq(&conn->res->st.lock);
-	drbd_req_finish(conn->res);
+	spin_lock_irqsave(&conn->res->st.lock, irq);
+	for (e = batch; e < batch + n; e++)
+		drbd_sender_request_sent(conn, e);
+	rv = rv ?: drbd_sender_has_work(conn);
+	drbd_req_unlock(conn->res, irq);
 	return rv;
+}
+
+/*
+ * Take as many requests as fit into @space bytes of send buffer. A batch must
+ * not wait for the peer: its requests only complete once all of it is sent, and
+ * the peer may need their P_PEER_ACK before it reads on.
+ */
+static unsigned int drbd_sender_fill_batch(struct drbd_connection *conn,
+					   u32 space)
+{
+	struct drbd_req *req = drbd_sender_peek(conn);
+	struct drbd_outgoing *out = &conn->out;
+	unsigned int n;
+
+	/* Jobs go first, and P_SYNC_UUID has its place between two writes. */
+	if (!list_empty(&out->jobs) || out->want_dagtag || out->sync_uuid_due)
+		return 0;
+	for (n = 0; req && n < SEND_BATCH; n++, req = drbd_log_next(req)) {
+		/* The buffer is charged for its own overhead too. */
+		u32 cost = SZ_2K;
+
+		if ((req->op & REQ_OP_MASK) == REQ_OP_WRITE)
+			cost += 2 * req->r.size;
+		if (cost > space ||
+		    !drbd_sender_take(conn, req, &out->batch->entry[n], true))
+			break;
+		space -= cost;
+	}
+	return n;
+}
+
+/* Free space in the send buffer of the locked data stream */
+static u32 drbd_sender_space(struct drbd_connection *conn)
+{
+	struct drbd_transport_stats stats;
+
+	drbd_transport_stats(conn->transport, DRBD_DATA_STREAM, &stats);
+	return stats.send_buffer_size -
+	       min(stats.send_buffer_used, stats.send_buffer_size);
+}
+
+static bool drbd_sender_connected(struct drbd_connection *conn)
+{
+	struct drbd_states *st = &conn->res->st;
+	int c = drbd_states_conn(st, conn->node_id);
+
+	return conn->out.up && c >= 0 &&
+	       st->s.conn[c].old.cstate == DRBD_C_CONNECTED;
 }
 
 /*
@@ -392,60 +589,70 @@ static int drbd_sender_process_log(struct drbd_connection *conn)
 {
 	struct drbd_resource *res = conn->res;
 	struct drbd_outgoing *out = &conn->out;
-	struct drbd_epoch_idle idle = {};
-	bool first = false;
-	bool taken, up;
-	struct drbd_send_entry e;
-	int rv = 0;
 	int volume = DRBD_NO_VOLUME;
-	int c;
+	bool barrier = false;
+	struct drbd_req *next;
+	bool first = false;
+	unsigned int n = 0;
 	u64 dagtag = 0;
-	u32 nr = 0;
+	u32 space, nr;
+	int rv = 0;
 
+	drbd_transport_send_begin(conn->transport, DRBD_DATA_STREAM);
+	space = drbd_sender_space(conn);
 	spin_lock_irq(&res->st.lock);
-	c = drbd_states_conn(&res->st, conn->node_id);
-	up = out->up && c >= 0 &&
-	     res->st.s.conn[c].old.cstate == DRBD_C_CONNECTED;
-	if (up && out->sync_uuid_due)
+	if (!drbd_sender_connected(conn))
+		goto unlock;
+	if (out->sync_uuid_due)
 		volume = drbd_sync_uuid_next(conn,
 					     drbd_sender_start_dagtag(conn));
 	if (volume != DRBD_NO_VOLUME) {
 		spin_unlock_irq(&res->st.lock);
+		drbd_transport_send_end(conn->transport, DRBD_DATA_STREAM);
 		return drbd_io_ops->send_sync_uuid(conn, volume) ?: 1;
 	}
-	if (up && out->want_dagtag) {
+	if (out->want_dagtag) {
 		out->want_dagtag = false;
 		first = true;
 		dagtag = drbd_sender_start_dagtag(conn);
 		drbd_dagtag_connected(&out->sent, dagtag, res->dagtag.now);
 	}
-	taken = up && drbd_sender_next_request(conn, &e);
-	if (up && !taken) {
-		struct drbd_req *next = drbd_sender_peek(conn);
-
-		idle = (struct drbd_epoch_idle) {
+	next = drbd_sender_peek(conn);
+	if (next)
+		n = drbd_sender_fill_batch(conn, space) ?:
+		    drbd_sender_take(conn, next, out->batch->entry, false);
+	if (!n) {
+		const struct drbd_epoch_idle idle = {
 			.nr = res->epoch.nr,
 			.dagtag_seen = !next,
 			.next_not_ready = next,
 		};
+
 		if (!next)
 			volume = drbd_ahead_find_ended_volume(conn);
-		up = drbd_epoch_send_idle(&out->epoch, &idle, &nr);
+		barrier = drbd_epoch_send_idle(&out->epoch, &idle, &nr);
+		if (barrier)
+			out->barrier_sent = get_jiffies_64();
 		if (!next && drbd_dagtag_send_idle(&out->sent)) {
 			first = true;
 			dagtag = out->sent.last;
 		}
 	}
+unlock:
 	spin_unlock_irq(&res->st.lock);
 	if (first)
-		rv = drbd_send_dagtag(conn, dagtag);
-	if (taken)
-		rv = drbd_sender_send_request(conn, &e) ?: rv;
-	else if (up && !rv)
-		rv = drbd_send_barrier(conn, nr, false);
+		rv = drbd_send_dagtag(conn, dagtag, 0);
+	if (n)
+		return drbd_sender_send_batch(conn, n) < 0 ? -EIO : 1;
+	if (barrier && !rv)
+		rv = drbd_send_barrier(conn, nr, 0);
+	if (!rv)
+		drbd_transport_hint(conn->transport, DRBD_DATA_STREAM,
+				    DRBD_HINT_PUSH);
+	rv = drbd_send_flush_unlock(conn) ?: rv;
 	if (!rv && volume != DRBD_NO_VOLUME)
 		return drbd_send_ahead_ended(conn, volume);
-	return rv ?: taken;
+	return rv;
 }
 
 /* With this many acks queued, the receiver pauses until half are sent. */
@@ -488,25 +695,47 @@ static void drbd_sender_work(struct kthread_work *work)
 {
 	struct drbd_connection *conn =
 		container_of(work, struct drbd_connection, out.work);
-	int rv;
 
+	guard(mutex)(&conn->out.sending);
 	do {
-		drbd_run_jobs(conn, &conn->out.jobs, false);
-		rv = drbd_sender_process_log(conn);
-	} while (rv > 0);
-	if (!rv)
-		drbd_send_hint(conn, DRBD_DATA_STREAM, DRBD_HINT_PUSH);
+		if (!list_empty(&conn->out.jobs))
+			drbd_run_jobs(conn, &conn->out.jobs, false);
+	} while (drbd_sender_process_log(conn) > 0);
 }
 
-/* Send all queued acks as one batch. */
-static void drbd_acks_send_batch(struct drbd_connection *conn)
+/* Send one batch without waiting. Returns true if work is left. */
+static bool drbd_sender_run_inline(struct drbd_connection *conn)
 {
-	bool cork;
+	unsigned int n = 0;
+	u32 space;
 
+	lockdep_assert_held(&conn->out.sending);
+
+	/* Leave cryptography to the thread. */
+	if (conn->out.integrity || READ_ONCE(conn->conf.tls) ||
+	    !drbd_transport_send_trylock(conn->transport, DRBD_DATA_STREAM))
+		return true;
+	space = min(drbd_sender_space(conn), INLINE_SPACE);
 	spin_lock_irq(&conn->res->st.lock);
-	cork = conn->conf.tcp_cork && !list_empty(&conn->out.acks) &&
-	       !list_is_singular(&conn->out.acks);
+	if (drbd_sender_connected(conn))
+		n = drbd_sender_fill_batch(conn, space);
 	spin_unlock_irq(&conn->res->st.lock);
+	if (n)
+		return drbd_sender_send_batch(conn, n);
+	drbd_transport_send_end(conn->transport, DRBD_DATA_STREAM);
+	return true;
+}
+
+/* Run the jobs of drbd_acks_queue() as one batch. */
+void drbd_acks_run_jobs(struct drbd_connection *conn)
+{
+	unsigned int jobs = READ_ONCE(conn->out.nr_acks);
+	bool cork = jobs > 1 && READ_ONCE(conn->conf.tcp_cork);
+
+	lockdep_assert_held(&conn->out.acking);
+
+	if (!jobs || !READ_ONCE(conn->out.up))
+		return;
 	if (cork)
 		drbd_send_hint(conn, DRBD_CONTROL_STREAM, DRBD_HINT_CORK);
 	drbd_run_jobs(conn, &conn->out.acks, false);
@@ -516,41 +745,15 @@ static void drbd_acks_send_batch(struct drbd_connection *conn)
 
 static void drbd_ack_work(struct work_struct *work)
 {
-	struct drbd_connection *conn =
-		container_of(work, struct drbd_connection, out.ack_work);
-
-	mutex_lock(&conn->out.acking);
-	drbd_acks_send_batch(conn);
-	mutex_unlock(&conn->out.acking);
+	drbd_acks_send(container_of(work, struct drbd_connection,
+				    out.ack_work));
 }
 
 static void drbd_sender_batch_timer(struct timer_list *timer)
 {
 	struct drbd_outgoing *out = timer_container_of(out, timer, soon);
 
-	queue_work(drbd_ack_wq, &out->ack_work);
 	kthread_queue_work(out->sender, &out->work);
-}
-
-/* Send the jobs queued by drbd_acks_add(). Called by the receiver. */
-void drbd_acks_send(struct drbd_connection *conn)
-{
-	struct drbd_transport_stats stats;
-
-	/* More data has arrived: batch the barrier ack with its ack. */
-	drbd_transport_stats(conn->transport, DRBD_DATA_STREAM, &stats);
-	if (stats.unread_received && READ_ONCE(conn->conf.tcp_cork) &&
-	    READ_ONCE(conn->conf.wire_protocol) != DRBD_PROTOCOL_A) {
-		timer_reduce(&conn->out.soon, jiffies + 1);
-		return;
-	}
-	/* The mutex holder may already have seen an empty list. */
-	if (!mutex_trylock(&conn->out.acking)) {
-		queue_work(drbd_ack_wq, &conn->out.ack_work);
-		return;
-	}
-	drbd_acks_send_batch(conn);
-	mutex_unlock(&conn->out.acking);
 }
 
 static bool drbd_queue_job(struct drbd_connection *conn,
@@ -586,21 +789,10 @@ bool drbd_acks_queue(struct drbd_connection *conn, struct drbd_send_work *job)
 	return drbd_queue_job(conn, job, &conn->out.acks, &conn->out.ack_work);
 }
 
-/*
- * Like drbd_acks_queue(), but the caller must trigger the sending, with
- * drbd_acks_send() or drbd_acks_kick().
- */
-bool drbd_acks_add(struct drbd_connection *conn, struct drbd_send_work *job)
-{
-	return drbd_queue_job(conn, job, &conn->out.acks, NULL);
-}
-
+/* Have drbd_acks_send() called. Any context. */
 void drbd_acks_kick(struct drbd_connection *conn)
 {
-	lockdep_assert_held(&conn->res->st.lock);
-
-	if (conn->out.up && !list_empty(&conn->out.acks))
-		queue_work(drbd_ack_wq, &conn->out.ack_work);
+	queue_work(drbd_ack_wq, &conn->out.ack_work);
 }
 
 /*
@@ -614,9 +806,6 @@ void drbd_acks_throttle(struct drbd_connection *conn)
 
 	if (READ_ONCE(conn->out.nr_acks) < MAX_ACKS)
 		return;
-	spin_lock_irq(&st->lock);
-	drbd_acks_kick(conn);
-	spin_unlock_irq(&st->lock);
 	wait_event_idle(st->wait, READ_ONCE(conn->out.nr_acks) <= MAX_ACKS / 2);
 }
 
@@ -642,7 +831,7 @@ void drbd_senders_kick(struct drbd_resource *res)
 }
 
 /*
- * A write completion has closed an epoch; drbd_req_finish() must follow.
+ * A write completion has closed an epoch; drbd_req_unlock() must follow.
  *
  * Sending the barrier at once lets peers flush during the application's think
  * time. If epochs close within the same jiffy, a separate packet costs more
@@ -686,19 +875,54 @@ void drbd_senders_wake(struct drbd_resource *res, u64 nodes)
 	rcu_read_unlock();
 }
 
+/* Like drbd_senders_wake(), but do the work of idle senders. May sleep. */
+void drbd_senders_run(struct drbd_resource *res, u64 nodes)
+{
+	/* Memory reclaim has little stack left, and must not enter a socket. */
+	if (hweight64(nodes) > INLINE_PEERS || current->flags & PF_MEMALLOC) {
+		drbd_senders_wake(res, nodes);
+		return;
+	}
+	rcu_read_lock();
+	for (; nodes; nodes &= nodes - 1) {
+		struct drbd_connection *conn =
+			xa_load(&res->connections, __ffs64(nodes));
+		bool more = true;
+
+		if (!conn || !READ_ONCE(conn->out.up))
+			continue;
+		/* drbd_outgoing_stop() waits for the mutex, so it pins conn. */
+		if (mutex_trylock(&conn->out.sending)) {
+			rcu_read_unlock();
+			more = drbd_sender_run_inline(conn);
+			rcu_read_lock();
+			mutex_unlock(&conn->out.sending);
+		}
+		if (more && READ_ONCE(conn->out.up))
+			kthread_queue_work(conn->out.sender, &conn->out.work);
+	}
+	rcu_read_unlock();
+}
+
 int drbd_outgoing_init(struct drbd_connection *conn)
 {
 	INIT_LIST_HEAD(&conn->out.jobs);
 	INIT_LIST_HEAD(&conn->out.acks);
+	mutex_init(&conn->out.sending);
 	mutex_init(&conn->out.acking);
 	kthread_init_work(&conn->out.work, drbd_sender_work);
 	INIT_WORK(&conn->out.ack_work, drbd_ack_work);
 	timer_setup(&conn->out.soon, drbd_sender_batch_timer, 0);
 	INIT_WORK(&conn->out.ahead_work, drbd_ahead_work);
+	conn->out.batch = kzalloc_obj(*conn->out.batch, GFP_NOIO);
+	if (!conn->out.batch)
+		return -ENOMEM;
 	conn->out.sender = kthread_run_worker(0, "drbd_s_%s_%d",
 					      conn->res->name, conn->node_id);
-	if (IS_ERR(conn->out.sender))
+	if (IS_ERR(conn->out.sender)) {
+		kfree(conn->out.batch);
 		return PTR_ERR(conn->out.sender);
+	}
 	/* A starting kthread resets its CPU affinity, so wait for that. */
 	kthread_flush_worker(conn->out.sender);
 	return 0;
@@ -707,6 +931,9 @@ int drbd_outgoing_init(struct drbd_connection *conn)
 void drbd_outgoing_destroy(struct drbd_connection *conn)
 {
 	kthread_destroy_worker(conn->out.sender);
+	if (conn->out.batch->headers)
+		put_page(conn->out.batch->headers);
+	kfree(conn->out.batch);
 }
 
 /* Enable sending. Called by the receiver after the handshake. */
@@ -723,7 +950,7 @@ void drbd_outgoing_up(struct drbd_connection *conn)
 	out->since = get_jiffies_64();
 	out->barrier_sent = out->since;
 	drbd_ahead_reset(conn);
-	out->up = true;
+	WRITE_ONCE(out->up, true);
 	spin_unlock_irq(&conn->res->st.lock);
 }
 
@@ -739,12 +966,16 @@ void drbd_outgoing_stop(struct drbd_connection *conn)
 	synchronize_rcu();
 	timer_delete_sync(&conn->out.soon);
 	kthread_cancel_work_sync(&conn->out.work);
-	cancel_work_sync(&conn->out.ack_work);
+	/* Wait for drbd_senders_run(). */
+	mutex_lock(&conn->out.sending);
+	mutex_unlock(&conn->out.sending);
 	cancel_work_sync(&conn->out.ahead_work);
 	/* A P_PEER_ACK for this connection must not go out on the next. */
 	flush_work(&res->peer_ack_work.work);
 	drbd_run_jobs(conn, &conn->out.jobs, true);
+	mutex_lock(&conn->out.acking);
 	drbd_run_jobs(conn, &conn->out.acks, true);
+	mutex_unlock(&conn->out.acking);
 }
 
 /*
@@ -802,7 +1033,7 @@ void drbd_ahead_check(struct drbd_connection *conn, struct drbd_device *dev)
 		.up_to_date = drbd_req_disk(dev) == DRBD_D_UP_TO_DATE,
 		.fill = conn->conf.cong_fill,
 		.extents = conn->conf.cong_extents,
-		.hot_extents = dev->actlog.al.used,
+		.hot_extents = drbd_al_used(&dev->actlog.al),
 	};
 	struct drbd_peer_device *pd = xa_load(&conn->peer_devices, dev->volume);
 	enum drbd_congested why;

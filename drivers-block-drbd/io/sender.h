@@ -23,14 +23,14 @@ void drbd_outgoing_lost(struct drbd_connection *conn);
 bool drbd_sender_queue(struct drbd_connection *conn,
 		       struct drbd_send_work *job);
 bool drbd_acks_queue(struct drbd_connection *conn, struct drbd_send_work *job);
-bool drbd_acks_add(struct drbd_connection *conn, struct drbd_send_work *job);
 void drbd_acks_kick(struct drbd_connection *conn);
-void drbd_acks_send(struct drbd_connection *conn);
+void drbd_acks_run_jobs(struct drbd_connection *conn);
 void drbd_acks_throttle(struct drbd_connection *conn);
 void drbd_sender_kick(struct drbd_connection *conn);
 void drbd_senders_kick(struct drbd_resource *res);
 void drbd_senders_barrier(struct drbd_device *dev);
 void drbd_senders_wake(struct drbd_resource *res, u64 nodes);
+void drbd_senders_run(struct drbd_resource *res, u64 nodes);
 int drbd_send_block(struct drbd_connection *conn, u32 number, int volume,
 		    const union drbd_wire_body *body, struct bio *bio,
 		    u32 bytes, unsigned int flags);

@@ -6,11 +6,15 @@
  * waits for its activity log extents and for overlapping requests. Finally, in
  * one critical section, it gets its dagtag and epoch, and the local disk and
  * the peers that receive it are chosen.
+ *
+ * If nothing has to be waited for, all of that is a single critical section,
+ * which a batch of writes shares. Reads from a healthy disk skip it altogether.
  */
 
 #include <linux/bio.h>
 #include <linux/blkdev.h>
 #include <linux/hashtable.h>
+#include <linux/sizes.h>
 #include <linux/slab.h>
 
 #include "../meta/backing.h"
@@ -26,6 +30,21 @@
 #include "route_rules.h"
 #include "sender.h"
 
+/* Limits of a batch of writes */
+#define BATCH_BIOS	32
+#define BATCH_BYTES	SZ_128K
+/* With this many writes in flight, further ones are batched by the worker. */
+#define BUSY_WRITES	2
+/* A lower max-io-depth is enforced for local reads too. */
+#define DIRECT_READ_DEPTH	8000
+
+/* A read that goes to the backing device without a struct drbd_req */
+struct drbd_direct_read {
+	struct drbd_device *dev;
+	unsigned long begun;
+	struct bio clone;
+};
+
 static struct bio_set drbd_clone_bio_set;
 /* Separate, as its work waits for memory that other work items free. */
 static struct workqueue_struct *submit_wq;
@@ -37,7 +56,9 @@ int drbd_submit_init(void)
 	submit_wq = alloc_workqueue("drbd_submit", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
 	if (!submit_wq)
 		return -ENOMEM;
-	err = bioset_init(&drbd_clone_bio_set, BIO_POOL_SIZE, 0, 0);
+	err = bioset_init(&drbd_clone_bio_set, BIO_POOL_SIZE,
+			  offsetof(struct drbd_direct_read, clone),
+			  BIOSET_PERCPU_CACHE);
 	if (err)
 		destroy_workqueue(submit_wq);
 	return err;
@@ -51,14 +72,12 @@ void drbd_submit_exit(void)
 
 void drbd_submit_kick(struct drbd_device *dev)
 {
-	lockdep_assert_held(&dev->res->st.lock);
-
 	queue_work(submit_wq, &dev->ready_work);
 }
 
 static bool drbd_req_must_fail(struct drbd_device *dev, bool write)
 {
-	return drbd_req_error_io(dev) ||
+	return drbd_io_state(dev)->error ||
 	       (write && dev->res->st.s.old.role != DRBD_ROLE_PRIMARY);
 }
 
@@ -79,23 +98,19 @@ static bool drbd_req_is_aligned(const struct drbd_req *req)
 static struct drbd_admit_state drbd_admission_inputs(struct drbd_device *dev,
 						     bool write)
 {
+	const struct drbd_io_state *io = drbd_io_state(dev);
 	struct drbd_state_dev *sd = drbd_req_state(dev);
-	struct drbd_admit_state admit = {
-		.io_error = drbd_req_error_io(dev),
-		.suspended = drbd_req_suspended(dev),
+
+	return (struct drbd_admit_state) {
+		.io_error = io->error,
+		.suspended = io->suspended,
 		.suspend_count = dev->suspended,
+		.unstable = io->unstable,
+		.want_new_uuid = (sd && sd->old.want_new_uuid) ||
+				 dev->generating,
 		.in_flight = dev->in_flight[write],
 		.limit = dev->res->opts.nr_requests,
 	};
-
-	if (sd) {
-		const struct drbd_state_vector *s = &dev->res->st.s;
-
-		admit.unstable = drbd_state_blocks_new_io(s, sd - s->dev,
-							  DRBD_OLD);
-		admit.want_new_uuid = sd->old.want_new_uuid || dev->generating;
-	}
-	return admit;
 }
 
 static enum drbd_admission drbd_admission_check(struct drbd_device *dev,
@@ -143,20 +158,23 @@ static bool drbd_req_is_replicated(struct drbd_req *req)
 	int node;
 
 	guard(spinlock_irqsave)(&req->dev->res->st.lock);
-	for (node = 0; node < DRBD_NODES; node++) {
+	drbd_request_for_each_peer(&req->r, node) {
 		if (req->r.net[node] & DRBD_REQ_EXP_BARRIER_ACK)
 			return true;
 	}
 	return false;
 }
 
+/*
+ * The local disk is usually done before the peers are. A write that waits for
+ * an ack cannot complete anyway, so its success is only noted, without the
+ * state lock. drbd_req_collect_local() picks it up later.
+ */
 static void drbd_req_local_complete(struct bio *bio)
 {
 	struct drbd_req *req = bio->bi_private;
 	struct drbd_device *dev = req->dev;
-	struct drbd_resource *res = dev->res;
 	int error = blk_status_to_errno(bio->bi_status);
-	struct bio *master = NULL;
 	unsigned long irq;
 
 	atomic_dec(&dev->local_bios);
@@ -165,28 +183,22 @@ static void drbd_req_local_complete(struct bio *bio)
 	     drbd_req_is_replicated(req)))
 		drbd_handle_io_error(dev);
 	bio_put(bio);
-	/* RCU keeps the resource alive after we drop the disk reference. */
-	rcu_read_lock();
-	spin_lock_irqsave(&res->st.lock, irq);
 	req->local = NULL;
+	if (!error && atomic_cmpxchg(&req->iv.lazy, DRBD_LAZY_ALLOWED,
+				     DRBD_LAZY_COMPLETED) == DRBD_LAZY_ALLOWED)
+		goto out;
+	spin_lock_irqsave(&dev->res->st.lock, irq);
 	req->r.error = error;
 	if (req->r.state & DRBD_REQ_LOCAL_ABORTED)
 		drbd_req_hold_pages(req, false);
 	if (req->r.state & DRBD_REQ_WRITE)
 		drbd_interval_advance(dev, &req->iv,
 				      DRBD_INTERVAL_BACKING_COMPLETED);
-	else if (!error)
-		master = drbd_req_read_end(req);
-	if (!master)
-		drbd_req_event(req, error ? drbd_req_error_event(req) :
-			       DRBD_REQ_EV_LOCAL_OK, DRBD_NO_NODE, false);
-	spin_unlock_irqrestore(&res->st.lock, irq);
+	drbd_req_event(req, error ? drbd_req_error_event(req) :
+		       DRBD_REQ_EV_LOCAL_OK, DRBD_NO_NODE, false);
+	drbd_req_unlock(dev->res, irq);
+out:
 	drbd_put_ldev(dev);
-	if (master)
-		bio_endio(master);
-	else
-		drbd_req_finish(res);
-	rcu_read_unlock();
 }
 
 static void drbd_req_bounce_endio(struct bio *bio)
@@ -299,21 +311,6 @@ void drbd_req_discard_work(struct work_struct *work)
 	}
 }
 
-static bool drbd_data_accessible(struct drbd_device *dev)
-{
-	struct drbd_state_vector *s = &dev->res->st.s;
-	int d = drbd_states_dev(&dev->res->st, dev->volume);
-	unsigned int c;
-
-	if (d < 0 || s->dev[d].old.disk == DRBD_D_UP_TO_DATE)
-		return d >= 0;
-	for (c = 0; c < s->nconn; c++) {
-		if (drbd_state_pd(s, d, c)->old.disk == DRBD_D_UP_TO_DATE)
-			return true;
-	}
-	return false;
-}
-
 static enum drbd_request_event
 drbd_write_event(const struct drbd_connection *conn)
 {
@@ -327,60 +324,48 @@ drbd_write_event(const struct drbd_connection *conn)
 	}
 }
 
-static enum drbd_write_send_mode
-drbd_req_peer_send_mode(struct drbd_device *dev, int node)
-{
-	struct drbd_state_pd *sp =
-		drbd_states_pd(&dev->res->st, node, dev->volume);
-
-	if (!sp)
-		return DRBD_SEND_NOTHING;
-	return drbd_route_write(sp->old.disk, sp->old.repl,
-				sp->old.replication);
-}
-
-static void drbd_req_assign_peers(struct drbd_req *req)
+/* Returns true if a peer is going to acknowledge the write. */
+static bool drbd_req_assign_peers(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
+	const struct drbd_io_state *io = drbd_io_state(dev);
 	struct drbd_resource *res = dev->res;
 	struct drbd_connection *conn;
+	bool acked = false;
 	unsigned long i;
 
 	drbd_for_each_connection_rcu(res, i, conn) {
 		if (!conn->out.up)
 			continue;
-		switch (drbd_req_peer_send_mode(dev, i)) {
-		case DRBD_SEND_DATA:
+		if (io->send_data & drbd_node_mask(i)) {
 			drbd_req_event(req, drbd_write_event(conn), i, false);
 			drbd_epoch_limit(&res->epoch, conn->conf.max_epoch_size,
 					 drbd_op_is_batch(req->op),
 					 conn->link.version);
 			drbd_req_event(req, DRBD_REQ_EV_READY, i, false);
 			drbd_ahead_check(conn, dev);
-			break;
-		case DRBD_SEND_OUT_OF_SYNC:
+			acked |= conn->conf.wire_protocol != DRBD_PROTOCOL_A;
+		} else if (io->send_oos & drbd_node_mask(i)) {
 			drbd_epoch_add_out_of_sync(&conn->out.mix, req->epoch);
 			drbd_req_event(req, DRBD_REQ_EV_NET_OUT_OF_SYNC, i,
 				       false);
-			break;
-		case DRBD_SEND_NOTHING:
-			break;
+			res->senders_due |= drbd_node_mask(i);
 		}
 	}
+	return acked;
 }
 
 static void drbd_req_assign_dagtag_epoch(struct drbd_req *req)
 {
-	struct drbd_device *dev = req->dev;
-	struct drbd_resource *res = dev->res;
+	u64 data = drbd_io_state(req->dev)->send_data;
+	struct drbd_resource *res = req->dev->res;
 	struct drbd_connection *conn;
 	unsigned long i;
 
 	if (req->r.size) {
 		req->dagtag = drbd_dagtag_write(&res->dagtag, req->r.size);
 		drbd_for_each_connection_rcu(res, i, conn) {
-			if (conn->out.up &&
-			    drbd_req_peer_send_mode(dev, i) == DRBD_SEND_DATA)
+			if (conn->out.up && data & drbd_node_mask(i))
 				drbd_epoch_close_before_data(&res->epoch,
 							     &conn->out.mix);
 		}
@@ -390,37 +375,34 @@ static void drbd_req_assign_dagtag_epoch(struct drbd_req *req)
 
 static void drbd_req_flush_mark_peers(struct drbd_req *req)
 {
-	struct drbd_state_vector *s = &req->dev->res->st.s;
-	int d = drbd_states_dev(&req->dev->res->st, req->dev->volume);
-	unsigned int c;
+	u64 nodes;
 
-	for (c = 0; d >= 0 && c < s->nconn; c++) {
-		if (drbd_state_pd(s, d, c)->old.disk == DRBD_D_UP_TO_DATE)
-			drbd_req_event(req, DRBD_REQ_EV_FLUSH_COVERED,
-				       s->conn[c].node_id, false);
-	}
+	for (nodes = ~drbd_io_state(req->dev)->stale; nodes; nodes &= nodes - 1)
+		drbd_req_event(req, DRBD_REQ_EV_FLUSH_COVERED, __ffs64(nodes),
+			       false);
 }
 
 /* The oldest epoch that a peer with protocol C has yet to confirm as stable. */
 static u32 drbd_oldest_unstable_epoch(struct drbd_resource *res)
 {
-	const struct drbd_state_vector *s = &res->st.s;
 	u16 mask = DRBD_REQ_EXP_WRITE_ACK | DRBD_REQ_NET_DONE;
-	u16 net;
-	struct drbd_req *req;
-	unsigned int c;
+	struct drbd_connection *conn;
+	u32 oldest = res->epoch.nr;
+	unsigned long i;
 
 	/* While I/O is suspended, a lost peer may still come back. */
-	if (!drbd_state_suspended(s, DRBD_OLD))
+	if (!drbd_state_suspended(&res->st.s, DRBD_OLD))
 		mask |= DRBD_REQ_NET_LOST;
-	list_for_each_entry(req, &res->writes, writes) {
-		for (c = 0; c < s->nconn; c++) {
-			net = req->r.net[s->conn[c].node_id];
-			if ((net & mask) == DRBD_REQ_EXP_WRITE_ACK)
-				return req->epoch;
-		}
+	guard(rcu)();
+	drbd_for_each_connection_rcu(res, i, conn) {
+		struct drbd_req *req = drbd_log_oldest_unconfirmed(conn, true);
+
+		while (req && (req->r.net[i] & mask) != DRBD_REQ_EXP_WRITE_ACK)
+			req = drbd_log_next_write(req);
+		if (req && !drbd_epoch_reached(req->epoch, oldest))
+			oldest = req->epoch;
 	}
-	return res->epoch.nr;
+	return oldest;
 }
 
 /*
@@ -428,7 +410,7 @@ static u32 drbd_oldest_unstable_epoch(struct drbd_resource *res)
  * peers flush before they send P_BARRIER_ACK. So a flush has to wait only until
  * the epochs before its own are acknowledged.
  *
- * The caller runs drbd_req_finish() after dropping the state lock.
+ * The caller drops the state lock with drbd_req_unlock().
  */
 void drbd_release_flushes(struct drbd_resource *res)
 {
@@ -440,10 +422,11 @@ void drbd_release_flushes(struct drbd_resource *res)
 		return;
 	unstable = drbd_oldest_unstable_epoch(res);
 	list_for_each_entry_safe(req, next, &res->flushes, entry) {
+		const struct drbd_io_state *io = drbd_io_state(req->dev);
+
 		if ((s32)(unstable - req->epoch) < 0)
 			break;
-		if (drbd_req_suspended(req->dev) &&
-		    !drbd_data_accessible(req->dev))
+		if (io->suspended && !io->accessible && !io->error)
 			continue;
 		list_del_init(&req->entry);
 		drbd_req_flush_mark_peers(req);
@@ -451,31 +434,49 @@ void drbd_release_flushes(struct drbd_resource *res)
 	}
 }
 
-/* Returns true if the write must be submitted locally. */
-static bool drbd_req_begin_write(struct drbd_req *req)
+/* Free the local bio of an unstarted request, if it has one. */
+static void drbd_req_drop_local_bio(struct drbd_req *req)
+{
+	if (!req->local)
+		return;
+	if (req->bounced)
+		bio_free_pages(req->local);
+	bio_put(req->local);
+	req->local = NULL;
+	req->bounced = false;
+	drbd_put_ldev(req->dev);
+}
+
+/* Don't submit to a failed or detaching disk. */
+static void drbd_req_drop_failed_disk(struct drbd_req *req)
+{
+	if (drbd_req_disk(req->dev) < DRBD_D_INCONSISTENT)
+		drbd_req_drop_local_bio(req);
+}
+
+/* The local bio, if it is to be submitted, is added to @submit. */
+static void drbd_req_begin_write(struct drbd_req *req, struct bio_list *submit)
 {
 	struct drbd_device *dev = req->dev;
 	const struct drbd_admit_state admit = drbd_admission_inputs(dev, true);
-	struct bio *local = req->local;
+	const struct drbd_io_state *io = drbd_io_state(dev);
+	struct drbd_resource *res = dev->res;
+	u32 epoch = res->epoch.nr;
+	bool acked = false;
 
-	lockdep_assert_held(&req->dev->res->st.lock);
-
-	/* Don't submit to a failed or detaching disk. */
-	if (drbd_req_disk(dev) < DRBD_D_INCONSISTENT) {
-		req->local = NULL;
-		local = NULL;
-	}
+	drbd_req_drop_failed_disk(req);
 	/* Also start over if a disk was attached in the meantime. */
 	if (drbd_must_readmit_write(&admit) ||
-	    (req->r.size && !local &&
-	     drbd_req_disk(dev) >= DRBD_D_INCONSISTENT)) {
+	    (req->r.size && !req->local && io->disk >= DRBD_D_INCONSISTENT)) {
+		drbd_req_drop_local_bio(req);
 		drbd_req_event(req, DRBD_REQ_EV_POSTPONE, DRBD_NO_NODE, false);
-		return false;
+		return;
 	}
-	if (!drbd_data_accessible(dev) || drbd_req_must_fail(dev, true)) {
+	if (!io->accessible || drbd_req_must_fail(dev, true)) {
+		drbd_req_drop_local_bio(req);
 		req->r.error = -EIO;
 		drbd_req_event(req, DRBD_REQ_EV_SUBMITTED, DRBD_NO_NODE, false);
-		return false;
+		return;
 	}
 	rcu_read_lock();
 	drbd_req_assign_dagtag_epoch(req);
@@ -483,66 +484,56 @@ static bool drbd_req_begin_write(struct drbd_req *req)
 		/* A read-write remount does not reopen the device. */
 		dev->writable = dev->openers;
 		drbd_log_append(req);
-		drbd_req_assign_peers(req);
+		acked = drbd_req_assign_peers(req);
 		if (drbd_req_awaits_uuid_ack(dev, req->epoch))
-			drbd_epoch_close(&dev->res->epoch);
+			drbd_epoch_close(&res->epoch);
 	}
-	if (local)
+	rcu_read_unlock();
+	if (req->local) {
 		drbd_req_event(req, DRBD_REQ_EV_LOCAL_SUBMIT, DRBD_NO_NODE,
 			       false);
-	rcu_read_unlock();
-	dev->res->senders_due = ~0ULL;
-	if (!req->r.size) {
-		list_add_tail(&req->entry, &dev->res->flushes);
-		drbd_release_flushes(dev->res);
-		return local;
+		bio_list_add(submit, req->local);
 	}
+	/* A barrier may be due. A flush does not let it wait for company. */
+	if (!req->r.size || res->epoch.nr != epoch)
+		res->senders_due = ~0ULL;
+	if (!req->r.size) {
+		list_add_tail(&req->entry, &res->flushes);
+		drbd_release_flushes(res);
+		return;
+	}
+	acked &= req->local && !dev->intervals_waiting;
 	drbd_req_event(req, DRBD_REQ_EV_SUBMITTED, DRBD_NO_NODE, false);
-	return local;
-}
-
-/* Free an unsubmitted local bio. Its request may already be freed. */
-static void drbd_drop_local_bio(struct drbd_device *dev, struct bio *local)
-{
-	if (local->bi_end_io == drbd_req_bounce_endio)
-		bio_free_pages(local);
-	bio_put(local);
-	drbd_put_ldev(dev);
+	if (acked)
+		atomic_set(&req->iv.lazy, DRBD_LAZY_ALLOWED);
 }
 
 /*
- * Called after starting a request and dropping the state lock. Submits @local,
- * if any, or drops it; in the latter case the request may already be freed.
+ * Drop the state lock after starting requests, and submit them. Unless the
+ * caller @may_send, which can wait for socket memory, the senders are woken.
  */
-static void drbd_req_submit_local(struct drbd_device *dev, struct bio *local,
-				  bool submitted)
+static void drbd_submit_unlock(struct drbd_device *dev, struct bio_list *submit,
+			       bool may_send, unsigned long irq)
+	__releases(&dev->res->st.lock)
 {
-	/* Wake the senders first: local submission may block. */
-	drbd_req_finish(dev->res);
-	if (!local)
-		return;
-	if (!submitted) {
-		drbd_drop_local_bio(dev, local);
-		return;
+	u64 senders = may_send ? dev->res->senders_due : 0;
+	struct blk_plug plug;
+	struct bio *local;
+
+	dev->res->senders_due &= ~senders;
+	drbd_req_unlock(dev->res, irq);
+	/* The network first: it takes longer, and local submission may block. */
+	drbd_senders_run(dev->res, senders);
+	blk_start_plug(&plug);
+	while ((local = bio_list_pop(submit))) {
+		atomic_inc(&dev->local_bios);
+		if (drbd_op_is_batch(local->bi_opf))
+			drbd_req_queue_batch(local->bi_private);
+		else
+			drbd_submit(dev->minor,
+				    drbd_op_fault_type(local->bi_opf), local);
 	}
-	atomic_inc(&dev->local_bios);
-	if (drbd_op_is_batch(local->bi_opf))
-		drbd_req_queue_batch(local->bi_private);
-	else
-		drbd_submit(dev->minor, drbd_op_fault_type(local->bi_opf),
-			    local);
-}
-
-static void drbd_req_start_write(struct drbd_req *req)
-{
-	struct drbd_device *dev = req->dev;
-	struct bio *local = req->local;
-	bool submit;
-
-	spin_lock_irq(&dev->res->st.lock);
-	submit = drbd_req_begin_write(req);
-	spin_unlock_irq(&dev->res->st.lock);
-	drbd_req_submit_local(dev, local, submit);
+	blk_finish_plug(&plug);
 }
 
 static void drbd_req_unblocked(struct drbd_interval *iv)
@@ -550,7 +541,32 @@ static void drbd_req_unblocked(struct drbd_interval *iv)
 	struct drbd_req *req = container_of(iv, struct drbd_req, iv);
 
 	list_add_tail(&req->entry, &req->dev->ready);
-	drbd_submit_kick(req->dev);
+	queue_work(drbd_disk_wq, &req->dev->unblock_work);
+}
+
+/*
+ * Start the writes that were blocked. They hold memory that drbd_request_work()
+ * may be waiting for, so this cannot be left to it.
+ */
+void drbd_req_unblock_work(struct work_struct *work)
+{
+	struct drbd_device *dev =
+		container_of(work, struct drbd_device, unblock_work);
+	struct bio_list submit = BIO_EMPTY_LIST;
+	struct drbd_req *req;
+	unsigned long irq;
+
+	do {
+		spin_lock_irqsave(&dev->res->st.lock, irq);
+		req = list_first_entry_or_null(&dev->ready, struct drbd_req,
+					       entry);
+		if (req) {
+			list_del_init(&req->entry);
+			drbd_req_begin_write(req, &submit);
+		}
+		drbd_submit_unlock(dev, &submit, false, irq);
+		cond_resched();
+	} while (req);
 }
 
 /* Returns false if the write has to wait for an overlapping request. */
@@ -560,17 +576,6 @@ static bool drbd_req_claim_interval(struct drbd_req *req)
 
 	drbd_interval_insert(req->dev, &req->iv);
 	return !drbd_interval_blocked(req->dev, &req->iv);
-}
-
-/* Drop the local bio of an unstarted request if the disk is going away. */
-static void drbd_req_drop_failed_disk(struct drbd_req *req)
-{
-	lockdep_assert_held(&req->dev->res->st.lock);
-
-	if (!req->local || drbd_req_disk(req->dev) >= DRBD_D_INCONSISTENT)
-		return;
-	drbd_drop_local_bio(req->dev, req->local);
-	req->local = NULL;
 }
 
 /*
@@ -589,27 +594,25 @@ void drbd_submit_drop_disk_refs(struct drbd_device *dev)
 			drbd_req_drop_failed_disk(req);
 	}
 	spin_unlock_irq(&dev->res->st.lock);
-	drbd_al_fail_local_waiters(dev);
+	drbd_actlog_shutdown(dev);
 }
 
 static void drbd_req_got_extents(struct drbd_al_ref *ex, bool ok)
 {
 	struct drbd_req *req = container_of(ex, struct drbd_req, ex);
-	struct drbd_states *st = &req->dev->res->st;
-	bool ready;
+	struct bio_list submit = BIO_EMPTY_LIST;
+	struct drbd_device *dev = req->dev;
+	unsigned long irq;
 
+	spin_lock_irqsave(&dev->res->st.lock, irq);
 	/* The disk is failing or detaching; continue without it. */
-	if (!ok) {
-		drbd_drop_local_bio(req->dev, req->local);
-		req->local = NULL;
-	}
-	spin_lock_irq(&st->lock);
+	if (!ok)
+		drbd_req_drop_local_bio(req);
 	drbd_req_drop_failed_disk(req);
 	req->r.state |= DRBD_REQ_IN_AL;
-	ready = drbd_req_claim_interval(req);
-	spin_unlock_irq(&st->lock);
-	if (ready)
-		drbd_req_start_write(req);
+	if (drbd_req_claim_interval(req))
+		drbd_req_begin_write(req, &submit);
+	drbd_submit_unlock(dev, &submit, false, irq);
 }
 
 /* Returns false if the write has to wait; a callback then starts it. */
@@ -684,8 +687,21 @@ static int drbd_read_pick_peer(struct drbd_device *dev, u64 *left)
 	return drbd_read_candidate(&peers, left);
 }
 
-/* Returns true if the read must be submitted locally. */
-static bool drbd_req_begin_read(struct drbd_req *req)
+/*
+ * Let further reads bypass the state lock if the state gives them nothing to
+ * wait for or to decide. The next state change revokes that.
+ */
+static void drbd_allow_direct_reads(struct drbd_device *dev)
+{
+	const struct drbd_io_state *io = drbd_io_state(dev);
+
+	if (io->disk == DRBD_D_UP_TO_DATE && io->quorate && !io->error &&
+	    drbd_admission_check(dev, false) == DRBD_ADMIT)
+		WRITE_ONCE(dev->direct_reads, true);
+}
+
+/* The local bio, if it is to be submitted, is added to @submit. */
+static void drbd_req_begin_read(struct drbd_req *req, struct bio_list *submit)
 {
 	struct drbd_device *dev = req->dev;
 	struct drbd_read_choice choice = {
@@ -712,12 +728,19 @@ static bool drbd_req_begin_read(struct drbd_req *req)
 	req->epoch = dev->res->epoch.nr;
 	switch (drbd_read_choose(&choice, &dev->read_toggle)) {
 	case DRBD_READ_FAIL:
+		drbd_req_drop_local_bio(req);
 		req->r.error = -EIO;
 		break;
 	case DRBD_READ_LOCAL:
-		drbd_req_read_begin(req);
-		return true;
+		/* No peer is involved, so it is not really put on the log. */
+		drbd_request_mark_logged(&req->r, false, false);
+		drbd_req_event(req, DRBD_REQ_EV_LOCAL_SUBMIT, DRBD_NO_NODE,
+			       false);
+		bio_list_add(submit, req->local);
+		drbd_allow_direct_reads(dev);
+		break;
 	case DRBD_READ_REMOTE:
+		drbd_req_drop_local_bio(req);
 		dev->read_left = left;
 		drbd_log_append(req);
 		drbd_req_event(req, DRBD_REQ_EV_NET_READ, peer, false);
@@ -725,7 +748,6 @@ static bool drbd_req_begin_read(struct drbd_req *req)
 		break;
 	}
 	drbd_req_event(req, DRBD_REQ_EV_SUBMITTED, DRBD_NO_NODE, false);
-	return false;
 }
 
 static u32 drbd_req_initial_state(blk_opf_t op)
@@ -737,17 +759,18 @@ static u32 drbd_req_initial_state(blk_opf_t op)
 }
 
 static struct drbd_req *drbd_req_create(struct drbd_device *dev,
-					struct bio *bio)
+					struct bio *bio, gfp_t gfp)
 {
-	struct drbd_req *req = drbd_req_alloc();
+	struct drbd_req *req = drbd_req_alloc(gfp);
 
+	if (!req)
+		return NULL;
 	drbd_request_init(&req->r, drbd_req_initial_state(bio->bi_opf),
 			  bio->bi_iter.bi_size);
 	req->dev = dev;
 	req->master = bio;
 	req->op = bio->bi_opf;
 	req->begun = get_jiffies_64();
-	bdev_start_io_acct(bio->bi_bdev, bio_op(bio), req->begun);
 	req->sector = bio->bi_iter.bi_sector;
 	drbd_interval_init(&req->iv, req->sector, bio->bi_iter.bi_size,
 			   DRBD_INTERVAL_LOCAL_WRITE, DRBD_NO_NODE,
@@ -816,7 +839,7 @@ static struct bio *drbd_req_alloc_bounce(struct drbd_req *req)
 	return bio;
 }
 
-static void drbd_req_alloc_local_bio(struct drbd_req *req)
+static void drbd_req_alloc_local_bio(struct drbd_req *req, gfp_t gfp)
 {
 	struct drbd_device *dev = req->dev;
 	struct bio *bio;
@@ -828,8 +851,12 @@ static void drbd_req_alloc_local_bio(struct drbd_req *req)
 		if (req->local)
 			return;
 	}
-	bio = bio_alloc_clone(drbd_data_bdev(dev->backing), req->master,
-			      GFP_NOIO, &drbd_clone_bio_set);
+	bio = bio_alloc_clone(drbd_data_bdev(dev->backing), req->master, gfp,
+			      &drbd_clone_bio_set);
+	if (!bio) {
+		drbd_put_ldev(dev);
+		return;
+	}
 	bio->bi_private = req;
 	bio->bi_end_io = drbd_req_local_endio;
 	if (op_is_write(req->op))
@@ -837,45 +864,143 @@ static void drbd_req_alloc_local_bio(struct drbd_req *req)
 	req->local = bio;
 }
 
-/*
- * Turn an admitted and counted bio into a request. Unless it has to wait, it is
- * started in the same critical section.
- */
-static void drbd_req_start(struct drbd_device *dev, struct bio *bio)
+/* An old peer may have connected since @bio was split. */
+static bool drbd_bio_exceeds_limits(struct bio *bio)
 {
-	bool write = op_is_write(bio->bi_opf);
-	bool submit = false;
-	struct drbd_req *req = drbd_req_create(dev, bio);
-	struct bio *local;
+	const struct queue_limits *lim = bdev_limits(bio->bi_bdev);
 
-	drbd_req_alloc_local_bio(req);
-	spin_lock_irq(&dev->res->st.lock);
-	req->counted = true;
-	req->iv.id = ++dev->res->serial;
-	hash_add(dev->res->requests, &req->hash, req->iv.id);
-	trace_drbd_request_queue(req);
-	drbd_req_drop_failed_disk(req);
-	local = req->local;
-	/* Check here, so that restarted bios are checked again. */
-	if (drbd_req_must_fail(dev, write) || !drbd_req_is_aligned(req)) {
-		drbd_req_dec_in_flight(req);
-		drbd_req_end_master(req, BLK_STS_IOERR);
-		drbd_req_free(req);
-	} else if (!write) {
-		submit = drbd_req_begin_read(req);
-	} else if (drbd_req_prepare_write(req)) {
-		submit = drbd_req_begin_write(req);
-	} else {
-		local = NULL;
+	switch (bio_op(bio)) {
+	case REQ_OP_DISCARD:
+		return bio_sectors(bio) > lim->max_discard_sectors;
+	case REQ_OP_WRITE_ZEROES:
+		return bio_sectors(bio) > lim->max_write_zeroes_sectors;
+	default:
+		return bio_sectors(bio) > lim->max_sectors;
 	}
-	spin_unlock_irq(&dev->res->st.lock);
-	drbd_req_submit_local(dev, local, submit);
 }
 
 static void drbd_req_count_in_flight(struct drbd_device *dev, bool write)
 {
 	dev->in_flight[write]++;
 	dev->requests++;
+}
+
+/*
+ * Requests are allocated before their admission, to save a critical section.
+ * If that fails, @req is freed, and its bio waits for drbd_request_work().
+ */
+static bool drbd_req_admit(struct drbd_req *req)
+{
+	struct drbd_device *dev = req->dev;
+	bool write = op_is_write(req->op);
+
+	/* The clone is missing if memory was short, or the disk is new. */
+	if ((req->local || drbd_req_disk(dev) < DRBD_D_INCONSISTENT) &&
+	    bio_list_empty(&dev->waiting) &&
+	    drbd_admission_check(dev, write) == DRBD_ADMIT &&
+	    !drbd_bio_exceeds_limits(req->master)) {
+		drbd_req_count_in_flight(dev, write);
+		return true;
+	}
+	bio_list_add(&dev->waiting, req->master);
+	if (bio_list_peek(&dev->waiting) == req->master)
+		drbd_submit_kick(dev);
+	drbd_req_drop_local_bio(req);
+	dev->requests++;
+	drbd_req_free(req);
+	return false;
+}
+
+/* Start an admitted and counted request, unless it has to wait. */
+static void drbd_req_start(struct drbd_req *req, struct bio_list *submit)
+{
+	struct drbd_device *dev = req->dev;
+	bool write = op_is_write(req->op);
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	bdev_start_io_acct(req->master->bi_bdev, bio_op(req->master),
+			   req->begun);
+	req->counted = true;
+	req->iv.id = ++dev->res->serial;
+	hash_add(dev->res->requests, &req->hash, req->iv.id);
+	trace_drbd_request_queue(req);
+	drbd_req_drop_failed_disk(req);
+	/* Check here, so that restarted bios are checked again. */
+	if (drbd_req_must_fail(dev, write) || !drbd_req_is_aligned(req)) {
+		drbd_req_drop_local_bio(req);
+		drbd_req_dec_in_flight(req);
+		drbd_req_end_master(req, BLK_STS_IOERR);
+		drbd_req_free(req);
+	} else if (!write) {
+		drbd_req_begin_read(req, submit);
+	} else if (drbd_req_prepare_write(req)) {
+		drbd_req_begin_write(req, submit);
+	}
+}
+
+/*
+ * Start a batch of @bios in one critical section; the rest stays on the list.
+ * Only the first may wait for memory, as the others would do so holding some.
+ */
+static void drbd_submit_batch(struct drbd_device *dev, struct bio_list *bios,
+			      bool admitted)
+{
+	struct bio_list submit = BIO_EMPTY_LIST;
+	struct drbd_req *req, *next;
+	gfp_t gfp = GFP_NOIO;
+	unsigned long irq;
+	LIST_HEAD(batch);
+	unsigned int n;
+
+	for (n = 0; n < BATCH_BIOS && !bio_list_empty(bios); n++) {
+		req = drbd_req_create(dev, bio_list_peek(bios), gfp);
+		if (!req)
+			break;
+		bio_list_pop(bios);
+		drbd_req_alloc_local_bio(req, gfp);
+		list_add_tail(&req->entry, &batch);
+		gfp = GFP_NOWAIT;
+	}
+	spin_lock_irqsave(&dev->res->st.lock, irq);
+	list_for_each_entry_safe(req, next, &batch, entry) {
+		list_del_init(&req->entry);
+		if (admitted || drbd_req_admit(req))
+			drbd_req_start(req, &submit);
+	}
+	drbd_submit_unlock(dev, &submit, true, irq);
+}
+
+/* Leave @bios to drbd_request_work(). Takes no lock and does not sleep. */
+static void drbd_submit_defer(struct drbd_device *dev, struct bio_list *bios)
+{
+	struct bio *bio;
+
+	if (bio_list_empty(bios))
+		return;
+	while ((bio = bio_list_pop(bios))) {
+		bio->bi_next = READ_ONCE(dev->deferred);
+		while (!try_cmpxchg(&dev->deferred, &bio->bi_next, bio))
+			;
+	}
+	drbd_submit_kick(dev);
+}
+
+/* Returns true if there was something to do. */
+static bool drbd_req_process_deferred(struct drbd_device *dev)
+{
+	struct bio *next, *bio = xchg(&dev->deferred, NULL);
+	struct bio_list bios = BIO_EMPTY_LIST;
+
+	if (!bio)
+		return false;
+	for (; bio; bio = next) {
+		next = bio->bi_next;
+		bio_list_add_head(&bios, bio);
+	}
+	while (!bio_list_empty(&bios))
+		drbd_submit_batch(dev, &bios, false);
+	return true;
 }
 
 /*
@@ -894,57 +1019,40 @@ static bool drbd_new_uuid_before_io(struct drbd_device *dev, bool write)
 	return !due || drbd_volume_new_uuid(dev, false);
 }
 
-/* An old peer may have connected since @bio was split. */
-static bool drbd_bio_exceeds_limits(struct bio *bio)
-{
-	const struct queue_limits *lim = bdev_limits(bio->bi_bdev);
-
-	switch (bio_op(bio)) {
-	case REQ_OP_DISCARD:
-		return bio_sectors(bio) > lim->max_discard_sectors;
-	case REQ_OP_WRITE_ZEROES:
-		return bio_sectors(bio) > lim->max_write_zeroes_sectors;
-	default:
-		return bio_sectors(bio) > lim->max_sectors;
-	}
-}
-
 /* Returns true if there may be more to do. */
 static bool drbd_req_process_waiting(struct drbd_device *dev)
 {
-	struct drbd_req *req;
+	struct bio_list bios = BIO_EMPTY_LIST;
+	unsigned long irq;
 	struct bio *bio;
 	bool write;
 
-	spin_lock_irq(&dev->res->st.lock);
-	req = list_first_entry_or_null(&dev->ready, struct drbd_req, entry);
-	if (req) {
-		list_del_init(&req->entry);
-		spin_unlock_irq(&dev->res->st.lock);
-		drbd_req_start_write(req);
-		return true;
-	}
+	/* Adding to the list is always followed by queueing this work. */
+	if (!READ_ONCE(dev->waiting.head))
+		return false;
+	spin_lock_irqsave(&dev->res->st.lock, irq);
 	bio = bio_list_peek(&dev->waiting);
 	write = bio && op_is_write(bio->bi_opf);
 	switch (bio ? drbd_admission_check(dev, write) : DRBD_ADMIT_WAIT) {
 	case DRBD_ADMIT:
 		bio_list_pop(&dev->waiting);
 		if (drbd_bio_exceeds_limits(bio)) {
-			spin_unlock_irq(&dev->res->st.lock);
+			spin_unlock_irqrestore(&dev->res->st.lock, irq);
 			submit_bio_noacct(bio);
 			return true;
 		}
 		drbd_req_count_in_flight(dev, write);
-		spin_unlock_irq(&dev->res->st.lock);
-		drbd_req_start(dev, bio);
+		spin_unlock_irqrestore(&dev->res->st.lock, irq);
+		bio_list_add(&bios, bio);
+		drbd_submit_batch(dev, &bios, true);
 		return true;
 	case DRBD_ADMIT_NEW_UUID:
-		spin_unlock_irq(&dev->res->st.lock);
+		spin_unlock_irqrestore(&dev->res->st.lock, irq);
 		return drbd_new_uuid_before_io(dev, write);
 	case DRBD_ADMIT_WAIT:
 		break;
 	}
-	spin_unlock_irq(&dev->res->st.lock);
+	spin_unlock_irqrestore(&dev->res->st.lock, irq);
 	return false;
 }
 
@@ -953,31 +1061,181 @@ void drbd_request_work(struct work_struct *work)
 	struct drbd_device *dev =
 		container_of(work, struct drbd_device, ready_work);
 
-	while (drbd_req_process_waiting(dev))
+	while (drbd_req_process_waiting(dev) || drbd_req_process_deferred(dev))
 		cond_resched();
+}
+
+static void drbd_direct_read_put(struct drbd_device *dev)
+{
+	this_cpu_inc(dev->reads->ended);
+	/* Pairs with drbd_device_direct_reads(). */
+	smp_mb();
+	if (!READ_ONCE(dev->direct_reads))
+		wake_up_all(&dev->res->st.wait);
+}
+
+/* Count a direct read and get a disk reference, if such reads are allowed. */
+static bool drbd_direct_read_get(struct drbd_device *dev)
+{
+	if (!READ_ONCE(dev->direct_reads) ||
+	    READ_ONCE(dev->disk_conf.read_balancing) != DRBD_READ_PREFER_LOCAL ||
+	    READ_ONCE(dev->disk_conf.disk_timeout) ||
+	    READ_ONCE(dev->res->opts.nr_requests) < DIRECT_READ_DEPTH ||
+	    trace_drbd_request_queue_enabled() || !drbd_get_ldev(dev))
+		return false;
+	this_cpu_inc(dev->reads->started);
+	/* Pairs with drbd_device_direct_reads(). */
+	smp_mb();
+	if (READ_ONCE(dev->direct_reads))
+		return true;
+	drbd_direct_read_put(dev);
+	drbd_put_ldev(dev);
+	return false;
+}
+
+/*
+ * A direct read has failed, or the state has changed under it. Returns true if
+ * @master starts over, to be read from a peer; otherwise sets its status.
+ */
+static bool drbd_direct_read_retry(struct drbd_device *dev, struct bio *master,
+				   blk_status_t status, unsigned long begun)
+{
+	bool bad = status && !(master->bi_opf & REQ_RAHEAD) &&
+		   !drbd_error_is_request_fault(blk_status_to_errno(status));
+	const struct drbd_io_state *io;
+
+	if (bad)
+		drbd_handle_io_error(dev);
+	guard(spinlock_irqsave)(&dev->res->st.lock);
+	io = drbd_io_state(dev);
+	if (bad)
+		drbd_oos_update(dev, ~0U, 0, master->bi_iter.bi_sector,
+				master->bi_iter.bi_size);
+	if (bad && !io->error) {
+		/* The sectors are accounted by the retry. */
+		bdev_end_io_acct(master->bi_bdev, REQ_OP_READ, 0, begun);
+		bio_list_add(&dev->waiting, master);
+		drbd_submit_kick(dev);
+		return true;
+	}
+	if (io->error || (!io->quorate && !dev->res->st.s.suspend_on_no_quorum))
+		status = status ?: BLK_STS_IOERR;
+	master->bi_status = status;
+	return false;
+}
+
+static void drbd_direct_read_endio(struct bio *clone)
+{
+	struct drbd_direct_read *read =
+		container_of(clone, struct drbd_direct_read, clone);
+	struct bio *master = clone->bi_private;
+	blk_status_t status = clone->bi_status;
+	struct drbd_device *dev = read->dev;
+	unsigned long begun = read->begun;
+	bool retry = false;
+
+	bio_put(clone);
+	if (!status)
+		this_cpu_add(dev->reads->sectors, bio_sectors(master));
+	if (unlikely(status || !READ_ONCE(dev->direct_reads)))
+		retry = drbd_direct_read_retry(dev, master, status, begun);
+	drbd_direct_read_put(dev);
+	drbd_put_ldev(dev);
+	if (retry)
+		return;
+	bio_end_io_acct(master, begun);
+	bio_endio(master);
+}
+
+static void drbd_direct_read_submit(struct drbd_device *dev, struct bio *master)
+{
+	struct bio *clone = bio_alloc_clone(drbd_data_bdev(dev->backing), master,
+					    GFP_NOIO, &drbd_clone_bio_set);
+	struct drbd_direct_read *read =
+		container_of(clone, struct drbd_direct_read, clone);
+
+	read->dev = dev;
+	read->begun = bio_start_io_acct(master);
+	clone->bi_private = master;
+	clone->bi_end_io = drbd_direct_read_endio;
+	drbd_submit(dev->minor, drbd_op_fault_type(clone->bi_opf), clone);
+}
+
+/* The writes that a plugged task has submitted to a device */
+struct drbd_plug {
+	struct blk_plug_cb cb;
+	struct bio_list bios;
+	unsigned int bytes;
+	struct percpu_ref *queue;	/* keeps del_gendisk() waiting */
+};
+
+static void drbd_unplug(struct blk_plug_cb *cb, bool from_schedule)
+{
+	struct drbd_plug *plug = container_of(cb, struct drbd_plug, cb);
+
+	if (!from_schedule && !bio_list_empty(&plug->bios))
+		drbd_submit_batch(cb->data, &plug->bios, false);
+	drbd_submit_defer(cb->data, &plug->bios);
+	percpu_ref_put(plug->queue);
+	kfree(plug);
+}
+
+/*
+ * Add the write on @bios to the caller's plug. Returns false if there is none
+ * or it is full; @bios is then what has to be submitted now.
+ */
+static bool drbd_plug_write(struct drbd_device *dev, struct bio_list *bios)
+{
+	struct blk_plug_cb *cb = blk_check_plugged(drbd_unplug, dev,
+						   sizeof(struct drbd_plug));
+	struct drbd_plug *plug;
+
+	if (!cb)
+		return false;
+	plug = container_of(cb, struct drbd_plug, cb);
+	if (!plug->queue) {
+		plug->queue = &dev->disk->queue->q_usage_counter;
+		percpu_ref_get(plug->queue);
+	}
+	plug->bytes += clamp(bio_list_peek(bios)->bi_iter.bi_size,
+			     BATCH_BYTES / BATCH_BIOS, BATCH_BYTES);
+	bio_list_merge_init(&plug->bios, bios);
+	if (plug->bytes < BATCH_BYTES)
+		return true;
+	plug->bytes = 0;
+	bio_list_merge_init(bios, &plug->bios);
+	return false;
+}
+
+/*
+ * A stream of small writes without a plug would cost a critical section and a
+ * packet for each. Let them gather for as long as it takes to wake the worker.
+ */
+static bool drbd_write_can_gather(struct drbd_device *dev, struct bio *bio)
+{
+	return !current->plug && bio->bi_iter.bi_size <= BATCH_BYTES / 4 &&
+	       READ_ONCE(dev->in_flight[WRITE]) >= BUSY_WRITES &&
+	       READ_ONCE(dev->io.send_data);
 }
 
 void drbd_submit_bio(struct bio *bio)
 {
 	struct drbd_device *dev = bio->bi_bdev->bd_disk->private_data;
-	enum drbd_admission admission = DRBD_ADMIT_WAIT;
+	struct bio_list bios = BIO_EMPTY_LIST;
 	bool write;
 
 	bio = bio_split_to_limits(bio);
 	if (!bio)
 		return;
 	write = op_is_write(bio->bi_opf);
-	spin_lock_irq(&dev->res->st.lock);
-	if (bio_list_empty(&dev->waiting))
-		admission = drbd_admission_check(dev, write);
-	if (admission == DRBD_ADMIT) {
-		drbd_req_count_in_flight(dev, write);
-	} else {
-		bio_list_add(&dev->waiting, bio);
-		if (admission == DRBD_ADMIT_NEW_UUID)
-			drbd_submit_kick(dev);
+	if (!write && drbd_direct_read_get(dev)) {
+		drbd_direct_read_submit(dev, bio);
+		return;
 	}
-	spin_unlock_irq(&dev->res->st.lock);
-	if (admission == DRBD_ADMIT)
-		drbd_req_start(dev, bio);
+	bio_list_add(&bios, bio);
+	if (write && drbd_plug_write(dev, &bios))
+		return;
+	if (!write || !drbd_write_can_gather(dev, bio))
+		drbd_submit_batch(dev, &bios, false);
+	drbd_submit_defer(dev, &bios);
 }

@@ -3,19 +3,30 @@
  * Activity log and bitmap updates for I/O
  *
  * A write is only submitted once its extents are in the activity log, and only
- * releases them once the bitmap records which peers may lack it. Writes to cold
- * extents wait for a work item, which writes one transaction for all of them.
+ * releases them once the bitmap records which peers may lack it.
+ *
+ * A write to an active extent takes no lock and overtakes those that wait for a
+ * transaction. Only when a write finds no slot do all later ones queue behind
+ * it. They could otherwise keep all slots busy, and on a Secondary for good, as
+ * peer acks release extents in the order of the writes.
+ *
+ * A large write keeps its extents while it waits for more. Only the heads of
+ * the queues for local and peer writes do so. They need up to 66 extents, hence
+ * the minimum of 67 slots.
  */
 
 #include <linux/bitmap.h>
 #include <linux/blkdev.h>
 #include <linux/delay.h>
+#include <linux/rcupdate.h>
 #include <linux/slab.h>
 
 #include "../state/log.h"
 #include "actlog.h"
 #include "backing.h"
 #include "metadata.h"
+
+#define AL_SECTOR_SHIFT	(DRBD_AL_EXTENT_SHIFT - SECTOR_SHIFT)
 
 /* Set up the activity log from dev->sb and the disk options. */
 int drbd_actlog_attach(struct drbd_device *dev,
@@ -24,6 +35,7 @@ int drbd_actlog_attach(struct drbd_device *dev,
 	const struct drbd_md_layout *layout = &dev->sb.layout;
 	struct drbd_actlog *log = &dev->actlog;
 	unsigned int slots;
+	struct drbd_al al;
 	void *memory;
 	int err;
 
@@ -32,233 +44,338 @@ int drbd_actlog_attach(struct drbd_device *dev,
 	if (err)
 		return err;
 	slots = drbd_al_clamp_slots(conf->al_extents, log->ring.blocks);
-	memory = kvzalloc(drbd_al_alloc_size(slots), GFP_NOIO);
+	memory = kvmalloc(drbd_al_alloc_size(slots), GFP_NOIO);
 	if (!memory)
 		return -ENOMEM;
-	spin_lock_irq(&dev->res->st.lock);
-	err = drbd_al_init(&log->al, slots, log->ring.blocks, 0, memory);
-	if (!err && (!conf->al_updates || !conf->bitmap))
-		drbd_al_disable(&log->al);
-	if (!err) {
-		dev->sb.al_nr_extents = slots;
-		log->memory = memory;
-		log->incarnation++;
-		memset(&log->stats, 0, sizeof(log->stats));
-	}
-	spin_unlock_irq(&dev->res->st.lock);
-	if (err)
-		kvfree(memory);
-	return err;
+	/* Cannot fail: the number of slots is clamped. */
+	drbd_al_init(&al, slots, log->ring.blocks, 0, memory);
+	if (!conf->al_updates || !conf->bitmap)
+		drbd_al_disable(&al);
+	log->durable = false;
+	log->error = 0;
+	guard(spinlock_irq)(&dev->res->st.lock);
+	guard(spinlock)(&log->lock);
+	dev->sb.al_nr_extents = slots;
+	log->al = al;
+	log->memory = memory;
+	log->dying = false;
+	WRITE_ONCE(log->incarnation, log->incarnation + 1);
+	memset(&log->stats, 0, sizeof(log->stats));
+	return 0;
 }
 
-/* No references to the disk may be left. */
+/* No references to the disk may be left, but writes may still hold extents. */
 void drbd_actlog_detach(struct drbd_device *dev)
 {
 	struct drbd_actlog *log = &dev->actlog;
-	void *memory;
+	void *memory = log->memory;
 
-	cancel_work_sync(&log->work);
 	spin_lock_irq(&dev->res->st.lock);
-	memory = log->memory;
+	spin_lock(&log->lock);
 	log->memory = NULL;
-	log->incarnation++;
+	WRITE_ONCE(log->incarnation, log->incarnation + 1);
+	spin_unlock(&log->lock);
 	spin_unlock_irq(&dev->res->st.lock);
+	/* Wait for drbd_actlog_put(). */
+	synchronize_rcu();
+	cancel_work_sync(&log->work);
+	cancel_work_sync(&log->start_work);
 	kvfree(memory);
 }
 
-static u32 drbd_al_ref_extents(const struct drbd_al_ref *ex)
+static bool drbd_al_starving(const struct drbd_actlog *log)
 {
-	return ex->range.last - ex->range.first + 1;
+	return !list_empty(&log->own) || !list_empty(&log->peers);
 }
 
-/* Move the waiters that got their extents from @from to @to, in order. */
-static void drbd_al_grant_waiters(struct drbd_actlog *log,
-				  struct list_head *from, struct list_head *to)
+/* May a new write take extents? Stable only under @log->lock. */
+static bool drbd_al_is_open(const struct drbd_actlog *log)
+{
+	/* Pairs with drbd_al_reopen(). */
+	return !smp_load_acquire(&log->closed) && !drbd_al_starving(log);
+}
+
+static void drbd_al_prefetch_after(struct drbd_device *dev,
+				   const struct drbd_al_ref *ex)
+{
+	struct drbd_actlog *log = &dev->actlog;
+
+	if (!ex->boundary)
+		return;
+	drbd_al_prefetch(&log->al, ex->range.last,
+			 get_capacity(dev->disk) >> AL_SECTOR_SHIFT);
+	if (log->al.changes)
+		queue_work(drbd_disk_wq, &log->work);
+}
+
+/* Give slots to the writes on @queue, in order. False if the log is full. */
+static bool drbd_al_grant_waiters(struct drbd_actlog *log,
+				  struct list_head *queue)
 {
 	struct drbd_al_ref *ex, *next;
 
-	list_for_each_entry_safe(ex, next, from, entry) {
-		switch (drbd_al_get_range(&log->al, &ex->range)) {
-		case DRBD_AL_HOT:
-		case DRBD_AL_PENDING:
-			ex->incarnation = log->incarnation;
-			if (from == &log->own)
-				log->wanted -= drbd_al_ref_extents(ex);
-			list_move_tail(&ex->entry, to);
-			break;
-		case DRBD_AL_STARVING:
+	list_for_each_entry_safe(ex, next, queue, entry) {
+		if (!drbd_al_get(&log->al, &ex->range)) {
 			log->stats.starving++;
-			return;
-		case DRBD_AL_LOCKED:
-			log->stats.locked++;
-			return;
-		default:
-			return;
+			return false;
 		}
+		ex->queued = false;
+		list_move_tail(&ex->entry, &log->pending);
 	}
+	return true;
 }
 
-static int drbd_al_write_block(struct drbd_device *dev,
-			       const struct drbd_al_plan *plan)
+/* Resume the writes whose extents are on disk now, or never will be. */
+static void drbd_al_wake_waiters(struct drbd_actlog *log)
+{
+	struct drbd_al_ref *ex, *next;
+
+	lockdep_assert_held(&log->commit);
+	lockdep_assert_held(&log->lock);
+
+	if (drbd_al_grant_waiters(log, &log->peers))
+		drbd_al_grant_waiters(log, &log->own);
+	list_for_each_entry_safe(ex, next, &log->pending, entry) {
+		ex->logged = !log->error;
+		if (log->error || drbd_al_active(&log->al, &ex->range))
+			list_move_tail(&ex->entry, &log->ready);
+	}
+	if (!list_empty(&log->ready))
+		queue_work(drbd_disk_wq, &log->start_work);
+}
+
+/* A work item of its own, so that the next transaction need not wait for it. */
+static void drbd_actlog_start_work(struct work_struct *work)
+{
+	struct drbd_actlog *log =
+		container_of(work, struct drbd_actlog, start_work);
+	struct drbd_al_ref *ex, *next;
+	struct blk_plug plug;
+	LIST_HEAD(ready);
+
+	spin_lock_irq(&log->lock);
+	list_splice_init(&log->ready, &ready);
+	log->blocked -= list_count_nodes(&ready);
+	spin_unlock_irq(&log->lock);
+	blk_start_plug(&plug);
+	list_for_each_entry_safe(ex, next, &ready, entry) {
+		list_del_init(&ex->entry);
+		ex->got(ex, ex->logged);
+	}
+	blk_finish_plug(&plug);
+}
+
+static int drbd_al_write_block(struct drbd_device *dev, blk_opf_t flush)
 {
 	struct drbd_backing *backing = dev->backing;
 	struct drbd_actlog *log = &dev->actlog;
+	const struct drbd_al_plan *plan = &log->plan;
 	u64 sector = backing->area.al;
-	int err;
 
-	lockdep_assert_held(&dev->backing->io);
+	lockdep_assert_held(&log->commit);
+	lockdep_assert_held(&backing->io);
 
 	sector += (u64)drbd_al_ring_block(&log->ring, plan->head.number) *
 		  (DRBD_MD_BLOCK_SIZE >> SECTOR_SHIFT);
-	spin_lock_irq(&dev->res->st.lock);
-	err = drbd_al_encode(&log->al, plan, backing->block);
-	spin_unlock_irq(&dev->res->st.lock);
-	return err ?: drbd_md_write(backing, sector);
+	return drbd_al_block_encode(backing->block, &plan->head, plan->change,
+				    log->al.extent) ?:
+	       drbd_md_write(backing, sector, flush);
 }
 
-static int drbd_al_write_transaction(struct drbd_device *dev,
-				     const struct drbd_al_plan *plan)
+static int drbd_al_write_evicted(struct drbd_device *dev)
+{
+	const struct drbd_al_plan *plan = &dev->actlog.plan;
+	u32 evicted[DRBD_AL_UPDATES];
+	unsigned int i, nr = 0;
+
+	for (i = 0; i < plan->head.updates; i++) {
+		if (plan->change[i].evicted != DRBD_AL_FREE)
+			evicted[nr++] = plan->change[i].evicted;
+	}
+	return drbd_bm_write_extents(dev->backing, &dev->bm, &dev->bm_lock,
+				     evicted, nr);
+}
+
+/*
+ * A block that only adds extents depends on nothing but the blocks before it,
+ * and FUA has made those durable. That does not hold after md-flushes was off,
+ * nor for the first block of a log, which supersedes all of the previous one.
+ */
+static int drbd_al_write_transaction(struct drbd_device *dev)
 {
 	struct drbd_backing *backing = dev->backing;
-	bool hinted = false;
-	unsigned int i;
-	int err = 0;
+	struct drbd_actlog *log = &dev->actlog;
+	bool no_flush = READ_ONCE(backing->no_flush);
+	blk_opf_t flush = REQ_FUA;
+	int err;
 
-	spin_lock_irq(&dev->bm_lock);
-	for (i = 0; i < plan->head.updates; i++) {
-		if (plan->change[i].evicted == DRBD_AL_FREE)
-			continue;
-		drbd_bm_hint_extent(&dev->bm, plan->change[i].evicted);
-		hinted = true;
-	}
-	spin_unlock_irq(&dev->bm_lock);
-	if (hinted)
+	if (log->plan.evicts || !log->durable) {
 		err = drbd_flush_before_md(backing) ?:
-		      drbd_bm_write(backing, &dev->bm, &dev->bm_lock,
-				    DRBD_BM_WRITE_HINTED);
-	if (err)
-		return err;
-	mutex_lock(&backing->io);
-	err = drbd_al_write_block(dev, plan);
-	mutex_unlock(&backing->io);
+		      drbd_al_write_evicted(dev);
+		if (err)
+			return err;
+		flush |= REQ_PREFLUSH;
+	}
+	guard(mutex)(&backing->io);
+	err = drbd_al_write_block(dev, flush);
+	log->durable = !no_flush && !READ_ONCE(backing->no_flush);
 	return err;
 }
 
+/*
+ * Nothing is logged after an error: a later block would drop evicted extents
+ * whose bits may never have been written.
+ */
+static int drbd_al_fail(struct drbd_device *dev, int err)
+{
+	lockdep_assert_held(&dev->actlog.commit);
+
+	drbd_err(dev, "cannot write the activity log: %d\n", err);
+	drbd_fail_disk(dev);
+	dev->actlog.error = -EIO;
+	return -EIO;
+}
+
+/* Write one transaction, or as many as the on-disk log needs to catch up. */
 static int drbd_al_commit(struct drbd_device *dev)
 {
 	struct drbd_actlog *log = &dev->actlog;
-	int err = 0;
+	struct drbd_al_plan *plan = &log->plan;
 
-	spin_lock_irq(&dev->res->st.lock);
-	while (!err && drbd_al_tr_begin(&log->al, &log->plan) > 0) {
-		spin_unlock_irq(&dev->res->st.lock);
-		if (log->plan.write)
-			err = drbd_al_write_transaction(dev, &log->plan);
-		spin_lock_irq(&dev->res->st.lock);
-		drbd_al_tr_end(&log->al, !err && log->plan.write);
-		dev->al_writes += log->plan.write;
-		log->stats.changed += log->plan.head.updates;
-		if (log->plan.write)
-			dev->al_histogram[log->plan.head.updates]++;
+	spin_lock_irq(&log->lock);
+	drbd_al_wake_waiters(log);
+	while (drbd_al_tr_begin(&log->al, plan)) {
+		bool write = !log->al.disabled && !log->error;
+
+		spin_unlock_irq(&log->lock);
+		if (write) {
+			int err = drbd_al_write_transaction(dev);
+
+			if (err)
+				drbd_al_fail(dev, err);
+			guard(spinlock_irq)(&dev->res->st.lock);
+			dev->al_writes++;
+			dev->al_histogram[plan->head.updates]++;
+		}
+		spin_lock_irq(&log->lock);
+		drbd_al_tr_end(&log->al, plan, write && !log->error);
+		log->stats.changed += plan->head.updates;
+		drbd_al_wake_waiters(log);
+		if (log->error || !drbd_al_needs_rewrite(&log->al))
+			break;
 	}
-	spin_unlock_irq(&dev->res->st.lock);
-	if (err) {
-		drbd_err(dev, "cannot write the activity log: %d\n", err);
-		drbd_fail_disk(dev);
-	}
-	return err;
+	if (log->al.changes)
+		queue_work(drbd_disk_wq, &log->work);
+	spin_unlock_irq(&log->lock);
+	return log->error;
 }
 
-/* Activate the extents of waiting writes. */
-void drbd_actlog_work(struct work_struct *work)
+static void drbd_actlog_work(struct work_struct *work)
 {
 	struct drbd_device *dev =
 		container_of(work, struct drbd_device, actlog.work);
-	struct drbd_actlog *log = &dev->actlog;
-	struct drbd_al_ref *ex, *next;
-	LIST_HEAD(ready);
-	int err;
 
-	for (;;) {
-		mutex_lock(&log->commit);
-		spin_lock_irq(&dev->res->st.lock);
-		drbd_al_grant_waiters(log, &log->peers, &ready);
-		drbd_al_grant_waiters(log, &log->own, &ready);
-		spin_unlock_irq(&dev->res->st.lock);
-		err = list_empty(&ready) ? 0 : drbd_al_commit(dev);
-		mutex_unlock(&log->commit);
-		if (list_empty(&ready))
-			return;
-		list_for_each_entry_safe(ex, next, &ready, entry) {
-			list_del_init(&ex->entry);
-			ex->got(ex, !err);
-		}
-	}
+	guard(mutex)(&dev->actlog.commit);
+	drbd_al_commit(dev);
 }
 
-/* Lock the activity log once no extent is in use. False on timeout. */
-static bool drbd_al_lock_when_idle(struct drbd_device *dev)
+void drbd_actlog_init(struct drbd_device *dev)
 {
-	unsigned int tries;
-	bool locked;
+	struct drbd_actlog *log = &dev->actlog;
 
-	for (tries = 0; tries < 20; tries++) {
-		spin_lock_irq(&dev->res->st.lock);
-		locked = drbd_al_close(&dev->actlog.al);
-		spin_unlock_irq(&dev->res->st.lock);
-		if (locked)
-			return true;
-		/* There is no wakeup when the last extent is put. */
-		fsleep(50000);
+	spin_lock_init(&log->lock);
+	mutex_init(&log->commit);
+	INIT_LIST_HEAD(&log->own);
+	INIT_LIST_HEAD(&log->peers);
+	INIT_LIST_HEAD(&log->pending);
+	INIT_LIST_HEAD(&log->ready);
+	INIT_WORK(&log->work, drbd_actlog_work);
+	INIT_WORK(&log->start_work, drbd_actlog_start_work);
+}
+
+static void drbd_al_reopen(struct drbd_actlog *log)
+{
+	guard(spinlock_irq)(&log->lock);
+	/* Publishes the new table to drbd_al_is_open(). */
+	smp_store_release(&log->closed, false);
+	queue_work(drbd_disk_wq, &log->work);
+}
+
+/* If no extent is in use, take @log->commit and hold back new writes. */
+static bool drbd_al_close_if_idle(struct drbd_actlog *log)
+{
+	if (drbd_al_used(&log->al))
+		return false;
+	mutex_lock(&log->commit);
+	scoped_guard(spinlock_irq, &log->lock)
+		WRITE_ONCE(log->closed, true);
+	/* Wait for the lockless drbd_al_try_get(). */
+	synchronize_rcu();
+	if (drbd_al_used(&log->al)) {
+		drbd_al_reopen(log);
+		mutex_unlock(&log->commit);
+		return false;
 	}
-	return false;
+	return true;
+}
+
+/* The new log no longer covers the old extents, so save their bits first. */
+static int drbd_al_write_bitmap(struct drbd_device *dev)
+{
+	int err = drbd_bm_write(dev->backing, &dev->bm, &dev->bm_lock);
+
+	return err ? drbd_al_fail(dev, err) : 0;
 }
 
 /*
  * Apply a new al-extents; the caller holds a disk reference. Returns -EBUSY if
- * writes never pause.
+ * writes never pause, and -EIO if the disk has failed.
  */
 int drbd_actlog_resize(struct drbd_device *dev, u32 extents)
 {
 	struct drbd_actlog *log = &dev->actlog;
 	unsigned int slots = drbd_al_clamp_slots(extents, log->ring.blocks);
+	unsigned int tries = 20;
+	struct drbd_al al;
 	void *memory;
 	int err;
 
 	if (slots == log->al.slots)
 		return 0;
-	memory = kvzalloc(drbd_al_alloc_size(slots), GFP_NOIO);
+	memory = kvmalloc(drbd_al_alloc_size(slots), GFP_NOIO);
 	if (!memory)
 		return -ENOMEM;
-	if (!drbd_al_lock_when_idle(dev)) {
-		kvfree(memory);
-		return -EBUSY;
+	while (!drbd_al_close_if_idle(log)) {
+		if (!--tries) {
+			kvfree(memory);
+			return -EBUSY;
+		}
+		/* There is no wakeup when the last extent is put. */
+		fsleep(50000);
 	}
-	/* The new log no longer covers the old extents: save their bits. */
-	err = drbd_bm_write(dev->backing, &dev->bm, &dev->bm_lock,
-			    DRBD_BM_WRITE_CHANGED);
-	spin_lock_irq(&dev->res->st.lock);
+	err = drbd_al_write_bitmap(dev) ?:
+	      drbd_al_init(&al, slots, log->ring.blocks, log->al.number,
+			   memory);
 	if (!err) {
-		bool disabled = log->al.disabled;
-
-		err = drbd_al_init(&log->al, slots, log->ring.blocks,
-				   log->al.number, memory);
+		if (log->al.disabled)
+			drbd_al_disable(&al);
+		log->durable = false;
+		guard(spinlock_irq)(&dev->res->st.lock);
+		guard(spinlock)(&log->lock);
+		log->al = al;
 		swap(log->memory, memory);
 		dev->sb.al_nr_extents = slots;
 		dev->md_dirty = true;
-		if (disabled)
-			drbd_al_disable(&log->al);
-	} else {
-		drbd_al_unlock(&log->al);
 	}
-	spin_unlock_irq(&dev->res->st.lock);
-	queue_work(drbd_disk_wq, &log->work);
+	drbd_al_reopen(log);
+	mutex_unlock(&log->commit);
 	kvfree(memory);
 	drbd_md_sync(dev);
 	return err;
 }
 
-static void drbd_al_set_disabled_flag(struct drbd_device *dev, bool disabled)
+/* Returns false if the disk has failed, and may lack the change. */
+static bool drbd_al_set_disabled_flag(struct drbd_device *dev, bool disabled)
 {
 	struct drbd_states *st = &dev->res->st;
 	int d;
@@ -272,13 +389,17 @@ static void drbd_al_set_disabled_flag(struct drbd_device *dev, bool disabled)
 	dev->md_dirty = true;
 	spin_unlock_irq(&st->lock);
 	drbd_md_sync(dev);
+	guard(spinlock_irq)(&st->lock);
+	d = drbd_states_dev(st, dev->volume);
+	return st->s.dev[d].old.disk > DRBD_D_FAILED;
 }
 
 /*
  * Apply al-updates; the caller holds a disk reference. DRBD_MDF_AL_DISABLED is
- * set on disk whenever the log there may be incomplete.
+ * set on disk whenever the log there may be incomplete. Returns -EIO if the
+ * disk has failed.
  */
-void drbd_actlog_set_updates(struct drbd_device *dev, bool updates)
+int drbd_actlog_set_updates(struct drbd_device *dev, bool updates)
 {
 	struct drbd_actlog *log = &dev->actlog;
 	int err;
@@ -286,34 +407,34 @@ void drbd_actlog_set_updates(struct drbd_device *dev, bool updates)
 	drbd_info(dev, "%s local AL-updates%s\n",
 		  updates ? "Enabling" : "Disabling",
 		  updates ? "" : " (config)");
-	if (!updates)
-		drbd_al_set_disabled_flag(dev, true);
-	mutex_lock(&log->commit);
-	err = updates ? drbd_bm_write(dev->backing, &dev->bm, &dev->bm_lock,
-				      DRBD_BM_WRITE_CHANGED) : 0;
-	spin_lock_irq(&dev->res->st.lock);
-	if (!updates)
+	if (!updates) {
+		if (!drbd_al_set_disabled_flag(dev, true))
+			return -EIO;
+		guard(mutex)(&log->commit);
 		drbd_al_disable(&log->al);
-	else if (!err)
-		drbd_al_enable(&log->al);
-	spin_unlock_irq(&dev->res->st.lock);
-	/* Keep the mutex: no extent may be evicted before this commit. */
-	if (updates && !err)
+		return 0;
+	}
+	mutex_lock(&log->commit);
+	err = drbd_al_write_bitmap(dev);
+	if (!err) {
+		scoped_guard(spinlock_irq, &log->lock)
+			drbd_al_enable(&log->al);
 		err = drbd_al_commit(dev);
+	}
 	mutex_unlock(&log->commit);
-	if (updates && !err)
+	if (!err)
 		drbd_al_set_disabled_flag(dev, false);
+	return err;
 }
 
 /*
- * Commit pending changes and block further transactions; writes to active
- * extents continue. The caller holds a disk reference, and must call
- * drbd_actlog_unlock() even on error.
+ * Block transactions; writes to active extents continue. The caller holds a
+ * disk reference, and must call drbd_actlog_unlock() even on error.
  */
 int drbd_actlog_lock(struct drbd_device *dev)
 {
 	mutex_lock(&dev->actlog.commit);
-	return drbd_al_commit(dev);
+	return dev->actlog.error;
 }
 
 void drbd_actlog_unlock(struct drbd_device *dev)
@@ -324,34 +445,27 @@ void drbd_actlog_unlock(struct drbd_device *dev)
 /*
  * Write the whole activity log to the new &drbd_backing.area, with layout
  * @ring. This is done even with al-updates off, because the tools reject
- * uninitialized blocks. Call after drbd_actlog_lock(), with &drbd_backing.io
- * held.
+ * uninitialized blocks. The superblock that refers to the area flushes it. Call
+ * after drbd_actlog_lock(), with &drbd_backing.io held.
  */
 int drbd_actlog_rewrite(struct drbd_device *dev,
 			const struct drbd_al_ring *ring)
 {
-	struct drbd_states *st = &dev->res->st;
 	struct drbd_actlog *log = &dev->actlog;
-	bool more = true;
 	int err;
 
-	spin_lock_irq(&st->lock);
+	spin_lock_irq(&log->lock);
 	err = drbd_al_rewrite(&log->al, ring->blocks);
 	if (!err)
 		log->ring = *ring;
-	spin_unlock_irq(&st->lock);
-	while (!err && more) {
-		spin_lock_irq(&st->lock);
-		more = drbd_al_rewrite_begin(&log->al, &log->plan);
-		spin_unlock_irq(&st->lock);
-		if (!more)
-			break;
-		err = drbd_al_write_block(dev, &log->plan);
-		spin_lock_irq(&st->lock);
-		drbd_al_rewrite_end(&log->al, !err);
-		spin_unlock_irq(&st->lock);
+	while (!err && drbd_al_rewrite_begin(&log->al, &log->plan)) {
+		spin_unlock_irq(&log->lock);
+		err = drbd_al_write_block(dev, 0);
+		spin_lock_irq(&log->lock);
+		drbd_al_tr_end(&log->al, &log->plan, !err);
 	}
-	return err;
+	spin_unlock_irq(&log->lock);
+	return err ? drbd_al_fail(dev, err) : 0;
 }
 
 /*
@@ -362,35 +476,64 @@ bool drbd_actlog_try_get(struct drbd_device *dev, struct drbd_al_ref *ex,
 			 u64 sector, u32 bytes)
 {
 	struct drbd_actlog *log = &dev->actlog;
-
-	lockdep_assert_held(&dev->res->st.lock);
+	bool hit;
 
 	INIT_LIST_HEAD(&ex->entry);
 	drbd_al_range_init(&ex->range, sector, bytes);
-	if (!list_empty(&log->own) || ex->range.first != ex->range.last ||
-	    drbd_al_try_get(&log->al, ex->range.first) != DRBD_AL_HOT)
-		return false;
-	ex->range.next = ex->range.last + 1;
-	ex->incarnation = log->incarnation;
-	log->stats.hits++;
+	ex->incarnation = READ_ONCE(log->incarnation);
+	ex->boundary = ex->range.first != ex->range.last ||
+		       IS_ALIGNED(sector, BIT(AL_SECTOR_SHIFT));
+	rcu_read_lock();
+	hit = !ex->boundary && drbd_al_is_open(log) &&
+	      drbd_al_try_get(&log->al, &ex->range);
+	rcu_read_unlock();
+	if (!hit) {
+		guard(spinlock_irqsave)(&log->lock);
+		if (!drbd_al_is_open(log) ||
+		    !drbd_al_active(&log->al, &ex->range))
+			return false;
+		drbd_al_get(&log->al, &ex->range);
+		drbd_al_prefetch_after(dev, ex);
+	}
+	/* Only for statistics, so a lost update is harmless. */
+	data_race(log->stats.hits++);
 	return true;
 }
 
-/*
- * Slow path, after drbd_actlog_try_get() failed; @ex->got() will be called. For
- * a @peer write, the caller accounts for &drbd_actlog.wanted.
- */
+static void drbd_al_refuse_waiters(struct drbd_actlog *log)
+{
+	struct drbd_al_ref *ex;
+
+	list_splice_init(&log->peers, &log->own);
+	list_for_each_entry(ex, &log->own, entry) {
+		drbd_al_put(&log->al, &ex->range);
+		ex->queued = false;
+		ex->logged = false;
+	}
+	list_splice_tail_init(&log->own, &log->ready);
+	queue_work(drbd_disk_wq, &log->start_work);
+}
+
+/* Slow path, after drbd_actlog_try_get() failed; @ex->got() will be called. */
 void drbd_actlog_get_async(struct drbd_device *dev, struct drbd_al_ref *ex,
 			   bool peer)
 {
 	struct drbd_actlog *log = &dev->actlog;
 
-	lockdep_assert_held(&dev->res->st.lock);
-
+	guard(spinlock_irqsave)(&log->lock);
 	log->stats.misses++;
-	if (!peer)
-		log->wanted += drbd_al_ref_extents(ex);
-	list_add_tail(&ex->entry, peer ? &log->peers : &log->own);
+	log->blocked++;
+	ex->queued = !drbd_al_is_open(log) ||
+		     !drbd_al_get(&log->al, &ex->range);
+	if (ex->queued) {
+		list_add_tail(&ex->entry, peer ? &log->peers : &log->own);
+		if (log->dying)
+			drbd_al_refuse_waiters(log);
+	} else {
+		list_add_tail(&ex->entry, &log->pending);
+		drbd_al_prefetch_after(dev, ex);
+	}
+	/* The work also finds a slot whose drbd_actlog_put() saw no waiter. */
 	queue_work(drbd_disk_wq, &log->work);
 }
 
@@ -402,50 +545,47 @@ bool drbd_actlog_cancel_get(struct drbd_device *dev, struct drbd_al_ref *ex)
 {
 	struct drbd_actlog *log = &dev->actlog;
 
-	lockdep_assert_held(&dev->res->st.lock);
-
-	if (ex->range.next > ex->range.last)
+	guard(spinlock_irqsave)(&log->lock);
+	if (!ex->queued)
 		return false;
 	list_del_init(&ex->entry);
+	log->blocked--;
 	/* Release any extents it already has, and unblock later waiters. */
-	ex->incarnation = log->incarnation;
-	drbd_actlog_put(dev, ex);
+	drbd_al_put(&log->al, &ex->range);
 	queue_work(drbd_disk_wq, &log->work);
 	return true;
 }
 
-/* Fail the local writes that wait for extents: the disk is going away. */
-void drbd_al_fail_local_waiters(struct drbd_device *dev)
+/*
+ * The disk is going away: fail the writes that wait for slots, now or later.
+ * They hold disk references, and the slots may belong to suspended writes.
+ */
+void drbd_actlog_shutdown(struct drbd_device *dev)
 {
-	struct drbd_actlog *log = &dev->actlog;
-	struct drbd_al_ref *ex, *next;
-	LIST_HEAD(refused);
-
-	spin_lock_irq(&dev->res->st.lock);
-	list_for_each_entry(ex, &log->own, entry)
-		log->wanted -= drbd_al_ref_extents(ex);
-	list_splice_init(&log->own, &refused);
-	spin_unlock_irq(&dev->res->st.lock);
-	list_for_each_entry_safe(ex, next, &refused, entry) {
-		list_del_init(&ex->entry);
-		ex->got(ex, false);
-	}
+	guard(spinlock_irq)(&dev->actlog.lock);
+	dev->actlog.dying = true;
+	drbd_al_refuse_waiters(&dev->actlog);
 }
 
 /*
  * Release the extents of a write, after updating the bitmap. Returns true if a
- * local write is waiting for a slot that this freed.
+ * local write is waiting for a slot that this freed. Any context.
  */
 bool drbd_actlog_put(struct drbd_device *dev, struct drbd_al_ref *ex)
 {
 	struct drbd_actlog *log = &dev->actlog;
+	bool idle;
 
-	lockdep_assert_held(&dev->res->st.lock);
-
-	if (!log->memory || ex->incarnation != log->incarnation ||
-	    drbd_al_put_range(&log->al, &ex->range) <= 0)
+	guard(rcu)();
+	if (ex->incarnation != READ_ONCE(log->incarnation))
 		return false;
-	if (list_empty(&log->own) && list_empty(&log->peers))
+	if (ex->range.first == ex->range.last) {
+		idle = drbd_al_put(&log->al, &ex->range);
+	} else {
+		guard(spinlock_irqsave)(&log->lock);
+		idle = drbd_al_put(&log->al, &ex->range);
+	}
+	if (!idle || !drbd_al_starving(log))
 		return false;
 	queue_work(drbd_disk_wq, &log->work);
 	return !list_empty(&log->own);
@@ -458,8 +598,7 @@ bool drbd_actlog_in_use(struct drbd_device *dev, u64 sector, u32 bytes)
 	struct drbd_al_range range;
 	u32 extent;
 
-	lockdep_assert_held(&dev->res->st.lock);
-
+	guard(spinlock_irqsave)(&log->lock);
 	if (!log->memory || drbd_al_range_init(&range, sector, bytes))
 		return false;
 	for (extent = range.first; extent <= range.last; extent++) {

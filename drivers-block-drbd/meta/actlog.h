@@ -19,6 +19,9 @@ struct drbd_al_ref {
 	struct list_head entry;	/* in a wait list of struct drbd_actlog */
 	struct drbd_al_range range;
 	u32 incarnation;	/* of the log, when it was referenced */
+	bool boundary;		/* covers the start of an extent */
+	bool queued;		/* waits for a slot */
+	bool logged;		/* the argument for @got */
 	/*
 	 * called after waiting, once the transaction is on disk; with @ok false
 	 * if the disk is failing or detaching. May sleep.
@@ -26,12 +29,12 @@ struct drbd_al_ref {
 	void (*got)(struct drbd_al_ref *ex, bool ok);
 };
 
+void drbd_actlog_init(struct drbd_device *dev);
 int drbd_actlog_attach(struct drbd_device *dev,
 		       const struct drbd_disk_conf *conf);
 int drbd_actlog_resize(struct drbd_device *dev, u32 extents);
-void drbd_actlog_set_updates(struct drbd_device *dev, bool updates);
+int drbd_actlog_set_updates(struct drbd_device *dev, bool updates);
 void drbd_actlog_detach(struct drbd_device *dev);
-void drbd_actlog_work(struct work_struct *work);
 int drbd_actlog_lock(struct drbd_device *dev);
 void drbd_actlog_unlock(struct drbd_device *dev);
 int drbd_actlog_rewrite(struct drbd_device *dev,
@@ -42,7 +45,7 @@ bool drbd_actlog_try_get(struct drbd_device *dev, struct drbd_al_ref *ex,
 void drbd_actlog_get_async(struct drbd_device *dev, struct drbd_al_ref *ex,
 			   bool peer);
 bool drbd_actlog_cancel_get(struct drbd_device *dev, struct drbd_al_ref *ex);
-void drbd_al_fail_local_waiters(struct drbd_device *dev);
+void drbd_actlog_shutdown(struct drbd_device *dev);
 bool drbd_actlog_put(struct drbd_device *dev, struct drbd_al_ref *ex);
 bool drbd_actlog_in_use(struct drbd_device *dev, u64 sector, u32 bytes);
 

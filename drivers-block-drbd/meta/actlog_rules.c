@@ -15,6 +15,8 @@
  */
 
 #include <asm/byteorder.h>
+#include <linux/atomic.h>
+#include <linux/bits.h>
 #include <linux/build_bug.h>
 #include <linux/crc32c.h>
 #include <linux/errno.h>
@@ -123,36 +125,41 @@ int drbd_al_block_encode(void *block, const struct drbd_al_head *head,
  *
  * An extent must be in the on-disk log before it is written to, and stay there
  * until the outcome of the write on all nodes is in the on-disk bitmap. A
- * transaction costs a flush, so unused extents stay in the log until their slot
- * is needed (LRU), and one transaction batches all changes that accumulated
- * while the previous one was written.
+ * transaction costs a flush, so idle extents stay in the log until their slot
+ * is needed. A cold extent gets its slot at once, even while a transaction is
+ * being written, and is then pending until a later one has recorded it.
  *
- * When a request finds no slot, the log is "starving": no references are
- * granted, not even to active extents, until an extent is released. Otherwise a
- * stream of writes to a few extents could lock out the others forever. A large
- * request keeps its extents while it waits for more. At most two do so at a
- * time, the heads of the submitter's queues for local and peer writes. They
- * need up to 66 extents, hence the minimum of 67 slots.
- *
- * lib/lru_cache.c has the same policy but does not fit. It cannot drop a
- * reference before its transaction is committed, which happens when a
- * connection is lost; it does not know that the on-disk log may be behind; and
- * it allocates its elements, whereas this code is pure. Indexes instead of
- * pointers also make the table a third of the size, and contiguous.
+ * The extent, the flags and the reference count of a slot share one word, so
+ * that a single cmpxchg both validates a hit and pins the slot. For the same
+ * reason, eviction is by second chance and not by an LRU list. lib/lru_cache.c
+ * needs a lock for each hit and accepts no change during a transaction.
  *
  * The on-disk log is behind if logging was disabled or a write failed. A hit in
  * memory must not permit a write then. drbd_al.unwritten counts the
  * transactions, empty or not, needed to rewrite all slots as context.
  */
 
-/* List terminator, above any slot index */
-#define AL_LIST_END	0xffff
+/* drbd_al_slot.state; the upper half is the extent, or DRBD_AL_FREE. */
+#define AL_PENDING	BIT_ULL(31)	/* not in the on-disk log yet */
+#define AL_ACCESSED	BIT_ULL(30)	/* since the clock hand last passed */
+#define AL_REFS		GENMASK_ULL(29, 0)
 
-/* The hash key of a slot */
-static u32 al_slot_key(const struct drbd_al *al, u16 i)
+/* Maximum number of extents to activate ahead of a sequential writer */
+#define AL_PREFETCH	8U
+
+static u64 al_slot_state(const struct drbd_al *al, u16 i)
 {
-	return al->slot[i].pending != DRBD_AL_FREE ? al->slot[i].pending :
-						     al->extent[i];
+	return atomic64_read_acquire(&al->slot[i].state);
+}
+
+static u32 al_slot_extent(const struct drbd_al *al, u16 i)
+{
+	return upper_32_bits(al_slot_state(al, i));
+}
+
+u32 drbd_al_slot_refs(const struct drbd_al *al, u16 i)
+{
+	return al_slot_state(al, i) & AL_REFS;
 }
 
 static u16 *al_bucket(const struct drbd_al *al, u32 extent)
@@ -160,111 +167,41 @@ static u16 *al_bucket(const struct drbd_al *al, u32 extent)
 	return &al->bucket[hash_32(extent, al->hash_bits)];
 }
 
+/* Without the lock, this can follow an evicted slot to another chain and miss. */
 static u16 al_find_slot(const struct drbd_al *al, u32 extent)
 {
-	u16 i;
+	u16 i = READ_ONCE(*al_bucket(al, extent));
 
-	for (i = *al_bucket(al, extent); i != AL_LIST_END;
-	     i = al->slot[i].chain)
-		if (al_slot_key(al, i) == extent)
-			break;
+	while (i != DRBD_AL_NO_SLOT && al_slot_extent(al, i) != extent)
+		i = READ_ONCE(al->slot[i].chain);
 	return i;
 }
 
-static void al_hash_insert(struct drbd_al *al, u16 i)
+static void al_hash_move(struct drbd_al *al, u16 i, u32 from, u32 to)
 {
-	u16 *head = al_bucket(al, al_slot_key(al, i));
+	u16 *link;
 
-	al->slot[i].chain = *head;
-	*head = i;
-}
-
-static void al_hash_remove(struct drbd_al *al, u16 i)
-{
-	u16 *link = al_bucket(al, al_slot_key(al, i));
-
-	while (*link != i)
-		link = &al->slot[*link].chain;
-	*link = al->slot[i].chain;
-}
-
-/* Idle slots have an extent but no references; most recently used first. */
-static void al_lru_add(struct drbd_al *al, u16 i)
-{
-	struct drbd_al_slot *head = &al->slot[al->slots];
-
-	al->slot[i].prev = al->slots;
-	al->slot[i].next = head->next;
-	al->slot[head->next].prev = i;
-	head->next = i;
-}
-
-static void al_lru_del(struct drbd_al *al, u16 i)
-{
-	al->slot[al->slot[i].prev].next = al->slot[i].next;
-	al->slot[al->slot[i].next].prev = al->slot[i].prev;
-}
-
-static bool al_lru_empty(const struct drbd_al *al)
-{
-	return al->slot[al->slots].next == al->slots;
-}
-
-static void al_release_slot(struct drbd_al *al, u16 i)
-{
-	al_lru_add(al, i);
-	al->starving = false;
-}
-
-/* Use the highest slot first, as other DRBD versions do. */
-static void al_build_free_list(struct drbd_al *al)
-{
-	unsigned int i;
-
-	al->free = AL_LIST_END;
-	for (i = 0; i < al->slots; i++) {
-		if (al->extent[i] != DRBD_AL_FREE)
-			continue;
-		al->slot[i].next = al->free;
-		al->free = i;
+	if (from != DRBD_AL_FREE) {
+		link = al_bucket(al, from);
+		while (*link != i)
+			link = &al->slot[*link].chain;
+		WRITE_ONCE(*link, al->slot[i].chain);
 	}
-}
-
-static void al_reset(struct drbd_al *al)
-{
-	unsigned int i;
-
-	memset(al->bucket, 0xff, sizeof(*al->bucket) << al->hash_bits);
-	memset(al->extent, 0xff, sizeof(*al->extent) * al->slots);
-	for (i = 0; i < al->slots; i++) {
-		al->slot[i].pending = DRBD_AL_FREE;
-		al->slot[i].refs = 0;
-	}
-	al->slot[al->slots].next = al->slots;
-	al->slot[al->slots].prev = al->slots;
-	al_build_free_list(al);
-	al->used = 0;
-	al->changes = 0;
-	al->start = 0;
-	al->unwritten = 0;
-	al->starving = false;
+	link = al_bucket(al, to);
+	WRITE_ONCE(al->slot[i].chain, *link);
+	WRITE_ONCE(*link, i);
 }
 
 /* Must the on-disk log catch up before extents count as active? */
-static bool al_needs_rewrite(const struct drbd_al *al)
+bool drbd_al_needs_rewrite(const struct drbd_al *al)
 {
-	return al->unwritten && !al->disabled;
-}
-
-static size_t al_slot_table_size(unsigned int slots)
-{
-	return (slots + 1) * sizeof(struct drbd_al_slot);
+	return READ_ONCE(al->unwritten) && !READ_ONCE(al->disabled);
 }
 
 /* Bytes that the caller must allocate for drbd_al_init() */
 size_t drbd_al_alloc_size(unsigned int slots)
 {
-	return al_slot_table_size(slots) + slots * sizeof(u32) +
+	return slots * (sizeof(struct drbd_al_slot) + sizeof(u32)) +
 	       (sizeof(u16) << fls(slots));
 }
 
@@ -276,7 +213,7 @@ size_t drbd_al_alloc_size(unsigned int slots)
  * @number: number of the first transaction. Use 0 for a freshly initialized
  *	ring, so that only the loss of this transaction leaves the first block
  *	invalid; when replacing another log, continue its numbering.
- * @memory: drbd_al_alloc_size() bytes, u32 aligned, kept as long as @al
+ * @memory: drbd_al_alloc_size() bytes, u64 aligned, kept as long as @al
  *
  * Write all dirty bitmap pages before replacing a log: the new one does not
  * know which extents it overwrites in the ring.
@@ -286,17 +223,22 @@ size_t drbd_al_alloc_size(unsigned int slots)
 int drbd_al_init(struct drbd_al *al, unsigned int slots, u32 blocks, u32 number,
 		 void *memory)
 {
+	unsigned int i;
+
 	if (!slots || slots > drbd_al_max_slots(blocks))
 		return -EINVAL;
 	memset(al, 0, sizeof(*al));
 	al->slot = memory;
-	al->extent = memory + al_slot_table_size(slots);
+	al->extent = (u32 *)(al->slot + slots);
 	al->bucket = (u16 *)(al->extent + slots);
 	al->hash_bits = fls(slots);
 	al->slots = slots;
 	al->blocks = blocks;
 	al->number = number;
-	al_reset(al);
+	/* DRBD_AL_NO_SLOT and DRBD_AL_FREE are all ones. */
+	memset(memory, 0xff, drbd_al_alloc_size(slots));
+	for (i = 0; i < slots; i++)
+		atomic64_set(&al->slot[i].state, (u64)DRBD_AL_FREE << 32);
 	return 0;
 }
 
@@ -319,143 +261,155 @@ int drbd_al_range_init(struct drbd_al_range *range, u64 sector, u32 bytes)
 	return 0;
 }
 
-static void al_get_slot(struct drbd_al *al, u16 i)
+/* Reference @range if it lies in one active extent. Needs no lock. */
+bool drbd_al_try_get(struct drbd_al *al, struct drbd_al_range *range)
 {
-	if (!al->slot[i].refs++) {
-		al->used++;
-		if (al->slot[i].pending == DRBD_AL_FREE)
-			al_lru_del(al, i);
-	}
+	u16 i = al_find_slot(al, range->first);
+	s64 old;
+
+	if (i == DRBD_AL_NO_SLOT || range->first != range->last)
+		return false;
+	do {
+		old = al_slot_state(al, i);
+		if (upper_32_bits(old) != range->first || old & AL_PENDING ||
+		    drbd_al_needs_rewrite(al))
+			return false;
+	} while (!atomic64_try_cmpxchg(&al->slot[i].state, &old,
+				       (old + 1) | AL_ACCESSED));
+	if (!(old & AL_REFS))
+		atomic_inc(&al->used);
+	range->slot = i;
+	range->next++;
+	return true;
 }
 
 /*
- * Fast path: reference @extent only if it is already active. Returns
- * DRBD_AL_HOT, DRBD_AL_COLD or DRBD_AL_STARVING.
+ * Give @extent an idle slot and queue the change. The hand moves down, so that
+ * the highest slot is used first, as in other DRBD versions. Its second round
+ * ignores AL_ACCESSED, which hits may keep setting.
  */
-enum drbd_al_get_result drbd_al_try_get(struct drbd_al *al, u32 extent)
+static u16 al_alloc_slot(struct drbd_al *al, u32 extent, u64 flags)
 {
-	u16 i;
+	unsigned int n;
 
-	if (al->starving)
-		return DRBD_AL_STARVING;
-	i = al_find_slot(al, extent);
-	if (i == AL_LIST_END || al->slot[i].pending != DRBD_AL_FREE ||
-	    al_needs_rewrite(al))
-		return DRBD_AL_COLD;
-	al_get_slot(al, i);
-	return DRBD_AL_HOT;
-}
+	if (drbd_al_used(al) >= al->slots)
+		return DRBD_AL_NO_SLOT;
+	for (n = 0; n < 2 * al->slots; n++) {
+		u16 i = (al->hand ?: al->slots) - 1;
+		atomic64_t *state = &al->slot[i].state;
+		s64 old = atomic64_read(state);
 
-/* Take a free slot, or else the least recently used idle one. */
-static u16 al_alloc_slot(struct drbd_al *al)
-{
-	u16 i = al->free;
-
-	if (i != AL_LIST_END) {
-		al->free = al->slot[i].next;
+		al->hand = i;
+		if (old & (AL_PENDING | AL_REFS))
+			continue;
+		if (old & AL_ACCESSED && n < al->slots) {
+			atomic64_andnot(AL_ACCESSED, state);
+			continue;
+		}
+		if (!atomic64_try_cmpxchg(state, &old,
+					  (u64)extent << 32 | AL_PENDING | flags))
+			continue;
+		al_hash_move(al, i, upper_32_bits(old), extent);
+		if (al->changes++)
+			al->slot[al->newest].next = i;
+		else
+			al->oldest = i;
+		al->newest = i;
 		return i;
 	}
-	i = al->slot[al->slots].prev;
-	al_lru_del(al, i);
-	al_hash_remove(al, i);
-	return i;
-}
-
-/* Reference @extent, activating it if needed. Never returns DRBD_AL_COLD. */
-enum drbd_al_get_result drbd_al_get(struct drbd_al *al, u32 extent)
-{
-	u16 i;
-
-	if (al->starving)
-		return DRBD_AL_STARVING;
-	i = al_find_slot(al, extent);
-	if (i != AL_LIST_END) {
-		al_get_slot(al, i);
-		if (al->slot[i].pending != DRBD_AL_FREE || al_needs_rewrite(al))
-			return DRBD_AL_PENDING;
-		return DRBD_AL_HOT;
-	}
-	if (al->locked)
-		return DRBD_AL_LOCKED;
-	if (al->free == AL_LIST_END && al_lru_empty(al)) {
-		al->starving = true;
-		return DRBD_AL_STARVING;
-	}
-	if (al->changes == DRBD_AL_UPDATES)
-		return DRBD_AL_FULL;
-
-	i = al_alloc_slot(al);
-	al->slot[i].pending = extent;
-	al_hash_insert(al, i);
-	al->changing[al->changes++] = i;
-	al_get_slot(al, i);
-	return DRBD_AL_PENDING;
+	return DRBD_AL_NO_SLOT;
 }
 
 /*
- * Reference the remaining extents of @range. Returns DRBD_AL_HOT or
- * DRBD_AL_PENDING once it holds them all. Otherwise returns why @range->next
- * was refused; the references taken so far are kept.
+ * Reference the remaining extents of @range, allocating slots as needed.
+ * Returns false if the log is full; the references taken so far are kept.
  */
-enum drbd_al_get_result drbd_al_get_range(struct drbd_al *al,
-					  struct drbd_al_range *range)
+bool drbd_al_get(struct drbd_al *al, struct drbd_al_range *range)
 {
 	for (; range->next <= range->last; range->next++) {
-		enum drbd_al_get_result got = drbd_al_get(al, range->next);
+		u16 i = al_find_slot(al, range->next);
 
-		if (got != DRBD_AL_HOT && got != DRBD_AL_PENDING)
-			return got;
+		if (i != DRBD_AL_NO_SLOT)
+			atomic64_or(AL_ACCESSED, &al->slot[i].state);
+		else
+			i = al_alloc_slot(al, range->next, 0);
+		if (i == DRBD_AL_NO_SLOT)
+			return false;
+		if (!(atomic64_fetch_inc(&al->slot[i].state) & AL_REFS))
+			atomic_inc(&al->used);
+		range->slot = i;
 	}
-	/* Extents from an earlier call may still be pending, too. */
-	return al->changes || al_needs_rewrite(al) ? DRBD_AL_PENDING :
-						     DRBD_AL_HOT;
+	return true;
+}
+
+/* Are all extents of @range in the on-disk log? */
+bool drbd_al_active(const struct drbd_al *al, const struct drbd_al_range *range)
+{
+	u32 extent;
+
+	for (extent = range->first; extent <= range->last; extent++) {
+		u16 i = al_find_slot(al, extent);
+
+		if (i == DRBD_AL_NO_SLOT || al_slot_state(al, i) & AL_PENDING)
+			return false;
+	}
+	return !drbd_al_needs_rewrite(al);
 }
 
 /*
- * Drop a reference to @extent, whose transaction need not be committed yet.
- * Returns 1 for the last one, 0 if others remain, -ENOENT if there was none.
+ * Drop the references of @range, whose extents may still be pending. Returns
+ * true if one became idle. Needs no lock if @range lies in one extent.
  */
-int drbd_al_put(struct drbd_al *al, u32 extent)
+bool drbd_al_put(struct drbd_al *al, struct drbd_al_range *range)
 {
-	u16 i = al_find_slot(al, extent);
+	bool idle = false;
 
-	if (i == AL_LIST_END || !al->slot[i].refs)
-		return -ENOENT;
-	if (--al->slot[i].refs)
-		return 0;
-	al->used--;
-	if (al->slot[i].pending == DRBD_AL_FREE)
-		al_release_slot(al, i);
-	return 1;
+	while (range->next > range->first) {
+		u16 i = range->slot;
+
+		if (!(atomic64_dec_return(&al->slot[i].state) & AL_REFS)) {
+			/* Fully ordered: the caller looks for waiters next. */
+			atomic_dec_return(&al->used);
+			idle = true;
+		}
+		if (--range->next > range->first)
+			range->slot = al_find_slot(al, range->next - 1);
+	}
+	return idle;
 }
 
 bool drbd_al_in_use(const struct drbd_al *al, u32 extent)
 {
 	u16 i = al_find_slot(al, extent);
 
-	return i != AL_LIST_END && al->slot[i].refs;
+	return i != DRBD_AL_NO_SLOT && drbd_al_slot_refs(al, i);
 }
 
 /*
- * Drop all references of @range. Returns the number of extents that became
- * unused, or -ENOENT if one was not referenced.
+ * A write has entered @extent at its start. If the extents before it are in the
+ * log, the writer is probably sequential: activate some of the following ones,
+ * below @end. Like readahead, the window grows with the length of the run, and
+ * is refilled when half of it is left. The log itself is the only state, so
+ * this works for any number of writers.
  */
-int drbd_al_put_range(struct drbd_al *al, struct drbd_al_range *range)
+void drbd_al_prefetch(struct drbd_al *al, u32 extent, u32 end)
 {
-	int released = 0;
-	int err = 0;
-	u32 extent;
+	u32 limit = min3(extent, 2 * AL_PREFETCH, al->slots / 8U);
+	u32 run = 0;
+	u32 ahead;
 
-	for (extent = range->first; extent < range->next; extent++) {
-		int last = drbd_al_put(al, extent);
-
-		if (last < 0)
-			err = last;
-		else
-			released += last;
+	while (run < limit &&
+	       al_find_slot(al, extent - run - 1) != DRBD_AL_NO_SLOT)
+		run++;
+	ahead = run / 2;
+	if (drbd_al_used(al) + al->changes > al->slots / 2 ||
+	    al_find_slot(al, extent + (ahead + 1) / 2) != DRBD_AL_NO_SLOT)
+		return;
+	/* AL_ACCESSED keeps them until the writer gets there. */
+	while (ahead-- && ++extent < end) {
+		if (al_find_slot(al, extent) == DRBD_AL_NO_SLOT)
+			al_alloc_slot(al, extent, AL_ACCESSED);
 	}
-	range->next = range->first;
-	return err ?: released;
 }
 
 /* Number of transactions whose contexts together cover all slots */
@@ -465,115 +419,65 @@ static u32 al_context_windows(const struct drbd_al *al)
 }
 
 static void al_plan_transaction(const struct drbd_al *al,
-				struct drbd_al_plan *plan, bool write)
+				struct drbd_al_plan *plan, u16 updates)
 {
+	u16 slot = al->oldest;
 	unsigned int i;
 
 	plan->head.number = al->number;
 	plan->head.type = DRBD_AL_TR_UPDATE;
-	plan->head.updates = al->changes;
+	plan->head.updates = updates;
 	plan->head.slots = al->slots;
 	plan->head.start = al->start;
-	plan->write = write;
-	for (i = 0; i < al->changes; i++) {
-		u16 slot = al->changing[i];
-
+	/* A rewrite drops the extents that were evicted while it was behind. */
+	plan->evicts = al->unwritten;
+	for (i = 0; i < updates; i++, slot = al->slot[slot].next) {
 		plan->change[i].slot = slot;
-		plan->change[i].extent = al->slot[slot].pending;
+		plan->change[i].extent = al_slot_extent(al, slot);
 		plan->change[i].evicted = al->extent[slot];
+		plan->evicts |= al->extent[slot] != DRBD_AL_FREE;
 	}
 }
 
-/* Advance in the ring only if the block was written. */
-static void al_advance_ring(struct drbd_al *al, bool written)
+/* Plan a transaction of the oldest changes; false if there is nothing to do. */
+bool drbd_al_tr_begin(const struct drbd_al *al, struct drbd_al_plan *plan)
 {
-	unsigned int start = al->start + DRBD_AL_CONTEXT;
-
-	if (!written) {
-		al->unwritten = max(al->unwritten, al_context_windows(al));
-		return;
-	}
-	al->number = drbd_al_next_number(al->blocks, al->number);
-	al->start = start < al->slots ? start : 0;
-	if (al->unwritten)
-		al->unwritten--;
-}
-
-/*
- * Plan a transaction and lock the log until drbd_al_tr_end(). Returns 1 on
- * success, 0 if there is nothing to commit, -EBUSY if the log is locked.
- */
-int drbd_al_tr_begin(struct drbd_al *al, struct drbd_al_plan *plan)
-{
-	if (al->locked)
-		return -EBUSY;
-	if (!al->changes && !al_needs_rewrite(al))
-		return 0;
-	al->locked = true;
-	al_plan_transaction(al, plan, !al->disabled);
-	return 1;
-}
-
-/*
- * Encode @plan into @block, see drbd_al_block_encode(). The log must be locked
- * by drbd_al_tr_begin() or drbd_al_lock(), which keeps the input stable. This
- * takes microseconds, so call it without the spinlock.
- */
-int drbd_al_encode(const struct drbd_al *al, const struct drbd_al_plan *plan,
-		   void *block)
-{
-	return drbd_al_block_encode(block, &plan->head, plan->change,
-				    al->extent);
+	if (!al->changes && !drbd_al_needs_rewrite(al))
+		return false;
+	al_plan_transaction(al, plan, min_t(u16, al->changes, DRBD_AL_UPDATES));
+	return true;
 }
 
 /*
  * Finish a transaction; the caller wakes the waiters.
  *
  * If not @written, the caller has failed the disk or logging is disabled. The
- * requests proceed anyway, to the peers only if the disk failed. The
  * transaction number is reused, and all slots must be rewritten before an
  * extent counts as active again.
  */
-void drbd_al_tr_end(struct drbd_al *al, bool written)
+void drbd_al_tr_end(struct drbd_al *al, const struct drbd_al_plan *plan,
+		    bool written)
 {
+	unsigned int start = al->start + DRBD_AL_CONTEXT;
 	unsigned int n;
 
-	for (n = 0; n < al->changes; n++) {
-		u16 i = al->changing[n];
-
-		al->extent[i] = al->slot[i].pending;
-		al->slot[i].pending = DRBD_AL_FREE;
-		if (!al->slot[i].refs)
-			al_release_slot(al, i);
+	if (written) {
+		al->number = drbd_al_next_number(al->blocks, al->number);
+		al->start = start < al->slots ? start : 0;
+		if (al->unwritten)
+			WRITE_ONCE(al->unwritten, al->unwritten - 1);
+	} else if (al->unwritten < al_context_windows(al)) {
+		WRITE_ONCE(al->unwritten, al_context_windows(al));
 	}
-	al->changes = 0;
-	al->locked = false;
-	al_advance_ring(al, written);
-}
+	for (n = 0; n < plan->head.updates; n++) {
+		u16 i = plan->change[n].slot;
 
-/* Lock the log for maintenance. Active extents can still be referenced. */
-bool drbd_al_lock(struct drbd_al *al)
-{
-	if (al->locked || al->starving || al->changes)
-		return false;
-	al->locked = true;
-	return true;
-}
-
-/* Like drbd_al_lock(), but fails if in use and refuses new references. */
-bool drbd_al_close(struct drbd_al *al)
-{
-	if (al->used || !drbd_al_lock(al))
-		return false;
-	al->starving = true;
-	return true;
-}
-
-/* The caller wakes the waiters. */
-void drbd_al_unlock(struct drbd_al *al)
-{
-	al->locked = false;
-	al->starving = false;
+		al->extent[i] = plan->change[n].extent;
+		al->oldest = al->slot[i].next;
+		al->changes--;
+		/* Publishes al->unwritten; pairs with al_slot_state(). */
+		atomic64_fetch_andnot_release(AL_PENDING, &al->slot[i].state);
+	}
 }
 
 /*
@@ -582,7 +486,7 @@ void drbd_al_unlock(struct drbd_al *al)
  */
 void drbd_al_disable(struct drbd_al *al)
 {
-	al->disabled = true;
+	WRITE_ONCE(al->disabled, true);
 }
 
 /*
@@ -592,21 +496,19 @@ void drbd_al_disable(struct drbd_al *al)
  */
 void drbd_al_enable(struct drbd_al *al)
 {
-	al->disabled = false;
+	WRITE_ONCE(al->disabled, false);
 }
 
 /*
  * Prepare to rewrite a moved or resized ring of @blocks; -EINVAL if that is too
- * small. Then loop over drbd_al_rewrite_begin() and drbd_al_rewrite_end(). Keep
- * the log locked throughout: a submitter that began a transaction would wait
- * for the metadata buffer, which the caller holds.
+ * small. Then loop over drbd_al_rewrite_begin() and drbd_al_tr_end().
  */
 int drbd_al_rewrite(struct drbd_al *al, u32 blocks)
 {
 	if (al->slots > drbd_al_max_slots(blocks))
 		return -EINVAL;
 	al->blocks = blocks;
-	al->unwritten = blocks;
+	WRITE_ONCE(al->unwritten, blocks);
 	return 0;
 }
 
@@ -614,16 +516,10 @@ int drbd_al_rewrite(struct drbd_al *al, u32 blocks)
  * Plan an empty transaction for the next block; false when all are written.
  * This ignores al->disabled, as drbdmeta rejects a ring without valid blocks.
  */
-bool drbd_al_rewrite_begin(struct drbd_al *al, struct drbd_al_plan *plan)
+bool drbd_al_rewrite_begin(const struct drbd_al *al, struct drbd_al_plan *plan)
 {
 	if (!al->unwritten)
 		return false;
-	al_plan_transaction(al, plan, true);
+	al_plan_transaction(al, plan, 0);
 	return true;
-}
-
-/* If not @written, the caller has failed the disk and must stop. */
-void drbd_al_rewrite_end(struct drbd_al *al, bool written)
-{
-	al_advance_ring(al, written);
 }

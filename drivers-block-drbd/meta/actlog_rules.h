@@ -5,6 +5,8 @@
 #ifndef DRBD_ACTLOG_RULES_H
 #define DRBD_ACTLOG_RULES_H
 
+#include <linux/atomic.h>
+
 #include "../state/meta_types.h"
 
 #define DRBD_AL_MAGIC		0x69cb65a2
@@ -63,42 +65,24 @@ int drbd_al_block_encode(void *block, const struct drbd_al_head *head,
 /*
  * The in-memory activity log
  *
- * There is one struct drbd_al per device. Callers serialize access with an
- * irq-safe spinlock, because references are dropped from I/O completion.
+ * There is one struct drbd_al per device. Callers serialize access with a
+ * spinlock, except where a function says that it needs none.
  *
- * A write calls drbd_al_range_init(), then drbd_al_try_get() if it lies in one
- * extent. Otherwise, or if that fails, the submitter calls drbd_al_get_range()
- * until it holds all extents, and then commits:
- * 1. drbd_al_tr_begin() plans a transaction and locks the log.
- * 2. Write the dirty bitmap pages of all evicted extents and wait for them.
- * 3. drbd_al_encode(); write the block to drbd_al_ring_block() with PREFLUSH
- *    and FUA.
- * 4. drbd_al_tr_end() unlocks the log.
+ * A write may be submitted once drbd_al_try_get() succeeds, or else once
+ * drbd_al_get() has succeeded and drbd_al_active() is true. When its outcome is
+ * known on all nodes, update the bitmap first and call drbd_al_put() second.
  *
- * This repeats until there is nothing to write or a step fails. Only then may
- * the requests be submitted; after a failure, their local part must be failed.
- * Once a request's outcome is known on all nodes, update the bitmap first and
- * call drbd_al_put_range() second.
- *
- * Lock order: drbd_al_tr_begin() or drbd_al_lock(), then the metadata buffer.
+ * Transactions are written one at a time:
+ * 1. drbd_al_tr_begin() plans it.
+ * 2. Make the data and the bitmap pages of all evicted extents durable.
+ * 3. drbd_al_block_encode(); write the block to drbd_al_ring_block() with FUA.
+ * 4. drbd_al_tr_end(), which is the only one to change drbd_al.extent.
  */
 
 struct drbd_al_slot {
-	u32 pending;	/* extent after the next transaction, or DRBD_AL_FREE */
-	u32 refs;	/* references to the current or pending extent */
-	u16 next;	/* next slot on the idle or free list */
-	u16 prev;	/* previous slot on the idle list */
-	u16 chain;	/* next slot in the hash bucket */
-};
-
-/* Only DRBD_AL_HOT and DRBD_AL_PENDING take a reference. */
-enum drbd_al_get_result {
-	DRBD_AL_HOT,		/* may be written to */
-	DRBD_AL_PENDING,	/* commit a transaction first */
-	DRBD_AL_COLD,		/* leave it to the submitter */
-	DRBD_AL_STARVING,	/* retry, in order, after a release */
-	DRBD_AL_LOCKED,		/* retry once the log is unlocked */
-	DRBD_AL_FULL,		/* commit the transaction and retry */
+	atomic64_t state;	/* extent, flags and reference count */
+	u16 next;		/* next slot in the queue of changes */
+	u16 chain;		/* next slot in the hash bucket */
 };
 
 /* Extents @first to @last of a request; those below @next are referenced. */
@@ -106,33 +90,37 @@ struct drbd_al_range {
 	u32 first;
 	u32 last;
 	u32 next;
+	u16 slot;	/* of extent @next - 1 */
 };
+
+/* Number of slots with references. Needs no lock. */
+static inline unsigned int drbd_al_used(const struct drbd_al *al)
+{
+	return atomic_read(&al->used);
+}
 
 size_t drbd_al_alloc_size(unsigned int slots);
 int drbd_al_init(struct drbd_al *al, unsigned int slots, u32 blocks, u32 number,
 		 void *memory);
 
 int drbd_al_range_init(struct drbd_al_range *range, u64 sector, u32 bytes);
-enum drbd_al_get_result drbd_al_try_get(struct drbd_al *al, u32 extent);
-enum drbd_al_get_result drbd_al_get(struct drbd_al *al, u32 extent);
-enum drbd_al_get_result drbd_al_get_range(struct drbd_al *al,
-					  struct drbd_al_range *range);
-int drbd_al_put(struct drbd_al *al, u32 extent);
+bool drbd_al_try_get(struct drbd_al *al, struct drbd_al_range *range);
+bool drbd_al_get(struct drbd_al *al, struct drbd_al_range *range);
+bool drbd_al_active(const struct drbd_al *al,
+		    const struct drbd_al_range *range);
+bool drbd_al_put(struct drbd_al *al, struct drbd_al_range *range);
 bool drbd_al_in_use(const struct drbd_al *al, u32 extent);
-int drbd_al_put_range(struct drbd_al *al, struct drbd_al_range *range);
+u32 drbd_al_slot_refs(const struct drbd_al *al, u16 i);
+void drbd_al_prefetch(struct drbd_al *al, u32 extent, u32 end);
 
-int drbd_al_tr_begin(struct drbd_al *al, struct drbd_al_plan *plan);
-int drbd_al_encode(const struct drbd_al *al, const struct drbd_al_plan *plan,
-		   void *block);
-void drbd_al_tr_end(struct drbd_al *al, bool written);
+bool drbd_al_needs_rewrite(const struct drbd_al *al);
+bool drbd_al_tr_begin(const struct drbd_al *al, struct drbd_al_plan *plan);
+void drbd_al_tr_end(struct drbd_al *al, const struct drbd_al_plan *plan,
+		    bool written);
 
-bool drbd_al_lock(struct drbd_al *al);
-bool drbd_al_close(struct drbd_al *al);
-void drbd_al_unlock(struct drbd_al *al);
 void drbd_al_disable(struct drbd_al *al);
 void drbd_al_enable(struct drbd_al *al);
 int drbd_al_rewrite(struct drbd_al *al, u32 blocks);
-bool drbd_al_rewrite_begin(struct drbd_al *al, struct drbd_al_plan *plan);
-void drbd_al_rewrite_end(struct drbd_al *al, bool written);
+bool drbd_al_rewrite_begin(const struct drbd_al *al, struct drbd_al_plan *plan);
 
 #endif

@@ -7,8 +7,10 @@
  * activity log transaction before the writes it covers. That takes
  * REQ_PREFLUSH, for the data and bitmap the block relies on, and REQ_FUA.
  *
- * Nothing here allocates memory after the open, as this is in the writeback
- * path.
+ * Bitmap pages are copied and written in batches, one at a time, so that writes
+ * of a page cannot overtake each other. The activity log gets its turn between
+ * two batches. This is in the writeback path, so each disk has its own reserve;
+ * a batch grows beyond it only while memory is readily available.
  *
  * If the disk stops responding, waiters get an error while their I/O is still
  * in flight. Its buffers are left alone and the disk stays open until that I/O
@@ -18,101 +20,82 @@
 #include <linux/bio.h>
 #include <linux/blkdev.h>
 #include <linux/slab.h>
+#include <linux/sort.h>
 
 #include "../state/log.h"
 #include "backing.h"
+#include "bitmap.h"
 #include "faults.h"
 #include "size_rules.h"
 
-/* Bitmap pages written in parallel */
-#define BITMAP_BATCH	16
+/* Bitmap reads in flight, of BIO_MAX_VECS pages each */
+#define BITMAP_READ_DEPTH	8
+/* Limits of a batch of bitmap writes */
+#define BITMAP_BATCH_PAGES	512
+#define BITMAP_BATCH_BIOS	64
+#define BITMAP_RESERVE_PAGES	4
 
 /* Indexed metadata of several DRBD devices can share one block device. */
 static const char shared_holder[] = "drbd metadata";
 
-/* A bitmap page under I/O. */
-struct drbd_bm_page_io {
-	struct bio bio;
-	struct bio_vec vec;
-	unsigned int page;
-	void *data;
-};
-
 /* Bitmap pages that are written in parallel */
 struct drbd_bm_batch {
 	struct drbd_backing *backing;
-	bool done;
-	/* in flight, plus one until all are submitted */
-	atomic_t pending;
-	unsigned int n;
-	struct drbd_bm_page_io io[BITMAP_BATCH];
+	struct drbd_bitmap *bm;
+	spinlock_t *lock;	/* protects @bm */
+	struct bio_list bios;
+	unsigned int nr_bios;
+	unsigned int nr_pages;
+	bool cleared;		/* bits were cleared in one of the pages */
 };
 
-static void drbd_bm_batch_free(struct drbd_bm_batch *batch)
+static void drbd_md_io_start(struct drbd_backing *backing,
+			     unsigned int *pending)
 {
-	unsigned int i;
-
-	for (i = 0; batch && i < BITMAP_BATCH; i++)
-		free_page((unsigned long)batch->io[i].data);
-	kfree(batch);
-}
-
-static struct drbd_bm_batch *drbd_bm_batch_alloc(void)
-{
-	struct drbd_bm_batch *batch = kzalloc_obj(*batch, GFP_NOIO);
-	unsigned int i;
-
-	if (!batch)
-		return NULL;
-	for (i = 0; i < BITMAP_BATCH; i++) {
-		batch->io[i].data = (void *)__get_free_page(GFP_NOIO);
-		if (!batch->io[i].data) {
-			drbd_bm_batch_free(batch);
-			return NULL;
-		}
-	}
-	return batch;
-}
-
-static void drbd_md_io_start(struct drbd_backing *backing, bool *done)
-{
-	*done = false;
 	spin_lock_irq(&backing->wait.lock);
+	++*pending;
 	backing->flying++;
 	spin_unlock_irq(&backing->wait.lock);
 }
 
 /* @backing may be freed as soon as the lock is dropped. */
-static void drbd_md_io_end(struct drbd_backing *backing, bool *done)
+static void drbd_md_io_end(struct drbd_backing *backing, unsigned int *pending)
 {
 	unsigned long flags;
 
 	spin_lock_irqsave(&backing->wait.lock, flags);
 	/* Pairs with drbd_md_io_done(). */
-	smp_store_release(done, true);
+	smp_store_release(pending, *pending - 1);
 	backing->flying--;
 	wake_up_all_locked(&backing->wait);
 	spin_unlock_irqrestore(&backing->wait.lock, flags);
 }
 
-/* If true, the data read by the I/O is visible. */
-static bool drbd_md_io_done(const bool *done)
+/* Are at most @depth I/Os in flight? The results of the others are visible. */
+static bool drbd_md_io_done(const unsigned int *pending, unsigned int depth)
 {
 	/* Pairs with drbd_md_io_end(). */
-	return smp_load_acquire(done);
+	return smp_load_acquire(pending) <= depth;
 }
 
 /* On error the I/O is still in flight; don't touch its bio or buffer. */
-static int drbd_md_io_wait(struct drbd_backing *backing, const bool *done)
+static int drbd_md_io_wait(struct drbd_backing *backing,
+			   const unsigned int *pending, unsigned int depth)
 {
-	unsigned long limit = READ_ONCE(backing->timeout);
+	long limit = READ_ONCE(backing->timeout) ?: MAX_SCHEDULE_TIMEOUT;
 
-	wait_event_timeout(backing->wait,
-			   drbd_md_io_done(done) || READ_ONCE(backing->aborted),
-			   limit ?: MAX_SCHEDULE_TIMEOUT);
-	if (drbd_md_io_done(done))
+	if (backing->interruptible)
+		limit = wait_event_interruptible_timeout(backing->wait,
+							 drbd_md_io_done(pending, depth) ||
+							 READ_ONCE(backing->aborted),
+							 limit);
+	else
+		limit = wait_event_timeout(backing->wait,
+					   drbd_md_io_done(pending, depth) ||
+					   READ_ONCE(backing->aborted), limit);
+	if (drbd_md_io_done(pending, depth))
 		return 0;
-	if (!READ_ONCE(backing->aborted))
+	if (!limit)
 		drbd_err(backing->minor,
 			 "meta-data IO operation timed out on %pg\n",
 			 drbd_meta_bdev(backing));
@@ -124,7 +107,7 @@ static void drbd_md_endio(struct bio *bio)
 {
 	struct drbd_md_io *io = container_of(bio, struct drbd_md_io, bio);
 
-	drbd_md_io_end(io->backing, &io->done);
+	drbd_md_io_end(io->backing, &io->pending);
 }
 
 /* Submit the initialized @io->bio and wait for it. */
@@ -135,9 +118,9 @@ static int drbd_md_io_submit_wait(struct drbd_backing *backing,
 
 	io->backing = backing;
 	io->bio.bi_end_io = drbd_md_endio;
-	drbd_md_io_start(backing, &io->done);
+	drbd_md_io_start(backing, &io->pending);
 	submit_bio(&io->bio);
-	err = drbd_md_io_wait(backing, &io->done);
+	err = drbd_md_io_wait(backing, &io->pending, 0);
 	if (err)
 		return err;
 	err = blk_status_to_errno(io->bio.bi_status);
@@ -263,17 +246,6 @@ int drbd_flush_before_md(struct drbd_backing *backing)
 	return drbd_data_flush(backing);
 }
 
-static void drbd_bm_batch_put(struct drbd_bm_batch *batch)
-{
-	if (atomic_dec_and_test(&batch->pending))
-		drbd_md_io_end(batch->backing, &batch->done);
-}
-
-static void drbd_bm_page_endio(struct bio *bio)
-{
-	drbd_bm_batch_put(bio->bi_private);
-}
-
 static struct file *drbd_backing_open_bdev(const char *path, const void *holder)
 {
 	return bdev_file_open_by_path(path, BLK_OPEN_READ | BLK_OPEN_WRITE,
@@ -282,7 +254,8 @@ static struct file *drbd_backing_open_bdev(const char *path, const void *holder)
 
 static void drbd_backing_free(struct drbd_backing *backing)
 {
-	drbd_bm_batch_free(backing->batch);
+	mempool_exit(&backing->bitmap_copies);
+	bioset_exit(&backing->bitmap_bios);
 	free_page((unsigned long)backing->block);
 	free_page((unsigned long)backing->spare);
 	free_page((unsigned long)backing->lost);
@@ -312,10 +285,13 @@ struct drbd_backing *drbd_backing_open(const char *data, const char *meta,
 	INIT_LIST_HEAD(&backing->tracked);
 	INIT_WORK(&backing->fail_work, drbd_tracked_io_fail_work);
 	backing->idx = idx;
+	backing->interruptible = true;
 	backing->block = (void *)__get_free_page(GFP_NOIO);
 	backing->spare = (void *)__get_free_page(GFP_NOIO);
-	backing->batch = drbd_bm_batch_alloc();
-	if (!backing->block || !backing->spare || !backing->batch)
+	if (!backing->block || !backing->spare ||
+	    bioset_init(&backing->bitmap_bios, 1, 0, BIOSET_NEED_BVECS) ||
+	    mempool_init_kmalloc_pool(&backing->bitmap_copies,
+				      BITMAP_RESERVE_PAGES, DRBD_BM_PAGE_SIZE))
 		goto free;
 	backing->data = drbd_backing_open_bdev(data, backing);
 	if (IS_ERR(backing->data)) {
@@ -389,7 +365,7 @@ static int drbd_md_block_io(struct drbd_backing *backing, u64 sector,
 	bio_add_virt_nofail(&io->bio, backing->block, DRBD_MD_BLOCK_SIZE);
 	err = drbd_md_io_submit_wait(backing, io);
 	/* The disk still owns the buffer; switch to the spare. */
-	if (err == -ETIMEDOUT && !backing->lost) {
+	if (!drbd_md_io_done(&io->pending, 0) && !backing->lost) {
 		backing->lost = backing->block;
 		backing->block = backing->spare;
 		backing->spare = NULL;
@@ -415,17 +391,17 @@ int drbd_md_flush(struct drbd_backing *backing)
 }
 
 /*
- * Write @backing->block with preflush and FUA, unless md-flushes is off. The
- * caller holds @backing->io.
+ * Write @backing->block, with @backing->io held. @flush is REQ_PREFLUSH and/or
+ * REQ_FUA, and is ignored if md-flushes is off.
  */
-int drbd_md_write(struct drbd_backing *backing, u64 sector)
+int drbd_md_write(struct drbd_backing *backing, u64 sector, blk_opf_t flush)
 {
 	blk_opf_t opf = REQ_OP_WRITE | REQ_META | REQ_SYNC | REQ_PRIO;
 
 	if (drbd_fault(backing->minor, DRBD_FAULT_MD_WRITE))
 		return -EIO;
 	if (!backing->no_flush)
-		opf |= REQ_PREFLUSH | REQ_FUA;
+		opf |= flush;
 	return drbd_md_block_io(backing, sector, opf);
 }
 
@@ -436,155 +412,263 @@ static u64 drbd_bm_page_sector(const struct drbd_backing *backing,
 	       (u64)page * (DRBD_BM_PAGE_SIZE >> SECTOR_SHIFT);
 }
 
-/* Read the pages of @bm, which is not in use yet. Does not count the bits. */
-int drbd_bm_load(struct drbd_backing *backing, struct drbd_bitmap *bm)
+static void drbd_bm_io_end(struct bio *bio)
 {
-	unsigned int page;
-	int err;
+	struct drbd_backing *backing = bio->bi_private;
 
-	for (page = 0; page < bm->layout.pages; page++) {
-		err = bdev_rw_virt(drbd_meta_bdev(backing),
-				   drbd_bm_page_sector(backing, page),
-				   bm->buffer.pages[page], DRBD_BM_PAGE_SIZE,
-				   REQ_OP_READ | REQ_META);
-		if (err)
-			return err;
-		cond_resched();
-	}
-	return 0;
+	if (bio->bi_status)
+		WRITE_ONCE(backing->bitmap_failed, true);
+	bio_put(bio);
+	drbd_md_io_end(backing, &backing->bitmap_pending);
 }
 
-/* Copy the next page, so that its bits can change during the write. */
-static bool drbd_bm_batch_add_page(struct drbd_bm_batch *batch,
-				   struct drbd_bitmap *bm, spinlock_t *lock,
-				   enum drbd_bm_class class, unsigned int *next,
-				   bool *cleared)
+static void drbd_bm_read_endio(struct bio *bio)
 {
-	struct drbd_bm_page_io *io = &batch->io[batch->n];
+	struct bio_vec *vec;
+	int i;
 
-	spin_lock_irq(lock);
-	io->page = drbd_bm_next_dirty_page(bm, class, *next, cleared);
-	if (io->page < bm->layout.pages)
-		memcpy(io->data, bm->buffer.pages[io->page], DRBD_BM_PAGE_SIZE);
-	spin_unlock_irq(lock);
-	if (io->page >= bm->layout.pages)
+	bio_for_each_bvec_all(vec, bio, i)
+		put_page(vec->bv_page);
+	drbd_bm_io_end(bio);
+}
+
+static void drbd_bm_write_endio(struct bio *bio)
+{
+	struct drbd_backing *backing = bio->bi_private;
+	struct bio_vec *vec;
+	int i;
+
+	bio_for_each_bvec_all(vec, bio, i)
+		mempool_free(bvec_virt(vec), &backing->bitmap_copies);
+	drbd_bm_io_end(bio);
+}
+
+static struct bio *drbd_bm_bio_alloc(struct drbd_backing *backing,
+				     unsigned int page, unsigned int nr,
+				     blk_opf_t opf, gfp_t gfp)
+{
+	struct bio *bio;
+
+	bio = bio_alloc_bioset(drbd_meta_bdev(backing), bio_max_segs(nr),
+			       opf | REQ_META, gfp, &backing->bitmap_bios);
+	if (!bio)
+		return NULL;
+	bio->bi_iter.bi_sector = drbd_bm_page_sector(backing, page);
+	bio->bi_end_io = op_is_write(opf) ? drbd_bm_write_endio :
+					    drbd_bm_read_endio;
+	bio->bi_private = backing;
+	return bio;
+}
+
+static bool drbd_bm_io_failed(struct drbd_backing *backing)
+{
+	return READ_ONCE(backing->bitmap_failed) || READ_ONCE(backing->aborted);
+}
+
+/* Wait until at most @depth bios are in flight. */
+static int drbd_bm_io_wait(struct drbd_backing *backing, unsigned int depth)
+{
+	drbd_md_io_wait(backing, &backing->bitmap_pending, depth);
+	return drbd_bm_io_failed(backing) ? -EIO : 0;
+}
+
+/*
+ * Read the pages of @bm, which is not in use yet. Does not count the bits. The
+ * bios hold references to the pages, so @bm can be freed even after a timeout.
+ */
+int drbd_bm_load(struct drbd_backing *backing, struct drbd_bitmap *bm)
+{
+	unsigned int page = 0, pages = bm->layout.pages;
+	struct blk_plug plug;
+	struct bio *bio;
+	int err = 0;
+
+	blk_start_plug(&plug);
+	while (!err && page < pages) {
+		bio = drbd_bm_bio_alloc(backing, page, pages - page,
+					REQ_OP_READ, GFP_NOIO);
+		while (page < pages && bio->bi_vcnt < bio->bi_max_vecs) {
+			unsigned int nr = min(pages - page, DRBD_BM_SUBPAGES);
+			struct page *mem = virt_to_page(bm->buffer.pages[page]);
+
+			get_page(mem);
+			__bio_add_page(bio, mem, nr * DRBD_BM_PAGE_SIZE, 0);
+			page += nr;
+		}
+		drbd_md_io_start(backing, &backing->bitmap_pending);
+		submit_bio(bio);
+		err = drbd_bm_io_wait(backing, BITMAP_READ_DEPTH - 1);
+		cond_resched();
+	}
+	blk_finish_plug(&plug);
+	return err ?: drbd_bm_io_wait(backing, 0);
+}
+
+/*
+ * Add a copy of the first of @pages, so that its bits can change during the
+ * write. Returns false if @batch is full, which an empty one never is.
+ */
+static bool drbd_bm_batch_add(struct drbd_bm_batch *batch,
+			      const struct drbd_bm_range *pages)
+{
+	gfp_t gfp = batch->nr_pages ? GFP_NOWAIT : GFP_NOIO;
+	struct drbd_bm_buffer *buffer = &batch->bm->buffer;
+	struct drbd_backing *backing = batch->backing;
+	struct bio *bio = batch->bios.tail;
+	unsigned int page = pages->start;
+	void *copy;
+
+	if (batch->nr_pages == BITMAP_BATCH_PAGES ||
+	    batch->nr_bios == BITMAP_BATCH_BIOS)
 		return false;
-	*next = io->page + 1;
-	batch->n++;
+	copy = mempool_alloc(&backing->bitmap_copies, gfp);
+	if (!copy)
+		return false;
+	if (!bio || bio->bi_vcnt == bio->bi_max_vecs ||
+	    bio_end_sector(bio) != drbd_bm_page_sector(backing, page)) {
+		bio = drbd_bm_bio_alloc(backing, page, pages->end - page,
+					REQ_OP_WRITE | REQ_SYNC | REQ_PRIO,
+					gfp);
+		if (!bio) {
+			mempool_free(copy, &backing->bitmap_copies);
+			return false;
+		}
+		bio_list_add(&batch->bios, bio);
+		batch->nr_bios++;
+	}
+	spin_lock_irq(batch->lock);
+	__clear_bit(page, buffer->dirty);
+	batch->cleared |= __test_and_clear_bit(page, buffer->cleared);
+	memcpy(copy, buffer->pages[page], DRBD_BM_PAGE_SIZE);
+	spin_unlock_irq(batch->lock);
+	bio_add_virt_nofail(bio, copy, DRBD_BM_PAGE_SIZE);
+	batch->nr_pages++;
 	return true;
 }
 
-static void drbd_bm_batch_submit(struct drbd_backing *backing,
-				 struct drbd_bm_batch *batch)
+/*
+ * Move the dirty ones of @pages to @batch. Returns true if that is full; @pages
+ * is then what remains.
+ */
+static bool drbd_bm_batch_fill(struct drbd_bm_batch *batch,
+			       struct drbd_bm_range *pages)
 {
+	struct drbd_bitmap *bm = batch->bm;
+	u64 end;
+
+	lockdep_assert_held(&batch->backing->bitmap_io);
+	while (pages->start < pages->end &&
+	       !drbd_bm_io_failed(batch->backing)) {
+		spin_lock_irq(batch->lock);
+		pages->end = min_t(u64, pages->end, bm->layout.pages);
+		end = min(pages->start + DRBD_BM_STEP_BITS, pages->end);
+		pages->start = find_next_bit(bm->buffer.dirty, end,
+					     pages->start);
+		spin_unlock_irq(batch->lock);
+		if (pages->start < end) {
+			if (!drbd_bm_batch_add(batch, pages))
+				return true;
+			pages->start++;
+		}
+		cond_resched();
+	}
+	return false;
+}
+
+/* Write and empty @batch. The pages count as clean, so an error is final. */
+static int drbd_bm_batch_write(struct drbd_bm_batch *batch)
+{
+	struct drbd_backing *backing = batch->backing;
 	struct blk_plug plug;
-	unsigned int i;
+	struct bio *bio;
 
-	drbd_md_io_start(backing, &batch->done);
-	atomic_set(&batch->pending, batch->n + 1);
-	backing->bitmap_writes += batch->n;
+	/* After a failed resize, the bitmap may not fit its on-disk area. */
+	if (drbd_bm_page_sector(backing, batch->bm->layout.pages) >
+	    backing->area.bitmap + backing->area.bitmap_sectors)
+		WRITE_ONCE(backing->bitmap_failed, true);
+	/* A cleared bit must not become durable before its data. */
+	if (batch->cleared && READ_ONCE(backing->flush_data) &&
+	    drbd_data_flush(backing))
+		WRITE_ONCE(backing->bitmap_failed, true);
 	blk_start_plug(&plug);
-	for (i = 0; i < batch->n; i++) {
-		struct drbd_bm_page_io *io = &batch->io[i];
-		struct bio *bio = &io->bio;
-
-		bio_init(bio, drbd_meta_bdev(backing), &io->vec, 1,
-			 REQ_OP_WRITE | REQ_META | REQ_SYNC | REQ_PRIO);
-		bio->bi_iter.bi_sector = drbd_bm_page_sector(backing, io->page);
-		bio->bi_end_io = drbd_bm_page_endio;
-		bio->bi_private = batch;
-		bio_add_virt_nofail(bio, io->data, DRBD_BM_PAGE_SIZE);
-		if (drbd_fault(backing->minor, DRBD_FAULT_MD_WRITE))
+	while ((bio = bio_list_pop(&batch->bios))) {
+		drbd_md_io_start(backing, &backing->bitmap_pending);
+		if (drbd_bm_io_failed(backing) ||
+		    drbd_fault(backing->minor, DRBD_FAULT_MD_WRITE))
 			bio_io_error(bio);
 		else
 			submit_bio(bio);
 	}
 	blk_finish_plug(&plug);
-}
-
-static void drbd_bm_batch_redirty(struct drbd_bm_batch *batch,
-				  struct drbd_bitmap *bm, spinlock_t *lock)
-{
-	spin_lock_irq(lock);
-	while (batch->n)
-		drbd_bm_redirty_page(bm, batch->io[--batch->n].page);
-	spin_unlock_irq(lock);
-}
-
-/* Wait for a batch, and redirty the pages that failed. */
-static int drbd_bm_batch_wait(struct drbd_bm_batch *batch,
-			      struct drbd_bitmap *bm, spinlock_t *lock)
-{
-	int err;
-
-	drbd_bm_batch_put(batch);
-	err = drbd_md_io_wait(batch->backing, &batch->done);
-	if (err)
-		return err;
-	while (batch->n) {
-		struct drbd_bm_page_io *io = &batch->io[--batch->n];
-
-		if (io->bio.bi_status) {
-			err = blk_status_to_errno(io->bio.bi_status);
-			spin_lock_irq(lock);
-			drbd_bm_redirty_page(bm, io->page);
-			spin_unlock_irq(lock);
-		}
-		bio_uninit(&io->bio);
-	}
-	return err;
+	backing->bitmap_writes += batch->nr_pages;
+	batch->nr_bios = 0;
+	batch->nr_pages = 0;
+	batch->cleared = false;
+	return drbd_bm_io_wait(backing, 0);
 }
 
 /* drbd_bm_write() for callers that hold @backing->bitmap_io. */
 int drbd_bm_write_held(struct drbd_backing *backing, struct drbd_bitmap *bm,
-		       spinlock_t *lock, enum drbd_bm_class class)
+		       spinlock_t *lock)
 {
-	struct drbd_bm_batch *batch = backing->batch;
-	bool more = true, cleared;
-	unsigned int next = 0;
-	int err = 0;
+	struct drbd_bm_batch batch = { backing, bm, lock };
+	struct drbd_bm_range pages = { 0, bm->layout.pages };
 
-	lockdep_assert_held(&backing->bitmap_io);
-	/* After a failed resize, the bitmap may not fit its on-disk area. */
-	if (READ_ONCE(backing->aborted) ||
-	    drbd_bm_page_sector(backing, bm->layout.pages) >
-	    backing->area.bitmap + backing->area.bitmap_sectors)
-		return -EIO;
-	batch->backing = backing;
-	while (more && !err) {
-		cleared = false;
-		while (more && batch->n < BITMAP_BATCH)
-			more = drbd_bm_batch_add_page(batch, bm, lock, class,
-						      &next, &cleared);
-		/* A cleared bit must not become durable before its data. */
-		if (cleared && READ_ONCE(backing->flush_data))
-			err = drbd_data_flush(backing);
-		if (err) {
-			drbd_bm_batch_redirty(batch, bm, lock);
-			break;
-		}
-		drbd_bm_batch_submit(backing, batch);
-		err = drbd_bm_batch_wait(batch, bm, lock);
-		cond_resched();
-	}
-	return err;
+	while (drbd_bm_batch_fill(&batch, &pages))
+		drbd_bm_batch_write(&batch);
+	return drbd_bm_batch_write(&batch);
 }
 
 /*
- * Write bitmap pages; @lock protects @bm. Bits may change during the write,
- * which redirties the page, as does an error. The pages are not flushed; the
- * next metadata block write does that. On return, earlier writes of these pages
- * have completed too.
+ * Write all dirty bitmap pages; @lock protects @bm. Bits may change during the
+ * write, which redirties the page. The pages are not flushed; the next metadata
+ * block write does that. On return, earlier writes have completed too.
  */
 int drbd_bm_write(struct drbd_backing *backing, struct drbd_bitmap *bm,
-		  spinlock_t *lock, enum drbd_bm_class class)
+		  spinlock_t *lock)
 {
+	struct drbd_bm_batch batch = { backing, bm, lock };
+	struct drbd_bm_range pages = { 0, DRBD_BM_PAGES_MAX };
+	bool more;
 	int err;
 
-	mutex_lock(&backing->bitmap_io);
-	err = drbd_bm_write_held(backing, bm, lock, class);
-	mutex_unlock(&backing->bitmap_io);
+	do {
+		mutex_lock(&backing->bitmap_io);
+		more = drbd_bm_batch_fill(&batch, &pages);
+		err = drbd_bm_batch_write(&batch);
+		mutex_unlock(&backing->bitmap_io);
+	} while (more);
 	return err;
+}
+
+static int drbd_extent_cmp(const void *a, const void *b)
+{
+	return cmp_int(*(const u32 *)a, *(const u32 *)b);
+}
+
+/*
+ * Like drbd_bm_write(), but only the pages of @nr activity log extents. Sorts
+ * @extents, and ignores those beyond the device, such as DRBD_AL_FREE.
+ */
+int drbd_bm_write_extents(struct drbd_backing *backing, struct drbd_bitmap *bm,
+			  spinlock_t *lock, u32 *extents, unsigned int nr)
+{
+	struct drbd_bm_batch batch = { backing, bm, lock };
+	struct drbd_bm_range pages;
+	unsigned int i;
+	u64 done = 0;
+
+	sort(extents, nr, sizeof(*extents), drbd_extent_cmp, NULL);
+	guard(mutex)(&backing->bitmap_io);
+	for (i = 0; i < nr; i++) {
+		pages = drbd_bm_extent_pages(&bm->layout, extents[i]);
+		/* A batch must not have two copies of a page. */
+		pages.start = max(pages.start, done);
+		done = pages.end;
+		while (drbd_bm_batch_fill(&batch, &pages))
+			drbd_bm_batch_write(&batch);
+	}
+	return drbd_bm_batch_write(&batch);
 }
 
 bool drbd_can_discard(struct block_device *bdev)

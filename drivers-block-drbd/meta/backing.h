@@ -7,6 +7,7 @@
 
 #include <linux/bio.h>
 #include <linux/blkdev.h>
+#include <linux/mempool.h>
 #include <linux/mutex.h>
 #include <linux/types.h>
 #include <linux/wait.h>
@@ -16,14 +17,13 @@
 #include "superblock_rules.h"
 
 struct drbd_backing;
-struct drbd_bm_batch;
 
 /* Metadata I/O whose waiter may give up early */
 struct drbd_md_io {
 	struct bio bio;
 	struct bio_vec vec;
 	struct drbd_backing *backing;
-	bool done;
+	unsigned int pending;
 };
 
 /* Peer or resync I/O that is subject to disk-timeout */
@@ -48,15 +48,19 @@ struct drbd_backing {
 	/* a move failed halfway; log and bitmap on disk are invalid */
 	bool torn;
 	void *block;		/* DRBD_MD_BLOCK_SIZE bytes */
-	struct mutex bitmap_io;	/* bitmap writes */
+	struct mutex bitmap_io;	/* one batch of bitmap writes */
 	u64 bitmap_writes;	/* in pages */
-	struct drbd_bm_batch *batch;
+	struct bio_set bitmap_bios;
+	mempool_t bitmap_copies;	/* of the pages being written */
+	unsigned int bitmap_pending;	/* bios in flight */
+	bool bitmap_failed;	/* all further bitmap I/O fails */
 	struct mutex flush_io;	/* protects flush */
 	struct drbd_md_io flush;
 	struct drbd_md_io block_io;
 	void *spare;		/* replaces @block after a timeout */
 	void *lost;		/* old @block of timed-out I/O */
 	unsigned long timeout;	/* disk-timeout in jiffies; 0 for none */
+	bool interruptible;	/* a signal aborts; during the attach */
 	bool aborted;		/* all further metadata I/O fails */
 	/* woken on completion; its lock protects the next three members */
 	wait_queue_head_t wait;
@@ -96,12 +100,14 @@ u64 drbd_tracked_io_oldest(struct drbd_backing *backing);
 
 int drbd_md_read(struct drbd_backing *backing, u64 sector);
 int drbd_md_flush(struct drbd_backing *backing);
-int drbd_md_write(struct drbd_backing *backing, u64 sector);
+int drbd_md_write(struct drbd_backing *backing, u64 sector, blk_opf_t flush);
 int drbd_bm_load(struct drbd_backing *backing, struct drbd_bitmap *bm);
 int drbd_bm_write_held(struct drbd_backing *backing, struct drbd_bitmap *bm,
-		       spinlock_t *lock, enum drbd_bm_class class);
+		       spinlock_t *lock); /* protects @bm */
 int drbd_bm_write(struct drbd_backing *backing, struct drbd_bitmap *bm,
-		  spinlock_t *lock, enum drbd_bm_class class);
+		  spinlock_t *lock); /* protects @bm */
+int drbd_bm_write_extents(struct drbd_backing *backing, struct drbd_bitmap *bm,
+			  spinlock_t *lock, u32 *extents, unsigned int nr);
 
 bool drbd_can_discard(struct block_device *bdev);
 int drbd_issue_discard(struct block_device *bdev, u64 sector, u32 bytes,

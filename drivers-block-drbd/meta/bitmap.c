@@ -6,7 +6,8 @@
  * which has tracked all changes since the metadata was created; that is exactly
  * what a peer with the day-0 UUID needs.
  *
- * Operations on whole slots may sleep, and ignore negative slot numbers.
+ * Operations on whole slots may sleep, and ignore negative slot numbers. They
+ * hold &drbd_device.bm_lock for DRBD_BM_STEP_BITS at a time.
  */
 
 #include <linux/bitmap.h>
@@ -18,46 +19,51 @@
 #include "metadata.h"
 #include "uuid_rules.h"
 
-/* Bits processed at a time with interrupts disabled */
-#define COPY_BITS	(BITS_PER_BYTE * PAGE_SIZE)
-
 /* Free pages @from to @pages - 1 and the arrays. @buffer may be empty. */
 void drbd_bitmap_free(struct drbd_bm_buffer *buffer, unsigned int from,
 		      unsigned int pages)
 {
 	unsigned int i;
 
-	for (i = from; buffer->pages && i < pages; i++)
+	for (i = round_up(from, DRBD_BM_SUBPAGES); buffer->pages && i < pages;
+	     i += DRBD_BM_SUBPAGES) {
 		free_page((unsigned long)buffer->pages[i]);
+		cond_resched();
+	}
 	kvfree(buffer->pages);
-	bitmap_free(buffer->need);
-	bitmap_free(buffer->lazy);
-	bitmap_free(buffer->hint);
+	kvfree(buffer->dirty);
+	kvfree(buffer->cleared);
 	*buffer = (struct drbd_bm_buffer) {};
 }
 
 /*
  * Allocate the arrays for a bitmap of @pages pages, and the pages from index
- * @from on. The caller supplies those below @from.
+ * @from on. The caller supplies those below @from, rounded up to
+ * DRBD_BM_SUBPAGES.
  */
 int drbd_bitmap_alloc(struct drbd_bm_buffer *buffer, unsigned int from,
 		      unsigned int pages)
 {
 	gfp_t gfp = GFP_NOIO | __GFP_ZERO | __GFP_RETRY_MAYFAIL | __GFP_NOWARN;
-	unsigned int i;
+	unsigned int i, longs = BITS_TO_LONGS(pages);
+	void *data = NULL;
 
+	pages = round_up(pages, DRBD_BM_SUBPAGES);
 	*buffer = (struct drbd_bm_buffer) {
 		.pages = kvcalloc(pages, sizeof(*buffer->pages), GFP_NOIO),
-		.need = bitmap_zalloc(pages, GFP_NOIO),
-		.lazy = bitmap_zalloc(pages, GFP_NOIO),
-		.hint = bitmap_zalloc(pages, GFP_NOIO),
+		.dirty = kvcalloc(longs, sizeof(long), GFP_NOIO),
+		.cleared = kvcalloc(longs, sizeof(long), GFP_NOIO),
 	};
-	if (!buffer->pages || !buffer->need || !buffer->lazy || !buffer->hint)
+	if (!buffer->pages || !buffer->dirty || !buffer->cleared)
 		goto fail;
-	for (i = from; i < pages; i++) {
-		buffer->pages[i] = (void *)__get_free_page(gfp);
-		if (!buffer->pages[i])
+	for (i = round_up(from, DRBD_BM_SUBPAGES); i < pages; i++) {
+		if (i % DRBD_BM_SUBPAGES)
+			data += DRBD_BM_PAGE_SIZE;
+		else
+			data = (void *)__get_free_page(gfp);
+		if (!data)
 			goto fail;
+		buffer->pages[i] = data;
 		cond_resched();
 	}
 	return 0;
@@ -74,8 +80,7 @@ bool drbd_bitmap_write(struct drbd_device *dev)
 {
 	u32 set = atomic_read_acquire(&dev->bits_set);
 
-	if (drbd_bm_write(dev->backing, &dev->bm, &dev->bm_lock,
-			  DRBD_BM_WRITE_CHANGED) ||
+	if (drbd_bm_write(dev->backing, &dev->bm, &dev->bm_lock) ||
 	    (set != READ_ONCE(dev->bits_saved) &&
 	     drbd_md_flush(dev->backing))) {
 		drbd_fail_disk(dev);
@@ -85,19 +90,59 @@ bool drbd_bitmap_write(struct drbd_device *dev)
 	return true;
 }
 
-static void drbd_bm_slot_fill_pages(struct drbd_device *dev, int slot, bool set)
-{
-	unsigned int page;
+enum drbd_bm_op {
+	DRBD_BM_OP_SET,
+	DRBD_BM_OP_CLEAR,
+	DRBD_BM_OP_CLEAR_OBSOLETE,
+	DRBD_BM_OP_COPY,
+	DRBD_BM_OP_MERGE,
+};
 
-	down_read(&dev->bm_size);
-	for (page = 0; slot >= 0 && page < dev->bm.layout.pages; page++) {
+/* Apply @op to @bits in the mask @slots; a copy or merge reads slot @from. */
+static void drbd_bm_apply(struct drbd_device *dev, enum drbd_bm_op op,
+			  unsigned long slots, struct drbd_bm_range bits,
+			  int from)
+{
+	struct drbd_bitmap *bm = &dev->bm;
+	struct drbd_bm_range step;
+	unsigned int slot;
+
+	lockdep_assert_held(&dev->bm_size);
+	bits.end = min(bits.end, bm->layout.bits);
+	for (step.start = bits.start; slots && step.start < bits.end;
+	     step.start = step.end) {
+		step.end = min(step.start + DRBD_BM_STEP_BITS, bits.end);
 		spin_lock_irq(&dev->bm_lock);
-		if (set || dev->bm.obsolete & BIT(slot))
-			drbd_bm_fill_page(&dev->bm, page, BIT(slot), set);
+		if (op == DRBD_BM_OP_CLEAR_OBSOLETE)
+			slots &= bm->obsolete;
+		for_each_set_bit(slot, &slots, bm->layout.slots) {
+			if (op == DRBD_BM_OP_SET)
+				drbd_bm_set(bm, slot, step);
+			else if (op < DRBD_BM_OP_COPY)
+				drbd_bm_clear(bm, slot, step);
+			else
+				drbd_bm_copy(bm, from, slot, step,
+					     op == DRBD_BM_OP_MERGE);
+		}
 		spin_unlock_irq(&dev->bm_lock);
 		cond_resched();
 	}
-	up_read(&dev->bm_size);
+}
+
+void drbd_bm_slots_set(struct drbd_device *dev, u32 slots,
+		       struct drbd_bm_range bits)
+{
+	guard(rwsem_read)(&dev->bm_size);
+	drbd_bm_apply(dev, DRBD_BM_OP_SET, slots, bits, DRBD_BM_NO_SLOT);
+}
+
+/* Clear all slots from bit @start on, with &drbd_device.bm_size held. */
+void drbd_bm_clear_tail(struct drbd_device *dev, u64 start)
+{
+	struct drbd_bm_range bits = { start, U64_MAX };
+
+	drbd_bm_apply(dev, DRBD_BM_OP_CLEAR, DRBD_BM_ALL_SLOTS, bits,
+		      DRBD_BM_NO_SLOT);
 }
 
 /*
@@ -107,17 +152,22 @@ static void drbd_bm_slot_fill_pages(struct drbd_device *dev, int slot, bool set)
  */
 void drbd_bm_slot_fill(struct drbd_device *dev, int slot, bool set)
 {
-	if (!set) {
-		guard(spinlock_irq)(&dev->bm_lock);
-		dev->bm.obsolete |= drbd_bm_slot_mask(slot);
+	if (set) {
+		drbd_bm_slots_set(dev, drbd_bm_slot_mask(slot),
+				  DRBD_BM_ALL_BITS);
+		return;
 	}
-	drbd_bm_slot_fill_pages(dev, slot, set);
+	scoped_guard(spinlock_irq, &dev->bm_lock)
+		dev->bm.obsolete |= drbd_bm_slot_mask(slot);
+	drbd_bm_clear_obsolete(dev, slot);
 }
 
 /* Clear a slot if it is still obsolete; the caller holds a disk reference. */
 void drbd_bm_clear_obsolete(struct drbd_device *dev, int slot)
 {
-	drbd_bm_slot_fill_pages(dev, slot, false);
+	guard(rwsem_read)(&dev->bm_size);
+	drbd_bm_apply(dev, DRBD_BM_OP_CLEAR_OBSOLETE, drbd_bm_slot_mask(slot),
+		      DRBD_BM_ALL_BITS, DRBD_BM_NO_SLOT);
 }
 
 /*
@@ -137,89 +187,48 @@ void drbd_bm_mark_obsolete(struct drbd_device *dev, u64 nodes)
 			drbd_bm_slot_mask(dev->uuids.slots[node].bitmap_index);
 }
 
-void drbd_bm_slot_set(struct drbd_device *dev, int slot,
-		      struct drbd_bm_range bits)
+/* drbd_bm_find() for a range of any length in &drbd_device.bm */
+u64 drbd_bm_slot_find(const struct drbd_bitmap *bm, int slot,
+		      struct drbd_bm_range bits, bool set)
 {
-	struct drbd_bm_range range;
+	struct drbd_device *dev = container_of(bm, struct drbd_device, bm);
+	struct drbd_bm_range step = { .end = bits.start };
+	u64 found = DRBD_BM_NONE;
 
-	if (slot < 0)
-		return;
-	down_read(&dev->bm_size);
-	for (range.start = bits.start; range.start < bits.end;
-	     range.start = range.end) {
-		range.end = min_t(u64, range.start + COPY_BITS, bits.end);
+	while (found == DRBD_BM_NONE && step.end < bits.end) {
+		step.start = step.end;
 		spin_lock_irq(&dev->bm_lock);
-		drbd_bm_set(&dev->bm, slot, range);
+		bits.end = min(bits.end, bm->layout.bits);
+		step.end = min(step.start + DRBD_BM_STEP_BITS, bits.end);
+		found = drbd_bm_find(bm, slot, step, set);
 		spin_unlock_irq(&dev->bm_lock);
 		cond_resched();
 	}
-	up_read(&dev->bm_size);
+	return found;
 }
 
 /* Overwrite slot @to with slot @from; the caller holds a disk reference. */
 static void drbd_bm_slot_copy(struct drbd_device *dev, int from, int to)
 {
-	struct drbd_bm_range range;
-
-	if (from < 0 || to < 0)
-		return;
-	down_read(&dev->bm_size);
-	for (range.start = 0; range.start < dev->bm.layout.bits;
-	     range.start = range.end) {
-		range.end = min_t(u64, range.start + COPY_BITS,
-				  dev->bm.layout.bits);
-		spin_lock_irq(&dev->bm_lock);
-		drbd_bm_copy(&dev->bm, from, to, range);
-		spin_unlock_irq(&dev->bm_lock);
-		cond_resched();
-	}
-	up_read(&dev->bm_size);
+	guard(rwsem_read)(&dev->bm_size);
+	drbd_bm_apply(dev, DRBD_BM_OP_COPY, drbd_bm_slot_mask(to),
+		      DRBD_BM_ALL_BITS, from);
 }
 
 /* OR slot @from into slot @to. */
 void drbd_bm_slot_merge(struct drbd_device *dev, int from, int to)
 {
-	struct drbd_bm_range range, run;
-
-	if (from < 0 || to < 0)
-		return;
-	down_read(&dev->bm_size);
-	for (range.start = 0; range.start < dev->bm.layout.bits;
-	     range.start = range.end) {
-		range.end = min_t(u64, range.start + COPY_BITS,
-				  dev->bm.layout.bits);
-		spin_lock_irq(&dev->bm_lock);
-		for (run = range; run.start < range.end; run.end = range.end) {
-			run.start = drbd_bm_find_set(&dev->bm, from, run);
-			if (run.start == DRBD_BM_NONE)
-				break;
-			run.end = drbd_bm_find_clear(&dev->bm, from, run);
-			if (run.end == DRBD_BM_NONE)
-				run.end = range.end;
-			drbd_bm_set(&dev->bm, to, run);
-			run.start = run.end;
-		}
-		spin_unlock_irq(&dev->bm_lock);
-		cond_resched();
-	}
-	up_read(&dev->bm_size);
+	guard(rwsem_read)(&dev->bm_size);
+	drbd_bm_apply(dev, DRBD_BM_OP_MERGE, drbd_bm_slot_mask(to),
+		      DRBD_BM_ALL_BITS, from);
 }
 
 /* Clear all slots and write the bitmap; the caller holds a disk reference. */
 int drbd_volume_clear_bitmap(struct drbd_device *dev)
 {
-	unsigned int page;
-
-	down_read(&dev->bm_size);
-	for (page = 0; page < dev->bm.layout.pages; page++) {
-		spin_lock_irq(&dev->bm_lock);
-		drbd_bm_fill_page(&dev->bm, page, ~0U, false);
-		spin_unlock_irq(&dev->bm_lock);
-		cond_resched();
-	}
-	up_read(&dev->bm_size);
-	return drbd_bm_write(dev->backing, &dev->bm, &dev->bm_lock,
-			     DRBD_BM_WRITE_CHANGED);
+	scoped_guard(rwsem_read, &dev->bm_size)
+		drbd_bm_clear_tail(dev, 0);
+	return drbd_bm_write(dev->backing, &dev->bm, &dev->bm_lock);
 }
 
 /*
@@ -298,8 +307,7 @@ void drbd_bm_apply_handshake(struct drbd_peer_device *pd,
 		drbd_bm_slot_fill(dev, slot, true);
 		break;
 	case DRBD_BITMAP_SET_ALL:
-		for (from = 0; from < dev->bm.layout.slots; from++)
-			drbd_bm_slot_fill(dev, from, true);
+		drbd_bm_slots_set(dev, DRBD_BM_ALL_SLOTS, DRBD_BM_ALL_BITS);
 		break;
 	}
 	for (from = 0; from < DRBD_NODES; from++) {
@@ -401,8 +409,7 @@ int drbd_volume_forget_peer(struct drbd_device *dev, int node, u32 keep)
 		else
 			drbd_bm_slot_fill(dev, release.slot, true);
 		/* Bitmap first: a crash in between leaves too many bits set. */
-		err = drbd_bm_write(dev->backing, &dev->bm, &dev->bm_lock,
-				    DRBD_BM_WRITE_CHANGED);
+		err = drbd_bm_write(dev->backing, &dev->bm, &dev->bm_lock);
 		if (err) {
 			drbd_fail_disk(dev);
 			goto out;

@@ -76,19 +76,6 @@ unsigned int drbd_bm_page(const struct drbd_bm_layout *layout,
 	return drbd_bm_byte(layout, slot, bit) >> DRBD_BM_PAGE_SHIFT;
 }
 
-/*
- * First bit of @slot after the page that holds @bit, possibly beyond the end of
- * the bitmap. Used to split long ranges that are processed under a lock.
- */
-u64 drbd_bm_page_end(const struct drbd_bm_layout *layout, unsigned int slot,
-		     u64 bit)
-{
-	u64 page = drbd_bm_page(layout, slot, bit);
-	u64 next = (page + 1) * DRBD_BM_PAGE_WORDS - slot;
-
-	return 32 * div_u64(next + layout->slots - 1, layout->slots);
-}
-
 /* The sectors of a request, clipped to the device; empty if unaligned. */
 static struct drbd_bm_range bm_clip_sectors(const struct drbd_bm_layout *layout,
 					    u64 sector, u32 bytes)
@@ -195,14 +182,22 @@ struct drbd_bm_range drbd_bm_extent_pages(const struct drbd_bm_layout *layout,
  * owns the slot. The whole bitmap is in memory while a disk is attached, in its
  * on-disk layout, so bitmap I/O is plain page I/O.
  *
- * The weight of each slot is exact; zero ends a resync. Setting a bit flags its
- * page "need": the change must survive a crash. Clearing a bit flags it "lazy":
- * losing the change only causes a redundant resync. Only actual changes dirty a
- * page, so writing to a block that is already out of sync is free.
+ * The weight of each slot is exact; zero ends a resync. Only actual changes
+ * dirty a page, so writing to a block that is already out of sync is free. A
+ * page in which bits were cleared is flagged as such, because the resynced data
+ * must be on stable storage before the page is.
  *
  * The flags are protected by the same lock as the bits. Writeout clears them
- * before it copies or submits the page, so a concurrent change redirties it.
+ * when it copies the page, so a concurrent change redirties it.
  */
+
+/* Words of one slot on one page, of which the same bits are in a range */
+struct bm_span {
+	__le32 *words;		/* the first; they are layout.slots apart */
+	unsigned int nr;
+	unsigned int page;
+	u32 mask;
+};
 
 static bool bm_slot_valid(const struct drbd_bitmap *bm, int slot)
 {
@@ -223,6 +218,24 @@ static u32 bm_get_word(const struct drbd_bitmap *bm, unsigned int slot,
 	return le32_to_cpu(*bm_word_ptr(bm, word));
 }
 
+/* Account for bits on @page that have changed. */
+static void bm_account(struct drbd_bitmap *bm, unsigned int slot,
+		       unsigned int page, u32 set, u32 cleared)
+{
+	bm->weight[slot] += set;
+	bm->weight[slot] -= cleared;
+	if (set || cleared)
+		__set_bit(page, bm->buffer.dirty);
+	if (cleared)
+		__set_bit(page, bm->buffer.cleared);
+}
+
+static void bm_note_difference(struct drbd_bitmap *bm, unsigned int slot)
+{
+	bm->obsolete &= ~BIT(slot);
+	bm->verified &= ~BIT(slot);
+}
+
 /* Replace the bits in @mask; returns the number of bits that changed. */
 static u32 bm_update_word(struct drbd_bitmap *bm, unsigned int slot, u64 index,
 			  u32 mask, u32 bits)
@@ -232,19 +245,13 @@ static u32 bm_update_word(struct drbd_bitmap *bm, unsigned int slot, u64 index,
 	u32 old = le32_to_cpu(*p);
 	u32 changed = (old ^ bits) & mask;
 
-	if (bits & mask) {
-		bm->obsolete &= ~BIT(slot);
-		bm->verified &= ~BIT(slot);
-	}
+	if (bits & mask)
+		bm_note_difference(bm, slot);
 	if (!changed)
 		return 0;
 	*p = cpu_to_le32(old ^ changed);
-	bm->weight[slot] += hweight32(bits & changed);
-	bm->weight[slot] -= hweight32(old & changed);
-	if (bits & changed)
-		__set_bit(word / DRBD_BM_PAGE_WORDS, bm->buffer.need);
-	if (old & changed)
-		__set_bit(word / DRBD_BM_PAGE_WORDS, bm->buffer.lazy);
+	bm_account(bm, slot, word / DRBD_BM_PAGE_WORDS,
+		   hweight32(bits & changed), hweight32(old & changed));
 	return hweight32(changed);
 }
 
@@ -257,9 +264,63 @@ static struct drbd_bm_range bm_clip_range(const struct drbd_bitmap *bm,
 	return bits;
 }
 
+/* Split the first span off the clipped range @bits; false if that is empty. */
+static bool bm_next_span(const struct drbd_bitmap *bm, unsigned int slot,
+			 struct drbd_bm_range *bits, struct bm_span *span)
+{
+	u64 index = bits->start / 32;
+	u64 word = drbd_bm_word(&bm->layout, slot, index);
+	u32 left = DRBD_BM_PAGE_WORDS - word % DRBD_BM_PAGE_WORDS;
+
+	if (bits->start >= bits->end)
+		return false;
+	span->words = bm_word_ptr(bm, word);
+	span->page = word / DRBD_BM_PAGE_WORDS;
+	span->mask = drbd_bm_word_mask(index, bits->start, bits->end);
+	span->nr = 1;
+	if (span->mask == U32_MAX)
+		span->nr = min_t(u64, DIV_ROUND_UP(left, bm->layout.slots),
+				 bits->end / 32 - index);
+	bits->start = 32 * (index + span->nr);
+	return true;
+}
+
+static u32 bm_span_weight(const struct bm_span *span, unsigned int stride)
+{
+	u32 i, word, weight = 0;
+
+	for (i = 0; i < span->nr; i++) {
+		word = le32_to_cpu(span->words[i * stride]) & span->mask;
+		/* Most words are uniform, and hweight32() may be a call. */
+		if (word)
+			weight += word == U32_MAX ? 32 : hweight32(word);
+	}
+	return weight;
+}
+
+/* Returns the number of bits that changed. */
+static u32 bm_span_fill(struct drbd_bitmap *bm, unsigned int slot,
+			const struct bm_span *span, bool set)
+{
+	unsigned int i, stride = bm->layout.slots;
+	u32 changed = bm_span_weight(span, stride);
+	__le32 mask = cpu_to_le32(span->mask);
+	__le32 value = set ? mask : 0;
+	__le32 *p = span->words;
+
+	if (set)
+		changed = span->nr * hweight32(span->mask) - changed;
+	if (!changed)
+		return 0;
+	for (i = 0; i < span->nr; i++)
+		p[i * stride] = (p[i * stride] & ~mask) | value;
+	bm_account(bm, slot, span->page, set ? changed : 0, set ? 0 : changed);
+	return changed;
+}
+
 /*
  * Initialize @bm on pages that were read from disk or zeroed. The weights are
- * valid once @walk has been completed with drbd_bm_walk_page().
+ * valid once @walk has been completed with drbd_bm_walk_step().
  */
 void drbd_bm_setup(struct drbd_bitmap *bm, const struct drbd_bm_layout *layout,
 		   const struct drbd_bm_buffer *buffer,
@@ -273,9 +334,9 @@ void drbd_bm_setup(struct drbd_bitmap *bm, const struct drbd_bm_layout *layout,
  * drbd_bm_change_size() - resize a bitmap
  * @bm: the bitmap
  * @layout: the new layout, differing only in size
- * @buffer: as many of the old pages and flags as fit, followed by zeroed ones
+ * @buffer: as many of the old pages as fit, followed by new ones
  * @set: mark the new blocks out of sync
- * @walk: output, to be completed with drbd_bm_walk_page()
+ * @walk: output, to be completed with drbd_bm_walk_step()
  *
  * Bits beyond the old end may be left over from a larger bitmap or from user
  * space applying the activity log, so new bits need initializing even if they
@@ -290,114 +351,79 @@ int drbd_bm_change_size(struct drbd_bitmap *bm,
 			const struct drbd_bm_buffer *buffer, bool set,
 			struct drbd_bm_walk *walk)
 {
-	u64 bits = bm->layout.bits;
-
 	if (layout->slots != bm->layout.slots ||
 	    layout->shift != bm->layout.shift)
 		return -EINVAL;
 
-	*walk = (struct drbd_bm_walk) {
-		.start = bits, .page = layout->pages, .set = set,
-	};
-	if (layout->bits > bits)
-		walk->page = drbd_bm_page(layout, 0, bits);
+	*walk = (struct drbd_bm_walk) { .start = bm->layout.bits, .set = set };
 	bm->layout = *layout;
 	bm->buffer = *buffer;
 	return 0;
 }
 
-/* New bits are not part of the weight yet, whatever their value. */
-static void bm_init_word(struct drbd_bitmap *bm, unsigned int slot, u64 index,
-			 u32 mask, bool set)
-{
-	bm->weight[slot] += hweight32(bm_get_word(bm, slot, index) & mask);
-	bm_update_word(bm, slot, index, mask, set ? U32_MAX : 0);
-}
-
 /*
- * Process the next page of @walk; false when done. The slots are interleaved,
- * so going by page reads memory once and in order.
+ * Do the next step of @walk; false when done. The slots are interleaved, so
+ * doing all of them in each step passes through memory only once.
  */
-bool drbd_bm_walk_page(struct drbd_bitmap *bm, struct drbd_bm_walk *walk)
+bool drbd_bm_walk_step(struct drbd_bitmap *bm, struct drbd_bm_walk *walk)
 {
-	const struct drbd_bm_layout *layout = &bm->layout;
-	unsigned int i;
-	u32 mask, slot;
-	u64 index;
+	u64 end = min(walk->start + DRBD_BM_STEP_BITS, bm->layout.bits);
+	unsigned int slot, slots = bm->layout.slots;
+	struct bm_span span;
 
-	if (walk->page >= layout->pages)
+	if (walk->start >= end)
 		return false;
+	for (slot = 0; slot < slots; slot++) {
+		struct drbd_bm_range bits = { walk->start, end };
 
-	index = div_u64_rem((u64)walk->page * DRBD_BM_PAGE_WORDS, layout->slots,
-			    &slot);
-	for (i = 0; i < DRBD_BM_PAGE_WORDS && index < layout->words; i++) {
-		mask = drbd_bm_word_mask(index, walk->recount ? 0 : walk->start,
-					 layout->bits);
-		if (walk->recount)
-			bm->weight[slot] +=
-				hweight32(bm_get_word(bm, slot, index) & mask);
-		else
-			bm_init_word(bm, slot, index, mask, walk->set);
-		if (++slot == layout->slots) {
-			slot = 0;
-			index++;
+		if (walk->set)
+			bm_note_difference(bm, slot);
+		while (bm_next_span(bm, slot, &bits, &span)) {
+			bm->weight[slot] += bm_span_weight(&span, slots);
+			if (walk->recount)
+				continue;
+			bm_span_fill(bm, slot, &span, walk->set);
+			/* The page on disk may hold anything. */
+			__set_bit(span.page, bm->buffer.dirty);
 		}
 	}
-	walk->page++;
+	walk->start = end;
 	return true;
 }
 
-static u64 bm_update_range(struct drbd_bitmap *bm, int slot,
-			   struct drbd_bm_range bits, u32 value)
+/* Is the weight enough to tell that all bits of @slot have the value @set? */
+static bool bm_slot_uniform(const struct drbd_bitmap *bm, int slot, bool set)
 {
-	u64 index, changed = 0;
-	u32 mask;
+	return bm->weight[slot] == (set ? bm->layout.bits : 0);
+}
 
-	if (!bm_slot_valid(bm, slot))
-		return 0;
+static u64 bm_update_range(struct drbd_bitmap *bm, int slot,
+			   struct drbd_bm_range bits, bool set)
+{
+	struct bm_span span;
+	u64 changed = 0;
+
 	bits = bm_clip_range(bm, bits);
-	for (index = bits.start / 32; 32 * index < bits.end; index++) {
-		mask = drbd_bm_word_mask(index, bits.start, bits.end);
-		changed += bm_update_word(bm, slot, index, mask, value);
-	}
+	if (!bm_slot_valid(bm, slot) || !bits.end)
+		return 0;
+	if (set)
+		bm_note_difference(bm, slot);
+	if (bm_slot_uniform(bm, slot, set))
+		return 0;
+	while (bm_next_span(bm, slot, &bits, &span))
+		changed += bm_span_fill(bm, slot, &span, set);
 	return changed;
 }
 
 /* Returns the number of bits changed, as do the other modifiers below. */
 u64 drbd_bm_set(struct drbd_bitmap *bm, int slot, struct drbd_bm_range bits)
 {
-	return bm_update_range(bm, slot, bits, U32_MAX);
+	return bm_update_range(bm, slot, bits, true);
 }
 
 u64 drbd_bm_clear(struct drbd_bitmap *bm, int slot, struct drbd_bm_range bits)
 {
-	return bm_update_range(bm, slot, bits, 0);
-}
-
-/* Set or clear all bits on @page that belong to the slots in mask @slots. */
-u64 drbd_bm_fill_page(struct drbd_bitmap *bm, unsigned int page, u32 slots,
-		      bool set)
-{
-	const struct drbd_bm_layout *layout = &bm->layout;
-	u64 index, changed = 0;
-	unsigned int i;
-	u32 mask, slot;
-
-	if (page >= layout->pages)
-		return 0;
-	index = div_u64_rem((u64)page * DRBD_BM_PAGE_WORDS, layout->slots,
-			    &slot);
-	for (i = 0; i < DRBD_BM_PAGE_WORDS && index < layout->words; i++) {
-		mask = drbd_bm_word_mask(index, 0, layout->bits);
-		if (slots & BIT(slot))
-			changed += bm_update_word(bm, slot, index, mask,
-						  set ? U32_MAX : 0);
-		if (++slot == layout->slots) {
-			slot = 0;
-			index++;
-		}
-	}
-	return changed;
+	return bm_update_range(bm, slot, bits, false);
 }
 
 /*
@@ -422,19 +448,23 @@ struct drbd_bm_changed drbd_bm_update(struct drbd_bitmap *bm,
 	return changed;
 }
 
+/* Overwrite @bits in slot @to with those in @from, or @merge them into it. */
 u64 drbd_bm_copy(struct drbd_bitmap *bm, int from, int to,
-		 struct drbd_bm_range bits)
+		 struct drbd_bm_range bits, bool merge)
 {
 	u64 index, changed = 0;
-	u32 mask;
+	u32 mask, word;
 
 	if (!bm_slot_valid(bm, from) || !bm_slot_valid(bm, to))
 		return 0;
+	if (bm_slot_uniform(bm, from, false))
+		return merge ? 0 : drbd_bm_clear(bm, to, bits);
 	bits = bm_clip_range(bm, bits);
 	for (index = bits.start / 32; 32 * index < bits.end; index++) {
 		mask = drbd_bm_word_mask(index, bits.start, bits.end);
-		changed += bm_update_word(bm, to, index, mask,
-					  bm_get_word(bm, from, index));
+		word = bm_get_word(bm, from, index);
+		changed += bm_update_word(bm, to, index,
+					  merge ? mask & word : mask, word);
 	}
 	return changed;
 }
@@ -447,49 +477,37 @@ u64 drbd_bm_weight(const struct drbd_bitmap *bm, int slot)
 u64 drbd_bm_count(const struct drbd_bitmap *bm, int slot,
 		  struct drbd_bm_range bits)
 {
-	u64 index, count = 0;
+	struct bm_span span;
+	u64 count = 0;
 
 	if (!bm_slot_valid(bm, slot))
 		return 0;
 	bits = bm_clip_range(bm, bits);
-	for (index = bits.start / 32; 32 * index < bits.end; index++) {
-		u32 mask = drbd_bm_word_mask(index, bits.start, bits.end);
-
-		count += hweight32(bm_get_word(bm, slot, index) & mask);
-	}
+	while (bm_next_span(bm, slot, &bits, &span))
+		count += bm_span_weight(&span, bm->layout.slots);
 	return count;
 }
 
-static u64 bm_find_bit(const struct drbd_bitmap *bm, int slot,
-		       struct drbd_bm_range bits, u32 flip)
+/* Returns the first bit in @bits that has the value @set, or DRBD_BM_NONE. */
+u64 drbd_bm_find(const struct drbd_bitmap *bm, int slot,
+		 struct drbd_bm_range bits, bool set)
 {
-	u64 index;
-	u32 word;
+	u32 i, word, flip = set ? 0 : U32_MAX;
+	struct bm_span span;
 
-	if (!bm_slot_valid(bm, slot))
+	if (!bm_slot_valid(bm, slot) || bm_slot_uniform(bm, slot, !set))
 		return DRBD_BM_NONE;
 	bits = bm_clip_range(bm, bits);
-	for (index = bits.start / 32; 32 * index < bits.end; index++) {
-		word = (bm_get_word(bm, slot, index) ^ flip) &
-			drbd_bm_word_mask(index, bits.start, bits.end);
-		if (word)
-			return 32 * index + __ffs(word);
+	while (bm_next_span(bm, slot, &bits, &span)) {
+		for (i = 0; i < span.nr; i++) {
+			word = le32_to_cpu(span.words[i * bm->layout.slots]);
+			word = (word ^ flip) & span.mask;
+			if (word)
+				return bits.start - 32 * (span.nr - i) +
+				       __ffs(word);
+		}
 	}
 	return DRBD_BM_NONE;
-}
-
-/* Returns the first set bit in @bits, or DRBD_BM_NONE. */
-u64 drbd_bm_find_set(const struct drbd_bitmap *bm, int slot,
-		     struct drbd_bm_range bits)
-{
-	return bm_find_bit(bm, slot, bits, 0);
-}
-
-/* Returns the first clear bit in @bits, or DRBD_BM_NONE. */
-u64 drbd_bm_find_clear(const struct drbd_bitmap *bm, int slot,
-		       struct drbd_bm_range bits)
-{
-	return bm_find_bit(bm, slot, bits, U32_MAX);
 }
 
 /*
@@ -504,7 +522,7 @@ u32 drbd_bm_dirty_slots(const struct drbd_bitmap *bm, u32 slots,
 
 	for (slot = 0; slot < bm->layout.slots; slot++) {
 		if (slots & BIT(slot) &&
-		    drbd_bm_find_set(bm, slot, bits) != DRBD_BM_NONE)
+		    drbd_bm_find(bm, slot, bits, true) != DRBD_BM_NONE)
 			dirty |= BIT(slot);
 	}
 	return dirty;
@@ -546,73 +564,6 @@ unsigned int drbd_bm_extract(const struct drbd_bitmap *bm, int slot, u64 word,
 		put_unaligned_le32(bm_get_word(bm, slot, word) & mask, p);
 	}
 	return i;
-}
-
-/* Flag the pages of an activity log extent that is being evicted. */
-void drbd_bm_hint_extent(struct drbd_bitmap *bm, u64 extent)
-{
-	struct drbd_bm_range pages = drbd_bm_extent_pages(&bm->layout, extent);
-
-	for (; pages.start < pages.end; pages.start++)
-		__set_bit(pages.start, bm->buffer.hint);
-}
-
-static bool bm_page_dirty(const struct drbd_bitmap *bm, unsigned int page)
-{
-	return test_bit(page, bm->buffer.need) ||
-	       test_bit(page, bm->buffer.lazy);
-}
-
-/* Consumes the hints of clean pages, too. */
-static unsigned int bm_next_hinted_page(struct drbd_bitmap *bm,
-					unsigned int page)
-{
-	unsigned int pages = bm->layout.pages;
-
-	while ((page = find_next_bit(bm->buffer.hint, pages, page)) < pages) {
-		__clear_bit(page, bm->buffer.hint);
-		if (bm_page_dirty(bm, page))
-			break;
-	}
-	return page;
-}
-
-/*
- * Find the next page to write from @page on, and mark it clean; returns at
- * least layout.pages if there is none. Sets @cleared if bits were cleared on
- * it: the resynced data must then be on stable storage before the page is.
- *
- * Copy or submit the page after this call. An earlier write of the same page
- * may still be in flight; callers that need the page on disk, such as the
- * activity log, must wait for those as well.
- */
-unsigned int drbd_bm_next_dirty_page(struct drbd_bitmap *bm,
-				     enum drbd_bm_class class,
-				     unsigned int page, bool *cleared)
-{
-	unsigned int pages = bm->layout.pages;
-
-	if (class == DRBD_BM_WRITE_HINTED)
-		page = bm_next_hinted_page(bm, page);
-	else if (class == DRBD_BM_WRITE_LAZY)
-		page = find_next_bit(bm->buffer.lazy, pages, page);
-	else if (class == DRBD_BM_WRITE_CHANGED)
-		page = min(find_next_bit(bm->buffer.need, pages, page),
-			   find_next_bit(bm->buffer.lazy, pages, page));
-
-	if (page < pages) {
-		*cleared |= test_bit(page, bm->buffer.lazy);
-		__clear_bit(page, bm->buffer.need);
-		__clear_bit(page, bm->buffer.lazy);
-	}
-	return page;
-}
-
-/* Redirty a page whose write failed. */
-void drbd_bm_redirty_page(struct drbd_bitmap *bm, unsigned int page)
-{
-	if (page < bm->layout.pages)
-		__set_bit(page, bm->buffer.need);
 }
 
 /*

@@ -57,8 +57,6 @@ u64 drbd_bm_byte(const struct drbd_bm_layout *layout, unsigned int slot,
 		 u64 bit);
 unsigned int drbd_bm_page(const struct drbd_bm_layout *layout,
 			  unsigned int slot, u64 bit);
-u64 drbd_bm_page_end(const struct drbd_bm_layout *layout, unsigned int slot,
-		     u64 bit);
 
 struct drbd_bm_range drbd_bm_range_outer(const struct drbd_bm_layout *layout,
 					 u64 sector, u32 bytes);
@@ -78,7 +76,7 @@ struct drbd_bm_range drbd_bm_extent_pages(const struct drbd_bm_layout *layout,
  * There is no internal locking. The caller holds a lock while it changes shared
  * slots or inspects the page flags, which keeps bits, weights and flags
  * consistent. Run time is proportional to the range, so under a spinlock go no
- * further than drbd_bm_page_end() per call.
+ * further than DRBD_BM_STEP_BITS per call.
  *
  * Slot -1 is accepted and treated as empty. Ranges are clipped to the bitmap.
  */
@@ -86,10 +84,12 @@ struct drbd_bm_range drbd_bm_extent_pages(const struct drbd_bm_layout *layout,
 /* No bit found */
 #define DRBD_BM_NONE	U64_MAX
 
-/* State of a page-by-page pass over the bitmap */
+/* Bits of each slot that long operations process at a time */
+#define DRBD_BM_STEP_BITS	8192
+
+/* State of a pass over bits that are not part of the weights yet */
 struct drbd_bm_walk {
-	u64 start;	/* first bit to initialize */
-	unsigned int page;
+	u64 start;	/* next bit */
 	bool recount;	/* only count the bits */
 	bool set;	/* set rather than clear the bits */
 };
@@ -100,14 +100,6 @@ struct drbd_bm_changed {
 	u32 cleared;
 };
 
-/* Which pages to write */
-enum drbd_bm_class {
-	DRBD_BM_WRITE_ALL,	/* all pages, e.g. after the metadata moved */
-	DRBD_BM_WRITE_CHANGED,	/* dirty pages */
-	DRBD_BM_WRITE_HINTED,	/* dirty pages hinted by the activity log */
-	DRBD_BM_WRITE_LAZY,	/* pages in which bits were cleared */
-};
-
 void drbd_bm_setup(struct drbd_bitmap *bm, const struct drbd_bm_layout *layout,
 		   const struct drbd_bm_buffer *buffer,
 		   struct drbd_bm_walk *walk);
@@ -115,38 +107,28 @@ int drbd_bm_change_size(struct drbd_bitmap *bm,
 			const struct drbd_bm_layout *layout,
 			const struct drbd_bm_buffer *buffer, bool set,
 			struct drbd_bm_walk *walk);
-bool drbd_bm_walk_page(struct drbd_bitmap *bm, struct drbd_bm_walk *walk);
+bool drbd_bm_walk_step(struct drbd_bitmap *bm, struct drbd_bm_walk *walk);
 
 u64 drbd_bm_set(struct drbd_bitmap *bm, int slot, struct drbd_bm_range bits);
 u64 drbd_bm_clear(struct drbd_bitmap *bm, int slot, struct drbd_bm_range bits);
-u64 drbd_bm_fill_page(struct drbd_bitmap *bm, unsigned int page, u32 slots,
-		      bool set);
 struct drbd_bm_changed drbd_bm_update(struct drbd_bitmap *bm,
 				      u32 set, struct drbd_bm_range touched,
 				      u32 clear, struct drbd_bm_range covered);
 u64 drbd_bm_copy(struct drbd_bitmap *bm, int from, int to,
-		 struct drbd_bm_range bits);
+		 struct drbd_bm_range bits, bool merge);
 
 u64 drbd_bm_weight(const struct drbd_bitmap *bm, int slot);
 u64 drbd_bm_count(const struct drbd_bitmap *bm, int slot,
 		  struct drbd_bm_range bits);
 u32 drbd_bm_dirty_slots(const struct drbd_bitmap *bm, u32 slots,
 			struct drbd_bm_range bits);
-u64 drbd_bm_find_set(const struct drbd_bitmap *bm, int slot,
-		     struct drbd_bm_range bits);
-u64 drbd_bm_find_clear(const struct drbd_bitmap *bm, int slot,
-		       struct drbd_bm_range bits);
+u64 drbd_bm_find(const struct drbd_bitmap *bm, int slot,
+		 struct drbd_bm_range bits, bool set);
 
 u64 drbd_bm_merge(struct drbd_bitmap *bm, int slot, u64 word, const void *words,
 		  unsigned int count);
 unsigned int drbd_bm_extract(const struct drbd_bitmap *bm, int slot, u64 word,
 			     void *words, unsigned int count);
-
-void drbd_bm_hint_extent(struct drbd_bitmap *bm, u64 extent);
-unsigned int drbd_bm_next_dirty_page(struct drbd_bitmap *bm,
-				     enum drbd_bm_class class,
-				     unsigned int page, bool *cleared);
-void drbd_bm_redirty_page(struct drbd_bitmap *bm, unsigned int page);
 
 static inline u32 drbd_bm_slot_mask(int slot)
 {

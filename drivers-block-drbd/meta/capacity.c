@@ -81,7 +81,8 @@ static bool drbd_resize_moves_md(const struct drbd_resize_ctx *ctx)
 	const struct drbd_md_area *to = &ctx->area;
 
 	return from->superblock != to->superblock || from->al != to->al ||
-	       from->bitmap != to->bitmap;
+	       from->bitmap != to->bitmap ||
+	       ctx->layout.al_stripes != ctx->dev->sb.layout.al_stripes;
 }
 
 static bool drbd_resize_md_overlaps(const struct drbd_resize_ctx *ctx)
@@ -92,49 +93,38 @@ static bool drbd_resize_md_overlaps(const struct drbd_resize_ctx *ctx)
 	return from->first <= to->last && to->first <= from->last;
 }
 
-/* Clear the bits beyond the new end, to keep the bit counts right. */
-static void drbd_resize_clear_bitmap_tail(struct drbd_resize_ctx *ctx)
+static void drbd_resize_swap_bitmap(struct drbd_resize_ctx *ctx, bool moving)
 {
 	struct drbd_device *dev = ctx->dev;
-	const struct drbd_bm_layout *layout = &dev->bm.layout;
-	struct drbd_bm_range range = { .start = ctx->bits.bits };
-	int slot;
-
-	for (slot = 0; slot < layout->slots; slot++) {
-		for (range.start = ctx->bits.bits; range.start < layout->bits;
-		     range.start = range.end) {
-			range.end = drbd_bm_page_end(layout, slot, range.start);
-			spin_lock_irq(&dev->bm_lock);
-			drbd_bm_clear(&dev->bm, slot, range);
-			spin_unlock_irq(&dev->bm_lock);
-			cond_resched();
-		}
-	}
-}
-
-static void drbd_resize_swap_bitmap(struct drbd_resize_ctx *ctx)
-{
-	struct drbd_device *dev = ctx->dev;
-	unsigned int kept = min(ctx->pages, ctx->bits.pages);
-	struct drbd_bm_buffer *to = &ctx->buffer, from;
+	struct drbd_bm_buffer *to = &ctx->buffer, from = dev->bm.buffer;
+	unsigned int i, kept = min(ctx->pages, ctx->bits.pages);
 	struct drbd_bm_walk walk;
 	bool more = true;
 
 	lockdep_assert_held(&ctx->backing->bitmap_io);
 
+	memcpy(to->pages, from.pages,
+	       round_up(kept, DRBD_BM_SUBPAGES) * sizeof(*to->pages));
 	down_write(&dev->bm_size);
-	drbd_resize_clear_bitmap_tail(ctx);
+	/* Writes in flight must not set bits in a tail that is cut off. */
+	scoped_guard(spinlock_irq, &dev->bm_lock)
+		dev->bm.layout.capacity = min(dev->bm.layout.capacity,
+					      ctx->bits.capacity);
+	drbd_bm_clear_tail(dev, ctx->bits.bits);
 	spin_lock_irq(&dev->bm_lock);
-	from = dev->bm.buffer;
-	memcpy(to->pages, from.pages, kept * sizeof(*to->pages));
-	bitmap_copy_clear_tail(to->need, from.need, kept);
-	bitmap_copy_clear_tail(to->lazy, from.lazy, kept);
-	bitmap_copy_clear_tail(to->hint, from.hint, kept);
 	drbd_bm_change_size(&dev->bm, &ctx->bits, to, !ctx->clean, &walk);
 	spin_unlock_irq(&dev->bm_lock);
+	/* Only writeout reads the flags, so they can follow piecemeal. */
+	for (i = 0; i < BITS_TO_LONGS(kept); i++) {
+		spin_lock_irq(&dev->bm_lock);
+		to->dirty[i] |= moving ? ~0UL : from.dirty[i];
+		to->cleared[i] |= from.cleared[i];
+		spin_unlock_irq(&dev->bm_lock);
+		cond_resched();
+	}
 	while (more) {
 		spin_lock_irq(&dev->bm_lock);
-		more = drbd_bm_walk_page(&dev->bm, &walk);
+		more = drbd_bm_walk_step(&dev->bm, &walk);
 		spin_unlock_irq(&dev->bm_lock);
 		cond_resched();
 	}
@@ -148,13 +138,10 @@ static void drbd_resize_mark_last_block(struct drbd_resize_ctx *ctx, u64 before)
 {
 	unsigned int shift = ctx->bits.shift - SECTOR_SHIFT;
 	struct drbd_bm_range last = { before >> shift, (before >> shift) + 1 };
-	unsigned int slot;
 
-	if (ctx->clean || ctx->sectors <= before ||
-	    !(before & (BIT_ULL(shift) - 1)))
-		return;
-	for (slot = 0; slot < ctx->bits.slots; slot++)
-		drbd_bm_slot_set(ctx->dev, slot, last);
+	if (!ctx->clean && ctx->sectors > before &&
+	    before & (BIT_ULL(shift) - 1))
+		drbd_bm_slots_set(ctx->dev, DRBD_BM_ALL_SLOTS, last);
 }
 
 static int drbd_resize_move_md(struct drbd_resize_ctx *ctx)
@@ -176,8 +163,7 @@ static int drbd_resize_move_md(struct drbd_resize_ctx *ctx)
 		err = drbd_md_write_superblock(dev, backing, true);
 	}
 	err = err ?: drbd_actlog_rewrite(dev, &ctx->ring);
-	err = err ?: drbd_bm_write_held(backing, &dev->bm, &dev->bm_lock,
-					DRBD_BM_WRITE_ALL);
+	err = err ?: drbd_bm_write_held(backing, &dev->bm, &dev->bm_lock);
 	dev->sb.layout = ctx->layout;
 	dev->sb.effective_size = ctx->sectors;
 	err = err ?: drbd_md_write_superblock(dev, backing, false);
@@ -197,8 +183,7 @@ static int drbd_resize_write_md(struct drbd_resize_ctx *ctx)
 	struct drbd_device *dev = ctx->dev;
 	int err;
 
-	err = drbd_bm_write(ctx->backing, &dev->bm, &dev->bm_lock,
-			    DRBD_BM_WRITE_CHANGED);
+	err = drbd_bm_write(ctx->backing, &dev->bm, &dev->bm_lock);
 	if (err)
 		return err;
 	mutex_lock(&ctx->backing->io);
@@ -220,16 +205,21 @@ static int drbd_resize_update_md(struct drbd_resize_ctx *ctx)
 	if (!err) {
 		mutex_lock(&ctx->backing->bitmap_io);
 		if (dev->disk_conf.bitmap) {
-			drbd_resize_swap_bitmap(ctx);
+			drbd_resize_swap_bitmap(ctx, moving);
 			drbd_resize_mark_last_block(ctx, before);
 		}
-		if (moving)
+		if (moving) {
 			err = drbd_resize_move_md(ctx);
+		} else {
+			/* External metadata may have grown in place. */
+			guard(mutex)(&ctx->backing->io);
+			ctx->backing->area = ctx->area;
+		}
 		mutex_unlock(&ctx->backing->bitmap_io);
-		if (!moving)
-			err = drbd_resize_write_md(ctx);
 	}
 	drbd_actlog_unlock(dev);
+	if (!err && !moving)
+		err = drbd_resize_write_md(ctx);
 	if (err) {
 		drbd_err(dev, "cannot write metadata for the new size: %d\n",
 			 err);

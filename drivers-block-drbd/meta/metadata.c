@@ -339,7 +339,8 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 			return err;
 	}
 	drbd_sb_encode(&dev->sb, dev->disk_conf.bitmap, backing->block);
-	return drbd_md_write(backing, backing->area.superblock);
+	return drbd_md_write(backing, backing->area.superblock,
+			     REQ_PREFLUSH | REQ_FUA);
 }
 
 /* drbd_md_sync() for callers that keep @backing alive otherwise. */

@@ -59,7 +59,7 @@ void drbd_fail_hung_disk(struct drbd_device *dev);
 static inline unsigned int drbd_device_lower_pending(struct drbd_device *dev)
 {
 	lockdep_assert_held(&dev->res->st.lock);
-	return atomic_read(&dev->local_bios) +
+	return atomic_read(&dev->local_bios) + drbd_device_direct_reads(dev) +
 	       (dev->backing ? READ_ONCE(dev->backing->flying) : 0);
 }
 

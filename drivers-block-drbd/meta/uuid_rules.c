@@ -141,11 +141,7 @@ void drbd_uuid_set_exposed(struct drbd_uuids *ids, u64 uuid,
 	ids->exposed = uuid_with_primary_bit(uuid, role);
 }
 
-/*
- * Set the current UUID, with the Primary bit from @role. If writing the
- * metadata fails, the caller must restore the old one: a UUID that is not on
- * stable storage must not be announced.
- */
+/* Set the current and the exposed UUID, with the Primary bit from @role. */
 void drbd_uuid_set_current(struct drbd_uuids *ids, u64 uuid,
 			   enum drbd_node_role role)
 {
@@ -441,59 +437,6 @@ void drbd_uuid_forget_peer(struct drbd_uuids *ids, int node, u32 keep)
 }
 
 /*
- * When to perform a pending rotation of the current UUID
- *
- * A state change only marks the rotation as pending; the next request triggers
- * it and waits for it. That way, peers lost at the same time are left behind
- * with the same UUID, and an idle Primary does not rotate at all. If writes
- * were in flight when a peer was lost, the rotation precedes their completion.
- *
- * Nothing is rotated while I/O is suspended, since the peer may return and get
- * the writes resent. The rotation must then happen before I/O resumes.
- */
-
-/* Returns DRBD_ROT_* actions. The caller serializes them per device. */
-unsigned int drbd_rotation_actions(enum drbd_rotation_event event,
-				   const struct drbd_rotation_state *state)
-{
-	bool may_create = state->quorum && state->accessible;
-
-	if (!state->due)
-		return 0;
-	switch (event) {
-	case DRBD_ROT_EV_REQUEST:
-		/*
-		 * Without quorum or data, stay pending: the peer will miss what
-		 * is written once they are back.
-		 */
-		if (state->suspended || !may_create)
-			return 0;
-		return DRBD_ROT_PING | DRBD_ROT_CREATE | DRBD_ROT_CLEAR;
-	case DRBD_ROT_EV_CONN_LOST:
-		if (state->suspended || !may_create || state->lost_quorum ||
-		    !state->unfinished)
-			return 0;
-		/* Clear first, not to miss a second loss during the ping. */
-		return DRBD_ROT_CLEAR_FIRST | DRBD_ROT_PING | DRBD_ROT_CREATE;
-	case DRBD_ROT_EV_UNSUSPEND:
-		return DRBD_ROT_HOLD | DRBD_ROT_CREATE | DRBD_ROT_CLEAR;
-	case DRBD_ROT_EV_DISK_FAILED:
-		if (state->suspended)
-			return 0;
-		return DRBD_ROT_CREATE | DRBD_ROT_CLEAR;
-	case DRBD_ROT_EV_FENCED:
-	case DRBD_ROT_EV_RESUME_IO:
-	case DRBD_ROT_EV_PEER_REBOOTED:
-		/* These resume I/O right afterwards. */
-		return DRBD_ROT_CREATE | DRBD_ROT_CLEAR;
-	case DRBD_ROT_EV_PEER_BACK:
-	case DRBD_ROT_EV_DEMOTED:
-		return DRBD_ROT_CLEAR;
-	}
-	return 0;
-}
-
-/*
  * Data generations of a diskless node
  *
  * A diskless Primary cannot store UUIDs, and what it remembers of absent peers
@@ -564,7 +507,7 @@ static bool absent_disk_may_have_uuid(const struct drbd_uuid_peer *peer,
 
 /*
  * Must a diskless Primary perform a pending UUID rotation? Peers that stay away
- * need only one. Only the exposed UUID and the node id of @ids are used.
+ * need only one. The current UUID in @ids is that of its detached disk, if any.
  */
 bool drbd_diskless_must_rotate(const struct drbd_uuids *ids,
 			       const struct drbd_uuid_env *env,
@@ -573,6 +516,8 @@ bool drbd_diskless_must_rotate(const struct drbd_uuids *ids,
 {
 	bool newest = drbd_uuid_equal(exposed->newest, ids->exposed);
 	u64 absent = newest ? exposed->absent : 0;
+	bool own = env->disk < DRBD_D_NEGOTIATING &&
+		   drbd_uuid_equal(ids->current_uuid, ids->exposed);
 	int n;
 
 	for (n = 0; n < DRBD_NODES; n++) {
@@ -584,8 +529,9 @@ bool drbd_diskless_must_rotate(const struct drbd_uuids *ids,
 			return true;
 		if (drbd_uuid_connected(peer) && peer->proto >= 110 &&
 		    peer->uuids && peer->disk == DRBD_D_UP_TO_DATE &&
-		    peer_sees_absent_in_sync(ids, env, n, opts->intentional,
-					     absent))
+		    (own ||
+		     peer_sees_absent_in_sync(ids, env, n, opts->intentional,
+					      absent)))
 			return true;
 	}
 	return false;

@@ -120,40 +120,6 @@ void drbd_uuid_got_sync_uuid(struct drbd_uuids *ids,
 			     u64 uuid);
 void drbd_uuid_forget_peer(struct drbd_uuids *ids, int node, u32 keep);
 
-/* Events that may trigger a pending rotation */
-enum drbd_rotation_event {
-	DRBD_ROT_EV_REQUEST,	/* an application request arrived */
-	DRBD_ROT_EV_CONN_LOST,
-	DRBD_ROT_EV_UNSUSPEND,	/* a state change is about to resume I/O */
-	/* a peer's UpToDate one, or a Primary's */
-	DRBD_ROT_EV_DISK_FAILED,
-	DRBD_ROT_EV_FENCED,	/* all peers are known to be Outdated at most */
-	DRBD_ROT_EV_RESUME_IO,	/* the administrator resumes I/O */
-	DRBD_ROT_EV_PEER_REBOOTED,	/* it lost writes that it was sent */
-	DRBD_ROT_EV_PEER_BACK,	/* the peer being fenced is connected again */
-	DRBD_ROT_EV_DEMOTED,
-};
-
-struct drbd_rotation_state {
-	bool due;		/* a rotation is pending */
-	bool suspended;		/* I/O is suspended */
-	bool quorum;
-	bool accessible;	/* data is accessible */
-	/* lost quorum as Primary, and has not regained it */
-	bool lost_quorum;
-	bool unfinished;	/* there are incomplete writes */
-};
-
-/* Actions returned by drbd_rotation_actions(), in this order */
-#define DRBD_ROT_CLEAR_FIRST	BIT(0)	/* clear the pending flag */
-#define DRBD_ROT_HOLD		BIT(1)	/* keep susp_uuid set */
-#define DRBD_ROT_PING		BIT(2)	/* ping all peers and wait */
-#define DRBD_ROT_CREATE		BIT(3)	/* rotate the UUID */
-#define DRBD_ROT_CLEAR		BIT(4)	/* clear the flag, wake waiters */
-
-unsigned int drbd_rotation_actions(enum drbd_rotation_event event,
-				   const struct drbd_rotation_state *state);
-
 struct drbd_diskless_opts {
 	bool intentional;	/* it is intentionally diskless */
 	/* without quorum, I/O fails rather than being suspended */

@@ -220,15 +220,7 @@ u32 drbd_integrity_bytes(struct drbd_connection *conn,
 /* Receive the digest, if any; @digest has DRBD_WIRE_MAX_DIGEST bytes. */
 int drbd_integrity_recv_digest(struct drbd_connection *conn, u8 *digest)
 {
-	u32 size = conn->link.data_digest;
-	int rv;
-
-	if (!size)
-		return 0;
-	rv = drbd_transport_recv_buf(conn->transport, digest, size, true);
-	if (rv == size)
-		return 0;
-	return rv < 0 ? rv : -ECONNRESET;
+	return drbd_recv_all(conn, digest, conn->link.data_digest);
 }
 
 /* Check the received payload against @digest. @sector is for the log. */
@@ -273,7 +265,8 @@ struct bio *drbd_integrity_receive(struct drbd_connection *conn,
 	rv = drbd_integrity_recv_digest(conn, digest);
 	if (rv)
 		return ERR_PTR(rv);
-	bio = drbd_payload_receive(conn, drbd_integrity_bytes(conn, p));
+	bio = drbd_payload_receive(conn, p->kind->number,
+				   drbd_integrity_bytes(conn, p));
 	if (IS_ERR(bio))
 		return bio;
 	if (IS_ENABLED(CONFIG_DRBD_FAULT_INJECTION))
@@ -283,18 +276,6 @@ struct bio *drbd_integrity_receive(struct drbd_connection *conn,
 		return bio;
 	drbd_payload_free(bio);
 	return ERR_PTR(rv);
-}
-
-/* Receive and discard the digest and payload, if any. */
-int drbd_integrity_drain(struct drbd_connection *conn,
-			 const struct drbd_packet *p)
-{
-	u8 digest[DRBD_WIRE_MAX_DIGEST];
-
-	if (!p->data)
-		return 0;
-	return drbd_integrity_recv_digest(conn, digest) ?:
-	       drbd_payload_drain(conn, drbd_integrity_bytes(conn, p));
 }
 
 /* Digest an outgoing payload. An error tears down the connection. */

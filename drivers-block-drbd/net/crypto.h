@@ -45,8 +45,6 @@ int drbd_integrity_digest_tx(struct drbd_connection *conn, struct bio *bio,
 			     u8 *digest);
 void drbd_integrity_recheck_tx(struct drbd_connection *conn, struct bio *bio,
 			       const u8 *digest);
-int drbd_integrity_drain(struct drbd_connection *conn,
-			 const struct drbd_packet *p);
 u32 drbd_integrity_bytes(struct drbd_connection *conn,
 			 const struct drbd_packet *p);
 

@@ -11,17 +11,37 @@
 #include <linux/refcount.h>
 
 #include "../meta/backing.h"
+#include "../proto/packet_table.h"
 #include "../state/connection.h"
 #include "../state/device.h"
-#include "../transport/transport.h"
 #include "payload.h"
+#include "receive.h"
 
-/* Enough for two requests of the maximum size */
-#define POOL_PAGES	(2 * (DRBD_WIRE_MAX_BIO / PAGE_SIZE))
+/*
+ * A user of one reserve may wait for users of those that follow, here or on the
+ * peer, so they cannot share one.
+ */
+enum drbd_payload_use {
+	DRBD_PAYLOAD_READ,	/* read from the disk */
+	DRBD_PAYLOAD_WRITE,	/* received with P_DATA */
+	DRBD_PAYLOAD_RESYNC,	/* received in a resync */
+	DRBD_PAYLOAD_FLUSH,	/* no data */
+	DRBD_PAYLOAD_USES,
+};
+
+/* Reserve for at least one request of the maximum size */
+static struct drbd_payload_pool {
+	struct bio_set bios;
+	mempool_t *pages;
+	/* Tasks that each got a part of @pages would wait for each other. */
+	struct mutex lock;
+} payload_pools[DRBD_PAYLOAD_USES];
 
 /* Front pad of a payload bio */
 struct drbd_payload {
 	refcount_t refs;		/* the owner, and the backing device */
+	struct drbd_payload_pool *pool;
+	bool reserve;			/* may have pages of @pool */
 	struct drbd_backing *backing;
 	struct drbd_tracked_io io;	/* for disk-timeout tracking */
 	/* submitted, so that @bio can be failed early */
@@ -31,47 +51,90 @@ struct drbd_payload {
 
 #define to_payload(b)	container_of(b, struct drbd_payload, bio)
 
-static struct bio_set payload_bio_set;
-static mempool_t *payload_pool;
-
 int drbd_payload_init(void)
 {
-	int err;
+	unsigned int pages = drbd_mempool_size(DRBD_WIRE_MAX_BIO / PAGE_SIZE);
+	int use;
 
-	payload_pool = mempool_create_page_pool(drbd_mempool_size(POOL_PAGES),
-						0);
-	if (!payload_pool)
-		return -ENOMEM;
-	err = bioset_init(&payload_bio_set, BIO_POOL_SIZE,
-			  offsetof(struct drbd_payload, bio),
-			  BIOSET_NEED_BVECS);
-	if (err)
-		mempool_destroy(payload_pool);
-	return err;
+	for (use = 0; use < DRBD_PAYLOAD_USES; use++) {
+		struct drbd_payload_pool *pool = &payload_pools[use];
+
+		mutex_init(&pool->lock);
+		if (bioset_init(&pool->bios, BIO_POOL_SIZE,
+				offsetof(struct drbd_payload, bio),
+				BIOSET_NEED_BVECS))
+			break;
+		if (use == DRBD_PAYLOAD_FLUSH)
+			return 0;
+		pool->pages = mempool_create_page_pool(pages, 0);
+		if (!pool->pages)
+			break;
+	}
+	drbd_payload_exit();
+	return -ENOMEM;
 }
 
 void drbd_payload_exit(void)
 {
-	bioset_exit(&payload_bio_set);
-	mempool_destroy(payload_pool);
+	int use;
+
+	for (use = 0; use < DRBD_PAYLOAD_USES; use++) {
+		bioset_exit(&payload_pools[use].bios);
+		mempool_destroy(payload_pools[use].pages);
+	}
 }
 
-/* Don't recycle a page that the network stack still references. */
-static void drbd_payload_free_page(struct page *page)
+static struct bio *drbd_payload_alloc_bio(struct drbd_payload_pool *pool,
+					  u32 bytes, gfp_t gfp)
 {
-	if (page_count(page) == 1)
-		mempool_free(page, payload_pool);
-	else
-		put_page(page);
+	struct bio *bio = bio_alloc_bioset(NULL, DIV_ROUND_UP(bytes, PAGE_SIZE),
+					   0, gfp, &pool->bios);
+
+	if (bio) {
+		refcount_set(&to_payload(bio)->refs, 1);
+		to_payload(bio)->pool = pool;
+		to_payload(bio)->reserve = gfpflags_allow_blocking(gfp);
+	}
+	return bio;
 }
 
-static struct bio *drbd_payload_alloc_bio(u32 bytes)
+/* Allocate without sleeping, in folios as large as there are free. */
+static struct bio *drbd_payload_try_alloc(struct drbd_payload_pool *pool,
+					  u32 bytes)
 {
-	struct bio *bio;
+	const gfp_t gfp = GFP_NOWAIT | __GFP_NOMEMALLOC;
+	struct bio *bio = drbd_payload_alloc_bio(pool, bytes, gfp);
+	unsigned int order = MAX_PAGE_ORDER;
+	struct folio *folio;
+	u32 len;
 
-	bio = bio_alloc_bioset(NULL, DIV_ROUND_UP(bytes, PAGE_SIZE), 0,
-			       GFP_NOIO, &payload_bio_set);
-	refcount_set(&to_payload(bio)->refs, 1);
+	while (bio && bytes) {
+		order = min_t(u32, order, ilog2(bytes >> PAGE_SHIFT | 1));
+		folio = folio_alloc(order ? gfp & ~__GFP_RECLAIM : gfp, order);
+		if (folio) {
+			len = min_t(u32, bytes, PAGE_SIZE << order);
+			bio_add_folio_nofail(bio, folio, len, 0);
+			bytes -= len;
+		} else if (!order--) {
+			drbd_payload_free(bio);
+			return NULL;
+		}
+	}
+	return bio;
+}
+
+static struct bio *drbd_payload_wait_alloc(struct drbd_payload_pool *pool,
+					   u32 bytes)
+{
+	struct bio *bio = drbd_payload_alloc_bio(pool, bytes, GFP_NOIO);
+	u32 len;
+
+	guard(mutex)(&pool->lock);
+	for (; bytes; bytes -= len) {
+		len = min_t(u32, bytes, PAGE_SIZE);
+		__bio_add_page(bio, mempool_alloc(pool->pages, GFP_NOIO), len,
+			       0);
+	}
 	return bio;
 }
 
@@ -81,44 +144,51 @@ static struct bio *drbd_payload_alloc_bio(u32 bytes)
  */
 struct bio *drbd_payload_alloc(u32 bytes)
 {
-	struct bio *bio = drbd_payload_alloc_bio(bytes);
-	u32 len;
+	struct drbd_payload_pool *pool = &payload_pools[DRBD_PAYLOAD_READ];
 
-	for (; bytes; bytes -= len) {
-		len = min_t(u32, bytes, PAGE_SIZE);
-		__bio_add_page(bio, mempool_alloc(payload_pool, GFP_NOIO), len,
-			       0);
-	}
-	return bio;
+	return drbd_payload_try_alloc(pool, bytes) ?:
+	       drbd_payload_wait_alloc(pool, bytes);
+}
+
+/* Like drbd_payload_alloc(), for a flush that received writes wait for. */
+struct bio *drbd_payload_alloc_flush(void)
+{
+	return drbd_payload_alloc_bio(&payload_pools[DRBD_PAYLOAD_FLUSH], 0,
+				      GFP_NOIO);
 }
 
 /*
- * Receive @bytes from the data stream into a bio like that of
- * drbd_payload_alloc(). Returns an ERR_PTR() on error; -ECONNRESET if the peer
- * closed the stream.
+ * Receive the payload of the packet @number into a bio like that of
+ * drbd_payload_alloc(). Returns an ERR_PTR() on error.
  */
-struct bio *drbd_payload_receive(struct drbd_connection *conn, u32 bytes)
+struct bio *drbd_payload_receive(struct drbd_connection *conn, u32 number,
+				 u32 bytes)
 {
-	struct bio *bio = drbd_payload_alloc_bio(bytes);
-	int rv;
+	struct drbd_payload_pool *pool =
+		&payload_pools[number == DRBD_P_DATA ? DRBD_PAYLOAD_WRITE :
+						       DRBD_PAYLOAD_RESYNC];
+	struct bio *bio = drbd_payload_try_alloc(pool, bytes);
+	struct bio_vec *bv;
+	int i, rv;
 
-	rv = bytes ? drbd_transport_recv_pages(conn->transport, bytes, bio) : 0;
-	if (rv) {
-		drbd_payload_free(bio);
-		return ERR_PTR(rv == -ENODATA ? -ECONNRESET : rv);
+	if (!bio) {
+		drbd_net_ops->idle(conn);
+		bio = drbd_payload_wait_alloc(pool, bytes);
+	}
+	bio_for_each_bvec_all(bv, bio, i) {
+		rv = drbd_recv_all(conn, bvec_virt(bv), bv->bv_len);
+		if (rv) {
+			drbd_payload_free(bio);
+			return ERR_PTR(rv);
+		}
 	}
 	return bio;
 }
 
-/* Receive and discard @bytes from the data stream. */
-int drbd_payload_drain(struct drbd_connection *conn, u32 bytes)
+/* Pages that the network stack holds would not return to the reserve. */
+unsigned int drbd_payload_send_flags(struct bio *bio)
 {
-	struct bio *bio = drbd_payload_receive(conn, bytes);
-
-	if (IS_ERR(bio))
-		return PTR_ERR(bio);
-	drbd_payload_free(bio);
-	return 0;
+	return to_payload(bio)->reserve ? 0 : DRBD_SEND_ZEROCOPY;
 }
 
 /* Reset the iterator of a payload bio. */
@@ -132,12 +202,19 @@ void drbd_payload_rewind(struct bio *bio, u64 sector, u32 bytes)
 /* Drop a reference; the last one frees the bio and its pages. Any context. */
 void drbd_payload_free(struct bio *bio)
 {
-	unsigned short i;
+	struct drbd_payload *payload = to_payload(bio);
+	struct bio_vec *bv;
+	int i;
 
-	if (!refcount_dec_and_test(&to_payload(bio)->refs))
+	if (!refcount_dec_and_test(&payload->refs))
 		return;
-	for (i = 0; i < bio->bi_vcnt; i++)
-		drbd_payload_free_page(bio->bi_io_vec[i].bv_page);
+	bio_for_each_bvec_all(bv, bio, i) {
+		/* Don't recycle a page that the network stack still uses. */
+		if (bv->bv_len > PAGE_SIZE || page_count(bv->bv_page) > 1)
+			put_page(bv->bv_page);
+		else
+			mempool_free(bv->bv_page, payload->pool->pages);
+	}
 	bio_put(bio);
 }
 
@@ -179,33 +256,12 @@ void drbd_payload_submit(struct drbd_device *dev, enum drbd_fault fault,
 	refcount_inc(&payload->refs);
 	if (drbd_tracked_io_begin(payload->backing, &payload->io,
 				  drbd_payload_fail, bio)) {
-		drbd_submit(minor, fault, &payload->clone);
+		if (payload->clone.bi_iter.bi_size)
+			drbd_submit(minor, fault, &payload->clone);
+		else
+			submit_bio_noacct(&payload->clone);
 		return;
 	}
 	bio_uninit(&payload->clone);
 	drbd_payload_free(bio);
-}
-
-struct page *drbd_payload_get_page(struct drbd_transport *transport,
-				   size_t size)
-{
-	return mempool_alloc(payload_pool, GFP_NOIO);
-}
-
-void drbd_payload_put_page(struct drbd_transport *transport, struct page *page)
-{
-	drbd_payload_free_page(page);
-}
-
-/* Append received data to the bio @sink. */
-int drbd_payload_add_page(struct drbd_transport *transport, void *sink,
-			  struct page *page, unsigned int offset,
-			  unsigned int len)
-{
-	struct bio *bio = sink;
-
-	if (bio->bi_vcnt == bio->bi_max_vecs)
-		return -EMSGSIZE;
-	__bio_add_page(bio, page, len, offset);
-	return 0;
 }

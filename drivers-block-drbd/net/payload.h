@@ -11,25 +11,18 @@
 
 struct drbd_connection;
 struct drbd_device;
-struct drbd_transport;
 
 int drbd_payload_init(void);
 void drbd_payload_exit(void);
 
 struct bio *drbd_payload_alloc(u32 bytes);
-struct bio *drbd_payload_receive(struct drbd_connection *conn, u32 bytes);
-int drbd_payload_drain(struct drbd_connection *conn, u32 bytes);
+struct bio *drbd_payload_alloc_flush(void);
+struct bio *drbd_payload_receive(struct drbd_connection *conn, u32 number,
+				 u32 bytes);
+unsigned int drbd_payload_send_flags(struct bio *bio);
 void drbd_payload_rewind(struct bio *bio, u64 sector, u32 bytes);
 void drbd_payload_free(struct bio *bio);
 void drbd_payload_submit(struct drbd_device *dev, enum drbd_fault fault,
 			 struct bio *bio);
-
-/* Transport callbacks */
-struct page *drbd_payload_get_page(struct drbd_transport *transport,
-				   size_t size);
-void drbd_payload_put_page(struct drbd_transport *transport, struct page *page);
-int drbd_payload_add_page(struct drbd_transport *transport, void *sink,
-			  struct page *page, unsigned int offset,
-			  unsigned int len);
 
 #endif

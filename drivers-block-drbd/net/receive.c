@@ -15,7 +15,6 @@
 #include "../proto/packet_table.h"
 #include "../state/log.h"
 #include "crypto.h"
-#include "payload.h"
 #include "receive.h"
 #include "send.h"
 
@@ -42,14 +41,81 @@ void drbd_conn_lost(struct drbd_connection *conn, enum drbd_cstate why)
 	drbd_change_end(&chg);
 }
 
-/* Returns -ECONNRESET if the peer has closed the stream. */
-static int drbd_recv_all(struct drbd_connection *conn, void *buf, size_t len)
+/* Consume up to @len bytes of the read-ahead; returns where they are. */
+static const u8 *drbd_read_ahead_take(struct drbd_read_ahead *ra, size_t *len)
 {
-	int rv = drbd_transport_recv_buf(conn->transport, buf, len, true);
+	*len = min(*len, ra->len);
+	ra->len -= *len;
+	ra->pos += *len;
+	return ra->buf + ra->pos - *len;
+}
 
-	if (rv < 0)
-		return rv;
-	return rv == len ? 0 : -ECONNRESET;
+/*
+ * Receive @len bytes from the data stream. Returns -ECONNRESET if the peer has
+ * closed it.
+ *
+ * Each call into the transport asks for a little more than is needed. One call
+ * thus gets a payload and the header after it, and a short read tells that the
+ * next call would block.
+ */
+int drbd_recv_all(struct drbd_connection *conn, void *buf, size_t len)
+{
+	struct drbd_read_ahead *ra = &conn->read_ahead;
+	size_t taken = len;
+	const u8 *from = drbd_read_ahead_take(ra, &taken);
+	struct kvec vec[] = {
+		{ .iov_base = buf + taken, .iov_len = len - taken },
+		{ .iov_base = ra->buf, .iov_len = sizeof(ra->buf) },
+	};
+	struct iov_iter to;
+	int rv;
+
+	memcpy(buf, from, taken);
+	if (taken == len)
+		return 0;
+	iov_iter_kvec(&to, ITER_DEST, vec, ARRAY_SIZE(vec),
+		      len - taken + sizeof(ra->buf));
+	do {
+		if (!ra->more)
+			drbd_net_ops->idle(conn);
+		rv = drbd_transport_recv(conn->transport, &to, !ra->more);
+		if (rv <= 0 && (rv != -EAGAIN || !ra->more))
+			return rv ?: -ECONNRESET;
+		ra->more = !iov_iter_count(&to);
+	} while (iov_iter_count(&to) > sizeof(ra->buf));
+	ra->pos = 0;
+	ra->len = sizeof(ra->buf) - iov_iter_count(&to);
+	return 0;
+}
+
+/* drbd_recv_all() into pages that may not be mapped. */
+int drbd_recv_iter(struct drbd_connection *conn, struct iov_iter *to)
+{
+	size_t taken = iov_iter_count(to);
+	const u8 *from = drbd_read_ahead_take(&conn->read_ahead, &taken);
+	int rv;
+
+	if (copy_to_iter(from, taken, to) != taken)
+		return -EFAULT;
+	while (iov_iter_count(to)) {
+		rv = drbd_transport_recv(conn->transport, to, true);
+		if (rv <= 0)
+			return rv ?: -ECONNRESET;
+	}
+	return 0;
+}
+
+/* Skip @len bytes. This overwrites &drbd_packet.tail. */
+int drbd_recv_discard(struct drbd_connection *conn, size_t len)
+{
+	size_t part;
+	int rv = 0;
+
+	for (; len && !rv; len -= part) {
+		part = min_t(size_t, len, DRBD_WIRE_BUFFER_SIZE);
+		rv = drbd_recv_all(conn, conn->buffer, part);
+	}
+	return rv;
 }
 
 int drbd_bad_packet(struct drbd_connection *conn,
@@ -78,12 +144,10 @@ static int drbd_recv_magic(struct drbd_connection *conn, void *buf)
 {
 	int rv;
 
-	for (;;) {
-		rv = drbd_recv_all(conn, buf, DRBD_WIRE_MAGIC_SIZE);
-		if (rv != -EAGAIN || drbd_conn_cstate(conn) != DRBD_C_CONNECTED)
-			return rv;
+	while ((rv = drbd_recv_all(conn, buf, 1)) == -EAGAIN &&
+	       drbd_conn_cstate(conn) == DRBD_C_CONNECTED)
 		drbd_set_recv_timeout(conn, 0);
-	}
+	return rv ?: drbd_recv_all(conn, buf + 1, DRBD_WIRE_MAGIC_SIZE - 1);
 }
 
 static int drbd_recv_header(struct drbd_connection *conn,
@@ -355,6 +419,7 @@ int drbd_conn_negotiate(struct drbd_connection *conn)
 {
 	int rv;
 
+	conn->read_ahead.len = 0;
 	conn->control_len = 0;
 	clear_bit(DRBD_CONN_PING_SENT, &conn->flags);
 	clear_bit(DRBD_CONN_PEER_LEAVING, &conn->flags);
@@ -420,6 +485,8 @@ static int drbd_dispatch_control_packet(struct drbd_connection *conn,
 	u32 number = kind->number;
 	int rv = -EOPNOTSUPP;
 
+	if (number != DRBD_P_WRITE_ACK && number != DRBD_P_RECV_ACK)
+		drbd_net_ops->control_end(conn);
 	switch (number) {
 	case DRBD_P_PING:
 		queue_work(drbd_ping_wq, &conn->pong_work);
@@ -494,7 +561,7 @@ static void drbd_recv_control_data(struct drbd_transport *transport,
 		}
 		if (need > conn->control_len) {
 			if (!len)
-				return;
+				break;
 			take = min_t(size_t, need - conn->control_len, len);
 			memcpy(conn->control + conn->control_len, data, take);
 			conn->control_len += take;
@@ -506,6 +573,9 @@ static void drbd_recv_control_data(struct drbd_transport *transport,
 		if (rv)
 			break;
 	}
+	drbd_net_ops->control_end(conn);
+	if (!rv)
+		return;
 	if (err.packet)
 		drbd_bad_packet(conn, &err);
 	drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
@@ -574,9 +644,6 @@ const struct drbd_transport_owner_ops drbd_transport_callbacks = {
 	.control_event = drbd_recv_control_event,
 	.path_event = drbd_path_changed,
 	.send_timed_out = drbd_send_timed_out,
-	.get_page = drbd_payload_get_page,
-	.put_page = drbd_payload_put_page,
-	.add_page = drbd_payload_add_page,
 };
 
 /* Send P_PING and start the ping-timeout. */

@@ -43,6 +43,10 @@ typedef int (*drbd_control_fn)(struct drbd_connection *conn, u32 number,
  * struct drbd_net_ops - calls from net/ to the layers above
  * @data: handlers for the data stream, by packet number
  * @control: handlers for the control stream, by packet number; softirq context
+ * @control_end: apply the acks that handlers have collected. Called when the
+ *   received data is used up, and before any packet but an ack of a write.
+ * @idle: the receiver is about to wait for data or memory; start the I/O that
+ *   it has collected
  * @missed_write: did the node miss a write that is still in flight? Called
  *   under the state lock.
  * @waits_for_other_peer: might a slow third node be stalling this peer? Called
@@ -51,6 +55,8 @@ typedef int (*drbd_control_fn)(struct drbd_connection *conn, u32 number,
 struct drbd_net_ops {
 	const struct drbd_data_handler *data;
 	const drbd_control_fn *control;
+	void (*control_end)(struct drbd_connection *conn);
+	void (*idle)(struct drbd_connection *conn);
 	bool (*missed_write)(struct drbd_device *dev, int node);
 	bool (*waits_for_other_peer)(struct drbd_connection *conn);
 };
@@ -60,6 +66,9 @@ extern const struct drbd_transport_owner_ops drbd_transport_callbacks;
 
 int drbd_conn_negotiate(struct drbd_connection *conn);
 void drbd_set_recv_timeout(struct drbd_connection *conn, unsigned int factor);
+int drbd_recv_all(struct drbd_connection *conn, void *buf, size_t len);
+int drbd_recv_iter(struct drbd_connection *conn, struct iov_iter *to);
+int drbd_recv_discard(struct drbd_connection *conn, size_t len);
 int drbd_receive_packet(struct drbd_connection *conn, struct drbd_packet *p);
 int drbd_dispatch_data_packet(struct drbd_connection *conn,
 			      struct drbd_peer_device *pd,

@@ -49,8 +49,7 @@ static bool drbd_packet_is_urgent(u32 number)
 
 static int __drbd_send_packet(struct drbd_connection *conn, u32 number,
 			      int volume, const union drbd_wire_body *body,
-			      const void *tail, u32 tail_len,
-			      unsigned int flags, bool locked)
+			      const void *tail, u32 tail_len, bool locked)
 {
 	const struct drbd_wire_packet *packet = drbd_wire_packet(number);
 	struct drbd_transport *tr = conn->transport;
@@ -70,9 +69,11 @@ static int __drbd_send_packet(struct drbd_connection *conn, u32 number,
 		return -EOPNOTSUPP;
 	}
 	len = drbd_wire_header_encode(&head, buf, sizeof(buf));
+	if (WARN_ON_ONCE(len < 0))
+		return len;
 	fixed = drbd_wire_encode(&conn->link, packet, body, buf + len,
 				 sizeof(buf) - len, &err);
-	if (len < 0 || fixed < 0) {
+	if (fixed < 0) {
 		drbd_err(conn, "cannot encode %s: %s 0x%llx\n", err.packet,
 			 err.field, err.value);
 		return -EINVAL;
@@ -89,9 +90,9 @@ static int __drbd_send_packet(struct drbd_connection *conn, u32 number,
 	if (!locked)
 		drbd_transport_send_begin(tr, stream);
 	rv = drbd_transport_send_buf(tr, stream, buf, len,
-				     tail_len ? DRBD_SEND_MORE : flags);
+				     tail_len ? DRBD_SEND_MORE : 0);
 	if (!rv && tail_len)
-		rv = drbd_transport_send_buf(tr, stream, tail, tail_len, flags);
+		rv = drbd_transport_send_buf(tr, stream, tail, tail_len, 0);
 	if (!rv && drbd_packet_is_urgent(number))
 		drbd_transport_hint(tr, stream, DRBD_HINT_PUSH);
 	if (!locked)
@@ -111,7 +112,7 @@ int drbd_send_packet(struct drbd_connection *conn, u32 number, int volume,
 		     u32 tail_len)
 {
 	guard(rwsem_read)(&conn->transport_sem);
-	return __drbd_send_packet(conn, number, volume, body, tail, tail_len, 0,
+	return __drbd_send_packet(conn, number, volume, body, tail, tail_len,
 				  false);
 }
 
@@ -138,17 +139,8 @@ int drbd_send_packet_locked(struct drbd_connection *conn, u32 number,
 			    int volume, const union drbd_wire_body *body,
 			    const void *tail, u32 tail_len)
 {
-	return __drbd_send_packet(conn, number, volume, body, tail, tail_len, 0,
+	return __drbd_send_packet(conn, number, volume, body, tail, tail_len,
 				  true);
-}
-
-/* drbd_send_packet() with a hint that another packet follows immediately. */
-int drbd_send_packet_more(struct drbd_connection *conn, u32 number, int volume,
-			  const union drbd_wire_body *body)
-{
-	guard(rwsem_read)(&conn->transport_sem);
-	return __drbd_send_packet(conn, number, volume, body, NULL, 0,
-				  DRBD_SEND_MORE, false);
 }
 
 static u32 drbd_twopc_packet_number(const struct drbd_twopc_msg *msg)
@@ -363,6 +355,9 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 		drbd_uuid_either_attaches(sd->old.disk,
 					  drbd_state_pd(&st->s, d, c)->old.disk,
 					  pd->state.disk);
+	/* The peer takes it for Consistent, so it must not look any better. */
+	bool outdated = attach && sd->old.disk == DRBD_D_NEGOTIATING &&
+			!(sd->md_flags & DRBD_MDF_WAS_UP_TO_DATE);
 	const struct drbd_uuid_flag_input own = {
 		.discard = test_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags) ||
 			   (attach && sd->old.disk == DRBD_D_NEGOTIATING &&
@@ -373,8 +368,9 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 		.lost_quorum = sd->old.primary_lost_quorum,
 		.primary = st->s.old.role == DRBD_ROLE_PRIMARY,
 		.unstable = !drbd_device_is_stable(dev),
-		.was_connected = test_bit(DRBD_CONN_RECONNECT, &conn->flags),
-		.missing = (connecting || attach) &&
+		.was_connected = !outdated &&
+				 test_bit(DRBD_CONN_RECONNECT, &conn->flags),
+		.missing = (connecting || attach) && !outdated &&
 			   (drbd_oos_from_writes(dev, node) ||
 			    drbd_net_ops->missed_write(dev, node)),
 		.attach = attach,

@@ -20,8 +20,6 @@ void drbd_send_unlock(struct drbd_connection *conn);
 int drbd_send_packet_locked(struct drbd_connection *conn, u32 number,
 			    int volume, const union drbd_wire_body *body,
 			    const void *tail, u32 tail_len);
-int drbd_send_packet_more(struct drbd_connection *conn, u32 number, int volume,
-			  const union drbd_wire_body *body);
 int drbd_send_twopc(struct drbd_connection *conn,
 		    const struct drbd_twopc_msg *msg);
 int drbd_send_protocol(struct drbd_connection *conn);

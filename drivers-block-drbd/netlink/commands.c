@@ -396,7 +396,7 @@ static bool drbd_app_io_drained(struct drbd_resource *res, bool flush_to_peers)
 
 	spin_lock_irq(&res->st.lock);
 	xa_for_each(&res->devices, i, dev)
-		quiet &= !dev->in_flight[READ] && !dev->in_flight[WRITE] &&
+		quiet &= !drbd_device_in_flight(dev) &&
 			 !(flush_to_peers && drbd_barrier_ack_pending(dev));
 	quiet |= !v->susp_user || v->susp_nod || v->susp_quorum ||
 		 v->susp_uuid || drbd_state_susp_fen(&res->st.s, DRBD_OLD);
@@ -427,7 +427,7 @@ static int do_resume_io(struct drbd_cmd *cmd, struct drbd_resource *res,
 	enum drbd_rv rv;
 
 	drbd_for_each_device(res, dev)
-		drbd_new_uuid_event(dev, DRBD_ROT_EV_RESUME_IO);
+		drbd_volume_new_uuid(dev, false);
 	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "resume-io";
 	res->st.s.new.susp_user = false;
@@ -590,6 +590,8 @@ static int drbd_adm_detach(struct drbd_cmd *cmd,
 	 * The holder of res->admin may be waiting for this very backing device.
 	 */
 	spin_lock_irq(&res->st.lock);
+	if (parms->force && dev->attaching)
+		drbd_backing_abort(dev->attaching);
 	at_once = parms->force && drbd_req_disk(dev) > DRBD_D_ATTACHING;
 	if (at_once)
 		dev->requests++;	/* delays drbd_device_unregister() */
@@ -624,13 +626,15 @@ static int change_disk_options(struct drbd_cmd *cmd, struct drbd_device *dev,
 	}
 	if (conf->al_extents != dev->disk_conf.al_extents)
 		err = drbd_actlog_resize(dev, conf->al_extents);
+	if (!err && bitmap && conf->al_updates != dev->disk_conf.al_updates)
+		err = drbd_actlog_set_updates(dev, conf->al_updates);
 	if (err) {
 		drbd_resync_after_end();
+		if (err == -EIO)
+			return DRBD_ERR_IO_MD_DISK;
 		drbd_cmd_text(cmd, "Try again without changing current al-extents setting");
 		return DRBD_ERR_NOMEM;
 	}
-	if (bitmap && conf->al_updates != dev->disk_conf.al_updates)
-		drbd_actlog_set_updates(dev, conf->al_updates);
 	spin_lock_irq(&res->st.lock);
 	dev->disk_conf = *conf;
 	dev->disk_conf.bitmap = bitmap;

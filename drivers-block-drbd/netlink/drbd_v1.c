@@ -6,6 +6,7 @@
 #include <linux/capability.h>
 
 #include "../meta/uuid_rules.h"
+#include "../state/resource.h"
 #include "drbd_v1.h"
 #include "family.h"
 
@@ -769,13 +770,38 @@ static int drbd_v1_connect(struct drbd_v1_request *v1)
 	return rv;
 }
 
+/* Run a @sequence of commands on the peer, without another one in between. */
+static int drbd_v1_serialized(struct drbd_v1_request *v1,
+			      int (*sequence)(struct drbd_v1_request *v1))
+{
+	struct mutex *lock = &v1->req->cmd.resource->v1;
+	int rv;
+
+	if (mutex_lock_interruptible(lock))
+		return DRBD_ERR_INTR;
+	rv = drbd_v1_find_objects(v1);
+	if (rv == DRBD_NO_ERROR)
+		rv = sequence(v1);
+	mutex_unlock(lock);
+	return rv;
+}
+
+static int drbd_v1_reset_net(struct drbd_v1_request *v1)
+{
+	int rv = drbd_v1_del_path(v1);
+
+	if (rv != DRBD_NO_ERROR)
+		return rv;
+	return drbd_v1_read_and_run(v1, DRBD_NL_NET_OPTIONS, &drbd_v1_net_conf,
+				    DRBD_V1_RESET);
+}
+
 static int drbd_v1_disconnect(struct drbd_v1_request *v1)
 {
 	int rv = drbd_v1_run_op(v1, DRBD_NL_DISCONNECT);
 
-	if (drbd_v1_succeeded(rv) && drbd_v1_del_path(v1) == DRBD_NO_ERROR)
-		drbd_v1_read_and_run(v1, DRBD_NL_NET_OPTIONS, &drbd_v1_net_conf,
-				     DRBD_V1_RESET);
+	if (drbd_v1_succeeded(rv))
+		drbd_v1_serialized(v1, drbd_v1_reset_net);
 	return rv;
 }
 
@@ -831,7 +857,8 @@ int drbd_v1_run(struct drbd_v1_request *v1, enum drbd_nl_op op)
 	if (op == DRBD_NL_DEL_RESOURCE)
 		return drbd_v1_del_resource(v1);
 	if (op != DRBD_NL_DOWN)
-		rv = drbd_v1_add_peer(v1);
+		rv = v1->req->cmd.connection ? drbd_v1_add_peer(v1) :
+		     drbd_v1_serialized(v1, drbd_v1_add_peer);
 	if (rv != DRBD_NO_ERROR)
 		return rv;
 	switch (op) {
@@ -847,7 +874,7 @@ int drbd_v1_run(struct drbd_v1_request *v1, enum drbd_nl_op op)
 	case DRBD_NL_DISK_OPTIONS:
 		return drbd_v1_configure_disk(v1, op == DRBD_NL_ATTACH);
 	case DRBD_NL_CONNECT:
-		return drbd_v1_connect(v1);
+		return drbd_v1_serialized(v1, drbd_v1_connect);
 	case DRBD_NL_DISCONNECT:
 		return drbd_v1_disconnect(v1);
 	case DRBD_NL_PRIMARY:

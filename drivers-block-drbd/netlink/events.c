@@ -54,7 +54,7 @@ void drbd_fill_device_state(struct drbd_device *dev,
 	to->read = drbd_device_sectors(dev, READ);
 	to->write = drbd_device_sectors(dev, WRITE);
 	to->al_writes = dev->al_writes;
-	to->upper_pending = dev->in_flight[READ] + dev->in_flight[WRITE];
+	to->upper_pending = drbd_device_in_flight(dev);
 	to->lower_pending = drbd_device_lower_pending(dev);
 	to->upper_blocked = !bio_list_empty(&dev->waiting) || dev->suspended ||
 			    (drbd_state_suspended(s, when) &&

@@ -5,6 +5,7 @@
 
 #include <linux/bug.h>
 #include <linux/capability.h>
+#include <linux/cred.h>
 #include <linux/mutex.h>
 #include <linux/overflow.h>
 #include <linux/sched/mm.h>
@@ -36,16 +37,21 @@ bool drbd_nl_may_dump_secrets(const struct netlink_callback *cb)
  *
  * Objects come and go between the parts of a dump. So the cursor consists of
  * names and numbers rather than references, and the dump continues with
- * whatever follows them. Every object that exists throughout is listed exactly
- * once.
+ * whatever follows them. Every object that exists throughout under one name is
+ * listed exactly once.
  *
  * The initial state for event listeners must be consistent with the events, so
  * it is recorded all at once.
  */
 
-/* Each state dump pins a copy of all state: limit unprivileged users. */
-#define MAX_USER_STATE_DUMPS	32
-static atomic_t user_state_dumps;
+/*
+ * Each state dump pins a copy of all state. Limit those of unprivileged users,
+ * so that one user can neither exhaust memory nor lock out the others.
+ */
+#define MAX_STATE_DUMPS_PER_USER	32
+#define MAX_STATE_DUMPS			256
+static DEFINE_MUTEX(user_dumps_mutex);
+static LIST_HEAD(user_dumps);
 
 struct drbd_snapshot *drbd_snapshot_alloc(unsigned int n_connections,
 					  unsigned int n_devices, gfp_t gfp)
@@ -167,14 +173,31 @@ struct drbd_nl_dump *drbd_nl_dump_new(enum drbd_nl_dump_kind kind)
 	dump->peer_node_id = -1;
 	dump->path_node = DRBD_UNSET;
 	INIT_LIST_HEAD(&dump->snapshots);
+	INIT_LIST_HEAD(&dump->user_entry);
 	return dump;
+}
+
+static bool drbd_nl_dump_account(struct drbd_nl_dump *dump)
+{
+	unsigned int all = 0, own = 0;
+	struct drbd_nl_dump *other;
+
+	dump->uid = current_uid();
+	guard(mutex)(&user_dumps_mutex);
+	list_for_each_entry(other, &user_dumps, user_entry) {
+		own += uid_eq(other->uid, dump->uid);
+		all++;
+	}
+	if (own >= MAX_STATE_DUMPS_PER_USER || all >= MAX_STATE_DUMPS)
+		return false;
+	list_add(&dump->user_entry, &user_dumps);
+	return true;
 }
 
 static void drbd_nl_dump_unaccount(struct drbd_nl_dump *dump)
 {
-	if (dump->counted)
-		atomic_dec(&user_state_dumps);
-	dump->counted = false;
+	guard(mutex)(&user_dumps_mutex);
+	list_del_init(&dump->user_entry);
 }
 
 /* @dump may be NULL, and need not be at its end. */
@@ -215,10 +238,8 @@ bool drbd_nl_dump_filter(struct drbd_nl_dump *dump, const char *resource)
  */
 int drbd_nl_dump_take_snapshots(struct drbd_nl_dump *dump, bool admin)
 {
-	if (!admin &&
-	    !atomic_add_unless(&user_state_dumps, 1, MAX_USER_STATE_DUMPS))
+	if (!admin && !drbd_nl_dump_account(dump))
 		return -EBUSY;
-	dump->counted = !admin;
 	dump->recorded = true;
 	return dump->commands->snapshots(&dump->snapshots);
 }
@@ -298,7 +319,7 @@ static bool drbd_nl_next_object(struct drbd_nl_dump *dump,
 static bool drbd_nl_next_resource(struct drbd_nl_dump *dump)
 {
 	const struct drbd_commands *commands = dump->commands;
-	struct drbd_resource *resource;
+	struct drbd_resource *resource, *again;
 	bool found = false;
 
 	while (!found && !dump->filter) {
@@ -306,9 +327,15 @@ static bool drbd_nl_next_resource(struct drbd_nl_dump *dump)
 		if (!resource)
 			break;
 		found = commands->resource_dump(resource, &dump->parent);
+		/* If it was just renamed, its new name is not our position. */
+		again = commands->resource_next(dump->resource);
+		if (again == resource)
+			strscpy(dump->resource, dump->parent.state.name);
+		else
+			found = false;
+		if (again)
+			commands->resource_put(again);
 		commands->resource_put(resource);
-		strscpy(dump->resource, dump->parent.state.name,
-			sizeof(dump->resource));
 	}
 	dump->volume = -1;
 	dump->peer_node_id = -1;

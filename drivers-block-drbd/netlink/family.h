@@ -69,7 +69,8 @@ enum drbd_nl_dump_kind {
  * @filter: list only @resource
  * @inside: the objects of @resource come next
  * @recorded: @snapshots have been taken
- * @counted: they count against the limit for unprivileged users
+ * @user_entry: in the list of unprivileged users' dumps, while it has them
+ * @uid: that user
  * @over: the end has been reached
  * @pending: the current object has not been sent yet
  * @resource: name of the last resource
@@ -95,7 +96,8 @@ struct drbd_nl_dump {
 	bool filter;
 	bool inside;
 	bool recorded;
-	bool counted;
+	struct list_head user_entry;
+	kuid_t uid;
 	bool over;
 	bool pending;
 	char resource[DRBD_NAME_SIZE];

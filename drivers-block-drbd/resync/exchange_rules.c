@@ -72,6 +72,7 @@ void drbd_bm_tx_start(struct drbd_bm_xfer *xfer,
 	drbd_bm_rx_start(xfer, layout, header);
 	xfer->unit = max_t(u8, layout->shift, peer_shift);
 	xfer->mode = mode;
+	xfer->find = drbd_bm_find;
 }
 
 static void bm_xfer_account(struct drbd_bm_xfer *xfer,
@@ -82,37 +83,39 @@ static void bm_xfer_account(struct drbd_bm_xfer *xfer,
 }
 
 /*
- * End of the run that contains wire bit @pos, rounded to the larger block size.
- * Such a block is set if any local bit in it is, so a run of set blocks
- * continues past a clear bit if the same or the next block has a set one.
+ * End of the run that contains wire bit @pos, rounded to the larger block size,
+ * but at most @limit. Such a block is set if any local bit in it is, so a run
+ * of set blocks continues past a clear bit if the same or the next block has a
+ * set one.
  */
 static u64 bm_xfer_run_end(const struct drbd_bm_xfer *xfer,
 			   const struct drbd_bitmap *bm, int slot, u64 pos,
-			   bool *set)
+			   u64 limit, bool *set)
 {
 	unsigned int scale = xfer->unit - WIRE_SHIFT;
 	unsigned int own = xfer->unit - xfer->shift;
+	u64 end = (((limit - 1) >> scale) + 1) << own;
 	u64 block = pos >> scale;
-	struct drbd_bm_range range = { block << own, U64_MAX };
+	struct drbd_bm_range range = { block << own, end };
 	u64 bit, clear;
 
-	bit = drbd_bm_find_set(bm, slot, range);
+	bit = xfer->find(bm, slot, range, true);
 	*set = bit != DRBD_BM_NONE && bit >> own == block;
 	if (bit == DRBD_BM_NONE)
-		return xfer->bits;
+		return limit;
 	if (!*set)
-		return min((bit >> own) << scale, xfer->bits);
+		return (bit >> own) << scale;
 
 	while (bit != DRBD_BM_NONE) {
-		range = (struct drbd_bm_range) { bit, U64_MAX };
-		clear = drbd_bm_find_clear(bm, slot, range);
+		range = (struct drbd_bm_range) { bit, end };
+		clear = xfer->find(bm, slot, range, false);
 		if (clear == DRBD_BM_NONE)
-			return xfer->bits;
+			return limit;
 		block = ((clear - 1) >> own) + 1;
 		range = (struct drbd_bm_range) { clear, (block + 1) << own };
-		bit = drbd_bm_find_set(bm, slot, range);
+		bit = xfer->find(bm, slot, range, true);
 	}
-	return min(block << scale, xfer->bits);
+	return min(block << scale, limit);
 }
 
 /* Returns false if a plain packet should be sent instead. */
@@ -125,14 +128,14 @@ static bool bm_xfer_encode_rle(struct drbd_bm_xfer *xfer,
 	u64 end;
 	bool set;
 
-	end = bm_xfer_run_end(xfer, bm, slot, pos, &set);
+	end = bm_xfer_run_end(xfer, bm, slot, pos, xfer->bits, &set);
 	drbd_rle_writer_init(&writer, body, DRBD_BM_PACKET_MAX - xfer->header,
 			     set);
 	while (!drbd_rle_add(&writer, end - pos)) {
 		pos = end;
 		if (pos == xfer->bits)
 			break;
-		end = bm_xfer_run_end(xfer, bm, slot, pos, &set);
+		end = bm_xfer_run_end(xfer, bm, slot, pos, xfer->bits, &set);
 	}
 	if (xfer->mode == DRBD_BM_RLE_IF_SMALLER &&
 	    writer.total < 8 * drbd_rle_code_bytes(&writer))
@@ -171,8 +174,7 @@ static void bm_xfer_encode_plain(struct drbd_bm_xfer *xfer,
 	} else {
 		memset(body, 0, 8 * count);
 		for (pos = first; pos < last; pos = end) {
-			end = min(bm_xfer_run_end(xfer, bm, slot, pos, &set),
-				  last);
+			end = bm_xfer_run_end(xfer, bm, slot, pos, last, &set);
 			if (set)
 				bm_xfer_set_bits(body, pos - first,
 						 end - first);

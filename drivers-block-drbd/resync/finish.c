@@ -268,6 +268,25 @@ static bool drbd_resync_writes_missing(struct drbd_peer_device *pd)
 		drbd_volume_out_of_sync(pd->dev, pd->conn->node_id));
 }
 
+/*
+ * A resync from another source that is about to start would keep the disk from
+ * becoming UpToDate, and then run alone. Once it is paused, it ends with ours.
+ */
+static bool drbd_other_resync_starting(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	int d = drbd_states_dev(st, dev->volume);
+	unsigned int c;
+
+	lockdep_assert_held(&st->lock);
+
+	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
+		if (drbd_state_pd(&st->s, d, c)->old.repl == DRBD_R_WF_BITMAP_T)
+			return true;
+	}
+	return false;
+}
+
 /* Adopt the source's UUIDs, and write them out before any peer is told. */
 static bool drbd_resync_finish_prepare(struct drbd_peer_device *pd,
 				       struct drbd_resync_findings *found)
@@ -282,7 +301,7 @@ static bool drbd_resync_finish_prepare(struct drbd_peer_device *pd,
 	spin_lock_irq(&st->lock);
 	go = drbd_resync_compute_result(pd, drbd_resync_writes_missing(pd),
 					&input, &result) &&
-	     input.target;
+	     input.target && !drbd_other_resync_starting(dev);
 	if (go && result.flags & DRBD_FINISH_TAKE_UUIDS)
 		drbd_resync_adopt_uuids(pd, &result, found);
 	spin_unlock_irq(&st->lock);
@@ -504,14 +523,23 @@ int drbd_got_flush_packet(struct drbd_connection *conn, struct drbd_packet *p)
 {
 	const struct drbd_wire_flush *flush = &p->body.flush;
 	struct drbd_resource *res = conn->res;
+	struct drbd_peer_device *pd;
+	unsigned long c, v;
 
-	spin_lock_irq(&res->st.lock);
-	if (p->kind->number == DRBD_P_FLUSH_REQUESTS_ACK)
-		drbd_flush_ack(&res->flush, flush->flush_sequence,
-			       flush->node_id, conn->node_id);
-	else
+	guard(spinlock_irq)(&res->st.lock);
+	if (p->kind->number == DRBD_P_FLUSH_REQUESTS) {
 		drbd_flush_got_request(conn, flush->flush_sequence);
-	spin_unlock_irq(&res->st.lock);
+		return 0;
+	}
+	drbd_flush_ack(&res->flush, flush->flush_sequence, flush->node_id,
+		       conn->node_id);
+	if (drbd_flush_pending(&res->flush))
+		return 0;
+	guard(rcu)();
+	xa_for_each(&res->connections, c, conn) {
+		xa_for_each(&conn->peer_devices, v, pd)
+			drbd_rs_schedule_if_idle(pd);
+	}
 	return 0;
 }
 
@@ -694,7 +722,7 @@ static void drbd_in_sync_report_part(struct drbd_device *dev,
 	drbd_interval_insert(dev, &marker);
 	nodes = drbd_nodes_in_sync(dev, note->node, part,
 				   drbd_interval_blocked(dev, &marker));
-	marker.waiting = false;
+	drbd_interval_set_waiting(dev, &marker, false);
 	if (!nodes)
 		drbd_interval_remove(dev, &marker);
 	spin_unlock_irq(&st->lock);

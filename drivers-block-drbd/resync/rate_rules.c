@@ -10,6 +10,9 @@
  * difference each tick would overshoot. So each correction is spread over the
  * ticks of the plan, and planned corrections count as already made.
  *
+ * max-buffers limits what is in flight, not the rate: if it cuts a tick short,
+ * the next one follows while the rest of the requests keep the link busy.
+ *
  * Inputs are clamped to values beyond any real device, so that the sums cannot
  * overflow.
  */
@@ -111,8 +114,11 @@ static void resync_set_budget(u32 blocks4k,
 	u8 shift = max(limits->own_shift, limits->peer_shift);
 	u32 unit = 1U << (shift - SHIFT_4K);
 
-	if (room < (u64)blocks4k * 8)
+	*budget = (struct drbd_resync_budget) {};
+	if (room < (u64)blocks4k * 8) {
 		blocks4k = room / 8;
+		budget->refill_level = min_t(u64, sectors / 2, U32_MAX);
+	}
 	budget->blocks4k = round_up(blocks4k, unit);
 	budget->rate = budget->blocks4k * 4 * TICKS_PER_SECOND;
 	budget->blocks = budget->blocks4k >> (limits->own_shift - SHIFT_4K);
@@ -137,16 +143,24 @@ void drbd_resync_tick_budget(struct drbd_resync_plan *plan,
 			     const struct drbd_resync_limits *limits,
 			     struct drbd_resync_budget *budget)
 {
+	u32 rate = plan->nr ? options->c_max_rate : options->resync_rate;
 	struct drbd_resync_step step;
 
-	if (!plan->nr) {
-		resync_set_budget(options->resync_rate / (4 * TICKS_PER_SECOND),
-				  options, input->in_flight, limits, budget);
-		return;
+	if (plan->nr) {
+		drbd_resync_plan_tick(plan, options, input, &step);
+		drbd_resync_budget(step.request, options, input->in_flight,
+				   limits, budget);
+		/* Don't keep more in flight than the controller aims at. */
+		budget->refill_level = min_t(u32, budget->refill_level,
+					     max(step.want, 1));
+	} else {
+		resync_set_budget(rate / (4 * TICKS_PER_SECOND), options,
+				  input->in_flight, limits, budget);
 	}
-	drbd_resync_plan_tick(plan, options, input, &step);
-	drbd_resync_budget(step.request, options, input->in_flight, limits,
-			   budget);
+	if (budget->refill_level && rate)
+		budget->refill_ns =
+			min_t(u64, DRBD_RESYNC_TICK_NS,
+			      div_u64(4 * SECOND_NS * budget->blocks4k, rate));
 }
 
 /*
@@ -325,7 +339,7 @@ static u32 resync_request_units(const struct drbd_resync_scan *scan, u64 bit,
 {
 	unsigned int shift = scan_step_shift(scan);
 	u32 k = blocks_per_step(scan);
-	u32 steps = 1;
+	u64 from, next, end;
 	u32 limit;
 
 	limit = drbd_resync_align_limit(bit >> (shift - scan->own_shift),
@@ -333,15 +347,20 @@ static u32 resync_request_units(const struct drbd_resync_scan *scan, u64 bit,
 	limit = min(limit, scan->max_size >> shift);
 	limit = min_t(u64, limit,
 		      drbd_resync_round_budget(DIV_ROUND_UP_ULL(budget, k)));
-	while (steps < limit && steps << shift != scan->discard_granularity) {
-		u64 from = bit + (u64)steps * k;
-
-		if (scan->next_bit(scan->bitmap, from) >=
-		    min(from + k, scan_nr_bits(scan)))
+	if (!(scan->discard_granularity & (BIT(shift) - 1)))
+		limit = min_not_zero(limit, scan->discard_granularity >> shift);
+	end = min(bit + (u64)limit * k, scan_nr_bits(scan));
+	/* Skip the units that are all set; of the next, any bit will do. */
+	for (from = bit + k; from < end; from += k) {
+		from = min(scan->find(scan->bitmap, from, end, false), end);
+		if (from == end)
 			break;
-		steps++;
+		from = round_down(from, (u64)k);
+		next = min(from + k, end);
+		if (scan->find(scan->bitmap, from, next, true) >= next)
+			break;
 	}
-	return steps;
+	return DIV_ROUND_UP((u32)(from - bit), k);
 }
 
 static void resync_fill_request(const struct drbd_resync_scan *scan, u64 bit,
@@ -373,8 +392,7 @@ enum drbd_resync_next drbd_resync_next_range(struct drbd_resync_scan *scan,
 
 	if (tick->left <= 0 || tick->left < granularity_blocks(scan))
 		return DRBD_RESYNC_TICK_DONE;
-	bit = scan->cursor < bits ? scan->next_bit(scan->bitmap, scan->cursor) :
-				    bits;
+	bit = scan->find(scan->bitmap, min(scan->cursor, bits), bits, true);
 	if (bit >= bits) {
 		scan->cursor = bits;
 		return DRBD_RESYNC_END;
@@ -482,6 +500,8 @@ static u32 resync_find_minor(const struct drbd_order_device *devices, u32 nr,
 {
 	u32 i;
 
+	if (minor == DRBD_NO_MINOR)
+		return nr;
 	for (i = 0; i < nr; i++)
 		if (devices[i].minor == minor && devices[i].has_disk)
 			break;

@@ -59,6 +59,13 @@ struct drbd_resync_budget {
 	u32 blocks4k;	/* in units of 4 KiB */
 	u32 rate;	/* the resulting rate in KiB/s, for user space */
 	u32 blocks;	/* in local bitmap blocks */
+	/*
+	 * If max-buffers was the limit, the next tick need not wait for the
+	 * timer: it is due once at most @refill_level sectors are in flight,
+	 * and the rate allows it after @refill_ns. Otherwise both are 0.
+	 */
+	u32 refill_level;
+	u32 refill_ns;
 };
 
 /* Input of drbd_resync_early_tick() */

@@ -455,6 +455,9 @@ static void drbd_resync_resumed(struct drbd_peer_device *pd)
 	drbd_progress_resume(&r->progress, bits, drbd_resync_now_ms());
 }
 
+/* In a ring of connections, passing on the same writes would never end. */
+#define MAX_RELAYS	3
+
 static void drbd_resync_inherit_owed(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
@@ -463,12 +466,20 @@ static void drbd_resync_inherit_owed(struct drbd_peer_device *pd)
 	const struct drbd_state_pd *sp = drbd_states_pd(st, node, dev->volume);
 	u32 slot = drbd_bm_slot_mask(dev->uuids.slots[node].bitmap_index);
 	int c = drbd_states_conn(st, node);
+	enum drbd_node_role role = st->s.conn[c].new.peer_role;
 
-	if (sp->new.repl == DRBD_R_WF_BITMAP_T &&
-	    drbd_uuid_inherits_writes(&dev->uuids, &pd->uuids,
-				      st->s.conn[c].new.peer_role, sp->new.disk,
-				      READ_ONCE(dev->bm.verified) & slot))
+	if (sp->new.repl != DRBD_R_WF_BITMAP_T)
+		return;
+	if (sp->old.repl == DRBD_R_OFF || role == DRBD_ROLE_PRIMARY ||
+	    !drbd_uuid_equal(dev->uuids.current_uuid, pd->uuids.current_uuid))
+		dev->relays = 0;
+	if (dev->relays < MAX_RELAYS &&
+	    drbd_uuid_inherits_writes(&dev->uuids, &pd->uuids, role,
+				      sp->new.disk,
+				      READ_ONCE(dev->bm.verified) & slot)) {
 		dev->synced |= ~drbd_node_mask(node);
+		dev->relays++;
+	}
 }
 
 static void drbd_resync_effect_atomic(struct drbd_peer_device *pd,

@@ -325,7 +325,8 @@ bool drbd_rs_throttled(struct drbd_peer_device *pd)
 	drbd_progress_report(&r->progress, left, drbd_resync_now_ms(), shift,
 			     &report);
 	load = (struct drbd_resync_load) {
-		.events = dev->sectors[READ] + dev->sectors[WRITE],
+		.events = drbd_device_app_sectors(dev, READ) +
+			  drbd_device_app_sectors(dev, WRITE),
 		.al_active = dev->in_flight[WRITE],
 		.done = report.db1 >> (shift - SECTOR_SHIFT),
 		.seconds = div_u64(report.dt1, MSEC_PER_SEC),

@@ -119,6 +119,7 @@ bool drbd_rs_dagtag_waits(struct drbd_resource *res,
 void drbd_resync_target_tick(struct drbd_peer_device *pd);
 u32 drbd_resync_controller_step(struct drbd_peer_device *pd);
 void drbd_rs_schedule(struct drbd_peer_device *pd, unsigned int ms);
+void drbd_rs_schedule_if_idle(struct drbd_peer_device *pd);
 void drbd_rs_clear_in_flight(struct drbd_rs *rs);
 void drbd_rs_account_reply(struct drbd_rs *rs);
 void drbd_rs_target_lost(struct drbd_rs *rs);

@@ -315,6 +315,7 @@ int drbd_rs_target_event(struct drbd_rs_request *req, enum drbd_rs_event event,
 	}
 	if (event == DRBD_RS_FREE && req->state == DRBD_RS_RECEIVED)
 		return rs_req_set_state(req, DRBD_RS_WRITING, DRBD_RS_WRITE);
+	/* Even if overwritten: the source holds back writes until our ack. */
 	if (event == DRBD_RS_WRITE_OK && req->state == DRBD_RS_WRITING)
 		return rs_req_finish(req, DRBD_RS_CLEAR | DRBD_RS_SEND_ACK |
 				     DRBD_RS_PROGRESS);
@@ -686,6 +687,7 @@ enum drbd_target_report drbd_resync_target_reported(enum drbd_repl repl,
 	case DRBD_R_SYNC_SOURCE:
 	case DRBD_R_PAUSED_SYNC_S:
 		return DRBD_REPORT_FINISH;
+	case DRBD_R_STARTING_SYNC_S:
 	case DRBD_R_WF_BITMAP_S:
 		return DRBD_REPORT_FINISH_LATER;
 	default:
@@ -1024,8 +1026,9 @@ bool drbd_verify_result(struct drbd_verify *v, u64 sector, u32 size,
 	u64 sectors = size >> DRBD_SECTOR_SHIFT;
 
 	memset(report, 0, sizeof(*report));
-	if (v->left)
-		v->left--;
+	/* The source's blocks may be smaller or larger than ours. */
+	v->left = verify_to_blocks(v, v->capacity -
+				   min(v->capacity, sector + sectors));
 	if (result == DRBD_VERIFY_OUT_OF_SYNC)
 		verify_merge_range(&v->found, sector, sectors, &report->found);
 	else

@@ -12,7 +12,7 @@
 #include "../state/resync_types.h"
 
 /* Retry interval while a cluster-wide state change is in progress */
-#define DRBD_RESYNC_START_BUSY_MS	200
+#define DRBD_RESYNC_START_BUSY_MS	20
 
 /* A resync that is about to start */
 struct drbd_resync_starting {

@@ -173,7 +173,7 @@ static int drbd_rs_source_send_data(struct drbd_connection *conn,
 	if (!cancel)
 		rv = drbd_send_block(conn, DRBD_P_RS_DATA_REPLY,
 				     rs->pd->dev->volume, &body, bio, rs->bytes,
-				     DRBD_SEND_ZEROCOPY);
+				     drbd_payload_send_flags(bio));
 	rs->bio = NULL;
 	drbd_payload_free(bio);
 	spin_lock_irq(&conn->res->st.lock);
@@ -379,7 +379,7 @@ int drbd_rs_got_request(struct drbd_peer_device *pd, struct drbd_packet *p)
 	struct drbd_rs *rs;
 	int actions;
 
-	drbd_volume_wait_size(pd->dev, b->sector, b->blksize);
+	drbd_volume_wait_size(pd, b->sector, b->blksize);
 	if (drbd_rs_source_check(b->sector, b->blksize,
 				 get_capacity(pd->dev->disk))) {
 		drbd_err(pd, "%s: sector %llu, %u bytes: outside of the volume\n",
@@ -403,6 +403,9 @@ int drbd_rs_got_request(struct drbd_peer_device *pd, struct drbd_packet *p)
 			drbd_rs_source_throttled(pd) ||
 			(ctx.repl == DRBD_R_SYNC_SOURCE &&
 			 pd->resync.announced != ctx.repl);
+	/* The target of a full resync may pick us while we stay Established. */
+	if (ctx.disk == DRBD_D_UP_TO_DATE && drbd_repl_is_target(ctx.told))
+		pd->resync.was_source = true;
 	actions = drbd_rs_source_accept(&rs->r, &ctx);
 	drbd_rs_source_run_actions(rs, actions);
 	spin_unlock_irq(&res->st.lock);

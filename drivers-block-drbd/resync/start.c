@@ -9,6 +9,7 @@
  */
 
 #include <linux/blkdev.h>
+#include <linux/hash.h>
 #include <linux/moduleparam.h>
 #include <linux/random.h>
 #include <linux/slab.h>
@@ -149,6 +150,7 @@ static void drbd_bitmap_send_slot(struct drbd_peer_device *pd, int slot)
 				 peer_shift);
 	drbd_bm_tx_start(&tx, &dev->bm.layout, drbd_bitmap_header_size(conn),
 			 mode, peer_shift);
+	tx.find = drbd_bm_slot_find;
 	drbd_bitmap_set_sending(dev, slot, true);
 	rv = drbd_bitmap_send_packets(pd, &tx, slot, part);
 	drbd_bitmap_set_sending(dev, slot, false);
@@ -207,7 +209,7 @@ static int drbd_bitmap_merge_rle(struct drbd_peer_device *pd,
 		rv = drbd_bm_rx_rle_next(rx, &set, fault);
 		if (rv <= 0)
 			break;
-		drbd_bm_slot_set(pd->dev, slot, set);
+		drbd_bm_slots_set(pd->dev, BIT(slot), set);
 		rv = 0;
 	}
 	return rv;
@@ -357,18 +359,15 @@ void drbd_resync_set_all_bits(struct drbd_peer_device *pd, bool target)
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_uuid_slot *own = &dev->uuids.slots[pd->conn->node_id];
-	unsigned int slot;
 
 	if (!drbd_repl_state_is(pd, target ? DRBD_R_STARTING_SYNC_T :
 				DRBD_R_STARTING_SYNC_S) ||
 	    !drbd_get_ldev(dev))
 		return;
-	if (target) {
-		for (slot = 0; slot < dev->bm.layout.slots; slot++)
-			drbd_bm_slot_fill(dev, slot, true);
-	} else {
+	if (target)
+		drbd_bm_slots_set(dev, DRBD_BM_ALL_SLOTS, DRBD_BM_ALL_BITS);
+	else
 		drbd_bm_slot_fill(dev, READ_ONCE(own->bitmap_index), true);
-	}
 	drbd_bitmap_write(dev);
 	drbd_put_ldev(dev);
 	spin_lock_irq(&st->lock);
@@ -511,6 +510,8 @@ static void drbd_resync_init_target(struct drbd_peer_device *pd, u32 flags)
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	drbd_clear_was_source(dev);
+	/* A late peer ack would set bits on the source that we have synced. */
+	drbd_send_peer_ack(dev->res);
 	r->unstable |= !!(flags & DRBD_START_UNSTABLE);
 	r->crashed_source = flags & DRBD_START_NOTE_CRASHED;
 	r->csums = drbd_use_csums(pd);
@@ -669,7 +670,7 @@ void drbd_resync_start_direct(struct drbd_peer_device *pd, bool target,
 	drbd_resync_kick(pd, ms);
 }
 
-/* Must a timer-started resync (after Ahead/Behind or a resize) wait? */
+/* Must a resync without a bitmap exchange (Ahead/Behind, resize) wait? */
 static bool drbd_resync_start_must_wait(struct drbd_peer_device *pd,
 					enum drbd_repl repl)
 {
@@ -677,6 +678,10 @@ static bool drbd_resync_start_must_wait(struct drbd_peer_device *pd,
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
+	/* The source may be waiting for a resync that depends on our disk. */
+	if (r->start_target && drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE &&
+	    pd->state.disk == DRBD_D_INCONSISTENT)
+		return true;
 	/* A peer that has already started need not wait for us. */
 	return r->start_direct &&
 	       (time_before(jiffies, r->start_due) || r->outstanding ||
@@ -765,15 +770,21 @@ struct drbd_order_table {
 /* Serializes evaluations, and changes of resync-after. */
 static DEFINE_MUTEX(resync_order_mutex);
 
+/* Has resync-after or a limit ever been set? If not, nothing has to pause. */
+static bool resync_order_used;
+
 static unsigned int max_parallel_resyncs;
 
 static int drbd_set_max_parallel(const char *val, const struct kernel_param *kp)
 {
 	int err = param_set_uint(val, kp);
 
-	if (!err && drbd_wq)
+	if (err)
+		return err;
+	WRITE_ONCE(resync_order_used, true);
+	if (drbd_wq)
 		drbd_resync_after_update(false);
-	return err;
+	return 0;
 }
 
 static const struct kernel_param_ops max_parallel_ops = {
@@ -786,7 +797,7 @@ MODULE_PARM_DESC(max_parallel_resyncs,
 		 "Volumes that may resync or verify at the same time, 0 for all");
 
 static void drbd_resync_order_add_device(struct drbd_order_table *t,
-					 struct drbd_device *dev, u32 resource)
+					 struct drbd_device *dev)
 {
 	struct drbd_order_device *to = &t->devices[t->nr];
 	struct drbd_states *st = &dev->res->st;
@@ -794,7 +805,7 @@ static void drbd_resync_order_add_device(struct drbd_order_table *t,
 	int d;
 
 	to->minor = dev->minor;
-	to->resource = resource;
+	to->resource = hash32_ptr(dev->res);
 	to->after = DRBD_NO_MINOR;
 	to->peers = &t->peers[t->nr * DRBD_NODES];
 	to->nr_peers = 0;
@@ -816,25 +827,6 @@ static void drbd_resync_order_add_device(struct drbd_order_table *t,
 	spin_unlock_irq(&st->lock);
 	kref_get(&dev->refs);
 	t->devs[t->nr++] = dev;
-}
-
-static void drbd_resync_order_add_all(struct drbd_order_table *t)
-{
-	struct drbd_resource *res;
-	struct drbd_device *dev;
-	u32 nr = 0;
-
-	for (res = drbd_resource_next(""); res;) {
-		struct drbd_resource *prev = res;
-
-		drbd_for_each_device(res, dev) {
-			if (t->nr < t->max)
-				drbd_resync_order_add_device(t, dev, nr);
-		}
-		nr++;
-		res = drbd_resource_next(prev->name);
-		drbd_resource_put(prev);
-	}
 }
 
 static void drbd_resync_order_set_pause(const struct drbd_order_table *t, u32 i)
@@ -861,45 +853,30 @@ static void drbd_resync_order_set_pause(const struct drbd_order_table *t, u32 i)
 	drbd_change_end(&chg);
 }
 
-static u32 drbd_count_devices(void)
-{
-	struct drbd_resource *res;
-	struct drbd_device *dev;
-	u32 n = 0;
-
-	for (res = drbd_resource_next(""); res;) {
-		struct drbd_resource *prev = res;
-
-		drbd_for_each_device(res, dev)
-			n++;
-		res = drbd_resource_next(prev->name);
-		drbd_resource_put(prev);
-	}
-	return n;
-}
-
-static bool drbd_any_resync_after(const struct drbd_order_table *t)
-{
-	u32 i;
-
-	for (i = 0; i < t->nr; i++) {
-		if (t->devices[i].after != DRBD_NO_MINOR)
-			return true;
-	}
-	return false;
-}
-
 static void drbd_resync_order_snapshot(struct drbd_order_table *t)
 {
+	struct drbd_device *dev;
+	unsigned long minor;
+
 	lockdep_assert_held(&resync_order_mutex);
-	*t = (struct drbd_order_table) { .max = drbd_count_devices() };
+	*t = (struct drbd_order_table) {};
+	if (!READ_ONCE(resync_order_used))
+		return;
+	for (minor = 0; (dev = drbd_minor_find_from(&minor)); minor++) {
+		t->max++;
+		drbd_device_put(dev);
+	}
 	t->devices =
 		kvcalloc(t->max, sizeof(*t->devices), GFP_NOIO | __GFP_NOFAIL);
 	t->peers = kvcalloc(t->max, DRBD_NODES * sizeof(*t->peers),
 			    GFP_NOIO | __GFP_NOFAIL);
 	t->nodes = kvcalloc(t->max, DRBD_NODES, GFP_NOIO | __GFP_NOFAIL);
 	t->devs = kvcalloc(t->max, sizeof(*t->devs), GFP_NOIO | __GFP_NOFAIL);
-	drbd_resync_order_add_all(t);
+	for (minor = 0; (dev = drbd_minor_find_from(&minor)); minor++) {
+		if (t->nr < t->max && !READ_ONCE(dev->unregistered))
+			drbd_resync_order_add_device(t, dev);
+		drbd_device_put(dev);
+	}
 }
 
 static void drbd_resync_order_free(struct drbd_order_table *t)
@@ -946,6 +923,8 @@ int drbd_resync_after_begin(struct drbd_device *dev, s32 after)
 	int err;
 
 	mutex_lock(&resync_order_mutex);
+	if (after != DRBD_NO_MINOR)
+		WRITE_ONCE(resync_order_used, true);
 	drbd_resync_order_snapshot(&t);
 	err = drbd_resync_after_check(t.devices, t.nr, dev->minor, after);
 	drbd_resync_order_free(&t);
@@ -969,15 +948,13 @@ void drbd_resync_after_end(void)
 /* Reevaluate which resyncs must @pause, or else may resume. May sleep. */
 void drbd_resync_after_update(bool pause)
 {
-	u32 changed = 0;
-	u32 i;
 	struct drbd_order_table t;
+	u32 changed, i;
 
 	mutex_lock(&resync_order_mutex);
 	drbd_resync_order_snapshot(&t);
-	if (drbd_any_resync_after(&t) || !pause)
-		changed = pause ? drbd_resync_after_pause(t.devices, t.nr) :
-				  drbd_resync_after_resume(t.devices, t.nr);
+	changed = pause ? drbd_resync_after_pause(t.devices, t.nr) :
+			  drbd_resync_after_resume(t.devices, t.nr);
 	changed += drbd_resync_parallel(t.devices, t.nr,
 					READ_ONCE(max_parallel_resyncs));
 	for (i = 0; changed && i < t.nr; i++)

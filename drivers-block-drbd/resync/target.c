@@ -245,9 +245,26 @@ void drbd_rs_schedule(struct drbd_peer_device *pd, unsigned int ms)
 }
 
 /*
- * Account for a reply. If nothing is in flight any more, the next tick may be
- * brought forward.
+ * A target without requests need not wait for the timer if it has no bits left,
+ * or if the source was not ready for the first ones, which is over quickly.
  */
+void drbd_rs_schedule_if_idle(struct drbd_peer_device *pd)
+{
+	struct drbd_resync *r = &pd->resync;
+	u64 age = drbd_resync_now_ms() - r->progress.start;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	if (r->outstanding || drbd_pd_repl(pd) != DRBD_R_SYNC_TARGET)
+		return;
+	if (!drbd_resync_bits_left(pd))
+		drbd_rs_schedule(pd, 0);
+	else if (r->unsuccessful && age < DRBD_RESYNC_TICK_MS &&
+		 drbd_resync_bits_left(pd) == r->progress.total)
+		drbd_rs_schedule(pd, age + 1);
+}
+
+/* Account for a reply, which may bring the next tick forward. */
 void drbd_rs_account_reply(struct drbd_rs *rs)
 {
 	struct drbd_peer_device *pd = rs->pd;
@@ -260,6 +277,13 @@ void drbd_rs_account_reply(struct drbd_rs *rs)
 
 	drbd_rs_clear_in_flight(rs);
 	r->answered += rs->bytes >> SECTOR_SHIFT;
+	if (r->in_flight > r->refill_level)
+		return;
+	if (r->refill_level && !r->unsuccessful) {
+		delay = max_t(s64, r->refill_time - ktime_get_ns(), 0);
+		drbd_rs_schedule(pd, DIV_ROUND_UP(delay, NSEC_PER_MSEC));
+		return;
+	}
 	if (r->in_flight)
 		return;
 	early = (struct drbd_resync_early_input) {
@@ -342,6 +366,7 @@ static void drbd_rs_target_release(struct drbd_rs *rs, bool done)
 	drbd_rs_target_report_done(pd);
 	if (!pd->resync.outstanding && drbd_pd_repl(pd) != DRBD_R_SYNC_TARGET)
 		drbd_resync_kick(pd, 0);
+	drbd_rs_schedule_if_idle(pd);
 }
 
 static void drbd_rs_target_update_bitmap(struct drbd_rs *rs, int actions)
@@ -597,25 +622,14 @@ int drbd_rs_got_reply(struct drbd_peer_device *pd, enum drbd_rs_event event,
 	return 0;
 }
 
-static u64 drbd_rs_next_bit(void *bitmap, u64 bit)
+static u64 drbd_rs_find_bit(void *bitmap, u64 start, u64 end, bool set)
 {
 	struct drbd_peer_device *pd = bitmap;
 	struct drbd_device *dev = pd->dev;
-	const struct drbd_bm_layout *layout = &dev->bm.layout;
 	int slot = dev->uuids.slots[pd->conn->node_id].bitmap_index;
-	struct drbd_bm_range range = { .start = bit };
-	u64 found = DRBD_BM_NONE;
+	struct drbd_bm_range range = { start, end };
 
-	while (range.start < layout->bits && found == DRBD_BM_NONE) {
-		range.end = min(drbd_bm_page_end(layout, slot, range.start),
-				layout->bits);
-		spin_lock_irq(&dev->bm_lock);
-		found = drbd_bm_find_set(&dev->bm, slot, range);
-		spin_unlock_irq(&dev->bm_lock);
-		range.start = range.end;
-		cond_resched();
-	}
-	return found;
+	return drbd_bm_slot_find(&dev->bm, slot, range, set);
 }
 
 static bool drbd_all_peers_replicate(struct drbd_device *dev)
@@ -626,6 +640,34 @@ static bool drbd_all_peers_replicate(struct drbd_device *dev)
 
 	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
 		if (!drbd_state_pd(&st->s, d, c)->old.peer_replication)
+			return false;
+	}
+	return true;
+}
+
+/* How long to wait for sources that may stay Established */
+#define SOURCE_START_MS	300
+
+/*
+ * A DRBD 9.3 source turns replication off when it starts, even if it has
+ * already been asked to turn it on. Until then it may cancel requests.
+ */
+static bool drbd_sources_have_started(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_resync *r = &pd->resync;
+	struct drbd_peer_device *other;
+	unsigned int c;
+
+	lockdep_assert_held(&st->lock);
+
+	if (!r->unsuccessful &&
+	    drbd_resync_now_ms() - r->progress.start >= SOURCE_START_MS)
+		return true;
+	for (c = 0; c < st->s.nconn; c++) {
+		other = drbd_device_peer(pd->dev, st->s.conn[c].node_id);
+		if (other && drbd_repl_is_target(drbd_pd_repl(other)) &&
+		    !drbd_repl_is_source(other->last_conn))
 			return false;
 	}
 	return true;
@@ -661,6 +703,8 @@ static bool drbd_resync_pass_continue(struct drbd_peer_device *pd, bool ahead)
 	r->pass.failed = r->progress.failed;
 	r->pass.weight = drbd_volume_out_of_sync(pd->dev, pd->conn->node_id);
 	end = drbd_resync_pass_end(&r->pass);
+	if (end == DRBD_PASS_MIRROR && !drbd_sources_have_started(pd))
+		end = DRBD_PASS_AGAIN;
 	spin_unlock_irq(&res->st.lock);
 	switch (end) {
 	case DRBD_PASS_CONTINUE:
@@ -670,6 +714,10 @@ static bool drbd_resync_pass_continue(struct drbd_peer_device *pd, bool ahead)
 		return true;
 	case DRBD_PASS_MIRROR:
 		drbd_enable_all_replication(pd->dev);
+		scoped_guard(spinlock_irq, &res->st.lock) {
+			if (drbd_all_peers_replicate(pd->dev))
+				drbd_rs_schedule_if_idle(pd);
+		}
 		return false;
 	case DRBD_PASS_FINISHED:
 		drbd_resync_finish_target(pd);
@@ -739,7 +787,7 @@ static void drbd_resync_init_scan(struct drbd_peer_device *pd)
 {
 	struct drbd_resync_scan *scan = &pd->resync.scan;
 
-	scan->next_bit = drbd_rs_next_bit;
+	scan->find = drbd_rs_find_bit;
 	scan->bitmap = pd;
 	scan->capacity = get_capacity(pd->dev->disk);
 	scan->own_shift = pd->dev->bm.layout.shift;
@@ -794,6 +842,11 @@ u32 drbd_resync_controller_step(struct drbd_peer_device *pd)
 	r->tick = now;
 	r->tick_jiffies = jiffies;
 	r->sync_rate = budget.rate;
+	r->refill_level = budget.refill_level;
+	/* Timers are coarse: carry over what this one was early or late. */
+	r->refill_time = budget.refill_ns +
+			 clamp_t(u64, r->refill_time, now - NSEC_PER_SEC / HZ,
+				 now + DRBD_RESYNC_TICK_NS);
 	spin_unlock_irq(&pd->dev->res->st.lock);
 	return budget.blocks;
 }
@@ -849,6 +902,7 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	enum drbd_resync_tick_action now;
 	bool wait, ahead;
 	u32 blocks;
+	u64 next;
 
 	drbd_resync_init_scan(pd);
 	drbd_transport_stats(pd->conn->transport, DRBD_DATA_STREAM, &stats);
@@ -879,7 +933,10 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	spin_unlock_irq(&pd->dev->res->st.lock);
 	if (wait)
 		return;
-	ahead = drbd_rs_next_bit(pd, r->scan.cursor) != DRBD_BM_NONE;
+	next = drbd_rs_find_bit(pd, r->scan.cursor, U64_MAX, true);
+	ahead = next != DRBD_BM_NONE;
+	/* Don't search the same clean area in each tick. */
+	r->scan.cursor = ahead ? next : pd->dev->bm.layout.bits;
 	now = drbd_resync_ready(&ready);
 	if (!ahead || now == DRBD_RESYNC_DRAIN)
 		drbd_rs_discard_all(pd);
@@ -905,10 +962,6 @@ void drbd_resync_target_tick(struct drbd_peer_device *pd)
 	scoped_guard(spinlock_irq, &dev->res->st.lock)
 		drbd_resync_progress(pd, drbd_resync_bits_left(pd));
 	drbd_resync_make_requests(pd);
-	if (time_after(jiffies, pd->resync.written + 2 * HZ)) {
-		pd->resync.written = jiffies;
-		drbd_bitmap_write(dev);
-	}
 	drbd_put_ldev(dev);
 }
 

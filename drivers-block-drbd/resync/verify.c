@@ -48,11 +48,15 @@ static void drbd_ov_report(struct drbd_peer_device *pd,
 void drbd_ov_begin(struct drbd_peer_device *pd, bool source, u64 start)
 {
 	struct drbd_online_verify *ov = &pd->resync.verify;
+	int shift = pd->dev->bm.layout.shift;
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
-	drbd_verify_start(&ov->v, get_capacity(pd->dev->disk),
-			  pd->dev->bm.layout.shift, start);
+	/* A peer may count each request as one of its own blocks. */
+	if (source)
+		shift = max(shift,
+			    DRBD_BM_SHIFT_MIN + pd->sizes.bm_block_shift);
+	drbd_verify_start(&ov->v, get_capacity(pd->dev->disk), shift, start);
 	if (source)
 		drbd_verify_start_source(&ov->v, ov->to,
 					 pd->conn->link.version);
@@ -628,7 +632,7 @@ static int drbd_ov_got_request(struct drbd_peer_device *pd,
 	enum drbd_disk disk;
 	struct drbd_rs *rs;
 
-	drbd_volume_wait_size(dev, b->sector, b->blksize);
+	drbd_volume_wait_size(pd, b->sector, b->blksize);
 	if (drbd_rs_source_check(b->sector, b->blksize,
 				 get_capacity(dev->disk))) {
 		drbd_err(pd,

@@ -552,6 +552,7 @@ static void drbd_state_compute_quorum(struct drbd_states *st)
 		st->ops->quorum(st, d, &result);
 		st->s.dev[d].quorum_computed = (struct drbd_state_quorum) {
 			.quorum = result.real,
+			.by_tiebreaker = result.by_tiebreaker,
 			.up_to_date = result.up_to_date,
 			.present = result.visible - result.up_to_date,
 			.voters = result.voters,

@@ -69,6 +69,20 @@ static void cancel_detach(const struct rule_ctx *at)
 		at->dev->new.disk = DRBD_D_DISKLESS;
 }
 
+/*
+ * A disk can fail between a decision to upgrade it and the state change. It
+ * must not come back. check_outdate() refuses a request to outdate it.
+ */
+static void keep_disk_failed(const struct rule_ctx *at)
+{
+	enum drbd_disk old = at->dev->old.disk, new = at->dev->new.disk;
+
+	if ((old == DRBD_D_DETACHING || old == DRBD_D_FAILED) &&
+	    new > DRBD_D_FAILED &&
+	    (new != DRBD_D_OUTDATED || (at->flags & DRBD_CHG_HARD)))
+		at->dev->new.disk = old;
+}
+
 static void cancel_outdate(const struct rule_ctx *at)
 {
 	if ((at->flags & DRBD_CHG_IGN_OUTD) &&
@@ -480,6 +494,24 @@ static bool joins_primary(const struct rule_ctx *at)
 	       drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid);
 }
 
+/*
+ * Has the peer's disk just shown that it has no newer data? Next to a Primary
+ * that proves nothing: a Consistent disk is not told which writes it misses.
+ */
+static bool peer_disk_returns(const struct rule_ctx *at)
+{
+	const struct drbd_state_pd *pd = at->pd;
+
+	if (drbd_state_peer_is_primary(at->s))
+		return false;
+	if (pd->old.disk == DRBD_D_NEGOTIATING)
+		return pd->new.disk > DRBD_D_NEGOTIATING;
+	return pd->old.disk == DRBD_D_INCONSISTENT &&
+	       pd->new.disk == DRBD_D_UP_TO_DATE && pd->stable &&
+	       !pd->oos_bits &&
+	       drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid);
+}
+
 /* Consistent becomes UpToDate once a peer rules out newer data. */
 static void settle_consistent(const struct rule_ctx *at)
 {
@@ -487,7 +519,7 @@ static void settle_consistent(const struct rule_ctx *at)
 
 	if (at->dev->new.disk != DRBD_D_CONSISTENT)
 		return;
-	if ((pd->old.repl < DRBD_R_ESTABLISHED &&
+	if (((pd->old.repl < DRBD_R_ESTABLISHED || peer_disk_returns(at)) &&
 	     pd->new.repl >= DRBD_R_ESTABLISHED &&
 	     drbd_state_may_be_up_to_date(at->s, at->d)) ||
 	    (pd->new.disk == DRBD_D_UP_TO_DATE && pd->stable &&
@@ -619,19 +651,20 @@ static void set_replication(const struct rule_ctx *at)
 	if (pd->old.disk == DRBD_D_INCONSISTENT &&
 	    pd->new.disk != DRBD_D_INCONSISTENT)
 		pd->new.replication = true;
-	if (pd->new.repl != DRBD_R_WF_BITMAP_S)
+	if (drbd_repl_is_source(pd->new.repl) ||
+	    (pd->new.disk != DRBD_D_INCONSISTENT &&
+	     pd->new.repl != DRBD_R_WF_BITMAP_S))
 		pd->new.replication_early = false;
 }
 
 /*
- * Apply P_ENABLE_REPLICATION. It can arrive while this node is still in
- * WFBitMapS, and set_replication() must not override it afterwards.
+ * Apply P_ENABLE_REPLICATION. It can arrive before this node has started as the
+ * source, and set_replication() must not override it then.
  */
 void drbd_state_want_replication(struct drbd_state_pd *pd, bool enable)
 {
 	pd->new.replication = enable;
-	pd->new.replication_early = enable &&
-				    pd->old.repl == DRBD_R_WF_BITMAP_S;
+	pd->new.replication_early = enable;
 }
 
 typedef void (*rule_fn)(const struct rule_ctx *at);
@@ -666,7 +699,8 @@ static void apply_rule_to_peers(struct drbd_state_vector *s, unsigned int flags,
 void drbd_state_sanitize(struct drbd_state_vector *s, unsigned int flags)
 {
 	static const rule_fn dev_rules[] = {
-		cancel_detach, cancel_outdate, finish_negotiation,
+		cancel_detach, keep_disk_failed, cancel_outdate,
+		finish_negotiation,
 	};
 	static const rule_fn peer_rules[] = {
 		reset_lost_peer, reset_resync_dependency, abort_resync,
@@ -740,6 +774,20 @@ static u64 far_members(const struct drbd_state_vector *s)
 	return far;
 }
 
+/*
+ * A lost disk may keep quorum through the same tiebreaker, and could take over
+ * without the next writes. The "lost-peer" transaction outdates it, and the
+ * "primary-resume" one that follows proves that this has arrived.
+ */
+static void hold_for_tiebreaker(const struct rule_ctx *at)
+{
+	if (at->s->new.role == DRBD_ROLE_PRIMARY && at->s->quorum_on &&
+	    at->dev->quorum_computed.by_tiebreaker &&
+	    at->pd->old.disk >= DRBD_D_CONSISTENT &&
+	    at->pd->new.disk == DRBD_D_UNKNOWN)
+		at->s->new.resume_held = true;
+}
+
 /* Suspend I/O until data is accessible and far-away nodes are outdated. */
 static void suspend_without_data(struct drbd_state_vector *s)
 {
@@ -802,6 +850,7 @@ void drbd_state_sanitize_io(struct drbd_state_vector *s, unsigned int flags)
 {
 	apply_rule_to_devs(s, flags, consistent_after_lost_primary);
 	apply_rule_to_devs(s, flags, enforce_quorum);
+	apply_rule_to_peers(s, flags, hold_for_tiebreaker);
 	suspend_without_data(s);
 	s->new.susp_quorum = s->suspend_on_no_quorum &&
 			     !drbd_state_all_quorate(s, DRBD_NEW);

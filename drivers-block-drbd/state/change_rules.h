@@ -169,7 +169,6 @@ enum drbd_effect_kind {
 	/* find a peer with the data of the Primary in arg */
 	DRBD_DO_RESYNC_COMPARE,
 	DRBD_DO_NEW_UUID,	/* rotate the current UUID now */
-	DRBD_DO_DROP_NEW_UUID,	/* cancel the pending UUID rotation */
 	DRBD_DO_FLUSH_REQUESTS,	/* send the requests of a new flush round */
 	DRBD_DO_START_RECEIVER,
 	/* state change that clears susp_fen of the connection */

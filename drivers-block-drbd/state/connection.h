@@ -11,6 +11,7 @@
 
 #include <linux/completion.h>
 #include <linux/kthread.h>
+#include <linux/mempool.h>
 #include <linux/rwsem.h>
 #include <linux/timer.h>
 #include <linux/workqueue.h>
@@ -23,6 +24,7 @@
 
 struct crypto_shash;
 struct drbd_connection;
+struct drbd_send_batch;
 
 /* Size of the largest control stream packet, including its header. */
 #define DRBD_CONTROL_PACKET_MAX	128
@@ -34,6 +36,7 @@ struct drbd_connection;
 #define DRBD_CONN_RECONNECT		3 /* has been Connected before */
 #define DRBD_CONN_PEER_LEAVING		4 /* peer disconnects gracefully */
 #define DRBD_CONN_FORCED		5 /* forced disconnect by the admin */
+#define DRBD_CONN_PEER_REBOOTED		6 /* it may have lost acked writes */
 
 /* Reconciliation state after losing a Primary */
 struct drbd_reconcile_peer {
@@ -80,37 +83,89 @@ struct drbd_flush_replies {
 	bool came;
 };
 
+/* Bytes of the data stream that were received before they were needed */
+struct drbd_read_ahead {
+	size_t pos;
+	size_t len;
+	bool more;	/* the transport probably has more */
+	u8 buf[256];
+};
+
 /* Maximum number of a peer's epochs that can wait for the disks at once. */
-#define DRBD_INCOMING_EPOCHS	16
+#define DRBD_INCOMING_EPOCHS	64
 
 /* An epoch of a peer's writes */
 struct drbd_incoming_epoch {
-	struct drbd_epoch_received e;
-	/* the P_BARRIER_ACK; allocated when P_BARRIER arrives */
-	struct drbd_peer_reply *reply;
+	u32 nr;		/* number in its P_BARRIER, to be echoed */
+	u32 size;	/* writes started or rejected, and not yet confirmed */
+	u32 active;	/* writes started and not yet acknowledged */
 };
 
-/* Receive side state of a connection. Protected by the state lock. */
+/* Progress of a P_CONFIRM_STABLE */
+enum drbd_confirm {
+	DRBD_CONFIRM_NONE,
+	DRBD_CONFIRM_WANTED,	/* no write starts until it is sent */
+	DRBD_CONFIRM_DUE,	/* all started writes are stable */
+};
+
+/*
+ * Receive side state of a connection. Protected by the state lock unless noted
+ * otherwise.
+ */
 struct drbd_incoming {
-	/* position in the peer's write stream */
+	/* position of the last started write in the peer's write stream */
 	struct drbd_dagtag_received dagtag;
 	struct list_head order; /* the peer's writes, in arrival order */
+	u32 writes;		/* their number */
+	u32 pages;		/* pages held by them */
+	u32 active;		/* those started and not yet acknowledged */
+	struct list_head held;	/* writes that wait for an earlier epoch */
+	struct list_head ready;	/* writes to be submitted */
+	struct list_head recv_acks; /* writes that are owed a P_RECV_ACK */
+	struct llist_head done;	/* writes that the disk has completed */
+	mempool_t pool;		/* of struct drbd_peer_req */
+	/* starts writes and flushes on behalf of contexts that cannot */
+	struct work_struct work;
+	struct timer_list ack_timer;	/* limits the delay of a barrier ack */
+
 	/* ring buffer, indexed by serial number modulo its size */
 	struct drbd_incoming_epoch epochs[DRBD_INCOMING_EPOCHS];
-	u32 first;	/* serial number of the oldest epoch */
-	u32 last;	/* serial number of the current epoch */
-	u32 active;	/* writes not yet completed by the disk */
-	/* writes not yet acknowledged, including protocol A writes */
-	u32 unsent;
+	u32 first;	/* oldest epoch without a barrier ack */
+	u32 writing;	/* oldest epoch that is not stable */
+	u32 last;	/* epoch that is being received */
+	bool unflushed;	/* set if it is for any peer device */
+	atomic_t flushes;	/* in flight; no write starts meanwhile */
+	enum drbd_confirm confirm;
+	u64 oldest;	/* the peer's block_id of the first unconfirmed write */
+	u64 youngest;	/* and of the last one */
+
 	u32 reads;	/* reads in flight on the disk or in @starved */
 	/* reads that wait until @read_pages is below max-buffers */
 	struct list_head starved;
 	u32 read_pages;	/* pages held by reads */
-	u32 pages;	/* pages held by writes */
-	bool has_oldest; /* the current epoch has an unconfirmed write */
-	bool unflushed;	/* a write came after the last flush; receiver only */
-	u64 oldest;	/* the peer's block_id of the first unconfirmed write */
-	u64 youngest;	/* and of the last one */
+
+	/* Private to the receiver */
+	struct list_head batch;	/* writes received and not yet in @order */
+	u32 batch_bytes;
+	bool epoch_open;	/* a write came after the last P_BARRIER */
+	bool connected;		/* the connection has reached Connected */
+	bool async;		/* it has seen a write of protocol A or B */
+
+	/* acks to be sent in one piece; protected by &drbd_outgoing.acking */
+	u32 acks_len;
+	u8 acks[2048];
+};
+
+/* Successful acks of our writes that were received but not yet applied */
+struct drbd_ack_batch {
+	unsigned int n;
+	struct drbd_batched_ack {
+		u64 sector;
+		u64 id;
+		u32 seq;
+		int volume;
+		enum drbd_request_event event;
+	} ack[32];
 };
 
 /*
@@ -125,6 +180,10 @@ struct drbd_outgoing {
 	struct list_head jobs;
 	struct kthread_work work;	/* sends @jobs and the transfer log */
 	struct kthread_worker *sender;	/* thread that runs @work */
+	/* held by @work, or by a submitter that sends in its place */
+	struct mutex sending;
+	struct drbd_send_batch *batch;	/* protected by the data stream lock */
+	struct drbd_ack_batch received;	/* owned by the control stream */
 	struct list_head acks;		/* control stream jobs */
 	unsigned int nr_acks;
 	struct mutex acking;		/* held while sending @acks */
@@ -142,6 +201,8 @@ struct drbd_outgoing {
 	bool sync_uuid_due;
 	/* the sender's position in the transfer log; NULL at the end */
 	struct drbd_req *next;
+	/* cursors of drbd_log_oldest_unconfirmed(): any protocol, and C only */
+	struct drbd_req *confirmed[2];
 	/* transfer log event to apply when the state change is published */
 	enum drbd_request_event walk;
 	bool walk_due;			/* @walk is valid */
@@ -153,7 +214,7 @@ struct drbd_outgoing {
 	u64 barrier_sent; /* when the last barrier was sent, in jiffies */
 	u32 pending;			/* writes and reads awaiting a reply */
 	u32 in_flight;			/* sectors of writes in flight */
-	/* data-integrity-alg for sent data, or NULL; used only by @work */
+	/* data-integrity-alg for sent data, or NULL; used under @sending */
 	struct crypto_shash *integrity;
 	bool congested;			/* a congestion threshold was reached */
 	struct work_struct ahead_work;	/* applies the on-congestion policy */
@@ -165,6 +226,7 @@ struct drbd_incoming_device {
 	atomic_t seq;
 	u32 seen;	/* highest one received; under the state lock */
 	u32 unacked;	/* requests to answer; under the state lock */
+	bool unflushed;	/* the cache of the disk may hold writes of the peer */
 };
 
 /* Online verify state of a peer device. Protected by the state lock. */
@@ -230,6 +292,8 @@ struct drbd_resync {
 	u32 in_flight;
 	u32 answered;		/* sectors answered since the last tick */
 	u64 tick;		/* time of the last tick, in nanoseconds */
+	u32 refill_level;	/* see &struct drbd_resync_budget */
+	u64 refill_time;	/* the rate allows no refill before, in ns */
 	unsigned long tick_jiffies; /* time of the last tick, in jiffies */
 	unsigned long tick_due;	/* time of the next tick, in jiffies */
 	u32 sync_rate;		/* rate chosen by the controller, in KiB/s */
@@ -300,6 +364,7 @@ struct drbd_resync {
  * @ping_until: deadline for the outstanding P_PING_ACK, in jiffies
  * @wait: woken when @pings changes
  * @buffer: receive buffer of the data stream, DRBD_WIRE_BUFFER_SIZE bytes
+ * @read_ahead: of the data stream; private to the receiver
  * @control: partially received control stream packet
  * @control_len: valid bytes in @control
  * @reconcile: reconciliation state; protected by the state lock
@@ -341,6 +406,7 @@ struct drbd_connection {
 	unsigned long ping_until;
 	wait_queue_head_t wait;
 	u8 *buffer;
+	struct drbd_read_ahead read_ahead;
 	u8 control[DRBD_CONTROL_PACKET_MAX];
 	unsigned int control_len;
 	struct drbd_reconcile_peer reconcile;

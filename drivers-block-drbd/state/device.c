@@ -16,6 +16,7 @@ void drbd_device_free_rcu(struct rcu_head *rcu)
 	struct drbd_device *dev = container_of(rcu, struct drbd_device, rcu);
 
 	percpu_ref_exit(&dev->local);
+	free_percpu(dev->reads);
 	drbd_resource_put(dev->res);
 	kfree(dev);
 }
@@ -111,4 +112,53 @@ struct drbd_device *drbd_device_next(struct drbd_resource *res,
 	if (prev)
 		drbd_device_put(prev);
 	return dev;
+}
+
+/* Hold back new requests until &drbd_device.suspended is decremented again. */
+void drbd_device_suspend(struct drbd_device *dev)
+{
+	lockdep_assert_held(&dev->res->st.lock);
+
+	dev->suspended++;
+	WRITE_ONCE(dev->direct_reads, false);
+}
+
+/* Direct reads in flight. Never too low once @dev->direct_reads is clear. */
+unsigned int drbd_device_direct_reads(struct drbd_device *dev)
+{
+	unsigned int n = 0;
+	int cpu;
+
+	/* Pairs with drbd_direct_read_get() and drbd_direct_read_put(). */
+	smp_mb();
+	for_each_possible_cpu(cpu)
+		n -= READ_ONCE(per_cpu_ptr(dev->reads, cpu)->ended);
+	/* If we saw a read end, we must see its start on another CPU too. */
+	smp_rmb();
+	for_each_possible_cpu(cpu)
+		n += READ_ONCE(per_cpu_ptr(dev->reads, cpu)->started);
+	return n;
+}
+
+/* Like drbd_device_sectors(), without resync and verify. */
+u64 drbd_device_app_sectors(struct drbd_device *dev, int rw)
+{
+	u64 sectors = dev->sectors[rw];
+	int cpu;
+
+	if (rw == READ) {
+		for_each_possible_cpu(cpu)
+			sectors += per_cpu_ptr(dev->reads, cpu)->sectors;
+	}
+	return sectors;
+}
+
+/* The backing device must be unused. */
+void drbd_device_reset_sectors(struct drbd_device *dev)
+{
+	int cpu;
+
+	for_each_possible_cpu(cpu)
+		per_cpu_ptr(dev->reads, cpu)->sectors = 0;
+	memset(dev->sectors, 0, sizeof(dev->sectors));
 }

@@ -18,33 +18,59 @@
 
 /* Counters of an activity log since the attach */
 struct drbd_actlog_stats {
-	unsigned long hits;	/* writes that found their extent active */
+	unsigned long hits;	/* writes to active extents; approximate */
 	unsigned long misses;	/* writes that had to wait for the worker */
 	unsigned long starving;	/* attempts that found all slots in use */
-	unsigned long locked;	/* attempts during a transaction */
 	unsigned long changed;	/* slots that were given another extent */
 };
 
-/*
- * The activity log of a device. Protected by the state lock unless noted
- * otherwise.
- */
+/* The activity log of a device */
 struct drbd_actlog {
-	/* serializes transactions; nests outside the state lock */
-	struct mutex commit;
 	struct drbd_al al;		/* the set of active extents */
-	void *memory; /* storage of @al; NULL while diskless */
-	struct drbd_al_ring ring;	/* on-disk layout */
-	/* changes on attach and detach, invalidating extent references */
-	u32 incarnation;
-	struct list_head own;		/* local writes waiting for extents */
-	/* peer writes waiting for extents; served first */
-	struct list_head peers;
-	u32 wanted; /* number of extents that writes are waiting for */
-	struct work_struct work; /* activates extents and writes transactions */
-	/* the transaction being written; protected by @commit */
-	struct drbd_al_plan plan;
+	/* these two change under @lock and the state lock */
+	void *memory;		/* storage of @al; NULL while diskless */
+	u32 incarnation;	/* changes on attach and detach */
+	/* extents that peer writes have yet to get; under the state lock */
+	u32 wanted;
+
+	spinlock_t lock;	/* protects @al and the following */
+	bool closed;		/* @al is about to be replaced */
+	bool dying;		/* no write may wait for a slot */
+	struct list_head own;	/* local writes waiting for slots */
+	struct list_head peers;	/* peer writes waiting for slots; served first */
+	struct list_head pending;	/* writes waiting for a transaction */
+	struct list_head ready;		/* writes waiting for @start_work */
+	u32 blocked;		/* number of writes on these four lists */
 	struct drbd_actlog_stats stats;	/* for /proc/drbd */
+
+	struct mutex commit;	/* serializes transactions; protects the rest */
+	struct drbd_al_ring ring;	/* on-disk layout */
+	struct drbd_al_plan plan;	/* the transaction being written */
+	bool durable;		/* the ring is on stable storage */
+	int error;		/* of a transaction; no other one follows */
+	struct work_struct work;	/* writes transactions */
+	struct work_struct start_work;	/* resumes the writes on @ready */
+};
+
+/* What the state means for the requests of a device; see drbd_io_state(). */
+struct drbd_io_state {
+	bool valid;
+	bool error;		/* all requests fail */
+	bool suspended;
+	bool unstable;		/* new requests wait */
+	bool accessible;	/* our disk or that of a peer is UpToDate */
+	bool quorate;		/* all volumes have quorum */
+	enum drbd_disk disk;
+	u64 stale;		/* all nodes except the UpToDate peers */
+	u64 send_data;		/* peers that get the data of a write */
+	u64 send_oos;		/* peers that get P_OUT_OF_SYNC instead */
+};
+
+/* Per-CPU counters of the reads that bypass the state lock */
+struct drbd_read_counters {
+	unsigned int started;
+	unsigned int ended;
+	u64 sectors;
 };
 
 /**
@@ -60,6 +86,7 @@ struct drbd_actlog {
  * @disk_conf: disk options; written under &drbd_resource.conf and [S]
  * @fencing_84: fencing policy that 8.4 tools gave the disk
  * @backing: the attached disk, until Diskless; set under [S]
+ * @attaching: the disk that an attach is still reading [S]
  * @local: references to @backing
  * @local_idle: completed when @local is killed and has dropped to zero
  * @release_work: releases @backing once it is unused
@@ -89,7 +116,11 @@ struct drbd_actlog {
  *   the activity log [S]
  * @intervals: interval tree of in-flight I/O [S]
  * @interval_serial: serial number of the last interval inserted [S]
+ * @intervals_waiting: number of blocked @intervals [S]
  * @actlog: activity log
+ * @io: cached from the state [S]
+ * @direct_reads: reads may bypass the state lock; written under [S]
+ * @reads: counts those reads, which @in_flight and @sectors do not include
  * @requests: application and peer requests not yet freed [S]
  * @in_flight: admitted application reads and writes [S]
  * @sectors: sectors read from and written to the backing device [S]
@@ -97,13 +128,16 @@ struct drbd_actlog {
  * @local_bios: application bios in flight on the backing device
  * @al_writes: activity log transactions written [S]
  * @ready: writes that no longer wait for a conflicting request [S]
- * @ready_work: processes @ready and @waiting
+ * @deferred: lockless stack of bios that are left to @ready_work
+ * @ready_work: processes @waiting and @deferred
+ * @unblock_work: starts the writes on @ready
  * @batches: discards, write-zeroes and write retries for the disk [S]
  * @batch_work: processes @batches
  * @waiting: bios waiting for admission [S]
  * @crash_owed: peers that may differ because we crashed as Primary [S]
  * @orphaned: peers that may lack writes of a lost Primary [S]
  * @synced: peers that may lack data we got by resync or wrote as Primary [S]
+ * @relays: resyncs in a row that added to @synced, without a new cause [S]
  * @left_out: a P_PEER_ACK omitted an in-sync peer since the last new current
  *   UUID [S]
  * @settled: peers we reported being settled to, see
@@ -145,6 +179,7 @@ struct drbd_device {
 	struct drbd_disk_conf disk_conf;
 	u32 fencing_84;
 	struct drbd_backing *backing;
+	struct drbd_backing *attaching;
 	struct percpu_ref local;
 	struct completion local_idle;
 	struct work_struct release_work;
@@ -170,7 +205,11 @@ struct drbd_device {
 	u32 md_settled;
 	struct rb_root_cached intervals;
 	u64 interval_serial;
+	unsigned int intervals_waiting;
 	struct drbd_actlog actlog;
+	struct drbd_io_state io;
+	bool direct_reads;
+	struct drbd_read_counters __percpu *reads;
 	unsigned int requests;
 	unsigned int in_flight[2];
 	u64 sectors[2];
@@ -178,13 +217,16 @@ struct drbd_device {
 	atomic_t local_bios;
 	u64 al_writes;
 	struct list_head ready;
+	struct bio *deferred;
 	struct work_struct ready_work;
+	struct work_struct unblock_work;
 	struct list_head batches;
 	struct work_struct batch_work;
 	struct bio_list waiting;
 	u64 crash_owed;
 	u64 orphaned;
 	u64 synced;
+	unsigned int relays;
 	bool left_out;
 	u64 settled;
 	struct delayed_work ask_work;
@@ -217,11 +259,23 @@ void drbd_device_free_rcu(struct rcu_head *rcu);
 void drbd_device_put(struct drbd_device *dev);
 struct drbd_device *drbd_device_next(struct drbd_resource *res,
 				     struct drbd_device *prev);
+void drbd_device_suspend(struct drbd_device *dev);
+unsigned int drbd_device_direct_reads(struct drbd_device *dev);
+u64 drbd_device_app_sectors(struct drbd_device *dev, int rw);
+void drbd_device_reset_sectors(struct drbd_device *dev);
+
+/* Admitted application requests that have not completed */
+static inline unsigned int drbd_device_in_flight(struct drbd_device *dev)
+{
+	return dev->in_flight[READ] + dev->in_flight[WRITE] +
+	       drbd_device_direct_reads(dev);
+}
 
 /* Sectors read from or written to the backing device since the attach. */
 static inline u64 drbd_device_sectors(struct drbd_device *dev, int rw)
 {
-	return dev->sectors[rw] + atomic64_read(&dev->resync_sectors[rw]);
+	return drbd_device_app_sectors(dev, rw) +
+	       atomic64_read(&dev->resync_sectors[rw]);
 }
 
 /* The loop body may sleep. Drop the reference when breaking out early. */

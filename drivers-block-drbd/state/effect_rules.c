@@ -256,7 +256,7 @@ static void stage_dev(struct drbd_state_vector *s, unsigned int d,
 		dev->new.crashed_primary = false;
 	if (state_demotes(s))
 		dev->new.want_new_uuid = false;
-	else if (!s->old.susp_uuid && wants_new_uuid(s, d))
+	else if (wants_new_uuid(s, d))
 		dev->new.want_new_uuid = true;
 	if (old != new && new == DRBD_D_DISKLESS)
 		effect_add_dev(list, DRBD_DO_RESET_BM_SLOTS, dev);
@@ -428,7 +428,8 @@ static bool repl_serves_resync(enum drbd_repl repl)
 /*
  * On becoming a sync source, the data may lack writes for which a Primary has
  * not sent P_PEER_ACK yet, so their bits must be set before the bitmap is sent.
- * The cleanup after a lost Primary may run too late for that.
+ * The cleanup after a lost Primary may run too late for that, and a demotion
+ * may overtake its last P_PEER_ACK.
  */
 static void stage_new_source(const struct drbd_state_vector *s, unsigned int d,
 			     struct drbd_effects *list)
@@ -444,7 +445,7 @@ static void stage_new_source(const struct drbd_state_vector *s, unsigned int d,
 	}
 	for (c = 0; source && c < s->nconn; c++) {
 		if (s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY ||
-		    s->conn[c].new.lost_primary_notice)
+		    s->conn[c].new.lost_primary_notice || s->peer_requests)
 			effect_append(list, DRBD_DO_PEER_WRITES_OOS,
 				      s->dev[d].volume, s->conn[c].node_id, 0);
 	}
@@ -580,25 +581,6 @@ static void stage_conn(struct drbd_state_conn *conn, struct drbd_effects *list)
 		effect_add_conn(list, DRBD_DO_TWOPC_LOST, conn);
 }
 
-/*
- * Will a resync bring the peer all writes that it missed? Not if it is the
- * source for any volume: writes that only this node has would be lost.
- */
-static bool gets_resync(const struct drbd_state_vector *s, unsigned int c)
-{
-	bool source = false;
-	unsigned int d;
-
-	for (d = 0; d < s->ndev; d++) {
-		enum drbd_repl repl = drbd_state_pd(s, d, c)->new.repl;
-
-		if (repl == DRBD_R_WF_BITMAP_T || drbd_repl_is_target(repl))
-			return false;
-		source = source || repl > DRBD_R_ESTABLISHED;
-	}
-	return source;
-}
-
 /* Must frozen requests fail even though I/O stays suspended? */
 static bool frozen_io_fails(const struct drbd_state_vector *s)
 {
@@ -616,7 +598,7 @@ static bool frozen_io_fails(const struct drbd_state_vector *s)
 
 /*
  * Decide what happens to frozen requests. Those for a reconnected peer are
- * resent, unless a resync will transfer the data.
+ * resent; drbd_req_walk() leaves out the volumes that get a resync.
  */
 static void stage_frozen_requests(const struct drbd_state_vector *s,
 				  struct drbd_effects *list)
@@ -633,10 +615,7 @@ static void stage_frozen_requests(const struct drbd_state_vector *s,
 			if (thaw)
 				effect_add_conn(list, DRBD_DO_TL_CANCEL, conn);
 		} else if (conn->old.cstate < DRBD_C_CONNECTED) {
-			if (gets_resync(s, c))
-				effect_add_conn(list, DRBD_DO_TL_CANCEL, conn);
-			else
-				effect_add_conn(list, DRBD_DO_TL_RESEND, conn);
+			effect_add_conn(list, DRBD_DO_TL_RESEND, conn);
 		}
 	}
 	if (thaw)
@@ -1201,7 +1180,7 @@ static void after_md_sync_and_new_uuid(const struct after_ctx *at)
 	    !at->dev->new.have_quorum)
 		after_add(at, DRBD_DO_HELPER_QUORUM_LOST);
 	if (at->dev->new.want_new_uuid &&
-	    ((s->new.susp_uuid && !s->old.susp_uuid) ||
+	    ((s->new.susp_uuid && !drbd_state_susp_fen(s, DRBD_NEW)) ||
 	     must_rotate_uuid_now(at)))
 		after_add(at, DRBD_DO_NEW_UUID);
 }
@@ -1246,8 +1225,8 @@ enum drbd_fencing_end drbd_state_fencing_end(const struct drbd_state_vector *s,
 }
 
 /*
- * Resume I/O after fencing. A reconnected peer gets the missed writes resent,
- * so no UUID rotation is needed, unless it came back without good data.
+ * Resume I/O after fencing. If the peer has reconnected, a rotation stays due,
+ * as it may have other causes too. It does nothing if no node is left behind.
  */
 static void after_fencing_ended(const struct after_ctx *top)
 {
@@ -1259,13 +1238,8 @@ static void after_fencing_ended(const struct after_ctx *top)
 		return;
 	for (at.d = 0; at.d < at.s->ndev; at.d++) {
 		at.dev = &at.s->dev[at.d];
-		if (!at.dev->new.want_new_uuid)
-			continue;
-		if (end == DRBD_FENCING_OUTDATED)
+		if (at.dev->new.want_new_uuid && end == DRBD_FENCING_OUTDATED)
 			after_add(&at, DRBD_DO_NEW_UUID);
-		else if (drbd_state_pd(at.s, at.d, at.c)->new.disk >
-			 DRBD_D_OUTDATED)
-			after_add(&at, DRBD_DO_DROP_NEW_UUID);
 	}
 	at.dev = NULL;
 	after_add(&at, DRBD_DO_CLEAR_SUSP_FEN);

@@ -46,16 +46,6 @@ struct drbd_dagtag_received {
 	bool fresh;
 };
 
-/* An epoch on the receiving side */
-struct drbd_epoch_received {
-	/* barrier number, to be echoed; valid with DRBD_EPOCH_HAS_NUMBER */
-	u32 nr;
-	u32 size;	/* writes received, including rejected ones */
-	u32 active;	/* of these, accepted but not yet acknowledged */
-	u32 confirmed;	/* of these, reported with P_CONFIRM_STABLE */
-	u32 flags;	/* enum drbd_epoch_flags */
-};
-
 /* Events of a request */
 enum drbd_request_event {
 	DRBD_REQ_EV_LOCAL_SUBMIT, /* the private bio is about to be submitted */

@@ -14,7 +14,6 @@
 
 /* The set of active extents */
 struct drbd_al {
-	/* @slots slots, followed by the head of the idle list */
 	struct drbd_al_slot *slot;
 	/* committed extent of each slot; pending ones are in @slot */
 	u32 *extent;
@@ -25,17 +24,13 @@ struct drbd_al {
 	/* transactions until the ring reflects all of @extent, normally 0 */
 	u32 unwritten;
 	u16 slots;
-	u16 used;	/* number of slots with references */
-	u16 free;	/* head of the list of slots without an extent */
+	u16 hand;	/* the slot last considered for eviction */
 	u16 start;	/* first slot of the context of the next transaction */
-	u16 changes;	/* number of slots that the next transaction changes */
-	/* a transaction is being written, or the set is under maintenance */
-	bool locked;
-	/* a request found no slot; no new references until one is released */
-	bool starving;
+	u16 changes;	/* number of pending slots */
+	u16 oldest;	/* head of the queue of pending slots */
+	u16 newest;	/* its tail */
 	bool disabled;	/* transactions are not written */
-	/* the slots that change, in order; last, for cache locality */
-	u16 changing[DRBD_AL_UPDATES];
+	atomic_t used;	/* number of slots with references */
 };
 
 /* @slot changes from extent @evicted (or DRBD_AL_FREE) to @extent. */
@@ -56,16 +51,8 @@ struct drbd_al_head {
 
 /* A planned transaction */
 struct drbd_al_plan {
-	struct drbd_al_head head;	/* for drbd_al_encode() */
-	/*
-	 * false if there is nothing to write: drbd_al_tr_end() can follow at
-	 * once
-	 */
-	bool write;
-	/*
-	 * the head.updates slots that change; the bitmap pages of each evicted
-	 * extent must be written before the transaction
-	 */
+	struct drbd_al_head head;
+	bool evicts;	/* an extent may leave the on-disk log */
 	struct drbd_al_change change[DRBD_AL_UPDATES];
 };
 
@@ -83,12 +70,10 @@ struct drbd_al_ring {
 /* Bitmap memory, provided by the caller */
 struct drbd_bm_buffer {
 	__le32 **pages;	/* 4 KiB pages, at least as many as the layout needs */
-	/* per-page flag: a bit was set since the page was written */
-	unsigned long *need;
-	/* per-page flag: a bit was cleared since the page was written */
-	unsigned long *lazy;
-	/* per-page flag: write before the next activity log transaction */
-	unsigned long *hint;
+	/* per-page flag: changed since it was written */
+	unsigned long *dirty;
+	/* per-page flag: a bit was cleared since it was written */
+	unsigned long *cleared;
 };
 
 /* Geometry of a bitmap */

@@ -168,15 +168,19 @@ void drbd_quorum_count(const struct drbd_quorum_self *self,
 	}
 }
 
-/* Even number of voters, one vote short, and most tiebreakers reachable */
+/*
+ * Exactly half of the voters, one vote short, and most tiebreakers reachable.
+ * Tiebreakers store nothing, so they cannot make up for missing redundancy.
+ */
 static bool quorum_kept_by_tiebreaker(const struct drbd_quorum_counts *counts,
 				      const struct drbd_quorum_result *result)
 {
 	unsigned int diskless = counts->votes[DRBD_VOTE_DISKLESS];
 	unsigned int all = diskless + counts->votes[DRBD_VOTE_MISSING];
 
-	return result->voters && result->voters % 2 == 0 &&
+	return result->voters && result->voters == 2 * result->visible &&
 	       result->visible + 1 == result->quorum_at &&
+	       result->up_to_date >= result->redundancy_at &&
 	       diskless >= all / 2 + 1;
 }
 
@@ -208,6 +212,7 @@ void drbd_quorum_decide(const struct drbd_quorum_options *options,
 		       (result->visible >= result->quorum_at &&
 			result->up_to_date >= result->redundancy_at);
 	if (!result->real && had_real_quorum &&
+	    options->quorum != DRBD_QUORUM_ALL &&
 	    quorum_kept_by_tiebreaker(counts, result)) {
 		result->by_tiebreaker = true;
 		result->real = true;

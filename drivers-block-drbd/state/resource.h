@@ -8,6 +8,7 @@
  *
  * Lock order:
  *
+ *   &drbd_resource.v1      a request of version 1 that takes several commands
  *   &drbd_resource.admin   one admin command at a time; long hold times
  *   drbd_resources_mutex   resource list and names, adding paths
  *   &drbd_resource.open    open and release of all devices; long hold times
@@ -64,6 +65,7 @@ struct drbd_cluster {
 	bool empty_due;
 	/* one is due for regained data access; protected by the state lock */
 	bool resume_due;
+	bool weak;	/* the last commit had a Primary out of reach */
 	unsigned int attempt; /* failed attempts of the empty transaction */
 };
 
@@ -79,7 +81,8 @@ struct drbd_debugfs {
  * @refs: reference count
  * @rcu: for deferred freeing
  * @link: entry in drbd_resources
- * @name: changed under drbd_resources_mutex and @conf
+ * @name: changed under drbd_resources_mutex and @conf; always terminated, so
+ *   log messages read it without a lock
  * @node_id: our node id
  * @unlinked: being deleted; protected by @conf
  * @going_down: "down" is in progress, opens fail
@@ -87,6 +90,7 @@ struct drbd_debugfs {
  * @try_up_to_date: a Primary was lost; promotion waits until it is decided
  *   whether our disks become UpToDate again
  * @awaited_helpers: helpers of drbd_helper_call_bounded() still running
+ * @v1: serializes the requests of netlink version 1 that set up the peer
  * @admin: serializes admin commands
  * @change: serializes locally initiated cluster-wide changes
  * @conf: protects @opts and the object lists
@@ -103,7 +107,7 @@ struct drbd_debugfs {
  * @finished: bios to complete once the state lock is dropped
  * @bad_answers: mask of peers that sent an unexpected reply
  * @senders_due: mask of peers whose sender needs waking
- * @finish_work: runs drbd_req_finish()
+ * @finish_work: runs drbd_req_unlock() for those who cannot
  * @epoch: current epoch of the transfer log
  * @dagtag: position in our own write stream
  * @serial: id of the last request
@@ -113,6 +117,7 @@ struct drbd_debugfs {
  * @peer_ack_work: sends @peer_acks
  * @timeout_work: checks request and disk timeouts
  * @covered: dagtag up to which peer acks have been sent
+ * @peer_stalled: I/O is suspended, and a connected peer does not finish writes
  * @write_order: write ordering method used for peer writes
  * @flush: P_FLUSH_REQUESTS we wait for as resync target
  * @flush_rounds: P_FLUSH_REQUESTS that resync targets wait for from us as
@@ -136,6 +141,7 @@ struct drbd_resource {
 	bool explicit_primary;
 	bool try_up_to_date;
 	atomic_t awaited_helpers;
+	struct mutex v1; /* sequences of admin commands */
 	struct mutex admin; /* admin commands */
 	struct semaphore change;
 	struct mutex conf; /* options, object lists */
@@ -162,6 +168,7 @@ struct drbd_resource {
 	struct delayed_work peer_ack_work;
 	struct delayed_work timeout_work;
 	u64 covered;
+	bool peer_stalled;
 	enum drbd_write_order write_order;
 	struct drbd_flush flush;
 	struct drbd_flush_primary flush_rounds;

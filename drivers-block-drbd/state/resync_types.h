@@ -29,6 +29,7 @@ struct drbd_flush_round {
 /* Flush requests of a resource, indexed by the node id of the sync target */
 struct drbd_flush_primary {
 	struct drbd_flush_round round[DRBD_NODES];
+	u64 targets;	/* mask of the nodes that have asked */
 };
 
 /* Which node missed the end of a resync */
@@ -46,6 +47,9 @@ enum drbd_bm_mode {
 	DRBD_BM_RLE,	/* always compressed */
 };
 
+struct drbd_bitmap;
+struct drbd_bm_range;
+
 /* A bitmap being sent or received */
 struct drbd_bm_xfer {
 	u64 bits;		/* bits to transfer, of 4 KiB each */
@@ -60,6 +64,9 @@ struct drbd_bm_xfer {
 	bool done;
 	u64 packets[2]; /* number of plain and of compressed packets so far */
 	u64 bytes[2];		/* bytes of these packets, headers included */
+	/* drbd_bm_find(), or a variant that may sleep: runs can be very long */
+	u64 (*find)(const struct drbd_bitmap *bm, int slot,
+		    struct drbd_bm_range bits, bool set);
 	/* the compressed packet being received */
 	struct drbd_rle_reader reader;
 };
@@ -138,13 +145,11 @@ struct drbd_resync_plan {
 	s32 entry[DRBD_RESYNC_PLAN_MAX];
 };
 
-/* Returns the first set bit at or after @bit, or any value beyond the end. */
-typedef u64 (*drbd_next_bit_fn)(void *bitmap, u64 bit);
-
 /* Position of a resync in the bitmap */
 struct drbd_resync_scan {
-	drbd_next_bit_fn next_bit; /* searches the peer's bitmap slot */
-	void *bitmap;	/* argument for @next_bit */
+	/* first bit in [start, end) that equals @set; @end or more if none */
+	u64 (*find)(void *bitmap, u64 start, u64 end, bool set);
+	void *bitmap;	/* argument for @find */
 	u64 capacity;	/* device size in sectors */
 	u8 own_shift;	/* log2 of the local bytes per bit, 12 to 20 */
 	u8 peer_shift;	/* log2 of the peer's bytes per bit, 12 to 20 */

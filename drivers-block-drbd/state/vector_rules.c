@@ -306,6 +306,17 @@ bool drbd_state_has_good_data(const struct drbd_state_vector *s, unsigned int d,
 }
 
 /*
+ * Is a new current UUID due and possible? Without good data no disk would store
+ * it. Without quorum it would cause a split brain, although nothing is written.
+ */
+bool drbd_state_must_rotate_uuid(const struct drbd_state_vector *s,
+				 unsigned int d)
+{
+	return s->dev[d].old.want_new_uuid && s->dev[d].old.have_quorum &&
+	       drbd_state_has_good_data(s, d, DRBD_OLD);
+}
+
+/*
  * Must new I/O wait? During bitmap exchange or disk negotiation it is not known
  * which blocks a write would put out of sync. That includes a Negotiating peer:
  * it gets no writes yet, but may already have been found to be in sync.

@@ -115,7 +115,7 @@ struct drbd_pd_vals {
 	bool replication;
 	/* the peer replicates writes while this node is Inconsistent */
 	bool peer_replication;
-	/* the peer asked for @replication while still in WFBitMapS */
+	/* the peer asked for @replication before we became its source */
 	bool replication_early;
 	/* the peer just became stable, and no bits are out of sync */
 	bool got_stable;
@@ -129,6 +129,7 @@ struct drbd_pd_vals {
 /* Result of the quorum calculation for a device */
 struct drbd_state_quorum {
 	bool quorum;	/* has quorum; set if quorum is off */
+	bool by_tiebreaker; /* only thanks to diskless nodes */
 	u8 up_to_date;	/* nodes with UpToDate data, this one included */
 	u8 present; /* present nodes that are not UpToDate, this one included */
 	u8 voters;	/* number of voting nodes */
@@ -286,6 +287,8 @@ bool drbd_state_resync_suspended(const struct drbd_state_vector *s,
 				 enum drbd_state_when when);
 bool drbd_state_has_good_data(const struct drbd_state_vector *s, unsigned int d,
 			      enum drbd_state_when when);
+bool drbd_state_must_rotate_uuid(const struct drbd_state_vector *s,
+				 unsigned int d);
 bool drbd_state_blocks_new_io(const struct drbd_state_vector *s, unsigned int d,
 			      enum drbd_state_when when);
 bool drbd_state_fails_io(const struct drbd_state_vector *s, unsigned int d,

@@ -12,8 +12,6 @@
  * abort defers it to a work item.
  */
 
-#include <linux/bvec.h>
-#include <linux/mm.h>
 #include <linux/module.h>
 #include <linux/sched/mm.h>
 #include <linux/seq_file.h>
@@ -21,9 +19,6 @@
 #include <net/tcp.h>
 
 #include "tcp.h"
-
-/* Pages filled per receive call */
-#define DRBD_TCP_RECV_PAGES	16
 
 struct workqueue_struct *drbd_tcp_wq;
 
@@ -147,7 +142,7 @@ static int drbd_tcp_recv(struct drbd_transport *t, struct iov_iter *to,
 			 bool wait)
 {
 	struct drbd_tcp_sock *s = drbd_tcp(t)->stream[DRBD_DATA_STREAM];
-	int flags = MSG_NOSIGNAL | (wait ? MSG_WAITALL : MSG_DONTWAIT);
+	int flags = MSG_NOSIGNAL | (wait ? 0 : MSG_DONTWAIT);
 	struct msghdr msg = { .msg_iter = *to };
 	int n;
 
@@ -166,60 +161,6 @@ static int drbd_tcp_recv(struct drbd_transport *t, struct iov_iter *to,
 	else if (drbd_transport_aborted(t))
 		n = -ECANCELED;
 	return n;
-}
-
-/* Receive up to DRBD_TCP_RECV_PAGES pages in one call. */
-static int drbd_tcp_recv_batch(struct drbd_transport *t, size_t *size,
-			       void *sink)
-{
-	struct bio_vec bv[DRBD_TCP_RECV_PAGES];
-	struct iov_iter to;
-	size_t len = 0;
-	int nr, i, n;
-
-	for (nr = 0; nr < DRBD_TCP_RECV_PAGES && len < *size; nr++) {
-		struct page *page = t->ops->get_page(t, *size - len);
-
-		if (!page)
-			break;
-		bvec_set_page(&bv[nr], page,
-			      min_t(size_t, page_size(page), *size - len), 0);
-		len += bv[nr].bv_len;
-	}
-	if (!nr)
-		return -ENOMEM;
-
-	iov_iter_bvec(&to, ITER_DEST, bv, nr, len);
-	n = drbd_tcp_recv(t, &to, true);
-	/* A short read means end of stream or timeout; find out which. */
-	if (n > 0 && iov_iter_count(&to))
-		n = drbd_tcp_recv(t, &to, false);
-	if (n > 0)
-		n = iov_iter_count(&to) ? -EAGAIN : 0;
-	else if (!n)
-		n = -ENODATA;
-	for (i = 0; !n && i < nr; i++) {
-		n = t->ops->add_page(t, sink, bv[i].bv_page, 0,
-				     bv[i].bv_len);
-		if (n)
-			break;
-		*size -= bv[i].bv_len;
-		bv[i].bv_page = NULL;
-	}
-	for (i = 0; i < nr; i++)
-		if (bv[i].bv_page)
-			t->ops->put_page(t, bv[i].bv_page);
-	return n;
-}
-
-static int drbd_tcp_recv_pages(struct drbd_transport *t, size_t size,
-			       void *sink)
-{
-	int err = 0;
-
-	while (size && !err)
-		err = drbd_tcp_recv_batch(t, &size, sink);
-	return err;
 }
 
 static bool drbd_tcp_send_broken(struct drbd_tcp_sock *s)
@@ -433,7 +374,6 @@ static struct drbd_transport_class drbd_tcp_class = {
 	.may_remove_path = drbd_tcp_may_remove_path,
 	.set_conf = drbd_tcp_set_conf,
 	.recv = drbd_tcp_recv,
-	.recv_pages = drbd_tcp_recv_pages,
 	.send = drbd_tcp_send,
 	.hint = drbd_tcp_hint,
 	.stream_ok = drbd_tcp_stream_ok,

@@ -359,6 +359,8 @@ void drbd_tcp_set_sockopts(struct drbd_tcp_sock *s, enum drbd_stream stream)
 	/* Accepted sockets lack these; sk_set_memalloc() only adds flags. */
 	sk->sk_allocation = GFP_NOIO;
 	sk->sk_use_task_frag = false;
+	/* Free space in the send buffer must mean that a send does not wait. */
+	WRITE_ONCE(tcp_sk(sk)->notsent_lowat, UINT_MAX);
 	release_sock(sk);
 	sk_set_memalloc(sk);
 	sock_set_reuseaddr(sk);

@@ -51,13 +51,10 @@ int drbd_tls_recvmsg(struct drbd_tcp_sock *s, const struct iov_iter *to,
 		struct cmsghdr hdr;
 		u8 space[CMSG_SPACE(sizeof(u8))];
 	} cmsg;
-	struct iov_iter rest = *to;
-	int total = 0;
 
-	/* Even with MSG_WAITALL, kTLS returns where the record type changes. */
-	while (iov_iter_count(&rest)) {
+	for (;;) {
 		struct msghdr msg = {
-			.msg_iter = rest,
+			.msg_iter = *to,
 			.msg_control = &cmsg,
 			.msg_controllen = sizeof(cmsg),
 		};
@@ -66,14 +63,12 @@ int drbd_tls_recvmsg(struct drbd_tcp_sock *s, const struct iov_iter *to,
 		memset(&cmsg, 0, sizeof(cmsg));
 		n = sock_recvmsg(s->sock, &msg, flags);
 		if (n <= 0)
-			return total ?: n;
+			return n;
 
 		switch (tls_get_record_type(s->sock->sk, &cmsg.hdr)) {
 		case 0:
 		case TLS_RECORD_TYPE_DATA:
-			iov_iter_advance(&rest, n);
-			total += n;
-			break;
+			return n;
 		case TLS_RECORD_TYPE_ALERT:
 			drbd_transport_err(&s->tls->tcp->transport,
 					   "TLS alert from the peer, see the log of its tlshd\n");
@@ -82,7 +77,6 @@ int drbd_tls_recvmsg(struct drbd_tcp_sock *s, const struct iov_iter *to,
 			break;
 		}
 	}
-	return total;
 }
 
 /* kTLS takes references on the pages of a bvec, but copies from a kvec. */

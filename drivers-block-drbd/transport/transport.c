@@ -458,8 +458,8 @@ EXPORT_SYMBOL_GPL(drbd_transport_set_rcvtimeo);
 /**
  * drbd_transport_recv() - receive from the data stream
  * @t: the transport
- * @to: destination
- * @wait: wait until @to is full, the receive timeout expires or the stream ends
+ * @to: destination; advanced by what has arrived, which may not fill it
+ * @wait: wait for the first byte, up to the receive timeout
  *
  * Context: The receiver. May sleep.
  * Return: bytes received, 0 if the peer has closed the stream, -EAGAIN if
@@ -472,34 +472,6 @@ int drbd_transport_recv(struct drbd_transport *t, struct iov_iter *to,
 }
 EXPORT_SYMBOL_GPL(drbd_transport_recv);
 
-/* drbd_transport_recv() into a kernel buffer. */
-int drbd_transport_recv_buf(struct drbd_transport *t, void *buf, size_t len,
-			    bool wait)
-{
-	struct kvec vec = { .iov_base = buf, .iov_len = len };
-	struct iov_iter to;
-
-	iov_iter_kvec(&to, ITER_DEST, &vec, 1, len);
-	return t->class->recv(t, &to, wait);
-}
-EXPORT_SYMBOL_GPL(drbd_transport_recv_buf);
-
-/**
- * drbd_transport_recv_pages() - receive from the data stream into new pages
- * @t: the transport
- * @size: number of bytes
- * @sink: passed to &drbd_transport_owner_ops.add_page with each page
- *
- * Context: The receiver. May sleep.
- * Return: 0, -ENODATA if the peer closed the stream early, or an error as for
- * drbd_transport_recv(). Pages already added stay with @sink.
- */
-int drbd_transport_recv_pages(struct drbd_transport *t, size_t size, void *sink)
-{
-	return t->class->recv_pages(t, size, sink);
-}
-EXPORT_SYMBOL_GPL(drbd_transport_recv_pages);
-
 /**
  * drbd_transport_send() - send on a stream
  * @t: the transport
@@ -508,22 +480,22 @@ EXPORT_SYMBOL_GPL(drbd_transport_recv_pages);
  * @flags: &enum drbd_send_flags
  *
  * A buffer holds at most %DRBD_SEND_COPY_MAX bytes: one or more whole packets
- * without their payload, which is sent by a separate call.
+ * without their payload. Pages hold a payload, or whole packets with theirs.
  *
  * Context: May sleep. The send lock of @stream is held.
  * Return: 0 if everything was queued. After an error the stream is unusable:
  * -ENOTCONN if there is none, -EAGAIN after a timeout or if %DRBD_SEND_NOWAIT
  * found no space, -ECANCELED after an abort, or another negative errno.
  */
-static int drbd_transport_send(struct drbd_transport *t,
-			       enum drbd_stream stream,
-			       struct iov_iter *from, unsigned int flags)
+int drbd_transport_send(struct drbd_transport *t, enum drbd_stream stream,
+			struct iov_iter *from, unsigned int flags)
 {
 	lockdep_assert_held(&t->send_lock[stream]);
 	if (drbd_transport_aborted(t))
 		return -ECANCELED;
 	return t->class->send(t, stream, from, flags);
 }
+EXPORT_SYMBOL_GPL(drbd_transport_send);
 
 /* drbd_transport_send() of a buffer of at most DRBD_SEND_COPY_MAX bytes. */
 int drbd_transport_send_buf(struct drbd_transport *t, enum drbd_stream stream,

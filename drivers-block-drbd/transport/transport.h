@@ -33,8 +33,7 @@
  *   what belongs to it) is never split; pages may be split at page boundaries.
  *   Paths that come and go are reported through path_event.
  * - RDMA: a send of at most %DRBD_SEND_COPY_MAX copied bytes is one message,
- *   and each page another. recv_pages() may hand the owner pages that already
- *   hold data, in any size. Hints may be ignored.
+ *   and each page another. Hints may be ignored.
  * - TLS: the handshake is part of connect, after the first packets and before
  *   the streams are published, as net/handshake needs an unused socket. A
  *   transport without TLS must reject a &struct drbd_transport_conf that asks
@@ -59,7 +58,6 @@
 struct bio;
 struct module;
 struct net;
-struct page;
 struct seq_file;
 struct drbd_transport;
 
@@ -171,11 +169,6 @@ struct drbd_path {
  *   sleep.
  * @send_timed_out: a send has made no progress for the given number of
  *   timeouts; returns true to give up. Called under the send lock; may sleep.
- * @get_page: allocate a page, possibly compound, for up to the given number of
- *   received bytes. May sleep.
- * @put_page: free a page that was not passed to @add_page
- * @add_page: pass a page of received data, and its reference, to the sink of
- *   recv_pages(). On error, the caller keeps the page.
  */
 struct drbd_transport_owner_ops {
 	void (*control_data)(struct drbd_transport *t, const u8 *data,
@@ -185,10 +178,6 @@ struct drbd_transport_owner_ops {
 	void (*path_event)(struct drbd_transport *t, struct drbd_path *path);
 	bool (*send_timed_out)(struct drbd_transport *t,
 			       enum drbd_stream stream, unsigned int times);
-	struct page *(*get_page)(struct drbd_transport *t, size_t size);
-	void (*put_page)(struct drbd_transport *t, struct page *page);
-	int (*add_page)(struct drbd_transport *t, void *sink, struct page *page,
-			unsigned int offset, unsigned int len);
 };
 
 /**
@@ -214,7 +203,6 @@ struct drbd_transport_owner_ops {
  * @may_remove_path: can the path be removed now? path_lock is held
  * @set_conf: the options are about to change; path_lock is held
  * @recv: see drbd_transport_recv()
- * @recv_pages: see drbd_transport_recv_pages()
  * @send: see drbd_transport_send()
  * @hint: see drbd_transport_hint()
  * @stream_ok: see drbd_transport_stream_ok()
@@ -242,7 +230,6 @@ struct drbd_transport_class {
 	int (*set_conf)(struct drbd_transport *t,
 			const struct drbd_transport_conf *conf);
 	int (*recv)(struct drbd_transport *t, struct iov_iter *to, bool wait);
-	int (*recv_pages)(struct drbd_transport *t, size_t size, void *sink);
 	int (*send)(struct drbd_transport *t, enum drbd_stream stream,
 		    struct iov_iter *from, unsigned int flags);
 	void (*hint)(struct drbd_transport *t, enum drbd_stream stream,
@@ -338,10 +325,9 @@ void drbd_transport_timer_rearm(struct drbd_transport *transport);
 
 int drbd_transport_recv(struct drbd_transport *transport, struct iov_iter *to,
 			bool wait);
-int drbd_transport_recv_buf(struct drbd_transport *transport, void *buf,
-			    size_t len, bool wait);
-int drbd_transport_recv_pages(struct drbd_transport *transport, size_t size,
-			      void *sink);
+int drbd_transport_send(struct drbd_transport *transport,
+			enum drbd_stream stream, struct iov_iter *from,
+			unsigned int flags);
 int drbd_transport_send_buf(struct drbd_transport *transport,
 			    enum drbd_stream stream, const void *buf,
 			    size_t len, unsigned int flags);
@@ -360,6 +346,12 @@ static inline void drbd_transport_send_begin(struct drbd_transport *transport,
 					     enum drbd_stream stream)
 {
 	mutex_lock(&transport->send_lock[stream]);
+}
+
+static inline bool drbd_transport_send_trylock(struct drbd_transport *transport,
+					       enum drbd_stream stream)
+{
+	return mutex_trylock(&transport->send_lock[stream]);
 }
 
 static inline void drbd_transport_send_end(struct drbd_transport *transport,

@@ -244,6 +244,7 @@ class Cluster:
             for node in self.nodes:
                 for disk in node.disks:
                     disk.path.unlink(missing_ok=True)
+                    disk.undo.unlink(missing_ok=True)
             for path in pathlib.Path(self.directory).glob("node*/*.sock"):
                 path.unlink()
         else:

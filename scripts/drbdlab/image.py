@@ -65,6 +65,11 @@ def build_lazy_ipi():
     return build("lazy-ipi", "-shared", "-fPIC")
 
 
+def build_write_cache():
+    """Path of the library that gives the disks of User Mode Linux a volatile cache."""
+    return build("write-cache", "-shared", "-fPIC")
+
+
 def cpio_entry(name, mode, data=b"", rdev=(0, 0)):
     """One member of a newc archive."""
     encoded = name.encode() + b"\0"

@@ -5,6 +5,7 @@ import os
 import pathlib
 import shlex
 import socket
+import struct
 import subprocess
 import time
 
@@ -17,6 +18,7 @@ from .splat import find_splats
 MEMORY = {"release": 512, "debug": 1024}
 BOOT_TIMEOUT = 300
 CONSOLE_INTERVAL = 0.05
+UNDO_RECORD = struct.Struct("=Q4096s")      # see write-cache.c
 
 
 class MachineError(Exception):
@@ -28,6 +30,7 @@ class Disk:
 
     def __init__(self, path, size):
         self.path, self.size = pathlib.Path(path), size
+        self.undo = pathlib.Path(f"{path}.undo")
         with open(self.path, "ab") as handle:
             handle.truncate(size)
 
@@ -40,6 +43,29 @@ class Disk:
         """Fill the disk with zeroes."""
         os.truncate(self.path, 0)
         os.truncate(self.path, self.size)
+
+    def add_cache(self):
+        """Give the disk a volatile write cache, before the machine starts. Only for User Mode Linux."""
+        self.undo.touch()
+
+    def lose_cache(self, lost):
+        """After a kill: each block that was written since the last flush goes back, write by write, while lost() says so.
+
+        Returns the number of blocks that went back.
+        """
+        log, versions, count = self.undo.read_bytes(), {}, 0
+        for offset, data in UNDO_RECORD.iter_unpack(log[:len(log) - len(log) % UNDO_RECORD.size]):
+            versions.setdefault(offset, []).append(data)
+        with open(self.path, "r+b") as handle:
+            for offset, older in versions.items():
+                data = None
+                while older and lost():
+                    data = older.pop()
+                if data:
+                    os.pwrite(handle.fileno(), data, offset)
+                    count += 1
+        os.truncate(self.undo, 0)
+        return count
 
 
 class Machine:
@@ -56,6 +82,7 @@ class Machine:
         self.name = f"node{number}"
         self.kernel, self.engine = kernel, engine
         self.smp, self.accel = smp, accel
+        self.memory = None      # megabytes, instead of the default
         self.directory = lab.directory / self.name
         self.directory.mkdir(parents=True, exist_ok=True)
         where = pathlib.Path(lab.disks_in or lab.directory)
@@ -114,7 +141,7 @@ class Machine:
             "qemu-system-x86_64", "-name", self.name, "-nodefaults", "-no-user-config",
             "-display", "none", "-no-reboot", "-machine", "q35", "-accel", accel,
             "-cpu", "host" if self.accel == "kvm" else "max,la57=off",
-            "-smp", str(self.smp), "-m", str(MEMORY[self.kernel]),
+            "-smp", str(self.smp), "-m", str(self.memory or MEMORY[self.kernel]),
             "-kernel", str(image.kernel_image(self.kernel)),
             "-initrd", str(image.initramfs(self.kernel, self.engine)),
             "-append", "console=ttyS0 panic=-1 oops=panic nokaslr mitigations=off tsc=reliable "

@@ -30,17 +30,19 @@ class UmlMachine(Machine):
         return self.lab.net.add_wire(self.number, nic)
 
     def _wrappers(self):
-        """Commands that make a kernel with several processors cheaper to run.
+        """Commands that make a kernel with several processors cheaper to run, and give disks their cache.
 
         A processor that wakes another one often holds a spin lock. With the host's normal policy the woken
         one preempts it, and then spins for a whole time slice; SCHED_BATCH does not preempt on wake-up.
         """
+        cache = image.build_write_cache() if any(disk.undo.exists() for disk in self.disks) else ""
         if self.kernel not in SMP_KERNELS:
-            return []
-        return ["chrt", "--batch", "0", "env", f"LD_PRELOAD={image.build_lazy_ipi()}"]
+            return ["env", f"LD_PRELOAD={cache}"]
+        return ["chrt", "--batch", "0", "env", f"LD_PRELOAD={image.build_lazy_ipi()} {cache}"]
 
     def _argv(self, agent=None):
-        argv = [*self._wrappers(), str(image.uml_kernel(self.kernel)), f"mem={MEMORY}M", f"ncpus={self.smp}", "seccomp=on",
+        argv = [*self._wrappers(), str(image.uml_kernel(self.kernel)), f"mem={self.memory or MEMORY}M",
+                f"ncpus={self.smp}", "seccomp=on",
                 "lpj=10000000",     # saves the calibration of the delay loop
                 *SLABS.get(self.kernel, []),
                 f"umid={self.lab.net.holder.pid}-{self.name}",

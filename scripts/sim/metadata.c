@@ -139,17 +139,17 @@ static void crash(struct drbd_sb *sb, const struct drbd_md_area *area, int n, ch
 		die("no activity log");
 	for (int i = 0; i < n; i++) {
 		u32 one = strtoul(extents[i], NULL, 0);
-		enum drbd_al_get_result got = drbd_al_get(&al, one);
+		struct drbd_al_range range = { one, one, one };
 
-		drbd_al_put(&al, one);
-		if (got == DRBD_AL_HOT)
-			continue;
-		if (got != DRBD_AL_PENDING)
+		if (!drbd_al_get(&al, &range))
 			die("extent %s: cannot get it", extents[i]);
-		if (drbd_al_tr_begin(&al, &plan) < 0 || !plan.write || drbd_al_encode(&al, &plan, block))
-			die("extent %s: nothing to write", extents[i]);
+		drbd_al_put(&al, &range);
+		if (!drbd_al_tr_begin(&al, &plan))
+			continue;
+		if (drbd_al_block_encode(block, &plan.head, plan.change, al.extent))
+			die("extent %s: cannot encode it", extents[i]);
 		put(area->al + (u64)drbd_al_ring_block(&ring, plan.head.number) * DRBD_MD_BLOCK_SECT, block, sizeof(block));
-		drbd_al_tr_end(&al, true);
+		drbd_al_tr_end(&al, &plan, true);
 	}
 	for (unsigned int i = 0; i < al.slots; i++)
 		if (al.extent[i] != DRBD_AL_FREE)

@@ -52,7 +52,8 @@ f@p(...)
 p << call.p;
 f << call.f;
 @@
-if IMPURE.fullmatch(f):
+# The slots of the activity log are plain data of the caller, too, but its hot path changes them without a lock.
+if IMPURE.fullmatch(f) and not (f.startswith("atomic") and "actlog_rules" in p[0].file):
     coccilib.report.print_report(p[0], "%s() in a pure file: leave it to the caller" % f)
 
 // scripts/lint writes scoped_guard() as an iterator, which is what the parser of Debian's coccinelle knows.

@@ -7,15 +7,12 @@
 
 static void place(const struct drbd_bm_layout *l, struct input *in)
 {
-	u64 bit = take_number(in) % l->bits, byte, end;
+	u64 bit = take_number(in) % l->bits, byte;
 	unsigned int slot = take(in, 1) % l->slots;
 
 	byte = drbd_bm_byte(l, slot, bit);
 	CHECK(byte == 4 * (bit / 32 * l->slots + slot) + bit % 32 / 8);
 	CHECK(drbd_bm_page(l, slot, bit) == byte / 4096 && byte / 4096 < l->pages);
-	end = drbd_bm_page_end(l, slot, bit);
-	CHECK(end > bit && !(end % 32));
-	CHECK(drbd_bm_page(l, slot, end - 1) == byte / 4096 && drbd_bm_page(l, slot, end) == byte / 4096 + 1);
 }
 
 static void request(const struct drbd_bm_layout *l, struct input *in)

@@ -11,13 +11,13 @@
 
 struct memory {
 	__le32 *pages[PAGES];
-	unsigned long marks[3][BITS_TO_LONGS(PAGES)];
+	unsigned long marks[2][BITS_TO_LONGS(PAGES)];
 	__le32 words[PAGES][DRBD_BM_PAGE_WORDS];
 };
 
 static void setup(struct drbd_bitmap *bm, struct memory *m, u64 capacity, unsigned int slots, unsigned int shift)
 {
-	struct drbd_bm_buffer buffer = { m->pages, m->marks[0], m->marks[1], m->marks[2] };
+	struct drbd_bm_buffer buffer = { m->pages, m->marks[0], m->marks[1] };
 	struct drbd_bm_layout layout;
 	struct drbd_bm_walk walk;
 
@@ -28,7 +28,7 @@ static void setup(struct drbd_bitmap *bm, struct memory *m, u64 capacity, unsign
 		memset(m->words[i], 0, 4096);
 	}
 	drbd_bm_setup(bm, &layout, &buffer, &walk);
-	while (drbd_bm_walk_page(bm, &walk))
+	while (drbd_bm_walk_step(bm, &walk))
 		;
 }
 
@@ -143,8 +143,8 @@ static void send(const struct drbd_bitmap *bm, int slot, enum drbd_bm_mode mode,
 	}
 	CHECK(rx.done);
 	memset(expected, 0, sizeof(expected));
-	for (u64 end, bit = 0; (bit = drbd_bm_find_set(bm, slot, (struct drbd_bm_range) { bit, U64_MAX })) != DRBD_BM_NONE; bit = end) {
-		end = min(drbd_bm_find_clear(bm, slot, (struct drbd_bm_range) { bit, U64_MAX }), bm->layout.bits);
+	for (u64 end, bit = 0; (bit = drbd_bm_find(bm, slot, (struct drbd_bm_range) { bit, U64_MAX }, true)) != DRBD_BM_NONE; bit = end) {
+		end = min(drbd_bm_find(bm, slot, (struct drbd_bm_range) { bit, U64_MAX }, false), bm->layout.bits);
 		set = outwards((struct drbd_bm_range) { bit, end }, bm->layout.shift, unit);
 		set = outwards(set, unit, peer_shift);
 		image_set(expected, (struct drbd_bm_range) { set.start, min(set.end, peer.layout.bits) });

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * What the pure files and their suites use of the kernel's headers, for a build as a program. The other headers here only include
+ * What the pure files and their suites use of the kernel's headers, for a build as a program. Most other headers here only include
  * this one.
  */
 #ifndef SIM_TYPES_H
@@ -32,6 +32,8 @@ typedef u16 __le16;
 typedef u32 __le32;
 typedef u64 __le64;
 typedef u64 sector_t;
+typedef struct { int counter; } atomic_t;
+typedef struct { s64 counter; } atomic64_t;
 #define U8_MAX UINT8_MAX
 #define U16_MAX UINT16_MAX
 #define U32_MAX UINT32_MAX

@@ -1,0 +1,577 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * The judge: Documentation/admin-guide/blockdev/drbd/guarantees.rst as a program
+ *
+ * It knows requests and their results, the states that the tools would show, the contents of the disks, and which faults
+ * there were. It knows nothing of UUIDs, bitmaps or packets. Each excuse is a condition of that page.
+ */
+#include "world.h"
+
+#include "state/quorum_rules.h"
+
+#define PROTOCOL	(world.net_conf.wire_protocol)
+
+static bool diverged[VOLUMES];	/* two nodes were written independently, and were allowed to be */
+static bool new_generation_lost;	/* a Primary crashed in its first requests after a change of state */
+static const char *unguarded;	/* why quorum or fencing cannot keep an old node from taking over any more */
+
+/* A clock that orders all that the judge sees, even within one instant. */
+u64 moment(void)
+{
+	static u64 now;
+
+	return ++now;
+}
+
+void judge_ruin(const char *why)
+{
+	if (world.ruined)
+		return;
+	say(1, "judge: nothing is promised from here on: %s", why);
+	world.ruined = why;
+	world.count[N_RUINED]++;
+}
+
+/* Does the configuration promise that a node with old data does not take over? */
+static bool guarded(void)
+{
+	int quorum = world.res_opts.quorum, disks = 0;
+
+	for_each_member(n)
+		disks += !n->diskless;
+	if (unguarded || world.partial_mesh)
+		return false;
+	if (quorum > disks / 2)
+		return true;
+	/* A node without a disk cannot be outdated. */
+	return world.net_conf.fencing_policy == DRBD_FENCING_RESOURCE_AND_STONITH && disks == hweight32(world.nodes);
+}
+
+/* ---- what a sector may hold ---- */
+
+static bool covers(const struct io *io, int vol, u64 sector)
+{
+	return io->vol == vol && sector >= io->sector && sector < io->sector + io->count;
+}
+
+static bool precedes(const struct io *a, const struct io *b)
+{
+	return a->end && a->end < b->start;
+}
+
+/* A discard promises nothing about what is read afterwards. */
+static bool must_survive(const struct io *io)
+{
+	return io->acked && !io->excuse && (io->kind == IO_WRITE || io->kind == IO_ZERO);
+}
+
+/* Is @stamp the result of @w, or of a write that may have come after it? */
+static bool as_new_as(u32 stamp, u64 sector, const struct io *w)
+{
+	if (stamp != STAMP_ZERO)
+		return stamp <= n_ios && covers(ios[stamp - 1], w->vol, sector) && !precedes(ios[stamp - 1], w);
+	for_each_io(io)
+		if ((io->kind == IO_ZERO || io->kind == IO_DISCARD) && covers(io, w->vol, sector) && !precedes(io, w))
+			return true;
+	return false;
+}
+
+static const char *stamp_text(u32 stamp)
+{
+	return stamp == STAMP_ZERO ? "zeroes" : stamp == STAMP_GARBAGE ? "garbage" :
+	       stamp > n_ios ? "what was on a disk before DRBD" : io_text(ios[stamp - 1]);
+}
+
+/* The first sector of @w that is older on the disk of @n, or NONE */
+static s64 first_missing(const struct node *n, const struct io *w, bool stable)
+{
+	for (u64 sector = w->sector; sector < w->sector + w->count; sector++)
+		if (!as_new_as(disk_stamp(n->vol[w->vol].data, sector, stable), sector, w))
+			return sector;
+	return NONE;
+}
+
+static bool has(const struct node *n, const struct io *w)
+{
+	return !n->diskless && first_missing(n, w, false) == NONE;
+}
+
+static void expect_on(const struct node *n, const struct io *w, bool stable, const char *class, const char *when)
+{
+	s64 sector = first_missing(n, w, stable);
+
+	if (sector != NONE)
+		failure(class, "%s, sector %lld of UpToDate n%d/%d has %s%s instead of %s", when, sector, n->id, w->vol,
+			stamp_text(disk_stamp(n->vol[w->vol].data, sector, stable)), stable ? " on stable storage" : "",
+			io_text(w));
+}
+
+/* ---- who has current data ---- */
+
+static bool good(const struct node *n, int vol)
+{
+	return n->view.vol[vol].disk == DRBD_D_UP_TO_DATE && !n->vol[vol].faulty;
+}
+
+/* As @n sees it */
+static bool replicates_to(const struct node *n, int vol, int peer)
+{
+	const struct volume_view *v = &n->view.vol[vol];
+
+	return v->repl[peer] >= DRBD_R_ESTABLISHED && v->peer_disk[peer] == DRBD_D_UP_TO_DATE;
+}
+
+/* Its own disk and those of its peers, if both sides know them to be UpToDate */
+static u32 good_disks_of(const struct node *n, int vol)
+{
+	u32 nodes = good(n, vol) ? ID(n) : 0;
+
+	for_each_id(peer, n->view.connected)
+		if (replicates_to(n, vol, peer) && good(world.node[peer], vol) && net_alive_since(n, world.node[peer]))
+			nodes |= 1U << peer;
+	return nodes;
+}
+
+/* Has a Primary written without the disks that @n would use? */
+static bool stale(const struct node *n, int vol)
+{
+	if (n->view.vol[vol].disk > DRBD_D_INCONSISTENT && n->vol[vol].behind)
+		return true;
+	for_each_id(peer, n->view.vol[vol].disk == DRBD_D_UP_TO_DATE ? 0 : n->view.connected)
+		if (replicates_to(n, vol, peer) && world.node[peer]->vol[vol].behind)
+			return true;
+	return false;
+}
+
+bool judge_is_stale(const struct node *n)
+{
+	for_each_volume(v)
+		if (stale(n, v) || diverged[v])
+			return true;
+	return false;
+}
+
+static void track_who_is_behind(int vol)
+{
+	for_each_member(n) {
+		if (!n->vol[vol].behind || !good(n, vol))
+			continue;
+		for_each_id(peer, n->view.connected) {
+			struct node *m = world.node[peer];
+
+			if (!m->vol[vol].behind && good_disks_of(m, vol) & ID(n) && good_disks_of(n, vol) & ID(m))
+				n->vol[vol].behind = false;
+		}
+	}
+	for_each_member(p) {
+		if (!p->view.primary || !p->life->used[vol])
+			continue;
+		for_each_member(n)
+			if (n == p ? p->view.vol[vol].disk != DRBD_D_UP_TO_DATE :
+			    !replicates_to(p, vol, n->id) || (n->view.primary && !(n->view.connected & ID(p))))
+				n->vol[vol].behind = !n->diskless;
+	}
+}
+
+/* ---- excuses ---- */
+
+static void excuse(struct io *w, const char *why)
+{
+	say(1, "judge: %s may be lost: %s", io_text(w), why);
+	w->excuse = why;
+	world.count[N_EXCUSED]++;
+}
+
+static bool writer_gone(const struct io *w)
+{
+	return w->life->dead || w->life->tenure != w->tenure;
+}
+
+/* Protocols A and B complete a write that a peer does not have yet. */
+static bool never_arrived(const struct io *w)
+{
+	const struct node *writer = w->life->node;
+	bool taken_over = false;
+
+	for_each_member(n)
+		taken_over |= n != writer && n->view.primary;
+	if (!taken_over && !writer_gone(w) && good(writer, w->vol))
+		return false;
+	for_each_id(id, w->expected) {
+		const struct node *n = world.node[id];
+		u64 since = net_alive_since(writer, n);
+
+		if ((n->vol[w->vol].hit > w->start || (PROTOCOL == DRBD_PROTOCOL_A && (!since || since > w->end))) &&
+		    !has(n, w))
+			return true;
+	}
+	return false;
+}
+
+static void find_excuses(bool power_failure)
+{
+	for_each_io(w) {
+		bool reachable = false;
+
+		if (!must_survive(w))
+			continue;
+		if (PROTOCOL != DRBD_PROTOCOL_C && never_arrived(w)) {
+			excuse(w, "the protocol is not C, and a peer did not get it");
+			diverged[w->vol] = true;
+			continue;
+		}
+		for_each_id(id, w->dropped)
+			if (has(world.node[id], w))
+				w->dropped &= ~(1U << id);
+		if (!w->dropped || (w->flushed && (PROTOCOL == DRBD_PROTOCOL_C || w->dropped == ID(w->life->node))))
+			continue;
+		for_each_id(id, good_disks_of(w->life->node, w->vol))
+			reachable |= has(world.node[id], w);
+		if (writer_gone(w) || (power_failure && !reachable))
+			excuse(w, "it was not flushed, and a disk lost its cache");
+	}
+}
+
+static void observe_volume(struct node *n, int v)
+{
+	const struct volume_view *view = &n->view.vol[v];
+	struct replica *r = &n->vol[v];
+
+	if (view->disk <= DRBD_D_INCONSISTENT && view->disk != DRBD_D_ATTACHING && view->disk != DRBD_D_NEGOTIATING)
+		r->faulty = false;
+	r->good_since = good(n, v) ? r->good_since ?: moment() : 0;
+	r->no_quorum_since = view->quorum ? 0 : r->no_quorum_since ?: sim_now() + 1;
+}
+
+/* Called for each state event, and before each verdict. */
+void judge_observe(void)
+{
+	static u64 before;
+	u64 signature = 0;
+
+	for_each_member(n) {
+		node_look(n);
+		if (n->life && n->view.primary != (n->life->tenure & 1)) {
+			n->life->tenure++;
+			n->life->failed = false;
+			memset(n->life->used, 0, sizeof(n->life->used));
+			world.count[N_PROMOTIONS] += n->view.primary;
+		}
+		for_each_volume(v)
+			observe_volume(n, v);
+		signature = signature * 1000003 + n->view.changes;
+	}
+	if (world.ruined)
+		return;
+	for_each_volume(v)
+		track_who_is_behind(v);
+	if (signature == before)
+		return;
+	before = signature;
+	find_excuses(false);
+	for_each_member(n)
+		for_each_id(peer, n->view.primary && !world.net_conf.two_primaries ? n->view.connected : 0)
+			if (world.node[peer]->view.primary && world.node[peer]->view.connected & ID(n) &&
+			    net_alive_since(n, world.node[peer]))
+				failure("two Primaries", "n%d and n%d are connected", n->id, peer);
+}
+
+/* Takes the power from the disks of @n, to see what they lose. */
+void judge_power_off(struct node *n)
+{
+	bool *had = calloc(n_ios + 1, sizeof(*had));
+
+	judge_observe();
+	for_each_io(io) {
+		had[io->id] = n->cache && io->kind != IO_READ && (!io->end || must_survive(io)) && has(n, io);
+		if (io->life != n->life || io->end)
+			continue;
+		io->end = moment();
+		new_generation_lost |= n->life->changes_at_ack[io->vol] != n->view.changes;
+	}
+	n->life = NULL;
+	for_each_volume(v) {
+		if (!n->diskless)
+			disk_power_off(n, v);
+		n->vol[v].hit = moment();
+	}
+	for_each_io(io)
+		if (had[io->id] && !has(n, io))
+			io->dropped |= ID(n);
+	free(had);
+	judge_observe();
+	find_excuses(true);
+}
+
+static bool is_spare(const struct node *n, int vol)
+{
+	for_each_member(m) {
+		bool ok = m != n && good(m, vol) && !m->vol[vol].behind;
+
+		for_each_member(p)
+			ok &= !p->view.primary || good_disks_of(p, vol) & ID(m);
+		for_each_io(w)
+			ok = ok && (w->vol != vol || !must_survive(w) || has(m, w));
+		if (ok)
+			return !diverged[vol];
+	}
+	return false;
+}
+
+/* May this disk fail, or be given up? The last good one only in a reckless schedule. */
+bool judge_give_up(struct node *n, int vol, const char *how)
+{
+	judge_observe();
+	if (!world.ruined && !is_spare(n, vol)) {
+		if (!world.reckless)
+			return false;
+		judge_ruin("the last good disk was lost");
+	}
+	say(1, "n%d/%d: %s", n->id, vol, how);
+	n->vol[vol].faulty = true;
+	n->vol[vol].only_flush_failed = false;
+	n->vol[vol].hit = moment();
+	/* A node without good data does not fence. */
+	if (!world.res_opts.quorum)
+		unguarded = how;
+	return true;
+}
+
+/* A new node remembers nothing, and so can make up a quorum with an old one. */
+void judge_replace(struct node *n)
+{
+	for_each_volume(v) {
+		for_each_member(m)
+			if (m != n && !m->diskless && (m->vol[v].behind || !good(m, v)))
+				unguarded = "a node was replaced while another one was missing";
+		n->vol[v].behind = true;
+	}
+}
+
+void judge_split_brain(struct node *n, int peer, bool by_policy)
+{
+	bool real = world.ruined || new_generation_lost;
+
+	judge_observe();
+	for_each_volume(v)
+		real |= diverged[v];
+	if (!real)
+		failure(guarded() ? "split brain despite quorum or fencing" : "false split brain",
+			"n%d reports one with n%d, but %s", n->id, peer,
+			guarded() ? "only one side can have completed writes" : "no node was used that another Primary had left behind");
+	if (by_policy)
+		return judge_discard();
+	world.count[N_SPLIT] += !world.split_brain;
+	world.split_brain = true;
+}
+
+/* The operator or a policy gives up one side of a split brain. What is left to judge is that the disks end up equal. */
+void judge_discard(void)
+{
+	for_each_io(w)
+		w->excuse = "a split brain was resolved";
+}
+
+/* ---- requests ---- */
+
+/* A node reads its old data until it notices that it is cut off, and a Secondary may lag behind the Primary. */
+static bool may_be_stale(const struct io *io)
+{
+	for_each_member(n)
+		if (io->read_only && n->view.primary && n != io->life->node && !net_alive_since(n, io->life->node))
+			return true;
+	return diverged[io->vol] || (stale(io->life->node, io->vol) && (!guarded() || net_loss_unnoticed()));
+}
+
+/* Any request on a Primary, even a read, starts a generation of its own. */
+static void note_use(const struct io *io)
+{
+	if (io->read_only)
+		return;
+	if (!guarded() && !diverged[io->vol] && stale(io->life->node, io->vol)) {
+		say(1, "judge: %s is on a node that has missed writes; a split brain may follow", io_text(io));
+		diverged[io->vol] = true;
+	}
+	io->life->used[io->vol] = true;
+	track_who_is_behind(io->vol);
+}
+
+void judge_submit(struct io *io)
+{
+	judge_observe();
+	io->start = moment();
+	io->start_time = sim_now();
+	io->tenure = io->life->tenure;
+	io->offered = good_disks_of(io->life->node, io->vol);
+	io->may_be_stale = may_be_stale(io);
+	say(1, "%s", io_text(io));
+	note_use(io);
+}
+
+static void check_read(struct io *read, const u8 *data)
+{
+	world.count[N_READS]++;
+	/* Further up, a volume that has grown may hold old metadata. */
+	for (u64 at = read->sector; at < MIN_SECTORS && covers(read, read->vol, at); at++)
+		if (stamp_of(data + (at - read->sector) * SECTOR_SIZE, at) == STAMP_GARBAGE)
+			failure("read returns garbage", "%s in sector %llu", io_text(read), at);
+	for_each_io(w) {
+		if (!must_survive(w) || w->vol != read->vol || !precedes(w, read))
+			continue;
+		for (u64 at = max(w->sector, read->sector); covers(w, w->vol, at) && covers(read, w->vol, at); at++) {
+			u32 stamp = stamp_of(data + (at - read->sector) * SECTOR_SIZE, at);
+
+			if (as_new_as(stamp, at, w))
+				continue;
+			if (!read->may_be_stale && !may_be_stale(read))
+				failure(w->life == read->life && !writer_gone(w) ? "stale read on the writer" :
+					stale(read->life->node, read->vol) ? "stale read despite quorum or fencing" :
+					"stale read after a takeover", "%s returns %s in sector %llu, but %s was acknowledged%s",
+					io_text(read), stamp_text(stamp), at, io_text(w), w->flushed ? " and flushed" : "");
+			world.count[N_STALE]++;
+			return;
+		}
+	}
+}
+
+/* The disks that a completed request speaks for */
+static u32 promised_disks(const struct io *io)
+{
+	const struct node *n = io->life->node;
+
+	return good_disks_of(n, io->vol) & (PROTOCOL == DRBD_PROTOCOL_C ? ~0U : ID(n));
+}
+
+static void check_durable(struct io *w, const struct io *by)
+{
+	const struct node *n = by->life->node;
+	u32 disks = promised_disks(by);
+	char when[160];
+
+	/* A disk that stays UpToDate after a failed flush is held to that. */
+	for_each_id(id, PROTOCOL == DRBD_PROTOCOL_C ? n->view.connected : 0) {
+		const struct node *m = world.node[id];
+
+		if (m->vol[w->vol].faulty && m->vol[w->vol].only_flush_failed && replicates_to(n, w->vol, id) &&
+		    m->view.vol[w->vol].disk == DRBD_D_UP_TO_DATE && net_alive_since(n, m))
+			disks |= ID(m);
+	}
+	w->flushed = true;
+	snprintf(when, sizeof(when), "when %s completes", io_text(by));
+	for_each_id(id, diverged[w->vol] ? 0 : disks)
+		expect_on(world.node[id], w, true, "flush or FUA not durable", when);
+}
+
+static void check_write(struct io *w)
+{
+	struct node *n = w->life->node;
+	u64 no_quorum_since = n->vol[w->vol].no_quorum_since;
+	bool kept = PROTOCOL != DRBD_PROTOCOL_C, hit = false, late = w->start_time > no_quorum_since;
+
+	world.count[N_WRITES]++;
+	w->life->changes_at_ack[w->vol] = n->view.changes;
+	/* One that the quorum has got may still be waiting for the local disk. */
+	for_each_id(id, PROTOCOL == DRBD_PROTOCOL_C && w->kind != IO_DISCARD ? w->offered : 0)
+		late |= !has(world.node[id], w) && world.node[id]->vol[w->vol].hit < w->start;
+	if (no_quorum_since && no_quorum_since + 20 * MSEC < sim_now() && late)
+		failure("write without quorum", "%s succeeds; quorum was lost at %llu.%06llu", io_text(w),
+			no_quorum_since / SEC, no_quorum_since % SEC / USEC);
+	if (!must_survive(w))
+		return;
+	for_each_id(peer, n->view.connected)
+		if (replicates_to(n, w->vol, peer) || n->view.vol[w->vol].repl[peer] == DRBD_R_AHEAD)
+			w->expected |= 1U << peer;
+	for_each_id(id, promised_disks(w))
+		expect_on(world.node[id], w, false, "write not replicated", "at its completion");
+	for_each_member(m) {
+		if (!has(m, w))
+			continue;
+		if (m->vol[w->vol].hit > w->start && m->life)
+			hit = true;
+		else if (m->view.vol[w->vol].disk != DRBD_D_INCONSISTENT)
+			kept = true;
+	}
+	if (hit && !kept)
+		judge_ruin("the only disk with a write failed as it completed");
+	else if (w->fua)
+		check_durable(w, w);
+	if (w->dropped || PROTOCOL != DRBD_PROTOCOL_C)
+		find_excuses(w->dropped);
+}
+
+void judge_complete(struct io *io, bool ok, const u8 *data)
+{
+	if (io->life->dead)
+		return;
+	judge_observe();
+	io->end = moment();
+	io->acked = ok;
+	io->life->failed |= !ok;
+	say(1, "%s: #%u %s", io->life->name, io->id, ok ? "completes" : "FAILS");
+	if (world.ruined)
+		return;
+	note_use(io);
+	if (!ok)
+		return;
+	if (io->kind == IO_READ)
+		return check_read(io, data);
+	if (io->kind == IO_FLUSH || io->preflush)
+		for_each_io(w)
+			if (must_survive(w) && !w->flushed && w->life == io->life && w->tenure == io->tenure &&
+			    w->vol == io->vol && precedes(w, io))
+				check_durable(w, io);
+	if (io->kind != IO_FLUSH)
+		check_write(io);
+}
+
+/* A write is about to reach the disk of a Secondary: those that completed before it began have to be stable there. */
+void judge_disk_write(struct node *n, int vol, u32 stamp)
+{
+	const struct io *later = stamp && stamp <= n_ios ? ios[stamp - 1] : NULL;
+	char when[160];
+	u64 since;
+
+	if (!later || later->life->node == n || later->life->dead || world.ruined)
+		return;
+	node_look(n);
+	since = net_alive_since(later->life->node, n);
+	if (!since || !good(n, vol))
+		return;
+	for_each_io(w) {
+		u64 good_since = n->vol[w->vol].good_since;
+
+		if (w->ordered & ID(n) || !(w->expected & ID(n)) || !must_survive(w) || w->life != later->life ||
+		    !precedes(w, later) || w->start < since || !good(n, w->vol) || !good_since || w->start < good_since ||
+		    w->start < n->vol[w->vol].hit)
+			continue;
+		snprintf(when, sizeof(when), "when the later %s reaches the disk", io_text(later));
+		expect_on(n, w, true, "writes reordered", when);
+		w->ordered |= ID(n);
+	}
+}
+
+/* All nodes are connected and UpToDate, and no request is pending. */
+void judge_at_rest(void)
+{
+	judge_observe();
+	for_each_volume(v) {
+		struct node *first = NULL;
+
+		for_each_member(n) {
+			u64 sectors = get_capacity(sim_minor_disk(minor_of(n->life, v))), at;
+
+			if (n->diskless)
+				continue;
+			first = first ?: n;
+			for_each_io(w)
+				if (w->vol == v && must_survive(w))
+					expect_on(n, w, false, diverged[v] ? "divergence not detected" : "write lost", "at rest");
+			at = disk_first_difference(first->vol[v].data, n->vol[v].data, sectors);
+			if (at < sectors)
+				failure("UpToDate disks differ", "at rest, sector %llu of volume %d has %s on n%d, but %s on n%d",
+					at, v, stamp_text(disk_stamp(first->vol[v].data, at, false)), first->id,
+					stamp_text(disk_stamp(n->vol[v].data, at, false)), n->id);
+		}
+		diverged[v] = false;
+	}
+}

@@ -1,0 +1,664 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * The transport "sim"
+ *
+ * It behaves like TCP: each stream is ordered and has a limited buffer, a cut only delays data for as long as both ends
+ * keep the connection, and an end that has gone without a word answers data with a reset.
+ */
+#include "world.h"
+
+#include "proto/packet_table.h"
+#include "transport/transport.h"
+
+struct chunk {
+	struct list_head list;
+	u64 due;
+	bool by_reference;
+	size_t len, used;	/* no length: the end of the stream */
+	u8 data[];
+};
+
+/* One stream in one direction */
+struct pipe {
+	struct socket_end *from, *to;
+	enum drbd_stream stream;
+	struct list_head flying, arrived;
+	size_t queued, unread;
+	size_t payload;		/* bytes until the next header is sent */
+	u64 last_due;
+	bool ended, eof;
+	struct sim_event event;
+};
+
+struct socket_end {
+	struct life *life;
+	int peer;
+	struct socket_end *other;
+	struct endpoint *owner;	/* NULL once closed */
+	struct pipe out[DRBD_STREAMS];
+	u64 since, usable_at;
+	bool started, delivering, reset, told;
+};
+
+struct endpoint {
+	struct drbd_transport transport;
+	struct life *life;
+	int peer;
+	bool connecting;
+	struct socket_end *end;
+};
+
+static bool blocked[DRBD_NODES][DRBD_NODES];
+static u64 stalled_until[DRBD_NODES][DRBD_NODES][DRBD_STREAMS];
+
+#define endpoint_of(t)	container_of(t, struct endpoint, transport)
+#define wait_of(x)	((x)->life->net_wait[(x)->peer])
+
+static bool is_open(const struct socket_end *end)
+{
+	return end->owner && !end->reset;
+}
+
+static void pipe_arm(struct pipe *p)
+{
+	struct chunk *c = list_first_entry_or_null(&p->flying, struct chunk, list);
+	u64 due = c ? max(c->due, stalled_until[p->to->peer][p->from->peer][p->stream]) : 0;
+
+	if (c && !blocked[p->to->peer][p->from->peer] && !sim_event_pending(&p->event))
+		sim_event_after(&p->event, due > sim_now() ? due - sim_now() : 0);
+}
+
+static struct chunk *chunk_new(size_t len)
+{
+	struct chunk *c = malloc(sizeof(*c) + len);
+
+	c->len = len;
+	c->used = 0;
+	c->by_reference = false;
+	return c;
+}
+
+static void pipe_push(struct pipe *p, struct chunk *c)
+{
+	/* What is sent in a burst mostly arrives in one. */
+	if (p->last_due <= sim_now() || !draw(4))
+		p->last_due = max(p->last_due, sim_now() + draw_delay(world.net_latency));
+	c->due = p->last_due;
+	p->queued += c->len;
+	p->ended |= !c->len;
+	list_add_tail(&c->list, &p->flying);
+	pipe_arm(p);
+}
+
+/* Lose what has not arrived from some point on. */
+static void pipe_truncate(struct pipe *p, bool all)
+{
+	struct chunk *c, *next;
+
+	list_for_each_entry_safe(c, next, &p->flying, list) {
+		all |= !draw(4);
+		if (all && c->len) {
+			list_del(&c->list);
+			free(c);
+		}
+	}
+}
+
+static size_t pipe_read(struct pipe *p, struct iov_iter *to)
+{
+	size_t total = 0;
+
+	while (p->unread && iov_iter_count(to)) {
+		struct chunk *c = list_first_entry(&p->arrived, struct chunk, list);
+		size_t n = copy_to_iter(c->data + c->used, min(c->len - c->used, iov_iter_count(to)), to);
+
+		total += n;
+		p->unread -= n;
+		p->queued -= n;
+		c->used += n;
+		if (c->used == c->len) {
+			list_del(&c->list);
+			free(c);
+		}
+	}
+	return total;
+}
+
+static void deliver_control(struct pipe *p)
+{
+	struct socket_end *end = p->to;
+	struct drbd_transport *t = &end->owner->transport;
+	u8 buffer[1024];
+
+	end->delivering = true;
+	while (p->unread && is_open(end)) {
+		struct kvec vec = { buffer, draw(8) ? sizeof(buffer) : 1 + draw(40) };
+		struct iov_iter to;
+		size_t n;
+
+		iov_iter_kvec(&to, ITER_DEST, &vec, 1, vec.iov_len);
+		n = pipe_read(p, &to);
+		drbd_transport_timer_rearm(t);
+		t->ops->control_data(t, buffer, n);
+	}
+	if ((p->eof || end->reset) && end->owner && !end->told) {
+		end->told = true;
+		t->ops->control_event(t, DRBD_CONTROL_CLOSED);
+	}
+	end->delivering = false;
+}
+
+static void pipe_deliver(struct sim_event *event)
+{
+	struct pipe *p = container_of(event, struct pipe, event);
+	struct socket_end *to = p->to;
+	int a = to->peer, b = p->from->peer;
+	bool passes = !blocked[a][b] && stalled_until[a][b][p->stream] <= sim_now();
+	struct chunk *c, *next;
+
+	list_for_each_entry_safe(c, next, &p->flying, list) {
+		if (!passes || c->due > sim_now())
+			break;
+		list_del(&c->list);
+		p->eof |= !c->len;
+		if (is_open(to) && c->len) {
+			list_add_tail(&c->list, &p->arrived);
+			p->unread += c->len;
+			continue;
+		}
+		if (!is_open(to) && to->life->node->life && !to->out[p->stream].ended)
+			pipe_push(&to->out[p->stream], chunk_new(0));
+		free(c);
+	}
+	pipe_arm(p);
+	if (p->stream == DRBD_CONTROL_STREAM && to->started && to->owner)
+		deliver_control(p);
+	if (p->stream == DRBD_DATA_STREAM || !to->owner)
+		wake_up_all(&wait_of(to));
+	if (p->stream == DRBD_CONTROL_STREAM || p->from->usable_at == U64_MAX)
+		wake_up_all(&wait_of(p->from));
+}
+
+static struct socket_end *end_of(const struct node *n, int peer)
+{
+	return n->life && n->life->endpoint[peer] ? n->life->endpoint[peer]->end : NULL;
+}
+
+void net_block(int from, int to, bool block)
+{
+	struct socket_end *out = end_of(world.node[from], to), *in = end_of(world.node[to], from);
+
+	blocked[from][to] = block;
+	for (int s = 0; s < DRBD_STREAMS; s++) {
+		if (out)
+			pipe_arm(&out->out[s]);
+		if (in)
+			pipe_arm(&in->other->out[s]);
+	}
+}
+
+void net_stall(int from, int to, int stream, u64 ns)
+{
+	struct socket_end *in = end_of(world.node[to], from);
+
+	stalled_until[from][to][stream] = sim_now() + ns;
+	if (in && !ns)
+		sim_event_after(&in->other->out[stream].event, 0);
+}
+
+/* This end fails at once. The other one is left half open. */
+void net_reset(struct life *life, int peer)
+{
+	struct socket_end *end = life->endpoint[peer] ? life->endpoint[peer]->end : NULL;
+
+	if (!end || end->reset)
+		return;
+	end->reset = true;
+	for (int s = 0; s < DRBD_STREAMS; s++) {
+		pipe_truncate(&end->out[s], blocked[life->node->id][peer] ||
+					    stalled_until[life->node->id][peer][s] > sim_now());
+		sim_event_after(&end->other->out[s].event, 0);
+	}
+}
+
+void net_crash(struct life *life)
+{
+	for_each_id(peer, life->node->peers)
+		net_reset(life, peer);
+}
+
+/* The application reuses the pages of write @stamp. What was sent by reference and may be retransmitted changes too. */
+void net_pages_reused(struct life *life, u32 stamp)
+{
+	struct chunk *c;
+
+	for_each_id(peer, life->node->peers) {
+		if (!life->endpoint[peer] || !life->endpoint[peer]->end)
+			continue;
+		list_for_each_entry(c, &life->endpoint[peer]->end->out[DRBD_DATA_STREAM].flying, list)
+			if (c->by_reference && c->len >= SECTOR_SIZE && get_unaligned((u32 *)c->data) == stamp)
+				memset(c->data, 0xff, SECTOR_SIZE);
+	}
+}
+
+/* The moment at which the connection was made, or 0 if an end has given it up. */
+u64 net_alive_since(const struct node *a, const struct node *b)
+{
+	struct socket_end *end = end_of(a, b->id);
+
+	return end && is_open(end) && is_open(end->other) && !drbd_transport_aborted(&end->owner->transport) &&
+	       !drbd_transport_aborted(&end->other->owner->transport) ? end->since : 0;
+}
+
+/* Does a node count on a connection that its peer has given up? */
+bool net_loss_unnoticed(void)
+{
+	for_each_member(n)
+		for_each_id(peer, n->view.connected)
+			if (!net_alive_since(n, world.node[peer]))
+				return true;
+	return false;
+}
+
+/* ---- packets ---- */
+
+static struct drbd_wire_link wire_link = { .features = DRBD_FF_ALL };
+
+static u64 field_value(const u8 *at, int width)
+{
+	u64 value = 0;
+
+	while (width--)
+		value = value << 8 | *at++;
+	return value;
+}
+
+static void packet_say(const struct pipe *p, const struct drbd_wire_header *head, const u8 *at, const u8 *end)
+{
+	const struct drbd_wire_packet *packet = drbd_wire_packet(head->number);
+	struct drbd_wire_error err;
+	struct drbd_wire_state s;
+	char text[600] = "";
+	int n = 0;
+
+	if (!packet || (verbose < 2 && (head->number == DRBD_P_PING || head->number == DRBD_P_PING_ACK)))
+		return;
+	for (const struct drbd_wire_field *f = packet->fields; f < packet->fields + packet->nfields; f++) {
+		u64 value;
+
+		if (!drbd_wire_field_present(&wire_link, f) || at + f->width > end)
+			continue;
+		value = f->width <= 8 && f->kind != DRBD_WIRE_PAD ? field_value(at, f->width) : 0;
+		at += f->width;
+		value = f->kind == DRBD_WIRE_OPAQUE && f->width == 8 ? __builtin_bswap64(value) : value;
+		if (head->number == DRBD_P_STATE && !drbd_wire_state_decode(value, wire_link.version, &s, &err))
+			n += scnprintf(text + n, sizeof(text) - n, " %s %s %s/%s%s", drbd_role_name(s.role),
+				       s.conn > DRBD_R_OFF ? drbd_repl_name(s.conn) : drbd_conn_name(s.conn),
+				       drbd_disk_name(s.disk), drbd_disk_name(s.pdsk), s.quorum ? " quorum" : "");
+		if (value)
+			n += scnprintf(text + n, sizeof(text) - n, value >> 24 || strstr(f->name, "flags") ||
+				       strstr(f->name, "mask") || strstr(f->name, "nodes") ? " %s=0x%llx" : " %s=%llu",
+				       f->name, value);
+	}
+	say(1, "    %s %s n%d %s vol=%d len=%u%s%s", p->from->life->name, p->stream == DRBD_DATA_STREAM ? "=>" : "->",
+	    p->from->peer, packet->name, head->vnr, head->len, text,
+	    blocked[p->to->peer][p->from->peer] ? " (cut)" : "");
+}
+
+static u64 hostile_value(u64 value)
+{
+	static const u64 edges[] = { 0, 1, 31, 32, 511, 512, 4096, 1 << 20, 128 << 20, S32_MAX, U32_MAX, S64_MAX, U64_MAX };
+
+	switch (draw(6)) {
+	case 0: return edges[draw(ARRAY_SIZE(edges))];
+	case 1: return value + draw(17) - 8;
+	case 2: return value + 512 * (draw(17) - 8);
+	case 3: return value ^ 1ULL << draw(64);
+	case 4: return value ^ 1ULL << draw(24);
+	}
+	return draw(32);
+}
+
+static void field_mutate(u8 *at, int width)
+{
+	u64 value = hostile_value(field_value(at, width));
+
+	for (; width--; value >>= 8)
+		at[width] = value;
+}
+
+/* Mostly a field, as a broken header only ends the connection. */
+static void packet_mutate(const struct drbd_wire_header *head, u8 *header, const u8 *end)
+{
+	const struct drbd_wire_packet *packet = drbd_wire_packet(head->number), *other;
+	u8 *at = header + DRBD_WIRE_MAX_HEADER;
+	int pick = packet && packet->nfields ? draw(packet->nfields) : NONE;
+
+	world.count[N_MUTATED]++;
+	switch (draw(16)) {
+	case 0:
+		return field_mutate(header + 4, 2);	/* volume */
+	case 1:
+		return field_mutate(header + 8, 4);	/* length */
+	case 2 ... 4:
+		for (int tries = 0; packet && tries < 200; tries++) {
+			other = drbd_wire_packet(draw(0x60));
+			if (other && other->stream & packet->stream &&
+			    drbd_wire_fixed_size(&wire_link, other) == drbd_wire_fixed_size(&wire_link, packet))
+				header[7] = other->number;
+		}
+		return;
+	case 5 ... 6:
+		if (end > at)
+			field_mutate(at + draw(end - at), 1);
+		return;
+	}
+	for (int i = 0; i <= pick; i++) {
+		const struct drbd_wire_field *f = &packet->fields[i];
+
+		if (!drbd_wire_field_present(&wire_link, f))
+			continue;
+		if (i == pick && at + f->width <= end)
+			field_mutate(at, min_t(int, f->width, 8));
+		at += f->width;
+	}
+}
+
+/* Trace and mutate the packets that begin in @c. Returns how often it is to be delivered. */
+static int chunk_inspect(struct pipe *p, struct chunk *c)
+{
+	bool whole = !p->payload, hostile = world.hostile && p->from->life->node->view.connected & BIT(p->from->peer);
+	size_t at = p->payload;
+
+	while (at + 8 <= c->len) {
+		int size = drbd_wire_header_size(c->data + at);
+		struct drbd_wire_header head;
+		struct drbd_wire_error err;
+		const u8 *end;
+
+		if (size < 0 || drbd_wire_header_decode(c->data + at, c->len - at, size == 8 ? 0 : wire_link.version,
+							p->stream + 1, &head, &err) < 0)
+			failure("malformed packet", "%s sends no header to n%d", p->from->life->name, p->from->peer);
+		end = c->data + min(c->len, at + size + head.len);
+		if (++world.count[N_PACKETS] > 20000 + 200 * n_ios + 4 * world.sectors[0])
+			failure("no rest: endless traffic", "%llu packets, the last from %s to n%d",
+				world.count[N_PACKETS], p->from->life->name, p->from->peer);
+		if (head.number == DRBD_P_CONNECTION_FEATURES) {
+			put_unaligned_be32(wire_link.features, c->data + at + size + 4);
+			put_unaligned_be32(wire_link.version, c->data + at + size + 8);
+		}
+		if (hostile && size == DRBD_WIRE_MAX_HEADER && draw(1000) < world.hostile) {
+			packet_mutate(&head, c->data + at, end);
+			say(1, "    mutated, now type 0x%x:", c->data[at + 7]);
+		}
+		if (verbose)
+			packet_say(p, &head, c->data + at + size, end);
+		at += size + head.len;
+	}
+	p->payload = at > c->len ? at - c->len : 0;
+	if (!hostile || !whole || p->payload || draw(4000) >= world.hostile)
+		return 1;
+	world.count[N_MUTATED]++;
+	say(1, "    that is lost or repeated");
+	return 2 * draw(2);
+}
+
+/* ---- the transport class ---- */
+
+static int net_transport_init(struct drbd_transport *t)
+{
+	struct endpoint *e = endpoint_of(t);
+
+	e->life = life_by_name(t->resource);
+	e->peer = atoi(t->name + 1);
+	e->life->endpoint[e->peer] = e;
+	return 0;
+}
+
+static void net_transport_exit(struct drbd_transport *t)
+{
+	struct endpoint *e = endpoint_of(t);
+
+	if (e->life->endpoint[e->peer] == e)
+		e->life->endpoint[e->peer] = NULL;
+}
+
+static void pair_up(struct endpoint *a, struct endpoint *b)
+{
+	struct socket_end *end = calloc(2, sizeof(*end));
+	int winner = draw(2);
+
+	for (int i = 0; i < 2; i++) {
+		struct endpoint *e = i ? b : a;
+
+		end[i] = (struct socket_end){ .life = e->life, .peer = e->peer, .other = &end[!i], .owner = e,
+					      .since = moment(), .usable_at = sim_now() + draw_delay(world.net_latency) };
+		for (int s = 0; s < DRBD_STREAMS; s++) {
+			end[i].out[s] = (struct pipe){ .from = &end[i], .to = &end[!i], .stream = s,
+						       .event.fn = pipe_deliver };
+			INIT_LIST_HEAD(&end[i].out[s].flying);
+			INIT_LIST_HEAD(&end[i].out[s].arrived);
+		}
+		e->end = &end[i];
+		e->transport.flags &= ~BIT(DRBD_TRANSPORT_TIEBREAKER);
+		e->transport.flags |= i == winner ? BIT(DRBD_TRANSPORT_TIEBREAKER) : 0;
+	}
+	wake_up_all(&wait_of(b));
+}
+
+static void set_established(struct drbd_transport *t, bool established)
+{
+	if (!list_empty(&t->paths))
+		drbd_transport_set_established(list_first_entry(&t->paths, struct drbd_path, list), established);
+}
+
+static int net_connect(struct drbd_transport *t)
+{
+	struct endpoint *e = endpoint_of(t);
+	int id = e->life->node->id;
+	long pause = draw(2) ? 1 + draw(4) : 1 + draw(600);
+
+	e->connecting = true;
+	for (;; pause = 1 + draw(min(t->conf.connect_int, 4U) * HZ)) {
+		struct life *peer;
+		struct endpoint *other;
+
+		if (wait_event_idle_timeout(wait_of(e), e->end || drbd_transport_aborted(t), pause))
+			break;
+		peer = world.node[e->peer]->life;
+		other = peer ? peer->endpoint[id] : NULL;
+		if (!e->end && !e->life->dead && other && other->connecting && !other->end && !blocked[id][e->peer] &&
+		    !blocked[e->peer][id])
+			pair_up(e, other);
+	}
+	e->connecting = false;
+	if (drbd_transport_aborted(t))
+		return -EAGAIN;
+	if (e->end->usable_at > sim_now())
+		sim_sleep(e->end->usable_at - sim_now());
+	mutex_lock(&t->path_lock);
+	set_established(t, true);
+	mutex_unlock(&t->path_lock);
+	return 0;
+}
+
+static void net_start(struct drbd_transport *t)
+{
+	struct socket_end *end = endpoint_of(t)->end;
+
+	end->started = true;
+	sim_event_after(&end->other->out[DRBD_CONTROL_STREAM].event, 0);
+}
+
+static void net_close(struct drbd_transport *t, long linger)
+{
+	struct endpoint *e = endpoint_of(t);
+	struct socket_end *end = e->end;
+	int id = e->life->node->id;
+
+	if (!end)
+		return;
+	drbd_transport_send_begin(t, DRBD_DATA_STREAM);
+	drbd_transport_send_begin(t, DRBD_CONTROL_STREAM);
+	e->end = NULL;
+	end->owner = NULL;
+	end->usable_at = U64_MAX;
+	drbd_transport_send_end(t, DRBD_CONTROL_STREAM);
+	drbd_transport_send_end(t, DRBD_DATA_STREAM);
+	if (linger && !end->reset)
+		wait_event_idle_timeout(wait_of(e), list_empty(&end->out[DRBD_DATA_STREAM].flying), linger);
+	wait_event_idle(wait_of(e), !end->delivering);
+	for (int s = 0; s < DRBD_STREAMS && !end->reset; s++) {
+		if (blocked[id][e->peer] || stalled_until[id][e->peer][s] > sim_now())
+			pipe_truncate(&end->out[s], true);
+		else if (s == DRBD_DATA_STREAM)
+			pipe_truncate(&end->out[s], false);
+		if (!end->out[s].ended)
+			pipe_push(&end->out[s], chunk_new(0));
+	}
+	set_established(t, false);
+}
+
+static void net_abort(struct drbd_transport *t)
+{
+	wake_up_all(&wait_of(endpoint_of(t)));
+}
+
+static int net_recv(struct drbd_transport *t, struct iov_iter *to, bool wait)
+{
+	struct socket_end *end = endpoint_of(t)->end;
+	long left = drbd_transport_get_rcvtimeo(t, DRBD_DATA_STREAM);
+	struct pipe *p;
+	int total;
+
+	if (!end)
+		return -ENOTCONN;
+	p = &end->other->out[DRBD_DATA_STREAM];
+	for (;;) {
+		bool was_full = p->queued >= world.net_buffer;
+
+		if (drbd_transport_aborted(t) || end->reset)
+			return end->reset ? -ECONNRESET : -ECANCELED;
+		total = pipe_read(p, to);
+		if (was_full)
+			wake_up_all(&wait_of(p->from));
+		if (total || (p->eof && !p->unread))
+			return total;
+		if (!wait || !left)
+			return -EAGAIN;
+		left = wait_event_idle_timeout(wait_of(end),
+					       p->unread || p->eof || end->reset || drbd_transport_aborted(t), left);
+	}
+}
+
+static int send_error(struct drbd_transport *t, const struct pipe *p)
+{
+	return drbd_transport_aborted(t) ? -ECANCELED : p->from->reset || p->to->out[p->stream].eof ? -EPIPE : 0;
+}
+
+static int net_send(struct drbd_transport *t, enum drbd_stream stream, struct iov_iter *from, unsigned int flags)
+{
+	struct socket_end *end = endpoint_of(t)->end;
+	unsigned int expired = 0;
+	struct pipe *p;
+
+	if (!end)
+		return -ENOTCONN;
+	p = &end->out[stream];
+	while (iov_iter_count(from)) {
+		size_t len = iov_iter_count(from);
+		struct chunk *c;
+		int copies;
+
+		if (send_error(t, p))
+			return send_error(t, p);
+		if (p->queued >= world.net_buffer) {
+			if (stream == DRBD_DATA_STREAM)
+				set_bit(DRBD_TRANSPORT_CONGESTED, &t->flags);
+			if (flags & DRBD_SEND_NOWAIT)
+				return -EAGAIN;
+			if (!wait_event_idle_timeout(wait_of(end), p->queued < world.net_buffer || send_error(t, p),
+						     t->conf.timeout * HZ / 10) &&
+			    t->ops->send_timed_out(t, stream, ++expired))
+				return -EAGAIN;
+			continue;
+		}
+		expired = 0;
+		/* Only a payload is split, so that chunk_inspect() sees whole headers. */
+		if (p->payload > PAGE_SIZE)
+			len = min3(len, p->payload, (size_t)world.net_buffer);
+		else if (!p->payload && from->is_bvec)	/* a header has its own segment */
+			len = from->bvec[from->iov_offset == from->bvec->bv_len].bv_len;
+		c = chunk_new(len);
+		c->by_reference = flags & DRBD_SEND_ZEROCOPY;
+		copy_from_iter(c->data, c->len, from);
+		for (copies = chunk_inspect(p, c); copies; copies--)
+			pipe_push(p, copies == 1 ? c : memcpy(chunk_new(c->len), c, sizeof(*c) + c->len));
+	}
+	if (stream == DRBD_DATA_STREAM)
+		clear_bit(DRBD_TRANSPORT_CONGESTED, &t->flags);
+	return 0;
+}
+
+static bool net_stream_ok(struct drbd_transport *t, enum drbd_stream stream)
+{
+	return endpoint_of(t)->end;
+}
+
+static void net_stats(struct drbd_transport *t, enum drbd_stream stream, struct drbd_transport_stats *stats)
+{
+	struct socket_end *end = endpoint_of(t)->end;
+
+	if (!end)
+		return;
+	stats->unread_received = end->other->out[stream].unread;
+	stats->send_buffer_size = world.net_buffer;
+	stats->send_buffer_used = min_t(u64, end->out[stream].queued, world.net_buffer);
+	stats->unacked_send = stats->send_buffer_used;
+}
+
+static bool net_may_remove_path(struct drbd_transport *t, struct drbd_path *path)
+{
+	return !test_bit(DRBD_PATH_ESTABLISHED, &path->flags);
+}
+
+static void net_init_path(struct drbd_path *path) { }
+static int net_add_path(struct drbd_transport *t, struct drbd_path *path) { return 0; }
+static void net_remove_path(struct drbd_transport *t, struct drbd_path *path) { }
+static int net_set_conf(struct drbd_transport *t, const struct drbd_transport_conf *conf) { return 0; }
+static void net_hint(struct drbd_transport *t, enum drbd_stream stream, enum drbd_hint hint) { }
+
+static struct drbd_transport_class net_class = {
+	.name = "sim",
+	.transport_size = sizeof(struct endpoint),
+	.path_size = sizeof(struct drbd_path),
+	.init = net_transport_init,
+	.exit = net_transport_exit,
+	.init_path = net_init_path,
+	.connect = net_connect,
+	.start = net_start,
+	.close = net_close,
+	.abort = net_abort,
+	.add_path = net_add_path,
+	.remove_path = net_remove_path,
+	.may_remove_path = net_may_remove_path,
+	.set_conf = net_set_conf,
+	.recv = net_recv,
+	.send = net_send,
+	.hint = net_hint,
+	.stream_ok = net_stream_ok,
+	.stats = net_stats,
+};
+
+void net_init(void)
+{
+	wire_link.version = world.max_protocol;
+	if (world.max_protocol < DRBD_PROTO_9_MAX)
+		wire_link.features = world.max_protocol < 122 ? 0xf : world.max_protocol < 123 ? 0x7f : 0xff;
+	drbd_transport_register(&net_class);
+}
+
+void net_exit(void)
+{
+	drbd_transport_unregister(&net_class);
+}

@@ -1,0 +1,1077 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * The steps of a schedule, and what follows the last one: the faults end, and everything has to come to rest
+ *
+ * A step that makes no sense at its time does nothing, so that any can be left out. A command runs in a process of its
+ * own, and the schedule goes on when it has returned, or after half a second; or at once if the step ends with "&".
+ */
+#include "world.h"
+
+#include "state/quorum_rules.h"
+
+struct step {
+	const struct verb *verb;
+	const char *text;
+	char word[8][48];
+	int words;
+	struct node *node, *peer;
+	int vol;
+	u64 number[3];
+	bool done;
+};
+
+/*
+ * @args: N a node that is running, n any node, p another node, v a volume, # a number, w a word; flags follow in brackets
+ * @command: runs in a process on the node
+ */
+struct verb {
+	const char *name, *args, *help;
+	void (*run)(struct step *s);
+	void (*command)(struct life *life, struct step *s);
+	bool setup;
+};
+
+static bool flag(const struct step *s, const char *name)
+{
+	for (int i = 1; i < s->words; i++)
+		if (!strcmp(s->word[i], name))
+			return true;
+	return false;
+}
+
+/* ---- configuration ---- */
+
+static s64 option_value(const struct step *s, const char *word)
+{
+	static const struct { const char *name; int value; } names[] = {
+		{ "no", 0 }, { "yes", 1 }, { "A", 1 }, { "B", 2 }, { "C", 3 }, { "io-error", 0 }, { "suspend-io", 1 },
+		{ "majority", DRBD_QUORUM_MAJORITY }, { "all", DRBD_QUORUM_ALL }, { "resource-only", 1 },
+		{ "resource-and-stonith", 2 }, { "pass_on", 0 }, { "call-local-io-error", 1 }, { "pull-ahead", 1 },
+		{ "disconnect", 2 }, { "force-secondary", 1 }, { "retry-connect", DRBD_ASB_RETRY_CONNECT },
+	};
+
+	for (int i = 0; i < ARRAY_SIZE(names); i++)
+		if (!strcmp(word, names[i].name))
+			return names[i].value;
+	if (*word < '0' || *word > '9')
+		bad_schedule(s->text, "unknown value");
+	return atoll(word);
+}
+
+/* Sets the option that the last two words give. Returns its bit, or 0 if it is not of @set. */
+static u64 option_parse(const struct step *s, const struct drbd_option_set *set, void *conf)
+{
+	int last = s->words - 1 - flag(s, "&");
+
+	for (const struct drbd_option *o = set->options; o < set->options + set->count; o++) {
+		void *member = conf + o->offset;
+
+		if (strcmp(o->name, s->word[last - 1]))
+			continue;
+		if (o->type == DRBD_OPTION_STRING)
+			snprintf(member, o->size, "%s", s->word[last]);
+		else if (o->type == DRBD_OPTION_BOOL)
+			*(bool *)member = option_value(s, s->word[last]);
+		else if (o->type == DRBD_OPTION_U64)
+			*(u64 *)member = option_value(s, s->word[last]);
+		else
+			*(u32 *)member = option_value(s, s->word[last]);
+		return BIT_ULL(o - set->options);
+	}
+	return 0;
+}
+
+static void do_option(struct step *s)
+{
+	if (!option_parse(s, &drbd_res_options, &world.res_opts) && !option_parse(s, &drbd_disk_options, &world.disk_conf) &&
+	    !option_parse(s, &drbd_net_options, &world.net_conf) &&
+	    !option_parse(s, &drbd_peer_device_options, &world.peer_conf))
+		bad_schedule(s->text, "unknown option");
+}
+
+static void do_set(struct life *life, struct step *s)
+{
+	union {
+		struct drbd_res_opts res;
+		struct drbd_disk_conf disk;
+		struct drbd_net_conf net;
+		struct drbd_peer_device_conf peer;
+	} values = {};
+	struct drbd_option_change change = { .values = &values };
+
+	if ((change.given = option_parse(s, &drbd_res_options, &values)))
+		ADMIN(life, NONE, NONE, resource_options, &change);
+	if ((change.given = option_parse(s, &drbd_disk_options, &values)))
+		for_each_volume(v)
+			ADMIN(life, v, NONE, disk_options, &change);
+	for_each_id(peer, life->node->peers) {
+		if ((change.given = option_parse(s, &drbd_net_options, &values)))
+			ADMIN(life, NONE, peer, net_options, &change);
+		if ((change.given = option_parse(s, &drbd_peer_device_options, &values)))
+			for_each_volume(v)
+				ADMIN(life, v, peer, peer_device_options, &change);
+	}
+}
+
+static void do_node(struct step *s)
+{
+	struct node *n = calloc(1, sizeof(*n));
+
+	if (s->number[0] >= DRBD_NODES || world.node[s->number[0]])
+		bad_schedule(s->text, "bad node id");
+	*n = (struct node){ .id = s->number[0], .diskless = flag(s, "diskless"), .external = flag(s, "external"),
+			    .cache = flag(s, "cache"), .peers = world.nodes };
+	for_each_member(m)
+		m->peers |= ID(n);
+	world.node[n->id] = n;
+	world.nodes |= ID(n);
+}
+
+static void do_volume(struct step *s)
+{
+	if (world.volumes < VOLUMES)
+		world.sectors[world.volumes++] = max(s->number[0] / 4 * 8, MIN_SECTORS);
+}
+
+/* Can the nodes with a disk reach each other, and has each diskless one such a neighbour? */
+static bool mesh_is_usable(void)
+{
+	u32 reached = 0;
+
+	for (int round = 0; round < hweight32(world.nodes); round++)
+		for_each_member(n)
+			if (!n->diskless && (!reached || reached & ID(n)))
+				reached |= ID(n) | n->peers;
+	return reached && reached == world.nodes;
+}
+
+static void do_unlink(struct step *s)
+{
+	if (!(s->node->peers & ID(s->peer)))
+		return;
+	s->node->peers ^= ID(s->peer);
+	s->peer->peers ^= ID(s->node);
+	if (mesh_is_usable()) {
+		world.partial_mesh = true;
+		return;
+	}
+	s->node->peers ^= ID(s->peer);
+	s->peer->peers ^= ID(s->node);
+}
+
+static void do_world(struct step *s)
+{
+	static const struct { const char *name; u64 *value, unit; } values[] = {
+		{ "net-latency", &world.net_latency, USEC }, { "disk-latency", &world.disk_latency, USEC },
+		{ "helper-latency", &world.helper_latency, USEC }, { "net-buffer", &world.net_buffer, 1024 },
+		{ "protocol", &world.max_protocol, 1 },
+	};
+
+	for (int i = 0; i < ARRAY_SIZE(values); i++)
+		if (flag(s, values[i].name))
+			*values[i].value = max(s->number[0], 1ULL) * values[i].unit;
+	if (flag(s, "spare-slots"))
+		world.slots = s->number[0];
+}
+
+static void do_allow(struct step *s)
+{
+	world.torn |= flag(s, "torn");
+	world.overlap |= flag(s, "overlap");
+	world.reckless |= flag(s, "reckless");
+}
+
+/* ---- rest ---- */
+
+static char unrest[200];
+
+#define UNREST(class, ...)	(snprintf(unrest, sizeof(unrest), __VA_ARGS__), class)
+
+static const char *why_busy(void)
+{
+	for_each_member(n)
+		if (n->life && job_pending(n->life))
+			return UNREST(n->life->ios ? "no rest: a request hangs" : "no rest: a command hangs", "%s on %s",
+				      job_pending(n->life), n->life->name);
+	return NULL;
+}
+
+static const char *why_not_connected(void)
+{
+	judge_observe();
+	if (why_busy())
+		return why_busy();
+	for_each_member(n)
+		if (!n->life || !n->life->configured)
+			return UNREST("no rest: a node does not come up", "n%d", n->id);
+	for_each_member(n)
+		for_each_id(peer, n->view.standalone)
+			return UNREST("no rest: StandAlone", "n%d towards n%d", n->id, peer);
+	for_each_member(n)
+		for_each_id(peer, n->peers)
+			if (!(n->view.connected & BIT(peer)) || !net_alive_since(n, world.node[peer]))
+				return UNREST("no rest: not connected", "n%d to n%d", n->id, peer);
+	for_each_member(n)
+		for_each_volume(v) {
+			if (!n->diskless && n->view.vol[v].disk < DRBD_D_INCONSISTENT)
+				return UNREST("no rest: a disk does not attach", "n%d/%d", n->id, v);
+			for_each_id(peer, n->peers)
+				if (n->view.vol[v].repl[peer] != DRBD_R_ESTABLISHED)
+					return UNREST("no rest: not Established", "n%d/%d is %s towards n%d", n->id, v,
+						      drbd_repl_name(n->view.vol[v].repl[peer]), peer);
+		}
+	return NULL;
+}
+
+/* Returns a class of failure, and leaves the details in @unrest. */
+static const char *why_not_in_sync(void)
+{
+	const char *why = why_not_connected();
+
+	if (why)
+		return why;
+	for_each_volume(v) {
+		bool any = false;
+
+		for_each_member(n)
+			any |= n->view.vol[v].disk == DRBD_D_UP_TO_DATE;
+		if (!any)
+			return UNREST("no rest: no disk is UpToDate", "volume %d", v);
+		for_each_member(n)
+			if (!n->diskless && n->view.vol[v].disk != DRBD_D_UP_TO_DATE)
+				return UNREST("no rest: a disk gets no resync", "n%d/%d is %s", n->id, v,
+					      drbd_disk_name(n->view.vol[v].disk));
+	}
+	return NULL;
+}
+
+static const char *why_not_at_rest(void)
+{
+	const char *why = why_not_in_sync();
+
+	if (why)
+		return why;
+	for_each_member(n) {
+		if (n->view.suspended_by_user || (n->view.primary && n->view.suspended))
+			return UNREST("no rest: I/O stays suspended", "on n%d", n->id);
+		for_each_id(peer, n->peers) {
+			const struct view *its = &world.node[peer]->view;
+
+			if (!!(n->view.primaries & BIT(peer)) != its->primary)
+				return UNREST("no rest: wrong view of a peer", "n%d of the role of n%d", n->id, peer);
+			for_each_volume(v)
+				if (n->view.vol[v].peer_disk[peer] != its->vol[v].disk)
+					return UNREST("no rest: wrong view of a peer", "n%d takes n%d/%d for %s", n->id, peer, v,
+						      drbd_disk_name(n->view.vol[v].peer_disk[peer]));
+		}
+	}
+	return NULL;
+}
+
+static const char *why_bits_are_set(void)
+{
+	u64 sectors;
+
+	/* What Secondaries have marked for each other may wait for the demotion. */
+	for_each_member(n)
+		for_each_id(peer, n->diskless || n->view.primaries ? 0 : n->peers)
+			for_each_volume(v)
+				if (!world.node[peer]->diskless && n->life && n->life->res && node_out_of_sync(n, v, peer, &sectors))
+					return UNREST(world.partial_mesh ? "bits stay set in a partial mesh" :
+						      n->view.primary ? "bits stay set on a Primary" :
+						      "bits stay set on a Secondary", "n%d/%d has %llu sectors for n%d", n->id, v,
+						      sectors, peer);
+	return NULL;
+}
+
+/* Waits for as long as data is being written, and then some more. */
+static const char *wait_for(const char *(*why_not)(void), u64 patience)
+{
+	u64 start = sim_now();
+	const char *why;
+
+	for (u64 pause = MSEC; (why = why_not()) && !world.split_brain; pause = min(2 * pause, SEC / 2)) {
+		if (sim_now() > max(start, world.progress) + patience || sim_now() > start + 15 * patience)
+			break;
+		sim_sleep(pause);
+	}
+	return why;
+}
+
+static void __noreturn unrest_failure(const char *class, const char *when)
+{
+	if (verbose && strstr(class, "hangs"))
+		sim_dump_threads(stdout);
+	failure(class, "%s (%s)", unrest, when);
+}
+
+static void do_start(struct step *s)
+{
+	const struct drbd_new_uuid_parms skip = { .clear_bitmap = true }, force = { .force_resync = true };
+	const struct drbd_net_conf_context none = {};
+	struct node *first = NULL;
+	const char *why;
+
+	if (!world.volumes)
+		world.sectors[world.volumes++] = MIN_SECTORS;
+	if (hweight32(world.nodes) < 2 || !mesh_is_usable() ||
+	    drbd_net_conf_check(&world.net_conf, NULL, &none) != DRBD_NO_ERROR)
+		bad_schedule(s->text, "not a valid configuration");
+	net_init();
+	world.day0 = flag(s, "day0") || world.partial_mesh;
+	for_each_member(n) {
+		world.slots += !n->diskless && first;
+		first = first ?: n->diskless ? NULL : n;
+	}
+	world.slots = clamp(world.slots, 1, DRBD_MAX_PEERS);
+	for_each_member(n) {
+		if (!n->diskless)
+			for_each_volume(v)
+				disk_create(n, v, world.day0, !flag(s, "sync") || (n == first && world.day0));
+		node_boot(n);
+		job_start(n->life, "up", node_up, NULL);
+	}
+	why = wait_for(why_not_connected, 60 * SEC);
+	if (why)
+		unrest_failure(why, "at the start");
+	if (!world.day0 && flag(s, "sync")) {
+		if (draw(2) && succeeded(ADMIN(first->life, NONE, NONE, primary, true)))
+			ADMIN(first->life, NONE, NONE, secondary, false);
+		else
+			for_each_volume(v)
+				ADMIN(first->life, v, NONE, new_current_uuid, &force);
+	}
+	if (flag(s, "sync"))
+		return;
+	sim_sleep(SEC);
+	for (int v = 0; !world.day0 && v < world.volumes; v++)
+		ADMIN(first->life, v, NONE, new_current_uuid, &skip);
+	why = wait_for(why_not_in_sync, 60 * SEC);
+	if (why)
+		unrest_failure(why, "at the start");
+}
+
+/* ---- commands ---- */
+
+static void do_primary(struct life *life, struct step *s)
+{
+	if (flag(s, "force"))
+		judge_ruin("primary --force");
+	if (succeeded(ADMIN(life, NONE, NONE, primary, flag(s, "force"))))
+		app_read_back(life, 8);
+}
+
+static void demote(struct life *life, bool force)
+{
+	if (force)
+		ADMIN(life, NONE, NONE, secondary, true);
+	life->closing++;
+	if (app_close(life, 20 * SEC) && !force)
+		ADMIN(life, NONE, NONE, secondary, false);
+	life->closing--;
+}
+
+static void do_secondary(struct life *life, struct step *s) { demote(life, flag(s, "force")); }
+static void do_up(struct life *life, struct step *s) { node_up(life, NULL); }
+static void do_down(struct life *life, struct step *s) { node_down(life, NULL); }
+static void do_close(struct life *life, struct step *s) { app_close(life, 20 * SEC); }
+static void do_suspend(struct life *life, struct step *s) { ADMIN(life, 0, NONE, suspend_io, false, flag(s, "flush")); }
+static void do_pause(struct life *life, struct step *s) { ADMIN(life, s->vol, s->peer->id, pause_sync); }
+static void do_unpause(struct life *life, struct step *s) { ADMIN(life, s->vol, s->peer->id, resume_sync); }
+
+static void do_open(struct life *life, struct step *s)
+{
+	if (app_open(life, s->vol))
+		app_read_back(life, 8);
+}
+
+/* resume-io also overrides fencing and quorum, which is giving up data on purpose. */
+static void do_resume(struct life *life, struct step *s)
+{
+	node_look(life->node);
+	if (life->node->view.suspended_by_user && !life->node->view.suspended_by_fault)
+		ADMIN(life, 0, NONE, resume_io);
+}
+
+static void do_connect(struct life *life, struct step *s)
+{
+	if (life->configured)
+		ADMIN(life, NONE, s->peer->id, connect, &(struct drbd_connect_parms){});
+}
+
+static void do_disconnect(struct life *life, struct step *s)
+{
+	ADMIN(life, NONE, s->peer->id, disconnect, flag(s, "force"));
+}
+
+static void do_attach(struct life *life, struct step *s)
+{
+	if (life->busy || !life->configured)
+		return;
+	life->busy = true;
+	node_attach(life, s->vol);
+	life->busy = false;
+}
+
+/* Is this disk not needed? If so, the judge expects nothing more of it until the command has returned. */
+#define GIVE_UP(life, n, v, peer, op, ...) do {					\
+	if (!(n)->diskless && judge_give_up(n, v, #op)) {				\
+		ADMIN(life, v, peer, op, ##__VA_ARGS__);				\
+		sim_sleep(SEC);								\
+		(n)->vol[v].faulty = false;						\
+	}										\
+} while (0)
+
+static void do_detach(struct life *life, struct step *s)
+{
+	GIVE_UP(life, s->node, s->vol, NONE, detach, &(struct drbd_detach_parms){ .force = flag(s, "force") });
+}
+
+static void do_outdate(struct life *life, struct step *s)
+{
+	s->node->vol[s->vol].outdated = true;
+	GIVE_UP(life, s->node, s->vol, NONE, outdate);
+}
+
+static void do_invalidate(struct life *life, struct step *s)
+{
+	GIVE_UP(life, s->node, s->vol, NONE, invalidate, &(struct drbd_invalidate_parms){ DRBD_UNSET, true });
+}
+
+static void do_invalidate_peer(struct life *life, struct step *s)
+{
+	if (!s->node->diskless && !judge_is_stale(s->node))
+		GIVE_UP(life, s->peer, s->vol, s->peer->id, invalidate_peer, true);
+}
+
+static void do_verify(struct life *life, struct step *s)
+{
+	ADMIN(life, s->vol, s->peer->id, start_verify, &(struct drbd_verify_parms){ 0, U64_MAX });
+}
+
+static void do_resize(struct life *life, struct step *s)
+{
+	struct drbd_resize_parms parms = { .no_resync = flag(s, "clean") };
+
+	/* Internal metadata leaves its remains in the new area. */
+	for_each_member(n)
+		parms.no_resync &= n->diskless || (n->external && !n->replaced);
+	ADMIN(life, s->vol, NONE, resize, &parms);
+}
+
+static void do_grow(struct step *s)
+{
+	static u64 total;
+
+	total += s->number[0];
+	if (total > 48 << 10)
+		return;
+	world.sectors[s->vol] += s->number[0] / 4 * 8;
+	for_each_member(n)
+		if (!n->diskless)
+			disk_grow(n, s->vol);
+}
+
+/* ---- faults ---- */
+
+static void boot(struct node *n)
+{
+	if (!n->life)
+		node_boot(n);
+	job_start(n->life, "up", node_up, NULL);
+}
+
+static void do_boot(struct step *s) { boot(s->node); }
+static void do_crash(struct step *s) { node_crash(s->node); }
+static void do_kill(struct step *s) { jobs_kill(s->node->life); }
+static void do_wait(struct step *s) { sim_sleep(s->number[0] * MSEC); }
+static void do_settle(struct step *s) { wait_for(why_not_in_sync, 5 * SEC); }
+static void do_reset(struct step *s) { net_reset(s->node->life, s->peer->id); }
+static void do_stall(struct step *s) { net_stall(s->node->id, s->peer->id, flag(s, "control"), s->number[0] * MSEC); }
+
+static void do_hang(struct step *s)
+{
+	for_each_volume(v)
+		if (world.disk_conf.disk_timeout && s->number[0] > 50 * world.disk_conf.disk_timeout &&
+		    !judge_give_up(s->node, v, "the disk may time out"))
+			return;
+	s->node->hangs_until = sim_now() + s->number[0] * MSEC;
+}
+
+static void do_blackout(struct step *s)
+{
+	for_each_member(n)
+		node_crash(n);
+}
+
+static void forget_job(struct life *life, void *arg)
+{
+	struct step *s = arg;
+	struct node *n = life->node;
+	bool ok;
+
+	if (life->busy || !life->configured)
+		return;
+	life->busy = true;
+	life->configured = false;
+	ok = succeeded(ADMIN(life, NONE, s->node->id, del_peer, true)) &&
+	     succeeded(ADMIN(life, NONE, NONE, forget_peer, s->node->id));
+	node_look(n);
+	for_each_volume(v)
+		ok &= n->diskless || n->view.vol[v].disk >= DRBD_D_INCONSISTENT;
+	life->busy = false;
+	node_up(life, NULL);
+	s->number[0] += ok && !life->dead;
+}
+
+/* The day-0 UUID is only right for a node that all others have forgotten. */
+static void do_replace(struct step *s)
+{
+	struct node *n = s->node;
+	int others = hweight32(world.nodes) - 1;
+
+	for_each_volume(v)
+		if (n->diskless || !judge_give_up(n, v, "the disk is destroyed"))
+			return;
+	node_crash(n);
+	judge_replace(n);
+	for_each_member(m)
+		if (m->life && flag(s, "forget"))
+			job_start(m->life, s->text, forget_job, s);
+	for (int tries = 0; flag(s, "forget") && s->number[0] < others && tries < 50; tries++)
+		sim_sleep(100 * MSEC);
+	n->replaced = true;
+	for_each_volume(v)
+		disk_create(n, v, world.day0 && s->number[0] == others, false);
+	boot(n);
+}
+
+static void do_cut(struct step *s)
+{
+	net_block(s->node->id, s->peer->id, true);
+	if (!flag(s, "one-way"))
+		net_block(s->peer->id, s->node->id, true);
+}
+
+static void do_isolate(struct step *s)
+{
+	for_each_id(peer, s->node->peers) {
+		net_block(s->node->id, peer, true);
+		net_block(peer, s->node->id, true);
+		if (flag(s, "reset") && s->node->life)
+			net_reset(s->node->life, peer);
+		if (flag(s, "reset") && world.node[peer]->life)
+			net_reset(world.node[peer]->life, s->node->id);
+	}
+}
+
+static void do_mend(struct step *s)
+{
+	net_block(s->node->id, s->peer->id, false);
+	net_block(s->peer->id, s->node->id, false);
+}
+
+static void do_heal(struct step *s)
+{
+	for_each_member(n)
+		for_each_id(peer, n->peers)
+			net_block(n->id, peer, false);
+	for_each_member(n)
+		boot(n);
+}
+
+static void do_fail(struct step *s)
+{
+	s->node->vol[s->vol].armed[flag(s, "read") ? FAIL_READ : flag(s, "flush") ? FAIL_FLUSH :
+				   flag(s, "meta") ? FAIL_META : FAIL_WRITE] = s->number[0];
+}
+
+static void do_nomem(struct step *s)
+{
+	world.nomem = s->number[0];
+	world.nomem_until = sim_now() + s->number[1] * MSEC;
+}
+
+static void do_hostile(struct step *s)
+{
+	world.hostile = s->number[0];
+	judge_ruin("the peers are hostile");
+}
+
+/* ---- requests ---- */
+
+static void submit_on_primaries(const struct io *io)
+{
+	for_each_member(n) {
+		node_look(n);
+		if (n->view.primary && (!world.net_conf.two_primaries || draw(3)))
+			app_submit(n->life, io);
+	}
+}
+
+static void do_io(struct step *s)
+{
+	static const char kinds[] = "rwzdf";
+	struct io io = {
+		.kind = strchr(kinds, *s->word[0]) - kinds, .vol = s->vol, .sector = s->number[0],
+		.count = s->number[1], .fua = flag(s, "fua"), .preflush = flag(s, "preflush"),
+	};
+
+	if (io.count || io.kind == IO_FLUSH)
+		submit_on_primaries(&io);
+}
+
+static void do_peek(struct step *s)
+{
+	app_submit(s->node->life, &(struct io){ .vol = s->vol, .sector = s->number[0], .count = s->number[1] ?: 1,
+						.read_only = true });
+}
+
+static void load_thread(void *arg)
+{
+	struct step *s = arg;
+
+	for (u64 i = 0; i < s->number[0] && !s->done; i++) {
+		struct io io = { .kind = draw(4) ? IO_WRITE : IO_READ, .vol = draw(world.volumes) };
+		u64 blocks = world.sectors[io.vol] / 8;
+
+		io.count = 8 * (flag(s, "large") && !draw(4) ? 1 + draw(draw(8) ? 16 : 256) : 1);
+		io.sector = 8 * (flag(s, "spread") ? draw(blocks) : draw(16));
+		if (flag(s, "discard") && !draw(5)) {
+			io.kind = draw(2) ? IO_DISCARD : IO_ZERO;
+		} else if (flag(s, "flush") && !draw(5)) {
+			io = (struct io){ .kind = IO_FLUSH, .vol = io.vol };
+		} else if (flag(s, "unaligned") && draw(2)) {
+			io.sector += draw(8);
+			io.count += draw(8) - 7;
+		}
+		io.fua = io.kind == IO_WRITE && flag(s, "flush") && !draw(6);
+		io.preflush = io.kind == IO_WRITE && flag(s, "flush") && !draw(12);
+		submit_on_primaries(&io);
+		sim_sleep(draw(2 * s->number[1] * USEC + 1));
+	}
+}
+
+static struct step *loads[256];
+static int n_loads;
+
+static void do_load(struct step *s)
+{
+	if (n_loads == ARRAY_SIZE(loads))
+		return;
+	loads[n_loads++] = s;
+	sim_thread(load_thread, s, "load");
+}
+
+static const struct verb verbs[] = {
+	{ "seed", "#", "decides all timing", .setup = true },
+	{ "node", "# [diskless] [external] [cache]", "a node id; external metadata; a volatile cache", do_node, .setup = true },
+	{ "volume", "#", "KiB; the default is one of 1 MiB", do_volume, .setup = true },
+	{ "unlink", "np", "no connection between these is configured", do_unlink, .setup = true },
+	{ "option", "ww", "any option of drbdsetup, in the kernel's units, on all nodes", do_option, .setup = true },
+	{ "world", "w#", "{net,disk,helper}-latency in us, net-buffer in KiB, spare-slots, protocol version", do_world, .setup = true },
+	{ "allow", "w", "torn blocks; overlap of requests; reckless: the last good disk may fail", do_allow, .setup = true },
+	{ "start", " [day0] [sync]", "create, connect, and skip the initial sync, or only begin it", do_start },
+	{ "wait", "#", "ms", do_wait },
+	{ "settle", "", "wait until all is in sync, or nothing happens for 5 s", do_settle },
+	{ "read", "v##", "sector and count; all requests go to each Primary, and are not waited for", do_io },
+	{ "write", "v## [fua] [preflush]", "", do_io },
+	{ "zero", "v##", "", do_io },
+	{ "discard", "v##", "", do_io },
+	{ "flush", "v", "", do_io },
+	{ "load", "## [large] [spread] [unaligned] [discard] [flush]", "so many requests, so many us apart", do_load },
+	{ "peek", "Nv##", "open read-only, read, close", do_peek },
+	{ "open", "Nv", "for writing, which may promote", .command = do_open },
+	{ "close", "N", "", .command = do_close },
+	{ "primary", "N [force]", "and read back the last writes", .command = do_primary },
+	{ "secondary", "N [force]", "", .command = do_secondary },
+	{ "up", "N", "drbdadm adjust", .command = do_up },
+	{ "down", "N", "", .command = do_down },
+	{ "connect", "Np", "", .command = do_connect },
+	{ "disconnect", "Np [force]", "", .command = do_disconnect },
+	{ "attach", "Nv", "", .command = do_attach },
+	{ "detach", "Nv [force]", "like the next three, fail and replace: not the last good disk", .command = do_detach },
+	{ "outdate", "Nv", "", .command = do_outdate },
+	{ "invalidate", "Nv", "", .command = do_invalidate },
+	{ "invalidate-remote", "Npv", "", .command = do_invalidate_peer },
+	{ "verify", "Npv", "", .command = do_verify },
+	{ "pause-sync", "Npv", "", .command = do_pause },
+	{ "resume-sync", "Npv", "", .command = do_unpause },
+	{ "suspend-io", "N [flush]", "", .command = do_suspend },
+	{ "resume-io", "N", "", .command = do_resume },
+	{ "set", "Nww", "change an option", .command = do_set },
+	{ "grow", "v#", "all backing disks, by KiB", do_grow },
+	{ "resize", "Nv [clean]", "", .command = do_resize },
+	{ "kill", "N", "all commands that run there", do_kill },
+	{ "crash", "N", "power off", do_crash },
+	{ "blackout", "", "all nodes", do_blackout },
+	{ "boot", "n", "power on, and up", do_boot },
+	{ "replace", "n [forget]", "by a node with new disks; after forget-peer, thin if the others are", do_replace },
+	{ "cut", "np [one-way]", "nothing passes, and nobody is told", do_cut },
+	{ "isolate", "n [reset]", "cut from all; with reset, all notice at once", do_isolate },
+	{ "reset", "Np", "this end fails; the other one is half open", do_reset },
+	{ "stall", "np# [control]", "one stream in one direction, for ms", do_stall },
+	{ "mend", "np", "undo a cut", do_mend },
+	{ "heal", "", "undo all cuts, and boot all nodes", do_heal },
+	{ "fail", "nv# [read] [write] [flush] [meta]", "so many of the next such requests", do_fail },
+	{ "hang", "n#", "the disks, for ms", do_hang },
+	{ "nomem", "##", "per cent of allocations fail, for ms", do_nomem },
+	{ "hostile", "#", "so many packets of 1000 are mutated", do_hostile },
+};
+
+void schedule_list_steps(FILE *to)
+{
+	for (const struct verb *verb = verbs; verb < verbs + ARRAY_SIZE(verbs); verb++) {
+		int n = fprintf(to, "  %s", verb->name);
+		const char *a;
+
+		for (a = verb->args; *a && *a != ' '; a++)
+			n += fprintf(to, *a == 'p' ? " PEER" : *a == 'v' ? " VOLUME" : *a == '#' ? " NUMBER" :
+					 *a == 'w' ? " WORD" : " NODE");
+		n += fprintf(to, "%s", a);
+		fprintf(to, "%*s%s\n", *verb->help ? max(44 - n, 2) : 0, "", verb->help);
+	}
+}
+
+/* Returns NULL if the step is about something that does not exist. */
+static struct step *step_parse(const char *text)
+{
+	struct step *s = calloc(1, sizeof(*s));
+	int numbers = 0, used, i = 1;
+
+	s->text = text;
+	while (s->words < ARRAY_SIZE(s->word) && sscanf(text, "%47s%n", s->word[s->words], &used) == 1) {
+		text += used;
+		s->words++;
+	}
+	for (s->verb = verbs; strcmp(s->verb->name, s->word[0]);)
+		if (++s->verb == verbs + ARRAY_SIZE(verbs))
+			bad_schedule(s->text, "unknown step");
+	for (const char *a = s->verb->args; *a && *a != ' '; a++, i++) {
+		u64 value = strtoull(s->word[i], NULL, 0);
+		struct node *n = value < DRBD_NODES ? world.node[value] : NULL;
+
+		if (i == s->words)
+			bad_schedule(s->text, "too few arguments");
+		if (*a == '#')
+			s->number[numbers++] = value;
+		else if (*a == 'v')
+			s->vol = value;
+		else if (*a != 'w')
+			*(*a == 'p' ? &s->peer : &s->node) = n;
+		if (*a == 'v' ? value >= world.volumes : strchr("Nnp", *a) && (!n || (*a == 'N' && !n->life)))
+			return NULL;
+	}
+	for (; i < s->words; i++)
+		if (strcmp(s->word[i], "&") && !strstr(s->verb->args, s->word[i]))
+			bad_schedule(s->text, "unknown flag");
+	return s->peer && !(s->node->peers & ID(s->peer)) ? NULL : s;
+}
+
+static void command_job(struct life *life, void *arg)
+{
+	struct step *s = arg;
+
+	s->verb->command(life, s);
+	s->done = true;
+}
+
+static void step_run(struct step *s)
+{
+	if (s->verb->run)
+		s->verb->run(s);
+	if (!s->verb->command)
+		return;
+	job_start(s->node->life, s->text, command_job, s);
+	for (u64 pause = 128 * USEC; !flag(s, "&") && !s->done && pause < 300 * MSEC; pause *= 2)
+		sim_sleep(pause);
+}
+
+/* ---- the end of each schedule ---- */
+
+static void unpause_job(struct life *life, void *force)
+{
+	struct view view = life->node->view;
+
+	if (view.suspended_by_user && (!view.suspended_by_fault || view.connected == life->node->peers || force))
+		ADMIN(life, 0, NONE, resume_io);
+	for_each_volume(v)
+		for_each_id(peer, view.vol[v].paused)
+			ADMIN(life, v, peer, resume_sync);
+}
+
+static void disconnect_job(struct life *life, void *unused)
+{
+	for_each_id(peer, life->node->peers)
+		ADMIN(life, NONE, peer, disconnect, true);
+}
+
+static void discard_job(struct life *life, void *winner)
+{
+	ADMIN(life, NONE, ((struct node *)winner)->id, connect, &(struct drbd_connect_parms){ .discard_my_data = true });
+}
+
+static void connect_job(struct life *life, void *peer)
+{
+	ADMIN(life, NONE, ((struct node *)peer)->id, connect, &(struct drbd_connect_parms){});
+}
+
+static void demote_job(struct life *life, void *force)
+{
+	demote(life, force);
+}
+
+static void audit_job(struct life *life, void *unused)
+{
+	if (succeeded(ADMIN(life, NONE, NONE, primary, false)))
+		app_read_back(life, 32);
+}
+
+static bool app_is_open(const struct life *life)
+{
+	for_each_volume(v)
+		if (life->open[v])
+			return true;
+	return false;
+}
+
+static bool needs_adjust(const struct node *n)
+{
+	for_each_volume(v)
+		if (!n->diskless && n->view.vol[v].disk == DRBD_D_DISKLESS)
+			return true;
+	return !n->life || !n->life->configured || n->view.standalone;
+}
+
+/* The operator's part. A Primary that has been overtaken cannot reconnect, and may need force. */
+static void operate(bool keep_primary, bool force)
+{
+	judge_observe();
+	for_each_member(n) {
+		if (needs_adjust(n))
+			boot(n);
+		for_each_volume(v) {
+			if (!n->vol[v].outdated || n->view.connected != n->peers || job_pending(n->life))
+				continue;
+			n->vol[v].outdated = false;
+			if (n->view.vol[v].disk == DRBD_D_OUTDATED)
+				job_start(n->life, "disconnect", disconnect_job, NULL);
+		}
+		job_start(n->life, "resume", unpause_job, (void *)(long)(force && !n->view.primary));
+		if (n->view.primary ? !keep_primary : n->life->ios || app_is_open(n->life))
+			job_start(n->life, "secondary", demote_job, (void *)(long)(force && n->view.primary));
+	}
+}
+
+static const char *bits_class;
+static char bits_detail[300];
+
+/* Returns false if there is a split brain, or no good data. */
+static bool come_to_rest(bool keep_primary, const char *when)
+{
+	const char *why = NULL;
+
+	say(1, "-- %s", when);
+	for (int round = 0; round < 7 && !world.split_brain; round++) {
+		unsigned long changes = 0;
+
+		for_each_member(n)
+			if (keep_primary && n->life && n->life->failed)
+				return true;
+		operate(keep_primary, round >= 2 && !keep_primary);
+		why = wait_for(why_not_at_rest, round < 6 ? 8 * SEC : 60 * SEC);
+		if (world.ruined && round >= 3)
+			return false;
+		if (why)
+			continue;
+		for_each_member(n)
+			changes += n->view.changes;
+		sim_sleep(2 * SEC);
+		why = why_not_at_rest();
+		for_each_member(n)
+			changes -= n->view.changes;
+		if (!why && !changes)
+			break;
+		why = why ?: UNREST("no rest: states keep changing", "although all is in sync");
+	}
+	if (world.split_brain || world.ruined)
+		return false;
+	/* Wrong data is the worse fault. */
+	if (!why || !why_not_in_sync())
+		judge_at_rest();
+	if (why)
+		unrest_failure(why, when);
+	/* That is harmless by comparison, and must not hide what else is wrong. */
+	if (!bits_class) {
+		bits_class = wait_for(why_bits_are_set, 10 * SEC);
+		snprintf(bits_detail, sizeof(bits_detail), "%s (%s)", unrest, when);
+		if (bits_class && verbose)
+			say_line("judge: %s: %s", bits_class, bits_detail);
+	}
+	return true;
+}
+
+static struct node *winner, *victim;
+
+static const char *why_not_discarded(void)
+{
+	judge_observe();
+	for_each_volume(v)
+		if (winner->view.vol[v].repl[victim->id] != DRBD_R_ESTABLISHED ||
+		    victim->view.vol[v].repl[winner->id] != DRBD_R_ESTABLISHED ||
+		    victim->view.vol[v].disk != DRBD_D_UP_TO_DATE)
+			return UNREST("discard-my-data does not end a split brain", "n%d/%d against n%d", victim->id, v,
+				      winner->id);
+	return NULL;
+}
+
+/* As split-brain.rst says. Returns false if that is not the simple case of two disks. */
+static bool resolve_split_brain(void)
+{
+	const char *why;
+
+	for_each_member(n) {
+		if (n->diskless)
+			continue;
+		if (winner && victim)
+			return false;
+		*(winner ? &victim : victim || draw(2) ? &winner : &victim) = n;
+	}
+	if (!winner || !victim || world.ruined || world.partial_mesh || world.net_conf.fencing_policy)
+		return false;
+	say(1, "-- the split brain is resolved in favor of n%d", winner->id);
+	for (int round = 0; round < 2; round++) {
+		judge_observe();
+		for_each_member(n) {
+			job_start(n->life, "secondary", demote_job, (void *)(long)n->view.primary);
+			job_start(n->life, "disconnect", disconnect_job, NULL);
+			job_start(n->life, "resume", unpause_job, NULL);
+		}
+		sim_sleep(5 * SEC);
+		world.split_brain = false;
+		why = wait_for(why_busy, 60 * SEC);
+		if (why)
+			unrest_failure(why, "after a split brain");
+	}
+	judge_observe();
+	for_each_volume(v)
+		if (winner->view.vol[v].disk != DRBD_D_UP_TO_DATE || victim->view.vol[v].disk < DRBD_D_INCONSISTENT)
+			return false;
+	judge_discard();
+	job_start(victim->life, "connect", discard_job, winner);
+	job_start(winner->life, "connect", connect_job, victim);
+	why = wait_for(why_not_discarded, 30 * SEC);
+	if (why)
+		unrest_failure(why, "two disks, both Secondary");
+	return come_to_rest(false, "the split brain is resolved");
+}
+
+static const char *why_not_gone(void)
+{
+	struct life *life;
+
+	list_for_each_entry(life, &world.lives, list)
+		if (!life->gone)
+			return UNREST("teardown hangs", "%s, in %s", life->name, job_pending(life) ?: "a forced command");
+	return NULL;
+}
+
+static void finish(void)
+{
+	int primaries = 0, pick = draw(hweight32(world.nodes));
+	bool hostile = world.hostile, stale = false, fine;
+	const char *why;
+
+	while (n_loads--)
+		loads[n_loads]->done = true;
+	world.nomem = 0;
+	for_each_member(n) {
+		n->hangs_until = 0;
+		for_each_id(peer, n->peers)
+			for (int stream = 0; stream < 2; stream++)
+				net_stall(n->id, peer, stream, 0);
+		for_each_volume(v)
+			memset(n->vol[v].armed, 0, sizeof(n->vol[v].armed));
+	}
+	do_heal(NULL);
+	wait_for(why_busy, 5 * SEC);
+	judge_observe();
+	for_each_member(n) {
+		primaries += n->view.primary;
+		stale |= n->view.primary && judge_is_stale(n);
+	}
+	world.hostile = 0;
+	fine = !hostile;
+	if (fine && primaries == 1 && !stale && !world.partial_mesh)
+		fine = come_to_rest(true, "the faults have ended; the Primary stays");
+	fine = fine && come_to_rest(false, "the faults have ended; all are Secondary");
+	if (world.split_brain)
+		fine = resolve_split_brain();
+	for_each_member(n) {
+		if (!fine || pick--)
+			continue;
+		say(1, "-- n%d reads back", n->id);
+		job_start(n->life, "primary", audit_job, NULL);
+		why = wait_for(why_busy, 60 * SEC);
+		if (why)
+			unrest_failure(why, "reading back");
+	}
+	say(1, "-- the end");
+	for_each_member(n) {
+		if (fine && n->life && draw(2)) {
+			job_start(n->life, "down", node_down, NULL);
+			why = wait_for(why_busy, 90 * SEC);
+			if (why)
+				unrest_failure(why, "at the end");
+		}
+	}
+	world.ruined = "the schedule has ended";
+	do_blackout(NULL);
+	world.split_brain = false;
+	why = wait_for(why_not_gone, 120 * SEC);
+	if (why)
+		unrest_failure(why, "at the end");
+}
+
+void schedule_run(char **lines, int count)
+{
+	bool started = false;
+
+	INIT_LIST_HEAD(&world.lives);
+	drbd_options_default(&drbd_res_options, &world.res_opts);
+	drbd_options_default(&drbd_disk_options, &world.disk_conf);
+	drbd_options_default(&drbd_net_options, &world.net_conf);
+	drbd_options_default(&drbd_peer_device_options, &world.peer_conf);
+	strscpy(world.net_conf.transport_name, "sim");
+	strscpy(world.net_conf.verify_alg, "crc32c");
+	world.net_latency = world.disk_latency = 100 * USEC;
+	world.helper_latency = 5 * MSEC;
+	world.net_buffer = 4 << 20;
+	world.max_protocol = DRBD_PROTO_9_MAX;
+	nodes_init();
+	for (int i = 0; i < count; i++) {
+		struct step *s = step_parse(lines[i]);
+
+		if (!s)
+			continue;
+		if ((s->verb->setup || s->verb->run == do_start) == started)
+			bad_schedule(lines[i], "on the wrong side of \"start\"");
+		started |= !s->verb->setup;
+		say(s->verb->setup ? 2 : 1, "-- %s", lines[i]);
+		step_run(s);
+		if (world.hostile && sim_allocated_bytes() > 256 << 20)
+			failure("unbounded memory", "%zu bytes", sim_allocated_bytes());
+	}
+	if (!started)
+		bad_schedule("start", "missing");
+	finish();
+	world.count[N_SECONDS] = sim_now() / SEC;
+	/* Handlers of deleted resources */
+	sim_sleep(10 * SEC + 50 * world.helper_latency);
+	net_exit();
+	sim_unload_driver();
+	if (sim_leaks(verbose ? stdout : NULL))
+		failure("memory leak", "%zu bytes", sim_allocated_bytes());
+	if (bits_class)
+		failure(bits_class, "%s", bits_detail);
+}

@@ -1,0 +1,278 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * A cluster around the real driver
+ *
+ * Each node is a resource of the one driver instance. plan.c draws a schedule as text, steps.c carries it out, node.c
+ * is the administrator, net.c and disk.c are the hardware, app.c is the application, and judge.c knows what was promised.
+ *
+ * Threads only switch inside calls of the kernel, so the state of the world needs no locks.
+ */
+#ifndef WORLD_H
+#define WORLD_H
+
+#include "sim.h"
+
+#include "netlink/command.h"
+#include "proto/names.h"
+
+#define VOLUMES		3
+#define MIN_SECTORS	2048ULL
+#define NONE		(-1)
+#define USEC		1000ULL
+#define MSEC		(1000 * USEC)
+#define SEC		(1000 * MSEC)
+
+/* The content of a sector is a stamp: the id of a write, or one of these. */
+#define STAMP_ZERO	0U
+#define STAMP_JUNK	0x80000000U	/* was there before DRBD */
+#define STAMP_GARBAGE	0xffffffffU	/* nobody wrote that to this sector */
+
+enum disk_fault { FAIL_READ, FAIL_WRITE, FAIL_FLUSH, FAIL_META, DISK_FAULTS };
+
+/* A disk, which outlasts the boots of its node */
+struct store {
+	u64 sectors;
+	bool cache;
+	u8 **now;		/* pages as they are read; NULL is zero */
+	u8 **old;		/* of dirty pages, what is on stable storage */
+	bool *dirty;
+	u32 *dirty_list, n_dirty;
+	struct list_head bios;
+	struct block_device *bdev;	/* in the present boot */
+};
+
+/* What "drbdsetup status" would show of a volume */
+struct volume_view {
+	enum drbd_disk disk;
+	bool quorum;
+	u8 repl[DRBD_NODES], peer_disk[DRBD_NODES];
+	u32 paused;
+};
+
+struct view {
+	bool primary, suspended, suspended_by_user, suspended_by_fault;
+	u32 connected, standalone, primaries;
+	unsigned long changes;
+	struct volume_view vol[VOLUMES];
+};
+
+/* A volume on a node. Moments are values of moment(). */
+struct replica {
+	struct store *data, *meta;	/* the same if the metadata is internal */
+	u64 meta_known_at;		/* capacity when drbdmeta last found the superblock */
+	u64 data_sectors;
+	int armed[DISK_FAULTS];		/* so many requests are to fail */
+	bool faulty;			/* has failed or been given up, and its state does not say so yet */
+	bool only_flush_failed;		/* that does not release it from its promises */
+	bool outdated;			/* by a command; only a new handshake undoes that */
+	bool behind;			/* a Primary has written without it */
+	u64 hit;			/* moment of the last fault or crash */
+	u64 good_since;			/* moment since which it is UpToDate */
+	u64 no_quorum_since;		/* a time, or 0 */
+};
+
+struct node {
+	int id, boots;
+	bool diskless, external, cache, replaced;
+	u32 peers;			/* those in its configuration */
+	u64 hangs_until;
+	struct life *life;		/* NULL while the power is off */
+	struct view view;
+	struct replica vol[VOLUMES];
+};
+
+/* One boot of a node. After a crash it lingers, cut off from everything, until it is torn down. */
+struct life {
+	struct list_head list;
+	struct node *node;
+	char name[16];
+	int serial;
+	bool dead, gone;
+	bool busy;			/* in up, down and the like */
+	bool configured;
+	struct drbd_resource *res;
+	wait_queue_head_t net_wait[DRBD_NODES];
+	struct endpoint *endpoint[DRBD_NODES];
+	struct mutex open_lock;
+	struct block_device *open[VOLUMES];
+	int ios, closing;
+	int tenure;			/* changes with the role */
+	bool failed;			/* a request has, in this tenure */
+	bool used[VOLUMES];		/* in this tenure */
+	unsigned long changes_at_ack[VOLUMES];	/* the state in which the last write completed */
+};
+
+enum io_kind { IO_READ, IO_WRITE, IO_ZERO, IO_DISCARD, IO_FLUSH };
+
+/* A request of the application */
+struct io {
+	u32 id;
+	enum io_kind kind;
+	bool fua, preflush, read_only;
+	struct life *life;
+	int vol, tenure;
+	u64 sector, count;
+	u64 start, end;			/* moments */
+	u64 start_time;
+	bool acked, flushed;
+	bool may_be_stale;		/* of a read */
+	const char *excuse;		/* why this write may be lost */
+	u32 offered;			/* nodes with a good disk when it was submitted */
+	u32 expected;			/* nodes that it was replicated to */
+	u32 dropped;			/* nodes that lost it with their cache */
+	u32 ordered;			/* nodes on which it is known to be stable */
+	struct completion done;
+};
+
+enum counter {
+	N_WRITES, N_EXCUSED, N_READS, N_STALE, N_PROMOTIONS, N_CRASHES, N_PACKETS, N_MUTATED, N_SPLIT, N_RUINED, N_SECONDS,
+	COUNTERS
+};
+
+struct world {
+	struct node *node[DRBD_NODES];
+	u32 nodes;
+	int volumes, slots;
+	u64 sectors[VOLUMES];
+	struct list_head lives;
+	struct drbd_res_opts res_opts;
+	struct drbd_disk_conf disk_conf;
+	struct drbd_net_conf net_conf;
+	struct drbd_peer_device_conf peer_conf;
+	u64 net_latency, net_buffer, disk_latency, helper_latency;
+	u64 max_protocol;		/* each node takes its peers for no newer than this */
+	bool day0, torn, overlap, reckless, partial_mesh;
+	int hostile;			/* packets of 1000 that are mutated */
+	int nomem;			/* allocations of 100 that fail */
+	u64 nomem_until;
+	u64 progress;			/* time of the last write to a data area */
+	bool split_brain;		/* one was reported */
+	const char *ruined;		/* why nothing is promised any more */
+	u64 *count;
+};
+
+extern struct world world;
+extern int verbose;
+
+#define for_each_id(id, mask) \
+	for (u32 left_##id = (mask), id; left_##id && (id = __builtin_ctz(left_##id), 1); left_##id &= left_##id - 1)
+#define for_each_member(n) \
+	for_each_id(id_##n, world.nodes) for (struct node *n = world.node[id_##n]; n; n = NULL)
+#define for_each_volume(v)	for (int v = 0; v < world.volumes; v++)
+#define ID(n)			(1U << (n)->id)
+#define say(level, ...)		do { if (verbose >= (level)) say_line(__VA_ARGS__); } while (0)
+
+/* main.c */
+void __printf(1, 2) say_line(const char *format, ...);
+void __noreturn __printf(2, 3) failure(const char *class, const char *format, ...);
+void __noreturn bad_schedule(const char *line, const char *why);
+u64 draw(u64 limit);
+u64 draw_delay(u64 typical);
+
+/* plan.c */
+struct plan_limits {
+	u64 only, without, with;
+	int min_nodes, max_nodes;
+	bool hostile;
+};
+
+u64 plan_features(const char *names);
+void plan_list_features(FILE *to);
+char *plan_draw(u64 seed, const struct plan_limits *limits);
+
+/* steps.c */
+void schedule_run(char **lines, int count);
+void schedule_list_steps(FILE *to);
+
+/* node.c */
+struct call {
+	struct drbd_cmd cmd;
+	struct drbd_texts texts;
+	struct life *life;
+	int vol, peer;
+};
+
+#define NO_SUCH_OBJECT	(-1000)
+#define ADMIN(life, vol, peer, op, ...) ({								\
+	struct call call_;										\
+	call_end(&call_, #op, call_begin(&call_, life, vol, peer, #op) ?				\
+			      drbd_nl_commands()->op(&call_.cmd, ##__VA_ARGS__) : NO_SUCH_OBJECT); })
+
+static inline bool succeeded(int rv)
+{
+	return rv >= DRBD_SS_SUCCESS && rv <= DRBD_NO_ERROR;
+}
+
+static inline unsigned int minor_of(const struct life *life, int vol)
+{
+	return life->serial * 10 + vol;
+}
+
+bool call_begin(struct call *call, struct life *life, int vol, int peer, const char *op);
+int call_end(struct call *call, const char *op, int rv);
+void job_start(struct life *life, const char *what, void (*fn)(struct life *life, void *arg), void *arg);
+void jobs_kill(const struct life *life);
+const char *job_pending(const struct life *life);
+struct life *life_by_name(const char *name);
+void nodes_init(void);
+void node_look(struct node *n);
+void node_boot(struct node *n);
+void node_crash(struct node *n);
+void node_up(struct life *life, void *unused);
+void node_down(struct life *life, void *unused);
+int node_attach(struct life *life, int vol);
+bool node_out_of_sync(struct node *n, int vol, int peer, u64 *sectors);
+int node_helper(char **argv, char **envp);
+void nodes_print(void);
+
+/* net.c */
+void net_init(void);
+void net_exit(void);
+void net_block(int from, int to, bool blocked);
+void net_stall(int from, int to, int stream, u64 ns);
+void net_reset(struct life *life, int peer);
+void net_crash(struct life *life);
+void net_pages_reused(struct life *life, u32 stamp);
+u64 net_alive_since(const struct node *a, const struct node *b);
+bool net_loss_unnoticed(void);
+
+/* disk.c */
+void stamp_fill(void *sector_data, u32 stamp, u64 sector);
+u32 stamp_of(const void *sector_data, u64 sector);
+u32 disk_stamp(const struct store *s, u64 sector, bool stable);
+u64 disk_first_difference(const struct store *a, const struct store *b, u64 sectors);
+void disk_create(struct node *n, int vol, bool thin, bool in_sync);
+void disk_plug(struct life *life, int vol);
+void disk_grow(struct node *n, int vol);
+void disk_power_off(struct node *n, int vol);
+bool disk_idle(const struct replica *r);
+void disk_apply_al(struct node *n, int vol);
+void disk_outdate(struct node *n, int vol);
+
+/* app.c */
+extern struct io **ios;
+extern u32 n_ios;
+#define for_each_io(x) for (struct io **at_##x = ios, *x; at_##x < ios + n_ios && (x = *at_##x); at_##x++)
+
+const char *io_text(const struct io *io);
+void app_submit(struct life *life, const struct io *request);
+bool app_open(struct life *life, int vol);
+bool app_close(struct life *life, u64 patience);
+void app_read_back(struct life *life, unsigned int writes);
+
+/* judge.c */
+u64 moment(void);
+void judge_observe(void);
+void judge_submit(struct io *io);
+void judge_complete(struct io *io, bool ok, const u8 *data);
+void judge_disk_write(struct node *n, int vol, u32 stamp);
+void judge_power_off(struct node *n);
+bool judge_give_up(struct node *n, int vol, const char *how);
+void judge_replace(struct node *n);
+void judge_discard(void);
+void judge_ruin(const char *why);
+void judge_split_brain(struct node *n, int peer, bool by_policy);
+bool judge_is_stale(const struct node *n);
+void judge_at_rest(void);
+
+#endif
