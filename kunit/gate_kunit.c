@@ -48,6 +48,8 @@ static void gate_sends_back_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_must_readmit_write(&gate));
 	gate = (struct drbd_admit_state) { .suspended = true };
 	KUNIT_EXPECT_TRUE(test, drbd_must_readmit_write(&gate));
+	gate = (struct drbd_admit_state) { .unstable = true };
+	KUNIT_EXPECT_TRUE(test, drbd_must_readmit_write(&gate));
 	gate = (struct drbd_admit_state) { .want_new_uuid = true };
 	KUNIT_EXPECT_TRUE(test, drbd_must_readmit_write(&gate));
 	/* drbd_admit_request() would readmit it at once. */

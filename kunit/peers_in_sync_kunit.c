@@ -185,6 +185,9 @@ static void in_sync_nodes_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&quiet, peers, 5), BIT_ULL(5));
 	/* But an equally bad disk counts, or the two would never converge. */
 	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&behind, peers, 5), BIT_ULL(5) | BIT_ULL(2));
+	/* A better disk may have writes for which there are no bits here. */
+	peers[2].disk = DRBD_D_UP_TO_DATE;
+	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&behind, peers, 5), BIT_ULL(5));
 	peers[2].repl = R(SYNC_SOURCE);
 	peers[2].disk = DRBD_D_INCONSISTENT;
 	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&quiet, peers, 5), BIT_ULL(5) | BIT_ULL(2));

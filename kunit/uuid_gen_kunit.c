@@ -303,6 +303,7 @@ static void uuid_forget_test(struct kunit *test)
 	drbd_uuid_set_slot(&f->ids, 3, D, 4);
 	drbd_uuid_forget_peer(&f->ids, 1, 0);
 	KUNIT_EXPECT_EQ(test, slot->uuid, D);
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_in_history(f->ids.history, A));
 	KUNIT_EXPECT_EQ(test, slot->dagtag, 4);
 	KUNIT_EXPECT_EQ(test, slot->flags, 0U);
 	KUNIT_EXPECT_EQ(test, slot->bitmap_index, -1);

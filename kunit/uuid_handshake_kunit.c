@@ -576,8 +576,12 @@ static void handshake_now_crashed_test(struct kunit *test)
 	drbd_uuid_compare_now(h, DRBD_COMPARE_AFTER_UNSTABLE, &r);
 	KUNIT_EXPECT_TRUE(test, r.reconnect);
 	KUNIT_EXPECT_EQ(test, r.repl, OFF);
-	/* With quorum it cannot have written alone. */
+	/* Quorum does not help if no other disk shares its generation. */
 	h->sb.quorum = true;
+	drbd_uuid_compare_now(h, DRBD_COMPARE_AFTER_UNSTABLE, &r);
+	KUNIT_EXPECT_TRUE(test, r.reconnect);
+	/* If one does, it cannot have written alone. */
+	((struct drbd_uuids *)h->c.ids)->slots[4].flags = DRBD_MDF_HAVE_BITMAP;
 	drbd_uuid_compare_now(h, DRBD_COMPARE_AFTER_UNSTABLE, &r);
 	KUNIT_EXPECT_FALSE(test, r.reconnect);
 	KUNIT_EXPECT_EQ(test, r.repl, WFT);

@@ -202,6 +202,8 @@ static const struct received_row receiveds[] = {
 		GOT_STABLE | DRBD_UUID_FLAG_CRASHED_PRIMARY, DRBD_RECV_REPLY },
 	{ "got stable, is UpToDate as this one is not", SEC, 5, A, SEC, 9, 10, A,
 		GOT_STABLE | DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM, DRBD_RECV_REPLY_DISKS },
+	{ "got stable, is Consistent and this one Inconsistent", SEC, 5, A, SEC, 8, 10, A,
+		GOT_STABLE | DRBD_UUID_FLAG_CRASHED_PRIMARY, DRBD_RECV_REPLY_DISKS },
 	{ "got stable, is UpToDate and claims nothing", SEC, 5, A, SEC, 9, 10, A, GOT_STABLE,
 		DRBD_RECV_REPLY },
 	{ "got stable, crashed, other data", SEC, 9, A, SEC, 6, 10, B,

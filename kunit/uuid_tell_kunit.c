@@ -297,8 +297,10 @@ static void claims_test(struct kunit *test)
 	f->view[3].dirty_bits = 7;
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, true));
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 3, true));
-	/* The peer is stable and made no claim. */
+	/* The peer is stable and made no claim, but node 3 may make one. */
 	f->view[1].flags = DRBD_UUID_FLAG_STABLE;
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, true));
+	f->view[3].dirty_bits = 0;
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, true));
 	f->view[1].flags |= LOST;
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, true));
@@ -324,15 +326,17 @@ static void claims_nothing_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, true));
 }
 
-/* A Primary that reads remotely marks disks with other data Consistent. */
+/* A Primary sends no writes to a Consistent disk. */
 static void uuid_weak_distrusted_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, C);
 
 	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
 	add_peer(f, 2, DRBD_D_CONSISTENT, DRBD_R_ESTABLISHED);
-	f->env.role = DRBD_ROLE_PRIMARY;
+	f->env.role = DRBD_ROLE_SECONDARY;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_weak_nodes(&f->env, 0), ~7ULL);
+	f->env.role = DRBD_ROLE_PRIMARY;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_weak_nodes(&f->env, 0), ~3ULL);
 	f->env.disk = DRBD_D_DISKLESS;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_weak_nodes(&f->env, 0), ~2ULL);
 }

@@ -97,6 +97,10 @@ STATES = [
     ("primary s", -1, None),
     ("connect r 1 --discard-my-data", 125, None),
     ("outdate 1", -6, None),
+    ("attach 4 $DISK2 $DISK2 internal", 0, None),
+    ("new-current-uuid 4", 0, None),
+    ("new-current-uuid --force-resync 4", 162, "needs new metadata, but volume 0 has current UUID"),
+    ("detach 4", 0, None),
     ("detach 4", 0, None),
     ("secondary r", -12, r"/dev/drbd0 open_cnt:1, writable:1; list of openers follows\n"
                          r".*drbd0 opened by \w+ \(pid \d+\) at 20\d\d-\d\d-\d\d \d\d:\d\d:\d\d\.\d{3}"),

@@ -125,6 +125,26 @@ def test_findings_of_a_verify_start_no_resync(cluster):
     finish(lab, resource)
 
 
+@long
+@pytest.mark.parametrize("differs", [False, True])
+def test_leftover_bits_are_rechecked(cluster, differs):
+    """A Primary's disk comes back with its activity log marked. Only a real difference takes a resync."""
+    lab, resource = bring_up(cluster, 2, disk=FAST)
+    skip_initial_sync(lab, resource)
+    primary, peer = lab
+    resource.primary(primary)
+    primary.sh(f"dd if=/dev/urandom of={resource.device} bs=4k count=1 oflag=direct")
+    primary.sh(f"drbdadm detach {resource.name}")
+    if differs:
+        damage(peer, [5])
+    primary.sh(f"drbdadm attach {resource.name}")
+    nothing_left(lab, resource)
+    assert (b"began resync" in peer.console.read_bytes()) == differs
+    assert_identical(resource)
+    resource.secondary(primary)
+    finish(lab, resource)
+
+
 def test_second_source_is_not_left_suspended(cluster):
     """The resync from one source makes the paused one from another unnecessary."""
     lab, resource = bring_up(cluster, disk=SLOW)

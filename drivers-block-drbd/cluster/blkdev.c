@@ -50,9 +50,9 @@ static void drbd_open_check_state(struct drbd_device *dev,
 	open->fail_io = s->old.fail_io;
 	*tid = drbd_pending_twopc_tid(res);
 	open->twopc_active = tp->state != DRBD_TWOPC_IDLE;
-	open->demoting = open->twopc_active &&
-			 tp->msg.initiator == res->node_id &&
-			 drbd_twopc_role_value(&tp->msg) == DRBD_ROLE_SECONDARY;
+	open->changing_role =
+		open->twopc_active && tp->msg.initiator == res->node_id &&
+		drbd_twopc_role_value(&tp->msg) != DRBD_ROLE_UNKNOWN;
 	open->first = !dev->openers;
 	open->auto_promote = res->opts.auto_promote;
 	open->read = (struct drbd_read_open_input) {

@@ -263,12 +263,20 @@ static int uuid_find_own_slot(const struct drbd_uuid_compare_input *c, u64 uuid)
 	return DRBD_NO_NODE;
 }
 
-static bool histories_intersect(const u64 *a, const u64 *b)
+/* A UUID only enters the history when it leaves the slots, so look at both. */
+static bool uuid_common_ancestor(const struct drbd_uuid_compare_input *c)
 {
-	int i;
+	int unalloc, i;
+	u64 mask = drbd_uuid_sent_mask(c->ids, c->peer, c->proto, &unalloc);
 
-	for (i = 0; i < DRBD_HISTORY_UUIDS && a[i]; i++) {
-		if (drbd_uuid_in_history(b, a[i]))
+	for (i = 0; i < DRBD_HISTORY_UUIDS && c->ids->history[i]; i++) {
+		if (drbd_peer_has_uuid(c->view, c->ids->history[i]))
+			return true;
+	}
+	for (i = 0; i < DRBD_NODES; i++) {
+		if (mask & drbd_node_mask(i) &&
+		    !drbd_uuid_unset(c->ids->slots[i].uuid) &&
+		    drbd_peer_has_uuid(c->view, c->ids->slots[i].uuid))
 			return true;
 	}
 	return false;
@@ -322,6 +330,17 @@ static bool uuid_compare_bitmaps(const struct drbd_uuid_compare_input *c,
 	return false;
 }
 
+/*
+ * Has this disk begun a resync, but never finished one or rotated its UUID? Its
+ * UUID may then be known to that source only; see drbd_uuid_start_target().
+ */
+static bool uuid_in_first_resync(u64 flags, u64 uuid, u64 bitmap_uuid,
+				 const u64 *history)
+{
+	return flags & DRBD_UUID_FLAG_INCONSISTENT && !history[0] &&
+	       drbd_uuid_equal(bitmap_uuid, uuid);
+}
+
 /* At most older generations are in common. */
 static bool uuid_compare_histories(const struct drbd_uuid_compare_input *c,
 				   struct drbd_uuid_decision *d)
@@ -330,6 +349,10 @@ static bool uuid_compare_histories(const struct drbd_uuid_compare_input *c,
 	const u64 *theirs = c->view->history;
 	u64 bs = c->ids->slots[c->peer].uuid;
 	u64 bp = c->view->bitmap[c->ids->self];
+	bool new_disk = uuid_in_first_resync(c->flags, c->self, bs, own);
+	bool peer_new_disk = uuid_in_first_resync(c->view->flags,
+						  c->view->current_uuid, bp,
+						  theirs);
 	bool is_older = drbd_uuid_in_history(theirs, c->self);
 	bool is_newer = drbd_uuid_in_history(own, c->view->current_uuid);
 
@@ -350,9 +373,15 @@ static bool uuid_compare_histories(const struct drbd_uuid_compare_input *c,
 				   DRBD_RULE_HISTORY_BOTH);
 	if (bs && drbd_uuid_equal(bs, bp))
 		return uuid_decide(d, DRBD_SPLIT_BRAIN, DRBD_RULE_BITMAP_BOTH);
-	if (histories_intersect(own, theirs))
+	if (uuid_common_ancestor(c))
 		return uuid_decide(d, DRBD_SPLIT_BRAIN_DISCONNECT,
 				   DRBD_RULE_HISTORY_BOTH);
+	if (new_disk && !(c->view->flags & DRBD_UUID_FLAG_INCONSISTENT))
+		return uuid_decide(d, DRBD_TARGET_SET_BITMAP,
+				   DRBD_RULE_JUST_CREATED_SELF);
+	if (peer_new_disk && !(c->flags & DRBD_UUID_FLAG_INCONSISTENT))
+		return uuid_decide(d, DRBD_SOURCE_SET_BITMAP,
+				   DRBD_RULE_JUST_CREATED_PEER);
 	return uuid_decide(d, DRBD_UNRELATED_DATA, DRBD_RULE_HISTORY_BOTH);
 }
 
@@ -415,6 +444,20 @@ void drbd_uuid_compare(const struct drbd_uuid_compare_input *c,
 		uuid_compare_histories(c, d);
 }
 
+/* No slot may be left with @uuid or one of the abandoned generations. */
+static void uuid_revert(struct drbd_uuids *ids,
+			const struct drbd_peer_uuids *view, u64 uuid)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (drbd_uuid_equal(ids->slots[n].uuid, uuid) ||
+		    !drbd_peer_has_uuid(view, ids->slots[n].uuid))
+			drbd_uuid_set_slot(ids, n, 0, 0);
+	}
+	drbd_uuid_set_current(ids, uuid, DRBD_ROLE_SECONDARY);
+}
+
 /* Apply @fix to the local UUIDs or to the copy of the 8.4 peer's. */
 void drbd_uuid_compare_fix(struct drbd_uuids *ids, struct drbd_peer_uuids *view,
 			   int peer, enum drbd_uuid_fix fix, u64 dagtag)
@@ -441,6 +484,9 @@ void drbd_uuid_compare_fix(struct drbd_uuids *ids, struct drbd_peer_uuids *view,
 		drbd_uuid_set_slot(ids, peer, ids->history[0], dagtag);
 		memmove(&ids->history[0], &ids->history[1], rest);
 		ids->history[DRBD_HISTORY_UUIDS - 1] = 0;
+		break;
+	case DRBD_FIX_REVERT_SELF:
+		uuid_revert(ids, view, ids->slots[peer].confirmed);
 		break;
 	}
 }

@@ -234,6 +234,7 @@ static bool drbd_conn_connect_transport(struct drbd_connection *conn)
 	case 0:
 		return true;
 	case -EAGAIN:
+	case -ENOMEM:
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 		return false;
 	case -EADDRNOTAVAIL:

@@ -17,6 +17,7 @@
 #include "../proto/header.h"
 #include "../proto/packet_table.h"
 #include "../resync/resync.h"
+#include "../resync/verify.h"
 #include "../state/log.h"
 #include "config.h"
 #include "dispatch.h"
@@ -85,7 +86,7 @@ static int drbd_adopt_peer_algs(struct drbd_connection *conn,
 	spin_unlock_irq(&conn->res->st.lock);
 	drbd_info_ratelimited(conn, "it uses verify-alg \"%s\" and csums-alg \"%s\" now\n",
 			      w->verify_alg, w->csums_alg);
-	return drbd_crypto_alloc(conn) ? -ECONNREFUSED : 0;
+	return drbd_crypto_alloc(conn);
 }
 
 static int drbd_rx_sync_param(struct drbd_connection *conn,
@@ -300,6 +301,26 @@ static int drbd_rx_block_ack(struct drbd_connection *conn, u32 number,
 	return rv;
 }
 
+/* A read is that of an application, or of a recheck. */
+static int drbd_rx_data_reply(struct drbd_connection *conn,
+			      struct drbd_peer_device *pd,
+			      struct drbd_packet *p)
+{
+	int rv = drbd_recheck_got_data(pd, p);
+
+	return rv == -EOPNOTSUPP ? drbd_request_packet(conn, pd, p) : rv;
+}
+
+static int drbd_rx_neg_dreply(struct drbd_connection *conn, u32 number,
+			      int volume, const union drbd_wire_body *body)
+{
+	if (drbd_resync_control(conn, number, volume, body))
+		return drbd_rx_block_ack(conn, number, volume, body);
+	drbd_req_apply_acks(conn);
+	drbd_seq_seen(conn, number, volume, body);
+	return 0;
+}
+
 static const struct drbd_data_handler data_handlers[DRBD_NR_HANDLERS] = {
 	[DRBD_P_PROTOCOL] = { drbd_rx_protocol },
 	[DRBD_P_PROTOCOL_UPDATE] = { drbd_got_protocol_update },
@@ -326,7 +347,7 @@ static const struct drbd_data_handler data_handlers[DRBD_NR_HANDLERS] = {
 	[DRBD_P_ZEROES] = { drbd_peer_write_packet, DRBD_RX_IO },
 	[DRBD_P_OUT_OF_SYNC] = { drbd_peer_write_packet, DRBD_RX_IO },
 	[DRBD_P_DATA_REQUEST] = { drbd_peer_write_packet, DRBD_RX_IO },
-	[DRBD_P_DATA_REPLY] = { drbd_request_packet, DRBD_RX_IO },
+	[DRBD_P_DATA_REPLY] = { drbd_rx_data_reply, DRBD_RX_IO },
 
 	[DRBD_P_BITMAP] = { drbd_resync_packet, DRBD_RX_IO },
 	[DRBD_P_COMPRESSED_BITMAP] = { drbd_resync_packet, DRBD_RX_IO },
@@ -364,7 +385,7 @@ static const drbd_control_fn control_handlers[DRBD_NR_HANDLERS] = {
 	[DRBD_P_NEG_ACK] = drbd_rx_block_ack,
 	[DRBD_P_SUPERSEDED] = drbd_rx_block_ack,
 	[DRBD_P_RETRY_WRITE] = drbd_rx_block_ack,
-	[DRBD_P_NEG_DREPLY] = drbd_rx_block_ack,
+	[DRBD_P_NEG_DREPLY] = drbd_rx_neg_dreply,
 	[DRBD_P_BARRIER_ACK] = drbd_request_control,
 	[DRBD_P_CONFIRM_STABLE] = drbd_request_control,
 	[DRBD_P_PEER_ACK] = drbd_peer_write_control,

@@ -305,8 +305,8 @@ static void drbd_effect_clear_bitmap(struct drbd_peer_device *pd)
 	clear.clear_slot = sp && sp->old.repl == DRBD_R_ESTABLISHED &&
 			   drbd_uuid_equal(pd->uuids.current_uuid,
 					   dev->uuids.current_uuid);
-	/* We told the peer it lacks these blocks; don't mark them in sync. */
-	if (pd->told.flags & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM)
+	/* Disks of one generation can differ; see drbd_recheck_work(). */
+	if (drbd_oos_from_writes(dev, pd->conn->node_id))
 		clear.bitmap.op = DRBD_BITMAP_KEEP;
 	spin_unlock_irq(&st->lock);
 	if (clear.clear_slot)
@@ -394,6 +394,27 @@ static void drbd_effect_send_state(struct drbd_peer_device *pd,
 	} while (READ_ONCE(res->st.s.old.role) != role);
 }
 
+/*
+ * If the disk has failed since, its UUIDs were not sent. Reporting it as
+ * Negotiating would make the peer compare with the exposed UUID instead.
+ */
+static bool drbd_attach_has_failed(struct drbd_device *dev,
+				   const struct drbd_state_vector *snap)
+{
+	struct drbd_states *st = &dev->res->st;
+	unsigned int i;
+	int d;
+
+	guard(spinlock_irq)(&st->lock);
+	d = drbd_states_dev(st, dev->volume);
+	for (i = 0; d >= 0 && i < snap->ndev; i++) {
+		if (snap->dev[i].volume == dev->volume)
+			return snap->dev[i].new.disk == DRBD_D_NEGOTIATING &&
+			       st->s.dev[d].old.disk < DRBD_D_NEGOTIATING;
+	}
+	return false;
+}
+
 static void drbd_peer_device_effect(struct drbd_peer_device *pd,
 				    const struct drbd_state_vector *snap,
 				    const struct drbd_effect *e)
@@ -412,6 +433,8 @@ static void drbd_peer_device_effect(struct drbd_peer_device *pd,
 		drbd_send_sizes(pd, 0);
 		break;
 	case DRBD_DO_SEND_STATE:
+		if (drbd_attach_has_failed(pd->dev, snap))
+			break;
 		drbd_effect_send_state(pd, snap);
 		if (drbd_conn_is_84(pd->conn) &&
 		    READ_ONCE(pd->told_disk) == DRBD_D_NEGOTIATING)

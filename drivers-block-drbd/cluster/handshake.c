@@ -178,6 +178,41 @@ void drbd_handshake_send(struct drbd_connection *conn)
 		rv = rv ?: drbd_send_sync_param(pd) ?: drbd_send_volume(pd);
 }
 
+/*
+ * Was the disk outdated in favor of nodes that then wrote nothing? It was if an
+ * UpToDate peer turns out to be of an older generation, and no disk is missing.
+ * The resync would otherwise leave every disk Outdated. A disk that was never
+ * seen proves nothing: it may have replaced the one with the newer data.
+ */
+static bool drbd_outdated_in_vain(struct drbd_peer_device *pd, unsigned int d)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	int node;
+
+	if (pd->hs.repl != DRBD_R_WF_BITMAP_S ||
+	    pd->state.disk != DRBD_D_UP_TO_DATE ||
+	    !(pd->uuids.flags & DRBD_UUID_FLAG_STABLE) ||
+	    !(st->s.dev[d].slot_flags[pd->conn->node_id] &
+	      DRBD_MDF_PEER_DEVICE_SEEN) ||
+	    drbd_uuid_equal(pd->uuids.current_uuid, pd->told.current_uuid) ||
+	    drbd_state_peer_is_primary(&st->s))
+		return false;
+	for (node = 0; node < DRBD_NODES; node++) {
+		u32 slot = st->s.dev[d].slot_flags[node];
+		const struct drbd_state_pd *sp;
+
+		if (node == st->s.node_id ||
+		    !(slot & (DRBD_MDF_HAVE_BITMAP | DRBD_MDF_NODE_EXISTS)))
+			continue;
+		sp = drbd_states_pd(st, node, pd->dev->volume);
+		if (!sp || (sp->bitmap && sp->new.repl == DRBD_R_OFF) ||
+		    (slot & DRBD_MDF_PEER_DEVICE_SEEN &&
+		     sp->new.disk < DRBD_D_INCONSISTENT))
+			return false;
+	}
+	return true;
+}
+
 /* Propose Connected and, with @apply, the results of the handshake. */
 static void drbd_connect_propose(struct drbd_connection *conn, bool apply)
 {
@@ -216,6 +251,9 @@ static void drbd_connect_propose(struct drbd_connection *conn, bool apply)
 		sp->new.reconcile_running = pd->hs.d.reconcile;
 		if (pd->hs_outdate && dev->new.disk > DRBD_D_OUTDATED)
 			dev->new.disk = DRBD_D_OUTDATED;
+		else if (dev->new.disk == DRBD_D_OUTDATED &&
+			 drbd_outdated_in_vain(pd, d))
+			dev->new.disk = DRBD_D_UP_TO_DATE;
 	}
 }
 
@@ -441,6 +479,22 @@ void drbd_connect_work(struct work_struct *work)
 		drbd_connect_handle_result(conn, rv);
 }
 
+/* Add the UUIDs last received from disconnected peers. */
+static void drbd_add_last_peer_uuids(struct drbd_device *dev,
+				     struct drbd_uuid_env *env)
+{
+	struct drbd_peer_device *pd;
+	struct drbd_connection *conn;
+	unsigned long node;
+
+	lockdep_assert_held(&dev->res->st.lock);
+	xa_for_each(&dev->res->connections, node, conn) {
+		pd = xa_load(&conn->peer_devices, dev->volume);
+		if (pd)
+			env->peer[node].uuids = &pd->uuids;
+	}
+}
+
 static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 					struct drbd_handshake *h)
 {
@@ -501,6 +555,8 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 						 !st->s.suspend_on_no_quorum);
 	h->last_disk = drbd_uuid_last_disk(&env);
 	h->dry_run = test_bit(DRBD_CONN_TENTATIVE, &conn->flags);
+	h->two_primaries = conn->conf.two_primaries;
+	h->stonith = st->s.conn[c].fencing == DRBD_FENCING_RESOURCE_AND_STONITH;
 	h->other_source = DRBD_NO_NODE;
 	for (i = 0; i < DRBD_NODES; i++) {
 		if (i != conn->node_id && env.peer[i].configured &&
@@ -508,6 +564,9 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 			h->other_source = i;
 	}
 	h->partial = drbd_bm_partial_nodes(dev);
+	drbd_add_last_peer_uuids(dev, &env);
+	h->peer_left_behind = drbd_uuid_left_behind(&env, conn->node_id,
+						    pd->uuids.current_uuid);
 }
 
 /* Log the notices of a comparison and run their helpers. */
@@ -534,6 +593,12 @@ static void drbd_handshake_handle_notices(struct drbd_peer_device *pd,
 		drbd_warn(pd, "ignoring discard-my-data\n");
 	if (notices & DRBD_HS_NO_SOURCE)
 		drbd_err(pd, "a resync is needed, but both disks are Inconsistent\n");
+	if (notices & DRBD_HS_MAYBE_UNUSED &&
+	    !drbd_handshake_log_suppressed(pd->conn))
+		drbd_warn(pd, "one generation may be unused; waiting for all nodes to compare\n");
+	if (notices & DRBD_HS_STALE_PEER &&
+	    !drbd_handshake_log_suppressed(pd->conn))
+		drbd_warn(pd, "an absent node has newer data; not making up a quorum\n");
 	if (notices & DRBD_HS_SPLIT_BRAIN)
 		drbd_err(pd, "split brain, not resolved: disconnecting\n");
 	for (i = 0; i < ARRAY_SIZE(helpers); i++) {
@@ -634,28 +699,11 @@ enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd,
 	return d.strategy;
 }
 
-/* Add the UUIDs last received from disconnected peers. */
-static void drbd_add_last_peer_uuids(struct drbd_device *dev,
-				     struct drbd_uuid_env *env)
-{
-	struct drbd_peer_device *pd;
-	struct drbd_connection *conn;
-	unsigned long node;
-
-	lockdep_assert_held(&dev->res->st.lock);
-	xa_for_each(&dev->res->connections, node, conn) {
-		pd = xa_load(&conn->peer_devices, dev->volume);
-		if (pd)
-			env->peer[node].uuids = &pd->uuids;
-	}
-}
-
 /*
  * Go back to the peer's generation if ours was started in vain: no write has
  * completed in it, and it was sent to no other disk.
  */
-static bool drbd_exposed_revert(struct drbd_peer_device *pd,
-				struct drbd_uuid_env *env)
+bool drbd_exposed_revert(struct drbd_peer_device *pd, struct drbd_uuid_env *env)
 {
 	struct drbd_device *dev = pd->dev;
 	int n;
@@ -911,6 +959,23 @@ static bool drbd_handshake_peer_rebooted(struct drbd_peer_device *pd)
 	return true;
 }
 
+/* Connected peers still have the abandoned generation, and must compare. */
+static void drbd_handshake_reverted(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_connection *conn;
+
+	drbd_info(dev, "no write has completed since UUID %016llX; reverting to it\n",
+		  dev->uuids.current_uuid);
+	drbd_for_each_connection(dev->res, conn) {
+		if (drbd_conn_cstate(conn) == DRBD_C_CONNECTED)
+			drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+	}
+	scoped_guard(spinlock_irq, &dev->res->st.lock)
+		dev->md_dirty = true;
+	drbd_md_sync(dev);
+}
+
 /* Handle the peer's first P_STATE of this handshake. */
 static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 					const struct drbd_wire_state *state)
@@ -954,6 +1019,8 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 		drbd_info(pd, "may have lost acknowledged writes; reconnecting\n");
 		return -EAGAIN;
 	}
+	if (pd->hs.d.fix == DRBD_FIX_REVERT_SELF)
+		drbd_handshake_reverted(pd);
 	if (!drbd_handshake_arm_relabel(pd, relabel)) {
 		drbd_info(pd, "needs another generation named; reconnecting\n");
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
@@ -1092,6 +1159,9 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	pd->state = *state;
 	pd->quorate = state->quorum;
 	pd->last_conn = state->conn;
+	/* See drbd_target_unaware(). */
+	pd->dev->io.valid = false;
+	drbd_req_kick_waiting(pd->dev);
 	spin_unlock_irq(&st->lock);
 	if (drbd_resync_both_are_source(before, state->conn)) {
 		drbd_warn(pd, "is a source, too; reconnecting\n");

@@ -20,6 +20,8 @@ void drbd_handshake_modify(struct drbd_resource *res, int node_id);
 void drbd_handshake_note_attaches(struct drbd_resource *res);
 enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd,
 					   struct drbd_handshake *h);
+bool drbd_exposed_revert(struct drbd_peer_device *pd,
+			 struct drbd_uuid_env *env);
 void drbd_connect_work(struct work_struct *work);
 int drbd_got_state(struct drbd_peer_device *pd,
 		   const struct drbd_wire_state *state);

@@ -162,6 +162,22 @@ static bool is_split_brain(enum drbd_strategy strategy)
 	       strategy == DRBD_SPLIT_BRAIN_DISCONNECT;
 }
 
+/*
+ * Is this the only disk of its generation? Writes may then have completed with
+ * the votes of nodes that did not store them, and that now vote for others.
+ */
+static bool only_disk_of_generation(const struct drbd_uuids *ids)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (n != ids->self && !ids->slots[n].uuid &&
+		    ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP)
+			return false;
+	}
+	return true;
+}
+
 /* Returns false if this node must be demoted first. */
 static bool apply_split_brain_policies(const struct drbd_handshake *h,
 				       struct drbd_handshake_result *r)
@@ -183,6 +199,10 @@ static bool apply_split_brain_policies(const struct drbd_handshake *h,
 		sb.role = DRBD_ROLE_PRIMARY;
 
 	verdict = drbd_after_split_brain(&sb);
+	if (sb.quorum && !sb.quorate && sb.peer_quorate &&
+	    sb.policy[0] == DRBD_ASB_DISCONNECT &&
+	    only_disk_of_generation(h->c.ids))
+		verdict = DRBD_ASB_UNRESOLVED;
 	if (verdict == DRBD_ASB_BAD_POLICY)
 		r->notices |= DRBD_HS_BAD_POLICY;
 	if (verdict == DRBD_ASB_TARGET_IF_DEMOTED) {
@@ -324,17 +344,19 @@ static bool would_lose_last_disk(const struct drbd_handshake *h,
 /*
  * The peer has writes that our Primary lacks. Connecting would outdate it, and
  * they would be lost without notice. Wait until that Primary is demoted, or
- * makes it a split brain.
+ * makes it a split brain. Likewise if the peer is Outdated: a resync from it
+ * would take the good data away from the Primary.
  */
 static bool would_outdate_newer_data(const struct drbd_handshake *h,
 				     enum drbd_strategy strategy)
 {
 	return h->c.connecting && !h->stable && h->sb.quorate &&
 	       h->disk == DRBD_D_UP_TO_DATE &&
-	       h->peer_disk == DRBD_D_UP_TO_DATE &&
 	       h->peer_role != DRBD_ROLE_PRIMARY &&
-	       h->c.view->flags & DRBD_UUID_FLAG_STABLE &&
-	       h->c.view->dirty_bits && drbd_strategy_is_target(strategy) &&
+	       (h->peer_disk == DRBD_D_OUTDATED ||
+		(h->peer_disk == DRBD_D_UP_TO_DATE && h->c.view->dirty_bits &&
+		 h->c.view->flags & DRBD_UUID_FLAG_STABLE)) &&
+	       drbd_strategy_is_target(strategy) &&
 	       !drbd_uuid_equal(h->c.self, h->c.view->current_uuid);
 }
 
@@ -355,6 +377,37 @@ static bool must_outdate_first(const struct drbd_handshake *h,
 	       h->peer_disk == DRBD_D_UP_TO_DATE &&
 	       !(flags & DRBD_UUID_FLAG_STABLE) &&
 	       !(flags & DRBD_UUID_FLAG_DISCARD_MY_DATA);
+}
+
+/* Had a lost node, when last seen, left @peer behind in generation @uuid? */
+bool drbd_uuid_left_behind(const struct drbd_uuid_env *env, int peer, u64 uuid)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_peer_uuids *lost = env->peer[n].uuids;
+
+		if (n != peer && lost && !drbd_uuid_connected(&env->peer[n]) &&
+		    drbd_uuid_is_valid(lost->bitmap[peer]) &&
+		    drbd_uuid_equal(lost->bitmap[peer], uuid) &&
+		    !drbd_uuid_equal(lost->current_uuid, uuid))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * This disk may have voted for writes that it does not have. It must not give
+ * quorum to a peer that is known to lack them, too.
+ */
+static bool would_vote_for_stale_peer(const struct drbd_handshake *h,
+				      enum drbd_strategy strategy)
+{
+	return h->peer_left_behind && h->c.connecting && h->sb.quorum &&
+	       !h->sb.quorate && !h->sb.peer_quorate &&
+	       h->disk <= DRBD_D_OUTDATED && h->peer_disk > DRBD_D_OUTDATED &&
+	       !(h->c.flags & DRBD_UUID_FLAG_DISCARD_MY_DATA) &&
+	       (drbd_strategy_is_target(strategy) || strategy == DRBD_NO_SYNC);
 }
 
 /* This Primary would read stale data from the peer; let it catch up first. */
@@ -380,6 +433,70 @@ static bool attach_with_primary(const struct drbd_handshake *h)
 			     h->peer_role == DRBD_ROLE_PRIMARY);
 }
 
+/* Do both nodes believe that the same third disk has their generation? */
+static bool third_disk_on_both_sides(const struct drbd_uuid_compare_input *c)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (n != c->ids->self && n != c->peer &&
+		    c->ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP &&
+		    !c->ids->slots[n].uuid && !c->view->bitmap[n])
+			return true;
+	}
+	return false;
+}
+
+/*
+ * A Primary stores a new UUID before it sends it. If it fails in between and
+ * the others take over, it seems to have newer data, or a split brain.
+ *
+ * But a write only completes once every peer without a bitmap UUID has received
+ * it, and the UUID before it. If such a peer has neither confirmed the
+ * generation nor knows it now, no write has completed in it. Its owner then
+ * returns to the generation before; the bitmap covers what it has written.
+ *
+ * The peer waits for that. Any other node cannot tell which of two generations
+ * is the unused one; it waits too if quorum or fencing says that one must be.
+ */
+static void revert_unused_generation(const struct drbd_handshake *h,
+				     struct drbd_handshake_result *r)
+{
+	const struct drbd_uuid_compare_input *c = &h->c;
+	const struct drbd_uuid_slot *own = &c->ids->slots[c->peer];
+	bool split = is_split_brain(r->d.strategy);
+	bool overtaken = drbd_strategy_is_source(r->d.strategy) &&
+			 (h->peer_role == DRBD_ROLE_PRIMARY ||
+			  !(c->view->flags & DRBD_UUID_FLAG_STABLE));
+	bool took_over = drbd_strategy_is_target(r->d.strategy) &&
+			 h->role == DRBD_ROLE_PRIMARY &&
+			 h->own_disk == DRBD_D_UP_TO_DATE;
+	bool peer_quorate = h->sb.quorum && h->sb.peer_quorate;
+	bool quorate = h->sb.quorum && h->sb.quorate;
+
+	if (h->two_primaries || h->sb.always || h->dry_run || !c->connecting ||
+	    c->wire_protocol == 'A' || c->proto < 124 ||
+	    (c->flags | c->view->flags) & (DRBD_UUID_FLAG_DISCARD_MY_DATA |
+					   DRBD_UUID_FLAG_SYNC_TARGET) ||
+	    drbd_uuid_equal(c->self, c->view->current_uuid))
+		return;
+	if ((split || overtaken) && !quorate && !own->uuid) {
+		if (!own->confirmed ||
+		    !drbd_peer_has_uuid(c->view, own->confirmed))
+			return;
+		r->d.fix = DRBD_FIX_REVERT_SELF;
+	} else if (split || (took_over && !peer_quorate)) {
+		if ((peer_quorate || c->view->bitmap[c->ids->self]) &&
+		    !((h->sb.quorum || h->stonith) &&
+		      third_disk_on_both_sides(c)))
+			return;
+		r->notices |= DRBD_HS_MAYBE_UNUSED;
+	} else {
+		return;
+	}
+	r->d.strategy = DRBD_RETRY_CONNECT;
+}
+
 static void handshake_decide(const struct drbd_handshake *h,
 			     struct drbd_handshake_result *r)
 {
@@ -391,6 +508,7 @@ static void handshake_decide(const struct drbd_handshake *h,
 	drbd_uuid_missed_without_bits(&h->c, h->role, &r->d);
 	if (attach_meets_sync_target(h, r->d.strategy))
 		r->d.strategy = DRBD_RETRY_CONNECT;
+	revert_unused_generation(h, r);
 	if (!drbd_strategy_determined(r->d.strategy) &&
 	    !is_split_brain(r->d.strategy))
 		return;
@@ -409,6 +527,10 @@ static void handshake_decide(const struct drbd_handshake *h,
 	}
 	apply_discard_and_rr_conflict(h, discard, peer_discard, r);
 	filter_missed_finish(h, r);
+	if (would_vote_for_stale_peer(h, r->d.strategy)) {
+		r->notices |= DRBD_HS_STALE_PEER;
+		r->d.strategy = DRBD_RETRY_CONNECT;
+	}
 	r->outdate = must_outdate_first(h, r->d.strategy);
 	if (r->outdate || would_lose_last_disk(h, &r->d) ||
 	    would_outdate_newer_data(h, r->d.strategy) ||
@@ -519,6 +641,7 @@ bool drbd_uuid_superseded(const struct drbd_uuids *ids, enum drbd_disk disk,
 static bool resolve_after_unstable(const struct drbd_handshake *h,
 				   struct drbd_uuid_decision *d)
 {
+	bool quorum = h->sb.quorum;
 	u64 loser = 0, bits = 0;
 
 	if (d->strategy != DRBD_SPLIT_BRAIN)
@@ -527,14 +650,14 @@ static bool resolve_after_unstable(const struct drbd_handshake *h,
 		d->strategy = DRBD_TARGET_USE_BITMAP;
 		loser = h->c.flags;
 		bits = h->c.comm.bits;
+		quorum = quorum && !only_disk_of_generation(h->c.ids);
 	} else if (h->disk == DRBD_D_UP_TO_DATE &&
 		   h->peer_disk < DRBD_D_UP_TO_DATE) {
 		d->strategy = DRBD_SOURCE_USE_BITMAP;
 		loser = h->c.view->flags;
 		bits = h->c.view->dirty_bits;
 	}
-	return h->sb.quorum ||
-	       !(bits || loser & DRBD_UUID_FLAG_CRASHED_PRIMARY);
+	return quorum || !(bits || loser & DRBD_UUID_FLAG_CRASHED_PRIMARY);
 }
 
 /*
@@ -707,23 +830,29 @@ static bool mark_existing_nodes(struct drbd_uuids *ids,
  * @unconfirmed: this diskless Primary is in a handshake and has no confirmation
  * that the peer has the exposed generation.
  *
- * Returns true if the metadata is dirty because a new node became known.
+ * Returns true if that made the metadata dirty.
  */
 bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 		     int from, const struct drbd_peer_uuids *got,
 		     u64 told_current, bool unconfirmed)
 {
 	struct drbd_peer_uuids *view = env->peer[from].uuids;
+	struct drbd_uuid_slot *slot = &ids->slots[from];
+	bool confirms = !slot->uuid && slot->confirmed &&
+			drbd_peer_has_uuid(got, ids->current_uuid);
 	u64 keep = 0;
 	int n;
 
 	/*
 	 * A peer without a disk has not adopted the UUID. Nor has an
 	 * Inconsistent one yet, which matters when an attach compares with it.
+	 * Another Primary may have gone on from it.
 	 */
 	if (!unconfirmed && env->peer[from].disk >= DRBD_D_INCONSISTENT &&
 	    (env->peer[from].disk != DRBD_D_INCONSISTENT ||
 	     env->disk != DRBD_D_NEGOTIATING) &&
+	    (env->peer[from].role != DRBD_ROLE_PRIMARY ||
+	     !drbd_peer_has_uuid(got, ids->exposed)) &&
 	    peer_uuid_crossed(ids, env, view, told_current))
 		keep = view->current_uuid;
 	for (n = 0; n < DRBD_NODES; n++) {
@@ -740,8 +869,10 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 	if (env->peer[from].proto < 110)
 		view->flags = (view->flags & DRBD_UUID_FLAGS_84) |
 			      DRBD_UUID_FLAG_STABLE;
+	if (confirms)
+		slot->confirmed = 0;
 	return env_has_disk(env) && env->peer[from].proto >= 110 &&
-	       mark_existing_nodes(ids, got);
+	       (mark_existing_nodes(ids, got) || confirms);
 }
 
 /* Never adopt an unset UUID; it would turn good data into none. */
@@ -804,7 +935,11 @@ uuids_received_diskless(const struct drbd_uuids *ids,
 	todo = ctx->twopc ? DRBD_RECV_EXPOSE_LATER : DRBD_RECV_EXPOSE;
 	if (env->role == DRBD_ROLE_SECONDARY)
 		return todo;
-	return due ? todo | DRBD_RECV_CANCEL_ROTATE : 0;
+	if (due)
+		return todo | DRBD_RECV_CANCEL_ROTATE;
+	/* All disks follow the other Primary into its next generation. */
+	return peer->role == DRBD_ROLE_PRIMARY &&
+	       drbd_peer_has_uuid(peer->uuids, ids->exposed) ? todo : 0;
 }
 
 /*
@@ -818,11 +953,12 @@ static bool worse_disk_could_win(const struct drbd_uuids *ids,
 {
 	u64 claims = DRBD_UUID_FLAG_CRASHED_PRIMARY |
 		     DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM;
-	bool good = env->disk == DRBD_D_UP_TO_DATE;
-	bool peer_good = peer->disk == DRBD_D_UP_TO_DATE;
 
-	return (good ? !peer_good : peer_good && peer->uuids->flags & claims) &&
-	       drbd_uuid_equal(ids->current_uuid, peer->uuids->current_uuid);
+	if (!drbd_uuid_equal(ids->current_uuid, peer->uuids->current_uuid))
+		return false;
+	if (env->disk == DRBD_D_UP_TO_DATE)
+		return peer->disk != DRBD_D_UP_TO_DATE;
+	return env->disk < peer->disk && peer->uuids->flags & claims;
 }
 
 /*
@@ -840,16 +976,20 @@ static bool may_compare_uuids(const struct drbd_uuid_env *env, int from)
 
 static unsigned int uuids_received_requests(const struct drbd_uuids *ids,
 					    const struct drbd_uuid_env *env,
-					    int from)
+					    int from, bool crashed)
 {
 	const struct drbd_uuid_peer *peer = &env->peer[from];
 	u64 flags = peer->uuids->flags;
+	/* The reply would make our own claim against a better disk. */
+	bool overclaims = crashed && env->disk < peer->disk &&
+			  drbd_uuid_equal(ids->current_uuid,
+					  peer->uuids->current_uuid);
 	unsigned int todo = 0;
 
 	if ((flags & DRBD_UUID_FLAG_GOT_STABLE) &&
 	    peer->repl == DRBD_R_ESTABLISHED && may_compare_uuids(env, from) &&
 	    env_has_disk(env))
-		todo |= worse_disk_could_win(ids, env, peer) ?
+		todo |= overclaims || worse_disk_could_win(ids, env, peer) ?
 			DRBD_RECV_REPLY_DISKS : DRBD_RECV_REPLY;
 	if (flags & DRBD_UUID_FLAG_RESYNC)
 		todo |= flags & DRBD_UUID_FLAG_DISKLESS_PRIMARY ?
@@ -885,7 +1025,7 @@ unsigned int drbd_uuid_received(const struct drbd_uuids *ids,
 	    !stable && !ctx->stable_source)
 		todo |= DRBD_RECV_UNSTABLE;
 	if (peer->proto >= 110 && !ctx->reconcile)
-		todo |= uuids_received_requests(ids, env, from);
+		todo |= uuids_received_requests(ids, env, from, ctx->crashed);
 	return todo;
 }
 
@@ -980,7 +1120,7 @@ void drbd_uuid_received_new_current(struct drbd_uuids *ids,
 	result->views_only = (weak & drbd_node_mask(ids->self)) ||
 			     env->disk <= DRBD_D_INCONSISTENT;
 	result->outdate = (weak & drbd_node_mask(ids->self)) &&
-			  env->disk == DRBD_D_UP_TO_DATE &&
+			  env->disk >= DRBD_D_CONSISTENT &&
 			  env->role == DRBD_ROLE_SECONDARY &&
 			  drbd_uuid_is_behind(ids, uuid);
 	for (n = 0; n < DRBD_NODES; n++) {
@@ -998,6 +1138,7 @@ void drbd_uuid_received_new_current(struct drbd_uuids *ids,
 			got | follow_strong_nodes(ids, env, uuid, weak, dagtag);
 		drbd_uuid_set_current(ids, uuid, env->role);
 		drbd_uuid_push_history(ids, old);
+		drbd_uuid_mark_unconfirmed(ids, env, old);
 	}
 	for (n = 0; n < DRBD_NODES; n++) {
 		if (peer_wants_uuids(&env->peer[n], got & drbd_node_mask(n)))

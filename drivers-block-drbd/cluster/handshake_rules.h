@@ -16,6 +16,8 @@
 #define DRBD_HS_REVERTING		BIT(5)	/* reverting to older data */
 #define DRBD_HS_NOT_REVERTING		BIT(6)	/* discard-my-data ignored */
 #define DRBD_HS_NO_SOURCE		BIT(7)	/* 8.4: both Inconsistent */
+#define DRBD_HS_MAYBE_UNUSED		BIT(8)	/* a generation may be empty */
+#define DRBD_HS_STALE_PEER		BIT(9)	/* it must not gain quorum */
 
 /* Result of the demotion that DRBD_OUTCOME_DEMOTE asked for */
 enum drbd_demotion {
@@ -40,6 +42,9 @@ struct drbd_handshake {
 	bool last_disk;			/* see drbd_uuid_last_disk() */
 	bool attach;			/* the nodes are connected already */
 	bool dry_run;
+	bool two_primaries;
+	bool stonith;
+	bool peer_left_behind;		/* see drbd_uuid_left_behind() */
 	enum drbd_demotion demotion;
 	int other_source;		/* third node we resync from, if any */
 	u64 partial;			/* nodes whose bitmaps are incomplete */
@@ -70,6 +75,7 @@ int drbd_strategy_preference(enum drbd_strategy strategy);
 void drbd_strategy_bitmap(const struct drbd_handshake *h,
 			  const struct drbd_uuid_decision *d,
 			  struct drbd_bitmap_todo *todo);
+bool drbd_uuid_left_behind(const struct drbd_uuid_env *env, int peer, u64 uuid);
 bool drbd_uuid_last_disk(const struct drbd_uuid_env *env);
 void drbd_uuid_handshake(const struct drbd_handshake *h,
 			 struct drbd_handshake_result *r);
@@ -110,6 +116,7 @@ struct drbd_uuid_recv_ctx {
 	bool stable_source;		/* there is one besides the peer */
 	bool reconcile;			/* a reconciliation resync is armed */
 	enum drbd_disk reported;	/* by the peer */
+	bool crashed;			/* this node is a crashed Primary */
 };
 
 struct drbd_new_current_result {
@@ -146,8 +153,6 @@ void drbd_uuid_received_new_current(struct drbd_uuids *ids,
 
 /* Time to wait for a resync to start before asking for one */
 #define DRBD_RESYNC_REQUEST_MS	1000
-/* Maximum number of such requests */
-#define DRBD_RESYNC_REQUEST_TRIES	10
 
 /* Per-volume input of drbd_reconcile_direction() */
 struct drbd_volume_compare {

@@ -320,8 +320,15 @@ put:
 void drbd_connection_unregister(struct drbd_connection *conn)
 {
 	struct drbd_resource *res = conn->res;
+	struct drbd_connection *other;
+	unsigned long node;
 
 	lockdep_assert_held(&res->conf);
+	/* Should the node be added again, we have no dagtag to report. */
+	spin_lock_irq(&res->st.lock);
+	xa_for_each(&res->connections, node, other)
+		other->reconcile.answered |= drbd_node_mask(conn->node_id);
+	spin_unlock_irq(&res->st.lock);
 	down_write(&conn->transport_sem);
 	conn->unregistered = true;
 	up_write(&conn->transport_sem);
@@ -413,6 +420,8 @@ struct drbd_device *drbd_device_create(struct drbd_resource *res, u32 minor,
 	INIT_LIST_HEAD(&dev->batches);
 	INIT_WORK(&dev->batch_work, drbd_req_discard_work);
 	bio_list_init(&dev->waiting);
+	bio_list_init(&dev->refused);
+	INIT_DELAYED_WORK(&dev->refused_work, drbd_req_refused_work);
 	INIT_LIST_HEAD(&dev->opened_by);
 	init_completion(&dev->local_idle);
 	INIT_DELAYED_WORK(&dev->ask_work, drbd_resync_request_work);
@@ -477,6 +486,7 @@ void drbd_device_unregister(struct drbd_device *dev)
 	del_gendisk(dev->disk);
 	/* Wait for requests that still lack a barrier ack. */
 	wait_event(res->st.wait, !READ_ONCE(dev->requests));
+	flush_delayed_work(&dev->refused_work);
 	flush_work(&dev->ready_work);
 	flush_work(&dev->unblock_work);
 	flush_work(&dev->batch_work);
@@ -488,6 +498,7 @@ void drbd_device_unregister(struct drbd_device *dev)
 		drbd_resync_exit(pd);
 		drbd_peer_device_put(pd);
 	}
+	disable_delayed_work_sync(&dev->ask_work);
 	mutex_lock(&res->conf);
 	drbd_debugfs_ops->del_device(dev);
 	drbd_peer_devices_del(res, NULL, dev);
@@ -496,7 +507,6 @@ void drbd_device_unregister(struct drbd_device *dev)
 	spin_lock_irq(&res->st.lock);
 	spin_unlock_irq(&res->st.lock);
 	flush_delayed_work(&dev->in_sync_work);
-	cancel_delayed_work_sync(&dev->ask_work);
 	drbd_states_del_dev(&res->st, dev->volume);
 	mutex_unlock(&res->conf);
 	drbd_device_put(dev);

@@ -103,16 +103,8 @@ static void drbd_grow_start_resync(struct drbd_peer_device *pd, bool target)
 	    st->s.dev[d].old.disk < DRBD_D_INCONSISTENT)
 		return;
 	pd->grown = false;
-	/* A source that has missed writes would undo them. Reconnect instead. */
-	if (target && st->s.dev[d].old.disk == DRBD_D_UP_TO_DATE &&
-	    !drbd_conn_is_84(pd->conn) &&
-	    (sp->old.disk != DRBD_D_UP_TO_DATE ||
-	     (!drbd_uuid_unset(pd->uuids.current_uuid) &&
-	      !drbd_peer_has_uuid(&pd->uuids, pd->dev->uuids.current_uuid)))) {
-		drbd_transport_abort(pd->conn->transport);
-		return;
-	}
-	drbd_resync_start_direct(pd, target, 0);
+	if (!target || drbd_resync_check_grow_source(pd))
+		drbd_resync_start_direct(pd, target, 0);
 }
 
 /* The device grew without a two-phase commit, and P_SIZES has been sent. */
@@ -436,7 +428,7 @@ static int drbd_sizes_evaluate(struct drbd_peer_device *pd,
 	x->here.handshake = handshake;
 	if (x->offer.diskless && sp && sp->bitmap)
 		x->here.complete = false;
-	if (!state && sp && sp->old.repl == DRBD_R_ESTABLISHED &&
+	if (sp && sp->old.repl == DRBD_R_ESTABLISHED &&
 	    drbd_conn_is_84(pd->conn))
 		drbd_size_offer_84(x);
 	drbd_size_receive(&x->offer, &x->here, &x->r);
@@ -524,6 +516,23 @@ static bool drbd_sizes_differ(struct drbd_peer_device *pd,
 }
 
 /*
+ * An 8.4 handshake cannot be repeated, and our UUID flags were sent before the
+ * device grew. Is there no other cause for a resync?
+ */
+static bool drbd_sizes_must_reconnect_84(struct drbd_peer_device *pd,
+					 const struct drbd_wire_state *state,
+					 const struct size_exchange *x)
+{
+	struct drbd_device *dev = pd->dev;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	return x->r.size > x->here.current_size && x->offer.has_data &&
+	       dev->synced & drbd_node_mask(pd->conn->node_id) &&
+	       drbd_req_disk(dev) >= state->disk &&
+	       drbd_uuid_equal(dev->uuids.current_uuid, pd->uuids.current_uuid);
+}
+
+/*
  * Agree on size and logical block size with a connecting peer, whose first
  * @state says how much its sizes count. Bitmaps and writes need the same size
  * on both sides, so the handshake is repeated until both announce the same. An
@@ -545,9 +554,14 @@ int drbd_sizes_handshake(struct drbd_peer_device *pd,
 		return err;
 	refused = drbd_sizes_unacceptable(pd, &x);
 	if (drbd_conn_is_84(conn)) {
-		if (refused)
+		if (refused) {
 			drbd_sizes_log_refusal(pd, &x);
-		return refused ? -ECONNREFUSED : 0;
+			return -ECONNREFUSED;
+		}
+		if (!drbd_sizes_must_reconnect_84(pd, state, &x))
+			return 0;
+		drbd_info(pd, "reconnecting to resync the new area\n");
+		return -EAGAIN;
 	}
 	smaller = x.r.size < x.offer.c_size;
 

@@ -6,10 +6,13 @@
  * change. Without a peer, invalidation only sets bits for the next connect.
  */
 
+#include "../io/request.h"
 #include "../meta/bitmap.h"
 #include "../meta/metadata.h"
 #include "../resync/rate_rules.h"
 #include "../resync/resync_rules.h"
+#include "../resync/verify.h"
+#include "../state/vector_rules.h"
 #include "resync_cmds.h"
 #include "twopc.h"
 
@@ -96,6 +99,92 @@ static int drbd_invalidate_start_resync(struct drbd_cmd *cmd,
 	    READ_ONCE(pd->conn->connects) != connects)
 		return DRBD_SS_NEED_CONNECTION;
 	return rv;
+}
+
+/*
+ * The source is a Primary, or a peer that has announced writes to us, or else
+ * this node, which has the bits. If that points to a third node, or the disks
+ * are of different generations, the result is Established.
+ */
+static enum drbd_repl drbd_resync_differing_repl(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	const struct drbd_state_vector *s = &dev->res->st.s;
+	int d = drbd_states_dev(&dev->res->st, dev->volume);
+	u64 peer = drbd_node_mask(pd->conn->node_id);
+	u64 primaries = 0, newer = 0;
+	unsigned int c;
+
+	if (!pd->resync.recheck.differs || !drbd_recheck_allowed(pd) ||
+	    !drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.current_uuid))
+		return DRBD_R_ESTABLISHED;
+	for (c = 0; c < s->nconn; c++) {
+		int node = s->conn[c].node_id;
+		struct drbd_peer_device *other = drbd_device_peer(dev, node);
+
+		if (s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY &&
+		    drbd_state_pd(s, d, c)->old.disk != DRBD_D_DISKLESS)
+			primaries |= drbd_node_mask(node);
+		if (other && other->resync.lacks &&
+		    drbd_volume_out_of_sync(dev, node))
+			newer |= drbd_node_mask(node);
+	}
+	if (!primaries && !newer)
+		return DRBD_R_WF_BITMAP_S;
+	return (primaries ?: newer) & peer && s->old.role != DRBD_ROLE_PRIMARY ?
+	       DRBD_R_WF_BITMAP_T : DRBD_R_ESTABLISHED;
+}
+
+static void drbd_resync_differing_modify(struct drbd_resource *res,
+					 struct drbd_local_change *own,
+					 bool apply)
+{
+	struct repl_change *to = own->arg;
+
+	if (!apply)
+		to->repl = drbd_resync_differing_repl(to->pd);
+	if (to->repl != DRBD_R_ESTABLISHED)
+		drbd_repl_modify(res, own, apply);
+}
+
+/*
+ * Resync with the peers in which a recheck has found a difference. Transactions
+ * run one at a time, and this one takes two UpToDate disks, so such resyncs
+ * cannot form a cycle. Runs in &drbd_device.ask_work.
+ */
+void drbd_resync_differing_peers(struct drbd_device *dev)
+{
+	struct drbd_resource *res = dev->res;
+	struct drbd_connection *conn;
+
+	drbd_for_each_connection(res, conn) {
+		struct repl_change to = {
+			.pd = drbd_peer_device_find(conn, dev->volume),
+		};
+		struct drbd_local_change own = {
+			.modify = drbd_resync_differing_modify,
+			.arg = &to,
+			.flags = DRBD_CHG_CLUSTER_WIDE,
+			.no_retry = true,
+			.cause = "recheck",
+		};
+		enum drbd_rv rv = DRBD_SS_CONCURRENT_ST_CHG;
+
+		if (!to.pd)
+			continue;
+		if (!READ_ONCE(to.pd->resync.recheck.differs) ||
+		    conn->link.version < PROTO_KEEP_BITS) {
+			rv = DRBD_SS_NOTHING_TO_DO;
+		} else if (!down_trylock(&res->change)) {
+			rv = drbd_change_cluster(res, &own);
+			up(&res->change);
+		}
+		if (rv == DRBD_SS_CONCURRENT_ST_CHG || rv == DRBD_SS_TIMEOUT) {
+			guard(spinlock_irq)(&res->st.lock);
+			drbd_recheck_restart(to.pd);
+		}
+		drbd_peer_device_put(to.pd);
+	}
 }
 
 static void drbd_invalidate_set_bits(struct drbd_device *dev, int node)

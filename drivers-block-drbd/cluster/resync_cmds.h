@@ -8,6 +8,7 @@
 int drbd_invalidate(struct drbd_cmd *cmd,
 		    const struct drbd_invalidate_parms *parms);
 int drbd_invalidate_peer(struct drbd_cmd *cmd, bool reset_bitmap);
+void drbd_resync_differing_peers(struct drbd_device *dev);
 int drbd_pause_sync(struct drbd_cmd *cmd, bool pause);
 int drbd_start_verify(struct drbd_cmd *cmd,
 		      const struct drbd_verify_parms *parms);

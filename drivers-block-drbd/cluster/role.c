@@ -431,6 +431,23 @@ static enum drbd_rv __drbd_set_role(struct drbd_resource *res,
 	}
 }
 
+/* A suspended read cannot be killed, and keeps the resource from going down. */
+static void drbd_fail_suspended_readers(struct drbd_resource *res)
+{
+	struct drbd_state_vector *s = &res->st.s;
+	struct drbd_change chg;
+	unsigned int d;
+
+	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "force-secondary";
+	if (s->old.role == DRBD_ROLE_SECONDARY &&
+	    drbd_state_suspended(s, DRBD_OLD)) {
+		for (d = 0; d < s->ndev; d++)
+			s->new.fail_io |= s->dev[d].open;
+	}
+	drbd_change_end(&chg);
+}
+
 /* The primary and secondary commands. May sleep for a long time. */
 enum drbd_rv drbd_set_role(struct drbd_resource *res, bool primary, bool force,
 			   struct drbd_cmd *cmd)
@@ -439,8 +456,11 @@ enum drbd_rv drbd_set_role(struct drbd_resource *res, bool primary, bool force,
 	struct drbd_local_change own = {
 		.cause = drbd_cmd_cause(res, primary ? "primary" : "secondary"),
 	};
+	enum drbd_rv rv = __drbd_set_role(res, &role, &own, cmd);
 
-	return __drbd_set_role(res, &role, &own, cmd);
+	if (force && !primary)
+		drbd_fail_suspended_readers(res);
+	return rv;
 }
 
 static enum drbd_rv drbd_set_role_auto(struct drbd_resource *res,
@@ -678,6 +698,18 @@ void drbd_fence_resume_io(struct drbd_connection *conn, bool anyway)
 	drbd_change_end(&chg);
 }
 
+/* The only disk of a volume cannot miss a write. */
+static bool drbd_other_disks_exist(const struct drbd_state_dev *dev)
+{
+	int node;
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		if (dev->slot_flags[node] & DRBD_MDF_HAVE_BITMAP)
+			return true;
+	}
+	return false;
+}
+
 /* Put the helper's result into the new state; returns the best peer disk. */
 static enum drbd_disk
 drbd_fence_propose_result(struct drbd_connection *conn,
@@ -695,7 +727,9 @@ drbd_fence_propose_result(struct drbd_connection *conn,
 
 		/* DUnknown sorts above Outdated, so it is limited as well. */
 		pd->new.disk = min(pd->new.disk, result->pdsk);
-		s->dev[d].new.disk = min(s->dev[d].new.disk, result->disk);
+		if (drbd_other_disks_exist(&s->dev[d]))
+			s->dev[d].new.disk =
+				min(s->dev[d].new.disk, result->disk);
 		best = max(best, pd->new.disk);
 	}
 	return best;

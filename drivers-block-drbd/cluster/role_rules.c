@@ -232,7 +232,7 @@ static enum drbd_open_step open_admit_step(const struct drbd_open_state *open,
 	if (*error)
 		return DRBD_OPEN_FAIL;
 	if (!open->twopc_active ||
-	    (open->read.primary && !(open->demoting && open->write)) ||
+	    (open->read.primary && !(open->changing_role && open->write)) ||
 	    (!open->first && !open->write))
 		return DRBD_OPEN_COUNT;
 	if (!open->nonblock && !open->expired)
@@ -283,7 +283,9 @@ static enum drbd_open_step open_for_reading(const struct drbd_open_state *open,
  * if the open fails.
  *
  * Counting waits for a two-phase commit, in which this node may have promised
- * that it has no readers or no writers.
+ * that it has no readers or no writers. A writer also waits for the end of a
+ * promotion: until each disk has stored it, a crash would not be noticed, and
+ * the activity log would be ignored.
  */
 enum drbd_open_step drbd_open_next_step(const struct drbd_open_state *open,
 					int *error)

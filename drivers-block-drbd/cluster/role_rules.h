@@ -96,7 +96,7 @@ struct drbd_open_state {
 	bool going_down;
 	bool unregistered;
 	bool twopc_active;
-	bool demoting;	/* by the active two-phase commit */
+	bool changing_role;	/* by the active two-phase commit */
 	bool first;	/* the device is not open yet */
 	bool auto_promote;
 	bool counted;

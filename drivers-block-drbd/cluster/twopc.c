@@ -103,12 +103,16 @@ static void drbd_twopc_fill_env(struct drbd_resource *res,
 				struct drbd_twopc_env *env)
 {
 	const struct drbd_state_vector *s = &res->st.s;
+	struct drbd_peer_device *pd;
+	unsigned long volume;
 	unsigned int c, d;
 
 	*env = (struct drbd_twopc_env) {
 		.members = s->old.members,
 		.primary = s->old.role == DRBD_ROLE_PRIMARY,
 		.quorate = drbd_state_all_quorate(s, DRBD_OLD),
+		.empty_pending = res->cluster.empty_due ||
+				 res->cluster.empty_running,
 		.known_volume = true,
 		.no_volumes = !s->ndev,
 		.twopc_timeout = res->opts.twopc_timeout,
@@ -141,6 +145,11 @@ static void drbd_twopc_fill_env(struct drbd_resource *res,
 			max(env->ping_timeout, conn->conf.ping_timeo);
 		if (sc->two_primaries)
 			env->two_primaries |= node;
+		xa_for_each(&conn->peer_devices, volume, pd) {
+			if (sc->old.cstate >= DRBD_C_CONNECTING &&
+			    pd->hs_state && pd->state.disk == DRBD_D_UP_TO_DATE)
+				env->up_to_date |= node;
+		}
 		if (sc->old.cstate == DRBD_C_CONNECTING)
 			env->connecting |= node;
 		if (sc->old.cstate != DRBD_C_CONNECTED)
@@ -151,9 +160,7 @@ static void drbd_twopc_fill_env(struct drbd_resource *res,
 		if (sc->old.peer_role == DRBD_ROLE_PRIMARY)
 			env->primary_peers |= node;
 		for (d = 0; d < s->ndev && quorate; d++) {
-			struct drbd_peer_device *pd =
-				xa_load(&conn->peer_devices, s->dev[d].volume);
-
+			pd = xa_load(&conn->peer_devices, s->dev[d].volume);
 			quorate = pd && pd->quorate;
 		}
 		env->peer_quorate |= quorate;
@@ -675,14 +682,20 @@ static bool drbd_twopc_next_actions(struct drbd_resource *res,
 static void drbd_twopc_run_actions(struct drbd_resource *res,
 				   struct twopc_followup *f)
 {
+	struct drbd_cluster *cl = &res->cluster;
+	u32 mask = cl->own ? cl->own->req.mask : 0;
+	bool role = mask & DRBD_STATE_ROLE && !(mask & DRBD_STATE_CONN);
 	unsigned int i;
 
-	lockdep_assert_held(&res->cluster.mutex);
+	lockdep_assert_held(&cl->mutex);
+	if (role)
+		mutex_lock(&cl->role_mutex);
 	do {
-		for (i = 0; i < res->cluster.acts.n; i++)
-			drbd_twopc_run_action(res, &res->cluster.acts.action[i],
-					      f);
+		for (i = 0; i < cl->acts.n; i++)
+			drbd_twopc_run_action(res, &cl->acts.action[i], f);
 	} while (drbd_twopc_next_actions(res, f));
+	if (role)
+		mutex_unlock(&cl->role_mutex);
 }
 
 /* Bracket a call into the state machine; the end runs its actions. */
@@ -703,6 +716,19 @@ static void drbd_twopc_event_end(struct drbd_resource *res)
 	drbd_twopc_run_actions(res, &f);
 }
 
+static bool drbd_primary_depends_on_peers(struct drbd_resource *res)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	unsigned int d;
+
+	guard(spinlock_irq)(&res->st.lock);
+	for (d = 0; d < s->ndev; d++) {
+		if (s->dev[d].old.disk != DRBD_D_UP_TO_DATE)
+			return s->old.role == DRBD_ROLE_PRIMARY;
+	}
+	return false;
+}
+
 /*
  * Handle PREPARE, COMMIT or ABORT. Called by the receiver, which may have to
  * wait here for another transaction to end.
@@ -717,6 +743,13 @@ void drbd_cluster_packet(struct drbd_connection *conn,
 	struct twopc_followup f;
 
 	trace_drbd_twopc_receive(res, drbd_node_mask(conn->node_id), msg);
+	/*
+	 * Nodes that have lost us outdate their disks if we vote that we have
+	 * good data. Make sure that it is not their data that we count on.
+	 */
+	if (msg->cmd == DRBD_TWOPC_PREPARE && !msg->resize &&
+	    drbd_primary_depends_on_peers(res))
+		drbd_ping_peers(res);
 	do {
 		f = (struct twopc_followup) {};
 		mutex_lock(&cl->mutex);
@@ -1319,12 +1352,14 @@ static void drbd_twopc_empty_work(struct work_struct *work)
 	if (own.resume)
 		cl->resume_due = false;
 	cl->empty_due = false;
+	cl->empty_running = true;
 	spin_unlock_irq(&res->st.lock);
 	own.cause = own.resume ? "primary-resume" : "lost-peer";
 	own.req.attempt = cl->attempt;
 	rv = drbd_change_cluster(res, &own);
 	up(&res->change);
 	spin_lock_irq(&res->st.lock);
+	cl->empty_running = false;
 	/*
 	 * Requeue rather than loop, to let in other changes that may not need
 	 * the unresponsive peer.
@@ -1370,6 +1405,7 @@ void drbd_cluster_init(struct drbd_resource *res)
 	struct drbd_cluster *cl = &res->cluster;
 
 	mutex_init(&cl->mutex);
+	mutex_init(&cl->role_mutex);
 	drbd_twopc_init(&cl->tp, res->node_id);
 	INIT_DELAYED_WORK(&cl->timer[DRBD_TWOPC_TIMER_MAIN],
 			  drbd_twopc_timeout_work);

@@ -256,6 +256,7 @@ static enum drbd_rv twopc_final_check(struct drbd_twopc *tp,
 		.have_disk = env->have_disk,
 		.configured = env->configured,
 		.two_primaries = env->two_primaries,
+		.up_to_date = env->up_to_date,
 	};
 	enum drbd_rv rv = DRBD_SS_SUCCESS;
 
@@ -265,6 +266,14 @@ static enum drbd_rv twopc_final_check(struct drbd_twopc *tp,
 	    p.primary_nodes & ~me & env->configured & ~env->two_primaries)
 		rv = DRBD_SS_PRIMARY_READER;
 	return rv;
+}
+
+/* If the Primary has no data access, this may be the last good copy. */
+static u64 twopc_far_primaries(const struct drbd_twopc_msg *commit, u64 near)
+{
+	if (commit->flags & DRBD_TWOPC_PRI_INCAPABLE)
+		return 0;
+	return commit->primary_nodes & DRBD_TWOPC_REAL_NODES & ~near;
 }
 
 static void twopc_initiator_apply(struct drbd_twopc *tp,
@@ -277,6 +286,7 @@ static void twopc_initiator_apply(struct drbd_twopc *tp,
 	u64 me = drbd_node_mask(tp->me);
 	u64 near = twopc_initiator_neighbors(tp, env) | me;
 	u64 joining = 0;
+	u64 far;
 
 	if (drbd_twopc_is_connect(msg))
 		joining = me | drbd_node_mask(msg->target);
@@ -294,10 +304,13 @@ static void twopc_initiator_apply(struct drbd_twopc *tp,
 		apply->size = tp->end.size;
 		apply->children = tp->votes.asked;
 	} else {
-		apply->outdate = apply->primary_nodes & ~near &&
-				 !twopc_becomes_primary(tp, env) &&
-				 !(tp->end.flags & DRBD_TWOPC_PRI_INCAPABLE);
-		apply->confirm = drbd_twopc_is_empty(msg) && !apply->outdate;
+		far = twopc_far_primaries(&tp->end, near);
+		apply->confirm = drbd_twopc_is_empty(msg) &&
+				 (!far || apply->primary_nodes & me);
+		/* A Primary lost since its vote may have counted on us. */
+		if (!drbd_twopc_is_disconnect(msg))
+			far &= ~tp->votes.asked;
+		apply->outdate = far && !(apply->primary_nodes & me);
 	}
 	if (drbd_twopc_role_value(msg) == DRBD_ROLE_PRIMARY)
 		apply->far_nodes = reachable & ~near;
@@ -354,6 +367,9 @@ static void twopc_commit(struct drbd_twopc *tp,
 		twopc_abort(tp, env, rv, acts);
 		return;
 	}
+	/* Without data, don't outdate the disks that serve another Primary. */
+	if (tp->reply.weak_nodes && !twopc_has_data_access(tp, env))
+		tp->reply.primary_nodes &= ~me;
 	reachable = twopc_build_commit(tp);
 	if (tp->verdict_first)
 		twopc_send_commit(tp, acts);
@@ -1101,11 +1117,12 @@ static void twopc_prepare_apply(const struct drbd_twopc *tp,
 	u64 near = twopc_participant_neighbors(tp, env) |
 		   drbd_node_mask(tp->me);
 	const u64 *reachable = believe ? &end->reachable_nodes : NULL;
+	u64 initiator = drbd_node_mask(msg->initiator);
 	u64 joining = 0;
+	u64 primaries;
 
 	if (drbd_twopc_is_connect(msg))
-		joining = drbd_node_mask(msg->initiator) |
-			  drbd_node_mask(msg->target);
+		joining = initiator | drbd_node_mask(msg->target);
 	else if (drbd_twopc_is_disconnect(msg))
 		joining = env->members;
 	*apply = (struct drbd_twopc_apply) {
@@ -1122,9 +1139,18 @@ static void twopc_prepare_apply(const struct drbd_twopc *tp,
 		apply->children = tp->votes.asked;
 		return;
 	}
-	/* If the Primary has no data access, this may be the last good copy. */
-	apply->outdate = apply->primary_nodes & ~near && !incapable;
-	apply->peer_outdated = far && empty && env->primary && !incapable;
+	/*
+	 * Only a Primary's own transaction settles it at once. If this node has
+	 * just lost a peer, the Primary may have voted before it knew, so the
+	 * empty transaction that follows decides. Two Primaries that have lost
+	 * each other must not both give way: the first one to commit wins.
+	 */
+	primaries = twopc_far_primaries(end, near);
+	if (env->primary ? !drbd_twopc_is_connect(msg) : env->empty_pending)
+		primaries &= initiator;
+	apply->outdate = primaries;
+	apply->peer_outdated = far && empty && env->primary && !incapable &&
+			       !(apply->primary_nodes & initiator);
 }
 
 static void twopc_participant_commit(struct drbd_twopc *tp,

@@ -117,7 +117,8 @@ enum drbd_rv drbd_twopc_check_primaries(const struct drbd_twopc_primaries *p)
 		return DRBD_SS_SUCCESS;
 	if (!servers)
 		return DRBD_SS_WEAKLY_CONNECTED;
-	if (p->primary_nodes & drbd_node_mask(p->me) && p->have_disk)
+	if ((p->primary_nodes & drbd_node_mask(p->me) && p->have_disk) ||
+	    p->primary_nodes & p->up_to_date)
 		return DRBD_SS_WEAKLY_CONNECTED;
 	if (servers & p->configured & ~p->two_primaries)
 		return DRBD_SS_TWO_PRIMARIES;

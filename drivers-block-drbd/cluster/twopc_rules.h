@@ -90,6 +90,7 @@ struct drbd_twopc_primaries {
 	bool have_disk;
 	u64 configured;
 	u64 two_primaries;	/* peers with allow-two-primaries */
+	u64 up_to_date;		/* peers with an UpToDate disk */
 };
 
 enum drbd_twopc_connect_step {
@@ -173,7 +174,9 @@ struct drbd_twopc_env {
 	u64 members;
 	u64 diskful;			/* "bitmap yes" on some volume */
 	u64 diskless;			/* "bitmap no" on some volume */
+	u64 up_to_date;			/* on some volume */
 	bool primary;
+	bool empty_pending;		/* an own empty transaction follows */
 	/* some volume has access to data that is not known to be stale */
 	bool data_access;
 	bool have_disk;			/* on some volume */

@@ -24,6 +24,7 @@
 #include "../state/vector_rules.h"
 #include "handshake.h"
 #include "handshake_rules.h"
+#include "resync_cmds.h"
 #include "twopc.h"
 #include "uuid.h"
 
@@ -122,6 +123,34 @@ static void drbd_set_peer_up_to_date(struct drbd_peer_device *pd)
 	drbd_change_end(&chg);
 }
 
+/*
+ * A disk that is not UpToDate ignores the new UUID of a diskless Primary. If
+ * all did, that node would distrust them for good, even after its demotion.
+ */
+static noinline_for_stack void
+drbd_trust_peers_again(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_connection *conn;
+	struct drbd_uuid_env env;
+	unsigned long n;
+
+	drbd_volume_uuid_env(dev, &env);
+	if (env.disk != DRBD_D_DISKLESS || env.role != DRBD_ROLE_SECONDARY ||
+	    !drbd_exposed_revert(pd, &env))
+		return;
+	st->ops->refresh(st);
+	xa_for_each(&dev->res->connections, n, conn) {
+		pd = xa_load(&conn->peer_devices, dev->volume);
+		if (pd && drbd_uuid_connected(&env.peer[n]) &&
+		    env.peer[n].disk == DRBD_D_CONSISTENT &&
+		    pd->state.disk == DRBD_D_UP_TO_DATE)
+			drbd_states_pd(st, n, dev->volume)->new.disk =
+				DRBD_D_UP_TO_DATE;
+	}
+}
+
 /* The new UUIDs may let a waiting disk make progress. */
 static void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd)
 {
@@ -129,6 +158,7 @@ static void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd)
 
 	drbd_change_begin(&chg, &pd->dev->res->st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "peer-uuids";
+	drbd_trust_peers_again(pd);
 	drbd_change_end(&chg);
 	drbd_resync_request_recheck(pd->dev);
 }
@@ -270,6 +300,7 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 					ctx.two_primaries ? ~0ULL : 0);
 	ctx.reconcile = sp->old.reconcile_running;
 	ctx.reported = pd->state.disk;
+	ctx.crashed = st->s.dev[d].old.crashed_primary;
 	if (pd->uuids.flags & DRBD_UUID_FLAG_GOT_STABLE &&
 	    !pd->uuids.dirty_bits && !connecting && !dev->outdated)
 		sp->old.got_stable = true;
@@ -632,9 +663,14 @@ int drbd_force_new_current_uuid(struct drbd_cmd *cmd,
 					      DRBD_UUID_JUST_CREATED);
 	if (drbd_new_uuid_select_peers(dev, shortcut, &all, &diskful))
 		rv = DRBD_ERR_CONNECTED;
+	else if (parms->force_resync && !shortcut)
+		rv = DRBD_ERR_INVALID_REQUEST;
 	else
 		drbd_new_uuid_rotate(dev, random, parms->clear_bitmap, diskful);
 	spin_unlock_irq(&st->lock);
+	if (rv == DRBD_ERR_INVALID_REQUEST)
+		drbd_cmd_text(cmd, "force-resync needs new metadata, but volume %d has current UUID %016llX",
+			      dev->volume, dev->uuids.current_uuid);
 	if (rv == DRBD_NO_ERROR && parms->clear_bitmap &&
 	    drbd_volume_clear_bitmap(dev)) {
 		drbd_cmd_text(cmd, "Writing bitmap failed");
@@ -733,11 +769,16 @@ drbd_resync_request_pick_source(struct drbd_device *dev, bool *remind)
 	return node;
 }
 
-/* Schedule a resync request if needed, after a state or UUID change. */
+/*
+ * Schedule a resync request if needed, after a state or UUID change. With
+ * on-io-error pass_on, resyncs fail for as long as the disk does, so the delay
+ * doubles after every fourth request, up to about an hour.
+ */
 void drbd_resync_request_schedule(struct drbd_device *dev)
 {
 	struct drbd_states *st = &dev->res->st;
 	int d = drbd_states_dev(st, dev->volume);
+	unsigned int ms = DRBD_RESYNC_REQUEST_MS << min(dev->asked / 4, 12);
 	bool remind;
 
 	lockdep_assert_held(&dev->res->st.lock);
@@ -746,16 +787,17 @@ void drbd_resync_request_schedule(struct drbd_device *dev)
 	if (d < 0 || xa_load(&dev->res->devices, dev->volume) != dev)
 		return;
 	if (st->s.dev[d].old.disk == DRBD_D_UP_TO_DATE) {
+		if (dev->asked)
+			cancel_delayed_work(&dev->ask_work);
 		dev->asked = 0;
 		dev->outdated = false;
 		return;
 	}
 	if (st->s.dev[d].old.disk >= DRBD_D_INCONSISTENT &&
-	    dev->asked < DRBD_RESYNC_REQUEST_TRIES &&
 	    !delayed_work_pending(&dev->ask_work) &&
 	    drbd_resync_request_pick_source(dev, &remind) != DRBD_NO_NODE)
 		queue_delayed_work(drbd_wait_wq, &dev->ask_work,
-				   msecs_to_jiffies(DRBD_RESYNC_REQUEST_MS));
+				   msecs_to_jiffies(ms));
 }
 
 /* drbd_resync_request_schedule() for callers that don't hold the state lock. */
@@ -820,6 +862,7 @@ void drbd_resync_request_work(struct work_struct *work)
 	struct drbd_peer_device *pd = NULL;
 	bool remind;
 
+	drbd_resync_differing_peers(dev);
 	if (!drbd_uuids_frozen(dev))
 		pd = drbd_resync_request_get_source(dev, &remind);
 	if (pd) {
@@ -1140,6 +1183,21 @@ static void drbd_handshake_note_lost_primary(struct drbd_connection *conn,
 	spin_unlock_irq(&st->lock);
 }
 
+/* The lost Primary has been deleted here, and its dagtag with it. */
+static void drbd_reconcile_skip(struct drbd_connection *conn)
+{
+	struct drbd_states *st = &conn->res->st;
+	unsigned int d;
+	int c;
+
+	spin_lock_irq(&st->lock);
+	c = drbd_states_conn(st, conn->node_id);
+	for (d = 0; c >= 0 && d < st->s.ndev; d++)
+		drbd_state_pd(&st->s, d, c)->old.reconcile_owed = false;
+	spin_unlock_irq(&st->lock);
+	drbd_reconcile_check_done(conn->res);
+}
+
 /*
  * Handle P_PEER_DAGTAG: the peer has lost the Primary @lost, and has its writes
  * up to @dagtag.
@@ -1152,10 +1210,14 @@ int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag)
 	if (!drbd_peer_uuids_expected(conn, &connecting))
 		return 0;
 	from = drbd_connection_find(conn->res, lost);
-	if (!from || from == conn)
+	if (from == conn)
 		goto out;
 	if (connecting) {
-		drbd_handshake_note_lost_primary(conn, from, dagtag);
+		if (from)
+			drbd_handshake_note_lost_primary(conn, from, dagtag);
+	} else if (!from || (!from->connects &&
+			     conn->reconcile.answered & drbd_node_mask(lost))) {
+		drbd_reconcile_skip(conn);
 	} else if (drbd_confirm_node_lost(from, conn)) {
 		drbd_reconcile_reply(conn, from);
 		drbd_reconcile_start(conn, from, dagtag);

@@ -618,6 +618,7 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
 	};
 	struct drbd_peer_ack_plan *plan = &cache->plan;
 	s8 slot_node[DRBD_NODES];
+	u32 set = 0;
 	int node;
 
 	lockdep_assert_held(&req->pd->dev->res->st.lock);
@@ -639,8 +640,9 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
 		plan->clear &= ~drbd_sync_source_slots(dev);
 	}
 	if (plan->set | plan->clear)
-		drbd_oos_update(dev, plan->set, plan->clear, req->sector,
-				req->bytes);
+		set = drbd_oos_update(dev, plan->set, plan->clear, req->sector,
+				      req->bytes);
+	drbd_device_bits_set(dev, set);
 	for (node = 0; plan->tell && node < DRBD_NODES; node++) {
 		if (plan->tell & drbd_node_mask(node))
 			drbd_peer_req_queue_out_of_sync(req, node);

@@ -81,9 +81,15 @@ static void drbd_new_uuid_diskless(struct drbd_device *dev)
 	struct drbd_uuid_env env;
 	unsigned long node;
 
+	/*
+	 * Peers adopt the UUID only between the COMMITs of our promotion and
+	 * demotion. From a Secondary, it would outdate all of their disks.
+	 */
+	guard(mutex)(&dev->res->cluster.role_mutex);
 	spin_lock_irq(&dev->res->st.lock);
 	drbd_volume_uuid_env(dev, &env);
-	if (drbd_diskless_must_rotate(&dev->uuids, &env, &dev->exposed,
+	if (env.role == DRBD_ROLE_PRIMARY &&
+	    drbd_diskless_must_rotate(&dev->uuids, &env, &dev->exposed,
 				      &opts)) {
 		drbd_epoch_close(&dev->res->epoch);
 		tell = drbd_diskless_rotate_uuid(&dev->uuids, &env,
@@ -162,7 +168,9 @@ static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 	spin_lock_irq(&st->lock);
 	old = dev->uuids.current_uuid;
 	drbd_volume_uuid_env(dev, &env);
-	weak = forced ? drbd_uuid_forced_mask(&env) : 0;
+	weak = drbd_uuid_weak_nodes(&env, dev->res->node_id);
+	if (forced)
+		weak |= drbd_uuid_forced_mask(&env);
 	if (drbd_may_rotate_uuid_84(&dev->uuids, &env, &weak))
 		made = drbd_uuid_rotate(&dev->uuids, &env, weak,
 					dev->res->dagtag.now, random);

@@ -14,6 +14,7 @@
 #include <linux/slab.h>
 
 #include "../meta/backing.h"
+#include "../meta/bitmap.h"
 #include "../meta/faults.h"
 #include "../meta/metadata.h"
 #include "../meta/size_rules.h"
@@ -914,12 +915,36 @@ static int drbd_got_write(struct drbd_peer_device *pd, struct drbd_packet *p)
 	return rv;
 }
 
+/*
+ * P_OUT_OF_SYNC from a sync source has crossed the end of our resync. The disk
+ * lacks a write after all, and must not become the source for that block.
+ */
+static void drbd_outdate_if_finished(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	const struct drbd_state_pd *sp;
+	struct drbd_change chg;
+
+	if (drbd_conn_is_84(pd->conn) || pd->resync.start_direct)
+		return;
+	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	chg.cause = "out-of-sync";
+	sp = drbd_pd_state(pd);
+	if (sp && sp->old.disk == DRBD_D_UP_TO_DATE &&
+	    st->s.old.role == DRBD_ROLE_SECONDARY &&
+	    drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE)
+		drbd_req_state(pd->dev)->new.disk = DRBD_D_OUTDATED;
+	drbd_change_end(&chg);
+}
+
 /* Takes effect only after all earlier writes have completed. */
 static int drbd_got_out_of_sync(struct drbd_peer_device *pd,
 				const struct drbd_packet *p)
 {
 	const struct drbd_wire_block *w = &p->body.block;
 	struct drbd_connection *conn = pd->conn;
+	const struct drbd_state_pd *sp;
+	bool good;
 
 	if (drbd_check_packet_range(pd, p, w->sector, w->blksize))
 		return -EPROTO;
@@ -929,9 +954,22 @@ static int drbd_got_out_of_sync(struct drbd_peer_device *pd,
 		return -ECONNRESET;
 	drbd_io_ops->overwritten(pd, w->sector, w->blksize);
 	spin_lock_irq(&conn->res->st.lock);
+	/*
+	 * A third node's P_PEERS_IN_SYNC may predate this write, and must not
+	 * clear its bit. So mark it for all, as the resync would do later.
+	 */
+	sp = drbd_states_pd(&conn->res->st, conn->node_id, pd->dev->volume);
+	if (sp && (drbd_repl_is_target(sp->old.repl) ||
+		   sp->old.repl == DRBD_R_WF_BITMAP_T))
+		drbd_oos_update(pd->dev, DRBD_BM_ALL_SLOTS, 0, w->sector,
+				w->blksize);
+	pd->resync.lacks = true;
 	drbd_oos_update_peer(pd->dev, conn->node_id, w->sector, w->blksize,
 			     true);
+	good = drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE;
 	spin_unlock_irq(&conn->res->st.lock);
+	if (good)
+		drbd_outdate_if_finished(pd);
 	return 0;
 }
 

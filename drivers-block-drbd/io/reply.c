@@ -32,6 +32,26 @@ static int drbd_req_unknown_reply(struct drbd_connection *conn,
 	return -EPROTO;
 }
 
+/*
+ * The peer's disk has failed a write, or is being detached. Don't wait for the
+ * P_STATE that says so: the write cannot complete before the disk is left
+ * behind, and that packet may be held up by a helper or by the disk itself.
+ * With on-io-error pass_on the disk stays attached, and must still get writes.
+ */
+static void drbd_peer_disk_failed(struct drbd_connection *conn, int volume)
+{
+	struct drbd_states *st = &conn->res->st;
+	struct drbd_state_pd *sp;
+	struct drbd_change chg;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	chg.cause = "write-refused";
+	sp = drbd_states_pd(st, conn->node_id, volume);
+	if (sp && sp->old.disk == DRBD_D_UP_TO_DATE)
+		sp->new.disk = DRBD_D_INCONSISTENT;
+	drbd_change_end(&chg);
+}
+
 static int drbd_req_got_ack(struct drbd_connection *conn, int volume,
 			    const struct drbd_wire_block *w,
 			    enum drbd_request_event event, const char *name)
@@ -40,13 +60,16 @@ static int drbd_req_got_ack(struct drbd_connection *conn, int volume,
 	struct drbd_req *req = NULL;
 	struct drbd_device *dev;
 	unsigned long irq;
-	bool unsure;
+	bool unsure, failed;
 
 	rcu_read_lock();
 	spin_lock_irqsave(&res->st.lock, irq);
 	dev = xa_load(&res->devices, volume);
 	if (dev)
 		req = drbd_req_find(dev, w->sector, w->block_id);
+	failed = req && event == DRBD_REQ_EV_NEG_ACK && op_is_write(req->op) &&
+		 (req->op & REQ_OP_MASK) != REQ_OP_DISCARD &&
+		 !(drbd_io_state(dev)->stale & drbd_node_mask(conn->node_id));
 	if (req)
 		drbd_req_event(req, event, conn->node_id,
 			       drbd_req_awaits_uuid_ack(dev, req->epoch));
@@ -58,6 +81,8 @@ static int drbd_req_got_ack(struct drbd_connection *conn, int volume,
 				     true);
 	drbd_req_unlock(res, irq);
 	rcu_read_unlock();
+	if (failed)
+		drbd_peer_disk_failed(conn, volume);
 	if (req || unsure)
 		return 0;
 	return drbd_req_unknown_reply(conn, name, w->sector, w->block_id);
@@ -662,6 +687,36 @@ static void drbd_net_timeout_check(struct drbd_connection *conn)
 }
 
 /*
+ * Requests that wait for drbd_target_unaware() have not been sent, but get the
+ * same time limit. Returns true if the peer needs to be checked again.
+ */
+static bool drbd_target_timeout_check(struct drbd_connection *conn)
+{
+	u64 tenths = (u64)conn->conf.timeout * conn->conf.ko_count;
+	bool watch = false, waits = false;
+	u64 now = get_jiffies_64();
+	struct drbd_device *dev;
+
+	drbd_for_each_device(conn->res, dev) {
+		guard(spinlock_irq)(&conn->res->st.lock);
+		if (drbd_io_state(dev)->unaware & drbd_node_mask(conn->node_id)) {
+			watch = true;
+			waits |= !bio_list_empty(&dev->waiting) &&
+				 !drbd_req_suspended(dev);
+		}
+	}
+	conn->out.unaware_since = waits ? conn->out.unaware_since ?: now : 0;
+	if (waits && tenths &&
+	    now - conn->out.unaware_since > div_u64(tenths * HZ, 10)) {
+		drbd_warn(conn, "failed to become a sync target within %u.%u s x %u\n",
+			  conn->conf.timeout / 10, conn->conf.timeout % 10,
+			  conn->conf.ko_count);
+		drbd_conn_lost(conn, DRBD_C_TIMEOUT);
+	}
+	return watch;
+}
+
+/*
  * Submission time of the oldest request on the disk, or 0. Discards are issued
  * one at a time, so those still queued don't count.
  */
@@ -752,8 +807,10 @@ void drbd_timeout_work(struct work_struct *work)
 	struct drbd_device *dev;
 	bool more = false;
 
-	drbd_for_each_connection(res, conn)
+	drbd_for_each_connection(res, conn) {
 		drbd_net_timeout_check(conn);
+		more |= drbd_target_timeout_check(conn);
+	}
 	drbd_for_each_device(res, dev)
 		more |= drbd_disk_timeout_check(dev);
 	spin_lock_irq(&res->st.lock);

@@ -84,6 +84,24 @@ struct drbd_state_dev *drbd_req_state(struct drbd_device *dev)
 	return d < 0 ? NULL : &dev->res->st.s.dev[d];
 }
 
+/*
+ * Could this sync target pass for UpToDate after a crash? It has our current
+ * UUID, and has not reported yet that it knows of the resync.
+ */
+static bool drbd_target_unaware(struct drbd_device *dev, int node,
+				enum drbd_repl repl)
+{
+	struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+	return (repl == DRBD_R_STARTING_SYNC_S || repl == DRBD_R_WF_BITMAP_S ||
+		drbd_repl_is_source(repl)) &&
+	       pd && !drbd_conn_is_84(pd->conn) &&
+	       pd->state.disk >= DRBD_D_CONSISTENT &&
+	       (!dev->uuids.slots[node].uuid ||
+		drbd_uuid_equal(pd->uuids.current_uuid,
+				dev->uuids.current_uuid));
+}
+
 static void drbd_io_state_update(struct drbd_device *dev)
 {
 	const struct drbd_state_vector *s = &dev->res->st.s;
@@ -101,6 +119,9 @@ static void drbd_io_state_update(struct drbd_device *dev)
 	};
 	if (d < 0)
 		return;
+	/* Resumed by force: a new UUID that is due could never be created. */
+	io->error |= s->old.role == DRBD_ROLE_PRIMARY && !io->suspended &&
+		     !drbd_state_has_good_data(s, d, DRBD_OLD);
 	io->unstable = drbd_state_blocks_new_io(s, d, DRBD_OLD);
 	io->disk = s->dev[d].old.disk;
 	io->stale = drbd_state_stale_peers(s, d);
@@ -108,12 +129,21 @@ static void drbd_io_state_update(struct drbd_device *dev)
 	for (c = 0; c < s->nconn; c++) {
 		const struct drbd_pd_vals *pd = &drbd_state_pd(s, d, c)->old;
 		enum drbd_write_send_mode mode =
+			drbd_state_replicates(pd) ? DRBD_SEND_DATA :
 			drbd_route_write(pd->disk, pd->repl, pd->replication);
 
 		if (mode == DRBD_SEND_DATA)
 			io->send_data |= drbd_node_mask(s->conn[c].node_id);
 		else if (mode == DRBD_SEND_OUT_OF_SYNC)
 			io->send_oos |= drbd_node_mask(s->conn[c].node_id);
+		if (mode != DRBD_SEND_DATA &&
+		    s->old.role == DRBD_ROLE_PRIMARY &&
+		    drbd_target_unaware(dev, s->conn[c].node_id, pd->repl))
+			io->unaware |= drbd_node_mask(s->conn[c].node_id);
+	}
+	if (io->unaware) {
+		io->unstable = true;
+		queue_delayed_work(drbd_wq, &dev->res->timeout_work, HZ);
 	}
 }
 
@@ -219,6 +249,52 @@ static void drbd_req_replace_intervals(struct drbd_req *req)
 	}
 }
 
+/*
+ * Has a disk missed this write without being left behind in an older generation
+ * yet? After a crash, it could be the source of a resync that undoes the write.
+ * See drbd_peer_disk_failed() and drbd_target_unaware(). A failed discard
+ * changes no state, and promises nothing.
+ *
+ * The other peers must know it, too, or they could make up a quorum with a lost
+ * one. Their acks only prove that for a write that follows the new UUID.
+ */
+static bool drbd_req_untracked(struct drbd_req *req,
+			       const struct drbd_io_state *io)
+{
+	const u32 local = DRBD_REQ_LOCAL_COMPLETED | DRBD_REQ_LOCAL_ABORTED;
+	const u16 mask = DRBD_REQ_EXP_BARRIER_ACK | DRBD_REQ_NET_OK;
+	bool missed = req->r.state & local &&
+		      !(req->r.state & DRBD_REQ_LOCAL_OK);
+	struct drbd_state_dev *sd;
+	int node;
+
+	if ((req->op & REQ_OP_MASK) == REQ_OP_DISCARD)
+		return false;
+	drbd_request_for_each_peer(&req->r, node) {
+		if ((req->r.net[node] & mask) != DRBD_REQ_EXP_BARRIER_ACK)
+			continue;
+		if (req->r.net[node] & DRBD_REQ_NET_LOST ?
+		    ~io->stale : ~io->stale & drbd_node_mask(node))
+			return true;
+		missed = true;
+	}
+	sd = missed ? drbd_req_state(req->dev) : NULL;
+	return sd &&
+	       (sd->old.want_new_uuid || req->dev->generating || io->unstable);
+}
+
+static bool drbd_req_failed_on(struct drbd_req *req, u64 peers)
+{
+	int node;
+
+	drbd_request_for_each_peer(&req->r, node) {
+		if (peers & drbd_node_mask(node) &&
+		    !(req->r.net[node] & DRBD_REQ_NET_OK))
+			return true;
+	}
+	return false;
+}
+
 static u32 drbd_req_complete(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
@@ -229,6 +305,7 @@ static u32 drbd_req_complete(struct drbd_req *req)
 		.no_quorum = !res->st.s.suspend_on_no_quorum && !io->quorate,
 		.stale_here = io->disk != DRBD_D_UP_TO_DATE,
 		.stale = io->stale,
+		.untracked = drbd_req_untracked(req, io),
 	};
 	u32 fx;
 
@@ -241,11 +318,15 @@ static u32 drbd_req_complete(struct drbd_req *req)
 		/* The sectors are accounted by the retry. */
 		bdev_end_io_acct(req->master->bi_bdev, bio_op(req->master), 0,
 				 req->begun);
-		bio_list_add(&dev->waiting, req->master);
+		if (drbd_req_failed_on(req, ~io->stale))
+			drbd_req_retry_later(dev, req->master);
+		else
+			bio_list_add(&dev->waiting, req->master);
 		req->master = NULL;
 		drbd_req_kick_waiting(dev);
 	} else {
-		if (req->r.state & DRBD_REQ_WRITE && !verdict.error)
+		if (req->r.state & DRBD_REQ_WRITE && req->r.size &&
+		    !verdict.error)
 			drbd_exposed_mark_used(&dev->exposed);
 		if (!list_empty(&req->writes))
 			drbd_req_replace_intervals(req);
@@ -313,6 +394,7 @@ static u32 drbd_req_update_bitmap(struct drbd_req *req)
 	struct drbd_request_bitmap plan;
 	s8 slot_node[DRBD_NODES];
 	int node;
+	u32 set;
 
 	/* A peer that the write was not sent to is like a vacant slot. */
 	memset(slot_node, DRBD_NO_NODE, sizeof(slot_node));
@@ -324,8 +406,10 @@ static u32 drbd_req_update_bitmap(struct drbd_req *req)
 				 dev->bm.layout.slots, &plan);
 	if (!plan.set && !plan.clear)
 		return 0;
-	return drbd_oos_update(dev, plan.set, plan.clear, req->sector,
-			       req->r.size);
+	set = drbd_oos_update(dev, plan.set, plan.clear, req->sector,
+			      req->r.size);
+	drbd_device_bits_set(dev, set);
+	return set;
 }
 
 static u32 drbd_req_done(struct drbd_req *req, bool *al_wanted,

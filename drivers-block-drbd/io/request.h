@@ -131,6 +131,8 @@ static inline struct drbd_peer_device *drbd_device_peer(struct drbd_device *dev,
 int drbd_submit_init(void);
 void drbd_submit_exit(void);
 void drbd_submit_kick(struct drbd_device *dev);
+void drbd_req_retry_later(struct drbd_device *dev, struct bio *bio);
+void drbd_req_refused_work(struct work_struct *work);
 void drbd_submit_drop_disk_refs(struct drbd_device *dev);
 void drbd_release_flushes(struct drbd_resource *res);
 void drbd_submit_bio(struct bio *bio);

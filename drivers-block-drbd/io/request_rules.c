@@ -708,6 +708,8 @@ req_write_outcome(const struct drbd_request *req,
 	bool refused = false;
 	int node;
 
+	if (verdict->untracked)
+		return DRBD_REQ_RESTART;
 	if (verdict->stale_here &&
 	    (req->state & DRBD_REQ_IN_DOUBT ||
 	     (u32)~(verdict->stale | req->peers)))

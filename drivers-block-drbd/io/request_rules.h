@@ -129,6 +129,8 @@ struct drbd_request_verdict {
 	bool stale_here; /* for a write: the local disk is not UpToDate */
 	/* for a write: mask of all nodes except the UpToDate peers */
 	u64 stale;
+	/* a disk lacks the write, and the UUIDs do not show that yet */
+	bool untracked;
 	enum drbd_request_outcome outcome; /* result: what to do with the bio */
 	int error; /* result: negative errno, 0 unless @outcome is an error */
 };

@@ -35,7 +35,8 @@ enum drbd_admission drbd_admit_request(const struct drbd_admit_state *state)
  */
 bool drbd_must_readmit_write(const struct drbd_admit_state *state)
 {
-	return !state->io_error && (state->suspended || state->want_new_uuid);
+	return !state->io_error &&
+	       (state->suspended || state->unstable || state->want_new_uuid);
 }
 
 /*
@@ -373,7 +374,7 @@ enum drbd_behind_action drbd_behind_transition(enum drbd_repl repl,
 	if (peer_repl == DRBD_R_AHEAD)
 		return repl == DRBD_R_BEHIND ? DRBD_BEHIND_NOTHING :
 					       DRBD_BEHIND_ENTER;
-	if (repl == DRBD_R_BEHIND && peer_repl == DRBD_R_SYNC_SOURCE)
+	if (repl == DRBD_R_BEHIND && drbd_repl_is_source(peer_repl))
 		return DRBD_BEHIND_LEAVE;
 	return DRBD_BEHIND_NOTHING;
 }

@@ -75,6 +75,28 @@ void drbd_submit_kick(struct drbd_device *dev)
 	queue_work(submit_wq, &dev->ready_work);
 }
 
+/*
+ * A negative ack can overtake the P_STATE that explains it. Until that arrives,
+ * an immediate retry would be refused again, at the speed of the network.
+ */
+void drbd_req_retry_later(struct drbd_device *dev, struct bio *bio)
+{
+	lockdep_assert_held(&dev->res->st.lock);
+
+	bio_list_add(&dev->refused, bio);
+	queue_delayed_work(submit_wq, &dev->refused_work, HZ / 10);
+}
+
+void drbd_req_refused_work(struct work_struct *work)
+{
+	struct drbd_device *dev =
+		container_of(work, struct drbd_device, refused_work.work);
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	bio_list_merge_init(&dev->waiting, &dev->refused);
+	drbd_req_kick_waiting(dev);
+}
+
 static bool drbd_req_must_fail(struct drbd_device *dev, bool write)
 {
 	return drbd_io_state(dev)->error ||
@@ -182,6 +204,9 @@ static void drbd_req_local_complete(struct bio *bio)
 	    (!drbd_error_is_request_fault(error) ||
 	     drbd_req_is_replicated(req)))
 		drbd_handle_io_error(dev);
+	/* An aborted write may have put anything there. */
+	if (!op_is_write(req->op) && READ_ONCE(dev->backing->aborted))
+		error = -EIO;
 	bio_put(bio);
 	req->local = NULL;
 	if (!error && atomic_cmpxchg(&req->iv.lazy, DRBD_LAZY_ALLOWED,
@@ -660,7 +685,7 @@ static bool drbd_req_can_read_locally(struct drbd_req *req)
 	return drbd_read_locally(&local);
 }
 
-static int drbd_read_pick_peer(struct drbd_device *dev, u64 *left)
+static int drbd_read_pick_peer(struct drbd_device *dev, bool local, u64 *left)
 {
 	struct drbd_read_peers peers = {};
 	struct drbd_connection *conn;
@@ -675,6 +700,9 @@ static int drbd_read_pick_peer(struct drbd_device *dev, u64 *left)
 
 		if (!conn->out.up || !sp || sp->old.disk != DRBD_D_UP_TO_DATE ||
 		    !conn->conf.allow_remote_read)
+			continue;
+		/* Another Primary has left it behind; it may not know yet. */
+		if (local && dev->uuids.slots[i].uuid)
 			continue;
 		if (conn->conf.wire_protocol == DRBD_PROTOCOL_A)
 			peers.a |= drbd_node_mask(i);
@@ -717,7 +745,7 @@ static void drbd_req_begin_read(struct drbd_req *req, struct bio_list *submit)
 	lockdep_assert_held(&req->dev->res->st.lock);
 
 	if (!choice.local || choice.policy != DRBD_READ_PREFER_LOCAL)
-		peer = drbd_read_pick_peer(dev, &left);
+		peer = drbd_read_pick_peer(dev, choice.local, &left);
 	choice.candidate = peer != DRBD_NO_NODE;
 	rcu_read_lock();
 	conn = peer == DRBD_NO_NODE ? NULL :
@@ -1106,6 +1134,8 @@ static bool drbd_direct_read_retry(struct drbd_device *dev, struct bio *master,
 
 	if (bad)
 		drbd_handle_io_error(dev);
+	/* See drbd_req_local_complete(). */
+	bad |= READ_ONCE(dev->backing->aborted);
 	guard(spinlock_irqsave)(&dev->res->st.lock);
 	io = drbd_io_state(dev);
 	if (bad)

@@ -697,8 +697,10 @@ void drbd_oos_update_peer(struct drbd_device *dev, int node, u64 sector,
 		drbd_oos_update(dev, set ? BIT(slot) : 0, set ? 0 : BIT(slot),
 				sector, bytes);
 	/* Pairs with the acquire in drbd_bitmap_write(). */
-	if (set)
+	if (set) {
 		atomic_inc_return_release(&dev->bits_set);
+		drbd_device_bits_set(dev, drbd_bm_slot_mask(slot));
+	}
 }
 
 /* May the peer's bits stand for missed writes, not just verify results? */

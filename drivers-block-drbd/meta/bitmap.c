@@ -114,7 +114,7 @@ static void drbd_bm_apply(struct drbd_device *dev, enum drbd_bm_op op,
 		step.end = min(step.start + DRBD_BM_STEP_BITS, bits.end);
 		spin_lock_irq(&dev->bm_lock);
 		if (op == DRBD_BM_OP_CLEAR_OBSOLETE)
-			slots &= bm->obsolete;
+			slots &= bm->obsolete & ~bm->grown;
 		for_each_set_bit(slot, &slots, bm->layout.slots) {
 			if (op == DRBD_BM_OP_SET)
 				drbd_bm_set(bm, slot, step);
@@ -162,7 +162,10 @@ void drbd_bm_slot_fill(struct drbd_device *dev, int slot, bool set)
 	drbd_bm_clear_obsolete(dev, slot);
 }
 
-/* Clear a slot if it is still obsolete; the caller holds a disk reference. */
+/*
+ * Clear a slot if it is still obsolete; the caller holds a disk reference. That
+ * follows from UUIDs and dagtags, which say nothing about a grown area.
+ */
 void drbd_bm_clear_obsolete(struct drbd_device *dev, int slot)
 {
 	guard(rwsem_read)(&dev->bm_size);

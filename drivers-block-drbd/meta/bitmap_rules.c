@@ -224,6 +224,8 @@ static void bm_account(struct drbd_bitmap *bm, unsigned int slot,
 {
 	bm->weight[slot] += set;
 	bm->weight[slot] -= cleared;
+	if (!bm->weight[slot])
+		bm->grown &= ~BIT(slot);
 	if (set || cleared)
 		__set_bit(page, bm->buffer.dirty);
 	if (cleared)
@@ -234,6 +236,7 @@ static void bm_note_difference(struct drbd_bitmap *bm, unsigned int slot)
 {
 	bm->obsolete &= ~BIT(slot);
 	bm->verified &= ~BIT(slot);
+	bm->rechecked &= ~BIT(slot);
 }
 
 /* Replace the bits in @mask; returns the number of bits that changed. */
@@ -376,8 +379,6 @@ bool drbd_bm_walk_step(struct drbd_bitmap *bm, struct drbd_bm_walk *walk)
 	for (slot = 0; slot < slots; slot++) {
 		struct drbd_bm_range bits = { walk->start, end };
 
-		if (walk->set)
-			bm_note_difference(bm, slot);
 		while (bm_next_span(bm, slot, &bits, &span)) {
 			bm->weight[slot] += bm_span_weight(&span, slots);
 			if (walk->recount)
@@ -385,6 +386,10 @@ bool drbd_bm_walk_step(struct drbd_bitmap *bm, struct drbd_bm_walk *walk)
 			bm_span_fill(bm, slot, &span, walk->set);
 			/* The page on disk may hold anything. */
 			__set_bit(span.page, bm->buffer.dirty);
+		}
+		if (walk->set) {
+			bm_note_difference(bm, slot);
+			bm->grown |= BIT(slot);
 		}
 	}
 	walk->start = end;

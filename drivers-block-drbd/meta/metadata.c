@@ -200,6 +200,16 @@ void drbd_uuid_mark_settled(struct drbd_peer_device *pd, bool got_stable)
 	spin_unlock_irq(&st->lock);
 }
 
+static bool drbd_both_up_to_date(const struct drbd_state_vector *s,
+				 unsigned int d, unsigned int c)
+{
+	const struct drbd_state_pd *sp = drbd_state_pd(s, d, c);
+
+	return s->dev[d].old.disk == DRBD_D_UP_TO_DATE &&
+	       sp->old.disk == DRBD_D_UP_TO_DATE &&
+	       sp->old.repl == DRBD_R_ESTABLISHED;
+}
+
 /* Update the device after a state change. */
 void drbd_device_state_changed(struct drbd_device *dev)
 {
@@ -210,18 +220,31 @@ void drbd_device_state_changed(struct drbd_device *dev)
 	lockdep_assert_held(&dev->res->st.lock);
 
 	drbd_meta_ops->schedule_resync_request(dev);
-	if (d < 0 || s->dev[d].old.disk != DRBD_D_UP_TO_DATE)
-		return;
-	for (c = 0; c < s->nconn; c++) {
-		const struct drbd_state_pd *sp = drbd_state_pd(s, d, c);
-
-		if (sp->old.disk != DRBD_D_UP_TO_DATE ||
-		    sp->old.repl != DRBD_R_ESTABLISHED)
+	for (c = 0; d >= 0 && c < s->nconn; c++) {
+		if (!drbd_both_up_to_date(s, d, c))
 			continue;
 		dev->crash_owed &= ~drbd_node_mask(s->conn[c].node_id);
 		dev->orphaned &= ~drbd_node_mask(s->conn[c].node_id);
 		dev->synced &= ~drbd_node_mask(s->conn[c].node_id);
 		drbd_meta_ops->both_up_to_date(dev, s->conn[c].node_id);
+	}
+}
+
+/* Bits were set in @slots; no state change may follow to have them checked. */
+void drbd_device_bits_set(struct drbd_device *dev, u32 slots)
+{
+	const struct drbd_state_vector *s = &dev->res->st.s;
+	int d = slots ? drbd_states_dev(&dev->res->st, dev->volume) : -1;
+	unsigned int c;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	for (c = 0; d >= 0 && c < s->nconn; c++) {
+		int node = s->conn[c].node_id;
+
+		if (drbd_both_up_to_date(s, d, c) &&
+		    slots & drbd_bm_slot_mask(dev->uuids.slots[node].bitmap_index))
+			drbd_meta_ops->both_up_to_date(dev, node);
 	}
 }
 

@@ -41,6 +41,7 @@ void drbd_predict_peer_disk(struct drbd_peer_device *pd);
 u64 drbd_bm_partial_nodes(const struct drbd_device *dev);
 void drbd_uuid_mark_settled(struct drbd_peer_device *pd, bool got_stable);
 void drbd_device_state_changed(struct drbd_device *dev);
+void drbd_device_bits_set(struct drbd_device *dev, u32 slots);
 bool drbd_uuids_frozen(struct drbd_device *dev);
 
 int drbd_md_write_superblock(struct drbd_device *dev,

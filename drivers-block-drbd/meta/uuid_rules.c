@@ -299,9 +299,10 @@ bool drbd_uuid_is_day0(const struct drbd_uuids *ids)
 
 /*
  * A disconnected sync target may have finished just before it was lost, and
- * adopted the current UUID. Its slot still holds its previous one.
+ * adopted the current UUID. Its slot still holds its previous one. So does that
+ * of a node that is not a peer, which others may have resynced at any time.
  */
-static bool lost_target_may_have_uuid(const struct drbd_uuids *ids,
+static bool absent_node_may_have_uuid(const struct drbd_uuids *ids,
 				      const struct drbd_uuid_env *env)
 {
 	int n;
@@ -309,12 +310,40 @@ static bool lost_target_may_have_uuid(const struct drbd_uuids *ids,
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_uuid_peer *peer = &env->peer[n];
 
+		if (!peer->configured && n != ids->self &&
+		    ids->slots[n].flags & SLOT_IN_USE)
+			return true;
 		if (peer->configured && !drbd_uuid_connected(peer) &&
 		    (peer->disk == DRBD_D_INCONSISTENT ||
 		     drbd_uuid_equal(peer->told, ids->current_uuid)))
 			return true;
 	}
 	return false;
+}
+
+/*
+ * The current UUID has just replaced @old. Record which peers are to adopt it
+ * too, but have yet to confirm that; see revert_unused_generation(). Before
+ * protocol 124, a peer may never do so.
+ */
+void drbd_uuid_mark_unconfirmed(struct drbd_uuids *ids,
+				const struct drbd_uuid_env *env, u64 old)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+		struct drbd_uuid_slot *slot = &ids->slots[n];
+
+		if (slot->uuid)
+			continue;
+		if (peer->disk != DRBD_D_UP_TO_DATE || peer->proto < 124 ||
+		    !peer->uuids ||
+		    drbd_peer_has_uuid(peer->uuids, ids->current_uuid))
+			slot->confirmed = 0;
+		else if (!slot->confirmed)
+			slot->confirmed = old;
+	}
 }
 
 /*
@@ -329,11 +358,12 @@ bool drbd_uuid_rotate(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 	u64 old = ids->current_uuid;
 	u64 got = drbd_uuid_save_in_slots(ids, env, weak, dagtag, random[0]);
 
-	if (!got && !day0 && !lost_target_may_have_uuid(ids, env))
+	if (!got && !day0 && !absent_node_may_have_uuid(ids, env))
 		return false;
 	drbd_uuid_set_current(ids, random[1], env->role);
 	if (!got || day0)
 		drbd_uuid_push_history(ids, old);
+	drbd_uuid_mark_unconfirmed(ids, env, old);
 	return true;
 }
 
@@ -421,7 +451,8 @@ void drbd_uuid_forget_peer(struct drbd_uuids *ids, int node, u32 keep)
 
 	slot->flags &= keep & ~DRBD_MDF_HAVE_BITMAP;
 	slot->bitmap_index = -1;
-	drbd_uuid_set_slot(ids, node, 0, 0);
+	/* Other nodes may have got that generation from it. */
+	drbd_uuid_replace_slot(ids, node, 0, 0);
 	if (slot->flags)
 		return;
 	for (n = 0; n < DRBD_NODES; n++) {
@@ -907,18 +938,29 @@ u64 drbd_uuid_own_flags(const struct drbd_uuid_flag_input *own)
  *
  * If both have bits and both claim, the direction depends on the connection,
  * and three nodes could resync in a cycle with no good copy left. So the higher
- * node id defers, unless the other was already stable and did not claim.
+ * node id defers, unless the other was already stable and did not claim. It
+ * also defers while a third node has bits for it.
  */
 bool drbd_uuid_claims_newer(const struct drbd_uuids *ids,
 			    const struct drbd_uuid_env *env, int to, bool bits)
 {
 	const struct drbd_uuid_peer *peer = &env->peer[to];
+	int n;
 
 	if (!bits || env->disk != DRBD_D_UP_TO_DATE ||
 	    peer->disk != DRBD_D_UP_TO_DATE || !peer->uuids ||
 	    !drbd_uuid_equal(peer->uuids->current_uuid, ids->current_uuid))
 		return false;
-	return ids->self < to || !peer->uuids->dirty_bits ||
+	if (ids->self < to)
+		return true;
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_uuid_peer *third = &env->peer[n];
+
+		if (n != to && third->disk == DRBD_D_UP_TO_DATE &&
+		    third->uuids && third->uuids->dirty_bits)
+			return false;
+	}
+	return !peer->uuids->dirty_bits ||
 	       (peer->uuids->flags & DRBD_UUID_FLAG_STABLE &&
 		!(peer->uuids->flags & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM));
 }
@@ -1054,9 +1096,8 @@ u64 drbd_uuid_weak_nodes(const struct drbd_uuid_env *env, int self)
 				strong |= drbd_node_mask(n);
 			break;
 		case DRBD_D_CONSISTENT:
-			/* It may deem itself UpToDate, with unexposed data. */
-			if (env->role != DRBD_ROLE_PRIMARY ||
-			    env->disk == DRBD_D_UP_TO_DATE)
+			/* A Primary sends it nothing. */
+			if (env->role != DRBD_ROLE_PRIMARY)
 				strong |= drbd_node_mask(n);
 			break;
 		case DRBD_D_NEGOTIATING:

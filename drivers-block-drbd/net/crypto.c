@@ -22,6 +22,14 @@
 #include "receive.h"
 #include "send.h"
 
+/* Reconnect after a lack of memory; any other error ends in StandAlone. */
+static int drbd_alg_error(struct drbd_connection *conn, const char *name,
+			  struct crypto_shash *tfm)
+{
+	drbd_err(conn, "cannot use %s: %pe\n", name, tfm);
+	return PTR_ERR(tfm) == -ENOMEM ? -EAGAIN : -ECONNREFUSED;
+}
+
 /* Returns 1 if authentication is configured, 0 if not, or a negative errno. */
 int drbd_auth_begin(struct drbd_auth *auth, struct drbd_connection *conn)
 {
@@ -36,10 +44,8 @@ int drbd_auth_begin(struct drbd_auth *auth, struct drbd_connection *conn)
 	if (!wanted)
 		return 0;
 	auth->tfm = crypto_alloc_shash(name, 0, 0);
-	if (IS_ERR(auth->tfm)) {
-		drbd_err(conn, "cannot use %s: %pe\n", name, auth->tfm);
-		return -ECONNREFUSED;
-	}
+	if (IS_ERR(auth->tfm))
+		return drbd_alg_error(conn, name, auth->tfm);
 	mutex_lock(&conn->res->conf);
 	err = crypto_shash_setkey(auth->tfm, conn->conf.shared_secret,
 				  strlen(conn->conf.shared_secret));
@@ -133,10 +139,8 @@ drbd_integrity_alloc_alg(struct drbd_connection *conn, const char *name)
 	if (!name[0])
 		return NULL;
 	tfm = crypto_alloc_shash(name, 0, 0);
-	if (IS_ERR(tfm)) {
-		drbd_err(conn, "cannot use %s: %pe\n", name, tfm);
-		return ERR_PTR(-ECONNREFUSED);
-	}
+	if (IS_ERR(tfm))
+		return ERR_PTR(drbd_alg_error(conn, name, tfm));
 	if (crypto_shash_digestsize(tfm) > DRBD_WIRE_MAX_DIGEST) {
 		drbd_err(conn, "digests of %s are too large\n", name);
 		crypto_free_shash(tfm);
@@ -419,10 +423,8 @@ static int drbd_alg_replace(struct drbd_connection *conn,
 {
 	struct crypto_shash *tfm = drbd_alg_alloc(name);
 
-	if (IS_ERR(tfm)) {
-		drbd_err(conn, "cannot use %s: %pe\n", name, tfm);
-		return PTR_ERR(tfm);
-	}
+	if (IS_ERR(tfm))
+		return drbd_alg_error(conn, name, tfm);
 	down_write(&conn->algs.lock);
 	swap(*at, tfm);
 	*size = *at ? crypto_shash_digestsize(*at) : 0;

@@ -185,10 +185,32 @@ struct bio *drbd_payload_receive(struct drbd_connection *conn, u32 number,
 	return bio;
 }
 
+bool drbd_payload_from_reserve(struct bio *bio)
+{
+	return to_payload(bio)->reserve;
+}
+
 /* Pages that the network stack holds would not return to the reserve. */
 unsigned int drbd_payload_send_flags(struct bio *bio)
 {
-	return to_payload(bio)->reserve ? 0 : DRBD_SEND_ZEROCOPY;
+	return drbd_payload_from_reserve(bio) ? 0 : DRBD_SEND_ZEROCOPY;
+}
+
+/* Compare two payloads of @bytes each. Both consist of whole lowmem pages. */
+bool drbd_payload_equal(struct bio *a, struct bio *b, u32 bytes)
+{
+	struct bvec_iter at_a = { .bi_size = bytes }, at_b = at_a;
+
+	while (at_a.bi_size) {
+		struct bio_vec va = bio_iter_iovec(a, at_a);
+		struct bio_vec vb = bio_iter_iovec(b, at_b);
+
+		if (memcmp(bvec_virt(&va), bvec_virt(&vb), va.bv_len))
+			return false;
+		bio_advance_iter_single(a, &at_a, va.bv_len);
+		bio_advance_iter_single(b, &at_b, va.bv_len);
+	}
+	return true;
 }
 
 /* Reset the iterator of a payload bio. */

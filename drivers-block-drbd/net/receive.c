@@ -396,7 +396,7 @@ static int drbd_conn_alloc_algs(struct drbd_connection *conn)
 	mutex_lock(&conn->res->conf);
 	err = drbd_crypto_alloc(conn);
 	mutex_unlock(&conn->res->conf);
-	return err ? -ECONNREFUSED : 0;
+	return err;
 }
 
 static void drbd_conn_publish_features(struct drbd_connection *conn)

@@ -358,13 +358,22 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 	/* The peer takes it for Consistent, so it must not look any better. */
 	bool outdated = attach && sd->old.disk == DRBD_D_NEGOTIATING &&
 			!(sd->md_flags & DRBD_MDF_WAS_UP_TO_DATE);
+	bool crashed = sd->old.crashed_primary ||
+		       (connecting && dev->crash_owed & peer);
+	/*
+	 * With protocols A and B, a crashed Primary is the source whatever the
+	 * disk states. A stale disk only makes a claim that these override.
+	 */
+	bool yields = crashed && (connecting || attach) &&
+		      !(sd->md_flags & DRBD_MDF_WAS_UP_TO_DATE) &&
+		      conn->conf.wire_protocol != DRBD_PROTOCOL_C &&
+		      conn->link.version >= 121;
 	const struct drbd_uuid_flag_input own = {
 		.discard = test_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags) ||
 			   (attach && sd->old.disk == DRBD_D_NEGOTIATING &&
 			    dev->discard_my_data),
 		.inconsistent = !(sd->md_flags & DRBD_MDF_CONSISTENT),
-		.crashed = sd->old.crashed_primary ||
-			   (connecting && dev->crash_owed & peer),
+		.crashed = crashed && !yields,
 		.lost_quorum = sd->old.primary_lost_quorum,
 		.primary = st->s.old.role == DRBD_ROLE_PRIMARY,
 		.unstable = !drbd_device_is_stable(dev),
@@ -376,7 +385,7 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 		.attach = attach,
 		.orphaned = dev->orphaned & peer && !pd->lost.sent,
 		.synced = dev->synced & peer,
-		.settled = dev->settled & peer,
+		.settled = dev->settled & peer || yields,
 	};
 	u64 flags = drbd_uuid_own_flags(&own);
 

@@ -962,7 +962,8 @@ static int do_connect_peer(struct drbd_cmd *cmd, struct drbd_resource *res,
 		}
 	}
 	drbd_states_flush(&res->st);
-	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
+	/* With its slot, the peer has become a voter. That may cost quorum. */
+	drbd_change_begin(&chg, &res->st, DRBD_CHG_HARD);
 	chg.cause = "connect";
 	if (parms->discard_my_data && res->st.s.old.role == DRBD_ROLE_PRIMARY) {
 		drbd_change_cancel(&chg);

@@ -91,7 +91,7 @@ static bool drbd_resync_compute_result(struct drbd_peer_device *pd,
 		.stable = drbd_resync_ends_stable(r->unstable,
 						  dev->resync_stable),
 		.source_crashed = r->crashed_source,
-		.source_lags = drbd_source_lags(pd),
+		.source_lags = drbd_source_lags(pd) || dev->res->cluster.weak,
 		.has_uuids = pd->uuids_valid,
 		.protocol = pd->conn->link.version,
 		.flushing = flushing,
@@ -133,6 +133,16 @@ static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 				      drbd_uuid_obsolete(&dev->uuids, &env));
 }
 
+/* May a paused source have data that our finished resync did not bring? */
+static bool drbd_source_has_more(struct drbd_peer_device *pd)
+{
+	u64 own = pd->dev->uuids.current_uuid;
+
+	return pd->resync.crashed_source ||
+	       (!drbd_uuid_equal(pd->uuids.current_uuid, own) &&
+		drbd_peer_has_uuid(&pd->uuids, own));
+}
+
 static void drbd_resync_end_paused(struct drbd_device *dev, int d)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -146,7 +156,7 @@ static void drbd_resync_end_paused(struct drbd_device *dev, int d)
 			drbd_device_peer(dev, st->s.conn[c].node_id);
 
 		if (pd && drbd_resync_not_needed(sp->new.repl,
-						 pd->resync.crashed_source,
+						 drbd_source_has_more(pd),
 						 sp->new.disk))
 			sp->new.repl = DRBD_R_ESTABLISHED;
 	}
@@ -195,6 +205,16 @@ static void drbd_resync_log_end(struct drbd_peer_device *pd,
 		drbd_err(pd, "%llu blocks failed\n", input->failed);
 }
 
+/* Are there writes that we still lack, or may lack? */
+static bool drbd_resync_writes_missing(struct drbd_peer_device *pd)
+{
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	return drbd_flush_pending(&pd->dev->res->flush) ||
+	       (!pd->resync.progress.failed &&
+		drbd_volume_out_of_sync(pd->dev, pd->conn->node_id));
+}
+
 /* End the resync in a single state change. */
 static bool
 drbd_resync_finish_state_change(struct drbd_peer_device *pd, u64 outdated,
@@ -210,7 +230,12 @@ drbd_resync_finish_state_change(struct drbd_peer_device *pd, u64 outdated,
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "resync-finished";
-	if (!drbd_resync_compute_result(pd, false, input, &result)) {
+	/* P_OUT_OF_SYNC or a new UUID may have come during drbd_md_sync(). */
+	if (!drbd_resync_compute_result(pd, drbd_resync_writes_missing(pd),
+					input, &result) ||
+	    (result.flags & DRBD_FINISH_TAKE_UUIDS &&
+	     !drbd_uuid_equal(dev->uuids.current_uuid,
+			      pd->uuids.current_uuid))) {
 		drbd_change_cancel(&chg);
 		return false;
 	}
@@ -256,16 +281,6 @@ drbd_resync_finish_state_change(struct drbd_peer_device *pd, u64 outdated,
 		drbd_err(pd, "the end of a resync is refused: %s (%d)\n",
 			 drbd_rv_text(rv), rv);
 	return rv >= DRBD_SS_SUCCESS;
-}
-
-/* Are there writes that we still lack, or may lack? */
-static bool drbd_resync_writes_missing(struct drbd_peer_device *pd)
-{
-	lockdep_assert_held(&pd->dev->res->st.lock);
-
-	return drbd_flush_pending(&pd->dev->res->flush) ||
-	       (!pd->resync.progress.failed &&
-		drbd_volume_out_of_sync(pd->dev, pd->conn->node_id));
 }
 
 /*
@@ -347,10 +362,15 @@ void drbd_resync_finish_target(struct drbd_peer_device *pd)
 	drbd_resync_report_last_range(pd);
 	flush_delayed_work(&dev->in_sync_work);
 	if (drbd_uuids_frozen(dev) || !drbd_ping_peer(pd->conn) ||
-	    drbd_uuids_frozen(dev) || !drbd_resync_finish_prepare(pd, &found))
+	    drbd_uuids_frozen(dev))
 		return;
-	if (!drbd_resync_finish_state_change(pd, found.outdated, &input))
-		return;
+	/* A UUID rotation in between would only reach the peers' disks. */
+	scoped_guard(mutex, &dev->generation) {
+		if (!drbd_resync_finish_prepare(pd, &found) ||
+		    !drbd_resync_finish_state_change(pd, found.outdated,
+						     &input))
+			return;
+	}
 	drbd_resync_log_end(pd, &input);
 	drbd_resync_drop_split_brain_peers(dev->res, found.split);
 	drbd_bitmap_write(dev);
@@ -445,6 +465,8 @@ bool drbd_resync_peer_reports_end(struct drbd_peer_device *pd, u8 before,
 	if (learn == DRBD_REPORT_FINISH_LATER ||
 	    learn == DRBD_REPORT_SKIP_START)
 		pd->resync.remember = true;
+	if (r->start_direct)
+		drbd_resync_kick(pd, 0);
 	spin_unlock_irq(&st->lock);
 	if (learn == DRBD_REPORT_FINISH)
 		*err = drbd_resync_finish_source(pd);
@@ -637,6 +659,9 @@ static u64 drbd_nodes_in_sync(struct drbd_device *dev, int node,
 
 		if (!pd || dev->uuids.slots[other].bitmap_index < 0)
 			continue;
+		/* If UpToDate disks differ, having no bits proves nothing. */
+		if (pd->resync.recheck.differs && pd->conn->out.up)
+			return 0;
 		peers[other].repl = drbd_state_pd(s, d, c)->old.repl;
 		peers[other].disk = drbd_state_pd(s, d, c)->old.disk;
 		peers[other].differs =

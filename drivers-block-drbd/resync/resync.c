@@ -246,6 +246,7 @@ static void drbd_resync_work(struct work_struct *work)
 	spin_lock_irq(&st->lock);
 	todo = drbd_repl_announced(pd) ? r->todo : 0;
 	r->todo &= ~todo;
+	r->overtaken = false;
 	news = r->news;
 	r->news = false;
 	spin_unlock_irq(&st->lock);
@@ -281,6 +282,7 @@ static void drbd_resync_work(struct work_struct *work)
 	if (!target)
 		drbd_rs_discard_all(pd);
 	drbd_ov_work(pd, due);
+	drbd_recheck_work(pd);
 	drbd_resync_poll_84(pd);
 	drbd_resync_lazy_writeout(pd);
 }
@@ -327,6 +329,7 @@ static void drbd_resync_stop(struct drbd_peer_device *pd)
 	spin_lock_irq(&st->lock);
 	drbd_resync_cancel_requests(pd);
 	drbd_ov_lost(pd);
+	drbd_recheck_end_request(pd);
 	r->no_more = true;
 	drbd_rs_merge(pd);
 	r->todo = 0;
@@ -468,6 +471,10 @@ static void drbd_resync_inherit_owed(struct drbd_peer_device *pd)
 	int c = drbd_states_conn(st, node);
 	enum drbd_node_role role = st->s.conn[c].new.peer_role;
 
+	/* Others may have copied a grown area that is about to be replaced. */
+	if (pd->resync.start_direct && sp->old.repl == DRBD_R_ESTABLISHED &&
+	    drbd_repl_is_target(sp->new.repl))
+		dev->synced |= ~drbd_node_mask(node);
 	if (sp->new.repl != DRBD_R_WF_BITMAP_T)
 		return;
 	if (sp->old.repl == DRBD_R_OFF || role == DRBD_ROLE_PRIMARY ||
@@ -493,6 +500,7 @@ static void drbd_resync_effect_atomic(struct drbd_peer_device *pd,
 		r->remember = false;
 		r->rx_open = false;
 		r->rx_done = false;
+		r->overtaken = true;
 		r->helper_done = false;
 		r->start_direct = false;
 		r->todo &= ~(DRBD_RESYNC_REPLY_BITMAP | DRBD_RESYNC_START);
@@ -676,6 +684,7 @@ void drbd_resync_both_up_to_date(struct drbd_device *dev, int node)
 	lockdep_assert_held(&dev->res->st.lock);
 	if (!pd)
 		return;
+	drbd_recheck_restart(pd);
 	if (pd->unreconciled)
 		todo |= DRBD_RESYNC_COMPARE;
 	pd->unreconciled = false;
@@ -817,6 +826,8 @@ static int drbd_resync_dispatch_ack(struct drbd_peer_device *pd, u32 number,
 		if (drbd_ov_cancelled(pd, b))
 			return 0;
 		return drbd_rs_got_reply(pd, DRBD_RS_GOT_AHEAD, b);
+	case DRBD_P_NEG_DREPLY:
+		return drbd_recheck_refused(pd, b) ? 0 : -EOPNOTSUPP;
 	case DRBD_P_OV_RESULT:
 	case DRBD_P_OV_RESULT_ID:
 		return drbd_ov_result(pd, b);

@@ -70,6 +70,7 @@ int drbd_receive_bitmap(struct drbd_peer_device *pd, struct drbd_packet *p);
 void drbd_resync_set_all_bits(struct drbd_peer_device *pd, bool target);
 void drbd_resync_begin(struct drbd_peer_device *pd);
 void drbd_resync_start_target(struct drbd_peer_device *pd);
+bool drbd_resync_check_grow_source(struct drbd_peer_device *pd);
 void drbd_resync_start_direct(struct drbd_peer_device *pd, bool target,
 			      unsigned int ms);
 void drbd_abort_weak_resyncs(struct drbd_device *dev, u64 weak);

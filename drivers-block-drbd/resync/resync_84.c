@@ -146,6 +146,7 @@ static noinline_for_stack int drbd_sync_uuid_adopt(struct drbd_peer_device *pd,
 	dev->uuids.exposed = exposed;
 	dev->md_dirty = true;
 	pd->resync.start_target = true;
+	pd->resync.overtaken = false;
 	return 1;
 }
 

@@ -655,15 +655,15 @@ void drbd_resync_finish(const struct drbd_resync_finish_input *over,
 
 /*
  * Can a paused resync be dropped because another one made the disk UpToDate?
- * UpToDate disks are equal, except for that of a crashed Primary, whose last
- * writes may differ. All nodes must resync from such a source, unless it is a
+ * Not if its source may have more: a later generation, or the last writes of a
+ * crashed Primary. All nodes must resync from such a source, unless it is a
  * sync target itself, possibly of this node.
  */
-bool drbd_resync_not_needed(enum drbd_repl repl, bool source_crashed,
+bool drbd_resync_not_needed(enum drbd_repl repl, bool source_has_more,
 			    enum drbd_disk source_disk)
 {
 	return repl == DRBD_R_PAUSED_SYNC_T &&
-	       (!source_crashed || source_disk <= DRBD_D_INCONSISTENT);
+	       (!source_has_more || source_disk <= DRBD_D_INCONSISTENT);
 }
 
 /*
@@ -720,7 +720,8 @@ static u64 in_sync_step(u64 sector)
 static void in_sync_set_range(const struct drbd_in_sync_walk *walk, u64 first,
 			      u64 last, struct drbd_in_sync_range *range)
 {
-	range->sector = first << DRBD_IN_SYNC_STEP_SHIFT;
+	/* The device may have grown since the start of the resync. */
+	range->sector = min(first << DRBD_IN_SYNC_STEP_SHIFT, walk->capacity);
 	range->sectors =
 		min((last + 1) << DRBD_IN_SYNC_STEP_SHIFT, walk->capacity) -
 		range->sector;
@@ -782,14 +783,15 @@ bool drbd_in_sync_split(u64 *sector, u64 *sectors,
 /*
  * A peer is not told what a sync target receives from a third node. If that
  * node was behind, the target may be too, without this node having bits for it.
- * Its disk state is then worse than the local one.
+ * Its disk state is then worse than the local one. If it is better, the peer
+ * may have got writes that this node has never heard of.
  */
 static bool may_be_in_sync(enum drbd_repl repl, enum drbd_disk disk,
 			   enum drbd_disk own)
 {
 	switch (repl) {
 	case DRBD_R_ESTABLISHED:
-		return disk >= min(own, DRBD_D_CONSISTENT);
+		return disk >= min(own, DRBD_D_CONSISTENT) && disk <= own;
 	case DRBD_R_SYNC_SOURCE:
 	case DRBD_R_SYNC_TARGET:
 	case DRBD_R_PAUSED_SYNC_S:
@@ -868,7 +870,11 @@ u64 drbd_in_sync_slots(u64 nodes, bool bits, const s8 *slot_node,
  * Announce a received range in turn? This node may know nodes that the sender
  * does not. To avoid a ping-pong, only do so if bits were @changed, or if this
  * node is the sender's (last) sync @source, whose bits may just have been
- * cleared by an ack. Only one of two nodes can be the source.
+ * cleared by an ack.
+ *
+ * A source has been consistent ever since it got a request from the sender,
+ * which was Inconsistent then. Each hop thus leads to a disk that has been
+ * consistent for longer, and there can be no cycle.
  */
 bool drbd_in_sync_repeat(bool source, bool changed)
 {

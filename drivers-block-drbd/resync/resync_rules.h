@@ -291,7 +291,7 @@ void drbd_flush_lost(struct drbd_flush *flush, int node, bool disconnected);
 bool drbd_flush_pending(const struct drbd_flush *flush);
 void drbd_resync_finish(const struct drbd_resync_finish_input *over,
 			struct drbd_resync_result *result);
-bool drbd_resync_not_needed(enum drbd_repl repl, bool source_crashed,
+bool drbd_resync_not_needed(enum drbd_repl repl, bool source_has_more,
 			    enum drbd_disk source_disk);
 enum drbd_target_report drbd_resync_target_reported(enum drbd_repl repl,
 						    enum drbd_disk peer_disk,

@@ -403,8 +403,7 @@ int drbd_rs_got_request(struct drbd_peer_device *pd, struct drbd_packet *p)
 			drbd_rs_source_throttled(pd) ||
 			(ctx.repl == DRBD_R_SYNC_SOURCE &&
 			 pd->resync.announced != ctx.repl);
-	/* The target of a full resync may pick us while we stay Established. */
-	if (ctx.disk == DRBD_D_UP_TO_DATE && drbd_repl_is_target(ctx.told))
+	if (ctx.disk > DRBD_D_INCONSISTENT)
 		pd->resync.was_source = true;
 	actions = drbd_rs_source_accept(&rs->r, &ctx);
 	drbd_rs_source_run_actions(rs, actions);

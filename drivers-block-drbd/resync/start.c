@@ -27,6 +27,7 @@
 #include "../state/log.h"
 #include "../state/option_rules.h"
 #include "../state/vector_rules.h"
+#include "../transport/transport.h"
 #include "exchange_rules.h"
 #include "rate_rules.h"
 #include "resync.h"
@@ -476,10 +477,7 @@ static bool drbd_use_csums(struct drbd_peer_device *pd)
 		st->s.dev[d].old.crashed_primary || sp->old.reconcile_running);
 }
 
-/*
- * Clear was_source on becoming a target. Otherwise a cycle of sources would
- * relay P_PEERS_IN_SYNC forever.
- */
+/* See drbd_in_sync_repeat(). */
 static void drbd_clear_was_source(struct drbd_device *dev)
 {
 	struct drbd_connection *conn;
@@ -557,7 +555,35 @@ drbd_resync_start_next_step(struct drbd_peer_device *pd)
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
-	return drbd_resync_start_step(&at);
+	return r->overtaken ? DRBD_START_IGNORE : drbd_resync_start_step(&at);
+}
+
+/*
+ * The resync after a resize only copies the new area, but the target takes over
+ * the source's disk state and UUIDs. So they have to be equal already. If not,
+ * drop the connection and return false; the next handshake decides.
+ */
+bool drbd_resync_check_grow_source(struct drbd_peer_device *pd)
+{
+	enum drbd_disk peer_disk = drbd_pd_state(pd)->old.disk;
+	enum drbd_disk disk = drbd_req_disk(pd->dev);
+	u64 peer_uuid = pd->uuids.current_uuid;
+	u64 uuid = pd->dev->uuids.current_uuid;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	/* With two Primaries, each is a source. */
+	if (drbd_other_target(pd))
+		disk = DRBD_D_UP_TO_DATE;
+	if (drbd_conn_is_84(pd->conn) ||
+	    (disk == peer_disk &&
+	     (drbd_uuid_unset(peer_uuid) || drbd_uuid_equal(uuid, peer_uuid))))
+		return true;
+	drbd_warn(pd, "cannot resync the new area (%s %016llX here, %s %016llX there); reconnecting\n",
+		  drbd_disk_name(disk), uuid, drbd_disk_name(peer_disk),
+		  peer_uuid);
+	drbd_transport_abort(pd->conn->transport);
+	return false;
 }
 
 /* The caller holds a disk reference. */
@@ -582,7 +608,9 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "start-resync";
 	/* As source, we may have served the whole resync in the meantime. */
-	if (drbd_resync_start_next_step(pd) == DRBD_START_IGNORE) {
+	if (drbd_resync_start_next_step(pd) == DRBD_START_IGNORE ||
+	    (target && drbd_pd_repl(pd) == DRBD_R_ESTABLISHED &&
+	     !drbd_resync_check_grow_source(pd))) {
 		drbd_change_cancel(&chg);
 		return;
 	}
@@ -610,8 +638,6 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 	sp = drbd_pd_state(pd);
 	if (sp && drbd_repl_is_target(sp->old.repl))
 		drbd_resync_init_target(pd, flags);
-	if (sp && drbd_repl_is_source(sp->old.repl))
-		pd->resync.was_source = true;
 	if (sp && drbd_repl_is_source(sp->old.repl) &&
 	    flags & DRBD_START_FINISH) {
 		over = true;
@@ -699,6 +725,16 @@ drbd_resync_start_due_step(struct drbd_peer_device *pd)
 
 	if (step == DRBD_START_IGNORE)
 		return step;
+	/*
+	 * After a resize, replicate until the target is Inconsistent, or it
+	 * could take over without completed writes. Its P_STATE reruns the work.
+	 */
+	if (step != DRBD_START_HELPER && !r->start_target &&
+	    drbd_pd_repl(pd) == DRBD_R_ESTABLISHED &&
+	    !drbd_conn_is_84(pd->conn) && !drbd_repl_is_target(pd->last_conn)) {
+		r->todo |= DRBD_RESYNC_START;
+		return DRBD_START_LATER;
+	}
 	if (drbd_resync_start_must_wait(pd, drbd_pd_repl(pd))) {
 		r->todo |= DRBD_RESYNC_START;
 		drbd_resync_kick(pd, POSTPONE_MS);
@@ -734,6 +770,10 @@ void drbd_resync_begin(struct drbd_peer_device *pd)
 		    !drbd_before_resync_helper(pd, target))
 			return;
 	} while (step == DRBD_START_HELPER);
+	/* Don't give up an UpToDate disk for a source that has died since. */
+	if (step == DRBD_START_GO && target &&
+	    drbd_repl_state_is(pd, DRBD_R_ESTABLISHED))
+		drbd_ping_peer(pd->conn);
 	if (step == DRBD_START_GO && drbd_get_ldev(pd->dev)) {
 		drbd_resync_start_state_change(pd, target);
 		drbd_put_ldev(pd->dev);

@@ -394,11 +394,12 @@ static void drbd_rs_target_run_actions(struct drbd_rs *rs, int actions)
 	struct drbd_peer_device *pd = rs->pd;
 	struct drbd_resync *r = &pd->resync;
 
+	/* First, or a refused request would be repeated without a pause. */
+	if (actions & DRBD_RS_UNSUCCESSFUL)
+		r->unsuccessful = true;
 	if (actions & DRBD_RS_DEC_PENDING)
 		drbd_rs_account_reply(rs);
 	drbd_rs_target_update_bitmap(rs, actions);
-	if (actions & DRBD_RS_UNSUCCESSFUL)
-		r->unsuccessful = true;
 	if (actions & DRBD_RS_STOP)
 		r->stop = true;
 	if (actions & DRBD_RS_UNSTABLE)
@@ -900,7 +901,7 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	struct drbd_transport_stats stats;
 	struct drbd_resync_ready ready;
 	enum drbd_resync_tick_action now;
-	bool wait, ahead;
+	bool wait, ahead, refused;
 	u32 blocks;
 	u64 next;
 
@@ -909,14 +910,14 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	spin_lock_irq(&pd->dev->res->st.lock);
 	/*
 	 * The source was not ready for the first requests. Start over, as a gap
-	 * would split a discard.
+	 * would split a discard, but with a single request until it is ready.
 	 */
-	if (r->unsuccessful && !r->outstanding && r->scan.discard_granularity &&
-	    pd->conn->link.features & DRBD_FF_RESYNC_DAGTAG &&
-	    drbd_volume_out_of_sync(pd->dev, pd->conn->node_id) ==
-	    r->progress.total)
-		r->restart = true;
-	if (r->restart)
+	refused = r->unsuccessful && !r->outstanding &&
+		  r->scan.discard_granularity &&
+		  pd->conn->link.features & DRBD_FF_RESYNC_DAGTAG &&
+		  drbd_volume_out_of_sync(pd->dev, pd->conn->node_id) ==
+		  r->progress.total;
+	if (r->restart || refused)
 		r->scan.cursor = 0;
 	r->restart = false;
 	ready = (struct drbd_resync_ready) {
@@ -948,7 +949,7 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	WRITE_ONCE(r->unsuccessful, false);
 	blocks = drbd_resync_controller_step(pd);
 	if (blocks || r->scan.discard_granularity)
-		drbd_resync_request_blocks(pd, blocks);
+		drbd_resync_request_blocks(pd, refused ? 1 : blocks);
 }
 
 /* Request more blocks, or finish the resync. Runs in the resync work. */

@@ -16,6 +16,7 @@
 #include "../meta/bitmap.h"
 #include "../meta/helper.h"
 #include "../meta/metadata.h"
+#include "../meta/size_rules.h"
 #include "../net/crypto.h"
 #include "../net/payload.h"
 #include "../net/receive.h"
@@ -713,4 +714,292 @@ void drbd_ov_dagtag_reached(struct drbd_rs *rs, bool lost)
 		drbd_ov_queue_result(rs, DRBD_VERIFY_SKIP);
 	else
 		drbd_ov_cancel_request(rs, DRBD_P_RS_CANCEL);
+}
+
+/*
+ * Rechecking the bits that are left between two UpToDate disks
+ *
+ * A bit only says that a block may differ, and after failures some remain that
+ * no resync is going to clear. A resync just for them would make a good disk
+ * Inconsistent, and leave bits for its other peers in turn. So each marked
+ * block is read from both disks, which changes no state, and its bit is cleared
+ * if they are equal. For the others, see drbd_resync_differing_peers().
+ *
+ * A result only counts if no write overlapped the request, and if neither the
+ * state has changed nor a bit was set since before it. A write that is not
+ * stable on both disks yet is covered by the activity log.
+ */
+
+/*
+ * Leave time for the resyncs and notices that follow a state change. A node
+ * that has just been a target goes first, to pass on what it got. Otherwise two
+ * versions of a block could chase each other around the cluster.
+ */
+static unsigned long drbd_recheck_delay(struct drbd_device *dev)
+{
+	const struct drbd_state_vector *s = &dev->res->st.s;
+	struct drbd_peer_device *pd;
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		pd = drbd_device_peer(dev, s->conn[c].node_id);
+		if (pd && jiffies - pd->resync.tick_jiffies < HZ)
+			return HZ;
+	}
+	return 2 * HZ;
+}
+
+static u32 drbd_recheck_slot_mask(struct drbd_peer_device *pd)
+{
+	int slot = pd->dev->uuids.slots[pd->conn->node_id].bitmap_index;
+
+	return drbd_bm_slot_mask(slot);
+}
+
+/* Discard all results so far, and begin a new pass if bits are set. */
+void drbd_recheck_restart(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	pd->resync.recheck.differs = false;
+	scoped_guard(spinlock, &dev->bm_lock)
+		dev->bm.rechecked &= ~drbd_recheck_slot_mask(pd);
+	if (drbd_volume_out_of_sync(dev, pd->conn->node_id))
+		drbd_resync_kick(pd, 0);
+	else
+		pd->resync.lacks = false;
+}
+
+/* What an online verify has found is left to the administrator. */
+bool drbd_recheck_allowed(struct drbd_peer_device *pd)
+{
+	const struct drbd_state_pd *sp = drbd_pd_state(pd);
+	struct drbd_states *st = &pd->dev->res->st;
+	int c = drbd_states_conn(st, pd->conn->node_id);
+
+	lockdep_assert_held(&st->lock);
+
+	if (drbd_resync_repl(pd) != DRBD_R_ESTABLISHED || pd->resync.gone ||
+	    drbd_req_disk(pd->dev) != DRBD_D_UP_TO_DATE ||
+	    sp->old.disk != DRBD_D_UP_TO_DATE || sp->old.resync_susp_user ||
+	    READ_ONCE(pd->dev->bm.verified) & drbd_recheck_slot_mask(pd))
+		return false;
+	/* Such a Primary may go Ahead, and a read is then a protocol error. */
+	return st->s.conn[c].old.peer_role != DRBD_ROLE_PRIMARY ||
+	       pd->conn->conf.wire_protocol != DRBD_PROTOCOL_A;
+}
+
+/* End the request, if any. The next one follows at c-max-rate or slower. */
+void drbd_recheck_end_request(struct drbd_peer_device *pd)
+{
+	struct drbd_recheck *rc = &pd->resync.recheck;
+	struct drbd_rs *rs = rc->rs;
+	u32 ms;
+
+	lockdep_assert_held(&pd->dev->res->st.lock);
+
+	if (!rs)
+		return;
+	ms = pd->conf.c_max_rate ? rs->bytes / pd->conf.c_max_rate : 0;
+	if (drbd_device_in_flight(pd->dev))
+		ms += DRBD_RESYNC_TICK_MS;
+	rc->due = jiffies + msecs_to_jiffies(ms);
+	rc->rs = NULL;
+	drbd_interval_remove(pd->dev, &rs->iv);
+	drbd_rs_put(rs);
+	drbd_resync_kick(pd, ms);
+}
+
+static int drbd_recheck_send_request(struct drbd_connection *conn,
+				     struct drbd_send_work *job, bool cancel)
+{
+	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
+	const union drbd_wire_body body = { .block = drbd_rs_wire_block(rs) };
+	int volume = rs->pd->dev->volume;
+
+	spin_lock_irq(&conn->res->st.lock);
+	drbd_rs_set_pending(rs, true);
+	drbd_rs_put(rs);
+	spin_unlock_irq(&conn->res->st.lock);
+	return cancel ? 0 : drbd_send_packet(conn, DRBD_P_DATA_REQUEST, volume,
+					     &body, NULL, 0);
+}
+
+static void drbd_recheck_read_done(struct drbd_rs *rs)
+{
+	struct drbd_peer_device *pd = rs->pd;
+	/* The peer may be doing the same, and our reply needs the reserve. */
+	bool reserve = drbd_payload_from_reserve(rs->bio);
+
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	drbd_rs_put_pages(rs);
+	pd->resync.recheck.again |= reserve;
+	rs->job.run = drbd_recheck_send_request;
+	if (!rs->failed && !reserve && drbd_recheck_allowed(pd) &&
+	    drbd_sender_queue(pd->conn, &rs->job))
+		return;
+	drbd_recheck_end_request(pd);
+	drbd_rs_put(rs);
+}
+
+/* Returns true if the reply is for our request. Needs the state lock. */
+static bool drbd_recheck_take_reply(struct drbd_peer_device *pd, u64 sector,
+				    u32 bytes, u64 id)
+{
+	struct drbd_rs *rs = pd->resync.recheck.rs;
+
+	if (!rs || !rs->pending || rs->iv.id != id || rs->iv.first != sector ||
+	    rs->bytes != bytes)
+		return false;
+	drbd_rs_set_pending(rs, false);
+	return true;
+}
+
+/* Handle P_NEG_DREPLY, under the state lock. False if it is not for us. */
+bool drbd_recheck_refused(struct drbd_peer_device *pd,
+			  const struct drbd_wire_block *b)
+{
+	if (!drbd_recheck_take_reply(pd, b->sector, b->blksize, b->block_id))
+		return false;
+	drbd_recheck_end_request(pd);
+	return true;
+}
+
+static void drbd_recheck_apply_result(struct drbd_rs *rs, bool equal)
+{
+	struct drbd_peer_device *pd = rs->pd;
+	struct drbd_device *dev = pd->dev;
+	int node = pd->conn->node_id;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	if (rs->iv.marked ||
+	    (!equal && drbd_actlog_in_use(dev, rs->iv.first, rs->bytes))) {
+		pd->resync.recheck.again = true;
+		return;
+	}
+	guard(spinlock)(&dev->bm_lock);
+	if (!(dev->bm.rechecked & ~dev->bm_sending & drbd_recheck_slot_mask(pd)))
+		return;
+	pd->resync.recheck.differs |= !equal;
+	if (equal &&
+	    drbd_bm_clear(&dev->bm, dev->uuids.slots[node].bitmap_index,
+			  drbd_bm_range_inner(&dev->bm.layout, rs->iv.first,
+					      rs->bytes)))
+		drbd_bm_mark_partial_nodes(dev, drbd_node_mask(node));
+}
+
+/* Handle P_DATA_REPLY. Returns -EOPNOTSUPP if it is not for us. */
+int drbd_recheck_got_data(struct drbd_peer_device *pd, struct drbd_packet *p)
+{
+	const struct drbd_wire_data *d = &p->body.data;
+	u32 bytes = drbd_integrity_bytes(pd->conn, p);
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_rs *rs;
+	struct bio *bio;
+	bool equal;
+
+	scoped_guard(spinlock_irq, &st->lock) {
+		if (!drbd_recheck_take_reply(pd, d->sector, bytes, d->block_id))
+			return -EOPNOTSUPP;
+		rs = pd->resync.recheck.rs;
+		rs->refs++;
+	}
+	bio = drbd_integrity_receive(pd->conn, p, d->sector);
+	equal = !IS_ERR(bio) && drbd_payload_equal(rs->bio, bio, bytes);
+	spin_lock_irq(&st->lock);
+	if (!IS_ERR(bio) && drbd_recheck_allowed(pd))
+		drbd_recheck_apply_result(rs, equal);
+	drbd_recheck_end_request(pd);
+	drbd_rs_put(rs);
+	spin_unlock_irq(&st->lock);
+	if (IS_ERR(bio))
+		return PTR_ERR(bio);
+	drbd_payload_free(bio);
+	return 0;
+}
+
+/* Begin a pass if one is needed. Returns true if its next step is due. */
+static bool drbd_recheck_due(struct drbd_peer_device *pd)
+{
+	struct drbd_recheck *rc = &pd->resync.recheck;
+	struct drbd_device *dev = pd->dev;
+	long wait;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	if (rc->rs || !drbd_recheck_allowed(pd))
+		return false;
+	if (!(READ_ONCE(dev->bm.rechecked) & drbd_recheck_slot_mask(pd))) {
+		if (!drbd_volume_out_of_sync(dev, pd->conn->node_id))
+			return false;
+		*rc = (struct drbd_recheck) {
+			.due = jiffies + drbd_recheck_delay(dev),
+		};
+		scoped_guard(spinlock, &dev->bm_lock)
+			dev->bm.rechecked |= drbd_recheck_slot_mask(pd);
+	}
+	wait = rc->due - jiffies;
+	if (rc->bit != DRBD_BM_NONE && wait > 0)
+		drbd_resync_kick(pd, jiffies_to_msecs(wait));
+	return rc->bit != DRBD_BM_NONE && wait <= 0;
+}
+
+/* Read the marked blocks at the cursor; false if there are no more. */
+static bool drbd_recheck_next_request(struct drbd_peer_device *pd)
+{
+	struct drbd_recheck *rc = &pd->resync.recheck;
+	struct drbd_device *dev = pd->dev;
+	int slot = dev->uuids.slots[pd->conn->node_id].bitmap_index;
+	u32 max = drbd_protocol_max_bio(pd->conn->link.version);
+	struct drbd_bm_range bits = { rc->bit, U64_MAX };
+	unsigned int shift = dev->bm.layout.shift;
+	struct drbd_rs *rs;
+	u64 sector, end;
+
+	rc->bit = drbd_bm_slot_find(&dev->bm, slot, bits, true);
+	if (rc->bit == DRBD_BM_NONE)
+		return false;
+	bits = (struct drbd_bm_range) { rc->bit + 1, rc->bit + (max >> shift) };
+	sector = rc->bit << (shift - SECTOR_SHIFT);
+	rc->bit = min(drbd_bm_slot_find(&dev->bm, slot, bits, false), bits.end);
+	end = min_t(u64, rc->bit << (shift - SECTOR_SHIFT),
+		    get_capacity(dev->disk));
+	if (end <= sector) {
+		rc->bit = DRBD_BM_NONE;
+		return false;
+	}
+	rs = drbd_rs_alloc(GFP_NOIO);
+	guard(spinlock_irq)(&dev->res->st.lock);
+	drbd_rs_add(rs, pd, DRBD_INTERVAL_VERIFY, sector,
+		    (end - sector) << SECTOR_SHIFT, ++dev->res->serial);
+	list_del_init(&rs->entry);
+	rc->rs = rs;
+	drbd_interval_insert_verify(dev, &rs->iv);
+	drbd_rs_read(rs, drbd_recheck_read_done);
+	return true;
+}
+
+/* The recheck part of the resync work */
+void drbd_recheck_work(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	bool more;
+
+	if (!drbd_recheck_due(pd) || !drbd_get_ldev(dev))
+		return;
+	more = drbd_recheck_next_request(pd);
+	drbd_put_ldev(dev);
+	if (more)
+		return;
+	drbd_resync_write_bitmap(dev);
+	drbd_event_ops->peer_device(pd);
+	guard(spinlock_irq)(&dev->res->st.lock);
+	if (pd->resync.recheck.differs) {
+		drbd_warn(pd, "is UpToDate, but marked blocks differ\n");
+		queue_delayed_work(drbd_wait_wq, &dev->ask_work, 0);
+	} else if (pd->resync.recheck.again) {
+		drbd_recheck_restart(pd);
+	}
 }

@@ -410,7 +410,10 @@ static bool peer_attached_same_uuid(const struct rule_ctx *at)
 	       drbd_uuid_equal(at->pd->current_uuid, at->dev->current_uuid);
 }
 
-/* A resync from a node that lost the Primary can undo that Primary's writes. */
+/*
+ * Does another UpToDate peer have data that this disk lacks? A resync from a
+ * node that lost the Primary can undo that Primary's writes.
+ */
 static bool misses_writes(const struct rule_ctx *at)
 {
 	unsigned int c;
@@ -418,11 +421,13 @@ static bool misses_writes(const struct rule_ctx *at)
 	for (c = 0; c < at->s->nconn; c++) {
 		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
 
-		if (c != at->c &&
-		    at->s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY &&
-		    pd->new.disk == DRBD_D_UP_TO_DATE &&
-		    pd->new.repl == DRBD_R_ESTABLISHED &&
-		    pd->old.repl == DRBD_R_ESTABLISHED && pd->oos_bits)
+		if (c == at->c || pd->new.disk != DRBD_D_UP_TO_DATE ||
+		    pd->new.repl != DRBD_R_ESTABLISHED ||
+		    pd->old.repl != DRBD_R_ESTABLISHED)
+			continue;
+		if (!drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid) ||
+		    (at->s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY &&
+		     pd->oos_bits))
 			return true;
 	}
 	return false;

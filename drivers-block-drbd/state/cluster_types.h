@@ -405,7 +405,7 @@ enum drbd_rule {
 	DRBD_RULES,
 };
 
-/* UUID corrections after an interrupted resync, 8.4 only */
+/* UUID corrections; those about an interrupted resync are for 8.4 only */
 enum drbd_uuid_fix {
 	DRBD_FIX_NONE,
 	/* this node, as source, missed the end of the resync */
@@ -416,6 +416,8 @@ enum drbd_uuid_fix {
 	DRBD_FIX_START_PEER,
 	/* only this node recorded the start of a resync; undo it */
 	DRBD_FIX_START_SELF,
+	/* go back to the last generation that the peer has confirmed */
+	DRBD_FIX_REVERT_SELF,
 };
 
 /* Result of a comparison */

@@ -211,6 +211,7 @@ struct drbd_outgoing {
 	 * the last time that drbd_waits_for_other_peer() was true
 	 */
 	u64 since;
+	u64 unaware_since; /* see drbd_target_timeout_check(); 0 if no wait */
 	u64 barrier_sent; /* when the last barrier was sent, in jiffies */
 	u32 pending;			/* writes and reads awaiting a reply */
 	u32 in_flight;			/* sectors of writes in flight */
@@ -244,6 +245,15 @@ struct drbd_online_verify {
 	bool over;		/* no more requests will follow */
 };
 
+/* A pass over the bits that are left for an UpToDate peer; see verify.c */
+struct drbd_recheck {
+	struct drbd_rs *rs;	/* the request in progress, or NULL */
+	u64 bit;		/* where to go on; DRBD_BM_NONE after the end */
+	unsigned long due;	/* when to go on, in jiffies */
+	bool again;		/* a write was in the way */
+	bool differs;		/* a resync is needed */
+};
+
 /*
  * Resync state of a peer device. Protected by the state lock unless noted
  * otherwise.
@@ -262,6 +272,7 @@ struct drbd_resync {
 	bool bitmap_sent;
 	/* a P_STATE was held back because of @bitmap_sent; same lock */
 	bool state_withheld;
+	bool overtaken; /* another resync began since the work took @todo */
 	bool start_target;	/* start as target rather than as source */
 	/* start without a bitmap exchange, once earlier I/O has drained */
 	bool start_direct;
@@ -323,7 +334,7 @@ struct drbd_resync {
 	bool crashed_source;	/* target: the source is a crashed Primary */
 	/* source: the target reported the end before we had started */
 	bool remember;
-	/* source of this connection's last resync, not a target since */
+	/* got a resync request with a consistent disk; not a target since */
 	bool was_source;
 	/* replication state that starts another resync after this one, or 0 */
 	enum drbd_repl again;
@@ -336,6 +347,8 @@ struct drbd_resync {
 	/* target: all of it has been received, the resync has not started */
 	bool rx_done;
 	struct drbd_online_verify verify;
+	struct drbd_recheck recheck;
+	bool lacks;	/* bits may be from P_OUT_OF_SYNC: the peer has more */
 };
 
 /**

@@ -64,6 +64,7 @@ struct drbd_io_state {
 	u64 stale;		/* all nodes except the UpToDate peers */
 	u64 send_data;		/* peers that get the data of a write */
 	u64 send_oos;		/* peers that get P_OUT_OF_SYNC instead */
+	u64 unaware;		/* sync targets that new requests wait for */
 };
 
 /* Per-CPU counters of the reads that bypass the state lock */
@@ -134,6 +135,8 @@ struct drbd_read_counters {
  * @batches: discards, write-zeroes and write retries for the disk [S]
  * @batch_work: processes @batches
  * @waiting: bios waiting for admission [S]
+ * @refused: bios that a peer refused while it counted as UpToDate [S]
+ * @refused_work: moves @refused to @waiting
  * @crash_owed: peers that may differ because we crashed as Primary [S]
  * @orphaned: peers that may lack writes of a lost Primary [S]
  * @synced: peers that may lack data we got by resync or wrote as Primary [S]
@@ -223,6 +226,8 @@ struct drbd_device {
 	struct list_head batches;
 	struct work_struct batch_work;
 	struct bio_list waiting;
+	struct bio_list refused;
+	struct delayed_work refused_work;
 	u64 crash_owed;
 	u64 orphaned;
 	u64 synced;

@@ -496,6 +496,7 @@ static void stage_pd(const struct drbd_state_vector *s, unsigned int d,
 	if (old == new)
 		return;
 	if (new == DRBD_R_WF_BITMAP_S || new == DRBD_R_WF_BITMAP_T ||
+	    new == DRBD_R_STARTING_SYNC_S || new == DRBD_R_STARTING_SYNC_T ||
 	    (drbd_repl_is_sync(new) && !drbd_repl_is_sync(old)))
 		effect_append(list, DRBD_DO_CLEAR_SYNC_MARKS, volume, node, 0);
 	if (drbd_repl_is_verify(old) && !drbd_repl_is_verify(new))
@@ -998,19 +999,22 @@ static void after_send_state(const struct after_ctx *at)
 /*
  * Both nodes have the same data and neither is UpToDate. If one of them is a
  * crashed Primary, each UUID comparison would start an empty resync, forever.
+ * As it ignores disk states, it could also outdate the last Consistent disk.
  */
 static bool comparison_is_futile(const struct after_ctx *at)
 {
 	return at->dev->new.disk < DRBD_D_UP_TO_DATE &&
 	       at->pd->new.disk < DRBD_D_UP_TO_DATE &&
 	       drbd_uuid_equal(at->dev->current_uuid, at->pd->current_uuid) &&
-	       !at->pd->oos_bits;
+	       (!at->pd->oos_bits ||
+		(at->dev->new.disk != at->pd->new.disk &&
+		 at->pd->new.disk >= DRBD_D_OUTDATED));
 }
 
 /*
  * A former sync source need not be told that this node is stable. The exception
- * is a paused resync that a Primary abandoned: that source may differ from the
- * data now exposed, so the UUIDs must be compared again.
+ * is an abandoned paused resync, on a Primary or from another generation: that
+ * source may differ from the data here, so the UUIDs must be compared again.
  */
 static bool peer_was_sync_source(const struct after_ctx *at)
 {
@@ -1018,7 +1022,9 @@ static bool peer_was_sync_source(const struct after_ctx *at)
 	bool abandoned = pd->old.repl == DRBD_R_PAUSED_SYNC_T &&
 			 pd->new.repl == DRBD_R_ESTABLISHED;
 
-	if (at->s->new.role == DRBD_ROLE_PRIMARY && abandoned)
+	if (abandoned &&
+	    (at->s->new.role == DRBD_ROLE_PRIMARY ||
+	     !drbd_uuid_equal(at->dev->current_uuid, pd->current_uuid)))
 		return false;
 	return drbd_repl_is_target(pd->old.repl);
 }

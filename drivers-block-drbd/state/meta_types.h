@@ -99,6 +99,8 @@ struct drbd_bitmap {
 	u32 obsolete; /* slots whose bits are known not to mark a difference */
 	/* slots in which only online verify has marked differences */
 	u32 verified;
+	u32 grown;	/* slots that were never empty since the device grew */
+	u32 rechecked;	/* slots in which nothing was set since a recheck began */
 };
 
 /* Number of unconfirmed generations that are remembered */
@@ -151,7 +153,7 @@ struct drbd_md_layout {
 struct drbd_sb_peer {
 	/* UUID of the data that the peer had when it was last in sync */
 	u64 bitmap_uuid;
-	u64 bitmap_dagtag; /* dagtag at which @bitmap_uuid was set; 0 if none */
+	u64 bitmap_dagtag; /* dagtag at which @bitmap_uuid was set */
 	u32 flags;		/* DRBD_MDF_PEER_* and others */
 	s32 bitmap_index;	/* slot of the bitmap, or -1 */
 };
@@ -186,8 +188,15 @@ struct drbd_uuid_slot {
 	 * the generation that it was last known to have
 	 */
 	u64 uuid;
-	/* the resource's dagtag when @uuid was set; 0 if @uuid is 0 */
-	u64 dagtag;
+	union {
+		/* if @uuid is set: the resource's dagtag at that time */
+		u64 dagtag;
+		/*
+		 * otherwise: 0, or the last generation that the node has
+		 * confirmed, until it confirms the current one
+		 */
+		u64 confirmed;
+	};
 	/*
 	 * per-peer metadata flags; only DRBD_MDF_HAVE_BITMAP and
 	 * DRBD_MDF_NODE_EXISTS are interpreted

@@ -45,6 +45,8 @@ struct drbd_req;
 /* Two-phase commit state of a resource */
 struct drbd_cluster {
 	struct mutex mutex; /* serializes events and their actions */
+	/* keeps a diskless Primary's new UUID out of a change of our role */
+	struct mutex role_mutex;
 	/* the state machine; written under @mutex and the state lock */
 	struct drbd_twopc tp;
 	/* actions of the current event; protected by @mutex */
@@ -63,6 +65,7 @@ struct drbd_cluster {
 	struct delayed_work empty_work;	/* starts empty transactions */
 	/* one is due for a lost peer; protected by the state lock */
 	bool empty_due;
+	bool empty_running;	/* no longer due, but not committed yet */
 	/* one is due for regained data access; protected by the state lock */
 	bool resume_due;
 	bool weak;	/* the last commit had a Primary out of reach */

@@ -383,12 +383,16 @@ bool drbd_state_device_stable(const struct drbd_state_vector *s, unsigned int d,
 	return true;
 }
 
-/* Are writes replicated to this peer with their data? */
+/*
+ * Are writes replicated to this peer with their data? A target that has asked
+ * for that may finish even before this node has started as its source.
+ */
 bool drbd_state_replicates(const struct drbd_pd_vals *pd)
 {
 	return pd->disk == DRBD_D_UP_TO_DATE ||
 	       (pd->disk == DRBD_D_INCONSISTENT && pd->replication &&
 		(pd->repl == DRBD_R_ESTABLISHED ||
+		 (pd->repl == DRBD_R_WF_BITMAP_S && pd->replication_early) ||
 		 (pd->repl >= DRBD_R_WF_BITMAP_T && pd->repl < DRBD_R_AHEAD)));
 }
 

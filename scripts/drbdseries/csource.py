@@ -56,6 +56,8 @@ class Unit:
                 self.kind, self.name = kind, found[1]
                 break
         self.static = code.lstrip().startswith("static")
+        if code.strip() == "#include":    # the name of the file is a literal
+            code = self.content[-1].text
         self.key = (self.kind, self.name or code.strip() or "".join(line.text for line in self.content))
 
     @property

@@ -161,6 +161,16 @@ def test_new_function_and_variable_go_to_their_first_user(repo):
     assert repo.having("+static int twice") == repo.having("+\tint factor") == ["add flags"]
 
 
+def test_new_include_leaves_the_others_in_their_patches(repo):
+    for name, patch, lines in (("late", "add verify", '{1}{0}'), ("early", "add requests", '{0}{1}')):
+        (repo.sources / f"{name}.h").write_text(f"// {name}\n")
+        repo.edit("io.c", '#include "io.h"\n', lines.format('#include "io.h"\n', f'#include "{name}.h"\n'))
+        repo.series("export", "--patch", patch)
+    assert repo.having('+#include "early.h"') == ["add requests"]
+    assert repo.having('+#include "late.h"') == ["add verify"]
+    repo.judge()
+
+
 def test_kernel_doc_goes_with_its_member(repo):
     repo.edit("io.h", " */\nstruct", " * @flags: how\n * @size: bytes\n */\nstruct")
     repo.edit("io.h", "\tint flags;\n", "\tint flags;\n\tint size;\n")

@@ -9,7 +9,8 @@ A mutant is a paragraph:
         run --with cache,crash
 
 "in", "-" and "+" may be repeated. "run" gives arguments that make the fault likelier to show.
-Lines that begin with "steps" give the schedule instead, for a fault that those drawn at random meet too rarely.
+For a fault that schedules drawn at random meet too rarely, "case NAME" names one of the file cases instead, or lines that
+begin with "steps" give one. "seed N" is tried before the search begins; --remember writes these lines.
 """
 import argparse
 import concurrent.futures
@@ -42,6 +43,8 @@ class Mutant:
     title: str
     edits: list
     arguments: list
+    drawn: bool = True
+    seed: int = 0
 
 
 def parse_mutant(group, paragraph):
@@ -59,7 +62,13 @@ def parse_mutant(group, paragraph):
             mutant.edits[-1].new += text + " "
         elif word == "run":
             mutant.arguments += text.split()
+        elif word == "seed":
+            mutant.seed = int(text)
+        elif word == "case":
+            mutant.arguments += ["--cases", HERE / "cases", "--case", text]
+            mutant.drawn = False
         elif word == "steps":
+            mutant.drawn = False
             steps.append(text)
         else:
             sys.exit(f"{mutant.name}: cannot read '{line.strip()}'")
@@ -122,31 +131,49 @@ def simulate(program, seed, *arguments):
     return subprocess.run([program, "--seed", str(seed), *ignore, *map(str, arguments)], capture_output=True, text=True)
 
 
-def failing_timings(program, arguments, seed):
-    """A mutant also changes the timing, and might just meet a fault of the driver: try the same steps with several."""
-    steps = simulate(program, seed, *arguments, "--print").stdout
-    return int(re.search(r"(\d+) failed", simulate(program, seed, "--steps", steps, "--schedules", TIMINGS, "--all").stdout)[1])
+def failures(program, seed, *arguments):
+    """[(seed, kind of failure)]"""
+    run = simulate(program, seed, *arguments)
+    found = re.findall(r"^(?:\S+ )?seed (\d+): ((?:kernel: |no rest: |not as expected: )?[^:\n]*)", run.stdout, re.M)
+    if run.returncode and not found or any(kind == "invalid schedule" for _, kind in found):
+        raise Unfit(run.stderr.strip() or run.stdout.strip() or f"the program ends with status {run.returncode}")
+    return [(int(seed), kind) for seed, kind in found]
 
 
-def first_failure(program, arguments, seed, count):
-    """(seed, kind of failure), or None"""
-    run = simulate(program, seed, *arguments, "--schedules", count)
-    if not run.returncode:
+def verdict_of(mutant, program, seed):
+    """What the steps of this seed find, or None.
+
+    A mutant also changes the timing, and might just meet a fault of the driver. So the driver has to pass the same steps
+    with several timings, and with the more of them the more rarely the mutant fails.
+    """
+    steps = ["--steps", simulate(program, seed, *mutant.arguments, "--print").stdout]
+    failed = failures(program, seed, *steps, "--schedules", TIMINGS, "--list")
+    if not failed or failures(options.objects / "cluster", seed, *steps, "--schedules", max(TIMINGS, 4 * TIMINGS // len(failed))):
         return None
-    failure = re.search(r"^(?:steps )?seed (\d+): ((?:kernel: |no rest: )?[^:\n]*)", run.stdout, re.M)
-    if not failure:
-        raise Unfit(run.stderr.strip() or f"the program ends with status {run.returncode}")
-    return int(failure[1]), failure[2]
+    return f"seed {seed}, {len(failed)} of {TIMINGS} timings: {failed[0][1]}"
 
 
 def hunt(mutant, program):
-    seed, end = options.seed, options.seed + options.schedules
-    while seed < end and (failure := first_failure(program, mutant.arguments, seed, end - seed)):
-        seed, kind = failure
-        if not failing_timings(options.objects / "cluster", mutant.arguments, seed):
-            return True, f"seed {seed}, {failing_timings(program, mutant.arguments, seed)} of {TIMINGS} timings: {kind}"
+    if mutant.seed and (verdict := verdict_of(mutant, program, mutant.seed)):
+        return True, verdict
+    count = options.schedules if mutant.drawn else min(options.schedules, 10 * TIMINGS)
+    seed, end = options.seed, options.seed + count
+    while seed < end and (failed := failures(program, seed, *mutant.arguments, "--schedules", end - seed)):
+        seed = failed[0][0]
+        if verdict := verdict_of(mutant, program, seed):
+            mutant.seed = seed
+            return True, verdict
+        if not mutant.drawn:
+            return False, f"ITS SCHEDULE FAILS without it as well: {mutant.title}"
         seed += 1
-    return False, f"SURVIVES {options.schedules} schedules, see {program}: {mutant.title}"
+    return False, f"SURVIVES {count} schedules, see {program}: {mutant.title}"
+
+
+def remember(mutant):
+    group, name = mutant.name.split("/")
+    path = HERE / "mutants.d" / group
+    paragraph = rf"^({re.escape(name)}: .*\n(?:\t(?!seed ).*\n)*)(?:\tseed .*\n)?"
+    path.write_text(re.sub(paragraph, rf"\1\tseed {mutant.seed}\n", path.read_text(), flags=re.M))
 
 
 def examine(mutant):
@@ -172,6 +199,8 @@ def main():
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         for mutant, (good, verdict) in zip(mutants, pool.map(examine, mutants)):
             bad += not good
+            if good and options.remember and mutant.drawn and mutant.seed:
+                remember(mutant)
             if verdict:
                 print(f"{mutant.name:36} {verdict}", flush=True)
     print(f"mutants: {len(mutants) - bad} of {len(mutants)} {'fit' if options.apply_only else 'are found'}")
@@ -185,6 +214,7 @@ parser.add_argument("--jobs", type=int)
 parser.add_argument("--seed", type=int, default=1)
 parser.add_argument("--schedules", type=int, default=5000)
 parser.add_argument("--ignore")
+parser.add_argument("--remember", action="store_true")
 parser.add_argument("--apply-only", action="store_true")
 parser.add_argument("patterns", nargs="*")
 options = parser.parse_args()

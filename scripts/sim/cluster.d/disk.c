@@ -49,17 +49,26 @@ u32 stamp_of(const void *sector_data, u64 sector)
 	return word[0];
 }
 
+#define EXTEND(array, from, to) \
+	((array) = reallocarray(array, to, sizeof(*(array))), memset((array) + (from), 0, ((to) - (from)) * sizeof(*(array))))
+
+static void store_grow(struct store *s, u64 sectors)
+{
+	size_t had = DIV_ROUND_UP(s->sectors, PAGE_SECTORS), pages = DIV_ROUND_UP(sectors, PAGE_SECTORS);
+
+	s->sectors = sectors;
+	EXTEND(s->now, had, pages);
+	EXTEND(s->old, had, pages);
+	EXTEND(s->dirty, had, pages);
+	EXTEND(s->dirty_list, had, pages);
+}
+
 static struct store *store_new(u64 sectors, bool cache)
 {
 	struct store *s = calloc(1, sizeof(*s));
-	size_t pages = (sectors + MAX_GROWTH) / PAGE_SECTORS + 1;
 
-	s->sectors = sectors;
+	store_grow(s, sectors);
 	s->cache = cache;
-	s->now = calloc(pages, sizeof(*s->now));
-	s->old = calloc(pages, sizeof(*s->old));
-	s->dirty = calloc(pages, sizeof(*s->dirty));
-	s->dirty_list = calloc(pages, sizeof(*s->dirty_list));
 	INIT_LIST_HEAD(&s->bios);
 	return s;
 }
@@ -78,9 +87,9 @@ static u8 *page_copy(const u8 *page)
 
 static void page_put(u8 **page, u64 sector, const u8 *data, size_t bytes)
 {
-	if (!*page && !memcmp(data, zero_page, bytes))
+	if (!*page && (data == zero_page || !memcmp(data, zero_page, bytes)))
 		return;
-	*page = *page ?: page_copy(zero_page);
+	*page = *page ?: bytes == PAGE_SIZE ? malloc(PAGE_SIZE) : page_copy(zero_page);
 	memcpy(*page + sector % PAGE_SECTORS * SECTOR_SIZE, data, bytes);
 }
 
@@ -132,12 +141,12 @@ u32 disk_stamp(const struct store *s, u64 sector, bool stable)
 }
 
 /* Returns @sectors if there is none. */
-u64 disk_first_difference(const struct store *a, const struct store *b, u64 sectors)
+u64 disk_first_difference(const struct store *a, const struct store *b, u64 from, u64 sectors)
 {
-	for (u64 p = 0; p * PAGE_SECTORS < sectors; p++) {
+	for (u64 p = from / PAGE_SECTORS; p * PAGE_SECTORS < sectors; p++) {
 		if (a->now[p] == b->now[p] || !memcmp(a->now[p] ?: zero_page, b->now[p] ?: zero_page, PAGE_SIZE))
 			continue;
-		for (u64 at = p * PAGE_SECTORS; at < sectors; at++)
+		for (u64 at = max(p * PAGE_SECTORS, from); at < sectors; at++)
 			if (memcmp(store_sector(a, at, false), store_sector(b, at, false), SECTOR_SIZE))
 				return at;
 	}
@@ -415,7 +424,7 @@ void disk_grow(struct node *n, int vol)
 	if (sb_read(n, vol, r->meta->sectors, &sb, &area))
 		r->meta_known_at = r->meta->sectors;
 	r->data_sectors = world.sectors[vol];
-	r->data->sectors = r->data_sectors + (n->external ? 0 : meta_sectors(r->data_sectors));
+	store_grow(r->data, r->data_sectors + (n->external ? 0 : meta_sectors(r->data_sectors)));
 	if (r->data->bdev)
 		set_capacity(r->data->bdev->bd_disk, r->data->sectors);
 }

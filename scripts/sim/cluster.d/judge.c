@@ -3,16 +3,19 @@
  * The judge: Documentation/admin-guide/blockdev/drbd/guarantees.rst as a program
  *
  * It knows requests and their results, the states that the tools would show, the contents of the disks, and which faults
- * there were. It knows nothing of UUIDs, bitmaps or packets. Each excuse is a condition of that page.
+ * there were. It knows nothing of bitmaps or packets, and of UUIDs only what "Tracking" says. Each excuse is a condition of that page.
  */
 #include "world.h"
 
+#include "meta/uuid_rules.h"
+#include "state/device.h"
 #include "state/quorum_rules.h"
 
 #define PROTOCOL	(world.net_conf.wire_protocol)
 
 static bool diverged[VOLUMES];	/* two nodes were written independently, and were allowed to be */
 static bool new_generation_lost;	/* a Primary crashed in its first requests after a change of state */
+static bool in_minority[VOLUMES];	/* nodes have voted for a write that they did not store, and at most half of the disks have it */
 static const char *unguarded;	/* why quorum or fencing cannot keep an old node from taking over any more */
 
 /* A clock that orders all that the judge sees, even within one instant. */
@@ -39,6 +42,9 @@ static bool guarded(void)
 
 	for_each_member(n)
 		disks += !n->diskless;
+	for_each_volume(v)
+		if (in_minority[v])
+			return false;
 	if (unguarded || world.partial_mesh)
 		return false;
 	if (quorum > disks / 2)
@@ -148,11 +154,22 @@ bool judge_is_stale(const struct node *n)
 	for_each_volume(v)
 		if (stale(n, v) || diverged[v])
 			return true;
-	return false;
+	return n->life->overtaken;
+}
+
+static bool majority_of_disks(u32 nodes)
+{
+	int balance = 0;
+
+	for_each_member(n)
+		balance += n->diskless ? 0 : nodes & ID(n) ? 1 : -1;
+	return balance > 0;
 }
 
 static void track_who_is_behind(int vol)
 {
+	u32 current_disks = 0;
+
 	for_each_member(n) {
 		if (!n->vol[vol].behind || !good(n, vol))
 			continue;
@@ -171,6 +188,10 @@ static void track_who_is_behind(int vol)
 			    !replicates_to(p, vol, n->id) || (n->view.primary && !(n->view.connected & ID(p))))
 				n->vol[vol].behind = !n->diskless;
 	}
+	for_each_member(n)
+		if (good(n, vol) && !n->vol[vol].behind)
+			current_disks |= ID(n);
+	in_minority[vol] &= !majority_of_disks(current_disks);
 }
 
 /* ---- excuses ---- */
@@ -197,7 +218,7 @@ static bool never_arrived(const struct io *w)
 		taken_over |= n != writer && n->view.primary;
 	if (!taken_over && !writer_gone(w) && good(writer, w->vol))
 		return false;
-	for_each_id(id, w->expected) {
+	for_each_id(id, w->expected | (PROTOCOL == DRBD_PROTOCOL_A ? w->offered & ~ID(writer) : 0)) {
 		const struct node *n = world.node[id];
 		u64 since = net_alive_since(writer, n);
 
@@ -243,6 +264,55 @@ static void observe_volume(struct node *n, int v)
 	r->no_quorum_since = view->quorum ? 0 : r->no_quorum_since ?: sim_now() + 1;
 }
 
+/* No barrier will come any more for the last writes of @peer. */
+static void check_last_epoch(const struct node *n, int peer)
+{
+	for_each_io(w) {
+		const struct replica *r = &n->vol[w->vol];
+
+		if (w->life->node->id != peer || w->kind != IO_WRITE || r->faulty || r->hit > w->start ||
+		    n->view.vol[w->vol].disk <= DRBD_D_INCONSISTENT)
+			continue;
+		for (u64 at = w->sector; covers(w, w->vol, at); at++)
+			if (disk_stamp(r->data, at, false) == w->id && disk_stamp(r->data, at, true) != w->id)
+				failure("last epoch not flushed", "n%d has closed its connection to n%d, and has %s in its cache only",
+					n->id, peer, io_text(w));
+	}
+}
+
+static u64 generation[1 << 16];	/* by request: the UUID that its writer exposed when it completed */
+
+static const struct drbd_uuids *uuids_of(const struct node *n, int vol)
+{
+	struct drbd_device *dev = xa_load(&n->life->res->devices, vol);
+
+	return &dev->uuids;
+}
+
+/* A disk that claims the generation of a write, or a later one, has that write. */
+static void check_tracked(const struct io *w)
+{
+	u64 uuid = generation[w->id];
+
+	if (PROTOCOL != DRBD_PROTOCOL_C || !must_survive(w) || !uuid || w->dropped || diverged[w->vol] ||
+	    world.net_conf.two_primaries)
+		return;
+	for_each_member(n) {
+		const struct drbd_uuids *ids;
+		s64 at;
+
+		if (n->diskless || n->view.vol[w->vol].disk != DRBD_D_UP_TO_DATE)
+			continue;
+		/* An aborted write may have got there; it takes a resync to repair that. */
+		at = first_missing(n, w, false);
+		if (at == NONE || disk_stamp(n->vol[w->vol].data, at, false) == STAMP_GARBAGE)
+			continue;
+		ids = uuids_of(n, w->vol);
+		if (drbd_uuid_equal(ids->current_uuid, uuid) || drbd_uuid_in_history(ids->history, uuid))
+			expect_on(n, w, false, "write not tracked", "in its generation");
+	}
+}
+
 /* Called for each state event, and before each verdict. */
 void judge_observe(void)
 {
@@ -253,7 +323,7 @@ void judge_observe(void)
 		node_look(n);
 		if (n->life && n->view.primary != (n->life->tenure & 1)) {
 			n->life->tenure++;
-			n->life->failed = false;
+			n->life->failed = n->life->overtaken = false;
 			memset(n->life->used, 0, sizeof(n->life->used));
 			world.count[N_PROMOTIONS] += n->view.primary;
 		}
@@ -263,17 +333,37 @@ void judge_observe(void)
 	}
 	if (world.ruined)
 		return;
-	for_each_volume(v)
+	for_each_volume(v) {
+		/* With the protocol of 8.4, a Primary starts its own generation without any request. */
+		for_each_member(n) {
+			if (world.max_protocol > DRBD_PROTO_84_MAX || !n->life || !n->view.primary)
+				continue;
+			diverged[v] |= !guarded() && stale(n, v);
+			n->life->used[v] = true;
+		}
 		track_who_is_behind(v);
+	}
 	if (signature == before)
 		return;
 	before = signature;
 	find_excuses(false);
+	for_each_io(w)
+		check_tracked(w);
+	for_each_member(n) {
+		for_each_id(peer, n->writers & n->view.closed)
+			check_last_epoch(n, peer);
+		n->writers &= ~n->view.closed;
+	}
 	for_each_member(n)
 		for_each_id(peer, n->view.primary && !world.net_conf.two_primaries ? n->view.connected : 0)
 			if (world.node[peer]->view.primary && world.node[peer]->view.connected & ID(n) &&
 			    net_alive_since(n, world.node[peer]))
 				failure("two Primaries", "n%d and n%d are connected", n->id, peer);
+	for_each_member(n)
+		for_each_member(m)
+			if (world.net_conf.two_primaries && world.res_opts.quorum && m != n && n->view.primary && m->view.primary &&
+			    !(n->view.connected & ID(m)) && n->view.connected & m->view.connected)
+				unguarded = "two Primaries have lost their link, but not the node between them";
 }
 
 /* Takes the power from the disks of @n, to see what they lose. */
@@ -350,7 +440,8 @@ void judge_replace(struct node *n)
 
 void judge_split_brain(struct node *n, int peer, bool by_policy)
 {
-	bool real = world.ruined || new_generation_lost;
+	bool real = world.ruined || (new_generation_lost && (!guarded() || PROTOCOL == DRBD_PROTOCOL_A ||
+							     world.net_conf.two_primaries || world.max_protocol < 124));
 
 	judge_observe();
 	for_each_volume(v)
@@ -481,6 +572,8 @@ static void check_write(struct io *w)
 	for_each_id(peer, n->view.connected)
 		if (replicates_to(n, w->vol, peer) || n->view.vol[w->vol].repl[peer] == DRBD_R_AHEAD)
 			w->expected |= 1U << peer;
+		else if (world.res_opts.quorum && !world.node[peer]->diskless)
+			in_minority[w->vol] |= !majority_of_disks(good_disks_of(n, w->vol));
 	for_each_id(id, promised_disks(w))
 		expect_on(world.node[id], w, false, "write not replicated", "at its completion");
 	for_each_member(m) {
@@ -497,6 +590,9 @@ static void check_write(struct io *w)
 		check_durable(w, w);
 	if (w->dropped || PROTOCOL != DRBD_PROTOCOL_C)
 		find_excuses(w->dropped);
+	generation[w->id] = uuids_of(n, w->vol)->exposed;
+	if (!world.ruined)
+		check_tracked(w);
 }
 
 void judge_complete(struct io *io, bool ok, const u8 *data)
@@ -513,6 +609,10 @@ void judge_complete(struct io *io, bool ok, const u8 *data)
 	note_use(io);
 	if (!ok)
 		return;
+	for_each_member(m)
+		if (!io->read_only && m->diskless && m->view.primary && m != io->life->node &&
+		    !(m->view.connected & ID(io->life->node)))
+			m->life->overtaken = true;
 	if (io->kind == IO_READ)
 		return check_read(io, data);
 	if (io->kind == IO_FLUSH || io->preflush)
@@ -531,6 +631,8 @@ void judge_disk_write(struct node *n, int vol, u32 stamp)
 	char when[160];
 	u64 since;
 
+	if (later && n->cache && world.disk_conf.disk_flushes)
+		n->writers |= ID(later->life->node);
 	if (!later || later->life->node == n || later->life->dead || world.ruined)
 		return;
 	node_look(n);
@@ -550,9 +652,27 @@ void judge_disk_write(struct node *n, int vol, u32 stamp)
 	}
 }
 
-/* All nodes are connected and UpToDate, and no request is pending. */
-void judge_at_rest(void)
+/* A write of a diskless Primary failed there, and two of the disks that it went to are not peers of each other. */
+static bool never_compared(int vol, u64 sector)
 {
+	for_each_io(w) {
+		if (w->acked || w->kind == IO_READ || !covers(w, vol, sector) || w->offered & ID(w->life->node))
+			continue;
+		for_each_id(id, w->offered)
+			if (w->offered & ~(world.node[id]->peers | 1U << id))
+				return true;
+	}
+	return false;
+}
+
+/*
+ * All nodes are connected and UpToDate, and no request is pending. If @patient, returns false instead of failing when only a
+ * grown area differs, which may be waiting for a recheck; all completed writes have to be there at once.
+ */
+bool judge_at_rest(bool patient)
+{
+	bool equal = true;
+
 	judge_observe();
 	for_each_volume(v) {
 		struct node *first = NULL;
@@ -566,12 +686,18 @@ void judge_at_rest(void)
 			for_each_io(w)
 				if (w->vol == v && must_survive(w))
 					expect_on(n, w, false, diverged[v] ? "divergence not detected" : "write lost", "at rest");
-			at = disk_first_difference(first->vol[v].data, n->vol[v].data, sectors);
-			if (at < sectors)
+			at = -1;
+			do
+				at = disk_first_difference(first->vol[v].data, n->vol[v].data, at + 1, sectors);
+			while (at < sectors && never_compared(v, at));
+			if (at < sectors && patient && at >= world.sectors[v] - world.grown[v])
+				equal = false;
+			else if (at < sectors)
 				failure("UpToDate disks differ", "at rest, sector %llu of volume %d has %s on n%d, but %s on n%d",
 					at, v, stamp_text(disk_stamp(first->vol[v].data, at, false)), first->id,
 					stamp_text(disk_stamp(n->vol[v].data, at, false)), n->id);
 		}
 		diverged[v] = false;
 	}
+	return equal;
 }

@@ -3,7 +3,9 @@
  * Running schedules, each in a process of its own; sorting those that fail; making one short
  */
 #include <getopt.h>
+#include <semaphore.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <time.h>
@@ -11,7 +13,6 @@
 #include "world.h"
 
 #define MAX_LINES	1024
-#define MAX_JOBS	256
 #define INVALID		"invalid schedule"
 
 struct schedule {
@@ -31,6 +32,14 @@ struct result {
 struct class {
 	char name[100], first[6][80];
 	unsigned long count;
+};
+
+/* Shared by the jobs */
+struct tally {
+	sem_t lock;
+	u64 schedules, begun, ended, failed, count[COUNTERS];
+	int n_classes;
+	struct class classes[256];
 };
 
 struct world world;
@@ -116,22 +125,20 @@ static bool on_alloc(size_t size, gfp_t gfp)
 	return world.nomem && sim_now() < world.nomem_until && draw(100) < world.nomem;
 }
 
-static pid_t run_begin(const struct schedule *s, int slot)
+static void *map_shared(size_t size)
 {
+	return mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+}
+
+static void run_here(const void *schedule)
+{
+	const struct schedule *s = schedule;
 	const struct sim_config config = {
 		.seed = s->seed, .printk = on_printk, .loglevel = verbose ? 8 : 0, .helper = node_helper,
 		.fail_alloc = on_alloc, .fatal = on_fatal, .quiet = !verbose,
 	};
-	pid_t pid;
 
-	memset(&results[slot], 0, sizeof(*results));
-	fflush(stdout);
-	pid = fork();
-	if (pid < 0)
-		bad_schedule("fork", "failed");
-	if (pid)
-		return pid;
-	result = &results[slot];
+	result = results;
 	world.count = result->count;
 	dup2(STDOUT_FILENO, STDERR_FILENO);
 	if (verbose)
@@ -142,26 +149,18 @@ static pid_t run_begin(const struct schedule *s, int slot)
 		failure("the driver does not load", "module_init");
 	schedule_run((char **)s->line, s->count);
 	result->passed = true;
-	sim_exit(0);
 }
 
-static struct result *run_end(int slot, int status)
+static struct result *run(const struct schedule *s)
 {
-	struct result *r = &results[slot];
+	struct result *r = memset(results, 0, sizeof(*results));
+	int status = sim_run_process(run_here, s);
 
 	if (status)
 		r->passed = false;
 	if (!r->passed && !*r->class)
 		snprintf(r->class, sizeof(r->class), "process ended with status 0x%x", status);
 	return r;
-}
-
-static struct result *run(const struct schedule *s)
-{
-	int status;
-
-	waitpid(run_begin(s, 0), &status, 0);
-	return run_end(0, status);
 }
 
 /* Steps are separated by newlines or semicolons. */
@@ -325,56 +324,67 @@ static bool is_ignored(const char *class)
 	return false;
 }
 
-static int run_many(u64 seed, u64 schedules, int jobs, bool all, bool list)
+static void __noreturn run_job(struct tally *t, u64 seed, bool all, bool list)
 {
 	static struct schedule s;
-	static struct class classes[256];
-	static struct { pid_t pid; char name[80]; } running[MAX_JOBS];
-	u64 begun = 0, ended = 0, failed = 0, n[COUNTERS] = {};
-	int n_classes = 0, status, slot;
 
-	while (ended < schedules) {
+	prctl(PR_SET_PDEATHSIG, SIGKILL);
+	results = map_shared(sizeof(*results));
+	for (sem_wait(&t->lock); t->begun < t->schedules;) {
+		u64 number = t->begun++;
 		struct result *r;
-		pid_t pid = 0;
+		char *text;
 
-		if (begun - ended == jobs || begun == schedules)
-			pid = wait(&status);
-		for (slot = 0; running[slot].pid != pid;)
-			slot++;
-		if (!pid) {
-			char *text = schedule_get(&s, seed, begun++);
-
-			strcpy(running[slot].name, s.name);
-			running[slot].pid = run_begin(&s, slot);
-			free(text);
-			continue;
-		}
-		running[slot].pid = 0;
-		ended++;
-		r = run_end(slot, status);
+		sem_post(&t->lock);
+		text = schedule_get(&s, seed, number);
+		r = run(&s);
+		free(text);
+		sem_wait(&t->lock);
+		t->ended++;
 		if (deadline && time(NULL) >= deadline)
-			schedules = begun;
+			t->schedules = t->begun;
 		for (int i = 0; i < COUNTERS; i++)
-			n[i] += r->count[i];
+			t->count[i] += r->count[i];
 		if (r->passed || is_ignored(r->class))
 			continue;
-		failed++;
-		schedules = all ? schedules : begun;
+		t->failed++;
+		t->schedules = all ? t->schedules : t->begun;
 		if (!all || list)
-			printf("%s: %s: %s\n", running[slot].name, r->class, r->detail);
-		class_add(classes, &n_classes, n_classes < ARRAY_SIZE(classes) - 1 ? r->class : "others", running[slot].name);
+			printf("%s: %s: %s\n", s.name, r->class, r->detail);
+		fflush(stdout);
+		class_add(t->classes, &t->n_classes, t->n_classes < ARRAY_SIZE(t->classes) - 1 ? r->class : "others", s.name);
 	}
+	sem_post(&t->lock);
+	_exit(0);
+}
+
+static int run_many(u64 seed, u64 schedules, int jobs, bool all, bool list)
+{
+	struct tally *t = map_shared(sizeof(*t));
+	struct class *classes = t->classes;
+	u64 *n = t->count;
+	int status;
+
+	sem_init(&t->lock, true, 1);
+	t->schedules = schedules;
+	fflush(stdout);
+	for (int i = 0; i < jobs; i++)
+		if (!fork())
+			run_job(t, seed, all, list);
+	while (jobs--)
+		if (wait(&status) < 0 || status)
+			bad_schedule("a job", "has failed");
 	printf("cluster: %llu schedules, %llu failed; %llu s, %llu promotions, %llu crashes, %llu packets (%llu mutated), %llu writes (%llu excused), %llu reads (%llu excused); %llu split brains, %llu with data given up\n",
-	       ended, failed, n[N_SECONDS], n[N_PROMOTIONS], n[N_CRASHES], n[N_PACKETS], n[N_MUTATED], n[N_WRITES],
+	       t->ended, t->failed, n[N_SECONDS], n[N_PROMOTIONS], n[N_CRASHES], n[N_PACKETS], n[N_MUTATED], n[N_WRITES],
 	       n[N_EXCUSED], n[N_READS], n[N_STALE], n[N_SPLIT], n[N_RUINED]);
-	qsort(classes, n_classes, sizeof(*classes), class_compare);
-	for (struct class *c = classes; all && c < classes + n_classes; c++) {
+	qsort(classes, t->n_classes, sizeof(*classes), class_compare);
+	for (struct class *c = classes; all && c < classes + t->n_classes; c++) {
 		printf("  failed %5lu  %s:", c->count, c->name);
 		for (int i = 0; i < c->count && i < ARRAY_SIZE(c->first); i++)
 			printf("%s %s", i ? "," : "", c->first[i] + (i && !n_cases ? strlen("seed ") : 0));
 		printf("\n");
 	}
-	return !!failed;
+	return !!t->failed;
 }
 
 static int usage(FILE *to)
@@ -448,14 +458,14 @@ int main(int argc, char **argv)
 			return usage(stderr);
 		}
 	}
-	if (optind < argc || jobs < 1 || jobs > MAX_JOBS || limits.min_nodes < 2 || limits.max_nodes < limits.min_nodes ||
+	if (optind < argc || jobs < 1 || limits.min_nodes < 2 || limits.max_nodes < limits.min_nodes ||
 	    limits.max_nodes > DRBD_NODES)
 		return usage(stderr);
 	if (file)
 		cases_read(file, only_case);
 	if (file && !n_cases)
 		bad_schedule(only_case ?: "--cases", "no such case");
-	results = mmap(NULL, MAX_JOBS * sizeof(*results), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	results = map_shared(sizeof(*results));
 	if (print || shorten)
 		schedule_get(&s, seed, 0);
 	if (shorten && run(&s)->passed)

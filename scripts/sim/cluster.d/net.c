@@ -26,6 +26,7 @@ struct pipe {
 	size_t queued, unread;
 	size_t payload;		/* bytes until the next header is sent */
 	u64 last_due;
+	bool app_data;		/* that payload belongs to a P_DATA */
 	bool ended, eof;
 	struct sim_event event;
 };
@@ -364,6 +365,19 @@ static void packet_mutate(const struct drbd_wire_header *head, u8 *header, const
 	}
 }
 
+/* Attempts to connect may come in a burst, but in the long run at two a second at most. */
+static void count_attempt(const struct life *life, int peer)
+{
+	static u64 paid_until[DRBD_NODES][DRBD_NODES];
+	u64 *until = &paid_until[life->node->id][peer];
+
+	if (world.hostile || life->dead || life->node->view.connected & BIT(peer))
+		return;
+	*until = max(*until, sim_now()) + SEC / 2;
+	if (*until > sim_now() + 30 * SEC)
+		failure("no rest: handshakes without a pause", "from %s to n%d", life->name, peer);
+}
+
 /* Trace and mutate the packets that begin in @c. Returns how often it is to be delivered. */
 static int chunk_inspect(struct pipe *p, struct chunk *c)
 {
@@ -383,6 +397,8 @@ static int chunk_inspect(struct pipe *p, struct chunk *c)
 		if (++world.count[N_PACKETS] > 20000 + 200 * n_ios + 4 * world.sectors[0])
 			failure("no rest: endless traffic", "%llu packets, the last from %s to n%d",
 				world.count[N_PACKETS], p->from->life->name, p->from->peer);
+		if (head.number == DRBD_P_TWOPC_PREPARE)
+			count_attempt(p->from->life, p->from->peer);
 		if (head.number == DRBD_P_CONNECTION_FEATURES) {
 			put_unaligned_be32(wire_link.features, c->data + at + size + 4);
 			put_unaligned_be32(wire_link.version, c->data + at + size + 8);
@@ -393,6 +409,7 @@ static int chunk_inspect(struct pipe *p, struct chunk *c)
 		}
 		if (verbose)
 			packet_say(p, &head, c->data + at + size, end);
+		p->app_data = head.number == DRBD_P_DATA;
 		at += size + head.len;
 	}
 	p->payload = at > c->len ? at - c->len : 0;
@@ -476,6 +493,9 @@ static int net_connect(struct drbd_transport *t)
 		return -EAGAIN;
 	if (e->end->usable_at > sim_now())
 		sim_sleep(e->end->usable_at - sim_now());
+	count_attempt(e->life, e->peer);
+	if (sim_now() < e->life->node->refuses_until)
+		net_reset(e->life, e->peer);
 	mutex_lock(&t->path_lock);
 	set_established(t, true);
 	mutex_unlock(&t->path_lock);
@@ -590,7 +610,7 @@ static int net_send(struct drbd_transport *t, enum drbd_stream stream, struct io
 		else if (!p->payload && from->is_bvec)	/* a header has its own segment */
 			len = from->bvec[from->iov_offset == from->bvec->bv_len].bv_len;
 		c = chunk_new(len);
-		c->by_reference = flags & DRBD_SEND_ZEROCOPY;
+		c->by_reference = flags & DRBD_SEND_ZEROCOPY && p->app_data;
 		copy_from_iter(c->data, c->len, from);
 		for (copies = chunk_inspect(p, c); copies; copies--)
 			pipe_push(p, copies == 1 ? c : memcpy(chunk_new(c->len), c, sizeof(*c) + c->len));

@@ -156,6 +156,7 @@ void node_look(struct node *n)
 
 		view->connected |= (u32)(conn->old.cstate == DRBD_C_CONNECTED) << conn->node_id;
 		view->standalone |= (u32)(conn->old.cstate == DRBD_C_STANDALONE) << conn->node_id;
+		view->closed |= view->standalone | (u32)(conn->old.cstate == DRBD_C_UNCONNECTED) << conn->node_id;
 		view->primaries |= (u32)(conn->old.peer_role == DRBD_ROLE_PRIMARY) << conn->node_id;
 	}
 	for (unsigned int d = 0; d < s->ndev; d++) {
@@ -445,8 +446,12 @@ int node_helper(char **argv, char **envp)
 	struct life *life = life_by_name(argv[2]);
 	int peer = NONE, code = 0;
 
-	for (; *envp; envp++)
-		sscanf(*envp, "DRBD_PEER_NODE_ID=%d", &peer);
+	for (; *envp; envp++) {
+		if (!strncmp(*envp, "DRBD_PEER_NODE_ID=", 18))
+			peer = atoi(*envp + 18);
+		if (!strncmp(*envp, "DRBD_VOLUME=", 12) && !strcmp(argv[1], "out-of-sync"))
+			life->node->vol[atoi(*envp + 12)].verify_found = true;
+	}
 	if (life->dead)
 		return 0;
 	if (!strcmp(argv[1], "split-brain"))

@@ -272,11 +272,12 @@ static const char *why_bits_are_set(void)
 {
 	u64 sectors;
 
-	/* What Secondaries have marked for each other may wait for the demotion. */
+	/* With protocol A, what is marked for a Primary may wait for its demotion. */
 	for_each_member(n)
-		for_each_id(peer, n->diskless || n->view.primaries ? 0 : n->peers)
+		for_each_id(peer, n->diskless ? 0 : n->peers & ~(world.net_conf.wire_protocol == DRBD_PROTOCOL_A ? n->view.primaries : 0))
 			for_each_volume(v)
-				if (!world.node[peer]->diskless && n->life && n->life->res && node_out_of_sync(n, v, peer, &sectors))
+				if (!world.node[peer]->diskless && !n->vol[v].verify_found && n->life && n->life->res &&
+				    node_out_of_sync(n, v, peer, &sectors))
 					return UNREST(world.partial_mesh ? "bits stay set in a partial mesh" :
 						      n->view.primary ? "bits stay set on a Primary" :
 						      "bits stay set on a Secondary", "n%d/%d has %llu sectors for n%d", n->id, v,
@@ -303,6 +304,23 @@ static void __noreturn unrest_failure(const char *class, const char *when)
 	if (verbose && strstr(class, "hangs"))
 		sim_dump_threads(stdout);
 	failure(class, "%s (%s)", unrest, when);
+}
+
+/* For what the operator at the end of a schedule, or a timeout, would cover up */
+static void do_expect(struct step *s)
+{
+	const char *why = NULL;
+
+	sim_sleep(s->number[0] * MSEC);
+	judge_observe();
+	if (flag(s, "secondary") && s->node->view.primary)
+		why = UNREST("not as expected: still Primary", "n%d", s->node->id);
+	if (flag(s, "connected") && s->node->view.connected != s->node->peers)
+		why = UNREST("not as expected: not connected", "n%d", s->node->id);
+	if (flag(s, "idle") && s->node->life && s->node->life->ios)
+		why = UNREST("not as expected: requests are pending", "%d on n%d", s->node->life->ios, s->node->id);
+	if (why)
+		unrest_failure(why, s->text);
 }
 
 static void do_start(struct step *s)
@@ -467,6 +485,7 @@ static void do_grow(struct step *s)
 	if (total > 48 << 10)
 		return;
 	world.sectors[s->vol] += s->number[0] / 4 * 8;
+	world.grown[s->vol] += s->number[0] / 4 * 8;
 	for_each_member(n)
 		if (!n->diskless)
 			disk_grow(n, s->vol);
@@ -487,6 +506,7 @@ static void do_kill(struct step *s) { jobs_kill(s->node->life); }
 static void do_wait(struct step *s) { sim_sleep(s->number[0] * MSEC); }
 static void do_settle(struct step *s) { wait_for(why_not_in_sync, 5 * SEC); }
 static void do_reset(struct step *s) { net_reset(s->node->life, s->peer->id); }
+static void do_refuse(struct step *s) { s->node->refuses_until = sim_now() + s->number[0] * MSEC; }
 static void do_stall(struct step *s) { net_stall(s->node->id, s->peer->id, flag(s, "control"), s->number[0] * MSEC); }
 
 static void do_hang(struct step *s)
@@ -524,7 +544,7 @@ static void forget_job(struct life *life, void *arg)
 	s->number[0] += ok && !life->dead;
 }
 
-/* The day-0 UUID is only right for a node that all others have forgotten. */
+/* The day-0 UUID is only right for a node that all others have forgotten, and not with the protocol of 8.4. */
 static void do_replace(struct step *s)
 {
 	struct node *n = s->node;
@@ -542,7 +562,7 @@ static void do_replace(struct step *s)
 		sim_sleep(100 * MSEC);
 	n->replaced = true;
 	for_each_volume(v)
-		disk_create(n, v, world.day0 && s->number[0] == others, false);
+		disk_create(n, v, world.day0 && s->number[0] == others && world.max_protocol > DRBD_PROTO_84_MAX, false);
 	boot(n);
 }
 
@@ -674,6 +694,7 @@ static const struct verb verbs[] = {
 	{ "start", " [day0] [sync]", "create, connect, and skip the initial sync, or only begin it", do_start },
 	{ "wait", "#", "ms", do_wait },
 	{ "settle", "", "wait until all is in sync, or nothing happens for 5 s", do_settle },
+	{ "expect", "n# [secondary] [connected] [idle]", "fail unless it is so after ms; idle: no request is pending", do_expect },
 	{ "read", "v##", "sector and count; all requests go to each Primary, and are not waited for", do_io },
 	{ "write", "v## [fua] [preflush]", "", do_io },
 	{ "zero", "v##", "", do_io },
@@ -710,6 +731,7 @@ static const struct verb verbs[] = {
 	{ "cut", "np [one-way]", "nothing passes, and nobody is told", do_cut },
 	{ "isolate", "n [reset]", "cut from all; with reset, all notice at once", do_isolate },
 	{ "reset", "Np", "this end fails; the other one is half open", do_reset },
+	{ "refuse", "n#", "reset each new connection, for ms", do_refuse },
 	{ "stall", "np# [control]", "one stream in one direction, for ms", do_stall },
 	{ "mend", "np", "undo a cut", do_mend },
 	{ "heal", "", "undo all cuts, and boot all nodes", do_heal },
@@ -897,8 +919,10 @@ static bool come_to_rest(bool keep_primary, const char *when)
 	if (world.split_brain || world.ruined)
 		return false;
 	/* Wrong data is the worse fault. */
-	if (!why || !why_not_in_sync())
-		judge_at_rest();
+	for (int tries = 0; (!why || !why_not_in_sync()) && !judge_at_rest(!why && tries < 5); tries++) {
+		sim_sleep(2 * SEC);
+		why = wait_for(why_not_at_rest, 60 * SEC);
+	}
 	if (why)
 		unrest_failure(why, when);
 	/* That is harmless by comparison, and must not hide what else is wrong. */
@@ -986,7 +1010,7 @@ static void finish(void)
 		loads[n_loads]->done = true;
 	world.nomem = 0;
 	for_each_member(n) {
-		n->hangs_until = 0;
+		n->hangs_until = n->refuses_until = 0;
 		for_each_id(peer, n->peers)
 			for (int stream = 0; stream < 2; stream++)
 				net_stall(n->id, peer, stream, 0);

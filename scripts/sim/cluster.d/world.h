@@ -52,6 +52,7 @@ struct volume_view {
 struct view {
 	bool primary, suspended, suspended_by_user, suspended_by_fault;
 	u32 connected, standalone, primaries;
+	u32 closed;			/* StandAlone or Unconnected: nothing of a former connection is left */
 	unsigned long changes;
 	struct volume_view vol[VOLUMES];
 };
@@ -66,6 +67,7 @@ struct replica {
 	bool only_flush_failed;		/* that does not release it from its promises */
 	bool outdated;			/* by a command; only a new handshake undoes that */
 	bool behind;			/* a Primary has written without it */
+	bool verify_found;		/* something, by a read error; the bits are for the operator */
 	u64 hit;			/* moment of the last fault or crash */
 	u64 good_since;			/* moment since which it is UpToDate */
 	u64 no_quorum_since;		/* a time, or 0 */
@@ -75,7 +77,8 @@ struct node {
 	int id, boots;
 	bool diskless, external, cache, replaced;
 	u32 peers;			/* those in its configuration */
-	u64 hangs_until;
+	u32 writers;			/* peers whose writes may be in its cache */
+	u64 hangs_until, refuses_until;
 	struct life *life;		/* NULL while the power is off */
 	struct view view;
 	struct replica vol[VOLUMES];
@@ -98,6 +101,7 @@ struct life {
 	int ios, closing;
 	int tenure;			/* changes with the role */
 	bool failed;			/* a request has, in this tenure */
+	bool overtaken;			/* diskless, and a Primary that it could not see was used, in this tenure */
 	bool used[VOLUMES];		/* in this tenure */
 	unsigned long changes_at_ack[VOLUMES];	/* the state in which the last write completed */
 };
@@ -134,6 +138,7 @@ struct world {
 	u32 nodes;
 	int volumes, slots;
 	u64 sectors[VOLUMES];
+	u64 grown[VOLUMES];	/* so many of them were added after the start */
 	struct list_head lives;
 	struct drbd_res_opts res_opts;
 	struct drbd_disk_conf disk_conf;
@@ -240,7 +245,7 @@ bool net_loss_unnoticed(void);
 void stamp_fill(void *sector_data, u32 stamp, u64 sector);
 u32 stamp_of(const void *sector_data, u64 sector);
 u32 disk_stamp(const struct store *s, u64 sector, bool stable);
-u64 disk_first_difference(const struct store *a, const struct store *b, u64 sectors);
+u64 disk_first_difference(const struct store *a, const struct store *b, u64 from, u64 sectors);
 void disk_create(struct node *n, int vol, bool thin, bool in_sync);
 void disk_plug(struct life *life, int vol);
 void disk_grow(struct node *n, int vol);
@@ -273,6 +278,6 @@ void judge_discard(void);
 void judge_ruin(const char *why);
 void judge_split_brain(struct node *n, int peer, bool by_policy);
 bool judge_is_stale(const struct node *n);
-void judge_at_rest(void);
+bool judge_at_rest(bool patient);
 
 #endif

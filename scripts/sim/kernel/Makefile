@@ -86,8 +86,14 @@ $(OUT)/driver/%.o: $(DRIVER)/%.c $(OUT)/driver.h.gch
 $(OUT)/borrowed/%.o: $(OUT)/other.h.gch $(SIM)/kernel/blk.h
 	$(CC) -include $(OUT)/other.h -c -o $@ $(@:.o=.c)
 
+# These take much of the time, and seldom change. A precompiled header cannot be used with other options.
+WITH_HEADER := -include $(OUT)/other.h
+ifeq ($(FLAVOR),fast)
+$(patsubst %,$(OUT)/kernel/%.o,bio lib lockdep locks memory process sched workqueue): \
+	WITH_HEADER := -O2 -fno-optimize-sibling-calls -mstringop-strategy=libcall -include kernel.h
+endif
 $(OUT)/%.o: $(SIM)/%.c $(OUT)/other.h.gch
 	mkdir -p $(@D)
-	$(CC) -include $(OUT)/other.h -MMD -MP -c -o $@ $<
+	$(CC) $(WITH_HEADER) -MMD -MP -c -o $@ $<
 
 -include $(OBJECTS:.o=.d)

@@ -12,7 +12,13 @@
 
 #include "sim.h"
 
+/* process.c */
+void *sim_map(unsigned long address, size_t size, bool huge);
+
 /* sched.c */
+#define SIM_STACKS_START	SIM_MEMORY_END
+#define SIM_STACKS_SIZE		(2UL * SZ_1G)
+
 extern struct sim_config sim_config;
 extern struct list_head sim_tasks;
 /* While positive, preemption points do nothing. */
@@ -49,19 +55,73 @@ static inline void sim_leave_atomic(void)
 /* lockdep.c */
 u8 sim_lock_class(const void *key);
 void sim_lock_check_order(u8 class, void *caller);
-void sim_lock_taken(u8 class);
-void sim_lock_released(u8 class);
+
+static inline void sim_lock_taken(u8 class)
+{
+	WARN_ON(current->locks == ARRAY_SIZE(current->held));
+	current->held[current->locks++] = class;
+}
+
+static inline void sim_lock_released(u8 class)
+{
+	struct task_struct *task = current;
+	int i = task->locks - 1;
+
+	while (i >= 0 && task->held[i] != class)
+		i--;
+	WARN_ON(i < 0);
+	task->held[i] = task->held[--task->locks];
+}
 
 /* memory.c */
+void sim_memory_map(void);
 void sim_memory_init(void);
-void *sim_map(void *address, size_t size);
+void sim_memory_wipe(void);
 bool sim_alloc_fails(size_t size, gfp_t gfp);
 void *sim_mempool_alloc(mempool_t *pool, size_t size, gfp_t gfp, void *caller);
-/* Memory that contains a pinned address must not be freed. */
-void sim_pin(const void *p);
-void sim_unpin(const void *p);
-bool sim_pinned(const void *p);
 void sim_describe_address(FILE *to, const void *p);
+
+/* One bit for each word of kmalloc()'s range */
+extern unsigned long *sim_pins;
+
+static inline bool is_slab(const void *p)
+{
+	return (unsigned long)p - SIM_SLAB_START < SIM_MEMORY_END - SIM_SLAB_START;
+}
+
+static inline unsigned long pin_bit(const void *p)
+{
+	return ((unsigned long)p - SIM_SLAB_START) / sizeof(long);
+}
+
+/* Memory that contains a pinned address must not be freed. */
+static inline void sim_pin(const void *p)
+{
+	if (is_slab(p))
+		__set_bit(pin_bit(p), sim_pins);
+}
+
+static inline void sim_unpin(const void *p)
+{
+	if (is_slab(p))
+		__clear_bit(pin_bit(p), sim_pins);
+}
+
+static inline bool sim_pinned(const void *p)
+{
+	return is_slab(p) && test_bit(pin_bit(p), sim_pins);
+}
+
+#define SIM_SIZE_CLASSES	(4 * 32)
+
+/* Four classes for each power of two; returns the index, rounds up @size. */
+static inline unsigned int sim_size_class(size_t *size)
+{
+	unsigned int shift = max(fls64(*size - 1), 9) - 3;
+
+	*size = ALIGN(*size, 1UL << shift);
+	return 4 * (shift - 6) + (*size >> shift);
+}
 
 /* report.c */
 void sim_report_init(void);

@@ -175,13 +175,14 @@ struct sim_xa_slot {
 };
 
 /* The first slot at or after @index, or the end */
-static struct sim_xa_slot *xa_seek(struct xarray *xa, unsigned long index)
+static inline struct sim_xa_slot *xa_seek(struct xarray *xa, unsigned long index)
 {
-	unsigned int i = 0;
+	struct sim_xa_slot *slot = xa->slots;
+	unsigned int n = xa->count;
 
-	while (i < xa->count && xa->slots[i].index < index)
-		i++;
-	return xa->slots + i;
+	for (; n > 1; n -= n / 2)
+		slot += slot[n / 2 - 1].index < index ? n / 2 : 0;
+	return slot + (n && slot->index < index);
 }
 
 static struct sim_xa_slot *xa_slot(struct xarray *xa, unsigned long index)

@@ -9,10 +9,11 @@
 
 #include "internal.h"
 
+#include <linux/hash.h>
+
 #define MAX_CLASSES	256
 
 struct lock_class {
-	const void *key;	/* the name of a lock, or a work function */
 	/* For each class that was taken within this one: where, at first */
 	void *inner[MAX_CLASSES];
 };
@@ -20,25 +21,33 @@ struct lock_class {
 /* Number 0 means "not looked up yet". */
 static struct lock_class *classes[MAX_CLASSES];
 static unsigned int nr_classes = 1;
+/* The name of a lock, or a work function */
+static const void *keys[MAX_CLASSES];
+/* Which of inner[] are set, in less room */
+static DECLARE_BITMAP(taken_within[MAX_CLASSES], MAX_CLASSES);
 
 u8 sim_lock_class(const void *key)
 {
+	static u8 guesses[1024];
+	u8 *guess = &guesses[hash_ptr(key, 10)];
 	unsigned int class;
 
+	if (*guess && keys[*guess] == key)
+		return *guess;
 	for (class = 1; class < nr_classes; class++)
-		if (classes[class]->key == key)
-			return class;
+		if (keys[class] == key)
+			return *guess = class;
 	if (nr_classes == MAX_CLASSES)
 		sim_fatal("too many classes of locks");
 	classes[class] = calloc(1, sizeof(**classes));
-	classes[class]->key = key;
+	keys[class] = key;
 	return nr_classes++;
 }
 
 static const char *class_name(u8 class)
 {
 	extern const char etext[];
-	const char *key = classes[class]->key;
+	const char *key = keys[class];
 
 	return key < etext ? "a work item" : key;
 }
@@ -50,9 +59,8 @@ static bool find_order(u8 from, u8 to, unsigned long *seen)
 
 	if (from == to)
 		return true;
-	for (next = 1; next < nr_classes; next++) {
-		if (!classes[from]->inner[next] || __test_and_set_bit(next, seen) ||
-		    !find_order(next, to, seen))
+	for_each_set_bit(next, taken_within[from], MAX_CLASSES) {
+		if (__test_and_set_bit(next, seen) || !find_order(next, to, seen))
 			continue;
 		if (!sim_config.quiet) {
 			fprintf(stderr, "%s was taken within %s by\n",
@@ -73,26 +81,13 @@ void sim_lock_check_order(u8 class, void *caller)
 		u8 outer = current->held[i];
 		DECLARE_BITMAP(seen, MAX_CLASSES);
 
-		if (outer == class || classes[outer]->inner[class])
+		if (outer == class || test_bit(class, taken_within[outer]))
 			continue;
 		bitmap_zero(seen, MAX_CLASSES);
 		if (find_order(class, outer, seen))
 			sim_fatal("possible deadlock: %s is taken within %s, and the other way round",
 				  class_name(class), class_name(outer));
 		classes[outer]->inner[class] = caller;
+		__set_bit(class, taken_within[outer]);
 	}
-}
-
-void sim_lock_taken(u8 class)
-{
-	WARN_ON(current->locks == ARRAY_SIZE(current->held));
-	current->held[current->locks++] = class;
-}
-
-void sim_lock_released(u8 class)
-{
-	u8 *held = memrchr(current->held, class, current->locks);
-
-	WARN_ON(!held);
-	*held = current->held[--current->locks];
 }

@@ -12,7 +12,7 @@ void sim_lock_init(struct sim_lock *lock, const char *name)
 	*lock = (struct sim_lock) { .name = name };
 }
 
-static void check_initialized(const struct sim_lock *lock)
+static __always_inline void check_initialized(const struct sim_lock *lock)
 {
 	extern const char etext[], edata[];
 
@@ -21,7 +21,7 @@ static void check_initialized(const struct sim_lock *lock)
 		sim_fatal("a lock is freed or not initialized");
 }
 
-static u8 class_of(struct sim_lock *lock)
+static __always_inline u8 class_of(struct sim_lock *lock)
 {
 	check_initialized(lock);
 	if (!lock->class)
@@ -29,7 +29,12 @@ static u8 class_of(struct sim_lock *lock)
 	return lock->class;
 }
 
-#define check_order(lock)	sim_lock_check_order(class_of(&(lock)->base), CALLER)
+#define check_order(lock) do {						\
+	u8 class = class_of(&(lock)->base);				\
+									\
+	if (current->locks)						\
+		sim_lock_check_order(class, CALLER);			\
+} while (0)
 
 /* Report a cycle at once: timers would keep the rest of the system going. */
 static void check_for_cycle(const struct sim_lock *lock)
@@ -59,7 +64,7 @@ static void wait_for_unlock(struct sim_lock *lock, enum wait_mode mode)
 	check_initialized(lock);
 }
 
-static bool try_acquire(struct sim_lock *lock)
+static __always_inline bool try_acquire(struct sim_lock *lock)
 {
 	check_initialized(lock);
 	if (lock->owner || lock->readers)
@@ -70,7 +75,7 @@ static bool try_acquire(struct sim_lock *lock)
 	return true;
 }
 
-static void release(struct sim_lock *lock)
+static __always_inline void release(struct sim_lock *lock)
 {
 	check_initialized(lock);
 	if (lock->owner != current)
@@ -78,7 +83,8 @@ static void release(struct sim_lock *lock)
 	lock->owner = NULL;
 	sim_lock_released(lock->class);
 	sim_unpin(lock);
-	sim_wake_all(&lock->waiters);
+	if (!hlist_empty(&lock->waiters.tasks))
+		sim_wake_all(&lock->waiters);
 }
 
 void spin_lock(spinlock_t *lock)

@@ -15,7 +15,6 @@
 #define OBJECT_MAGIC	0x0b1ec7ed
 #define REDZONE		8
 #define MAX_OBJECT	SZ_256M
-#define SIZE_CLASSES	(4 * 32)
 #define NR_PAGES	((SIM_MEMORY_END - SIM_PAGES_START) >> PAGE_SHIFT)
 /*
  * How many freed blocks of a size are held back. Which pages are adjacent has
@@ -50,48 +49,10 @@ static struct page *zero_page;
 
 static unsigned long slab_end = SIM_SLAB_START;
 static struct object *newest_object;
-static struct free_list free_objects_of[SIZE_CLASSES];
-/* One bit for each word of kmalloc()'s range */
-static unsigned long *pins;
+static struct free_list free_objects_of[SIM_SIZE_CLASSES];
+unsigned long *sim_pins;
 
 static size_t allocated_bytes;
-
-void *sim_map(void *address, size_t size)
-{
-	void *p = mmap(address, size, PROT_READ | PROT_WRITE,
-		       MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
-
-	if (p == MAP_FAILED || (address && p != address))
-		sim_fatal("cannot map %zu bytes at %p", size, address);
-	return p;
-}
-
-static bool is_slab(const void *p)
-{
-	return (unsigned long)p - SIM_SLAB_START < SIM_MEMORY_END - SIM_SLAB_START;
-}
-
-static unsigned long pin_bit(const void *p)
-{
-	return ((unsigned long)p - SIM_SLAB_START) / sizeof(long);
-}
-
-void sim_pin(const void *p)
-{
-	if (is_slab(p))
-		__set_bit(pin_bit(p), pins);
-}
-
-void sim_unpin(const void *p)
-{
-	if (is_slab(p))
-		__clear_bit(pin_bit(p), pins);
-}
-
-bool sim_pinned(const void *p)
-{
-	return is_slab(p) && test_bit(pin_bit(p), pins);
-}
 
 static void free_list_add(struct free_list *list, struct sim_block *block,
 			  void *caller)
@@ -258,15 +219,6 @@ struct page *sim_zero_page(void)
 	return zero_page;
 }
 
-/* Four classes for each power of two; returns the index, rounds up @size. */
-static unsigned int size_class(size_t *size)
-{
-	unsigned int shift = max(fls64(*size - 1), 9) - 3;
-
-	*size = ALIGN(*size, 1UL << shift);
-	return 4 * (shift - 6) + (*size >> shift);
-}
-
 static struct object *new_object(size_t room)
 {
 	struct object *object = (void *)slab_end;
@@ -274,6 +226,7 @@ static struct object *new_object(size_t room)
 	slab_end += sizeof(*object) + room;
 	if (slab_end > SIM_MEMORY_END)
 		sim_fatal("out of memory");
+	memset(object, 0, sizeof(*object) + room);
 	object->older = newest_object;
 	object->magic = OBJECT_MAGIC;
 	newest_object = object;
@@ -288,7 +241,7 @@ static void *get_object(size_t size, gfp_t gfp, void *caller)
 	struct object *object;
 	void *p;
 
-	block = free_list_take(&free_objects_of[size_class(&room)],
+	block = free_list_take(&free_objects_of[sim_size_class(&room)],
 			       OBJECT_QUARANTINE);
 	if (block) {
 		object = container_of(block, struct object, block);
@@ -323,16 +276,16 @@ static void release_object(const void *p, void *caller)
 		sim_fatal("memory is freed twice");
 	room = object->size + REDZONE;
 	if (!__is_defined(__SANITIZE_ADDRESS__) &&
-	    memchr_inv(p + object->size, POISON_BEHIND, REDZONE))
+	    get_unaligned((u64 *)(p + object->size)) != REPEAT_BYTE(POISON_BEHIND))
 		sim_fatal("the end of an allocation was overrun");
-	if (memchr_inv((u8 *)pins + pin_bit(p) / BITS_PER_BYTE, 0,
+	if (memchr_inv((u8 *)sim_pins + pin_bit(p) / BITS_PER_BYTE, 0,
 		       DIV_ROUND_UP(object->size, OBJECT_ALIGN)))
 		sim_fatal("freed memory has a held lock or a pending timer, work or RCU callback at offset %lu",
-			  (find_next_bit(pins, ULONG_MAX, pin_bit(p)) -
+			  (find_next_bit(sim_pins, ULONG_MAX, pin_bit(p)) -
 			   pin_bit(p)) * sizeof(long));
 	allocated_bytes -= object->size;
 	poison_freed(object + 1, object->size);
-	free_list_add(&free_objects_of[size_class(&room)], &object->block, caller);
+	free_list_add(&free_objects_of[sim_size_class(&room)], &object->block, caller);
 }
 
 void *kmalloc(size_t size, gfp_t gfp)
@@ -521,14 +474,23 @@ unsigned long sim_leaks(FILE *to)
 	return leaks;
 }
 
+void sim_memory_map(void)
+{
+	sim_map(SIM_PAGES_START, SIM_MEMORY_END - SIM_PAGES_START, true);
+	mem_map = sim_map(0, NR_PAGES * sizeof(*mem_map), false);
+	sim_pins = sim_map(0, pin_bit((void *)SIM_MEMORY_END) / BITS_PER_BYTE,
+			   false);
+}
+
 void sim_memory_init(void)
 {
-	sim_map((void *)SIM_PAGES_START, SIM_MEMORY_END - SIM_PAGES_START);
-	/* Page faults would be the greater part of a short run. */
-	madvise((void *)SIM_PAGES_START, SIM_MEMORY_END - SIM_PAGES_START,
-		MADV_HUGEPAGE);
-	mem_map = sim_map(NULL, NR_PAGES * sizeof(*mem_map));
-	pins = sim_map(NULL, pin_bit((void *)SIM_MEMORY_END) / BITS_PER_BYTE);
 	zero_page = get_pages(__GFP_ZERO, 0, CALLER);
 	allocated_bytes = 0;
+}
+
+/* Clear what the next boot expects to be zero. */
+void sim_memory_wipe(void)
+{
+	memset(mem_map, 0, pages_used * sizeof(*mem_map));
+	memset(sim_pins, 0, pin_bit((void *)slab_end) / BITS_PER_BYTE);
 }

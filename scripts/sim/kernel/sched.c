@@ -8,8 +8,7 @@
 #include "internal.h"
 
 #define STACK_SIZE		SZ_256K
-#define STACKS_START		SIM_MEMORY_END
-#define MAX_THREADS		8192
+#define MAX_THREADS		(SIM_STACKS_SIZE / STACK_SIZE)
 #define MAX_STALL_SHIFT		21
 /* Preemption points without a moment of rest that count as a livelock */
 #define LIVELOCK_POINTS		20000000
@@ -544,11 +543,18 @@ static struct task_struct *task_alloc(const char *name)
 
 static void *stack_alloc(void)
 {
+	void *stack, *page;
+
 	if (nr_free_stacks)
 		return free_stacks[--nr_free_stacks];
 	if (nr_stacks == MAX_THREADS - 1)
 		sim_fatal("too many threads");
-	return (void *)STACKS_START + (size_t)nr_stacks++ * STACK_SIZE;
+	stack = (void *)SIM_STACKS_START + (size_t)nr_stacks++ * STACK_SIZE;
+	/* What an earlier boot has left must not decide anything. */
+	for (page = stack + STACK_SIZE - PAGE_SIZE;
+	     page >= stack && memchr_inv(page, 0, PAGE_SIZE); page -= PAGE_SIZE)
+		memset(page, 0, PAGE_SIZE);
+	return stack;
 }
 
 bool sim_task_stack_contains(const struct task_struct *task, const void *p)
@@ -574,6 +580,8 @@ struct task_struct *sim_task_create(int (*fn)(void *arg), void *arg,
 	top = task->stack + STACK_SIZE;
 	/* The last frames of an earlier thread have never returned. */
 	ASAN_UNPOISON_MEMORY_REGION((void *)top - PAGE_SIZE, PAGE_SIZE);
+	/* Keep the stacks from competing for the same lines of the cache. */
+	top -= task->pid * 5 % 32 * 8;
 	/* For sim_switch_stacks(): six registers, and where to return to */
 	task->stack_pointer = memset(top - 8, 0, 8 * sizeof(*top));
 	top[-2] = run_thread;
@@ -679,7 +687,6 @@ void sim_boot(const struct sim_config *config)
 	sim_random_init(sim_rng_next(&rng));
 	sim_report_init();
 	sim_memory_init();
-	sim_map((void *)STACKS_START, (size_t)MAX_THREADS * STACK_SIZE);
 	interrupt_thread = sim_task_create(handle_interrupts, NULL, "interrupt");
 	wake_up_process(interrupt_thread);
 	wait_bit_init();

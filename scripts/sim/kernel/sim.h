@@ -37,6 +37,21 @@ struct sim_config {
 
 #define SIM_EXIT_FATAL	3
 
+/* Call @fn, which may boot, in a process of its own; returns the wait status. */
+int sim_run_process(void (*fn)(const void *arg), const void *arg);
+
+/* What such a process takes from these ends with it. */
+void *sim_malloc(size_t size);
+void *sim_calloc(size_t count, size_t size);
+void *sim_realloc(void *p, size_t size);
+void sim_free(void *p);
+
+#define malloc(size)			sim_malloc(size)
+#define calloc(count, size)		sim_calloc(count, size)
+#define realloc(p, size)		sim_realloc(p, size)
+#define reallocarray(p, count, size)	sim_realloc(p, (count) * (size))
+#define free(p)				sim_free(p)
+
 /* The caller becomes the first thread: it may sleep, and so call the driver. */
 void sim_boot(const struct sim_config *config);
 /* module_init() and module_exit() of the driver */
