@@ -669,7 +669,8 @@ int drbd_force_new_current_uuid(struct drbd_cmd *cmd,
 		drbd_new_uuid_rotate(dev, random, parms->clear_bitmap, diskful);
 	spin_unlock_irq(&st->lock);
 	if (rv == DRBD_ERR_INVALID_REQUEST)
-		drbd_cmd_text(cmd, "force-resync needs new metadata, but volume %d has current UUID %016llX",
+		drbd_cmd_text(cmd,
+			      "force-resync needs new metadata, but volume %d has current UUID %016llX",
 			      dev->volume, dev->uuids.current_uuid);
 	if (rv == DRBD_NO_ERROR && parms->clear_bitmap &&
 	    drbd_volume_clear_bitmap(dev)) {

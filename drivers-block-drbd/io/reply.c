@@ -36,7 +36,6 @@ static int drbd_req_unknown_reply(struct drbd_connection *conn,
  * The peer's disk has failed a write, or is being detached. Don't wait for the
  * P_STATE that says so: the write cannot complete before the disk is left
  * behind, and that packet may be held up by a helper or by the disk itself.
- * With on-io-error pass_on the disk stays attached, and must still get writes.
  */
 static void drbd_peer_disk_failed(struct drbd_connection *conn, int volume)
 {
@@ -48,7 +47,8 @@ static void drbd_peer_disk_failed(struct drbd_connection *conn, int volume)
 	chg.cause = "write-refused";
 	sp = drbd_states_pd(st, conn->node_id, volume);
 	if (sp && sp->old.disk == DRBD_D_UP_TO_DATE)
-		sp->new.disk = DRBD_D_INCONSISTENT;
+		sp->new.disk = drbd_twopc_in_progress(conn->res) ?
+			       DRBD_D_DETACHING : DRBD_D_FAILED;
 	drbd_change_end(&chg);
 }
 
