@@ -524,7 +524,7 @@ static int drbd_attach_mark_new_blocks(struct drbd_attach_ctx *a, u64 size)
 	struct drbd_device *dev = a->dev;
 	u64 old = min_not_zero(dev->sb.effective_size,
 			       (u64)get_capacity(dev->disk));
-	unsigned int shift = dev->bm.layout.shift - SECTOR_SHIFT;
+	unsigned int shift = drbd_md_bit_shift(dev->sb.layout.bm_bytes_per_bit);
 	struct drbd_bm_range fresh = { old >> shift, dev->bm.layout.bits };
 	u32 full = drbd_md_bits_lost(dev->sb.flags) ? DRBD_BM_ALL_SLOTS : 0;
 	int i;
@@ -632,7 +632,7 @@ static bool drbd_attach_should_retry(int rv)
 	return !schedule_timeout_interruptible(HZ / 10);
 }
 
-static int drbd_attach_negotiate(struct drbd_attach_ctx *a)
+static enum drbd_rv drbd_attach_negotiate(struct drbd_attach_ctx *a)
 {
 	struct drbd_resource *res = a->dev->res;
 	struct drbd_local_change own = {
@@ -644,7 +644,7 @@ static int drbd_attach_negotiate(struct drbd_attach_ctx *a)
 
 	do {
 		if (down_interruptible(&res->change))
-			return DRBD_ERR_INTR;
+			return DRBD_SS_INTERRUPTED;
 		rv = drbd_change_cluster(res, &own);
 		up(&res->change);
 	} while (drbd_attach_should_retry(rv));
@@ -773,7 +773,8 @@ static int drbd_attach_run(struct drbd_cmd *cmd, void *arg)
 	if (a->backing)
 		drbd_backing_unlink(a->backing);
 	mutex_unlock(&dev->res->admin);
-	disk = a->backing ? DRBD_D_DISKLESS : DRBD_D_FAILED;
+	/* Not Failed, which would call the local-io-error helper. */
+	disk = a->backing ? DRBD_D_DISKLESS : DRBD_D_DETACHING;
 	if (rv != DRBD_NO_ERROR && a->attaching)
 		drbd_set_disk_state(dev, disk, DRBD_CHG_HARD, "attach", NULL);
 	drbd_attach_ctx_free(a);

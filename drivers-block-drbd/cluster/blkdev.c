@@ -158,6 +158,7 @@ static bool drbd_auto_promote(struct drbd_device *dev,
 static int drbd_try_open(struct drbd_device *dev, struct drbd_open_state *open)
 {
 	struct drbd_resource *res = dev->res;
+	long timeout = drbd_open_timeout(res);
 	unsigned long changes;
 	int error = 0;
 	u32 tid;
@@ -193,8 +194,9 @@ static int drbd_try_open(struct drbd_device *dev, struct drbd_open_state *open)
 		case DRBD_OPEN_WAIT_CHANGE:
 			left = wait_event_interruptible_timeout(res->st.wait,
 								READ_ONCE(res->st.changes) !=
-								changes,
-								drbd_open_timeout(res));
+								changes, timeout);
+			/* A flapping connection must not restart the wait. */
+			timeout = left;
 			if (left <= 0)
 				open->expired = true;
 			break;

@@ -417,8 +417,8 @@ struct drbd_device *drbd_device_create(struct drbd_resource *res, u32 minor,
 	INIT_WORK(&dev->unblock_work, drbd_req_unblock_work);
 	INIT_LIST_HEAD(&dev->in_sync);
 	INIT_DELAYED_WORK(&dev->in_sync_work, drbd_in_sync_work);
-	INIT_LIST_HEAD(&dev->batches);
-	INIT_WORK(&dev->batch_work, drbd_req_discard_work);
+	INIT_LIST_HEAD(&dev->discards);
+	INIT_WORK(&dev->discard_work, drbd_req_discard_work);
 	bio_list_init(&dev->waiting);
 	bio_list_init(&dev->refused);
 	INIT_DELAYED_WORK(&dev->refused_work, drbd_req_refused_work);
@@ -489,7 +489,7 @@ void drbd_device_unregister(struct drbd_device *dev)
 	flush_delayed_work(&dev->refused_work);
 	flush_work(&dev->ready_work);
 	flush_work(&dev->unblock_work);
-	flush_work(&dev->batch_work);
+	flush_work(&dev->discard_work);
 	/* A resync may wait for a helper, and the helper for res->conf. */
 	drbd_for_each_connection(res, conn) {
 		pd = drbd_peer_device_find(conn, dev->volume);

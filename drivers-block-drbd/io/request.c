@@ -111,7 +111,8 @@ static void drbd_io_state_update(struct drbd_device *dev)
 
 	*io = (struct drbd_io_state) {
 		.valid = d >= 0,
-		.error = d < 0 || drbd_state_fails_io(s, d, DRBD_OLD),
+		.error = d < 0 || dev->unregistered ||
+			 drbd_state_fails_io(s, d, DRBD_OLD),
 		.suspended = drbd_state_suspended(s, DRBD_OLD),
 		.quorate = drbd_state_all_quorate(s, DRBD_OLD),
 		.disk = DRBD_D_DISKLESS,
@@ -471,8 +472,8 @@ void drbd_req_free(struct drbd_req *req)
 
 	if (!hlist_unhashed(&req->hash))
 		hash_del(&req->hash);
-	if (req->table != req->few)
-		kfree(req->table);
+	if (req->bvecs != req->inline_bvecs)
+		kfree(req->bvecs);
 	mempool_free(req, req_pool);
 	if (!--dev->requests && wq_has_sleeper(&dev->res->st.wait))
 		wake_up_all(&dev->res->st.wait);
@@ -682,7 +683,7 @@ static bool drbd_req_pages_refcounted(const struct drbd_req *req,
 	struct bvec_iter iter;
 	struct bio_vec bv;
 
-	for_each_bvec(bv, req->table, iter, all) {
+	for_each_bvec(bv, req->bvecs, iter, all) {
 		if (PageSlab(bv.bv_page) || !page_count(bv.bv_page))
 			return false;
 	}
@@ -703,13 +704,13 @@ void drbd_req_hold_pages(struct drbd_req *req, bool hold)
 	lockdep_assert_held(&req->dev->res->st.lock);
 
 	for (i = 0; i < req->segments; i++)
-		all.bi_size += req->table[i].bv_len;
+		all.bi_size += req->bvecs[i].bv_len;
 	/* Decide once: the page type may change before the put. */
 	if (hold)
 		req->held = drbd_req_pages_refcounted(req, all);
 	if (!req->held)
 		return;
-	for_each_bvec(bv, req->table, iter, all) {
+	for_each_bvec(bv, req->bvecs, iter, all) {
 		if (hold)
 			get_page(bv.bv_page);
 		else
@@ -725,7 +726,7 @@ static bool drbd_req_can_abort(const struct drbd_req *req)
 {
 	if (!(req->r.state & DRBD_REQ_WRITE))
 		return req->bounced;
-	return req->table || !req->r.size || req->r.state & DRBD_REQ_BATCH;
+	return req->bvecs || !req->r.size || req->r.state & DRBD_REQ_BATCH;
 }
 
 /* Find an abortable request that is pending on the backing device. */

@@ -23,10 +23,10 @@ struct drbd_packet;
  * @dev: the device
  * @master: the application's bio; NULL once completed
  * @local: bio for the backing device, holding a disk reference; or NULL
- * @table: private bvecs of @local, which may outlive @master if the request is
+ * @bvecs: private bvecs of @local, which may outlive @master if the request is
  *   aborted; NULL if there is no data or the allocation failed
- * @segments: number of entries in @table
- * @few: inline storage for a small @table
+ * @segments: number of entries in @bvecs
+ * @inline_bvecs: storage for @bvecs if they are few
  * @at_disk: time of local submission, in jiffies
  * @op: operation and flags of @master
  * @sector: start sector
@@ -38,7 +38,7 @@ struct drbd_packet;
  * @writes: entry in &drbd_resource.writes, or empty
  * @entry: entry in a device queue or in &drbd_resource.peer_acks
  * @counted: counted in &drbd_device.in_flight
- * @held: we hold references to the pages in @table
+ * @held: we hold references to the pages in @bvecs
  * @bounced: @local reads into bounce pages, and the copy to @master has not
  *   started
  * @dagtag: position in the write stream, for writes with data
@@ -53,9 +53,9 @@ struct drbd_req {
 	struct drbd_device *dev;
 	struct bio *master;
 	struct bio *local;
-	struct bio_vec *table;
+	struct bio_vec *bvecs;
 	unsigned int segments;
-	struct bio_vec few[4];
+	struct bio_vec inline_bvecs[4];
 	u64 at_disk;
 	blk_opf_t op;
 	u64 sector;

@@ -143,7 +143,7 @@ static enum drbd_admission drbd_admission_check(struct drbd_device *dev,
 	return drbd_admit_request(&admit);
 }
 
-static bool drbd_op_is_batch(blk_opf_t op)
+static bool drbd_op_discards_or_zeroes(blk_opf_t op)
 {
 	return (op & REQ_OP_MASK) == REQ_OP_DISCARD ||
 	       (op & REQ_OP_MASK) == REQ_OP_WRITE_ZEROES;
@@ -246,13 +246,13 @@ static void drbd_req_bounce_endio(struct bio *bio)
 }
 
 /* Discards may need partial zeroing, which sleeps: defer to a worker. */
-static void drbd_req_queue_batch(struct drbd_req *req)
+static void drbd_req_queue_discard(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
 
 	guard(spinlock_irqsave)(&dev->res->st.lock);
-	list_add_tail(&req->entry, &dev->batches);
-	queue_work(drbd_disk_wq, &dev->batch_work);
+	list_add_tail(&req->entry, &dev->discards);
+	queue_work(drbd_disk_wq, &dev->discard_work);
 }
 
 static void drbd_req_local_endio(struct bio *bio)
@@ -262,7 +262,7 @@ static void drbd_req_local_endio(struct bio *bio)
 	if (drbd_error_is_request_fault(blk_status_to_errno(bio->bi_status)) &&
 	    (req->op & REQ_OP_MASK) == REQ_OP_WRITE &&
 	    drbd_req_is_replicated(req))
-		drbd_req_queue_batch(req);
+		drbd_req_queue_discard(req);
 	else
 		drbd_req_local_complete(bio);
 }
@@ -279,7 +279,7 @@ static blk_status_t drbd_req_retry_write_copy(struct drbd_req *req)
 	blk_status_t status;
 
 	/* Without a private table it is never aborted, so master is valid. */
-	if (req->table)
+	if (req->bvecs)
 		local->bi_iter = (struct bvec_iter) { .bi_size = req->r.size };
 	else
 		local->bi_iter = req->master->bi_iter;
@@ -294,12 +294,12 @@ static blk_status_t drbd_req_retry_write_copy(struct drbd_req *req)
 	return status;
 }
 
-static struct drbd_req *drbd_req_next_batch(struct drbd_device *dev)
+static struct drbd_req *drbd_req_next_discard(struct drbd_device *dev)
 {
 	struct drbd_req *req;
 
 	spin_lock_irq(&dev->res->st.lock);
-	req = list_first_entry_or_null(&dev->batches, struct drbd_req, entry);
+	req = list_first_entry_or_null(&dev->discards, struct drbd_req, entry);
 	if (req) {
 		list_del_init(&req->entry);
 		req->at_disk = get_jiffies_64();
@@ -312,16 +312,16 @@ static struct drbd_req *drbd_req_next_batch(struct drbd_device *dev)
 void drbd_req_discard_work(struct work_struct *work)
 {
 	struct drbd_device *dev =
-		container_of(work, struct drbd_device, batch_work);
+		container_of(work, struct drbd_device, discard_work);
 	struct drbd_req *req;
 	struct bio *local;
 	int err;
 
-	while ((req = drbd_req_next_batch(dev))) {
+	while ((req = drbd_req_next_discard(dev))) {
 		unsigned int flags = DRBD_DISCARD_TRIM;
 
 		local = req->local;
-		if (!drbd_op_is_batch(req->op)) {
+		if (!drbd_op_discards_or_zeroes(req->op)) {
 			local->bi_status = drbd_req_retry_write_copy(req);
 			drbd_req_local_complete(local);
 			continue;
@@ -365,7 +365,7 @@ static bool drbd_req_assign_peers(struct drbd_req *req)
 		if (io->send_data & drbd_node_mask(i)) {
 			drbd_req_event(req, drbd_write_event(conn), i, false);
 			drbd_epoch_limit(&res->epoch, conn->conf.max_epoch_size,
-					 drbd_op_is_batch(req->op),
+					 drbd_op_discards_or_zeroes(req->op),
 					 conn->link.version);
 			drbd_req_event(req, DRBD_REQ_EV_READY, i, false);
 			drbd_ahead_check(conn, dev);
@@ -552,8 +552,8 @@ static void drbd_submit_unlock(struct drbd_device *dev, struct bio_list *submit,
 	blk_start_plug(&plug);
 	while ((local = bio_list_pop(submit))) {
 		atomic_inc(&dev->local_bios);
-		if (drbd_op_is_batch(local->bi_opf))
-			drbd_req_queue_batch(local->bi_private);
+		if (drbd_op_discards_or_zeroes(local->bi_opf))
+			drbd_req_queue_discard(local->bi_private);
 		else
 			drbd_submit(dev->minor,
 				    drbd_op_fault_type(local->bi_opf), local);
@@ -782,7 +782,7 @@ static u32 drbd_req_initial_state(blk_opf_t op)
 {
 	if (op_is_write(op))
 		return DRBD_REQ_WRITE |
-		       (drbd_op_is_batch(op) ? DRBD_REQ_BATCH : 0);
+		       (drbd_op_discards_or_zeroes(op) ? DRBD_REQ_BATCH : 0);
 	return op & REQ_RAHEAD ? DRBD_REQ_READ_AHEAD : 0;
 }
 
@@ -820,13 +820,13 @@ static void drbd_req_copy_bvecs(struct drbd_req *req, struct bio *bio)
 		return;
 	bio_for_each_bvec(bv, bio, iter)
 		n++;
-	req->table = n <= ARRAY_SIZE(req->few) ? req->few :
+	req->bvecs = n <= ARRAY_SIZE(req->inline_bvecs) ? req->inline_bvecs :
 		     kmalloc_array(n, sizeof(bv), GFP_NOWAIT | __GFP_NOWARN);
-	if (!req->table)
+	if (!req->bvecs)
 		return;
 	bio_for_each_bvec(bv, bio, iter)
-		req->table[req->segments++] = bv;
-	bio->bi_io_vec = req->table;
+		req->bvecs[req->segments++] = bv;
+	bio->bi_io_vec = req->bvecs;
 	bio->bi_iter.bi_idx = 0;
 	bio->bi_iter.bi_offset = 0;
 }

@@ -54,7 +54,7 @@ static void drbd_md_io_start(struct drbd_backing *backing,
 {
 	spin_lock_irq(&backing->wait.lock);
 	++*pending;
-	backing->flying++;
+	backing->in_flight++;
 	spin_unlock_irq(&backing->wait.lock);
 }
 
@@ -66,7 +66,7 @@ static void drbd_md_io_end(struct drbd_backing *backing, unsigned int *pending)
 	spin_lock_irqsave(&backing->wait.lock, flags);
 	/* Pairs with drbd_md_io_done(). */
 	smp_store_release(pending, *pending - 1);
-	backing->flying--;
+	backing->in_flight--;
 	wake_up_all_locked(&backing->wait);
 	spin_unlock_irqrestore(&backing->wait.lock, flags);
 }
@@ -153,7 +153,7 @@ bool drbd_tracked_io_begin(struct drbd_backing *backing,
 	ok = !backing->fail_tracked;
 	if (ok) {
 		list_add_tail(&io->entry, &backing->tracked);
-		backing->flying++;
+		backing->in_flight++;
 	}
 	spin_unlock_irq(&backing->wait.lock);
 	if (!ok)
@@ -174,7 +174,7 @@ bool drbd_tracked_io_end(struct drbd_backing *backing,
 	spin_lock_irqsave(&backing->wait.lock, flags);
 	pending = !list_empty(&io->entry);
 	list_del(&io->entry);
-	if (!--backing->flying)
+	if (!--backing->in_flight)
 		wake_up_all_locked(&backing->wait);
 	spin_unlock_irqrestore(&backing->wait.lock, flags);
 	return pending;
@@ -341,7 +341,7 @@ void drbd_backing_unlink(struct drbd_backing *backing)
 /* Waits for all I/O, including aborted I/O, to complete. */
 void drbd_backing_close(struct drbd_backing *backing)
 {
-	wait_event(backing->wait, !READ_ONCE(backing->flying));
+	wait_event(backing->wait, !READ_ONCE(backing->in_flight));
 	cancel_work_sync(&backing->fail_work);
 	/* Wait for the last drbd_md_io_end() to drop the lock. */
 	spin_lock_irq(&backing->wait.lock);

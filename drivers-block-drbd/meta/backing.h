@@ -64,7 +64,7 @@ struct drbd_backing {
 	bool aborted;		/* all further metadata I/O fails */
 	/* woken on completion; its lock protects the next three members */
 	wait_queue_head_t wait;
-	unsigned int flying;	/* metadata and tracked I/Os in flight */
+	unsigned int in_flight;	/* metadata and tracked I/Os in flight */
 	struct list_head tracked;	/* drbd_tracked_io, oldest first */
 	bool fail_tracked;	/* refuse new tracked I/O */
 	/* fails all of @tracked, after the disk state has changed */

@@ -61,7 +61,7 @@ static inline unsigned int drbd_device_lower_pending(struct drbd_device *dev)
 {
 	lockdep_assert_held(&dev->res->st.lock);
 	return atomic_read(&dev->local_bios) + drbd_device_direct_reads(dev) +
-	       (dev->backing ? READ_ONCE(dev->backing->flying) : 0);
+	       (dev->backing ? READ_ONCE(dev->backing->in_flight) : 0);
 }
 
 #endif

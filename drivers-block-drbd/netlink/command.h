@@ -28,132 +28,75 @@
 int drbd_cmd_run(struct drbd_cmd *cmd,
 		 int (*fn)(struct drbd_cmd *cmd, void *arg), void *arg);
 
-/**
- * enum drbd_timeout_type - which timeout applies when waiting for a peer
- * @DRBD_TIMEOUT_DEFAULT: wfc-timeout
- * @DRBD_TIMEOUT_DEGRADED: degr-wfc-timeout; the peer was lost before our
- *   restart
- * @DRBD_TIMEOUT_PEER_OUTDATED: outdated-wfc-timeout
- */
+/* Which timeout applies when waiting for a peer */
 enum drbd_timeout_type {
-	DRBD_TIMEOUT_DEFAULT,
-	DRBD_TIMEOUT_DEGRADED,
-	DRBD_TIMEOUT_PEER_OUTDATED,
+	DRBD_TIMEOUT_DEFAULT,	/* wfc-timeout */
+	DRBD_TIMEOUT_DEGRADED,	/* degr-wfc-timeout */
+	DRBD_TIMEOUT_PEER_OUTDATED,	/* outdated-wfc-timeout */
 };
 
-/**
- * struct drbd_resource_state - a resource as reported to user space
- * @name: resource name
- * @role: &enum drbd_node_role
- * @susp_user: I/O is suspended by the admin
- * @susp_no_data: I/O is suspended for lack of UpToDate data
- * @susp_fencing: I/O is suspended for fencing
- * @susp_quorum: I/O is suspended for lack of quorum, or for a new current UUID
- * @fail_io: I/O of current openers fails
- * @is_84: it is in 8.4 mode
- * @write_ordering: 0 none, 1 drain, 2 flush, 3 barrier
- */
+/* A resource as reported to user space; susp_* say why I/O is suspended. */
 struct drbd_resource_state {
 	char name[DRBD_NAME_SIZE];
-	u32 role;
+	u32 role;	/* enum drbd_node_role */
 	bool susp_user;
 	bool susp_no_data;
 	bool susp_fencing;
-	bool susp_quorum;
-	bool fail_io;
-	bool is_84;
-	u32 write_ordering;
+	bool susp_quorum;	/* also while waiting for a new current UUID */
+	bool fail_io;	/* I/O of current openers fails */
+	bool is_84;	/* in 8.4 mode */
+	u32 write_ordering;	/* enum drbd_write_order */
 };
 
-/**
- * struct drbd_device_state - a device as reported to user space
- * @resource: resource name
- * @volume: volume number
- * @minor: minor number
- * @disk: &enum drbd_disk
- * @intentional_diskless: configured to have no disk
- * @has_quorum: the device has quorum
- * @is_open: the device is open
- * @backing_dev: path of the backing device; empty if diskless
- * @size: in sectors
- * @read: sectors read from the disk
- * @write: sectors written to the disk
- * @al_writes: activity log transactions written
- * @bm_writes: bitmap pages written
- * @upper_pending: application requests in flight
- * @lower_pending: I/O in flight on the backing device
- * @upper_blocked: application I/O is blocked
- * @lower_blocked: the backing device is congested
- * @al_suspended: the activity log is suspended
- * @exposed_data_uuid: data generation that applications have seen
- * @current_uuid: 0 if diskless
- * @disk_flags: metadata flags; 0 if diskless
- * @history_given: @history_uuids is valid
- * @history_uuids: most recent first; unused entries are 0
+/*
+ * A device as reported to user space. "upper" is application I/O, "lower" is
+ * I/O on the backing device.
  */
 struct drbd_device_state {
 	char resource[DRBD_NAME_SIZE];
 	u32 volume;
 	u32 minor;
-	u32 disk;
+	u32 disk;	/* enum drbd_disk */
 	bool intentional_diskless;
 	bool has_quorum;
 	bool is_open;
-	char backing_dev[DRBD_DEV_PATH_SIZE];
-	u64 size;
+	char backing_dev[DRBD_DEV_PATH_SIZE];	/* empty if diskless */
+	u64 size;	/* in sectors, like the next two */
 	u64 read;
 	u64 write;
-	u64 al_writes;
-	u64 bm_writes;
+	u64 al_writes;	/* activity log transactions */
+	u64 bm_writes;	/* bitmap pages */
 	u32 upper_pending;
 	u32 lower_pending;
 	bool upper_blocked;
 	bool lower_blocked;
 	bool al_suspended;
 	u64 exposed_data_uuid;
-	u64 current_uuid;
-	u32 disk_flags;
-	bool history_given;
-	u64 history_uuids[DRBD_HISTORY_UUIDS];
+	u64 current_uuid;	/* 0 if diskless */
+	u32 disk_flags;	/* DRBD_MDF_*; 0 if diskless */
+	bool history_given;	/* @history_uuids is valid */
+	u64 history_uuids[DRBD_HISTORY_UUIDS]; /* newest first, padded with 0 */
 };
 
-/**
- * struct drbd_path_state - a path as reported to user space
- * @ends: its addresses
- * @established: it is or could be in use
- */
 struct drbd_path_state {
 	struct drbd_path_addrs ends;
-	bool established;
+	bool established;	/* it is or could be in use */
 };
 
-/**
- * struct drbd_connection_state - a connection as reported to user space
- * @resource: resource name
- * @peer_node_id: peer node id
- * @name: connection name; never empty
- * @cstate: &enum drbd_cstate
- * @role: &enum drbd_node_role of the peer
- * @congested: the send buffer is full
- * @ap_in_flight: sectors of application writes sent but not acknowledged
- * @rs_in_flight: sectors of resync data sent but not acknowledged
- * @n_paths: number of @paths
- * @paths: in order of creation
- */
+/* A connection as reported to user space */
 struct drbd_connection_state {
 	char resource[DRBD_NAME_SIZE];
 	u32 peer_node_id;
-	char name[DRBD_CONN_NAME_SIZE];
-	u32 cstate;
-	u32 role;
-	bool congested;
-	u64 ap_in_flight;
-	u64 rs_in_flight;
+	char name[DRBD_CONN_NAME_SIZE];	/* never empty */
+	u32 cstate;	/* enum drbd_cstate */
+	u32 role;	/* enum drbd_node_role of the peer */
+	bool congested;	/* the send buffer is full */
+	u64 ap_in_flight; /* unacknowledged application writes, in sectors */
+	u64 rs_in_flight;	/* unacknowledged resync data, in sectors */
 	unsigned int n_paths;
-	struct drbd_path_state paths[DRBD_MAX_PATHS];
+	struct drbd_path_state paths[DRBD_MAX_PATHS]; /* in order of creation */
 };
 
-/* A resource in a dump. */
 struct drbd_resource_dump {
 	struct drbd_resource_state state;
 	struct drbd_res_opts opts;
@@ -173,49 +116,34 @@ struct drbd_connection_dump {
 	struct drbd_net_conf conf;
 };
 
-/* A peer device in a dump. */
 struct drbd_peer_device_dump {
 	struct drbd_peer_device_state state;
 	struct drbd_peer_device_conf conf;
 };
 
-/**
- * struct drbd_dump_84 - one volume of a resource in 8.4 mode, at one time
- * @resource: the resource
- * @connection: its connection; StandAlone if @has_peer is false
- * @device: the volume, if @has_device
- * @peer_device: the volume at the peer, if @has_device
- * @fencing: &enum drbd_fencing of the disk, see &drbd_commands.set_fencing_84
- * @has_peer: the connection exists
- * @has_device: there is such a volume
+/*
+ * A resource in 8.4 mode with one volume. Without @has_peer, @connection is
+ * StandAlone. @device and @peer_device are only valid with @has_device.
  */
 struct drbd_dump_84 {
 	struct drbd_resource_dump resource;
 	struct drbd_connection_dump connection;
 	struct drbd_device_dump device;
 	struct drbd_peer_device_dump peer_device;
-	u32 fencing;
+	u32 fencing; /* enum drbd_fencing of the disk, see set_fencing_84() */
 	bool has_peer;
 	bool has_device;
 };
 
-/**
- * struct drbd_snapshot - a consistent copy of a resource and its objects
- * @list: for use by the owner
- * @resource: the resource
- * @n_connections: number of @connections
- * @connections: the connections
- * @n_devices: number of @devices
- * @devices: the devices
- * @peer_devices: indexed by device * @n_connections + connection
- */
+/* A consistent copy of a resource and its objects */
 struct drbd_snapshot {
-	struct list_head list;
+	struct list_head list;	/* for use by the owner */
 	struct drbd_resource_state resource;
 	unsigned int n_connections;
 	struct drbd_connection_state *connections;
 	unsigned int n_devices;
 	struct drbd_device_state *devices;
+	/* indexed by device * @n_connections + connection */
 	struct drbd_peer_device_state *peer_devices;
 };
 
@@ -224,78 +152,23 @@ struct drbd_snapshot *drbd_snapshot_alloc(unsigned int n_connections,
 					  unsigned int n_devices, gfp_t gfp);
 void drbd_snapshot_free(struct drbd_snapshot *snapshot);
 
-/**
- * struct drbd_commands - admin commands, object lookup and dumps
- * @resource_get: look up by name; returns a reference or NULL
- * @resource_put: drops the reference
- * @resource_node_id: our node id
- * @device_get: look up by minor; returns a reference or NULL
- * @device_put: drops the reference
- * @device_resource: its resource, without a new reference
- * @device_volume: its volume number
- * @connection_get: look up by peer node id; returns a reference or NULL
- * @connection_put: drops the reference
- * @peer_device_get: look up by volume; returns a reference or NULL
- * @peer_device_put: drops the reference
- * @peer_device_device: its device, without a new reference
+/*
+ * Object lookup, admin commands and dumps
  *
- * @new_resource: gets no object; the name in &struct drbd_cmd is not validated
- * @del_resource: needs a resource
- * @resource_options: needs a resource
- * @rename_resource: needs a resource; the name is non-empty, but not validated
- * @down: needs a resource
- * @primary: needs a resource
- * @secondary: needs a resource
- * @suspend_io: needs a device, acts on its resource; freeze file systems or not
- * @resume_io: needs a device, acts on its resource
- * @new_minor: needs a resource; minor and volume in &struct drbd_cmd are not
- *   validated; gets a device if the minor is in use
- * @del_minor: needs a device
- * @attach: needs a device
- * @detach: needs a device
- * @disk_options: needs a device
- * @resize: needs a device
- * @outdate: needs a device
- * @invalidate: needs a device
- * @new_current_uuid: needs a device
- * @new_peer: needs a resource and a peer node id; gets a connection if one
- *   exists
- * @del_peer: needs a connection
- * @connect: needs a connection
- * @disconnect: needs a connection
- * @net_options: needs a connection
- * @forget_peer: needs a resource; the node id is not validated
- * @new_path: needs a connection
- * @del_path: needs a connection
- * @peer_device_options: needs a peer device
- * @invalidate_peer: needs a peer device
- * @pause_sync: needs a peer device
- * @resume_sync: needs a peer device
- * @start_verify: needs a peer device
- * @set_fencing_84: needs a device and a connection; sets the fencing policy of
- *   the disk, and that of the connection to the strictest one of all disks
- * @timeout_type: needs a peer device, sets &enum drbd_timeout_type
+ * The *_get() functions and resource_next() return a reference or NULL;
+ * device_resource() and peer_device_device() take none.
  *
- * @resource_next: the next resource in strcmp() order; returns a reference or
- *   NULL
- * @resource_dump: returns false, with only the name set, if it was deleted
- * @device_dump: the first device with a volume above @after, which may be -1;
- *   returns false at the end
- * @connection_dump: the first connection with a peer node id above @after
- * @peer_device_dump: the first peer device after (@volume, @peer_node_id),
- *   which may be -1; ordered by volume, then by peer node id
- * @dump_84: the resource with the smallest volume > @after, if there is one;
- *   false if the resource is not in 8.4 mode
- * @snapshots: add a snapshot of each resource to a list; returns 0 or an errno
+ * ops[] in message.c lists the objects that each command gets. It must itself
+ * validate new names, minors and volume numbers, and the node id of
+ * forget_peer(). A command returns an enum drbd_ret, an enum drbd_rv, or a
+ * negative errno below -29 (others collide with enum drbd_rv).
  *
- * The members from @new_resource to @timeout_type are commands. They return an
- * &enum drbd_ret, an &enum drbd_rv, or a negative errno below -29 (others
- * collide with &enum drbd_rv), and may add messages to the reply.
+ * Options are within their limits unless marked DRBD_OPTION_COMMAND, and
+ * invariant ones never appear in a change. A command applies a change with
+ * drbd_options_change() to a copy of the current options, under its lock.
  *
- * Options have been checked against the limits in &struct drbd_option, unless
- * they are marked DRBD_OPTION_COMMAND. Create-only options never appear in a
- * change. To apply a change, a command calls drbd_options_change() on a copy of
- * the current options, under its lock.
+ * The dumps of a resource's objects return the first one after the given
+ * numbers, which may be -1, and false at the end.
  */
 struct drbd_commands {
 	struct drbd_resource *(*resource_get)(const char *name);
@@ -343,33 +216,30 @@ struct drbd_commands {
 	int (*pause_sync)(struct drbd_cmd *cmd);
 	int (*resume_sync)(struct drbd_cmd *cmd);
 	int (*start_verify)(struct drbd_cmd *cmd, const struct drbd_verify_parms *parms);
+	/* sets the disk's policy; the connection gets the strictest of all */
 	int (*set_fencing_84)(struct drbd_cmd *cmd, u32 policy);
 	int (*timeout_type)(struct drbd_cmd *cmd, u32 *type);
 
+	/* in strcmp() order */
 	struct drbd_resource *(*resource_next)(const char *after);
+	/* false, with only the name set, if it was deleted */
 	bool (*resource_dump)(struct drbd_resource *resource, struct drbd_resource_dump *dump);
 	bool (*device_dump)(struct drbd_resource *resource, s32 after,
 			    struct drbd_device_dump *dump);
 	bool (*connection_dump)(struct drbd_resource *resource, s32 after,
 				struct drbd_connection_dump *dump);
+	/* ordered by volume, then by peer node id */
 	bool (*peer_device_dump)(struct drbd_resource *resource, s32 volume, s32 peer_node_id,
 				 struct drbd_peer_device_dump *dump);
+	/* false only if the resource is not in 8.4 mode */
 	bool (*dump_84)(struct drbd_resource *resource, s32 after,
 			struct drbd_dump_84 *dump);
+	/* adds one for each resource; returns 0 or an errno */
 	int (*snapshots)(struct list_head *snapshots);
 };
 
 const struct drbd_commands *drbd_nl_commands(void);
 
-/**
- * enum drbd_event_object - the type of object in an event
- * @DRBD_EVENT_RESOURCE: &struct drbd_resource_state
- * @DRBD_EVENT_DEVICE: &struct drbd_device_state
- * @DRBD_EVENT_CONNECTION: &struct drbd_connection_state
- * @DRBD_EVENT_PEER_DEVICE: &struct drbd_peer_device_state
- * @DRBD_EVENT_PATH: &struct drbd_path_event
- * @DRBD_EVENT_HELPER: &struct drbd_helper_event
- */
 enum drbd_event_object {
 	DRBD_EVENT_RESOURCE,
 	DRBD_EVENT_DEVICE,
@@ -379,7 +249,6 @@ enum drbd_event_object {
 	DRBD_EVENT_HELPER,
 };
 
-/* A path in an event. */
 struct drbd_path_event {
 	const char *resource;
 	u32 peer_node_id;
@@ -387,19 +256,10 @@ struct drbd_path_event {
 	const struct drbd_path_state *path;
 };
 
-/**
- * struct drbd_helper_event - a usermode helper call in an event
- * @name: handler name
- * @status: wait status; 0 for DRBD_EVENT_CALL
- * @resource: resource name
- * @minor: device minor, or DRBD_UNSET
- * @volume: volume number, or DRBD_UNSET
- * @peer_node_id: peer node id, or DRBD_UNSET
- * @conn_name: connection name, or NULL
- */
+/* A usermode helper call. Ids that do not apply are DRBD_UNSET or NULL. */
 struct drbd_helper_event {
 	const char *name;
-	u32 status;
+	u32 status;	/* wait status; 0 for DRBD_EVENT_CALL */
 	const char *resource;
 	u32 minor;
 	u32 volume;
@@ -407,24 +267,11 @@ struct drbd_helper_event {
 	const char *conn_name;
 };
 
-/**
- * struct drbd_event - an event for listeners
- * @object: selects the union member
- * @action: the type of event
- * @resource: for DRBD_EVENT_RESOURCE
- * @device: for DRBD_EVENT_DEVICE
- * @connection: for DRBD_EVENT_CONNECTION
- * @peer_device: for DRBD_EVENT_PEER_DEVICE
- * @path: for DRBD_EVENT_PATH
- * @helper: for DRBD_EVENT_HELPER
- * @new_name: for DRBD_EVENT_RENAME; @resource has the old one
- * @dump_84: in 8.4 mode, the resource and the volume that it is about; NULL
- *   otherwise, and for paths and renames
- *
+/*
  * The object's state is ignored for DRBD_EVENT_DESTROY and DRBD_EVENT_RENAME.
  */
 struct drbd_event {
-	enum drbd_event_object object;
+	enum drbd_event_object object;	/* selects the union member */
 	enum drbd_event_action action;
 	union {
 		const struct drbd_resource_state *resource;
@@ -434,7 +281,9 @@ struct drbd_event {
 		const struct drbd_path_event *path;
 		const struct drbd_helper_event *helper;
 	};
+	/* for DRBD_EVENT_RENAME; @resource has the old one */
 	const char *new_name;
+	/* NULL unless in 8.4 mode, and for paths and renames */
 	const struct drbd_dump_84 *dump_84;
 };
 

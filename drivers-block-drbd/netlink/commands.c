@@ -299,12 +299,14 @@ static int do_set_role(struct drbd_cmd *cmd, struct drbd_resource *res,
 		       void *arg)
 {
 	const struct drbd_role_change *role = arg;
+	bool was_explicit = res->explicit_primary;
 	enum drbd_rv rv;
 
 	if (role->primary)
 		res->explicit_primary = true;
 	rv = drbd_set_role(res, role->primary, role->force, cmd);
-	if (role->primary ? rv < DRBD_SS_SUCCESS : rv >= DRBD_SS_SUCCESS)
+	if (role->primary ? rv < DRBD_SS_SUCCESS && !was_explicit :
+			    rv >= DRBD_SS_SUCCESS)
 		res->explicit_primary = false;
 	if (rv == DRBD_SS_DEVICE_IN_USE)
 		drbd_openers_report(res, cmd);
@@ -392,16 +394,16 @@ static bool drbd_app_io_drained(struct drbd_resource *res, bool flush_to_peers)
 	const struct drbd_res_vals *v = &res->st.s.old;
 	struct drbd_device *dev;
 	unsigned long i;
-	bool quiet = true;
+	bool drained = true;
 
 	spin_lock_irq(&res->st.lock);
 	xa_for_each(&res->devices, i, dev)
-		quiet &= !drbd_device_in_flight(dev) &&
+		drained &= !drbd_device_in_flight(dev) &&
 			 !(flush_to_peers && drbd_barrier_ack_pending(dev));
-	quiet |= !v->susp_user || v->susp_nod || v->susp_quorum ||
+	drained |= !v->susp_user || v->susp_nod || v->susp_quorum ||
 		 v->susp_uuid || drbd_state_susp_fen(&res->st.s, DRBD_OLD);
 	spin_unlock_irq(&res->st.lock);
-	return quiet;
+	return drained;
 }
 
 static int drbd_adm_suspend_io(struct drbd_cmd *cmd, bool freeze,
@@ -539,8 +541,12 @@ static int delete_device(struct drbd_device *dev)
 	diskless = d >= 0 && res->st.s.dev[d].old.disk == DRBD_D_DISKLESS &&
 		   !dev->backing;
 	mine = diskless && !dev->unregistered;
-	if (mine)
+	if (mine) {
 		dev->unregistered = true;
+		/* Fail suspended bios: no state change will resume them. */
+		dev->io.valid = false;
+		drbd_req_kick_waiting(dev);
+	}
 	spin_unlock_irq(&res->st.lock);
 	mutex_unlock(&res->open);
 	if (d < 0 || (diskless && !mine))

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * The generic netlink family "drbd2"
+ *
+ * Policies and operations are generated from
+ * Documentation/netlink/specs/drbd2.yaml. A command that cannot be attempted
+ * fails with an errno and an extack with its first message and the offending
+ * attribute. Otherwise the reply carries the result of the state change, even
+ * if it was refused; clients must retry after some of these results.
  */
 
 #include <linux/capability.h>
@@ -15,25 +21,9 @@
 #include "family.h"
 #include "message.h"
 
-/*
- * The generic netlink family "drbd2"
- *
- * Policies and operations are generated from
- * Documentation/netlink/specs/drbd2.yaml. A command that cannot be attempted
- * fails with an errno and an extack with its first message and the offending
- * attribute. Otherwise the reply carries the result of the state change, even
- * if it was refused; clients must retry after some of these results.
- */
-
-/**
- * struct command - a command of the family
- * @op: the admin command
- * @nest: its parameters, or NULL
- * @policy: policy of @nest
- */
 struct command {
 	enum drbd_nl_op op;
-	const struct drbd_nl_nest *nest;
+	const struct drbd_nl_nest *nest;	/* its parameters, or NULL */
 	const struct nla_policy *policy;
 };
 
@@ -83,7 +73,7 @@ static const struct command commands[] = {
 static const struct {
 	u8 nest;
 	u8 attr;
-} blamed[] = {
+} error_attrs[] = {
 	[DRBD_RET_ATTR_BACKING_DEV] = { DRBD2_A_DISK_CONF, DRBD2_A_DISK_CONF_BACKING_DEV },
 	[DRBD_RET_ATTR_META_DEV] = { DRBD2_A_DISK_CONF, DRBD2_A_DISK_CONF_META_DEV },
 	[DRBD_RET_ATTR_META_DEV_IDX] = { DRBD2_A_DISK_CONF, DRBD2_A_DISK_CONF_META_DEV_IDX },
@@ -101,7 +91,7 @@ static const struct {
 static void drbd2_set_bad_attr(struct genl_info *info, enum drbd_ret_attr what)
 {
 	const struct drbd_nl_nest *parms = commands[info->genlhdr->cmd].nest;
-	u8 nest = blamed[what].nest;
+	u8 nest = error_attrs[what].nest;
 
 	/* Ignore attributes that this command does not have. */
 	if (nest != DRBD2_A_CONTEXT && (!parms || nest != parms->attr))
@@ -109,7 +99,7 @@ static void drbd2_set_bad_attr(struct genl_info *info, enum drbd_ret_attr what)
 	if (info->attrs[nest])
 		NL_SET_BAD_ATTR(info->extack,
 				nla_find_nested(info->attrs[nest],
-						blamed[what].attr));
+						error_attrs[what].attr));
 }
 
 /* Print the objects named in the request, as the prefix of a message. */
@@ -184,13 +174,6 @@ static u32 drbd2_state_result(int result)
 	return result > 0 ? DRBD2_STATE_RESULT_SUCCESS - 1 + result : -result;
 }
 
-static int get_u32(struct nlattr *attr, u32 *value)
-{
-	if (attr)
-		*value = nla_get_u32(attr);
-	return 0;
-}
-
 static int drbd2_get_context(struct drbd_nl_request *req,
 			     struct genl_info *info)
 {
@@ -212,9 +195,12 @@ static int drbd2_get_context(struct drbd_nl_request *req,
 		}
 		req->cmd.resource_name = req->name;
 	}
-	get_u32(tb[DRBD2_A_CONTEXT_MINOR], &req->cmd.minor);
-	get_u32(tb[DRBD2_A_CONTEXT_VOLUME], &req->cmd.volume);
-	get_u32(tb[DRBD2_A_CONTEXT_PEER_NODE_ID], &req->cmd.peer_node_id);
+	req->cmd.minor =
+		nla_get_u32_default(tb[DRBD2_A_CONTEXT_MINOR], DRBD_UNSET);
+	req->cmd.volume =
+		nla_get_u32_default(tb[DRBD2_A_CONTEXT_VOLUME], DRBD_UNSET);
+	req->cmd.peer_node_id =
+		nla_get_u32_default(tb[DRBD2_A_CONTEXT_PEER_NODE_ID], DRBD_UNSET);
 	req->parms.forget = req->cmd.peer_node_id;
 	return DRBD_NO_ERROR;
 }

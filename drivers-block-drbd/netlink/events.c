@@ -13,10 +13,6 @@
 #include "compat84.h"
 #include "events.h"
 
-/*
- * Netlink events, and the object snapshots for events and dumps
- */
-
 void drbd_fill_resource_state(struct drbd_resource *res,
 			      const struct drbd_state_vector *s,
 			      enum drbd_state_when when,
@@ -465,8 +461,8 @@ bool drbd_dump_device(struct drbd_resource *res, s32 after,
 		drbd_fill_device_state(dev, &res->st.s, d, DRBD_OLD,
 				       &dump->state);
 		dump->has_disk = res->st.s.dev[d].old.disk >= DRBD_D_FAILED;
-		spin_unlock_irq(&res->st.lock);
 		dump->disk_conf = dev->disk_conf;
+		spin_unlock_irq(&res->st.lock);
 		dump->conf = dev->conf;
 	}
 	mutex_unlock(&res->conf);

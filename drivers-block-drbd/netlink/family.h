@@ -19,21 +19,15 @@ static inline unsigned int drbd_nl_path_count(const struct drbd_connection_state
 	return min(connection->n_paths, DRBD_MAX_PATHS);
 }
 
-/**
- * struct drbd_nl_dialect - a netlink front end
- * @list: entry in the list of registered dialects
- * @family: its generic netlink family
- * @init: completes @family before it is registered, or NULL
- * @put_event: build the message for an event, with the given sequence number
- *   and "more follow" flag; returns 0 or -EMSGSIZE
- * @notify: instead of @put_event, sends what the dialect makes of an event
- * @notify_change: likewise for a state change
- */
+/* A netlink front end */
 struct drbd_nl_dialect {
 	struct list_head list;
 	struct genl_family *family;
+	/* optional; completes @family before registration */
 	void (*init)(void);
+	/* builds the message for an event; returns 0 or -EMSGSIZE */
 	int (*put_event)(struct sk_buff *skb, const struct drbd_event *event, u32 seq, bool more);
+	/* instead of @put_event, these two send messages of their own */
 	void (*notify)(const struct drbd_event *event);
 	void (*notify_change)(const struct drbd_snapshot *old,
 			      const struct drbd_snapshot *new);
@@ -62,62 +56,36 @@ enum drbd_nl_dump_kind {
 	DRBD_NL_DUMP_84,
 };
 
-/**
- * struct drbd_nl_dump - cursor and buffers of a dump
- * @commands: provides the objects
- * @kind: what it lists
- * @filter: list only @resource
- * @inside: the objects of @resource come next
- * @recorded: @snapshots have been taken
- * @user_entry: in the list of unprivileged users' dumps, while it has them
- * @uid: that user
- * @over: the end has been reached
- * @pending: the current object has not been sent yet
- * @resource: name of the last resource
- * @volume: volume of the last object, or -1
- * @peer_node_id: peer node id of the last object, or -1
- * @path: index of the next path
- * @path_node: peer node id of its connection
- * @event_index: index of the next event in the first of @snapshots
- * @snapshots: resources not yet sent
- * @path_event: current path, for DRBD_NL_DUMP_PATHS and DRBD_NL_DUMP_STATE
- * @event: current event, for DRBD_NL_DUMP_STATE
- * @more: @event is not the last of its resource
- * @parent: current resource
- * @device: current device, for DRBD_NL_DUMP_DEVICES
- * @connection: current connection, for DRBD_NL_DUMP_CONNECTIONS
- * @peer_device: current peer device, for DRBD_NL_DUMP_PEER_DEVICES
- * @volume_84: of DRBD_NL_DUMP_84, to send
- * @first: of DRBD_NL_DUMP_84, it is the first one of its resource
- */
+/* The cursor and the current object of a dump */
 struct drbd_nl_dump {
 	const struct drbd_commands *commands;
 	enum drbd_nl_dump_kind kind;
-	bool filter;
-	bool inside;
-	bool recorded;
+	bool filter;	/* list only @resource */
+	bool inside;	/* the objects of @resource come next */
+	bool recorded;	/* @snapshots have been taken */
+	/* in user_dumps, if @uid is unprivileged */
 	struct list_head user_entry;
 	kuid_t uid;
-	bool over;
-	bool pending;
-	char resource[DRBD_NAME_SIZE];
+	bool over;	/* the end has been reached */
+	bool pending;	/* the current object has not been sent yet */
+	char resource[DRBD_NAME_SIZE];	/* with the next two: the last object */
 	s32 volume;
 	s32 peer_node_id;
-	unsigned int path;
-	u32 path_node;
-	unsigned int event_index;
-	struct list_head snapshots;
+	unsigned int path;	/* index of the next path */
+	u32 path_node;	/* peer node id of its connection */
+	unsigned int event_index; /* next event in the first of @snapshots */
+	struct list_head snapshots;	/* resources not yet sent */
 	struct drbd_path_event path_event;
 	struct drbd_event event;
-	bool more;
-	struct drbd_resource_dump parent;
+	bool more;	/* @event is not the last of its resource */
+	struct drbd_resource_dump parent;	/* current resource */
 	union {
 		struct drbd_device_dump device;
 		struct drbd_connection_dump connection;
 		struct drbd_peer_device_dump peer_device;
 		struct drbd_dump_84 volume_84;
 	};
-	bool first;
+	bool first;	/* @volume_84 is the first of its resource */
 };
 
 struct drbd_nl_dump *drbd_nl_dump_new(enum drbd_nl_dump_kind kind);

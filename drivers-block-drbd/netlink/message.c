@@ -525,16 +525,10 @@ static int drbd_nl_read_options(struct drbd_nl_request *req,
 	return DRBD_NO_ERROR;
 }
 
-/**
- * drbd_nl_read_parms() - read the parameters of a request
- * @req: the request
- * @nest: description of the parameters
- * @tb: the parsed nest, or NULL if it is absent
- * @defaults: reset options that are not given to their defaults
- * @bad: set to the invalid attribute, or NULL
- * @missing: set to the number of the missing attribute, or 0
- *
- * Return: DRBD_NO_ERROR, or an &enum drbd_ret error after adding a message.
+/*
+ * Read the parameters or options in @tb, which is NULL if the nest is absent.
+ * @defaults resets the options that are not given. An error adds a message, and
+ * sets @bad or the attribute number @missing if one is at fault.
  */
 int drbd_nl_read_parms(struct drbd_nl_request *req,
 		       const struct drbd_nl_nest *nest, struct nlattr **tb,

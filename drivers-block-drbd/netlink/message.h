@@ -24,36 +24,21 @@ struct drbd_address;
 struct nlattr;
 struct sk_buff;
 
-/**
- * enum drbd_nl_kind - attribute type and the matching member type
- * @DRBD_NL_BOOL: u8 attribute, bool member
- * @DRBD_NL_FLAG: flag attribute, bool member
- * @DRBD_NL_BOOL32: u32 attribute, bool member
- * @DRBD_NL_U32: u32
- * @DRBD_NL_U64: u64
- * @DRBD_NL_STRING: NUL-terminated string attribute, char array member
- */
+/* The type of an attribute and of the matching member */
 enum drbd_nl_kind {
-	DRBD_NL_BOOL,
-	DRBD_NL_FLAG,
-	DRBD_NL_BOOL32,
+	DRBD_NL_BOOL,	/* u8 attribute, bool member */
+	DRBD_NL_FLAG,	/* flag attribute, bool member */
+	DRBD_NL_BOOL32,	/* u32 attribute, bool member */
 	DRBD_NL_U32,
 	DRBD_NL_U64,
-	DRBD_NL_STRING,
+	DRBD_NL_STRING,	/* NUL-terminated; char array member */
 };
 
-/**
- * struct drbd_nl_field - maps an attribute to a structure member
- * @name: for error messages
- * @attr: attribute type number
- * @kind: &enum drbd_nl_kind
- * @offset: offset of the member
- * @size: size of the member
- */
+/* Maps an attribute to a structure member */
 struct drbd_nl_field {
-	const char *name;
+	const char *name;	/* for error messages */
 	u16 attr;
-	u8 kind;
+	u8 kind;	/* enum drbd_nl_kind */
 	u16 offset;
 	u16 size;
 };
@@ -63,22 +48,14 @@ struct drbd_nl_field {
 	  .offset = offsetof(struct type, member),			\
 	  .size = sizeof_field(struct type, member) }
 
-/**
- * struct drbd_nl_nest - the attributes of a nest
- * @attr: attribute type number of the nest
- * @max: highest attribute number in it
- * @fields: its attributes, in sending order
- * @count: number of @fields
- * @options: if not NULL, it holds this option set instead of @fields
- * @attrs: attribute numbers of @options, in their order
- */
+/* A nest holds either @count @fields, in sending order, or @options. */
 struct drbd_nl_nest {
 	u16 attr;
-	u16 max;
+	u16 max;	/* highest attribute number in it */
 	const struct drbd_nl_field *fields;
 	unsigned int count;
 	const struct drbd_option_set *options;
-	const u8 *attrs;
+	const u8 *attrs; /* attribute numbers of @options, in their order */
 };
 
 /* Highest attribute number in any nest */
@@ -144,49 +121,25 @@ enum drbd_nl_op {
 	DRBD_NL_OPS,
 };
 
-/**
- * enum drbd_nl_need - the objects that a command requires
- * @DRBD_NL_NEED_NOTHING: none
- * @DRBD_NL_NEED_MINOR: a device, named by its minor
- * @DRBD_NL_NEED_RESOURCE: a resource
- * @DRBD_NL_NEED_PEER_NODE: also a peer node id
- * @DRBD_NL_NEED_CONNECTION: also a connection to that peer
- * @DRBD_NL_NEED_PEER_DEVICE: also a volume of that connection
- */
+/* The objects that a command requires; after RESOURCE, each adds one. */
 enum drbd_nl_need {
 	DRBD_NL_NEED_NOTHING,
-	DRBD_NL_NEED_MINOR,
+	DRBD_NL_NEED_MINOR,	/* only a device, named by its minor */
 	DRBD_NL_NEED_RESOURCE,
-	DRBD_NL_NEED_PEER_NODE,
+	DRBD_NL_NEED_PEER_NODE,	/* a node id, with or without a connection */
 	DRBD_NL_NEED_CONNECTION,
 	DRBD_NL_NEED_PEER_DEVICE,
 };
 
-/**
- * struct drbd_nl_parms - command parameters other than options
- * @force: for primary, secondary, disconnect and del_peer
- * @freeze: for suspend_io
- * @flush_to_peers: for suspend_io
- * @discard_my_data: for attach
- * @reset_bitmap: for invalidate_peer
- * @forget: for forget_peer; DRBD_UNSET if not given
- * @new_name: for rename_resource; empty if not given
- * @detach: for detach
- * @resize: for resize
- * @invalidate: for invalidate
- * @new_uuid: for new_current_uuid
- * @connect: for connect
- * @verify: for start_verify
- * @path: for new_path and del_path
- */
+/* Command parameters other than options; RUN() in message.c passes them on. */
 struct drbd_nl_parms {
 	bool force;
 	bool freeze;
 	bool flush_to_peers;
 	bool discard_my_data;
 	bool reset_bitmap;
-	u32 forget;
-	char new_name[DRBD_NAME_SIZE];
+	u32 forget;	/* node id; DRBD_UNSET if not given */
+	char new_name[DRBD_NAME_SIZE];	/* empty if not given */
 	struct drbd_detach_parms detach;
 	struct drbd_resize_parms resize;
 	struct drbd_invalidate_parms invalidate;
@@ -196,32 +149,14 @@ struct drbd_nl_parms {
 	struct drbd_path_addrs path;
 };
 
-/**
- * struct drbd_nl_request - a request
- * @op: the command
- * @commands: implements @op
- * @cmd: passed to the command
- * @name: resource name, as given
- * @texts: messages for the reply
- * @parms: parameters
- * @change: which options to change
- * @conf: option values
- * @timeout_type: result of DRBD_NL_TIMEOUT_TYPE
- * @refs: one for the caller, one for the thread of drbd_cmd_run()
- * @fn: function that the thread runs
- * @arg: argument of @fn
- * @result: return value of @fn
- * @started: the thread accepts signals
- * @done: @fn has returned
- * @killed: the caller did not wait for @done, so @texts may still change
- */
 struct drbd_nl_request {
 	enum drbd_nl_op op;
 	const struct drbd_commands *commands;
 	struct drbd_cmd cmd;
-	char name[DRBD_NAME_SIZE];
+	char name[DRBD_NAME_SIZE];	/* resource name, as given */
 	struct drbd_texts texts;
 	struct drbd_nl_parms parms;
+	/* which of the values in @conf were given */
 	struct drbd_option_change change;
 	union {
 		struct drbd_res_opts res_opts;
@@ -230,14 +165,16 @@ struct drbd_nl_request {
 		struct drbd_device_conf device_conf;
 		struct drbd_peer_device_conf peer_device_conf;
 	} conf;
-	u32 timeout_type;
+	u32 timeout_type;	/* result of DRBD_NL_TIMEOUT_TYPE */
+	/* of the caller, and of the thread of drbd_cmd_run() */
 	refcount_t refs;
+	/* run by that thread */
 	int (*fn)(struct drbd_cmd *cmd, void *arg);
 	void *arg;
 	int result;
-	struct completion started;
-	struct completion done;
-	bool killed;
+	struct completion started;	/* the thread accepts signals */
+	struct completion done;	/* @fn has returned @result */
+	bool killed;	/* the caller gave up; @texts may still change */
 };
 
 struct drbd_nl_request *drbd_nl_request_new(enum drbd_nl_op op,

@@ -132,8 +132,8 @@ struct drbd_read_counters {
  * @deferred: lockless stack of bios that are left to @ready_work
  * @ready_work: processes @waiting and @deferred
  * @unblock_work: starts the writes on @ready
- * @batches: discards, write-zeroes and write retries for the disk [S]
- * @batch_work: processes @batches
+ * @discards: discards, write-zeroes and write retries for the disk [S]
+ * @discard_work: processes @discards
  * @waiting: bios waiting for admission [S]
  * @refused: bios that a peer refused while it counted as UpToDate [S]
  * @refused_work: moves @refused to @waiting
@@ -223,8 +223,8 @@ struct drbd_device {
 	struct bio *deferred;
 	struct work_struct ready_work;
 	struct work_struct unblock_work;
-	struct list_head batches;
-	struct work_struct batch_work;
+	struct list_head discards;
+	struct work_struct discard_work;
 	struct bio_list waiting;
 	struct bio_list refused;
 	struct delayed_work refused_work;

@@ -356,17 +356,6 @@ enum drbd_option_type {
 	DRBD_OPTION_STRING,
 };
 
-/* Unit of a numeric option. The tools accept SECTORS options in bytes. */
-enum drbd_option_unit {
-	DRBD_UNIT_NONE,
-	DRBD_UNIT_BYTES,
-	DRBD_UNIT_SECTORS,
-	DRBD_UNIT_KIB_S,
-	DRBD_UNIT_DECISECONDS,
-	DRBD_UNIT_SECONDS,
-	DRBD_UNIT_MILLISECONDS,
-};
-
 /* Flags of an option */
 #define DRBD_OPTION_REQUIRED	0x01	/* no default */
 #define DRBD_OPTION_INVARIANT	0x02	/* cannot be changed */
@@ -377,7 +366,6 @@ enum drbd_option_unit {
 struct drbd_option {
 	const char *name; /* name on the drbdsetup command line */
 	enum drbd_option_type type;
-	enum drbd_option_unit unit;
 	u8 flags;	/* DRBD_OPTION_* */
 	u16 offset;	/* offset of the member in the structure */
 	u16 size;
