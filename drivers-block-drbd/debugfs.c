@@ -26,10 +26,6 @@
 #include "state/connection.h"
 #include "transport/transport.h"
 
-/*
- * The debugfs directory tree
- */
-
 static struct dentry *root;
 static struct dentry *resources;
 static struct dentry *minors;
@@ -210,16 +206,6 @@ void drbd_debugfs_del_peer_device(struct drbd_peer_device *pd)
 #define BUCKETS		64
 #define ENTRIES		1000
 
-/**
- * struct request_snapshot - snapshot of a request
- * @r: request state
- * @id: request id; the oldest has the lowest
- * @begun: time of admission, in jiffies
- * @volume: volume number
- * @op: operation and flags
- * @sector: start sector
- * @sectors: size
- */
 struct request_snapshot {
 	struct drbd_request r;
 	u64 id;
@@ -319,8 +305,8 @@ static const char *op_name(blk_opf_t op)
  * Print the oldest application requests. Filter by @dev unless it is NULL, and
  * to those that @peer has not confirmed unless that is DRBD_NO_NODE.
  */
-int drbd_debugfs_show_requests(struct seq_file *m, struct drbd_resource *res,
-			       struct drbd_device *dev, int peer)
+static int show_requests(struct seq_file *m, struct drbd_resource *res,
+			 struct drbd_device *dev, int peer)
 {
 	struct oldest_requests *oldest = kzalloc_obj(*oldest, GFP_NOIO);
 	unsigned int i;
@@ -387,8 +373,7 @@ static unsigned int snapshot_peer_writes(struct drbd_connection *conn,
 }
 
 /* Print the peer's oldest writes in progress. */
-int drbd_debugfs_show_peer_writes(struct seq_file *m,
-				  struct drbd_connection *conn)
+static int show_peer_writes(struct seq_file *m, struct drbd_connection *conn)
 {
 	struct peer_write_snapshot *seen =
 		kzalloc_objs(*seen, OLDEST, GFP_NOIO);
@@ -598,7 +583,7 @@ static int in_flight_summary_show(struct seq_file *m, void *unused)
 	seq_puts(m, "v: 0\n\n");
 	show_devices(m, res);
 	show_transports(m, res);
-	return drbd_debugfs_show_requests(m, res, NULL, DRBD_NO_NODE);
+	return show_requests(m, res, NULL, DRBD_NO_NODE);
 }
 
 static int worker_pid_show(struct seq_file *m, void *unused)
@@ -631,7 +616,7 @@ static int device_oldest_requests_show(struct seq_file *m, void *unused)
 	struct drbd_device *dev = m->private;
 
 	seq_puts(m, "v: 0\n\n");
-	return drbd_debugfs_show_requests(m, dev->res, dev, DRBD_NO_NODE);
+	return show_requests(m, dev->res, dev, DRBD_NO_NODE);
 }
 
 struct slot {
@@ -851,8 +836,8 @@ static int connection_oldest_requests_show(struct seq_file *m, void *unused)
 	struct drbd_connection *conn = m->private;
 
 	seq_puts(m, "v: 0\n\n");
-	return drbd_debugfs_show_requests(m, conn->res, NULL, conn->node_id) ?:
-	       drbd_debugfs_show_peer_writes(m, conn);
+	return show_requests(m, conn->res, NULL, conn->node_id) ?:
+	       show_peer_writes(m, conn);
 }
 
 static int transport_show(struct seq_file *m, void *unused)

@@ -1,6 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * debugfs files
+ * debugfs
+ *
+ * Directories are created and removed with their objects. Removal waits for
+ * current readers, so these may only take spinlocks, and removal must not be
+ * called under the state lock. Readers must not hold up I/O: long lists are
+ * copied in chunks under the state lock, and printed without it.
  */
 #ifndef DRBD_DEBUGFS_H
 #define DRBD_DEBUGFS_H
@@ -10,20 +15,6 @@
 #include "state/connection.h"
 #include "state/device.h"
 #include "state/resource.h"
-
-/*
- * debugfs
- *
- * Directories are created and removed with their objects. Removal waits for
- * current readers, so these may take no lock but the state lock, and removal
- * must not be called with it held.
- */
-
-struct dentry;
-struct drbd_connection;
-struct drbd_device;
-struct drbd_peer_device;
-struct drbd_resource;
 
 #ifdef CONFIG_DEBUG_FS
 void drbd_debugfs_init(void);
@@ -53,35 +44,15 @@ static inline void drbd_debugfs_add_peer_device(struct drbd_peer_device *pd) {}
 static inline void drbd_debugfs_del_peer_device(struct drbd_peer_device *pd) {}
 #endif
 
-/*
- * debugfs files
- *
- * Readers must not hold up I/O: long lists are copied in chunks under the state
- * lock, and printed without it.
- */
-
-/**
- * struct drbd_debugfs_file - a debugfs file
- * @name: file name; NULL terminates an array
- * @show: prints the file; the seq_file's private data is the directory's object
- */
+/* The private data of the seq_file is the object of the directory. */
 struct drbd_debugfs_file {
 	const char *name;
 	int (*show)(struct seq_file *m, void *unused);
 };
 
-struct drbd_connection;
-struct drbd_device;
-struct drbd_resource;
-
 extern const struct drbd_debugfs_file drbd_resource_files[];
 extern const struct drbd_debugfs_file drbd_device_files[];
 extern const struct drbd_debugfs_file drbd_connection_files[];
 extern const struct drbd_debugfs_file drbd_peer_device_files[];
-
-int drbd_debugfs_show_requests(struct seq_file *m, struct drbd_resource *res,
-			       struct drbd_device *dev, int peer);
-int drbd_debugfs_show_peer_writes(struct seq_file *m,
-				  struct drbd_connection *conn);
 
 #endif

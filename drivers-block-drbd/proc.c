@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * /proc/drbd
+ *
+ * The tools take this file as the sign that the module is loaded, and read its
+ * version from it. Devices are listed only if their resource is in 8.4 mode.
  */
 
 #include <linux/math64.h>
@@ -17,13 +20,6 @@
 #include "resync/resync.h"
 #include "state/device.h"
 #include "transport/transport.h"
-
-/*
- * /proc/drbd
- *
- * The tools take this file as the sign that the module is loaded, and read its
- * version from it. Devices are listed only if their resource is in 8.4 mode.
- */
 
 static void drbd_proc_show_devices(struct seq_file *seq)
 {
@@ -136,7 +132,9 @@ static void drbd_proc_show_progress(struct seq_file *m,
 				    struct drbd_peer_device *pd,
 				    enum drbd_repl repl, u64 out_of_sync)
 {
-	unsigned int shift = pd->dev->bm.layout.shift ?: DRBD_BM_SHIFT_MIN;
+	unsigned int shift = pd->resync.verify.running ?
+		pd->resync.verify.v.shift :
+		pd->dev->bm.layout.shift ?: DRBD_BM_SHIFT_MIN;
 	const struct drbd_progress *p = &pd->resync.progress;
 	u64 left = drbd_progress_left(p, out_of_sync);
 	bool verify = drbd_repl_is_verify(repl);
@@ -248,14 +246,7 @@ static void drbd_proc_show_states(struct seq_file *m,
 		drbd_proc_show_progress(m, pd, v->repl, bits);
 }
 
-/**
- * drbd_proc_show_device() - print the lines of a device in the format of 8.4
- * @m: where to print
- * @dev: the device
- * @node_id: the peer to describe
- *
- * Context: takes the state lock.
- */
+/* Print the lines of @dev and its peer @node_id in the format of 8.4. */
 void drbd_proc_show_device(struct seq_file *m, struct drbd_device *dev,
 			   int node_id)
 {

@@ -84,7 +84,7 @@ static int drbd_adopt_peer_algs(struct drbd_connection *conn,
 	strscpy(conn->conf.verify_alg, w->verify_alg);
 	strscpy(conn->conf.csums_alg, w->csums_alg);
 	spin_unlock_irq(&conn->res->st.lock);
-	drbd_info_ratelimited(conn, "it uses verify-alg \"%s\" and csums-alg \"%s\" now\n",
+	drbd_info_ratelimited(conn, "peer switched to verify-alg \"%s\" and csums-alg \"%s\"\n",
 			      w->verify_alg, w->csums_alg);
 	return drbd_crypto_alloc(conn);
 }

@@ -586,7 +586,7 @@ static void drbd_handshake_handle_notices(struct drbd_peer_device *pd,
 	unsigned int i;
 
 	if (notices & DRBD_HS_BAD_POLICY)
-		drbd_err(pd, "that after-sb policy is not for this case\n");
+		drbd_err(pd, "after-sb policy is invalid for these roles\n");
 	if (notices & DRBD_HS_REVERTING)
 		drbd_warn(pd, "going back to older data\n");
 	if (notices & DRBD_HS_NOT_REVERTING)
@@ -1022,7 +1022,7 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 	if (pd->hs.d.fix == DRBD_FIX_REVERT_SELF)
 		drbd_handshake_reverted(pd);
 	if (!drbd_handshake_arm_relabel(pd, relabel)) {
-		drbd_info(pd, "needs another generation named; reconnecting\n");
+		drbd_info(pd, "must be sent a different UUID; reconnecting\n");
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 		return 0;
 	}
@@ -1164,7 +1164,7 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	drbd_req_kick_waiting(pd->dev);
 	spin_unlock_irq(&st->lock);
 	if (drbd_resync_both_are_source(before, state->conn)) {
-		drbd_warn(pd, "is a source, too; reconnecting\n");
+		drbd_warn(pd, "both nodes are sync source; reconnecting\n");
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 		return 0;
 	}
@@ -1216,7 +1216,7 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 		chg.flags |= DRBD_CHG_HARD;
 	rv = drbd_change_end(&chg);
 	if (rv < DRBD_SS_SUCCESS) {
-		drbd_err(pd, "its state is refused: %s%s%s\n", drbd_rv_text(rv),
+		drbd_err(pd, "peer state refused: %s%s%s\n", drbd_rv_text(rv),
 			 chg.why.text[0] ? ": " : "", chg.why.text);
 		return -ECONNREFUSED;
 	}
@@ -1281,7 +1281,7 @@ int drbd_got_state(struct drbd_peer_device *pd,
 	if (cstate < DRBD_C_CONNECTING)
 		return 0;
 	if (state->disk > DRBD_D_DISKLESS && !bitmap) {
-		drbd_err(pd, "has a disk, but is configured not to\n");
+		drbd_err(pd, "has a disk, but is configured as diskless\n");
 		return -ECONNREFUSED;
 	}
 	if (cstate == DRBD_C_CONNECTING) {

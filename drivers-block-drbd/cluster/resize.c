@@ -70,21 +70,15 @@ static void drbd_send_sizes_to_peers(struct drbd_device *dev,
 				     unsigned int flags)
 {
 	struct drbd_connection *conn;
-	struct drbd_peer_device *other;
-	struct drbd_state_pd *sp;
-	bool connected;
+	struct drbd_peer_device *pd;
 
 	drbd_for_each_connection(dev->res, conn) {
-		spin_lock_irq(&dev->res->st.lock);
-		sp = drbd_states_pd(&dev->res->st, conn->node_id, dev->volume);
-		connected = sp && sp->old.repl >= DRBD_R_ESTABLISHED;
-		spin_unlock_irq(&dev->res->st.lock);
-		other = connected ? drbd_peer_device_find(conn, dev->volume) :
-				    NULL;
-		if (!other)
+		pd = drbd_peer_device_find(conn, dev->volume);
+		if (!pd)
 			continue;
-		drbd_send_sizes(other, flags);
-		drbd_peer_device_put(other);
+		if (drbd_peer_repl(pd) >= DRBD_R_ESTABLISHED)
+			drbd_send_sizes(pd, flags);
+		drbd_peer_device_put(pd);
 	}
 }
 
@@ -754,7 +748,7 @@ enum drbd_rv drbd_resize_decide(struct drbd_resize_request *r,
 	kfree(peers);
 	r->possible = answer.size;
 	if (answer.assumed)
-		drbd_warn(dev, "peers that are away are assumed to have space for %llu KiB\n",
+		drbd_warn(dev, "disconnected peers are assumed to have space for %llu KiB\n",
 			  answer.size / 2);
 	apply.size = answer.size;
 	*size = answer.size;
@@ -979,7 +973,7 @@ static int drbd_resize_errno_to_ret(struct drbd_cmd *cmd, int err)
 	case -ENOMEM:
 		return DRBD_ERR_NOMEM_BITMAP;
 	case -E2BIG:
-		drbd_cmd_text(cmd, "that activity log is too small for the option al-extents");
+		drbd_cmd_text(cmd, "the new activity log is too small for al-extents");
 		return DRBD_ERR_MD_LAYOUT_NO_FIT;
 	case -EINVAL:
 	case -ENOSPC:

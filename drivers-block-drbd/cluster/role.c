@@ -755,7 +755,7 @@ static bool drbd_fence_apply_exit_code(struct drbd_connection *conn, int code,
 			conn->fenced = conn->connects - 1;
 		drbd_change_cancel(&chg);
 		drbd_info(conn,
-			  "ignoring the fence-peer exit code, it came back\n");
+			  "ignoring the fence-peer exit code: peer reconnected\n");
 		return false;
 	}
 	drbd_fence_result(code, fc.fencing, fc.best_disk, &result);
@@ -825,7 +825,7 @@ bool drbd_fence_peer(struct drbd_connection *conn)
 	case DRBD_FENCE_CONNECTED:
 		return false;
 	case DRBD_FENCE_NO_DATA:
-		drbd_warn(conn, "not fenced, there is no good data here\n");
+		drbd_warn(conn, "not fencing the peer: no Consistent local disk\n");
 		drbd_fence_resume_io(conn, true);
 		return false;
 	case DRBD_FENCE_NOT_NEEDED:

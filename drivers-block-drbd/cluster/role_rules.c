@@ -397,7 +397,7 @@ void drbd_fence_result(int exit_code, enum drbd_fencing fencing,
 		result->pdsk = DRBD_D_OUTDATED;
 		result->against_policy = fencing !=
 					 DRBD_FENCING_RESOURCE_AND_STONITH;
-		result->reason = "the peer was shot";
+		result->reason = "the peer was fenced by STONITH";
 		break;
 	default:
 		result->broken = true;

@@ -225,18 +225,18 @@ enum drbd_twopc_resync drbd_twopc_resize_resync(int me, int peer,
 						u64 parents, u64 children)
 {
 	u64 peer_mask = drbd_node_mask(peer);
-	bool i_am, it_is;
+	bool source, target;
 
 	if (diskful_primaries) {
-		i_am = diskful_primaries & drbd_node_mask(me);
-		it_is = diskful_primaries & peer_mask;
+		source = diskful_primaries & drbd_node_mask(me);
+		target = diskful_primaries & peer_mask;
 	} else {
-		i_am = children & peer_mask;
-		it_is = parents & peer_mask;
+		source = children & peer_mask;
+		target = parents & peer_mask;
 	}
-	if (i_am && (!it_is || me < peer))
+	if (source && (!target || me < peer))
 		return DRBD_TWOPC_RESYNC_SOURCE;
-	return it_is ? DRBD_TWOPC_RESYNC_TARGET : DRBD_TWOPC_RESYNC_NONE;
+	return target ? DRBD_TWOPC_RESYNC_TARGET : DRBD_TWOPC_RESYNC_NONE;
 }
 
 /*

@@ -957,6 +957,22 @@ static bool drbd_reconcile_notify_peers(struct drbd_connection *lost)
 	return true;
 }
 
+/* Let Consistent disks become UpToDate if no reconciliation is pending. */
+static void drbd_reconcile_check_done(struct drbd_resource *res)
+{
+	struct drbd_state_vector *s = &res->st.s;
+	unsigned int d;
+
+	lockdep_assert_held(&res->st.lock);
+
+	drbd_state_begin(s);
+	for (d = 0; d < s->ndev; d++) {
+		if (s->dev[d].old.disk == DRBD_D_CONSISTENT &&
+		    !drbd_state_hold_active(s))
+			drbd_cluster_queue_empty_twopc(res);
+	}
+}
+
 /*
  * Stop waiting for reconciliation with a lost peer. If that, or @released, ends
  * the wait, let Consistent disks try to become UpToDate.
@@ -979,12 +995,8 @@ static void drbd_reconcile_drop_peer(struct drbd_connection *conn,
 		pd->old.reconcile_running = false;
 		pd->predecessor_armed = false;
 	}
-	drbd_state_begin(s);
-	for (d = 0; released && !drbd_state_hold_active(s) && d < s->ndev;
-	     d++) {
-		if (s->dev[d].old.disk == DRBD_D_CONSISTENT)
-			drbd_cluster_queue_empty_twopc(res);
-	}
+	if (released)
+		drbd_reconcile_check_done(res);
 	spin_unlock_irq(&res->st.lock);
 }
 
@@ -1096,22 +1108,6 @@ static void drbd_reconcile_start(struct drbd_connection *conn,
 	}
 }
 
-/* Let Consistent disks become UpToDate if no reconciliation is pending. */
-static void drbd_reconcile_check_done(struct drbd_resource *res)
-{
-	struct drbd_states *st = &res->st;
-	unsigned int d;
-
-	spin_lock_irq(&st->lock);
-	drbd_state_begin(&st->s);
-	for (d = 0; d < st->s.ndev; d++) {
-		if (st->s.dev[d].old.disk == DRBD_D_CONSISTENT &&
-		    !drbd_state_hold_active(&st->s))
-			drbd_cluster_queue_empty_twopc(res);
-	}
-	spin_unlock_irq(&st->lock);
-}
-
 enum node_status { NODE_CONNECTED, NODE_LEAVING, NODE_GONE };
 
 static enum node_status drbd_node_status(struct drbd_connection *conn)
@@ -1191,11 +1187,10 @@ static void drbd_reconcile_skip(struct drbd_connection *conn)
 	unsigned int d;
 	int c;
 
-	spin_lock_irq(&st->lock);
+	guard(spinlock_irq)(&st->lock);
 	c = drbd_states_conn(st, conn->node_id);
 	for (d = 0; c >= 0 && d < st->s.ndev; d++)
 		drbd_state_pd(&st->s, d, c)->old.reconcile_owed = false;
-	spin_unlock_irq(&st->lock);
 	drbd_reconcile_check_done(conn->res);
 }
 
@@ -1222,7 +1217,8 @@ int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag)
 	} else if (drbd_confirm_node_lost(from, conn)) {
 		drbd_reconcile_reply(conn, from);
 		drbd_reconcile_start(conn, from, dagtag);
-		drbd_reconcile_check_done(conn->res);
+		scoped_guard(spinlock_irq, &conn->res->st.lock)
+			drbd_reconcile_check_done(conn->res);
 	}
 out:
 	if (from)

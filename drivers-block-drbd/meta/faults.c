@@ -58,11 +58,12 @@ bool drbd_fault(u32 minor, enum drbd_fault fault)
 /* Corrupt a received payload, if that fault is enabled. */
 void drbd_fault_corrupt_rx(u32 minor, struct bio *bio)
 {
-	struct bio_vec bv = bio_iovec(bio);
+	struct bio_vec bv;
 	u8 *data;
 
 	if (!bio->bi_iter.bi_size || !drbd_fault(minor, DRBD_FAULT_RECEIVE))
 		return;
+	bv = bio_iovec(bio);
 	data = bvec_kmap_local(&bv);
 	data[0] = ~data[0];
 	kunmap_local(data);

@@ -178,7 +178,7 @@ static void size_receive_diskless(const struct drbd_size_remote *remote,
 }
 
 /*
- * Evaluate a peer's P_SIZES. The peer does not know all of @here and may reach
+ * Evaluate a peer's P_SIZES. The peer does not know all of @local and may reach
  * a different size; the caller repeats the handshake until they agree.
  */
 void drbd_size_receive(const struct drbd_size_remote *remote,

@@ -109,11 +109,11 @@ struct drbd_attach_area {
 
 void drbd_size_agree(const struct drbd_size_query *query,
 		     struct drbd_size_result *answer);
-u64 drbd_size_to_announce(const struct drbd_size_local *here,
+u64 drbd_size_to_announce(const struct drbd_size_local *local,
 			  unsigned int protocol);
 u64 drbd_size_limit(enum drbd_disk disk, u64 own_max);
-void drbd_size_receive(const struct drbd_size_remote *offer,
-		       const struct drbd_size_local *here,
+void drbd_size_receive(const struct drbd_size_remote *remote,
+		       const struct drbd_size_local *local,
 		       struct drbd_size_received *result);
 enum drbd_size_change drbd_size_change(const struct drbd_size_apply *apply);
 bool drbd_attach_area_is_clean(const struct drbd_attach_area *area);

@@ -415,7 +415,8 @@ drbd_uuids_prepare_send(struct drbd_peer_device *pd, u64 flags,
 
 	spin_lock_irq(&dev->res->st.lock);
 	drbd_volume_uuid_env(dev, &env);
-	disk = env.disk >= DRBD_D_NEGOTIATING;
+	/* The connection may have been deleted since the caller checked. */
+	disk = env.disk >= DRBD_D_NEGOTIATING && env.peer[node].configured;
 	if (disk) {
 		bits = drbd_volume_out_of_sync(dev, node);
 		drbd_uuid_build_packet(&dev->uuids, &env, node,

@@ -22,17 +22,10 @@ bool drbd_node_id_valid(const struct drbd_res_opts *opts)
 	return opts->node_id < DRBD_NODES;
 }
 
-/**
- * drbd_compat84_change_opts() - keep the mode across a change of options
- * @cmd: the command, gets a text on failure
- * @res: the resource
- * @opts: its options with @change applied
- * @change: the request
- *
+/*
  * Resetting options to their defaults neither ends 8.4 mode nor enables
- * auto-promote in it. Asking for either by name is an error.
- *
- * Return: DRBD_NO_ERROR or DRBD_ERR_INVALID_REQUEST.
+ * auto-promote in it. Asking for either by name is an error. @opts has @change
+ * applied already.
  */
 int drbd_compat84_change_opts(struct drbd_cmd *cmd, struct drbd_resource *res,
 			      struct drbd_res_opts *opts,
@@ -107,16 +100,10 @@ static bool swap_node_ids(struct drbd_resource *res)
 	return true;
 }
 
-/**
- * drbd_compat84_new_peer() - prepare a resource for its peer
- * @cmd: the command, with the node id of the peer
- * @res: the resource
- *
+/*
  * Given a configuration without node ids, drbd-utils 9 create the resource
- * without one, and derive that of the peer from the addresses. The own id is
- * the other one.
- *
- * Return: DRBD_NO_ERROR or DRBD_ERR_INVALID_REQUEST.
+ * without one, and derive that of the peer from the addresses. This node takes
+ * the other id.
  */
 int drbd_compat84_new_peer(struct drbd_cmd *cmd, struct drbd_resource *res)
 {
@@ -130,23 +117,17 @@ int drbd_compat84_new_peer(struct drbd_cmd *cmd, struct drbd_resource *res)
 			      cmd->peer_node_id);
 	else if (cmd->peer_node_id == res->node_id && !swap_node_ids(res))
 		drbd_cmd_text(cmd,
-			      "peer node id %u is the own id in the meta-data",
+			      "peer node id %u is this node's id in the metadata",
 			      cmd->peer_node_id);
 	else
 		return DRBD_NO_ERROR;
 	return DRBD_ERR_INVALID_REQUEST;
 }
 
-/**
- * drbd_compat84_set_fencing() - set the fencing policy of a disk
- * @cmd: the command, with the device and the connection
- * @res: their resource
- * @policy: points to a u32 with the &enum drbd_fencing
- *
+/*
  * In 8.4, fencing is a disk option, and the strictest policy of all attached
- * disks applies. The device need not have its disk yet.
- *
- * Return: DRBD_NO_ERROR, or why the connection cannot have the policy.
+ * disks applies. The device need not have its disk yet. @policy points to a u32
+ * with the enum drbd_fencing.
  */
 int drbd_compat84_set_fencing(struct drbd_cmd *cmd, struct drbd_resource *res,
 			      void *policy)
@@ -203,14 +184,10 @@ static void drbd_compat84_dump_volume(struct drbd_device *dev,
 	}
 }
 
-/**
- * drbd_compat84_dump() - describe one volume the way 8.4 sees it
- * @res: the resource
- * @after: take the first volume with a larger number than this
- * @dump: filled in, including the shared secret
- *
- * Return: false if @res is not in 8.4 mode, or has been deleted; in the latter
- * case @dump still has its name and state.
+/*
+ * Describe the first volume above @after as 8.4 sees it, including the shared
+ * secret. Returns false if @res is not in 8.4 mode, or has been deleted; in the
+ * latter case @dump still has its name and state.
  */
 bool drbd_compat84_dump(struct drbd_resource *res, s32 after,
 			struct drbd_dump_84 *dump)

@@ -11,8 +11,6 @@
 #include "family.h"
 
 /*
- * Family drbd version 1: the dialect of the DRBD 8.4 tools
- *
  * The operations and their policies are the generated ones in drbd_nl_gen.c.
  * Each request gets exactly one reply, with the result in its fixed header;
  * only malformed requests get an errno.
@@ -565,13 +563,9 @@ static int drbd_v1_find_objects(struct drbd_v1_request *v1)
 	return DRBD_NO_ERROR;
 }
 
-/**
- * drbd_v1_resolve() - find the objects of a request
- * @v1: the request, with its context
- * @need: DRBD_NL_NEED_NOTHING, _MINOR, _RESOURCE, or _CONNECTION for one that
- *	is named by its addresses
- *
- * Return: DRBD_NO_ERROR, or the result of the request.
+/*
+ * Find the objects of a request; DRBD_NL_NEED_CONNECTION looks one up by its
+ * addresses. Returns DRBD_NO_ERROR, or the result of the request.
  */
 int drbd_v1_resolve(struct drbd_v1_request *v1, enum drbd_nl_need need)
 {
@@ -839,13 +833,7 @@ static int drbd_v1_promote(struct drbd_v1_request *v1)
 	return drbd_v1_run_op(v1, DRBD_NL_NEW_CURRENT_UUID);
 }
 
-/**
- * drbd_v1_run() - carry out a request
- * @v1: the request, resolved
- * @op: the admin command that it corresponds to
- *
- * Return: &enum drbd_ret, &enum drbd_rv or a negative errno, like a command.
- */
+/* Run a resolved request. Returns an enum drbd_ret or drbd_rv, or an errno. */
 int drbd_v1_run(struct drbd_v1_request *v1, enum drbd_nl_op op)
 {
 	int rv = drbd_v1_read_parms(v1->req, v1->attrs);
@@ -1053,13 +1041,7 @@ static int drbd_v1_read_fields(struct drbd_nl_request *req,
 	return name ? drbd_nl_invalid_attr(req, name) : DRBD_NO_ERROR;
 }
 
-/**
- * drbd_v1_read_parms() - read all parameters that are not options
- * @req: the request, gets them in @req->parms
- * @attrs: all DRBD_NLA_* of the message
- *
- * Return: DRBD_NO_ERROR, or DRBD_ERR_MANDATORY_TAG with a text.
- */
+/* Read the parameters that are not options into @req->parms. */
 int drbd_v1_read_parms(struct drbd_nl_request *req, struct nlattr **attrs)
 {
 	struct nlattr *tb[DRBD_NL_ATTR_MAX + 1];
@@ -1074,14 +1056,9 @@ int drbd_v1_read_parms(struct drbd_nl_request *req, struct nlattr **attrs)
 	return rv;
 }
 
-/**
- * drbd_v1_read_options() - read and check one set of options
- * @req: the request, gets them in @req->conf and @req->change
- * @attrs: all DRBD_NLA_* of the message, or NULL for none
- * @nest: which options
- * @how: what becomes of those that are not given
- *
- * Return: DRBD_NO_ERROR, or DRBD_ERR_MANDATORY_TAG with a text.
+/*
+ * Read and check the options of @nest into @req->conf and @req->change. Returns
+ * DRBD_NO_ERROR, or DRBD_ERR_MANDATORY_TAG with a message for the user.
  */
 int drbd_v1_read_options(struct drbd_nl_request *req, struct nlattr **attrs,
 			 const struct drbd_nl_nest *nest, enum drbd_v1_read how)

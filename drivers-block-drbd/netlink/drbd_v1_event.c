@@ -6,10 +6,6 @@
 #include "../meta/superblock_rules.h"
 #include "drbd_v1.h"
 
-/*
- * Family drbd version 1: states and statistics
- */
-
 /* Sectors that one bit of the bitmap stands for in 8.4 */
 #define BIT_SECTORS_SHIFT	3
 

@@ -236,14 +236,9 @@ NEST(device_statistics, DEVICE_STATISTICS);
 NEST(connection_statistics, CONNECTION_STATISTICS);
 NEST(peer_device_statistics, PEER_DEVICE_STATISTICS);
 
-/**
- * struct command - a command of the family
- * @op: the admin command
- * @nest: its parameters, or NULL
- */
 struct command {
 	enum drbd_nl_op op;
-	const struct drbd_nl_nest *nest;
+	const struct drbd_nl_nest *nest;	/* its parameters, or NULL */
 };
 
 #define COMMAND(number, which)						\
@@ -730,16 +725,10 @@ static enum drbd_nl_dump_kind drbd_v2_dump_kind(u8 cmd)
 	}
 }
 
-/**
- * struct dump - a dump in progress
- * @list: the generic dump state
- * @last: a final message must follow the objects
- * @result: ret_code of that message
- */
 struct dump {
 	struct drbd_nl_dump *list;
-	bool last;
-	int result;
+	bool last;	/* a final message must follow the objects */
+	int result;	/* ret_code of that message */
 };
 
 /* Restrict the dump to one resource, if the request names one. */

@@ -278,7 +278,7 @@ drbd_resync_finish_state_change(struct drbd_peer_device *pd, u64 outdated,
 		chg.flags |= DRBD_CHG_HARD;
 	rv = drbd_change_end(&chg);
 	if (rv < DRBD_SS_SUCCESS)
-		drbd_err(pd, "the end of a resync is refused: %s (%d)\n",
+		drbd_err(pd, "cannot finish the resync: %s (%d)\n",
 			 drbd_rv_text(rv), rv);
 	return rv >= DRBD_SS_SUCCESS;
 }
@@ -442,7 +442,7 @@ bool drbd_resync_peer_reports_end(struct drbd_peer_device *pd, u8 before,
 				  const struct drbd_wire_state *state, int *err)
 {
 	struct drbd_states *st = &pd->dev->res->st;
-	enum drbd_target_report learn = DRBD_REPORT_NONE;
+	enum drbd_target_report event = DRBD_REPORT_NONE;
 	const struct drbd_resync *r = &pd->resync;
 	const struct drbd_state_pd *sp;
 
@@ -458,19 +458,19 @@ bool drbd_resync_peer_reports_end(struct drbd_peer_device *pd, u8 before,
 	if (sp &&
 	    (before == DRBD_R_STARTING_SYNC_T || before == DRBD_R_WF_BITMAP_T ||
 	     before == DRBD_R_SYNC_TARGET || before == DRBD_R_PAUSED_SYNC_T))
-		learn = drbd_resync_target_reported(sp->old.repl, sp->old.disk,
+		event = drbd_resync_target_reported(sp->old.repl, sp->old.disk,
 						    state->conn,
 						    r->start_direct &&
 						    !r->start_target);
-	if (learn == DRBD_REPORT_FINISH_LATER ||
-	    learn == DRBD_REPORT_SKIP_START)
+	if (event == DRBD_REPORT_FINISH_LATER ||
+	    event == DRBD_REPORT_SKIP_START)
 		pd->resync.remember = true;
 	if (r->start_direct)
 		drbd_resync_kick(pd, 0);
 	spin_unlock_irq(&st->lock);
-	if (learn == DRBD_REPORT_FINISH)
+	if (event == DRBD_REPORT_FINISH)
 		*err = drbd_resync_finish_source(pd);
-	return learn == DRBD_REPORT_FINISH || learn == DRBD_REPORT_FINISH_LATER;
+	return event == DRBD_REPORT_FINISH || event == DRBD_REPORT_FINISH_LATER;
 }
 
 /*
@@ -688,20 +688,20 @@ struct in_sync_job {
 static int drbd_in_sync_send_job(struct drbd_connection *conn,
 				 struct drbd_send_work *job, bool cancel)
 {
-	struct in_sync_job *tell = container_of(job, struct in_sync_job, job);
+	struct in_sync_job *send = container_of(job, struct in_sync_job, job);
 	int rv = 0;
 
 	if (!cancel)
-		rv = drbd_send_packet(conn, DRBD_P_PEERS_IN_SYNC, tell->volume,
-				      &tell->body, NULL, 0);
-	complete(&tell->done);
+		rv = drbd_send_packet(conn, DRBD_P_PEERS_IN_SYNC, send->volume,
+				      &send->body, NULL, 0);
+	complete(&send->done);
 	return rv;
 }
 
 static void drbd_in_sync_send_to_nodes(struct drbd_device *dev, u64 nodes,
 				       const struct drbd_in_sync_range *part)
 {
-	struct in_sync_job tell = {
+	struct in_sync_job send = {
 		.job.run = drbd_in_sync_send_job,
 		.volume = dev->volume,
 		.body.in_sync.sector = part->sector,
@@ -712,22 +712,22 @@ static void drbd_in_sync_send_to_nodes(struct drbd_device *dev, u64 nodes,
 	struct drbd_connection *conn;
 	bool queued;
 
-	init_completion(&tell.done);
+	init_completion(&send.done);
 	drbd_for_each_connection(dev->res, conn) {
 		int c;
 
 		if (!(nodes & drbd_node_mask(conn->node_id)) ||
 		    drbd_conn_is_84(conn))
 			continue;
-		reinit_completion(&tell.done);
+		reinit_completion(&send.done);
 		spin_lock_irq(&st->lock);
 		c = drbd_states_conn(st, conn->node_id);
 		queued = c >= 0 &&
 			 st->s.conn[c].old.cstate == DRBD_C_CONNECTED &&
-			 drbd_acks_queue(conn, &tell.job);
+			 drbd_acks_queue(conn, &send.job);
 		spin_unlock_irq(&st->lock);
 		if (queued)
-			wait_for_completion(&tell.done);
+			wait_for_completion(&send.done);
 	}
 }
 

@@ -364,16 +364,16 @@ static u32 resync_request_units(const struct drbd_resync_scan *scan, u64 bit,
 }
 
 static void resync_fill_request(const struct drbd_resync_scan *scan, u64 bit,
-				u32 blocks, struct drbd_resync_range *piece)
+				u32 blocks, struct drbd_resync_range *range)
 {
 	u64 sector = bit << (scan->own_shift - DRBD_SECTOR_SHIFT);
 	u64 sectors = (u64)blocks << (scan->own_shift - DRBD_SECTOR_SHIFT);
 
 	sectors = min(sectors, scan->capacity - sector);
-	piece->bit = bit;
-	piece->sector = sector;
-	piece->size = sectors << DRBD_SECTOR_SHIFT;
-	piece->thin = piece->size == scan->discard_granularity;
+	range->bit = bit;
+	range->sector = sector;
+	range->size = sectors << DRBD_SECTOR_SHIFT;
+	range->thin = range->size == scan->discard_granularity;
 }
 
 /*
@@ -384,7 +384,7 @@ static void resync_fill_request(const struct drbd_resync_scan *scan, u64 bit,
 enum drbd_resync_next drbd_resync_next_range(struct drbd_resync_scan *scan,
 					     struct drbd_resync_tick *tick,
 					     bool throttled,
-					     struct drbd_resync_range *piece)
+					     struct drbd_resync_range *range)
 {
 	u64 bits = scan_nr_bits(scan);
 	u32 blocks;
@@ -407,7 +407,7 @@ enum drbd_resync_next drbd_resync_next_range(struct drbd_resync_scan *scan,
 
 	blocks = resync_request_units(scan, bit, tick->left) *
 		 blocks_per_step(scan);
-	resync_fill_request(scan, bit, blocks, piece);
+	resync_fill_request(scan, bit, blocks, range);
 	scan->cursor = min(bit + blocks, bits);
 	tick->left -= blocks;
 	tick->requested += blocks;
@@ -419,12 +419,12 @@ enum drbd_resync_next drbd_resync_next_range(struct drbd_resync_scan *scan,
 /* Roll back the last drbd_resync_next_range(). */
 void drbd_resync_undo_range(struct drbd_resync_scan *scan,
 			    struct drbd_resync_tick *tick,
-			    const struct drbd_resync_range *piece)
+			    const struct drbd_resync_range *range)
 {
-	scan->cursor = piece->bit;
+	scan->cursor = range->bit;
 	tick->left += tick->last_blocks;
 	tick->requested -= tick->last_blocks;
-	tick->end = piece->bit;
+	tick->end = range->bit;
 }
 
 /*
@@ -981,12 +981,12 @@ bool drbd_progress_stalled(const struct drbd_progress *p, u64 now)
 void drbd_progress_bar(unsigned int permille, char bar[DRBD_PROGRESS_BAR])
 {
 	unsigned int done = min(permille, 1000U) / (1000 / BAR_CELLS);
-	unsigned int shafts = done ? done - 1 : 0;
+	unsigned int filled = done ? done - 1 : 0;
 	char *at = bar;
 
 	*at++ = '[';
-	memset(at, '=', shafts);
-	at += shafts;
+	memset(at, '=', filled);
+	at += filled;
 	*at++ = '>';
 	memset(at, '.', BAR_CELLS - done);
 	at += BAR_CELLS - done;

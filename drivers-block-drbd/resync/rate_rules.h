@@ -172,10 +172,10 @@ void drbd_resync_tick_start(struct drbd_resync_tick *tick, u32 number,
 enum drbd_resync_next drbd_resync_next_range(struct drbd_resync_scan *scan,
 					     struct drbd_resync_tick *tick,
 					     bool throttled,
-					     struct drbd_resync_range *piece);
+					     struct drbd_resync_range *range);
 void drbd_resync_undo_range(struct drbd_resync_scan *scan,
 			    struct drbd_resync_tick *tick,
-			    const struct drbd_resync_range *piece);
+			    const struct drbd_resync_range *range);
 
 /*
  * The scheduling functions work on a table of all devices that the caller

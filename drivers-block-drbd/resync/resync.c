@@ -90,7 +90,7 @@ void drbd_resync_kick(struct drbd_peer_device *pd, unsigned int ms)
 	if (delayed_work_pending(&r->work) && time_before_eq(r->due, due))
 		return;
 	r->due = due;
-	mod_delayed_work(resync_wq, &r->work, due - jiffies);
+	mod_delayed_work(resync_wq, &r->work, msecs_to_jiffies(ms));
 }
 
 /* Like drbd_pd_repl(), but Off as soon as sending has stopped. */
@@ -203,12 +203,10 @@ static void drbd_resync_compare_uuids(struct drbd_peer_device *pd)
 
 static void drbd_resync_lazy_writeout(struct drbd_peer_device *pd)
 {
-	if (!time_after(jiffies, pd->resync.written + 2 * HZ) ||
-	    !drbd_get_ldev(pd->dev))
+	if (!time_after(jiffies, pd->resync.written + 2 * HZ))
 		return;
 	pd->resync.written = jiffies;
-	drbd_bitmap_write(pd->dev);
-	drbd_put_ldev(pd->dev);
+	drbd_resync_write_bitmap(pd->dev);
 }
 
 static void drbd_resync_clear_obsolete(struct drbd_peer_device *pd)
@@ -274,7 +272,8 @@ static void drbd_resync_work(struct work_struct *work)
 	target = drbd_resync_repl(pd) == DRBD_R_SYNC_TARGET;
 	due = time_after_eq(jiffies, r->tick_due);
 	if ((target || r->verify.asking) && !due)
-		drbd_resync_kick(pd, jiffies_to_msecs(r->tick_due - jiffies));
+		drbd_resync_kick(pd,
+				 jiffies_delta_to_msecs(r->tick_due - jiffies));
 	due = due && drbd_repl_announced(pd);
 	spin_unlock_irq(&st->lock);
 	if (target && due)
@@ -385,6 +384,8 @@ void drbd_resync_fill_stats(struct drbd_peer_device *pd,
 	if (to->repl < DRBD_R_SYNC_SOURCE || to->repl > DRBD_R_PAUSED_SYNC_T)
 		return;
 	left = drbd_resync_bits_left(pd);
+	if (r->verify.running)
+		shift = r->verify.v.shift;
 	if (drbd_repl_is_verify(to->repl)) {
 		left = r->verify.v.left;
 		drbd_ov_fill_stats(pd, to);

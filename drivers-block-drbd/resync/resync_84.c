@@ -25,12 +25,6 @@
 /* The first protocol in which a target reports the end of a resync */
 #define PROTO_REPORTS_END	95
 
-static enum drbd_repl drbd_read_repl(struct drbd_peer_device *pd)
-{
-	guard(spinlock_irq)(&pd->dev->res->st.lock);
-	return drbd_pd_repl(pd);
-}
-
 /* Store a new sync UUID, before becoming the source. May sleep. */
 void drbd_sync_uuid_create(struct drbd_peer_device *pd)
 {
@@ -78,7 +72,7 @@ int drbd_sync_uuid_send(struct drbd_connection *conn, int volume)
 	scoped_guard(spinlock_irq, &conn->res->st.lock)
 		body.uuids.current_uuid =
 			pd->dev->uuids.slots[conn->node_id].uuid;
-	if (drbd_repl_is_source(drbd_read_repl(pd)))
+	if (drbd_repl_is_source(drbd_peer_repl(pd)))
 		err = drbd_send_packet(conn, DRBD_P_SYNC_UUID, volume, &body,
 				       NULL, 0);
 	mutex_unlock(&pd->state_mutex);
@@ -162,7 +156,7 @@ int drbd_got_sync_uuid(struct drbd_peer_device *pd, u64 uuid)
 	/* It can overtake the reply to our request for a full resync. */
 	if (wait_event_interruptible(res->cluster.wait,
 				     !drbd_twopc_in_progress(res) ||
-				     drbd_read_repl(pd) != DRBD_R_ESTABLISHED))
+				     drbd_peer_repl(pd) != DRBD_R_ESTABLISHED))
 		return -EINTR;
 	if (wait_event_interruptible(res->st.wait, !drbd_sync_uuid_early(pd)))
 		return -EINTR;
@@ -194,7 +188,7 @@ int drbd_resync_reported_84(struct drbd_peer_device *pd)
 
 	if (pd->state.conn != DRBD_R_ESTABLISHED ||
 	    pd->state.disk < DRBD_D_INCONSISTENT ||
-	    !drbd_repl_is_source(drbd_read_repl(pd)))
+	    !drbd_repl_is_source(drbd_peer_repl(pd)))
 		return 0;
 	/* The last acks are on the other stream. */
 	if (!drbd_ping_peer(pd->conn))
@@ -222,7 +216,7 @@ void drbd_resync_poll_84(struct drbd_peer_device *pd)
 	const struct drbd_resync *r = &pd->resync;
 
 	if (pd->conn->link.version >= PROTO_REPORTS_END ||
-	    !drbd_repl_is_source(drbd_read_repl(pd)))
+	    !drbd_repl_is_source(drbd_peer_repl(pd)))
 		return;
 	scoped_guard(spinlock_irq, &pd->dev->res->st.lock) {
 		if (r->sync_uuid_due || r->progress.failed <

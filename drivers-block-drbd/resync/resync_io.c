@@ -314,7 +314,7 @@ bool drbd_rs_throttled(struct drbd_peer_device *pd)
 	struct drbd_progress_report report;
 	struct drbd_resync_load load;
 	bool verify = r->verify.running;
-	u8 shift = dev->bm.layout.shift;
+	u8 shift = verify ? r->verify.v.shift : dev->bm.layout.shift;
 	u64 left;
 
 	lockdep_assert_held(&pd->dev->res->st.lock);

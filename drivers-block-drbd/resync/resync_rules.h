@@ -243,7 +243,7 @@ enum drbd_resync_pass_end {
 #define DRBD_FINISH_CLEAR_SLOT	BIT(2)	/* source: retire bitmap UUID */
 #define DRBD_FINISH_CRASHED	BIT(3)	/* target: set crashed_primary */
 #define DRBD_FINISH_END_PAUSED	BIT(4)	/* drbd_resync_not_needed() */
-#define DRBD_FINISH_INHERIT	BIT(5)	/* target: see drbd_own_flags.crashed */
+#define DRBD_FINISH_INHERIT	BIT(5)	/* target: set crash_owed */
 
 /* Input of drbd_resync_finish() */
 struct drbd_resync_finish_input {

@@ -439,38 +439,33 @@ static void drbd_rs_dagtag_reached(struct drbd_rs *rs, bool lost)
 				  lost ? DRBD_RS_DAGTAG_LOST : DRBD_RS_FREE);
 }
 
+static void drbd_rs_unpark(struct drbd_resource *res, int node, bool lost)
+{
+	struct drbd_rs *rs, *next;
+	LIST_HEAD(due);
+
+	lockdep_assert_held(&res->st.lock);
+
+	list_for_each_entry_safe(rs, next, &res->parked, parked) {
+		if (rs->want.node == node &&
+		    (lost || !drbd_rs_dagtag_waits(res, &rs->want)))
+			list_move_tail(&rs->parked, &due);
+	}
+	while ((rs = list_first_entry_or_null(&due, struct drbd_rs, parked)))
+		drbd_rs_dagtag_reached(rs, lost);
+}
+
 /*
  * The dagtag of @node has advanced: release the requests that waited for it.
  * The interval of the new write must already be in the tree.
  */
 void drbd_resync_dagtag(struct drbd_resource *res, int node)
 {
-	struct drbd_rs *rs, *next;
-	LIST_HEAD(free);
-
-	lockdep_assert_held(&res->st.lock);
-
-	list_for_each_entry_safe(rs, next, &res->parked, parked) {
-		if (rs->want.node == node &&
-		    !drbd_rs_dagtag_waits(res, &rs->want))
-			list_move_tail(&rs->parked, &free);
-	}
-	while ((rs = list_first_entry_or_null(&free, struct drbd_rs, parked)))
-		drbd_rs_dagtag_reached(rs, false);
+	drbd_rs_unpark(res, node, false);
 }
 
 /* @node is lost: release the requests that waited for its writes. */
 void drbd_rs_dagtag_lost(struct drbd_resource *res, int node)
 {
-	struct drbd_rs *rs, *next;
-	LIST_HEAD(free);
-
-	lockdep_assert_held(&res->st.lock);
-
-	list_for_each_entry_safe(rs, next, &res->parked, parked) {
-		if (rs->want.node == node)
-			list_move_tail(&rs->parked, &free);
-	}
-	while ((rs = list_first_entry_or_null(&free, struct drbd_rs, parked)))
-		drbd_rs_dagtag_reached(rs, true);
+	drbd_rs_unpark(res, node, true);
 }

@@ -82,25 +82,25 @@ static void drbd_bitmap_complete_fill(struct drbd_peer_device *pd, int slot)
 }
 
 static int drbd_bitmap_send_packet(struct drbd_peer_device *pd,
-				   enum drbd_bm_packet packet, const u8 *part,
+				   enum drbd_bm_packet packet, const u8 *buf,
 				   unsigned int size)
 {
 	union drbd_wire_body body = {};
 
 	if (packet == DRBD_BM_SEND_PLAIN)
 		return drbd_send_packet_locked(pd->conn, DRBD_P_BITMAP,
-					       pd->dev->volume, &body, part,
+					       pd->dev->volume, &body, buf,
 					       size);
-	body.encoding = part[0];
+	body.encoding = buf[0];
 	return drbd_send_packet_locked(pd->conn, DRBD_P_COMPRESSED_BITMAP,
 				       pd->dev->volume, &body,
-				       part + sizeof(body.encoding),
+				       buf + sizeof(body.encoding),
 				       size - sizeof(body.encoding));
 }
 
 /* DRBD 9.3 and 8.4 accept no other packet in the middle of a bitmap. */
 static int drbd_bitmap_send_packets(struct drbd_peer_device *pd,
-				    struct drbd_bm_xfer *tx, int slot, u8 *part)
+				    struct drbd_bm_xfer *tx, int slot, u8 *buf)
 {
 	enum drbd_bm_packet packet;
 	unsigned int size;
@@ -110,10 +110,10 @@ static int drbd_bitmap_send_packets(struct drbd_peer_device *pd,
 	if (rv)
 		return rv;
 	while (!rv) {
-		packet = drbd_bm_tx_next(tx, &pd->dev->bm, slot, part, &size);
+		packet = drbd_bm_tx_next(tx, &pd->dev->bm, slot, buf, &size);
 		if (packet == DRBD_BM_SEND_NOTHING)
 			break;
-		rv = drbd_bitmap_send_packet(pd, packet, part, size);
+		rv = drbd_bitmap_send_packet(pd, packet, buf, size);
 		cond_resched();
 	}
 	drbd_send_unlock(pd->conn);
@@ -141,10 +141,14 @@ static void drbd_bitmap_send_slot(struct drbd_peer_device *pd, int slot)
 	struct drbd_device *dev = pd->dev;
 	struct drbd_bm_xfer tx;
 	enum drbd_bm_mode mode;
-	u8 *part;
+	u8 *buf;
 	int rv;
 
-	part = kmalloc(DRBD_BM_PACKET_MAX, GFP_NOIO | __GFP_NOFAIL);
+	buf = kmalloc(DRBD_BM_PACKET_MAX, GFP_NOIO);
+	if (!buf) {
+		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+		return;
+	}
 	down_read(&dev->bm_size);
 	mode = drbd_bm_xfer_mode(READ_ONCE(conn->conf.use_rle),
 				 conn->link.version, dev->bm.layout.shift,
@@ -153,10 +157,10 @@ static void drbd_bitmap_send_slot(struct drbd_peer_device *pd, int slot)
 			 mode, peer_shift);
 	tx.find = drbd_bm_slot_find;
 	drbd_bitmap_set_sending(dev, slot, true);
-	rv = drbd_bitmap_send_packets(pd, &tx, slot, part);
+	rv = drbd_bitmap_send_packets(pd, &tx, slot, buf);
 	drbd_bitmap_set_sending(dev, slot, false);
 	up_read(&dev->bm_size);
-	kfree(part);
+	kfree(buf);
 	if (!rv)
 		drbd_bitmap_log_sent(pd, &tx);
 }
@@ -191,7 +195,7 @@ static int drbd_bitmap_bad_packet(struct drbd_peer_device *pd,
 				  struct drbd_packet *p,
 				  const struct drbd_bm_fault *fault)
 {
-	drbd_err(pd, "%s: %s: %llu, and not %llu\n", p->kind->name,
+	drbd_err(pd, "%s: %s: got %llu, expected %llu\n", p->kind->name,
 		 drbd_bm_fault_text(fault->kind), fault->got, fault->want);
 	return -EPROTO;
 }
@@ -345,12 +349,6 @@ int drbd_receive_bitmap(struct drbd_peer_device *pd, struct drbd_packet *p)
 	return rv;
 }
 
-static bool drbd_repl_state_is(struct drbd_peer_device *pd, enum drbd_repl repl)
-{
-	guard(spinlock_irq)(&pd->dev->res->st.lock);
-	return drbd_pd_repl(pd) == repl;
-}
-
 /*
  * Set all bits for a full resync. A target sets them for every peer, as its
  * data is about to be replaced. Runs in the resync work.
@@ -361,8 +359,8 @@ void drbd_resync_set_all_bits(struct drbd_peer_device *pd, bool target)
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_uuid_slot *own = &dev->uuids.slots[pd->conn->node_id];
 
-	if (!drbd_repl_state_is(pd, target ? DRBD_R_STARTING_SYNC_T :
-				DRBD_R_STARTING_SYNC_S) ||
+	if (drbd_peer_repl(pd) !=
+	    (target ? DRBD_R_STARTING_SYNC_T : DRBD_R_STARTING_SYNC_S) ||
 	    !drbd_get_ldev(dev))
 		return;
 	if (target)
@@ -414,13 +412,13 @@ static enum drbd_repl drbd_resync_initial_state(struct drbd_peer_device *pd,
 	const struct drbd_state_pd *sp = drbd_states_pd(st, node, dev->volume);
 	const struct drbd_peer_uuids *view = &pd->uuids;
 	u64 two = pd->conn->conf.two_primaries ? ~0ULL : 0;
-	struct drbd_resync_start_input first;
+	struct drbd_resync_start_input input;
 	struct drbd_uuid_env env;
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	drbd_volume_uuid_env(dev, &env);
-	first = (struct drbd_resync_start_input) {
+	input = (struct drbd_resync_start_input) {
 		.target = target,
 		.pause = drbd_pause_reasons(&sp->old) |
 			 (admitted ? 0 : DRBD_PAUSE_PARALLEL),
@@ -431,7 +429,7 @@ static enum drbd_repl drbd_resync_initial_state(struct drbd_peer_device *pd,
 		.source_crashed = view->flags & DRBD_UUID_FLAG_CRASHED_PRIMARY,
 		.reported = pd->resync.remember,
 	};
-	return drbd_resync_start(&first, flags);
+	return drbd_resync_start(&input, flags);
 }
 
 /*
@@ -454,11 +452,9 @@ void drbd_abort_weak_resyncs(struct drbd_device *dev, u64 weak)
 				       weak | drbd_uuid_reported_weak(&env));
 	d = drbd_states_dev(st, dev->volume);
 	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
-		struct drbd_state_pd *sp = drbd_state_pd(&st->s, d, c);
-
-		if (!(nodes & drbd_node_mask(st->s.conn[c].node_id)))
-			continue;
-		sp->new.repl = DRBD_R_ESTABLISHED;
+		if (nodes & drbd_node_mask(st->s.conn[c].node_id))
+			drbd_state_pd(&st->s, d, c)->new.repl =
+				DRBD_R_ESTABLISHED;
 	}
 	drbd_change_end(&chg);
 }
@@ -594,7 +590,7 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_state_pd *sp;
 	struct drbd_change chg;
-	bool over = false;
+	bool finished = false;
 	enum drbd_rv rv;
 	u32 flags = 0;
 	bool source_84 = !target && drbd_conn_is_84(pd->conn);
@@ -640,7 +636,7 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 		drbd_resync_init_target(pd, flags);
 	if (sp && drbd_repl_is_source(sp->old.repl) &&
 	    flags & DRBD_START_FINISH) {
-		over = true;
+		finished = true;
 		pd->resync.remember = false;
 	}
 	spin_unlock_irq(&st->lock);
@@ -649,7 +645,7 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 	if (target)
 		drbd_abort_weak_resyncs(dev, 0);
 	drbd_resync_after_update(true);
-	if (over)
+	if (finished)
 		drbd_resync_finish_source(pd);
 }
 
@@ -772,7 +768,7 @@ void drbd_resync_begin(struct drbd_peer_device *pd)
 	} while (step == DRBD_START_HELPER);
 	/* Don't give up an UpToDate disk for a source that has died since. */
 	if (step == DRBD_START_GO && target &&
-	    drbd_repl_state_is(pd, DRBD_R_ESTABLISHED))
+	    drbd_peer_repl(pd) == DRBD_R_ESTABLISHED)
 		drbd_ping_peer(pd->conn);
 	if (step == DRBD_START_GO && drbd_get_ldev(pd->dev)) {
 		drbd_resync_start_state_change(pd, target);
@@ -991,6 +987,8 @@ void drbd_resync_after_update(bool pause)
 	struct drbd_order_table t;
 	u32 changed, i;
 
+	if (!READ_ONCE(resync_order_used))
+		return;
 	mutex_lock(&resync_order_mutex);
 	drbd_resync_order_snapshot(&t);
 	changed = pause ? drbd_resync_after_pause(t.devices, t.nr) :

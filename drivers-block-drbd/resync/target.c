@@ -619,7 +619,7 @@ int drbd_rs_got_reply(struct drbd_peer_device *pd, enum drbd_rs_event event,
 	if (drbd_rs_awaits_reply(rs) && drbd_target_event(rs, event) >= 0)
 		drbd_rs_merge(pd);
 	else if (!drbd_rs_abandoned_84(pd))
-		return drbd_rs_unexpected_reply(pd, "answer", b->sector);
+		return drbd_rs_unexpected_reply(pd, "reply", b->sector);
 	return 0;
 }
 
@@ -728,7 +728,7 @@ static bool drbd_resync_pass_continue(struct drbd_peer_device *pd, bool ahead)
 }
 
 static bool drbd_rs_make_request(struct drbd_peer_device *pd,
-				 const struct drbd_resync_range *piece)
+				 const struct drbd_resync_range *range)
 {
 	struct drbd_resource *res = pd->dev->res;
 	struct drbd_resync *r = &pd->resync;
@@ -743,14 +743,14 @@ static bool drbd_rs_make_request(struct drbd_peer_device *pd,
 	ok = pd->conn->out.up && !r->gone &&
 	     drbd_pd_repl(pd) == DRBD_R_SYNC_TARGET;
 	if (ok) {
-		drbd_rs_add(rs, pd, DRBD_INTERVAL_RESYNC_WRITE, piece->sector,
-			    piece->size, drbd_rs_block_id(pd, ++res->serial));
+		drbd_rs_add(rs, pd, DRBD_INTERVAL_RESYNC_WRITE, range->sector,
+			    range->size, drbd_rs_block_id(pd, ++res->serial));
 		rs->iv.unblocked = drbd_rs_target_unblocked;
 		rs->counted = true;
-		rs->thin = piece->thin;
+		rs->thin = range->thin;
 		r->no_more = false;
 		r->outstanding++;
-		r->in_flight += piece->size >> SECTOR_SHIFT;
+		r->in_flight += range->size >> SECTOR_SHIFT;
 		drbd_rs_set_pending(rs, true);
 		drbd_target_event(rs, DRBD_RS_START);
 	}
@@ -855,7 +855,7 @@ u32 drbd_resync_controller_step(struct drbd_peer_device *pd)
 static void drbd_resync_request_blocks(struct drbd_peer_device *pd, u32 blocks)
 {
 	struct drbd_resync *r = &pd->resync;
-	struct drbd_resync_range piece;
+	struct drbd_resync_range range;
 	struct drbd_resync_tick tick;
 	bool cut_short = false;
 	u32 delay;
@@ -863,10 +863,10 @@ static void drbd_resync_request_blocks(struct drbd_peer_device *pd, u32 blocks)
 	drbd_resync_tick_start(&tick, blocks, &r->scan);
 	while (drbd_resync_next_range(&r->scan, &tick,
 				      drbd_rs_check_throttle(pd),
-				      &piece) == DRBD_RESYNC_REQUEST) {
-		if (drbd_rs_make_request(pd, &piece))
+				      &range) == DRBD_RESYNC_REQUEST) {
+		if (drbd_rs_make_request(pd, &range))
 			continue;
-		drbd_resync_undo_range(&r->scan, &tick, &piece);
+		drbd_resync_undo_range(&r->scan, &tick, &range);
 		cut_short = true;
 		break;
 	}

@@ -126,6 +126,8 @@ static void drbd_ov_make_requests(struct drbd_peer_device *pd)
 	u32 delay;
 
 	spin_lock_irq(&st->lock);
+	/* The budget is in local bitmap blocks; the peer's may be larger. */
+	blocks >>= ov->v.shift - pd->dev->bm.layout.shift;
 	pd->resync.tick_due = jiffies + msecs_to_jiffies(DRBD_RESYNC_TICK_MS);
 	spin_unlock_irq(&st->lock);
 	while (done < blocks && !drbd_rs_check_throttle(pd) &&
@@ -141,12 +143,14 @@ static void drbd_ov_make_requests(struct drbd_peer_device *pd)
 	spin_unlock_irq(&st->lock);
 }
 
-static void drbd_ov_log_end(struct drbd_peer_device *pd)
+/* Save and report the result, after the state change that ends the verify. */
+void drbd_ov_done(struct drbd_peer_device *pd)
 {
 	struct drbd_resource *res = pd->dev->res;
 	const struct drbd_verify *v = &pd->resync.verify.v;
 	u64 bits = drbd_volume_out_of_sync(pd->dev, pd->conn->node_id);
 
+	drbd_resync_write_bitmap(pd->dev);
 	drbd_info(pd, "Online verify done (%llu ms; %llu KB skipped)\n",
 		  drbd_resync_now_ms() - pd->resync.progress.start,
 		  v->skipped / 2);
@@ -155,13 +159,6 @@ static void drbd_ov_log_end(struct drbd_peer_device *pd)
 	drbd_alert(pd, "Online verify found %llu %uk blocks out of sync!\n",
 		   bits, 1U << (pd->dev->bm.layout.shift - 10));
 	drbd_helper_call_async(res, pd->dev, pd->conn, "out-of-sync");
-}
-
-/* Save and report the result, after the state change that ends the verify. */
-void drbd_ov_done(struct drbd_peer_device *pd)
-{
-	drbd_resync_write_bitmap(pd->dev);
-	drbd_ov_log_end(pd);
 }
 
 /* The verify part of the resync work. @due: it is time for more requests. */
@@ -237,16 +234,16 @@ static void drbd_ov_request_put(struct drbd_rs *rs)
 static void drbd_ov_account_results(struct drbd_peer_device *pd)
 {
 	struct drbd_online_verify *ov = &pd->resync.verify;
-	struct drbd_verify_report lines;
+	struct drbd_verify_report report;
 	struct drbd_rs *rs;
 
 	while ((rs = list_first_entry_or_null(&ov->requests, struct drbd_rs,
 					      entry)) &&
 	       rs->over) {
 		ov->over |= drbd_verify_result(&ov->v, rs->iv.first, rs->bytes,
-					       rs->result, &lines);
+					       rs->result, &report);
 		ov->outstanding--;
-		drbd_ov_report(pd, &lines);
+		drbd_ov_report(pd, &report);
 		drbd_ov_request_put(rs);
 	}
 	drbd_resync_progress(pd, ov->v.left);
@@ -358,33 +355,41 @@ static void drbd_ov_read_after_dagtag(struct drbd_rs *rs)
 	drbd_rs_read(rs, drbd_ov_digest_block);
 }
 
-/* Verify source */
-
-static int drbd_ov_send_request(struct drbd_connection *conn,
-				struct drbd_send_work *job, bool cancel)
+/* Send the source's request, or the target's reply with its digest. */
+static int drbd_ov_send_block(struct drbd_connection *conn,
+			      struct drbd_send_work *job, bool cancel)
 {
 	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
 	struct drbd_resource *res = conn->res;
-	u32 nr = drbd_wire_number_for(&conn->link, DRBD_P_OV_DAGTAG_REQ);
-	bool known = true;
-	bool go;
+	u32 nr = drbd_wire_number_for(&conn->link, rs->own ?
+				      DRBD_P_OV_DAGTAG_REQ :
+				      DRBD_P_OV_DAGTAG_REPLY);
 	union drbd_wire_body body = {};
 	int volume = rs->pd->dev->volume;
+	bool known = true, go;
+	int rv = 0;
 
 	spin_lock_irq(&res->st.lock);
 	go = !cancel && !drbd_ov_request_ended(rs);
 	if (go && conn->link.features & DRBD_FF_RESYNC_DAGTAG)
 		known = drbd_rs_take_dagtag(rs->pd, &rs->want);
 	body.block = drbd_rs_wire_block(rs);
-	drbd_rs_put(rs);
 	spin_unlock_irq(&res->st.lock);
 	if (!known) {
 		drbd_err(conn, "two Primaries write during a verify\n");
 		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
-		return -EPROTO;
+		rv = -EPROTO;
+	} else if (go) {
+		rv = drbd_send_packet(conn, nr, volume, &body, rs->digest,
+				      rs->own ? 0 : rs->digest_size);
 	}
-	return go ? drbd_send_packet(conn, nr, volume, &body, NULL, 0) : 0;
+	spin_lock_irq(&res->st.lock);
+	drbd_rs_put(rs);
+	spin_unlock_irq(&res->st.lock);
+	return rv;
 }
+
+/* Verify source */
 
 /*
  * Request the digest of the next block; @first for the first of the run.
@@ -417,7 +422,7 @@ static bool drbd_ov_send_next_request(struct drbd_peer_device *pd, bool first)
 		drbd_rs_set_pending(rs, true);
 		ov->outstanding++;
 		drbd_ov_watch(rs);
-		rs->job.run = drbd_ov_send_request;
+		rs->job.run = drbd_ov_send_block;
 		if (drbd_sender_queue(pd->conn, &rs->job))
 			rs->refs++;
 	}
@@ -427,7 +432,7 @@ static bool drbd_ov_send_next_request(struct drbd_peer_device *pd, bool first)
 	return ok;
 }
 
-/* Settle only after sending, so that the result precedes the end of verify. */
+/* Account the result only after sending, or the verify could end first. */
 static int drbd_ov_send_result(struct drbd_connection *conn,
 			       struct drbd_send_work *job, bool cancel)
 {
@@ -487,7 +492,7 @@ static void drbd_ov_compare_digest(struct drbd_rs *rs, const u8 *digest,
 static int drbd_ov_unexpected_reply(struct drbd_peer_device *pd,
 				    const char *packet, u64 sector)
 {
-	drbd_err(pd, "%s for sector %llu, which was not asked for\n", packet,
+	drbd_err(pd, "%s for sector %llu, which was not requested\n", packet,
 		 sector);
 	return -EPROTO;
 }
@@ -555,36 +560,19 @@ static void drbd_ov_cancel_request(struct drbd_rs *rs, u16 number)
 	drbd_ov_request_done(rs, DRBD_VERIFY_SKIP);
 }
 
-static int drbd_ov_send_digest(struct drbd_connection *conn,
-			       struct drbd_send_work *job, bool cancel)
+/* Cancel @rs and return true, unless it can be answered with a digest. */
+static bool drbd_ov_refuse_request(struct drbd_rs *rs, enum drbd_disk disk)
 {
-	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
-	struct drbd_resource *res = conn->res;
-	u32 nr = drbd_wire_number_for(&conn->link, DRBD_P_OV_DAGTAG_REPLY);
-	bool known = true;
-	bool go;
-	union drbd_wire_body body = {};
-	int volume = rs->pd->dev->volume;
-	int rv = 0;
+	enum drbd_verify_reply_type type =
+		drbd_verify_reply_type(disk, drbd_pd_repl(rs->pd),
+				       rs->iv.marked,
+				       rs->pd->conn->link.version);
 
-	spin_lock_irq(&res->st.lock);
-	go = !cancel && !drbd_ov_request_ended(rs);
-	if (go && conn->link.features & DRBD_FF_RESYNC_DAGTAG)
-		known = drbd_rs_take_dagtag(rs->pd, &rs->want);
-	body.block = drbd_rs_wire_block(rs);
-	spin_unlock_irq(&res->st.lock);
-	if (!known) {
-		drbd_err(conn, "two Primaries write during a verify\n");
-		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
-		rv = -EPROTO;
-	} else if (go) {
-		rv = drbd_send_packet(conn, nr, volume, &body, rs->digest,
-				      rs->digest_size);
-	}
-	spin_lock_irq(&res->st.lock);
-	drbd_rs_put(rs);
-	spin_unlock_irq(&res->st.lock);
-	return rv;
+	if (type == DRBD_VERIFY_REPLY_DIGEST)
+		return false;
+	drbd_ov_cancel_request(rs, type == DRBD_VERIFY_REPLY_AHEAD ?
+			       DRBD_P_RS_CANCEL_AHEAD : DRBD_P_RS_CANCEL);
+	return true;
 }
 
 /* After a read error the digest is all zero, so the block differs. */
@@ -592,20 +580,11 @@ static void drbd_ov_queue_digest(struct drbd_rs *rs, const u8 *digest, int size)
 {
 	struct drbd_peer_device *pd = rs->pd;
 
-	switch (drbd_verify_reply_type(drbd_req_disk(pd->dev), drbd_pd_repl(pd),
-				       rs->iv.marked, pd->conn->link.version)) {
-	case DRBD_VERIFY_REPLY_DIGEST:
-		break;
-	case DRBD_VERIFY_REPLY_CANCEL:
-		drbd_ov_cancel_request(rs, DRBD_P_RS_CANCEL);
+	if (drbd_ov_refuse_request(rs, drbd_req_disk(pd->dev)))
 		return;
-	case DRBD_VERIFY_REPLY_AHEAD:
-		drbd_ov_cancel_request(rs, DRBD_P_RS_CANCEL_AHEAD);
-		return;
-	}
 	rs->digest_size = size > 0 ? size : pd->conn->link.verify_digest;
 	memcpy(rs->digest, digest, rs->digest_size);
-	rs->job.run = drbd_ov_send_digest;
+	rs->job.run = drbd_ov_send_block;
 	if (drbd_sender_queue(pd->conn, &rs->job))
 		rs->refs++;
 }
@@ -663,18 +642,8 @@ static int drbd_ov_got_request(struct drbd_peer_device *pd,
 	/* We cannot reply without a verify-alg. */
 	if (!pd->conn->link.verify_digest)
 		disk = DRBD_D_DISKLESS;
-	switch (drbd_verify_reply_type(disk, drbd_pd_repl(pd), false,
-				       pd->conn->link.version)) {
-	case DRBD_VERIFY_REPLY_DIGEST:
+	if (!drbd_ov_refuse_request(rs, disk))
 		drbd_ov_read_after_dagtag(rs);
-		break;
-	case DRBD_VERIFY_REPLY_CANCEL:
-		drbd_ov_cancel_request(rs, DRBD_P_RS_CANCEL);
-		break;
-	case DRBD_VERIFY_REPLY_AHEAD:
-		drbd_ov_cancel_request(rs, DRBD_P_RS_CANCEL_AHEAD);
-		break;
-	}
 	spin_unlock_irq(&st->lock);
 	return 0;
 }
