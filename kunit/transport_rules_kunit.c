@@ -72,23 +72,23 @@ struct step_row {
 };
 
 static const struct step_row step_rows[] = {
-	{ "connected, greater", 0, 0, 0, CONNECTED, 1, { 0, 0, 0, DRBD_DATA_STREAM } },
-	{ "connected, smaller", 0, 0, 0, CONNECTED, 0, { 0, 0, 0, DRBD_CONTROL_STREAM } },
-	{ "C, connected", 0, 1, 1, CONNECTED, 0, { 0, 0, 0, DRBD_DATA_STREAM } },
-	{ "D, connected", 1, 0, 1, CONNECTED, 1, { 0, 0, 0, DRBD_CONTROL_STREAM } },
+	{ "connected, greater", 0, 0, 0, CONNECTED, 1, { 0, 0, DRBD_DATA_STREAM } },
+	{ "connected, smaller", 0, 0, 0, CONNECTED, 0, { 0, 0, DRBD_CONTROL_STREAM } },
+	{ "C, connected", 0, 1, 1, CONNECTED, 0, { 0, 0, DRBD_DATA_STREAM } },
+	{ "D, connected", 1, 0, 1, CONNECTED, 1, { 0, 0, DRBD_CONTROL_STREAM } },
 	{ "D, connected elsewhere, greater", 1, 0, 0, CONNECTED, 1,
-	  { 1, 0, 0, DRBD_DATA_STREAM } },
+	  { 1, 0, DRBD_DATA_STREAM } },
 	{ "D, connected elsewhere, smaller", 1, 0, 0, CONNECTED, 0,
-	  { 1, 0, 0, DRBD_CONTROL_STREAM } },
-	{ "accepted DATA", 0, 0, 0, DRBD_DATA_STREAM, 0, { 0, 0, 0, DRBD_DATA_STREAM } },
-	{ "C, accepted DATA", 0, 1, 1, DRBD_DATA_STREAM, 0, { 0, 0, 0, DRBD_DATA_STREAM } },
-	{ "D, accepted DATA", 1, 0, 1, DRBD_DATA_STREAM, 0, { 0, 1, 1, DRBD_DATA_STREAM } },
-	{ "D, accepted META", 1, 0, 1, DRBD_CONTROL_STREAM, 0, { 0, 0, 0, DRBD_CONTROL_STREAM } },
-	{ "C, accepted META", 0, 1, 1, DRBD_CONTROL_STREAM, 0, { 0, 1, 1, DRBD_CONTROL_STREAM } },
+	  { 1, 0, DRBD_CONTROL_STREAM } },
+	{ "accepted DATA", 0, 0, 0, DRBD_DATA_STREAM, 0, { 0, 0, DRBD_DATA_STREAM } },
+	{ "C, accepted DATA", 0, 1, 1, DRBD_DATA_STREAM, 0, { 0, 0, DRBD_DATA_STREAM } },
+	{ "D, accepted DATA", 1, 0, 1, DRBD_DATA_STREAM, 0, { 0, 1, DRBD_DATA_STREAM } },
+	{ "D, accepted META", 1, 0, 1, DRBD_CONTROL_STREAM, 0, { 0, 0, DRBD_CONTROL_STREAM } },
+	{ "C, accepted META", 0, 1, 1, DRBD_CONTROL_STREAM, 0, { 0, 1, DRBD_CONTROL_STREAM } },
 	{ "D, accepted META elsewhere", 1, 0, 0, DRBD_CONTROL_STREAM, 0,
-	  { 1, 0, 0, DRBD_CONTROL_STREAM } },
+	  { 1, 0, DRBD_CONTROL_STREAM } },
 	{ "D, accepted DATA elsewhere", 1, 0, 0, DRBD_DATA_STREAM, 0,
-	  { 1, 0, 0, DRBD_DATA_STREAM } },
+	  { 1, 0, DRBD_DATA_STREAM } },
 };
 
 KUNIT_ARRAY_PARAM_DESC(step, step_rows, name);
@@ -106,7 +106,6 @@ static void rules_step_test(struct kunit *test)
 					      row->event);
 	KUNIT_EXPECT_EQ(test, step.drop, row->step.drop);
 	KUNIT_EXPECT_EQ(test, step.replace, row->step.replace);
-	KUNIT_EXPECT_EQ(test, step.coin, row->step.coin);
 	KUNIT_EXPECT_EQ(test, step.stream, row->step.stream);
 }
 

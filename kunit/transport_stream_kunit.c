@@ -108,11 +108,9 @@ static int bulk_recv(struct test_node *node)
 {
 	u64 pos;
 
-	for (pos = 0; pos < node->bytes; pos += BULK) {
-		drbd_transport_hint(node->t, DRBD_DATA_STREAM, DRBD_HINT_QUICKACK);
+	for (pos = 0; pos < node->bytes; pos += BULK)
 		if (drbd_pair_expect(node, pos, BULK) != BULK)
 			return -ENODATA;
-	}
 	return 0;
 }
 

@@ -270,7 +270,7 @@ def log_flood():
     sh("dmesg -C")
     peer.data.sendall(h100(STATE, struct.pack(">I", 2), 77) * 1000)
     peer.drain()
-    assert 0 < sh("dmesg").count("77, which is not here") < 500
+    assert 0 < sh("dmesg").count("for unknown volume 77") < 500
 
 
 def netlink(uid):

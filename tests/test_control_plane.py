@@ -507,7 +507,7 @@ HOSTILE_CASES = {
     "limits-of-no-such-disk": "bad limits",
     "control-garbage": "bad magic",
     "control-too-long": "bad",
-    "data-while-connecting": "P_DATA|writes before|PingAck did not arrive",   # nor does it answer pings
+    "data-while-connecting": "P_DATA|write received before|PingAck did not arrive",   # nor does it answer pings
 }
 
 HOSTILE = r'''

@@ -137,14 +137,15 @@ static int drbd_net_options_apply(struct drbd_cmd *cmd,
 		rv = drbd_crypto_check_conf(cmd, conf);
 	if (rv != DRBD_NO_ERROR)
 		return rv;
-	if (drbd_connection_set_conf(conn, conf)) {
-		drbd_cmd_text(cmd, "tls: cannot be switched while connected");
-		return DRBD_ERR_INVALID_REQUEST;
-	}
 	if (link.protocol >= drbd_wire_packet(DRBD_P_PROTOCOL_UPDATE)->since) {
 		update = drbd_protocol_update_alloc(conf);
 		if (!update)
 			return DRBD_ERR_NOMEM;
+	}
+	if (drbd_connection_set_conf(conn, conf)) {
+		drbd_cmd_text(cmd, "tls: cannot be switched while connected");
+		rv = DRBD_ERR_INVALID_REQUEST;
+		goto out;
 	}
 	*algs = link.protocol &&
 		(strcmp(conf->verify_alg, conn->conf.verify_alg) ||
@@ -154,10 +155,11 @@ static int drbd_net_options_apply(struct drbd_cmd *cmd,
 	if (update && drbd_sender_queue(conn, &update->job))
 		update = NULL;
 	spin_unlock_irq(&res->st.lock);
-	/* The connection is down; the next handshake sends the options. */
+out:
+	/* If the connection is down, the next handshake sends the options. */
 	if (update)
 		drbd_send_protocol_update(conn, &update->job, true);
-	return DRBD_NO_ERROR;
+	return rv;
 }
 
 /* Reevaluate the state and the queue limits with the new options. */
@@ -238,10 +240,9 @@ static int drbd_net_options_adopt_peer(struct drbd_connection *conn,
 	conf->after_sb_2p = drbd_wire_after_sb_mirror(w->after_sb_2p);
 	conf->two_primaries = w->two_primaries;
 	if (!drbd_net_conf_in_range(conf, text, sizeof(text))) {
-		drbd_err(conn, "changed %s\n", text);
+		drbd_err(conn, "P_PROTOCOL_UPDATE: %s\n", text);
 	} else if (drbd_net_conf_check(conf, NULL, &link) != DRBD_NO_ERROR) {
-		drbd_err(conn,
-			 "changed options, they do not go with those here\n");
+		drbd_err(conn, "P_PROTOCOL_UPDATE conflicts with local options\n");
 	} else {
 		spin_lock_irq(&conn->res->st.lock);
 		conn->conf = *conf;

@@ -12,7 +12,7 @@
 #include <linux/blkdev.h>
 #include <linux/kthread.h>
 #include <linux/sched/mm.h>
-#include <linux/sched/signal.h>
+#include <linux/sched/task.h>
 
 #include "../io/new_uuid.h"
 #include "../io/peer_request.h"
@@ -84,7 +84,7 @@ static int drbd_receive_one_packet(struct drbd_connection *conn)
 	    p.head.vnr != DRBD_NO_VOLUME) {
 		pd = drbd_peer_device_find(conn, p.head.vnr);
 		if (!pd)
-			drbd_info_ratelimited(conn, "%s for volume %d, which is not here\n",
+			drbd_info_ratelimited(conn, "%s for unknown volume %d\n",
 					      p.kind->name, p.head.vnr);
 	}
 	drbd_cluster_wait_connected(conn);
@@ -241,7 +241,9 @@ static bool drbd_conn_connect_transport(struct drbd_connection *conn)
 		drbd_warn(conn, "own address not found, retrying every %u s\n",
 			  secs);
 		/* There is no notification for a new address, so poll. */
-		schedule_timeout_interruptible(secs * HZ);
+		wait_event_idle_timeout(conn->res->st.wait,
+					drbd_conn_cstate(conn) != DRBD_C_CONNECTING,
+					secs * HZ);
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 		return false;
 	case -EDESTADDRREQ:
@@ -299,7 +301,6 @@ static int drbd_receiver_thread(void *arg)
 		drbd_conn_cleanup(conn);
 		if (!drbd_conn_finish_disconnect(conn, was_up))
 			break;
-		flush_signals(current);
 		if (was_up && READ_ONCE(conn->connects) == connects)
 			failures++;
 		else

@@ -297,7 +297,7 @@ static int drbd_rx_block_ack(struct drbd_connection *conn, u32 number,
 	if (rv == -EOPNOTSUPP)
 		rv = drbd_resync_control(conn, number, volume, body);
 	if (!rv)
-		drbd_seq_seen(conn, number, volume, body);
+		drbd_seq_seen(conn, volume, body->block.seq_num);
 	return rv;
 }
 
@@ -317,7 +317,7 @@ static int drbd_rx_neg_dreply(struct drbd_connection *conn, u32 number,
 	if (drbd_resync_control(conn, number, volume, body))
 		return drbd_rx_block_ack(conn, number, volume, body);
 	drbd_req_apply_acks(conn);
-	drbd_seq_seen(conn, number, volume, body);
+	drbd_seq_seen(conn, volume, body->block.seq_num);
 	return 0;
 }
 

@@ -195,7 +195,9 @@ static void drbd_netns_release_connection(struct drbd_connection *conn)
 	/* Wait without res->admin, which a usermode helper may need. */
 	wait_event(res->st.wait, drbd_conn_cstate(conn) == DRBD_C_STANDALONE);
 	mutex_lock(&res->admin);
-	if (!conn->unregistered) {
+	/* A failed "down" may have reconnected it; the caller then retries. */
+	if (!conn->unregistered &&
+	    drbd_conn_cstate(conn) == DRBD_C_STANDALONE) {
 		drbd_states_flush(&res->st);
 		drbd_receiver_stop(conn);
 		drbd_netns_remove_paths(conn);

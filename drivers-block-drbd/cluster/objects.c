@@ -298,9 +298,10 @@ struct drbd_connection *drbd_connection_create(struct drbd_resource *res,
 	err = drbd_peer_devices_add(res, conn, NULL);
 	if (!err)
 		return conn;
-	drbd_peer_devices_del(res, conn, NULL);
-	drbd_debugfs_ops->del_connection(conn);
-	xa_erase(&res->connections, node_id);
+	/* Lockless lookups may have found it already. */
+	drbd_connection_unregister(conn);
+	return ERR_PTR(err);
+
 del_state:
 	drbd_states_del_conn(&res->st, node_id);
 destroy:
@@ -338,7 +339,7 @@ void drbd_connection_unregister(struct drbd_connection *conn)
 	drbd_states_del_conn(&res->st, conn->node_id);
 	cancel_delayed_work_sync(&conn->connect_work);
 	disable_delayed_work_sync(&conn->probe_work);
-	cancel_work_sync(&conn->ping_work);
+	disable_work_sync(&conn->ping_work);
 	cancel_work_sync(&conn->pong_work);
 	synchronize_rcu();
 	drbd_incoming_destroy(conn);

@@ -432,7 +432,7 @@ drbd_twopc_commit_local(struct drbd_resource *res,
 	rv = drbd_change_end(&chg);
 	if (rv < DRBD_SS_SUCCESS)
 		drbd_err_ratelimited(res,
-				     "a change that the cluster agreed on fails here: %s%s%s\n",
+				     "cannot apply a committed state change: %s%s%s\n",
 				     drbd_rv_text(rv),
 				     chg.why.text[0] ? ": " : "", chg.why.text);
 	if (rv >= DRBD_SS_SUCCESS)
@@ -496,7 +496,7 @@ static void drbd_twopc_peer_leaves(struct drbd_connection *conn)
 }
 
 /* A peer that is still Connected at the end of a transaction is staying. */
-static void drbd_twopc_peers_stay(struct drbd_resource *res)
+static void drbd_twopc_clear_leaving(struct drbd_resource *res)
 {
 	struct drbd_connection *conn;
 
@@ -631,7 +631,7 @@ static void drbd_twopc_run_action(struct drbd_resource *res,
 		drbd_twopc_finish_own(res, a->rv, false, a->ms);
 		break;
 	case DRBD_TWOPC_ENDED:
-		drbd_twopc_peers_stay(res);
+		drbd_twopc_clear_leaving(res);
 		drbd_volumes_twopc_ended(res);
 		wake_up_all(&cl->wait);
 		break;

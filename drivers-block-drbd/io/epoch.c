@@ -173,7 +173,7 @@ static bool drbd_barrier_ack_due(struct drbd_incoming *in)
 	       !drbd_incoming_epoch(in, in->first)->active;
 }
 
-static void drbd_unplug(void)
+static void drbd_flush_plug(void)
 {
 	struct blk_plug *plug = current->plug;
 
@@ -215,7 +215,7 @@ static void drbd_incoming_run_and_unlock(struct drbd_connection *conn,
 	if (rv > 0)
 		drbd_epoch_flush(conn);
 	drbd_peer_writes_submit(&ready);
-	drbd_unplug();
+	drbd_flush_plug();
 }
 
 void drbd_incoming_work(struct work_struct *work)
@@ -234,7 +234,7 @@ void drbd_incoming_work(struct work_struct *work)
 void drbd_incoming_commit(struct drbd_connection *conn)
 {
 	if (list_empty(&conn->in.batch)) {
-		drbd_unplug();
+		drbd_flush_plug();
 		return;
 	}
 	spin_lock_irq(&conn->res->st.lock);
@@ -687,7 +687,7 @@ int drbd_got_peer_ack(struct drbd_connection *conn, u64 dagtag, u64 nodes)
  * The connection is lost: release the writes that wait for a peer ack. Returns
  * true if no write is left.
  */
-static bool drbd_peer_writes_forget(struct drbd_connection *conn)
+static bool drbd_peer_writes_release(struct drbd_connection *conn)
 {
 	struct drbd_peer_req *req, *next;
 	struct drbd_plan_cache cache = {};
@@ -713,7 +713,7 @@ void drbd_incoming_drain(struct drbd_connection *conn)
 	wait_queue_head_t *wait = &conn->res->st.wait;
 
 	drbd_incoming_kick(conn);
-	wait_event(*wait, drbd_peer_writes_forget(conn));
+	wait_event(*wait, drbd_peer_writes_release(conn));
 	/* No P_BARRIER will end the last epoch. */
 	drbd_epoch_end(conn, 0, false);
 	wait_event(*wait, READ_ONCE(in->first) == in->last);

@@ -130,47 +130,20 @@ void drbd_seq_update(struct drbd_peer_device *pd, u32 seq)
 		wake_up_all(&pd->conn->res->st.wait);
 }
 
-static bool drbd_packet_is_ack(u32 number)
-{
-	switch (number) {
-	case DRBD_P_RECV_ACK:
-	case DRBD_P_WRITE_ACK:
-	case DRBD_P_WRITE_ACK_IN_SYNC:
-	case DRBD_P_RS_WRITE_ACK:
-	case DRBD_P_SUPERSEDED:
-	case DRBD_P_RETRY_WRITE:
-	case DRBD_P_NEG_ACK:
-	case DRBD_P_NEG_DREPLY:
-	case DRBD_P_NEG_RS_DREPLY:
-	case DRBD_P_RS_NEG_ACK:
-	case DRBD_P_RS_IS_IN_SYNC:
-	case DRBD_P_RS_CANCEL:
-	case DRBD_P_RS_CANCEL_AHEAD:
-	case DRBD_P_OV_RESULT:
-	case DRBD_P_OV_RESULT_ID:
-		return true;
-	default:
-		return false;
-	}
-}
-
 /*
  * Record the sequence number of an ack. Call after processing the ack, whose
  * effects must be visible to writes with higher numbers. Any context.
  */
-void drbd_seq_seen(struct drbd_connection *conn, u32 number, int volume,
-		   const union drbd_wire_body *body)
+void drbd_seq_seen(struct drbd_connection *conn, int volume, u32 seq)
 {
 	struct drbd_peer_device *pd;
 	unsigned long irq;
 
-	if (!drbd_packet_is_ack(number))
-		return;
 	rcu_read_lock();
 	spin_lock_irqsave(&conn->res->st.lock, irq);
 	pd = xa_load(&conn->peer_devices, volume);
 	if (pd)
-		drbd_seq_update(pd, body->block.seq_num);
+		drbd_seq_update(pd, seq);
 	spin_unlock_irqrestore(&conn->res->st.lock, irq);
 	rcu_read_unlock();
 }
@@ -410,7 +383,7 @@ static void drbd_peer_req_endio(struct bio *bio)
 
 	/* Change the disk state before the P_NEG_ACK is queued. */
 	if (status) {
-		drbd_err_ratelimited(req->pd, "write of the peer failed: %llus +%u: %d\n",
+		drbd_err_ratelimited(req->pd, "peer write failed: %llus +%u: %d\n",
 				     req->sector, req->bytes,
 				     blk_status_to_errno(status));
 		drbd_handle_io_error(dev);
@@ -517,7 +490,7 @@ static int drbd_peer_write_allowed(struct drbd_connection *conn)
 	conn->in.connected = cstate == DRBD_C_CONNECTED;
 	if (cstate != DRBD_C_CONNECTING)
 		return conn->in.connected ? 0 : -ECONNRESET;
-	drbd_err(conn, "it writes before it is connected\n");
+	drbd_err(conn, "write received before the handshake completed\n");
 	return -EPROTO;
 }
 
@@ -982,10 +955,7 @@ static int drbd_got_dagtag(struct drbd_connection *conn, u64 dagtag)
 	return 0;
 }
 
-/*
- * Data stream dispatch, in the receiver. @pd is NULL for packets without a
- * volume. Returns -EOPNOTSUPP if the packet is not handled here.
- */
+/* Data stream dispatch. @pd is NULL only for packets without a volume. */
 int drbd_peer_write_packet(struct drbd_connection *conn,
 			   struct drbd_peer_device *pd, struct drbd_packet *p)
 {
@@ -997,25 +967,19 @@ int drbd_peer_write_packet(struct drbd_connection *conn,
 	case DRBD_P_DATA:
 	case DRBD_P_TRIM:
 	case DRBD_P_ZEROES:
-		return pd ? drbd_got_write(pd, p) : -EPROTO;
+		return drbd_got_write(pd, p);
 	case DRBD_P_OUT_OF_SYNC:
-		return pd ? drbd_got_out_of_sync(pd, p) : -EPROTO;
+		return drbd_got_out_of_sync(pd, p);
 	case DRBD_P_DATA_REQUEST:
-		return pd ? drbd_got_data_request(conn, pd, p) : -EPROTO;
+		return drbd_got_data_request(conn, pd, p);
 	default:
 		return -EOPNOTSUPP;
 	}
 }
 
-/*
- * Control stream dispatch, in softirq context. Returns -EOPNOTSUPP if the
- * packet is not handled here.
- */
 int drbd_peer_write_control(struct drbd_connection *conn, u32 number,
 			    int volume, const union drbd_wire_body *body)
 {
-	if (number != DRBD_P_PEER_ACK)
-		return -EOPNOTSUPP;
 	return drbd_got_peer_ack(conn, body->dagtag.dagtag, body->dagtag.mask);
 }
 

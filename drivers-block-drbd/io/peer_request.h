@@ -99,8 +99,7 @@ int drbd_peer_write_control(struct drbd_connection *conn, u32 number,
 			    int volume, const union drbd_wire_body *body);
 u32 drbd_next_seq(struct drbd_peer_device *pd);
 void drbd_seq_update(struct drbd_peer_device *pd, u32 seq);
-void drbd_seq_seen(struct drbd_connection *conn, u32 number, int volume,
-		   const union drbd_wire_body *body);
+void drbd_seq_seen(struct drbd_connection *conn, int volume, u32 seq);
 
 /* remote_read.c */
 int drbd_peer_read_init(void);

@@ -170,7 +170,7 @@ static void drbd_peer_read_endio(struct bio *bio)
 	trace_drbd_peer_request_complete(pd, rd->id, rd->sector, rd->bytes,
 					 blk_status_to_errno(bio->bi_status));
 	if (rd->failed) {
-		drbd_err_ratelimited(rd->pd, "read for the peer failed: %llus +%u: %d\n",
+		drbd_err_ratelimited(rd->pd, "peer read failed: %llus +%u: %d\n",
 				     rd->sector, rd->bytes,
 				     blk_status_to_errno(bio->bi_status));
 		/* If the disk stays attached, only the bitmap records this. */

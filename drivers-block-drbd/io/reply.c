@@ -265,7 +265,7 @@ static void drbd_barrier_ack_apply(struct drbd_connection *conn,
  * It does drain and flush it, so the ack of a later epoch covers both. That is
  * why a superseded write is repeated too: there must be a later epoch.
  */
-static bool drbd_barrier_ack_skips(const struct drbd_barrier_check *check)
+static bool drbd_84_skipped_barrier_ack(const struct drbd_barrier_check *check)
 {
 	return check->refused && !check->not_sent &&
 	       !drbd_epoch_reached(check->epoch, check->nr);
@@ -286,7 +286,7 @@ again:
 	while (req && drbd_barrier_check_entry(check, req->iv.id, req->epoch,
 					       req->r.net[conn->node_id]))
 		req = drbd_log_next_write(req);
-	if (drbd_conn_is_84(conn) && drbd_barrier_ack_skips(check)) {
+	if (drbd_conn_is_84(conn) && drbd_84_skipped_barrier_ack(check)) {
 		drbd_barrier_ack_apply(conn, check);
 		drbd_barrier_ack_begin(check, check->nr, check->claimed);
 		goto again;
@@ -401,15 +401,9 @@ static int drbd_got_data_reply(struct drbd_connection *conn,
 	return rv;
 }
 
-/*
- * Data stream dispatch, in the receiver. Returns -EOPNOTSUPP if the packet is
- * not handled here.
- */
 int drbd_request_packet(struct drbd_connection *conn,
 			struct drbd_peer_device *pd, struct drbd_packet *p)
 {
-	if (p->kind->number != DRBD_P_DATA_REPLY)
-		return -EOPNOTSUPP;
 	return drbd_got_data_reply(conn, pd, p);
 }
 
@@ -490,8 +484,8 @@ static struct drbd_req *drbd_peer_ack_due_early(struct drbd_resource *res)
 	return NULL;
 }
 
-static bool drbd_peer_ack_next_held(struct drbd_resource *res, u64 *dagtag,
-				    u64 *nodes, u64 *sent)
+static bool drbd_peer_ack_next_early(struct drbd_resource *res, u64 *dagtag,
+				     u64 *nodes, u64 *sent)
 {
 	struct drbd_req *req;
 	bool found = false;
@@ -534,7 +528,7 @@ void drbd_peer_ack_work(struct work_struct *work)
 		if (pending)
 			drbd_peer_ack_send_all(res, dagtag, nodes, sent);
 	} while (!idle);
-	while (drbd_peer_ack_next_held(res, &dagtag, &nodes, &sent))
+	while (drbd_peer_ack_next_early(res, &dagtag, &nodes, &sent))
 		drbd_peer_ack_send_all(res, dagtag, nodes, sent);
 }
 
@@ -670,7 +664,7 @@ static void drbd_net_timeout_check(struct drbd_connection *conn)
 	case DRBD_TIMEOUT_NONE:
 		break;
 	case DRBD_TIMEOUT_NO_BARRIER:
-		drbd_warn(conn, "no barrier sent for long after a write to volume %d\n",
+		drbd_warn(conn, "P_BARRIER is overdue after a write to volume %d\n",
 			  volume);
 		break;
 	case DRBD_TIMEOUT_REQUEST:
@@ -678,7 +672,7 @@ static void drbd_net_timeout_check(struct drbd_connection *conn)
 		drbd_warn(conn,
 			  "failed to %s for volume %d within %u.%u s x %u\n",
 			  what == DRBD_TIMEOUT_REQUEST ? "finish a request" :
-			  "answer a barrier",
+			  "ack a barrier",
 			  volume, conn->conf.timeout / 10,
 			  conn->conf.timeout % 10, conn->conf.ko_count);
 		drbd_conn_lost(conn, DRBD_C_TIMEOUT);

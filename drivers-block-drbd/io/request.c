@@ -845,7 +845,7 @@ void drbd_req_unlock(struct drbd_resource *res, unsigned long irq)
 		rcu_read_lock();
 		conn = xa_load(&res->connections, __ffs64(bad));
 		if (conn) {
-			drbd_err(conn, "unexpected answer to a request\n");
+			drbd_err(conn, "unexpected reply to a request\n");
 			drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
 		}
 		rcu_read_unlock();

@@ -468,7 +468,7 @@ static int drbd_sender_send_batch(struct drbd_connection *conn, unsigned int n)
 		rv = rv ?: drbd_sender_send_request(conn, e);
 		e->error = rv;
 	}
-	/* To the earlier ones, a failure here is like a loss on the way. */
+	/* The earlier requests count as sent, and lost in transit. */
 	rv = drbd_send_flush_unlock(conn) ?: rv;
 	batch[n - 1].error = rv;
 	/* The peer's protocol lacks the packet; resync after a reconnect. */
@@ -592,7 +592,7 @@ static int drbd_sender_process_log(struct drbd_connection *conn)
 	int volume = DRBD_NO_VOLUME;
 	bool barrier = false;
 	struct drbd_req *next;
-	bool first = false;
+	bool send_dagtag = false;
 	unsigned int n = 0;
 	u64 dagtag = 0;
 	u32 space, nr;
@@ -613,7 +613,7 @@ static int drbd_sender_process_log(struct drbd_connection *conn)
 	}
 	if (out->want_dagtag) {
 		out->want_dagtag = false;
-		first = true;
+		send_dagtag = true;
 		dagtag = drbd_sender_start_dagtag(conn);
 		drbd_dagtag_connected(&out->sent, dagtag, res->dagtag.now);
 	}
@@ -634,13 +634,13 @@ static int drbd_sender_process_log(struct drbd_connection *conn)
 		if (barrier)
 			out->barrier_sent = get_jiffies_64();
 		if (!next && drbd_dagtag_send_idle(&out->sent)) {
-			first = true;
+			send_dagtag = true;
 			dagtag = out->sent.last;
 		}
 	}
 unlock:
 	spin_unlock_irq(&res->st.lock);
-	if (first)
+	if (send_dagtag)
 		rv = drbd_send_dagtag(conn, dagtag, 0);
 	if (n)
 		return drbd_sender_send_batch(conn, n) < 0 ? -EIO : 1;
@@ -749,9 +749,10 @@ static void drbd_ack_work(struct work_struct *work)
 				    out.ack_work));
 }
 
-static void drbd_sender_batch_timer(struct timer_list *timer)
+static void drbd_sender_barrier_timer(struct timer_list *timer)
 {
-	struct drbd_outgoing *out = timer_container_of(out, timer, soon);
+	struct drbd_outgoing *out =
+		timer_container_of(out, timer, barrier_timer);
 
 	kthread_queue_work(out->sender, &out->work);
 }
@@ -850,11 +851,12 @@ void drbd_senders_barrier(struct drbd_device *dev)
 	rcu_read_lock();
 	drbd_for_each_connection_rcu(res, i, conn) {
 		if (conn->out.up && conn->conf.tcp_cork &&
-		    conn->out.closed == now && list_empty(&dev->actlog.own))
-			timer_reduce(&conn->out.soon, now + 1);
+		    conn->out.epoch_closed == now &&
+		    list_empty(&dev->actlog.own))
+			timer_reduce(&conn->out.barrier_timer, now + 1);
 		else
 			res->senders_due |= drbd_node_mask(i);
-		conn->out.closed = now;
+		conn->out.epoch_closed = now;
 	}
 	rcu_read_unlock();
 }
@@ -912,7 +914,7 @@ int drbd_outgoing_init(struct drbd_connection *conn)
 	mutex_init(&conn->out.acking);
 	kthread_init_work(&conn->out.work, drbd_sender_work);
 	INIT_WORK(&conn->out.ack_work, drbd_ack_work);
-	timer_setup(&conn->out.soon, drbd_sender_batch_timer, 0);
+	timer_setup(&conn->out.barrier_timer, drbd_sender_barrier_timer, 0);
 	INIT_WORK(&conn->out.ahead_work, drbd_ahead_work);
 	conn->out.batch = kzalloc_obj(*conn->out.batch, GFP_NOIO);
 	if (!conn->out.batch)
@@ -964,14 +966,12 @@ void drbd_outgoing_stop(struct drbd_connection *conn)
 	spin_unlock_irq(&res->st.lock);
 	/* drbd_senders_wake() may still be about to queue the work. */
 	synchronize_rcu();
-	timer_delete_sync(&conn->out.soon);
+	timer_delete_sync(&conn->out.barrier_timer);
 	kthread_cancel_work_sync(&conn->out.work);
 	/* Wait for drbd_senders_run(). */
 	mutex_lock(&conn->out.sending);
 	mutex_unlock(&conn->out.sending);
 	cancel_work_sync(&conn->out.ahead_work);
-	/* A P_PEER_ACK for this connection must not go out on the next. */
-	flush_work(&res->peer_ack_work.work);
 	drbd_run_jobs(conn, &conn->out.jobs, true);
 	mutex_lock(&conn->out.acking);
 	drbd_run_jobs(conn, &conn->out.acks, true);
@@ -997,6 +997,8 @@ void drbd_outgoing_lost(struct drbd_connection *conn)
 	suspended = drbd_state_suspended(&res->st.s, DRBD_OLD);
 	drbd_req_walk(res, drbd_lost_walk_event(suspended), conn->node_id);
 	spin_unlock_irq(&res->st.lock);
+	/* A P_PEER_ACK for this connection must not go out on the next. */
+	flush_work(&res->peer_ack_work.work);
 }
 
 /*
@@ -1126,7 +1128,7 @@ void drbd_ahead_work(struct work_struct *work)
 	drbd_ahead_test_and_clear_congested(conn);
 	rv = drbd_change_end(&chg);
 	if (rv < DRBD_SS_SUCCESS)
-		drbd_warn_ratelimited(conn, "cannot go ahead: %s\n",
+		drbd_warn_ratelimited(conn, "cannot enter Ahead: %s\n",
 				      drbd_rv_text(rv));
 }
 

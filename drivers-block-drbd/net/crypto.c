@@ -30,6 +30,24 @@ static int drbd_alg_error(struct drbd_connection *conn, const char *name,
 	return PTR_ERR(tfm) == -ENOMEM ? -EAGAIN : -ECONNREFUSED;
 }
 
+/* Returns NULL for an empty name. Logs errors and returns an ERR_PTR(). */
+static struct crypto_shash *drbd_alg_alloc(struct drbd_connection *conn,
+					   const char *name)
+{
+	struct crypto_shash *tfm;
+
+	if (!name[0])
+		return NULL;
+	tfm = crypto_alloc_shash(name, 0, 0);
+	if (!IS_ERR(tfm)) {
+		if (crypto_shash_digestsize(tfm) <= DRBD_WIRE_MAX_DIGEST)
+			return tfm;
+		crypto_free_shash(tfm);
+		tfm = ERR_PTR(-EMSGSIZE);
+	}
+	return ERR_PTR(drbd_alg_error(conn, name, tfm));
+}
+
 /* Returns 1 if authentication is configured, 0 if not, or a negative errno. */
 int drbd_auth_begin(struct drbd_auth *auth, struct drbd_connection *conn)
 {
@@ -130,25 +148,6 @@ bool drbd_auth_check(struct drbd_auth *auth, struct drbd_connection *conn,
  * or modified while being sent. P_TRIM and P_ZEROES never have one.
  */
 
-/* Returns NULL for an empty name. Logs errors and returns an ERR_PTR(). */
-static struct crypto_shash *
-drbd_integrity_alloc_alg(struct drbd_connection *conn, const char *name)
-{
-	struct crypto_shash *tfm;
-
-	if (!name[0])
-		return NULL;
-	tfm = crypto_alloc_shash(name, 0, 0);
-	if (IS_ERR(tfm))
-		return ERR_PTR(drbd_alg_error(conn, name, tfm));
-	if (crypto_shash_digestsize(tfm) > DRBD_WIRE_MAX_DIGEST) {
-		drbd_err(conn, "digests of %s are too large\n", name);
-		crypto_free_shash(tfm);
-		return ERR_PTR(-ECONNREFUSED);
-	}
-	return tfm;
-}
-
 /* Set up both directions. Called by the receiver before any data is sent. */
 int drbd_integrity_begin(struct drbd_connection *conn)
 {
@@ -158,7 +157,7 @@ int drbd_integrity_begin(struct drbd_connection *conn)
 	mutex_lock(&conn->res->conf);
 	strscpy(name, conn->conf.integrity_alg);
 	mutex_unlock(&conn->res->conf);
-	tfm = drbd_integrity_alloc_alg(conn, name);
+	tfm = drbd_alg_alloc(conn, name);
 	if (IS_ERR(tfm))
 		return PTR_ERR(tfm);
 	conn->out.integrity = tfm;
@@ -168,7 +167,7 @@ int drbd_integrity_begin(struct drbd_connection *conn)
 /* Switch the algorithm for received data; an empty @name means none. */
 int drbd_integrity_set_rx_alg(struct drbd_connection *conn, const char *name)
 {
-	struct crypto_shash *tfm = drbd_integrity_alloc_alg(conn, name);
+	struct crypto_shash *tfm = drbd_alg_alloc(conn, name);
 
 	if (IS_ERR(tfm))
 		return PTR_ERR(tfm);
@@ -320,19 +319,6 @@ void drbd_integrity_recheck_tx(struct drbd_connection *conn, struct bio *bio,
  * whenever it changes. It cannot change while in use.
  */
 
-static struct crypto_shash *drbd_alg_alloc(const char *name)
-{
-	struct crypto_shash *tfm = *name ? crypto_alloc_shash(name, 0, 0) :
-					   NULL;
-
-	if (!IS_ERR_OR_NULL(tfm) &&
-	    crypto_shash_digestsize(tfm) > DRBD_WIRE_MAX_DIGEST) {
-		crypto_free_shash(tfm);
-		return ERR_PTR(-EMSGSIZE);
-	}
-	return tfm;
-}
-
 static int drbd_alg_check(struct drbd_cmd *cmd, const char *name,
 			  const char *what, bool keyed, int err)
 {
@@ -421,10 +407,10 @@ static int drbd_alg_replace(struct drbd_connection *conn,
 			    struct crypto_shash **at, const char *name,
 			    u8 *size)
 {
-	struct crypto_shash *tfm = drbd_alg_alloc(name);
+	struct crypto_shash *tfm = drbd_alg_alloc(conn, name);
 
 	if (IS_ERR(tfm))
-		return drbd_alg_error(conn, name, tfm);
+		return PTR_ERR(tfm);
 	down_write(&conn->algs.lock);
 	swap(*at, tfm);
 	*size = *at ? crypto_shash_digestsize(*at) : 0;

@@ -238,7 +238,7 @@ static const char *drbd_wire_verdict_text(enum drbd_wire_verdict verdict)
 	case DRBD_WIRE_WRONG_PEER_ID:
 		return "peer presented an unexpected node id";
 	case DRBD_WIRE_WRONG_OWN_ID:
-		return "peer expects another node id than mine";
+		return "peer expects a different local node id";
 	}
 	return "not agreed";
 }
@@ -473,7 +473,7 @@ static void drbd_got_ping_ack(struct drbd_connection *conn)
 	clear_bit(DRBD_CONN_PING_SENT, &conn->flags);
 	drbd_transport_set_rcvtimeo(conn->transport, DRBD_CONTROL_STREAM,
 				    READ_ONCE(conn->conf.ping_int) * HZ);
-	conn->pings++;
+	WRITE_ONCE(conn->pings, conn->pings + 1);
 	wake_up_all(&conn->wait);
 }
 
@@ -626,7 +626,7 @@ static bool drbd_send_timed_out(struct drbd_transport *transport,
 	if (drbd_conn_cstate(conn) < DRBD_C_CONNECTING ||
 	    stream == DRBD_CONTROL_STREAM || (ko_count && times >= ko_count))
 		return true;
-	drbd_info(conn, "takes no data for %u times %u.%u s\n", times,
+	drbd_info(conn, "send stalled for %u x %u.%u s\n", times,
 		  conn->conf.timeout / 10, conn->conf.timeout % 10);
 	queue_work(drbd_ping_wq, &conn->ping_work);
 	return false;

@@ -7,8 +7,6 @@
  * transports do not see fragments.
  */
 
-#include <linux/slab.h>
-
 #include "../meta/actlog.h"
 #include "../meta/metadata.h"
 #include "../meta/uuid_rules.h"
@@ -143,30 +141,20 @@ int drbd_send_packet_locked(struct drbd_connection *conn, u32 number,
 				  true);
 }
 
-static u32 drbd_twopc_packet_number(const struct drbd_twopc_msg *msg)
-{
-	switch (msg->cmd) {
-	case DRBD_TWOPC_PREPARE:
-		return msg->resize ? DRBD_P_TWOPC_PREP_RSZ :
-				     DRBD_P_TWOPC_PREPARE;
-	case DRBD_TWOPC_COMMIT:
-		return DRBD_P_TWOPC_COMMIT;
-	case DRBD_TWOPC_ABORT:
-		return DRBD_P_TWOPC_ABORT;
-	case DRBD_TWOPC_YES:
-		return DRBD_P_TWOPC_YES;
-	case DRBD_TWOPC_NO:
-		return DRBD_P_TWOPC_NO;
-	case DRBD_TWOPC_RETRY:
-		break;
-	}
-	return DRBD_P_TWOPC_RETRY;
-}
+static const u16 twopc_packet_numbers[] = {
+	[DRBD_TWOPC_PREPARE] = DRBD_P_TWOPC_PREPARE,
+	[DRBD_TWOPC_COMMIT] = DRBD_P_TWOPC_COMMIT,
+	[DRBD_TWOPC_ABORT] = DRBD_P_TWOPC_ABORT,
+	[DRBD_TWOPC_YES] = DRBD_P_TWOPC_YES,
+	[DRBD_TWOPC_NO] = DRBD_P_TWOPC_NO,
+	[DRBD_TWOPC_RETRY] = DRBD_P_TWOPC_RETRY,
+};
 
 int drbd_send_twopc(struct drbd_connection *conn,
 		    const struct drbd_twopc_msg *msg)
 {
 	bool v2 = conn->link.features & DRBD_FF_2PC_V2;
+	u32 number = twopc_packet_numbers[msg->cmd];
 	union drbd_wire_body body = {};
 
 	if (msg->cmd >= DRBD_TWOPC_YES) {
@@ -176,8 +164,8 @@ int drbd_send_twopc(struct drbd_connection *conn,
 			.primary_nodes = msg->primary_nodes,
 			.weak_nodes = msg->resize ? msg->size : msg->weak_nodes,
 		};
-		return drbd_send_packet(conn, drbd_twopc_packet_number(msg),
-					msg->volume, &body, NULL, 0);
+		return drbd_send_packet(conn, number, msg->volume, &body, NULL,
+					0);
 	}
 	body.twopc = (struct drbd_wire_twopc) {
 		.tid = msg->tid,
@@ -193,15 +181,13 @@ int drbd_send_twopc(struct drbd_connection *conn,
 	};
 	if (msg->cmd != DRBD_TWOPC_PREPARE && !msg->resize && !v2)
 		body.twopc.verdict = drbd_wire_twopc_verdict(body.twopc.change);
-	return drbd_send_packet(conn, drbd_twopc_packet_number(msg),
-				msg->volume, &body, NULL, 0);
+	if (msg->cmd == DRBD_TWOPC_PREPARE && msg->resize)
+		number = DRBD_P_TWOPC_PREP_RSZ;
+	return drbd_send_packet(conn, number, msg->volume, &body, NULL, 0);
 }
 
-/*
- * Decode a two-phase commit packet. @resize: it belongs to a resize
- * transaction. Returns false if @number is no such packet.
- */
-bool drbd_twopc_from_wire(u32 number, int volume, bool resize,
+/* Decode a two-phase commit packet. @resize: it belongs to a resize. */
+void drbd_twopc_from_wire(u32 number, int volume, bool resize,
 			  const union drbd_wire_body *body,
 			  struct drbd_twopc_msg *msg)
 {
@@ -209,30 +195,13 @@ bool drbd_twopc_from_wire(u32 number, int volume, bool resize,
 	const struct drbd_wire_twopc *req = &body->twopc;
 
 	*msg = (struct drbd_twopc_msg) { .volume = volume, .resize = resize };
-	switch (number) {
-	case DRBD_P_TWOPC_PREPARE:
-	case DRBD_P_TWOPC_PREP_RSZ:
-		msg->cmd = DRBD_TWOPC_PREPARE;
-		msg->resize = number == DRBD_P_TWOPC_PREP_RSZ;
-		break;
-	case DRBD_P_TWOPC_COMMIT:
-		msg->cmd = DRBD_TWOPC_COMMIT;
-		break;
-	case DRBD_P_TWOPC_ABORT:
-		msg->cmd = DRBD_TWOPC_ABORT;
-		break;
-	case DRBD_P_TWOPC_YES:
-		msg->cmd = DRBD_TWOPC_YES;
-		break;
-	case DRBD_P_TWOPC_NO:
-		msg->cmd = DRBD_TWOPC_NO;
-		break;
-	case DRBD_P_TWOPC_RETRY:
-		msg->cmd = DRBD_TWOPC_RETRY;
-		break;
-	default:
-		return false;
+	if (number == DRBD_P_TWOPC_PREP_RSZ) {
+		number = DRBD_P_TWOPC_PREPARE;
+		msg->resize = true;
 	}
+	while (msg->cmd < DRBD_TWOPC_RETRY &&
+	       twopc_packet_numbers[msg->cmd] != number)
+		msg->cmd++;
 	if (msg->cmd >= DRBD_TWOPC_YES) {
 		msg->tid = reply->tid;
 		msg->initiator = reply->initiator_node_id;
@@ -243,7 +212,7 @@ bool drbd_twopc_from_wire(u32 number, int volume, bool resize,
 			msg->size = reply->weak_nodes;
 		else
 			msg->weak_nodes = reply->weak_nodes;
-		return true;
+		return;
 	}
 	msg->tid = req->tid;
 	msg->flags = req->flags &
@@ -256,14 +225,13 @@ bool drbd_twopc_from_wire(u32 number, int volume, bool resize,
 		msg->size = req->user_size;
 		msg->mask = req->change.mask;
 		msg->value = req->change.val;
-		return true;
+		return;
 	}
 	msg->primary_nodes = req->primary_nodes;
 	if (resize)
 		msg->size = req->verdict;
 	else if (req->flags & DRBD_WIRE_HAS_REACHABLE)
 		msg->reachable_nodes = req->verdict;
-	return true;
 }
 
 int drbd_send_protocol(struct drbd_connection *conn)
@@ -511,24 +479,11 @@ int drbd_send_uuids(struct drbd_peer_device *pd, u64 flags)
 }
 
 static int __drbd_send_state(struct drbd_peer_device *pd,
-			     const struct drbd_state_vector *s,
-			     enum drbd_state_when when,
-			     enum drbd_node_role role)
+			     struct drbd_wire_state state)
 {
 	union drbd_wire_body body = {};
-	struct drbd_wire_state state;
-	unsigned int c, d;
 
 	lockdep_assert_held(&pd->state_mutex);
-	for (c = 0; c < s->nconn && s->conn[c].node_id != pd->conn->node_id;
-	     c++)
-		;
-	for (d = 0; d < s->ndev && s->dev[d].volume != pd->dev->volume; d++)
-		;
-	if (c == s->nconn || d == s->ndev)
-		return 0;
-	drbd_state_to_wire(s, d, c, when, &state);
-	state.role = role;
 	/*
 	 * DRBD 9.3 repeats the UUID comparison for each WFBitMapT of a crashed
 	 * Primary, and goes StandAlone if it has our bitmap by then. Hold this
@@ -563,40 +518,35 @@ int drbd_send_state(struct drbd_peer_device *pd,
 		    const struct drbd_state_vector *s,
 		    enum drbd_state_when when, enum drbd_node_role role)
 {
+	struct drbd_wire_state state;
+	unsigned int c = 0, d = 0;
+
+	while (c < s->nconn && s->conn[c].node_id != pd->conn->node_id)
+		c++;
+	while (d < s->ndev && s->dev[d].volume != pd->dev->volume)
+		d++;
+	if (c == s->nconn || d == s->ndev)
+		return 0;
+	drbd_state_to_wire(s, d, c, when, &state);
+	state.role = role;
 	guard(mutex)(&pd->state_mutex);
-	return __drbd_send_state(pd, s, when, role);
+	return __drbd_send_state(pd, state);
 }
 
 int drbd_send_current_state(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
-	struct drbd_state_conn conn = {};
-	struct drbd_state_dev *dev;
-	struct drbd_state_pd one = {};
-	struct drbd_state_vector s;
-	int c, d, rv = 0;
+	struct drbd_wire_state state = {};
+	int c, d;
 
-	dev = kmalloc_obj(*dev, GFP_NOIO | __GFP_NOFAIL);
 	guard(mutex)(&pd->state_mutex);
 	spin_lock_irq(&st->lock);
 	c = drbd_states_conn(st, pd->conn->node_id);
 	d = drbd_states_dev(st, pd->dev->volume);
-	if (c >= 0 && d >= 0) {
-		s = st->s;
-		conn = st->s.conn[c];
-		*dev = st->s.dev[d];
-		one = *drbd_state_pd(&st->s, d, c);
-		s.nconn = 1;
-		s.ndev = 1;
-		s.conn = &conn;
-		s.dev = dev;
-		s.pd = &one;
-	}
-	spin_unlock_irq(&st->lock);
 	if (c >= 0 && d >= 0)
-		rv = __drbd_send_state(pd, &s, DRBD_OLD, s.old.role);
-	kfree(dev);
-	return rv;
+		drbd_state_to_wire(&st->s, d, c, DRBD_OLD, &state);
+	spin_unlock_irq(&st->lock);
+	return c >= 0 && d >= 0 ? __drbd_send_state(pd, state) : 0;
 }
 
 /* Send our role; for a DRBD 9 peer, as a P_STATE without a volume. */

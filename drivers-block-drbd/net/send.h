@@ -34,7 +34,7 @@ int drbd_send_role(struct drbd_connection *conn, enum drbd_node_role role);
 int drbd_send_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak);
 int drbd_send_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag);
 
-bool drbd_twopc_from_wire(u32 number, int volume, bool resize,
+void drbd_twopc_from_wire(u32 number, int volume, bool resize,
 			  const union drbd_wire_body *body,
 			  struct drbd_twopc_msg *msg);
 

@@ -188,10 +188,10 @@ struct drbd_outgoing {
 	unsigned int nr_acks;
 	struct mutex acking;		/* held while sending @acks */
 	struct work_struct ack_work;	/* sends @acks */
-	/* sends packets held back for batching, if no other follows */
-	struct timer_list soon;
+	/* sends a deferred P_BARRIER if no write follows */
+	struct timer_list barrier_timer;
 	/* when a write completion last closed an epoch, in jiffies */
-	unsigned long closed;
+	unsigned long epoch_closed;
 	struct drbd_epoch_sender epoch;
 	/* tracks out-of-sync entries in the current epoch */
 	struct drbd_epoch_mix mix;

@@ -202,7 +202,6 @@ struct drbd_tcp_step drbd_tcp_step_accepted(bool data, bool control,
 	step.drop = (data || control) && !same_path;
 	step.replace = !step.drop &&
 		       (stream == DRBD_DATA_STREAM ? data : control);
-	step.coin = step.replace;
 	return step;
 }
 EXPORT_SYMBOL_GPL(drbd_tcp_step_accepted);

@@ -40,7 +40,6 @@ void drbd_addr_clear_port(struct sockaddr_storage *addr);
 struct drbd_tcp_step {
 	bool drop;	/* drop the held sockets of another path */
 	bool replace;	/* drop the held socket of the same stream */
-	bool coin;	/* decide randomly whether to connect again */
 	enum drbd_stream stream;
 };
 

@@ -201,8 +201,8 @@ static int drbd_tcp_wait_space(struct drbd_tcp_sock *s, enum drbd_stream stream,
 	return drbd_transport_aborted(t) ? -ECANCELED : 0;
 }
 
-static void drbd_tcp_congestion(struct drbd_tcp_sock *s,
-				enum drbd_stream stream)
+static void drbd_tcp_check_congested(struct drbd_tcp_sock *s,
+				     enum drbd_stream stream)
 {
 	struct sock *sk = s->sock->sk;
 
@@ -237,7 +237,7 @@ static int drbd_tcp_send(struct drbd_transport *t, enum drbd_stream stream,
 
 	if (!s)
 		return -ENOTCONN;
-	drbd_tcp_congestion(s, stream);
+	drbd_tcp_check_congested(s, stream);
 	while (msg_data_left(&msg)) {
 		n = drbd_tcp_send_some(s, &msg);
 		if (n > 0) {
@@ -249,7 +249,7 @@ static int drbd_tcp_send(struct drbd_transport *t, enum drbd_stream stream,
 			n = -EPIPE;
 		if (n != -EAGAIN || flags & DRBD_SEND_NOWAIT)
 			break;
-		drbd_tcp_congestion(s, stream);
+		drbd_tcp_check_congested(s, stream);
 		n = drbd_tcp_wait_space(s, stream, &since, &expired);
 		if (n)
 			break;
@@ -279,9 +279,6 @@ static void drbd_tcp_hint(struct drbd_transport *t, enum drbd_stream stream,
 		if (READ_ONCE(tcp_sk(sk)->write_seq) !=
 		    READ_ONCE(tcp_sk(sk)->snd_nxt))
 			tcp_sock_set_nodelay(sk);
-		break;
-	case DRBD_HINT_QUICKACK:
-		tcp_sock_set_quickack(sk, 2);
 		break;
 	}
 }

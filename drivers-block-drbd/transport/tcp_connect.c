@@ -212,7 +212,8 @@ static void tcp_setup_accepted(struct drbd_tcp_setup *d,
 		tcp_setup_cancel_attempt(d);
 	tcp_setup_hold(d, path, stream, s);
 	d->invited = true;
-	if (step.coin && get_random_u32_below(2))
+	/* Back off at random, or the attempts would cross again. */
+	if (step.replace && get_random_u32_below(2))
 		tcp_setup_attempt_later(d);
 	else
 		d->attempt_at = jiffies;
@@ -520,7 +521,7 @@ static unsigned long tcp_setup_earlier(unsigned long a, unsigned long b)
 	return time_before(a, b) ? a : b;
 }
 
-static long tcp_setup_sleep(struct drbd_tcp_setup *d)
+static long tcp_setup_next_timeout(struct drbd_tcp_setup *d)
 {
 	struct drbd_tcp_sock *s;
 	struct drbd_path *path;
@@ -551,7 +552,7 @@ static int tcp_setup_run(struct drbd_tcp_setup *d)
 			return -EAGAIN;
 		mutex_lock(&t->path_lock);
 		err = tcp_setup_step(d);
-		sleep = tcp_setup_sleep(d);
+		sleep = tcp_setup_next_timeout(d);
 		mutex_unlock(&t->path_lock);
 		if (err)
 			return err;

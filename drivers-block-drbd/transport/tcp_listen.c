@@ -212,19 +212,17 @@ drbd_tcp_listener_create(struct drbd_path *path)
 	err = kernel_listen(listener->sock, DRBD_TCP_BACKLOG);
 	if (!err)
 		return listener;
-	if (!drbd_tcp_listen_silent(err))
-		drbd_transport_err(path->transport, "%s failed, err = %d\n",
-				   step, err);
 	drbd_tcp_listener_free(listener);
-	return ERR_PTR(err);
+	goto log;
 
 fail_sock:
 	sock_release(listener->sock);
 fail:
+	kfree(listener);
+log:
 	if (!drbd_tcp_listen_silent(err))
 		drbd_transport_err(path->transport, "%s failed, err = %d\n",
 				   step, err);
-	kfree(listener);
 	return ERR_PTR(err);
 }
 

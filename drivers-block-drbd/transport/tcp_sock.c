@@ -118,7 +118,7 @@ struct socket *drbd_tcp_create_socket(struct drbd_path *path, const char **step,
 	return sock;
 }
 
-static struct drbd_tcp_sock *drbd_tcp_hooked(struct sock *sk)
+static struct drbd_tcp_sock *drbd_tcp_sock_from_sk(struct sock *sk)
 {
 	return __locked_read_sk_user_data_with_flags(sk, 0);
 }
@@ -180,7 +180,7 @@ static void drbd_tcp_data_ready(struct sock *sk)
 
 	trace_sk_data_ready(sk);
 	read_lock_bh(&sk->sk_callback_lock);
-	s = drbd_tcp_hooked(sk);
+	s = drbd_tcp_sock_from_sk(sk);
 	if (s && s->control) {
 		drbd_tcp_control_read(s);
 	} else if (s) {
@@ -200,7 +200,7 @@ static void drbd_tcp_state_change(struct sock *sk)
 	struct drbd_tcp_sock *s;
 
 	read_lock_bh(&sk->sk_callback_lock);
-	s = drbd_tcp_hooked(sk);
+	s = drbd_tcp_sock_from_sk(sk);
 	if (s) {
 		s->state_change(sk);
 		drbd_tcp_event(s->tcp);
@@ -220,7 +220,7 @@ static void drbd_tcp_write_space(struct sock *sk)
 	struct drbd_tcp_sock *s;
 
 	read_lock_bh(&sk->sk_callback_lock);
-	s = drbd_tcp_hooked(sk);
+	s = drbd_tcp_sock_from_sk(sk);
 	if (s) {
 		s->write_space(sk);
 		if (sk_stream_is_writeable(sk))

@@ -447,14 +447,6 @@ void drbd_transport_set_rcvtimeo(struct drbd_transport *t,
 }
 EXPORT_SYMBOL_GPL(drbd_transport_set_rcvtimeo);
 
-/*
- * Sending and receiving on a transport
- *
- * These are thin wrappers, with one indirect call in the hot path. Buffers are
- * copied. The pages of a bio are passed by reference if the network stack can
- * take references to them, which excludes slab pages.
- */
-
 /**
  * drbd_transport_recv() - receive from the data stream
  * @t: the transport
@@ -547,10 +539,7 @@ int drbd_transport_send_bio(struct drbd_transport *t, struct bio *bio,
 }
 EXPORT_SYMBOL_GPL(drbd_transport_send_bio);
 
-/*
- * Pass a hint about upcoming traffic. May sleep. The caller holds the send lock
- * of @stream, except for the receiver's DRBD_HINT_QUICKACK.
- */
+/* May sleep. The caller holds the send lock of @stream. */
 void drbd_transport_hint(struct drbd_transport *t, enum drbd_stream stream,
 			 enum drbd_hint hint)
 {

@@ -28,16 +28,10 @@
  *   locks nest outside, except those taken by its callbacks (see &struct
  *   drbd_transport_owner_ops).
  *
- * Provisions for other transports:
- * - Load balancing: each send call is one unit. A copied buffer (a header and
- *   what belongs to it) is never split; pages may be split at page boundaries.
- *   Paths that come and go are reported through path_event.
- * - RDMA: a send of at most %DRBD_SEND_COPY_MAX copied bytes is one message,
- *   and each page another. Hints may be ignored.
- * - TLS: the handshake is part of connect, after the first packets and before
- *   the streams are published, as net/handshake needs an unused socket. A
- *   transport without TLS must reject a &struct drbd_transport_conf that asks
- *   for it. With TLS, a work item delivers the control stream.
+ * A TLS handshake is part of connect, after the first packets and before the
+ * streams are published, as net/handshake needs an unused socket. With TLS, a
+ * work item delivers the control stream. A transport without TLS must reject a
+ * &struct drbd_transport_conf that asks for it.
  */
 #ifndef DRBD_TRANSPORT_H
 #define DRBD_TRANSPORT_H
@@ -88,8 +82,6 @@ enum drbd_hint {
 	DRBD_HINT_CORK,		/* batch what is sent */
 	DRBD_HINT_UNCORK,	/* send the batch and stop batching */
 	DRBD_HINT_PUSH,		/* send the batch, but stay corked */
-	/* ack received data now; no reply follows soon */
-	DRBD_HINT_QUICKACK,
 };
 
 /**
