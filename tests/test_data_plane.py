@@ -87,6 +87,7 @@ def test_protocols(cluster, protocol):
     finish(lab, resource)
 
 
+@long
 def test_resync_after_links_were_cut(cluster):
     """The primary goes on without one peer, then without the other; in the end nobody misses anything."""
     lab, resource = bring_up(cluster, options=QUORUM, disk=FAST)

@@ -92,6 +92,7 @@ def test_captures_have_the_last_packets(tmp_path):
         net.close()
 
 
+@pytest.mark.long
 def test_machines_links_and_disks(cluster):
     """Three nodes, two networks: cut, shape, pause, kill, reboot, disk faults."""
     lab = cluster(3, disks=(16 * MIB,), nics=2, start=False,

@@ -7,7 +7,7 @@ import os
 import re
 import time
 
-from test_control_plane import bring_up, disks, finish, skip_initial_sync, view, wait_view
+from test_control_plane import bring_up, disks, finish, long, skip_initial_sync, view, wait_view
 
 from drbdlab import MIB
 from drbdlab.workload import Fio
@@ -198,6 +198,7 @@ done
 """
 
 
+@long
 def test_readers_under_load(cluster):
     """Everything is read all the time while objects come and go under load, with all tracepoints on."""
     lab, resource = bring_up(cluster, disk=FAST)

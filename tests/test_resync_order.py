@@ -80,8 +80,8 @@ def test_initial_sync_of_two_targets(cluster, source, meshed):
     finish(lab, resource)
 
 
-@pytest.mark.parametrize("away, primary", [("all", None), ("source", None), pytest.param("all", 0, marks=long),
-                                           pytest.param("all", 2, marks=long)])
+@pytest.mark.parametrize("away, primary", [("all", None), pytest.param("source", None, marks=long),
+                                           pytest.param("all", 0, marks=long), pytest.param("all", 2, marks=long)])
 def test_full_sync_unseen_by_a_third_node(cluster, away, primary):
     """No P_PEERS_IN_SYNC covers a node that is not connected to the source. It needs no resync all the same."""
     lab, resource = bring_up(cluster, disk=FAST)

@@ -37,7 +37,7 @@ def protocol_of(resource, node, peer):
     return next(c["net"]["protocol"] for c in shown["connections"] if c["_peer_node_id"] == peer)
 
 
-@pytest.mark.parametrize("volumes", [pytest.param(3, marks=long), 8])
+@pytest.mark.parametrize("volumes", [3, pytest.param(8, marks=long)])
 def test_many_volumes(cluster, volumes):
     """The volumes of a resource are synced, written and compared at the same time."""
     lab = cluster(3, engine="9", disks=(DISKS[0] * 2,))
@@ -55,6 +55,7 @@ def test_many_volumes(cluster, volumes):
     finish(lab, resource)
 
 
+@long
 def test_mixed_protocols(cluster):
     """Each peer has a protocol of its own, changed while it is connected."""
     lab, resource = bring_up(cluster, 4, disk=FAST)

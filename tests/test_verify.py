@@ -107,6 +107,7 @@ def test_verify_while_applications_write(cluster):
     finish(lab, resource)
 
 
+@long
 def test_verify_in_parts(cluster):
     """A verify stops where it is told to, and goes on from there; so it does after an interruption."""
     lab, resource = filled(cluster, 2)

@@ -48,7 +48,9 @@ compile_driver() {
 use_lab_kernel() {
 	# shellcheck disable=SC2153  # BUILD is of common.sh
 	OUT=$BUILD/k/$1 KBUILD=()
-	[[ $1 != uml* ]] || KBUILD=(ARCH=um "CFLAGS_vector_kern.o=-include $KCONFIG/uml-vector.h" "CFLAGS_irq.o=-include $KCONFIG/uml-irq.h")
+	[[ $1 = uml* ]] || return 0
+	KBUILD=(ARCH=um "CFLAGS_vector_kern.o=-include $KCONFIG/uml-vector.h" "CFLAGS_irq.o=-include $KCONFIG/uml-irq.h"
+		CFLAGS_{qspinlock,qrwlock,osq_lock,mutex,rwsem}".o=-include $KCONFIG/uml-yield.h")
 	[ "$1" = uml-kasan ] || return 0
 	# KASAN would slow down the whole kernel and its build: it watches only the driver. Make expands this for each object.
 	KBUILD+=("KASAN_SANITIZE=\$(if \$(filter $DRIVER/%,\$(filter-out $DRIVER/tests/%,\$@)),y,n)")
