@@ -5,6 +5,7 @@ Unless the caller names the patch:
  - a new line goes with the lines around it;
  - a new definition goes to the first patch that uses it;
  - nothing comes before the definitions that it uses. Until then the series keeps the old lines.
+Edits that would break an earlier state wait, with those that depend on them, until their definitions are complete.
 A definition that only moves, also to another file, keeps the owners of its lines.
 """
 
@@ -73,8 +74,8 @@ def statements(removed, added, function):
 class Absorption:
     """One run over all changed files."""
 
-    def __init__(self, series, changed, named):
-        self.series, self.named = series, named
+    def __init__(self, series, changed, named, complaints):
+        self.series, self.named, self.complaints = series, named, complaints
         self.hunks = []
         self.old = {path: units(path, lines) for path, lines in series.files.items()}
         self.new = {path: units(path, [Line(text, NEVER) for text in split_lines(content)])
@@ -218,6 +219,28 @@ class Absorption:
             if hunk.owner is NEVER:
                 hunk.owner = max(fallback[hunk], hunk.earliest)
 
+    def postpone(self, symbols):
+        """Give the edits behind each complaint, and all that they share a changed declaration with, to one late patch."""
+        by_unit, linked = collections.defaultdict(list), collections.defaultdict(set)
+        unit_of = {line: hunk.unit for hunk in self.hunks for line in hunk.added + hunk.removed}
+        names = collections.defaultdict(set)
+        for hunk in self.hunks:
+            by_unit[hunk.unit].append(hunk)
+            for name in {name for line in hunk.added + hunk.removed for name in used_names(hunk.path, line.text)}:
+                names[name.lstrip(".")].add(hunk.unit)
+                for other in {unit_of[line] for line in symbols.definitions(hunk.path, hunk.unit, name) if line in unit_of}:
+                    linked[hunk.unit].add(other)
+                    linked[other].add(hunk.unit)
+        for complaint in self.complaints:
+            group = list(names[complaint.name] or {hunk.unit for hunk in self.hunks if hunk.path == complaint.path})
+            for unit in group:
+                group += linked[unit].difference(group)
+            hunks = [hunk for unit in group for hunk in by_unit[unit]]
+            patches = [patch for unit in group for line in unit.lines for patch in (line.first, line.last) if patch is not NEVER]
+            late = max([*patches, *(hunk.owner for hunk in hunks), self.series.patches[max(complaint.index, 0)]])
+            for hunk in hunks:
+                hunk.owner = late
+
     def keep_definitions_in_use(self, files, symbols):
         """A deleted definition stays as long as lines that a later patch removes need it."""
         deleted = {line: hunk for hunk in self.hunks for line in hunk.removed}
@@ -269,6 +292,7 @@ class Absorption:
                 hunk.owner = max(self.named, hunk.earliest)
         else:
             self.infer_owners(symbols)
+            self.postpone(symbols)
         settle(self.hunks, lambda hunk: max(other.owner for other in (hunk, *hunk.needs)))
         for hunk in self.hunks:
             if hunk.owner is BASE:
@@ -309,7 +333,10 @@ def free_separators(file_units: list[Unit], birth):
             leading.first = birth
 
 
-def absorb(series, sources, named=None):
-    """Make the series end in `sources` (path -> text, empty for no file). Returns the hunks."""
+def absorb(series, sources, named=None, complaints=()):
+    """Make the series end in `sources` (path -> text, empty for no file). Returns the hunks.
+
+    complaints: what was wrong with earlier attempts.
+    """
     changed = {path: text for path, text in sources.items() if text != series.final_text(path)}
-    return Absorption(series, changed, named).run() if changed else []
+    return Absorption(series, changed, named, complaints).run() if changed else []

@@ -55,6 +55,8 @@ class Unit:
             if found:
                 self.kind, self.name = kind, found[1]
                 break
+        if re.fullmatch(r"\s*(struct|union|enum) \w+;\s*", code):    # a forward declaration defines nothing
+            self.kind = self.name = ""
         self.static = code.lstrip().startswith("static")
         if code.strip() == "#include":    # the name of the file is a literal
             code = self.content[-1].text

@@ -199,7 +199,9 @@ def test_edit_that_breaks_an_earlier_state_moves_on(repo):
     repo.series("export", "--patch", "add verify")
     repo.edit("io.c", "look(struct request *req)\n{\n\treturn req->sector;", "look(int sector)\n{\n\treturn sector;")
     repo.edit("io.c", "look(req);", "look(req->sector);")
-    assert "so all edits go to" in repo.series("export")
+    repo.edit("io.c", "return 1;", "return 2;")
+    assert "go to a later patch" in repo.series("export")
+    assert repo.having("+\treturn 2;") == ["add flush"], "an unrelated edit stays in its patch"
     assert repo.having("+static int look(int") == ["add verify"]
 
 

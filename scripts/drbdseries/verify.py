@@ -4,7 +4,18 @@ import collections
 import re
 
 from .csource import Symbols, braces, code_of, declared_names, line_code, reference_pattern, referenced_file, units, used_names
-from .model import BASE, is_c
+from .model import BASE, NEVER, is_c
+
+ENUMERATOR = re.compile(r"^\t([A-Z_0-9]+)\s*[,=]")
+
+
+class Complaint(str):
+    """A sentence on a broken state: of the file `path`, over the identifier `name`, until the patch at `index`."""
+
+    def __new__(cls, text, path, name="", until=NEVER):
+        self = super().__new__(cls, text)
+        self.path, self.name, self.index = path, name.lstrip("."), BASE.index if until is NEVER else until.index
+        return self
 
 
 def removed_declarations(files):
@@ -13,7 +24,7 @@ def removed_declarations(files):
     for path, file_units in files.items():
         for line in (line for unit in file_units for line in unit.lines if not line.final and is_c(path)):
             code = line_code(line.text)
-            for name in re.findall(r"\w+", code) if code[:1].strip() else declared_names(code):
+            for name in re.findall(r"\w+", code) if code[:1].strip() else declared_names(code) or ENUMERATOR.findall(code):
                 found[None if path.endswith(".h") else path, name].append(line)
     return found
 
@@ -31,9 +42,10 @@ def inspect(series):
                 if line.blank or line.last <= line.first:
                     continue
                 if line.first < head and line.final:
-                    errors[line] = f"{line.first} would change {path} before {head} adds it"
+                    errors[line] = Complaint(f"{line.first} would change {path} before {head} adds it", path)
                 elif closing and line.first < closing[-1].first and line.final:
-                    errors[line] = f"{line.first} would change {unit.name} in {path} before {closing[-1].first} adds it"
+                    errors[line] = Complaint(f"{line.first} would change {unit.name} in {path} before "
+                                             f"{closing[-1].first} adds it", path)
                 for name in used_names(path, line.text):
                     lines = symbols.definitions(path, unit, name)
                     if not line.final:
@@ -42,29 +54,31 @@ def inspect(series):
                     birth = min((other.first for other in lines), default=BASE)
                     # The compiler checks the final lines; nothing checks the others against a changed declaration.
                     uses[line, path, name] = bool(lines) and birth <= line.first if line.final else {
-                        re.sub(r"=.*|^(#define \w+)\s.*", r"\1", other.text) for other in lines
+                        re.sub(r"=.*|^(#define \w+)\s.*", r"\1", line_code(other.text)).rstrip() for other in lines
                         if other.first <= line.first < other.last}
                     if line.first < birth:
-                        warnings[line] = f"{line.first} uses {name.lstrip('.')} in {path} before {birth} adds it"
+                        warnings[line] = Complaint(f"{line.first} uses {name.lstrip('.')} in {path} before {birth} adds it",
+                                                   path, name, birth)
         balance = braces(code_of(series.final_text(path)))
         for patch, text in series.versions(path) if is_c(path) else ():
             if braces(code_of(text)) != balance:
-                errors[path, patch] = f"{patch} would leave unbalanced braces in {path}"
+                errors[path, patch] = Complaint(f"{patch} would leave unbalanced braces in {path}", path)
             elif re.search(r"\*/|^\s*\* @\w+:|^ \*( |$)", code_of(text), re.M):
-                errors[path, patch] = f"{patch} would leave a part of a comment outside of one in {path}"
+                errors[path, patch] = Complaint(f"{patch} would leave a part of a comment outside of one in {path}", path)
     return errors, warnings, uses
 
 
 def compare(before, after):
-    """(errors, warnings) that an operation has caused, as sentences."""
+    """(errors, warnings) that an operation has caused, as Complaints."""
     errors, warnings = ([text for key, text in new.items() if key not in old] for old, new in zip(before[:2], after))
     for (line, path, name), now in after[2].items():
         was = before[2].get((line, path, name))
         if was and not now:
-            warnings.append(f"{line.first} uses {name.lstrip('.')} in {path}, which does not exist at that point")
+            warnings.append(Complaint(f"{line.first} uses {name.lstrip('.')} in {path}, which does not exist at that point",
+                                      path, name, line.last))
         elif isinstance(was, set) and was and not was & now:
-            warnings.append(f"{line.first} uses {name.lstrip('.')}, whose declaration has changed, in a line of "
-                            f"{path} that {line.last} removes: check with scripts/bisect")
+            warnings.append(Complaint(f"{line.first} uses {name.lstrip('.')}, whose declaration has changed, in a line of "
+                                      f"{path} that {line.last} removes: check with scripts/bisect", path, name, line.last))
     return errors, list(dict.fromkeys(warnings))
 
 
