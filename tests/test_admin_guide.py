@@ -68,7 +68,8 @@ def install(nodes, config):
     """The resource file of the page, and timeouts that a busy host can meet."""
     patient = " ".join(f"{key} {value};" for key, value in NET.items() if key in ("ping-timeout", "connect-int"))
     for node in nodes:
-        node.write_file("/etc/drbd.conf", f"global {{ usage-count no; }}\ncommon {{ net {{ {patient} }} }}\n"
+        node.write_file("/etc/drbd.conf", f"global {{ usage-count no; cmd-timeout-short 120; }}\n"
+                        f"common {{ net {{ {patient} }} }}\n"
                         'include "/etc/drbd.d/*.res";\n')
         node.write_file("/etc/drbd.d/r0.res", config)
         node.sh("mkdir -p /run/mnt")
