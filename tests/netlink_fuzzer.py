@@ -141,10 +141,10 @@ class Dialect:
         is_result = body[6:8] == struct.pack("H", 3) and body[0] < 32
         return "refused" if is_result and struct.unpack_from("I", body, 8)[0] < 29 else "ok"
 
-    def ask(self, name, values):
+    def ask(self, name, values, user=0):
         """A message as it should be; the replies."""
         command = self.commands[name]
-        with new_socket() as sock:
+        with new_socket(user) as sock:
             return exchange(sock, self.id, REQUEST | DUMP * command["dump"],
                             self.head(name, values.get("minor", UNSET)) + pack(self.attrs(command["attrs"], values, None)))
 
@@ -297,7 +297,8 @@ def main():
     seed, count = sys.argv[1], int(sys.argv[2])
     drbd2, other = map(Dialect, json.load(sys.stdin))
     metadata = {dialect: new_metadata(dialect.metadata) for dialect in (drbd2, other)}
-    counts = collections.Counter()
+    counts = collections.Counter(f"{dialect.name} {name} {dialect.outcome(dialect.ask(name, SPARE, NOBODY))}"
+                                 for dialect in (drbd2, other) for name, command in dialect.commands.items() if command["changes"])
     for number in range(-(-count // PER_ROUND)):
         with open("/dev/kmsg", "w", encoding="ascii") as log:
             log.write(f"fuzzer: seed {seed}, round {number}\n")

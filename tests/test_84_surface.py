@@ -37,7 +37,8 @@ def connected(lab, resource):
     resource.create_md()
     resource.up()
     resource.wait(lab[0], cstate="Connected")
-    lab[0].sh("drbdsetup new-current-uuid 0 --clear-bitmap")
+    for minor, _, _ in resource.volumes:
+        lab[0].sh(f"drbdsetup new-current-uuid {minor} --clear-bitmap")
     resource.wait_synced()
 
 
@@ -194,10 +195,13 @@ AGENT = ("PATH=/tmp/bin:$PATH OCF_FUNCTIONS_DIR=/tmp/bin OCF_RESKEY_drbd_resourc
 
 @pytest.mark.long
 def test_84_pacemaker(cluster):
-    """The resource agent gives the same results and scores; crm-fence-peer.sh places and removes its constraint."""
+    """With two volumes, the resource agent gives the same results and scores; crm-fence-peer.sh places and removes
+    its constraint."""
     handlers = {event: f'"PATH=/tmp/bin:$PATH /usr/lib/drbd/crm-{what}-peer.sh"'
                 for event, what in (("fence-peer", "fence"), ("after-resync-target", "unfence"))}
     lab, resource = pair(cluster, OLD, running=2, disk={**FAST, "fencing": "resource-only"}, handlers=handlers)
+    resource.volumes.append((1, "/dev/vdb", "internal"))
+    resource.install()
     for node in lab:
         for name, text in PACEMAKER.items():
             node.write_file(f"/tmp/bin/{name}", text)

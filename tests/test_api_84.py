@@ -8,7 +8,8 @@ import pytest
 
 from conftest import DISKS
 from drbdlab import Resource
-from test_drbd2 import INTERNAL, MINOR, Ynl, live
+from test_drbd2 import INTERNAL, MINOR, Ynl, address, live
+from test_peers_84 import mixed_pair
 
 SETUP = "/lib/drbd/drbdsetup-84"
 
@@ -63,11 +64,12 @@ A s pause-sync 0
 A s resume-sync 0
 A s resume-sync 0
 A s role 0; s state 0; s cstate 0; s dstate 0; s sh-status 0
-A s get-gi 0
+A s get-gi 0; s show-gi 0
 A s check-resize 0
 A s primary 0 --force
 A s get-gi 0
 A dd if=/dev/urandom of=/dev/drbd0 bs=64k count=2 oflag=direct status=none
+A cp /usr/bin/head /tmp/systemd-udevd; /tmp/systemd-udevd -c1 /dev/drbd0 >/dev/null
 A exec 9</dev/drbd0; s secondary 0
 A exec 9</dev/drbd0; s down r0
 A s detach 0
@@ -90,9 +92,13 @@ A s connect r0 $A:7000 $B:7000 --verify-alg=none
 A s connect r0 $A:7000 $B:7000 --csums-alg=none
 A s connect r0 $A:7000 $B:7000 --data-integrity-alg=none
 A s connect r0 $A:7000 $B:7000 --cram-hmac-alg=none --shared-secret=x
+A s connect r0 $A:7000 $B:7000 --alternate-address=$A:7001 --alternate-peer-address=$B:7001
 A s connect r0 $A:7000 $B:7000 $NET_OPTIONS
 A setpriv --reuid=65534 $SETUP show r0
 A setpriv --reuid=65534 $SETUP detach 0
+A setpriv --bounding-set=-net_admin $SETUP suspend-io 0
+A setpriv --bounding-set=-sys_admin $SETUP resume-io 0
+A s status r0 --statistics --color=always | sed 's/:[0-9]\\+/:N/g'
 A s connect r0 $A:7000 $B:7000
 A s connect r0 $A:7001 $B:7000
 A s connect r0 $A:7001 $B:7001
@@ -105,7 +111,7 @@ A s down r1
 A s wait-connect 0 --wfc-timeout=1 --degr-wfc-timeout=1 --outdated-wfc-timeout=1
 A s net-options $A:7000 $B:7000 --ko-count=9
 A s net-options $A:7000 $B:7000 --protocol=C
-!A s net-options $A:7000 $B:7000 --unplug-watermark=16 && s show r0 | grep -q unplug-watermark
+A s net-options $A:7000 $B:7000 --unplug-watermark=16
 A s net-options $A:7000 $B:7000 --set-defaults --protocol=B
 A s disconnect $A:7000 $B:7000
 A s disconnect $A:7000 $B:7000
@@ -199,12 +205,48 @@ A adm down r0
 B adm down r0
 """
 
+# Two volumes, as drbdadm goes through them one by one. Then the nodes know each other by addresses that their
+# connections do not come from, as behind NAT.
+VOLUMES = """
+AB edit 's/protocol C;/& unplug-watermark 16;/; s/c-plan-ahead 0;/& max-bio-bvecs 64;/'
+AB edit 's,volume 0 .*,& volume 1 { device minor 1; disk /dev/vdb; meta-disk internal; },'
+AB adm --force create-md r0
+AB adm up r0
+AB adm -d adjust r0
+A adm primary r0
+A adm primary --force r0
+A adm role r0; adm dstate r0; adm sh-status r0
+B adm primary r0
+A dd if=/dev/urandom of=/dev/drbd1 bs=64k count=2 oflag=direct status=none
+A exec 9</dev/drbd0 8</dev/drbd1; adm secondary r0
+A adm secondary r0
+B adm primary r0
+A adm detach r0/1
+A adm adjust r0
+A adm invalidate r0/1
+A adm disconnect r0
+B dd if=/dev/urandom of=/dev/drbd1 bs=64k count=2 oflag=direct status=none
+A adm outdate r0
+A adm primary r0
+A adm connect --tentative r0
+A adm disconnect r0
+B adm disconnect r0
+A ip address add 10.77.0.11/24 dev $(ip -o address show to $A | cut -d' ' -f2)
+B ip address add 10.77.0.12/24 dev $(ip -o address show to $B | cut -d' ' -f2)
+A s connect r0 0.0.0.0:7000 10.77.0.12:7000 --ping-timeout=100 --timeout=90
+B s connect r0 0.0.0.0:7000 10.77.0.11:7000 --ping-timeout=100 --timeout=90
+AB s wait-connect 1 --wait-after-sb
+B adm secondary r0
+A adm down r0
+B adm down r0
+"""
+
 ENVIRONMENT = f"""SETUP={SETUP} A=10.77.0.1 B=10.77.0.2 A6=fd77::1 B6=fd77::2
 DISK_OPTIONS="--on-io-error=pass_on --fencing=resource-only --disk-barrier=no --disk-flushes=no --disk-drain=no \
 --md-flushes=no --resync-rate=5M --al-extents=211 --al-updates=no --discard-zeroes-if-aligned=no \
 --disable-write-same --c-plan-ahead=3 --c-delay-target=4 --c-fill-target=1M --c-max-rate=6M --c-min-rate=1M \
---disk-timeout=5000 --read-balancing=64K-striping --max-bio-bvecs=0 --rs-discard-granularity=0"
-NET_OPTIONS="--protocol=A --timeout=70 --max-epoch-size=99 --max-buffers=555 --unplug-watermark=128 \
+--disk-timeout=5000 --read-balancing=64K-striping --max-bio-bvecs=64 --rs-discard-granularity=0"
+NET_OPTIONS="--protocol=A --timeout=70 --max-epoch-size=99 --max-buffers=555 --unplug-watermark=44 \
 --connect-int=11 --ping-int=12 --sndbuf-size=1M --rcvbuf-size=2M --ko-count=3 --cram-hmac-alg=sha1 \
 --shared-secret=hush --after-sb-0pri=discard-local --after-sb-1pri=consensus --after-sb-2pri=violently-as0p \
 --always-asbp --rr-conflict=call-pri-lost --ping-timeout=13 --data-integrity-alg=sha1 --tcp-cork=no \
@@ -259,8 +301,6 @@ PASSING = [
 RESULTS = {
     # 8.4 stores a size that the disk does not have, and then cannot attach it with that option.
     "!A s resize 0 --size=1G": (0, 10),
-    # The option has no effect in either driver; we do not store it.
-    "!A s net-options $A:7000 $B:7000 --unplug-watermark=16 && s show r0 | grep -q unplug-watermark": (0, 1),
     # 8.4 reports success to the handler that fences it, but a connected disk stays UpToDate.
     "!B adm outdate r0": (0, 20),
 }
@@ -382,7 +422,7 @@ def transcript(lab, script):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("script", [ALONE, TOGETHER], ids=["alone", "together"])
+@pytest.mark.parametrize("script", [ALONE, TOGETHER, VOLUMES], ids=["alone", "together", "volumes"])
 def test_same_as_84(cluster, script):
     """The same commands, mistakes and failures lead to the same with the base kernel's 8.4 driver and with ours."""
     def record(lab):
@@ -447,6 +487,33 @@ def test_two_families_at_once(cluster):
     assert len(set(pair.data_checksums())) == 1
     pair.down()
     lab.all("modprobe -r drbd")
+
+
+@pytest.mark.long
+def test_84_peer_by_drbd2(cluster):
+    """What drbd-utils 9.36 make of an 8.4 installation: its disk and its peer, driven through drbd2 alone."""
+    lab, pair = mixed_pair(cluster, "v08")
+    node, peer = lab
+    pair.down([node])
+    pair.primary(peer)
+    pair.scribble(peer)
+    pair.secondary(peer)
+    node.sh("drbdadm apply-al r0")
+    one, to = Ynl(node, {}), {"peer-node-id": 0}
+    one.do("resource-new", resource_opts={"node-id": 2 ** 32 - 1, "drbd8-compat-mode": 1})
+    one.do("device-new", {"minor": 0, "volume": 0})
+    one.do("device-attach", {"minor": 0},
+           disk_conf={"backing-dev": "/dev/vda", "meta-dev": "/dev/vda", "meta-dev-idx": INTERNAL, "unplug-watermark": 16})
+    one.do("connection-new", to, net_conf={"connection-name": "peer", "ping-timeo": 100})
+    one.do("path-new", {**to, "my-address": address(lab.address(0), 7000), "peer-address": address(lab.address(1), 7000)})
+    one.do("connection-connect", to)
+    pair.identical()
+    one.do("resource-primary")
+    pair.scribble(node, seek=100)
+    one.do("resource-secondary")
+    pair.identical()
+    one.do("resource-down")
+    one.ask(end=True)
 
 
 def test_84_mode_by_drbd2(cluster):

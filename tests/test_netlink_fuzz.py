@@ -100,4 +100,5 @@ def test_netlink_fuzz(cluster, engine, other):
               for outcome in ["ok"] + ["EPERM"] * command["changes"]
               if (key := f"{dialect['name']} {name} {outcome}") not in counts]
     print("never:", missed)
+    assert not [key for key in missed if key.endswith("EPERM")]
     assert len(missed) < len(dialects[1]["commands"]) // 4, missed

@@ -570,6 +570,56 @@ def test_84_volumes(cluster, kind):
 
 
 @long
+@pytest.mark.parametrize("number", [0, 1])
+def test_84_volumes_forced(cluster, number):
+    """drbdadm forces one new volume after the other, on a node that has one role for both or on its 8.4 peer."""
+    lab, pair = mixed_pair(cluster, "v08", sync=False, volumes=((0, "/dev/vda"), (1, "/dev/vdb")))
+    for disk in "/dev/vda", "/dev/vdb":
+        pair.scribble(lab[number], device=disk)
+    wanted = [pair.data_checksums(volume, nodes=[lab[number]]) * 2 for volume in range(2)]
+    pair.primary(lab[number], force=True)
+    pair.synced()
+    pair.expect(lab[1 - number], "Connected Secondary/Primary")
+    assert [pair.data_checksums(volume) for volume in range(2)] == wanted
+
+
+@long
+def test_84_stacked(cluster):
+    """Three nodes in the way of 8.4: a second resource on top of the first, which moves with it."""
+    lab = cluster(3, engine=["9v1", "9v1", "84"], disks=DISKS, capture=False)
+    a, b, c = lab
+    lower = Pair(lab, nodes=[a, b], options={"net": NET, "disk": FAST})
+    lower.install()
+    floating = "10.77.0.100"
+    for node in lab:
+        node.write_file("/etc/drbd.d/r0.res", lower.config())
+        node.write_file("/etc/drbd.d/top.res", f"""resource top {{
+            net {{ ping-timeout 100; connect-int 2; }}
+            disk {{ c-plan-ahead 0; resync-rate 100M; }}
+            stacked-on-top-of r0 {{ device minor 10; address {floating}:7010; }}
+            on {c.name} {{ device minor 10; disk /dev/vda; meta-disk internal; address {lab.address(2)}:7010; }}
+        }}""")
+    c.write_file("/etc/drbd.conf", a.sh("cat /etc/drbd.conf"))
+    lower.create_md()
+    lower.up()
+    lower.primary(a, force=True)
+    lower.synced()
+    a.sh("drbdadm --stacked --force create-md top")
+    c.sh("modprobe drbd && drbdadm --force create-md top && drbdadm up top")
+    for node, force in (a, "--force"), (b, ""):
+        address = f"{floating}/24 dev $(ip -o address show to {lab.address(node.number)} | cut -d' ' -f2)"
+        lower.primary(node)
+        c.sh("ip neighbour flush all")
+        node.sh(f"ip address add {address} && drbdadm --stacked up top && drbdadm --stacked primary {force} top")
+        node.wait_until("grep -q '10: cs:Connected .* ds:UpToDate/UpToDate' /proc/drbd")
+        lower.scribble(node, 512, seek=node.number * 256, device="/dev/drbd10")
+        node.sh(f"sync /dev/drbd10 && drbdadm --stacked down top && ip address del {address}")
+        lower.secondary(node)
+    assert len(set(lab.all("dd if=/dev/vda bs=1M count=4 iflag=direct status=none | md5sum"))) == 1
+    c.sh("drbdadm down top")
+
+
+@long
 @pytest.mark.parametrize("kind, number", [("v08", 0), ("v08", 1), ("v09", 1), ("own", 0)])
 @pytest.mark.parametrize("start", ["primary --force", "new-current-uuid --clear-bitmap"], ids=["force", "clear"])
 def test_84_volume_added_to_primary(cluster, kind, number, start):

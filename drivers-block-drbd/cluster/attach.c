@@ -660,7 +660,9 @@ static enum drbd_rv drbd_attach_negotiate(struct drbd_attach_ctx *a)
 int drbd_disk_conf_supported(struct drbd_cmd *cmd,
 			     const struct drbd_disk_conf *conf)
 {
-	if (conf->unplug_watermark == DRBD_UNPLUG_WATERMARK)
+	/* A configuration that worked with 8.4 must keep working. */
+	if (conf->unplug_watermark == DRBD_UNPLUG_WATERMARK ||
+	    drbd_resource_is_84(cmd->device->res))
 		return DRBD_NO_ERROR;
 	drbd_cmd_text(cmd,
 		      "unplug-watermark: %u is not supported, only the default",

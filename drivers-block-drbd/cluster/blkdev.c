@@ -210,7 +210,9 @@ static int drbd_bdev_open(struct gendisk *disk, blk_mode_t mode)
 	struct drbd_open_state open = {
 		.write = mode & BLK_OPEN_WRITE,
 		.nonblock = mode & BLK_OPEN_NDELAY,
-		.udev = !strcmp(current->comm, "systemd-udevd"),
+		/* 8.4 lets udev find what is on a Primary. */
+		.udev = !drbd_resource_is_84(dev->res) &&
+			!strcmp(current->comm, "systemd-udevd"),
 		.read_only = bdev_test_flag(disk->part0, BD_READ_ONLY),
 	};
 	bool first_writer = open.write && !READ_ONCE(dev->writable);

@@ -193,7 +193,8 @@ static void drbd_peer_devices_del(struct drbd_resource *res,
 	}
 }
 
-static void drbd_fill_transport_conf(const struct drbd_net_conf *conf,
+static void drbd_fill_transport_conf(const struct drbd_resource *res,
+				     const struct drbd_net_conf *conf,
 				     struct drbd_transport_conf *to)
 {
 	*to = (struct drbd_transport_conf) {
@@ -203,6 +204,8 @@ static void drbd_fill_transport_conf(const struct drbd_net_conf *conf,
 		.timeout = conf->timeout,
 		.sndbuf_size = conf->sndbuf_size,
 		.rcvbuf_size = conf->rcvbuf_size,
+		/* 8.4 does not check the source, so it works behind NAT. */
+		.any_source = drbd_resource_is_84(res),
 		.tls = conf->tls,
 		.tls_keyring = conf->tls_keyring,
 		.tls_certificate = conf->tls_certificate,
@@ -225,7 +228,7 @@ int drbd_connection_set_conf(struct drbd_connection *conn,
 	struct drbd_transport_conf tc;
 
 	drbd_warn_unused_secret(conn, conf);
-	drbd_fill_transport_conf(conf, &tc);
+	drbd_fill_transport_conf(conn->res, conf, &tc);
 	return drbd_transport_set_conf(conn->transport, &tc);
 }
 
@@ -276,7 +279,7 @@ struct drbd_connection *drbd_connection_create(struct drbd_resource *res,
 	INIT_LIST_HEAD(&conn->flush.ack.entry);
 	INIT_LIST_HEAD(&conn->flush.forward.entry);
 	drbd_warn_unused_secret(conn, conf);
-	drbd_fill_transport_conf(conf, &tc);
+	drbd_fill_transport_conf(res, conf, &tc);
 	class = drbd_transport_class_name(conf->transport_name,
 					  conf->load_balance_paths);
 	conn->transport = drbd_transport_create(class,

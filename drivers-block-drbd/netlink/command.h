@@ -131,6 +131,7 @@ struct drbd_dump_84 {
 	struct drbd_device_dump device;
 	struct drbd_peer_device_dump peer_device;
 	u32 fencing; /* enum drbd_fencing of the disk, see set_fencing_84() */
+	u32 unplug_watermark;
 	bool has_peer;
 	bool has_device;
 };

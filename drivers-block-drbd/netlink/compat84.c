@@ -206,6 +206,7 @@ bool drbd_compat84_dump(struct drbd_resource *res, s32 after,
 	if (READ_ONCE(res->unlinked))
 		return false;
 	dump->resource.opts = res->opts;
+	dump->unplug_watermark = READ_ONCE(res->unplug_watermark);
 	if (s->nconn)
 		conn = xa_load(&res->connections, s->conn[0].node_id);
 	if (conn) {

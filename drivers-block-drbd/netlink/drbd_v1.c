@@ -13,7 +13,8 @@
 /*
  * The operations and their policies are the generated ones in drbd_nl_gen.c.
  * Each request gets exactly one reply, with the result in its fixed header;
- * only malformed requests get an errno.
+ * only malformed requests get an errno. Unlike in the other dialects,
+ * CAP_NET_ADMIN is enough for all of them, as it is in 8.4.
  */
 
 #define COMMAND(cmd, object, op) \
@@ -134,11 +135,6 @@ int drbd_pre_doit(const struct genl_split_ops *ops, struct sk_buff *skb,
 		GENL_SET_ERR_MSG(info, "wrong API version");
 		return -EINVAL;
 	}
-	if (ops->flags & GENL_ADMIN_PERM &&
-	    !netlink_capable(skb, CAP_SYS_ADMIN)) {
-		GENL_SET_ERR_MSG(info, "CAP_SYS_ADMIN required");
-		return -EPERM;
-	}
 	v1 = kzalloc_obj(*v1);
 	if (!v1)
 		return -ENOMEM;
@@ -224,7 +220,7 @@ static int drbd_v1_dump_volume(struct sk_buff *skb, struct netlink_callback *cb,
 		break;
 	case DRBD_ADM_GET_CONNECTIONS:
 		err = drbd_v1_put_object(skb, &view, DRBD_EVENT_CONNECTION, true) ?:
-		      drbd_v1_put_net_conf(skb, &dump->connection.conf,
+		      drbd_v1_put_net_conf(skb, dump,
 					   drbd_nl_may_dump_secrets(cb));
 		break;
 	case DRBD_ADM_GET_PEER_DEVICES:
@@ -738,6 +734,18 @@ static int drbd_v1_del_path(struct drbd_v1_request *v1)
 	return rv;
 }
 
+static int drbd_v1_net_options(struct drbd_v1_request *v1,
+			       enum drbd_v1_read how)
+{
+	u32 watermark = v1->req->parms.unplug_watermark;
+	int rv = drbd_v1_read_and_run(v1, DRBD_NL_NET_OPTIONS,
+				      &drbd_v1_net_conf, how);
+
+	if (rv == DRBD_NO_ERROR && (watermark || how == DRBD_V1_RESET))
+		WRITE_ONCE(v1->req->cmd.resource->unplug_watermark, watermark);
+	return rv;
+}
+
 static int drbd_v1_connect(struct drbd_v1_request *v1)
 {
 	const struct drbd_path_addrs *ends = drbd_v1_current_addresses(v1);
@@ -755,8 +763,7 @@ static int drbd_v1_connect(struct drbd_v1_request *v1)
 	v1->req->parms.path = v1->ends;
 	rv = drbd_v1_run_op(v1, DRBD_NL_NEW_PATH);
 	if (rv == DRBD_NO_ERROR)
-		rv = drbd_v1_read_and_run(v1, DRBD_NL_NET_OPTIONS,
-					  &drbd_v1_net_conf, DRBD_V1_RESET);
+		rv = drbd_v1_net_options(v1, DRBD_V1_RESET);
 	if (rv == DRBD_NO_ERROR)
 		rv = drbd_v1_run_op(v1, DRBD_NL_CONNECT);
 	if (!drbd_v1_succeeded(rv))
@@ -786,8 +793,7 @@ static int drbd_v1_reset_net(struct drbd_v1_request *v1)
 
 	if (rv != DRBD_NO_ERROR)
 		return rv;
-	return drbd_v1_read_and_run(v1, DRBD_NL_NET_OPTIONS, &drbd_v1_net_conf,
-				    DRBD_V1_RESET);
+	return drbd_v1_net_options(v1, DRBD_V1_RESET);
 }
 
 static int drbd_v1_disconnect(struct drbd_v1_request *v1)
@@ -854,8 +860,7 @@ int drbd_v1_run(struct drbd_v1_request *v1, enum drbd_nl_op op)
 		return drbd_v1_read_and_run(v1, op, &drbd_v1_res_opts,
 					    v1->change);
 	case DRBD_NL_NET_OPTIONS:
-		return drbd_v1_read_and_run(v1, op, &drbd_v1_net_conf,
-					    v1->change);
+		return drbd_v1_net_options(v1, v1->change);
 	case DRBD_NL_NEW_MINOR:
 		return drbd_v1_new_minor(v1);
 	case DRBD_NL_ATTACH:
@@ -883,6 +888,9 @@ int drbd_v1_run(struct drbd_v1_request *v1, enum drbd_nl_op op)
  * include those of the resync, which belong to the peer device, and fencing,
  * which belongs to the connection. Options that it cannot name are never
  * touched, not even by DRBD_GENL_F_SET_DEFAULTS.
+ *
+ * max_bio_bvecs and unplug_watermark have no effect. They are stored because
+ * "drbdadm adjust" sets what differs, and detaches the disk for the former.
  */
 
 #define RES(attr, kind, member) \
@@ -906,6 +914,7 @@ static const struct drbd_nl_field disk_conf_fields[] = {
 	DISK(META_DEV, STRING, meta_dev),
 	DISK(META_DEV_IDX, U32, meta_dev_idx),
 	DISK(DISK_SIZE, U64, disk_size),
+	DISK(MAX_BIO_BVECS, U32, max_bio_bvecs),
 	DISK(ON_IO_ERROR, U32, on_io_error),
 	DISK(RESYNC_AFTER, U32, resync_after),
 	DISK(AL_EXTENTS, U32, al_extents),
@@ -982,6 +991,7 @@ OPTIONS(net_conf, NET_CONF, drbd_net_options);
 static const struct drbd_nl_field connect_fields[] = {
 	PARM(NET_CONF_DISCARD_MY_DATA, BOOL, connect.discard_my_data),
 	PARM(NET_CONF_TENTATIVE, BOOL, connect.tentative),
+	PARM(NET_CONF_UNPLUG_WATERMARK, U32, unplug_watermark),
 };
 
 static const struct drbd_nl_field set_role_fields[] = {
@@ -1076,9 +1086,11 @@ int drbd_v1_read_options(struct drbd_nl_request *req, struct nlattr **attrs,
 		const struct drbd_nl_field *field = &nest->fields[i];
 		const struct drbd_option *opt =
 			drbd_option_by_offset(set, field->offset);
-		bool invariant = opt->flags & DRBD_OPTION_INVARIANT;
-		bool given = tb[field->attr];
+		bool invariant, given = tb[field->attr];
 
+		if (!opt)
+			continue;
+		invariant = opt->flags & DRBD_OPTION_INVARIANT;
 		if (!given && how == DRBD_V1_CREATE &&
 		    opt->flags & DRBD_OPTION_REQUIRED)
 			return drbd_nl_missing_attr(req, opt->name);
@@ -1109,10 +1121,6 @@ int drbd_v1_put_res_opts(struct sk_buff *skb, const struct drbd_res_opts *opts)
 	return 0;
 }
 
-/*
- * max_bio_bvecs and unplug_watermark have no effect in the 8.4 driver either.
- * They are accepted, and reported with their defaults.
- */
 int drbd_v1_put_disk_conf(struct sk_buff *skb, const struct drbd_dump_84 *dump)
 {
 	struct nlattr *nest = nla_nest_start(skb, DRBD_NLA_DISK_CONF);
@@ -1120,25 +1128,25 @@ int drbd_v1_put_disk_conf(struct sk_buff *skb, const struct drbd_dump_84 *dump)
 	if (!nest ||
 	    drbd_nl_put_fields(skb, &drbd_v1_disk_conf, &dump->device.disk_conf, 0) ||
 	    drbd_nl_put_fields(skb, &drbd_v1_resync_conf, &dump->peer_device.conf, 0) ||
-	    nla_put_u32(skb, DRBD_A_DISK_CONF_FENCING, dump->fencing) ||
-	    nla_put_u32(skb, DRBD_A_DISK_CONF_MAX_BIO_BVECS, DRBD_MAX_BIO_BVECS_DEF))
+	    nla_put_u32(skb, DRBD_A_DISK_CONF_FENCING, dump->fencing))
 		return -EMSGSIZE;
 	nla_nest_end(skb, nest);
 	return 0;
 }
 
-/* Unless the reader is @admin, the shared secret is erased from @conf. */
-int drbd_v1_put_net_conf(struct sk_buff *skb, struct drbd_net_conf *conf,
+/* Unless the reader is @admin, the shared secret is erased from @dump. */
+int drbd_v1_put_net_conf(struct sk_buff *skb, struct drbd_dump_84 *dump,
 			 bool admin)
 {
 	struct nlattr *nest = nla_nest_start(skb, DRBD_NLA_NET_CONF);
+	struct drbd_net_conf *conf = &dump->connection.conf;
 
 	if (!admin)
 		memzero_explicit(conf->shared_secret,
 				 sizeof(conf->shared_secret));
 	if (!nest || drbd_nl_put_fields(skb, &drbd_v1_net_conf, conf, 0) ||
 	    nla_put_u32(skb, DRBD_A_NET_CONF_UNPLUG_WATERMARK,
-			DRBD_UNPLUG_WATERMARK_DEF))
+			dump->unplug_watermark ?: DRBD_UNPLUG_WATERMARK_DEF))
 		return -EMSGSIZE;
 	nla_nest_end(skb, nest);
 	return 0;

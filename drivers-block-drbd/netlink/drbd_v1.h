@@ -35,7 +35,7 @@ int drbd_v1_read_options(struct drbd_nl_request *req, struct nlattr **attrs,
 int drbd_v1_read_parms(struct drbd_nl_request *req, struct nlattr **attrs);
 int drbd_v1_put_res_opts(struct sk_buff *skb, const struct drbd_res_opts *opts);
 int drbd_v1_put_disk_conf(struct sk_buff *skb, const struct drbd_dump_84 *dump);
-int drbd_v1_put_net_conf(struct sk_buff *skb, struct drbd_net_conf *conf,
+int drbd_v1_put_net_conf(struct sk_buff *skb, struct drbd_dump_84 *dump,
 			 bool admin);
 
 /**

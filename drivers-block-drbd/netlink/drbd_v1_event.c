@@ -182,8 +182,7 @@ int drbd_v1_put_status(struct sk_buff *skb, struct drbd_dump_84 *dump,
 	if (drbd_v1_put_context(skb, &view, true, true) ||
 	    (view.device && drbd_v1_put_res_opts(skb, &dump->resource.opts)) ||
 	    (dump->device.has_disk && drbd_v1_put_disk_conf(skb, dump)) ||
-	    (view.ends &&
-	     drbd_v1_put_net_conf(skb, &dump->connection.conf, admin)) ||
+	    (view.ends && drbd_v1_put_net_conf(skb, dump, admin)) ||
 	    (view.device && drbd_v1_put_state_info(skb, &view, &reason)))
 		return -EMSGSIZE;
 	return 0;

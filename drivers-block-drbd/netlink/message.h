@@ -139,6 +139,7 @@ struct drbd_nl_parms {
 	bool discard_my_data;
 	bool reset_bitmap;
 	u32 forget;	/* node id; DRBD_UNSET if not given */
+	u32 unplug_watermark;	/* net option of version 1; 0 if not given */
 	char new_name[DRBD_NAME_SIZE];	/* empty if not given */
 	struct drbd_detach_parms detach;
 	struct drbd_resize_parms resize;

@@ -237,6 +237,7 @@ struct drbd_disk_conf {
 	char backing_dev[DRBD_DEV_PATH_SIZE];
 	char meta_dev[DRBD_DEV_PATH_SIZE];
 	s32 meta_dev_idx;	/* slot on it, or DRBD_MD_IDX_* */
+	u32 max_bio_bvecs;	/* not in the table; only stored for 8.4 tools */
 	u64 disk_size;		/* size to use in sectors, 0 for all */
 	u32 on_io_error;	/* enum drbd_io_error_policy */
 	/* minor whose resync goes first, or DRBD_RESYNC_AFTER_NONE */
@@ -249,7 +250,7 @@ struct drbd_disk_conf {
 	bool md_flushes;
 	u32 disk_timeout; /* local request timeout in 1/10 s, 0 for none */
 	u32 read_balancing;	/* enum drbd_read_policy */
-	u32 unplug_watermark;	/* only the default is accepted */
+	u32 unplug_watermark;	/* has no effect */
 	bool al_updates;	/* write activity log transactions */
 	/* aligned discards read back as zeroes */
 	bool discard_zeroes_if_aligned;

@@ -93,6 +93,7 @@ struct drbd_debugfs {
  * @try_up_to_date: a Primary was lost; promotion waits until it is decided
  *   whether our disks become UpToDate again
  * @awaited_helpers: helpers of drbd_helper_call_bounded() still running
+ * @unplug_watermark: net option of netlink version 1, 0 for the default
  * @v1: serializes the requests of netlink version 1 that set up the peer
  * @admin: serializes admin commands
  * @change: serializes locally initiated cluster-wide changes
@@ -144,6 +145,7 @@ struct drbd_resource {
 	bool explicit_primary;
 	bool try_up_to_date;
 	atomic_t awaited_helpers;
+	u32 unplug_watermark;
 	struct mutex v1; /* sequences of admin commands */
 	struct mutex admin; /* admin commands */
 	struct semaphore change;

@@ -4,8 +4,9 @@
  *
  * All paths with the same local address and port share a listener, even across
  * connections, so three nodes need only one port. An incoming connection is
- * assigned to the path with its source address, or closed if there is none. A
- * listener only exists while one of its paths is connecting.
+ * assigned to the path with its source address, else to one that accepts any
+ * source, else closed. A listener only exists while one of its paths is
+ * connecting.
  *
  * A work item accepts sockets and queues them on their path. It does not wait
  * for first packets, so a silent peer delays no other.
@@ -60,13 +61,16 @@ static struct drbd_tcp_path *
 drbd_tcp_find_path(struct drbd_tcp_listener *listener,
 		   const struct sockaddr_storage *peer)
 {
-	struct drbd_tcp_path *path;
+	struct drbd_tcp_path *path, *any = NULL;
 
 	lockdep_assert_held(&listener->lock);
-	list_for_each_entry(path, &listener->paths, waiter)
+	list_for_each_entry(path, &listener->paths, waiter) {
 		if (drbd_addr_equal(&path->path.peer_addr, peer))
 			return path;
-	return NULL;
+		if (READ_ONCE(path->path.transport->conf.any_source))
+			any = path;
+	}
+	return any;
 }
 
 static void drbd_tcp_purge(struct list_head *sockets)

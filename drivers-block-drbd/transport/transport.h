@@ -94,6 +94,7 @@ enum drbd_hint {
  *   &drbd_transport_owner_ops.send_timed_out is called, in 0.1 s
  * @sndbuf_size: in bytes; 0 for autotuning
  * @rcvbuf_size: in bytes; 0 for autotuning
+ * @any_source: also accept connections from addresses that no path has
  * @tls: encrypt both streams
  * @tls_keyring: serial of the keyring that holds the following two keys, or 0
  * @tls_certificate: serial of the certificate, 0 for that of tlshd.conf
@@ -107,6 +108,7 @@ struct drbd_transport_conf {
 	u32 timeout;
 	u32 sndbuf_size;
 	u32 rcvbuf_size;
+	bool any_source;
 	bool tls;
 	s32 tls_keyring;
 	s32 tls_certificate;

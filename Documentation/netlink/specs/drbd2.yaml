@@ -860,7 +860,7 @@ attribute-sets:
       -
         name: unplug-watermark
         type: u32
-        doc: Obsolete. Only the default is accepted.
+        doc: Obsolete. Outside of 8.4 mode, only the default is accepted.
       -
         name: rs-discard-granularity
         type: u32
