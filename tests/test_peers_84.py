@@ -592,7 +592,7 @@ def test_84_stacked(cluster):
     lower.install()
     floating = "10.77.0.100"
     for node in lab:
-        node.write_file("/etc/drbd.d/r0.res", lower.config())
+        node.write_file("/etc/drbd.d/r0.res", re.sub(r"volume 0 { (.*) }", r"\1", lower.config()))
         node.write_file("/etc/drbd.d/top.res", f"""resource top {{
             net {{ ping-timeout 100; connect-int 2; }}
             disk {{ c-plan-ahead 0; resync-rate 100M; }}

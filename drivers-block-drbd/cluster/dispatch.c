@@ -66,8 +66,7 @@ static int drbd_rx_protocol(struct drbd_connection *conn,
 		drbd_err(conn, "incompatible discard-my-data settings\n");
 		ok = false;
 	}
-	if (w->conn_flags & 2)
-		set_bit(DRBD_CONN_TENTATIVE, &conn->flags);
+	assign_bit(DRBD_CONN_PEER_TENTATIVE, &conn->flags, w->conn_flags & 2);
 	return ok ? 0 : -ECONNREFUSED;
 }
 

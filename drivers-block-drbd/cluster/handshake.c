@@ -495,6 +495,12 @@ static void drbd_add_last_peer_uuids(struct drbd_device *dev,
 	}
 }
 
+static bool drbd_handshake_is_dry_run(const struct drbd_connection *conn)
+{
+	return test_bit(DRBD_CONN_TENTATIVE, &conn->flags) ||
+	       test_bit(DRBD_CONN_PEER_TENTATIVE, &conn->flags);
+}
+
 static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 					struct drbd_handshake *h)
 {
@@ -554,7 +560,7 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 						 &dev->exposed,
 						 !st->s.suspend_on_no_quorum);
 	h->last_disk = drbd_uuid_last_disk(&env);
-	h->dry_run = test_bit(DRBD_CONN_TENTATIVE, &conn->flags);
+	h->dry_run = drbd_handshake_is_dry_run(conn);
 	h->two_primaries = conn->conf.two_primaries;
 	h->stonith = st->s.conn[c].fencing == DRBD_FENCING_RESOURCE_AND_STONITH;
 	h->other_source = DRBD_NO_NODE;
@@ -887,7 +893,7 @@ static bool drbd_handshake_force_secondary(struct drbd_peer_device *pd,
 	const struct drbd_state_vector *s = &res->st.s;
 	bool demote;
 
-	if (test_bit(DRBD_CONN_TENTATIVE, &conn->flags))
+	if (drbd_handshake_is_dry_run(conn))
 		return false;
 	spin_lock_irq(&res->st.lock);
 	pd->hs_superseded = pd->state.disk >= DRBD_D_NEGOTIATING &&
@@ -921,6 +927,11 @@ int drbd_handshake_commit_84(struct drbd_connection *conn)
 	scoped_guard(mutex, &res->cluster.mutex) {
 		if (!conn->hs.retry && !conn->hs.disconnect)
 			drbd_handshake_validate_state(conn);
+		/* Only the node that asked for a dry run becomes StandAlone. */
+		if (conn->hs.disconnect &&
+		    !test_bit(DRBD_CONN_TENTATIVE, &conn->flags) &&
+		    test_bit(DRBD_CONN_PEER_TENTATIVE, &conn->flags))
+			return -EPROTO;
 		if (conn->hs.retry || conn->hs.disconnect)
 			return conn->hs.disconnect ? -ECONNREFUSED : -EAGAIN;
 		drbd_handshake_prepare(res, conn->node_id);
