@@ -312,15 +312,12 @@ static void members_test(struct kunit *test)
 
 	drbd_state_publish(&w->s);
 	drbd_state_immediate_effects(&w->s, 0, &list);
-	KUNIT_ASSERT_EQ(test, list.n, 1);
-	KUNIT_EXPECT_EQ(test, e[0].kind, DRBD_DO_WAKE);
-	list.n = 0;
+	KUNIT_ASSERT_EQ(test, list.n, 0);
 	w->s.new.members = 1;
 	drbd_state_immediate_effects(&w->s, 0, &list);
-	KUNIT_ASSERT_EQ(test, list.n, 2);
+	KUNIT_ASSERT_EQ(test, list.n, 1);
 	KUNIT_EXPECT_EQ(test, e[0].kind, DRBD_DO_MD_DIRTY);
 	KUNIT_EXPECT_EQ(test, e[0].volume, 0);
-	KUNIT_EXPECT_EQ(test, e[1].kind, DRBD_DO_WAKE);
 }
 
 static struct kunit_case commit_cases[] = {

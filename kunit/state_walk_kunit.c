@@ -282,9 +282,8 @@ static bool same_peer(const struct drbd_effect *a, const struct drbd_effect *b)
 }
 
 /*
- * The order of effects: netlink events come first and are marked, I/O errors
- * are handled before peers are told, UUIDs precede states unless they carry
- * GOT_STABLE, and completion comes last.
+ * The order of effects: I/O errors are handled before peers are told, UUIDs
+ * precede states unless they carry GOT_STABLE, and completion comes last.
  */
 static void check_effects(struct walk *walk, const struct drbd_effects *list)
 {
@@ -293,13 +292,7 @@ static void check_effects(struct walk *walk, const struct drbd_effects *list)
 	HOLDS(walk, list->n && list->e[list->n - 1].kind == DRBD_DO_COMPLETE);
 	for (i = 0; i < list->n; i++) {
 		const struct drbd_effect *e = &list->e[i];
-		bool event = e->kind >= DRBD_DO_EVENT_RESOURCE &&
-			     e->kind <= DRBD_DO_EVENT_PEER_DEVICE;
-		bool next = i + 1 < list->n && e[1].kind >= DRBD_DO_EVENT_RESOURCE &&
-			    e[1].kind <= DRBD_DO_EVENT_PEER_DEVICE;
 
-		HOLDS(walk, event || !next);
-		HOLDS(walk, !event || e->arg == (next ? DRBD_EFFECT_CONTINUES : 0));
 		for (j = 0; j < i; j++) {
 			const struct drbd_effect *f = &list->e[j];
 

@@ -75,7 +75,6 @@ void drbd_state_cluster_wide(const struct drbd_state_vector *s,
 #define DRBD_EFFECTS_MAX(ndev, nconn)	(32 * ((ndev) + 1) * ((nconn) + 1))
 
 /* Values of drbd_effect.arg */
-#define DRBD_EFFECT_CONTINUES	1	/* event: more events follow */
 #define DRBD_EFFECT_GOT_STABLE	1	/* UUIDs: set GOT_STABLE */
 
 /* Actions that a state change triggers */
@@ -94,7 +93,6 @@ enum drbd_effect_kind {
 	DRBD_DO_EXPECT_FLUSH,
 	/* expect no more flush acks from that node */
 	DRBD_DO_CANCEL_FLUSH_WAIT,
-	DRBD_DO_RESET_BM_SLOTS,	/* reset the bitmap slot indexes of all peers */
 	DRBD_DO_GET_DISK,	/* take a disk reference for the worker */
 	DRBD_DO_VERIFY_ENDED,	/* remember the position that verify reached */
 	/* reset the progress marks and the bitmap cursor */
@@ -123,12 +121,6 @@ enum drbd_effect_kind {
 	DRBD_DO_LOST_PEER_TWOPC,
 	DRBD_DO_PRIMARY_RESUME_TWOPC,
 	DRBD_DO_RELEASE_UUIDS,	/* end the UUID hold of all handshakes */
-	DRBD_DO_WAKE,		/* wake up state change waiters */
-	/* netlink event; arg may be DRBD_EFFECT_CONTINUES */
-	DRBD_DO_EVENT_RESOURCE,
-	DRBD_DO_EVENT_CONNECTION,
-	DRBD_DO_EVENT_DEVICE,
-	DRBD_DO_EVENT_PEER_DEVICE,
 	/*
 	 * clear the peer's bitmap UUID and slot, if the current UUIDs are still
 	 * equal under the UUID lock
@@ -157,14 +149,11 @@ enum drbd_effect_kind {
 	DRBD_DO_RESYNC_START,	/* start or resume the resync */
 	DRBD_DO_RESYNC_DRAIN,	/* wait for requests of a resync that ended */
 	DRBD_DO_SEND_ENABLE_REPLICATION,
-	DRBD_DO_SAVE_SIZE,	/* keep the effective size in the metadata */
 	DRBD_DO_HELPER_PRI_ON_INCON,
 	DRBD_DO_HELPER_IO_ERROR,
 	DRBD_DO_HELPER_QUORUM_LOST,
 	DRBD_DO_HELPER_UNFENCE,
-	DRBD_DO_ABORT_LOCAL_IO,	/* complete local I/O with an error */
 	DRBD_DO_MD_SYNC,	/* write metadata if dirty */
-	DRBD_DO_STOP_MD_TIMER,
 	DRBD_DO_PUT_DISK,	/* put the reference of DRBD_DO_GET_DISK */
 	/* find a peer with the data of the Primary in arg */
 	DRBD_DO_RESYNC_COMPARE,

@@ -258,8 +258,6 @@ static void stage_dev(struct drbd_state_vector *s, unsigned int d,
 		dev->new.want_new_uuid = false;
 	else if (wants_new_uuid(s, d))
 		dev->new.want_new_uuid = true;
-	if (old != new && new == DRBD_D_DISKLESS)
-		effect_add_dev(list, DRBD_DO_RESET_BM_SLOTS, dev);
 	if (old != new && (new == DRBD_D_DISKLESS || new == DRBD_D_FAILED ||
 			   new == DRBD_D_DETACHING))
 		effect_add_dev(list, DRBD_DO_GET_DISK, dev);
@@ -651,7 +649,7 @@ static void stage_membership(const struct drbd_state_vector *s,
 /*
  * Append the immediate effects of the validated change in @s to @list. The
  * state lock must be held until they have been executed and the change is
- * published; DRBD_DO_RELEASE_UUIDS and DRBD_DO_WAKE are executed after that.
+ * published.
  */
 void drbd_state_immediate_effects(struct drbd_state_vector *s,
 				  unsigned int flags, struct drbd_effects *list)
@@ -677,7 +675,6 @@ void drbd_state_immediate_effects(struct drbd_state_vector *s,
 	stage_reconciliation(s, list);
 	stage_frozen_requests(s, list);
 	stage_membership(s, flags, list);
-	effect_add(list, DRBD_DO_WAKE);
 }
 
 /*
@@ -736,39 +733,6 @@ static bool disk_enters(const struct after_ctx *at, enum drbd_disk disk)
 static bool peer_established(const struct drbd_state_pd *pd)
 {
 	return pd->new.repl >= DRBD_R_ESTABLISHED;
-}
-
-/* Netlink events; all but the last carry DRBD_EFFECT_CONTINUES. */
-static void after_netlink_events(const struct after_ctx *top)
-{
-	struct after_ctx at = *top;
-	unsigned int first = at.list->n;
-	unsigned int i;
-
-	if (drbd_state_res_event(at.s))
-		after_add(&at, DRBD_DO_EVENT_RESOURCE);
-	for (at.c = 0; at.c < at.s->nconn; at.c++) {
-		at.conn = &at.s->conn[at.c];
-		if (drbd_state_conn_event(at.conn))
-			after_add(&at, DRBD_DO_EVENT_CONNECTION);
-	}
-	at.conn = NULL;
-	for (at.d = 0; at.d < at.s->ndev; at.d++) {
-		at.dev = &at.s->dev[at.d];
-		if (drbd_state_dev_event(at.dev))
-			after_add(&at, DRBD_DO_EVENT_DEVICE);
-	}
-	for (at.d = 0; at.d < at.s->ndev; at.d++) {
-		at.dev = &at.s->dev[at.d];
-		for (at.c = 0; at.c < at.s->nconn; at.c++) {
-			at.conn = &at.s->conn[at.c];
-			at.pd = drbd_state_pd(at.s, at.d, at.c);
-			if (drbd_state_pd_event(at.pd))
-				after_add(&at, DRBD_DO_EVENT_PEER_DEVICE);
-		}
-	}
-	for (i = first; i + 1 < at.list->n; i++)
-		at.list->e[i].arg = DRBD_EFFECT_CONTINUES;
 }
 
 /* Equal current UUIDs mean that there is nothing to resync. */
@@ -1090,16 +1054,8 @@ static bool any_demoted(const struct drbd_state_vector *s)
 
 static void after_demotion(const struct after_ctx *at)
 {
-	bool good = at->dev->new.disk == DRBD_D_UP_TO_DATE;
-	unsigned int c;
-
 	if (any_demoted(at->s) && at->dev->new.disk >= DRBD_D_INCONSISTENT)
 		after_add(at, DRBD_DO_WRITE_BITMAP);
-	for (c = 0; c < at->s->nconn; c++)
-		good = good || drbd_state_pd(at->s, at->d, c)->new.disk ==
-				       DRBD_D_UP_TO_DATE;
-	if (good)
-		after_add(at, DRBD_DO_SAVE_SIZE);
 }
 
 static void after_broadcast_state(const struct after_ctx *top)
@@ -1115,19 +1071,16 @@ static void after_broadcast_state(const struct after_ctx *top)
 
 /*
  * The local-io-error helper runs first: it may reset the node, which the peers
- * should see as a crash. Only a forced detach aborts in-flight I/O.
+ * should see as a crash.
  */
 static void after_disk_failed(const struct after_ctx *at)
 {
 	bool fails = disk_enters(at, DRBD_D_FAILED);
-	bool detaches = disk_enters(at, DRBD_D_DETACHING);
 
-	if (!fails && !detaches)
+	if (!fails && !disk_enters(at, DRBD_D_DETACHING))
 		return;
 	if (fails && at->dev->call_local_io_error)
 		after_add(at, DRBD_DO_HELPER_IO_ERROR);
-	if (detaches && (at->flags & DRBD_CHG_HARD))
-		after_add(at, DRBD_DO_ABORT_LOCAL_IO);
 	after_broadcast_state(at);
 	after_add(at, DRBD_DO_WRITE_BITMAP);
 	after_add(at, DRBD_DO_MD_SYNC);
@@ -1137,7 +1090,6 @@ static void after_disk_failed(const struct after_ctx *at)
 static void after_diskless(const struct after_ctx *at)
 {
 	if (disk_enters(at, DRBD_D_DISKLESS)) {
-		after_add(at, DRBD_DO_STOP_MD_TIMER);
 		after_broadcast_state(at);
 		after_add(at, DRBD_DO_PUT_DISK);
 	}
@@ -1370,7 +1322,6 @@ void drbd_state_deferred_effects(const struct drbd_state_vector *s,
 	struct after_ctx at = { .s = s, .flags = flags, .list = list };
 	unsigned int i;
 
-	after_netlink_events(&at);
 	for (at.d = 0; at.d < s->ndev; at.d++) {
 		at.dev = &s->dev[at.d];
 		after_steps_per_peer(&at, bitmap_steps,
