@@ -268,7 +268,10 @@ drbd_helper_snapshot_env(struct drbd_resource *res, struct drbd_device *dev,
 	return env;
 }
 
-/* Frees @env. Returns the exit code, or 0 if the helper cannot be run. */
+/*
+ * Frees @env. Returns the exit code, or 0 if the helper cannot be run. One that
+ * was killed has not done its job, and gets 128 plus the signal as in a shell.
+ */
 static int drbd_helper_exec(struct drbd_helper_env *env,
 			    struct drbd_resource *res, struct drbd_device *dev,
 			    struct drbd_connection *conn, const char *name)
@@ -277,13 +280,15 @@ static int drbd_helper_exec(struct drbd_helper_env *env,
 		.res = res, .dev = dev, .conn = conn,
 	};
 	char *argv[4] = { env->program, (char *)name, env->resource };
-	int rv;
+	int rv, code = 0;
 
 	drbd_md_sync_all(res);
 	drbd_event_ops->helper(res, dev, conn, name, DRBD_EVENT_CALL, 0);
 	drbd_log(KERN_INFO, obj, "helper command: %s %s\n", env->program, name);
 	rv = call_usermodehelper(env->program, argv, env->var, UMH_WAIT_PROC);
 	drbd_event_ops->helper(res, dev, conn, name, DRBD_EVENT_RESPONSE, rv);
+	if (rv > 0)
+		code = rv & 0x7f ? 128 + (rv & 0x7f) : rv >> 8 & 0xff;
 	if (rv < 0)
 		drbd_log(KERN_ERR, obj,
 			 "helper command: %s %s cannot be run: %d\n",
@@ -291,12 +296,12 @@ static int drbd_helper_exec(struct drbd_helper_env *env,
 	else if (rv)
 		drbd_log(KERN_INFO, obj,
 			 "helper command: %s %s exit code %d (0x%x)\n",
-			 env->program, name, rv >> 8 & 0xff, rv);
+			 env->program, name, code, rv);
 	else
 		drbd_log(KERN_INFO, obj, "helper command: %s %s exit code 0\n",
 			 env->program, name);
 	kvfree(env);
-	return rv < 0 ? 0 : rv >> 8 & 0xff;
+	return code;
 }
 
 /*
