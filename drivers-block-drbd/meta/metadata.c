@@ -347,7 +347,7 @@ static void drbd_md_mark_moving(struct drbd_sb *sb)
 int drbd_md_write_superblock(struct drbd_device *dev,
 			     struct drbd_backing *backing, bool moving)
 {
-	int err;
+	int err = 0;
 
 	moving |= backing->torn;
 	spin_lock_irq(&dev->res->st.lock);
@@ -356,14 +356,17 @@ int drbd_md_write_superblock(struct drbd_device *dev,
 	if (moving)
 		drbd_md_mark_moving(&dev->sb);
 	spin_unlock_irq(&dev->res->st.lock);
-	if (dev->sb.flags & DRBD_MDF_CONSISTENT) {
+	if (dev->sb.flags & DRBD_MDF_CONSISTENT)
 		err = drbd_flush_before_md(backing);
-		if (err)
-			return err;
-	}
 	drbd_sb_encode(&dev->sb, dev->disk_conf.bitmap, backing->block);
-	return drbd_md_write(backing, backing->area.superblock,
-			     REQ_PREFLUSH | REQ_FUA);
+	err = err ?: drbd_md_write(backing, backing->area.superblock,
+				   REQ_PREFLUSH | REQ_FUA);
+	/* The next drbd_md_sync() may come before the disk is Failed. */
+	if (err) {
+		guard(spinlock_irq)(&dev->res->st.lock);
+		dev->md_dirty = true;
+	}
+	return err;
 }
 
 /* drbd_md_sync() for callers that keep @backing alive otherwise. */
