@@ -288,6 +288,8 @@ struct drbd_event {
 	const struct drbd_dump_84 *dump_84;
 };
 
+bool drbd_nl_has_listeners(void);
+
 /*
  * Send events that listeners see as one change. May sleep, and allocates with
  * GFP_NOIO. If that fails, listeners see a gap in the sequence numbers. The

@@ -206,11 +206,13 @@ void drbd_notify_change(struct drbd_resource *res,
 {
 	/* Must not fail: listeners could not detect the missing event. */
 	const gfp_t gfp = GFP_NOIO | __GFP_NOFAIL;
-	struct drbd_snapshot *old =
-		drbd_snapshot_alloc(snap->nconn, snap->ndev, gfp);
-	struct drbd_snapshot *new =
-		drbd_snapshot_alloc(snap->nconn, snap->ndev, gfp);
+	struct drbd_snapshot *old, *new;
 
+	/* A later listener finds the change in its initial state. */
+	if (!drbd_nl_has_listeners())
+		return;
+	old = drbd_snapshot_alloc(snap->nconn, snap->ndev, gfp);
+	new = drbd_snapshot_alloc(snap->nconn, snap->ndev, gfp);
 	spin_lock_irq(&res->st.lock);
 	drbd_snapshot_fill(res, snap, DRBD_OLD, old);
 	drbd_snapshot_fill(res, snap, DRBD_NEW, new);

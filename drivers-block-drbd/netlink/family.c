@@ -415,7 +415,7 @@ void drbd_nl_dump_advance(struct drbd_nl_dump *dump)
  *
  * Listeners mirror the state from events and must notice when they miss one, so
  * all events share one sequence counter. A number is used up even if the
- * message cannot be built or has no listeners.
+ * message cannot be built.
  *
  * The events of one change form a group, in which all messages but the last
  * have a flag set. One mutex covers numbering and sending a group, so groups
@@ -453,6 +453,18 @@ void drbd_nl_unregister(struct drbd_nl_dialect *dialect)
 	list_del(&dialect->list);
 	mutex_unlock(&notify_mutex);
 	genl_unregister_family(dialect->family);
+}
+
+/* The answer covers all network namespaces. */
+bool drbd_nl_has_listeners(void)
+{
+	const struct drbd_nl_dialect *dialect;
+
+	guard(mutex)(&notify_mutex);
+	list_for_each_entry(dialect, &dialects, list)
+		if (genl_has_listeners(dialect->family, &init_net, 0))
+			return true;
+	return false;
 }
 
 static void drbd_nl_send_event(const struct drbd_nl_dialect *dialect,

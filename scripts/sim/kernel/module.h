@@ -96,6 +96,7 @@ struct sk_buff;
 #define genl_register_family(family)	0
 #define genl_unregister_family(family)	((void)0)
 #define genlmsg_multicast_allns(...)	((void)0)
+#define genl_has_listeners(...)		1
 #define nlmsg_new(size, gfp)		NULL
 #define nlmsg_free(skb)			((void)0)
 
