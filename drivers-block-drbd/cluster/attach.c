@@ -87,7 +87,7 @@ drbd_attach_load_bitmap(struct drbd_device *dev, struct drbd_backing *backing,
  * were not tracked so far, so all bits are set. The superblock keeps
  * DRBD_MDF_PEER_FULL_SYNC until they are on disk.
  *
- * The caller holds a disk reference, res->admin and res->conf.
+ * The caller holds a disk reference and res->admin.
  */
 int drbd_bitmap_enable(struct drbd_device *dev)
 {

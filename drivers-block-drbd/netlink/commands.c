@@ -611,10 +611,10 @@ static int drbd_adm_detach(struct drbd_cmd *cmd,
 	return rv;
 }
 
-static int change_disk_options(struct drbd_cmd *cmd, struct drbd_device *dev,
-			       const struct drbd_disk_conf *conf)
+/* Waits for the disk, so must hold no lock that other resources need. */
+static int prepare_disk_options(struct drbd_cmd *cmd, struct drbd_device *dev,
+				const struct drbd_disk_conf *conf)
 {
-	struct drbd_resource *res = dev->res;
 	bool bitmap = dev->disk_conf.bitmap;
 	int rv, err = 0;
 
@@ -630,28 +630,66 @@ static int change_disk_options(struct drbd_cmd *cmd, struct drbd_device *dev,
 			      conf->resync_after);
 		return rv;
 	}
+	drbd_resync_after_end();
 	if (conf->al_extents != dev->disk_conf.al_extents)
 		err = drbd_actlog_resize(dev, conf->al_extents);
 	if (!err && bitmap && conf->al_updates != dev->disk_conf.al_updates)
 		err = drbd_actlog_set_updates(dev, conf->al_updates);
-	if (err) {
-		drbd_resync_after_end();
-		if (err == -EIO)
-			return DRBD_ERR_IO_MD_DISK;
-		drbd_cmd_text(cmd, "Try again without changing current al-extents setting");
-		return DRBD_ERR_NOMEM;
-	}
-	spin_lock_irq(&res->st.lock);
+	if (!err)
+		return DRBD_NO_ERROR;
+	if (err == -EIO)
+		return DRBD_ERR_IO_MD_DISK;
+	drbd_cmd_text(cmd, "Try again without changing current al-extents setting");
+	return DRBD_ERR_NOMEM;
+}
+
+/*
+ * If resync-after has become invalid since it was checked, the other options
+ * still apply: the activity log follows them already.
+ */
+static int commit_disk_options(struct drbd_device *dev,
+			       struct drbd_disk_conf *conf,
+			       const struct drbd_option_change *change)
+{
+	int rv;
+
+	guard(mutex)(&dev->res->conf);
+	rv = drbd_resync_after_begin(dev, conf->resync_after);
+	spin_lock_irq(&dev->res->st.lock);
+	/* A peer may have changed the size meanwhile. */
+	*conf = dev->disk_conf;
+	drbd_options_change(&drbd_disk_options, conf, change);
+	if (rv != DRBD_NO_ERROR)
+		conf->resync_after = dev->disk_conf.resync_after;
+	conf->bitmap = dev->disk_conf.bitmap;
 	dev->disk_conf = *conf;
-	dev->disk_conf.bitmap = bitmap;
-	spin_unlock_irq(&res->st.lock);
-	drbd_resync_after_end();
+	spin_unlock_irq(&dev->res->st.lock);
+	if (rv == DRBD_NO_ERROR)
+		drbd_resync_after_end();
 	dev->backing->no_flush = !conf->md_flushes;
 	dev->backing->flush_data = drbd_disk_flushes(conf);
 	dev->backing->timeout = conf->disk_timeout * HZ / 10;
 	drbd_disk_timeout_start(dev);
-	if (bitmap || !conf->bitmap)
-		return DRBD_NO_ERROR;
+	return rv;
+}
+
+static int change_disk_options(struct drbd_cmd *cmd, struct drbd_device *dev,
+			       struct drbd_disk_conf *conf,
+			       const struct drbd_option_change *change)
+{
+	bool add_bitmap;
+	int rv, err;
+
+	spin_lock_irq(&dev->res->st.lock);
+	*conf = dev->disk_conf;
+	spin_unlock_irq(&dev->res->st.lock);
+	drbd_options_change(&drbd_disk_options, conf, change);
+	add_bitmap = conf->bitmap && !dev->disk_conf.bitmap;
+	rv = prepare_disk_options(cmd, dev, conf);
+	if (rv == DRBD_NO_ERROR)
+		rv = commit_disk_options(dev, conf, change);
+	if (rv != DRBD_NO_ERROR || !add_bitmap)
+		return rv;
 	err = drbd_bitmap_enable(dev);
 	if (!err)
 		return DRBD_NO_ERROR;
@@ -670,11 +708,7 @@ static int do_disk_options(struct drbd_cmd *cmd, struct drbd_resource *res,
 		return DRBD_ERR_NO_DISK;
 	conf = kmalloc_obj(*conf, GFP_NOIO);
 	if (conf) {
-		mutex_lock(&res->conf);
-		*conf = dev->disk_conf;
-		drbd_options_change(&drbd_disk_options, conf, arg);
-		rv = change_disk_options(cmd, dev, conf);
-		mutex_unlock(&res->conf);
+		rv = change_disk_options(cmd, dev, conf, arg);
 		drbd_write_order_update(res);
 	}
 	drbd_put_ldev(dev);
@@ -1143,20 +1177,23 @@ static int do_pd_options(struct drbd_cmd *cmd, struct drbd_resource *res,
 	int rv = DRBD_NO_ERROR;
 	bool bitmap;
 
-	mutex_lock(&res->conf);
 	conf = pd->conf;
 	drbd_options_change(&drbd_peer_device_options, &conf, arg);
 	bitmap = conf.bitmap != pd->conf.bitmap;
+	/* This waits for the disk, so not under res->conf, which dumps need. */
 	if (bitmap)
 		rv = drbd_change_bitmap_slot(cmd, pd, conf.bitmap);
 	if (rv == DRBD_NO_ERROR) {
+		guard(mutex)(&res->conf);
 		drbd_change_begin(&chg, &res->st,
 				  DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC);
 		chg.cause = "peer-device-options";
+		/* An 8.4 peer may have changed the rates meanwhile. */
+		conf = pd->conf;
+		drbd_options_change(&drbd_peer_device_options, &conf, arg);
 		pd->conf = conf;
 		drbd_change_end(&chg);
 	}
-	mutex_unlock(&res->conf);
 	if (rv == DRBD_NO_ERROR && bitmap)
 		drbd_notify_peer_device(pd);
 	if (rv == DRBD_NO_ERROR && drbd_resource_is_84(res) &&
