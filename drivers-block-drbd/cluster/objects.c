@@ -488,7 +488,7 @@ void drbd_device_unregister(struct drbd_device *dev)
 	/* drbd_backing_unlink() needs the gendisk in sysfs. */
 	flush_work(&dev->release_work);
 	del_gendisk(dev->disk);
-	/* Wait for requests that still lack a barrier ack. */
+	/* Peers could start requests until replication was turned off. */
 	wait_event(res->st.wait, !READ_ONCE(dev->requests));
 	flush_delayed_work(&dev->refused_work);
 	flush_work(&dev->ready_work);

@@ -524,35 +524,63 @@ static void drbd_modify_repl_off(struct drbd_resource *res,
 		drbd_state_pd(&res->st.s, d, c)->new.repl = DRBD_R_OFF;
 }
 
-static int delete_device(struct drbd_device *dev)
+/* May requests of @dev be waiting for I/O to resume? Needs the state lock. */
+static bool drbd_requests_frozen(struct drbd_device *dev)
+{
+	return dev->requests && drbd_req_suspended(dev) &&
+	       !list_empty(&dev->res->log);
+}
+
+static bool drbd_requests_settled(struct drbd_device *dev)
+{
+	guard(spinlock_irq)(&dev->res->st.lock);
+	return !dev->requests || drbd_requests_frozen(dev);
+}
+
+/*
+ * Mark a diskless device as unregistered, once its requests have ended. There
+ * is no way back after that, and what resumes I/O needs res->admin too.
+ */
+static int drbd_begin_delete_device(struct drbd_cmd *cmd,
+				    struct drbd_device *dev)
+{
+	struct drbd_resource *res = dev->res;
+	int rv = DRBD_NO_ERROR;
+
+	scoped_guard(spinlock_irq, &res->st.lock) {
+		if (drbd_req_disk(dev) != DRBD_D_DISKLESS || dev->backing)
+			return DRBD_ERR_MINOR_CONFIGURED;
+		drbd_device_suspend(dev);
+	}
+	if (wait_event_interruptible(res->st.wait, drbd_requests_settled(dev)))
+		rv = DRBD_ERR_INTR;
+	/* Let a concurrent close finish with the state before we remove it. */
+	guard(mutex)(&res->open);
+	guard(spinlock_irq)(&res->st.lock);
+	if (rv == DRBD_NO_ERROR && drbd_requests_frozen(dev)) {
+		drbd_cmd_text(cmd, "volume %d has suspended requests",
+			      dev->volume);
+		rv = DRBD_SS_DEVICE_IN_USE;
+	}
+	dev->unregistered = rv == DRBD_NO_ERROR;
+	dev->suspended--;
+	/* Fail suspended bios: no state change will resume them. */
+	dev->io.valid = false;
+	drbd_req_kick_waiting(dev);
+	return rv;
+}
+
+static int delete_device(struct drbd_cmd *cmd, struct drbd_device *dev)
 {
 	struct drbd_resource *res = dev->res;
 	struct drbd_local_change own = {
 		.modify = drbd_modify_repl_off, .arg = dev,
 		.cause = drbd_cmd_cause(res, "del-minor"),
 	};
-	bool diskless, mine;
-	int d;
+	int rv = drbd_begin_delete_device(cmd, dev);
 
-	/* Let a concurrent close finish with the state before we remove it. */
-	mutex_lock(&res->open);
-	spin_lock_irq(&res->st.lock);
-	d = drbd_states_dev(&res->st, dev->volume);
-	diskless = d >= 0 && res->st.s.dev[d].old.disk == DRBD_D_DISKLESS &&
-		   !dev->backing;
-	mine = diskless && !dev->unregistered;
-	if (mine) {
-		dev->unregistered = true;
-		/* Fail suspended bios: no state change will resume them. */
-		dev->io.valid = false;
-		drbd_req_kick_waiting(dev);
-	}
-	spin_unlock_irq(&res->st.lock);
-	mutex_unlock(&res->open);
-	if (d < 0 || (diskless && !mine))
-		return DRBD_ERR_MINOR_INVALID;
-	if (!diskless)
-		return DRBD_ERR_MINOR_CONFIGURED;
+	if (rv != DRBD_NO_ERROR)
+		return rv;
 	if (test_and_clear_bit(0, &dev->frozen))
 		bdev_thaw(dev->disk->part0);
 	down(&res->change);
@@ -567,7 +595,7 @@ static int delete_device(struct drbd_device *dev)
 static int do_del_minor(struct drbd_cmd *cmd, struct drbd_resource *res,
 			void *arg)
 {
-	return delete_device(cmd->device);
+	return delete_device(cmd, cmd->device);
 }
 
 static int drbd_adm_del_minor(struct drbd_cmd *cmd)
@@ -1313,7 +1341,7 @@ static int drbd_resource_down(struct drbd_cmd *cmd, struct drbd_resource *res)
 			drbd_device_put(dev);
 			return rv;
 		}
-		rv = delete_device(dev);
+		rv = delete_device(cmd, dev);
 		if (rv != DRBD_NO_ERROR) {
 			drbd_cmd_text(cmd, "failed to delete volume");
 			drbd_device_put(dev);
