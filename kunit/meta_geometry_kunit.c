@@ -325,6 +325,7 @@ static const struct limit_row limit_rows[] = {
 	{ "16 MiB, 7 peers", 32696, 7, 4096, 19131776, 153054208 },
 	{ "8 sectors, 3 peers", 8, 3, 4096, 10880, 87040 },
 	{ "8 sectors, 1 peer", 8, 1, 4096, 32768, 262144 },
+	{ "a partial block at the end", 15, 1, 4096, 61440, 262144 },
 	{ "1 MiB per bit", 1976, 1, 1048576, 8093696, 16575889408 },
 	{ "nothing", 0, 31, 4096, 0, 0 },
 	{ "too little for all", 0, 32, 4096, 0, 0 },

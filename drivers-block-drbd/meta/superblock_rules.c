@@ -209,6 +209,9 @@ void drbd_md_calc_capacity(int idx, u64 backing_capacity, u64 md_capacity,
 	struct drbd_md_area area;
 
 	drbd_md_calc_area(idx, md_capacity, layout, &area);
+	/* An external device may end in a partial block, which is unusable. */
+	area.bitmap_sectors =
+		ALIGN_DOWN(area.bitmap_sectors, DRBD_MD_BLOCK_SECT);
 	capacity->remaining = drbd_md_internal(idx) ? area.first :
 						      backing_capacity;
 	capacity->limit_drbd =
