@@ -298,7 +298,8 @@ def main():
     drbd2, other = map(Dialect, json.load(sys.stdin))
     metadata = {dialect: new_metadata(dialect.metadata) for dialect in (drbd2, other)}
     counts = collections.Counter(f"{dialect.name} {name} {dialect.outcome(dialect.ask(name, SPARE, NOBODY))}"
-                                 for dialect in (drbd2, other) for name, command in dialect.commands.items() if command["changes"])
+                                 for dialect in (drbd2, other)
+                                 for name, command in dialect.commands.items() if command["changes"])
     for number in range(-(-count // PER_ROUND)):
         with open("/dev/kmsg", "w", encoding="ascii") as log:
             log.write(f"fuzzer: seed {seed}, round {number}\n")

@@ -37,7 +37,7 @@ struct drbd_send_batch;
 #define DRBD_CONN_PEER_LEAVING		4 /* peer disconnects gracefully */
 #define DRBD_CONN_FORCED		5 /* forced disconnect by the admin */
 #define DRBD_CONN_PEER_REBOOTED		6 /* it may have lost acked writes */
-#define DRBD_CONN_PEER_TENTATIVE	7 /* its P_PROTOCOL asked for a dry run */
+#define DRBD_CONN_PEER_TENTATIVE	7 /* the peer asked for a dry run */
 
 /* Reconciliation state after losing a Primary */
 struct drbd_reconcile_peer {
