@@ -344,6 +344,26 @@ static void drbd_attach_load_uuids(struct drbd_device *dev)
 	drbd_uuid_set_primary(ids, dev->res->st.s.old.role);
 }
 
+/*
+ * Tell all peers that get writes of the new position. A sync target that alone
+ * knew it would ask its source to wait for it, and there may be no more writes.
+ */
+static void drbd_attach_advance_dagtag(struct drbd_device *dev)
+{
+	struct drbd_resource *res = dev->res;
+	u64 before = res->dagtag.now, peers = 0;
+	struct drbd_connection *conn;
+	unsigned long i;
+
+	drbd_dagtag_attach(&res->dagtag, drbd_uuid_max_dagtag(&dev->uuids));
+	if (res->dagtag.now == before)
+		return;
+	xa_for_each(&res->devices, i, dev)
+		peers |= drbd_io_state(dev)->send_data;
+	xa_for_each(&res->connections, i, conn)
+		conn->out.want_dagtag |= !!(peers & drbd_node_mask(i));
+}
+
 /* Note which peers were already lost before we restarted as Primary. */
 static void drbd_attach_note_degraded(struct drbd_device *dev)
 {
@@ -383,8 +403,7 @@ static void drbd_attach_install_backing(struct drbd_attach_ctx *a)
 	drbd_device_reset_sectors(dev);
 	dev->md_dirty = true;
 	drbd_attach_load_uuids(dev);
-	drbd_dagtag_attach(&dev->res->dagtag,
-			   drbd_uuid_max_dagtag(&dev->uuids));
+	drbd_attach_advance_dagtag(dev);
 	for (i = 0; i < DRBD_NODES; i++) {
 		dev->partial[i] = dev->uuids.slots[i].uuid;
 		/* A disk without data has nothing that peers could lack. */

@@ -714,8 +714,7 @@ bool drbd_exposed_revert(struct drbd_peer_device *pd, struct drbd_uuid_env *env)
 	struct drbd_device *dev = pd->dev;
 	int n;
 
-	if (!drbd_uuid_equal(dev->exposed.unused, dev->uuids.exposed) ||
-	    !drbd_uuid_equal(dev->exposed.last_used, pd->uuids.current_uuid))
+	if (!drbd_diskless_may_revert(&dev->uuids, &pd->uuids, &dev->exposed))
 		return false;
 	drbd_add_last_peer_uuids(dev, env);
 	for (n = 0; n < DRBD_NODES; n++) {

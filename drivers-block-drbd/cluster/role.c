@@ -125,8 +125,7 @@ static unsigned int drbd_count_up_to_date(struct drbd_resource *res)
 	return n;
 }
 
-static void drbd_role_send_to_peers(struct drbd_resource *res,
-				    bool consider_resync)
+void drbd_role_send_to_peers(struct drbd_resource *res, bool consider_resync)
 {
 	struct drbd_connection *conn;
 	struct drbd_peer_device *pd;

@@ -38,5 +38,6 @@ enum drbd_rv drbd_set_role(struct drbd_resource *res, bool primary, bool force,
 			   struct drbd_cmd *cmd);
 enum drbd_rv drbd_promote_for_open(struct drbd_resource *res, int *refused_by);
 void drbd_demote_after_close(struct drbd_resource *res);
+void drbd_role_send_to_peers(struct drbd_resource *res, bool consider_resync);
 
 #endif

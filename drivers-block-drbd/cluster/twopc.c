@@ -32,6 +32,7 @@
 #include "handshake.h"
 #include "handshake_rules.h"
 #include "resize.h"
+#include "role.h"
 #include "role_rules.h"
 #include "twopc.h"
 #include "twopc_rules.h"
@@ -272,14 +273,19 @@ static void drbd_twopc_outdate_disks(struct drbd_states *st)
 	}
 }
 
-static void drbd_promote_consistent_disks(struct drbd_states *st)
+static void drbd_promote_consistent_disks(struct drbd_resource *res)
 {
+	struct drbd_states *st = &res->st;
 	unsigned int d;
 
 	if (drbd_state_hold_active(&st->s))
 		return;
 	for (d = 0; d < st->s.ndev; d++) {
-		if (st->s.dev[d].new.disk == DRBD_D_CONSISTENT &&
+		struct drbd_device *dev =
+			xa_load(&res->devices, st->s.dev[d].volume);
+
+		if ((st->s.dev[d].new.disk == DRBD_D_CONSISTENT ||
+		     (dev && drbd_disk_is_newest(dev))) &&
 		    !drbd_state_foreign_primary(&st->s, d))
 			st->s.dev[d].new.disk = DRBD_D_UP_TO_DATE;
 	}
@@ -376,7 +382,7 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 	if (apply->outdate)
 		drbd_twopc_outdate_disks(st);
 	else if (apply->confirm)
-		drbd_promote_consistent_disks(st);
+		drbd_promote_consistent_disks(res);
 }
 
 /* We kept quorum, so the nodes on the other side have lost it. */
@@ -401,8 +407,10 @@ drbd_twopc_commit_local(struct drbd_resource *res,
 {
 	struct drbd_local_change *own = res->cluster.own;
 	unsigned int flags = DRBD_CHG_PREPARED;
+	bool recovers = false;
 	struct drbd_change chg;
 	enum drbd_rv rv;
+	unsigned int d;
 
 	if (apply->initiator)
 		flags = DRBD_CHG_OWN_TWOPC | own->flags;
@@ -424,6 +432,9 @@ drbd_twopc_commit_local(struct drbd_resource *res,
 	else
 		chg.cause = "remote";
 	drbd_twopc_propose(res, msg, apply);
+	for (d = 0; apply->confirm && d < res->st.s.ndev; d++)
+		recovers |= res->st.s.dev[d].old.disk == DRBD_D_OUTDATED &&
+			    res->st.s.dev[d].new.disk == DRBD_D_UP_TO_DATE;
 	/* On an indirectly connected node, only the members change. */
 	if (drbd_twopc_is_disconnect(msg) &&
 	    res->st.s.new.members != res->st.s.old.members)
@@ -440,6 +451,9 @@ drbd_twopc_commit_local(struct drbd_resource *res,
 	if (rv >= DRBD_SS_SUCCESS && apply->departed)
 		drbd_twopc_drop_departed(&res->st, apply->departed);
 	drbd_md_sync_all(res);
+	/* Ahead of COMMIT, or two disks could take each other for Outdated. */
+	if (recovers)
+		drbd_role_send_to_peers(res, false);
 	return rv == DRBD_SS_NOTHING_TO_DO ? DRBD_SS_SUCCESS : rv;
 }
 
@@ -1158,7 +1172,7 @@ static enum drbd_rv drbd_twopc_commit_alone(struct drbd_resource *res,
 	res->st.s.new.members = drbd_node_mask(res->node_id);
 	if (own->resume)
 		res->st.s.new.resume_held = false;
-	drbd_promote_consistent_disks(&res->st);
+	drbd_promote_consistent_disks(res);
 	chg->flags |= DRBD_CHG_FORCE_RECALC;
 	return drbd_change_end(chg);
 }

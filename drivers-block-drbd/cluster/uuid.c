@@ -11,6 +11,7 @@
 #include <linux/slab.h>
 
 #include "../io/new_uuid.h"
+#include "../io/request.h"
 #include "../meta/bitmap.h"
 #include "../meta/metadata.h"
 #include "../meta/superblock_rules.h"
@@ -126,8 +127,9 @@ static void drbd_set_peer_up_to_date(struct drbd_peer_device *pd)
 /*
  * A disk that is not UpToDate ignores the new UUID of a diskless Primary. If
  * all did, that node would distrust them for good, even after its demotion.
+ * Returns the mask of the peers that a Primary has to tell of going back.
  */
-static noinline_for_stack void
+static noinline_for_stack u64
 drbd_trust_peers_again(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
@@ -135,31 +137,39 @@ drbd_trust_peers_again(struct drbd_peer_device *pd)
 	struct drbd_connection *conn;
 	struct drbd_uuid_env env;
 	unsigned long n;
+	u64 same = 0;
 
 	drbd_volume_uuid_env(dev, &env);
-	if (env.disk != DRBD_D_DISKLESS || env.role != DRBD_ROLE_SECONDARY ||
+	if (env.disk != DRBD_D_DISKLESS ||
+	    (env.role == DRBD_ROLE_PRIMARY && drbd_io_state(dev)->accessible) ||
 	    !drbd_exposed_revert(pd, &env))
-		return;
+		return 0;
 	st->ops->refresh(st);
 	xa_for_each(&dev->res->connections, n, conn) {
 		pd = xa_load(&conn->peer_devices, dev->volume);
-		if (pd && drbd_uuid_connected(&env.peer[n]) &&
-		    env.peer[n].disk == DRBD_D_CONSISTENT &&
+		if (!pd || !drbd_uuid_connected(&env.peer[n]))
+			continue;
+		if (drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.exposed))
+			same |= drbd_node_mask(n);
+		if (env.peer[n].disk == DRBD_D_CONSISTENT &&
 		    pd->state.disk == DRBD_D_UP_TO_DATE)
 			drbd_states_pd(st, n, dev->volume)->new.disk =
 				DRBD_D_UP_TO_DATE;
 	}
+	return env.role == DRBD_ROLE_PRIMARY ? same : 0;
 }
 
 /* The new UUIDs may let a waiting disk make progress. */
 static void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd)
 {
 	struct drbd_change chg;
+	u64 tell;
 
 	drbd_change_begin(&chg, &pd->dev->res->st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "peer-uuids";
-	drbd_trust_peers_again(pd);
+	tell = drbd_trust_peers_again(pd);
 	drbd_change_end(&chg);
+	drbd_send_uuids_to_nodes(pd->dev, tell);
 	drbd_resync_request_recheck(pd->dev);
 }
 
@@ -233,6 +243,7 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 		drbd_outdate_if_behind(dev);
 	if (todo & DRBD_RECV_EXPOSE)
 		drbd_set_exposed_uuid(dev, uuid);
+	drbd_resync_request_recheck(dev);
 	return 0;
 }
 
@@ -700,6 +711,99 @@ out:
 }
 
 /*
+ * Recovery when no disk is UpToDate
+ *
+ * A disk is outdated as soon as other nodes may go on without it. They may fail
+ * before they do, or have had no data on this volume. Once all other disks are
+ * present and none has had newer data, the disk cannot have missed a write.
+ *
+ * The metadata alone does not prove that, because the newer disk may have been
+ * replaced, invalidated or forgotten. So the node must have been watching ever
+ * since its disk was good.
+ */
+
+/* Does the peer show that newer data exists, or may have existed? */
+static bool drbd_peer_may_be_newer(struct drbd_device *dev, int node,
+				   const struct drbd_pd_vals *sp)
+{
+	struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+	if (sp->repl == DRBD_R_OFF || sp->disk < DRBD_D_INCONSISTENT)
+		return false;
+	return drbd_repl_disk_limits(sp->repl)->disk_max < DRBD_D_UP_TO_DATE ||
+	       !pd || !pd->uuids_valid ||
+	       drbd_uuid_unset(pd->uuids.current_uuid) ||
+	       drbd_uuid_is_behind(&dev->uuids, pd->uuids.current_uuid);
+}
+
+static void drbd_update_rivals(struct drbd_device *dev, unsigned int d)
+{
+	struct drbd_states *st = &dev->res->st;
+	const struct drbd_state_dev *sd = &st->s.dev[d];
+	bool good = sd->old.disk >= DRBD_D_CONSISTENT;
+	int node;
+
+	dev->last_good = good ? 0 : dev->last_good ?: dev->uuids.current_uuid;
+	if (good)
+		dev->rivals = drbd_node_mask(st->s.node_id);
+	for (node = 0; dev->rivals && node < DRBD_NODES; node++) {
+		const struct drbd_state_pd *sp =
+			drbd_states_pd(st, node, dev->volume);
+
+		if (sp ? sp->bitmap :
+			 st->s.old.members & drbd_node_mask(node) ||
+			 sd->slot_flags[node] &
+			 (DRBD_MDF_HAVE_BITMAP | DRBD_MDF_NODE_EXISTS))
+			dev->rivals |= drbd_node_mask(node);
+		if (!good && sp && drbd_peer_may_be_newer(dev, node, &sp->old))
+			dev->rivals = 0;
+	}
+}
+
+/*
+ * May the Outdated disk become UpToDate? It takes an empty transaction to show
+ * that the peers are still there, and that no Primary is out of reach.
+ */
+bool drbd_disk_is_newest(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	const struct drbd_uuids *ids = &dev->uuids;
+	int node;
+
+	lockdep_assert_held(&st->lock);
+
+	if (!dev->rivals || dev->outdated ||
+	    drbd_req_disk(dev) != DRBD_D_OUTDATED ||
+	    !drbd_uuid_equal(ids->current_uuid, dev->last_good) ||
+	    (st->s.old.role == DRBD_ROLE_PRIMARY &&
+	     !drbd_uuid_equal(ids->current_uuid, ids->exposed)))
+		return false;
+	for (node = 0; node < DRBD_NODES; node++) {
+		const struct drbd_state_pd *sp =
+			drbd_states_pd(st, node, dev->volume);
+
+		if (node == ids->self || !(dev->rivals & drbd_node_mask(node)))
+			continue;
+		if (!sp || sp->old.repl == DRBD_R_OFF ||
+		    sp->old.disk < DRBD_D_INCONSISTENT ||
+		    sp->old.disk > DRBD_D_OUTDATED ||
+		    drbd_peer_may_be_newer(dev, node, &sp->old))
+			return false;
+	}
+	return true;
+}
+
+static noinline_for_stack bool drbd_recovery_due(struct drbd_device *dev)
+{
+	struct drbd_uuid_env env;
+
+	if (dev->res->cluster.weak || !drbd_disk_is_newest(dev))
+		return false;
+	drbd_volume_uuid_env(dev, &env);
+	return drbd_uuid_may_upgrade_disk(&dev->uuids, &env);
+}
+
+/*
  * Requesting a resync that neither side started
  *
  * A resync normally starts in the handshake, or when a node reports that it has
@@ -787,6 +891,7 @@ void drbd_resync_request_schedule(struct drbd_device *dev)
 	/* The caller may hold a reference to a deleted device. */
 	if (d < 0 || xa_load(&dev->res->devices, dev->volume) != dev)
 		return;
+	drbd_update_rivals(dev, d);
 	if (st->s.dev[d].old.disk == DRBD_D_UP_TO_DATE) {
 		if (dev->asked)
 			cancel_delayed_work(&dev->ask_work);
@@ -796,7 +901,8 @@ void drbd_resync_request_schedule(struct drbd_device *dev)
 	}
 	if (st->s.dev[d].old.disk >= DRBD_D_INCONSISTENT &&
 	    !delayed_work_pending(&dev->ask_work) &&
-	    drbd_resync_request_pick_source(dev, &remind) != DRBD_NO_NODE)
+	    (drbd_resync_request_pick_source(dev, &remind) != DRBD_NO_NODE ||
+	     drbd_recovery_due(dev)))
 		queue_delayed_work(drbd_wait_wq, &dev->ask_work,
 				   msecs_to_jiffies(ms));
 }
@@ -841,6 +947,10 @@ drbd_resync_request_get_source(struct drbd_device *dev, bool *remind)
 	int node;
 
 	spin_lock_irq(&dev->res->st.lock);
+	if (drbd_recovery_due(dev)) {
+		dev->asked++;
+		drbd_cluster_queue_empty_twopc(dev->res);
+	}
 	node = drbd_resync_request_pick_source(dev, remind);
 	conn = node == DRBD_NO_NODE ? NULL :
 				      xa_load(&dev->res->connections, node);

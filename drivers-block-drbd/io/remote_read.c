@@ -259,10 +259,7 @@ int drbd_got_data_request(struct drbd_connection *conn,
 	const struct drbd_wire_block *w = &p->body.block;
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
-	enum drbd_repl repl = DRBD_R_OFF;
-	struct drbd_state_pd *sp;
-	bool usable = false;
-	bool disk;
+	bool disk, usable;
 
 	if (drbd_check_packet_range(pd, p, w->sector, w->blksize))
 		return -EPROTO;
@@ -270,18 +267,10 @@ int drbd_got_data_request(struct drbd_connection *conn,
 	disk = drbd_conn_cstate(conn) != DRBD_C_CONNECTING &&
 	       drbd_get_ldev(dev);
 	spin_lock_irq(&st->lock);
-	sp = drbd_states_pd(st, conn->node_id, dev->volume);
-	if (sp) {
-		repl = sp->old.repl;
-		usable = disk && drbd_req_disk(dev) == DRBD_D_UP_TO_DATE;
-	}
+	usable = disk && drbd_req_disk(dev) == DRBD_D_UP_TO_DATE;
 	spin_unlock_irq(&st->lock);
-	if (disk && (!usable || repl == DRBD_R_AHEAD))
+	if (disk && !usable)
 		drbd_put_ldev(dev);
-	if (repl == DRBD_R_AHEAD) {
-		drbd_err(pd, "%s while this node is Ahead\n", p->kind->name);
-		return -EPROTO;
-	}
 	if (!usable)
 		return drbd_send_neg_ack(pd, DRBD_P_NEG_DREPLY, w->sector,
 					 w->block_id, w->blksize);

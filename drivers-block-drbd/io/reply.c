@@ -32,26 +32,6 @@ static int drbd_req_unknown_reply(struct drbd_connection *conn,
 	return -EPROTO;
 }
 
-/*
- * The peer's disk has failed a write, or is being detached. Don't wait for the
- * P_STATE that says so: the write cannot complete before the disk is left
- * behind, and that packet may be held up by a helper or by the disk itself.
- */
-static void drbd_peer_disk_failed(struct drbd_connection *conn, int volume)
-{
-	struct drbd_states *st = &conn->res->st;
-	struct drbd_state_pd *sp;
-	struct drbd_change chg;
-
-	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
-	chg.cause = "write-refused";
-	sp = drbd_states_pd(st, conn->node_id, volume);
-	if (sp && sp->old.disk == DRBD_D_UP_TO_DATE)
-		sp->new.disk = drbd_twopc_in_progress(conn->res) ?
-			       DRBD_D_DETACHING : DRBD_D_FAILED;
-	drbd_change_end(&chg);
-}
-
 static int drbd_req_got_ack(struct drbd_connection *conn, int volume,
 			    const struct drbd_wire_block *w,
 			    enum drbd_request_event event, const char *name)
@@ -60,16 +40,13 @@ static int drbd_req_got_ack(struct drbd_connection *conn, int volume,
 	struct drbd_req *req = NULL;
 	struct drbd_device *dev;
 	unsigned long irq;
-	bool unsure, failed;
+	bool unsure;
 
 	rcu_read_lock();
 	spin_lock_irqsave(&res->st.lock, irq);
 	dev = xa_load(&res->devices, volume);
 	if (dev)
 		req = drbd_req_find(dev, w->sector, w->block_id);
-	failed = req && event == DRBD_REQ_EV_NEG_ACK && op_is_write(req->op) &&
-		 (req->op & REQ_OP_MASK) != REQ_OP_DISCARD &&
-		 !(drbd_io_state(dev)->stale & drbd_node_mask(conn->node_id));
 	if (req)
 		drbd_req_event(req, event, conn->node_id,
 			       drbd_req_awaits_uuid_ack(dev, req->epoch));
@@ -81,8 +58,6 @@ static int drbd_req_got_ack(struct drbd_connection *conn, int volume,
 				     true);
 	drbd_req_unlock(res, irq);
 	rcu_read_unlock();
-	if (failed)
-		drbd_peer_disk_failed(conn, volume);
 	if (req || unsure)
 		return 0;
 	return drbd_req_unknown_reply(conn, name, w->sector, w->block_id);

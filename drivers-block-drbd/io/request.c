@@ -253,7 +253,7 @@ static void drbd_req_replace_intervals(struct drbd_req *req)
 /*
  * Has a disk missed this write without being left behind in an older generation
  * yet? After a crash, it could be the source of a resync that undoes the write.
- * See drbd_peer_disk_failed() and drbd_target_unaware(). A failed discard
+ * See drbd_req_retry_later() and drbd_target_unaware(). A failed discard
  * changes no state, and promises nothing.
  *
  * The other peers must know it, too, or they could make up a quorum with a lost

@@ -76,8 +76,9 @@ void drbd_submit_kick(struct drbd_device *dev)
 }
 
 /*
- * A negative ack can overtake the P_STATE that explains it. Until that arrives,
- * an immediate retry would be refused again, at the speed of the network.
+ * A negative ack can overtake the P_STATE that explains it, and only that tells
+ * whether the disk stays attached. Until it arrives, an immediate retry would
+ * be refused again, at the speed of the network.
  */
 void drbd_req_retry_later(struct drbd_device *dev, struct bio *bio)
 {

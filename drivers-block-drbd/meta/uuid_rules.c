@@ -756,6 +756,20 @@ static bool unused_uuid_superseded(const struct drbd_uuids *ids,
 }
 
 /*
+ * Does the peer have all that was completed here, and nothing from elsewhere,
+ * although it lacks the exposed UUID?
+ */
+bool drbd_diskless_may_revert(const struct drbd_uuids *ids,
+			      const struct drbd_peer_uuids *view,
+			      const struct drbd_exposed_uuid *exposed)
+{
+	return drbd_uuid_equal(exposed->unused, ids->exposed) &&
+	       (drbd_uuid_equal(view->current_uuid, exposed->last_used) ||
+		(exposed_is_predecessor(exposed, view->current_uuid) &&
+		 drbd_peer_has_uuid(view, exposed->last_used)));
+}
+
+/*
  * Does the handshake need drbd_diskless_compare()? A Primary also reads from
  * its peers while its own disk is attaching or detaching.
  */

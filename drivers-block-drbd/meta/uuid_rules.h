@@ -176,6 +176,9 @@ bool drbd_diskless_must_hold(const struct drbd_exposed_uuid *exposed,
 			     const struct drbd_diskless_opts *opts, u32 epoch);
 u64 drbd_diskless_newer_peers(const struct drbd_uuids *ids,
 			      const struct drbd_uuid_env *env, int peer);
+bool drbd_diskless_may_revert(const struct drbd_uuids *ids,
+			      const struct drbd_peer_uuids *view,
+			      const struct drbd_exposed_uuid *exposed);
 bool drbd_diskless_must_compare(enum drbd_node_role role, enum drbd_disk disk,
 				enum drbd_disk peer_disk);
 enum drbd_exposed_result

@@ -148,6 +148,9 @@ struct drbd_read_counters {
  * @ask_work: requests a resync that neither side has started
  * @asked: attempts of @ask_work since the disk was last good [S]
  * @outdated: the admin has asked for the disk to be Outdated
+ * @last_good: current UUID when the disk ceased to be Consistent or better [S]
+ * @rivals: nodes that may have newer data than @last_good, and this one; 0 if
+ *   one does, or if that is not known [S]
  * @partial: per node, the generation for which its bitmap is incomplete [S]
  * @suspended: nesting count of internal suspensions, which block admission [S]
  * @read_left: peers not yet used in this round of remote reads [S]
@@ -237,6 +240,8 @@ struct drbd_device {
 	struct delayed_work ask_work;
 	unsigned int asked;
 	bool outdated;
+	u64 last_good;
+	u64 rivals;
 	u64 partial[DRBD_NODES];
 	unsigned int suspended;
 	u64 read_left;
