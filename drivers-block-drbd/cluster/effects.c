@@ -332,6 +332,18 @@ static void drbd_relabel_peer_generation(struct drbd_peer_device *pd)
 		drbd_send_uuids(pd, 0);
 }
 
+/*
+ * A claim to newer data must not overtake the P_STATE that makes us UpToDate.
+ * The disk states would overrule it, and three nodes could resync in a cycle.
+ */
+static void drbd_prepare_got_stable(struct drbd_peer_device *pd)
+{
+	drbd_uuid_mark_settled(pd, true);
+	if (READ_ONCE(pd->dev->settled) & drbd_node_mask(pd->conn->node_id) &&
+	    READ_ONCE(pd->told_disk) != DRBD_D_UP_TO_DATE)
+		drbd_send_current_state(pd);
+}
+
 static void drbd_effect_clear_susp_uuid(struct drbd_states *st)
 {
 	struct drbd_change chg;
@@ -425,7 +437,7 @@ static void drbd_peer_device_effect(struct drbd_peer_device *pd,
 		break;
 	case DRBD_DO_SEND_UUIDS:
 		if (e->arg == DRBD_EFFECT_GOT_STABLE)
-			drbd_uuid_mark_settled(pd, true);
+			drbd_prepare_got_stable(pd);
 		drbd_send_uuids(pd, e->arg == DRBD_EFFECT_GOT_STABLE ?
 				    DRBD_UUID_FLAG_GOT_STABLE : 0);
 		break;
