@@ -220,26 +220,31 @@ class Absorption:
                 hunk.owner = max(fallback[hunk], hunk.earliest)
 
     def postpone(self, symbols):
-        """Give the edits behind each complaint, and all that they share a changed declaration with, to one late patch."""
-        by_unit, linked = collections.defaultdict(list), collections.defaultdict(set)
-        unit_of = {line: hunk.unit for hunk in self.hunks for line in hunk.added + hunk.removed}
-        names = collections.defaultdict(set)
-        for hunk in self.hunks:
-            by_unit[hunk.unit].append(hunk)
-            for name in {name for line in hunk.added + hunk.removed for name in used_names(hunk.path, line.text)}:
-                names[name.lstrip(".")].add(hunk.unit)
-                for other in {unit_of[line] for line in symbols.definitions(hunk.path, hunk.unit, name) if line in unit_of}:
-                    linked[hunk.unit].add(other)
-                    linked[other].add(hunk.unit)
+        """Let the edits behind each complaint wait, and all that share a replaced declaration with them."""
+        replaced = {line: hunk for hunk in self.hunks for line in hunk.removed}
+        linked = collections.defaultdict(set)
+
+        def replacing(path, unit, name):
+            return {replaced[line] for line in symbols.definitions(path, unit, name) if line in replaced}
+
+        for hunk in self.hunks if self.complaints else ():
+            others = {other for other in self.hunks if other.unit is hunk.unit and hunk.unit.kind == "function"}
+            for line in hunk.added + hunk.removed:
+                others.update(*(replacing(hunk.path, hunk.unit, name) for name in used_names(hunk.path, line.text)))
+            for other in others:
+                linked[hunk].add(other)
+                linked[other].add(hunk)
         for complaint in self.complaints:
-            group = list(names[complaint.name] or {hunk.unit for hunk in self.hunks if hunk.path == complaint.path})
-            for unit in group:
-                group += linked[unit].difference(group)
-            hunks = [hunk for unit in group for hunk in by_unit[unit]]
-            patches = [patch for unit in group for line in unit.lines for patch in (line.first, line.last) if patch is not NEVER]
-            late = max([*patches, *(hunk.owner for hunk in hunks), self.series.patches[max(complaint.index, 0)]])
-            for hunk in hunks:
-                hunk.owner = late
+            in_file = [hunk for hunk in self.hunks if hunk.path == complaint.path]
+            in_unit = [hunk for hunk in in_file if hunk.unit.name == complaint.unit]
+            group = list(replacing(complaint.path, in_unit[0].unit if in_unit else None, complaint.name) or in_unit or in_file)
+            for hunk in group:
+                group += linked[hunk].difference(group)
+            lines = [line for hunk in group for line in (hunk.unit.lines if hunk.unit.kind == "function" else hunk.removed)]
+            late = max([self.series.patches[max(complaint.index, 0)],
+                        *(patch for line in lines for patch in (line.first, line.last) if patch is not NEVER)])
+            for hunk in group:
+                hunk.earliest = max(hunk.earliest, late)
 
     def keep_definitions_in_use(self, files, symbols):
         """A deleted definition stays as long as lines that a later patch removes need it."""
@@ -291,8 +296,8 @@ class Absorption:
             for hunk in self.hunks:
                 hunk.owner = max(self.named, hunk.earliest)
         else:
-            self.infer_owners(symbols)
             self.postpone(symbols)
+            self.infer_owners(symbols)
         settle(self.hunks, lambda hunk: max(other.owner for other in (hunk, *hunk.needs)))
         for hunk in self.hunks:
             if hunk.owner is BASE:

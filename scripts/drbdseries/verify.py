@@ -10,11 +10,12 @@ ENUMERATOR = re.compile(r"^\t([A-Z_0-9]+)\s*[,=]")
 
 
 class Complaint(str):
-    """A sentence on a broken state: of the file `path`, over the identifier `name`, until the patch at `index`."""
+    """A sentence on a broken state: the definition `unit` in `path` uses `name` wrongly until the patch at `index`."""
 
-    def __new__(cls, text, path, name="", until=NEVER):
+    def __new__(cls, text, path, unit=None, name="", until=NEVER):
         self = super().__new__(cls, text)
-        self.path, self.name, self.index = path, name.lstrip("."), BASE.index if until is NEVER else until.index
+        self.path, self.unit, self.name = path, unit, name
+        self.index = BASE.index if until is NEVER else until.index
         return self
 
 
@@ -45,7 +46,7 @@ def inspect(series):
                     errors[line] = Complaint(f"{line.first} would change {path} before {head} adds it", path)
                 elif closing and line.first < closing[-1].first and line.final:
                     errors[line] = Complaint(f"{line.first} would change {unit.name} in {path} before "
-                                             f"{closing[-1].first} adds it", path)
+                                             f"{closing[-1].first} adds it", path, unit.name)
                 for name in used_names(path, line.text):
                     lines = symbols.definitions(path, unit, name)
                     if not line.final:
@@ -53,12 +54,12 @@ def inspect(series):
                                            if other.first <= line.first < other.last)]
                     birth = min((other.first for other in lines), default=BASE)
                     # The compiler checks the final lines; nothing checks the others against a changed declaration.
-                    uses[line, path, name] = bool(lines) and birth <= line.first if line.final else {
+                    uses[line, path, name] = unit.name, bool(lines) and birth <= line.first if line.final else {
                         re.sub(r"=.*|^(#define \w+)\s.*", r"\1", line_code(other.text)).rstrip() for other in lines
                         if other.first <= line.first < other.last}
                     if line.first < birth:
                         warnings[line] = Complaint(f"{line.first} uses {name.lstrip('.')} in {path} before {birth} adds it",
-                                                   path, name, birth)
+                                                   path, unit.name, name, birth)
         balance = braces(code_of(series.final_text(path)))
         for patch, text in series.versions(path) if is_c(path) else ():
             if braces(code_of(text)) != balance:
@@ -71,14 +72,14 @@ def inspect(series):
 def compare(before, after):
     """(errors, warnings) that an operation has caused, as Complaints."""
     errors, warnings = ([text for key, text in new.items() if key not in old] for old, new in zip(before[:2], after))
-    for (line, path, name), now in after[2].items():
-        was = before[2].get((line, path, name))
+    for (line, path, name), (unit, now) in after[2].items():
+        _, was = before[2].get((line, path, name), (None, None))
         if was and not now:
             warnings.append(Complaint(f"{line.first} uses {name.lstrip('.')} in {path}, which does not exist at that point",
-                                      path, name, line.last))
+                                      path, unit, name, line.last))
         elif isinstance(was, set) and was and not was & now:
             warnings.append(Complaint(f"{line.first} uses {name.lstrip('.')}, whose declaration has changed, in a line of "
-                                      f"{path} that {line.last} removes: check with scripts/bisect", path, name, line.last))
+                                      f"{path} that {line.last} removes: check with scripts/bisect", path, unit, name, line.last))
     return errors, list(dict.fromkeys(warnings))
 
 
