@@ -329,6 +329,7 @@ static void drbd_attach_load_uuids(struct drbd_device *dev)
 	lockdep_assert_held(&dev->res->st.lock);
 
 	ids->current_uuid = sb->current_uuid;
+	ids->attached = sb->current_uuid;
 	ids->max_peers = sb->layout.bm_max_peers;
 	for (i = 0; i < DRBD_NODES; i++) {
 		ids->slots[i] = (struct drbd_uuid_slot) {

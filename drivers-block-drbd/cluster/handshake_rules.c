@@ -846,13 +846,12 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 	/*
 	 * A peer without a disk has not adopted the UUID. Nor has an
 	 * Inconsistent one yet, which matters when an attach compares with it.
-	 * Another Primary may have gone on from it.
+	 * Another Primary may have taken the peer on from it.
 	 */
 	if (!unconfirmed && env->peer[from].disk >= DRBD_D_INCONSISTENT &&
 	    (env->peer[from].disk != DRBD_D_INCONSISTENT ||
 	     env->disk != DRBD_D_NEGOTIATING) &&
-	    (env->peer[from].role != DRBD_ROLE_PRIMARY ||
-	     !drbd_peer_has_uuid(got, ids->exposed)) &&
+	    !drbd_peer_has_uuid(got, ids->exposed) &&
 	    peer_uuid_crossed(ids, env, view, told_current))
 		keep = view->current_uuid;
 	for (n = 0; n < DRBD_NODES; n++) {

@@ -293,13 +293,15 @@ static enum drbd_rv drbd_try_set_role(struct drbd_resource *res,
 /* Are all writes done, or can they make no progress anyway? */
 static bool drbd_demote_writes_drained(struct drbd_resource *res)
 {
+	struct drbd_device *dev;
+	unsigned long volume;
 	bool done;
 
-	spin_lock_irq(&res->st.lock);
-	done = list_empty(&res->writes) ||
-	       drbd_state_suspended(&res->st.s, DRBD_OLD);
-	spin_unlock_irq(&res->st.lock);
-	return done;
+	guard(spinlock_irq)(&res->st.lock);
+	done = list_empty(&res->writes);
+	xa_for_each(&res->devices, volume, dev)
+		done &= !dev->suspended || !dev->in_flight[WRITE];
+	return done || drbd_state_suspended(&res->st.s, DRBD_OLD);
 }
 
 /* Make the peers flush all writes so far. */
@@ -447,6 +449,28 @@ static void drbd_fail_suspended_readers(struct drbd_resource *res)
 	drbd_change_end(&chg);
 }
 
+/*
+ * Openers must not start writes during a forced demotion. Peers take it for the
+ * end of the writes, and would finish a resync without waiting for them.
+ */
+static void drbd_demote_hold_requests(struct drbd_resource *res, bool hold)
+{
+	struct drbd_device *dev;
+	unsigned long volume;
+
+	lockdep_assert_held(&res->admin);
+
+	guard(spinlock_irq)(&res->st.lock);
+	xa_for_each(&res->devices, volume, dev) {
+		if (hold) {
+			drbd_device_suspend(dev);
+		} else {
+			dev->suspended--;
+			drbd_req_kick_waiting(dev);
+		}
+	}
+}
+
 /* The primary and secondary commands. May sleep for a long time. */
 enum drbd_rv drbd_set_role(struct drbd_resource *res, bool primary, bool force,
 			   struct drbd_cmd *cmd)
@@ -455,10 +479,14 @@ enum drbd_rv drbd_set_role(struct drbd_resource *res, bool primary, bool force,
 	struct drbd_local_change own = {
 		.cause = drbd_cmd_cause(res, primary ? "primary" : "secondary"),
 	};
-	enum drbd_rv rv = __drbd_set_role(res, &role, &own, cmd);
+	enum drbd_rv rv;
 
-	if (force && !primary)
-		drbd_fail_suspended_readers(res);
+	if (primary || !force)
+		return __drbd_set_role(res, &role, &own, cmd);
+	drbd_demote_hold_requests(res, true);
+	rv = __drbd_set_role(res, &role, &own, cmd);
+	drbd_demote_hold_requests(res, false);
+	drbd_fail_suspended_readers(res);
 	return rv;
 }
 

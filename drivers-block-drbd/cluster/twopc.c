@@ -744,6 +744,30 @@ static bool drbd_primary_depends_on_peers(struct drbd_resource *res)
 }
 
 /*
+ * An initiator asks each of its neighbors directly. If it commits without
+ * having done so, our connection to it is half open. Drop that first, or we
+ * would pass for the neighbor of a Primary whose writes we miss.
+ */
+static void drbd_twopc_drop_half_open(struct drbd_resource *res,
+				      const struct drbd_twopc_msg *commit)
+{
+	const struct drbd_twopc *tp = &res->cluster.tp;
+	struct drbd_connection *conn;
+
+	lockdep_assert_held(&res->cluster.mutex);
+
+	if (tp->state != DRBD_TWOPC_REPLIED || tp->msg.tid != commit->tid ||
+	    tp->parents & drbd_node_mask(tp->msg.initiator))
+		return;
+	conn = drbd_connection_find(res, tp->msg.initiator);
+	if (!conn)
+		return;
+	if (drbd_conn_cstate(conn) == DRBD_C_CONNECTED)
+		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+	drbd_connection_put(conn);
+}
+
+/*
  * Handle PREPARE, COMMIT or ABORT. Called by the receiver, which may have to
  * wait here for another transaction to end.
  */
@@ -767,6 +791,8 @@ void drbd_cluster_packet(struct drbd_connection *conn,
 	do {
 		f = (struct twopc_followup) {};
 		mutex_lock(&cl->mutex);
+		if (msg->cmd == DRBD_TWOPC_COMMIT)
+			drbd_twopc_drop_half_open(res, msg);
 		spin_lock_irq(&res->st.lock);
 		drbd_twopc_fill_env(res, &env);
 		env.known_volume = msg->volume == DRBD_NO_VOLUME ||

@@ -482,11 +482,13 @@ static u64 drbd_sync_target_mask(struct drbd_device *dev)
 }
 
 /*
- * The slots of the nodes that we resync from. Their bits may stand for a newer
- * write that we did not get, so the peer ack of an older one must leave them.
+ * The slots whose bits may stand for a newer write, so that the peer ack of an
+ * older one must leave them: those of our sync sources, and with two Primaries
+ * all but those of our sync targets, which keep track of such writes too.
  */
-static u32 drbd_sync_source_slots(struct drbd_device *dev)
+static u32 drbd_peer_ack_kept_slots(struct drbd_peer_device *pd, u64 targets)
 {
+	struct drbd_device *dev = pd->dev;
 	struct drbd_state_vector *s = &dev->res->st.s;
 	int d = drbd_states_dev(&dev->res->st, dev->volume);
 	unsigned int c;
@@ -494,10 +496,13 @@ static u32 drbd_sync_source_slots(struct drbd_device *dev)
 
 	for (c = 0; d >= 0 && c < s->nconn; c++) {
 		enum drbd_repl repl = drbd_state_pd(s, d, c)->old.repl;
-		int slot = dev->uuids.slots[s->conn[c].node_id].bitmap_index;
+		int node = s->conn[c].node_id;
+		int slot = dev->uuids.slots[node].bitmap_index;
 
 		if (drbd_repl_is_target(repl) || repl == DRBD_R_WF_BITMAP_T ||
-		    repl == DRBD_R_STARTING_SYNC_T)
+		    repl == DRBD_R_STARTING_SYNC_T ||
+		    (pd->conn->conf.two_primaries &&
+		     !(targets & drbd_node_mask(node))))
 			slots |= drbd_bm_slot_mask(slot);
 	}
 	return slots;
@@ -626,6 +631,8 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
 	if (cache->dev != dev || cache->write.has_disk != write.has_disk ||
 	    cache->write.failed != write.failed ||
 	    cache->write.replaced != write.replaced) {
+		u64 targets = drbd_sync_target_mask(dev);
+
 		cache->dev = dev;
 		cache->write = write;
 		drbd_bm_mark_partial_nodes(dev, nodes &
@@ -635,9 +642,9 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
 			drbd_compare_left_out(dev, nodes);
 		}
 		drbd_bm_slot_to_node_map(dev, slot_node);
-		drbd_peer_ack_plan(&write, nodes, drbd_sync_target_mask(dev),
-				   slot_node, dev->bm.layout.slots, plan);
-		plan->clear &= ~drbd_sync_source_slots(dev);
+		drbd_peer_ack_plan(&write, nodes, targets, slot_node,
+				   dev->bm.layout.slots, plan);
+		plan->clear &= ~drbd_peer_ack_kept_slots(req->pd, targets);
 	}
 	if (plan->set | plan->clear)
 		set = drbd_oos_update(dev, plan->set, plan->clear, req->sector,

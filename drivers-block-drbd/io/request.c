@@ -719,12 +719,12 @@ void drbd_req_hold_pages(struct drbd_req *req, bool hold)
 }
 
 /*
- * A late write to a detached disk is harmless. A late read into the
+ * A late write only affects a detached disk. A late read into the
  * application's pages would corrupt memory, so only bounced reads are aborted.
  */
 static bool drbd_req_can_abort(const struct drbd_req *req)
 {
-	if (!(req->r.state & DRBD_REQ_WRITE))
+	if (req->bounced || !(req->r.state & DRBD_REQ_WRITE))
 		return req->bounced;
 	return req->bvecs || !req->r.size || req->r.state & DRBD_REQ_BATCH;
 }

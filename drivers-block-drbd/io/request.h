@@ -39,8 +39,7 @@ struct drbd_packet;
  * @entry: entry in a device queue or in &drbd_resource.peer_acks
  * @counted: counted in &drbd_device.in_flight
  * @held: we hold references to the pages in @bvecs
- * @bounced: @local reads into bounce pages, and the copy to @master has not
- *   started
+ * @bounced: @local uses bounce pages, and its completion has not started
  * @dagtag: position in the write stream, for writes with data
  * @epoch: epoch number
  * @begun: time of admission, in jiffies

@@ -238,7 +238,7 @@ static void drbd_req_bounce_endio(struct bio *bio)
 	aborted = req->r.state & DRBD_REQ_LOCAL_ABORTED;
 	req->bounced = false;
 	spin_unlock_irqrestore(&st->lock, irq);
-	if (!aborted && !bio->bi_status) {
+	if (!aborted && !bio->bi_status && !op_is_write(req->op)) {
 		bio->bi_iter = (struct bvec_iter) { .bi_size = req->r.size };
 		bio_copy_data(req->master, bio);
 	}
@@ -677,6 +677,9 @@ static bool drbd_req_can_read_locally(struct drbd_req *req)
 	/* The bits then only describe what peers lack. */
 	if (local.disk == DRBD_D_UP_TO_DATE)
 		return true;
+	/* Another node's write can complete before its bit is set here. */
+	if (drbd_state_peer_is_primary(&dev->res->st.s))
+		return false;
 	drbd_bm_slot_to_node_map(dev, slot_node);
 	for (i = 0; i < DRBD_NODES; i++)
 		local.slots += slot_node[i] != DRBD_NO_NODE;
@@ -833,8 +836,9 @@ static void drbd_req_copy_bvecs(struct drbd_req *req, struct bio *bio)
 }
 
 /*
- * Only a read into bounce pages can be aborted. Returns NULL if memory is
- * short; the caller then reads directly.
+ * The pages of an aborted request get reused: a late read would corrupt them,
+ * and a late write would store whatever they hold by then. Returns NULL if
+ * memory is short; the caller then uses them directly.
  */
 static struct bio *drbd_req_alloc_bounce(struct drbd_req *req)
 {
@@ -843,7 +847,7 @@ static struct bio *drbd_req_alloc_bounce(struct drbd_req *req)
 	struct bio *bio;
 	struct page *page;
 
-	if (!pages || pages > BIO_MAX_VECS)
+	if (!bio_has_data(req->master) || pages > BIO_MAX_VECS)
 		return NULL;
 	bio = bio_alloc(drbd_data_bdev(req->dev->backing), pages, req->op,
 			GFP_NOWAIT);
@@ -859,6 +863,8 @@ static struct bio *drbd_req_alloc_bounce(struct drbd_req *req)
 		len = umin(left, PAGE_SIZE);
 		__bio_add_page(bio, page, len, 0);
 	}
+	if (op_is_write(req->op))
+		bio_copy_data(bio, req->master);
 	bio->bi_iter.bi_sector = req->sector;
 	bio->bi_ioprio = req->master->bi_ioprio;
 	bio_clone_blkg_association(bio, req->master);
@@ -875,7 +881,7 @@ static void drbd_req_alloc_local_bio(struct drbd_req *req, gfp_t gfp)
 
 	if (!drbd_get_ldev(dev))
 		return;
-	if (!op_is_write(req->op) && READ_ONCE(dev->disk_conf.disk_timeout)) {
+	if (READ_ONCE(dev->disk_conf.disk_timeout)) {
 		req->local = drbd_req_alloc_bounce(req);
 		if (req->local)
 			return;

@@ -301,6 +301,7 @@ bool drbd_uuid_is_day0(const struct drbd_uuids *ids)
  * A disconnected sync target may have finished just before it was lost, and
  * adopted the current UUID. Its slot still holds its previous one. So does that
  * of a node that is not a peer, which others may have resynced at any time.
+ * The metadata records a lost target as Outdated.
  */
 static bool absent_node_may_have_uuid(const struct drbd_uuids *ids,
 				      const struct drbd_uuid_env *env)
@@ -313,9 +314,12 @@ static bool absent_node_may_have_uuid(const struct drbd_uuids *ids,
 		if (!peer->configured && n != ids->self &&
 		    ids->slots[n].flags & SLOT_IN_USE)
 			return true;
-		if (peer->configured && !drbd_uuid_connected(peer) &&
-		    (peer->disk == DRBD_D_INCONSISTENT ||
-		     drbd_uuid_equal(peer->told, ids->current_uuid)))
+		if (!peer->configured || drbd_uuid_connected(peer))
+			continue;
+		if (peer->disk == DRBD_D_INCONSISTENT ||
+		    drbd_uuid_equal(peer->told, ids->current_uuid) ||
+		    (peer->disk == DRBD_D_OUTDATED &&
+		     drbd_uuid_equal(ids->attached, ids->current_uuid)))
 			return true;
 	}
 	return false;

@@ -834,7 +834,7 @@ u64 drbd_uuid_reported_weak(const struct drbd_uuid_env *env)
  * Mask of the peers that get neither peer acks nor P_FLUSH_FORWARD from
  * @primary. A Primary without data does not outdate the nodes that it is not
  * connected to. They have another generation, or at least no Primary neighbor;
- * one that has connected to it since has the same UUID and is unstable.
+ * one that has connected to it since is unstable, and names it as the reason.
  */
 u64 drbd_uuid_unreached_peers(const struct drbd_uuid_env *env, int primary)
 {
@@ -848,11 +848,15 @@ u64 drbd_uuid_unreached_peers(const struct drbd_uuid_env *env, int primary)
 		return 0;
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_peer_uuids *view = env->peer[n].uuids;
+		bool stable;
 
-		if (told->node_mask & drbd_node_mask(n) && view &&
-		    (!drbd_uuid_equal(view->current_uuid, told->current_uuid) ||
-		     (view->flags & DRBD_UUID_FLAG_STABLE &&
-		      env->peer[n].role == DRBD_ROLE_SECONDARY)))
+		if (!view || !(told->node_mask & drbd_node_mask(n)))
+			continue;
+		stable = view->flags & DRBD_UUID_FLAG_STABLE;
+		if (!stable && view->node_mask & drbd_node_mask(primary))
+			continue;
+		if (!drbd_uuid_equal(view->current_uuid, told->current_uuid) ||
+		    (stable && env->peer[n].role == DRBD_ROLE_SECONDARY))
 			mask |= drbd_node_mask(n);
 	}
 	return mask;

@@ -210,6 +210,7 @@ struct drbd_uuids {
 	u64 current_uuid;	/* identifies the data on the local disk */
 	/* identifies the data last exposed to applications; not persistent */
 	u64 exposed;
+	u64 attached;		/* @current_uuid at the last attach */
 	int self;		/* local node id */
 	int max_peers;		/* number of slots in the on-disk bitmap */
 	struct drbd_uuid_slot slots[DRBD_NODES]; /* indexed by node id */
