@@ -275,7 +275,7 @@ static unsigned int drbd_84_uuid_actions(struct drbd_peer_device *pd,
 
 static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 					  const struct drbd_peer_uuids *got,
-					  bool connecting)
+					  bool connecting, bool *flush)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
@@ -288,6 +288,8 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	bool unconfirmed;
 
 	drbd_volume_uuid_env(dev, &env);
+	*flush = !(got->flags & DRBD_UUID_FLAG_STABLE) &&
+		 drbd_flush_peer_reached(pd, &env, got->node_mask);
 	env.peer[node].uuids = &pd->uuids;
 	if (!pd->uuids_valid)
 		memset(&pd->uuids, 0, sizeof(pd->uuids));
@@ -490,15 +492,15 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 		   const struct drbd_peer_uuids *uuids)
 {
 	struct drbd_device *dev = pd->dev;
+	bool connecting, flush;
 	unsigned int todo;
-	bool connecting;
 
 	if (!drbd_peer_uuids_expected(pd->conn, &connecting))
 		return 0;
 	if (!connecting && !drbd_wait_uuids_unfrozen(pd))
 		return -EINTR;
 	spin_lock_irq(&dev->res->st.lock);
-	todo = drbd_store_peer_uuids(pd, uuids, connecting);
+	todo = drbd_store_peer_uuids(pd, uuids, connecting, &flush);
 	if (todo & DRBD_RECV_EXPOSE_LATER)
 		dev->exposed_later = uuids->current_uuid;
 	spin_unlock_irq(&dev->res->st.lock);
@@ -508,6 +510,8 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 			 dev->uuids.exposed);
 		return -ECONNREFUSED;
 	}
+	if (flush)
+		drbd_flush_send(dev->res);
 	if (todo & DRBD_RECV_ABORT_WEAK)
 		drbd_abort_weak_resyncs(dev, uuids->node_mask);
 	if (todo & DRBD_RECV_UNSTABLE)

@@ -517,6 +517,38 @@ void drbd_flush_effect(struct drbd_resource *res, const struct drbd_effect *e)
 	}
 }
 
+/*
+ * The peer reports the Primaries in @primaries as its neighbors. If the last
+ * round left it out as unreachable, start another one and return true.
+ */
+bool drbd_flush_peer_reached(struct drbd_peer_device *pd,
+			     const struct drbd_uuid_env *env,
+			     unsigned long primaries)
+{
+	struct drbd_resource *res = pd->dev->res;
+	const struct drbd_uuid_peer *peer = &env->peer[pd->conn->node_id];
+	u64 node = drbd_node_mask(pd->conn->node_id);
+	bool again = false;
+	int n;
+
+	lockdep_assert_held(&res->st.lock);
+
+	if (!drbd_repl_is_target(peer->repl) ||
+	    peer->disk != DRBD_D_UP_TO_DATE || peer->proto < DRBD_PROTO_FLUSH ||
+	    !drbd_pd_state(pd)->old.peer_replication)
+		return false;
+	for_each_set_bit(n, &primaries, DRBD_NODES) {
+		if (env->peer[n].role != DRBD_ROLE_PRIMARY ||
+		    env->peer[n].proto < DRBD_PROTO_FLUSH ||
+		    !(drbd_uuid_unreached_peers(env, n) & node))
+			continue;
+		res->flush.pending[n] |= node;
+		again = true;
+	}
+	res->flush.sequence += again;
+	return again;
+}
+
 /* Send P_FLUSH_REQUESTS for a new round. */
 void drbd_flush_send(struct drbd_resource *res)
 {

@@ -20,6 +20,7 @@ struct drbd_connection;
 struct drbd_device;
 struct drbd_packet;
 struct drbd_peer_device;
+struct drbd_uuid_env;
 struct drbd_peer_device_state;
 struct drbd_resource;
 struct drbd_states;
@@ -87,6 +88,9 @@ bool drbd_resync_peer_reports_end(struct drbd_peer_device *pd, u8 before,
 				  const struct drbd_wire_state *state,
 				  int *err);
 void drbd_flush_effect(struct drbd_resource *res, const struct drbd_effect *e);
+bool drbd_flush_peer_reached(struct drbd_peer_device *pd,
+			     const struct drbd_uuid_env *env,
+			     unsigned long primaries);
 void drbd_flush_send(struct drbd_resource *res);
 int drbd_got_flush_packet(struct drbd_connection *conn, struct drbd_packet *p);
 void drbd_flush_down(struct drbd_connection *conn);
