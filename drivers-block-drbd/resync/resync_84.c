@@ -14,6 +14,7 @@
 #include "../io/request.h"
 #include "../io/sender.h"
 #include "../meta/metadata.h"
+#include "../meta/superblock_rules.h"
 #include "../meta/uuid_rules.h"
 #include "../net/receive.h"
 #include "../net/send.h"
@@ -36,6 +37,9 @@ void drbd_sync_uuid_create(struct drbd_peer_device *pd)
 		drbd_uuid_start_source_84(&dev->uuids, pd->conn->node_id,
 					  dev->res->dagtag.now,
 					  get_random_u64());
+		/* Tells after a crash that the peer may have either UUID. */
+		dev->uuids.slots[pd->conn->node_id].flags |=
+			DRBD_MDF_PEER_OUTDATED;
 		dev->md_dirty = true;
 	}
 	drbd_md_sync(dev);
