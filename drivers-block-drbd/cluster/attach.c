@@ -430,6 +430,8 @@ static void drbd_attach_install_backing(struct drbd_attach_ctx *a)
 	    !dev->uuids.exposed && !sd->old.want_new_uuid) {
 		sd->old.crashed_primary = true;
 		dev->crash_owed = ~0ULL;
+		/* That gets us a resync, in which a survivor is the source. */
+		dev->synced = 0;
 	}
 	if (dev->sb.flags & DRBD_MDF_PRIMARY_LOST_QUORUM &&
 	    !sd->old.have_quorum)

@@ -273,7 +273,7 @@ static int drbd_receiver_thread(void *arg)
 	struct drbd_connection *conn = arg;
 	unsigned int failures = 0;
 	unsigned int connects;
-	bool was_up;
+	bool was_up, left;
 	int rv;
 
 	WRITE_ONCE(conn->receiver_pid, task_pid_nr(current));
@@ -298,6 +298,7 @@ static int drbd_receiver_thread(void *arg)
 			else
 				drbd_receive_loop(conn);
 		}
+		left = drbd_conn_cstate(conn) == DRBD_C_TEAR_DOWN;
 		drbd_conn_cleanup(conn);
 		if (!drbd_conn_finish_disconnect(conn, was_up))
 			break;
@@ -305,7 +306,9 @@ static int drbd_receiver_thread(void *arg)
 			failures++;
 		else
 			failures = 0;
-		drbd_reconnect_backoff(conn, failures);
+		/* A graceful disconnect would have to wait for this pause. */
+		if (!left)
+			drbd_reconnect_backoff(conn, failures);
 	}
 	if (drbd_conn_cstate(conn) != DRBD_C_STANDALONE) {
 		drbd_conn_cleanup(conn);

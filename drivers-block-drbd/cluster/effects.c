@@ -427,6 +427,29 @@ static bool drbd_attach_has_failed(struct drbd_device *dev,
 	return false;
 }
 
+/*
+ * A resync leaves bits for third nodes that rarely mark a difference. Rather
+ * than make such a node Inconsistent, leave them to drbd_recheck_work(), unless
+ * a crashed Primary is involved or the peer is too old for that.
+ */
+static bool drbd_leave_bits_to_recheck(struct drbd_peer_device *pd,
+				       const struct drbd_state_vector *snap)
+{
+	struct drbd_device *dev = pd->dev;
+	unsigned int d;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	if (dev->crash_owed & drbd_node_mask(pd->conn->node_id) ||
+	    pd->conn->link.version < 120)
+		return false;
+	/* If it was stable before, then a resync has just ended. */
+	for (d = 0; d < snap->ndev; d++) {
+		if (snap->dev[d].volume == dev->volume)
+			return drbd_state_device_stable(snap, d, DRBD_OLD);
+	}
+	return false;
+}
+
 static void drbd_peer_device_effect(struct drbd_peer_device *pd,
 				    const struct drbd_state_vector *snap,
 				    const struct drbd_effect *e)
@@ -436,7 +459,8 @@ static void drbd_peer_device_effect(struct drbd_peer_device *pd,
 		drbd_effect_clear_bitmap(pd);
 		break;
 	case DRBD_DO_SEND_UUIDS:
-		if (e->arg == DRBD_EFFECT_GOT_STABLE)
+		if (e->arg == DRBD_EFFECT_GOT_STABLE &&
+		    !drbd_leave_bits_to_recheck(pd, snap))
 			drbd_prepare_got_stable(pd);
 		drbd_send_uuids(pd, e->arg == DRBD_EFFECT_GOT_STABLE ?
 				    DRBD_UUID_FLAG_GOT_STABLE : 0);

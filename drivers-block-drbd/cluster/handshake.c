@@ -1036,7 +1036,9 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 		drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
 		return 0;
 	}
-	if (drbd_handshake_force_secondary(pd, disk))
+	if (drbd_handshake_force_secondary(pd, disk) ||
+	    (pd->hs.outcome == DRBD_OUTCOME_CONNECT &&
+	     drbd_uuid_withdraw_claim(pd)))
 		pd->hs.outcome = DRBD_OUTCOME_RETRY;
 	drbd_predict_peer_disk(pd);
 	pd->missed = DRBD_MISSED_NONE;

@@ -401,6 +401,51 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 	kfree(moves);
 }
 
+/* Do both nodes replicate one Primary, which has their generation? */
+static bool drbd_follow_same_primary(const struct drbd_uuid_env *env, int node)
+{
+	const struct drbd_peer_uuids *view = env->peer[node].uuids;
+	u64 primaries = drbd_uuid_authoritative(env);
+	const struct drbd_uuid_peer *primary;
+
+	if (env->role == DRBD_ROLE_PRIMARY || env->disk != DRBD_D_UP_TO_DATE ||
+	    hweight64(primaries) != 1 || view->node_mask != primaries ||
+	    view->flags & (DRBD_UUID_FLAG_STABLE | DRBD_UUID_FLAG_SYNC_TARGET))
+		return false;
+	primary = &env->peer[__ffs64(primaries)];
+	return primary->disk == DRBD_D_UP_TO_DATE && primary->uuids &&
+	       drbd_uuid_equal(primary->uuids->current_uuid,
+			       view->current_uuid);
+}
+
+/*
+ * The UUID flags are sent before those of the peer are known, which may show
+ * that our bits are no reason to be the source (see drbd_uuid_own_flags()): a
+ * crashed Primary brings its own resync, and two copies of the same Primary's
+ * disk are equal. Returns true if the handshake must be repeated without them.
+ */
+bool drbd_uuid_withdraw_claim(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	int node = pd->conn->node_id;
+	struct drbd_uuid_env env;
+	u64 flags;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	drbd_volume_uuid_env(dev, &env);
+	if (pd->hs.d.rule != DRBD_RULE_LOST_QUORUM || !env.peer[node].uuids ||
+	    env.disk != pd->state.disk)
+		return false;
+	flags = drbd_volume_uuid_flags(pd);
+	if (pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY) {
+		if (pd->uuids.dirty_bits)
+			dev->synced &= ~drbd_node_mask(node);
+	} else if (drbd_follow_same_primary(&env, node)) {
+		drbd_bm_mark_obsolete(dev, drbd_node_mask(node));
+	}
+	return flags != drbd_volume_uuid_flags(pd);
+}
+
 static void drbd_check_after_connect(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;

@@ -327,7 +327,8 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 	bool outdated = attach && sd->old.disk == DRBD_D_NEGOTIATING &&
 			!(sd->md_flags & DRBD_MDF_WAS_UP_TO_DATE);
 	bool crashed = sd->old.crashed_primary ||
-		       (connecting && dev->crash_owed & peer);
+		       (connecting && dev->crash_owed & peer &&
+			drbd_oos_from_writes(dev, node));
 	/*
 	 * With protocols A and B, a crashed Primary is the source whatever the
 	 * disk states. A stale disk only makes a claim that these override.

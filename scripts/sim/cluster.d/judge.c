@@ -260,6 +260,7 @@ static void observe_volume(struct node *n, int v)
 
 	if (view->disk <= DRBD_D_INCONSISTENT && view->disk != DRBD_D_ATTACHING && view->disk != DRBD_D_NEGOTIATING)
 		r->faulty = false;
+	r->lowered |= r->good_since && (view->disk == DRBD_D_OUTDATED || view->disk == DRBD_D_INCONSISTENT);
 	r->good_since = good(n, v) ? r->good_since ?: moment() : 0;
 	r->no_quorum_since = view->quorum ? 0 : r->no_quorum_since ?: sim_now() + 1;
 }

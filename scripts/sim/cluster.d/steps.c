@@ -319,6 +319,9 @@ static void do_expect(struct step *s)
 		why = UNREST("not as expected: not connected", "n%d", s->node->id);
 	if (flag(s, "idle") && s->node->life && s->node->life->ios)
 		why = UNREST("not as expected: requests are pending", "%d on n%d", s->node->life->ios, s->node->id);
+	for_each_volume(v)
+		if (flag(s, "good") && s->node->vol[v].lowered)
+			why = UNREST("not as expected: a good disk was outdated", "n%d/%d", s->node->id, v);
 	if (why)
 		unrest_failure(why, s->text);
 }
@@ -694,7 +697,8 @@ static const struct verb verbs[] = {
 	{ "start", " [day0] [sync]", "create, connect, and skip the initial sync, or only begin it", do_start },
 	{ "wait", "#", "ms", do_wait },
 	{ "settle", "", "wait until all is in sync, or nothing happens for 5 s", do_settle },
-	{ "expect", "n# [secondary] [connected] [idle]", "fail unless it is so after ms; idle: no request is pending", do_expect },
+	{ "expect", "n# [secondary] [connected] [idle] [good]",
+	  "fail unless it is so after ms; idle: no request is pending; good: never outdated or resynced", do_expect },
 	{ "read", "v##", "sector and count; all requests go to each Primary, and are not waited for", do_io },
 	{ "write", "v## [fua] [preflush]", "", do_io },
 	{ "zero", "v##", "", do_io },
