@@ -730,15 +730,17 @@ static int do_disk_options(struct drbd_cmd *cmd, struct drbd_resource *res,
 {
 	struct drbd_device *dev = cmd->device;
 	struct drbd_disk_conf *conf;
-	int rv = DRBD_ERR_NOMEM;
+	int rv;
 
 	if (!drbd_get_ldev(dev))
 		return DRBD_ERR_NO_DISK;
 	conf = kmalloc_obj(*conf, GFP_NOIO);
-	if (conf) {
-		rv = change_disk_options(cmd, dev, conf, arg);
-		drbd_write_order_update(res);
+	if (!conf) {
+		drbd_put_ldev(dev);
+		return DRBD_ERR_NOMEM;
 	}
+	rv = change_disk_options(cmd, dev, conf, arg);
+	drbd_write_order_update(res);
 	drbd_put_ldev(dev);
 	kfree(conf);
 	if (rv != DRBD_NO_ERROR)
