@@ -3,6 +3,7 @@
 Unless the caller names the patch:
  - a changed line replaces the old one in the patch that added it, and a deleted line never existed;
  - a new line goes with the lines around it;
+ - a function in which a statement moves changes in one patch, because half of such an edit would be wrong;
  - a new definition goes to the first patch that uses it;
  - nothing comes before the definitions that it uses. Until then the series keeps the old lines.
 Edits that would break an earlier state wait, with those that depend on them, until their definitions are complete.
@@ -11,6 +12,7 @@ A definition that only moves, also to another file, keeps the owners of its line
 
 import collections
 import difflib
+import itertools
 import re
 
 from .csource import Symbols, declared_names, Unit, braces, line_code, units, used_names
@@ -69,6 +71,12 @@ def statements(removed, added, function):
         if number == len(added) or not function or all(line.text.endswith((";\n", "{\n", "}\n")) for line in pair):
             yield removed[start:number], added[start:number]
             start = number
+
+
+def moves_statement(hunks):
+    """Does one hunk add a call or an assignment that another one removes?"""
+    return any(line.text.strip() == other.text.strip() and re.search(r"[(=].*;", line.text)
+               for one, two in itertools.permutations(hunks, 2) for line in one.removed for other in two.added)
 
 
 class Absorption:
@@ -156,6 +164,9 @@ class Absorption:
                 for member in group:
                     member.needs.update(group)
                 group = []
+        if new.kind == "function" and moves_statement(hunks):
+            for hunk in hunks:
+                hunk.needs.update(hunks)
         self.hunks += hunks
 
     def merge(self):

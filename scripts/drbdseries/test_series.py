@@ -249,6 +249,18 @@ def test_braces_stay_together(repo):
     assert repo.having("+\tif (err) {") == ["add flags"]
 
 
+def test_restructured_function_changes_at_once(repo):
+    block = "\tif (err > 1) {\n\t\terr += look(req);\n%s\t}\n\tif (err)\n"
+    repo.edit("io.c", "\tif (err)\n", block % "")
+    repo.series("export")
+    repo.edit("io.c", block % "", block % "\t\terr += req->flags;\n")
+    repo.series("export")
+    repo.edit("io.c", block % "\t\terr += req->flags;\n",
+              "\tif (err <= 1) {\n\t\terr = 0;\n\t\treturn err;\n\t}\n\terr += look(req);\n\terr += req->flags;\n\tif (err)\n")
+    repo.series("export")
+    assert repo.having("+\tif (err <= 1) {") == repo.having("+\terr += look(req);") == ["add flags"]
+
+
 def test_function_that_took_the_tail_of_another_can_move(repo):
     """In the diff that splits submit(), the old closing brace is that of finish()."""
     repo.edit("io.c", "\terr += req->flags;", "\treturn 0;\n}\n\nint finish(struct request *req, int err)\n{\n\terr += req->flags;")
