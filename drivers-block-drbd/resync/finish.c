@@ -701,6 +701,10 @@ static u64 drbd_nodes_in_sync(struct drbd_device *dev, int node,
 			!drbd_uuid_equal(pd->uuids.current_uuid, uuid);
 		peers[other].bits =
 			drbd_oos_test_range(dev, other, part->sector, bytes);
+		/* The peer may have bits that wait for its recheck. */
+		if (other != node && peers[other].repl == DRBD_R_ESTABLISHED &&
+		    peers[other].disk == DRBD_D_UP_TO_DATE)
+			peers[other].bits |= !!pd->uuids.dirty_bits;
 	}
 	nodes = drbd_in_sync_nodes(&now, peers, node);
 	/* Retry after the writes, or others keep their bits until reconnect. */
