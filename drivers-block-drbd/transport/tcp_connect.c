@@ -4,8 +4,9 @@
  *
  * One thread waits for everything at once: its own connect attempt, first
  * packets on accepted sockets, path changes and an abort. Every event sets one
- * flag, and the thread rechecks all of them. No step blocks, so a path that
- * drops packets does not delay the others, and an abort is seen at once.
+ * flag, and the thread rechecks all of them. No step blocks, so an abort is seen
+ * at once, and a path that drops packets does not keep us from accepting on the
+ * others. It does delay our own next attempt, by up to connect-int.
  *
  * Only one path is used. The paths are tried in turn until one has a socket;
  * then only that one, for the second socket. With both in hand, we wait a while
@@ -507,6 +508,7 @@ static int tcp_setup_step(struct drbd_tcp_setup *d)
 	if (tcp_setup_complete(d))
 		return time_before(jiffies, d->check_at) ? 0 :
 							   tcp_setup_publish(d);
+	/* Our pair broke up. If the peer connected last, it waits for us. */
 	if (complete && d->invited)
 		d->attempt_at = jiffies;
 
