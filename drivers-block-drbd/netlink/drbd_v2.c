@@ -432,7 +432,7 @@ static int drbd_v2_doit(struct sk_buff *skb, struct genl_info *info)
 		result = drbd_v2_get_parms(req, info);
 	if (result == DRBD_NO_ERROR)
 		result = drbd_nl_run(req);
-	/* An errno rather than a state change result */
+	/* An errno; commands avoid those that collide with enum drbd_rv. */
 	if (result < DRBD_SS_HANDSHAKE_RETRY)
 		return result;
 
