@@ -743,8 +743,7 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 		.io_error = dev->res->opts.on_no_quorum == DRBD_NO_DATA_IO_ERROR,
 	};
 	enum drbd_exposed_result result;
-	bool relabel = false;
-	bool can_replay;
+	bool relabel = false, can_replay;
 	struct drbd_uuid_env env;
 
 	spin_lock_irq(&st->lock);
@@ -830,8 +829,7 @@ static bool drbd_handshake_complete(struct drbd_connection *conn)
 {
 	struct drbd_peer_device *pd;
 	unsigned long i;
-	bool all = true;
-	bool any = false;
+	bool all = true, any = false;
 
 	rcu_read_lock();
 	xa_for_each(&conn->peer_devices, i, pd) {
@@ -1085,7 +1083,10 @@ drbd_repl_from_peer_state(struct drbd_peer_device *pd, enum drbd_disk disk,
 	drbd_handshake_compare(pd, attach, &r);
 	if (r.outcome != DRBD_OUTCOME_CONNECT) {
 		*neg = DRBD_NEG_NO_RESULT;
-		return attach ? repl : DRBD_R_OFF;
+		/* Unless only an attach fails, let a new handshake decide. */
+		if (!attach && disk != DRBD_D_NEGOTIATING)
+			drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
+		return repl;
 	}
 	drbd_bm_apply_handshake(pd, &r);
 	*neg = r.repl;
@@ -1141,8 +1142,7 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	struct drbd_connection *conn = pd->conn;
 	struct drbd_states *st = &conn->res->st;
 	unsigned int flags = DRBD_CHG_LOCAL_ONLY;
-	enum drbd_disk own = DRBD_D_DISKLESS;
-	enum drbd_disk disk;
+	enum drbd_disk own, disk;
 	u8 last = pd->last_conn;
 	enum drbd_repl before, repl;
 	struct drbd_state_pd *sp;
