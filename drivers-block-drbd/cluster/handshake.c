@@ -629,8 +629,8 @@ static void drbd_log_uuid_decision(struct drbd_peer_device *pd,
 }
 
 /*
- * Compare UUIDs, log the result and call helpers; may sleep. @attach: the nodes
- * are connected already.
+ * Compare UUIDs, log the result and call helpers; may sleep. @attach: a disk is
+ * being attached while Connected, or a connected 8.4 peer is compared again.
  */
 void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 			    struct drbd_handshake_result *r)
