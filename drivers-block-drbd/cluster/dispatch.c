@@ -74,18 +74,31 @@ static int drbd_rx_protocol(struct drbd_connection *conn,
 static int drbd_adopt_peer_algs(struct drbd_connection *conn,
 				const struct drbd_wire_sync_param *w)
 {
+	char verify[DRBD_ALG_SIZE], csums[DRBD_ALG_SIZE];
+	int err;
+
 	lockdep_assert_held(&conn->res->conf);
 
 	if (!strcmp(conn->conf.verify_alg, w->verify_alg) &&
 	    !strcmp(conn->conf.csums_alg, w->csums_alg))
 		return 0;
+	strscpy(verify, conn->conf.verify_alg);
+	strscpy(csums, conn->conf.csums_alg);
 	spin_lock_irq(&conn->res->st.lock);
 	strscpy(conn->conf.verify_alg, w->verify_alg);
 	strscpy(conn->conf.csums_alg, w->csums_alg);
 	spin_unlock_irq(&conn->res->st.lock);
 	drbd_info_ratelimited(conn, "peer switched to verify-alg \"%s\" and csums-alg \"%s\"\n",
 			      w->verify_alg, w->csums_alg);
-	return drbd_crypto_alloc(conn);
+	err = drbd_crypto_alloc(conn);
+	if (!err)
+		return 0;
+	/* A name that is unusable here would make every later connect fail. */
+	spin_lock_irq(&conn->res->st.lock);
+	strscpy(conn->conf.verify_alg, verify);
+	strscpy(conn->conf.csums_alg, csums);
+	spin_unlock_irq(&conn->res->st.lock);
+	return err;
 }
 
 static int drbd_rx_sync_param(struct drbd_connection *conn,
