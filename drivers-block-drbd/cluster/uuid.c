@@ -735,6 +735,7 @@ int drbd_force_new_current_uuid(struct drbd_cmd *cmd,
 	if (rv == DRBD_NO_ERROR && parms->clear_bitmap &&
 	    drbd_volume_clear_bitmap(dev)) {
 		drbd_cmd_text(cmd, "Writing bitmap failed");
+		drbd_fail_disk(dev);
 		rv = DRBD_ERR_IO_MD_DISK;
 	}
 	if (rv == DRBD_NO_ERROR)
