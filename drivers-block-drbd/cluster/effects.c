@@ -399,6 +399,7 @@ static void drbd_effect_send_state(struct drbd_peer_device *pd,
 	do {
 		role = READ_ONCE(res->st.s.old.role);
 		if (role != snap->new.role) {
+			/* Wait until the COMMIT has been sent. */
 			mutex_lock(&res->cluster.mutex);
 			mutex_unlock(&res->cluster.mutex);
 		}
@@ -472,6 +473,7 @@ static void drbd_peer_device_effect(struct drbd_peer_device *pd,
 		if (drbd_attach_has_failed(pd->dev, snap))
 			break;
 		drbd_effect_send_state(pd, snap);
+		/* An 8.4 peer does not reply to an attach that it refuses. */
 		if (drbd_conn_is_84(pd->conn) &&
 		    READ_ONCE(pd->told_disk) == DRBD_D_NEGOTIATING)
 			queue_delayed_work(drbd_wait_wq,
