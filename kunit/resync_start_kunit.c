@@ -117,6 +117,7 @@ static void serves_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_resync_peer_is_target(R(SYNC_SOURCE), R(SYNC_TARGET)));
 	KUNIT_EXPECT_TRUE(test, drbd_resync_peer_is_target(R(PAUSED_SYNC_S), R(PAUSED_SYNC_T)));
 	KUNIT_EXPECT_TRUE(test, drbd_resync_peer_is_target(R(WF_BITMAP_S), R(ESTABLISHED)));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_peer_is_target(R(AHEAD), R(BEHIND)));
 	KUNIT_EXPECT_TRUE(test, drbd_resync_peer_is_target(R(ESTABLISHED), R(SYNC_TARGET)));
 	KUNIT_EXPECT_TRUE(test, drbd_resync_peer_is_target(R(ESTABLISHED), R(PAUSED_SYNC_T)));
 	KUNIT_EXPECT_FALSE(test, drbd_resync_peer_is_target(R(ESTABLISHED), R(ESTABLISHED)));

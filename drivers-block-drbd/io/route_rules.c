@@ -383,10 +383,12 @@ enum drbd_behind_action drbd_behind_transition(enum drbd_repl repl,
  * Does the peer resync from this node, so that it needs P_OUT_OF_SYNC? The
  * target of a full resync may pick any node with the data. That node stays
  * Established and only knows from the state that the peer reported (@told).
+ * The resync that ends Ahead has no bitmap exchange, so that peer counts too.
  */
 bool drbd_resync_peer_is_target(enum drbd_repl repl, u8 told)
 {
 	return drbd_repl_is_source(repl) || repl == DRBD_R_WF_BITMAP_S ||
+	       repl == DRBD_R_AHEAD ||
 	       (repl == DRBD_R_ESTABLISHED &&
 		(told == DRBD_R_SYNC_TARGET || told == DRBD_R_PAUSED_SYNC_T));
 }

@@ -327,7 +327,7 @@ static const struct drbd_wire_field peer_ack_fields[] = {
 static const struct drbd_wire_field in_sync_fields[] = {
 	U64(in_sync, sector, SECTORS),
 	U64(in_sync, mask, ANY),
-	U32(in_sync, size, EXTENT),
+	U32(in_sync, size, LARGE),
 	PAD(4),
 };
 

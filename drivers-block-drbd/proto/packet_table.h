@@ -29,7 +29,6 @@ enum drbd_wire_range {
 	DRBD_WIRE_BLOCK,	/* bytes, whole sectors, 512 to 1 MiB */
 	DRBD_WIRE_LARGE,	/* likewise, 512 to 128 MiB */
 	DRBD_WIRE_ACKED,	/* likewise, 0 to 128 MiB */
-	DRBD_WIRE_EXTENT,	/* likewise, 512 to 4 MiB */
 	DRBD_WIRE_QUEUE_BLOCK,	/* bytes, power of two of at least a sector */
 	DRBD_WIRE_SHIFT,	/* shift of the size of bitmap blocks, 0 to 8 */
 	DRBD_WIRE_NODE_ID,	/* 0 to 31 */

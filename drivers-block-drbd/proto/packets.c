@@ -257,8 +257,6 @@ static bool field_size_valid(enum drbd_wire_range range, u64 value)
 
 	if (range == DRBD_WIRE_BLOCK)
 		max = DRBD_WIRE_MAX_BIO;
-	else if (range == DRBD_WIRE_EXTENT)
-		max = DRBD_WIRE_MAX_IN_SYNC;
 	return !(value & (SECTOR - 1)) && value <= max &&
 	       (value || range == DRBD_WIRE_ACKED);
 }

@@ -69,12 +69,11 @@ enum drbd_rv drbd_wire_change_from_peer(struct drbd_wire_change *change,
 #define DRBD_WIRE_MAX_DIGEST	64
 
 /*
- * Largest read or write, discard, and P_PEERS_IN_SYNC range in bytes. Senders
- * use lower limits with older peers.
+ * Largest read or write, and largest discard, in bytes. Senders use lower
+ * limits with older peers.
  */
 #define DRBD_WIRE_MAX_BIO		(1024 * 1024U)
 #define DRBD_WIRE_MAX_DISCARD		(128 * 1024 * 1024U)
-#define DRBD_WIRE_MAX_IN_SYNC		(4 * 1024 * 1024U)
 
 /* Maximum size of packets without I/O data, including the header */
 #define DRBD_WIRE_BUFFER_SIZE	4096
