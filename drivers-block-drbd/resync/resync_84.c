@@ -97,8 +97,12 @@ void drbd_sync_uuid_await(struct drbd_peer_device *pd)
 	if (sp &&
 	    (sp->old.repl == DRBD_R_WF_BITMAP_T ||
 	     sp->old.repl == DRBD_R_STARTING_SYNC_T ||
-	     (sp->old.repl == DRBD_R_ESTABLISHED && pd->resync.start_direct)))
+	     (sp->old.repl == DRBD_R_ESTABLISHED && pd->resync.start_direct))) {
 		sp->new.repl = DRBD_R_WF_SYNC_UUID;
+		sp->new.lacks_new_area =
+			sp->old.repl == DRBD_R_ESTABLISHED &&
+			drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE;
+	}
 	pd->resync.start_direct = false;
 	drbd_change_end(&chg);
 }

@@ -242,10 +242,10 @@ static void abort_resync(const struct rule_ctx *at)
 		if (pd->new.repl == DRBD_R_WF_BITMAP_S &&
 		    pd->new.disk == DRBD_D_UP_TO_DATE)
 			pd->new.disk = DRBD_D_OUTDATED;
-		if (at->conn->new.cstate == DRBD_C_CONNECTED)
-			pd->new.repl = DRBD_R_ESTABLISHED;
-		else
-			pd->new.repl = DRBD_R_OFF;
+		if (drbd_state_outdated_by_resize(at->dev, pd))
+			at->dev->new.disk = DRBD_D_UP_TO_DATE;
+		pd->new.repl = at->conn->new.cstate == DRBD_C_CONNECTED ?
+			       DRBD_R_ESTABLISHED : DRBD_R_OFF;
 		pd->new.resync_active = false;
 		pd->new.reconcile_running = false;
 	}

@@ -573,6 +573,18 @@ bool drbd_state_may_be_outdated(const struct drbd_state_vector *s,
 	return !primary && (!neighbor || target);
 }
 
+/*
+ * An 8.4 source keeps replicating while its target waits for the resync after a
+ * resize. So that disk has all writes, although it is Outdated.
+ */
+bool drbd_state_outdated_by_resize(const struct drbd_state_dev *dev,
+				   const struct drbd_state_pd *pd)
+{
+	return pd->old.repl == DRBD_R_WF_SYNC_UUID && pd->old.lacks_new_area &&
+	       dev->new.disk == DRBD_D_OUTDATED &&
+	       drbd_uuid_equal(pd->current_uuid, dev->current_uuid);
+}
+
 /* Does this change lose a Primary other than by a graceful disconnect? */
 bool drbd_state_lost_primary(const struct drbd_state_conn *conn,
 			     unsigned int flags)

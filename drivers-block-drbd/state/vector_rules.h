@@ -122,6 +122,8 @@ struct drbd_pd_vals {
 	/* a reconciliation resync is due after the loss of a Primary */
 	bool reconcile_owed;
 	bool reconcile_running;
+	/* in WFSyncUUID: the local disk only lacks the area added by a resize */
+	bool lacks_new_area;
 	/* UUID comparison for an attach: DRBD_NEG_* or enum drbd_repl */
 	s8 neg;
 };
@@ -315,6 +317,8 @@ bool drbd_state_foreign_primary(const struct drbd_state_vector *s,
 				unsigned int d);
 bool drbd_state_may_be_outdated(const struct drbd_state_vector *s,
 				unsigned int d);
+bool drbd_state_outdated_by_resize(const struct drbd_state_dev *dev,
+				   const struct drbd_state_pd *pd);
 bool drbd_state_lost_primary(const struct drbd_state_conn *conn,
 			     unsigned int flags);
 bool drbd_state_has_newest_data(const struct drbd_state_vector *s,
