@@ -434,13 +434,20 @@ u64 drbd_uuid_start_source_84(struct drbd_uuids *ids, int target, u64 dagtag,
 	return uuid;
 }
 
-/* Handle P_SYNC_UUID from an 8.4 source. */
+/* Handle P_SYNC_UUID. The 8.4 source does not report its new bitmap UUID. */
 void drbd_uuid_got_sync_uuid(struct drbd_uuids *ids,
 			     const struct drbd_uuid_env *env, int source,
 			     u64 uuid)
 {
+	struct drbd_peer_uuids *view = env->peer[source].uuids;
+
 	drbd_uuid_set_current(ids, uuid, env->role);
 	drbd_uuid_set_slot(ids, source, 0, 0);
+	if (!view || drbd_uuid_equal(view->bitmap[ids->self], uuid))
+		return;
+	if (drbd_uuid_is_valid(view->bitmap[ids->self]))
+		uuid_history_prepend(view->history, view->bitmap[ids->self]);
+	view->bitmap[ids->self] = uuid;
 }
 
 /*
