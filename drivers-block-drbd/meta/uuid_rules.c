@@ -431,6 +431,10 @@ u64 drbd_uuid_start_source_84(struct drbd_uuids *ids, int target, u64 dagtag,
 	u64 uuid = drbd_uuid_unset(old) ? fresh : old + DRBD_UUID_SYNC_OFFSET;
 
 	drbd_uuid_replace_slot(ids, target, uuid, dagtag);
+	/* The target may keep @old, and only sees two entries of the history. */
+	if (drbd_uuid_in_history(ids->history, old) &&
+	    !drbd_uuid_equal(ids->history[0], old))
+		uuid_history_prepend(ids->history, old & ~DRBD_UUID_PRIMARY);
 	return uuid;
 }
 
