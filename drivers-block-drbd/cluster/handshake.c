@@ -1381,7 +1381,8 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	d = drbd_states_dev(st, dev->volume);
 	sp = drbd_states_pd(st, pd->conn->node_id, dev->volume);
 	/* Don't undo fencing: the peer may be fenced too by now. */
-	if (sp && r.take_disk && !dev->outdated)
+	if (sp && r.take_disk && !dev->outdated &&
+	    !drbd_state_misses_second_primary(&st->s))
 		st->s.dev[d].new.disk = sp->old.disk;
 	else if (sp && !r.take_disk && sp->old.repl == DRBD_R_ESTABLISHED)
 		sp->new.repl = r.repl;

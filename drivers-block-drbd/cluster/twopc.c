@@ -378,7 +378,7 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 	st->s.new.members = apply->members;
 	if (apply->peer_outdated)
 		drbd_twopc_outdate_peer(res, msg->initiator);
-	cl->weak = apply->outdate;
+	st->s.weak = apply->outdate;
 	if (apply->outdate)
 		drbd_twopc_outdate_disks(st);
 	else if (apply->confirm)

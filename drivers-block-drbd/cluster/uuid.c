@@ -847,7 +847,7 @@ static noinline_for_stack bool drbd_recovery_due(struct drbd_device *dev)
 {
 	struct drbd_uuid_env env;
 
-	if (dev->res->cluster.weak || !drbd_disk_is_newest(dev))
+	if (dev->res->st.s.weak || !drbd_disk_is_newest(dev))
 		return false;
 	drbd_volume_uuid_env(dev, &env);
 	return drbd_uuid_may_upgrade_disk(&dev->uuids, &env);
@@ -913,7 +913,7 @@ drbd_resync_request_pick_source(struct drbd_device *dev, bool *remind)
 	if (*remind || (dev->outdated && env.disk == DRBD_D_OUTDATED))
 		return node;
 	/* With two Primaries, a resync from one would not keep us current. */
-	if (dev->res->cluster.weak && drbd_uuid_authoritative(&env))
+	if (dev->res->st.s.weak && drbd_uuid_authoritative(&env))
 		return DRBD_NO_NODE;
 	node = drbd_uuid_pick_source(&dev->uuids, &env, two_primaries);
 	if (node == DRBD_NO_NODE)

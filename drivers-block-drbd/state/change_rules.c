@@ -96,7 +96,7 @@ static bool peer_negotiates(const struct drbd_state_pd *pd)
 	return pd->new.disk >= DRBD_D_NEGOTIATING && pd->new.repl != DRBD_R_OFF;
 }
 
-/* Does a connected Primary write to a different data generation? */
+/* Does a Primary write to a different data generation, or out of reach? */
 static bool primary_differs(const struct rule_ctx *at)
 {
 	unsigned int c;
@@ -109,7 +109,8 @@ static bool primary_differs(const struct rule_ctx *at)
 		    !drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid))
 			return true;
 	}
-	return drbd_state_foreign_primary(at->s, at->d);
+	return drbd_state_foreign_primary(at->s, at->d) ||
+	       drbd_state_misses_second_primary(at->s);
 }
 
 /*

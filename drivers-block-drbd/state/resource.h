@@ -68,7 +68,6 @@ struct drbd_cluster {
 	bool empty_running;	/* no longer due, but not committed yet */
 	/* one is due for regained data access; protected by the state lock */
 	bool resume_due;
-	bool weak;	/* the last commit had a Primary out of reach */
 	unsigned int attempt; /* failed attempts of the empty transaction */
 };
 

@@ -585,6 +585,15 @@ bool drbd_state_outdated_by_resize(const struct drbd_state_dev *dev,
 	       drbd_uuid_equal(pd->current_uuid, dev->current_uuid);
 }
 
+/*
+ * A Primary counts as stable even if it gets the writes of another one. While
+ * that one is out of reach, having the same data as a peer proves nothing.
+ */
+bool drbd_state_misses_second_primary(const struct drbd_state_vector *s)
+{
+	return s->weak && drbd_state_peer_is_primary(s);
+}
+
 /* Does this change lose a Primary other than by a graceful disconnect? */
 bool drbd_state_lost_primary(const struct drbd_state_conn *conn,
 			     unsigned int flags)

@@ -218,6 +218,7 @@ struct drbd_state_vector {
 	bool suspend_on_no_data;
 	/* peer writes are in flight or unacked, and not yet in the bitmap */
 	bool peer_requests;
+	bool weak;	/* the last commit had a Primary out of reach */
 };
 
 /* @d and @c are indexes into @s->dev and @s->conn, here and in all rules. */
@@ -319,6 +320,7 @@ bool drbd_state_may_be_outdated(const struct drbd_state_vector *s,
 				unsigned int d);
 bool drbd_state_outdated_by_resize(const struct drbd_state_dev *dev,
 				   const struct drbd_state_pd *pd);
+bool drbd_state_misses_second_primary(const struct drbd_state_vector *s);
 bool drbd_state_lost_primary(const struct drbd_state_conn *conn,
 			     unsigned int flags);
 bool drbd_state_has_newest_data(const struct drbd_state_vector *s,
