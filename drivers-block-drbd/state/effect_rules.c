@@ -268,15 +268,21 @@ static void stage_dev(struct drbd_state_vector *s, unsigned int d,
 
 /*
  * A node that stays Primary created the latest data generation itself. The UUID
- * last reported by a peer that stayed connected may predate it.
+ * last reported by a peer that stayed connected may predate it. Next to another
+ * Primary, that is only certain if the peer lacks the UUID of the local disk.
  */
 static bool peer_uuid_may_be_stale(const struct drbd_state_vector *s,
 				   unsigned int d, unsigned int c)
 {
+	const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+	const struct drbd_state_dev *dev = &s->dev[d];
+	bool lacks_own = pd->lags &&
+			 drbd_uuid_equal(dev->current_uuid, dev->exposed_uuid);
+
 	return s->old.role == DRBD_ROLE_PRIMARY &&
-	       s->new.role == DRBD_ROLE_PRIMARY && s->dev[d].exposed_uuid &&
-	       !drbd_state_peer_is_primary(s) &&
-	       drbd_state_pd(s, d, c)->old.repl >= DRBD_R_ESTABLISHED &&
+	       s->new.role == DRBD_ROLE_PRIMARY && dev->exposed_uuid &&
+	       (!drbd_state_peer_is_primary(s) || lacks_own) &&
+	       pd->old.repl >= DRBD_R_ESTABLISHED &&
 	       drbd_state_has_good_data(s, d, DRBD_OLD);
 }
 
