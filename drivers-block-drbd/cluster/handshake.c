@@ -1142,14 +1142,13 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	struct drbd_connection *conn = pd->conn;
 	struct drbd_states *st = &conn->res->st;
 	unsigned int flags = DRBD_CHG_LOCAL_ONLY;
+	u8 last = pd->last_conn, last_disk = pd->state.disk;
 	enum drbd_disk own, disk;
-	u8 last = pd->last_conn;
 	enum drbd_repl before, repl;
 	struct drbd_state_pd *sp;
 	struct drbd_change chg;
 	enum drbd_rv rv;
-	int c, d;
-	int err;
+	int c, d, err;
 	s8 neg = DRBD_NEG_PENDING;
 	bool follows;
 
@@ -1201,6 +1200,10 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	}
 	sp = drbd_state_pd(&st->s, d, c);
 	disk = drbd_effective_peer_disk(pd, sp, state, last);
+	/* This report may have crossed the UUIDs that skip the initial sync. */
+	if (last_disk == DRBD_D_INCONSISTENT && disk == last_disk &&
+	    sp->old.disk == DRBD_D_UP_TO_DATE)
+		sp->old.replication_early = true;
 	/* The resync after Behind does not preserve write order. */
 	if (follows)
 		st->s.dev[d].new.disk = DRBD_D_INCONSISTENT;

@@ -484,6 +484,24 @@ void drbd_handshake_applied(struct drbd_resource *res)
 	}
 }
 
+/* Other disks skip the sync too, but may report that only after a write. */
+static void drbd_replicate_to_all_peers(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_change chg;
+	unsigned int c;
+	int d;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "skip-initial-sync";
+	d = drbd_states_dev(st, dev->volume);
+	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
+		if (drbd_state_pd(&st->s, d, c)->old.repl == DRBD_R_ESTABLISHED)
+			drbd_state_pd(&st->s, d, c)->new.replication = true;
+	}
+	drbd_change_end(&chg);
+}
+
 /* The peer ran "new-current-uuid --clear-bitmap": both disks are in sync. */
 static void drbd_volume_skip_initial_sync(struct drbd_peer_device *pd)
 {
@@ -493,7 +511,6 @@ static void drbd_volume_skip_initial_sync(struct drbd_peer_device *pd)
 	struct drbd_state_pd *sp;
 	struct drbd_change chg;
 	u64 diskless = 0;
-	unsigned int c;
 	int d, node;
 
 	if (drbd_get_ldev(dev)) {
@@ -511,11 +528,6 @@ static void drbd_volume_skip_initial_sync(struct drbd_peer_device *pd)
 	if (sp) {
 		st->s.dev[d].new.disk = DRBD_D_UP_TO_DATE;
 		sp->new.disk = DRBD_D_UP_TO_DATE;
-	}
-	/* Other disks skip it too, but may report that only after a write. */
-	for (c = 0; sp && c < st->s.nconn; c++) {
-		if (drbd_state_pd(&st->s, d, c)->old.repl == DRBD_R_ESTABLISHED)
-			drbd_state_pd(&st->s, d, c)->new.replication = true;
 	}
 	drbd_change_end(&chg);
 	drbd_md_sync(dev);
@@ -561,6 +573,8 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 		drbd_abort_weak_resyncs(dev, uuids->node_mask);
 	if (todo & DRBD_RECV_UNSTABLE)
 		WRITE_ONCE(pd->resync.unstable, true);
+	if (uuids->flags & DRBD_UUID_FLAG_SKIP_INITIAL_SYNC)
+		drbd_replicate_to_all_peers(dev);
 	if (todo & DRBD_RECV_SKIP_SYNC)
 		drbd_volume_skip_initial_sync(pd);
 	if (todo & DRBD_RECV_NEW_CURRENT)
