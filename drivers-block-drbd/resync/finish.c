@@ -143,7 +143,19 @@ static bool drbd_source_has_more(struct drbd_peer_device *pd)
 		drbd_peer_has_uuid(&pd->uuids, own));
 }
 
-static void drbd_resync_end_paused(struct drbd_device *dev, int d)
+/*
+ * A resync from an older generation would undo the one just finished, and leave
+ * the newer UUID in the history of the older data.
+ */
+static bool drbd_source_is_older(struct drbd_peer_device *pd)
+{
+	const struct drbd_uuids *ids = &pd->dev->uuids;
+
+	return !drbd_peer_has_uuid(&pd->uuids, ids->current_uuid) &&
+	       drbd_uuid_in_history(ids->history, pd->uuids.current_uuid);
+}
+
+static void drbd_resync_end_paused(struct drbd_device *dev, int d, u32 flags)
 {
 	struct drbd_states *st = &dev->res->st;
 	unsigned int c;
@@ -155,9 +167,14 @@ static void drbd_resync_end_paused(struct drbd_device *dev, int d)
 		struct drbd_peer_device *pd =
 			drbd_device_peer(dev, st->s.conn[c].node_id);
 
-		if (pd && drbd_resync_not_needed(sp->new.repl,
-						 drbd_source_has_more(pd),
-						 sp->new.disk))
+		if (!pd || sp->new.repl != DRBD_R_PAUSED_SYNC_T)
+			continue;
+		if ((flags & DRBD_FINISH_TAKE_UUIDS &&
+		     drbd_source_is_older(pd)) ||
+		    (flags & DRBD_FINISH_END_PAUSED &&
+		     drbd_resync_not_needed(sp->new.repl,
+					    drbd_source_has_more(pd),
+					    sp->new.disk)))
 			sp->new.repl = DRBD_R_ESTABLISHED;
 	}
 }
@@ -269,8 +286,7 @@ drbd_resync_finish_state_change(struct drbd_peer_device *pd, u64 outdated,
 			drbd_peer_uuids_advance(&pd->uuids,
 						dev->uuids.current_uuid);
 	}
-	if (result.flags & DRBD_FINISH_END_PAUSED)
-		drbd_resync_end_paused(dev, d);
+	drbd_resync_end_paused(dev, d, result.flags);
 	if (result.flags & DRBD_FINISH_TAKE_UUIDS)
 		drbd_resync_reassess_peers(dev, d, outdated);
 	/* The target's report is a fact, even if a new voter costs quorum. */
