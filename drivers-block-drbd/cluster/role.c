@@ -831,6 +831,50 @@ bool drbd_fence_wanted(struct drbd_connection *conn, bool unknown)
 	return !drbd_fence_succeeded(fc.best_pdsk);
 }
 
+static bool drbd_peer_is_inconsistent(struct drbd_connection *conn)
+{
+	struct drbd_fence_conn fc;
+
+	guard(spinlock_irq)(&conn->res->st.lock);
+	return drbd_fence_sample_state(conn, &fc) &&
+	       fc.fencing == DRBD_FENCING_RESOURCE_AND_STONITH &&
+	       fc.best_pdsk == DRBD_D_INCONSISTENT;
+}
+
+static bool drbd_fence_code_ok(int code, const struct drbd_fence_conn *fc)
+{
+	struct drbd_fence_result result;
+
+	drbd_fence_result(code, fc->fencing, fc->best_disk, &result);
+	return drbd_fence_succeeded(result.pdsk);
+}
+
+/*
+ * A peer that is lost while Inconsistent is not fenced, as it cannot take over.
+ * But it may have been resynced from @fenced, whose helper has just returned
+ * @code. Fence it now, and return its exit code instead if that fails.
+ */
+static int drbd_fence_sync_targets(struct drbd_connection *fenced,
+				   const struct drbd_fence_conn *fc, int code)
+{
+	struct drbd_connection *conn;
+	int other;
+
+	drbd_for_each_connection(fenced->res, conn) {
+		if (conn == fenced || !drbd_fence_code_ok(code, fc) ||
+		    !drbd_peer_is_inconsistent(conn))
+			continue;
+		drbd_ping_peer(conn);
+		if (drbd_conn_cstate(conn) == DRBD_C_CONNECTED)
+			continue;
+		other = drbd_helper(conn->res, NULL, conn, "fence-peer");
+		if (!drbd_fence_code_ok(other, fc) &&
+		    drbd_conn_cstate(conn) != DRBD_C_CONNECTED)
+			code = other;
+	}
+	return code;
+}
+
 /*
  * Run the fence-peer helper if needed, and wait for it. Returns true if the
  * peer is fenced or need not be.
@@ -861,6 +905,8 @@ bool drbd_fence_peer(struct drbd_connection *conn)
 		break;
 	}
 	code = drbd_helper(conn->res, NULL, conn, "fence-peer");
+	if (fc.primary)
+		code = drbd_fence_sync_targets(conn, &fc, code);
 	return drbd_fence_apply_exit_code(conn, code, connects);
 }
 
