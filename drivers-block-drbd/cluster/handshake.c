@@ -743,7 +743,7 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 		.io_error = dev->res->opts.on_no_quorum == DRBD_NO_DATA_IO_ERROR,
 	};
 	enum drbd_exposed_result result;
-	bool relabel = false, can_replay;
+	bool can_replay, reverted, relabel = false;
 	struct drbd_uuid_env env;
 
 	spin_lock_irq(&st->lock);
@@ -752,11 +752,10 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 		     drbd_req_can_replay(dev, pd->conn->node_id);
 	result = drbd_diskless_compare(&dev->uuids, &env, pd->conn->node_id,
 				       &dev->exposed, &opts, can_replay);
-	if ((result == DRBD_EXPOSED_OUTDATED ||
-	     result == DRBD_EXPOSED_DISCONNECT) &&
-	    drbd_exposed_revert(pd, &env))
-		result = DRBD_EXPOSED_RETRY;
-	switch (result) {
+	reverted = (result == DRBD_EXPOSED_OUTDATED ||
+		    result == DRBD_EXPOSED_DISCONNECT) &&
+		   drbd_exposed_revert(pd, &env);
+	switch (reverted ? DRBD_EXPOSED_RETRY : result) {
 	case DRBD_EXPOSED_SAME:
 		break;
 	case DRBD_EXPOSED_ADOPT:
@@ -791,6 +790,8 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 		break;
 	}
 	spin_unlock_irq(&st->lock);
+	if (reverted)
+		drbd_uuids_reevaluate_state(pd, true);
 	return relabel;
 }
 
@@ -1459,8 +1460,7 @@ void drbd_find_sync_source(struct drbd_device *dev)
 	struct drbd_uuid_env env;
 	struct drbd_handshake *h;
 	struct drbd_change chg;
-	bool syncs = false;
-	bool follow;
+	bool follow, syncs = false;
 	int d;
 
 	h = kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);

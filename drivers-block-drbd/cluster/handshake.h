@@ -37,6 +37,7 @@ bool drbd_uuid_withdraw_claim(struct drbd_peer_device *pd);
 void drbd_handshake_applied(struct drbd_resource *res);
 bool drbd_peer_uuids_expected(struct drbd_connection *conn, bool *connecting);
 void drbd_outdate_disk(struct drbd_device *dev);
+void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd, bool reverted);
 void drbd_outdate_if_behind(struct drbd_device *dev);
 int drbd_got_uuids(struct drbd_peer_device *pd,
 		   const struct drbd_peer_uuids *uuids);

@@ -130,7 +130,7 @@ static void drbd_set_peer_up_to_date(struct drbd_peer_device *pd)
  * Returns the mask of the peers that a Primary has to tell of going back.
  */
 static noinline_for_stack u64
-drbd_trust_peers_again(struct drbd_peer_device *pd)
+drbd_trust_peers_again(struct drbd_peer_device *pd, bool reverted)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
@@ -142,7 +142,7 @@ drbd_trust_peers_again(struct drbd_peer_device *pd)
 	drbd_volume_uuid_env(dev, &env);
 	if (env.disk != DRBD_D_DISKLESS ||
 	    (env.role == DRBD_ROLE_PRIMARY && drbd_io_state(dev)->accessible) ||
-	    !drbd_exposed_revert(pd, &env))
+	    !(reverted || drbd_exposed_revert(pd, &env)))
 		return 0;
 	st->ops->refresh(st);
 	xa_for_each(&dev->res->connections, n, conn) {
@@ -159,15 +159,18 @@ drbd_trust_peers_again(struct drbd_peer_device *pd)
 	return env.role == DRBD_ROLE_PRIMARY ? same : 0;
 }
 
-/* The new UUIDs may let a waiting disk make progress. */
-static void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd)
+/*
+ * The new UUIDs may let a waiting disk make progress. @reverted: the caller has
+ * already gone back to the peer's generation, with drbd_exposed_revert().
+ */
+void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd, bool reverted)
 {
 	struct drbd_change chg;
 	u64 tell;
 
 	drbd_change_begin(&chg, &pd->dev->res->st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "peer-uuids";
-	tell = drbd_trust_peers_again(pd);
+	tell = drbd_trust_peers_again(pd, reverted);
 	drbd_change_end(&chg);
 	drbd_send_uuids_to_nodes(pd->dev, tell);
 	drbd_resync_request_recheck(pd->dev);
@@ -603,7 +606,7 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 	if (todo & DRBD_RECV_COMPARE_DISKLESS && !drbd_resync_request_yield(pd))
 		drbd_compare_now(pd, DRBD_COMPARE_REQUESTED);
 	if (!connecting)
-		drbd_uuids_reevaluate_state(pd);
+		drbd_uuids_reevaluate_state(pd, false);
 	return 0;
 }
 
