@@ -852,12 +852,16 @@ u32 drbd_resync_controller_step(struct drbd_peer_device *pd)
 	return budget.blocks;
 }
 
-static void drbd_resync_request_blocks(struct drbd_peer_device *pd, u32 blocks)
+/*
+ * A tick that finds few blocks is followed by the next one sooner. Not with
+ * @cut_short: a source that cancels all requests would be flooded with them.
+ */
+static void drbd_resync_request_blocks(struct drbd_peer_device *pd, u32 blocks,
+				       bool cut_short)
 {
 	struct drbd_resync *r = &pd->resync;
 	struct drbd_resync_range range;
 	struct drbd_resync_tick tick;
-	bool cut_short = false;
 	u32 delay;
 
 	drbd_resync_tick_start(&tick, blocks, &r->scan);
@@ -949,7 +953,8 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	WRITE_ONCE(r->unsuccessful, false);
 	blocks = drbd_resync_controller_step(pd);
 	if (blocks || r->scan.discard_granularity)
-		drbd_resync_request_blocks(pd, refused ? 1 : blocks);
+		drbd_resync_request_blocks(pd, refused ? 1 : blocks,
+					   ready.unsuccessful);
 }
 
 /* Request more blocks, or finish the resync. Runs in the resync work. */
