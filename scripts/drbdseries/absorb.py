@@ -17,6 +17,7 @@ import re
 
 from .csource import Symbols, declared_names, Unit, braces, line_code, units, used_names
 from .model import BASE, NEVER, Line, SeriesError, has_units, is_c, split_lines
+from .store import source_path
 
 
 class Hunk:
@@ -91,7 +92,7 @@ class Absorption:
         self.births = {path: series.birth(path) if path in series.files else named for path in changed}
         for path, birth in self.births.items():
             if birth is None:
-                raise SeriesError(f"{path} is a new file: name its patch with PATCH=")
+                raise SeriesError(f"{source_path(path) or path} is a new file: name its patch with PATCH=")
 
     def pair_units(self):
         """Map each new unit to the old one that it continues, if any; and list what follows it that is gone."""

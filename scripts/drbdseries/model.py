@@ -100,7 +100,8 @@ class Series:
         if not found:
             raise SeriesError(f"no patch matches '{name}'")
         if len(found) > 1:
-            raise SeriesError(f"'{name}' matches {len(found)} patches: " + ", ".join(map(str, found[:4])))
+            raise SeriesError(f"'{name}' matches {len(found)} patches: " + ", ".join(map(str, found[:4]))
+                              + (", ..." if found[4:] else ""))
         return found[0]
 
     def place(self, patch, other, before=False):
