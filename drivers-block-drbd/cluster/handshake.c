@@ -1037,7 +1037,7 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 	}
 	if (drbd_handshake_force_secondary(pd, disk) ||
 	    (pd->hs.outcome == DRBD_OUTCOME_CONNECT &&
-	     drbd_uuid_withdraw_claim(pd)))
+	     drbd_uuid_revise_claim(pd)))
 		pd->hs.outcome = DRBD_OUTCOME_RETRY;
 	drbd_predict_peer_disk(pd);
 	pd->missed = DRBD_MISSED_NONE;

@@ -33,7 +33,7 @@ void drbd_find_sync_source(struct drbd_device *dev);
 void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind);
 
 /* uuid.c */
-bool drbd_uuid_withdraw_claim(struct drbd_peer_device *pd);
+bool drbd_uuid_revise_claim(struct drbd_peer_device *pd);
 void drbd_handshake_applied(struct drbd_resource *res);
 bool drbd_peer_uuids_expected(struct drbd_connection *conn, bool *connecting);
 void drbd_outdate_disk(struct drbd_device *dev);

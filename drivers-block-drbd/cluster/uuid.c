@@ -425,9 +425,10 @@ static bool drbd_follow_same_primary(const struct drbd_uuid_env *env, int node)
  * The UUID flags are sent before those of the peer are known, which may show
  * that our bits are no reason to be the source (see drbd_uuid_own_flags()): a
  * crashed Primary brings its own resync, and two copies of the same Primary's
- * disk are equal. Returns true if the handshake must be repeated without them.
+ * disk are equal. Or they show that a claim is missing. Returns true if the
+ * handshake must be repeated with other flags.
  */
-bool drbd_uuid_withdraw_claim(struct drbd_peer_device *pd)
+bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
 	int node = pd->conn->node_id;
@@ -436,6 +437,16 @@ bool drbd_uuid_withdraw_claim(struct drbd_peer_device *pd)
 
 	guard(spinlock_irq)(&dev->res->st.lock);
 	drbd_volume_uuid_env(dev, &env);
+	/*
+	 * The peer has lost a Primary that we still follow, so it must not be
+	 * the source. Our bits may only come with the next peer ack: set one.
+	 */
+	if (pd->hs.d.reconcile && pd->hs.d.strategy == DRBD_TARGET_USE_BITMAP &&
+	    pd->uuids.flags & DRBD_UUID_FLAG_STABLE &&
+	    drbd_uuid_authoritative(&env) && !drbd_oos_from_writes(dev, node)) {
+		drbd_oos_update_peer(dev, node, 0, SECTOR_SIZE, true);
+		return drbd_oos_from_writes(dev, node);
+	}
 	if (pd->hs.d.rule != DRBD_RULE_LOST_QUORUM || !env.peer[node].uuids ||
 	    env.disk != pd->state.disk)
 		return false;
