@@ -66,6 +66,10 @@ def apply_diff(lines, diff, patch):
     """The lines of a file after one more patch; None if it does not apply."""
     final = [number for number, line in enumerate(lines) if line.final]
     present = [lines[number].text for number in final]
+    if diff.startswith("deleted file"):    # whatever another base than the pinned one has changed in it
+        for number in final:
+            lines[number].last = patch
+        return lines or None
     insertions = {}
     pieces = re.split(r"^@@ -(\d+)\S* \S+ @@.*\n", diff, flags=re.M)
     for start, body in zip(pieces[1::2], pieces[2::2]):

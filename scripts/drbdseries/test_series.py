@@ -399,6 +399,23 @@ def test_git_and_back(repo):
     assert "changed since" in repo.refused("import")
 
 
+def test_removed_file_has_changed_in_another_base(repo):
+    tree = repo.top / "build/src"
+    repo.series("tree")
+    repo.git("build/linux", "rm", "-q", f"{DRIVER}/old.c")
+    repo.edit("Makefile", "drbd-y += old.o\n", "", repo.top / "build/linux" / DRIVER)
+    repo.git("build/linux", "commit", "-qam", "drbd: remove old()\n\nIt is old().")
+    repo.series("import")
+    repo.git(tree, "reset", "-q", "--hard", "base")
+    repo.edit("old.c", "return 8;", "return 9;", tree / DRIVER)
+    repo.git(tree, "commit", "-qam", "stable fix")
+    repo.git(tree, "tag", "-f", "base")
+    repo.series("rebase", repo.top / "rebased")
+    assert "-\treturn 9;" in (repo.top / "rebased/patches" / list(repo.patches())[-1]).read_text()
+    assert repo.having("-\treturn 8;") == ["remove old"]
+    repo.series("export")
+
+
 def test_build_tree_follows_the_sources(repo):
     copy = repo.top / "build/src" / DRIVER
     repo.edit("new.c", "", "// new\n")

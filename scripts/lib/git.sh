@@ -18,6 +18,21 @@ tree_git() { # git in the work tree
 	git_in "$TREE" "$@"
 }
 
+# On another base than the pinned one, hunks have moved and removed files have changed.
+other_base() {
+	. "$TOP/scripts/base.conf"
+	[ "$(tree_git config drbd.base)" != "$VERSION" ]
+}
+
+use_rebased_patches() { # use_rebased_patches DIR: on another base, PATCHES becomes a copy in DIR that fits it
+	other_base || return 0
+	say "NOTICE: the base is not the pinned one; using the patches as make export would write them for it"
+	rm -rf "$1"
+	"$TOP/scripts/series" rebase "$1"
+	cp "$PATCHES/cover.txt" "$1/patches"
+	PATCHES=$1/patches
+}
+
 overview() { # the mail that introduces all parts: patches/cover.txt, and a list of the parts
 	local part
 	sed -n '1,/^Date: /p' "$PATCHES/$(head -n1 "$SERIES" | cut -d/ -f1)/0000-cover-letter.patch"
