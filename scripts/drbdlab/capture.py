@@ -52,7 +52,8 @@ def check_capture(path, dropped=0, disturbed=False):
     # To start tshark costs as much as a short scenario.
     malformed = os.environ.get("ALL") and tshark(path, "-Y", "drbd && _ws.malformed", "-T", "fields",
                                                  "-e", "frame.number", "-e", "ip.src", "-e", "_ws.col.Info").strip()
-    if malformed:
+    # It does not know the shorter packets of protocols before 101.
+    if malformed and not tshark(path, "-Y", "drbd.protocol_max < 101").strip():
         raise BadCapture(f"{path}: malformed for tshark:\n{malformed}")
     done = subprocess.run(["/usr/bin/python3", str(TRACE), "--check", str(path)], text=True,
                           capture_output=True)
