@@ -24,11 +24,9 @@ static void flush_primary_test(struct kunit *test)
 	drbd_flush_requested(primary, 1, 7, 100, ALL);
 	KUNIT_EXPECT_EQ(test, drbd_flush_due_rounds(primary, 1, 99), 0);
 	KUNIT_EXPECT_EQ(test, drbd_flush_due_rounds(primary, 2, 100), BIT_ULL(1));
-	KUNIT_EXPECT_EQ(test, drbd_flush_reply_type(1, 2), DRBD_FLUSH_FORWARD);
 	/* once only */
 	KUNIT_EXPECT_EQ(test, drbd_flush_due_rounds(primary, 2, 200), 0);
 	KUNIT_EXPECT_EQ(test, drbd_flush_due_rounds(primary, 1, 101), BIT_ULL(1));
-	KUNIT_EXPECT_EQ(test, drbd_flush_reply_type(1, 1), DRBD_FLUSH_ACK);
 	KUNIT_EXPECT_EQ(test, primary->round[1].sequence, 7);
 
 	/* two targets at a time, one of which starts a new round */
@@ -171,7 +169,7 @@ static void flush_round_test(struct kunit *test)
 				continue;
 			KUNIT_ASSERT_GE(test, acked[node], dagtag);
 			drbd_flush_ack(&target, primary->round[1].sequence, 0,
-				       drbd_flush_reply_type(1, node) == DRBD_FLUSH_ACK ? 0 : node);
+				       node == 1 ? 0 : node);
 		}
 		for (node = 1; node < 4; node++)
 			KUNIT_ASSERT_GE(test, acked[node], dagtag);

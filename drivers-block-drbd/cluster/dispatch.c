@@ -320,7 +320,7 @@ static int drbd_rx_data_reply(struct drbd_connection *conn,
 {
 	int rv = drbd_recheck_got_data(pd, p);
 
-	return rv == -EOPNOTSUPP ? drbd_request_packet(conn, pd, p) : rv;
+	return rv == -EOPNOTSUPP ? drbd_got_data_reply(conn, pd, p) : rv;
 }
 
 static int drbd_rx_neg_dreply(struct drbd_connection *conn, u32 number,
@@ -400,7 +400,7 @@ static const drbd_control_fn control_handlers[DRBD_NR_HANDLERS] = {
 	[DRBD_P_NEG_DREPLY] = drbd_rx_neg_dreply,
 	[DRBD_P_BARRIER_ACK] = drbd_request_control,
 	[DRBD_P_CONFIRM_STABLE] = drbd_request_control,
-	[DRBD_P_PEER_ACK] = drbd_peer_write_control,
+	[DRBD_P_PEER_ACK] = drbd_got_peer_ack,
 
 	[DRBD_P_RS_WRITE_ACK] = drbd_rx_block_ack,
 	[DRBD_P_RS_NEG_ACK] = drbd_rx_block_ack,

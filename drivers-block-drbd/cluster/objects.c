@@ -276,8 +276,8 @@ struct drbd_connection *drbd_connection_create(struct drbd_resource *res,
 	err = drbd_incoming_init(conn);
 	if (err)
 		goto stop_sender;
-	INIT_LIST_HEAD(&conn->flush.ack.entry);
-	INIT_LIST_HEAD(&conn->flush.forward.entry);
+	INIT_LIST_HEAD(&conn->flush.ack.job.entry);
+	INIT_LIST_HEAD(&conn->flush.forward.job.entry);
 	drbd_warn_unused_secret(conn, conf);
 	drbd_fill_transport_conf(res, conf, &tc);
 	class = drbd_transport_class_name(conf->transport_name,

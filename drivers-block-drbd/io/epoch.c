@@ -15,7 +15,7 @@
  * which other nodes have it.
  */
 
-#include <linux/slab.h>
+#include <linux/mempool.h>
 
 #include "../meta/backing.h"
 #include "../meta/metadata.h"
@@ -516,18 +516,57 @@ struct drbd_out_of_sync_job {
 	u32 bytes;
 };
 
+#define POOL_OUT_OF_SYNC	64
+
+static mempool_t oos_pool;
+
+int drbd_out_of_sync_pool_init(void)
+{
+	return mempool_init_kmalloc_pool(&oos_pool, POOL_OUT_OF_SYNC,
+					 sizeof(struct drbd_out_of_sync_job));
+}
+
+void drbd_out_of_sync_pool_exit(void)
+{
+	mempool_exit(&oos_pool);
+}
+
+/* Never fails if @gfp allows it to sleep. */
+struct drbd_out_of_sync_job *drbd_out_of_sync_alloc(gfp_t gfp)
+{
+	return mempool_alloc(&oos_pool, gfp);
+}
+
 static int drbd_out_of_sync_job_run(struct drbd_connection *conn,
 				    struct drbd_send_work *job, bool cancel)
 {
 	struct drbd_out_of_sync_job *oos =
 		container_of(job, struct drbd_out_of_sync_job, job);
+	const union drbd_wire_body body = {
+		.block = { .sector = oos->sector, .blksize = oos->bytes },
+	};
 	int rv = 0;
 
 	if (!cancel)
-		rv = drbd_send_out_of_sync(oos->pd, oos->sector, oos->bytes);
+		rv = drbd_send_packet(conn, DRBD_P_OUT_OF_SYNC,
+				      oos->pd->dev->volume, &body, NULL, 0);
 	drbd_peer_device_put(oos->pd);
-	kfree(oos);
+	mempool_free(oos, &oos_pool);
 	return rv;
+}
+
+/* Queue P_OUT_OF_SYNC for @pd, under the state lock. Consumes @oos. */
+void drbd_out_of_sync_queue(struct drbd_out_of_sync_job *oos,
+			    struct drbd_peer_device *pd, u64 sector, u32 bytes)
+{
+	*oos = (struct drbd_out_of_sync_job) {
+		.job.run = drbd_out_of_sync_job_run, .pd = pd,
+		.sector = sector, .bytes = bytes,
+	};
+	if (drbd_sender_queue(pd->conn, &oos->job))
+		kref_get(&pd->refs);
+	else
+		mempool_free(oos, &oos_pool);
 }
 
 /* Queue P_OUT_OF_SYNC. If that fails, force a reconnect instead. */
@@ -538,19 +577,11 @@ static void drbd_peer_req_queue_out_of_sync(struct drbd_peer_req *req, int node)
 
 	if (!pd)
 		return;
-	oos = kmalloc_obj(*oos, GFP_ATOMIC | __GFP_NOWARN);
-	if (!oos) {
-		drbd_transport_abort(pd->conn->transport);
-		return;
-	}
-	*oos = (struct drbd_out_of_sync_job) {
-		.job.run = drbd_out_of_sync_job_run, .pd = pd,
-		.sector = req->sector, .bytes = req->bytes,
-	};
-	if (drbd_sender_queue(pd->conn, &oos->job))
-		kref_get(&pd->refs);
+	oos = drbd_out_of_sync_alloc(GFP_ATOMIC);
+	if (oos)
+		drbd_out_of_sync_queue(oos, pd, req->sector, req->bytes);
 	else
-		kfree(oos);
+		drbd_transport_abort(pd->conn->transport);
 }
 
 /* Is the attached disk still the one that this write belongs to? */
@@ -657,11 +688,13 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
 }
 
 /*
- * Handle P_PEER_ACK: @nodes have all writes up to @dagtag. Fails with -EPROTO
- * if that includes a write we have not acknowledged. Any context.
+ * Handle P_PEER_ACK: the nodes in its mask have all writes up to its dagtag.
+ * Fails with -EPROTO if we have not acknowledged one of them. Any context.
  */
-int drbd_got_peer_ack(struct drbd_connection *conn, u64 dagtag, u64 nodes)
+int drbd_got_peer_ack(struct drbd_connection *conn, u32 number, int volume,
+		      const union drbd_wire_body *body)
 {
+	u64 dagtag = body->dagtag.dagtag, nodes = body->dagtag.mask;
 	struct drbd_states *st = &conn->res->st;
 	struct drbd_peer_req *req, *next;
 	struct drbd_plan_cache cache = {};

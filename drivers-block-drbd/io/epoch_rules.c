@@ -493,10 +493,11 @@ bool drbd_flush_hold(struct drbd_flush_primary *primary, int node, bool awaited,
 }
 
 /*
- * Returns the mask of targets whose round is now due for @node, once each; send
- * drbd_flush_reply_type() for them. @acked is the position up to which peer
- * acks were sent to @node or not needed. Call whenever it changes, after
- * sending the peer ack, unless drbd_flush_hold() returns true.
+ * Returns the mask of targets whose round is now due for @node, once each. @node
+ * gets P_FLUSH_REQUESTS_ACK for its own round, and P_FLUSH_FORWARD for others.
+ * @acked is the position up to which peer acks were sent to @node or not
+ * needed. Call whenever it changes, after sending the peer ack, unless
+ * drbd_flush_hold() returns true.
  */
 u64 drbd_flush_due_rounds(struct drbd_flush_primary *primary, int node,
 			  u64 acked)
@@ -542,11 +543,6 @@ bool drbd_flush_target_waiting(const struct drbd_flush_primary *primary,
 u64 drbd_flush_rewind_acked(u64 acked, u64 dagtag)
 {
 	return drbd_dagtag_newer_or_equal(acked, dagtag) ? dagtag - 1 : acked;
-}
-
-enum drbd_flush_reply_type drbd_flush_reply_type(int target, int node)
-{
-	return target == node ? DRBD_FLUSH_ACK : DRBD_FLUSH_FORWARD;
 }
 
 /*

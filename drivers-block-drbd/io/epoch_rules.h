@@ -133,12 +133,6 @@ void drbd_peer_ack_plan(const struct drbd_received_write *write, u64 nodes,
 			u64 sync_targets, const s8 *slot_node,
 			unsigned int slots, struct drbd_peer_ack_plan *plan);
 
-/* What a Primary sends to a node for a round of P_FLUSH_REQUESTS */
-enum drbd_flush_reply_type {
-	DRBD_FLUSH_ACK,		/* P_FLUSH_REQUESTS_ACK, on the data stream */
-	DRBD_FLUSH_FORWARD,	/* P_FLUSH_FORWARD, on the control stream */
-};
-
 void drbd_flush_requested(struct drbd_flush_primary *primary, int target,
 			  u64 sequence, u64 dagtag, u64 connected);
 bool drbd_flush_hold(struct drbd_flush_primary *primary, int node, bool awaited,
@@ -148,7 +142,6 @@ u64 drbd_flush_due_rounds(struct drbd_flush_primary *primary, int node,
 bool drbd_flush_target_waiting(const struct drbd_flush_primary *primary,
 			       u64 acked);
 u64 drbd_flush_rewind_acked(u64 acked, u64 dagtag);
-enum drbd_flush_reply_type drbd_flush_reply_type(int target, int node);
 void drbd_flush_peer_connected(struct drbd_flush_primary *primary, int node);
 void drbd_flush_peer_lost(struct drbd_flush_primary *primary, int node);
 bool drbd_flush_should_forward(int target, int own_id, u64 connected);

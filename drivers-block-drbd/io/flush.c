@@ -13,54 +13,34 @@
 #include "request.h"
 #include "sender.h"
 
-/* Take one node from the mask @due. Returns false if it is empty. */
-static bool drbd_flush_take_due(struct drbd_connection *conn, u64 *due,
-				const u64 *sequence,
+/* Take one of the nodes that are due. Returns false if there is none. */
+static bool drbd_flush_take_due(struct drbd_connection *conn,
+				struct drbd_flush_job *out,
 				struct drbd_wire_flush *flush)
 {
-	bool any;
-
-	spin_lock_irq(&conn->res->st.lock);
-	any = *due;
-	if (any) {
-		flush->node_id = __ffs64(*due);
-		flush->flush_sequence = sequence[flush->node_id];
-		*due &= ~drbd_node_mask(flush->node_id);
-	}
-	spin_unlock_irq(&conn->res->st.lock);
-	return any;
+	guard(spinlock_irq)(&conn->res->st.lock);
+	if (!out->due)
+		return false;
+	flush->node_id = __ffs64(out->due);
+	flush->flush_sequence = out->sequence[flush->node_id];
+	out->due &= ~drbd_node_mask(flush->node_id);
+	return true;
 }
 
-static int drbd_flush_send_acks(struct drbd_connection *conn,
-				struct drbd_send_work *job, bool cancel)
+static int drbd_flush_job_run(struct drbd_connection *conn,
+			      struct drbd_send_work *job, bool cancel)
 {
-	struct drbd_flush_replies *out =
-		container_of(job, struct drbd_flush_replies, ack);
+	struct drbd_flush_job *out =
+		container_of(job, struct drbd_flush_job, job);
+	u32 number = out == &conn->flush.ack ? DRBD_P_FLUSH_REQUESTS_ACK :
+					       DRBD_P_FLUSH_FORWARD;
 	union drbd_wire_body body = {};
 	int rv = 0;
 
-	while (!rv && drbd_flush_take_due(conn, &out->ack_due,
-					  out->ack_sequence, &body.flush)) {
+	while (!rv && drbd_flush_take_due(conn, out, &body.flush)) {
 		if (!cancel)
-			rv = drbd_send_packet(conn, DRBD_P_FLUSH_REQUESTS_ACK,
-					      DRBD_NO_VOLUME, &body, NULL, 0);
-	}
-	return rv;
-}
-
-static int drbd_flush_send_forwards(struct drbd_connection *conn,
-				    struct drbd_send_work *job, bool cancel)
-{
-	struct drbd_flush_replies *out =
-		container_of(job, struct drbd_flush_replies, forward);
-	union drbd_wire_body body = {};
-	int rv = 0;
-
-	while (!rv && drbd_flush_take_due(conn, &out->forward_due,
-					  out->forward_sequence, &body.flush)) {
-		if (!cancel)
-			rv = drbd_send_packet(conn, DRBD_P_FLUSH_FORWARD,
-					      DRBD_NO_VOLUME, &body, NULL, 0);
+			rv = drbd_send_packet(conn, number, DRBD_NO_VOLUME,
+					      &body, NULL, 0);
 	}
 	return rv;
 }
@@ -69,29 +49,25 @@ static int drbd_flush_send_forwards(struct drbd_connection *conn,
 static void drbd_flush_queue_ack(struct drbd_connection *conn, int primary,
 				 u64 sequence)
 {
-	struct drbd_flush_replies *out = &conn->flush;
+	struct drbd_flush_job *out = &conn->flush.ack;
 
-	lockdep_assert_held(&conn->res->st.lock);
-
-	out->ack_sequence[primary] = sequence;
-	out->ack_due |= drbd_node_mask(primary);
-	out->ack.run = drbd_flush_send_acks;
-	if (out->came && list_empty(&out->ack.entry))
-		drbd_sender_queue(conn, &out->ack);
+	out->sequence[primary] = sequence;
+	out->due |= drbd_node_mask(primary);
+	out->job.run = drbd_flush_job_run;
+	if (conn->flush.came && list_empty(&out->job.entry))
+		drbd_sender_queue(conn, &out->job);
 }
 
 static void drbd_flush_queue_forward(struct drbd_connection *conn, int target,
 				     u64 sequence)
 {
-	struct drbd_flush_replies *out = &conn->flush;
+	struct drbd_flush_job *out = &conn->flush.forward;
 
-	lockdep_assert_held(&conn->res->st.lock);
-
-	out->forward_sequence[target] = sequence;
-	out->forward_due |= drbd_node_mask(target);
-	out->forward.run = drbd_flush_send_forwards;
-	if (list_empty(&out->forward.entry))
-		drbd_acks_queue(conn, &out->forward);
+	out->sequence[target] = sequence;
+	out->due |= drbd_node_mask(target);
+	out->job.run = drbd_flush_job_run;
+	if (list_empty(&out->job.entry))
+		drbd_acks_queue(conn, &out->job);
 }
 
 /* Primary */
@@ -102,8 +78,6 @@ static bool drbd_flush_waits_for_bitmap(struct drbd_resource *res, int node)
 	const struct drbd_state_vector *s = &res->st.s;
 	int c = drbd_states_conn(&res->st, node);
 	unsigned int d;
-
-	lockdep_assert_held(&res->st.lock);
 
 	for (d = 0; c >= 0 && d < s->ndev; d++) {
 		if (drbd_state_pd(s, d, c)->new.repl == DRBD_R_WF_BITMAP_S)
@@ -134,8 +108,7 @@ void drbd_flush_answer_rounds(struct drbd_resource *res)
 
 			if (!(due & drbd_node_mask(target)))
 				continue;
-			if (drbd_flush_reply_type(target, node) ==
-			    DRBD_FLUSH_ACK)
+			if (target == node)
 				drbd_flush_queue_ack(conn, res->node_id,
 						     sequence);
 			else
@@ -150,8 +123,6 @@ static u64 drbd_flush_capable_peers(struct drbd_resource *res)
 	const struct drbd_state_vector *s = &res->st.s;
 	unsigned int c;
 	u64 nodes = 0;
-
-	lockdep_assert_held(&res->st.lock);
 
 	for (c = 0; c < s->nconn; c++) {
 		if (s->conn[c].old.cstate == DRBD_C_CONNECTED &&
@@ -175,8 +146,9 @@ void drbd_flush_state_changed(struct drbd_resource *res)
 			continue;
 		conn->flush.came = true;
 		drbd_flush_peer_connected(&res->flush_rounds, node);
-		if (conn->flush.ack_due && list_empty(&conn->flush.ack.entry))
-			drbd_sender_queue(conn, &conn->flush.ack);
+		if (conn->flush.ack.due &&
+		    list_empty(&conn->flush.ack.job.entry))
+			drbd_sender_queue(conn, &conn->flush.ack.job);
 	}
 	drbd_flush_answer_rounds(res);
 	drbd_peer_ack_kick_early(res);
@@ -203,8 +175,6 @@ static u64 drbd_peers_in_handshake(struct drbd_resource *res)
 	const struct drbd_state_vector *s = &res->st.s;
 	unsigned int c;
 	u64 nodes = 0;
-
-	lockdep_assert_held(&res->st.lock);
 
 	for (c = 0; s->ndev && c < s->nconn; c++) {
 		if (s->conn[c].old.cstate == DRBD_C_CONNECTING &&

@@ -977,12 +977,6 @@ int drbd_peer_write_packet(struct drbd_connection *conn,
 	}
 }
 
-int drbd_peer_write_control(struct drbd_connection *conn, u32 number,
-			    int volume, const union drbd_wire_body *body)
-{
-	return drbd_got_peer_ack(conn, body->dagtag.dagtag, body->dagtag.mask);
-}
-
 int drbd_peer_pool_init(void)
 {
 	write_cache = KMEM_CACHE(drbd_peer_req, 0);
@@ -991,8 +985,9 @@ int drbd_peer_pool_init(void)
 	write_wq = alloc_workqueue("drbd_peer", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
 	if (!write_wq)
 		goto destroy_cache;
-	if (!drbd_peer_read_init())
+	if (!drbd_out_of_sync_pool_init() && !drbd_peer_read_init())
 		return 0;
+	drbd_out_of_sync_pool_exit();
 	destroy_workqueue(write_wq);
 destroy_cache:
 	kmem_cache_destroy(write_cache);
@@ -1002,6 +997,7 @@ destroy_cache:
 void drbd_peer_pool_exit(void)
 {
 	drbd_peer_read_exit();
+	drbd_out_of_sync_pool_exit();
 	destroy_workqueue(write_wq);
 	kmem_cache_destroy(write_cache);
 }

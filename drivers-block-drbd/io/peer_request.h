@@ -95,8 +95,6 @@ void drbd_incoming_up(struct drbd_connection *conn);
 void drbd_incoming_down(struct drbd_connection *conn);
 int drbd_peer_write_packet(struct drbd_connection *conn,
 			   struct drbd_peer_device *pd, struct drbd_packet *p);
-int drbd_peer_write_control(struct drbd_connection *conn, u32 number,
-			    int volume, const union drbd_wire_body *body);
 u32 drbd_next_seq(struct drbd_peer_device *pd);
 void drbd_seq_update(struct drbd_peer_device *pd, u32 seq);
 void drbd_seq_seen(struct drbd_connection *conn, int volume, u32 seq);
@@ -120,7 +118,13 @@ void drbd_acks_add(struct drbd_peer_req *req, u32 number);
 void drbd_acks_send(struct drbd_connection *conn);
 int drbd_send_neg_ack(struct drbd_peer_device *pd, u32 number, u64 sector,
 		      u64 id, u32 bytes);
-int drbd_got_peer_ack(struct drbd_connection *conn, u64 dagtag, u64 nodes);
+int drbd_out_of_sync_pool_init(void);
+void drbd_out_of_sync_pool_exit(void);
+struct drbd_out_of_sync_job *drbd_out_of_sync_alloc(gfp_t gfp);
+void drbd_out_of_sync_queue(struct drbd_out_of_sync_job *oos,
+			    struct drbd_peer_device *pd, u64 sector, u32 bytes);
+int drbd_got_peer_ack(struct drbd_connection *conn, u32 number, int volume,
+		      const union drbd_wire_body *body);
 void drbd_peer_writes_set_oos(struct drbd_resource *res, int node, int volume);
 void drbd_peer_writes_replaced(struct drbd_device *dev, u64 sector, u32 bytes);
 void drbd_write_order_update(struct drbd_resource *res);

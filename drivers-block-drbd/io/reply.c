@@ -339,9 +339,8 @@ static int drbd_recv_into_bio(struct drbd_connection *conn, struct bio *bio,
 	return drbd_recv_iter(conn, &to);
 }
 
-static int drbd_got_data_reply(struct drbd_connection *conn,
-			       struct drbd_peer_device *pd,
-			       struct drbd_packet *p)
+int drbd_got_data_reply(struct drbd_connection *conn,
+			struct drbd_peer_device *pd, struct drbd_packet *p)
 {
 	struct drbd_resource *res = conn->res;
 	const struct drbd_wire_data *w = &p->body.data;
@@ -374,12 +373,6 @@ static int drbd_got_data_reply(struct drbd_connection *conn,
 	}
 	drbd_req_unlock(res, irq);
 	return rv;
-}
-
-int drbd_request_packet(struct drbd_connection *conn,
-			struct drbd_peer_device *pd, struct drbd_packet *p)
-{
-	return drbd_got_data_reply(conn, pd, p);
 }
 
 /*

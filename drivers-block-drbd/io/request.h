@@ -186,7 +186,7 @@ void drbd_delay_peer_ack(struct drbd_resource *res);
 void drbd_peer_ack_work(struct work_struct *work);
 bool drbd_barrier_ack_pending(struct drbd_device *dev);
 void drbd_wait_barrier_acks(struct drbd_device *dev);
-int drbd_request_packet(struct drbd_connection *conn,
+int drbd_got_data_reply(struct drbd_connection *conn,
 			struct drbd_peer_device *pd, struct drbd_packet *p);
 bool drbd_req_batch_ack(struct drbd_connection *conn, u32 number, int volume,
 			const struct drbd_wire_block *w);

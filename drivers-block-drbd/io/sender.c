@@ -212,16 +212,6 @@ int drbd_send_block(struct drbd_connection *conn, u32 number, int volume,
 	return drbd_send_flush_unlock(conn) ?: rv;
 }
 
-int drbd_send_out_of_sync(struct drbd_peer_device *pd, u64 sector, u32 bytes)
-{
-	const union drbd_wire_body body = {
-		.block = { .sector = sector, .blksize = bytes },
-	};
-
-	return drbd_send_packet(pd->conn, DRBD_P_OUT_OF_SYNC, pd->dev->volume,
-				&body, NULL, 0);
-}
-
 static int drbd_send_barrier(struct drbd_connection *conn, u32 nr,
 			     unsigned int flags)
 {

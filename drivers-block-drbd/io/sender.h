@@ -34,7 +34,6 @@ void drbd_senders_run(struct drbd_resource *res, u64 nodes);
 int drbd_send_block(struct drbd_connection *conn, u32 number, int volume,
 		    const union drbd_wire_body *body, struct bio *bio,
 		    u32 bytes, unsigned int flags);
-int drbd_send_out_of_sync(struct drbd_peer_device *pd, u64 sector, u32 bytes);
 void drbd_ahead_check(struct drbd_connection *conn, struct drbd_device *dev);
 void drbd_ahead_work(struct work_struct *work);
 void drbd_ahead_check_drained(struct drbd_connection *conn);

@@ -9,9 +9,9 @@
 
 #include <linux/blkdev.h>
 #include <linux/completion.h>
-#include <linux/mempool.h>
 #include <linux/slab.h>
 
+#include "../io/peer_request.h"
 #include "../io/request.h"
 #include "../io/sender.h"
 #include "../meta/backing.h"
@@ -621,8 +621,8 @@ void drbd_flush_down(struct drbd_connection *conn)
 
 	drbd_flush_lost(&res->flush, conn->node_id, true);
 	drbd_flush_peer_lost(&res->flush_rounds, conn->node_id);
-	conn->flush.ack_due = 0;
-	conn->flush.forward_due = 0;
+	conn->flush.ack.due = 0;
+	conn->flush.forward.due = 0;
 	conn->flush.came = false;
 }
 
@@ -898,62 +898,13 @@ int drbd_got_peers_in_sync(struct drbd_connection *conn, int volume,
 	return 0;
 }
 
-#define POOL_MIN	64
-
-/* A queued P_OUT_OF_SYNC. */
-struct oos_job {
-	struct drbd_send_work job;
-	struct drbd_peer_device *pd;
-	u64 sector;
-	u32 bytes;
-};
-
-static mempool_t *oos_pool;
-
-int drbd_in_sync_init(void)
-{
-	oos_pool = mempool_create_kmalloc_pool(POOL_MIN,
-					       sizeof(struct oos_job));
-	return oos_pool ? 0 : -ENOMEM;
-}
-
-void drbd_in_sync_exit(void)
-{
-	mempool_destroy(oos_pool);
-}
-
-static int drbd_send_oos_job(struct drbd_connection *conn,
-			     struct drbd_send_work *job, bool cancel)
-{
-	struct oos_job *oos = container_of(job, struct oos_job, job);
-	int rv = 0;
-
-	if (!cancel)
-		rv = drbd_send_out_of_sync(oos->pd, oos->sector, oos->bytes);
-	drbd_peer_device_put(oos->pd);
-	mempool_free(oos, oos_pool);
-	return rv;
-}
-
 static void drbd_queue_out_of_sync(struct drbd_peer_device *pd, u64 sector,
 				   u32 bytes)
 {
-	struct drbd_states *st = &pd->dev->res->st;
-	struct oos_job *oos = mempool_alloc(oos_pool, GFP_NOIO);
-	bool queued;
+	struct drbd_out_of_sync_job *oos = drbd_out_of_sync_alloc(GFP_NOIO);
 
-	*oos = (struct oos_job) {
-		.job.run = drbd_send_oos_job, .pd = pd,
-		.sector = sector, .bytes = bytes,
-	};
-	kref_get(&pd->refs);
-	spin_lock_irq(&st->lock);
-	queued = drbd_sender_queue(pd->conn, &oos->job);
-	spin_unlock_irq(&st->lock);
-	if (queued)
-		return;
-	drbd_peer_device_put(pd);
-	mempool_free(oos, oos_pool);
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	drbd_out_of_sync_queue(oos, pd, sector, bytes);
 }
 
 static bool drbd_peer_is_sync_target(struct drbd_peer_device *pd)

@@ -44,7 +44,7 @@ int drbd_resync_module_init(void)
 {
 	drbd_io_ops = &drbd_resync_io_ops;
 	resync_wq = alloc_workqueue("drbd_resync", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
-	if (resync_wq && !drbd_rs_pool_init() && !drbd_in_sync_init())
+	if (resync_wq && !drbd_rs_pool_init())
 		return 0;
 	drbd_resync_module_exit();
 	return -ENOMEM;
@@ -52,7 +52,6 @@ int drbd_resync_module_init(void)
 
 void drbd_resync_module_exit(void)
 {
-	drbd_in_sync_exit();
 	drbd_rs_pool_exit();
 	if (resync_wq)
 		destroy_workqueue(resync_wq);

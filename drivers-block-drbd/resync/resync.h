@@ -94,8 +94,6 @@ bool drbd_flush_peer_reached(struct drbd_peer_device *pd,
 void drbd_flush_send(struct drbd_resource *res);
 int drbd_got_flush_packet(struct drbd_connection *conn, struct drbd_packet *p);
 void drbd_flush_down(struct drbd_connection *conn);
-int drbd_in_sync_init(void);
-void drbd_in_sync_exit(void);
 void drbd_resync_forward_out_of_sync(struct drbd_peer_device *pd, u64 sector,
 				     u32 bytes);
 void drbd_in_sync_work(struct work_struct *work);

@@ -71,15 +71,17 @@ struct drbd_send_work {
 		   bool cancel);
 };
 
+/* The P_FLUSH_REQUESTS_ACK or P_FLUSH_FORWARD packets that are due */
+struct drbd_flush_job {
+	struct drbd_send_work job;
+	u64 due;			/* mask of the nodes to name in them */
+	u64 sequence[DRBD_NODES];	/* sequence number to send for each */
+};
+
 /* Pending replies to P_FLUSH_REQUESTS. Protected by the state lock. */
 struct drbd_flush_replies {
-	struct drbd_send_work ack; /* sends P_FLUSH_REQUESTS_ACK */
-	struct drbd_send_work forward; /* sends P_FLUSH_FORWARD */
-	u64 ack_due;		/* mask of Primaries for which an ack is due */
-	u64 forward_due;	/* mask of targets for which a forward is due */
-	u64 ack_sequence[DRBD_NODES]; /* sequence number to send, per Primary */
-	/* sequence number to send, per target */
-	u64 forward_sequence[DRBD_NODES];
+	struct drbd_flush_job ack;	/* by node id of the Primary */
+	struct drbd_flush_job forward;	/* by node id of the sync target */
 	/* drbd_flush_peer_connected() has been called for this connection */
 	bool came;
 };
