@@ -278,19 +278,6 @@ static void recv_unstable_answer_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_DETECT);
 }
 
-static void recv_skip_test(struct kunit *test)
-{
-	struct fixture *f = setup(test, 0, 4);
-
-	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
-	f->view[1].current_uuid = P(B);
-	f->ids.slots[1].uuid = A;
-	drbd_uuid_skip_initial_sync(&f->ids, &f->env, 1);
-	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, B);
-	KUNIT_EXPECT_EQ(test, f->ids.slots[1].uuid, 0);
-	KUNIT_EXPECT_EQ(test, f->ids.history[0], 0);
-}
-
 /* Node 0 is Primary and rotated its UUID without node 2. */
 static void recv_new_current_test(struct kunit *test)
 {
@@ -713,7 +700,6 @@ static struct kunit_case recv_cases[] = {
 	KUNIT_CASE_PARAM(recv_keep_test, keep_gen_params),
 	KUNIT_CASE_PARAM(recv_received_test, received_gen_params),
 	KUNIT_CASE(recv_unstable_answer_test),
-	KUNIT_CASE(recv_skip_test),
 	KUNIT_CASE(recv_new_current_test),
 	KUNIT_CASE(recv_recorded_test),
 	KUNIT_CASE(recv_strong_test),

@@ -83,7 +83,6 @@ static void source_stable_test(struct kunit *test)
 static void source_lost_test(struct kunit *test)
 {
 	const u64 dagtags[DRBD_NODES] = { [1] = 5, [2] = 7 };
-	struct fixture *f = setup(test, 0, A);
 
 	KUNIT_EXPECT_EQ(test, drbd_lost_primary(0x2, 0, dagtags), 1);
 	KUNIT_EXPECT_EQ(test, drbd_lost_primary(0xa, 0, dagtags), 1);
@@ -91,17 +90,6 @@ static void source_lost_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_lost_primary(0x6, 0x2, dagtags), 2);
 	KUNIT_EXPECT_EQ(test, drbd_lost_primary(0x8, 0, dagtags), DRBD_NO_NODE);
 	KUNIT_EXPECT_EQ(test, drbd_lost_primary(0, 0, dagtags), DRBD_NO_NODE);
-
-	add_peer(f, 1, UTD, EST);
-	add_peer(f, 2, UTD, EST);
-	add_peer(f, 3, DRBD_D_DISKLESS, EST);
-	add_peer(f, 4, DRBD_D_UNKNOWN, OFF);
-	add_peer(f, 5, DRBD_D_INCONSISTENT, DRBD_R_SYNC_SOURCE);
-	KUNIT_EXPECT_EQ(test, drbd_reconcile_peers(&f->env, 1), 0x24ULL);
-	f->env.disk = DRBD_D_INCONSISTENT;
-	KUNIT_EXPECT_EQ(test, drbd_reconcile_peers(&f->env, 1), 0x24ULL);
-	f->env.disk = DRBD_D_NEGOTIATING;
-	KUNIT_EXPECT_EQ(test, drbd_reconcile_peers(&f->env, 1), 0);
 }
 
 struct survivor_row {
@@ -344,28 +332,6 @@ static void source_follow_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_pick_source(&f->ids, &f->env, 0), DRBD_NO_NODE);
 }
 
-static void source_silent_test(struct kunit *test)
-{
-	struct fixture *f = setup(test, 0, A);
-
-	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
-	add_peer(f, 2, DRBD_D_UP_TO_DATE, DRBD_R_WF_BITMAP_T);
-	add_peer(f, 3, DRBD_D_UP_TO_DATE, DRBD_R_WF_BITMAP_T);
-	KUNIT_EXPECT_EQ(test, drbd_uuid_stalled_source(&f->env, 0), 2);
-	KUNIT_EXPECT_EQ(test, drbd_uuid_stalled_source(&f->env, BIT_ULL(2)), 3);
-	KUNIT_EXPECT_EQ(test, drbd_uuid_stalled_source(&f->env, BIT_ULL(2) | BIT_ULL(3)),
-			DRBD_NO_NODE);
-	f->env.peer[2].configured = false;
-	f->env.peer[3].repl = DRBD_R_WF_BITMAP_S;
-	KUNIT_EXPECT_EQ(test, drbd_uuid_stalled_source(&f->env, 0), DRBD_NO_NODE);
-
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_must_become_source(DRBD_R_WF_BITMAP_T, OUT, 1, 2));
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_must_become_source(DRBD_R_WF_BITMAP_T, UTD, 1, 2));
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_must_become_source(DRBD_R_WF_BITMAP_T, OUT, 2, 1));
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_must_become_source(DRBD_R_ESTABLISHED, OUT, 1, 2));
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_must_become_source(DRBD_R_WF_BITMAP_S, OUT, 1, 2));
-}
-
 /* Node 1 has A, and the Primary 2 without a disk has gone on to B. */
 static void source_lags_test(struct kunit *test)
 {
@@ -395,7 +361,6 @@ static struct kunit_case source_cases[] = {
 	KUNIT_CASE(source_ask_unstable_test),
 	KUNIT_CASE(source_follow_test),
 	KUNIT_CASE(source_lags_test),
-	KUNIT_CASE(source_silent_test),
 	KUNIT_CASE_PARAM(source_survivor_test, survivor_gen_params),
 	KUNIT_CASE(source_behind_test),
 	{}

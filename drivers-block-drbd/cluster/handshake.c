@@ -23,8 +23,6 @@
 #include "../meta/uuid_rules.h"
 #include "../net/receive.h"
 #include "../net/send.h"
-#include "../proto/names.h"
-#include "../proto/packet_table.h"
 #include "../resync/resync.h"
 #include "../resync/resync_rules.h"
 #include "../state/log.h"
@@ -109,46 +107,6 @@ void drbd_handshake_release(struct drbd_connection *conn)
 {
 	drbd_handshake_hold_uuids(conn, false);
 	drbd_handshake_reset(conn);
-}
-
-/*
- * In the handshake, send P_PEER_DAGTAG if we have lost a Primary. Each side may
- * have writes from it that the other lacks, and this must be known before the
- * UUIDs are compared.
- */
-static int drbd_send_lost_primary(struct drbd_connection *conn)
-{
-	struct drbd_states *st = &conn->res->st;
-	u64 others = 0, connected = 0, dagtags[DRBD_NODES] = {};
-	struct drbd_peer_device *pd;
-	unsigned long i;
-	unsigned int c;
-	int lost;
-
-	if (!(conn->link.features & DRBD_FF_RECONCILE_RECONNECT))
-		return 0;
-	spin_lock_irq(&st->lock);
-	for (c = 0; c < st->s.nconn; c++) {
-		const struct drbd_state_conn *sc = &st->s.conn[c];
-		struct drbd_connection *other =
-			xa_load(&conn->res->connections, sc->node_id);
-
-		if (!other || other == conn)
-			continue;
-		others |= drbd_node_mask(sc->node_id);
-		if (sc->old.cstate == DRBD_C_CONNECTED)
-			connected |= drbd_node_mask(sc->node_id);
-		dagtags[sc->node_id] = other->in.dagtag.last;
-	}
-	lost = drbd_lost_primary(others, connected, dagtags);
-	xa_for_each(&conn->peer_devices, i, pd) {
-		pd->lost.sent = lost != DRBD_NO_NODE;
-		pd->lost.sent_node = lost;
-	}
-	spin_unlock_irq(&st->lock);
-	if (lost == DRBD_NO_NODE)
-		return 0;
-	return drbd_send_peer_dagtag(conn, lost, dagtags[lost]);
 }
 
 /* Send the sizes, UUIDs and state of a volume. */
@@ -258,11 +216,13 @@ static void drbd_connect_propose(struct drbd_connection *conn, bool apply)
 }
 
 /* drbd_connect_propose() plus the side effects of really committing it. */
-static void drbd_connect_commit(struct drbd_connection *conn)
+void drbd_connect_commit(struct drbd_connection *conn)
 {
 	struct drbd_connection *other;
 	struct drbd_peer_device *pd;
 	unsigned long i;
+
+	lockdep_assert_held(&conn->res->st.lock);
 
 	drbd_connect_propose(conn, true);
 	conn->connects++;
@@ -275,16 +235,13 @@ static void drbd_connect_commit(struct drbd_connection *conn)
 }
 
 /* Compare UUIDs with the peer when its next P_STATE arrives. */
-void drbd_handshake_arm_compare(struct drbd_resource *res, int node_id)
+void drbd_handshake_arm_compare(struct drbd_connection *conn)
 {
-	struct drbd_connection *conn = xa_load(&res->connections, node_id);
 	struct drbd_peer_device *pd;
 	unsigned long i;
 
-	lockdep_assert_held(&res->st.lock);
+	lockdep_assert_held(&conn->res->st.lock);
 
-	if (!conn)
-		return;
 	xa_for_each(&conn->peer_devices, i, pd)
 		pd->consider_resync = true;
 }
@@ -312,17 +269,6 @@ void drbd_handshake_note_attaches(struct drbd_resource *res)
 	}
 }
 
-/* Put the results of the handshake into the new state. */
-void drbd_handshake_modify(struct drbd_resource *res, int node_id)
-{
-	struct drbd_connection *conn = xa_load(&res->connections, node_id);
-
-	lockdep_assert_held(&res->st.lock);
-
-	if (conn)
-		drbd_connect_commit(conn);
-}
-
 /* The part of committing a connect that may sleep: bitmap and UUID updates. */
 void drbd_handshake_prepare(struct drbd_resource *res, int node_id)
 {
@@ -347,14 +293,6 @@ static void drbd_connect_modify(struct drbd_resource *res,
 		drbd_connect_commit(own->arg);
 	else
 		drbd_connect_propose(own->arg, false);
-}
-
-static void drbd_connect_prepare(struct drbd_resource *res,
-				 struct drbd_local_change *own)
-{
-	struct drbd_connection *conn = own->arg;
-
-	drbd_handshake_prepare(res, conn->node_id);
 }
 
 static void drbd_outdate_sync_targets(struct drbd_connection *conn,
@@ -426,7 +364,6 @@ static void drbd_connect_handle_result(struct drbd_connection *conn,
 	case DRBD_TWOPC_CONNECTED:
 		break;
 	case DRBD_TWOPC_CONNECT_AGAIN:
-	case DRBD_TWOPC_CONNECT_READERS:
 		queue_delayed_work(drbd_wait_wq, &conn->connect_work,
 				   msecs_to_jiffies(next.delay_ms +
 						    get_random_u32_below(20)));
@@ -450,14 +387,12 @@ void drbd_connect_work(struct work_struct *work)
 	struct drbd_resource *res = conn->res;
 	struct drbd_local_change own = {
 		.modify = drbd_connect_modify,
-		.prepare = drbd_connect_prepare,
 		.arg = conn,
 		.no_retry = true,
 		.cause = "connected",
 	};
 	enum drbd_rv rv;
 	bool connecting;
-	int c;
 
 	if (drbd_conn_is_84(conn)) {
 		drbd_84_check_attach(conn);
@@ -468,11 +403,7 @@ void drbd_connect_work(struct work_struct *work)
 				   msecs_to_jiffies(50));
 		return;
 	}
-	spin_lock_irq(&res->st.lock);
-	c = drbd_states_conn(&res->st, conn->node_id);
-	connecting = c >= 0 &&
-		     res->st.s.conn[c].old.cstate == DRBD_C_CONNECTING;
-	spin_unlock_irq(&res->st.lock);
+	connecting = drbd_conn_cstate(conn) == DRBD_C_CONNECTING;
 	rv = connecting ? drbd_change_cluster(res, &own) : DRBD_SS_SUCCESS;
 	up(&res->change);
 	if (connecting)
@@ -579,17 +510,7 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 static void drbd_handshake_handle_notices(struct drbd_peer_device *pd,
 					  unsigned int notices)
 {
-	static const struct {
-		unsigned int notice;
-		const char *name;
-	} helpers[] = {
-		{ DRBD_HS_INITIAL_SPLIT_BRAIN, "initial-split-brain" },
-		{ DRBD_HS_SPLIT_BRAIN, "split-brain" },
-		{ DRBD_HS_PRI_LOST_AFTER_SB, "pri-lost-after-sb" },
-		{ DRBD_HS_PRI_LOST, "pri-lost" },
-	};
 	struct drbd_resource *res = pd->dev->res;
-	unsigned int i;
 
 	if (notices & DRBD_HS_BAD_POLICY)
 		drbd_err(pd, "after-sb policy is invalid for these roles\n");
@@ -607,10 +528,14 @@ static void drbd_handshake_handle_notices(struct drbd_peer_device *pd,
 		drbd_warn(pd, "an absent node has newer data; not making up a quorum\n");
 	if (notices & DRBD_HS_SPLIT_BRAIN)
 		drbd_err(pd, "split brain, not resolved: disconnecting\n");
-	for (i = 0; i < ARRAY_SIZE(helpers); i++) {
-		if (notices & helpers[i].notice)
-			drbd_helper(res, pd->dev, pd->conn, helpers[i].name);
-	}
+	if (notices & DRBD_HS_INITIAL_SPLIT_BRAIN)
+		drbd_helper(res, pd->dev, pd->conn, "initial-split-brain");
+	if (notices & DRBD_HS_SPLIT_BRAIN)
+		drbd_helper(res, pd->dev, pd->conn, "split-brain");
+	if (notices & DRBD_HS_PRI_LOST_AFTER_SB)
+		drbd_helper(res, pd->dev, pd->conn, "pri-lost-after-sb");
+	if (notices & DRBD_HS_PRI_LOST)
+		drbd_helper(res, pd->dev, pd->conn, "pri-lost");
 }
 
 static void drbd_log_uuid_decision(struct drbd_peer_device *pd,
@@ -748,6 +673,11 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 
 	spin_lock_irq(&st->lock);
 	drbd_volume_uuid_env(dev, &env);
+	/* The connect was aborted meanwhile, or the volume deleted. */
+	if (!env.peer[pd->conn->node_id].uuids) {
+		spin_unlock_irq(&st->lock);
+		return false;
+	}
 	can_replay = drbd_state_suspended(&st->s, DRBD_OLD) &&
 		     drbd_req_can_replay(dev, pd->conn->node_id);
 	result = drbd_diskless_compare(&dev->uuids, &env, pd->conn->node_id,
@@ -830,19 +760,17 @@ static bool drbd_handshake_complete(struct drbd_connection *conn)
 {
 	struct drbd_peer_device *pd;
 	unsigned long i;
-	bool all = true, any = false;
 
-	rcu_read_lock();
+	guard(rcu)();
 	xa_for_each(&conn->peer_devices, i, pd) {
-		any = true;
-		all &= pd->hs_state;
+		if (!pd->hs_state)
+			return false;
 	}
-	rcu_read_unlock();
-	return any && all;
+	return !xa_empty(&conn->peer_devices);
 }
 
 /* Validate the resulting state now, as the commit cannot be refused. */
-static void drbd_handshake_validate_state(struct drbd_connection *conn)
+void drbd_handshake_validate_state(struct drbd_connection *conn)
 {
 	struct drbd_change chg;
 	enum drbd_rv rv;
@@ -910,40 +838,6 @@ static bool drbd_handshake_force_secondary(struct drbd_peer_device *pd,
 	drbd_force_secondary(conn);
 	drbd_outdate_sync_targets(conn, true);
 	return true;
-}
-
-/*
- * Make an 8.4 peer Connected; volumes that it has not reported stay Off. Runs
- * in the receiver, which drops the connection on error.
- */
-int drbd_handshake_commit_84(struct drbd_connection *conn)
-{
-	struct drbd_resource *res = conn->res;
-	struct drbd_change chg;
-	enum drbd_rv rv;
-
-	scoped_guard(mutex, &res->cluster.mutex) {
-		if (!conn->hs.retry && !conn->hs.disconnect)
-			drbd_handshake_validate_state(conn);
-		/* Only the node that asked for a dry run becomes StandAlone. */
-		if (conn->hs.disconnect &&
-		    !test_bit(DRBD_CONN_TENTATIVE, &conn->flags) &&
-		    test_bit(DRBD_CONN_PEER_TENTATIVE, &conn->flags))
-			return -EPROTO;
-		if (conn->hs.retry || conn->hs.disconnect)
-			return conn->hs.disconnect ? -ECONNREFUSED : -EAGAIN;
-		drbd_handshake_prepare(res, conn->node_id);
-		drbd_change_begin(&chg, &res->st, DRBD_CHG_HARD);
-		chg.cause = "connected";
-		drbd_connect_commit(conn);
-		res->st.s.new.members |= drbd_node_mask(conn->node_id);
-		rv = drbd_change_end(&chg);
-	}
-	if (rv < DRBD_SS_SUCCESS)
-		return -EAGAIN;
-	drbd_84_rotate_uuids(conn);
-	drbd_md_sync_all(res);
-	return 0;
 }
 
 /*
@@ -1042,6 +936,11 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 	drbd_predict_peer_disk(pd);
 	pd->missed = DRBD_MISSED_NONE;
 	mutex_lock(&res->cluster.mutex);
+	/* If the connect was aborted, the next one must not use this result. */
+	if (!pd->hs_uuids) {
+		mutex_unlock(&res->cluster.mutex);
+		return 0;
+	}
 	pd->hs_state = true;
 	conn->hs.retry |= pd->hs.outcome == DRBD_OUTCOME_RETRY;
 	conn->hs.disconnect |= pd->hs.outcome == DRBD_OUTCOME_DISCONNECT;
@@ -1259,20 +1158,17 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 static bool drbd_attach_uuids_unsent(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
-	bool attaching = false;
 	int c, d;
 
-	spin_lock_irq(&st->lock);
+	guard(spinlock_irq)(&st->lock);
 	c = drbd_states_conn(st, pd->conn->node_id);
 	d = drbd_states_dev(st, pd->dev->volume);
-	if (c >= 0 && d >= 0 && st->s.conn[c].old.cstate == DRBD_C_CONNECTED)
-		attaching = st->s.dev[d].old.disk == DRBD_D_ATTACHING ||
-			    (st->s.dev[d].old.disk == DRBD_D_NEGOTIATING &&
-			     drbd_state_pd(&st->s, d, c)->old.repl >=
-				     DRBD_R_ESTABLISHED &&
-			     READ_ONCE(pd->told_disk) != DRBD_D_NEGOTIATING);
-	spin_unlock_irq(&st->lock);
-	return attaching;
+	if (c < 0 || d < 0 || st->s.conn[c].old.cstate != DRBD_C_CONNECTED)
+		return false;
+	return st->s.dev[d].old.disk == DRBD_D_ATTACHING ||
+	       (st->s.dev[d].old.disk == DRBD_D_NEGOTIATING &&
+		drbd_state_pd(&st->s, d, c)->old.repl >= DRBD_R_ESTABLISHED &&
+		READ_ONCE(pd->told_disk) != DRBD_D_NEGOTIATING);
 }
 
 /* Handle P_STATE. An error makes the receiver drop the connection. */
@@ -1396,101 +1292,60 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	}
 }
 
-/* Rank the peer as a resync source; -1 if it is unusable. */
-static int drbd_sync_source_preference(struct drbd_peer_device *pd,
-				       struct drbd_handshake *h,
-				       enum drbd_strategy *strategy)
-{
-	struct drbd_states *st = &pd->dev->res->st;
-	struct drbd_state_pd *sp =
-		drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
-	enum drbd_disk disk =
-		st->s.dev[drbd_states_dev(st, pd->dev->volume)].old.disk;
-	struct drbd_uuid_decision d;
-
-	lockdep_assert_held(&pd->dev->res->st.lock);
-
-	if (!sp || !pd->uuids_valid || sp->old.repl < DRBD_R_ESTABLISHED ||
-	    sp->old.disk != DRBD_D_UP_TO_DATE)
-		return -1;
-	drbd_handshake_init_compare(pd, h);
-	drbd_uuid_compare(&h->c, &d);
-	drbd_uuid_disk_override(&h->c, disk, DRBD_D_UP_TO_DATE, &d);
-	*strategy = d.strategy;
-	return drbd_strategy_preference(d.strategy);
-}
-
-/* Returns a reference to the best resync source, or NULL. */
-static struct drbd_peer_device *
-drbd_best_sync_source(struct drbd_device *dev, struct drbd_handshake *h,
-		      enum drbd_strategy *strategy)
-{
-	int best = drbd_strategy_preference(DRBD_UNRELATED_DATA);
-	int value;
-	struct drbd_peer_device *from = NULL;
-	struct drbd_peer_device *pd;
-	struct drbd_connection *conn;
-	enum drbd_strategy with;
-	unsigned long i;
-
-	lockdep_assert_held(&dev->res->st.lock);
-
-	xa_for_each(&dev->res->connections, i, conn) {
-		pd = xa_load(&conn->peer_devices, dev->volume);
-		value = pd ? drbd_sync_source_preference(pd, h, &with) : -1;
-		if (value <= best)
-			continue;
-		best = value;
-		from = pd;
-		*strategy = with;
-	}
-	return from && kref_get_unless_zero(&from->refs) ? from : NULL;
-}
-
 /*
  * Our disk differs from the data that a diskless Primary exposes: find a peer
  * to resync from. Runs in the state worker.
  */
 void drbd_find_sync_source(struct drbd_device *dev)
 {
+	struct drbd_handshake *h __free(kfree) =
+		kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
 	struct drbd_states *st = &dev->res->st;
-	enum drbd_strategy strategy = DRBD_UNRELATED_DATA;
-	struct drbd_peer_device *from = NULL;
-	struct drbd_state_pd *sp;
+	enum drbd_strategy best = DRBD_UNRELATED_DATA;
+	struct drbd_peer_device *pd, *from = NULL;
+	struct drbd_uuid_decision with;
 	struct drbd_uuid_env env;
-	struct drbd_handshake *h;
 	struct drbd_change chg;
-	bool follow, syncs = false;
-	int d;
+	bool follow;
+	int d, n;
 
-	h = kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
-	rcu_read_lock();
 	spin_lock_irq(&st->lock);
+	drbd_volume_uuid_env(dev, &env);
+	for (n = 0; env.disk >= DRBD_D_INCONSISTENT && n < DRBD_NODES; n++) {
+		pd = drbd_device_peer(dev, n);
+		if (!pd || !pd->uuids_valid ||
+		    !drbd_uuid_connected(&env.peer[n]) ||
+		    env.peer[n].disk != DRBD_D_UP_TO_DATE)
+			continue;
+		drbd_handshake_init_compare(pd, h);
+		drbd_uuid_compare(&h->c, &with);
+		drbd_uuid_disk_override(&h->c, env.disk, DRBD_D_UP_TO_DATE,
+					&with);
+		if (drbd_strategy_preference(with.strategy) >
+		    drbd_strategy_preference(best)) {
+			best = with.strategy;
+			from = pd;
+		}
+	}
+	if (from && !kref_get_unless_zero(&from->refs))
+		from = NULL;
 	d = drbd_states_dev(st, dev->volume);
-	if (d >= 0 && st->s.dev[d].old.disk >= DRBD_D_INCONSISTENT)
-		from = drbd_best_sync_source(dev, h, &strategy);
 	if (d >= 0)
 		st->s.dev[d].old.try_resync_from = DRBD_NO_NODE;
-	if (from) {
-		sp = drbd_states_pd(st, from->conn->node_id, dev->volume);
-		syncs = drbd_repl_is_target(sp->old.repl);
-	}
-	drbd_volume_uuid_env(dev, &env);
 	follow = drbd_uuid_may_upgrade_disk(&dev->uuids, &env);
 	spin_unlock_irq(&st->lock);
-	rcu_read_unlock();
-	kfree(h);
 	if (!from)
 		return;
-	if (strategy == DRBD_NO_SYNC && follow) {
+	if (best == DRBD_NO_SYNC && follow) {
 		drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 		chg.cause = "compare-uuids";
 		d = drbd_states_dev(st, dev->volume);
 		if (d >= 0)
 			st->s.dev[d].new.disk = DRBD_D_UP_TO_DATE;
 		drbd_change_end(&chg);
-	} else if (strategy != DRBD_NO_SYNC &&
-		   (!syncs || READ_ONCE(from->resync.unstable))) {
+	} else if (best != DRBD_NO_SYNC &&
+		   (!drbd_repl_is_target(env.peer[from->conn->node_id].repl) ||
+		    READ_ONCE(from->resync.unstable))) {
 		drbd_send_uuids(from, DRBD_UUID_FLAG_RESYNC |
 					      DRBD_UUID_FLAG_DISKLESS_PRIMARY);
 		drbd_compare_now(from, DRBD_COMPARE_DISKLESS_PRIMARY);

@@ -15,8 +15,8 @@ void drbd_handshake_send(struct drbd_connection *conn);
 void drbd_handshake_release(struct drbd_connection *conn);
 void drbd_handshake_abort(struct drbd_connection *conn);
 void drbd_handshake_prepare(struct drbd_resource *res, int node_id);
-void drbd_handshake_arm_compare(struct drbd_resource *res, int node_id);
-void drbd_handshake_modify(struct drbd_resource *res, int node_id);
+void drbd_handshake_arm_compare(struct drbd_connection *conn);
+void drbd_connect_commit(struct drbd_connection *conn);
 void drbd_handshake_note_attaches(struct drbd_resource *res);
 enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd,
 					   struct drbd_handshake *h);
@@ -28,7 +28,7 @@ int drbd_got_state(struct drbd_peer_device *pd,
 void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 			    struct drbd_handshake_result *r);
 bool drbd_handshake_refuses_attach(struct drbd_peer_device *pd);
-int drbd_handshake_commit_84(struct drbd_connection *conn);
+void drbd_handshake_validate_state(struct drbd_connection *conn);
 void drbd_find_sync_source(struct drbd_device *dev);
 void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind);
 
@@ -46,10 +46,12 @@ void drbd_resync_request_schedule(struct drbd_device *dev);
 void drbd_resync_request_recheck(struct drbd_device *dev);
 bool drbd_resync_request_yield(struct drbd_peer_device *pd);
 void drbd_resync_request_work(struct work_struct *work);
+int drbd_send_lost_primary(struct drbd_connection *conn);
 
 /* handshake_84.c */
 void drbd_84_rotate_uuid(struct drbd_device *dev, int node_id);
 void drbd_84_rotate_uuids(struct drbd_connection *conn);
+int drbd_handshake_commit_84(struct drbd_connection *conn);
 int drbd_84_start_handshake(struct drbd_connection *conn);
 void drbd_84_adopt_rates(struct drbd_peer_device *pd,
 			 const struct drbd_wire_sync_param *param);

@@ -59,6 +59,40 @@ void drbd_84_rotate_uuids(struct drbd_connection *conn)
 		drbd_84_rotate_uuid(pd->dev, conn->node_id);
 }
 
+/*
+ * Make an 8.4 peer Connected; volumes that it has not reported stay Off. Runs
+ * in the receiver, which drops the connection on error.
+ */
+int drbd_handshake_commit_84(struct drbd_connection *conn)
+{
+	struct drbd_resource *res = conn->res;
+	struct drbd_change chg;
+	enum drbd_rv rv;
+
+	scoped_guard(mutex, &res->cluster.mutex) {
+		if (!conn->hs.retry && !conn->hs.disconnect)
+			drbd_handshake_validate_state(conn);
+		/* Only the node that asked for a dry run becomes StandAlone. */
+		if (conn->hs.disconnect &&
+		    !test_bit(DRBD_CONN_TENTATIVE, &conn->flags) &&
+		    test_bit(DRBD_CONN_PEER_TENTATIVE, &conn->flags))
+			return -EPROTO;
+		if (conn->hs.retry || conn->hs.disconnect)
+			return conn->hs.disconnect ? -ECONNREFUSED : -EAGAIN;
+		drbd_handshake_prepare(res, conn->node_id);
+		drbd_change_begin(&chg, &res->st, DRBD_CHG_HARD);
+		chg.cause = "connected";
+		drbd_connect_commit(conn);
+		res->st.s.new.members |= drbd_node_mask(conn->node_id);
+		rv = drbd_change_end(&chg);
+	}
+	if (rv < DRBD_SS_SUCCESS)
+		return -EAGAIN;
+	drbd_84_rotate_uuids(conn);
+	drbd_md_sync_all(res);
+	return 0;
+}
+
 /* Send the initial packets of all volumes. An error drops the connection. */
 int drbd_84_start_handshake(struct drbd_connection *conn)
 {

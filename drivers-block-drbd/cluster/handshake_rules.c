@@ -1029,18 +1029,6 @@ unsigned int drbd_uuid_received(const struct drbd_uuids *ids,
 }
 
 /*
- * Handle SKIP_INITIAL_SYNC. The caller has cleared all bitmaps on disk; it
- * makes both disks UpToDate and informs the diskless neighbors.
- */
-void drbd_uuid_skip_initial_sync(struct drbd_uuids *ids,
-				 const struct drbd_uuid_env *env, int from)
-{
-	drbd_uuid_set_current(ids, env->peer[from].uuids->current_uuid,
-			      env->role);
-	drbd_uuid_set_slot(ids, from, 0, 0);
-}
-
-/*
  * A target only gets a generation's data at the end of the resync. This applies
  * from the moment that the resync is agreed: if the connection were lost, a
  * disk that had adopted the UUID would pass for having the data.
@@ -1360,37 +1348,6 @@ int drbd_uuid_pick_source(const struct drbd_uuids *ids,
 }
 
 /*
- * Find a source whose bitmap has not @begun to arrive, or DRBD_NO_NODE.
- *
- * Connected nodes compare at different times, so one may wait for a source that
- * knows of no resync. After DRBD_RESYNC_REQUEST_MS the caller asks as for
- * drbd_uuid_pick_source(), but does not compare again.
- */
-int drbd_uuid_stalled_source(const struct drbd_uuid_env *env, u64 begun)
-{
-	int n;
-
-	for (n = 0; n < DRBD_NODES; n++) {
-		if (env->peer[n].configured &&
-		    env->peer[n].repl == DRBD_R_WF_BITMAP_T &&
-		    !(begun & drbd_node_mask(n)))
-			return n;
-	}
-	return DRBD_NO_NODE;
-}
-
-/*
- * The peer asks for a resync while both wait for each other's bitmap. Returns
- * true if this node must become the source; a peer with a good disk already is.
- */
-bool drbd_uuid_must_become_source(enum drbd_repl repl, enum drbd_disk peer_disk,
-				  int self, int peer)
-{
-	return repl == DRBD_R_WF_BITMAP_T && peer_disk <= DRBD_D_OUTDATED &&
-	       self < peer;
-}
-
-/*
  * The lost Primary to report to a connecting peer; DRBD_NO_NODE unless there is
  * exactly one. @others are the configured peers except the connecting one, and
  * @dagtags the last dagtags received, by node id.
@@ -1408,25 +1365,6 @@ int drbd_lost_primary(u64 others, u64 connected, const u64 *dagtags)
 		found = n;
 	}
 	return found;
-}
-
-/*
- * Mask of the peers to reconcile with after losing Primary @lost. Each has some
- * of its last writes; none may be UpToDate until they have compared.
- */
-u64 drbd_reconcile_peers(const struct drbd_uuid_env *env, int lost)
-{
-	u64 mask = 0;
-	int n;
-
-	if (env->disk < DRBD_D_INCONSISTENT)
-		return 0;
-	for (n = 0; n < DRBD_NODES; n++) {
-		if (n != lost && drbd_uuid_connected(&env->peer[n]) &&
-		    env->peer[n].disk >= DRBD_D_INCONSISTENT)
-			mask |= drbd_node_mask(n);
-	}
-	return mask;
 }
 
 /*

@@ -144,8 +144,6 @@ bool drbd_uuid_outdated_at_connect(const struct drbd_uuids *ids,
 				   const struct drbd_uuid_env *env, int from,
 				   enum drbd_node_role role,
 				   enum drbd_disk told_disk, bool moved_on);
-void drbd_uuid_skip_initial_sync(struct drbd_uuids *ids,
-				 const struct drbd_uuid_env *env, int from);
 void drbd_uuid_received_new_current(struct drbd_uuids *ids,
 				    const struct drbd_uuid_env *env, u64 uuid,
 				    u64 weak, u64 dagtag, u64 fresh,
@@ -172,11 +170,7 @@ bool drbd_uuid_may_upgrade_disk(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env);
 int drbd_uuid_pick_source(const struct drbd_uuids *ids,
 			  const struct drbd_uuid_env *env, u64 two_primaries);
-int drbd_uuid_stalled_source(const struct drbd_uuid_env *env, u64 begun);
-bool drbd_uuid_must_become_source(enum drbd_repl repl, enum drbd_disk peer_disk,
-				  int self, int peer);
 int drbd_lost_primary(u64 others, u64 connected, const u64 *dagtags);
-u64 drbd_reconcile_peers(const struct drbd_uuid_env *env, int lost);
 enum drbd_reconcile_dir
 drbd_reconcile_direction(const struct drbd_volume_compare *volumes, int nr,
 			 s64 offset);

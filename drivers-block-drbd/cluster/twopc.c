@@ -367,13 +367,16 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 		if (apply->far_nodes)
 			drbd_outdate_indirect_peers(st, apply->far_nodes);
 	} else if (apply->scope != DRBD_TWOPC_NOT_LOCAL) {
+		struct drbd_connection *conn =
+			xa_load(&res->connections, msg->initiator);
+
 		drbd_twopc_propose_remote(st, msg);
 		/* A forced promotion: the peer's data is now authoritative. */
-		if (drbd_twopc_role_value(msg) == DRBD_ROLE_PRIMARY &&
+		if (conn && drbd_twopc_role_value(msg) == DRBD_ROLE_PRIMARY &&
 		    msg->mask & DRBD_STATE_DISK)
-			drbd_handshake_arm_compare(res, msg->initiator);
-		if (drbd_twopc_is_connect(msg))
-			drbd_handshake_modify(res, msg->initiator);
+			drbd_handshake_arm_compare(conn);
+		if (conn && drbd_twopc_is_connect(msg))
+			drbd_connect_commit(conn);
 	}
 	st->s.new.members = apply->members;
 	if (apply->peer_outdated)
@@ -414,11 +417,10 @@ drbd_twopc_commit_local(struct drbd_resource *res,
 
 	if (apply->initiator)
 		flags = DRBD_CHG_OWN_TWOPC | own->flags;
-	if (apply->initiator && own->prepare)
-		own->prepare(res, own);
-	if (!apply->initiator && drbd_twopc_is_connect(msg) &&
-	    apply->scope != DRBD_TWOPC_NOT_LOCAL)
-		drbd_handshake_prepare(res, msg->initiator);
+	if (drbd_twopc_is_connect(msg) &&
+	    (apply->initiator || apply->scope != DRBD_TWOPC_NOT_LOCAL))
+		drbd_handshake_prepare(res, apply->initiator ? msg->target :
+							       msg->initiator);
 	if (apply->recalc || drbd_twopc_is_empty(msg))
 		flags |= DRBD_CHG_FORCE_RECALC;
 	/* Once we have agreed we cannot refuse: the others commit anyway. */

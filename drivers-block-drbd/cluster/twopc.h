@@ -22,16 +22,14 @@ struct drbd_resource;
 /*
  * A state change initiated by this node. modify() sets the new state under the
  * state lock. It is called for each attempt, and finally with @apply set to
- * commit it. The optional prepare() precedes that last call and may sleep.
+ * commit it.
  */
 struct drbd_local_change {
 	void (*modify)(struct drbd_resource *res, struct drbd_local_change *own,
 		       bool apply);
-	void (*prepare)(struct drbd_resource *res,
-			struct drbd_local_change *own);
 	void *arg;
 	const char *cause;			/* for the log */
-	struct drbd_resize_request *resize;	/* replaces the callbacks */
+	struct drbd_resize_request *resize;	/* replaces @modify */
 	unsigned int flags;			/* DRBD_CHG_* */
 	bool resume;	/* empty, by a Primary that has regained data access */
 	bool empty;	/* only determines the reachable nodes */

@@ -183,7 +183,6 @@ drbd_twopc_after_connect(const struct drbd_twopc_connect_try *attempt)
 			connect_delay_ms(CONNECT_AGAIN_MS, attempt->failures);
 		return next;
 	case DRBD_SS_PRIMARY_READER:
-		next.step = DRBD_TWOPC_CONNECT_READERS;
 		next.delay_ms =
 			connect_delay_ms(CONNECT_READERS_MS, attempt->failures);
 		return next;

@@ -96,8 +96,6 @@ struct drbd_twopc_primaries {
 enum drbd_twopc_connect_step {
 	DRBD_TWOPC_CONNECTED,
 	DRBD_TWOPC_CONNECT_AGAIN,	/* keep the transport and retry */
-	/* retry when local readers have closed */
-	DRBD_TWOPC_CONNECT_READERS,
 	DRBD_TWOPC_CONNECT_GIVE_UP,	/* send P_DISCONNECT */
 	DRBD_TWOPC_CONNECT_LOST,	/* treat as a network failure */
 };

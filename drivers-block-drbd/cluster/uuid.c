@@ -18,7 +18,6 @@
 #include "../meta/uuid_rules.h"
 #include "../net/receive.h"
 #include "../net/send.h"
-#include "../proto/names.h"
 #include "../resync/exchange_rules.h"
 #include "../resync/resync.h"
 #include "../state/log.h"
@@ -190,13 +189,7 @@ static bool drbd_wait_uuids_unfrozen(struct drbd_peer_device *pd)
  */
 bool drbd_peer_uuids_expected(struct drbd_connection *conn, bool *connecting)
 {
-	struct drbd_states *st = &conn->res->st;
-	int c;
-
-	spin_lock_irq(&st->lock);
-	c = drbd_states_conn(st, conn->node_id);
-	*connecting = c >= 0 && st->s.conn[c].old.cstate < DRBD_C_CONNECTED;
-	spin_unlock_irq(&st->lock);
+	*connecting = drbd_conn_cstate(conn) < DRBD_C_CONNECTED;
 	if (!*connecting || drbd_conn_is_84(conn))
 		return true;
 	/*
@@ -231,6 +224,8 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 		pd->uuids_valid = true;
 	}
 	drbd_volume_uuid_env(dev, &env);
+	/* Not set if the volume has been deleted meanwhile. */
+	env.peer[pd->conn->node_id].uuids = &pd->uuids;
 	todo = drbd_uuid_received_current(&dev->uuids, &env, pd->conn->node_id,
 					  uuid, &weak);
 	pd->hs_uuids |= connecting || todo & DRBD_RECV_GOT_CURRENT;
@@ -327,34 +322,31 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 		dev->md_dirty |=
 			drbd_uuid_push_history(&dev->uuids, got->current_uuid);
 	}
-	return drbd_conn_is_84(pd->conn) ? drbd_84_uuid_actions(pd, &env,
-								todo) :
-					   todo;
+	if (drbd_conn_is_84(pd->conn))
+		todo = drbd_84_uuid_actions(pd, &env, todo);
+	return todo;
 }
 
 /* Disconnected peers were resynced by others: forget their disk states. */
 static void drbd_forget_outdated_peers(struct drbd_device *dev, u64 nodes)
 {
 	struct drbd_states *st = &dev->res->st;
-	int d, c, node;
 	struct drbd_change chg;
+	int d, node;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
 	chg.cause = "peer-uuids";
 	d = drbd_states_dev(st, dev->volume);
 	for (node = 0; d >= 0 && node < DRBD_NODES; node++) {
-		struct drbd_state_pd *sp;
+		struct drbd_state_pd *sp =
+			drbd_states_pd(st, node, dev->volume);
 
 		if (!(nodes & drbd_node_mask(node)) ||
 		    node == dev->res->node_id)
 			continue;
 		dev->uuids.slots[node].flags &= ~DRBD_MDF_PEER_OUTDATED;
 		st->s.dev[d].slot_flags[node] &= ~DRBD_MDF_PEER_OUTDATED;
-		c = drbd_states_conn(st, node);
-		if (c < 0)
-			continue;
-		sp = drbd_state_pd(&st->s, d, c);
-		if (sp->old.repl == DRBD_R_OFF &&
+		if (sp && sp->old.repl == DRBD_R_OFF &&
 		    (sp->old.disk == DRBD_D_INCONSISTENT ||
 		     sp->old.disk == DRBD_D_OUTDATED))
 			sp->new.disk = DRBD_D_UNKNOWN;
@@ -367,16 +359,20 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
-	struct drbd_bitmap_moves *moves;
+	struct drbd_bitmap_moves *moves __free(kfree) =
+		kzalloc_obj(*moves, GFP_NOIO | __GFP_NOFAIL);
 	struct drbd_peer_device *other;
-	struct drbd_connection *conn;
 	int from = pd->conn->node_id;
 	struct drbd_uuid_env env;
-	unsigned long i;
+	int i;
 
-	moves = kzalloc_obj(*moves, GFP_NOIO | __GFP_NOFAIL);
 	spin_lock_irq(&st->lock);
 	drbd_volume_uuid_env(dev, &env);
+	/* The connect was aborted meanwhile, or the volume deleted. */
+	if (!env.peer[from].uuids) {
+		spin_unlock_irq(&st->lock);
+		return;
+	}
 	if (env.peer[from].repl == DRBD_R_OFF) {
 		pd->missed = drbd_uuid_detect_missed(&dev->uuids, &env, from,
 						     &pd->told);
@@ -386,8 +382,8 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 				  drbd_bm_partial_nodes(dev), moves);
 	dev->md_dirty |= moves->changed || moves->clear;
 	drbd_bm_mark_obsolete(dev, moves->obsolete);
-	xa_for_each(&dev->res->connections, i, conn) {
-		other = xa_load(&conn->peer_devices, dev->volume);
+	for (i = 0; i < DRBD_NODES; i++) {
+		other = drbd_device_peer(dev, i);
 		/* Avoid restarting a handshake in progress. */
 		if (other && other->told_valid &&
 		    moves->changed & drbd_node_mask(i))
@@ -401,7 +397,6 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 	if (moves->changed || moves->clear || moves->nr_copies)
 		drbd_send_uuids_to_nodes(dev, moves->nr_copies ?
 					 ~0ULL : ~drbd_node_mask(from));
-	kfree(moves);
 }
 
 /* Do both nodes replicate one Primary, which has their generation? */
@@ -535,7 +530,8 @@ static void drbd_volume_skip_initial_sync(struct drbd_peer_device *pd)
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "skip-initial-sync";
 	drbd_volume_uuid_env(dev, &env);
-	drbd_uuid_skip_initial_sync(&dev->uuids, &env, pd->conn->node_id);
+	drbd_uuid_set_current(&dev->uuids, pd->uuids.current_uuid, env.role);
+	drbd_uuid_set_slot(&dev->uuids, pd->conn->node_id, 0, 0);
 	dev->md_dirty = true;
 	d = drbd_states_dev(st, dev->volume);
 	sp = drbd_states_pd(st, pd->conn->node_id, dev->volume);
@@ -664,9 +660,8 @@ static void drbd_new_uuid_rotate(struct drbd_device *dev, const u64 *random,
 {
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_peer_device *pd;
-	struct drbd_connection *conn;
 	struct drbd_uuid_env env;
-	unsigned long i;
+	int i;
 
 	lockdep_assert_held(&dev->res->st.lock);
 
@@ -675,9 +670,9 @@ static void drbd_new_uuid_rotate(struct drbd_device *dev, const u64 *random,
 	drbd_uuid_set_exposed(&dev->uuids, dev->uuids.current_uuid,
 			      st->s.old.role);
 	dev->md_dirty = true;
-	xa_for_each(&dev->res->connections, i, conn) {
-		pd = xa_load(&conn->peer_devices, dev->volume);
-		if (!pd || !clear_bitmap || !(peers & drbd_node_mask(i)))
+	for (i = 0; clear_bitmap && i < DRBD_NODES; i++) {
+		pd = drbd_device_peer(dev, i);
+		if (!pd || !(peers & drbd_node_mask(i)))
 			continue;
 		/* The peer adopts the new UUID without confirming it. */
 		drbd_uuid_replace_slot(&dev->uuids, i, 0, 0);
@@ -892,64 +887,45 @@ static noinline_for_stack bool drbd_recovery_due(struct drbd_device *dev)
  */
 
 /*
- * Get the masks of peers whose bitmap has started to arrive, and of peers with
- * allow-two-primaries.
+ * Pick the peer to ask, if any. @remind is set if we already wait for its
+ * bitmap: connected nodes compare at different times, so it may know of no
+ * resync.
  */
-static void drbd_resync_request_peer_masks(struct drbd_device *dev, u64 *begun,
-					   u64 *two_primaries)
-{
-	struct drbd_connection *conn;
-	unsigned long node;
-
-	lockdep_assert_held(&dev->res->st.lock);
-
-	*begun = 0;
-	*two_primaries = 0;
-	xa_for_each(&dev->res->connections, node, conn) {
-		struct drbd_peer_device *pd =
-			xa_load(&conn->peer_devices, dev->volume);
-
-		if (pd && (READ_ONCE(pd->resync.rx_open) || pd->resync.rx_done))
-			*begun |= drbd_node_mask(node);
-		if (conn->conf.two_primaries)
-			*two_primaries |= drbd_node_mask(node);
-	}
-}
-
-/*
- * Pick the node to ask, or DRBD_NO_NODE. @remind is set if we already wait for
- * that node as our source.
- */
-static noinline_for_stack int
+static noinline_for_stack struct drbd_peer_device *
 drbd_resync_request_pick_source(struct drbd_device *dev, bool *remind)
 {
+	struct drbd_states *st = &dev->res->st;
 	const struct drbd_state_pd *sp;
+	struct drbd_peer_device *pd;
 	struct drbd_uuid_env env;
-	u64 begun, two_primaries;
+	u64 two_primaries = 0;
 	int node;
 
 	lockdep_assert_held(&dev->res->st.lock);
 
-	drbd_volume_uuid_env(dev, &env);
-	drbd_resync_request_peer_masks(dev, &begun, &two_primaries);
-	node = drbd_uuid_stalled_source(&env, begun);
-	*remind = node != DRBD_NO_NODE;
 	/* An 8.4 peer cannot be asked, and it is the only peer. */
-	if (dev->res->st.s.nconn == 1 &&
-	    dev->res->st.s.conn[0].protocol <= DRBD_PROTO_84_MAX)
-		return DRBD_NO_NODE;
-	if (*remind || (dev->outdated && env.disk == DRBD_D_OUTDATED))
-		return node;
+	if (st->s.nconn == 1 && st->s.conn[0].protocol <= DRBD_PROTO_84_MAX)
+		return NULL;
+	drbd_volume_uuid_env(dev, &env);
+	for (node = 0; node < DRBD_NODES; node++) {
+		pd = drbd_device_peer(dev, node);
+		*remind = pd && env.peer[node].repl == DRBD_R_WF_BITMAP_T &&
+			  !READ_ONCE(pd->resync.rx_open) && !pd->resync.rx_done;
+		if (*remind)
+			return pd;
+		if (pd && pd->conn->conf.two_primaries)
+			two_primaries |= drbd_node_mask(node);
+	}
+	if (dev->outdated && env.disk == DRBD_D_OUTDATED)
+		return NULL;
 	/* With two Primaries, a resync from one would not keep us current. */
-	if (dev->res->st.s.weak && drbd_uuid_authoritative(&env))
-		return DRBD_NO_NODE;
+	if (st->s.weak && drbd_uuid_authoritative(&env))
+		return NULL;
 	node = drbd_uuid_pick_source(&dev->uuids, &env, two_primaries);
-	if (node == DRBD_NO_NODE)
-		return DRBD_NO_NODE;
-	sp = drbd_states_pd(&dev->res->st, node, dev->volume);
+	sp = drbd_states_pd(st, node, dev->volume);
 	if (!sp || sp->old.reconcile_owed || sp->old.reconcile_running)
-		return DRBD_NO_NODE;
-	return node;
+		return NULL;
+	return drbd_device_peer(dev, node);
 }
 
 /*
@@ -979,7 +955,7 @@ void drbd_resync_request_schedule(struct drbd_device *dev)
 	}
 	if (st->s.dev[d].old.disk >= DRBD_D_INCONSISTENT &&
 	    !delayed_work_pending(&dev->ask_work) &&
-	    (drbd_resync_request_pick_source(dev, &remind) != DRBD_NO_NODE ||
+	    (drbd_resync_request_pick_source(dev, &remind) ||
 	     drbd_recovery_due(dev)))
 		queue_delayed_work(drbd_wait_wq, &dev->ask_work,
 				   msecs_to_jiffies(ms));
@@ -994,8 +970,9 @@ void drbd_resync_request_recheck(struct drbd_device *dev)
 }
 
 /*
- * If we and the requesting peer each wait for the other to be the source, and
- * it falls to us, become the source. Returns true in that case.
+ * If we and the requesting peer each wait for the other's bitmap, the lower
+ * node id becomes the source; a peer with a good disk already is. Returns true
+ * if that falls to us.
  */
 bool drbd_resync_request_yield(struct drbd_peer_device *pd)
 {
@@ -1007,8 +984,8 @@ bool drbd_resync_request_yield(struct drbd_peer_device *pd)
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "resync-request";
 	sp = drbd_states_pd(st, node, pd->dev->volume);
-	if (!sp || !drbd_uuid_must_become_source(sp->old.repl, sp->old.disk,
-						 pd->dev->res->node_id, node)) {
+	if (!sp || sp->old.repl != DRBD_R_WF_BITMAP_T ||
+	    sp->old.disk > DRBD_D_OUTDATED || node < st->s.node_id) {
 		drbd_change_cancel(&chg);
 		return false;
 	}
@@ -1020,27 +997,19 @@ bool drbd_resync_request_yield(struct drbd_peer_device *pd)
 static struct drbd_peer_device *
 drbd_resync_request_get_source(struct drbd_device *dev, bool *remind)
 {
-	struct drbd_peer_device *pd = NULL;
-	struct drbd_connection *conn;
-	int node;
+	struct drbd_peer_device *pd;
 
-	spin_lock_irq(&dev->res->st.lock);
+	guard(spinlock_irq)(&dev->res->st.lock);
 	if (drbd_recovery_due(dev)) {
 		dev->asked++;
 		drbd_cluster_queue_empty_twopc(dev->res);
 	}
-	node = drbd_resync_request_pick_source(dev, remind);
-	conn = node == DRBD_NO_NODE ? NULL :
-				      xa_load(&dev->res->connections, node);
-	pd = conn ? xa_load(&conn->peer_devices, dev->volume) : NULL;
-	if (pd && kref_get_unless_zero(&pd->refs)) {
-		dev->asked++;
-		/* Makes both sides take the disk states into account. */
-		dev->settled |= drbd_node_mask(node);
-	} else {
-		pd = NULL;
-	}
-	spin_unlock_irq(&dev->res->st.lock);
+	pd = drbd_resync_request_pick_source(dev, remind);
+	if (!pd || !kref_get_unless_zero(&pd->refs))
+		return NULL;
+	dev->asked++;
+	/* Makes both sides take the disk states into account. */
+	dev->settled |= drbd_node_mask(pd->conn->node_id);
 	return pd;
 }
 
@@ -1075,7 +1044,7 @@ void drbd_resync_request_work(struct work_struct *work)
  */
 
 /* Returns true if the peer has a disk to reconcile with. */
-static bool drbd_reconcile_notify_volume(struct drbd_peer_device *pd, int lost,
+static bool drbd_reconcile_notify_volume(struct drbd_peer_device *pd,
 					 bool is_reply)
 {
 	struct drbd_resource *res = pd->dev->res;
@@ -1088,7 +1057,9 @@ static bool drbd_reconcile_notify_volume(struct drbd_peer_device *pd, int lost,
 	spin_lock_irq(&res->st.lock);
 	sp = drbd_states_pd(&res->st, node, pd->dev->volume);
 	drbd_volume_uuid_env(pd->dev, &env);
-	owed = drbd_reconcile_peers(&env, lost) & drbd_node_mask(node);
+	owed = env.disk >= DRBD_D_INCONSISTENT &&
+	       drbd_uuid_connected(&env.peer[node]) &&
+	       env.peer[node].disk >= DRBD_D_INCONSISTENT;
 	weak = drbd_uuid_weak_nodes(&env, res->node_id);
 	current_uuid = pd->dev->uuids.current_uuid;
 	/* We don't compare during a resync; nor must the peer afterwards. */
@@ -1110,8 +1081,7 @@ static void drbd_reconcile_notify_peer(struct drbd_connection *conn,
 	bool told = false;
 
 	drbd_for_each_peer_device(conn, pd)
-		told |= drbd_reconcile_notify_volume(pd, lost->node_id,
-						     is_reply);
+		told |= drbd_reconcile_notify_volume(pd, is_reply);
 	if (told)
 		drbd_send_peer_dagtag(conn, lost->node_id,
 				      READ_ONCE(lost->in.dagtag.last));
@@ -1162,12 +1132,13 @@ static void drbd_reconcile_check_done(struct drbd_resource *res)
 }
 
 /*
- * Stop waiting for reconciliation with a lost peer. If that, or @released, ends
- * the wait, let Consistent disks try to become UpToDate.
+ * Called by the receiver of a lost peer, which may have been a Primary or a
+ * node to reconcile with, once all its writes are accounted for. If that ends
+ * the wait, Consistent disks may try to become UpToDate.
  */
-static void drbd_reconcile_drop_peer(struct drbd_connection *conn,
-				     bool released)
+void drbd_reconcile_peer_lost(struct drbd_connection *conn)
 {
+	bool released = drbd_reconcile_notify_peers(conn);
 	struct drbd_resource *res = conn->res;
 	struct drbd_state_vector *s = &res->st.s;
 	unsigned int d;
@@ -1186,15 +1157,6 @@ static void drbd_reconcile_drop_peer(struct drbd_connection *conn,
 	if (released)
 		drbd_reconcile_check_done(res);
 	spin_unlock_irq(&res->st.lock);
-}
-
-/*
- * Called by the receiver of a lost peer, which may have been a Primary or a
- * node to reconcile with, once all its writes are accounted for.
- */
-void drbd_reconcile_peer_lost(struct drbd_connection *lost)
-{
-	drbd_reconcile_drop_peer(lost, drbd_reconcile_notify_peers(lost));
 }
 
 /* Returns false if the volume is not connected. */
@@ -1347,6 +1309,46 @@ static void drbd_reconcile_reply(struct drbd_connection *conn,
 	spin_unlock_irq(&conn->res->st.lock);
 	if (first)
 		drbd_reconcile_notify_peer(conn, lost, true);
+}
+
+/*
+ * In the handshake, send P_PEER_DAGTAG if we have lost a Primary. Each side may
+ * have writes from it that the other lacks, and this must be known before the
+ * UUIDs are compared.
+ */
+int drbd_send_lost_primary(struct drbd_connection *conn)
+{
+	struct drbd_states *st = &conn->res->st;
+	u64 others = 0, connected = 0, dagtags[DRBD_NODES] = {};
+	struct drbd_peer_device *pd;
+	unsigned long i;
+	unsigned int c;
+	int lost;
+
+	if (!(conn->link.features & DRBD_FF_RECONCILE_RECONNECT))
+		return 0;
+	spin_lock_irq(&st->lock);
+	for (c = 0; c < st->s.nconn; c++) {
+		const struct drbd_state_conn *sc = &st->s.conn[c];
+		struct drbd_connection *other =
+			xa_load(&conn->res->connections, sc->node_id);
+
+		if (!other || other == conn)
+			continue;
+		others |= drbd_node_mask(sc->node_id);
+		if (sc->old.cstate == DRBD_C_CONNECTED)
+			connected |= drbd_node_mask(sc->node_id);
+		dagtags[sc->node_id] = other->in.dagtag.last;
+	}
+	lost = drbd_lost_primary(others, connected, dagtags);
+	xa_for_each(&conn->peer_devices, i, pd) {
+		pd->lost.sent = lost != DRBD_NO_NODE;
+		pd->lost.sent_node = lost;
+	}
+	spin_unlock_irq(&st->lock);
+	if (lost == DRBD_NO_NODE)
+		return 0;
+	return drbd_send_peer_dagtag(conn, lost, dagtags[lost]);
 }
 
 static void drbd_handshake_note_lost_primary(struct drbd_connection *conn,

@@ -206,7 +206,5 @@ int LLVMFuzzerTestOneInput(const u8 *data, size_t size)
 	CHECK(!(current.tell & ~(u64)U32_MAX) && !(current.slots & BIT(SELF)));
 	drbd_uuid_received_current(&ids, &env, peer, take_uuid(&in, &got), &weak);
 	drbd_uuid_compare_fix(&ids, &views[peer], peer, r.d.fix, 1);
-	drbd_uuid_skip_initial_sync(&ids, &env, peer);
-	CHECK(drbd_uuid_equal(ids.current_uuid, views[peer].current_uuid));
 	return 0;
 }
