@@ -126,7 +126,7 @@ static bool step(struct kunit *test, struct wire *wire)
 	else
 		err = drbd_bm_rx_plain(&to->xfer, &to->bm, to->slot, wire->body, size,
 				       &wire->fault);
-	KUNIT_ASSERT_EQ_MSG(test, err, 0, "%s", drbd_bm_fault_text(wire->fault.kind));
+	KUNIT_ASSERT_EQ_MSG(test, err, 0, "%s", wire->fault.text);
 	KUNIT_ASSERT_EQ(test, from->xfer.pos, to->xfer.pos);
 	KUNIT_ASSERT_EQ(test, from->xfer.word, to->xfer.word);
 	if (wire->count < ARRAY_SIZE(wire->sizes) - 1) {
@@ -338,32 +338,32 @@ struct fault_row {
 	bool compressed;
 	unsigned int size;
 	u8 body[8];
-	enum drbd_bm_fault_kind kind;
+	const char *text;
 	u64 got, want;
 };
 
 /* Invalid packets for a device of 100 bits (2 words) */
 static const struct fault_row faults[] = {
-	{ "plain, empty", false, 0, {}, DRBD_BM_WRONG_SIZE, 0, 16 },
-	{ "plain, too short", false, 8, {}, DRBD_BM_WRONG_SIZE, 8, 16 },
-	{ "plain, 13 bytes", false, 13, {}, DRBD_BM_WRONG_SIZE, 13, 16 },
-	{ "plain, too long", false, 24, {}, DRBD_BM_WRONG_SIZE, 24, 16 },
-	{ "plain, a full packet", false, 4080, {}, DRBD_BM_WRONG_SIZE, 4080, 16 },
-	{ "compressed, empty", true, 0, {}, DRBD_BM_NO_CODE, 0, 2 },
-	{ "compressed, no code", true, 1, { 0x02 }, DRBD_BM_NO_CODE, 1, 2 },
-	{ "compressed, too long", true, 4081, { 0x02 }, DRBD_BM_TOO_LONG, 4081, 4080 },
-	{ "encoding 1", true, 2, { 0x81 }, DRBD_BM_UNKNOWN_ENCODING, 1, 2 },
-	{ "encoding 3", true, 2, { 0xf3 }, DRBD_BM_UNKNOWN_ENCODING, 3, 2 },
-	{ "half a code", true, 2, { 0x02, 0xff }, DRBD_BM_BROKEN_CODE, 0, 8 },
-	{ "a run and half a code", true, 2, { 0x02, 0xfc }, DRBD_BM_BROKEN_CODE, 2, 8 },
+	{ "plain, empty", false, 0, {}, "wrong size", 0, 16 },
+	{ "plain, too short", false, 8, {}, "wrong size", 8, 16 },
+	{ "plain, 13 bytes", false, 13, {}, "wrong size", 13, 16 },
+	{ "plain, too long", false, 24, {}, "wrong size", 24, 16 },
+	{ "plain, a full packet", false, 4080, {}, "wrong size", 4080, 16 },
+	{ "compressed, empty", true, 0, {}, "too short", 0, 2 },
+	{ "compressed, no code", true, 1, { 0x02 }, "too short", 1, 2 },
+	{ "compressed, too long", true, 4081, { 0x02 }, "too long", 4081, 4080 },
+	{ "encoding 1", true, 2, { 0x81 }, "unknown encoding", 1, 2 },
+	{ "encoding 3", true, 2, { 0xf3 }, "unknown encoding", 3, 2 },
+	{ "half a code", true, 2, { 0x02, 0xff }, "incomplete run length", 0, 8 },
+	{ "a run and half a code", true, 2, { 0x02, 0xfc }, "incomplete run length", 2, 8 },
 	/* runs of 50, 51 and of 101: 14 bits each */
-	{ "one run too long, set", true, 3, { 0xa2, 0x1f, 0x0d }, DRBD_BM_OVERFLOW, 101, 100 },
-	{ "one run too long, clear", true, 3, { 0x22, 0x1f, 0x0d }, DRBD_BM_OVERFLOW, 101, 100 },
+	{ "one run too long, set", true, 3, { 0xa2, 0x1f, 0x0d }, "bitmap overflow", 101, 100 },
+	{ "one run too long, clear", true, 3, { 0x22, 0x1f, 0x0d }, "bitmap overflow", 101, 100 },
 	{ "two runs too long", true, 5, { 0x42, 0x5f, 0xc0, 0x27, 0x00 },
-	  DRBD_BM_OVERFLOW, 101, 100 },
+	  "bitmap overflow", 101, 100 },
 	/* 2^48 - 1 plus the level's base of 17181974833 */
 	{ "very long run", true, 9, { 0x82, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff },
-	  DRBD_BM_OVERFLOW, 0x1000400202130ULL, 100 },
+	  "bitmap overflow", 0x1000400202130ULL, 100 },
 };
 
 KUNIT_ARRAY_PARAM_DESC(fault, faults, name);
@@ -383,11 +383,9 @@ static void xfer_fault_test(struct kunit *test)
 	else
 		err = drbd_bm_rx_plain(&to->xfer, &to->bm, 0, wire->body, row->size, &fault);
 	KUNIT_EXPECT_EQ(test, err, -EPROTO);
-	KUNIT_EXPECT_EQ(test, fault.kind, row->kind);
+	KUNIT_EXPECT_STREQ(test, fault.text, row->text);
 	KUNIT_EXPECT_EQ(test, fault.got, row->got);
 	KUNIT_EXPECT_EQ(test, fault.want, row->want);
-	KUNIT_EXPECT_STRNEQ(test, drbd_bm_fault_text(fault.kind), "unknown fault");
-	KUNIT_EXPECT_STRNEQ(test, drbd_bm_fault_text(fault.kind), "nothing wrong");
 	KUNIT_EXPECT_FALSE(test, to->xfer.done);
 	KUNIT_EXPECT_EQ(test, drbd_bm_weight(&to->bm, 0), 0);
 }
@@ -404,24 +402,22 @@ static void xfer_too_late_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_bm_rx_plain(&to->xfer, &to->bm, 0, wire->body, 16, &fault), 0);
 	KUNIT_EXPECT_FALSE(test, to->xfer.done);
 	KUNIT_EXPECT_EQ(test, receive_rle(to, run_of_1, 2, &fault), -EPROTO);
-	KUNIT_EXPECT_EQ(test, fault.kind, DRBD_BM_OVERFLOW);
+	KUNIT_EXPECT_STREQ(test, fault.text, "bitmap overflow");
 	KUNIT_EXPECT_EQ(test, drbd_bm_rx_plain(&to->xfer, &to->bm, 0, wire->body, 8, &fault),
 			-EPROTO);
-	KUNIT_EXPECT_EQ(test, fault.kind, DRBD_BM_WRONG_SIZE);
+	KUNIT_EXPECT_STREQ(test, fault.text, "wrong size");
 	KUNIT_EXPECT_EQ(test, drbd_bm_rx_plain(&to->xfer, &to->bm, 0, wire->body, 0, &fault), 0);
 	KUNIT_EXPECT_TRUE(test, to->xfer.done);
 	KUNIT_EXPECT_EQ(test, drbd_bm_rx_plain(&to->xfer, &to->bm, 0, wire->body, 0, &fault),
 			-EPROTO);
-	KUNIT_EXPECT_EQ(test, fault.kind, DRBD_BM_TOO_LATE);
+	KUNIT_EXPECT_STREQ(test, fault.text, "surplus packet");
 
 	start(wire, H100, DRBD_BM_PLAIN);
 	KUNIT_EXPECT_EQ(test, receive_rle(to, run_of_100, 3, &fault), 0);
 	KUNIT_EXPECT_TRUE(test, to->xfer.done);
 	KUNIT_EXPECT_EQ(test, drbd_bm_weight(&to->bm, 0), 100);
 	KUNIT_EXPECT_EQ(test, receive_rle(to, run_of_1, 2, &fault), -EPROTO);
-	KUNIT_EXPECT_EQ(test, fault.kind, DRBD_BM_TOO_LATE);
-	KUNIT_EXPECT_STREQ(test, drbd_bm_fault_text(DRBD_BM_FAULT_NONE), "nothing wrong");
-	KUNIT_EXPECT_STREQ(test, drbd_bm_fault_text(100), "unknown fault");
+	KUNIT_EXPECT_STREQ(test, fault.text, "surplus packet");
 }
 
 struct scale_row {
@@ -636,7 +632,7 @@ static void xfer_noise_test(struct kunit *test)
 			wire->body[0] |= 2;
 			err = receive_rle(to, wire->body, size, &fault);
 			KUNIT_ASSERT_TRUE(test, err == 0 || err == -EPROTO);
-			KUNIT_ASSERT_EQ(test, !err, fault.kind == DRBD_BM_FAULT_NONE);
+			KUNIT_ASSERT_EQ(test, !err, !fault.text);
 			KUNIT_ASSERT_LE(test, to->xfer.pos, to->xfer.bits);
 			KUNIT_ASSERT_TRUE(test, err || to->xfer.pos > pos);
 		}

@@ -4,8 +4,6 @@
  */
 
 #include <kunit/test.h>
-#include <linux/errno.h>
-#include <linux/limits.h>
 #include <linux/prandom.h>
 
 #include "../resync/resync_rules.h"
@@ -146,10 +144,7 @@ static void in_sync_nodes_test(struct kunit *test)
 		R(OFF), R(STARTING_SYNC_S), R(STARTING_SYNC_T), R(WF_BITMAP_S), R(WF_BITMAP_T),
 		R(WF_SYNC_UUID), R(VERIFY_S), R(VERIFY_T), R(AHEAD), R(BEHIND),
 	};
-	static const struct drbd_in_sync_input quiet = { .disk = DRBD_D_UP_TO_DATE },
-					     behind = { .disk = DRBD_D_OUTDATED },
-					     conflict = { .conflict = true },
-					     busy = { .al_active = true };
+	const enum drbd_disk good = DRBD_D_UP_TO_DATE, behind = DRBD_D_OUTDATED;
 	struct drbd_in_sync_peer peers[DRBD_NODES];
 	int i;
 
@@ -158,13 +153,11 @@ static void in_sync_nodes_test(struct kunit *test)
 			.repl = R(OFF), .disk = DRBD_D_UP_TO_DATE,
 		};
 	/* the peer itself, even if its connection was just lost */
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&quiet, peers, 5), BIT_ULL(5));
+	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(good, peers, 5), BIT_ULL(5));
 	peers[31].repl = R(ESTABLISHED);
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&quiet, peers, 5), BIT_ULL(5) | BIT_ULL(31));
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&conflict, peers, 5), 0);
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&busy, peers, 5), 0);
+	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(good, peers, 5), BIT_ULL(5) | BIT_ULL(31));
 	peers[31].bits = true;
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&quiet, peers, 5), BIT_ULL(5));
+	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(good, peers, 5), BIT_ULL(5));
 	peers[31].bits = false;
 	peers[31].differs = true;
 	peers[5].differs = true;
@@ -172,65 +165,36 @@ static void in_sync_nodes_test(struct kunit *test)
 	 * a second sync target has another current UUID until its resync ends
 	 */
 	peers[31].repl = R(SYNC_SOURCE);
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&quiet, peers, 5), BIT_ULL(5) | BIT_ULL(31));
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&behind, peers, 5), BIT_ULL(5));
+	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(good, peers, 5), BIT_ULL(5) | BIT_ULL(31));
+	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(behind, peers, 5), BIT_ULL(5));
 	peers[31].repl = R(ESTABLISHED);
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&quiet, peers, 5), BIT_ULL(5));
+	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(good, peers, 5), BIT_ULL(5));
 	peers[5].bits = true;
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&quiet, peers, 5), 0);
+	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(good, peers, 5), 0);
 	peers[5].bits = false;
 	/* It may have been resynced from a third node that was behind. */
 	peers[2].repl = R(ESTABLISHED);
 	peers[2].disk = DRBD_D_OUTDATED;
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&quiet, peers, 5), BIT_ULL(5));
+	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(good, peers, 5), BIT_ULL(5));
 	/* But an equally bad disk counts, or the two would never converge. */
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&behind, peers, 5), BIT_ULL(5) | BIT_ULL(2));
+	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(behind, peers, 5), BIT_ULL(5) | BIT_ULL(2));
 	/* A better disk may have writes for which there are no bits here. */
 	peers[2].disk = DRBD_D_UP_TO_DATE;
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&behind, peers, 5), BIT_ULL(5));
+	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(behind, peers, 5), BIT_ULL(5));
 	peers[2].repl = R(SYNC_SOURCE);
 	peers[2].disk = DRBD_D_INCONSISTENT;
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(&quiet, peers, 5), BIT_ULL(5) | BIT_ULL(2));
+	KUNIT_EXPECT_EQ(test, drbd_in_sync_nodes(good, peers, 5), BIT_ULL(5) | BIT_ULL(2));
 	peers[2].disk = DRBD_D_UP_TO_DATE;
 	for (i = 0; i < ARRAY_SIZE(in); i++) {
 		peers[2].repl = in[i];
-		KUNIT_EXPECT_EQ_MSG(test, drbd_in_sync_nodes(&quiet, peers, 5),
+		KUNIT_EXPECT_EQ_MSG(test, drbd_in_sync_nodes(good, peers, 5),
 				    BIT_ULL(5) | BIT_ULL(2), "in %d", i);
 	}
 	for (i = 0; i < ARRAY_SIZE(out); i++) {
 		peers[2].repl = out[i];
-		KUNIT_EXPECT_EQ_MSG(test, drbd_in_sync_nodes(&quiet, peers, 5), BIT_ULL(5),
+		KUNIT_EXPECT_EQ_MSG(test, drbd_in_sync_nodes(good, peers, 5), BIT_ULL(5),
 				    "out %d", i);
 	}
-}
-
-static void in_sync_receive_test(struct kunit *test)
-{
-	static const s8 slot_node[] = { 3, DRBD_NO_NODE, 0, 31 };
-
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_check(0, 4 << 20, STEP), 0);
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_check(STEP - 1, 512, STEP), 0);
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_check(0, 0, STEP), -EINVAL);
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_check(0, 4097, STEP), -EINVAL);
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_check(0, 511, STEP), -EINVAL);
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_check(STEP - 1, 1024, STEP), -ERANGE);
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_check(STEP, 512, STEP), -ERANGE);
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_check(U64_MAX, 512, STEP), -ERANGE);
-
-	/* 2 is this node */
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_slots(BIT_ULL(2) | BIT_ULL(3), false, slot_node, 4),
-			1);
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_slots(BIT_ULL(31) | BIT_ULL(0), false, slot_node, 4),
-			12);
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_slots(U64_MAX, false, slot_node, 4), 13);
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_slots(U64_MAX, false, slot_node, 3), 5);
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_slots(0, false, slot_node, 4), 0);
-	/* the sender misses some of it itself */
-	KUNIT_EXPECT_EQ(test, drbd_in_sync_slots(U64_MAX, true, slot_node, 4), 0);
-
-	KUNIT_EXPECT_TRUE(test, drbd_in_sync_repeat(false, true));
-	KUNIT_EXPECT_FALSE(test, drbd_in_sync_repeat(false, false));
-	KUNIT_EXPECT_TRUE(test, drbd_in_sync_repeat(true, false));
 }
 
 static struct kunit_case in_sync_cases[] = {
@@ -238,7 +202,6 @@ static struct kunit_case in_sync_cases[] = {
 	KUNIT_CASE(in_sync_random_test),
 	KUNIT_CASE(in_sync_split_test),
 	KUNIT_CASE(in_sync_nodes_test),
-	KUNIT_CASE(in_sync_receive_test),
 	{}
 };
 

@@ -12,12 +12,14 @@
 #include "../state/resync_types.h"
 
 #define TURN_NS DRBD_RESYNC_TICK_NS
+#define LIMITS .max_in_flight = 2048 * 8, .own_shift = 12, .peer_shift = 12
 
 struct turn_row {
 	u32 answered;
 	u32 ms;
 	u32 in_flight;
-	struct drbd_resync_step step;
+	s32 want;
+	u32 request;
 	u32 blocks4k;
 	s64 total;
 };
@@ -30,43 +32,43 @@ struct plan_row {
 	struct turn_row turns[4];
 };
 
-#define FIRST { 0, 100, 0, { 0, 1000, 1000, 50, 50, 50 }, 6, 950 }
+#define FIRST { 0, 100, 0, 1000, 50, 6, 950 }
 
 static const struct plan_row plans[] = {
 	{ "defaults", 20, 100, 102400, {
 		FIRST,
-		{ 48, 100, 0, { 48, 100, -850, -42, 8, 56 }, 7, 102 },
-		{ 56, 100, 0, { 56, 100, -2, 0, 8, 64 }, 8, 94 },
-		{ 56, 100, 8, { 56, 100, -2, 0, 8, 64 }, 8, 86 } } },
+		{ 48, 100, 0, 100, 56, 7, 102 },
+		{ 56, 100, 0, 100, 64, 8, 94 },
+		{ 56, 100, 8, 100, 64, 8, 86 } } },
 	{ "no answers", 20, 100, 102400, {
 		FIRST,
-		{ 0, 100, 48, { 0, 100, -898, -44, 6, 6 }, 0, 64 },
-		{ 0, 100, 48, { 0, 100, -12, 0, 6, 6 }, 0, 58 } } },
+		{ 0, 100, 48, 100, 6, 0, 64 },
+		{ 0, 100, 48, 100, 6, 0, 58 } } },
 	{ "short turns", 20, 100, 102400, {
 		FIRST,
-		{ 48, 50, 0, { 96, 100, -850, -42, 8, 104 }, 13, 102 },
-		{ 104, 20, 0, { 520, 100, -2, 0, 8, 528 }, 66, 94 } } },
+		{ 48, 50, 0, 100, 104, 13, 102 },
+		{ 104, 20, 0, 100, 528, 66, 94 } } },
 	{ "aim at a delay", 20, 0, 102400, {
 		FIRST,
-		{ 48, 100, 0, { 48, 480, -470, -23, 27, 75 }, 9, 463 },
-		{ 72, 100, 0, { 72, 720, 257, 12, 39, 111 }, 13, 664 },
-		{ 96, 100, 8, { 96, 960, 288, 14, 53, 149 }, 18, 891 } } },
+		{ 48, 100, 0, 480, 75, 9, 463 },
+		{ 72, 100, 0, 720, 111, 13, 664 },
+		{ 96, 100, 8, 960, 149, 18, 891 } } },
 	{ "a turn of 5 s", 20, 0, 102400, {
 		FIRST,
-		{ 48, 5000, 0, { 48, 48, -902, -45, 5, 53 }, 6, 45 } } },
+		{ 48, 5000, 0, 48, 53, 6, 45 } } },
 	{ "up to the maximum", 20, 24000, 10240, {
 		FIRST,
-		{ 48, 100, 0, { 48, 24000, 23050, 1152, 1202, 1250 }, 156, 22788 },
-		{ 1000, 100, 248, { 1000, 24000, 964, 48, 1250, 2048 }, 256, 22498 },
-		{ 2048, 100, 248, { 2048, 24000, 1254, 62, 1312, 2048 }, 256, 22426 } } },
+		{ 48, 100, 0, 24000, 1250, 156, 22788 },
+		{ 1000, 100, 248, 24000, 2048, 256, 22498 },
+		{ 2048, 100, 248, 24000, 2048, 256, 22426 } } },
 	{ "without maximum", 10, 20000, 0, {
-		{ 0, 100, 0, { 0, 500, 500, 50, 50, 50 }, 6, 450 },
-		{ 48, 100, 0, { 48, 20000, 19550, 1955, 2005, 2053 }, 256, 17995 },
-		{ 2040, 100, 8, { 2040, 20000, 1997, 199, 2204, 4244 }, 530, 17781 },
-		{ 2000, 200, 2248, { 2000, 20000, -29, -2, 2202, 4202 }, 525, 15559 } } },
+		{ 0, 100, 0, 500, 50, 6, 450 },
+		{ 48, 100, 0, 20000, 2053, 256, 17995 },
+		{ 2040, 100, 8, 20000, 4244, 530, 17781 },
+		{ 2000, 200, 2248, 20000, 4202, 525, 15559 } } },
 	{ "plan of one turn", 1, 100, 102400, {
-		{ 0, 100, 0, { 0, 50, 50, 50, 50, 50 }, 6, 0 },
-		{ 48, 100, 0, { 48, 100, 100, 100, 100, 148 }, 18, 0 } } },
+		{ 0, 100, 0, 50, 50, 6, 0 },
+		{ 48, 100, 0, 100, 148, 18, 0 } } },
 };
 
 KUNIT_ARRAY_PARAM_DESC(plan, plans, name);
@@ -74,10 +76,9 @@ KUNIT_ARRAY_PARAM_DESC(plan, plans, name);
 static void ctrl_plan_test(struct kunit *test)
 {
 	const struct plan_row *row = test->param_value;
-	const struct drbd_resync_limits limits = { 4096, 12, 12 };
-	struct drbd_resync_options options = {
+	struct drbd_peer_device_conf options = {
 		.resync_rate = 250, .c_plan_ahead = row->plan_ahead, .c_delay_target = 10,
-		.c_fill_target = row->fill, .c_max_rate = row->max, .max_buffers = 2048,
+		.c_fill_target = row->fill, .c_max_rate = row->max,
 	};
 	struct drbd_resync_budget budget;
 	struct drbd_resync_plan *plan;
@@ -90,20 +91,15 @@ static void ctrl_plan_test(struct kunit *test)
 	for (i = 0; i < ARRAY_SIZE(row->turns) && row->turns[i].ms; i++) {
 		const struct turn_row *turn = &row->turns[i];
 		const struct drbd_resync_input input = {
-			turn->answered, turn->in_flight, turn->ms * 1000000ULL
+			turn->answered, turn->in_flight, turn->ms * 1000000ULL, LIMITS
 		};
-		struct drbd_resync_step step;
+		s32 want;
 
-		drbd_resync_plan_tick(plan, &options, &input, &step);
-		KUNIT_EXPECT_EQ(test, step.answered, turn->step.answered);
-		KUNIT_EXPECT_EQ(test, step.want, turn->step.want);
-		KUNIT_EXPECT_EQ(test, step.correction, turn->step.correction);
-		KUNIT_EXPECT_EQ(test, step.each, turn->step.each);
-		KUNIT_EXPECT_EQ(test, step.now, turn->step.now);
-		KUNIT_EXPECT_EQ(test, step.request, turn->step.request);
+		KUNIT_EXPECT_EQ(test, drbd_resync_plan_tick(plan, &options, &input, &want),
+				turn->request);
+		KUNIT_EXPECT_EQ(test, want, turn->want);
 		KUNIT_EXPECT_EQ(test, plan->total, turn->total);
-		drbd_resync_tick_budget(plan + 1, &options, &input, &limits, &budget);
-		KUNIT_EXPECT_EQ(test, budget.blocks4k, turn->blocks4k);
+		drbd_resync_tick_budget(plan + 1, &options, &input, &budget);
 		KUNIT_EXPECT_EQ(test, budget.rate, turn->blocks4k * 40);
 		KUNIT_EXPECT_EQ(test, budget.blocks, turn->blocks4k);
 	}
@@ -126,27 +122,25 @@ static void ctrl_reset_test(struct kunit *test)
 
 struct budget_row {
 	const char *name;
-	u32 request;
+	u32 request;	/* sectors per turn */
 	u32 max_buffers;
 	u32 in_flight;
-	u32 page_size;
 	u8 own_shift;
 	u8 peer_shift;
 	struct drbd_resync_budget budget;
 };
 
 static const struct budget_row budgets[] = {
-	{ "plain", 1000, 2048, 0, 4096, 12, 12, { 125, 5000, 125 } },
-	{ "few buffers", 1000, 32, 0, 4096, 12, 12, { 32, 1280, 32 } },
-	{ "few free buffers", 1000, 2048, 16000, 4096, 12, 12, { 48, 1920, 48 } },
-	{ "coarse peer", 50, 2048, 0, 4096, 12, 16, { 16, 640, 16 } },
-	{ "coarse here", 50, 2048, 0, 4096, 16, 12, { 16, 640, 1 } },
-	{ "less than a block", 7, 2048, 0, 4096, 12, 12, { 0, 0, 0 } },
-	{ "large", 20480, 2048, 0, 4096, 12, 12, { 2048, 81920, 2048 } },
-	{ "both coarse", 1000, 2048, 0, 4096, 13, 16, { 128, 5120, 64 } },
-	{ "no free buffers", 1000, 2048, 16384, 4096, 12, 12, { 0, 0, 0 } },
-	{ "more in flight than there are buffers", 1000, 2048, 20000, 4096, 12, 12, { 0, 0, 0 } },
-	{ "pages of 64 KiB", 1000, 32, 0, 65536, 12, 12, { 125, 5000, 125 } },
+	{ "plain", 1000, 2048, 0, 12, 12, { 125, 5000 } },
+	{ "few buffers", 1000, 32, 0, 12, 12, { 32, 1280 } },
+	{ "few free buffers", 1000, 2048, 16000, 12, 12, { 48, 1920 } },
+	{ "coarse peer", 50, 2048, 0, 12, 16, { 16, 640 } },
+	{ "coarse here", 50, 2048, 0, 16, 12, { 1, 640 } },
+	{ "less than a block", 7, 2048, 0, 12, 12, { 0, 0 } },
+	{ "large", 20480, 2048, 0, 12, 12, { 2048, 81920 } },
+	{ "both coarse", 1000, 2048, 0, 13, 16, { 64, 5120 } },
+	{ "no free buffers", 1000, 2048, 16384, 12, 12, { 0, 0 } },
+	{ "more in flight than there are buffers", 1000, 2048, 20000, 12, 12, { 0, 0 } },
 };
 
 KUNIT_ARRAY_PARAM_DESC(budget, budgets, name);
@@ -154,46 +148,48 @@ KUNIT_ARRAY_PARAM_DESC(budget, budgets, name);
 static void ctrl_budget_test(struct kunit *test)
 {
 	const struct budget_row *row = test->param_value;
-	const struct drbd_resync_options options = { .max_buffers = row->max_buffers };
-	const struct drbd_resync_limits limits = {
-		row->page_size, row->own_shift, row->peer_shift
+	const struct drbd_peer_device_conf options = { .resync_rate = row->request * 5 };
+	const struct drbd_resync_input input = {
+		.in_flight = row->in_flight, .max_in_flight = row->max_buffers * 8,
+		.own_shift = row->own_shift, .peer_shift = row->peer_shift,
 	};
+	struct drbd_resync_plan *plan = kunit_kzalloc(test, sizeof(*plan), GFP_KERNEL);
 	struct drbd_resync_budget budget;
 
-	drbd_resync_budget(row->request, &options, row->in_flight, &limits, &budget);
-	KUNIT_EXPECT_EQ(test, budget.blocks4k, row->budget.blocks4k);
+	KUNIT_ASSERT_NOT_NULL(test, plan);
+	drbd_resync_tick_budget(plan, &options, &input, &budget);
 	KUNIT_EXPECT_EQ(test, budget.rate, row->budget.rate);
 	KUNIT_EXPECT_EQ(test, budget.blocks, row->budget.blocks);
 }
 
 static void ctrl_no_plan_test(struct kunit *test)
 {
-	const struct drbd_resync_limits limits = { 4096, 12, 12 };
-	struct drbd_resync_options options = { .resync_rate = 250, .max_buffers = 2048 };
-	struct drbd_resync_input input = { 1000, 0, TURN_NS };
+	struct drbd_peer_device_conf options = { .resync_rate = 250 };
+	struct drbd_resync_input input = { 1000, 0, TURN_NS, LIMITS };
 	struct drbd_resync_plan *plan = kunit_kzalloc(test, sizeof(*plan), GFP_KERNEL);
 	struct drbd_resync_budget budget;
 
 	KUNIT_ASSERT_NOT_NULL(test, plan);
 	drbd_resync_plan_reset(plan, 0);
-	drbd_resync_tick_budget(plan, &options, &input, &limits, &budget);
-	KUNIT_EXPECT_EQ(test, budget.blocks4k, 6);
+	drbd_resync_tick_budget(plan, &options, &input, &budget);
+	KUNIT_EXPECT_EQ(test, budget.blocks, 6);
 	options.resync_rate = 10240;
-	drbd_resync_tick_budget(plan, &options, &input, &limits, &budget);
-	KUNIT_EXPECT_EQ(test, budget.blocks4k, 256);
+	drbd_resync_tick_budget(plan, &options, &input, &budget);
+	KUNIT_EXPECT_EQ(test, budget.blocks, 256);
 	KUNIT_EXPECT_EQ(test, budget.rate, 10240);
 	input.in_flight = 16000;
-	drbd_resync_tick_budget(plan, &options, &input, &limits, &budget);
-	KUNIT_EXPECT_EQ(test, budget.blocks4k, 48);
+	drbd_resync_tick_budget(plan, &options, &input, &budget);
+	KUNIT_EXPECT_EQ(test, budget.blocks, 48);
 }
 
 /* For any input, the result is in range and the plan's total is right. */
 static void ctrl_limits_test(struct kunit *test)
 {
 	struct drbd_resync_plan *plan = kunit_kzalloc(test, sizeof(*plan), GFP_KERNEL);
-	struct drbd_resync_options options = { .resync_rate = 8388608 };
-	struct drbd_resync_step step;
+	struct drbd_peer_device_conf options = { .resync_rate = 8388608 };
 	struct rnd_state rnd;
+	u32 request;
+	s32 want;
 	int i, j;
 
 	KUNIT_ASSERT_NOT_NULL(test, plan);
@@ -221,10 +217,10 @@ static void ctrl_limits_test(struct kunit *test)
 			input.in_flight = i % 2 ? 0 : U32_MAX;
 			input.elapsed = 0;
 		}
-		drbd_resync_plan_tick(plan, &options, &input, &step);
+		request = drbd_resync_plan_tick(plan, &options, &input, &want);
 		if (options.c_max_rate)
-			KUNIT_ASSERT_LE(test, step.request, options.c_max_rate / 5);
-		KUNIT_ASSERT_LE(test, step.request, S32_MAX);
+			KUNIT_ASSERT_LE(test, request, options.c_max_rate / 5);
+		KUNIT_ASSERT_LE(test, request, S32_MAX);
 		for (j = 0; j < plan->nr; j++)
 			sum += plan->entry[j];
 		KUNIT_ASSERT_EQ(test, sum, plan->total);
@@ -256,12 +252,12 @@ static void ctrl_converge_test(struct kunit *test)
 {
 	const struct link_row *row = test->param_value;
 	struct drbd_resync_plan *plan = kunit_kzalloc(test, sizeof(*plan), GFP_KERNEL);
-	const struct drbd_resync_options options = {
+	const struct drbd_peer_device_conf options = {
 		.resync_rate = 250, .c_plan_ahead = row->plan_ahead, .c_delay_target = 10,
 		.c_fill_target = row->fill,
 	};
 	struct drbd_resync_input input = { .elapsed = TURN_NS };
-	struct drbd_resync_step step;
+	s32 want;
 	u32 in_flight = 0;
 	int i;
 
@@ -271,8 +267,7 @@ static void ctrl_converge_test(struct kunit *test)
 		input.answered = min(in_flight, row->capacity);
 		in_flight -= input.answered;
 		input.in_flight = in_flight;
-		drbd_resync_plan_tick(plan, &options, &input, &step);
-		in_flight += step.request;
+		in_flight += drbd_resync_plan_tick(plan, &options, &input, &want);
 		if (i < 1000)
 			continue;
 		KUNIT_ASSERT_EQ(test, input.answered, row->capacity);
@@ -297,69 +292,62 @@ static void ctrl_next_turn_test(struct kunit *test)
 /* Ticks that max-buffers cuts short add up to the configured rate. */
 static void ctrl_refill_test(struct kunit *test)
 {
-	struct drbd_resync_options options = {
+	struct drbd_peer_device_conf options = {
 		.resync_rate = 409600, .c_max_rate = 204800, .c_fill_target = 100,
-		.max_buffers = 2048,
 	};
 	struct drbd_resync_input input = {
-		.answered = 8192, .in_flight = 8192, .elapsed = 1000000,
+		.answered = 8192, .in_flight = 8192, .elapsed = 1000000, LIMITS,
 	};
 	struct drbd_resync_plan *plan = kunit_kzalloc(test, sizeof(*plan), GFP_KERNEL);
-	struct drbd_resync_limits limits = { 4096, 12, 12 };
 	struct drbd_resync_budget budget;
 
 	KUNIT_ASSERT_NOT_NULL(test, plan);
-	drbd_resync_tick_budget(plan, &options, &input, &limits, &budget);
-	KUNIT_EXPECT_EQ(test, budget.refill_level, options.max_buffers * 8 / 2);
+	drbd_resync_tick_budget(plan, &options, &input, &budget);
+	KUNIT_EXPECT_EQ(test, budget.refill_level, input.max_in_flight / 2);
 	KUNIT_EXPECT_EQ(test, (u64)budget.refill_ns * options.resync_rate,
-			budget.blocks4k * 4000000000ULL);
+			budget.blocks * 4000000000ULL);
 
 	drbd_resync_plan_reset(plan, 20);
-	drbd_resync_tick_budget(plan, &options, &input, &limits, &budget);
+	drbd_resync_tick_budget(plan, &options, &input, &budget);
 	KUNIT_EXPECT_EQ(test, budget.refill_level, options.c_fill_target);
 	KUNIT_EXPECT_EQ(test, (u64)budget.refill_ns * options.c_max_rate,
-			budget.blocks4k * 4000000000ULL);
+			budget.blocks * 4000000000ULL);
 
 	options.c_max_rate = 10240;
-	drbd_resync_tick_budget(plan, &options, &input, &limits, &budget);
+	drbd_resync_tick_budget(plan, &options, &input, &budget);
 	KUNIT_EXPECT_EQ(test, budget.refill_level, 0);
 }
 
 struct early_row {
 	const char *name;
-	struct drbd_resync_early_input early;
+	u32 answered, elapsed, hz, rate, max_kib;
 	int ticks;
 };
 
 /* hz 1000: a turn is 100 ticks. c-max-rate 102400: 10240 KiB per turn. */
 static const struct early_row early_rows[] = {
-	{ "nothing came in", { true, false, 0, 0, 10, 1000, 102400, 1024 }, -EAGAIN },
-	{ "not all came in", { true, false, 100, 101, 10, 1000, 102400, 1024 }, -EAGAIN },
-	{ "cancelled", { true, true, 100, 100, 10, 1000, 102400, 1024 }, -EAGAIN },
-	{ "cancelled, verify", { false, true, 100, 100, 10, 1000, 102400, 1024 }, 0 },
-	{ "few, soon", { true, false, 100, 100, 49, 1000, 102400, 1024 }, 0 },
+	{ "nothing came in", 0, 10, 1000, 102400, 1024, -EAGAIN },
+	{ "few, soon", 100, 49, 1000, 102400, 1024, 0 },
 	/*
 	 * 50 KiB count as 50 * 20 = 1000, of which 10.24 fit in a second: 9
 	 * ticks
 	 */
-	{ "few, late", { true, false, 100, 100, 50, 1000, 102400, 1024 }, 0 },
+	{ "few, late", 100, 50, 1000, 102400, 1024, 0 },
 	/* 5120 KiB take 50 ticks */
-	{ "half, too soon", { true, false, 10240, 10240, 20, 1000, 102400, 1024 }, 30 },
-	{ "half, in time", { true, false, 10240, 10240, 50, 1000, 102400, 1024 }, 0 },
+	{ "half, too soon", 10240, 20, 1000, 102400, 1024, 30 },
+	{ "half, in time", 10240, 50, 1000, 102400, 1024, 0 },
 	/* 10138 KiB take 99 ticks, 10240 KiB take 100 */
-	{ "nearly all", { true, false, 20276, 0, 10, 1000, 102400, 1024 }, 89 },
-	{ "all", { true, false, 20480, 0, 10, 1000, 102400, 1024 }, -EAGAIN },
-	{ "no maximum", { true, false, 10240, 10240, 1, 1000, 0, 1024 }, 0 },
+	{ "nearly all", 20276, 10, 1000, 102400, 1024, 89 },
+	{ "all", 20480, 10, 1000, 102400, 1024, -EAGAIN },
+	{ "no maximum", 10240, 1, 1000, 0, 1024, 0 },
 	/* 1 sector counts as 1024 KiB: 100 ticks of 10240 KiB per second */
-	{ "one sector, low maximum", { true, false, 1, 1, 60, 1000, 10240, 1024 }, -EAGAIN },
-	{ "one sector, lower maximum", { true, false, 1, 1, 60, 1000, 11378, 1024 }, 29 },
-	{ "one sector, maximum 1", { true, false, 1, 1, 0, 1000, 1, 1024 }, -EAGAIN },
-	{ "more than any device", { true, false, U32_MAX, 0, 0, 1000, 1, U32_MAX }, -EAGAIN },
+	{ "one sector, low maximum", 1, 60, 1000, 10240, 1024, -EAGAIN },
+	{ "one sector, lower maximum", 1, 60, 1000, 11378, 1024, 29 },
+	{ "one sector, maximum 1", 1, 0, 1000, 1, 1024, -EAGAIN },
+	{ "more than any device", U32_MAX, 0, 1000, 1, U32_MAX, -EAGAIN },
 	/* 100 KiB are all of a turn at 1000 KiB per second */
-	{ "fixed rate", { true, false, 200, 0, 1, 1000, 102400, 1024, 1000 }, -EAGAIN },
-	{ "fixed rate, no maximum", { true, false, 200, 0, 1, 1000, 0, 1024, 1000 }, -EAGAIN },
-	{ "fixed rate, not reached", { true, false, 10240, 0, 20, 1000, 0, 1024, 102400 }, 30 },
-	{ "slow clock", { true, false, 10240, 10240, 2, 100, 102400, 1024 }, 3 },
+	{ "low rate", 200, 1, 1000, 1000, 1024, -EAGAIN },
+	{ "slow clock", 10240, 2, 100, 102400, 1024, 3 },
 };
 
 KUNIT_ARRAY_PARAM_DESC(early, early_rows, name);
@@ -368,43 +356,8 @@ static void ctrl_early_test(struct kunit *test)
 {
 	const struct early_row *row = test->param_value;
 
-	KUNIT_EXPECT_EQ(test, drbd_resync_early_tick(&row->early), row->ticks);
-}
-
-struct throttle_row {
-	const char *name;
-	u32 c_min_rate;
-	s64 events_last;
-	struct drbd_resync_load load;
-	bool throttle;
-	s64 events_after;
-};
-
-static const struct throttle_row throttles[] = {
-	{ "never", 0, 0, { 1000000, true, 1000, 1, 12 }, false, 0 },
-	{ "idle", 250, 1000, { 1064, false, 1000, 1, 12 }, false, 1000 },
-	{ "busy", 250, 1000, { 1065, false, 1000, 1, 12 }, true, 1065 },
-	{ "counter went back", 250, 1000, { 500, false, 1000, 1, 12 }, false, 1000 },
-	{ "hot extents", 250, 1000, { 1000, true, 1000, 1, 12 }, true, 1000 },
-	{ "as fast as allowed", 250, 0, { 100, false, 125, 2, 12 }, false, 100 },
-	{ "faster", 249, 0, { 100, false, 125, 2, 12 }, true, 100 },
-	{ "no time at all", 499, 0, { 100, false, 125, 0, 12 }, true, 100 },
-	{ "large blocks", 3999, 0, { 100, false, 125, 2, 16 }, true, 100 },
-	{ "no progress", 250, 0, { 100, false, 0, 1, 12 }, false, 100 },
-	{ "loses ground", 250, 0, { 100, false, -100000, 1, 12 }, false, 100 },
-	{ "very fast", 4194304, 0, { 100, true, S64_MAX, 1, 20 }, true, 100 },
-};
-
-KUNIT_ARRAY_PARAM_DESC(throttle, throttles, name);
-
-static void ctrl_throttle_test(struct kunit *test)
-{
-	const struct throttle_row *row = test->param_value;
-	s64 events = row->events_last;
-
-	KUNIT_EXPECT_EQ(test, drbd_resync_throttle(row->c_min_rate, &row->load, &events),
-			row->throttle);
-	KUNIT_EXPECT_EQ(test, events, row->events_after);
+	KUNIT_EXPECT_EQ(test, drbd_resync_early_tick(row->answered, row->elapsed, row->hz,
+						     row->rate, row->max_kib), row->ticks);
 }
 
 static struct kunit_case ctrl_cases[] = {
@@ -417,7 +370,6 @@ static struct kunit_case ctrl_cases[] = {
 	KUNIT_CASE(ctrl_next_turn_test),
 	KUNIT_CASE(ctrl_refill_test),
 	KUNIT_CASE_PARAM(ctrl_early_test, early_gen_params),
-	KUNIT_CASE_PARAM(ctrl_throttle_test, throttle_gen_params),
 	{}
 };
 

@@ -13,22 +13,19 @@
 
 struct pass_row {
 	const char *name;
-	struct drbd_resync_pass pass;
+	bool all_mirror;
+	u64 failed, weight, last_weight;
 	enum drbd_resync_pass_end end;
-	u64 last_weight;
 };
 
 static const struct pass_row passes[] = {
-	{ "bits ahead", { true, false, false, true, 0, 5, 9 }, DRBD_PASS_CONTINUE, 9 },
-	{ "flush", { false, true, false, true, 0, 5, 9 }, DRBD_PASS_CONTINUE, 9 },
-	{ "requests", { false, false, true, true, 0, 5, 9 }, DRBD_PASS_CONTINUE, 9 },
-	{ "all done", { false, false, false, true, 0, 0, 9 }, DRBD_PASS_FINISHED, 0 },
-	{ "bits behind", { false, false, false, true, 0, 8, 9 }, DRBD_PASS_AGAIN, 8 },
-	{ "failures", { false, false, false, true, 1, 8, 9 }, DRBD_PASS_FINISHED, 8 },
-	{ "halved", { false, false, false, false, 0, 4, 10 }, DRBD_PASS_AGAIN, 4 },
-	{ "not halved", { false, false, false, false, 0, 5, 10 }, DRBD_PASS_MIRROR, 5 },
-	{ "halved, failures", { false, false, false, false, 1, 4, 10 }, DRBD_PASS_MIRROR, 4 },
-	{ "done without mirror", { false, false, false, false, 0, 0, 10 }, DRBD_PASS_MIRROR, 0 },
+	{ "all done", true, 0, 0, 9, DRBD_PASS_FINISHED },
+	{ "bits behind", true, 0, 8, 9, DRBD_PASS_AGAIN },
+	{ "failures", true, 1, 8, 9, DRBD_PASS_FINISHED },
+	{ "halved", false, 0, 4, 10, DRBD_PASS_AGAIN },
+	{ "not halved", false, 0, 5, 10, DRBD_PASS_MIRROR },
+	{ "halved, failures", false, 1, 4, 10, DRBD_PASS_MIRROR },
+	{ "done without mirror", false, 0, 0, 10, DRBD_PASS_MIRROR },
 };
 
 KUNIT_ARRAY_PARAM_DESC(pass, passes, name);
@@ -36,10 +33,9 @@ KUNIT_ARRAY_PARAM_DESC(pass, passes, name);
 static void finish_pass_test(struct kunit *test)
 {
 	const struct pass_row *row = test->param_value;
-	struct drbd_resync_pass pass = row->pass;
 
-	KUNIT_EXPECT_EQ(test, drbd_resync_pass_end(&pass), row->end);
-	KUNIT_EXPECT_EQ(test, pass.last_weight, row->last_weight);
+	KUNIT_EXPECT_EQ(test, drbd_resync_pass_end(row->all_mirror, row->failed, row->weight,
+						   row->last_weight), row->end);
 }
 
 /* Primaries 1 and 2; 1, 3 and 4 are UpToDate */
@@ -167,15 +163,6 @@ static void finish_over_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, result.flags, row->result.flags);
 }
 
-static void finish_others_test(struct kunit *test)
-{
-	KUNIT_EXPECT_TRUE(test, drbd_resync_not_needed(R(PAUSED_SYNC_T), false, D(OUTDATED)));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_not_needed(R(PAUSED_SYNC_T), true, D(OUTDATED)));
-	KUNIT_EXPECT_TRUE(test, drbd_resync_not_needed(R(PAUSED_SYNC_T), true, D(INCONSISTENT)));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_not_needed(R(PAUSED_SYNC_S), false, D(OUTDATED)));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_not_needed(R(WF_BITMAP_T), false, D(OUTDATED)));
-}
-
 static void finish_learn_test(struct kunit *test)
 {
 	KUNIT_EXPECT_EQ(test,
@@ -212,7 +199,6 @@ static struct kunit_case finish_cases[] = {
 	KUNIT_CASE_PARAM(finish_pass_test, pass_gen_params),
 	KUNIT_CASE(finish_flush_test),
 	KUNIT_CASE_PARAM(finish_over_test, over_gen_params),
-	KUNIT_CASE(finish_others_test),
 	KUNIT_CASE(finish_learn_test),
 	{}
 };

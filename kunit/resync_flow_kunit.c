@@ -22,13 +22,13 @@ struct target_row {
 static const struct target_row targets[] = {
 	{ "data", { false, true, true, true, true }, {
 		{ A(START), A(LOCK) }, { A(FREE), A(SEND) },
-		{ A(GOT_DATA), GOT_IT | A(RECEIVE) }, { A(FREE), A(WRITE) },
+		{ A(GOT_DATA), GOT_IT }, { A(FREE), A(WRITE) },
 		{ A(WRITE_OK), A(CLEAR) | A(SEND_ACK) | A(PROGRESS) | A(RELEASE) } } },
 	{ "write error, unstable source", { false, true, true, false, false }, {
 		{ A(START), A(LOCK) }, { A(FREE), A(SEND) },
-		{ A(GOT_DATA), GOT_IT | A(RECEIVE) | A(UNSTABLE) }, { A(FREE), A(WRITE) },
+		{ A(GOT_DATA), GOT_IT | A(UNSTABLE) }, { A(FREE), A(WRITE) },
 		{ A(WRITE_FAILED),
-		  A(SET) | A(FAILED) | A(SEND_NEG) | A(IO_ERROR) | A(RELEASE) } } },
+		  A(SET) | A(FAILED) | A(SEND_NEG) | A(RELEASE) } } },
 	{ "zeroes", { false, true, true, false, true }, {
 		{ A(START), A(LOCK) }, { A(FREE), A(SEND) },
 		{ A(GOT_ZEROES), GOT_IT | A(MERGE) }, { A(FREE), A(WRITE) },
@@ -41,8 +41,6 @@ static const struct target_row targets[] = {
 		{ A(START), A(READ) }, { A(READ_OK), A(LOCK) }, { A(FREE), A(SEND) },
 		{ A(OVERWRITTEN), 0 },
 		{ A(GOT_SAME), A(DEC_PENDING) | A(UNSUCCESSFUL) | A(RELEASE) } } },
-	{ "digest cannot be made", { true, true, true, false, true }, {
-		{ A(START), A(READ) }, { A(READ_FAILED), A(RELEASE) } } },
 	{ "source cannot read", { false, true, true, false, true }, {
 		{ A(START), A(LOCK) }, { A(FREE), A(SEND) },
 		{ A(GOT_NEG), A(DEC_PENDING) | A(FAILED) | A(RELEASE) } } },
@@ -54,7 +52,7 @@ static const struct target_row targets[] = {
 		{ A(GOT_AHEAD), A(DEC_PENDING) | A(UNSUCCESSFUL) | A(STOP) | A(RELEASE) } } },
 	{ "disk is gone", { false, false, true, false, true }, {
 		{ A(START), A(LOCK) }, { A(FREE), A(SEND) },
-		{ A(GOT_DATA), A(DEC_PENDING) | A(DRAIN) | A(SEND_NEG) | A(RELEASE) } } },
+		{ A(GOT_DATA), A(DEC_PENDING) | A(SEND_NEG) | A(RELEASE) } } },
 	{ "disk is gone, zeroes", { false, false, true, false, true }, {
 		{ A(START), A(LOCK) }, { A(FREE), A(SEND) },
 		{ A(GOT_ZEROES), A(DEC_PENDING) | A(SEND_NEG) | A(RELEASE) } } },
@@ -73,10 +71,10 @@ static const struct target_row targets[] = {
 		{ A(LOST), A(DEC_PENDING) | A(RELEASE) }, { A(LOST), 0 } } },
 	{ "lost before it is written", { false, true, true, false, true }, {
 		{ A(START), A(LOCK) }, { A(FREE), A(SEND) },
-		{ A(GOT_DATA), GOT_IT | A(RECEIVE) }, { A(LOST), A(RELEASE) } } },
+		{ A(GOT_DATA), GOT_IT }, { A(LOST), A(RELEASE) } } },
 	{ "lost while it is written", { false, true, true, false, true }, {
 		{ A(START), A(LOCK) }, { A(FREE), A(SEND) },
-		{ A(GOT_DATA), GOT_IT | A(RECEIVE) }, { A(FREE), A(WRITE) }, { A(LOST), 0 },
+		{ A(GOT_DATA), GOT_IT }, { A(FREE), A(WRITE) }, { A(LOST), 0 },
 		{ A(WRITE_OK), A(CLEAR) | A(SEND_ACK) | A(PROGRESS) | A(RELEASE) } } },
 };
 
@@ -105,31 +103,31 @@ struct accept_row {
 #define SRC(r, d, p) .repl = DRBD_R_##r, .disk = DRBD_D_##d, .protocol = p
 
 static const struct accept_row accepts[] = {
-	{ "read", { SRC(SYNC_SOURCE, UP_TO_DATE, 122) }, A(RECEIVE) | A(LOCK), A(WAITING) },
-	{ "paused", { SRC(PAUSED_SYNC_S, OUTDATED, 122) }, A(RECEIVE) | A(LOCK), A(WAITING) },
+	{ "read", { SRC(SYNC_SOURCE, UP_TO_DATE, 122) }, A(LOCK), A(WAITING) },
+	{ "paused", { SRC(PAUSED_SYNC_S, OUTDATED, 122) }, A(LOCK), A(WAITING) },
 	{ "bitmaps", { SRC(WF_BITMAP_S, UP_TO_DATE, 122) },
-	  A(DRAIN) | A(SEND_CANCEL) | A(RELEASE), A(DONE) },
+	  A(SEND_CANCEL) | A(RELEASE), A(DONE) },
 	{ "starting", { SRC(STARTING_SYNC_S, UP_TO_DATE, 122) },
-	  A(DRAIN) | A(SEND_CANCEL) | A(RELEASE), A(DONE) },
+	  A(SEND_CANCEL) | A(RELEASE), A(DONE) },
 	{ "disk too old", { SRC(SYNC_SOURCE, INCONSISTENT, 122) },
-	  A(DRAIN) | A(SEND_NEG) | A(RELEASE), A(DONE) },
+	  A(SEND_NEG) | A(RELEASE), A(DONE) },
 	{ "disk too old, paused", { SRC(PAUSED_SYNC_S, INCONSISTENT, 122) },
-	  A(DRAIN) | A(SEND_CANCEL) | A(RELEASE), A(DONE) },
+	  A(SEND_CANCEL) | A(RELEASE), A(DONE) },
 	{ "Ahead", { SRC(AHEAD, UP_TO_DATE, 118) },
-	  A(DRAIN) | A(SEND_AHEAD) | A(RELEASE), A(DONE) },
-	{ "Ahead, old peer", { SRC(AHEAD, UP_TO_DATE, 101) }, A(RECEIVE) | A(LOCK), A(WAITING) },
+	  A(SEND_AHEAD) | A(RELEASE), A(DONE) },
+	{ "Ahead, old peer", { SRC(AHEAD, UP_TO_DATE, 101) }, A(LOCK), A(WAITING) },
 	{ "no resync", { SRC(ESTABLISHED, UP_TO_DATE, 122), .told = DRBD_R_ESTABLISHED },
-	  A(DRAIN) | A(SEND_CANCEL) | A(RELEASE), A(DONE) },
+	  A(SEND_CANCEL) | A(RELEASE), A(DONE) },
 	{ "not connected", { SRC(OFF, UP_TO_DATE, 122), .told = DRBD_R_SYNC_TARGET },
-	  A(DRAIN) | A(SEND_CANCEL) | A(RELEASE), A(DONE) },
+	  A(SEND_CANCEL) | A(RELEASE), A(DONE) },
 	{ "full resync", { SRC(ESTABLISHED, UP_TO_DATE, 122), .told = DRBD_R_SYNC_TARGET },
-	  A(RECEIVE) | A(LOCK), A(WAITING) },
+	  A(LOCK), A(WAITING) },
 	{ "too many", { SRC(SYNC_SOURCE, UP_TO_DATE, 122), .full = true },
-	  A(DRAIN) | A(SEND_CANCEL) | A(RELEASE), A(DONE) },
+	  A(SEND_CANCEL) | A(RELEASE), A(DONE) },
 	{ "throttled", { SRC(SYNC_SOURCE, UP_TO_DATE, 122), .throttled = true,
-	  .wait_dagtag = true }, A(RECEIVE) | A(DELAY), A(NEW) },
+	  .wait_dagtag = true }, A(DELAY), A(NEW) },
 	{ "dagtag", { SRC(SYNC_SOURCE, UP_TO_DATE, 122), .wait_dagtag = true },
-	  A(RECEIVE) | A(PARK), A(NEW) },
+	  A(PARK), A(NEW) },
 };
 
 KUNIT_ARRAY_PARAM_DESC(accept, accepts, name);
@@ -232,50 +230,14 @@ static void flow_source_wait_test(struct kunit *test)
 
 static void flow_check_test(struct kunit *test)
 {
-	KUNIT_EXPECT_EQ(test, drbd_rs_source_check(0, 4096, 8), 0);
-	KUNIT_EXPECT_EQ(test, drbd_rs_source_check(0, 1 << 20, 2048), 0);
-	KUNIT_EXPECT_EQ(test, drbd_rs_source_check(7, 512, 8), 0);
-	KUNIT_EXPECT_EQ(test, drbd_rs_source_check(0, 0, 8), -EINVAL);
-	KUNIT_EXPECT_EQ(test, drbd_rs_source_check(0, 1000, 8), -EINVAL);
-	KUNIT_EXPECT_EQ(test, drbd_rs_source_check(0, (1 << 20) + 512, 1 << 20), -EINVAL);
-	KUNIT_EXPECT_EQ(test, drbd_rs_source_check(1, 4096, 8), -ERANGE);
-	KUNIT_EXPECT_EQ(test, drbd_rs_source_check(8, 512, 8), -ERANGE);
-	KUNIT_EXPECT_EQ(test, drbd_rs_source_check(U64_MAX, 512, 8), -ERANGE);
-}
-
-static void flow_dagtag_test(struct kunit *test)
-{
-	u64 dagtags[DRBD_NODES] = { [3] = 300, [5] = 500 };
-	struct drbd_resync_dagtag d;
-
-	KUNIT_EXPECT_EQ(test, drbd_resync_take_dagtag(1, true, 100, BIT(3), dagtags, &d), 0);
-	KUNIT_EXPECT_EQ(test, d.node, 1);
-	KUNIT_EXPECT_EQ(test, d.dagtag, 100);
-	KUNIT_EXPECT_EQ(test, drbd_resync_take_dagtag(1, false, 100, BIT(3), dagtags, &d), 0);
-	KUNIT_EXPECT_EQ(test, d.node, 3);
-	KUNIT_EXPECT_EQ(test, d.dagtag, 300);
-	/* another Primary, that has sent nothing on this connection */
-	KUNIT_EXPECT_EQ(test, drbd_resync_take_dagtag(1, false, 1, BIT(4) | BIT(5), dagtags, &d),
-			0);
-	KUNIT_EXPECT_EQ(test, d.node, 5);
-	KUNIT_EXPECT_EQ(test, drbd_resync_take_dagtag(1, false, 1, 0, dagtags, &d), 0);
-	KUNIT_EXPECT_EQ(test, d.node, DRBD_NO_NODE);
-	KUNIT_EXPECT_EQ(test, d.dagtag, 0);
-	KUNIT_EXPECT_EQ(test, drbd_resync_take_dagtag(1, false, 1, BIT(3) | BIT(5), dagtags, &d),
-			-EPROTO);
-
-	d = (struct drbd_resync_dagtag) { 3, 300 };
-	KUNIT_EXPECT_TRUE(test, drbd_resync_wait_dagtag(&d, 1, true, 299));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_wait_dagtag(&d, 1, true, 300));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_wait_dagtag(&d, 1, false, 299));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_wait_dagtag(&d, 3, true, 299));
-	d.dagtag = 0;
-	KUNIT_EXPECT_FALSE(test, drbd_resync_wait_dagtag(&d, 1, true, 0));
-	/* across the wrap */
-	d.dagtag = 8;
-	KUNIT_EXPECT_TRUE(test, drbd_resync_wait_dagtag(&d, 1, true, 0 - 8ULL));
-	d.dagtag = 0 - 8ULL;
-	KUNIT_EXPECT_FALSE(test, drbd_resync_wait_dagtag(&d, 1, true, 8));
+	KUNIT_EXPECT_TRUE(test, drbd_rs_range_valid(0, 4096, 8));
+	KUNIT_EXPECT_TRUE(test, drbd_rs_range_valid(0, 1 << 20, 2048));
+	KUNIT_EXPECT_TRUE(test, drbd_rs_range_valid(7, 512, 8));
+	KUNIT_EXPECT_FALSE(test, drbd_rs_range_valid(0, 0, 8));
+	KUNIT_EXPECT_FALSE(test, drbd_rs_range_valid(0, 1000, 8));
+	KUNIT_EXPECT_FALSE(test, drbd_rs_range_valid(1, 4096, 8));
+	KUNIT_EXPECT_FALSE(test, drbd_rs_range_valid(8, 512, 8));
+	KUNIT_EXPECT_FALSE(test, drbd_rs_range_valid(U64_MAX, 512, 8));
 }
 
 /* Two simulated nodes that resync one block */
@@ -459,7 +421,6 @@ static struct kunit_case flow_cases[] = {
 	KUNIT_CASE(flow_source_end_test),
 	KUNIT_CASE(flow_source_wait_test),
 	KUNIT_CASE(flow_check_test),
-	KUNIT_CASE(flow_dagtag_test),
 	KUNIT_CASE(flow_random_test),
 	{}
 };

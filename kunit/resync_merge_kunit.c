@@ -29,7 +29,7 @@ static const struct walk_row walks[] = {
 	{ "followed by a gap", "zz.zz", 0, 1, false, "11   " },
 	{ "followed by one without answer", "zznzz", 0, 1, false, "     " },
 	{ "one without answer behind a gap", "zz.nzz", 0, 1, false, "11    " },
-	{ "only the last one is the last", "zznzz", 0, 1, true, "   11" },
+	{ "only the last one is the last", "zzdzz", 0, 1, true, "11 22" },
 	{ "aligned end", "zzzz", 126, 1, false, "11  " },
 	{ "aligned end, and more", "zzzzd", 126, 1, false, "1122 " },
 	{ "large granularity", "zzzz", 126, 256, false, "    " },
@@ -78,6 +78,8 @@ static void merge_walk_test(struct kunit *test)
 		}
 		if (verdict != DRBD_MERGE_CONTINUE)
 			merge.nr = 0;
+		else if (c == 'n')
+			break;
 		if (verdict != DRBD_MERGE_SUBMIT)
 			i++;
 	}

@@ -7,6 +7,7 @@
 #include <linux/prandom.h>
 
 #include "../resync/rate_rules.h"
+#include "../state/vector_rules.h"
 
 #define TEST_DEVICES 8
 #define TEST_PEERS 2
@@ -39,88 +40,16 @@ static void follow_flags(struct order_table *table)
 {
 	int i, j;
 
-	for (i = 0; i < TEST_DEVICES; i++)
-		for (j = 0; j < TEST_PEERS; j++)
-			table->peers[i][j].repl = drbd_pause_repl(table->peers[i][j].repl,
-								  table->peers[i][j].pause);
-}
+	for (i = 0; i < TEST_DEVICES; i++) {
+		for (j = 0; j < TEST_PEERS; j++) {
+			struct drbd_order_peer *p = &table->peers[i][j];
 
-struct pause_row {
-	const char *name;
-	enum drbd_repl repl;
-	enum drbd_disk disk;
-	unsigned int pause;
-	bool told;
-	bool suspended;
-};
-
-static const struct pause_row pauses[] = {
-	{ "none", DRBD_R_SYNC_TARGET, DRBD_D_INCONSISTENT, 0, false, false },
-	{ "user", DRBD_R_SYNC_TARGET, DRBD_D_INCONSISTENT, DRBD_PAUSE_USER, false, true },
-	{ "peer", DRBD_R_SYNC_TARGET, DRBD_D_INCONSISTENT, DRBD_PAUSE_PEER, false, true },
-	{ "dependency", DRBD_R_ESTABLISHED, DRBD_D_UP_TO_DATE, DRBD_PAUSE_DEPENDENCY, true, true },
-	{ "other connection", DRBD_R_SYNC_SOURCE, DRBD_D_UP_TO_DATE, DRBD_PAUSE_OTHER, true, true },
-	{ "max-parallel", DRBD_R_SYNC_SOURCE, DRBD_D_UP_TO_DATE, DRBD_PAUSE_PARALLEL, false, true },
-	{ "inconsistent source", DRBD_R_SYNC_SOURCE, DRBD_D_INCONSISTENT, 0, true, true },
-	{ "inconsistent paused source", DRBD_R_PAUSED_SYNC_S, DRBD_D_INCONSISTENT, 0, true, true },
-	{ "outdated source", DRBD_R_SYNC_SOURCE, DRBD_D_OUTDATED, 0, false, false },
-};
-
-KUNIT_ARRAY_PARAM_DESC(pause, pauses, name);
-
-static void order_pause_test(struct kunit *test)
-{
-	const struct pause_row *row = test->param_value;
-
-	KUNIT_EXPECT_EQ(test, drbd_pause_dependency_flag(row->repl, row->disk, row->pause),
-			row->told);
-	KUNIT_EXPECT_EQ(test, drbd_pause_suspended(row->repl, row->disk, row->pause),
-			row->suspended);
-}
-
-static void order_repl_test(struct kunit *test)
-{
-	KUNIT_EXPECT_EQ(test, drbd_pause_repl(DRBD_R_SYNC_SOURCE, true), DRBD_R_PAUSED_SYNC_S);
-	KUNIT_EXPECT_EQ(test, drbd_pause_repl(DRBD_R_PAUSED_SYNC_S, false), DRBD_R_SYNC_SOURCE);
-	KUNIT_EXPECT_EQ(test, drbd_pause_repl(DRBD_R_SYNC_TARGET, true), DRBD_R_PAUSED_SYNC_T);
-	KUNIT_EXPECT_EQ(test, drbd_pause_repl(DRBD_R_PAUSED_SYNC_T, false), DRBD_R_SYNC_TARGET);
-	KUNIT_EXPECT_EQ(test, drbd_pause_repl(DRBD_R_VERIFY_S, true), DRBD_R_VERIFY_S);
-	KUNIT_EXPECT_EQ(test, drbd_pause_repl(DRBD_R_ESTABLISHED, true), DRBD_R_ESTABLISHED);
-}
-
-struct user_row {
-	const char *name;
-	struct drbd_order_peer peer;
-	bool set;
-	enum drbd_pause_error error;
-	unsigned int after;
-};
-
-static const struct user_row users[] = {
-	{ "pause", { DRBD_R_OFF, 0 }, true, DRBD_PAUSE_OK, DRBD_PAUSE_USER },
-	{ "pause again", { DRBD_R_PAUSED_SYNC_T, DRBD_PAUSE_USER }, true,
-	  DRBD_PAUSE_IS_SET, DRBD_PAUSE_USER },
-	{ "resume", { DRBD_R_PAUSED_SYNC_T, DRBD_PAUSE_USER }, false, DRBD_PAUSE_OK, 0 },
-	{ "resume again", { DRBD_R_PAUSED_SYNC_T, DRBD_PAUSE_PEER }, false,
-	  DRBD_PAUSE_IS_CLEAR, DRBD_PAUSE_PEER },
-	{ "dependency comes first",
-	  { DRBD_R_PAUSED_SYNC_S, DRBD_PAUSE_USER | DRBD_PAUSE_PEER | DRBD_PAUSE_DEPENDENCY },
-	  false, DRBD_PAUSE_AFTER_DEP, DRBD_PAUSE_PEER | DRBD_PAUSE_DEPENDENCY },
-	{ "peer", { DRBD_R_PAUSED_SYNC_S, DRBD_PAUSE_USER | DRBD_PAUSE_PEER }, false,
-	  DRBD_PAUSE_PEER_DEP, DRBD_PAUSE_PEER },
-	{ "no resync", { DRBD_R_ESTABLISHED, DRBD_PAUSE_USER | DRBD_PAUSE_PEER }, false,
-	  DRBD_PAUSE_OK, DRBD_PAUSE_PEER },
-};
-
-KUNIT_ARRAY_PARAM_DESC(user, users, name);
-
-static void order_user_test(struct kunit *test)
-{
-	const struct user_row *row = test->param_value;
-	struct drbd_order_peer peer = row->peer;
-
-	KUNIT_EXPECT_EQ(test, drbd_pause_user(&peer, row->set), row->error);
-	KUNIT_EXPECT_EQ(test, peer.pause, row->after);
+			if (drbd_repl_is_source(p->repl))
+				p->repl = p->pause ? DRBD_R_PAUSED_SYNC_S : DRBD_R_SYNC_SOURCE;
+			else if (drbd_repl_is_target(p->repl))
+				p->repl = p->pause ? DRBD_R_PAUSED_SYNC_T : DRBD_R_SYNC_TARGET;
+		}
+	}
 }
 
 /* 10 after 11 after 12; 13 after 14, which has no disk and depends on 13 */
@@ -165,23 +94,23 @@ static void order_chain_test(struct kunit *test)
 	table->peers[2][1].repl = DRBD_R_VERIFY_S;
 	KUNIT_EXPECT_FALSE(test, drbd_resync_may_run(devices, 8, 1));
 	/* both of 10, and the one of 11 that is connected */
-	KUNIT_EXPECT_EQ(test, drbd_resync_after_pause(devices, 8), 3);
+	KUNIT_EXPECT_EQ(test, drbd_resync_after_apply(devices, 8, true), 3);
 	KUNIT_EXPECT_EQ(test, table->peers[1][1].pause, 0);
-	KUNIT_EXPECT_EQ(test, drbd_resync_after_pause(devices, 8), 0);
-	KUNIT_EXPECT_EQ(test, drbd_resync_after_resume(devices, 8), 0);
+	KUNIT_EXPECT_EQ(test, drbd_resync_after_apply(devices, 8, true), 0);
+	KUNIT_EXPECT_EQ(test, drbd_resync_after_apply(devices, 8, false), 0);
 	follow_flags(table);
 	KUNIT_EXPECT_EQ(test, table->peers[1][0].repl, DRBD_R_PAUSED_SYNC_T);
 
 	table->peers[2][1].repl = DRBD_R_ESTABLISHED;
-	KUNIT_EXPECT_EQ(test, drbd_resync_after_resume(devices, 8), 1);
+	KUNIT_EXPECT_EQ(test, drbd_resync_after_apply(devices, 8, false), 1);
 	KUNIT_EXPECT_EQ(test, table->peers[1][0].pause, 0);
 	KUNIT_EXPECT_NE(test, table->peers[0][0].pause, 0);
 	table->peers[1][0].repl = DRBD_R_ESTABLISHED;
 	/* paused by the user, 11 still comes first */
 	table->peers[1][0].pause = DRBD_PAUSE_USER;
-	KUNIT_EXPECT_EQ(test, drbd_resync_after_resume(devices, 8), 0);
+	KUNIT_EXPECT_EQ(test, drbd_resync_after_apply(devices, 8, false), 0);
 	table->peers[1][0].pause = 0;
-	KUNIT_EXPECT_EQ(test, drbd_resync_after_resume(devices, 8), 2);
+	KUNIT_EXPECT_EQ(test, drbd_resync_after_apply(devices, 8, false), 2);
 	/* a chain ends where there is no disk */
 	table->peers[2][0].repl = DRBD_R_SYNC_SOURCE;
 	KUNIT_EXPECT_FALSE(test, drbd_resync_may_run(devices, 8, 0));
@@ -206,9 +135,11 @@ static void order_fixed_point_test(struct kunit *test)
 			table->peers[i][1].repl = DRBD_R_OFF;
 		}
 		table->peers[first][0].pause = DRBD_PAUSE_PEER;
-		KUNIT_EXPECT_EQ(test, drbd_resync_after_pause(table->devices, TEST_DEVICES), 7);
+		KUNIT_EXPECT_EQ(test, drbd_resync_after_apply(table->devices, TEST_DEVICES, true),
+				7);
 		table->peers[first][0].pause = 0;
-		KUNIT_EXPECT_EQ(test, drbd_resync_after_resume(table->devices, TEST_DEVICES), 7);
+		KUNIT_EXPECT_EQ(test, drbd_resync_after_apply(table->devices, TEST_DEVICES, false),
+				7);
 	}
 }
 
@@ -354,9 +285,6 @@ static void order_parallel_random_test(struct kunit *test)
 }
 
 static struct kunit_case order_cases[] = {
-	KUNIT_CASE_PARAM(order_pause_test, pause_gen_params),
-	KUNIT_CASE(order_repl_test),
-	KUNIT_CASE_PARAM(order_user_test, user_gen_params),
 	KUNIT_CASE(order_check_test),
 	KUNIT_CASE(order_chain_test),
 	KUNIT_CASE(order_fixed_point_test),

@@ -86,30 +86,6 @@ static void request_granularity_test(struct kunit *test)
 							      row->max_discard), row->size);
 }
 
-struct ready_row {
-	const char *name;
-	struct drbd_resync_ready ready;
-	enum drbd_resync_tick_action turn;
-};
-
-static const struct ready_row readies[] = {
-	{ "go", { true, false, false, false, true }, DRBD_RESYNC_GO },
-	{ "no disk", { false, false, false, false, false }, DRBD_RESYNC_STOP },
-	{ "source is Ahead", { true, true, true, true, true }, DRBD_RESYNC_STOP },
-	{ "buffer full", { true, false, true, true, true }, DRBD_RESYNC_SKIP },
-	{ "unsuccessful", { true, false, false, true, true }, DRBD_RESYNC_DRAIN },
-	{ "unsuccessful, drained", { true, false, false, true, false }, DRBD_RESYNC_GO },
-};
-
-KUNIT_ARRAY_PARAM_DESC(ready, readies, name);
-
-static void request_ready_test(struct kunit *test)
-{
-	const struct ready_row *row = test->param_value;
-
-	KUNIT_EXPECT_EQ(test, drbd_resync_ready(&row->ready), row->turn);
-}
-
 static u64 find(void *bitmap, u64 start, u64 end, bool set)
 {
 	while (start < end && test_bit(start, bitmap) != set)
@@ -130,40 +106,38 @@ struct turn_row {
 	u32 granularity;
 	u32 budget;
 	struct piece pieces[6];
-	enum drbd_resync_next end;
 	u64 cursor;
 	u32 max_size;
 };
 
 static const struct turn_row turns[] = {
-	{ "clean", { }, 12, 12, 0, 100, { }, DRBD_RESYNC_END, 4096 },
-	{ "no budget", { { 0, 9 } }, 12, 12, 0, 0, { }, DRBD_RESYNC_TICK_DONE, 0 },
-	{ "one block", { { 7, 1 } }, 12, 12, 0, 100, { { 7, 1 } }, DRBD_RESYNC_END, 4096 },
+	{ "clean", { }, 12, 12, 0, 100, { }, 4096 },
+	{ "no budget", { { 0, 9 } }, 12, 12, 0, 0, { }, 0 },
+	{ "one block", { { 7, 1 } }, 12, 12, 0, 100, { { 7, 1 } }, 4096 },
 	{ "a run that starts odd", { { 7, 9 } }, 12, 12, 0, 100,
-	  { { 7, 1 }, { 8, 8 } }, DRBD_RESYNC_END, 4096 },
+	  { { 7, 1 }, { 8, 8 } }, 4096 },
 	{ "1 MiB", { { 0, 600 } }, 12, 12, 0, 1000,
-	  { { 0, 256 }, { 256, 256 }, { 512, 88 } }, DRBD_RESYNC_END, 4096 },
+	  { { 0, 256 }, { 256, 256 }, { 512, 88 } }, 4096 },
 	{ "32 KiB protocol limit", { { 0, 20 } }, 12, 12, 0, 100,
-	  { { 0, 8 }, { 8, 8 }, { 16, 4 } }, DRBD_RESYNC_END, 4096, 32768 },
+	  { { 0, 8 }, { 8, 8 }, { 16, 4 } }, 4096, 32768 },
 	{ "budget rounded down", { { 0, 600 } }, 12, 12, 0, 90,
-	  { { 0, 64 } }, DRBD_RESYNC_TICK_DONE, 64 },
+	  { { 0, 64 } }, 64 },
 	{ "budget rounded up", { { 0, 600 } }, 12, 12, 0, 100,
-	  { { 0, 128 } }, DRBD_RESYNC_TICK_DONE, 128 },
+	  { { 0, 128 } }, 128 },
 	{ "budget left for another area", { { 0, 64 }, { 100, 30 } }, 12, 12, 0, 90,
-	  { { 0, 64 }, { 100, 4 }, { 104, 8 }, { 112, 16 } },
-	  DRBD_RESYNC_TICK_DONE, 128 },
+	  { { 0, 64 }, { 100, 4 }, { 104, 8 }, { 112, 16 } }, 128 },
 	{ "coarse peer", { { 17, 1 }, { 40, 1 }, { 64, 1 } }, 12, 16, 0, 64,
-	  { { 16, 16 }, { 32, 16 }, { 64, 16 } }, DRBD_RESYNC_END, 4096 },
+	  { { 16, 16 }, { 32, 16 }, { 64, 16 } }, 4096 },
 	{ "coarse peer, grows", { { 0, 1 }, { 31, 1 } }, 12, 16, 0, 64,
-	  { { 0, 32 } }, DRBD_RESYNC_END, 4096 },
+	  { { 0, 32 } }, 4096 },
 	{ "coarse here", { { 3, 5 } }, 16, 12, 0, 64,
-	  { { 3, 1 }, { 4, 4 } }, DRBD_RESYNC_END, 4096 },
+	  { { 3, 1 }, { 4, 4 } }, 4096 },
 	{ "thin", { { 0, 40 } }, 12, 12, 65536, 64,
-	  { { 0, 16 }, { 16, 16 }, { 32, 8 } }, DRBD_RESYNC_END, 4096 },
+	  { { 0, 16 }, { 16, 16 }, { 32, 8 } }, 4096 },
 	{ "thin, little left", { { 0, 40 } }, 12, 12, 65536, 40,
-	  { { 0, 16 }, { 16, 16 } }, DRBD_RESYNC_TICK_DONE, 32 },
+	  { { 0, 16 }, { 16, 16 } }, 32 },
 	{ "thin, budget too small", { { 0, 40 } }, 12, 12, 65536, 2,
-	  { { 0, 16 } }, DRBD_RESYNC_TICK_DONE, 16 },
+	  { { 0, 16 } }, 16 },
 };
 
 KUNIT_ARRAY_PARAM_DESC(turn, turns, name);
@@ -187,15 +161,14 @@ static void request_turn_test(struct kunit *test)
 		bitmap_set(bitmap, row->dirty[i].first, row->dirty[i].nr);
 	drbd_resync_tick_start(&turn, row->budget, &scan);
 	for (i = 0; i < ARRAY_SIZE(row->pieces) && row->pieces[i].blocks; i++) {
-		KUNIT_ASSERT_EQ(test, drbd_resync_next_range(&scan, &turn, false, &piece),
-				DRBD_RESYNC_REQUEST);
+		KUNIT_ASSERT_TRUE(test, drbd_resync_next_range(&scan, &turn, false, &piece));
 		KUNIT_EXPECT_EQ(test, piece.bit, row->pieces[i].bit);
 		KUNIT_EXPECT_EQ(test, piece.sector, piece.bit << (row->own_shift - 9));
 		KUNIT_EXPECT_EQ(test, piece.size, row->pieces[i].blocks << row->own_shift);
 		KUNIT_EXPECT_EQ(test, piece.thin,
 				row->granularity && piece.size == row->granularity);
 	}
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_range(&scan, &turn, false, &piece), row->end);
+	KUNIT_EXPECT_FALSE(test, drbd_resync_next_range(&scan, &turn, false, &piece));
 	KUNIT_EXPECT_EQ(test, scan.cursor, row->cursor);
 }
 
@@ -213,29 +186,18 @@ static void request_interrupted_test(struct kunit *test)
 	bitmap_set(bitmap, 20, 1);
 	bitmap_set(bitmap, TEST_BITS - 2, 2);
 	drbd_resync_tick_start(&turn, 100, &scan);
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_range(&scan, &turn, true, &piece),
-			DRBD_RESYNC_TICK_DONE);
+	KUNIT_EXPECT_FALSE(test, drbd_resync_next_range(&scan, &turn, true, &piece));
 	KUNIT_EXPECT_EQ(test, scan.cursor, 20);
 	KUNIT_EXPECT_EQ(test, turn.requested, 0);
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_range(&scan, &turn, false, &piece),
-			DRBD_RESYNC_REQUEST);
+	KUNIT_EXPECT_TRUE(test, drbd_resync_next_range(&scan, &turn, false, &piece));
 	KUNIT_EXPECT_EQ(test, turn.requested, 1);
 	KUNIT_EXPECT_EQ(test, scan.cursor, 21);
-	/* the allocation failed */
-	drbd_resync_undo_range(&scan, &turn, &piece);
-	KUNIT_EXPECT_EQ(test, turn.requested, 0);
-	KUNIT_EXPECT_EQ(test, turn.left, 100);
-	KUNIT_EXPECT_EQ(test, scan.cursor, 20);
-	bitmap_clear(bitmap, 20, 1);
 	/* clipped at the end of the device */
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_range(&scan, &turn, false, &piece),
-			DRBD_RESYNC_REQUEST);
+	KUNIT_EXPECT_TRUE(test, drbd_resync_next_range(&scan, &turn, false, &piece));
 	KUNIT_EXPECT_EQ(test, piece.bit, TEST_BITS - 2);
 	KUNIT_EXPECT_EQ(test, piece.size, 2 * 4096 - 5 * 512);
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_range(&scan, &turn, false, &piece),
-			DRBD_RESYNC_END);
-	KUNIT_EXPECT_EQ(test, drbd_resync_next_range(&scan, &turn, false, &piece),
-			DRBD_RESYNC_END);
+	KUNIT_EXPECT_FALSE(test, drbd_resync_next_range(&scan, &turn, false, &piece));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_next_range(&scan, &turn, false, &piece));
 }
 
 /*
@@ -247,16 +209,14 @@ static void check_pass(struct kunit *test, struct rnd_state *rnd, unsigned long 
 	u32 k = 1U << (max(scan->own_shift, scan->peer_shift) - scan->own_shift);
 	struct drbd_resync_range piece;
 	struct drbd_resync_tick turn;
-	enum drbd_resync_next next = DRBD_RESYNC_TICK_DONE;
 	u64 behind = 0, blocks, bit;
 
 	scan->cursor = 0;
-	while (next != DRBD_RESYNC_END) {
+	while (scan->cursor < TEST_BITS) {
 		u32 budget = 1 + prandom_u32_state(rnd) % 700;
 
 		drbd_resync_tick_start(&turn, budget, scan);
-		while ((next = drbd_resync_next_range(scan, &turn, false, &piece)) ==
-		       DRBD_RESYNC_REQUEST) {
+		while (drbd_resync_next_range(scan, &turn, false, &piece)) {
 			blocks = (piece.size + (1U << scan->own_shift) - 1) >> scan->own_shift;
 			KUNIT_ASSERT_GE(test, piece.bit, behind);
 			KUNIT_ASSERT_EQ(test, piece.bit % k, 0);
@@ -310,7 +270,6 @@ static struct kunit_case request_cases[] = {
 	KUNIT_CASE(request_limit_test),
 	KUNIT_CASE(request_rounding_test),
 	KUNIT_CASE_PARAM(request_granularity_test, granularity_gen_params),
-	KUNIT_CASE_PARAM(request_ready_test, ready_gen_params),
 	KUNIT_CASE_PARAM(request_turn_test, turn_gen_params),
 	KUNIT_CASE(request_interrupted_test),
 	KUNIT_CASE(request_random_test),

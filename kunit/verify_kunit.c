@@ -9,39 +9,6 @@
 
 #include "../resync/resync_rules.h"
 
-struct ready_row {
-	const char *name;
-	struct drbd_verify_ready ready;
-	int error;
-};
-
-#define R(x) DRBD_R_##x
-#define D(x) DRBD_D_##x
-
-static const struct ready_row readies[] = {
-	{ "ready", { true, false, 88, R(ESTABLISHED), D(INCONSISTENT), D(INCONSISTENT) }, 0 },
-	{ "off", { true, false, 0, R(OFF), D(UP_TO_DATE), D(UNKNOWN) }, -15 },
-	{ "no algorithm",
-	  { false, false, 118, R(ESTABLISHED), D(UP_TO_DATE), D(UP_TO_DATE) }, -14 },
-	{ "algorithms differ", { true, true, 118, R(ESTABLISHED), D(UP_TO_DATE), D(UP_TO_DATE) },
-	  -EINVAL },
-	{ "old peer", { true, false, 87, R(ESTABLISHED), D(UP_TO_DATE), D(UP_TO_DATE) }, -17 },
-	{ "resync", { true, false, 118, R(SYNC_SOURCE), D(UP_TO_DATE), D(INCONSISTENT) }, -8 },
-	{ "verify", { true, false, 118, R(VERIFY_S), D(UP_TO_DATE), D(UP_TO_DATE) }, -8 },
-	{ "no disk", { true, false, 118, R(ESTABLISHED), D(DISKLESS), D(UP_TO_DATE) }, -4 },
-	{ "no peer disk", { true, false, 118, R(ESTABLISHED), D(UP_TO_DATE), D(DISKLESS) }, -5 },
-	{ "unknown", { true, false, 118, R(ESTABLISHED), D(UP_TO_DATE), D(UNKNOWN) }, -5 },
-};
-
-KUNIT_ARRAY_PARAM_DESC(ready, readies, name);
-
-static void verify_ready_test(struct kunit *test)
-{
-	const struct ready_row *row = test->param_value;
-
-	KUNIT_EXPECT_EQ(test, drbd_verify_ready(&row->ready), row->error);
-}
-
 struct start_row {
 	const char *name;
 	u64 capacity;
@@ -121,50 +88,6 @@ static void verify_stop_test(struct kunit *test)
 	/* one result too many does no harm */
 	KUNIT_EXPECT_TRUE(test, drbd_verify_result(&v, 2048, 512, DRBD_VERIFY_SKIP, &report));
 	KUNIT_EXPECT_EQ(test, v.left, 0);
-}
-
-static void verify_answer_test(struct kunit *test)
-{
-	KUNIT_EXPECT_EQ(test, drbd_verify_reply_type(D(UP_TO_DATE), R(VERIFY_T), false, 118),
-			DRBD_VERIFY_REPLY_DIGEST);
-	KUNIT_EXPECT_EQ(test, drbd_verify_reply_type(D(INCONSISTENT), R(AHEAD), false, 118),
-			DRBD_VERIFY_REPLY_CANCEL);
-	KUNIT_EXPECT_EQ(test, drbd_verify_reply_type(D(UP_TO_DATE), R(AHEAD), true, 118),
-			DRBD_VERIFY_REPLY_AHEAD);
-	KUNIT_EXPECT_EQ(test, drbd_verify_reply_type(D(UP_TO_DATE), R(AHEAD), false, 115),
-			DRBD_VERIFY_REPLY_AHEAD);
-	/* 8.4 does not know that packet */
-	KUNIT_EXPECT_EQ(test, drbd_verify_reply_type(D(UP_TO_DATE), R(AHEAD), false, 101),
-			DRBD_VERIFY_REPLY_DIGEST);
-	KUNIT_EXPECT_EQ(test, drbd_verify_reply_type(D(OUTDATED), R(VERIFY_T), true, 110),
-			DRBD_VERIFY_REPLY_CANCEL);
-	KUNIT_EXPECT_EQ(test, drbd_verify_reply_type(D(OUTDATED), R(VERIFY_T), true, 101),
-			DRBD_VERIFY_REPLY_DIGEST);
-}
-
-struct compare_row {
-	const char *name;
-	struct drbd_verify_compare compare;
-	enum drbd_verify_result result;
-};
-
-static const struct compare_row compares[] = {
-	{ "equal", { true, false, true, true, false, true }, DRBD_VERIFY_IN_SYNC },
-	{ "different", { true, false, true, true, false, false }, DRBD_VERIFY_OUT_OF_SYNC },
-	{ "read error", { true, false, true, true, true, true }, DRBD_VERIFY_OUT_OF_SYNC },
-	{ "no disk", { false, false, true, false, true, false }, DRBD_VERIFY_SKIP },
-	{ "conflict", { true, true, true, false, false, false }, DRBD_VERIFY_SKIP },
-	{ "old peer, hot extents", { true, false, false, true, false, false }, DRBD_VERIFY_SKIP },
-	{ "old peer", { true, false, false, false, false, true }, DRBD_VERIFY_IN_SYNC },
-};
-
-KUNIT_ARRAY_PARAM_DESC(compare, compares, name);
-
-static void verify_compare_test(struct kunit *test)
-{
-	const struct compare_row *row = test->param_value;
-
-	KUNIT_EXPECT_EQ(test, drbd_verify_compare(&row->compare), row->result);
 }
 
 static void verify_report_test(struct kunit *test)
@@ -264,11 +187,8 @@ static void verify_random_test(struct kunit *test)
 }
 
 static struct kunit_case verify_cases[] = {
-	KUNIT_CASE_PARAM(verify_ready_test, ready_gen_params),
 	KUNIT_CASE_PARAM(verify_start_test, start_gen_params),
 	KUNIT_CASE(verify_stop_test),
-	KUNIT_CASE(verify_answer_test),
-	KUNIT_CASE_PARAM(verify_compare_test, compare_gen_params),
 	KUNIT_CASE(verify_report_test),
 	KUNIT_CASE(verify_random_test),
 	{}

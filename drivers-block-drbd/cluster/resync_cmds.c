@@ -9,7 +9,6 @@
 #include "../io/request.h"
 #include "../meta/bitmap.h"
 #include "../meta/metadata.h"
-#include "../resync/rate_rules.h"
 #include "../resync/resync_rules.h"
 #include "../resync/verify.h"
 #include "../state/vector_rules.h"
@@ -352,8 +351,7 @@ int drbd_pause_sync(struct drbd_cmd *cmd, bool pause)
 {
 	struct drbd_peer_device *pd = cmd->peer_device;
 	struct drbd_states *st = &pd->dev->res->st;
-	struct drbd_order_peer peer = {};
-	enum drbd_pause_error err;
+	int still_paused = 0;
 	struct drbd_state_pd *sp;
 	struct drbd_change chg;
 	enum drbd_rv rv;
@@ -361,71 +359,75 @@ int drbd_pause_sync(struct drbd_cmd *cmd, bool pause)
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = pause ? "pause-sync" : "resume-sync";
 	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
-	if (!sp) {
+	if (!sp || sp->old.resync_susp_user == pause) {
 		drbd_change_cancel(&chg);
 		return pause ? DRBD_ERR_PAUSE_IS_SET : DRBD_ERR_PAUSE_IS_CLEAR;
 	}
-	peer.repl = sp->old.repl;
-	peer.pause =
-		(sp->old.resync_susp_user ? DRBD_PAUSE_USER : 0) |
-		(sp->old.resync_susp_peer ? DRBD_PAUSE_PEER : 0) |
-		(sp->old.resync_susp_dependency ? DRBD_PAUSE_DEPENDENCY : 0);
-	err = drbd_pause_user(&peer, pause);
-	if (err == DRBD_PAUSE_IS_SET || err == DRBD_PAUSE_IS_CLEAR) {
-		drbd_change_cancel(&chg);
-		return err;
+	if (!pause && (sp->old.repl == DRBD_R_PAUSED_SYNC_S ||
+		       sp->old.repl == DRBD_R_PAUSED_SYNC_T)) {
+		if (sp->old.resync_susp_dependency)
+			still_paused = DRBD_ERR_PIC_AFTER_DEP;
+		else if (sp->old.resync_susp_peer)
+			still_paused = DRBD_ERR_PIC_PEER_DEP;
 	}
 	sp->new.resync_susp_user = pause;
 	rv = drbd_change_end(&chg);
 	if (rv < DRBD_SS_SUCCESS && chg.why.text[0])
 		drbd_cmd_text(cmd, "%s", chg.why.text);
-	return rv < DRBD_SS_SUCCESS || err == DRBD_PAUSE_OK ? (int)rv :
-							      (int)err;
+	return rv >= DRBD_SS_SUCCESS && still_paused ? still_paused : rv;
+}
+
+/* Returns 0, a negative &enum drbd_rv, or DRBD_ERR_VERIFY_ALG. */
+static int drbd_ov_check_start(struct drbd_peer_device *pd)
+{
+	const struct drbd_state_pd *sp = drbd_pd_state(pd);
+	struct drbd_connection *conn = pd->conn;
+
+	if (!sp || sp->old.repl < DRBD_R_ESTABLISHED)
+		return DRBD_SS_NEED_CONNECTION;
+	if (!conn->conf.verify_alg[0])
+		return DRBD_SS_NO_VERIFY_ALG;
+	if (strcmp(conn->conf.verify_alg, conn->algs.theirs))
+		return DRBD_ERR_VERIFY_ALG;
+	if (conn->link.version < 88)
+		return DRBD_SS_NOT_SUPPORTED;
+	if (sp->old.repl != DRBD_R_ESTABLISHED)
+		return DRBD_SS_RESYNC_RUNNING;
+	if (drbd_req_disk(pd->dev) < DRBD_D_INCONSISTENT)
+		return DRBD_SS_NO_LOCAL_DISK;
+	if (sp->old.disk < DRBD_D_INCONSISTENT ||
+	    sp->old.disk == DRBD_D_UNKNOWN)
+		return DRBD_SS_NO_REMOTE_DISK;
+	return 0;
 }
 
 /*
- * Returns the result of drbd_verify_ready(), or DRBD_SS_NOTHING_TO_DO after
+ * Returns the result of drbd_ov_check_start(), or DRBD_SS_NOTHING_TO_DO after
  * changing the stop sector of a running verify.
  */
-static int drbd_ov_check_start(struct drbd_peer_device *pd,
-			       const struct drbd_verify_parms *parms,
-			       bool differs)
+static int drbd_ov_set_range(struct drbd_peer_device *pd,
+			     const struct drbd_verify_parms *parms)
 {
 	struct drbd_online_verify *ov = &pd->resync.verify;
-	struct drbd_states *st = &pd->dev->res->st;
-	struct drbd_verify_ready ready = {
-		.algorithm = pd->conn->conf.verify_alg[0],
-		.algorithm_differs = differs,
-		.protocol = pd->conn->link.version,
-		.repl = DRBD_R_OFF,
-	};
-	const struct drbd_state_pd *sp;
+	u32 version = pd->conn->link.version;
 	int rv;
 
-	spin_lock_irq(&st->lock);
-	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
-	if (sp) {
-		int d = drbd_states_dev(st, pd->dev->volume);
-
-		ready.repl = sp->old.repl;
-		ready.peer_disk = sp->old.disk;
-		ready.disk = st->s.dev[d].old.disk;
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	if (drbd_pd_repl(pd) == DRBD_R_VERIFY_S && ov->running &&
+	    parms->stop != U64_MAX) {
+		drbd_verify_start_source(&ov->v, parms->stop, version);
+		return DRBD_SS_NOTHING_TO_DO;
 	}
-	rv = drbd_verify_ready(&ready);
-	if (!rv) {
-		ov->to = parms->stop;
-		if (parms->start != U64_MAX)
-			ov->from = parms->start;
-		/* Such a peer counts blocks from the start of the device. */
-		if (ready.protocol < 90)
-			ov->from = 0;
-	} else if (ready.repl == DRBD_R_VERIFY_S && ov->running &&
-		   parms->stop != U64_MAX) {
-		drbd_verify_start_source(&ov->v, parms->stop, ready.protocol);
-		rv = DRBD_SS_NOTHING_TO_DO;
-	}
-	spin_unlock_irq(&st->lock);
-	return rv;
+	rv = drbd_ov_check_start(pd);
+	if (rv)
+		return rv;
+	ov->to = parms->stop;
+	if (parms->start != U64_MAX)
+		ov->from = parms->start;
+	/* Such a peer counts blocks from the start of the device. */
+	if (version < 90)
+		ov->from = 0;
+	return 0;
 }
 
 static int drbd_ov_start(struct drbd_cmd *cmd, struct drbd_peer_device *pd,
@@ -439,18 +441,14 @@ static int drbd_ov_start(struct drbd_cmd *cmd, struct drbd_peer_device *pd,
 		.arg = &to,
 		.cause = "verify",
 	};
-	bool differs;
 	int rv;
 
 	mutex_lock(&res->conf);
-	differs = strcmp(conn->conf.verify_alg, conn->algs.theirs);
-	rv = drbd_ov_check_start(pd, parms, differs);
-	if (rv == -EINVAL) {
+	rv = drbd_ov_set_range(pd, parms);
+	if (rv == DRBD_ERR_VERIFY_ALG)
 		drbd_cmd_text(cmd,
 			      "Online verify refused: local verify-alg \"%s\" differs from peer verify-alg \"%s\"",
 			      conn->conf.verify_alg, conn->algs.theirs);
-		rv = DRBD_ERR_VERIFY_ALG;
-	}
 	mutex_unlock(&res->conf);
 	if (rv)
 		return rv;

@@ -15,7 +15,6 @@
  * enough to always compress.
  */
 
-#include <linux/array_size.h>
 #include <linux/bitops.h>
 #include <linux/bits.h>
 #include <linux/errno.h>
@@ -207,10 +206,10 @@ enum drbd_bm_packet drbd_bm_tx_next(struct drbd_bm_xfer *xfer,
 	return packet;
 }
 
-static int bm_xfer_error(struct drbd_bm_fault *fault,
-			 enum drbd_bm_fault_kind kind, u64 got, u64 want)
+static int bm_xfer_error(struct drbd_bm_fault *fault, const char *text,
+			 u64 got, u64 want)
 {
-	fault->kind = kind;
+	fault->text = text;
 	fault->got = got;
 	fault->want = want;
 	return -EPROTO;
@@ -246,10 +245,9 @@ int drbd_bm_rx_plain(struct drbd_bm_xfer *xfer, struct drbd_bitmap *bm,
 	u64 first, word;
 
 	if (xfer->done)
-		return bm_xfer_error(fault, DRBD_BM_TOO_LATE, size, 0);
+		return bm_xfer_error(fault, "surplus packet", size, 0);
 	if (size != 8 * count)
-		return bm_xfer_error(fault, DRBD_BM_WRONG_SIZE, size,
-				     8 * count);
+		return bm_xfer_error(fault, "wrong size", size, 8 * count);
 
 	if (xfer->shift == WIRE_SHIFT) {
 		drbd_bm_merge(bm, slot, 2 * xfer->word, body, 2 * count);
@@ -282,15 +280,15 @@ int drbd_bm_rx_rle(struct drbd_bm_xfer *xfer, const u8 *body, unsigned int size,
 	int err;
 
 	if (xfer->done)
-		return bm_xfer_error(fault, DRBD_BM_TOO_LATE, size, 0);
+		return bm_xfer_error(fault, "surplus packet", size, 0);
 	if (size > room)
-		return bm_xfer_error(fault, DRBD_BM_TOO_LONG, size, room);
+		return bm_xfer_error(fault, "too long", size, room);
 	err = drbd_rle_reader_init(&xfer->reader, body, size);
 	if (err == -ENODATA)
-		return bm_xfer_error(fault, DRBD_BM_NO_CODE, size,
+		return bm_xfer_error(fault, "too short", size,
 				     DRBD_RLE_BODY_MIN);
 	if (err)
-		return bm_xfer_error(fault, DRBD_BM_UNKNOWN_ENCODING,
+		return bm_xfer_error(fault, "unknown encoding",
 				     DRBD_RLE_ENCODING(body[0]), DRBD_RLE_VLI);
 	bm_xfer_account(xfer, DRBD_BM_SEND_RLE, size);
 	return 0;
@@ -310,7 +308,7 @@ int drbd_bm_rx_rle_next(struct drbd_bm_xfer *xfer, struct drbd_bm_range *set,
 
 	while ((ret = drbd_rle_next(&xfer->reader, &is_set, &run)) > 0) {
 		if (run > xfer->bits - xfer->pos)
-			return bm_xfer_error(fault, DRBD_BM_OVERFLOW,
+			return bm_xfer_error(fault, "bitmap overflow",
 					     xfer->pos + run, xfer->bits);
 		range.start = xfer->pos;
 		xfer->pos += run;
@@ -321,7 +319,7 @@ int drbd_bm_rx_rle_next(struct drbd_bm_xfer *xfer, struct drbd_bm_range *set,
 		}
 	}
 	if (ret < 0)
-		return bm_xfer_error(fault, DRBD_BM_BROKEN_CODE,
+		return bm_xfer_error(fault, "incomplete run length",
 				     xfer->reader.pos, xfer->reader.bits);
 	xfer->word = xfer->pos / 64;
 	xfer->done = xfer->pos == xfer->bits;
@@ -346,22 +344,6 @@ unsigned int drbd_bm_xfer_saved(const struct drbd_bm_xfer *xfer)
 	if (bytes >= plain)
 		return 0;
 	return div64_u64(1000 * (plain - bytes), plain);
-}
-
-const char *drbd_bm_fault_text(enum drbd_bm_fault_kind kind)
-{
-	static const char *const texts[] = {
-		[DRBD_BM_FAULT_NONE] = "nothing wrong",
-		[DRBD_BM_WRONG_SIZE] = "wrong size of a plain bitmap",
-		[DRBD_BM_NO_CODE] = "compressed bitmap without code",
-		[DRBD_BM_TOO_LONG] = "compressed bitmap too long",
-		[DRBD_BM_UNKNOWN_ENCODING] = "unknown encoding of a bitmap",
-		[DRBD_BM_BROKEN_CODE] = "incomplete run length",
-		[DRBD_BM_OVERFLOW] = "bitmap overflow",
-		[DRBD_BM_TOO_LATE] = "bitmap is complete already",
-	};
-
-	return kind < ARRAY_SIZE(texts) ? texts[kind] : "unknown fault";
 }
 
 /*
@@ -789,8 +771,7 @@ u64 drbd_uuid_weak_sources(const struct drbd_uuid_env *env, u64 weak)
 		const struct drbd_uuid_peer *peer = &env->peer[n];
 
 		if (peer->configured && (weak & drbd_node_mask(n)) &&
-		    (peer->repl == DRBD_R_SYNC_TARGET ||
-		     peer->repl == DRBD_R_PAUSED_SYNC_T))
+		    drbd_repl_is_target(peer->repl))
 			mask |= drbd_node_mask(n);
 	}
 	return mask;
@@ -883,7 +864,7 @@ bool drbd_uuid_peer_is_current(const struct drbd_uuids *ids,
 static bool repl_delivers_data(enum drbd_repl repl)
 {
 	return repl == DRBD_R_ESTABLISHED || repl == DRBD_R_WF_BITMAP_S ||
-	       (repl >= DRBD_R_SYNC_SOURCE && repl <= DRBD_R_PAUSED_SYNC_T);
+	       drbd_repl_in_resync(repl);
 }
 
 /*

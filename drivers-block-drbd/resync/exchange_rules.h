@@ -31,21 +31,9 @@ enum drbd_bm_packet {
 	DRBD_BM_SEND_NOTHING,	/* the transfer is complete */
 };
 
-/* Errors in a received packet, see drbd_bm_fault_text() */
-enum drbd_bm_fault_kind {
-	DRBD_BM_FAULT_NONE,
-	DRBD_BM_WRONG_SIZE,
-	DRBD_BM_NO_CODE,
-	DRBD_BM_TOO_LONG,
-	DRBD_BM_UNKNOWN_ENCODING,
-	DRBD_BM_BROKEN_CODE,
-	DRBD_BM_OVERFLOW,
-	DRBD_BM_TOO_LATE,
-};
-
-/* For the log: the value received, and the expected value or limit */
+/* An error in a packet, the value received, and the expected value or limit */
 struct drbd_bm_fault {
-	enum drbd_bm_fault_kind kind;
+	const char *text;
 	u64 got;
 	u64 want;
 };
@@ -72,7 +60,6 @@ int drbd_bm_rx_rle_next(struct drbd_bm_xfer *xfer, struct drbd_bm_range *set,
 
 u64 drbd_bm_xfer_plain_bytes(const struct drbd_bm_xfer *xfer);
 unsigned int drbd_bm_xfer_saved(const struct drbd_bm_xfer *xfer);
-const char *drbd_bm_fault_text(enum drbd_bm_fault_kind kind);
 
 u64 drbd_uuid_resync_finished(struct drbd_uuids *ids,
 			      const struct drbd_uuid_env *env, int source,

@@ -88,8 +88,8 @@ static bool drbd_resync_compute_result(struct drbd_peer_device *pd,
 		.disk = st->s.dev[d].old.disk,
 		.peer_disk = sp->old.disk,
 		.failed = r->progress.failed,
-		.stable = drbd_resync_ends_stable(r->unstable,
-						  dev->resync_stable),
+		/* A stable resync counts until unstable data is written. */
+		.stable = !r->unstable || dev->resync_stable,
 		.source_crashed = r->crashed_source,
 		.source_lags = drbd_source_lags(pd) || st->s.weak,
 		.has_uuids = pd->uuids_valid,
@@ -133,14 +133,19 @@ static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 				      drbd_uuid_obsolete(&dev->uuids, &env));
 }
 
-/* May a paused source have data that our finished resync did not bring? */
+/*
+ * May a paused source have data that our finished resync did not bring: a later
+ * generation, or the last writes of a crashed Primary? All nodes must resync
+ * from such a source, unless it is a sync target itself, possibly of this node.
+ */
 static bool drbd_source_has_more(struct drbd_peer_device *pd)
 {
 	u64 own = pd->dev->uuids.current_uuid;
 
-	return pd->resync.crashed_source ||
-	       (!drbd_uuid_equal(pd->uuids.current_uuid, own) &&
-		drbd_peer_has_uuid(&pd->uuids, own));
+	return drbd_pd_state(pd)->new.disk > DRBD_D_INCONSISTENT &&
+	       (pd->resync.crashed_source ||
+		(!drbd_uuid_equal(pd->uuids.current_uuid, own) &&
+		 drbd_peer_has_uuid(&pd->uuids, own)));
 }
 
 /*
@@ -172,9 +177,7 @@ static void drbd_resync_end_paused(struct drbd_device *dev, int d, u32 flags)
 		if ((flags & DRBD_FINISH_TAKE_UUIDS &&
 		     drbd_source_is_older(pd)) ||
 		    (flags & DRBD_FINISH_END_PAUSED &&
-		     drbd_resync_not_needed(sp->new.repl,
-					    drbd_source_has_more(pd),
-					    sp->new.disk)))
+		     !drbd_source_has_more(pd)))
 			sp->new.repl = DRBD_R_ESTABLISHED;
 	}
 }
@@ -686,21 +689,15 @@ static u64 drbd_nodes_in_sync(struct drbd_device *dev, int node,
 			      bool conflict)
 {
 	u32 bytes = part->sectors << SECTOR_SHIFT;
-	struct drbd_in_sync_input now = {
-		.conflict = conflict,
-		.al_active = drbd_actlog_in_use(dev, part->sector, bytes),
-	};
+	bool busy = drbd_actlog_in_use(dev, part->sector, bytes) || conflict;
 	struct drbd_in_sync_peer peers[DRBD_NODES] = {};
 	const struct drbd_state_vector *s = &dev->res->st.s;
 	int d = drbd_states_dev(&dev->res->st, dev->volume);
 	u64 uuid = drbd_resolved_uuid(dev);
-	u64 nodes;
 	unsigned int c;
 
 	lockdep_assert_held(&dev->res->st.lock);
 
-	if (d >= 0)
-		now.disk = s->dev[d].old.disk;
 	for (c = 0; d >= 0 && c < s->nconn; c++) {
 		int other = s->conn[c].node_id;
 		struct drbd_peer_device *pd = drbd_device_peer(dev, other);
@@ -722,11 +719,11 @@ static u64 drbd_nodes_in_sync(struct drbd_device *dev, int node,
 		    peers[other].disk == DRBD_D_UP_TO_DATE)
 			peers[other].bits |= !!pd->uuids.dirty_bits;
 	}
-	nodes = drbd_in_sync_nodes(&now, peers, node);
+	if (!busy)
+		return drbd_in_sync_nodes(drbd_req_disk(dev), peers, node);
 	/* Retry after the writes, or others keep their bits until reconnect. */
-	if (!nodes && (now.conflict || now.al_active))
-		drbd_in_sync_queue_range(dev, node, part, IN_SYNC_RETRY);
-	return nodes;
+	drbd_in_sync_queue_range(dev, node, part, IN_SYNC_RETRY);
+	return 0;
 }
 
 /* Queued behind the acks, which the peer must see first. */
@@ -862,7 +859,16 @@ void drbd_in_sync_work(struct work_struct *work)
 		drbd_put_ldev(dev);
 }
 
-/* Handle P_PEERS_IN_SYNC, in softirq context. */
+/*
+ * Handle P_PEERS_IN_SYNC, in softirq context, and pass the range on: this node
+ * may know nodes that the sender does not. To avoid a ping-pong, only do so if
+ * bits were cleared, or if this node is the sender's (last) sync source, whose
+ * bits may just have been cleared by an ack.
+ *
+ * A source has been consistent ever since it got a request from the sender,
+ * which was Inconsistent then. Each hop thus leads to a disk that has been
+ * consistent for longer, and there can be no cycle.
+ */
 int drbd_got_peers_in_sync(struct drbd_connection *conn, int volume,
 			   const struct drbd_wire_in_sync *body)
 {
@@ -871,29 +877,32 @@ int drbd_got_peers_in_sync(struct drbd_connection *conn, int volume,
 		.sector = body->sector, .sectors = body->size >> SECTOR_SHIFT,
 	};
 	struct drbd_peer_device *pd;
-	struct drbd_state_pd *sp;
-	s8 slot_node[DRBD_NODES];
-	bool changed, bits;
-	u32 slots;
+	const struct drbd_uuid_slot *slot;
+	u32 slots = 0;
+	int node;
 
 	lockdep_assert_held(&conn->res->st.lock);
 
-	sp = drbd_states_pd(&conn->res->st, conn->node_id, volume);
-	if (!dev || !sp)
+	if (!dev || !drbd_states_pd(&conn->res->st, conn->node_id, volume))
 		return 0;
-	if (drbd_in_sync_check(body->sector, body->size,
-			       get_capacity(dev->disk))) {
+	if (!drbd_rs_range_valid(body->sector, body->size,
+				 get_capacity(dev->disk))) {
 		drbd_err(conn, "P_PEERS_IN_SYNC: sector %llu, %u bytes: outside of volume %d\n",
 			 body->sector, body->size, volume);
 		return -EPROTO;
 	}
-	drbd_bm_slot_to_node_map(dev, slot_node);
-	bits = drbd_oos_test_range(dev, conn->node_id, body->sector,
-				   body->size);
-	slots = drbd_in_sync_slots(body->mask, bits, slot_node, DRBD_NODES);
-	changed = drbd_oos_clear(dev, slots, body->sector, body->size);
+	for (node = 0; node < DRBD_NODES; node++) {
+		slot = &dev->uuids.slots[node];
+		if (node != conn->res->node_id &&
+		    body->mask & drbd_node_mask(node))
+			slots |= drbd_bm_slot_mask(slot->bitmap_index);
+	}
+	/* If we have bits for the sender, its view is stale. */
+	if (drbd_oos_test_range(dev, conn->node_id, body->sector, body->size))
+		slots = 0;
 	pd = xa_load(&conn->peer_devices, volume);
-	if (drbd_in_sync_repeat(pd && pd->resync.was_source, changed))
+	if (drbd_oos_clear(dev, slots, body->sector, body->size) ||
+	    (pd && pd->resync.was_source))
 		drbd_in_sync_report(dev, conn->node_id, &range);
 	return 0;
 }

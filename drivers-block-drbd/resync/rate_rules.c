@@ -27,7 +27,7 @@
 #include <linux/minmax.h>
 #include <linux/string.h>
 
-#include "../state/resync_types.h"
+#include "../state/vector_rules.h"
 #include "rate_rules.h"
 
 /* Sectors per tick: 32 GiB in 100 ms */
@@ -36,9 +36,6 @@
 #define SECOND_NS	1000000000ULL
 #define TICKS_PER_SECOND (1000 / DRBD_RESYNC_TICK_MS)
 #define SHIFT_4K	12
-
-/* Up to this many application sectors still count as idle. */
-#define IDLE_SECTORS	64
 
 /* Call when a resync or verify starts and when c-plan-ahead changes. */
 void drbd_resync_plan_reset(struct drbd_resync_plan *plan, u32 ticks)
@@ -49,118 +46,91 @@ void drbd_resync_plan_reset(struct drbd_resync_plan *plan, u32 ticks)
 
 /* Sectors that should be in flight */
 static s32 resync_target_in_flight(const struct drbd_resync_plan *plan,
-				   const struct drbd_resync_options *options,
+				   const struct drbd_peer_device_conf *conf,
 				   u32 answered, u32 in_flight, u64 elapsed)
 {
-	u64 rate = (u64)options->resync_rate * 2;
-	u64 delay = min(options->c_delay_target, 100U) * (SECOND_NS / 10);
+	u64 rate = (u64)conf->resync_rate * 2;
+	u64 delay = min(conf->c_delay_target, 100U) * (SECOND_NS / 10);
 	u64 want;
 
 	if (!answered && !in_flight)
 		want = div_u64(rate, TICKS_PER_SECOND) * plan->nr;
-	else if (options->c_fill_target)
-		want = options->c_fill_target;
+	else if (conf->c_fill_target)
+		want = conf->c_fill_target;
 	else
 		want = div_u64(answered * delay, (u32)elapsed);
 	return min_t(u64, want, MAX_TICK_SECTORS);
 }
 
-/* Run the controller for one tick; @plan must span at least one. */
-void drbd_resync_plan_tick(struct drbd_resync_plan *plan,
-			   const struct drbd_resync_options *options,
-			   const struct drbd_resync_input *input,
-			   struct drbd_resync_step *step)
+/*
+ * Run the controller for one tick; @plan must span at least one. Returns the
+ * sectors to request, and in @want those that should be in flight.
+ */
+u32 drbd_resync_plan_tick(struct drbd_resync_plan *plan,
+			  const struct drbd_peer_device_conf *conf,
+			  const struct drbd_resync_input *input, s32 *want)
 {
 	u32 elapsed = clamp(input->elapsed, 1ULL, SECOND_NS);
 	u64 answered = min(input->answered, MAX_TICK_SECTORS);
 	s32 in_flight = min(input->in_flight, MAX_TICK_SECTORS);
-	s32 request;
+	s32 correction, now;
+	u32 request;
 	int i;
 
 	if (elapsed < DRBD_RESYNC_TICK_NS)
 		answered = div_u64(answered * DRBD_RESYNC_TICK_NS, elapsed);
-	step->answered = min_t(u64, answered, MAX_TICK_SECTORS);
-	step->want = resync_target_in_flight(plan, options, step->answered,
-					     in_flight, elapsed);
-	step->correction = step->want - in_flight - plan->total;
-	step->each = step->correction / plan->nr;
+	answered = min_t(u64, answered, MAX_TICK_SECTORS);
+	*want = resync_target_in_flight(plan, conf, answered, in_flight,
+					elapsed);
+	correction = (s32)(*want - in_flight - plan->total) / plan->nr;
 	for (i = 0; i < plan->nr; i++)
-		plan->entry[i] += step->each;
-	plan->total += (s64)step->each * plan->nr;
+		plan->entry[i] += correction;
+	plan->total += (s64)correction * plan->nr;
 
-	step->now = plan->entry[plan->head];
+	now = plan->entry[plan->head];
 	plan->entry[plan->head] = 0;
 	plan->head = (plan->head + 1) % plan->nr;
-	plan->total -= step->now;
+	plan->total -= now;
 
-	request = max(step->answered + step->now, 0);
-	step->request = request;
+	request = max((s32)answered + now, 0);
+	if (!conf->c_max_rate)
+		return request;
 	/* Convert KiB/s to sectors per tick. */
-	if (options->c_max_rate)
-		step->request = min(step->request,
-				    (u32)div_u64((u64)options->c_max_rate * 2,
-						 TICKS_PER_SECOND));
-}
-
-static void resync_set_budget(u32 blocks4k,
-			      const struct drbd_resync_options *options,
-			      u32 in_flight,
-			      const struct drbd_resync_limits *limits,
-			      struct drbd_resync_budget *budget)
-{
-	u64 sectors = (u64)options->max_buffers *
-		      (limits->page_size >> DRBD_SECTOR_SHIFT);
-	u64 room = sectors > in_flight ? sectors - in_flight : 0;
-	u8 shift = max(limits->own_shift, limits->peer_shift);
-	u32 unit = 1U << (shift - SHIFT_4K);
-
-	*budget = (struct drbd_resync_budget) {};
-	if (room < (u64)blocks4k * 8) {
-		blocks4k = room / 8;
-		budget->refill_level = min_t(u64, sectors / 2, U32_MAX);
-	}
-	budget->blocks4k = round_up(blocks4k, unit);
-	budget->rate = budget->blocks4k * 4 * TICKS_PER_SECOND;
-	budget->blocks = budget->blocks4k >> (limits->own_shift - SHIFT_4K);
+	return min(request, conf->c_max_rate / (TICKS_PER_SECOND / 2));
 }
 
 /*
- * Limit @request (sectors) by max-buffers and round it up to the larger of the
- * two bitmap block sizes, as less would never clear a bit in the coarser
- * bitmap. The rounding may exceed the limits by less than one block.
+ * The budget of the next tick, from the controller or the fixed rate. It is
+ * limited by max-buffers and then rounded up to the larger of the two bitmap
+ * block sizes, as less would never clear a bit in the coarser bitmap.
  */
-void drbd_resync_budget(u32 request, const struct drbd_resync_options *options,
-			u32 in_flight, const struct drbd_resync_limits *limits,
-			struct drbd_resync_budget *budget)
-{
-	resync_set_budget(request / 8, options, in_flight, limits, budget);
-}
-
-/* The budget of the next tick, from the controller or the fixed rate */
 void drbd_resync_tick_budget(struct drbd_resync_plan *plan,
-			     const struct drbd_resync_options *options,
+			     const struct drbd_peer_device_conf *conf,
 			     const struct drbd_resync_input *input,
-			     const struct drbd_resync_limits *limits,
 			     struct drbd_resync_budget *budget)
 {
-	u32 rate = plan->nr ? options->c_max_rate : options->resync_rate;
-	struct drbd_resync_step step;
+	u32 rate = plan->nr ? conf->c_max_rate : conf->resync_rate;
+	u8 shift = max(input->own_shift, input->peer_shift);
+	u32 blocks4k = rate / (4 * TICKS_PER_SECOND);
+	u64 limit = input->max_in_flight;
+	u64 room = limit > input->in_flight ? limit - input->in_flight : 0;
+	s32 want = S32_MAX;
 
-	if (plan->nr) {
-		drbd_resync_plan_tick(plan, options, input, &step);
-		drbd_resync_budget(step.request, options, input->in_flight,
-				   limits, budget);
+	if (plan->nr)
+		blocks4k = drbd_resync_plan_tick(plan, conf, input, &want) / 8;
+	*budget = (struct drbd_resync_budget) {};
+	if (room < (u64)blocks4k * 8) {
+		blocks4k = room / 8;
 		/* Don't keep more in flight than the controller aims at. */
-		budget->refill_level = min_t(u32, budget->refill_level,
-					     max(step.want, 1));
-	} else {
-		resync_set_budget(rate / (4 * TICKS_PER_SECOND), options,
-				  input->in_flight, limits, budget);
+		budget->refill_level = min_t(u64, limit / 2, max(want, 1));
 	}
+	blocks4k = round_up(blocks4k, 1U << (shift - SHIFT_4K));
+	budget->rate = blocks4k * 4 * TICKS_PER_SECOND;
+	budget->blocks = blocks4k >> (input->own_shift - SHIFT_4K);
 	if (budget->refill_level && rate)
 		budget->refill_ns =
 			min_t(u64, DRBD_RESYNC_TICK_NS,
-			      div_u64(4 * SECOND_NS * budget->blocks4k, rate));
+			      div_u64(4 * SECOND_NS * blocks4k, rate));
 }
 
 /*
@@ -176,58 +146,34 @@ u32 drbd_resync_next_tick(u32 tick, u32 done, u32 number, bool cut_short)
 }
 
 /*
- * All requests were answered early. Returns the jiffies until the next tick
- * should start, or -EAGAIN to leave the timer alone.
+ * All requests, of @answered sectors, were answered @elapsed jiffies into the
+ * tick. Returns the jiffies until the next one should start, or -EAGAIN to
+ * leave the timer alone. @rate is the limit in KiB/s, or 0.
  *
  * Otherwise the disks would idle after a tick of a few small requests. Requests
- * below the maximum size are weighted up for their overhead. A fixed rate is a
- * limit too: each tick requests a tenth of it, so ticks must not follow as fast
- * as the peer replies.
+ * below the maximum size, @max_kib, are weighted up for their overhead.
  */
-int drbd_resync_early_tick(const struct drbd_resync_early_input *early)
+int drbd_resync_early_tick(u32 answered, u32 elapsed, u32 hz, u32 rate,
+			   u32 max_kib)
 {
-	u32 rate = min_not_zero(early->c_max_rate, early->fixed_rate);
-	u32 tick = early->hz / TICKS_PER_SECOND;
+	u32 tick = hz / TICKS_PER_SECOND;
 	/* Round up, so that a single sector counts. */
-	u32 kib = DIV_ROUND_UP(min(early->answered, MAX_TICK_SECTORS), 2);
+	u32 kib = DIV_ROUND_UP(min(answered, MAX_TICK_SECTORS), 2);
 	u64 interval = 0;
 	u32 cost;
 
-	if (!kib || early->answered < early->in_flight)
+	if (!kib)
 		return -EAGAIN;
-	if (early->target && early->unsuccessful)
-		return -EAGAIN;
-	if (kib < rate / TICKS_PER_SECOND / 2 && early->elapsed < tick / 2)
+	if (kib < rate / TICKS_PER_SECOND / 2 && elapsed < tick / 2)
 		return 0;
-	cost = kib * max(1U, early->max_bio_size / kib);
+	cost = kib * max(1U, max_kib / kib);
 	if (rate)
-		interval = div_u64((u64)cost * early->hz, rate);
-	if (interval <= early->elapsed)
+		interval = div_u64((u64)cost * hz, rate);
+	if (interval <= elapsed)
 		return 0;
 	if (interval < tick)
-		return interval - early->elapsed;
+		return interval - elapsed;
 	return -EAGAIN;
-}
-
-/*
- * Must a resync request yield to application I/O? @events_last keeps
- * @load->events from the last time that applications were busy.
- */
-bool drbd_resync_throttle(u32 c_min_rate, const struct drbd_resync_load *load,
-			  s64 *events_last)
-{
-	s64 done;
-
-	if (!c_min_rate)
-		return false;
-	if (!load->al_active && load->events - *events_last <= IDLE_SECTORS)
-		return false;
-	*events_last = load->events;
-	/* Don't throttle a resync that is losing ground. */
-	if (load->done <= 0)
-		return false;
-	done = min(load->done, S64_MAX >> 20) << (load->shift - 10);
-	return div_u64(done, max(load->seconds, 1U)) > c_min_rate;
 }
 
 /*
@@ -241,22 +187,6 @@ bool drbd_resync_throttle(u32 c_min_rate, const struct drbd_resync_load *load,
  * The unit is the larger of the two nodes' bitmap blocks. With less, the
  * coarser bitmap would never clear a bit and the resync would restart forever.
  */
-
-/*
- * After a cancelled request, wait for those in flight. The source cancels
- * requests that conflict with writes, and would cancel an immediate retry too.
- */
-enum drbd_resync_tick_action
-drbd_resync_ready(const struct drbd_resync_ready *ready)
-{
-	if (ready->source_ahead || !ready->has_disk)
-		return DRBD_RESYNC_STOP;
-	if (ready->send_buffer_full)
-		return DRBD_RESYNC_SKIP;
-	if (ready->unsuccessful && ready->outstanding)
-		return DRBD_RESYNC_DRAIN;
-	return DRBD_RESYNC_GO;
-}
 
 /* Largest naturally aligned request at @step, both in units of 1 << @shift */
 u32 drbd_resync_align_limit(u64 step, unsigned int shift)
@@ -320,17 +250,13 @@ static u32 granularity_blocks(const struct drbd_resync_scan *scan)
 	return scan->discard_granularity >> scan->own_shift;
 }
 
-/*
- * Start a tick of @number blocks. The caller counts @tick->left as in flight
- * until the tick ends, so that early replies cannot start the next tick.
- */
+/* Start a tick of @number blocks. */
 void drbd_resync_tick_start(struct drbd_resync_tick *tick, u32 number,
 			    const struct drbd_resync_scan *scan)
 {
-	tick->left = max(number, granularity_blocks(scan));
-	tick->requested = 0;
-	tick->end = 0;
-	tick->last_blocks = 0;
+	*tick = (struct drbd_resync_tick) {
+		.left = max(number, granularity_blocks(scan)),
+	};
 }
 
 /* Number of units from @bit on that form one request */
@@ -363,68 +289,44 @@ static u32 resync_request_units(const struct drbd_resync_scan *scan, u64 bit,
 	return DIV_ROUND_UP((u32)(from - bit), k);
 }
 
-static void resync_fill_request(const struct drbd_resync_scan *scan, u64 bit,
-				u32 blocks, struct drbd_resync_range *range)
+/* Find the next request and advance the cursor; false if the tick is over. */
+bool drbd_resync_next_range(struct drbd_resync_scan *scan,
+			    struct drbd_resync_tick *tick, bool throttled,
+			    struct drbd_resync_range *range)
 {
-	u64 sector = bit << (scan->own_shift - DRBD_SECTOR_SHIFT);
-	u64 sectors = (u64)blocks << (scan->own_shift - DRBD_SECTOR_SHIFT);
-
-	sectors = min(sectors, scan->capacity - sector);
-	range->bit = bit;
-	range->sector = sector;
-	range->size = sectors << DRBD_SECTOR_SHIFT;
-	range->thin = range->size == scan->discard_granularity;
-}
-
-/*
- * Find the next request and advance the cursor. If it cannot be made, the
- * caller calls drbd_resync_undo_range() and ends the tick. It also ends the
- * tick when a request is cancelled, provided that it has requested anything.
- */
-enum drbd_resync_next drbd_resync_next_range(struct drbd_resync_scan *scan,
-					     struct drbd_resync_tick *tick,
-					     bool throttled,
-					     struct drbd_resync_range *range)
-{
+	unsigned int shift = scan->own_shift - DRBD_SECTOR_SHIFT;
 	u64 bits = scan_nr_bits(scan);
 	u32 blocks;
 	u64 bit;
 
 	if (tick->left <= 0 || tick->left < granularity_blocks(scan))
-		return DRBD_RESYNC_TICK_DONE;
+		return false;
 	bit = scan->find(scan->bitmap, min(scan->cursor, bits), bits, true);
 	if (bit >= bits) {
 		scan->cursor = bits;
-		return DRBD_RESYNC_END;
+		return false;
 	}
 	bit = round_down(bit, (u64)blocks_per_step(scan));
 	scan->cursor = bit;
 	if (throttled)
-		return DRBD_RESYNC_TICK_DONE;
+		return false;
 	/* Don't let requests shrink with the budget within one dirty area. */
 	if (bit == tick->end && tick->left < tick->last_blocks)
-		return DRBD_RESYNC_TICK_DONE;
+		return false;
 
 	blocks = resync_request_units(scan, bit, tick->left) *
 		 blocks_per_step(scan);
-	resync_fill_request(scan, bit, blocks, range);
+	range->bit = bit;
+	range->sector = bit << shift;
+	range->size = min((u64)blocks << shift,
+			  scan->capacity - range->sector) << DRBD_SECTOR_SHIFT;
+	range->thin = range->size == scan->discard_granularity;
 	scan->cursor = min(bit + blocks, bits);
 	tick->left -= blocks;
 	tick->requested += blocks;
 	tick->end = bit + blocks;
 	tick->last_blocks = blocks;
-	return DRBD_RESYNC_REQUEST;
-}
-
-/* Roll back the last drbd_resync_next_range(). */
-void drbd_resync_undo_range(struct drbd_resync_scan *scan,
-			    struct drbd_resync_tick *tick,
-			    const struct drbd_resync_range *range)
-{
-	scan->cursor = range->bit;
-	tick->left += tick->last_blocks;
-	tick->requested -= tick->last_blocks;
-	tick->end = range->bit;
+	return true;
 }
 
 /*
@@ -439,60 +341,6 @@ void drbd_resync_undo_range(struct drbd_resync_scan *scan,
  * passes repeat until nothing changes. A run only sets or only clears flags,
  * which bounds the passes by the number of devices.
  */
-
-static bool repl_is_source(enum drbd_repl repl)
-{
-	return repl == DRBD_R_SYNC_SOURCE || repl == DRBD_R_PAUSED_SYNC_S;
-}
-
-/* The dependency flag for P_STATE; an Inconsistent source must wait. */
-bool drbd_pause_dependency_flag(enum drbd_repl repl, enum drbd_disk disk,
-				unsigned int pause)
-{
-	return pause & (DRBD_PAUSE_DEPENDENCY | DRBD_PAUSE_OTHER) ||
-	       (repl_is_source(repl) && disk <= DRBD_D_INCONSISTENT);
-}
-
-bool drbd_pause_suspended(enum drbd_repl repl, enum drbd_disk disk,
-			  unsigned int pause)
-{
-	return pause & (DRBD_PAUSE_USER | DRBD_PAUSE_PEER |
-			DRBD_PAUSE_PARALLEL) ||
-	       drbd_pause_dependency_flag(repl, disk, pause);
-}
-
-/* Map a resync state to its paused or running form; others are unchanged. */
-enum drbd_repl drbd_pause_repl(enum drbd_repl repl, bool suspended)
-{
-	switch (repl) {
-	case DRBD_R_SYNC_SOURCE:
-	case DRBD_R_PAUSED_SYNC_S:
-		return suspended ? DRBD_R_PAUSED_SYNC_S : DRBD_R_SYNC_SOURCE;
-	case DRBD_R_SYNC_TARGET:
-	case DRBD_R_PAUSED_SYNC_T:
-		return suspended ? DRBD_R_PAUSED_SYNC_T : DRBD_R_SYNC_TARGET;
-	default:
-		return repl;
-	}
-}
-
-/*
- * pause-sync (@set) or resume-sync. With DRBD_PAUSE_AFTER_DEP and
- * DRBD_PAUSE_PEER_DEP, the flag is cleared but the resync stays paused.
- */
-enum drbd_pause_error drbd_pause_user(struct drbd_order_peer *peer, bool set)
-{
-	if (!!(peer->pause & DRBD_PAUSE_USER) == set)
-		return set ? DRBD_PAUSE_IS_SET : DRBD_PAUSE_IS_CLEAR;
-	peer->pause ^= DRBD_PAUSE_USER;
-	if (set || (peer->repl != DRBD_R_PAUSED_SYNC_S &&
-		    peer->repl != DRBD_R_PAUSED_SYNC_T))
-		return DRBD_PAUSE_OK;
-	if (peer->pause & DRBD_PAUSE_DEPENDENCY)
-		return DRBD_PAUSE_AFTER_DEP;
-	return peer->pause & DRBD_PAUSE_PEER ? DRBD_PAUSE_PEER_DEP :
-					       DRBD_PAUSE_OK;
-}
 
 /* Index of @minor if it has a disk; otherwise @nr, which ends a chain */
 static u32 resync_find_minor(const struct drbd_order_device *devices, u32 nr,
@@ -536,10 +384,8 @@ static bool resync_blocks_dependents(const struct drbd_order_device *device)
 	for (i = 0; i < device->nr_peers; i++) {
 		const struct drbd_order_peer *peer = &device->peers[i];
 
-		if (peer->repl >= DRBD_R_SYNC_SOURCE &&
-		    peer->repl <= DRBD_R_PAUSED_SYNC_T)
-			return true;
-		if (peer->pause &
+		if (drbd_repl_in_resync(peer->repl) ||
+		    peer->pause &
 		    (DRBD_PAUSE_DEPENDENCY | DRBD_PAUSE_PEER | DRBD_PAUSE_USER))
 			return true;
 	}
@@ -581,8 +427,13 @@ static u32 resync_set_dependency(struct drbd_order_device *device, bool set)
 	return changed;
 }
 
-static u32 resync_apply_dependencies(struct drbd_order_device *devices, u32 nr,
-				     bool set)
+/*
+ * @set the dependency flags after a resync started or paused, or the
+ * configuration changed. Clear them after one ended or resumed, or a device was
+ * removed. Returns the number of flags changed.
+ */
+u32 drbd_resync_after_apply(struct drbd_order_device *devices, u32 nr,
+			    bool set)
 {
 	u32 changed = 0;
 	u32 before, i;
@@ -595,34 +446,6 @@ static u32 resync_apply_dependencies(struct drbd_order_device *devices, u32 nr,
 								 set);
 	} while (changed != before);
 	return changed;
-}
-
-/*
- * Call after a resync started or paused, or the configuration changed. Returns
- * the number of dependency flags set.
- */
-u32 drbd_resync_after_pause(struct drbd_order_device *devices, u32 nr)
-{
-	return resync_apply_dependencies(devices, nr, true);
-}
-
-/*
- * Call after a resync ended or resumed, or a device was removed. Returns the
- * number of dependency flags cleared.
- */
-u32 drbd_resync_after_resume(struct drbd_order_device *devices, u32 nr)
-{
-	return resync_apply_dependencies(devices, nr, false);
-}
-
-static bool repl_is_verify(enum drbd_repl repl)
-{
-	return repl == DRBD_R_VERIFY_S || repl == DRBD_R_VERIFY_T;
-}
-
-static bool repl_is_resync(enum drbd_repl repl)
-{
-	return repl == DRBD_R_SYNC_SOURCE || repl == DRBD_R_SYNC_TARGET;
 }
 
 static bool repl_is_paused(enum drbd_repl repl)
@@ -638,10 +461,12 @@ static bool resync_counts_as_running(const struct drbd_order_device *device)
 	for (i = 0; i < device->nr_peers; i++) {
 		const struct drbd_order_peer *peer = &device->peers[i];
 
-		if (repl_is_verify(peer->repl) ||
-		    (repl_is_resync(peer->repl) &&
-		     !(peer->pause & DRBD_PAUSE_PARALLEL)) ||
+		if (drbd_repl_is_verify(peer->repl) ||
 		    (repl_is_paused(peer->repl) && !peer->pause))
+			return true;
+		if ((peer->repl == DRBD_R_SYNC_SOURCE ||
+		     peer->repl == DRBD_R_SYNC_TARGET) &&
+		    !(peer->pause & DRBD_PAUSE_PARALLEL))
 			return true;
 	}
 	return false;
@@ -658,14 +483,15 @@ static bool resync_waits_for_limit(const struct drbd_order_device *device)
 	return false;
 }
 
-static bool resync_can_pause(const struct drbd_order_device *device)
+static bool device_has_repl(const struct drbd_order_device *device,
+			    bool (*match)(enum drbd_repl repl))
 {
 	u32 i;
 
 	for (i = 0; i < device->nr_peers; i++)
-		if (repl_is_verify(device->peers[i].repl))
-			return false;
-	return resync_counts_as_running(device);
+		if (match(device->peers[i].repl))
+			return true;
+	return false;
 }
 
 static u32 resync_count_running(const struct drbd_order_device *devices, u32 nr)
@@ -706,8 +532,7 @@ static u32 resync_pause_parallel(struct drbd_order_device *device)
 	for (i = 0; i < device->nr_peers; i++) {
 		struct drbd_order_peer *peer = &device->peers[i];
 
-		if ((!repl_is_resync(peer->repl) &&
-		     !repl_is_paused(peer->repl)) ||
+		if (!drbd_repl_is_sync(peer->repl) ||
 		    peer->pause & DRBD_PAUSE_PARALLEL)
 			continue;
 		peer->pause |= DRBD_PAUSE_PARALLEL;
@@ -716,19 +541,8 @@ static u32 resync_pause_parallel(struct drbd_order_device *device)
 	return changed;
 }
 
-static bool device_has_resync(const struct drbd_order_device *device)
-{
-	u32 i;
-
-	for (i = 0; i < device->nr_peers; i++)
-		if (repl_is_resync(device->peers[i].repl) ||
-		    repl_is_paused(device->peers[i].repl))
-			return true;
-	return false;
-}
-
 static bool resource_resyncs(const struct drbd_order_device *devices, u32 nr,
-			     u32 resource)
+			     unsigned long resource)
 {
 	u32 i;
 
@@ -768,14 +582,15 @@ u32 drbd_resync_parallel(struct drbd_order_device *devices, u32 nr, u32 limit)
 	u32 i;
 
 	for (i = 0; i < nr && limit && taken > limit; i++) {
-		if (!resync_can_pause(&devices[i]))
+		if (!resync_counts_as_running(&devices[i]) ||
+		    device_has_repl(&devices[i], drbd_repl_is_verify))
 			continue;
 		changed += resync_pause_parallel(&devices[i]);
 		taken--;
 	}
 	for (i = 0; i < nr; i++)
 		if (!limit || resync_counts_as_running(&devices[i]) ||
-		    !device_has_resync(&devices[i]))
+		    !device_has_repl(&devices[i], drbd_repl_is_sync))
 			changed += resync_unpause_parallel(&devices[i]);
 	while (limit && taken < limit &&
 	       (i = resync_next_waiting(devices, nr)) < nr) {
@@ -840,15 +655,7 @@ static u64 paused_until(const struct drbd_progress *p, u64 now)
 	       (p->is_paused ? sub_or_zero(now, p->pause_start) : 0);
 }
 
-void drbd_progress_start(struct drbd_progress *p, u64 blocks, u64 now)
-{
-	memset(p, 0, sizeof(*p));
-	p->total = blocks;
-	p->start = now;
-	drbd_progress_restart_marks(p, blocks, now);
-}
-
-void drbd_progress_restart_marks(struct drbd_progress *p, u64 left, u64 now)
+static void progress_restart_marks(struct drbd_progress *p, u64 left, u64 now)
 {
 	int i;
 
@@ -857,6 +664,14 @@ void drbd_progress_restart_marks(struct drbd_progress *p, u64 left, u64 now)
 		p->marks[i].left = left;
 	}
 	p->last = 0;
+}
+
+void drbd_progress_start(struct drbd_progress *p, u64 blocks, u64 now)
+{
+	memset(p, 0, sizeof(*p));
+	p->total = blocks;
+	p->start = now;
+	progress_restart_marks(p, blocks, now);
 }
 
 /*
@@ -890,7 +705,7 @@ void drbd_progress_resume(struct drbd_progress *p, u64 left, u64 now)
 		return;
 	p->paused = paused_until(p, now);
 	p->is_paused = false;
-	drbd_progress_restart_marks(p, left, now);
+	progress_restart_marks(p, left, now);
 }
 
 /*

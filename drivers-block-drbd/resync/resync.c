@@ -380,7 +380,7 @@ void drbd_resync_fill_stats(struct drbd_peer_device *pd,
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
-	if (to->repl < DRBD_R_SYNC_SOURCE || to->repl > DRBD_R_PAUSED_SYNC_T)
+	if (!drbd_repl_in_resync(to->repl))
 		return;
 	left = drbd_resync_bits_left(pd);
 	if (r->verify.running)
@@ -427,7 +427,7 @@ static void drbd_resync_init_run(struct drbd_peer_device *pd)
 	const struct drbd_state_pd *sp = drbd_pd_state(pd);
 
 	r->restart = true;
-	r->pass.last_weight = bits;
+	r->last_weight = bits;
 	r->same = 0;
 	r->stop = false;
 	r->unsuccessful = false;

@@ -27,6 +27,9 @@
 
 #define POOL_MIN	256
 
+/* Up to this many application sectors still count as idle. */
+#define IDLE_SECTORS	64
+
 /*
  * Requests that a peer may have here beyond what max-buffers allows in flight
  * and unwritten. A target acknowledges up to 128 MiB of deallocated blocks at
@@ -312,9 +315,9 @@ bool drbd_rs_throttled(struct drbd_peer_device *pd)
 	struct drbd_resync *r = &pd->resync;
 	struct drbd_device *dev = pd->dev;
 	struct drbd_progress_report report;
-	struct drbd_resync_load load;
 	bool verify = r->verify.running;
 	u8 shift = verify ? r->verify.v.shift : dev->bm.layout.shift;
+	s64 events;
 	u64 left;
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
@@ -322,17 +325,17 @@ bool drbd_rs_throttled(struct drbd_peer_device *pd)
 	if (!pd->conf.c_min_rate || !shift)
 		return false;
 	left = verify ? r->verify.v.left : drbd_resync_bits_left(pd);
+	events = drbd_device_app_sectors(dev, READ) +
+		 drbd_device_app_sectors(dev, WRITE);
+	if (!dev->in_flight[WRITE] && events - dev->busy_at <= IDLE_SECTORS)
+		return false;
+	dev->busy_at = events;
 	drbd_progress_report(&r->progress, left, drbd_resync_now_ms(), shift,
 			     &report);
-	load = (struct drbd_resync_load) {
-		.events = drbd_device_app_sectors(dev, READ) +
-			  drbd_device_app_sectors(dev, WRITE),
-		.al_active = dev->in_flight[WRITE],
-		.done = report.db1 >> (shift - SECTOR_SHIFT),
-		.seconds = div_u64(report.dt1, MSEC_PER_SEC),
-		.shift = shift,
-	};
-	return drbd_resync_throttle(pd->conf.c_min_rate, &load, &dev->busy_at);
+	/* Don't throttle a resync that is losing ground. */
+	return report.db1 > 0 &&
+	       div_u64(report.db1 / 2, div_u64(report.dt1, MSEC_PER_SEC) ?: 1) >
+	       pd->conf.c_min_rate;
 }
 
 /* Like drbd_rs_throttled(), but takes the state lock. */
@@ -357,16 +360,16 @@ struct drbd_wire_block drbd_rs_wire_block(const struct drbd_rs *rs)
 		.sector = rs->iv.first,
 		.block_id = rs->iv.id,
 		.blksize = rs->bytes,
-		.dagtag = rs->want.dagtag,
-		.dagtag_node_id = rs->want.dagtag ? rs->want.node : 0,
+		.dagtag = rs->dagtag,
+		.dagtag_node_id = rs->dagtag ? rs->dagtag_node : 0,
 	};
 }
 
 /* Record the dagtag that the peer's packet @b depends on. */
 void drbd_rs_want_dagtag(struct drbd_rs *rs, const struct drbd_wire_block *b)
 {
-	rs->want.node = b->dagtag ? b->dagtag_node_id : DRBD_NO_NODE;
-	rs->want.dagtag = b->dagtag;
+	rs->dagtag_node = b->dagtag ? b->dagtag_node_id : DRBD_NO_NODE;
+	rs->dagtag = b->dagtag;
 }
 
 /* Hand the caller's reference on to @rs->then. */
@@ -427,53 +430,61 @@ void drbd_rs_disk_error(struct drbd_device *dev)
 }
 
 /*
- * Determine the dagtag that the peer must have reached before it answers a
- * request. Returns false if there is none because two Primaries are writing.
+ * Determine the dagtag that the peer must have reached before it answers @rs.
+ * Call after inserting the interval, so that later writes conflict with it.
+ * Returns false if there is none because two Primaries are writing.
  */
-bool drbd_rs_take_dagtag(struct drbd_peer_device *pd,
-			 struct drbd_resync_dagtag *want)
+bool drbd_rs_take_dagtag(struct drbd_rs *rs)
 {
-	struct drbd_resource *res = pd->dev->res;
+	struct drbd_resource *res = rs->pd->dev->res;
 	const struct drbd_state_vector *s = &res->st.s;
-	u64 dagtags[DRBD_NODES] = {}, primaries = 0, own = 0;
-	int device = drbd_states_dev(&res->st, pd->dev->volume);
-	int source = drbd_states_conn(&res->st, pd->conn->node_id);
+	int device = drbd_states_dev(&res->st, rs->pd->dev->volume);
+	int source = drbd_states_conn(&res->st, rs->pd->conn->node_id);
 	unsigned int c;
 
-	lockdep_assert_held(&pd->dev->res->st.lock);
+	lockdep_assert_held(&res->st.lock);
 
-	if (device >= 0 && source >= 0 &&
-	    drbd_state_source_follows(s, device, source, DRBD_OLD))
-		own = drbd_dagtag_to_flush(&res->dagtag);
-
+	rs->dagtag = 0;
+	if (s->old.role == DRBD_ROLE_PRIMARY) {
+		rs->dagtag_node = res->node_id;
+		if (device >= 0 && source >= 0 &&
+		    drbd_state_source_follows(s, device, source, DRBD_OLD))
+			rs->dagtag = drbd_dagtag_to_flush(&res->dagtag);
+		return true;
+	}
 	for (c = 0; c < s->nconn; c++) {
 		const struct drbd_state_conn *sc = &s->conn[c];
 		struct drbd_connection *conn =
 			xa_load(&res->connections, sc->node_id);
 
-		if (!conn || sc->old.cstate != DRBD_C_CONNECTED)
+		if (!conn || sc->old.cstate != DRBD_C_CONNECTED ||
+		    sc->old.peer_role != DRBD_ROLE_PRIMARY ||
+		    !conn->in.dagtag.fresh || !conn->in.dagtag.last)
 			continue;
-		if (sc->old.peer_role == DRBD_ROLE_PRIMARY)
-			primaries |= drbd_node_mask(sc->node_id);
-		if (conn->in.dagtag.fresh)
-			dagtags[sc->node_id] = conn->in.dagtag.last;
+		if (rs->dagtag)
+			return false;
+		rs->dagtag_node = sc->node_id;
+		rs->dagtag = conn->in.dagtag.last;
 	}
-	return !drbd_resync_take_dagtag(res->node_id,
-					s->old.role == DRBD_ROLE_PRIMARY, own,
-					primaries, dagtags, want);
+	return true;
 }
 
-/* Must a peer's request still wait for the writes in @want? */
-bool drbd_rs_dagtag_waits(struct drbd_resource *res,
-			  const struct drbd_resync_dagtag *want)
+/*
+ * Must a peer's request still wait for writes? Not if their node is not
+ * connected; the target then notices that this source does not get all writes.
+ */
+bool drbd_rs_dagtag_waits(const struct drbd_rs *rs)
 {
-	struct drbd_connection *conn = NULL;
-	int c = drbd_states_conn(&res->st, want->node);
+	struct drbd_resource *res = rs->pd->dev->res;
+	int c = drbd_states_conn(&res->st, rs->dagtag_node);
+	struct drbd_connection *conn;
 
 	lockdep_assert_held(&res->st.lock);
 
-	if (c >= 0 && res->st.s.conn[c].old.cstate == DRBD_C_CONNECTED)
-		conn = xa_load(&res->connections, want->node);
-	return drbd_resync_wait_dagtag(want, res->node_id, conn,
-				       conn ? conn->in.dagtag.last : 0);
+	if (!rs->dagtag || c < 0 ||
+	    res->st.s.conn[c].old.cstate != DRBD_C_CONNECTED)
+		return false;
+	conn = xa_load(&res->connections, rs->dagtag_node);
+	return conn &&
+	       !drbd_dagtag_newer_or_equal(conn->in.dagtag.last, rs->dagtag);
 }

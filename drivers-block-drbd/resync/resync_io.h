@@ -31,7 +31,8 @@ struct bio;
  * @bio: payload, or NULL
  * @bytes: size
  * @number: type of the packet that @job sends
- * @want: writes that the reply must include
+ * @dagtag: the last write that the reply must include, or 0
+ * @dagtag_node: the node that made it
  * @digest: the peer's digest, or the one to send
  * @digest_size: size of @digest in bytes
  * @group: requests merged into one discard
@@ -66,7 +67,8 @@ struct drbd_rs {
 	struct bio *bio;
 	u32 bytes;
 	u16 number;
-	struct drbd_resync_dagtag want;
+	u64 dagtag;
+	int dagtag_node;
 	u8 digest[DRBD_WIRE_MAX_DIGEST];
 	u8 digest_size;
 	struct list_head group;
@@ -110,10 +112,8 @@ bool drbd_rs_extent_in_al(struct drbd_rs *rs);
 struct drbd_wire_block drbd_rs_wire_block(const struct drbd_rs *rs);
 void drbd_rs_want_dagtag(struct drbd_rs *rs, const struct drbd_wire_block *b);
 void drbd_rs_disk_error(struct drbd_device *dev);
-bool drbd_rs_take_dagtag(struct drbd_peer_device *pd,
-			 struct drbd_resync_dagtag *want);
-bool drbd_rs_dagtag_waits(struct drbd_resource *res,
-			  const struct drbd_resync_dagtag *want);
+bool drbd_rs_take_dagtag(struct drbd_rs *rs);
+bool drbd_rs_dagtag_waits(const struct drbd_rs *rs);
 
 /* target.c */
 void drbd_resync_target_tick(struct drbd_peer_device *pd);

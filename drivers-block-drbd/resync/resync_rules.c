@@ -2,11 +2,6 @@
 /*
  * State machines of a resync: start, requests, end, and online verify
  *
- * Both nodes start independently after the bitmap exchange. The worker must not
- * block on the helper or on a cluster-wide state change, which may need the
- * worker to make progress. So the start is polled, and the only state kept is
- * whether the helper has run.
- *
  * A source with a Primary neighbor gets writes that its target does not, and is
  * called unstable. A resync from only such sources reduces the work for the
  * next one, but does not yield a complete data generation.
@@ -19,25 +14,8 @@
 #include <linux/minmax.h>
 #include <linux/string.h>
 
-#include "../io/epoch_rules.h"
 #include "../state/vector_rules.h"
-#include "rate_rules.h"
 #include "resync_rules.h"
-
-/*
- * A bitmap arrived while Established: enter WFBitMapT before replying?
- *
- * The source waits indefinitely for the reply. Connected nodes decide on a
- * resync from the same UUIDs, but at different times. After losing a Primary,
- * one may decide against it because it is about to resync from a third node,
- * while the other has already started.
- */
-bool drbd_resync_accept_bitmap(enum drbd_repl repl, enum drbd_node_role role,
-			       enum drbd_disk disk)
-{
-	return repl == DRBD_R_ESTABLISHED && disk >= DRBD_D_INCONSISTENT &&
-	       !drbd_resync_refuse_bitmap(repl, role, disk);
-}
 
 /*
  * Must an unexpected bitmap be refused? A Primary must not lose the data that
@@ -80,65 +58,6 @@ bool drbd_resync_both_are_source(enum drbd_repl repl, u8 told)
 }
 
 /*
- * Without a bitmap exchange, the target does not wait for its source, which
- * serves it anyway. It may thus finish before the source has started.
- */
-enum drbd_resync_start_step
-drbd_resync_start_step(const struct drbd_resync_starting *at)
-{
-	if (at->repl < DRBD_R_ESTABLISHED || at->no_disk ||
-	    (at->repl >= DRBD_R_SYNC_SOURCE &&
-	     at->repl <= DRBD_R_PAUSED_SYNC_T))
-		return DRBD_START_IGNORE;
-	if (!at->target && at->repl == DRBD_R_ESTABLISHED && at->over)
-		return DRBD_START_IGNORE;
-	if (!at->helper_done)
-		return DRBD_START_HELPER;
-	return at->state_busy ? DRBD_START_LATER : DRBD_START_GO;
-}
-
-/*
- * The initial replication state; @flags returns enum drbd_resync_start_flags.
- * The caller includes the results of drbd_resync_admit() and
- * drbd_resync_may_run() in @first->pause. A source that is itself a target
- * starts paused; drbd_state_sanitize() chooses among several sources.
- */
-enum drbd_repl drbd_resync_start(const struct drbd_resync_start_input *first,
-				 u32 *flags)
-{
-	enum drbd_repl repl = first->target ? DRBD_R_SYNC_TARGET :
-					      DRBD_R_SYNC_SOURCE;
-	u8 pause = first->pause;
-
-	*flags = 0;
-	if (!first->target) {
-		if (first->other_target)
-			pause |= DRBD_PAUSE_OTHER;
-		if (first->reported)
-			*flags |= DRBD_START_FINISH;
-	} else {
-		if (!first->other_target)
-			*flags |= DRBD_START_CLEAR_STABLE;
-		if (!first->source_stable && !first->stable_source)
-			*flags |= DRBD_START_UNSTABLE;
-		if (first->source_crashed)
-			*flags |= DRBD_START_NOTE_CRASHED;
-	}
-	return drbd_pause_repl(repl,
-			       drbd_pause_suspended(repl, first->disk, pause));
-}
-
-/*
- * Does the target have a complete data generation? @device_stable: another
- * resync ended stable, and no data from an unstable source was written since.
- * The caller sets that mark if this returns true.
- */
-bool drbd_resync_ends_stable(bool resync_unstable, bool device_stable)
-{
-	return !resync_unstable || device_stable;
-}
-
-/*
  * State machine of a resync request, on the sync target and the sync source
  *
  * A bit may only be cleared when both copies are known to be equal, and a
@@ -154,56 +73,6 @@ bool drbd_resync_ends_stable(bool resync_unstable, bool device_stable)
  * the request on the source ends with whichever comes last.
  */
 
-/* First protocol version with P_RS_CANCEL_AHEAD */
-#define PROTO_CANCEL_AHEAD	115
-
-/**
- * drbd_resync_take_dagtag() - determine the writes that a reply must include
- * @self: local node id
- * @primary: this node is Primary
- * @own: local dagtag
- * @primaries: mask of the peers that are Primary
- * @dagtags: by node id, the last dagtag received on the current connection, or
- *	0
- * @result: result
- *
- * Call after inserting the interval, so that later writes conflict with it.
- *
- * Return: 0, or -EPROTO if two Primaries write; the caller then disconnects.
- */
-int drbd_resync_take_dagtag(int self, bool primary, u64 own, u64 primaries,
-			    const u64 *dagtags,
-			    struct drbd_resync_dagtag *result)
-{
-	int node;
-
-	result->node = primary ? self : DRBD_NO_NODE;
-	result->dagtag = primary ? own : 0;
-	if (primary)
-		return 0;
-	for (node = 0; node < DRBD_NODES; node++) {
-		if (!(primaries & drbd_node_mask(node)) || !dagtags[node])
-			continue;
-		if (result->node != DRBD_NO_NODE)
-			return -EPROTO;
-		result->node = node;
-		result->dagtag = dagtags[node];
-	}
-	return 0;
-}
-
-/*
- * Must the source wait for writes of @want->node, whose last dagtag here is
- * @last? Not if that node is not @connected; the target then notices that this
- * source does not get all writes.
- */
-bool drbd_resync_wait_dagtag(const struct drbd_resync_dagtag *want, int self,
-			     bool connected, u64 last)
-{
-	return want->dagtag && want->node != self && connected &&
-	       !drbd_dagtag_newer_or_equal(last, want->dagtag);
-}
-
 static int rs_req_finish(struct drbd_rs_request *req, int actions)
 {
 	req->state = DRBD_RS_DONE;
@@ -215,11 +84,6 @@ static int rs_req_set_state(struct drbd_rs_request *req,
 {
 	req->state = state;
 	return actions;
-}
-
-static bool rs_event_is_reply(enum drbd_rs_event event)
-{
-	return event >= DRBD_RS_GOT_DATA && event <= DRBD_RS_GOT_AHEAD;
 }
 
 static int rs_target_got_reply(struct drbd_rs_request *req,
@@ -235,8 +99,7 @@ static int rs_target_got_reply(struct drbd_rs_request *req,
 			return rs_req_finish(req,
 					     actions | DRBD_RS_UNSUCCESSFUL);
 		return rs_req_finish(req, actions | DRBD_RS_CLEAR |
-				     DRBD_RS_SAME |
-				     DRBD_RS_PROGRESS);
+				     DRBD_RS_SAME | DRBD_RS_PROGRESS);
 	case DRBD_RS_GOT_NEG:
 		return rs_req_finish(req, actions | DRBD_RS_FAILED);
 	case DRBD_RS_GOT_AHEAD:
@@ -247,15 +110,13 @@ static int rs_target_got_reply(struct drbd_rs_request *req,
 	default:
 		break;
 	}
-	if (!target->has_disk) {
-		if (event == DRBD_RS_GOT_DATA)
-			actions |= DRBD_RS_DRAIN;
+	if (!target->has_disk)
 		return rs_req_finish(req, actions | DRBD_RS_SEND_NEG);
-	}
 	if (!target->source_stable)
 		actions |= DRBD_RS_UNSTABLE;
 	actions |= DRBD_RS_SET_ALL | DRBD_RS_FORWARD_OOS | DRBD_RS_RELOCK;
-	actions |= event == DRBD_RS_GOT_DATA ? DRBD_RS_RECEIVE : DRBD_RS_MERGE;
+	if (event == DRBD_RS_GOT_ZEROES)
+		actions |= DRBD_RS_MERGE;
 	return rs_req_set_state(req, DRBD_RS_RECEIVED, actions);
 }
 
@@ -289,7 +150,7 @@ int drbd_rs_target_event(struct drbd_rs_request *req, enum drbd_rs_event event,
 		req->overwritten = true;
 		return 0;
 	}
-	if (rs_event_is_reply(event)) {
+	if (event >= DRBD_RS_GOT_DATA && event <= DRBD_RS_GOT_AHEAD) {
 		if (req->state != DRBD_RS_SENT)
 			return -EPROTO;
 		return rs_target_got_reply(req, event, target);
@@ -306,8 +167,6 @@ int drbd_rs_target_event(struct drbd_rs_request *req, enum drbd_rs_event event,
 			return rs_req_finish(req, 0);
 		return rs_req_set_state(req, DRBD_RS_WAITING, DRBD_RS_LOCK);
 	}
-	if (event == DRBD_RS_READ_FAILED && req->state == DRBD_RS_READING)
-		return rs_req_finish(req, 0);
 	if (event == DRBD_RS_FREE && req->state == DRBD_RS_WAITING) {
 		if (!target->dagtags && target->al_active)
 			return rs_req_finish(req, DRBD_RS_UNSUCCESSFUL);
@@ -321,23 +180,18 @@ int drbd_rs_target_event(struct drbd_rs_request *req, enum drbd_rs_event event,
 				     DRBD_RS_PROGRESS);
 	if (event == DRBD_RS_WRITE_FAILED && req->state == DRBD_RS_WRITING)
 		return rs_req_finish(req, DRBD_RS_SET | DRBD_RS_FAILED |
-				     DRBD_RS_SEND_NEG |
-				     DRBD_RS_IO_ERROR);
+				     DRBD_RS_SEND_NEG);
 	WARN_ON_ONCE(1);
 	return 0;
 }
 
-/* Validate a received request; an error is a protocol error. */
-int drbd_rs_source_check(u64 sector, u32 size, u64 capacity)
+/* Is a received range made of whole sectors, and inside the device? */
+bool drbd_rs_range_valid(u64 sector, u32 size, u64 capacity)
 {
 	u32 sectors = size >> DRBD_SECTOR_SHIFT;
 
-	if (!sectors || size & ((1U << DRBD_SECTOR_SHIFT) - 1) ||
-	    size > DRBD_RESYNC_MAX_SIZE)
-		return -EINVAL;
-	if (sector >= capacity || sectors > capacity - sector)
-		return -ERANGE;
-	return 0;
+	return sectors && !(size & ((1U << DRBD_SECTOR_SHIFT) - 1)) &&
+	       sector < capacity && sectors <= capacity - sector;
 }
 
 static int rs_source_next_wait(struct drbd_rs_request *req,
@@ -369,26 +223,24 @@ int drbd_rs_source_accept(struct drbd_rs_request *req,
 {
 	if (source->repl == DRBD_R_WF_BITMAP_S ||
 	    source->repl == DRBD_R_STARTING_SYNC_S)
-		return rs_req_finish(req, DRBD_RS_DRAIN | DRBD_RS_SEND_CANCEL);
+		return rs_req_finish(req, DRBD_RS_SEND_CANCEL);
 	if (source->disk < DRBD_D_OUTDATED)
-		return rs_req_finish(req, DRBD_RS_DRAIN |
-				     (source->repl == DRBD_R_PAUSED_SYNC_S ?
-				      DRBD_RS_SEND_CANCEL : DRBD_RS_SEND_NEG));
+		return rs_req_finish(req, source->repl == DRBD_R_PAUSED_SYNC_S ?
+				     DRBD_RS_SEND_CANCEL : DRBD_RS_SEND_NEG);
 	if (source->repl == DRBD_R_AHEAD &&
-	    source->protocol >= PROTO_CANCEL_AHEAD)
-		return rs_req_finish(req, DRBD_RS_DRAIN | DRBD_RS_SEND_AHEAD);
+	    source->protocol >= DRBD_PROTO_CANCEL_AHEAD)
+		return rs_req_finish(req, DRBD_RS_SEND_AHEAD);
 	if (!resync_runs(source) || source->full)
-		return rs_req_finish(req, DRBD_RS_DRAIN | DRBD_RS_SEND_CANCEL);
+		return rs_req_finish(req, DRBD_RS_SEND_CANCEL);
 	if (source->throttled)
-		return rs_req_set_state(req, DRBD_RS_NEW,
-					DRBD_RS_RECEIVE | DRBD_RS_DELAY);
-	return rs_source_next_wait(req, source) | DRBD_RS_RECEIVE;
+		return rs_req_set_state(req, DRBD_RS_NEW, DRBD_RS_DELAY);
+	return rs_source_next_wait(req, source);
 }
 
 static int rs_source_cancel(const struct drbd_rs_source *source)
 {
 	if (source->repl == DRBD_R_AHEAD &&
-	    source->protocol >= PROTO_CANCEL_AHEAD)
+	    source->protocol >= DRBD_PROTO_CANCEL_AHEAD)
 		return DRBD_RS_SEND_AHEAD;
 	return DRBD_RS_SEND_CANCEL;
 }
@@ -500,7 +352,8 @@ static bool discard_merge_aligned(u64 sector, u64 granularity)
  * @last: no request follows: end of a pass, pause, abort or disconnect
  * @granularity: discard granularity of the backing device in sectors
  *
- * Requests that are still unsubmitted after a walk stay for the next one.
+ * A walk ends with the first unanswered request. Those that are still
+ * unsubmitted then stay for the next one.
  *
  * Return: what to do.
  */
@@ -514,7 +367,7 @@ drbd_resync_merge_discard(struct drbd_discard_merge *merge, u64 sector,
 	if (merge->nr && (!adjacent || answer == DRBD_MERGE_DATA))
 		return DRBD_MERGE_SUBMIT;
 	if (answer != DRBD_MERGE_ZEROES)
-		return merge->nr ? DRBD_MERGE_KEEP : DRBD_MERGE_CONTINUE;
+		return DRBD_MERGE_CONTINUE;
 	if (!merge->nr) {
 		merge->sector = sector;
 		merge->sectors = 0;
@@ -542,20 +395,16 @@ drbd_resync_merge_discard(struct drbd_discard_merge *merge, u64 sector,
  * report one of its writes have acked.
  */
 
-/* Updates @pass->last_weight at the end of a pass. */
-enum drbd_resync_pass_end drbd_resync_pass_end(struct drbd_resync_pass *pass)
+/*
+ * A pass has left @weight bits set, the previous one @last_weight. @all_mirror:
+ * all peers replicate writes to this node.
+ */
+enum drbd_resync_pass_end drbd_resync_pass_end(bool all_mirror, u64 failed,
+					       u64 weight, u64 last_weight)
 {
-	u64 last = pass->last_weight;
-
-	if (pass->bits_ahead || pass->flushing || pass->outstanding)
-		return DRBD_PASS_CONTINUE;
-	pass->last_weight = pass->weight;
-	if (pass->all_mirror)
-		return !pass->failed && pass->weight ? DRBD_PASS_AGAIN :
-						       DRBD_PASS_FINISHED;
-	if (!pass->failed && pass->weight && pass->weight < last / 2)
+	if (!failed && weight && (all_mirror || weight < last_weight / 2))
 		return DRBD_PASS_AGAIN;
-	return DRBD_PASS_MIRROR;
+	return all_mirror ? DRBD_PASS_FINISHED : DRBD_PASS_MIRROR;
 }
 
 /* Handle P_FLUSH_REQUESTS_ACK from @sender for the writes of @primary. */
@@ -639,7 +488,7 @@ void drbd_resync_finish(const struct drbd_resync_finish_input *over,
 	}
 	result->repl = DRBD_R_ESTABLISHED;
 	/* Differences found by a verify are left to a later resync. */
-	if (over->repl == DRBD_R_VERIFY_S || over->repl == DRBD_R_VERIFY_T)
+	if (drbd_repl_is_verify(over->repl))
 		return;
 	if (over->failed) {
 		/* Failed blocks leave the target Inconsistent. */
@@ -651,19 +500,6 @@ void drbd_resync_finish(const struct drbd_resync_finish_input *over,
 	} else if (resync_target_has_uuid(over)) {
 		result->flags = DRBD_FINISH_CLEAR_SLOT;
 	}
-}
-
-/*
- * Can a paused resync be dropped because another one made the disk UpToDate?
- * Not if its source may have more: a later generation, or the last writes of a
- * crashed Primary. All nodes must resync from such a source, unless it is a
- * sync target itself, possibly of this node.
- */
-bool drbd_resync_not_needed(enum drbd_repl repl, bool source_has_more,
-			    enum drbd_disk source_disk)
-{
-	return repl == DRBD_R_PAUSED_SYNC_T &&
-	       (!source_has_more || source_disk <= DRBD_D_INCONSISTENT);
 }
 
 /*
@@ -683,16 +519,11 @@ enum drbd_target_report drbd_resync_target_reported(enum drbd_repl repl,
 	    (peer_disk != DRBD_D_INCONSISTENT &&
 	     peer_disk != DRBD_D_CONSISTENT))
 		return DRBD_REPORT_NONE;
-	switch (repl) {
-	case DRBD_R_SYNC_SOURCE:
-	case DRBD_R_PAUSED_SYNC_S:
+	if (drbd_repl_is_source(repl))
 		return DRBD_REPORT_FINISH;
-	case DRBD_R_STARTING_SYNC_S:
-	case DRBD_R_WF_BITMAP_S:
+	if (repl == DRBD_R_STARTING_SYNC_S || repl == DRBD_R_WF_BITMAP_S)
 		return DRBD_REPORT_FINISH_LATER;
-	default:
-		return DRBD_REPORT_NONE;
-	}
+	return DRBD_REPORT_NONE;
 }
 
 /*
@@ -789,96 +620,39 @@ bool drbd_in_sync_split(u64 *sector, u64 *sectors,
 static bool may_be_in_sync(enum drbd_repl repl, enum drbd_disk disk,
 			   enum drbd_disk own)
 {
-	switch (repl) {
-	case DRBD_R_ESTABLISHED:
+	if (repl == DRBD_R_ESTABLISHED)
 		return disk >= min(own, DRBD_D_CONSISTENT) && disk <= own;
-	case DRBD_R_SYNC_SOURCE:
-	case DRBD_R_SYNC_TARGET:
-	case DRBD_R_PAUSED_SYNC_S:
-	case DRBD_R_PAUSED_SYNC_T:
-		return true;
-	default:
-		return false;
-	}
+	return drbd_repl_is_sync(repl);
 }
 
 /*
  * Mask of the nodes that have the same data in the range, 0 to announce
  * nothing. @peers is indexed by node id, with non-peers Off; @node is the one
  * that was resynced. Other generations are excluded, except for @node and the
- * other sync targets of an UpToDate disk, whose bitmap is complete after the
- * bitmap exchange.
+ * other sync targets of an UpToDate local @disk, whose bitmap is complete after
+ * the bitmap exchange.
  *
  * The caller holds the marker interval until it has sent the mask to each
  * connected node in it.
  */
-u64 drbd_in_sync_nodes(const struct drbd_in_sync_input *now,
+u64 drbd_in_sync_nodes(enum drbd_disk disk,
 		       const struct drbd_in_sync_peer peers[DRBD_NODES],
 		       int node)
 {
 	u64 nodes = drbd_node_mask(node);
 	int n;
 
-	if (now->conflict || now->al_active || peers[node].bits)
+	if (peers[node].bits)
 		return 0;
 	for (n = 0; n < DRBD_NODES; n++) {
-		bool target = now->disk == DRBD_D_UP_TO_DATE &&
-			      (peers[n].repl == DRBD_R_SYNC_SOURCE ||
-			       peers[n].repl == DRBD_R_PAUSED_SYNC_S);
+		bool target = disk == DRBD_D_UP_TO_DATE &&
+			      drbd_repl_is_source(peers[n].repl);
 
-		if (may_be_in_sync(peers[n].repl, peers[n].disk, now->disk) &&
+		if (may_be_in_sync(peers[n].repl, peers[n].disk, disk) &&
 		    !peers[n].bits && (!peers[n].differs || target))
 			nodes |= drbd_node_mask(n);
 	}
 	return nodes;
-}
-
-/* Validate a received range; an error is a protocol error. */
-int drbd_in_sync_check(u64 sector, u32 size, u64 capacity)
-{
-	u64 sectors = size >> DRBD_SECTOR_SHIFT;
-
-	if (!sectors || size & ((1U << DRBD_SECTOR_SHIFT) - 1))
-		return -EINVAL;
-	if (sector >= capacity || sectors > capacity - sector)
-		return -ERANGE;
-	return 0;
-}
-
-/*
- * Mask of the bitmap slots in which P_PEERS_IN_SYNC for @nodes clears the fully
- * covered blocks. None if the range has @bits for the sender, whose view is
- * then stale. @slot_node maps slots to node ids or DRBD_NO_NODE.
- */
-u64 drbd_in_sync_slots(u64 nodes, bool bits, const s8 *slot_node,
-		       unsigned int slots)
-{
-	unsigned int slot;
-	u64 mask = 0;
-
-	if (bits)
-		return 0;
-	for (slot = 0; slot < slots; slot++) {
-		if (slot_node[slot] != DRBD_NO_NODE &&
-		    nodes & drbd_node_mask(slot_node[slot]))
-			mask |= 1ULL << slot;
-	}
-	return mask;
-}
-
-/*
- * Announce a received range in turn? This node may know nodes that the sender
- * does not. To avoid a ping-pong, only do so if bits were @changed, or if this
- * node is the sender's (last) sync @source, whose bits may just have been
- * cleared by an ack.
- *
- * A source has been consistent ever since it got a request from the sender,
- * which was Inconsistent then. Each hop thus leads to a disk that has been
- * consistent for longer, and there can be no cycle.
- */
-bool drbd_in_sync_repeat(bool source, bool changed)
-{
-	return changed || source;
 }
 
 /*
@@ -895,10 +669,8 @@ bool drbd_in_sync_repeat(bool source, bool changed)
  * Adjacent results are merged, so that a damaged area does not flood the log.
  */
 
-#define PROTO_VERIFY	88
 #define PROTO_STOP	97
 #define PROTO_NO_STOP	100
-#define PROTO_CANCEL	110
 
 static u64 verify_block_sectors(const struct drbd_verify *v)
 {
@@ -909,27 +681,6 @@ static u64 verify_to_blocks(const struct drbd_verify *v, u64 sectors)
 {
 	return (sectors + verify_block_sectors(v) - 1) >>
 	       (v->shift - DRBD_SECTOR_SHIFT);
-}
-
-/* Returns 0, a negative enum drbd_rv, or -EINVAL if the algorithms differ. */
-int drbd_verify_ready(const struct drbd_verify_ready *ready)
-{
-	if (ready->repl < DRBD_R_ESTABLISHED)
-		return DRBD_SS_NEED_CONNECTION;
-	if (!ready->algorithm)
-		return DRBD_SS_NO_VERIFY_ALG;
-	if (ready->algorithm_differs)
-		return -EINVAL;
-	if (ready->protocol < PROTO_VERIFY)
-		return DRBD_SS_NOT_SUPPORTED;
-	if (ready->repl != DRBD_R_ESTABLISHED)
-		return DRBD_SS_RESYNC_RUNNING;
-	if (ready->disk < DRBD_D_INCONSISTENT)
-		return DRBD_SS_NO_LOCAL_DISK;
-	if (ready->peer_disk < DRBD_D_INCONSISTENT ||
-	    ready->peer_disk == DRBD_D_UNKNOWN)
-		return DRBD_SS_NO_REMOTE_DISK;
-	return 0;
 }
 
 /*
@@ -973,33 +724,6 @@ bool drbd_verify_next(struct drbd_verify *v, bool first, u64 *sector, u32 *size)
 	*size = sectors << DRBD_SECTOR_SHIFT;
 	v->position += sectors;
 	return true;
-}
-
-/* Check when the request arrives and again after reading the block. */
-enum drbd_verify_reply_type drbd_verify_reply_type(enum drbd_disk disk,
-						   enum drbd_repl repl,
-						   bool conflict,
-						   unsigned int protocol)
-{
-	if (disk < DRBD_D_OUTDATED)
-		return DRBD_VERIFY_REPLY_CANCEL;
-	if (repl == DRBD_R_AHEAD && protocol >= PROTO_CANCEL_AHEAD)
-		return DRBD_VERIFY_REPLY_AHEAD;
-	/* An 8.4 peer would never finish after a cancel. */
-	if (conflict && protocol >= PROTO_CANCEL)
-		return DRBD_VERIFY_REPLY_CANCEL;
-	return DRBD_VERIFY_REPLY_DIGEST;
-}
-
-enum drbd_verify_result
-drbd_verify_compare(const struct drbd_verify_compare *compare)
-{
-	if (!compare->has_disk || compare->conflict ||
-	    (!compare->dagtags && compare->al_active))
-		return DRBD_VERIFY_SKIP;
-	if (compare->read_failed || !compare->digest_equal)
-		return DRBD_VERIFY_OUT_OF_SYNC;
-	return DRBD_VERIFY_IN_SYNC;
 }
 
 static void verify_flush_range(struct drbd_verify_range *range,

@@ -11,95 +11,42 @@
 #include "../proto/names.h"
 #include "../state/resync_types.h"
 
-/* Retry interval while a cluster-wide state change is in progress */
-#define DRBD_RESYNC_START_BUSY_MS	20
-
-/* A resync that is about to start */
-struct drbd_resync_starting {
-	bool target;		/* this node is the target */
-	enum drbd_repl repl;
-	bool helper_done; /* the before-resync helper has run and agreed */
-	bool state_busy;	/* a cluster-wide state change is in progress */
-	bool over; /* source: the target has reported the end already */
-	bool no_disk; /* one of the two disks was lost in the meantime */
-};
-
-/* What to do next */
-enum drbd_resync_start_step {
-	/* nothing; disconnected, or a resync is already running */
-	DRBD_START_IGNORE,
-	DRBD_START_HELPER,	/* call the before-resync helper */
-	DRBD_START_LATER,	/* requeue after DRBD_RESYNC_START_BUSY_MS */
-	DRBD_START_GO,		/* change the state: drbd_resync_start() */
-};
-
-/* Input of drbd_resync_start() */
-struct drbd_resync_start_input {
-	bool target;		/* this node is the target */
-	u8 pause;		/* DRBD_PAUSE_* reasons */
-	enum drbd_disk disk;
-	bool other_target; /* this node is target of another peer already */
-	bool source_stable;	/* target: the source is stable */
-	bool stable_source;	/* target: drbd_sync_stable_source() */
-	bool source_crashed;	/* target: the source was a crashed Primary */
-	/* source: the target reported the end before this node started */
-	bool reported;
-};
-
-/* Additional actions at the start of a resync */
-enum drbd_resync_start_flags {
-	DRBD_START_CLEAR_STABLE = BIT(0), /* clear the device's stable mark */
-	/* mark this resync unstable; otherwise clear that mark */
-	DRBD_START_UNSTABLE = BIT(1),
-	/* remember that the source was a crashed Primary */
-	DRBD_START_NOTE_CRASHED = BIT(2),
-	/* call drbd_resync_finish() at once, with the reported state */
-	DRBD_START_FINISH = BIT(3),
-};
-
-bool drbd_resync_accept_bitmap(enum drbd_repl repl, enum drbd_node_role role,
-			       enum drbd_disk disk);
 bool drbd_resync_refuse_bitmap(enum drbd_repl repl, enum drbd_node_role role,
 			       enum drbd_disk disk);
 bool drbd_resync_must_repeat(enum drbd_repl repl, enum drbd_repl wanted);
 bool drbd_resync_both_are_source(enum drbd_repl repl, u8 told);
-enum drbd_resync_start_step
-drbd_resync_start_step(const struct drbd_resync_starting *at);
-enum drbd_repl drbd_resync_start(const struct drbd_resync_start_input *first,
-				 u32 *flags);
-bool drbd_resync_ends_stable(bool resync_unstable, bool device_stable);
 
-/* Actions for a resync request, in ascending bit order */
+/* First protocol version with P_RS_CANCEL_AHEAD */
+#define DRBD_PROTO_CANCEL_AHEAD	115
+
+/* Actions for a resync request */
 enum drbd_rs_action {
-	DRBD_RS_RECEIVE = BIT(0),	/* receive its data */
-	DRBD_RS_DRAIN = BIT(1),		/* drain its data from the socket */
-	DRBD_RS_DEC_PENDING = BIT(2),	/* one reply or ack less to wait for */
-	DRBD_RS_SET_ALL = BIT(3),	/* set its bits in all slots */
-	DRBD_RS_SET = BIT(4),		/* set its bits for the peer */
-	DRBD_RS_CLEAR = BIT(5),		/* clear its bits for the peer */
-	DRBD_RS_FAILED = BIT(6),	/* count its set bits as failed */
-	DRBD_RS_SAME = BIT(7),		/* count it as equal by checksum */
-	DRBD_RS_IO_ERROR = BIT(8),	/* apply on-io-error */
-	DRBD_RS_UNSUCCESSFUL = BIT(9),	/* drain requests before next tick */
-	DRBD_RS_STOP = BIT(10),		/* no requests until a state change */
-	DRBD_RS_UNSTABLE = BIT(11),	/* clear the device's stable mark */
-	DRBD_RS_FORWARD_OOS = BIT(12),	/* P_OUT_OF_SYNC to our own targets */
-	DRBD_RS_READ = BIT(13),		/* read, and digest if needed */
-	DRBD_RS_LOCK = BIT(14),		/* insert the interval and wait */
-	DRBD_RS_SEND = BIT(15),		/* target: the request; source: data */
-	DRBD_RS_RELOCK = BIT(16),	/* wait until it may be written */
-	DRBD_RS_MERGE = BIT(17),	/* a discard; merge with neighbors */
-	DRBD_RS_WRITE = BIT(18),	/* write or discard */
-	DRBD_RS_DELAY = BIT(19),	/* wait one tick */
-	DRBD_RS_PARK = BIT(20),		/* wait for the dagtag */
-	DRBD_RS_SEND_ACK = BIT(21),	/* P_RS_WRITE_ACK */
-	DRBD_RS_SEND_NEG = BIT(22),	/* P_RS_NEG_ACK or P_NEG_RS_DREPLY */
-	DRBD_RS_SEND_CANCEL = BIT(23),	/* P_RS_CANCEL */
-	DRBD_RS_SEND_AHEAD = BIT(24),	/* P_RS_CANCEL_AHEAD */
-	DRBD_RS_SEND_ZEROES = BIT(25),	/* P_RS_DEALLOCATED[_ID] */
-	DRBD_RS_SEND_SAME = BIT(26),	/* P_RS_IS_IN_SYNC */
-	DRBD_RS_PROGRESS = BIT(27),	/* note it for P_PEERS_IN_SYNC */
-	DRBD_RS_RELEASE = BIT(28),	/* release interval and request */
+	DRBD_RS_DEC_PENDING = BIT(0),	/* one reply or ack less to wait for */
+	DRBD_RS_SET_ALL = BIT(1),	/* set its bits in all slots */
+	DRBD_RS_SET = BIT(2),		/* set its bits for the peer */
+	DRBD_RS_CLEAR = BIT(3),		/* clear its bits for the peer */
+	DRBD_RS_FAILED = BIT(4),	/* count its set bits as failed */
+	DRBD_RS_SAME = BIT(5),		/* count it as equal by checksum */
+	DRBD_RS_UNSUCCESSFUL = BIT(6),	/* drain requests before next tick */
+	DRBD_RS_STOP = BIT(7),		/* no requests until a state change */
+	DRBD_RS_UNSTABLE = BIT(8),	/* clear the device's stable mark */
+	DRBD_RS_FORWARD_OOS = BIT(9),	/* P_OUT_OF_SYNC to our own targets */
+	DRBD_RS_READ = BIT(10),		/* read, and digest if needed */
+	DRBD_RS_LOCK = BIT(11),		/* insert the interval and wait */
+	DRBD_RS_SEND = BIT(12),		/* target: the request; source: data */
+	DRBD_RS_RELOCK = BIT(13),	/* wait until it may be written */
+	DRBD_RS_MERGE = BIT(14),	/* a discard; merge with neighbors */
+	DRBD_RS_WRITE = BIT(15),	/* write or discard */
+	DRBD_RS_DELAY = BIT(16),	/* wait one tick */
+	DRBD_RS_PARK = BIT(17),		/* wait for the dagtag */
+	DRBD_RS_SEND_ACK = BIT(18),	/* P_RS_WRITE_ACK */
+	DRBD_RS_SEND_NEG = BIT(19),	/* P_RS_NEG_ACK or P_NEG_RS_DREPLY */
+	DRBD_RS_SEND_CANCEL = BIT(20),	/* P_RS_CANCEL */
+	DRBD_RS_SEND_AHEAD = BIT(21),	/* P_RS_CANCEL_AHEAD */
+	DRBD_RS_SEND_ZEROES = BIT(22),	/* P_RS_DEALLOCATED[_ID] */
+	DRBD_RS_SEND_SAME = BIT(23),	/* P_RS_IS_IN_SYNC */
+	DRBD_RS_PROGRESS = BIT(24),	/* note it for P_PEERS_IN_SYNC */
+	DRBD_RS_RELEASE = BIT(25),	/* release interval and request */
 };
 
 /* Life cycle of a resync request */
@@ -119,7 +66,7 @@ enum drbd_rs_event {
 	/* the conflict, dagtag or delay that it waited for is resolved */
 	DRBD_RS_FREE,
 	DRBD_RS_READ_OK,	/* it was read */
-	DRBD_RS_READ_FAILED,	/* reading failed */
+	DRBD_RS_READ_FAILED,	/* source: reading failed */
 	DRBD_RS_GOT_DATA,	/* target: P_RS_DATA_REPLY */
 	/* target: P_RS_DEALLOCATED or P_RS_DEALLOCATED_ID */
 	DRBD_RS_GOT_ZEROES,
@@ -169,30 +116,18 @@ struct drbd_rs_source {
 	/* an activity log extent of the surrounding 128 MiB is active */
 	bool al_active;
 	bool full; /* too many of the target's requests are queued here */
-	/* drbd_resync_throttle(), for a target that is not Primary */
+	/* drbd_rs_throttled(), for a target that is not Primary */
 	bool throttled;
-	bool wait_dagtag;		/* drbd_resync_wait_dagtag() */
+	bool wait_dagtag;		/* drbd_rs_dagtag_waits() */
 	/* the request has a digest, and it matches the local data */
 	bool digest_equal;
 	bool thin; /* the request is a P_RS_THIN_REQ or equivalent */
 	bool zeroes;			/* all of the data is zero */
 };
 
-/* The writes that a resync reply must include */
-struct drbd_resync_dagtag {
-	int node;	/* the node that wrote, or DRBD_NO_NODE */
-	u64 dagtag;	/* dagtag of its last write, 0 if none */
-};
-
-int drbd_resync_take_dagtag(int self, bool primary, u64 own, u64 primaries,
-			    const u64 *dagtags,
-			    struct drbd_resync_dagtag *result);
-bool drbd_resync_wait_dagtag(const struct drbd_resync_dagtag *want, int self,
-			     bool connected, u64 last);
-
 int drbd_rs_target_event(struct drbd_rs_request *req, enum drbd_rs_event event,
 			 const struct drbd_rs_target *target);
-int drbd_rs_source_check(u64 sector, u32 size, u64 capacity);
+bool drbd_rs_range_valid(u64 sector, u32 size, u64 capacity);
 int drbd_rs_source_accept(struct drbd_rs_request *req,
 			  const struct drbd_rs_source *source);
 int drbd_rs_source_event(struct drbd_rs_request *req, enum drbd_rs_event event,
@@ -219,8 +154,6 @@ enum drbd_merge_verdict {
 	DRBD_MERGE_SUBMIT,
 	/* submit the range, including this request, and reset */
 	DRBD_MERGE_SUBMIT_ALL,
-	/* the range may still grow; keep its requests, and reset */
-	DRBD_MERGE_KEEP,
 };
 
 enum drbd_merge_verdict
@@ -230,7 +163,6 @@ drbd_resync_merge_discard(struct drbd_discard_merge *merge, u64 sector,
 
 /* What comes after a pass */
 enum drbd_resync_pass_end {
-	DRBD_PASS_CONTINUE,	/* the pass is not over */
 	DRBD_PASS_AGAIN,	/* start another pass */
 	/* have the peers replicate writes; check again next tick */
 	DRBD_PASS_MIRROR,
@@ -242,7 +174,7 @@ enum drbd_resync_pass_end {
 #define DRBD_FINISH_TAKE_UUIDS	BIT(1)	/* target: adopt the UUIDs */
 #define DRBD_FINISH_CLEAR_SLOT	BIT(2)	/* source: retire bitmap UUID */
 #define DRBD_FINISH_CRASHED	BIT(3)	/* target: set crashed_primary */
-#define DRBD_FINISH_END_PAUSED	BIT(4)	/* drbd_resync_not_needed() */
+#define DRBD_FINISH_END_PAUSED	BIT(4)	/* target: end paused resyncs */
 #define DRBD_FINISH_INHERIT	BIT(5)	/* target: set crash_owed */
 
 /* Input of drbd_resync_finish() */
@@ -253,7 +185,7 @@ struct drbd_resync_finish_input {
 	/* the peer's disk state; on the source, as just reported */
 	enum drbd_disk peer_disk;
 	u64 failed;		/* blocks that failed */
-	bool stable;		/* target: see drbd_resync_ends_stable() */
+	bool stable;		/* target: it has a complete generation */
 	bool source_crashed;	/* target: the source was a crashed Primary */
 	bool has_uuids;		/* target: the source's UUIDs were received */
 	unsigned int protocol;
@@ -284,15 +216,14 @@ enum drbd_target_report {
 	DRBD_REPORT_SKIP_START,
 };
 
-enum drbd_resync_pass_end drbd_resync_pass_end(struct drbd_resync_pass *pass);
+enum drbd_resync_pass_end drbd_resync_pass_end(bool all_mirror, u64 failed,
+					       u64 weight, u64 last_weight);
 void drbd_flush_ack(struct drbd_flush *flush, u64 sequence, int primary,
 		    int sender);
 void drbd_flush_lost(struct drbd_flush *flush, int node, bool disconnected);
 bool drbd_flush_pending(const struct drbd_flush *flush);
 void drbd_resync_finish(const struct drbd_resync_finish_input *over,
 			struct drbd_resync_result *result);
-bool drbd_resync_not_needed(enum drbd_repl repl, bool source_has_more,
-			    enum drbd_disk source_disk);
 enum drbd_target_report drbd_resync_target_reported(enum drbd_repl repl,
 						    enum drbd_disk peer_disk,
 						    enum drbd_repl reported,
@@ -321,27 +252,15 @@ struct drbd_in_sync_peer {
 	bool differs;
 };
 
-/* Local conditions for announcing a range */
-struct drbd_in_sync_input {
-	/* the marker interval was not inserted because of an overlap */
-	bool conflict;
-	bool al_active;	/* an activity log extent of the range is in use */
-	enum drbd_disk disk;
-};
-
 unsigned int drbd_in_sync_done(struct drbd_in_sync_walk *walk, u64 sector,
 			       u32 size, struct drbd_in_sync_range *ranges);
 bool drbd_in_sync_end(struct drbd_in_sync_walk *walk,
 		      struct drbd_in_sync_range *range);
 bool drbd_in_sync_split(u64 *sector, u64 *sectors,
 			struct drbd_in_sync_range *part);
-u64 drbd_in_sync_nodes(const struct drbd_in_sync_input *now,
+u64 drbd_in_sync_nodes(enum drbd_disk disk,
 		       const struct drbd_in_sync_peer peers[DRBD_NODES],
 		       int node);
-int drbd_in_sync_check(u64 sector, u32 size, u64 capacity);
-u64 drbd_in_sync_slots(u64 nodes, bool bits, const s8 *slot_node,
-		       unsigned int slots);
-bool drbd_in_sync_repeat(bool source, bool changed);
 
 /* Stop sector for verifying up to the end */
 #define DRBD_VERIFY_NO_STOP	U64_MAX
@@ -360,49 +279,12 @@ struct drbd_verify_report {
 	struct drbd_verify_range busy;
 };
 
-/* Input of drbd_verify_ready() */
-struct drbd_verify_ready {
-	bool algorithm;		/* verify-alg is set */
-	bool algorithm_differs;	/* it differs from the peer's */
-	unsigned int protocol;
-	enum drbd_repl repl;
-	enum drbd_disk disk;
-	enum drbd_disk peer_disk;
-};
-
-/* How VerifyT handles a request */
-enum drbd_verify_reply_type {
-	DRBD_VERIFY_REPLY_DIGEST,	/* read, and send the digest */
-	/* count it as skipped, and send P_RS_CANCEL */
-	DRBD_VERIFY_REPLY_CANCEL,
-	/* count it as skipped, and send P_RS_CANCEL_AHEAD */
-	DRBD_VERIFY_REPLY_AHEAD,
-};
-
-/* Input of drbd_verify_compare() */
-struct drbd_verify_compare {
-	bool has_disk;		/* there is a local disk */
-	bool conflict;		/* a write overlaps it */
-	bool dagtags;		/* DRBD_FF_RESYNC_DAGTAG was agreed */
-	/* an activity log extent of the surrounding 128 MiB is active */
-	bool al_active;
-	bool read_failed;	/* the local read failed */
-	bool digest_equal;	/* both digests are equal */
-};
-
-int drbd_verify_ready(const struct drbd_verify_ready *ready);
 void drbd_verify_start(struct drbd_verify *v, u64 capacity, unsigned int shift,
 		       u64 start);
 void drbd_verify_start_source(struct drbd_verify *v, u64 stop,
 			      unsigned int protocol);
 bool drbd_verify_next(struct drbd_verify *v, bool first, u64 *sector,
 		      u32 *size);
-enum drbd_verify_reply_type drbd_verify_reply_type(enum drbd_disk disk,
-						   enum drbd_repl repl,
-						   bool conflict,
-						   unsigned int protocol);
-enum drbd_verify_result
-drbd_verify_compare(const struct drbd_verify_compare *compare);
 bool drbd_verify_result(struct drbd_verify *v, u64 sector, u32 size,
 			enum drbd_verify_result result,
 			struct drbd_verify_report *report);

@@ -55,7 +55,7 @@ static struct drbd_rs_source drbd_source_context(struct drbd_rs *rs)
 	source.digest_equal = rs->equal;
 	source.thin = rs->thin;
 	source.zeroes = rs->zeroes;
-	source.wait_dagtag = drbd_rs_dagtag_waits(res, &rs->want);
+	source.wait_dagtag = drbd_rs_dagtag_waits(rs);
 	source.al_active = !source.dagtags && drbd_rs_extent_in_al(rs);
 	return source;
 }
@@ -380,7 +380,8 @@ int drbd_rs_got_request(struct drbd_peer_device *pd, struct drbd_packet *p)
 	int actions;
 
 	drbd_volume_wait_size(pd, b->sector, b->blksize);
-	if (drbd_rs_source_check(b->sector, b->blksize,
+	if (b->blksize > DRBD_RESYNC_MAX_SIZE ||
+	    !drbd_rs_range_valid(b->sector, b->blksize,
 				 get_capacity(pd->dev->disk))) {
 		drbd_err(pd, "%s: sector %llu, %u bytes: outside of the volume\n",
 			 p->kind->name, b->sector, b->blksize);
@@ -447,8 +448,8 @@ static void drbd_rs_unpark(struct drbd_resource *res, int node, bool lost)
 	lockdep_assert_held(&res->st.lock);
 
 	list_for_each_entry_safe(rs, next, &res->parked, parked) {
-		if (rs->want.node == node &&
-		    (lost || !drbd_rs_dagtag_waits(res, &rs->want)))
+		if (rs->dagtag_node == node &&
+		    (lost || !drbd_rs_dagtag_waits(rs)))
 			list_move_tail(&rs->parked, &due);
 	}
 	while ((rs = list_first_entry_or_null(&due, struct drbd_rs, parked)))

@@ -6,10 +6,13 @@
  * the result, which the source ORs in too, so both end up with the same bits.
  * Each node then starts independently; for a full resync, once it has set all
  * bits.
+ *
+ * The resync work must not block on a cluster-wide state change, which may need
+ * it to make progress. So the start is polled, and the only state kept is
+ * whether the helper has run.
  */
 
 #include <linux/blkdev.h>
-#include <linux/hash.h>
 #include <linux/moduleparam.h>
 #include <linux/random.h>
 #include <linux/slab.h>
@@ -37,6 +40,8 @@
 #define PROTO_CSUMS	89
 /* Retry interval if a resync cannot start yet */
 #define POSTPONE_MS	100
+/* Retry interval while a cluster-wide state change is in progress */
+#define START_BUSY_MS	20
 
 /* Size of a packet header; it was doubled in protocol 100. */
 static unsigned int drbd_bitmap_header_size(struct drbd_connection *conn)
@@ -191,15 +196,6 @@ void drbd_bitmap_send(struct drbd_peer_device *pd)
 	drbd_put_ldev(dev);
 }
 
-static int drbd_bitmap_bad_packet(struct drbd_peer_device *pd,
-				  struct drbd_packet *p,
-				  const struct drbd_bm_fault *fault)
-{
-	drbd_err(pd, "%s: %s: got %llu, expected %llu\n", p->kind->name,
-		 drbd_bm_fault_text(fault->kind), fault->got, fault->want);
-	return -EPROTO;
-}
-
 static int drbd_bitmap_merge_rle(struct drbd_peer_device *pd,
 				 struct drbd_packet *p, int slot,
 				 struct drbd_bm_fault *fault)
@@ -210,13 +206,10 @@ static int drbd_bitmap_merge_rle(struct drbd_peer_device *pd,
 	int rv;
 
 	rv = drbd_bm_rx_rle(rx, p->tail - fixed, p->tail_len + fixed, fault);
-	while (!rv) {
-		rv = drbd_bm_rx_rle_next(rx, &set, fault);
-		if (rv <= 0)
-			break;
+	if (rv)
+		return rv;
+	while ((rv = drbd_bm_rx_rle_next(rx, &set, fault)) > 0)
 		drbd_bm_slots_set(pd->dev, BIT(slot), set);
-		rv = 0;
-	}
 	return rv;
 }
 
@@ -252,7 +245,10 @@ static int drbd_bitmap_merge_packet(struct drbd_peer_device *pd,
 		rv = drbd_bitmap_merge_plain(pd, p, slot, &fault);
 	else
 		rv = drbd_bitmap_merge_rle(pd, p, slot, &fault);
-	return rv < 0 ? drbd_bitmap_bad_packet(pd, p, &fault) : 0;
+	if (rv)
+		drbd_err(pd, "%s: %s: got %llu, expected %llu\n", p->kind->name,
+			 fault.text, fault.got, fault.want);
+	return rv;
 }
 
 static bool drbd_bitmap_may_receive(struct drbd_peer_device *pd)
@@ -268,26 +264,29 @@ static bool drbd_bitmap_may_receive(struct drbd_peer_device *pd)
 	       res->st.s.conn[c].old.cstate < DRBD_C_CONNECTING;
 }
 
-/* Even an unexpected source waits for our bitmap in reply. */
+/*
+ * Even an unexpected source waits for our bitmap in reply. Connected nodes
+ * decide on a resync from the same UUIDs, but at different times. After losing
+ * a Primary, one may decide against it because it is about to resync from a
+ * third node, while the other has already started.
+ */
 static void drbd_bitmap_join_resync(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
 	struct drbd_state_pd *sp;
 	struct drbd_change chg;
+	enum drbd_disk disk;
 	bool refuse;
-	int d;
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "receive-bitmap";
 	sp = drbd_pd_state(pd);
-	d = drbd_states_dev(st, pd->dev->volume);
-	if (sp && d >= 0 &&
-	    drbd_resync_accept_bitmap(sp->old.repl, st->s.old.role,
-				      st->s.dev[d].old.disk))
+	disk = drbd_req_disk(pd->dev);
+	refuse = sp &&
+		 drbd_resync_refuse_bitmap(sp->old.repl, st->s.old.role, disk);
+	if (sp && !refuse && sp->old.repl == DRBD_R_ESTABLISHED &&
+	    disk >= DRBD_D_INCONSISTENT)
 		sp->new.repl = DRBD_R_WF_BITMAP_T;
-	refuse = sp && d >= 0 &&
-		 drbd_resync_refuse_bitmap(sp->old.repl, st->s.old.role,
-					   st->s.dev[d].old.disk);
 	drbd_change_end(&chg);
 	if (!refuse)
 		return;
@@ -401,35 +400,36 @@ static u8 drbd_pause_reasons(const struct drbd_pd_vals *v)
 	       (v->resync_susp_max_parallel ? DRBD_PAUSE_PARALLEL : 0);
 }
 
-static enum drbd_repl drbd_resync_initial_state(struct drbd_peer_device *pd,
-						bool target, bool admitted,
-						u32 *flags)
+/* Does the source, or another peer in its place, bring all writes? */
+static bool drbd_source_is_stable(struct drbd_peer_device *pd)
 {
-	struct drbd_device *dev = pd->dev;
-	struct drbd_states *st = &dev->res->st;
-	int node = pd->conn->node_id;
-	int self = dev->res->node_id;
-	const struct drbd_state_pd *sp = drbd_states_pd(st, node, dev->volume);
-	const struct drbd_peer_uuids *view = &pd->uuids;
 	u64 two = pd->conn->conf.two_primaries ? ~0ULL : 0;
-	struct drbd_resync_start_input input;
 	struct drbd_uuid_env env;
 
-	lockdep_assert_held(&pd->dev->res->st.lock);
+	drbd_volume_uuid_env(pd->dev, &env);
+	return pd->uuids.flags & DRBD_UUID_FLAG_STABLE ||
+	       drbd_sync_stable_source(&env, pd->dev->res->node_id,
+				       pd->conn->node_id, two);
+}
 
-	drbd_volume_uuid_env(dev, &env);
-	input = (struct drbd_resync_start_input) {
-		.target = target,
-		.pause = drbd_pause_reasons(&sp->old) |
-			 (admitted ? 0 : DRBD_PAUSE_PARALLEL),
-		.disk = env.disk,
-		.other_target = drbd_other_target(pd),
-		.source_stable = view->flags & DRBD_UUID_FLAG_STABLE,
-		.stable_source = drbd_sync_stable_source(&env, self, node, two),
-		.source_crashed = view->flags & DRBD_UUID_FLAG_CRASHED_PRIMARY,
-		.reported = pd->resync.remember,
-	};
-	return drbd_resync_start(&input, flags);
+/* drbd_state_sanitize() then chooses among several sources. */
+static void drbd_resync_propose_start(struct drbd_peer_device *pd, bool target,
+				      bool admitted)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	int c = drbd_states_conn(st, pd->conn->node_id);
+	int d = drbd_states_dev(st, pd->dev->volume);
+	struct drbd_pd_vals *new = &drbd_state_pd(&st->s, d, c)->new;
+
+	new->repl = target ? DRBD_R_SYNC_TARGET : DRBD_R_SYNC_SOURCE;
+	/* A source that is itself a target starts paused. */
+	if (!target && drbd_other_target(pd))
+		new->resync_susp_other_c = true;
+	if (!admitted)
+		new->resync_susp_max_parallel = true;
+	if (drbd_state_resync_suspended(&st->s, d, c, DRBD_NEW))
+		new->repl = target ? DRBD_R_PAUSED_SYNC_T :
+				     DRBD_R_PAUSED_SYNC_S;
 }
 
 /*
@@ -473,7 +473,7 @@ static bool drbd_use_csums(struct drbd_peer_device *pd)
 		st->s.dev[d].old.crashed_primary || sp->old.reconcile_running);
 }
 
-/* See drbd_in_sync_repeat(). */
+/* See drbd_got_peers_in_sync(). */
 static void drbd_clear_was_source(struct drbd_device *dev)
 {
 	struct drbd_connection *conn;
@@ -492,7 +492,7 @@ static void drbd_clear_was_source(struct drbd_device *dev)
 }
 
 /* Set up the target side, once the replication state has changed. */
-static void drbd_resync_init_target(struct drbd_peer_device *pd, u32 flags)
+static void drbd_resync_init_target(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
@@ -506,8 +506,6 @@ static void drbd_resync_init_target(struct drbd_peer_device *pd, u32 flags)
 	drbd_clear_was_source(dev);
 	/* A late peer ack would set bits on the source that we have synced. */
 	drbd_send_peer_ack(dev->res);
-	r->unstable |= !!(flags & DRBD_START_UNSTABLE);
-	r->crashed_source = flags & DRBD_START_NOTE_CRASHED;
 	r->csums = drbd_use_csums(pd);
 	r->start_uuid = dev->uuids.current_uuid;
 	if (!pd->uuids_valid)
@@ -532,26 +530,20 @@ static void drbd_resync_log_start(struct drbd_peer_device *pd, bool target)
 		  bits << (pd->dev->bm.layout.shift - 10), bits);
 }
 
-static enum drbd_resync_start_step
-drbd_resync_start_next_step(struct drbd_peer_device *pd)
+/*
+ * Has the start become pointless? Without a bitmap exchange, the target does
+ * not wait for its source, which serves it anyway. It may thus have finished.
+ */
+static bool drbd_resync_start_obsolete(struct drbd_peer_device *pd)
 {
-	struct drbd_resource *res = pd->dev->res;
-	struct drbd_resync *r = &pd->resync;
-	struct drbd_state_pd *sp = drbd_pd_state(pd);
-	const struct drbd_resync_starting at = {
-		.target = r->start_target,
-		.repl = drbd_resync_repl(pd),
-		.helper_done = r->helper_done,
-		.state_busy = res->cluster.tp.state != DRBD_TWOPC_IDLE &&
-			      !drbd_conn_is_84(pd->conn),
-		.over = r->remember,
-		.no_disk = !sp || sp->old.disk < DRBD_D_INCONSISTENT ||
-			   drbd_req_disk(pd->dev) < DRBD_D_INCONSISTENT,
-	};
+	enum drbd_repl repl = drbd_resync_repl(pd);
+	const struct drbd_resync *r = &pd->resync;
 
-	lockdep_assert_held(&pd->dev->res->st.lock);
-
-	return r->overtaken ? DRBD_START_IGNORE : drbd_resync_start_step(&at);
+	return r->overtaken || repl < DRBD_R_ESTABLISHED ||
+	       drbd_repl_in_resync(repl) ||
+	       drbd_pd_state(pd)->old.disk < DRBD_D_INCONSISTENT ||
+	       drbd_req_disk(pd->dev) < DRBD_D_INCONSISTENT ||
+	       (!r->start_target && repl == DRBD_R_ESTABLISHED && r->remember);
 }
 
 /*
@@ -588,13 +580,12 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
-	struct drbd_state_pd *sp;
-	struct drbd_change chg;
-	bool finished = false;
-	enum drbd_rv rv;
-	u32 flags = 0;
 	bool source_84 = !target && drbd_conn_is_84(pd->conn);
 	bool admitted = drbd_resync_admitted(dev);
+	bool first, unstable, crashed, finished;
+	struct drbd_resync *r = &pd->resync;
+	struct drbd_change chg;
+	enum drbd_rv rv;
 
 	/* A resync that depends on another device must start paused. */
 	if (READ_ONCE(dev->disk_conf.resync_after) != DRBD_NO_MINOR)
@@ -604,22 +595,20 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "start-resync";
 	/* As source, we may have served the whole resync in the meantime. */
-	if (drbd_resync_start_next_step(pd) == DRBD_START_IGNORE ||
+	if (drbd_resync_start_obsolete(pd) ||
 	    (target && drbd_pd_repl(pd) == DRBD_R_ESTABLISHED &&
 	     !drbd_resync_check_grow_source(pd))) {
 		drbd_change_cancel(&chg);
 		return;
 	}
-	sp = drbd_pd_state(pd);
-	sp->new.repl = drbd_resync_initial_state(pd, target, admitted, &flags);
-	/* Otherwise it would not stay paused. */
-	if (!target && drbd_other_target(pd))
-		sp->new.resync_susp_other_c = true;
-	if (!admitted)
-		sp->new.resync_susp_max_parallel = true;
+	first = target && !drbd_other_target(pd);
+	unstable = target && !drbd_source_is_stable(pd);
+	crashed = target && pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY;
+	finished = !target && r->remember;
+	drbd_resync_propose_start(pd, target, admitted);
 	if (source_84) {
 		/* It will not report that, not even if the resync is paused. */
-		sp->new.disk = DRBD_D_INCONSISTENT;
+		drbd_pd_state(pd)->new.disk = DRBD_D_INCONSISTENT;
 		drbd_sync_uuid_queue(pd);
 	}
 	rv = drbd_change_end(&chg);
@@ -629,16 +618,16 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 		return;
 	}
 	spin_lock_irq(&st->lock);
-	if (flags & DRBD_START_CLEAR_STABLE)
+	if (first)
 		dev->resync_stable = false;
-	sp = drbd_pd_state(pd);
-	if (sp && drbd_repl_is_target(sp->old.repl))
-		drbd_resync_init_target(pd, flags);
-	if (sp && drbd_repl_is_source(sp->old.repl) &&
-	    flags & DRBD_START_FINISH) {
-		finished = true;
-		pd->resync.remember = false;
+	if (drbd_repl_is_target(drbd_pd_repl(pd))) {
+		r->unstable |= unstable;
+		r->crashed_source = crashed;
+		drbd_resync_init_target(pd);
 	}
+	finished = finished && drbd_repl_is_source(drbd_pd_repl(pd));
+	if (finished)
+		r->remember = false;
 	spin_unlock_irq(&st->lock);
 	drbd_md_sync(dev);
 	drbd_resync_log_start(pd, target);
@@ -693,12 +682,9 @@ void drbd_resync_start_direct(struct drbd_peer_device *pd, bool target,
 }
 
 /* Must a resync without a bitmap exchange (Ahead/Behind, resize) wait? */
-static bool drbd_resync_start_must_wait(struct drbd_peer_device *pd,
-					enum drbd_repl repl)
+static bool drbd_resync_start_must_wait(struct drbd_peer_device *pd)
 {
 	const struct drbd_resync *r = &pd->resync;
-
-	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	/* The source may be waiting for a resync that depends on our disk. */
 	if (r->start_target && drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE &&
@@ -707,48 +693,44 @@ static bool drbd_resync_start_must_wait(struct drbd_peer_device *pd,
 	/* A peer that has already started need not wait for us. */
 	return r->start_direct &&
 	       (time_before(jiffies, r->start_due) || r->outstanding ||
-		(repl == DRBD_R_AHEAD && (r->requests || pd->in.unacked)));
+		(drbd_pd_repl(pd) == DRBD_R_AHEAD &&
+		 (r->requests || pd->in.unacked)));
 }
 
-/* The next step of the start; reschedules it if it has to wait. */
-static enum drbd_resync_start_step
-drbd_resync_start_due_step(struct drbd_peer_device *pd)
+/* Is the next step of the start due? Reschedules it if it has to wait. */
+static bool drbd_resync_start_due(struct drbd_peer_device *pd)
 {
-	enum drbd_resync_start_step step = drbd_resync_start_next_step(pd);
 	struct drbd_resync *r = &pd->resync;
+	bool ready = r->helper_done && !drbd_conn_is_84(pd->conn);
 
-	lockdep_assert_held(&pd->dev->res->st.lock);
-
-	if (step == DRBD_START_IGNORE)
-		return step;
+	if (drbd_resync_start_obsolete(pd))
+		return false;
 	/*
 	 * After a resize, replicate until the target is Inconsistent, or it
-	 * could take over without completed writes. Its P_STATE reruns the work.
+	 * could take over without completed writes. Its P_STATE reruns the
+	 * work.
 	 */
-	if (step != DRBD_START_HELPER && !r->start_target &&
+	if (ready && !r->start_target &&
 	    drbd_pd_repl(pd) == DRBD_R_ESTABLISHED &&
-	    !drbd_conn_is_84(pd->conn) && !drbd_repl_is_target(pd->last_conn)) {
+	    !drbd_repl_is_target(pd->last_conn)) {
 		r->todo |= DRBD_RESYNC_START;
-		return DRBD_START_LATER;
+		return false;
 	}
-	if (drbd_resync_start_must_wait(pd, drbd_pd_repl(pd))) {
-		r->todo |= DRBD_RESYNC_START;
+	if (drbd_resync_start_must_wait(pd))
 		drbd_resync_kick(pd, POSTPONE_MS);
-		return DRBD_START_LATER;
-	}
-	if (step == DRBD_START_LATER) {
-		r->todo |= DRBD_RESYNC_START;
-		drbd_resync_kick(pd, DRBD_RESYNC_START_BUSY_MS);
-	}
-	return step;
+	else if (ready && pd->dev->res->cluster.tp.state != DRBD_TWOPC_IDLE)
+		drbd_resync_kick(pd, START_BUSY_MS);
+	else
+		return true;
+	r->todo |= DRBD_RESYNC_START;
+	return false;
 }
 
 /* Start the resync, once the bitmap is complete. Runs in the resync work. */
 void drbd_resync_begin(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
-	enum drbd_resync_start_step step;
-	bool target;
+	bool go, helper, target;
 
 	if (drbd_conn_is_84(pd->conn) && READ_ONCE(pd->resync.start_target)) {
 		drbd_sync_uuid_await(pd);
@@ -757,20 +739,18 @@ void drbd_resync_begin(struct drbd_peer_device *pd)
 	}
 	do {
 		spin_lock_irq(&st->lock);
-		step = drbd_resync_start_due_step(pd);
+		go = drbd_resync_start_due(pd);
 		target = pd->resync.start_target;
-		if (step == DRBD_START_HELPER)
-			pd->resync.helper_done = true;
+		helper = go && !pd->resync.helper_done;
+		pd->resync.helper_done |= helper;
 		spin_unlock_irq(&st->lock);
-		if (step == DRBD_START_HELPER &&
-		    !drbd_before_resync_helper(pd, target))
+		if (helper && !drbd_before_resync_helper(pd, target))
 			return;
-	} while (step == DRBD_START_HELPER);
+	} while (helper);
 	/* Don't give up an UpToDate disk for a source that has died since. */
-	if (step == DRBD_START_GO && target &&
-	    drbd_peer_repl(pd) == DRBD_R_ESTABLISHED)
+	if (go && target && drbd_peer_repl(pd) == DRBD_R_ESTABLISHED)
 		drbd_ping_peer(pd->conn);
-	if (step == DRBD_START_GO && drbd_get_ldev(pd->dev)) {
+	if (go && drbd_get_ldev(pd->dev)) {
 		drbd_resync_start_state_change(pd, target);
 		drbd_put_ldev(pd->dev);
 	}
@@ -793,11 +773,10 @@ void drbd_resync_begin(struct drbd_peer_device *pd)
  * change in the meantime triggers another evaluation.
  */
 
-/* A snapshot of all devices, each referenced, and their peers' node ids. */
+/* A snapshot of all devices, each referenced */
 struct drbd_order_table {
 	struct drbd_order_device *devices;
 	struct drbd_order_peer *peers;
-	s8 *nodes;
 	struct drbd_device **devs;
 	u32 nr;
 	u32 max;
@@ -841,22 +820,20 @@ static void drbd_resync_order_add_device(struct drbd_order_table *t,
 	int d;
 
 	to->minor = dev->minor;
-	to->resource = hash32_ptr(dev->res);
+	to->resource = (unsigned long)dev->res;
 	to->after = DRBD_NO_MINOR;
 	to->peers = &t->peers[t->nr * DRBD_NODES];
-	to->nr_peers = 0;
 	spin_lock_irq(&st->lock);
 	d = drbd_states_dev(st, dev->volume);
 	to->has_disk = d >= 0 && st->s.dev[d].old.disk > DRBD_D_FAILED;
 	if (to->has_disk)
 		to->after = dev->disk_conf.resync_after;
-	for (c = 0; d >= 0 && c < st->s.nconn && c < DRBD_NODES; c++) {
+	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
 		const struct drbd_pd_vals *v =
 			&drbd_state_pd(&st->s, d, c)->old;
-		struct drbd_order_peer *peer = &to->peers[to->nr_peers];
+		struct drbd_order_peer *peer = &to->peers[to->nr_peers++];
 
-		t->nodes[t->nr * DRBD_NODES + to->nr_peers++] =
-			st->s.conn[c].node_id;
+		peer->node_id = st->s.conn[c].node_id;
 		peer->repl = v->repl;
 		peer->pause = drbd_pause_reasons(v);
 	}
@@ -877,8 +854,7 @@ static void drbd_resync_order_set_pause(const struct drbd_order_table *t, u32 i)
 	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
 	chg.cause = "resync-after";
 	for (p = 0; p < order->nr_peers; p++) {
-		sp = drbd_states_pd(st, t->nodes[i * DRBD_NODES + p],
-				    dev->volume);
+		sp = drbd_states_pd(st, order->peers[p].node_id, dev->volume);
 		if (!sp)
 			continue;
 		sp->new.resync_susp_dependency =
@@ -906,7 +882,6 @@ static void drbd_resync_order_snapshot(struct drbd_order_table *t)
 		kvcalloc(t->max, sizeof(*t->devices), GFP_NOIO | __GFP_NOFAIL);
 	t->peers = kvcalloc(t->max, DRBD_NODES * sizeof(*t->peers),
 			    GFP_NOIO | __GFP_NOFAIL);
-	t->nodes = kvcalloc(t->max, DRBD_NODES, GFP_NOIO | __GFP_NOFAIL);
 	t->devs = kvcalloc(t->max, sizeof(*t->devs), GFP_NOIO | __GFP_NOFAIL);
 	for (minor = 0; (dev = drbd_minor_find_from(&minor)); minor++) {
 		if (t->nr < t->max && !READ_ONCE(dev->unregistered))
@@ -922,7 +897,6 @@ static void drbd_resync_order_free(struct drbd_order_table *t)
 	for (i = 0; i < t->nr; i++)
 		drbd_device_put(t->devs[i]);
 	kvfree(t->devs);
-	kvfree(t->nodes);
 	kvfree(t->peers);
 	kvfree(t->devices);
 }
@@ -964,16 +938,11 @@ int drbd_resync_after_begin(struct drbd_device *dev, s32 after)
 	drbd_resync_order_snapshot(&t);
 	err = drbd_resync_after_check(t.devices, t.nr, dev->minor, after);
 	drbd_resync_order_free(&t);
-	if (err)
-		mutex_unlock(&resync_order_mutex);
-	switch (err) {
-	case 0:
+	if (!err)
 		return DRBD_NO_ERROR;
-	case -ELOOP:
-		return DRBD_ERR_RESYNC_AFTER_CYCLE;
-	default:
-		return DRBD_ERR_RESYNC_AFTER;
-	}
+	mutex_unlock(&resync_order_mutex);
+	return err == -ELOOP ? DRBD_ERR_RESYNC_AFTER_CYCLE :
+			       DRBD_ERR_RESYNC_AFTER;
 }
 
 void drbd_resync_after_end(void)
@@ -991,8 +960,7 @@ void drbd_resync_after_update(bool pause)
 		return;
 	mutex_lock(&resync_order_mutex);
 	drbd_resync_order_snapshot(&t);
-	changed = pause ? drbd_resync_after_pause(t.devices, t.nr) :
-			  drbd_resync_after_resume(t.devices, t.nr);
+	changed = drbd_resync_after_apply(t.devices, t.nr, pause);
 	changed += drbd_resync_parallel(t.devices, t.nr,
 					READ_ONCE(max_parallel_resyncs));
 	for (i = 0; changed && i < t.nr; i++)

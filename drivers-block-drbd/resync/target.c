@@ -65,7 +65,7 @@ static int drbd_rs_send_request(struct drbd_connection *conn,
 	spin_lock_irq(&res->st.lock);
 	go = !cancel && rs->r.state == DRBD_RS_SENT;
 	if (go && dagtags)
-		known = drbd_rs_take_dagtag(rs->pd, &rs->want);
+		known = drbd_rs_take_dagtag(rs);
 	body.block = drbd_rs_wire_block(rs);
 	memcpy(digest, rs->digest, digest_size);
 	if (digest_size)
@@ -269,8 +269,8 @@ void drbd_rs_account_reply(struct drbd_rs *rs)
 {
 	struct drbd_peer_device *pd = rs->pd;
 	struct drbd_resync *r = &pd->resync;
-	struct drbd_resync_early_input early;
-	u32 version = pd->conn->link.version;
+	u32 max_kib = drbd_protocol_max_bio(pd->conn->link.version) >> 10;
+	u32 rate;
 	int delay;
 
 	lockdep_assert_held(&rs->pd->dev->res->st.lock);
@@ -286,18 +286,14 @@ void drbd_rs_account_reply(struct drbd_rs *rs)
 	}
 	if (r->in_flight)
 		return;
-	early = (struct drbd_resync_early_input) {
-		.target = rs->iv.st.kind == DRBD_INTERVAL_RESYNC_WRITE,
-		.unsuccessful = r->unsuccessful,
-		.answered = r->answered,
-		.in_flight = r->in_flight,
-		.elapsed = jiffies - r->tick_jiffies,
-		.hz = HZ,
-		.c_max_rate = READ_ONCE(pd->conf.c_max_rate),
-		.max_bio_size = drbd_protocol_max_bio(version) >> 10,
-		.fixed_rate = pd->conf.c_plan_ahead ? 0 : pd->conf.resync_rate,
-	};
-	delay = drbd_resync_early_tick(&early);
+	/* Each tick requests a tenth of a fixed rate, so that limits too. */
+	rate = READ_ONCE(pd->conf.c_max_rate);
+	if (!pd->conf.c_plan_ahead)
+		rate = min_not_zero(rate, pd->conf.resync_rate);
+	if (r->unsuccessful && rs->iv.st.kind == DRBD_INTERVAL_RESYNC_WRITE)
+		return;
+	delay = drbd_resync_early_tick(r->answered, jiffies - r->tick_jiffies,
+				       HZ, rate, max_kib);
 	if (delay >= 0)
 		drbd_rs_schedule(pd, jiffies_to_msecs(delay));
 }
@@ -695,21 +691,21 @@ static bool drbd_resync_pass_continue(struct drbd_peer_device *pd, bool ahead)
 	struct drbd_resource *res = pd->dev->res;
 	struct drbd_resync *r = &pd->resync;
 	enum drbd_resync_pass_end end;
+	u64 weight;
 
 	spin_lock_irq(&res->st.lock);
-	r->pass.bits_ahead = ahead;
-	r->pass.flushing = drbd_flush_pending(&res->flush);
-	r->pass.outstanding = r->outstanding;
-	r->pass.all_mirror = drbd_all_peers_replicate(pd->dev);
-	r->pass.failed = r->progress.failed;
-	r->pass.weight = drbd_volume_out_of_sync(pd->dev, pd->conn->node_id);
-	end = drbd_resync_pass_end(&r->pass);
+	weight = drbd_volume_out_of_sync(pd->dev, pd->conn->node_id);
+	if (ahead || r->outstanding || drbd_flush_pending(&res->flush)) {
+		spin_unlock_irq(&res->st.lock);
+		return true;
+	}
+	end = drbd_resync_pass_end(drbd_all_peers_replicate(pd->dev),
+				   r->progress.failed, weight, r->last_weight);
+	r->last_weight = weight;
 	if (end == DRBD_PASS_MIRROR && !drbd_sources_have_started(pd))
 		end = DRBD_PASS_AGAIN;
 	spin_unlock_irq(&res->st.lock);
 	switch (end) {
-	case DRBD_PASS_CONTINUE:
-		return true;
 	case DRBD_PASS_AGAIN:
 		r->scan.cursor = 0;
 		return true;
@@ -719,10 +715,10 @@ static bool drbd_resync_pass_continue(struct drbd_peer_device *pd, bool ahead)
 			if (drbd_all_peers_replicate(pd->dev))
 				drbd_rs_schedule_if_idle(pd);
 		}
-		return false;
+		break;
 	case DRBD_PASS_FINISHED:
 		drbd_resync_finish_target(pd);
-		return false;
+		break;
 	}
 	return false;
 }
@@ -799,46 +795,25 @@ static void drbd_resync_init_scan(struct drbd_peer_device *pd)
 		bdev_discard_granularity(drbd_data_bdev(pd->dev->backing));
 }
 
-static void drbd_resync_get_options(struct drbd_peer_device *pd,
-				    struct drbd_resync_options *options)
-{
-	const struct drbd_peer_device_conf *conf = &pd->conf;
-
-	*options = (struct drbd_resync_options) {
-		.resync_rate = conf->resync_rate,
-		.c_plan_ahead = conf->c_plan_ahead,
-		.c_delay_target = conf->c_delay_target,
-		.c_fill_target = conf->c_fill_target,
-		.c_max_rate = conf->c_max_rate,
-		.c_min_rate = conf->c_min_rate,
-		.max_buffers = pd->conn->conf.max_buffers,
-	};
-}
-
 /* Run the controller. Returns the number of bits to request in this tick. */
 u32 drbd_resync_controller_step(struct drbd_peer_device *pd)
 {
 	struct drbd_resync *r = &pd->resync;
-	const struct drbd_resync_limits limits = {
-		.page_size = PAGE_SIZE,
+	struct drbd_resync_input input = {
 		.own_shift = pd->dev->bm.layout.shift,
 		.peer_shift = drbd_peer_bm_shift(pd),
 	};
-	struct drbd_resync_options options;
 	struct drbd_resync_budget budget;
-	struct drbd_resync_input input;
 	u64 now = ktime_get_ns();
 
 	spin_lock_irq(&pd->dev->res->st.lock);
-	drbd_resync_get_options(pd, &options);
-	if (r->plan.nr != options.c_plan_ahead)
-		drbd_resync_plan_reset(&r->plan, options.c_plan_ahead);
-	input = (struct drbd_resync_input) {
-		.answered = r->answered,
-		.in_flight = r->in_flight,
-		.elapsed = now - r->tick,
-	};
-	drbd_resync_tick_budget(&r->plan, &options, &input, &limits, &budget);
+	if (r->plan.nr != pd->conf.c_plan_ahead)
+		drbd_resync_plan_reset(&r->plan, pd->conf.c_plan_ahead);
+	input.answered = r->answered;
+	input.in_flight = r->in_flight;
+	input.elapsed = now - r->tick;
+	input.max_in_flight = (u64)pd->conn->conf.max_buffers * PAGE_SECTORS;
+	drbd_resync_tick_budget(&r->plan, &pd->conf, &input, &budget);
 	r->answered = 0;
 	r->tick = now;
 	r->tick_jiffies = jiffies;
@@ -866,11 +841,10 @@ static void drbd_resync_request_blocks(struct drbd_peer_device *pd, u32 blocks,
 
 	drbd_resync_tick_start(&tick, blocks, &r->scan);
 	while (drbd_resync_next_range(&r->scan, &tick,
-				      drbd_rs_check_throttle(pd),
-				      &range) == DRBD_RESYNC_REQUEST) {
+				      drbd_rs_check_throttle(pd), &range)) {
 		if (drbd_rs_make_request(pd, &range))
 			continue;
-		drbd_resync_undo_range(&r->scan, &tick, &range);
+		r->scan.cursor = range.bit;
 		cut_short = true;
 		break;
 	}
@@ -903,9 +877,7 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 {
 	struct drbd_resync *r = &pd->resync;
 	struct drbd_transport_stats stats;
-	struct drbd_resync_ready ready;
-	enum drbd_resync_tick_action now;
-	bool wait, ahead, refused;
+	bool wait, ahead, refused, skip, drain, unsuccessful;
 	u32 blocks;
 	u64 next;
 
@@ -924,14 +896,15 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	if (r->restart || refused)
 		r->scan.cursor = 0;
 	r->restart = false;
-	ready = (struct drbd_resync_ready) {
-		.has_disk = drbd_req_disk(pd->dev) >= DRBD_D_INCONSISTENT,
-		.source_ahead = r->stop,
-		.send_buffer_full =
-			stats.send_buffer_used > stats.send_buffer_size / 2,
-		.unsuccessful = r->unsuccessful,
-		.outstanding = r->outstanding,
-	};
+	skip = r->stop || drbd_req_disk(pd->dev) < DRBD_D_INCONSISTENT ||
+	       stats.send_buffer_used > stats.send_buffer_size / 2;
+	/*
+	 * After a cancelled request, wait for those in flight. The source
+	 * cancels requests that conflict with writes, and would cancel an
+	 * immediate retry too.
+	 */
+	unsuccessful = r->unsuccessful;
+	drain = !skip && unsuccessful && r->outstanding;
 	r->tick_due = jiffies + msecs_to_jiffies(DRBD_RESYNC_TICK_MS);
 	drbd_resync_kick(pd, DRBD_RESYNC_TICK_MS);
 	wait = drbd_full_sync_starting(pd->dev);
@@ -942,19 +915,18 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	ahead = next != DRBD_BM_NONE;
 	/* Don't search the same clean area in each tick. */
 	r->scan.cursor = ahead ? next : pd->dev->bm.layout.bits;
-	now = drbd_resync_ready(&ready);
-	if (!ahead || now == DRBD_RESYNC_DRAIN)
+	if (!ahead || drain)
 		drbd_rs_discard_all(pd);
 	else
 		drbd_rs_discard_old(pd);
-	if (!drbd_resync_pass_continue(pd, ahead) || now != DRBD_RESYNC_GO ||
+	if (!drbd_resync_pass_continue(pd, ahead) || skip || drain ||
 	    drbd_rs_backlogged(pd))
 		return;
 	WRITE_ONCE(r->unsuccessful, false);
 	blocks = drbd_resync_controller_step(pd);
 	if (blocks || r->scan.discard_granularity)
 		drbd_resync_request_blocks(pd, refused ? 1 : blocks,
-					   ready.unsuccessful);
+					   unsuccessful);
 }
 
 /* Request more blocks, or finish the resync. Runs in the resync work. */
@@ -1114,7 +1086,6 @@ static void drbd_rs_merge_up_to(struct drbd_peer_device *pd,
 			drbd_rs_discard_submit(r, first, &merge);
 			merge.nr = 0;
 			break;
-		case DRBD_MERGE_KEEP:
 		case DRBD_MERGE_CONTINUE:
 			break;
 		}

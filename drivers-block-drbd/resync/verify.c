@@ -344,7 +344,7 @@ static void drbd_ov_read_after_dagtag(struct drbd_rs *rs)
 
 	lockdep_assert_held(&rs->pd->dev->res->st.lock);
 
-	if (drbd_rs_dagtag_waits(res, &rs->want)) {
+	if (drbd_rs_dagtag_waits(rs)) {
 		list_add_tail(&rs->parked, &res->parked);
 		return;
 	}
@@ -372,7 +372,7 @@ static int drbd_ov_send_block(struct drbd_connection *conn,
 	spin_lock_irq(&res->st.lock);
 	go = !cancel && !drbd_ov_request_ended(rs);
 	if (go && conn->link.features & DRBD_FF_RESYNC_DAGTAG)
-		known = drbd_rs_take_dagtag(rs->pd, &rs->want);
+		known = drbd_rs_take_dagtag(rs);
 	body.block = drbd_rs_wire_block(rs);
 	spin_unlock_irq(&res->st.lock);
 	if (!known) {
@@ -473,20 +473,16 @@ static void drbd_ov_compare_digest(struct drbd_rs *rs, const u8 *digest,
 				   int size)
 {
 	struct drbd_peer_device *pd = rs->pd;
-	const u32 features = pd->conn->link.features;
-	const struct drbd_verify_compare c = {
-		.has_disk = drbd_req_disk(pd->dev) >= DRBD_D_INCONSISTENT,
-		.conflict = rs->iv.marked,
-		.dagtags = features & DRBD_FF_RESYNC_DAGTAG,
-		.al_active = !(features & DRBD_FF_RESYNC_DAGTAG) &&
-			     !drbd_conn_is_84(pd->conn) &&
-			     drbd_rs_extent_in_al(rs),
-		.read_failed = size < 0,
-		.digest_equal = size == rs->digest_size &&
-				!memcmp(digest, rs->digest, size),
-	};
+	bool al_active = !(pd->conn->link.features & DRBD_FF_RESYNC_DAGTAG) &&
+			 !drbd_conn_is_84(pd->conn) && drbd_rs_extent_in_al(rs);
 
-	drbd_ov_queue_result(rs, drbd_verify_compare(&c));
+	if (drbd_req_disk(pd->dev) < DRBD_D_INCONSISTENT || rs->iv.marked ||
+	    al_active)
+		drbd_ov_queue_result(rs, DRBD_VERIFY_SKIP);
+	else if (size == rs->digest_size && !memcmp(digest, rs->digest, size))
+		drbd_ov_queue_result(rs, DRBD_VERIFY_IN_SYNC);
+	else
+		drbd_ov_queue_result(rs, DRBD_VERIFY_OUT_OF_SYNC);
 }
 
 static int drbd_ov_unexpected_reply(struct drbd_peer_device *pd,
@@ -560,18 +556,24 @@ static void drbd_ov_cancel_request(struct drbd_rs *rs, u16 number)
 	drbd_ov_request_done(rs, DRBD_VERIFY_SKIP);
 }
 
-/* Cancel @rs and return true, unless it can be answered with a digest. */
+/*
+ * Cancel @rs and return true, unless it can be answered with a digest. Checked
+ * when the request arrives and again after reading the block.
+ */
 static bool drbd_ov_refuse_request(struct drbd_rs *rs, enum drbd_disk disk)
 {
-	enum drbd_verify_reply_type type =
-		drbd_verify_reply_type(disk, drbd_pd_repl(rs->pd),
-				       rs->iv.marked,
-				       rs->pd->conn->link.version);
+	u32 version = rs->pd->conn->link.version;
 
-	if (type == DRBD_VERIFY_REPLY_DIGEST)
+	if (disk >= DRBD_D_OUTDATED && drbd_pd_repl(rs->pd) == DRBD_R_AHEAD &&
+	    version >= DRBD_PROTO_CANCEL_AHEAD) {
+		drbd_ov_cancel_request(rs, DRBD_P_RS_CANCEL_AHEAD);
+		return true;
+	}
+	/* An 8.4 peer would never finish after a cancel. */
+	if (disk >= DRBD_D_OUTDATED &&
+	    (!rs->iv.marked || version < DRBD_PROTO_9_MIN))
 		return false;
-	drbd_ov_cancel_request(rs, type == DRBD_VERIFY_REPLY_AHEAD ?
-			       DRBD_P_RS_CANCEL_AHEAD : DRBD_P_RS_CANCEL);
+	drbd_ov_cancel_request(rs, DRBD_P_RS_CANCEL);
 	return true;
 }
 
@@ -613,7 +615,8 @@ static int drbd_ov_got_request(struct drbd_peer_device *pd,
 	struct drbd_rs *rs;
 
 	drbd_volume_wait_size(pd, b->sector, b->blksize);
-	if (drbd_rs_source_check(b->sector, b->blksize,
+	if (b->blksize > DRBD_RESYNC_MAX_SIZE ||
+	    !drbd_rs_range_valid(b->sector, b->blksize,
 				 get_capacity(dev->disk))) {
 		drbd_err(pd,
 			 "%s: sector %llu, %u bytes: outside of the volume\n",

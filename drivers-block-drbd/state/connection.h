@@ -314,8 +314,7 @@ struct drbd_resync {
 	struct drbd_resync_plan plan; /* controller state; owned by @work */
 	/* the target's position in the bitmap; owned by @work */
 	struct drbd_resync_scan scan;
-	/* the target's passes over the bitmap; owned by @work */
-	struct drbd_resync_pass pass;
+	u64 last_weight; /* bits set after the last pass, or at the start */
 	bool restart;		/* restart the scan at the first bit */
 	/* ranges reported in P_PEERS_IN_SYNC so far */
 	struct drbd_in_sync_walk walk;

@@ -111,7 +111,6 @@ struct drbd_progress_mark {
 struct drbd_progress {
 	u64 total; /* blocks to do; grows if blocks go out of sync meanwhile */
 	u64 failed;		/* blocks that could not be read or written */
-	u64 same_csum;		/* blocks found equal by checksum */
 	u64 start;
 	u64 paused;		/* total time of the completed pauses */
 	u64 pause_start;	/* start of the current pause */
@@ -119,18 +118,6 @@ struct drbd_progress {
 	u8 last;		/* index of the newest mark */
 	/* ring of samples */
 	struct drbd_progress_mark marks[DRBD_PROGRESS_MARKS];
-};
-
-/* State of the sync target's pass over its bitmap */
-struct drbd_resync_pass {
-	bool bits_ahead;	/* bits are set at or after the cursor */
-	bool flushing;		/* drbd_flush_pending() */
-	bool outstanding; /* requests are unanswered or still being written */
-	bool all_mirror;	/* all peers replicate writes to this node */
-	u64 failed;		/* blocks that failed */
-	u64 weight;		/* number of bits that are set */
-	/* @weight at the end of the previous pass, or at the start */
-	u64 last_weight;
 };
 
 /* Maximum of c-plan-ahead, in ticks */

@@ -76,7 +76,7 @@ static void model_plain(const struct drbd_bm_xfer *xfer, const u8 *body, unsigne
 
 static void check_fault(const struct drbd_bm_fault *fault)
 {
-	CHECK(fault->kind != DRBD_BM_FAULT_NONE && *drbd_bm_fault_text(fault->kind));
+	CHECK(fault->text && *fault->text);
 }
 
 static bool receive(struct drbd_bm_xfer *xfer, struct drbd_bitmap *bm, int slot, bool rle, const u8 *body, unsigned int size)
