@@ -15,6 +15,7 @@ struct target_row {
 	const char *name;
 	struct drbd_rs_target target;
 	struct { enum drbd_rs_event event; int actions; } steps[6];
+	bool overwritten;
 };
 
 #define GOT_IT (A(DEC_PENDING) | A(SET_ALL) | A(FORWARD_OOS) | A(RELOCK))
@@ -39,8 +40,8 @@ static const struct target_row targets[] = {
 		{ A(GOT_SAME), -EPROTO } } },
 	{ "equal, but overwritten since", { true, true, true, false, true }, {
 		{ A(START), A(READ) }, { A(READ_OK), A(LOCK) }, { A(FREE), A(SEND) },
-		{ A(OVERWRITTEN), 0 },
-		{ A(GOT_SAME), A(DEC_PENDING) | A(UNSUCCESSFUL) | A(RELEASE) } } },
+		{ A(GOT_SAME), A(DEC_PENDING) | A(UNSUCCESSFUL) | A(RELEASE) } },
+	  .overwritten = true },
 	{ "source cannot read", { false, true, true, false, true }, {
 		{ A(START), A(LOCK) }, { A(FREE), A(SEND) },
 		{ A(GOT_NEG), A(DEC_PENDING) | A(FAILED) | A(RELEASE) } } },
@@ -83,11 +84,11 @@ KUNIT_ARRAY_PARAM_DESC(target, targets, name);
 static void flow_target_test(struct kunit *test)
 {
 	const struct target_row *row = test->param_value;
-	struct drbd_rs_request req = { };
+	struct drbd_rs_request req = { .overwritten = row->overwritten };
 	int i;
 
 	for (i = 0; i < ARRAY_SIZE(row->steps); i++)
-		if (row->steps[i].actions || row->steps[i].event >= A(OVERWRITTEN))
+		if (row->steps[i].actions || row->steps[i].event == A(LOST))
 			KUNIT_EXPECT_EQ(test, drbd_rs_target_event(&req, row->steps[i].event,
 								   &row->target),
 					row->steps[i].actions);
@@ -154,9 +155,7 @@ struct read_row {
 
 static const struct read_row reads[] = {
 	{ "data", { NORMAL }, true, A(SEND) },
-	{ "thin, but data", { NORMAL, .thin = true }, true, A(SEND) },
-	{ "zeroes, not thin", { NORMAL, .zeroes = true }, true, A(SEND) },
-	{ "thin zeroes", { NORMAL, .thin = true, .zeroes = true }, true, A(SEND_ZEROES) },
+	{ "thin zeroes", { NORMAL, .zeroes = true }, true, A(SEND_ZEROES) },
 	{ "equal", { NORMAL, .digest_equal = true }, true,
 	  A(CLEAR) | A(SAME) | A(SEND_SAME) | A(RELEASE) },
 	{ "error", { NORMAL, .digest_equal = true }, false, A(SEND_NEG) | A(FAILED) | A(RELEASE) },
@@ -281,7 +280,7 @@ static void on_source(struct sim *sim, enum drbd_rs_event event)
 		.peer_disk = chance(sim, 5) ? DRBD_D_FAILED : DRBD_D_INCONSISTENT,
 		.connected = sim->connected, .dagtags = true,
 		.throttled = chance(sim, 20), .wait_dagtag = chance(sim, 20),
-		.digest_equal = sim->equal, .thin = true, .zeroes = chance(sim, 20),
+		.digest_equal = sim->equal, .zeroes = chance(sim, 20),
 	};
 	bool first = event == A(START);
 	int actions = first ? drbd_rs_source_accept(&sim->source, &source) :

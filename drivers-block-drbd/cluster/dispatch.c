@@ -17,6 +17,7 @@
 #include "../proto/header.h"
 #include "../proto/packet_table.h"
 #include "../resync/resync.h"
+#include "../resync/resync_io.h"
 #include "../resync/verify.h"
 #include "../state/log.h"
 #include "config.h"
@@ -361,27 +362,28 @@ static const struct drbd_data_handler data_handlers[DRBD_NR_HANDLERS] = {
 	[DRBD_P_DATA_REQUEST] = { drbd_peer_write_packet, DRBD_RX_IO },
 	[DRBD_P_DATA_REPLY] = { drbd_rx_data_reply, DRBD_RX_IO },
 
-	[DRBD_P_BITMAP] = { drbd_resync_packet, DRBD_RX_IO },
-	[DRBD_P_COMPRESSED_BITMAP] = { drbd_resync_packet, DRBD_RX_IO },
-	[DRBD_P_SYNC_UUID] = { drbd_resync_packet, DRBD_RX_IO },
-	[DRBD_P_RS_DATA_REQUEST] = { drbd_resync_packet, DRBD_RX_IO },
-	[DRBD_P_RS_DAGTAG_REQ] = { drbd_resync_packet, DRBD_RX_IO },
-	[DRBD_P_RS_THIN_REQ] = { drbd_resync_packet, DRBD_RX_IO },
-	[DRBD_P_RS_THIN_DAGTAG_REQ] = { drbd_resync_packet, DRBD_RX_IO },
-	[DRBD_P_CSUM_RS_REQUEST] = { drbd_resync_packet, DRBD_RX_IO },
-	[DRBD_P_RS_CSUM_DAGTAG_REQ] = { drbd_resync_packet, DRBD_RX_IO },
-	[DRBD_P_RS_DATA_REPLY] = { drbd_resync_packet, DRBD_RX_IO },
-	[DRBD_P_RS_DEALLOCATED] = { drbd_resync_packet, DRBD_RX_IO },
-	[DRBD_P_RS_DEALLOCATED_ID] = { drbd_resync_packet, DRBD_RX_IO },
-	[DRBD_P_OV_REQUEST] = { drbd_resync_packet, DRBD_RX_IO },
-	[DRBD_P_OV_DAGTAG_REQ] = { drbd_resync_packet, DRBD_RX_IO },
-	[DRBD_P_OV_REPLY] = { drbd_resync_packet, DRBD_RX_IO },
-	[DRBD_P_OV_DAGTAG_REPLY] = { drbd_resync_packet, DRBD_RX_IO },
-	[DRBD_P_ENABLE_REPLICATION] = { drbd_resync_packet, DRBD_RX_IO },
-	[DRBD_P_ENABLE_REPLICATION_NEXT] = { drbd_resync_packet,
+	[DRBD_P_BITMAP] = { drbd_receive_bitmap, DRBD_RX_IO },
+	[DRBD_P_COMPRESSED_BITMAP] = { drbd_receive_bitmap, DRBD_RX_IO },
+	[DRBD_P_SYNC_UUID] = { drbd_got_sync_uuid, DRBD_RX_IO },
+	[DRBD_P_RS_DATA_REQUEST] = { drbd_rs_got_request, DRBD_RX_IO },
+	[DRBD_P_RS_DAGTAG_REQ] = { drbd_rs_got_request, DRBD_RX_IO },
+	[DRBD_P_RS_THIN_REQ] = { drbd_rs_got_request, DRBD_RX_IO },
+	[DRBD_P_RS_THIN_DAGTAG_REQ] = { drbd_rs_got_request, DRBD_RX_IO },
+	[DRBD_P_CSUM_RS_REQUEST] = { drbd_rs_got_request, DRBD_RX_IO },
+	[DRBD_P_RS_CSUM_DAGTAG_REQ] = { drbd_rs_got_request, DRBD_RX_IO },
+	[DRBD_P_RS_DATA_REPLY] = { drbd_rs_got_data, DRBD_RX_IO },
+	[DRBD_P_RS_DEALLOCATED] = { drbd_rs_got_zeroes, DRBD_RX_IO },
+	[DRBD_P_RS_DEALLOCATED_ID] = { drbd_rs_got_zeroes, DRBD_RX_IO },
+	[DRBD_P_OV_REQUEST] = { drbd_ov_got_request, DRBD_RX_IO },
+	[DRBD_P_OV_DAGTAG_REQ] = { drbd_ov_got_request, DRBD_RX_IO },
+	[DRBD_P_OV_REPLY] = { drbd_ov_got_digest, DRBD_RX_IO },
+	[DRBD_P_OV_DAGTAG_REPLY] = { drbd_ov_got_digest, DRBD_RX_IO },
+	[DRBD_P_ENABLE_REPLICATION] = { drbd_got_enable_replication,
+					DRBD_RX_IO },
+	[DRBD_P_ENABLE_REPLICATION_NEXT] = { drbd_got_enable_replication,
 					     DRBD_RX_VOLUME | DRBD_RX_IO },
-	[DRBD_P_FLUSH_REQUESTS] = { drbd_resync_packet, DRBD_RX_IO },
-	[DRBD_P_FLUSH_REQUESTS_ACK] = { drbd_resync_packet, DRBD_RX_IO },
+	[DRBD_P_FLUSH_REQUESTS] = { drbd_got_flush_packet, DRBD_RX_IO },
+	[DRBD_P_FLUSH_REQUESTS_ACK] = { drbd_got_flush_packet, DRBD_RX_IO },
 };
 
 static const drbd_control_fn control_handlers[DRBD_NR_HANDLERS] = {

@@ -530,8 +530,10 @@ static void drbd_device_effect(struct drbd_device *dev,
 	case DRBD_DO_HELPER_QUORUM_LOST:
 		drbd_helper_call_async(dev->res, dev, NULL, "quorum-lost");
 		break;
+	case DRBD_DO_FLUSH_REQUESTS:
+		drbd_flush_send(dev->res);
+		break;
 	default:
-		drbd_resync_device_effect(dev, e);
 		break;
 	}
 }

@@ -26,21 +26,18 @@ static void drbd_repl_modify(struct drbd_resource *res,
 			     struct drbd_local_change *own, bool apply)
 {
 	const struct repl_change *to = own->arg;
-	struct drbd_state_pd *sp;
+	struct drbd_state_pd *sp = drbd_pd_state(to->pd);
 
-	sp = drbd_states_pd(&res->st, to->pd->conn->node_id,
-			    to->pd->dev->volume);
 	if (sp)
 		sp->new.repl = to->repl;
 }
 
 static bool drbd_peer_has_disk(struct drbd_peer_device *pd)
 {
-	struct drbd_states *st = &pd->dev->res->st;
 	struct drbd_state_pd *sp;
 
-	guard(spinlock_irq)(&st->lock);
-	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	sp = drbd_pd_state(pd);
 	return sp && sp->old.disk > DRBD_D_FAILED;
 }
 
@@ -240,9 +237,9 @@ static int drbd_invalidate_from_any_peer(struct drbd_cmd *cmd,
 					 struct drbd_device *dev, bool all)
 {
 	int rv = DRBD_SS_NEED_CONNECTION;
-	int one;
 	struct drbd_connection *conn;
 	struct drbd_peer_device *pd;
+	int one;
 
 	drbd_for_each_connection(dev->res, conn) {
 		pd = drbd_peer_device_find(conn, dev->volume);
@@ -317,7 +314,7 @@ static int drbd_invalidate_disconnected_peer(struct drbd_cmd *cmd,
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "invalidate-remote";
 	chg.verbose = true;
-	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	sp = drbd_pd_state(pd);
 	if (!sp || st->s.old.role != DRBD_ROLE_PRIMARY) {
 		drbd_change_cancel(&chg);
 		return DRBD_SS_NEED_CONNECTION;
@@ -358,7 +355,7 @@ int drbd_pause_sync(struct drbd_cmd *cmd, bool pause)
 
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = pause ? "pause-sync" : "resume-sync";
-	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	sp = drbd_pd_state(pd);
 	if (!sp || sp->old.resync_susp_user == pause) {
 		drbd_change_cancel(&chg);
 		return pause ? DRBD_ERR_PAUSE_IS_SET : DRBD_ERR_PAUSE_IS_CLEAR;

@@ -67,8 +67,15 @@ static noinline_for_stack bool drbd_source_lags(struct drbd_peer_device *pd)
 	return drbd_uuid_peer_lags(&env, pd->conn->node_id);
 }
 
+/* Are there writes that we still lack, or may lack? */
+static bool drbd_resync_writes_missing(struct drbd_peer_device *pd)
+{
+	return drbd_flush_pending(&pd->dev->res->flush) ||
+	       (!pd->resync.progress.failed &&
+		drbd_volume_out_of_sync(pd->dev, pd->conn->node_id));
+}
+
 static bool drbd_resync_compute_result(struct drbd_peer_device *pd,
-				       bool flushing,
 				       struct drbd_resync_finish_input *input,
 				       struct drbd_resync_result *result)
 {
@@ -94,7 +101,7 @@ static bool drbd_resync_compute_result(struct drbd_peer_device *pd,
 		.source_lags = drbd_source_lags(pd) || st->s.weak,
 		.has_uuids = pd->uuids_valid,
 		.protocol = pd->conn->link.version,
-		.flushing = flushing,
+		.flushing = drbd_resync_writes_missing(pd),
 		.primary = st->s.old.role == DRBD_ROLE_PRIMARY,
 	};
 	/* Use its latest report: another source may have updated it. */
@@ -225,16 +232,6 @@ static void drbd_resync_log_end(struct drbd_peer_device *pd,
 		drbd_err(pd, "%llu blocks failed\n", input->failed);
 }
 
-/* Are there writes that we still lack, or may lack? */
-static bool drbd_resync_writes_missing(struct drbd_peer_device *pd)
-{
-	lockdep_assert_held(&pd->dev->res->st.lock);
-
-	return drbd_flush_pending(&pd->dev->res->flush) ||
-	       (!pd->resync.progress.failed &&
-		drbd_volume_out_of_sync(pd->dev, pd->conn->node_id));
-}
-
 /* End the resync in a single state change. */
 static bool
 drbd_resync_finish_state_change(struct drbd_peer_device *pd, u64 outdated,
@@ -251,8 +248,7 @@ drbd_resync_finish_state_change(struct drbd_peer_device *pd, u64 outdated,
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "resync-finished";
 	/* P_OUT_OF_SYNC or a new UUID may have come during drbd_md_sync(). */
-	if (!drbd_resync_compute_result(pd, drbd_resync_writes_missing(pd),
-					input, &result) ||
+	if (!drbd_resync_compute_result(pd, input, &result) ||
 	    (result.flags & DRBD_FINISH_TAKE_UUIDS &&
 	     !drbd_uuid_equal(dev->uuids.current_uuid,
 			      pd->uuids.current_uuid))) {
@@ -302,11 +298,8 @@ drbd_resync_finish_state_change(struct drbd_peer_device *pd, u64 outdated,
 	return rv >= DRBD_SS_SUCCESS;
 }
 
-/*
- * A resync from another source that is about to start would keep the disk from
- * becoming UpToDate, and then run alone. Once it is paused, it ends with ours.
- */
-static bool drbd_other_resync_starting(struct drbd_device *dev)
+/* Is any peer device of @dev in the replication state @repl? */
+bool drbd_any_peer_in(struct drbd_device *dev, enum drbd_repl repl)
 {
 	struct drbd_states *st = &dev->res->st;
 	int d = drbd_states_dev(st, dev->volume);
@@ -315,7 +308,7 @@ static bool drbd_other_resync_starting(struct drbd_device *dev)
 	lockdep_assert_held(&st->lock);
 
 	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
-		if (drbd_state_pd(&st->s, d, c)->old.repl == DRBD_R_WF_BITMAP_T)
+		if (drbd_state_pd(&st->s, d, c)->old.repl == repl)
 			return true;
 	}
 	return false;
@@ -333,37 +326,19 @@ static bool drbd_resync_finish_prepare(struct drbd_peer_device *pd,
 
 	drbd_bitmap_write(dev);
 	spin_lock_irq(&st->lock);
-	go = drbd_resync_compute_result(pd, drbd_resync_writes_missing(pd),
-					&input, &result) &&
-	     input.target && !drbd_other_resync_starting(dev);
+	/*
+	 * A resync from another source that is about to start would keep the
+	 * disk from becoming UpToDate, and then run alone. Once it is paused,
+	 * it ends with ours.
+	 */
+	go = drbd_resync_compute_result(pd, &input, &result) &&
+	     input.target && !drbd_any_peer_in(dev, DRBD_R_WF_BITMAP_T);
 	if (go && result.flags & DRBD_FINISH_TAKE_UUIDS)
 		drbd_resync_adopt_uuids(pd, &result, found);
 	spin_unlock_irq(&st->lock);
 	if (go)
 		drbd_md_sync(dev);
 	return go;
-}
-
-/* Reconnect, so that the handshake reports the split brain. */
-static void drbd_resync_drop_split_brain_peers(struct drbd_resource *res,
-					       u64 nodes)
-{
-	struct drbd_connection *conn;
-
-	drbd_for_each_connection(res, conn) {
-		if (nodes & drbd_node_mask(conn->node_id))
-			drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
-	}
-}
-
-static void drbd_resync_report_last_range(struct drbd_peer_device *pd)
-{
-	struct drbd_in_sync_range range;
-
-	spin_lock_irq(&pd->dev->res->st.lock);
-	if (drbd_in_sync_end(&pd->resync.walk, &range))
-		drbd_in_sync_report(pd->dev, pd->conn->node_id, &range);
-	spin_unlock_irq(&pd->dev->res->st.lock);
 }
 
 /*
@@ -376,9 +351,14 @@ void drbd_resync_finish_target(struct drbd_peer_device *pd)
 	struct drbd_device *dev = pd->dev;
 	struct drbd_resync_finish_input input;
 	struct drbd_resync_findings found = {};
+	struct drbd_in_sync_range range;
+	struct drbd_connection *conn;
 
 	/* The ping below ensures that the source has processed this. */
-	drbd_resync_report_last_range(pd);
+	scoped_guard(spinlock_irq, &dev->res->st.lock) {
+		if (drbd_in_sync_end(&pd->resync.walk, &range))
+			drbd_in_sync_report(dev, pd->conn->node_id, &range);
+	}
 	flush_delayed_work(&dev->in_sync_work);
 	if (drbd_uuids_frozen(dev) || !drbd_ping_peer(pd->conn) ||
 	    drbd_uuids_frozen(dev))
@@ -391,7 +371,11 @@ void drbd_resync_finish_target(struct drbd_peer_device *pd)
 			return;
 	}
 	drbd_resync_log_end(pd, &input);
-	drbd_resync_drop_split_brain_peers(dev->res, found.split);
+	/* Reconnect, so that the handshake reports the split brain. */
+	drbd_for_each_connection(dev->res, conn) {
+		if (found.split & drbd_node_mask(conn->node_id))
+			drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+	}
 	drbd_bitmap_write(dev);
 	drbd_md_sync(dev);
 	drbd_helper_call_async(dev->res, dev, pd->conn, "after-resync-target");
@@ -433,22 +417,16 @@ bool drbd_verify_finish(struct drbd_peer_device *pd)
 static bool drbd_verify_peer_ended(struct drbd_peer_device *pd, u8 before,
 				   const struct drbd_wire_state *state)
 {
-	struct drbd_states *st = &pd->dev->res->st;
-	const struct drbd_state_pd *sp;
 	bool ended;
 
-	spin_lock_irq(&st->lock);
-	sp = drbd_pd_state(pd);
-	ended = sp && sp->old.repl == DRBD_R_VERIFY_T &&
-	       state->conn == DRBD_R_ESTABLISHED &&
-	       (before == DRBD_R_VERIFY_S || pd->resync.verify.running);
-	spin_unlock_irq(&st->lock);
+	spin_lock_irq(&pd->dev->res->st.lock);
+	ended = drbd_pd_repl(pd) == DRBD_R_VERIFY_T &&
+		state->conn == DRBD_R_ESTABLISHED &&
+		(before == DRBD_R_VERIFY_S || pd->resync.verify.running);
+	spin_unlock_irq(&pd->dev->res->st.lock);
 	if (!ended || !drbd_verify_finish(pd))
 		return false;
-	spin_lock_irq(&st->lock);
-	pd->resync.todo |= DRBD_RESYNC_VERIFIED;
-	drbd_resync_kick(pd, 0);
-	spin_unlock_irq(&st->lock);
+	drbd_resync_queue_task(pd, DRBD_RESYNC_VERIFIED);
 	return true;
 }
 
@@ -476,7 +454,7 @@ bool drbd_resync_peer_reports_end(struct drbd_peer_device *pd, u8 before,
 	sp = drbd_pd_state(pd);
 	if (sp &&
 	    (before == DRBD_R_STARTING_SYNC_T || before == DRBD_R_WF_BITMAP_T ||
-	     before == DRBD_R_SYNC_TARGET || before == DRBD_R_PAUSED_SYNC_T))
+	     drbd_repl_is_target(before)))
 		event = drbd_resync_target_reported(sp->old.repl, sp->old.disk,
 						    state->conn,
 						    r->start_direct &&
@@ -592,11 +570,11 @@ void drbd_flush_send(struct drbd_resource *res)
 }
 
 /* Handle P_FLUSH_REQUESTS or P_FLUSH_REQUESTS_ACK. */
-int drbd_got_flush_packet(struct drbd_connection *conn, struct drbd_packet *p)
+int drbd_got_flush_packet(struct drbd_connection *conn,
+			  struct drbd_peer_device *pd, struct drbd_packet *p)
 {
 	const struct drbd_wire_flush *flush = &p->body.flush;
 	struct drbd_resource *res = conn->res;
-	struct drbd_peer_device *pd;
 	unsigned long c, v;
 
 	guard(spinlock_irq)(&res->st.lock);

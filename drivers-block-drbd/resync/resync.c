@@ -119,16 +119,12 @@ void drbd_resync_write_bitmap(struct drbd_device *dev)
 
 static void drbd_source_send_bitmap(struct drbd_peer_device *pd)
 {
-	struct drbd_states *st = &pd->dev->res->st;
-	bool go;
-
-	spin_lock_irq(&st->lock);
-	go = drbd_resync_repl(pd) == DRBD_R_WF_BITMAP_S;
-	if (go)
+	scoped_guard(spinlock_irq, &pd->dev->res->st.lock) {
+		if (drbd_resync_repl(pd) != DRBD_R_WF_BITMAP_S)
+			return;
 		drbd_req_mark_in_flight(pd);
-	spin_unlock_irq(&st->lock);
-	if (go)
-		drbd_bitmap_send(pd);
+	}
+	drbd_bitmap_send(pd);
 }
 
 /*
@@ -307,12 +303,12 @@ static void drbd_resync_cancel_requests(struct drbd_peer_device *pd)
 	while ((rs = list_first_entry_or_null(&todo, struct drbd_rs, entry))) {
 		list_move_tail(&rs->entry, &r->targets);
 		if (!rs->over)
-			drbd_rs_target_lost(rs);
+			drbd_target_event(rs, DRBD_RS_LOST);
 	}
 	list_splice_init(&r->sources, &todo);
 	while ((rs = list_first_entry_or_null(&todo, struct drbd_rs, entry))) {
 		list_move_tail(&rs->entry, &r->sources);
-		drbd_rs_source_lost(rs);
+		drbd_source_event(rs, DRBD_RS_LOST);
 	}
 	drbd_rs_drop_finished(pd);
 }
@@ -362,7 +358,7 @@ void drbd_resync_down(struct drbd_connection *conn)
 	wake_up_all(&conn->wait);
 	spin_lock_irq(&st->lock);
 	drbd_flush_down(conn);
-	drbd_rs_dagtag_lost(conn->res, conn->node_id);
+	drbd_rs_unpark(conn->res, conn->node_id, true);
 	spin_unlock_irq(&st->lock);
 	drbd_for_each_peer_device(conn, pd)
 		drbd_resync_stop(pd);
@@ -466,7 +462,7 @@ static void drbd_resync_inherit_owed(struct drbd_peer_device *pd)
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
 	int node = pd->conn->node_id;
-	const struct drbd_state_pd *sp = drbd_states_pd(st, node, dev->volume);
+	const struct drbd_state_pd *sp = drbd_pd_state(pd);
 	u32 slot = drbd_bm_slot_mask(dev->uuids.slots[node].bitmap_index);
 	int c = drbd_states_conn(st, node);
 	enum drbd_node_role role = st->s.conn[c].new.peer_role;
@@ -534,17 +530,9 @@ void drbd_resync_effect(struct drbd_states *st, const struct drbd_effect *e)
 
 	lockdep_assert_held(&st->lock);
 
-	switch (e->kind) {
-	case DRBD_DO_FLUSH_ROUND:
-	case DRBD_DO_EXPECT_FLUSH:
-	case DRBD_DO_CANCEL_FLUSH_WAIT:
-		drbd_flush_effect(res, e);
-		break;
-	default:
-		if (pd)
-			drbd_resync_effect_atomic(pd, e);
-		break;
-	}
+	drbd_flush_effect(res, e);
+	if (pd)
+		drbd_resync_effect_atomic(pd, e);
 }
 
 /* Ask the peer to replicate writes to us, ahead of the P_STATE. */
@@ -557,36 +545,27 @@ static void drbd_send_enable_replication(struct drbd_peer_device *pd)
 				 pd->dev->volume, &body, NULL, 0);
 }
 
-static void drbd_resync_queue_task(struct drbd_peer_device *pd, u32 todo)
+void drbd_resync_queue_task(struct drbd_peer_device *pd, u32 todo)
 {
-	struct drbd_states *st = &pd->dev->res->st;
-
-	spin_lock_irq(&st->lock);
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
 	pd->resync.todo |= todo;
 	drbd_resync_kick(pd, 0);
-	spin_unlock_irq(&st->lock);
 }
 
 /* The peer has been told; start sending verify requests. */
 static void drbd_verify_start_requests(struct drbd_peer_device *pd)
 {
-	struct drbd_states *st = &pd->dev->res->st;
-
-	spin_lock_irq(&st->lock);
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
 	pd->resync.verify.asking = drbd_resync_repl(pd) == DRBD_R_VERIFY_S;
 	drbd_resync_kick(pd, 0);
-	spin_unlock_irq(&st->lock);
 }
 
 static void drbd_resync_drain(struct drbd_peer_device *pd)
 {
-	struct drbd_states *st = &pd->dev->res->st;
-
-	spin_lock_irq(&st->lock);
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
 	if (drbd_resync_repl(pd) != DRBD_R_SYNC_TARGET)
 		drbd_rs_cancel_waiting(pd);
 	drbd_resync_kick(pd, 0);
-	spin_unlock_irq(&st->lock);
 }
 
 /* Deferred resync effects for a peer device, in the state worker. */
@@ -697,14 +676,6 @@ void drbd_resync_both_up_to_date(struct drbd_device *dev, int node)
 	drbd_resync_kick(pd, 0);
 }
 
-/* Deferred resync effects for a device, in the state worker. */
-void drbd_resync_device_effect(struct drbd_device *dev,
-			       const struct drbd_effect *e)
-{
-	if (e->kind == DRBD_DO_FLUSH_REQUESTS)
-		drbd_flush_send(dev->res);
-}
-
 /*
  * Decide for a new connection whether we want the peer's writes while we are
  * Inconsistent. Both sides derive the same answer from what they exchange.
@@ -728,76 +699,28 @@ bool drbd_resync_negotiate_replication(struct drbd_peer_device *pd)
 	return enable;
 }
 
-static void drbd_got_enable_replication(struct drbd_peer_device *pd,
-					bool enable)
+/* Handle P_ENABLE_REPLICATION or P_ENABLE_REPLICATION_NEXT. */
+int drbd_got_enable_replication(struct drbd_connection *conn,
+				struct drbd_peer_device *pd,
+				struct drbd_packet *p)
 {
-	struct drbd_states *st = &pd->dev->res->st;
 	struct drbd_state_pd *sp;
 	struct drbd_change chg;
 
-	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	if (p->kind->number == DRBD_P_ENABLE_REPLICATION_NEXT) {
+		guard(spinlock_irq)(&conn->res->st.lock);
+		sp = drbd_pd_state(pd);
+		if (sp)
+			sp->replicate_next = p->body.enable;
+		return 0;
+	}
+	drbd_change_begin(&chg, &conn->res->st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "enable-replication";
 	sp = drbd_pd_state(pd);
 	if (sp)
-		drbd_state_want_replication(sp, enable);
+		drbd_state_want_replication(sp, p->body.enable);
 	drbd_change_end(&chg);
-}
-
-static void drbd_got_enable_replication_next(struct drbd_peer_device *pd,
-					     bool enable)
-{
-	struct drbd_states *st = &pd->dev->res->st;
-	struct drbd_state_pd *sp;
-
-	spin_lock_irq(&st->lock);
-	sp = drbd_pd_state(pd);
-	if (sp)
-		sp->replicate_next = enable;
-	spin_unlock_irq(&st->lock);
-}
-
-/*
- * Data stream dispatch, in the receiver. Returns -EOPNOTSUPP if the packet is
- * not handled here.
- */
-int drbd_resync_packet(struct drbd_connection *conn,
-		       struct drbd_peer_device *pd, struct drbd_packet *p)
-{
-	switch (p->kind->number) {
-	case DRBD_P_BITMAP:
-	case DRBD_P_COMPRESSED_BITMAP:
-		return drbd_receive_bitmap(pd, p);
-	case DRBD_P_SYNC_UUID:
-		return drbd_got_sync_uuid(pd, p->body.uuids.current_uuid);
-	case DRBD_P_RS_DATA_REQUEST:
-	case DRBD_P_RS_DAGTAG_REQ:
-	case DRBD_P_RS_THIN_REQ:
-	case DRBD_P_RS_THIN_DAGTAG_REQ:
-	case DRBD_P_CSUM_RS_REQUEST:
-	case DRBD_P_RS_CSUM_DAGTAG_REQ:
-		return drbd_rs_got_request(pd, p);
-	case DRBD_P_RS_DATA_REPLY:
-		return drbd_rs_got_data(pd, p);
-	case DRBD_P_RS_DEALLOCATED:
-	case DRBD_P_RS_DEALLOCATED_ID:
-		return drbd_rs_got_zeroes(pd, p);
-	case DRBD_P_OV_REQUEST:
-	case DRBD_P_OV_DAGTAG_REQ:
-	case DRBD_P_OV_REPLY:
-	case DRBD_P_OV_DAGTAG_REPLY:
-		return drbd_ov_packet(pd, p);
-	case DRBD_P_ENABLE_REPLICATION_NEXT:
-		drbd_got_enable_replication_next(pd, p->body.enable);
-		return 0;
-	case DRBD_P_ENABLE_REPLICATION:
-		drbd_got_enable_replication(pd, p->body.enable);
-		return 0;
-	case DRBD_P_FLUSH_REQUESTS:
-	case DRBD_P_FLUSH_REQUESTS_ACK:
-		return drbd_got_flush_packet(conn, p);
-	default:
-		return -EOPNOTSUPP;
-	}
+	return 0;
 }
 
 static int drbd_resync_dispatch_ack(struct drbd_peer_device *pd, u32 number,
@@ -843,26 +766,19 @@ static int drbd_resync_dispatch_ack(struct drbd_peer_device *pd, u32 number,
 int drbd_resync_control(struct drbd_connection *conn, u32 number, int volume,
 			const union drbd_wire_body *body)
 {
-	struct drbd_states *st = &conn->res->st;
 	struct drbd_peer_device *pd;
-	unsigned long irq;
-	int rv;
 
-	spin_lock_irqsave(&st->lock, irq);
+	guard(spinlock_irqsave)(&conn->res->st.lock);
 	pd = volume == DRBD_NO_VOLUME ? NULL :
 					xa_load(&conn->peer_devices, volume);
 	switch (number) {
 	case DRBD_P_FLUSH_FORWARD:
-		rv = drbd_got_flush_forward(conn, &body->flush);
-		break;
+		return drbd_got_flush_forward(conn, &body->flush);
 	case DRBD_P_PEERS_IN_SYNC:
-		rv = drbd_got_peers_in_sync(conn, volume, &body->in_sync);
-		break;
+		return drbd_got_peers_in_sync(conn, volume, &body->in_sync);
 	default:
-		rv = pd ? drbd_resync_dispatch_ack(pd, number, &body->block) :
-			  -EOPNOTSUPP;
-		break;
+		if (!pd)
+			return -EOPNOTSUPP;
+		return drbd_resync_dispatch_ack(pd, number, &body->block);
 	}
-	spin_unlock_irqrestore(&st->lock, irq);
-	return rv;
 }

@@ -45,29 +45,30 @@ void drbd_resync_effect(struct drbd_states *st, const struct drbd_effect *e);
 void drbd_resync_effect_deferred(struct drbd_peer_device *pd,
 				 const struct drbd_state_vector *snap,
 				 const struct drbd_effect *e);
-void drbd_resync_device_effect(struct drbd_device *dev,
-			       const struct drbd_effect *e);
 void drbd_resync_change_sent(struct drbd_resource *res,
 			     const struct drbd_state_vector *snap);
 void drbd_resync_both_up_to_date(struct drbd_device *dev, int node);
 bool drbd_resync_negotiate_replication(struct drbd_peer_device *pd);
 void drbd_resync_progress(struct drbd_peer_device *pd, u64 left);
 void drbd_resync_kick(struct drbd_peer_device *pd, unsigned int ms);
+void drbd_resync_queue_task(struct drbd_peer_device *pd, u32 todo);
 u64 drbd_resync_now_ms(void);
 enum drbd_repl drbd_resync_repl(struct drbd_peer_device *pd);
 u64 drbd_resync_bits_left(struct drbd_peer_device *pd);
 void drbd_resync_write_bitmap(struct drbd_device *dev);
 void drbd_resync_fill_stats(struct drbd_peer_device *pd,
 			    struct drbd_peer_device_state *to);
-int drbd_resync_packet(struct drbd_connection *conn,
-		       struct drbd_peer_device *pd, struct drbd_packet *p);
+int drbd_got_enable_replication(struct drbd_connection *conn,
+				struct drbd_peer_device *pd,
+				struct drbd_packet *p);
 int drbd_resync_control(struct drbd_connection *conn, u32 number, int volume,
 			const union drbd_wire_body *body);
 
 /* start.c */
 void drbd_wait_uuid_compare(struct drbd_peer_device *pd);
 void drbd_bitmap_send(struct drbd_peer_device *pd);
-int drbd_receive_bitmap(struct drbd_peer_device *pd, struct drbd_packet *p);
+int drbd_receive_bitmap(struct drbd_connection *conn,
+			struct drbd_peer_device *pd, struct drbd_packet *p);
 void drbd_resync_set_all_bits(struct drbd_peer_device *pd, bool target);
 void drbd_resync_begin(struct drbd_peer_device *pd);
 void drbd_resync_start_target(struct drbd_peer_device *pd);
@@ -81,6 +82,7 @@ void drbd_resync_after_update(bool pause);
 bool drbd_resync_admitted(struct drbd_device *dev);
 
 /* finish.c */
+bool drbd_any_peer_in(struct drbd_device *dev, enum drbd_repl repl);
 bool drbd_verify_finish(struct drbd_peer_device *pd);
 void drbd_resync_finish_target(struct drbd_peer_device *pd);
 int drbd_resync_finish_source(struct drbd_peer_device *pd);
@@ -92,7 +94,8 @@ bool drbd_flush_peer_reached(struct drbd_peer_device *pd,
 			     const struct drbd_uuid_env *env,
 			     unsigned long primaries);
 void drbd_flush_send(struct drbd_resource *res);
-int drbd_got_flush_packet(struct drbd_connection *conn, struct drbd_packet *p);
+int drbd_got_flush_packet(struct drbd_connection *conn,
+			  struct drbd_peer_device *pd, struct drbd_packet *p);
 void drbd_flush_down(struct drbd_connection *conn);
 void drbd_resync_forward_out_of_sync(struct drbd_peer_device *pd, u64 sector,
 				     u32 bytes);
@@ -107,7 +110,8 @@ void drbd_sync_uuid_create(struct drbd_peer_device *pd);
 void drbd_sync_uuid_queue(struct drbd_peer_device *pd);
 int drbd_sync_uuid_send(struct drbd_connection *conn, int volume);
 void drbd_sync_uuid_await(struct drbd_peer_device *pd);
-int drbd_got_sync_uuid(struct drbd_peer_device *pd, u64 uuid);
+int drbd_got_sync_uuid(struct drbd_connection *conn,
+		       struct drbd_peer_device *pd, struct drbd_packet *p);
 int drbd_resync_reported_84(struct drbd_peer_device *pd);
 void drbd_resync_poll_84(struct drbd_peer_device *pd);
 

@@ -156,9 +156,11 @@ static noinline_for_stack int drbd_sync_uuid_adopt(struct drbd_peer_device *pd,
  * Handle P_SYNC_UUID: start as the target. This runs in the receiver, so that
  * no write gets ahead of before-resync-target. An error drops the connection.
  */
-int drbd_got_sync_uuid(struct drbd_peer_device *pd, u64 uuid)
+int drbd_got_sync_uuid(struct drbd_connection *conn,
+		       struct drbd_peer_device *pd, struct drbd_packet *p)
 {
-	struct drbd_resource *res = pd->dev->res;
+	u64 uuid = p->body.uuids.current_uuid;
+	struct drbd_resource *res = conn->res;
 	int rv;
 
 	/* It can overtake the reply to our request for a full resync. */

@@ -20,6 +20,7 @@
 #include "../meta/metadata.h"
 #include "../net/payload.h"
 #include "../net/send.h"
+#include "../proto/packet_table.h"
 #include "../state/log.h"
 #include "rate_rules.h"
 #include "resync.h"
@@ -99,7 +100,10 @@ static struct list_head *drbd_rs_list(struct drbd_peer_device *pd,
 	}
 }
 
-/* Initialize @rs and add it to the list for @kind. @id is its block_id. */
+/*
+ * Initialize @rs and add it to the list for @kind. @id is its block_id, if the
+ * protocol has such ids for resync and verify.
+ */
 void drbd_rs_add(struct drbd_rs *rs, struct drbd_peer_device *pd,
 		 enum drbd_interval_kind kind, u64 sector, u32 bytes, u64 id)
 {
@@ -110,7 +114,7 @@ void drbd_rs_add(struct drbd_rs *rs, struct drbd_peer_device *pd,
 	rs->refs = 1;
 	drbd_interval_init(&rs->iv, sector, bytes, kind, pd->conn->node_id,
 			   NULL);
-	rs->iv.id = id;
+	rs->iv.id = drbd_wire_resync_id(pd->conn->link.version, id);
 	list_add_tail(&rs->entry, drbd_rs_list(pd, kind));
 	pd->resync.requests++;
 	pd->dev->requests++;
@@ -146,6 +150,13 @@ void drbd_rs_put(struct drbd_rs *rs)
 		wake_up_all(&dev->res->st.wait);
 }
 
+/* Take @rs off its list, and drop the reference of the list. */
+void drbd_rs_remove(struct drbd_rs *rs)
+{
+	list_del_init(&rs->entry);
+	drbd_rs_put(rs);
+}
+
 /* Look up the request that a packet refers to, under the state lock. */
 struct drbd_rs *drbd_rs_find(struct drbd_peer_device *pd,
 			     enum drbd_interval_kind kind, u64 sector,
@@ -154,6 +165,7 @@ struct drbd_rs *drbd_rs_find(struct drbd_peer_device *pd,
 	struct drbd_interval *iv = NULL;
 	struct drbd_rs *rs;
 
+	id = drbd_wire_resync_id(pd->conn->link.version, id);
 	while ((iv = drbd_interval_next(pd->dev, sector, SECTOR_SIZE, iv))) {
 		if (iv->st.kind != kind || iv->first != sector || iv->id != id)
 			continue;
@@ -223,21 +235,30 @@ bool drbd_rs_over_limit(struct drbd_peer_device *pd)
 	       2 * pd->conn->conf.max_buffers * (PAGE_SIZE / SZ_4K);
 }
 
-static int drbd_rs_send_ack(struct drbd_connection *conn,
-			    struct drbd_send_work *job, bool cancel)
+/* Send a packet without payload about @rs, in the form that the peer knows. */
+int drbd_rs_send_block(struct drbd_rs *rs, u32 number, u32 seq)
 {
-	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
+	struct drbd_connection *conn = rs->pd->conn;
 	const union drbd_wire_body body = {
 		.block.sector = rs->iv.first,
 		.block.block_id = rs->iv.id,
 		.block.blksize = rs->bytes,
-		.block.seq_num = cancel ? 0 : drbd_next_seq(rs->pd),
+		.block.seq_num = seq,
+		.block.result = rs->result,
 	};
+
+	return drbd_send_packet(conn, drbd_wire_number_for(&conn->link, number),
+				rs->pd->dev->volume, &body, NULL, 0);
+}
+
+static int drbd_rs_send_ack(struct drbd_connection *conn,
+			    struct drbd_send_work *job, bool cancel)
+{
+	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
 	int rv = 0;
 
 	if (!cancel)
-		rv = drbd_send_packet(conn, rs->number, rs->pd->dev->volume,
-				      &body, NULL, 0);
+		rv = drbd_rs_send_block(rs, rs->number, drbd_next_seq(rs->pd));
 	/* Without P_RS_CANCEL, only a reconnect ends the peer's wait. */
 	if (rv == -EOPNOTSUPP)
 		drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
@@ -256,6 +277,42 @@ void drbd_rs_ack(struct drbd_rs *rs, u16 number)
 	rs->job.run = drbd_rs_send_ack;
 	if (drbd_acks_queue(rs->pd->conn, &rs->job))
 		rs->refs++;
+}
+
+/* Have the sender call @run, with a reference that it must drop. */
+bool drbd_rs_queue_send(struct drbd_rs *rs,
+			int (*run)(struct drbd_connection *conn,
+				   struct drbd_send_work *job, bool cancel))
+{
+	rs->job.run = run;
+	if (!drbd_sender_queue(rs->pd->conn, &rs->job))
+		return false;
+	rs->refs++;
+	return true;
+}
+
+/* Check the range of a peer's request. May wait for a resize to commit. */
+bool drbd_rs_request_valid(struct drbd_peer_device *pd,
+			   const struct drbd_packet *p)
+{
+	const struct drbd_wire_block *b = &p->body.block;
+
+	drbd_volume_wait_size(pd, b->sector, b->blksize);
+	if (b->blksize <= DRBD_RESYNC_MAX_SIZE &&
+	    drbd_rs_range_valid(b->sector, b->blksize,
+				get_capacity(pd->dev->disk)))
+		return true;
+	drbd_err(pd, "%s: sector %llu, %u bytes: outside of the volume\n",
+		 p->kind->name, b->sector, b->blksize);
+	return false;
+}
+
+int drbd_rs_unexpected_reply(struct drbd_peer_device *pd, const char *packet,
+			     u64 sector)
+{
+	drbd_err(pd, "%s for sector %llu, which was not requested\n", packet,
+		 sector);
+	return -EPROTO;
 }
 
 /* Number of out-of-sync bits in the range of @rs. */

@@ -95,6 +95,7 @@ void drbd_rs_add(struct drbd_rs *rs, struct drbd_peer_device *pd,
 		 enum drbd_interval_kind kind, u64 sector, u32 bytes, u64 id);
 void drbd_rs_set_pending(struct drbd_rs *rs, bool pending);
 void drbd_rs_put(struct drbd_rs *rs);
+void drbd_rs_remove(struct drbd_rs *rs);
 struct drbd_rs *drbd_rs_find(struct drbd_peer_device *pd,
 			     enum drbd_interval_kind kind, u64 sector,
 			     u32 bytes, u64 id);
@@ -102,7 +103,15 @@ void drbd_rs_work(struct drbd_rs *rs, void (*run)(struct drbd_rs *rs));
 void drbd_rs_get_pages(struct drbd_rs *rs, void (*run)(struct drbd_rs *rs));
 void drbd_rs_put_pages(struct drbd_rs *rs);
 bool drbd_rs_over_limit(struct drbd_peer_device *pd);
+int drbd_rs_send_block(struct drbd_rs *rs, u32 number, u32 seq);
 void drbd_rs_ack(struct drbd_rs *rs, u16 number);
+bool drbd_rs_queue_send(struct drbd_rs *rs,
+			int (*run)(struct drbd_connection *conn,
+				   struct drbd_send_work *job, bool cancel));
+bool drbd_rs_request_valid(struct drbd_peer_device *pd,
+			   const struct drbd_packet *p);
+int drbd_rs_unexpected_reply(struct drbd_peer_device *pd, const char *packet,
+			     u64 sector);
 u64 drbd_rs_count_oos_bits(struct drbd_rs *rs);
 void drbd_rs_read(struct drbd_rs *rs, void (*then)(struct drbd_rs *rs));
 bool drbd_rs_submit(struct drbd_rs *rs, blk_opf_t opf, bio_end_io_t *done);
@@ -122,12 +131,14 @@ void drbd_rs_schedule(struct drbd_peer_device *pd, unsigned int ms);
 void drbd_rs_schedule_if_idle(struct drbd_peer_device *pd);
 void drbd_rs_clear_in_flight(struct drbd_rs *rs);
 void drbd_rs_account_reply(struct drbd_rs *rs);
-void drbd_rs_target_lost(struct drbd_rs *rs);
+int drbd_target_event(struct drbd_rs *rs, enum drbd_rs_event event);
 void drbd_rs_cancel_waiting(struct drbd_peer_device *pd);
 void drbd_rs_drop_finished(struct drbd_peer_device *pd);
 void drbd_rs_overwritten(struct drbd_peer_device *pd, u64 sector, u32 bytes);
-int drbd_rs_got_zeroes(struct drbd_peer_device *pd, struct drbd_packet *p);
-int drbd_rs_got_data(struct drbd_peer_device *pd, struct drbd_packet *p);
+int drbd_rs_got_zeroes(struct drbd_connection *conn,
+		       struct drbd_peer_device *pd, struct drbd_packet *p);
+int drbd_rs_got_data(struct drbd_connection *conn,
+		     struct drbd_peer_device *pd, struct drbd_packet *p);
 int drbd_rs_got_reply(struct drbd_peer_device *pd, enum drbd_rs_event event,
 		      const struct drbd_wire_block *b);
 void drbd_rs_merge(struct drbd_peer_device *pd);
@@ -136,11 +147,12 @@ void drbd_rs_discard_all(struct drbd_peer_device *pd);
 
 /* source.c */
 void drbd_rs_release_delayed(struct drbd_peer_device *pd);
-void drbd_rs_source_lost(struct drbd_rs *rs);
-int drbd_rs_got_request(struct drbd_peer_device *pd, struct drbd_packet *p);
+int drbd_source_event(struct drbd_rs *rs, enum drbd_rs_event event);
+int drbd_rs_got_request(struct drbd_connection *conn,
+			struct drbd_peer_device *pd, struct drbd_packet *p);
 int drbd_rs_got_ack(struct drbd_peer_device *pd, enum drbd_rs_event event,
 		    const struct drbd_wire_block *b);
 void drbd_resync_dagtag(struct drbd_resource *res, int node);
-void drbd_rs_dagtag_lost(struct drbd_resource *res, int node);
+void drbd_rs_unpark(struct drbd_resource *res, int node, bool lost);
 
 #endif

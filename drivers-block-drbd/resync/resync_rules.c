@@ -146,10 +146,6 @@ int drbd_rs_target_event(struct drbd_rs_request *req, enum drbd_rs_event event,
 {
 	if (event == DRBD_RS_LOST)
 		return rs_target_conn_lost(req);
-	if (event == DRBD_RS_OVERWRITTEN) {
-		req->overwritten = true;
-		return 0;
-	}
 	if (event >= DRBD_RS_GOT_DATA && event <= DRBD_RS_GOT_AHEAD) {
 		if (req->state != DRBD_RS_SENT)
 			return -EPROTO;
@@ -266,8 +262,7 @@ static int rs_source_read_done(struct drbd_rs_request *req, bool ok,
 				     DRBD_RS_SEND_SAME);
 	req->sending = true;
 	req->unacked = true;
-	return rs_req_set_state(req, DRBD_RS_SENT,
-				source->thin && source->zeroes ?
+	return rs_req_set_state(req, DRBD_RS_SENT, source->zeroes ?
 				DRBD_RS_SEND_ZEROES : DRBD_RS_SEND);
 }
 

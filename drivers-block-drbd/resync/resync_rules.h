@@ -80,8 +80,6 @@ enum drbd_rs_event {
 	DRBD_RS_SEND_DONE,	/* source: the send call has returned */
 	/* source: the node whose dagtag it waits for disconnected */
 	DRBD_RS_DAGTAG_LOST,
-	/* target: the source got a newer write that this node lacks */
-	DRBD_RS_OVERWRITTEN,
 	DRBD_RS_LOST,		/* the connection is lost */
 };
 
@@ -121,8 +119,7 @@ struct drbd_rs_source {
 	bool wait_dagtag;		/* drbd_rs_dagtag_waits() */
 	/* the request has a digest, and it matches the local data */
 	bool digest_equal;
-	bool thin; /* the request is a P_RS_THIN_REQ or equivalent */
-	bool zeroes;			/* all of the data is zero */
+	bool zeroes; /* it is a thin request, and all of the data is zero */
 };
 
 int drbd_rs_target_event(struct drbd_rs_request *req, enum drbd_rs_event event,

@@ -29,35 +29,30 @@
 /* A throttled tick serves at least 1/THROTTLE_TICKS of the delayed requests. */
 #define THROTTLE_TICKS	64
 
-static int drbd_source_event(struct drbd_rs *rs, enum drbd_rs_event event);
-
 static struct drbd_rs_source drbd_source_context(struct drbd_rs *rs)
 {
 	struct drbd_peer_device *pd = rs->pd;
-	struct drbd_resource *res = pd->dev->res;
-	const struct drbd_state_vector *s = &res->st.s;
-	int c = drbd_states_conn(&res->st, pd->conn->node_id);
-	int d = drbd_states_dev(&res->st, pd->dev->volume);
-	struct drbd_rs_source source = {
-		.protocol = pd->conn->link.version,
-		.repl = DRBD_R_OFF,
-		.told = pd->last_conn,
-		.dagtags = pd->conn->link.features & DRBD_FF_RESYNC_DAGTAG,
-	};
+	const struct drbd_state_pd *sp = drbd_pd_state(pd);
+	struct drbd_states *st = &pd->dev->res->st;
+	int c = drbd_states_conn(st, pd->conn->node_id);
+	bool dagtags = pd->conn->link.features & DRBD_FF_RESYNC_DAGTAG;
 
-	if (c < 0 || d < 0)
-		return source;
-	source.repl = drbd_state_pd(s, d, c)->old.repl;
-	source.peer_disk = drbd_state_pd(s, d, c)->old.disk;
-	source.disk = s->dev[d].old.disk;
-	source.connected = pd->conn->out.up &&
-			   s->conn[c].old.cstate == DRBD_C_CONNECTED;
-	source.digest_equal = rs->equal;
-	source.thin = rs->thin;
-	source.zeroes = rs->zeroes;
-	source.wait_dagtag = drbd_rs_dagtag_waits(rs);
-	source.al_active = !source.dagtags && drbd_rs_extent_in_al(rs);
-	return source;
+	if (!sp)
+		return (struct drbd_rs_source) { .repl = DRBD_R_OFF };
+	return (struct drbd_rs_source) {
+		.protocol = pd->conn->link.version,
+		.repl = sp->old.repl,
+		.told = pd->last_conn,
+		.disk = drbd_req_disk(pd->dev),
+		.peer_disk = sp->old.disk,
+		.connected = pd->conn->out.up &&
+			     st->s.conn[c].old.cstate == DRBD_C_CONNECTED,
+		.dagtags = dagtags,
+		.al_active = !dagtags && drbd_rs_extent_in_al(rs),
+		.wait_dagtag = drbd_rs_dagtag_waits(rs),
+		.digest_equal = rs->equal,
+		.zeroes = rs->zeroes,
+	};
 }
 
 static void drbd_rs_source_unblocked(struct drbd_interval *iv)
@@ -131,10 +126,7 @@ static void drbd_rs_source_check_block(struct drbd_rs *rs)
 	u8 digest[DRBD_WIRE_MAX_DIGEST];
 	int size;
 
-	if (!rs->failed) {
-		drbd_payload_rewind(rs->bio, rs->iv.first, rs->bytes);
-		rs->zeroes = rs->thin && drbd_bio_all_zero(rs->bio);
-	}
+	rs->zeroes = !rs->failed && rs->thin && drbd_bio_all_zero(rs->bio);
 	if (!rs->failed && rs->digest_size) {
 		size = drbd_csums_digest(rs->pd->conn, rs->bio, digest);
 		rs->equal = size == rs->digest_size &&
@@ -169,7 +161,6 @@ static int drbd_rs_source_send_data(struct drbd_connection *conn,
 	struct bio *bio = rs->bio;
 	int rv = 0;
 
-	drbd_payload_rewind(bio, rs->iv.first, rs->bytes);
 	if (!cancel)
 		rv = drbd_send_block(conn, DRBD_P_RS_DATA_REPLY,
 				     rs->pd->dev->volume, &body, bio, rs->bytes,
@@ -190,17 +181,10 @@ static int drbd_rs_source_send_zeroes(struct drbd_connection *conn,
 				      struct drbd_send_work *job, bool cancel)
 {
 	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
-	const union drbd_wire_body body = {
-		.block.sector = rs->iv.first,
-		.block.block_id = rs->iv.id,
-		.block.blksize = rs->bytes,
-	};
-	u32 nr = drbd_wire_number_for(&conn->link, DRBD_P_RS_DEALLOCATED_ID);
 	int rv = 0;
 
 	if (!cancel)
-		rv = drbd_send_packet(conn, nr, rs->pd->dev->volume, &body,
-				      NULL, 0);
+		rv = drbd_rs_send_block(rs, DRBD_P_RS_DEALLOCATED_ID, 0);
 	spin_lock_irq(&conn->res->st.lock);
 	drbd_source_event(rs, DRBD_RS_SEND_DONE);
 	drbd_rs_put(rs);
@@ -210,13 +194,10 @@ static int drbd_rs_source_send_zeroes(struct drbd_connection *conn,
 
 static void drbd_rs_source_send(struct drbd_rs *rs, bool data)
 {
-	rs->job.run = data ? drbd_rs_source_send_data :
-			     drbd_rs_source_send_zeroes;
 	rs->pd->resync.in_flight += rs->bytes >> SECTOR_SHIFT;
 	drbd_rs_set_pending(rs, true);
-	if (drbd_sender_queue(rs->pd->conn, &rs->job))
-		rs->refs++;
-	else
+	if (!drbd_rs_queue_send(rs, data ? drbd_rs_source_send_data :
+					   drbd_rs_source_send_zeroes))
 		drbd_source_event(rs, DRBD_RS_SEND_DONE);
 }
 
@@ -235,19 +216,15 @@ static void drbd_rs_source_delay(struct drbd_rs *rs)
 	drbd_resync_kick(rs->pd, DRBD_RESYNC_TICK_MS);
 }
 
-static bool drbd_peer_is_primary(struct drbd_connection *conn)
-{
-	int c = drbd_states_conn(&conn->res->st, conn->node_id);
-
-	lockdep_assert_held(&conn->res->st.lock);
-	return c >= 0 &&
-	       conn->res->st.s.conn[c].old.peer_role == DRBD_ROLE_PRIMARY;
-}
-
 /* A Primary target needs the data for its own I/O: never throttle it. */
 static bool drbd_rs_source_throttled(struct drbd_peer_device *pd)
 {
-	return !drbd_peer_is_primary(pd->conn) && drbd_rs_throttled(pd);
+	struct drbd_states *st = &pd->dev->res->st;
+	int c = drbd_states_conn(st, pd->conn->node_id);
+
+	if (c >= 0 && st->s.conn[c].old.peer_role == DRBD_ROLE_PRIMARY)
+		return false;
+	return drbd_rs_throttled(pd);
 }
 
 /*
@@ -302,8 +279,6 @@ static void drbd_rs_source_update_bitmap(struct drbd_rs *rs, int actions)
 	struct drbd_resync *r = &pd->resync;
 	u32 sectors = rs->bytes >> SECTOR_SHIFT;
 
-	if (actions & DRBD_RS_DEC_PENDING)
-		r->in_flight -= min(r->in_flight, sectors);
 	if (actions & DRBD_RS_CLEAR)
 		drbd_oos_update_peer(pd->dev, pd->conn->node_id, rs->iv.first,
 				     rs->bytes, false);
@@ -312,18 +287,11 @@ static void drbd_rs_source_update_bitmap(struct drbd_rs *rs, int actions)
 	if (actions & DRBD_RS_SAME)
 		r->same += rs->bytes >> pd->dev->bm.layout.shift;
 	if (actions & DRBD_RS_DEC_PENDING) {
+		r->in_flight -= min(r->in_flight, sectors);
 		drbd_resync_progress(pd, drbd_resync_bits_left(pd));
 		if (time_after(jiffies, r->written + 2 * HZ))
 			drbd_resync_kick(pd, 0);
 	}
-}
-
-static void drbd_rs_source_release(struct drbd_rs *rs)
-{
-	drbd_interval_remove(rs->pd->dev, &rs->iv);
-	list_del_init(&rs->entry);
-	list_del_init(&rs->parked);
-	drbd_rs_put(rs);
 }
 
 /* At most one of the actions triggers another event. */
@@ -348,12 +316,15 @@ static void drbd_rs_source_run_actions(struct drbd_rs *rs, int actions)
 		drbd_rs_source_read(rs);
 	else if (actions & (DRBD_RS_SEND | DRBD_RS_SEND_ZEROES))
 		drbd_rs_source_send(rs, actions & DRBD_RS_SEND);
-	if (actions & DRBD_RS_RELEASE)
-		drbd_rs_source_release(rs);
+	if (actions & DRBD_RS_RELEASE) {
+		drbd_interval_remove(rs->pd->dev, &rs->iv);
+		list_del_init(&rs->parked);
+		drbd_rs_remove(rs);
+	}
 }
 
 /* If the result has DRBD_RS_RELEASE, @rs may have been freed. */
-static int drbd_source_event(struct drbd_rs *rs, enum drbd_rs_event event)
+int drbd_source_event(struct drbd_rs *rs, enum drbd_rs_event event)
 {
 	struct drbd_rs_source ctx = drbd_source_context(rs);
 	int actions = drbd_rs_source_event(&rs->r, event, &ctx);
@@ -365,32 +336,21 @@ static int drbd_source_event(struct drbd_rs *rs, enum drbd_rs_event event)
 	return actions;
 }
 
-void drbd_rs_source_lost(struct drbd_rs *rs)
-{
-	drbd_source_event(rs, DRBD_RS_LOST);
-}
-
 /* Handle a resync request. An error drops the connection. */
-int drbd_rs_got_request(struct drbd_peer_device *pd, struct drbd_packet *p)
+int drbd_rs_got_request(struct drbd_connection *conn,
+			struct drbd_peer_device *pd, struct drbd_packet *p)
 {
 	const struct drbd_wire_block *b = &p->body.block;
 	struct drbd_resource *res = pd->dev->res;
 	struct drbd_rs_source ctx;
 	struct drbd_rs *rs;
-	int actions;
 
-	drbd_volume_wait_size(pd, b->sector, b->blksize);
-	if (b->blksize > DRBD_RESYNC_MAX_SIZE ||
-	    !drbd_rs_range_valid(b->sector, b->blksize,
-				 get_capacity(pd->dev->disk))) {
-		drbd_err(pd, "%s: sector %llu, %u bytes: outside of the volume\n",
-			 p->kind->name, b->sector, b->blksize);
+	if (!drbd_rs_request_valid(pd, p))
 		return -EPROTO;
-	}
 	rs = drbd_rs_alloc(GFP_NOIO);
 	spin_lock_irq(&res->st.lock);
 	drbd_rs_add(rs, pd, DRBD_INTERVAL_RESYNC_READ, b->sector, b->blksize,
-		    drbd_wire_resync_id(pd->conn->link.version, b->block_id));
+		    b->block_id);
 	rs->iv.unblocked = drbd_rs_source_unblocked;
 	drbd_rs_want_dagtag(rs, b);
 	rs->thin = p->kind->number == DRBD_P_RS_THIN_REQ ||
@@ -406,8 +366,7 @@ int drbd_rs_got_request(struct drbd_peer_device *pd, struct drbd_packet *p)
 			 pd->resync.announced != ctx.repl);
 	if (ctx.disk > DRBD_D_INCONSISTENT)
 		pd->resync.was_source = true;
-	actions = drbd_rs_source_accept(&rs->r, &ctx);
-	drbd_rs_source_run_actions(rs, actions);
+	drbd_rs_source_run_actions(rs, drbd_rs_source_accept(&rs->r, &ctx));
 	spin_unlock_irq(&res->st.lock);
 	return 0;
 }
@@ -416,9 +375,8 @@ int drbd_rs_got_request(struct drbd_peer_device *pd, struct drbd_packet *p)
 int drbd_rs_got_ack(struct drbd_peer_device *pd, enum drbd_rs_event event,
 		    const struct drbd_wire_block *b)
 {
-	u64 id = drbd_wire_resync_id(pd->conn->link.version, b->block_id);
 	struct drbd_rs *rs = drbd_rs_find(pd, DRBD_INTERVAL_RESYNC_READ,
-					  b->sector, b->blksize, id);
+					  b->sector, b->blksize, b->block_id);
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
@@ -428,19 +386,8 @@ int drbd_rs_got_ack(struct drbd_peer_device *pd, enum drbd_rs_event event,
 	return -EPROTO;
 }
 
-static void drbd_rs_dagtag_reached(struct drbd_rs *rs, bool lost)
-{
-	lockdep_assert_held(&rs->pd->dev->res->st.lock);
-
-	list_del_init(&rs->parked);
-	if (rs->iv.st.kind == DRBD_INTERVAL_VERIFY)
-		drbd_ov_dagtag_reached(rs, lost);
-	else
-		drbd_source_event(rs,
-				  lost ? DRBD_RS_DAGTAG_LOST : DRBD_RS_FREE);
-}
-
-static void drbd_rs_unpark(struct drbd_resource *res, int node, bool lost)
+/* Release the requests that have got the writes of @node, or all if @lost. */
+void drbd_rs_unpark(struct drbd_resource *res, int node, bool lost)
 {
 	struct drbd_rs *rs, *next;
 	LIST_HEAD(due);
@@ -452,21 +399,19 @@ static void drbd_rs_unpark(struct drbd_resource *res, int node, bool lost)
 		    (lost || !drbd_rs_dagtag_waits(rs)))
 			list_move_tail(&rs->parked, &due);
 	}
-	while ((rs = list_first_entry_or_null(&due, struct drbd_rs, parked)))
-		drbd_rs_dagtag_reached(rs, lost);
+	while ((rs = list_first_entry_or_null(&due, struct drbd_rs, parked))) {
+		list_del_init(&rs->parked);
+		if (rs->iv.st.kind == DRBD_INTERVAL_VERIFY) {
+			drbd_ov_dagtag_reached(rs, lost);
+			continue;
+		}
+		drbd_source_event(rs,
+				  lost ? DRBD_RS_DAGTAG_LOST : DRBD_RS_FREE);
+	}
 }
 
-/*
- * The dagtag of @node has advanced: release the requests that waited for it.
- * The interval of the new write must already be in the tree.
- */
+/* @node has a new write, whose interval must already be in the tree. */
 void drbd_resync_dagtag(struct drbd_resource *res, int node)
 {
 	drbd_rs_unpark(res, node, false);
-}
-
-/* @node is lost: release the requests that waited for its writes. */
-void drbd_rs_dagtag_lost(struct drbd_resource *res, int node)
-{
-	drbd_rs_unpark(res, node, true);
 }

@@ -49,25 +49,14 @@ static unsigned int drbd_bitmap_header_size(struct drbd_connection *conn)
 	return conn->link.version >= 100 ? 16 : 8;
 }
 
-static void drbd_bitmap_set_sending(struct drbd_device *dev, int slot,
-				    bool sending)
-{
-	spin_lock_irq(&dev->bm_lock);
-	if (sending)
-		dev->bm_sending |= BIT(slot);
-	else
-		dev->bm_sending &= ~BIT(slot);
-	spin_unlock_irq(&dev->bm_lock);
-}
-
 /* Finish setting all bits for a full sync, if that was interrupted. */
 static void drbd_bitmap_complete_fill(struct drbd_peer_device *pd, int slot)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
 	int node = pd->conn->node_id;
-	int d;
 	bool due;
+	int d;
 
 	spin_lock_irq(&st->lock);
 	due = dev->uuids.slots[node].flags & DRBD_MDF_PEER_FULL_SYNC;
@@ -125,16 +114,6 @@ static int drbd_bitmap_send_packets(struct drbd_peer_device *pd,
 	return rv;
 }
 
-static void drbd_bitmap_log_sent(struct drbd_peer_device *pd,
-				 const struct drbd_bm_xfer *tx)
-{
-	drbd_info(pd,
-		  "sent bitmap [packets plain(bytes) %llu(%llu), RLE %llu(%llu)], compression %u%%\n",
-		  tx->packets[DRBD_BM_SEND_PLAIN],
-		  tx->bytes[DRBD_BM_SEND_PLAIN], tx->packets[DRBD_BM_SEND_RLE],
-		  tx->bytes[DRBD_BM_SEND_RLE], drbd_bm_xfer_saved(tx) / 10);
-}
-
 /*
  * The caller holds a disk reference. Bits set during the transfer reach the
  * peer by other packets.
@@ -161,13 +140,19 @@ static void drbd_bitmap_send_slot(struct drbd_peer_device *pd, int slot)
 	drbd_bm_tx_start(&tx, &dev->bm.layout, drbd_bitmap_header_size(conn),
 			 mode, peer_shift);
 	tx.find = drbd_bm_slot_find;
-	drbd_bitmap_set_sending(dev, slot, true);
+	scoped_guard(spinlock_irq, &dev->bm_lock)
+		dev->bm_sending |= BIT(slot);
 	rv = drbd_bitmap_send_packets(pd, &tx, slot, buf);
-	drbd_bitmap_set_sending(dev, slot, false);
+	scoped_guard(spinlock_irq, &dev->bm_lock)
+		dev->bm_sending &= ~BIT(slot);
 	up_read(&dev->bm_size);
 	kfree(buf);
-	if (!rv)
-		drbd_bitmap_log_sent(pd, &tx);
+	if (rv)
+		return;
+	drbd_info(pd, "sent bitmap [packets plain(bytes) %llu(%llu), RLE %llu(%llu)], compression %u%%\n",
+		  tx.packets[DRBD_BM_SEND_PLAIN], tx.bytes[DRBD_BM_SEND_PLAIN],
+		  tx.packets[DRBD_BM_SEND_RLE], tx.bytes[DRBD_BM_SEND_RLE],
+		  drbd_bm_xfer_saved(&tx) / 10);
 }
 
 /*
@@ -213,20 +198,6 @@ static int drbd_bitmap_merge_rle(struct drbd_peer_device *pd,
 	return rv;
 }
 
-static int drbd_bitmap_merge_plain(struct drbd_peer_device *pd,
-				   struct drbd_packet *p, int slot,
-				   struct drbd_bm_fault *fault)
-{
-	struct drbd_device *dev = pd->dev;
-	int rv;
-
-	spin_lock_irq(&dev->bm_lock);
-	rv = drbd_bm_rx_plain(&pd->resync.rx, &dev->bm, slot, p->tail,
-			      p->tail_len, fault);
-	spin_unlock_irq(&dev->bm_lock);
-	return rv;
-}
-
 /* The caller holds a disk reference. */
 static int drbd_bitmap_merge_packet(struct drbd_peer_device *pd,
 				    struct drbd_packet *p, int slot)
@@ -241,10 +212,13 @@ static int drbd_bitmap_merge_packet(struct drbd_peer_device *pd,
 				 drbd_bitmap_header_size(pd->conn));
 		WRITE_ONCE(r->rx_open, true);
 	}
-	if (p->kind->number == DRBD_P_BITMAP)
-		rv = drbd_bitmap_merge_plain(pd, p, slot, &fault);
-	else
+	if (p->kind->number == DRBD_P_BITMAP) {
+		guard(spinlock_irq)(&pd->dev->bm_lock);
+		rv = drbd_bm_rx_plain(&r->rx, &pd->dev->bm, slot, p->tail,
+				      p->tail_len, &fault);
+	} else {
 		rv = drbd_bitmap_merge_rle(pd, p, slot, &fault);
+	}
 	if (rv)
 		drbd_err(pd, "%s: %s: got %llu, expected %llu\n", p->kind->name,
 			 fault.text, fault.got, fault.want);
@@ -319,7 +293,8 @@ static void drbd_bitmap_received(struct drbd_peer_device *pd)
 }
 
 /* Receive P_BITMAP or P_COMPRESSED_BITMAP. */
-int drbd_receive_bitmap(struct drbd_peer_device *pd, struct drbd_packet *p)
+int drbd_receive_bitmap(struct drbd_connection *conn,
+			struct drbd_peer_device *pd, struct drbd_packet *p)
 {
 	struct drbd_cluster *cl = &pd->dev->res->cluster;
 	struct drbd_device *dev = pd->dev;
@@ -473,24 +448,6 @@ static bool drbd_use_csums(struct drbd_peer_device *pd)
 		st->s.dev[d].old.crashed_primary || sp->old.reconcile_running);
 }
 
-/* See drbd_got_peers_in_sync(). */
-static void drbd_clear_was_source(struct drbd_device *dev)
-{
-	struct drbd_connection *conn;
-	struct drbd_peer_device *pd;
-	unsigned long i;
-
-	lockdep_assert_held(&dev->res->st.lock);
-
-	rcu_read_lock();
-	xa_for_each(&dev->res->connections, i, conn) {
-		pd = xa_load(&conn->peer_devices, dev->volume);
-		if (pd)
-			pd->resync.was_source = false;
-	}
-	rcu_read_unlock();
-}
-
 /* Set up the target side, once the replication state has changed. */
 static void drbd_resync_init_target(struct drbd_peer_device *pd)
 {
@@ -499,11 +456,18 @@ static void drbd_resync_init_target(struct drbd_peer_device *pd)
 	struct drbd_resync *r = &pd->resync;
 	int d = drbd_states_dev(st, dev->volume);
 	int c = drbd_states_conn(st, pd->conn->node_id);
+	struct drbd_peer_device *other;
 	struct drbd_uuid_env env;
+	unsigned int i;
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
-	drbd_clear_was_source(dev);
+	/* See drbd_got_peers_in_sync(). */
+	for (i = 0; i < st->s.nconn; i++) {
+		other = drbd_device_peer(dev, st->s.conn[i].node_id);
+		if (other)
+			other->resync.was_source = false;
+	}
 	/* A late peer ack would set bits on the source that we have synced. */
 	drbd_send_peer_ack(dev->res);
 	r->csums = drbd_use_csums(pd);
@@ -518,16 +482,6 @@ static void drbd_resync_init_target(struct drbd_peer_device *pd)
 			       dev->res->dagtag.now, get_random_u64());
 	r->start_uuid = dev->uuids.current_uuid;
 	dev->md_dirty = true;
-}
-
-static void drbd_resync_log_start(struct drbd_peer_device *pd, bool target)
-{
-	u64 bits = drbd_volume_out_of_sync(pd->dev, pd->conn->node_id);
-
-	drbd_info(pd,
-		  "began resync as %s (will sync %llu KB [%llu bits set])\n",
-		  target ? "target" : "source",
-		  bits << (pd->dev->bm.layout.shift - 10), bits);
 }
 
 /*
@@ -586,6 +540,7 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 	struct drbd_resync *r = &pd->resync;
 	struct drbd_change chg;
 	enum drbd_rv rv;
+	u64 bits;
 
 	/* A resync that depends on another device must start paused. */
 	if (READ_ONCE(dev->disk_conf.resync_after) != DRBD_NO_MINOR)
@@ -630,7 +585,10 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 		r->remember = false;
 	spin_unlock_irq(&st->lock);
 	drbd_md_sync(dev);
-	drbd_resync_log_start(pd, target);
+	bits = drbd_volume_out_of_sync(dev, pd->conn->node_id);
+	drbd_info(pd, "began resync as %s (will sync %llu KB [%llu bits set])\n",
+		  target ? "target" : "source",
+		  bits << (dev->bm.layout.shift - 10), bits);
 	if (target)
 		drbd_abort_weak_resyncs(dev, 0);
 	drbd_resync_after_update(true);
@@ -905,9 +863,9 @@ static void drbd_resync_order_free(struct drbd_order_table *t)
 bool drbd_resync_admitted(struct drbd_device *dev)
 {
 	u32 limit = READ_ONCE(max_parallel_resyncs);
-	u32 i;
-	bool may = true;
 	struct drbd_order_table t;
+	bool may = true;
+	u32 i;
 
 	if (!limit)
 		return true;

@@ -28,10 +28,6 @@
 #include "resync_io.h"
 #include "resync_rules.h"
 
-#define PROTO_OWN_IDS	122
-
-static int drbd_target_event(struct drbd_rs *rs, enum drbd_rs_event event);
-
 static struct drbd_rs_target drbd_target_context(struct drbd_rs *rs)
 {
 	struct drbd_peer_device *pd = rs->pd;
@@ -52,9 +48,8 @@ static int drbd_rs_send_request(struct drbd_connection *conn,
 {
 	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
 	bool dagtags = conn->link.features & DRBD_FF_RESYNC_DAGTAG;
-	bool known = true;
-	bool go;
 	struct drbd_resource *res = conn->res;
+	bool known = true, go;
 	u8 digest_size = rs->digest_size;
 	u8 digest[DRBD_WIRE_MAX_DIGEST];
 	u32 number = DRBD_P_RS_DAGTAG_REQ;
@@ -93,10 +88,8 @@ static void drbd_rs_target_csum_read_done(struct drbd_rs *rs)
 	struct bio *bio = rs->bio;
 	int size = -EIO;
 
-	if (!rs->failed) {
-		drbd_payload_rewind(bio, rs->iv.first, rs->bytes);
+	if (!rs->failed)
 		size = drbd_csums_digest(rs->pd->conn, bio, rs->digest);
-	}
 	drbd_payload_free(bio);
 	spin_lock_irq(&st->lock);
 	rs->bio = NULL;
@@ -158,14 +151,7 @@ static void drbd_rs_target_send(struct drbd_rs *rs)
 {
 	drbd_interval_advance(rs->pd->dev, &rs->iv,
 			      DRBD_INTERVAL_READY_TO_SEND);
-	rs->job.run = drbd_rs_send_request;
-	if (drbd_sender_queue(rs->pd->conn, &rs->job))
-		rs->refs++;
-}
-
-static void drbd_rs_target_written(struct drbd_rs *rs, bool ok)
-{
-	drbd_target_event(rs, ok ? DRBD_RS_WRITE_OK : DRBD_RS_WRITE_FAILED);
+	drbd_rs_queue_send(rs, drbd_rs_send_request);
 }
 
 static void drbd_rs_target_write_complete(struct drbd_rs *rs, bool ok)
@@ -176,7 +162,7 @@ static void drbd_rs_target_write_complete(struct drbd_rs *rs, bool ok)
 
 	spin_lock_irqsave(&st->lock, irq);
 	rs->bio = NULL;
-	drbd_rs_target_written(rs, ok);
+	drbd_target_event(rs, ok ? DRBD_RS_WRITE_OK : DRBD_RS_WRITE_FAILED);
 	drbd_rs_put(rs);
 	spin_unlock_irqrestore(&st->lock, irq);
 	drbd_payload_free(bio);
@@ -304,8 +290,7 @@ static void drbd_rs_target_report_done(struct drbd_peer_device *pd)
 	struct drbd_in_sync_range ranges[DRBD_IN_SYNC_RANGES];
 	struct drbd_resync *r = &pd->resync;
 	struct drbd_rs *rs;
-	unsigned int i;
-	unsigned int n;
+	unsigned int i, n;
 
 	while ((rs = list_first_entry_or_null(&r->targets, struct drbd_rs,
 					      entry)) &&
@@ -316,8 +301,7 @@ static void drbd_rs_target_report_done(struct drbd_peer_device *pd)
 			drbd_in_sync_report(pd->dev, pd->conn->node_id,
 					    &ranges[i]);
 		rs->over = false;
-		list_del_init(&rs->entry);
-		drbd_rs_put(rs);
+		drbd_rs_remove(rs);
 	}
 }
 
@@ -334,33 +318,25 @@ static bool drbd_rs_backlogged(struct drbd_peer_device *pd)
 	return r->backlogged;
 }
 
-static void drbd_rs_backlog_dec(struct drbd_rs *rs)
-{
-	struct drbd_resync *r = &rs->pd->resync;
-
-	r->unwritten -= rs->unwritten;
-	if (r->backlogged && r->unwritten < rs->pd->conn->conf.max_buffers) {
-		r->backlogged = false;
-		drbd_rs_schedule(rs->pd, 0);
-	}
-}
-
 static void drbd_rs_target_release(struct drbd_rs *rs, bool done)
 {
 	struct drbd_peer_device *pd = rs->pd;
+	struct drbd_resync *r = &pd->resync;
 
-	drbd_rs_backlog_dec(rs);
+	r->unwritten -= rs->unwritten;
+	if (r->backlogged && r->unwritten < pd->conn->conf.max_buffers) {
+		r->backlogged = false;
+		drbd_rs_schedule(pd, 0);
+	}
 	drbd_rs_clear_in_flight(rs);
 	drbd_interval_remove(pd->dev, &rs->iv);
-	pd->resync.outstanding--;
-	if (done) {
+	r->outstanding--;
+	if (done)
 		rs->over = true;
-	} else {
-		list_del_init(&rs->entry);
-		drbd_rs_put(rs);
-	}
+	else
+		drbd_rs_remove(rs);
 	drbd_rs_target_report_done(pd);
-	if (!pd->resync.outstanding && drbd_pd_repl(pd) != DRBD_R_SYNC_TARGET)
+	if (!r->outstanding && drbd_pd_repl(pd) != DRBD_R_SYNC_TARGET)
 		drbd_resync_kick(pd, 0);
 	drbd_rs_schedule_if_idle(pd);
 }
@@ -403,8 +379,7 @@ static void drbd_rs_target_run_actions(struct drbd_rs *rs, int actions)
 	if (actions & DRBD_RS_SEND_ACK)
 		drbd_rs_ack(rs, DRBD_P_RS_WRITE_ACK);
 	if (actions & DRBD_RS_SEND_NEG)
-		drbd_rs_ack(rs, pd->conn->link.version >= PROTO_OWN_IDS ?
-			    DRBD_P_RS_NEG_ACK : DRBD_P_NEG_ACK);
+		drbd_rs_ack(rs, DRBD_P_RS_NEG_ACK);
 	if (actions & DRBD_RS_MERGE)
 		rs->zeroes = true;
 	if (actions & DRBD_RS_READ)
@@ -422,7 +397,7 @@ static void drbd_rs_target_run_actions(struct drbd_rs *rs, int actions)
 }
 
 /* If the result has DRBD_RS_RELEASE, @rs may have been freed. */
-static int drbd_target_event(struct drbd_rs *rs, enum drbd_rs_event event)
+int drbd_target_event(struct drbd_rs *rs, enum drbd_rs_event event)
 {
 	struct drbd_rs_target ctx = drbd_target_context(rs);
 	int actions = drbd_rs_target_event(&rs->r, event, &ctx);
@@ -432,11 +407,6 @@ static int drbd_target_event(struct drbd_rs *rs, enum drbd_rs_event event)
 	if (actions > 0)
 		drbd_rs_target_run_actions(rs, actions);
 	return actions;
-}
-
-void drbd_rs_target_lost(struct drbd_rs *rs)
-{
-	drbd_target_event(rs, DRBD_RS_LOST);
 }
 
 /*
@@ -479,8 +449,7 @@ void drbd_rs_drop_finished(struct drbd_peer_device *pd)
 		if (!rs->over)
 			continue;
 		rs->over = false;
-		list_del_init(&rs->entry);
-		drbd_rs_put(rs);
+		drbd_rs_remove(rs);
 	}
 }
 
@@ -494,18 +463,10 @@ void drbd_rs_overwritten(struct drbd_peer_device *pd, u64 sector, u32 bytes)
 	while ((iv = drbd_interval_next(pd->dev, sector, bytes, iv))) {
 		if (iv->st.kind == DRBD_INTERVAL_RESYNC_WRITE &&
 		    iv->st.node == pd->conn->node_id)
-			drbd_target_event(container_of(iv, struct drbd_rs, iv),
-					  DRBD_RS_OVERWRITTEN);
+			container_of(iv, struct drbd_rs, iv)->r.overwritten =
+				true;
 	}
 	spin_unlock_irq(&st->lock);
-}
-
-static int drbd_rs_unexpected_reply(struct drbd_peer_device *pd,
-				    const char *packet, u64 sector)
-{
-	drbd_err(pd, "%s for sector %llu, which was not requested\n", packet,
-		 sector);
-	return -EPROTO;
 }
 
 /*
@@ -537,13 +498,9 @@ static bool drbd_rs_awaits_reply(const struct drbd_rs *rs)
 	return rs && rs->r.state == DRBD_RS_SENT && list_empty(&rs->job.entry);
 }
 
-static u64 drbd_rs_block_id(struct drbd_peer_device *pd, u64 id)
-{
-	return drbd_wire_resync_id(pd->conn->link.version, id);
-}
-
 /* Handle P_RS_DATA_REPLY. An error drops the connection. */
-int drbd_rs_got_data(struct drbd_peer_device *pd, struct drbd_packet *p)
+int drbd_rs_got_data(struct drbd_connection *conn,
+		     struct drbd_peer_device *pd, struct drbd_packet *p)
 {
 	struct drbd_resource *res = pd->dev->res;
 	const struct drbd_wire_data *d = &p->body.data;
@@ -560,7 +517,7 @@ int drbd_rs_got_data(struct drbd_peer_device *pd, struct drbd_packet *p)
 		return PTR_ERR(bio);
 	spin_lock_irq(&res->st.lock);
 	rs = drbd_rs_find(pd, DRBD_INTERVAL_RESYNC_WRITE, d->sector, bytes,
-			  drbd_rs_block_id(pd, d->block_id));
+			  d->block_id);
 	if (drbd_rs_awaits_reply(rs)) {
 		pd->received += bytes >> SECTOR_SHIFT;
 		if (drbd_req_disk(dev) >= DRBD_D_INCONSISTENT) {
@@ -582,7 +539,8 @@ int drbd_rs_got_data(struct drbd_peer_device *pd, struct drbd_packet *p)
 }
 
 /* Handle P_RS_DEALLOCATED[_ID]. An error drops the connection. */
-int drbd_rs_got_zeroes(struct drbd_peer_device *pd, struct drbd_packet *p)
+int drbd_rs_got_zeroes(struct drbd_connection *conn,
+		       struct drbd_peer_device *pd, struct drbd_packet *p)
 {
 	const struct drbd_wire_block *b = &p->body.block;
 	struct drbd_resource *res = pd->dev->res;
@@ -591,7 +549,7 @@ int drbd_rs_got_zeroes(struct drbd_peer_device *pd, struct drbd_packet *p)
 
 	spin_lock_irq(&res->st.lock);
 	rs = drbd_rs_find(pd, DRBD_INTERVAL_RESYNC_WRITE, b->sector, b->blksize,
-			  drbd_rs_block_id(pd, b->block_id));
+			  b->block_id);
 	if (drbd_rs_awaits_reply(rs) && rs->thin)
 		actions = drbd_target_event(rs, DRBD_RS_GOT_ZEROES);
 	spin_unlock_irq(&res->st.lock);
@@ -607,8 +565,7 @@ int drbd_rs_got_reply(struct drbd_peer_device *pd, enum drbd_rs_event event,
 		      const struct drbd_wire_block *b)
 {
 	struct drbd_rs *rs = drbd_rs_find(pd, DRBD_INTERVAL_RESYNC_WRITE,
-					  b->sector, b->blksize,
-					  drbd_rs_block_id(pd, b->block_id));
+					  b->sector, b->blksize, b->block_id);
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
@@ -740,7 +697,7 @@ static bool drbd_rs_make_request(struct drbd_peer_device *pd,
 	     drbd_pd_repl(pd) == DRBD_R_SYNC_TARGET;
 	if (ok) {
 		drbd_rs_add(rs, pd, DRBD_INTERVAL_RESYNC_WRITE, range->sector,
-			    range->size, drbd_rs_block_id(pd, ++res->serial));
+			    range->size, ++res->serial);
 		rs->iv.unblocked = drbd_rs_target_unblocked;
 		rs->counted = true;
 		rs->thin = range->thin;
@@ -855,23 +812,6 @@ static void drbd_resync_request_blocks(struct drbd_peer_device *pd, u32 blocks,
 	spin_unlock_irq(&pd->dev->res->st.lock);
 }
 
-/* Is the bitmap still being filled for a full resync? */
-static bool drbd_full_sync_starting(struct drbd_device *dev)
-{
-	struct drbd_states *st = &dev->res->st;
-	int d = drbd_states_dev(st, dev->volume);
-	unsigned int c;
-
-	lockdep_assert_held(&dev->res->st.lock);
-
-	for (c = 0; d >= 0 && c < st->s.nconn; c++) {
-		if (drbd_state_pd(&st->s, d, c)->old.repl ==
-		    DRBD_R_STARTING_SYNC_T)
-			return true;
-	}
-	return false;
-}
-
 /* The caller holds a disk reference. */
 static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 {
@@ -907,7 +847,8 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	drain = !skip && unsuccessful && r->outstanding;
 	r->tick_due = jiffies + msecs_to_jiffies(DRBD_RESYNC_TICK_MS);
 	drbd_resync_kick(pd, DRBD_RESYNC_TICK_MS);
-	wait = drbd_full_sync_starting(pd->dev);
+	/* Wait until the bitmap has been filled for a full resync. */
+	wait = drbd_any_peer_in(pd->dev, DRBD_R_STARTING_SYNC_T);
 	spin_unlock_irq(&pd->dev->res->st.lock);
 	if (wait)
 		return;
@@ -958,16 +899,17 @@ void drbd_resync_target_tick(struct drbd_peer_device *pd)
 /* Drops the reference to @first. */
 static void drbd_rs_group_written(struct drbd_rs *first, bool ok)
 {
+	enum drbd_rs_event event = ok ? DRBD_RS_WRITE_OK : DRBD_RS_WRITE_FAILED;
 	struct drbd_states *st = &first->pd->dev->res->st;
 	struct drbd_rs *rs;
 	LIST_HEAD(group);
 
 	spin_lock_irq(&st->lock);
 	list_splice_init(&first->group, &group);
-	drbd_rs_target_written(first, ok);
+	drbd_target_event(first, event);
 	while ((rs = list_first_entry_or_null(&group, struct drbd_rs, group))) {
 		list_del_init(&rs->group);
-		drbd_rs_target_written(rs, ok);
+		drbd_target_event(rs, event);
 	}
 	drbd_rs_put(first);
 	spin_unlock_irq(&st->lock);
@@ -1060,6 +1002,7 @@ static void drbd_rs_merge_up_to(struct drbd_peer_device *pd,
 {
 	struct drbd_resync *r = &pd->resync;
 	struct drbd_discard_merge merge = {};
+	enum drbd_merge_verdict verdict;
 	struct drbd_rs *first = NULL;
 	struct drbd_rs *rs;
 	u64 granularity = r->granularity >> SECTOR_SHIFT;
@@ -1075,20 +1018,15 @@ static void drbd_rs_merge_up_to(struct drbd_peer_device *pd,
 
 		if (!merge.nr)
 			first = rs;
-		switch (drbd_resync_merge_discard(&merge, rs->iv.first,
-						  rs->bytes, answer, last,
-						  granularity)) {
-		case DRBD_MERGE_SUBMIT:
+		verdict = drbd_resync_merge_discard(&merge, rs->iv.first,
+						    rs->bytes, answer, last,
+						    granularity);
+		if (verdict != DRBD_MERGE_CONTINUE) {
 			drbd_rs_discard_submit(r, first, &merge);
 			merge.nr = 0;
-			continue;
-		case DRBD_MERGE_SUBMIT_ALL:
-			drbd_rs_discard_submit(r, first, &merge);
-			merge.nr = 0;
-			break;
-		case DRBD_MERGE_CONTINUE:
-			break;
 		}
+		if (verdict == DRBD_MERGE_SUBMIT)
+			continue;
 		if (answer == DRBD_MERGE_NONE)
 			return;
 		rs = list_next_entry(rs, entry);
@@ -1135,10 +1073,7 @@ void drbd_rs_discard_old(struct drbd_peer_device *pd)
 /* No more requests will follow: submit all held discards. */
 void drbd_rs_discard_all(struct drbd_peer_device *pd)
 {
-	struct drbd_states *st = &pd->dev->res->st;
-
-	spin_lock_irq(&st->lock);
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
 	pd->resync.no_more = true;
 	drbd_rs_merge(pd);
-	spin_unlock_irq(&st->lock);
 }

@@ -76,10 +76,8 @@ static void drbd_ov_mark_requests_stale(struct drbd_online_verify *ov)
 					      entry))) {
 		rs->stale = true;
 		list_move_tail(&rs->entry, &ov->stale);
-		if (!rs->over)
-			continue;
-		list_del_init(&rs->entry);
-		drbd_rs_put(rs);
+		if (rs->over)
+			drbd_rs_remove(rs);
 	}
 	ov->outstanding = 0;
 }
@@ -224,12 +222,6 @@ static bool drbd_ov_request_ended(const struct drbd_rs *rs)
 	return rs->over || list_empty(&rs->entry);
 }
 
-static void drbd_ov_request_put(struct drbd_rs *rs)
-{
-	list_del_init(&rs->entry);
-	drbd_rs_put(rs);
-}
-
 /* Account results in request order, to report adjacent blocks as one range. */
 static void drbd_ov_account_results(struct drbd_peer_device *pd)
 {
@@ -244,7 +236,7 @@ static void drbd_ov_account_results(struct drbd_peer_device *pd)
 					       rs->result, &report);
 		ov->outstanding--;
 		drbd_ov_report(pd, &report);
-		drbd_ov_request_put(rs);
+		drbd_rs_remove(rs);
 	}
 	drbd_resync_progress(pd, ov->v.left);
 	if (!ov->outstanding && ov->over)
@@ -268,7 +260,7 @@ static void drbd_ov_request_done(struct drbd_rs *rs,
 	rs->result = result;
 	rs->over = true;
 	if (rs->stale)
-		drbd_ov_request_put(rs);
+		drbd_rs_remove(rs);
 	else
 		drbd_ov_account_results(pd);
 }
@@ -286,10 +278,8 @@ static void drbd_ov_digest_block(struct drbd_rs *rs)
 	u8 digest[DRBD_WIRE_MAX_DIGEST] = {};
 	int size = -EIO;
 
-	if (!rs->failed) {
-		drbd_payload_rewind(bio, rs->iv.first, rs->bytes);
+	if (!rs->failed)
 		size = drbd_verify_digest(rs->pd->conn, bio, digest);
-	}
 	drbd_payload_free(bio);
 	spin_lock_irq(&st->lock);
 	rs->bio = NULL;
@@ -414,17 +404,14 @@ static bool drbd_ov_send_next_request(struct drbd_peer_device *pd, bool first)
 	     drbd_verify_next(&ov->v, first, &sector, &size);
 	if (ok) {
 		drbd_rs_add(rs, pd, DRBD_INTERVAL_VERIFY, sector, size,
-			    drbd_wire_resync_id(pd->conn->link.version,
-						++res->serial));
+			    ++res->serial);
 		rs->own = true;
 		rs->counted = true;
 		r->in_flight += size >> SECTOR_SHIFT;
 		drbd_rs_set_pending(rs, true);
 		ov->outstanding++;
 		drbd_ov_watch(rs);
-		rs->job.run = drbd_ov_send_block;
-		if (drbd_sender_queue(pd->conn, &rs->job))
-			rs->refs++;
+		drbd_rs_queue_send(rs, drbd_ov_send_block);
 	}
 	spin_unlock_irq(&res->st.lock);
 	if (!ok)
@@ -437,19 +424,11 @@ static int drbd_ov_send_result(struct drbd_connection *conn,
 			       struct drbd_send_work *job, bool cancel)
 {
 	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
-	const union drbd_wire_body body = {
-		.block.sector = rs->iv.first,
-		.block.block_id = rs->iv.id,
-		.block.blksize = rs->bytes,
-		.block.seq_num = drbd_next_seq(rs->pd),
-		.block.result = rs->result,
-	};
-	u32 nr = drbd_wire_number_for(&conn->link, DRBD_P_OV_RESULT_ID);
 	int rv = 0;
 
 	if (!cancel)
-		rv = drbd_send_packet(conn, nr, rs->pd->dev->volume, &body,
-				      NULL, 0);
+		rv = drbd_rs_send_block(rs, DRBD_P_OV_RESULT_ID,
+					drbd_next_seq(rs->pd));
 	spin_lock_irq(&conn->res->st.lock);
 	if (!drbd_ov_request_ended(rs))
 		drbd_ov_request_done(rs, rs->result);
@@ -485,41 +464,30 @@ static void drbd_ov_compare_digest(struct drbd_rs *rs, const u8 *digest,
 		drbd_ov_queue_result(rs, DRBD_VERIFY_OUT_OF_SYNC);
 }
 
-static int drbd_ov_unexpected_reply(struct drbd_peer_device *pd,
-				    const char *packet, u64 sector)
-{
-	drbd_err(pd, "%s for sector %llu, which was not requested\n", packet,
-		 sector);
-	return -EPROTO;
-}
-
 static struct drbd_rs *drbd_ov_find_request(struct drbd_peer_device *pd,
 					    const struct drbd_wire_block *b,
 					    bool own)
 {
-	u64 id = drbd_wire_resync_id(pd->conn->link.version, b->block_id);
 	struct drbd_rs *rs = drbd_rs_find(pd, DRBD_INTERVAL_VERIFY, b->sector,
-					  b->blksize, id);
+					  b->blksize, b->block_id);
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
 	return rs && rs->own == own ? rs : NULL;
 }
 
-static int drbd_ov_got_digest(struct drbd_peer_device *pd,
-			      const struct drbd_packet *p)
+/* Handle P_OV_REPLY or P_OV_DAGTAG_REPLY. An error drops the connection. */
+int drbd_ov_got_digest(struct drbd_connection *conn,
+		       struct drbd_peer_device *pd, struct drbd_packet *p)
 {
 	const struct drbd_wire_block *b = &p->body.block;
-	struct drbd_resource *res = pd->dev->res;
 	struct drbd_rs *rs;
 
-	spin_lock_irq(&res->st.lock);
+	guard(spinlock_irq)(&conn->res->st.lock);
 	rs = drbd_ov_find_request(pd, b, true);
 	/* A request that is no longer counted has already had its reply. */
-	if (!rs || !rs->counted || !list_empty(&rs->job.entry)) {
-		spin_unlock_irq(&res->st.lock);
-		return drbd_ov_unexpected_reply(pd, p->kind->name, b->sector);
-	}
+	if (!rs || !rs->counted || !list_empty(&rs->job.entry))
+		return drbd_rs_unexpected_reply(pd, p->kind->name, b->sector);
 	drbd_rs_account_reply(rs);
 	rs->digest_size = p->tail_len;
 	memcpy(rs->digest, p->tail, p->tail_len);
@@ -528,7 +496,6 @@ static int drbd_ov_got_digest(struct drbd_peer_device *pd,
 		drbd_ov_queue_result(rs, DRBD_VERIFY_SKIP);
 	else
 		drbd_ov_read_after_dagtag(rs);
-	spin_unlock_irq(&res->st.lock);
 	return 0;
 }
 
@@ -586,9 +553,7 @@ static void drbd_ov_queue_digest(struct drbd_rs *rs, const u8 *digest, int size)
 		return;
 	rs->digest_size = size > 0 ? size : pd->conn->link.verify_digest;
 	memcpy(rs->digest, digest, rs->digest_size);
-	rs->job.run = drbd_ov_send_block;
-	if (drbd_sender_queue(pd->conn, &rs->job))
-		rs->refs++;
+	drbd_rs_queue_send(rs, drbd_ov_send_block);
 }
 
 /* The first requests may overtake a COMMIT relayed by another node. */
@@ -604,30 +569,22 @@ static bool drbd_ov_running(struct drbd_peer_device *pd)
 		 drbd_twopc_in_progress(pd->dev->res)));
 }
 
-static int drbd_ov_got_request(struct drbd_peer_device *pd,
-			       const struct drbd_packet *p)
+/* Handle P_OV_REQUEST or P_OV_DAGTAG_REQ. An error drops the connection. */
+int drbd_ov_got_request(struct drbd_connection *conn,
+			struct drbd_peer_device *pd, struct drbd_packet *p)
 {
 	const struct drbd_wire_block *b = &p->body.block;
 	struct drbd_online_verify *ov = &pd->resync.verify;
-	struct drbd_device *dev = pd->dev;
-	struct drbd_states *st = &dev->res->st;
 	enum drbd_disk disk;
 	struct drbd_rs *rs;
 
-	drbd_volume_wait_size(pd, b->sector, b->blksize);
-	if (b->blksize > DRBD_RESYNC_MAX_SIZE ||
-	    !drbd_rs_range_valid(b->sector, b->blksize,
-				 get_capacity(dev->disk))) {
-		drbd_err(pd,
-			 "%s: sector %llu, %u bytes: outside of the volume\n",
-			 p->kind->name, b->sector, b->blksize);
+	if (!drbd_rs_request_valid(pd, p))
 		return -EPROTO;
-	}
 	rs = drbd_rs_alloc(GFP_NOIO);
-	spin_lock_irq(&st->lock);
-	disk = drbd_req_disk(dev);
+	guard(spinlock_irq)(&conn->res->st.lock);
+	disk = drbd_req_disk(pd->dev);
 	drbd_rs_add(rs, pd, DRBD_INTERVAL_VERIFY, b->sector, b->blksize,
-		    drbd_wire_resync_id(pd->conn->link.version, b->block_id));
+		    b->block_id);
 	drbd_rs_want_dagtag(rs, b);
 	if (!drbd_ov_running(pd) || drbd_rs_over_limit(pd)) {
 		/* Not part of the results: need not wait for earlier ones. */
@@ -635,7 +592,6 @@ static int drbd_ov_got_request(struct drbd_peer_device *pd,
 		drbd_ov_cancel_request(rs, drbd_pd_repl(pd) == DRBD_R_AHEAD ?
 				       DRBD_P_RS_CANCEL_AHEAD :
 				       DRBD_P_RS_CANCEL);
-		spin_unlock_irq(&st->lock);
 		return 0;
 	}
 	/* The first request tells us the start sector. */
@@ -643,11 +599,10 @@ static int drbd_ov_got_request(struct drbd_peer_device *pd,
 		drbd_ov_begin(pd, false, b->sector);
 	ov->outstanding++;
 	/* We cannot reply without a verify-alg. */
-	if (!pd->conn->link.verify_digest)
+	if (!conn->link.verify_digest)
 		disk = DRBD_D_DISKLESS;
 	if (!drbd_ov_refuse_request(rs, disk))
 		drbd_ov_read_after_dagtag(rs);
-	spin_unlock_irq(&st->lock);
 	return 0;
 }
 
@@ -657,21 +612,9 @@ int drbd_ov_result(struct drbd_peer_device *pd, const struct drbd_wire_block *b)
 	struct drbd_rs *rs = drbd_ov_find_request(pd, b, false);
 
 	if (!rs || !rs->digest_size)
-		return drbd_ov_unexpected_reply(pd, "result", b->sector);
+		return drbd_rs_unexpected_reply(pd, "result", b->sector);
 	drbd_ov_request_done(rs, b->result);
 	return 0;
-}
-
-/* Handle a verify request or reply. An error drops the connection. */
-int drbd_ov_packet(struct drbd_peer_device *pd, struct drbd_packet *p)
-{
-	switch (p->kind->number) {
-	case DRBD_P_OV_REPLY:
-	case DRBD_P_OV_DAGTAG_REPLY:
-		return drbd_ov_got_digest(pd, p);
-	default:
-		return drbd_ov_got_request(pd, p);
-	}
 }
 
 /*
@@ -945,7 +888,9 @@ static bool drbd_recheck_next_request(struct drbd_peer_device *pd)
 	rs = drbd_rs_alloc(GFP_NOIO);
 	guard(spinlock_irq)(&dev->res->st.lock);
 	drbd_rs_add(rs, pd, DRBD_INTERVAL_VERIFY, sector,
-		    (end - sector) << SECTOR_SHIFT, ++dev->res->serial);
+		    (end - sector) << SECTOR_SHIFT, 0);
+	/* On the wire this is a remote read, which always has an id. */
+	rs->iv.id = ++dev->res->serial;
 	list_del_init(&rs->entry);
 	rc->rs = rs;
 	drbd_interval_insert_verify(dev, &rs->iv);

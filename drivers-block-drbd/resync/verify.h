@@ -5,11 +5,9 @@
 #ifndef DRBD_VERIFY_H
 #define DRBD_VERIFY_H
 
-#include <linux/list.h>
-
 #include "../proto/packets.h"
-#include "resync_rules.h"
 
+struct drbd_connection;
 struct drbd_packet;
 struct drbd_peer_device;
 struct drbd_peer_device_state;
@@ -23,7 +21,10 @@ void drbd_ov_done(struct drbd_peer_device *pd);
 void drbd_ov_fill_stats(struct drbd_peer_device *pd,
 			struct drbd_peer_device_state *to);
 void drbd_ov_dagtag_reached(struct drbd_rs *rs, bool lost);
-int drbd_ov_packet(struct drbd_peer_device *pd, struct drbd_packet *p);
+int drbd_ov_got_request(struct drbd_connection *conn,
+			struct drbd_peer_device *pd, struct drbd_packet *p);
+int drbd_ov_got_digest(struct drbd_connection *conn,
+		       struct drbd_peer_device *pd, struct drbd_packet *p);
 int drbd_ov_result(struct drbd_peer_device *pd,
 		   const struct drbd_wire_block *b);
 bool drbd_ov_cancelled(struct drbd_peer_device *pd,
