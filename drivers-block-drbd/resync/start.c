@@ -534,13 +534,13 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
-	bool source_84 = !target && drbd_conn_is_84(pd->conn);
-	bool admitted = drbd_resync_admitted(dev);
 	bool first, unstable, crashed, finished;
 	struct drbd_resync *r = &pd->resync;
 	struct drbd_change chg;
 	enum drbd_rv rv;
 	u64 bits;
+	bool source_84 = !target && drbd_conn_is_84(pd->conn);
+	bool admitted = drbd_resync_admitted(dev);
 
 	/* A resync that depends on another device must start paused. */
 	if (READ_ONCE(dev->disk_conf.resync_after) != DRBD_NO_MINOR)
