@@ -117,7 +117,11 @@ static void fencing_exit_test(struct kunit *test)
 
 struct nodes_row {
 	const char *name;
-	struct drbd_up_to_date_volume volumes[2];
+	struct {
+		enum drbd_disk disk;
+		u64 peers;	/* that are UpToDate */
+		u64 clean;
+	} volumes[2];
 	u64 nodes;		/* on a Secondary, for other helpers */
 	u64 primary;		/* on a Primary, or for fence-peer */
 };
@@ -136,13 +140,34 @@ static const struct nodes_row nodes_rows[] = {
 
 KUNIT_ARRAY_PARAM_DESC(nodes, nodes_rows, name);
 
+static u64 up_to_date_nodes(const struct nodes_row *row, enum drbd_node_role role, bool fence)
+{
+	struct drbd_state_conn conn[2] = { { .node_id = 0 }, { .node_id = 1 } };
+	struct drbd_state_pd pd[2] = {};
+	struct drbd_state_dev dev = {};
+	struct drbd_state_vector s = {
+		.node_id = 3, .nconn = 2, .ndev = 1, .conn = conn, .dev = &dev, .pd = pd,
+		.old.role = role,
+	};
+	u64 nodes = ~0ULL;
+	int c, i;
+
+	for (i = 0; i < 2; i++) {
+		dev.old.disk = row->volumes[i].disk;
+		for (c = 0; c < 2; c++)
+			pd[c].old.disk = row->volumes[i].peers & BIT(c) ? UTD : DRBD_D_CONSISTENT;
+		nodes &= drbd_up_to_date_nodes(&s, 0, row->volumes[i].clean, fence);
+	}
+	return nodes;
+}
+
 static void fencing_nodes_test(struct kunit *test)
 {
 	const struct nodes_row *row = test->param_value;
 
-	KUNIT_EXPECT_EQ(test, drbd_up_to_date_nodes(row->volumes, 2, 3, false), row->nodes);
-	KUNIT_EXPECT_EQ(test, drbd_up_to_date_nodes(row->volumes, 2, 3, true), row->primary);
-	KUNIT_EXPECT_EQ(test, drbd_up_to_date_nodes(row->volumes, 0, 3, true), ~0ULL);
+	KUNIT_EXPECT_EQ(test, up_to_date_nodes(row, DRBD_ROLE_SECONDARY, false), row->nodes);
+	KUNIT_EXPECT_EQ(test, up_to_date_nodes(row, DRBD_ROLE_SECONDARY, true), row->primary);
+	KUNIT_EXPECT_EQ(test, up_to_date_nodes(row, DRBD_ROLE_PRIMARY, false), row->primary);
 }
 
 static struct kunit_case fencing_cases[] = {

@@ -25,40 +25,32 @@ KUNIT_ARRAY_PARAM_DESC(bio, bio_rows, name);
 static void limits_max_bio_test(struct kunit *test)
 {
 	const struct bio_row *row = test->param_value;
-	struct drbd_limits_disk disk = { .max_bio_size = 65536 };
 
 	KUNIT_EXPECT_EQ(test, drbd_protocol_max_bio(row->protocol), row->max_bio);
-	KUNIT_EXPECT_EQ(test, drbd_peer_max_bio(4096, row->protocol), 4096);
-	KUNIT_EXPECT_EQ(test, drbd_peer_max_bio(U32_MAX, row->protocol), row->max_bio);
-	KUNIT_EXPECT_EQ(test, drbd_max_bio_to_announce(NULL, row->protocol), row->max_bio);
-	KUNIT_EXPECT_EQ(test, drbd_max_bio_to_announce(&disk, row->protocol),
-			row->protocol < 95 ? 32768 : 65536);
-	disk.max_bio_size = 16 << 20;
-	KUNIT_EXPECT_EQ(test, drbd_max_bio_to_announce(&disk, row->protocol), row->max_bio);
 }
 
 struct fault_row {
 	const char *name;
 	u32 max_bio, logical, physical;
-	enum drbd_limits_error fault;
+	bool valid;
 };
 
 static const struct fault_row fault_rows[] = {
-	{ "usual", 1048576, 512, 512, DRBD_LIMITS_OK },
-	{ "large blocks", 1048576, 4096, 65536, DRBD_LIMITS_OK },
-	{ "did not say", 32768, 0, 0, DRBD_LIMITS_OK },
-	{ "one sector", 512, 512, 512, DRBD_LIMITS_OK },
-	{ "no size", 0, 512, 512, DRBD_LIMITS_MAX_BIO },
-	{ "no size, did not say", 0, 0, 0, DRBD_LIMITS_MAX_BIO },
-	{ "less than a sector", 511, 0, 0, DRBD_LIMITS_MAX_BIO },
-	{ "no sectors", 1000, 512, 512, DRBD_LIMITS_MAX_BIO },
-	{ "less than a block", 2048, 4096, 4096, DRBD_LIMITS_MAX_BIO },
-	{ "256", 1048576, 256, 512, DRBD_LIMITS_LOGICAL },
-	{ "1", 1048576, 1, 512, DRBD_LIMITS_LOGICAL },
-	{ "8192", 1048576, 8192, 8192, DRBD_LIMITS_LOGICAL },
-	{ "1536", 1048576, 1536, 4096, DRBD_LIMITS_LOGICAL },
-	{ "2^31", 1048576, 0x80000000, 4096, DRBD_LIMITS_LOGICAL },
-	{ "physical 3000", 1048576, 512, 3000, DRBD_LIMITS_PHYSICAL },
+	{ "usual", 1048576, 512, 512, true },
+	{ "large blocks", 1048576, 4096, 65536, true },
+	{ "did not say", 32768, 0, 0, true },
+	{ "one sector", 512, 512, 512, true },
+	{ "no size", 0, 512, 512, false },
+	{ "no size, did not say", 0, 0, 0, false },
+	{ "less than a sector", 511, 0, 0, false },
+	{ "no sectors", 1000, 512, 512, false },
+	{ "less than a block", 2048, 4096, 4096, false },
+	{ "256", 1048576, 256, 512, false },
+	{ "1", 1048576, 1, 512, false },
+	{ "8192", 1048576, 8192, 8192, false },
+	{ "1536", 1048576, 1536, 4096, false },
+	{ "2^31", 1048576, 0x80000000, 4096, false },
+	{ "physical 3000", 1048576, 512, 3000, false },
 };
 
 KUNIT_ARRAY_PARAM_DESC(fault, fault_rows, name);
@@ -72,7 +64,7 @@ static void limits_fault_test(struct kunit *test)
 		.physical_block_size = row->physical,
 	};
 
-	KUNIT_EXPECT_EQ(test, drbd_peer_limits_check(&peer), row->fault);
+	KUNIT_EXPECT_EQ(test, drbd_peer_limits_valid(&peer), row->valid);
 }
 
 struct good_row {

@@ -90,32 +90,25 @@ static const struct drbd_md_attach node0 = {
 	.bitmap = true,
 };
 
-/* @err, @field and @value describe the expected refusal. */
 struct device_row {
 	const char *what;
-	enum drbd_disk disk;
 	int idx;
 	bool same;
-	enum drbd_md_err err;
-	const char *field;
-	s64 value;
+	int err;
 };
 
 static const struct device_row device_rows[] = {
-	{ "internal", DRBD_D_DISKLESS, -1, true, 0 },
-	{ "flexible internal", DRBD_D_DISKLESS, -3, true, 0 },
-	{ "flexible external", DRBD_D_DISKLESS, -2, false, 0 },
-	{ "slot 0", DRBD_D_DISKLESS, 0, false, 0 },
-	{ "last slot", DRBD_D_DISKLESS, S32_MAX, false, 0 },
-	{ "attaching", DRBD_D_ATTACHING, -3, true, 124, "disk", 1 },
-	{ "failed", DRBD_D_FAILED, -3, true, 124, "disk", 3 },
-	{ "attached comes first", DRBD_D_UP_TO_DATE, -9, true, 124, "disk", 9 },
-	{ "no such kind", DRBD_D_DISKLESS, -4, true, 116, "meta_dev_idx", -4 },
-	{ "far from any kind", DRBD_D_DISKLESS, S32_MIN, false, 116, "meta_dev_idx", S32_MIN },
-	{ "internal on two", DRBD_D_DISKLESS, -1, false, 116, "meta_dev_idx", -1 },
-	{ "flexible internal on two", DRBD_D_DISKLESS, -3, false, 116, "meta_dev_idx", -3 },
-	{ "external on one", DRBD_D_DISKLESS, -2, true, 116, "meta_dev_idx", -2 },
-	{ "slot on one", DRBD_D_DISKLESS, 7, true, 116, "meta_dev_idx", 7 },
+	{ "internal", -1, true, 0 },
+	{ "flexible internal", -3, true, 0 },
+	{ "flexible external", -2, false, 0 },
+	{ "slot 0", 0, false, 0 },
+	{ "last slot", S32_MAX, false, 0 },
+	{ "no such kind", -4, true, 116 },
+	{ "far from any kind", S32_MIN, false, 116 },
+	{ "internal on two", -1, false, 116 },
+	{ "flexible internal on two", -3, false, 116 },
+	{ "external on one", -2, true, 116 },
+	{ "slot on one", 7, true, 116 },
 };
 
 KUNIT_ARRAY_PARAM_DESC(device, device_rows, what);
@@ -125,18 +118,16 @@ static void check_device_test(struct kunit *test)
 	const struct device_row *row = test->param_value;
 	struct drbd_md_error_info *why = new_refusal(test);
 
-	KUNIT_ASSERT_EQ(test, drbd_md_check_device(row->disk, row->idx, row->same, why), row->err);
+	KUNIT_ASSERT_EQ(test, drbd_md_check_device(row->idx, row->same, why), row->err);
 	KUNIT_EXPECT_EQ(test, why->err, row->err);
 	if (!row->err)
 		return;
-	KUNIT_EXPECT_STREQ(test, why->field, row->field);
-	KUNIT_EXPECT_EQ(test, why->value, row->value);
 	KUNIT_EXPECT_NE(test, why->text[0], 0);
 }
 
 /*
  * Apply up to three 32-bit @change entries (offset 0: none) to a valid
- * superblock. @err, @field, @value and @text describe the expected refusal.
+ * superblock. @err and @text describe the expected refusal.
  */
 struct read_row {
 	const char *what;
@@ -147,9 +138,7 @@ struct read_row {
 		unsigned int at;
 		u32 value;
 	} change[3];
-	enum drbd_md_err err;
-	const char *field;
-	s64 value;
+	int err;
 	const char *text;
 };
 
@@ -179,105 +168,89 @@ static const struct read_row read_rows[] = {
 	{ "good, 1 MiB per bit", .change = { { BPB_AT, 1048576 } } },
 
 	{ "v09 unclean", .change = { { FLAGS_AT, 0x453 } },
-	  .err = 165, .field = "flags", .value = 0x453, .text = UNCLEAN },
+	  .err = 165, .text = UNCLEAN },
 	{ "v08 with unclean magic", .v08 = true, .change = { { MAGIC_AT, MAGIC_UNCLEAN } },
-	  .err = 165, .field = "flags", .value = 0xd7, .text = UNCLEAN },
+	  .err = 165, .text = UNCLEAN },
 	{ "v08 without flag", .v08 = true, .change = { { FLAGS_AT, 0x57 } },
-	  .err = 165, .field = "flags", .value = 0x57, .text = UNCLEAN },
+	  .err = 165, .text = UNCLEAN },
 	{ "unclean before old", .v08 = true, .forbid_v08 = true,
 	  .change = { { MAGIC_AT, MAGIC_UNCLEAN } },
-	  .err = 165, .field = "flags", .value = 0xd7, .text = UNCLEAN },
+	  .err = 165, .text = UNCLEAN },
 	{ "unclean before nonsense", .change = { { FLAGS_AT, 0x453 }, { BPB_AT, 1 } },
-	  .err = 165, .field = "flags", .value = 0x453, .text = UNCLEAN },
+	  .err = 165, .text = UNCLEAN },
 	{ "magic 07", .change = { { MAGIC_AT, MAGIC_07 } },
-	  .err = 119, .field = "magic", .value = MAGIC_07, .text = OLD_MAGIC },
+	  .err = 119, .text = OLD_MAGIC },
 	{ "magic 07 has no flag", .change = { { MAGIC_AT, MAGIC_07 }, { FLAGS_AT, 0 } },
-	  .err = 119, .field = "magic", .value = MAGIC_07, .text = OLD_MAGIC },
+	  .err = 119, .text = OLD_MAGIC },
 	{ "no magic", .change = { { MAGIC_AT, 0 } },
-	  .err = 119, .field = "magic", .value = 0, .text = NO_MAGIC },
+	  .err = 119, .text = NO_MAGIC },
 	{ "base of magics", .change = { { MAGIC_AT, 0x83740267 }, { FLAGS_AT, 0 } },
-	  .err = 119, .field = "magic", .value = 0x83740267, .text = NO_MAGIC },
+	  .err = 119, .text = NO_MAGIC },
 	{ "v08 not allowed", .v08 = true, .forbid_v08 = true,
-	  .err = 119, .field = "magic", .value = MAGIC_08, .text = OLD_MAGIC },
+	  .err = 119, .text = OLD_MAGIC },
 
 	{ "v08 with 8 KiB per bit", .v08 = true, .change = { { BPB_AT, 8192 } },
-	  .err = 119, .field = "bm_bytes_per_bit", .value = 8192,
-	  .text = "unexpected bm_bytes_per_bit: 8192 (expected 4096)" },
+	  .err = 119, .text = "unexpected bm_bytes_per_bit: 8192 (expected 4096)" },
 	{ "no granularity", .change = { { BPB_AT, 0 } },
-	  .err = 119, .field = "bm_bytes_per_bit", .value = 0,
+	  .err = 119,
 	  .text = "unexpected bm_bytes_per_bit: 0 (expected power of 2 in [4096..1048576])" },
 	{ "2 KiB per bit", .change = { { BPB_AT, 2048 } },
-	  .err = 119, .field = "bm_bytes_per_bit", .value = 2048,
+	  .err = 119,
 	  .text = "unexpected bm_bytes_per_bit: 2048 (expected power of 2 in [4096..1048576])" },
 	{ "12 KiB per bit", .change = { { BPB_AT, 12288 } },
-	  .err = 119, .field = "bm_bytes_per_bit", .value = 12288,
+	  .err = 119,
 	  .text = "unexpected bm_bytes_per_bit: 12288 (expected power of 2 in [4096..1048576])" },
 	{ "2 MiB per bit", .change = { { BPB_AT, 2097152 } },
-	  .err = 119, .field = "bm_bytes_per_bit", .value = 2097152,
+	  .err = 119,
 	  .text = "unexpected bm_bytes_per_bit: 2097152 (expected power of 2 in [4096..1048576])" },
 	{ "granularity before striping", .change = { { BPB_AT, 1 }, { STRIPES_AT, 0 } },
-	  .err = 119, .field = "bm_bytes_per_bit", .value = 1,
+	  .err = 119,
 	  .text = "unexpected bm_bytes_per_bit: 1 (expected power of 2 in [4096..1048576])" },
 
 	{ "one zero of striping", .change = { { STRIPES_AT, 0 } },
-	  .err = 119, .field = "al_stripes", .value = 0,
-	  .text = "invalid activity log striping: al_stripes=0, al_stripe_size_4k=8" },
+	  .err = 119, .text = "invalid activity log striping: al_stripes=0, al_stripe_size_4k=8" },
 	{ "the other zero of striping", .change = { { STRIPE_AT, 0 } },
-	  .err = 119, .field = "al_stripe_size_4k", .value = 0,
-	  .text = "invalid activity log striping: al_stripes=1, al_stripe_size_4k=0" },
+	  .err = 119, .text = "invalid activity log striping: al_stripes=1, al_stripe_size_4k=0" },
 	{ "log too small", .change = { { STRIPE_AT, 7 } },
-	  .err = 119, .field = "al_stripe_size_4k", .value = 7,
-	  .text = "invalid activity log striping: al_stripes=1, al_stripe_size_4k=7" },
+	  .err = 119, .text = "invalid activity log striping: al_stripes=1, al_stripe_size_4k=7" },
 	{ "log too large", .change = { { STRIPES_AT, 1024 }, { STRIPE_AT, 8192 } },
-	  .err = 119, .field = "al_stripe_size_4k", .value = 8192,
+	  .err = 119,
 	  .text = "invalid activity log striping: al_stripes=1024, al_stripe_size_4k=8192" },
 	{ "v08 one zero of striping", .v08 = true, .change = { { V08_STRIPE_AT, 0 } },
-	  .err = 119, .field = "al_stripe_size_4k", .value = 0,
-	  .text = "invalid activity log striping: al_stripes=1, al_stripe_size_4k=0" },
+	  .err = 119, .text = "invalid activity log striping: al_stripes=1, al_stripe_size_4k=0" },
 	{ "striping before peers", .change = { { STRIPE_AT, 1 }, { PEERS_AT, 0 } },
-	  .err = 119, .field = "al_stripe_size_4k", .value = 1,
-	  .text = "invalid activity log striping: al_stripes=1, al_stripe_size_4k=1" },
+	  .err = 119, .text = "invalid activity log striping: al_stripes=1, al_stripe_size_4k=1" },
 
 	{ "no peers", .change = { { PEERS_AT, 0 } },
-	  .err = 119, .field = "bm_max_peers", .value = 0,
-	  .text = "bm_max_peers too low: 0 (expected 1 to 32)" },
+	  .err = 119, .text = "bm_max_peers too low: 0 (expected 1 to 32)" },
 	{ "33 peers", .change = { { PEERS_AT, 33 } },
-	  .err = 119, .field = "bm_max_peers", .value = 33,
-	  .text = "bm_max_peers too high: 33 (expected 1 to 32)" },
+	  .err = 119, .text = "bm_max_peers too high: 33 (expected 1 to 32)" },
 	{ "offset", .change = { { 0x4c, -60 }, { NODE_AT, 3 } },
-	  .err = 119, .field = "bm_offset", .value = -60,
-	  .text = BAD_OFFSET },
+	  .err = 119, .text = BAD_OFFSET },
 
 	{ "another node's", .change = { { NODE_AT, 3 } },
-	  .err = 119, .field = "node_id", .value = 3,
-	  .text = "ambiguous node id: meta-data: 3, config: 0" },
+	  .err = 119, .text = "ambiguous node id: meta-data: 3, config: 0" },
 	{ "no node's", .change = { { NODE_AT, -2 } },
-	  .err = 119, .field = "node_id", .value = -2,
-	  .text = "ambiguous node id: meta-data: -2, config: 0" },
+	  .err = 119, .text = "ambiguous node id: meta-data: -2, config: 0" },
 	{ "v08, node 2", .v08 = true, .node_id = 2,
-	  .err = 119, .field = "node_id", .value = 2,
-	  .text = "node id 2 does not exist for version 8 meta data" },
+	  .err = 119, .text = "node id 2 does not exist for version 8 meta data" },
 	{ "own node has a slot", .change = { { INDEX_AT(0), 2 } },
-	  .err = 119, .field = "bitmap_index", .value = 2,
-	  .text = "my own node id (0) should not have a bitmap index (2)" },
+	  .err = 119, .text = "my own node id (0) should not have a bitmap index (2)" },
 	{ "own slot before others", .change = { { INDEX_AT(0), 7 }, { INDEX_AT(1), 8 } },
-	  .err = 119, .field = "bitmap_index", .value = 7,
-	  .text = "my own node id (0) should not have a bitmap index (7)" },
+	  .err = 119, .text = "my own node id (0) should not have a bitmap index (7)" },
 	{ "node id before slots", .change = { { INDEX_AT(0), 7 }, { NODE_AT, 3 } },
-	  .err = 119, .field = "node_id", .value = 3,
-	  .text = "ambiguous node id: meta-data: 3, config: 0" },
+	  .err = 119, .text = "ambiguous node id: meta-data: 3, config: 0" },
 	{ "slot beyond the last", .change = { { INDEX_AT(9), 3 } },
-	  .err = 119, .field = "bitmap_index", .value = 3,
+	  .err = 119,
 	  .text = "peer node id 9: bitmap index (3) exceeds allocated bitmap slots (3)" },
 	{ "slot below none", .change = { { INDEX_AT(31), -2 } },
-	  .err = 119, .field = "bitmap_index", .value = -2,
+	  .err = 119,
 	  .text = "peer node id 31: bitmap index (-2) exceeds allocated bitmap slots (3)" },
 	{ "smallest number", .change = { { INDEX_AT(4), 0x80000000 } },
-	  .err = 119, .field = "bitmap_index", .value = S32_MIN,
+	  .err = 119,
 	  .text = "peer node id 4: bitmap index (-2147483648) exceeds allocated bitmap slots (3)" },
 	{ "shared slot", .change = { { INDEX_AT(9), 1 } },
-	  .err = 119, .field = "bitmap_index", .value = 1,
-	  .text = "peer node id 9: bitmap index (1) belongs to peer node id 2" },
+	  .err = 119, .text = "peer node id 9: bitmap index (1) belongs to peer node id 2" },
 };
 
 KUNIT_ARRAY_PARAM_DESC(read, read_rows, what);
@@ -300,8 +273,6 @@ static void check_read_test(struct kunit *test)
 	KUNIT_ASSERT_EQ(test, drbd_md_decode_and_check(block, &attach, sb, why), row->err);
 	KUNIT_EXPECT_EQ(test, why->err, row->err);
 	if (row->err) {
-		KUNIT_EXPECT_STREQ(test, why->field, row->field);
-		KUNIT_EXPECT_EQ(test, why->value, row->value);
 		KUNIT_EXPECT_STREQ(test, why->text, row->text);
 		return;
 	}
@@ -406,6 +377,7 @@ static void check_layout_test(struct kunit *test)
 	const struct layout_row *row = test->param_value;
 	struct drbd_md_error_info *why = new_refusal(test);
 	struct drbd_sb *sb = new_sb(test);
+	char text[64];
 
 	sb->layout = row->layout;
 	sb->effective_size = row->effective;
@@ -413,8 +385,11 @@ static void check_layout_test(struct kunit *test)
 			row->field ? 119 : 0);
 	if (!row->field)
 		return;
-	KUNIT_EXPECT_STREQ(test, why->field, row->field);
-	KUNIT_EXPECT_EQ(test, why->value, row->value);
+	if (!strcmp(row->field, "bm_max_peers"))
+		snprintf(text, sizeof(text), ": %lld (expected 1 to 32)", row->value);
+	else
+		snprintf(text, sizeof(text), "=%d %s=%lld (", row->idx, row->field, row->value);
+	KUNIT_EXPECT_NOT_NULL(test, strstr(why->text, text));
 }
 
 /* The longest message is not truncated. */
@@ -437,13 +412,11 @@ static void check_longest_text_test(struct kunit *test)
 	KUNIT_EXPECT_STREQ(test, why->text + strlen(why->text) - strlen(end), end);
 }
 
-/* @err, @field, @value and @text describe the expected refusal. */
+/* @err and @text describe the expected refusal. */
 struct attach_row {
 	const char *what;
 	struct drbd_md_attach attach;
-	enum drbd_md_err err;
-	const char *field;
-	s64 value;
+	int err;
 	const char *text;
 };
 
@@ -460,41 +433,38 @@ static const struct attach_row attach_rows[] = {
 	{ "all of it", ATTACH(.disk_size = 130984, .virtual_size = 130984) },
 	{ "no bitmap, no peers", NO_BITMAP() },
 	{ "no bitmap, peers", NO_BITMAP(.peers = 6, .disk_size = 999999),
-	  162, "bitmap", 2, "Disabling bitmap allocation with peers defined is not allowed" },
+	  162, "Disabling bitmap allocation with peers defined is not allowed" },
 	{ "configured too large", ATTACH(.disk_size = 130985, .virtual_size = 130985),
-	  111, "size", 130985, "max capacity 130984 smaller than disk size 130985" },
+	  111, "max capacity 130984 smaller than disk size 130985" },
 	{ "limit by the bitmap", FLEX(1000000, 2048, .disk_size = 1000001),
-	  111, "size", 1000001, "max capacity 1000000 smaller than disk size 1000001" },
+	  111, "max capacity 1000000 smaller than disk size 1000001" },
 	{ "smallest md device", FLEX(1000, 2048) },
 	{ "md device too small", FLEX(1000, 2047),
-	  112, "meta-disk", 2047, SMALL_MD },
+	  112, SMALL_MD },
 	{ "size before md device", FLEX(1000, 2047, .disk_size = 1001),
-	  111, "size", 1001, "max capacity 1000 smaller than disk size 1001" },
+	  111, "max capacity 1000 smaller than disk size 1001" },
 	{ "md device before capacity", FLEX(1000, 2047, .virtual_size = 1001),
-	  112, "meta-disk", 2047, SMALL_MD },
+	  112, SMALL_MD },
 	{ "smaller than the device", ATTACH(.virtual_size = 130985),
-	  111, "capacity", 130984,
-	  "Current (diskless) capacity 130985, cannot attach smaller (130984) disk" },
+	  111, "Current (diskless) capacity 130985, cannot attach smaller (130984) disk" },
 	/* nodes 1 and 2 have slots 0 and 1; one is vacant */
 	{ "peers have slots", ATTACH(.peers = 6, .bitmap_peers = 6) },
 	{ "one more", ATTACH(.peers = 14, .bitmap_peers = 14) },
 	{ "two more", ATTACH(.peers = 30, .bitmap_peers = 30),
-	  162, "bm_max_peers", 3, "Not enough free bitmap slots (available=1, needed=2)" },
+	  162, "Not enough free bitmap slots (available=1, needed=2)" },
 	{ "two more, one without bitmap", ATTACH(.peers = 30, .bitmap_peers = 22) },
 	{ "all nodes", ATTACH(.peers = 0xfffffffe, .bitmap_peers = 0xfffffffe),
-	  162, "bm_max_peers", 3, "Not enough free bitmap slots (available=1, needed=29)" },
+	  162, "Not enough free bitmap slots (available=1, needed=29)" },
 	{ "slots before data", ATTACH(.peers = 30, .bitmap_peers = 30, .primary = true,
 				      .exposed_uuid = 2),
-	  162, "bm_max_peers", 3, "Not enough free bitmap slots (available=1, needed=2)" },
+	  162, "Not enough free bitmap slots (available=1, needed=2)" },
 	{ "same data", ATTACH(.primary = true, .exposed_uuid = 0x1122334455667789) },
 	{ "same data, written by a Secondary",
 	  ATTACH(.primary = true, .exposed_uuid = 0x1122334455667788) },
 	{ "other data", ATTACH(.primary = true, .exposed_uuid = 0x112233445566778b),
-	  150, "current_uuid", 0x1122334455667789,
-	  "Can only attach to data with current UUID=112233445566778B" },
+	  150, "Can only attach to data with current UUID=112233445566778B" },
 	{ "other data, short", ATTACH(.primary = true, .exposed_uuid = 0xabc),
-	  150, "current_uuid", 0x1122334455667789,
-	  "Can only attach to data with current UUID=0000000000000ABC" },
+	  150, "Can only attach to data with current UUID=0000000000000ABC" },
 	{ "other data, of a peer",
 	  ATTACH(.primary = true, .exposed_uuid = 0xabc, .peer_up_to_date = true) },
 	{ "other data, Secondary", ATTACH(.exposed_uuid = 0xabc) },
@@ -518,8 +488,6 @@ static void check_attach_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, why->err, row->err);
 	if (!row->err)
 		return;
-	KUNIT_EXPECT_STREQ(test, why->field, row->field);
-	KUNIT_EXPECT_EQ(test, why->value, row->value);
 	KUNIT_EXPECT_STREQ(test, why->text, row->text);
 }
 
@@ -534,8 +502,6 @@ static void check_shrink_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_md_check_shrink(sb, 130983, 100000, why), 170);
 	KUNIT_EXPECT_EQ(test, drbd_md_check_shrink(sb, 100000, 0, why), 170);
 	KUNIT_EXPECT_EQ(test, why->err, 170);
-	KUNIT_EXPECT_STREQ(test, why->field, "effective_size");
-	KUNIT_EXPECT_EQ(test, why->value, 130984);
 	KUNIT_EXPECT_STREQ(test, why->text,
 			   "To-be-attached device has last effective > current size, and is consistent\n"
 			   "(130984 > 100000 sectors). Refusing to attach.");

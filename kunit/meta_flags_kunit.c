@@ -34,14 +34,55 @@ static void flags_degraded_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_md_degraded(~0x2, 0, SEC));
 }
 
+/* The parts of a state that determine the device flags */
+struct md_state {
+	enum drbd_disk disk;
+	enum drbd_node_role role;
+	bool peer_primary;
+	bool peer_up_to_date;
+	bool peer_request;
+	bool graceful_detach;
+	bool crashed_primary;
+	bool lost_quorum;
+	bool have_quorum;
+	bool v08;
+};
+
+static u32 device_flags(u32 flags, const struct md_state *state)
+{
+	struct drbd_state_conn conn = {
+		.new = { DRBD_C_CONNECTED, state->peer_primary ? PRI : SEC },
+	};
+	struct drbd_state_pd pd = {
+		.new.disk = state->peer_up_to_date ? DRBD_D_UP_TO_DATE : DRBD_D_DISKLESS,
+	};
+	struct drbd_state_dev dev = {
+		.new = {
+			.disk = state->disk,
+			.have_quorum = state->have_quorum,
+			.primary_lost_quorum = state->lost_quorum,
+			.crashed_primary = state->crashed_primary,
+			.forced_detach = !state->graceful_detach,
+		},
+		.md_flags = flags,
+		.md_v08 = state->v08,
+	};
+	struct drbd_state_vector s = {
+		.nconn = 1, .ndev = 1, .conn = &conn, .dev = &dev, .pd = &pd,
+		.new.role = state->role, .peer_requests = state->peer_request,
+	};
+
+	return drbd_md_device_flags(&s, 0);
+}
+
 /* Expected effect on a flag */
 enum expect { SET, CLEAR, KEEP };
 
-static void expect_flag(struct kunit *test, const struct drbd_md_state *state, u32 flag,
+static void expect_flag(struct kunit *test, const struct md_state *state, u32 flag,
 			enum expect expect)
 {
-	u32 from_none = drbd_md_device_flags(0, state);
-	u32 from_all = drbd_md_device_flags(~0U, state);
+	u32 from_none = device_flags(0, state);
+	u32 from_all = device_flags(~0U, state);
 
 	KUNIT_EXPECT_EQ(test, from_none & flag, expect == SET ? flag : 0);
 	KUNIT_EXPECT_EQ(test, from_all & flag, expect == CLEAR ? 0 : flag);
@@ -49,7 +90,7 @@ static void expect_flag(struct kunit *test, const struct drbd_md_state *state, u
 
 struct primary_row {
 	const char *what;
-	struct drbd_md_state state;
+	struct md_state state;
 	enum expect primary_ind;
 };
 
@@ -72,6 +113,11 @@ static const struct primary_row primary_rows[] = {
 	{ "Negotiating", PRIMARY(PRI, 1, 0, NEGOTIATING, 0), KEEP },
 	{ "Attaching", PRIMARY(PRI, 1, 0, ATTACHING, 0), KEEP },
 	{ "Diskless", PRIMARY(SEC, 0, 0, DISKLESS, 0), KEEP },
+	{ "v08, the peer logs its writes",
+	  { DRBD_D_UP_TO_DATE, SEC, .peer_primary = true, .peer_up_to_date = true,
+	    .peer_request = true, .v08 = true }, CLEAR },
+	{ "v08, diskless Primary",
+	  { DRBD_D_UP_TO_DATE, SEC, .peer_primary = true, .v08 = true }, SET },
 };
 
 KUNIT_ARRAY_PARAM_DESC(primary, primary_rows, what);
@@ -95,7 +141,7 @@ static void flags_crashed_primary_test(struct kunit *test)
 	int i;
 
 	for (i = 0; i < ARRAY_SIZE(rows); i++) {
-		struct drbd_md_state state = {
+		struct md_state state = {
 			.disk = DRBD_D_DETACHING,
 			.role = rows[i].primary ? PRI : SEC,
 			/* a peer's role is of no concern */
@@ -110,7 +156,7 @@ static void flags_crashed_primary_test(struct kunit *test)
 
 static void flags_quorum_test(struct kunit *test)
 {
-	struct drbd_md_state state = { .disk = DRBD_D_FAILED, .role = SEC };
+	struct md_state state = { .disk = DRBD_D_FAILED, .role = SEC };
 
 	expect_flag(test, &state, DRBD_MDF_HAVE_QUORUM, CLEAR);
 	expect_flag(test, &state, DRBD_MDF_PRIMARY_LOST_QUORUM, CLEAR);
@@ -131,7 +177,7 @@ static void flags_quorum_test(struct kunit *test)
 
 struct data_row {
 	const char *what;
-	struct drbd_md_state state;
+	struct md_state state;
 	enum expect consistent;
 	enum expect up_to_date;
 };
@@ -173,29 +219,34 @@ static void flags_disk_round_trip_test(struct kunit *test)
 	static const enum drbd_disk disks[] = {
 		DRBD_D_INCONSISTENT, DRBD_D_OUTDATED, DRBD_D_CONSISTENT, DRBD_D_UP_TO_DATE,
 	};
-	struct drbd_md_state state = { .role = SEC };
+	struct md_state state = { .role = SEC };
 	u32 flags = 0;
 	int i, j;
 
 	for (i = 0; i < ARRAY_SIZE(disks); i++) {
 		for (j = 0; j < ARRAY_SIZE(disks); j++) {
 			state.disk = disks[j];
-			flags = drbd_md_device_flags(flags, &state);
+			flags = device_flags(flags, &state);
 			state.disk = DRBD_D_DETACHING;
-			flags = drbd_md_device_flags(flags, &state);
+			flags = device_flags(flags, &state);
 			KUNIT_EXPECT_EQ(test, drbd_md_initial_disk(flags, true),
 					disks[j] == DRBD_D_CONSISTENT ? DRBD_D_UP_TO_DATE :
 									disks[j]);
 		}
 		state.disk = disks[i];
-		flags = drbd_md_device_flags(flags, &state);
+		flags = device_flags(flags, &state);
 	}
 }
 
 /* Expected flags, starting from none and from all of the lowest five */
 struct peer_row {
 	const char *what;
-	struct drbd_md_peer_state state;
+	struct {
+		enum drbd_repl repl;
+		enum drbd_disk disk;
+		bool fencing;
+		bool no_bitmap;
+	} state;
 	u32 from_none;
 	u32 from_all;
 };
@@ -224,9 +275,20 @@ KUNIT_ARRAY_PARAM_DESC(peer, peer_rows, what);
 static void flags_peer_test(struct kunit *test)
 {
 	const struct peer_row *row = test->param_value;
+	struct drbd_state_conn conn = { .fencing = row->state.fencing };
+	struct drbd_state_pd pd = {
+		.new = { row->state.disk, row->state.repl }, .bitmap = !row->state.no_bitmap,
+	};
+	struct drbd_state_dev dev = {};
+	struct drbd_state_vector s = {
+		.nconn = 1, .ndev = 1, .conn = &conn, .dev = &dev, .pd = &pd,
+	};
 
-	KUNIT_EXPECT_EQ(test, drbd_md_peer_flags(0, &row->state), row->from_none);
-	KUNIT_EXPECT_EQ(test, drbd_md_peer_flags(~0U, &row->state), 0xffffffe0 | row->from_all);
+	KUNIT_EXPECT_EQ(test, drbd_md_peer_flags(&s, 0, 0), 0);
+	dev.slot_flags[0] = DRBD_MDF_HAVE_BITMAP;
+	KUNIT_EXPECT_EQ(test, drbd_md_peer_flags(&s, 0, 0), DRBD_MDF_HAVE_BITMAP | row->from_none);
+	dev.slot_flags[0] = ~0U;
+	KUNIT_EXPECT_EQ(test, drbd_md_peer_flags(&s, 0, 0), 0xffffffe0 | row->from_all);
 }
 
 /* PRIMARY_IND is only cleared once the bitmap is written, but set at once. */

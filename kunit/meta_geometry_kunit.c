@@ -345,16 +345,13 @@ static void geometry_limit_test(struct kunit *test)
 		.al_offset = 8,
 		.bm_offset = 72,
 	};
-	struct drbd_md_capacity capacity;
 
 	KUNIT_EXPECT_EQ(test, drbd_md_bits_per_slot(row->bitmap, row->peers), row->bits);
 	if (row->bitmap + 72 > U32_MAX)
 		return;
 	layout.md_size_sect = row->bitmap + 72;
-	drbd_md_calc_capacity(-2, PIB, row->bitmap + 72, &layout, 64, &capacity);
-	KUNIT_EXPECT_EQ(test, capacity.limit_md, row->sectors);
-	KUNIT_EXPECT_EQ(test, capacity.sectors, row->sectors);
-	KUNIT_EXPECT_EQ(test, capacity.remaining, PIB);
+	KUNIT_EXPECT_EQ(test, drbd_md_calc_capacity(-2, PIB, row->bitmap + 72, &layout, 64),
+			row->sectors);
 }
 
 static void geometry_smallest_limit_test(struct kunit *test)
@@ -365,35 +362,23 @@ static void geometry_smallest_limit_test(struct kunit *test)
 		.al_stripes = 1,
 		.al_stripe_size_4k = 8,
 	};
-	struct drbd_md_capacity capacity;
 
 	/* internal: the space before the metadata */
 	KUNIT_ASSERT_EQ(test, drbd_md_calc_layout(-3, GIB, &layout), 0);
-	drbd_md_calc_capacity(-3, GIB, GIB, &layout, 64, &capacity);
-	KUNIT_EXPECT_EQ(test, capacity.remaining, 2097072);
-	KUNIT_EXPECT_EQ(test, capacity.limit_drbd, PIB);
-	/* 8 sectors are 170 words of 64 bits for each of 3 peers */
-	KUNIT_EXPECT_EQ(test, capacity.limit_md, 10880 * 2048);
-	KUNIT_EXPECT_EQ(test, capacity.sectors, 2097072);
+	KUNIT_EXPECT_EQ(test, drbd_md_calc_capacity(-3, GIB, GIB, &layout, 64), 2097072);
 
 	/* external: all of the backing device, until DRBD's own limit */
 	layout.md_size_sect = 32768;
 	layout.al_offset = 8;
 	layout.bm_offset = 72;
-	drbd_md_calc_capacity(-2, 1000, 32768, &layout, 64, &capacity);
-	KUNIT_EXPECT_EQ(test, capacity.sectors, 1000);
+	KUNIT_EXPECT_EQ(test, drbd_md_calc_capacity(-2, 1000, 32768, &layout, 64), 1000);
 	layout.md_size_sect = U32_MAX;
-	drbd_md_calc_capacity(-2, 5 * PIB, 8 * GIB, &layout, 64, &capacity);
-	KUNIT_EXPECT_EQ(test, capacity.remaining, 5 * PIB);
-	KUNIT_EXPECT_EQ(test, capacity.sectors, PIB);
-	drbd_md_calc_capacity(-2, 5 * PIB, 8 * GIB, &layout, 32, &capacity);
-	KUNIT_EXPECT_EQ(test, capacity.sectors, PIB);
+	KUNIT_EXPECT_EQ(test, drbd_md_calc_capacity(-2, 5 * PIB, 8 * GIB, &layout, 64), PIB);
+	KUNIT_EXPECT_EQ(test, drbd_md_calc_capacity(-2, 5 * PIB, 8 * GIB, &layout, 32), PIB);
 
 	/* 16 TiB less 128 MiB on 32-bit architectures */
 	layout.bm_bytes_per_bit = 4096;
-	drbd_md_calc_capacity(-2, PIB, GIB, &layout, 32, &capacity);
-	KUNIT_EXPECT_EQ(test, capacity.limit_drbd, 34359476216);
-	KUNIT_EXPECT_EQ(test, capacity.sectors, 34359476216);
+	KUNIT_EXPECT_EQ(test, drbd_md_calc_capacity(-2, PIB, GIB, &layout, 32), 34359476216);
 	KUNIT_EXPECT_EQ(test, drbd_md_max_sectors(4096, 64), PIB);
 }
 
@@ -421,7 +406,6 @@ static void geometry_striping_test(struct kunit *test)
  */
 static void geometry_invariants_test(struct kunit *test)
 {
-	struct drbd_md_capacity capacity;
 	struct drbd_md_layout layout;
 	struct drbd_md_area area;
 	struct rnd_state rnd;
@@ -449,10 +433,11 @@ static void geometry_invariants_test(struct kunit *test)
 		KUNIT_ASSERT_GE(test, area.last + 8, device);
 		KUNIT_ASSERT_EQ(test, (area.first | area.al | area.superblock) & 7, 0);
 
-		drbd_md_calc_capacity(-3, device, device, &layout, 64, &capacity);
-		KUNIT_ASSERT_EQ(test, capacity.sectors, min_t(u64, area.first, PIB));
+		KUNIT_ASSERT_EQ(test, drbd_md_calc_capacity(-3, device, device, &layout, 64),
+				min_t(u64, area.first, PIB));
 		need = drbd_md_bits(device, layout.bm_bytes_per_bit);
-		KUNIT_ASSERT_GE(test, capacity.limit_md, device);
+		KUNIT_ASSERT_GE(test, drbd_md_bits_per_slot(area.bitmap_sectors,
+							    layout.bm_max_peers), need);
 		KUNIT_ASSERT_LE(test, (need + 63) / 64 * 8 * layout.bm_max_peers,
 				area.bitmap_sectors * 512);
 		KUNIT_ASSERT_GT(test, (need + 63) / 64 * 8 * layout.bm_max_peers + 4096,

@@ -6,6 +6,7 @@
  */
 
 #include <kunit/test.h>
+#include <linux/bitops.h>
 #include <linux/crc32c.h>
 #include <linux/limits.h>
 #include <linux/prandom.h>
@@ -118,9 +119,6 @@ static void sb_fresh_v09_test(struct kunit *test)
 	struct drbd_sb *sb = new_sb(test);
 	int i;
 
-	KUNIT_EXPECT_EQ(test, drbd_sb_identify(block), DRBD_SB_V09);
-	KUNIT_EXPECT_EQ(test, drbd_sb_peek_magic(block), 0x8374026dU);
-	KUNIT_EXPECT_EQ(test, drbd_sb_peek_flags(block), 0x80);
 	drbd_sb_decode_v09(block, sb);
 	KUNIT_EXPECT_FALSE(test, sb->v08);
 	KUNIT_EXPECT_EQ(test, sb->effective_size, 0);
@@ -211,59 +209,30 @@ static void sb_live_v08_test(struct kunit *test)
 {
 	u8 *block = golden_c(test);
 	void *out = new_block(test);
-	struct drbd_sb_v08 sb;
+	struct drbd_sb *sb = new_sb(test);
 
-	KUNIT_EXPECT_EQ(test, drbd_sb_identify(block), DRBD_SB_V08_UNCLEAN);
-	KUNIT_EXPECT_EQ(test, drbd_sb_peek_flags(block), 0x57);
-	drbd_sb_decode_v08(block, &sb);
-	KUNIT_EXPECT_EQ(test, sb.effective_size, 130992);
-	KUNIT_EXPECT_EQ(test, sb.current_uuid, 0x1111111111111111);
-	KUNIT_EXPECT_EQ(test, sb.bitmap_uuid, 0x2222222222222222);
-	KUNIT_EXPECT_EQ(test, sb.history[0], 0x3333333333333332);
-	KUNIT_EXPECT_EQ(test, sb.history[1], 0x4444444444444444);
-	KUNIT_EXPECT_EQ(test, sb.device_uuid, 0xdeadbeef01020304);
-	KUNIT_EXPECT_EQ(test, sb.flags, 0x57);
-	KUNIT_EXPECT_EQ(test, sb.al_nr_extents, 1237);
-	KUNIT_EXPECT_EQ(test, sb.la_peer_max_bio_size, 1048576);
-	KUNIT_EXPECT_EQ(test, sb.layout.md_size_sect, 80);
-	KUNIT_EXPECT_EQ(test, sb.layout.al_offset, -64);
-	KUNIT_EXPECT_EQ(test, sb.layout.bm_offset, -72);
-	KUNIT_EXPECT_EQ(test, sb.layout.bm_bytes_per_bit, 4096);
-	KUNIT_EXPECT_EQ(test, sb.layout.bm_max_peers, 1);
-	KUNIT_EXPECT_EQ(test, sb.layout.al_stripes, 1);
-	KUNIT_EXPECT_EQ(test, sb.layout.al_stripe_size_4k, 8);
+	drbd_sb_decode_v08(block, 0, sb);
+	KUNIT_EXPECT_EQ(test, sb->effective_size, 130992);
+	KUNIT_EXPECT_EQ(test, sb->current_uuid, 0x1111111111111111);
+	KUNIT_EXPECT_EQ(test, sb->peers[1].bitmap_uuid, 0x2222222222222222);
+	KUNIT_EXPECT_EQ(test, sb->history[0], 0x3333333333333332);
+	KUNIT_EXPECT_EQ(test, sb->history[1], 0x4444444444444444);
+	KUNIT_EXPECT_EQ(test, sb->device_uuid, 0xdeadbeef01020304);
+	KUNIT_EXPECT_EQ(test, sb->flags, 0x53);
+	KUNIT_EXPECT_EQ(test, sb->al_nr_extents, 1237);
+	KUNIT_EXPECT_EQ(test, sb->la_peer_max_bio_size, 1048576);
+	KUNIT_EXPECT_EQ(test, sb->layout.md_size_sect, 80);
+	KUNIT_EXPECT_EQ(test, sb->layout.al_offset, -64);
+	KUNIT_EXPECT_EQ(test, sb->layout.bm_offset, -72);
+	KUNIT_EXPECT_EQ(test, sb->layout.bm_bytes_per_bit, 4096);
+	KUNIT_EXPECT_EQ(test, sb->layout.bm_max_peers, 1);
+	KUNIT_EXPECT_EQ(test, sb->layout.al_stripes, 1);
+	KUNIT_EXPECT_EQ(test, sb->layout.al_stripe_size_4k, 8);
 
 	/* AL_CLEAN is not written even if it is set in memory */
-	sb.flags |= DRBD_MDF_AL_CLEAN;
-	drbd_sb_encode_v08(&sb, out);
+	sb->flags |= DRBD_MDF_AL_CLEAN;
+	drbd_sb_encode(sb, true, out);
 	KUNIT_EXPECT_MEMEQ(test, out, block, 4096);
-}
-
-static void sb_magic_test(struct kunit *test)
-{
-	static const struct {
-		u32 magic;
-		enum drbd_sb_format format;
-	} magics[] = {
-		{ 0x8374026a, DRBD_SB_V07 },
-		{ 0x8374026b, DRBD_SB_V08 },
-		{ 0x8374026c, DRBD_SB_V08_UNCLEAN },
-		{ 0x8374026d, DRBD_SB_V09 },
-		{ 0x83740267, DRBD_SB_NONE },
-		{ 0x83740269, DRBD_SB_NONE },
-		{ 0x8374026e, DRBD_SB_NONE },
-		{ 0x6d027483, DRBD_SB_NONE },
-		{ 0, DRBD_SB_NONE },
-	};
-	u8 *block = new_block(test);
-	int i;
-
-	for (i = 0; i < ARRAY_SIZE(magics); i++) {
-		put_unaligned_be32(magics[i].magic, block + 0x3c);
-		KUNIT_EXPECT_EQ(test, drbd_sb_identify(block), magics[i].format);
-		KUNIT_EXPECT_EQ(test, drbd_sb_peek_magic(block), magics[i].magic);
-		KUNIT_EXPECT_EQ(test, drbd_sb_peek_flags(block), 0xa5a5a5a5U);
-	}
 }
 
 /* Both fields are 0 in metadata that predates striping; one 0 is invalid. */
@@ -272,16 +241,15 @@ static void sb_old_striping_test(struct kunit *test)
 	u8 *v08 = golden_c(test);
 	u8 *v09 = golden_b(test);
 	struct drbd_sb *sb = new_sb(test);
-	struct drbd_sb_v08 sb8;
 
 	put_unaligned_be64(0, v08 + 0x58);
-	drbd_sb_decode_v08(v08, &sb8);
-	KUNIT_EXPECT_EQ(test, sb8.layout.al_stripes, 1);
-	KUNIT_EXPECT_EQ(test, sb8.layout.al_stripe_size_4k, 8);
+	drbd_sb_decode_v08(v08, 0, sb);
+	KUNIT_EXPECT_EQ(test, sb->layout.al_stripes, 1);
+	KUNIT_EXPECT_EQ(test, sb->layout.al_stripe_size_4k, 8);
 	put_unaligned_be64(7, v08 + 0x58);
-	drbd_sb_decode_v08(v08, &sb8);
-	KUNIT_EXPECT_EQ(test, sb8.layout.al_stripes, 0);
-	KUNIT_EXPECT_EQ(test, sb8.layout.al_stripe_size_4k, 7);
+	drbd_sb_decode_v08(v08, 0, sb);
+	KUNIT_EXPECT_EQ(test, sb->layout.al_stripes, 0);
+	KUNIT_EXPECT_EQ(test, sb->layout.al_stripe_size_4k, 7);
 
 	put_unaligned_be64(0, v09 + 0x60);
 	drbd_sb_decode_v09(v09, sb);
@@ -332,16 +300,18 @@ static void sb_round_trip_v08_test(struct kunit *test)
 {
 	u8 *block = new_block(test);
 	u8 *out = new_block(test);
-	struct drbd_sb_v08 sb;
+	struct drbd_sb *sb = new_sb(test);
 	struct rnd_state rnd;
 	int i;
 
 	prandom_seed_state(&rnd, 8);
 	for (i = 0; i < 200; i++) {
 		prandom_bytes_state(&rnd, block, 4096);
-		drbd_sb_decode_v08(block, &sb);
-		drbd_sb_encode_v08(&sb, out);
-		memset(block + 0x30, 0, 8);
+		drbd_sb_decode_v08(block, 0, sb);
+		drbd_sb_encode(sb, true, out);
+		/* reserved, and unknown flags */
+		memset(block + 0x30, 0, 10);
+		block[0x3a] &= 1;
 		block[0x3b] &= ~DRBD_MDF_AL_CLEAN;
 		put_unaligned_be32(0x8374026c, block + 0x3c);
 		memset(block + 0x60, 0, 4096 - 0x60);
@@ -380,7 +350,7 @@ static void sb_slot_test(struct kunit *test)
 	sb->layout.bm_max_peers = row->peers;
 	for (i = 0; i < 32; i++)
 		sb->peers[i].bitmap_index = i < 6 ? row->index[i] : -1;
-	KUNIT_EXPECT_EQ(test, drbd_sb_vacant_slots(sb), row->count);
+	KUNIT_EXPECT_EQ(test, hweight32(drbd_sb_vacant_slots(sb)), row->count);
 }
 
 static void sb_all_slots_test(struct kunit *test)
@@ -393,14 +363,13 @@ static void sb_all_slots_test(struct kunit *test)
 		sb->peers[i].bitmap_index = 31 - i;
 	KUNIT_EXPECT_EQ(test, drbd_sb_vacant_slots(sb), 0);
 	sb->peers[0].bitmap_index = -1;
-	KUNIT_EXPECT_EQ(test, drbd_sb_vacant_slots(sb), 1);
+	KUNIT_EXPECT_EQ(test, drbd_sb_vacant_slots(sb), BIT(31));
 }
 
 static struct kunit_case sb_cases[] = {
 	KUNIT_CASE(sb_fresh_v09_test),
 	KUNIT_CASE(sb_live_v09_test),
 	KUNIT_CASE(sb_live_v08_test),
-	KUNIT_CASE(sb_magic_test),
 	KUNIT_CASE(sb_old_striping_test),
 	KUNIT_CASE(sb_round_trip_v09_test),
 	KUNIT_CASE(sb_round_trip_v08_test),

@@ -10,6 +10,7 @@
 #include <linux/prandom.h>
 
 #include "../state/quorum_rules.h"
+#include "../state/vector_rules.h"
 
 #define MAX_NODES 7
 

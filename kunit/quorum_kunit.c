@@ -7,6 +7,7 @@
 
 #include <kunit/test.h>
 
+#include "../state/change_rules.h"
 #include "../state/quorum_rules.h"
 
 #define OFF DRBD_QUORUM_OFF
@@ -367,7 +368,7 @@ static void quorum_decide_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, result.up_to_date, row->up_to_date);
 	KUNIT_EXPECT_EQ(test, result.real, (bool)row->real);
 	KUNIT_EXPECT_EQ(test, result.by_tiebreaker, row->how == '*');
-	KUNIT_EXPECT_EQ(test, result.by_peer, row->how == 'N');
+	KUNIT_EXPECT_EQ(test, counts.quorate_peers > 0, row->how == 'N');
 }
 
 struct need_row {
@@ -470,7 +471,7 @@ KUNIT_ARRAY_PARAM_DESC(text, text_rows, text);
 static void quorum_text_test(struct kunit *test)
 {
 	const struct text_row *row = test->param_value;
-	char text[DRBD_QUORUM_TEXT_SIZE];
+	char text[DRBD_STATE_TEXT_SIZE];
 	int len;
 
 	len = drbd_quorum_text(text, sizeof(text), row->disk, &row->result);

@@ -7,6 +7,7 @@
 #include <linux/prandom.h>
 
 #include "../meta/size_rules.h"
+#include "../state/flag_rules.h"
 
 /*
  * Peers: K connected, with a maximum size; G gone, had a disk; N gone, never
@@ -324,15 +325,15 @@ struct change_row {
 
 static const struct change_row change_rows[] = {
 	{ "same", { 2000, 2000, 2000, 0, 1 }, DRBD_SIZE_UNCHANGED },
-	{ "grew", { 3000, 2000, 2000, 0, 1 }, DRBD_SIZE_GREW },
-	{ "grew from zero", { 3000, 0, 0, 0, 0 }, DRBD_SIZE_GREW_FROM_ZERO },
-	{ "grew from zero, as agreed", { 3000, 0, 3000, 0, 0 }, DRBD_SIZE_GREW_FROM_ZERO },
-	{ "asked to shrink", { 1000, 2000, 2000, 1000, 1 }, DRBD_SIZE_SHRUNK },
+	{ "grew", { 3000, 2000, 2000, 0, 1 }, DRBD_SIZE_CHANGED },
+	{ "grew from zero", { 3000, 0, 0, 0, 0 }, DRBD_SIZE_CHANGED },
+	{ "grew from zero, as agreed", { 3000, 0, 3000, 0, 0 }, DRBD_SIZE_CHANGED },
+	{ "asked to shrink", { 1000, 2000, 2000, 1000, 1 }, DRBD_SIZE_CHANGED },
 	{ "shrinks by itself", { 1000, 2000, 2000, 0, 1 }, DRBD_SIZE_ERR_IMPLICIT_SHRINK },
-	{ "shrinks by a peer", { 1000, 2000, 2000, 0, 0 }, DRBD_SIZE_SHRUNK },
+	{ "shrinks by a peer", { 1000, 2000, 2000, 0, 0 }, DRBD_SIZE_CHANGED },
 	{ "metadata too large", { 1000, 2000, 2000, 1500, 1 }, DRBD_SIZE_ERR_NO_FIT },
 	{ "peer too small for it", { 1000, 2000, 2000, 2000, 0 }, DRBD_SIZE_ERR_NO_FIT },
-	{ "nothing agreed", { 1000, 2000, 0, 0, 1 }, DRBD_SIZE_SHRUNK },
+	{ "nothing agreed", { 1000, 2000, 0, 0, 1 }, DRBD_SIZE_CHANGED },
 	{ "no size at all", { 0, 0, 0, 0, 0 }, DRBD_SIZE_UNCHANGED },
 };
 
@@ -347,7 +348,9 @@ static void sizes_change_test(struct kunit *test)
 
 struct area_row {
 	const char *name;
-	struct drbd_attach_area area;
+	struct {
+		bool reads_zeroes, just_created, was_up_to_date, rs_granularity, no_uuids;
+	} area;
 	bool clean;
 };
 
@@ -365,8 +368,23 @@ KUNIT_ARRAY_PARAM_DESC(area, area_rows, name);
 static void sizes_area_test(struct kunit *test)
 {
 	const struct area_row *row = test->param_value;
+	struct drbd_sb *sb = kunit_kzalloc(test, sizeof(*sb), GFP_KERNEL);
+	const struct drbd_disk_conf conf = {
+		.discard_zeroes_if_aligned = row->area.reads_zeroes,
+		.rs_discard_granularity = row->area.rs_granularity ? 65536 : 0,
+	};
 
-	KUNIT_EXPECT_EQ(test, drbd_attach_area_is_clean(&row->area), row->clean);
+	KUNIT_ASSERT_NOT_NULL(test, sb);
+	sb->current_uuid = row->area.just_created ? 4 : 0x1000;
+	sb->flags = row->area.was_up_to_date ? DRBD_MDF_WAS_UP_TO_DATE : 0;
+	sb->history[1] = row->area.no_uuids ? 0 : 0x2000;
+	KUNIT_EXPECT_EQ(test, drbd_attach_area_is_clean(sb, &conf), row->clean);
+	sb->peers[5].bitmap_uuid = sb->history[1];
+	sb->history[1] = 0;
+	KUNIT_EXPECT_EQ(test, drbd_attach_area_is_clean(sb, &conf), row->clean);
+	/* not if the device was in use before */
+	sb->effective_size = 2000;
+	KUNIT_EXPECT_FALSE(test, drbd_attach_area_is_clean(sb, &conf));
 }
 
 static struct kunit_case sizes_cases[] = {

@@ -471,9 +471,9 @@ static inline void rows_quorum(struct rows_world *w, unsigned int d)
 		voters = up_to_date + present;
 	at = rows_need(w->quorum, voters);
 	red = rows_need(w->redundancy, voters);
-	dev->quorum_computed = (struct drbd_state_quorum) {
-		.quorum = up_to_date + present >= at && up_to_date >= red,
-		.up_to_date = up_to_date, .present = present, .voters = voters,
+	dev->quorum_computed = (struct drbd_quorum_result) {
+		.real = up_to_date + present >= at && up_to_date >= red,
+		.up_to_date = up_to_date, .visible = up_to_date + present, .voters = voters,
 		.quorum_at = at, .redundancy_at = red,
 	};
 }

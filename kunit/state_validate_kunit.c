@@ -320,45 +320,43 @@ struct refusal {
 	const char *request;
 	unsigned int flags;
 	enum drbd_rv rv;
-	int volume;
-	int node_id;
 };
 
 static const struct refusal refusals[] = {
-	{ "two Primaries: names the Primary", 2, 1, "c1.peer=Pri", "role=Pri", 0,
-	  DRBD_SS_TWO_PRIMARIES, -1, 2 },
+	{ "two Primaries: the second peer", 2, 1, "c1.peer=Pri", "role=Pri", 0,
+	  DRBD_SS_TWO_PRIMARIES },
 	{ "two Primaries: not if Primary already",
 	  2, 1, "role=Pri c1.peer=Pri", "p0.rs_susp_user=1", 0,
 	  DRBD_SS_SUCCESS },
 	{ "promote in handshake", 1, 1, "OFF0 p0.+handshake_running", "role=Pri", 0,
-	  DRBD_SS_IN_TRANSIENT_STATE, -1, -1 },
+	  DRBD_SS_IN_TRANSIENT_STATE },
 	{ "not once established", 1, 1, "p0.+handshake_running", "role=Pri", 0,
 	  DRBD_SS_SUCCESS },
 	{ "promote while an 8.4 Primary is torn down",
 	  1, 1, "OFF0 c0.apv=101 c0.notice=1", "role=Pri", 0,
-	  DRBD_SS_IN_TRANSIENT_STATE, -1, 1 },
+	  DRBD_SS_IN_TRANSIENT_STATE },
 	{ "two Primaries: before handshake",
 	  2, 1, "OFF0 p0.+handshake_running c1.peer=Pri", "role=Pri", 0,
-	  DRBD_SS_TWO_PRIMARIES, -1, 2 },
+	  DRBD_SS_TWO_PRIMARIES },
 	{ "peer promotes: not while failing I/O", 1, 1, "open_cnt=1 fail_io=1", "c0.peer=Pri", 0,
 	  DRBD_SS_SUCCESS },
 	{ "peer promotes: with two primaries",
 	  1, 1, "role=Pri c0.two-primaries=1", "c0.peer=Pri", 0,
 	  DRBD_SS_SUCCESS },
-	{ "peer promotes: names the volume", 1, 2, "d1.open_cnt=1", "c0.peer=Pri", 0,
-	  DRBD_SS_PRIMARY_READER, 1, 1 },
+	{ "peer promotes: the second volume", 1, 2, "d1.open_cnt=1", "c0.peer=Pri", 0,
+	  DRBD_SS_PRIMARY_READER },
 	{ "detach in handshake", 2, 1, "OFF1 p1.+handshake_running", "disk=Detaching", 0,
-	  DRBD_SS_IN_TRANSIENT_STATE, 0, -1 },
+	  DRBD_SS_IN_TRANSIENT_STATE },
 	{ "end of an attach in handshake", 2, 1, "OFF1 p1.+handshake_running disk=Attaching",
-	  "disk=Negotiating", 0, DRBD_SS_IN_TRANSIENT_STATE, 0, -1 },
+	  "disk=Negotiating", 0, DRBD_SS_IN_TRANSIENT_STATE },
 	{ "not if detaching anyway", 2, 1, "OFF1 p1.+handshake_running disk=Detaching",
 	  "p0.rs_susp_user=1", 0, DRBD_SS_SUCCESS },
 	{ "not if attaching anyway", 1, 1, "disk=Attaching OFF0 p0.+handshake_running",
 	  "p0.rs_susp_user=1", 0, DRBD_SS_SUCCESS },
-	{ "open device: names the volume", 1, 2, "role=Pri d1.writable=1", "role=Sec", 0,
-	  DRBD_SS_DEVICE_IN_USE, 1, -1 },
+	{ "open device: the second volume", 1, 2, "role=Pri d1.writable=1", "role=Sec", 0,
+	  DRBD_SS_DEVICE_IN_USE },
 	{ "diskless: no disk to be good", 1, 1, "disk=Diskless", "disk=UpToDate", 0,
-	  DRBD_SS_IS_DISKLESS, 0, -1 },
+	  DRBD_SS_IS_DISKLESS },
 	{ "diskless: not for attach", 1, 1, "disk=Diskless", "disk=Attaching", 0, DRBD_SS_SUCCESS },
 	{ "outdate: of an attach", 1, 1, "disk=Attaching", "disk=Outdated", 0, DRBD_SS_SUCCESS },
 	{ "outdate: end of a resync",
@@ -367,10 +365,10 @@ static const struct refusal refusals[] = {
 	{ "data access: Primary without data before", 1, 1, "role=Pri OFF0 disk=Inconsistent",
 	  "p0.rs_susp_user=1", 0, DRBD_SS_SUCCESS },
 	{ "data access: no remote reads", 1, 1, "c0.remote-read=0 disk=Inconsistent", "role=Pri", 0,
-	  DRBD_SS_NO_UP_TO_DATE_DISK, 0, -1 },
+	  DRBD_SS_NO_UP_TO_DATE_DISK },
 	{ "data access: peers have different data", 2, 1,
 		"disk=Inconsistent p0.peer_uuid=0x2000 p1.peer_uuid=0x3000", "role=Pri", 0,
-		DRBD_SS_NO_UP_TO_DATE_DISK, 0, -1 },
+		DRBD_SS_NO_UP_TO_DATE_DISK },
 	{ "data access: peers have the same data", 2, 1,
 		"disk=Inconsistent p0.peer_uuid=0x2000 p1.peer_uuid=0x2001", "role=Pri", 0,
 		DRBD_SS_SUCCESS },
@@ -379,10 +377,10 @@ static const struct refusal refusals[] = {
 		0, DRBD_SS_SUCCESS },
 	{ "data access: newer data on its way", 2, 1,
 		"disk=Inconsistent p0.repl=PausedSyncT p0.pdsk=Inconsistent p0.peer_uuid=0x2000",
-		"role=Pri", 0, DRBD_SS_NO_UP_TO_DATE_DISK, 0, -1 },
+		"role=Pri", 0, DRBD_SS_NO_UP_TO_DATE_DISK },
 	{ "data access: newer data about to come", 2, 1,
 		"disk=Outdated p0.repl=WFBitMapT p0.pdsk=Outdated p0.peer_uuid=0x2000",
-		"role=Pri", 0, DRBD_SS_NO_UP_TO_DATE_DISK, 0, -1 },
+		"role=Pri", 0, DRBD_SS_NO_UP_TO_DATE_DISK },
 	{ "data access: the rest of the same data on its way", 2, 1,
 		"disk=Inconsistent p0.repl=SyncTarget p0.pdsk=Outdated", "role=Pri", 0,
 		DRBD_SS_SUCCESS },
@@ -390,7 +388,7 @@ static const struct refusal refusals[] = {
 		"disk=Inconsistent p0.repl=SyncTarget p0.pdsk=Outdated p0.peer_uuid=0x2000\n"
 		"p1.repl=PausedSyncT p1.peer_uuid=0x2000", "role=Pri", 0, DRBD_SS_SUCCESS },
 	{ "open device: reader loses data", 1, 1, "open_cnt=1 disk=Diskless",
-	  "c0.cs=Disconnecting p0.repl=Off", 0, DRBD_SS_NO_UP_TO_DATE_DISK, 0, -1 },
+	  "c0.cs=Disconnecting p0.repl=Off", 0, DRBD_SS_NO_UP_TO_DATE_DISK },
 	{ "open device: no node reads", 1, 1, "disk=Diskless", "c0.cs=Disconnecting p0.repl=Off", 0,
 	  DRBD_SS_SUCCESS },
 	{ "open device: had none before", 1, 1, "open_cnt=1 OFF0 disk=Inconsistent",
@@ -399,44 +397,44 @@ static const struct refusal refusals[] = {
 	  "role=Pri OFF0 quorum=majority have_quorum=0 real_quorum=0", "p0.rs_susp_user=1", 0,
 	  DRBD_SS_SUCCESS },
 	{ "negotiating: two peers", 2, 1, "p0.pdsk=Negotiating", "p1.pdsk=Negotiating", 0,
-	  DRBD_SS_IN_TRANSIENT_STATE, 0, 1 },
+	  DRBD_SS_IN_TRANSIENT_STATE },
 	{ "unfenced peer: was so before", 1, 1, "role=Pri OFF0 c0.fencing=resource-only",
 	  "p0.rs_susp_user=1", 0, DRBD_SS_SUCCESS },
 	{ "unfenced peer: of the other volume",
 	  1, 2, "c0.fencing=resource-only OFF0(Connecting,Outdated)\n"
-	  "p0.1.pdsk=DUnknown", "role=Pri", 0, DRBD_SS_PRIMARY_NOP, 1, 1 },
+	  "p0.1.pdsk=DUnknown", "role=Pri", 0, DRBD_SS_PRIMARY_NOP },
 	{ "outdate: a Primary is a target", 2, 1, "c0.peer=Pri disk=Consistent",
 	  "disk=Outdated p1.repl=WFBitMapT", 0, DRBD_SS_SUCCESS },
 	{ "outdate: other peers are not", 2, 1, "c0.peer=Pri", "disk=Outdated p1.repl=WFBitMapS", 0,
-	  DRBD_SS_CONNECTED_OUTDATES, 0, 1 },
+	  DRBD_SS_CONNECTED_OUTDATES },
 	{ "outdate: Diskless Primary comes", 1, 1, "OFF0",
 	  "c0.cs=Connected c0.peer=Pri p0.repl=Established p0.pdsk=Diskless disk=Outdated", 0,
 	  DRBD_SS_SUCCESS },
-	{ "verify-alg: names the peer", 2, 1, "c0.verify-alg=set", "p1.repl=VerifyS", 0,
-	  DRBD_SS_NO_VERIFY_ALG, 0, 2 },
+	{ "verify-alg: the second peer", 2, 1, "c0.verify-alg=set", "p1.repl=VerifyS", 0,
+	  DRBD_SS_NO_VERIFY_ALG },
 	{ "verify-alg: verify", 1, 1, "c0.verify-alg=set", "p0.repl=VerifyS", 0, DRBD_SS_SUCCESS },
 	{ "verify: protocol", 1, 1, "c0.verify-alg=set c0.apv=87", "p0.repl=VerifyT", 0,
-	  DRBD_SS_NOT_SUPPORTED, 0, 1 },
+	  DRBD_SS_NOT_SUPPORTED },
 	{ "resync running: target",
 	  1, 1, "p0.repl=PausedSyncT disk=Inconsistent", "p0.repl=WFBitMapT", 0,
-	  DRBD_SS_RESYNC_RUNNING, 0, 1 },
+	  DRBD_SS_RESYNC_RUNNING },
 	{ "full sync from a bad disk there", 1, 1, "p0.pdsk=Inconsistent", "p0.repl=StartingSyncT",
-	  0, DRBD_SS_NO_UP_TO_DATE_DISK, 0, 1 },
+	  0, DRBD_SS_NO_UP_TO_DATE_DISK },
 	{ "full sync from a bad disk here", 1, 1, "disk=Outdated", "p0.repl=StartingSyncS", 0,
-	  DRBD_SS_NO_UP_TO_DATE_DISK, 0, 1 },
+	  DRBD_SS_NO_UP_TO_DATE_DISK },
 	{ "resync running: source", 1, 1, "p0.repl=VerifyS", "p0.repl=StartingSyncS", 0,
-	  DRBD_SS_RESYNC_RUNNING, 0, 1 },
+	  DRBD_SS_RESYNC_RUNNING },
 	{ "verify: not connected", 1, 1, "OFF0 c0.verify-alg=set", "p0.repl=VerifyS", 0,
-	  DRBD_SS_NEED_CONNECTION, 0, 1 },
+	  DRBD_SS_NEED_CONNECTION },
 	{ "verify: goes on", 1, 1, "c0.verify-alg=set p0.repl=VerifyS", "p0.rs_susp_user=1", 0,
 	  DRBD_SS_SUCCESS },
 	{ "invalidate: not connected",
 	  1, 1, "OFF0(Connecting,Outdated)", "p0.repl=StartingSyncS", 0,
-	  DRBD_SS_NEED_CONNECTION, 0, 1 },
+	  DRBD_SS_NEED_CONNECTION },
 	{ "resync: not connected", 1, 1, "OFF0(Connecting,Outdated)", "p0.repl=SyncSource", 0,
-	  DRBD_SS_NEED_CONNECTION, 0, 1 },
+	  DRBD_SS_NEED_CONNECTION },
 	{ "resync: not with the connect", 1, 1, "OFF0(Connecting,Outdated)",
-	  "c0.cs=Connected c0.peer=Sec p0.repl=SyncSource", 0, DRBD_SS_NEED_CONNECTION, 0, 1 },
+	  "c0.cs=Connected c0.peer=Sec p0.repl=SyncSource", 0, DRBD_SS_NEED_CONNECTION },
 	{ "no bitmap: still diskless", 1, 1, "p0.bitmap=0 p0.pdsk=Diskless", "p0.rs_susp_user=1", 0,
 	  DRBD_SS_SUCCESS },
 	{ "no bitmap: unknown is no disk", 1, 1, "p0.bitmap=0 p0.pdsk=Diskless",
@@ -455,39 +453,6 @@ static void refusal_test(struct kunit *test)
 
 	rows_read(test, w, DRBD_NEW, row->request);
 	KUNIT_EXPECT_EQ(test, rows_change(w, row->flags, &why), row->rv);
-	if (row->rv < DRBD_SS_SUCCESS) {
-		KUNIT_EXPECT_EQ(test, why.volume, row->volume);
-		KUNIT_EXPECT_EQ(test, why.node_id, row->node_id);
-	}
-}
-
-/* Rules that are normally hidden by earlier ones */
-static void shadowed_test(struct kunit *test)
-{
-	struct rows_world *w = rows_world(test, 1, 1, "OFF0(StandAlone)");
-	struct drbd_state_reason why;
-
-	w->conn[0].new.cstate = DRBD_C_DISCONNECTING;
-	KUNIT_EXPECT_EQ(test, drbd_state_check_soft(&w->s, 0, &why), DRBD_SS_ALREADY_STANDALONE);
-	w->conn[0].new.cstate = DRBD_C_CONNECTING;
-	KUNIT_EXPECT_EQ(test, drbd_state_check_soft(&w->s, 0, &why), DRBD_SS_NO_NET_CONFIG);
-
-	w = rows_world(test, 1, 1, "disk=Failed");
-	w->pd[0].new.repl = DRBD_R_SYNC_TARGET;
-	KUNIT_EXPECT_EQ(test, drbd_state_check_soft(&w->s, 0, &why), DRBD_SS_NO_LOCAL_DISK);
-	w->pd[0].old.repl = DRBD_R_SYNC_TARGET;
-	KUNIT_EXPECT_EQ(test, drbd_state_check_soft(&w->s, 0, &why), DRBD_SS_SUCCESS);
-
-	w->dev[0].old.disk = DRBD_D_INCONSISTENT;
-	KUNIT_EXPECT_EQ(test, drbd_state_check_soft(&w->s, 0, &why), DRBD_SS_NO_LOCAL_DISK);
-
-	w = rows_world(test, 1, 1, "p0.pdsk=Failed");
-	w->pd[0].new.repl = DRBD_R_SYNC_SOURCE;
-	KUNIT_EXPECT_EQ(test, drbd_state_check_soft(&w->s, 0, &why), DRBD_SS_NO_REMOTE_DISK);
-	w->pd[0].old.repl = DRBD_R_SYNC_SOURCE;
-	KUNIT_EXPECT_EQ(test, drbd_state_check_soft(&w->s, 0, &why), DRBD_SS_SUCCESS);
-	w->pd[0].old.disk = DRBD_D_INCONSISTENT;
-	KUNIT_EXPECT_EQ(test, drbd_state_check_soft(&w->s, 0, &why), DRBD_SS_NO_REMOTE_DISK);
 }
 
 /* A diskless Primary's quorum message has no node counts. */
@@ -500,7 +465,6 @@ static void diskless_quorum_test(struct kunit *test)
 	w->dev[0].new.have_quorum = false;
 	KUNIT_EXPECT_EQ(test, drbd_state_validate(&w->s, 0, &why), DRBD_SS_NO_QUORUM);
 	KUNIT_EXPECT_STREQ(test, &why.text[0], "no UpToDate peer with quorum");
-	KUNIT_EXPECT_EQ(test, why.volume, 0);
 	w->dev[0].new.disk = DRBD_D_ATTACHING;
 	KUNIT_EXPECT_EQ(test, drbd_state_validate(&w->s, 0, &why), DRBD_SS_NO_QUORUM);
 	KUNIT_EXPECT_STREQ(test, &why.text[0], "no UpToDate peer with quorum");
@@ -516,54 +480,53 @@ struct cw_row {
 	enum drbd_state_cw_kind kind;
 	int volume;
 	int target;
-	bool last;
 };
 
 /* Which changes are cluster-wide */
 static const struct cw_row cw_rows[] = {
-	{ "promote", 1, "", "role=Pri", 0, DRBD_CW_PROMOTE, -1, -1, false },
-	{ "demote", 1, "role=Pri", "role=Sec", 0, DRBD_CW_DEMOTE, -1, -1, true },
+	{ "promote", 1, "", "role=Pri", 0, DRBD_CW_PROMOTE, -1, -1 },
+	{ "demote", 1, "role=Pri", "role=Sec", 0, DRBD_CW_DEMOTE, -1, -1 },
 	{ "connect", 2, "OFF1", "c1.cs=Connected p1.repl=Established", 0,
-	  DRBD_CW_CONNECT, -1, 2, true },
+	  DRBD_CW_CONNECT, -1, 2 },
 	{ "disconnect", 2, "", "c1.cs=Disconnecting p1.repl=Off", 0,
-	  DRBD_CW_DISCONNECT, -1, 2, true },
+	  DRBD_CW_DISCONNECT, -1, 2 },
 	{ "disconnect of what is not connected", 1, "OFF0", "c0.cs=Disconnecting", 0,
-	  DRBD_CW_NONE, -1, -1, false },
+	  DRBD_CW_NONE, -1, -1 },
 	{ "lost", 1, "", "c0.cs=NetworkFailure p0.repl=Off", DRBD_CHG_HARD,
-	  DRBD_CW_NONE, -1, -1, false },
-	{ "attach", 1, "disk=Attaching", "disk=Negotiating", 0, DRBD_CW_ATTACH, 0, -1, true },
+	  DRBD_CW_NONE, -1, -1 },
+	{ "attach", 1, "disk=Attaching", "disk=Negotiating", 0, DRBD_CW_ATTACH, 0, -1 },
 	{ "attach, peers diskless", 1, "disk=Attaching p0.pdsk=Diskless", "disk=Negotiating", 0,
-	  DRBD_CW_NONE, -1, -1, false },
+	  DRBD_CW_NONE, -1, -1 },
 	{ "attach, not connected", 1, "disk=Attaching OFF0(Connecting,Outdated)",
-	  "disk=Negotiating", 0, DRBD_CW_NONE, -1, -1, false },
+	  "disk=Negotiating", 0, DRBD_CW_NONE, -1, -1 },
 	{ "attach, 8.4 peer", 2, "disk=Attaching c1.apv=101", "disk=Negotiating", 0,
-	  DRBD_CW_NONE, -1, -1, false },
-	{ "detach", 1, "", "disk=Detaching", 0, DRBD_CW_DETACH, 0, -1, true },
-	{ "detach, not connected", 1, "OFF0", "disk=Detaching", 0, DRBD_CW_NONE, -1, -1, false },
-	{ "detach by force", 1, "", "disk=Detaching", DRBD_CHG_HARD, DRBD_CW_NONE, -1, -1, false },
-	{ "full sync S", 1, "", "p0.repl=StartingSyncS", 0, DRBD_CW_FULL_SYNC, 0, 1, false },
-	{ "full sync T", 2, "", "p1.repl=StartingSyncT", 0, DRBD_CW_FULL_SYNC, 0, 2, false },
+	  DRBD_CW_NONE, -1, -1 },
+	{ "detach", 1, "", "disk=Detaching", 0, DRBD_CW_DETACH, 0, -1 },
+	{ "detach, not connected", 1, "OFF0", "disk=Detaching", 0, DRBD_CW_NONE, -1, -1 },
+	{ "detach by force", 1, "", "disk=Detaching", DRBD_CHG_HARD, DRBD_CW_NONE, -1, -1 },
+	{ "full sync S", 1, "", "p0.repl=StartingSyncS", 0, DRBD_CW_REPL, 0, 1 },
+	{ "full sync T", 2, "", "p1.repl=StartingSyncT", 0, DRBD_CW_REPL, 0, 2 },
 	{ "full sync, not connected", 1, "OFF0", "p0.repl=StartingSyncS", 0,
-	  DRBD_CW_NONE, -1, -1, false },
-	{ "verify", 1, "", "p0.repl=VerifyS", 0, DRBD_CW_VERIFY, 0, 1, true },
+	  DRBD_CW_NONE, -1, -1 },
+	{ "verify", 1, "", "p0.repl=VerifyS", 0, DRBD_CW_REPL, 0, 1 },
 	{ "verify while syncing", 1, "p0.repl=SyncSource", "p0.repl=VerifyS", 0,
-	  DRBD_CW_NONE, -1, -1, false },
+	  DRBD_CW_NONE, -1, -1 },
 	{ "bitmap sync S", 1, "", "p0.repl=WFBitMapS", DRBD_CHG_CLUSTER_WIDE,
-	  DRBD_CW_BITMAP_SYNC, 0, 1, true },
+	  DRBD_CW_REPL, 0, 1 },
 	{ "bitmap sync T", 1, "", "p0.repl=WFBitMapT", DRBD_CHG_CLUSTER_WIDE,
-	  DRBD_CW_BITMAP_SYNC, 0, 1, false },
+	  DRBD_CW_REPL, 0, 1 },
 	{ "bitmap sync, agreed before", 1, "", "p0.repl=WFBitMapT", 0,
-	  DRBD_CW_NONE, -1, -1, false },
-	{ "volume removed", 1, "", "p0.repl=Off", 0, DRBD_CW_REMOVE_VOLUME, 0, 1, false },
+	  DRBD_CW_NONE, -1, -1 },
+	{ "volume removed", 1, "", "p0.repl=Off", 0, DRBD_CW_REPL, 0, 1 },
 	{ "volume removed while syncing", 1, "p0.repl=SyncSource", "p0.repl=Off", 0,
-	  DRBD_CW_NONE, -1, -1, false },
-	{ "outdate", 1, "", "disk=Outdated", 0, DRBD_CW_NONE, -1, -1, false },
-	{ "suspend", 1, "", "susp_user=1", 0, DRBD_CW_NONE, -1, -1, false },
-	{ "pause", 1, "", "p0.rs_susp_user=1", 0, DRBD_CW_NONE, -1, -1, false },
-	{ "local only", 1, "", "role=Pri", DRBD_CHG_LOCAL_ONLY, DRBD_CW_NONE, -1, -1, false },
-	{ "prepare", 1, "", "role=Pri", DRBD_CHG_PREPARE, DRBD_CW_NONE, -1, -1, false },
-	{ "prepared", 1, "", "role=Pri", DRBD_CHG_PREPARED, DRBD_CW_NONE, -1, -1, false },
-	{ "own commit", 1, "", "role=Pri", DRBD_CHG_OWN_TWOPC, DRBD_CW_NONE, -1, -1, false },
+	  DRBD_CW_NONE, -1, -1 },
+	{ "outdate", 1, "", "disk=Outdated", 0, DRBD_CW_NONE, -1, -1 },
+	{ "suspend", 1, "", "susp_user=1", 0, DRBD_CW_NONE, -1, -1 },
+	{ "pause", 1, "", "p0.rs_susp_user=1", 0, DRBD_CW_NONE, -1, -1 },
+	{ "local only", 1, "", "role=Pri", DRBD_CHG_LOCAL_ONLY, DRBD_CW_NONE, -1, -1 },
+	{ "prepare", 1, "", "role=Pri", DRBD_CHG_PREPARE, DRBD_CW_NONE, -1, -1 },
+	{ "prepared", 1, "", "role=Pri", DRBD_CHG_PREPARED, DRBD_CW_NONE, -1, -1 },
+	{ "own commit", 1, "", "role=Pri", DRBD_CHG_OWN_TWOPC, DRBD_CW_NONE, -1, -1 },
 };
 
 KUNIT_ARRAY_PARAM_DESC(cw, cw_rows, name);
@@ -579,14 +542,12 @@ static void cw_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cw.kind, row->kind);
 	KUNIT_EXPECT_EQ(test, cw.volume, row->volume);
 	KUNIT_EXPECT_EQ(test, cw.target, row->target);
-	KUNIT_EXPECT_EQ(test, cw.last, row->last);
 }
 
 static struct kunit_case validate_cases[] = {
 	KUNIT_CASE_PARAM(vector_test, vector_gen_params),
 	KUNIT_CASE(matrix_test),
 	KUNIT_CASE_PARAM(refusal_test, refusal_gen_params),
-	KUNIT_CASE(shadowed_test),
 	KUNIT_CASE(diskless_quorum_test),
 	KUNIT_CASE_PARAM(cw_test, cw_gen_params),
 	{}

@@ -315,7 +315,7 @@ static bool change(struct walk *walk, unsigned int flags)
 	enum drbd_rv rv;
 
 	rv = rows_change(&walk->w, flags, &why);
-	HOLDS(walk, drbd_state_check_hard(s, &why) == DRBD_SS_SUCCESS);
+	HOLDS(walk, drbd_state_check_hard(s) == DRBD_SS_SUCCESS);
 	if (rv != DRBD_SS_SUCCESS) {
 		drbd_state_begin(s);
 		return false;

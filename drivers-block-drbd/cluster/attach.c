@@ -14,15 +14,11 @@
 
 #include "../io/peer_request.h"
 #include "../io/request.h"
-#include "../meta/backing.h"
 #include "../meta/bitmap.h"
-#include "../meta/bitmap_rules.h"
 #include "../meta/capacity.h"
 #include "../meta/faults.h"
 #include "../meta/metadata.h"
 #include "../meta/size_rules.h"
-#include "../meta/superblock_rules.h"
-#include "../proto/names.h"
 #include "../resync/resync.h"
 #include "../state/log.h"
 #include "../state/quorum_rules.h"
@@ -189,7 +185,6 @@ static void drbd_attach_init_md_check(struct drbd_attach_ctx *a)
 	struct drbd_peer_device *pd;
 	struct drbd_connection *conn;
 	unsigned long i;
-	unsigned int c;
 	int d;
 
 	a->md = (struct drbd_md_attach) {
@@ -215,10 +210,8 @@ static void drbd_attach_init_md_check(struct drbd_attach_ctx *a)
 	a->md.primary = res->st.s.old.role == DRBD_ROLE_PRIMARY;
 	a->md.exposed_uuid = a->dev->uuids.exposed;
 	d = drbd_states_dev(&res->st, a->dev->volume);
-	for (c = 0; d >= 0 && c < res->st.s.nconn; c++)
-		a->md.peer_up_to_date |=
-			drbd_state_pd(&res->st.s, d, c)->old.disk ==
-			DRBD_D_UP_TO_DATE;
+	if (d >= 0)
+		a->md.peer_up_to_date = ~drbd_state_stale_peers(&res->st.s, d);
 	spin_unlock_irq(&res->st.lock);
 }
 
@@ -247,8 +240,7 @@ static int drbd_attach_read_md(struct drbd_attach_ctx *a, struct drbd_sb *sb)
 	u64 sector;
 	int err;
 
-	if (drbd_md_check_device(DRBD_D_DISKLESS, a->conf.meta_dev_idx,
-				 same_bdev, &a->why))
+	if (drbd_md_check_device(a->conf.meta_dev_idx, same_bdev, &a->why))
 		return drbd_attach_refuse(a);
 	drbd_attach_init_md_check(a);
 	if (drbd_md_sb_sector(a->md.idx, a->md.md_capacity, &sector)) {
@@ -257,9 +249,9 @@ static int drbd_attach_read_md(struct drbd_attach_ctx *a, struct drbd_sb *sb)
 	}
 	mutex_lock(&backing->io);
 	err = drbd_md_read(backing, sector);
-	if (!err &&
-	    drbd_md_decode_and_check(backing->block, &a->md, sb, &a->why))
-		err = 1;
+	if (!err)
+		err = drbd_md_decode_and_check(backing->block, &a->md, sb,
+					       &a->why);
 	mutex_unlock(&backing->io);
 	if (err < 0) {
 		drbd_cmd_text(a->cmd, "Error while reading metadata.");
@@ -292,32 +284,9 @@ static int drbd_set_disk_state(struct drbd_device *dev, enum drbd_disk disk,
 	}
 	st->s.dev[d].new.disk = disk;
 	rv = drbd_change_end(&chg);
-	if (rv < DRBD_SS_SUCCESS && rv != DRBD_SS_IN_TRANSIENT_STATE && cmd &&
-	    chg.why.text[0])
+	if (cmd && chg.why.text[0])
 		drbd_cmd_text(cmd, "%s", chg.why.text);
 	return rv;
-}
-
-/* Assign bitmap slots to peers. We already checked that there are enough. */
-static void drbd_attach_assign_slots(struct drbd_attach_ctx *a,
-				     struct drbd_sb *sb)
-{
-	struct drbd_bm_slots slots = {
-		.self = a->md.node_id,
-		.nr = sb->layout.bm_max_peers,
-	};
-	struct drbd_bm_slot_demand need;
-	int i;
-
-	for (i = 0; i < DRBD_NODES; i++) {
-		slots.index[i] = sb->peers[i].bitmap_index;
-		slots.flags[i] = sb->peers[i].flags;
-	}
-	drbd_bm_assign_slots(&slots, a->md.bitmap_peers, &need);
-	for (i = 0; i < DRBD_NODES; i++) {
-		sb->peers[i].bitmap_index = slots.index[i];
-		sb->peers[i].flags = slots.flags[i];
-	}
 }
 
 static void drbd_attach_load_uuids(struct drbd_device *dev)
@@ -389,7 +358,6 @@ static void drbd_attach_install_backing(struct drbd_attach_ctx *a)
 	struct drbd_device *dev = a->dev;
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_state_dev *sd;
-	bool crashed;
 	int d, i;
 
 	reinit_completion(&dev->local_idle);
@@ -420,17 +388,16 @@ static void drbd_attach_install_backing(struct drbd_attach_ctx *a)
 	sd->md_v08 = dev->sb.v08;
 	for (i = 0; i < DRBD_NODES; i++)
 		sd->slot_flags[i] = dev->uuids.slots[i].flags;
-	crashed = dev->sb.flags & DRBD_MDF_CRASHED_PRIMARY;
 	sd->restore_quorum =
 		drbd_quorum_may_restore(dev->sb.flags & DRBD_MDF_HAVE_QUORUM,
 					dev->sb.flags & DRBD_MDF_WAS_UP_TO_DATE,
 					dev->sb.members, dev->res->node_id);
-	if (crashed &&
+	if (dev->sb.flags & DRBD_MDF_CRASHED_PRIMARY &&
 	    !(st->s.old.role == DRBD_ROLE_PRIMARY && st->s.old.susp_nod) &&
 	    !dev->uuids.exposed && !sd->old.want_new_uuid) {
 		sd->old.crashed_primary = true;
 		dev->crash_owed = ~0ULL;
-		/* That gets us a resync, in which a survivor is the source. */
+		/* That gets us a resync, with a remaining node as source. */
 		dev->synced = 0;
 	}
 	if (dev->sb.flags & DRBD_MDF_PRIMARY_LOST_QUORUM &&
@@ -444,9 +411,9 @@ static void drbd_attach_install_backing(struct drbd_attach_ctx *a)
 }
 
 /* Compute the device size that all known disks allow. */
-static int drbd_attach_calc_size(struct drbd_attach_ctx *a,
-				 const struct drbd_sb *sb, u64 *size)
+static int drbd_attach_calc_size(struct drbd_attach_ctx *a, u64 *size)
 {
+	const struct drbd_sb *sb = &a->dev->sb;
 	struct drbd_size_query query = {
 		.node_id = a->md.node_id,
 		/* Peers may have agreed on more while we were diskless. */
@@ -456,17 +423,15 @@ static int drbd_attach_calc_size(struct drbd_attach_ctx *a,
 	struct drbd_size_peer *peers =
 		kzalloc_objs(*peers, DRBD_NODES, GFP_NOIO);
 	struct drbd_size_result answer = {};
-	struct drbd_md_capacity max;
 	struct drbd_peer_device *pd;
 	struct drbd_connection *conn;
 	unsigned long i;
 
 	if (!peers)
 		return -ENOMEM;
-	drbd_md_calc_capacity(a->md.idx, a->md.backing_capacity,
-			      a->md.md_capacity, &sb->layout, BITS_PER_LONG,
-			      &max);
-	query.own_max = max.sectors;
+	query.own_max = drbd_md_calc_capacity(a->md.idx, a->md.backing_capacity,
+					      a->md.md_capacity, &sb->layout,
+					      BITS_PER_LONG);
 	query.peers = peers;
 	/* A node that is not configured here may have a disk too. */
 	for (i = 0; i < DRBD_NODES; i++) {
@@ -516,28 +481,6 @@ static void drbd_attach_merge_resync_bits(struct drbd_device *dev)
 }
 
 /*
- * Metadata that has a current UUID before its first attach was prepared by
- * management software for backing devices that read as zeroes. The area by
- * which a device in use has grown may hold anything, and is always resynced.
- */
-static bool drbd_new_area_is_clean(const struct drbd_attach_ctx *a)
-{
-	const struct drbd_sb *sb = &a->dev->sb;
-	struct drbd_attach_area area = {
-		.reads_zeroes = a->conf.discard_zeroes_if_aligned,
-		.just_created = drbd_uuid_unset(sb->current_uuid),
-		.was_up_to_date = sb->flags & DRBD_MDF_WAS_UP_TO_DATE,
-		.rs_granularity = a->conf.rs_discard_granularity,
-		.no_uuids = !memchr_inv(sb->history, 0, sizeof(sb->history)),
-	};
-	int i;
-
-	for (i = 0; i < DRBD_NODES; i++)
-		area.no_uuids &= !sb->peers[i].bitmap_uuid;
-	return !sb->effective_size && drbd_attach_area_is_clean(&area);
-}
-
-/*
  * Set the bits for changes that the bitmap did not track: the area by which the
  * device has grown, and pending full syncs.
  */
@@ -551,7 +494,7 @@ static int drbd_attach_mark_new_blocks(struct drbd_attach_ctx *a, u64 size)
 	u32 full = drbd_md_bits_lost(dev->sb.flags) ? DRBD_BM_ALL_SLOTS : 0;
 	int i;
 
-	if (old < size && !drbd_new_area_is_clean(a))
+	if (old < size && !drbd_attach_area_is_clean(&dev->sb, &a->conf))
 		drbd_bm_slots_set(dev, DRBD_BM_ALL_SLOTS, fresh);
 	drbd_attach_merge_resync_bits(dev);
 	for (i = 0; i < DRBD_NODES; i++) {
@@ -589,23 +532,21 @@ static int drbd_attach_setup_disk(struct drbd_attach_ctx *a)
 	u64 size;
 	int err;
 
-	if (drbd_attach_calc_size(a, &dev->sb, &size))
+	if (drbd_attach_calc_size(a, &size))
 		return DRBD_ERR_NOMEM;
 	if (drbd_md_check_shrink(&dev->sb, size, a->conf.disk_size, &a->why))
 		return drbd_attach_refuse(a);
 	drbd_clear_excess_nodes(a);
-	drbd_attach_assign_slots(a, &dev->sb);
+	drbd_bm_assign_slots(&dev->sb, a->md.bitmap_peers);
 	/* With "bitmap no", dev->bm stays empty and ignores all changes. */
 	err = a->conf.bitmap ? drbd_attach_load_bitmap(dev, a->backing,
 						       size) : 0;
-	if (!err) {
-		err = drbd_attach_mark_new_blocks(a, size);
-		if (err)
-			drbd_drop_bitmap(dev);
-	}
-	if (err)
+	err = err ?: drbd_attach_mark_new_blocks(a, size);
+	if (err) {
+		drbd_drop_bitmap(dev);
 		return err == -ENOMEM ? DRBD_ERR_NOMEM_BITMAP :
 					DRBD_ERR_IO_MD_DISK;
+	}
 	err = drbd_actlog_attach(dev, &a->conf);
 	if (err) {
 		drbd_drop_bitmap(dev);

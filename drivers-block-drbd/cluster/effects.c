@@ -13,7 +13,6 @@
 #include "../meta/bitmap.h"
 #include "../meta/helper.h"
 #include "../meta/metadata.h"
-#include "../meta/superblock_rules.h"
 #include "../net/send.h"
 #include "../resync/resync.h"
 #include "../state/connection.h"
@@ -514,7 +513,6 @@ static void drbd_device_effect(struct drbd_device *dev,
 		drbd_state_put_disk(dev);
 		break;
 	case DRBD_DO_WRITE_BITMAP:
-	case DRBD_DO_WRITE_BITMAP_SLOT:
 		drbd_write_bitmaps(dev->res);
 		break;
 	case DRBD_DO_NEW_UUID:

@@ -679,7 +679,7 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
 	}
 	if (plan->set | plan->clear)
 		set = drbd_oos_update(dev, plan->set, plan->clear, req->sector,
-				      req->bytes);
+				      req->bytes).set;
 	drbd_device_bits_set(dev, set);
 	for (node = 0; plan->tell && node < DRBD_NODES; node++) {
 		if (plan->tell & drbd_node_mask(node))

@@ -414,7 +414,8 @@ static void drbd_peer_req_discard_work(struct work_struct *work)
 
 	if (req->flags & DRBD_PEER_REQ_TRIM)
 		flags |= DRBD_DISCARD_TRIM;
-	flags = drbd_discard_peer_flags(flags, drbd_can_discard(bdev), aligned);
+	flags = drbd_discard_peer_flags(flags, bdev_max_discard_sectors(bdev),
+					aligned);
 	if (!drbd_tracked_io_begin(backing, &io, drbd_peer_req_discard_timeout,
 				   req))
 		return;

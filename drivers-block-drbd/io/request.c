@@ -408,7 +408,7 @@ static u32 drbd_req_update_bitmap(struct drbd_req *req)
 	if (!plan.set && !plan.clear)
 		return 0;
 	set = drbd_oos_update(dev, plan.set, plan.clear, req->sector,
-			      req->r.size);
+			      req->r.size).set;
 	drbd_device_bits_set(dev, set);
 	return set;
 }

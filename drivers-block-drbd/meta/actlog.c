@@ -642,49 +642,24 @@ static void drbd_bm_mark_partial(struct drbd_device *dev, u32 cleared)
 
 /*
  * Set all bits that the range touches in the slots @set, and clear those it
- * fully covers in the slots @clear. Returns the slots with newly set bits.
- * Clearing needs the state lock.
+ * fully covers in the slots @clear. Clearing needs the state lock.
  */
-u32 drbd_oos_update(struct drbd_device *dev, u32 set, u32 clear, u64 sector,
-		    u32 bytes)
+struct drbd_bm_changed drbd_oos_update(struct drbd_device *dev, u32 set,
+				       u32 clear, u64 sector, u32 bytes)
 {
-	const struct drbd_bm_layout *layout = &dev->bm.layout;
-	struct drbd_bm_changed changed = {};
 	struct drbd_bm_range outer, inner;
+	struct drbd_bm_changed changed;
 	unsigned long flags;
 
 	spin_lock_irqsave(&dev->bm_lock, flags);
-	if (layout->pages) {
-		outer = drbd_bm_range_outer(layout, sector, bytes);
-		inner = drbd_bm_range_inner(layout, sector, bytes);
-		/* No bits may be cleared in a slot while it is being sent. */
-		changed = drbd_bm_update(&dev->bm, set, outer,
-					 clear & ~dev->bm_sending, inner);
-	}
+	outer = drbd_bm_range_outer(&dev->bm.layout, sector, bytes);
+	inner = drbd_bm_range_inner(&dev->bm.layout, sector, bytes);
+	/* No bits may be cleared in a slot while it is being sent. */
+	changed = drbd_bm_update(&dev->bm, set, outer, clear & ~dev->bm_sending,
+				 inner);
 	spin_unlock_irqrestore(&dev->bm_lock, flags);
 	drbd_bm_mark_partial(dev, changed.cleared);
-	return changed.set;
-}
-
-/* Clear the bits that the range fully covers; returns true if any was set. */
-bool drbd_oos_clear(struct drbd_device *dev, u32 slots, u64 sector, u32 bytes)
-{
-	struct drbd_bm_range none = {};
-	struct drbd_bm_range inner;
-	struct drbd_bm_changed changed = {};
-	unsigned long flags;
-
-	lockdep_assert_held(&dev->res->st.lock);
-
-	spin_lock_irqsave(&dev->bm_lock, flags);
-	if (dev->bm.layout.pages) {
-		inner = drbd_bm_range_inner(&dev->bm.layout, sector, bytes);
-		changed = drbd_bm_update(&dev->bm, 0, none,
-					 slots & ~dev->bm_sending, inner);
-	}
-	spin_unlock_irqrestore(&dev->bm_lock, flags);
-	drbd_bm_mark_partial(dev, changed.cleared);
-	return changed.cleared;
+	return changed;
 }
 
 /* Set or clear the bits of a range for one peer, under the state lock. */
@@ -757,20 +732,15 @@ void drbd_bm_mark_partial_nodes(struct drbd_device *dev, u64 nodes)
 bool drbd_oos_test_range(struct drbd_device *dev, int node, u64 sector,
 			 u32 bytes)
 {
+	struct drbd_bm_range bits;
 	u32 slots = ~0U;
-	unsigned long flags;
-	bool any = false;
 
 	if (node != DRBD_NO_NODE) {
 		int slot = READ_ONCE(dev->uuids.slots[node].bitmap_index);
 
-		slots = slot < 0 ? 0 : BIT(slot);
+		slots = drbd_bm_slot_mask(slot);
 	}
-	spin_lock_irqsave(&dev->bm_lock, flags);
-	if (dev->bm.layout.pages && slots)
-		any = drbd_bm_dirty_slots(&dev->bm, slots,
-					  drbd_bm_range_outer(&dev->bm.layout,
-							      sector, bytes));
-	spin_unlock_irqrestore(&dev->bm_lock, flags);
-	return any;
+	guard(spinlock_irqsave)(&dev->bm_lock);
+	bits = drbd_bm_range_outer(&dev->bm.layout, sector, bytes);
+	return drbd_bm_dirty_slots(&dev->bm, slots, bits);
 }

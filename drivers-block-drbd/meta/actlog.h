@@ -10,6 +10,7 @@
 #include <linux/workqueue.h>
 
 #include "actlog_rules.h"
+#include "bitmap_rules.h"
 
 struct drbd_device;
 struct drbd_disk_conf;
@@ -50,9 +51,8 @@ bool drbd_actlog_put(struct drbd_device *dev, struct drbd_al_ref *ex);
 bool drbd_actlog_in_use(struct drbd_device *dev, u64 sector, u32 bytes);
 
 void drbd_bm_slot_to_node_map(struct drbd_device *dev, s8 *slot_node);
-u32 drbd_oos_update(struct drbd_device *dev, u32 set, u32 clear, u64 sector,
-		    u32 bytes);
-bool drbd_oos_clear(struct drbd_device *dev, u32 slots, u64 sector, u32 bytes);
+struct drbd_bm_changed drbd_oos_update(struct drbd_device *dev, u32 set,
+				       u32 clear, u64 sector, u32 bytes);
 void drbd_oos_update_peer(struct drbd_device *dev, int node, u64 sector,
 			  u32 bytes, bool set);
 void drbd_oos_set_by_verify(struct drbd_device *dev, int node, u64 sector,

@@ -671,11 +671,6 @@ int drbd_bm_write_extents(struct drbd_backing *backing, struct drbd_bitmap *bm,
 	return drbd_bm_batch_write(&batch);
 }
 
-bool drbd_can_discard(struct block_device *bdev)
-{
-	return bdev_max_discard_sectors(bdev);
-}
-
 static int drbd_discard_issue_range(struct block_device *bdev,
 				    const struct drbd_discard_range *piece,
 				    enum drbd_discard_op op)

@@ -109,7 +109,6 @@ int drbd_bm_write(struct drbd_backing *backing, struct drbd_bitmap *bm,
 int drbd_bm_write_extents(struct drbd_backing *backing, struct drbd_bitmap *bm,
 			  spinlock_t *lock, u32 *extents, unsigned int nr);
 
-bool drbd_can_discard(struct block_device *bdev);
 int drbd_issue_discard(struct block_device *bdev, u64 sector, u32 bytes,
 		       unsigned int flags);
 

@@ -13,11 +13,8 @@
 #include <linux/bitmap.h>
 #include <linux/slab.h>
 
-#include "backing.h"
 #include "bitmap.h"
-#include "bitmap_rules.h"
 #include "metadata.h"
-#include "uuid_rules.h"
 
 /* Free pages @from to @pages - 1 and the arrays. @buffer may be empty. */
 void drbd_bitmap_free(struct drbd_bm_buffer *buffer, unsigned int from,
@@ -331,22 +328,6 @@ void drbd_bm_apply_handshake(struct drbd_peer_device *pd,
 	drbd_put_ldev(dev);
 }
 
-static void drbd_bm_get_slot_table(const struct drbd_device *dev,
-				   struct drbd_bm_slots *slots)
-{
-	int i;
-
-	lockdep_assert_held(&dev->res->st.lock);
-
-	slots->self = dev->res->node_id;
-	slots->nr = dev->bm.layout.slots;
-	for (i = 0; i < DRBD_NODES; i++) {
-		slots->index[i] = dev->uuids.slots[i].bitmap_index;
-		slots->flags[i] = dev->uuids.slots[i].flags &
-				  ~DRBD_MDF_HAVE_BITMAP;
-	}
-}
-
 /* Also updates the copy of the flags in the state. */
 static void drbd_set_peer_flags(struct drbd_device *dev, int node, u32 flags)
 {
@@ -367,24 +348,25 @@ static void drbd_set_peer_flags(struct drbd_device *dev, int node, u32 flags)
  */
 int drbd_volume_assign_slot(struct drbd_device *dev, int node)
 {
-	struct drbd_bm_slots slots;
-	struct drbd_bm_slot_demand need;
+	struct drbd_uuid_slot *slot = &dev->uuids.slots[node];
+	bool bitmap;
 	int err;
 
 	if (!drbd_get_ldev(dev))
 		return 0;
 	spin_lock_irq(&dev->res->st.lock);
-	drbd_bm_get_slot_table(dev, &slots);
-	err = drbd_bm_assign_slots(&slots, drbd_node_mask(node), &need);
-	if (!err && need.needed) {
-		dev->uuids.slots[node].bitmap_index = slots.index[node];
-		drbd_set_peer_flags(dev, node,
-				    slots.flags[node] | DRBD_MDF_HAVE_BITMAP);
+	bitmap = dev->bm.layout.slots;
+	if (bitmap && slot->bitmap_index < 0) {
+		slot->bitmap_index = drbd_uuid_free_index(&dev->uuids);
+		if (slot->bitmap_index >= 0)
+			drbd_set_peer_flags(dev, node,
+					    slot->flags | DRBD_MDF_HAVE_BITMAP);
 	}
+	err = bitmap && slot->bitmap_index >= 0 ? 0 : -ENOSPC;
 	spin_unlock_irq(&dev->res->st.lock);
 	drbd_md_sync(dev);
 	drbd_put_ldev(dev);
-	return err ? -ENOSPC : 0;
+	return err;
 }
 
 /*
@@ -394,23 +376,23 @@ int drbd_volume_assign_slot(struct drbd_device *dev, int node)
  */
 int drbd_volume_forget_peer(struct drbd_device *dev, int node, u32 keep)
 {
-	struct drbd_bm_release release;
-	struct drbd_bm_slots slots;
-	int err;
+	int slot, vacant, err = -EINVAL;
 
 	if (!drbd_get_ldev(dev))
 		return 0;
-	spin_lock_irq(&dev->res->st.lock);
-	drbd_bm_get_slot_table(dev, &slots);
-	err = drbd_bm_release_slot(&slots, node, keep, &release);
-	spin_unlock_irq(&dev->res->st.lock);
-	if (err)
+	if (node == dev->res->node_id)
 		goto out;
-	if (release.slot >= 0) {
-		if (release.copy_from >= 0)
-			drbd_bm_slot_copy(dev, release.copy_from, release.slot);
+	spin_lock_irq(&dev->res->st.lock);
+	slot = dev->uuids.slots[node].bitmap_index;
+	vacant = drbd_uuid_free_index(&dev->uuids);
+	spin_unlock_irq(&dev->res->st.lock);
+	err = 0;
+	if (slot >= 0 && dev->bm.layout.slots) {
+		/* Vacant slots have all changes since day 0. */
+		if (vacant >= 0)
+			drbd_bm_slot_copy(dev, vacant, slot);
 		else
-			drbd_bm_slot_fill(dev, release.slot, true);
+			drbd_bm_slot_fill(dev, slot, true);
 		/* Bitmap first: a crash in between leaves too many bits set. */
 		err = drbd_bm_write(dev->backing, &dev->bm, &dev->bm_lock);
 		if (err) {

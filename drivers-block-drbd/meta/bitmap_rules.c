@@ -23,9 +23,9 @@
 #include <linux/minmax.h>
 #include <linux/unaligned.h>
 
-#include "../proto/names.h"
 #include "actlog_rules.h"
 #include "bitmap_rules.h"
+#include "superblock_rules.h"
 
 static const struct drbd_bm_range empty_range;
 
@@ -262,9 +262,7 @@ static struct drbd_bm_range bm_clip_range(const struct drbd_bitmap *bm,
 					  struct drbd_bm_range bits)
 {
 	bits.end = min(bits.end, bm->layout.bits);
-	if (bits.start >= bits.end)
-		bits = (struct drbd_bm_range) {};
-	return bits;
+	return bits.start < bits.end ? bits : empty_range;
 }
 
 /* Split the first span off the clipped range @bits; false if that is empty. */
@@ -346,22 +344,15 @@ void drbd_bm_setup(struct drbd_bitmap *bm, const struct drbd_bm_layout *layout,
  * are to be clear. They must not be used until the walk is complete, and bits
  * that are cut off must be clear. I/O to the rest of the device may continue,
  * and the weights stay exact.
- *
- * Return: 0, or -EINVAL if the number of slots or the block size differs.
  */
-int drbd_bm_change_size(struct drbd_bitmap *bm,
-			const struct drbd_bm_layout *layout,
-			const struct drbd_bm_buffer *buffer, bool set,
-			struct drbd_bm_walk *walk)
+void drbd_bm_change_size(struct drbd_bitmap *bm,
+			 const struct drbd_bm_layout *layout,
+			 const struct drbd_bm_buffer *buffer, bool set,
+			 struct drbd_bm_walk *walk)
 {
-	if (layout->slots != bm->layout.slots ||
-	    layout->shift != bm->layout.shift)
-		return -EINVAL;
-
 	*walk = (struct drbd_bm_walk) { .start = bm->layout.bits, .set = set };
 	bm->layout = *layout;
 	bm->buffer = *buffer;
-	return 0;
 }
 
 /*
@@ -584,106 +575,20 @@ unsigned int drbd_bm_extract(const struct drbd_bitmap *bm, int slot, u64 word,
  * have neither a slot nor flags.
  */
 
-u32 drbd_bm_all_slots(const struct drbd_bm_slots *slots)
-{
-	return (u32)((1ULL << slots->nr) - 1);
-}
-
-/* Accepts any @node_id; returns DRBD_BM_NO_SLOT if it has no slot. */
-int drbd_bm_slot_of(const struct drbd_bm_slots *slots, int node_id)
-{
-	int slot;
-
-	if (node_id < 0 || node_id >= DRBD_NODES || node_id == slots->self)
-		return DRBD_BM_NO_SLOT;
-	slot = slots->index[node_id];
-	return slot >= 0 && slot < slots->nr ? slot : DRBD_BM_NO_SLOT;
-}
-
-static u32 bm_nodes_to_slots(const struct drbd_bm_slots *slots, u64 nodes)
-{
-	u32 left = nodes, mask = 0;	/* only 32 node ids */
-	int slot;
-
-	for (; left; left &= left - 1) {
-		slot = drbd_bm_slot_of(slots, __ffs(left));
-		if (slot != DRBD_BM_NO_SLOT)
-			mask |= BIT(slot);
-	}
-	return mask;
-}
-
-static u32 bm_vacant_slots(const struct drbd_bm_slots *slots)
-{
-	return drbd_bm_all_slots(slots) & ~bm_nodes_to_slots(slots, U64_MAX);
-}
-
-int drbd_bm_vacant_slot(const struct drbd_bm_slots *slots)
-{
-	u32 vacant = bm_vacant_slots(slots);
-
-	return vacant ? __ffs(vacant) : DRBD_BM_NO_SLOT;
-}
-
 /*
- * Assign a slot to each node in @nodes that has none, or change nothing and
- * return -ENOSPC. @need is always filled in. The slots keep their day-0 bits.
+ * Assign vacant slots, with their day-0 bits, to those of @nodes that have
+ * none. drbd_md_check_attach() has made sure that there are enough.
  */
-int drbd_bm_assign_slots(struct drbd_bm_slots *slots, u64 nodes,
-			 struct drbd_bm_slot_demand *need)
+void drbd_bm_assign_slots(struct drbd_sb *sb, u64 nodes)
 {
-	u64 missing = 0;
+	u32 vacant = drbd_sb_vacant_slots(sb);
 	int i;
 
-	for (i = 0; i < DRBD_NODES; i++) {
-		if (i != slots->self &&
-		    drbd_bm_slot_of(slots, i) == DRBD_BM_NO_SLOT)
-			missing |= nodes & drbd_node_mask(i);
-	}
-	need->needed = hweight64(missing);
-	need->available = hweight32(bm_vacant_slots(slots));
-	if (need->needed > need->available)
-		return -ENOSPC;
-
-	for (i = 0; i < DRBD_NODES; i++) {
-		if (missing & drbd_node_mask(i))
-			slots->index[i] = drbd_bm_vacant_slot(slots);
-	}
-	return 0;
-}
-
-/* A node id that was never used holds the day-0 UUID. */
-static bool bm_node_never_used(const struct drbd_bm_slots *slots, int node_id)
-{
-	return node_id != slots->self &&
-	       slots->index[node_id] == DRBD_BM_NO_SLOT &&
-	       !slots->flags[node_id];
-}
-
-/*
- * Release the slot of @node_id and clear its flags except @keep_flags (0 to
- * forget the node). The copy sources in @release are chosen first: afterwards
- * the node's own slot is vacant and its entry may look unused.
- */
-int drbd_bm_release_slot(struct drbd_bm_slots *slots, int node_id,
-			 u32 keep_flags, struct drbd_bm_release *release)
-{
-	int i;
-
-	if (node_id < 0 || node_id >= DRBD_NODES || node_id == slots->self)
-		return -EINVAL;
-
-	release->slot = drbd_bm_slot_of(slots, node_id);
-	release->copy_from = drbd_bm_vacant_slot(slots);
-	release->day0 = DRBD_NO_NODE;
-	if (!(slots->flags[node_id] & keep_flags)) {
-		for (i = 0; i < DRBD_NODES && release->day0 == DRBD_NO_NODE;
-		     i++) {
-			if (bm_node_never_used(slots, i))
-				release->day0 = i;
+	for (i = 0; vacant && i < DRBD_NODES; i++) {
+		if (nodes & drbd_node_mask(i) &&
+		    sb->peers[i].bitmap_index == DRBD_BM_NO_SLOT) {
+			sb->peers[i].bitmap_index = __ffs(vacant);
+			vacant &= vacant - 1;
 		}
 	}
-	slots->index[node_id] = DRBD_BM_NO_SLOT;
-	slots->flags[node_id] &= keep_flags;
-	return 0;
 }

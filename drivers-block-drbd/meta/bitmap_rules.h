@@ -103,10 +103,10 @@ struct drbd_bm_changed {
 void drbd_bm_setup(struct drbd_bitmap *bm, const struct drbd_bm_layout *layout,
 		   const struct drbd_bm_buffer *buffer,
 		   struct drbd_bm_walk *walk);
-int drbd_bm_change_size(struct drbd_bitmap *bm,
-			const struct drbd_bm_layout *layout,
-			const struct drbd_bm_buffer *buffer, bool set,
-			struct drbd_bm_walk *walk);
+void drbd_bm_change_size(struct drbd_bitmap *bm,
+			 const struct drbd_bm_layout *layout,
+			 const struct drbd_bm_buffer *buffer, bool set,
+			 struct drbd_bm_walk *walk);
 bool drbd_bm_walk_step(struct drbd_bitmap *bm, struct drbd_bm_walk *walk);
 
 u64 drbd_bm_set(struct drbd_bitmap *bm, int slot, struct drbd_bm_range bits);
@@ -147,32 +147,6 @@ static inline bool drbd_bm_has_writes(const struct drbd_bitmap *bm, int slot)
 
 #define DRBD_BM_NO_SLOT		(-1)
 
-/* The slot table of the metadata */
-struct drbd_bm_slots {
-	s32 index[DRBD_NODES];	/* by node id; may be DRBD_BM_NO_SLOT */
-	u32 flags[DRBD_NODES];	/* without DRBD_MDF_HAVE_BITMAP */
-	int self;		/* this node's id, which has no slot */
-	unsigned int nr;	/* number of slots, 1 to 32 */
-};
-
-struct drbd_bm_slot_demand {
-	unsigned int needed;	/* nodes that want a slot and have none */
-	unsigned int available;	/* number of vacant slots */
-};
-
-/* How to reinitialize a released slot */
-struct drbd_bm_release {
-	int slot;	/* DRBD_BM_NO_SLOT if the node had none */
-	int copy_from;	/* DRBD_BM_NO_SLOT to set all bits */
-	int day0;	/* node with the day-0 UUID, or DRBD_NO_NODE */
-};
-
-u32 drbd_bm_all_slots(const struct drbd_bm_slots *slots);
-int drbd_bm_slot_of(const struct drbd_bm_slots *slots, int node_id);
-int drbd_bm_vacant_slot(const struct drbd_bm_slots *slots);
-int drbd_bm_assign_slots(struct drbd_bm_slots *slots, u64 nodes,
-			 struct drbd_bm_slot_demand *need);
-int drbd_bm_release_slot(struct drbd_bm_slots *slots, int node_id,
-			 u32 keep_flags, struct drbd_bm_release *release);
+void drbd_bm_assign_slots(struct drbd_sb *sb, u64 nodes);
 
 #endif

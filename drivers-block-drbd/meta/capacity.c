@@ -18,7 +18,6 @@
 #include <linux/sizes.h>
 #include <linux/slab.h>
 
-#include "../state/connection.h"
 #include "../state/log.h"
 #include "actlog.h"
 #include "backing.h"
@@ -45,8 +44,8 @@ static int drbd_resize_plan_layout(struct drbd_resize_ctx *ctx,
 				   const struct drbd_resize_args *to)
 {
 	u64 md_capacity = bdev_nr_sectors(drbd_meta_bdev(ctx->backing));
+	u64 capacity = bdev_nr_sectors(drbd_data_bdev(ctx->backing));
 	struct drbd_device *dev = ctx->dev;
-	struct drbd_md_capacity max;
 	int err;
 
 	ctx->layout = dev->sb.layout;
@@ -59,10 +58,9 @@ static int drbd_resize_plan_layout(struct drbd_resize_ctx *ctx,
 		return err;
 	drbd_md_calc_area(ctx->backing->idx, md_capacity, &ctx->layout,
 			  &ctx->area);
-	drbd_md_calc_capacity(ctx->backing->idx,
-			      bdev_nr_sectors(drbd_data_bdev(ctx->backing)),
-			      md_capacity, &ctx->layout, BITS_PER_LONG, &max);
-	if (ctx->sectors > max.sectors)
+	if (ctx->sectors > drbd_md_calc_capacity(ctx->backing->idx, capacity,
+						 md_capacity, &ctx->layout,
+						 BITS_PER_LONG))
 		return -ENOSPC;
 	err = drbd_al_ring_init(&ctx->ring, ctx->layout.al_stripes,
 				ctx->layout.al_stripe_size_4k);
@@ -329,8 +327,8 @@ static void drbd_limits_of_peer(const struct drbd_peer_device *pd,
 		.wsame = features & DRBD_FF_WSAME,
 		.wzeroes = features & DRBD_FF_WZEROES,
 		.integrity = conn->conf.integrity_alg[0],
-		.max_bio_size = drbd_peer_max_bio(pd->sizes.max_bio_size,
-						  conn->link.version),
+		.max_bio_size = min(pd->sizes.max_bio_size,
+				    drbd_protocol_max_bio(conn->link.version)),
 		.logical_block_size = pd->sizes.logical_block_size,
 		.physical_block_size = pd->sizes.physical_block_size,
 		.io_min = pd->sizes.io_min,
@@ -434,7 +432,7 @@ int drbd_volume_check_limits(struct drbd_peer_device *pd,
 		.physical_block_size = sizes->physical_block_size,
 	};
 
-	if (drbd_peer_limits_check(&peer) == DRBD_LIMITS_OK)
+	if (drbd_peer_limits_valid(&peer))
 		return 0;
 	drbd_err(pd, "bad limits: blocks of %u/%u, bios of %u\n",
 		 peer.logical_block_size, peer.physical_block_size,
@@ -512,8 +510,8 @@ u32 drbd_volume_max_bio(struct drbd_device *dev, unsigned int protocol)
 	struct drbd_limits_disk disk;
 
 	if (!drbd_get_ldev(dev))
-		return drbd_max_bio_to_announce(NULL, protocol);
+		return drbd_protocol_max_bio(protocol);
 	drbd_limits_of_disk(dev, &disk);
 	drbd_put_ldev(dev);
-	return drbd_max_bio_to_announce(&disk, protocol);
+	return min(disk.max_bio_size, drbd_protocol_max_bio(protocol));
 }

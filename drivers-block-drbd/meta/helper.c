@@ -12,12 +12,10 @@
 #include <linux/umh.h>
 #include <linux/workqueue.h>
 
-#include "../proto/names.h"
 #include "../state/log.h"
 #include "../transport/transport.h"
 #include "helper.h"
 #include "metadata.h"
-#include "superblock_rules.h"
 
 #define HELPER_SIZE	80
 
@@ -30,8 +28,15 @@ module_param_string(usermode_helper, usermode_helper, sizeof(usermode_helper),
 		    0644);
 MODULE_PARM_DESC(usermode_helper, "Program to call, or \"disabled\"");
 
-/* The helper's arguments and environment; the strings follow @var in memory. */
-struct drbd_helper_env {
+/* One call of the helper; the strings of its environment follow @var. */
+struct drbd_helper_call {
+	struct work_struct work;
+	/* an asynchronous call holds references to these */
+	struct drbd_resource *res;
+	struct drbd_device *dev;
+	struct drbd_connection *conn;
+	const char *name;
+	bool awaited;
 	char program[HELPER_SIZE];
 	char resource[DRBD_NAME_SIZE];
 	char *text;
@@ -40,28 +45,16 @@ struct drbd_helper_env {
 	char *var[];
 };
 
-static struct drbd_helper_env *drbd_helper_alloc_env(unsigned int vars)
-{
-	struct drbd_helper_env *env;
-
-	/* Must not fail: a skipped helper would count as successful. */
-	env = kvzalloc(struct_size(env, var, vars + 1) + vars * ENV_VAR_SIZE,
-		       GFP_NOIO | __GFP_NOFAIL);
-	env->text = (char *)&env->var[vars + 1];
-	env->size = vars;
-	return env;
-}
-
-static __printf(2, 3) void drbd_helper_setenv(struct drbd_helper_env *env,
+static __printf(2, 3) void drbd_helper_setenv(struct drbd_helper_call *call,
 					      const char *format, ...)
 {
 	va_list args;
 
-	if (WARN_ON_ONCE(env->n == env->size))
+	if (WARN_ON_ONCE(call->n == call->size))
 		return;
-	env->var[env->n++] = env->text;
+	call->var[call->n++] = call->text;
 	va_start(args, format);
-	env->text += vscnprintf(env->text, ENV_VAR_SIZE, format, args) + 1;
+	call->text += vscnprintf(call->text, ENV_VAR_SIZE, format, args) + 1;
 	va_end(args);
 }
 
@@ -77,35 +70,35 @@ static const char *drbd_helper_af_name(const struct sockaddr_storage *addr)
 	}
 }
 
-static void drbd_helper_env_address(struct drbd_helper_env *env,
+static void drbd_helper_env_address(struct drbd_helper_call *call,
 				    const char *who,
 				    const struct sockaddr_storage *addr)
 {
 	const struct sockaddr_in6 *in6 = (const void *)addr;
 	const struct sockaddr_in *in4 = (const void *)addr;
 
-	drbd_helper_setenv(env, "DRBD_%s_AF=%s", who,
+	drbd_helper_setenv(call, "DRBD_%s_AF=%s", who,
 			   drbd_helper_af_name(addr));
 	if (addr->ss_family == AF_INET6)
-		drbd_helper_setenv(env, "DRBD_%s_ADDRESS=%pI6", who,
+		drbd_helper_setenv(call, "DRBD_%s_ADDRESS=%pI6", who,
 				   &in6->sin6_addr);
 	else
-		drbd_helper_setenv(env, "DRBD_%s_ADDRESS=%pI4", who,
+		drbd_helper_setenv(call, "DRBD_%s_ADDRESS=%pI4", who,
 				   &in4->sin_addr);
 }
 
-static void drbd_helper_env_connection(struct drbd_helper_env *env,
+static void drbd_helper_env_connection(struct drbd_helper_call *call,
 				       struct drbd_connection *conn)
 {
 	struct drbd_states *st = &conn->res->st;
 	struct drbd_path *path = NULL;
 	int c;
 
-	drbd_helper_setenv(env, "DRBD_PEER_NODE_ID=%d", conn->node_id);
+	drbd_helper_setenv(call, "DRBD_PEER_NODE_ID=%d", conn->node_id);
 	spin_lock_irq(&st->lock);
 	c = drbd_states_conn(st, conn->node_id);
 	if (c >= 0)
-		drbd_helper_setenv(env, "DRBD_CSTATE=%s",
+		drbd_helper_setenv(call, "DRBD_CSTATE=%s",
 				   drbd_conn_name(st->s.conn[c].old.cstate));
 	spin_unlock_irq(&st->lock);
 	/* The connection may have been unregistered, freeing its transport. */
@@ -115,34 +108,34 @@ static void drbd_helper_env_connection(struct drbd_helper_env *env,
 		path = list_first_or_null_rcu(&conn->transport->paths,
 					      struct drbd_path, list);
 	if (path) {
-		drbd_helper_env_address(env, "MY", &path->my_addr);
-		drbd_helper_env_address(env, "PEER", &path->peer_addr);
+		drbd_helper_env_address(call, "MY", &path->my_addr);
+		drbd_helper_env_address(call, "PEER", &path->peer_addr);
 	}
 	rcu_read_unlock();
 }
 
-static void drbd_helper_env_backing_dev(struct drbd_helper_env *env,
+static void drbd_helper_env_backing_dev(struct drbd_helper_call *call,
 					struct drbd_device *dev,
 					const char *name)
 {
 	if (!drbd_get_ldev(dev))
 		return;
-	drbd_helper_setenv(env, "%s=%s", name, dev->disk_conf.backing_dev);
+	drbd_helper_setenv(call, "%s=%s", name, dev->disk_conf.backing_dev);
 	drbd_put_ldev(dev);
 }
 
-static void drbd_helper_env_volumes(struct drbd_helper_env *env,
+static void drbd_helper_env_volumes(struct drbd_helper_call *call,
 				    struct drbd_resource *res)
 {
 	struct drbd_device *dev;
 	char name[32];
 
 	drbd_for_each_device(res, dev) {
-		drbd_helper_setenv(env, "DRBD_MINOR_%d=%u", dev->volume,
+		drbd_helper_setenv(call, "DRBD_MINOR_%d=%u", dev->volume,
 				   dev->minor);
 		snprintf(name, sizeof(name), "DRBD_BACKING_DEV_%d",
 			 dev->volume);
-		drbd_helper_env_backing_dev(env, dev, name);
+		drbd_helper_env_backing_dev(call, dev, name);
 	}
 }
 
@@ -166,30 +159,16 @@ static u64 drbd_helper_up_to_date_nodes(struct drbd_resource *res, bool fence)
 {
 	const struct drbd_state_vector *s = &res->st.s;
 	u64 nodes = ~0ULL;
-	unsigned int c, d;
-	bool primary;
+	unsigned int d;
 
-	spin_lock_irq(&res->st.lock);
-	primary = s->old.role == DRBD_ROLE_PRIMARY;
+	guard(spinlock_irq)(&res->st.lock);
 	for (d = 0; d < s->ndev; d++) {
 		struct drbd_device *dev =
 			xa_load(&res->devices, s->dev[d].volume);
-		struct drbd_up_to_date_volume volume = {
-			.disk = s->dev[d].old.disk,
-		};
+		u64 clean = dev ? drbd_helper_clean_nodes(dev) : 0;
 
-		for (c = 0; c < s->nconn; c++) {
-			if (drbd_state_pd(s, d, c)->old.disk ==
-			    DRBD_D_UP_TO_DATE)
-				volume.peers |=
-					drbd_node_mask(s->conn[c].node_id);
-		}
-		if (dev)
-			volume.clean = drbd_helper_clean_nodes(dev);
-		nodes &= drbd_up_to_date_nodes(&volume, 1, res->node_id,
-					       fence || primary);
+		nodes &= drbd_up_to_date_nodes(s, d, clean, fence);
 	}
-	spin_unlock_irq(&res->st.lock);
 	return nodes;
 }
 
@@ -199,108 +178,108 @@ bool drbd_helper_disabled(void)
 	return sysfs_streq(usermode_helper, "disabled");
 }
 
-static struct drbd_helper_env *
-drbd_helper_build_env(struct drbd_resource *res, struct drbd_device *dev,
-		      struct drbd_connection *conn, const char *name)
+static void drbd_helper_build_env(struct drbd_helper_call *call)
 {
-	unsigned int vars = ENV_FIXED_VARS;
-	struct drbd_helper_env *env;
+	struct drbd_connection *conn = call->conn;
+	struct drbd_resource *res = call->res;
+	struct drbd_device *dev = call->dev;
 
-	if (conn && !dev) {
-		lockdep_assert_held(&res->conf);
-		vars += 2 * res->st.s.ndev;
-	}
-	env = drbd_helper_alloc_env(vars);
-	/* Copy the module parameter, which may change at any time. */
-	strscpy(env->program, usermode_helper);
-	/* Strip the newline that "echo" adds. */
-	strim(env->program);
-	env->program[strcspn(env->program, "\n")] = '\0';
-	if (!strcmp(env->program, "disabled")) {
-		kvfree(env);
-		return NULL;
-	}
 	/* drbdadm-84 takes the volume from its argument, not DRBD_VOLUME. */
 	if (dev && drbd_resource_is_84(res))
-		snprintf(env->resource, sizeof(env->resource), "minor-%u",
+		snprintf(call->resource, sizeof(call->resource), "minor-%u",
 			 dev->minor);
 	else
-		strscpy(env->resource, res->name);
-	drbd_helper_setenv(env, "HOME=/");
-	drbd_helper_setenv(env, "TERM=linux");
-	drbd_helper_setenv(env, "PATH=/sbin:/usr/sbin:/bin:/usr/bin");
+		strscpy(call->resource, res->name);
+	drbd_helper_setenv(call, "HOME=/");
+	drbd_helper_setenv(call, "TERM=linux");
+	drbd_helper_setenv(call, "PATH=/sbin:/usr/sbin:/bin:/usr/bin");
 	if (dev) {
-		drbd_helper_setenv(env, "DRBD_MINOR=%u", dev->minor);
-		drbd_helper_setenv(env, "DRBD_VOLUME=%d", dev->volume);
-		drbd_helper_env_backing_dev(env, dev, "DRBD_BACKING_DEV");
+		drbd_helper_setenv(call, "DRBD_MINOR=%u", dev->minor);
+		drbd_helper_setenv(call, "DRBD_VOLUME=%d", dev->volume);
+		drbd_helper_env_backing_dev(call, dev, "DRBD_BACKING_DEV");
 	}
 	if (conn) {
-		drbd_helper_env_connection(env, conn);
+		drbd_helper_env_connection(call, conn);
 		if (!dev)
-			drbd_helper_env_volumes(env, res);
+			drbd_helper_env_volumes(call, res);
 	}
-	if (strstr(name, "fence")) {
-		bool fence = !strcmp(name, "fence-peer");
+	if (strstr(call->name, "fence")) {
+		bool fence = !strcmp(call->name, "fence-peer");
 
-		drbd_helper_setenv(env, "UP_TO_DATE_NODES=0x%08llX",
+		drbd_helper_setenv(call, "UP_TO_DATE_NODES=0x%08llX",
 				   drbd_helper_up_to_date_nodes(res, fence));
 	}
-	return env;
 }
 
 /* Snapshot the helper's environment. Returns NULL if helpers are disabled. */
-static struct drbd_helper_env *
-drbd_helper_snapshot_env(struct drbd_resource *res, struct drbd_device *dev,
-			 struct drbd_connection *conn, const char *name)
+static struct drbd_helper_call *
+drbd_helper_prepare(struct drbd_resource *res, struct drbd_device *dev,
+		    struct drbd_connection *conn, const char *name)
 {
-	struct drbd_helper_env *env;
+	unsigned int vars = ENV_FIXED_VARS;
+	struct drbd_helper_call *call;
+	char program[HELPER_SIZE];
 
 	/* drbdadm-84 would fail with "unknown command". */
 	if (drbd_resource_is_84(res) &&
 	    (!strcmp(name, "disconnected") || !strcmp(name, "quorum-lost")))
 		return NULL;
+	/* Copy the module parameter, which may change at any time. */
+	strscpy(program, usermode_helper);
+	/* Strip the newline that "echo" adds. */
+	strim(program);
+	program[strcspn(program, "\n")] = '\0';
+	if (!strcmp(program, "disabled"))
+		return NULL;
 	/* Pins the transport and the number of volumes. */
 	if (conn)
 		mutex_lock(&res->conf);
-	env = drbd_helper_build_env(res, dev, conn, name);
+	if (conn && !dev)
+		vars += 2 * res->st.s.ndev;
+	/* Must not fail: a skipped helper would count as successful. */
+	call = kvzalloc(struct_size(call, var, vars + 1) + vars * ENV_VAR_SIZE,
+			GFP_NOIO | __GFP_NOFAIL);
+	*call = (struct drbd_helper_call) {
+		.res = res, .dev = dev, .conn = conn, .name = name,
+		.text = (char *)&call->var[vars + 1], .size = vars,
+	};
+	strscpy(call->program, program);
+	drbd_helper_build_env(call);
 	if (conn)
 		mutex_unlock(&res->conf);
-	return env;
+	return call;
 }
 
 /*
- * Frees @env. Returns the exit code, or 0 if the helper cannot be run. One that
- * was killed has not done its job, and gets 128 plus the signal as in a shell.
+ * Returns the exit code, or 0 if the helper cannot be run. One that was killed
+ * has not done its job, and gets 128 plus the signal as in a shell.
  */
-static int drbd_helper_exec(struct drbd_helper_env *env,
-			    struct drbd_resource *res, struct drbd_device *dev,
-			    struct drbd_connection *conn, const char *name)
+static int drbd_helper_exec(struct drbd_helper_call *call)
 {
-	const struct drbd_log_object obj = {
-		.res = res, .dev = dev, .conn = conn,
-	};
-	char *argv[4] = { env->program, (char *)name, env->resource };
+	const struct drbd_log_object obj = { call->res, call->dev, call->conn };
+	char *argv[4] = { call->program, (char *)call->name, call->resource };
 	int rv, code = 0;
 
-	drbd_md_sync_all(res);
-	drbd_event_ops->helper(res, dev, conn, name, DRBD_EVENT_CALL, 0);
-	drbd_log(KERN_INFO, obj, "helper command: %s %s\n", env->program, name);
-	rv = call_usermodehelper(env->program, argv, env->var, UMH_WAIT_PROC);
-	drbd_event_ops->helper(res, dev, conn, name, DRBD_EVENT_RESPONSE, rv);
+	drbd_md_sync_all(call->res);
+	drbd_event_ops->helper(call->res, call->dev, call->conn, call->name,
+			       DRBD_EVENT_CALL, 0);
+	drbd_log(KERN_INFO, obj, "helper command: %s %s\n", argv[0], argv[1]);
+	rv = call_usermodehelper(argv[0], argv, call->var, UMH_WAIT_PROC);
+	drbd_event_ops->helper(call->res, call->dev, call->conn, call->name,
+			       DRBD_EVENT_RESPONSE, rv);
 	if (rv > 0)
 		code = rv & 0x7f ? 128 + (rv & 0x7f) : rv >> 8 & 0xff;
 	if (rv < 0)
 		drbd_log(KERN_ERR, obj,
 			 "helper command: %s %s cannot be run: %d\n",
-			 env->program, name, rv);
+			 argv[0], argv[1], rv);
 	else if (rv)
 		drbd_log(KERN_INFO, obj,
 			 "helper command: %s %s exit code %d (0x%x)\n",
-			 env->program, name, code, rv);
+			 argv[0], argv[1], code, rv);
 	else
 		drbd_log(KERN_INFO, obj, "helper command: %s %s exit code 0\n",
-			 env->program, name);
-	kvfree(env);
+			 argv[0], argv[1]);
 	return code;
 }
 
@@ -311,31 +290,20 @@ static int drbd_helper_exec(struct drbd_helper_env *env,
 int drbd_helper(struct drbd_resource *res, struct drbd_device *dev,
 		struct drbd_connection *conn, const char *name)
 {
-	struct drbd_helper_env *env =
-		drbd_helper_snapshot_env(res, dev, conn, name);
+	struct drbd_helper_call *call =
+		drbd_helper_prepare(res, dev, conn, name);
+	int code = call ? drbd_helper_exec(call) : 0;
 
-	return env ? drbd_helper_exec(env, res, dev, conn, name) : 0;
+	kvfree(call);
+	return code;
 }
-
-/* An asynchronous helper call; holds references to its objects. */
-struct drbd_helper_call {
-	struct work_struct work;
-	struct drbd_helper_env *env;
-	struct drbd_resource *res;
-	struct drbd_device *dev;
-	struct drbd_connection *conn;
-	const char *name;
-	bool awaited;
-};
 
 static void drbd_helper_work(struct work_struct *work)
 {
-	struct drbd_helper_call *call = container_of(work,
-						     struct drbd_helper_call,
-						     work);
+	struct drbd_helper_call *call =
+		container_of(work, struct drbd_helper_call, work);
 
-	drbd_helper_exec(call->env, call->res, call->dev, call->conn,
-			 call->name);
+	drbd_helper_exec(call);
 	if (call->awaited) {
 		atomic_dec(&call->res->awaited_helpers);
 		wake_up_all(&call->res->st.wait);
@@ -345,7 +313,7 @@ static void drbd_helper_work(struct work_struct *work)
 	if (call->dev)
 		drbd_device_put(call->dev);
 	drbd_resource_put(call->res);
-	kfree(call);
+	kvfree(call);
 }
 
 static void drbd_helper_queue(struct drbd_resource *res,
@@ -354,17 +322,12 @@ static void drbd_helper_queue(struct drbd_resource *res,
 			      bool awaited)
 {
 	/* Snapshot now: the disk may be detached by the time of the call. */
-	struct drbd_helper_env *env =
-		drbd_helper_snapshot_env(res, dev, conn, name);
-	struct drbd_helper_call *call;
+	struct drbd_helper_call *call =
+		drbd_helper_prepare(res, dev, conn, name);
 
-	if (!env)
+	if (!call)
 		return;
-	call = kmalloc_obj(*call, GFP_NOIO | __GFP_NOFAIL);
-	*call = (struct drbd_helper_call) {
-		.env = env, .res = res, .dev = dev, .conn = conn, .name = name,
-		.awaited = awaited,
-	};
+	call->awaited = awaited;
 	if (awaited)
 		atomic_inc(&res->awaited_helpers);
 	kref_get(&res->refs);

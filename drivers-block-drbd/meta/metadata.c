@@ -12,12 +12,8 @@
 
 #include "../state/log.h"
 #include "actlog.h"
-#include "backing.h"
 #include "bitmap.h"
-#include "bitmap_rules.h"
 #include "metadata.h"
-#include "superblock_rules.h"
-#include "uuid_rules.h"
 
 const struct drbd_meta_ops *drbd_meta_ops __ro_after_init;
 
@@ -36,16 +32,14 @@ void drbd_put_ldev(struct drbd_device *dev)
 u64 drbd_volume_max_size_with(struct drbd_device *dev,
 			      struct drbd_md_layout layout)
 {
-	u64 md_capacity = bdev_nr_sectors(drbd_meta_bdev(dev->backing));
 	struct drbd_backing *backing = dev->backing;
-	struct drbd_md_capacity max;
+	u64 md_capacity = bdev_nr_sectors(drbd_meta_bdev(backing));
 
 	/* Assume that internal metadata has moved to the current end. */
 	drbd_md_calc_layout(backing->idx, md_capacity, &layout);
-	drbd_md_calc_capacity(backing->idx,
-			      bdev_nr_sectors(drbd_data_bdev(backing)),
-			      md_capacity, &layout, BITS_PER_LONG, &max);
-	return max.sectors;
+	return drbd_md_calc_capacity(backing->idx,
+				     bdev_nr_sectors(drbd_data_bdev(backing)),
+				     md_capacity, &layout, BITS_PER_LONG);
 }
 
 /* Largest size the disk allows, in sectors. Needs a disk reference. */
@@ -57,13 +51,8 @@ u64 drbd_volume_max_size(struct drbd_device *dev)
 /* Number of bits set for the peer. */
 u64 drbd_volume_out_of_sync(struct drbd_device *dev, int node_id)
 {
-	unsigned long flags;
-	u64 bits;
-
-	spin_lock_irqsave(&dev->bm_lock, flags);
-	bits = drbd_bm_weight(&dev->bm, dev->uuids.slots[node_id].bitmap_index);
-	spin_unlock_irqrestore(&dev->bm_lock, flags);
-	return bits;
+	guard(spinlock_irqsave)(&dev->bm_lock);
+	return drbd_bm_weight(&dev->bm, dev->uuids.slots[node_id].bitmap_index);
 }
 
 /* Collect the state that the UUID rules depend on. */
@@ -415,8 +404,8 @@ void drbd_write_bitmaps(struct drbd_resource *res)
 	}
 }
 
-/* Fail the disk, regardless of on-io-error. Any context. */
-void drbd_fail_disk(struct drbd_device *dev)
+/* Lower the disk state to @disk. Returns true if the disk was aborted. */
+static bool drbd_degrade_disk(struct drbd_device *dev, enum drbd_disk disk)
 {
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_change chg;
@@ -426,11 +415,17 @@ void drbd_fail_disk(struct drbd_device *dev)
 	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
 	chg.cause = "local-io-error";
 	d = drbd_states_dev(st, dev->volume);
-	if (d >= 0 && st->s.dev[d].new.disk > DRBD_D_FAILED)
-		st->s.dev[d].new.disk = DRBD_D_FAILED;
+	if (d >= 0 && st->s.dev[d].new.disk > disk)
+		st->s.dev[d].new.disk = disk;
 	aborted = dev->backing && READ_ONCE(dev->backing->aborted);
 	drbd_change_end(&chg);
-	if (aborted)
+	return aborted;
+}
+
+/* Fail the disk, regardless of on-io-error. Any context. */
+void drbd_fail_disk(struct drbd_device *dev)
+{
+	if (drbd_degrade_disk(dev, DRBD_D_FAILED))
 		drbd_meta_ops->abort_requests(dev);
 }
 
@@ -440,14 +435,10 @@ void drbd_fail_disk(struct drbd_device *dev)
  */
 bool drbd_volume_abort_disk(struct drbd_device *dev)
 {
-	bool attached;
-
-	spin_lock_irq(&dev->res->st.lock);
-	attached = dev->backing;
-	if (attached)
+	guard(spinlock_irq)(&dev->res->st.lock);
+	if (dev->backing)
 		drbd_backing_abort(dev->backing);
-	spin_unlock_irq(&dev->res->st.lock);
-	return attached;
+	return dev->backing;
 }
 
 /*
@@ -463,18 +454,8 @@ void drbd_fail_hung_disk(struct drbd_device *dev)
 /* Apply on-io-error after a data I/O error. Any context. */
 void drbd_handle_io_error(struct drbd_device *dev)
 {
-	struct drbd_states *st = &dev->res->st;
-	struct drbd_change chg;
-	int d;
-
-	if (READ_ONCE(dev->disk_conf.on_io_error) != DRBD_IO_ERROR_PASS_ON) {
+	if (READ_ONCE(dev->disk_conf.on_io_error) == DRBD_IO_ERROR_PASS_ON)
+		drbd_degrade_disk(dev, DRBD_D_INCONSISTENT);
+	else
 		drbd_fail_disk(dev);
-		return;
-	}
-	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
-	chg.cause = "local-io-error";
-	d = drbd_states_dev(st, dev->volume);
-	if (d >= 0 && st->s.dev[d].new.disk > DRBD_D_INCONSISTENT)
-		st->s.dev[d].new.disk = DRBD_D_INCONSISTENT;
-	drbd_change_end(&chg);
 }

@@ -21,7 +21,9 @@
 #include <linux/string.h>
 
 #include "../proto/packet_table.h"
+#include "../state/flag_rules.h"
 #include "size_rules.h"
+#include "uuid_rules.h"
 
 /* Smallest limit of the peers, 0 for none; @all_known if no disk is absent */
 static u64 size_peers_limit(const struct drbd_size_query *query,
@@ -205,19 +207,32 @@ enum drbd_size_change drbd_size_change(const struct drbd_size_apply *apply)
 		if (!apply->user_size && apply->command)
 			return DRBD_SIZE_ERR_IMPLICIT_SHRINK;
 	}
-	if (apply->size == apply->current_size)
-		return DRBD_SIZE_UNCHANGED;
-	if (apply->size < apply->current_size)
-		return DRBD_SIZE_SHRUNK;
-	return apply->current_size ? DRBD_SIZE_GREW : DRBD_SIZE_GREW_FROM_ZERO;
+	return apply->size == apply->current_size ? DRBD_SIZE_UNCHANGED :
+						    DRBD_SIZE_CHANGED;
 }
 
-/* If not, the bits of the area that an attach adds must be set. */
-bool drbd_attach_area_is_clean(const struct drbd_attach_area *area)
+/*
+ * Can the area that an attach adds do without a resync? Metadata that has a
+ * current UUID before its first attach was prepared by management software for
+ * backing devices that read as zeroes. The area by which a device in use has
+ * grown may hold anything.
+ */
+bool drbd_attach_area_is_clean(const struct drbd_sb *sb,
+			       const struct drbd_disk_conf *conf)
 {
-	return area->reads_zeroes && !area->just_created &&
-	       (area->was_up_to_date ||
-		(area->rs_granularity && area->no_uuids));
+	int i;
+
+	if (sb->effective_size || drbd_uuid_unset(sb->current_uuid) ||
+	    !conf->discard_zeroes_if_aligned)
+		return false;
+	if (sb->flags & DRBD_MDF_WAS_UP_TO_DATE)
+		return true;
+	for (i = 0; i < DRBD_NODES; i++) {
+		if (sb->peers[i].bitmap_uuid)
+			return false;
+	}
+	return conf->rs_discard_granularity &&
+	       !memchr_inv(sb->history, 0, sizeof(sb->history));
 }
 
 /*
@@ -236,15 +251,15 @@ bool drbd_attach_area_is_clean(const struct drbd_attach_area *area)
 #define AL_STRIPES_MAX		1024
 #define AL_STRIPE_KIB_MIN	4
 
-enum drbd_resize_error drbd_al_layout_check(u32 stripes, u32 stripe_kib)
+int drbd_al_layout_check(u32 stripes, u32 stripe_kib)
 {
 	u64 kib = (u64)stripes * stripe_kib;
 
 	if (stripes > AL_STRIPES_MAX || kib > AL_KIB_MAX)
-		return DRBD_RESIZE_AL_TOO_BIG;
+		return DRBD_ERR_MD_LAYOUT_TOO_BIG;
 	if (stripe_kib < AL_STRIPE_KIB_MIN || kib < AL_KIB_MIN)
-		return DRBD_RESIZE_AL_TOO_SMALL;
-	return stripe_kib % 4 ? DRBD_RESIZE_INVALID : DRBD_RESIZE_OK;
+		return DRBD_ERR_MD_LAYOUT_TOO_SMALL;
+	return stripe_kib % 4 ? DRBD_ERR_INVALID_REQUEST : 0;
 }
 
 static bool resize_legacy_peer(const struct drbd_resize_peer *peer)
@@ -271,29 +286,30 @@ static bool resize_needs_primary(const struct drbd_resize *resize)
 	return old;
 }
 
-enum drbd_resize_error drbd_resize_check(const struct drbd_resize *resize)
+/* Returns 0 or an &enum drbd_ret. */
+int drbd_resize_check(const struct drbd_resize *resize)
 {
 	unsigned int i;
 
 	if (resize->disk < DRBD_D_NEGOTIATING)
-		return DRBD_RESIZE_NO_DISK;
+		return DRBD_ERR_NO_DISK;
 	for (i = 0; i < resize->count; i++) {
 		if (resize->peers[i].repl > DRBD_R_ESTABLISHED)
-			return DRBD_RESIZE_RESYNC;
+			return DRBD_ERR_RESIZE_RESYNC;
 	}
 	if (resize->size > resize->own_max)
-		return DRBD_RESIZE_DISK_TOO_SMALL;
+		return DRBD_ERR_DISK_TOO_SMALL;
 	if (resize_needs_primary(resize))
-		return DRBD_RESIZE_NO_PRIMARY;
+		return DRBD_ERR_NO_PRIMARY;
 	for (i = 0; resize->no_resync && i < resize->count; i++) {
 		if (resize->peers[i].conn == DRBD_C_CONNECTED &&
 		    resize->peers[i].protocol < 93)
-			return DRBD_RESIZE_NEED_APV_93;
+			return DRBD_ERR_NEED_APV_93;
 	}
 	if (resize->change_al)
 		return drbd_al_layout_check(resize->al_stripes,
 					    resize->al_stripe_kib);
-	return DRBD_RESIZE_OK;
+	return 0;
 }
 
 /* Resize by P_SIZES: the next lower and next higher node id in @diskful */
@@ -341,34 +357,15 @@ u32 drbd_protocol_max_bio(unsigned int protocol)
 	return protocol < 100 ? 128U << 10 : DRBD_MAX_BIO_SIZE;
 }
 
-u32 drbd_peer_max_bio(u32 announced, unsigned int protocol)
+bool drbd_peer_limits_valid(const struct drbd_limits_peer *peer)
 {
-	return min(announced, drbd_protocol_max_bio(protocol));
-}
+	u32 logical = peer->logical_block_size ?: SECTOR;
+	u32 physical = peer->physical_block_size ?: SECTOR;
 
-u32 drbd_max_bio_to_announce(const struct drbd_limits_disk *disk,
-			     unsigned int protocol)
-{
-	u32 limit = drbd_protocol_max_bio(protocol);
-
-	return disk ? min(disk->max_bio_size, limit) : limit;
-}
-
-enum drbd_limits_error
-drbd_peer_limits_check(const struct drbd_limits_peer *peer)
-{
-	u32 logical = peer->logical_block_size;
-	u32 physical = peer->physical_block_size;
-
-	if (logical && (!is_power_of_2(logical) || logical < SECTOR ||
-			logical > BLOCK_MAX))
-		return DRBD_LIMITS_LOGICAL;
-	if (physical && !is_power_of_2(physical))
-		return DRBD_LIMITS_PHYSICAL;
-	if (!IS_ALIGNED(peer->max_bio_size, SECTOR) ||
-	    peer->max_bio_size < max(logical, SECTOR))
-		return DRBD_LIMITS_MAX_BIO;
-	return DRBD_LIMITS_OK;
+	return is_power_of_2(logical) && logical >= SECTOR &&
+	       logical <= BLOCK_MAX && is_power_of_2(physical) &&
+	       IS_ALIGNED(peer->max_bio_size, SECTOR) &&
+	       peer->max_bio_size >= logical;
 }
 
 /*

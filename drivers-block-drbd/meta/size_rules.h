@@ -8,6 +8,7 @@
 #include <linux/bits.h>
 
 #include "../proto/names.h"
+#include "../state/meta_types.h"
 #include "../state/option_rules.h"
 
 /* Resize flags, as in P_SIZES and P_TWOPC_PREP_RSZ */
@@ -83,9 +84,7 @@ struct drbd_size_received {
 
 enum drbd_size_change {
 	DRBD_SIZE_UNCHANGED,
-	DRBD_SIZE_SHRUNK,
-	DRBD_SIZE_GREW,
-	DRBD_SIZE_GREW_FROM_ZERO,
+	DRBD_SIZE_CHANGED,
 	DRBD_SIZE_ERR_NO_FIT,	/* the metadata leaves too little space */
 	DRBD_SIZE_ERR_IMPLICIT_SHRINK,	/* shrinking was not requested */
 };
@@ -98,15 +97,6 @@ struct drbd_size_apply {
 	bool command;	/* requested by the administrator, not by a peer */
 };
 
-/* What is known about the area that an attach adds */
-struct drbd_attach_area {
-	bool reads_zeroes;	/* discard-zeroes-if-aligned */
-	bool just_created;	/* the current UUID is that of new metadata */
-	bool was_up_to_date;
-	bool rs_granularity;	/* rs-discard-granularity is configured */
-	bool no_uuids;		/* all bitmap and history UUIDs are 0 */
-};
-
 void drbd_size_agree(const struct drbd_size_query *query,
 		     struct drbd_size_result *answer);
 u64 drbd_size_to_announce(const struct drbd_size_local *local,
@@ -116,21 +106,8 @@ void drbd_size_receive(const struct drbd_size_remote *remote,
 		       const struct drbd_size_local *local,
 		       struct drbd_size_received *result);
 enum drbd_size_change drbd_size_change(const struct drbd_size_apply *apply);
-bool drbd_attach_area_is_clean(const struct drbd_attach_area *area);
-
-/* Resize errors; the values are netlink return codes */
-enum drbd_resize_error {
-	DRBD_RESIZE_OK = 0,
-	DRBD_RESIZE_DISK_TOO_SMALL = 111,
-	DRBD_RESIZE_RESYNC = 130,	/* a resync or verify is running */
-	DRBD_RESIZE_NO_PRIMARY = 131,	/* old peers need one as sync source */
-	DRBD_RESIZE_NO_DISK = 138,
-	DRBD_RESIZE_NEED_APV_93 = 153,	/* a peer cannot skip the resync */
-	/* stripe size not a multiple of 4 KiB */
-	DRBD_RESIZE_INVALID = 162,
-	DRBD_RESIZE_AL_TOO_BIG = 167,
-	DRBD_RESIZE_AL_TOO_SMALL = 168,
-};
+bool drbd_attach_area_is_clean(const struct drbd_sb *sb,
+			       const struct drbd_disk_conf *conf);
 
 struct drbd_resize_peer {
 	enum drbd_cstate conn;
@@ -163,8 +140,8 @@ struct drbd_grow_peer {
 	bool resolves;	/* this node resolves conflicts on the connection */
 };
 
-enum drbd_resize_error drbd_al_layout_check(u32 stripes, u32 stripe_kib);
-enum drbd_resize_error drbd_resize_check(const struct drbd_resize *resize);
+int drbd_al_layout_check(u32 stripes, u32 stripe_kib);
+int drbd_resize_check(const struct drbd_resize *resize);
 u64 drbd_grow_neighbors(u64 diskful, int node_id);
 bool drbd_grow_is_source(const struct drbd_grow_peer *p);
 
@@ -227,20 +204,8 @@ struct drbd_limits {
 	bool rotational;
 };
 
-/* Which limit announced by a peer is invalid */
-enum drbd_limits_error {
-	DRBD_LIMITS_OK,
-	DRBD_LIMITS_MAX_BIO,
-	DRBD_LIMITS_LOGICAL,
-	DRBD_LIMITS_PHYSICAL,
-};
-
 u32 drbd_protocol_max_bio(unsigned int protocol);
-u32 drbd_peer_max_bio(u32 announced, unsigned int protocol);
-u32 drbd_max_bio_to_announce(const struct drbd_limits_disk *disk,
-			     unsigned int protocol);
-enum drbd_limits_error
-drbd_peer_limits_check(const struct drbd_limits_peer *peer);
+bool drbd_peer_limits_valid(const struct drbd_limits_peer *peer);
 bool drbd_bio_within_limits(u32 logical_block_size, u64 sector, u32 bytes);
 void drbd_limits_stack(const struct drbd_limits_options *options,
 		       const struct drbd_limits_disk *disk,

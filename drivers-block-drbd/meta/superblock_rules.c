@@ -19,12 +19,10 @@
 #include <asm/byteorder.h>
 #include <linux/align.h>
 #include <linux/bitops.h>
-#include <linux/bits.h>
 #include <linux/build_bug.h>
 #include <linux/errno.h>
 #include <linux/kernel.h>
 #include <linux/limits.h>
-#include <linux/log2.h>
 #include <linux/math64.h>
 #include <linux/minmax.h>
 #include <linux/stddef.h>
@@ -75,28 +73,27 @@ u64 drbd_md_min_sectors(int idx)
 	return DRBD_MD_MIN_SECT;
 }
 
+/* @md_capacity is at least DRBD_MD_BLOCK_SECT. */
+static u64 md_sb_position(int idx, u64 md_capacity)
+{
+	if (drbd_md_internal(idx))
+		return ALIGN_DOWN(md_capacity, DRBD_MD_BLOCK_SECT) -
+		       DRBD_MD_BLOCK_SECT;
+	return idx < 0 ? 0 : DRBD_MD_SLOT_SECT * (u64)idx;
+}
+
 /*
  * Find the superblock. Returns -EINVAL for an invalid @idx, and -ENOSPC if the
  * device is too small.
  */
 int drbd_md_sb_sector(int idx, u64 md_capacity, u64 *sector)
 {
-	u64 at;
-
 	if (idx < DRBD_MD_IDX_FLEX_INT)
 		return -EINVAL;
-	if (md_capacity < DRBD_MD_BLOCK_SECT)
+	if (md_capacity < DRBD_MD_BLOCK_SECT ||
+	    md_sb_position(idx, md_capacity) > md_capacity - DRBD_MD_BLOCK_SECT)
 		return -ENOSPC;
-	if (drbd_md_internal(idx))
-		at = ALIGN_DOWN(md_capacity, DRBD_MD_BLOCK_SECT) -
-		     DRBD_MD_BLOCK_SECT;
-	else if (idx == DRBD_MD_IDX_FLEX_EXT)
-		at = 0;
-	else
-		at = DRBD_MD_SLOT_SECT * (u64)idx;
-	if (at > md_capacity - DRBD_MD_BLOCK_SECT)
-		return -ENOSPC;
-	*sector = at;
+	*sector = md_sb_position(idx, md_capacity);
 	return 0;
 }
 
@@ -174,13 +171,8 @@ void drbd_md_calc_area(int idx, u64 md_capacity,
 		       const struct drbd_md_layout *layout,
 		       struct drbd_md_area *area)
 {
-	s64 at = 0;
+	s64 at = md_sb_position(idx, md_capacity);
 
-	if (drbd_md_internal(idx))
-		at = ALIGN_DOWN(md_capacity, DRBD_MD_BLOCK_SECT) -
-		     DRBD_MD_BLOCK_SECT;
-	else if (idx >= 0)
-		at = (s64)DRBD_MD_SLOT_SECT * idx;
 	area->superblock = at;
 	area->al = at + layout->al_offset;
 	area->bitmap = at + layout->bm_offset;
@@ -198,29 +190,25 @@ void drbd_md_calc_area(int idx, u64 md_capacity,
 }
 
 /*
- * Maximum device size for a checked @layout. The bitmap limits it even if none
- * is in use, because the next attach checks the space on disk anyway.
+ * Maximum device size in sectors for a checked @layout. The bitmap limits it
+ * even if none is in use, as the next attach checks the space on disk anyway.
  */
-void drbd_md_calc_capacity(int idx, u64 backing_capacity, u64 md_capacity,
-			   const struct drbd_md_layout *layout,
-			   unsigned int bits_per_long,
-			   struct drbd_md_capacity *capacity)
+u64 drbd_md_calc_capacity(int idx, u64 backing_capacity, u64 md_capacity,
+			  const struct drbd_md_layout *layout,
+			  unsigned int bits_per_long)
 {
+	u32 bytes_per_bit = layout->bm_bytes_per_bit;
 	struct drbd_md_area area;
+	u64 bitmap, bits;
 
 	drbd_md_calc_area(idx, md_capacity, layout, &area);
+	if (drbd_md_internal(idx))
+		backing_capacity = area.first;
 	/* An external device may end in a partial block, which is unusable. */
-	area.bitmap_sectors =
-		ALIGN_DOWN(area.bitmap_sectors, DRBD_MD_BLOCK_SECT);
-	capacity->remaining = drbd_md_internal(idx) ? area.first :
-						      backing_capacity;
-	capacity->limit_drbd =
-		drbd_md_max_sectors(layout->bm_bytes_per_bit, bits_per_long);
-	capacity->limit_md =
-		drbd_md_bits_per_slot(area.bitmap_sectors, layout->bm_max_peers)
-		<< drbd_md_bit_shift(layout->bm_bytes_per_bit);
-	capacity->sectors = min3(capacity->remaining, capacity->limit_drbd,
-				 capacity->limit_md);
+	bitmap = ALIGN_DOWN(area.bitmap_sectors, DRBD_MD_BLOCK_SECT);
+	bits = drbd_md_bits_per_slot(bitmap, layout->bm_max_peers);
+	return min3(backing_capacity, bits << drbd_md_bit_shift(bytes_per_bit),
+		    drbd_md_max_sectors(bytes_per_bit, bits_per_long));
 }
 
 /* Decoding has already replaced the 0/0 of old superblocks. */
@@ -250,6 +238,8 @@ bool drbd_md_striping_valid(u32 al_stripes, u32 al_stripe_size_4k)
 #define SB_MAGIC_08		0x8374026b
 #define SB_MAGIC_84_UNCLEAN	0x8374026c
 #define SB_MAGIC_09		0x8374026d
+
+#define DRBD_HISTORY_UUIDS_V08	2
 
 struct disk_layout {
 	__be32 md_size_sect;
@@ -311,41 +301,14 @@ static_assert(offsetof(struct disk_v08, device_uuid) == 0x28);
 static_assert(offsetof(struct disk_v08, magic) == 0x3c);
 static_assert(sizeof(struct disk_v08) == DRBD_MD_BLOCK_SIZE);
 
-/* Magic and flags are at the same offsets in all formats. */
-u32 drbd_sb_peek_magic(const void *block)
-{
-	const struct disk_v09 *disk = block;
-
-	return be32_to_cpu(disk->magic);
-}
-
-enum drbd_sb_format drbd_sb_identify(const void *block)
-{
-	switch (drbd_sb_peek_magic(block)) {
-	case SB_MAGIC_07:
-		return DRBD_SB_V07;
-	case SB_MAGIC_08:
-		return DRBD_SB_V08;
-	case SB_MAGIC_84_UNCLEAN:
-		return DRBD_SB_V08_UNCLEAN;
-	case SB_MAGIC_09:
-		return DRBD_SB_V09;
-	default:
-		return DRBD_SB_NONE;
-	}
-}
-
-u32 drbd_sb_peek_flags(const void *block)
-{
-	const struct disk_v09 *disk = block;
-
-	return be32_to_cpu(disk->flags);
-}
-
 static void sb_decode_layout(const struct disk_layout *disk, u32 peers,
 			     u32 stripes, u32 stripe_size_4k,
-			     struct drbd_md_layout *layout)
+			     struct drbd_sb *sb)
 {
+	struct drbd_md_layout *layout = &sb->layout;
+
+	sb->al_nr_extents = be32_to_cpu(disk->al_nr_extents);
+	sb->la_peer_max_bio_size = be32_to_cpu(disk->la_peer_max_bio_size);
 	layout->bm_bytes_per_bit = be32_to_cpu(disk->bm_bytes_per_bit);
 	layout->bm_max_peers = peers;
 	layout->al_stripes = stripes;
@@ -360,16 +323,14 @@ static void sb_decode_layout(const struct disk_layout *disk, u32 peers,
 	}
 }
 
-static void sb_encode_layout(const struct drbd_md_layout *layout,
-			     u32 al_nr_extents, u32 la_peer_max_bio_size,
-			     struct disk_layout *disk)
+static void sb_encode_layout(const struct drbd_sb *sb, struct disk_layout *disk)
 {
-	disk->md_size_sect = cpu_to_be32(layout->md_size_sect);
-	disk->al_offset = cpu_to_be32(layout->al_offset);
-	disk->al_nr_extents = cpu_to_be32(al_nr_extents);
-	disk->bm_offset = cpu_to_be32(layout->bm_offset);
-	disk->bm_bytes_per_bit = cpu_to_be32(layout->bm_bytes_per_bit);
-	disk->la_peer_max_bio_size = cpu_to_be32(la_peer_max_bio_size);
+	disk->md_size_sect = cpu_to_be32(sb->layout.md_size_sect);
+	disk->al_offset = cpu_to_be32(sb->layout.al_offset);
+	disk->al_nr_extents = cpu_to_be32(sb->al_nr_extents);
+	disk->bm_offset = cpu_to_be32(sb->layout.bm_offset);
+	disk->bm_bytes_per_bit = cpu_to_be32(sb->layout.bm_bytes_per_bit);
+	disk->la_peer_max_bio_size = cpu_to_be32(sb->la_peer_max_bio_size);
 }
 
 /* @block is DRBD_MD_BLOCK_SIZE bytes, 8-byte aligned. Does not validate. */
@@ -384,13 +345,10 @@ void drbd_sb_decode_v09(const void *block, struct drbd_sb *sb)
 	sb->members = be64_to_cpu(disk->members);
 	sb->device_uuid = be64_to_cpu(disk->device_uuid);
 	sb->flags = be32_to_cpu(disk->flags);
-	sb->al_nr_extents = be32_to_cpu(disk->layout.al_nr_extents);
-	sb->la_peer_max_bio_size =
-		be32_to_cpu(disk->layout.la_peer_max_bio_size);
 	sb->node_id = be32_to_cpu(disk->node_id);
 	sb_decode_layout(&disk->layout, be32_to_cpu(disk->bm_max_peers),
 			 be32_to_cpu(disk->al_stripes),
-			 be32_to_cpu(disk->al_stripe_size_4k), &sb->layout);
+			 be32_to_cpu(disk->al_stripe_size_4k), sb);
 	for (i = 0; i < DRBD_NODES; i++) {
 		const struct disk_peer *from = &disk->peers[i];
 		struct drbd_sb_peer *peer = &sb->peers[i];
@@ -422,8 +380,7 @@ void drbd_sb_encode_v09(const struct drbd_sb *sb, bool have_bitmap, void *block)
 	disk->device_uuid = cpu_to_be64(sb->device_uuid);
 	disk->flags = cpu_to_be32(sb->flags & ~DRBD_MDF_AL_CLEAN);
 	disk->magic = cpu_to_be32(SB_MAGIC_09);
-	sb_encode_layout(&sb->layout, sb->al_nr_extents,
-			 sb->la_peer_max_bio_size, &disk->layout);
+	sb_encode_layout(sb, &disk->layout);
 	disk->bm_max_peers = cpu_to_be32(sb->layout.bm_max_peers);
 	disk->node_id = cpu_to_be32(sb->node_id);
 	disk->al_stripes = cpu_to_be32(sb->layout.al_stripes);
@@ -444,47 +401,8 @@ void drbd_sb_encode_v09(const struct drbd_sb *sb, bool have_bitmap, void *block)
 		disk->history[i] = cpu_to_be64(sb->history[i]);
 }
 
-void drbd_sb_decode_v08(const void *block, struct drbd_sb_v08 *sb)
-{
-	const struct disk_v08 *disk = block;
-	int i;
-
-	sb->effective_size = be64_to_cpu(disk->effective_size);
-	sb->current_uuid = be64_to_cpu(disk->current_uuid);
-	sb->bitmap_uuid = be64_to_cpu(disk->bitmap_uuid);
-	for (i = 0; i < DRBD_HISTORY_UUIDS_V08; i++)
-		sb->history[i] = be64_to_cpu(disk->history[i]);
-	sb->device_uuid = be64_to_cpu(disk->device_uuid);
-	sb->flags = be32_to_cpu(disk->flags);
-	sb->al_nr_extents = be32_to_cpu(disk->layout.al_nr_extents);
-	sb->la_peer_max_bio_size =
-		be32_to_cpu(disk->layout.la_peer_max_bio_size);
-	sb_decode_layout(&disk->layout, 1, be32_to_cpu(disk->al_stripes),
-			 be32_to_cpu(disk->al_stripe_size_4k), &sb->layout);
-}
-
-void drbd_sb_encode_v08(const struct drbd_sb_v08 *sb, void *block)
-{
-	struct disk_v08 *disk = block;
-	int i;
-
-	memset(disk, 0, sizeof(*disk));
-	disk->effective_size = cpu_to_be64(sb->effective_size);
-	disk->current_uuid = cpu_to_be64(sb->current_uuid);
-	disk->bitmap_uuid = cpu_to_be64(sb->bitmap_uuid);
-	for (i = 0; i < DRBD_HISTORY_UUIDS_V08; i++)
-		disk->history[i] = cpu_to_be64(sb->history[i]);
-	disk->device_uuid = cpu_to_be64(sb->device_uuid);
-	disk->flags = cpu_to_be32(sb->flags & ~DRBD_MDF_AL_CLEAN);
-	disk->magic = cpu_to_be32(SB_MAGIC_84_UNCLEAN);
-	sb_encode_layout(&sb->layout, sb->al_nr_extents,
-			 sb->la_peer_max_bio_size, &disk->layout);
-	disk->al_stripes = cpu_to_be32(sb->layout.al_stripes);
-	disk->al_stripe_size_4k = cpu_to_be32(sb->layout.al_stripe_size_4k);
-}
-
-/* Invalid indexes are ignored. */
-unsigned int drbd_sb_vacant_slots(const struct drbd_sb *sb)
+/* Mask of the bitmap slots that no node has; invalid indexes are ignored. */
+u32 drbd_sb_vacant_slots(const struct drbd_sb *sb)
 {
 	u64 vacant = BIT_ULL(sb->layout.bm_max_peers) - 1;
 	int i;
@@ -495,7 +413,7 @@ unsigned int drbd_sb_vacant_slots(const struct drbd_sb *sb)
 		if (index >= 0 && index < DRBD_NODES)
 			vacant &= ~BIT_ULL(index);
 	}
-	return hweight64(vacant);
+	return vacant;
 }
 
 /*
@@ -507,8 +425,7 @@ unsigned int drbd_sb_vacant_slots(const struct drbd_sb *sb)
  * rest of the driver only sees peers with node ids.
  *
  * Version 8 has no node ids. The two nodes become 0 and 1 according to their
- * addresses, so the ids are unknown until a path is configured. Until then the
- * peer is node 0 and the local node id is -1.
+ * addresses, and swap their ids if the path that is configured requires it.
  *
  * Dagtags, history beyond two UUIDs and quorum information cannot be stored in
  * version 8 and are lost; everything else is preserved.
@@ -519,134 +436,72 @@ unsigned int drbd_sb_vacant_slots(const struct drbd_sb *sb)
 	 DRBD_MDF_WAS_UP_TO_DATE | DRBD_MDF_CRASHED_PRIMARY | \
 	 DRBD_MDF_AL_CLEAN | DRBD_MDF_AL_DISABLED)
 
-u32 drbd_sb_device_flags_of_v08(u32 v08_flags)
+/* Like drbd_sb_decode_v09(); the peer gets the node id that is not @node_id. */
+void drbd_sb_decode_v08(const void *block, int node_id, struct drbd_sb *sb)
 {
-	return v08_flags & V08_DEVICE_FLAGS;
-}
-
-u32 drbd_sb_peer_flags_of_v08(u32 v08_flags)
-{
-	u32 flags = 0;
-
-	if (v08_flags & DRBD_MDF_V08_CONNECTED_IND)
-		flags |= DRBD_MDF_PEER_CONNECTED;
-	if (v08_flags & DRBD_MDF_V08_FULL_SYNC)
-		flags |= DRBD_MDF_PEER_FULL_SYNC;
-	if (v08_flags & DRBD_MDF_V08_PEER_OUT_DATED)
-		flags |= DRBD_MDF_PEER_OUTDATED;
-	return flags;
-}
-
-u32 drbd_sb_flags_to_v08(u32 device_flags, u32 peer_flags)
-{
-	u32 flags = device_flags & V08_DEVICE_FLAGS;
-
-	if (peer_flags & DRBD_MDF_PEER_CONNECTED)
-		flags |= DRBD_MDF_V08_CONNECTED_IND;
-	if (peer_flags & DRBD_MDF_PEER_FULL_SYNC)
-		flags |= DRBD_MDF_V08_FULL_SYNC;
-	if (peer_flags & DRBD_MDF_PEER_OUTDATED)
-		flags |= DRBD_MDF_V08_PEER_OUT_DATED;
-	return flags;
-}
-
-/* The peer's node id; 0 while the local one is unknown */
-static int sb_v08_peer_id(int own_node_id)
-{
-	return own_node_id == 0 ? 1 : 0;
-}
-
-static void sb_clear_peer(struct drbd_sb_peer *peer)
-{
-	memset(peer, 0, sizeof(*peer));
-	peer->bitmap_index = -1;
-}
-
-/* The peer becomes node 0; the local node id is left unknown. */
-void drbd_sb_from_v08(const struct drbd_sb_v08 *from, struct drbd_sb *sb)
-{
-	struct drbd_sb_peer *peer = &sb->peers[sb_v08_peer_id(DRBD_NO_NODE)];
+	struct drbd_sb_peer *peer = &sb->peers[!node_id];
+	const struct disk_v08 *disk = block;
+	u32 flags = be32_to_cpu(disk->flags);
 	int i;
 
 	memset(sb, 0, sizeof(*sb));
 	sb->v08 = true;
-	sb->effective_size = from->effective_size;
-	sb->current_uuid = from->current_uuid;
-	sb->device_uuid = from->device_uuid;
-	sb->flags = drbd_sb_device_flags_of_v08(from->flags);
-	sb->al_nr_extents = from->al_nr_extents;
-	sb->la_peer_max_bio_size = from->la_peer_max_bio_size;
-	sb->node_id = DRBD_NO_NODE;
-	sb->layout = from->layout;
-	for (i = 0; i < DRBD_NODES; i++)
-		sb_clear_peer(&sb->peers[i]);
-	peer->bitmap_uuid = from->bitmap_uuid;
-	peer->flags = drbd_sb_peer_flags_of_v08(from->flags) |
-		      DRBD_MDF_HAVE_BITMAP;
-	peer->bitmap_index = 0;
+	sb->effective_size = be64_to_cpu(disk->effective_size);
+	sb->current_uuid = be64_to_cpu(disk->current_uuid);
+	sb->device_uuid = be64_to_cpu(disk->device_uuid);
+	sb->flags = flags & V08_DEVICE_FLAGS;
+	sb->node_id = node_id;
+	sb_decode_layout(&disk->layout, 1, be32_to_cpu(disk->al_stripes),
+			 be32_to_cpu(disk->al_stripe_size_4k), sb);
 	for (i = 0; i < DRBD_HISTORY_UUIDS_V08; i++)
-		sb->history[i] = from->history[i];
+		sb->history[i] = be64_to_cpu(disk->history[i]);
+	for (i = 0; i < DRBD_NODES; i++)
+		sb->peers[i].bitmap_index = -1;
+	peer->bitmap_uuid = be64_to_cpu(disk->bitmap_uuid);
+	peer->bitmap_index = 0;
+	peer->flags = DRBD_MDF_HAVE_BITMAP;
+	if (flags & DRBD_MDF_V08_CONNECTED_IND)
+		peer->flags |= DRBD_MDF_PEER_CONNECTED;
+	if (flags & DRBD_MDF_V08_FULL_SYNC)
+		peer->flags |= DRBD_MDF_PEER_FULL_SYNC;
+	if (flags & DRBD_MDF_V08_PEER_OUT_DATED)
+		peer->flags |= DRBD_MDF_PEER_OUTDATED;
 }
 
-/* For @have_bitmap, see drbd_sb_encode_v09(). */
-void drbd_sb_to_v08(const struct drbd_sb *sb, bool have_bitmap,
-		    struct drbd_sb_v08 *to)
+static void sb_encode_v08(const struct drbd_sb *sb, bool have_bitmap,
+			  struct disk_v08 *disk)
 {
-	const struct drbd_sb_peer *peer =
-		&sb->peers[sb_v08_peer_id(sb->node_id)];
+	const struct drbd_sb_peer *peer = &sb->peers[!sb->node_id];
+	u32 flags = sb->flags & V08_DEVICE_FLAGS & ~DRBD_MDF_AL_CLEAN;
 	int i;
 
-	to->effective_size = sb->effective_size;
-	to->current_uuid = sb->current_uuid;
-	to->bitmap_uuid = peer->bitmap_uuid;
+	if (peer->flags & DRBD_MDF_PEER_CONNECTED)
+		flags |= DRBD_MDF_V08_CONNECTED_IND;
+	if (peer->flags & DRBD_MDF_PEER_FULL_SYNC || !have_bitmap)
+		flags |= DRBD_MDF_V08_FULL_SYNC;
+	if (peer->flags & DRBD_MDF_PEER_OUTDATED)
+		flags |= DRBD_MDF_V08_PEER_OUT_DATED;
+	memset(disk, 0, sizeof(*disk));
+	disk->effective_size = cpu_to_be64(sb->effective_size);
+	disk->current_uuid = cpu_to_be64(sb->current_uuid);
+	disk->bitmap_uuid = cpu_to_be64(peer->bitmap_uuid);
 	for (i = 0; i < DRBD_HISTORY_UUIDS_V08; i++)
-		to->history[i] = sb->history[i];
-	to->device_uuid = sb->device_uuid;
-	to->flags = drbd_sb_flags_to_v08(sb->flags, peer->flags);
-	if (!have_bitmap)
-		to->flags |= DRBD_MDF_V08_FULL_SYNC;
-	to->al_nr_extents = sb->al_nr_extents;
-	to->la_peer_max_bio_size = sb->la_peer_max_bio_size;
-	to->layout = sb->layout;
-}
-
-/*
- * Set the local node id. For version 8, it must be 0 or 1 (else -EINVAL), and
- * the peer's entry moves to the other id. Returns -ENOTUNIQ if a version 9
- * superblock belongs to another node.
- */
-int drbd_sb_set_own_node(struct drbd_sb *sb, int own_node_id)
-{
-	int from = sb_v08_peer_id(sb->node_id);
-	int to = sb_v08_peer_id(own_node_id);
-
-	if (!sb->v08) {
-		if (sb->node_id != DRBD_NO_NODE && sb->node_id != own_node_id)
-			return -ENOTUNIQ;
-		sb->node_id = own_node_id;
-		return 0;
-	}
-	if (own_node_id != 0 && own_node_id != 1)
-		return -EINVAL;
-	if (from != to) {
-		sb->peers[to] = sb->peers[from];
-		sb_clear_peer(&sb->peers[from]);
-	}
-	sb->node_id = own_node_id;
-	return 0;
+		disk->history[i] = cpu_to_be64(sb->history[i]);
+	disk->device_uuid = cpu_to_be64(sb->device_uuid);
+	disk->flags = cpu_to_be32(flags);
+	disk->magic = cpu_to_be32(SB_MAGIC_84_UNCLEAN);
+	sb_encode_layout(sb, &disk->layout);
+	disk->al_stripes = cpu_to_be32(sb->layout.al_stripes);
+	disk->al_stripe_size_4k = cpu_to_be32(sb->layout.al_stripe_size_4k);
 }
 
 /* Encode @sb in its original format, see drbd_sb_encode_v09(). */
 void drbd_sb_encode(const struct drbd_sb *sb, bool have_bitmap, void *block)
 {
-	struct drbd_sb_v08 v08;
-
-	if (!sb->v08) {
+	if (sb->v08)
+		sb_encode_v08(sb, have_bitmap, block);
+	else
 		drbd_sb_encode_v09(sb, have_bitmap, block);
-		return;
-	}
-	drbd_sb_to_v08(sb, have_bitmap, &v08);
-	drbd_sb_encode_v08(&v08, block);
 }
 
 /*
@@ -661,212 +516,177 @@ void drbd_sb_encode(const struct drbd_sb *sb, bool have_bitmap, void *block)
  * checked before use or only used in wider arithmetic.
  */
 
-static __printf(5, 6)
-enum drbd_md_err md_refuse(struct drbd_md_error_info *info,
-			   enum drbd_md_err err, const char *field, s64 value,
-			   const char *fmt, ...)
+static __printf(3, 4)
+int md_refuse(struct drbd_md_error_info *info, enum drbd_ret err,
+	      const char *fmt, ...)
 {
 	va_list args;
 
 	info->err = err;
-	info->field = field;
-	info->value = value;
 	va_start(args, fmt);
 	vscnprintf(info->text, sizeof(info->text), fmt, args);
 	va_end(args);
 	return err;
 }
 
-static bool md_bad_field(struct drbd_md_error_info *info, const char *field,
-			 s64 value)
+/* Check meta_dev_idx. @same_device: data and metadata share a block device. */
+int drbd_md_check_device(int idx, bool same_device,
+			 struct drbd_md_error_info *info)
 {
-	info->field = field;
-	info->value = value;
-	return true;
-}
-
-/*
- * Check the configuration before opening the devices. @same_device: data and
- * metadata are on the same block device.
- */
-enum drbd_md_err drbd_md_check_device(enum drbd_disk disk, int idx,
-				      bool same_device,
-				      struct drbd_md_error_info *info)
-{
-	if (disk != DRBD_D_DISKLESS)
-		return md_refuse(info, DRBD_MD_ERR_DISK_CONFIGURED, "disk",
-				 disk, "Device is attached to a disk already");
 	if (idx < DRBD_MD_IDX_FLEX_INT)
-		return md_refuse(info, DRBD_MD_ERR_IDX_INVALID, "meta_dev_idx",
-				 idx, "invalid meta-disk index: %d", idx);
+		return md_refuse(info, DRBD_ERR_MD_IDX_INVALID,
+				 "invalid meta-disk index: %d", idx);
 	if (drbd_md_internal(idx) && !same_device)
-		return md_refuse(info, DRBD_MD_ERR_IDX_INVALID, "meta_dev_idx",
-				 idx,
+		return md_refuse(info, DRBD_ERR_MD_IDX_INVALID,
 				 "internal meta-disk index %d needs one device for both",
 				 idx);
 	if (!drbd_md_internal(idx) && same_device)
-		return md_refuse(info, DRBD_MD_ERR_IDX_INVALID, "meta_dev_idx",
-				 idx,
+		return md_refuse(info, DRBD_ERR_MD_IDX_INVALID,
 				 "external meta-disk index %d needs a device of its own",
 				 idx);
-	return DRBD_MD_OK;
+	return 0;
 }
 
-/* Check the magic and the clean flag of a raw superblock. */
-static enum drbd_md_err md_check_format(const void *block, bool v08_allowed,
-					struct drbd_md_error_info *info)
+/* Magic and flags are at the same offsets in all formats. */
+static int md_check_format(const struct disk_v09 *disk, bool v08_allowed,
+			   struct drbd_md_error_info *info)
 {
-	enum drbd_sb_format format = drbd_sb_identify(block);
-	u32 flags = drbd_sb_peek_flags(block);
+	u32 magic = be32_to_cpu(disk->magic);
 
-	if (format == DRBD_SB_V08_UNCLEAN ||
-	    ((format == DRBD_SB_V08 || format == DRBD_SB_V09) &&
-	     !(flags & DRBD_MDF_AL_CLEAN)))
-		return md_refuse(info, DRBD_MD_ERR_UNCLEAN, "flags", flags,
+	if (magic == SB_MAGIC_84_UNCLEAN ||
+	    ((magic == SB_MAGIC_08 || magic == SB_MAGIC_09) &&
+	     !(be32_to_cpu(disk->flags) & DRBD_MDF_AL_CLEAN)))
+		return md_refuse(info, DRBD_ERR_MD_UNCLEAN,
 				 "Found unclean meta data. Did you \"drbdadm apply-al\"?");
-	if (format == DRBD_SB_NONE)
-		return md_refuse(info, DRBD_MD_ERR_INVALID, "magic",
-				 drbd_sb_peek_magic(block),
-				 "Meta data magic not found. Did you \"drbdadm create-md\"?");
-	if (format == DRBD_SB_V07 || (format == DRBD_SB_V08 && !v08_allowed))
-		return md_refuse(info, DRBD_MD_ERR_INVALID, "magic",
-				 drbd_sb_peek_magic(block),
+	if (magic == SB_MAGIC_07 || (magic == SB_MAGIC_08 && !v08_allowed))
+		return md_refuse(info, DRBD_ERR_MD_INVALID,
 				 "Found old meta data magic. Did you \"drbdadm create-md\"?");
-	return DRBD_MD_OK;
+	if (magic != SB_MAGIC_08 && magic != SB_MAGIC_09)
+		return md_refuse(info, DRBD_ERR_MD_INVALID,
+				 "Meta data magic not found. Did you \"drbdadm create-md\"?");
+	return 0;
 }
 
-static enum drbd_md_err md_check_granularity(const struct drbd_sb *sb,
-					     struct drbd_md_error_info *info)
+static int md_check_granularity(const struct drbd_sb *sb,
+				struct drbd_md_error_info *info)
 {
 	u32 bytes = sb->layout.bm_bytes_per_bit;
 
 	if (sb->v08 && bytes != DRBD_BM_BLOCK_MIN)
-		return md_refuse(info, DRBD_MD_ERR_INVALID, "bm_bytes_per_bit",
-				 bytes,
+		return md_refuse(info, DRBD_ERR_MD_INVALID,
 				 "unexpected bm_bytes_per_bit: %u (expected %u)",
 				 bytes, DRBD_BM_BLOCK_MIN);
 	if (!is_power_of_2(bytes) || bytes < DRBD_BM_BLOCK_MIN ||
 	    bytes > DRBD_BM_BLOCK_MAX)
-		return md_refuse(info, DRBD_MD_ERR_INVALID, "bm_bytes_per_bit",
-				 bytes,
+		return md_refuse(info, DRBD_ERR_MD_INVALID,
 				 "unexpected bm_bytes_per_bit: %u (expected power of 2 in [%u..%u])",
 				 bytes, DRBD_BM_BLOCK_MIN, DRBD_BM_BLOCK_MAX);
-	return DRBD_MD_OK;
+	return 0;
 }
 
-static enum drbd_md_err md_check_striping(const struct drbd_sb *sb,
-					  struct drbd_md_error_info *info)
+static int md_check_striping(const struct drbd_md_layout *layout,
+			     struct drbd_md_error_info *info)
 {
-	const struct drbd_md_layout *layout = &sb->layout;
-
 	if (drbd_md_striping_valid(layout->al_stripes,
 				   layout->al_stripe_size_4k))
-		return DRBD_MD_OK;
-	if (!layout->al_stripes)
-		md_bad_field(info, "al_stripes", 0);
-	else
-		md_bad_field(info, "al_stripe_size_4k",
-			     layout->al_stripe_size_4k);
-	return md_refuse(info, DRBD_MD_ERR_INVALID, info->field, info->value,
+		return 0;
+	return md_refuse(info, DRBD_ERR_MD_INVALID,
 			 "invalid activity log striping: al_stripes=%u, al_stripe_size_4k=%u",
 			 layout->al_stripes, layout->al_stripe_size_4k);
 }
 
-static bool md_external_layout_invalid(int idx,
-				       const struct drbd_md_layout *layout,
-				       s64 al_sectors,
-				       struct drbd_md_error_info *info)
-{
-	if (layout->al_offset != DRBD_MD_BLOCK_SECT)
-		return md_bad_field(info, "al_offset", layout->al_offset);
-	if (layout->bm_offset < layout->al_offset + al_sectors)
-		return md_bad_field(info, "bm_offset", layout->bm_offset);
-	if (idx < 0)
-		return false;
-	if (layout->bm_bytes_per_bit != DRBD_BM_BLOCK_MIN)
-		return md_bad_field(info, "bm_bytes_per_bit",
-				    layout->bm_bytes_per_bit);
-	if (layout->md_size_sect != DRBD_MD_SLOT_SECT)
-		return md_bad_field(info, "md_size_sect", layout->md_size_sect);
-	if (layout->bm_offset != DRBD_MD_SLOT_BM_OFFSET)
-		return md_bad_field(info, "bm_offset", layout->bm_offset);
-	if (layout->al_stripes != 1)
-		return md_bad_field(info, "al_stripes", layout->al_stripes);
-	return false;
-}
+/* A superblock field that is invalid; none if @name is NULL */
+struct md_field {
+	const char *name;
+	s64 value;
+};
+
+#define MD_FIELD(p, member)	((struct md_field) { #member, (p)->member })
 
 /*
  * Find the first invalid offset or size. The sign of al_offset must match the
  * metadata type: on an external device, an activity log in front of the
  * superblock would overwrite unrelated data.
  */
-static bool md_layout_invalid(int idx, u64 md_capacity,
-			      const struct drbd_sb *sb,
-			      struct drbd_md_error_info *info)
+static struct md_field md_find_bad_field(int idx, u64 md_capacity,
+					 const struct drbd_sb *sb)
 {
 	const struct drbd_md_layout *layout = &sb->layout;
 	s64 al_sectors = drbd_md_al_blocks(layout) * DRBD_MD_BLOCK_SECT;
-	bool before_superblock = layout->al_offset < 0;
 	bool internal = drbd_md_internal(idx);
 	struct drbd_md_area area;
 	s64 al_area, need;
 
-	if (internal != before_superblock)
-		return md_bad_field(info, "al_offset", layout->al_offset);
-	if (internal && layout->bm_offset > layout->al_offset)
-		return md_bad_field(info, "bm_offset", layout->bm_offset);
-	if (!internal &&
-	    md_external_layout_invalid(idx, layout, al_sectors, info))
-		return true;
+	if (internal) {
+		if (layout->al_offset >= 0)
+			return MD_FIELD(layout, al_offset);
+		if (layout->bm_offset > layout->al_offset)
+			return MD_FIELD(layout, bm_offset);
+	} else {
+		if (layout->al_offset != DRBD_MD_BLOCK_SECT)
+			return MD_FIELD(layout, al_offset);
+		if (layout->bm_offset < layout->al_offset + al_sectors)
+			return MD_FIELD(layout, bm_offset);
+	}
+	if (idx >= 0) {
+		if (layout->bm_bytes_per_bit != DRBD_BM_BLOCK_MIN)
+			return MD_FIELD(layout, bm_bytes_per_bit);
+		if (layout->md_size_sect != DRBD_MD_SLOT_SECT)
+			return MD_FIELD(layout, md_size_sect);
+		if (layout->bm_offset != DRBD_MD_SLOT_BM_OFFSET)
+			return MD_FIELD(layout, bm_offset);
+		if (layout->al_stripes != 1)
+			return MD_FIELD(layout, al_stripes);
+	}
 
 	if (md_capacity < DRBD_MD_BLOCK_SECT ||
 	    md_capacity < layout->md_size_sect)
-		return md_bad_field(info, "md_size_sect", layout->md_size_sect);
+		return MD_FIELD(layout, md_size_sect);
 	drbd_md_calc_area(idx, md_capacity, layout, &area);
 	if (area.first < 0)
-		return md_bad_field(info, "bm_offset", layout->bm_offset);
+		return MD_FIELD(layout, bm_offset);
 	if (md_capacity - layout->md_size_sect < area.first)
-		return md_bad_field(info, "md_size_sect", layout->md_size_sect);
+		return MD_FIELD(layout, md_size_sect);
 
 	al_area = internal ? -(s64)layout->al_offset :
 			     layout->bm_offset - layout->al_offset;
 	if (internal && al_area != al_sectors)
-		return md_bad_field(info, "al_offset", layout->al_offset);
+		return MD_FIELD(layout, al_offset);
 	if (al_area != al_sectors ||
 	    !IS_ALIGNED(layout->bm_offset, DRBD_MD_BLOCK_SECT))
-		return md_bad_field(info, "bm_offset", layout->bm_offset);
+		return MD_FIELD(layout, bm_offset);
 	need = drbd_md_bitmap_sectors(sb->effective_size, layout->bm_max_peers,
 				      layout->bm_bytes_per_bit);
 	if (area.bitmap_sectors < need)
-		return md_bad_field(info, "effective_size", sb->effective_size);
-	return false;
+		return MD_FIELD(sb, effective_size);
+	return (struct md_field) {};
 }
 
 /* Granularity and striping of @sb must have been checked already. */
-enum drbd_md_err drbd_md_check_layout(int idx, u64 md_capacity,
-				      const struct drbd_sb *sb,
-				      struct drbd_md_error_info *info)
+int drbd_md_check_layout(int idx, u64 md_capacity, const struct drbd_sb *sb,
+			 struct drbd_md_error_info *info)
 {
 	const struct drbd_md_layout *layout = &sb->layout;
 	u32 peers = layout->bm_max_peers;
+	struct md_field bad;
 
 	if (peers < 1 || peers > DRBD_NODES)
-		return md_refuse(info, DRBD_MD_ERR_INVALID, "bm_max_peers",
-				 peers,
+		return md_refuse(info, DRBD_ERR_MD_INVALID,
 				 "bm_max_peers too %s: %u (expected 1 to %u)",
 				 peers < 1 ? "low" : "high", peers, DRBD_NODES);
-	if (!md_layout_invalid(idx, md_capacity, sb, info))
-		return DRBD_MD_OK;
-	return md_refuse(info, DRBD_MD_ERR_INVALID, info->field, info->value,
+	bad = md_find_bad_field(idx, md_capacity, sb);
+	if (!bad.name)
+		return 0;
+	return md_refuse(info, DRBD_ERR_MD_INVALID,
 			 "meta data offsets don't make sense: idx=%d %s=%lld (al_offset=%d bm_offset=%d md_size_sect=%u al_blocks=%llu bm_max_peers=%u device=%llu)",
-			 idx, info->field, info->value, layout->al_offset,
+			 idx, bad.name, bad.value, layout->al_offset,
 			 layout->bm_offset, layout->md_size_sect,
 			 drbd_md_al_blocks(layout), peers, md_capacity);
 }
 
 /* Two nodes sharing a slot would clear each other's bits. */
-static enum drbd_md_err md_check_slots(const struct drbd_sb *sb,
-				       struct drbd_md_error_info *info)
+static int md_check_slots(const struct drbd_sb *sb,
+			  struct drbd_md_error_info *info)
 {
 	s8 owner[DRBD_NODES];
 	int i;
@@ -876,151 +696,126 @@ static enum drbd_md_err md_check_slots(const struct drbd_sb *sb,
 		s32 index = sb->peers[i].bitmap_index;
 
 		if (index < -1 || index >= (s32)sb->layout.bm_max_peers)
-			return md_refuse(info, DRBD_MD_ERR_INVALID,
-					 "bitmap_index", index,
+			return md_refuse(info, DRBD_ERR_MD_INVALID,
 					 "peer node id %d: bitmap index (%d) exceeds allocated bitmap slots (%d)",
 					 i, index, sb->layout.bm_max_peers);
 		if (index == -1)
 			continue;
 		if (owner[index] != DRBD_NO_NODE)
-			return md_refuse(info, DRBD_MD_ERR_INVALID,
-					 "bitmap_index", index,
+			return md_refuse(info, DRBD_ERR_MD_INVALID,
 					 "peer node id %d: bitmap index (%d) belongs to peer node id %d",
 					 i, index, owner[index]);
 		owner[index] = i;
 	}
-	return DRBD_MD_OK;
+	return 0;
 }
 
-static enum drbd_md_err md_check_nodes(const struct drbd_sb *sb,
-				       int own_node_id,
-				       struct drbd_md_error_info *info)
+static int md_check_own_node(const struct drbd_sb *sb, int node_id,
+			     struct drbd_md_error_info *info)
 {
-	s32 index;
-
-	if (own_node_id != DRBD_NO_NODE) {
-		if (sb->node_id != DRBD_NO_NODE && sb->node_id != own_node_id)
-			return md_refuse(info, DRBD_MD_ERR_INVALID, "node_id",
-					 sb->node_id,
-					 "ambiguous node id: meta-data: %d, config: %d",
-					 sb->node_id, own_node_id);
-		index = sb->peers[own_node_id].bitmap_index;
-		if (index != -1)
-			return md_refuse(info, DRBD_MD_ERR_INVALID,
-					 "bitmap_index", index,
-					 "my own node id (%d) should not have a bitmap index (%d)",
-					 own_node_id, index);
-	}
-	return md_check_slots(sb, info);
+	if (node_id == DRBD_NO_NODE)
+		return 0;
+	if (sb->v08 && node_id > 1)
+		return md_refuse(info, DRBD_ERR_MD_INVALID,
+				 "node id %d does not exist for version 8 meta data",
+				 node_id);
+	if (sb->node_id != DRBD_NO_NODE && sb->node_id != node_id)
+		return md_refuse(info, DRBD_ERR_MD_INVALID,
+				 "ambiguous node id: meta-data: %d, config: %d",
+				 sb->node_id, node_id);
+	if (sb->peers[node_id].bitmap_index != -1)
+		return md_refuse(info, DRBD_ERR_MD_INVALID,
+				 "my own node id (%d) should not have a bitmap index (%d)",
+				 node_id, sb->peers[node_id].bitmap_index);
+	return 0;
 }
 
 /*
  * Decode @block (DRBD_MD_BLOCK_SIZE bytes, 8-byte aligned) into @sb and check
  * it. Only the members of @attach up to node_id are used.
  */
-enum drbd_md_err drbd_md_decode_and_check(const void *block,
-					  const struct drbd_md_attach *attach,
-					  struct drbd_sb *sb,
-					  struct drbd_md_error_info *info)
+int drbd_md_decode_and_check(const void *block,
+			     const struct drbd_md_attach *attach,
+			     struct drbd_sb *sb,
+			     struct drbd_md_error_info *info)
 {
-	enum drbd_md_err err =
-		md_check_format(block, attach->v08_allowed, info);
-	struct drbd_sb_v08 v08;
+	const struct disk_v09 *disk = block;
+	int err = md_check_format(disk, attach->v08_allowed, info);
 
 	if (err)
 		return err;
-	if (drbd_sb_identify(block) == DRBD_SB_V09) {
+	if (be32_to_cpu(disk->magic) == SB_MAGIC_09)
 		drbd_sb_decode_v09(block, sb);
-	} else {
-		drbd_sb_decode_v08(block, &v08);
-		drbd_sb_from_v08(&v08, sb);
-	}
-	err = md_check_granularity(sb, info);
-	if (!err)
-		err = md_check_striping(sb, info);
-	if (!err)
-		err = drbd_md_check_layout(attach->idx, attach->md_capacity, sb,
-					   info);
-	if (err)
-		return err;
-	if (sb->v08 && attach->node_id != DRBD_NO_NODE &&
-	    drbd_sb_set_own_node(sb, attach->node_id))
-		return md_refuse(info, DRBD_MD_ERR_INVALID, "node_id",
-				 attach->node_id,
-				 "node id %d does not exist for version 8 meta data",
-				 attach->node_id);
-	return md_check_nodes(sb, attach->node_id, info);
+	else
+		drbd_sb_decode_v08(block, attach->node_id, sb);
+	return md_check_granularity(sb, info) ?:
+	       md_check_striping(&sb->layout, info) ?:
+	       drbd_md_check_layout(attach->idx, attach->md_capacity, sb,
+				    info) ?:
+	       md_check_own_node(sb, attach->node_id, info) ?:
+	       md_check_slots(sb, info);
 }
 
 /* Check a decoded superblock against the rest of the resource. */
-enum drbd_md_err drbd_md_check_attach(const struct drbd_sb *sb,
-				      const struct drbd_md_attach *attach,
-				      struct drbd_md_error_info *info)
+int drbd_md_check_attach(const struct drbd_sb *sb,
+			 const struct drbd_md_attach *attach,
+			 struct drbd_md_error_info *info)
 {
-	unsigned int vacant = drbd_sb_vacant_slots(sb);
-	unsigned int needed = 0;
+	unsigned int vacant = hweight32(drbd_sb_vacant_slots(sb));
 	u64 least = drbd_md_min_sectors(attach->idx);
-	struct drbd_md_capacity max;
+	unsigned int needed = 0;
+	u64 max;
 	int i;
 
 	if (!attach->bitmap && attach->peers)
-		return md_refuse(info, DRBD_MD_ERR_INVALID_REQUEST, "bitmap",
-				 hweight64(attach->peers),
+		return md_refuse(info, DRBD_ERR_INVALID_REQUEST,
 				 "Disabling bitmap allocation with peers defined is not allowed");
-	drbd_md_calc_capacity(attach->idx, attach->backing_capacity,
-			      attach->md_capacity, &sb->layout,
-			      attach->bits_per_long, &max);
-	if (max.sectors < attach->disk_size)
-		return md_refuse(info, DRBD_MD_ERR_DISK_TOO_SMALL, "size",
-				 attach->disk_size,
+	max = drbd_md_calc_capacity(attach->idx, attach->backing_capacity,
+				    attach->md_capacity, &sb->layout,
+				    attach->bits_per_long);
+	if (max < attach->disk_size)
+		return md_refuse(info, DRBD_ERR_DISK_TOO_SMALL,
 				 "max capacity %llu smaller than disk size %llu",
-				 max.sectors, attach->disk_size);
+				 max, attach->disk_size);
 	if (attach->md_capacity < least)
-		return md_refuse(info, DRBD_MD_ERR_MD_DISK_TOO_SMALL,
-				 "meta-disk", attach->md_capacity,
+		return md_refuse(info, DRBD_ERR_MD_DISK_TOO_SMALL,
 				 "refusing attach: md-device too small, at least %llu sectors needed for this meta-disk type",
 				 least);
-	if (max.sectors < attach->virtual_size)
-		return md_refuse(info, DRBD_MD_ERR_DISK_TOO_SMALL, "capacity",
-				 max.sectors,
+	if (max < attach->virtual_size)
+		return md_refuse(info, DRBD_ERR_DISK_TOO_SMALL,
 				 "Current (diskless) capacity %llu, cannot attach smaller (%llu) disk",
-				 attach->virtual_size, max.sectors);
+				 attach->virtual_size, max);
 	for (i = 0; i < DRBD_NODES; i++) {
 		if (attach->bitmap_peers & drbd_node_mask(i) &&
 		    sb->peers[i].bitmap_index == -1)
 			needed++;
 	}
 	if (needed > vacant)
-		return md_refuse(info, DRBD_MD_ERR_INVALID_REQUEST,
-				 "bm_max_peers", sb->layout.bm_max_peers,
+		return md_refuse(info, DRBD_ERR_INVALID_REQUEST,
 				 "Not enough free bitmap slots (available=%d, needed=%d)",
 				 vacant, needed);
-	/* Bit 0 of a UUID is the Primary flag. */
 	if (attach->primary && attach->exposed_uuid &&
 	    !attach->peer_up_to_date &&
-	    (sb->current_uuid ^ attach->exposed_uuid) & ~1ULL)
-		return md_refuse(info, DRBD_MD_ERR_DATA_NOT_CURRENT,
-				 "current_uuid", sb->current_uuid,
+	    !drbd_uuid_equal(sb->current_uuid, attach->exposed_uuid))
+		return md_refuse(info, DRBD_ERR_DATA_NOT_CURRENT,
 				 "Can only attach to data with current UUID=%016llX",
 				 attach->exposed_uuid);
-	return DRBD_MD_OK;
+	return 0;
 }
 
 /*
  * Refuse to truncate consistent data to @new_size sectors, unless that is the
  * configured @disk_size (0 if none).
  */
-enum drbd_md_err drbd_md_check_shrink(const struct drbd_sb *sb, u64 new_size,
-				      u64 disk_size,
-				      struct drbd_md_error_info *info)
+int drbd_md_check_shrink(const struct drbd_sb *sb, u64 new_size, u64 disk_size,
+			 struct drbd_md_error_info *info)
 {
 	bool wanted = disk_size && new_size == disk_size;
 
 	if (!(sb->flags & DRBD_MDF_CONSISTENT) ||
 	    new_size >= sb->effective_size || wanted)
-		return DRBD_MD_OK;
-	return md_refuse(info, DRBD_MD_ERR_IMPLICIT_SHRINK, "effective_size",
-			 sb->effective_size,
+		return 0;
+	return md_refuse(info, DRBD_ERR_IMPLICIT_SHRINK,
 			 "To-be-attached device has last effective > current size, and is consistent\n"
 			 "(%llu > %llu sectors). Refusing to attach.",
 			 sb->effective_size, new_size);

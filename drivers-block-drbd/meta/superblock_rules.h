@@ -11,6 +11,7 @@
 #include "../proto/names.h"
 #include "../state/flag_rules.h"
 #include "../state/meta_types.h"
+#include "../state/option_rules.h"
 
 /* I/O size of the superblock and the activity log */
 #define DRBD_MD_BLOCK_SIZE	4096
@@ -49,14 +50,6 @@ struct drbd_md_area {
 	s64 last;
 };
 
-/* Maximum device size for a backing device, in sectors */
-struct drbd_md_capacity {
-	u64 sectors;	/* the minimum of the following */
-	u64 remaining;	/* what the backing device has left */
-	u64 limit_drbd;	/* what DRBD can address */
-	u64 limit_md;	/* what the bitmap can track */
-};
-
 static inline bool drbd_md_internal(int idx)
 {
 	return idx == DRBD_MD_IDX_INTERNAL || idx == DRBD_MD_IDX_FLEX_INT;
@@ -86,84 +79,26 @@ int drbd_md_calc_layout(int idx, u64 md_capacity,
 void drbd_md_calc_area(int idx, u64 md_capacity,
 		       const struct drbd_md_layout *layout,
 		       struct drbd_md_area *area);
-void drbd_md_calc_capacity(int idx, u64 backing_capacity, u64 md_capacity,
-			   const struct drbd_md_layout *layout,
-			   unsigned int bits_per_long,
-			   struct drbd_md_capacity *capacity);
+u64 drbd_md_calc_capacity(int idx, u64 backing_capacity, u64 md_capacity,
+			  const struct drbd_md_layout *layout,
+			  unsigned int bits_per_long);
 
 bool drbd_md_striping_valid(u32 al_stripes, u32 al_stripe_size_4k);
-
-#define DRBD_HISTORY_UUIDS_V08	2
-
-/* Superblock format according to the magic */
-enum drbd_sb_format {
-	DRBD_SB_NONE,
-	DRBD_SB_V07,	/* version 0.7, no longer supported */
-	DRBD_SB_V08,
-	DRBD_SB_V08_UNCLEAN,	/* version 8, last written by the kernel */
-	DRBD_SB_V09,	/* version 9; a flag tells whether it is clean */
-};
-
-/*
- * A decoded version 8 superblock, see struct drbd_sb. @flags includes the flags
- * of the only peer.
- */
-struct drbd_sb_v08 {
-	u64 effective_size;
-	u64 current_uuid;
-	u64 bitmap_uuid;
-	u64 history[DRBD_HISTORY_UUIDS_V08];
-	u64 device_uuid;
-	u32 flags;
-	u32 al_nr_extents;
-	u32 la_peer_max_bio_size;
-	struct drbd_md_layout layout;
-};
-
-enum drbd_sb_format drbd_sb_identify(const void *block);
-u32 drbd_sb_peek_magic(const void *block);
-u32 drbd_sb_peek_flags(const void *block);
 
 void drbd_sb_decode_v09(const void *block, struct drbd_sb *sb);
 void drbd_sb_encode_v09(const struct drbd_sb *sb, bool have_bitmap,
 			void *block);
-void drbd_sb_decode_v08(const void *block, struct drbd_sb_v08 *sb);
-void drbd_sb_encode_v08(const struct drbd_sb_v08 *sb, void *block);
+void drbd_sb_decode_v08(const void *block, int node_id, struct drbd_sb *sb);
 
-unsigned int drbd_sb_vacant_slots(const struct drbd_sb *sb);
-
-u32 drbd_sb_device_flags_of_v08(u32 v08_flags);
-u32 drbd_sb_peer_flags_of_v08(u32 v08_flags);
-u32 drbd_sb_flags_to_v08(u32 device_flags, u32 peer_flags);
-
-void drbd_sb_from_v08(const struct drbd_sb_v08 *from, struct drbd_sb *sb);
-void drbd_sb_to_v08(const struct drbd_sb *sb, bool have_bitmap,
-		    struct drbd_sb_v08 *to);
-int drbd_sb_set_own_node(struct drbd_sb *sb, int own_node_id);
+u32 drbd_sb_vacant_slots(const struct drbd_sb *sb);
 
 void drbd_sb_encode(const struct drbd_sb *sb, bool have_bitmap, void *block);
-
-/* Attach errors; the values are netlink return codes */
-enum drbd_md_err {
-	DRBD_MD_OK = 0,
-	DRBD_MD_ERR_DISK_TOO_SMALL = 111,
-	DRBD_MD_ERR_MD_DISK_TOO_SMALL = 112,
-	DRBD_MD_ERR_IDX_INVALID = 116,
-	DRBD_MD_ERR_INVALID = 119,
-	DRBD_MD_ERR_DISK_CONFIGURED = 124,
-	DRBD_MD_ERR_DATA_NOT_CURRENT = 150,
-	DRBD_MD_ERR_INVALID_REQUEST = 162,	/* does not fit the peers */
-	DRBD_MD_ERR_UNCLEAN = 165,		/* activity log not applied */
-	DRBD_MD_ERR_IMPLICIT_SHRINK = 170,
-};
 
 #define DRBD_MD_ERROR_TEXT_LEN	288
 
 /* Details of a failed check */
 struct drbd_md_error_info {
-	enum drbd_md_err err;
-	const char *field;	/* name of the field or option that is wrong */
-	s64 value;
+	enum drbd_ret err;
 	char text[DRBD_MD_ERROR_TEXT_LEN];
 };
 
@@ -185,22 +120,20 @@ struct drbd_md_attach {
 	bool peer_up_to_date;
 };
 
-enum drbd_md_err drbd_md_check_device(enum drbd_disk disk, int idx,
-				      bool same_device,
-				      struct drbd_md_error_info *info);
-enum drbd_md_err drbd_md_check_layout(int idx, u64 md_capacity,
-				      const struct drbd_sb *sb,
-				      struct drbd_md_error_info *info);
-enum drbd_md_err drbd_md_decode_and_check(const void *block,
-					  const struct drbd_md_attach *attach,
-					  struct drbd_sb *sb,
-					  struct drbd_md_error_info *info);
-enum drbd_md_err drbd_md_check_attach(const struct drbd_sb *sb,
-				      const struct drbd_md_attach *attach,
-				      struct drbd_md_error_info *info);
-enum drbd_md_err drbd_md_check_shrink(const struct drbd_sb *sb, u64 new_size,
-				      u64 disk_size,
-				      struct drbd_md_error_info *info);
+/* These return 0, or an &enum drbd_ret and fill in @info. */
+int drbd_md_check_device(int idx, bool same_device,
+			 struct drbd_md_error_info *info);
+int drbd_md_check_layout(int idx, u64 md_capacity, const struct drbd_sb *sb,
+			 struct drbd_md_error_info *info);
+int drbd_md_decode_and_check(const void *block,
+			     const struct drbd_md_attach *attach,
+			     struct drbd_sb *sb,
+			     struct drbd_md_error_info *info);
+int drbd_md_check_attach(const struct drbd_sb *sb,
+			 const struct drbd_md_attach *attach,
+			 struct drbd_md_error_info *info);
+int drbd_md_check_shrink(const struct drbd_sb *sb, u64 new_size, u64 disk_size,
+			 struct drbd_md_error_info *info);
 
 bool drbd_md_degraded(u32 flags, u32 peer_flags, enum drbd_node_role role);
 

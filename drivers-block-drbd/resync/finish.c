@@ -879,7 +879,7 @@ int drbd_got_peers_in_sync(struct drbd_connection *conn, int volume,
 	if (drbd_oos_test_range(dev, conn->node_id, body->sector, body->size))
 		slots = 0;
 	pd = xa_load(&conn->peer_devices, volume);
-	if (drbd_oos_clear(dev, slots, body->sector, body->size) ||
+	if (drbd_oos_update(dev, 0, slots, body->sector, body->size).cleared ||
 	    (pd && pd->resync.was_source))
 		drbd_in_sync_report(dev, conn->node_id, &range);
 	return 0;

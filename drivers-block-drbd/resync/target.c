@@ -928,7 +928,8 @@ static int drbd_rs_discard_range(struct drbd_device *dev, u64 sector, u32 bytes)
 	unsigned int flags;
 
 	flags = drbd_discard_peer_flags(DRBD_DISCARD_TRIM,
-					drbd_can_discard(bdev), aligned);
+					bdev_max_discard_sectors(bdev),
+					aligned);
 	atomic64_add(bytes >> SECTOR_SHIFT, &dev->resync_sectors[WRITE]);
 	return drbd_issue_discard(bdev, sector, bytes, flags);
 }

@@ -17,12 +17,9 @@
 #include <linux/string.h>
 
 #include "change.h"
-#include "change_rules.h"
 #include "flag_rules.h"
 #include "log.h"
-#include "quorum_rules.h"
 #include "trace.h"
-#include "vector_rules.h"
 
 /* Trace the change that is about to be published, under the state lock. */
 static void drbd_trace_change(struct drbd_states *st)
@@ -535,9 +532,7 @@ void drbd_change_begin(struct drbd_change *chg, struct drbd_states *st,
 	chg->flags = flags;
 	chg->cause = NULL;
 	chg->verbose = false;
-	chg->why = (struct drbd_state_reason) {
-		.volume = DRBD_NO_VOLUME, .node_id = DRBD_NO_NODE,
-	};
+	chg->why.text[0] = '\0';
 	spin_lock_irqsave(&st->lock, chg->irq);
 	st->ops->refresh(st);
 	drbd_state_begin(&st->s);
@@ -550,15 +545,7 @@ static void drbd_state_compute_quorum(struct drbd_states *st)
 
 	for (d = 0; d < st->s.ndev; d++) {
 		st->ops->quorum(st, d, &result);
-		st->s.dev[d].quorum_computed = (struct drbd_state_quorum) {
-			.quorum = result.real,
-			.by_tiebreaker = result.by_tiebreaker,
-			.up_to_date = result.up_to_date,
-			.present = result.visible - result.up_to_date,
-			.voters = result.voters,
-			.quorum_at = result.quorum_at,
-			.redundancy_at = result.redundancy_at,
-		};
+		st->s.dev[d].quorum_computed = result;
 	}
 }
 

@@ -18,13 +18,11 @@
  */
 
 #include <linux/array_size.h>
-#include <linux/kernel.h>
 #include <linux/minmax.h>
 
 #include "change_rules.h"
 #include "meta_types.h"
 #include "quorum_rules.h"
-#include "vector_rules.h"
 
 /* Iteration context; device rules have no conn or pd. */
 struct rule_ctx {
@@ -40,15 +38,11 @@ struct rule_ctx {
 /* Upgrade the local disk as far as all replication states allow. */
 static void raise_disk(const struct rule_ctx *at, enum drbd_disk disk)
 {
-	const struct drbd_state_clamp *limit;
-	unsigned int c;
+	const struct drbd_state_pd *pd;
 
-	for (c = 0; c < at->s->nconn; c++) {
-		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
-
-		limit = drbd_repl_disk_limits(pd->new.repl);
-		disk = min_t(unsigned int, disk, limit->disk_max);
-	}
+	drbd_state_for_each_pd(at->s, at->d, pd)
+		disk = min_t(unsigned int, disk,
+			     drbd_repl_disk_limits(pd->new.repl)->disk_max);
 	at->dev->new.disk = max(at->dev->new.disk, disk);
 }
 
@@ -123,11 +117,9 @@ static enum drbd_disk negotiated_disk(const struct rule_ctx *at)
 {
 	bool target = false, up_to_date = false;
 	bool without = false, unclear = false;
-	unsigned int c;
+	const struct drbd_state_pd *pd;
 
-	for (c = 0; c < at->s->nconn; c++) {
-		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
-
+	drbd_state_for_each_pd(at->s, at->d, pd) {
 		if (!peer_negotiates(pd))
 			continue;
 		if (pd->new.neg == DRBD_NEG_PENDING)
@@ -308,13 +300,11 @@ static struct drbd_state_pd *best_sync_source(const struct rule_ctx *at)
 static void select_sync_source(const struct rule_ctx *at)
 {
 	struct drbd_state_pd *desired = best_sync_source(at);
-	unsigned int c;
+	struct drbd_state_pd *pd;
 
 	if (desired)
 		desired->new.resync_active = true;
-	for (c = 0; c < at->s->nconn; c++) {
-		struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
-
+	drbd_state_for_each_pd(at->s, at->d, pd) {
 		pd->new.resync_susp_other_c = desired && pd != desired;
 		if (drbd_repl_is_target(pd->new.repl))
 			pd->new.repl = pd == desired ? DRBD_R_SYNC_TARGET :
@@ -325,15 +315,13 @@ static void select_sync_source(const struct rule_ctx *at)
 /* Don't act as sync source while being a sync target. */
 static void pause_new_source(const struct rule_ctx *at)
 {
-	unsigned int c;
+	const struct drbd_state_pd *pd;
 
 	if (at->pd->new.repl != DRBD_R_SYNC_SOURCE ||
 	    at->pd->old.repl == DRBD_R_SYNC_SOURCE)
 		return;
-	for (c = 0; c < at->s->nconn; c++) {
-		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
-
-		if (c != at->c && drbd_repl_is_target(pd->new.repl))
+	drbd_state_for_each_pd(at->s, at->d, pd) {
+		if (pd != at->pd && drbd_repl_is_target(pd->new.repl))
 			at->pd->new.resync_susp_other_c = true;
 	}
 }
@@ -351,15 +339,13 @@ static void update_source_pause(const struct rule_ctx *at)
 /* A full resync makes the disk Inconsistent towards all peers. */
 static void pause_other_peers(const struct rule_ctx *at)
 {
-	unsigned int c;
+	struct drbd_state_pd *pd;
 
 	if (at->pd->new.repl != DRBD_R_STARTING_SYNC_T ||
 	    at->pd->old.repl == DRBD_R_STARTING_SYNC_T)
 		return;
-	for (c = 0; c < at->s->nconn; c++) {
-		struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
-
-		if (c != at->c && pd->new.disk >= DRBD_D_INCONSISTENT &&
+	drbd_state_for_each_pd(at->s, at->d, pd) {
+		if (pd != at->pd && pd->new.disk >= DRBD_D_INCONSISTENT &&
 		    pd->new.repl == DRBD_R_ESTABLISHED)
 			pd->new.repl = DRBD_R_PAUSED_SYNC_T;
 	}
@@ -468,7 +454,7 @@ static void upgrade_outdated_disk(const struct rule_ctx *at)
  */
 static void undo_outdate(const struct rule_ctx *at)
 {
-	unsigned int c;
+	const struct drbd_state_pd *pd;
 
 	if (at->pd->old.repl != DRBD_R_WF_BITMAP_T ||
 	    at->pd->new.repl != DRBD_R_OFF ||
@@ -476,9 +462,7 @@ static void undo_outdate(const struct rule_ctx *at)
 	    drbd_state_peer_is_primary(at->s) ||
 	    !drbd_state_may_be_up_to_date(at->s, at->d))
 		return;
-	for (c = 0; c < at->s->nconn; c++) {
-		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
-
+	drbd_state_for_each_pd(at->s, at->d, pd) {
 		if (pd->new.disk == DRBD_D_UP_TO_DATE && pd->stable &&
 		    drbd_uuid_equal(pd->current_uuid, at->dev->current_uuid))
 			raise_disk(at, DRBD_D_UP_TO_DATE);
@@ -738,7 +722,7 @@ static void enforce_quorum(const struct rule_ctx *at)
 	struct drbd_dev_vals *new = &at->dev->new;
 	bool restore = at->dev->restore_quorum;
 
-	new->quorum = at->dev->quorum_computed.quorum;
+	new->quorum = at->dev->quorum_computed.real;
 	new->have_quorum = drbd_quorum_enforced(at->s->quorum_on, new->quorum,
 						new->disk, &restore);
 }
@@ -876,10 +860,37 @@ void drbd_state_sanitize_io(struct drbd_state_vector *s, unsigned int flags)
  * code, and user space reacts differently to each.
  */
 
-/*
- * Iteration context. Device rules have no conn or pd, connection rules no dev
- * or pd.
- */
+/* Apply the hard rules to a sanitized state. */
+enum drbd_rv drbd_state_check_hard(const struct drbd_state_vector *s)
+{
+	unsigned int i;
+
+	for (i = 0; i < s->nconn; i++) {
+		enum drbd_cstate old = s->conn[i].old.cstate;
+		enum drbd_cstate new = s->conn[i].new.cstate;
+
+		if (old == new)
+			continue;
+		if (old == DRBD_C_STANDALONE && new == DRBD_C_DISCONNECTING)
+			return DRBD_SS_ALREADY_STANDALONE;
+		if (old == DRBD_C_STANDALONE && new != DRBD_C_UNCONNECTED)
+			return DRBD_SS_NEED_CONNECTION;
+		if (old >= DRBD_C_TIMEOUT && old <= DRBD_C_TEAR_DOWN &&
+		    new != DRBD_C_UNCONNECTED && new != DRBD_C_DISCONNECTING)
+			return DRBD_SS_IN_TRANSIENT_STATE;
+		if (old == DRBD_C_DISCONNECTING && new != DRBD_C_STANDALONE)
+			return DRBD_SS_IN_TRANSIENT_STATE;
+	}
+	for (i = 0; i < s->ndev; i++) {
+		if (s->dev[i].old.disk == DRBD_D_DISKLESS &&
+		    (s->dev[i].new.disk == DRBD_D_FAILED ||
+		     s->dev[i].new.disk == DRBD_D_DETACHING))
+			return DRBD_SS_IS_DISKLESS;
+	}
+	return DRBD_SS_SUCCESS;
+}
+
+/* Context of the rules for a device, or with conn and pd for a peer device */
 struct check_ctx {
 	const struct drbd_state_vector *s;
 	const struct drbd_state_dev *dev;
@@ -910,86 +921,42 @@ static bool any_handshake_running(const struct drbd_state_vector *s)
 	return false;
 }
 
-static enum drbd_rv check_cstate_transition(const struct check_ctx *at)
+static enum drbd_rv check_promotion(const struct drbd_state_vector *s)
 {
-	enum drbd_cstate old = at->conn->old.cstate, new = at->conn->new.cstate;
+	const struct drbd_state_conn *conn;
 
-	if (old == new)
+	if (!state_promotes(s))
 		return DRBD_SS_SUCCESS;
-	if (old == DRBD_C_STANDALONE && new == DRBD_C_DISCONNECTING)
-		return DRBD_SS_ALREADY_STANDALONE;
-	if (old == DRBD_C_STANDALONE && new != DRBD_C_UNCONNECTED)
-		return DRBD_SS_NEED_CONNECTION;
-	if (old >= DRBD_C_TIMEOUT && old <= DRBD_C_TEAR_DOWN &&
-	    new != DRBD_C_UNCONNECTED && new != DRBD_C_DISCONNECTING)
+	for (conn = s->conn; conn < s->conn + s->nconn; conn++) {
+		if (conn->new.peer_role == DRBD_ROLE_PRIMARY &&
+		    !conn->two_primaries)
+			return DRBD_SS_TWO_PRIMARIES;
+		/* Writes of a lost 8.4 Primary may still be in flight here. */
+		if (conn->old.lost_primary_notice &&
+		    conn->protocol <= DRBD_PROTO_84_MAX)
+			return DRBD_SS_IN_TRANSIENT_STATE;
+	}
+	if (any_handshake_running(s))
 		return DRBD_SS_IN_TRANSIENT_STATE;
-	if (old == DRBD_C_DISCONNECTING && new != DRBD_C_STANDALONE)
-		return DRBD_SS_IN_TRANSIENT_STATE;
-	return DRBD_SS_SUCCESS;
-}
-
-static enum drbd_rv check_disk_transition(const struct check_ctx *at)
-{
-	if (at->dev->old.disk == DRBD_D_DISKLESS &&
-	    (at->dev->new.disk == DRBD_D_FAILED ||
-	     at->dev->new.disk == DRBD_D_DETACHING))
-		return DRBD_SS_IS_DISKLESS;
-	return DRBD_SS_SUCCESS;
-}
-
-static enum drbd_rv check_single_primary(const struct check_ctx *at)
-{
-	if (state_promotes(at->s) && !at->conn->two_primaries &&
-	    at->conn->new.peer_role == DRBD_ROLE_PRIMARY)
-		return DRBD_SS_TWO_PRIMARIES;
-	/* The last writes of a lost 8.4 Primary may still be in flight here. */
-	if (state_promotes(at->s) && at->conn->old.lost_primary_notice &&
-	    at->conn->protocol <= DRBD_PROTO_84_MAX)
-		return DRBD_SS_IN_TRANSIENT_STATE;
-	return DRBD_SS_SUCCESS;
-}
-
-static enum drbd_rv check_promotion(const struct check_ctx *at)
-{
-	if (!state_promotes(at->s))
-		return DRBD_SS_SUCCESS;
-	if (any_handshake_running(at->s))
-		return DRBD_SS_IN_TRANSIENT_STATE;
-	return at->s->new.fail_io ? DRBD_SS_DEVICE_IN_USE : DRBD_SS_SUCCESS;
-}
-
-static enum drbd_rv check_cstate_request(const struct check_ctx *at)
-{
-	enum drbd_cstate old = at->conn->old.cstate, new = at->conn->new.cstate;
-
-	if (old == DRBD_C_STANDALONE && new == DRBD_C_DISCONNECTING)
-		return DRBD_SS_ALREADY_STANDALONE;
-	if (old < DRBD_C_UNCONNECTED && new == DRBD_C_CONNECTING)
-		return DRBD_SS_NO_NET_CONFIG;
-	if (old == DRBD_C_UNCONNECTED && new == DRBD_C_DISCONNECTING)
-		return DRBD_SS_IN_TRANSIENT_STATE;
-	return DRBD_SS_SUCCESS;
+	return s->new.fail_io ? DRBD_SS_DEVICE_IN_USE : DRBD_SS_SUCCESS;
 }
 
 /* A peer may not become Primary while this node is, or has readers. */
-static enum drbd_rv check_peer_promotion(const struct check_ctx *at)
+static enum drbd_rv check_peer_promotion(const struct drbd_state_vector *s,
+					 const struct drbd_state_conn *conn)
 {
-	const struct drbd_state_vector *s = at->s;
 	unsigned int d;
 
-	if (at->conn->two_primaries ||
-	    at->conn->old.peer_role == DRBD_ROLE_PRIMARY ||
-	    at->conn->new.peer_role != DRBD_ROLE_PRIMARY)
+	if (conn->two_primaries || conn->old.peer_role == DRBD_ROLE_PRIMARY ||
+	    conn->new.peer_role != DRBD_ROLE_PRIMARY)
 		return DRBD_SS_SUCCESS;
 	if (s->new.role == DRBD_ROLE_PRIMARY)
 		return DRBD_SS_TWO_PRIMARIES;
 	if (s->new.fail_io)
 		return DRBD_SS_SUCCESS;
 	for (d = 0; d < s->ndev; d++) {
-		if (s->dev[d].open && !s->dev[d].writable) {
-			at->why->volume = s->dev[d].volume;
+		if (s->dev[d].open && !s->dev[d].writable)
 			return DRBD_SS_PRIMARY_READER;
-		}
 	}
 	return DRBD_SS_SUCCESS;
 }
@@ -1028,14 +995,12 @@ static enum drbd_rv check_has_disk(const struct check_ctx *at)
 static enum drbd_rv check_outdate(const struct check_ctx *at)
 {
 	enum drbd_disk old = at->dev->old.disk;
-	unsigned int c;
+	const struct drbd_state_pd *pd;
 
 	if (at->dev->new.disk != DRBD_D_OUTDATED || old >= DRBD_D_OUTDATED ||
 	    old == DRBD_D_ATTACHING || old == DRBD_D_NEGOTIATING)
 		return DRBD_SS_SUCCESS;
-	for (c = 0; c < at->s->nconn; c++) {
-		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
-
+	drbd_state_for_each_pd(at->s, at->d, pd) {
 		if (pd->old.repl == DRBD_R_SYNC_TARGET &&
 		    pd->new.repl == DRBD_R_ESTABLISHED)
 			return DRBD_SS_SUCCESS;
@@ -1046,11 +1011,9 @@ static enum drbd_rv check_outdate(const struct check_ctx *at)
 /* Is the local disk about to be resynced to another data generation? */
 static bool disk_gets_other_generation(const struct check_ctx *at)
 {
-	unsigned int c;
+	const struct drbd_state_pd *pd;
 
-	for (c = 0; c < at->s->nconn; c++) {
-		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
-
+	drbd_state_for_each_pd(at->s, at->d, pd) {
 		if ((pd->new.repl == DRBD_R_WF_BITMAP_T ||
 		     drbd_repl_is_target(pd->new.repl)) &&
 		    pd->current_uuid &&
@@ -1113,20 +1076,11 @@ static enum drbd_rv check_data_access(const struct check_ctx *at)
 
 static enum drbd_rv check_quorum(const struct check_ctx *at)
 {
-	const struct drbd_state_quorum *q = &at->dev->quorum_computed;
-	const struct drbd_quorum_result result = {
-		.voters = q->voters,
-		.quorum_at = q->quorum_at,
-		.redundancy_at = q->redundancy_at,
-		.visible = q->up_to_date + q->present,
-		.up_to_date = q->up_to_date,
-	};
-
 	if (at->s->new.role != DRBD_ROLE_PRIMARY || at->dev->new.have_quorum ||
 	    (at->s->old.role == DRBD_ROLE_PRIMARY && !at->dev->old.have_quorum))
 		return DRBD_SS_SUCCESS;
 	drbd_quorum_text(at->why->text, DRBD_STATE_TEXT_SIZE, at->dev->new.disk,
-			 &result);
+			 &at->dev->quorum_computed);
 	return DRBD_SS_NO_QUORUM;
 }
 
@@ -1134,13 +1088,10 @@ static enum drbd_rv check_quorum(const struct check_ctx *at)
 static enum drbd_rv check_single_negotiating(const struct check_ctx *at)
 {
 	unsigned int negotiating = at->dev->new.disk == DRBD_D_NEGOTIATING;
-	unsigned int c;
+	const struct drbd_state_pd *pd;
 
-	for (c = 0; c < at->s->nconn; c++) {
-		if (drbd_state_pd(at->s, at->d, c)->new.disk ==
-		    DRBD_D_NEGOTIATING)
-			negotiating++;
-	}
+	drbd_state_for_each_pd(at->s, at->d, pd)
+		negotiating += pd->new.disk == DRBD_D_NEGOTIATING;
 	return negotiating > 1 ? DRBD_SS_IN_TRANSIENT_STATE : DRBD_SS_SUCCESS;
 }
 
@@ -1157,23 +1108,6 @@ static enum drbd_rv check_peer_fenced(const struct check_ctx *at)
 	if (at->conn->fencing >= DRBD_FENCING_RESOURCE_ONLY &&
 	    needs_fencing(at, DRBD_NEW) && !needs_fencing(at, DRBD_OLD))
 		return DRBD_SS_PRIMARY_NOP;
-	return DRBD_SS_SUCCESS;
-}
-
-/* Should not trigger: drbd_state_sanitize() aborts such resyncs. */
-static enum drbd_rv check_resync_disks(const struct check_ctx *at)
-{
-	const struct drbd_pd_vals *old = &at->pd->old, *new = &at->pd->new;
-	bool before = old->repl > DRBD_R_ESTABLISHED;
-
-	if (new->repl <= DRBD_R_ESTABLISHED)
-		return DRBD_SS_SUCCESS;
-	if (at->dev->new.disk < DRBD_D_INCONSISTENT &&
-	    !(before && at->dev->old.disk < DRBD_D_INCONSISTENT))
-		return DRBD_SS_NO_LOCAL_DISK;
-	if (new->disk < DRBD_D_INCONSISTENT &&
-	    !(before && old->disk < DRBD_D_INCONSISTENT))
-		return DRBD_SS_NO_REMOTE_DISK;
 	return DRBD_SS_SUCCESS;
 }
 
@@ -1207,17 +1141,14 @@ static bool repl_starts_sync(enum drbd_repl repl)
 static enum drbd_rv check_repl_transition(const struct check_ctx *at)
 {
 	enum drbd_repl old = at->pd->old.repl, new = at->pd->new.repl;
+	bool starts = repl_starts_sync(new) || drbd_repl_is_verify(new);
 
 	if ((drbd_repl_is_source(old) && new == DRBD_R_WF_BITMAP_S) ||
 	    (drbd_repl_is_target(old) && new == DRBD_R_WF_BITMAP_T))
 		return DRBD_SS_RESYNC_RUNNING;
-	if (repl_starts_sync(new) && old != new && old > DRBD_R_ESTABLISHED)
+	if (starts && old != new && old > DRBD_R_ESTABLISHED)
 		return DRBD_SS_RESYNC_RUNNING;
-	if (drbd_repl_is_verify(new) && old < DRBD_R_ESTABLISHED)
-		return DRBD_SS_NEED_CONNECTION;
-	if (drbd_repl_is_verify(new) && old != new && old > DRBD_R_ESTABLISHED)
-		return DRBD_SS_RESYNC_RUNNING;
-	if (repl_starts_sync(new) && old < DRBD_R_ESTABLISHED)
+	if (starts && old < DRBD_R_ESTABLISHED)
 		return DRBD_SS_NEED_CONNECTION;
 	if ((new == DRBD_R_SYNC_SOURCE || new == DRBD_R_SYNC_TARGET) &&
 	    at->conn->old.cstate < DRBD_C_CONNECTED)
@@ -1252,147 +1183,74 @@ static enum drbd_rv check_peer_bitmap(const struct check_ctx *at)
 	return DRBD_SS_SUCCESS;
 }
 
-/* Run all @checks for each peer in turn, with pd set if @at has a device. */
-static enum drbd_rv check_each_peer(struct check_ctx *at,
-				    const check_fn *checks, unsigned int n)
+static enum drbd_rv check_device(struct check_ctx *at)
 {
-	unsigned int c, i;
-
-	for (c = 0; c < at->s->nconn; c++) {
-		at->conn = &at->s->conn[c];
-		at->pd = at->dev ? drbd_state_pd(at->s, at->d, c) : NULL;
-		at->why->node_id = at->conn->node_id;
-		for (i = 0; i < n; i++) {
-			enum drbd_rv rv = checks[i](at);
-
-			if (rv < DRBD_SS_SUCCESS)
-				return rv;
-		}
-	}
-	at->why->node_id = DRBD_NO_NODE;
-	return DRBD_SS_SUCCESS;
-}
-
-static enum drbd_rv check_each_device(struct check_ctx *at,
-				      const check_fn *dev_checks,
-				      unsigned int ndev_checks,
-				      const check_fn *pd_checks,
-				      unsigned int npd_checks)
-{
-	enum drbd_rv rv;
-	unsigned int i;
-
-	for (at->d = 0; at->d < at->s->ndev; at->d++) {
-		at->dev = &at->s->dev[at->d];
-		at->why->volume = at->dev->volume;
-		for (i = 0; i < ndev_checks; i++) {
-			rv = dev_checks[i](at);
-			if (rv < DRBD_SS_SUCCESS)
-				return rv;
-		}
-		rv = check_each_peer(at, pd_checks, npd_checks);
-		if (rv < DRBD_SS_SUCCESS)
-			return rv;
-	}
-	at->why->volume = DRBD_NO_VOLUME;
-	return DRBD_SS_SUCCESS;
-}
-
-static void state_clear_reason(struct drbd_state_reason *why)
-{
-	why->volume = DRBD_NO_VOLUME;
-	why->node_id = DRBD_NO_NODE;
-	why->text[0] = 0;
-}
-
-/* Apply the hard rules to a sanitized state; fills in @why on failure. */
-enum drbd_rv drbd_state_check_hard(const struct drbd_state_vector *s,
-				   struct drbd_state_reason *why)
-{
-	static const check_fn conn_checks[] = { check_cstate_transition };
-	static const check_fn dev_checks[] = { check_disk_transition };
-	struct check_ctx at = { .s = s, .why = why };
-	enum drbd_rv rv;
-
-	state_clear_reason(why);
-	rv = check_each_peer(&at, conn_checks, ARRAY_SIZE(conn_checks));
-	if (rv < DRBD_SS_SUCCESS)
-		return rv;
-	return check_each_device(&at, dev_checks, ARRAY_SIZE(dev_checks), NULL,
-				 0);
-}
-
-/* Apply the soft rules to a sanitized state; fills in @why on failure. */
-enum drbd_rv drbd_state_check_soft(const struct drbd_state_vector *s,
-				   unsigned int flags,
-				   struct drbd_state_reason *why)
-{
-	static const check_fn primary_checks[] = { check_single_primary };
-	static const check_fn conn_checks[] = {
-		check_cstate_request, check_peer_promotion,
-	};
 	static const check_fn dev_checks[] = {
 		check_disk_in_handshake, check_demote_writers, check_has_disk,
 		check_outdate, check_data_access, check_quorum,
+		check_single_negotiating,
 	};
 	static const check_fn pd_checks[] = {
-		check_single_negotiating, check_peer_fenced, check_resync_disks,
-		check_connected_outdate, check_verify, check_repl_transition,
-		check_full_sync_source, check_peer_bitmap,
+		check_peer_fenced, check_connected_outdate, check_verify,
+		check_repl_transition, check_full_sync_source,
+		check_peer_bitmap,
 	};
-	struct check_ctx at = { .s = s, .flags = flags, .why = why };
 	enum drbd_rv rv;
+	unsigned int c, i;
 
-	state_clear_reason(why);
-	rv = check_each_peer(&at, primary_checks, ARRAY_SIZE(primary_checks));
-	if (rv < DRBD_SS_SUCCESS)
-		return rv;
-	rv = check_promotion(&at);
-	if (rv < DRBD_SS_SUCCESS)
-		return rv;
-	rv = check_each_peer(&at, conn_checks, ARRAY_SIZE(conn_checks));
-	if (rv < DRBD_SS_SUCCESS)
-		return rv;
-	return check_each_device(&at, dev_checks, ARRAY_SIZE(dev_checks),
-				 pd_checks, ARRAY_SIZE(pd_checks));
+	for (i = 0; i < ARRAY_SIZE(dev_checks); i++) {
+		rv = dev_checks[i](at);
+		if (rv < DRBD_SS_SUCCESS)
+			return rv;
+	}
+	for (c = 0; c < at->s->nconn; c++) {
+		at->conn = &at->s->conn[c];
+		at->pd = drbd_state_pd(at->s, at->d, c);
+		for (i = 0; i < ARRAY_SIZE(pd_checks); i++) {
+			rv = pd_checks[i](at);
+			if (rv < DRBD_SS_SUCCESS)
+				return rv;
+		}
+	}
+	return DRBD_SS_SUCCESS;
 }
 
+/* Apply all rules to a sanitized state; @why may explain a refusal. */
 enum drbd_rv drbd_state_validate(const struct drbd_state_vector *s,
 				 unsigned int flags,
 				 struct drbd_state_reason *why)
 {
-	enum drbd_rv rv = drbd_state_check_hard(s, why);
+	struct check_ctx at = { .s = s, .flags = flags, .why = why };
+	enum drbd_rv rv = drbd_state_check_hard(s);
+	unsigned int c;
 
+	why->text[0] = '\0';
 	if (rv < DRBD_SS_SUCCESS || (flags & DRBD_CHG_HARD))
 		return rv;
-	return drbd_state_check_soft(s, flags, why);
+	rv = check_promotion(s);
+	for (c = 0; rv == DRBD_SS_SUCCESS && c < s->nconn; c++) {
+		if (s->conn[c].old.cstate == DRBD_C_UNCONNECTED &&
+		    s->conn[c].new.cstate == DRBD_C_DISCONNECTING)
+			return DRBD_SS_IN_TRANSIENT_STATE;
+		rv = check_peer_promotion(s, &s->conn[c]);
+	}
+	for (at.d = 0; rv == DRBD_SS_SUCCESS && at.d < s->ndev; at.d++) {
+		at.dev = &s->dev[at.d];
+		rv = check_device(&at);
+	}
+	return rv;
 }
 
-static bool twopc_for_role(const struct drbd_state_vector *s,
-			   struct drbd_state_cw *cw)
+static enum drbd_state_cw_kind
+twopc_for_conn(const struct drbd_state_conn *conn)
 {
-	if (s->old.role == s->new.role)
-		return false;
-	cw->last = s->new.role != DRBD_ROLE_PRIMARY;
-	cw->kind = cw->last ? DRBD_CW_DEMOTE : DRBD_CW_PROMOTE;
-	return true;
-}
+	enum drbd_cstate old = conn->old.cstate, new = conn->new.cstate;
 
-static bool twopc_for_conn(const struct drbd_state_conn *conn,
-			   struct drbd_state_cw *cw)
-{
-	if (conn->old.cstate == conn->new.cstate)
-		return false;
-	if (conn->new.cstate == DRBD_C_CONNECTED)
-		cw->kind = DRBD_CW_CONNECT;
-	else if (conn->old.cstate == DRBD_C_CONNECTED &&
-		 conn->new.cstate == DRBD_C_DISCONNECTING)
-		cw->kind = DRBD_CW_DISCONNECT;
-	else
-		return false;
-	cw->target = conn->node_id;
-	cw->last = true;
-	return true;
+	if (old != DRBD_C_CONNECTED && new == DRBD_C_CONNECTED)
+		return DRBD_CW_CONNECT;
+	if (old == DRBD_C_CONNECTED && new == DRBD_C_DISCONNECTING)
+		return DRBD_CW_DISCONNECT;
+	return DRBD_CW_NONE;
 }
 
 /* An attach is cluster-wide if a peer has a disk and no peer runs 8.4. */
@@ -1412,54 +1270,40 @@ static bool twopc_for_attach(const struct drbd_state_vector *s, unsigned int d)
 	return peer_disk;
 }
 
-static bool twopc_for_disk(const struct drbd_state_vector *s, unsigned int d,
-			   struct drbd_state_cw *cw)
+static enum drbd_state_cw_kind twopc_for_disk(const struct drbd_state_vector *s,
+					      unsigned int d)
 {
 	enum drbd_disk old = s->dev[d].old.disk, new = s->dev[d].new.disk;
-	unsigned int c;
+	const struct drbd_state_pd *pd;
 
-	cw->volume = s->dev[d].volume;
-	cw->target = DRBD_NO_NODE;
-	cw->last = true;
 	if (old == DRBD_D_ATTACHING && new == DRBD_D_NEGOTIATING &&
-	    twopc_for_attach(s, d)) {
-		cw->kind = DRBD_CW_ATTACH;
-		return true;
-	}
+	    twopc_for_attach(s, d))
+		return DRBD_CW_ATTACH;
 	if (old == new || new != DRBD_D_DETACHING)
-		return false;
-	for (c = 0; c < s->nconn; c++) {
-		if (drbd_state_pd(s, d, c)->old.repl >= DRBD_R_ESTABLISHED) {
-			cw->kind = DRBD_CW_DETACH;
-			return true;
-		}
+		return DRBD_CW_NONE;
+	drbd_state_for_each_pd(s, d, pd) {
+		if (pd->old.repl >= DRBD_R_ESTABLISHED)
+			return DRBD_CW_DETACH;
 	}
-	return false;
+	return DRBD_CW_NONE;
 }
 
 static bool twopc_for_repl(const struct drbd_state_vector *s, unsigned int d,
-			   unsigned int c, unsigned int flags,
-			   struct drbd_state_cw *cw)
+			   unsigned int c, unsigned int flags)
 {
 	enum drbd_repl old = drbd_state_pd(s, d, c)->old.repl;
 	enum drbd_repl new = drbd_state_pd(s, d, c)->new.repl;
-	bool established = old == DRBD_R_ESTABLISHED;
 
-	cw->target = s->conn[c].node_id;
-	cw->last = drbd_repl_is_verify(new) || new == DRBD_R_WF_BITMAP_S;
-	if (old == new || old < DRBD_R_ESTABLISHED)
-		return false;
 	if (repl_starts_sync(new))
-		cw->kind = DRBD_CW_FULL_SYNC;
-	else if (established && drbd_repl_is_verify(new))
-		cw->kind = DRBD_CW_VERIFY;
-	else if (established && (flags & DRBD_CHG_CLUSTER_WIDE) &&
-		 (new == DRBD_R_WF_BITMAP_S || new == DRBD_R_WF_BITMAP_T))
-		cw->kind = DRBD_CW_BITMAP_SYNC;
-	else if (established && new == DRBD_R_OFF &&
-		 s->conn[c].new.cstate == DRBD_C_CONNECTED)
-		cw->kind = DRBD_CW_REMOVE_VOLUME;
-	return cw->kind != DRBD_CW_NONE;
+		return old != new && old >= DRBD_R_ESTABLISHED;
+	if (old != DRBD_R_ESTABLISHED)
+		return false;
+	if (new == DRBD_R_WF_BITMAP_S || new == DRBD_R_WF_BITMAP_T)
+		return flags & DRBD_CHG_CLUSTER_WIDE;
+	/* Off while Connected: the volume is being removed. */
+	if (new == DRBD_R_OFF)
+		return s->conn[c].new.cstate == DRBD_C_CONNECTED;
+	return drbd_repl_is_verify(new);
 }
 
 /*
@@ -1474,26 +1318,33 @@ void drbd_state_cluster_wide(const struct drbd_state_vector *s,
 	const unsigned int never = DRBD_CHG_HARD | DRBD_CHG_LOCAL_ONLY |
 				   DRBD_CHG_PREPARE | DRBD_CHG_PREPARED |
 				   DRBD_CHG_OWN_TWOPC;
-	static const struct drbd_state_cw none = {
-		.volume = DRBD_NO_VOLUME,
-		.target = DRBD_NO_NODE,
-	};
 	unsigned int c, d;
 
-	*cw = none;
-	if ((flags & never) || twopc_for_role(s, cw))
+	cw->kind = DRBD_CW_NONE;
+	cw->volume = DRBD_NO_VOLUME;
+	cw->target = DRBD_NO_NODE;
+	if (flags & never)
 		return;
-	for (c = 0; c < s->nconn; c++) {
-		if (twopc_for_conn(&s->conn[c], cw))
-			return;
+	if (s->old.role != s->new.role) {
+		cw->kind = state_promotes(s) ? DRBD_CW_PROMOTE : DRBD_CW_DEMOTE;
+		return;
 	}
-	for (d = 0; d < s->ndev; d++) {
-		if (twopc_for_disk(s, d, cw))
+	for (c = 0; c < s->nconn; c++) {
+		cw->kind = twopc_for_conn(&s->conn[c]);
+		if (cw->kind) {
+			cw->target = s->conn[c].node_id;
 			return;
-		for (c = 0; c < s->nconn; c++) {
-			if (twopc_for_repl(s, d, c, flags, cw))
-				return;
 		}
 	}
-	*cw = none;
+	for (d = 0; !cw->kind && d < s->ndev; d++) {
+		cw->kind = twopc_for_disk(s, d);
+		for (c = 0; !cw->kind && c < s->nconn; c++) {
+			if (twopc_for_repl(s, d, c, flags)) {
+				cw->kind = DRBD_CW_REPL;
+				cw->target = s->conn[c].node_id;
+			}
+		}
+		if (cw->kind)
+			cw->volume = s->dev[d].volume;
+	}
 }

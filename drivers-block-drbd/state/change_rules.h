@@ -21,8 +21,6 @@ void drbd_state_sanitize_io(struct drbd_state_vector *s, unsigned int flags);
 
 /* Why a state change was refused */
 struct drbd_state_reason {
-	int volume;	/* volume concerned, or DRBD_NO_VOLUME */
-	int node_id;	/* peer concerned, or DRBD_NO_NODE */
 	/* additional explanation for the user, may be empty */
 	char text[DRBD_STATE_TEXT_SIZE];
 };
@@ -36,10 +34,7 @@ enum drbd_state_cw_kind {
 	DRBD_CW_DISCONNECT,
 	DRBD_CW_ATTACH,
 	DRBD_CW_DETACH,
-	DRBD_CW_FULL_SYNC,
-	DRBD_CW_VERIFY,
-	DRBD_CW_BITMAP_SYNC,
-	DRBD_CW_REMOVE_VOLUME,
+	DRBD_CW_REPL,	/* start a resync or verify, or remove a volume */
 };
 
 /* Parameters of a cluster-wide state change */
@@ -47,15 +42,9 @@ struct drbd_state_cw {
 	enum drbd_state_cw_kind kind;
 	int volume;	/* volume number of the request, or DRBD_NO_VOLUME */
 	int target;	/* node id of the target, or DRBD_NO_NODE for all */
-	/* the initiator sends the commit before it applies the change */
-	bool last;
 };
 
-enum drbd_rv drbd_state_check_hard(const struct drbd_state_vector *s,
-				   struct drbd_state_reason *why);
-enum drbd_rv drbd_state_check_soft(const struct drbd_state_vector *s,
-				   unsigned int flags,
-				   struct drbd_state_reason *why);
+enum drbd_rv drbd_state_check_hard(const struct drbd_state_vector *s);
 enum drbd_rv drbd_state_validate(const struct drbd_state_vector *s,
 				 unsigned int flags,
 				 struct drbd_state_reason *why);

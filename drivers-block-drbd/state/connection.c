@@ -38,12 +38,9 @@ struct drbd_connection *drbd_connection_find(struct drbd_resource *res,
 {
 	struct drbd_connection *conn;
 
-	rcu_read_lock();
+	guard(rcu)();
 	conn = xa_load(&res->connections, node_id);
-	if (conn && !kref_get_unless_zero(&conn->refs))
-		conn = NULL;
-	rcu_read_unlock();
-	return conn;
+	return conn && kref_get_unless_zero(&conn->refs) ? conn : NULL;
 }
 
 static void drbd_peer_device_release(struct kref *refs)
@@ -68,12 +65,9 @@ struct drbd_peer_device *drbd_peer_device_find(struct drbd_connection *conn,
 {
 	struct drbd_peer_device *pd;
 
-	rcu_read_lock();
+	guard(rcu)();
 	pd = xa_load(&conn->peer_devices, volume);
-	if (pd && !kref_get_unless_zero(&pd->refs))
-		pd = NULL;
-	rcu_read_unlock();
-	return pd;
+	return pd && kref_get_unless_zero(&pd->refs) ? pd : NULL;
 }
 
 /*
@@ -122,16 +116,11 @@ struct drbd_peer_device *drbd_peer_device_next(struct drbd_connection *conn,
 u32 drbd_conn_cstate(struct drbd_connection *conn)
 {
 	struct drbd_states *st = &conn->res->st;
-	enum drbd_cstate cstate = DRBD_C_STANDALONE;
-	unsigned long irq;
 	int c;
 
-	spin_lock_irqsave(&st->lock, irq);
+	guard(spinlock_irqsave)(&st->lock);
 	c = drbd_states_conn(st, conn->node_id);
-	if (c >= 0)
-		cstate = st->s.conn[c].old.cstate;
-	spin_unlock_irqrestore(&st->lock, irq);
-	return cstate;
+	return c < 0 ? DRBD_C_STANDALONE : st->s.conn[c].old.cstate;
 }
 
 /* Current replication state. Takes the state lock. */

@@ -42,12 +42,9 @@ struct drbd_device *drbd_device_find(struct drbd_resource *res, int volume)
 {
 	struct drbd_device *dev;
 
-	rcu_read_lock();
+	guard(rcu)();
 	dev = xa_load(&res->devices, volume);
-	if (dev && !kref_get_unless_zero(&dev->refs))
-		dev = NULL;
-	rcu_read_unlock();
-	return dev;
+	return dev && kref_get_unless_zero(&dev->refs) ? dev : NULL;
 }
 
 /* Fails with -EEXIST if the minor is in use. The last put removes the entry. */
@@ -63,12 +60,9 @@ struct drbd_device *drbd_minor_find(u32 minor)
 {
 	struct drbd_device *dev;
 
-	rcu_read_lock();
+	guard(rcu)();
 	dev = xa_load(&minors, minor);
-	if (dev && !kref_get_unless_zero(&dev->refs))
-		dev = NULL;
-	rcu_read_unlock();
-	return dev;
+	return dev && kref_get_unless_zero(&dev->refs) ? dev : NULL;
 }
 
 /*

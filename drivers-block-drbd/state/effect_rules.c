@@ -18,7 +18,6 @@
 #include "flag_rules.h"
 #include "meta_types.h"
 #include "quorum_rules.h"
-#include "vector_rules.h"
 
 /* @volume may be DRBD_NO_VOLUME, @node_id may be DRBD_NO_NODE. */
 static void effect_append(struct drbd_effects *list, enum drbd_effect_kind kind,
@@ -69,55 +68,6 @@ static u64 disconnected_nodes(const struct drbd_state_vector *s)
 	return nodes;
 }
 
-/* New per-peer metadata flags; only peers with a bitmap slot are updated. */
-static u32 new_peer_md_flags(const struct drbd_state_vector *s, unsigned int d,
-			     unsigned int c)
-{
-	const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
-	u32 flags = s->dev[d].slot_flags[s->conn[c].node_id];
-	const struct drbd_md_peer_state state = {
-		.repl = pd->new.repl,
-		.disk = pd->new.disk,
-		.fencing = s->conn[c].fencing != DRBD_FENCING_DONT_CARE,
-		.no_bitmap = !pd->bitmap,
-	};
-
-	if (!(flags & DRBD_MDF_HAVE_BITMAP))
-		return flags;
-	return drbd_md_peer_flags(flags, &state);
-}
-
-/* New metadata flags. A peer that this change disconnects does not count. */
-static u32 new_device_md_flags(const struct drbd_state_vector *s,
-			       unsigned int d)
-{
-	const struct drbd_dev_vals *dev = &s->dev[d].new;
-	struct drbd_md_state state = {
-		.disk = dev->disk,
-		.role = s->new.role,
-		.peer_primary = drbd_state_peer_is_primary(s),
-		.peer_request = s->peer_requests,
-		.graceful_detach = dev->disk == DRBD_D_DETACHING &&
-				   !dev->forced_detach,
-		.crashed_primary = dev->crashed_primary,
-		.lost_quorum = dev->primary_lost_quorum,
-		.have_quorum = dev->have_quorum,
-		.v08 = s->dev[d].md_v08,
-	};
-	unsigned int c;
-
-	for (c = 0; c < s->nconn; c++) {
-		enum drbd_disk pdsk = drbd_state_pd(s, d, c)->new.disk;
-
-		if (pdsk >= DRBD_D_INCONSISTENT && pdsk != DRBD_D_UNKNOWN)
-			state.peer_has_disk = true;
-		if (s->conn[c].new.cstate == DRBD_C_CONNECTED &&
-		    pdsk == DRBD_D_UP_TO_DATE)
-			state.peer_up_to_date = true;
-	}
-	return drbd_md_device_flags(s->dev[d].md_flags, &state);
-}
-
 static void stage_metadata(struct drbd_state_vector *s, unsigned int d,
 			   unsigned int flags, struct drbd_effects *list)
 {
@@ -136,12 +86,12 @@ static void stage_metadata(struct drbd_state_vector *s, unsigned int d,
 		return;
 	for (c = 0; c < s->nconn; c++) {
 		u32 *slot = &dev->slot_flags[s->conn[c].node_id];
-		u32 new = new_peer_md_flags(s, d, c);
+		u32 new = drbd_md_peer_flags(s, d, c);
 
 		dirty = dirty || new != *slot;
 		*slot = new;
 	}
-	md = new_device_md_flags(s, d);
+	md = drbd_md_device_flags(s, d);
 	dirty = dirty || md != dev->md_flags;
 	dev->md_flags = md;
 	if (dirty)
@@ -228,12 +178,12 @@ static bool wants_new_uuid(const struct drbd_state_vector *s, unsigned int d)
 
 static bool both_up_to_date(const struct drbd_state_vector *s, unsigned int d)
 {
-	unsigned int c;
+	const struct drbd_state_pd *pd;
 
 	if (s->dev[d].new.disk != DRBD_D_UP_TO_DATE)
 		return false;
-	for (c = 0; c < s->nconn; c++) {
-		if (drbd_state_pd(s, d, c)->new.disk == DRBD_D_UP_TO_DATE)
+	drbd_state_for_each_pd(s, d, pd) {
+		if (pd->new.disk == DRBD_D_UP_TO_DATE)
 			return true;
 	}
 	return false;
@@ -457,11 +407,9 @@ static void stage_new_source(const struct drbd_state_vector *s, unsigned int d,
 
 static bool has_stable_source(const struct drbd_state_vector *s, unsigned int d)
 {
-	unsigned int c;
+	const struct drbd_state_pd *pd;
 
-	for (c = 0; c < s->nconn; c++) {
-		const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
-
+	drbd_state_for_each_pd(s, d, pd) {
 		if (drbd_repl_is_target(pd->new.repl) && pd->stable)
 			return true;
 	}
@@ -754,33 +702,22 @@ static void after_clear_bitmap(const struct after_ctx *at)
 		after_add(at, DRBD_DO_CLEAR_BITMAP);
 }
 
-static bool any_ends_as_target(const struct after_ctx *at)
+/* Does this device return from @repl to Established with any peer? */
+static bool any_repl_ends(const struct after_ctx *at, enum drbd_repl repl)
 {
-	unsigned int c;
+	const struct drbd_state_pd *pd;
 
-	for (c = 0; c < at->s->nconn; c++) {
-		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
-
-		if (drbd_repl_is_target(pd->old.repl) &&
-		    pd->new.repl == DRBD_R_ESTABLISHED)
+	drbd_state_for_each_pd(at->s, at->d, pd) {
+		if (pd->old.repl == repl && pd->new.repl == DRBD_R_ESTABLISHED)
 			return true;
 	}
 	return false;
 }
 
-/* The VerifyT side does not know where the verify stops. */
-static bool any_verify_ends(const struct after_ctx *at)
+static bool any_ends_as_target(const struct after_ctx *at)
 {
-	unsigned int c;
-
-	for (c = 0; c < at->s->nconn; c++) {
-		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
-
-		if (pd->old.repl == DRBD_R_VERIFY_S &&
-		    pd->new.repl == DRBD_R_ESTABLISHED)
-			return true;
-	}
-	return false;
+	return any_repl_ends(at, DRBD_R_SYNC_TARGET) ||
+	       any_repl_ends(at, DRBD_R_PAUSED_SYNC_T);
 }
 
 /*
@@ -789,7 +726,7 @@ static bool any_verify_ends(const struct after_ctx *at)
  */
 static bool exposes_newer(const struct after_ctx *at)
 {
-	unsigned int c;
+	const struct drbd_state_pd *pd;
 
 	if (at->dev->new.disk != DRBD_D_DISKLESS ||
 	    at->s->new.role != DRBD_ROLE_SECONDARY)
@@ -798,10 +735,8 @@ static bool exposes_newer(const struct after_ctx *at)
 	    at->pd->new.disk == DRBD_D_CONSISTENT &&
 	    drbd_state_peer_superseded(at->s, at->d, at->c))
 		return true;
-	for (c = 0; at->pd->uuids_stale && c < at->s->nconn; c++) {
-		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
-
-		if (pd->old.repl == DRBD_R_OFF &&
+	drbd_state_for_each_pd(at->s, at->d, pd) {
+		if (at->pd->uuids_stale && pd->old.repl == DRBD_R_OFF &&
 		    pd->new.disk == DRBD_D_UP_TO_DATE &&
 		    !drbd_uuid_equal(pd->current_uuid, at->pd->current_uuid))
 			return true;
@@ -906,15 +841,13 @@ static bool suspension_changed(const struct after_ctx *at)
 /* The resync was unnecessary: this node and another peer become UpToDate. */
 static bool resync_skipped(const struct after_ctx *at)
 {
-	unsigned int c;
+	const struct drbd_state_pd *pd;
 
 	if (at->dev->old.disk != DRBD_D_INCONSISTENT ||
 	    at->dev->new.disk != DRBD_D_UP_TO_DATE)
 		return false;
-	for (c = 0; c < at->s->nconn; c++) {
-		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
-
-		if (c != at->c && pd->old.disk == DRBD_D_INCONSISTENT &&
+	drbd_state_for_each_pd(at->s, at->d, pd) {
+		if (pd != at->pd && pd->old.disk == DRBD_D_INCONSISTENT &&
 		    pd->new.disk == DRBD_D_UP_TO_DATE)
 			return true;
 	}
@@ -937,7 +870,8 @@ static bool must_send_state(const struct after_ctx *at)
 	if (suspension_changed(at) || old->repl == DRBD_R_OFF ||
 	    repl_enters(at, DRBD_R_AHEAD))
 		return true;
-	if (any_ends_as_target(at) || any_verify_ends(at))
+	/* The VerifyT side does not know where the verify stops. */
+	if (any_ends_as_target(at) || any_repl_ends(at, DRBD_R_VERIFY_S))
 		return true;
 	/* Peers learn of an attach only when it has succeeded. */
 	if (dev->old.disk != dev->new.disk &&
@@ -1003,16 +937,14 @@ static bool peer_was_sync_source(const struct after_ctx *at)
 static void after_got_stable(const struct after_ctx *at)
 {
 	bool was_primary = at->conn->old.peer_role == DRBD_ROLE_PRIMARY;
+	const struct drbd_state_pd *pd;
 	bool target_no_more = false;
-	unsigned int c;
 
 	if (!peer_established(at->pd) || was_primary ||
 	    peer_was_sync_source(at) || at->dev->new.disk < DRBD_D_OUTDATED ||
 	    !drbd_state_device_stable(at->s, at->d, DRBD_NEW))
 		return;
-	for (c = 0; c < at->s->nconn; c++) {
-		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
-
+	drbd_state_for_each_pd(at->s, at->d, pd) {
 		if (drbd_repl_is_target(pd->old.repl) &&
 		    !drbd_repl_is_target(pd->new.repl))
 			target_no_more = true;
@@ -1116,7 +1048,7 @@ static void after_diskless(const struct after_ctx *at)
  */
 static bool must_rotate_uuid_now(const struct after_ctx *at)
 {
-	unsigned int c;
+	const struct drbd_state_pd *pd;
 
 	if (drbd_state_suspended(at->s, DRBD_NEW) ||
 	    !drbd_state_has_good_data(at->s, at->d, DRBD_NEW))
@@ -1124,9 +1056,7 @@ static bool must_rotate_uuid_now(const struct after_ctx *at)
 	if (at->s->new.role == DRBD_ROLE_PRIMARY &&
 	    disk_enters(at, DRBD_D_FAILED))
 		return true;
-	for (c = 0; c < at->s->nconn; c++) {
-		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
-
+	drbd_state_for_each_pd(at->s, at->d, pd) {
 		if (pd->old.disk == DRBD_D_UP_TO_DATE &&
 		    (pd->new.disk <= DRBD_D_FAILED ||
 		     pd->new.disk == DRBD_D_INCONSISTENT))

@@ -30,33 +30,32 @@ static u32 md_assign_flag(u32 flags, u32 flag, bool on)
 	return on ? flags | flag : flags & ~flag;
 }
 
-static u32 md_data_flags(u32 flags, const struct drbd_md_state *state)
+static u32 md_data_flags(u32 flags, const struct drbd_state_vector *s,
+			 unsigned int d)
 {
-	bool primary = state->role == DRBD_ROLE_PRIMARY || state->peer_primary;
+	enum drbd_disk disk = s->dev[d].new.disk;
+	unsigned int c;
 
-	if (state->disk >= DRBD_D_INCONSISTENT) {
+	if (disk >= DRBD_D_INCONSISTENT) {
 		flags = md_assign_flag(flags, DRBD_MDF_CONSISTENT,
-				       state->disk > DRBD_D_INCONSISTENT);
+				       disk > DRBD_D_INCONSISTENT);
 		return md_assign_flag(flags, DRBD_MDF_WAS_UP_TO_DATE,
-				      state->disk > DRBD_D_OUTDATED);
+				      disk > DRBD_D_OUTDATED);
 	}
-	if (primary && state->peer_up_to_date)
-		flags &= ~DRBD_MDF_WAS_UP_TO_DATE;
+	if (s->new.role != DRBD_ROLE_PRIMARY && !drbd_state_peer_is_primary(s))
+		return flags;
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].new.cstate == DRBD_C_CONNECTED &&
+		    drbd_state_pd(s, d, c)->new.disk == DRBD_D_UP_TO_DATE)
+			flags &= ~DRBD_MDF_WAS_UP_TO_DATE;
+	}
 	return flags;
 }
 
-static u32 md_primary_flags(u32 flags, const struct drbd_md_state *state)
+static bool md_peer_has_disk(const struct drbd_state_pd *pd)
 {
-	bool primary = state->role == DRBD_ROLE_PRIMARY;
-
-	if (primary || state->peer_primary)
-		flags |= DRBD_MDF_PRIMARY_IND;
-	else if (!state->peer_request &&
-		 (state->graceful_detach || state->disk >= DRBD_D_INCONSISTENT))
-		flags &= ~DRBD_MDF_PRIMARY_IND;
-	return md_assign_flag(flags, DRBD_MDF_CRASHED_PRIMARY,
-			      state->crashed_primary ||
-			      (primary && !state->graceful_detach));
+	return pd->new.disk >= DRBD_D_INCONSISTENT &&
+	       pd->new.disk != DRBD_D_UNKNOWN;
 }
 
 /*
@@ -65,53 +64,79 @@ static u32 md_primary_flags(u32 flags, const struct drbd_md_state *state)
  * its peer covers the writes: after both have crashed, the resync could run
  * from the Secondary to the Primary.
  */
-static u32 md_primary_flags_v08(u32 flags, const struct drbd_md_state *state)
+static bool md_covers_peer_writes(const struct drbd_state_vector *s,
+				  unsigned int d)
 {
-	struct drbd_md_state own = *state;
+	const struct drbd_state_pd *pd;
 
-	if (state->peer_has_disk) {
-		own.peer_primary = false;
-		own.peer_request = false;
+	drbd_state_for_each_pd(s, d, pd) {
+		if (s->dev[d].md_v08 && md_peer_has_disk(pd))
+			return false;
 	}
-	return md_assign_flag(md_primary_flags(flags, &own),
-			      DRBD_MDF_CRASHED_PRIMARY, state->crashed_primary);
+	return true;
+}
+
+static u32 md_primary_flags(u32 flags, const struct drbd_state_vector *s,
+			    unsigned int d)
+{
+	const struct drbd_dev_vals *dev = &s->dev[d].new;
+	bool graceful = dev->disk == DRBD_D_DETACHING && !dev->forced_detach;
+	bool primary = s->new.role == DRBD_ROLE_PRIMARY;
+	bool peers = md_covers_peer_writes(s, d);
+
+	if (primary || (peers && drbd_state_peer_is_primary(s)))
+		flags |= DRBD_MDF_PRIMARY_IND;
+	else if (!(peers && s->peer_requests) &&
+		 (graceful || dev->disk >= DRBD_D_INCONSISTENT))
+		flags &= ~DRBD_MDF_PRIMARY_IND;
+	return md_assign_flag(flags, DRBD_MDF_CRASHED_PRIMARY,
+			      dev->crashed_primary ||
+			      (primary && !graceful && !s->dev[d].md_v08));
 }
 
 /*
- * The device flags after a state change. They do not change without a disk or
+ * The flags of device @d in the new state. They do not change without a disk or
  * while Negotiating. DRBD_MDF_AL_DISABLED is managed elsewhere.
  */
-u32 drbd_md_device_flags(u32 flags, const struct drbd_md_state *state)
+u32 drbd_md_device_flags(const struct drbd_state_vector *s, unsigned int d)
 {
-	if (state->disk < DRBD_D_DETACHING || state->disk == DRBD_D_NEGOTIATING)
+	const struct drbd_dev_vals *dev = &s->dev[d].new;
+	u32 flags = s->dev[d].md_flags;
+
+	if (dev->disk < DRBD_D_DETACHING || dev->disk == DRBD_D_NEGOTIATING)
 		return flags;
-	flags = md_data_flags(flags, state);
-	if (state->v08)
-		return md_primary_flags_v08(flags, state) & ~DRBD_MDF_AL_CLEAN;
-	flags = md_primary_flags(flags, state);
+	flags = md_data_flags(flags, s, d);
+	flags = md_primary_flags(flags, s, d) & ~DRBD_MDF_AL_CLEAN;
+	if (s->dev[d].md_v08)
+		return flags;
 	flags = md_assign_flag(flags, DRBD_MDF_PRIMARY_LOST_QUORUM,
-			       state->lost_quorum);
-	flags = md_assign_flag(flags, DRBD_MDF_HAVE_QUORUM, state->have_quorum);
-	return flags & ~DRBD_MDF_AL_CLEAN;
+			       dev->primary_lost_quorum);
+	return md_assign_flag(flags, DRBD_MDF_HAVE_QUORUM, dev->have_quorum);
 }
 
 /*
- * The flags of a peer after a state change. Only for peers with a bitmap slot,
- * and not while the local disk is Negotiating.
+ * The flags of peer @c in the new state; they only change if it has a bitmap
+ * slot. Not to be called while the local disk is Negotiating.
  */
-u32 drbd_md_peer_flags(u32 flags, const struct drbd_md_peer_state *state)
+u32 drbd_md_peer_flags(const struct drbd_state_vector *s, unsigned int d,
+		       unsigned int c)
 {
-	enum drbd_disk disk = state->disk;
+	const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+	u32 flags = s->dev[d].slot_flags[s->conn[c].node_id];
+	enum drbd_disk disk = pd->new.disk;
 
+	if (!(flags & DRBD_MDF_HAVE_BITMAP))
+		return flags;
 	flags = md_assign_flag(flags, DRBD_MDF_PEER_CONNECTED,
-			       state->repl > DRBD_R_OFF);
+			       pd->new.repl > DRBD_R_OFF);
 	flags = md_assign_flag(flags, DRBD_MDF_PEER_OUTDATED,
 			       disk == DRBD_D_INCONSISTENT ||
 			       disk == DRBD_D_OUTDATED);
-	flags = md_assign_flag(flags, DRBD_MDF_PEER_FENCING, state->fencing);
-	if (disk >= DRBD_D_INCONSISTENT && disk != DRBD_D_UNKNOWN)
+	flags = md_assign_flag(flags, DRBD_MDF_PEER_FENCING,
+			       s->conn[c].fencing != DRBD_FENCING_DONT_CARE);
+	if (md_peer_has_disk(pd))
 		flags |= DRBD_MDF_PEER_DEVICE_SEEN;
-	else if (disk == DRBD_D_DISKLESS && state->no_bitmap)
+	else if (disk == DRBD_D_DISKLESS && !pd->bitmap)
 		flags &= ~DRBD_MDF_PEER_DEVICE_SEEN;
 	return flags;
 }

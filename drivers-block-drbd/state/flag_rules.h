@@ -7,7 +7,7 @@
 
 #include <linux/bits.h>
 
-#include "../proto/names.h"
+#include "vector_rules.h"
 
 /* Device flags; for bits 2, 3 and 5 see below. */
 #define DRBD_MDF_CONSISTENT		BIT(0)
@@ -33,36 +33,9 @@
 #define DRBD_MDF_NODE_EXISTS		BIT(16)
 #define DRBD_MDF_HAVE_BITMAP		BIT(31)
 
-/* State that determines the device flags */
-struct drbd_md_state {
-	enum drbd_disk disk;
-	enum drbd_node_role role;
-	bool peer_primary;	/* a connected peer is Primary */
-	/* a peer is UpToDate and stays connected in this change */
-	bool peer_up_to_date;
-	/* a peer write is in flight or waits for its peer ack */
-	bool peer_request;
-	bool graceful_detach;	/* the disk is Detaching, and not by force */
-	/* the node crashed as Primary, and no peer has caught up yet */
-	bool crashed_primary;
-	/* quorum was lost as Primary and has not been regained */
-	bool lost_quorum;
-	bool have_quorum;
-	bool v08; /* the superblock is in the format of DRBD 8.4 */
-	/* a connected peer has a disk; used only with @v08 */
-	bool peer_has_disk;
-};
-
-/* State that determines the flags of a peer */
-struct drbd_md_peer_state {
-	enum drbd_repl repl;
-	enum drbd_disk disk; /* state of the peer's disk */
-	bool fencing;	/* the fencing policy is not dont-care */
-	bool no_bitmap;	/* the peer is configured not to have a bitmap */
-};
-
 enum drbd_disk drbd_md_initial_disk(u32 flags, bool may_be_up_to_date);
-u32 drbd_md_device_flags(u32 flags, const struct drbd_md_state *state);
-u32 drbd_md_peer_flags(u32 flags, const struct drbd_md_peer_state *state);
+u32 drbd_md_device_flags(const struct drbd_state_vector *s, unsigned int d);
+u32 drbd_md_peer_flags(const struct drbd_state_vector *s, unsigned int d,
+		       unsigned int c);
 
 #endif

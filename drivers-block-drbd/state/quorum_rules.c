@@ -27,6 +27,7 @@
 #include <linux/string.h>
 
 #include "quorum_rules.h"
+#include "vector_rules.h"
 
 /*
  * @restore is initialized from drbd_quorum_may_restore() on attach. It is
@@ -207,8 +208,7 @@ void drbd_quorum_decide(const struct drbd_quorum_options *options,
 		drbd_quorum_votes_needed(options->quorum, result->voters);
 	result->redundancy_at =
 		drbd_quorum_votes_needed(options->redundancy, result->voters);
-	result->by_peer = counts->quorate_peers > 0;
-	result->real = result->by_peer ||
+	result->real = counts->quorate_peers ||
 		       (result->visible >= result->quorum_at &&
 			result->up_to_date >= result->redundancy_at);
 	if (!result->real && had_real_quorum &&

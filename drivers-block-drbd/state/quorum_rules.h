@@ -7,20 +7,7 @@
 
 #include "../proto/names.h"
 
-/* Buffer size for drbd_quorum_text() */
-#define DRBD_QUORUM_TEXT_SIZE	96
-
-/* Result of the quorum calculation */
-struct drbd_quorum_result {
-	unsigned int voters;	/* number of voting nodes */
-	unsigned int quorum_at;	/* how many of them must be reachable */
-	unsigned int redundancy_at; /* how many of them must be UpToDate */
-	unsigned int visible;	/* how many are reachable */
-	unsigned int up_to_date; /* how many of those are UpToDate */
-	bool real;		/* there is quorum */
-	bool by_tiebreaker;	/* quorum was preserved by tiebreakers */
-	bool by_peer;		/* quorum was inherited from a quorate peer */
-};
+struct drbd_quorum_result;
 
 bool drbd_quorum_enforced(bool configured, bool real, enum drbd_disk disk,
 			  bool *restore);

@@ -12,10 +12,8 @@
  * for the same reason, but do not count as a state change.
  */
 
-#include <linux/minmax.h>
 #include <linux/string.h>
 
-#include "../proto/packets.h"
 #include "flag_rules.h"
 #include "meta_types.h"
 #include "vector_rules.h"
@@ -34,10 +32,7 @@ void drbd_state_begin(struct drbd_state_vector *s)
 		s->pd[i].new = s->pd[i].old;
 }
 
-/*
- * Commit the new state. If there are lockless readers, the caller must make the
- * auxiliary flags visible to them first and want_new_uuid last.
- */
+/* Commit the new state. */
 void drbd_state_publish(struct drbd_state_vector *s)
 {
 	unsigned int i;
@@ -333,19 +328,12 @@ bool drbd_state_blocks_new_io(const struct drbd_state_vector *s, unsigned int d,
 		const struct drbd_pd_vals *pd =
 			drbd_state_pd_vals(drbd_state_pd(s, d, c), when);
 
-		if (pd->disk == DRBD_D_NEGOTIATING)
+		if (pd->disk == DRBD_D_NEGOTIATING ||
+		    pd->repl == DRBD_R_WF_BITMAP_T ||
+		    pd->repl == DRBD_R_WF_SYNC_UUID ||
+		    (pd->repl == DRBD_R_WF_BITMAP_S &&
+		     s->conn[c].protocol < 96))
 			return true;
-		switch (pd->repl) {
-		case DRBD_R_WF_BITMAP_T:
-		case DRBD_R_WF_SYNC_UUID:
-			return true;
-		case DRBD_R_WF_BITMAP_S:
-			if (s->conn[c].protocol < 96)
-				return true;
-			break;
-		default:
-			break;
-		}
 	}
 	return false;
 }
@@ -494,19 +482,10 @@ static bool node_cannot_be_newer(const struct drbd_state_vector *s,
 		pdsk = pd->new.disk;
 		bitmap = pd->bitmap;
 	}
-	switch (pdsk) {
-	case DRBD_D_INCONSISTENT:
-	case DRBD_D_OUTDATED:
-	case DRBD_D_CONSISTENT:
-	case DRBD_D_UP_TO_DATE:
+	if (pdsk >= DRBD_D_INCONSISTENT && pdsk != DRBD_D_UNKNOWN)
 		return true;
-	case DRBD_D_DISKLESS:
-		if (!(slot & DRBD_MDF_PEER_DEVICE_SEEN))
-			return true;
-		break;
-	default:
-		break;
-	}
+	if (pdsk == DRBD_D_DISKLESS && !(slot & DRBD_MDF_PEER_DEVICE_SEEN))
+		return true;
 	return !bitmap || (slot & DRBD_MDF_PEER_OUTDATED);
 }
 
@@ -757,29 +736,22 @@ bool drbd_state_report_is_stale(const struct drbd_state_vector *s,
 	    disk != DRBD_D_INCONSISTENT || told <= DRBD_R_SYNC_SOURCE)
 		return false;
 	return s->conn[c].protocol <= DRBD_PROTO_84_MAX ||
-	       before == DRBD_R_SYNC_TARGET || before == DRBD_R_PAUSED_SYNC_T;
+	       drbd_repl_is_target(before);
 }
 
 /*
- * Mask of the nodes with the newest data, passed to helpers. @primary_or_fence:
- * this node is Primary, or the helper is fence-peer.
+ * Mask of the nodes with the newest data of device @d, passed to helpers.
+ * @clean: nodes that have missed no writes; @fence: the helper is fence-peer.
  */
-u64 drbd_up_to_date_nodes(const struct drbd_up_to_date_volume *volumes,
-			  unsigned int count, int node_id,
-			  bool primary_or_fence)
+u64 drbd_up_to_date_nodes(const struct drbd_state_vector *s, unsigned int d,
+			  u64 clean, bool fence)
 {
-	u64 nodes = ~0ULL;
-	unsigned int i;
+	u64 nodes = drbd_node_mask(s->node_id) | ~drbd_state_stale_peers(s, d);
+	enum drbd_disk disk = s->dev[d].old.disk;
 
-	for (i = 0; i < count; i++) {
-		const struct drbd_up_to_date_volume *v = &volumes[i];
-
-		if (v->disk == DRBD_D_DISKLESS)
-			continue;
-		if (primary_or_fence)
-			nodes &= drbd_node_mask(node_id) | v->peers;
-		else if (v->disk == DRBD_D_UP_TO_DATE)
-			nodes &= drbd_node_mask(node_id) | v->peers | v->clean;
-	}
-	return nodes;
+	if (disk == DRBD_D_DISKLESS)
+		return ~0ULL;
+	if (fence || s->old.role == DRBD_ROLE_PRIMARY)
+		return nodes;
+	return disk == DRBD_D_UP_TO_DATE ? nodes | clean : ~0ULL;
 }

@@ -129,14 +129,14 @@ struct drbd_pd_vals {
 };
 
 /* Result of the quorum calculation for a device */
-struct drbd_state_quorum {
-	bool quorum;	/* has quorum; set if quorum is off */
-	bool by_tiebreaker; /* only thanks to diskless nodes */
-	u8 up_to_date;	/* nodes with UpToDate data, this one included */
-	u8 present; /* present nodes that are not UpToDate, this one included */
-	u8 voters;	/* number of voting nodes */
-	u8 quorum_at;	/* nodes that have to be present */
-	u8 redundancy_at; /* nodes that have to be UpToDate */
+struct drbd_quorum_result {
+	unsigned int voters;	/* number of voting nodes */
+	unsigned int quorum_at;	/* how many of them must be reachable */
+	unsigned int redundancy_at; /* how many of them must be UpToDate */
+	unsigned int visible;	/* how many are reachable */
+	unsigned int up_to_date; /* how many of those are UpToDate */
+	bool real;		/* there is quorum */
+	bool by_tiebreaker;	/* quorum was preserved by tiebreakers */
 };
 
 /* A connection in the state vector */
@@ -158,7 +158,7 @@ struct drbd_state_dev {
 	struct drbd_dev_vals old;
 	struct drbd_dev_vals new;
 	/* set by the caller before drbd_state_sanitize_io() */
-	struct drbd_state_quorum quorum_computed;
+	struct drbd_quorum_result quorum_computed;
 	u64 current_uuid;
 	/* UUID of the data exposed to applications, 0 if none */
 	u64 exposed_uuid;
@@ -227,6 +227,11 @@ drbd_state_pd(const struct drbd_state_vector *s, unsigned int d, unsigned int c)
 {
 	return &s->pd[d * s->nconn + c];
 }
+
+/* Iterate over the peer devices of device @d. */
+#define drbd_state_for_each_pd(s, d, pd)		\
+	for (pd = drbd_state_pd(s, d, 0);		\
+	     pd < drbd_state_pd(s, d, (s)->nconn); pd++)
 
 static inline const struct drbd_res_vals *
 drbd_state_res_vals(const struct drbd_state_vector *s,
@@ -341,17 +346,7 @@ void drbd_state_to_wire(const struct drbd_state_vector *s, unsigned int d,
 bool drbd_state_report_is_stale(const struct drbd_state_vector *s,
 				unsigned int d, unsigned int c, u8 before,
 				u8 told, enum drbd_disk disk);
-
-/* Per-volume input of drbd_up_to_date_nodes() */
-struct drbd_up_to_date_volume {
-	enum drbd_disk disk;	/* local disk state */
-	u64 peers;		/* mask of peers whose disk is UpToDate */
-	/* existing nodes without a bitmap UUID, which missed no writes */
-	u64 clean;
-};
-
-u64 drbd_up_to_date_nodes(const struct drbd_up_to_date_volume *volumes,
-			  unsigned int count, int node_id,
-			  bool primary_or_fence);
+u64 drbd_up_to_date_nodes(const struct drbd_state_vector *s, unsigned int d,
+			  u64 clean, bool fence);
 
 #endif

@@ -62,10 +62,10 @@ static void accept(const u8 *block, struct drbd_sb *sb)
 	struct drbd_md_error_info why;
 
 	if (drbd_md_decode_and_check(block, &attach, sb, &why))
-		die("refused: %s (%s)", why.text, why.field);
+		die("refused: %s", why.text);
 	attach.node_id = sb->node_id;
 	if (drbd_md_check_attach(sb, &attach, &why))
-		die("refused: %s (%s)", why.text, why.field);
+		die("refused: %s", why.text);
 }
 
 static void *load_ring(const struct drbd_sb *sb, const struct drbd_md_area *area, struct drbd_al_ring *ring)

@@ -353,7 +353,7 @@ static bool sb_read(const struct node *n, int vol, u64 capacity, struct drbd_sb 
 
 	drbd_md_sb_sector(meta_index(n), capacity, &sector);
 	block = store_read(n->vol[vol].meta, sector, PAGE_SECTORS);
-	valid = drbd_sb_identify(block) == DRBD_SB_V09;
+	valid = !memcmp((u8 *)block + 0x3c, "\x83\x74\x02\x6d", 4);
 	if (valid) {
 		drbd_sb_decode_v09(block, sb);
 		drbd_md_calc_area(meta_index(n), capacity, &sb->layout, area);

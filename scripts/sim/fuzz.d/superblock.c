@@ -5,6 +5,11 @@
 #include "fuzz.h"
 #include "meta/superblock_rules.h"
 
+static bool has_magic(const u64 *block, u32 magic)
+{
+	return get_unaligned_be32((const u8 *)block + 0x3c) == magic;
+}
+
 /* The decoded form has padding in it. */
 static void same(const struct drbd_sb *a, const struct drbd_sb *b, u32 flags)
 {
@@ -18,41 +23,36 @@ static void same(const struct drbd_sb *a, const struct drbd_sb *b, u32 flags)
 static void round_trip(const u64 *block)
 {
 	static struct drbd_sb sb, again;
-	struct drbd_sb_v08 v08, back;
 	u64 out[512], twice[512];
 
-	if (drbd_sb_identify(block) == DRBD_SB_V09) {
+	if (has_magic(block, 0x8374026d)) {
 		drbd_sb_decode_v09(block, &sb);
 		drbd_sb_encode_v09(&sb, true, out);
 		drbd_sb_decode_v09(out, &again);
 		same(&sb, &again, ~(u32)DRBD_MDF_AL_CLEAN);
 		drbd_sb_encode(&again, true, twice);
-		CHECK(!memcmp(out, twice, sizeof(out)) && drbd_sb_identify(out) == DRBD_SB_V09);
+		CHECK(!memcmp(out, twice, sizeof(out)) && has_magic(out, 0x8374026d));
 		return;
 	}
-	drbd_sb_decode_v08(block, &v08);
-	drbd_sb_encode_v08(&v08, out);
-	drbd_sb_decode_v08(out, &back);
-	v08.flags &= ~DRBD_MDF_AL_CLEAN;
-	CHECK(!memcmp(&v08, &back, sizeof(v08)) && drbd_sb_identify(out) == DRBD_SB_V08_UNCLEAN);
-	/* Seen as version 9 and back, a version 8 superblock loses only flags that it must not have. */
-	drbd_sb_from_v08(&v08, &sb);
-	drbd_sb_encode(&sb, true, twice);
-	drbd_sb_decode_v08(twice, &back);
-	v08.flags &= 0x1ff & ~DRBD_MDF_AL_CLEAN;
-	CHECK(!memcmp(&v08, &back, sizeof(v08)));
+	drbd_sb_decode_v08(block, 0, &sb);
+	drbd_sb_encode(&sb, true, out);
+	drbd_sb_decode_v08(out, 0, &again);
+	same(&sb, &again, ~(u32)DRBD_MDF_AL_CLEAN);
+	/* The node id leaves no trace on disk. */
+	drbd_sb_decode_v08(out, 1, &again);
+	drbd_sb_encode(&again, true, twice);
+	CHECK(!memcmp(out, twice, sizeof(out)) && has_magic(out, 0x8374026c));
 }
 
 static void attach(const u64 *block, const struct drbd_md_attach *attach)
 {
 	static struct drbd_sb sb;
 	struct drbd_md_error_info why = {};
-	struct drbd_md_capacity max;
 	struct drbd_md_area area;
-	u64 capacity = attach->md_capacity, used = 0;
+	u64 capacity = attach->md_capacity, used = 0, max;
 
 	if (drbd_md_decode_and_check(block, attach, &sb, &why)) {
-		CHECK(why.err && why.field && *why.text && strnlen(why.text, sizeof(why.text)) < sizeof(why.text));
+		CHECK(why.err && *why.text && strnlen(why.text, sizeof(why.text)) < sizeof(why.text));
 		return;
 	}
 	drbd_md_calc_area(attach->idx, capacity, &sb.layout, &area);
@@ -64,8 +64,8 @@ static void attach(const u64 *block, const struct drbd_md_attach *attach)
 	CHECK(area.al >= area.superblock + 8 || area.al + (s64)drbd_md_al_blocks(&sb.layout) * 8 <= area.superblock);
 	CHECK(area.bitmap >= area.al + (s64)drbd_md_al_blocks(&sb.layout) * 8 || area.bitmap + area.bitmap_sectors <= area.al);
 	CHECK((u64)area.bitmap_sectors >= drbd_md_bitmap_sectors(sb.effective_size, sb.layout.bm_max_peers, sb.layout.bm_bytes_per_bit));
-	drbd_md_calc_capacity(attach->idx, attach->backing_capacity, capacity, &sb.layout, attach->bits_per_long, &max);
-	CHECK(max.sectors <= DRBD_MAX_SECTORS && drbd_md_bitmap_sectors(max.sectors, sb.layout.bm_max_peers,
+	max = drbd_md_calc_capacity(attach->idx, attach->backing_capacity, capacity, &sb.layout, attach->bits_per_long);
+	CHECK(max <= DRBD_MAX_SECTORS && drbd_md_bitmap_sectors(max, sb.layout.bm_max_peers,
 		sb.layout.bm_bytes_per_bit) <= (u64)area.bitmap_sectors + 7);
 	/* each slot exists, and belongs to one node at most, which is another one */
 	for (int i = 0; i < DRBD_NODES; i++) {
@@ -76,14 +76,11 @@ static void attach(const u64 *block, const struct drbd_md_attach *attach)
 			used |= 1ULL << index;
 	}
 	CHECK(attach->node_id == DRBD_NO_NODE || sb.peers[attach->node_id].bitmap_index == -1);
-	CHECK(drbd_sb_vacant_slots(&sb) == sb.layout.bm_max_peers - hweight64(used));
-	CHECK(drbd_sb_vacant_slots(&sb) <= sb.layout.bm_max_peers);
+	CHECK(drbd_sb_vacant_slots(&sb) == (((1ULL << sb.layout.bm_max_peers) - 1) & ~used));
 	if (drbd_md_check_attach(&sb, attach, &why))
-		CHECK(why.err && why.field && *why.text);
+		CHECK(why.err && *why.text);
 	if (drbd_md_check_shrink(&sb, attach->disk_size, 0, &why))
-		CHECK(why.err && why.field && *why.text);
-	if (attach->node_id == DRBD_NO_NODE)
-		drbd_sb_set_own_node(&sb, 1);
+		CHECK(why.err && *why.text);
 }
 
 int LLVMFuzzerTestOneInput(const u8 *data, size_t size)
@@ -121,7 +118,7 @@ int LLVMFuzzerTestOneInput(const u8 *data, size_t size)
 	if (how & 0x40) {
 		struct drbd_md_layout l = { DRBD_BM_BLOCK_MIN, 1, 1, 8, 0, 0, 0 };
 
-		if (drbd_sb_identify(block) == DRBD_SB_V09)
+		if (has_magic(block, 0x8374026d))
 			l.bm_max_peers = clamp_t(u32, get_unaligned_be32((u8 *)block + 0x58), 1, 32);
 		if (!drbd_md_calc_layout(a.idx, a.md_capacity, &l)) {
 			put_unaligned_be32(l.md_size_sect, (u8 *)block + 0x40);
