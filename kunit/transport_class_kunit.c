@@ -10,11 +10,8 @@
 
 static void transport_choose_test(struct kunit *test)
 {
-	KUNIT_EXPECT_STREQ(test, drbd_transport_class_name("", false), "tcp");
-	KUNIT_EXPECT_STREQ(test, drbd_transport_class_name("", true), "lb-tcp");
-	KUNIT_EXPECT_STREQ(test, drbd_transport_class_name("tcp", true), "tcp");
-	KUNIT_EXPECT_STREQ(test, drbd_transport_class_name("lb-tcp", false), "lb-tcp");
-	KUNIT_EXPECT_STREQ(test, drbd_transport_class_name("rdma", true), "rdma");
+	KUNIT_EXPECT_STREQ(test, drbd_transport_class_name(""), "tcp");
+	KUNIT_EXPECT_STREQ(test, drbd_transport_class_name("rdma"), "rdma");
 }
 
 static void transport_register_test(struct kunit *test)

@@ -60,86 +60,10 @@ static void rules_soften_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_tcp_map_connect_err(-99), -99);
 }
 
-#define CONNECTED	(-1)
-
-/* @event is a stream that was accepted, or CONNECTED */
-struct step_row {
-	const char *name;
-	bool data, control, same_path;
-	int event;
-	bool greater;
-	struct drbd_tcp_step step;
-};
-
-static const struct step_row step_rows[] = {
-	{ "connected, greater", 0, 0, 0, CONNECTED, 1, { 0, 0, DRBD_DATA_STREAM } },
-	{ "connected, smaller", 0, 0, 0, CONNECTED, 0, { 0, 0, DRBD_CONTROL_STREAM } },
-	{ "C, connected", 0, 1, 1, CONNECTED, 0, { 0, 0, DRBD_DATA_STREAM } },
-	{ "D, connected", 1, 0, 1, CONNECTED, 1, { 0, 0, DRBD_CONTROL_STREAM } },
-	{ "D, connected elsewhere, greater", 1, 0, 0, CONNECTED, 1,
-	  { 1, 0, DRBD_DATA_STREAM } },
-	{ "D, connected elsewhere, smaller", 1, 0, 0, CONNECTED, 0,
-	  { 1, 0, DRBD_CONTROL_STREAM } },
-	{ "accepted DATA", 0, 0, 0, DRBD_DATA_STREAM, 0, { 0, 0, DRBD_DATA_STREAM } },
-	{ "C, accepted DATA", 0, 1, 1, DRBD_DATA_STREAM, 0, { 0, 0, DRBD_DATA_STREAM } },
-	{ "D, accepted DATA", 1, 0, 1, DRBD_DATA_STREAM, 0, { 0, 1, DRBD_DATA_STREAM } },
-	{ "D, accepted META", 1, 0, 1, DRBD_CONTROL_STREAM, 0, { 0, 0, DRBD_CONTROL_STREAM } },
-	{ "C, accepted META", 0, 1, 1, DRBD_CONTROL_STREAM, 0, { 0, 1, DRBD_CONTROL_STREAM } },
-	{ "D, accepted META elsewhere", 1, 0, 0, DRBD_CONTROL_STREAM, 0,
-	  { 1, 0, DRBD_CONTROL_STREAM } },
-	{ "D, accepted DATA elsewhere", 1, 0, 0, DRBD_DATA_STREAM, 0,
-	  { 1, 0, DRBD_DATA_STREAM } },
-};
-
-KUNIT_ARRAY_PARAM_DESC(step, step_rows, name);
-
-static void rules_step_test(struct kunit *test)
-{
-	const struct step_row *row = test->param_value;
-	struct drbd_tcp_step step;
-
-	if (row->event == CONNECTED)
-		step = drbd_tcp_step_connected(row->data, row->control, row->same_path,
-					       row->greater);
-	else
-		step = drbd_tcp_step_accepted(row->data, row->control, row->same_path,
-					      row->event);
-	KUNIT_EXPECT_EQ(test, step.drop, row->step.drop);
-	KUNIT_EXPECT_EQ(test, step.replace, row->step.replace);
-	KUNIT_EXPECT_EQ(test, step.stream, row->step.stream);
-}
-
-static void rules_ticks_test(struct kunit *test)
-{
-	static const struct {
-		u32 connect_int;
-		unsigned int hz;
-		unsigned long longer, shorter;
-	} wait[] = {
-		{ 10, 1000, 11428, 8572 }, { 10, 250, 2857, 2143 }, { 10, 100, 1142, 858 },
-		{ 1, 1000, 1142, 858 }, { 1, 250, 285, 215 }, { 1, 100, 114, 86 },
-		{ 3, 300, 1028, 772 }, { 2, 250, 571, 429 }, { 120, 1000, 137142, 102858 },
-	};
-	int i;
-
-	for (i = 0; i < ARRAY_SIZE(wait); i++) {
-		KUNIT_EXPECT_EQ(test, drbd_tcp_retry_jiffies(wait[i].connect_int, wait[i].hz, true),
-				wait[i].longer);
-		KUNIT_EXPECT_EQ(test,
-				drbd_tcp_retry_jiffies(wait[i].connect_int, wait[i].hz, false),
-				wait[i].shorter);
-	}
-	KUNIT_EXPECT_EQ(test, drbd_tcp_first_pkt_jiffies(5, 250), 500);
-	KUNIT_EXPECT_EQ(test, drbd_tcp_sock_check_jiffies(0, 5, 250), 125);
-	KUNIT_EXPECT_EQ(test, drbd_tcp_sock_check_jiffies(20, 5, 250), 500);
-}
-
 static struct kunit_case rules_cases[] = {
 	KUNIT_CASE_PARAM(rules_first_test, first_gen_params),
 	KUNIT_CASE(rules_first_encode_test),
 	KUNIT_CASE(rules_soften_test),
-	KUNIT_CASE_PARAM(rules_step_test, step_gen_params),
-	KUNIT_CASE(rules_ticks_test),
 	{}
 };
 

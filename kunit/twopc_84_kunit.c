@@ -38,16 +38,6 @@ static void start(struct bench *b, u32 mask, u32 value)
 	drbd_twopc_start(&b->tp, &b->env, &req, DRBD_SS_SUCCESS, 7, &b->acts);
 }
 
-static void twopc_84_packet_test(struct kunit *test)
-{
-	KUNIT_EXPECT_FALSE(test, drbd_twopc_84_is_conn_request(86, NOV));
-	KUNIT_EXPECT_FALSE(test, drbd_twopc_84_is_conn_request(99, NOV));
-	KUNIT_EXPECT_TRUE(test, drbd_twopc_84_is_conn_request(100, NOV));
-	KUNIT_EXPECT_TRUE(test, drbd_twopc_84_is_conn_request(101, NOV));
-	KUNIT_EXPECT_FALSE(test, drbd_twopc_84_is_conn_request(99, 0));
-	KUNIT_EXPECT_FALSE(test, drbd_twopc_84_is_conn_request(101, 0));
-}
-
 static void twopc_84_agreed_test(struct kunit *test)
 {
 	struct bench *b = test->priv;
@@ -56,9 +46,9 @@ static void twopc_84_agreed_test(struct kunit *test)
 	KUNIT_ASSERT_EQ(test, b->acts.n, 1);
 	KUNIT_EXPECT_EQ(test, b->acts.action[0].act, DRBD_TWOPC_SEND_84);
 	KUNIT_EXPECT_EQ(test, b->acts.action[0].node, 1);
-	KUNIT_EXPECT_EQ(test, b->acts.action[0].msg->mask, 0x3);
-	KUNIT_EXPECT_EQ(test, b->acts.action[0].msg->value, 0x1);
-	KUNIT_EXPECT_EQ(test, b->acts.action[0].msg->volume, NOV);
+	KUNIT_EXPECT_EQ(test, b->acts.action[0].msg.mask, 0x3);
+	KUNIT_EXPECT_EQ(test, b->acts.action[0].msg.value, 0x1);
+	KUNIT_EXPECT_EQ(test, b->acts.action[0].msg.volume, NOV);
 	/* the peer may have applied it already */
 	drbd_twopc_interrupt(&b->tp, &b->env, &b->acts);
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
@@ -130,59 +120,11 @@ static void twopc_84_local_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, (int)b->acts.action[0].rv, DRBD_SS_NOT_SUPPORTED);
 }
 
-/* @active: a transaction is already in progress. */
-struct received_row {
-	const char *name;
-	struct drbd_twopc_84_request req;
-	bool active;
-	struct drbd_twopc_84_next next;
-};
-
-static const struct received_row received_rows[] = {
-	{ "volume", { 101, false, true, 0x3, 0x1 }, false, { DRBD_TWOPC_84_CHECK } },
-	{ "connection", { 101, true, false, 0x1f0, 0x10 }, false,
-	  { DRBD_TWOPC_84_CHECK, .ign_outd = true } },
-	{ "volume, busy", { 101, false, true, 0x3, 0x1 }, true,
-	  { DRBD_TWOPC_84_REPLY, DRBD_SS_CONCURRENT_ST_CHG } },
-	{ "connection, busy", { 101, true, false, 0x1f0, 0x10 }, true,
-	  { DRBD_TWOPC_84_REPLY, DRBD_SS_CONCURRENT_ST_CHG } },
-	{ "removes unknown volume", { 101, false, false, 0x1f0, 0x90 }, false,
-	  { DRBD_TWOPC_84_REPLY, DRBD_SS_NOTHING_TO_DO } },
-	{ "removes known volume", { 101, false, true, 0x1f0, 0x90 }, false,
-	  { DRBD_TWOPC_84_CHECK } },
-	{ "unknown volume, other state", { 101, false, false, 0x1f0, 0xb0 }, false,
-	  { DRBD_TWOPC_84_BAD } },
-	{ "unknown volume, more fields", { 101, false, false, 0x1f3, 0x90 }, false,
-	  { DRBD_TWOPC_84_BAD } },
-	{ "oldest", { 86, false, true, 0x3, 0x1 }, false, { DRBD_TWOPC_84_CHECK } },
-	{ "before 110", { 109, false, true, 0x3, 0x1 }, false, { DRBD_TWOPC_84_CHECK } },
-	{ "110", { 110, false, true, 0x3, 0x1 }, false, { DRBD_TWOPC_84_BAD } },
-	{ "124", { 124, true, true, 0x1f0, 0x10 }, false, { DRBD_TWOPC_84_BAD } },
-};
-
-KUNIT_ARRAY_PARAM_DESC(received, received_rows, name);
-
-static void twopc_84_received_test(struct kunit *test)
-{
-	const struct received_row *row = test->param_value;
-	struct drbd_twopc_84_next next;
-	struct bench *b = test->priv;
-
-	if (row->active)
-		start(b, 0x3, 0x1);
-	next = drbd_twopc_84_received(&b->tp, &row->req);
-	KUNIT_EXPECT_EQ(test, next.step, row->next.step);
-	KUNIT_EXPECT_EQ(test, (int)next.rv, (int)row->next.rv);
-	KUNIT_EXPECT_EQ(test, next.ign_outd, row->next.ign_outd);
-}
-
 static struct kunit_case twopc_84_cases[] = {
-	KUNIT_CASE(twopc_84_packet_test),
 	KUNIT_CASE(twopc_84_agreed_test),
 	KUNIT_CASE(twopc_84_refused_test),
 	KUNIT_CASE(twopc_84_lost_test),
 	KUNIT_CASE(twopc_84_local_test),
-	KUNIT_CASE_PARAM(twopc_84_received_test, received_gen_params),
 	{}
 };
 

@@ -110,8 +110,8 @@ static inline const struct drbd_twopc_msg *sent(struct bench *b, enum drbd_twopc
 
 	for (i = 0; i < b->acts.n; i++)
 		if (b->acts.action[i].act == DRBD_TWOPC_SEND &&
-		    b->acts.action[i].msg->cmd == cmd && b->acts.action[i].nodes == nodes)
-			return b->acts.action[i].msg;
+		    b->acts.action[i].msg.cmd == cmd && b->acts.action[i].nodes == nodes)
+			return &b->acts.action[i].msg;
 	return NULL;
 }
 

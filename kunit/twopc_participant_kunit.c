@@ -10,36 +10,26 @@
 
 #include "twopc_bench.h"
 
-/* @field and @value are the expected error; @field is NULL if valid. */
+/* @field is the expected error; NULL if the packet is valid. */
 struct bad_row {
 	const char *name;
 	struct drbd_twopc_msg msg;
 	const char *field;
-	s64 value;
 };
 
 #define MSG(c, i, t, v) .cmd = DRBD_TWOPC_##c, .initiator = i, .target = t, .volume = v
 static const struct bad_row bad_rows[] = {
-	{ "no tid", { MSG(PREPARE, 0, NONE, NOV) }, "tid", 0 },
-	{ "reply without tid", { MSG(YES, 1, NONE, NOV) }, "tid", 0 },
-	{ "initiator too large", { MSG(PREPARE, 32, NONE, NOV), .tid = 1 }, "initiator", 32 },
-	{ "initiator negative", { MSG(ABORT, -1, NONE, NOV), .tid = 1 }, "initiator", -1 },
-	{ "reply for no node", { MSG(NO, 100, NONE, NOV), .tid = 1 }, "initiator", 100 },
-	{ "PREPARE of myself", { MSG(PREPARE, 1, NONE, NOV), .tid = 1 }, "initiator", 1 },
-	{ "COMMIT of myself", { MSG(COMMIT, 1, NONE, NOV), .tid = 1 }, "initiator", 1 },
+	{ "PREPARE of myself", { MSG(PREPARE, 1, NONE, NOV), .tid = 1 }, "initiator" },
+	{ "COMMIT of myself", { MSG(COMMIT, 1, NONE, NOV), .tid = 1 }, "initiator" },
 	{ "ABORT of myself", { MSG(ABORT, 1, NONE, NOV), .tid = 1 } },
-	{ "target too large", { MSG(PREPARE, 0, 32, NOV), .tid = 1 }, "target", 32 },
-	{ "target too small", { MSG(PREPARE, 0, -2, NOV), .tid = 1 }, "target", -2 },
-	{ "target is initiator", { MSG(PREPARE, 0, 0, NOV), .tid = 1 }, "target", 0 },
+	{ "target is initiator", { MSG(PREPARE, 0, 0, NOV), .tid = 1 }, "target" },
 	{ "connect to no node",
-	  { MSG(PREPARE, 0, NONE, NOV), .tid = 1, .mask = 0x1f3, .value = 0x92 }, "target", -1 },
+	  { MSG(PREPARE, 0, NONE, NOV), .tid = 1, .mask = 0x1f3, .value = 0x92 }, "target" },
 	{ "disconnect from no node",
-	  { MSG(PREPARE, 0, NONE, NOV), .tid = 1, .mask = 0x1f0, .value = 0x10 }, "target", -1 },
-	{ "volume too large", { MSG(PREPARE, 0, NONE, 65535), .tid = 1 }, "volume", 65535 },
-	{ "volume too small", { MSG(YES, 1, NONE, -2), .tid = 1 }, "volume", -2 },
+	  { MSG(PREPARE, 0, NONE, NOV), .tid = 1, .mask = 0x1f0, .value = 0x10 }, "target" },
 	{ "last volume", { MSG(PREPARE, 0, NONE, 65534), .tid = 1 } },
 	{ "resize of no volume", { MSG(PREPARE, 0, NONE, NOV), .tid = 1, .resize = true },
-	  "volume", -1 },
+	  "volume" },
 	{ "last node", { MSG(PREPARE, 31, NONE, NOV), .tid = 1 } },
 };
 
@@ -48,18 +38,9 @@ KUNIT_ARRAY_PARAM_DESC(bad, bad_rows, name);
 static void twopc_bad_packet_test(struct kunit *test)
 {
 	const struct bad_row *row = test->param_value;
-	const struct drbd_twopc_action *bad;
-	struct bench *b = test->priv;
+	const char *field = drbd_twopc_bad_field(1, &row->msg);
 
-	drbd_twopc_packet(&b->tp, &b->env, 2, &row->msg, false, &b->acts);
-	bad = act(b, DRBD_TWOPC_BAD_PACKET);
-	KUNIT_ASSERT_EQ(test, !!bad, !!row->field);
-	if (!bad)
-		return;
-	KUNIT_EXPECT_STREQ(test, bad->field, row->field);
-	KUNIT_EXPECT_EQ(test, bad->value, row->value);
-	KUNIT_EXPECT_EQ(test, b->acts.n, 1);
-	KUNIT_EXPECT_EQ(test, b->tp.state, DRBD_TWOPC_IDLE);
+	KUNIT_EXPECT_STREQ(test, field ?: "none", row->field ?: "none");
 }
 
 static void twopc_wait_for_verdict_test(struct kunit *test)
@@ -646,7 +627,7 @@ static void garbage_packet(struct rnd_state *rnd, struct bench *b, struct drbd_t
 		.initiator = prandom_u32_state(rnd) % 5,
 		.target = (int)(prandom_u32_state(rnd) % 5) - 1,
 		.volume = how & 0x800 ? DRBD_NO_VOLUME : how >> 16 & 3,
-		.tid = prandom_u32_state(rnd) % 500,
+		.tid = prandom_u32_state(rnd) % 500 + 1,
 		.flags = how & (DRBD_TWOPC_HAS_REACHABLE | DRBD_TWOPC_PRI_INCAPABLE),
 		.mask = prandom_u32_state(rnd) & 0xffffff,
 		.value = prandom_u32_state(rnd) & 0xffffff,
@@ -675,21 +656,15 @@ static void expect_sane(struct kunit *test, const struct bench *b, unsigned int 
 	unsigned int i;
 
 	KUNIT_ASSERT_LE(test, b->acts.n, DRBD_TWOPC_MAX_ACTIONS);
-	KUNIT_ASSERT_LE(test, b->acts.nmsgs, DRBD_TWOPC_MAX_MSGS);
 	for (i = 0; i < b->acts.n; i++) {
 		const struct drbd_twopc_action *a = &b->acts.action[i];
 
-		KUNIT_ASSERT_LE(test, a->act, DRBD_TWOPC_BAD_PACKET);
+		KUNIT_ASSERT_LE(test, a->act, DRBD_TWOPC_ENDED);
 		seen[a->act]++;
 		if (a->act == DRBD_TWOPC_SEND) {
-			KUNIT_ASSERT_NOT_NULL(test, a->msg);
 			KUNIT_ASSERT_NE(test, a->nodes, 0);
 			KUNIT_ASSERT_EQ(test, a->nodes & ~(u64)0x1d, 0);
-			KUNIT_ASSERT_NE(test, a->msg->tid, 0);
-		}
-		if (a->act == DRBD_TWOPC_BAD_PACKET) {
-			KUNIT_ASSERT_NOT_NULL(test, a->field);
-			KUNIT_ASSERT_EQ(test, b->acts.n, 1);
+			KUNIT_ASSERT_NE(test, a->msg.tid, 0);
 		}
 	}
 }
@@ -702,7 +677,7 @@ static void twopc_garbage_test(struct kunit *test)
 		DRBD_SS_SUCCESS, DRBD_SS_SUCCESS, DRBD_SS_PRIMARY_READER,
 		DRBD_SS_IN_TRANSIENT_STATE, DRBD_SS_TWO_PRIMARIES,
 	};
-	unsigned int seen[DRBD_TWOPC_BAD_PACKET + 1] = {};
+	unsigned int seen[DRBD_TWOPC_ENDED + 1] = {};
 	struct bench *b = test->priv;
 	struct drbd_twopc_msg msg;
 	struct rnd_state rnd;
@@ -739,6 +714,8 @@ static void twopc_garbage_test(struct kunit *test)
 			break;
 		default:
 			garbage_packet(&rnd, b, &msg);
+			if (msg.cmd < DRBD_TWOPC_YES && drbd_twopc_bad_field(1, &msg))
+				continue;
 			b->env.primary = what & 0x1000;
 			drbd_twopc_packet(&b->tp, &b->env, peer, &msg, what & 0x2000, &b->acts);
 			break;

@@ -43,22 +43,6 @@ static void twopc_order_test(struct kunit *test)
 						   row->from), row->order);
 }
 
-static void twopc_end_test(struct kunit *test)
-{
-	const struct drbd_twopc_id none = { DRBD_NO_NODE }, active = { 0, 3 };
-	struct drbd_twopc_msg end = { .cmd = DRBD_TWOPC_ABORT, .initiator = 0, .tid = 9 };
-
-	KUNIT_EXPECT_EQ(test, drbd_twopc_match_end(active, &end), DRBD_TWOPC_END_FORWARD);
-	KUNIT_EXPECT_EQ(test, drbd_twopc_match_end(none, &end), DRBD_TWOPC_END_FORWARD);
-	end.tid = 3;
-	KUNIT_EXPECT_EQ(test, drbd_twopc_match_end(active, &end), DRBD_TWOPC_END_EXECUTE);
-	end.cmd = DRBD_TWOPC_COMMIT;
-	KUNIT_EXPECT_EQ(test, drbd_twopc_match_end(active, &end), DRBD_TWOPC_END_EXECUTE);
-	KUNIT_EXPECT_EQ(test, drbd_twopc_match_end(none, &end), DRBD_TWOPC_END_IGNORE);
-	end.initiator = 2;
-	KUNIT_EXPECT_EQ(test, drbd_twopc_match_end(active, &end), DRBD_TWOPC_END_IGNORE);
-}
-
 #define NOV DRBD_NO_VOLUME
 /* Input and result of drbd_twopc_scope() on node 1; node 0 is the initiator */
 struct scope_row {
@@ -347,7 +331,6 @@ static void twopc_resync_test(struct kunit *test)
 
 static struct kunit_case twopc_rules_cases[] = {
 	KUNIT_CASE_PARAM(twopc_order_test, order_gen_params),
-	KUNIT_CASE(twopc_end_test),
 	KUNIT_CASE_PARAM(twopc_scope_test, scope_gen_params),
 	KUNIT_CASE_PARAM(twopc_kind_test, kind_gen_params),
 	KUNIT_CASE(twopc_partial_mask_test),

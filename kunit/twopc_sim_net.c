@@ -110,17 +110,17 @@ static void sim_note(struct sim *sim, int from, const struct drbd_twopc_msg *msg
 void drbd_sim_send(struct sim *sim, int from, const struct drbd_twopc_action *action)
 {
 	struct sim_packet packet = {
-		.control = action->msg->cmd >= DRBD_TWOPC_YES,
-		.tid = action->msg->tid,
-		.msg = *action->msg,
+		.control = action->msg.cmd >= DRBD_TWOPC_YES,
+		.tid = action->msg.tid,
+		.msg = action->msg,
 	};
 	int to;
 
-	sim_note(sim, from, action->msg);
+	sim_note(sim, from, &action->msg);
 	for (to = 0; to < sim->n; to++) {
 		if (!(action->nodes & drbd_node_mask(to)))
 			continue;
-		sim_log(sim, from, to, action->msg);
+		sim_log(sim, from, to, &action->msg);
 		if (packet.control)
 			KUNIT_ASSERT_GE(sim->test, --sim->record[packet.tid].owed[from][to], 0);
 		drbd_sim_queue(sim, from, to, &packet);

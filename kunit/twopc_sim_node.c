@@ -44,8 +44,8 @@ static void sim_act(struct sim *sim, int i, const struct drbd_twopc_action *acti
 		break;
 	case DRBD_TWOPC_CHECK:
 		node->check_at = drbd_sim_soon(sim, 20);
-		node->check_tid = action->msg->tid;
-		node->check_msg = *action->msg;
+		node->check_tid = action->msg.tid;
+		node->check_msg = action->msg;
 		break;
 	case DRBD_TWOPC_HS_SEND:
 		drbd_sim_queue(sim, i, action->node, &initial);
@@ -55,11 +55,11 @@ static void sim_act(struct sim *sim, int i, const struct drbd_twopc_action *acti
 		break;
 	case DRBD_TWOPC_APPLY:
 		node->apply_at = drbd_sim_soon(sim, 20);
-		node->apply_msg = *action->msg;
+		node->apply_msg = action->msg;
 		node->apply = sim->acts.apply;
 		if (node->apply.initiator) {
-			KUNIT_ASSERT_EQ(sim->test, sim->record[action->msg->tid].refused, 0);
-			sim->record[action->msg->tid].committed = true;
+			KUNIT_ASSERT_EQ(sim->test, sim->record[action->msg.tid].refused, 0);
+			sim->record[action->msg.tid].committed = true;
 		}
 		break;
 	case DRBD_TWOPC_START_TIMER:

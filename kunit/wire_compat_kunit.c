@@ -214,35 +214,6 @@ static void wire_compat_write_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_wire_write_flags(&link, &row->write), row->flags);
 }
 
-struct sizes_row {
-	const char *name;
-	u64 d_size;
-	u64 u_size;
-	u64 c_size;
-	bool bogus;
-};
-
-static const struct sizes_row sizes[] = {
-	{ "equal", 100, 0, 100, false },
-	{ "above disk", 100, 0, 101, true },
-	{ "no limits", 0, 0, 500, false },
-	{ "as user wants", 100, 50, 50, false },
-	{ "above user", 100, 50, 51, true },
-	{ "diskless, above user", 0, 50, 60, true },
-	{ "nothing", 0, 0, 0, false },
-	{ "asks for a reply", 100, 50, 0, false },
-};
-
-KUNIT_ARRAY_PARAM_DESC(sizes, sizes, name);
-
-static void wire_compat_sizes_test(struct kunit *test)
-{
-	const struct sizes_row *row = test->param_value;
-
-	KUNIT_EXPECT_EQ(test, drbd_wire_sizes_bogus(row->d_size, row->u_size, row->c_size),
-			row->bogus);
-}
-
 static void wire_compat_after_sb_test(struct kunit *test)
 {
 	static const u8 mirrored[] = { 0, 1, 2, 3, 4, 6, 5, 7, 8, 9, 10, 11, 12, 13 };
@@ -259,7 +230,6 @@ static struct kunit_case wire_compat_cases[] = {
 	KUNIT_CASE(wire_compat_ack_round_test),
 	KUNIT_CASE(wire_compat_ids_test),
 	KUNIT_CASE_PARAM(wire_compat_write_test, write_gen_params),
-	KUNIT_CASE_PARAM(wire_compat_sizes_test, sizes_gen_params),
 	KUNIT_CASE(wire_compat_after_sb_test),
 	{}
 };

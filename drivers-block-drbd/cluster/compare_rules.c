@@ -579,12 +579,6 @@ static void uuid_prefer_target(const struct drbd_uuid_compare_input *c,
 		d->strategy = DRBD_TARGET_CLEAR_BITMAP;
 }
 
-static bool strategy_is_both_failed(const struct drbd_uuid_decision *d)
-{
-	return d->strategy == DRBD_SOURCE_IF_BOTH_FAILED ||
-	       d->strategy == DRBD_TARGET_IF_BOTH_FAILED;
-}
-
 /*
  * Let the better disk be the source where the UUIDs are inconclusive. @own and
  * @peer are the states as exchanged, after drbd_uuid_negotiated_disk().
@@ -599,6 +593,8 @@ void drbd_uuid_disk_override(const struct drbd_uuid_compare_input *c,
 	bool weak_rule = d->rule == DRBD_RULE_RECONNECTED ||
 			 d->rule == DRBD_RULE_LOST_QUORUM ||
 			 d->rule == DRBD_RULE_BOTH_OFF;
+	bool both_failed = d->strategy == DRBD_SOURCE_IF_BOTH_FAILED ||
+			   d->strategy == DRBD_TARGET_IF_BOTH_FAILED;
 	bool no_sync = d->strategy == DRBD_NO_SYNC;
 
 	if (c->proto < 119) {
@@ -609,7 +605,7 @@ void drbd_uuid_disk_override(const struct drbd_uuid_compare_input *c,
 		if (own == peer || own < DRBD_D_INCONSISTENT ||
 		    peer < DRBD_D_INCONSISTENT || peer == DRBD_D_UNKNOWN)
 			return;
-		if (!(strategy_is_both_failed(d) && weak_rule) &&
+		if (!(both_failed && weak_rule) &&
 		    !(no_sync && one_inconsistent))
 			return;
 	}
@@ -682,15 +678,6 @@ static enum drbd_asb_verdict asb_source_if(bool source)
 	return source ? DRBD_ASB_SOURCE : DRBD_ASB_TARGET;
 }
 
-static enum drbd_asb_verdict asb_discard_zero(const struct drbd_split_brain *sb)
-{
-	if (!sb->bits && !sb->peer_bits)
-		return asb_source_if(!sb->resolve_conflicts);
-	if (sb->bits && sb->peer_bits)
-		return DRBD_ASB_UNRESOLVED;
-	return asb_source_if(sb->bits);
-}
-
 static enum drbd_asb_verdict
 asb_discard_least(const struct drbd_split_brain *sb)
 {
@@ -713,7 +700,9 @@ static enum drbd_asb_verdict asb_recover_0pri(const struct drbd_split_brain *sb)
 			return asb_source_if(!sb->was_primary);
 		return asb_discard_least(sb);
 	case DRBD_ASB_DISCARD_ZERO:
-		return asb_discard_zero(sb);
+		if (sb->bits && sb->peer_bits)
+			return DRBD_ASB_UNRESOLVED;
+		return asb_discard_least(sb);
 	case DRBD_ASB_DISCARD_LEAST:
 		return asb_discard_least(sb);
 	case DRBD_ASB_DISCARD_LOCAL:

@@ -21,7 +21,6 @@
 #include "../net/crypto.h"
 #include "../net/receive.h"
 #include "../net/send.h"
-#include "../proto/packet_table.h"
 #include "../state/log.h"
 #include "../state/vector_rules.h"
 #include "config.h"
@@ -104,7 +103,8 @@ static void drbd_net_options_sample_link(struct drbd_connection *conn,
 	lockdep_assert_held(&conn->res->st.lock);
 
 	*link = (struct drbd_net_conf_context) {};
-	if (c < 0 || s->conn[c].old.cstate < DRBD_C_CONNECTED)
+	/* The peer knows the options from P_PROTOCOL on, before Connected. */
+	if (c < 0 || s->conn[c].old.cstate < DRBD_C_CONNECTING || !conn->out.up)
 		return;
 	link->protocol = conn->link.version;
 	link->both_primary = s->old.role == DRBD_ROLE_PRIMARY &&

@@ -23,7 +23,6 @@
 #include "../net/crypto.h"
 #include "../net/receive.h"
 #include "../net/send.h"
-#include "../proto/packet_table.h"
 #include "../resync/resync.h"
 #include "../state/log.h"
 #include "config.h"
@@ -57,11 +56,16 @@ static int drbd_conn_start_handshake(struct drbd_connection *conn)
 {
 	int rv;
 
+	/* Later changes of the options follow in P_PROTOCOL_UPDATE. */
+	mutex_lock(&conn->res->conf);
 	drbd_outgoing_up(conn);
 	drbd_incoming_up(conn);
 	drbd_set_recv_timeout(conn, 10);
 	drbd_handshake_reset(conn);
-	rv = drbd_send_protocol(conn);
+	rv = drbd_crypto_alloc(conn);
+	rv = rv ?: drbd_integrity_begin(conn);
+	rv = rv ?: drbd_send_protocol(conn);
+	mutex_unlock(&conn->res->conf);
 	if (!rv && drbd_conn_is_84(conn))
 		return drbd_84_start_handshake(conn);
 	if (!rv && conn->res->node_id < conn->node_id)

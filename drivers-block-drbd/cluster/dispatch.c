@@ -14,8 +14,6 @@
 #include "../net/crypto.h"
 #include "../net/receive.h"
 #include "../net/send.h"
-#include "../proto/header.h"
-#include "../proto/packet_table.h"
 #include "../resync/resync.h"
 #include "../resync/resync_io.h"
 #include "../resync/verify.h"
@@ -62,12 +60,13 @@ static int drbd_rx_protocol(struct drbd_connection *conn,
 			      p->tail_len ? (char *)p->tail : "",
 			      "data-integrity-alg");
 	mutex_unlock(&conn->res->conf);
-	if (ok && w->conn_flags & 1 &&
+	if (ok && w->conn_flags & DRBD_CF_DISCARD_MY_DATA &&
 	    test_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags)) {
 		drbd_err(conn, "incompatible discard-my-data settings\n");
 		ok = false;
 	}
-	assign_bit(DRBD_CONN_PEER_TENTATIVE, &conn->flags, w->conn_flags & 2);
+	assign_bit(DRBD_CONN_PEER_TENTATIVE, &conn->flags,
+		   w->conn_flags & DRBD_CF_DRY_RUN);
 	return ok ? 0 : -ECONNREFUSED;
 }
 

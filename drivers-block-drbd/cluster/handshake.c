@@ -328,11 +328,9 @@ static void drbd_force_secondary(struct drbd_connection *conn)
 /* Abandon the connect, and make both sides StandAlone. */
 void drbd_handshake_abort(struct drbd_connection *conn)
 {
-	const union drbd_wire_body none = {};
-
 	set_bit(DRBD_CONN_PEER_LEAVING, &conn->flags);
 	if (!drbd_conn_is_84(conn))
-		drbd_send_packet(conn, DRBD_P_DISCONNECT, DRBD_NO_VOLUME, &none,
+		drbd_send_packet(conn, DRBD_P_DISCONNECT, DRBD_NO_VOLUME, NULL,
 				 NULL, 0);
 	drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 }

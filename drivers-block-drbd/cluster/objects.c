@@ -280,8 +280,7 @@ struct drbd_connection *drbd_connection_create(struct drbd_resource *res,
 	INIT_LIST_HEAD(&conn->flush.forward.job.entry);
 	drbd_warn_unused_secret(conn, conf);
 	drbd_fill_transport_conf(res, conf, &tc);
-	class = drbd_transport_class_name(conf->transport_name,
-					  conf->load_balance_paths);
+	class = drbd_transport_class_name(conf->transport_name);
 	conn->transport = drbd_transport_create(class,
 						&drbd_transport_callbacks, &tc,
 						res->name, conn->conf.name,

@@ -23,9 +23,6 @@
 #include "../meta/superblock_rules.h"
 #include "../net/receive.h"
 #include "../net/send.h"
-#include "../proto/names.h"
-#include "../proto/packets.h"
-#include "../state/connection.h"
 #include "../state/log.h"
 #include "../state/trace.h"
 #include "../state/vector_rules.h"
@@ -63,8 +60,6 @@ struct twopc_followup {
 	enum drbd_rv rv;
 	bool defer;
 	unsigned int defer_ms;
-	const char *bad_field;
-	s64 bad_value;
 };
 
 /* Has a diskless peer seen newer data than we have? */
@@ -168,21 +163,6 @@ static void drbd_twopc_fill_env(struct drbd_resource *res,
 	}
 }
 
-static void drbd_twopc_propose_volume(struct drbd_states *st, int peer, int d,
-				      u32 mask, u32 val)
-{
-	int c = drbd_states_conn(st, peer);
-	struct drbd_state_pd *pd = drbd_state_pd(&st->s, d, c);
-	unsigned int conn = FIELD_GET(DRBD_STATE_CONN, val);
-
-	if (mask & DRBD_STATE_DISK)
-		st->s.dev[d].new.disk = FIELD_GET(DRBD_STATE_DISK, val);
-	if (mask & DRBD_STATE_PDSK)
-		pd->new.disk = FIELD_GET(DRBD_STATE_PDSK, val);
-	if (mask & DRBD_STATE_CONN && conn > DRBD_R_OFF)
-		pd->new.repl = conn;
-}
-
 /* Translate a peer's request into our new state. */
 static enum drbd_rv drbd_twopc_propose_remote(struct drbd_states *st,
 					      const struct drbd_twopc_msg *msg)
@@ -192,6 +172,7 @@ static enum drbd_rv drbd_twopc_propose_remote(struct drbd_states *st,
 		.val = msg->value,
 	};
 	int c = drbd_states_conn(st, msg->initiator);
+	bool disconnect = drbd_twopc_is_disconnect(msg);
 	bool all = msg->volume == DRBD_NO_VOLUME;
 	enum drbd_rv rv;
 	unsigned int conn, d;
@@ -204,30 +185,27 @@ static enum drbd_rv drbd_twopc_propose_remote(struct drbd_states *st,
 	conn = FIELD_GET(DRBD_STATE_CONN, change.val);
 	for (d = 0; d < st->s.ndev; d++) {
 		struct drbd_state_pd *pd = drbd_state_pd(&st->s, d, c);
-		u32 mask = change.mask;
+		struct drbd_state_dev *dev = &st->s.dev[d];
 
-		if (!all && msg->volume != st->s.dev[d].volume)
+		if (!all && msg->volume != dev->volume)
 			continue;
 		/* Don't outdate a disk that is already in a worse state. */
-		if (drbd_twopc_is_disconnect(msg) &&
-		    st->s.dev[d].old.disk < DRBD_D_OUTDATED)
-			mask &= ~DRBD_STATE_DISK;
-		if (drbd_twopc_is_disconnect(msg) &&
-		    pd->old.disk < DRBD_D_OUTDATED)
-			mask &= ~DRBD_STATE_PDSK;
-		drbd_twopc_propose_volume(st, msg->initiator, d, mask,
-					  change.val);
-		if (!all && change.mask & DRBD_STATE_CONN && conn == DRBD_R_OFF)
-			pd->new.repl = DRBD_R_OFF;
+		if (change.mask & DRBD_STATE_DISK &&
+		    !(disconnect && dev->old.disk < DRBD_D_OUTDATED))
+			dev->new.disk = FIELD_GET(DRBD_STATE_DISK, change.val);
+		if (change.mask & DRBD_STATE_PDSK &&
+		    !(disconnect && pd->old.disk < DRBD_D_OUTDATED))
+			pd->new.disk = FIELD_GET(DRBD_STATE_PDSK, change.val);
+		if (change.mask & DRBD_STATE_CONN &&
+		    (conn > DRBD_R_OFF || (!all && conn == DRBD_R_OFF)))
+			pd->new.repl = conn;
 	}
 	/* An 8.4 peer asks to be promoted for each volume. */
 	if (change.mask & DRBD_STATE_PEER &&
 	    (all || st->s.conn[c].protocol <= DRBD_PROTO_84_MAX))
 		st->s.conn[c].new.peer_role =
 			FIELD_GET(DRBD_STATE_PEER, change.val);
-	if (!all)
-		return rv;
-	if (change.mask & DRBD_STATE_CONN && conn <= DRBD_C_CONNECTED)
+	if (all && change.mask & DRBD_STATE_CONN && conn <= DRBD_C_CONNECTED)
 		drbd_state_set_cstate(&st->s, c, conn);
 	return rv;
 }
@@ -488,12 +466,10 @@ static u64 drbd_twopc_send_to_nodes(struct drbd_resource *res, u64 nodes,
  * On a graceful disconnect, the peer closes its streams as soon as it has the
  * COMMIT, possibly before we have applied it. That is not a network failure.
  */
-static void drbd_twopc_set_leaving(struct drbd_cluster *cl,
+static void drbd_twopc_set_leaving(struct drbd_resource *res,
 				   const struct drbd_local_change *own,
 				   bool leaving)
 {
-	struct drbd_resource *res =
-		container_of(cl, struct drbd_resource, cluster);
 	struct drbd_connection *conn;
 
 	if (FIELD_GET(DRBD_STATE_CONN, own->req.mask & own->req.value) !=
@@ -531,7 +507,7 @@ static void drbd_twopc_finish_own(struct drbd_resource *res, enum drbd_rv rv,
 	if (!own)
 		return;
 	if (rv < DRBD_SS_SUCCESS)
-		drbd_twopc_set_leaving(cl, own, false);
+		drbd_twopc_set_leaving(res, own, false);
 	trace_drbd_twopc_end(res, rv, again);
 	cl->own = NULL;
 	own->rv = rv;
@@ -564,8 +540,9 @@ static void drbd_send_request_84(struct drbd_resource *res, int node,
 	if (!conn)
 		return;
 	body.change = drbd_wire_change_to_peer(body.change, conn->link.version);
-	if (drbd_twopc_84_is_conn_request(conn->link.version, msg->volume))
-		number = DRBD_P_CONN_ST_CHG_REQ;
+	if (msg->volume == DRBD_NO_VOLUME)
+		number = drbd_wire_number_for(&conn->link,
+					      DRBD_P_CONN_ST_CHG_REQ);
 	if (drbd_send_packet(conn, number, max(msg->volume, 0), &body, NULL, 0))
 		drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
 	else
@@ -582,21 +559,21 @@ static void drbd_twopc_run_action(struct drbd_resource *res,
 
 	switch (a->act) {
 	case DRBD_TWOPC_SEND:
-		f->unsent |= drbd_twopc_send_to_nodes(res, a->nodes, a->msg);
+		f->unsent |= drbd_twopc_send_to_nodes(res, a->nodes, &a->msg);
 		break;
 	case DRBD_TWOPC_CHECK:
 		f->checked = true;
-		f->check_tid = a->msg->tid;
-		if (drbd_twopc_is_disconnect(a->msg) &&
-		    a->msg->target == res->node_id)
-			twopc_call_on_conn(res, a->msg->initiator,
+		f->check_tid = a->msg.tid;
+		if (drbd_twopc_is_disconnect(&a->msg) &&
+		    a->msg.target == res->node_id)
+			twopc_call_on_conn(res, a->msg.initiator,
 					   drbd_twopc_peer_leaves);
-		if (a->msg->resize)
-			drbd_resize_prepare_reply(res, a->msg->volume,
+		if (a->msg.resize)
+			drbd_resize_prepare_reply(res, a->msg.volume,
 						  &f->local);
 		else
 			f->local = (struct drbd_twopc_local) {
-				.rv = drbd_twopc_check_remote(res, a->msg),
+				.rv = drbd_twopc_check_remote(res, &a->msg),
 				.max_size = DRBD_TWOPC_SIZE_UNLIMITED,
 			};
 		break;
@@ -614,10 +591,11 @@ static void drbd_twopc_run_action(struct drbd_resource *res,
 		break;
 	case DRBD_TWOPC_APPLY:
 		f->applied = true;
-		if (a->msg->resize)
-			f->rv = drbd_resize_apply(res, a->msg, &cl->acts.apply);
+		if (a->msg.resize)
+			f->rv = drbd_resize_apply(res, &a->msg,
+						  &cl->acts.apply);
 		else
-			f->rv = drbd_twopc_commit_local(res, a->msg,
+			f->rv = drbd_twopc_commit_local(res, &a->msg,
 							&cl->acts.apply);
 		break;
 	case DRBD_TWOPC_START_TIMER:
@@ -651,17 +629,13 @@ static void drbd_twopc_run_action(struct drbd_resource *res,
 		drbd_volumes_twopc_ended(res);
 		wake_up_all(&cl->wait);
 		break;
-	case DRBD_TWOPC_BAD_PACKET:
-		f->bad_field = a->field;
-		f->bad_value = a->value;
-		break;
 	case DRBD_TWOPC_SIZE:
 		f->sized = true;
 		f->rv = drbd_resize_decide(cl->own->resize, &cl->tp.reply,
 					   &f->size);
 		break;
 	case DRBD_TWOPC_SEND_84:
-		drbd_send_request_84(res, a->node, a->msg);
+		drbd_send_request_84(res, a->node, &a->msg);
 		break;
 	}
 }
@@ -777,12 +751,18 @@ void drbd_cluster_packet(struct drbd_connection *conn,
 			 const struct drbd_twopc_msg *msg)
 {
 	struct drbd_resource *res = conn->res;
+	const char *bad = drbd_twopc_bad_field(res->node_id, msg);
 	struct drbd_cluster *cl = &res->cluster;
 	struct drbd_twopc_env env;
 	bool waited = false;
 	struct twopc_followup f;
 
 	trace_drbd_twopc_receive(res, drbd_node_mask(conn->node_id), msg);
+	if (bad) {
+		drbd_err(conn, "two-phase commit with bad %s\n", bad);
+		drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
+		return;
+	}
 	/*
 	 * Nodes that have lost us outdate their disks if we vote that we have
 	 * good data. Make sure that it is not their data that we count on.
@@ -810,11 +790,6 @@ void drbd_cluster_packet(struct drbd_connection *conn,
 					   msecs_to_jiffies(f.defer_ms));
 		waited = true;
 	} while (f.defer);
-	if (f.bad_field) {
-		drbd_err(conn, "two-phase commit with bad %s %lld\n",
-			 f.bad_field, f.bad_value);
-		drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
-	}
 }
 
 /* An 8.4 peer takes an Outdated disk for UpToDate, and may rely on it. */
@@ -866,50 +841,46 @@ static void drbd_apply_request_84(struct drbd_connection *conn,
 int drbd_cluster_request_84(struct drbd_connection *conn,
 			    const struct drbd_packet *p, bool known_volume)
 {
-	const struct drbd_twopc_84_request req = {
-		.protocol = conn->link.version,
-		.connection = p->kind->number == DRBD_P_CONN_ST_CHG_REQ,
-		.known_volume = known_volume,
-		.mask = p->body.change.mask,
-		.value = p->body.change.val & p->body.change.mask,
-	};
+	bool connection = p->kind->number == DRBD_P_CONN_ST_CHG_REQ;
 	struct drbd_twopc_msg msg = {
 		.cmd = DRBD_TWOPC_PREPARE,
 		.initiator = conn->node_id,
 		.target = conn->res->node_id,
 		.volume = p->head.vnr,
-		.mask = req.mask,
-		.value = req.value,
+		.mask = p->body.change.mask,
+		.value = p->body.change.val & p->body.change.mask,
 	};
 	union drbd_wire_body reply = {};
-	struct drbd_twopc_84_next next;
 	bool agreed = false;
 	int err;
 
 	/* Before protocol 100 a disconnect is requested for volume 0. */
-	if (req.connection ||
-	    drbd_twopc_conn_value(&msg) == DRBD_C_DISCONNECTING)
+	if (connection || drbd_twopc_conn_value(&msg) == DRBD_C_DISCONNECTING)
 		msg.volume = DRBD_NO_VOLUME;
 
 	guard(mutex)(&conn->res->cluster.mutex);
-	next = drbd_twopc_84_received(&conn->res->cluster.tp, &req);
-	if (next.step == DRBD_TWOPC_84_BAD) {
-		drbd_err(conn, "state change request for unknown volume %d\n",
-			 p->head.vnr);
-		return -EPROTO;
-	}
-	if (next.step == DRBD_TWOPC_84_CHECK) {
-		next.rv = drbd_check_request_84(conn, &msg);
-		agreed = next.rv >= DRBD_SS_SUCCESS;
+	if (!connection && !known_volume) {
+		/* The peer may remove a volume that does not exist here. */
+		if (msg.mask != DRBD_STATE_CONN ||
+		    drbd_twopc_conn_value(&msg) != DRBD_R_OFF) {
+			drbd_err(conn, "state change request for unknown volume %d\n",
+				 p->head.vnr);
+			return -EPROTO;
+		}
+		reply.retcode = DRBD_SS_NOTHING_TO_DO;
+	} else if (conn->res->cluster.tp.state != DRBD_TWOPC_IDLE) {
+		reply.retcode = DRBD_SS_CONCURRENT_ST_CHG;
+	} else {
+		reply.retcode = drbd_check_request_84(conn, &msg);
+		agreed = reply.retcode >= DRBD_SS_SUCCESS;
 	}
 	if (agreed && drbd_twopc_is_disconnect(&msg))
 		set_bit(DRBD_CONN_PEER_LEAVING, &conn->flags);
-	reply.retcode = next.rv;
-	err = drbd_send_packet(conn, req.connection ? DRBD_P_CONN_ST_CHG_REPLY :
-						      DRBD_P_STATE_CHG_REPLY,
+	err = drbd_send_packet(conn, connection ? DRBD_P_CONN_ST_CHG_REPLY :
+						  DRBD_P_STATE_CHG_REPLY,
 			       p->head.vnr, &reply, NULL, 0);
 	if (!err && agreed)
-		drbd_apply_request_84(conn, &msg, next.ign_outd);
+		drbd_apply_request_84(conn, &msg, connection);
 	return err;
 }
 
@@ -1113,13 +1084,12 @@ void drbd_cluster_expire(struct drbd_resource *res)
 {
 	struct drbd_twopc_env env;
 
-	spin_lock_irq(&res->st.lock);
+	guard(spinlock_irq)(&res->st.lock);
 	drbd_twopc_fill_env(res, &env);
 	/* Recheck: the state change that triggered this may be stale. */
 	if (drbd_twopc_in_progress(res) && !env.connected && !env.connecting)
 		mod_delayed_work(drbd_twopc_wq,
 				 &res->cluster.timer[DRBD_TWOPC_TIMER_MAIN], 0);
-	spin_unlock_irq(&res->st.lock);
 }
 
 static void drbd_twopc_fill_request(const struct drbd_state_vector *s,
@@ -1181,17 +1151,6 @@ static void drbd_twopc_fill_request(const struct drbd_state_vector *s,
 	}
 }
 
-static bool drbd_no_peer_connected(const struct drbd_state_vector *s)
-{
-	unsigned int c;
-
-	for (c = 0; c < s->nconn; c++) {
-		if (s->conn[c].old.cstate == DRBD_C_CONNECTED)
-			return false;
-	}
-	return true;
-}
-
 /* Complete an empty transaction when no peer is connected. */
 static enum drbd_rv drbd_twopc_commit_alone(struct drbd_resource *res,
 					    struct drbd_local_change *own,
@@ -1238,7 +1197,7 @@ static bool drbd_twopc_start_attempt(struct drbd_resource *res,
 	if (own->resize) {
 		drbd_resize_fill_request(own->resize, &own->req);
 	} else if (own->empty) {
-		if (drbd_no_peer_connected(s)) {
+		if (!env.connected) {
 			own->rv = drbd_twopc_commit_alone(res, own, &chg);
 			return false;
 		}
@@ -1268,7 +1227,7 @@ static bool drbd_twopc_start_attempt(struct drbd_resource *res,
 	trace_drbd_twopc_begin(res, tid, &own->req);
 	drbd_twopc_start(&cl->tp, &env, &own->req, rv, tid, &cl->acts);
 	drbd_change_cancel(&chg);
-	drbd_twopc_set_leaving(cl, own, true);
+	drbd_twopc_set_leaving(res, own, true);
 	drbd_twopc_run_actions(res, &f);
 	return true;
 }

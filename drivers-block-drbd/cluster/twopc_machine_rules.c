@@ -48,16 +48,6 @@ static void twopc_add_node(struct drbd_twopc_actions *acts,
 	twopc_add_action(acts, act)->node = node;
 }
 
-static void twopc_add_msg(struct drbd_twopc_actions *acts,
-			  struct drbd_twopc_action *action,
-			  const struct drbd_twopc_msg *msg)
-{
-	if (WARN_ON_ONCE(acts->nmsgs == DRBD_TWOPC_MAX_MSGS))
-		acts->nmsgs--;
-	acts->msg[acts->nmsgs] = *msg;
-	action->msg = &acts->msg[acts->nmsgs++];
-}
-
 static void twopc_add_send(struct drbd_twopc_actions *acts, u64 nodes,
 			   const struct drbd_twopc_msg *msg)
 {
@@ -67,7 +57,7 @@ static void twopc_add_send(struct drbd_twopc_actions *acts, u64 nodes,
 		return;
 	action = twopc_add_action(acts, DRBD_TWOPC_SEND);
 	action->nodes = nodes;
-	twopc_add_msg(acts, action, msg);
+	action->msg = *msg;
 }
 
 static void twopc_add_timer(struct drbd_twopc_actions *acts,
@@ -141,12 +131,16 @@ struct drbd_twopc_id drbd_twopc_active(const struct drbd_twopc *tp)
 	return id;
 }
 
+static bool twopc_is_active(const struct drbd_twopc *tp, int initiator, u32 tid)
+{
+	return tp->state != DRBD_TWOPC_IDLE && tp->msg.initiator == initiator &&
+	       tp->msg.tid == tid;
+}
+
 /* Needed to decode COMMIT, ABORT and replies, which do not carry the type. */
 bool drbd_twopc_is_resize(const struct drbd_twopc *tp, int initiator, u32 tid)
 {
-	struct drbd_twopc_id id = drbd_twopc_active(tp);
-
-	return id.initiator == initiator && id.tid == tid && tp->msg.resize;
+	return twopc_is_active(tp, initiator, tid) && tp->msg.resize;
 }
 
 /*
@@ -232,14 +226,14 @@ static bool twopc_becomes_primary(const struct drbd_twopc *tp,
 					   role == DRBD_ROLE_PRIMARY;
 }
 
-/* The directly connected nodes after the change */
-static u64 twopc_initiator_neighbors(const struct drbd_twopc *tp,
-				     const struct drbd_twopc_env *env)
+/* The directly connected nodes after a change of the connection to @peer */
+static u64 twopc_neighbors(const struct drbd_twopc *tp,
+			   const struct drbd_twopc_env *env, int peer)
 {
 	if (drbd_twopc_is_connect(&tp->msg))
-		return env->connected | drbd_node_mask(tp->msg.target);
+		return env->connected | drbd_node_mask(peer);
 	if (drbd_twopc_is_disconnect(&tp->msg))
-		return env->connected & ~drbd_node_mask(tp->msg.target);
+		return env->connected & ~drbd_node_mask(peer);
 	return env->connected;
 }
 
@@ -284,7 +278,7 @@ static void twopc_initiator_apply(struct drbd_twopc *tp,
 	const struct drbd_twopc_msg *msg = &tp->msg;
 	struct drbd_twopc_apply *apply = &acts->apply;
 	u64 me = drbd_node_mask(tp->me);
-	u64 near = twopc_initiator_neighbors(tp, env) | me;
+	u64 near = twopc_neighbors(tp, env, msg->target) | me;
 	u64 joining = 0;
 	u64 far;
 
@@ -314,7 +308,7 @@ static void twopc_initiator_apply(struct drbd_twopc *tp,
 	}
 	if (drbd_twopc_role_value(msg) == DRBD_ROLE_PRIMARY)
 		apply->far_nodes = reachable & ~near;
-	twopc_add_msg(acts, twopc_add_action(acts, DRBD_TWOPC_APPLY), msg);
+	twopc_add_action(acts, DRBD_TWOPC_APPLY)->msg = *msg;
 	tp->state = DRBD_TWOPC_APPLYING;
 }
 
@@ -360,7 +354,7 @@ static void twopc_commit(struct drbd_twopc *tp,
 		tp->reply.primary_nodes |= me;
 		if (twopc_has_data_access(tp, env))
 			tp->reply.weak_nodes |=
-				~(twopc_initiator_neighbors(tp, env) | me);
+				~twopc_neighbors(tp, env, tp->msg.target) & ~me;
 	}
 	rv = twopc_final_check(tp, env);
 	if (rv != DRBD_SS_SUCCESS) {
@@ -391,31 +385,23 @@ static void twopc_initiator_decide(struct drbd_twopc *tp,
 	}
 }
 
-static void twopc_initiator_conclude(struct drbd_twopc *tp,
+static void twopc_initiator_evaluate(struct drbd_twopc *tp,
 				     const struct drbd_twopc_env *env,
-				     enum drbd_rv rv,
 				     struct drbd_twopc_actions *acts)
 {
 	bool more = tp->votes.hs_needed && !tp->votes.hs_complete &&
 		    twopc_live_participants(tp) &
 			    drbd_node_mask(tp->msg.target);
 
+	if (!drbd_twopc_ready(&tp->votes))
+		return;
+	tp->rv = drbd_twopc_verdict(&tp->votes);
 	if (!more || !env->ping_timeout) {
-		twopc_initiator_decide(tp, env, rv, acts);
+		twopc_initiator_decide(tp, env, tp->rv, acts);
 		return;
 	}
-	tp->rv = rv;
 	tp->state = DRBD_TWOPC_DRAINING;
 	twopc_add_timer(acts, DRBD_TWOPC_TIMER_MAIN, env->ping_timeout * 100);
-}
-
-static void twopc_initiator_evaluate(struct drbd_twopc *tp,
-				     const struct drbd_twopc_env *env,
-				     struct drbd_twopc_actions *acts)
-{
-	if (drbd_twopc_ready(&tp->votes))
-		twopc_initiator_conclude(tp, env,
-					 drbd_twopc_verdict(&tp->votes), acts);
 }
 
 /* Abort in favor of another transaction, unless already decided. */
@@ -455,30 +441,6 @@ static void twopc_initiator_lost(struct drbd_twopc *tp,
 	default:
 		break;
 	}
-}
-
-static void twopc_initiator_expired(struct drbd_twopc *tp,
-				    const struct drbd_twopc_env *env,
-				    struct drbd_twopc_actions *acts)
-{
-	if (tp->state == DRBD_TWOPC_PREPARING)
-		twopc_initiator_decide(tp, env, DRBD_SS_TIMEOUT, acts);
-	else if (tp->state == DRBD_TWOPC_DRAINING)
-		twopc_initiator_decide(tp, env, tp->rv, acts);
-}
-
-static void twopc_initiator_applied(struct drbd_twopc *tp,
-				    const struct drbd_twopc_env *env,
-				    enum drbd_rv rv,
-				    struct drbd_twopc_actions *acts)
-{
-	if (!tp->verdict_first && rv < DRBD_SS_SUCCESS) {
-		twopc_abort(tp, env, rv, acts);
-		return;
-	}
-	if (!tp->verdict_first)
-		twopc_send_commit(tp, acts);
-	twopc_finish(tp, env, rv, acts);
 }
 
 static void twopc_fail_early(struct drbd_twopc_actions *acts, enum drbd_rv rv)
@@ -597,7 +559,7 @@ static void twopc_84_send_request(struct drbd_twopc *tp,
 	tp->votes.asked = drbd_node_mask(peer);
 	action = twopc_add_action(acts, DRBD_TWOPC_SEND_84);
 	action->node = peer;
-	twopc_add_msg(acts, action, &tp->msg);
+	action->msg = tp->msg;
 }
 
 /*
@@ -611,19 +573,16 @@ void drbd_twopc_84_replied(struct drbd_twopc *tp,
 	u64 node = drbd_node_mask(from);
 
 	acts->n = 0;
-	acts->nmsgs = 0;
 	if (tp->state != DRBD_TWOPC_PREPARING_84 || !(tp->votes.asked & node))
 		return;
 	tp->gone = node;
 	if (rv >= DRBD_SS_SUCCESS) {
 		twopc_initiator_apply(tp, env, tp->reply.reachable_nodes, acts);
 	} else if (rv == DRBD_SS_CONCURRENT_ST_CHG) {
-		twopc_initiator_decide(tp, env, DRBD_SS_CONCURRENT_ST_CHG,
-				       acts);
+		twopc_abort(tp, env, rv, acts);
 	} else {
 		tp->votes.no = node;
-		twopc_initiator_decide(tp, env, DRBD_SS_CW_FAILED_BY_PEER,
-				       acts);
+		twopc_abort(tp, env, DRBD_SS_CW_FAILED_BY_PEER, acts);
 	}
 }
 
@@ -642,7 +601,6 @@ void drbd_twopc_start(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 	u64 old = env->connected & env->peers_84;
 
 	acts->n = 0;
-	acts->nmsgs = 0;
 	if (rv != DRBD_SS_SUCCESS) {
 		twopc_fail_early(acts, rv);
 	} else if (old && req->resize) {
@@ -670,7 +628,6 @@ void drbd_twopc_size_done(struct drbd_twopc *tp,
 			  u64 size, struct drbd_twopc_actions *acts)
 {
 	acts->n = 0;
-	acts->nmsgs = 0;
 	if (tp->state != DRBD_TWOPC_SIZING)
 		return;
 	if (rv != DRBD_SS_SUCCESS) {
@@ -693,7 +650,6 @@ void drbd_twopc_interrupt(struct drbd_twopc *tp,
 			  struct drbd_twopc_actions *acts)
 {
 	acts->n = 0;
-	acts->nmsgs = 0;
 	if (tp->state == DRBD_TWOPC_PREPARING ||
 	    tp->state == DRBD_TWOPC_DRAINING)
 		twopc_initiator_decide(tp, env, DRBD_SS_INTERRUPTED, acts);
@@ -755,16 +711,6 @@ static void twopc_participant_evaluate(struct drbd_twopc *tp,
 		return;
 	cmd = drbd_twopc_reply_cmd(drbd_twopc_verdict(&tp->votes));
 	twopc_reply_to_parents(tp, cmd, acts);
-}
-
-/* The handshake may have shown that this Primary's data is stale. */
-static void twopc_participant_handshake(struct drbd_twopc *tp,
-					const struct drbd_twopc_env *env,
-					struct drbd_twopc_actions *acts)
-{
-	if (!env->data_access)
-		tp->own_weak = 0;
-	twopc_participant_evaluate(tp, acts);
 }
 
 static void twopc_stop_reader_timer(struct drbd_twopc *tp,
@@ -838,14 +784,10 @@ static void twopc_init_reply(struct drbd_twopc *tp,
 			     const struct drbd_twopc_local *local)
 {
 	u64 me = drbd_node_mask(tp->me);
-	u64 initiator = drbd_node_mask(tp->msg.initiator);
 	struct drbd_twopc_reply *reply = &tp->reply;
 
-	reply->reachable_nodes = env->connected | me;
-	if (drbd_twopc_is_connect(&tp->msg))
-		reply->reachable_nodes |= initiator;
-	else if (drbd_twopc_is_disconnect(&tp->msg))
-		reply->reachable_nodes &= ~initiator;
+	reply->reachable_nodes =
+		twopc_neighbors(tp, env, tp->msg.initiator) | me;
 	if (tp->msg.resize) {
 		reply->primary_nodes = local->diskful_primary ? me : 0;
 		reply->max_size = local->max_size;
@@ -903,7 +845,6 @@ void drbd_twopc_check_done(struct drbd_twopc *tp,
 		(local->rv == DRBD_SS_NO_UP_TO_DATE_DISK && !env->primary);
 
 	acts->n = 0;
-	acts->nmsgs = 0;
 	if (tp->state != DRBD_TWOPC_CHECKING || tp->msg.tid != tid)
 		return;
 	if (!reader || !env->auto_promote_timeout) {
@@ -944,7 +885,7 @@ static void twopc_join(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 		twopc_add_node(acts, DRBD_TWOPC_HS_RESET, msg->initiator);
 	}
 	action = twopc_add_action(acts, DRBD_TWOPC_CHECK);
-	twopc_add_msg(acts, action, &tp->msg);
+	action->msg = tp->msg;
 	action->scope = tp->scope;
 }
 
@@ -1056,20 +997,6 @@ static void twopc_forward_commit(struct drbd_twopc *tp,
 	twopc_add_send(acts, nodes, &tp->end);
 }
 
-static u64 twopc_participant_neighbors(const struct drbd_twopc *tp,
-				       const struct drbd_twopc_env *env)
-{
-	u64 initiator = drbd_node_mask(tp->msg.initiator);
-
-	if (tp->scope == DRBD_TWOPC_CONNECTION &&
-	    drbd_twopc_is_connect(&tp->msg))
-		return env->connected | initiator;
-	if (tp->scope == DRBD_TWOPC_CONNECTION &&
-	    drbd_twopc_is_disconnect(&tp->msg))
-		return env->connected & ~initiator;
-	return env->connected;
-}
-
 /* Can @nodes include both voters and tiebreakers? */
 static bool twopc_may_break_tie(const struct drbd_twopc_env *env, u64 nodes)
 {
@@ -1114,8 +1041,8 @@ static void twopc_prepare_apply(const struct drbd_twopc *tp,
 	bool incapable = end->flags & DRBD_TWOPC_PRI_INCAPABLE;
 	bool believe = end->flags & DRBD_TWOPC_HAS_REACHABLE &&
 		       (env->quorate || env->peer_quorate);
-	u64 near = twopc_participant_neighbors(tp, env) |
-		   drbd_node_mask(tp->me);
+	u64 near = far ? env->connected :
+			 twopc_neighbors(tp, env, msg->initiator);
 	const u64 *reachable = believe ? &end->reachable_nodes : NULL;
 	u64 initiator = drbd_node_mask(msg->initiator);
 	u64 joining = 0;
@@ -1145,7 +1072,7 @@ static void twopc_prepare_apply(const struct drbd_twopc *tp,
 	 * empty transaction that follows decides. Two Primaries that have lost
 	 * each other must not both give way: the first one to commit wins.
 	 */
-	primaries = twopc_far_primaries(end, near);
+	primaries = twopc_far_primaries(end, near | drbd_node_mask(tp->me));
 	if (env->primary ? !drbd_twopc_is_connect(msg) : env->empty_pending)
 		primaries &= initiator;
 	apply->outdate = primaries;
@@ -1160,8 +1087,7 @@ static void twopc_participant_commit(struct drbd_twopc *tp,
 {
 	u64 initiator = drbd_node_mask(msg->initiator);
 
-	if (drbd_twopc_match_end(drbd_twopc_active(tp), msg) !=
-	    DRBD_TWOPC_END_EXECUTE)
+	if (!twopc_is_active(tp, msg->initiator, msg->tid))
 		return;
 	/* A COMMIT is only valid if this node agreed. */
 	if (tp->state != DRBD_TWOPC_REPLIED || tp->answer != DRBD_TWOPC_YES)
@@ -1179,17 +1105,7 @@ static void twopc_participant_commit(struct drbd_twopc *tp,
 	/* Applying a new size is slow; don't make the others wait. */
 	if (tp->msg.resize)
 		twopc_forward_commit(tp, env, acts);
-	twopc_add_msg(acts, twopc_add_action(acts, DRBD_TWOPC_APPLY), &tp->msg);
-}
-
-static void twopc_participant_applied(struct drbd_twopc *tp,
-				      const struct drbd_twopc_env *env,
-				      struct drbd_twopc_actions *acts)
-{
-	if (!tp->msg.resize)
-		twopc_forward_commit(tp, env, acts);
-	twopc_record_done(tp, &tp->msg, DRBD_TWOPC_YES);
-	twopc_end(tp, acts);
+	twopc_add_action(acts, DRBD_TWOPC_APPLY)->msg = tp->msg;
 }
 
 static void twopc_lost_parent(struct drbd_twopc *tp,
@@ -1201,23 +1117,26 @@ static void twopc_lost_parent(struct drbd_twopc *tp,
 		twopc_abort_orphaned(tp, env, drbd_node_mask(peer), acts);
 }
 
+/*
+ * An unmatched ABORT is still forwarded: nodes beyond this one may have been
+ * prepared although this node does not, or no longer, take part.
+ */
 static void twopc_participant_abort(struct drbd_twopc *tp,
 				    const struct drbd_twopc_env *env, int from,
 				    const struct drbd_twopc_msg *msg,
 				    struct drbd_twopc_actions *acts)
 {
-	enum drbd_twopc_end what =
-		drbd_twopc_match_end(drbd_twopc_active(tp), msg);
+	bool active = twopc_is_active(tp, msg->initiator, msg->tid);
 	struct drbd_twopc_msg end = *msg;
 	u64 asked = 0;
 
 	if (msg->initiator == tp->me) {
 		/* A participant dropped this node's transaction. */
-		if (what == DRBD_TWOPC_END_EXECUTE)
+		if (active)
 			twopc_initiator_yield(tp, env, acts);
 		return;
 	}
-	if (what == DRBD_TWOPC_END_EXECUTE) {
+	if (active) {
 		if (tp->state == DRBD_TWOPC_EXECUTING)
 			return;
 		if (msg->nodes_to_reach & drbd_node_mask(msg->initiator)) {
@@ -1234,7 +1153,7 @@ static void twopc_participant_abort(struct drbd_twopc *tp,
 		       twopc_forward_targets(&end, tp->me, from, asked,
 					     env->connected),
 		       &end);
-	if (what == DRBD_TWOPC_END_EXECUTE)
+	if (active)
 		twopc_end_aborted(tp, acts);
 }
 
@@ -1276,59 +1195,22 @@ static void twopc_participant_expired(struct drbd_twopc *tp,
 
 /* Events that are dispatched to the initiator or to the participant */
 
-static void twopc_bad_packet(struct drbd_twopc_actions *acts, const char *field,
-			     s64 value)
+/*
+ * The name of the field that makes a received request invalid, or NULL.
+ * drbd_wire_decode() has checked the range of each field.
+ */
+const char *drbd_twopc_bad_field(int me, const struct drbd_twopc_msg *msg)
 {
-	struct drbd_twopc_action *action =
-		twopc_add_action(acts, DRBD_TWOPC_BAD_PACKET);
-
-	action->field = field;
-	action->value = value;
-}
-
-static bool is_valid_node_id(int id)
-{
-	return id >= 0 && id < DRBD_NODES;
-}
-
-static bool twopc_check_request(const struct drbd_twopc *tp,
-				const struct drbd_twopc_msg *msg,
-				struct drbd_twopc_actions *acts)
-{
-	bool connection = drbd_twopc_is_connect(msg) ||
-			  drbd_twopc_is_disconnect(msg);
-
-	if (msg->initiator == tp->me && msg->cmd != DRBD_TWOPC_ABORT)
-		twopc_bad_packet(acts, "initiator", msg->initiator);
-	else if (msg->target != DRBD_NO_NODE &&
-		 (!is_valid_node_id(msg->target) ||
-		  msg->target == msg->initiator))
-		twopc_bad_packet(acts, "target", msg->target);
-	else if (msg->cmd == DRBD_TWOPC_PREPARE && connection &&
-		 msg->target == DRBD_NO_NODE)
-		twopc_bad_packet(acts, "target", msg->target);
-	else if (msg->cmd == DRBD_TWOPC_PREPARE && msg->resize &&
-		 msg->volume == DRBD_NO_VOLUME)
-		twopc_bad_packet(acts, "volume", msg->volume);
-	else
-		return true;
-	return false;
-}
-
-static bool twopc_check_packet(const struct drbd_twopc *tp,
-			       const struct drbd_twopc_msg *msg,
-			       struct drbd_twopc_actions *acts)
-{
-	if (!msg->tid)
-		twopc_bad_packet(acts, "tid", msg->tid);
-	else if (!is_valid_node_id(msg->initiator))
-		twopc_bad_packet(acts, "initiator", msg->initiator);
-	else if (msg->volume < DRBD_NO_VOLUME || msg->volume > DRBD_MAX_VOLUME)
-		twopc_bad_packet(acts, "volume", msg->volume);
-	else
-		return msg->cmd >= DRBD_TWOPC_YES ||
-		       twopc_check_request(tp, msg, acts);
-	return false;
+	if (msg->initiator == me && msg->cmd != DRBD_TWOPC_ABORT)
+		return "initiator";
+	if (msg->target == msg->initiator)
+		return "target";
+	if (msg->cmd != DRBD_TWOPC_PREPARE)
+		return NULL;
+	if (msg->target == DRBD_NO_NODE &&
+	    (drbd_twopc_is_connect(msg) || drbd_twopc_is_disconnect(msg)))
+		return "target";
+	return msg->resize && msg->volume == DRBD_NO_VOLUME ? "volume" : NULL;
 }
 
 static void twopc_got_reply(struct drbd_twopc *tp,
@@ -1339,7 +1221,7 @@ static void twopc_got_reply(struct drbd_twopc *tp,
 	if (tp->state != DRBD_TWOPC_PREPARING &&
 	    tp->state != DRBD_TWOPC_COLLECTING)
 		return;
-	if (msg->initiator != tp->msg.initiator || msg->tid != tp->msg.tid)
+	if (!twopc_is_active(tp, msg->initiator, msg->tid))
 		return;
 	if (!drbd_twopc_count_reply(&tp->votes, from, msg->cmd))
 		return;
@@ -1359,15 +1241,12 @@ static void twopc_got_reply(struct drbd_twopc *tp,
 		twopc_participant_evaluate(tp, acts);
 }
 
-/* Handle a received packet. @waited: it was deferred before. */
+/* Handle a valid packet. @waited: it was deferred before. */
 void drbd_twopc_packet(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 		       int from, const struct drbd_twopc_msg *msg, bool waited,
 		       struct drbd_twopc_actions *acts)
 {
 	acts->n = 0;
-	acts->nmsgs = 0;
-	if (!twopc_check_packet(tp, msg, acts))
-		return;
 	switch (msg->cmd) {
 	case DRBD_TWOPC_PREPARE:
 		twopc_participant_prepare(tp, env, from, msg, waited, acts);
@@ -1393,7 +1272,6 @@ void drbd_twopc_send_failed(struct drbd_twopc *tp,
 			    struct drbd_twopc_actions *acts)
 {
 	acts->n = 0;
-	acts->nmsgs = 0;
 	if (tp->state != DRBD_TWOPC_PREPARING &&
 	    tp->state != DRBD_TWOPC_COLLECTING)
 		return;
@@ -1414,19 +1292,22 @@ void drbd_twopc_handshake_progress(struct drbd_twopc *tp,
 				   struct drbd_twopc_actions *acts)
 {
 	acts->n = 0;
-	acts->nmsgs = 0;
 	if (!drbd_twopc_connects(tp, peer))
 		return;
 	tp->votes.hs_complete = hs->complete;
 	tp->votes.hs_retry = hs->retry;
 	tp->votes.hs_disconnect = hs->disconnect;
 	tp->votes.hs_sizes_differ = hs->sizes_differ;
-	if (tp->state == DRBD_TWOPC_PREPARING)
+	if (tp->state == DRBD_TWOPC_PREPARING) {
 		twopc_initiator_evaluate(tp, env, acts);
-	else if (tp->state == DRBD_TWOPC_DRAINING && hs->complete)
+	} else if (tp->state == DRBD_TWOPC_DRAINING && hs->complete) {
 		twopc_initiator_decide(tp, env, tp->rv, acts);
-	else if (tp->state == DRBD_TWOPC_COLLECTING)
-		twopc_participant_handshake(tp, env, acts);
+	} else if (tp->state == DRBD_TWOPC_COLLECTING) {
+		/* It may have shown that this Primary's data is stale. */
+		if (!env->data_access)
+			tp->own_weak = 0;
+		twopc_participant_evaluate(tp, acts);
+	}
 }
 
 /*
@@ -1438,11 +1319,21 @@ void drbd_twopc_applied(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 			enum drbd_rv rv, struct drbd_twopc_actions *acts)
 {
 	acts->n = 0;
-	acts->nmsgs = 0;
-	if (tp->state == DRBD_TWOPC_APPLYING)
-		twopc_initiator_applied(tp, env, rv, acts);
-	else if (tp->state == DRBD_TWOPC_EXECUTING)
-		twopc_participant_applied(tp, env, acts);
+	if (tp->state == DRBD_TWOPC_EXECUTING) {
+		if (!tp->msg.resize)
+			twopc_forward_commit(tp, env, acts);
+		twopc_record_done(tp, &tp->msg, DRBD_TWOPC_YES);
+		twopc_end(tp, acts);
+	} else if (tp->state != DRBD_TWOPC_APPLYING) {
+		return;
+	} else if (tp->verdict_first) {
+		twopc_finish(tp, env, rv, acts);
+	} else if (rv < DRBD_SS_SUCCESS) {
+		twopc_abort(tp, env, rv, acts);
+	} else {
+		twopc_send_commit(tp, acts);
+		twopc_finish(tp, env, rv, acts);
+	}
 }
 
 /* The connection to @peer was lost; @env already reflects that. */
@@ -1450,7 +1341,6 @@ void drbd_twopc_lost(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 		     int peer, struct drbd_twopc_actions *acts)
 {
 	acts->n = 0;
-	acts->nmsgs = 0;
 	if (twopc_initiates(tp))
 		twopc_initiator_lost(tp, env, peer, acts);
 	else
@@ -1463,11 +1353,12 @@ void drbd_twopc_expired(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 			struct drbd_twopc_actions *acts)
 {
 	acts->n = 0;
-	acts->nmsgs = 0;
 	if (tp->state == DRBD_TWOPC_IDLE || tp->msg.tid != tid)
 		return;
-	if (twopc_initiates(tp))
-		twopc_initiator_expired(tp, env, acts);
-	else
+	if (!twopc_initiates(tp))
 		twopc_participant_expired(tp, env, timer, acts);
+	else if (tp->state == DRBD_TWOPC_PREPARING)
+		twopc_initiator_decide(tp, env, DRBD_SS_TIMEOUT, acts);
+	else if (tp->state == DRBD_TWOPC_DRAINING)
+		twopc_initiator_decide(tp, env, tp->rv, acts);
 }

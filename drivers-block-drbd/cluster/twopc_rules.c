@@ -42,19 +42,6 @@ enum drbd_twopc_order drbd_twopc_arbitrate(int me, struct drbd_twopc_id active,
 }
 
 /*
- * An unmatched ABORT is still forwarded: nodes beyond this one may have been
- * prepared although this node does not, or no longer, take part.
- */
-enum drbd_twopc_end drbd_twopc_match_end(struct drbd_twopc_id active,
-					 const struct drbd_twopc_msg *end)
-{
-	if (active.initiator == end->initiator && active.tid == end->tid)
-		return DRBD_TWOPC_END_EXECUTE;
-	return end->cmd == DRBD_TWOPC_ABORT ? DRBD_TWOPC_END_FORWARD :
-					      DRBD_TWOPC_END_IGNORE;
-}
-
-/*
  * A volume that does not exist here must not block the nodes that have it. A
  * resize affects every node that has the volume.
  */
@@ -101,7 +88,7 @@ bool drbd_twopc_commit_sent_first(const struct drbd_twopc_msg *msg)
 	}
 	if (drbd_twopc_role_value(msg) != DRBD_ROLE_UNKNOWN)
 		return drbd_twopc_role_value(msg) == DRBD_ROLE_SECONDARY;
-	return msg->mask & DRBD_TWOPC_DISK_MASK;
+	return msg->mask & DRBD_STATE_DISK;
 }
 
 /* May these nodes be Primary together? Checked on promote and connect. */
@@ -314,42 +301,4 @@ void drbd_twopc_merge(struct drbd_twopc_reply *sum,
 	sum->primary_nodes |= yes->primary_nodes & DRBD_TWOPC_REAL_NODES;
 	sum->weak_nodes |= yes->weak_nodes;
 	sum->max_size = min(sum->max_size, yes->size);
-}
-
-/* First protocol version with volumes and P_CONN_ST_CHG_REQ */
-#define PROTO_VOLUMES		100
-/* First protocol version with two-phase commit */
-#define PROTO_TWOPC		110
-
-/* True for P_CONN_ST_CHG_REQ, false for P_STATE_CHG_REQ */
-bool drbd_twopc_84_is_conn_request(int protocol, s32 volume)
-{
-	return protocol >= PROTO_VOLUMES && volume == DRBD_NO_VOLUME;
-}
-
-struct drbd_twopc_84_next
-drbd_twopc_84_received(const struct drbd_twopc *tp,
-		       const struct drbd_twopc_84_request *req)
-{
-	struct drbd_twopc_84_next next = { .step = DRBD_TWOPC_84_BAD };
-
-	if (req->protocol >= PROTO_TWOPC)
-		return next;
-	if (!req->connection && !req->known_volume) {
-		/* The peer removed a volume that does not exist here. */
-		if (req->mask == DRBD_TWOPC_CONN_MASK &&
-		    req->value == DRBD_R_OFF << DRBD_TWOPC_CONN_SHIFT) {
-			next.step = DRBD_TWOPC_84_REPLY;
-			next.rv = DRBD_SS_NOTHING_TO_DO;
-		}
-		return next;
-	}
-	if (tp->state != DRBD_TWOPC_IDLE) {
-		next.step = DRBD_TWOPC_84_REPLY;
-		next.rv = DRBD_SS_CONCURRENT_ST_CHG;
-		return next;
-	}
-	next.step = DRBD_TWOPC_84_CHECK;
-	next.ign_outd = req->connection;
-	return next;
 }

@@ -3,9 +3,9 @@
 #ifndef DRBD_TWOPC_RULES_H
 #define DRBD_TWOPC_RULES_H
 
-#include <linux/bits.h>
+#include <linux/bitfield.h>
 
-#include "../proto/names.h"
+#include "../proto/packets.h"
 #include "../state/cluster_types.h"
 
 /* nodes_to_reach of an ABORT from a node that lost its last parent */
@@ -17,21 +17,12 @@
 /* Size limit of a diskless node, in sectors */
 #define DRBD_TWOPC_SIZE_UNLIMITED	BIT_ULL(41)
 
-/* Fields of the state word in mask and value */
-#define DRBD_TWOPC_ROLE_SHIFT		0
-#define DRBD_TWOPC_ROLE_MASK		(3U << DRBD_TWOPC_ROLE_SHIFT)
-#define DRBD_TWOPC_CONN_SHIFT		4
-#define DRBD_TWOPC_CONN_MASK		(31U << DRBD_TWOPC_CONN_SHIFT)
-#define DRBD_TWOPC_DISK_SHIFT		9
-#define DRBD_TWOPC_DISK_MASK		(15U << DRBD_TWOPC_DISK_SHIFT)
-
 /* The requested connection or replication state, or -1 if unchanged */
 static inline int drbd_twopc_conn_value(const struct drbd_twopc_msg *msg)
 {
-	if (msg->resize ||
-	    (msg->mask & DRBD_TWOPC_CONN_MASK) != DRBD_TWOPC_CONN_MASK)
+	if (msg->resize || (msg->mask & DRBD_STATE_CONN) != DRBD_STATE_CONN)
 		return -1;
-	return (msg->value & DRBD_TWOPC_CONN_MASK) >> DRBD_TWOPC_CONN_SHIFT;
+	return FIELD_GET(DRBD_STATE_CONN, msg->value);
 }
 
 /*
@@ -41,10 +32,10 @@ static inline int drbd_twopc_conn_value(const struct drbd_twopc_msg *msg)
 static inline enum drbd_node_role
 drbd_twopc_role_value(const struct drbd_twopc_msg *msg)
 {
-	if (msg->resize || msg->mask & DRBD_TWOPC_CONN_MASK ||
-	    (msg->mask & DRBD_TWOPC_ROLE_MASK) != DRBD_TWOPC_ROLE_MASK)
+	if (msg->resize || msg->mask & DRBD_STATE_CONN ||
+	    (msg->mask & DRBD_STATE_ROLE) != DRBD_STATE_ROLE)
 		return DRBD_ROLE_UNKNOWN;
-	return (msg->value & DRBD_TWOPC_ROLE_MASK) >> DRBD_TWOPC_ROLE_SHIFT;
+	return FIELD_GET(DRBD_STATE_ROLE, msg->value);
 }
 
 /* For a volume, the same value (Off) means its removal. */
@@ -73,13 +64,6 @@ enum drbd_twopc_order {
 	DRBD_TWOPC_ORDER_YIELD,		/* abort ours, then accept */
 	DRBD_TWOPC_ORDER_WAIT,		/* the active one is about to end */
 	DRBD_TWOPC_ORDER_BUSY,		/* reply RETRY */
-};
-
-/* What to do with a COMMIT or ABORT */
-enum drbd_twopc_end {
-	DRBD_TWOPC_END_EXECUTE,	/* and forward */
-	DRBD_TWOPC_END_FORWARD,
-	DRBD_TWOPC_END_IGNORE,
 };
 
 /* The initiator's view of the Primaries after the change */
@@ -128,8 +112,6 @@ enum drbd_twopc_resync {
 enum drbd_twopc_order drbd_twopc_arbitrate(int me, struct drbd_twopc_id active,
 					   u64 parents,
 					   struct drbd_twopc_id new, int from);
-enum drbd_twopc_end drbd_twopc_match_end(struct drbd_twopc_id active,
-					 const struct drbd_twopc_msg *end);
 enum drbd_twopc_scope drbd_twopc_scope(int me, const struct drbd_twopc_msg *msg,
 				       u64 connected, u64 connecting,
 				       bool known_volume);
@@ -220,6 +202,7 @@ bool drbd_twopc_connects(const struct drbd_twopc *tp, int peer);
 void drbd_twopc_start(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 		      struct drbd_twopc_request *req, enum drbd_rv rv, u32 tid,
 		      struct drbd_twopc_actions *acts);
+const char *drbd_twopc_bad_field(int me, const struct drbd_twopc_msg *msg);
 void drbd_twopc_packet(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 		       int from, const struct drbd_twopc_msg *msg, bool waited,
 		       struct drbd_twopc_actions *acts);
@@ -247,35 +230,8 @@ void drbd_twopc_expired(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 void drbd_twopc_interrupt(struct drbd_twopc *tp,
 			  const struct drbd_twopc_env *env,
 			  struct drbd_twopc_actions *acts);
-
-/* How to handle a request of an 8.4 peer */
-enum drbd_twopc_84_step {
-	DRBD_TWOPC_84_REPLY,	/* change nothing */
-	DRBD_TWOPC_84_CHECK,	/* validate, reply, and only then apply */
-	DRBD_TWOPC_84_BAD,	/* protocol error */
-};
-
-/* P_STATE_CHG_REQ or P_CONN_ST_CHG_REQ of a peer */
-struct drbd_twopc_84_request {
-	int protocol;
-	bool connection;	/* it is P_CONN_ST_CHG_REQ */
-	bool known_volume;
-	u32 mask;		/* of the state word, in the peer's view */
-	u32 value;
-};
-
-struct drbd_twopc_84_next {
-	enum drbd_twopc_84_step step;
-	enum drbd_rv rv;	/* for DRBD_TWOPC_84_REPLY */
-	bool ign_outd;	/* leave disks alone that are worse than Outdated */
-};
-
-bool drbd_twopc_84_is_conn_request(int protocol, s32 volume);
 void drbd_twopc_84_replied(struct drbd_twopc *tp,
 			   const struct drbd_twopc_env *env, int from,
 			   enum drbd_rv rv, struct drbd_twopc_actions *acts);
-struct drbd_twopc_84_next
-drbd_twopc_84_received(const struct drbd_twopc *tp,
-		       const struct drbd_twopc_84_request *req);
 
 #endif

@@ -17,7 +17,6 @@
 #include "../net/crypto.h"
 #include "../net/receive.h"
 #include "../net/send.h"
-#include "../proto/packet_table.h"
 #include "../state/log.h"
 #include "peer_request.h"
 #include "request.h"

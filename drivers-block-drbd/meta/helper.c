@@ -13,7 +13,6 @@
 #include <linux/workqueue.h>
 
 #include "../state/log.h"
-#include "../transport/transport.h"
 #include "helper.h"
 #include "metadata.h"
 

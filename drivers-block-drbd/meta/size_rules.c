@@ -20,7 +20,6 @@
 #include <linux/minmax.h>
 #include <linux/string.h>
 
-#include "../proto/packet_table.h"
 #include "../state/flag_rules.h"
 #include "size_rules.h"
 #include "uuid_rules.h"
@@ -190,8 +189,8 @@ void drbd_size_receive(const struct drbd_size_remote *remote,
 	result->verdict = DRBD_SIZE_APPLY;
 	result->size = local->current_size;
 	result->user_size = local->user_size;
-	if (drbd_wire_sizes_bogus(remote->d_size, remote->u_size,
-				  remote->c_size))
+	if ((remote->d_size && remote->c_size > remote->d_size) ||
+	    (remote->u_size && remote->c_size > remote->u_size))
 		result->verdict = DRBD_SIZE_BOGUS;
 	else if (local->own_max)
 		size_receive_diskful(remote, local, result);

@@ -28,9 +28,7 @@
 
 static u64 uuid_with_primary_bit(u64 uuid, enum drbd_node_role role)
 {
-	if (drbd_uuid_unset(uuid))
-		return uuid & ~DRBD_UUID_PRIMARY;
-	if (role == DRBD_ROLE_PRIMARY)
+	if (role == DRBD_ROLE_PRIMARY && !drbd_uuid_unset(uuid))
 		return uuid | DRBD_UUID_PRIMARY;
 	return uuid & ~DRBD_UUID_PRIMARY;
 }
@@ -1174,9 +1172,7 @@ void drbd_uuid_build_packet(const struct drbd_uuids *ids,
 	out->dirty_bits = dirty_bits;
 	if (stable)
 		flags |= DRBD_UUID_FLAG_STABLE;
-	out->node_mask = 0;
-	if (!stable)
-		out->node_mask = drbd_uuid_authoritative(env);
+	out->node_mask = stable ? 0 : drbd_uuid_authoritative(env);
 	/* Weak nodes are sent on connect and with a new generation. */
 	if ((env->role == DRBD_ROLE_PRIMARY &&
 	     !drbd_uuid_connected(&env->peer[to])) ||

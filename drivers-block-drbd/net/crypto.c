@@ -14,8 +14,6 @@
 #include <linux/random.h>
 
 #include "../meta/faults.h"
-#include "../proto/packet_table.h"
-#include "../state/connection.h"
 #include "../state/log.h"
 #include "crypto.h"
 #include "payload.h"
@@ -48,10 +46,64 @@ static struct crypto_shash *drbd_alg_alloc(struct drbd_connection *conn,
 	return ERR_PTR(drbd_alg_error(conn, name, tfm));
 }
 
-/* Returns 1 if authentication is configured, 0 if not, or a negative errno. */
-int drbd_auth_begin(struct drbd_auth *auth, struct drbd_connection *conn)
+static int drbd_auth_compute_response(struct drbd_connection *conn,
+				      struct crypto_shash *tfm,
+				      const u8 *challenge, int node_id, u8 *out)
+{
+	SHASH_DESC_ON_STACK(desc, tfm);
+	__be32 id = cpu_to_be32(node_id);
+	unsigned int id_len = drbd_conn_is_84(conn) ? 0 : sizeof(id);
+	int err;
+
+	desc->tfm = tfm;
+	err = crypto_shash_init(desc) ?:
+	      crypto_shash_update(desc, challenge, DRBD_WIRE_CHALLENGE_SIZE) ?:
+	      crypto_shash_update(desc, (u8 *)&id, id_len) ?:
+	      crypto_shash_final(desc, out);
+	shash_desc_zero(desc);
+	return err;
+}
+
+/* drbd_wire_check_header() enforces the sizes of challenge and response. */
+static int drbd_auth_exchange(struct drbd_connection *conn,
+			      struct crypto_shash *tfm)
+{
+	unsigned int size = crypto_shash_digestsize(tfm);
+	u8 challenge[DRBD_WIRE_CHALLENGE_SIZE];
+	u8 response[DRBD_WIRE_MAX_DIGEST];
+	struct drbd_packet p;
+	int err;
+
+	if (size > sizeof(response))
+		return -ECONNREFUSED;
+	conn->link.auth_digest = size;
+	get_random_bytes(challenge, sizeof(challenge));
+	err = drbd_send_packet(conn, DRBD_P_AUTH_CHALLENGE, DRBD_NO_VOLUME,
+			       NULL, challenge, sizeof(challenge)) ?:
+	      drbd_receive_expected(conn, DRBD_P_AUTH_CHALLENGE, &p);
+	if (err)
+		return err;
+	/* Refuse to answer our own challenge. */
+	if (!crypto_memneq(p.tail, challenge, sizeof(challenge)))
+		return -EPROTO;
+	err = drbd_auth_compute_response(conn, tfm, p.tail, conn->res->node_id,
+					 response) ?:
+	      drbd_send_packet(conn, DRBD_P_AUTH_RESPONSE, DRBD_NO_VOLUME, NULL,
+			       response, size) ?:
+	      drbd_receive_expected(conn, DRBD_P_AUTH_RESPONSE, &p) ?:
+	      drbd_auth_compute_response(conn, tfm, challenge, conn->node_id,
+					 response);
+	if (err || !crypto_memneq(p.tail, response, size))
+		return err;
+	drbd_err(conn, "authentication failed\n");
+	return -EPROTO;
+}
+
+/* Authenticate the peer, if that is configured. Runs in the receiver. */
+int drbd_authenticate(struct drbd_connection *conn)
 {
 	char name[CRYPTO_MAX_ALG_NAME];
+	struct crypto_shash *tfm;
 	bool wanted;
 	int err;
 
@@ -61,84 +113,16 @@ int drbd_auth_begin(struct drbd_auth *auth, struct drbd_connection *conn)
 	mutex_unlock(&conn->res->conf);
 	if (!wanted)
 		return 0;
-	auth->tfm = crypto_alloc_shash(name, 0, 0);
-	if (IS_ERR(auth->tfm))
-		return drbd_alg_error(conn, name, auth->tfm);
+	tfm = crypto_alloc_shash(name, 0, 0);
+	if (IS_ERR(tfm))
+		return drbd_alg_error(conn, name, tfm);
 	mutex_lock(&conn->res->conf);
-	err = crypto_shash_setkey(auth->tfm, conn->conf.shared_secret,
+	err = crypto_shash_setkey(tfm, conn->conf.shared_secret,
 				  strlen(conn->conf.shared_secret));
 	mutex_unlock(&conn->res->conf);
-	auth->size = crypto_shash_digestsize(auth->tfm);
-	if (!err && auth->size <= DRBD_WIRE_MAX_DIGEST)
-		return 1;
-	crypto_free_shash(auth->tfm);
-	return err ?: -ECONNREFUSED;
-}
-
-void drbd_auth_end(struct drbd_auth *auth)
-{
-	crypto_free_shash(auth->tfm);
-}
-
-int drbd_auth_send_challenge(struct drbd_auth *auth,
-			     struct drbd_connection *conn)
-{
-	const union drbd_wire_body none = {};
-
-	get_random_bytes(auth->challenge, sizeof(auth->challenge));
-	return drbd_send_packet(conn, DRBD_P_AUTH_CHALLENGE, DRBD_NO_VOLUME,
-				&none, auth->challenge,
-				sizeof(auth->challenge));
-}
-
-static int drbd_auth_compute_response(struct drbd_auth *auth,
-				      struct drbd_connection *conn,
-				      const u8 *challenge, unsigned int len,
-				      int node_id, u8 *out)
-{
-	SHASH_DESC_ON_STACK(desc, auth->tfm);
-	__be32 id = cpu_to_be32(node_id);
-	unsigned int id_len = drbd_conn_is_84(conn) ? 0 : sizeof(id);
-	int err;
-
-	desc->tfm = auth->tfm;
-	err = crypto_shash_init(desc) ?:
-	      crypto_shash_update(desc, challenge, len) ?:
-	      crypto_shash_update(desc, (u8 *)&id, id_len) ?:
-	      crypto_shash_final(desc, out);
-	shash_desc_zero(desc);
+	err = err ?: drbd_auth_exchange(conn, tfm);
+	crypto_free_shash(tfm);
 	return err;
-}
-
-int drbd_auth_respond(struct drbd_auth *auth, struct drbd_connection *conn,
-		      const u8 *challenge, unsigned int len)
-{
-	const union drbd_wire_body none = {};
-	u8 response[DRBD_WIRE_MAX_DIGEST];
-	int err;
-
-	/* Refuse to answer our own challenge. */
-	if (len == sizeof(auth->challenge) &&
-	    !crypto_memneq(challenge, auth->challenge, len))
-		return -EPROTO;
-	err = drbd_auth_compute_response(auth, conn, challenge, len,
-					 conn->res->node_id, response);
-	if (err)
-		return err;
-	return drbd_send_packet(conn, DRBD_P_AUTH_RESPONSE, DRBD_NO_VOLUME,
-				&none, response, auth->size);
-}
-
-bool drbd_auth_check(struct drbd_auth *auth, struct drbd_connection *conn,
-		     const u8 *response, unsigned int len)
-{
-	u8 expected[DRBD_WIRE_MAX_DIGEST];
-
-	return len == auth->size &&
-	       !drbd_auth_compute_response(auth, conn, auth->challenge,
-					   sizeof(auth->challenge),
-					   conn->node_id, expected) &&
-	       !crypto_memneq(response, expected, len);
 }
 
 /*
@@ -148,15 +132,14 @@ bool drbd_auth_check(struct drbd_auth *auth, struct drbd_connection *conn,
  * or modified while being sent. P_TRIM and P_ZEROES never have one.
  */
 
-/* Set up both directions. Called by the receiver before any data is sent. */
+/* Set up both directions, before any data is sent. */
 int drbd_integrity_begin(struct drbd_connection *conn)
 {
-	char name[DRBD_ALG_SIZE];
+	const char *name = conn->conf.integrity_alg;
 	struct crypto_shash *tfm;
 
-	mutex_lock(&conn->res->conf);
-	strscpy(name, conn->conf.integrity_alg);
-	mutex_unlock(&conn->res->conf);
+	lockdep_assert_held(&conn->res->conf);
+
 	tfm = drbd_alg_alloc(conn, name);
 	if (IS_ERR(tfm))
 		return PTR_ERR(tfm);

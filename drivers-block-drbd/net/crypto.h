@@ -16,21 +16,7 @@ struct drbd_cmd;
 struct drbd_connection;
 struct drbd_packet;
 
-/* Authentication state during connection setup */
-struct drbd_auth {
-	struct crypto_shash *tfm;	/* HMAC keyed with the shared secret */
-	unsigned int size;		/* response size in bytes */
-	u8 challenge[DRBD_WIRE_CHALLENGE_SIZE];
-};
-
-int drbd_auth_begin(struct drbd_auth *auth, struct drbd_connection *conn);
-void drbd_auth_end(struct drbd_auth *auth);
-int drbd_auth_send_challenge(struct drbd_auth *auth,
-			     struct drbd_connection *conn);
-int drbd_auth_respond(struct drbd_auth *auth, struct drbd_connection *conn,
-		      const u8 *challenge, unsigned int len);
-bool drbd_auth_check(struct drbd_auth *auth, struct drbd_connection *conn,
-		     const u8 *response, unsigned int len);
+int drbd_authenticate(struct drbd_connection *conn);
 
 int drbd_integrity_begin(struct drbd_connection *conn);
 int drbd_integrity_set_rx_alg(struct drbd_connection *conn, const char *name);

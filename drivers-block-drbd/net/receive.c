@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Receiving: framing, feature negotiation, authentication, dispatch, keep-alive
+ * Receiving: framing, feature negotiation, dispatch and keep-alive
  *
  * The data stream is read by the connection's receiver thread. The control
  * stream is parsed in the transport's callback, so its handlers must not sleep.
@@ -11,8 +11,6 @@
 #include <linux/unaligned.h>
 #include <linux/workqueue.h>
 
-#include "../proto/header.h"
-#include "../proto/packet_table.h"
 #include "../state/log.h"
 #include "crypto.h"
 #include "receive.h"
@@ -209,6 +207,19 @@ int drbd_receive_packet(struct drbd_connection *conn, struct drbd_packet *p)
 	return 0;
 }
 
+/* Receive a packet of the connection setup, which must be of type @number. */
+int drbd_receive_expected(struct drbd_connection *conn, u32 number,
+			  struct drbd_packet *p)
+{
+	int rv = drbd_receive_packet(conn, p);
+
+	if (rv || p->kind->number == number)
+		return rv;
+	drbd_err(conn, "expected %s, not %s\n", drbd_wire_packet(number)->name,
+		 p->kind->name);
+	return -EPROTO;
+}
+
 static bool drbd_has_other_connections(struct drbd_connection *conn)
 {
 	struct drbd_connection *other;
@@ -222,26 +233,15 @@ static bool drbd_has_other_connections(struct drbd_connection *conn)
 	return others;
 }
 
-static const char *drbd_wire_verdict_text(enum drbd_wire_verdict verdict)
-{
-	switch (verdict) {
-	case DRBD_WIRE_AGREED:
-		return "agreed";
-	case DRBD_WIRE_NO_COMMON_VERSION:
-		return "incompatible DRBD dialects";
-	case DRBD_WIRE_PEER_9_TOO_OLD:
-		return "the peer's DRBD 9 is too old";
-	case DRBD_WIRE_BROKEN_DAGTAG:
-		return "the peer's resync is not compatible";
-	case DRBD_WIRE_84_MULTI_PEER:
-		return "the peer can have only one connection, there are more here";
-	case DRBD_WIRE_WRONG_PEER_ID:
-		return "peer presented an unexpected node id";
-	case DRBD_WIRE_WRONG_OWN_ID:
-		return "peer expects a different local node id";
-	}
-	return "not agreed";
-}
+static const char *const refusal_texts[] = {
+	[DRBD_WIRE_NO_COMMON_VERSION] = "incompatible DRBD dialects",
+	[DRBD_WIRE_PEER_9_TOO_OLD] = "the peer's DRBD 9 is too old",
+	[DRBD_WIRE_BROKEN_DAGTAG] = "the peer's resync is not compatible",
+	[DRBD_WIRE_84_MULTI_PEER] =
+		"the peer can have only one connection, there are more here",
+	[DRBD_WIRE_WRONG_PEER_ID] = "peer presented an unexpected node id",
+	[DRBD_WIRE_WRONG_OWN_ID] = "peer expects a different local node id",
+};
 
 static unsigned int protocol_version_min = DRBD_PROTO_84_MIN;
 static unsigned int protocol_version_max = DRBD_PROTO_9_MAX;
@@ -312,17 +312,10 @@ static int drbd_negotiate_features(struct drbd_connection *conn)
 		.version = DRBD_WIRE_NO_VERSION,
 	};
 	rv = drbd_send_packet(conn, DRBD_P_CONNECTION_FEATURES, DRBD_NO_VOLUME,
-			      &body, NULL, 0);
+			      &body, NULL, 0) ?:
+	     drbd_receive_expected(conn, DRBD_P_CONNECTION_FEATURES, &p);
 	if (rv)
 		return rv;
-	rv = drbd_receive_packet(conn, &p);
-	if (rv)
-		return rv;
-	if (p.kind->number != DRBD_P_CONNECTION_FEATURES) {
-		drbd_err(conn, "expected P_CONNECTION_FEATURES, not %s\n",
-			 p.kind->name);
-		return -EPROTO;
-	}
 	verdict = drbd_wire_negotiate(&own, &p.body.offer,
 				      drbd_has_other_connections(conn),
 				      &agreed);
@@ -334,48 +327,10 @@ static int drbd_negotiate_features(struct drbd_connection *conn)
 		return 0;
 	}
 	drbd_err(conn, "%s (protocol %u to %u, node ids %u and %u)\n",
-		 drbd_wire_verdict_text(verdict), p.body.offer.version_min,
+		 refusal_texts[verdict], p.body.offer.version_min,
 		 p.body.offer.version_max, p.body.offer.sender_node_id,
 		 p.body.offer.receiver_node_id);
 	return drbd_wire_verdict_retries(verdict) ? -EAGAIN : -ECONNREFUSED;
-}
-
-static int drbd_authenticate(struct drbd_connection *conn)
-{
-	struct drbd_auth auth;
-	struct drbd_packet p;
-	int rv;
-
-	rv = drbd_auth_begin(&auth, conn);
-	if (rv <= 0)
-		return rv;
-	rv = drbd_auth_send_challenge(&auth, conn);
-	if (rv)
-		goto out;
-	conn->link.auth_digest = auth.size;
-	rv = drbd_receive_packet(conn, &p);
-	if (rv)
-		goto out;
-	if (p.kind->number != DRBD_P_AUTH_CHALLENGE) {
-		drbd_err(conn, "expected P_AUTH_CHALLENGE, not %s\n",
-			 p.kind->name);
-		rv = -EPROTO;
-		goto out;
-	}
-	rv = drbd_auth_respond(&auth, conn, p.tail, p.tail_len);
-	if (rv)
-		goto out;
-	rv = drbd_receive_packet(conn, &p);
-	if (rv)
-		goto out;
-	if (p.kind->number != DRBD_P_AUTH_RESPONSE ||
-	    !drbd_auth_check(&auth, conn, p.tail, p.tail_len)) {
-		drbd_err(conn, "authentication failed\n");
-		rv = -EPROTO;
-	}
-out:
-	drbd_auth_end(&auth);
-	return rv;
 }
 
 /*
@@ -386,16 +341,6 @@ static int drbd_unauthenticated_error(struct drbd_connection *conn, int err)
 {
 	if (err == -ECONNREFUSED && READ_ONCE(conn->conf.cram_hmac_alg[0]))
 		return -EPROTO;
-	return err;
-}
-
-static int drbd_conn_alloc_algs(struct drbd_connection *conn)
-{
-	int err;
-
-	mutex_lock(&conn->res->conf);
-	err = drbd_crypto_alloc(conn);
-	mutex_unlock(&conn->res->conf);
 	return err;
 }
 
@@ -430,8 +375,6 @@ int drbd_conn_negotiate(struct drbd_connection *conn)
 	drbd_transport_start(conn->transport);
 	rv = drbd_unauthenticated_error(conn, drbd_negotiate_features(conn));
 	rv = rv ?: drbd_authenticate(conn);
-	rv = rv ?: drbd_integrity_begin(conn);
-	rv = rv ?: drbd_conn_alloc_algs(conn);
 	if (rv)
 		return rv;
 	drbd_conn_publish_features(conn);
@@ -653,7 +596,6 @@ void drbd_ping_work(struct work_struct *work)
 		container_of(work, struct drbd_connection, ping_work);
 	unsigned long ticks =
 		msecs_to_jiffies(100 * READ_ONCE(conn->conf.ping_timeo));
-	const union drbd_wire_body body = {};
 
 	if (drbd_conn_cstate(conn) < DRBD_C_CONNECTING)
 		return;
@@ -666,7 +608,7 @@ void drbd_ping_work(struct work_struct *work)
 		smp_mb__before_atomic();
 		set_bit(DRBD_CONN_PING_SENT, &conn->flags);
 	}
-	drbd_send_packet(conn, DRBD_P_PING, DRBD_NO_VOLUME, &body, NULL, 0);
+	drbd_send_packet(conn, DRBD_P_PING, DRBD_NO_VOLUME, NULL, NULL, 0);
 }
 
 /* The peer is slow to answer a PREPARE; check that it is alive. */
@@ -682,10 +624,9 @@ void drbd_ping_ack_work(struct work_struct *work)
 {
 	struct drbd_connection *conn =
 		container_of(work, struct drbd_connection, pong_work);
-	const union drbd_wire_body body = {};
 
 	if (drbd_conn_cstate(conn) >= DRBD_C_CONNECTING)
-		drbd_send_packet(conn, DRBD_P_PING_ACK, DRBD_NO_VOLUME, &body,
+		drbd_send_packet(conn, DRBD_P_PING_ACK, DRBD_NO_VOLUME, NULL,
 				 NULL, 0);
 }
 

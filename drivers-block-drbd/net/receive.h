@@ -70,6 +70,8 @@ int drbd_recv_all(struct drbd_connection *conn, void *buf, size_t len);
 int drbd_recv_iter(struct drbd_connection *conn, struct iov_iter *to);
 int drbd_recv_discard(struct drbd_connection *conn, size_t len);
 int drbd_receive_packet(struct drbd_connection *conn, struct drbd_packet *p);
+int drbd_receive_expected(struct drbd_connection *conn, u32 number,
+			  struct drbd_packet *p);
 int drbd_dispatch_data_packet(struct drbd_connection *conn,
 			      struct drbd_peer_device *pd,
 			      struct drbd_packet *p);

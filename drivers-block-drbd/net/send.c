@@ -102,8 +102,8 @@ static int __drbd_send_packet(struct drbd_connection *conn, u32 number,
 }
 
 /*
- * Send a packet with fixed part @body and variable part @tail on the stream
- * that its type uses. Returns -EOPNOTSUPP if the peer does not support it.
+ * Send a packet with fixed part @body and variable part @tail, each NULL if it
+ * has none. Returns -EOPNOTSUPP if the peer does not support it.
  */
 int drbd_send_packet(struct drbd_connection *conn, u32 number, int volume,
 		     const union drbd_wire_body *body, const void *tail,
@@ -186,7 +186,7 @@ int drbd_send_twopc(struct drbd_connection *conn,
 	return drbd_send_packet(conn, number, msg->volume, &body, NULL, 0);
 }
 
-/* Decode a two-phase commit packet. @resize: it belongs to a resize. */
+/* Decode a two-phase commit packet. @resize: it commits or aborts a resize. */
 void drbd_twopc_from_wire(u32 number, int volume, bool resize,
 			  const union drbd_wire_body *body,
 			  struct drbd_twopc_msg *msg)
@@ -208,10 +208,7 @@ void drbd_twopc_from_wire(u32 number, int volume, bool resize,
 		msg->target = DRBD_NO_NODE;
 		msg->reachable_nodes = reply->reachable_nodes;
 		msg->primary_nodes = reply->primary_nodes;
-		if (resize)
-			msg->size = reply->weak_nodes;
-		else
-			msg->weak_nodes = reply->weak_nodes;
+		msg->weak_nodes = reply->weak_nodes;
 		return;
 	}
 	msg->tid = req->tid;
@@ -249,9 +246,9 @@ int drbd_send_protocol(struct drbd_connection *conn)
 		.two_primaries = conn->conf.two_primaries,
 	};
 	if (test_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags))
-		body.protocol.conn_flags |= 1;
+		body.protocol.conn_flags |= DRBD_CF_DISCARD_MY_DATA;
 	if (test_bit(DRBD_CONN_TENTATIVE, &conn->flags))
-		body.protocol.conn_flags |= 2;
+		body.protocol.conn_flags |= DRBD_CF_DRY_RUN;
 	strscpy_pad(integrity, conn->conf.integrity_alg);
 	spin_unlock_irq(&conn->res->st.lock);
 	len = conn->link.version < 87 ? 0 : strlen(integrity) + 1;
@@ -393,8 +390,7 @@ drbd_uuids_prepare_send(struct drbd_peer_device *pd, u64 flags,
 				       out);
 		/* 8.4 has no DRBD_UUID_UNKNOWN. */
 		if (drbd_conn_is_84(pd->conn))
-			out->bitmap[node] =
-				dev->uuids.slots[node].uuid;
+			out->bitmap[node] = dev->uuids.slots[node].uuid;
 		pd->told = (struct drbd_uuids_sent) {
 			.current_uuid = out->current_uuid,
 			.bitmap_uuid = dev->uuids.slots[node].uuid,

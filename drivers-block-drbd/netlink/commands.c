@@ -924,9 +924,7 @@ static int do_new_peer(struct drbd_cmd *cmd, struct drbd_resource *res,
 	if (PTR_ERR(conn) == -ENOMEM)
 		return DRBD_ERR_NOMEM;
 	drbd_cmd_text(cmd, "transport \"%s\": %pe",
-		      drbd_transport_class_name(conf->transport_name,
-						conf->load_balance_paths),
-		      conn);
+		      drbd_transport_class_name(conf->transport_name), conn);
 	return DRBD_ERR_CREATE_TRANSPORT;
 }
 

@@ -8,7 +8,6 @@
 #include "../meta/metadata.h"
 #include "../proto/names.h"
 #include "../resync/resync.h"
-#include "../transport/transport.h"
 #include "commands.h"
 #include "compat84.h"
 #include "events.h"

@@ -230,7 +230,6 @@ u32 drbd_wire_write_number(const struct drbd_wire_link *link,
 			   const struct drbd_wire_write *write);
 u32 drbd_wire_write_flags(const struct drbd_wire_link *link,
 			  const struct drbd_wire_write *write);
-bool drbd_wire_sizes_bogus(u64 d_size, u64 u_size, u64 c_size);
 u32 drbd_wire_after_sb_mirror(u32 after_sb);
 
 #endif

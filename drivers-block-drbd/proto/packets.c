@@ -66,28 +66,6 @@ u32 drbd_wire_state_encode(const struct drbd_wire_state *state, u32 version)
 	       (state->quorum && !wire_is_84(version) ? DRBD_STATE_QUORUM : 0);
 }
 
-/* Name of the first field with an undefined value, or NULL */
-static const char *state_undefined_field(const struct drbd_wire_state *state,
-					 u64 *value)
-{
-	*value = state->role;
-	if (state->role > DRBD_ROLE_SECONDARY)
-		return "role";
-	*value = state->peer;
-	if (state->peer > DRBD_ROLE_SECONDARY)
-		return "peer";
-	*value = state->conn;
-	if (state->conn > DRBD_R_BEHIND)
-		return "conn";
-	*value = state->disk;
-	if (state->disk > DRBD_D_UP_TO_DATE)
-		return "disk";
-	*value = state->pdsk;
-	if (state->pdsk > DRBD_D_UP_TO_DATE)
-		return "pdsk";
-	return NULL;
-}
-
 /*
  * Decode P_STATE, ignoring unknown bits. Returns -EPROTO for an undefined
  * value; @err then has disk states in DRBD 9 numbering.
@@ -95,9 +73,6 @@ static const char *state_undefined_field(const struct drbd_wire_state *state,
 int drbd_wire_state_decode(u32 word, u32 version, struct drbd_wire_state *state,
 			   struct drbd_wire_error *err)
 {
-	const char *field;
-	u64 value;
-
 	*state = (struct drbd_wire_state) {
 		.role = FIELD_GET(DRBD_STATE_ROLE, word),
 		.peer = FIELD_GET(DRBD_STATE_PEER, word),
@@ -116,9 +91,16 @@ int drbd_wire_state_decode(u32 word, u32 version, struct drbd_wire_state *state,
 		state->disk = drbd_disk_from_84(state->disk);
 		state->pdsk = drbd_disk_from_84(state->pdsk);
 	}
-	field = state_undefined_field(state, &value);
-	if (field)
-		return drbd_wire_fail(err, "P_STATE", field, value);
+	if (state->role > DRBD_ROLE_SECONDARY)
+		return drbd_wire_fail(err, "P_STATE", "role", state->role);
+	if (state->peer > DRBD_ROLE_SECONDARY)
+		return drbd_wire_fail(err, "P_STATE", "peer", state->peer);
+	if (state->conn > DRBD_R_BEHIND)
+		return drbd_wire_fail(err, "P_STATE", "conn", state->conn);
+	if (state->disk > DRBD_D_UP_TO_DATE)
+		return drbd_wire_fail(err, "P_STATE", "disk", state->disk);
+	if (state->pdsk > DRBD_D_UP_TO_DATE)
+		return drbd_wire_fail(err, "P_STATE", "pdsk", state->pdsk);
 	return 0;
 }
 
@@ -668,12 +650,6 @@ u32 drbd_wire_write_flags(const struct drbd_wire_link *link,
 	if (write->protocol == 3 || write->syncing)
 		flags |= DRBD_DP_SEND_WRITE_ACK;
 	return flags;
-}
-
-/* Does the device size in P_SIZES exceed the disk or the configured size? */
-bool drbd_wire_sizes_bogus(u64 d_size, u64 u_size, u64 c_size)
-{
-	return (d_size && c_size > d_size) || (u_size && c_size > u_size);
 }
 
 /* The after-sb policy that the peer must have for both to act alike */

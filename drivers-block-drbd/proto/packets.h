@@ -155,6 +155,9 @@ struct drbd_wire_confirm {
 	u32 set_size;
 };
 
+#define DRBD_CF_DISCARD_MY_DATA	BIT(0)
+#define DRBD_CF_DRY_RUN		BIT(1)
+
 /*
  * P_PROTOCOL, P_PROTOCOL_UPDATE. In P_PROTOCOL, unknown values are not a
  * decoding error; they are handled as a configuration mismatch.
@@ -164,7 +167,7 @@ struct drbd_wire_protocol {
 	u32 after_sb_0p;	/* split brain policy, by number of Primaries */
 	u32 after_sb_1p;
 	u32 after_sb_2p;
-	u32 conn_flags;		/* 1 discard-my-data, 2 dry run */
+	u32 conn_flags;		/* DRBD_CF_* */
 	u32 two_primaries;
 };
 

@@ -174,10 +174,8 @@ struct drbd_twopc {
 	int end_from;		/* participant: node that sent COMMIT */
 };
 
-/* Upper bounds for a single event */
+/* Upper bound for a single event */
 #define DRBD_TWOPC_MAX_ACTIONS	12
-
-#define DRBD_TWOPC_MAX_MSGS	4
 
 /**
  * enum drbd_twopc_act - actions for the caller
@@ -207,7 +205,6 @@ struct drbd_twopc {
  * @DRBD_TWOPC_DONE: initiator: the result is @rv; @node refused, if any; @ms as
  *	for BACK_OFF, for callers that retry by themselves
  * @DRBD_TWOPC_ENDED: no transaction is active any more; wake the waiters
- * @DRBD_TWOPC_BAD_PACKET: invalid @value in @field; drop the connection
  */
 enum drbd_twopc_act {
 	DRBD_TWOPC_SEND,
@@ -226,7 +223,6 @@ enum drbd_twopc_act {
 	DRBD_TWOPC_BACK_OFF,
 	DRBD_TWOPC_DONE,
 	DRBD_TWOPC_ENDED,
-	DRBD_TWOPC_BAD_PACKET,
 };
 
 enum drbd_twopc_timer {
@@ -235,21 +231,16 @@ enum drbd_twopc_timer {
 	DRBD_TWOPC_TIMER_READERS,
 };
 
-/*
- * An action. Members that enum drbd_twopc_act does not mention for @act are 0.
- * @msg points into the same struct drbd_twopc_actions.
- */
+/* An action; members that are not mentioned above for @act are 0. */
 struct drbd_twopc_action {
 	enum drbd_twopc_act act;
 	int node;
 	u64 nodes;
-	const struct drbd_twopc_msg *msg;
+	struct drbd_twopc_msg msg;
 	enum drbd_twopc_scope scope;
 	enum drbd_twopc_timer timer;
 	unsigned int ms;
 	enum drbd_rv rv;
-	const char *field;
-	s64 value;
 };
 
 /* Details of DRBD_TWOPC_APPLY */
@@ -287,16 +278,11 @@ struct drbd_twopc_apply {
 	u64 children;		/* resize: for drbd_twopc_resize_resync() */
 };
 
-/*
- * The actions for one event, in order. They point into @msg, so this structure
- * must not be copied. @apply belongs to DRBD_TWOPC_APPLY.
- */
+/* The actions for one event, in order; @apply belongs to DRBD_TWOPC_APPLY. */
 struct drbd_twopc_actions {
 	unsigned int n;
 	struct drbd_twopc_action action[DRBD_TWOPC_MAX_ACTIONS];
 	struct drbd_twopc_apply apply;
-	unsigned int nmsgs;
-	struct drbd_twopc_msg msg[DRBD_TWOPC_MAX_MSGS];
 };
 
 /* Progress of a connect handshake */

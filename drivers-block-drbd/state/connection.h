@@ -178,7 +178,7 @@ struct drbd_ack_batch {
 struct drbd_outgoing {
 	/* counts handshakes, to detect work for an earlier connection */
 	unsigned int incarnation;
-	bool up; /* set from the end of the handshake until cleanup */
+	bool up; /* set from P_PROTOCOL until cleanup */
 	/* data stream jobs; sent ahead of the transfer log */
 	struct list_head jobs;
 	struct kthread_work work;	/* sends @jobs and the transfer log */

@@ -45,23 +45,11 @@ static void drbd_tcp_abort(struct drbd_transport *t)
 
 static void drbd_tcp_close(struct drbd_transport *t, long linger)
 {
-	struct drbd_tcp_sock *s[DRBD_STREAMS];
+	struct drbd_tcp_sock *s[DRBD_STREAMS] = {};
 	struct drbd_tcp *tcp = drbd_tcp(t);
 	int i;
 
-	drbd_transport_send_begin(t, DRBD_DATA_STREAM);
-	drbd_transport_send_begin(t, DRBD_CONTROL_STREAM);
-	mutex_lock(&tcp->sock_lock);
-	spin_lock_bh(&tcp->lock);
-	for (i = 0; i < DRBD_STREAMS; i++) {
-		s[i] = tcp->stream[i];
-		WRITE_ONCE(tcp->stream[i], NULL);
-	}
-	spin_unlock_bh(&tcp->lock);
-	mutex_unlock(&tcp->sock_lock);
-	drbd_transport_send_end(t, DRBD_CONTROL_STREAM);
-	drbd_transport_send_end(t, DRBD_DATA_STREAM);
-
+	drbd_tcp_swap_streams(tcp, s);
 	drbd_tcp_drain(s[DRBD_DATA_STREAM], linger);
 	for (i = 0; i < DRBD_STREAMS; i++)
 		drbd_tcp_sock_free(s[i]);
@@ -101,12 +89,6 @@ static int drbd_tcp_add_path(struct drbd_transport *t, struct drbd_path *path)
 		return err;
 	drbd_tcp_event(tcp);
 	return 0;
-}
-
-static bool drbd_tcp_may_remove_path(struct drbd_transport *t,
-				     struct drbd_path *path)
-{
-	return !test_bit(DRBD_PATH_ESTABLISHED, &path->flags);
 }
 
 static void drbd_tcp_remove_path(struct drbd_transport *t,
@@ -368,7 +350,6 @@ static struct drbd_transport_class drbd_tcp_class = {
 	.abort = drbd_tcp_abort,
 	.add_path = drbd_tcp_add_path,
 	.remove_path = drbd_tcp_remove_path,
-	.may_remove_path = drbd_tcp_may_remove_path,
 	.set_conf = drbd_tcp_set_conf,
 	.recv = drbd_tcp_recv,
 	.send = drbd_tcp_send,

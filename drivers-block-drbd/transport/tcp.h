@@ -121,6 +121,7 @@ void drbd_tcp_unlisten(struct drbd_tcp_path *path);
 struct drbd_tcp_sock *drbd_tcp_next_accepted(struct drbd_tcp_path *path);
 
 /* tcp_connect.c */
+void drbd_tcp_swap_streams(struct drbd_tcp *tcp, struct drbd_tcp_sock **s);
 int drbd_tcp_connect(struct drbd_transport *transport);
 
 /* tcp_tls.c */

@@ -97,11 +97,11 @@ static bool tcp_setup_complete(struct drbd_tcp_setup *d)
 
 static void tcp_setup_attempt_later(struct drbd_tcp_setup *d)
 {
-	u32 interval = READ_ONCE(tcp_setup_conf(d)->connect_int);
+	long ticks = READ_ONCE(tcp_setup_conf(d)->connect_int) * HZ;
+	long jitter = get_random_u32_below(2) ? ticks / 7 : -ticks / 7;
 
 	d->tried = 0;
-	d->attempt_at = jiffies + drbd_tcp_retry_jiffies(interval, HZ,
-							 get_random_u32_below(2));
+	d->attempt_at = jiffies + ticks + jitter;
 }
 
 static void tcp_setup_hold(struct drbd_tcp_setup *d, struct drbd_tcp_path *path,
@@ -115,9 +115,9 @@ static void tcp_setup_hold(struct drbd_tcp_setup *d, struct drbd_tcp_path *path,
 	if (!tcp_setup_complete(d))
 		return;
 	tcp_setup_cancel_attempt(d);
+	/* If the peer has replaced one, its close shows after a round trip. */
 	d->check_at = jiffies +
-		drbd_tcp_sock_check_jiffies(READ_ONCE(conf->sock_check_timeo),
-					    READ_ONCE(conf->ping_timeo), HZ);
+		      (conf->sock_check_timeo ?: conf->ping_timeo) * HZ / 10;
 }
 
 static int tcp_setup_send_first(struct drbd_tcp_sock *s,
@@ -158,26 +158,29 @@ static void tcp_setup_connected(struct drbd_tcp_setup *d)
 {
 	struct drbd_tcp_path *path = d->next;
 	struct drbd_tcp_sock *s = d->attempt;
-	struct drbd_tcp_step step;
-	bool greater;
+	enum drbd_stream stream;
+	bool data;
 
 	d->attempt = NULL;
 	d->invited = false;
 	tcp_setup_attempt_later(d);
-	greater = drbd_addr_greater(&path->path.my_addr, path->path.my_len,
-				    &path->path.peer_addr, path->path.peer_len);
-	step = drbd_tcp_step_connected(d->held[DRBD_DATA_STREAM],
-				       d->held[DRBD_CONTROL_STREAM],
-				       d->path == path, greater);
-	if (step.drop) {
+	if (d->path && d->path != path) {
 		drbd_transport_info(&d->tcp->transport,
 				    "initial paths crossed A - fail over\n");
 		tcp_setup_drop_all(d);
 	}
-	if (tcp_setup_send_first(s, step.stream))
+	/* The two ends begin with different streams. */
+	if (d->path)
+		data = !d->held[DRBD_DATA_STREAM];
+	else
+		data = drbd_addr_greater(&path->path.my_addr, path->path.my_len,
+					 &path->path.peer_addr,
+					 path->path.peer_len);
+	stream = data ? DRBD_DATA_STREAM : DRBD_CONTROL_STREAM;
+	if (tcp_setup_send_first(s, stream))
 		drbd_tcp_sock_free(s);
 	else
-		tcp_setup_hold(d, path, step.stream, s);
+		tcp_setup_hold(d, path, stream, s);
 }
 
 static void tcp_setup_accepted(struct drbd_tcp_setup *d,
@@ -185,8 +188,8 @@ static void tcp_setup_accepted(struct drbd_tcp_setup *d,
 			       struct drbd_tcp_sock *s)
 {
 	struct drbd_transport *t = &d->tcp->transport;
-	struct drbd_tcp_step step;
 	int stream = tcp_setup_recv_first(s);
+	bool crossed;
 
 	if (stream < 0) {
 		drbd_transport_info(t, "Error receiving initial packet: %d\n",
@@ -195,14 +198,12 @@ static void tcp_setup_accepted(struct drbd_tcp_setup *d,
 		return;
 	}
 
-	step = drbd_tcp_step_accepted(d->held[DRBD_DATA_STREAM],
-				      d->held[DRBD_CONTROL_STREAM],
-				      d->path == path, stream);
-	if (step.drop) {
+	if (d->path && d->path != path) {
 		drbd_transport_info(t, "initial paths crossed P - fail over\n");
 		tcp_setup_drop_all(d);
 	}
-	if (step.replace) {
+	crossed = d->held[stream];
+	if (crossed) {
 		drbd_transport_info(t, "initial packet %c crossed\n",
 				    stream == DRBD_DATA_STREAM ? 'S' : 'M');
 		drbd_tcp_sock_free(d->held[stream]);
@@ -214,7 +215,7 @@ static void tcp_setup_accepted(struct drbd_tcp_setup *d,
 	tcp_setup_hold(d, path, stream, s);
 	d->invited = true;
 	/* Back off at random, or the attempts would cross again. */
-	if (step.replace && get_random_u32_below(2))
+	if (crossed && get_random_u32_below(2))
 		tcp_setup_attempt_later(d);
 	else
 		d->attempt_at = jiffies;
@@ -249,7 +250,8 @@ static bool tcp_setup_other_listener(struct drbd_tcp_setup *d,
  * once, and we wait only after the last. A missing local address is only an
  * error if there is no other usable path.
  */
-static int tcp_setup_refused(struct drbd_tcp_setup *d, int err)
+static int tcp_setup_refused(struct drbd_tcp_setup *d, const char *step,
+			     int err)
 {
 	struct drbd_transport *t = &d->tcp->transport;
 	unsigned int tried = d->tried + 1;
@@ -259,6 +261,8 @@ static int tcp_setup_refused(struct drbd_tcp_setup *d, int err)
 	if (err == -EADDRNOTAVAIL &&
 	    (d->path || tcp_setup_other_listener(d, d->next)))
 		err = -EAGAIN;
+	if (err != -EAGAIN && err != -EADDRNOTAVAIL)
+		drbd_transport_err(t, "%s failed, err = %d\n", step, err);
 	if (err != -EAGAIN)
 		return err;
 
@@ -275,7 +279,6 @@ static int tcp_setup_refused(struct drbd_tcp_setup *d, int err)
 
 static int tcp_setup_start_attempt(struct drbd_tcp_setup *d)
 {
-	struct drbd_transport *t = &d->tcp->transport;
 	struct sockaddr_storage my;
 	struct drbd_path *path;
 	struct socket *sock;
@@ -285,12 +288,12 @@ static int tcp_setup_start_attempt(struct drbd_tcp_setup *d)
 	if (!d->next)
 		tcp_setup_set_path(&d->next, tcp_setup_next_path(d));
 	if (!d->next->listener)
-		return tcp_setup_refused(d, -EADDRNOTAVAIL);
+		return tcp_setup_refused(d, "listen", -EADDRNOTAVAIL);
 	path = &d->next->path;
 
 	sock = drbd_tcp_create_socket(path, &step, &err);
 	if (!sock)
-		goto fail;
+		return tcp_setup_refused(d, step, err);
 	d->attempt = drbd_tcp_sock_alloc(sock);
 	if (!d->attempt) {
 		sock_release(sock);
@@ -298,29 +301,22 @@ static int tcp_setup_start_attempt(struct drbd_tcp_setup *d)
 	}
 	drbd_tcp_set_callbacks(d->attempt, d->tcp);
 
-	step = "bind before connect";
 	my = path->my_addr;
 	drbd_addr_clear_port(&my);
 	err = kernel_bind(sock, (struct sockaddr_unsized *)&my, path->my_len);
 	if (err)
-		goto fail;
+		return tcp_setup_refused(d, "bind before connect", err);
 
-	step = "connect";
 	d->attempt_until =
 		jiffies + READ_ONCE(tcp_setup_conf(d)->connect_int) * HZ;
 	err = kernel_connect(sock, (struct sockaddr_unsized *)&path->peer_addr,
 			     path->peer_len, O_NONBLOCK);
 	if (err == -EINPROGRESS)
 		return 0;
-	if (!err) {
-		tcp_setup_connected(d);
-		return 0;
-	}
-fail:
-	err = tcp_setup_refused(d, err);
-	if (err && err != -EADDRNOTAVAIL)
-		drbd_transport_err(t, "%s failed, err = %d\n", step, err);
-	return err;
+	if (err)
+		return tcp_setup_refused(d, "connect", err);
+	tcp_setup_connected(d);
+	return 0;
 }
 
 static int tcp_setup_attempt(struct drbd_tcp_setup *d)
@@ -347,11 +343,7 @@ static int tcp_setup_attempt(struct drbd_tcp_setup *d)
 			return 0;
 		err = -ETIMEDOUT;
 	}
-	err = tcp_setup_refused(d, err);
-	if (err && err != -EADDRNOTAVAIL)
-		drbd_transport_err(&d->tcp->transport,
-				   "connect failed, err = %d\n", err);
-	return err;
+	return tcp_setup_refused(d, "connect", err);
 }
 
 static void tcp_setup_accept(struct drbd_tcp_setup *d)
@@ -394,6 +386,23 @@ static int tcp_setup_paths(struct drbd_tcp_setup *d)
 	return any ? 0 : err;
 }
 
+/* Exchange the published sockets with those in @s; either may be NULL. */
+void drbd_tcp_swap_streams(struct drbd_tcp *tcp, struct drbd_tcp_sock **s)
+{
+	int i;
+
+	drbd_transport_send_begin(&tcp->transport, DRBD_DATA_STREAM);
+	drbd_transport_send_begin(&tcp->transport, DRBD_CONTROL_STREAM);
+	mutex_lock(&tcp->sock_lock);
+	spin_lock_bh(&tcp->lock);
+	for (i = 0; i < DRBD_STREAMS; i++)
+		s[i] = xchg(&tcp->stream[i], s[i]);
+	spin_unlock_bh(&tcp->lock);
+	mutex_unlock(&tcp->sock_lock);
+	drbd_transport_send_end(&tcp->transport, DRBD_CONTROL_STREAM);
+	drbd_transport_send_end(&tcp->transport, DRBD_DATA_STREAM);
+}
+
 static int tcp_setup_publish(struct drbd_tcp_setup *d)
 {
 	struct drbd_tcp *tcp = d->tcp;
@@ -409,19 +418,7 @@ static int tcp_setup_publish(struct drbd_tcp_setup *d)
 				      tcp->transport.conf.rcvbuf_size);
 	}
 
-	drbd_transport_send_begin(&tcp->transport, DRBD_DATA_STREAM);
-	drbd_transport_send_begin(&tcp->transport, DRBD_CONTROL_STREAM);
-	mutex_lock(&tcp->sock_lock);
-	spin_lock_bh(&tcp->lock);
-	for (i = 0; i < DRBD_STREAMS; i++) {
-		WRITE_ONCE(tcp->stream[i], d->held[i]);
-		d->held[i] = NULL;
-	}
-	spin_unlock_bh(&tcp->lock);
-	mutex_unlock(&tcp->sock_lock);
-	drbd_transport_send_end(&tcp->transport, DRBD_CONTROL_STREAM);
-	drbd_transport_send_end(&tcp->transport, DRBD_DATA_STREAM);
-
+	drbd_tcp_swap_streams(tcp, d->held);
 	tcp_setup_set_path(&tcp->path, d->path);
 	tcp_setup_set_path(&d->path, NULL);
 	drbd_transport_set_established(&tcp->path->path, true);
@@ -518,11 +515,6 @@ static int tcp_setup_step(struct drbd_tcp_setup *d)
 	return tcp_setup_attempt(d);
 }
 
-static unsigned long tcp_setup_earlier(unsigned long a, unsigned long b)
-{
-	return time_before(a, b) ? a : b;
-}
-
 static long tcp_setup_next_timeout(struct drbd_tcp_setup *d)
 {
 	struct drbd_tcp_sock *s;
@@ -537,7 +529,8 @@ static long tcp_setup_next_timeout(struct drbd_tcp_setup *d)
 		list_for_each_entry(path, &d->tcp->transport.paths, list)
 			list_for_each_entry(s, &drbd_tcp_path(path)->accepted,
 					    list)
-				when = tcp_setup_earlier(when, s->deadline);
+				if (time_before(s->deadline, when))
+					when = s->deadline;
 		spin_unlock_bh(&d->tcp->lock);
 	}
 	return time_after(when, jiffies) ? when - jiffies : 0;

@@ -101,7 +101,7 @@ static bool drbd_tcp_dispatch(struct drbd_tcp_listener *listener,
 	drbd_tcp_set_callbacks(s, tcp);
 	s->accepted = true;
 	s->deadline = jiffies +
-		drbd_tcp_first_pkt_jiffies(READ_ONCE(tcp->transport.conf.ping_timeo), HZ);
+		      4 * READ_ONCE(tcp->transport.conf.ping_timeo) * HZ / 10;
 	spin_lock_bh(&tcp->lock);
 	list_add_tail(&s->list, &path->accepted);
 	if (++path->nr_accepted > DRBD_TCP_MAX_ACCEPTED) {

@@ -87,12 +87,10 @@ void drbd_transport_show_classes(struct seq_file *seq)
 }
 EXPORT_SYMBOL_GPL(drbd_transport_show_classes);
 
-/* The class name that the options transport and load-balance-paths select. */
-const char *drbd_transport_class_name(const char *name, bool balance)
+/* The class name that the option "transport" selects. */
+const char *drbd_transport_class_name(const char *name)
 {
-	if (*name)
-		return name;
-	return balance ? "lb-tcp" : "tcp";
+	return *name ? name : "tcp";
 }
 EXPORT_SYMBOL_GPL(drbd_transport_class_name);
 
@@ -261,18 +259,6 @@ static void drbd_transport_timer_switch(struct drbd_transport *t, bool on)
 	spin_unlock_bh(&t->timer_lock);
 }
 
-static void drbd_transport_timer_on(struct drbd_transport *t)
-{
-	drbd_transport_timer_switch(t, true);
-	drbd_transport_timer_rearm(t);
-}
-
-static void drbd_transport_timer_off(struct drbd_transport *t)
-{
-	drbd_transport_timer_switch(t, false);
-	timer_delete_sync(&t->control_timer);
-}
-
 /**
  * drbd_transport_connect() - wait until both streams are connected
  * @t: a closed transport
@@ -299,7 +285,8 @@ EXPORT_SYMBOL_GPL(drbd_transport_connect);
  */
 void drbd_transport_start(struct drbd_transport *t)
 {
-	drbd_transport_timer_on(t);
+	drbd_transport_timer_switch(t, true);
+	drbd_transport_timer_rearm(t);
 	t->class->start(t);
 }
 EXPORT_SYMBOL_GPL(drbd_transport_start);
@@ -322,7 +309,8 @@ void drbd_transport_close(struct drbd_transport *t, long linger)
 	noio = drbd_transport_lock_paths(t);
 	t->class->close(t, linger);
 	drbd_transport_unlock_paths(t, noio);
-	drbd_transport_timer_off(t);
+	drbd_transport_timer_switch(t, false);
+	timer_delete_sync(&t->control_timer);
 }
 EXPORT_SYMBOL_GPL(drbd_transport_close);
 
@@ -407,7 +395,7 @@ int drbd_transport_remove_path(struct drbd_transport *t, struct drbd_path *path)
 	unsigned int noio;
 
 	noio = drbd_transport_lock_paths(t);
-	if (!t->class->may_remove_path(t, path)) {
+	if (test_bit(DRBD_PATH_ESTABLISHED, &path->flags)) {
 		drbd_transport_unlock_paths(t, noio);
 		return -EBUSY;
 	}

@@ -194,7 +194,6 @@ struct drbd_transport_owner_ops {
  * @add_path: a path is about to be added; path_lock is held
  * @remove_path: a path has been unlinked; path_lock is held. Afterwards the
  *   transport may only use it with its own reference.
- * @may_remove_path: can the path be removed now? path_lock is held
  * @set_conf: the options are about to change; path_lock is held
  * @recv: see drbd_transport_recv()
  * @send: see drbd_transport_send()
@@ -219,8 +218,6 @@ struct drbd_transport_class {
 	void (*abort)(struct drbd_transport *t);
 	int (*add_path)(struct drbd_transport *t, struct drbd_path *path);
 	void (*remove_path)(struct drbd_transport *t, struct drbd_path *path);
-	bool (*may_remove_path)(struct drbd_transport *t,
-				struct drbd_path *path);
 	int (*set_conf)(struct drbd_transport *t,
 			const struct drbd_transport_conf *conf);
 	int (*recv)(struct drbd_transport *t, struct iov_iter *to, bool wait);
@@ -285,7 +282,7 @@ struct drbd_transport {
 int drbd_transport_register(struct drbd_transport_class *class);
 void drbd_transport_unregister(struct drbd_transport_class *class);
 void drbd_transport_show_classes(struct seq_file *seq);
-const char *drbd_transport_class_name(const char *name, bool balance);
+const char *drbd_transport_class_name(const char *name);
 
 struct drbd_transport *
 drbd_transport_create(const char *name_of_class,

@@ -637,11 +637,6 @@ static void net_stats(struct drbd_transport *t, enum drbd_stream stream, struct 
 	stats->unacked_send = stats->send_buffer_used;
 }
 
-static bool net_may_remove_path(struct drbd_transport *t, struct drbd_path *path)
-{
-	return !test_bit(DRBD_PATH_ESTABLISHED, &path->flags);
-}
-
 static void net_init_path(struct drbd_path *path) { }
 static int net_add_path(struct drbd_transport *t, struct drbd_path *path) { return 0; }
 static void net_remove_path(struct drbd_transport *t, struct drbd_path *path) { }
@@ -661,7 +656,6 @@ static struct drbd_transport_class net_class = {
 	.abort = net_abort,
 	.add_path = net_add_path,
 	.remove_path = net_remove_path,
-	.may_remove_path = net_may_remove_path,
 	.set_conf = net_set_conf,
 	.recv = net_recv,
 	.send = net_send,

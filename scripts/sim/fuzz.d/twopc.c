@@ -64,16 +64,15 @@ static void check_actions(const struct node *node)
 	const struct drbd_twopc_actions *acts = &node->acts;
 	const struct drbd_twopc_env *env = &node->env;
 
-	CHECK(acts->n <= DRBD_TWOPC_MAX_ACTIONS && acts->nmsgs <= DRBD_TWOPC_MAX_MSGS);
+	CHECK(acts->n <= DRBD_TWOPC_MAX_ACTIONS);
 	for (unsigned int i = 0; i < acts->n; i++) {
 		const struct drbd_twopc_action *a = &acts->action[i];
 
-		CHECK(a->act <= DRBD_TWOPC_BAD_PACKET);
-		CHECK(!a->msg || (a->msg >= acts->msg && a->msg < acts->msg + acts->nmsgs));
+		CHECK(a->act <= DRBD_TWOPC_ENDED);
 		switch (a->act) {
 		case DRBD_TWOPC_SEND:
-			CHECK(a->msg && a->nodes && !(a->nodes & ~DRBD_TWOPC_REAL_NODES) && !(a->nodes & drbd_node_mask(ME)));
-			check_sent(node, a->msg);
+			CHECK(a->nodes && !(a->nodes & ~DRBD_TWOPC_REAL_NODES) && !(a->nodes & drbd_node_mask(ME)));
+			check_sent(node, &a->msg);
 			break;
 		case DRBD_TWOPC_SEND_84:
 			CHECK(env->peers_84 & drbd_node_mask(a->node));
@@ -86,10 +85,7 @@ static void check_actions(const struct node *node)
 			break;
 		case DRBD_TWOPC_CHECK:
 		case DRBD_TWOPC_APPLY:
-			CHECK(a->msg);
-			break;
-		case DRBD_TWOPC_BAD_PACKET:
-			CHECK(a->field && acts->n == 1);
+			CHECK(a->msg.tid);
 			break;
 		default:
 			break;
@@ -160,7 +156,7 @@ static void packet_event(struct node *node, struct input *in, u8 what, int from)
 {
 	struct drbd_twopc_id active = drbd_twopc_active(&node->tp);
 	u8 how = take(in, 1), buf[36];
-	s32 volume = how & 1 ? DRBD_NO_VOLUME : (s32)take(in, 2);
+	s32 volume = how & 1 ? DRBD_NO_VOLUME : (s32)take(in, 2) % (DRBD_MAX_VOLUME + 1);
 	struct drbd_twopc_msg msg;
 	bool over;
 
@@ -174,8 +170,8 @@ static void packet_event(struct node *node, struct input *in, u8 what, int from)
 			msg.resize = drbd_twopc_is_resize(&node->tp, msg.initiator, msg.tid);
 	}
 	if (how & 4) {
-		msg.mask = DRBD_TWOPC_CONN_MASK | (how & 8 ? DRBD_TWOPC_ROLE_MASK : 0);
-		msg.value = (how & 16 ? DRBD_C_CONNECTED : DRBD_C_DISCONNECTING) << DRBD_TWOPC_CONN_SHIFT | (how >> 6 & 3);
+		msg.mask = DRBD_STATE_CONN | (how & 8 ? DRBD_STATE_ROLE : 0);
+		msg.value = (how & 16 ? DRBD_C_CONNECTED : DRBD_C_DISCONNECTING) << __bf_shf(DRBD_STATE_CONN) | (how >> 6 & 3);
 		msg.target = ME;
 	}
 	/* the last one that is over, coming late over another path */
@@ -185,6 +181,8 @@ static void packet_event(struct node *node, struct input *in, u8 what, int from)
 		msg.initiator = last->id.initiator;
 		msg.tid = last->id.tid;
 	}
+	if (!msg.tid || (msg.cmd < DRBD_TWOPC_YES && drbd_twopc_bad_field(ME, &msg)))
+		return;
 	over = is_over(&node->tp, &msg);
 	drbd_twopc_packet(&node->tp, &node->env, from, &msg, how & 32, &node->acts);
 	check_actions(node);
@@ -212,17 +210,17 @@ static void start(struct node *node, struct input *in)
 		break;
 	case 2:
 	case 3:
-		req.mask = DRBD_TWOPC_ROLE_MASK;
+		req.mask = DRBD_STATE_ROLE;
 		req.value = how >> 5 == 2 ? DRBD_ROLE_PRIMARY : DRBD_ROLE_SECONDARY;
 		break;
 	case 4:
 	case 5:
-		req.mask = DRBD_TWOPC_CONN_MASK;
-		req.value = (how >> 5 == 4 ? DRBD_C_CONNECTED : DRBD_C_DISCONNECTING) << DRBD_TWOPC_CONN_SHIFT;
+		req.mask = DRBD_STATE_CONN;
+		req.value = (how >> 5 == 4 ? DRBD_C_CONNECTED : DRBD_C_DISCONNECTING) << __bf_shf(DRBD_STATE_CONN);
 		break;
 	default:
-		req.mask = DRBD_TWOPC_DISK_MASK;
-		req.value = DRBD_D_OUTDATED << DRBD_TWOPC_DISK_SHIFT;
+		req.mask = DRBD_STATE_DISK;
+		req.value = DRBD_D_OUTDATED << __bf_shf(DRBD_STATE_DISK);
 		break;
 	}
 	drbd_twopc_start(&node->tp, &node->env, &req, DRBD_SS_SUCCESS, ++node->tid, &node->acts);
