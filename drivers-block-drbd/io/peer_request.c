@@ -1005,8 +1005,13 @@ void drbd_peer_pool_exit(void)
 
 static void drbd_barrier_ack_timer(struct timer_list *timer)
 {
-	drbd_acks_kick(container_of(timer, struct drbd_connection,
-				    in.ack_timer));
+	struct drbd_connection *conn =
+		timer_container_of(conn, timer, in.ack_timer);
+
+	guard(spinlock_irqsave)(&conn->res->st.lock);
+	/* Usually the ack of a write has taken the barrier ack along. */
+	if (conn->in.first != conn->in.writing)
+		drbd_acks_kick(conn);
 }
 
 /* drbd_incoming_destroy() must be called even if this fails. */

@@ -314,7 +314,7 @@ static u32 drbd_req_complete(struct drbd_req *req)
 	drbd_req_dec_in_flight(req);
 	if (req->r.state & DRBD_REQ_WRITE && req->r.state & DRBD_REQ_ON_LOG &&
 	    drbd_epoch_completed(&res->epoch, req->epoch, req->r.size))
-		drbd_senders_barrier(dev);
+		drbd_senders_barrier(dev, req->begun);
 	if (verdict.outcome == DRBD_REQ_RESTART) {
 		/* The sectors are accounted by the retry. */
 		bdev_end_io_acct(req->master->bi_bdev, bio_op(req->master), 0,

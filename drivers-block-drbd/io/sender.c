@@ -743,8 +743,13 @@ static void drbd_sender_barrier_timer(struct timer_list *timer)
 {
 	struct drbd_outgoing *out =
 		timer_container_of(out, timer, barrier_timer);
+	struct drbd_connection *conn =
+		container_of(out, struct drbd_connection, out);
 
-	kthread_queue_work(out->sender, &out->work);
+	guard(spinlock_irqsave)(&conn->res->st.lock);
+	/* Usually a write has taken the barrier along. */
+	if (out->epoch.nr != conn->res->epoch.nr)
+		drbd_sender_kick(conn);
 }
 
 static bool drbd_queue_job(struct drbd_connection *conn,
@@ -822,14 +827,15 @@ void drbd_senders_kick(struct drbd_resource *res)
 }
 
 /*
- * A write completion has closed an epoch; drbd_req_unlock() must follow.
+ * The completion of a write that had @begun at that time in jiffies has closed
+ * an epoch; drbd_req_unlock() must follow.
  *
  * Sending the barrier at once lets peers flush during the application's think
- * time. If epochs close within the same jiffy, a separate packet costs more
- * than it gains, so the barrier goes out with the next write, unless that write
- * may be waiting for the barrier to free activity log extents.
+ * time. If there was none before this write, a separate packet costs more than
+ * it gains, so the barrier goes out with the next write, unless that write may
+ * be waiting for the barrier to free activity log extents.
  */
-void drbd_senders_barrier(struct drbd_device *dev)
+void drbd_senders_barrier(struct drbd_device *dev, unsigned long begun)
 {
 	struct drbd_resource *res = dev->res;
 	unsigned long now = jiffies;
@@ -841,7 +847,7 @@ void drbd_senders_barrier(struct drbd_device *dev)
 	rcu_read_lock();
 	drbd_for_each_connection_rcu(res, i, conn) {
 		if (conn->out.up && conn->conf.tcp_cork &&
-		    conn->out.epoch_closed == now &&
+		    time_before_eq(begun, conn->out.epoch_closed) &&
 		    list_empty(&dev->actlog.own))
 			timer_reduce(&conn->out.barrier_timer, now + 1);
 		else
