@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests for write routing, congestion and request timeouts
+ * KUnit tests for the routing of writes
  */
 
 #include <kunit/test.h>
@@ -58,77 +58,8 @@ static void admission_send_test(struct kunit *test)
 			row->send);
 }
 
-#define BLOCK	DRBD_CONGESTION_BLOCK
-#define GO	DRBD_CONGESTION_PULL_AHEAD
-#define LEAVE	DRBD_CONGESTION_DISCONNECT
-
-static void admission_congestion_test(struct kunit *test)
-{
-	static const struct {
-		struct drbd_congestion c;
-		enum drbd_congested result;
-	} rows[] = {
-		{ { BLOCK, 118, 1, 1, 1, 9, 1237, 5 }, DRBD_CONGESTED_NONE },
-		{ { GO, 95, 1, 1, 1, 9, 1237, 5 }, DRBD_CONGESTED_NONE },
-		{ { GO, 96, 1, 1, 1, 9, 1237, 5 }, DRBD_CONGESTED_FILL },
-		{ { GO, 118, 0, 1, 1, 9, 1237, 5 }, DRBD_CONGESTED_NONE },
-		{ { GO, 118, 1, 0, 1, 9, 1237, 5 }, DRBD_CONGESTED_NONE },
-		{ { GO, 118, 1, 1, 100, 99, 1237, 5 }, DRBD_CONGESTED_NONE },
-		{ { GO, 118, 1, 1, 100, 100, 1237, 5 }, DRBD_CONGESTED_FILL },
-		{ { GO, 118, 1, 1, 0, 999, 1237, 1236 }, DRBD_CONGESTED_NONE },
-		{ { GO, 118, 1, 1, 0, 0, 1237, 1237 }, DRBD_CONGESTED_EXTENTS },
-		{ { LEAVE, 118, 1, 1, 100, 100, 1237, 5 }, DRBD_CONGESTED_FILL },
-	};
-	int i;
-
-	for (i = 0; i < ARRAY_SIZE(rows); i++)
-		KUNIT_EXPECT_EQ_MSG(test, drbd_congested(&rows[i].c), rows[i].result,
-				    "row %d", i);
-}
-
-/* Times wrap at 64 bits. */
-static void admission_net_timeout_test(struct kunit *test)
-{
-	static const u64 old = 0 - (1ULL << 62);
-	static const struct {
-		struct drbd_net_timeout t;
-		enum drbd_net_timeout_kind result;
-	} rows[] = {
-		{ { 5200, 4200, 1000, old, 0, 1, 0 }, DRBD_TIMEOUT_NONE },
-		{ { 5201, 4200, 1000, old, 0, 1, 0 }, DRBD_TIMEOUT_REQUEST },
-		{ { 5201, 4200, 1000, 1500, 0, 1, 0 }, DRBD_TIMEOUT_NONE },
-		{ { 5201, 4200, 1000, 900, 0, 1, 0 }, DRBD_TIMEOUT_REQUEST },
-		{ { 5201, 4200, 1000, old, 0, 0, 1 }, DRBD_TIMEOUT_NO_BARRIER },
-		{ { 999999, 4200, 1000, old, 0, 0, 1 }, DRBD_TIMEOUT_NO_BARRIER },
-		{ { 5200, 4200, 1000, old, 0, 0, 1 }, DRBD_TIMEOUT_NONE },
-		{ { 5201, 4200, 1000, old, 1001, 0, 0 }, DRBD_TIMEOUT_NONE },
-		{ { 5202, 4200, 1000, old, 1001, 0, 0 }, DRBD_TIMEOUT_BARRIER },
-		{ { 999999, 0, 1000, old, 0, 1, 0 }, DRBD_TIMEOUT_NONE },
-		{ { 4184, 4200, 0 - 16ULL, old, 0, 1, 0 }, DRBD_TIMEOUT_NONE },
-		{ { 4185, 4200, 0 - 16ULL, old, 0, 1, 0 }, DRBD_TIMEOUT_REQUEST },
-	};
-	int i;
-
-	for (i = 0; i < ARRAY_SIZE(rows); i++)
-		KUNIT_EXPECT_EQ_MSG(test, drbd_net_timeout(&rows[i].t), rows[i].result,
-				    "row %d", i);
-}
-
-/* Only when a writable disk became unwritable. */
-static void admission_state_first_test(struct kunit *test)
-{
-	KUNIT_EXPECT_TRUE(test, drbd_state_before_data(DRBD_D_UP_TO_DATE, DRBD_D_FAILED));
-	KUNIT_EXPECT_TRUE(test, drbd_state_before_data(DRBD_D_INCONSISTENT, DRBD_D_DISKLESS));
-	KUNIT_EXPECT_FALSE(test, drbd_state_before_data(DRBD_D_FAILED, DRBD_D_DISKLESS));
-	KUNIT_EXPECT_FALSE(test, drbd_state_before_data(DRBD_D_UP_TO_DATE, DRBD_D_INCONSISTENT));
-	KUNIT_EXPECT_FALSE(test, drbd_state_before_data(DRBD_D_DISKLESS, DRBD_D_UP_TO_DATE));
-}
-
 static struct kunit_case admission_cases[] = {
 	KUNIT_CASE_PARAM(admission_send_test, send_gen_params),
-	KUNIT_CASE(admission_state_first_test),
-	KUNIT_CASE(admission_congestion_test),
-	KUNIT_CASE(admission_net_timeout_test),
 	{}
 };
 

@@ -118,14 +118,9 @@ static void dagtag_resent_test(struct kunit *test)
 
 static void dagtag_receiver_test(struct kunit *test)
 {
-	struct drbd_dagtag_received received = {};
+	struct drbd_dagtag_received received = { .last = 1000 };
 
-	drbd_dagtag_receive_set(&received, 1000);
-	KUNIT_EXPECT_TRUE(test, received.fresh);
 	KUNIT_EXPECT_EQ(test, drbd_dagtag_receive(&received, 4096), 1008);
-	drbd_dagtag_lost(&received);
-	KUNIT_EXPECT_FALSE(test, received.fresh);
-	KUNIT_EXPECT_EQ(test, received.last, 1008);
 	KUNIT_EXPECT_EQ(test, drbd_dagtag_receive(&received, 512), 1009);
 	KUNIT_EXPECT_TRUE(test, received.fresh);
 }
@@ -147,7 +142,7 @@ static void dagtag_stream_test(struct kunit *test)
 		if (prandom_u32_state(&rnd) % 4 == 0)
 			continue;
 		if (drbd_dagtag_sending(&sent, dagtag, size))
-			drbd_dagtag_receive_set(&received, dagtag - size / 512);
+			received.last = dagtag - size / 512;
 		KUNIT_ASSERT_EQ(test, drbd_dagtag_receive(&received, size), dagtag);
 	}
 }
@@ -200,17 +195,6 @@ static void dagtag_peer_ack_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, ack.pending);
 	KUNIT_EXPECT_EQ(test, ack.nodes, nodes);
 	KUNIT_EXPECT_EQ(test, ack.dagtag, row->dagtag);
-	KUNIT_EXPECT_TRUE(test, drbd_peer_ack_flush(&ack));
-	KUNIT_EXPECT_FALSE(test, drbd_peer_ack_flush(&ack));
-}
-
-static void dagtag_peer_ack_to_test(struct kunit *test)
-{
-	KUNIT_EXPECT_EQ(test, drbd_peer_ack_action(true, 118, BIT_ULL(31), 31), DRBD_PEER_ACK_SEND);
-	KUNIT_EXPECT_EQ(test, drbd_peer_ack_action(true, 110, 6, 1), DRBD_PEER_ACK_SEND);
-	KUNIT_EXPECT_EQ(test, drbd_peer_ack_action(true, 109, 6, 1), DRBD_PEER_ACK_COVER);
-	KUNIT_EXPECT_EQ(test, drbd_peer_ack_action(false, 118, 6, 1), DRBD_PEER_ACK_COVER);
-	KUNIT_EXPECT_EQ(test, drbd_peer_ack_action(true, 118, 4, 1), DRBD_PEER_ACK_COVER);
 }
 
 /*
@@ -234,7 +218,7 @@ static void dagtag_peer_ack_stream_test(struct kunit *test)
 		bool send = drbd_peer_ack_write(&ack, nodes, dagtag, false, 256);
 		int done = 0;
 
-		while (send && done < n && drbd_peer_ack_covers(old.dagtag, dagtags[done])) {
+		while (send && done < n && drbd_dagtag_newer_or_equal(old.dagtag, dagtags[done])) {
 			KUNIT_ASSERT_EQ(test, held[done], old.nodes);
 			done++;
 		}
@@ -317,7 +301,6 @@ static struct kunit_case dagtag_cases[] = {
 	KUNIT_CASE(dagtag_receiver_test),
 	KUNIT_CASE(dagtag_stream_test),
 	KUNIT_CASE_PARAM(dagtag_peer_ack_test, ack_gen_params),
-	KUNIT_CASE(dagtag_peer_ack_to_test),
 	KUNIT_CASE(dagtag_peer_ack_stream_test),
 	KUNIT_CASE_PARAM(dagtag_plan_test, plan_gen_params),
 	KUNIT_CASE(dagtag_lost_plan_test),

@@ -70,27 +70,19 @@ static void epoch_sender_test(struct kunit *test)
 
 static void epoch_sender_idle_test(struct kunit *test)
 {
-	struct drbd_epoch_idle idle = { .nr = 6, .dagtag_seen = true };
 	struct drbd_epoch_sender sender = {};
 	u32 nr = 77;
 
-	KUNIT_EXPECT_FALSE(test, drbd_epoch_send_idle(&sender, &idle, &nr));
+	KUNIT_EXPECT_FALSE(test, drbd_epoch_send_idle(&sender, 6, &nr));
 	drbd_epoch_send(&sender, DRBD_EPOCH_WRITE, 5, &nr);
-	/* a write may be about to be added to epoch 5 */
-	idle.dagtag_seen = false;
-	KUNIT_EXPECT_FALSE(test, drbd_epoch_send_idle(&sender, &idle, &nr));
-	idle.next_not_ready = true;
-	KUNIT_EXPECT_TRUE(test, drbd_epoch_send_idle(&sender, &idle, &nr));
+	KUNIT_EXPECT_TRUE(test, drbd_epoch_send_idle(&sender, 6, &nr));
 	KUNIT_EXPECT_EQ(test, nr, 5);
 	/* once */
-	KUNIT_EXPECT_FALSE(test, drbd_epoch_send_idle(&sender, &idle, &nr));
+	KUNIT_EXPECT_FALSE(test, drbd_epoch_send_idle(&sender, 6, &nr));
 	drbd_epoch_send(&sender, DRBD_EPOCH_WRITE, 6, &nr);
 	/* the epoch is still open */
-	KUNIT_EXPECT_FALSE(test, drbd_epoch_send_idle(&sender, &idle, &nr));
-	idle.nr = 7;
-	idle.next_not_ready = false;
-	idle.dagtag_seen = true;
-	KUNIT_EXPECT_TRUE(test, drbd_epoch_send_idle(&sender, &idle, &nr));
+	KUNIT_EXPECT_FALSE(test, drbd_epoch_send_idle(&sender, 6, &nr));
+	KUNIT_EXPECT_TRUE(test, drbd_epoch_send_idle(&sender, 7, &nr));
 	KUNIT_EXPECT_EQ(test, nr, 6);
 }
 
@@ -210,27 +202,6 @@ static void epoch_confirm_stable_test(struct kunit *test)
 	}
 }
 
-/* Options as bits: 2 flushes, 1 drain */
-static void epoch_write_order_test(struct kunit *test)
-{
-	static const struct {
-		enum drbd_write_order wanted;
-		enum drbd_write_order of[4];
-	} rows[] = {
-		{ DRBD_ORDER_FLUSH, { 0, 1, 2, 2 } },
-		{ DRBD_ORDER_DRAIN, { 0, 1, 0, 1 } },
-		{ DRBD_ORDER_NONE, { 0, 0, 0, 0 } },
-	};
-	int i, bits;
-
-	for (i = 0; i < ARRAY_SIZE(rows); i++) {
-		for (bits = 0; bits < 4; bits++)
-			KUNIT_EXPECT_EQ_MSG(test,
-					    drbd_write_order(rows[i].wanted, bits & 2, bits & 1),
-					    rows[i].of[bits], "row %d, options %d", i, bits);
-	}
-}
-
 #define LOG_MAX	64
 
 /* A transfer log of @n entries, its sender, and the receiver's epoch */
@@ -288,7 +259,7 @@ static void stream_add(struct stream *s, u32 what)
 	}
 	s->epoch[s->n] = drbd_epoch_add(&s->now, 512);
 	if (what == 1)
-		drbd_epoch_add_out_of_sync(&s->mix, s->epoch[s->n]);
+		s->mix = (struct drbd_epoch_mix) { true, s->epoch[s->n] };
 	s->n++;
 }
 
@@ -313,13 +284,7 @@ static bool stream_send(struct kunit *test, struct stream *s)
 		s->next++;
 	oos = s->next < s->n && s->leg[s->next] & DRBD_REQ_NET_OUT_OF_SYNC;
 	if (s->next == s->n || (oos && !stream_ready(s))) {
-		struct drbd_epoch_idle idle = {
-			.nr = s->now.nr,
-			.dagtag_seen = s->next == s->n,
-			.next_not_ready = s->next < s->n,
-		};
-
-		if (!drbd_epoch_send_idle(&s->sender, &idle, &nr))
+		if (!drbd_epoch_send_idle(&s->sender, s->now.nr, &nr))
 			return false;
 		peer_counts(test, s, nr);
 		return true;
@@ -399,7 +364,6 @@ static struct kunit_case epoch_cases[] = {
 	KUNIT_CASE_PARAM(epoch_barrier_ack_test, barrier_gen_params),
 	KUNIT_CASE(epoch_barrier_expected_test),
 	KUNIT_CASE(epoch_confirm_stable_test),
-	KUNIT_CASE(epoch_write_order_test),
 	KUNIT_CASE(epoch_stream_test),
 	{}
 };

@@ -176,24 +176,19 @@ static void open_ends_test(struct kunit *test)
 struct auto_row {
 	const char *name;
 	enum drbd_rv rv;
-	bool nonblock;
 	bool may_improve;
-	enum drbd_auto_promote_step step;
+	bool retry;
 };
 
 static const struct auto_row auto_rows[] = {
-	{ "works", DRBD_SS_SUCCESS, 0, 0, DRBD_AUTO_PROMOTE_DONE },
-	{ "is already", DRBD_SS_NOTHING_TO_DO, 1, 0, DRBD_AUTO_PROMOTE_DONE },
-	{ "reader at a peer", DRBD_SS_CW_FAILED_BY_PEER, 0, 0, DRBD_AUTO_PROMOTE_PAUSE },
-	{ "reader at a peer, nonblock", DRBD_SS_CW_FAILED_BY_PEER, 1, 0,
-	  DRBD_AUTO_PROMOTE_GIVE_UP },
-	{ "two Primaries", DRBD_SS_TWO_PRIMARIES, 0, 0, DRBD_AUTO_PROMOTE_WAIT_DEMOTE },
-	{ "two Primaries, nonblock", DRBD_SS_TWO_PRIMARIES, 1, 0, DRBD_AUTO_PROMOTE_GIVE_UP },
-	{ "no data", DRBD_SS_NO_UP_TO_DATE_DISK, 0, 0, DRBD_AUTO_PROMOTE_GIVE_UP },
-	{ "data soon", DRBD_SS_NO_UP_TO_DATE_DISK, 0, 1, DRBD_AUTO_PROMOTE_WAIT_DISK },
-	{ "data soon, nonblock", DRBD_SS_NO_UP_TO_DATE_DISK, 1, 1, DRBD_AUTO_PROMOTE_GIVE_UP },
-	{ "no quorum", DRBD_SS_NO_QUORUM, 0, 1, DRBD_AUTO_PROMOTE_GIVE_UP },
-	{ "no reason", DRBD_SS_UNKNOWN_ERROR, 0, 1, DRBD_AUTO_PROMOTE_GIVE_UP },
+	{ "works", DRBD_SS_SUCCESS, 0, false },
+	{ "is already", DRBD_SS_NOTHING_TO_DO, 1, false },
+	{ "reader at a peer", DRBD_SS_CW_FAILED_BY_PEER, 0, true },
+	{ "two Primaries", DRBD_SS_TWO_PRIMARIES, 0, true },
+	{ "no data", DRBD_SS_NO_UP_TO_DATE_DISK, 0, false },
+	{ "data soon", DRBD_SS_NO_UP_TO_DATE_DISK, 1, true },
+	{ "no quorum", DRBD_SS_NO_QUORUM, 1, false },
+	{ "no reason", DRBD_SS_UNKNOWN_ERROR, 1, false },
 };
 
 KUNIT_ARRAY_PARAM_DESC(auto, auto_rows, name);
@@ -202,8 +197,7 @@ static void open_auto_promote_test(struct kunit *test)
 {
 	const struct auto_row *row = test->param_value;
 
-	KUNIT_EXPECT_EQ(test, drbd_auto_promote_next(row->rv, row->nonblock, row->may_improve),
-			row->step);
+	KUNIT_EXPECT_EQ(test, drbd_auto_promote_may_retry(row->rv, row->may_improve), row->retry);
 }
 
 static struct kunit_case open_cases[] = {

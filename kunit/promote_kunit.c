@@ -190,22 +190,21 @@ static void promote_bounded_test(struct kunit *test)
 
 struct settle_row {
 	const char *name;
-	struct drbd_promote_settle volumes[2];
+	enum drbd_disk disk;
+	bool consistent_peer;
+	bool reconciling;
 	bool settled;
 };
 
-#define QUIET { false, DRBD_D_UP_TO_DATE, false, false }
-
 static const struct settle_row settle_rows[] = {
-	{ "quiet", { QUIET, QUIET }, 1 },
-	{ "pending", { QUIET, { 1, DRBD_D_UP_TO_DATE, 0, 0 } }, 0 },
-	{ "own disk Consistent", { { 0, DRBD_D_CONSISTENT, 0, 0 }, QUIET }, 0 },
-	{ "peer's disk Consistent", { QUIET, { 0, DRBD_D_UP_TO_DATE, 1, 0 } }, 0 },
-	{ "reconciles as source", { { 0, DRBD_D_UP_TO_DATE, 0, 1 }, QUIET }, 1 },
-	{ "reconciles as target", { { 0, DRBD_D_INCONSISTENT, 0, 1 }, QUIET }, 0 },
-	{ "reconciles, Outdated", { { 0, DRBD_D_OUTDATED, 0, 1 }, QUIET }, 0 },
-	{ "other resync", { { 0, DRBD_D_INCONSISTENT, 0, 0 }, QUIET }, 1 },
-	{ "Diskless", { { 0, DRBD_D_DISKLESS, 0, 1 }, QUIET }, 1 },
+	{ "quiet", DRBD_D_UP_TO_DATE, 0, 0, true },
+	{ "own disk Consistent", DRBD_D_CONSISTENT, 0, 0, false },
+	{ "peer's disk Consistent", DRBD_D_UP_TO_DATE, 1, 0, false },
+	{ "reconciles as source", DRBD_D_UP_TO_DATE, 0, 1, true },
+	{ "reconciles as target", DRBD_D_INCONSISTENT, 0, 1, false },
+	{ "reconciles, Outdated", DRBD_D_OUTDATED, 0, 1, false },
+	{ "other resync", DRBD_D_INCONSISTENT, 0, 0, true },
+	{ "Diskless", DRBD_D_DISKLESS, 0, 1, true },
 };
 
 KUNIT_ARRAY_PARAM_DESC(settle, settle_rows, name);
@@ -214,7 +213,8 @@ static void promote_settled_test(struct kunit *test)
 {
 	const struct settle_row *row = test->param_value;
 
-	KUNIT_EXPECT_EQ(test, drbd_promote_settled(row->volumes, 2), row->settled);
+	KUNIT_EXPECT_EQ(test, drbd_promote_settled(row->disk, row->consistent_peer,
+						   row->reconciling), row->settled);
 }
 
 static void promote_own_disk_test(struct kunit *test)

@@ -7,29 +7,6 @@
 
 #include "../io/route_rules.h"
 
-static void read_locally_test(struct kunit *test)
-{
-	static const struct {
-		struct drbd_read_local local;
-		bool readable;
-	} rows[] = {
-		{ { DRBD_D_UP_TO_DATE, 0, 0, 1 }, true },
-		{ { DRBD_D_INCONSISTENT, 0, 2, 0 }, true },
-		{ { DRBD_D_INCONSISTENT, 0, 2, 1 }, false },
-		{ { DRBD_D_INCONSISTENT, 0, 0, 0 }, false },
-		{ { DRBD_D_INCONSISTENT, 1, 0, 0 }, true },
-		{ { DRBD_D_OUTDATED, 1, 2, 0 }, false },
-		{ { DRBD_D_CONSISTENT, 0, 2, 0 }, false },
-		{ { DRBD_D_FAILED, 0, 2, 0 }, false },
-		{ { DRBD_D_DISKLESS, 0, 2, 0 }, false },
-	};
-	int i;
-
-	for (i = 0; i < ARRAY_SIZE(rows); i++)
-		KUNIT_EXPECT_EQ_MSG(test, drbd_read_locally(&rows[i].local), rows[i].readable,
-				    "row %d", i);
-}
-
 static void read_candidate_test(struct kunit *test)
 {
 	struct drbd_read_peers peers = { .c = BIT_ULL(1) | BIT_ULL(3), .b = BIT_ULL(2) };
@@ -67,48 +44,41 @@ static void read_stripe_test(struct kunit *test)
 	int i;
 
 	for (i = 0; i < ARRAY_SIZE(rows); i++)
-		KUNIT_EXPECT_EQ_MSG(test, drbd_read_stripe(rows[i].policy, rows[i].sector),
+		KUNIT_EXPECT_EQ_MSG(test, drbd_read_prefers_remote(rows[i].policy, rows[i].sector,
+								   false, NULL),
 				    rows[i].remote, "row %d", i);
 }
-
-#define HERE	DRBD_READ_LOCAL
-#define THERE	DRBD_READ_REMOTE
 
 static void read_choose_test(struct kunit *test)
 {
 	static const struct {
-		struct drbd_read_choice choice;
+		enum drbd_read_policy policy;
+		bool busier;
 		bool toggle;
-		enum drbd_read_from from;
+		bool remote;
 		bool toggle_after;
 	} rows[] = {
-		{ { 1, 1, DRBD_READ_PREFER_LOCAL }, 0, HERE, 0 },
-		{ { 1, 1, DRBD_READ_PREFER_REMOTE }, 0, THERE, 0 },
-		{ { 1, 0, DRBD_READ_PREFER_REMOTE }, 0, HERE, 0 },
-		{ { 0, 1, DRBD_READ_PREFER_LOCAL }, 0, THERE, 0 },
-		{ { 0, 1, DRBD_READ_ROUND_ROBIN }, 0, THERE, 0 },
-		{ { 0, 0, DRBD_READ_PREFER_LOCAL }, 0, DRBD_READ_FAIL, 0 },
-		{ { 1, 1, DRBD_READ_ROUND_ROBIN }, 0, HERE, 1 },
-		{ { 1, 1, DRBD_READ_ROUND_ROBIN }, 1, THERE, 0 },
-		{ { 1, 1, DRBD_READ_LEAST_PENDING, 0, 5, 4 }, 0, THERE, 0 },
-		{ { 1, 1, DRBD_READ_LEAST_PENDING, 0, 5, 5 }, 0, HERE, 0 },
-		{ { 1, 1, DRBD_READ_WHEN_CONGESTED }, 0, HERE, 0 },
-		{ { 1, 1, DRBD_READ_32K_STRIPING, 64 }, 0, THERE, 0 },
-		{ { 1, 1, DRBD_READ_1M_STRIPING, 64 }, 0, HERE, 0 },
+		{ DRBD_READ_PREFER_LOCAL, 1, 0, false, 0 },
+		{ DRBD_READ_PREFER_REMOTE, 0, 0, true, 0 },
+		{ DRBD_READ_ROUND_ROBIN, 0, 0, false, 1 },
+		{ DRBD_READ_ROUND_ROBIN, 0, 1, true, 0 },
+		{ DRBD_READ_LEAST_PENDING, 1, 0, true, 0 },
+		{ DRBD_READ_LEAST_PENDING, 0, 0, false, 0 },
+		{ DRBD_READ_WHEN_CONGESTED, 1, 0, false, 0 },
 	};
 	int i;
 
 	for (i = 0; i < ARRAY_SIZE(rows); i++) {
 		bool toggle = rows[i].toggle;
 
-		KUNIT_EXPECT_EQ_MSG(test, drbd_read_choose(&rows[i].choice, &toggle),
-				    rows[i].from, "row %d", i);
+		KUNIT_EXPECT_EQ_MSG(test, drbd_read_prefers_remote(rows[i].policy, 0,
+								   rows[i].busier, &toggle),
+				    rows[i].remote, "row %d", i);
 		KUNIT_EXPECT_EQ_MSG(test, toggle, rows[i].toggle_after, "row %d", i);
 	}
 }
 
 static struct kunit_case read_path_cases[] = {
-	KUNIT_CASE(read_locally_test),
 	KUNIT_CASE(read_candidate_test),
 	KUNIT_CASE(read_stripe_test),
 	KUNIT_CASE(read_choose_test),

@@ -224,16 +224,12 @@ static void failures_crash_test(struct kunit *test)
 	const struct drbd_volume_compare volume = {
 		.strategy = DRBD_NO_SYNC, .repl = DRBD_R_ESTABLISHED, .disk = DRBD_D_CONSISTENT,
 	};
-	struct drbd_dagtag_received s1 = {}, s2 = {};
+	struct drbd_dagtag_received s1 = { .last = 100 }, s2 = s1;
 
-	drbd_dagtag_receive_set(&s1, 100);
-	drbd_dagtag_receive_set(&s2, 100);
 	if (row->s1)
 		drbd_dagtag_receive(&s1, 4096);
 	if (row->s2)
 		drbd_dagtag_receive(&s2, 4096);
-	drbd_dagtag_lost(&s1);
-	drbd_dagtag_lost(&s2);
 	KUNIT_EXPECT_EQ(test, drbd_reconcile_direction(&volume, 1, s1.last - s2.last), row->on_s1);
 	KUNIT_EXPECT_EQ(test, drbd_reconcile_direction(&volume, 1, s2.last - s1.last), row->on_s2);
 }

@@ -124,7 +124,7 @@ static const struct row send_rows[] = {
 	  "oqrd", 0, 0, 0, 0, FX(MISUSE) },
 	{ "20 sent-ok A", W, "A+", "pqrX", 0, EV(SENT_OK), 0,
 	  "rskX", 0, -2, 0, -1,
-	  FX(PENDING_DEC) | FX(FLIGHT_ADD) | FX(ACKED) },
+	  FX(PENDING_DEC) | FX(FLIGHT_ADD) },
 	{ "21 sent-ok A refused", W, "A+n", "qrX", 0, EV(SENT_OK), 0,
 	  "rsX", 0, -1, 0, -1, FX(FLIGHT_ADD) },
 	{ "22 sent-ok C", W, "C+", "pqrXC", 0, EV(SENT_OK), 0,
@@ -165,17 +165,17 @@ KUNIT_ARRAY_PARAM_DESC(send, send_rows, name);
 
 static const struct row ack_rows[] = {
 	{ "30 recv-ack", W, "B+s", "prsXB", 0, EV(RECV_ACK), 0,
-	  "rskXB", 0, -1, 0, 0, FX(PENDING_DEC) | FX(ACKED) },
+	  "rskXB", 0, -1, 0, 0, FX(PENDING_DEC) },
 	{ "31 recv-ack early", W, "B+", "pqrXB", 0, EV(RECV_ACK), 0,
-	  "qrkXB", 0, -1, 0, 0, FX(PENDING_DEC) | FX(ACKED) },
+	  "qrkXB", 0, -1, 0, 0, FX(PENDING_DEC) },
 	{ "30 of C", W, "C+s", "prsXC", 0, EV(RECV_ACK), 0,
 	  "prsXC", 0, 0, 0, 0, FX(PROTOCOL_ERROR) },
 	{ "30 of A", W, "A+", "pqrX", 0, EV(RECV_ACK), 0,
 	  "pqrX", 0, 0, 0, 0, FX(PROTOCOL_ERROR) },
 	{ "32 write-ack", W, "C+s", "prsXC", 0, EV(WRITE_ACK), 0,
-	  "rskXC", 0, -1, 0, 0, FX(PENDING_DEC) | FX(ACKED) },
+	  "rskXC", 0, -1, 0, 0, FX(PENDING_DEC) },
 	{ "32 of B", W, "B+s", "prsXB", 0, EV(WRITE_ACK), 0,
-	  "rskXB", 0, -1, 0, 0, FX(PENDING_DEC) | FX(ACKED) },
+	  "rskXB", 0, -1, 0, 0, FX(PENDING_DEC) },
 	{ "32 not sent yet", W, "C", "pqXC", 0, EV(WRITE_ACK), 0,
 	  "pqXC", 0, 0, 0, 0, FX(PROTOCOL_ERROR) },
 	{ "32 of oos", W, "O+", "oqrd", 0, EV(WRITE_ACK), 0,
@@ -190,15 +190,15 @@ static const struct row ack_rows[] = {
 	  EV(WRITE_ACK), 0, "rskXB", 0, 0, 0, 0, 0 },
 	{ "34 in sync C", W, "C+s", "prsXC", 0,
 	  EV(WRITE_ACK_IN_SYNC), 0, "rskiXC", 0, -1, 0, 0,
-	  FX(PENDING_DEC) | FX(ACKED) },
+	  FX(PENDING_DEC) },
 	{ "34 in sync A", W, "A+s", "rskX", 0,
 	  EV(WRITE_ACK_IN_SYNC), 0, "rskiX", 0, 0, 0, 0, 0 },
 	{ "34 after refusal", W, "C+sn", "rsXC", 0,
 	  EV(WRITE_ACK_IN_SYNC), 0, "rsXC", 0, 0, 0, 0, 0 },
 	{ "35 hold", W, "C+s", "prsXC", 0, EV(WRITE_ACK), 1,
-	  "rskXC", SU | UG, 0, 0, 0, FX(PENDING_DEC) | FX(ACKED) },
+	  "rskXC", SU | UG, 0, 0, 0, FX(PENDING_DEC) },
 	{ "35 hold B", W, "B+s", "prsXB", 0, EV(RECV_ACK), 1,
-	  "rskXB", SU | UG, 0, 0, 0, FX(PENDING_DEC) | FX(ACKED) },
+	  "rskXB", SU | UG, 0, 0, 0, FX(PENDING_DEC) },
 	{ "35 hold, late ack", W, "A+s", "rskX", 0, EV(WRITE_ACK), 1,
 	  "rskX", 0, 0, 0, 0, 0 },
 	{ "37 neg-ack", W, "C+s", "prsXC", 0, EV(NEG_ACK), 0,
@@ -314,7 +314,7 @@ static const struct row loss_rows[] = {
 	  "pqrXC", SU, 1, 0, 1,
 	  FX(QUEUED_BEGIN) | FX(WAKE_SENDER) },
 	{ "60 still queued, acked", W, "C+zy", "pqrXC", SU, EV(WRITE_ACK), 0,
-	  "qrkXC", SU, -1, 0, 0, FX(PENDING_DEC) | FX(ACKED) },
+	  "qrkXC", SU, -1, 0, 0, FX(PENDING_DEC) },
 	{ "60 not lost", W, "C+s", "prsXC", 0, EV(RESEND), 0,
 	  "prsXC", 0, 0, 0, 0, 0 },
 	{ "60 resend, sent", W, "C+xzy", "pqrXC", SU,
@@ -475,7 +475,7 @@ static void sent_c(struct drbd_request *req)
 /* Two Primaries, the peer decides that its own write is the later one. */
 static void request_rival_test(struct kunit *test)
 {
-	const u32 acked = FX(PENDING_DEC) | FX(ACKED);
+	const u32 acked = FX(PENDING_DEC);
 	struct drbd_request_verdict verdict = {};
 	static const s8 slot_node[] = { PEER };
 	struct drbd_request_bitmap plan;

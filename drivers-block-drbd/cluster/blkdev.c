@@ -28,8 +28,6 @@ static u32 drbd_pending_twopc_tid(struct drbd_resource *res)
 {
 	const struct drbd_twopc *tp = &res->cluster.tp;
 
-	lockdep_assert_held(&res->st.lock);
-
 	return tp->state == DRBD_TWOPC_IDLE ? 0 : tp->msg.tid;
 }
 
@@ -98,11 +96,10 @@ static bool drbd_open_count_dec(struct drbd_device *dev)
 {
 	bool last;
 
-	spin_lock_irq(&dev->res->st.lock);
+	guard(spinlock_irq)(&dev->res->st.lock);
 	last = !--dev->openers && dev->writable;
 	if (!dev->openers)
 		dev->writable = false;
-	spin_unlock_irq(&dev->res->st.lock);
 	return last;
 }
 
@@ -133,26 +130,17 @@ static bool drbd_auto_promote(struct drbd_device *dev,
 	int refused_by;
 	u32 tid;
 
-	for (;;) {
+	do {
 		rv = drbd_promote_for_open(dev->res, &refused_by);
 		drbd_open_check_state(dev, &now, &tid);
-		switch (drbd_auto_promote_next(rv, open->nonblock,
-					       now.read.may_improve)) {
-		case DRBD_AUTO_PROMOTE_DONE:
-		case DRBD_AUTO_PROMOTE_GIVE_UP:
+		if (open->nonblock || !time_before(jiffies, end) ||
+		    !drbd_auto_promote_may_retry(rv, now.read.may_improve))
 			break;
-		default:
-			if (!time_before(jiffies, end))
-				break;
-			/* A peer may be refusing, and won't notify us: poll. */
-			if (!schedule_timeout_interruptible(HZ / 10))
-				continue;
-		}
-		if (rv < DRBD_SS_SUCCESS)
-			drbd_log_auto_failed(dev->res, "promote", rv,
-					     refused_by);
-		return !signal_pending(current);
-	}
+		/* A peer may be refusing, and won't notify us: poll. */
+	} while (!schedule_timeout_interruptible(HZ / 10));
+	if (rv < DRBD_SS_SUCCESS)
+		drbd_log_auto_failed(dev->res, "promote", rv, refused_by);
+	return !signal_pending(current);
 }
 
 static int drbd_try_open(struct drbd_device *dev, struct drbd_open_state *open)
@@ -253,17 +241,15 @@ static void drbd_release_clear_fail_io(struct drbd_resource *res)
 static bool drbd_should_auto_demote(struct drbd_resource *res)
 {
 	struct drbd_device *dev;
-	unsigned int writers = 0;
 	unsigned long i;
-	bool primary;
 
-	spin_lock_irq(&res->st.lock);
-	primary = res->st.s.old.role == DRBD_ROLE_PRIMARY;
-	xa_for_each(&res->devices, i, dev)
-		writers += dev->writable;
-	spin_unlock_irq(&res->st.lock);
-	return res->opts.auto_promote && primary && !res->explicit_primary &&
-	       !writers;
+	guard(spinlock_irq)(&res->st.lock);
+	xa_for_each(&res->devices, i, dev) {
+		if (dev->writable)
+			return false;
+	}
+	return res->opts.auto_promote && !res->explicit_primary &&
+	       res->st.s.old.role == DRBD_ROLE_PRIMARY;
 }
 
 static void drbd_bdev_release(struct gendisk *disk)

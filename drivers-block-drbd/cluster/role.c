@@ -23,7 +23,6 @@
 #include "../net/receive.h"
 #include "../net/send.h"
 #include "../state/change_rules.h"
-#include "../state/device.h"
 #include "../state/log.h"
 #include "role.h"
 #include "role_rules.h"
@@ -65,29 +64,26 @@ static bool drbd_promote_state_settled(struct drbd_resource *res)
 {
 	struct drbd_state_vector *s = &res->st.s;
 	unsigned int c, d;
-	bool all = true;
 
 	/* With two nodes, there is no reconciliation. */
 	if (drbd_resource_is_84(res))
 		return true;
-	spin_lock_irq(&res->st.lock);
+	guard(spinlock_irq)(&res->st.lock);
 	for (d = 0; d < s->ndev; d++) {
-		struct drbd_promote_settle one = {
-			.try_up_to_date_pending = res->try_up_to_date,
-			.disk = s->dev[d].old.disk,
-		};
+		bool consistent = false, reconciling = false;
 
 		for (c = 0; c < s->nconn; c++) {
 			const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
 
-			one.consistent_peer |= pd->old.disk ==
-					       DRBD_D_CONSISTENT;
-			one.reconciling |= pd->old.reconcile_running;
+			consistent |= pd->old.disk == DRBD_D_CONSISTENT;
+			reconciling |= pd->old.reconcile_running;
 		}
-		all &= drbd_promote_settled(&one, 1);
+		if (res->try_up_to_date ||
+		    !drbd_promote_settled(s->dev[d].old.disk, consistent,
+					  reconciling))
+			return false;
 	}
-	spin_unlock_irq(&res->st.lock);
-	return all;
+	return true;
 }
 
 static unsigned int drbd_max_ping_ms(struct drbd_resource *res)
@@ -227,22 +223,9 @@ enum drbd_rv drbd_demote_local(struct drbd_resource *res, bool force)
 	return rv;
 }
 
-static unsigned int drbd_role_chg_flags(const struct drbd_role_change *role)
-{
-	unsigned int flags = 0;
-
-	if (role->flags & DRBD_ROLE_LOCAL_UP_TO_DATE)
-		flags |= DRBD_CHG_FORCE_UP_TO_DATE;
-	if (role->flags & DRBD_ROLE_IGNORE_OPENERS)
-		flags |= DRBD_CHG_IGN_OPENERS;
-	return flags;
-}
-
 static void drbd_role_log_force(struct drbd_resource *res,
 				const struct drbd_role_change *role)
 {
-	if (!role->force)
-		return;
 	if (role->flags & DRBD_ROLE_LOCAL_UP_TO_DATE)
 		drbd_warn(res, "Forced to consider local data as UpToDate!\n");
 	if (role->flags & DRBD_ROLE_OUTDATE_PEERS)
@@ -260,11 +243,14 @@ static enum drbd_rv drbd_try_set_role(struct drbd_resource *res,
 	*own = (struct drbd_local_change) {
 		.modify = drbd_role_modify,
 		.arg = role,
-		.flags = drbd_role_chg_flags(role),
 		.no_retry = role->primary,
 		.cause = own->cause,
 		.refused_by = DRBD_NO_NODE,
 	};
+	if (role->flags & DRBD_ROLE_LOCAL_UP_TO_DATE)
+		own->flags |= DRBD_CHG_FORCE_UP_TO_DATE;
+	if (role->flags & DRBD_ROLE_IGNORE_OPENERS)
+		own->flags |= DRBD_CHG_IGN_OPENERS;
 	if (down_interruptible(&res->change))
 		return DRBD_SS_INTERRUPTED;
 	if (role->unused && res->explicit_primary) {
@@ -275,10 +261,10 @@ static enum drbd_rv drbd_try_set_role(struct drbd_resource *res,
 	if (rv >= DRBD_SS_SUCCESS && !role->primary)
 		drbd_after_demote(res);
 	up(&res->change);
-	if (rv >= DRBD_SS_SUCCESS && rv != DRBD_SS_NOTHING_TO_DO)
-		drbd_role_log_force(res, role);
 	if (rv < DRBD_SS_SUCCESS || rv == DRBD_SS_NOTHING_TO_DO)
 		return rv;
+	if (role->force)
+		drbd_role_log_force(res, role);
 	if (role->primary) {
 		drbd_after_promote(res,
 				   role->flags & DRBD_ROLE_LOCAL_UP_TO_DATE);
@@ -377,8 +363,8 @@ static enum drbd_rv __drbd_set_role(struct drbd_resource *res,
 				    struct drbd_local_change *own,
 				    struct drbd_cmd *cmd)
 {
-	enum drbd_role_step step = DRBD_ROLE_BACK_OFF;
-	enum drbd_rv rv = DRBD_SS_INTERRUPTED;
+	enum drbd_role_step step;
+	enum drbd_rv rv;
 	unsigned long changes;
 	unsigned int before, after;
 	bool unknown;
@@ -386,7 +372,7 @@ static enum drbd_rv __drbd_set_role(struct drbd_resource *res,
 	/* Skip the ping at first: a successful vote proves the peers alive. */
 	role->unpinged = role->primary && drbd_promote_state_settled(res);
 	if (!role->unpinged && !drbd_role_prepare_attempt(res, role->primary))
-		return rv;
+		return DRBD_SS_INTERRUPTED;
 	for (;;) {
 		before = drbd_count_up_to_date(res);
 		changes = READ_ONCE(res->st.changes);
@@ -577,18 +563,16 @@ void drbd_openers_add(struct drbd_device *dev, bool promoted)
 void drbd_openers_del(struct drbd_device *dev)
 {
 	struct drbd_opener *opener, *next;
-	LIST_HEAD(gone);
 
-	spin_lock_irq(&dev->res->st.lock);
+	guard(spinlock_irq)(&dev->res->st.lock);
 	list_for_each_entry_safe(opener, next, &dev->opened_by, entry) {
-		if (dev->openers &&
-		    (opener->pid != task_pid_nr(current) || !list_empty(&gone)))
+		if (dev->openers && opener->pid != task_pid_nr(current))
 			continue;
-		list_move_tail(&opener->entry, &gone);
-	}
-	spin_unlock_irq(&dev->res->st.lock);
-	list_for_each_entry_safe(opener, next, &gone, entry)
+		list_del(&opener->entry);
 		kfree(opener);
+		if (dev->openers)
+			break;
+	}
 }
 
 static void drbd_opener_report(struct drbd_cmd *cmd, u32 minor,
@@ -697,8 +681,6 @@ static bool drbd_conn_in_handshake(struct drbd_connection *conn)
 	int c = drbd_states_conn(&conn->res->st, conn->node_id);
 	unsigned int d;
 
-	lockdep_assert_held(&conn->res->st.lock);
-
 	for (d = 0; c >= 0 && d < s->ndev; d++) {
 		if (drbd_state_pd(s, d, c)->handshake_running)
 			return true;
@@ -746,8 +728,6 @@ drbd_fence_propose_result(struct drbd_connection *conn,
 	int c = drbd_states_conn(&conn->res->st, conn->node_id);
 	enum drbd_disk best = DRBD_D_DISKLESS;
 	unsigned int d;
-
-	lockdep_assert_held(&conn->res->st.lock);
 
 	for (d = 0; d < s->ndev; d++) {
 		struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
@@ -818,12 +798,9 @@ void drbd_req_release_peer(struct drbd_connection *conn)
 bool drbd_fence_wanted(struct drbd_connection *conn, bool unknown)
 {
 	struct drbd_fence_conn fc;
-	bool known;
 
-	spin_lock_irq(&conn->res->st.lock);
-	known = drbd_fence_sample_state(conn, &fc);
-	spin_unlock_irq(&conn->res->st.lock);
-	if (!known || fc.conn >= DRBD_C_CONNECTED)
+	guard(spinlock_irq)(&conn->res->st.lock);
+	if (!drbd_fence_sample_state(conn, &fc) || fc.conn >= DRBD_C_CONNECTED)
 		return false;
 	if (unknown)
 		return fc.best_pdsk == DRBD_D_UNKNOWN &&

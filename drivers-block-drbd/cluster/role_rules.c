@@ -136,25 +136,16 @@ enum drbd_role_step drbd_role_step_after_fence(struct drbd_role_change *change,
 }
 
 /*
- * Has recovery from the loss of a Primary finished? If not, a promotion waits
+ * Has a volume recovered from the loss of a Primary? If not, a promotion waits
  * for up to auto-promote-timeout plus the longest ping-timeout.
  */
-bool drbd_promote_settled(const struct drbd_promote_settle *volumes,
-			  unsigned int count)
+bool drbd_promote_settled(enum drbd_disk disk, bool consistent_peer,
+			  bool reconciling)
 {
-	unsigned int i;
-
-	for (i = 0; i < count; i++) {
-		const struct drbd_promote_settle *v = &volumes[i];
-
-		if (v->try_up_to_date_pending || v->consistent_peer ||
-		    v->disk == DRBD_D_CONSISTENT)
-			return false;
-		if (v->reconciling && (v->disk == DRBD_D_OUTDATED ||
-				       v->disk == DRBD_D_INCONSISTENT))
-			return false;
-	}
-	return true;
+	if (consistent_peer || disk == DRBD_D_CONSISTENT)
+		return false;
+	return !reconciling ||
+	       (disk != DRBD_D_OUTDATED && disk != DRBD_D_INCONSISTENT);
 }
 
 /*
@@ -301,25 +292,11 @@ enum drbd_open_step drbd_open_next_step(const struct drbd_open_state *open,
 			     open_for_reading(open, error);
 }
 
-enum drbd_auto_promote_step drbd_auto_promote_next(enum drbd_rv rv,
-						   bool nonblock,
-						   bool may_improve)
+/* Is an auto-promote that ended with @rv worth another attempt? */
+bool drbd_auto_promote_may_retry(enum drbd_rv rv, bool may_improve)
 {
-	if (rv >= DRBD_SS_SUCCESS)
-		return DRBD_AUTO_PROMOTE_DONE;
-	if (nonblock)
-		return DRBD_AUTO_PROMOTE_GIVE_UP;
-	switch (rv) {
-	case DRBD_SS_CW_FAILED_BY_PEER:
-		return DRBD_AUTO_PROMOTE_PAUSE;
-	case DRBD_SS_TWO_PRIMARIES:
-		return DRBD_AUTO_PROMOTE_WAIT_DEMOTE;
-	case DRBD_SS_NO_UP_TO_DATE_DISK:
-		return may_improve ? DRBD_AUTO_PROMOTE_WAIT_DISK :
-				     DRBD_AUTO_PROMOTE_GIVE_UP;
-	default:
-		return DRBD_AUTO_PROMOTE_GIVE_UP;
-	}
+	return rv == DRBD_SS_CW_FAILED_BY_PEER || rv == DRBD_SS_TWO_PRIMARIES ||
+	       (rv == DRBD_SS_NO_UP_TO_DATE_DISK && may_improve);
 }
 
 /*

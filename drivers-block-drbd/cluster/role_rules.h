@@ -43,14 +43,6 @@ struct drbd_role_change {
 	bool split_brain;	/* forced although fencing failed */
 };
 
-/* Per-volume input of drbd_promote_settled() */
-struct drbd_promote_settle {
-	bool try_up_to_date_pending;
-	enum drbd_disk disk;
-	bool consistent_peer;	/* a peer's disk is Consistent */
-	bool reconciling;
-};
-
 enum drbd_role_step drbd_role_next_step(struct drbd_role_change *change,
 					enum drbd_rv rv);
 enum drbd_role_step drbd_role_step_after_wait(struct drbd_role_change *change,
@@ -58,8 +50,8 @@ enum drbd_role_step drbd_role_step_after_wait(struct drbd_role_change *change,
 enum drbd_role_step drbd_role_step_after_fence(struct drbd_role_change *change,
 					       unsigned int tried,
 					       unsigned int failed);
-bool drbd_promote_settled(const struct drbd_promote_settle *volumes,
-			  unsigned int count);
+bool drbd_promote_settled(enum drbd_disk disk, bool consistent_peer,
+			  bool reconciling);
 enum drbd_disk drbd_promote_own_disk(unsigned int flags, enum drbd_disk disk,
 				     bool up_to_date_peer);
 enum drbd_disk drbd_promote_peer_disk(unsigned int flags, enum drbd_disk pdsk,
@@ -106,22 +98,11 @@ struct drbd_open_state {
 	bool expired;	/* a wait timed out */
 };
 
-/* What follows an auto-promote attempt, within auto-promote-timeout */
-enum drbd_auto_promote_step {
-	DRBD_AUTO_PROMOTE_DONE,
-	DRBD_AUTO_PROMOTE_GIVE_UP,
-	DRBD_AUTO_PROMOTE_PAUSE,	/* retry after 100 ms */
-	DRBD_AUTO_PROMOTE_WAIT_DEMOTE,	/* until no peer is Primary */
-	DRBD_AUTO_PROMOTE_WAIT_DISK,	/* until some disk is UpToDate */
-};
-
 bool drbd_conn_may_connect(enum drbd_cstate conn);
 int drbd_open_check_read(const struct drbd_read_open_input *read);
 enum drbd_open_step drbd_open_next_step(const struct drbd_open_state *open,
 					int *error);
-enum drbd_auto_promote_step drbd_auto_promote_next(enum drbd_rv rv,
-						   bool nonblock,
-						   bool may_improve);
+bool drbd_auto_promote_may_retry(enum drbd_rv rv, bool may_improve);
 
 /* Input of the fencing rules, over all volumes of one connection */
 struct drbd_fence_conn {

@@ -44,9 +44,12 @@ static enum drbd_write_order drbd_write_order_select(struct drbd_resource *res)
 	xa_for_each(&res->devices, i, dev) {
 		const struct drbd_disk_conf *conf = &dev->disk_conf;
 
-		if (dev->backing)
-			order = drbd_write_order(order, drbd_disk_flushes(conf),
-						 conf->disk_drain);
+		if (!dev->backing)
+			continue;
+		if (order == DRBD_ORDER_FLUSH && !drbd_disk_flushes(conf))
+			order = DRBD_ORDER_DRAIN;
+		if (order == DRBD_ORDER_DRAIN && !conf->disk_drain)
+			order = DRBD_ORDER_NONE;
 	}
 	rcu_read_unlock();
 	return order;
@@ -599,8 +602,6 @@ static void drbd_compare_left_out(struct drbd_device *dev, u64 nodes)
 	unsigned long left_out;
 	int node;
 
-	lockdep_assert_held(&dev->res->st.lock);
-
 	if (d < 0)
 		return;
 	left_out = drbd_state_compared_peers(&dev->res->st.s, d) & ~nodes;
@@ -657,8 +658,6 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
 	u32 set = 0;
 	int node;
 
-	lockdep_assert_held(&req->pd->dev->res->st.lock);
-
 	if (cache->dev != dev || cache->write.has_disk != write.has_disk ||
 	    cache->write.failed != write.failed ||
 	    cache->write.replaced != write.replaced) {
@@ -704,8 +703,9 @@ int drbd_got_peer_ack(struct drbd_connection *conn, u32 number, int volume,
 
 	spin_lock_irqsave(&st->lock, irq);
 	list_for_each_entry_safe(req, next, &conn->in.order, order) {
+		/* Not by equality: DRBD 9.3 does not count rejected writes. */
 		if (req->stage == DRBD_PEER_REQ_HELD ||
-		    !drbd_peer_ack_covers(dagtag, req->dagtag))
+		    !drbd_dagtag_newer_or_equal(dagtag, req->dagtag))
 			break;
 		if (req->stage != DRBD_PEER_REQ_WAIT_PEER_ACK) {
 			bad = req->dagtag;

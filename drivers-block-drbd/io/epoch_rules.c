@@ -14,7 +14,6 @@
  */
 
 #include <linux/bits.h>
-#include <linux/minmax.h>
 
 #include "epoch_rules.h"
 #include "request_rules.h"
@@ -35,11 +34,7 @@ bool drbd_epoch_close(struct drbd_epoch *epoch)
 	return true;
 }
 
-/*
- * Add a write to the current epoch and return its number; empty flushes do not
- * count. Publish the write's dagtag first: a sender that sees the epoch closed
- * must also see that a write is being added.
- */
+/* Add a write to the current epoch and return its number; @size may be 0. */
 u32 drbd_epoch_add(struct drbd_epoch *epoch, u32 size)
 {
 	if (size)
@@ -49,12 +44,12 @@ u32 drbd_epoch_add(struct drbd_epoch *epoch, u32 size)
 
 /*
  * Close the epoch if the write just added filled it. @batch is set for discard
- * and write-zeroes; @lowest_protocol is over all connections.
+ * and write-zeroes; @protocol is that of a peer that gets the write.
  */
 bool drbd_epoch_limit(struct drbd_epoch *epoch, u32 max_epoch_size, bool batch,
-		      unsigned int lowest_protocol)
+		      unsigned int protocol)
 {
-	if (batch && lowest_protocol < PROTO_CONFIRM_STABLE)
+	if (batch && protocol < PROTO_CONFIRM_STABLE)
 		max_epoch_size = 1;
 	return epoch->writes >= max_epoch_size && drbd_epoch_close(epoch);
 }
@@ -63,12 +58,6 @@ bool drbd_epoch_limit(struct drbd_epoch *epoch, u32 max_epoch_size, bool batch,
 bool drbd_epoch_completed(struct drbd_epoch *epoch, u32 nr, u32 size)
 {
 	return size && nr == epoch->nr && drbd_epoch_close(epoch);
-}
-
-void drbd_epoch_add_out_of_sync(struct drbd_epoch_mix *mix, u32 nr)
-{
-	mix->any = true;
-	mix->nr = nr;
 }
 
 /*
@@ -122,20 +111,16 @@ bool drbd_epoch_send(struct drbd_epoch_sender *sender,
 }
 
 /*
- * Must an idle sender send P_BARRIER with number @barrier?
- *
- * Not while a write is being added: its epoch is unknown here, so the barrier
- * could precede a write of the epoch that it ends. The exception is an
- * out-of-sync entry that is not ready, as it waits for this very barrier's ack.
+ * Must a sender that has nothing ready send P_BARRIER with number @barrier? @nr
+ * is the current epoch. An out-of-sync entry that is not ready must not hold
+ * the barrier back, as it waits for this very barrier's ack.
  */
-bool drbd_epoch_send_idle(struct drbd_epoch_sender *sender,
-			  const struct drbd_epoch_idle *idle, u32 *barrier)
+bool drbd_epoch_send_idle(struct drbd_epoch_sender *sender, u32 nr,
+			  u32 *barrier)
 {
-	if (!sender->tracking || sender->nr == idle->nr)
+	if (!sender->tracking || sender->nr == nr)
 		return false;
-	if (!idle->dagtag_seen && !idle->next_not_ready)
-		return false;
-	return epoch_sender_advance(sender, idle->nr, barrier);
+	return epoch_sender_advance(sender, nr, barrier);
 }
 
 /*
@@ -167,7 +152,7 @@ void drbd_confirm_stable_begin(struct drbd_barrier_check *check, u64 oldest,
 bool drbd_barrier_check_entry(struct drbd_barrier_check *check, u64 id,
 			      u32 epoch, u16 net)
 {
-	if (!(net & DRBD_REQ_EXP_BARRIER_ACK) || net & DRBD_REQ_NET_DONE)
+	if (!drbd_request_net_unconfirmed(net))
 		return true;
 	if (!check->found) {
 		check->found = true;
@@ -201,17 +186,6 @@ drbd_barrier_check_end(const struct drbd_barrier_check *check)
 	return check->not_sent ? DRBD_BARRIER_NOT_SENT : DRBD_BARRIER_OK;
 }
 
-/* The strongest method, up to @wanted, that the options of a volume allow. */
-enum drbd_write_order drbd_write_order(enum drbd_write_order wanted,
-				       bool flushes, bool drain)
-{
-	if (wanted == DRBD_ORDER_FLUSH && !flushes)
-		wanted = DRBD_ORDER_DRAIN;
-	if (wanted == DRBD_ORDER_DRAIN && !drain)
-		wanted = DRBD_ORDER_NONE;
-	return wanted;
-}
-
 /*
  * Data generation tags (dagtags) and peer acks
  *
@@ -223,9 +197,6 @@ enum drbd_write_order drbd_write_order(enum drbd_write_order wanted,
  *
  * Dagtags and sequence numbers wrap and are compared by signed difference.
  */
-
-/* First protocol version with dagtags and peer acks */
-#define PROTO_PEER_ACK	110
 
 bool drbd_seq_newer(u32 a, u32 b)
 {
@@ -326,18 +297,6 @@ u64 drbd_dagtag_receive(struct drbd_dagtag_received *received, u32 size)
 	return received->last;
 }
 
-void drbd_dagtag_receive_set(struct drbd_dagtag_received *received, u64 dagtag)
-{
-	received->last = dagtag;
-	received->fresh = true;
-}
-
-/* After connection loss, the position is still used for reconciliation. */
-void drbd_dagtag_lost(struct drbd_dagtag_received *received)
-{
-	received->fresh = false;
-}
-
 /**
  * drbd_peer_ack_write() - account for a write that leaves the transfer log
  * @ack: the resource's pending peer ack
@@ -366,39 +325,6 @@ bool drbd_peer_ack_write(struct drbd_peer_ack *ack, u64 nodes, u64 dagtag,
 	ack->nodes = nodes;
 	ack->dagtag = dagtag;
 	return send;
-}
-
-/*
- * Returns true if a pending peer ack must be sent now. Called when
- * peer-ack-delay expires, on demotion, P_CONFIRM_STABLE and P_FLUSH_REQUESTS,
- * and when the last writer closes the device.
- */
-bool drbd_peer_ack_flush(struct drbd_peer_ack *ack)
-{
-	bool send = ack->pending;
-
-	ack->pending = false;
-	return send;
-}
-
-/* Only peers that were sent the write, see drbd_request_sent_nodes(). */
-enum drbd_peer_ack_action drbd_peer_ack_action(bool connected,
-					       unsigned int protocol,
-					       u64 sent_nodes, int node)
-{
-	if (connected && protocol >= PROTO_PEER_ACK &&
-	    sent_nodes & drbd_node_mask(node))
-		return DRBD_PEER_ACK_SEND;
-	return DRBD_PEER_ACK_COVER;
-}
-
-/*
- * @acked need not match a write exactly: DRBD 9.3 does not count the writes
- * that it rejects, so the positions may differ.
- */
-bool drbd_peer_ack_covers(u64 acked, u64 dagtag)
-{
-	return drbd_dagtag_newer_or_equal(acked, dagtag);
 }
 
 /**

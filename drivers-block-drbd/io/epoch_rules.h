@@ -18,14 +18,6 @@ enum drbd_epoch_entry {
 	DRBD_EPOCH_READ,	/* P_DATA_REQUEST */
 };
 
-/* Input of drbd_epoch_send_idle() */
-struct drbd_epoch_idle {
-	u32 nr;			/* current epoch of the resource */
-	bool dagtag_seen; /* the sender has seen the resource's newest dagtag */
-	/* the next entry is an out-of-sync entry that is not ready */
-	bool next_not_ready;
-};
-
 /* Result of validating a barrier ack */
 enum drbd_barrier_verdict {
 	DRBD_BARRIER_OK,		/* valid */
@@ -59,17 +51,16 @@ struct drbd_barrier_check {
 bool drbd_epoch_close(struct drbd_epoch *epoch);
 u32 drbd_epoch_add(struct drbd_epoch *epoch, u32 size);
 bool drbd_epoch_limit(struct drbd_epoch *epoch, u32 max_epoch_size, bool batch,
-		      unsigned int lowest_protocol);
+		      unsigned int protocol);
 bool drbd_epoch_completed(struct drbd_epoch *epoch, u32 nr, u32 size);
-void drbd_epoch_add_out_of_sync(struct drbd_epoch_mix *mix, u32 nr);
 bool drbd_epoch_close_before_data(struct drbd_epoch *epoch,
 				  const struct drbd_epoch_mix *mix);
 bool drbd_epoch_reached(u32 nr, u32 since);
 
 bool drbd_epoch_send(struct drbd_epoch_sender *sender,
 		     enum drbd_epoch_entry entry, u32 nr, u32 *barrier);
-bool drbd_epoch_send_idle(struct drbd_epoch_sender *sender,
-			  const struct drbd_epoch_idle *idle, u32 *barrier);
+bool drbd_epoch_send_idle(struct drbd_epoch_sender *sender, u32 nr,
+			  u32 *barrier);
 
 void drbd_barrier_ack_begin(struct drbd_barrier_check *check, u32 nr, u32 n);
 void drbd_confirm_stable_begin(struct drbd_barrier_check *check, u64 oldest,
@@ -79,19 +70,10 @@ bool drbd_barrier_check_entry(struct drbd_barrier_check *check, u64 id,
 enum drbd_barrier_verdict
 drbd_barrier_check_end(const struct drbd_barrier_check *check);
 
-enum drbd_write_order drbd_write_order(enum drbd_write_order wanted,
-				       bool flushes, bool drain);
-
 /*
  * A dagtag is a position in a Primary's stream of writes, counted in 512-byte
  * sectors. The dagtag of a write is the position just after it.
  */
-
-/* How to handle a peer ack for one peer */
-enum drbd_peer_ack_action {
-	DRBD_PEER_ACK_SEND,	/* send P_PEER_ACK */
-	DRBD_PEER_ACK_COVER,	/* only record that the dagtag is covered */
-};
 
 /* Effect of P_PEER_ACK on one received write */
 struct drbd_peer_ack_plan {
@@ -119,16 +101,9 @@ bool drbd_dagtag_send_idle(struct drbd_dagtag_sent *sent);
 void drbd_dagtag_connected(struct drbd_dagtag_sent *sent, u64 from, u64 now);
 bool drbd_dagtag_sending(struct drbd_dagtag_sent *sent, u64 dagtag, u32 size);
 u64 drbd_dagtag_receive(struct drbd_dagtag_received *received, u32 size);
-void drbd_dagtag_receive_set(struct drbd_dagtag_received *received, u64 dagtag);
-void drbd_dagtag_lost(struct drbd_dagtag_received *received);
 
 bool drbd_peer_ack_write(struct drbd_peer_ack *ack, u64 nodes, u64 dagtag,
 			 bool al_wanted, u32 window);
-bool drbd_peer_ack_flush(struct drbd_peer_ack *ack);
-enum drbd_peer_ack_action drbd_peer_ack_action(bool connected,
-					       unsigned int protocol,
-					       u64 sent_nodes, int node);
-bool drbd_peer_ack_covers(u64 acked, u64 dagtag);
 void drbd_peer_ack_plan(const struct drbd_received_write *write, u64 nodes,
 			u64 sync_targets, const s8 *slot_node,
 			unsigned int slots, struct drbd_peer_ack_plan *plan);

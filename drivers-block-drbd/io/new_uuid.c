@@ -43,28 +43,20 @@ void drbd_send_uuids_to_connected(struct drbd_device *dev, u64 nodes, u64 flags,
 {
 	struct drbd_peer_device *pd;
 	struct drbd_connection *conn;
-	int node;
 
-	for (node = 0; node < DRBD_NODES; node++) {
-		struct drbd_state_pd *sp;
-		bool connected;
-
-		if (!(nodes & drbd_node_mask(node)))
+	drbd_for_each_connection(dev->res, conn) {
+		if (!(nodes & drbd_node_mask(conn->node_id)))
 			continue;
-		spin_lock_irq(&dev->res->st.lock);
-		sp = drbd_states_pd(&dev->res->st, node, dev->volume);
-		connected = sp && sp->old.repl >= DRBD_R_ESTABLISHED;
-		spin_unlock_irq(&dev->res->st.lock);
-		conn = connected ? drbd_connection_find(dev->res, node) : NULL;
-		pd = conn ? drbd_peer_device_find(conn, dev->volume) : NULL;
-		if (pd && exposed)
-			drbd_send_current_uuid(pd, exposed, weak);
-		else if (pd)
-			drbd_send_uuids(pd, flags);
-		if (pd)
-			drbd_peer_device_put(pd);
-		if (conn)
-			drbd_connection_put(conn);
+		pd = drbd_peer_device_find(conn, dev->volume);
+		if (!pd)
+			continue;
+		if (drbd_peer_repl(pd) >= DRBD_R_ESTABLISHED) {
+			if (exposed)
+				drbd_send_current_uuid(pd, exposed, weak);
+			else
+				drbd_send_uuids(pd, flags);
+		}
+		drbd_peer_device_put(pd);
 	}
 }
 

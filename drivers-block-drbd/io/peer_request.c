@@ -32,8 +32,6 @@ const struct drbd_io_ops *drbd_io_ops __ro_after_init;
 
 static void drbd_dagtag_advanced(struct drbd_connection *conn)
 {
-	lockdep_assert_held(&conn->res->st.lock);
-
 	if (!list_empty(&conn->res->parked))
 		drbd_io_ops->dagtag_advanced(conn->res, conn->node_id);
 }
@@ -137,15 +135,12 @@ void drbd_seq_update(struct drbd_peer_device *pd, u32 seq)
 void drbd_seq_seen(struct drbd_connection *conn, int volume, u32 seq)
 {
 	struct drbd_peer_device *pd;
-	unsigned long irq;
 
-	rcu_read_lock();
-	spin_lock_irqsave(&conn->res->st.lock, irq);
+	guard(rcu)();
+	guard(spinlock_irqsave)(&conn->res->st.lock);
 	pd = xa_load(&conn->peer_devices, volume);
 	if (pd)
 		drbd_seq_update(pd, seq);
-	spin_unlock_irqrestore(&conn->res->st.lock, irq);
-	rcu_read_unlock();
 }
 
 /*
@@ -331,7 +326,7 @@ static u32 drbd_peer_req_result(struct drbd_peer_req *req, enum drbd_repl repl)
 	if (!(req->flags & DRBD_PEER_REQ_WRITE_ACK))
 		return 0;
 	if (!(req->flags & DRBD_PEER_REQ_MAY_SET_IN_SYNC) ||
-	    repl < DRBD_R_SYNC_SOURCE || repl > DRBD_R_PAUSED_SYNC_T)
+	    !drbd_repl_in_resync(repl))
 		return DRBD_P_WRITE_ACK;
 	drbd_oos_update_peer(dev, conn->node_id, req->sector, req->bytes,
 			     false);
@@ -468,18 +463,6 @@ static void drbd_peer_req_unblocked(struct drbd_interval *iv)
 	drbd_incoming_kick(req->pd->conn);
 }
 
-static enum drbd_peer_packet drbd_peer_write_type(const struct drbd_packet *p)
-{
-	switch (p->kind->number) {
-	case DRBD_P_TRIM:
-		return DRBD_PEER_TRIM;
-	case DRBD_P_ZEROES:
-		return DRBD_PEER_ZEROES;
-	default:
-		return DRBD_PEER_DATA;
-	}
-}
-
 static int drbd_peer_write_allowed(struct drbd_connection *conn)
 {
 	enum drbd_cstate cstate;
@@ -495,37 +478,25 @@ static int drbd_peer_write_allowed(struct drbd_connection *conn)
 	return -EPROTO;
 }
 
+/* Also fills in the size of a P_DATA, which follows from its length. */
 static int drbd_peer_write_validate(struct drbd_peer_device *pd,
-				    struct drbd_packet *p,
-				    struct drbd_peer_write *write)
+				    struct drbd_packet *p)
 {
-	const struct drbd_wire_data *w = &p->body.data;
-	struct drbd_connection *conn = pd->conn;
-	struct drbd_device *dev = pd->dev;
-	enum drbd_peer_packet packet = drbd_peer_write_type(p);
-	struct drbd_peer_fault fault;
-	u32 size;
+	struct drbd_wire_data *w = &p->body.data;
+	const char *field;
+	u64 capacity;
 
-	size = packet == DRBD_PEER_DATA ? drbd_integrity_bytes(conn, p) :
-					  w->size;
-	drbd_volume_wait_size(pd, w->sector, size);
-	*write = (struct drbd_peer_write) {
-		.packet = packet,
-		.sector = w->sector,
-		.size = size,
-		.dp_flags = w->dp_flags,
-		.capacity = get_capacity(dev->disk),
-		.protocol = conn->link.version,
-		.wire_protocol = conn->conf.wire_protocol,
-		.wzeroes = conn->link.features & DRBD_FF_WZEROES,
-	};
-	if (!drbd_peer_write_check(write, &fault)) {
-		drbd_err(pd, "%s: bad %s 0x%llx, limit 0x%llx (%llus +%u)\n",
-			 p->kind->name, fault.field, fault.value, fault.limit,
-			 write->sector, write->size);
-		return -EPROTO;
-	}
-	return 0;
+	if (p->kind->number == DRBD_P_DATA)
+		w->size = drbd_integrity_bytes(pd->conn, p);
+	drbd_volume_wait_size(pd, w->sector, w->size);
+	capacity = get_capacity(pd->dev->disk);
+	field = drbd_peer_write_check(p->kind->number, w, capacity);
+	if (!field)
+		return 0;
+	drbd_err(pd, "%s: bad %s: %llus +%u, dp_flags 0x%x, size is %llu\n",
+		 p->kind->name, field, w->sector, w->size, w->dp_flags,
+		 capacity);
+	return -EPROTO;
 }
 
 /* Count a write in the current epoch and in the dagtag, which is returned. */
@@ -544,7 +515,7 @@ static u64 drbd_peer_write_count(struct drbd_connection *conn, u64 id,
 
 /* We have no disk: send P_NEG_ACK, but keep epoch and dagtag in step. */
 static int drbd_peer_write_nack_diskless(struct drbd_peer_device *pd,
-					 struct drbd_packet *p, u32 bytes)
+					 struct drbd_packet *p)
 {
 	const struct drbd_wire_data *w = &p->body.data;
 	struct drbd_connection *conn = pd->conn;
@@ -555,10 +526,10 @@ static int drbd_peer_write_nack_diskless(struct drbd_peer_device *pd,
 		return rv;
 	spin_lock_irq(&conn->res->st.lock);
 	drbd_seq_update(pd, w->seq_num);
-	drbd_peer_write_count(conn, w->block_id, bytes);
+	drbd_peer_write_count(conn, w->block_id, w->size);
 	spin_unlock_irq(&conn->res->st.lock);
 	return drbd_send_neg_ack(pd, DRBD_P_NEG_ACK, w->sector, w->block_id,
-				 bytes);
+				 w->size);
 }
 
 /*
@@ -579,7 +550,6 @@ static void drbd_resolve_concurrent_writes(struct drbd_peer_req *req)
 	struct drbd_interval *iv = NULL;
 	bool resolves;
 
-	lockdep_assert_held(&conn->res->st.lock);
 	resolves = test_bit(DRBD_TRANSPORT_TIEBREAKER, &conn->transport->flags);
 	req->iv.st.flags |= DRBD_INTERVAL_RESERVED;
 	if (!resolves)
@@ -617,8 +587,6 @@ static bool drbd_peer_req_conflicts(struct drbd_peer_req *req)
 	struct drbd_connection *conn = req->pd->conn;
 	struct drbd_device *dev = req->pd->dev;
 	struct drbd_interval *iv = NULL;
-
-	lockdep_assert_held(&req->pd->dev->res->st.lock);
 
 	if (!conn->conf.two_primaries)
 		return false;
@@ -796,18 +764,21 @@ static struct drbd_peer_req *drbd_peer_req_alloc(struct drbd_connection *conn)
 
 static void drbd_peer_req_init(struct drbd_peer_req *req,
 			       struct drbd_peer_device *pd,
-			       const struct drbd_wire_data *w,
-			       const struct drbd_peer_write *write)
+			       const struct drbd_packet *p)
 {
+	const struct drbd_wire_data *w = &p->body.data;
+
 	*req = (struct drbd_peer_req) {
-		.flags = drbd_peer_write_flags(write),
+		.flags = drbd_peer_write_flags(&pd->conn->link, p->kind->number,
+					       w->dp_flags,
+					       pd->conn->conf.wire_protocol),
 		.pd = pd,
 		.sector = w->sector,
-		.bytes = write->size,
+		.bytes = w->size,
 		.opf = REQ_OP_WRITE,
 		.seq = w->seq_num,
 		.epoch = pd->conn->in.last,
-		.extents = drbd_al_extents(w->sector, write->size),
+		.extents = drbd_al_extents(w->sector, w->size),
 		.begun = get_jiffies_64(),
 	};
 	if (w->dp_flags & DRBD_DP_RW_SYNC)
@@ -818,7 +789,7 @@ static void drbd_peer_req_init(struct drbd_peer_req *req,
 		req->opf |= REQ_PREFLUSH;
 	INIT_LIST_HEAD(&req->ex.entry);
 	INIT_LIST_HEAD(&req->recv_ack);
-	drbd_interval_init(&req->iv, w->sector, write->size,
+	drbd_interval_init(&req->iv, w->sector, w->size,
 			   DRBD_INTERVAL_PEER_WRITE, pd->conn->node_id,
 			   drbd_peer_req_unblocked);
 	req->iv.id = w->block_id;
@@ -826,9 +797,9 @@ static void drbd_peer_req_init(struct drbd_peer_req *req,
 
 /* Add a write to the batch. On success, it takes over the disk reference. */
 static int drbd_peer_write_receive(struct drbd_peer_device *pd,
-				   struct drbd_packet *p,
-				   const struct drbd_peer_write *write)
+				   struct drbd_packet *p)
 {
+	const struct drbd_wire_data *w = &p->body.data;
 	struct drbd_connection *conn = pd->conn;
 	struct drbd_incoming *in = &conn->in;
 	struct drbd_device *dev = pd->dev;
@@ -836,11 +807,11 @@ static int drbd_peer_write_receive(struct drbd_peer_device *pd,
 	struct bio *bio = NULL;
 
 	/* A misaligned bio would fail, and look like a disk error. */
-	if (write->packet != DRBD_PEER_TRIM &&
-	    !IS_ALIGNED(write->sector << SECTOR_SHIFT | write->size,
+	if (p->kind->number != DRBD_P_TRIM &&
+	    !IS_ALIGNED(w->sector << SECTOR_SHIFT | w->size,
 			bdev_logical_block_size(drbd_data_bdev(dev->backing)))) {
 		drbd_err(pd, "%s: %llus +%u is misaligned\n", p->kind->name,
-			 write->sector, write->size);
+			 w->sector, w->size);
 		return -EPROTO;
 	}
 	if (drbd_fault(dev->minor, DRBD_FAULT_PEER_ALLOC))
@@ -848,13 +819,13 @@ static int drbd_peer_write_receive(struct drbd_peer_device *pd,
 	req = drbd_peer_req_alloc(conn);
 	if (!req)
 		return -ECONNRESET;
-	if (write->packet == DRBD_PEER_DATA)
-		bio = drbd_integrity_receive(conn, p, write->sector);
+	if (p->kind->number == DRBD_P_DATA)
+		bio = drbd_integrity_receive(conn, p, w->sector);
 	if (IS_ERR(bio)) {
 		mempool_free(req, &in->pool);
 		return PTR_ERR(bio);
 	}
-	drbd_peer_req_init(req, pd, &p->body.data, write);
+	drbd_peer_req_init(req, pd, p);
 	req->bio = bio;
 	trace_drbd_peer_request_receive(pd, req->opf, req->iv.id, req->sector,
 					req->bytes);
@@ -871,19 +842,18 @@ static int drbd_peer_write_receive(struct drbd_peer_device *pd,
 static int drbd_got_write(struct drbd_peer_device *pd, struct drbd_packet *p)
 {
 	struct drbd_connection *conn = pd->conn;
-	struct drbd_peer_write write;
 	int rv;
 
 	rv = drbd_peer_write_allowed(conn) ?:
 	     drbd_seq_wait(pd, p->body.data.seq_num) ?:
-	     drbd_peer_write_validate(pd, p, &write) ?:
+	     drbd_peer_write_validate(pd, p) ?:
 	     drbd_incoming_throttle(conn);
 	if (rv)
 		return rv;
 	conn->in.epoch_open = true;
 	if (!drbd_get_ldev(pd->dev))
-		return drbd_peer_write_nack_diskless(pd, p, write.size);
-	rv = drbd_peer_write_receive(pd, p, &write);
+		return drbd_peer_write_nack_diskless(pd, p);
+	rv = drbd_peer_write_receive(pd, p);
 	if (rv)
 		drbd_put_ldev(pd->dev);
 	return rv;
@@ -950,7 +920,8 @@ static int drbd_got_out_of_sync(struct drbd_peer_device *pd,
 static int drbd_got_dagtag(struct drbd_connection *conn, u64 dagtag)
 {
 	spin_lock_irq(&conn->res->st.lock);
-	drbd_dagtag_receive_set(&conn->in.dagtag, dagtag);
+	conn->in.dagtag.last = dagtag;
+	conn->in.dagtag.fresh = true;
 	drbd_dagtag_advanced(conn);
 	spin_unlock_irq(&conn->res->st.lock);
 	return 0;
@@ -1092,6 +1063,7 @@ void drbd_incoming_down(struct drbd_connection *conn)
 	drbd_incoming_drain(conn);
 	wait_event(st->wait, !READ_ONCE(in->reads));
 	spin_lock_irq(&st->lock);
-	drbd_dagtag_lost(&in->dagtag);
+	/* The position itself is still used for reconciliation. */
+	in->dagtag.fresh = false;
 	spin_unlock_irq(&st->lock);
 }

@@ -7,34 +7,7 @@
 
 #include <linux/bits.h>
 
-#include "../proto/names.h"
-
-/* P_DATA, P_TRIM or P_ZEROES */
-enum drbd_peer_packet {
-	DRBD_PEER_DATA,
-	DRBD_PEER_TRIM,
-	DRBD_PEER_ZEROES,
-};
-
-/* A write as received */
-struct drbd_peer_write {
-	enum drbd_peer_packet packet;
-	u64 sector;			/* start, in 512-byte sectors */
-	u32 size;			/* in bytes */
-	u32 dp_flags;			/* enum drbd_dp_flags */
-	u64 capacity; /* size of the device, in 512-byte sectors */
-	unsigned int protocol;
-	/* enum drbd_protocol_abc; only used before protocol 100 */
-	unsigned int wire_protocol;
-	bool wzeroes;			/* feature WZEROES is agreed */
-};
-
-/* An invalid field of a packet */
-struct drbd_peer_fault {
-	const char *field;	/* its name, NULL if the packet is valid */
-	u64 value;
-	u64 limit;		/* the maximum or the required alignment */
-};
+#include "../proto/packets.h"
 
 /* Properties of a received write */
 enum drbd_peer_request_flags {
@@ -50,8 +23,9 @@ enum drbd_peer_request_flags {
 	DRBD_PEER_REQ_REPLACED = BIT(9),	/* overwritten by a resync */
 };
 
-bool drbd_peer_write_check(const struct drbd_peer_write *write,
-			   struct drbd_peer_fault *fault);
-u32 drbd_peer_write_flags(const struct drbd_peer_write *write);
+const char *drbd_peer_write_check(u32 number, const struct drbd_wire_data *w,
+				  u64 capacity);
+u32 drbd_peer_write_flags(const struct drbd_wire_link *link, u32 number,
+			  u32 dp_flags, u32 wire_protocol);
 
 #endif

@@ -71,8 +71,6 @@ static void drbd_peer_read_done(struct drbd_peer_read *rd)
 	struct drbd_incoming *in = &pd->conn->in;
 	struct drbd_peer_read *next;
 
-	lockdep_assert_held(&rd->pd->dev->res->st.lock);
-
 	pd->in.unacked--;
 	in->read_pages -= DIV_ROUND_UP(rd->bytes, PAGE_SIZE);
 	while (in->read_pages < pd->conn->conf.max_buffers &&

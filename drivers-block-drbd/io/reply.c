@@ -20,7 +20,6 @@
 #include "../state/log.h"
 #include "peer_request.h"
 #include "request.h"
-#include "route_rules.h"
 #include "sender.h"
 
 static int drbd_req_unknown_reply(struct drbd_connection *conn,
@@ -31,9 +30,9 @@ static int drbd_req_unknown_reply(struct drbd_connection *conn,
 	return -EPROTO;
 }
 
-static int drbd_req_got_ack(struct drbd_connection *conn, int volume,
-			    const struct drbd_wire_block *w,
-			    enum drbd_request_event event, const char *name)
+static int drbd_req_got_ack(struct drbd_connection *conn, u32 number,
+			    int volume, const struct drbd_wire_block *w,
+			    enum drbd_request_event event)
 {
 	struct drbd_resource *res = conn->res;
 	struct drbd_req *req = NULL;
@@ -59,7 +58,8 @@ static int drbd_req_got_ack(struct drbd_connection *conn, int volume,
 	rcu_read_unlock();
 	if (req || unsure)
 		return 0;
-	return drbd_req_unknown_reply(conn, name, w->sector, w->block_id);
+	return drbd_req_unknown_reply(conn, drbd_wire_packet(number)->name,
+				      w->sector, w->block_id);
 }
 
 /* Apply the acks that drbd_req_batch_ack() has collected. */
@@ -138,7 +138,6 @@ static bool drbd_exposed_writes_durable(struct drbd_device *dev, int peer)
 {
 	struct drbd_req *req;
 
-	lockdep_assert_held(&dev->res->st.lock);
 	list_for_each_entry(req, &dev->res->writes, writes) {
 		if (req->dev == dev &&
 		    drbd_epoch_reached(req->epoch, dev->exposed.epoch) &&
@@ -148,13 +147,6 @@ static bool drbd_exposed_writes_durable(struct drbd_device *dev, int peer)
 			return false;
 	}
 	return true;
-}
-
-static bool drbd_req_expects_barrier_ack(const struct drbd_req *req, int peer)
-{
-	u16 net = req->r.net[peer];
-
-	return net & DRBD_REQ_EXP_BARRIER_ACK && !(net & DRBD_REQ_NET_DONE);
 }
 
 /* True if a connected peer has yet to confirm a write of @dev as stable. */
@@ -167,9 +159,10 @@ bool drbd_barrier_ack_pending(struct drbd_device *dev)
 	lockdep_assert_held(&dev->res->st.lock);
 	list_for_each_entry(req, &dev->res->writes, writes) {
 		for (c = 0; req->dev == dev && c < s->nconn; c++) {
+			u16 net = req->r.net[s->conn[c].node_id];
+
 			if (s->conn[c].old.cstate == DRBD_C_CONNECTED &&
-			    drbd_req_expects_barrier_ack(req,
-							 s->conn[c].node_id))
+			    drbd_request_net_unconfirmed(net))
 				return true;
 		}
 	}
@@ -213,8 +206,6 @@ static void drbd_barrier_ack_apply(struct drbd_connection *conn,
 	struct drbd_device *dev;
 	unsigned long i;
 	u32 count;
-
-	lockdep_assert_held(&conn->res->st.lock);
 
 	for (count = 0; count < check->count; count++)
 		drbd_req_event(drbd_log_oldest_unconfirmed(conn, false),
@@ -294,16 +285,14 @@ int drbd_request_control(struct drbd_connection *conn, u32 number, int volume,
 					  body->block.block_id) !=
 		    DRBD_ACK_FAILED)
 			return -EOPNOTSUPP;
-		return drbd_req_got_ack(conn, volume, &body->block,
-					DRBD_REQ_EV_NEG_ACK, "P_NEG_ACK");
+		fallthrough;
+	case DRBD_P_NEG_DREPLY:
+		return drbd_req_got_ack(conn, number, volume, &body->block,
+					DRBD_REQ_EV_NEG_ACK);
 	case DRBD_P_SUPERSEDED:
 	case DRBD_P_RETRY_WRITE:
-		return drbd_req_got_ack(conn, volume, &body->block,
-					DRBD_REQ_EV_RETRY_WRITE,
-					drbd_wire_packet(number)->name);
-	case DRBD_P_NEG_DREPLY:
-		return drbd_req_got_ack(conn, volume, &body->block,
-					DRBD_REQ_EV_NEG_ACK, "P_NEG_DREPLY");
+		return drbd_req_got_ack(conn, number, volume, &body->block,
+					DRBD_REQ_EV_RETRY_WRITE);
 	case DRBD_P_BARRIER_ACK:
 		drbd_barrier_ack_begin(&check, body->barrier.barrier,
 				       body->barrier.set_size);
@@ -381,26 +370,24 @@ int drbd_got_data_reply(struct drbd_connection *conn,
  * so that they can update their bitmaps and release activity log extents.
  */
 
-static void drbd_peer_ack_send_all(struct drbd_resource *res, u64 dagtag,
-				   u64 nodes, u64 sent)
+static void drbd_peer_ack_send_all(struct drbd_resource *res,
+				   const struct drbd_peer_ack *ack)
 {
 	const union drbd_wire_body body = {
-		.dagtag = { .dagtag = dagtag, .mask = nodes },
+		.dagtag = { .dagtag = ack->dagtag, .mask = ack->nodes },
 	};
 	struct drbd_connection *conn;
 
 	drbd_for_each_connection(res, conn) {
-		bool up = READ_ONCE(conn->out.up);
-
-		if (drbd_peer_ack_action(up, conn->link.version, sent,
-					 conn->node_id) == DRBD_PEER_ACK_SEND)
+		if (ack->sent & drbd_node_mask(conn->node_id) &&
+		    READ_ONCE(conn->out.up) && !drbd_conn_is_84(conn))
 			drbd_send_packet(conn, DRBD_P_PEER_ACK, DRBD_NO_VOLUME,
 					 &body, NULL, 0);
 	}
 	spin_lock_irq(&res->st.lock);
 	/* A peer ack for later writes may have been sent already. */
-	if (drbd_dagtag_newer_or_equal(dagtag, res->covered))
-		res->covered = dagtag;
+	if (drbd_dagtag_newer_or_equal(ack->dagtag, res->covered))
+		res->covered = ack->dagtag;
 	drbd_flush_answer_rounds(res);
 	spin_unlock_irq(&res->st.lock);
 }
@@ -417,8 +404,7 @@ static bool drbd_peer_ack_send_queued(struct drbd_resource *res)
 	spin_unlock_irq(&res->st.lock);
 	if (!req)
 		return false;
-	drbd_peer_ack_send_all(res, req->ack.dagtag, req->ack.nodes,
-			       req->ack.sent);
+	drbd_peer_ack_send_all(res, &req->ack);
 	spin_lock_irq(&res->st.lock);
 	drbd_req_free(req);
 	spin_unlock_irq(&res->st.lock);
@@ -436,7 +422,6 @@ static struct drbd_req *drbd_peer_ack_due_early(struct drbd_resource *res)
 {
 	struct drbd_req *req;
 
-	lockdep_assert_held(&res->st.lock);
 	list_for_each_entry(req, &res->writes, writes) {
 		if (drbd_dagtag_newer_or_equal(res->covered, req->dagtag))
 			continue;
@@ -451,27 +436,26 @@ static struct drbd_req *drbd_peer_ack_due_early(struct drbd_resource *res)
 	return NULL;
 }
 
-static bool drbd_peer_ack_next_early(struct drbd_resource *res, u64 *dagtag,
-				     u64 *nodes, u64 *sent)
+static bool drbd_peer_ack_next_early(struct drbd_resource *res,
+				     struct drbd_peer_ack *ack)
 {
 	struct drbd_req *req;
 	bool found = false;
 
-	spin_lock_irq(&res->st.lock);
+	guard(spinlock_irq)(&res->st.lock);
 	req = drbd_peer_ack_due_early(res);
 	if (res->peer_ack.pending || !list_empty(&res->peer_acks)) {
 		/* Its ack would cover older writes too; send theirs first. */
 		drbd_peer_ack_kick_early(res);
 	} else if (req) {
-		*dagtag = req->dagtag;
+		ack->dagtag = req->dagtag;
 		found = drbd_request_early_peer_ack(&req->r, res->node_id,
-						    nodes, sent);
+						    &ack->nodes, &ack->sent);
 	}
 	/* Without a local bio, nothing else lets our own resync pass it. */
 	if (found)
 		drbd_interval_advance(req->dev, &req->iv,
 				      DRBD_INTERVAL_BACKING_COMPLETED);
-	spin_unlock_irq(&res->st.lock);
 	return found;
 }
 
@@ -479,24 +463,23 @@ void drbd_peer_ack_work(struct work_struct *work)
 {
 	struct drbd_resource *res =
 		container_of(work, struct drbd_resource, peer_ack_work.work);
-	u64 nodes, dagtag, sent;
-	bool idle, pending;
+	struct drbd_peer_ack ack;
+	bool idle;
 
 	do {
 		while (drbd_peer_ack_send_queued(res))
 			;
 		spin_lock_irq(&res->st.lock);
-		nodes = res->peer_ack.nodes;
-		dagtag = res->peer_ack.dagtag;
-		sent = res->peer_ack_sent;
+		ack = res->peer_ack;
 		idle = list_empty(&res->peer_acks);
-		pending = idle && drbd_peer_ack_flush(&res->peer_ack);
+		if (idle)
+			res->peer_ack.pending = false;
 		spin_unlock_irq(&res->st.lock);
-		if (pending)
-			drbd_peer_ack_send_all(res, dagtag, nodes, sent);
 	} while (!idle);
-	while (drbd_peer_ack_next_early(res, &dagtag, &nodes, &sent))
-		drbd_peer_ack_send_all(res, dagtag, nodes, sent);
+	if (ack.pending)
+		drbd_peer_ack_send_all(res, &ack);
+	while (drbd_peer_ack_next_early(res, &ack))
+		drbd_peer_ack_send_all(res, &ack);
 }
 
 /*
@@ -509,7 +492,7 @@ void drbd_peer_ack_lost(struct drbd_resource *res, int node)
 
 	lockdep_assert_held(&res->st.lock);
 
-	res->peer_ack_sent &= ~drbd_node_mask(node);
+	res->peer_ack.sent &= ~drbd_node_mask(node);
 	list_for_each_entry(req, &res->peer_acks, entry)
 		req->ack.sent &= ~drbd_node_mask(node);
 }
@@ -554,8 +537,6 @@ drbd_oldest_request_at_peer(struct drbd_connection *conn, bool pending)
 {
 	struct drbd_req *req;
 
-	lockdep_assert_held(&conn->res->st.lock);
-
 	list_for_each_entry(req, &conn->res->log, log) {
 		u16 net = req->r.net[conn->node_id];
 
@@ -591,60 +572,44 @@ bool drbd_waits_for_other_peer(struct drbd_connection *conn)
 	return false;
 }
 
-static enum drbd_net_timeout_kind
-drbd_net_timeout_evaluate(struct drbd_connection *conn, int *volume)
+/* timeout times ko-count, in jiffies; 0 for no limit */
+static u64 drbd_net_timeout(struct drbd_connection *conn)
 {
-	struct drbd_req *req = drbd_oldest_request_at_peer(conn, true);
-	u64 tenths = (u64)conn->conf.timeout * conn->conf.ko_count;
-	struct drbd_net_timeout t = {
-		.now = get_jiffies_64(),
-		.limit = div_u64(tenths * HZ, 10),
-		.connected = conn->out.since,
-		.barrier = conn->out.barrier_sent,
-		.pending = req,
-	};
-
-	lockdep_assert_held(&conn->res->st.lock);
-
-	if (!req)
-		req = drbd_oldest_request_at_peer(conn, false);
-	if (!req)
-		return DRBD_TIMEOUT_NONE;
-	t.sent = req->sent;
-	t.same_epoch = req->epoch == conn->out.epoch.nr;
-	*volume = req->dev->volume;
-	return drbd_net_timeout(&t);
+	return div_u64((u64)conn->conf.timeout * conn->conf.ko_count * HZ, 10);
 }
 
-static void drbd_net_timeout_check(struct drbd_connection *conn)
+/* Returns true if the peer has taken too long for a request or a barrier. */
+static bool drbd_net_timeout_expired(struct drbd_connection *conn)
 {
-	enum drbd_net_timeout_kind what = DRBD_TIMEOUT_NONE;
-	int volume = 0;
+	u64 limit = drbd_net_timeout(conn);
+	u64 now = get_jiffies_64();
+	struct drbd_req *req;
+	bool pending;
 
-	spin_lock_irq(&conn->res->st.lock);
+	guard(spinlock_irq)(&conn->res->st.lock);
 	if (drbd_waits_for_other_peer(conn))
-		conn->out.since = get_jiffies_64();
-	if (conn->out.up)
-		what = drbd_net_timeout_evaluate(conn, &volume);
-	spin_unlock_irq(&conn->res->st.lock);
-	switch (what) {
-	case DRBD_TIMEOUT_NONE:
-		break;
-	case DRBD_TIMEOUT_NO_BARRIER:
+		conn->out.since = now;
+	if (!conn->out.up || !limit ||
+	    !time_after64(now, conn->out.since + limit))
+		return false;
+	req = drbd_oldest_request_at_peer(conn, true) ?:
+	      drbd_oldest_request_at_peer(conn, false);
+	if (!req || !time_after64(now, req->sent + limit))
+		return false;
+	pending = req->r.net[conn->node_id] & DRBD_REQ_NET_PENDING;
+	/* The peer is not to blame for a barrier that we have not sent. */
+	if (!pending && req->epoch == conn->out.epoch.nr) {
 		drbd_warn(conn, "P_BARRIER is overdue after a write to volume %d\n",
-			  volume);
-		break;
-	case DRBD_TIMEOUT_REQUEST:
-	case DRBD_TIMEOUT_BARRIER:
-		drbd_warn(conn,
-			  "failed to %s for volume %d within %u.%u s x %u\n",
-			  what == DRBD_TIMEOUT_REQUEST ? "finish a request" :
-			  "ack a barrier",
-			  volume, conn->conf.timeout / 10,
-			  conn->conf.timeout % 10, conn->conf.ko_count);
-		drbd_conn_lost(conn, DRBD_C_TIMEOUT);
-		break;
+			  req->dev->volume);
+		return false;
 	}
+	if (!pending && !time_after64(now, conn->out.barrier_sent + limit))
+		return false;
+	drbd_warn(conn, "failed to %s for volume %d within %u.%u s x %u\n",
+		  pending ? "finish a request" : "ack a barrier",
+		  req->dev->volume, conn->conf.timeout / 10,
+		  conn->conf.timeout % 10, conn->conf.ko_count);
+	return true;
 }
 
 /*
@@ -653,7 +618,7 @@ static void drbd_net_timeout_check(struct drbd_connection *conn)
  */
 static bool drbd_target_timeout_check(struct drbd_connection *conn)
 {
-	u64 tenths = (u64)conn->conf.timeout * conn->conf.ko_count;
+	u64 limit = drbd_net_timeout(conn);
 	bool watch = false, waits = false;
 	u64 now = get_jiffies_64();
 	struct drbd_device *dev;
@@ -667,8 +632,7 @@ static bool drbd_target_timeout_check(struct drbd_connection *conn)
 		}
 	}
 	conn->out.unaware_since = waits ? conn->out.unaware_since ?: now : 0;
-	if (waits && tenths &&
-	    now - conn->out.unaware_since > div_u64(tenths * HZ, 10)) {
+	if (waits && limit && now - conn->out.unaware_since > limit) {
 		drbd_warn(conn, "failed to become a sync target within %u.%u s x %u\n",
 			  conn->conf.timeout / 10, conn->conf.timeout % 10,
 			  conn->conf.ko_count);
@@ -686,8 +650,6 @@ static u64 drbd_oldest_local_io(struct drbd_device *dev)
 	struct drbd_req *req;
 	u64 begun = 0;
 	int bucket;
-
-	lockdep_assert_held(&dev->res->st.lock);
 
 	hash_for_each(dev->res->requests, bucket, req, hash) {
 		drbd_req_collect_local(req);
@@ -769,7 +731,8 @@ void drbd_timeout_work(struct work_struct *work)
 	bool more = false;
 
 	drbd_for_each_connection(res, conn) {
-		drbd_net_timeout_check(conn);
+		if (drbd_net_timeout_expired(conn))
+			drbd_conn_lost(conn, DRBD_C_TIMEOUT);
 		more |= drbd_target_timeout_check(conn);
 	}
 	drbd_for_each_device(res, dev)

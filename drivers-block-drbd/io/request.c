@@ -207,10 +207,8 @@ void drbd_req_dec_in_flight(struct drbd_req *req)
 		return;
 	req->counted = false;
 	dev->in_flight[op_is_write(req->op)]--;
-	if (dev->res->st.s.old.susp_user)
-		wake_up_all(&dev->res->st.wait);
 	drbd_req_kick_waiting(dev);
-	if (dev->suspended)
+	if (dev->suspended || dev->res->st.s.old.susp_user)
 		wake_up_all(&dev->res->st.wait);
 }
 
@@ -339,32 +337,6 @@ static u32 drbd_req_complete(struct drbd_req *req)
 	return fx;
 }
 
-/* An event for one request, triggered by another request. */
-struct req_step {
-	struct drbd_req *req;
-	enum drbd_request_event event;
-	int node;
-	bool hold;
-};
-
-/* Ring buffer. Each step adds at most two, both for the next write. */
-struct req_steps {
-	struct req_step step[8];
-	unsigned int first;
-	unsigned int n;
-};
-
-static void drbd_req_add_step(struct req_steps *steps, struct drbd_req *req,
-			      enum drbd_request_event event, int node)
-{
-	unsigned int i = (steps->first + steps->n) % ARRAY_SIZE(steps->step);
-
-	if (WARN_ON_ONCE(steps->n == ARRAY_SIZE(steps->step)))
-		return;
-	steps->step[i] = (struct req_step) { req, event, node, false };
-	steps->n++;
-}
-
 /* Queue P_OUT_OF_SYNC for the peers that did not get the write. */
 static u32 drbd_req_queue_oos(struct drbd_req *req, u32 newly)
 {
@@ -413,11 +385,9 @@ static u32 drbd_req_update_bitmap(struct drbd_req *req)
 	return set;
 }
 
-static u32 drbd_req_done(struct drbd_req *req, bool *al_wanted,
-			 struct req_steps *steps)
+static u32 drbd_req_done(struct drbd_req *req, bool *al_wanted)
 {
 	struct drbd_device *dev = req->dev;
-	struct drbd_req *behind = drbd_log_next_write(req);
 	u32 fx = 0;
 
 	drbd_interval_remove(dev, &req->iv);
@@ -435,9 +405,6 @@ static u32 drbd_req_done(struct drbd_req *req, bool *al_wanted,
 	fx |= drbd_request_settle(&req->r);
 	if (fx & DRBD_REQ_FX_AL_PUT)
 		*al_wanted = drbd_actlog_put(dev, &req->ex);
-	if (behind && behind->r.state & DRBD_REQ_PREV_UNSETTLED)
-		drbd_req_add_step(steps, behind, DRBD_REQ_EV_OLDER_SETTLED,
-				  DRBD_NO_NODE);
 	return fx;
 }
 
@@ -445,23 +412,15 @@ static u32 drbd_req_done(struct drbd_req *req, bool *al_wanted,
 static bool drbd_req_peer_ack_due(struct drbd_req *req, bool al_wanted)
 {
 	struct drbd_resource *res = req->dev->res;
-	u64 nodes = res->peer_ack.nodes;
-	u64 dagtag = res->peer_ack.dagtag;
-	u64 sent = res->peer_ack_sent;
+	u64 nodes = drbd_request_ok_nodes(&req->r, res->node_id);
 
 	if (!(req->r.state & DRBD_REQ_WRITE) || !req->r.size)
 		return false;
-	res->peer_ack_sent = drbd_request_sent_nodes(&req->r);
+	req->ack = res->peer_ack;
+	res->peer_ack.sent = drbd_request_sent_nodes(&req->r);
 	drbd_delay_peer_ack(res);
-	if (!drbd_peer_ack_write(&res->peer_ack,
-				 drbd_request_ok_nodes(&req->r, res->node_id),
-				 req->dagtag, al_wanted,
-				 res->opts.peer_ack_window))
-		return false;
-	req->ack.nodes = nodes;
-	req->ack.dagtag = dagtag;
-	req->ack.sent = sent;
-	return true;
+	return drbd_peer_ack_write(&res->peer_ack, nodes, req->dagtag,
+				   al_wanted, res->opts.peer_ack_window);
 }
 
 void drbd_req_free(struct drbd_req *req)
@@ -470,8 +429,7 @@ void drbd_req_free(struct drbd_req *req)
 
 	lockdep_assert_held(&req->dev->res->st.lock);
 
-	if (!hlist_unhashed(&req->hash))
-		hash_del(&req->hash);
+	hash_del(&req->hash);
 	if (req->bvecs != req->inline_bvecs)
 		kfree(req->bvecs);
 	mempool_free(req, req_pool);
@@ -486,8 +444,6 @@ static void drbd_log_remove(struct drbd_req *req)
 	struct drbd_req *next = drbd_log_next(req);
 	struct drbd_connection *conn;
 	unsigned long i;
-
-	lockdep_assert_held(&req->dev->res->st.lock);
 
 	if (res->walk == req)
 		res->walk = next;
@@ -507,11 +463,9 @@ static void drbd_log_remove(struct drbd_req *req)
 		wake_up_all(&res->st.wait);
 }
 
-static void drbd_req_unlog(struct drbd_req *req, bool al_wanted,
-			   struct req_steps *steps)
+static void drbd_req_unlog(struct drbd_req *req, bool al_wanted)
 {
 	struct drbd_resource *res = req->dev->res;
-	struct drbd_req *behind = drbd_log_next_write(req);
 	bool logged = !list_empty(&req->log);
 	bool keep = false;
 
@@ -519,9 +473,6 @@ static void drbd_req_unlog(struct drbd_req *req, bool al_wanted,
 		drbd_log_remove(req);
 		keep = drbd_req_peer_ack_due(req, al_wanted);
 	}
-	if (logged && behind && behind->r.state & DRBD_REQ_PREV_LOGGED)
-		drbd_req_add_step(steps, behind, DRBD_REQ_EV_OLDER_UNLOGGED,
-				  DRBD_NO_NODE);
 	drbd_req_dec_in_flight(req);
 	drbd_interval_remove(req->dev, &req->iv);
 	if (!keep) {
@@ -529,9 +480,8 @@ static void drbd_req_unlog(struct drbd_req *req, bool al_wanted,
 		return;
 	}
 	hash_del(&req->hash);
-	INIT_HLIST_NODE(&req->hash);
 	list_add_tail(&req->entry, &res->peer_acks);
-	mod_delayed_work(drbd_ack_wq, &res->peer_ack_work, 0);
+	drbd_send_peer_ack(res);
 }
 
 static void drbd_req_count_pending(struct drbd_req *req,
@@ -589,8 +539,8 @@ static void drbd_req_account_local(struct drbd_req *req, u32 fx, int node)
 			  node);
 }
 
-static void drbd_req_apply_effects(struct drbd_req *req, u32 fx, int node,
-				   struct req_steps *steps)
+/* May free @req. Returns @fx and the effects that followed from it. */
+static u32 drbd_req_apply_effects(struct drbd_req *req, u32 fx, int node)
 {
 	struct drbd_device *dev = req->dev;
 	struct drbd_connection *conn;
@@ -607,19 +557,25 @@ static void drbd_req_apply_effects(struct drbd_req *req, u32 fx, int node,
 			drbd_req_account_peer(req, fx, conn);
 		rcu_read_unlock();
 	}
-	for (;;) {
-		if (fx & DRBD_REQ_FX_COMPLETE) {
-			fx &= ~DRBD_REQ_FX_COMPLETE;
-			fx |= drbd_req_complete(req);
-		} else if (fx & DRBD_REQ_FX_DONE) {
-			fx &= ~DRBD_REQ_FX_DONE;
-			fx |= drbd_req_done(req, &al_wanted, steps);
-		} else {
-			break;
-		}
-	}
+	if (fx & DRBD_REQ_FX_COMPLETE)
+		fx |= drbd_req_complete(req);
+	if (fx & DRBD_REQ_FX_DONE)
+		fx |= drbd_req_done(req, &al_wanted);
 	if (fx & DRBD_REQ_FX_UNLOG)
-		drbd_req_unlog(req, al_wanted, steps);
+		drbd_req_unlog(req, al_wanted);
+	return fx;
+}
+
+static u32 __drbd_req_event(struct drbd_req *req, enum drbd_request_event event,
+			    int node, bool hold)
+{
+	u32 fx = drbd_request_event(&req->r, event, node, hold);
+
+	if (fx & DRBD_REQ_FX_PROTOCOL_ERROR) {
+		req->dev->res->bad_answers |= drbd_node_mask(node);
+		return 0;
+	}
+	return drbd_req_apply_effects(req, fx, node);
 }
 
 /**
@@ -629,8 +585,8 @@ static void drbd_req_apply_effects(struct drbd_req *req, u32 fx, int node,
  * @node: node id of the peer concerned, or DRBD_NO_NODE
  * @hold: see drbd_request_event()
  *
- * The event can cascade to thousands of later writes, so these are handled
- * iteratively.
+ * Writes settle and leave the transfer log in order, so the event can cascade
+ * to thousands of later writes. These are handled iteratively.
  *
  * Context: State lock held. Drop it with drbd_req_unlock().
  */
@@ -638,29 +594,26 @@ void drbd_req_event(struct drbd_req *req, enum drbd_request_event event,
 		    int node, bool hold)
 {
 	struct drbd_device *dev = req->dev;
-	struct req_steps steps __uninitialized;
-	struct req_step *step;
-	u32 fx;
+	struct drbd_req *next = drbd_log_next_write(req);
+	u32 fx, older;
 
 	lockdep_assert_held(&dev->res->st.lock);
+	trace_drbd_request_ack(req, event, node);
 	/* Replies, connection loss, and whatever else may end the request */
 	if (event >= DRBD_REQ_EV_RECV_ACK)
 		drbd_req_collect_local(req);
-	steps.step[0] = (struct req_step) { req, event, node, hold };
-	steps.first = 0;
-	steps.n = 1;
-	while (steps.n) {
-		step = &steps.step[steps.first];
-		req = step->req;
-		node = step->node;
-		trace_drbd_request_ack(req, step->event, node);
-		fx = drbd_request_event(&req->r, step->event, node, step->hold);
-		steps.first = (steps.first + 1) % ARRAY_SIZE(steps.step);
-		steps.n--;
-		if (fx & DRBD_REQ_FX_PROTOCOL_ERROR)
-			dev->res->bad_answers |= drbd_node_mask(node);
-		else
-			drbd_req_apply_effects(req, fx, node, &steps);
+	fx = __drbd_req_event(req, event, node, hold);
+	while (next && fx & (DRBD_REQ_FX_DONE | DRBD_REQ_FX_UNLOG)) {
+		req = next;
+		next = drbd_log_next_write(req);
+		older = fx;
+		fx = 0;
+		if (older & DRBD_REQ_FX_DONE)
+			fx |= __drbd_req_event(req, DRBD_REQ_EV_OLDER_SETTLED,
+					       DRBD_NO_NODE, false);
+		if (older & DRBD_REQ_FX_UNLOG)
+			fx |= __drbd_req_event(req, DRBD_REQ_EV_OLDER_UNLOGGED,
+					       DRBD_NO_NODE, false);
 	}
 }
 
@@ -734,8 +687,6 @@ static struct drbd_req *drbd_req_find_abortable(struct drbd_device *dev,
 						unsigned int bucket)
 {
 	struct drbd_req *req;
-
-	lockdep_assert_held(&dev->res->st.lock);
 
 	hlist_for_each_entry(req, &dev->res->requests[bucket], hash) {
 		drbd_req_collect_local(req);
@@ -867,8 +818,6 @@ static bool drbd_writes_all_durable(struct drbd_device *dev)
 {
 	u64 stale = drbd_io_state(dev)->stale;
 	struct drbd_req *req;
-
-	lockdep_assert_held(&dev->res->st.lock);
 
 	list_for_each_entry(req, &dev->res->writes, writes) {
 		if (req->dev == dev && !drbd_request_durable(&req->r, stale))

@@ -44,8 +44,7 @@ struct drbd_packet;
  * @epoch: epoch number
  * @begun: time of admission, in jiffies
  * @sent: time it was last sent to any peer, in jiffies
- * @ack: peer ack to send before freeing: dagtag, nodes that have the write,
- *   nodes it was sent to
+ * @ack: peer ack to send before freeing
  */
 struct drbd_req {
 	struct drbd_request r;
@@ -71,11 +70,7 @@ struct drbd_req {
 	u32 epoch;
 	u64 begun;
 	u64 sent;
-	struct {
-		u64 dagtag;
-		u64 nodes;
-		u64 sent;
-	} ack;
+	struct drbd_peer_ack ack;
 };
 
 /**

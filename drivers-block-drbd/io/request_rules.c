@@ -112,10 +112,8 @@ static void req_sent(struct drbd_request_change *to)
 	}
 	to->net = (to->net & ~NET_QUEUED) | NET_SENT;
 	/* If no longer pending, a reply overtook this event and stands. */
-	if (proto_a && to->net & NET_PENDING) {
+	if (proto_a && to->net & NET_PENDING)
 		to->net = (to->net & ~NET_PENDING) | NET_OK;
-		to->fx |= DRBD_REQ_FX_ACKED;
-	}
 }
 
 static void req_sender_event(struct drbd_request_change *to,
@@ -182,7 +180,6 @@ static void req_got_ack(struct drbd_request_change *to,
 	}
 	if (to->net & NET_PENDING) {
 		to->net = (to->net & ~NET_PENDING) | NET_OK;
-		to->fx |= DRBD_REQ_FX_ACKED;
 		if (hold && !(to->state & DRBD_REQ_HELD))
 			to->state |= DRBD_REQ_HELD | DRBD_REQ_UNCONFIRMED;
 	}
@@ -204,7 +201,6 @@ static void req_got_retry_write(struct drbd_request_change *to)
 		return;
 	}
 	to->net = (to->net & ~NET_PENDING) | DRBD_REQ_NET_REFUSED | NET_OK;
-	to->fx |= DRBD_REQ_FX_ACKED;
 	to->state |= DRBD_REQ_POSTPONED;
 }
 
@@ -350,7 +346,9 @@ void drbd_request_init(struct drbd_request *req, u32 state, u32 size)
 	memset(req, 0, sizeof(*req));
 	req->state = state | DRBD_REQ_SUBMITTING;
 	req->size = size;
-	drbd_request_count(req);
+	req->completion_refs = 1;
+	req->done_refs = 1;
+	req->log_refs = 1;
 }
 
 /*
@@ -528,14 +526,6 @@ static u32 req_net_effects(u32 state, u16 old, u16 new)
 	return fx;
 }
 
-/* Initialize the counts of a request that has no peers yet. */
-void drbd_request_count(struct drbd_request *req)
-{
-	req->completion_refs = req_completion_refs(req->state);
-	req->done_refs = req_done_refs(req->state);
-	req->log_refs = req_log_refs(req->state);
-}
-
 /*
  * Apply @to, with the state for @node unless that is DRBD_NO_NODE. Returns all
  * effects, including those in @to.
@@ -675,7 +665,7 @@ bool drbd_request_durable(const struct drbd_request *req, u64 stale)
 	drbd_request_for_each_peer(req, node) {
 		u16 net = req->net[node];
 
-		if ((net & (NET_EXP_BARRIER | NET_DONE)) == NET_EXP_BARRIER &&
+		if (drbd_request_net_unconfirmed(net) &&
 		    (net & DRBD_REQ_NET_LOST ||
 		     !(stale & drbd_node_mask(node))))
 			return false;
@@ -882,7 +872,7 @@ static void req_net_waits(u16 net, u64 node, struct drbd_request_wait *wait)
 		wait->send |= node;
 	else if (net & DRBD_REQ_NET_PENDING)
 		wait->answer |= node;
-	else if (net & DRBD_REQ_EXP_BARRIER_ACK && !(net & DRBD_REQ_NET_DONE))
+	else if (drbd_request_net_unconfirmed(net))
 		wait->stable |= node;
 }
 

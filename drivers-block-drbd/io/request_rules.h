@@ -83,17 +83,16 @@ enum drbd_request_effects {
 	DRBD_REQ_FX_PENDING_DEC = BIT(6),
 	DRBD_REQ_FX_FLIGHT_ADD = BIT(7),	/* drbd_request_payload() */
 	DRBD_REQ_FX_FLIGHT_SUB = BIT(8),
-	DRBD_REQ_FX_ACKED = BIT(9),		/* acked, or assumed to be */
-	DRBD_REQ_FX_WAKE_SENDER = BIT(10),
-	DRBD_REQ_FX_AHEAD_EXIT = BIT(11),	/* Ahead mode may end */
-	DRBD_REQ_FX_QUEUED_BEGIN = BIT(12),	/* was queued for the sender */
-	DRBD_REQ_FX_BARRIER_EARLY = BIT(13),	/* barrier ack overtook ack */
-	DRBD_REQ_FX_PROTOCOL_ERROR = BIT(14),	/* nothing was changed */
-	DRBD_REQ_FX_MISUSE = BIT(15),		/* driver bug: invalid event */
-	DRBD_REQ_FX_COMPLETE = BIT(16),		/* drbd_request_complete() */
-	DRBD_REQ_FX_DONE = BIT(17),		/* drbd_request_settle() */
-	DRBD_REQ_FX_UNLOG = BIT(18),		/* remove from transfer log */
-	DRBD_REQ_FX_AL_PUT = BIT(19),		/* put activity log extents */
+	DRBD_REQ_FX_WAKE_SENDER = BIT(9),
+	DRBD_REQ_FX_AHEAD_EXIT = BIT(10),	/* Ahead mode may end */
+	DRBD_REQ_FX_QUEUED_BEGIN = BIT(11),	/* was queued for the sender */
+	DRBD_REQ_FX_BARRIER_EARLY = BIT(12),	/* barrier ack overtook ack */
+	DRBD_REQ_FX_PROTOCOL_ERROR = BIT(13),	/* nothing was changed */
+	DRBD_REQ_FX_MISUSE = BIT(14),		/* driver bug: invalid event */
+	DRBD_REQ_FX_COMPLETE = BIT(15),		/* drbd_request_complete() */
+	DRBD_REQ_FX_DONE = BIT(16),		/* drbd_request_settle() */
+	DRBD_REQ_FX_UNLOG = BIT(17),		/* remove from transfer log */
+	DRBD_REQ_FX_AL_PUT = BIT(18),		/* put activity log extents */
 };
 
 /* State of one application request */
@@ -206,7 +205,6 @@ static inline bool drbd_request_net_unsent(u16 net)
 	return (net & (NET_QUEUED | DRBD_REQ_NET_SENDING)) == NET_QUEUED;
 }
 
-void drbd_request_count(struct drbd_request *req);
 u32 drbd_request_apply(struct drbd_request *req, int node,
 		       const struct drbd_request_change *to);
 

@@ -40,15 +40,12 @@ bool drbd_must_readmit_write(const struct drbd_admit_state *state)
 }
 
 /*
- * Per-peer routing of application writes, congestion and request timeouts
+ * Per-peer routing of application writes
  *
  * Each write is routed atomically with respect to state changes. For every
  * peer, the write is then either replicated, announced with P_OUT_OF_SYNC, or
  * recorded in the bitmap.
  */
-
-/* First protocol version with Ahead/Behind */
-#define PROTO_AHEAD	96
 
 /*
  * @replicate is false during a resync without replication. The caller closes
@@ -77,56 +74,6 @@ enum drbd_write_send_mode drbd_route_write(enum drbd_disk peer_disk,
 }
 
 /*
- * Must P_STATE precede the next write, on the same stream? @told is the local
- * disk state last reported to the peer.
- *
- * A peer marks writes from a diskless node as out of sync towards that node,
- * whose activity log does not cover them. It must therefore learn of the lost
- * disk before the first write that the disk missed. The sender checks this for
- * each P_DATA, P_TRIM and P_ZEROES.
- */
-bool drbd_state_before_data(enum drbd_disk told, enum drbd_disk disk)
-{
-	return told >= DRBD_D_INCONSISTENT && disk < DRBD_D_INCONSISTENT;
-}
-
-enum drbd_congested drbd_congested(const struct drbd_congestion *congestion)
-{
-	if (congestion->policy == DRBD_CONGESTION_BLOCK ||
-	    congestion->protocol < PROTO_AHEAD || !congestion->sends_data ||
-	    !congestion->up_to_date)
-		return DRBD_CONGESTED_NONE;
-	if (congestion->fill && congestion->in_flight >= congestion->fill)
-		return DRBD_CONGESTED_FILL;
-	if (congestion->hot_extents >= congestion->extents)
-		return DRBD_CONGESTED_EXTENTS;
-	return DRBD_CONGESTED_NONE;
-}
-
-static bool timeout_expired(u64 now, u64 since, u64 limit)
-{
-	return (s64)(now - since - limit) > 0;
-}
-
-/*
- * @t describes the oldest sent request that is pending or, failing that, not
- * done. The peer is not to blame for a barrier that this node has not sent.
- */
-enum drbd_net_timeout_kind drbd_net_timeout(const struct drbd_net_timeout *t)
-{
-	if (!t->limit || !timeout_expired(t->now, t->sent, t->limit) ||
-	    !timeout_expired(t->now, t->connected, t->limit))
-		return DRBD_TIMEOUT_NONE;
-	if (t->pending)
-		return DRBD_TIMEOUT_REQUEST;
-	if (t->same_epoch)
-		return DRBD_TIMEOUT_NO_BARRIER;
-	if (timeout_expired(t->now, t->barrier, t->limit))
-		return DRBD_TIMEOUT_BARRIER;
-	return DRBD_TIMEOUT_NONE;
-}
-
-/*
  * Routing of application reads
  *
  * A read may go to any replica with current data. Peers with a weaker protocol
@@ -137,18 +84,9 @@ enum drbd_net_timeout_kind drbd_net_timeout(const struct drbd_net_timeout *t)
 /* log2 of the smallest stripe, in sectors */
 #define STRIPE_MIN_SHIFT	6
 
-bool drbd_read_locally(const struct drbd_read_local *local)
-{
-	if (local->disk == DRBD_D_UP_TO_DATE)
-		return true;
-	if (local->disk != DRBD_D_INCONSISTENT)
-		return false;
-	return local->without_bitmap || (local->slots && !local->any_bit);
-}
-
 /*
  * Pick a peer round-robin; DRBD_NO_NODE if there is none. @left is per-device
- * state, initially 0; races on it are harmless.
+ * state, initially 0.
  */
 int drbd_read_candidate(const struct drbd_read_peers *peers, u64 *left)
 {
@@ -164,18 +102,15 @@ int drbd_read_candidate(const struct drbd_read_peers *peers, u64 *left)
 	return node;
 }
 
-/* Does the stripe of @sector belong to the peer? */
-bool drbd_read_stripe(enum drbd_read_policy policy, u64 sector)
+/*
+ * Should a read at @sector go to the peer although the local disk could serve
+ * it? @busier: more requests are pending here than there. @toggle is per-device
+ * round-robin state, initially false.
+ */
+bool drbd_read_prefers_remote(enum drbd_read_policy policy, u64 sector,
+			      bool busier, bool *toggle)
 {
-	unsigned int shift = STRIPE_MIN_SHIFT + policy - DRBD_READ_32K_STRIPING;
-
-	return (sector >> shift) & 1;
-}
-
-static bool read_prefers_remote(const struct drbd_read_choice *choice,
-				bool *toggle)
-{
-	switch (choice->policy) {
+	switch (policy) {
 	case DRBD_READ_PREFER_LOCAL:
 	case DRBD_READ_WHEN_CONGESTED: /* bdi congestion is gone */
 		return false;
@@ -185,21 +120,11 @@ static bool read_prefers_remote(const struct drbd_read_choice *choice,
 		*toggle = !*toggle;
 		return !*toggle;
 	case DRBD_READ_LEAST_PENDING:
-		return choice->local_count > choice->remote_count;
+		return busier;
 	default:
-		return drbd_read_stripe(choice->policy, choice->sector);
+		return sector & BIT_ULL(STRIPE_MIN_SHIFT + policy -
+					DRBD_READ_32K_STRIPING);
 	}
-}
-
-/* @toggle is per-device round-robin state, initially false. */
-enum drbd_read_from drbd_read_choose(const struct drbd_read_choice *choice,
-				     bool *toggle)
-{
-	if (!choice->local)
-		return choice->candidate ? DRBD_READ_REMOTE : DRBD_READ_FAIL;
-	if (choice->candidate && read_prefers_remote(choice, toggle))
-		return DRBD_READ_REMOTE;
-	return DRBD_READ_LOCAL;
 }
 
 /*

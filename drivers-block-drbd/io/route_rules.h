@@ -41,60 +41,8 @@ enum drbd_write_send_mode {
 	DRBD_SEND_OUT_OF_SYNC,	/* only P_OUT_OF_SYNC */
 };
 
-/* Input of drbd_congested() */
-struct drbd_congestion {
-	enum drbd_congestion_policy policy;	/* option on-congestion */
-	unsigned int protocol;
-	bool sends_data; /* writes of this device are replicated to the peer */
-	bool up_to_date;			/* the local disk is UpToDate */
-	u32 fill; /* option congestion-fill, in sectors; 0 for no limit */
-	u32 in_flight; /* application and resync sectors in flight */
-	u32 extents;				/* option congestion-extents */
-	u32 hot_extents; /* activity log extents in use */
-};
-
-/* Which limit was reached: congestion-fill or congestion-extents */
-enum drbd_congested {
-	DRBD_CONGESTED_NONE,
-	DRBD_CONGESTED_FILL,
-	DRBD_CONGESTED_EXTENTS,
-};
-
-/* The oldest request that waits for a peer */
-struct drbd_net_timeout {
-	u64 now;		/* time, in any unit that wraps at 64 bits */
-	u64 limit; /* timeout times ko-count, in that unit; 0 for no limit */
-	u64 sent;		/* when it was sent */
-	u64 connected;		/* when the connection was established */
-	u64 barrier;		/* when the last barrier was sent */
-	bool pending; /* it waits for its own ack, not just for a barrier ack */
-	bool same_epoch;	/* it belongs to the sender's current epoch */
-};
-
-/* Result of drbd_net_timeout() */
-enum drbd_net_timeout_kind {
-	DRBD_TIMEOUT_NONE,	/* nothing to do */
-	/* this node has not sent the barrier yet; only warn */
-	DRBD_TIMEOUT_NO_BARRIER,
-	DRBD_TIMEOUT_REQUEST,	/* the peer did not ack a request in time */
-	DRBD_TIMEOUT_BARRIER,	/* the peer did not ack a barrier in time */
-};
-
 enum drbd_write_send_mode drbd_route_write(enum drbd_disk peer_disk,
 					   enum drbd_repl repl, bool replicate);
-enum drbd_congested drbd_congested(const struct drbd_congestion *congestion);
-enum drbd_net_timeout_kind drbd_net_timeout(const struct drbd_net_timeout *t);
-bool drbd_state_before_data(enum drbd_disk told, enum drbd_disk disk);
-
-/* Input of drbd_read_locally() */
-struct drbd_read_local {
-	enum drbd_disk disk;	/* state of the local disk */
-	bool without_bitmap;	/* it is attached without a bitmap */
-	/* number of bitmap slots that are assigned to peers */
-	unsigned int slots;
-	/* one of them has a bit set for a block that the read overlaps */
-	bool any_bit;
-};
 
 /* Node masks of the UpToDate peers with allow-remote-read, by protocol */
 struct drbd_read_peers {
@@ -103,28 +51,9 @@ struct drbd_read_peers {
 	u64 a;
 };
 
-/* Input of drbd_read_choose() */
-struct drbd_read_choice {
-	bool local;			/* the range is readable locally */
-	bool candidate;			/* a peer can serve the read */
-	enum drbd_read_policy policy;	/* option read-balancing */
-	u64 sector; /* start of the read, in 512-byte sectors */
-	/* references on the local disk, including this read's */
-	u32 local_count;
-	u32 remote_count;		/* requests pending at that peer */
-};
-
-enum drbd_read_from {
-	DRBD_READ_FAIL,
-	DRBD_READ_LOCAL,
-	DRBD_READ_REMOTE,
-};
-
-bool drbd_read_locally(const struct drbd_read_local *local);
 int drbd_read_candidate(const struct drbd_read_peers *peers, u64 *left);
-bool drbd_read_stripe(enum drbd_read_policy policy, u64 sector);
-enum drbd_read_from drbd_read_choose(const struct drbd_read_choice *choice,
-				     bool *toggle);
+bool drbd_read_prefers_remote(enum drbd_read_policy policy, u64 sector,
+			      bool busier, bool *toggle);
 
 /* Type of an interval in the tree */
 enum drbd_interval_kind {

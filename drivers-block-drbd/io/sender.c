@@ -19,15 +19,11 @@
 #include "../net/crypto.h"
 #include "../net/receive.h"
 #include "../net/send.h"
-#include "../proto/names.h"
 #include "../proto/packet_table.h"
-#include "../state/device.h"
 #include "../state/log.h"
 #include "../state/trace.h"
 #include "peer_request.h"
 #include "request.h"
-#include "request_rules.h"
-#include "route_rules.h"
 #include "sender.h"
 
 /* Requests that are taken from the transfer log at once */
@@ -52,7 +48,6 @@ struct drbd_send_entry {
 	u64 dagtag_before;
 	bool state;
 	bool out_of_sync;
-	bool copy;
 	bool more;
 	struct drbd_wire_write write;
 	int error;
@@ -246,8 +241,7 @@ static struct drbd_wire_write drbd_req_wire_write(const struct drbd_req *req,
 		.protocol = net & DRBD_REQ_EXP_WRITE_ACK ? DRBD_PROTOCOL_C :
 			    net & DRBD_REQ_EXP_RECV_ACK ? DRBD_PROTOCOL_B :
 			    DRBD_PROTOCOL_A,
-		.syncing = repl >= DRBD_R_SYNC_SOURCE &&
-			   repl <= DRBD_R_PAUSED_SYNC_T,
+		.syncing = drbd_repl_in_resync(repl),
 	};
 }
 
@@ -266,11 +260,7 @@ static u64 drbd_sender_start_dagtag(struct drbd_connection *conn)
 {
 	struct drbd_req *req = drbd_sender_peek(conn);
 
-	lockdep_assert_held(&conn->res->st.lock);
-
-	if (!req)
-		return conn->res->dagtag.now;
-	list_for_each_entry_from(req, &conn->res->log, log) {
+	for (; req; req = drbd_log_next(req)) {
 		if (req->r.state & DRBD_REQ_WRITE &&
 		    req->r.net[conn->node_id] & DRBD_REQ_NET_QUEUED)
 			return req->dagtag - (req->r.size >> SECTOR_SHIFT);
@@ -284,20 +274,24 @@ static bool drbd_sender_next_ready(struct drbd_connection *conn,
 {
 	u16 ready = DRBD_REQ_NET_QUEUED | DRBD_REQ_NET_READY;
 
-	lockdep_assert_held(&conn->res->st.lock);
-
 	if (!conn->conf.tcp_cork || list_is_last(&req->log, &conn->res->log))
 		return false;
 	req = list_next_entry(req, log);
 	return (req->r.net[conn->node_id] & ready) == ready;
 }
 
+/*
+ * Must P_STATE precede this write? A peer marks writes from a diskless node as
+ * out of sync towards that node, whose activity log does not cover them. It
+ * must therefore learn of the lost disk before the first write that it missed.
+ */
 static bool drbd_write_needs_state(struct drbd_req *req,
 				   struct drbd_peer_device *pd)
 {
 	struct drbd_state_dev *sd;
 
-	if (!drbd_state_before_data(pd->told_disk, drbd_req_disk(req->dev)))
+	if (pd->told_disk < DRBD_D_INCONSISTENT ||
+	    drbd_req_disk(req->dev) >= DRBD_D_INCONSISTENT)
 		return false;
 	sd = drbd_req_state(req->dev);
 	/* A write submitted locally is in the activity log, even if failed. */
@@ -349,7 +343,6 @@ static bool drbd_sender_take(struct drbd_connection *conn, struct drbd_req *req,
 	e->dagtag = drbd_dagtag_sending(&out->sent, req->dagtag, req->r.size);
 	e->dagtag_before = req->dagtag - (req->r.size >> SECTOR_SHIFT);
 	e->write = drbd_req_wire_write(req, net, repl);
-	e->copy = !(net & (DRBD_REQ_EXP_RECV_ACK | DRBD_REQ_EXP_WRITE_ACK));
 	return true;
 }
 
@@ -373,7 +366,8 @@ static int drbd_send_write(struct drbd_connection *conn,
 	if (number != DRBD_P_DATA)
 		return __drbd_send_block(conn, number, volume, &body, NULL, 0,
 					 flags);
-	if (!e->copy)
+	/* With protocol A, the bio completes before the peer has the data. */
+	if (e->write.protocol != DRBD_PROTOCOL_A)
 		flags |= DRBD_SEND_ZEROCOPY;
 	return __drbd_send_block(conn, number, volume, &body, req->master,
 				 req->r.size, flags);
@@ -513,11 +507,7 @@ static u32 drbd_sender_space(struct drbd_connection *conn)
 
 static bool drbd_sender_connected(struct drbd_connection *conn)
 {
-	struct drbd_states *st = &conn->res->st;
-	int c = drbd_states_conn(st, conn->node_id);
-
-	return conn->out.up && c >= 0 &&
-	       st->s.conn[c].old.cstate == DRBD_C_CONNECTED;
+	return conn->out.up && drbd_incoming_connected(conn);
 }
 
 /*
@@ -528,8 +518,6 @@ static int drbd_ahead_find_ended_volume(struct drbd_connection *conn)
 {
 	struct drbd_peer_device *pd;
 	unsigned long i;
-
-	lockdep_assert_held(&conn->res->st.lock);
 
 	xa_for_each(&conn->peer_devices, i, pd) {
 		if (!pd->ahead || drbd_pd_repl(pd) == DRBD_R_AHEAD)
@@ -612,15 +600,9 @@ static int drbd_sender_process_log(struct drbd_connection *conn)
 		n = drbd_sender_fill_batch(conn, space) ?:
 		    drbd_sender_take(conn, next, out->batch->entry, false);
 	if (!n) {
-		const struct drbd_epoch_idle idle = {
-			.nr = res->epoch.nr,
-			.dagtag_seen = !next,
-			.next_not_ready = next,
-		};
-
 		if (!next)
 			volume = drbd_ahead_find_ended_volume(conn);
-		barrier = drbd_epoch_send_idle(&out->epoch, &idle, &nr);
+		barrier = drbd_epoch_send_idle(&out->epoch, res->epoch.nr, &nr);
 		if (barrier)
 			out->barrier_sent = get_jiffies_64();
 		if (!next && drbd_dagtag_send_idle(&out->sent)) {
@@ -752,29 +734,16 @@ static void drbd_sender_barrier_timer(struct timer_list *timer)
 		drbd_sender_kick(conn);
 }
 
-static bool drbd_queue_job(struct drbd_connection *conn,
-			   struct drbd_send_work *job, struct list_head *jobs,
-			   struct work_struct *work)
-{
-	lockdep_assert_held(&conn->res->st.lock);
-	if (!conn->out.up)
-		return false;
-	list_add_tail(&job->entry, jobs);
-	if (jobs == &conn->out.acks)
-		conn->out.nr_acks++;
-	if (work)
-		queue_work(drbd_ack_wq, work);
-	return true;
-}
-
 /*
  * Queue @job for the data stream, under the state lock. Returns false if the
  * connection is down; the caller then still owns the job.
  */
 bool drbd_sender_queue(struct drbd_connection *conn, struct drbd_send_work *job)
 {
-	if (!drbd_queue_job(conn, job, &conn->out.jobs, NULL))
+	lockdep_assert_held(&conn->res->st.lock);
+	if (!conn->out.up)
 		return false;
+	list_add_tail(&job->entry, &conn->out.jobs);
 	drbd_sender_kick(conn);
 	return true;
 }
@@ -782,7 +751,13 @@ bool drbd_sender_queue(struct drbd_connection *conn, struct drbd_send_work *job)
 /* Like drbd_sender_queue(), for the control stream. */
 bool drbd_acks_queue(struct drbd_connection *conn, struct drbd_send_work *job)
 {
-	return drbd_queue_job(conn, job, &conn->out.acks, &conn->out.ack_work);
+	lockdep_assert_held(&conn->res->st.lock);
+	if (!conn->out.up)
+		return false;
+	list_add_tail(&job->entry, &conn->out.acks);
+	conn->out.nr_acks++;
+	drbd_acks_kick(conn);
+	return true;
 }
 
 /* Have drbd_acks_send() called. Any context. */
@@ -1005,17 +980,33 @@ void drbd_outgoing_lost(struct drbd_connection *conn)
  * link has drained.
  */
 
-static u32 drbd_conn_sectors_in_flight(struct drbd_connection *conn)
+/* First protocol version with Ahead/Behind */
+#define PROTO_AHEAD	96
+
+static bool drbd_congested(struct drbd_connection *conn,
+			   struct drbd_device *dev)
 {
-	struct drbd_peer_device *pd;
+	u32 extents = drbd_al_used(&dev->actlog.al);
 	u32 sectors = conn->out.in_flight;
+	struct drbd_peer_device *pd;
 	unsigned long i;
 
-	lockdep_assert_held(&conn->res->st.lock);
-
+	if (conn->link.version < PROTO_AHEAD ||
+	    drbd_req_disk(dev) != DRBD_D_UP_TO_DATE)
+		return false;
 	xa_for_each(&conn->peer_devices, i, pd)
 		sectors += pd->resync.in_flight;
-	return sectors;
+	if (conn->conf.cong_fill && sectors >= conn->conf.cong_fill) {
+		drbd_info(conn, "Congestion-fill threshold reached (%u >= %u)\n",
+			  sectors, conn->conf.cong_fill);
+		return true;
+	}
+	if (extents >= conn->conf.cong_extents) {
+		drbd_info(conn, "Congestion-extents threshold reached (%u >= %u)\n",
+			  extents, conn->conf.cong_extents);
+		return true;
+	}
+	return false;
 }
 
 /*
@@ -1024,34 +1015,16 @@ static u32 drbd_conn_sectors_in_flight(struct drbd_connection *conn)
  */
 void drbd_ahead_check(struct drbd_connection *conn, struct drbd_device *dev)
 {
-	struct drbd_congestion now = {
-		.policy = conn->conf.on_congestion,
-		.protocol = conn->link.version,
-		.sends_data = true,
-		.up_to_date = drbd_req_disk(dev) == DRBD_D_UP_TO_DATE,
-		.fill = conn->conf.cong_fill,
-		.extents = conn->conf.cong_extents,
-		.hot_extents = drbd_al_used(&dev->actlog.al),
-	};
-	struct drbd_peer_device *pd = xa_load(&conn->peer_devices, dev->volume);
-	enum drbd_congested why;
+	struct drbd_peer_device *pd;
 
 	lockdep_assert_held(&conn->res->st.lock);
 
-	if (now.policy == DRBD_CONGESTION_BLOCK || !pd || pd->congested)
+	if (conn->conf.on_congestion == DRBD_CONGESTION_BLOCK)
 		return;
-	now.in_flight = drbd_conn_sectors_in_flight(conn);
-	why = drbd_congested(&now);
-	if (why == DRBD_CONGESTED_NONE && !conn->out.congested)
+	pd = xa_load(&conn->peer_devices, dev->volume);
+	if (!pd || pd->congested ||
+	    !(drbd_congested(conn, dev) || conn->out.congested))
 		return;
-	if (why == DRBD_CONGESTED_FILL)
-		drbd_info(conn,
-			  "Congestion-fill threshold reached (%u >= %u)\n",
-			  now.in_flight, now.fill);
-	else if (why == DRBD_CONGESTED_EXTENTS)
-		drbd_info(conn,
-			  "Congestion-extents threshold reached (%u >= %u)\n",
-			  now.hot_extents, now.extents);
 	conn->out.congested = true;
 	pd->congested = true;
 	queue_work(drbd_wq, &conn->out.ahead_work);
@@ -1062,8 +1035,6 @@ static bool drbd_ahead_test_and_clear_congested(struct drbd_connection *conn)
 	struct drbd_peer_device *pd;
 	unsigned long i;
 	bool any = false;
-
-	lockdep_assert_held(&conn->res->st.lock);
 
 	xa_for_each(&conn->peer_devices, i, pd) {
 		any |= pd->congested;

@@ -299,13 +299,12 @@ static struct drbd_req *drbd_req_next_discard(struct drbd_device *dev)
 {
 	struct drbd_req *req;
 
-	spin_lock_irq(&dev->res->st.lock);
+	guard(spinlock_irq)(&dev->res->st.lock);
 	req = list_first_entry_or_null(&dev->discards, struct drbd_req, entry);
 	if (req) {
 		list_del_init(&req->entry);
 		req->at_disk = get_jiffies_64();
 	}
-	spin_unlock_irq(&dev->res->st.lock);
 	return req;
 }
 
@@ -372,7 +371,8 @@ static bool drbd_req_assign_peers(struct drbd_req *req)
 			drbd_ahead_check(conn, dev);
 			acked |= conn->conf.wire_protocol != DRBD_PROTOCOL_A;
 		} else if (io->send_oos & drbd_node_mask(i)) {
-			drbd_epoch_add_out_of_sync(&conn->out.mix, req->epoch);
+			conn->out.mix.any = true;
+			conn->out.mix.nr = req->epoch;
 			drbd_req_event(req, DRBD_REQ_EV_NET_OUT_OF_SYNC, i,
 				       false);
 			res->senders_due |= drbd_node_mask(i);
@@ -598,8 +598,6 @@ void drbd_req_unblock_work(struct work_struct *work)
 /* Returns false if the write has to wait for an overlapping request. */
 static bool drbd_req_claim_interval(struct drbd_req *req)
 {
-	lockdep_assert_held(&req->dev->res->st.lock);
-
 	drbd_interval_insert(req->dev, &req->iv);
 	return !drbd_interval_blocked(req->dev, &req->iv);
 }
@@ -646,8 +644,6 @@ static bool drbd_req_prepare_write(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
 
-	lockdep_assert_held(&req->dev->res->st.lock);
-
 	if (!req->r.size)
 		return true;
 	/* Without a bitmap every resync is a full one: no activity log. */
@@ -666,38 +662,39 @@ static bool drbd_req_prepare_write(struct drbd_req *req)
 static bool drbd_req_can_read_locally(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
-	struct drbd_read_local local = { .disk = drbd_req_disk(dev) };
+	enum drbd_disk disk = drbd_req_disk(dev);
 	s8 slot_node[DRBD_NODES];
-	int i;
-
-	lockdep_assert_held(&req->dev->res->st.lock);
 
 	if (!req->local)
 		return false;
 	/* The bits then only describe what peers lack. */
-	if (local.disk == DRBD_D_UP_TO_DATE)
+	if (disk == DRBD_D_UP_TO_DATE)
 		return true;
 	/* Another node's write can complete before its bit is set here. */
-	if (drbd_state_peer_is_primary(&dev->res->st.s))
+	if (disk != DRBD_D_INCONSISTENT ||
+	    drbd_state_peer_is_primary(&dev->res->st.s))
 		return false;
+	if (!dev->disk_conf.bitmap)
+		return true;
+	/* Clear bits prove nothing unless some slot is assigned to a peer. */
 	drbd_bm_slot_to_node_map(dev, slot_node);
-	for (i = 0; i < DRBD_NODES; i++)
-		local.slots += slot_node[i] != DRBD_NO_NODE;
-	local.without_bitmap = !dev->disk_conf.bitmap;
-	local.any_bit = drbd_oos_test_range(dev, DRBD_NO_NODE, req->sector,
-					    req->r.size);
-	return drbd_read_locally(&local);
+	return memchr_inv(slot_node, DRBD_NO_NODE, sizeof(slot_node)) &&
+	       !drbd_oos_test_range(dev, DRBD_NO_NODE, req->sector,
+				    req->r.size);
 }
 
-static int drbd_read_pick_peer(struct drbd_device *dev, bool local, u64 *left)
+/* The peer to read from, or DRBD_NO_NODE. @local: the disk could serve @req. */
+static int drbd_read_pick_peer(struct drbd_req *req, bool local)
 {
+	struct drbd_device *dev = req->dev;
 	struct drbd_read_peers peers = {};
 	struct drbd_connection *conn;
+	u64 left = dev->read_left;
 	unsigned long i;
+	bool busier;
+	int peer;
 
-	lockdep_assert_held(&dev->res->st.lock);
-
-	rcu_read_lock();
+	guard(rcu)();
 	drbd_for_each_connection_rcu(dev->res, i, conn) {
 		struct drbd_state_pd *sp =
 			drbd_states_pd(&dev->res->st, i, dev->volume);
@@ -715,8 +712,17 @@ static int drbd_read_pick_peer(struct drbd_device *dev, bool local, u64 *left)
 		else
 			peers.c |= drbd_node_mask(i);
 	}
-	rcu_read_unlock();
-	return drbd_read_candidate(&peers, left);
+	peer = drbd_read_candidate(&peers, &left);
+	if (peer == DRBD_NO_NODE)
+		return peer;
+	conn = xa_load(&dev->res->connections, peer);
+	busier = dev->in_flight[READ] > conn->out.pending;
+	if (local &&
+	    !drbd_read_prefers_remote(dev->disk_conf.read_balancing,
+				      req->sector, busier, &dev->read_toggle))
+		return DRBD_NO_NODE;
+	dev->read_left = left;
+	return peer;
 }
 
 /*
@@ -735,49 +741,30 @@ static void drbd_allow_direct_reads(struct drbd_device *dev)
 /* The local bio, if it is to be submitted, is added to @submit. */
 static void drbd_req_begin_read(struct drbd_req *req, struct bio_list *submit)
 {
+	bool local = drbd_req_can_read_locally(req);
 	struct drbd_device *dev = req->dev;
-	struct drbd_read_choice choice = {
-		.local = drbd_req_can_read_locally(req),
-		.policy = dev->disk_conf.read_balancing,
-		.sector = req->sector,
-		.local_count = dev->in_flight[0],
-	};
-	struct drbd_connection *conn;
-	u64 left = dev->read_left;
 	int peer = DRBD_NO_NODE;
 
 	lockdep_assert_held(&req->dev->res->st.lock);
+	if (!local || dev->disk_conf.read_balancing != DRBD_READ_PREFER_LOCAL)
+		peer = drbd_read_pick_peer(req, local);
 
-	if (!choice.local || choice.policy != DRBD_READ_PREFER_LOCAL)
-		peer = drbd_read_pick_peer(dev, choice.local, &left);
-	choice.candidate = peer != DRBD_NO_NODE;
-	rcu_read_lock();
-	conn = peer == DRBD_NO_NODE ? NULL :
-				      xa_load(&dev->res->connections, peer);
-	if (conn)
-		choice.remote_count = conn->out.pending;
-	rcu_read_unlock();
 	req->epoch = dev->res->epoch.nr;
-	switch (drbd_read_choose(&choice, &dev->read_toggle)) {
-	case DRBD_READ_FAIL:
+	if (peer == DRBD_NO_NODE && !local) {
 		drbd_req_drop_local_bio(req);
 		req->r.error = -EIO;
-		break;
-	case DRBD_READ_LOCAL:
+	} else if (peer == DRBD_NO_NODE) {
 		/* No peer is involved, so it is not really put on the log. */
 		drbd_request_mark_logged(&req->r, false, false);
 		drbd_req_event(req, DRBD_REQ_EV_LOCAL_SUBMIT, DRBD_NO_NODE,
 			       false);
 		bio_list_add(submit, req->local);
 		drbd_allow_direct_reads(dev);
-		break;
-	case DRBD_READ_REMOTE:
+	} else {
 		drbd_req_drop_local_bio(req);
-		dev->read_left = left;
 		drbd_log_append(req);
 		drbd_req_event(req, DRBD_REQ_EV_NET_READ, peer, false);
 		drbd_req_event(req, DRBD_REQ_EV_READY, peer, false);
-		break;
 	}
 	drbd_req_event(req, DRBD_REQ_EV_SUBMITTED, DRBD_NO_NODE, false);
 }

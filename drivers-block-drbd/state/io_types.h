@@ -35,6 +35,7 @@ struct drbd_epoch {
 struct drbd_peer_ack {
 	bool pending;	/* there is such a write */
 	u64 nodes;	/* mask of the node ids that have it */
+	u64 sent;	/* mask of the peers that it was sent to */
 	u64 dagtag;	/* its dagtag */
 	u64 last;	/* start of the current peer-ack-window */
 };

@@ -115,7 +115,6 @@ struct drbd_debugfs {
  * @dagtag: position in our own write stream
  * @serial: id of the last request
  * @peer_ack: newest write whose peer ack is still unsent
- * @peer_ack_sent: mask of nodes that write was sent to
  * @peer_acks: requests that carry older, unsent peer acks
  * @peer_ack_work: sends @peer_acks
  * @timeout_work: checks request and disk timeouts
@@ -167,7 +166,6 @@ struct drbd_resource {
 	struct drbd_dagtag dagtag;
 	u64 serial;
 	struct drbd_peer_ack peer_ack;
-	u64 peer_ack_sent;
 	struct list_head peer_acks;
 	struct delayed_work peer_ack_work;
 	struct delayed_work timeout_work;
