@@ -88,8 +88,9 @@ static void epoch_sender_idle_test(struct kunit *test)
 
 /*
  * @name encodes the transfer log, each entry followed by its epoch: D data, O
- * out-of-sync, N not for this peer, R read, F done, Q not sent, S superseded.
- * @nr and @n are the contents of the packet.
+ * out-of-sync, N not for this peer, R read, F done, Q not sent, S superseded,
+ * L superseded on an earlier connection. @nr and @n are the contents of the
+ * packet.
  */
 struct barrier_row {
 	const char *name;
@@ -120,6 +121,7 @@ static const struct barrier_row barriers[] = {
 	{ "D1S1D2", 1, 0, DRBD_BARRIER_BAD_COUNT },
 	{ "S1D2", 1, 1, DRBD_BARRIER_OK },
 	{ "S1D2", 2, 1, DRBD_BARRIER_BAD_NUMBER },
+	{ "L1", 1, 1, DRBD_BARRIER_NOT_SENT },
 };
 
 KUNIT_ARRAY_PARAM_DESC(barrier, barriers, name);
@@ -134,6 +136,7 @@ static u16 leg_of(char letter)
 	case 'Q': return data | DRBD_REQ_NET_QUEUED | DRBD_REQ_NET_PENDING;
 	case 'O': return DRBD_REQ_NET_OUT_OF_SYNC | DRBD_REQ_NET_QUEUED | DRBD_REQ_NET_DONE;
 	case 'S': return data | DRBD_REQ_NET_SENT | DRBD_REQ_NET_OK | DRBD_REQ_NET_REFUSED;
+	case 'L': return leg_of('S') | DRBD_REQ_NET_LOST;
 	case 'R': return DRBD_REQ_NET_PENDING | DRBD_REQ_NET_READY | DRBD_REQ_NET_SENT;
 	default:
 		return 0;

@@ -161,7 +161,7 @@ bool drbd_barrier_check_entry(struct drbd_barrier_check *check, u64 id,
 	} else if (epoch != check->epoch) {
 		return false;
 	}
-	if (drbd_request_net_unsent(net))
+	if (drbd_request_net_unsent(net) || net & DRBD_REQ_NET_LOST)
 		check->not_sent = true;
 	check->count++;
 	if (net & DRBD_REQ_NET_REFUSED)

@@ -44,7 +44,7 @@ struct drbd_barrier_check {
 	/* of these, rejected writes that the peer may not have counted */
 	u32 refused;
 	bool complete;		/* the last write that it covers was seen */
-	bool not_sent;		/* one of them is still queued for sending */
+	bool not_sent;		/* one was not sent on this connection */
 	bool bad_oldest;	/* @oldest does not match the oldest write */
 };
 
