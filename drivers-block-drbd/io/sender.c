@@ -424,8 +424,9 @@ static void drbd_sender_request_sent(struct drbd_connection *conn,
 	if (e->kind == DRBD_EPOCH_OUT_OF_SYNC)
 		event = DRBD_REQ_EV_OUT_OF_SYNC_SENT;
 	e->req->sent = get_jiffies_64();
-	if (!e->error && e->pd)
-		e->pd->sent += drbd_request_payload(&e->req->r);
+	if (!e->error && e->pd && e->kind == DRBD_EPOCH_WRITE &&
+	    !(e->req->r.state & DRBD_REQ_BATCH))
+		e->pd->sent += e->req->r.size >> SECTOR_SHIFT;
 	drbd_req_event(e->req, event, conn->node_id, false);
 }
 
