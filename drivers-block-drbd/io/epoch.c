@@ -451,7 +451,10 @@ void drbd_acks_send(struct drbd_connection *conn)
 	} while (more);
 }
 
-/* Refuse a request, from the receiver. */
+/*
+ * Refuse a request. The mutex keeps the packet from overtaking acks with lower
+ * sequence numbers, which a second Primary would then take as processed.
+ */
 int drbd_send_neg_ack(struct drbd_peer_device *pd, u32 number, u64 sector,
 		      u64 id, u32 bytes)
 {

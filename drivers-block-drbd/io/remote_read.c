@@ -87,23 +87,17 @@ static void drbd_peer_read_done(struct drbd_peer_read *rd)
 static int drbd_peer_read_send_reply(struct drbd_peer_read *rd)
 {
 	struct drbd_connection *conn = rd->pd->conn;
-	union drbd_wire_body body = {};
+	const union drbd_wire_body body = {
+		.data = { .sector = rd->sector, .block_id = rd->id },
+	};
 
-	if (!rd->failed) {
-		body.data.sector = rd->sector;
-		body.data.block_id = rd->id;
-		drbd_payload_rewind(rd->bio, rd->sector, rd->bytes);
-		return drbd_send_block(conn, DRBD_P_DATA_REPLY,
-				       rd->pd->dev->volume, &body, rd->bio,
-				       rd->bytes,
-				       drbd_payload_send_flags(rd->bio));
-	}
-	body.block.sector = rd->sector;
-	body.block.block_id = rd->id;
-	body.block.blksize = rd->bytes;
-	body.block.seq_num = drbd_next_seq(rd->pd);
-	return drbd_send_packet(conn, DRBD_P_NEG_DREPLY, rd->pd->dev->volume,
-				&body, NULL, 0);
+	if (rd->failed)
+		return drbd_send_neg_ack(rd->pd, DRBD_P_NEG_DREPLY, rd->sector,
+					 rd->id, rd->bytes);
+	drbd_payload_rewind(rd->bio, rd->sector, rd->bytes);
+	return drbd_send_block(conn, DRBD_P_DATA_REPLY, rd->pd->dev->volume,
+			       &body, rd->bio, rd->bytes,
+			       drbd_payload_send_flags(rd->bio));
 }
 
 static int drbd_peer_read_reply_job(struct drbd_connection *conn,

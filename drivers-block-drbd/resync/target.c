@@ -476,20 +476,13 @@ void drbd_rs_overwritten(struct drbd_peer_device *pd, u64 sector, u32 bytes)
 static int drbd_rs_refuse_data(struct drbd_peer_device *pd,
 			       struct drbd_packet *p, u64 sector, u32 bytes)
 {
-	const union drbd_wire_body body = {
-		.block.sector = sector,
-		.block.block_id = DRBD_WIRE_ID_SYNCER,
-		.block.blksize = bytes,
-		.block.seq_num = drbd_next_seq(pd),
-	};
-
 	scoped_guard(spinlock_irq, &pd->dev->res->st.lock) {
 		if (!drbd_rs_abandoned_84(pd))
 			return drbd_rs_unexpected_reply(pd, p->kind->name,
 							sector);
 	}
-	return drbd_send_packet(pd->conn, DRBD_P_NEG_ACK, pd->dev->volume,
-				&body, NULL, 0);
+	return drbd_send_neg_ack(pd, DRBD_P_NEG_ACK, sector,
+				 DRBD_WIRE_ID_SYNCER, bytes);
 }
 
 /* While its job is still queued, the peer cannot know the request. */
