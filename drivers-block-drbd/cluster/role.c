@@ -290,20 +290,12 @@ static bool drbd_demote_writes_drained(struct drbd_resource *res)
 	return done || drbd_state_suspended(&res->st.s, DRBD_OLD);
 }
 
-/* Make the peers flush all writes so far. */
-static void drbd_demote_close_epoch(struct drbd_resource *res)
-{
-	spin_lock_irq(&res->st.lock);
-	drbd_epoch_close(&res->epoch);
-	drbd_senders_kick(res);
-	spin_unlock_irq(&res->st.lock);
-}
-
 /* Preparation for a fresh attempt. Returns false if interrupted. */
 static bool drbd_role_prepare_attempt(struct drbd_resource *res, bool primary)
 {
 	if (!primary) {
-		drbd_demote_close_epoch(res);
+		scoped_guard(spinlock_irq, &res->st.lock)
+			drbd_senders_close_epoch(res);
 		return !wait_event_interruptible(res->st.wait,
 						 drbd_demote_writes_drained(res));
 	}

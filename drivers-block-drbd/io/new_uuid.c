@@ -20,6 +20,7 @@
 #include "../state/log.h"
 #include "new_uuid.h"
 #include "request.h"
+#include "sender.h"
 
 /* Cancel a pending request for a new current UUID. */
 void drbd_cancel_new_uuid(struct drbd_device *dev)
@@ -83,7 +84,7 @@ static void drbd_new_uuid_diskless(struct drbd_device *dev)
 	if (env.role == DRBD_ROLE_PRIMARY &&
 	    drbd_diskless_must_rotate(&dev->uuids, &env, &dev->exposed,
 				      &opts)) {
-		drbd_epoch_close(&dev->res->epoch);
+		drbd_senders_close_epoch(dev->res);
 		tell = drbd_diskless_rotate_uuid(&dev->uuids, &env,
 						 &dev->exposed,
 						 get_random_u64(),
@@ -172,7 +173,7 @@ static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 		drbd_uuid_set_exposed(&dev->uuids, dev->uuids.current_uuid,
 				      st->s.old.role);
 		dev->md_dirty = true;
-		drbd_epoch_close(&dev->res->epoch);
+		drbd_senders_close_epoch(dev->res);
 	}
 	spin_unlock_irq(&st->lock);
 	if (!made)

@@ -188,8 +188,7 @@ void drbd_wait_barrier_acks(struct drbd_device *dev)
 	if (!drbd_barriers_acked(dev)) {
 		spin_lock_irq(&res->st.lock);
 		dev->closing = true;
-		drbd_epoch_close(&res->epoch);
-		drbd_senders_kick(res);
+		drbd_senders_close_epoch(res);
 		spin_unlock_irq(&res->st.lock);
 		wait_event_killable(res->st.wait, drbd_barriers_acked(dev));
 		WRITE_ONCE(dev->closing, false);

@@ -789,13 +789,15 @@ void drbd_sender_kick(struct drbd_connection *conn)
 		kthread_queue_work(conn->out.sender, &conn->out.work);
 }
 
-void drbd_senders_kick(struct drbd_resource *res)
+/* Close the current epoch, so that the peers flush all writes so far. */
+void drbd_senders_close_epoch(struct drbd_resource *res)
 {
 	struct drbd_connection *conn;
 	unsigned long i;
 
 	lockdep_assert_held(&res->st.lock);
 
+	drbd_epoch_close(&res->epoch);
 	rcu_read_lock();
 	drbd_for_each_connection_rcu(res, i, conn)
 		drbd_sender_kick(conn);
