@@ -8,7 +8,6 @@
 
 #include <linux/blkdev.h>
 #include <linux/mempool.h>
-#include <linux/slab.h>
 
 #include "../meta/backing.h"
 #include "../meta/faults.h"
@@ -38,23 +37,19 @@ struct drbd_peer_read {
 	bool failed;
 };
 
-static struct kmem_cache *read_cache;
 static mempool_t *read_pool;
 static struct workqueue_struct *read_wq;
 
 int drbd_peer_read_init(void)
 {
-	read_cache = KMEM_CACHE(drbd_peer_read, 0);
-	if (!read_cache)
-		return -ENOMEM;
-	read_pool = mempool_create_slab_pool(POOL_READS, read_cache);
+	read_pool = mempool_create_kmalloc_pool(POOL_READS,
+						sizeof(struct drbd_peer_read));
 	if (read_pool)
 		read_wq = alloc_workqueue("drbd_read",
 					  WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
 	if (read_wq)
 		return 0;
 	mempool_destroy(read_pool);
-	kmem_cache_destroy(read_cache);
 	return -ENOMEM;
 }
 
@@ -62,7 +57,6 @@ void drbd_peer_read_exit(void)
 {
 	destroy_workqueue(read_wq);
 	mempool_destroy(read_pool);
-	kmem_cache_destroy(read_cache);
 }
 
 static void drbd_peer_read_done(struct drbd_peer_read *rd)
@@ -189,24 +183,25 @@ static void drbd_peer_read_submit(struct drbd_peer_read *rd)
 	drbd_payload_submit(pd->dev, DRBD_FAULT_READ, bio);
 }
 
+/* Get a disk reference if the disk is UpToDate, and a reply can be sent. */
+static bool drbd_peer_read_get_ldev(struct drbd_peer_device *pd)
+{
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	return pd->conn->out.up &&
+	       drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE &&
+	       drbd_get_ldev(pd->dev);
+}
+
 static void drbd_peer_read_submit_work(struct work_struct *work)
 {
 	struct drbd_peer_read *rd =
 		container_of(work, struct drbd_peer_read, work);
-	struct drbd_device *dev = rd->pd->dev;
-	bool disk = drbd_get_ldev(dev);
 
-	spin_lock_irq(&dev->res->st.lock);
-	rd->failed = !disk || !rd->pd->conn->out.up ||
-		    drbd_req_disk(dev) != DRBD_D_UP_TO_DATE;
-	spin_unlock_irq(&dev->res->st.lock);
-	if (!rd->failed) {
+	rd->failed = !drbd_peer_read_get_ldev(rd->pd);
+	if (rd->failed)
+		drbd_peer_read_queue_reply(rd);
+	else
 		drbd_peer_read_submit(rd);
-		return;
-	}
-	if (disk)
-		drbd_put_ldev(dev);
-	drbd_peer_read_queue_reply(rd);
 }
 
 /*
@@ -249,21 +244,13 @@ int drbd_got_data_request(struct drbd_connection *conn,
 			  const struct drbd_packet *p)
 {
 	const struct drbd_wire_block *w = &p->body.block;
-	struct drbd_device *dev = pd->dev;
-	struct drbd_states *st = &dev->res->st;
-	bool disk, usable;
+	struct drbd_states *st = &conn->res->st;
 
 	if (drbd_check_packet_range(pd, p, w->sector, w->blksize))
 		return -EPROTO;
 	wait_event_idle(st->wait, READ_ONCE(conn->in.reads) < MAX_READS);
-	disk = drbd_conn_cstate(conn) != DRBD_C_CONNECTING &&
-	       drbd_get_ldev(dev);
-	spin_lock_irq(&st->lock);
-	usable = disk && drbd_req_disk(dev) == DRBD_D_UP_TO_DATE;
-	spin_unlock_irq(&st->lock);
-	if (disk && !usable)
-		drbd_put_ldev(dev);
-	if (!usable)
+	if (drbd_conn_cstate(conn) == DRBD_C_CONNECTING ||
+	    !drbd_peer_read_get_ldev(pd))
 		return drbd_send_neg_ack(pd, DRBD_P_NEG_DREPLY, w->sector,
 					 w->block_id, w->blksize);
 	drbd_peer_read_start(pd, w);
