@@ -419,10 +419,10 @@ bool drbd_flush_hold(struct drbd_flush_primary *primary, int node, bool awaited,
 }
 
 /*
- * Returns the mask of targets whose round is now due for @node, once each. @node
- * gets P_FLUSH_REQUESTS_ACK for its own round, and P_FLUSH_FORWARD for others.
- * @acked is the position up to which peer acks were sent to @node or not
- * needed. Call whenever it changes, after sending the peer ack, unless
+ * Returns the mask of targets whose round is now due for @node, once each.
+ * @node gets P_FLUSH_REQUESTS_ACK for its own round, and P_FLUSH_FORWARD for
+ * others. @acked is the position up to which peer acks were sent to @node or
+ * not needed. Call whenever it changes, after sending the peer ack, unless
  * drbd_flush_hold() returns true.
  */
 u64 drbd_flush_due_rounds(struct drbd_flush_primary *primary, int node,
