@@ -421,18 +421,31 @@ static void show_resource(struct seq_file *m,
 		   str_yes_no(r->fail_io));
 }
 
+/* Readers may not take res->conf, so objects can come and go meanwhile. */
+static struct drbd_snapshot *take_snapshot(struct drbd_resource *res)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	struct drbd_snapshot *snap;
+
+	while ((snap = drbd_snapshot_alloc(READ_ONCE(s->nconn),
+					   READ_ONCE(s->ndev), GFP_NOIO))) {
+		scoped_guard(spinlock_irq, &res->st.lock) {
+			if (snap->n_connections == s->nconn &&
+			    snap->n_devices == s->ndev) {
+				drbd_snapshot_fill(res, s, DRBD_OLD, snap);
+				return snap;
+			}
+		}
+		kvfree(snap);
+	}
+	return NULL;
+}
+
 static int resource_state_show(struct seq_file *m, void *unused)
 {
-	struct drbd_resource *res = m->private;
-	struct drbd_snapshot *snap;
+	struct drbd_snapshot *snap = take_snapshot(m->private);
 	unsigned int c, d;
 
-	spin_lock_irq(&res->st.lock);
-	snap = drbd_snapshot_alloc(res->st.s.nconn, res->st.s.ndev,
-				   GFP_ATOMIC | __GFP_NOWARN);
-	if (snap)
-		drbd_snapshot_fill(res, &res->st.s, DRBD_OLD, snap);
-	spin_unlock_irq(&res->st.lock);
 	if (!snap)
 		return -ENOMEM;
 	show_resource(m, &snap->resource);
@@ -459,7 +472,7 @@ static int resource_state_show(struct seq_file *m, void *unused)
 				   drbd_repl_name(pd->repl), drbd_disk_name(pd->disk));
 		}
 	}
-	drbd_snapshot_free(snap);
+	kvfree(snap);
 	return 0;
 }
 

@@ -110,7 +110,7 @@ static u32 on_device_volume(struct drbd_device *device)
 	return device->volume;
 }
 
-static struct drbd_connection *on_connection_get(struct drbd_resource *resource, u32 peer_node_id)
+static struct drbd_connection *on_connection_get(struct drbd_resource *resource, int peer_node_id)
 {
 	if (resource != &resource_r || peer_node_id != NL_PEER)
 		return NULL;
@@ -123,7 +123,7 @@ static void on_connection_put(struct drbd_connection *connection)
 	drbd_fake.refs--;
 }
 
-static struct drbd_peer_device *on_peer_device_get(struct drbd_connection *connection, u32 volume)
+static struct drbd_peer_device *on_peer_device_get(struct drbd_connection *connection, int volume)
 {
 	if (volume)
 		return NULL;

@@ -599,8 +599,8 @@ static void v2_change_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, i, row->count);
 	KUNIT_EXPECT_NULL(test, drbd_test_receive(b));
 out:
-	drbd_snapshot_free(old);
-	drbd_snapshot_free(new);
+	kvfree(old);
+	kvfree(new);
 }
 
 /* Each difference that listeners have to hear of */
@@ -644,8 +644,8 @@ static void v2_differences_test(struct kunit *test)
 			KUNIT_EXPECT_NULL_MSG(test, drbd_test_receive(b), "member %u", i);
 		}
 	}
-	drbd_snapshot_free(old);
-	drbd_snapshot_free(new);
+	kvfree(old);
+	kvfree(new);
 }
 
 static struct kunit_case v2_lists_cases[] = {

@@ -143,8 +143,7 @@ static int drbd_net_options_apply(struct drbd_cmd *cmd,
 			return DRBD_ERR_NOMEM;
 	}
 	if (drbd_connection_set_conf(conn, conf)) {
-		drbd_cmd_text(cmd, "tls: cannot be switched while connected");
-		rv = DRBD_ERR_INVALID_REQUEST;
+		rv = drbd_cmd_invalid(cmd, "tls: cannot be switched while connected");
 		goto out;
 	}
 	*algs = link.protocol &&
@@ -194,8 +193,7 @@ int drbd_net_options_set(struct drbd_cmd *cmd,
 	/* The name has no default. */
 	if (!conf->name[0])
 		strscpy(conf->name, conn->conf.name);
-	rv = conn->unregistered ? DRBD_ERR_INVALID_REQUEST :
-				  drbd_net_options_apply(cmd, conf, &algs);
+	rv = drbd_net_options_apply(cmd, conf, &algs);
 	if (rv == DRBD_NO_ERROR)
 		drbd_debugfs_ops->rename_connection(conn);
 	mutex_unlock(&conn->res->conf);

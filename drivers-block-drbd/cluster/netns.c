@@ -33,9 +33,7 @@ static int drbd_path_check_conflict(struct drbd_connection *conn,
 {
 	bool same_resource = conn->res == own->res;
 	struct drbd_path *path;
-	int rv = DRBD_NO_ERROR;
 
-	rcu_read_lock();
 	list_for_each_entry_rcu(path, &conn->transport->paths, list) {
 		bool local = drbd_path_addr_equal(&ends->local, &path->my_addr,
 						  path->my_len);
@@ -44,18 +42,15 @@ static int drbd_path_check_conflict(struct drbd_connection *conn,
 						   path->peer_len);
 
 		if (local && remote)
-			rv = DRBD_ERR_LOCAL_AND_PEER_ADDR;
-		else if (local && !same_resource)
-			rv = DRBD_ERR_LOCAL_ADDR;
-		else if (remote && !same_resource)
-			rv = DRBD_ERR_PEER_ADDR;
-		else if (conn != own && drbd_path_is_ambiguous(ends, path))
-			rv = DRBD_ERR_PATH_COLLISION;
-		if (rv != DRBD_NO_ERROR)
-			break;
+			return DRBD_ERR_LOCAL_AND_PEER_ADDR;
+		if (local && !same_resource)
+			return DRBD_ERR_LOCAL_ADDR;
+		if (remote && !same_resource)
+			return DRBD_ERR_PEER_ADDR;
+		if (conn != own && drbd_path_is_ambiguous(ends, path))
+			return DRBD_ERR_PATH_COLLISION;
 	}
-	rcu_read_unlock();
-	return rv;
+	return DRBD_NO_ERROR;
 }
 
 /* Check a new path for conflicts with all existing ones. */
@@ -86,10 +81,8 @@ int drbd_path_add(struct drbd_cmd *cmd, struct drbd_connection *conn,
 	struct drbd_path *path;
 	int rv;
 
-	if (conn->net && conn->net != cmd->net) {
-		drbd_cmd_text(cmd, "connection already assigned to a different network namespace");
-		return DRBD_ERR_INVALID_REQUEST;
-	}
+	if (conn->net && conn->net != cmd->net)
+		return drbd_cmd_invalid(cmd, "connection already assigned to a different network namespace");
 	guard(mutex)(&drbd_resources_mutex);
 	rv = drbd_path_check(ends, conn);
 	if (rv == DRBD_ERR_PATH_COLLISION)
@@ -104,8 +97,7 @@ int drbd_path_add(struct drbd_cmd *cmd, struct drbd_connection *conn,
 	if (IS_ERR(path) || drbd_transport_add_path(conn->transport, path)) {
 		if (!IS_ERR(path))
 			drbd_path_put(path);
-		drbd_cmd_text(cmd, "add_path on transport failed");
-		return DRBD_ERR_INVALID_REQUEST;
+		return drbd_cmd_invalid(cmd, "add_path on transport failed");
 	}
 	conn->net = cmd->net;
 	drbd_event_ops->path(conn, path, DRBD_EVENT_CREATE);

@@ -122,7 +122,7 @@ struct drbd_peer_device_dump {
 };
 
 /*
- * A resource in 8.4 mode with one volume. Without @has_peer, @connection is
+ * A resource in 8.4 mode with one volume. Without a peer, @connection is
  * StandAlone. @device and @peer_device are only valid with @has_device.
  */
 struct drbd_dump_84 {
@@ -132,7 +132,6 @@ struct drbd_dump_84 {
 	struct drbd_peer_device_dump peer_device;
 	u32 fencing; /* enum drbd_fencing of the disk, see set_fencing_84() */
 	u32 unplug_watermark;
-	bool has_peer;
 	bool has_device;
 };
 
@@ -141,17 +140,17 @@ struct drbd_snapshot {
 	struct list_head list;	/* for use by the owner */
 	struct drbd_resource_state resource;
 	unsigned int n_connections;
-	struct drbd_connection_state *connections;
 	unsigned int n_devices;
 	struct drbd_device_state *devices;
 	/* indexed by device * @n_connections + connection */
 	struct drbd_peer_device_state *peer_devices;
+	/* the other two arrays follow in the same allocation */
+	struct drbd_connection_state connections[];
 };
 
-/* Returns a zeroed snapshot or NULL. Freeing it may sleep. */
+/* Returns a zeroed snapshot or NULL. Free it with kvfree(). */
 struct drbd_snapshot *drbd_snapshot_alloc(unsigned int n_connections,
 					  unsigned int n_devices, gfp_t gfp);
-void drbd_snapshot_free(struct drbd_snapshot *snapshot);
 
 /*
  * Object lookup, admin commands and dumps
@@ -179,9 +178,9 @@ struct drbd_commands {
 	void (*device_put)(struct drbd_device *device);
 	struct drbd_resource *(*device_resource)(struct drbd_device *device);
 	u32 (*device_volume)(struct drbd_device *device);
-	struct drbd_connection *(*connection_get)(struct drbd_resource *resource, u32 peer_node_id);
+	struct drbd_connection *(*connection_get)(struct drbd_resource *resource, int peer_node_id);
 	void (*connection_put)(struct drbd_connection *connection);
-	struct drbd_peer_device *(*peer_device_get)(struct drbd_connection *connection, u32 volume);
+	struct drbd_peer_device *(*peer_device_get)(struct drbd_connection *connection, int volume);
 	void (*peer_device_put)(struct drbd_peer_device *peer_device);
 	struct drbd_device *(*peer_device_device)(struct drbd_peer_device *peer_device);
 

@@ -22,7 +22,6 @@
 #include "../cluster/resize.h"
 #include "../cluster/resync_cmds.h"
 #include "../cluster/role.h"
-#include "../cluster/role_rules.h"
 #include "../cluster/twopc.h"
 #include "../cluster/uuid.h"
 #include "../io/new_uuid.h"
@@ -46,24 +45,16 @@ static bool strict_names = true;
 module_param(strict_names, bool, 0644);
 MODULE_PARM_DESC(strict_names, "Names have only letters, digits, and + . _ -");
 
-#define TEXT_NAMESPACE "connection assigned to a different network namespace"
-
 static int drbd_adm_check_name(struct drbd_cmd *cmd, const char *name,
 			       bool is_84)
 {
-	const char *text = NULL;
-	int rv =
-		drbd_name_check(name, READ_ONCE(strict_names) && !is_84, &text);
+	const char *text;
+	int rv;
 
-	if (rv != DRBD_NO_ERROR && text)
+	rv = drbd_name_check(name, READ_ONCE(strict_names) && !is_84, &text);
+	if (rv != DRBD_NO_ERROR)
 		drbd_cmd_text(cmd, "%s", text);
 	return rv;
-}
-
-static int drbd_cmd_invalid(struct drbd_cmd *cmd, const char *text)
-{
-	drbd_cmd_text(cmd, "%s", text);
-	return DRBD_ERR_INVALID_REQUEST;
 }
 
 static void drbd_cmd_add_reason(struct drbd_cmd *cmd,
@@ -99,34 +90,37 @@ static int drbd_cmd_check_objects(struct drbd_cmd *cmd,
 		return DRBD_ERR_MINOR_INVALID;
 	if (drbd_cmd_connection_deleted(cmd))
 		return drbd_cmd_invalid(cmd, "unknown connection");
-	return DRBD_NO_ERROR;
+	return 0;
 }
 
-static int drbd_cmd_run_locked(struct drbd_cmd *cmd, struct drbd_resource *res,
-			       int (*what)(struct drbd_cmd *cmd,
-					   struct drbd_resource *res,
-					   void *arg),
-			       void *arg)
+struct drbd_admin_lock {
+	struct mutex *held;	/* &res->admin, or NULL if interrupted */
+	int err;		/* 0, or the result of the command */
+};
+
+static struct drbd_admin_lock drbd_cmd_lock(struct drbd_cmd *cmd,
+					    struct drbd_resource *res)
 {
-	int rv;
+	struct drbd_admin_lock lock = { .err = DRBD_ERR_INTR };
 
-	if (mutex_lock_interruptible(&res->admin))
-		return DRBD_ERR_INTR;
-	rv = drbd_cmd_check_objects(cmd, res);
-	if (rv == DRBD_NO_ERROR)
-		rv = what(cmd, res, arg);
-	mutex_unlock(&res->admin);
-	return rv;
+	if (!mutex_lock_interruptible(&res->admin)) {
+		lock.held = &res->admin;
+		lock.err = drbd_cmd_check_objects(cmd, res);
+	}
+	return lock;
 }
+
+/* Holds res->admin until the end of the scope. */
+DEFINE_CLASS(drbd_admin, struct drbd_admin_lock,
+	     if (_T.held) mutex_unlock(_T.held), drbd_cmd_lock(cmd, res),
+	     struct drbd_cmd *cmd, struct drbd_resource *res)
 
 static int drbd_adm_check_res_opts(struct drbd_cmd *cmd,
 				   const struct drbd_res_opts *opts)
 {
-	if (!drbd_cpus_check(opts->cpu_mask)) {
-		drbd_cmd_text(cmd, "cpu-mask: \"%s\" is not a CPU mask",
-			      opts->cpu_mask);
-		return DRBD_ERR_INVALID_REQUEST;
-	}
+	if (!drbd_cpus_check(opts->cpu_mask))
+		return drbd_cmd_invalid(cmd, "cpu-mask: \"%s\" is not a CPU mask",
+					opts->cpu_mask);
 	return DRBD_NO_ERROR;
 }
 
@@ -152,11 +146,10 @@ static int drbd_adm_new_resource(struct drbd_cmd *cmd,
 		drbd_cmd_text(cmd, "node id %u out of range", opts->node_id);
 		return DRBD_ERR_INVALID_REQUEST;
 	}
-	mutex_lock(&drbd_resources_mutex);
+	guard(mutex)(&drbd_resources_mutex);
 	res = drbd_resource_find(name);
 	if (res) {
 		drbd_resource_put(res);
-		mutex_unlock(&drbd_resources_mutex);
 		return DRBD_NO_ERROR;
 	}
 	res = drbd_resource_create(name, opts);
@@ -166,7 +159,6 @@ static int drbd_adm_new_resource(struct drbd_cmd *cmd,
 		mutex_unlock(&res->conf);
 		drbd_notify_object(res, NULL, NULL, DRBD_EVENT_CREATE);
 	}
-	mutex_unlock(&drbd_resources_mutex);
 	if (!IS_ERR(res))
 		return DRBD_NO_ERROR;
 	return PTR_ERR(res) == -ENOMEM ? DRBD_ERR_NOMEM :
@@ -199,45 +191,34 @@ static int unlink_resource(struct drbd_resource *res)
 	return rv;
 }
 
-static int do_del_resource(struct drbd_cmd *cmd, struct drbd_resource *res,
-			   void *arg)
-{
-	return unlink_resource(res);
-}
-
 static int drbd_adm_del_resource(struct drbd_cmd *cmd)
 {
-	return drbd_cmd_run_locked(cmd, cmd->resource, do_del_resource, NULL);
+	CLASS(drbd_admin, admin)(cmd, cmd->resource);
+
+	return admin.err ?: unlink_resource(cmd->resource);
 }
 
 static int drbd_adm_resource_options(struct drbd_cmd *cmd,
 				     const struct drbd_option_change *change)
 {
 	struct drbd_resource *res = cmd->resource;
-	struct drbd_res_opts *opts;
+	struct drbd_res_opts *opts __free(kfree) = kmalloc_obj(*opts, GFP_NOIO);
 	struct drbd_change chg;
 	int rv;
 
-	opts = kmalloc_obj(*opts, GFP_NOIO);
 	if (!opts)
 		return DRBD_ERR_NOMEM;
-	mutex_lock(&res->conf);
-	if (res->unlinked) {
-		mutex_unlock(&res->conf);
-		kfree(opts);
+	guard(mutex)(&res->conf);
+	if (res->unlinked)
 		return DRBD_ERR_RES_NOT_KNOWN;
-	}
 	*opts = res->opts;
 	drbd_options_change(&drbd_res_options, opts, change);
 	opts->node_id = res->node_id;
 	rv = drbd_compat84_change_opts(cmd, res, opts, change);
 	if (rv == DRBD_NO_ERROR)
 		rv = drbd_adm_check_res_opts(cmd, opts);
-	if (rv != DRBD_NO_ERROR) {
-		mutex_unlock(&res->conf);
-		kfree(opts);
+	if (rv != DRBD_NO_ERROR)
 		return rv;
-	}
 	drbd_change_begin(&chg, &res->st,
 			  DRBD_CHG_LOCAL_ONLY | DRBD_CHG_FORCE_RECALC);
 	res->opts = *opts;
@@ -247,31 +228,31 @@ static int drbd_adm_resource_options(struct drbd_cmd *cmd,
 	chg.cause = "resource-options";
 	drbd_change_end(&chg);
 	drbd_cpus_changed(res);
-	mutex_unlock(&res->conf);
-	kfree(opts);
 	return DRBD_NO_ERROR;
 }
 
-static int do_rename_resource(struct drbd_cmd *cmd, struct drbd_resource *res,
-			      void *arg)
+static int drbd_adm_rename(struct drbd_cmd *cmd, const char *new_name)
 {
+	struct drbd_resource *res = cmd->resource;
 	struct drbd_resource_state state = {};
 	struct drbd_resource *other;
-	const char *new_name = arg;
 	const struct drbd_event event = {
 		.object = DRBD_EVENT_RESOURCE, .action = DRBD_EVENT_RENAME,
 		.resource = &state, .new_name = new_name,
 	};
 	struct drbd_device *dev;
-	int rv = drbd_adm_check_name(cmd, new_name, false);
+	int rv;
 
+	CLASS(drbd_admin, admin)(cmd, res);
+	if (admin.err)
+		return admin.err;
+	rv = drbd_adm_check_name(cmd, new_name, false);
 	if (rv != DRBD_NO_ERROR)
 		return rv;
-	mutex_lock(&drbd_resources_mutex);
+	guard(mutex)(&drbd_resources_mutex);
 	other = drbd_resource_find(new_name);
 	if (other) {
 		drbd_resource_put(other);
-		mutex_unlock(&drbd_resources_mutex);
 		drbd_cmd_text(cmd, "Cannot rename to %s: a resource with that name already exists",
 			      new_name);
 		return DRBD_ERR_ALREADY_EXISTS;
@@ -285,28 +266,20 @@ static int do_rename_resource(struct drbd_cmd *cmd, struct drbd_resource *res,
 	mutex_unlock(&res->conf);
 	drbd_for_each_device(res, dev)
 		kobject_uevent(&disk_to_dev(dev->disk)->kobj, KOBJ_CHANGE);
-	mutex_unlock(&drbd_resources_mutex);
 	return DRBD_NO_ERROR;
 }
 
-static int drbd_adm_rename_resource(struct drbd_cmd *cmd, const char *new_name)
+static int do_set_role(struct drbd_cmd *cmd, bool primary, bool force)
 {
-	return drbd_cmd_run_locked(cmd, cmd->resource, do_rename_resource,
-				   (void *)new_name);
-}
-
-static int do_set_role(struct drbd_cmd *cmd, struct drbd_resource *res,
-		       void *arg)
-{
-	const struct drbd_role_change *role = arg;
+	struct drbd_resource *res = cmd->resource;
 	bool was_explicit = res->explicit_primary;
 	enum drbd_rv rv;
 
-	if (role->primary)
+	if (primary)
 		res->explicit_primary = true;
-	rv = drbd_set_role(res, role->primary, role->force, cmd);
-	if (role->primary ? rv < DRBD_SS_SUCCESS && !was_explicit :
-			    rv >= DRBD_SS_SUCCESS)
+	rv = drbd_set_role(res, primary, force, cmd);
+	if (primary ? rv < DRBD_SS_SUCCESS && !was_explicit :
+		      rv >= DRBD_SS_SUCCESS)
 		res->explicit_primary = false;
 	if (rv == DRBD_SS_DEVICE_IN_USE)
 		drbd_openers_report(res, cmd);
@@ -315,16 +288,16 @@ static int do_set_role(struct drbd_cmd *cmd, struct drbd_resource *res,
 
 static int drbd_adm_primary(struct drbd_cmd *cmd, bool force)
 {
-	struct drbd_role_change role = { .primary = true, .force = force };
+	CLASS(drbd_admin, admin)(cmd, cmd->resource);
 
-	return drbd_cmd_run_locked(cmd, cmd->resource, do_set_role, &role);
+	return admin.err ?: do_set_role(cmd, true, force);
 }
 
 static int drbd_adm_secondary(struct drbd_cmd *cmd, bool force)
 {
-	struct drbd_role_change role = { .force = force };
+	CLASS(drbd_admin, admin)(cmd, cmd->resource);
 
-	return drbd_cmd_run_locked(cmd, cmd->resource, do_set_role, &role);
+	return admin.err ?: do_set_role(cmd, false, force);
 }
 
 static void thaw_devices(struct drbd_resource *res)
@@ -368,13 +341,15 @@ static int freeze_devices(struct drbd_cmd *cmd, struct drbd_resource *res)
 }
 
 static int do_suspend_io(struct drbd_cmd *cmd, struct drbd_resource *res,
-			 void *arg)
+			 bool freeze)
 {
-	const bool *freeze = arg;
 	struct drbd_change chg;
 	int rv = DRBD_NO_ERROR;
 
-	if (*freeze)
+	CLASS(drbd_admin, admin)(cmd, res);
+	if (admin.err)
+		return admin.err;
+	if (freeze)
 		rv = freeze_devices(cmd, res);
 	if (rv != DRBD_NO_ERROR)
 		return rv;
@@ -410,7 +385,7 @@ static int drbd_adm_suspend_io(struct drbd_cmd *cmd, bool freeze,
 			       bool flush_to_peers)
 {
 	struct drbd_resource *res = cmd->device->res;
-	int rv = drbd_cmd_run_locked(cmd, res, do_suspend_io, &freeze);
+	int rv = do_suspend_io(cmd, res, freeze);
 
 	/* Wait without res->admin, so that resume-io can end the wait. */
 	if (rv >= DRBD_SS_SUCCESS && rv <= DRBD_NO_ERROR &&
@@ -420,14 +395,16 @@ static int drbd_adm_suspend_io(struct drbd_cmd *cmd, bool freeze,
 	return rv;
 }
 
-static int do_resume_io(struct drbd_cmd *cmd, struct drbd_resource *res,
-			void *arg)
+static int do_resume_io(struct drbd_cmd *cmd, struct drbd_resource *res)
 {
 	struct drbd_device *dev;
 	struct drbd_change chg;
 	unsigned int c;
 	enum drbd_rv rv;
 
+	CLASS(drbd_admin, admin)(cmd, res);
+	if (admin.err)
+		return admin.err;
 	drbd_for_each_device(res, dev)
 		drbd_volume_new_uuid(dev, false);
 	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
@@ -445,7 +422,7 @@ static int do_resume_io(struct drbd_cmd *cmd, struct drbd_resource *res,
 static int drbd_adm_resume_io(struct drbd_cmd *cmd)
 {
 	struct drbd_resource *res = cmd->device->res;
-	int rv = drbd_cmd_run_locked(cmd, res, do_resume_io, NULL);
+	int rv = do_resume_io(cmd, res);
 
 	/* Not under res->admin: thawing writes, which may still block. */
 	if (rv >= DRBD_SS_SUCCESS && rv <= DRBD_NO_ERROR)
@@ -471,46 +448,34 @@ static void drbd_announce_new_volume(struct drbd_device *dev)
 	}
 }
 
-static int do_new_minor(struct drbd_cmd *cmd, struct drbd_resource *res,
-			void *arg)
+static int drbd_adm_new_device(struct drbd_cmd *cmd,
+			       const struct drbd_device_conf *conf)
 {
-	const struct drbd_device_conf *conf = arg;
+	struct drbd_resource *res = cmd->resource;
 	const char *text = drbd_device_conf_check(conf);
 	struct drbd_device *dev;
 
+	CLASS(drbd_admin, admin)(cmd, res);
+	if (admin.err)
+		return admin.err;
 	if (cmd->minor > DRBD_MAX_MINOR)
 		return drbd_cmd_invalid(cmd, "requested minor out of range");
 	if (cmd->volume > DRBD_MAX_VOLUME)
-		return drbd_cmd_invalid(cmd,
-					"requested volume id out of range");
+		return drbd_cmd_invalid(cmd, "requested volume id out of range");
 	if (text)
-		return drbd_cmd_invalid(cmd, text);
+		return drbd_cmd_invalid(cmd, "%s", text);
 	if (cmd->device && !cmd->device->unregistered)
 		return DRBD_NO_ERROR;
 	mutex_lock(&res->conf);
-	dev = res->unlinked ? ERR_PTR(-ENOENT) :
-			drbd_device_create(res, cmd->minor, cmd->volume, conf);
+	dev = drbd_device_create(res, cmd->minor, cmd->volume, conf);
 	mutex_unlock(&res->conf);
 	if (!IS_ERR(dev)) {
 		drbd_notify_object(res, dev, NULL, DRBD_EVENT_CREATE);
 		drbd_announce_new_volume(dev);
 		return DRBD_NO_ERROR;
 	}
-	switch (PTR_ERR(dev)) {
-	case -EEXIST:
-		return DRBD_ERR_MINOR_OR_VOLUME_EXISTS;
-	case -ENOENT:
-		return DRBD_ERR_RES_NOT_KNOWN;
-	default:
-		return DRBD_ERR_NOMEM;
-	}
-}
-
-static int drbd_adm_new_minor(struct drbd_cmd *cmd,
-			      const struct drbd_device_conf *conf)
-{
-	return drbd_cmd_run_locked(cmd, cmd->resource, do_new_minor,
-				   (void *)conf);
+	return PTR_ERR(dev) == -EEXIST ? DRBD_ERR_MINOR_OR_VOLUME_EXISTS :
+					 DRBD_ERR_NOMEM;
 }
 
 static void drbd_modify_repl_off(struct drbd_resource *res,
@@ -592,21 +557,22 @@ static int delete_device(struct drbd_cmd *cmd, struct drbd_device *dev)
 	return DRBD_NO_ERROR;
 }
 
-static int do_del_minor(struct drbd_cmd *cmd, struct drbd_resource *res,
-			void *arg)
-{
-	return delete_device(cmd, cmd->device);
-}
-
 static int drbd_adm_del_minor(struct drbd_cmd *cmd)
 {
-	return drbd_cmd_run_locked(cmd, cmd->device->res, do_del_minor, NULL);
+	CLASS(drbd_admin, admin)(cmd, cmd->device->res);
+
+	return admin.err ?: delete_device(cmd, cmd->device);
 }
 
-static int do_detach(struct drbd_cmd *cmd, struct drbd_resource *res, void *arg)
+static int do_detach(struct drbd_cmd *cmd, struct drbd_resource *res,
+		     const struct drbd_detach_parms *parms)
 {
-	int rv = drbd_detach(cmd->device, arg, cmd);
+	int rv;
 
+	CLASS(drbd_admin, admin)(cmd, res);
+	if (admin.err)
+		return admin.err;
+	rv = drbd_detach(cmd->device, parms, cmd);
 	if (rv == DRBD_SS_NO_UP_TO_DATE_DISK)
 		drbd_openers_report(res, cmd);
 	return rv;
@@ -620,9 +586,7 @@ static int drbd_adm_detach(struct drbd_cmd *cmd,
 	bool at_once;
 	int rv;
 
-	/*
-	 * The holder of res->admin may be waiting for this very backing device.
-	 */
+	/* The holder of res->admin may wait for this very backing device. */
 	spin_lock_irq(&res->st.lock);
 	if (parms->force && dev->attaching)
 		drbd_backing_abort(dev->attaching);
@@ -631,7 +595,7 @@ static int drbd_adm_detach(struct drbd_cmd *cmd,
 		dev->requests++;	/* delays drbd_device_unregister() */
 	spin_unlock_irq(&res->st.lock);
 	if (!at_once)
-		return drbd_cmd_run_locked(cmd, res, do_detach, (void *)parms);
+		return do_detach(cmd, res, parms);
 	rv = drbd_detach(dev, parms, cmd);
 	spin_lock_irq(&res->st.lock);
 	drbd_device_request_done(dev);
@@ -702,12 +666,15 @@ static int commit_disk_options(struct drbd_device *dev,
 }
 
 static int change_disk_options(struct drbd_cmd *cmd, struct drbd_device *dev,
-			       struct drbd_disk_conf *conf,
 			       const struct drbd_option_change *change)
 {
+	struct drbd_disk_conf *conf __free(kfree) =
+		kmalloc_obj(*conf, GFP_NOIO);
 	bool add_bitmap;
 	int rv, err;
 
+	if (!conf)
+		return DRBD_ERR_NOMEM;
 	spin_lock_irq(&dev->res->st.lock);
 	*conf = dev->disk_conf;
 	spin_unlock_irq(&dev->res->st.lock);
@@ -725,24 +692,21 @@ static int change_disk_options(struct drbd_cmd *cmd, struct drbd_device *dev,
 	return err == -ENOMEM ? DRBD_ERR_NOMEM : DRBD_ERR_IO_MD_DISK;
 }
 
-static int do_disk_options(struct drbd_cmd *cmd, struct drbd_resource *res,
-			   void *arg)
+static int drbd_adm_disk_opts(struct drbd_cmd *cmd,
+			      const struct drbd_option_change *change)
 {
 	struct drbd_device *dev = cmd->device;
-	struct drbd_disk_conf *conf;
+	struct drbd_resource *res = dev->res;
 	int rv;
 
+	CLASS(drbd_admin, admin)(cmd, res);
+	if (admin.err)
+		return admin.err;
 	if (!drbd_get_ldev(dev))
 		return DRBD_ERR_NO_DISK;
-	conf = kmalloc_obj(*conf, GFP_NOIO);
-	if (!conf) {
-		drbd_put_ldev(dev);
-		return DRBD_ERR_NOMEM;
-	}
-	rv = change_disk_options(cmd, dev, conf, arg);
+	rv = change_disk_options(cmd, dev, change);
 	drbd_write_order_update(res);
 	drbd_put_ldev(dev);
-	kfree(conf);
 	if (rv != DRBD_NO_ERROR)
 		return rv;
 	drbd_update_limits(dev);
@@ -751,20 +715,16 @@ static int do_disk_options(struct drbd_cmd *cmd, struct drbd_resource *res,
 	return rv;
 }
 
-static int drbd_adm_disk_options(struct drbd_cmd *cmd,
-				 const struct drbd_option_change *change)
+static int drbd_adm_outdate(struct drbd_cmd *cmd)
 {
-	return drbd_cmd_run_locked(cmd, cmd->device->res, do_disk_options,
-				   (void *)change);
-}
-
-static int do_outdate(struct drbd_cmd *cmd, struct drbd_resource *res,
-		      void *arg)
-{
+	struct drbd_resource *res = cmd->device->res;
 	struct drbd_change chg;
 	enum drbd_rv rv;
 	int d;
 
+	CLASS(drbd_admin, admin)(cmd, res);
+	if (admin.err)
+		return admin.err;
 	drbd_change_begin(&chg, &res->st, 0);
 	chg.cause = "outdate";
 	chg.verbose = true;
@@ -781,117 +741,84 @@ static int do_outdate(struct drbd_cmd *cmd, struct drbd_resource *res,
 	return rv;
 }
 
-static int drbd_adm_outdate(struct drbd_cmd *cmd)
-{
-	return drbd_cmd_run_locked(cmd, cmd->device->res, do_outdate, NULL);
-}
-
-static int do_resize(struct drbd_cmd *cmd, struct drbd_resource *res, void *arg)
-{
-	return drbd_resize(cmd, arg);
-}
-
 static int drbd_adm_resize(struct drbd_cmd *cmd,
 			   const struct drbd_resize_parms *parms)
 {
-	return drbd_cmd_run_locked(cmd, cmd->device->res, do_resize,
-				   (void *)parms);
-}
+	CLASS(drbd_admin, admin)(cmd, cmd->device->res);
 
-static int do_invalidate(struct drbd_cmd *cmd, struct drbd_resource *res,
-			 void *arg)
-{
-	return drbd_invalidate(cmd, arg);
+	return admin.err ?: drbd_resize(cmd, parms);
 }
 
 static int drbd_adm_invalidate(struct drbd_cmd *cmd,
 			       const struct drbd_invalidate_parms *parms)
 {
-	return drbd_cmd_run_locked(cmd, cmd->device->res, do_invalidate,
-				   (void *)parms);
-}
+	CLASS(drbd_admin, admin)(cmd, cmd->device->res);
 
-static int do_new_uuid(struct drbd_cmd *cmd, struct drbd_resource *res,
-		       void *arg)
-{
-	return drbd_force_new_current_uuid(cmd, arg);
+	return admin.err ?: drbd_invalidate(cmd, parms);
 }
 
 static int drbd_adm_new_current_uuid(struct drbd_cmd *cmd,
 				     const struct drbd_new_uuid_parms *parms)
 {
-	return drbd_cmd_run_locked(cmd, cmd->device->res, do_new_uuid,
-				   (void *)parms);
-}
+	CLASS(drbd_admin, admin)(cmd, cmd->device->res);
 
-static int do_invalidate_peer(struct drbd_cmd *cmd, struct drbd_resource *res,
-			      void *arg)
-{
-	const bool *reset_bitmap = arg;
-
-	return drbd_invalidate_peer(cmd, *reset_bitmap);
+	return admin.err ?: drbd_force_new_current_uuid(cmd, parms);
 }
 
 static int drbd_adm_invalidate_peer(struct drbd_cmd *cmd, bool reset_bitmap)
 {
-	return drbd_cmd_run_locked(cmd, cmd->peer_device->dev->res,
-				   do_invalidate_peer, &reset_bitmap);
-}
+	CLASS(drbd_admin, admin)(cmd, cmd->peer_device->dev->res);
 
-static int do_start_verify(struct drbd_cmd *cmd, struct drbd_resource *res,
-			   void *arg)
-{
-	return drbd_start_verify(cmd, arg);
+	return admin.err ?: drbd_invalidate_peer(cmd, reset_bitmap);
 }
 
 static int drbd_adm_start_verify(struct drbd_cmd *cmd,
 				 const struct drbd_verify_parms *parms)
 {
-	return drbd_cmd_run_locked(cmd, cmd->peer_device->dev->res,
-				   do_start_verify, (void *)parms);
+	CLASS(drbd_admin, admin)(cmd, cmd->peer_device->dev->res);
+
+	return admin.err ?: drbd_start_verify(cmd, parms);
 }
 
-static bool drbd_conn_name_in_use(struct drbd_resource *res, const char *name,
-				  u32 but)
+static bool drbd_conn_name_in_use(struct drbd_resource *res, const char *name)
 {
 	struct drbd_connection *conn;
 	unsigned long i;
 
 	xa_for_each(&res->connections, i, conn) {
-		if (i != but && !strcmp(conn->conf.name, name))
+		if (!strcmp(conn->conf.name, name))
 			return true;
 	}
 	return false;
 }
 
-static int do_new_peer(struct drbd_cmd *cmd, struct drbd_resource *res,
-		       void *arg)
+static int drbd_adm_new_connection(struct drbd_cmd *cmd,
+				   const struct drbd_net_conf *conf)
 {
-	const struct drbd_net_conf *conf = arg;
+	struct drbd_resource *res = cmd->resource;
 	const struct drbd_net_conf_context link = {};
 	struct drbd_connection *conn;
 	struct drbd_device *dev;
 	bool no_bitmap = false, has_84 = false;
 	int rv;
 
-	if (cmd->connection) {
-		drbd_cmd_text(cmd,
-			      "Connection for peer node id %u already exists",
-			      cmd->peer_node_id);
-		return DRBD_ERR_INVALID_REQUEST;
-	}
+	CLASS(drbd_admin, admin)(cmd, res);
+	if (admin.err)
+		return admin.err;
+	/* It may have been created since cmd->connection was looked up. */
+	if (xa_load(&res->connections, cmd->peer_node_id))
+		return drbd_cmd_invalid(cmd, "Connection for peer node id %u already exists",
+					cmd->peer_node_id);
 	rv = drbd_compat84_new_peer(cmd, res);
 	if (rv != DRBD_NO_ERROR)
 		return rv;
 	if (cmd->peer_node_id >= DRBD_NODES ||
 	    cmd->peer_node_id == res->node_id)
-		return drbd_cmd_invalid(cmd,
-					"peer node id out of range, or my own");
+		return drbd_cmd_invalid(cmd, "peer node id out of range, or my own");
 	drbd_for_each_connection(res, conn)
 		has_84 |= drbd_conn_is_84(conn) && READ_ONCE(conn->out.up);
 	if (has_84)
-		return drbd_cmd_invalid(cmd,
-					"Cannot add a peer while connected to a DRBD 8.4 peer");
+		return drbd_cmd_invalid(cmd, "Cannot add a peer while connected to a DRBD 8.4 peer");
 	rv = drbd_adm_check_name(cmd, conf->name, false);
 	if (rv == DRBD_NO_ERROR)
 		rv = drbd_crypto_check_conf(cmd, conf);
@@ -900,19 +827,15 @@ static int do_new_peer(struct drbd_cmd *cmd, struct drbd_resource *res,
 	drbd_for_each_device(res, dev)
 		no_bitmap |= READ_ONCE(dev->backing) && !dev->disk_conf.bitmap;
 	if (no_bitmap)
-		return drbd_cmd_invalid(cmd,
-					"Cannot add a peer while having a disk without an allocated bitmap");
-	mutex_lock(&res->conf);
-	if (drbd_conn_name_in_use(res, conf->name, DRBD_UNSET)) {
-		mutex_unlock(&res->conf);
+		return drbd_cmd_invalid(cmd, "Cannot add a peer while having a disk without an allocated bitmap");
+	if (drbd_conn_name_in_use(res, conf->name)) {
 		drbd_cmd_text(cmd, "name already exists");
 		return DRBD_ERR_ALREADY_EXISTS;
 	}
 	rv = drbd_net_conf_check(conf, NULL, &link);
-	if (rv != DRBD_NO_ERROR) {
-		mutex_unlock(&res->conf);
+	if (rv != DRBD_NO_ERROR)
 		return rv;
-	}
+	mutex_lock(&res->conf);
 	conn = drbd_connection_create(res, cmd->peer_node_id, conf);
 	if (!IS_ERR(conn))
 		drbd_cpus_apply(res, conn->out.sender->task);
@@ -928,35 +851,19 @@ static int do_new_peer(struct drbd_cmd *cmd, struct drbd_resource *res,
 	return DRBD_ERR_CREATE_TRANSPORT;
 }
 
-static int drbd_adm_new_peer(struct drbd_cmd *cmd,
-			     const struct drbd_net_conf *conf)
-{
-	return drbd_cmd_run_locked(cmd, cmd->resource, do_new_peer,
-				   (void *)conf);
-}
-
 static int drbd_cmd_check_netns(struct drbd_cmd *cmd)
 {
 	if (cmd->connection->net && cmd->connection->net != cmd->net)
-		return drbd_cmd_invalid(cmd, TEXT_NAMESPACE);
-	return DRBD_NO_ERROR;
-}
-
-static int do_disconnect_peer(struct drbd_cmd *cmd, struct drbd_resource *res,
-			      void *arg)
-{
-	const bool *force = arg;
-	int rv = drbd_cmd_check_netns(cmd);
-
-	return rv == DRBD_NO_ERROR ? drbd_conn_disconnect(cmd->connection, *force,
-							  "disconnect", cmd) :
-				     rv;
+		return drbd_cmd_invalid(cmd, "connection assigned to a different network namespace");
+	return 0;
 }
 
 static int drbd_adm_disconnect(struct drbd_cmd *cmd, bool force)
 {
-	return drbd_cmd_run_locked(cmd, cmd->connection->res,
-				   do_disconnect_peer, &force);
+	CLASS(drbd_admin, admin)(cmd, cmd->resource);
+
+	return admin.err ?: drbd_cmd_check_netns(cmd) ?:
+	       drbd_conn_disconnect(cmd->connection, force, "disconnect", cmd);
 }
 
 static int delete_connection(struct drbd_connection *conn, bool force,
@@ -966,8 +873,6 @@ static int delete_connection(struct drbd_connection *conn, bool force,
 	struct drbd_path *path;
 	int rv;
 
-	if (conn->unregistered)
-		return DRBD_NO_ERROR;
 	rv = drbd_conn_disconnect(conn, force, drbd_cmd_cause(res, "del-peer"),
 				  cmd);
 	if (rv < DRBD_SS_SUCCESS)
@@ -986,38 +891,32 @@ static int delete_connection(struct drbd_connection *conn, bool force,
 	return DRBD_NO_ERROR;
 }
 
-static int do_del_peer(struct drbd_cmd *cmd, struct drbd_resource *res,
-		       void *arg)
-{
-	const bool *force = arg;
-	int rv = drbd_cmd_check_netns(cmd);
-
-	return rv == DRBD_NO_ERROR ?
-		       delete_connection(cmd->connection, *force, cmd) :
-		       rv;
-}
-
 static int drbd_adm_del_peer(struct drbd_cmd *cmd, bool force)
 {
-	return drbd_cmd_run_locked(cmd, cmd->connection->res, do_del_peer,
-				   &force);
+	CLASS(drbd_admin, admin)(cmd, cmd->resource);
+
+	return admin.err ?: drbd_cmd_check_netns(cmd) ?:
+	       delete_connection(cmd->connection, force, cmd);
 }
 
-static int do_connect_peer(struct drbd_cmd *cmd, struct drbd_resource *res,
-			   void *arg)
+static int drbd_adm_connect_peer(struct drbd_cmd *cmd,
+				 const struct drbd_connect_parms *parms)
 {
-	const struct drbd_connect_parms *parms = arg;
+	struct drbd_resource *res = cmd->resource;
 	struct drbd_connection *conn = cmd->connection;
 	struct drbd_peer_device *pd;
 	struct drbd_change chg;
 	enum drbd_rv rv;
 	int c;
 
+	CLASS(drbd_admin, admin)(cmd, res);
+	if (admin.err)
+		return admin.err;
 	if (drbd_conn_cstate(conn) != DRBD_C_STANDALONE)
 		return DRBD_ERR_NET_CONFIGURED;
 	if (list_empty(&conn->transport->paths))
 		return drbd_cmd_invalid(cmd, "connection endpoint(s) missing");
-	if (drbd_cmd_check_netns(cmd) != DRBD_NO_ERROR)
+	if (drbd_cmd_check_netns(cmd))
 		return DRBD_ERR_INVALID_REQUEST;
 	drbd_for_each_peer_device(conn, pd) {
 		if (pd->conf.bitmap &&
@@ -1048,25 +947,21 @@ static int do_connect_peer(struct drbd_cmd *cmd, struct drbd_resource *res,
 	return rv;
 }
 
-static int drbd_adm_connect(struct drbd_cmd *cmd,
-			    const struct drbd_connect_parms *parms)
+static int drbd_adm_net_options(struct drbd_cmd *cmd,
+				const struct drbd_option_change *change)
 {
-	return drbd_cmd_run_locked(cmd, cmd->connection->res, do_connect_peer,
-				   (void *)parms);
-}
-
-static int do_net_options(struct drbd_cmd *cmd, struct drbd_resource *res,
-			  void *arg)
-{
-	const struct drbd_option_change *change = arg;
+	struct drbd_resource *res = cmd->resource;
 	const struct drbd_net_conf *given = change->values;
 	int rv;
 
+	CLASS(drbd_admin, admin)(cmd, res);
+	if (admin.err)
+		return admin.err;
 	if (given->name[0] && strcmp(given->name, cmd->connection->conf.name)) {
 		rv = drbd_adm_check_name(cmd, given->name, false);
 		if (rv != DRBD_NO_ERROR)
 			return rv;
-		if (drbd_conn_name_in_use(res, given->name, DRBD_UNSET)) {
+		if (drbd_conn_name_in_use(res, given->name)) {
 			drbd_cmd_text(cmd, "name already exists");
 			return DRBD_ERR_ALREADY_EXISTS;
 		}
@@ -1074,73 +969,57 @@ static int do_net_options(struct drbd_cmd *cmd, struct drbd_resource *res,
 	return drbd_net_options_set(cmd, change);
 }
 
-static int drbd_adm_net_options(struct drbd_cmd *cmd,
-				const struct drbd_option_change *change)
-{
-	return drbd_cmd_run_locked(cmd, cmd->connection->res, do_net_options,
-				   (void *)change);
-}
-
 static int drbd_adm_set_fencing_84(struct drbd_cmd *cmd, u32 policy)
 {
-	return drbd_cmd_run_locked(cmd, cmd->device->res,
-				   drbd_compat84_set_fencing, &policy);
+	CLASS(drbd_admin, admin)(cmd, cmd->device->res);
+
+	return admin.err ?: drbd_compat84_set_fencing(cmd, policy);
 }
 
-static int do_forget_peer(struct drbd_cmd *cmd, struct drbd_resource *res,
-			  void *arg)
+static int drbd_adm_forget_peer(struct drbd_cmd *cmd, u32 peer_node_id)
 {
-	struct drbd_connection *conn;
+	struct drbd_resource *res = cmd->resource;
 	struct drbd_device *dev;
-	const u32 *node_id = arg;
 	int err = 0;
 
-	if (*node_id >= DRBD_NODES)
+	CLASS(drbd_admin, admin)(cmd, res);
+	if (admin.err)
+		return admin.err;
+	if (peer_node_id >= DRBD_NODES)
 		return DRBD_ERR_INVALID_PEER_NODE_ID;
-	conn = drbd_connection_find(res, *node_id);
-	if (conn) {
-		drbd_connection_put(conn);
+	if (xa_load(&res->connections, peer_node_id))
 		return DRBD_ERR_NET_CONFIGURED;
-	}
 	drbd_for_each_device(res, dev)
-		err = err ?: drbd_volume_forget_peer(dev, *node_id, 0);
+		err = err ?: drbd_volume_forget_peer(dev, peer_node_id, 0);
 	if (err == -EINVAL)
 		return DRBD_ERR_INVALID_PEER_NODE_ID;
 	return err ? DRBD_ERR_IO_MD_DISK : DRBD_NO_ERROR;
 }
 
-static int drbd_adm_forget_peer(struct drbd_cmd *cmd, u32 peer_node_id)
-{
-	return drbd_cmd_run_locked(cmd, cmd->resource, do_forget_peer,
-				   &peer_node_id);
-}
-
-static int do_new_path(struct drbd_cmd *cmd, struct drbd_resource *res,
-		       void *arg)
-{
-	return drbd_path_add(cmd, cmd->connection, arg);
-}
-
 static int drbd_adm_new_path(struct drbd_cmd *cmd,
 			     const struct drbd_path_addrs *path)
 {
-	return drbd_cmd_run_locked(cmd, cmd->connection->res, do_new_path,
-				   (void *)path);
+	CLASS(drbd_admin, admin)(cmd, cmd->resource);
+
+	return admin.err ?: drbd_path_add(cmd, cmd->connection, path);
 }
 
-static int do_del_path(struct drbd_cmd *cmd, struct drbd_resource *res,
-		       void *arg)
+static int drbd_adm_del_path(struct drbd_cmd *cmd,
+			     const struct drbd_path_addrs *ends)
 {
 	struct drbd_connection *conn = cmd->connection;
 	struct drbd_path *path;
 	unsigned int count;
-	int rv = drbd_cmd_check_netns(cmd);
+	int rv = DRBD_NO_ERROR;
 
-	if (rv != DRBD_NO_ERROR)
-		return rv;
+	CLASS(drbd_admin, admin)(cmd, conn->res);
+	if (admin.err)
+		return admin.err;
+	if (drbd_cmd_check_netns(cmd))
+		return DRBD_ERR_INVALID_REQUEST;
 	/* Events of earlier state changes still name the path. */
-	drbd_states_flush(&res->st);
-	path = drbd_path_find(conn, arg, &count);
+	drbd_states_flush(&conn->res->st);
+	path = drbd_path_find(conn, ends, &count);
 	if (count == 1 && drbd_conn_cstate(conn) >= DRBD_C_CONNECTING)
 		rv = drbd_cmd_invalid(cmd, "Can not delete last path, use disconnect first!");
 	else if (!path)
@@ -1154,13 +1033,6 @@ static int do_del_path(struct drbd_cmd *cmd, struct drbd_resource *res,
 	if (rv == DRBD_NO_ERROR && count == 1)
 		conn->net = NULL;
 	return rv;
-}
-
-static int drbd_adm_del_path(struct drbd_cmd *cmd,
-			     const struct drbd_path_addrs *path)
-{
-	return drbd_cmd_run_locked(cmd, cmd->connection->res, do_del_path,
-				   (void *)path);
 }
 
 /* Allocate or free the peer's bitmap slot. */
@@ -1196,69 +1068,58 @@ static int drbd_change_bitmap_slot(struct drbd_cmd *cmd,
 	return drbd_cmd_invalid(cmd, "No bitmap slot available in meta-data");
 }
 
-static int do_pd_options(struct drbd_cmd *cmd, struct drbd_resource *res,
-			 void *arg)
-{
-	struct drbd_peer_device *pd = cmd->peer_device;
-	struct drbd_peer_device_conf conf;
-	struct drbd_change chg;
-	int rv = DRBD_NO_ERROR;
-	bool bitmap;
-
-	conf = pd->conf;
-	drbd_options_change(&drbd_peer_device_options, &conf, arg);
-	bitmap = conf.bitmap != pd->conf.bitmap;
-	/* This waits for the disk, so not under res->conf, which dumps need. */
-	if (bitmap)
-		rv = drbd_change_bitmap_slot(cmd, pd, conf.bitmap);
-	if (rv == DRBD_NO_ERROR) {
-		guard(mutex)(&res->conf);
-		drbd_change_begin(&chg, &res->st,
-				  DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC);
-		chg.cause = "peer-device-options";
-		/* An 8.4 peer may have changed the rates meanwhile. */
-		conf = pd->conf;
-		drbd_options_change(&drbd_peer_device_options, &conf, arg);
-		pd->conf = conf;
-		drbd_change_end(&chg);
-	}
-	if (rv == DRBD_NO_ERROR && bitmap)
-		drbd_notify_peer_device(pd);
-	if (rv == DRBD_NO_ERROR && drbd_resource_is_84(res) &&
-	    drbd_conn_cstate(pd->conn) == DRBD_C_CONNECTED)
-		drbd_send_sync_param(pd);
-	return rv;
-}
-
 static int drbd_adm_peer_device_options(struct drbd_cmd *cmd,
 					const struct drbd_option_change *change)
 {
-	return drbd_cmd_run_locked(cmd, cmd->peer_device->dev->res,
-				   do_pd_options, (void *)change);
-}
+	struct drbd_peer_device *pd = cmd->peer_device;
+	struct drbd_resource *res = pd->dev->res;
+	struct drbd_peer_device_conf conf;
+	struct drbd_change chg;
+	bool bitmap;
+	int rv;
 
-static int do_pause_sync(struct drbd_cmd *cmd, struct drbd_resource *res,
-			 void *arg)
-{
-	const bool *pause = arg;
-
-	return drbd_pause_sync(cmd, *pause);
+	CLASS(drbd_admin, admin)(cmd, res);
+	if (admin.err)
+		return admin.err;
+	conf = pd->conf;
+	drbd_options_change(&drbd_peer_device_options, &conf, change);
+	bitmap = conf.bitmap != pd->conf.bitmap;
+	/* This waits for the disk, so not under res->conf, which dumps need. */
+	if (bitmap) {
+		rv = drbd_change_bitmap_slot(cmd, pd, conf.bitmap);
+		if (rv != DRBD_NO_ERROR)
+			return rv;
+	}
+	mutex_lock(&res->conf);
+	drbd_change_begin(&chg, &res->st,
+			  DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC);
+	chg.cause = "peer-device-options";
+	/* An 8.4 peer may have changed the rates meanwhile. */
+	conf = pd->conf;
+	drbd_options_change(&drbd_peer_device_options, &conf, change);
+	pd->conf = conf;
+	drbd_change_end(&chg);
+	mutex_unlock(&res->conf);
+	if (bitmap)
+		drbd_notify_peer_device(pd);
+	if (drbd_resource_is_84(res) &&
+	    drbd_conn_cstate(pd->conn) == DRBD_C_CONNECTED)
+		drbd_send_sync_param(pd);
+	return DRBD_NO_ERROR;
 }
 
 static int drbd_adm_pause_sync(struct drbd_cmd *cmd)
 {
-	bool pause = true;
+	CLASS(drbd_admin, admin)(cmd, cmd->peer_device->dev->res);
 
-	return drbd_cmd_run_locked(cmd, cmd->peer_device->dev->res,
-				   do_pause_sync, &pause);
+	return admin.err ?: drbd_pause_sync(cmd, true);
 }
 
 static int drbd_adm_resume_sync(struct drbd_cmd *cmd)
 {
-	bool pause = false;
+	CLASS(drbd_admin, admin)(cmd, cmd->peer_device->dev->res);
 
-	return drbd_cmd_run_locked(cmd, cmd->peer_device->dev->res,
-				   do_pause_sync, &pause);
+	return admin.err ?: drbd_pause_sync(cmd, false);
 }
 
 static int drbd_adm_timeout_type(struct drbd_cmd *cmd, u32 *type)
@@ -1351,11 +1212,15 @@ static int drbd_resource_down(struct drbd_cmd *cmd, struct drbd_resource *res)
 	return unlink_resource(res);
 }
 
-static int do_down_resource(struct drbd_cmd *cmd, struct drbd_resource *res,
-			    void *arg)
+static int drbd_adm_down(struct drbd_cmd *cmd)
 {
+	struct drbd_resource *res = cmd->resource;
 	int rv;
 
+	CLASS(drbd_admin, admin)(cmd, res);
+	if (admin.err)
+		return admin.err == DRBD_ERR_RES_NOT_KNOWN ? DRBD_NO_ERROR :
+							     admin.err;
 	spin_lock_irq(&res->st.lock);
 	res->going_down = true;
 	spin_unlock_irq(&res->st.lock);
@@ -1364,14 +1229,6 @@ static int do_down_resource(struct drbd_cmd *cmd, struct drbd_resource *res,
 	res->going_down = false;
 	spin_unlock_irq(&res->st.lock);
 	return rv;
-}
-
-static int drbd_adm_down(struct drbd_cmd *cmd)
-{
-	int rv =
-		drbd_cmd_run_locked(cmd, cmd->resource, do_down_resource, NULL);
-
-	return rv == DRBD_ERR_RES_NOT_KNOWN ? DRBD_NO_ERROR : rv;
 }
 
 static u32 drbd_adm_resource_node_id(struct drbd_resource *res)
@@ -1403,18 +1260,6 @@ static u32 drbd_adm_device_volume(struct drbd_device *dev)
 	return dev->volume;
 }
 
-static struct drbd_connection *drbd_adm_connection_get(struct drbd_resource *res,
-						       u32 peer_node_id)
-{
-	return drbd_connection_find(res, peer_node_id);
-}
-
-static struct drbd_peer_device *drbd_adm_peer_device_get(struct drbd_connection *conn,
-							 u32 volume)
-{
-	return drbd_peer_device_find(conn, volume);
-}
-
 static struct drbd_device *drbd_adm_peer_device_device(struct drbd_peer_device *pd)
 {
 	return pd->dev;
@@ -1428,32 +1273,32 @@ static const struct drbd_commands drbd_adm_commands = {
 	.device_put = drbd_device_put,
 	.device_resource = drbd_adm_device_resource,
 	.device_volume = drbd_adm_device_volume,
-	.connection_get = drbd_adm_connection_get,
+	.connection_get = drbd_connection_find,
 	.connection_put = drbd_connection_put,
-	.peer_device_get = drbd_adm_peer_device_get,
+	.peer_device_get = drbd_peer_device_find,
 	.peer_device_put = drbd_peer_device_put,
 	.peer_device_device = drbd_adm_peer_device_device,
 	.new_resource = drbd_adm_new_resource,
 	.del_resource = drbd_adm_del_resource,
 	.resource_options = drbd_adm_resource_options,
-	.rename_resource = drbd_adm_rename_resource,
+	.rename_resource = drbd_adm_rename,
 	.down = drbd_adm_down,
 	.primary = drbd_adm_primary,
 	.secondary = drbd_adm_secondary,
 	.suspend_io = drbd_adm_suspend_io,
 	.resume_io = drbd_adm_resume_io,
-	.new_minor = drbd_adm_new_minor,
+	.new_minor = drbd_adm_new_device,
 	.del_minor = drbd_adm_del_minor,
 	.attach = drbd_attach,
 	.detach = drbd_adm_detach,
-	.disk_options = drbd_adm_disk_options,
+	.disk_options = drbd_adm_disk_opts,
 	.resize = drbd_adm_resize,
 	.outdate = drbd_adm_outdate,
 	.invalidate = drbd_adm_invalidate,
 	.new_current_uuid = drbd_adm_new_current_uuid,
-	.new_peer = drbd_adm_new_peer,
+	.new_peer = drbd_adm_new_connection,
 	.del_peer = drbd_adm_del_peer,
-	.connect = drbd_adm_connect,
+	.connect = drbd_adm_connect_peer,
 	.disconnect = drbd_adm_disconnect,
 	.net_options = drbd_adm_net_options,
 	.forget_peer = drbd_adm_forget_peer,

@@ -38,17 +38,12 @@ int drbd_compat84_change_opts(struct drbd_cmd *cmd, struct drbd_resource *res,
 
 	lockdep_assert_held(&res->conf);
 	drbd_options_change(&drbd_res_options, &asked, &named);
-	if (drbd_opts_are_84(&asked) != drbd_resource_is_84(res)) {
-		drbd_cmd_text(cmd,
-			      "8.4 mode can only be chosen for a new resource");
-		return DRBD_ERR_INVALID_REQUEST;
-	}
+	if (drbd_opts_are_84(&asked) != drbd_resource_is_84(res))
+		return drbd_cmd_invalid(cmd, "8.4 mode can only be chosen for a new resource");
 	if (!drbd_resource_is_84(res))
 		return DRBD_NO_ERROR;
-	if (asked.auto_promote) {
-		drbd_cmd_text(cmd, "auto-promote: not available in 8.4 mode");
-		return DRBD_ERR_INVALID_REQUEST;
-	}
+	if (asked.auto_promote)
+		return drbd_cmd_invalid(cmd, "auto-promote: not available in 8.4 mode");
 	opts->drbd8_compat_mode = true;
 	opts->auto_promote = false;
 	return DRBD_NO_ERROR;
@@ -126,16 +121,15 @@ int drbd_compat84_new_peer(struct drbd_cmd *cmd, struct drbd_resource *res)
 
 /*
  * In 8.4, fencing is a disk option, and the strictest policy of all attached
- * disks applies. The device need not have its disk yet. @policy points to a u32
- * with the enum drbd_fencing.
+ * disks applies. The device need not have its disk yet.
  */
-int drbd_compat84_set_fencing(struct drbd_cmd *cmd, struct drbd_resource *res,
-			      void *policy)
+int drbd_compat84_set_fencing(struct drbd_cmd *cmd, u32 policy)
 {
-	const struct drbd_option *option = drbd_option_by_offset(&drbd_net_options,
-								 offsetof(struct drbd_net_conf,
-									  fencing_policy));
-	struct drbd_net_conf conf = { .fencing_policy = *(u32 *)policy };
+	size_t offset = offsetof(struct drbd_net_conf, fencing_policy);
+	const struct drbd_option *option =
+		drbd_option_by_offset(&drbd_net_options, offset);
+	struct drbd_resource *res = cmd->device->res;
+	struct drbd_net_conf conf = { .fencing_policy = policy };
 	const struct drbd_option_change change = {
 		.given = BIT_ULL(option - drbd_net_options.options),
 		.values = &conf,
@@ -154,7 +148,7 @@ int drbd_compat84_set_fencing(struct drbd_cmd *cmd, struct drbd_resource *res,
 		if (rv != DRBD_NO_ERROR)
 			return rv;
 	}
-	WRITE_ONCE(cmd->device->fencing_84, *(u32 *)policy);
+	WRITE_ONCE(cmd->device->fencing_84, policy);
 	return DRBD_NO_ERROR;
 }
 
@@ -210,7 +204,6 @@ bool drbd_compat84_dump(struct drbd_resource *res, s32 after,
 	if (s->nconn)
 		conn = xa_load(&res->connections, s->conn[0].node_id);
 	if (conn) {
-		dump->has_peer = true;
 		drbd_fill_connection_state(conn, s, 0, DRBD_OLD,
 					   &dump->connection.state);
 		dump->connection.conf = conn->conf;

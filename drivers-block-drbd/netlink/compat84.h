@@ -13,8 +13,7 @@ int drbd_compat84_change_opts(struct drbd_cmd *cmd, struct drbd_resource *res,
 			      struct drbd_res_opts *opts,
 			      const struct drbd_option_change *change);
 int drbd_compat84_new_peer(struct drbd_cmd *cmd, struct drbd_resource *res);
-int drbd_compat84_set_fencing(struct drbd_cmd *cmd, struct drbd_resource *res,
-			      void *policy);
+int drbd_compat84_set_fencing(struct drbd_cmd *cmd, u32 policy);
 bool drbd_compat84_dump(struct drbd_resource *res, s32 after,
 			struct drbd_dump_84 *dump);
 

@@ -127,23 +127,14 @@ static size_t drbd2_format_object(char *to, size_t size,
 static void drbd2_set_extack_msg(struct drbd_nl_request *req,
 				 struct genl_info *info, const char *text)
 {
-	struct netlink_ext_ack *extack = info->extack;
-	size_t length;
+	char msg[NETLINK_MAX_FMTMSG_LEN];
+	size_t length = drbd2_format_object(msg, sizeof(msg), &req->cmd);
 
-	if (!extack)
-		return;
 	/* If space is short, drop the prefix rather than the message. */
-	length = drbd2_format_object(extack->_msg_buf, sizeof(extack->_msg_buf),
-				     &req->cmd);
-	if (length + strlen(text) >= sizeof(extack->_msg_buf))
+	if (length + strlen(text) >= sizeof(msg))
 		length = 0;
-	strscpy(extack->_msg_buf + length, text,
-		sizeof(extack->_msg_buf) - length);
-	length = strlen(extack->_msg_buf);
-	while (length && (extack->_msg_buf[length - 1] == '\n' ||
-			  extack->_msg_buf[length - 1] == ' '))
-		extack->_msg_buf[--length] = '\0';
-	extack->_msg = extack->_msg_buf;
+	strscpy(msg + length, text, sizeof(msg) - length);
+	GENL_SET_ERR_MSG_FMT(info, "%s", strim(msg));
 }
 
 /* Convert a result to an errno and fill in the extack; 0 if it is no error. */
@@ -262,58 +253,41 @@ static int drbd2_send_reply(struct drbd_nl_request *req, struct genl_info *info,
 {
 	struct sk_buff *skb = genlmsg_new(NLMSG_GOODSIZE, GFP_KERNEL);
 	void *header;
-	int err;
 
 	if (!skb)
 		return -ENOMEM;
-	header = genlmsg_put_reply(skb, info, &drbd2_nl_family, 0,
-				   info->genlhdr->cmd);
-	if (!header) {
-		nlmsg_free(skb);
-		return -EMSGSIZE;
-	}
-	if (req->op == DRBD_NL_TIMEOUT_TYPE)
-		err = nla_put_u32(skb, DRBD2_A_TIMEOUT_TYPE, req->timeout_type);
-	else
-		err = nla_put_u32(skb, DRBD2_A_STATE_RESULT,
-				  drbd2_state_result(result));
-	if (err) {
-		nlmsg_free(skb);
-		return err;
-	}
-	if (req->op != DRBD_NL_TIMEOUT_TYPE)
+	/* The header and one u32 always fit. */
+	header = genlmsg_iput(skb, info);
+	if (req->op == DRBD_NL_TIMEOUT_TYPE) {
+		nla_put_u32(skb, DRBD2_A_TIMEOUT_TYPE, req->timeout_type);
+	} else {
+		nla_put_u32(skb, DRBD2_A_STATE_RESULT,
+			    drbd2_state_result(result));
 		drbd2_put_message(skb, req);
+	}
 	genlmsg_end(skb, header);
 	return genlmsg_reply(skb, info);
 }
 
 static const char *drbd2_get_address(struct nlattr *nest,
 				     struct drbd_address *address,
-				     struct genl_info *info)
+				     struct netlink_ext_ack *extack)
 {
 	struct nlattr *tb[DRBD2_A_ADDRESS_MAX + 1];
 
 	if (nla_parse_nested(tb, DRBD2_A_ADDRESS_MAX, nest,
-			     drbd2_address_nl_policy, info->extack))
+			     drbd2_address_nl_policy, extack))
 		return "invalid";
 	memset(address, 0, sizeof(*address));
-	if (!tb[DRBD2_A_ADDRESS_FAMILY]) {
-		NL_SET_ERR_ATTR_MISS(info->extack, nest,
-				     DRBD2_A_ADDRESS_FAMILY);
+	if (NL_REQ_ATTR_CHECK(extack, nest, tb, DRBD2_A_ADDRESS_FAMILY))
 		return "family";
-	}
-	if (!tb[DRBD2_A_ADDRESS_PORT]) {
-		NL_SET_ERR_ATTR_MISS(info->extack, nest, DRBD2_A_ADDRESS_PORT);
+	if (NL_REQ_ATTR_CHECK(extack, nest, tb, DRBD2_A_ADDRESS_PORT))
 		return "port";
-	}
 	if (nla_get_u16(tb[DRBD2_A_ADDRESS_FAMILY]) == AF_INET) {
 		struct sockaddr_in *in = (struct sockaddr_in *)&address->sa;
 
-		if (!tb[DRBD2_A_ADDRESS_IPV4]) {
-			NL_SET_ERR_ATTR_MISS(info->extack, nest,
-					     DRBD2_A_ADDRESS_IPV4);
+		if (NL_REQ_ATTR_CHECK(extack, nest, tb, DRBD2_A_ADDRESS_IPV4))
 			return "ipv4";
-		}
 		in->sin_family = AF_INET;
 		in->sin_port = nla_get_be16(tb[DRBD2_A_ADDRESS_PORT]);
 		in->sin_addr.s_addr = nla_get_in_addr(tb[DRBD2_A_ADDRESS_IPV4]);
@@ -323,18 +297,15 @@ static const char *drbd2_get_address(struct nlattr *nest,
 	if (nla_get_u16(tb[DRBD2_A_ADDRESS_FAMILY]) == AF_INET6) {
 		struct sockaddr_in6 *in6 = (struct sockaddr_in6 *)&address->sa;
 
-		if (!tb[DRBD2_A_ADDRESS_IPV6]) {
-			NL_SET_ERR_ATTR_MISS(info->extack, nest,
-					     DRBD2_A_ADDRESS_IPV6);
+		if (NL_REQ_ATTR_CHECK(extack, nest, tb, DRBD2_A_ADDRESS_IPV6))
 			return "ipv6";
-		}
 		in6->sin6_family = AF_INET6;
 		in6->sin6_port = nla_get_be16(tb[DRBD2_A_ADDRESS_PORT]);
 		in6->sin6_addr = nla_get_in6_addr(tb[DRBD2_A_ADDRESS_IPV6]);
 		address->len = sizeof(*in6);
 		return NULL;
 	}
-	NL_SET_BAD_ATTR(info->extack, tb[DRBD2_A_ADDRESS_FAMILY]);
+	NL_SET_BAD_ATTR(extack, tb[DRBD2_A_ADDRESS_FAMILY]);
 	return "AF_INET or AF_INET6 as family";
 }
 
@@ -359,7 +330,7 @@ static int drbd2_get_path(struct drbd_nl_request *req, struct genl_info *info)
 			return drbd_nl_missing_attr(req, ends[i].name);
 		}
 		missing = drbd2_get_address(attr, i ? &path->remote : &path->local,
-					    info);
+					    info->extack);
 		if (missing) {
 			drbd_cmd_text(&req->cmd,
 				      "required attribute missing: %s of %s",
@@ -388,12 +359,9 @@ static int drbd2_get_parms(struct drbd_nl_request *req, struct genl_info *info,
 		NL_SET_ERR_ATTR_MISS(info->extack, NULL, nest->attr);
 		return drbd_nl_missing_attr(req, "net-conf");
 	}
-	if (attr) {
-		result = nla_parse_nested(tb, nest->max, attr, command->policy,
-					  info->extack);
-		if (result)
-			return DRBD_ERR_MANDATORY_TAG;
-	}
+	if (attr && nla_parse_nested(tb, nest->max, attr, command->policy,
+				     info->extack))
+		return DRBD_ERR_MANDATORY_TAG;
 	result = drbd_nl_read_parms(req, nest, attr ? tb : NULL,
 				    nla_get_flag(info->attrs[DRBD2_A_SET_DEFAULTS]),
 				    &bad, &missing);
@@ -691,7 +659,7 @@ static int drbd2_put_connection(struct sk_buff *skb, int attr,
 	if (conf && put_nest(skb, DRBD2_A_CONNECTION_NET_CONF,
 			     &drbd2_net_conf_nest, conf))
 		return -EMSGSIZE;
-	for (i = 0; i < drbd_nl_path_count(state); i++) {
+	for (i = 0; i < state->n_paths; i++) {
 		path.path = &state->paths[i].ends;
 		if (drbd2_put_path(skb, DRBD2_A_CONNECTION_PATH, &path,
 				   &state->paths[i]))
@@ -923,33 +891,27 @@ static int drbd2_put_dump_object(struct sk_buff *skb,
 	}
 }
 
+static int drbd2_put_dump_msg(struct sk_buff *skb, struct netlink_callback *cb,
+			      struct drbd_nl_dump *dump)
+{
+	void *header = genlmsg_put(skb, NETLINK_CB(cb->skb).portid,
+				   cb->nlh->nlmsg_seq, &drbd2_nl_family,
+				   NLM_F_MULTI, genl_info_dump(cb)->genlhdr->cmd);
+	int err = header ? drbd2_put_dump_object(skb, cb, dump) : -EMSGSIZE;
+
+	if (err)
+		genlmsg_cancel(skb, header);
+	else
+		genlmsg_end(skb, header);
+	return err;
+}
+
 static int drbd2_dumpit(struct sk_buff *skb, struct netlink_callback *cb)
 {
 	struct drbd_nl_dump *dump = (struct drbd_nl_dump *)cb->args[0];
-	void *header;
-	int err;
+	int err = drbd_nl_dump_advance(skb, cb, dump, drbd2_put_dump_msg);
 
-	if (dump->kind == DRBD_NL_DUMP_STATE && !dump->recorded) {
-		err = drbd_nl_dump_take_snapshots(dump,
-						  drbd_nl_may_dump_secrets(cb));
-		if (err)
-			return err;
-	}
-	while (drbd_nl_dump_peek(dump)) {
-		header = genlmsg_put(skb, NETLINK_CB(cb->skb).portid,
-				     cb->nlh->nlmsg_seq, &drbd2_nl_family,
-				     NLM_F_MULTI,
-				     genl_info_dump(cb)->genlhdr->cmd);
-		err = header ? drbd2_put_dump_object(skb, cb, dump) : -EMSGSIZE;
-		if (err) {
-			if (header)
-				genlmsg_cancel(skb, header);
-			return skb->len ?: err;
-		}
-		genlmsg_end(skb, header);
-		drbd_nl_dump_advance(dump);
-	}
-	return skb->len;
+	return skb->len ?: err;
 }
 
 #define DUMPIT(name)							\

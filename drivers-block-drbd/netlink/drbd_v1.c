@@ -294,21 +294,11 @@ static int drbd_v1_dumpit(struct sk_buff *skb, struct netlink_callback *cb)
 	struct dump_ctx *ctx = (void *)cb->ctx;
 	struct drbd_nl_dump *list = ctx->list;
 	bool state = list->kind == DRBD_NL_DUMP_STATE;
-	int err = 0;
+	int err;
 
-	if (state && !list->recorded) {
-		err = drbd_nl_dump_take_snapshots(list,
-						  drbd_nl_may_dump_secrets(cb));
-		if (err)
-			return err;
-	}
-	while (drbd_nl_dump_peek(list)) {
-		err = state ? drbd_v1_dump_initial_state(skb, cb, list) :
-			      drbd_v1_dump_volume(skb, cb, list);
-		if (err)
-			break;
-		drbd_nl_dump_advance(list);
-	}
+	err = drbd_nl_dump_advance(skb, cb, list,
+				   state ? drbd_v1_dump_initial_state :
+					   drbd_v1_dump_volume);
 	if (!err && ctx->trailer_due) {
 		err = drbd_v1_dump_trailer(skb, cb, state);
 		ctx->trailer_due = err;
@@ -482,12 +472,6 @@ static int drbd_v1_read_and_run(struct drbd_v1_request *v1, enum drbd_nl_op op,
 	return rv == DRBD_NO_ERROR ? drbd_v1_run_op(v1, op) : rv;
 }
 
-static int drbd_v1_invalid_request(struct drbd_v1_request *v1, const char *text)
-{
-	drbd_cmd_text(&v1->req->cmd, "%s", text);
-	return DRBD_ERR_INVALID_REQUEST;
-}
-
 static bool same_address(const struct drbd_address *a,
 			 const struct drbd_address *b)
 {
@@ -509,9 +493,9 @@ static int find_by_addresses(struct drbd_v1_request *v1)
 	char *name = v1->req->name;
 
 	if (cmd->resource)
-		return drbd_v1_invalid_request(v1, "no resource name expected");
+		return drbd_cmd_invalid(cmd, "no resource name expected");
 	if (cmd->device)
-		return drbd_v1_invalid_request(v1, "no minor number expected");
+		return drbd_cmd_invalid(cmd, "no minor number expected");
 	for (*name = '\0'; (res = commands->resource_next(name));) {
 		ends = commands->dump_84(res, -1, &v1->dump) ? drbd_v1_current_addresses(v1) :
 							       NULL;
@@ -524,7 +508,7 @@ static int find_by_addresses(struct drbd_v1_request *v1)
 		commands->resource_put(res);
 		strscpy(v1->req->name, v1->dump.resource.state.name);
 	}
-	return drbd_v1_invalid_request(v1, "unknown connection");
+	return drbd_cmd_invalid(cmd, "unknown connection");
 }
 
 /* Complete the objects of the request, and describe them in v1->dump. */
@@ -540,8 +524,7 @@ static int drbd_v1_find_objects(struct drbd_v1_request *v1)
 		volume = commands->device_volume(cmd->device);
 	}
 	if (!commands->dump_84(res, volume - 1, &v1->dump))
-		return drbd_v1_invalid_request(v1,
-					       "resource is not in 8.4 mode");
+		return drbd_cmd_invalid(cmd, "resource is not in 8.4 mode");
 	if (!cmd->resource)
 		cmd->resource =
 			commands->resource_get(v1->dump.resource.state.name);
@@ -595,7 +578,7 @@ static int drbd_v1_add_peer(struct drbd_v1_request *v1)
 	}
 	if (rv == DRBD_NO_ERROR &&
 	    (!cmd->connection || (cmd->device && !cmd->peer_device)))
-		rv = drbd_v1_invalid_request(v1, "unknown connection");
+		rv = drbd_cmd_invalid(cmd, "unknown connection");
 	return rv;
 }
 
@@ -606,10 +589,10 @@ static int drbd_v1_new_resource(struct drbd_v1_request *v1)
 	int rv;
 
 	if (cmd->resource)
-		return v1->exclusive ? drbd_v1_invalid_request(v1, "resource exists") :
+		return v1->exclusive ? drbd_cmd_invalid(cmd, "resource exists") :
 				       DRBD_NO_ERROR;
 	if (cmd->device)
-		return drbd_v1_invalid_request(v1, "no minor number expected");
+		return drbd_cmd_invalid(cmd, "no minor number expected");
 	rv = drbd_v1_read_nest(v1, &drbd_v1_res_opts, DRBD_V1_CREATE);
 	if (rv != DRBD_NO_ERROR)
 		return rv;
@@ -727,7 +710,7 @@ static int drbd_v1_del_path(struct drbd_v1_request *v1)
 	rv = drbd_v1_find_objects(v1);
 	if (rv == DRBD_NO_ERROR && drbd_v1_current_addresses(v1))
 		return DRBD_ERR_NET_CONFIGURED;
-	for (i = 0; rv == DRBD_NO_ERROR && i < drbd_nl_path_count(conn); i++) {
+	for (i = 0; rv == DRBD_NO_ERROR && i < conn->n_paths; i++) {
 		v1->req->parms.path = conn->paths[i].ends;
 		rv = drbd_v1_run_op(v1, DRBD_NL_DEL_PATH);
 	}
@@ -752,7 +735,7 @@ static int drbd_v1_connect(struct drbd_v1_request *v1)
 	int rv;
 
 	if (!v1->ends.local.len || !v1->ends.remote.len)
-		return drbd_v1_invalid_request(v1, "connection endpoint(s) missing");
+		return drbd_cmd_invalid(&v1->req->cmd, "connection endpoint(s) missing");
 	if (ends && same_address(&ends->local, &v1->ends.local))
 		return DRBD_ERR_LOCAL_ADDR;
 	if (ends && same_address(&ends->remote, &v1->ends.remote))

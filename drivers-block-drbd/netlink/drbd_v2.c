@@ -509,7 +509,15 @@ static int put_notification_header(struct sk_buff *skb, u32 type)
 static int put_nest(struct sk_buff *skb, const struct drbd_nl_nest *nest,
 		    const void *from)
 {
-	return drbd_nl_put_nest(skb, nest, 0, from, DRBD_V2_PAD);
+	struct nlattr *start = nla_nest_start_noflag(skb, nest->attr);
+
+	if (!start ||
+	    (nest->options ?
+	     drbd_nl_put_options(skb, nest, from, 0, DRBD_V2_PAD) :
+	     drbd_nl_put_fields(skb, nest, from, DRBD_V2_PAD)))
+		return -EMSGSIZE;
+	nla_nest_end(skb, start);
+	return 0;
 }
 
 static int put_device_statistics(struct sk_buff *skb,
@@ -537,7 +545,7 @@ static int drbd_v2_put_paths(struct sk_buff *skb,
 
 	if (!nest)
 		return -EMSGSIZE;
-	for (i = 0; i < drbd_nl_path_count(state); i++)
+	for (i = 0; i < state->n_paths; i++)
 		if (put_addresses(skb, DRBD_V2_MY_ADDR | DRBD_V2_PATH_BIT,
 				  DRBD_V2_PEER_ADDR | DRBD_V2_PATH_BIT,
 				  &state->paths[i].ends))
@@ -725,10 +733,10 @@ static enum drbd_nl_dump_kind drbd_v2_dump_kind(u8 cmd)
 	}
 }
 
+/* The state of a dump, in &netlink_callback.ctx */
 struct dump {
 	struct drbd_nl_dump *list;
 	bool last;	/* a final message must follow the objects */
-	int result;	/* ret_code of that message */
 };
 
 /* Restrict the dump to one resource, if the request names one. */
@@ -753,7 +761,6 @@ static int drbd_v2_dump_filter(struct dump *dump, const struct genl_info *info,
 	    !drbd_nl_dump_filter(dump->list, name)) {
 		dump->list->over = true;
 		dump->last = true;
-		dump->result = DRBD_ERR_RES_NOT_KNOWN;
 	}
 	return 0;
 }
@@ -761,41 +768,34 @@ static int drbd_v2_dump_filter(struct dump *dump, const struct genl_info *info,
 static int drbd_v2_dump_start(struct netlink_callback *cb)
 {
 	const struct genl_info *info = genl_info_dump(cb);
-	struct dump *dump;
+	struct dump *dump = (void *)cb->ctx;
 	int err = 0;
 
+	NL_ASSERT_CTX_FITS(struct dump);
 	if (info->genlhdr->version != DRBD_V2_VERSION) {
 		NL_SET_ERR_MSG(cb->extack, "wrong API version");
 		return -EINVAL;
 	}
-	dump = kzalloc(sizeof(*dump), GFP_KERNEL);
-	if (!dump)
-		return -ENOMEM;
 	dump->list = drbd_nl_dump_new(drbd_v2_dump_kind(info->genlhdr->cmd));
-	if (!dump->list) {
-		kfree(dump);
+	if (!dump->list)
 		return -ENOMEM;
-	}
 	if (dump->list->kind == DRBD_NL_DUMP_STATE)
 		dump->last = true;
 	else
 		err = drbd_v2_dump_filter(dump, info, cb->extack);
 	if (err) {
 		drbd_nl_dump_free(dump->list);
-		kfree(dump);
 		return err;
 	}
 	cb->min_dump_alloc = LARGEST_OBJECT;
-	cb->args[0] = (long)dump;
 	return 0;
 }
 
 static int drbd_v2_dump_done(struct netlink_callback *cb)
 {
-	struct dump *dump = (struct dump *)cb->args[0];
+	struct dump *dump = (void *)cb->ctx;
 
 	drbd_nl_dump_free(dump->list);
-	kfree(dump);
 	return 0;
 }
 
@@ -948,7 +948,7 @@ static int drbd_v2_put_trailer(struct sk_buff *skb, struct netlink_callback *cb,
 	if (!header)
 		return -EMSGSIZE;
 	if (!state) {
-		header->ret_code = dump->result;
+		header->ret_code = DRBD_ERR_RES_NOT_KNOWN;
 	} else if (put_notification_header(skb, DRBD_EVENT_EXISTS)) {
 		genlmsg_cancel(skb, header);
 		return -EMSGSIZE;
@@ -960,23 +960,11 @@ static int drbd_v2_put_trailer(struct sk_buff *skb, struct netlink_callback *cb,
 
 static int drbd_v2_dumpit(struct sk_buff *skb, struct netlink_callback *cb)
 {
-	struct dump *dump = (struct dump *)cb->args[0];
-	struct drbd_nl_dump *list = dump->list;
-	int err = 0;
+	struct dump *dump = (void *)cb->ctx;
+	int err;
 
-	if (list->kind == DRBD_NL_DUMP_STATE && !list->recorded) {
-		err = drbd_nl_dump_take_snapshots(list,
-						  drbd_nl_may_dump_secrets(cb));
-		if (err)
-			return err;
-	}
-	while (drbd_nl_dump_peek(list)) {
-		err = drbd_v2_put_dump_msg(skb, cb, list);
-		if (err)
-			return skb->len ?: err;
-		drbd_nl_dump_advance(list);
-	}
-	if (dump->last)
+	err = drbd_nl_dump_advance(skb, cb, dump->list, drbd_v2_put_dump_msg);
+	if (!err && dump->last)
 		err = drbd_v2_put_trailer(skb, cb, dump);
 	return skb->len ?: err;
 }

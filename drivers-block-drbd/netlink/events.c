@@ -66,6 +66,16 @@ void drbd_fill_device_state(struct drbd_device *dev,
 	       sizeof(to->history_uuids));
 }
 
+static void drbd_fill_path_state(struct drbd_path *path,
+				 struct drbd_path_state *to)
+{
+	to->ends.local.sa = path->my_addr;
+	to->ends.local.len = path->my_len;
+	to->ends.remote.sa = path->peer_addr;
+	to->ends.remote.len = path->peer_len;
+	to->established = test_bit(DRBD_PATH_ESTABLISHED, &path->flags);
+}
+
 void drbd_fill_connection_state(struct drbd_connection *conn,
 				const struct drbd_state_vector *s,
 				unsigned int c, enum drbd_state_when when,
@@ -93,23 +103,10 @@ void drbd_fill_connection_state(struct drbd_connection *conn,
 	}
 	to->n_paths = 0;
 	list_for_each_entry_rcu(path, &conn->transport->paths, list) {
-		struct drbd_path_state *p = &to->paths[to->n_paths];
-
-		if (to->n_paths == DRBD_MAX_PATHS)
-			break;
-		drbd_fill_path_state(path, p);
-		to->n_paths++;
+		if (to->n_paths < DRBD_MAX_PATHS)
+			drbd_fill_path_state(path, &to->paths[to->n_paths++]);
 	}
 	rcu_read_unlock();
-}
-
-void drbd_fill_path_state(struct drbd_path *path, struct drbd_path_state *to)
-{
-	to->ends.local.sa = path->my_addr;
-	to->ends.local.len = path->my_len;
-	to->ends.remote.sa = path->peer_addr;
-	to->ends.remote.len = path->peer_len;
-	to->established = test_bit(DRBD_PATH_ESTABLISHED, &path->flags);
 }
 
 void drbd_fill_peer_device_state(struct drbd_peer_device *pd,
@@ -217,20 +214,8 @@ void drbd_notify_change(struct drbd_resource *res,
 	drbd_snapshot_fill(res, snap, DRBD_NEW, new);
 	spin_unlock_irq(&res->st.lock);
 	drbd_nl_notify_change(old, new);
-	drbd_snapshot_free(old);
-	drbd_snapshot_free(new);
-}
-
-static bool drbd_notify_find_indexes(struct drbd_resource *res, int volume,
-				     int node, unsigned int *d, unsigned int *c)
-{
-	int dev = drbd_states_dev(&res->st, volume),
-	    conn = drbd_states_conn(&res->st, node);
-
-	*d = dev;
-	*c = conn;
-	return (volume == DRBD_NO_VOLUME || dev >= 0) &&
-	       (node == DRBD_NO_NODE || conn >= 0);
+	kvfree(old);
+	kvfree(new);
 }
 
 /* For &drbd_event.dump_84; to be freed with kfree_sensitive(). */
@@ -283,16 +268,13 @@ static void drbd_notify_single_object(struct drbd_resource *res,
 		.dump_84 = drbd_event_dump_84(res, dev),
 	};
 	struct single_event *state;
-	unsigned int c, d;
-	bool known;
+	int c, d;
 
 	state = kzalloc_obj(*state, GFP_NOIO | __GFP_NOFAIL);
 	spin_lock_irq(&res->st.lock);
-	known = drbd_notify_find_indexes(res,
-					 dev ? dev->volume : DRBD_NO_VOLUME,
-					 conn ? conn->node_id : DRBD_NO_NODE,
-					 &d, &c);
-	if (!known ||
+	d = dev ? drbd_states_dev(&res->st, dev->volume) : 0;
+	c = conn ? drbd_states_conn(&res->st, conn->node_id) : 0;
+	if (d < 0 || c < 0 ||
 	    (action == DRBD_EVENT_CHANGE && dev && dev->unregistered)) {
 		spin_unlock_irq(&res->st.lock);
 		goto out;
@@ -431,7 +413,7 @@ bool drbd_dump_resource(struct drbd_resource *res,
 			struct drbd_resource_dump *dump)
 {
 	memset(&dump->state, 0, sizeof(dump->state));
-	mutex_lock(&res->conf);
+	guard(mutex)(&res->conf);
 	/* Even for a deleted resource, the name is the dump's cursor. */
 	strscpy(dump->state.name, res->name);
 	if (!res->unlinked) {
@@ -441,7 +423,6 @@ bool drbd_dump_resource(struct drbd_resource *res,
 		spin_unlock_irq(&res->st.lock);
 		dump->opts = res->opts;
 	}
-	mutex_unlock(&res->conf);
 	return !res->unlinked;
 }
 
@@ -453,21 +434,17 @@ bool drbd_dump_device(struct drbd_resource *res, s32 after,
 	int d;
 
 	memset(&dump->state, 0, sizeof(dump->state));
-	mutex_lock(&res->conf);
-	dev = res->unlinked ? NULL :
-			      xa_find(&res->devices, &v, ULONG_MAX, XA_PRESENT);
-	if (dev) {
-		spin_lock_irq(&res->st.lock);
-		d = drbd_states_dev(&res->st, dev->volume);
-		drbd_fill_device_state(dev, &res->st.s, d, DRBD_OLD,
-				       &dump->state);
-		dump->has_disk = res->st.s.dev[d].old.disk >= DRBD_D_FAILED;
-		dump->disk_conf = dev->disk_conf;
-		spin_unlock_irq(&res->st.lock);
-		dump->conf = dev->conf;
-	}
-	mutex_unlock(&res->conf);
-	return dev;
+	guard(mutex)(&res->conf);
+	dev = xa_find(&res->devices, &v, ULONG_MAX, XA_PRESENT);
+	if (!dev)
+		return false;
+	guard(spinlock_irq)(&res->st.lock);
+	d = drbd_states_dev(&res->st, dev->volume);
+	drbd_fill_device_state(dev, &res->st.s, d, DRBD_OLD, &dump->state);
+	dump->has_disk = res->st.s.dev[d].old.disk >= DRBD_D_FAILED;
+	dump->disk_conf = dev->disk_conf;
+	dump->conf = dev->conf;
+	return true;
 }
 
 bool drbd_dump_connection(struct drbd_resource *res, s32 after,
@@ -478,35 +455,14 @@ bool drbd_dump_connection(struct drbd_resource *res, s32 after,
 	int c;
 
 	memset(&dump->state, 0, sizeof(dump->state));
-	mutex_lock(&res->conf);
-	conn = res->unlinked ?
-		       NULL :
-		       xa_find(&res->connections, &i, ULONG_MAX, XA_PRESENT);
-	if (conn) {
-		spin_lock_irq(&res->st.lock);
-		c = drbd_states_conn(&res->st, conn->node_id);
-		drbd_fill_connection_state(conn, &res->st.s, c, DRBD_OLD,
-					   &dump->state);
-		spin_unlock_irq(&res->st.lock);
-		dump->conf = conn->conf;
-	}
-	mutex_unlock(&res->conf);
-	return conn;
-}
-
-static bool drbd_fill_peer_device_dump(struct drbd_resource *res,
-				       struct drbd_peer_device *pd,
-				       struct drbd_peer_device_dump *dump)
-{
-	int c, d;
-
-	spin_lock_irq(&res->st.lock);
-	d = drbd_states_dev(&res->st, pd->dev->volume);
-	c = drbd_states_conn(&res->st, pd->conn->node_id);
-	drbd_fill_peer_device_state(pd, &res->st.s, d, c, DRBD_OLD,
-				    &dump->state);
-	spin_unlock_irq(&res->st.lock);
-	dump->conf = pd->conf;
+	guard(mutex)(&res->conf);
+	conn = xa_find(&res->connections, &i, ULONG_MAX, XA_PRESENT);
+	if (!conn)
+		return false;
+	guard(spinlock_irq)(&res->st.lock);
+	c = drbd_states_conn(&res->st, conn->node_id);
+	drbd_fill_connection_state(conn, &res->st.s, c, DRBD_OLD, &dump->state);
+	dump->conf = conn->conf;
 	return true;
 }
 
@@ -517,25 +473,24 @@ bool drbd_dump_peer_device(struct drbd_resource *res, s32 volume,
 	struct drbd_peer_device *pd;
 	struct drbd_device *dev;
 	unsigned long v, i;
-	bool found = false;
 
 	memset(&dump->state, 0, sizeof(dump->state));
-	mutex_lock(&res->conf);
+	guard(mutex)(&res->conf);
 	xa_for_each_start(&res->devices, v, dev, max(volume, 0)) {
 		xa_for_each(&res->connections, i, conn) {
-			if (found ||
-			    ((s32)v == volume && (s32)i <= peer_node_id))
-				continue;
 			pd = xa_load(&conn->peer_devices, v);
-			if (pd)
-				found = drbd_fill_peer_device_dump(res, pd,
-								   dump);
+			if (!pd || ((s32)v == volume && (s32)i <= peer_node_id))
+				continue;
+			guard(spinlock_irq)(&res->st.lock);
+			drbd_fill_peer_device_state(pd, &res->st.s,
+						    drbd_states_dev(&res->st, v),
+						    drbd_states_conn(&res->st, i),
+						    DRBD_OLD, &dump->state);
+			dump->conf = pd->conf;
+			return true;
 		}
-		if (found)
-			break;
 	}
-	mutex_unlock(&res->conf);
-	return found;
+	return false;
 }
 
 /* Add a snapshot of each resource and its objects to @list. */
@@ -546,25 +501,18 @@ int drbd_snapshot_all_resources(struct list_head *list)
 			  __GFP_NOWARN;
 	struct drbd_snapshot *snap;
 	struct drbd_resource *res;
-	int err = 0;
 
-	mutex_lock(&drbd_resources_mutex);
+	guard(mutex)(&drbd_resources_mutex);
 	list_for_each_entry(res, &drbd_resources, link) {
-		mutex_lock(&res->conf);
+		guard(mutex)(&res->conf);
 		snap = drbd_snapshot_alloc(res->st.s.nconn, res->st.s.ndev,
 					   gfp);
-		if (snap) {
-			spin_lock_irq(&res->st.lock);
-			drbd_snapshot_fill(res, &res->st.s, DRBD_OLD, snap);
-			spin_unlock_irq(&res->st.lock);
-		}
-		mutex_unlock(&res->conf);
-		if (!snap) {
-			err = -ENOMEM;
-			break;
-		}
+		if (!snap)
+			return -ENOMEM;
+		spin_lock_irq(&res->st.lock);
+		drbd_snapshot_fill(res, &res->st.s, DRBD_OLD, snap);
+		spin_unlock_irq(&res->st.lock);
 		list_add_tail(&snap->list, list);
 	}
-	mutex_unlock(&drbd_resources_mutex);
-	return err;
+	return 0;
 }

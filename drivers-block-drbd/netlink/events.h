@@ -40,7 +40,6 @@ void drbd_fill_peer_device_state(struct drbd_peer_device *pd,
 				 unsigned int d, unsigned int c,
 				 enum drbd_state_when when,
 				 struct drbd_peer_device_state *to);
-void drbd_fill_path_state(struct drbd_path *path, struct drbd_path_state *to);
 void drbd_snapshot_fill(struct drbd_resource *res,
 			const struct drbd_state_vector *s,
 			enum drbd_state_when when, struct drbd_snapshot *snap);

@@ -3,7 +3,6 @@
  * Registration, dumps and event delivery, common to all dialects
  */
 
-#include <linux/bug.h>
 #include <linux/capability.h>
 #include <linux/cred.h>
 #include <linux/mutex.h>
@@ -16,7 +15,6 @@
 
 #include "../state/resource.h"
 #include "family.h"
-#include "message.h"
 
 /*
  * May a dump contain secrets? Only if both the reading task and the opener of
@@ -56,50 +54,20 @@ static LIST_HEAD(user_dumps);
 struct drbd_snapshot *drbd_snapshot_alloc(unsigned int n_connections,
 					  unsigned int n_devices, gfp_t gfp)
 {
-	struct drbd_snapshot *snapshot = kzalloc(sizeof(*snapshot), gfp);
-	size_t pairs;
+	struct drbd_snapshot *snapshot;
+	size_t per_device = sizeof(*snapshot->devices) +
+			    n_connections * sizeof(*snapshot->peer_devices);
+	size_t head = struct_size(snapshot, connections, n_connections);
 
+	snapshot = kvzalloc(size_add(head, size_mul(n_devices, per_device)),
+			    gfp);
 	if (!snapshot)
 		return NULL;
-	INIT_LIST_HEAD(&snapshot->list);
 	snapshot->n_connections = n_connections;
 	snapshot->n_devices = n_devices;
-	pairs = array_size(n_connections, n_devices);
-	/* Allocate one more of each, to avoid zero-sized allocations. */
-	snapshot->connections = kvcalloc(size_add(n_connections, 1),
-					 sizeof(*snapshot->connections), gfp);
-	snapshot->devices = kvcalloc(size_add(n_devices, 1),
-				     sizeof(*snapshot->devices), gfp);
-	snapshot->peer_devices = kvcalloc(size_add(pairs, 1),
-					  sizeof(*snapshot->peer_devices), gfp);
-	if (snapshot->connections && snapshot->devices &&
-	    snapshot->peer_devices)
-		return snapshot;
-	drbd_snapshot_free(snapshot);
-	return NULL;
-}
-
-/* @snapshot may be NULL, and must not be on a list. */
-void drbd_snapshot_free(struct drbd_snapshot *snapshot)
-{
-	if (!snapshot)
-		return;
-	kvfree(snapshot->connections);
-	kvfree(snapshot->devices);
-	kvfree(snapshot->peer_devices);
-	kfree(snapshot);
-}
-
-/* Number of objects in a snapshot, including paths. */
-unsigned int drbd_nl_snapshot_count(const struct drbd_snapshot *snapshot)
-{
-	unsigned int i, count = 1 + snapshot->n_connections +
-				snapshot->n_devices +
-				snapshot->n_connections * snapshot->n_devices;
-
-	for (i = 0; i < snapshot->n_connections; i++)
-		count += drbd_nl_path_count(&snapshot->connections[i]);
-	return count;
+	snapshot->devices = (void *)&snapshot->connections[n_connections];
+	snapshot->peer_devices = (void *)&snapshot->devices[n_devices];
+	return snapshot;
 }
 
 static bool drbd_nl_snapshot_path(const struct drbd_snapshot *snapshot,
@@ -112,7 +80,7 @@ static bool drbd_nl_snapshot_path(const struct drbd_snapshot *snapshot,
 		const struct drbd_connection_state *connection =
 			&snapshot->connections[i];
 
-		if (*index < drbd_nl_path_count(connection)) {
+		if (*index < connection->n_paths) {
 			path->resource = connection->resource;
 			path->peer_node_id = connection->peer_node_id;
 			path->conn_name = connection->name;
@@ -121,7 +89,7 @@ static bool drbd_nl_snapshot_path(const struct drbd_snapshot *snapshot,
 			event->path = path;
 			return true;
 		}
-		*index -= drbd_nl_path_count(connection);
+		*index -= connection->n_paths;
 	}
 	return false;
 }
@@ -129,36 +97,36 @@ static bool drbd_nl_snapshot_path(const struct drbd_snapshot *snapshot,
 /*
  * Describe object @index of a snapshot as a DRBD_EVENT_EXISTS. The order is
  * resource, connections, paths, devices, peer devices. @path is storage for a
- * path event.
+ * path event, or NULL to skip the paths. Returns false past the last object.
  */
-void drbd_nl_snapshot_event(const struct drbd_snapshot *snapshot,
-			    unsigned int index, struct drbd_event *event,
-			    struct drbd_path_event *path)
+static bool drbd_nl_snapshot_event(const struct drbd_snapshot *snapshot,
+				   unsigned int index, struct drbd_event *event,
+				   struct drbd_path_event *path)
 {
-	event->action = DRBD_EVENT_EXISTS;
-	event->new_name = NULL;
+	*event = (struct drbd_event) { .action = DRBD_EVENT_EXISTS };
 	if (index == 0) {
 		event->object = DRBD_EVENT_RESOURCE;
 		event->resource = &snapshot->resource;
-		return;
+		return true;
 	}
 	index--;
 	if (index < snapshot->n_connections) {
 		event->object = DRBD_EVENT_CONNECTION;
 		event->connection = &snapshot->connections[index];
-		return;
+		return true;
 	}
 	index -= snapshot->n_connections;
-	if (drbd_nl_snapshot_path(snapshot, &index, event, path))
-		return;
+	if (path && drbd_nl_snapshot_path(snapshot, &index, event, path))
+		return true;
 	if (index < snapshot->n_devices) {
 		event->object = DRBD_EVENT_DEVICE;
 		event->device = &snapshot->devices[index];
-		return;
+		return true;
 	}
 	index -= snapshot->n_devices;
 	event->object = DRBD_EVENT_PEER_DEVICE;
 	event->peer_device = &snapshot->peer_devices[index];
+	return index < snapshot->n_devices * snapshot->n_connections;
 }
 
 struct drbd_nl_dump *drbd_nl_dump_new(enum drbd_nl_dump_kind kind)
@@ -200,15 +168,13 @@ static void drbd_nl_dump_unaccount(struct drbd_nl_dump *dump)
 	list_del_init(&dump->user_entry);
 }
 
-/* @dump may be NULL, and need not be at its end. */
+/* @dump need not be at its end. */
 void drbd_nl_dump_free(struct drbd_nl_dump *dump)
 {
 	struct drbd_snapshot *snapshot, *next;
 
-	if (!dump)
-		return;
 	list_for_each_entry_safe(snapshot, next, &dump->snapshots, list)
-		drbd_snapshot_free(snapshot);
+		kvfree(snapshot);
 	drbd_nl_dump_unaccount(dump);
 	/* May hold a shared secret. */
 	kfree_sensitive(dump);
@@ -232,11 +198,8 @@ bool drbd_nl_dump_filter(struct drbd_nl_dump *dump, const char *resource)
 	return true;
 }
 
-/*
- * Record the snapshots for DRBD_NL_DUMP_STATE. @admin is the result of
- * drbd_nl_may_dump_secrets(). Returns -EBUSY if unprivileged users have too many pending.
- */
-int drbd_nl_dump_take_snapshots(struct drbd_nl_dump *dump, bool admin)
+/* Returns -EBUSY if unprivileged users have too many state dumps pending. */
+static int drbd_nl_dump_take_snapshots(struct drbd_nl_dump *dump, bool admin)
 {
 	if (!admin && !drbd_nl_dump_account(dump))
 		return -EBUSY;
@@ -256,7 +219,7 @@ static bool drbd_nl_next_path(struct drbd_nl_dump *dump,
 		if (dump->path_node != state->peer_node_id)
 			dump->path = 0;
 		dump->path_node = state->peer_node_id;
-		if (dump->path < drbd_nl_path_count(state)) {
+		if (dump->path < state->n_paths) {
 			dump->path_event.resource = state->resource;
 			dump->path_event.peer_node_id = state->peer_node_id;
 			dump->path_event.conn_name = state->name;
@@ -346,20 +309,21 @@ static bool drbd_nl_next_resource(struct drbd_nl_dump *dump)
 static bool drbd_nl_next_event(struct drbd_nl_dump *dump)
 {
 	struct drbd_snapshot *snapshot;
-	unsigned int count;
+	struct drbd_path_event path;
+	struct drbd_event next;
 
 	while (!list_empty(&dump->snapshots)) {
 		snapshot = list_first_entry(&dump->snapshots,
 					    struct drbd_snapshot, list);
-		count = drbd_nl_snapshot_count(snapshot);
-		if (dump->event_index < count) {
-			drbd_nl_snapshot_event(snapshot, dump->event_index++,
-					       &dump->event, &dump->path_event);
-			dump->more = dump->event_index < count;
+		if (drbd_nl_snapshot_event(snapshot, dump->event_index++,
+					   &dump->event, &dump->path_event)) {
+			dump->more = drbd_nl_snapshot_event(snapshot,
+							    dump->event_index,
+							    &next, &path);
 			return true;
 		}
 		list_del(&snapshot->list);
-		drbd_snapshot_free(snapshot);
+		kvfree(snapshot);
 		dump->event_index = 0;
 	}
 	drbd_nl_dump_unaccount(dump);
@@ -368,6 +332,8 @@ static bool drbd_nl_next_event(struct drbd_nl_dump *dump)
 
 static bool drbd_nl_dump_next(struct drbd_nl_dump *dump)
 {
+	if (dump->kind == DRBD_NL_DUMP_STATE)
+		return drbd_nl_next_event(dump);
 	if (dump->kind == DRBD_NL_DUMP_RESOURCES && !dump->filter)
 		return drbd_nl_next_resource(dump);
 	for (;;) {
@@ -389,25 +355,28 @@ static bool drbd_nl_dump_next(struct drbd_nl_dump *dump)
 }
 
 /*
- * Get the next object, which stays current until drbd_nl_dump_advance().
- * Returns false at the end.
+ * Add objects to @skb with @put, which formats the current one. Returns 0 at
+ * the end of the dump. An object for which @put fails stays current, so that
+ * it comes first in the next part.
  */
-bool drbd_nl_dump_peek(struct drbd_nl_dump *dump)
+int drbd_nl_dump_advance(struct sk_buff *skb, struct netlink_callback *cb,
+			 struct drbd_nl_dump *dump,
+			 int (*put)(struct sk_buff *skb,
+				    struct netlink_callback *cb,
+				    struct drbd_nl_dump *dump))
 {
-	if (dump->pending || dump->over)
-		return dump->pending;
-	if (dump->kind == DRBD_NL_DUMP_STATE)
-		dump->pending = drbd_nl_next_event(dump);
-	else
-		dump->pending = drbd_nl_dump_next(dump);
-	dump->over = !dump->pending;
-	return dump->pending;
-}
+	int err = 0;
 
-/* The current object has been sent. */
-void drbd_nl_dump_advance(struct drbd_nl_dump *dump)
-{
-	dump->pending = false;
+	if (dump->kind == DRBD_NL_DUMP_STATE && !dump->recorded)
+		err = drbd_nl_dump_take_snapshots(dump,
+						  drbd_nl_may_dump_secrets(cb));
+	while (!err && !dump->over) {
+		dump->over = !dump->pending && !drbd_nl_dump_next(dump);
+		if (!dump->over)
+			err = put(skb, cb, dump);
+		dump->pending = err;
+	}
+	return err;
 }
 
 /*
@@ -559,37 +528,18 @@ static bool drbd_nl_event_differs(const struct drbd_event *a,
 	}
 }
 
-/* Map an index that skips paths, which have their own events, to a real one. */
-static unsigned int drbd_nl_index_skip_paths(const struct drbd_snapshot *snapshot,
-					     unsigned int index)
-{
-	unsigned int paths = drbd_nl_snapshot_count(snapshot) - 1 -
-			     snapshot->n_connections - snapshot->n_devices -
-			     snapshot->n_connections * snapshot->n_devices;
-
-	return index <= snapshot->n_connections ? index : index + paths;
-}
-
 void drbd_nl_notify_change(const struct drbd_snapshot *old,
 			   const struct drbd_snapshot *new)
 {
-	unsigned int count = 1 + new->n_connections + new->n_devices +
-		new->n_connections * new->n_devices;
 	const struct drbd_nl_dialect *dialect;
 	struct drbd_event before, after, last = { };
 	unsigned int i, noio = memalloc_noio_save();
-	struct drbd_path_event path;
 	bool any = false;
 
-	if (WARN_ON_ONCE(old->n_connections != new->n_connections ||
-			 old->n_devices != new->n_devices))
-		goto out;
 	mutex_lock(&notify_mutex);
-	for (i = 0; i < count; i++) {
-		drbd_nl_snapshot_event(old, drbd_nl_index_skip_paths(old, i),
-				       &before, &path);
-		drbd_nl_snapshot_event(new, drbd_nl_index_skip_paths(new, i),
-				       &after, &path);
+	/* Paths have events of their own. */
+	for (i = 0; drbd_nl_snapshot_event(old, i, &before, NULL) &&
+		    drbd_nl_snapshot_event(new, i, &after, NULL); i++) {
 		if (!drbd_nl_event_differs(&before, &after))
 			continue;
 		if (any)
@@ -604,6 +554,5 @@ void drbd_nl_notify_change(const struct drbd_snapshot *old,
 		if (dialect->notify_change)
 			dialect->notify_change(old, new);
 	mutex_unlock(&notify_mutex);
-out:
 	memalloc_noio_restore(noio);
 }

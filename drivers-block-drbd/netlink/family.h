@@ -5,19 +5,11 @@
 #ifndef DRBD_FAMILY_H
 #define DRBD_FAMILY_H
 
-#include <linux/minmax.h>
-
 #include "command.h"
 
 struct genl_family;
 struct netlink_callback;
 struct sk_buff;
-
-/* Number of valid entries in @connection->paths. */
-static inline unsigned int drbd_nl_path_count(const struct drbd_connection_state *connection)
-{
-	return min(connection->n_paths, DRBD_MAX_PATHS);
-}
 
 /* A netlink front end */
 struct drbd_nl_dialect {
@@ -91,14 +83,11 @@ struct drbd_nl_dump {
 struct drbd_nl_dump *drbd_nl_dump_new(enum drbd_nl_dump_kind kind);
 void drbd_nl_dump_free(struct drbd_nl_dump *dump);
 bool drbd_nl_dump_filter(struct drbd_nl_dump *dump, const char *resource);
-int drbd_nl_dump_take_snapshots(struct drbd_nl_dump *dump, bool admin);
-bool drbd_nl_dump_peek(struct drbd_nl_dump *dump);
-void drbd_nl_dump_advance(struct drbd_nl_dump *dump);
-
-unsigned int drbd_nl_snapshot_count(const struct drbd_snapshot *snapshot);
-void drbd_nl_snapshot_event(const struct drbd_snapshot *snapshot,
-			    unsigned int index, struct drbd_event *event,
-			    struct drbd_path_event *path);
+int drbd_nl_dump_advance(struct sk_buff *skb, struct netlink_callback *cb,
+			 struct drbd_nl_dump *dump,
+			 int (*put)(struct sk_buff *skb,
+				    struct netlink_callback *cb,
+				    struct drbd_nl_dump *dump));
 
 bool drbd_nl_may_dump_secrets(const struct netlink_callback *cb);
 

@@ -16,8 +16,6 @@
 #include <net/netlink.h>
 
 #include "../proto/names.h"
-#include "command.h"
-#include "family.h"
 #include "message.h"
 
 /*
@@ -209,23 +207,6 @@ int drbd_nl_put_options(struct sk_buff *skb, const struct drbd_nl_nest *nest,
 	return 0;
 }
 
-/* Put @from as a nest. @flags is NLA_F_NESTED or 0. */
-int drbd_nl_put_nest(struct sk_buff *skb, const struct drbd_nl_nest *nest,
-		     u16 flags, const void *from, int pad)
-{
-	struct nlattr *start = nla_nest_start_noflag(skb, nest->attr | flags);
-	int err;
-
-	if (!start)
-		return -EMSGSIZE;
-	err = nest->options ? drbd_nl_put_options(skb, nest, from, 0, pad) :
-		drbd_nl_put_fields(skb, nest, from, pad);
-	if (err)
-		return err;
-	nla_nest_end(skb, start);
-	return 0;
-}
-
 /*
  * Request handling, common to all dialects
  *
@@ -356,7 +337,7 @@ struct drbd_nl_request *drbd_nl_request_new(enum drbd_nl_op op, struct net *net)
 	req->parms.invalidate.reset_bitmap = true;
 	req->parms.verify.start = U64_MAX;
 	req->parms.verify.stop = U64_MAX;
-	if (ops[op].options && ops[op].create)
+	if (ops[op].create)
 		drbd_options_default(ops[op].options, &req->conf);
 	return req;
 }
@@ -380,12 +361,6 @@ void drbd_nl_request_free(struct drbd_nl_request *req)
 	kfree_sensitive(req);
 }
 
-static int invalid_request(struct drbd_nl_request *req, const char *text)
-{
-	drbd_cmd_text(&req->cmd, "%s", text);
-	return DRBD_ERR_INVALID_REQUEST;
-}
-
 static int drbd_nl_resolve_peer(struct drbd_nl_request *req,
 				enum drbd_nl_need need)
 {
@@ -394,27 +369,26 @@ static int drbd_nl_resolve_peer(struct drbd_nl_request *req,
 
 	if (cmd->peer_node_id != DRBD_UNSET) {
 		if (cmd->peer_node_id >= DRBD_NODES)
-			return invalid_request(req,
-					       "peer node id out of range");
+			return drbd_cmd_invalid(cmd, "peer node id out of range");
 		if (!cmd->resource)
-			return invalid_request(req, "peer node id given without a resource");
+			return drbd_cmd_invalid(cmd, "peer node id given without a resource");
 		if (cmd->peer_node_id ==
 		    commands->resource_node_id(cmd->resource))
-			return invalid_request(req, "peer node id cannot be my own node id");
+			return drbd_cmd_invalid(cmd, "peer node id cannot be my own node id");
 		cmd->connection = commands->connection_get(cmd->resource,
 							   cmd->peer_node_id);
 	} else if (need >= DRBD_NL_NEED_PEER_NODE) {
-		return invalid_request(req, "peer node id missing");
+		return drbd_cmd_invalid(cmd, "peer node id missing");
 	}
 	if (need >= DRBD_NL_NEED_CONNECTION && !cmd->connection)
-		return invalid_request(req, "unknown connection");
+		return drbd_cmd_invalid(cmd, "unknown connection");
 	if (need < DRBD_NL_NEED_PEER_DEVICE)
 		return DRBD_NO_ERROR;
 	if (cmd->volume != DRBD_UNSET)
 		cmd->peer_device =
 			commands->peer_device_get(cmd->connection, cmd->volume);
 	if (!cmd->peer_device)
-		return invalid_request(req, "unknown volume");
+		return drbd_cmd_invalid(cmd, "unknown volume");
 	return DRBD_NO_ERROR;
 }
 
@@ -452,14 +426,13 @@ int drbd_nl_resolve_as(struct drbd_nl_request *req, enum drbd_nl_need need)
 		return result;
 	if (cmd->device && cmd->resource &&
 	    commands->device_resource(cmd->device) != cmd->resource)
-		return invalid_request(req,
-				       "minor exists in different resource");
+		return drbd_cmd_invalid(cmd, "minor exists in different resource");
 	if (cmd->device && cmd->volume != DRBD_UNSET &&
 	    commands->device_volume(cmd->device) != cmd->volume)
-		return invalid_request(req, "minor exists as different volume");
+		return drbd_cmd_invalid(cmd, "minor exists as different volume");
 	if (cmd->device && cmd->peer_device &&
 	    commands->peer_device_device(cmd->peer_device) != cmd->device)
-		return invalid_request(req, "peer_device->device != device");
+		return drbd_cmd_invalid(cmd, "peer_device->device != device");
 	return DRBD_NO_ERROR;
 }
 
@@ -477,12 +450,6 @@ int drbd_nl_invalid_attr(struct drbd_nl_request *req, const char *name)
 	return DRBD_ERR_MANDATORY_TAG;
 }
 
-static unsigned int option_index(const struct drbd_option_set *set,
-				 const struct drbd_option *option)
-{
-	return option - set->options;
-}
-
 static int drbd_nl_read_options(struct drbd_nl_request *req,
 				const struct drbd_nl_nest *nest,
 				struct nlattr **tb, const struct nlattr **bad,
@@ -498,18 +465,14 @@ static int drbd_nl_read_options(struct drbd_nl_request *req,
 				   bad);
 	if (name)
 		return drbd_nl_invalid_attr(req, name);
-	option = ops[req->op].create ?
-			 drbd_options_find_missing(set, req->change.given) :
-			 NULL;
-	if (option) {
-		*missing = nest->attrs[option_index(set, option)];
+	option = drbd_options_find_missing(set, req->change.given);
+	if (option && ops[req->op].create) {
+		*missing = nest->attrs[option - set->options];
 		return drbd_nl_missing_attr(req, option->name);
 	}
-	option = ops[req->op].create ?
-			 NULL :
-			 drbd_options_find_invariant(set, req->change.given);
-	if (option) {
-		*bad = tb[nest->attrs[option_index(set, option)]];
+	option = drbd_options_find_invariant(set, req->change.given);
+	if (option && !ops[req->op].create) {
+		*bad = tb[nest->attrs[option - set->options]];
 		drbd_cmd_text(&req->cmd, "can not change invariant setting: %s",
 			      option->name);
 		return DRBD_ERR_MANDATORY_TAG;
@@ -542,11 +505,10 @@ int drbd_nl_read_parms(struct drbd_nl_request *req,
 	*bad = NULL;
 	*missing = 0;
 	if (!tb) {
-		const struct drbd_option *option;
+		const struct drbd_option *option = NULL;
 
-		option = set && ops[req->op].create ?
-				 drbd_options_find_missing(set, 0) :
-				 NULL;
+		if (ops[req->op].create)
+			option = drbd_options_find_missing(set, 0);
 		return option ? drbd_nl_missing_attr(req, option->name) :
 				DRBD_NO_ERROR;
 	}

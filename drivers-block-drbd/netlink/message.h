@@ -73,8 +73,6 @@ int drbd_nl_put_fields(struct sk_buff *skb, const struct drbd_nl_nest *nest,
 		       const void *from, int pad);
 int drbd_nl_put_options(struct sk_buff *skb, const struct drbd_nl_nest *nest,
 			const void *conf, u8 without, int pad);
-int drbd_nl_put_nest(struct sk_buff *skb, const struct drbd_nl_nest *nest,
-		     u16 flags, const void *from, int pad);
 
 /*
  * Request handling, common to all dialects

@@ -82,6 +82,10 @@ struct drbd_cmd {
 __printf(2, 3)
 void drbd_cmd_text(struct drbd_cmd *cmd, const char *format, ...);
 
+/* Add a message, and evaluate to the result of a refused command. */
+#define drbd_cmd_invalid(cmd, format...) \
+	({ drbd_cmd_text(cmd, format); DRBD_ERR_INVALID_REQUEST; })
+
 struct drbd_resize_parms {
 	u64 size;	/* in sectors; 0 for the largest possible */
 	bool force;	/* assume that disconnected peers have enough space */

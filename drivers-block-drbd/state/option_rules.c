@@ -285,35 +285,18 @@ static const struct drbd_option peer_device_options[] = {
 	BOOL(drbd_peer_device_conf, peer_tiebreaker, "peer-tiebreaker", 1),
 };
 
-const struct drbd_option_set drbd_res_options = {
-	.options = res_options,
-	.count = ARRAY_SIZE(res_options),
-	.size = sizeof(struct drbd_res_opts),
-};
+#define SET(table, conf)	{ table, ARRAY_SIZE(table), sizeof(struct conf) }
 
-const struct drbd_option_set drbd_disk_options = {
-	.options = disk_options,
-	.count = ARRAY_SIZE(disk_options),
-	.size = sizeof(struct drbd_disk_conf),
-};
-
-const struct drbd_option_set drbd_net_options = {
-	.options = net_options,
-	.count = ARRAY_SIZE(net_options),
-	.size = sizeof(struct drbd_net_conf),
-};
-
-const struct drbd_option_set drbd_device_options = {
-	.options = device_options,
-	.count = ARRAY_SIZE(device_options),
-	.size = sizeof(struct drbd_device_conf),
-};
-
-const struct drbd_option_set drbd_peer_device_options = {
-	.options = peer_device_options,
-	.count = ARRAY_SIZE(peer_device_options),
-	.size = sizeof(struct drbd_peer_device_conf),
-};
+const struct drbd_option_set drbd_res_options =
+	SET(res_options, drbd_res_opts);
+const struct drbd_option_set drbd_disk_options =
+	SET(disk_options, drbd_disk_conf);
+const struct drbd_option_set drbd_net_options =
+	SET(net_options, drbd_net_conf);
+const struct drbd_option_set drbd_device_options =
+	SET(device_options, drbd_device_conf);
+const struct drbd_option_set drbd_peer_device_options =
+	SET(peer_device_options, drbd_peer_device_conf);
 
 static void option_set_default(const struct drbd_option *option, void *conf)
 {

@@ -44,45 +44,40 @@ static void drbd_resource_list_insert(struct drbd_resource *res)
 void drbd_resource_list_add(struct drbd_resource *res)
 {
 	lockdep_assert_held(&drbd_resources_mutex);
-	down_write(&drbd_names_sem);
+	guard(rwsem_write)(&drbd_names_sem);
 	drbd_resource_list_insert(res);
-	up_write(&drbd_names_sem);
 }
 
 void drbd_resource_list_del(struct drbd_resource *res)
 {
 	lockdep_assert_held(&drbd_resources_mutex);
-	down_write(&drbd_names_sem);
+	guard(rwsem_write)(&drbd_names_sem);
 	list_del(&res->link);
-	up_write(&drbd_names_sem);
 }
 
 /* @name must be unused. The caller also holds @res->conf. */
 void drbd_resource_rename(struct drbd_resource *res, const char *name)
 {
 	lockdep_assert_held(&drbd_resources_mutex);
-	down_write(&drbd_names_sem);
+	guard(rwsem_write)(&drbd_names_sem);
 	list_del(&res->link);
 	strscpy(res->name, name);
 	drbd_resource_list_insert(res);
-	up_write(&drbd_names_sem);
 }
 
 /* Returns a reference, or NULL. May sleep. */
 struct drbd_resource *drbd_resource_find(const char *name)
 {
-	struct drbd_resource *res, *found = NULL;
+	struct drbd_resource *res;
 
-	down_read(&drbd_names_sem);
+	guard(rwsem_read)(&drbd_names_sem);
 	list_for_each_entry(res, &drbd_resources, link) {
-		if (!strcmp(res->name, name) &&
-		    kref_get_unless_zero(&res->refs)) {
-			found = res;
-			break;
+		if (!strcmp(res->name, name)) {
+			kref_get(&res->refs);
+			return res;
 		}
 	}
-	up_read(&drbd_names_sem);
-	return found;
+	return NULL;
 }
 
 /*
@@ -91,18 +86,16 @@ struct drbd_resource *drbd_resource_find(const char *name)
  */
 struct drbd_resource *drbd_resource_next(const char *after)
 {
-	struct drbd_resource *res, *found = NULL;
+	struct drbd_resource *res;
 
-	down_read(&drbd_names_sem);
+	guard(rwsem_read)(&drbd_names_sem);
 	list_for_each_entry(res, &drbd_resources, link) {
-		if (strcmp(res->name, after) > 0 &&
-		    kref_get_unless_zero(&res->refs)) {
-			found = res;
-			break;
+		if (strcmp(res->name, after) > 0) {
+			kref_get(&res->refs);
+			return res;
 		}
 	}
-	up_read(&drbd_names_sem);
-	return found;
+	return NULL;
 }
 
 /* Is a two-phase commit in progress? Stable only under the state lock. */
