@@ -89,6 +89,9 @@ int drbd_path_add(struct drbd_cmd *cmd, struct drbd_connection *conn,
 		drbd_cmd_text(cmd, "path indistinguishable from path in another connection");
 	if (rv != DRBD_NO_ERROR)
 		return rv;
+	/* Any more would be missing from dumps and events. */
+	if (list_count_nodes(&conn->transport->paths) >= DRBD_MAX_PATHS)
+		return drbd_cmd_invalid(cmd, "too many paths");
 	path = drbd_path_create(conn->transport, cmd->net, &ends->local.sa,
 				ends->local.len, &ends->remote.sa,
 				ends->remote.len);

@@ -540,6 +540,12 @@ static int put_nest(struct sk_buff *skb, int attr,
 	return 0;
 }
 
+static int put_state(struct sk_buff *skb, const struct drbd_nl_nest *nest,
+		     const void *state)
+{
+	return put_nest(skb, nest->attr, nest, state);
+}
+
 static int drbd2_put_resource(struct sk_buff *skb, int attr,
 			      const struct drbd_resource_state *state,
 			      bool info, const char *new_name,
@@ -549,19 +555,15 @@ static int drbd2_put_resource(struct sk_buff *skb, int attr,
 	struct nlattr *nest = nla_nest_start(skb, attr);
 
 	context.resource = state->name;
-	if (!nest || drbd2_put_context(skb, DRBD2_A_RESOURCE_CONTEXT, &context))
-		return -EMSGSIZE;
-	if (info && put_nest(skb, DRBD2_A_RESOURCE_INFO,
-			     &drbd2_resource_info_nest, state))
-		return -EMSGSIZE;
-	if (put_nest(skb, DRBD2_A_RESOURCE_STATISTICS,
-		     &drbd2_resource_statistics_nest, state))
-		return -EMSGSIZE;
-	if (new_name &&
-	    nla_put_string(skb, DRBD2_A_RESOURCE_NEW_NAME, new_name))
-		return -EMSGSIZE;
-	if (opts && put_nest(skb, DRBD2_A_RESOURCE_RESOURCE_OPTS,
-			     &drbd2_resource_opts_nest, opts))
+	if (!nest ||
+	    drbd2_put_context(skb, DRBD2_A_RESOURCE_CONTEXT, &context) ||
+	    (info && put_state(skb, &drbd2_resource_info_nest, state)) ||
+	    put_state(skb, &drbd2_resource_statistics_nest, state) ||
+	    (new_name &&
+	     nla_put_string(skb, DRBD2_A_RESOURCE_NEW_NAME, new_name)) ||
+	    (opts &&
+	     put_nest(skb, DRBD2_A_RESOURCE_RESOURCE_OPTS,
+		      &drbd2_resource_opts_nest, opts)))
 		return -EMSGSIZE;
 	nla_nest_end(skb, nest);
 	return 0;
@@ -593,19 +595,15 @@ static int put_device_nest(struct sk_buff *skb, int attr,
 	context.resource = state->resource;
 	context.volume = state->volume;
 	context.minor = state->minor;
-	if (!nest || drbd2_put_context(skb, DRBD2_A_DEVICE_CONTEXT, &context))
-		return -EMSGSIZE;
-	if (info &&
-	    put_nest(skb, DRBD2_A_DEVICE_INFO, &drbd2_device_info_nest, state))
-		return -EMSGSIZE;
-	if (put_device_statistics(skb, state))
-		return -EMSGSIZE;
-	if (dump && dump->has_disk &&
-	    put_nest(skb, DRBD2_A_DEVICE_DISK_CONF, &drbd2_disk_conf_nest,
-		     &dump->disk_conf))
-		return -EMSGSIZE;
-	if (dump && put_nest(skb, DRBD2_A_DEVICE_DEVICE_CONF,
-			     &drbd2_device_conf_nest, &dump->conf))
+	if (!nest || drbd2_put_context(skb, DRBD2_A_DEVICE_CONTEXT, &context) ||
+	    (info && put_state(skb, &drbd2_device_info_nest, state)) ||
+	    put_device_statistics(skb, state) ||
+	    (dump && dump->has_disk &&
+	     put_nest(skb, DRBD2_A_DEVICE_DISK_CONF, &drbd2_disk_conf_nest,
+		      &dump->disk_conf)) ||
+	    (dump &&
+	     put_nest(skb, DRBD2_A_DEVICE_DEVICE_CONF,
+		      &drbd2_device_conf_nest, &dump->conf)))
 		return -EMSGSIZE;
 	nla_nest_end(skb, nest);
 	return 0;
@@ -618,7 +616,7 @@ static int drbd2_put_path(struct sk_buff *skb, int attr,
 	struct nlattr *nest = nla_nest_start(skb, attr);
 
 	if (!nest || drbd2_put_context(skb, DRBD2_A_PATH_CONTEXT, context) ||
-	    put_nest(skb, DRBD2_A_PATH_INFO, &drbd2_path_info_nest, state))
+	    put_state(skb, &drbd2_path_info_nest, state))
 		return -EMSGSIZE;
 	nla_nest_end(skb, nest);
 	return 0;
@@ -648,16 +646,12 @@ static int drbd2_put_connection(struct sk_buff *skb, int attr,
 	context.peer_node_id = state->peer_node_id;
 	context.conn_name = state->name;
 	if (!nest ||
-	    drbd2_put_context(skb, DRBD2_A_CONNECTION_CONTEXT, &context))
-		return -EMSGSIZE;
-	if (info && put_nest(skb, DRBD2_A_CONNECTION_INFO,
-			     &drbd2_connection_info_nest, state))
-		return -EMSGSIZE;
-	if (put_nest(skb, DRBD2_A_CONNECTION_STATISTICS,
-		     &drbd2_connection_statistics_nest, state))
-		return -EMSGSIZE;
-	if (conf && put_nest(skb, DRBD2_A_CONNECTION_NET_CONF,
-			     &drbd2_net_conf_nest, conf))
+	    drbd2_put_context(skb, DRBD2_A_CONNECTION_CONTEXT, &context) ||
+	    (info && put_state(skb, &drbd2_connection_info_nest, state)) ||
+	    put_state(skb, &drbd2_connection_statistics_nest, state) ||
+	    (conf &&
+	     put_nest(skb, DRBD2_A_CONNECTION_NET_CONF,
+		      &drbd2_net_conf_nest, conf)))
 		return -EMSGSIZE;
 	for (i = 0; i < state->n_paths; i++) {
 		path.path = &state->paths[i].ends;
@@ -683,16 +677,12 @@ static int drbd2_put_peer_device(struct sk_buff *skb, int attr,
 	context.peer_node_id = state->peer_node_id;
 	context.conn_name = state->conn_name;
 	if (!nest ||
-	    drbd2_put_context(skb, DRBD2_A_PEER_DEVICE_CONTEXT, &context))
-		return -EMSGSIZE;
-	if (info && put_nest(skb, DRBD2_A_PEER_DEVICE_INFO,
-			     &drbd2_peer_device_info_nest, state))
-		return -EMSGSIZE;
-	if (put_nest(skb, DRBD2_A_PEER_DEVICE_STATISTICS,
-		     &drbd2_peer_device_statistics_nest, state))
-		return -EMSGSIZE;
-	if (conf && put_nest(skb, DRBD2_A_PEER_DEVICE_PEER_DEVICE_CONF,
-			     &drbd2_peer_device_conf_nest, conf))
+	    drbd2_put_context(skb, DRBD2_A_PEER_DEVICE_CONTEXT, &context) ||
+	    (info && put_state(skb, &drbd2_peer_device_info_nest, state)) ||
+	    put_state(skb, &drbd2_peer_device_statistics_nest, state) ||
+	    (conf &&
+	     put_nest(skb, DRBD2_A_PEER_DEVICE_PEER_DEVICE_CONF,
+		      &drbd2_peer_device_conf_nest, conf)))
 		return -EMSGSIZE;
 	nla_nest_end(skb, nest);
 	return 0;
