@@ -136,6 +136,31 @@ static int drbd_peer_device_add(struct drbd_connection *conn,
 	return 0;
 }
 
+/*
+ * Create the peer devices for a new @conn or a new @dev; the other is NULL. On
+ * error, the caller cleans up with drbd_peer_devices_del().
+ */
+static int drbd_peer_devices_add(struct drbd_resource *res,
+				 struct drbd_connection *conn,
+				 struct drbd_device *dev)
+{
+	struct drbd_connection *c;
+	struct drbd_device *d;
+	unsigned long i;
+	int err = 0;
+
+	lockdep_assert_held(&res->conf);
+
+	if (conn) {
+		xa_for_each(&res->devices, i, d)
+			err = err ?: drbd_peer_device_add(conn, d);
+	} else {
+		xa_for_each(&res->connections, i, c)
+			err = err ?: drbd_peer_device_add(c, dev);
+	}
+	return err;
+}
+
 static void drbd_peer_device_del(struct drbd_connection *conn,
 				 unsigned long volume)
 {
@@ -146,6 +171,26 @@ static void drbd_peer_device_del(struct drbd_connection *conn,
 	drbd_debugfs_ops->del_peer_device(pd);
 	drbd_resync_exit(pd);
 	drbd_peer_device_put(pd);
+}
+
+/* Delete the peer devices of @conn or of @dev; the other is NULL. */
+static void drbd_peer_devices_del(struct drbd_resource *res,
+				  struct drbd_connection *conn,
+				  struct drbd_device *dev)
+{
+	struct drbd_connection *c;
+	struct drbd_peer_device *pd;
+	unsigned long i;
+
+	lockdep_assert_held(&res->conf);
+
+	if (conn) {
+		xa_for_each(&conn->peer_devices, i, pd)
+			drbd_peer_device_del(conn, i);
+	} else {
+		xa_for_each(&res->connections, i, c)
+			drbd_peer_device_del(c, dev->volume);
+	}
 }
 
 static void drbd_fill_transport_conf(const struct drbd_resource *res,
@@ -197,7 +242,6 @@ struct drbd_connection *drbd_connection_create(struct drbd_resource *res,
 {
 	struct drbd_transport_conf tc;
 	struct drbd_connection *conn;
-	struct drbd_device *dev;
 	const char *class;
 	int err;
 
@@ -253,8 +297,7 @@ struct drbd_connection *drbd_connection_create(struct drbd_resource *res,
 	if (err)
 		goto del_state;
 	drbd_debugfs_ops->add_connection(conn);
-	drbd_for_each_device(res, dev)
-		err = err ?: drbd_peer_device_add(conn, dev);
+	err = drbd_peer_devices_add(res, conn, NULL);
 	if (!err)
 		return conn;
 	/* Lockless lookups may have found it already. */
@@ -281,7 +324,6 @@ void drbd_connection_unregister(struct drbd_connection *conn)
 {
 	struct drbd_resource *res = conn->res;
 	struct drbd_connection *other;
-	struct drbd_device *dev;
 	unsigned long node;
 
 	lockdep_assert_held(&res->conf);
@@ -293,8 +335,7 @@ void drbd_connection_unregister(struct drbd_connection *conn)
 	down_write(&conn->transport_sem);
 	conn->unregistered = true;
 	up_write(&conn->transport_sem);
-	drbd_for_each_device(res, dev)
-		drbd_peer_device_del(conn, dev->volume);
+	drbd_peer_devices_del(res, conn, NULL);
 	drbd_debugfs_ops->del_connection(conn);
 	xa_erase(&res->connections, conn->node_id);
 	drbd_states_del_conn(&res->st, conn->node_id);
@@ -350,7 +391,6 @@ struct drbd_device *drbd_device_create(struct drbd_resource *res, u32 minor,
 				       int volume,
 				       const struct drbd_device_conf *conf)
 {
-	struct drbd_connection *conn;
 	struct drbd_device *dev;
 	int err, i;
 
@@ -410,8 +450,7 @@ struct drbd_device *drbd_device_create(struct drbd_resource *res, u32 minor,
 	err = xa_err(xa_store(&res->devices, volume, dev, GFP_NOIO));
 	if (err)
 		goto del_state;
-	drbd_for_each_connection(res, conn)
-		err = err ?: drbd_peer_device_add(conn, dev);
+	err = drbd_peer_devices_add(res, NULL, dev);
 	if (err)
 		goto unlist;
 	err = add_disk(dev->disk);
@@ -421,8 +460,7 @@ struct drbd_device *drbd_device_create(struct drbd_resource *res, u32 minor,
 	return dev;
 
 unlist:
-	drbd_for_each_connection(res, conn)
-		drbd_peer_device_del(conn, dev->volume);
+	drbd_peer_devices_del(res, NULL, dev);
 	xa_erase(&res->devices, volume);
 del_state:
 	drbd_states_del_dev(&res->st, volume);
@@ -466,8 +504,7 @@ void drbd_device_unregister(struct drbd_device *dev)
 	disable_delayed_work_sync(&dev->ask_work);
 	mutex_lock(&res->conf);
 	drbd_debugfs_ops->del_device(dev);
-	drbd_for_each_connection(res, conn)
-		drbd_peer_device_del(conn, dev->volume);
+	drbd_peer_devices_del(res, NULL, dev);
 	xa_erase(&res->devices, dev->volume);
 	/* Let softirqs that found the device finish queueing work. */
 	spin_lock_irq(&res->st.lock);

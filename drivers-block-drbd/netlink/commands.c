@@ -818,7 +818,8 @@ static int drbd_adm_new_connection(struct drbd_cmd *cmd,
 	drbd_for_each_connection(res, conn)
 		has_84 |= drbd_conn_is_84(conn) && READ_ONCE(conn->out.up);
 	if (has_84)
-		return drbd_cmd_invalid(cmd, "Cannot add a peer while connected to a DRBD 8.4 peer");
+		return drbd_cmd_invalid(cmd,
+					"Cannot add a peer while connected to a DRBD 8.4 peer");
 	rv = drbd_adm_check_name(cmd, conf->name, false);
 	if (rv == DRBD_NO_ERROR)
 		rv = drbd_crypto_check_conf(cmd, conf);
