@@ -430,17 +430,17 @@ static void do_add_twice(struct life *life, struct step *s)
 {
 	struct drbd_net_conf net = world.net_conf;
 	struct call late;
-	int rv;
+	int peer = s->number[0], rv;
 
-	if (!call_begin(&late, life, NONE, s->peer->id, "new_peer"))
+	if (!call_begin(&late, life, NONE, peer, "new_peer"))
 		return;
 	strscpy(net.name, "first");
-	ADMIN(life, NONE, s->peer->id, new_peer, &net);
+	ADMIN(life, NONE, peer, new_peer, &net);
 	strscpy(net.name, "second");
 	rv = call_end(&late, "new_peer", drbd_nl_commands()->new_peer(&late.cmd, &net));
 	if (succeeded(rv))
-		failure("two connections to one node", "n%d to n%d", life->node->id, s->peer->id);
-	ADMIN(life, NONE, s->peer->id, del_peer, true);
+		failure("two connections to one node", "n%d to n%d", life->node->id, peer);
+	ADMIN(life, NONE, peer, del_peer, true);
 }
 
 static void do_attach(struct life *life, struct step *s)
@@ -732,7 +732,7 @@ static const struct verb verbs[] = {
 	{ "down", "N", "", .command = do_down },
 	{ "connect", "Np", "", .command = do_connect },
 	{ "disconnect", "Np [force]", "", .command = do_disconnect },
-	{ "add-twice", "Np", "two new-peer at once for an unlinked node, then del-peer", .command = do_add_twice },
+	{ "add-twice", "N#", "two new-peer at once for an unlinked node, then del-peer", .command = do_add_twice },
 	{ "attach", "Nv", "", .command = do_attach },
 	{ "detach", "Nv [force]", "like the next three, fail and replace: not the last good disk", .command = do_detach },
 	{ "outdate", "Nv", "", .command = do_outdate },
