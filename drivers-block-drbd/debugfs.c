@@ -287,12 +287,12 @@ static void show_request_wait(struct seq_file *m, const struct drbd_request *r)
 	struct drbd_request_wait wait;
 
 	drbd_request_wait(r, &wait);
-	seq_printf(m, "%s%s%s%s%s", wait.begin ? " turn" : "",
+	seq_printf(m, "%s%s%s%s%s", wait.begin ? " start" : "",
 		   wait.disk ? " disk" : "", wait.resume ? " resume-io" : "",
 		   wait.generation ? " generation" : "",
 		   wait.older ? " older" : "");
 	show_nodes(m, "send", wait.send);
-	show_nodes(m, "answer", wait.answer);
+	show_nodes(m, "reply", wait.answer);
 	show_nodes(m, "stable", wait.stable);
 }
 
@@ -343,7 +343,7 @@ struct peer_write_snapshot {
 
 static const char *const stages[] = {
 	[DRBD_PEER_REQ_HELD] = "epoch",
-	[DRBD_PEER_REQ_WAIT_CONFLICT] = "turn",
+	[DRBD_PEER_REQ_WAIT_CONFLICT] = "conflict",
 	[DRBD_PEER_REQ_WAIT_AL] = "activity-log",
 	[DRBD_PEER_REQ_SUBMITTED] = "disk",
 	[DRBD_PEER_REQ_WAIT_PEER_ACK] = "peer-ack",
@@ -485,15 +485,15 @@ static int members_show(struct seq_file *m, void *unused)
 }
 
 static const char *const twopc_states[] = {
-	[DRBD_TWOPC_PREPARING] = "waits for answers",
-	[DRBD_TWOPC_PREPARING_84] = "waits for the answer of an 8.4 peer",
-	[DRBD_TWOPC_DRAINING] = "waits for the end of a failed handshake",
-	[DRBD_TWOPC_SIZING] = "decides a size",
-	[DRBD_TWOPC_APPLYING] = "changes the own state",
-	[DRBD_TWOPC_CHECKING] = "checks the change, or waits for readers",
-	[DRBD_TWOPC_COLLECTING] = "waits for answers that it passes on",
-	[DRBD_TWOPC_REPLIED] = "waits for commit or abort",
-	[DRBD_TWOPC_EXECUTING] = "changes the own state",
+	[DRBD_TWOPC_PREPARING] = "waiting for replies",
+	[DRBD_TWOPC_PREPARING_84] = "waiting for the reply of an 8.4 peer",
+	[DRBD_TWOPC_DRAINING] = "waiting for the end of a failed handshake",
+	[DRBD_TWOPC_SIZING] = "choosing the new size",
+	[DRBD_TWOPC_APPLYING] = "committing",
+	[DRBD_TWOPC_CHECKING] = "validating, or waiting for readers",
+	[DRBD_TWOPC_COLLECTING] = "waiting for replies to forward",
+	[DRBD_TWOPC_REPLIED] = "waiting for commit or abort",
+	[DRBD_TWOPC_EXECUTING] = "committing",
 };
 
 static void show_mask(struct seq_file *m, const char *what, u64 nodes)
@@ -797,7 +797,7 @@ static int interval_tree_show(struct seq_file *m, void *unused)
 
 		seq_printf(m, "%llu\t%llu\t%s\t%d\t%s\n", iv->first,
 			   iv->last + 1 - iv->first, kinds[iv->st.kind],
-			   iv->st.node, iv->waiting ? "waits" : "goes on");
+			   iv->st.node, iv->waiting ? "waiting" : "active");
 	}
 	if (node)
 		seq_puts(m, "...\n");
@@ -886,7 +886,7 @@ static int connection_debug_show(struct seq_file *m, void *unused)
 	guard(spinlock_irq)(&conn->res->st.lock);
 	seq_printf(m, "up: %s\nincarnation: %u\n", str_yes_no(out->up),
 		   out->incarnation);
-	seq_printf(m, "requests without an answer: %u\nsectors in flight: %u\n",
+	seq_printf(m, "pending requests: %u\nsectors in flight: %u\n",
 		   out->pending, out->in_flight);
 	seq_printf(m, "epoch: %u\nwrites in it: %u\n", out->epoch.nr,
 		   out->epoch.writes);
@@ -942,9 +942,9 @@ struct resync_request_snapshot {
 static const char *const states[] = {
 	[DRBD_RS_NEW] = "new",
 	[DRBD_RS_READING] = "disk",
-	[DRBD_RS_WAITING] = "turn",
-	[DRBD_RS_SENT] = "answer",
-	[DRBD_RS_RECEIVED] = "turn to write",
+	[DRBD_RS_WAITING] = "conflict",
+	[DRBD_RS_SENT] = "reply",
+	[DRBD_RS_RECEIVED] = "conflict before write",
 	[DRBD_RS_WRITING] = "disk",
 	[DRBD_RS_DONE] = "older",
 };

@@ -13,7 +13,7 @@
 
 struct pass_row {
 	const char *name;
-	bool all_mirror;
+	bool replicated;
 	u64 failed, weight, last_weight;
 	enum drbd_resync_pass_end end;
 };
@@ -23,9 +23,9 @@ static const struct pass_row passes[] = {
 	{ "bits behind", true, 0, 8, 9, DRBD_PASS_AGAIN },
 	{ "failures", true, 1, 8, 9, DRBD_PASS_FINISHED },
 	{ "halved", false, 0, 4, 10, DRBD_PASS_AGAIN },
-	{ "not halved", false, 0, 5, 10, DRBD_PASS_MIRROR },
-	{ "halved, failures", false, 1, 4, 10, DRBD_PASS_MIRROR },
-	{ "done without mirror", false, 0, 0, 10, DRBD_PASS_MIRROR },
+	{ "not halved", false, 0, 5, 10, DRBD_PASS_REPLICATE },
+	{ "halved, failures", false, 1, 4, 10, DRBD_PASS_REPLICATE },
+	{ "done without replication", false, 0, 0, 10, DRBD_PASS_REPLICATE },
 };
 
 KUNIT_ARRAY_PARAM_DESC(pass, passes, name);
@@ -34,7 +34,7 @@ static void finish_pass_test(struct kunit *test)
 {
 	const struct pass_row *row = test->param_value;
 
-	KUNIT_EXPECT_EQ(test, drbd_resync_pass_end(row->all_mirror, row->failed, row->weight,
+	KUNIT_EXPECT_EQ(test, drbd_resync_pass_end(row->replicated, row->failed, row->weight,
 						   row->last_weight), row->end);
 }
 

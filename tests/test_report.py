@@ -108,15 +108,15 @@ def test_what_hangs(cluster):
         assert len(requests) == 1
         number, _, volume, operation, sector, sectors, waits = requests[0]
         assert (volume, operation, sector, sectors) == ("0", "WRITE", "800", "8")
-        assert "answer:2" in waits and "disk" not in waits, waits
+        assert "reply:2" in waits and "disk" not in waits, waits
         assert rows(show(lab[0], f"{res}/volumes/0/oldest_requests"), "requests")[0][0] == number
         assert rows(show(lab[0], f"{res}/connections/node2/oldest_requests"), "requests")[0][0] == number
         kept = rows(show(lab[0], f"{res}/connections/node1/oldest_requests"), "requests")
-        assert not [row for row in kept if "answer:1" in row[6]], kept
+        assert not [row for row in kept if "reply:1" in row[6]], kept
     finally:
         lab.heal(0, 2)
     write.check(120)
-    assert not [row for row in rows(show(lab[0], f"{res}/in_flight_summary"), "requests") if "answer" in row[6]]
+    assert not [row for row in rows(show(lab[0], f"{res}/in_flight_summary"), "requests") if "reply" in row[6]]
     finish(lab, resource)
 
 

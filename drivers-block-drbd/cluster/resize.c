@@ -85,16 +85,11 @@ static void drbd_send_sizes_to_peers(struct drbd_device *dev,
 /* Both nodes have set the same bits, so skip the bitmap exchange. */
 static void drbd_grow_start_resync(struct drbd_peer_device *pd, bool target)
 {
-	struct drbd_states *st = &pd->dev->res->st;
-	int d = drbd_states_dev(st, pd->dev->volume);
-	struct drbd_state_pd *sp;
+	const struct drbd_state_pd *sp = drbd_pd_state(pd);
 
-	lockdep_assert_held(&st->lock);
-
-	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
 	if (!sp || sp->old.repl != DRBD_R_ESTABLISHED ||
 	    sp->old.disk < DRBD_D_INCONSISTENT ||
-	    st->s.dev[d].old.disk < DRBD_D_INCONSISTENT)
+	    drbd_req_disk(pd->dev) < DRBD_D_INCONSISTENT)
 		return;
 	pd->grown = false;
 	if (!target || drbd_resync_check_grow_source(pd))
@@ -124,8 +119,8 @@ static void drbd_grow_resync_neighbors(struct drbd_device *dev)
 	neighbors = drbd_grow_neighbors(diskful, s->node_id);
 	for (c = 0; neighbors && c < s->nconn; c++) {
 		const struct drbd_state_conn *sc = &s->conn[c];
-		struct drbd_connection *conn =
-			xa_load(&dev->res->connections, sc->node_id);
+		struct drbd_peer_device *pd =
+			drbd_device_peer(dev, sc->node_id);
 		struct drbd_grow_peer peer = {
 			.node_id = s->node_id,
 			.peer_id = sc->node_id,
@@ -133,18 +128,16 @@ static void drbd_grow_resync_neighbors(struct drbd_device *dev)
 			.primary = s->old.role == DRBD_ROLE_PRIMARY,
 			.peer_primary = sc->old.peer_role == DRBD_ROLE_PRIMARY,
 		};
-		struct drbd_peer_device *pd;
 
 		/* Node ids must not make the better disk a SyncTarget. */
-		if (!conn || !(neighbors & drbd_node_mask(sc->node_id)) ||
+		if (!pd || !pd->grown ||
+		    !(neighbors & drbd_node_mask(sc->node_id)) ||
 		    (sc->protocol > DRBD_PROTO_84_MAX &&
 		     drbd_state_pd(s, d, c)->old.disk != s->dev[d].old.disk))
 			continue;
 		peer.resolves = test_bit(DRBD_TRANSPORT_TIEBREAKER,
-					 &conn->transport->flags);
-		pd = xa_load(&conn->peer_devices, dev->volume);
-		if (pd && pd->grown)
-			drbd_grow_start_resync(pd, !drbd_grow_is_source(&peer));
+					 &pd->conn->transport->flags);
+		drbd_grow_start_resync(pd, !drbd_grow_is_source(&peer));
 	}
 }
 
@@ -159,8 +152,7 @@ static void drbd_grow_join_resync(struct drbd_peer_device *pd,
 	if (!pd->grown || peer_repl <= DRBD_R_ESTABLISHED)
 		return;
 	pd->grown = false;
-	if ((drbd_repl_is_source(peer_repl) ||
-	     drbd_repl_is_target(peer_repl)) &&
+	if (drbd_repl_is_sync(peer_repl) &&
 	    drbd_volume_out_of_sync(pd->dev, pd->conn->node_id))
 		drbd_grow_start_resync(pd, drbd_repl_is_source(peer_repl));
 }
@@ -182,9 +174,9 @@ static void drbd_sizes_sample_local(struct drbd_peer_device *pd, u64 own_max,
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
 	int d = drbd_states_dev(st, dev->volume);
-	int node;
 	enum drbd_disk disk = d < 0 ? DRBD_D_DISKLESS : st->s.dev[d].old.disk;
 	bool attaching = disk == DRBD_D_ATTACHING || disk == DRBD_D_NEGOTIATING;
+	int node;
 
 	lockdep_assert_held(&st->lock);
 	*here = (struct drbd_size_local) {
@@ -198,15 +190,12 @@ static void drbd_sizes_sample_local(struct drbd_peer_device *pd, u64 own_max,
 	};
 	guard(rcu)();
 	for (node = 0; d >= 0 && node < DRBD_NODES; node++) {
-		struct drbd_connection *conn =
-			xa_load(&dev->res->connections, node);
-		struct drbd_peer_device *other;
+		struct drbd_peer_device *other = drbd_device_peer(dev, node);
 		const struct drbd_state_pd *sp;
 		int c = drbd_states_conn(st, node);
 
 		if (node == dev->res->node_id || node == pd->conn->node_id)
 			continue;
-		other = conn ? xa_load(&conn->peer_devices, dev->volume) : NULL;
 		if (!other || c < 0) {
 			if (dev->uuids.slots[node].flags &
 			    (DRBD_MDF_NODE_EXISTS | DRBD_MDF_PEER_DEVICE_SEEN))
@@ -235,14 +224,11 @@ static void drbd_sizes_sample_local(struct drbd_peer_device *pd, u64 own_max,
 static void drbd_sizes_to_send(struct drbd_peer_device *pd, u64 own_max,
 			       struct drbd_wire_sizes *sizes)
 {
-	struct drbd_states *st = &pd->dev->res->st;
-	const struct drbd_state_pd *sp;
 	struct drbd_size_local here;
 	bool established;
 
-	guard(spinlock_irq)(&st->lock);
-	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
-	established = sp && sp->old.repl >= DRBD_R_ESTABLISHED;
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	established = drbd_pd_repl(pd) >= DRBD_R_ESTABLISHED;
 	drbd_sizes_sample_local(pd, own_max, &here);
 	sizes->c_size = here.current_size;
 	sizes->d_size = drbd_size_to_announce(&here, pd->conn->link.version);
@@ -336,11 +322,8 @@ static void drbd_sizes_note_new_area(struct drbd_peer_device *pd,
 	guard(spinlock_irq)(&dev->res->st.lock);
 	drbd_resize_note_growth(dev, first ? DRBD_NO_NODE : pd->conn->node_id);
 	xa_for_each(&dev->res->connections, i, conn) {
-		const struct drbd_state_pd *sp =
-			drbd_states_pd(&dev->res->st, i, dev->volume);
-
 		other = xa_load(&conn->peer_devices, dev->volume);
-		if (other && sp && sp->old.repl == DRBD_R_ESTABLISHED)
+		if (other && drbd_pd_repl(other) == DRBD_R_ESTABLISHED)
 			other->grown = true;
 	}
 }
@@ -404,7 +387,7 @@ static int drbd_sizes_evaluate(struct drbd_peer_device *pd,
 		drbd_put_ldev(dev);
 	}
 	spin_lock_irq(&st->lock);
-	sp = drbd_states_pd(st, pd->conn->node_id, dev->volume);
+	sp = drbd_pd_state(pd);
 	if (state)
 		disk = drbd_uuid_negotiated_disk(state->disk, pd->uuids.flags);
 	else if (sp)
@@ -914,19 +897,15 @@ static int drbd_resize_check_parms(struct drbd_device *dev,
 
 static bool drbd_device_io_idle(struct drbd_device *dev)
 {
-	struct drbd_resource *res = dev->res;
 	struct drbd_connection *conn;
 	unsigned long i;
-	bool idle;
 
-	rcu_read_lock();
-	spin_lock_irq(&res->st.lock);
-	idle = !drbd_device_in_flight(dev);
-	xa_for_each(&res->connections, i, conn)
-		idle &= !conn->in.active;
-	spin_unlock_irq(&res->st.lock);
-	rcu_read_unlock();
-	return idle;
+	guard(spinlock_irq)(&dev->res->st.lock);
+	xa_for_each(&dev->res->connections, i, conn) {
+		if (conn->in.active)
+			return false;
+	}
+	return !drbd_device_in_flight(dev);
 }
 
 static int drbd_resize_md_only(struct drbd_device *dev,
@@ -943,7 +922,7 @@ static int drbd_resize_relayout_md(struct drbd_device *dev,
 {
 	struct drbd_resize_args to = { .clean = true };
 	struct drbd_states *st = &dev->res->st;
-	int err = 0;
+	int err;
 
 	if (!parms->al_given)
 		return drbd_resize_md_only(dev, &to);
@@ -963,7 +942,8 @@ static int drbd_resize_relayout_md(struct drbd_device *dev,
 	return err;
 }
 
-static int drbd_resize_errno_to_ret(struct drbd_cmd *cmd, int err)
+/* Convert an error of drbd_volume_resize() to an &enum drbd_ret. */
+static int drbd_resize_ret(struct drbd_cmd *cmd, int err)
 {
 	switch (err) {
 	case 0:
@@ -1054,8 +1034,7 @@ static int drbd_resize_with_84(struct drbd_cmd *cmd,
 	if (rv != DRBD_SS_SUCCESS)
 		return r->err ?: rv;
 	scoped_guard(mutex, &dev->resizing)
-		rv = drbd_resize_errno_to_ret(cmd,
-					      drbd_volume_resize(dev, &to));
+		rv = drbd_resize_ret(cmd, drbd_volume_resize(dev, &to));
 	if (rv != DRBD_NO_ERROR)
 		return rv;
 	scoped_guard(spinlock_irq, &dev->res->st.lock) {
@@ -1114,9 +1093,7 @@ int drbd_resize(struct drbd_cmd *cmd, const struct drbd_resize_parms *parms)
 	/* The new log comes first, unless a shrink has to make room for it. */
 	if (rv == DRBD_NO_ERROR && parms->al_given &&
 	    (!parms->size || r.own_max >= get_capacity(dev->disk)))
-		rv = drbd_resize_errno_to_ret(cmd,
-					      drbd_resize_relayout_md(dev,
-								      parms));
+		rv = drbd_resize_ret(cmd, drbd_resize_relayout_md(dev, parms));
 	if (rv == DRBD_NO_ERROR)
 		rv = drbd_resize_with_peers(cmd, &r);
 	if (rv == DRBD_SS_NOTHING_TO_DO) {
@@ -1125,9 +1102,7 @@ int drbd_resize(struct drbd_cmd *cmd, const struct drbd_resize_parms *parms)
 		spin_unlock_irq(&dev->res->st.lock);
 	}
 	if (rv == DRBD_SS_SUCCESS || rv == DRBD_SS_NOTHING_TO_DO)
-		rv = drbd_resize_errno_to_ret(cmd,
-					      drbd_resize_relayout_md(dev,
-								      parms));
+		rv = drbd_resize_ret(cmd, drbd_resize_relayout_md(dev, parms));
 	/* The resize also "succeeds" if the disk failed along the way. */
 	if (rv == DRBD_NO_ERROR && percpu_ref_is_dying(&dev->local))
 		rv = DRBD_ERR_IO_MD_DISK;

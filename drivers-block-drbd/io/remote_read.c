@@ -88,7 +88,6 @@ static int drbd_peer_read_send_reply(struct drbd_peer_read *rd)
 	if (rd->failed)
 		return drbd_send_neg_ack(rd->pd, DRBD_P_NEG_DREPLY, rd->sector,
 					 rd->id, rd->bytes);
-	drbd_payload_rewind(rd->bio, rd->sector, rd->bytes);
 	return drbd_send_block(conn, DRBD_P_DATA_REPLY, rd->pd->dev->volume,
 			       &body, rd->bio, rd->bytes,
 			       drbd_payload_send_flags(rd->bio));

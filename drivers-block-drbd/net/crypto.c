@@ -431,17 +431,17 @@ static int drbd_alg_digest_bio(struct drbd_connection *conn,
 	return rv;
 }
 
-/*
- * Digest @bio with verify-alg; its iterator must not be advanced. Returns the
- * digest size (at most DRBD_WIRE_MAX_DIGEST) or a negative errno. May sleep.
- */
+/* Like drbd_csums_digest(), with verify-alg. */
 int drbd_verify_digest(struct drbd_connection *conn, struct bio *bio,
 		       u8 *digest)
 {
 	return drbd_alg_digest_bio(conn, &conn->algs.verify, bio, digest);
 }
 
-/* Like drbd_verify_digest(), with csums-alg. */
+/*
+ * Digest @bio with csums-alg; its iterator must not be advanced. Returns the
+ * digest size (at most DRBD_WIRE_MAX_DIGEST) or a negative errno. May sleep.
+ */
 int drbd_csums_digest(struct drbd_connection *conn, struct bio *bio, u8 *digest)
 {
 	return drbd_alg_digest_bio(conn, &conn->algs.csums, bio, digest);

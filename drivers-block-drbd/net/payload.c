@@ -213,14 +213,6 @@ bool drbd_payload_equal(struct bio *a, struct bio *b, u32 bytes)
 	return true;
 }
 
-/* Reset the iterator of a payload bio. */
-void drbd_payload_rewind(struct bio *bio, u64 sector, u32 bytes)
-{
-	bio->bi_iter = (struct bvec_iter) {
-		.bi_sector = sector, .bi_size = bytes,
-	};
-}
-
 /* Drop a reference; the last one frees the bio and its pages. Any context. */
 void drbd_payload_free(struct bio *bio)
 {

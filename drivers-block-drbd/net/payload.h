@@ -22,7 +22,6 @@ struct bio *drbd_payload_receive(struct drbd_connection *conn, u32 number,
 bool drbd_payload_from_reserve(struct bio *bio);
 unsigned int drbd_payload_send_flags(struct bio *bio);
 bool drbd_payload_equal(struct bio *a, struct bio *b, u32 bytes);
-void drbd_payload_rewind(struct bio *bio, u64 sector, u32 bytes);
 void drbd_payload_free(struct bio *bio);
 void drbd_payload_submit(struct drbd_device *dev, enum drbd_fault fault,
 			 struct bio *bio);

@@ -20,7 +20,6 @@
 #include <linux/bitops.h>
 #include <linux/bits.h>
 #include <linux/errno.h>
-#include <linux/kernel.h>
 #include <linux/limits.h>
 #include <linux/math.h>
 #include <linux/math64.h>

@@ -2,9 +2,9 @@
 /*
  * Resync: the per-peer-device work item, state effects and packet dispatch
  *
- * State changes and packet handlers must not sleep, so they only set bits in
- * &drbd_resync.todo. One work item per peer device does the rest, and only
- * after the peer has been told of the state that the work belongs to.
+ * State changes must not sleep and the receiver must not stall, so they only
+ * set bits in &drbd_resync.todo. One work item per peer device does the rest,
+ * and only after the peer has been told of the state that the work belongs to.
  */
 
 #include <linux/ktime.h>

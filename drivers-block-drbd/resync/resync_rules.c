@@ -391,15 +391,15 @@ drbd_resync_merge_discard(struct drbd_discard_merge *merge, u64 sector,
  */
 
 /*
- * A pass has left @weight bits set, the previous one @last_weight. @all_mirror:
+ * A pass has left @weight bits set, the previous one @last_weight. @replicated:
  * all peers replicate writes to this node.
  */
-enum drbd_resync_pass_end drbd_resync_pass_end(bool all_mirror, u64 failed,
+enum drbd_resync_pass_end drbd_resync_pass_end(bool replicated, u64 failed,
 					       u64 weight, u64 last_weight)
 {
-	if (!failed && weight && (all_mirror || weight < last_weight / 2))
+	if (!failed && weight && (replicated || weight < last_weight / 2))
 		return DRBD_PASS_AGAIN;
-	return all_mirror ? DRBD_PASS_FINISHED : DRBD_PASS_MIRROR;
+	return replicated ? DRBD_PASS_FINISHED : DRBD_PASS_REPLICATE;
 }
 
 /* Handle P_FLUSH_REQUESTS_ACK from @sender for the writes of @primary. */

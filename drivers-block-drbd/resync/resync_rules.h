@@ -162,7 +162,7 @@ drbd_resync_merge_discard(struct drbd_discard_merge *merge, u64 sector,
 enum drbd_resync_pass_end {
 	DRBD_PASS_AGAIN,	/* start another pass */
 	/* have the peers replicate writes; check again next tick */
-	DRBD_PASS_MIRROR,
+	DRBD_PASS_REPLICATE,
 	DRBD_PASS_FINISHED,	/* the resync is finished */
 };
 
@@ -213,7 +213,7 @@ enum drbd_target_report {
 	DRBD_REPORT_SKIP_START,
 };
 
-enum drbd_resync_pass_end drbd_resync_pass_end(bool all_mirror, u64 failed,
+enum drbd_resync_pass_end drbd_resync_pass_end(bool replicated, u64 failed,
 					       u64 weight, u64 last_weight);
 void drbd_flush_ack(struct drbd_flush *flush, u64 sequence, int primary,
 		    int sender);

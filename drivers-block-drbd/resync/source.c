@@ -10,7 +10,6 @@
 #include <linux/highmem.h>
 #include <linux/string.h>
 
-#include "../io/peer_request.h"
 #include "../io/request.h"
 #include "../io/sender.h"
 #include "../meta/actlog.h"

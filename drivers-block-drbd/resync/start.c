@@ -18,7 +18,6 @@
 #include <linux/slab.h>
 
 #include "../io/request.h"
-#include "../io/route_rules.h"
 #include "../meta/bitmap.h"
 #include "../meta/helper.h"
 #include "../meta/metadata.h"
@@ -350,6 +349,7 @@ void drbd_resync_set_all_bits(struct drbd_peer_device *pd, bool target)
 	spin_unlock_irq(&st->lock);
 }
 
+/* Is this node the sync target of a peer other than @pd? */
 static bool drbd_other_target(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;

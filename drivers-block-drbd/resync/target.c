@@ -652,14 +652,14 @@ static bool drbd_resync_pass_continue(struct drbd_peer_device *pd, bool ahead)
 	end = drbd_resync_pass_end(drbd_all_peers_replicate(pd->dev),
 				   r->progress.failed, weight, r->last_weight);
 	r->last_weight = weight;
-	if (end == DRBD_PASS_MIRROR && !drbd_sources_have_started(pd))
+	if (end == DRBD_PASS_REPLICATE && !drbd_sources_have_started(pd))
 		end = DRBD_PASS_AGAIN;
 	spin_unlock_irq(&res->st.lock);
 	switch (end) {
 	case DRBD_PASS_AGAIN:
 		r->scan.cursor = 0;
 		return true;
-	case DRBD_PASS_MIRROR:
+	case DRBD_PASS_REPLICATE:
 		drbd_enable_all_replication(pd->dev);
 		scoped_guard(spinlock_irq, &res->st.lock) {
 			if (drbd_all_peers_replicate(pd->dev))
