@@ -385,6 +385,18 @@ int drbd_rs_got_ack(struct drbd_peer_device *pd, enum drbd_rs_event event,
 	return -EPROTO;
 }
 
+static void drbd_rs_dagtag_reached(struct drbd_rs *rs, bool lost)
+{
+	lockdep_assert_held(&rs->pd->dev->res->st.lock);
+
+	list_del_init(&rs->parked);
+	if (rs->iv.st.kind == DRBD_INTERVAL_VERIFY)
+		drbd_ov_dagtag_reached(rs, lost);
+	else
+		drbd_source_event(rs,
+				  lost ? DRBD_RS_DAGTAG_LOST : DRBD_RS_FREE);
+}
+
 /* Release the requests that have got the writes of @node, or all if @lost. */
 void drbd_rs_unpark(struct drbd_resource *res, int node, bool lost)
 {
@@ -398,15 +410,8 @@ void drbd_rs_unpark(struct drbd_resource *res, int node, bool lost)
 		    (lost || !drbd_rs_dagtag_waits(rs)))
 			list_move_tail(&rs->parked, &due);
 	}
-	while ((rs = list_first_entry_or_null(&due, struct drbd_rs, parked))) {
-		list_del_init(&rs->parked);
-		if (rs->iv.st.kind == DRBD_INTERVAL_VERIFY) {
-			drbd_ov_dagtag_reached(rs, lost);
-			continue;
-		}
-		drbd_source_event(rs,
-				  lost ? DRBD_RS_DAGTAG_LOST : DRBD_RS_FREE);
-	}
+	while ((rs = list_first_entry_or_null(&due, struct drbd_rs, parked)))
+		drbd_rs_dagtag_reached(rs, lost);
 }
 
 /* @node has a new write, whose interval must already be in the tree. */
