@@ -179,6 +179,20 @@ static void drbd_hold_io_for_helper(struct drbd_device *dev)
 		drbd_device_suspend(dev);
 }
 
+static u64 drbd_outdated_peers(const struct drbd_state_vector *s)
+{
+	unsigned int c, d;
+	u64 nodes = 0;
+
+	for (c = 0; c < s->nconn; c++) {
+		for (d = 0; d < s->ndev; d++) {
+			if (drbd_state_pd(s, d, c)->old.disk == DRBD_D_OUTDATED)
+				nodes |= drbd_node_mask(s->conn[c].node_id);
+		}
+	}
+	return nodes;
+}
+
 static void drbd_state_effect_atomic(struct drbd_states *st,
 				     const struct drbd_effect *e)
 {
@@ -219,8 +233,11 @@ static void drbd_state_effect_atomic(struct drbd_states *st,
 		wake_up_all(&conn->wait);
 		break;
 	case DRBD_DO_TWOPC_LOST:
-		if (conn)
+		if (conn) {
 			set_bit(DRBD_CONN_RECONNECT, &conn->flags);
+			conn->outdated_members = drbd_outdated_peers(&st->s) &
+						 res->cluster.reached;
+		}
 		drbd_cluster_conn_lost(res, e->node_id);
 		break;
 	case DRBD_DO_LOST_PEER_TWOPC:

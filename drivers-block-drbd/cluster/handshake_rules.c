@@ -455,6 +455,8 @@ static bool third_disk_on_both_sides(const struct drbd_uuid_compare_input *c)
  * it, and the UUID before it. If such a peer has neither confirmed the
  * generation nor knows it now, no write has completed in it. Its owner then
  * returns to the generation before; the bitmap covers what it has written.
+ * With protocol A that undoes the writes that were still on their way, as any
+ * takeover does. So it takes quorum or fencing, as it does with two Primaries.
  *
  * The peer waits for that. Any other node cannot tell which of two generations
  * is the unused one; it waits too if quorum or fencing says that one must be.
@@ -473,9 +475,10 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 			 h->own_disk == DRBD_D_UP_TO_DATE;
 	bool peer_quorate = h->sb.quorum && h->sb.peer_quorate;
 	bool quorate = h->sb.quorum && h->sb.quorate;
+	bool guarded = h->sb.quorum || h->stonith;
 
-	if (h->two_primaries || h->sb.always || h->dry_run || !c->connecting ||
-	    c->wire_protocol == 'A' || c->proto < 124 ||
+	if ((!guarded && (h->two_primaries || c->wire_protocol == 'A')) ||
+	    h->sb.always || h->dry_run || !c->connecting || c->proto < 124 ||
 	    (c->flags | c->view->flags) & (DRBD_UUID_FLAG_DISCARD_MY_DATA |
 					   DRBD_UUID_FLAG_SYNC_TARGET) ||
 	    drbd_uuid_equal(c->self, c->view->current_uuid))
@@ -487,8 +490,7 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 		r->d.fix = DRBD_FIX_REVERT_SELF;
 	} else if (split || (took_over && !peer_quorate)) {
 		if ((peer_quorate || c->view->bitmap[c->ids->self]) &&
-		    !((h->sb.quorum || h->stonith) &&
-		      third_disk_on_both_sides(c)))
+		    !(guarded && third_disk_on_both_sides(c)))
 			return;
 		r->notices |= DRBD_HS_MAYBE_UNUSED;
 	} else {
@@ -893,19 +895,24 @@ static unsigned int uuids_received_with_disk(const struct drbd_uuids *ids,
 
 /*
  * Two Primaries may rotate at the same time. If each node adopted the UUID that
- * it got last, they would end up in different generations. That of the lower
- * node id wins; returns true if the one from @from only goes to the history.
+ * it got last, they would end up in different generations. That of a diskless
+ * node wins, or else that of the lower node id. Returns true if the one from
+ * @from only goes to the history.
  */
 bool drbd_uuid_rotation_crossed(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from)
 {
 	u64 primaries = drbd_uuid_authoritative(env);
 
+	if (env->disk != DRBD_D_UP_TO_DATE ||
+	    drbd_peer_has_uuid(env->peer[from].uuids, ids->current_uuid))
+		return false;
+	if (primaries & drbd_node_mask(ids->creator) &&
+	    env->peer[ids->creator].disk == DRBD_D_DISKLESS)
+		return true;
 	if (env->role == DRBD_ROLE_PRIMARY)
 		primaries |= drbd_node_mask(ids->self);
-	return env->disk == DRBD_D_UP_TO_DATE &&
-	       primaries & (drbd_node_mask(from) - 1) &&
-	       !drbd_peer_has_uuid(env->peer[from].uuids, ids->current_uuid);
+	return ids->creator < from && primaries & (drbd_node_mask(from) - 1);
 }
 
 static unsigned int

@@ -800,14 +800,17 @@ bool drbd_fence_wanted(struct drbd_connection *conn, bool unknown)
 	return !drbd_fence_succeeded(fc.best_pdsk);
 }
 
-static bool drbd_peer_is_inconsistent(struct drbd_connection *conn)
+static bool drbd_peer_may_sync_from(struct drbd_connection *conn,
+				    struct drbd_connection *lost)
 {
 	struct drbd_fence_conn fc;
 
 	guard(spinlock_irq)(&conn->res->st.lock);
 	return drbd_fence_sample_state(conn, &fc) &&
 	       fc.fencing == DRBD_FENCING_RESOURCE_AND_STONITH &&
-	       fc.best_pdsk == DRBD_D_INCONSISTENT;
+	       (fc.best_pdsk == DRBD_D_INCONSISTENT ||
+		(fc.best_pdsk == DRBD_D_OUTDATED &&
+		 lost->outdated_members & drbd_node_mask(conn->node_id)));
 }
 
 static bool drbd_fence_code_ok(int code, const struct drbd_fence_conn *fc)
@@ -819,9 +822,9 @@ static bool drbd_fence_code_ok(int code, const struct drbd_fence_conn *fc)
 }
 
 /*
- * A peer that is lost while Inconsistent is not fenced, as it cannot take over.
- * But it may have been resynced from @fenced, whose helper has just returned
- * @code. Fence it now, and return its exit code instead if that fails.
+ * An absent peer that is Inconsistent, or Outdated but still a member, cannot
+ * take over. But it may have been resynced from @fenced, whose helper has just
+ * returned @code. Fence it now, and return its exit code instead if that fails.
  */
 static int drbd_fence_sync_targets(struct drbd_connection *fenced,
 				   const struct drbd_fence_conn *fc, int code)
@@ -831,7 +834,7 @@ static int drbd_fence_sync_targets(struct drbd_connection *fenced,
 
 	drbd_for_each_connection(fenced->res, conn) {
 		if (conn == fenced || !drbd_fence_code_ok(code, fc) ||
-		    !drbd_peer_is_inconsistent(conn))
+		    !drbd_peer_may_sync_from(conn, fenced))
 			continue;
 		drbd_ping_peer(conn);
 		if (drbd_conn_cstate(conn) == DRBD_C_CONNECTED)

@@ -357,6 +357,7 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 			drbd_connect_commit(conn);
 	}
 	st->s.new.members = apply->members;
+	cl->reached = apply->members & ~apply->departed;
 	if (apply->peer_outdated)
 		drbd_twopc_outdate_peer(res, msg->initiator);
 	st->s.weak = apply->outdate;

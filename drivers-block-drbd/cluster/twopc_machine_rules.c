@@ -237,6 +237,29 @@ static u64 twopc_neighbors(const struct drbd_twopc *tp,
 	return env->connected;
 }
 
+/*
+ * Would a disk that gets the writes of a Primary be resynced from one that does
+ * not? Neither of the two may know yet that the Primary has lost the source.
+ */
+static bool twopc_resync_from_weak(const struct drbd_twopc *tp)
+{
+	u64 weak = tp->reply.weak_nodes;
+	int source = tp->me, target = tp->msg.target;
+
+	switch (drbd_twopc_conn_value(&tp->msg)) {
+	case DRBD_R_STARTING_SYNC_T:
+	case DRBD_R_WF_BITMAP_T:
+		swap(source, target);
+		fallthrough;
+	case DRBD_R_STARTING_SYNC_S:
+	case DRBD_R_WF_BITMAP_S:
+		return weak & drbd_node_mask(source) &&
+		       !(weak & drbd_node_mask(target));
+	default:
+		return false;
+	}
+}
+
 /* Checks that need all replies, so only the initiator can make them */
 static enum drbd_rv twopc_final_check(struct drbd_twopc *tp,
 				      const struct drbd_twopc_env *env)
@@ -254,6 +277,8 @@ static enum drbd_rv twopc_final_check(struct drbd_twopc *tp,
 	};
 	enum drbd_rv rv = DRBD_SS_SUCCESS;
 
+	if (twopc_resync_from_weak(tp))
+		return DRBD_SS_NO_UP_TO_DATE_DISK;
 	if (connect || drbd_twopc_role_value(&tp->msg) == DRBD_ROLE_PRIMARY)
 		rv = drbd_twopc_check_primaries(&p);
 	if (rv == DRBD_SS_SUCCESS && connect && env->reader &&

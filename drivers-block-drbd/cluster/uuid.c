@@ -73,22 +73,40 @@ static void drbd_send_uuids_to_nodes(struct drbd_device *dev, u64 nodes)
 	drbd_send_uuids_to_connected(dev, nodes, 0, 0, 0);
 }
 
+/* Has the successor of @uuid, from another Primary, arrived here first? */
+static bool drbd_uuid_overtaken(const struct drbd_uuids *ids,
+				const struct drbd_uuid_env *env, u64 uuid)
+{
+	const struct drbd_uuid_peer *creator = &env->peer[ids->creator];
+
+	return env->disk == DRBD_D_UP_TO_DATE && creator->uuids &&
+	       creator->role == DRBD_ROLE_PRIMARY &&
+	       drbd_uuid_equal(creator->uuids->current_uuid,
+			       ids->current_uuid) &&
+	       !drbd_uuid_equal(uuid, ids->current_uuid) &&
+	       drbd_peer_has_uuid(creator->uuids, uuid);
+}
+
 static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 					u64 weak)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
-	struct drbd_new_current_result r;
+	struct drbd_new_current_result r = { .views_only = true };
 	struct drbd_uuid_env env;
 
 	spin_lock_irq(&st->lock);
 	drbd_volume_uuid_env(dev, &env);
-	drbd_uuid_received_new_current(&dev->uuids, &env, uuid, weak,
-				       pd->conn->in.dagtag.last,
-				       get_random_u64(), &r);
+	if (drbd_uuid_overtaken(&dev->uuids, &env, uuid))
+		dev->md_dirty |= drbd_uuid_push_history(&dev->uuids, uuid);
+	else
+		drbd_uuid_received_new_current(&dev->uuids, &env, uuid, weak,
+					       pd->conn->in.dagtag.last,
+					       get_random_u64(), &r);
 	if (!r.views_only) {
 		drbd_uuid_set_exposed(&dev->uuids, dev->uuids.current_uuid,
 				      st->s.old.role);
+		dev->uuids.creator = pd->conn->node_id;
 		dev->md_dirty = true;
 		dev->left_out = false;
 	}

@@ -194,7 +194,7 @@ static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
  *
  * Waits for a concurrent call to finish. If a peer or disk is lost in the
  * meantime, another generation becomes due. Without quorum or access to good
- * data, it stays due.
+ * data, or while a peer is yet to be fenced, it stays due.
  *
  * Return: false if interrupted while waiting for a handshake.
  */

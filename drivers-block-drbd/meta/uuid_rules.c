@@ -144,6 +144,7 @@ void drbd_uuid_set_current(struct drbd_uuids *ids, u64 uuid,
 			   enum drbd_node_role role)
 {
 	ids->current_uuid = uuid_with_primary_bit(uuid, role);
+	ids->creator = 0;
 	drbd_uuid_set_exposed(ids, uuid, role);
 }
 
@@ -363,6 +364,7 @@ bool drbd_uuid_rotate(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 	if (!got && !day0 && !absent_node_may_have_uuid(ids, env))
 		return false;
 	drbd_uuid_set_current(ids, random[1], env->role);
+	ids->creator = ids->self;
 	if (!got || day0)
 		drbd_uuid_push_history(ids, old);
 	drbd_uuid_mark_unconfirmed(ids, env, old);

@@ -390,6 +390,8 @@ struct drbd_resync {
  * @connects: number of times we became Connected; protected by the state lock
  * @fenced: @connects when fencing was last considered; protected by the state
  *   lock
+ * @outdated_members: members with an Outdated disk when the peer was lost;
+ *   protected by the state lock
  * @out: send side state
  * @in: receive side state
  * @integrity: data-integrity-alg for received data, or NULL; valid from the
@@ -431,6 +433,7 @@ struct drbd_connection {
 	struct work_struct fence_work;
 	unsigned int connects;
 	unsigned int fenced;
+	u64 outdated_members;
 	struct drbd_outgoing out;
 	struct drbd_incoming in;
 	struct crypto_shash *integrity;

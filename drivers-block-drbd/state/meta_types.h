@@ -211,6 +211,7 @@ struct drbd_uuids {
 	/* identifies the data last exposed to applications; not persistent */
 	u64 exposed;
 	u64 attached;		/* @current_uuid at the last attach */
+	int creator;		/* node id that made @current_uuid, else 0 */
 	int self;		/* local node id */
 	int max_peers;		/* number of slots in the on-disk bitmap */
 	struct drbd_uuid_slot slots[DRBD_NODES]; /* indexed by node id */

@@ -61,6 +61,8 @@ struct drbd_cluster {
 	atomic_t queued[DRBD_NODES];	/* number of @replies, by node id */
 	/* mask of nodes whose connection was lost; under the state lock */
 	u64 lost;
+	/* mask of nodes that the last commit reached; under the state lock */
+	u64 reached;
 	struct work_struct work;	/* processes @replies and @lost */
 	struct delayed_work empty_work;	/* starts empty transactions */
 	/* one is due for a lost peer; protected by the state lock */

@@ -300,14 +300,30 @@ bool drbd_state_has_good_data(const struct drbd_state_vector *s, unsigned int d,
 	return false;
 }
 
+/* Is a lost peer yet to be fenced? An 8.4 peer needs the new UUID even so. */
+static bool fencing_pending(const struct drbd_state_vector *s, unsigned int d)
+{
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		if (s->conn[c].old.susp_fen &&
+		    s->conn[c].protocol > DRBD_PROTO_84_MAX &&
+		    drbd_state_pd(s, d, c)->old.disk == DRBD_D_UNKNOWN)
+			return true;
+	}
+	return false;
+}
+
 /*
  * Is a new current UUID due and possible? Without good data no disk would store
- * it. Without quorum it would cause a split brain, although nothing is written.
+ * it. Without quorum, or before all lost peers are fenced, others may take
+ * over. It would then cause a split brain, although nothing is written.
  */
 bool drbd_state_must_rotate_uuid(const struct drbd_state_vector *s,
 				 unsigned int d)
 {
 	return s->dev[d].old.want_new_uuid && s->dev[d].old.have_quorum &&
+	       !fencing_pending(s, d) &&
 	       drbd_state_has_good_data(s, d, DRBD_OLD);
 }
 

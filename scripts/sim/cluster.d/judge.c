@@ -441,8 +441,7 @@ void judge_replace(struct node *n)
 
 void judge_split_brain(struct node *n, int peer, bool by_policy)
 {
-	bool real = world.ruined || (new_generation_lost && (!guarded() || PROTOCOL == DRBD_PROTOCOL_A ||
-							     world.net_conf.two_primaries || world.max_protocol < 124));
+	bool real = world.ruined || (new_generation_lost && (!guarded() || world.max_protocol < 124));
 
 	judge_observe();
 	for_each_volume(v)

@@ -407,7 +407,8 @@ static bool outdate_volume(struct node *n, int vol)
 static bool has_good_data(const struct node *n, int vol, const struct node *without)
 {
 	for_each_id(peer, n->view.connected & ~ID(without))
-		if (n->view.vol[vol].peer_disk[peer] == DRBD_D_UP_TO_DATE && net_alive_since(n, world.node[peer]))
+		if (n->view.vol[vol].peer_disk[peer] == DRBD_D_UP_TO_DATE && net_alive_since(n, world.node[peer]) &&
+		    world.node[peer]->view.vol[vol].disk != DRBD_D_OUTDATED)
 			return true;
 	return n->view.vol[vol].disk >= DRBD_D_CONSISTENT;
 }
