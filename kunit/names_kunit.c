@@ -95,7 +95,6 @@ static void names_disk_test(struct kunit *test)
 
 	KUNIT_EXPECT_STREQ(test, drbd_disk_name(row->disk), row->name);
 	KUNIT_EXPECT_EQ(test, drbd_disk_to_84(row->disk), row->state);
-	KUNIT_EXPECT_EQ(test, drbd_request_disk_to_84(row->disk), row->request);
 	/* 2 is Failed in a state, and Detaching in a request. */
 	if (row->disk != 2)
 		KUNIT_EXPECT_EQ(test, drbd_disk_from_84(row->state), row->disk);
@@ -108,7 +107,6 @@ static void names_no_disk_test(struct kunit *test)
 	KUNIT_EXPECT_STREQ(test, drbd_disk_name(10), "unknown");
 	KUNIT_EXPECT_STREQ(test, drbd_disk_name(15), "unknown");
 	/* a full mask is unchanged */
-	KUNIT_EXPECT_EQ(test, drbd_request_disk_to_84(15), 15);
 	KUNIT_EXPECT_EQ(test, drbd_request_disk_from_84(15), 15);
 }
 

@@ -376,7 +376,8 @@ static void twopc_connect_target_test(struct kunit *test)
 	b->env.connecting = 1;
 	prepare(b, 0, 0, 1, NOV, 0x1f3, 0x92);
 	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_HS_RESET)->node, 0);
-	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_CHECK)->scope, DRBD_TWOPC_CONNECTION);
+	KUNIT_EXPECT_NOT_NULL(test, act(b, DRBD_TWOPC_CHECK));
+	KUNIT_EXPECT_EQ(test, b->tp.scope, DRBD_TWOPC_CONNECTION);
 	KUNIT_EXPECT_TRUE(test, drbd_twopc_connects(&b->tp, 0));
 	checked(b, DRBD_SS_SUCCESS);
 	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_HS_SEND)->node, 0);
@@ -592,7 +593,8 @@ static void twopc_resize_participant_test(struct kunit *test)
 
 	b->env.connected = 0xd;
 	drbd_twopc_packet(&b->tp, &b->env, 0, &size, false, &b->acts);
-	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_CHECK)->scope, DRBD_TWOPC_VOLUME);
+	KUNIT_EXPECT_NOT_NULL(test, act(b, DRBD_TWOPC_CHECK));
+	KUNIT_EXPECT_EQ(test, b->tp.scope, DRBD_TWOPC_VOLUME);
 	checked(b, DRBD_SS_SUCCESS);
 	size.cmd = DRBD_TWOPC_YES;
 	size.size = 750;

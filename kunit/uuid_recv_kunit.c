@@ -295,7 +295,6 @@ static void recv_new_current_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.history[0], U);
 	KUNIT_EXPECT_EQ(test, result.tell, 1);
 	KUNIT_EXPECT_FALSE(test, result.views_only);
-	KUNIT_EXPECT_EQ(test, result.slots & 7, 4);
 }
 
 /* Recorded: slot 2 belongs to a lost peer, slot 3 is vacant. */
@@ -348,7 +347,6 @@ static void recv_strong_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.history[0], T);
 	KUNIT_EXPECT_EQ(test, f->ids.history[1], 0);
 	KUNIT_EXPECT_EQ(test, result.tell, BIT_ULL(1) | BIT_ULL(4) | BIT_ULL(6));
-	KUNIT_EXPECT_EQ(test, result.slots & 0xff, 0x5cULL);
 }
 
 /* A sync target keeps its old UUID if the resync ends early. */
@@ -441,7 +439,6 @@ static void recv_while_target_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->view[1].current_uuid, A);
 	KUNIT_EXPECT_EQ(test, f->view[2].current_uuid, A);
 	KUNIT_EXPECT_EQ(test, f->view[4].current_uuid, 0);
-	KUNIT_EXPECT_EQ(test, result.slots, 0);
 	KUNIT_EXPECT_EQ(test, result.tell, 0x70ULL);
 	KUNIT_EXPECT_EQ(test, drbd_uuid_weak_sources(&f->env, ~0ULL), 6);
 	KUNIT_EXPECT_EQ(test, drbd_uuid_weak_sources(&f->env, ~2ULL), 4);

@@ -33,16 +33,11 @@ static bool drbd_opt_matches(struct drbd_connection *conn, bool equal,
 	return equal;
 }
 
-static bool drbd_alg_matches(struct drbd_connection *conn, const char *own,
-			     const char *theirs, const char *what)
-{
-	return drbd_opt_matches(conn, !strcmp(own, theirs), what);
-}
-
 static int drbd_rx_protocol(struct drbd_connection *conn,
 			    struct drbd_peer_device *pd, struct drbd_packet *p)
 {
 	const struct drbd_wire_protocol *w = &p->body.protocol;
+	const char *alg = p->tail_len ? (char *)p->tail : "";
 	const struct drbd_net_conf *conf = &conn->conf;
 	u32 sb_0p = drbd_wire_after_sb_mirror(w->after_sb_0p);
 	u32 sb_1p = drbd_wire_after_sb_mirror(w->after_sb_1p);
@@ -56,8 +51,7 @@ static int drbd_rx_protocol(struct drbd_connection *conn,
 	     drbd_opt_matches(conn, conf->after_sb_2p == sb_2p, "after-sb-2pri") &&
 	     drbd_opt_matches(conn, conf->two_primaries == w->two_primaries,
 			      "allow-two-primaries") &&
-	     drbd_alg_matches(conn, conf->integrity_alg,
-			      p->tail_len ? (char *)p->tail : "",
+	     drbd_opt_matches(conn, !strcmp(conf->integrity_alg, alg),
 			      "data-integrity-alg");
 	mutex_unlock(&conn->res->conf);
 	if (ok && w->conn_flags & DRBD_CF_DISCARD_MY_DATA &&
@@ -114,7 +108,8 @@ static int drbd_rx_sync_param(struct drbd_connection *conn,
 		drbd_84_adopt_rates(pd, w);
 	if (drbd_conn_cstate(conn) >= DRBD_C_CONNECTED)
 		rv = drbd_adopt_peer_algs(conn, w);
-	else if (!drbd_alg_matches(conn, conn->conf.csums_alg, w->csums_alg,
+	else if (!drbd_opt_matches(conn,
+				   !strcmp(conn->conf.csums_alg, w->csums_alg),
 				   "csums-alg"))
 		rv = -ECONNREFUSED;
 	else if (strcmp(conn->conf.verify_alg, w->verify_alg))

@@ -14,9 +14,9 @@
 #include <linux/bitfield.h>
 #include <linux/string.h>
 
-#include "../meta/superblock_rules.h"
 #include "../meta/uuid_rules.h"
 #include "../resync/exchange_rules.h"
+#include "../state/flag_rules.h"
 #include "../state/vector_rules.h"
 #include "handshake_rules.h"
 
@@ -1068,11 +1068,10 @@ static bool peer_wants_uuids(const struct drbd_uuid_peer *peer, bool got_slot)
  * Nodes that get the Primary's writes but are not connected to this one have
  * the same data at this moment, unless they are still Inconsistent.
  */
-static u64 follow_strong_nodes(struct drbd_uuids *ids,
-			       const struct drbd_uuid_env *env, u64 uuid,
-			       u64 weak, u64 dagtag)
+static void follow_strong_nodes(struct drbd_uuids *ids,
+				const struct drbd_uuid_env *env, u64 uuid,
+				u64 weak, u64 dagtag)
 {
-	u64 mask = 0;
 	int n;
 
 	for (n = 0; n < DRBD_NODES; n++) {
@@ -1082,9 +1081,7 @@ static u64 follow_strong_nodes(struct drbd_uuids *ids,
 		     env->peer[n].disk == DRBD_D_INCONSISTENT))
 			continue;
 		drbd_uuid_replace_slot(ids, n, uuid, dagtag);
-		mask |= drbd_node_mask(n);
 	}
-	return mask;
 }
 
 /*
@@ -1128,8 +1125,7 @@ void drbd_uuid_received_new_current(struct drbd_uuids *ids,
 		if (env->disk == DRBD_D_UP_TO_DATE)
 			got = drbd_uuid_save_in_slots(ids, env, weak, dagtag,
 						      fresh);
-		result->slots =
-			got | follow_strong_nodes(ids, env, uuid, weak, dagtag);
+		follow_strong_nodes(ids, env, uuid, weak, dagtag);
 		drbd_uuid_set_current(ids, uuid, env->role);
 		drbd_uuid_push_history(ids, old);
 		drbd_uuid_mark_unconfirmed(ids, env, old);

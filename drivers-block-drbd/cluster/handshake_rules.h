@@ -122,7 +122,6 @@ struct drbd_uuid_recv_ctx {
 struct drbd_new_current_result {
 	bool views_only;	/* the UUID was not adopted */
 	bool outdate;		/* the local disk */
-	u64 slots;		/* nodes whose slots changed */
 	u64 tell;		/* peers to send UUIDs to */
 };
 

@@ -20,9 +20,9 @@
 #include <linux/slab.h>
 
 #include "../meta/metadata.h"
-#include "../meta/superblock_rules.h"
 #include "../net/receive.h"
 #include "../net/send.h"
+#include "../state/flag_rules.h"
 #include "../state/log.h"
 #include "../state/trace.h"
 #include "../state/vector_rules.h"

@@ -892,7 +892,6 @@ static void twopc_join(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 		.rv = DRBD_SS_SUCCESS,
 		.max_size = DRBD_TWOPC_SIZE_UNLIMITED,
 	};
-	struct drbd_twopc_action *action;
 
 	twopc_begin(tp, DRBD_TWOPC_CHECKING, msg);
 	tp->parents = drbd_node_mask(from);
@@ -909,9 +908,7 @@ static void twopc_join(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 		tp->votes.hs_complete = env->no_volumes;
 		twopc_add_node(acts, DRBD_TWOPC_HS_RESET, msg->initiator);
 	}
-	action = twopc_add_action(acts, DRBD_TWOPC_CHECK);
-	action->msg = tp->msg;
-	action->scope = tp->scope;
+	twopc_add_action(acts, DRBD_TWOPC_CHECK)->msg = tp->msg;
 }
 
 /*

@@ -168,16 +168,8 @@ enum drbd_disk drbd_disk_from_84(unsigned int disk)
 	return disk >= 2 ? disk + 1 : disk;
 }
 
-#define DISK_MASK	15
-
-/* Likewise for a state change request, where 15 is the field's mask */
-unsigned int drbd_request_disk_to_84(enum drbd_disk disk)
-{
-	return disk == DISK_MASK ? disk : drbd_disk_to_84(disk);
-}
-
-/* In a request, 8.4's Failed means Detaching. */
+/* In a request, 8.4's Failed means Detaching. 15 stays out of range. */
 enum drbd_disk drbd_request_disk_from_84(unsigned int disk)
 {
-	return disk >= 3 && disk != DISK_MASK ? disk + 1 : disk;
+	return disk >= 3 && disk != 15 ? disk + 1 : disk;
 }

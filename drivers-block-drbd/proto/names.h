@@ -146,7 +146,6 @@ const char *drbd_rv_text(enum drbd_rv rv);
 
 unsigned int drbd_disk_to_84(enum drbd_disk disk);
 enum drbd_disk drbd_disk_from_84(unsigned int disk);
-unsigned int drbd_request_disk_to_84(enum drbd_disk disk);
 enum drbd_disk drbd_request_disk_from_84(unsigned int disk);
 
 #endif

@@ -139,22 +139,16 @@ u32 drbd_wire_state_mirror(u32 word)
 struct drbd_wire_change drbd_wire_change_to_peer(struct drbd_wire_change change,
 						 u32 version)
 {
-	u32 disk = FIELD_GET(DRBD_STATE_DISK, change.val);
-	u32 pdsk = FIELD_GET(DRBD_STATE_PDSK, change.val);
+	u32 disk, pdsk;
 
 	change.val &= change.mask;
 	if (!wire_is_84(version))
 		return change;
-	if (change.mask & DRBD_STATE_DISK) {
-		change.val &= ~DRBD_STATE_DISK;
-		change.val |= FIELD_PREP(DRBD_STATE_DISK,
-					 drbd_request_disk_to_84(disk));
-	}
-	if (change.mask & DRBD_STATE_PDSK) {
-		change.val &= ~DRBD_STATE_PDSK;
-		change.val |= FIELD_PREP(DRBD_STATE_PDSK,
-					 drbd_request_disk_to_84(pdsk));
-	}
+	disk = drbd_disk_to_84(FIELD_GET(DRBD_STATE_DISK, change.val));
+	pdsk = drbd_disk_to_84(FIELD_GET(DRBD_STATE_PDSK, change.val));
+	change.val &= ~(DRBD_STATE_DISK | DRBD_STATE_PDSK);
+	change.val |= FIELD_PREP(DRBD_STATE_DISK, disk) |
+		      FIELD_PREP(DRBD_STATE_PDSK, pdsk);
 	return change;
 }
 

@@ -182,8 +182,8 @@ struct drbd_twopc {
  * @DRBD_TWOPC_SEND: send @msg to @nodes now, and ping them if it is a PREPARE;
  *	report failures with drbd_twopc_send_failed()
  * @DRBD_TWOPC_SEND_84: send the request in @msg to the 8.4 peer @node
- * @DRBD_TWOPC_CHECK: validate the change in @msg for @scope without applying
- *	it, then call drbd_twopc_check_done()
+ * @DRBD_TWOPC_CHECK: validate the change in @msg without applying it, then call
+ *	drbd_twopc_check_done()
  * @DRBD_TWOPC_HS_RESET: discard the handshake results for @node
  * @DRBD_TWOPC_HS_SEND: send the handshake packets to @node, and freeze the
  *	UUIDs in them
@@ -237,7 +237,6 @@ struct drbd_twopc_action {
 	int node;
 	u64 nodes;
 	struct drbd_twopc_msg msg;
-	enum drbd_twopc_scope scope;
 	enum drbd_twopc_timer timer;
 	unsigned int ms;
 	enum drbd_rv rv;

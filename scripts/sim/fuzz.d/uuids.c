@@ -203,7 +203,7 @@ int LLVMFuzzerTestOneInput(const u8 *data, size_t size)
 	/* then what is demanded is done */
 	weak = got.node_mask;
 	drbd_uuid_received_new_current(&ids, &env, got.current_uuid, weak, take(&in, 8), 0x1234567800, &current);
-	CHECK(!(current.tell & ~(u64)U32_MAX) && !(current.slots & BIT(SELF)));
+	CHECK(!(current.tell & ~(u64)U32_MAX));
 	drbd_uuid_received_current(&ids, &env, peer, take_uuid(&in, &got), &weak);
 	drbd_uuid_compare_fix(&ids, &views[peer], peer, r.d.fix, 1);
 	return 0;
