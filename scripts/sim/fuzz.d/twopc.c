@@ -171,7 +171,7 @@ static void packet_event(struct node *node, struct input *in, u8 what, int from)
 	}
 	if (how & 4) {
 		msg.mask = DRBD_STATE_CONN | (how & 8 ? DRBD_STATE_ROLE : 0);
-		msg.value = (how & 16 ? DRBD_C_CONNECTED : DRBD_C_DISCONNECTING) << __bf_shf(DRBD_STATE_CONN) | (how >> 6 & 3);
+		msg.value = FIELD_PREP(DRBD_STATE_CONN, how & 16 ? DRBD_C_CONNECTED : DRBD_C_DISCONNECTING) | (how >> 6 & 3);
 		msg.target = ME;
 	}
 	/* the last one that is over, coming late over another path */
@@ -216,11 +216,11 @@ static void start(struct node *node, struct input *in)
 	case 4:
 	case 5:
 		req.mask = DRBD_STATE_CONN;
-		req.value = (how >> 5 == 4 ? DRBD_C_CONNECTED : DRBD_C_DISCONNECTING) << __bf_shf(DRBD_STATE_CONN);
+		req.value = FIELD_PREP(DRBD_STATE_CONN, how >> 5 == 4 ? DRBD_C_CONNECTED : DRBD_C_DISCONNECTING);
 		break;
 	default:
 		req.mask = DRBD_STATE_DISK;
-		req.value = DRBD_D_OUTDATED << __bf_shf(DRBD_STATE_DISK);
+		req.value = FIELD_PREP(DRBD_STATE_DISK, DRBD_D_OUTDATED);
 		break;
 	}
 	drbd_twopc_start(&node->tp, &node->env, &req, DRBD_SS_SUCCESS, ++node->tid, &node->acts);
