@@ -293,13 +293,10 @@ static bool drbd_effect_peer_established(struct drbd_resource *res,
 					 const struct drbd_effect *e)
 {
 	struct drbd_state_pd *sp;
-	bool ok;
 
-	spin_lock_irq(&res->st.lock);
+	guard(spinlock_irq)(&res->st.lock);
 	sp = drbd_states_pd(&res->st, e->node_id, e->volume);
-	ok = sp && sp->old.repl >= DRBD_R_ESTABLISHED;
-	spin_unlock_irq(&res->st.lock);
-	return ok;
+	return sp && sp->old.repl >= DRBD_R_ESTABLISHED;
 }
 
 static void drbd_effect_clear_bitmap(struct drbd_peer_device *pd)
@@ -392,14 +389,11 @@ static void drbd_state_put_disk(struct drbd_device *dev)
 static bool drbd_new_uuid_due(struct drbd_device *dev)
 {
 	struct drbd_states *st = &dev->res->st;
-	bool due;
 	int d;
 
-	spin_lock_irq(&st->lock);
+	guard(spinlock_irq)(&st->lock);
 	d = drbd_states_dev(st, dev->volume);
-	due = d >= 0 && (st->s.dev[d].old.want_new_uuid || dev->generating);
-	spin_unlock_irq(&st->lock);
-	return due;
+	return d >= 0 && (st->s.dev[d].old.want_new_uuid || dev->generating);
 }
 
 /*

@@ -216,15 +216,12 @@ static int drbd_backing_flush(struct drbd_backing *backing,
 			      struct block_device *bdev)
 {
 	struct drbd_md_io *io = &backing->flush;
-	int err = -EIO;
 
-	mutex_lock(&backing->flush_io);
-	if (!READ_ONCE(backing->aborted)) {
-		bio_init(&io->bio, bdev, NULL, 0, REQ_OP_WRITE | REQ_PREFLUSH);
-		err = drbd_md_io_submit_wait(backing, io);
-	}
-	mutex_unlock(&backing->flush_io);
-	return err;
+	guard(mutex)(&backing->flush_io);
+	if (READ_ONCE(backing->aborted))
+		return -EIO;
+	bio_init(&io->bio, bdev, NULL, 0, REQ_OP_WRITE | REQ_PREFLUSH);
+	return drbd_md_io_submit_wait(backing, io);
 }
 
 /* Flush the write cache of the data device. */
@@ -671,24 +668,6 @@ int drbd_bm_write_extents(struct drbd_backing *backing, struct drbd_bitmap *bm,
 	return drbd_bm_batch_write(&batch);
 }
 
-static int drbd_discard_issue_range(struct block_device *bdev,
-				    const struct drbd_discard_range *piece,
-				    enum drbd_discard_op op)
-{
-	switch (op) {
-	case DRBD_DISCARD:
-		return blkdev_issue_discard(bdev, piece->sector, piece->sectors,
-					    GFP_NOIO);
-	case DRBD_DISCARD_ZERO:
-		return blkdev_issue_zeroout(bdev, piece->sector, piece->sectors,
-					    GFP_NOIO, 0);
-	case DRBD_DISCARD_ZERO_KEEP:
-		break;
-	}
-	return blkdev_issue_zeroout(bdev, piece->sector, piece->sectors,
-				    GFP_NOIO, BLKDEV_ZERO_NOUNMAP);
-}
-
 /*
  * Synchronously discard or zero a range. @flags is DRBD_DISCARD_TRIM and/or
  * DRBD_DISCARD_ZERO_OUT. The caller decides whether an error fails the disk.
@@ -705,7 +684,16 @@ int drbd_issue_discard(struct block_device *bdev, u64 sector, u32 bytes,
 	drbd_discard_geometry(bdev_discard_granularity(bdev),
 			      bdev_discard_alignment(bdev),
 			      bdev_max_discard_sectors(bdev), &geometry);
-	while (!err && drbd_discard_next(&geometry, flags, &left, &piece, &op))
-		err = drbd_discard_issue_range(bdev, &piece, op);
+	while (!err &&
+	       drbd_discard_next(&geometry, flags, &left, &piece, &op)) {
+		if (op == DRBD_DISCARD)
+			err = blkdev_issue_discard(bdev, piece.sector,
+						   piece.sectors, GFP_NOIO);
+		else
+			err = blkdev_issue_zeroout(bdev, piece.sector,
+						   piece.sectors, GFP_NOIO,
+						   op == DRBD_DISCARD_ZERO ? 0 :
+						   BLKDEV_ZERO_NOUNMAP);
+	}
 	return err;
 }

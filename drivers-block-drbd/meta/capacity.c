@@ -234,10 +234,10 @@ static int drbd_resize_ldev(struct drbd_device *dev,
 			    const struct drbd_resize_args *to)
 {
 	struct drbd_resize_ctx *ctx = kzalloc_obj(*ctx, GFP_NOIO);
-	int err = -ENOMEM;
+	int err;
 
 	if (!ctx)
-		return err;
+		return -ENOMEM;
 	ctx->dev = dev;
 	ctx->backing = dev->backing;
 	ctx->sectors = to->sectors;
@@ -345,15 +345,13 @@ static unsigned int drbd_limits_collect_peers(struct drbd_device *dev,
 	unsigned int n = 0;
 	unsigned long i;
 
-	rcu_read_lock();
-	spin_lock_irq(&res->st.lock);
+	guard(rcu)();
+	guard(spinlock_irq)(&res->st.lock);
 	xa_for_each(&res->connections, i, conn) {
 		pd = xa_load(&conn->peer_devices, dev->volume);
 		if (pd)
 			drbd_limits_of_peer(pd, &peers[n++]);
 	}
-	spin_unlock_irq(&res->st.lock);
-	rcu_read_unlock();
 	return n;
 }
 

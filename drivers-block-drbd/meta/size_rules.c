@@ -261,11 +261,6 @@ int drbd_al_layout_check(u32 stripes, u32 stripe_kib)
 	return stripe_kib % 4 ? DRBD_ERR_INVALID_REQUEST : 0;
 }
 
-static bool resize_legacy_peer(const struct drbd_resize_peer *peer)
-{
-	return peer->repl == DRBD_R_ESTABLISHED && peer->protocol < 111;
-}
-
 static bool resize_needs_primary(const struct drbd_resize *resize)
 {
 	bool old = false;
@@ -276,7 +271,7 @@ static bool resize_needs_primary(const struct drbd_resize *resize)
 	for (i = 0; i < resize->count; i++) {
 		const struct drbd_resize_peer *peer = &resize->peers[i];
 
-		if (!resize_legacy_peer(peer))
+		if (peer->repl != DRBD_R_ESTABLISHED || peer->protocol >= 111)
 			continue;
 		if (peer->primary && peer->pdsk == DRBD_D_UP_TO_DATE)
 			return false;
@@ -315,15 +310,10 @@ int drbd_resize_check(const struct drbd_resize *resize)
 u64 drbd_grow_neighbors(u64 diskful, int node_id)
 {
 	u64 lower = diskful & (drbd_node_mask(node_id) - 1);
-	u64 higher = diskful & ~(drbd_node_mask(node_id) - 1) &
-		     ~drbd_node_mask(node_id);
-	u64 mask = 0;
+	u64 higher = diskful & ~GENMASK_ULL(node_id, 0);
 
-	if (lower)
-		mask |= BIT_ULL(fls64(lower) - 1);
-	if (higher)
-		mask |= BIT_ULL(__ffs64(higher));
-	return mask;
+	return (lower ? BIT_ULL(fls64(lower) - 1) : 0) |
+	       (higher ? BIT_ULL(__ffs64(higher)) : 0);
 }
 
 /* Resize by P_SIZES: is this node the sync source for the new area? */

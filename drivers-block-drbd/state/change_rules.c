@@ -150,17 +150,6 @@ static enum drbd_disk negotiated_disk(const struct rule_ctx *at)
 }
 
 /*
- * An Inconsistent source still exchanges bitmaps, as the target waits for that,
- * and pauses afterwards; see drbd_state_resync_susp_dep().
- */
-static void take_negotiated_repl(struct drbd_state_pd *pd)
-{
-	pd->new.repl = pd->new.neg;
-	if (pd->new.neg == DRBD_NEG_NO_RESULT)
-		pd->new.repl = DRBD_R_ESTABLISHED;
-}
-
-/*
  * An attach while connected completes when all peers have compared UUIDs.
  * Losing one peer does not complete it: the others may have newer data.
  */
@@ -180,26 +169,26 @@ static void finish_negotiation(const struct rule_ctx *at)
 	if (disk == DRBD_D_NEGOTIATING)
 		return;
 	at->dev->new.disk = disk;
+	/*
+	 * An Inconsistent source still exchanges bitmaps, as the target waits
+	 * for that, and pauses afterwards; see drbd_state_resync_susp_dep().
+	 */
 	for (c = 0; c < at->s->nconn; c++) {
 		struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
 
 		if (at->s->conn[c].new.cstate == DRBD_C_CONNECTED &&
 		    peer_negotiates(pd) && pd->new.neg != DRBD_NEG_PENDING)
-			take_negotiated_repl(pd);
+			pd->new.repl = pd->new.neg == DRBD_NEG_NO_RESULT ?
+				       DRBD_R_ESTABLISHED : pd->new.neg;
 	}
 }
 
 /*
- * A sync target with nothing left to fetch may have become UpToDate just before
- * the connection was lost. It must still count as a voter, or both partitions
- * could consider themselves the last one with good data.
+ * Reset what is no longer known about a disconnected peer. A sync target with
+ * nothing left to fetch may have become UpToDate just before. It must still
+ * count as a voter, or both partitions could consider themselves the last one
+ * with good data.
  */
-static bool sync_target_may_have_finished(const struct drbd_state_pd *pd)
-{
-	return pd->old.repl == DRBD_R_SYNC_SOURCE && !pd->oos_bits;
-}
-
-/* Reset what is no longer known about a disconnected peer. */
 static void reset_lost_peer(const struct rule_ctx *at)
 {
 	struct drbd_state_pd *pd = at->pd;
@@ -208,7 +197,7 @@ static void reset_lost_peer(const struct rule_ctx *at)
 		pd->new.resync_susp_peer = false;
 		if (pd->new.disk < DRBD_D_INCONSISTENT ||
 		    pd->new.disk > DRBD_D_UNKNOWN ||
-		    sync_target_may_have_finished(pd))
+		    (pd->old.repl == DRBD_R_SYNC_SOURCE && !pd->oos_bits))
 			pd->new.disk = DRBD_D_UNKNOWN;
 		if (pd->old.repl >= DRBD_R_ESTABLISHED)
 			pd->new.resync_active = false;

@@ -154,7 +154,7 @@ enum drbd_effect_kind {
 	DRBD_DO_CLEAR_SUSP_UUID, /* state change that clears susp_uuid */
 	/* no peer is left, expire a pending two-phase commit */
 	DRBD_DO_EXPIRE_TWOPC,
-	DRBD_DO_COMPLETE,	/* all packets about the change have been sent */
+	DRBD_DO_COMPLETE,	/* all packets about the change are sent */
 };
 
 /*

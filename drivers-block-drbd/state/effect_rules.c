@@ -388,15 +388,13 @@ static bool repl_serves_resync(enum drbd_repl repl)
 static void stage_new_source(const struct drbd_state_vector *s, unsigned int d,
 			     struct drbd_effects *list)
 {
+	const struct drbd_state_pd *pd;
 	bool source = false;
 	unsigned int c;
 
-	for (c = 0; c < s->nconn; c++) {
-		const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
-
+	drbd_state_for_each_pd(s, d, pd)
 		source = source || (repl_serves_resync(pd->new.repl) &&
 				    !repl_serves_resync(pd->old.repl));
-	}
 	for (c = 0; source && c < s->nconn; c++) {
 		if (s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY ||
 		    s->conn[c].new.lost_primary_notice || s->peer_requests)

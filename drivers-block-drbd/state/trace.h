@@ -153,8 +153,7 @@ TRACE_EVENT(drbd_resource_change,
 	TP_printk("%s role %s -> %s suspended %d -> %d members 0x%llx -> 0x%llx",
 		  __get_str(resource), drbd_show_role(__entry->old_role),
 		  drbd_show_role(__entry->role), __entry->old_suspended,
-		  __entry->suspended,
-		  __entry->old_members, __entry->members)
+		  __entry->suspended, __entry->old_members, __entry->members)
 );
 
 TRACE_EVENT(drbd_connection_change,
@@ -266,8 +265,7 @@ TRACE_EVENT(drbd_twopc_begin,
 	),
 	TP_printk("%s tid %u volume %d target %d mask 0x%x value 0x%x",
 		  __get_str(resource), __entry->tid, __entry->volume,
-		  __entry->target,
-		  __entry->mask, __entry->value)
+		  __entry->target, __entry->mask, __entry->value)
 );
 
 DECLARE_EVENT_CLASS(drbd_twopc_packet,
@@ -298,9 +296,8 @@ DECLARE_EVENT_CLASS(drbd_twopc_packet,
 	),
 	TP_printk("%s nodes 0x%llx %s tid %u initiator %d target %d volume %d mask 0x%x value 0x%x",
 		  __get_str(resource), __entry->nodes,
-		  drbd_show_twopc_cmd(__entry->cmd),
-		  __entry->tid, __entry->initiator, __entry->target,
-		  __entry->volume,
+		  drbd_show_twopc_cmd(__entry->cmd), __entry->tid,
+		  __entry->initiator, __entry->target, __entry->volume,
 		  __entry->mask, __entry->value)
 );
 
@@ -357,8 +354,7 @@ TRACE_EVENT(drbd_request_queue,
 	TP_printk("%d,%d %s %llu + %u id %llu [%s]",
 		  MAJOR(__entry->dev), MINOR(__entry->dev), __entry->rwbs,
 		  (unsigned long long)__entry->sector, __entry->nr_sector,
-		  __entry->id,
-		  __entry->comm)
+		  __entry->id, __entry->comm)
 );
 
 TRACE_EVENT(drbd_request_send,
@@ -383,8 +379,7 @@ TRACE_EVENT(drbd_request_send,
 	TP_printk("%d,%d %s %llu + %u id %llu peer %d",
 		  MAJOR(__entry->dev), MINOR(__entry->dev), __entry->rwbs,
 		  (unsigned long long)__entry->sector, __entry->nr_sector,
-		  __entry->id,
-		  __entry->peer)
+		  __entry->id, __entry->peer)
 );
 
 TRACE_EVENT_CONDITION(drbd_request_ack,
@@ -438,8 +433,7 @@ TRACE_EVENT(drbd_request_complete,
 	TP_printk("%d,%d %s %llu + %u id %llu [%d]",
 		  MAJOR(__entry->dev), MINOR(__entry->dev), __entry->rwbs,
 		  (unsigned long long)__entry->sector, __entry->nr_sector,
-		  __entry->id,
-		  __entry->error)
+		  __entry->id, __entry->error)
 );
 
 /* Peer requests; the id is the one assigned by the peer. */
@@ -467,8 +461,7 @@ DECLARE_EVENT_CLASS(drbd_peer_request,
 	TP_printk("%d,%d %s %llu + %u id %llu peer %d",
 		  MAJOR(__entry->dev), MINOR(__entry->dev), __entry->rwbs,
 		  (unsigned long long)__entry->sector, __entry->nr_sector,
-		  __entry->id,
-		  __entry->peer)
+		  __entry->id, __entry->peer)
 );
 
 DEFINE_EVENT(drbd_peer_request, drbd_peer_request_receive,
@@ -506,8 +499,7 @@ DECLARE_EVENT_CLASS(drbd_peer_request_result,
 	TP_printk("%d,%d %llu + %u id %llu peer %d [%d]",
 		  MAJOR(__entry->dev), MINOR(__entry->dev),
 		  (unsigned long long)__entry->sector, __entry->nr_sector,
-		  __entry->id,
-		  __entry->peer, __entry->result)
+		  __entry->id, __entry->peer, __entry->result)
 );
 
 DEFINE_EVENT(drbd_peer_request_result, drbd_peer_request_complete,
