@@ -58,5 +58,6 @@ void drbd_84_adopt_rates(struct drbd_peer_device *pd,
 int drbd_84_got_state(struct drbd_peer_device *pd,
 		      const struct drbd_wire_state *state);
 void drbd_84_check_attach(struct drbd_connection *conn);
+void drbd_84_request_resync(struct drbd_peer_device *pd);
 
 #endif

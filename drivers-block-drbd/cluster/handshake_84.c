@@ -12,6 +12,7 @@
  */
 
 #include "../io/new_uuid.h"
+#include "../io/request.h"
 #include "../meta/bitmap.h"
 #include "../meta/metadata.h"
 #include "../net/send.h"
@@ -357,4 +358,28 @@ void drbd_84_check_attach(struct drbd_connection *conn)
 		    pd->uuids_valid && drbd_handshake_refuses_attach(pd))
 			drbd_84_apply_state(pd, drbd_84_compare(pd, false));
 	}
+}
+
+/*
+ * Get a resync for a disk that an I/O error has left Inconsistent. The peer
+ * compares when it sees WFBitMapT, and the disk states make it the source.
+ */
+void drbd_84_request_resync(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_state_pd *sp;
+	struct drbd_change chg;
+
+	guard(mutex)(&pd->compare);
+	if (drbd_84_read_states(pd).repl != DRBD_R_ESTABLISHED ||
+	    drbd_84_compare(pd, true) != DRBD_R_WF_BITMAP_T)
+		return;
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "resync-request";
+	sp = drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	if (sp && sp->old.repl == DRBD_R_ESTABLISHED &&
+	    sp->old.disk == DRBD_D_UP_TO_DATE &&
+	    drbd_req_disk(pd->dev) == DRBD_D_INCONSISTENT)
+		sp->new.repl = DRBD_R_WF_BITMAP_T;
+	drbd_change_end(&chg);
 }

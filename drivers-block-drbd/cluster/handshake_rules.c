@@ -915,6 +915,36 @@ bool drbd_uuid_rotation_crossed(const struct drbd_uuids *ids,
 	return ids->creator < from && primaries & (drbd_node_mask(from) - 1);
 }
 
+/*
+ * Two Primaries have lost each other, and either @from or this disk has missed
+ * the generation of one. The new UUID of @from, which replaces @last, is no
+ * successor of ours then. Adopting it would let a resync undo completed writes.
+ */
+static bool uuid_rotation_forks(const struct drbd_uuids *ids,
+				const struct drbd_uuid_env *env, int from,
+				u64 last)
+{
+	const struct drbd_peer_uuids *view = env->peer[from].uuids;
+	int n;
+
+	if (env->disk != DRBD_D_UP_TO_DATE ||
+	    env->peer[from].disk != DRBD_D_UP_TO_DATE ||
+	    view->node_mask & drbd_node_mask(ids->self))
+		return false;
+	if (drbd_peer_has_uuid(view, ids->current_uuid))
+		return !drbd_uuid_equal(last, ids->current_uuid) &&
+		       drbd_uuid_equal(view->bitmap[ids->self],
+				       ids->current_uuid);
+	/* A Primary without a good disk is weak even if @from has it. */
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (view->node_mask & drbd_node_mask(n) &&
+		    env->peer[n].role == DRBD_ROLE_PRIMARY &&
+		    env->peer[n].disk == DRBD_D_UP_TO_DATE)
+			return true;
+	}
+	return ids->slots[from].uuid;
+}
+
 static unsigned int
 uuids_received_diskless(const struct drbd_uuids *ids,
 			const struct drbd_uuid_env *env,
@@ -1020,6 +1050,9 @@ unsigned int drbd_uuid_received(const struct drbd_uuids *ids,
 	    !env_has_disk(env) && !drbd_uuid_connected(peer) &&
 	    !drbd_uuid_equal(view->current_uuid, ids->exposed))
 		return todo | DRBD_RECV_DROP;
+	if (ctx->two_primaries && view->flags & DRBD_UUID_FLAG_NEW_DATAGEN &&
+	    uuid_rotation_forks(ids, env, from, ctx->last))
+		return DRBD_RECV_FORK;
 	if (env_has_disk(env))
 		todo |= uuids_received_with_disk(ids, peer);
 	else
@@ -1173,6 +1206,10 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 	struct drbd_uuid_peer *peer = &env->peer[from];
 	u64 last = peer->uuids->current_uuid;
 	bool unknown = drbd_uuid_is_behind(ids, uuid);
+	/* A good disk may have adopted it from a Primary that we lost. */
+	bool adopted = peer->disk == DRBD_D_UP_TO_DATE &&
+		       !(*weak & drbd_node_mask(from)) &&
+		       !drbd_uuid_equal(last, ids->current_uuid);
 	unsigned int todo = 0;
 
 	*weak |= drbd_node_mask(from);
@@ -1196,7 +1233,7 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 	if (drbd_uuid_connected(peer) && env->disk == DRBD_D_UP_TO_DATE) {
 		/* In a reconciliation, a Primary sends that of its old disk. */
 		if (unknown && peer->role == DRBD_ROLE_PRIMARY)
-			todo |= DRBD_RECV_NEW_CURRENT;
+			todo |= adopted ? 0 : DRBD_RECV_NEW_CURRENT;
 		else if (unknown && !drbd_uuid_is_behind(ids, last))
 			todo |= DRBD_RECV_OUTDATE;
 	}

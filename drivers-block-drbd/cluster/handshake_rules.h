@@ -104,6 +104,7 @@ void drbd_uuid_rewind_to_sent(struct drbd_got_stable_queue *qs,
 #define DRBD_RECV_REPLY_DISKS	BIT(11)	/* likewise, by disk states */
 #define DRBD_RECV_COMPARE	BIT(12)	/* compare now */
 #define DRBD_RECV_COMPARE_DISKLESS BIT(13) /* likewise, by disk states */
+#define DRBD_RECV_FORK		BIT(17)	/* reconnect, nothing else */
 /* Additional actions of drbd_uuid_received_current() */
 #define DRBD_RECV_GOT_CURRENT	BIT(14)	/* handshake: got UUIDs */
 #define DRBD_RECV_OUTDATE	BIT(15)	/* drbd_uuid_outdated_by() */
@@ -117,6 +118,7 @@ struct drbd_uuid_recv_ctx {
 	bool reconcile;			/* a reconciliation resync is armed */
 	enum drbd_disk reported;	/* by the peer */
 	bool crashed;			/* this node is a crashed Primary */
+	u64 last;			/* the peer's current UUID so far */
 };
 
 struct drbd_new_current_result {

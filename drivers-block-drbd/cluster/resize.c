@@ -137,6 +137,9 @@ static void drbd_grow_resync_neighbors(struct drbd_device *dev)
 			continue;
 		peer.resolves = test_bit(DRBD_TRANSPORT_TIEBREAKER,
 					 &pd->conn->transport->flags);
+		/* An 8.4 peer decides before it learns of a later demotion. */
+		if (sc->protocol <= DRBD_PROTO_84_MAX)
+			peer.primary |= READ_ONCE(pd->sizes_primary);
 		drbd_grow_start_resync(pd, !drbd_grow_is_source(&peer));
 	}
 }
@@ -280,6 +283,12 @@ int drbd_send_sizes(struct drbd_peer_device *pd, unsigned int flags)
 		drbd_sizes_put_limits(sizes, &dev->disk->queue->limits);
 	}
 	drbd_sizes_to_send(pd, own_max, sizes);
+	if (!drbd_conn_is_84(pd->conn))
+		return drbd_send_packet(pd->conn, DRBD_P_SIZES, dev->volume,
+					&body, NULL, 0);
+	/* The peer chooses the source of a new area by the role it knows. */
+	guard(mutex)(&pd->state_mutex);
+	WRITE_ONCE(pd->sizes_primary, pd->told_primary);
 	return drbd_send_packet(pd->conn, DRBD_P_SIZES, dev->volume, &body,
 				NULL, 0);
 }

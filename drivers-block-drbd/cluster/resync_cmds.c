@@ -6,6 +6,8 @@
  * change. Without a peer, invalidation only sets bits for the next connect.
  */
 
+#include <linux/random.h>
+
 #include "../io/request.h"
 #include "../meta/bitmap.h"
 #include "../meta/metadata.h"
@@ -175,10 +177,10 @@ void drbd_resync_differing_peers(struct drbd_device *dev)
 			rv = drbd_change_cluster(res, &own);
 			up(&res->change);
 		}
-		if (rv == DRBD_SS_CONCURRENT_ST_CHG || rv == DRBD_SS_TIMEOUT) {
-			guard(spinlock_irq)(&res->st.lock);
-			drbd_recheck_restart(to.pd);
-		}
+		/* Other nodes find the same difference at the same time. */
+		if (rv == DRBD_SS_CONCURRENT_ST_CHG || rv == DRBD_SS_TIMEOUT)
+			queue_delayed_work(drbd_wait_wq, &dev->ask_work,
+					   1 + get_random_u32_below(HZ / 5));
 		drbd_peer_device_put(to.pd);
 	}
 }

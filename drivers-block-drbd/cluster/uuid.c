@@ -108,7 +108,7 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 				      st->s.old.role);
 		dev->uuids.creator = pd->conn->node_id;
 		dev->md_dirty = true;
-		dev->left_out = false;
+		dev->left_out = 0;
 	}
 	spin_unlock_irq(&st->lock);
 	if (r.outdate)
@@ -297,7 +297,7 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	struct drbd_states *st = &dev->res->st;
 	int node = pd->conn->node_id;
 	int d = drbd_states_dev(st, dev->volume);
-	struct drbd_uuid_recv_ctx ctx = {};
+	struct drbd_uuid_recv_ctx ctx = { .last = pd->uuids.current_uuid };
 	struct drbd_uuid_env env;
 	struct drbd_state_pd *sp;
 	unsigned int todo;
@@ -594,6 +594,10 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 			 "Can only connect to data with current UUID=%016llX\n",
 			 dev->uuids.exposed);
 		return -ECONNREFUSED;
+	}
+	if (todo & DRBD_RECV_FORK) {
+		drbd_warn(pd, "new UUID does not follow ours; reconnecting\n");
+		return -EAGAIN;
 	}
 	if (flush)
 		drbd_flush_send(dev->res);
@@ -921,10 +925,12 @@ drbd_resync_request_pick_source(struct drbd_device *dev, bool *remind)
 
 	lockdep_assert_held(&dev->res->st.lock);
 
-	/* An 8.4 peer cannot be asked, and it is the only peer. */
-	if (st->s.nconn == 1 && st->s.conn[0].protocol <= DRBD_PROTO_84_MAX)
-		return NULL;
 	drbd_volume_uuid_env(dev, &env);
+	/* An 8.4 peer, which is the only one, goes by disk states alone. */
+	if (st->s.nconn == 1 && st->s.conn[0].protocol <= DRBD_PROTO_84_MAX &&
+	    (env.disk != DRBD_D_INCONSISTENT ||
+	     env.peer[st->s.conn[0].node_id].repl != DRBD_R_ESTABLISHED))
+		return NULL;
 	for (node = 0; node < DRBD_NODES; node++) {
 		pd = drbd_device_peer(dev, node);
 		*remind = pd && env.peer[node].repl == DRBD_R_WF_BITMAP_T &&
@@ -1043,10 +1049,15 @@ void drbd_resync_request_work(struct work_struct *work)
 		pd = drbd_resync_request_get_source(dev, &remind);
 	if (pd) {
 		drbd_info(pd, "asking for a resync\n");
-		drbd_send_uuids(pd, DRBD_UUID_FLAG_RESYNC |
+		if (drbd_conn_is_84(pd->conn)) {
+			drbd_84_request_resync(pd);
+		} else {
+			drbd_send_uuids(pd, DRBD_UUID_FLAG_RESYNC |
 					    DRBD_UUID_FLAG_DISKLESS_PRIMARY);
-		if (!remind)
-			drbd_compare_now(pd, DRBD_COMPARE_DISKLESS_PRIMARY);
+			if (!remind)
+				drbd_compare_now(pd,
+						 DRBD_COMPARE_DISKLESS_PRIMARY);
+		}
 		drbd_uuid_mark_settled(pd, false);
 		drbd_peer_device_put(pd);
 	}

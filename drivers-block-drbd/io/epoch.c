@@ -616,7 +616,7 @@ static void drbd_compare_left_out(struct drbd_device *dev, u64 nodes)
 	}
 }
 
-/* Set &drbd_device.left_out if @nodes omits a peer without a bitmap UUID. */
+/* Note the peers without a bitmap UUID that @nodes omits. */
 static void drbd_note_left_out(struct drbd_device *dev, u64 nodes)
 {
 	const struct drbd_state_vector *s = &dev->res->st.s;
@@ -630,7 +630,7 @@ static void drbd_note_left_out(struct drbd_device *dev, u64 nodes)
 		if (!(nodes & drbd_node_mask(s->conn[c].node_id)) &&
 		    !slot->uuid && slot->bitmap_index >= 0 &&
 		    drbd_state_pd(s, d, c)->old.disk > DRBD_D_INCONSISTENT)
-			dev->left_out = true;
+			dev->left_out |= drbd_node_mask(s->conn[c].node_id);
 	}
 }
 
@@ -675,8 +675,8 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
 			drbd_compare_left_out(dev, nodes);
 		}
 		drbd_bm_slot_to_node_map(dev, slot_node);
-		drbd_peer_ack_plan(&write, nodes, targets, slot_node,
-				   dev->bm.layout.slots, plan);
+		drbd_peer_ack_plan(&write, nodes & ~dev->forgotten, targets,
+				   slot_node, dev->bm.layout.slots, plan);
 		plan->clear &= ~drbd_peer_ack_kept_slots(req->pd, targets);
 	}
 	if (plan->set | plan->clear)

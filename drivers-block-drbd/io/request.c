@@ -372,7 +372,8 @@ static u32 drbd_req_update_bitmap(struct drbd_req *req)
 	/* A peer that the write was not sent to is like a vacant slot. */
 	memset(slot_node, DRBD_NO_NODE, sizeof(slot_node));
 	drbd_request_for_each_peer(&req->r, node) {
-		if (dev->uuids.slots[node].bitmap_index >= 0)
+		if (dev->uuids.slots[node].bitmap_index >= 0 &&
+		    !(dev->forgotten & drbd_node_mask(node)))
 			slot_node[dev->uuids.slots[node].bitmap_index] = node;
 	}
 	drbd_request_bitmap_plan(&req->r, drbd_req_disk(dev), slot_node,

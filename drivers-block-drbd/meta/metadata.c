@@ -210,6 +210,10 @@ void drbd_device_state_changed(struct drbd_device *dev)
 
 	drbd_meta_ops->schedule_resync_request(dev);
 	for (c = 0; d >= 0 && c < s->nconn; c++) {
+		/* The bitmap it has got covers the writes without peer ack. */
+		if (drbd_repl_is_source(drbd_state_pd(s, d, c)->old.repl) ||
+		    drbd_both_up_to_date(s, d, c))
+			dev->forgotten &= ~drbd_node_mask(s->conn[c].node_id);
 		if (!drbd_both_up_to_date(s, d, c))
 			continue;
 		dev->crash_owed &= ~drbd_node_mask(s->conn[c].node_id);

@@ -933,7 +933,8 @@ bool drbd_uuid_either_attaches(enum drbd_disk disk, enum drbd_disk peer_disk,
  * applies to:
  * - a Primary that lost quorum together with the peer and could not rotate its
  *   UUID, or whose peer got this generation from a third node;
- * - a Primary's neighbor, whose bits come from that Primary's peer acks;
+ * - a Primary's neighbor, whose bits come from that Primary's peer acks, even
+ *   after the demotion;
  * - a node whose lost Primary is back, or was lost together with others, so
  *   that no reconciliation takes place;
  * - a resynced node, whose source may have had more of a crashed or lost

@@ -213,8 +213,8 @@ enum drbd_disk drbd_diskless_peer_disk(const struct drbd_uuids *ids,
  * @missing: drbd_bm_has_writes() for the peer, or it missed writes in flight
  *	that cannot be resent
  * @attach: one of the two attaches a disk, see drbd_uuid_either_attaches()
- * @orphaned: this node has writes without a peer ack from a lost Primary that
- *	it did not report to the peer; until the peer is found in sync
+ * @orphaned: this node reported no lost Primary to the peer, but has writes of
+ *	one without a peer ack, or writes of this generation that the peer missed
  * @synced: the bits for the peer predate this node's start or demotion, or
  *	drbd_uuid_inherits_writes() held for a resync since both were last
  *	connected and UpToDate

@@ -323,6 +323,10 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 	/* The peer takes it for Consistent, so it must not look any better. */
 	bool outdated = attach && sd->old.disk == DRBD_D_NEGOTIATING &&
 			!(sd->md_flags & DRBD_MDF_WAS_UP_TO_DATE);
+	/* An UpToDate peer overrides its claim, and becomes the source. */
+	bool may_claim = !outdated ||
+			 (conn->link.version >= 119 &&
+			  pd->state.disk == DRBD_D_UP_TO_DATE);
 	bool crashed = sd->old.crashed_primary ||
 		       (connecting && dev->crash_owed & peer &&
 			drbd_oos_from_writes(dev, node));
@@ -345,11 +349,12 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 		.unstable = !drbd_device_is_stable(dev),
 		.was_connected = !outdated &&
 				 test_bit(DRBD_CONN_RECONNECT, &conn->flags),
-		.missing = (connecting || attach) && !outdated &&
+		.missing = (connecting || attach) && may_claim &&
 			   (drbd_oos_from_writes(dev, node) ||
 			    drbd_net_ops->missed_write(dev, node)),
 		.attach = attach,
-		.orphaned = dev->orphaned & peer && !pd->lost.sent,
+		.orphaned = (dev->orphaned | dev->left_out) & peer &&
+			    !pd->lost.sent,
 		.synced = dev->synced & peer,
 		.settled = dev->settled & peer || yields,
 	};
@@ -504,6 +509,7 @@ static int __drbd_send_state(struct drbd_peer_device *pd,
 		return 0;
 	body.state = drbd_wire_state_encode(&state, pd->conn->link.version);
 	WRITE_ONCE(pd->told_disk, state.disk);
+	pd->told_primary = state.role == DRBD_ROLE_PRIMARY;
 	if (state.disk == DRBD_D_NEGOTIATING)
 		wake_up_all(&pd->dev->res->st.wait);
 	return drbd_send_packet(pd->conn, DRBD_P_STATE, pd->dev->volume, &body,

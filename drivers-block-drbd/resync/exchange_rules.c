@@ -367,6 +367,9 @@ static bool peer_has_generation(const struct drbd_uuid_peer *peer, u64 uuid)
 	    peer->disk < DRBD_D_INCONSISTENT || peer->disk == DRBD_D_UNKNOWN ||
 	    peer->uuids->flags & DRBD_UUID_FLAG_SYNC_TARGET)
 		return false;
+	/* Such a Primary announces generations that its disk does not have. */
+	if (peer->role == DRBD_ROLE_PRIMARY && peer->disk != DRBD_D_UP_TO_DATE)
+		return false;
 	return drbd_uuid_equal(peer->uuids->current_uuid, uuid);
 }
 

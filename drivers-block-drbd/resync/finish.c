@@ -694,7 +694,7 @@ static u64 drbd_nodes_in_sync(struct drbd_device *dev, int node,
 			drbd_oos_test_range(dev, other, part->sector, bytes);
 		/* The peer may have bits that wait for its recheck. */
 		if (other != node && peers[other].repl == DRBD_R_ESTABLISHED &&
-		    peers[other].disk == DRBD_D_UP_TO_DATE)
+		    peers[other].disk > DRBD_D_INCONSISTENT)
 			peers[other].bits |= !!pd->uuids.dirty_bits;
 	}
 	if (!busy)

@@ -464,6 +464,8 @@ struct drbd_connection {
  * @told_valid: @told is valid
  * @attach_untold: either side began to attach since we last sent UUIDs
  * @told_disk: our disk state as last sent to the peer
+ * @told_primary: the last P_STATE sent said that we are Primary
+ * @sizes_primary: @told_primary when the last P_SIZES was sent
  * @questions: UUIDs sent on becoming stable that the peer has not answered yet
  * @quorate: the peer reported that it has quorum
  * @state: state last received from the peer
@@ -515,6 +517,8 @@ struct drbd_peer_device {
 	bool told_valid;
 	bool attach_untold;
 	enum drbd_disk told_disk;
+	bool told_primary;
+	bool sizes_primary;
 	struct drbd_got_stable_queue questions;
 	bool quorate;
 	struct drbd_wire_state state;

@@ -141,8 +141,9 @@ struct drbd_read_counters {
  * @orphaned: peers that may lack writes of a lost Primary [S]
  * @synced: peers that may lack data we got by resync or wrote as Primary [S]
  * @relays: resyncs in a row that added to @synced, without a new cause [S]
- * @left_out: a P_PEER_ACK omitted an in-sync peer since the last new current
+ * @left_out: in-sync peers that a P_PEER_ACK omitted since the last new current
  *   UUID [S]
+ * @forgotten: nodes whose acks may be those of a disk that was replaced [S]
  * @settled: peers we reported being settled to, see
  *   &struct drbd_uuid_flag_input
  * @ask_work: requests a resync that neither side has started
@@ -235,7 +236,8 @@ struct drbd_device {
 	u64 orphaned;
 	u64 synced;
 	unsigned int relays;
-	bool left_out;
+	u64 left_out;
+	u64 forgotten;
 	u64 settled;
 	struct delayed_work ask_work;
 	unsigned int asked;
