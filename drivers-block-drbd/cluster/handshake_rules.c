@@ -1206,10 +1206,11 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 	struct drbd_uuid_peer *peer = &env->peer[from];
 	u64 last = peer->uuids->current_uuid;
 	bool unknown = drbd_uuid_is_behind(ids, uuid);
-	/* A good disk may have adopted it from a Primary that we lost. */
-	bool adopted = peer->disk == DRBD_D_UP_TO_DATE &&
-		       !(*weak & drbd_node_mask(from)) &&
-		       !drbd_uuid_equal(last, ids->current_uuid);
+	/* Its disk may have it from another Primary, whose writes we missed. */
+	bool adopted = peer->disk >= DRBD_D_INCONSISTENT &&
+		       !drbd_uuid_equal(last, ids->current_uuid) &&
+		       (drbd_uuid_equal(last, uuid) ||
+			!(*weak & drbd_node_mask(from)));
 	unsigned int todo = 0;
 
 	*weak |= drbd_node_mask(from);
