@@ -278,17 +278,19 @@ class Absorption:
     def follow_renames(self, files):
         """If the edits replace a name everywhere, do that also in the lines that a later patch removes."""
         renames = collections.defaultdict(set)
-        for hunk in self.hunks:
-            old, new = (re.findall(r"\w+|\S", "".join(texts(lines))) for lines in (hunk.removed, hunk.added))
+        hunks = [hunk for hunk in self.hunks if is_c(hunk.path)]
+        for hunk in hunks:
+            old, new = (re.findall(r"\w+|\S", " ".join(map(line_code, texts(lines))))
+                        for lines in (hunk.removed, hunk.added))
             for name, other in zip(old, new) if len(old) == len(new) else ():
-                if name != other and name.isidentifier():
+                if name != other and name.isidentifier() and other.isidentifier():
                     renames[name].add(other)
-        deleted = {line for hunk in self.hunks for line in hunk.removed}
+        deleted = {line for hunk in hunks for line in hunk.removed}
         # Only a name whose definition has changed is renamed; else a call was replaced by another.
         defined = {name for code in map(line_code, texts(deleted))
                    for name in (re.findall(r"\w+", code) if code[:1].strip() else declared_names(code))}
         renames = {name: others for name, others in renames.items() if name in defined}
-        for path in files if renames else ():
+        for path in filter(is_c, files) if renames else ():
             lines = [line for unit in files[path] for line in unit.lines if line not in deleted]
             for name in renames.keys() & set(re.findall(r"\w+", "".join(line.text for line in lines if not line.final))):
                 others = [line.text for other in files if other == path or other.endswith(".h")

@@ -228,6 +228,17 @@ def test_replacing_a_call_is_no_rename(repo):
     assert repo.having("+\terr += __builtin_abs(1);") == ["add flags"]
 
 
+def test_replacing_a_word_of_a_text_is_no_rename(repo):
+    repo.edit("io.c", "err += req->flags;", "err += 1; /* not yet */")
+    repo.series("export")
+    repo.edit("io.c", "err += 1; /* not yet */", "err += 2;")
+    repo.edit("notes.txt", "", "It is not done.\n")
+    repo.series("export", "--patch", "add verify")
+    repo.edit("notes.txt", "not", "now")
+    repo.series("export")
+    assert repo.having("+\terr += 1; /* not yet */") == ["add flags"]
+
+
 def test_nothing_in_patches_is_lost(repo):
     stray = repo.top / "patches/01-io/0009-mine.patch"
     stray.write_text("mine\n")
