@@ -11,18 +11,16 @@
 #include <linux/string_choices.h>
 #include <linux/utsname.h>
 
-#include "cluster/role.h"
+#include "cluster/cluster.h"
 #include "cluster/twopc_rules.h"
 #include "debugfs.h"
-#include "io/interval.h"
-#include "io/peer_request.h"
-#include "io/request.h"
+#include "io/io.h"
 #include "io/request_rules.h"
-#include "meta/metadata.h"
-#include "netlink/events.h"
+#include "meta/meta.h"
+#include "netlink/commands.h"
 #include "proc.h"
 #include "proto/names.h"
-#include "resync/resync_io.h"
+#include "resync/resync.h"
 #include "state/connection.h"
 #include "transport/transport.h"
 

@@ -8,13 +8,11 @@
 #include <linux/module.h>
 #include <linux/workqueue.h>
 
-#include "cluster/dispatch.h"
-#include "cluster/netns.h"
+#include "cluster/cluster.h"
 #include "debugfs.h"
-#include "io/peer_request.h"
-#include "io/request.h"
-#include "net/payload.h"
-#include "netlink/events.h"
+#include "io/io.h"
+#include "net/net.h"
+#include "netlink/commands.h"
 #include "netlink/family.h"
 #include "proc.h"
 #include "resync/resync.h"

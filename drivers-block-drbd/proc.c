@@ -13,7 +13,7 @@
 #include <linux/seq_file.h>
 #include <linux/sizes.h>
 
-#include "meta/metadata.h"
+#include "meta/meta.h"
 #include "proc.h"
 #include "proto/names.h"
 #include "resync/rate_rules.h"

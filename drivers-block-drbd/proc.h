@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * /proc/drbd
+ * Version of the driver, and /proc/drbd
  */
 #ifndef DRBD_PROC_H
 #define DRBD_PROC_H

@@ -6,7 +6,7 @@
 #include <linux/major.h>
 
 #include "cluster/twopc_rules.h"
-#include "io/request.h"
+#include "io/io.h"
 
 #define CREATE_TRACE_POINTS
 #include "state/trace.h"

@@ -12,18 +12,13 @@
 #include <linux/log2.h>
 #include <linux/slab.h>
 
-#include "../io/peer_request.h"
-#include "../io/request.h"
-#include "../meta/bitmap.h"
-#include "../meta/capacity.h"
-#include "../meta/faults.h"
-#include "../meta/metadata.h"
+#include "../io/io.h"
+#include "../meta/meta.h"
 #include "../meta/size_rules.h"
 #include "../resync/resync.h"
 #include "../state/log.h"
 #include "../state/quorum_rules.h"
-#include "attach.h"
-#include "twopc.h"
+#include "cluster.h"
 
 static void drbd_drop_bitmap(struct drbd_device *dev)
 {

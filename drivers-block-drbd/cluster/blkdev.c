@@ -10,14 +10,12 @@
 #include <linux/module.h>
 #include <linux/sched/signal.h>
 
-#include "../io/request.h"
-#include "../meta/capacity.h"
-#include "../net/receive.h"
+#include "../io/io.h"
+#include "../meta/meta.h"
+#include "../net/net.h"
 #include "../state/log.h"
-#include "objects.h"
-#include "role.h"
+#include "cluster.h"
 #include "role_rules.h"
-#include "twopc.h"
 
 static bool allow_oos;
 module_param(allow_oos, bool, 0);

@@ -16,15 +16,12 @@
 #include <linux/sched/task.h>
 #include <linux/slab.h>
 
-#include "../io/sender.h"
-#include "../meta/capacity.h"
-#include "../net/crypto.h"
-#include "../net/receive.h"
-#include "../net/send.h"
+#include "../io/io.h"
+#include "../meta/meta.h"
+#include "../net/net.h"
 #include "../state/log.h"
 #include "../state/vector_rules.h"
-#include "config.h"
-#include "objects.h"
+#include "cluster.h"
 
 /* A queued P_PROTOCOL_UPDATE, and the digest for all data that follows it. */
 struct protocol_update {

@@ -14,24 +14,12 @@
 #include <linux/sched/mm.h>
 #include <linux/sched/task.h>
 
-#include "../io/new_uuid.h"
-#include "../io/peer_request.h"
-#include "../io/sender.h"
-#include "../meta/capacity.h"
-#include "../meta/helper.h"
-#include "../meta/metadata.h"
-#include "../net/crypto.h"
-#include "../net/receive.h"
-#include "../net/send.h"
+#include "../io/io.h"
+#include "../meta/meta.h"
+#include "../net/net.h"
 #include "../resync/resync.h"
 #include "../state/log.h"
-#include "config.h"
-#include "connect.h"
-#include "handshake.h"
-#include "resize.h"
-#include "role.h"
-#include "twopc.h"
-#include "uuid.h"
+#include "cluster.h"
 
 static enum drbd_rv drbd_conn_set_cstate(struct drbd_connection *conn,
 					 enum drbd_cstate cstate,

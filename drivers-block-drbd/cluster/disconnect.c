@@ -9,9 +9,7 @@
 #include <linux/delay.h>
 #include <linux/sched/signal.h>
 
-#include "disconnect.h"
-#include "role.h"
-#include "twopc.h"
+#include "cluster.h"
 
 /*
  * With fencing or quorum, a graceful disconnect between a Primary and a

@@ -8,22 +8,12 @@
 
 #include <linux/unaligned.h>
 
-#include "../io/peer_request.h"
-#include "../io/request.h"
-#include "../meta/metadata.h"
-#include "../net/crypto.h"
-#include "../net/receive.h"
-#include "../net/send.h"
+#include "../io/io.h"
+#include "../meta/meta.h"
+#include "../net/net.h"
 #include "../resync/resync.h"
-#include "../resync/resync_io.h"
-#include "../resync/verify.h"
 #include "../state/log.h"
-#include "config.h"
-#include "dispatch.h"
-#include "handshake.h"
-#include "resize.h"
-#include "twopc.h"
-#include "uuid.h"
+#include "cluster.h"
 
 static bool drbd_opt_matches(struct drbd_connection *conn, bool equal,
 			     const char *what)

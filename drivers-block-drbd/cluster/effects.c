@@ -7,23 +7,14 @@
  * state worker.
  */
 
-#include "../io/new_uuid.h"
-#include "../io/peer_request.h"
-#include "../io/request.h"
-#include "../meta/bitmap.h"
-#include "../meta/helper.h"
-#include "../meta/metadata.h"
-#include "../net/send.h"
+#include "../io/io.h"
+#include "../meta/meta.h"
+#include "../net/net.h"
 #include "../resync/resync.h"
 #include "../state/connection.h"
 #include "../state/log.h"
 #include "../state/quorum_rules.h"
-#include "connect.h"
-#include "effects.h"
-#include "handshake.h"
-#include "resize.h"
-#include "role.h"
-#include "twopc.h"
+#include "cluster.h"
 
 static void drbd_state_refresh_peer(struct drbd_states *st,
 				    struct drbd_device *dev, unsigned int d,
@@ -318,7 +309,7 @@ static void drbd_effect_clear_bitmap(struct drbd_peer_device *pd)
 	clear.clear_slot = sp && sp->old.repl == DRBD_R_ESTABLISHED &&
 			   drbd_uuid_equal(pd->uuids.current_uuid,
 					   dev->uuids.current_uuid);
-	/* Disks of one generation can differ; see drbd_recheck_work(). */
+	/* Disks of one generation can differ, so keep such bits. */
 	if (drbd_oos_from_writes(dev, pd->conn->node_id))
 		clear.bitmap.op = DRBD_BITMAP_KEEP;
 	spin_unlock_irq(&st->lock);
@@ -440,7 +431,7 @@ static bool drbd_attach_has_failed(struct drbd_device *dev,
 
 /*
  * A resync leaves bits for third nodes that rarely mark a difference. Rather
- * than make such a node Inconsistent, leave them to drbd_recheck_work(), unless
+ * than make such a node Inconsistent, leave them to a later recheck, unless
  * a crashed Primary is involved or the peer is too old for that.
  */
 static bool drbd_leave_bits_to_recheck(struct drbd_peer_device *pd,

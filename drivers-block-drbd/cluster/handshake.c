@@ -15,23 +15,17 @@
 #include <linux/log2.h>
 #include <linux/random.h>
 
-#include "../io/request.h"
+#include "../io/io.h"
 #include "../io/route_rules.h"
-#include "../meta/bitmap.h"
-#include "../meta/helper.h"
-#include "../meta/metadata.h"
+#include "../meta/meta.h"
 #include "../meta/uuid_rules.h"
-#include "../net/receive.h"
-#include "../net/send.h"
+#include "../net/net.h"
 #include "../resync/resync.h"
 #include "../resync/resync_rules.h"
 #include "../state/log.h"
 #include "../state/vector_rules.h"
-#include "handshake.h"
+#include "cluster.h"
 #include "handshake_rules.h"
-#include "resize.h"
-#include "role.h"
-#include "twopc.h"
 
 static void drbd_handshake_reset_volume(struct drbd_peer_device *pd)
 {

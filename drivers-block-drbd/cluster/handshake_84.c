@@ -11,17 +11,14 @@
  * sends its UUIDs and its new state, which makes the other one compare as well.
  */
 
-#include "../io/new_uuid.h"
-#include "../io/request.h"
-#include "../meta/bitmap.h"
-#include "../meta/metadata.h"
-#include "../net/send.h"
+#include "../io/io.h"
+#include "../meta/meta.h"
+#include "../net/net.h"
 #include "../resync/resync.h"
 #include "../state/log.h"
 #include "../state/vector_rules.h"
+#include "cluster.h"
 #include "compare_rules.h"
-#include "handshake.h"
-#include "resize.h"
 
 /*
  * DRBD 9 defers a new current UUID to the first write. 8.4 creates it as soon

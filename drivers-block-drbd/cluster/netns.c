@@ -10,8 +10,7 @@
 #include <net/net_namespace.h>
 
 #include "../transport/path.h"
-#include "connect.h"
-#include "netns.h"
+#include "cluster.h"
 
 static bool drbd_path_addr_equal(const struct drbd_address *a,
 				 const struct sockaddr_storage *b, int len)

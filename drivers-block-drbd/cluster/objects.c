@@ -11,23 +11,15 @@
 #include <linux/module.h>
 #include <linux/slab.h>
 
-#include "../io/peer_request.h"
-#include "../io/request.h"
-#include "../io/sender.h"
-#include "../meta/actlog.h"
-#include "../net/crypto.h"
-#include "../net/receive.h"
+#include "../io/io.h"
+#include "../meta/meta.h"
+#include "../net/net.h"
 #include "../proto/packets.h"
 #include "../resync/resync.h"
 #include "../state/connection.h"
 #include "../state/log.h"
 #include "../state/resource.h"
-#include "attach.h"
-#include "effects.h"
-#include "handshake.h"
-#include "objects.h"
-#include "role.h"
-#include "twopc.h"
+#include "cluster.h"
 
 static void drbd_compat84_init_opts(struct drbd_res_opts *opts)
 {

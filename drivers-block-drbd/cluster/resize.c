@@ -13,19 +13,16 @@
 #include <linux/blkdev.h>
 #include <linux/slab.h>
 
-#include "../io/request.h"
-#include "../meta/capacity.h"
-#include "../meta/metadata.h"
+#include "../io/io.h"
+#include "../meta/meta.h"
 #include "../meta/size_rules.h"
-#include "../net/send.h"
+#include "../net/net.h"
 #include "../proto/packet_table.h"
 #include "../resync/resync.h"
 #include "../state/log.h"
 #include "../transport/transport.h"
+#include "cluster.h"
 #include "compare_rules.h"
-#include "handshake.h"
-#include "resize.h"
-#include "twopc.h"
 
 /*
  * Refuse a peer only after several handshakes: the d_size of third nodes may be

@@ -8,14 +8,12 @@
 
 #include <linux/random.h>
 
-#include "../io/request.h"
-#include "../meta/bitmap.h"
-#include "../meta/metadata.h"
+#include "../io/io.h"
+#include "../meta/meta.h"
+#include "../resync/resync.h"
 #include "../resync/resync_rules.h"
-#include "../resync/verify.h"
 #include "../state/vector_rules.h"
-#include "resync_cmds.h"
-#include "twopc.h"
+#include "cluster.h"
 
 #define PROTO_KEEP_BITS	120
 

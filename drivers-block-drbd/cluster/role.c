@@ -15,18 +15,13 @@
 #include <linux/time.h>
 #include <linux/timekeeping.h>
 
-#include "../io/new_uuid.h"
-#include "../io/request.h"
-#include "../io/sender.h"
-#include "../meta/helper.h"
-#include "../meta/metadata.h"
-#include "../net/receive.h"
-#include "../net/send.h"
+#include "../io/io.h"
+#include "../meta/meta.h"
+#include "../net/net.h"
 #include "../state/change_rules.h"
 #include "../state/log.h"
-#include "role.h"
+#include "cluster.h"
 #include "role_rules.h"
-#include "twopc.h"
 
 static void drbd_role_modify(struct drbd_resource *res,
 			     struct drbd_local_change *own, bool apply)

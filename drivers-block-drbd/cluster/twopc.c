@@ -19,21 +19,16 @@
 #include <linux/sched/signal.h>
 #include <linux/slab.h>
 
-#include "../meta/metadata.h"
-#include "../net/receive.h"
-#include "../net/send.h"
+#include "../meta/meta.h"
+#include "../net/net.h"
 #include "../state/flag_rules.h"
 #include "../state/log.h"
 #include "../state/trace.h"
 #include "../state/vector_rules.h"
-#include "handshake.h"
+#include "cluster.h"
 #include "handshake_rules.h"
-#include "resize.h"
-#include "role.h"
 #include "role_rules.h"
-#include "twopc.h"
 #include "twopc_rules.h"
-#include "uuid.h"
 
 /* Ping a peer that has not replied to a PREPARE within this time. */
 #define PROBE_MS	20

@@ -10,23 +10,17 @@
 #include <linux/random.h>
 #include <linux/slab.h>
 
-#include "../io/new_uuid.h"
-#include "../io/request.h"
-#include "../meta/bitmap.h"
-#include "../meta/metadata.h"
+#include "../io/io.h"
+#include "../meta/meta.h"
 #include "../meta/uuid_rules.h"
-#include "../net/receive.h"
-#include "../net/send.h"
+#include "../net/net.h"
 #include "../resync/exchange_rules.h"
 #include "../resync/resync.h"
 #include "../state/flag_rules.h"
 #include "../state/log.h"
 #include "../state/vector_rules.h"
-#include "handshake.h"
+#include "cluster.h"
 #include "handshake_rules.h"
-#include "resync_cmds.h"
-#include "twopc.h"
-#include "uuid.h"
 
 /* Make the disk Outdated, unless its state is already worse. */
 void drbd_outdate_disk(struct drbd_device *dev)

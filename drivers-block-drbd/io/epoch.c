@@ -17,18 +17,13 @@
 
 #include <linux/mempool.h>
 
-#include "../meta/backing.h"
-#include "../meta/metadata.h"
-#include "../net/payload.h"
-#include "../net/receive.h"
-#include "../net/send.h"
+#include "../meta/meta.h"
+#include "../net/net.h"
 #include "../proto/packet_table.h"
 #include "../state/log.h"
 #include "../state/trace.h"
 #include "../state/vector_rules.h"
-#include "peer_request.h"
-#include "request.h"
-#include "sender.h"
+#include "io.h"
 
 static enum drbd_write_order drbd_write_order_select(struct drbd_resource *res)
 {

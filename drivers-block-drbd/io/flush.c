@@ -7,11 +7,10 @@
  * embedded job per stream is enough and nothing is allocated.
  */
 
-#include "../net/send.h"
+#include "../net/net.h"
 #include "../proto/packet_table.h"
 #include "epoch_rules.h"
-#include "request.h"
-#include "sender.h"
+#include "io.h"
 
 /* Take one of the nodes that are due. Returns false if there is none. */
 static bool drbd_flush_take_due(struct drbd_connection *conn,

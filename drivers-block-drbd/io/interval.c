@@ -9,7 +9,7 @@
 #include <linux/interval_tree_generic.h>
 
 #include "../state/device.h"
-#include "interval.h"
+#include "io.h"
 
 #define FIRST(iv)	((iv)->first)
 #define LAST(iv)	((iv)->last)

@@ -14,13 +14,10 @@
 
 #include <linux/random.h>
 
-#include "../meta/metadata.h"
-#include "../net/receive.h"
-#include "../net/send.h"
+#include "../meta/meta.h"
+#include "../net/net.h"
 #include "../state/log.h"
-#include "new_uuid.h"
-#include "request.h"
-#include "sender.h"
+#include "io.h"
 
 /* Cancel a pending request for a new current UUID. */
 void drbd_cancel_new_uuid(struct drbd_device *dev)

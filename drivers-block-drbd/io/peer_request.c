@@ -13,20 +13,12 @@
 #include <linux/mempool.h>
 #include <linux/slab.h>
 
-#include "../meta/backing.h"
-#include "../meta/bitmap.h"
-#include "../meta/faults.h"
-#include "../meta/metadata.h"
+#include "../meta/meta.h"
 #include "../meta/size_rules.h"
-#include "../net/crypto.h"
-#include "../net/payload.h"
-#include "../net/receive.h"
-#include "../net/send.h"
+#include "../net/net.h"
 #include "../state/log.h"
 #include "../state/trace.h"
-#include "peer_request.h"
-#include "request.h"
-#include "sender.h"
+#include "io.h"
 
 const struct drbd_io_ops *drbd_io_ops __ro_after_init;
 
@@ -181,7 +173,7 @@ static struct kmem_cache *write_cache;
 /* Must make progress under memory pressure. Waits for the backing devices. */
 static struct workqueue_struct *write_wq;
 
-/* Have drbd_incoming_work() called. Any context. */
+/* Schedule &drbd_incoming.work. Any context. */
 void drbd_incoming_kick(struct drbd_connection *conn)
 {
 	queue_work(write_wq, &conn->in.work);
@@ -1003,7 +995,7 @@ int drbd_incoming_init(struct drbd_connection *conn)
 
 /*
  * A completion queues work after it has let the cleanup proceed, so an RCU
- * grace period must have passed since drbd_incoming_down().
+ * grace period must have passed since the connection was cleaned up.
  */
 void drbd_incoming_destroy(struct drbd_connection *conn)
 {

@@ -9,17 +9,11 @@
 #include <linux/blkdev.h>
 #include <linux/mempool.h>
 
-#include "../meta/backing.h"
-#include "../meta/faults.h"
-#include "../meta/metadata.h"
-#include "../net/payload.h"
-#include "../net/receive.h"
-#include "../net/send.h"
+#include "../meta/meta.h"
+#include "../net/net.h"
 #include "../state/log.h"
 #include "../state/trace.h"
-#include "peer_request.h"
-#include "request.h"
-#include "sender.h"
+#include "io.h"
 
 #define POOL_READS	32
 

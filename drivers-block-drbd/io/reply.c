@@ -11,16 +11,11 @@
 #include <linux/math64.h>
 #include <linux/uio.h>
 
-#include "../meta/backing.h"
-#include "../meta/metadata.h"
+#include "../meta/meta.h"
 #include "../meta/uuid_rules.h"
-#include "../net/crypto.h"
-#include "../net/receive.h"
-#include "../net/send.h"
+#include "../net/net.h"
 #include "../state/log.h"
-#include "peer_request.h"
-#include "request.h"
-#include "sender.h"
+#include "io.h"
 
 static int drbd_req_unknown_reply(struct drbd_connection *conn,
 				  const char *what, u64 sector, u64 id)

@@ -14,15 +14,14 @@
 #include <linux/slab.h>
 #include <linux/string_choices.h>
 
-#include "../meta/metadata.h"
+#include "../meta/meta.h"
 #include "../meta/uuid_rules.h"
-#include "../net/receive.h"
+#include "../net/net.h"
 #include "../state/log.h"
 #include "../state/trace.h"
 #include "../state/vector_rules.h"
-#include "request.h"
+#include "io.h"
 #include "route_rules.h"
-#include "sender.h"
 
 #define POOL_REQUESTS	128
 
@@ -251,8 +250,8 @@ static void drbd_req_replace_intervals(struct drbd_req *req)
 /*
  * Has a disk missed this write without being left behind in an older generation
  * yet? After a crash, it could be the source of a resync that undoes the write.
- * See drbd_req_retry_later() and drbd_target_unaware(). A failed discard
- * changes no state, and promises nothing.
+ * A failed discard changes no state, and promises nothing.
+ * See also drbd_req_retry_later() and drbd_target_unaware().
  *
  * The other peers must know it, too, or they could make up a quorum with a lost
  * one. Their acks only prove that for a write that follows the new UUID.

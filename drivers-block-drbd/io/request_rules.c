@@ -808,8 +808,8 @@ u32 drbd_request_complete(struct drbd_request *req,
  * @plan: result, to be applied atomically
  *
  * Bits are set for each node that lacks the write, for vacant slots, and for
- * all slots if the local write failed. The caller then delivers the event from
- * drbd_request_oos_event() for each peer with %DRBD_REQ_NET_OUT_OF_SYNC.
+ * all slots if the local write failed. The caller then sends or skips
+ * P_OUT_OF_SYNC for each peer with %DRBD_REQ_NET_OUT_OF_SYNC.
  */
 void drbd_request_bitmap_plan(const struct drbd_request *req,
 			      enum drbd_disk disk, const s8 *slot_node,

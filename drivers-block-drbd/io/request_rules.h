@@ -81,7 +81,7 @@ enum drbd_request_effects {
 	DRBD_REQ_FX_ALL_OUT_OF_SYNC = BIT(4),	/* set bits in all slots */
 	DRBD_REQ_FX_PENDING_INC = BIT(5),
 	DRBD_REQ_FX_PENDING_DEC = BIT(6),
-	DRBD_REQ_FX_FLIGHT_ADD = BIT(7),	/* drbd_request_payload() */
+	DRBD_REQ_FX_FLIGHT_ADD = BIT(7),	/* data is now in flight */
 	DRBD_REQ_FX_FLIGHT_SUB = BIT(8),
 	DRBD_REQ_FX_WAKE_SENDER = BIT(9),
 	DRBD_REQ_FX_AHEAD_EXIT = BIT(10),	/* Ahead mode may end */

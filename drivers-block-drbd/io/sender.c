@@ -16,15 +16,11 @@
 #include <linux/sizes.h>
 #include <linux/slab.h>
 
-#include "../net/crypto.h"
-#include "../net/receive.h"
-#include "../net/send.h"
+#include "../net/net.h"
 #include "../proto/packet_table.h"
 #include "../state/log.h"
 #include "../state/trace.h"
-#include "peer_request.h"
-#include "request.h"
-#include "sender.h"
+#include "io.h"
 
 /* Requests that are taken from the transfer log at once */
 #define SEND_BATCH	32
@@ -761,7 +757,7 @@ bool drbd_acks_queue(struct drbd_connection *conn, struct drbd_send_work *job)
 	return true;
 }
 
-/* Have drbd_acks_send() called. Any context. */
+/* Schedule the work item that sends acks. Any context. */
 void drbd_acks_kick(struct drbd_connection *conn)
 {
 	queue_work(drbd_ack_wq, &conn->out.ack_work);

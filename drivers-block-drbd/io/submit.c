@@ -17,18 +17,13 @@
 #include <linux/sizes.h>
 #include <linux/slab.h>
 
-#include "../meta/backing.h"
-#include "../meta/faults.h"
-#include "../meta/metadata.h"
+#include "../meta/meta.h"
 #include "../meta/size_rules.h"
-#include "../net/payload.h"
-#include "../net/receive.h"
+#include "../net/net.h"
 #include "../state/log.h"
 #include "../state/trace.h"
-#include "new_uuid.h"
-#include "request.h"
+#include "io.h"
 #include "route_rules.h"
-#include "sender.h"
 
 /* Limits of a batch of writes */
 #define BATCH_BIOS	32

@@ -22,9 +22,7 @@
 #include <linux/slab.h>
 
 #include "../state/log.h"
-#include "actlog.h"
-#include "backing.h"
-#include "metadata.h"
+#include "meta.h"
 
 #define AL_SECTOR_SHIFT	(DRBD_AL_EXTENT_SHIFT - SECTOR_SHIFT)
 

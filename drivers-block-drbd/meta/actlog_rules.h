@@ -13,6 +13,7 @@
 
 /* Extents are 4 MiB, naturally aligned. */
 #define DRBD_AL_EXTENT_SHIFT	22
+/* Slots whose contents each transaction block repeats */
 #define DRBD_AL_CONTEXT		919
 
 /* Limits of the al-extents option, the number of slots */

@@ -23,9 +23,7 @@
 #include <linux/sort.h>
 
 #include "../state/log.h"
-#include "backing.h"
-#include "bitmap.h"
-#include "faults.h"
+#include "meta.h"
 #include "size_rules.h"
 
 /* Bitmap reads in flight, of BIO_MAX_VECS pages each */

@@ -13,8 +13,7 @@
 #include <linux/bitmap.h>
 #include <linux/slab.h>
 
-#include "bitmap.h"
-#include "metadata.h"
+#include "meta.h"
 
 /* Free pages @from to @pages - 1 and the arrays. @buffer may be empty. */
 void drbd_bitmap_free(struct drbd_bm_buffer *buffer, unsigned int from,

@@ -19,11 +19,7 @@
 #include <linux/slab.h>
 
 #include "../state/log.h"
-#include "actlog.h"
-#include "backing.h"
-#include "bitmap.h"
-#include "capacity.h"
-#include "metadata.h"
+#include "meta.h"
 #include "size_rules.h"
 
 struct drbd_resize_ctx {

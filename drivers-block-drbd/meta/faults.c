@@ -9,7 +9,7 @@
 #include <linux/random.h>
 
 #include "../state/log.h"
-#include "faults.h"
+#include "meta.h"
 
 static int enable_faults;
 module_param(enable_faults, int, 0664);

@@ -13,8 +13,7 @@
 #include <linux/workqueue.h>
 
 #include "../state/log.h"
-#include "helper.h"
-#include "metadata.h"
+#include "meta.h"
 
 #define HELPER_SIZE	80
 

@@ -11,9 +11,7 @@
 #include <linux/percpu-refcount.h>
 
 #include "../state/log.h"
-#include "actlog.h"
-#include "bitmap.h"
-#include "metadata.h"
+#include "meta.h"
 
 const struct drbd_meta_ops *drbd_meta_ops __ro_after_init;
 

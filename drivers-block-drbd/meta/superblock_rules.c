@@ -468,19 +468,30 @@ void drbd_sb_decode_v08(const void *block, int node_id, struct drbd_sb *sb)
 		peer->flags |= DRBD_MDF_PEER_OUTDATED;
 }
 
+/* The flags word of version 8, from those of the device and of its peer */
+u32 drbd_sb_flags_to_v08(u32 device_flags, u32 peer_flags)
+{
+	u32 flags = device_flags & V08_DEVICE_FLAGS;
+
+	if (peer_flags & DRBD_MDF_PEER_CONNECTED)
+		flags |= DRBD_MDF_V08_CONNECTED_IND;
+	if (peer_flags & DRBD_MDF_PEER_FULL_SYNC)
+		flags |= DRBD_MDF_V08_FULL_SYNC;
+	if (peer_flags & DRBD_MDF_PEER_OUTDATED)
+		flags |= DRBD_MDF_V08_PEER_OUT_DATED;
+	return flags;
+}
+
 static void sb_encode_v08(const struct drbd_sb *sb, bool have_bitmap,
 			  struct disk_v08 *disk)
 {
 	const struct drbd_sb_peer *peer = &sb->peers[!sb->node_id];
-	u32 flags = sb->flags & V08_DEVICE_FLAGS & ~DRBD_MDF_AL_CLEAN;
+	u32 flags = drbd_sb_flags_to_v08(sb->flags, peer->flags);
 	int i;
 
-	if (peer->flags & DRBD_MDF_PEER_CONNECTED)
-		flags |= DRBD_MDF_V08_CONNECTED_IND;
-	if (peer->flags & DRBD_MDF_PEER_FULL_SYNC || !have_bitmap)
+	flags &= ~DRBD_MDF_AL_CLEAN;
+	if (!have_bitmap)
 		flags |= DRBD_MDF_V08_FULL_SYNC;
-	if (peer->flags & DRBD_MDF_PEER_OUTDATED)
-		flags |= DRBD_MDF_V08_PEER_OUT_DATED;
 	memset(disk, 0, sizeof(*disk));
 	disk->effective_size = cpu_to_be64(sb->effective_size);
 	disk->current_uuid = cpu_to_be64(sb->current_uuid);

@@ -89,6 +89,7 @@ void drbd_sb_decode_v09(const void *block, struct drbd_sb *sb);
 void drbd_sb_encode_v09(const struct drbd_sb *sb, bool have_bitmap,
 			void *block);
 void drbd_sb_decode_v08(const void *block, int node_id, struct drbd_sb *sb);
+u32 drbd_sb_flags_to_v08(u32 device_flags, u32 peer_flags);
 
 u32 drbd_sb_vacant_slots(const struct drbd_sb *sb);
 

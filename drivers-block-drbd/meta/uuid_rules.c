@@ -326,8 +326,8 @@ static bool absent_node_may_have_uuid(const struct drbd_uuids *ids,
 
 /*
  * The current UUID has just replaced @old. Record which peers are to adopt it
- * too, but have yet to confirm that; see revert_unused_generation(). Before
- * protocol 124, a peer may never do so.
+ * too, but have yet to confirm that. Before protocol 124, a peer may never do
+ * so.
  */
 void drbd_uuid_mark_unconfirmed(struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, u64 old)

@@ -59,8 +59,7 @@ struct drbd_uuid_env {
 	enum drbd_disk disk;
 	/*
 	 * mask of the nodes that may lack the last writes of a crashed Primary,
-	 * this one or another, and have not been found in sync since; see
-	 * struct drbd_uuid_flag_input
+	 * this one or another, and have not been found in sync since
 	 */
 	u64 owed;
 	u64 members;	/* mask of the nodes that may be online */
@@ -216,11 +215,11 @@ enum drbd_disk drbd_diskless_peer_disk(const struct drbd_uuids *ids,
  * @orphaned: this node reported no lost Primary to the peer, but has writes of
  *	one without a peer ack, or writes of this generation that the peer missed
  * @synced: the bits for the peer predate this node's start or demotion, or
- *	drbd_uuid_inherits_writes() held for a resync since both were last
- *	connected and UpToDate
+ *	a resync since both were last connected and UpToDate may have brought
+ *	writes that the peer lacks
  * @settled: this node sent DRBD_UUID_FLAG_GOT_STABLE with a claim (see
  *	drbd_uuid_claims_newer()), until the two have compared or resynced; or
- *	it asks for a resync (see drbd_uuid_pick_source())
+ *	it asks for a resync
  */
 struct drbd_uuid_flag_input {
 	bool discard;

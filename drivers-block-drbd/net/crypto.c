@@ -13,12 +13,9 @@
 #include <linux/highmem.h>
 #include <linux/random.h>
 
-#include "../meta/faults.h"
+#include "../meta/meta.h"
 #include "../state/log.h"
-#include "crypto.h"
-#include "payload.h"
-#include "receive.h"
-#include "send.h"
+#include "net.h"
 
 /* Reconnect after a lack of memory; any other error ends in StandAlone. */
 static int drbd_alg_error(struct drbd_connection *conn, const char *name,

@@ -10,12 +10,11 @@
 #include <linux/mempool.h>
 #include <linux/refcount.h>
 
-#include "../meta/backing.h"
+#include "../meta/meta.h"
 #include "../proto/packet_table.h"
 #include "../state/connection.h"
 #include "../state/device.h"
-#include "payload.h"
-#include "receive.h"
+#include "net.h"
 
 /*
  * A user of one reserve may wait for users of those that follow, here or on the

@@ -12,9 +12,7 @@
 #include <linux/workqueue.h>
 
 #include "../state/log.h"
-#include "crypto.h"
-#include "receive.h"
-#include "send.h"
+#include "net.h"
 
 const struct drbd_net_ops *drbd_net_ops __ro_after_init;
 
@@ -638,10 +636,7 @@ static bool drbd_wait_ping_ack(struct drbd_connection *conn,
 					 drbd_conn_cstate(conn) != DRBD_C_CONNECTED);
 }
 
-/*
- * Wait until a connected peer answers a ping or is lost. Returns false if
- * interrupted by a signal.
- */
+/* Like drbd_ping_peers(), for one peer. */
 bool drbd_ping_peer(struct drbd_connection *conn)
 {
 	unsigned int before = READ_ONCE(conn->pings);
@@ -652,7 +647,10 @@ bool drbd_ping_peer(struct drbd_connection *conn)
 	return drbd_wait_ping_ack(conn, before);
 }
 
-/* Like drbd_ping_peer(), for all connected peers in parallel. */
+/*
+ * Wait until each connected peer has answered a ping or is lost. Returns false
+ * if interrupted by a signal.
+ */
 bool drbd_ping_peers(struct drbd_resource *res)
 {
 	unsigned int before[DRBD_NODES];

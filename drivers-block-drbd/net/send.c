@@ -7,14 +7,12 @@
  * transports do not see fragments.
  */
 
-#include "../meta/actlog.h"
-#include "../meta/metadata.h"
+#include "../meta/meta.h"
 #include "../meta/uuid_rules.h"
 #include "../proto/packet_table.h"
 #include "../state/log.h"
 #include "../state/vector_rules.h"
-#include "receive.h"
-#include "send.h"
+#include "net.h"
 
 /*
  * Fits all packets but bitmap parts. The largest is P_UUIDS110, with 32 bitmap

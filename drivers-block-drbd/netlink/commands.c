@@ -12,34 +12,16 @@
 #include <linux/slab.h>
 #include <net/net_namespace.h>
 
-#include "../cluster/attach.h"
-#include "../cluster/config.h"
-#include "../cluster/connect.h"
-#include "../cluster/disconnect.h"
-#include "../cluster/handshake.h"
-#include "../cluster/netns.h"
-#include "../cluster/objects.h"
-#include "../cluster/resize.h"
-#include "../cluster/resync_cmds.h"
-#include "../cluster/role.h"
-#include "../cluster/twopc.h"
-#include "../cluster/uuid.h"
-#include "../io/new_uuid.h"
-#include "../io/peer_request.h"
-#include "../io/request.h"
-#include "../meta/bitmap.h"
-#include "../meta/capacity.h"
-#include "../meta/metadata.h"
-#include "../net/crypto.h"
-#include "../net/send.h"
+#include "../cluster/cluster.h"
+#include "../io/io.h"
+#include "../meta/meta.h"
+#include "../net/net.h"
 #include "../proto/names.h"
 #include "../resync/resync.h"
 #include "../state/log.h"
 #include "../state/quorum_rules.h"
 #include "../state/vector_rules.h"
 #include "commands.h"
-#include "compat84.h"
-#include "events.h"
 
 static bool strict_names = true;
 module_param(strict_names, bool, 0644);

@@ -9,11 +9,10 @@
  * ids. The driver needs them as array indices, so the two nodes are 0 and 1.
  */
 
-#include "../cluster/config.h"
+#include "../cluster/cluster.h"
 #include "../state/connection.h"
 #include "../state/device.h"
-#include "compat84.h"
-#include "events.h"
+#include "commands.h"
 
 bool drbd_node_id_valid(const struct drbd_res_opts *opts)
 {

@@ -5,12 +5,10 @@
 
 #include <linux/slab.h>
 
-#include "../meta/metadata.h"
+#include "../meta/meta.h"
 #include "../proto/names.h"
 #include "../resync/resync.h"
 #include "commands.h"
-#include "compat84.h"
-#include "events.h"
 
 void drbd_fill_resource_state(struct drbd_resource *res,
 			      const struct drbd_state_vector *s,

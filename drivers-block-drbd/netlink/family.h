@@ -35,7 +35,9 @@ void drbd_nl_unregister(struct drbd_nl_dialect *dialect);
 
 /*
  * What a dump lists. DRBD_NL_DUMP_STATE is an atomic snapshot of all object
- * types. DRBD_NL_DUMP_84 lists the volumes of resources in 8.4 mode, and such
+ * types.
+ *
+ * DRBD_NL_DUMP_84 lists the volumes of resources in 8.4 mode, and such
  * resources without a volume.
  */
 enum drbd_nl_dump_kind {

@@ -11,23 +11,16 @@
 #include <linux/completion.h>
 #include <linux/slab.h>
 
-#include "../io/peer_request.h"
-#include "../io/request.h"
-#include "../io/sender.h"
-#include "../meta/backing.h"
-#include "../meta/bitmap.h"
-#include "../meta/helper.h"
-#include "../meta/metadata.h"
+#include "../io/io.h"
+#include "../meta/meta.h"
 #include "../meta/uuid_rules.h"
-#include "../net/receive.h"
-#include "../net/send.h"
+#include "../net/net.h"
 #include "../proto/names.h"
 #include "../proto/packet_table.h"
 #include "../state/log.h"
 #include "../state/vector_rules.h"
 #include "exchange_rules.h"
 #include "resync.h"
-#include "resync_io.h"
 #include "resync_rules.h"
 
 /*

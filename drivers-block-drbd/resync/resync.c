@@ -10,19 +10,15 @@
 #include <linux/ktime.h>
 #include <linux/workqueue.h>
 
-#include "../io/request.h"
-#include "../meta/bitmap.h"
-#include "../meta/metadata.h"
-#include "../net/receive.h"
-#include "../net/send.h"
+#include "../io/io.h"
+#include "../meta/meta.h"
+#include "../net/net.h"
 #include "../proto/packet_table.h"
 #include "../state/change_rules.h"
 #include "../state/vector_rules.h"
 #include "exchange_rules.h"
 #include "rate_rules.h"
 #include "resync.h"
-#include "resync_io.h"
-#include "verify.h"
 
 static struct workqueue_struct *resync_wq;
 

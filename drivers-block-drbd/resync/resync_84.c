@@ -11,13 +11,11 @@
 
 #include <linux/random.h>
 
-#include "../io/request.h"
-#include "../io/sender.h"
-#include "../meta/metadata.h"
+#include "../io/io.h"
+#include "../meta/meta.h"
 #include "../meta/superblock_rules.h"
 #include "../meta/uuid_rules.h"
-#include "../net/receive.h"
-#include "../net/send.h"
+#include "../net/net.h"
 #include "../proto/packet_table.h"
 #include "../state/log.h"
 #include "rate_rules.h"

@@ -12,19 +12,13 @@
 #include <linux/sizes.h>
 #include <linux/slab.h>
 
-#include "../io/peer_request.h"
-#include "../io/sender.h"
-#include "../meta/actlog.h"
-#include "../meta/backing.h"
-#include "../meta/faults.h"
-#include "../meta/metadata.h"
-#include "../net/payload.h"
-#include "../net/send.h"
+#include "../io/io.h"
+#include "../meta/meta.h"
+#include "../net/net.h"
 #include "../proto/packet_table.h"
 #include "../state/log.h"
 #include "rate_rules.h"
 #include "resync.h"
-#include "resync_io.h"
 
 #define POOL_MIN	256
 

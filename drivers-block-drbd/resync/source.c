@@ -10,20 +10,13 @@
 #include <linux/highmem.h>
 #include <linux/string.h>
 
-#include "../io/request.h"
-#include "../io/sender.h"
-#include "../meta/actlog.h"
-#include "../meta/metadata.h"
-#include "../net/crypto.h"
-#include "../net/payload.h"
-#include "../net/receive.h"
-#include "../net/send.h"
+#include "../io/io.h"
+#include "../meta/meta.h"
+#include "../net/net.h"
 #include "../proto/packet_table.h"
 #include "../state/log.h"
 #include "rate_rules.h"
 #include "resync.h"
-#include "resync_io.h"
-#include "verify.h"
 
 /* A throttled tick serves at least 1/THROTTLE_TICKS of the delayed requests. */
 #define THROTTLE_TICKS	64

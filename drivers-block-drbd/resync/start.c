@@ -17,13 +17,10 @@
 #include <linux/random.h>
 #include <linux/slab.h>
 
-#include "../io/request.h"
-#include "../meta/bitmap.h"
-#include "../meta/helper.h"
-#include "../meta/metadata.h"
+#include "../io/io.h"
+#include "../meta/meta.h"
 #include "../meta/uuid_rules.h"
-#include "../net/receive.h"
-#include "../net/send.h"
+#include "../net/net.h"
 #include "../proto/names.h"
 #include "../proto/packet_table.h"
 #include "../state/log.h"

@@ -9,23 +9,15 @@
 
 #include <linux/blkdev.h>
 
-#include "../io/peer_request.h"
-#include "../io/request.h"
-#include "../io/sender.h"
-#include "../meta/backing.h"
-#include "../meta/bitmap.h"
-#include "../meta/metadata.h"
+#include "../io/io.h"
+#include "../meta/meta.h"
 #include "../meta/size_rules.h"
-#include "../net/crypto.h"
-#include "../net/payload.h"
-#include "../net/receive.h"
-#include "../net/send.h"
+#include "../net/net.h"
 #include "../proto/packet_table.h"
 #include "../state/log.h"
 #include "../state/vector_rules.h"
 #include "rate_rules.h"
 #include "resync.h"
-#include "resync_io.h"
 #include "resync_rules.h"
 
 static struct drbd_rs_target drbd_target_context(struct drbd_rs *rs)

@@ -10,24 +10,15 @@
 #include <linux/blkdev.h>
 #include <linux/string.h>
 
-#include "../io/peer_request.h"
-#include "../io/request.h"
-#include "../io/sender.h"
-#include "../meta/bitmap.h"
-#include "../meta/helper.h"
-#include "../meta/metadata.h"
+#include "../io/io.h"
+#include "../meta/meta.h"
 #include "../meta/size_rules.h"
-#include "../net/crypto.h"
-#include "../net/payload.h"
-#include "../net/receive.h"
-#include "../net/send.h"
+#include "../net/net.h"
 #include "../proto/packet_table.h"
 #include "../state/log.h"
 #include "../state/vector_rules.h"
 #include "rate_rules.h"
 #include "resync.h"
-#include "resync_io.h"
-#include "verify.h"
 
 static bool drbd_ov_send_next_request(struct drbd_peer_device *pd, bool first);
 static void drbd_ov_request_done(struct drbd_rs *rs,

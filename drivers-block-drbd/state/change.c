@@ -56,7 +56,7 @@ static void drbd_trace_change(struct drbd_states *st)
 	}
 }
 
-/* Worker backlog at which drbd_state_throttle_peer() starts to delay. */
+/* Worker backlog at which changes requested by peers are throttled */
 #define MAX_BACKLOG	256
 
 /* Deferred work of a state change */

@@ -41,8 +41,8 @@ struct drbd_state_work;
  * @begin_later: optional; called before the first @later of a change with its
  *   DRBD_CHG_* flags and &drbd_change.cause
  *
- * @refresh, @quorum, @publish and @now run under the state lock and must not
- * sleep or allocate. The others run in the state worker and may sleep.
+ * @begin_later and @later run in the state worker and may sleep. The others run
+ * under the state lock and must not sleep or allocate.
  */
 struct drbd_states_ops {
 	void (*refresh)(struct drbd_states *st);

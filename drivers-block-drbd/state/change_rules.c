@@ -9,9 +9,9 @@
  *
  * Each rule is a function. Tables define their order, and a rule sees the
  * results of earlier ones. A rule is applied to all devices and peers before
- * the next one, so the result does not depend on the order of the peers. Rules
- * that upgrade the local disk because of one peer use raise_disk(), or the next
- * state change would revert the upgrade.
+ * the next one, so the result does not depend on the order of the peers.
+ * Rules that upgrade the local disk because of one peer use raise_disk(), or
+ * the next state change would revert the upgrade.
  *
  * Quorum is not computed here: drbd_state_sanitize() applies the rules that
  * quorum depends on, drbd_state_sanitize_io() those that depend on quorum.
@@ -65,7 +65,7 @@ static void cancel_detach(const struct rule_ctx *at)
 
 /*
  * A disk can fail between a decision to upgrade it and the state change. It
- * must not come back. check_outdate() refuses a request to outdate it.
+ * must not come back. A request to outdate it is refused by validation.
  */
 static void keep_disk_failed(const struct rule_ctx *at)
 {

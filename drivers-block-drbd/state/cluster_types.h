@@ -273,8 +273,8 @@ struct drbd_twopc_apply {
 	u64 far_nodes;
 	u64 size;		/* resize: new size in sectors */
 	u64 primary_nodes;	/* Primaries; in a resize, those with a disk */
-	u64 parents;		/* resize: for drbd_twopc_resize_resync() */
-	u64 children;		/* resize: for drbd_twopc_resize_resync() */
+	u64 parents;		/* resize: nodes that sent us PREPARE */
+	u64 children;		/* resize: nodes that we sent it to */
 };
 
 /* The actions for one event, in order; @apply belongs to DRBD_TWOPC_APPLY. */

@@ -211,7 +211,7 @@ struct drbd_outgoing {
 	bool walk_due;			/* @walk is valid */
 	/*
 	 * start of request timeouts, in jiffies: the end of the handshake, or
-	 * the last time that drbd_waits_for_other_peer() was true
+	 * the last time that the peer was stalled by another one
 	 */
 	u64 since;
 	u64 unaware_since; /* see drbd_target_timeout_check(); 0 if no wait */

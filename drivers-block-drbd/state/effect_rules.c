@@ -549,7 +549,7 @@ static bool frozen_io_fails(const struct drbd_state_vector *s)
 
 /*
  * Decide what happens to frozen requests. Those for a reconnected peer are
- * resent; drbd_req_walk() leaves out the volumes that get a resync.
+ * resent, except on the volumes that get a resync.
  */
 static void stage_frozen_requests(const struct drbd_state_vector *s,
 				  struct drbd_effects *list)

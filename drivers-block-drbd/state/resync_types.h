@@ -22,7 +22,7 @@ struct drbd_flush_round {
 	u64 dagtag;	/* position that peer acks have to reach */
 	/* mask of the nodes to which nothing was sent for this round yet */
 	u64 owed;
-	/* drbd_flush_hold() has deferred the reply to the target itself */
+	/* the reply to the target itself has been deferred */
 	bool held;
 };
 

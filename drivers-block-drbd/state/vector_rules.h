@@ -181,13 +181,13 @@ struct drbd_state_pd {
 	u64 current_uuid;	/* the peer's current UUID */
 	u64 bitmap_uuid;	/* local bitmap UUID for the peer */
 	u64 oos_bits;		/* out-of-sync bits for the peer */
-	/* on a diskless Secondary, see drbd_diskless_newer_peers(); else 0 */
+	/* on a diskless Secondary: mask of the peers with newer data; else 0 */
 	u64 newer_peers;
 	bool bitmap;		/* the peer may have a disk ("bitmap yes") */
 	/* the initial handshake packets have been sent */
 	bool handshake_running;
 	bool uuids_received;	/* the full UUID set of the peer was received */
-	bool uuids_stale;	/* see drbd_uuid_stale() */
+	bool uuids_stale;	/* our current UUID changed since it was sent */
 	bool stable; /* the peer's last UUID packet said that it is stable */
 	/* @new.replication once the peer becomes Inconsistent */
 	bool replicate_next;
@@ -195,7 +195,7 @@ struct drbd_state_pd {
 	bool peer_replicate_next;
 	/* diskless: relabel the peer's UUID once it is UpToDate */
 	bool predecessor_armed;
-	bool lags;		/* see drbd_diskless_peer_behind() */
+	bool lags;		/* the peer may lack writes completed here */
 	/* the peer has the exposed data generation or a descendant of it */
 	bool has_exposed;
 };
