@@ -893,22 +893,31 @@ static unsigned int uuids_received_with_disk(const struct drbd_uuids *ids,
 	return todo;
 }
 
+static bool drbd_peer_is_past(const struct drbd_uuid_peer *peer, u64 uuid)
+{
+	return peer->uuids && drbd_peer_has_uuid(peer->uuids, uuid) &&
+	       !drbd_uuid_equal(peer->uuids->current_uuid, uuid);
+}
+
 /*
  * Two Primaries may rotate at the same time. If each node adopted the UUID that
  * it got last, they would end up in different generations. That of a diskless
- * node wins, or else that of the lower node id. Returns true if the one from
- * @from only goes to the history.
+ * node wins, or else that of the lower node id, unless it is already obsolete.
+ * Returns true if the one from @from only goes to the history.
  */
 bool drbd_uuid_rotation_crossed(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from)
 {
+	const struct drbd_uuid_peer *creator = &env->peer[ids->creator];
+	const struct drbd_peer_uuids *view = env->peer[from].uuids;
 	u64 primaries = drbd_uuid_authoritative(env);
 
 	if (env->disk != DRBD_D_UP_TO_DATE ||
-	    drbd_peer_has_uuid(env->peer[from].uuids, ids->current_uuid))
+	    drbd_peer_has_uuid(view, ids->current_uuid))
 		return false;
 	if (primaries & drbd_node_mask(ids->creator) &&
-	    env->peer[ids->creator].disk == DRBD_D_DISKLESS)
+	    (creator->disk == DRBD_D_DISKLESS ||
+	     drbd_peer_is_past(creator, view->current_uuid)))
 		return true;
 	if (env->role == DRBD_ROLE_PRIMARY)
 		primaries |= drbd_node_mask(ids->self);
@@ -943,6 +952,21 @@ static bool uuid_rotation_forks(const struct drbd_uuids *ids,
 			return true;
 	}
 	return ids->slots[from].uuid;
+}
+
+/*
+ * With more than two rotations at once, two disks that got the same writes can
+ * each have left the current UUID of the other behind. Is that so with @from?
+ */
+bool drbd_uuid_generations_tied(const struct drbd_uuids *ids,
+				const struct drbd_uuid_env *env, int from)
+{
+	const struct drbd_uuid_peer *peer = &env->peer[from];
+
+	return env->disk == DRBD_D_UP_TO_DATE && peer->disk == env->disk &&
+	       peer->repl == DRBD_R_ESTABLISHED &&
+	       drbd_peer_is_past(peer, ids->current_uuid) &&
+	       drbd_uuid_in_history(ids->history, peer->uuids->current_uuid);
 }
 
 static unsigned int

@@ -572,6 +572,26 @@ static void drbd_volume_skip_initial_sync(struct drbd_peer_device *pd)
 				      ~drbd_node_mask(pd->conn->node_id));
 }
 
+/* The greater of two tied UUIDs wins. Returns the mask of the peers to tell. */
+static noinline_for_stack u64 drbd_break_uuid_tie(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_uuid_env env;
+	u64 own;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	drbd_volume_uuid_env(dev, &env);
+	own = dev->uuids.current_uuid;
+	if (!drbd_uuid_generations_tied(&dev->uuids, &env, pd->conn->node_id))
+		return 0;
+	if (own > pd->uuids.current_uuid)
+		return drbd_node_mask(pd->conn->node_id);
+	drbd_uuid_set_current(&dev->uuids, pd->uuids.current_uuid, env.role);
+	drbd_uuid_push_history(&dev->uuids, own);
+	dev->md_dirty = true;
+	return ~0ULL;
+}
+
 /* Handle P_UUIDS110. An error drops the connection. */
 int drbd_got_uuids(struct drbd_peer_device *pd,
 		   const struct drbd_peer_uuids *uuids)
@@ -579,6 +599,7 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 	struct drbd_device *dev = pd->dev;
 	bool connecting, flush;
 	unsigned int todo;
+	u64 tell;
 
 	if (!drbd_peer_uuids_expected(pd->conn, &connecting))
 		return 0;
@@ -614,7 +635,9 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 					    uuids->node_mask);
 	if (todo & DRBD_RECV_DETECT)
 		drbd_detect_finished_resyncs(pd);
+	tell = pd->conn->conf.two_primaries ? drbd_break_uuid_tie(pd) : 0;
 	drbd_md_sync(dev);
+	drbd_send_uuids_to_nodes(dev, tell);
 	if (todo & DRBD_RECV_EXPOSE)
 		drbd_set_exposed_uuid(dev, uuids->current_uuid);
 	if (todo & DRBD_RECV_CANCEL_ROTATE)

@@ -150,11 +150,24 @@ static bool drbd_new_uuid_revert(struct drbd_device *dev, u64 old)
 	return true;
 }
 
+static u64 drbd_uuid_unconfirmed_peers(const struct drbd_uuids *ids)
+{
+	u64 nodes = 0;
+	int node;
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		if (!ids->slots[node].uuid && ids->slots[node].confirmed)
+			nodes |= drbd_node_mask(node);
+	}
+	return nodes;
+}
+
 static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 {
 	struct drbd_states *st = &dev->res->st;
 	u64 random[2] = { get_random_u64(), get_random_u64() };
 	struct drbd_uuid_env env;
+	u64 unconfirmed = 0;
 	bool made = false;
 	u64 old, weak;
 
@@ -175,7 +188,12 @@ static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 		dev->md_dirty = true;
 		drbd_senders_close_epoch(dev->res);
 	}
+	/* Our writes must not overtake the UUID of another Primary. */
+	if (!made && drbd_uuid_authoritative(&env))
+		unconfirmed = drbd_uuid_unconfirmed_peers(&dev->uuids);
 	spin_unlock_irq(&st->lock);
+	drbd_send_uuids_to_connected(dev, unconfirmed,
+				     DRBD_UUID_FLAG_NEW_DATAGEN, 0, 0);
 	if (!made)
 		return;
 	drbd_md_sync(dev);
