@@ -711,6 +711,29 @@ static bool drbd_other_disks_exist(const struct drbd_state_dev *dev)
 	return false;
 }
 
+/*
+ * Was a Consistent disk only waiting for the fenced peer? With an UpToDate peer
+ * a promotion succeeds even so, but the disk would then get no writes.
+ */
+static bool drbd_fence_settles_disk(const struct drbd_state_vector *s,
+				    unsigned int d)
+{
+	unsigned int c;
+
+	if (s->dev[d].new.disk != DRBD_D_CONSISTENT ||
+	    s->old.role == DRBD_ROLE_PRIMARY || drbd_state_peer_is_primary(s))
+		return false;
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+
+		if (pd->new.disk == DRBD_D_UP_TO_DATE && pd->stable &&
+		    pd->new.repl == DRBD_R_ESTABLISHED && !pd->oos_bits &&
+		    drbd_uuid_equal(pd->current_uuid, s->dev[d].current_uuid))
+			return drbd_state_may_be_up_to_date(s, d);
+	}
+	return false;
+}
+
 /* Put the helper's result into the new state; returns the best peer disk. */
 static enum drbd_disk
 drbd_fence_propose_result(struct drbd_connection *conn,
@@ -729,6 +752,8 @@ drbd_fence_propose_result(struct drbd_connection *conn,
 		if (drbd_other_disks_exist(&s->dev[d]))
 			s->dev[d].new.disk =
 				min(s->dev[d].new.disk, result->disk);
+		if (drbd_fence_settles_disk(s, d))
+			s->dev[d].new.disk = DRBD_D_UP_TO_DATE;
 		best = max(best, pd->new.disk);
 	}
 	return best;

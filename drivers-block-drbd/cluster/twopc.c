@@ -262,6 +262,11 @@ static void drbd_promote_consistent_disks(struct drbd_resource *res)
 		struct drbd_device *dev =
 			xa_load(&res->devices, st->s.dev[d].volume);
 
+		/* A Primary may have written to its peers only. */
+		if (st->s.old.role == DRBD_ROLE_PRIMARY &&
+		    !drbd_uuid_equal(st->s.dev[d].current_uuid,
+				     st->s.dev[d].exposed_uuid))
+			continue;
 		if ((st->s.dev[d].new.disk == DRBD_D_CONSISTENT ||
 		     (dev && drbd_disk_is_newest(dev))) &&
 		    !drbd_state_foreign_primary(&st->s, d))
