@@ -331,7 +331,7 @@ static const struct replicates_row replicates_rows[] = {
 	{ "UpToDate", DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED, false, true },
 	{ "Established", DRBD_D_INCONSISTENT, DRBD_R_ESTABLISHED, true, true },
 	{ "without replication", DRBD_D_INCONSISTENT, DRBD_R_ESTABLISHED, false, false },
-	{ "StartingSyncS", DRBD_D_INCONSISTENT, DRBD_R_STARTING_SYNC_S, true, false },
+	{ "StartingSyncS", DRBD_D_INCONSISTENT, DRBD_R_STARTING_SYNC_S, true, true },
 	{ "WFBitMapS", DRBD_D_INCONSISTENT, DRBD_R_WF_BITMAP_S, true, false },
 	{ "WFBitMapT", DRBD_D_INCONSISTENT, DRBD_R_WF_BITMAP_T, true, true },
 	{ "SyncSource", DRBD_D_INCONSISTENT, DRBD_R_SYNC_SOURCE, true, true },

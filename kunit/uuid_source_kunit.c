@@ -329,6 +329,8 @@ static void source_follow_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_pick_source(&f->ids, &f->env, 0), 1);
 	f->env.peer[2].repl = DRBD_R_OFF;
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_may_upgrade_disk(&f->ids, &f->env));
+	KUNIT_EXPECT_EQ(test, drbd_uuid_pick_source(&f->ids, &f->env, 0), 1);
+	f->view[1].current_uuid = A;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_pick_source(&f->ids, &f->env, 0), DRBD_NO_NODE);
 }
 

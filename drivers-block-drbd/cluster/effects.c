@@ -345,18 +345,6 @@ static void drbd_relabel_peer_generation(struct drbd_peer_device *pd)
 		drbd_send_uuids(pd, 0);
 }
 
-/*
- * A claim to newer data must not overtake the P_STATE that makes us UpToDate.
- * The disk states would overrule it, and three nodes could resync in a cycle.
- */
-static void drbd_prepare_got_stable(struct drbd_peer_device *pd)
-{
-	drbd_uuid_mark_settled(pd, true);
-	if (READ_ONCE(pd->dev->settled) & drbd_node_mask(pd->conn->node_id) &&
-	    READ_ONCE(pd->told_disk) != DRBD_D_UP_TO_DATE)
-		drbd_send_current_state(pd);
-}
-
 static void drbd_effect_clear_susp_uuid(struct drbd_states *st)
 {
 	struct drbd_change chg;
@@ -447,18 +435,21 @@ static bool drbd_leave_bits_to_recheck(struct drbd_peer_device *pd,
 				       const struct drbd_state_vector *snap)
 {
 	struct drbd_device *dev = pd->dev;
-	unsigned int d;
+	struct drbd_peer_device *source;
+	unsigned int c, d = 0;
 
+	while (snap->dev[d].volume != dev->volume)
+		d++;
 	guard(spinlock_irq)(&dev->res->st.lock);
-	if (dev->crash_owed & drbd_node_mask(pd->conn->node_id) ||
-	    pd->conn->link.version < 120)
-		return false;
-	/* If it was stable before, then a resync has just ended. */
-	for (d = 0; d < snap->ndev; d++) {
-		if (snap->dev[d].volume == dev->volume)
-			return drbd_state_device_stable(snap, d, DRBD_OLD);
+	for (c = 0; c < snap->nconn; c++) {
+		source = drbd_device_peer(dev, snap->conn[c].node_id);
+		if (source && source->resync.crashed_source &&
+		    drbd_repl_is_target(drbd_state_pd(snap, d, c)->old.repl))
+			return false;
 	}
-	return false;
+	/* If it was stable before, then a resync has just ended. */
+	return pd->conn->link.version >= 120 &&
+	       drbd_state_device_stable(snap, d, DRBD_OLD);
 }
 
 static void drbd_peer_device_effect(struct drbd_peer_device *pd,

@@ -15,6 +15,7 @@
 #include <linux/log2.h>
 #include <linux/random.h>
 
+#include "../io/new_uuid.h"
 #include "../io/request.h"
 #include "../io/route_rules.h"
 #include "../meta/bitmap.h"
@@ -637,14 +638,13 @@ bool drbd_exposed_revert(struct drbd_peer_device *pd, struct drbd_uuid_env *env)
 	struct drbd_device *dev = pd->dev;
 	int n;
 
-	if (!drbd_diskless_may_revert(&dev->uuids, &pd->uuids, &dev->exposed))
+	if (!drbd_diskless_may_revert(&dev->uuids, &pd->uuids, &dev->exposed,
+				      env->role))
 		return false;
 	drbd_add_last_peer_uuids(dev, env);
 	for (n = 0; n < DRBD_NODES; n++) {
-		const struct drbd_uuid_peer *other = &env->peer[n];
-
-		if (other->uuids && !other->no_bitmap &&
-		    drbd_peer_has_uuid(other->uuids, dev->uuids.exposed))
+		if (env->peer[n].uuids && !env->peer[n].no_bitmap &&
+		    drbd_peer_has_uuid(env->peer[n].uuids, dev->uuids.exposed))
 			return false;
 	}
 	drbd_uuid_set_exposed(&dev->uuids, pd->uuids.current_uuid, env->role);
@@ -915,7 +915,7 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 		relabel = drbd_compare_exposed(pd);
 	pd->hs_outdate = drbd_outdated_by_peer(pd);
 	if (pd->hs.outdate)
-		drbd_outdate_disk(pd->dev);
+		drbd_outdate_disk(pd->dev, "peer-uuids");
 	if (drbd_handshake_peer_rebooted(pd)) {
 		drbd_info(pd, "may have lost acknowledged writes; reconnecting\n");
 		return -EAGAIN;

@@ -36,7 +36,6 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind);
 bool drbd_uuid_revise_claim(struct drbd_peer_device *pd);
 void drbd_handshake_applied(struct drbd_resource *res);
 bool drbd_peer_uuids_expected(struct drbd_connection *conn, bool *connecting);
-void drbd_outdate_disk(struct drbd_device *dev);
 void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd, bool reverted);
 void drbd_outdate_if_behind(struct drbd_device *dev);
 int drbd_got_uuids(struct drbd_peer_device *pd,
@@ -44,7 +43,6 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak);
 void drbd_resync_request_schedule(struct drbd_device *dev);
 void drbd_resync_request_recheck(struct drbd_device *dev);
-bool drbd_resync_request_yield(struct drbd_peer_device *pd);
 void drbd_resync_request_work(struct work_struct *work);
 int drbd_send_lost_primary(struct drbd_connection *conn);
 

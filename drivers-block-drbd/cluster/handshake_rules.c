@@ -840,19 +840,20 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 {
 	struct drbd_peer_uuids *view = env->peer[from].uuids;
 	struct drbd_uuid_slot *slot = &ids->slots[from];
+	enum drbd_disk disk = env->peer[from].disk;
 	bool confirms = !slot->uuid && slot->confirmed &&
 			drbd_peer_has_uuid(got, ids->current_uuid);
 	u64 keep = 0;
 	int n;
 
 	/*
-	 * A peer without a disk has not adopted the UUID. Nor has an
-	 * Inconsistent one yet, which matters when an attach compares with it.
-	 * Another Primary may have taken the peer on from it.
+	 * A peer without a good disk does not adopt the UUID. An Inconsistent
+	 * one will, but has not yet, which matters when an attach compares with
+	 * it. Another Primary may have taken the peer on from it.
 	 */
-	if (!unconfirmed && env->peer[from].disk >= DRBD_D_INCONSISTENT &&
-	    (env->peer[from].disk != DRBD_D_INCONSISTENT ||
-	     env->disk != DRBD_D_NEGOTIATING) &&
+	if (!unconfirmed && disk >= DRBD_D_INCONSISTENT &&
+	    disk != DRBD_D_OUTDATED && disk != DRBD_D_CONSISTENT &&
+	    (disk != DRBD_D_INCONSISTENT || env->disk != DRBD_D_NEGOTIATING) &&
 	    !drbd_peer_has_uuid(got, ids->exposed) &&
 	    peer_uuid_crossed(ids, env, view, told_current))
 		keep = view->current_uuid;
@@ -1376,7 +1377,7 @@ static bool usable_sync_source(const struct drbd_uuid_env *env, int self, int n,
  * Resyncs are started by handshakes and by nodes becoming stable. Neither
  * happens for a target whose source was Outdated, unstable or weak while its
  * good peers stayed connected, nor for a Consistent disk whose peer did not yet
- * know a diskless Primary's newer data when they compared.
+ * have the newer data when they compared.
  *
  * After DRBD_RESYNC_REQUEST_MS in that state, the caller sends P_UUIDS110 with
  * DRBD_UUID_FLAG_RESYNC and DRBD_UUID_FLAG_DISKLESS_PRIMARY and compares with
@@ -1387,12 +1388,12 @@ static bool usable_sync_source(const struct drbd_uuid_env *env, int self, int n,
 int drbd_uuid_pick_source(const struct drbd_uuids *ids,
 			  const struct drbd_uuid_env *env, u64 two_primaries)
 {
+	bool maybe_good = env->disk == DRBD_D_CONSISTENT &&
+			  drbd_uuid_may_upgrade_disk(ids, env);
 	int found = DRBD_NO_NODE;
 	int n;
 
-	if (env->disk != DRBD_D_INCONSISTENT && env->disk != DRBD_D_OUTDATED &&
-	    (env->disk != DRBD_D_CONSISTENT ||
-	     drbd_uuid_may_upgrade_disk(ids, env)))
+	if (env->disk < DRBD_D_INCONSISTENT || env->disk > DRBD_D_CONSISTENT)
 		return DRBD_NO_NODE;
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_uuid_peer *peer = &env->peer[n];
@@ -1403,6 +1404,9 @@ int drbd_uuid_pick_source(const struct drbd_uuids *ids,
 		    !source_is_target_itself(peer))
 			return DRBD_NO_NODE;
 		if (!usable_sync_source(env, ids->self, n, two_primaries))
+			continue;
+		if (maybe_good &&
+		    !drbd_uuid_is_behind(ids, peer->uuids->current_uuid))
 			continue;
 		if (found == DRBD_NO_NODE ||
 		    (peer->role == DRBD_ROLE_PRIMARY &&

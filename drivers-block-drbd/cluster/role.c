@@ -902,8 +902,7 @@ bool drbd_fence_peer(struct drbd_connection *conn)
 		break;
 	}
 	code = drbd_helper(conn->res, NULL, conn, "fence-peer");
-	if (fc.primary)
-		code = drbd_fence_sync_targets(conn, &fc, code);
+	code = drbd_fence_sync_targets(conn, &fc, code);
 	return drbd_fence_apply_exit_code(conn, code, connects);
 }
 

@@ -331,7 +331,9 @@ static void twopc_initiator_apply(struct drbd_twopc *tp,
 			far &= ~tp->votes.asked;
 		apply->outdate = far && !(apply->primary_nodes & me);
 	}
-	if (drbd_twopc_role_value(msg) == DRBD_ROLE_PRIMARY)
+	/* A lost neighbor gets no COMMIT, and passes none on. */
+	if (drbd_twopc_role_value(msg) == DRBD_ROLE_PRIMARY &&
+	    !(tp->neighbors & ~near))
 		apply->far_nodes = reachable & ~near;
 	twopc_add_action(acts, DRBD_TWOPC_APPLY)->msg = *msg;
 	tp->state = DRBD_TWOPC_APPLYING;
@@ -503,6 +505,7 @@ static void twopc_init_transaction(struct drbd_twopc *tp,
 	tp->attempt = ++req->attempt;
 	tp->verdict_first = drbd_twopc_is_empty(&msg) ?
 			    req->resume : drbd_twopc_commit_sent_first(&msg);
+	tp->neighbors = env->connected;
 	tp->reply.reachable_nodes = env->connected | me;
 	if (req->resize) {
 		tp->reply.max_size = req->max_size;

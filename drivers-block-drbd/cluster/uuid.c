@@ -28,21 +28,6 @@
 #include "twopc.h"
 #include "uuid.h"
 
-/* Make the disk Outdated, unless its state is already worse. */
-void drbd_outdate_disk(struct drbd_device *dev)
-{
-	struct drbd_states *st = &dev->res->st;
-	struct drbd_change chg;
-	int d;
-
-	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
-	chg.cause = "peer-uuids";
-	d = drbd_states_dev(st, dev->volume);
-	if (d >= 0 && st->s.dev[d].new.disk > DRBD_D_OUTDATED)
-		st->s.dev[d].new.disk = DRBD_D_OUTDATED;
-	drbd_change_end(&chg);
-}
-
 /*
  * Outdate the disk if it lacks &drbd_device.seen_by_peer. Called again at the
  * end of a two-phase commit, as the UUID may have overtaken the COMMIT that
@@ -110,9 +95,19 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 		dev->md_dirty = true;
 		dev->left_out = 0;
 	}
+	/*
+	 * Two Primaries rotate at the same time, and may have filled both data
+	 * streams. Their receivers would wait for each other to answer.
+	 */
+	if (env.role == DRBD_ROLE_PRIMARY &&
+	    r.tell & drbd_node_mask(pd->conn->node_id)) {
+		r.tell &= ~drbd_node_mask(pd->conn->node_id);
+		pd->resync.todo |= DRBD_RESYNC_SEND_UUIDS;
+		drbd_resync_kick(pd, 0);
+	}
 	spin_unlock_irq(&st->lock);
 	if (r.outdate)
-		drbd_outdate_disk(dev);
+		drbd_outdate_disk(dev, "peer-uuids");
 	drbd_md_sync(dev);
 	drbd_send_uuids_to_nodes(dev, r.tell);
 }
@@ -382,6 +377,7 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 	struct drbd_peer_device *other;
 	int from = pd->conn->node_id;
 	struct drbd_uuid_env env;
+	u64 resynced = 0;
 	int i;
 
 	spin_lock_irq(&st->lock);
@@ -401,16 +397,21 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 	dev->md_dirty |= moves->changed || moves->clear;
 	drbd_bm_mark_obsolete(dev, moves->obsolete);
 	for (i = 0; i < DRBD_NODES; i++) {
+		if (!(moves->changed & drbd_node_mask(i)))
+			continue;
 		other = drbd_device_peer(dev, i);
 		/* Avoid restarting a handshake in progress. */
-		if (other && other->told_valid &&
-		    moves->changed & drbd_node_mask(i))
+		if (other && other->told_valid)
 			other->told.bitmap_uuid = dev->uuids.slots[i].uuid;
+		/* Even if its bits stay, it may be able to take over now. */
+		if (i != from && !dev->uuids.slots[i].uuid &&
+		    env.role != DRBD_ROLE_PRIMARY)
+			resynced |= drbd_node_mask(i);
 	}
 	spin_unlock_irq(&st->lock);
 	drbd_volume_move_bitmaps(dev, moves);
-	if (moves->clear)
-		drbd_forget_outdated_peers(dev, moves->clear);
+	if (resynced)
+		drbd_forget_outdated_peers(dev, resynced);
 	/* No need to echo this to the sender, unless slots were copied. */
 	if (moves->changed || moves->clear || moves->nr_copies)
 		drbd_send_uuids_to_nodes(dev, moves->nr_copies ?
@@ -850,8 +851,18 @@ static bool drbd_peer_may_be_newer(struct drbd_device *dev, int node,
 		return false;
 	return drbd_repl_disk_limits(sp->repl)->disk_max < DRBD_D_UP_TO_DATE ||
 	       !pd || !pd->uuids_valid ||
-	       drbd_uuid_unset(pd->uuids.current_uuid) ||
+	       (drbd_uuid_unset(pd->uuids.current_uuid) &&
+		!(dev->blank & drbd_node_mask(node))) ||
 	       drbd_uuid_is_behind(&dev->uuids, pd->uuids.current_uuid);
+}
+
+static bool drbd_peer_is_blank(struct drbd_device *dev, int node,
+			       const struct drbd_pd_vals *sp)
+{
+	struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+	return sp->repl != DRBD_R_OFF && sp->disk == DRBD_D_INCONSISTENT &&
+	       pd && drbd_uuid_unset(pd->uuids.current_uuid);
 }
 
 static void drbd_update_rivals(struct drbd_device *dev, unsigned int d)
@@ -873,6 +884,10 @@ static void drbd_update_rivals(struct drbd_device *dev, unsigned int d)
 			 sd->slot_flags[node] &
 			 (DRBD_MDF_HAVE_BITMAP | DRBD_MDF_NODE_EXISTS))
 			dev->rivals |= drbd_node_mask(node);
+		if (!sp || !drbd_peer_is_blank(dev, node, &sp->old))
+			dev->blank &= ~drbd_node_mask(node);
+		else if (good)
+			dev->blank |= drbd_node_mask(node);
 		if (!good && sp && drbd_peer_may_be_newer(dev, node, &sp->old))
 			dev->rivals = 0;
 	}
@@ -1016,31 +1031,6 @@ void drbd_resync_request_recheck(struct drbd_device *dev)
 	spin_unlock_irq(&dev->res->st.lock);
 }
 
-/*
- * If we and the requesting peer each wait for the other's bitmap, the lower
- * node id becomes the source; a peer with a good disk already is. Returns true
- * if that falls to us.
- */
-bool drbd_resync_request_yield(struct drbd_peer_device *pd)
-{
-	struct drbd_states *st = &pd->dev->res->st;
-	int node = pd->conn->node_id;
-	struct drbd_state_pd *sp;
-	struct drbd_change chg;
-
-	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
-	chg.cause = "resync-request";
-	sp = drbd_states_pd(st, node, pd->dev->volume);
-	if (!sp || sp->old.repl != DRBD_R_WF_BITMAP_T ||
-	    sp->old.disk > DRBD_D_OUTDATED || node < st->s.node_id) {
-		drbd_change_cancel(&chg);
-		return false;
-	}
-	sp->new.repl = DRBD_R_WF_BITMAP_S;
-	drbd_change_end(&chg);
-	return true;
-}
-
 static struct drbd_peer_device *
 drbd_resync_request_get_source(struct drbd_device *dev, bool *remind)
 {
@@ -1070,7 +1060,7 @@ void drbd_resync_request_work(struct work_struct *work)
 	drbd_resync_differing_peers(dev);
 	if (!drbd_uuids_frozen(dev))
 		pd = drbd_resync_request_get_source(dev, &remind);
-	if (pd) {
+	if (pd && !(remind && drbd_bitmap_give_up(pd))) {
 		drbd_info(pd, "asking for a resync\n");
 		if (drbd_conn_is_84(pd->conn)) {
 			drbd_84_request_resync(pd);
@@ -1081,6 +1071,8 @@ void drbd_resync_request_work(struct work_struct *work)
 				drbd_compare_now(pd,
 						 DRBD_COMPARE_DISKLESS_PRIMARY);
 		}
+	}
+	if (pd) {
 		drbd_uuid_mark_settled(pd, false);
 		drbd_peer_device_put(pd);
 	}
@@ -1114,10 +1106,13 @@ static bool drbd_reconcile_notify_volume(struct drbd_peer_device *pd,
 	       env.peer[node].disk >= DRBD_D_INCONSISTENT;
 	weak = drbd_uuid_weak_nodes(&env, res->node_id);
 	current_uuid = pd->dev->uuids.current_uuid;
-	/* We don't compare during a resync; nor must the peer afterwards. */
+	/*
+	 * We don't compare during a resync; nor must the peer afterwards. An
+	 * Outdated peer is no source, and may not even know that Primary.
+	 */
 	if (is_reply)
 		owed &= env.peer[node].repl == DRBD_R_ESTABLISHED;
-	else if (owed)
+	else if (owed && env.peer[node].disk != DRBD_D_OUTDATED)
 		sp->old.reconcile_owed = true;
 	spin_unlock_irq(&res->st.lock);
 	if (owed)
@@ -1434,6 +1429,22 @@ static void drbd_reconcile_skip(struct drbd_connection *conn)
 	for (d = 0; c >= 0 && d < st->s.ndev; d++)
 		drbd_state_pd(&st->s, d, c)->old.reconcile_owed = false;
 	drbd_reconcile_check_done(conn->res);
+}
+
+/* @lost is being deleted. Peers that have done so too will not answer. */
+void drbd_reconcile_peer_deleted(struct drbd_connection *lost)
+{
+	struct drbd_states *st = &lost->res->st;
+	struct drbd_connection *conn;
+
+	scoped_guard(spinlock_irq, &st->lock) {
+		int c = drbd_states_conn(st, lost->node_id);
+
+		if (c < 0 || !st->s.conn[c].old.was_primary)
+			return;
+	}
+	drbd_for_each_connection(lost->res, conn)
+		drbd_reconcile_skip(conn);
 }
 
 /*

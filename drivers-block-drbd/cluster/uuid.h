@@ -6,6 +6,7 @@
 #include "../state/connection.h"
 
 void drbd_reconcile_peer_lost(struct drbd_connection *conn);
+void drbd_reconcile_peer_deleted(struct drbd_connection *lost);
 int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag);
 
 int drbd_force_new_current_uuid(struct drbd_cmd *cmd,

@@ -61,6 +61,21 @@ void drbd_send_uuids_to_connected(struct drbd_device *dev, u64 nodes, u64 flags,
 	}
 }
 
+/* Make the disk Outdated, unless its state is already worse. */
+void drbd_outdate_disk(struct drbd_device *dev, const char *cause)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_change chg;
+	int d;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	chg.cause = cause;
+	d = drbd_states_dev(st, dev->volume);
+	if (d >= 0 && st->s.dev[d].new.disk > DRBD_D_OUTDATED)
+		st->s.dev[d].new.disk = DRBD_D_OUTDATED;
+	drbd_change_end(&chg);
+}
+
 static void drbd_new_uuid_diskless(struct drbd_device *dev)
 {
 	const struct drbd_diskless_opts opts = {
@@ -103,6 +118,9 @@ static void drbd_new_uuid_diskless(struct drbd_device *dev)
 	}
 	weak = drbd_uuid_weak_nodes(&env, dev->res->node_id);
 	spin_unlock_irq(&dev->res->st.lock);
+	/* A Consistent disk of our own is left behind, too. */
+	if (tell)
+		drbd_outdate_disk(dev, "new-uuid");
 	drbd_send_uuids_to_connected(dev, tell, 0, exposed, weak);
 }
 

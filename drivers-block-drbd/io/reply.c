@@ -210,6 +210,9 @@ static void drbd_barrier_ack_apply(struct drbd_connection *conn,
 		drbd_req_event(drbd_log_oldest_unconfirmed(conn, false),
 			       DRBD_REQ_EV_BARRIER_ACK, peer, false);
 	xa_for_each(&res->devices, i, dev) {
+		if (dev->exposed.unacked &&
+		    (s32)(check->epoch - dev->exposed.epoch) >= 0)
+			drbd_exposed_mark_used(&dev->exposed);
 		if (dev->exposed.marks & drbd_node_mask(peer)) {
 			bool durable = drbd_exposed_writes_durable(dev, peer);
 

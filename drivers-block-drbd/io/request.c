@@ -294,6 +294,24 @@ static bool drbd_req_failed_on(struct drbd_req *req, u64 peers)
 	return false;
 }
 
+/* A write has succeeded. With protocol A, no disk need have it. */
+static void drbd_req_use_generation(struct drbd_req *req)
+{
+	bool acked = req->r.state & DRBD_REQ_LOCAL_OK;
+	int node;
+
+	drbd_request_for_each_peer(&req->r, node) {
+		u16 net = req->r.net[node];
+
+		acked |= net & DRBD_REQ_NET_OK &&
+			 net & (DRBD_REQ_EXP_RECV_ACK | DRBD_REQ_EXP_WRITE_ACK);
+	}
+	if (acked)
+		drbd_exposed_mark_used(&req->dev->exposed);
+	else
+		req->dev->exposed.unacked = true;
+}
+
 static u32 drbd_req_complete(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;
@@ -326,7 +344,7 @@ static u32 drbd_req_complete(struct drbd_req *req)
 	} else {
 		if (req->r.state & DRBD_REQ_WRITE && req->r.size &&
 		    !verdict.error)
-			drbd_exposed_mark_used(&dev->exposed);
+			drbd_req_use_generation(req);
 		if (!list_empty(&req->writes))
 			drbd_req_replace_intervals(req);
 		drbd_interval_advance(dev, &req->iv, DRBD_INTERVAL_COMPLETED);

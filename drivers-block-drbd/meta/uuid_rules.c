@@ -619,8 +619,10 @@ u64 drbd_diskless_rotate_uuid(struct drbd_uuids *ids, struct drbd_uuid_env *env,
 		(DRBD_MAX_PREDECESSORS - 1) * sizeof(u64));
 	exposed->predecessors[0] = ids->exposed;
 	exposed->epoch = epoch;
-	if (!drbd_uuid_equal(exposed->unused, ids->exposed))
+	if (!drbd_uuid_equal(exposed->unused, ids->exposed)) {
 		exposed->last_used = ids->exposed;
+		exposed->unacked = false;
+	}
 	drbd_uuid_set_exposed(ids, uuid, env->role);
 	exposed->unused = ids->exposed;
 	exposed->newest = ids->exposed;
@@ -757,13 +759,26 @@ u64 drbd_diskless_newer_peers(const struct drbd_uuids *ids,
 	return mask;
 }
 
+/*
+ * May the exposed generation be given up? Protocol A completes writes that no
+ * disk may ever get, nor their UUID. A Primary holds on to them, but afterwards
+ * that would only keep the node from connecting to any disk.
+ */
+static bool exposed_is_unused(const struct drbd_uuids *ids,
+			      const struct drbd_exposed_uuid *exposed,
+			      enum drbd_node_role role)
+{
+	return drbd_uuid_equal(exposed->unused, ids->exposed) &&
+	       (!exposed->unacked || role != DRBD_ROLE_PRIMARY);
+}
+
 /* This node's last UUID has no writes, and the peer continued without it. */
 static bool unused_uuid_superseded(const struct drbd_uuids *ids,
 				   const struct drbd_uuid_env *env,
 				   const struct drbd_peer_uuids *view,
 				   const struct drbd_exposed_uuid *exposed)
 {
-	return drbd_uuid_equal(exposed->unused, ids->exposed) &&
+	return exposed_is_unused(ids, exposed, env->role) &&
 	       !drbd_uuid_data_accessible(env) &&
 	       !drbd_uuid_equal(view->current_uuid, exposed->last_used) &&
 	       !exposed_is_predecessor(exposed, view->current_uuid) &&
@@ -776,9 +791,10 @@ static bool unused_uuid_superseded(const struct drbd_uuids *ids,
  */
 bool drbd_diskless_may_revert(const struct drbd_uuids *ids,
 			      const struct drbd_peer_uuids *view,
-			      const struct drbd_exposed_uuid *exposed)
+			      const struct drbd_exposed_uuid *exposed,
+			      enum drbd_node_role role)
 {
-	return drbd_uuid_equal(exposed->unused, ids->exposed) &&
+	return exposed_is_unused(ids, exposed, role) &&
 	       (drbd_uuid_equal(view->current_uuid, exposed->last_used) ||
 		(exposed_is_predecessor(exposed, view->current_uuid) &&
 		 drbd_peer_has_uuid(view, exposed->last_used)));
@@ -875,7 +891,7 @@ bool drbd_diskless_peer_behind(const struct drbd_uuids *ids,
 	if (drbd_uuid_unset(ids->exposed) ||
 	    drbd_peer_has_uuid(view, ids->exposed))
 		return false;
-	if (drbd_uuid_equal(exposed->unused, ids->exposed) &&
+	if (exposed_is_unused(ids, exposed, DRBD_ROLE_PRIMARY) &&
 	    drbd_peer_has_uuid(view, exposed->last_used))
 		return false;
 	return !exposed->unconfirmed || io_error ||

@@ -146,7 +146,7 @@ enum drbd_exposed_result {
 	DRBD_EXPOSED_DISCONNECT,	/* it has other data */
 };
 
-/* Call when a write completes successfully to the application. */
+/* Call when a write has completed successfully, and a disk has it. */
 static inline void drbd_exposed_mark_used(struct drbd_exposed_uuid *exposed)
 {
 	exposed->unused = 0;
@@ -178,7 +178,8 @@ u64 drbd_diskless_newer_peers(const struct drbd_uuids *ids,
 			      const struct drbd_uuid_env *env, int peer);
 bool drbd_diskless_may_revert(const struct drbd_uuids *ids,
 			      const struct drbd_peer_uuids *view,
-			      const struct drbd_exposed_uuid *exposed);
+			      const struct drbd_exposed_uuid *exposed,
+			      enum drbd_node_role role);
 bool drbd_diskless_must_compare(enum drbd_node_role role, enum drbd_disk disk,
 				enum drbd_disk peer_disk);
 enum drbd_exposed_result

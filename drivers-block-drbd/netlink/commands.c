@@ -882,6 +882,7 @@ static int delete_connection(struct drbd_connection *conn, bool force,
 	drbd_states_flush(&res->st);
 	drbd_receiver_stop(conn);
 	drbd_req_release_peer(conn);
+	drbd_reconcile_peer_deleted(conn);
 	drbd_states_flush(&res->st);
 	list_for_each_entry(path, &conn->transport->paths, list)
 		drbd_notify_path_action(conn, path, DRBD_EVENT_DESTROY);

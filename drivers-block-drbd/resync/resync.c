@@ -178,6 +178,18 @@ static void drbd_resync_check_drained(struct drbd_peer_device *pd)
 	drbd_change_end(&chg);
 }
 
+/*
+ * A claim to newer data must not overtake the P_STATE that makes us UpToDate.
+ * The disk states would overrule it, and three nodes could resync in a cycle.
+ */
+void drbd_prepare_got_stable(struct drbd_peer_device *pd)
+{
+	drbd_uuid_mark_settled(pd, true);
+	if (READ_ONCE(pd->dev->settled) & drbd_node_mask(pd->conn->node_id) &&
+	    READ_ONCE(pd->told_disk) != DRBD_D_UP_TO_DATE)
+		drbd_send_current_state(pd);
+}
+
 static void drbd_resync_compare_uuids(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;
@@ -192,7 +204,7 @@ static void drbd_resync_compare_uuids(struct drbd_peer_device *pd)
 	spin_unlock_irq(&st->lock);
 	if (!due)
 		return;
-	drbd_uuid_mark_settled(pd, true);
+	drbd_prepare_got_stable(pd);
 	drbd_send_uuids(pd, DRBD_UUID_FLAG_GOT_STABLE);
 }
 
@@ -259,6 +271,8 @@ static void drbd_resync_work(struct work_struct *work)
 		drbd_resync_begin(pd);
 	if (todo & DRBD_RESYNC_VERIFIED)
 		drbd_ov_done(pd);
+	if (todo & DRBD_RESYNC_SEND_UUIDS)
+		drbd_send_uuids(pd, 0);
 	if (todo & DRBD_RESYNC_COMPARE)
 		drbd_resync_compare_uuids(pd);
 	drbd_resync_check_drained(pd);

@@ -34,6 +34,7 @@ struct drbd_states;
 #define DRBD_RESYNC_VERIFIED	 BIT(5)	/* report the verify result */
 #define DRBD_RESYNC_COMPARE	 BIT(6)	/* see drbd_state_compared_peers() */
 #define DRBD_RESYNC_OBSOLETE	 BIT(7)	/* clear an obsolete slot */
+#define DRBD_RESYNC_SEND_UUIDS	 BIT(8)	/* on behalf of the receiver */
 
 /* resync.c */
 int drbd_resync_module_init(void);
@@ -47,6 +48,7 @@ void drbd_resync_effect_deferred(struct drbd_peer_device *pd,
 				 const struct drbd_effect *e);
 void drbd_resync_change_sent(struct drbd_resource *res,
 			     const struct drbd_state_vector *snap);
+void drbd_prepare_got_stable(struct drbd_peer_device *pd);
 void drbd_resync_both_up_to_date(struct drbd_device *dev, int node);
 bool drbd_resync_negotiate_replication(struct drbd_peer_device *pd);
 void drbd_resync_progress(struct drbd_peer_device *pd, u64 left);
@@ -67,6 +69,8 @@ int drbd_resync_control(struct drbd_connection *conn, u32 number, int volume,
 /* start.c */
 void drbd_wait_uuid_compare(struct drbd_peer_device *pd);
 void drbd_bitmap_send(struct drbd_peer_device *pd);
+bool drbd_bitmap_give_up(struct drbd_peer_device *pd);
+bool drbd_resync_request_yield(struct drbd_peer_device *pd);
 int drbd_receive_bitmap(struct drbd_connection *conn,
 			struct drbd_peer_device *pd, struct drbd_packet *p);
 void drbd_resync_set_all_bits(struct drbd_peer_device *pd, bool target);

@@ -267,6 +267,57 @@ static void drbd_bitmap_join_resync(struct drbd_peer_device *pd)
 	drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
 }
 
+/*
+ * Stop waiting for the bitmap of @pd if another source is resyncing us, which
+ * cannot finish meanwhile. Asking is no use, as we report that source's UUID.
+ */
+bool drbd_bitmap_give_up(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_state_pd *sp;
+	struct drbd_change chg;
+	bool served = false;
+	int node;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "resync-request";
+	for (node = 0; node < DRBD_NODES; node++) {
+		sp = drbd_states_pd(st, node, pd->dev->volume);
+		served |= sp && sp->old.repl == DRBD_R_SYNC_TARGET;
+	}
+	sp = drbd_pd_state(pd);
+	if (served && sp && sp->old.repl == DRBD_R_WF_BITMAP_T &&
+	    !pd->resync.rx_open && !pd->resync.rx_done)
+		sp->new.repl = DRBD_R_ESTABLISHED;
+	drbd_change_end(&chg);
+	return served;
+}
+
+/*
+ * If we and the requesting peer each wait for the other's bitmap, the lower
+ * node id becomes the source; a peer with a good disk already is. Returns true
+ * if that falls to us.
+ */
+bool drbd_resync_request_yield(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	int node = pd->conn->node_id;
+	struct drbd_state_pd *sp;
+	struct drbd_change chg;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "resync-request";
+	sp = drbd_states_pd(st, node, pd->dev->volume);
+	if (!sp || sp->old.repl != DRBD_R_WF_BITMAP_T ||
+	    sp->old.disk > DRBD_D_OUTDATED || node < st->s.node_id) {
+		drbd_change_cancel(&chg);
+		return false;
+	}
+	sp->new.repl = DRBD_R_WF_BITMAP_S;
+	drbd_change_end(&chg);
+	return true;
+}
+
 static void drbd_bitmap_received(struct drbd_peer_device *pd)
 {
 	struct drbd_resource *res = pd->dev->res;

@@ -851,8 +851,8 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	r->scan.cursor = ahead ? next : pd->dev->bm.layout.bits;
 	if (!ahead || drain)
 		drbd_rs_discard_all(pd);
-	else
-		drbd_rs_discard_old(pd);
+	/* A missing reply may be waiting for a write that waits for these. */
+	drbd_rs_discard_old(pd);
 	if (!drbd_resync_pass_continue(pd, ahead) || skip || drain ||
 	    drbd_rs_backlogged(pd))
 		return;

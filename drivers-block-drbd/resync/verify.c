@@ -916,6 +916,12 @@ void drbd_recheck_work(struct drbd_peer_device *pd)
 	if (pd->resync.recheck.differs) {
 		drbd_warn(pd, "is UpToDate, but marked blocks differ\n");
 		queue_delayed_work(drbd_wait_wq, &dev->ask_work, 0);
+		/* It ignored our new UUID if it was about to be our source. */
+		if (!drbd_uuid_equal(pd->uuids.current_uuid,
+				     dev->uuids.current_uuid)) {
+			pd->resync.todo |= DRBD_RESYNC_COMPARE;
+			drbd_resync_kick(pd, 0);
+		}
 	} else if (pd->resync.recheck.again) {
 		drbd_recheck_restart(pd);
 	}

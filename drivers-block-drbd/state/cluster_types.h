@@ -150,6 +150,7 @@ struct drbd_twopc {
 	 */
 	struct drbd_twopc_reply reply;
 	u64 target_reachable;	/* initiator: nodes on the target's side */
+	u64 neighbors;		/* initiator: peers connected at the start */
 	u64 gone; /* initiator: nodes of @votes.asked that were lost */
 	/*
 	 * initiator: result while settling; participant: result of a check that

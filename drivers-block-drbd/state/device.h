@@ -152,6 +152,8 @@ struct drbd_read_counters {
  * @last_good: current UUID when the disk ceased to be Consistent or better [S]
  * @rivals: nodes that may have newer data than @last_good, and this one; 0 if
  *   one does, or if that is not known [S]
+ * @blank: peers that have been connected with an empty disk ever since ours was
+ *   good [S]
  * @partial: per node, the generation for which its bitmap is incomplete [S]
  * @suspended: nesting count of internal suspensions, which block admission [S]
  * @read_left: peers not yet used in this round of remote reads [S]
@@ -244,6 +246,7 @@ struct drbd_device {
 	bool outdated;
 	u64 last_good;
 	u64 rivals;
+	u64 blank;
 	u64 partial[DRBD_NODES];
 	unsigned int suspended;
 	u64 read_left;

@@ -447,6 +447,8 @@ static void stage_pd(const struct drbd_state_vector *s, unsigned int d,
 		return;
 	if (new == DRBD_R_WF_BITMAP_S || new == DRBD_R_WF_BITMAP_T ||
 	    new == DRBD_R_STARTING_SYNC_S || new == DRBD_R_STARTING_SYNC_T ||
+	    (old == DRBD_R_ESTABLISHED &&
+	     (new == DRBD_R_AHEAD || new == DRBD_R_BEHIND)) ||
 	    (drbd_repl_is_sync(new) && !drbd_repl_is_sync(old)))
 		effect_append(list, DRBD_DO_CLEAR_SYNC_MARKS, volume, node, 0);
 	if (drbd_repl_is_verify(old) && !drbd_repl_is_verify(new))

@@ -120,6 +120,11 @@ struct drbd_exposed_uuid {
 	u64 marks;	/* mask of the peers that have not confirmed it */
 	/* the generation started here, until a write in it succeeds */
 	u64 unused;
+	/*
+	 * a write has succeeded since @last_used, but with protocol A, and no
+	 * disk is known to have it
+	 */
+	bool unacked;
 	/* the last generation before it that may contain writes */
 	u64 last_used;
 	/* UUID last created here; 0 once a node in @absent may have it */

@@ -574,6 +574,8 @@ static void check_write(struct io *w)
 			w->expected |= 1U << peer;
 		else if (world.res_opts.quorum && !world.node[peer]->diskless)
 			in_minority[w->vol] |= !majority_of_disks(good_disks_of(n, w->vol));
+	if (world.res_opts.quorum && !n->diskless && n->view.vol[w->vol].disk != DRBD_D_UP_TO_DATE)
+		in_minority[w->vol] |= !majority_of_disks(good_disks_of(n, w->vol));
 	for_each_id(id, promised_disks(w))
 		expect_on(world.node[id], w, false, "write not replicated", "at its completion");
 	for_each_member(m) {
