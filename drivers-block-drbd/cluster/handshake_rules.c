@@ -848,12 +848,14 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 
 	/*
 	 * A peer without a good disk does not adopt the UUID. An Inconsistent
-	 * one will, but has not yet, which matters when an attach compares with
-	 * it. Another Primary may have taken the peer on from it.
+	 * one will if there is a source, but has not yet, which matters when an
+	 * attach compares with it. Another Primary may have taken the peer on.
 	 */
 	if (!unconfirmed && disk >= DRBD_D_INCONSISTENT &&
 	    disk != DRBD_D_OUTDATED && disk != DRBD_D_CONSISTENT &&
-	    (disk != DRBD_D_INCONSISTENT || env->disk != DRBD_D_NEGOTIATING) &&
+	    (disk != DRBD_D_INCONSISTENT ||
+	     (env->disk != DRBD_D_NEGOTIATING &&
+	      drbd_uuid_data_accessible(env))) &&
 	    !drbd_peer_has_uuid(got, ids->exposed) &&
 	    peer_uuid_crossed(ids, env, view, told_current))
 		keep = view->current_uuid;

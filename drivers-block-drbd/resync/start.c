@@ -579,6 +579,23 @@ bool drbd_resync_check_grow_source(struct drbd_peer_device *pd)
 	return false;
 }
 
+/*
+ * A resync from a weak node is aborted as soon as it has made the disk
+ * Inconsistent. Without an UpToDate peer, that may be the last usable one.
+ */
+static noinline_for_stack bool
+drbd_source_is_futile(struct drbd_peer_device *pd)
+{
+	struct drbd_uuid_env env;
+
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	drbd_volume_uuid_env(pd->dev, &env);
+	return env.disk == DRBD_D_OUTDATED &&
+	       !drbd_uuid_data_accessible(&env) &&
+	       drbd_uuid_reported_weak(&env) &
+	       drbd_node_mask(pd->conn->node_id);
+}
+
 /* The caller holds a disk reference. */
 static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 					   bool target)
@@ -593,6 +610,11 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 	bool source_84 = !target && drbd_conn_is_84(pd->conn);
 	bool admitted = drbd_resync_admitted(dev);
 
+	if (target && drbd_source_is_futile(pd)) {
+		drbd_warn(pd, "cannot resync from an outdated node; reconnecting\n");
+		drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
+		return;
+	}
 	/* A resync that depends on another device must start paused. */
 	if (READ_ONCE(dev->disk_conf.resync_after) != DRBD_NO_MINOR)
 		drbd_resync_after_update(true);
