@@ -1265,6 +1265,11 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 		else if (unknown && !drbd_uuid_is_behind(ids, last))
 			todo |= DRBD_RECV_OUTDATE;
 	}
+	/* The Primary may count on this disk having adopted it. */
+	if (unknown && peer->role == DRBD_ROLE_PRIMARY &&
+	    (env->disk == DRBD_D_OUTDATED || env->disk == DRBD_D_CONSISTENT) &&
+	    drbd_uuid_equal(last, ids->current_uuid))
+		todo |= DRBD_RECV_DECLINE;
 	/* A Secondary reports what it saw last, which may be stale. */
 	if (env->disk == DRBD_D_DISKLESS && env->role == DRBD_ROLE_PRIMARY &&
 	    peer->role == DRBD_ROLE_PRIMARY)

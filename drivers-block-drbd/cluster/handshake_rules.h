@@ -109,6 +109,7 @@ void drbd_uuid_rewind_to_sent(struct drbd_got_stable_queue *qs,
 #define DRBD_RECV_GOT_CURRENT	BIT(14)	/* handshake: got UUIDs */
 #define DRBD_RECV_OUTDATE	BIT(15)	/* drbd_uuid_outdated_by() */
 #define DRBD_RECV_OUTDATE_CONNECT BIT(16) /* check on commit */
+#define DRBD_RECV_DECLINE	BIT(18)	/* reply with our UUIDs */
 
 struct drbd_uuid_recv_ctx {
 	bool due;			/* a UUID rotation is pending */

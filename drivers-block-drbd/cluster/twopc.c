@@ -557,6 +557,30 @@ static void drbd_send_request_84(struct drbd_resource *res, int node,
 	drbd_connection_put(conn);
 }
 
+/* Apply the UUID changes that waited for a two-phase commit to end. */
+static void drbd_volumes_twopc_ended(struct drbd_resource *res)
+{
+	struct drbd_state_vector *s = &res->st.s;
+	struct drbd_device *dev;
+	unsigned int d;
+
+	drbd_for_each_device(res, dev) {
+		drbd_outdate_if_behind(dev);
+		drbd_resync_request_recheck(dev);
+	}
+	spin_lock_irq(&res->st.lock);
+	for (d = 0; d < s->ndev; d++) {
+		dev = xa_load(&res->devices, s->dev[d].volume);
+		if (!dev || !dev->exposed_later)
+			continue;
+		if (s->dev[d].old.disk < DRBD_D_INCONSISTENT)
+			drbd_uuid_set_exposed(&dev->uuids, dev->exposed_later,
+					      s->old.role);
+		dev->exposed_later = 0;
+	}
+	spin_unlock_irq(&res->st.lock);
+}
+
 static void drbd_twopc_run_action(struct drbd_resource *res,
 				  const struct drbd_twopc_action *a,
 				  struct twopc_followup *f)

@@ -254,6 +254,8 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 		drbd_outdate_if_behind(dev);
 	if (todo & DRBD_RECV_EXPOSE)
 		drbd_set_exposed_uuid(dev, uuid);
+	if (todo & DRBD_RECV_DECLINE)
+		drbd_send_uuids(pd, 0);
 	drbd_resync_request_recheck(dev);
 	return 0;
 }
@@ -1477,28 +1479,4 @@ out:
 	if (from)
 		drbd_connection_put(from);
 	return 0;
-}
-
-/* Apply the UUID changes that waited for a two-phase commit to end. */
-void drbd_volumes_twopc_ended(struct drbd_resource *res)
-{
-	struct drbd_state_vector *s = &res->st.s;
-	struct drbd_device *dev;
-	unsigned int d;
-
-	drbd_for_each_device(res, dev) {
-		drbd_outdate_if_behind(dev);
-		drbd_resync_request_recheck(dev);
-	}
-	spin_lock_irq(&res->st.lock);
-	for (d = 0; d < s->ndev; d++) {
-		dev = xa_load(&res->devices, s->dev[d].volume);
-		if (!dev || !dev->exposed_later)
-			continue;
-		if (s->dev[d].old.disk < DRBD_D_INCONSISTENT)
-			drbd_uuid_set_exposed(&dev->uuids, dev->exposed_later,
-					      s->old.role);
-		dev->exposed_later = 0;
-	}
-	spin_unlock_irq(&res->st.lock);
 }

@@ -12,6 +12,5 @@ int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag);
 int drbd_force_new_current_uuid(struct drbd_cmd *cmd,
 				const struct drbd_new_uuid_parms *parms);
 bool drbd_disk_is_newest(struct drbd_device *dev);
-void drbd_volumes_twopc_ended(struct drbd_resource *res);
 
 #endif

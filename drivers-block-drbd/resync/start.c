@@ -581,7 +581,7 @@ bool drbd_resync_check_grow_source(struct drbd_peer_device *pd)
 
 /*
  * A resync from a weak node is aborted as soon as it has made the disk
- * Inconsistent. Without an UpToDate peer, that may be the last usable one.
+ * Inconsistent, and this may be the only one of its generation.
  */
 static noinline_for_stack bool
 drbd_source_is_futile(struct drbd_peer_device *pd)
@@ -592,6 +592,8 @@ drbd_source_is_futile(struct drbd_peer_device *pd)
 	drbd_volume_uuid_env(pd->dev, &env);
 	return env.disk == DRBD_D_OUTDATED &&
 	       !drbd_uuid_data_accessible(&env) &&
+	       drbd_uuid_in_history(pd->dev->uuids.history,
+				    pd->uuids.current_uuid) &&
 	       drbd_uuid_reported_weak(&env) &
 	       drbd_node_mask(pd->conn->node_id);
 }
@@ -611,7 +613,7 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 	bool admitted = drbd_resync_admitted(dev);
 
 	if (target && drbd_source_is_futile(pd)) {
-		drbd_warn(pd, "cannot resync from an outdated node; reconnecting\n");
+		drbd_warn(pd, "cannot resync from older data; reconnecting\n");
 		drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
 		return;
 	}
