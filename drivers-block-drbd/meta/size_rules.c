@@ -117,6 +117,9 @@ static bool size_adopt_from_peer(const struct drbd_size_remote *remote,
 	if (remote->c_size > local->current_size)
 		return agreed || (!local->handshake && !remote->diskless &&
 				  local->has_data);
+	/* A diskless peer follows this disk, and may not have done so yet. */
+	if (remote->diskless && !local->handshake)
+		return false;
 	return remote->c_size && !size_must_not_shrink(local) &&
 	       (agreed || !remote->diskless);
 }

@@ -268,9 +268,27 @@ static const char *why_not_at_rest(void)
 	return NULL;
 }
 
+/* A resync that finds the data equal clears bits without writing anything. */
+static void note_cleared_bits(void)
+{
+	static u64 before;
+	u64 sectors, sum = 0;
+
+	for_each_member(n)
+		for_each_id(peer, n->diskless || !n->life || !n->life->res ? 0 : n->peers)
+			for_each_volume(v)
+				if (!world.node[peer]->diskless && node_out_of_sync(n, v, peer, &sectors))
+					sum += sectors;
+	if (sum < before)
+		world.progress = sim_now();
+	before = sum;
+}
+
 static const char *why_bits_are_set(void)
 {
 	u64 sectors;
+
+	note_cleared_bits();
 
 	/* With protocol A, what is marked for a Primary may wait for its demotion. */
 	for_each_member(n)

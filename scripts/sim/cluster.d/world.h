@@ -151,7 +151,7 @@ struct world {
 	int hostile;			/* packets of 1000 that are mutated */
 	int nomem;			/* allocations of 100 that fail */
 	u64 nomem_until;
-	u64 progress;			/* time of the last write to a data area */
+	u64 progress;			/* time of the last write to a data area, or of cleared bits */
 	bool split_brain;		/* one was reported */
 	const char *ruined;		/* why nothing is promised any more */
 	u64 *count;
