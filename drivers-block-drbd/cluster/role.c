@@ -825,17 +825,26 @@ bool drbd_fence_wanted(struct drbd_connection *conn, bool unknown)
 	return !drbd_fence_succeeded(fc.best_pdsk);
 }
 
+/* With @again, only if outdating it may have had no effect. */
 static bool drbd_peer_may_sync_from(struct drbd_connection *conn,
-				    struct drbd_connection *lost)
+				    struct drbd_connection *lost, bool again)
 {
+	struct drbd_peer_device *pd;
 	struct drbd_fence_conn fc;
+	unsigned long volume;
 
 	guard(spinlock_irq)(&conn->res->st.lock);
-	return drbd_fence_sample_state(conn, &fc) &&
-	       fc.fencing == DRBD_FENCING_RESOURCE_AND_STONITH &&
-	       (fc.best_pdsk == DRBD_D_INCONSISTENT ||
-		(fc.best_pdsk == DRBD_D_OUTDATED &&
-		 lost->outdated_members & drbd_node_mask(conn->node_id)));
+	if (conn == lost || !drbd_fence_sample_state(conn, &fc) ||
+	    fc.fencing != DRBD_FENCING_RESOURCE_AND_STONITH)
+		return false;
+	if (fc.best_pdsk != DRBD_D_OUTDATED)
+		return fc.best_pdsk == DRBD_D_INCONSISTENT;
+	/* A helper may report an Inconsistent peer as Outdated. */
+	xa_for_each(&conn->peer_devices, volume, pd) {
+		if (pd->state.disk == DRBD_D_INCONSISTENT)
+			return true;
+	}
+	return !again && lost->outdated_members & drbd_node_mask(conn->node_id);
 }
 
 static bool drbd_fence_code_ok(int code, const struct drbd_fence_conn *fc)
@@ -850,24 +859,32 @@ static bool drbd_fence_code_ok(int code, const struct drbd_fence_conn *fc)
  * An absent peer that is Inconsistent, or Outdated but still a member, cannot
  * take over. But it may have been resynced from @fenced, whose helper has just
  * returned @code. Fence it now, and return its exit code instead if that fails.
+ *
+ * Such peers can also resync each other, and an Inconsistent disk cannot be
+ * outdated. Each round fences at least one source, so it takes one per peer.
  */
 static int drbd_fence_sync_targets(struct drbd_connection *fenced,
 				   const struct drbd_fence_conn *fc, int code)
 {
+	unsigned int round, rounds = 0;
 	struct drbd_connection *conn;
 	int other;
 
-	drbd_for_each_connection(fenced->res, conn) {
-		if (conn == fenced || !drbd_fence_code_ok(code, fc) ||
-		    !drbd_peer_may_sync_from(conn, fenced))
-			continue;
-		drbd_ping_peer(conn);
-		if (drbd_conn_cstate(conn) == DRBD_C_CONNECTED)
-			continue;
-		other = drbd_helper(conn->res, NULL, conn, "fence-peer");
-		if (!drbd_fence_code_ok(other, fc) &&
-		    drbd_conn_cstate(conn) != DRBD_C_CONNECTED)
-			code = other;
+	for (round = 0; !round || round < rounds; round++) {
+		drbd_for_each_connection(fenced->res, conn) {
+			if (!drbd_fence_code_ok(code, fc) ||
+			    !drbd_peer_may_sync_from(conn, fenced, round))
+				continue;
+			drbd_ping_peer(conn);
+			if (drbd_conn_cstate(conn) == DRBD_C_CONNECTED)
+				continue;
+			rounds += !round;
+			other = drbd_helper(conn->res, NULL, conn,
+					    "fence-peer");
+			if (!drbd_fence_code_ok(other, fc) &&
+			    drbd_conn_cstate(conn) != DRBD_C_CONNECTED)
+				code = other;
+		}
 	}
 	return code;
 }

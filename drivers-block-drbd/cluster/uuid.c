@@ -1302,7 +1302,11 @@ static void drbd_reconcile_start(struct drbd_connection *conn,
 	if (what != DRBD_RECONCILE_CLEAR)
 		return;
 	drbd_for_each_peer_device(conn, pd) {
-		if (READ_ONCE(pd->uuids_valid))
+		/* Dagtags say nothing about differences from before. */
+		if (READ_ONCE(pd->uuids_valid) &&
+		    !READ_ONCE(pd->resync.recheck.differs) &&
+		    !(READ_ONCE(pd->dev->synced) &
+		      drbd_node_mask(conn->node_id)))
 			drbd_bm_apply_handshake(pd, &clear);
 	}
 }

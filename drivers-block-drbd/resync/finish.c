@@ -402,6 +402,13 @@ int drbd_resync_finish_source(struct drbd_peer_device *pd)
 	drbd_resync_log_end(pd, &input);
 	drbd_resync_write_bitmap(dev);
 	drbd_md_sync(dev);
+	/*
+	 * Without a bitmap exchange, bits can be left. The target must know, or
+	 * it tells third nodes that we are in sync.
+	 */
+	if (!drbd_conn_is_84(pd->conn) &&
+	    drbd_volume_out_of_sync(dev, pd->conn->node_id))
+		drbd_send_uuids(pd, 0);
 	return 0;
 }
 

@@ -1064,10 +1064,16 @@ void drbd_rs_discard_old(struct drbd_peer_device *pd)
 	drbd_rs_merge_up_to(pd, cut);
 }
 
-/* No more requests will follow: submit all held discards. */
+/*
+ * No more requests will follow: submit the held discards after the last reply.
+ * On the source, that one may wait for a write that waits for a held block.
+ */
 void drbd_rs_discard_all(struct drbd_peer_device *pd)
 {
+	drbd_rs_discard_old(pd);
 	guard(spinlock_irq)(&pd->dev->res->st.lock);
 	pd->resync.no_more = true;
 	drbd_rs_merge(pd);
+	if (pd->resync.outstanding)
+		drbd_resync_kick(pd, DRBD_RESYNC_TICK_MS);
 }

@@ -530,6 +530,23 @@ static void consume_got_stable(const struct rule_ctx *at)
 }
 
 /*
+ * An Outdated disk can get the current UUID by a resync from one Primary, and
+ * go on missing the writes of another. Only the former has the bits for those.
+ */
+static bool outdated_beside_primary(const struct rule_ctx *at)
+{
+	unsigned int c;
+
+	for (c = 0; c < at->s->nconn; c++) {
+		if (at->s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY &&
+		    drbd_state_pd(at->s, at->d, c)->new.disk ==
+		    DRBD_D_UP_TO_DATE)
+			return at->dev->new.disk == DRBD_D_OUTDATED;
+	}
+	return false;
+}
+
+/*
  * A Diskless Primary that connects knows the newest data generation. A resync
  * need not change the current UUID, so a matching UUID proves nothing about a
  * disk that may be in the middle of one.
@@ -546,7 +563,8 @@ static void follow_diskless_primary(const struct rule_ctx *at)
 		return;
 	if (drbd_uuid_equal(at->pd->current_uuid, at->dev->current_uuid) &&
 	    at->dev->new.disk >= DRBD_D_OUTDATED) {
-		raise_disk(at, DRBD_D_UP_TO_DATE);
+		if (!outdated_beside_primary(at))
+			raise_disk(at, DRBD_D_UP_TO_DATE);
 		return;
 	}
 	at->dev->new.try_resync_from = at->conn->node_id;
