@@ -1135,6 +1135,8 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	}
 	if (disk < DRBD_D_UP_TO_DATE)
 		drbd_abort_weak_resyncs(pd->dev, 0);
+	else if (own == DRBD_D_DISKLESS && last_disk < disk && pd->uuids_valid)
+		drbd_uuids_reevaluate_state(pd, false);
 	drbd_md_sync(pd->dev);
 	if (follows) {
 		spin_lock_irq(&st->lock);

@@ -237,10 +237,16 @@ static bool resolve_split_brain(const struct drbd_handshake *h, bool discard,
 	return true;
 }
 
-/* Only repeat a resync whose end was missed if its source is UpToDate. */
+/*
+ * Only repeat a resync whose end was missed if its source is UpToDate. That
+ * must not drop the resync after a Primary's crash: compare again without the
+ * bitmap UUID.
+ */
 static void filter_missed_finish(const struct drbd_handshake *h,
 				 struct drbd_handshake_result *r)
 {
+	u64 flags = h->c.flags | h->c.view->flags;
+
 	switch (r->d.rule) {
 	case DRBD_RULE_SOURCE_MISSED_FINISH:
 	case DRBD_RULE_SOURCE_PEER_MISSED_FINISH:
@@ -253,6 +259,11 @@ static void filter_missed_finish(const struct drbd_handshake *h,
 	if (r->d.strategy == DRBD_SOURCE_USE_BITMAP &&
 	    h->disk != DRBD_D_UP_TO_DATE) {
 		r->d.strategy = DRBD_NO_SYNC;
+		if (flags & DRBD_UUID_FLAG_CRASHED_PRIMARY && !h->dry_run &&
+		    h->c.connecting && h->c.missed == DRBD_MISSED_SOURCE) {
+			r->d.strategy = DRBD_RETRY_CONNECT;
+			r->d.fix = DRBD_FIX_FINISH_SELF;
+		}
 	} else if (r->d.strategy == DRBD_TARGET_USE_BITMAP &&
 		   h->peer_disk != DRBD_D_UP_TO_DATE) {
 		r->d.strategy = DRBD_NO_SYNC;

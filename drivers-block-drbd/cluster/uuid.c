@@ -843,7 +843,10 @@ out:
  * since its disk was good.
  */
 
-/* Does the peer show that newer data exists, or may have existed? */
+/*
+ * Does the peer show that newer data exists, or may have existed? A resync from
+ * an Outdated disk of the same generation does not.
+ */
 static bool drbd_peer_may_be_newer(struct drbd_device *dev, int node,
 				   const struct drbd_pd_vals *sp)
 {
@@ -851,8 +854,12 @@ static bool drbd_peer_may_be_newer(struct drbd_device *dev, int node,
 
 	if (sp->repl == DRBD_R_OFF || sp->disk < DRBD_D_INCONSISTENT)
 		return false;
+	if (!pd || !pd->uuids_valid)
+		return true;
+	if (sp->disk == DRBD_D_OUTDATED &&
+	    drbd_uuid_equal(pd->uuids.current_uuid, dev->last_good))
+		return false;
 	return drbd_repl_disk_limits(sp->repl)->disk_max < DRBD_D_UP_TO_DATE ||
-	       !pd || !pd->uuids_valid ||
 	       (drbd_uuid_unset(pd->uuids.current_uuid) &&
 		!(dev->blank & drbd_node_mask(node))) ||
 	       drbd_uuid_is_behind(&dev->uuids, pd->uuids.current_uuid);
@@ -920,6 +927,7 @@ bool drbd_disk_is_newest(struct drbd_device *dev)
 		if (node == ids->self || !(dev->rivals & drbd_node_mask(node)))
 			continue;
 		if (!sp || sp->old.repl == DRBD_R_OFF ||
+		    sp->old.repl == DRBD_R_WF_BITMAP_T ||
 		    sp->old.disk < DRBD_D_INCONSISTENT ||
 		    sp->old.disk > DRBD_D_OUTDATED ||
 		    drbd_peer_may_be_newer(dev, node, &sp->old))

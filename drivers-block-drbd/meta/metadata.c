@@ -91,6 +91,13 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 			.told = pd ? pd->told.current_uuid : 0,
 			.uuids = pd && pd->uuids_valid ? &pd->uuids : NULL,
 		};
+		/* It has our UUID already, so that is no sign of a resync. */
+		if (pd && sp->old.repl == DRBD_R_OFF &&
+		    sp->old.disk == DRBD_D_INCONSISTENT &&
+		    !(pd->uuids.flags & DRBD_UUID_FLAG_SYNC_TARGET) &&
+		    drbd_uuid_equal(pd->uuids.current_uuid,
+				    dev->uuids.current_uuid))
+			env->owed |= drbd_node_mask(sc->node_id);
 	}
 }
 
