@@ -478,7 +478,9 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	const struct drbd_uuid_compare_input *c = &h->c;
 	const struct drbd_uuid_slot *own = &c->ids->slots[c->peer];
 	bool split = is_split_brain(r->d.strategy);
+	/* An Inconsistent peer gets writes without adopting their UUID. */
 	bool overtaken = drbd_strategy_is_source(r->d.strategy) &&
+			 h->peer_disk != DRBD_D_INCONSISTENT &&
 			 (h->peer_role == DRBD_ROLE_PRIMARY ||
 			  !(c->view->flags & DRBD_UUID_FLAG_STABLE));
 	bool took_over = drbd_strategy_is_target(r->d.strategy) &&
