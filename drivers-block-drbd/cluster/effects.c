@@ -94,6 +94,7 @@ static void drbd_state_refresh_inputs(struct drbd_states *st)
 			sd->slot_flags[i] = dev->uuids.slots[i].flags;
 		for (c = 0; c < s->nconn; c++)
 			drbd_state_refresh_peer(st, dev, d, c);
+		sd->idle = list_empty(&res->writes);
 		drbd_volume_refresh_uuids(dev, d);
 	}
 }

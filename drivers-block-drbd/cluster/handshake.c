@@ -296,8 +296,7 @@ static void drbd_connect_modify(struct drbd_resource *res,
 		drbd_connect_propose(own->arg, false);
 }
 
-static void drbd_outdate_sync_targets(struct drbd_connection *conn,
-				      bool superseded)
+static void drbd_outdate_sync_targets(struct drbd_connection *conn)
 {
 	struct drbd_states *st = &conn->res->st;
 	struct drbd_peer_device *pd;
@@ -312,9 +311,7 @@ static void drbd_outdate_sync_targets(struct drbd_connection *conn,
 		pd = xa_load(&conn->peer_devices, dev->volume);
 		if (!pd || dev->new.disk <= DRBD_D_OUTDATED)
 			continue;
-		if ((superseded && pd->hs_superseded) ||
-		    pd->hs.repl == DRBD_R_WF_BITMAP_T ||
-		    drbd_repl_is_target(pd->hs.repl))
+		if (pd->hs_superseded || pd->hs.repl == DRBD_R_WF_BITMAP_T)
 			dev->new.disk = DRBD_D_OUTDATED;
 	}
 	drbd_change_end(&chg);
@@ -344,7 +341,6 @@ static void drbd_connect_handle_result(struct drbd_connection *conn,
 		.rv = rv,
 		.failures = max(READ_ONCE(conn->handshakes), 1U) - 1,
 		.retry_connect = conn->conf.rr_conflict == DRBD_ASB_RETRY_CONNECT,
-		.no_data_error = res->opts.on_no_data == DRBD_NO_DATA_IO_ERROR,
 		.force_secondary = res->opts.on_susp_primary_outdated ==
 				   DRBD_SUSPENDED_PRIMARY_SECONDARY,
 	};
@@ -355,8 +351,6 @@ static void drbd_connect_handle_result(struct drbd_connection *conn,
 	attempt.suspended = drbd_state_suspended(&res->st.s, DRBD_OLD);
 	spin_unlock_irq(&res->st.lock);
 	next = drbd_twopc_after_connect(&attempt);
-	if (next.outdate)
-		drbd_outdate_sync_targets(conn, false);
 	if (next.demote)
 		drbd_force_secondary(conn);
 	switch (next.step) {
@@ -834,7 +828,7 @@ static bool drbd_handshake_force_secondary(struct drbd_peer_device *pd,
 	if (!demote)
 		return false;
 	drbd_force_secondary(conn);
-	drbd_outdate_sync_targets(conn, true);
+	drbd_outdate_sync_targets(conn);
 	return true;
 }
 
@@ -1034,6 +1028,17 @@ static bool drbd_outdated_by_primary(const struct drbd_peer_device *pd)
 	       drbd_uuid_is_behind(&pd->dev->uuids, pd->uuids.current_uuid);
 }
 
+/* The other side of that, for a disk that attached without a comparison */
+static bool drbd_peer_attached_stale(const struct drbd_state_vector *s,
+				     unsigned int d,
+				     const struct drbd_state_pd *sp)
+{
+	return s->old.role == DRBD_ROLE_PRIMARY &&
+	       s->dev[d].old.disk == DRBD_D_DISKLESS && sp->lags &&
+	       sp->old.disk == DRBD_D_DISKLESS &&
+	       sp->new.disk == DRBD_D_CONSISTENT;
+}
+
 static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 					const struct drbd_wire_state *state)
 {
@@ -1049,6 +1054,7 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	int c, d, err;
 	s8 neg = DRBD_NEG_PENDING;
 	bool follows;
+	bool stale;
 
 	spin_lock_irq(&st->lock);
 	sp = drbd_states_pd(st, conn->node_id, pd->dev->volume);
@@ -1121,6 +1127,9 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	st->s.conn[c].new.peer_role = state->role;
 	if (state->disk != DRBD_D_NEGOTIATING)
 		sp->new.disk = disk;
+	stale = drbd_peer_attached_stale(&st->s, d, sp);
+	if (stale)
+		sp->new.disk = DRBD_D_OUTDATED;
 	sp->new.resync_susp_peer = state->aftr_isp || state->user_isp;
 	if (sp->old.repl < DRBD_R_ESTABLISHED && repl >= DRBD_R_ESTABLISHED)
 		chg.flags = DRBD_CHG_HARD | (chg.flags & DRBD_CHG_FORCE_RECALC);
@@ -1133,6 +1142,8 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 			 chg.why.text[0] ? ": " : "", chg.why.text);
 		return -ECONNREFUSED;
 	}
+	if (stale)
+		drbd_send_current_state(pd);
 	if (disk < DRBD_D_UP_TO_DATE)
 		drbd_abort_weak_resyncs(pd->dev, 0);
 	else if (own == DRBD_D_DISKLESS && last_disk < disk && pd->uuids_valid)
@@ -1245,6 +1256,12 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	h->peer_disk = sp->old.disk;
 	h->peer_role = st->s.conn[c].old.peer_role;
 	drbd_uuid_compare_now(h, kind, &r);
+	/* The peer would wait for our bitmap forever. */
+	if (kind == DRBD_COMPARE_REQUESTED &&
+	    pd->last_conn == DRBD_R_WF_BITMAP_T &&
+	    sp->old.repl == DRBD_R_ESTABLISHED &&
+	    !drbd_strategy_determined(r.d.strategy))
+		r.reconnect = true;
 	/*
 	 * Leave the bitmap of a running resync alone: the peer is only told
 	 * about writes that newly set a bit.

@@ -150,7 +150,7 @@ static unsigned int connect_delay_ms(unsigned int first_ms,
 
 /*
  * The initiator's next step after a connect attempt. A Primary is only demoted
- * or outdated as a result if its I/O is suspended.
+ * as a result if its I/O is suspended.
  */
 struct drbd_twopc_connect_next
 drbd_twopc_after_connect(const struct drbd_twopc_connect_try *attempt)
@@ -193,9 +193,6 @@ drbd_twopc_after_connect(const struct drbd_twopc_connect_try *attempt)
 		next.step = DRBD_TWOPC_CONNECT_LOST;
 		return next;
 	}
-	next.outdate = !attempt->primary ||
-		       (attempt->suspended &&
-			(attempt->no_data_error || attempt->force_secondary));
 	if (next.step == DRBD_TWOPC_CONNECT_AGAIN)
 		next.delay_ms = CONNECT_CONFLICT_MS;
 	return next;

@@ -91,14 +91,12 @@ struct drbd_twopc_connect_try {
 	bool retry_connect;	/* rr-conflict */
 	bool primary;
 	bool suspended;
-	bool no_data_error;	/* on-no-data-accessible io-error */
 	bool force_secondary;	/* on-suspended-primary-outdated */
 };
 
 struct drbd_twopc_connect_next {
 	enum drbd_twopc_connect_step step;
 	unsigned int delay_ms;
-	bool outdate;	/* disks that would have been sync targets */
 	bool demote;	/* even if a device is open */
 };
 

@@ -24,7 +24,6 @@
 #include "../cluster/role.h"
 #include "../cluster/twopc.h"
 #include "../cluster/uuid.h"
-#include "../io/new_uuid.h"
 #include "../io/peer_request.h"
 #include "../io/request.h"
 #include "../meta/bitmap.h"
@@ -397,7 +396,6 @@ static int drbd_adm_suspend_io(struct drbd_cmd *cmd, bool freeze,
 
 static int do_resume_io(struct drbd_cmd *cmd, struct drbd_resource *res)
 {
-	struct drbd_device *dev;
 	struct drbd_change chg;
 	unsigned int c;
 	enum drbd_rv rv;
@@ -405,8 +403,6 @@ static int do_resume_io(struct drbd_cmd *cmd, struct drbd_resource *res)
 	CLASS(drbd_admin, admin)(cmd, res);
 	if (admin.err)
 		return admin.err;
-	drbd_for_each_device(res, dev)
-		drbd_volume_new_uuid(dev, false);
 	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "resume-io";
 	res->st.s.new.susp_user = false;

@@ -438,6 +438,21 @@ static bool drbd_verify_peer_ended(struct drbd_peer_device *pd, u8 before,
 }
 
 /*
+ * The target has ended the resync before we started it. What it sends next
+ * assumes Established, so don't wait for the before-resync-source helper.
+ */
+static void drbd_resync_start_ended(struct drbd_peer_device *pd)
+{
+	struct drbd_change chg;
+
+	drbd_change_begin(&chg, &pd->dev->res->st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "start-resync";
+	if (drbd_pd_repl(pd) == DRBD_R_WF_BITMAP_S)
+		drbd_pd_state(pd)->new.repl = DRBD_R_SYNC_SOURCE;
+	drbd_change_end(&chg);
+}
+
+/*
  * Does the peer's new @state, following the replication state @before, report
  * the end of a resync? If so, it is handled here and needs no further
  * processing, and @err is set if the connection must be dropped.
@@ -466,14 +481,18 @@ bool drbd_resync_peer_reports_end(struct drbd_peer_device *pd, u8 before,
 						    state->conn,
 						    r->start_direct &&
 						    !r->start_target);
+	if (event == DRBD_REPORT_FINISH_LATER && r->rx_done)
+		event = DRBD_REPORT_FINISH;
 	if (event == DRBD_REPORT_FINISH_LATER ||
 	    event == DRBD_REPORT_SKIP_START)
 		pd->resync.remember = true;
 	if (r->start_direct)
 		drbd_resync_kick(pd, 0);
 	spin_unlock_irq(&st->lock);
-	if (event == DRBD_REPORT_FINISH)
+	if (event == DRBD_REPORT_FINISH) {
+		drbd_resync_start_ended(pd);
 		*err = drbd_resync_finish_source(pd);
+	}
 	return event == DRBD_REPORT_FINISH || event == DRBD_REPORT_FINISH_LATER;
 }
 

@@ -334,6 +334,7 @@ static void drbd_bitmap_received(struct drbd_peer_device *pd)
 	} else if (repl == DRBD_R_WF_BITMAP_S) {
 		r->todo |= DRBD_RESYNC_START;
 		r->start_target = false;
+		r->rx_done = true;
 	}
 	drbd_resync_kick(pd, 0);
 	spin_unlock_irq(&res->st.lock);

@@ -813,7 +813,23 @@ static void suspend_without_data(struct drbd_state_vector *s)
 	s->new.susp_nod = s->new.resume_held;
 }
 
-/* A pending new current UUID must be on disk before I/O resumes. */
+/* Is it certain that no disk has missed a write so far? */
+static bool no_write_missed(const struct drbd_state_vector *s, unsigned int d)
+{
+	const struct drbd_state_pd *pd;
+
+	drbd_state_for_each_pd(s, d, pd) {
+		if (pd->oos_bits)
+			return false;
+	}
+	return s->dev[d].idle && s->dev[d].new.disk == DRBD_D_UP_TO_DATE;
+}
+
+/*
+ * A pending new current UUID must be on disk before I/O resumes. If no write
+ * depends on it, it waits for the next request: another node may have taken
+ * over, and an unused generation would make that a split brain.
+ */
 static void suspend_for_new_uuid(struct drbd_state_vector *s)
 {
 	unsigned int d;
@@ -822,7 +838,7 @@ static void suspend_for_new_uuid(struct drbd_state_vector *s)
 	    drbd_state_suspended(s, DRBD_NEW))
 		return;
 	for (d = 0; d < s->ndev; d++) {
-		if (s->dev[d].new.want_new_uuid)
+		if (s->dev[d].new.want_new_uuid && !no_write_missed(s, d))
 			s->new.susp_uuid = true;
 	}
 }

@@ -346,7 +346,7 @@ struct drbd_resync {
 	/* state of receiving the peer's bitmap; owned by the receiver */
 	struct drbd_bm_xfer rx;
 	bool rx_open; /* part of the peer's bitmap has been received */
-	/* target: all of it has been received, the resync has not started */
+	/* all of it has been received, the resync has not started */
 	bool rx_done;
 	struct drbd_online_verify verify;
 	struct drbd_recheck recheck;

@@ -170,6 +170,7 @@ struct drbd_state_dev {
 	bool restore_quorum;
 	bool open;
 	bool writable;		/* the device is open for writing */
+	bool idle;		/* there is no write in the transfer log */
 	bool unregistered;	/* the device is being deleted */
 	bool call_local_io_error; /* on-io-error is call-local-io-error */
 };
