@@ -118,7 +118,7 @@ struct drbd_uuid_recv_ctx {
 	bool stable_source;		/* there is one besides the peer */
 	bool reconcile;			/* a reconciliation resync is armed */
 	enum drbd_disk reported;	/* by the peer */
-	bool crashed;			/* this node is a crashed Primary */
+	bool crashed;		/* we crashed or lost quorum as Primary */
 	u64 last;			/* the peer's current UUID so far */
 };
 

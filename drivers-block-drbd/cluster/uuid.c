@@ -326,7 +326,8 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 					ctx.two_primaries ? ~0ULL : 0);
 	ctx.reconcile = sp->old.reconcile_running;
 	ctx.reported = pd->state.disk;
-	ctx.crashed = st->s.dev[d].old.crashed_primary;
+	ctx.crashed = st->s.dev[d].old.crashed_primary ||
+		      st->s.dev[d].old.primary_lost_quorum;
 	if (pd->uuids.flags & DRBD_UUID_FLAG_GOT_STABLE &&
 	    !pd->uuids.dirty_bits && !connecting && !dev->outdated)
 		sp->old.got_stable = true;
