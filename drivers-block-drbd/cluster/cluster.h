@@ -253,7 +253,6 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind);
 bool drbd_uuid_revise_claim(struct drbd_peer_device *pd);
 void drbd_handshake_applied(struct drbd_resource *res);
 bool drbd_peer_uuids_expected(struct drbd_connection *conn, bool *connecting);
-void drbd_outdate_disk(struct drbd_device *dev);
 void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd, bool reverted);
 void drbd_outdate_if_behind(struct drbd_device *dev);
 int drbd_got_uuids(struct drbd_peer_device *pd,
@@ -261,7 +260,6 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak);
 void drbd_resync_request_schedule(struct drbd_device *dev);
 void drbd_resync_request_recheck(struct drbd_device *dev);
-bool drbd_resync_request_yield(struct drbd_peer_device *pd);
 void drbd_resync_request_work(struct work_struct *work);
 int drbd_send_lost_primary(struct drbd_connection *conn);
 
@@ -280,12 +278,12 @@ void drbd_84_request_resync(struct drbd_peer_device *pd);
 /* UUID updates: from peers, by command, and after the loss of a Primary */
 
 void drbd_reconcile_peer_lost(struct drbd_connection *conn);
+void drbd_reconcile_peer_deleted(struct drbd_connection *lost);
 int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag);
 
 int drbd_force_new_current_uuid(struct drbd_cmd *cmd,
 				const struct drbd_new_uuid_parms *parms);
 bool drbd_disk_is_newest(struct drbd_device *dev);
-void drbd_volumes_twopc_ended(struct drbd_resource *res);
 
 /* Commands that start or pause a resync or an online verify */
 

@@ -237,10 +237,16 @@ static bool resolve_split_brain(const struct drbd_handshake *h, bool discard,
 	return true;
 }
 
-/* Only repeat a resync whose end was missed if its source is UpToDate. */
+/*
+ * Only repeat a resync whose end was missed if its source is UpToDate. That
+ * must not drop the resync after a Primary's crash: compare again without the
+ * bitmap UUID.
+ */
 static void filter_missed_finish(const struct drbd_handshake *h,
 				 struct drbd_handshake_result *r)
 {
+	u64 flags = h->c.flags | h->c.view->flags;
+
 	switch (r->d.rule) {
 	case DRBD_RULE_SOURCE_MISSED_FINISH:
 	case DRBD_RULE_SOURCE_PEER_MISSED_FINISH:
@@ -253,6 +259,11 @@ static void filter_missed_finish(const struct drbd_handshake *h,
 	if (r->d.strategy == DRBD_SOURCE_USE_BITMAP &&
 	    h->disk != DRBD_D_UP_TO_DATE) {
 		r->d.strategy = DRBD_NO_SYNC;
+		if (flags & DRBD_UUID_FLAG_CRASHED_PRIMARY && !h->dry_run &&
+		    h->c.connecting && h->c.missed == DRBD_MISSED_SOURCE) {
+			r->d.strategy = DRBD_RETRY_CONNECT;
+			r->d.fix = DRBD_FIX_FINISH_SELF;
+		}
 	} else if (r->d.strategy == DRBD_TARGET_USE_BITMAP &&
 		   h->peer_disk != DRBD_D_UP_TO_DATE) {
 		r->d.strategy = DRBD_NO_SYNC;
@@ -467,7 +478,9 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	const struct drbd_uuid_compare_input *c = &h->c;
 	const struct drbd_uuid_slot *own = &c->ids->slots[c->peer];
 	bool split = is_split_brain(r->d.strategy);
+	/* An Inconsistent peer gets writes without adopting their UUID. */
 	bool overtaken = drbd_strategy_is_source(r->d.strategy) &&
+			 h->peer_disk != DRBD_D_INCONSISTENT &&
 			 (h->peer_role == DRBD_ROLE_PRIMARY ||
 			  !(c->view->flags & DRBD_UUID_FLAG_STABLE));
 	bool took_over = drbd_strategy_is_target(r->d.strategy) &&
@@ -840,19 +853,22 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 {
 	struct drbd_peer_uuids *view = env->peer[from].uuids;
 	struct drbd_uuid_slot *slot = &ids->slots[from];
+	enum drbd_disk disk = env->peer[from].disk;
 	bool confirms = !slot->uuid && slot->confirmed &&
 			drbd_peer_has_uuid(got, ids->current_uuid);
 	u64 keep = 0;
 	int n;
 
 	/*
-	 * A peer without a disk has not adopted the UUID. Nor has an
-	 * Inconsistent one yet, which matters when an attach compares with it.
-	 * Another Primary may have taken the peer on from it.
+	 * A peer without a good disk does not adopt the UUID. An Inconsistent
+	 * one will if there is a source, but has not yet, which matters when an
+	 * attach compares with it. Another Primary may have taken the peer on.
 	 */
-	if (!unconfirmed && env->peer[from].disk >= DRBD_D_INCONSISTENT &&
-	    (env->peer[from].disk != DRBD_D_INCONSISTENT ||
-	     env->disk != DRBD_D_NEGOTIATING) &&
+	if (!unconfirmed && disk >= DRBD_D_INCONSISTENT &&
+	    disk != DRBD_D_OUTDATED && disk != DRBD_D_CONSISTENT &&
+	    (disk != DRBD_D_INCONSISTENT ||
+	     (env->disk != DRBD_D_NEGOTIATING &&
+	      drbd_uuid_data_accessible(env))) &&
 	    !drbd_peer_has_uuid(got, ids->exposed) &&
 	    peer_uuid_crossed(ids, env, view, told_current))
 		keep = view->current_uuid;
@@ -893,22 +909,31 @@ static unsigned int uuids_received_with_disk(const struct drbd_uuids *ids,
 	return todo;
 }
 
+static bool drbd_peer_is_past(const struct drbd_uuid_peer *peer, u64 uuid)
+{
+	return peer->uuids && drbd_peer_has_uuid(peer->uuids, uuid) &&
+	       !drbd_uuid_equal(peer->uuids->current_uuid, uuid);
+}
+
 /*
  * Two Primaries may rotate at the same time. If each node adopted the UUID that
  * it got last, they would end up in different generations. That of a diskless
- * node wins, or else that of the lower node id. Returns true if the one from
- * @from only goes to the history.
+ * node wins, or else that of the lower node id, unless it is already obsolete.
+ * Returns true if the one from @from only goes to the history.
  */
 bool drbd_uuid_rotation_crossed(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from)
 {
+	const struct drbd_uuid_peer *creator = &env->peer[ids->creator];
+	const struct drbd_peer_uuids *view = env->peer[from].uuids;
 	u64 primaries = drbd_uuid_authoritative(env);
 
 	if (env->disk != DRBD_D_UP_TO_DATE ||
-	    drbd_peer_has_uuid(env->peer[from].uuids, ids->current_uuid))
+	    drbd_peer_has_uuid(view, ids->current_uuid))
 		return false;
 	if (primaries & drbd_node_mask(ids->creator) &&
-	    env->peer[ids->creator].disk == DRBD_D_DISKLESS)
+	    (creator->disk == DRBD_D_DISKLESS ||
+	     drbd_peer_is_past(creator, view->current_uuid)))
 		return true;
 	if (env->role == DRBD_ROLE_PRIMARY)
 		primaries |= drbd_node_mask(ids->self);
@@ -943,6 +968,21 @@ static bool uuid_rotation_forks(const struct drbd_uuids *ids,
 			return true;
 	}
 	return ids->slots[from].uuid;
+}
+
+/*
+ * With more than two rotations at once, two disks that got the same writes can
+ * each have left the current UUID of the other behind. Is that so with @from?
+ */
+bool drbd_uuid_generations_tied(const struct drbd_uuids *ids,
+				const struct drbd_uuid_env *env, int from)
+{
+	const struct drbd_uuid_peer *peer = &env->peer[from];
+
+	return env->disk == DRBD_D_UP_TO_DATE && peer->disk == env->disk &&
+	       peer->repl == DRBD_R_ESTABLISHED &&
+	       drbd_peer_is_past(peer, ids->current_uuid) &&
+	       drbd_uuid_in_history(ids->history, peer->uuids->current_uuid);
 }
 
 static unsigned int
@@ -1238,6 +1278,11 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 		else if (unknown && !drbd_uuid_is_behind(ids, last))
 			todo |= DRBD_RECV_OUTDATE;
 	}
+	/* The Primary may count on this disk having adopted it. */
+	if (unknown && peer->role == DRBD_ROLE_PRIMARY &&
+	    (env->disk == DRBD_D_OUTDATED || env->disk == DRBD_D_CONSISTENT) &&
+	    drbd_uuid_equal(last, ids->current_uuid))
+		todo |= DRBD_RECV_DECLINE;
 	/* A Secondary reports what it saw last, which may be stale. */
 	if (env->disk == DRBD_D_DISKLESS && env->role == DRBD_ROLE_PRIMARY &&
 	    peer->role == DRBD_ROLE_PRIMARY)
@@ -1352,7 +1397,7 @@ static bool usable_sync_source(const struct drbd_uuid_env *env, int self, int n,
  * Resyncs are started by handshakes and by nodes becoming stable. Neither
  * happens for a target whose source was Outdated, unstable or weak while its
  * good peers stayed connected, nor for a Consistent disk whose peer did not yet
- * know a diskless Primary's newer data when they compared.
+ * have the newer data when they compared.
  *
  * After DRBD_RESYNC_REQUEST_MS in that state, the caller sends P_UUIDS110 with
  * DRBD_UUID_FLAG_RESYNC and DRBD_UUID_FLAG_DISKLESS_PRIMARY and compares with
@@ -1363,12 +1408,12 @@ static bool usable_sync_source(const struct drbd_uuid_env *env, int self, int n,
 int drbd_uuid_pick_source(const struct drbd_uuids *ids,
 			  const struct drbd_uuid_env *env, u64 two_primaries)
 {
+	bool maybe_good = env->disk == DRBD_D_CONSISTENT &&
+			  drbd_uuid_may_upgrade_disk(ids, env);
 	int found = DRBD_NO_NODE;
 	int n;
 
-	if (env->disk != DRBD_D_INCONSISTENT && env->disk != DRBD_D_OUTDATED &&
-	    (env->disk != DRBD_D_CONSISTENT ||
-	     drbd_uuid_may_upgrade_disk(ids, env)))
+	if (env->disk < DRBD_D_INCONSISTENT || env->disk > DRBD_D_CONSISTENT)
 		return DRBD_NO_NODE;
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_uuid_peer *peer = &env->peer[n];
@@ -1379,6 +1424,9 @@ int drbd_uuid_pick_source(const struct drbd_uuids *ids,
 		    !source_is_target_itself(peer))
 			return DRBD_NO_NODE;
 		if (!usable_sync_source(env, ids->self, n, two_primaries))
+			continue;
+		if (maybe_good &&
+		    !drbd_uuid_is_behind(ids, peer->uuids->current_uuid))
 			continue;
 		if (found == DRBD_NO_NODE ||
 		    (peer->role == DRBD_ROLE_PRIMARY &&

@@ -109,6 +109,7 @@ void drbd_uuid_rewind_to_sent(struct drbd_got_stable_queue *qs,
 #define DRBD_RECV_GOT_CURRENT	BIT(14)	/* handshake: got UUIDs */
 #define DRBD_RECV_OUTDATE	BIT(15)	/* drbd_uuid_outdated_by() */
 #define DRBD_RECV_OUTDATE_CONNECT BIT(16) /* check on commit */
+#define DRBD_RECV_DECLINE	BIT(18)	/* reply with our UUIDs */
 
 struct drbd_uuid_recv_ctx {
 	bool due;			/* a UUID rotation is pending */
@@ -117,7 +118,7 @@ struct drbd_uuid_recv_ctx {
 	bool stable_source;		/* there is one besides the peer */
 	bool reconcile;			/* a reconciliation resync is armed */
 	enum drbd_disk reported;	/* by the peer */
-	bool crashed;			/* this node is a crashed Primary */
+	bool crashed;		/* we crashed or lost quorum as Primary */
 	u64 last;			/* the peer's current UUID so far */
 };
 
@@ -136,6 +137,8 @@ unsigned int drbd_uuid_received(const struct drbd_uuids *ids,
 unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 					struct drbd_uuid_env *env, int from,
 					u64 uuid, u64 *weak);
+bool drbd_uuid_generations_tied(const struct drbd_uuids *ids,
+				const struct drbd_uuid_env *env, int from);
 bool drbd_uuid_rotation_crossed(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from);
 bool drbd_uuid_is_behind(const struct drbd_uuids *ids, u64 seen);

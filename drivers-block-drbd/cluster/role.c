@@ -706,6 +706,29 @@ static bool drbd_other_disks_exist(const struct drbd_state_dev *dev)
 	return false;
 }
 
+/*
+ * Was a Consistent disk only waiting for the fenced peer? With an UpToDate peer
+ * a promotion succeeds even so, but the disk would then get no writes.
+ */
+static bool drbd_fence_settles_disk(const struct drbd_state_vector *s,
+				    unsigned int d)
+{
+	unsigned int c;
+
+	if (s->dev[d].new.disk != DRBD_D_CONSISTENT ||
+	    s->old.role == DRBD_ROLE_PRIMARY || drbd_state_peer_is_primary(s))
+		return false;
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+
+		if (pd->new.disk == DRBD_D_UP_TO_DATE && pd->stable &&
+		    pd->new.repl == DRBD_R_ESTABLISHED && !pd->oos_bits &&
+		    drbd_uuid_equal(pd->current_uuid, s->dev[d].current_uuid))
+			return drbd_state_may_be_up_to_date(s, d);
+	}
+	return false;
+}
+
 /* Put the helper's result into the new state; returns the best peer disk. */
 static enum drbd_disk
 drbd_fence_propose_result(struct drbd_connection *conn,
@@ -724,6 +747,8 @@ drbd_fence_propose_result(struct drbd_connection *conn,
 		if (drbd_other_disks_exist(&s->dev[d]))
 			s->dev[d].new.disk =
 				min(s->dev[d].new.disk, result->disk);
+		if (drbd_fence_settles_disk(s, d))
+			s->dev[d].new.disk = DRBD_D_UP_TO_DATE;
 		best = max(best, pd->new.disk);
 	}
 	return best;
@@ -795,17 +820,26 @@ bool drbd_fence_wanted(struct drbd_connection *conn, bool unknown)
 	return !drbd_fence_succeeded(fc.best_pdsk);
 }
 
+/* With @again, only if outdating it may have had no effect. */
 static bool drbd_peer_may_sync_from(struct drbd_connection *conn,
-				    struct drbd_connection *lost)
+				    struct drbd_connection *lost, bool again)
 {
+	struct drbd_peer_device *pd;
 	struct drbd_fence_conn fc;
+	unsigned long volume;
 
 	guard(spinlock_irq)(&conn->res->st.lock);
-	return drbd_fence_sample_state(conn, &fc) &&
-	       fc.fencing == DRBD_FENCING_RESOURCE_AND_STONITH &&
-	       (fc.best_pdsk == DRBD_D_INCONSISTENT ||
-		(fc.best_pdsk == DRBD_D_OUTDATED &&
-		 lost->outdated_members & drbd_node_mask(conn->node_id)));
+	if (conn == lost || !drbd_fence_sample_state(conn, &fc) ||
+	    fc.fencing != DRBD_FENCING_RESOURCE_AND_STONITH)
+		return false;
+	if (fc.best_pdsk != DRBD_D_OUTDATED)
+		return fc.best_pdsk == DRBD_D_INCONSISTENT;
+	/* A helper may report an Inconsistent peer as Outdated. */
+	xa_for_each(&conn->peer_devices, volume, pd) {
+		if (pd->state.disk == DRBD_D_INCONSISTENT)
+			return true;
+	}
+	return !again && lost->outdated_members & drbd_node_mask(conn->node_id);
 }
 
 static bool drbd_fence_code_ok(int code, const struct drbd_fence_conn *fc)
@@ -820,24 +854,32 @@ static bool drbd_fence_code_ok(int code, const struct drbd_fence_conn *fc)
  * An absent peer that is Inconsistent, or Outdated but still a member, cannot
  * take over. But it may have been resynced from @fenced, whose helper has just
  * returned @code. Fence it now, and return its exit code instead if that fails.
+ *
+ * Such peers can also resync each other, and an Inconsistent disk cannot be
+ * outdated. Each round fences at least one source, so it takes one per peer.
  */
 static int drbd_fence_sync_targets(struct drbd_connection *fenced,
 				   const struct drbd_fence_conn *fc, int code)
 {
+	unsigned int round, rounds = 0;
 	struct drbd_connection *conn;
 	int other;
 
-	drbd_for_each_connection(fenced->res, conn) {
-		if (conn == fenced || !drbd_fence_code_ok(code, fc) ||
-		    !drbd_peer_may_sync_from(conn, fenced))
-			continue;
-		drbd_ping_peer(conn);
-		if (drbd_conn_cstate(conn) == DRBD_C_CONNECTED)
-			continue;
-		other = drbd_helper(conn->res, NULL, conn, "fence-peer");
-		if (!drbd_fence_code_ok(other, fc) &&
-		    drbd_conn_cstate(conn) != DRBD_C_CONNECTED)
-			code = other;
+	for (round = 0; !round || round < rounds; round++) {
+		drbd_for_each_connection(fenced->res, conn) {
+			if (!drbd_fence_code_ok(code, fc) ||
+			    !drbd_peer_may_sync_from(conn, fenced, round))
+				continue;
+			drbd_ping_peer(conn);
+			if (drbd_conn_cstate(conn) == DRBD_C_CONNECTED)
+				continue;
+			rounds += !round;
+			other = drbd_helper(conn->res, NULL, conn,
+					    "fence-peer");
+			if (!drbd_fence_code_ok(other, fc) &&
+			    drbd_conn_cstate(conn) != DRBD_C_CONNECTED)
+				code = other;
+		}
 	}
 	return code;
 }
@@ -872,8 +914,7 @@ bool drbd_fence_peer(struct drbd_connection *conn)
 		break;
 	}
 	code = drbd_helper(conn->res, NULL, conn, "fence-peer");
-	if (fc.primary)
-		code = drbd_fence_sync_targets(conn, &fc, code);
+	code = drbd_fence_sync_targets(conn, &fc, code);
 	return drbd_fence_apply_exit_code(conn, code, connects);
 }
 

@@ -257,6 +257,11 @@ static void drbd_promote_consistent_disks(struct drbd_resource *res)
 		struct drbd_device *dev =
 			xa_load(&res->devices, st->s.dev[d].volume);
 
+		/* A Primary may have written to its peers only. */
+		if (st->s.old.role == DRBD_ROLE_PRIMARY &&
+		    !drbd_uuid_equal(st->s.dev[d].current_uuid,
+				     st->s.dev[d].exposed_uuid))
+			continue;
 		if ((st->s.dev[d].new.disk == DRBD_D_CONSISTENT ||
 		     (dev && drbd_disk_is_newest(dev))) &&
 		    !drbd_state_foreign_primary(&st->s, d))
@@ -545,6 +550,30 @@ static void drbd_send_request_84(struct drbd_resource *res, int node,
 		queue_delayed_work(drbd_wq, &conn->probe_work,
 				   msecs_to_jiffies(PROBE_MS));
 	drbd_connection_put(conn);
+}
+
+/* Apply the UUID changes that waited for a two-phase commit to end. */
+static void drbd_volumes_twopc_ended(struct drbd_resource *res)
+{
+	struct drbd_state_vector *s = &res->st.s;
+	struct drbd_device *dev;
+	unsigned int d;
+
+	drbd_for_each_device(res, dev) {
+		drbd_outdate_if_behind(dev);
+		drbd_resync_request_recheck(dev);
+	}
+	spin_lock_irq(&res->st.lock);
+	for (d = 0; d < s->ndev; d++) {
+		dev = xa_load(&res->devices, s->dev[d].volume);
+		if (!dev || !dev->exposed_later)
+			continue;
+		if (s->dev[d].old.disk < DRBD_D_INCONSISTENT)
+			drbd_uuid_set_exposed(&dev->uuids, dev->exposed_later,
+					      s->old.role);
+		dev->exposed_later = 0;
+	}
+	spin_unlock_irq(&res->st.lock);
 }
 
 static void drbd_twopc_run_action(struct drbd_resource *res,

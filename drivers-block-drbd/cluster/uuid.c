@@ -22,21 +22,6 @@
 #include "cluster.h"
 #include "handshake_rules.h"
 
-/* Make the disk Outdated, unless its state is already worse. */
-void drbd_outdate_disk(struct drbd_device *dev)
-{
-	struct drbd_states *st = &dev->res->st;
-	struct drbd_change chg;
-	int d;
-
-	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
-	chg.cause = "peer-uuids";
-	d = drbd_states_dev(st, dev->volume);
-	if (d >= 0 && st->s.dev[d].new.disk > DRBD_D_OUTDATED)
-		st->s.dev[d].new.disk = DRBD_D_OUTDATED;
-	drbd_change_end(&chg);
-}
-
 /*
  * Outdate the disk if it lacks &drbd_device.seen_by_peer. Called again at the
  * end of a two-phase commit, as the UUID may have overtaken the COMMIT that
@@ -104,9 +89,19 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 		dev->md_dirty = true;
 		dev->left_out = 0;
 	}
+	/*
+	 * Two Primaries rotate at the same time, and may have filled both data
+	 * streams. Their receivers would wait for each other to answer.
+	 */
+	if (env.role == DRBD_ROLE_PRIMARY &&
+	    r.tell & drbd_node_mask(pd->conn->node_id)) {
+		r.tell &= ~drbd_node_mask(pd->conn->node_id);
+		pd->resync.todo |= DRBD_RESYNC_SEND_UUIDS;
+		drbd_resync_kick(pd, 0);
+	}
 	spin_unlock_irq(&st->lock);
 	if (r.outdate)
-		drbd_outdate_disk(dev);
+		drbd_outdate_disk(dev, "peer-uuids");
 	drbd_md_sync(dev);
 	drbd_send_uuids_to_nodes(dev, r.tell);
 }
@@ -253,6 +248,8 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 		drbd_outdate_if_behind(dev);
 	if (todo & DRBD_RECV_EXPOSE)
 		drbd_set_exposed_uuid(dev, uuid);
+	if (todo & DRBD_RECV_DECLINE)
+		drbd_send_uuids(pd, 0);
 	drbd_resync_request_recheck(dev);
 	return 0;
 }
@@ -323,7 +320,8 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 					ctx.two_primaries ? ~0ULL : 0);
 	ctx.reconcile = sp->old.reconcile_running;
 	ctx.reported = pd->state.disk;
-	ctx.crashed = st->s.dev[d].old.crashed_primary;
+	ctx.crashed = st->s.dev[d].old.crashed_primary ||
+		      st->s.dev[d].old.primary_lost_quorum;
 	if (pd->uuids.flags & DRBD_UUID_FLAG_GOT_STABLE &&
 	    !pd->uuids.dirty_bits && !connecting && !dev->outdated)
 		sp->old.got_stable = true;
@@ -376,6 +374,7 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 	struct drbd_peer_device *other;
 	int from = pd->conn->node_id;
 	struct drbd_uuid_env env;
+	u64 resynced = 0;
 	int i;
 
 	spin_lock_irq(&st->lock);
@@ -395,16 +394,21 @@ static void drbd_detect_finished_resyncs(struct drbd_peer_device *pd)
 	dev->md_dirty |= moves->changed || moves->clear;
 	drbd_bm_mark_obsolete(dev, moves->obsolete);
 	for (i = 0; i < DRBD_NODES; i++) {
+		if (!(moves->changed & drbd_node_mask(i)))
+			continue;
 		other = drbd_device_peer(dev, i);
 		/* Avoid restarting a handshake in progress. */
-		if (other && other->told_valid &&
-		    moves->changed & drbd_node_mask(i))
+		if (other && other->told_valid)
 			other->told.bitmap_uuid = dev->uuids.slots[i].uuid;
+		/* Even if its bits stay, it may be able to take over now. */
+		if (i != from && !dev->uuids.slots[i].uuid &&
+		    env.role != DRBD_ROLE_PRIMARY)
+			resynced |= drbd_node_mask(i);
 	}
 	spin_unlock_irq(&st->lock);
 	drbd_volume_move_bitmaps(dev, moves);
-	if (moves->clear)
-		drbd_forget_outdated_peers(dev, moves->clear);
+	if (resynced)
+		drbd_forget_outdated_peers(dev, resynced);
 	/* No need to echo this to the sender, unless slots were copied. */
 	if (moves->changed || moves->clear || moves->nr_copies)
 		drbd_send_uuids_to_nodes(dev, moves->nr_copies ?
@@ -566,6 +570,26 @@ static void drbd_volume_skip_initial_sync(struct drbd_peer_device *pd)
 				      ~drbd_node_mask(pd->conn->node_id));
 }
 
+/* The greater of two tied UUIDs wins. Returns the mask of the peers to tell. */
+static noinline_for_stack u64 drbd_break_uuid_tie(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_uuid_env env;
+	u64 own;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	drbd_volume_uuid_env(dev, &env);
+	own = dev->uuids.current_uuid;
+	if (!drbd_uuid_generations_tied(&dev->uuids, &env, pd->conn->node_id))
+		return 0;
+	if (own > pd->uuids.current_uuid)
+		return drbd_node_mask(pd->conn->node_id);
+	drbd_uuid_set_current(&dev->uuids, pd->uuids.current_uuid, env.role);
+	drbd_uuid_push_history(&dev->uuids, own);
+	dev->md_dirty = true;
+	return ~0ULL;
+}
+
 /* Handle P_UUIDS110. An error drops the connection. */
 int drbd_got_uuids(struct drbd_peer_device *pd,
 		   const struct drbd_peer_uuids *uuids)
@@ -573,6 +597,7 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 	struct drbd_device *dev = pd->dev;
 	bool connecting, flush;
 	unsigned int todo;
+	u64 tell;
 
 	if (!drbd_peer_uuids_expected(pd->conn, &connecting))
 		return 0;
@@ -608,7 +633,9 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 					    uuids->node_mask);
 	if (todo & DRBD_RECV_DETECT)
 		drbd_detect_finished_resyncs(pd);
+	tell = pd->conn->conf.two_primaries ? drbd_break_uuid_tie(pd) : 0;
 	drbd_md_sync(dev);
+	drbd_send_uuids_to_nodes(dev, tell);
 	if (todo & DRBD_RECV_EXPOSE)
 		drbd_set_exposed_uuid(dev, uuids->current_uuid);
 	if (todo & DRBD_RECV_CANCEL_ROTATE)
@@ -811,7 +838,10 @@ out:
  * since its disk was good.
  */
 
-/* Does the peer show that newer data exists, or may have existed? */
+/*
+ * Does the peer show that newer data exists, or may have existed? A resync from
+ * an Outdated disk of the same generation does not.
+ */
 static bool drbd_peer_may_be_newer(struct drbd_device *dev, int node,
 				   const struct drbd_pd_vals *sp)
 {
@@ -819,10 +849,24 @@ static bool drbd_peer_may_be_newer(struct drbd_device *dev, int node,
 
 	if (sp->repl == DRBD_R_OFF || sp->disk < DRBD_D_INCONSISTENT)
 		return false;
+	if (!pd || !pd->uuids_valid)
+		return true;
+	if (sp->disk == DRBD_D_OUTDATED &&
+	    drbd_uuid_equal(pd->uuids.current_uuid, dev->last_good))
+		return false;
 	return drbd_repl_disk_limits(sp->repl)->disk_max < DRBD_D_UP_TO_DATE ||
-	       !pd || !pd->uuids_valid ||
-	       drbd_uuid_unset(pd->uuids.current_uuid) ||
+	       (drbd_uuid_unset(pd->uuids.current_uuid) &&
+		!(dev->blank & drbd_node_mask(node))) ||
 	       drbd_uuid_is_behind(&dev->uuids, pd->uuids.current_uuid);
+}
+
+static bool drbd_peer_is_blank(struct drbd_device *dev, int node,
+			       const struct drbd_pd_vals *sp)
+{
+	struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+	return sp->repl != DRBD_R_OFF && sp->disk == DRBD_D_INCONSISTENT &&
+	       pd && drbd_uuid_unset(pd->uuids.current_uuid);
 }
 
 static void drbd_update_rivals(struct drbd_device *dev, unsigned int d)
@@ -844,6 +888,10 @@ static void drbd_update_rivals(struct drbd_device *dev, unsigned int d)
 			 sd->slot_flags[node] &
 			 (DRBD_MDF_HAVE_BITMAP | DRBD_MDF_NODE_EXISTS))
 			dev->rivals |= drbd_node_mask(node);
+		if (!sp || !drbd_peer_is_blank(dev, node, &sp->old))
+			dev->blank &= ~drbd_node_mask(node);
+		else if (good)
+			dev->blank |= drbd_node_mask(node);
 		if (!good && sp && drbd_peer_may_be_newer(dev, node, &sp->old))
 			dev->rivals = 0;
 	}
@@ -874,6 +922,7 @@ bool drbd_disk_is_newest(struct drbd_device *dev)
 		if (node == ids->self || !(dev->rivals & drbd_node_mask(node)))
 			continue;
 		if (!sp || sp->old.repl == DRBD_R_OFF ||
+		    sp->old.repl == DRBD_R_WF_BITMAP_T ||
 		    sp->old.disk < DRBD_D_INCONSISTENT ||
 		    sp->old.disk > DRBD_D_OUTDATED ||
 		    drbd_peer_may_be_newer(dev, node, &sp->old))
@@ -987,31 +1036,6 @@ void drbd_resync_request_recheck(struct drbd_device *dev)
 	spin_unlock_irq(&dev->res->st.lock);
 }
 
-/*
- * If we and the requesting peer each wait for the other's bitmap, the lower
- * node id becomes the source; a peer with a good disk already is. Returns true
- * if that falls to us.
- */
-bool drbd_resync_request_yield(struct drbd_peer_device *pd)
-{
-	struct drbd_states *st = &pd->dev->res->st;
-	int node = pd->conn->node_id;
-	struct drbd_state_pd *sp;
-	struct drbd_change chg;
-
-	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
-	chg.cause = "resync-request";
-	sp = drbd_states_pd(st, node, pd->dev->volume);
-	if (!sp || sp->old.repl != DRBD_R_WF_BITMAP_T ||
-	    sp->old.disk > DRBD_D_OUTDATED || node < st->s.node_id) {
-		drbd_change_cancel(&chg);
-		return false;
-	}
-	sp->new.repl = DRBD_R_WF_BITMAP_S;
-	drbd_change_end(&chg);
-	return true;
-}
-
 static struct drbd_peer_device *
 drbd_resync_request_get_source(struct drbd_device *dev, bool *remind)
 {
@@ -1041,7 +1065,7 @@ void drbd_resync_request_work(struct work_struct *work)
 	drbd_resync_differing_peers(dev);
 	if (!drbd_uuids_frozen(dev))
 		pd = drbd_resync_request_get_source(dev, &remind);
-	if (pd) {
+	if (pd && !(remind && drbd_bitmap_give_up(pd))) {
 		drbd_info(pd, "asking for a resync\n");
 		if (drbd_conn_is_84(pd->conn)) {
 			drbd_84_request_resync(pd);
@@ -1052,6 +1076,8 @@ void drbd_resync_request_work(struct work_struct *work)
 				drbd_compare_now(pd,
 						 DRBD_COMPARE_DISKLESS_PRIMARY);
 		}
+	}
+	if (pd) {
 		drbd_uuid_mark_settled(pd, false);
 		drbd_peer_device_put(pd);
 	}
@@ -1085,10 +1111,13 @@ static bool drbd_reconcile_notify_volume(struct drbd_peer_device *pd,
 	       env.peer[node].disk >= DRBD_D_INCONSISTENT;
 	weak = drbd_uuid_weak_nodes(&env, res->node_id);
 	current_uuid = pd->dev->uuids.current_uuid;
-	/* We don't compare during a resync; nor must the peer afterwards. */
+	/*
+	 * We don't compare during a resync; nor must the peer afterwards. An
+	 * Outdated peer is no source, and may not even know that Primary.
+	 */
 	if (is_reply)
 		owed &= env.peer[node].repl == DRBD_R_ESTABLISHED;
-	else if (owed)
+	else if (owed && env.peer[node].disk != DRBD_D_OUTDATED)
 		sp->old.reconcile_owed = true;
 	spin_unlock_irq(&res->st.lock);
 	if (owed)
@@ -1276,7 +1305,11 @@ static void drbd_reconcile_start(struct drbd_connection *conn,
 	if (what != DRBD_RECONCILE_CLEAR)
 		return;
 	drbd_for_each_peer_device(conn, pd) {
-		if (READ_ONCE(pd->uuids_valid))
+		/* Dagtags say nothing about differences from before. */
+		if (READ_ONCE(pd->uuids_valid) &&
+		    !READ_ONCE(pd->resync.recheck.differs) &&
+		    !(READ_ONCE(pd->dev->synced) &
+		      drbd_node_mask(conn->node_id)))
 			drbd_bm_apply_handshake(pd, &clear);
 	}
 }
@@ -1407,6 +1440,22 @@ static void drbd_reconcile_skip(struct drbd_connection *conn)
 	drbd_reconcile_check_done(conn->res);
 }
 
+/* @lost is being deleted. Peers that have done so too will not answer. */
+void drbd_reconcile_peer_deleted(struct drbd_connection *lost)
+{
+	struct drbd_states *st = &lost->res->st;
+	struct drbd_connection *conn;
+
+	scoped_guard(spinlock_irq, &st->lock) {
+		int c = drbd_states_conn(st, lost->node_id);
+
+		if (c < 0 || !st->s.conn[c].old.was_primary)
+			return;
+	}
+	drbd_for_each_connection(lost->res, conn)
+		drbd_reconcile_skip(conn);
+}
+
 /*
  * Handle P_PEER_DAGTAG: the peer has lost the Primary @lost, and has its writes
  * up to @dagtag.
@@ -1437,28 +1486,4 @@ out:
 	if (from)
 		drbd_connection_put(from);
 	return 0;
-}
-
-/* Apply the UUID changes that waited for a two-phase commit to end. */
-void drbd_volumes_twopc_ended(struct drbd_resource *res)
-{
-	struct drbd_state_vector *s = &res->st.s;
-	struct drbd_device *dev;
-	unsigned int d;
-
-	drbd_for_each_device(res, dev) {
-		drbd_outdate_if_behind(dev);
-		drbd_resync_request_recheck(dev);
-	}
-	spin_lock_irq(&res->st.lock);
-	for (d = 0; d < s->ndev; d++) {
-		dev = xa_load(&res->devices, s->dev[d].volume);
-		if (!dev || !dev->exposed_later)
-			continue;
-		if (s->dev[d].old.disk < DRBD_D_INCONSISTENT)
-			drbd_uuid_set_exposed(&dev->uuids, dev->exposed_later,
-					      s->old.role);
-		dev->exposed_later = 0;
-	}
-	spin_unlock_irq(&res->st.lock);
 }

@@ -58,6 +58,21 @@ void drbd_send_uuids_to_connected(struct drbd_device *dev, u64 nodes, u64 flags,
 	}
 }
 
+/* Make the disk Outdated, unless its state is already worse. */
+void drbd_outdate_disk(struct drbd_device *dev, const char *cause)
+{
+	struct drbd_states *st = &dev->res->st;
+	struct drbd_change chg;
+	int d;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_HARD);
+	chg.cause = cause;
+	d = drbd_states_dev(st, dev->volume);
+	if (d >= 0 && st->s.dev[d].new.disk > DRBD_D_OUTDATED)
+		st->s.dev[d].new.disk = DRBD_D_OUTDATED;
+	drbd_change_end(&chg);
+}
+
 static void drbd_new_uuid_diskless(struct drbd_device *dev)
 {
 	const struct drbd_diskless_opts opts = {
@@ -100,6 +115,9 @@ static void drbd_new_uuid_diskless(struct drbd_device *dev)
 	}
 	weak = drbd_uuid_weak_nodes(&env, dev->res->node_id);
 	spin_unlock_irq(&dev->res->st.lock);
+	/* A Consistent disk of our own is left behind, too. */
+	if (tell)
+		drbd_outdate_disk(dev, "new-uuid");
 	drbd_send_uuids_to_connected(dev, tell, 0, exposed, weak);
 }
 
@@ -147,11 +165,24 @@ static bool drbd_new_uuid_revert(struct drbd_device *dev, u64 old)
 	return true;
 }
 
+static u64 drbd_uuid_unconfirmed_peers(const struct drbd_uuids *ids)
+{
+	u64 nodes = 0;
+	int node;
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		if (!ids->slots[node].uuid && ids->slots[node].confirmed)
+			nodes |= drbd_node_mask(node);
+	}
+	return nodes;
+}
+
 static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 {
 	struct drbd_states *st = &dev->res->st;
 	u64 random[2] = { get_random_u64(), get_random_u64() };
 	struct drbd_uuid_env env;
+	u64 unconfirmed = 0;
 	bool made = false;
 	u64 old, weak;
 
@@ -172,7 +203,12 @@ static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 		dev->md_dirty = true;
 		drbd_senders_close_epoch(dev->res);
 	}
+	/* Our writes must not overtake the UUID of another Primary. */
+	if (!made && drbd_uuid_authoritative(&env))
+		unconfirmed = drbd_uuid_unconfirmed_peers(&dev->uuids);
 	spin_unlock_irq(&st->lock);
+	drbd_send_uuids_to_connected(dev, unconfirmed,
+				     DRBD_UUID_FLAG_NEW_DATAGEN, 0, 0);
 	if (!made)
 		return;
 	drbd_md_sync(dev);

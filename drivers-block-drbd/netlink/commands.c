@@ -379,7 +379,6 @@ static int drbd_adm_suspend_io(struct drbd_cmd *cmd, bool freeze,
 
 static int do_resume_io(struct drbd_cmd *cmd, struct drbd_resource *res)
 {
-	struct drbd_device *dev;
 	struct drbd_change chg;
 	unsigned int c;
 	enum drbd_rv rv;
@@ -387,8 +386,6 @@ static int do_resume_io(struct drbd_cmd *cmd, struct drbd_resource *res)
 	CLASS(drbd_admin, admin)(cmd, res);
 	if (admin.err)
 		return admin.err;
-	drbd_for_each_device(res, dev)
-		drbd_volume_new_uuid(dev, false);
 	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "resume-io";
 	res->st.s.new.susp_user = false;
@@ -864,6 +861,7 @@ static int delete_connection(struct drbd_connection *conn, bool force,
 	drbd_states_flush(&res->st);
 	drbd_receiver_stop(conn);
 	drbd_req_release_peer(conn);
+	drbd_reconcile_peer_deleted(conn);
 	drbd_states_flush(&res->st);
 	list_for_each_entry(path, &conn->transport->paths, list)
 		drbd_notify_path_action(conn, path, DRBD_EVENT_DESTROY);

@@ -395,6 +395,13 @@ int drbd_resync_finish_source(struct drbd_peer_device *pd)
 	drbd_resync_log_end(pd, &input);
 	drbd_resync_write_bitmap(dev);
 	drbd_md_sync(dev);
+	/*
+	 * Without a bitmap exchange, bits can be left. The target must know, or
+	 * it tells third nodes that we are in sync.
+	 */
+	if (!drbd_conn_is_84(pd->conn) &&
+	    drbd_volume_out_of_sync(dev, pd->conn->node_id))
+		drbd_send_uuids(pd, 0);
 	return 0;
 }
 
@@ -421,6 +428,21 @@ static bool drbd_verify_peer_ended(struct drbd_peer_device *pd, u8 before,
 		return false;
 	drbd_resync_queue_task(pd, DRBD_RESYNC_VERIFIED);
 	return true;
+}
+
+/*
+ * The target has ended the resync before we started it. What it sends next
+ * assumes Established, so don't wait for the before-resync-source helper.
+ */
+static void drbd_resync_start_ended(struct drbd_peer_device *pd)
+{
+	struct drbd_change chg;
+
+	drbd_change_begin(&chg, &pd->dev->res->st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "start-resync";
+	if (drbd_pd_repl(pd) == DRBD_R_WF_BITMAP_S)
+		drbd_pd_state(pd)->new.repl = DRBD_R_SYNC_SOURCE;
+	drbd_change_end(&chg);
 }
 
 /*
@@ -452,14 +474,18 @@ bool drbd_resync_peer_reports_end(struct drbd_peer_device *pd, u8 before,
 						    state->conn,
 						    r->start_direct &&
 						    !r->start_target);
+	if (event == DRBD_REPORT_FINISH_LATER && r->rx_done)
+		event = DRBD_REPORT_FINISH;
 	if (event == DRBD_REPORT_FINISH_LATER ||
 	    event == DRBD_REPORT_SKIP_START)
 		pd->resync.remember = true;
 	if (r->start_direct)
 		drbd_resync_kick(pd, 0);
 	spin_unlock_irq(&st->lock);
-	if (event == DRBD_REPORT_FINISH)
+	if (event == DRBD_REPORT_FINISH) {
+		drbd_resync_start_ended(pd);
 		*err = drbd_resync_finish_source(pd);
+	}
 	return event == DRBD_REPORT_FINISH || event == DRBD_REPORT_FINISH_LATER;
 }
 

@@ -264,6 +264,57 @@ static void drbd_bitmap_join_resync(struct drbd_peer_device *pd)
 	drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
 }
 
+/*
+ * Stop waiting for the bitmap of @pd if another source is resyncing us, which
+ * cannot finish meanwhile. Asking is no use, as we report that source's UUID.
+ */
+bool drbd_bitmap_give_up(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_state_pd *sp;
+	struct drbd_change chg;
+	bool served = false;
+	int node;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "resync-request";
+	for (node = 0; node < DRBD_NODES; node++) {
+		sp = drbd_states_pd(st, node, pd->dev->volume);
+		served |= sp && sp->old.repl == DRBD_R_SYNC_TARGET;
+	}
+	sp = drbd_pd_state(pd);
+	if (served && sp && sp->old.repl == DRBD_R_WF_BITMAP_T &&
+	    !pd->resync.rx_open && !pd->resync.rx_done)
+		sp->new.repl = DRBD_R_ESTABLISHED;
+	drbd_change_end(&chg);
+	return served;
+}
+
+/*
+ * If we and the requesting peer each wait for the other's bitmap, the lower
+ * node id becomes the source; a peer with a good disk already is. Returns true
+ * if that falls to us.
+ */
+bool drbd_resync_request_yield(struct drbd_peer_device *pd)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	int node = pd->conn->node_id;
+	struct drbd_state_pd *sp;
+	struct drbd_change chg;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "resync-request";
+	sp = drbd_states_pd(st, node, pd->dev->volume);
+	if (!sp || sp->old.repl != DRBD_R_WF_BITMAP_T ||
+	    sp->old.disk > DRBD_D_OUTDATED || node < st->s.node_id) {
+		drbd_change_cancel(&chg);
+		return false;
+	}
+	sp->new.repl = DRBD_R_WF_BITMAP_S;
+	drbd_change_end(&chg);
+	return true;
+}
+
 static void drbd_bitmap_received(struct drbd_peer_device *pd)
 {
 	struct drbd_resource *res = pd->dev->res;
@@ -280,6 +331,7 @@ static void drbd_bitmap_received(struct drbd_peer_device *pd)
 	} else if (repl == DRBD_R_WF_BITMAP_S) {
 		r->todo |= DRBD_RESYNC_START;
 		r->start_target = false;
+		r->rx_done = true;
 	}
 	drbd_resync_kick(pd, 0);
 	spin_unlock_irq(&res->st.lock);
@@ -525,6 +577,25 @@ bool drbd_resync_check_grow_source(struct drbd_peer_device *pd)
 	return false;
 }
 
+/*
+ * A resync from a weak node is aborted as soon as it has made the disk
+ * Inconsistent, and this may be the only one of its generation.
+ */
+static noinline_for_stack bool
+drbd_source_is_futile(struct drbd_peer_device *pd)
+{
+	struct drbd_uuid_env env;
+
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	drbd_volume_uuid_env(pd->dev, &env);
+	return env.disk == DRBD_D_OUTDATED &&
+	       !drbd_uuid_data_accessible(&env) &&
+	       drbd_uuid_in_history(pd->dev->uuids.history,
+				    pd->uuids.current_uuid) &&
+	       drbd_uuid_reported_weak(&env) &
+	       drbd_node_mask(pd->conn->node_id);
+}
+
 /* The caller holds a disk reference. */
 static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 					   bool target)
@@ -539,6 +610,11 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 	bool source_84 = !target && drbd_conn_is_84(pd->conn);
 	bool admitted = drbd_resync_admitted(dev);
 
+	if (target && drbd_source_is_futile(pd)) {
+		drbd_warn(pd, "cannot resync from older data; reconnecting\n");
+		drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
+		return;
+	}
 	/* A resync that depends on another device must start paused. */
 	if (READ_ONCE(dev->disk_conf.resync_after) != DRBD_NO_MINOR)
 		drbd_resync_after_update(true);

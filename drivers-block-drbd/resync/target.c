@@ -843,8 +843,8 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	r->scan.cursor = ahead ? next : pd->dev->bm.layout.bits;
 	if (!ahead || drain)
 		drbd_rs_discard_all(pd);
-	else
-		drbd_rs_discard_old(pd);
+	/* A missing reply may be waiting for a write that waits for these. */
+	drbd_rs_discard_old(pd);
 	if (!drbd_resync_pass_continue(pd, ahead) || skip || drain ||
 	    drbd_rs_backlogged(pd))
 		return;
@@ -1056,10 +1056,16 @@ void drbd_rs_discard_old(struct drbd_peer_device *pd)
 	drbd_rs_merge_up_to(pd, cut);
 }
 
-/* No more requests will follow: submit all held discards. */
+/*
+ * No more requests will follow: submit the held discards after the last reply.
+ * On the source, that one may wait for a write that waits for a held block.
+ */
 void drbd_rs_discard_all(struct drbd_peer_device *pd)
 {
+	drbd_rs_discard_old(pd);
 	guard(spinlock_irq)(&pd->dev->res->st.lock);
 	pd->resync.no_more = true;
 	drbd_rs_merge(pd);
+	if (pd->resync.outstanding)
+		drbd_resync_kick(pd, DRBD_RESYNC_TICK_MS);
 }
