@@ -478,9 +478,9 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	const struct drbd_uuid_compare_input *c = &h->c;
 	const struct drbd_uuid_slot *own = &c->ids->slots[c->peer];
 	bool split = is_split_brain(r->d.strategy);
-	/* An Inconsistent peer gets writes without adopting their UUID. */
+	/* A disk that is not good does not adopt the UUID of a Primary. */
 	bool overtaken = drbd_strategy_is_source(r->d.strategy) &&
-			 h->peer_disk != DRBD_D_INCONSISTENT &&
+			 h->peer_disk > DRBD_D_OUTDATED &&
 			 (h->peer_role == DRBD_ROLE_PRIMARY ||
 			  !(c->view->flags & DRBD_UUID_FLAG_STABLE));
 	bool took_over = drbd_strategy_is_target(r->d.strategy) &&
@@ -1425,7 +1425,8 @@ int drbd_uuid_pick_source(const struct drbd_uuids *ids,
 			return DRBD_NO_NODE;
 		if (!usable_sync_source(env, ids->self, n, two_primaries))
 			continue;
-		if (maybe_good &&
+		/* Next to a Primary, only a resync makes it UpToDate. */
+		if (maybe_good && peer->role != DRBD_ROLE_PRIMARY &&
 		    !drbd_uuid_is_behind(ids, peer->uuids->current_uuid))
 			continue;
 		if (found == DRBD_NO_NODE ||
