@@ -285,7 +285,7 @@ int drbd_force_new_current_uuid(struct drbd_cmd *cmd,
 				const struct drbd_new_uuid_parms *parms);
 bool drbd_disk_is_newest(struct drbd_device *dev);
 
-/* Commands that start or pause a resync or an online verify */
+/* Commands that start and pause resyncs */
 
 int drbd_invalidate(struct drbd_cmd *cmd,
 		    const struct drbd_invalidate_parms *parms);

@@ -421,7 +421,8 @@ static bool drbd_attach_has_failed(struct drbd_device *dev,
 /*
  * A resync leaves bits for third nodes that rarely mark a difference. Rather
  * than make such a node Inconsistent, leave them to a later recheck, unless
- * a crashed Primary is involved or the peer is too old for that.
+ * the peer is too old for that.
+ * Not so after a resync from a crashed Primary: those bits are its last writes.
  */
 static bool drbd_leave_bits_to_recheck(struct drbd_peer_device *pd,
 				       const struct drbd_state_vector *snap)

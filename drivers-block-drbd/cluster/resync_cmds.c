@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The invalidate, invalidate-remote, pause-sync and verify commands
+ * Commands that start and pause resyncs
  *
- * Starting a resync or verify with a connected peer is a cluster-wide state
- * change. Without a peer, invalidation only sets bits for the next connect.
+ * Starting a resync with a connected peer is a cluster-wide state change.
+ * Without a peer, invalidation only sets bits for the next connect.
+ * An online verify is started in the same way.
  */
 
 #include <linux/random.h>

@@ -32,7 +32,7 @@
  *
  * Released versions of DRBD 9 do not renumber requests, so 8.4 reads their
  * Outdated as DUnknown. Here requests are renumbered like announcements, except
- * for 2, with which 8.4 announces a detach.
+ * that a requested 2 (Failed in 8.4) is received as Detaching.
  */
 
 #define CONN_MASK	31

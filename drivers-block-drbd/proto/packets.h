@@ -82,8 +82,8 @@ enum drbd_rv drbd_wire_change_from_peer(struct drbd_wire_change *change,
 #define DRBD_WIRE_ID_SYNCER	(~0ULL)
 
 /*
- * Largest sector whose byte offset fits into s64, so that adding a length
- * cannot overflow. The caller still has to check against the device size.
+ * Largest sector; its byte offset is 2^63, so adding a length cannot overflow
+ * a u64. The caller still has to check against the device size.
  */
 #define DRBD_WIRE_MAX_SECTOR	(1ULL << (63 - DRBD_SECTOR_SHIFT))
 

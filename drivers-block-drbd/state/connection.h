@@ -273,7 +273,7 @@ struct drbd_resync {
 	 * &drbd_peer_device.state_mutex
 	 */
 	bool bitmap_sent;
-	/* a P_STATE was held back because of @bitmap_sent; same lock */
+	/* __drbd_send_state() has held back a P_STATE; same lock */
 	bool state_withheld;
 	bool overtaken; /* another resync began since the work took @todo */
 	bool start_target;	/* start as target rather than as source */

@@ -57,7 +57,6 @@ struct drbd_tcp_path {
 	struct list_head waiter;
 	/* sockets not yet examined, oldest first; under drbd_tcp.lock */
 	struct list_head accepted;
-	unsigned int nr_accepted;
 };
 
 /* Bit numbers in &drbd_tcp.flags */

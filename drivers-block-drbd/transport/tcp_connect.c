@@ -37,10 +37,7 @@ struct drbd_tcp_setup {
 	unsigned long attempt_until;	/* timeout of @attempt, in jiffies */
 	/* time of the next attempt, in jiffies */
 	unsigned long attempt_at;
-	/*
-	 * when both @held have survived long enough or, once tlshd has them,
-	 * when the TLS handshakes time out
-	 */
+	/* when to check that both @held are still alive, in jiffies */
 	unsigned long check_at;
 	bool invited;		/* the peer connected last, so we are next */
 };

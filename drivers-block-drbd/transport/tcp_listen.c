@@ -104,10 +104,8 @@ static bool drbd_tcp_dispatch(struct drbd_tcp_listener *listener,
 		      4 * READ_ONCE(tcp->transport.conf.ping_timeo) * HZ / 10;
 	spin_lock_bh(&tcp->lock);
 	list_add_tail(&s->list, &path->accepted);
-	if (++path->nr_accepted > DRBD_TCP_MAX_ACCEPTED) {
+	while (list_count_nodes(&path->accepted) > DRBD_TCP_MAX_ACCEPTED)
 		list_move_tail(path->accepted.next, garbage);
-		path->nr_accepted--;
-	}
 	spin_unlock_bh(&tcp->lock);
 	list_for_each_entry(s, garbage, list)
 		drbd_tcp_restore_callbacks(s);
@@ -294,7 +292,6 @@ void drbd_tcp_unlisten(struct drbd_tcp_path *path)
 
 	spin_lock_bh(&tcp->lock);
 	list_splice_init(&path->accepted, &sockets);
-	path->nr_accepted = 0;
 	spin_unlock_bh(&tcp->lock);
 	drbd_tcp_purge(&sockets);
 }
@@ -338,8 +335,6 @@ struct drbd_tcp_sock *drbd_tcp_next_accepted(struct drbd_tcp_path *path)
 
 	spin_lock_bh(&tcp->lock);
 	list_splice(&sockets, &path->accepted);
-	if (found)
-		path->nr_accepted--;
 	spin_unlock_bh(&tcp->lock);
 	return found;
 }

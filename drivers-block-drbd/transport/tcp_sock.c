@@ -42,8 +42,8 @@ static struct lock_class_key drbd_tcp_sk_key[2];
 static struct lock_class_key drbd_tcp_slock_key[2];
 
 /*
- * User space sockets are locked outside the locks that writeback may need, ours
- * inside them. Give ours their own lockdep classes.
+ * Other sockets may be locked outside the locks that writeback needs, ours are
+ * locked inside them. So those that we create get their own lockdep classes.
  */
 static void drbd_tcp_reclassify(struct sock *sk)
 {
@@ -356,7 +356,7 @@ void drbd_tcp_set_sockopts(struct drbd_tcp_sock *s, enum drbd_stream stream)
 	struct sock *sk = s->sock->sk;
 
 	lock_sock(sk);
-	/* Accepted sockets lack these; sk_set_memalloc() only adds flags. */
+	/* sk_set_memalloc() only adds to these flags. */
 	sk->sk_allocation = GFP_NOIO;
 	sk->sk_use_task_frag = false;
 	/* Free space in the send buffer must mean that a send does not wait. */

@@ -30,8 +30,7 @@
  *
  * A TLS handshake is part of connect, after the first packets and before the
  * streams are published, as net/handshake needs an unused socket. With TLS, a
- * work item delivers the control stream. A transport without TLS must reject a
- * &struct drbd_transport_conf that asks for it.
+ * work item delivers the control stream.
  */
 #ifndef DRBD_TRANSPORT_H
 #define DRBD_TRANSPORT_H
@@ -55,7 +54,7 @@ struct net;
 struct seq_file;
 struct drbd_transport;
 
-/* Limit on copied data per send: the receive buffer size of some peers. */
+/* Largest buffer that a message-based transport has to send in one piece */
 #define DRBD_SEND_COPY_MAX	4096
 
 #define DRBD_TLS_NAME_SIZE	64
@@ -158,7 +157,8 @@ struct drbd_path {
  * @control_data: deliver the next chunk of the control stream, of any size.
  *   Calls are serialized and have bottom halves disabled. The buffer belongs to
  *   the transport. May call set_rcvtimeo and abort, but not send.
- * @control_event: report an event; same context as @control_data
+ * @control_event: report an event. Bottom halves are disabled; a timeout may
+ *   be reported while @control_data runs.
  * @path_event: %DRBD_PATH_ESTABLISHED changed. Called under path_lock; may
  *   sleep.
  * @send_timed_out: a send has made no progress for the given number of
