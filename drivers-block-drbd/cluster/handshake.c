@@ -1354,6 +1354,7 @@ void drbd_find_sync_source(struct drbd_device *dev)
 			st->s.dev[d].new.disk = DRBD_D_UP_TO_DATE;
 		drbd_change_end(&chg);
 	} else if (best != DRBD_NO_SYNC &&
+		   env.peer[from->conn->node_id].repl != DRBD_R_WF_BITMAP_T &&
 		   (!drbd_repl_is_target(env.peer[from->conn->node_id].repl) ||
 		    READ_ONCE(from->resync.unstable))) {
 		drbd_send_uuids(from, DRBD_UUID_FLAG_RESYNC |

@@ -435,9 +435,10 @@ static bool drbd_follow_same_primary(const struct drbd_uuid_env *env, int node)
 /*
  * The UUID flags are sent before those of the peer are known, which may show
  * that our bits are no reason to be the source (see drbd_uuid_own_flags()): a
- * crashed Primary brings its own resync, and two copies of the same Primary's
- * disk are equal. Or they show that a claim is missing. Returns true if the
- * handshake must be repeated with other flags.
+ * crashed Primary brings its own resync, bits from before our start must not
+ * win a tie, and two copies of the same Primary's disk are equal. Or they show
+ * that a claim is missing. Returns true if the handshake must be repeated with
+ * other flags.
  */
 bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 {
@@ -462,7 +463,12 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 	    env.disk != pd->state.disk)
 		return false;
 	flags = drbd_volume_uuid_flags(pd);
-	if (pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY) {
+	if (pd->uuids.flags & DRBD_UUID_FLAG_CRASHED_PRIMARY ||
+	    (pd->hs.d.strategy == DRBD_SOURCE_IF_BOTH_FAILED &&
+	     pd->uuids.flags & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM &&
+	     pd->uuids.flags & DRBD_UUID_FLAG_STABLE &&
+	     pd->state.role != DRBD_ROLE_PRIMARY &&
+	     !test_bit(DRBD_CONN_RECONNECT, &pd->conn->flags))) {
 		if (pd->uuids.dirty_bits)
 			dev->synced &= ~drbd_node_mask(node);
 	} else if (drbd_follow_same_primary(&env, node)) {

@@ -300,7 +300,8 @@ bool drbd_uuid_is_day0(const struct drbd_uuids *ids)
  * A disconnected sync target may have finished just before it was lost, and
  * adopted the current UUID. Its slot still holds its previous one. So does that
  * of a node that is not a peer, which others may have resynced at any time.
- * The metadata records a lost target as Outdated.
+ * The metadata records a lost target as Outdated. A node that got the UUID from
+ * the same Primary has it in its slot, possibly with another Primary bit.
  */
 static bool absent_node_may_have_uuid(const struct drbd_uuids *ids,
 				      const struct drbd_uuid_env *env)
@@ -317,6 +318,7 @@ static bool absent_node_may_have_uuid(const struct drbd_uuids *ids,
 			continue;
 		if (peer->disk == DRBD_D_INCONSISTENT ||
 		    drbd_uuid_equal(peer->told, ids->current_uuid) ||
+		    drbd_uuid_equal(ids->slots[n].uuid, ids->current_uuid) ||
 		    (peer->disk == DRBD_D_OUTDATED &&
 		     drbd_uuid_equal(ids->attached, ids->current_uuid)))
 			return true;

@@ -890,6 +890,11 @@ int drbd_got_peers_in_sync(struct drbd_connection *conn, int volume,
 	}
 	for (node = 0; node < DRBD_NODES; node++) {
 		slot = &dev->uuids.slots[node];
+		pd = drbd_device_peer(dev, node);
+		/* The sender may not know that we have resynced that disk. */
+		if (pd && pd->conn != conn && pd->resync.copied_crashed &&
+		    dev->synced & drbd_node_mask(node))
+			continue;
 		if (node != conn->res->node_id &&
 		    body->mask & drbd_node_mask(node))
 			slots |= drbd_bm_slot_mask(slot->bitmap_index);

@@ -514,8 +514,12 @@ static void drbd_resync_init_target(struct drbd_peer_device *pd)
 	/* See drbd_got_peers_in_sync(). */
 	for (i = 0; i < st->s.nconn; i++) {
 		other = drbd_device_peer(dev, st->s.conn[i].node_id);
-		if (other)
-			other->resync.was_source = false;
+		if (!other)
+			continue;
+		if (other != pd && other->resync.was_source &&
+		    dev->crash_owed & drbd_node_mask(pd->conn->node_id))
+			other->resync.copied_crashed = true;
+		other->resync.was_source = false;
 	}
 	/* A late peer ack would set bits on the source that we have synced. */
 	drbd_send_peer_ack(dev->res);

@@ -136,6 +136,18 @@ static bool lost_sync_target(const struct drbd_state_pd *pd)
 	       pd->new.disk == DRBD_D_INCONSISTENT;
 }
 
+/*
+ * With on-io-error pass_on, the peer may fail to record that its disk has
+ * become Inconsistent. A sync target of a third node reports a paused resync.
+ */
+static bool peer_passed_on_error(const struct drbd_state_pd *pd)
+{
+	return pd->old.repl == DRBD_R_ESTABLISHED &&
+	       pd->new.repl == DRBD_R_ESTABLISHED &&
+	       pd->old.disk == DRBD_D_UP_TO_DATE &&
+	       pd->new.disk == DRBD_D_INCONSISTENT && !pd->new.resync_susp_peer;
+}
+
 static bool peer_wants_new_uuid(const struct drbd_state_vector *s,
 				unsigned int d, unsigned int c)
 {
@@ -149,6 +161,9 @@ static bool peer_wants_new_uuid(const struct drbd_state_vector *s,
 	    !s->dev[d].unregistered &&
 	    (drbd_state_has_good_data(s, d, DRBD_OLD) ||
 	     drbd_state_has_good_data(s, d, DRBD_NEW)))
+		return true;
+	if (primary && s->conn[c].protocol >= 110 && peer_passed_on_error(pd) &&
+	    drbd_state_has_good_data(s, d, DRBD_NEW))
 		return true;
 	/* A Secondary rotates it for an 8.4 Primary that lost its disk. */
 	if (s->conn[c].protocol < 110 &&
