@@ -625,8 +625,8 @@ void drbd_openers_report(struct drbd_resource *res, struct drbd_cmd *cmd)
 /*
  * Fencing of unreachable peers (the fence-peer helper)
  *
- * No lock is held while the helper runs, as it may query this resource. If the
- * peer reconnects in the meantime, the result is ignored.
+ * The helper may query this resource, so it runs without the locks that this
+ * takes. If the peer reconnects in the meantime, the result is ignored.
  */
 
 /* Sample the fencing inputs. Returns false if @conn is being deleted. */

@@ -307,8 +307,8 @@ bool drbd_auto_promote_may_retry(enum drbd_rv rv, bool may_improve)
  * through the cluster manager or by STONITH. Its exit code determines the disk
  * state assumed for the peer from then on.
  *
- * The helper runs asynchronously. If the peer connected in the meantime, even
- * briefly, the result is stale.
+ * The state can change while the helper runs. If the peer connected in the
+ * meantime, even briefly, the result is stale.
  */
 
 /* Exit codes of fence-peer */

@@ -817,7 +817,7 @@ void drbd_cluster_packet(struct drbd_connection *conn,
 	} while (f.defer);
 }
 
-/* An 8.4 peer takes an Outdated disk for UpToDate, and may rely on it. */
+/* An 8.4 peer may take our Outdated disk for UpToDate, and rely on it. */
 static enum drbd_rv drbd_check_request_84(struct drbd_connection *conn,
 					  const struct drbd_twopc_msg *msg)
 {

@@ -564,8 +564,8 @@ static bool twopc_target_reachable(const struct drbd_twopc *tp,
 }
 
 /*
- * With 8.4 there are two nodes and no prepare phase: the peer validates,
- * replies and applies the change, then the requester applies it. A request
+ * With 8.4 there are two nodes and no prepare phase: the peer validates and
+ * applies the change and replies, then the requester applies it. A request
  * occupies the transaction slot, so it never overlaps a two-phase commit. It
  * has no timeout because it cannot be withdrawn; a dead peer is detected by
  * pings, and its state no longer matters then.

@@ -225,7 +225,8 @@ static void drbd_barrier_ack_apply(struct drbd_connection *conn,
 /*
  * The 8.4 driver never acknowledges an epoch in which it has refused a write.
  * It does drain and flush it, so the ack of a later epoch covers both. That is
- * why a superseded write is repeated too: there must be a later epoch.
+ * why a write of ours that gets P_SUPERSEDED is repeated too: there must be a
+ * later epoch.
  */
 static bool drbd_84_skipped_barrier_ack(const struct drbd_barrier_check *check)
 {

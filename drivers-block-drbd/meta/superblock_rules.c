@@ -424,11 +424,11 @@ u32 drbd_sb_vacant_slots(const struct drbd_sb *sb)
  * activity log are identical in both versions; only the superblock differs. The
  * rest of the driver only sees peers with node ids.
  *
- * Version 8 has no node ids. The two nodes become 0 and 1 according to their
- * addresses, and swap their ids if the path that is configured requires it.
+ * Version 8 has no node ids. The peer gets the id, 0 or 1, that this node does
+ * not have.
  *
- * Dagtags, history beyond two UUIDs and quorum information cannot be stored in
- * version 8 and are lost; everything else is preserved.
+ * Dagtags, history beyond two UUIDs, quorum information and some flags of the
+ * peer cannot be stored in version 8, and are lost.
  */
 
 #define V08_DEVICE_FLAGS \

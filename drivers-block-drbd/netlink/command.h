@@ -231,7 +231,7 @@ struct drbd_commands {
 	/* ordered by volume, then by peer node id */
 	bool (*peer_device_dump)(struct drbd_resource *resource, s32 volume, s32 peer_node_id,
 				 struct drbd_peer_device_dump *dump);
-	/* false only if the resource is not in 8.4 mode */
+	/* false if the resource is not in 8.4 mode, or has been deleted */
 	bool (*dump_84)(struct drbd_resource *resource, s32 after,
 			struct drbd_dump_84 *dump);
 	/* adds one for each resource; returns 0 or an errno */

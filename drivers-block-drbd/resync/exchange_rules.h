@@ -2,9 +2,9 @@
 /*
  * Bitmap exchange, and UUID updates at the end of a resync
  *
- * A transfer is unidirectional. The caller holds the bitmap's bulk lock, so
- * that the slot does not change while it is sent. Finding a run may scan the
- * whole slot; do not hold a spinlock.
+ * A transfer is unidirectional. The caller keeps the bitmap from being resized;
+ * bits that are set meanwhile reach the peer by other packets. Finding a run
+ * may scan the whole slot; do not hold a spinlock.
  */
 #ifndef DRBD_EXCHANGE_RULES_H
 #define DRBD_EXCHANGE_RULES_H

@@ -408,9 +408,24 @@ int drbd_resync_finish_source(struct drbd_peer_device *pd)
 /* End an online verify. Returns true if the state was changed. */
 bool drbd_verify_finish(struct drbd_peer_device *pd)
 {
-	struct drbd_resync_finish_input input;
+	struct drbd_state_pd *sp;
+	struct drbd_change chg;
 
-	return drbd_resync_finish_state_change(pd, 0, &input);
+	drbd_change_begin(&chg, &pd->dev->res->st,
+			  DRBD_CHG_LOCAL_ONLY | DRBD_CHG_HARD);
+	chg.cause = "resync-finished";
+	sp = drbd_pd_state(pd);
+	/* The peer may have ended it, and a resync may have begun since. */
+	if (!sp || !pd->conn->out.up || !drbd_repl_is_verify(sp->old.repl)) {
+		drbd_change_cancel(&chg);
+		return false;
+	}
+	pd->questions.n = 0;
+	sp->new.resync_active = false;
+	sp->new.repl = DRBD_R_ESTABLISHED;
+	/* The P_STATE that reports the end is not otherwise processed. */
+	sp->new.resync_susp_peer = pd->state.aftr_isp || pd->state.user_isp;
+	return drbd_change_end(&chg) >= DRBD_SS_SUCCESS;
 }
 
 /* The verify source has finished, which it may do at any position. */

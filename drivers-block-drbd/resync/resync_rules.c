@@ -66,8 +66,8 @@ bool drbd_resync_both_are_source(enum drbd_repl repl, u8 told)
  * disk, and the source clears its bit on the ack. An interruption leaves the
  * bit set on at least one side, and the next bitmap exchange merges them.
  *
- * Each request gets exactly one reply. One that cannot be served is cancelled
- * rather than retried; the next bitmap pass finds its bits again.
+ * Each request gets at most one reply. A disk error fails it. One that cannot
+ * be served now is cancelled; the next bitmap pass finds its bits again.
  *
  * The target's ack can arrive before the source's send call has returned, so
  * the request on the source ends with whichever comes last.
@@ -528,10 +528,11 @@ enum drbd_target_report drbd_resync_target_reported(enum drbd_repl repl,
  * from one of them, and the others would later resync the same blocks again. So
  * a node that knows blocks to be equal on several nodes tells all of them.
  *
- * The claim must still be true when it is received. The marker interval blocks
- * new writes but not earlier ones, and a write that some node has acked need
- * not be in any bitmap yet. Such a write holds its activity log extent, so
- * extents in use are never announced. Announcing nothing is always safe.
+ * The claim must still be true when it is received. While it checks and sends,
+ * the caller holds an interval over the range, the marker. That blocks new
+ * writes but not earlier ones, and a write that some node has acked need not be
+ * in any bitmap yet. Such a write holds its activity log extent, so extents in
+ * use are never announced. Announcing nothing is always safe.
  *
  * Clear bits imply equal data only within one generation: a node that is behind
  * has no bits for what it missed. The other nodes do have them, and ignore its

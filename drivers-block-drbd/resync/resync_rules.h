@@ -51,9 +51,9 @@ enum drbd_rs_action {
 
 /* Life cycle of a resync request */
 enum drbd_rs_state {
-	DRBD_RS_NEW,		/* target: registered; source: received */
+	DRBD_RS_NEW,		/* target: registered; source: not started */
 	DRBD_RS_READING,	/* being read */
-	DRBD_RS_WAITING,	/* waits for conflicts, a dagtag or a delay */
+	DRBD_RS_WAITING,	/* waits for conflicting requests */
 	DRBD_RS_SENT, /* target: waits for the reply; source: for the ack */
 	DRBD_RS_RECEIVED,	/* target: waits until it may be written */
 	DRBD_RS_WRITING,	/* target: being written */

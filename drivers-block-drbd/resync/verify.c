@@ -3,8 +3,8 @@
  * Online verify
  *
  * Differences are marked in the bitmap on both nodes, for a later resync. The
- * source (VerifyS) compares the digests and decides when the verify is over;
- * the target learns that from its state.
+ * source (VerifyS) compares the digests. Each side finishes at the end of the
+ * device; the target learns of an earlier stop from the source's state.
  */
 
 #include <linux/blkdev.h>
@@ -678,7 +678,10 @@ void drbd_recheck_restart(struct drbd_peer_device *pd)
 		pd->resync.lacks = false;
 }
 
-/* What an online verify has found is left to the administrator. */
+/*
+ * What an online verify has found is left to the administrator, unless the slot
+ * has other bits too.
+ */
 bool drbd_recheck_allowed(struct drbd_peer_device *pd)
 {
 	const struct drbd_state_pd *sp = drbd_pd_state(pd);

@@ -387,7 +387,7 @@ struct drbd_resync {
  * @reconcile: reconciliation state; protected by the state lock
  * @hs: handshake result; protected by &drbd_cluster.mutex
  * @handshakes: handshake attempts since the last Connected or "connect"
- * @connect_work: attempts the two-phase commit that connects
+ * @connect_work: attempts to connect, or checks an attach with an 8.4 peer
  * @fence_work: fences the peer after it was lost
  * @connects: number of times we became Connected; protected by the state lock
  * @fenced: @connects when fencing was last considered; protected by the state

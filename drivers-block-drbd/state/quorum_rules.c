@@ -7,9 +7,9 @@
  * cluster running while nodes leave one by one:
  * - Nodes that cannot take over do not vote: Outdated ones, and those that left
  *   a partition with quorum. This is how the last node standing keeps quorum.
- *   As the latter could connect to each other, this only applies if the
- *   unreachable nodes could not form a quorum and none of them is in an unknown
- *   state.
+ *   It only applies if no unreachable node is in an unknown state. The latter
+ *   could connect to each other, so they count as unknown if the unreachable
+ *   nodes could form a quorum.
  * - With an even number of voters, diskless nodes break the tie. Both halves
  *   may see the same tiebreaker one after the other, so it can only preserve
  *   quorum, never restore it.
