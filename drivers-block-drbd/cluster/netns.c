@@ -33,7 +33,8 @@ static int drbd_path_check_conflict(struct drbd_connection *conn,
 	bool same_resource = conn->res == own->res;
 	struct drbd_path *path;
 
-	list_for_each_entry_rcu(path, &conn->transport->paths, list) {
+	list_for_each_entry_rcu(path, &conn->transport->paths, list,
+				rcu_read_lock_held()) {
 		bool local = drbd_path_addr_equal(&ends->local, &path->my_addr,
 						  path->my_len);
 		bool remote = drbd_path_addr_equal(&ends->remote,
@@ -81,7 +82,8 @@ int drbd_path_add(struct drbd_cmd *cmd, struct drbd_connection *conn,
 	int rv;
 
 	if (conn->net && conn->net != cmd->net)
-		return drbd_cmd_invalid(cmd, "connection already assigned to a different network namespace");
+		return drbd_cmd_invalid(cmd,
+					"connection already assigned to a different network namespace");
 	guard(mutex)(&drbd_resources_mutex);
 	rv = drbd_path_check(ends, conn);
 	if (rv == DRBD_ERR_PATH_COLLISION)

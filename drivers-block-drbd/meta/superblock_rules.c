@@ -612,7 +612,7 @@ struct md_field {
 	s64 value;
 };
 
-#define MD_FIELD(p, member)	((struct md_field) { #member, (p)->member })
+#define MD_FIELD(p, member)	((struct md_field) { #member, (*(p)).member })
 
 /*
  * Find the first invalid offset or size. The sign of al_offset must match the

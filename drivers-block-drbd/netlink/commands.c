@@ -92,10 +92,16 @@ static struct drbd_admin_lock drbd_cmd_lock(struct drbd_cmd *cmd,
 	return lock;
 }
 
+static void drbd_cmd_unlock(struct drbd_admin_lock lock)
+{
+	if (lock.held)
+		mutex_unlock(lock.held);
+}
+
 /* Holds res->admin until the end of the scope. */
-DEFINE_CLASS(drbd_admin, struct drbd_admin_lock,
-	     if (_T.held) mutex_unlock(_T.held), drbd_cmd_lock(cmd, res),
-	     struct drbd_cmd *cmd, struct drbd_resource *res)
+DEFINE_CLASS(drbd_admin, struct drbd_admin_lock, drbd_cmd_unlock(_T),
+	     drbd_cmd_lock(cmd, res), struct drbd_cmd *cmd,
+	     struct drbd_resource *res)
 
 static int drbd_adm_check_res_opts(struct drbd_cmd *cmd,
 				   const struct drbd_res_opts *opts)
@@ -807,7 +813,8 @@ static int drbd_adm_new_connection(struct drbd_cmd *cmd,
 	drbd_for_each_device(res, dev)
 		no_bitmap |= READ_ONCE(dev->backing) && !dev->disk_conf.bitmap;
 	if (no_bitmap)
-		return drbd_cmd_invalid(cmd, "Cannot add a peer while having a disk without an allocated bitmap");
+		return drbd_cmd_invalid(cmd,
+					"Cannot add a peer while having a disk without an allocated bitmap");
 	if (drbd_conn_name_in_use(res, conf->name)) {
 		drbd_cmd_text(cmd, "name already exists");
 		return DRBD_ERR_ALREADY_EXISTS;
@@ -834,7 +841,8 @@ static int drbd_adm_new_connection(struct drbd_cmd *cmd,
 static int drbd_cmd_check_netns(struct drbd_cmd *cmd)
 {
 	if (cmd->connection->net && cmd->connection->net != cmd->net)
-		return drbd_cmd_invalid(cmd, "connection assigned to a different network namespace");
+		return drbd_cmd_invalid(cmd,
+					"connection assigned to a different network namespace");
 	return 0;
 }
 

@@ -539,7 +539,7 @@ void drbd_nl_notify_change(const struct drbd_snapshot *old,
 	mutex_lock(&notify_mutex);
 	/* Paths have events of their own. */
 	for (i = 0; drbd_nl_snapshot_event(old, i, &before, NULL) &&
-		    drbd_nl_snapshot_event(new, i, &after, NULL); i++) {
+	     drbd_nl_snapshot_event(new, i, &after, NULL); i++) {
 		if (!drbd_nl_event_differs(&before, &after))
 			continue;
 		if (any)

@@ -260,33 +260,44 @@ static const struct drbd_wire_field retcode_fields[] = {
 #define V2	.features = DRBD_FF_2PC_V2
 #define NOT_V2	.without = DRBD_FF_2PC_V2
 
-#define TWOPC_REQUEST_FIELDS \
-	U32(twopc, tid, NOT_ZERO), \
-	U32(twopc, flags, TWOPC_FLAGS, V2), \
-	PAD(2, V2), \
-	NODE(twopc, initiator_node_id, 1, NODE_ID, V2), \
-	NODE(twopc, target_node_id, 1, NODE_OR_ALL, V2), \
-	NODE(twopc, initiator_node_id, 4, NODE_ID, NOT_V2), \
-	NODE(twopc, target_node_id, 4, NODE_OR_ALL, NOT_V2), \
-	U64(twopc, nodes_to_reach, ANY)
-
 /* Existing receivers OR the padding into primary_nodes, so it must be zero. */
 static const struct drbd_wire_field twopc_prepare_fields[] = {
-	TWOPC_REQUEST_FIELDS,
+	U32(twopc, tid, NOT_ZERO),
+	U32(twopc, flags, TWOPC_FLAGS, V2),
+	PAD(2, V2),
+	NODE(twopc, initiator_node_id, 1, NODE_ID, V2),
+	NODE(twopc, target_node_id, 1, NODE_OR_ALL, V2),
+	NODE(twopc, initiator_node_id, 4, NODE_ID, NOT_V2),
+	NODE(twopc, target_node_id, 4, NODE_OR_ALL, NOT_V2),
+	U64(twopc, nodes_to_reach, ANY),
 	PAD(8),
 	U32(twopc, change.mask, ANY),
 	U32(twopc, change.val, ANY),
 };
 
 static const struct drbd_wire_field twopc_resize_fields[] = {
-	TWOPC_REQUEST_FIELDS,
+	U32(twopc, tid, NOT_ZERO),
+	U32(twopc, flags, TWOPC_FLAGS, V2),
+	PAD(2, V2),
+	NODE(twopc, initiator_node_id, 1, NODE_ID, V2),
+	NODE(twopc, target_node_id, 1, NODE_OR_ALL, V2),
+	NODE(twopc, initiator_node_id, 4, NODE_ID, NOT_V2),
+	NODE(twopc, target_node_id, 4, NODE_OR_ALL, NOT_V2),
+	U64(twopc, nodes_to_reach, ANY),
 	U64(twopc, user_size, SECTORS),
 	U16(twopc, dds_flags, ANY),
 	PAD(6),
 };
 
 static const struct drbd_wire_field twopc_verdict_fields[] = {
-	TWOPC_REQUEST_FIELDS,
+	U32(twopc, tid, NOT_ZERO),
+	U32(twopc, flags, TWOPC_FLAGS, V2),
+	PAD(2, V2),
+	NODE(twopc, initiator_node_id, 1, NODE_ID, V2),
+	NODE(twopc, target_node_id, 1, NODE_OR_ALL, V2),
+	NODE(twopc, initiator_node_id, 4, NODE_ID, NOT_V2),
+	NODE(twopc, target_node_id, 4, NODE_OR_ALL, NOT_V2),
+	U64(twopc, nodes_to_reach, ANY),
 	U64(twopc, primary_nodes, ANY),
 	U64(twopc, verdict, ANY),
 };
