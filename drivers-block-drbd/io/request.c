@@ -344,6 +344,8 @@ static u32 drbd_req_complete(struct drbd_req *req)
 		if (req->r.state & DRBD_REQ_WRITE && req->r.size &&
 		    !verdict.error)
 			drbd_req_use_generation(req);
+		else if (req->r.state & DRBD_REQ_WRITE && req->r.size)
+			dev->write_failed = ~0ULL;
 		if (!list_empty(&req->writes))
 			drbd_req_replace_intervals(req);
 		drbd_interval_advance(dev, &req->iv, DRBD_INTERVAL_COMPLETED);

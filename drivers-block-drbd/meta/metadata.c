@@ -223,6 +223,7 @@ void drbd_device_state_changed(struct drbd_device *dev)
 			continue;
 		dev->crash_owed &= ~drbd_node_mask(s->conn[c].node_id);
 		dev->orphaned &= ~drbd_node_mask(s->conn[c].node_id);
+		dev->write_failed &= ~drbd_node_mask(s->conn[c].node_id);
 		if (!drbd_oos_from_writes(dev, s->conn[c].node_id))
 			dev->synced &= ~drbd_node_mask(s->conn[c].node_id);
 		drbd_meta_ops->both_up_to_date(dev, s->conn[c].node_id);

@@ -139,6 +139,7 @@ struct drbd_read_counters {
  * @refused_work: moves @refused to @waiting
  * @crash_owed: peers that may differ because we crashed as Primary [S]
  * @orphaned: peers that may lack writes of a lost Primary [S]
+ * @write_failed: peers that may differ in a write that has failed here [S]
  * @synced: peers that may lack data we got by resync or wrote as Primary [S]
  * @relays: resyncs in a row that added to @synced, without a new cause [S]
  * @left_out: in-sync peers that a P_PEER_ACK omitted since the last new current
@@ -236,6 +237,7 @@ struct drbd_device {
 	struct delayed_work refused_work;
 	u64 crash_owed;
 	u64 orphaned;
+	u64 write_failed;
 	u64 synced;
 	unsigned int relays;
 	u64 left_out;
