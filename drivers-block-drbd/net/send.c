@@ -322,11 +322,12 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 	bool outdated = attach && sd->old.disk == DRBD_D_NEGOTIATING &&
 			!(sd->md_flags & DRBD_MDF_WAS_UP_TO_DATE);
 	/*
-	 * A failed write has to be undone. An UpToDate peer overrides the claim,
-	 * and becomes the source.
+	 * A failed write has to be undone. An UpToDate peer overrides the
+	 * claim, and becomes the source.
 	 */
 	bool may_claim = !outdated ||
-			 (dev->write_failed & peer && conn->link.version >= 119 &&
+			 (dev->write_failed & peer &&
+			  conn->link.version >= 119 &&
 			  pd->state.disk == DRBD_D_UP_TO_DATE);
 	bool crashed = sd->old.crashed_primary ||
 		       (connecting && dev->crash_owed & peer &&
