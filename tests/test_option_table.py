@@ -128,8 +128,8 @@ TABLE = {
     "peer_device": {
         "resync-rate": effect("test_pauses_and_progress"),
         "c-plan-ahead": effect("test_pauses_and_progress"),
-        "c-delay-target": read_by("resync/rate_rules.c", "conf->c_delay_target"),
-        "c-fill-target": read_by("resync/rate_rules.c", "conf->c_fill_target"),
+        "c-delay-target": read_by("resync/rate_rules.c", "conf.c_delay_target"),
+        "c-fill-target": read_by("resync/rate_rules.c", "conf.c_fill_target"),
         "c-max-rate": read_by("resync/target.c", "conf.c_max_rate"),
         "c-min-rate": read_by("resync", "conf.c_min_rate"),
         "bitmap": read_by("cluster", "pd.conf.bitmap"),

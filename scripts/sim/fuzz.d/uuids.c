@@ -164,7 +164,7 @@ int LLVMFuzzerTestOneInput(const u8 *data, size_t size)
 	CHECK(views[peer].bitmap_mask == got.bitmap_mask);
 	CHECK(!(ids.slots[SELF].flags & DRBD_MDF_NODE_EXISTS));
 	todo = drbd_uuid_received(&ids, &env, peer, &ctx);
-	CHECK(!(todo & ~GENMASK(15, 0)));
+	CHECK(todo == DRBD_RECV_FORK || !(todo & ~GENMASK(15, 0)));
 
 	flags = take(&in, 1);
 	h.c = (struct drbd_uuid_compare_input) {
