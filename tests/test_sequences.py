@@ -11,7 +11,7 @@ import re
 
 import pytest
 from test_control_plane import DISKS, disks, established, long, wait_view
-from test_data_plane import FAST, in_sync
+from test_data_plane import FAST, in_sync, wait_clean
 from test_verify import verify
 
 from drbdlab import MIB, Resource
@@ -264,6 +264,9 @@ def detach_primary(lab, resource):
     lab[1].sh(f"drbdadm connect {resource.name}")
     established(resource, resource.members)
     disks(resource, lab[1], "UpToDate")
+    # Blocks that node 1 got from node 2 may still have bits here. They are compared after a pause on the wire.
+    for node in lab:
+        wait_clean(resource, node)
 
 
 class OneDiskless(Resource):

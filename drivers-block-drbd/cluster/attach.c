@@ -847,6 +847,12 @@ static void drbd_detach_modify(struct drbd_resource *res,
 		res->st.s.dev[d].new.disk = DRBD_D_DETACHING;
 }
 
+static bool drbd_detach_done(struct drbd_device *dev)
+{
+	return drbd_get_disk_state(dev) != DRBD_D_DETACHING &&
+	       !READ_ONCE(dev->backing);
+}
+
 static int drbd_detach_forced(struct drbd_device *dev, struct drbd_cmd *cmd)
 {
 	int rv = DRBD_SS_SUCCESS;
@@ -859,13 +865,10 @@ static int drbd_detach_forced(struct drbd_device *dev, struct drbd_cmd *cmd)
 		rv = drbd_set_disk_state(dev, DRBD_D_DETACHING, DRBD_CHG_HARD,
 					 "detach", cmd);
 	drbd_req_abort(dev);
+	/* Unless it hangs, let the caller reuse the backing device at once. */
+	wait_event_interruptible_timeout(dev->res->st.wait,
+					 drbd_detach_done(dev), 2 * HZ);
 	return rv == DRBD_SS_IS_DISKLESS ? DRBD_SS_NOTHING_TO_DO : rv;
-}
-
-static bool drbd_detach_done(struct drbd_device *dev)
-{
-	return drbd_get_disk_state(dev) != DRBD_D_DETACHING &&
-	       !READ_ONCE(dev->backing);
 }
 
 /*
