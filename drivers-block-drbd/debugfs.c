@@ -618,7 +618,7 @@ const struct drbd_debugfs_file drbd_resource_files[] = {
  * debugfs files of a device
  */
 
-/* Entries copied at a time under the state lock */
+/* Entries copied per lock hold */
 #define SLOTS		256
 #define INTERVALS	100
 
@@ -723,6 +723,7 @@ static int data_gen_id_show(struct seq_file *m, void *unused)
 	return 0;
 }
 
+/* The UUID of the data that this node has exposed to its applications */
 static int ed_gen_id_show(struct seq_file *m, void *unused)
 {
 	struct drbd_device *dev = m->private;

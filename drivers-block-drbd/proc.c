@@ -53,7 +53,10 @@ static int drbd_proc_show(struct seq_file *seq, void *unused)
 #else
 	seq_puts(seq, "built-in\n");
 #endif
-	/* Parsers of the 8.4 format expect the first device on line three. */
+	/*
+	 * Parsers of the 8.4 format expect the first device on line three, so
+	 * version 1 cannot list the transports.
+	 */
 	if (drbd_api_version != 1) {
 		seq_puts(seq, "Transports (api:1):");
 		drbd_transport_show_classes(seq);
@@ -182,7 +185,7 @@ static void drbd_proc_show_actlog(struct seq_file *m, struct drbd_device *dev)
 	int details = READ_ONCE(proc_details);
 
 	if (details >= 1 && log->memory) {
-		/* There is no cache of resync extents, but parsers expect one. */
+		/* There is no resync extent cache, but parsers expect one. */
 		seq_puts(m, "\tresync: used:0/0 hits:0 misses:0 starving:0 locked:0 changed:0\n");
 		seq_printf(m, "\tact_log: used:%u/%u hits:%lu misses:%lu starving:%lu locked:0 changed:%lu\n",
 			   drbd_al_used(&log->al), log->al.slots,

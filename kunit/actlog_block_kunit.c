@@ -236,7 +236,7 @@ static void actlog_block_refuse_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, bad, row->bad);
 }
 
-/* Any single bit flip is detected. */
+/* Random single bit flips are detected. */
 static void actlog_block_flip_test(struct kunit *test)
 {
 	u32 *extent = new_extents(test);

@@ -100,7 +100,7 @@ static void actlog_init_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, al->slots, 67);
 	KUNIT_EXPECT_FALSE(test, drbd_al_tr_begin(al, plan));
 	KUNIT_EXPECT_FALSE(test, try_get(al, 0));
-	/* the option has tighter limits, see drbd_al_clamp_slots() */
+	/* al-extents has tighter limits, see drbd_al_clamp_slots() */
 	KUNIT_EXPECT_EQ(test, drbd_al_init(al, 0, 8, 0, memory), -EINVAL);
 	KUNIT_EXPECT_EQ(test, drbd_al_init(al, 1, 8, 0, memory), 0);
 	KUNIT_EXPECT_EQ(test, drbd_al_init(al, 6434, 8, 0, memory), -EINVAL);

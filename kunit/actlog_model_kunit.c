@@ -88,9 +88,9 @@ KUNIT_ARRAY_PARAM_DESC(config, configs, name);
  * @extent: the extents
  * @request: the requests
  * @key: the extent last seen in each slot of @al
- * @disabled: expected state of @al
+ * @disabled: logging is disabled
  * @exempt: the ring has been incomplete since logging was disabled
- * @unwritten: expected state of @al
+ * @unwritten: expected value of @al.unwritten
  * @transactions: counts of written and torn transactions, and of crashes
  */
 struct model {
@@ -211,9 +211,9 @@ static void check_disk(struct model *m)
 	replay(m, &scan);
 	for (e = 0; e < m->row->extents; e++) {
 		if (m->extent[e].running)
-			KUNIT_ASSERT_EQ_MSG(m->test, m->hot[e], 1, "I1, extent %u", e);
+			KUNIT_ASSERT_EQ_MSG(m->test, m->hot[e], 1, "extent %u in use", e);
 		if (m->extent[e].unstable)
-			KUNIT_ASSERT_EQ_MSG(m->test, m->hot[e], 1, "I2, extent %u", e);
+			KUNIT_ASSERT_EQ_MSG(m->test, m->hot[e], 1, "extent %u dirty", e);
 	}
 }
 
@@ -316,7 +316,7 @@ static void step_get(struct model *m)
 		advance(m, r);
 		return;
 	}
-	/* as in the submitter: the heads of two queues */
+	/* as in the driver, at most two requests wait for more slots */
 	if (r->phase != IDLE || waiting == 2)
 		return;
 	n = roll(m, 2) ? 1 : 1 + roll(m, m->row->longest);

@@ -1,19 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Which extents the activity log on disk lists
+ * Reader of the on-disk activity log, for tests
  *
- * Each block repeats a part of the table of slots, and has the changes that its
- * transaction made. All blocks together, older ones first, give the table of the
- * newest transaction: it was built so that this holds for all blocks but the one
- * that is being written. If that one cannot be read, the table is that of the
- * transaction before; no write that waited for the last one was submitted, so
- * all extents that may have been written to are in there nevertheless.
+ * Applying the context and the updates of all blocks, oldest first, gives the
+ * slot table after the newest transaction. If a crash has torn the newest
+ * block, the result is the table before it. That is enough, as no write that
+ * waited for that block was submitted.
  *
  * The driver never reads the log: "drbdmeta apply-al" does, before each attach.
- * Tests use this reader to check what the driver writes. It agrees with
- * drbdmeta, but for one thing: the order is that of the numbers, not that of the
- * blocks in the ring. These are the same, until the number wraps in a ring whose
- * size is no power of two; see drbd_al_next_number().
+ * Tests use this reader to check what the driver writes. Unlike drbdmeta, it
+ * orders the blocks by transaction number, not by position. That only matters
+ * if the number wraps in a ring whose size is not a power of two; see
+ * drbd_al_next_number().
  */
 
 #include <linux/bug.h>
@@ -41,7 +39,7 @@ static u32 block_crc(const struct drbd_al_disk_block *disk)
 }
 
 /**
- * drbd_al_block_init() - make the block that a ring without records consists of
+ * drbd_al_block_init() - format a block as drbdmeta does for an empty log
  * @block: DRBD_MD_BLOCK_SIZE bytes, aligned to 4, to be filled
  */
 void drbd_al_block_init(void *block)
@@ -55,15 +53,14 @@ void drbd_al_block_init(void *block)
 }
 
 /**
- * drbd_al_block_decode() - check a block and take its head
+ * drbd_al_block_decode() - validate a block and decode its header
  * @block: DRBD_MD_BLOCK_SIZE bytes, aligned to 4
- * @head: filled with what the block has there, valid or not
- * @bad: set to the value that is refused: the magic, the checksum that the block
- *	has, the type, or the number of updates; 0 if none is
+ * @head: the header, even if the block is invalid
+ * @bad: set to the invalid magic, CRC, type or update count, or to 0
  *
  * Slots of updates and contexts are not checked; see drbd_al_replay_block().
  *
- * Return: DRBD_AL_VALID, or the first thing that is wrong.
+ * Return: DRBD_AL_VALID, or the first error found.
  */
 enum drbd_al_fault drbd_al_block_decode(const void *block, struct drbd_al_head *head,
 					u32 *bad)
@@ -93,7 +90,7 @@ enum drbd_al_fault drbd_al_block_decode(const void *block, struct drbd_al_head *
 }
 
 /**
- * drbd_al_block_update() - one of the updates of a block
+ * drbd_al_block_update() - get an update from a block
  * @block: a valid block
  * @i: index of the update, less than DRBD_AL_UPDATES
  * @extent: set to the extent that the slot gets
@@ -109,9 +106,9 @@ u16 drbd_al_block_update(const void *block, unsigned int i, u32 *extent)
 }
 
 /**
- * drbd_al_block_context() - one word of the context of a block
+ * drbd_al_block_context() - get a context entry from a block
  * @block: a valid block
- * @i: index of the word, less than DRBD_AL_CONTEXT; it is about slot start + @i
+ * @i: index of the entry, below DRBD_AL_CONTEXT; describes slot start + @i
  *
  * Return: the extent that the slot had before the transaction, or DRBD_AL_FREE.
  */
@@ -123,7 +120,7 @@ u32 drbd_al_block_context(const void *block, unsigned int i)
 }
 
 /**
- * drbd_al_scan_init() - begin to look at a ring
+ * drbd_al_scan_init() - start scanning a ring
  * @scan: to be filled
  * @blocks: size of the ring
  * @seen: @blocks entries, uninitialised
@@ -141,7 +138,7 @@ static bool newer(const struct drbd_al_seen *a, const struct drbd_al_seen *b)
 }
 
 /**
- * drbd_al_scan_block() - look at the next block of a ring
+ * drbd_al_scan_block() - scan the next block of a ring
  * @scan: the state so far
  * @block: content of block drbd_al_ring_block(ring, scan->next), aligned to 4
  * @bad: set to the value that is wrong; see drbd_al_block_decode()
@@ -186,7 +183,7 @@ static int by_number(const void *a, const void *b)
 
 /**
  * drbd_al_scan_end() - decide whether a ring can be used, and in which order
- * @scan: all blocks have been looked at; @scan->seen has the oldest first then
+ * @scan: a complete scan; @scan->seen gets sorted, oldest first
  *
  * Return: the number of transactions to replay; 0 if the ring was initialised
  * and never used, or only its first transaction was lost; -ENODATA if there is no
@@ -209,7 +206,7 @@ int drbd_al_scan_end(struct drbd_al_scan *scan)
 }
 
 /**
- * drbd_al_map_init() - begin with all slots free
+ * drbd_al_map_init() - initialize a slot table with all slots free
  * @map: to be filled
  * @extent: @size entries, uninitialised
  * @size: number of slots
@@ -231,12 +228,11 @@ static void map_set(struct drbd_al_map *map, unsigned int slot, u32 extent)
 }
 
 /**
- * drbd_al_replay_block() - take the slots that a transaction had and changed
+ * drbd_al_replay_block() - apply the context and the updates of a block
  * @map: slots as of the transaction before
  * @block: the block, aligned to 4
  *
- * Return: DRBD_AL_VALID, or what is wrong with the block, which is not taken then:
- * it may have been read again since drbd_al_scan_block().
+ * Return: DRBD_AL_VALID, or the error of a block that was not applied.
  */
 enum drbd_al_fault drbd_al_replay_block(struct drbd_al_map *map, const void *block)
 {
@@ -267,11 +263,11 @@ enum drbd_al_fault drbd_al_replay_block(struct drbd_al_map *map, const void *blo
 /**
  * drbd_al_replay() - find the extents that a ring lists
  * @map: from drbd_al_map_init(); gets the slots as of the newest transaction
- * @scan: from drbd_al_scan_init(); gets what is known about the blocks
- * @ring: shape of the ring
+ * @scan: from drbd_al_scan_init(); gets the result of the scan
+ * @ring: geometry of the ring
  * @area: all blocks, in the order that they have on disk, aligned to 4
  *
- * Return: as drbd_al_scan_end(); there are hot extents only if it is positive.
+ * Return: as drbd_al_scan_end(); @map only has extents if it is positive.
  */
 int drbd_al_replay(struct drbd_al_map *map, struct drbd_al_scan *scan,
 		   const struct drbd_al_ring *ring, const void *area)

@@ -1,14 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Which extents the activity log on disk lists
+ * Reader of the on-disk activity log, for tests
  *
- * For a ring in memory, drbd_al_replay() does it all. For one that is too large,
- * the blocks are read twice: drbd_al_scan_block() takes all of them in the order
- * of the ring, drbd_al_scan_end() puts those with transactions in order, and
- * drbd_al_replay_block() takes these.
- *
- * Everything here is a pure function that may be called in any context, but for
- * large rings takes its time.
+ * drbd_al_replay() passes all blocks to drbd_al_scan_block() in ring order,
+ * sorts the transactions with drbd_al_scan_end(), and applies them with
+ * drbd_al_replay_block().
  */
 #ifndef DRBD_TESTS_ACTLOG_REPLAY_H
 #define DRBD_TESTS_ACTLOG_REPLAY_H
@@ -16,10 +12,10 @@
 #include "../state/meta_types.h"
 
 /**
- * enum drbd_al_fault - why a block is not one of an activity log
- * @DRBD_AL_VALID: it is one
+ * enum drbd_al_fault - result of validating a block
+ * @DRBD_AL_VALID: the block is valid
  * @DRBD_AL_BAD_MAGIC: wrong magic number
- * @DRBD_AL_BAD_CRC: the checksum does not match: written in part, or damaged
+ * @DRBD_AL_BAD_CRC: the checksum does not match: torn or damaged
  * @DRBD_AL_BAD_TYPE: none of &enum drbd_al_type
  * @DRBD_AL_BAD_UPDATES: more updates than a block has room for
  */
@@ -42,7 +38,7 @@ struct drbd_al_seen {
 };
 
 /**
- * struct drbd_al_scan - what is in a ring
+ * struct drbd_al_scan - result of scanning a ring
  * @seen: room for one entry for each block of the ring
  * @blocks: size of the ring
  * @next: index of the next block to scan, in the order of the ring
@@ -56,8 +52,8 @@ struct drbd_al_seen {
  * @torn: one corrupt block is explained by a crash while it was written; set by
  *	drbd_al_scan_end()
  *
- * If more blocks are corrupt than are explained, the disk does not keep what is
- * written. Tools go on with what is left; it may not be all.
+ * Any other corrupt block means that the disk has lost data. drbdmeta then uses
+ * the remaining blocks, which may lack extents.
  */
 struct drbd_al_scan {
 	struct drbd_al_seen *seen;
@@ -76,7 +72,7 @@ struct drbd_al_scan {
  * struct drbd_al_map - the slots of the activity log on disk
  * @extent: for each slot its extent, or DRBD_AL_FREE
  * @size: number of slots there is room for; DRBD_AL_EXTENTS_MAX for all
- * @ignored: number of entries of blocks that were about other slots
+ * @ignored: number of block entries for slots beyond @size
  */
 struct drbd_al_map {
 	u32 *extent;

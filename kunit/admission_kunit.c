@@ -50,7 +50,7 @@ static const struct send_row {
 
 KUNIT_ARRAY_PARAM_DESC(send, sends, name);
 
-static void admission_send_test(struct kunit *test)
+static void route_write_test(struct kunit *test)
 {
 	const struct send_row *row = test->param_value;
 
@@ -59,7 +59,7 @@ static void admission_send_test(struct kunit *test)
 }
 
 static struct kunit_case admission_cases[] = {
-	KUNIT_CASE_PARAM(admission_send_test, send_gen_params),
+	KUNIT_CASE_PARAM(route_write_test, send_gen_params),
 	{}
 };
 

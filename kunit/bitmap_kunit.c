@@ -22,11 +22,7 @@ static bool is_set(const struct drbd_bitmap *bm, int slot, u64 bit)
 #define MAX_PAGES	8
 #define MAX_BITS	100000	/* of all slots together */
 
-/*
- * A bitmap and its model. @model has one byte per bit, slot after slot, and
- * @before its contents before the operation. @model_dirty and @model_cleared are
- * the expected page flags.
- */
+/* A bitmap with its memory */
 struct box {
 	struct drbd_bitmap bm;
 	struct drbd_bm_walk walk;
@@ -34,9 +30,9 @@ struct box {
 	__le32 *page[MAX_PAGES];
 	unsigned long dirty, cleared;
 	struct rnd_state rnd;
-	u8 model[MAX_BITS];
-	u8 before[MAX_BITS];
-	unsigned long model_dirty, model_cleared;
+	u8 model[MAX_BITS];	/* one byte per bit, slot after slot */
+	u8 before[MAX_BITS];	/* @model before the operation */
+	unsigned long model_dirty, model_cleared;	/* expected page flags */
 };
 
 static struct drbd_bm_range range_of(u64 start, u64 end)

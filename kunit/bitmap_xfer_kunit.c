@@ -21,8 +21,8 @@ static bool is_set(const struct drbd_bitmap *bm, int slot, u64 bit)
 }
 
 #define MAX_PAGES	20
-#define H80		8
-#define H100		16
+#define H80		8	/* header size before protocol 100 */
+#define H100		16	/* and since */
 
 /* A bitmap, the peer's slot in it, and one end of a transfer */
 struct test_node {
@@ -36,7 +36,7 @@ struct test_node {
 
 /*
  * A transfer. @log records the packets (P plain, C compressed, T terminator)
- * and @sizes their payload sizes. @before is the receiver's initial bitmap.
+ * and @sizes their payload sizes.
  */
 struct wire {
 	struct test_node from, to;
@@ -45,7 +45,7 @@ struct wire {
 	char log[64];
 	unsigned int sizes[64];
 	int count;
-	bool before[80000];
+	bool before[80000];	/* the receiver's initial bitmap */
 };
 
 static struct drbd_bm_range range_of(u64 start, u64 end)
@@ -148,7 +148,7 @@ static void run(struct kunit *test, struct wire *wire)
 	KUNIT_EXPECT_EQ(test, wire->from.xfer.packets[1], wire->to.xfer.packets[1]);
 }
 
-static void xfer_vector_40_test(struct kunit *test)
+static void xfer_three_runs_test(struct kunit *test)
 {
 	struct wire *wire = new_wire(test, 512, 12, 12);
 	static const u8 want[] = { 0x02, 0x97, 0x7c, 0x02 };
@@ -165,7 +165,7 @@ static void xfer_vector_40_test(struct kunit *test)
 }
 
 /* 1 GiB, all set */
-static void xfer_vector_41_test(struct kunit *test)
+static void xfer_all_set_test(struct kunit *test)
 {
 	struct wire *wire = new_wire(test, 2097152, 12, 12);
 	static const u8 want[] = { 0xb2, 0x7f, 0xcf, 0xde, 0x03 };
@@ -178,9 +178,7 @@ static void xfer_vector_41_test(struct kunit *test)
 	KUNIT_EXPECT_MEMEQ(test, wire->body, want, 5);
 	KUNIT_EXPECT_FALSE(test, step(test, wire));
 	KUNIT_EXPECT_EQ(test, drbd_bm_weight(&wire->to.bm, 0), 262144);
-	/*
-	 * 32768 bytes, 9 packets, 1 terminator, less 21 bytes: 999.3 of 1000.
-	 */
+	/* 21 bytes instead of 32768 and the headers of 9 packets and a terminator */
 	KUNIT_EXPECT_EQ(test, drbd_bm_xfer_plain_bytes(&wire->to.xfer), 32768 + 10 * 16);
 	KUNIT_EXPECT_EQ(test, wire->to.xfer.packets[DRBD_BM_SEND_RLE], 1);
 	KUNIT_EXPECT_EQ(test, wire->to.xfer.bytes[DRBD_BM_SEND_RLE], 21);
@@ -263,9 +261,7 @@ static void xfer_fallback_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, wire->sizes[1], 4080);
 	KUNIT_EXPECT_EQ(test, from->xfer.word, 679 + 510);
 	KUNIT_EXPECT_EQ(test, from->xfer.pos, 64 * (679 + 510));
-	/*
-	 * The last 3904 runs of 1 take 976 bytes, then 10001 bits take 21 bits.
-	 */
+	/* 3903 runs of 1 take 2 bits each, and the last run of 10001 takes 29. */
 	KUNIT_ASSERT_TRUE(test, step(test, wire));
 	KUNIT_EXPECT_STREQ(test, wire->log, "CPC");
 	KUNIT_EXPECT_EQ(test, wire->sizes[2], 1 + DIV_ROUND_UP(2 * 3903 + 29, 8));
@@ -538,14 +534,14 @@ static bool is_wanted(const struct wire *wire, u64 block)
 	return false;
 }
 
-struct travel_row {
+struct random_row {
 	const char *name;
 	unsigned int shift, peer_shift;
 	unsigned int header;
 	enum drbd_bm_mode mode;
 };
 
-static const struct travel_row travels[] = {
+static const struct random_row randoms[] = {
 	{ "plain", 12, 12, H100, DRBD_BM_PLAIN },
 	{ "plain, 8.4", 12, 12, H80, DRBD_BM_PLAIN },
 	{ "compressed", 12, 12, H100, DRBD_BM_RLE_IF_SMALLER },
@@ -566,11 +562,11 @@ static const struct travel_row travels[] = {
 	{ "plain, 64 KiB to 64 KiB", 16, 16, H80, DRBD_BM_PLAIN },
 };
 
-KUNIT_ARRAY_PARAM_DESC(travel, travels, name);
+KUNIT_ARRAY_PARAM_DESC(random, randoms, name);
 
-static void xfer_travel_test(struct kunit *test)
+static void xfer_random_test(struct kunit *test)
 {
-	const struct travel_row *row = test->param_value;
+	const struct random_row *row = test->param_value;
 	struct wire *wire = kunit_kzalloc(test, sizeof(*wire), GFP_KERNEL);
 	struct rnd_state rnd;
 	u64 block, wrong;
@@ -641,8 +637,8 @@ static void xfer_noise_test(struct kunit *test)
 }
 
 static struct kunit_case bitmap_xfer_cases[] = {
-	KUNIT_CASE(xfer_vector_40_test),
-	KUNIT_CASE(xfer_vector_41_test),
+	KUNIT_CASE(xfer_three_runs_test),
+	KUNIT_CASE(xfer_all_set_test),
 	KUNIT_CASE_PARAM(xfer_plain_test, plain_gen_params),
 	KUNIT_CASE(xfer_fallback_test),
 	KUNIT_CASE_PARAM(xfer_small_test, small_gen_params),
@@ -652,7 +648,7 @@ static struct kunit_case bitmap_xfer_cases[] = {
 	KUNIT_CASE_PARAM(xfer_scale_test, scale_gen_params),
 	KUNIT_CASE(xfer_scale_garbage_test),
 	KUNIT_CASE(xfer_saved_test),
-	KUNIT_CASE_PARAM(xfer_travel_test, travel_gen_params),
+	KUNIT_CASE_PARAM(xfer_random_test, random_gen_params),
 	KUNIT_CASE(xfer_noise_test),
 	{}
 };

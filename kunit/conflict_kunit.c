@@ -8,9 +8,11 @@
 #include "../io/route_rules.h"
 
 /*
- * @name encodes "new;old:flags". Intervals are LW, PW, RW, RR, OV or PI, with a
- * letter for the peer. Flags: s submitted, b backing-completed, c completed, y
- * ready-to-send, v received, r reserved, ! send_only.
+ * @name encodes "new;old:flags". Intervals are LW (local write), PW (peer
+ * write), RW (resync write), RR (resync read), OV (online verify) or PI (peers
+ * in sync), followed by x or z for the peer, or - for none. Flags: s submitted,
+ * b backing-completed, c completed, y ready-to-send, v received, r reserved; a
+ * trailing "!" asks with send_only.
  */
 struct conflict_row {
 	const char *name;

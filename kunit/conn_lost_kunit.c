@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests for the detection of dead peers
+ * KUnit test for the event that requests get when a peer is lost
  */
 
 #include <kunit/test.h>

@@ -126,7 +126,7 @@ static const struct barrier_row barriers[] = {
 
 KUNIT_ARRAY_PARAM_DESC(barrier, barriers, name);
 
-static u16 leg_of(char letter)
+static u16 net_of(char letter)
 {
 	u16 data = DRBD_REQ_EXP_BARRIER_ACK | DRBD_REQ_NET_READY;
 
@@ -136,7 +136,7 @@ static u16 leg_of(char letter)
 	case 'Q': return data | DRBD_REQ_NET_QUEUED | DRBD_REQ_NET_PENDING;
 	case 'O': return DRBD_REQ_NET_OUT_OF_SYNC | DRBD_REQ_NET_QUEUED | DRBD_REQ_NET_DONE;
 	case 'S': return data | DRBD_REQ_NET_SENT | DRBD_REQ_NET_OK | DRBD_REQ_NET_REFUSED;
-	case 'L': return leg_of('S') | DRBD_REQ_NET_LOST;
+	case 'L': return net_of('S') | DRBD_REQ_NET_LOST;
 	case 'R': return DRBD_REQ_NET_PENDING | DRBD_REQ_NET_READY | DRBD_REQ_NET_SENT;
 	default:
 		return 0;
@@ -149,7 +149,7 @@ static enum drbd_barrier_verdict feed(struct drbd_barrier_check *check, const ch
 	u64 id;
 
 	for (id = 0; *log; id++, log += 2) {
-		if (!drbd_barrier_check_entry(check, id, log[1] - '0', leg_of(log[0])))
+		if (!drbd_barrier_check_entry(check, id, log[1] - '0', net_of(log[0])))
 			break;
 	}
 	return drbd_barrier_check_end(check);
@@ -209,7 +209,7 @@ static void epoch_confirm_stable_test(struct kunit *test)
 
 /* A transfer log of @n entries, its sender, and the receiver's epoch */
 struct stream {
-	u16 leg[LOG_MAX];
+	u16 net[LOG_MAX];
 	u32 epoch[LOG_MAX];
 	int n;
 	int next;
@@ -224,13 +224,13 @@ static void confirm(struct kunit *test, struct stream *s, struct drbd_barrier_ch
 	int i;
 
 	for (i = 0; i < s->n; i++) {
-		if (!drbd_barrier_check_entry(check, i, s->epoch[i], s->leg[i]))
+		if (!drbd_barrier_check_entry(check, i, s->epoch[i], s->net[i]))
 			break;
 	}
 	KUNIT_ASSERT_EQ(test, drbd_barrier_check_end(check), DRBD_BARRIER_OK);
 	for (i = 0; i < s->next && check->count; i++) {
-		if (s->leg[i] & DRBD_REQ_EXP_BARRIER_ACK && !(s->leg[i] & DRBD_REQ_NET_DONE)) {
-			s->leg[i] |= DRBD_REQ_NET_DONE;
+		if (s->net[i] & DRBD_REQ_EXP_BARRIER_ACK && !(s->net[i] & DRBD_REQ_NET_DONE)) {
+			s->net[i] |= DRBD_REQ_NET_DONE;
 			check->count--;
 		}
 	}
@@ -251,13 +251,13 @@ static void stream_add(struct stream *s, u32 what)
 		return;
 	switch (what) {
 	case 0:
-		s->leg[s->n] = leg_of('N');
+		s->net[s->n] = net_of('N');
 		break;
 	case 1:
-		s->leg[s->n] = leg_of('O');
+		s->net[s->n] = net_of('O');
 		break;
 	default:
-		s->leg[s->n] = leg_of('Q');
+		s->net[s->n] = net_of('Q');
 		drbd_epoch_close_before_data(&s->now, &s->mix);
 	}
 	s->epoch[s->n] = drbd_epoch_add(&s->now, 512);
@@ -272,7 +272,7 @@ static bool stream_ready(const struct stream *s)
 	int i;
 
 	for (i = 0; i < s->next; i++) {
-		if (s->leg[i] & DRBD_REQ_EXP_BARRIER_ACK && !(s->leg[i] & DRBD_REQ_NET_DONE))
+		if (s->net[i] & DRBD_REQ_EXP_BARRIER_ACK && !(s->net[i] & DRBD_REQ_NET_DONE))
 			return false;
 	}
 	return true;
@@ -283,9 +283,9 @@ static bool stream_send(struct kunit *test, struct stream *s)
 	bool oos;
 	u32 nr;
 
-	while (s->next < s->n && !s->leg[s->next])
+	while (s->next < s->n && !s->net[s->next])
 		s->next++;
-	oos = s->next < s->n && s->leg[s->next] & DRBD_REQ_NET_OUT_OF_SYNC;
+	oos = s->next < s->n && s->net[s->next] & DRBD_REQ_NET_OUT_OF_SYNC;
 	if (s->next == s->n || (oos && !stream_ready(s))) {
 		if (!drbd_epoch_send_idle(&s->sender, s->now.nr, &nr))
 			return false;
@@ -296,7 +296,7 @@ static bool stream_send(struct kunit *test, struct stream *s)
 			    s->epoch[s->next], &nr))
 		peer_counts(test, s, nr);
 	if (!oos) {
-		s->leg[s->next] = leg_of('D');
+		s->net[s->next] = net_of('D');
 		s->unconfirmed++;
 	}
 	s->next++;
@@ -311,7 +311,7 @@ static void confirm_stable(struct kunit *test, struct stream *s)
 	u32 n;
 
 	for (i = 0; i < s->next; i++) {
-		if ((s->leg[i] & (DRBD_REQ_EXP_BARRIER_ACK | DRBD_REQ_NET_DONE)) !=
+		if ((s->net[i] & (DRBD_REQ_EXP_BARRIER_ACK | DRBD_REQ_NET_DONE)) !=
 		    DRBD_REQ_EXP_BARRIER_ACK)
 			continue;
 		if (oldest < 0)

@@ -68,7 +68,7 @@ static void flush_waits_test(struct kunit *test)
 }
 
 /* A write is resent after its peer ack; the returning peer needs one too. */
-static void flush_uncover_test(struct kunit *test)
+static void flush_rewind_test(struct kunit *test)
 {
 	struct drbd_flush_primary *primary;
 	u64 acked = 120;
@@ -104,7 +104,7 @@ static void flush_hold_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_flush_due_rounds(primary, 1, 130), BIT_ULL(1));
 }
 
-static void flush_gone_test(struct kunit *test)
+static void flush_peer_lost_test(struct kunit *test)
 {
 	struct drbd_flush_primary *primary;
 
@@ -179,9 +179,9 @@ static void flush_round_test(struct kunit *test)
 static struct kunit_case flush_cases[] = {
 	KUNIT_CASE(flush_primary_test),
 	KUNIT_CASE(flush_waits_test),
-	KUNIT_CASE(flush_uncover_test),
+	KUNIT_CASE(flush_rewind_test),
 	KUNIT_CASE(flush_hold_test),
-	KUNIT_CASE(flush_gone_test),
+	KUNIT_CASE(flush_peer_lost_test),
 	KUNIT_CASE(flush_forward_test),
 	KUNIT_CASE(flush_round_test),
 	{}

@@ -33,14 +33,14 @@ static const struct gate_row gate_rows[] = {
 
 KUNIT_ARRAY_PARAM_DESC(gate, gate_rows, name);
 
-static void gate_test(struct kunit *test)
+static void admit_request_test(struct kunit *test)
 {
 	const struct gate_row *row = test->param_value;
 
 	KUNIT_EXPECT_EQ(test, drbd_admit_request(&row->gate), row->admission);
 }
 
-static void gate_sends_back_test(struct kunit *test)
+static void readmit_write_test(struct kunit *test)
 {
 	/* Short suspensions and the limit do not affect admitted requests. */
 	struct drbd_admit_state gate = { .suspend_count = 1, .in_flight = 8, .limit = 8 };
@@ -58,8 +58,8 @@ static void gate_sends_back_test(struct kunit *test)
 }
 
 static struct kunit_case gate_cases[] = {
-	KUNIT_CASE_PARAM(gate_test, gate_gen_params),
-	KUNIT_CASE(gate_sends_back_test),
+	KUNIT_CASE_PARAM(admit_request_test, gate_gen_params),
+	KUNIT_CASE(readmit_write_test),
 	{}
 };
 

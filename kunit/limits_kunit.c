@@ -38,12 +38,12 @@ struct fault_row {
 static const struct fault_row fault_rows[] = {
 	{ "usual", 1048576, 512, 512, true },
 	{ "large blocks", 1048576, 4096, 65536, true },
-	{ "did not say", 32768, 0, 0, true },
+	{ "block sizes not reported", 32768, 0, 0, true },
 	{ "one sector", 512, 512, 512, true },
 	{ "no size", 0, 512, 512, false },
-	{ "no size, did not say", 0, 0, 0, false },
+	{ "no size, not reported", 0, 0, 0, false },
 	{ "less than a sector", 511, 0, 0, false },
-	{ "no sectors", 1000, 512, 512, false },
+	{ "not a multiple of 512", 1000, 512, 512, false },
 	{ "less than a block", 2048, 4096, 4096, false },
 	{ "256", 1048576, 256, 512, false },
 	{ "1", 1048576, 1, 512, false },
@@ -85,8 +85,8 @@ static const struct good_row good_rows[] = {
 	{ "large block, one sector", 4096, 8, 512, 0 },
 	{ "nothing", 512, 0, 0, 1 },
 	{ "nothing, large block", 4096, 8, 0, 1 },
-	{ "far away", 4096, (1ULL << 41) - 8, 4096, 1 },
-	{ "far away, odd", 4096, (1ULL << 41) - 7, 4096, 0 },
+	{ "end of 1 PiB", 4096, (1ULL << 41) - 8, 4096, 1 },
+	{ "end of 1 PiB, unaligned", 4096, (1ULL << 41) - 7, 4096, 0 },
 };
 
 KUNIT_ARRAY_PARAM_DESC(good, good_rows, name);
@@ -114,6 +114,7 @@ static const struct drbd_limits_disk native_4k = {
 
 static const struct drbd_limits_disk coarse = { 1 << 20, 512, 512, 512, 64, 65536, 0 };
 
+/* A connected and a disconnected peer, with all features */
 #define PEER(block) { 1, 1, 1, 1, 1, 0, 1 << 20, block }
 #define AWAY(block) { 0, 0, 1, 1, 1, 0, 1 << 20, block }
 /* An old 8.4 peer without features */
@@ -164,7 +165,7 @@ static const struct limits_row limits_rows[] = {
 	{ "integrity", { MIB, 512, UNSET }, &ssd,
 	  { { 1, 1, 1, 1, 1, 1, MIB, 512, 512, 512 }, PEER(512) },
 	  { MIB, 512, 4096, 4096, D128, 4096, 0, 0 } },
-	{ "connects", { MIB, 512, UNSET }, &ssd,
+	{ "connecting peer", { MIB, 512, UNSET }, &ssd,
 	  { { 1, 0, 0, 0, 0, 0, 65536, 512, 512, 512 }, PEER(512) },
 	  { 65536, 512, 4096, 4096, D128, 4096, D128, 0 } },
 	{ "diskless, 2048 and 4096", { MIB, 512, UNSET }, NULL, { PEER(2048), PEER(4096) },

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * KUnit tests for the validation of metadata on attach
+ *
+ * The values of enum drbd_ret are given as numbers, because they are ABI.
  */
 
 #include <kunit/test.h>
@@ -103,12 +105,12 @@ static const struct device_row device_rows[] = {
 	{ "flexible external", -2, false, 0 },
 	{ "slot 0", 0, false, 0 },
 	{ "last slot", S32_MAX, false, 0 },
-	{ "no such kind", -4, true, 116 },
-	{ "far from any kind", S32_MIN, false, 116 },
-	{ "internal on two", -1, false, 116 },
-	{ "flexible internal on two", -3, false, 116 },
-	{ "external on one", -2, true, 116 },
-	{ "slot on one", 7, true, 116 },
+	{ "invalid index", -4, true, 116 },
+	{ "index S32_MIN", S32_MIN, false, 116 },
+	{ "internal, two devices", -1, false, 116 },
+	{ "flexible internal, two devices", -3, false, 116 },
+	{ "external, same device", -2, true, 116 },
+	{ "slot, same device", 7, true, 116 },
 };
 
 KUNIT_ARRAY_PARAM_DESC(device, device_rows, what);
@@ -176,7 +178,7 @@ static const struct read_row read_rows[] = {
 	{ "unclean before old", .v08 = true, .forbid_v08 = true,
 	  .change = { { MAGIC_AT, MAGIC_UNCLEAN } },
 	  .err = 165, .text = UNCLEAN },
-	{ "unclean before nonsense", .change = { { FLAGS_AT, 0x453 }, { BPB_AT, 1 } },
+	{ "unclean is reported first", .change = { { FLAGS_AT, 0x453 }, { BPB_AT, 1 } },
 	  .err = 165, .text = UNCLEAN },
 	{ "magic 07", .change = { { MAGIC_AT, MAGIC_07 } },
 	  .err = 119, .text = OLD_MAGIC },
@@ -184,7 +186,7 @@ static const struct read_row read_rows[] = {
 	  .err = 119, .text = OLD_MAGIC },
 	{ "no magic", .change = { { MAGIC_AT, 0 } },
 	  .err = 119, .text = NO_MAGIC },
-	{ "base of magics", .change = { { MAGIC_AT, 0x83740267 }, { FLAGS_AT, 0 } },
+	{ "unknown magic", .change = { { MAGIC_AT, 0x83740267 }, { FLAGS_AT, 0 } },
 	  .err = 119, .text = NO_MAGIC },
 	{ "v08 not allowed", .v08 = true, .forbid_v08 = true,
 	  .err = 119, .text = OLD_MAGIC },
@@ -228,9 +230,9 @@ static const struct read_row read_rows[] = {
 	{ "offset", .change = { { 0x4c, -60 }, { NODE_AT, 3 } },
 	  .err = 119, .text = BAD_OFFSET },
 
-	{ "another node's", .change = { { NODE_AT, 3 } },
+	{ "other node id", .change = { { NODE_AT, 3 } },
 	  .err = 119, .text = "ambiguous node id: meta-data: 3, config: 0" },
-	{ "no node's", .change = { { NODE_AT, -2 } },
+	{ "invalid node id", .change = { { NODE_AT, -2 } },
 	  .err = 119, .text = "ambiguous node id: meta-data: -2, config: 0" },
 	{ "v08, node 2", .v08 = true, .node_id = 2,
 	  .err = 119, .text = "node id 2 does not exist for version 8 meta data" },
@@ -243,10 +245,10 @@ static const struct read_row read_rows[] = {
 	{ "slot beyond the last", .change = { { INDEX_AT(9), 3 } },
 	  .err = 119,
 	  .text = "peer node id 9: bitmap index (3) exceeds allocated bitmap slots (3)" },
-	{ "slot below none", .change = { { INDEX_AT(31), -2 } },
+	{ "negative slot", .change = { { INDEX_AT(31), -2 } },
 	  .err = 119,
 	  .text = "peer node id 31: bitmap index (-2) exceeds allocated bitmap slots (3)" },
-	{ "smallest number", .change = { { INDEX_AT(4), 0x80000000 } },
+	{ "slot S32_MIN", .change = { { INDEX_AT(4), 0x80000000 } },
 	  .err = 119,
 	  .text = "peer node id 4: bitmap index (-2147483648) exceeds allocated bitmap slots (3)" },
 	{ "shared slot", .change = { { INDEX_AT(9), 1 } },
@@ -299,7 +301,7 @@ struct layout_row {
 
 static const struct layout_row layout_rows[] = {
 	{ "base", -3, 131072, { 4096, 3, 1, 8, 88, -64, -80 }, 130984 },
-	{ "base, old name", -1, 131072, { 4096, 3, 1, 8, 88, -64, -80 }, 130984 },
+	{ "base, index -1", -1, 131072, { 4096, 3, 1, 8, 88, -64, -80 }, 130984 },
 	{ "effective 262144", -3, 131072, { 4096, 3, 1, 8, 88, -64, -80 }, 262144,
 	  "effective_size", 262144 },
 	{ "bitmap of the right size", -3, 131072, { 4096, 3, 1, 8, 88, -64, -80 }, 174592 },
@@ -315,9 +317,9 @@ static const struct layout_row layout_rows[] = {
 	{ "bm -64, nothing to track", -3, 131072, { 4096, 3, 1, 8, 72, -64, -64 }, 0 },
 	{ "bm -84", -3, 131072, { 4096, 3, 1, 8, 92, -64, -84 }, 130980, "bm_offset", -84 },
 	{ "size 96 only", -3, 131072, { 4096, 3, 1, 8, 96, -64, -80 }, 130984, "md_size_sect", 96 },
-	{ "P 33", -3, 131072, { 4096, 33, 1, 8, 88, -64, -80 }, 130984, "bm_max_peers", 33 },
-	{ "P 0", -3, 131072, { 4096, 0, 1, 8, 88, -64, -80 }, 130984, "bm_max_peers", 0 },
-	{ "largest P", -3, 131072, { 4096, U32_MAX, 1, 8, 88, -64, -80 }, 130984,
+	{ "33 peers", -3, 131072, { 4096, 33, 1, 8, 88, -64, -80 }, 130984, "bm_max_peers", 33 },
+	{ "0 peers", -3, 131072, { 4096, 0, 1, 8, 88, -64, -80 }, 130984, "bm_max_peers", 0 },
+	{ "U32_MAX peers", -3, 131072, { 4096, U32_MAX, 1, 8, 88, -64, -80 }, 130984,
 	  "bm_max_peers", U32_MAX },
 	{ "device of 80", -3, 80, { 4096, 3, 1, 8, 88, -64, -80 }, 0, "md_size_sect", 88 },
 	{ "device of 7", -3, 7, { 4096, 3, 1, 8, 0, -64, -80 }, 0, "md_size_sect", 0 },
@@ -430,13 +432,13 @@ struct attach_row {
 
 static const struct attach_row attach_rows[] = {
 	{ "good", ATTACH() },
-	{ "all of it", ATTACH(.disk_size = 130984, .virtual_size = 130984) },
+	{ "maximum size", ATTACH(.disk_size = 130984, .virtual_size = 130984) },
 	{ "no bitmap, no peers", NO_BITMAP() },
 	{ "no bitmap, peers", NO_BITMAP(.peers = 6, .disk_size = 999999),
 	  162, "Disabling bitmap allocation with peers defined is not allowed" },
 	{ "configured too large", ATTACH(.disk_size = 130985, .virtual_size = 130985),
 	  111, "max capacity 130984 smaller than disk size 130985" },
-	{ "limit by the bitmap", FLEX(1000000, 2048, .disk_size = 1000001),
+	{ "external, configured too large", FLEX(1000000, 2048, .disk_size = 1000001),
 	  111, "max capacity 1000000 smaller than disk size 1000001" },
 	{ "smallest md device", FLEX(1000, 2048) },
 	{ "md device too small", FLEX(1000, 2047),
@@ -463,12 +465,12 @@ static const struct attach_row attach_rows[] = {
 	  ATTACH(.primary = true, .exposed_uuid = 0x1122334455667788) },
 	{ "other data", ATTACH(.primary = true, .exposed_uuid = 0x112233445566778b),
 	  150, "Can only attach to data with current UUID=112233445566778B" },
-	{ "other data, short", ATTACH(.primary = true, .exposed_uuid = 0xabc),
+	{ "other data, short UUID", ATTACH(.primary = true, .exposed_uuid = 0xabc),
 	  150, "Can only attach to data with current UUID=0000000000000ABC" },
-	{ "other data, of a peer",
+	{ "other data, peer UpToDate",
 	  ATTACH(.primary = true, .exposed_uuid = 0xabc, .peer_up_to_date = true) },
 	{ "other data, Secondary", ATTACH(.exposed_uuid = 0xabc) },
-	{ "no data seen", ATTACH(.primary = true) },
+	{ "no exposed UUID", ATTACH(.primary = true) },
 };
 
 KUNIT_ARRAY_PARAM_DESC(attach, attach_rows, what);

@@ -197,10 +197,10 @@ static const struct data_row data_rows[] = {
 	{ "Detaching", DATA(DETACHING, SEC, 0, 0), KEEP, KEEP },
 	{ "Detaching, last data", DATA(DETACHING, PRI, 0, 0), KEEP, KEEP },
 	{ "Detaching, no node writes", DATA(DETACHING, SEC, 0, 1), KEEP, KEEP },
-	{ "Detaching, Primary goes on", DATA(DETACHING, PRI, 0, 1), KEEP, CLEAR },
-	{ "Detaching, peer goes on", DATA(DETACHING, SEC, 1, 1), KEEP, CLEAR },
+	{ "Detaching, Primary uses a peer", DATA(DETACHING, PRI, 0, 1), KEEP, CLEAR },
+	{ "Detaching, peer is Primary", DATA(DETACHING, SEC, 1, 1), KEEP, CLEAR },
 	{ "Failed", DATA(FAILED, SEC, 1, 0), KEEP, KEEP },
-	{ "Failed, peer goes on", DATA(FAILED, SEC, 1, 1), KEEP, CLEAR },
+	{ "Failed, peer is Primary", DATA(FAILED, SEC, 1, 1), KEEP, CLEAR },
 };
 
 KUNIT_ARRAY_PARAM_DESC(data, data_rows, what);
@@ -261,8 +261,8 @@ static const struct peer_row peer_rows[] = {
 	{ "fencing", { DRBD_R_OFF, DRBD_D_UNKNOWN, .fencing = true }, 0x4, 0x1c },
 	{ "Negotiating", { DRBD_R_ESTABLISHED, DRBD_D_NEGOTIATING }, 0x1, 0x19 },
 	{ "Failed", { DRBD_R_ESTABLISHED, DRBD_D_FAILED, .no_bitmap = true }, 0x1, 0x19 },
-	{ "Diskless for now", { DRBD_R_ESTABLISHED, DRBD_D_DISKLESS }, 0x1, 0x19 },
-	{ "Diskless for good", { DRBD_R_ESTABLISHED, DRBD_D_DISKLESS, .no_bitmap = true },
+	{ "Diskless", { DRBD_R_ESTABLISHED, DRBD_D_DISKLESS }, 0x1, 0x19 },
+	{ "intentionally Diskless", { DRBD_R_ESTABLISHED, DRBD_D_DISKLESS, .no_bitmap = true },
 	  0x1, 0x09 },
 	{ "no bitmap, not connected", { DRBD_R_OFF, DRBD_D_UNKNOWN, .no_bitmap = true },
 	  0, 0x18 },

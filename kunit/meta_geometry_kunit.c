@@ -133,7 +133,7 @@ static const struct external_row external_rows[] = {
 	{ "flexible, 4 stripes", -2, 32768, 4, 64, 0, 32768, 2056, 30712 },
 	{ "flexible, smallest", -2, 73, 1, 8, 0, 73, 72, 1 },
 	{ "flexible, largest log", -2, 33554441, 1024, 4096, 0, 33554441, 33554440, 1 },
-	{ "flexible, more than has a number", -2, 1ULL << 32, 1, 8,
+	{ "flexible, 2^32 sectors", -2, 1ULL << 32, 1, 8,
 	  0, U32_MAX, 72, 4294967223 },
 	{ "flexible, 1 PiB", -2, PIB, 1, 8, 0, U32_MAX, 72, 4294967223 },
 	{ "slot 0", 0, 262144, 1, 8, 0, 262144, 72, 262072 },
@@ -282,7 +282,7 @@ static const struct bitmap_row bitmap_rows[] = {
 	{ "1 PiB, 31 peers", PIB, 31, 4096, 2080374784 },
 	{ "1 PiB, 1 MiB per bit", PIB, 31, 1048576, 8126464 },
 	/* 2^61 bits are 2^58 bytes a slot */
-	{ "largest number", U64_MAX, 32, 4096, 1ULL << 54 },
+	{ "U64_MAX sectors", U64_MAX, 32, 4096, 1ULL << 54 },
 };
 
 KUNIT_ARRAY_PARAM_DESC(bitmap, bitmap_rows, what);
@@ -327,8 +327,8 @@ static const struct limit_row limit_rows[] = {
 	{ "8 sectors, 1 peer", 8, 1, 4096, 32768, 262144 },
 	{ "a partial block at the end", 15, 1, 4096, 61440, 262144 },
 	{ "1 MiB per bit", 1976, 1, 1048576, 8093696, 16575889408 },
-	{ "nothing", 0, 31, 4096, 0, 0 },
-	{ "too little for all", 0, 32, 4096, 0, 0 },
+	{ "empty, 31 peers", 0, 31, 4096, 0, 0 },
+	{ "empty, 32 peers", 0, 32, 4096, 0, 0 },
 	{ "2 TiB, 1 MiB per bit", 1ULL << 32, 1, 1048576, 1ULL << 44, 1ULL << 55 },
 };
 

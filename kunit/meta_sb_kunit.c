@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests for both superblock formats
+ * KUnit tests for the superblock format
  *
  * Reference blocks are given as their non-zero rows and a checksum.
  */
@@ -30,6 +30,7 @@ static const struct golden_row sb_a[] = {
 	{ 0x60, { 0, 0, 0, 0x01, 0, 0, 0, 0x08 } },
 };
 
+/* The same layout, in use by node 0 as Primary with the peers 1 and 2 */
 static const struct golden_row sb_b[] = {
 	{ 0x00, { 0, 0, 0, 0, 0, 0x01, 0xff, 0xa8,
 		  0x11, 0x22, 0x33, 0x44, 0x55, 0x66, 0x77, 0x89 } },

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * A bench for tests of the netlink dialects: a socket, and what it takes to use it
+ * A netlink socket and message helpers for the tests of the dialects
  */
 
 #include <kunit/static_stub.h>
@@ -20,7 +20,7 @@ static void set_option(struct nl_bench *b, int option, int value)
 	KUNIT_ASSERT_EQ(b->test, err, 0);
 }
 
-/* What generic netlink says about the family, to its number */
+/* Ask the generic netlink controller for the id and properties of @family. */
 static void find_family(struct nl_bench *b, const char *family)
 {
 	struct nlattr *attr, *group;
@@ -78,7 +78,7 @@ int drbd_test_nl_init(struct kunit *test, const char *family)
 	test->priv = b;
 	KUNIT_ASSERT_EQ(test, 0, sock_create_kern(&init_net, PF_NETLINK, SOCK_RAW,
 						  NETLINK_GENERIC, &b->sock));
-	/* Generic netlink wants to know who opened it. */
+	/* The capability checks need the credentials of a file. */
 	b->file = sock_alloc_file(b->sock, O_NONBLOCK, NULL);
 	KUNIT_ASSERT_FALSE(test, IS_ERR(b->file));
 	set_option(b, NETLINK_EXT_ACK, 1);
@@ -101,7 +101,7 @@ void drbd_test_nl_exit(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_fake.refs, 0);
 }
 
-/* Begins a request; its fixed header */
+/* Begin a request. Returns its fixed header. */
 void *drbd_test_begin(struct nl_bench *b, u8 cmd, u16 flags)
 {
 	struct genlmsghdr *genl;
@@ -171,7 +171,7 @@ void drbd_test_drain(struct nl_bench *b)
 		;
 }
 
-/* Goes on without a capability, or NL_ALL_CAPS, until drbd_test_restore_caps() */
+/* Drop @cap, which may be NL_ALL_CAPS, until drbd_test_restore_caps(). */
 const struct cred *drbd_test_drop_cap(struct kunit *test, int cap)
 {
 	struct cred *new = prepare_creds();
@@ -189,7 +189,7 @@ void drbd_test_restore_caps(const struct cred *old)
 	put_cred(revert_creds(old));
 }
 
-/* An attribute by the numbers of the nests around it, and its own */
+/* Find an attribute by a path of @depth attribute numbers, outermost first. */
 struct nlattr *drbd_test_find(struct nl_bench *b, struct nlmsghdr *msg, int depth, ...)
 {
 	struct nlattr *attr = NULL;
@@ -213,7 +213,7 @@ u8 drbd_test_cmd(const struct nlmsghdr *msg)
 	return ((struct genlmsghdr *)nlmsg_data(msg))->cmd;
 }
 
-/* The errno of a message that is an error; 1 if it is none */
+/* The errno of an NLMSG_ERROR; 1 for any other message, 2 if there is none */
 int drbd_test_error(struct nl_bench *b, struct nlmsghdr *msg)
 {
 	if (!msg)

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * A bench for tests of the netlink dialects: a socket, and what it takes to use it
+ * A netlink socket and message helpers for the tests of the dialects
  *
- * Requests take the whole way that those of tools take, through generic netlink and
- * its policies. There is no short cut to a handler, so there is none to forget.
+ * Requests go through generic netlink and its policies, like those of the
+ * tools.
  */
 #ifndef DRBD_TESTS_NL_BENCH_H
 #define DRBD_TESTS_NL_BENCH_H
@@ -16,24 +16,24 @@
 /* For drbd_test_drop_cap() */
 #define NL_ALL_CAPS	(-1)
 
-/* Bytes of all that is received at once */
+/* Size of the send and receive buffers */
 #define NL_BUFFER	32768
 
 /**
- * struct nl_bench - a socket
- * @test: that it belongs to
- * @file: of the socket
+ * struct nl_bench - a generic netlink client
+ * @test: the running test
+ * @file: file of the socket
  * @sock: the socket
- * @id: of the family
- * @version: that the family announces, and that requests have
- * @hdrsize: bytes of its fixed header
- * @group: number of its group of listeners
+ * @id: id of the family
+ * @version: version of the family, also put in requests
+ * @hdrsize: size of its fixed header
+ * @group: id of its multicast group
  * @skb: request under construction
- * @header: of the request
- * @seq: number of the last request
- * @buffer: what was received
+ * @header: header of that request
+ * @seq: sequence number of the last request
+ * @buffer: received messages
  * @next: the next message in it
- * @left: bytes from there on
+ * @left: bytes left from @next on
  */
 struct nl_bench {
 	struct kunit *test;

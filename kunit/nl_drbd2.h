@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Family drbd2: what its test suites have in common
+ * Family drbd2: helpers shared by its test suites
  */
 #ifndef DRBD_TESTS_NL_DRBD2_H
 #define DRBD_TESTS_NL_DRBD2_H
@@ -9,7 +9,7 @@
 
 struct nl_options;
 
-/* Number of the nest */
+/* Attribute number of the nest that identifies an object */
 #define CONTEXT		1
 
 extern const struct nl_options drbd2_test_options;

@@ -34,7 +34,7 @@ void drbd2_test_context(struct nl_bench *b, const char *name, s64 volume, s64 mi
 	nla_nest_end(b->skb, nest);
 }
 
-/* Sends, and gets the one answer that there is */
+/* Send the request, and expect exactly one answer. */
 static struct nlmsghdr *answer(struct nl_bench *b)
 {
 	struct nlmsghdr *msg;
@@ -47,7 +47,7 @@ static struct nlmsghdr *answer(struct nl_bench *b)
 	return msg;
 }
 
-/* Sends; the result of the state change, or an errno */
+/* Send the request. Returns the state change result, or an errno. */
 static int result(struct nl_bench *b)
 {
 	struct nlmsghdr *msg = answer(b);
@@ -113,7 +113,7 @@ static void required(struct nl_bench *b, u8 cmd)
 	}
 }
 
-/* A request with all that it needs, and an unknown attribute if there is to be one */
+/* Build a valid request, plus the attribute @unknown unless that is 0. */
 static void begin_command(struct nl_bench *b, const struct command_row *row, int unknown)
 {
 	struct nlattr *nest;
@@ -138,7 +138,7 @@ static void begin_command(struct nl_bench *b, const struct command_row *row, int
 	nla_nest_end(b->skb, nest);
 }
 
-/* What results of commands become: the state's result, or an errno */
+/* Command results, and the state result or errno that the client gets */
 static const struct {
 	int result;
 	int answer;
@@ -192,7 +192,7 @@ static void drbd2_unknown_test(struct kunit *test)
 	begin_command(b, row, 0);
 	nla_nest_end(b->skb, drbd_test_nest(b, row->nest == 9 ? 10 : 9));
 	KUNIT_EXPECT_EQ(test, result(b), -EINVAL);
-	/* an unknown name of an object */
+	/* an unknown attribute in the context */
 	drbd_test_begin(b, row->cmd, 0);
 	nest = drbd_test_nest(b, CONTEXT);
 	nla_put_u32(b->skb, 8, 1);
@@ -286,7 +286,9 @@ static void drbd2_resolve_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_fake.calls, 0);
 }
 
-/* Number of each option in its nest, and name of its member's option */
+/*
+ * Attribute name, nest and number of each option, and its name if that differs
+ */
 static const struct nl_option option_rows[] = {
 	{ "backing-dev", 6, 1 }, { "meta-dev", 6, 2 }, { "meta-dev-idx", 6, 3 }, { "size", 6, 4 },
 	{ "on-io-error", 6, 5 }, { "resync-after", 6, 6 }, { "al-extents", 6, 7 },
@@ -399,7 +401,7 @@ static void drbd2_option_test(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, send_option(b, in->create ?: in->change, row, option, 2), 29);
 		KUNIT_EXPECT_EQ(test, drbd_option_number(option, &drbd_fake.conf), 1);
 	}
-	/* what is not allowed */
+	/* an invalid value */
 	if (option->type == DRBD_OPTION_ENUM)
 		KUNIT_EXPECT_LT(test, send_option(b, in->create, row, option, 13), 0);
 }
@@ -410,7 +412,7 @@ static void drbd2_texts_test(struct kunit *test)
 	struct nlmsghdr *msg;
 	struct nlattr *nest;
 
-	/* result of a state change: all texts, one a line */
+	/* result of a state change: all messages, one per line */
 	drbd_fake.texts[0] = "first";
 	drbd_fake.texts[1] = "second";
 	drbd_fake.result = -12;
@@ -435,7 +437,7 @@ static void drbd2_texts_test(struct kunit *test)
 	msg = answer(b);
 	KUNIT_EXPECT_STREQ(test, drbd_test_error_text(b, msg), "r: unknown resource");
 
-	/* the attribute to blame: context (8 for "r", 8 for the minor) and nest in front */
+	/* the offending attribute follows the context and a nest header */
 	drbd_fake.result = 104;
 	drbd_test_begin(b, 12, 0);
 	drbd2_test_context(b, "r", -1, 10, -1);
@@ -449,13 +451,13 @@ static void drbd2_texts_test(struct kunit *test)
 			NLMSG_HDRLEN + GENL_HDRLEN + 4 + 8 + 8 + 4);
 }
 
-/* Something is missing, and the answer says what */
+/* The answer names a missing attribute. */
 static void drbd2_missing_test(struct kunit *test)
 {
 	static const struct {
 		u8 cmd;
-		u8 nest;	/* that is there, but empty; or 0 */
-		u8 missing;	/* number of what is missing */
+		u8 nest;	/* sent empty; 0 for none */
+		u8 missing;	/* number of the missing attribute */
 		const char *text;
 	} rows[] = {
 		{ 1, 0, 7, "required attribute missing: node-id" },

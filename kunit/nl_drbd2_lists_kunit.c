@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of family drbd2: lists of objects, and events
+ * KUnit tests of family drbd2: dumps and events
  *
  * Numbers are spelled out, so that a change of the ABI fails a test.
  */
@@ -176,7 +176,10 @@ static void drbd2_state_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_test_error(b, drbd_test_receive(b)), -EINVAL);
 }
 
-/* The initial state is complete even if the resources go while it is read. */
+/*
+ * The initial state is complete even if the resources are deleted while it is
+ * read.
+ */
 static void drbd2_state_gone_test(struct kunit *test)
 {
 	struct nl_bench *b = test->priv;

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Fake admin commands for tests of the netlink dialects; they record their calls
+ * Fake admin commands for the netlink tests, which record their calls
  */
 
 #include <linux/in.h>
 #include <linux/in6.h>
 #include <linux/string.h>
 
-#include "../state/meta_types.h"
 #include "nl_fake.h"
 
 struct drbd_fake drbd_fake;
@@ -38,7 +37,7 @@ static struct drbd_device device_r = { &resource_r, NL_MINOR_R, 0 };
 static struct drbd_device device_s = { &resource_s, NL_MINOR_S, 0 };
 static struct drbd_connection connection_r = { &resource_r, NL_PEER };
 static struct drbd_peer_device peer_device_r = { &connection_r, &device_r };
-/* A resource of lists: which one is in its name */
+/* Stands for any of the numbered resources; listed_name says which */
 static struct drbd_resource listed;
 static char listed_name[DRBD_NAME_SIZE];
 
@@ -243,7 +242,7 @@ static void name_it(char *name, unsigned int n)
 	sprintf(name, "n%03u", n);
 }
 
-/* Each member gets a value of its own. */
+/* drbd_fake_*() fill in the reported state of an object of resource @n. */
 void drbd_fake_resource(struct drbd_resource_state *state, unsigned int n)
 {
 	memset(state, 0, sizeof(*state));
@@ -377,7 +376,7 @@ static bool on_resource_dump(struct drbd_resource *resource, struct drbd_resourc
 	drbd_fake_resource(&dump->state, number_of(resource->name));
 	drbd_options_default(&drbd_res_options, &dump->opts);
 	dump->opts.node_id = 7;
-	/* This one is just being removed. */
+	/* Resource n005 is reported as deleted. */
 	return number_of(resource->name) != 5;
 }
 

@@ -1,47 +1,48 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Fake admin commands for tests of the netlink dialects; they record their calls
+ * Fake admin commands for the netlink tests, which record their calls
  */
 #ifndef DRBD_TESTS_NL_FAKE_H
 #define DRBD_TESTS_NL_FAKE_H
 
 #include "../netlink/command.h"
 
-/* The world: resource r with own node id 0, volume 0 (minor 10) and a connection
- * to peer 1; resource s with volume 0 (minor 20).
+/*
+ * The fixed objects: resource "r" with node id 0, volume 0 (minor 10) and a
+ * connection to peer 1; resource "s" with volume 0 (minor 20).
  */
 #define NL_MINOR_R	10
 #define NL_MINOR_S	20
 #define NL_PEER		1
 
 /**
- * struct drbd_fake - what the fake commands were called with, and what they report
+ * struct drbd_fake - arguments and results of the fake commands
  * @called: name of the last command, NULL if there was none
- * @calls: how many there were
+ * @calls: number of commands called
  * @refs: references that are held
- * @cmd: as the command got it
- * @name: of the resource, as given
- * @change: of options
+ * @cmd: copy of the context of the last command
+ * @name: resource name, as given
+ * @change: option change that was requested
  * @conf: options, or the values of @change
- * @flag: the parameter that is a flag
+ * @flag: first bool parameter
  * @flush_to_peers: second parameter of suspend_io
- * @number: the parameter that is a number
- * @new_name: of a resource
- * @resize: parameters
- * @detach: parameters
- * @invalidate: parameters
- * @new_uuid: parameters
- * @connect: parameters
- * @verify: parameters
- * @path: parameters
+ * @number: node id passed to forget_peer
+ * @new_name: name passed to rename_resource
+ * @resize: parameters of resize
+ * @detach: parameters of detach
+ * @invalidate: parameters of invalidate
+ * @new_uuid: parameters of new_current_uuid
+ * @connect: parameters of connect
+ * @verify: parameters of start_verify
+ * @path: parameters of new_path and del_path
  * @result: what commands return
- * @texts: which texts they add
- * @timeout: what timeout_type() says
- * @resources: how many resources lists have, named n000 and so on
- * @volumes: of each resource
- * @peers: of each resource
- * @paths: of each connection
- * @has_disk: devices have one
+ * @texts: messages that they add to the reply
+ * @timeout: what timeout_type reports
+ * @resources: number of resources in dumps, named n000 and so on
+ * @volumes: number of volumes of each resource
+ * @peers: number of peers of each resource
+ * @paths: number of paths of each connection
+ * @has_disk: the devices have a disk
  */
 struct drbd_fake {
 	const char *called;

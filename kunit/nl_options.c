@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Options in the netlink dialects: what tests of all dialects have in common
+ * Helpers for testing the options of all netlink dialects
  */
 
 #include <linux/bitops.h>
@@ -17,7 +17,7 @@ const struct nl_option_nest *drbd_test_option_nest(const struct nl_options *all,
 	return n;
 }
 
-/* The option in the table of the core; NULL if it is not there */
+/* Look up @where in the option tables of the engine; NULL if it is missing. */
 const struct drbd_option *drbd_test_option_of(const struct nl_options *all,
 					      const struct nl_option *where)
 {
@@ -40,7 +40,7 @@ s64 drbd_test_other_value(const struct drbd_option *option)
 	return option->def == option->min ? option->max : option->min;
 }
 
-/* All options with their defaults but @without, and no other attribute */
+/* Expect all options except @without, with their defaults, and nothing else. */
 void drbd_test_expect_defaults(struct nl_bench *b, const struct nl_options *all, u8 nest,
 			       const struct nlattr *attrs, const char *without)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Options in the netlink dialects: where each of them is, for tests of all dialects
+ * Expected attribute numbers of the options in a netlink dialect
  */
 #ifndef DRBD_TESTS_NL_OPTIONS_H
 #define DRBD_TESTS_NL_OPTIONS_H
@@ -8,11 +8,11 @@
 #include "nl_bench.h"
 
 /**
- * struct nl_option - where an option is
+ * struct nl_option - the attribute of an option
  * @desc: name of the attribute
  * @nest: number of its nest
  * @attr: its number there
- * @name: of the option; NULL if that is @desc
+ * @name: name of the option; NULL if that is @desc
  */
 struct nl_option {
 	const char *desc;
@@ -37,9 +37,9 @@ struct nl_option_nest {
 
 /**
  * struct nl_options - all options of a dialect
- * @options: each of them
- * @count: how many there are
- * @nests: where they are
+ * @options: their attributes
+ * @count: number of @options
+ * @nests: the nests that contain them
  */
 struct nl_options {
 	const struct nl_option *options;

@@ -45,7 +45,7 @@ struct v2_header *drbd_test_v2_begin(struct nl_bench *b, u8 cmd, u32 minor)
 	return header;
 }
 
-/* Context with a name, a volume, and a peer node id, each if not NULL or < 0 */
+/* Add a context; a NULL name and negative numbers are omitted. */
 void drbd_test_v2_context(struct nl_bench *b, const char *name, s64 volume, s64 peer)
 {
 	struct nlattr *nest = drbd_test_nest(b, CONTEXT);
@@ -59,7 +59,7 @@ void drbd_test_v2_context(struct nl_bench *b, const char *name, s64 volume, s64 
 	nla_nest_end(b->skb, nest);
 }
 
-/* Sends, and gets the one reply that there is */
+/* Send the request, and expect exactly one answer. */
 struct nlmsghdr *drbd_test_v2_reply(struct nl_bench *b)
 {
 	struct nlmsghdr *msg;
@@ -84,7 +84,9 @@ const char *drbd_test_v2_text(struct nl_bench *b, struct nlmsghdr *msg)
 	return attr ? nla_data(attr) : "";
 }
 
-/* Sends; the result, which must be a reply */
+/*
+ * Send the request. Returns the result in the reply; an errno fails the test.
+ */
 int drbd_test_v2_result(struct nl_bench *b)
 {
 	struct nlmsghdr *msg = drbd_test_v2_reply(b);
@@ -113,7 +115,7 @@ struct resolve_row {
 	const char *text;
 };
 
-/* A command for each need; NEW_RESOURCE needs nothing */
+/* A command for each enum drbd_nl_need */
 #define MINOR_CMD	25
 #define RES_CMD		8
 #define PEER_CMD	44
@@ -214,7 +216,7 @@ KUNIT_ARRAY_PARAM_DESC(command, command_rows, name);
 
 const u8 drbd_test_v2_ipv4[16] = { AF_INET, 0, 0x1b, 0x58, 10, 0, 0, 1 };
 
-/* What the nest of a command cannot do without */
+/* Add the required attributes of a command. */
 static void v2_required(struct nl_bench *b, u8 cmd)
 {
 	switch (cmd) {
@@ -256,7 +258,7 @@ static void v2_command_with(struct nl_bench *b, const struct command_row *row,
 	}
 }
 
-/* Each command ends up where it should, and its results come back. */
+/* Each command reaches the right function, and its results come back. */
 static void v2_command_test(struct kunit *test)
 {
 	static const int results[] = { 101, 1, 2, 3, 4, 0, -1, -2, -18, -28, 102, 138, 176 };
@@ -274,16 +276,14 @@ static void v2_command_test(struct kunit *test)
 		KUNIT_EXPECT_STREQ(test, drbd_fake.called, row->name);
 		KUNIT_EXPECT_EQ(test, drbd_fake.calls, 1);
 	}
-	/* an errno is no result: there is an error, and no reply */
+	/* an errno is sent as NLMSG_ERROR instead of a reply */
 	drbd_fake.result = -ETIMEDOUT;
 	v2_command_with(b, row, NULL);
 	msg = drbd_test_v2_reply(b);
 	KUNIT_EXPECT_EQ(test, drbd_test_error(b, msg), -ETIMEDOUT);
 }
 
-/* Unknown attributes in a nest do not matter, not even with the bit that said so,
- * nor do those that align.
- */
+/* A nest may have padding and unknown attributes, even with 8.4's mandatory bit. */
 static void add_unknown(struct nl_bench *b, u8 cmd)
 {
 	nla_put_u32(b->skb, 99, 1);
@@ -300,7 +300,7 @@ static void v2_unknown_test(struct kunit *test)
 	v2_command_with(b, row, add_unknown);
 	KUNIT_EXPECT_EQ(test, drbd_test_v2_result(b), 101);
 
-	/* an unknown nest does */
+	/* an unknown nest is refused */
 	v2_command_with(b, row, NULL);
 	nla_nest_end(b->skb, drbd_test_nest(b, 35));
 	msg = drbd_test_v2_reply(b);
@@ -312,7 +312,7 @@ static void v2_unknown_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_fake.calls, 1);
 }
 
-/* Nothing but DOWN for tools of another version */
+/* Tools of another version may only run "down". */
 static void v2_version_test(struct kunit *test)
 {
 	const struct command_row *row = test->param_value;
@@ -348,7 +348,7 @@ static void v2_capability_test(struct kunit *test)
 	v2_without(test->priv, CAP_SYS_ADMIN, test->param_value);
 }
 
-/* Numbers of all options, by the names of the tools */
+/* Name, nest and attribute number of each option */
 static const struct nl_option option_rows[] = {
 	{ "backing-dev", 3, 1 }, { "meta-dev", 3, 2 }, { "meta-dev-idx", 3, 3 }, { "size", 3, 4 },
 	{ "on-io-error", 3, 6 }, { "resync-after", 3, 9 }, { "al-extents", 3, 10 },
@@ -489,7 +489,7 @@ static void v2_option_test(struct kunit *test)
 				drbd_test_other_value(option));
 }
 
-/* Wrong lengths and values name the option. */
+/* A wrong length is reported with the name of the option. */
 static void v2_option_invalid_test(struct kunit *test)
 {
 	const struct nl_option *row = test->param_value;
@@ -547,7 +547,7 @@ static void v2_large_context_test(struct kunit *test)
 	KUNIT_EXPECT_STREQ(test, drbd_test_v2_text(b, msg), "done");
 }
 
-/* Random attributes with a seed: each request gets exactly one answer. */
+/* Add random attributes, nested up to @depth levels. */
 static void v2_soup(struct nl_bench *b, struct rnd_state *rnd, unsigned int depth)
 {
 	unsigned int i, count = prandom_u32_state(rnd) % 8;

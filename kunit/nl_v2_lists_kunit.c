@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests of family drbd version 2: lists of objects, and events
+ * KUnit tests of family drbd version 2: dumps and events
  *
  * Numbers are spelled out, so that a change of the ABI fails a test.
  */
@@ -75,7 +75,7 @@ static void v2_dump_resources_test(struct kunit *test)
 	struct nlmsghdr *msg;
 
 	drbd_fake.resources = 60;
-	/* this list cannot be filtered */
+	/* this dump cannot be filtered */
 	v2_dump(b, 30, "n003");
 	for (n = 0; n < 60; n++) {
 		char name[8];
@@ -192,7 +192,7 @@ static void v2_dump_connections_test(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, v2_u64(b, msg, 21, 3), 9);
 		KUNIT_EXPECT_STREQ(test, "open sesame", nla_data(drbd_test_find(b, msg, 2, 5, 1)));
 		v2_options_check(b, msg, 5, NULL);
-		/* addresses in turn, with the bit that tools look for */
+		/* local and remote address alternate, with DRBD_V2_PATH_BIT */
 		nest = drbd_test_find(b, msg, 1, 28);
 		nla_for_each_nested(attr, nest, left) {
 			KUNIT_EXPECT_EQ(test, attr->nla_type, type | 0x4000);
@@ -253,7 +253,7 @@ static void v2_dump_peer_devices_test(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, v2_u32(b, msg, 18, 5), 0);
 		KUNIT_EXPECT_EQ(test, v2_u8(b, msg, 18, 6), 0);
 		KUNIT_EXPECT_EQ(test, v2_u32(b, msg, 18, 7), 1);
-		/* the value of each is 100 and its number */
+		/* the fake reports 100 plus the attribute number */
 		for (i = 0; i < ARRAY_SIZE(wide); i++)
 			KUNIT_EXPECT_EQ(test, v2_u64(b, msg, 22, wide[i]), 100 + wide[i]);
 		KUNIT_EXPECT_EQ(test, v2_u32(b, msg, 22, 3), 103);
@@ -317,7 +317,7 @@ static void v2_dump_unknown_test(struct kunit *test)
 		msg = drbd_test_receive(b);
 		KUNIT_ASSERT_NOT_NULL(test, msg);
 		KUNIT_EXPECT_EQ(test, msg->nlmsg_type, NLMSG_DONE);
-		/* a known one without anything */
+		/* a known resource without such objects */
 		v2_dump(b, cmds[i], "n000");
 		msg = drbd_test_receive(b);
 		KUNIT_ASSERT_NOT_NULL(test, msg);
@@ -328,7 +328,7 @@ static void v2_dump_unknown_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_test_error(b, drbd_test_receive(b)), -EINVAL);
 }
 
-/* Two resources with two connections, of which the first has two paths, and so on */
+/* Two resources, each with two volumes and two connections of two paths */
 static void v2_initial_state_test(struct kunit *test)
 {
 	static const u8 order[] = { 34, 36, 36, 48, 48, 48, 48, 35, 35, 37, 37, 37, 37 };
@@ -365,7 +365,7 @@ static void v2_initial_state_test(struct kunit *test)
 	KUNIT_EXPECT_NULL(test, drbd_test_receive(b));
 }
 
-/* A resource without anything: one message, and nothing follows */
+/* An empty resource is one message without the flag that more follow. */
 static void v2_initial_small_test(struct kunit *test)
 {
 	struct nl_bench *b = test->priv;
@@ -385,7 +385,7 @@ static void v2_initial_small_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_test_receive(b)->nlmsg_type, NLMSG_DONE);
 }
 
-/* A reader that goes away early: nothing is left (kmemleak) */
+/* Close the socket during a dump; kmemleak would report what is left. */
 static void v2_dump_abandoned_test(struct kunit *test)
 {
 	struct nl_bench *b = test->priv;
@@ -396,7 +396,9 @@ static void v2_dump_abandoned_test(struct kunit *test)
 	v2_dump(b, 38, NULL);
 }
 
-/* A dump ends without an error if the resources go while it is read. */
+/*
+ * A dump ends without an error if the resources are deleted while it is read.
+ */
 static void v2_dump_gone_test(struct kunit *test)
 {
 	struct nl_bench *b = test->priv;
@@ -535,7 +537,7 @@ static void v2_event_test(struct kunit *test)
 
 struct change_row {
 	const char *desc;
-	u8 changed;	/* R, C1, C2, D0, P01, P02 from bit 0 on */
+	u8 changed;	/* bits: Resource, Connections 1-2, Device 0, Peer devices */
 	u8 count;
 	u8 cmds[6];
 };
@@ -603,7 +605,7 @@ out:
 	kvfree(new);
 }
 
-/* Each difference that listeners have to hear of */
+/* Each of these members causes an event if it differs. */
 static void v2_differences_test(struct kunit *test)
 {
 	struct nl_bench *b = test->priv;
@@ -616,7 +618,7 @@ static void v2_differences_test(struct kunit *test)
 	old = drbd_fake_snapshot(0);
 	new = drbd_fake_snapshot(0);
 	if (old && new) {
-		/* a bit of their first byte will do */
+		/* flip one bit in the first byte of each */
 		void *const members[] = {
 			&new->resource.role,
 			&new->resource.susp_user,

@@ -33,7 +33,7 @@ static const struct limit_row limit_rows[] = {
 	  "invalid attribute value: resync-rate: 0 is not in 1 to 8388608" },
 	{ "max-bio-size 511", 5, 14, 1, 511,
 	  "invalid attribute value: max-bio-size: 511 is not in 512 to 1048576" },
-	/* these commands have texts of their own */
+	/* valid, or left to the command to check */
 	{ "block-size 3", 5, 14, 3, 3, NULL },
 	{ "node-id 77", 7, 4, 4, 77, NULL },
 	{ "quorum all", 9, 4, 11, 1025, NULL },
@@ -63,7 +63,7 @@ struct missing_row {
 	const char *desc;
 	u8 cmd;
 	u8 nest;
-	u8 empty;	/* the nest is there, with attribute 1 to this number */
+	u8 empty;	/* 0: no nest; else it has the attributes below this number */
 	int code;
 	const char *text;
 };
@@ -124,7 +124,7 @@ static void v2_missing_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_fake.calls, row->code == 101);
 }
 
-/* What commands get that are given nothing, and what if it is all given */
+/* The defaults of command parameters, and explicit values */
 static void v2_parms_test(struct kunit *test)
 {
 	struct nl_bench *b = test->priv;
@@ -208,7 +208,10 @@ static void v2_parms_test(struct kunit *test)
 #undef PARMS
 }
 
-/* The last one counts, old bits do not, and defaults are asked for in the header. */
+/*
+ * The last of repeated attributes counts, the mandatory bit of 8.4 is ignored,
+ * and a flag in the header resets options to their defaults.
+ */
 static void v2_overlay_test(struct kunit *test)
 {
 	struct nl_bench *b = test->priv;
@@ -240,9 +243,9 @@ static void v2_overlay_test(struct kunit *test)
 static void v2_strings_test(struct kunit *test)
 {
 	static const struct {
-		unsigned int length;	/* without the zero */
+		unsigned int length;	/* without the NUL */
 		bool zero;
-		int code;	/* -1 for an errno */
+		int code;
 	} rows[] = {
 		{ 127, true, 101 }, { 128, true, 126 }, { 127, false, 126 }, { 5, false, 126 },
 	};
@@ -273,7 +276,7 @@ static void v2_strings_test(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, drbd_test_error(b, drbd_test_v2_reply(b)),
 				rows[i].code == 101 ? 1 : -EINVAL);
 	}
-	/* what is behind the zero does not matter */
+	/* bytes after the NUL are ignored */
 	drbd_test_v2_begin(b, 49, NO_MINOR);
 	drbd_test_v2_context(b, "r", -1, -1);
 	nest = drbd_test_nest(b, 31);
@@ -364,7 +367,7 @@ static void v2_texts_test(struct kunit *test)
 		i++;
 	}
 	KUNIT_EXPECT_EQ(test, i, 3);
-	/* the kernel does not mark nests */
+	/* replies have no NLA_F_NESTED */
 	KUNIT_EXPECT_EQ(test, nest->nla_type, 1);
 
 	/* more than fits */

@@ -81,7 +81,7 @@ static const struct open_row open_rows[] = {
 	  DRBD_OPEN_COUNT },
 	{ "2PC, nonblock", { GOOD, .twopc_active = 1, .first = 1, .nonblock = 1 },
 	  DRBD_OPEN_FAIL, -EAGAIN },
-	{ "2PC, too long", { GOOD, .twopc_active = 1, .first = 1, .expired = 1 },
+	{ "2PC, timed out", { GOOD, .twopc_active = 1, .first = 1, .expired = 1 },
 	  DRBD_OPEN_FAIL, -EAGAIN },
 	{ "no 2PC", { GOOD, .first = 1, .write = 1 }, DRBD_OPEN_COUNT },
 	{ "auto-promote", { GOOD, .write = 1, .auto_promote = 1, .counted = 1 },
@@ -102,7 +102,7 @@ static const struct open_row open_rows[] = {
 	{ "data soon", { SOON, .auto_promote = 1, .counted = 1 }, DRBD_OPEN_WAIT_CHANGE },
 	{ "data soon, pinged", { SOON, .auto_promote = 1, .counted = 1, .pinged = 1 },
 	  DRBD_OPEN_WAIT_CHANGE },
-	{ "data not so soon", { SOON, .auto_promote = 1, .counted = 1, .expired = 1 },
+	{ "wait for data timed out", { SOON, .auto_promote = 1, .counted = 1, .expired = 1 },
 	  DRBD_OPEN_FAIL, -EMEDIUMTYPE },
 	{ "data soon, nonblock", { SOON, .auto_promote = 1, .counted = 1, .nonblock = 1 },
 	  DRBD_OPEN_FAIL, -EAGAIN },
@@ -182,13 +182,13 @@ struct auto_row {
 
 static const struct auto_row auto_rows[] = {
 	{ "works", DRBD_SS_SUCCESS, 0, false },
-	{ "is already", DRBD_SS_NOTHING_TO_DO, 1, false },
+	{ "already Primary", DRBD_SS_NOTHING_TO_DO, 1, false },
 	{ "reader at a peer", DRBD_SS_CW_FAILED_BY_PEER, 0, true },
 	{ "two Primaries", DRBD_SS_TWO_PRIMARIES, 0, true },
 	{ "no data", DRBD_SS_NO_UP_TO_DATE_DISK, 0, false },
 	{ "data soon", DRBD_SS_NO_UP_TO_DATE_DISK, 1, true },
 	{ "no quorum", DRBD_SS_NO_QUORUM, 1, false },
-	{ "no reason", DRBD_SS_UNKNOWN_ERROR, 1, false },
+	{ "unknown error", DRBD_SS_UNKNOWN_ERROR, 1, false },
 };
 
 KUNIT_ARRAY_PARAM_DESC(auto, auto_rows, name);

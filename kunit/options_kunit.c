@@ -207,7 +207,7 @@ static void options_limits_test(struct kunit *test)
 	}
 }
 
-/* The table above covers every option, and the options every member. */
+/* The table above covers every option, and the options leave no gaps. */
 static void options_sets_test(struct kunit *test)
 {
 	static const struct {
@@ -225,10 +225,7 @@ static void options_sets_test(struct kunit *test)
 
 		KUNIT_EXPECT_EQ(test, set->count, sets[i].count);
 		for (j = 0; j < set->count; j++) {
-			/*
-			 * in member order, with no gap large enough for another
-			 * one
-			 */
+			/* in member order, less than 8 bytes apart */
 			KUNIT_EXPECT_GE(test, set->options[j].offset, end);
 			KUNIT_EXPECT_LT(test, set->options[j].offset, end + 8);
 			end = set->options[j].offset + set->options[j].size;

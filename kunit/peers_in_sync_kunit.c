@@ -24,7 +24,7 @@ struct walk_row {
 };
 
 static const struct walk_row walks[] = {
-	{ "nothing is told inside of a step", 4 * STEP, {
+	{ "nothing is announced within a step", 4 * STEP, {
 		{ 0, 1 << 20 }, { 2048, 4096 } }, { 0, STEP } },
 	{ "reaches the border", 4 * STEP, {
 		{ 0, 4096 }, { STEP - 8, 4096, 1, { { 0, STEP } } } } },

@@ -155,7 +155,7 @@ static u32 component(struct cluster *c, int i)
 	return mask;
 }
 
-static bool quorate_neighbour(struct cluster *c, int i)
+static bool quorate_neighbor(struct cluster *c, int i)
 {
 	int j;
 
@@ -167,9 +167,9 @@ static bool quorate_neighbour(struct cluster *c, int i)
 }
 
 /*
- * The lost-peer transaction, initiated by @i. The reachable nodes become the
- * members where a node with quorum confirms it. Nodes that are not neighbors of
- * the Primary are outdated.
+ * The empty transaction after the loss of a peer, initiated by @i. The
+ * reachable nodes become the members where a node with quorum confirms it.
+ * Nodes that are not neighbors of the Primary are outdated.
  */
 static void settle(struct cluster *c, int i, int primary)
 {
@@ -178,7 +178,7 @@ static void settle(struct cluster *c, int i, int primary)
 	int j;
 
 	for (j = 0; j < c->count; j++)
-		trusted[j] = j == i || c->nodes[j].had_quorum || quorate_neighbour(c, j);
+		trusted[j] = j == i || c->nodes[j].had_quorum || quorate_neighbor(c, j);
 	for (j = 0; j < c->count; j++) {
 		struct test_node *n = &c->nodes[j];
 
@@ -292,7 +292,7 @@ static void cluster_all_test(struct kunit *test)
 	expect_quorum(c, 2, true);
 }
 
-/* A and B have disks, C is the tiebreaker, A is Primary. */
+/* Nodes 0 and 1 have disks, node 2 is the tiebreaker, node 0 is Primary. */
 static void cluster_tiebreaker_test(struct kunit *test)
 {
 	struct cluster *c = new_cluster(test, "UUD");
@@ -314,7 +314,7 @@ static void cluster_tiebreaker_test(struct kunit *test)
 	expect_quorum(c, 1, false);
 	expect_quorum(c, 2, true);
 
-	/* The tiebreaker switches over to B. */
+	/* The tiebreaker switches over to node 1. */
 	cut(c, 0, 2);
 	evaluate_all(c);
 	join(c, 1, 2);
@@ -340,7 +340,7 @@ static void cluster_isolated_test(struct kunit *test)
  * A node that was left behind returns via the tiebreaker, which then switches
  * over to it. The other node must have noticed its return.
  */
-static void cluster_go_over_test(struct kunit *test)
+static void cluster_tiebreaker_switch_test(struct kunit *test)
 {
 	struct cluster *c = new_cluster(test, "UUD");
 
@@ -398,7 +398,7 @@ static void cluster_no_restore_test(struct kunit *test)
 	expect_quorum(c, 0, false);
 }
 
-static void cluster_last_man_test(struct kunit *test)
+static void cluster_last_node_test(struct kunit *test)
 {
 	struct cluster *c = new_cluster(test, "UUU");
 
@@ -607,7 +607,7 @@ static void cluster_leave_test(struct kunit *test)
 			if (prandom_u32_state(&rnd) % 2) {
 				if (may_write(c, i))
 					settle(c, i, -1);
-				/* The last disk that is UpToDate stays. */
+				/* Only a node that may write and has a peer leaves. */
 				if (may_write(c, i) && component(c, i) != BIT(i)) {
 					leave(c, i);
 					gone |= BIT(i);
@@ -629,10 +629,10 @@ static struct kunit_case quorum_cluster_cases[] = {
 	KUNIT_CASE(cluster_all_test),
 	KUNIT_CASE(cluster_tiebreaker_test),
 	KUNIT_CASE(cluster_isolated_test),
-	KUNIT_CASE(cluster_go_over_test),
+	KUNIT_CASE(cluster_tiebreaker_switch_test),
 	KUNIT_CASE(cluster_restore_test),
 	KUNIT_CASE(cluster_no_restore_test),
-	KUNIT_CASE(cluster_last_man_test),
+	KUNIT_CASE(cluster_last_node_test),
 	KUNIT_CASE(cluster_two_crash_test),
 	KUNIT_CASE(cluster_five_test),
 	KUNIT_CASE_SLOW(cluster_exclusive_test),

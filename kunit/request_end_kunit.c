@@ -200,10 +200,10 @@ static void request_durable_test(struct kunit *test)
 enum { WAIT, OK, EIO_ERROR, AGAIN };
 
 /*
- * Which legs a completion waits for. @local is the local event, UNASKED or OUT
+ * What a completion waits for. @local is the local event, NO_DISK or OUT
  * (pending); @peer has the peer's events as in request_paths.h.
  */
-struct legs_row {
+struct wait_row {
 	const char *name;
 	u8 local;
 	const char *peer;
@@ -213,32 +213,32 @@ struct legs_row {
 
 #define DONE	EV(LOCAL_OK)
 #define OUT	EV(LOCAL_SUBMIT)
-#define UNASKED	0xff
+#define NO_DISK	0xff
 
-static const struct legs_row legs[] = {
-	{ "L done, A sent", DONE, "A+s", 0, OK },
-	{ "L done, A queued", DONE, "A+", 0, WAIT },
-	{ "L done, B sent", DONE, "B+s", 0, WAIT },
-	{ "L done, B acked but queued", DONE, "B+r", 0, WAIT },
-	{ "L done, B acked, sent", DONE, "B+rs", 0, OK },
-	{ "L pending, C acked", OUT, "C+sw", 0, WAIT },
-	{ "L error, C acked", EV(LOCAL_WRITE_ERROR),
+static const struct wait_row waits[] = {
+	{ "local done, A sent", DONE, "A+s", 0, OK },
+	{ "local done, A queued", DONE, "A+", 0, WAIT },
+	{ "local done, B sent", DONE, "B+s", 0, WAIT },
+	{ "local done, B acked but queued", DONE, "B+r", 0, WAIT },
+	{ "local done, B acked, sent", DONE, "B+rs", 0, OK },
+	{ "local pending, C acked", OUT, "C+sw", 0, WAIT },
+	{ "local error, C acked", EV(LOCAL_WRITE_ERROR),
 	  "C+sw", 0, OK },
-	{ "L error, C refused", EV(LOCAL_WRITE_ERROR),
+	{ "local error, C refused", EV(LOCAL_WRITE_ERROR),
 	  "C+sn", 0, EIO_ERROR },
-	{ "no L, A lost", UNASKED, "A+xl", 0, AGAIN },
-	{ "L done, C frozen", DONE,
+	{ "no disk, A lost", NO_DISK, "A+xl", 0, AGAIN },
+	{ "local done, C frozen", DONE,
 	  "C+sz", 0, WAIT },
-	{ "L aborted, C acked", EV(LOCAL_ABORT),
+	{ "local aborted, C acked", EV(LOCAL_ABORT),
 	  "C+sw", 0, OK },
-	{ "L done, C acked, hold", DONE, "C+sw", 1, WAIT },
+	{ "local done, C acked, hold", DONE, "C+sw", 1, WAIT },
 };
 
-KUNIT_ARRAY_PARAM_DESC(legs, legs, name);
+KUNIT_ARRAY_PARAM_DESC(waits, waits, name);
 
-static void request_legs_test(struct kunit *test)
+static void request_wait_test(struct kunit *test)
 {
-	const struct legs_row *row = test->param_value;
+	const struct wait_row *row = test->param_value;
 	struct drbd_request_verdict verdict = {};
 	struct drbd_request req;
 	const char *letter;
@@ -247,9 +247,9 @@ static void request_legs_test(struct kunit *test)
 	drbd_request_mark_logged(&req, false, false);
 	for (letter = row->peer; *letter; letter++)
 		drbd_request_event(&req, request_path_event(*letter), N1, row->hold);
-	if (row->local != UNASKED)
+	if (row->local != NO_DISK)
 		local(&req, EV(LOCAL_SUBMIT));
-	if (row->local != UNASKED && row->local != OUT)
+	if (row->local != NO_DISK && row->local != OUT)
 		local(&req, row->local);
 	KUNIT_EXPECT_EQ(test, !!(local(&req, EV(SUBMITTED)) & FX(COMPLETE)),
 			row->result != WAIT);
@@ -349,7 +349,7 @@ static void request_no_bitmap_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, plan.set, 0x1ffffffffULL);
 }
 
-static void request_announce_test(struct kunit *test)
+static void request_oos_event_test(struct kunit *test)
 {
 	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_AHEAD, true), EV(READY));
 	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_AHEAD, false), EV(OUT_OF_SYNC_SKIP));
@@ -410,7 +410,7 @@ static void request_order_test(struct kunit *test)
  * N1 has the write; N2 was lost while I/O was suspended and may still get it.
  * The peer ack is sent early, once, and again to N2 when it has the write.
  */
-static void request_tell_held_test(struct kunit *test)
+static void request_early_peer_ack_test(struct kunit *test)
 {
 	struct drbd_request req;
 	u64 nodes, sent;
@@ -449,7 +449,7 @@ static void request_tell_held_test(struct kunit *test)
 /*
  * N1 has the write, and may be synced from N2, which was lost before it got it.
  */
-static enum drbd_request_outcome thawed(bool told, bool resent)
+static enum drbd_request_outcome outcome_after_resume(bool early_ack, bool resent)
 {
 	struct drbd_request_verdict verdict = { .stale_here = true, .stale = ~BIT_ULL(N1) };
 	struct drbd_request req;
@@ -467,7 +467,7 @@ static enum drbd_request_outcome thawed(bool told, bool resent)
 	ev(&req, N2, EV(CONN_LOST_SUSPENDED));
 	ev(&req, N1, EV(WRITE_ACK));
 	ev(&req, N1, EV(BARRIER_ACK));
-	if (told)
+	if (early_ack)
 		drbd_request_early_peer_ack(&req, OWN, &nodes, &sent);
 	if (resent) {
 		ev(&req, N2, EV(RESEND));
@@ -483,13 +483,13 @@ static enum drbd_request_outcome thawed(bool told, bool resent)
 
 static void request_doubt_test(struct kunit *test)
 {
-	KUNIT_EXPECT_EQ(test, thawed(false, false), DRBD_REQ_SUCCESS);
-	KUNIT_EXPECT_EQ(test, thawed(true, false), DRBD_REQ_RESTART);
-	KUNIT_EXPECT_EQ(test, thawed(false, true), DRBD_REQ_RESTART);
+	KUNIT_EXPECT_EQ(test, outcome_after_resume(false, false), DRBD_REQ_SUCCESS);
+	KUNIT_EXPECT_EQ(test, outcome_after_resume(true, false), DRBD_REQ_RESTART);
+	KUNIT_EXPECT_EQ(test, outcome_after_resume(false, true), DRBD_REQ_RESTART);
 }
 
 /* A complete write with protocols A and C, step by step */
-static void request_chart_test(struct kunit *test)
+static void request_life_cycle_test(struct kunit *test)
 {
 	struct drbd_request_verdict verdict = {};
 	struct drbd_request_bitmap plan;
@@ -524,8 +524,8 @@ static void request_chart_test(struct kunit *test)
 }
 
 /*
- * Failures of S1 as seen by the Primary. @n1 has the events of S1 as in
- * request_paths.h. @early: the write completes before S1 is lost. @nodes: the
+ * The loss of N1 as seen by the Primary. @n1 has the events of N1 as in
+ * request_paths.h. @early: the write completes before N1 is lost. @nodes: the
  * nodes that have it in the end.
  */
 struct crash_row {
@@ -536,16 +536,16 @@ struct crash_row {
 };
 
 static const struct crash_row crashes[] = {
-	{ "A, a", "A+xl", 0, 5 },
-	{ "B, a", "B+xl", 0, 5 },
-	{ "C, a", "C+xl", 0, 5 },
-	{ "A, b", "A+sl", 1, 5 },
-	{ "B, b", "B+sl", 0, 5 },
-	{ "C, b", "C+sl", 0, 5 },
-	{ "B, e", "B+srl", 1, 5 },
-	{ "C, f", "C+swl", 1, 5 },
-	{ "C, i", "C+swbl", 1, 7 },
-	{ "A, i", "A+sbl", 1, 7 },
+	{ "A, not sent", "A+xl", 0, 5 },
+	{ "B, not sent", "B+xl", 0, 5 },
+	{ "C, not sent", "C+xl", 0, 5 },
+	{ "A, sent", "A+sl", 1, 5 },
+	{ "B, sent", "B+sl", 0, 5 },
+	{ "C, sent", "C+sl", 0, 5 },
+	{ "B, received", "B+srl", 1, 5 },
+	{ "C, written", "C+swl", 1, 5 },
+	{ "C, stable", "C+swbl", 1, 7 },
+	{ "A, stable", "A+sbl", 1, 7 },
 };
 
 KUNIT_ARRAY_PARAM_DESC(crash, crashes, name);
@@ -593,14 +593,14 @@ static struct kunit_case request_end_cases[] = {
 	KUNIT_CASE(request_eio_test),
 	KUNIT_CASE(request_stale_test),
 	KUNIT_CASE(request_durable_test),
-	KUNIT_CASE_PARAM(request_legs_test, legs_gen_params),
+	KUNIT_CASE_PARAM(request_wait_test, waits_gen_params),
 	KUNIT_CASE_PARAM(request_bitmap_test, bitmap_gen_params),
 	KUNIT_CASE(request_no_bitmap_test),
-	KUNIT_CASE(request_announce_test),
+	KUNIT_CASE(request_oos_event_test),
 	KUNIT_CASE(request_order_test),
-	KUNIT_CASE(request_tell_held_test),
+	KUNIT_CASE(request_early_peer_ack_test),
 	KUNIT_CASE(request_doubt_test),
-	KUNIT_CASE(request_chart_test),
+	KUNIT_CASE(request_life_cycle_test),
 	KUNIT_CASE_PARAM(request_crash_test, crash_gen_params),
 	{}
 };

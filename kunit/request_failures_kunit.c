@@ -200,7 +200,7 @@ static void failures_peer_ack_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, plan.clear, 2);
 }
 
-/* P crashes. @s1, @s2: who received the write; @on_*: the expected action. */
+/* The Primary crashes. @s1, @s2: which Secondary got its write; @on_*: expected action. */
 struct crash_row {
 	const char *name;
 	bool s1;

@@ -2,10 +2,10 @@
 /*
  * KUnit test of application requests against a naive model
  *
- * The model has no state bits or reference counts. It records what happened to
- * each leg, and derives after each random event whether the master bio may
- * complete, the write is done, and it may leave the transfer log. The request
- * must report each of these exactly once, at that event.
+ * The model has no state bits or reference counts. It records what happened on
+ * the disk and at each peer, and derives after each random event whether the
+ * master bio may complete, the write is done, and it may leave the transfer
+ * log. The request must report each of these exactly once, at that event.
  */
 
 #include <kunit/test.h>
@@ -25,7 +25,7 @@ enum proto { NONE, A, B, C, OOS, DATA_REQUEST };
 enum local { ABSENT, OUT, ENDED, ABORTED };
 
 /**
- * struct leg - model of a request's state towards one peer
+ * struct net_model - model of a request's state towards one peer
  * @proto: what the peer gets
  * @through: the sender has processed it
  * @wire: the packet reached the peer
@@ -37,7 +37,7 @@ enum local { ABSENT, OUT, ENDED, ABORTED };
  * @ready: an out-of-sync entry that the sender may take
  * @instance: the connection instance on which it was sent
  */
-struct leg {
+struct net_model {
 	enum proto proto;
 	bool through;
 	bool wire;
@@ -52,7 +52,7 @@ struct leg {
 
 struct entry {
 	struct drbd_request req;
-	struct leg leg[PEERS];
+	struct net_model net[PEERS];
 	enum local local;
 	bool write;
 	bool local_ok;
@@ -106,9 +106,9 @@ static struct entry *younger_write(struct world *w, struct entry *e)
 	return NULL;
 }
 
-static bool is_data(const struct leg *leg)
+static bool is_data(const struct net_model *net)
 {
-	return leg->proto == A || leg->proto == B || leg->proto == C;
+	return net->proto == A || net->proto == B || net->proto == C;
 }
 
 static bool may_complete(const struct entry *e)
@@ -118,9 +118,9 @@ static bool may_complete(const struct entry *e)
 	if (!e->submitted || e->local == OUT || e->held)
 		return false;
 	for (p = 0; p < PEERS; p++) {
-		if (is_data(&e->leg[p]) && !(e->leg[p].satisfied && e->leg[p].through))
+		if (is_data(&e->net[p]) && !(e->net[p].satisfied && e->net[p].through))
 			return false;
-		if (e->leg[p].proto == DATA_REQUEST && !e->leg[p].satisfied)
+		if (e->net[p].proto == DATA_REQUEST && !e->net[p].satisfied)
 			return false;
 	}
 	return true;
@@ -134,7 +134,7 @@ static bool may_settle(struct world *w, struct entry *e)
 	if (!e->completed || e->local == ABORTED || (older && !older->settled))
 		return false;
 	for (p = 0; p < PEERS; p++) {
-		if (is_data(&e->leg[p]) && !e->leg[p].stable)
+		if (is_data(&e->net[p]) && !e->net[p].stable)
 			return false;
 	}
 	return true;
@@ -148,7 +148,7 @@ static bool may_unlog(struct world *w, struct entry *e)
 	if (!e->settled || (older && !older->unlogged))
 		return false;
 	for (p = 0; p < PEERS; p++) {
-		if (e->leg[p].proto != NONE && !e->leg[p].through)
+		if (e->net[p].proto != NONE && !e->net[p].through)
 			return false;
 	}
 	return true;
@@ -162,7 +162,7 @@ static u64 model_nodes(struct world *w, struct entry *e, bool sent)
 	int p;
 
 	for (p = 0; p < PEERS; p++) {
-		if (sent ? e->leg[p].instance == w->instance[p] : e->leg[p].ok)
+		if (sent ? e->net[p].instance == w->instance[p] : e->net[p].ok)
 			nodes |= BIT_ULL(node_of(p));
 	}
 	return nodes;
@@ -189,7 +189,7 @@ static u32 model_complete(struct world *w, struct entry *e)
 	int p;
 
 	for (p = 0; p < PEERS; p++)
-		lost |= e->leg[p].lost;
+		lost |= e->net[p].lost;
 	KUNIT_EXPECT_FALSE(w->test, fx & FX(MISUSE));
 	if (!ok && (!e->write || lost))
 		KUNIT_EXPECT_EQ(w->test, verdict.outcome, DRBD_REQ_RESTART);
@@ -214,8 +214,8 @@ static u32 settle(struct world *w, struct entry *e)
 	KUNIT_EXPECT_FALSE(w->test, fx & FX(MISUSE));
 	e->settled = true;
 	for (p = 0; p < PEERS; p++) {
-		if (e->leg[p].proto == OOS && !e->leg[p].through) {
-			e->leg[p].ready = true;
+		if (e->net[p].proto == OOS && !e->net[p].through) {
+			e->net[p].ready = true;
 			happen(w, e, rnd(w, 2) ? EV(READY) : EV(OUT_OF_SYNC_SKIP), p);
 		}
 	}
@@ -278,7 +278,7 @@ static void assign(struct world *w, struct entry *e, int p, enum proto proto)
 		[OOS] = EV(NET_OUT_OF_SYNC), [DATA_REQUEST] = EV(NET_READ),
 	};
 
-	e->leg[p].proto = proto;
+	e->net[p].proto = proto;
 	if (proto == NONE)
 		return;
 	happen(w, e, events[proto], p);
@@ -334,94 +334,94 @@ static void local_step(struct world *w, struct entry *e)
 
 static void send_step(struct world *w, struct entry *e, int p)
 {
-	struct leg *leg = &e->leg[p];
+	struct net_model *net = &e->net[p];
 
-	if (leg->proto == NONE || leg->through || !w->up[p])
+	if (net->proto == NONE || net->through || !w->up[p])
 		return;
-	if (leg->proto == OOS) {
-		if (!leg->ready)
+	if (net->proto == OOS) {
+		if (!net->ready)
 			return;
-		leg->through = true;
+		net->through = true;
 		happen(w, e, EV(OUT_OF_SYNC_SENT), p);
 		return;
 	}
-	if (!leg->wire) {
-		leg->wire = true;
+	if (!net->wire) {
+		net->wire = true;
 		return;
 	}
-	leg->through = true;
+	net->through = true;
 	if (e->write)
-		leg->instance = w->instance[p];
-	if (leg->proto == A && !leg->satisfied) {
-		leg->satisfied = true;
-		leg->ok = !leg->refused;
+		net->instance = w->instance[p];
+	if (net->proto == A && !net->satisfied) {
+		net->satisfied = true;
+		net->ok = !net->refused;
 	}
 	happen(w, e, EV(SENT_OK), p);
 }
 
 static void refuse(struct world *w, struct entry *e, int p)
 {
-	struct leg *leg = &e->leg[p];
+	struct net_model *net = &e->net[p];
 
-	leg->refused = true;
-	leg->satisfied = true;
-	leg->ok = false;
+	net->refused = true;
+	net->satisfied = true;
+	net->ok = false;
 	happen(w, e, EV(NEG_ACK), p);
 }
 
 static void answer_step(struct world *w, struct entry *e, int p)
 {
-	struct leg *leg = &e->leg[p];
+	struct net_model *net = &e->net[p];
 	u32 what = rnd(w, 5);
 
-	if (!leg->wire || !w->up[p] || leg->stable || leg->refused)
+	if (!net->wire || !w->up[p] || net->stable || net->refused)
 		return;
-	if (leg->proto == DATA_REQUEST) {
-		if (leg->satisfied)
+	if (net->proto == DATA_REQUEST) {
+		if (net->satisfied)
 			return;
 		if (!what) {
 			refuse(w, e, p);
 			return;
 		}
-		leg->satisfied = true;
-		leg->ok = true;
+		net->satisfied = true;
+		net->ok = true;
 		happen(w, e, EV(DATA_RECEIVED), p);
 		return;
 	}
-	if (!is_data(leg))
+	if (!is_data(net))
 		return;
 	if (!what) {
 		refuse(w, e, p);
-	} else if (what == 1 && leg->proto == B) {
-		leg->satisfied = true;
-		leg->ok = true;
+	} else if (what == 1 && net->proto == B) {
+		net->satisfied = true;
+		net->ok = true;
 		happen(w, e, EV(RECV_ACK), p);
-	} else if (leg->proto == C || what == 2) {
-		leg->satisfied = true;
-		leg->ok = true;
+	} else if (net->proto == C || what == 2) {
+		net->satisfied = true;
+		net->ok = true;
 		happen(w, e, rnd(w, 2) ? EV(WRITE_ACK) : EV(WRITE_ACK_IN_SYNC), p);
 	}
 }
 
 static void barrier_step(struct world *w, struct entry *e, int p)
 {
-	struct leg *leg = &e->leg[p];
+	struct net_model *net = &e->net[p];
 
 	/* Replies from a previous connection never arrive. */
-	if (!w->up[p] || !is_data(leg) || !leg->through || !leg->satisfied || leg->stable)
+	if (!w->up[p] || !is_data(net) || !net->through || !net->satisfied || net->stable)
 		return;
-	leg->stable = true;
+	net->stable = true;
 	happen(w, e, EV(BARRIER_ACK), p);
 }
 
-static void give_up(struct leg *leg)
+static void give_up(struct net_model *net)
 {
-	if (leg->stable)
+	if (net->stable)
 		return;
-	if (is_data(leg) || !leg->satisfied)
-		leg->ok = false;
-	leg->satisfied = true;
-	leg->stable = true;
+	if (is_data(net) || !net->satisfied)
+		net->ok = false;
+	net->satisfied = true;
+	net->stable = true;
 }
 
 static void lose(struct world *w, int p)
@@ -432,21 +432,21 @@ static void lose(struct world *w, int p)
 		return;
 	w->up[p] = false;
 	for (e = w->log; e < w->log + w->n; e++) {
-		if (e->leg[p].proto == NONE || e->leg[p].through)
+		if (e->net[p].proto == NONE || e->net[p].through)
 			continue;
-		e->leg[p].through = true;
+		e->net[p].through = true;
 		happen(w, e, EV(SEND_CANCEL), p);
 	}
 	w->instance[p]++;
 	for (e = w->log; e < w->log + w->n; e++) {
-		struct leg *leg = &e->leg[p];
-		bool keep = w->suspended && (leg->proto == B || leg->proto == C);
+		struct net_model *net = &e->net[p];
+		bool keep = w->suspended && (net->proto == B || net->proto == C);
 
-		leg->lost = is_data(leg);
-		if (keep && !leg->satisfied)
+		net->lost = is_data(net);
+		if (keep && !net->satisfied)
 			e->held = true;
-		else if (!keep && leg->proto != NONE)
-			give_up(leg);
+		else if (!keep && net->proto != NONE)
+			give_up(net);
 		happen(w, e, w->suspended ? EV(CONN_LOST_SUSPENDED) : EV(CONN_LOST), p);
 	}
 	KUNIT_EXPECT_EQ(w->test, w->flight[p], 0);
@@ -457,8 +457,8 @@ static void cancel(struct world *w, int p)
 	struct entry *e;
 
 	for (e = w->log; e < w->log + w->n; e++) {
-		if (is_data(&e->leg[p]))
-			give_up(&e->leg[p]);
+		if (is_data(&e->net[p]))
+			give_up(&e->net[p]);
 		happen(w, e, EV(SUSPEND_CANCEL), p);
 	}
 }
@@ -468,15 +468,15 @@ static void resend(struct world *w, int p)
 	struct entry *e;
 
 	for (e = w->log; e < w->log + w->n; e++) {
-		struct leg *leg = &e->leg[p];
+		struct net_model *net = &e->net[p];
 
-		if (is_data(leg) && !leg->stable) {
-			if (leg->satisfied)
-				leg->stable = true;
+		if (is_data(net) && !net->stable) {
+			if (net->satisfied)
+				net->stable = true;
 			else
-				leg->through = false;
-			leg->lost &= leg->satisfied;
-			leg->wire = false;
+				net->through = false;
+			net->lost &= net->satisfied;
+			net->wire = false;
 		}
 		happen(w, e, EV(RESEND), p);
 	}

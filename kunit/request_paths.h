@@ -7,7 +7,9 @@
 
 #include "../state/io_types.h"
 
-/* What a leg gets; then what the sender, the peer and the connection do. */
+/*
+ * Capitals assign the request to a peer; digits are events of the local disk.
+ */
 static inline enum drbd_request_event request_path_event(char letter)
 {
 	switch (letter) {

@@ -25,18 +25,18 @@ struct row {
 #define W		DRBD_REQ_WRITE
 
 static const struct row rows[] = {
-	{ "its turn", W, "", 0, { .begin = true } },
+	{ "not started", W, "", 0, { .begin = true } },
 	{ "disk only", W, "1", 0, { .disk = true } },
 	{ "to be sent", W, "12C+", 0, { .send = NODE } },
 	{ "disk and answer", W, "1C+s", 0, { .disk = true, .answer = NODE } },
 	{ "answer of a read", 0, "R+s", 0, { .answer = NODE } },
-	{ "confirmation", W, "12C+sw", 0, { .stable = NODE } },
-	{ "confirmation with protocol A", W, "12A+s", 0, { .stable = NODE } },
+	{ "barrier ack", W, "12C+sw", 0, { .stable = NODE } },
+	{ "barrier ack with protocol A", W, "12A+s", 0, { .stable = NODE } },
 	{ "out of sync, to be sent", W, "12O+", 0, { .send = NODE } },
 	{ "I/O to be resumed", W, "12C+swb", DRBD_REQ_HELD, { .resume = true } },
 	{ "held, but completed before", W, "12C+swb", DRBD_REQ_HELD | DRBD_REQ_FINISHED,
 	  { .older = true } },
-	{ "a generation", W, "12C+swb", DRBD_REQ_UNCONFIRMED, { .generation = true } },
+	{ "unconfirmed generation", W, "12C+swb", DRBD_REQ_UNCONFIRMED, { .generation = true } },
 	{ "older writes", W, "12C+swb", DRBD_REQ_FINISHED, { .older = true } },
 };
 

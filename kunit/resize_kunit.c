@@ -16,14 +16,24 @@ struct layout_row {
 };
 
 static const struct layout_row layout_rows[] = {
-	{ "1 x 32", 1, 32, 0 }, { "1 x 31", 1, 31, 168 }, { "1 x 4", 1, 4, 168 },
-	{ "8 x 4", 8, 4, 0 }, { "1024 x 16384", 1024, 16384, 0 },
-	{ "1024 x 16385", 1024, 16385, 167 }, { "65536 x 65536", 65536, 65536, 167 },
-	{ "1 x 16777216", 1, 16777216, 0 }, { "1 x 16777220", 1, 16777220, 167 },
-	{ "2 x 16777216", 2, 16777216, 167 }, { "1025 x 4", 1025, 4, 167 },
-	{ "1024 x 4", 1024, 4, 0 }, { "0 x 32", 0, 32, 168 }, { "32 x 0", 32, 0, 168 },
-	{ "32 x 2", 32, 2, 168 }, { "8 x 6", 8, 6, 162 },
-	{ "1 x 4294967295", 1, U32_MAX, 167 }, { "1024 x 4194304", 1024, 4194304, 167 },
+	{ "1 x 32", 1, 32, 0 },
+	{ "1 x 31", 1, 31, DRBD_ERR_MD_LAYOUT_TOO_SMALL },
+	{ "1 x 4", 1, 4, DRBD_ERR_MD_LAYOUT_TOO_SMALL },
+	{ "8 x 4", 8, 4, 0 },
+	{ "1024 x 16384", 1024, 16384, 0 },
+	{ "1024 x 16385", 1024, 16385, DRBD_ERR_MD_LAYOUT_TOO_BIG },
+	{ "65536 x 65536", 65536, 65536, DRBD_ERR_MD_LAYOUT_TOO_BIG },
+	{ "1 x 16777216", 1, 16777216, 0 },
+	{ "1 x 16777220", 1, 16777220, DRBD_ERR_MD_LAYOUT_TOO_BIG },
+	{ "2 x 16777216", 2, 16777216, DRBD_ERR_MD_LAYOUT_TOO_BIG },
+	{ "1025 x 4", 1025, 4, DRBD_ERR_MD_LAYOUT_TOO_BIG },
+	{ "1024 x 4", 1024, 4, 0 },
+	{ "0 x 32", 0, 32, DRBD_ERR_MD_LAYOUT_TOO_SMALL },
+	{ "32 x 0", 32, 0, DRBD_ERR_MD_LAYOUT_TOO_SMALL },
+	{ "32 x 2", 32, 2, DRBD_ERR_MD_LAYOUT_TOO_SMALL },
+	{ "8 x 6", 8, 6, DRBD_ERR_INVALID_REQUEST },
+	{ "1 x 4294967295", 1, U32_MAX, DRBD_ERR_MD_LAYOUT_TOO_BIG },
+	{ "1024 x 4194304", 1024, 4194304, DRBD_ERR_MD_LAYOUT_TOO_BIG },
 };
 
 KUNIT_ARRAY_PARAM_DESC(layout, layout_rows, name);
@@ -52,41 +62,42 @@ struct check_row {
 static const struct check_row check_rows[] = {
 	{ "largest size", HERE(), { UP(124, 0), UP(124, 0) }, 0 },
 	{ "some size", HERE(.size = 3000), { UP(124, 0), UP(124, 0) }, 0 },
-	{ "too large", HERE(.size = 3001), { UP(124, 0), UP(124, 0) }, 111 },
+	{ "too large", HERE(.size = 3001), { UP(124, 0), UP(124, 0) }, DRBD_ERR_DISK_TOO_SMALL },
 	{ "no disk", { .size = 1000, .disk = DRBD_D_DISKLESS }, { UP(124, 0), UP(124, 0) },
-	  138 },
-	{ "disk failed", { .disk = DRBD_D_FAILED }, { UP(124, 0), UP(124, 0) }, 138 },
+	  DRBD_ERR_NO_DISK },
+	{ "disk failed", { .disk = DRBD_D_FAILED }, { UP(124, 0), UP(124, 0) }, DRBD_ERR_NO_DISK },
 	{ "no disk, resync", { .disk = DRBD_D_ATTACHING }, { IN(SYNC_SOURCE), UP(124, 0) },
-	  138 },
-	{ "resync", HERE(.size = 3001), { UP(124, 0), IN(SYNC_SOURCE) }, 130 },
-	{ "paused resync", HERE(), { IN(PAUSED_SYNC_S), UP(124, 0) }, 130 },
-	{ "verify", HERE(), { IN(VERIFY_S), UP(124, 0) }, 130 },
-	{ "old peer, no node Primary", HERE(), { UP(101, 0), DOWN(0) }, 131 },
+	  DRBD_ERR_NO_DISK },
+	{ "resync", HERE(.size = 3001), { UP(124, 0), IN(SYNC_SOURCE) }, DRBD_ERR_RESIZE_RESYNC },
+	{ "paused resync", HERE(), { IN(PAUSED_SYNC_S), UP(124, 0) }, DRBD_ERR_RESIZE_RESYNC },
+	{ "verify", HERE(), { IN(VERIFY_S), UP(124, 0) }, DRBD_ERR_RESIZE_RESYNC },
+	{ "old peer, no node Primary", HERE(), { UP(101, 0), DOWN(0) }, DRBD_ERR_NO_PRIMARY },
 	{ "old peer, Primary", HERE(), { UP(101, 1), DOWN(0) }, 0 },
 	{ "old peer, Primary here", HERE(.primary = 1), { UP(101, 0), DOWN(0) }, 0 },
 	{ "old peer, Primary here, Inconsistent",
 	  { .primary = 1, .disk = DRBD_D_INCONSISTENT, .own_max = 3000 },
-	  { UP(101, 0), DOWN(0) }, 131 },
+	  { UP(101, 0), DOWN(0) }, DRBD_ERR_NO_PRIMARY },
 	{ "old peer, Primary without data", HERE(),
 	  { { DRBD_C_CONNECTED, DRBD_R_ESTABLISHED, 101, true, DRBD_D_DISKLESS }, DOWN(0) },
-	  131 },
-	{ "old peer, newer one Primary", HERE(), { UP(101, 0), UP(124, 1) }, 131 },
+	  DRBD_ERR_NO_PRIMARY },
+	{ "old peer, newer one Primary", HERE(), { UP(101, 0), UP(124, 1) }, DRBD_ERR_NO_PRIMARY },
 	{ "old peers, one Primary", HERE(), { UP(101, 0), UP(101, 1) }, 0 },
 	{ "old peer is gone", HERE(), { DOWN(101), UP(124, 0) }, 0 },
-	{ "110", HERE(), { UP(110, 0), DOWN(0) }, 131 },
+	{ "110", HERE(), { UP(110, 0), DOWN(0) }, DRBD_ERR_NO_PRIMARY },
 	{ "111", HERE(), { UP(111, 0), DOWN(0) }, 0 },
-	{ "no resync, 92", HERE(.primary = 1, .no_resync = 1), { UP(92, 0), DOWN(0) }, 153 },
+	{ "no resync, 92", HERE(.primary = 1, .no_resync = 1), { UP(92, 0), DOWN(0) },
+	  DRBD_ERR_NEED_APV_93 },
 	{ "no resync, 93", HERE(.primary = 1, .no_resync = 1), { UP(93, 0), DOWN(0) }, 0 },
 	{ "resync, 92", HERE(.primary = 1), { UP(92, 0), DOWN(0) }, 0 },
 	{ "no resync, gone", HERE(.primary = 1, .no_resync = 1), { UP(124, 0), DOWN(92) }, 0 },
 	{ "layout", HERE(.change_al = 1, .al_stripes = 8, .al_stripe_kib = 4),
 	  { DOWN(0), DOWN(0) }, 0 },
 	{ "layout too small", HERE(.change_al = 1, .al_stripes = 1, .al_stripe_kib = 4),
-	  { DOWN(0), DOWN(0) }, 168 },
+	  { DOWN(0), DOWN(0) }, DRBD_ERR_MD_LAYOUT_TOO_SMALL },
 	{ "layout does not matter", HERE(.al_stripes = 1, .al_stripe_kib = 4),
 	  { DOWN(0), DOWN(0) }, 0 },
 	{ "too large and a bad layout", HERE(.size = 3001, .change_al = 1),
-	  { DOWN(0), DOWN(0) }, 111 },
+	  { DOWN(0), DOWN(0) }, DRBD_ERR_DISK_TOO_SMALL },
 };
 
 KUNIT_ARRAY_PARAM_DESC(check, check_rows, name);
@@ -101,7 +112,7 @@ static void resize_check_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, (int)drbd_resize_check(&resize), row->error);
 }
 
-static void resize_neighbours_test(struct kunit *test)
+static void resize_neighbors_test(struct kunit *test)
 {
 	KUNIT_EXPECT_EQ(test, drbd_grow_neighbors(0, 3), 0);
 	KUNIT_EXPECT_EQ(test, drbd_grow_neighbors(0x7, 3), 0x4);
@@ -179,7 +190,7 @@ static void resize_source_test(struct kunit *test)
 static struct kunit_case resize_cases[] = {
 	KUNIT_CASE_PARAM(resize_layout_test, layout_gen_params),
 	KUNIT_CASE_PARAM(resize_check_test, check_gen_params),
-	KUNIT_CASE(resize_neighbours_test),
+	KUNIT_CASE(resize_neighbors_test),
 	KUNIT_CASE(resize_chain_test),
 	KUNIT_CASE_PARAM(resize_source_test, source_gen_params),
 	{}

@@ -60,7 +60,6 @@ static void results_errors_test(struct kunit *test)
 		next++;
 	}
 	KUNIT_EXPECT_EQ(test, next, ARRAY_SIZE(results));
-	KUNIT_EXPECT_EQ(test, DRBD_ERR_LAST, 176);
 }
 
 static struct kunit_case results_cases[] = {

@@ -11,10 +11,10 @@
 #include "../resync/rate_rules.h"
 #include "../state/resync_types.h"
 
-#define TURN_NS DRBD_RESYNC_TICK_NS
+#define TICK_NS DRBD_RESYNC_TICK_NS
 #define LIMITS .max_in_flight = 2048 * 8, .own_shift = 12, .peer_shift = 12
 
-struct turn_row {
+struct tick_row {
 	u32 answered;
 	u32 ms;
 	u32 in_flight;
@@ -29,7 +29,7 @@ struct plan_row {
 	u32 plan_ahead;
 	u32 fill;
 	u32 max;
-	struct turn_row turns[4];
+	struct tick_row ticks[4];
 };
 
 #define FIRST { 0, 100, 0, 1000, 50, 6, 950 }
@@ -44,7 +44,7 @@ static const struct plan_row plans[] = {
 		FIRST,
 		{ 0, 100, 48, 100, 6, 0, 64 },
 		{ 0, 100, 48, 100, 6, 0, 58 } } },
-	{ "short turns", 20, 100, 102400, {
+	{ "short ticks", 20, 100, 102400, {
 		FIRST,
 		{ 48, 50, 0, 100, 104, 13, 102 },
 		{ 104, 20, 0, 100, 528, 66, 94 } } },
@@ -53,7 +53,7 @@ static const struct plan_row plans[] = {
 		{ 48, 100, 0, 480, 75, 9, 463 },
 		{ 72, 100, 0, 720, 111, 13, 664 },
 		{ 96, 100, 8, 960, 149, 18, 891 } } },
-	{ "a turn of 5 s", 20, 0, 102400, {
+	{ "a tick of 5 s", 20, 0, 102400, {
 		FIRST,
 		{ 48, 5000, 0, 48, 53, 6, 45 } } },
 	{ "up to the maximum", 20, 24000, 10240, {
@@ -66,7 +66,7 @@ static const struct plan_row plans[] = {
 		{ 48, 100, 0, 20000, 2053, 256, 17995 },
 		{ 2040, 100, 8, 20000, 4244, 530, 17781 },
 		{ 2000, 200, 2248, 20000, 4202, 525, 15559 } } },
-	{ "plan of one turn", 1, 100, 102400, {
+	{ "plan of one tick", 1, 100, 102400, {
 		{ 0, 100, 0, 50, 50, 6, 0 },
 		{ 48, 100, 0, 100, 148, 18, 0 } } },
 };
@@ -88,20 +88,20 @@ static void ctrl_plan_test(struct kunit *test)
 	KUNIT_ASSERT_NOT_NULL(test, plan);
 	drbd_resync_plan_reset(plan, row->plan_ahead);
 	drbd_resync_plan_reset(plan + 1, row->plan_ahead);
-	for (i = 0; i < ARRAY_SIZE(row->turns) && row->turns[i].ms; i++) {
-		const struct turn_row *turn = &row->turns[i];
+	for (i = 0; i < ARRAY_SIZE(row->ticks) && row->ticks[i].ms; i++) {
+		const struct tick_row *tick = &row->ticks[i];
 		const struct drbd_resync_input input = {
-			turn->answered, turn->in_flight, turn->ms * 1000000ULL, LIMITS
+			tick->answered, tick->in_flight, tick->ms * 1000000ULL, LIMITS
 		};
 		s32 want;
 
 		KUNIT_EXPECT_EQ(test, drbd_resync_plan_tick(plan, &options, &input, &want),
-				turn->request);
-		KUNIT_EXPECT_EQ(test, want, turn->want);
-		KUNIT_EXPECT_EQ(test, plan->total, turn->total);
+				tick->request);
+		KUNIT_EXPECT_EQ(test, want, tick->want);
+		KUNIT_EXPECT_EQ(test, plan->total, tick->total);
 		drbd_resync_tick_budget(plan + 1, &options, &input, &budget);
-		KUNIT_EXPECT_EQ(test, budget.rate, turn->blocks4k * 40);
-		KUNIT_EXPECT_EQ(test, budget.blocks, turn->blocks4k);
+		KUNIT_EXPECT_EQ(test, budget.rate, tick->blocks4k * 40);
+		KUNIT_EXPECT_EQ(test, budget.blocks, tick->blocks4k);
 	}
 }
 
@@ -122,7 +122,7 @@ static void ctrl_reset_test(struct kunit *test)
 
 struct budget_row {
 	const char *name;
-	u32 request;	/* sectors per turn */
+	u32 request;	/* sectors per tick */
 	u32 max_buffers;
 	u32 in_flight;
 	u8 own_shift;
@@ -136,7 +136,8 @@ static const struct budget_row budgets[] = {
 	{ "few free buffers", 1000, 2048, 16000, 12, 12, { 48, 1920 } },
 	{ "coarse peer", 50, 2048, 0, 12, 16, { 16, 640 } },
 	{ "coarse here", 50, 2048, 0, 16, 12, { 1, 640 } },
-	{ "less than a block", 7, 2048, 0, 12, 12, { 0, 0 } },
+	{ "less than a block", 7, 2048, 0, 12, 12, { 1, 40 } },
+	{ "less than a block, one in flight", 7, 2048, 8, 12, 12, { 0, 0 } },
 	{ "large", 20480, 2048, 0, 12, 12, { 2048, 81920 } },
 	{ "both coarse", 1000, 2048, 0, 13, 16, { 64, 5120 } },
 	{ "no free buffers", 1000, 2048, 16384, 12, 12, { 0, 0 } },
@@ -165,7 +166,7 @@ static void ctrl_budget_test(struct kunit *test)
 static void ctrl_no_plan_test(struct kunit *test)
 {
 	struct drbd_peer_device_conf options = { .resync_rate = 250 };
-	struct drbd_resync_input input = { 1000, 0, TURN_NS, LIMITS };
+	struct drbd_resync_input input = { 1000, 0, TICK_NS, LIMITS };
 	struct drbd_resync_plan *plan = kunit_kzalloc(test, sizeof(*plan), GFP_KERNEL);
 	struct drbd_resync_budget budget;
 
@@ -180,6 +181,22 @@ static void ctrl_no_plan_test(struct kunit *test)
 	input.in_flight = 16000;
 	drbd_resync_tick_budget(plan, &options, &input, &budget);
 	KUNIT_EXPECT_EQ(test, budget.blocks, 48);
+}
+
+/* The lowest resync-rate starts a request, with and without the controller. */
+static void ctrl_low_rate_test(struct kunit *test)
+{
+	const struct drbd_peer_device_conf options = { .resync_rate = 1, .c_max_rate = 1 };
+	const struct drbd_resync_input input = { 0, 0, TICK_NS, LIMITS };
+	struct drbd_resync_plan *plan = kunit_kzalloc(test, sizeof(*plan), GFP_KERNEL);
+	struct drbd_resync_budget budget;
+
+	KUNIT_ASSERT_NOT_NULL(test, plan);
+	drbd_resync_tick_budget(plan, &options, &input, &budget);
+	KUNIT_EXPECT_EQ(test, budget.blocks, 1);
+	drbd_resync_plan_reset(plan, 20);
+	drbd_resync_tick_budget(plan, &options, &input, &budget);
+	KUNIT_EXPECT_EQ(test, budget.blocks, 1);
 }
 
 /* For any input, the result is in range and the plan's total is right. */
@@ -233,12 +250,12 @@ struct link_row {
 	const char *name;
 	u32 plan_ahead;
 	u32 fill;
-	u32 capacity;	/* sectors per turn */
+	u32 capacity;	/* sectors per tick */
 	u32 in_flight;	/* expected steady state */
 	u32 tolerance;
 };
 
-/* A link that answers up to "capacity" sectors per turn */
+/* A link that answers up to "capacity" sectors per tick */
 static const struct link_row links[] = {
 	{ "fill target", 20, 8000, 2000, 8000, 400 },
 	{ "small fill target", 20, 3000, 2000, 3000, 400 },
@@ -256,7 +273,7 @@ static void ctrl_converge_test(struct kunit *test)
 		.resync_rate = 250, .c_plan_ahead = row->plan_ahead, .c_delay_target = 10,
 		.c_fill_target = row->fill,
 	};
-	struct drbd_resync_input input = { .elapsed = TURN_NS };
+	struct drbd_resync_input input = { .elapsed = TICK_NS };
 	s32 want;
 	u32 in_flight = 0;
 	int i;
@@ -277,14 +294,14 @@ static void ctrl_converge_test(struct kunit *test)
 	}
 }
 
-static void ctrl_next_turn_test(struct kunit *test)
+static void ctrl_next_tick_test(struct kunit *test)
 {
 	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(25, 0, 0, false), 25);
 	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(25, 0, 100, false), 25);
 	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(25, 40, 100, false), 10);
 	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(25, 40, 100, true), 25);
 	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(25, 100, 100, false), 25);
-	/* merging may exceed the budget */
+	/* a request may be rounded up beyond the budget */
 	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(25, 130, 100, false), 25);
 	KUNIT_EXPECT_EQ(test, drbd_resync_next_tick(100, U32_MAX - 1, U32_MAX, false), 99);
 }
@@ -321,31 +338,28 @@ static void ctrl_refill_test(struct kunit *test)
 struct early_row {
 	const char *name;
 	u32 answered, elapsed, hz, rate, max_kib;
-	int ticks;
+	int delay;
 };
 
-/* hz 1000: a turn is 100 ticks. c-max-rate 102400: 10240 KiB per turn. */
+/* With HZ 1000, a tick is 100 jiffies. A rate of 102400 is 10240 KiB per tick. */
 static const struct early_row early_rows[] = {
 	{ "nothing came in", 0, 10, 1000, 102400, 1024, -EAGAIN },
 	{ "few, soon", 100, 49, 1000, 102400, 1024, 0 },
-	/*
-	 * 50 KiB count as 50 * 20 = 1000, of which 10.24 fit in a second: 9
-	 * ticks
-	 */
+	/* 50 KiB count as 50 * 20 = 1000 KiB, which take 9 jiffies */
 	{ "few, late", 100, 50, 1000, 102400, 1024, 0 },
-	/* 5120 KiB take 50 ticks */
+	/* 5120 KiB take 50 jiffies */
 	{ "half, too soon", 10240, 20, 1000, 102400, 1024, 30 },
 	{ "half, in time", 10240, 50, 1000, 102400, 1024, 0 },
-	/* 10138 KiB take 99 ticks, 10240 KiB take 100 */
+	/* 10138 KiB take 99 jiffies, 10240 KiB take 100 */
 	{ "nearly all", 20276, 10, 1000, 102400, 1024, 89 },
 	{ "all", 20480, 10, 1000, 102400, 1024, -EAGAIN },
 	{ "no maximum", 10240, 1, 1000, 0, 1024, 0 },
-	/* 1 sector counts as 1024 KiB: 100 ticks of 10240 KiB per second */
+	/* 1 sector counts as 1024 KiB: 100 jiffies at 10240 KiB/s */
 	{ "one sector, low maximum", 1, 60, 1000, 10240, 1024, -EAGAIN },
 	{ "one sector, lower maximum", 1, 60, 1000, 11378, 1024, 29 },
 	{ "one sector, maximum 1", 1, 0, 1000, 1, 1024, -EAGAIN },
 	{ "more than any device", U32_MAX, 0, 1000, 1, U32_MAX, -EAGAIN },
-	/* 100 KiB are all of a turn at 1000 KiB per second */
+	/* 100 KiB take a whole tick at 1000 KiB/s */
 	{ "low rate", 200, 1, 1000, 1000, 1024, -EAGAIN },
 	{ "slow clock", 10240, 2, 100, 102400, 1024, 3 },
 };
@@ -357,7 +371,7 @@ static void ctrl_early_test(struct kunit *test)
 	const struct early_row *row = test->param_value;
 
 	KUNIT_EXPECT_EQ(test, drbd_resync_early_tick(row->answered, row->elapsed, row->hz,
-						     row->rate, row->max_kib), row->ticks);
+						     row->rate, row->max_kib), row->delay);
 }
 
 static struct kunit_case ctrl_cases[] = {
@@ -365,9 +379,10 @@ static struct kunit_case ctrl_cases[] = {
 	KUNIT_CASE(ctrl_reset_test),
 	KUNIT_CASE_PARAM(ctrl_budget_test, budget_gen_params),
 	KUNIT_CASE(ctrl_no_plan_test),
+	KUNIT_CASE(ctrl_low_rate_test),
 	KUNIT_CASE(ctrl_limits_test),
 	KUNIT_CASE_PARAM(ctrl_converge_test, link_gen_params),
-	KUNIT_CASE(ctrl_next_turn_test),
+	KUNIT_CASE(ctrl_next_tick_test),
 	KUNIT_CASE(ctrl_refill_test),
 	KUNIT_CASE_PARAM(ctrl_early_test, early_gen_params),
 	{}

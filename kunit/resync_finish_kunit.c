@@ -73,16 +73,16 @@ static void finish_flush_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_flush_pending(&flush));
 }
 
-struct over_row {
+struct result_row {
 	const char *name;
-	struct drbd_resync_finish_input over;
+	struct drbd_resync_finish_input input;
 	struct drbd_resync_result result;
 };
 
 #define ALL_UUIDS (DRBD_FINISH_TAKE_UUIDS | DRBD_FINISH_END_PAUSED)
 #define RETRY (DRBD_FINISH_TAKE_UUIDS | DRBD_FINISH_CRASHED | DRBD_FINISH_INHERIT)
 
-static const struct over_row overs[] = {
+static const struct result_row results[] = {
 	{ "target",
 	  { true, R(SYNC_TARGET), D(INCONSISTENT), D(UP_TO_DATE), 0, true, false, true, 122 },
 	  { R(ESTABLISHED), D(UP_TO_DATE), D(UP_TO_DATE), ALL_UUIDS } },
@@ -149,21 +149,21 @@ static const struct over_row overs[] = {
 	  { R(BEHIND), D(INCONSISTENT), D(UP_TO_DATE), DRBD_FINISH_IGNORE } },
 };
 
-KUNIT_ARRAY_PARAM_DESC(over, overs, name);
+KUNIT_ARRAY_PARAM_DESC(result, results, name);
 
-static void finish_over_test(struct kunit *test)
+static void finish_result_test(struct kunit *test)
 {
-	const struct over_row *row = test->param_value;
+	const struct result_row *row = test->param_value;
 	struct drbd_resync_result result;
 
-	drbd_resync_finish(&row->over, &result);
+	drbd_resync_finish(&row->input, &result);
 	KUNIT_EXPECT_EQ(test, result.repl, row->result.repl);
 	KUNIT_EXPECT_EQ(test, result.disk, row->result.disk);
 	KUNIT_EXPECT_EQ(test, result.peer_disk, row->result.peer_disk);
 	KUNIT_EXPECT_EQ(test, result.flags, row->result.flags);
 }
 
-static void finish_learn_test(struct kunit *test)
+static void finish_target_reported_test(struct kunit *test)
 {
 	KUNIT_EXPECT_EQ(test,
 			drbd_resync_target_reported(R(SYNC_SOURCE), D(INCONSISTENT), R(ESTABLISHED),
@@ -198,8 +198,8 @@ static void finish_learn_test(struct kunit *test)
 static struct kunit_case finish_cases[] = {
 	KUNIT_CASE_PARAM(finish_pass_test, pass_gen_params),
 	KUNIT_CASE(finish_flush_test),
-	KUNIT_CASE_PARAM(finish_over_test, over_gen_params),
-	KUNIT_CASE(finish_learn_test),
+	KUNIT_CASE_PARAM(finish_result_test, result_gen_params),
+	KUNIT_CASE(finish_target_reported_test),
 	{}
 };
 

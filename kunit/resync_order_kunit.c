@@ -217,13 +217,13 @@ static void order_parallel_same_resource_test(struct kunit *test)
 	table->peers[0][0] = (struct drbd_order_peer) { DRBD_R_PAUSED_SYNC_S, DRBD_PAUSE_PARALLEL };
 	table->peers[4][0] = (struct drbd_order_peer) { DRBD_R_PAUSED_SYNC_S, DRBD_PAUSE_PARALLEL };
 	table->peers[5][0] = (struct drbd_order_peer) { DRBD_R_SYNC_SOURCE, 0 };
-	/* no slot of its own is needed for a second peer of a running volume */
+	/* a second peer of a running volume does not count against the limit */
 	table->peers[5][1] = (struct drbd_order_peer) { DRBD_R_PAUSED_SYNC_S, DRBD_PAUSE_PARALLEL };
 	KUNIT_EXPECT_EQ(test, drbd_resync_parallel(table->devices, 8, 2), 2);
 	KUNIT_EXPECT_EQ(test, table->peers[0][0].pause, DRBD_PAUSE_PARALLEL);
 	KUNIT_EXPECT_EQ(test, table->peers[4][0].pause, 0);
 	KUNIT_EXPECT_EQ(test, table->peers[5][1].pause, 0);
-	/* a resync that ends while it waits for a slot leaves no flag */
+	/* a resync that ends while the limit pauses it leaves no flag */
 	table->peers[0][0].repl = DRBD_R_ESTABLISHED;
 	KUNIT_EXPECT_EQ(test, drbd_resync_parallel(table->devices, 8, 2), 1);
 	KUNIT_EXPECT_EQ(test, table->peers[0][0].pause, 0);
@@ -234,7 +234,7 @@ static const enum drbd_repl some_repl[] = {
 	DRBD_R_PAUSED_SYNC_S, DRBD_R_PAUSED_SYNC_T,
 };
 
-/* Only verifies exceed the limit, and no device waits while a slot is free. */
+/* Only verifies exceed the limit, and no device waits while it is not reached. */
 static void order_parallel_random_test(struct kunit *test)
 {
 	struct order_table *table = make_table(test);

@@ -98,7 +98,7 @@ struct piece {
 	u32 blocks;
 };
 
-struct turn_row {
+struct tick_row {
 	const char *name;
 	struct { u32 first, nr; } dirty[3];	/* in blocks; nr 0 ends */
 	u8 own_shift;
@@ -110,7 +110,7 @@ struct turn_row {
 	u32 max_size;
 };
 
-static const struct turn_row turns[] = {
+static const struct tick_row ticks[] = {
 	{ "clean", { }, 12, 12, 0, 100, { }, 4096 },
 	{ "no budget", { { 0, 9 } }, 12, 12, 0, 0, { }, 0 },
 	{ "one block", { { 7, 1 } }, 12, 12, 0, 100, { { 7, 1 } }, 4096 },
@@ -140,11 +140,11 @@ static const struct turn_row turns[] = {
 	  { { 0, 16 } }, 16 },
 };
 
-KUNIT_ARRAY_PARAM_DESC(turn, turns, name);
+KUNIT_ARRAY_PARAM_DESC(tick, ticks, name);
 
-static void request_turn_test(struct kunit *test)
+static void request_tick_test(struct kunit *test)
 {
-	const struct turn_row *row = test->param_value;
+	const struct tick_row *row = test->param_value;
 	unsigned long *bitmap = kunit_kzalloc(test, TEST_BITS / 8, GFP_KERNEL);
 	struct drbd_resync_scan scan = {
 		.find = find, .bitmap = bitmap, .own_shift = row->own_shift,
@@ -153,22 +153,22 @@ static void request_turn_test(struct kunit *test)
 		.max_size = row->max_size ?: DRBD_RESYNC_MAX_SIZE,
 	};
 	struct drbd_resync_range piece;
-	struct drbd_resync_tick turn;
+	struct drbd_resync_tick tick;
 	int i;
 
 	KUNIT_ASSERT_NOT_NULL(test, bitmap);
 	for (i = 0; i < ARRAY_SIZE(row->dirty); i++)
 		bitmap_set(bitmap, row->dirty[i].first, row->dirty[i].nr);
-	drbd_resync_tick_start(&turn, row->budget, &scan);
+	drbd_resync_tick_start(&tick, row->budget, &scan);
 	for (i = 0; i < ARRAY_SIZE(row->pieces) && row->pieces[i].blocks; i++) {
-		KUNIT_ASSERT_TRUE(test, drbd_resync_next_range(&scan, &turn, false, &piece));
+		KUNIT_ASSERT_TRUE(test, drbd_resync_next_range(&scan, &tick, false, &piece));
 		KUNIT_EXPECT_EQ(test, piece.bit, row->pieces[i].bit);
 		KUNIT_EXPECT_EQ(test, piece.sector, piece.bit << (row->own_shift - 9));
 		KUNIT_EXPECT_EQ(test, piece.size, row->pieces[i].blocks << row->own_shift);
 		KUNIT_EXPECT_EQ(test, piece.thin,
 				row->granularity && piece.size == row->granularity);
 	}
-	KUNIT_EXPECT_FALSE(test, drbd_resync_next_range(&scan, &turn, false, &piece));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_next_range(&scan, &tick, false, &piece));
 	KUNIT_EXPECT_EQ(test, scan.cursor, row->cursor);
 }
 
@@ -180,24 +180,24 @@ static void request_interrupted_test(struct kunit *test)
 		.capacity = TEST_BITS * 8 - 5, .max_size = DRBD_RESYNC_MAX_SIZE,
 	};
 	struct drbd_resync_range piece;
-	struct drbd_resync_tick turn;
+	struct drbd_resync_tick tick;
 
 	KUNIT_ASSERT_NOT_NULL(test, bitmap);
 	bitmap_set(bitmap, 20, 1);
 	bitmap_set(bitmap, TEST_BITS - 2, 2);
-	drbd_resync_tick_start(&turn, 100, &scan);
-	KUNIT_EXPECT_FALSE(test, drbd_resync_next_range(&scan, &turn, true, &piece));
+	drbd_resync_tick_start(&tick, 100, &scan);
+	KUNIT_EXPECT_FALSE(test, drbd_resync_next_range(&scan, &tick, true, &piece));
 	KUNIT_EXPECT_EQ(test, scan.cursor, 20);
-	KUNIT_EXPECT_EQ(test, turn.requested, 0);
-	KUNIT_EXPECT_TRUE(test, drbd_resync_next_range(&scan, &turn, false, &piece));
-	KUNIT_EXPECT_EQ(test, turn.requested, 1);
+	KUNIT_EXPECT_EQ(test, tick.requested, 0);
+	KUNIT_EXPECT_TRUE(test, drbd_resync_next_range(&scan, &tick, false, &piece));
+	KUNIT_EXPECT_EQ(test, tick.requested, 1);
 	KUNIT_EXPECT_EQ(test, scan.cursor, 21);
 	/* clipped at the end of the device */
-	KUNIT_EXPECT_TRUE(test, drbd_resync_next_range(&scan, &turn, false, &piece));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_next_range(&scan, &tick, false, &piece));
 	KUNIT_EXPECT_EQ(test, piece.bit, TEST_BITS - 2);
 	KUNIT_EXPECT_EQ(test, piece.size, 2 * 4096 - 5 * 512);
-	KUNIT_EXPECT_FALSE(test, drbd_resync_next_range(&scan, &turn, false, &piece));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_next_range(&scan, &turn, false, &piece));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_next_range(&scan, &tick, false, &piece));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_next_range(&scan, &tick, false, &piece));
 }
 
 /*
@@ -208,15 +208,15 @@ static void check_pass(struct kunit *test, struct rnd_state *rnd, unsigned long 
 {
 	u32 k = 1U << (max(scan->own_shift, scan->peer_shift) - scan->own_shift);
 	struct drbd_resync_range piece;
-	struct drbd_resync_tick turn;
+	struct drbd_resync_tick tick;
 	u64 behind = 0, blocks, bit;
 
 	scan->cursor = 0;
 	while (scan->cursor < TEST_BITS) {
 		u32 budget = 1 + prandom_u32_state(rnd) % 700;
 
-		drbd_resync_tick_start(&turn, budget, scan);
-		while (drbd_resync_next_range(scan, &turn, false, &piece)) {
+		drbd_resync_tick_start(&tick, budget, scan);
+		while (drbd_resync_next_range(scan, &tick, false, &piece)) {
 			blocks = (piece.size + (1U << scan->own_shift) - 1) >> scan->own_shift;
 			KUNIT_ASSERT_GE(test, piece.bit, behind);
 			KUNIT_ASSERT_EQ(test, piece.bit % k, 0);
@@ -230,7 +230,7 @@ static void check_pass(struct kunit *test, struct rnd_state *rnd, unsigned long 
 						bit + k);
 			behind = piece.bit + blocks;
 		}
-		KUNIT_ASSERT_GT(test, turn.left, -(s64)(budget + k + 256));
+		KUNIT_ASSERT_GT(test, tick.left, -(s64)(budget + k + 256));
 	}
 	KUNIT_ASSERT_EQ(test, find_next_bit(dirty, TEST_BITS, behind), TEST_BITS);
 }
@@ -270,7 +270,7 @@ static struct kunit_case request_cases[] = {
 	KUNIT_CASE(request_limit_test),
 	KUNIT_CASE(request_rounding_test),
 	KUNIT_CASE_PARAM(request_granularity_test, granularity_gen_params),
-	KUNIT_CASE_PARAM(request_turn_test, turn_gen_params),
+	KUNIT_CASE_PARAM(request_tick_test, tick_gen_params),
 	KUNIT_CASE(request_interrupted_test),
 	KUNIT_CASE(request_random_test),
 	{}

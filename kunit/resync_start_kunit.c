@@ -28,7 +28,7 @@ static void start_refuses_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_resync_refuse_bitmap(R(VERIFY_T), secondary, D(CONSISTENT)));
 }
 
-static void start_follows_test(struct kunit *test)
+static void start_repeat_test(struct kunit *test)
 {
 	KUNIT_EXPECT_TRUE(test, drbd_resync_must_repeat(R(SYNC_SOURCE), R(WF_BITMAP_S)));
 	KUNIT_EXPECT_TRUE(test, drbd_resync_must_repeat(R(SYNC_TARGET), R(WF_BITMAP_T)));
@@ -36,12 +36,12 @@ static void start_follows_test(struct kunit *test)
 	/* Late duplicates */
 	KUNIT_EXPECT_FALSE(test, drbd_resync_must_repeat(R(WF_BITMAP_S), R(WF_BITMAP_S)));
 	KUNIT_EXPECT_FALSE(test, drbd_resync_must_repeat(R(WF_BITMAP_T), R(WF_BITMAP_T)));
-	/* A request from a peer that has since given way */
+	/* A request from a peer that has since become our source */
 	KUNIT_EXPECT_FALSE(test, drbd_resync_must_repeat(R(WF_BITMAP_T), R(WF_BITMAP_S)));
 	KUNIT_EXPECT_FALSE(test, drbd_resync_must_repeat(R(PAUSED_SYNC_T), R(WF_BITMAP_S)));
 }
 
-static void start_crossed_test(struct kunit *test)
+static void start_both_source_test(struct kunit *test)
 {
 	KUNIT_EXPECT_TRUE(test, drbd_resync_both_are_source(R(SYNC_SOURCE), R(PAUSED_SYNC_S)));
 	KUNIT_EXPECT_FALSE(test, drbd_resync_both_are_source(R(SYNC_SOURCE), R(PAUSED_SYNC_T)));
@@ -49,7 +49,7 @@ static void start_crossed_test(struct kunit *test)
 }
 
 /* Any node that a target fetches from must send it P_OUT_OF_SYNC. */
-static void serves_test(struct kunit *test)
+static void start_peer_is_target_test(struct kunit *test)
 {
 	KUNIT_EXPECT_TRUE(test, drbd_resync_peer_is_target(R(SYNC_SOURCE), R(SYNC_TARGET)));
 	KUNIT_EXPECT_TRUE(test, drbd_resync_peer_is_target(R(PAUSED_SYNC_S), R(PAUSED_SYNC_T)));
@@ -64,9 +64,9 @@ static void serves_test(struct kunit *test)
 
 static struct kunit_case start_cases[] = {
 	KUNIT_CASE(start_refuses_test),
-	KUNIT_CASE(start_follows_test),
-	KUNIT_CASE(start_crossed_test),
-	KUNIT_CASE(serves_test),
+	KUNIT_CASE(start_repeat_test),
+	KUNIT_CASE(start_both_source_test),
+	KUNIT_CASE(start_peer_is_target_test),
 	{}
 };
 

@@ -11,7 +11,7 @@
 
 /*
  * Peers: K connected, with a maximum size; G gone, had a disk; N gone, never
- * had one; then connected and diskless, and agreed to a resize.
+ * had one; D connected and diskless; A agreed to a resize.
  */
 #define K(max) { max, true, true, false }
 #define G { 0, false, true, false }
@@ -324,17 +324,16 @@ struct change_row {
 };
 
 static const struct change_row change_rows[] = {
-	{ "same", { 2000, 2000, 2000, 0, 1 }, DRBD_SIZE_UNCHANGED },
-	{ "grew", { 3000, 2000, 2000, 0, 1 }, DRBD_SIZE_CHANGED },
-	{ "grew from zero", { 3000, 0, 0, 0, 0 }, DRBD_SIZE_CHANGED },
-	{ "grew from zero, as agreed", { 3000, 0, 3000, 0, 0 }, DRBD_SIZE_CHANGED },
-	{ "asked to shrink", { 1000, 2000, 2000, 1000, 1 }, DRBD_SIZE_CHANGED },
-	{ "shrinks by itself", { 1000, 2000, 2000, 0, 1 }, DRBD_SIZE_ERR_IMPLICIT_SHRINK },
-	{ "shrinks by a peer", { 1000, 2000, 2000, 0, 0 }, DRBD_SIZE_CHANGED },
-	{ "metadata too large", { 1000, 2000, 2000, 1500, 1 }, DRBD_SIZE_ERR_NO_FIT },
-	{ "peer too small for it", { 1000, 2000, 2000, 2000, 0 }, DRBD_SIZE_ERR_NO_FIT },
-	{ "nothing agreed", { 1000, 2000, 0, 0, 1 }, DRBD_SIZE_CHANGED },
-	{ "no size at all", { 0, 0, 0, 0, 0 }, DRBD_SIZE_UNCHANGED },
+	{ "same", { 2000, 2000, 2000, 0 }, DRBD_SIZE_UNCHANGED },
+	{ "grew", { 3000, 2000, 2000, 0 }, DRBD_SIZE_CHANGED },
+	{ "grew from zero", { 3000, 0, 0, 0 }, DRBD_SIZE_CHANGED },
+	{ "grew from zero, as agreed", { 3000, 0, 3000, 0 }, DRBD_SIZE_CHANGED },
+	{ "asked to shrink", { 1000, 2000, 2000, 1000 }, DRBD_SIZE_CHANGED },
+	{ "shrinks by itself", { 1000, 2000, 2000, 0 }, DRBD_SIZE_ERR_IMPLICIT_SHRINK },
+	{ "metadata too large", { 1000, 2000, 2000, 1500 }, DRBD_SIZE_ERR_NO_FIT },
+	{ "peer too small for it", { 1000, 2000, 2000, 2000 }, DRBD_SIZE_ERR_NO_FIT },
+	{ "nothing agreed", { 1000, 2000, 0, 0 }, DRBD_SIZE_CHANGED },
+	{ "no size at all", { 0, 0, 0, 0 }, DRBD_SIZE_UNCHANGED },
 };
 
 KUNIT_ARRAY_PARAM_DESC(change, change_rows, name);

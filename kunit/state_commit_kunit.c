@@ -56,7 +56,7 @@ static const struct uuid_row uuid_rows[] = {
 	  "p0.pdsk=Inconsistent p0.rs_susp_peer=1", 0, false },
 	{ "sync target lost", "role=Pri p0.repl=SyncSource p0.pdsk=Inconsistent",
 	  "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, true },
-	{ "a node else's sync target lost", "role=Pri p0.pdsk=Inconsistent",
+	{ "another node's sync target lost", "role=Pri p0.pdsk=Inconsistent",
 	  "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, true },
 	{ "source lost a sync target", "p0.repl=SyncSource p0.pdsk=Inconsistent",
 	  "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, false },
@@ -191,7 +191,7 @@ static const struct md_row md_rows[] = {
 	  0x80010011 },
 	{ "fails, others have no data", "c0.peer=Pri p0.pdsk=Diskless", "disk=Failed",
 	  DRBD_CHG_HARD, 0x413, 0x80010011 },
-	{ "fails, no node writes", "", "disk=Failed", DRBD_CHG_HARD, 0x411, 0x80010011 },
+	{ "fails, no Primary", "", "disk=Failed", DRBD_CHG_HARD, 0x411, 0x80010011 },
 	{ "Negotiating", "disk=Attaching md_flags=0x91", "disk=Negotiating", 0, 0x91,
 	  0x80010010 },
 	{ "Attaching", "disk=Diskless md_flags=0x91", "disk=Attaching", 0, 0x91, 0x80010010 },
@@ -247,8 +247,10 @@ static const struct bits_row bits_rows[] = {
 	{ "reconciliation: Secondary comes back", "OFF0 p0.reconcile_owed=1",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", DRBD_CHG_HARD,
 	  "p0.reconcile_owed=1" },
-	{ "notice: Secondary lost", "", "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, "c0.notice=0" },
-	{ "notice: Primary leaves", "c0.peer=Pri", "c0.cs=TearDown p0.repl=Off", 0, "c0.notice=1" },
+	{ "lost_primary_notice: Secondary lost", "", "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD,
+	  "c0.notice=0" },
+	{ "lost_primary_notice: Primary leaves", "c0.peer=Pri", "c0.cs=TearDown p0.repl=Off", 0,
+	  "c0.notice=1" },
 };
 
 KUNIT_ARRAY_PARAM_DESC(bits, bits_rows, name);

@@ -4,7 +4,8 @@
  *
  * A row has a change in the notation of state_rows.h and, in order, its
  * immediate and its deferred effects, written as KIND/volume@node=argument. It
- * also lists auxiliary state that must be set or clear after staging.
+ * also lists auxiliary state that must be set or clear after the immediate
+ * effects.
  */
 
 #include <kunit/test.h>
@@ -73,10 +74,10 @@ static const struct effect_row effect_rows[] = {
 	  "CANCEL_FLUSH_WAIT@1 RESTART_RECEIVER@1 TWOPC_LOST@1 LOST_PEER_TWOPC",
 	  "c0.notice=1 c1.notice=0",
 	  "SEND_UUIDS/0@2 SEND_STATE/0@2 SEND_UUIDS/0@2=1 MD_SYNC/0 LOST_PEER_TWOPC COMPLETE" },
-	{ "diskless Primary gives up", 1, 1, "disk=Consistent c0.peer=Pri p0.pdsk=Diskless",
+	{ "diskless Primary is demoted", 1, 1, "disk=Consistent c0.peer=Pri p0.pdsk=Diskless",
 	  "c0.peer=Sec", DRBD_CHG_HARD, "MD_DIRTY/0", "",
 	  "SEND_UUIDS/0@1 WRITE_BITMAP/0 MD_SYNC/0 LOST_PEER_TWOPC COMPLETE" },
-	{ "own Primary loses a peer", 1, 1, "role=Pri", "c0.cs=BrokenPipe p0.repl=Off",
+	{ "local Primary loses a peer", 1, 1, "role=Pri", "c0.cs=BrokenPipe p0.repl=Off",
 	  DRBD_CHG_HARD,
 	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@1 MD_DIRTY/0 RESTART_RECEIVER@1 TWOPC_LOST@1\n"
 	  "LOST_PEER_TWOPC",
@@ -89,7 +90,7 @@ static const struct effect_row effect_rows[] = {
 	{ "told to disconnect", 1, 1, "", "c0.cs=TearDown p0.repl=Off", DRBD_CHG_PREPARED,
 	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@1 MD_DIRTY/0 RESTART_RECEIVER@1 TWOPC_LOST@1", "",
 	  "MD_SYNC/0 EXPIRE_TWOPC COMPLETE" },
-	{ "told to, without 2PC_V2", 1, 1, "c0.features=0", "c0.cs=TearDown p0.repl=Off",
+	{ "told to disconnect, no 2PC_V2", 1, 1, "c0.features=0", "c0.cs=TearDown p0.repl=Off",
 	  DRBD_CHG_PREPARED,
 	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@1 MD_DIRTY/0 RESTART_RECEIVER@1 TWOPC_LOST@1\n"
 	  "LOST_PEER_TWOPC", "",
@@ -133,7 +134,7 @@ static const struct effect_row effect_rows[] = {
 	{ "the peer's disk fails, frozen", 1, 1, "role=Pri susp_user=1", "p0.pdsk=Failed", 0,
 	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@1", "want_new_uuid=1",
 	  "MD_SYNC/0 COMPLETE" },
-	{ "the peer's disk gets bad", 1, 1, "role=Pri want_new_uuid=1", "p0.pdsk=Inconsistent",
+	{ "peer becomes Inconsistent", 1, 1, "role=Pri want_new_uuid=1", "p0.pdsk=Inconsistent",
 	  0, "CANCEL_FLUSH_WAIT/0@1 MD_DIRTY/0", "want_new_uuid=1",
 	  "MD_SYNC/0 NEW_UUID/0 COMPLETE" },
 	{ "a UUID is due, later", 1, 1, "role=Pri want_new_uuid=1", "p0.pdsk=Outdated",
@@ -158,11 +159,11 @@ static const struct effect_row effect_rows[] = {
 	  "SEND_DAGTAG@1 CLOSE_EPOCH CLEAR_SYNC_MARKS/0@1 RESYNC_INIT/0@1",
 	  "",
 	  "SEND_STATE/0@1 RESYNC_START/0@1 MD_SYNC/0 COMPLETE" },
-	{ "to be a source, a Primary writes", 2, 1, "c1.peer=Pri p0.pdsk=Outdated",
+	{ "WFBitMapS beside a Primary", 2, 1, "c1.peer=Pri p0.pdsk=Outdated",
 	  "p0.repl=WFBitMapS", 0,
 	  "CLEAR_SYNC_MARKS/0@1 PEER_WRITES_OOS/0@2", "",
 	  "SEND_BITMAP/0@1 MD_SYNC/0 COMPLETE" },
-	{ "to be a source, a Primary is just lost", 2, 1, "OFF0 c0.notice=1 p1.pdsk=Outdated",
+	{ "WFBitMapS after a lost Primary", 2, 1, "OFF0 c0.notice=1 p1.pdsk=Outdated",
 	  "p1.repl=WFBitMapS", 0, "CLEAR_SYNC_MARKS/0@2 PEER_WRITES_OOS/0@1", "",
 	  "SEND_BITMAP/0@2 MD_SYNC/0 COMPLETE" },
 	{ "resync as source, a Primary writes", 2, 1,
@@ -183,7 +184,7 @@ static const struct effect_row effect_rows[] = {
 	  "p0.-peer_replicate_next p0.repl=WFBitMapT disk=Outdated", "p0.repl=SyncTarget", 0,
 	  "CLEAR_SYNC_MARKS/0@1 RESYNC_INIT/0@1 MD_DIRTY/0", "p0.peer_replication=0",
 	  "SEND_STATE/0@1 RESYNC_START/0@1 MD_SYNC/0 COMPLETE" },
-	{ "the source gets good", 1, 1, "c0.peer=Pri p0.pdsk=Consistent\n"
+	{ "the source becomes UpToDate", 1, 1, "c0.peer=Pri p0.pdsk=Consistent\n"
 	  "p0.repl=SyncTarget p0.resync_active=1 disk=Inconsistent", "p0.pdsk=UpToDate", 0,
 	  "SEND_DAGTAG@1 CLOSE_EPOCH FLUSH_ROUND/0 EXPECT_FLUSH/0@1=2", "",
 	  "MD_SYNC/0 FLUSH_REQUESTS/0 COMPLETE" },
@@ -209,8 +210,7 @@ static const struct effect_row effect_rows[] = {
 	  "role=Pri p0.repl=SyncTarget p0.resync_active=1 p1.repl=PausedSyncT p1.rs_susp_other_c=1\n"
 	  "disk=Inconsistent",
 	  "p0.repl=Established p0.resync_active=0 p1.repl=Established disk=UpToDate", 0,
-	  "MD_DIRTY/0", "",
-	  "SEND_UUIDS/0@1 RESUME_NEXT/0@1 WRITE_BITMAP_SLOT/0@1 SEND_STATE/0@1\n"
+	  "MD_DIRTY/0", "", "SEND_UUIDS/0@1 RESUME_NEXT/0@1 WRITE_BITMAP_SLOT/0@1 SEND_STATE/0@1\n"
 	  "RESYNC_DRAIN/0@1 SEND_UUIDS/0@2 RESUME_NEXT/0@2 WRITE_BITMAP_SLOT/0@2\n"
 	  "SEND_STATE/0@2 SEND_UUIDS/0@2=1 RESYNC_DRAIN/0@2 MD_SYNC/0 COMPLETE" },
 	{ "resync from an Outdated source done", 2, 1,
@@ -337,25 +337,25 @@ static const struct effect_row effect_rows[] = {
 	{ "the peer attaches", 1, 1, "p0.pdsk=Diskless", "p0.pdsk=Negotiating",
 	  DRBD_CHG_PREPARED, "", "",
 	  "SEND_UUIDS/0@1 SEND_STATE/0@1 MD_SYNC/0 COMPLETE" },
-	{ "Consistent exposes", 1, 1, "disk=Outdated exposed=0 p0.pdsk=Consistent\n"
+	{ "Consistent sets the exposed UUID", 1, 1, "disk=Outdated exposed=0 p0.pdsk=Consistent\n"
 	  "p0.+got_stable", "", 0, "MD_DIRTY/0 SET_EXPOSED/0=4096", "disk=Consistent",
 	  "SEND_STATE/0@1 MD_SYNC/0 COMPLETE" },
 	{ "Consistent stays", 1, 1, "disk=Consistent exposed=0 p0.pdsk=Consistent",
 	  "p0.rs_susp_user=1", 0, "", "",
 	  "SUSPEND_DEPENDANTS/0@1 SEND_STATE/0@1 MD_SYNC/0 COMPLETE" },
-	{ "diskless exposes", 1, 1, "OFF0 disk=Diskless exposed=0 p0.peer_uuid=0x2000",
+	{ "diskless takes the peer UUID", 1, 1, "OFF0 disk=Diskless exposed=0 p0.peer_uuid=0x2000",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", 0,
 	  "SEND_DAGTAG@1 CLOSE_EPOCH SET_EXPOSED/0=8192 RELEASE_UUIDS", "",
 	  "SEND_STATE/0@1 MD_SYNC/0 COMPLETE" },
-	{ "diskless Secondary exposes another one", 1, 1,
+	{ "diskless Secondary follows a new UUID", 1, 1,
 	  "disk=Diskless exposed=0x1000 p0.peer_uuid=0x2000", "p0.rs_susp_user=1", 0,
 	  "SET_EXPOSED/0=8192", "",
 	  "SUSPEND_DEPENDANTS/0@1 SEND_STATE/0@1 MD_SYNC/0 COMPLETE" },
-	{ "diskless Primary does not step back", 1, 1,
+	{ "diskless Primary ignores an older UUID", 1, 1,
 	  "role=Pri disk=Diskless exposed=0x2000 p0.peer_uuid=0x1000", "p0.rs_susp_user=1", 0,
 	  "", "",
 	  "SUSPEND_DEPENDANTS/0@1 SEND_STATE/0@1 MD_SYNC/0 COMPLETE" },
-	{ "nor if a second one is only allowed", 1, 1,
+	{ "same with allow-two-primaries", 1, 1,
 	  "role=Pri disk=Diskless exposed=0x2000 p0.peer_uuid=0x1000 c0.two-primaries=1",
 	  "p0.rs_susp_user=1", 0, "", "",
 	  "SUSPEND_DEPENDANTS/0@1 SEND_STATE/0@1 MD_SYNC/0 COMPLETE" },
@@ -364,10 +364,10 @@ static const struct effect_row effect_rows[] = {
 	  "c0.peer=Pri",
 	  "p0.rs_susp_user=1", 0, "SET_EXPOSED/0=8192", "",
 	  "SUSPEND_DEPENDANTS/0@1 SEND_STATE/0@1 MD_SYNC/0 COMPLETE" },
-	{ "Primary that loses its disk does not", 1, 1, "role=Pri p0.peer_uuid=0x2000",
+	{ "Primary loses its disk, keeps its UUID", 1, 1, "role=Pri p0.peer_uuid=0x2000",
 	  "disk=Diskless", DRBD_CHG_HARD, "GET_DISK/0", "",
 	  "SEND_STATE/0@1 PUT_DISK/0 MD_SYNC/0 COMPLETE" },
-	{ "Primary that connects to newer data steps on", 1, 1,
+	{ "Primary connects to newer data", 1, 1,
 	  "OFF0 role=Pri p0.peer_uuid=0x2000",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=WFBitMapT p0.pdsk=UpToDate", DRBD_CHG_HARD,
 	  "SEND_DAGTAG@1 CLOSE_EPOCH CLEAR_SYNC_MARKS/0@1 MD_DIRTY/0 SET_EXPOSED/0=8192\n"
@@ -459,10 +459,10 @@ static const struct effect_row effect_rows[] = {
 	  "p0.repl=Established", 0, "LOST_PEER_TWOPC",
 	  "p0.reconcile_owed=0",
 	  "MD_SYNC/0 COMPLETE" },
-	{ "reconciled, nothing was in doubt", 2, 1, "p0.repl=WFBitMapS p0.pdsk=Consistent\n"
+	{ "reconciled, already UpToDate", 2, 1, "p0.repl=WFBitMapS p0.pdsk=Consistent\n"
 	  "p0.+reconcile_owed p1.pdsk=Consistent", "p0.repl=Established", 0, "", "",
 	  "MD_SYNC/0 COMPLETE" },
-	{ "another peer is still owed", 2, 1, "disk=Consistent p0.repl=WFBitMapS\n"
+	{ "one more reconciliation is due", 2, 1, "disk=Consistent p0.repl=WFBitMapS\n"
 	  "p0.pdsk=Consistent p0.+reconcile_running p1.+reconcile_owed p1.pdsk=Consistent",
 	  "p0.repl=Established", 0, "", "p0.reconcile_running=0 p1.reconcile_owed=1",
 	  "MD_SYNC/0 COMPLETE" },

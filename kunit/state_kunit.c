@@ -240,7 +240,7 @@ static void access_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_state_has_good_data(&w->s, 1, DRBD_OLD));
 }
 
-static void caches_test(struct kunit *test)
+static void all_quorate_test(struct kunit *test)
 {
 	struct world *w = new_world(test);
 
@@ -280,15 +280,15 @@ static void stable_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_state_device_stable(&w->s, 1, DRBD_NEW));
 }
 
-struct unstable_row {
+struct blocks_io_row {
 	const char *name;
 	enum drbd_repl repl;
 	enum drbd_disk disk;
 	unsigned int protocol;
-	bool unstable;
+	bool blocks;
 };
 
-static const struct unstable_row unstable_rows[] = {
+static const struct blocks_io_row blocks_io_rows[] = {
 	{ "Established", DRBD_R_ESTABLISHED, DRBD_D_UP_TO_DATE, 124, false },
 	{ "WFBitMapT", DRBD_R_WF_BITMAP_T, DRBD_D_OUTDATED, 124, true },
 	{ "WFSyncUUID", DRBD_R_WF_SYNC_UUID, DRBD_D_OUTDATED, 101, true },
@@ -301,17 +301,17 @@ static const struct unstable_row unstable_rows[] = {
 	{ "Failed", DRBD_R_OFF, DRBD_D_FAILED, 124, false },
 };
 
-KUNIT_ARRAY_PARAM_DESC(unstable, unstable_rows, name);
+KUNIT_ARRAY_PARAM_DESC(blocks_io, blocks_io_rows, name);
 
-static void unstable_test(struct kunit *test)
+static void blocks_io_test(struct kunit *test)
 {
-	const struct unstable_row *row = test->param_value;
+	const struct blocks_io_row *row = test->param_value;
 	struct world *w = new_world(test);
 
 	w->conn[1].protocol = row->protocol;
 	drbd_state_pd(&w->s, 1, 1)->new.repl = row->repl;
 	w->dev[1].new.disk = row->disk;
-	KUNIT_EXPECT_EQ(test, drbd_state_blocks_new_io(&w->s, 1, DRBD_NEW), row->unstable);
+	KUNIT_EXPECT_EQ(test, drbd_state_blocks_new_io(&w->s, 1, DRBD_NEW), row->blocks);
 	KUNIT_EXPECT_FALSE(test, drbd_state_blocks_new_io(&w->s, 0, DRBD_NEW));
 	KUNIT_EXPECT_FALSE(test, drbd_state_blocks_new_io(&w->s, 1, DRBD_OLD));
 	drbd_state_pd(&w->s, 1, 0)->new.disk = DRBD_D_NEGOTIATING;
@@ -367,7 +367,7 @@ static void source_follows_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_state_source_follows(&w->s, 1, 0, DRBD_NEW));
 	/* another peer has good data, so there may be writes to wait for */
 	KUNIT_EXPECT_TRUE(test, drbd_state_source_follows(&w->s, 1, 1, DRBD_NEW));
-	/* a verify undoes nothing */
+	/* a verify changes no data */
 	drbd_state_pd(&w->s, 1, 1)->new.repl = DRBD_R_VERIFY_S;
 	KUNIT_EXPECT_FALSE(test, drbd_state_source_follows(&w->s, 1, 1, DRBD_NEW));
 }
@@ -420,10 +420,10 @@ static struct kunit_case state_cases[] = {
 	KUNIT_CASE(suspended_test),
 	KUNIT_CASE(resync_suspended_test),
 	KUNIT_CASE(access_test),
-	KUNIT_CASE(caches_test),
+	KUNIT_CASE(all_quorate_test),
 	KUNIT_CASE(hold_test),
 	KUNIT_CASE(stable_test),
-	KUNIT_CASE_PARAM(unstable_test, unstable_gen_params),
+	KUNIT_CASE_PARAM(blocks_io_test, blocks_io_gen_params),
 	KUNIT_CASE_PARAM(replicates_test, replicates_gen_params),
 	KUNIT_CASE(source_follows_test),
 	KUNIT_CASE(error_io_test),

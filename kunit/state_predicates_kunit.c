@@ -45,7 +45,7 @@ static void clamp_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, limits->pdsk_max, row->pdsk_max);
 }
 
-struct rival_row {
+struct up_to_date_row {
 	const char *name;
 	const char *given;
 	bool may;
@@ -55,11 +55,11 @@ struct rival_row {
  * Slot flags: HAVE_BITMAP 0x80000000, NODE_EXISTS 0x10000, DEVICE_SEEN 0x10,
  * FENCING 4, OUTDATED 2
  */
-static const struct rival_row rival_rows[] = {
+static const struct up_to_date_row up_to_date_rows[] = {
 	{ "no fencing", "OFF0", true },
-	{ "fenced", "OFF0 slot1=0x80000014", false },
-	{ "fenced, by NODE_EXISTS", "OFF0 slot1=0x10014", false },
-	{ "no evidence", "OFF0 slot1=0x14", true },
+	{ "fencing policy", "OFF0 slot1=0x80000014", false },
+	{ "fencing policy, NODE_EXISTS", "OFF0 slot1=0x10014", false },
+	{ "node does not exist", "OFF0 slot1=0x14", true },
 	{ "known to be Outdated", "OFF0 slot1=0x80000016", true },
 	{ "no bitmap", "OFF0 slot1=0x10004 p0.bitmap=0", true },
 	{ "seen Outdated", "OFF0(Connecting,Outdated) slot1=0x80000014", true },
@@ -72,9 +72,9 @@ static const struct rival_row rival_rows[] = {
 	{ "connected, never had a disk", "slot1=0x80000004 p0.pdsk=Diskless", true },
 	{ "not configured", "slot9=0x10004", false },
 	{ "not configured, Outdated", "slot9=0x10006", true },
-	{ "held by notice", "c1.notice=1", false },
-	{ "held by debt", "p1.reconcile_owed=1", false },
-	{ "held by a resync", "p1.reconcile_running=1", false },
+	{ "Primary was just lost", "c1.notice=1", false },
+	{ "reconciliation is due", "p1.reconcile_owed=1", false },
+	{ "reconciliation is running", "p1.reconcile_running=1", false },
 	{ "Diskless Primary, same data", "c0.peer=Pri p0.pdsk=Diskless p0.peer_uuid=0x1001", true },
 	{ "Diskless Primary, other data", "c0.peer=Pri p0.pdsk=Diskless p0.peer_uuid=0x2000",
 	  false },
@@ -82,11 +82,11 @@ static const struct rival_row rival_rows[] = {
 	{ "Diskless Secondary, other data", "p0.pdsk=Diskless p0.peer_uuid=0x2000", true },
 };
 
-KUNIT_ARRAY_PARAM_DESC(rival, rival_rows, name);
+KUNIT_ARRAY_PARAM_DESC(up_to_date, up_to_date_rows, name);
 
-static void rival_test(struct kunit *test)
+static void up_to_date_test(struct kunit *test)
 {
-	const struct rival_row *row = test->param_value;
+	const struct up_to_date_row *row = test->param_value;
 	struct rows_world *w = rows_world(test, 2, 1, row->given);
 
 	KUNIT_EXPECT_EQ(test, drbd_state_may_be_up_to_date(&w->s, 0), row->may);
@@ -112,8 +112,8 @@ struct outdate_row {
 
 static const struct outdate_row outdate_rows[] = {
 	{ "no node is Primary", "", "", true },
-	{ "a neighbour is", "c0.peer=Pri", "", false },
-	{ "a neighbour is, without this volume", "c0.peer=Pri p0.repl=Off", "", true },
+	{ "a peer is Primary", "c0.peer=Pri", "", false },
+	{ "Primary peer without this volume", "c0.peer=Pri p0.repl=Off", "", true },
 	{ "resync from it", "c0.peer=Pri", "p0.repl=SyncTarget", true },
 	{ "resync from another", "c0.peer=Pri", "p1.repl=StartingSyncT", true },
 	{ "paused", "c0.peer=Pri p1.repl=PausedSyncT", "", true },
@@ -126,14 +126,14 @@ static const struct outdate_row outdate_rows[] = {
 	{ "Diskless Primary comes as target", "OFF0 c0.peer=Pri p0.pdsk=Diskless",
 	  "p0.repl=WFBitMapS", false },
 	{ "Primary with a disk comes", "OFF0 c0.peer=Pri", "p0.repl=Established", false },
-	{ "own Primary", "role=Pri", "", false },
-	{ "own Primary, bitmap from good data", "role=Pri", "p0.repl=WFBitMapT", true },
-	{ "own Primary, bitmap from bad data", "role=Pri p0.pdsk=Outdated", "p0.repl=WFBitMapT",
+	{ "local Primary", "role=Pri", "", false },
+	{ "local Primary, bitmap from good data", "role=Pri", "p0.repl=WFBitMapT", true },
+	{ "local Primary, bitmap from bad data", "role=Pri p0.pdsk=Outdated", "p0.repl=WFBitMapT",
 	  false },
-	{ "own Primary, invalidate", "role=Pri", "p0.repl=StartingSyncT", false },
-	{ "own Primary, invalidate with 8.4", "role=Pri c0.apv=101",
+	{ "local Primary, invalidate", "role=Pri", "p0.repl=StartingSyncT", false },
+	{ "local Primary, invalidate with 8.4", "role=Pri c0.apv=101",
 	  "p0.repl=StartingSyncT", true },
-	{ "own Primary, resync", "role=Pri p0.repl=SyncTarget", "", false },
+	{ "local Primary, resync", "role=Pri p0.repl=SyncTarget", "", false },
 };
 
 KUNIT_ARRAY_PARAM_DESC(outdate, outdate_rows, name);
@@ -161,7 +161,7 @@ static void peer_masks_test(struct kunit *test)
 
 static struct kunit_case predicates_cases[] = {
 	KUNIT_CASE_PARAM(clamp_test, clamp_gen_params),
-	KUNIT_CASE_PARAM(rival_test, rival_gen_params),
+	KUNIT_CASE_PARAM(up_to_date_test, up_to_date_gen_params),
 	KUNIT_CASE(own_slot_test),
 	KUNIT_CASE_PARAM(outdate_test, outdate_gen_params),
 	KUNIT_CASE(peer_masks_test),

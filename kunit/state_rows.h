@@ -4,7 +4,9 @@
  *
  * A test row lists words such as "role=Pri" or "p0.pdsk=Outdated" that deviate
  * from the base state in rows_base(). The prefixes c0., d0. and p0. select a
- * connection, a device and a peer device.
+ * connection, a device and a peer device; p0.1. is peer 0 of volume 1. "+x" and
+ * "-x" set and clear a flag, and "OFF0" disconnects peer 0. See rows_fields[]
+ * for the names; "apv" is the agreed protocol version.
  */
 #ifndef DRBD_TESTS_STATE_ROWS_H
 #define DRBD_TESTS_STATE_ROWS_H
@@ -12,7 +14,6 @@
 #include <kunit/test.h>
 #include <linux/string.h>
 
-#include "../meta/superblock_rules.h"
 #include "../proto/names.h"
 #include "../state/flag_rules.h"
 #include "../state/vector_rules.h"
@@ -270,7 +271,7 @@ static inline void rows_store(void *to, size_t size, u64 value)
 	}
 }
 
-/* The place of a field: of connection or peer c, of volume d. */
+/* The structure that holds field @f, for peer @c and volume @d */
 static inline void *rows_place(struct rows_world *w, const struct rows_field *f,
 			       enum drbd_state_when when, unsigned int c, unsigned int d)
 {
@@ -362,9 +363,9 @@ static inline bool rows_option(struct rows_world *w, unsigned int c, const char 
 		w->conn[c].fencing = DRBD_FENCING_RESOURCE_AND_STONITH;
 	} else if (rows_is(word, len, "verify-alg=set")) {
 		w->conn[c].verify_alg = true;
-	} else if (rows_is(word, len, "peer_uuid_flags=0")) {
+	} else if (rows_is(word, len, "unstable")) {
 		drbd_state_pd(s, 0, c)->stable = false;
-	} else if (rows_is(word, len, "peer_uuid_flags=96")) {
+	} else if (rows_is(word, len, "just-stable")) {
 		drbd_state_pd(s, 0, c)->stable = true;
 		drbd_state_pd(s, 0, c)->old.got_stable = true;
 	} else {
@@ -409,7 +410,7 @@ static inline bool rows_word(struct rows_world *w, enum drbd_state_when when, co
 	       rows_set(w, when, c, d, word, name, word + name + 1, len - name - 1);
 }
 
-/* Read words into old or new copies. */
+/* Apply @words to the old or the new copies. */
 static inline void rows_read(struct kunit *test, struct rows_world *w, enum drbd_state_when when,
 			     const char *words)
 {
@@ -423,7 +424,7 @@ static inline void rows_read(struct kunit *test, struct rows_world *w, enum drbd
 	}
 }
 
-/* Peers of a row: "[2 peers]" and such are parameters, not words. */
+/* Allocate a vector whose committed state is the base state plus @given. */
 static inline struct rows_world *rows_world(struct kunit *test, unsigned int peers,
 					    unsigned int volumes, const char *given)
 {
@@ -478,7 +479,7 @@ static inline void rows_quorum(struct rows_world *w, unsigned int d)
 	};
 }
 
-/* A change up to its validation; its request is in the new copies. */
+/* Sanitize and validate the change that is requested in the new copies. */
 static inline enum drbd_rv rows_change(struct rows_world *w, unsigned int flags,
 				       struct drbd_state_reason *why)
 {

@@ -21,11 +21,10 @@ struct rule_row {
 static const struct rule_row rule_rows[] = {
 	{ "ignore outdate", 1, "disk=Inconsistent", "disk=Outdated", DRBD_CHG_IGN_OUTD,
 	  "disk=Inconsistent" },
-	{ "ignore outdate: not for what gets worse",
-	  1, "", "disk=Outdated", DRBD_CHG_IGN_OUTD, "" },
-	{ "negotiation: forgets old results",
-	  1, "disk=Attaching p0.neg=WFBitMapT", "disk=Negotiating", 0,
-	  "p0.neg=pending" },
+	{ "ignore outdate: UpToDate disk is outdated", 1, "", "disk=Outdated", DRBD_CHG_IGN_OUTD,
+	  "" },
+	{ "negotiation: forgets old results", 1, "disk=Attaching p0.neg=WFBitMapT",
+	  "disk=Negotiating", 0, "p0.neg=pending" },
 	{ "negotiation: one is pending", 2, "disk=Negotiating p0.neg=WFBitMapT", "",
 	  DRBD_CHG_FORCE_RECALC, "" },
 	{ "negotiation: peers without disk do not count", 2, "disk=Negotiating p0.neg=NO_RESULT\n"
@@ -33,107 +32,99 @@ static const struct rule_row rule_rows[] = {
 	{ "negotiation: no result with another target", 2, "disk=Negotiating p0.neg=NO_RESULT\n"
 	  "p0.pdsk=Inconsistent p1.neg=WFBitMapT", "", DRBD_CHG_FORCE_RECALC,
 	  "disk=Inconsistent p1.repl=WFBitMapT" },
-	{ "negotiation: no result with a target, no source",
-	  2, "disk=Negotiating p0.neg=NO_RESULT\n"
-	  "p0.pdsk=Inconsistent p1.neg=Established", "", DRBD_CHG_FORCE_RECALC,
-	  "disk=Detaching" },
-	{ "negotiation: one has no result",
-	  2, "disk=Negotiating p0.neg=NO_RESULT p0.pdsk=Outdated\n"
-	  "p1.neg=Established p1.pdsk=UpToDate", "", DRBD_CHG_FORCE_RECALC,
-	  "disk=Detaching" },
-	{ "negotiation: stale result for a missing volume",
-	  2, "disk=Negotiating p0.neg=Established\n"
+	{ "negotiation: no result with a target, no source", 2,
+	  "disk=Negotiating p0.neg=NO_RESULT\n"
+	  "p0.pdsk=Inconsistent p1.neg=Established", "", DRBD_CHG_FORCE_RECALC, "disk=Detaching" },
+	{ "negotiation: one has no result", 2,
+	  "disk=Negotiating p0.neg=NO_RESULT p0.pdsk=Outdated\n"
+	  "p1.neg=Established p1.pdsk=UpToDate", "", DRBD_CHG_FORCE_RECALC, "disk=Detaching" },
+	{ "negotiation: stale result for a missing volume", 2,
+	  "disk=Negotiating p0.neg=Established\n"
 	  "p1.repl=Off p1.pdsk=DUnknown p1.neg=WFBitMapS", "", DRBD_CHG_FORCE_RECALC,
 	  "disk=UpToDate" },
 	{ "negotiation: source", 1, "disk=Negotiating p0.neg=WFBitMapS p0.pdsk=Outdated", "",
 	  DRBD_CHG_FORCE_RECALC, "disk=UpToDate p0.repl=WFBitMapS" },
-	{ "negotiation: metadata Outdated",
-	  1, "disk=Negotiating p0.pdsk=Outdated p0.neg=Established\n"
+	{ "negotiation: metadata Outdated", 1,
+	  "disk=Negotiating p0.pdsk=Outdated p0.neg=Established\n"
 	  "md_flags=1", "", DRBD_CHG_FORCE_RECALC, "disk=Outdated" },
 	{ "negotiation: metadata Inconsistent", 1, "disk=Negotiating p0.pdsk=Outdated\n"
 	  "p0.neg=Established md_flags=16", "", DRBD_CHG_FORCE_RECALC, "disk=Inconsistent" },
-	{ "negotiation: metadata Consistent",
-	  1, "disk=Negotiating p0.pdsk=Outdated p0.neg=Established\n"
+	{ "negotiation: metadata Consistent", 1,
+	  "disk=Negotiating p0.pdsk=Outdated p0.neg=Established\n"
 	  "slot9=0x10004", "", DRBD_CHG_FORCE_RECALC, "disk=Consistent" },
-	{ "negotiation: UpToDate neighbour",
-	  1, "disk=Negotiating p0.neg=Established md_flags=0", "",
-	  DRBD_CHG_FORCE_RECALC, "disk=UpToDate" },
-	{ "negotiation: target of one, the other UpToDate",
-	  2, "disk=Negotiating p0.neg=Established\n"
+	{ "negotiation: UpToDate neighbour", 1, "disk=Negotiating p0.neg=Established md_flags=0",
+	  "", DRBD_CHG_FORCE_RECALC, "disk=UpToDate" },
+	{ "negotiation: target of one, the other UpToDate", 2,
+	  "disk=Negotiating p0.neg=Established\n"
 	  "p1.neg=WFBitMapT", "", DRBD_CHG_FORCE_RECALC, "disk=Inconsistent p1.repl=WFBitMapT" },
-	{ "negotiation: a Primary has shown other data", 1,
+	{ "negotiation: Primary has exposed other data", 1,
 	  "role=Pri disk=Negotiating p0.pdsk=Diskless exposed=0x7770", "", DRBD_CHG_FORCE_RECALC,
 	  "disk=Detaching" },
-	{ "negotiation: a Primary without a disk has other data",
-	  2, "disk=Negotiating p0.neg=Established\n"
+	{ "negotiation: a Primary without a disk has other data", 2,
+	  "disk=Negotiating p0.neg=Established\n"
 	  "c1.peer=Pri p1.pdsk=Attaching p1.peer_uuid=0x2000", "", DRBD_CHG_FORCE_RECALC,
 	  "disk=Outdated" },
-	{ "negotiation: a Primary with a disk has",
-	  1, "disk=Negotiating p0.neg=Established c0.peer=Pri\n"
+	{ "negotiation: a Primary with a disk has other data", 1,
+	  "disk=Negotiating p0.neg=Established c0.peer=Pri\n"
 	  "p0.peer_uuid=0x2000", "", DRBD_CHG_FORCE_RECALC, "disk=Outdated" },
-	{ "negotiation: no node to ask",
-	  2, "disk=Negotiating p0.pdsk=Diskless p1.pdsk=Diskless md_flags=1",
-	  "", DRBD_CHG_FORCE_RECALC, "disk=Outdated" },
-	{ "peer disk lost: keeps Inconsistent",
-	  1, "p0.pdsk=Inconsistent", "c0.cs=TearDown p0.repl=Off", 0,
-	  "c0.peer=Unk" },
+	{ "negotiation: no node to ask", 2,
+	  "disk=Negotiating p0.pdsk=Diskless p1.pdsk=Diskless md_flags=1", "",
+	  DRBD_CHG_FORCE_RECALC, "disk=Outdated" },
+	{ "peer disk lost: keeps Inconsistent", 1, "p0.pdsk=Inconsistent",
+	  "c0.cs=TearDown p0.repl=Off", 0, "c0.peer=Unk" },
 	{ "peer disk lost: forgets Failed", 1, "p0.pdsk=Failed", "c0.cs=TearDown p0.repl=Off", 0,
 	  "c0.peer=Unk p0.pdsk=DUnknown" },
-	{ "peer disk lost: a target may have finished",
-	  1, "p0.repl=SyncSource p0.pdsk=Inconsistent",
-	  "c0.cs=TearDown p0.repl=Off", 0, "c0.peer=Unk p0.pdsk=DUnknown" },
+	{ "peer disk lost: a target may have finished", 1,
+	  "p0.repl=SyncSource p0.pdsk=Inconsistent", "c0.cs=TearDown p0.repl=Off", 0,
+	  "c0.peer=Unk p0.pdsk=DUnknown" },
 	{ "peer disk lost: a target that lacks data", 1,
-	  "p0.repl=SyncSource p0.pdsk=Inconsistent p0.oos_bits=1", "c0.cs=TearDown p0.repl=Off",
-	  0, "c0.peer=Unk" },
+	  "p0.repl=SyncSource p0.pdsk=Inconsistent p0.oos_bits=1", "c0.cs=TearDown p0.repl=Off", 0,
+	  "c0.peer=Unk" },
 	{ "resync ends", 1, "p0.repl=SyncTarget p0.resync_active=1 disk=Inconsistent",
-	  "c0.cs=TearDown p0.repl=Off", 0,
-	  "c0.peer=Unk p0.pdsk=DUnknown p0.resync_active=0" },
+	  "c0.cs=TearDown p0.repl=Off", 0, "c0.peer=Unk p0.pdsk=DUnknown p0.resync_active=0" },
 	{ "resync ends: still draining", 1, "p0.resync_active=1", "c0.cs=TearDown p0.repl=Off", 0,
 	  "c0.peer=Unk p0.pdsk=DUnknown p0.resync_active=0" },
 	{ "dependency cleared", 1, "OFF0(Disconnecting) p0.rs_susp_dependency=1 disk=Diskless",
 	  "c0.cs=StandAlone", 0, "p0.rs_susp_dependency=0" },
 	{ "dependency cleared: has a disk", 1, "OFF0(Disconnecting) p0.rs_susp_dependency=1",
 	  "c0.cs=StandAlone", 0, "" },
-	{ "disk fails in resync: own disk",
-	  1, "p0.repl=SyncSource p0.pdsk=Inconsistent p0.+reconcile_running",
-	  "disk=Failed", DRBD_CHG_HARD, "p0.repl=Established p0.reconcile_running=0" },
+	{ "disk fails in resync: own disk", 1,
+	  "p0.repl=SyncSource p0.pdsk=Inconsistent p0.+reconcile_running", "disk=Failed",
+	  DRBD_CHG_HARD, "p0.repl=Established p0.reconcile_running=0" },
 	{ "disk fails in resync: in a handshake", 1, "OFF0 disk=Failed",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=WFBitMapS p0.pdsk=UpToDate", DRBD_CHG_HARD,
 	  "p0.repl=Established p0.pdsk=Outdated" },
-	{ "disk fails in resync: does not connect",
-	  1, "OFF0 disk=Diskless", "p0.repl=StartingSyncS", 0,
-	  "p0.repl=Off" },
-	{ "disk fails in resync: not while Established",
-	  1, "p0.pdsk=Diskless p0.reconcile_running=1",
-	  "p0.rs_susp_user=1", 0, "" },
+	{ "disk fails in resync: does not connect", 1, "OFF0 disk=Diskless",
+	  "p0.repl=StartingSyncS", 0, "p0.repl=Off" },
+	{ "disk fails in resync: not while Established", 1,
+	  "p0.pdsk=Diskless p0.reconcile_running=1", "p0.rs_susp_user=1", 0, "" },
 	{ "fencing: promoted while lost", 1, "OFF0 c0.fencing=resource-and-stonith", "role=Pri",
 	  DRBD_CHG_HARD, "c0.susp_fen=1" },
-	{ "fencing: was so before", 1, "OFF0 role=Pri c0.fencing=resource-and-stonith",
+	{ "fencing: peer was already lost", 1, "OFF0 role=Pri c0.fencing=resource-and-stonith",
 	  "c0.cs=NetworkFailure", DRBD_CHG_HARD, "" },
 	{ "fencing: not for resource-only", 1, "role=Pri c0.fencing=resource-only",
 	  "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, "c0.peer=Unk p0.pdsk=DUnknown" },
 	{ "fencing: outdated in time", 1, "role=Pri c0.fencing=resource-and-stonith",
 	  "c0.cs=Timeout p0.repl=Off p0.pdsk=Outdated", DRBD_CHG_HARD, "c0.peer=Unk" },
-	{ "source choice: 255 bits less",
-	  2, "p0.repl=SyncTarget p0.resync_active=1 p0.oos_bits=355\n"
+	{ "source choice: 255 bits less", 2,
+	  "p0.repl=SyncTarget p0.resync_active=1 p0.oos_bits=355\n"
 	  "p1.repl=PausedSyncT p1.rs_susp_other_c=1 p1.oos_bits=100 disk=Inconsistent", "",
 	  DRBD_CHG_FORCE_RECALC, "" },
-	{ "source choice: 256 bits less",
-	  2, "p0.repl=SyncTarget p0.resync_active=1 p0.oos_bits=356\n"
+	{ "source choice: 256 bits less", 2,
+	  "p0.repl=SyncTarget p0.resync_active=1 p0.oos_bits=356\n"
 	  "p1.repl=PausedSyncT p1.rs_susp_other_c=1 p1.oos_bits=100 disk=Inconsistent", "",
 	  DRBD_CHG_FORCE_RECALC, "p0.repl=PausedSyncT p1.rs_susp_other_c=0" },
 	{ "source choice: tie", 2, "p0.repl=WFBitMapT p1.repl=WFBitMapT disk=Outdated",
 	  "p0.repl=SyncTarget p1.repl=SyncTarget", 0,
 	  "p0.repl=PausedSyncT p0.rs_susp_other_c=1 p1.resync_active=1 disk=Inconsistent" },
-	{ "source choice: suspended ones are no candidates",
-	  2, "p0.repl=WFBitMapT p1.repl=WFBitMapT\n"
+	{ "source choice: suspended ones are no candidates", 2,
+	  "p0.repl=WFBitMapT p1.repl=WFBitMapT\n"
 	  "disk=Outdated p0.rs_susp_max=1 p1.rs_susp_dependency=1",
 	  "p0.repl=SyncTarget p1.repl=SyncTarget", 0,
 	  "p0.repl=PausedSyncT p1.repl=PausedSyncT disk=Inconsistent" },
-	{ "source choice: Outdated ones are",
-	  2, "p0.repl=WFBitMapT p1.repl=WFBitMapT disk=Outdated\n"
-	  "p0.pdsk=Outdated p1.rs_susp_user=1",
-	  "p0.repl=SyncTarget p1.repl=SyncTarget", 0, "p1.rs_susp_other_c=1\n"
+	{ "source choice: Outdated peer", 2, "p0.repl=WFBitMapT p1.repl=WFBitMapT disk=Outdated\n"
+	  "p0.pdsk=Outdated p1.rs_susp_user=1", "p0.repl=SyncTarget p1.repl=SyncTarget", 0,
+	  "p1.rs_susp_other_c=1\n"
 	  "p0.resync_active=1 p1.repl=PausedSyncT disk=Inconsistent" },
 	{ "pause source: while all targets are paused", 2, "p0.repl=PausedSyncT p0.rs_susp_user=1\n"
 	  "disk=Inconsistent", "p1.repl=SyncSource", 0,
@@ -144,11 +135,12 @@ static const struct rule_row rule_rows[] = {
 	  "disk=Outdated p0.rs_susp_peer=1 p1.pdsk=Inconsistent",
 	  "p0.repl=SyncTarget p1.repl=SyncTarget", 0,
 	  "p0.repl=PausedSyncT p1.repl=PausedSyncT disk=Inconsistent" },
-	{ "source choice: a Primary does not go back",
-	  2, "role=Pri exposed=0x7770 disk=Inconsistent\n"
+	{ "source choice: lagging peer would roll back", 2,
+	  "role=Pri exposed=0x7770 disk=Inconsistent\n"
 	  "p0.repl=WFBitMapT p0.pdsk=Outdated p0.+lags", "p0.repl=SyncTarget", 0,
 	  "p0.repl=PausedSyncT" },
-	{ "source choice: unless it gives up what its disk has", 2, "role=Pri disk=Inconsistent\n"
+	{ "source choice: lagging peer, local disk has the exposed UUID", 2,
+	  "role=Pri disk=Inconsistent\n"
 	  "p0.repl=WFBitMapT p0.pdsk=Outdated p0.+lags", "p0.repl=SyncTarget", 0,
 	  "p0.resync_active=1 p1.rs_susp_other_c=1" },
 	{ "resync: pause", 1, "p0.repl=SyncSource p0.pdsk=Inconsistent", "p0.rs_susp_peer=1", 0,
@@ -157,11 +149,10 @@ static const struct rule_row rule_rows[] = {
 	  "p0.repl=SyncSource p0.pdsk=Inconsistent" },
 	{ "invalidate: not with a bad peer", 3, "p1.pdsk=Diskless p2.pdsk=Inconsistent",
 	  "p0.repl=StartingSyncT", 0, "disk=Inconsistent p2.repl=PausedSyncT" },
-	{ "invalidate: not the order of peers", 2, "", "p1.repl=StartingSyncT", 0,
+	{ "invalidate: from the second peer", 2, "", "p1.repl=StartingSyncT", 0,
 	  "disk=Inconsistent p0.repl=PausedSyncT" },
-	{ "8.4 upgrade: not while Off",
-	  1, "OFF0 disk=Consistent c0.apv=101", "p0.rs_susp_user=1", 0,
-	  "" },
+	{ "8.4 upgrade: not while Off", 1, "OFF0 disk=Consistent c0.apv=101", "p0.rs_susp_user=1",
+	  0, "" },
 	{ "8.4 upgrade: only Consistent", 1, "disk=Outdated c0.apv=101 p0.pdsk=Inconsistent",
 	  "p0.rs_susp_user=1", 0, "" },
 	{ "8.4 upgrade: not while Ahead", 1, "disk=Consistent c0.apv=101 p0.pdsk=Consistent",
@@ -173,70 +164,65 @@ static const struct rule_row rule_rows[] = {
 	{ "follow peer: to Consistent", 1, "disk=Outdated p0.pdsk=Consistent p0.+got_stable", "", 0,
 	  "disk=Consistent p0.got_stable=0" },
 	{ "follow peer: to Consistent, not with a Primary in sight", 2,
-	  "disk=Outdated p0.pdsk=Consistent p0.+got_stable c1.peer=Pri", "", 0,
-	  "p0.got_stable=0" },
-	{ "source in doubt", 2, "p0.repl=SyncTarget p0.resync_active=1 disk=Inconsistent\n"
+	  "disk=Outdated p0.pdsk=Consistent p0.+got_stable c1.peer=Pri", "", 0, "p0.got_stable=0" },
+	{ "Consistent source", 2, "p0.repl=SyncTarget p0.resync_active=1 disk=Inconsistent\n"
 	  "p0.pdsk=Consistent c1.peer=Sec", "p0.repl=Established disk=Consistent", 0, "" },
-	{ "source in doubt, but not a Primary", 2, "p0.repl=SyncTarget p0.resync_active=1\n"
-	  "disk=Inconsistent p0.pdsk=Consistent c1.peer=Pri",
-	  "p0.repl=Established disk=Consistent", 0, "disk=Outdated" },
-	{ "follow peer: after an attach there", 1, "disk=Outdated p0.pdsk=Negotiating",
+	{ "Consistent source beside a Primary", 2, "p0.repl=SyncTarget p0.resync_active=1\n"
+	  "disk=Inconsistent p0.pdsk=Consistent c1.peer=Pri", "p0.repl=Established disk=Consistent",
+	  0, "disk=Outdated" },
+	{ "follow peer: after its attach", 1, "disk=Outdated p0.pdsk=Negotiating",
 	  "p0.pdsk=UpToDate", 0, "disk=UpToDate" },
-	{ "follow peer: not after one of other data", 1, "disk=Outdated p0.pdsk=Negotiating\n"
+	{ "follow peer: not after an attach of other data", 1, "disk=Outdated p0.pdsk=Negotiating\n"
 	  "p0.peer_uuid=0x2000", "p0.pdsk=UpToDate", 0, "" },
-	{ "upgrade on connect: joins a Primary in spite of debts",
-	  2, "OFF0 disk=Consistent p1.reconcile_owed=1",
+	{ "upgrade on connect: Primary, reconciliation due", 2,
+	  "OFF0 disk=Consistent p1.reconcile_owed=1",
 	  "c0.cs=Connected c0.peer=Pri p0.repl=Established p0.pdsk=UpToDate", DRBD_CHG_HARD,
 	  "disk=UpToDate" },
-	{ "upgrade on connect: not with a Secondary then",
-	  2, "OFF0 disk=Consistent p1.reconcile_owed=1",
+	{ "upgrade on connect: Secondary, reconciliation due", 2,
+	  "OFF0 disk=Consistent p1.reconcile_owed=1",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", DRBD_CHG_HARD, "" },
-	{ "upgrade with peer: after an attach there", 1, "disk=Consistent p0.pdsk=Negotiating",
+	{ "upgrade with peer: after its attach", 1, "disk=Consistent p0.pdsk=Negotiating",
 	  "p0.pdsk=UpToDate", 0, "disk=UpToDate" },
-	{ "follow peer: not to other data",
-	  1, "disk=Outdated p0.+got_stable p0.peer_uuid=0x2000", "", 0,
-	  "p0.got_stable=0" },
-	{ "follow peer: not without UUIDs",
-	  1, "disk=Outdated p0.+got_stable p0.uuids_received=0", "", 0,
-	  "p0.got_stable=0" },
+	{ "follow peer: not to other data", 1, "disk=Outdated p0.+got_stable p0.peer_uuid=0x2000",
+	  "", 0, "p0.got_stable=0" },
+	{ "follow peer: not without UUIDs", 1, "disk=Outdated p0.+got_stable p0.uuids_received=0",
+	  "", 0, "p0.got_stable=0" },
 	{ "follow peer: not while syncing from another", 2, "disk=Outdated p0.+got_stable\n"
 	  "p1.repl=WFBitMapT", "", 0, "p0.got_stable=0" },
 	{ "follow peer: not behind a Primary without a disk", 2, "OFF0 disk=Outdated c1.peer=Pri\n"
 	  "p1.pdsk=Diskless p1.peer_uuid=0x2000",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", 0, "" },
-	{ "follow peer: not behind one with a disk", 2, "OFF0 disk=Outdated c1.peer=Pri\n"
-	  "p1.peer_uuid=0x2000",
-	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", 0, "" },
-	{ "follow peer: has all that a Primary has",
-	  2, "disk=Outdated p0.pdsk=Outdated c1.peer=Pri",
-	  "p0.pdsk=UpToDate", 0, "disk=UpToDate" },
+	{ "follow peer: not behind a Primary with a disk", 2, "OFF0 disk=Outdated c1.peer=Pri\n"
+	  "p1.peer_uuid=0x2000", "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate",
+	  0, "" },
+	{ "follow peer: has all that a Primary has", 2,
+	  "disk=Outdated p0.pdsk=Outdated c1.peer=Pri", "p0.pdsk=UpToDate", 0, "disk=UpToDate" },
 	{ "follow peer: not without writes of a Primary", 2, "disk=Outdated p0.pdsk=Outdated\n"
 	  "c1.peer=Pri p1.oos_bits=1", "p0.pdsk=UpToDate", 0, "" },
-	{ "resync cancelled: not with a Primary that writes",
-	  2, "p0.repl=WFBitMapT disk=Outdated c1.peer=Pri",
-	  "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, "c0.peer=Unk p0.pdsk=DUnknown" },
-	{ "resync cancelled: not with other data",
-	  2, "p0.repl=WFBitMapT disk=Outdated p1.peer_uuid=0x2000",
-	  "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, "c0.peer=Unk p0.pdsk=DUnknown" },
+	{ "resync cancelled: not with a Primary that writes", 2,
+	  "p0.repl=WFBitMapT disk=Outdated c1.peer=Pri", "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD,
+	  "c0.peer=Unk p0.pdsk=DUnknown" },
+	{ "resync cancelled: not with other data", 2,
+	  "p0.repl=WFBitMapT disk=Outdated p1.peer_uuid=0x2000", "c0.cs=Timeout p0.repl=Off",
+	  DRBD_CHG_HARD, "c0.peer=Unk p0.pdsk=DUnknown" },
 	{ "resync cancelled: not while unstable", 2, "p0.repl=WFBitMapT disk=Outdated p1.stable=0",
 	  "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, "c0.peer=Unk p0.pdsk=DUnknown" },
-	{ "upgrade on connect: not with a rival", 1, "OFF0 disk=Consistent slot9=0x10004",
+	{ "upgrade on connect: not with an unfenced absent node", 1,
+	  "OFF0 disk=Consistent slot9=0x10004",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=Consistent", 0, "" },
 	{ "upgrade with peer", 1, "disk=Consistent p0.pdsk=Consistent", "p0.pdsk=UpToDate", 0,
 	  "disk=UpToDate" },
-	{ "upgrade with peer: not while unstable",
-	  1, "disk=Consistent p0.pdsk=Consistent p0.stable=0",
-	  "p0.pdsk=UpToDate", 0, "" },
-	{ "diskless Primary: while syncing from another",
-	  2, "OFF0 disk=Inconsistent p1.repl=SyncTarget\n"
+	{ "upgrade with peer: not while unstable", 1,
+	  "disk=Consistent p0.pdsk=Consistent p0.stable=0", "p0.pdsk=UpToDate", 0, "" },
+	{ "diskless Primary: while syncing from another", 2,
+	  "OFF0 disk=Inconsistent p1.repl=SyncTarget\n"
 	  "p1.resync_active=1 p0.rs_susp_other_c=1",
 	  "c0.cs=Connected c0.peer=Pri p0.repl=Established p0.pdsk=Diskless", 0,
 	  "try_resync_from=1" },
-	{ "diskless Primary: while another is paused",
-	  2, "OFF0 disk=Inconsistent p1.repl=PausedSyncT\n"
-	  "p1.rs_susp_user=1",
-	  "c0.cs=Connected c0.peer=Pri p0.repl=Established p0.pdsk=Diskless", 0,
-	  "try_resync_from=1" },
+	{ "diskless Primary: while another is paused", 2,
+	  "OFF0 disk=Inconsistent p1.repl=PausedSyncT\n"
+	  "p1.rs_susp_user=1", "c0.cs=Connected c0.peer=Pri p0.repl=Established p0.pdsk=Diskless",
+	  0, "try_resync_from=1" },
 	{ "diskless Primary: after a resync was cut off", 1, "OFF0 disk=Inconsistent",
 	  "c0.cs=Connected c0.peer=Pri p0.repl=Established p0.pdsk=Diskless", 0,
 	  "try_resync_from=1" },
@@ -250,34 +236,31 @@ static const struct rule_row rule_rows[] = {
 	  "c0.cs=Connected c0.peer=Pri p0.repl=Established p0.pdsk=Diskless", 0,
 	  "try_resync_from=1" },
 	{ "diskless, other data: while the disk of a Primary is bad", 2, "role=Pri exposed=0x7770\n"
-	  "disk=Inconsistent p1.peer_uuid=0x7770 p0.pdsk=Consistent p0.+lags",
-	  "p0.pdsk=UpToDate", 0, "p0.pdsk=Consistent" },
-	{ "diskless, other data: armed",
-	  1, "OFF0 role=Pri disk=Diskless p0.peer_uuid=0x2000 p0.+predecessor",
-	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", DRBD_CHG_HARD,
-	  "" },
-	{ "diskless, other data: Secondary meets newer data",
-	  2, "OFF0 disk=Diskless p0.peer_uuid=0x2000\n"
+	  "disk=Inconsistent p1.peer_uuid=0x7770 p0.pdsk=Consistent p0.+lags", "p0.pdsk=UpToDate",
+	  0, "p0.pdsk=Consistent" },
+	{ "diskless, other data: predecessor UUID", 1,
+	  "OFF0 role=Pri disk=Diskless p0.peer_uuid=0x2000 p0.+predecessor",
+	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", DRBD_CHG_HARD, "" },
+	{ "diskless, other data: Secondary meets newer data", 2,
+	  "OFF0 disk=Diskless p0.peer_uuid=0x2000\n"
 	  "p0.+has_exposed p1.newer_peers=0x2",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", DRBD_CHG_HARD,
 	  "p1.pdsk=Consistent" },
-	{ "diskless, other data: a Primary's UUID came first",
-	  2, "disk=Diskless c0.peer=Pri p0.peer_uuid=0x2000\n"
+	{ "diskless, other data: a Primary's UUID came first", 2,
+	  "disk=Diskless c0.peer=Pri p0.peer_uuid=0x2000\n"
 	  "p0.+has_exposed p1.newer_peers=0x2", "", DRBD_CHG_FORCE_RECALC, "" },
-	{ "diskless, other data: trusted already",
-	  1, "disk=Diskless p0.peer_uuid=0x2000", "role=Pri", 0, "" },
-	{ "diskless, other data: older peer",
-	  1, "OFF0 role=Pri disk=Diskless p0.peer_uuid=0x2000 c0.features=0",
+	{ "diskless, other data: trusted already", 1, "disk=Diskless p0.peer_uuid=0x2000",
+	  "role=Pri", 0, "" },
+	{ "diskless, other data: no RS_SKIP_UUID", 1,
+	  "OFF0 role=Pri disk=Diskless p0.peer_uuid=0x2000 c0.features=0",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", DRBD_CHG_HARD,
 	  "p0.pdsk=Consistent" },
-	{ "diskless, other data: older peer, Secondary",
-	  1, "OFF0 disk=Diskless p0.peer_uuid=0x2000\n"
-	  "c0.features=0",
-	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", DRBD_CHG_HARD,
-	  "" },
-	{ "peer replication: not while Inconsistent already",
-	  1, "disk=Inconsistent p0.-peer_replicate_next",
-	  "p0.rs_susp_user=1", 0, "" },
+	{ "diskless, other data: no RS_SKIP_UUID, Secondary", 1,
+	  "OFF0 disk=Diskless p0.peer_uuid=0x2000\n"
+	  "c0.features=0", "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate",
+	  DRBD_CHG_HARD, "" },
+	{ "peer replication: not while Inconsistent already", 1,
+	  "disk=Inconsistent p0.-peer_replicate_next", "p0.rs_susp_user=1", 0, "" },
 	{ "peer replication: connects while Inconsistent", 1, "OFF0 disk=Inconsistent\n"
 	  "p0.-peer_replicate_next",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=Inconsistent", 0,
@@ -285,12 +268,11 @@ static const struct rule_row rule_rows[] = {
 	{ "peer replication: target while Inconsistent", 1, "p0.repl=WFBitMapT disk=Inconsistent\n"
 	  "p0.-peer_replicate_next", "p0.repl=SyncTarget", 0,
 	  "p0.resync_active=1 p0.peer_replication=0" },
-	{ "peer replication: I/O error",
-	  1, "p0.-peer_replicate_next", "disk=Inconsistent", DRBD_CHG_HARD,
-	  "p0.peer_replication=0" },
+	{ "peer replication: I/O error", 1, "p0.-peer_replicate_next", "disk=Inconsistent",
+	  DRBD_CHG_HARD, "p0.peer_replication=0" },
 	{ "replication: connects while Inconsistent", 1, "OFF0(Connecting,Inconsistent)\n"
-	  "p0.-replicate_next",
-	  "c0.cs=Connected c0.peer=Sec p0.repl=Established", 0, "p0.replication=0" },
+	  "p0.-replicate_next", "c0.cs=Connected c0.peer=Sec p0.repl=Established", 0,
+	  "p0.replication=0" },
 	{ "replication: source", 1, "p0.-replicate_next p0.repl=WFBitMapS p0.pdsk=Inconsistent",
 	  "p0.repl=SyncSource", 0, "p0.replication=0" },
 	{ "replication: not while source already", 1, "p0.-replicate_next p0.repl=SyncSource\n"
@@ -300,9 +282,8 @@ static const struct rule_row rule_rows[] = {
 	{ "replication: end", 1, "p0.pdsk=Inconsistent p0.replication=0", "p0.pdsk=UpToDate", 0,
 	  "p0.replication=1" },
 	{ "negotiation: another peer may have newer data", 2,
-	  "disk=Negotiating p0.neg=pending p1.neg=pending",
-	  "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD,
-	  "c0.peer=Unk p0.pdsk=DUnknown" },
+	  "disk=Negotiating p0.neg=pending p1.neg=pending", "c0.cs=Timeout p0.repl=Off",
+	  DRBD_CHG_HARD, "c0.peer=Unk p0.pdsk=DUnknown" },
 	{ "Primary lost: was Primary", 1, "role=Pri c0.peer=Pri c0.two-primaries=1",
 	  "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, "c0.peer=Unk p0.pdsk=DUnknown" },
 	{ "Primary lost: demoted just then", 1, "role=Pri c0.peer=Pri c0.two-primaries=1",
@@ -310,19 +291,16 @@ static const struct rule_row rule_rows[] = {
 	{ "Primary lost: another has Consistent data", 2, "c0.peer=Pri p0.pdsk=Outdated\n"
 	  "p1.pdsk=Consistent", "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD,
 	  "c0.peer=Unk disk=Consistent" },
-	{ "resync cancelled: it had outdated itself before",
-	  2, "disk=Outdated", "c0.cs=Timeout p0.repl=Off",
-	  DRBD_CHG_HARD, "c0.peer=Unk p0.pdsk=DUnknown" },
-	{ "resync cancelled: not while connected",
-	  2, "disk=Outdated p0.repl=WFBitMapT", "p0.repl=Established",
-	  0, "" },
-	{ "resync cancelled: not while a lost Primary is in doubt", 2,
+	{ "resync cancelled: it had outdated itself before", 2, "disk=Outdated",
+	  "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, "c0.peer=Unk p0.pdsk=DUnknown" },
+	{ "resync cancelled: not while connected", 2, "disk=Outdated p0.repl=WFBitMapT",
+	  "p0.repl=Established", 0, "" },
+	{ "resync cancelled: not while reconciliation is due", 2,
 	  "disk=Outdated p0.repl=WFBitMapT p1.+reconcile_owed", "c0.cs=Timeout p0.repl=Off",
 	  DRBD_CHG_HARD, "c0.peer=Unk p0.pdsk=DUnknown" },
 	{ "diskless, other data: not with a disk", 1, "OFF0 p0.peer_uuid=0x2000",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=UpToDate", DRBD_CHG_HARD, "" },
-	{ "diskless, other data: not what is worse anyway",
-	  1, "OFF0 disk=Diskless p0.peer_uuid=0x2000",
+	{ "diskless, other data: peer is Outdated", 1, "OFF0 disk=Diskless p0.peer_uuid=0x2000",
 	  "c0.cs=Connected c0.peer=Sec p0.repl=Established p0.pdsk=Outdated", DRBD_CHG_HARD, "" },
 	{ "Primary lost: alone with an Outdated Primary", 2, "c0.peer=Pri p0.pdsk=Outdated\n"
 	  "p1.pdsk=Outdated", "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD, "c0.peer=Unk" },
@@ -336,17 +314,15 @@ static const struct rule_row rule_rows[] = {
 	  "susp_nod=0" },
 	{ "no data: admin resumed", 1, "OFF0 role=Pri disk=Diskless on-no-data=suspend-io\n"
 	  "susp_nod=1", "susp_nod=0", 0, "" },
-	{ "no data: held",
-	  1, "role=Pri resume_held=1 susp_nod=1 on-no-data=suspend-io", "susp_nod=0",
-	  0, "susp_nod=1" },
+	{ "no data: held", 1, "role=Pri resume_held=1 susp_nod=1 on-no-data=suspend-io",
+	  "susp_nod=0", 0, "susp_nod=1" },
 	{ "no data: promote with far members", 1, "members=7 on-no-data=suspend-io", "role=Pri", 0,
 	  "susp_nod=1 resume_held=1" },
-	{ "no data: no news for a Primary", 1, "members=7 on-no-data=suspend-io role=Pri", "",
+	{ "no data: already Primary", 1, "members=7 on-no-data=suspend-io role=Pri", "",
 	  DRBD_CHG_FORCE_RECALC, "" },
-	{ "no data: promote by force without data",
-	  1, "on-no-data=suspend-io OFF0 disk=Inconsistent",
-	  "role=Pri", DRBD_CHG_HARD, "susp_nod=1" },
-	{ "no data: far members without freezing", 1, "members=7", "role=Pri", 0, "" },
+	{ "no data: promote by force without data", 1,
+	  "on-no-data=suspend-io OFF0 disk=Inconsistent", "role=Pri", DRBD_CHG_HARD, "susp_nod=1" },
+	{ "no data: far members, io-error policy", 1, "members=7", "role=Pri", 0, "" },
 	{ "no data: I/O fails instead", 1, "role=Pri disk=Diskless", "c0.cs=Timeout p0.repl=Off",
 	  DRBD_CHG_HARD, "c0.peer=Unk p0.pdsk=DUnknown" },
 	{ "no quorum: Secondary", 1, "quorum=majority", "c0.cs=Timeout p0.repl=Off", DRBD_CHG_HARD,
@@ -354,9 +330,10 @@ static const struct rule_row rule_rows[] = {
 	{ "new UUID: once", 1, "susp_uuid=1 role=Pri +want_new_uuid", "susp_uuid=0", 0, "" },
 	{ "new UUID: user resumes", 1, "susp_user=1 role=Pri +want_new_uuid", "susp_user=0", 0,
 	  "susp_uuid=1" },
-	{ "forced demote: no node writes",
-	  1, "role=Pri open_cnt=1", "role=Sec", DRBD_CHG_IGN_OPENERS, "" },
-	{ "forced demote: not by force", 1, "writable=1", "susp_user=1", DRBD_CHG_IGN_OPENERS, "" },
+	{ "forced demote: only a reader", 1, "role=Pri open_cnt=1", "role=Sec",
+	  DRBD_CHG_IGN_OPENERS, "" },
+	{ "forced demote: no role change", 1, "writable=1", "susp_user=1", DRBD_CHG_IGN_OPENERS,
+	  "" },
 };
 
 KUNIT_ARRAY_PARAM_DESC(rule, rule_rows, name);
@@ -383,61 +360,46 @@ struct select_row {
 };
 
 static const struct select_row select_rows[] = {
-	{ "1",
-	  "p0.repl=PausedSyncT p0.oos_bits=1000 p1.repl=PausedSyncT\n"
+	{ "fewer bits", "p0.repl=PausedSyncT p0.oos_bits=1000 p1.repl=PausedSyncT\n"
 	  "p1.oos_bits=900", 1 },
-	{ "2",
-	  "p0.repl=PausedSyncT p0.oos_bits=900 p1.repl=PausedSyncT p1.oos_bits=900", 1 },
-	{ "3",
-	  "p0.repl=SyncTarget p0.oos_bits=1000 p0.resync_active=1\n"
+	{ "tie", "p0.repl=PausedSyncT p0.oos_bits=900 p1.repl=PausedSyncT p1.oos_bits=900", 1 },
+	{ "keeps the running one", "p0.repl=SyncTarget p0.oos_bits=1000 p0.resync_active=1\n"
 	  "p1.repl=PausedSyncT p1.oos_bits=900", 0 },
-	{ "4",
-	  "p0.repl=SyncTarget p0.oos_bits=1155 p0.resync_active=1\n"
+	{ "saves 255 bits", "p0.repl=SyncTarget p0.oos_bits=1155 p0.resync_active=1\n"
 	  "p1.repl=PausedSyncT p1.oos_bits=900", 0 },
-	{ "5",
-	  "p0.repl=SyncTarget p0.oos_bits=1156 p0.resync_active=1\n"
+	{ "saves 256 bits, drains", "p0.repl=SyncTarget p0.oos_bits=1156 p0.resync_active=1\n"
 	  "p1.repl=PausedSyncT p1.oos_bits=900", -1 },
-	{ "6",
+	{ "saves 256 bits, drained",
 	  "p0.repl=SyncTarget p0.oos_bits=1156 p1.repl=PausedSyncT p1.oos_bits=900", 1 },
-	{ "7",
-	  "p0.repl=PausedSyncT p0.oos_bits=500 p0.rs_susp_user=1\n"
+	{ "paused one drains", "p0.repl=PausedSyncT p0.oos_bits=500 p0.rs_susp_user=1\n"
 	  "p0.resync_active=1 p1.repl=PausedSyncT p1.oos_bits=900", -1 },
-	{ "8",
-	  "p0.repl=PausedSyncT p0.oos_bits=500 p0.rs_susp_user=1\n"
+	{ "paused one has drained", "p0.repl=PausedSyncT p0.oos_bits=500 p0.rs_susp_user=1\n"
 	  "p1.repl=PausedSyncT p1.oos_bits=900", 1 },
-	{ "9",
-	  "p0.repl=PausedSyncT p0.oos_bits=500 p0.rs_susp_user=1\n"
+	{ "all paused", "p0.repl=PausedSyncT p0.oos_bits=500 p0.rs_susp_user=1\n"
 	  "p1.repl=PausedSyncT p1.oos_bits=900 p1.rs_susp_user=1", -1 },
-	{ "10",
-	  "p0.resync_active=1 p1.repl=PausedSyncT p1.oos_bits=900", -1 },
-	{ "11",
+	{ "ended one drains", "p0.resync_active=1 p1.repl=PausedSyncT p1.oos_bits=900", -1 },
+	{ "tie of three",
 	  "p0.repl=PausedSyncT p0.oos_bits=700 p1.repl=PausedSyncT p1.oos_bits=600\n"
 	  "p2.repl=PausedSyncT p2.oos_bits=600", 2 },
-	{ "no other",
-	  "p0.repl=SyncTarget p0.oos_bits=5000 p0.resync_active=1", 0 },
+	{ "no other", "p0.repl=SyncTarget p0.oos_bits=5000 p0.resync_active=1", 0 },
 	{ "drains without another",
 	  "p0.repl=SyncTarget p0.oos_bits=500 p0.rs_susp_user=1 p0.resync_active=1\n"
 	  "p1.repl=PausedSyncT p1.oos_bits=900 p1.rs_susp_user=1", -1 },
 	{ "the least is between",
 	  "p0.repl=PausedSyncT p0.oos_bits=700 p1.repl=PausedSyncT p1.oos_bits=500\n"
 	  "p2.repl=PausedSyncT p2.oos_bits=600", 1 },
-	{ "Inconsistent source",
-	  "p0.repl=PausedSyncT p0.oos_bits=5 p0.pdsk=Inconsistent\n"
+	{ "Inconsistent source", "p0.repl=PausedSyncT p0.oos_bits=5 p0.pdsk=Inconsistent\n"
 	  "p1.repl=PausedSyncT p1.oos_bits=9", 1 },
 	{ "Outdated source",
 	  "p0.repl=PausedSyncT p0.oos_bits=5 p0.pdsk=Outdated p1.repl=PausedSyncT\n"
 	  "p1.oos_bits=9", 0 },
-	{ "peer pauses",
-	  "p0.repl=PausedSyncT p0.oos_bits=5 p0.rs_susp_peer=1 p1.repl=PausedSyncT\n"
+	{ "peer pauses", "p0.repl=PausedSyncT p0.oos_bits=5 p0.rs_susp_peer=1 p1.repl=PausedSyncT\n"
 	  "p1.oos_bits=9", 1 },
-	{ "dependency",
-	  "p0.repl=PausedSyncT p0.oos_bits=5 p0.rs_susp_dependency=1\n"
+	{ "dependency", "p0.repl=PausedSyncT p0.oos_bits=5 p0.rs_susp_dependency=1\n"
 	  "p1.repl=PausedSyncT p1.oos_bits=9", 1 },
-	{ "too many",
-	  "p0.repl=PausedSyncT p0.oos_bits=5 p0.rs_susp_max=1 p1.repl=PausedSyncT\n"
+	{ "too many", "p0.repl=PausedSyncT p0.oos_bits=5 p0.rs_susp_max=1 p1.repl=PausedSyncT\n"
 	  "p1.oos_bits=9", 1 },
-	{ "waits for another",
-	  "p0.repl=PausedSyncT p0.oos_bits=5 p0.rs_susp_other_c=1\n"
+	{ "waits for another", "p0.repl=PausedSyncT p0.oos_bits=5 p0.rs_susp_other_c=1\n"
 	  "p1.repl=PausedSyncT p1.oos_bits=9", 0 },
 };
 

@@ -9,13 +9,13 @@
 #include "../state/vector_rules.h"
 #include "state_rows.h"
 
-struct tell_row {
+struct word_row {
 	const char *name;
 	const char *given;
 	u32 word;
 };
 
-static const struct tell_row tell_rows[] = {
+static const struct word_row word_rows[] = {
 	{ "Secondaries", "", 0x8132AA },
 	{ "SyncSource", "role=Pri p0.repl=SyncSource p0.pdsk=Inconsistent", 0x80B309 },
 	{ "SyncTarget", "c0.peer=Pri disk=Inconsistent p0.repl=SyncTarget", 0x812B16 },
@@ -32,18 +32,18 @@ static const struct tell_row tell_rows[] = {
 	{ "susp for fencing of another peer", "c1.susp_fen=1", 0xC132AA },
 	{ "resync waits here", "p0.rs_susp_dependency=1", 0x8532AA },
 	{ "resync waits for another one", "p0.rs_susp_other_c=1", 0x8532AA },
-	{ "too many resyncs are not told of", "p0.rs_susp_max=1", 0x8132AA },
+	{ "resync_susp_max_parallel is not reported", "p0.rs_susp_max=1", 0x8132AA },
 	{ "source without good data", "disk=Inconsistent p0.repl=PausedSyncS p0.pdsk=Inconsistent",
 	  0x84AB4A },
 	{ "peer pauses", "p0.rs_susp_peer=1", 0x8932AA },
 	{ "admin pauses", "p0.rs_susp_user=1", 0x9132AA },
 };
 
-KUNIT_ARRAY_PARAM_DESC(tell, tell_rows, name);
+KUNIT_ARRAY_PARAM_DESC(word, word_rows, name);
 
-static void tell_test(struct kunit *test)
+static void state_word_test(struct kunit *test)
 {
-	const struct tell_row *row = test->param_value;
+	const struct word_row *row = test->param_value;
 	struct rows_world *w = rows_world(test, 2, 1, row->given);
 	struct drbd_wire_state wire;
 
@@ -52,7 +52,7 @@ static void tell_test(struct kunit *test)
 }
 
 /* Both the old and the new state can be sent from a snapshot. */
-static void tell_new_test(struct kunit *test)
+static void state_word_new_test(struct kunit *test)
 {
 	struct rows_world *w = rows_world(test, 2, 1, "");
 	struct drbd_wire_state wire;
@@ -66,31 +66,31 @@ static void tell_new_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, wire.susp);
 }
 
-static bool late(struct rows_world *w, u8 before, u8 told)
+static bool stale(struct rows_world *w, u8 before, u8 told)
 {
 	return drbd_state_report_is_stale(&w->s, 0, 0, before, told, DRBD_D_INCONSISTENT);
 }
 
-static void told_late_test(struct kunit *test)
+static void state_report_stale_test(struct kunit *test)
 {
 	struct rows_world *w = rows_world(test, 2, 1, "");
 
-	KUNIT_EXPECT_TRUE(test, late(w, DRBD_R_SYNC_TARGET, DRBD_R_PAUSED_SYNC_T));
-	KUNIT_EXPECT_TRUE(test, late(w, DRBD_R_PAUSED_SYNC_T, DRBD_R_SYNC_TARGET));
+	KUNIT_EXPECT_TRUE(test, stale(w, DRBD_R_SYNC_TARGET, DRBD_R_PAUSED_SYNC_T));
+	KUNIT_EXPECT_TRUE(test, stale(w, DRBD_R_PAUSED_SYNC_T, DRBD_R_SYNC_TARGET));
 	/* Invalidated, with a third node as the source */
-	KUNIT_EXPECT_FALSE(test, late(w, DRBD_R_ESTABLISHED, DRBD_R_PAUSED_SYNC_T));
+	KUNIT_EXPECT_FALSE(test, stale(w, DRBD_R_ESTABLISHED, DRBD_R_PAUSED_SYNC_T));
 	/* A write failed on the peer. */
-	KUNIT_EXPECT_FALSE(test, late(w, DRBD_R_SYNC_TARGET, DRBD_R_ESTABLISHED));
+	KUNIT_EXPECT_FALSE(test, stale(w, DRBD_R_SYNC_TARGET, DRBD_R_ESTABLISHED));
 	w->s.conn[0].protocol = DRBD_PROTO_84_MAX;
-	KUNIT_EXPECT_TRUE(test, late(w, DRBD_R_ESTABLISHED, DRBD_R_PAUSED_SYNC_T));
+	KUNIT_EXPECT_TRUE(test, stale(w, DRBD_R_ESTABLISHED, DRBD_R_PAUSED_SYNC_T));
 	w = rows_world(test, 2, 1, "p0.pdsk=Inconsistent");
-	KUNIT_EXPECT_FALSE(test, late(w, DRBD_R_SYNC_TARGET, DRBD_R_PAUSED_SYNC_T));
+	KUNIT_EXPECT_FALSE(test, stale(w, DRBD_R_SYNC_TARGET, DRBD_R_PAUSED_SYNC_T));
 }
 
 static struct kunit_case tell_cases[] = {
-	KUNIT_CASE_PARAM(tell_test, tell_gen_params),
-	KUNIT_CASE(tell_new_test),
-	KUNIT_CASE(told_late_test),
+	KUNIT_CASE_PARAM(state_word_test, word_gen_params),
+	KUNIT_CASE(state_word_new_test),
+	KUNIT_CASE(state_report_stale_test),
 	{}
 };
 

@@ -282,8 +282,9 @@ static bool same_peer(const struct drbd_effect *a, const struct drbd_effect *b)
 }
 
 /*
- * The order of effects: I/O errors are handled before peers are told, UUIDs
- * precede states unless they carry GOT_STABLE, and completion comes last.
+ * The order of effects: I/O errors are handled before peers are told, no UUIDs
+ * follow those with DRBD_EFFECT_GOT_STABLE to the same peer, and completion
+ * comes last.
  */
 static void check_effects(struct walk *walk, const struct drbd_effects *list)
 {

@@ -249,7 +249,7 @@ static void connect_crossed_test(struct kunit *test)
 	sock_release(control);
 }
 
-/* The outgoing socket dies before the second one arrives; both are replaced. */
+/* The outgoing socket dies before the second one arrives, and is replaced. */
 static void connect_half_test(struct kunit *test)
 {
 	struct socket *listener, *mine, *control, *again;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Nodes of KUnit tests: transports with a minimal engine, over the loopback device
+ * KUnit fixture: TCP transports with a minimal owner on the loopback device
  */
 
 #include <linux/err.h>
@@ -62,14 +62,14 @@ static bool test_send_timed_out(struct drbd_transport *t, enum drbd_stream strea
 	return atomic_inc_return(&node->send_timeouts) > node->patience;
 }
 
-static const struct drbd_transport_owner_ops test_engine = {
+static const struct drbd_transport_owner_ops test_owner_ops = {
 	.control_data = test_control_data,
 	.control_event = test_control_event,
 	.path_event = test_path_event,
 	.send_timed_out = test_send_timed_out,
 };
 
-/* Short times: each is a delay that tests do not depend on. */
+/* Short timeouts only make the tests faster. */
 static const struct drbd_transport_conf test_conf = {
 	.connect_int = 1,
 	.ping_timeo = 2,
@@ -121,7 +121,7 @@ static void test_count_sockets(struct kunit *test, s64 before)
 	if (!IS_BUILTIN(CONFIG_DRBD_TRANSPORT_KUNIT_TEST))
 		return;
 	while (test_sockets() > before && time_before(jiffies, limit))
-		schedule_timeout_idle(HZ / 50); /* sockets end without telling anybody */
+		schedule_timeout_idle(HZ / 50); /* there is no event to wait for */
 	KUNIT_EXPECT_LE(test, test_sockets(), before);
 }
 
@@ -159,7 +159,7 @@ struct test_node *drbd_pair_node(struct kunit *test, int nr)
 struct test_node *drbd_pair_node_create(struct kunit *test, int nr)
 {
 	struct test_node *node = drbd_pair_node(test, nr);
-	struct drbd_transport *t = drbd_transport_create("tcp", &test_engine, &test_conf, "test",
+	struct drbd_transport *t = drbd_transport_create("tcp", &test_owner_ops, &test_conf, "test",
 							 node->name, node);
 
 	KUNIT_ASSERT_NOT_ERR_OR_NULL(test, t);

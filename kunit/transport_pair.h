@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Nodes of KUnit tests: transports with a minimal engine, over the loopback device
+ * KUnit fixture: TCP transports with a minimal owner on the loopback device
  *
  * The streams carry a pattern that both ends can compute, so any byte that is
- * lost, doubled or moved shows. Waiting is for an event, with a limit that only
- * a hang reaches.
+ * lost, repeated or reordered is noticed. Tests wait for events, with a limit
+ * that only a hang reaches.
  */
 #ifndef DRBD_TESTS_TRANSPORT_PAIR_H
 #define DRBD_TESTS_TRANSPORT_PAIR_H
@@ -16,9 +16,7 @@
 
 #include "../transport/transport.h"
 
-struct bio_vec;
-
-/* Ticks until a test gives up. */
+/* Jiffies until a test gives up */
 #define TEST_LIMIT	(120 * HZ)
 
 #define TEST_NODES	4
@@ -30,7 +28,7 @@ struct bio_vec;
  * @test: the test
  * @t: its transport
  * @path: its paths, with references of their own
- * @paths: how many
+ * @paths: number of entries in @path
  * @name: of the transport
  * @fn: what the thread does
  * @done: the thread ended
@@ -44,10 +42,10 @@ struct bio_vec;
  * @closed: how often the control stream was reported closed
  * @closed_at: @control_got at that time
  * @timeouts: of the control stream
- * @path_events: how many
- * @patience: how often to go on after a send timed out
- * @send_timeouts: how many there were
- * @bytes: for @fn
+ * @path_events: number of path_event callbacks
+ * @patience: number of send timeouts to tolerate
+ * @send_timeouts: number of send timeouts so far
+ * @bytes: how much @fn sends or receives
  */
 struct test_node {
 	struct kunit *test;
@@ -75,9 +73,9 @@ struct test_node {
 };
 
 /**
- * struct test_pair - what a test works with
+ * struct test_pair - context of a test case
  * @node: nodes; tests of pairs use the first two
- * @sockets: TCP sockets that there were before
+ * @sockets: number of TCP sockets before the test
  */
 struct test_pair {
 	struct test_node node[TEST_NODES];

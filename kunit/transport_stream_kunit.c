@@ -61,7 +61,7 @@ static struct bio *bulk_alloc(struct test_node *node, u64 pos, unsigned int skip
 	return bio;
 }
 
-/* Odd bytes as a header, and the rest of 64 KiB as pages. */
+/* Send BULK_PAGES of data: @header bytes from a buffer, the rest from a bio. */
 static int bulk_send(struct test_node *node, u64 pos, unsigned int header, unsigned int flags)
 {
 	struct bio *bio = bulk_alloc(node, pos + header, header);
@@ -326,7 +326,7 @@ static int connect_only_fn(struct test_node *node)
 	return drbd_transport_connect(node->t);
 }
 
-/* Nothing is delivered before the engine is ready, and nothing is lost. */
+/* Nothing is delivered before drbd_transport_start(), and nothing is lost. */
 static void stream_start_test(struct kunit *test)
 {
 	struct test_node *a = drbd_pair_node(test, 0), *b = drbd_pair_node(test, 1);
@@ -352,7 +352,7 @@ static void stream_start_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, atomic_read(&b->closed), 1);
 }
 
-/* The control stream's receive timeout fires repeatedly. */
+/* The control stream's timeout fires each time it is set, but not after close. */
 static void stream_timer_test(struct kunit *test)
 {
 	struct test_node *a = drbd_pair_node(test, 0);

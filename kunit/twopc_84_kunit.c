@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests for state change requests to and from an 8.4 peer
+ * KUnit tests for state change requests to an 8.4 peer
  */
 
 #include <kunit/test.h>
@@ -76,11 +76,11 @@ static void twopc_84_refused_test(struct kunit *test)
 		start(b, 0x3, 0x1);
 		drbd_twopc_84_replied(&b->tp, &b->env, 1, rvs[i], &b->acts);
 		KUNIT_EXPECT_EQ(test, b->acts.action[0].act, DRBD_TWOPC_DONE);
-		KUNIT_EXPECT_EQ(test, (int)b->acts.action[0].rv, -10);
+		KUNIT_EXPECT_EQ(test, (int)b->acts.action[0].rv, DRBD_SS_CW_FAILED_BY_PEER);
 		KUNIT_EXPECT_EQ(test, b->acts.action[0].node, 1);
 	}
 	start(b, 0x3, 0x1);
-	drbd_twopc_84_replied(&b->tp, &b->env, 1, -19, &b->acts);
+	drbd_twopc_84_replied(&b->tp, &b->env, 1, DRBD_SS_CONCURRENT_ST_CHG, &b->acts);
 	KUNIT_EXPECT_EQ(test, b->acts.action[0].act, DRBD_TWOPC_BACK_OFF);
 	KUNIT_EXPECT_EQ(test, b->acts.action[0].ms, 200);
 	KUNIT_EXPECT_EQ(test, b->tp.state, DRBD_TWOPC_IDLE);

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * One automaton of two-phase commits on a bench: give it an event, look at what it
- * wants
+ * KUnit fixture: feed events to one two-phase commit state machine
  *
- * The node is 1, connected with 0 and 2 unless a test says otherwise.
+ * The node is 1, connected to 0 and 2 unless a test says otherwise. Changes are
+ * given as mask and value of the state word: 0x3 with 0x1 or 0x2 is a promotion
+ * or demotion, 0x1f3 a connect, 0x1f0 with 0x10 a disconnect, and 0x1e00 with
+ * 0x400 a detach.
  */
 #ifndef DRBD_TESTS_TWOPC_BENCH_H
 #define DRBD_TESTS_TWOPC_BENCH_H
@@ -16,11 +18,11 @@
 #define NONE	DRBD_NO_NODE
 
 /**
- * struct bench - an automaton and what it lives in
- * @tp: the automaton
- * @env: its surroundings
- * @acts: what it wants after the last event
- * @tid: of the transaction in question
+ * struct bench - context of a test case
+ * @tp: the state machine
+ * @env: state of the node
+ * @acts: actions that the last event produced
+ * @tid: id of the transaction under test
  */
 struct bench {
 	struct drbd_twopc tp;
@@ -47,7 +49,7 @@ static inline int bench_init(struct kunit *test)
 	return 0;
 }
 
-/* The only action of a kind, NULL if there is none. */
+/* The first action of type @what, or NULL */
 static inline const struct drbd_twopc_action *act(struct bench *b, enum drbd_twopc_act what)
 {
 	unsigned int i;
@@ -58,7 +60,7 @@ static inline const struct drbd_twopc_action *act(struct bench *b, enum drbd_two
 	return NULL;
 }
 
-static inline int place(struct bench *b, enum drbd_twopc_act what)
+static inline int act_pos(struct bench *b, enum drbd_twopc_act what)
 {
 	const struct drbd_twopc_action *action = act(b, what);
 
@@ -95,14 +97,14 @@ static inline void checked(struct bench *b, enum drbd_rv rv)
 	drbd_twopc_check_done(&b->tp, &b->env, b->tid, &local, &b->acts);
 }
 
-static inline void shaken(struct bench *b, int peer, bool complete)
+static inline void handshake(struct bench *b, int peer, bool complete)
 {
 	const struct drbd_twopc_handshake hs = { .complete = complete };
 
 	drbd_twopc_handshake_progress(&b->tp, &b->env, peer, &hs, &b->acts);
 }
 
-/* The one packet of a kind among the actions, sent to these nodes. */
+/* The packet of type @cmd that the actions send to exactly @nodes, or NULL */
 static inline const struct drbd_twopc_msg *sent(struct bench *b, enum drbd_twopc_cmd cmd,
 						u64 nodes)
 {

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * KUnit tests for the initiator of a two-phase commit
- *
- * These cover what twopc_kunit.c and twopc_mesh_kunit.c do not: waits, timers,
- * signals, checks after the replies, and local failures.
  */
 
 #include "twopc_bench.h"
@@ -83,8 +80,8 @@ static void twopc_target_test(struct kunit *test)
 	start(b, &connect_2);
 	KUNIT_ASSERT_NOT_NULL(test, sent(b, DRBD_TWOPC_PREPARE, 5));
 	KUNIT_EXPECT_EQ(test, sent(b, DRBD_TWOPC_PREPARE, 5)->nodes_to_reach, ~7ULL);
-	KUNIT_EXPECT_LT(test, place(b, DRBD_TWOPC_HS_RESET), place(b, DRBD_TWOPC_SEND));
-	KUNIT_EXPECT_LT(test, place(b, DRBD_TWOPC_SEND), place(b, DRBD_TWOPC_HS_SEND));
+	KUNIT_EXPECT_LT(test, act_pos(b, DRBD_TWOPC_HS_RESET), act_pos(b, DRBD_TWOPC_SEND));
+	KUNIT_EXPECT_LT(test, act_pos(b, DRBD_TWOPC_SEND), act_pos(b, DRBD_TWOPC_HS_SEND));
 	KUNIT_EXPECT_TRUE(test, drbd_twopc_connects(&b->tp, 2));
 	KUNIT_EXPECT_FALSE(test, drbd_twopc_connects(&b->tp, 0));
 
@@ -100,9 +97,9 @@ static void twopc_target_test(struct kunit *test)
 	drbd_twopc_send_failed(&b->tp, &b->env, 1, &b->acts);
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
 	packet(b, 2, DRBD_TWOPC_YES, 1);
-	shaken(b, 2, true);
+	handshake(b, 2, true);
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_COMMIT, 4));
-	KUNIT_EXPECT_LT(test, place(b, DRBD_TWOPC_SEND), place(b, DRBD_TWOPC_APPLY));
+	KUNIT_EXPECT_LT(test, act_pos(b, DRBD_TWOPC_SEND), act_pos(b, DRBD_TWOPC_APPLY));
 	/* too late */
 	drbd_twopc_send_failed(&b->tp, &b->env, 4, &b->acts);
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
@@ -140,7 +137,7 @@ static void twopc_promote_data_test(struct kunit *test)
 }
 
 /* A failed connect waits for handshake packets while they can still come. */
-static void twopc_settle_test(struct kunit *test)
+static void twopc_drain_test(struct kunit *test)
 {
 	struct bench *b = test->priv;
 
@@ -153,11 +150,11 @@ static void twopc_settle_test(struct kunit *test)
 	/* a lower node id waits for 1.5 * ping-timeout */
 	prepare(b, 0, 0, NONE, NOV, 0x3, 0x1);
 	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_DEFER)->ms, 750);
-	shaken(b, 0, true);
+	handshake(b, 0, true);
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
-	shaken(b, 2, false);
+	handshake(b, 2, false);
 	KUNIT_EXPECT_EQ(test, b->acts.n, 0);
-	shaken(b, 2, true);
+	handshake(b, 2, true);
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_ABORT, 5));
 	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_HS_RELEASE)->node, 2);
 	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_BACK_OFF)->ms, 400);
@@ -291,7 +288,7 @@ static void yes(struct bench *b, int from, u64 primaries, u64 weak)
 	drbd_twopc_packet(&b->tp, &b->env, from, &msg, false, &b->acts);
 }
 
-static void twopc_last_check_test(struct kunit *test)
+static void twopc_final_check_test(struct kunit *test)
 {
 	struct bench *b = test->priv;
 
@@ -323,13 +320,13 @@ static void twopc_last_check_test(struct kunit *test)
 	start(b, &connect_2);
 	yes(b, 0, 0, 0);
 	yes(b, 2, 4, ~4ULL);
-	shaken(b, 2, true);
+	handshake(b, 2, true);
 	KUNIT_EXPECT_EQ(test, result(b), DRBD_SS_PRIMARY_READER);
 	b->env.two_primaries = 4;
 	start(b, &connect_2);
 	yes(b, 0, 0, 0);
 	yes(b, 2, 4, ~4ULL);
-	shaken(b, 2, true);
+	handshake(b, 2, true);
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_COMMIT, 5));
 }
 
@@ -381,12 +378,12 @@ static void twopc_resume_test(struct kunit *test)
 	yes(b, 0, 0, 0);
 	yes(b, 2, 0, 0);
 	KUNIT_ASSERT_NOT_NULL(test, sent(b, DRBD_TWOPC_COMMIT, 5));
-	KUNIT_EXPECT_LT(test, place(b, DRBD_TWOPC_SEND), place(b, DRBD_TWOPC_APPLY));
+	KUNIT_EXPECT_LT(test, act_pos(b, DRBD_TWOPC_SEND), act_pos(b, DRBD_TWOPC_APPLY));
 	KUNIT_EXPECT_EQ(test, sent(b, DRBD_TWOPC_COMMIT, 5)->primary_nodes, 2);
 }
 
 /* A participant that agreed has dropped the transaction: do not commit. */
-static void twopc_abort_of_mine_test(struct kunit *test)
+static void twopc_dropped_by_peer_test(struct kunit *test)
 {
 	struct bench *b = test->priv;
 
@@ -479,15 +476,15 @@ static struct kunit_case twopc_initiator_cases[] = {
 	KUNIT_CASE(twopc_target_test),
 	KUNIT_CASE(twopc_no_volumes_test),
 	KUNIT_CASE(twopc_promote_data_test),
-	KUNIT_CASE(twopc_settle_test),
+	KUNIT_CASE(twopc_drain_test),
 	KUNIT_CASE(twopc_interrupt_test),
 	KUNIT_CASE(twopc_initiator_timeout_test),
 	KUNIT_CASE(twopc_declined_test),
 	KUNIT_CASE(twopc_apply_fails_test),
-	KUNIT_CASE(twopc_last_check_test),
+	KUNIT_CASE(twopc_final_check_test),
 	KUNIT_CASE(twopc_incapable_test),
 	KUNIT_CASE(twopc_resume_test),
-	KUNIT_CASE(twopc_abort_of_mine_test),
+	KUNIT_CASE(twopc_dropped_by_peer_test),
 	KUNIT_CASE(twopc_yield_test),
 	KUNIT_CASE(twopc_resize_test),
 	{}

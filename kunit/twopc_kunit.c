@@ -20,7 +20,7 @@ enum chart_what {
 	END = 0,
 	PROMOTE,
 	DEMOTE,
-	EMPTY,
+	EMPTY,		/* the empty transaction after a lost peer ("lost-peer") */
 	CONNECT,
 	DISCONNECT,
 	RESIZE,
@@ -328,7 +328,7 @@ static const struct chart charts[] = {
 		"SC c2 m6 o0 p0\n",
 		.result = { 0, 1 },
 	}, {
-		"lost-peer with the hold still active", 3, "12", NONE, "UCC", 6,
+		"lost-peer with a reconciliation pending", 3, "12", NONE, "UCC", 6,
 		.event = { { EMPTY, 0, 1 } },
 		.log =
 		"1>2 T1 PREP ~6\n"

@@ -244,7 +244,7 @@ static void check_end(struct sim *sim, const struct mesh *mesh)
 	}
 }
 
-/* Without link failures or refusals, all competing requests succeed. */
+/* Without failures or refusals, only a promotion that meets another one fails. */
 static void check_results(struct sim *sim, const struct mesh *mesh, u64 asked)
 {
 	int i, succeeded = 0;

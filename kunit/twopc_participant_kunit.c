@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * KUnit tests for a participant of a two-phase commit
- *
- * These cover what twopc_kunit.c and twopc_mesh_kunit.c do not: invalid
- * packets, waits, timers, readers, and the effects of COMMIT.
  */
 
 #include <linux/prandom.h>
@@ -224,7 +221,7 @@ static void commit(struct bench *b, u64 primaries, u64 reachable, u32 flags)
 }
 
 /**
- * struct commit_row - the effects of COMMIT on a participant
+ * struct commit_row - what a COMMIT makes a participant apply
  * @name: description
  * @initiator: the initiator; packets arrive from node 0
  * @target: of the change
@@ -264,23 +261,23 @@ struct commit_row {
 #define HAS	DRBD_TWOPC_HAS_REACHABLE
 #define INCAP	DRBD_TWOPC_PRI_INCAPABLE
 static const struct commit_row commit_rows[] = {
-	{ "neighbour promotes", 0, NONE, 0x3, 0x1, .quorum = 2, .primaries = 1,
+	{ "neighbor promotes", 0, NONE, 0x3, 0x1, .quorum = 2, .primaries = 1,
 	  .reachable = 0xf, .flags = HAS, .members = 0xf },
 	{ "far node promotes", 3, NONE, 0x3, 0x1, .quorum = 2, .primaries = 8,
 	  .reachable = 0xf, .flags = HAS, .outdate = true, .members = 0xf },
 	{ "far node promotes, incapable", 3, NONE, 0x3, 0x1, .quorum = 2, .primaries = 8,
 	  .reachable = 0xf, .flags = HAS | INCAP, .members = 0xf },
-	{ "masks not told", 0, NONE, 0x3, 0x1, .quorum = 2, .primaries = 1,
+	{ "COMMIT without reachable nodes", 0, NONE, 0x3, 0x1, .quorum = 2, .primaries = 1,
 	  .reachable = 0xf, .members = 7 },
 	{ "no quorum anywhere", 0, NONE, 0x3, 0x1, .quorum = 0, .primaries = 1,
 	  .reachable = 0xf, .flags = HAS, .members = 7 },
-	{ "quorum at a neighbour", 0, NONE, 0x3, 0x1, .quorum = 1, .primaries = 1,
+	{ "quorum at a neighbor", 0, NONE, 0x3, 0x1, .quorum = 1, .primaries = 1,
 	  .reachable = 0xf, .flags = HAS, .members = 0xf, .recalc = true },
 	{ "near initiator, far Primary", 0, NONE, 0, 0, .quorum = 2, .primaries = 8,
 	  .reachable = 0xf, .flags = HAS, .outdate = true, .members = 0xf },
 	{ "near initiator, far incapable Primary", 0, NONE, 0, 0, .quorum = 2,
 	  .primaries = 8, .reachable = 0xf, .flags = HAS | INCAP, .members = 0xf },
-	{ "neighbour demotes, far incapable Primary", 0, NONE, 0x3, 0x2, .quorum = 2,
+	{ "neighbor demotes, far incapable Primary", 0, NONE, 0x3, 0x2, .quorum = 2,
 	  .primaries = 8, .reachable = 0xf, .flags = HAS | INCAP, .members = 0xf },
 	{ "empty of a far node, I am Primary", 3, NONE, 0, 0, .primary = true, .quorum = 2,
 	  .primaries = 2, .reachable = 0xf, .flags = HAS, .peer_outdated = true,
@@ -288,7 +285,7 @@ static const struct commit_row commit_rows[] = {
 	{ "empty of a far node, I am an incapable Primary", 3, NONE, 0, 0, .primary = true,
 	  .quorum = 2, .primaries = 2, .reachable = 0xf, .flags = HAS | INCAP,
 	  .members = 0xf },
-	{ "empty of a neighbour, I am Primary", 0, NONE, 0, 0, .primary = true, .quorum = 2,
+	{ "empty of a neighbor, I am Primary", 0, NONE, 0, 0, .primary = true, .quorum = 2,
 	  .primaries = 2, .reachable = 7, .flags = HAS, .members = 7 },
 	{ "far connect", 3, 4, 0x1f3, 0x92, .quorum = 0, .reachable = 0x1f, .flags = HAS,
 	  .members = 0x1f },
@@ -306,7 +303,7 @@ static const struct commit_row commit_rows[] = {
 	  .flags = HAS, .members = 7, .departed = 4 },
 	{ "disconnect from another, splits, mask of the other side", 0, 2, 0x1f0, 0x10,
 	  .quorum = 2, .reachable = 4, .flags = HAS, .members = 7, .departed = 4 },
-	{ "bits that are no nodes", 0, NONE, 0x3, 0x1, .quorum = 2,
+	{ "bits beyond the node ids", 0, NONE, 0x3, 0x1, .quorum = 2,
 	  .primaries = 0xffffffff00000001, .reachable = ~0ULL, .flags = HAS,
 	  .members = 0xffffffff },
 };
@@ -361,9 +358,9 @@ static void twopc_demote_bitmap_test(struct kunit *test)
 	prepare(b, 0, 0, NONE, NOV, 0x3, 0x2);
 	checked(b, DRBD_SS_SUCCESS);
 	commit(b, 0, 7, HAS);
-	KUNIT_EXPECT_EQ(test, place(b, DRBD_TWOPC_WRITE_BITMAP), 0);
+	KUNIT_EXPECT_EQ(test, act_pos(b, DRBD_TWOPC_WRITE_BITMAP), 0);
 	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_WRITE_BITMAP)->node, 0);
-	KUNIT_EXPECT_EQ(test, place(b, DRBD_TWOPC_APPLY), 1);
+	KUNIT_EXPECT_EQ(test, act_pos(b, DRBD_TWOPC_APPLY), 1);
 }
 
 /* The target of a connect sends its handshake packets before any reply. */
@@ -382,7 +379,7 @@ static void twopc_connect_target_test(struct kunit *test)
 	checked(b, DRBD_SS_SUCCESS);
 	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_HS_SEND)->node, 0);
 	KUNIT_EXPECT_NULL(test, act(b, DRBD_TWOPC_SEND));
-	shaken(b, 0, true);
+	handshake(b, 0, true);
 	KUNIT_ASSERT_NOT_NULL(test, sent(b, DRBD_TWOPC_YES, 1));
 	KUNIT_EXPECT_EQ(test, sent(b, DRBD_TWOPC_YES, 1)->reachable_nodes, 7);
 	/* the Primary beyond 0 is not a neighbor; 0 will be one */
@@ -394,7 +391,7 @@ static void twopc_connect_target_test(struct kunit *test)
 	b->tid++;
 	prepare(b, 0, 0, 1, NOV, 0x1f3, 0x91);
 	checked(b, DRBD_SS_SUCCESS);
-	shaken(b, 0, true);
+	handshake(b, 0, true);
 	commit(b, 1, 7, HAS);
 	KUNIT_EXPECT_FALSE(test, b->acts.apply.outdate);
 	drbd_twopc_applied(&b->tp, &b->env, DRBD_SS_SUCCESS, &b->acts);
@@ -427,7 +424,7 @@ static void twopc_behind_test(struct kunit *test)
 		prepare(b, 0, 0, 1, NOV, 0x1f3, 0x92);
 		checked(b, DRBD_SS_SUCCESS);
 		b->env.data_access = !behind;
-		shaken(b, 0, true);
+		handshake(b, 0, true);
 		yes = sent(b, DRBD_TWOPC_YES, 1);
 		KUNIT_ASSERT_NOT_NULL(test, yes);
 		KUNIT_EXPECT_EQ(test, yes->primary_nodes, 2);
@@ -608,7 +605,7 @@ static void twopc_resize_participant_test(struct kunit *test)
 	size.cmd = DRBD_TWOPC_COMMIT;
 	drbd_twopc_packet(&b->tp, &b->env, 0, &size, false, &b->acts);
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_COMMIT, 8));
-	KUNIT_EXPECT_LT(test, place(b, DRBD_TWOPC_SEND), place(b, DRBD_TWOPC_APPLY));
+	KUNIT_EXPECT_LT(test, act_pos(b, DRBD_TWOPC_SEND), act_pos(b, DRBD_TWOPC_APPLY));
 	KUNIT_EXPECT_EQ(test, b->acts.apply.size, 750);
 	KUNIT_EXPECT_EQ(test, b->acts.apply.parents, 1);
 	KUNIT_EXPECT_EQ(test, b->acts.apply.children, 8);
@@ -696,7 +693,7 @@ static void twopc_garbage_test(struct kunit *test)
 		b->tid = drbd_twopc_active(&b->tp).tid;
 		switch (what % 16) {
 		case 0:
-			shaken(b, peer, what & 0x1000);
+			handshake(b, peer, what & 0x1000);
 			break;
 		case 1:
 			drbd_twopc_applied(&b->tp, &b->env, rv, &b->acts);

@@ -26,7 +26,7 @@ static const struct vote_row vote_rows[] = {
 	{ "N,-", { .asked = 3, .no = 1 }, true, DRBD_SS_CW_FAILED_BY_PEER },
 	{ "R,-", { .asked = 3, .retry = 1 }, true, DRBD_SS_CONCURRENT_ST_CHG },
 	{ "N,R", { .asked = 3, .no = 1, .retry = 2 }, true, DRBD_SS_CONCURRENT_ST_CHG },
-	{ "no node", { }, true, DRBD_SS_SUCCESS },
+	{ "nobody asked", { }, true, DRBD_SS_SUCCESS },
 	{ "own failed, -", { .asked = 1, .own_failed = true }, true, DRBD_SS_CW_FAILED_BY_PEER },
 	{ "local abort, -,-", { .asked = 3, .local_abort = true }, true,
 	  DRBD_SS_CONCURRENT_ST_CHG },
@@ -59,7 +59,7 @@ static const struct vote_row vote_rows[] = {
 	  DRBD_SS_CONCURRENT_ST_CHG },
 	{ "connect own failed, wants retry", { HS, .own_failed = true, .hs_retry = true }, true,
 	  DRBD_SS_HANDSHAKE_RETRY },
-	{ "a node else's handshake does not count",
+	{ "the handshake only counts in a connect",
 	  { .asked = 1, .yes = 1, .hs_retry = true, .hs_disconnect = true,
 	    .hs_sizes_differ = true }, true, DRBD_SS_SUCCESS },
 };

@@ -7,7 +7,7 @@
 
 #include "../cluster/twopc_rules.h"
 
-/* Input and result of drbd_twopc_arbitrate() on node 1 */
+/* Input and result of drbd_twopc_arbitrate() on node 1; 0/T5: tid 5 of node 0 */
 struct order_row {
 	const char *name;
 	struct drbd_twopc_id active;
@@ -58,10 +58,10 @@ struct scope_row {
 };
 
 static const struct scope_row scope_rows[] = {
-	{ "neighbour promotes", NOV, -1, 0x3, 0x1, 1, 0, false, DRBD_TWOPC_CONNECTION },
-	{ "a node promotes", NOV, -1, 0x3, 0x1, 4, 0, false, DRBD_TWOPC_NOT_LOCAL },
-	{ "who is just connecting promotes", NOV, -1, 0x3, 0x1, 4, 1, false, DRBD_TWOPC_NOT_LOCAL },
-	{ "neighbour connects to another", NOV, 2, 0x1f3, 0x92, 1, 0, false, DRBD_TWOPC_NOT_LOCAL },
+	{ "neighbor promotes", NOV, -1, 0x3, 0x1, 1, 0, false, DRBD_TWOPC_CONNECTION },
+	{ "far node promotes", NOV, -1, 0x3, 0x1, 4, 0, false, DRBD_TWOPC_NOT_LOCAL },
+	{ "connecting peer promotes", NOV, -1, 0x3, 0x1, 4, 1, false, DRBD_TWOPC_NOT_LOCAL },
+	{ "neighbor connects to another", NOV, 2, 0x1f3, 0x92, 1, 0, false, DRBD_TWOPC_NOT_LOCAL },
 	{ "connects to me", NOV, 1, 0x1f3, 0x92, 0, 1, false, DRBD_TWOPC_CONNECTION },
 	{ "connects to me, link is gone", NOV, 1, 0x1f3, 0x92, 4, 0, false, DRBD_TWOPC_NOT_LOCAL },
 	{ "disconnects from me", NOV, 1, 0x1f0, 0x10, 1, 0, false, DRBD_TWOPC_CONNECTION },
@@ -71,7 +71,7 @@ static const struct scope_row scope_rows[] = {
 	{ "far node detaches volume", 3, -1, 0x1e00, 0x400, 4, 0, true, DRBD_TWOPC_NOT_LOCAL },
 	{ "syncs me", 3, 1, 0x1f0, 0xb0, 1, 0, true, DRBD_TWOPC_VOLUME },
 	{ "syncs another", 3, 2, 0x1f0, 0xb0, 1, 0, true, DRBD_TWOPC_NOT_LOCAL },
-	{ "empty, neighbour", NOV, -1, 0, 0, 1, 0, false, DRBD_TWOPC_CONNECTION },
+	{ "empty, neighbor", NOV, -1, 0, 0, 1, 0, false, DRBD_TWOPC_CONNECTION },
 	{ "empty, far", NOV, -1, 0, 0, 4, 0, false, DRBD_TWOPC_NOT_LOCAL },
 };
 
@@ -170,7 +170,7 @@ struct primaries_row {
 static const struct primaries_row primaries_rows[] = {
 	{ "{0,1} in mesh, allowed", { 3, ~7ULL, 0, true, 6, 6 }, DRBD_SS_SUCCESS },
 	{ "{0,1} in mesh, not allowed", { 3, ~7ULL, 0, true, 6, 0 }, DRBD_SS_TWO_PRIMARIES },
-	{ "{0,1}, allowed by who has no connection", { 3, ~7ULL, 0, true, 6, 8 },
+	{ "{0,1}, allowed only for an unconfigured node", { 3, ~7ULL, 0, true, 6, 8 },
 	  DRBD_SS_TWO_PRIMARIES },
 	{ "{0,2} in chain, diskful", { 5, ~2ULL, 2, true, 2, 2 }, DRBD_SS_WEAKLY_CONNECTED },
 	{ "{0,2} in chain, diskless, allowed", { 5, ~2ULL, 2, false, 2, 2 }, DRBD_SS_SUCCESS },
@@ -179,7 +179,7 @@ static const struct primaries_row primaries_rows[] = {
 	{ "{0,2} in chain, initiator is the server", { 5, ~2ULL, 1, true, 5, 5 },
 	  DRBD_SS_SUCCESS },
 	{ "{0,3} in chain of four", { 9, ~0ULL, 3, false, 4, 4 }, DRBD_SS_WEAKLY_CONNECTED },
-	{ "no node", { 0, ~0ULL, 0, true, 6, 0 }, DRBD_SS_SUCCESS },
+	{ "no Primary", { 0, ~0ULL, 0, true, 6, 0 }, DRBD_SS_SUCCESS },
 	{ "only me", { 1, ~0ULL, 0, true, 6, 0 }, DRBD_SS_SUCCESS },
 	{ "only another", { 4, ~2ULL, 0, true, 6, 0 }, DRBD_SS_SUCCESS },
 };

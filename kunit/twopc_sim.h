@@ -21,8 +21,8 @@
 #define SIM_LOG		2500
 
 /**
- * struct sim_packet - a packet under way
- * @used: there is one
+ * struct sim_packet - a packet in flight
+ * @used: this entry is in use
  * @initial: initial packets of a connect handshake instead of @msg
  * @control: on the control stream
  * @from: sender
@@ -46,15 +46,15 @@ struct sim_packet {
 
 /**
  * struct sim_node - a node
- * @tp: the automaton
- * @env: its surroundings; the role is in there
+ * @tp: the state machine
+ * @env: state of the node, including its role
  * @disk: state of the disk
  * @outdated: peers whose disks it knows to be Outdated
- * @hold: the fate of a lost Primary's writes is not known yet
- * @refuse: result of checks for others, before @refuse_until
+ * @hold: a reconciliation is pending, so the disk must stay Consistent
+ * @refuse: result of checks of other nodes' changes, before @refuse_until
  * @refuse_until: a time in ms
- * @hs: what a handshake finds out, before @refuse_until; then it is happy
- * @want: there is a request
+ * @hs: result of handshakes before @refuse_until; later ones succeed
+ * @want: @req is pending
  * @waiting: it waits for the end of a transaction
  * @start_at: when it is started, at the latest
  * @req: the request
@@ -66,7 +66,7 @@ struct sim_packet {
  * @check_msg: what is checked
  * @apply_at: when a change is done
  * @apply_msg: what is changed
- * @apply: how
+ * @apply: details of that change
  * @hold_until: for each sender, until when its data stream stands still
  * @detect_at: for each peer, when the loss of the connection is noticed
  * @sized_at: when the size is decided
@@ -125,7 +125,7 @@ struct sim_record {
 };
 
 /**
- * struct sim - nodes and what is between them
+ * struct sim - the nodes and their network
  * @test: the test
  * @n: number of nodes
  * @seed: of the run, or -1
@@ -139,7 +139,7 @@ struct sim_record {
  * @tids: number of the last transaction
  * @record: for each transaction
  * @packet: packets
- * @acts: for the event in question
+ * @acts: actions of the current event
  * @reply_to: node whose packet is handled, else -1
  * @node: the nodes
  * @log: packets as text

@@ -31,7 +31,7 @@ static void sim_log(struct sim *sim, int from, int to, const struct drbd_twopc_m
 	int left, n;
 	char *at;
 
-	/* a long one loses its first half */
+	/* when the log is full, drop its first half */
 	if (sim->len > SIM_LOG - 100) {
 		sim->len -= SIM_LOG / 2;
 		memmove(sim->log, sim->log + SIM_LOG / 2, sim->len);

@@ -103,7 +103,7 @@ static void sim_acts(struct sim *sim, int i)
 		sim_act(sim, i, &sim->acts.action[k]);
 }
 
-/* Whether a change is possible, of what state matters here. */
+/* Validate a change against the minimal state of node @i. */
 static enum drbd_rv sim_check(struct sim *sim, int i, const struct drbd_twopc_msg *msg)
 {
 	struct sim_node *node = &sim->node[i];
@@ -297,7 +297,7 @@ static void sim_run_node(struct sim *sim, int i)
 }
 
 /**
- * drbd_sim_step() - let the next thing happen
+ * drbd_sim_step() - advance the clock to the next event and handle it
  * @sim: the nodes
  * @until: but not after this time
  *

@@ -14,36 +14,36 @@ static const struct drbd_diskless_opts intentional = { .intentional = true };
 #define ALL_ONES DRBD_UUID_UNKNOWN
 
 /**
- * struct bump_row - a diskless Primary, node 0, that exposes U
+ * struct rotate_row - a diskless Primary, node 0, that exposes U
  * @name: description
  * @bitmap: what node 1 has in its slots 0 to 3; it is UpToDate and connected
  * @absent: disk state of node 2, which is not connected
  * @absent_uuid: current UUID that node 2 last reported
- * @bump: expected: the UUID must be rotated
+ * @rotate: expected: the UUID must be rotated
  * @opts: options
  * @no_bitmap: node 2 is configured to have no disk
  * @syncing: node 2 was being synced by a third node
  * @proto: protocol version of node 1
  */
-struct bump_row {
+struct rotate_row {
 	const char *name;
 	u64 bitmap[4];
 	enum drbd_disk absent;
 	u64 absent_uuid;
-	bool bump;
+	bool rotate;
 	const struct drbd_diskless_opts *opts;
 	bool no_bitmap;
 	bool syncing;
 	int proto;
 };
 
-static const struct bump_row bumps[] = {
+static const struct rotate_row rotates[] = {
 	{ "the peer records that all are behind", { T, ALL_ONES, T, ALL_ONES }, DRBD_D_OUTDATED,
 		T, false },
-	{ "an absent node shares", { T, ALL_ONES, 0, ALL_ONES }, DRBD_D_OUTDATED, T, true },
-	{ "a node that is not configured shares", { T, ALL_ONES, T, 0 }, DRBD_D_OUTDATED,
+	{ "an absent node is in sync", { T, ALL_ONES, 0, ALL_ONES }, DRBD_D_OUTDATED, T, true },
+	{ "a node that is not configured is in sync", { T, ALL_ONES, T, 0 }, DRBD_D_OUTDATED,
 		T, true },
-	{ "this node shares", { 0, ALL_ONES, T, ALL_ONES }, DRBD_D_OUTDATED, T, true },
+	{ "this node is in sync", { 0, ALL_ONES, T, ALL_ONES }, DRBD_D_OUTDATED, T, true },
 	{ "this node never has a disk", { 0, ALL_ONES, T, ALL_ONES }, DRBD_D_OUTDATED, T, false,
 		&intentional },
 	{ "the peer's own slot does not matter", { T, 0, T, ALL_ONES }, DRBD_D_OUTDATED, T,
@@ -52,11 +52,11 @@ static const struct bump_row bumps[] = {
 		false, .no_bitmap = true },
 	{ "never has a disk, no node is behind", { 0, ALL_ONES, ALL_ONES, ALL_ONES },
 		DRBD_D_OUTDATED, T, true, &intentional },
-	{ "never has a disk, a stranger is behind", { 0, ALL_ONES, ALL_ONES, T },
+	{ "never has a disk, an unknown node is behind", { 0, ALL_ONES, ALL_ONES, T },
 		DRBD_D_OUTDATED, T, true, &intentional },
-	{ "the absent node had it (B)", { T, ALL_ONES, T, ALL_ONES }, DRBD_D_UNKNOWN, P(U),
+	{ "the absent node had it", { T, ALL_ONES, T, ALL_ONES }, DRBD_D_UNKNOWN, P(U),
 		true },
-	{ "the absent node was not heard of (B)", { T, ALL_ONES, T, ALL_ONES }, DRBD_D_OUTDATED,
+	{ "the absent node was not heard of", { T, ALL_ONES, T, ALL_ONES }, DRBD_D_OUTDATED,
 		0, true },
 	{ "the absent node had another one", { T, ALL_ONES, T, ALL_ONES }, DRBD_D_UNKNOWN, A,
 		false },
@@ -70,7 +70,7 @@ static const struct bump_row bumps[] = {
 		.proto = 101 },
 };
 
-KUNIT_ARRAY_PARAM_DESC(bump, bumps, name);
+KUNIT_ARRAY_PARAM_DESC(rotate, rotates, name);
 
 /* On a node that has not created a UUID yet */
 static bool needs_uuid(const struct fixture *f, const struct drbd_diskless_opts *opts)
@@ -80,9 +80,9 @@ static bool needs_uuid(const struct fixture *f, const struct drbd_diskless_opts 
 	return drbd_diskless_must_rotate(&f->ids, &f->env, &none, opts);
 }
 
-static void diskless_bump_test(struct kunit *test)
+static void diskless_rotate_test(struct kunit *test)
 {
-	const struct bump_row *row = test->param_value;
+	const struct rotate_row *row = test->param_value;
 	struct fixture *f = setup(test, 0, 0);
 	int n;
 
@@ -99,15 +99,15 @@ static void diskless_bump_test(struct kunit *test)
 	f->view[2].current_uuid = row->absent_uuid;
 	if (row->syncing)
 		f->view[2].flags = DRBD_UUID_FLAG_SYNC_TARGET;
-	KUNIT_EXPECT_EQ(test, needs_uuid(f, row->opts ?: &suspend_io), row->bump);
+	KUNIT_EXPECT_EQ(test, needs_uuid(f, row->opts ?: &suspend_io), row->rotate);
 	/* Only the UUIDs of an UpToDate peer count. */
-	if (row->bump && row->absent_uuid == T) {
+	if (row->rotate && row->absent_uuid == T) {
 		f->env.peer[1].disk = DRBD_D_CONSISTENT;
 		KUNIT_EXPECT_FALSE(test, needs_uuid(f, row->opts ?: &suspend_io));
 	}
 }
 
-static void diskless_bump_unknown_test(struct kunit *test)
+static void diskless_rotate_unknown_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, 0);
 
@@ -128,7 +128,7 @@ static void diskless_bump_unknown_test(struct kunit *test)
 }
 
 /* A connected peer lost its disk, and the peer with data does not know. */
-static void diskless_bump_disk_lost_test(struct kunit *test)
+static void diskless_rotate_disk_lost_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, 0);
 	int n;
@@ -152,7 +152,7 @@ static void diskless_bump_disk_lost_test(struct kunit *test)
 }
 
 /* Node 2 stays away, and node 1 has its old UUID in a bitmap slot. */
-static void diskless_bump_once_test(struct kunit *test)
+static void diskless_rotate_once_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, 0);
 	struct drbd_exposed_uuid exposed = {};
@@ -437,7 +437,7 @@ static void diskless_peer_disk_test(struct kunit *test)
 			DRBD_D_OUTDATED);
 }
 
-static void diskless_compares_test(struct kunit *test)
+static void diskless_must_compare_test(struct kunit *test)
 {
 	const enum drbd_node_role primary = DRBD_ROLE_PRIMARY, secondary = DRBD_ROLE_SECONDARY;
 	const enum drbd_disk good = DRBD_D_UP_TO_DATE;
@@ -526,17 +526,17 @@ static void diskless_views_test(struct kunit *test)
 }
 
 static struct kunit_case diskless_cases[] = {
-	KUNIT_CASE_PARAM(diskless_bump_test, bump_gen_params),
-	KUNIT_CASE(diskless_bump_unknown_test),
-	KUNIT_CASE(diskless_bump_disk_lost_test),
-	KUNIT_CASE(diskless_bump_once_test),
+	KUNIT_CASE_PARAM(diskless_rotate_test, rotate_gen_params),
+	KUNIT_CASE(diskless_rotate_unknown_test),
+	KUNIT_CASE(diskless_rotate_disk_lost_test),
+	KUNIT_CASE(diskless_rotate_once_test),
 	KUNIT_CASE(diskless_overtaken_test),
 	KUNIT_CASE(diskless_confirm_test),
 	KUNIT_CASE(diskless_sync_target_test),
 	KUNIT_CASE(diskless_unconfirmed_test),
 	KUNIT_CASE_PARAM(diskless_compare_test, compare_gen_params),
 	KUNIT_CASE(diskless_peer_disk_test),
-	KUNIT_CASE(diskless_compares_test),
+	KUNIT_CASE(diskless_must_compare_test),
 	KUNIT_CASE(diskless_lags_test),
 	KUNIT_CASE(diskless_views_test),
 	KUNIT_CASE(diskless_offer_test),

@@ -44,10 +44,7 @@ static void finish_inherits_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_inherits_writes(&f->ids, source, primary, good, true));
 }
 
-/*
- * Node 1 is in sync, node 2 is behind, node 3 may lack the writes of a lost
- * Primary.
- */
+/* Node 1 is in sync, node 2 is behind, node 3 may lack the writes of a lost Primary. */
 static void finish_obsolete_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, A);
@@ -109,26 +106,16 @@ static void finish_target_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_resync_finished(&f->ids, &f->env, 1, T, 5), 4);
 }
 
-/**
- * struct third_row - a third node, 2, when node 0 has been synced from node 1
- * @name: description
- * @told: the source's bitmap UUID for it
- * @disk: its disk state, Diskless if it is no peer
- * @current_uuid: the current UUID that it last reported
- * @slot: local bitmap UUID before; the resync began with T and led to C
- * @after: local bitmap UUID afterwards
- * @outdated: it turns out to be Outdated
- * @syncing: it reported the UUID of its own sync source
- */
+/* Node 2, when node 0 has been synced from node 1, from generation T to C */
 struct third_row {
 	const char *name;
-	u64 told;
-	enum drbd_disk disk;
-	u64 current_uuid;
-	u64 slot;
-	u64 after;
-	bool outdated;
-	bool syncing;
+	u64 told;		/* the source's bitmap UUID for it */
+	enum drbd_disk disk;	/* Diskless if it is no peer */
+	u64 current_uuid;	/* as it last reported */
+	u64 slot;		/* local bitmap UUID before */
+	u64 after;		/* and afterwards */
+	bool outdated;		/* it turns out to be Outdated */
+	bool syncing;		/* it reported the UUID of its own sync source */
 };
 
 static const struct third_row thirds[] = {
@@ -139,8 +126,7 @@ static const struct third_row thirds[] = {
 	{ "behind, was behind", A, DRBD_D_UNKNOWN, A, B, T, false },
 	{ "behind, but it has the generation", A, DRBD_D_UP_TO_DATE, P(C), B, 0, false },
 	{ "Inconsistent, but it has the generation", A, DRBD_D_INCONSISTENT, C, B, 0, false },
-	{ "being synced to the generation", A, DRBD_D_INCONSISTENT, C, B, T, false,
-	  .syncing = true },
+	{ "being synced to the generation", A, DRBD_D_INCONSISTENT, C, B, T, false, true },
 	{ "not attached", A, DRBD_D_FAILED, C, 0, T, false },
 	{ "in sync", 0, DRBD_D_UP_TO_DATE, A, B, 0, false },
 	{ "in sync, away", 0, DRBD_D_UNKNOWN, A, B, 0, false },
@@ -246,16 +232,15 @@ struct missed_row {
 };
 
 static const struct missed_row misseds[] = {
-	{ "no node", 0, 0, 0, 0, 124, DRBD_MISSED_NONE, DRBD_MISSED_NONE },
-	{ "no node, with bits", 0, 0, 3, 3, 124, DRBD_MISSED_NONE, DRBD_MISSED_NONE },
+	{ "neither", 0, 0, 0, 0, 124, DRBD_MISSED_NONE, DRBD_MISSED_NONE },
+	{ "neither, with bits", 0, 0, 3, 3, 124, DRBD_MISSED_NONE, DRBD_MISSED_NONE },
 	{ "source", B, 0, 3, 0, 124, DRBD_MISSED_SOURCE, DRBD_MISSED_PEER },
 	{ "source, bits at the peer", B, 0, 0, 3, 124, DRBD_MISSED_SOURCE, DRBD_MISSED_PEER },
 	{ "source, no bits", B, 0, 0, 0, 124, DRBD_MISSED_NONE, DRBD_MISSED_NONE },
 	{ "source, no bits, old peer", B, 0, 0, 0, 123, DRBD_MISSED_SOURCE, DRBD_MISSED_PEER },
 	{ "source, slot is current", P(A), 0, 3, 0, 124, DRBD_MISSED_NONE, DRBD_MISSED_NONE },
 	{ "both", B, C, 3, 3, 124, DRBD_MISSED_NONE, DRBD_MISSED_NONE },
-	{ "source, about to get it", UNKNOWN, 0, 3, 0, 124, DRBD_MISSED_NONE,
-		DRBD_MISSED_NONE },
+	{ "bitmap UUID unknown", UNKNOWN, 0, 3, 0, 124, DRBD_MISSED_NONE, DRBD_MISSED_NONE },
 };
 
 KUNIT_ARRAY_PARAM_DESC(missed, misseds, name);
@@ -325,7 +310,7 @@ static void finish_source_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.history[0], U);
 }
 
-/* A DRBD 9 peer says so through its own slot. */
+/* A DRBD 9 target reports the same by a zero bitmap UUID for itself. */
 static void finish_source_own_slot_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, P(A));
@@ -476,7 +461,7 @@ static void finish_older_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, B);
 }
 
-/* Node 1 made the same entry for nodes 3 and 4, which had different ones. */
+/* Node 1 reports one bitmap UUID for nodes 3 and 4; here they differ. */
 static void finish_copied_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, A);

@@ -23,8 +23,8 @@ enum {
  * struct fixture - a device on one node
  * @ids: its UUID set
  * @env: its states
- * @view: what its peers told
- * @out: for what it tells
+ * @view: the UUIDs received from each peer
+ * @out: the UUIDs to send to a peer
  */
 struct fixture {
 	struct drbd_uuids ids;
@@ -33,7 +33,7 @@ struct fixture {
 	struct drbd_peer_uuids out;
 };
 
-/* An UpToDate Secondary without peers, with two bitmaps. */
+/* An UpToDate Secondary without peers, with two bitmap slots. */
 static inline struct fixture *setup(struct kunit *test, int self, u64 current_uuid)
 {
 	struct fixture *f = kunit_kzalloc(test, sizeof(*f), GFP_KERNEL);
@@ -52,7 +52,7 @@ static inline struct fixture *setup(struct kunit *test, int self, u64 current_uu
 	return f;
 }
 
-/* A Secondary that has a bitmap here. */
+/* Add a Secondary peer that has a bitmap slot. */
 static inline void add_peer(struct fixture *f, int n, enum drbd_disk disk, enum drbd_repl repl)
 {
 	struct drbd_uuid_peer *peer = &f->env.peer[n];

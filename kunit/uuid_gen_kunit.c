@@ -45,14 +45,14 @@ static const struct rotate_row rotates[] = {
 	{ "Negotiating, weak", U, 0, 1, DRBD_D_NEGOTIATING, 1, 1, 1, U, 1 },
 	{ "Consistent", U, 0, 1, DRBD_D_CONSISTENT, 1, 0, 1, 0, 0 },
 	{ "Consistent, weak", U, 0, 1, DRBD_D_CONSISTENT, 1, 1, 1, U, 1 },
-	{ "DUnknown, stays behind already", U, T, 1, DRBD_D_UNKNOWN, 1, 0, 1, T, 0 },
+	{ "DUnknown, has an older UUID", U, T, 1, DRBD_D_UNKNOWN, 1, 0, 1, T, 0 },
 	{ "DUnknown, recorded already", U, U, 1, DRBD_D_UNKNOWN, 1, 0, 1, U, 1 },
 	{ "the Primary bit is compared", U, P(U), 1, DRBD_D_UNKNOWN, 1, 0, 1, P(U), 0 },
 	{ "the Primary bit is recorded", P(U), 0, 1, DRBD_D_UNKNOWN, 1, 0, 1, P(U), 1 },
 	{ "not configured, free bitmap", U, 0, 0, 0, 0, 0, 1, U, 1 },
 	{ "not configured, no free bitmap", U, 0, 0, 0, 0, 0, 0, U, 0 },
 	{ "not configured, has a bitmap", U, 0, 0, 0, 1, 0, 1, U, 1 },
-	{ "not configured, has it from the first day", U, T, 0, 0, 0, 0, 1, T, 0 },
+	{ "not configured, has the day-0 UUID", U, T, 0, 0, 0, 0, 1, T, 0 },
 	{ "just created", 4, 0, 1, DRBD_D_UNKNOWN, 1, 0, 1, FRESH, 1 },
 	{ "no current UUID", 0, 0, 1, DRBD_D_UNKNOWN, 1, 0, 1, FRESH, 1 },
 	{ "just created, not configured", 4, 0, 0, 0, 0, 0, 1, FRESH, 1 },
@@ -99,8 +99,8 @@ static void uuid_rotate_indexes_test(struct kunit *test)
 	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);		/* index 1 */
 	f->ids.slots[7].bitmap_index = 3;
 	/*
-	 * 2 itself, 0 by index 2, 7 by its own; 4 and later ones by index 4 and
-	 * up
+	 * Node 2 is lost, node 0 takes the vacant slot 2, and node 7 has slot
+	 * 3. Nodes 4 and up find no vacant slot, so they do not count.
 	 */
 	KUNIT_EXPECT_EQ(test, drbd_uuid_save_in_slots(&f->ids, &f->env, 0, 1, FRESH),
 			BIT_ULL(2) | BIT_ULL(0) | BIT_ULL(7));
@@ -315,7 +315,7 @@ static void uuid_forget_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, slot->flags, DRBD_MDF_NODE_EXISTS);
 }
 
-/* No slot is left that never was used. */
+/* All slots are in use, so there is no day 0 UUID to copy. */
 static void uuid_forget_last_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, C);

@@ -77,12 +77,12 @@ static const struct hs_row rows[] = {
 	{ "dry run, missed finish", "C=a", "C=a", DISC, "NS", .dry_run = true,
 		.missed = DRBD_MISSED_PEER, .bits = { 1, 0 }, .disk = { UTD, OUT } },
 	/* bitmaps */
-	{ "all of it", "C=a H=b", "C=b", GO, "SS", WFS, DRBD_BITMAP_SET },
-	{ "all of it, target", "C=b", "C=a H=b", GO, "TS", WFT, DRBD_BITMAP_SET },
-	{ "all of it, no data there", "C=a", "C=JC", GO, "SS", WFS, DRBD_BITMAP_SET },
-	{ "all of it, no data here", "C=JC", "C=a", GO, "TS", WFT, DRBD_BITMAP_SET_ALL },
-	{ "of another", "C=a n4=b", "C=b", GO, "SC(4)", WFS, DRBD_BITMAP_COPY },
-	{ "of another, target", "C=b", "C=a n4=b", GO, "TC(4)", WFT, DRBD_BITMAP_CLEAR },
+	{ "full sync", "C=a H=b", "C=b", GO, "SS", WFS, DRBD_BITMAP_SET },
+	{ "full sync, target", "C=b", "C=a H=b", GO, "TS", WFT, DRBD_BITMAP_SET },
+	{ "full sync, no data there", "C=a", "C=JC", GO, "SS", WFS, DRBD_BITMAP_SET },
+	{ "full sync, no data here", "C=JC", "C=a", GO, "TS", WFT, DRBD_BITMAP_SET_ALL },
+	{ "third slot", "C=a n4=b", "C=b", GO, "SC(4)", WFS, DRBD_BITMAP_COPY },
+	{ "third slot, target", "C=b", "C=a n4=b", GO, "TC(4)", WFT, DRBD_BITMAP_CLEAR },
 	/* missed end of a resync */
 	{ "missed finish, no bits", "C=a", "C=a", RETRY, "RETRY", .missed = DRBD_MISSED_SOURCE,
 		.proto = 123 },
@@ -293,8 +293,8 @@ static void handshake_last_disk_test(struct kunit *test)
 	env->role = SEC;
 	env->disk = UTD;
 	/*
-	 * Any of these, and they connect: no Primary, one with a disk, one that
-	 * the peer sees.
+	 * They connect if there is no Primary (bit 0), if it has a disk (bit
+	 * 1), or if the peer is connected to it (bit 2).
 	 */
 	for (i = 0; i < 8; i++) {
 		const struct hs_row row = { "", "C=a", "C=a", .crash = { 0, 1 },
@@ -502,7 +502,7 @@ static void handshake_now_test(struct kunit *test)
 }
 
 /* Being newer than a Primary's disk is not enough. */
-static void handshake_goes_back_test(struct kunit *test)
+static void handshake_peer_lags_test(struct kunit *test)
 {
 	const struct hs_row hs = {
 		.self = "C=a", .peer = "C=b B=a", .disk = { DRBD_D_INCONSISTENT, UTD },
@@ -545,7 +545,8 @@ static void handshake_take_disk_test(struct kunit *test)
 }
 
 /*
- * Both are Outdated and the peer claims lost quorum; the asker gets a source.
+ * Both are Outdated and the peer claims lost quorum; if it requests a resync,
+ * this node is the source.
  */
 static void handshake_asked_test(struct kunit *test)
 {
@@ -565,7 +566,7 @@ static void handshake_asked_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r.repl, WFT);
 }
 
-/* The one that would lose crashed as a Primary. */
+/* The would-be target has crashed as a Primary. */
 static void handshake_now_crashed_test(struct kunit *test)
 {
 	struct hs_row hs = { .self = XA, .disk = { OUT, UTD }, .crash = { true, false } };
@@ -660,10 +661,10 @@ static void handshake_answer_test(struct kunit *test)
 
 	h->disk = UTD;
 	drbd_uuid_rewind_to_sent(qs, DRBD_COMPARE_AFTER_UNSTABLE, h);
-	KUNIT_EXPECT_EQ_MSG(test, h->disk, UTD, "a question of the peer");
+	KUNIT_EXPECT_EQ_MSG(test, h->disk, UTD, "not an answer");
 	view->flags |= DRBD_UUID_FLAG_RESYNC;
 	drbd_uuid_rewind_to_sent(qs, DRBD_COMPARE_DISKLESS_PRIMARY, h);
-	KUNIT_EXPECT_EQ_MSG(test, h->disk, UTD, "another question of this node");
+	KUNIT_EXPECT_EQ_MSG(test, h->disk, UTD, "answers another request");
 	for (i = 1; i <= DRBD_GOT_STABLE_MAX; i++) {
 		drbd_uuid_rewind_to_sent(qs, DRBD_COMPARE_REQUESTED, h);
 		KUNIT_EXPECT_EQ(test, h->disk, i == 1 ? OUT : UTD);
@@ -673,7 +674,7 @@ static void handshake_answer_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, qs->n, 0);
 }
 
-/* A node's claims may change right after it has sent them. */
+/* The flags that claim newer data count as they were sent. */
 static void handshake_claims_test(struct kunit *test)
 {
 	const struct hs_row hs = { .self = "C=a", .peer = "C=a" };
@@ -791,7 +792,7 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE(handshake_preference_test),
 	KUNIT_CASE(handshake_bitmap_test),
 	KUNIT_CASE_PARAM(handshake_now_test, now_gen_params),
-	KUNIT_CASE(handshake_goes_back_test),
+	KUNIT_CASE(handshake_peer_lags_test),
 	KUNIT_CASE(handshake_take_disk_test),
 	KUNIT_CASE(handshake_asked_test),
 	KUNIT_CASE(handshake_now_crashed_test),

@@ -82,13 +82,13 @@ struct disk_row {
 #define UTD DRBD_D_UP_TO_DATE
 
 static const struct disk_row disks[] = {
-	{ "1", NS, RECONNECTED, UTD, INC, "SB", "TB" },
-	{ "2", NS, RECONNECTED, OUT, UTD, "NS", "NS" },
-	{ "3", NS, BOTH_OFF, INC, OUT, "TB", "SB" },
-	{ "4", TF, LOST_QUORUM, UTD, OUT, "SB", "TB" },
-	{ "5", SF, BOTH_OFF, CON, UTD, "TB", "SB" },
-	{ "6", SF, BOTH_OFF, UTD, UTD, "SF", "TF" },
-	{ "7", SB, DRBD_RULE_BITMAP_SELF, INC, UTD, "SB", "TB" },
+	{ "Inconsistent peer", NS, RECONNECTED, UTD, INC, "SB", "TB" },
+	{ "Outdated, no sync", NS, RECONNECTED, OUT, UTD, "NS", "NS" },
+	{ "Inconsistent here", NS, BOTH_OFF, INC, OUT, "TB", "SB" },
+	{ "lost quorum, Outdated peer", TF, LOST_QUORUM, UTD, OUT, "SB", "TB" },
+	{ "both off, Consistent", SF, BOTH_OFF, CON, UTD, "TB", "SB" },
+	{ "equal disks", SF, BOTH_OFF, UTD, UTD, "SF", "TF" },
+	{ "decided by the bitmap", SB, DRBD_RULE_BITMAP_SELF, INC, UTD, "SB", "TB" },
 	{ "if both failed, by another rule", SF, DRBD_RULE_BITMAP_SELF, CON, UTD, "SF", "TF" },
 	{ "no rule", NS, DRBD_RULE_JUST_CREATED_BOTH, UTD, INC, "SB", "TB" },
 	{ "both Inconsistent", NS, BOTH_OFF, INC, INC, "NS", "NS" },
@@ -139,7 +139,7 @@ static void override_disk_test(struct kunit *test)
 }
 
 /* @self is UpToDate; @peer is Inconsistent and a third node's sync target. */
-struct becoming_row {
+struct target_row {
 	const char *name;
 	const char *self;
 	const char *peer;
@@ -147,7 +147,7 @@ struct becoming_row {
 	const char *peer_result;
 };
 
-static const struct becoming_row becomings[] = {
+static const struct target_row targets[] = {
 	{ "has that generation", "C=a", "C=a R=a B=a", "SB", "TB" },
 	{ "no bitmap UUID", "C=a B=c", "C=c R=a", "SS", "TS" },
 	{ "no known one", "C=a B=c", "C=c R=a B=-1", "SS", "TS" },
@@ -157,11 +157,11 @@ static const struct becoming_row becomings[] = {
 	{ "in none", "C=a B=d n3=e", "C=c R=a B=c", "SS", "TS" },
 };
 
-KUNIT_ARRAY_PARAM_DESC(becoming, becomings, name);
+KUNIT_ARRAY_PARAM_DESC(target, targets, name);
 
-static void override_becoming_test(struct kunit *test)
+static void override_sync_target_test(struct kunit *test)
 {
-	const struct becoming_row *row = test->param_value;
+	const struct target_row *row = test->param_value;
 	const struct vector v = { "", row->self, row->peer };
 	struct pair *p = make_pair(test, &v);
 	struct drbd_uuid_decision d = { NS, RECONNECTED, DRBD_NO_NODE };
@@ -252,7 +252,7 @@ static void override_reconcile_test(struct kunit *test)
 	}
 }
 
-static void override_reconcile_gate_test(struct kunit *test)
+static void override_no_reconcile_test(struct kunit *test)
 {
 	static const struct vector v = { "", "C=a", "C=a" };
 	const struct drbd_lost_primary lost = { .sent = true, .sent_node = 3 };
@@ -280,10 +280,10 @@ static void override_reconcile_gate_test(struct kunit *test)
 static struct kunit_case override_cases[] = {
 	KUNIT_CASE_PARAM(override_missed_test, missed_gen_params),
 	KUNIT_CASE_PARAM(override_disk_test, disk_gen_params),
-	KUNIT_CASE_PARAM(override_becoming_test, becoming_gen_params),
+	KUNIT_CASE_PARAM(override_sync_target_test, target_gen_params),
 	KUNIT_CASE(override_negotiated_test),
 	KUNIT_CASE_PARAM(override_reconcile_test, reconcile_gen_params),
-	KUNIT_CASE(override_reconcile_gate_test),
+	KUNIT_CASE(override_no_reconcile_test),
 	{}
 };
 

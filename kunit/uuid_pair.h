@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Two nodes that compare their UUIDs, for the suites that are about that
+ * Test fixture: two nodes that compare their UUIDs
  */
 #ifndef DRBD_TESTS_UUID_PAIR_H
 #define DRBD_TESTS_UUID_PAIR_H
@@ -18,20 +18,21 @@
 #define PEER 11
 
 /**
- * struct vector - two nodes, and what they have to come to
+ * struct vector - the UUIDs of two nodes, and the expected results
  * @name: of the test case
- * @self: C current, R resolved, B bitmap, nK slot of node K, H history; letters
- *	are UUIDs, "*" sets the Primary bit, "+" adds the offset, JC is 4
+ * @self: C current, R that of its sync source, B bitmap, nK slot of node K,
+ *	H history; letters are UUIDs, "*" sets the Primary bit, "+" adds
+ *	DRBD_UUID_SYNC_OFFSET, JC is DRBD_UUID_JUST_CREATED
  * @peer: the same of the peer
  * @result: NS no-sync; SB, SS, SC, SF source by use, set, copy, if-both-failed;
  *	TB, TS, TC, TF target by use, set, clear, if-both-failed; XA, XD split
  *	brain; UN unrelated; P91
  * @rule: name of the rule
- * @peer_result: what the peer has to come to
+ * @peer_result: expected result on the peer
  * @rec: RECONNECT of this node and the peer
  * @crash: CRASHED_PRIMARY of both
  * @lq: PRIMARY_LOST_QUORUM of both
- * @rc: RESOLVE_CONFLICTS on this node
+ * @rc: this node has resolve_conflicts
  * @proto: 124 by default
  * @protocol: 'C' by default
  * @missed: who missed the end of a resync
@@ -80,7 +81,7 @@ static inline u64 parse_uuid(const char **s)
 	return uuid;
 }
 
-/* Returns the resolved UUID. */
+/* Returns the current UUID that the node sends. */
 static inline u64 parse_node(struct drbd_uuids *ids, int self, int peer, const char *s)
 {
 	u64 resolved = 0;
@@ -135,7 +136,7 @@ struct pair {
 };
 
 /* What node @i tells the other; as much of it as its protocol carries. */
-static inline void tell(struct pair *p, int i, int proto)
+static inline void send_uuids(struct pair *p, int i, int proto)
 {
 	const struct drbd_uuids *ids = &p->ids[i];
 	struct drbd_peer_uuids *view = &p->view[!i];
@@ -181,8 +182,8 @@ static inline struct pair *make_pair(struct kunit *test, const struct vector *v)
 	if (v->missed)
 		p->c[1].missed = v->missed == DRBD_MISSED_SOURCE ? DRBD_MISSED_PEER :
 								   DRBD_MISSED_SOURCE;
-	tell(p, 0, proto);
-	tell(p, 1, proto);
+	send_uuids(p, 0, proto);
+	send_uuids(p, 1, proto);
 	if (proto < 110) {
 		p->view[0].flags &= DRBD_UUID_FLAGS_84;
 		p->view[1].flags &= DRBD_UUID_FLAGS_84;
@@ -192,44 +193,27 @@ static inline struct pair *make_pair(struct kunit *test, const struct vector *v)
 
 static inline const char *code_of(enum drbd_strategy strategy)
 {
-	switch (strategy) {
-	case DRBD_NO_SYNC:
-		return "NS";
-	case DRBD_SOURCE_IF_BOTH_FAILED:
-		return "SF";
-	case DRBD_SOURCE_USE_BITMAP:
-		return "SB";
-	case DRBD_SOURCE_SET_BITMAP:
-		return "SS";
-	case DRBD_SOURCE_COPY_BITMAP:
-		return "SC";
-	case DRBD_TARGET_IF_BOTH_FAILED:
-		return "TF";
-	case DRBD_TARGET_USE_BITMAP:
-		return "TB";
-	case DRBD_TARGET_SET_BITMAP:
-		return "TS";
-	case DRBD_TARGET_CLEAR_BITMAP:
-		return "TC";
-	case DRBD_SPLIT_BRAIN:
-		return "XA";
-	case DRBD_SPLIT_BRAIN_DISCONNECT:
-		return "XD";
-	case DRBD_UNRELATED_DATA:
-		return "UN";
-	case DRBD_REQUIRES_PROTO_91:
-		return "P91";
-	case DRBD_REQUIRES_PROTO_124:
-		return "P124";
-	case DRBD_RETRY_CONNECT:
-		return "RETRY";
-	case DRBD_PRIMARY_RECONNECT:
-		return "PR";
-	case DRBD_PRIMARY_DISCONNECT:
-		return "PD";
-	default:
-		return "?";
-	}
+	static const char *const codes[DRBD_STRATEGIES] = {
+		[DRBD_NO_SYNC] = "NS",
+		[DRBD_SOURCE_IF_BOTH_FAILED] = "SF",
+		[DRBD_SOURCE_USE_BITMAP] = "SB",
+		[DRBD_SOURCE_SET_BITMAP] = "SS",
+		[DRBD_SOURCE_COPY_BITMAP] = "SC",
+		[DRBD_TARGET_IF_BOTH_FAILED] = "TF",
+		[DRBD_TARGET_USE_BITMAP] = "TB",
+		[DRBD_TARGET_SET_BITMAP] = "TS",
+		[DRBD_TARGET_CLEAR_BITMAP] = "TC",
+		[DRBD_SPLIT_BRAIN] = "XA",
+		[DRBD_SPLIT_BRAIN_DISCONNECT] = "XD",
+		[DRBD_UNRELATED_DATA] = "UN",
+		[DRBD_REQUIRES_PROTO_91] = "P91",
+		[DRBD_REQUIRES_PROTO_124] = "P124",
+		[DRBD_RETRY_CONNECT] = "RETRY",
+		[DRBD_PRIMARY_RECONNECT] = "PR",
+		[DRBD_PRIMARY_DISCONNECT] = "PD",
+	};
+
+	return strategy < DRBD_STRATEGIES ? codes[strategy] : "?";
 }
 
 /* As in &vector.result: "SB", or "SC(2)" with a node. */

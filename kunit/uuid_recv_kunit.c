@@ -153,7 +153,7 @@ static const struct received_row receiveds[] = {
 		STABLE | DRBD_UUID_FLAG_SKIP_INITIAL_SYNC, 0 },
 	{ "new generation", SEC, 9, A, PRI, 9, 10, B, STABLE | DRBD_UUID_FLAG_NEW_DATAGEN,
 		DRBD_RECV_NEW_CURRENT },
-	{ "new generation without a name", SEC, 9, A, PRI, 9, 10, 0,
+	{ "new generation, UUID unset", SEC, 9, A, PRI, 9, 10, 0,
 		STABLE | DRBD_UUID_FLAG_NEW_DATAGEN, 0 },
 	{ "new generation of new metadata", SEC, 9, A, PRI, 9, 10, P(4),
 		STABLE | DRBD_UUID_FLAG_NEW_DATAGEN, 0 },
@@ -265,10 +265,7 @@ static void recv_unstable_answer_test(struct kunit *test)
 	f->view[1].flags = GOT_STABLE;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_DETECT);
 
-	/*
-	 * one of two Primaries, then the only one, which knows what this node
-	 * lacks
-	 */
+	/* An unstable node answers a Primary only if that is its only one. */
 	f->env.peer[1].role = DRBD_ROLE_PRIMARY;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_DETECT);
 	f->env.peer[2].role = DRBD_ROLE_SECONDARY;
@@ -365,7 +362,7 @@ static void recv_strong_source_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, A);
 }
 
-static void recv_told_weak_test(struct kunit *test)
+static void recv_reported_weak_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, A);
 
@@ -393,7 +390,7 @@ static void recv_told_weak_test(struct kunit *test)
  * A diskless Primary that lost its data is connected to this node, and not to
  * node 2.
  */
-static void recv_unserved_test(struct kunit *test)
+static void recv_unreached_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, T);
 
@@ -702,8 +699,8 @@ static struct kunit_case recv_cases[] = {
 	KUNIT_CASE(recv_recorded_test),
 	KUNIT_CASE(recv_strong_test),
 	KUNIT_CASE(recv_strong_source_test),
-	KUNIT_CASE(recv_told_weak_test),
-	KUNIT_CASE(recv_unserved_test),
+	KUNIT_CASE(recv_reported_weak_test),
+	KUNIT_CASE(recv_unreached_test),
 	KUNIT_CASE(recv_while_target_test),
 	KUNIT_CASE_PARAM(recv_current_test, current_gen_params),
 	KUNIT_CASE(recv_behind_test),

@@ -38,11 +38,11 @@ struct stable_row {
 #define SEC DRBD_ROLE_SECONDARY
 
 static const struct stable_row stables[] = {
-	{ "no node", 0x8, 0, EST, SEC, STABLE, 0, false },
+	{ "no peer gets the writes", 0x8, 0, EST, SEC, STABLE, 0, false },
 	{ "this node", 0x1, 0, OFF, SEC, 0, 0, true },
-	{ "node 2 by the source", 0x4, 0, EST, SEC, 0, 0, true },
-	{ "node 2 by the source, but it is away", 0x4, 0, OFF, SEC, 0, 0, false },
-	{ "the mask of a stable one is another", 0x5, STABLE, EST, SEC, 0, 0, false },
+	{ "source names node 2", 0x4, 0, EST, SEC, 0, 0, true },
+	{ "source names node 2, which is away", 0x4, 0, OFF, SEC, 0, 0, false },
+	{ "a stable source lists weak nodes", 0x5, STABLE, EST, SEC, 0, 0, false },
 	{ "Primary", 0, 0, EST, PRI, 0, 0, true },
 	{ "Primary, of two", 0, 0, EST, PRI, 0, 1, false },
 	{ "Primary, bitmap", 0, 0, DRBD_R_WF_BITMAP_S, PRI, 0, 0, true },
@@ -259,7 +259,7 @@ static const struct ask_row asks[] = {
 	{ "full resync begins", INC, { EST, DRBD_R_STARTING_SYNC_T }, { UTD, UTD }, { SEC, SEC },
 	  BOTH_STABLE, -1 },
 	{ "Behind", OUT, { EST, DRBD_R_BEHIND }, { UTD, UTD }, { SEC, SEC }, BOTH_STABLE, -1 },
-	{ "source of one", OUT, { EST, DRBD_R_SYNC_SOURCE }, { UTD, INC }, { SEC, SEC },
+	{ "source for another peer", OUT, { EST, DRBD_R_SYNC_SOURCE }, { UTD, INC }, { SEC, SEC },
 	  BOTH_STABLE, 1 },
 };
 
@@ -305,7 +305,7 @@ static void source_ask_unstable_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_pick_source(&f->ids, &f->env, 0), DRBD_NO_NODE);
 }
 
-static void source_follow_test(struct kunit *test)
+static void source_may_upgrade_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, A);
 
@@ -361,7 +361,7 @@ static struct kunit_case source_cases[] = {
 	KUNIT_CASE(source_lost_test),
 	KUNIT_CASE_PARAM(source_ask_test, ask_gen_params),
 	KUNIT_CASE(source_ask_unstable_test),
-	KUNIT_CASE(source_follow_test),
+	KUNIT_CASE(source_may_upgrade_test),
 	KUNIT_CASE(source_lags_test),
 	KUNIT_CASE_PARAM(source_survivor_test, survivor_gen_params),
 	KUNIT_CASE(source_behind_test),

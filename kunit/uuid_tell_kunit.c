@@ -102,7 +102,7 @@ static void uuid_stale_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_stale(&f->ids, &f->env, 1));
 }
 
-static void uuid_resolved_test(struct kunit *test)
+static void uuid_to_send_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, C);
 	u64 flags = 0;
@@ -133,9 +133,7 @@ static void uuid_resolved_test(struct kunit *test)
 	f->env.peer[1].repl = DRBD_R_SYNC_SOURCE;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_slot_as_sent(&f->ids, &f->env, 1), 0);
 
-	/*
-	 * What is not known, and what is left of a peer that is not configured.
-	 */
+	/* Peers that are not configured, or have sent no UUIDs, are ignored. */
 	f->env.peer[1].repl = DRBD_R_SYNC_TARGET;
 	f->env.peer[1].configured = false;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_slot_as_sent(&f->ids, &f->env, 1), 0);
@@ -184,7 +182,7 @@ static void uuid_sent_mask_test(struct kunit *test)
 }
 
 /* A packet recorded from DRBD 9.3.3; node 0 is Primary and has lost node 2. */
-static void uuid_tell_test(struct kunit *test)
+static void uuid_packet_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, 0x8e7f1a437493ac9dULL);
 
@@ -327,7 +325,7 @@ static void claims_nothing_test(struct kunit *test)
 }
 
 /* A Primary sends no writes to a Consistent disk. */
-static void uuid_weak_distrusted_test(struct kunit *test)
+static void uuid_weak_consistent_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, C);
 
@@ -348,13 +346,13 @@ static struct kunit_case uuid_tell_cases[] = {
 	KUNIT_CASE(claims_nothing_test),
 	KUNIT_CASE_PARAM(uuid_weak_test, weak_gen_params),
 	KUNIT_CASE(uuid_weak_gone_test),
-	KUNIT_CASE(uuid_weak_distrusted_test),
+	KUNIT_CASE(uuid_weak_consistent_test),
 	KUNIT_CASE(uuid_stable_test),
 	KUNIT_CASE(uuid_accessible_test),
 	KUNIT_CASE(uuid_stale_test),
-	KUNIT_CASE(uuid_resolved_test),
+	KUNIT_CASE(uuid_to_send_test),
 	KUNIT_CASE(uuid_sent_mask_test),
-	KUNIT_CASE(uuid_tell_test),
+	KUNIT_CASE(uuid_packet_test),
 	{}
 };
 

@@ -203,7 +203,7 @@ static void wire_header_encode_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_wire_header_encode(&row->head, out, row->size), row->rv);
 }
 
-/* Headers survive a round trip, and garbage never overruns the buffer. */
+/* Random headers survive a round trip, but not a bit flip in the magic. */
 static void wire_header_random_test(struct kunit *test)
 {
 	static const u32 versions[] = { 0, 86, 94, 95, 99, 100, 101, 118, 124 };

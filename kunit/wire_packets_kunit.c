@@ -382,6 +382,8 @@ static const struct value_row values[] = {
 	{ "blksize", DRBD_P_NEG_ACK, { V84 }, SEC "08000000 [4]", .good = true },
 	{ "blksize", DRBD_P_NEG_ACK, { V84 }, SEC "08000200 [4]", 0x8000200 },
 	{ "blksize", DRBD_P_NEG_ACK, { V84 }, SEC "000001ff [4]", 0x1ff },
+	{ "blksize", DRBD_P_NEG_ACK, { V84 }, SEC "ffffffc0 [4]", .good = true },
+	{ "blksize", DRBD_P_NEG_ACK, { V84 }, SEC "ffffffbf [4]", 0xffffffbf },
 	{ "blksize", DRBD_P_OUT_OF_SYNC, { V9 }, "[8] 08000000 [4]", .good = true },
 	{ "blksize", DRBD_P_OUT_OF_SYNC, { V9 }, "[8] 08000200 [4]", 0x8000200 },
 	{ "blksize", DRBD_P_OUT_OF_SYNC, { V9 }, "[16]", 0 },

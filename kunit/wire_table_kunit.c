@@ -115,7 +115,8 @@ static const struct catalogue_row catalogue[] = {
 	{ "P_ENABLE_REPLICATION", 0x59, D, VOLUME, 4, 4, false, 86, LAST, WITHOUT },
 	{ "P_INITIAL_META", 0xfff1, C, CONN, 0, 0, false, 0, 0, 0 },
 	{ "P_INITIAL_DATA", 0xfff2, D, CONN, 0, 0, false, 0, 0, 0 },
-	{ "P_CONNECTION_FEATURES", 0xfffe, D, CONN, 72, 72, false, 0, 0, 0 },};
+	{ "P_CONNECTION_FEATURES", 0xfffe, D, CONN, 72, 72, false, 0, 0, 0 },
+};
 
 KUNIT_ARRAY_PARAM_DESC(catalogue, catalogue, name);
 
@@ -300,7 +301,7 @@ static const struct length_row lengths[] = {
 	{ "param, 95, short", DRBD_P_SYNC_PARAM89, { 95 }, H80, 132, "length" },
 	{ "param, 101", DRBD_P_SYNC_PARAM89, { 101, 0x00f }, H100, 148 },
 	{ "param, 124", DRBD_P_SYNC_PARAM89, V9, H100, 148 },
-	{ "param, 89, as of old", DRBD_P_SYNC_PARAM, { 89 }, H80, 4, "version" },
+	{ "param, 89, obsolete packet", DRBD_P_SYNC_PARAM, { 89 }, H80, 4, "version" },
 	/* exactly one size is valid */
 	{ "sizes", DRBD_P_SIZES, { 101, 0x001 }, H100, 32 },
 	{ "sizes, limits unasked", DRBD_P_SIZES, { 124, 0x3fb }, H100, 56, "length" },
@@ -370,7 +371,7 @@ static void wire_table_length_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, head.format, row->format);
 }
 
-static void wire_table_announce_test(struct kunit *test)
+static void wire_table_build_header_test(struct kunit *test)
 {
 	const struct drbd_wire_packet *data = drbd_wire_packet(DRBD_P_DATA);
 	struct drbd_wire_link link = { 94 };
@@ -524,7 +525,7 @@ static struct kunit_case wire_table_cases[] = {
 	KUNIT_CASE_PARAM(wire_table_accept_test, catalogue_gen_params),
 	KUNIT_CASE(wire_table_unknown_test),
 	KUNIT_CASE_PARAM(wire_table_length_test, length_gen_params),
-	KUNIT_CASE(wire_table_announce_test),
+	KUNIT_CASE(wire_table_build_header_test),
 	KUNIT_CASE_PARAM(wire_table_tail_test, tail_gen_params),
 	KUNIT_CASE(wire_table_garbage_test),
 	{}

@@ -310,8 +310,9 @@ static void drbd_attach_load_uuids(struct drbd_device *dev)
 }
 
 /*
- * Tell all peers that get writes of the new position. A sync target that alone
- * knew it would ask its source to wait for it, and there may be no more writes.
+ * Continue from the dagtag on the disk, and send it to all peers that get
+ * writes. If only a sync target knew it, the target would ask its source to
+ * wait for that dagtag, and there may be no more writes.
  */
 static void drbd_attach_advance_dagtag(struct drbd_device *dev)
 {
@@ -387,12 +388,13 @@ static void drbd_attach_install_backing(struct drbd_attach_ctx *a)
 		drbd_quorum_may_restore(dev->sb.flags & DRBD_MDF_HAVE_QUORUM,
 					dev->sb.flags & DRBD_MDF_WAS_UP_TO_DATE,
 					dev->sb.members, dev->res->node_id);
+	/* If the device was in use, only the disk was lost, not the node. */
 	if (dev->sb.flags & DRBD_MDF_CRASHED_PRIMARY &&
 	    !(st->s.old.role == DRBD_ROLE_PRIMARY && st->s.old.susp_nod) &&
 	    !dev->uuids.exposed && !sd->old.want_new_uuid) {
 		sd->old.crashed_primary = true;
 		dev->crash_owed = ~0ULL;
-		/* That gets us a resync, with a remaining node as source. */
+		/* The crash causes a resync, with a survivor as source. */
 		dev->synced = 0;
 	}
 	if (dev->sb.flags & DRBD_MDF_PRIMARY_LOST_QUORUM &&
@@ -495,7 +497,7 @@ static int drbd_attach_mark_new_blocks(struct drbd_attach_ctx *a, u64 size)
 	for (i = 0; i < DRBD_NODES; i++) {
 		struct drbd_sb_peer *peer = &dev->sb.peers[i];
 
-		/* For a node without a slot, all: it may get an unused one. */
+		/* A node without a slot may get any vacant one: fill all. */
 		if (peer->flags & DRBD_MDF_PEER_FULL_SYNC)
 			full |= drbd_bm_slot_mask(peer->bitmap_index) ?:
 				DRBD_BM_ALL_SLOTS;
@@ -872,8 +874,8 @@ static int drbd_detach_forced(struct drbd_device *dev, struct drbd_cmd *cmd)
 }
 
 /*
- * A new current UUID must reach the peers before the disk is left behind, or it
- * could end up as the only one of the newest generation, and Outdated.
+ * A new current UUID must reach the peers before the detach. Otherwise this
+ * disk could be the only one with the newest generation, yet be Outdated.
  */
 static enum drbd_rv drbd_detach_change(struct drbd_device *dev,
 				       struct drbd_local_change *own)

@@ -172,7 +172,7 @@ int drbd_detach(struct drbd_device *dev, const struct drbd_detach_parms *parms,
 void drbd_volume_release_disk(struct work_struct *work);
 int drbd_bitmap_enable(struct drbd_device *dev);
 
-/* Size negotiation and the resize command */
+/* Size negotiation and resizing */
 
 /* A resize command in progress; sizes are in sectors */
 struct drbd_resize_request {

@@ -157,7 +157,7 @@ static bool uuid_compare_equal_84(const struct drbd_uuid_compare_input *c,
 			   DRBD_RULE_TARGET_MISSED_FINISH);
 }
 
-/* A node that claims lost quorum is the source. */
+/* PRIMARY_LOST_QUORUM makes a node the source; see drbd_uuid_own_flags(). */
 static bool uuid_compare_lost_quorum(const struct drbd_uuid_compare_input *c,
 				     u64 own, u64 theirs,
 				     struct drbd_uuid_decision *d)
@@ -502,7 +502,11 @@ void drbd_uuid_compare_fix(struct drbd_uuids *ids, struct drbd_peer_uuids *view,
  * one of them has learned since.
  */
 
-/* Missed end of a resync with no bits: protocols before 124 resync anyway. */
+/*
+ * The end of a resync was missed, but no bits are set. A peer before protocol
+ * 124 would repeat the resync anyway. As its source, retry the handshake
+ * instead; a Primary refuses to become its target.
+ */
 void drbd_uuid_missed_without_bits(const struct drbd_uuid_compare_input *c,
 				   enum drbd_node_role role,
 				   struct drbd_uuid_decision *d)

@@ -24,7 +24,7 @@ struct drbd_uuid_compare_input {
 	char wire_protocol;			/* 'A', 'B' or 'C' */
 	bool resolve_conflicts;	/* tie-breaker, set on exactly one end */
 	bool connecting;
-	bool sent;				/* @comm is valid */
+	bool sent;				/* @comm was sent to it */
 	u64 self;				/* see drbd_uuid_to_send() */
 	u64 flags;				/* as they would be sent now */
 	struct drbd_uuids_sent comm;

@@ -198,7 +198,10 @@ static bool drbd_conn_finish_disconnect(struct drbd_connection *conn,
 
 	if (was_up)
 		drbd_info(conn, "Connection closed\n");
-	/* Promotion waits for this, so it cannot wait for the helper. */
+	/*
+	 * Promotion waits for this, and an 8.4 peer leaves nobody to notify: do
+	 * not wait for the helper below. In 8.4 mode, that is not run anyway.
+	 */
 	if (drbd_conn_is_84(conn) && !drbd_resource_is_84(conn->res))
 		drbd_reconcile_peer_lost(conn);
 	drbd_fence_on_conn_loss(conn);
@@ -298,7 +301,7 @@ static int drbd_receiver_thread(void *arg)
 			failures++;
 		else
 			failures = 0;
-		/* A graceful disconnect would have to wait for this pause. */
+		/* A peer that disconnected gracefully may be back at once. */
 		if (!left)
 			drbd_reconnect_backoff(conn, failures);
 	}

@@ -190,6 +190,7 @@ static int drbd_rx_state(struct drbd_connection *conn,
 	state.quorum |= drbd_conn_is_84(conn);
 	if (p->head.vnr != DRBD_NO_VOLUME)
 		return pd ? drbd_got_state(pd, &state) : 0;
+	/* A promotion takes a two-phase commit. */
 	if (state.role != DRBD_ROLE_SECONDARY)
 		return 0;
 	drbd_change_begin(&chg, &conn->res->st, DRBD_CHG_HARD);
@@ -298,7 +299,7 @@ static int drbd_rx_block_ack(struct drbd_connection *conn, u32 number,
 	return rv;
 }
 
-/* A read is that of an application, or of a recheck. */
+/* The reply belongs to a recheck, or else to a read of an application. */
 static int drbd_rx_data_reply(struct drbd_connection *conn,
 			      struct drbd_peer_device *pd,
 			      struct drbd_packet *p)

@@ -159,9 +159,9 @@ static void drbd_state_published(struct drbd_states *st)
 }
 
 /*
- * A write that bypasses the backing device is preceded by a P_STATE, which must
- * not overtake local-io-error. So hold back new requests until
- * drbd_call_io_error_helper().
+ * The local-io-error helper may reset the node, and runs before the peers are
+ * told of the failure. A write without the disk would tell them earlier, so
+ * hold back new requests until drbd_call_io_error_helper().
  */
 static void drbd_hold_io_for_helper(struct drbd_device *dev)
 {
@@ -345,7 +345,7 @@ static void drbd_effect_clear_susp_uuid(struct drbd_states *st)
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "new-uuid";
 	for (d = 0; d < st->s.ndev; d++) {
-		/* The change that made it due again repeats this effect. */
+		/* A later change needs another UUID, and gets here again. */
 		if (drbd_state_must_rotate_uuid(&st->s, d)) {
 			drbd_change_cancel(&chg);
 			return;
@@ -420,8 +420,8 @@ static bool drbd_attach_has_failed(struct drbd_device *dev,
 
 /*
  * A resync leaves bits for third nodes that rarely mark a difference. Rather
- * than make such a node Inconsistent, leave them to a later recheck, unless
- * the peer is too old for that.
+ * than make such a node Inconsistent, leave them to a recheck, which compares
+ * the marked blocks, unless the peer is too old for that.
  * Not so after a resync from a crashed Primary: those bits are its last writes.
  */
 static bool drbd_leave_bits_to_recheck(struct drbd_peer_device *pd,

@@ -6,7 +6,7 @@
  * independently on the resync direction, or that they must not connect. The
  * two-phase commit that makes them Connected applies these results on both
  * sides in the same state change. Until then, the UUIDs that were sent must not
- * change. 8.4 peers have no two-phase commit; see handshake_84.c.
+ * change. 8.4 peers have no two-phase commit.
  *
  * While Connected, the comparison is repeated whenever a peer's state or UUIDs
  * indicate that the data on either side has changed.
@@ -984,7 +984,7 @@ static bool peer_was_sync_target(u8 conn)
 	       conn == DRBD_R_SYNC_TARGET || conn == DRBD_R_PAUSED_SYNC_T;
 }
 
-/* The peer's disk state, corrected for packets that crossed a resync. */
+/* The peer's disk state, corrected if it predates a resync's start or end. */
 static enum drbd_disk
 drbd_effective_peer_disk(const struct drbd_peer_device *pd,
 			 const struct drbd_state_pd *sp,
@@ -1021,7 +1021,7 @@ static bool drbd_outdated_by_primary(const struct drbd_peer_device *pd)
 	       drbd_uuid_is_behind(&pd->dev->uuids, pd->uuids.current_uuid);
 }
 
-/* The other side of that, for a disk that attached without a comparison */
+/* Has a peer attached a disk that lacks writes of this diskless Primary? */
 static bool drbd_peer_attached_stale(const struct drbd_state_vector *s,
 				     unsigned int d,
 				     const struct drbd_state_pd *sp)

@@ -6,7 +6,7 @@
  * volumes right after P_PROTOCOL, and each applies the result of its own UUID
  * comparison. This node does so for all volumes in one state change.
  *
- * Later comparisons are triggered by P_STATE: when a disk is attached, and when
+ * While Connected, P_STATE triggers a UUID comparison: on an attach, and when
  * one of two Inconsistent disks is forced UpToDate. The node that decides first
  * sends its UUIDs and its new state, which makes the other one compare as well.
  */

@@ -593,9 +593,9 @@ static void handshake_decide_84(const struct drbd_handshake *h,
 }
 
 /*
- * Decide how to connect two disks, in a handshake or on attach. Call once; the
- * result only takes effect when the transaction commits, except that @r->d.fix
- * must be applied whatever the outcome.
+ * Decide how to connect two disks, in a handshake or on attach. The result only
+ * takes effect when the transaction commits, except that @r->d.fix and
+ * @r->outdate must be applied whatever the outcome.
  */
 void drbd_uuid_handshake(const struct drbd_handshake *h,
 			 struct drbd_handshake_result *r)
@@ -710,9 +710,9 @@ static bool primary_would_be_target(const struct drbd_handshake *h,
  * After an unstable period, disk states are ignored: targets that finish at the
  * same time would choose opposite directions.
  *
- * Only UpToDate peers are asked for a resync. If this node no longer is, and
- * the peer is no better, the peer is a sync target by now. This node then
- * becomes its source and pauses until its own disk is good again.
+ * A peer that requests a resync has taken this disk for UpToDate, and is a sync
+ * target by now. So unless the peer is UpToDate, this node becomes its source
+ * anyway, and pauses until its own disk is good again.
  */
 void drbd_uuid_compare_now(const struct drbd_handshake *h,
 			   enum drbd_compare_kind kind,
@@ -860,9 +860,10 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 	int n;
 
 	/*
-	 * A peer without a good disk does not adopt the UUID. An Inconsistent
-	 * one will if there is a source, but has not yet, which matters when an
-	 * attach compares with it. Another Primary may have taken the peer on.
+	 * If this packet crossed our new UUID, keep that in the view. But not
+	 * for a peer without a good disk, which does not adopt it; an
+	 * Inconsistent one only does through a resync, too late for an attach.
+	 * Nor if the peer has moved past it with another Primary.
 	 */
 	if (!unconfirmed && disk >= DRBD_D_INCONSISTENT &&
 	    disk != DRBD_D_OUTDATED && disk != DRBD_D_CONSISTENT &&
@@ -1138,8 +1139,8 @@ static bool peer_wants_uuids(const struct drbd_uuid_peer *peer, bool got_slot)
 }
 
 /*
- * Nodes that get the Primary's writes but are not connected to this one have
- * the same data at this moment, unless they are still Inconsistent.
+ * Nodes that get the Primary's writes have the same data at this moment, unless
+ * they are still Inconsistent. Advance the bitmap UUIDs kept for them.
  */
 static void follow_strong_nodes(struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, u64 uuid,
@@ -1399,7 +1400,7 @@ static bool usable_sync_source(const struct drbd_uuid_env *env, int self, int n,
  * good peers stayed connected, nor for a Consistent disk whose peer did not yet
  * have the newer data when they compared.
  *
- * After DRBD_RESYNC_REQUEST_MS in that state, the caller sends P_UUIDS110 with
+ * If that state lasts for a while, the caller sends P_UUIDS110 with
  * DRBD_UUID_FLAG_RESYNC and DRBD_UUID_FLAG_DISKLESS_PRIMARY and compares with
  * DRBD_COMPARE_DISKLESS_PRIMARY. It sets drbd_uuid_flag_input.settled, which
  * makes both nodes consider disk states if the UUIDs are equal. It does not ask

@@ -19,7 +19,7 @@
 #define DRBD_HS_MAYBE_UNUSED		BIT(8)	/* a generation may be empty */
 #define DRBD_HS_STALE_PEER		BIT(9)	/* it must not gain quorum */
 
-/* Result of the demotion that DRBD_OUTCOME_DEMOTE asked for */
+/* Result of the demotion that an earlier pass of the handshake asked for */
 enum drbd_demotion {
 	DRBD_DEMOTION_NONE,
 	DRBD_DEMOTION_DONE,
@@ -38,8 +38,8 @@ struct drbd_handshake {
 	enum drbd_disk peer_disk;	/* as reported, never Negotiating */
 	enum drbd_disk own_disk;	/* actual; the peer cannot mirror it */
 	bool stable;
-	bool peer_lags;			/* see drbd_diskless_peer_behind() */
-	bool last_disk;			/* see drbd_uuid_last_disk() */
+	bool peer_lags;			/* may lack writes completed here */
+	bool last_disk;			/* ours is the last UpToDate disk */
 	bool attach;			/* the nodes are connected already */
 	bool dry_run;
 	bool two_primaries;
@@ -55,7 +55,7 @@ enum drbd_compare_kind {
 	DRBD_COMPARE_AFTER_UNSTABLE,	/* one of them became stable */
 	/* a diskless Primary has another generation; we ask for a resync */
 	DRBD_COMPARE_DISKLESS_PRIMARY,
-	DRBD_COMPARE_REQUESTED,		/* the peer asks, or is better */
+	DRBD_COMPARE_REQUESTED,		/* the peer asks, or offers one */
 };
 
 /* Result of a comparison between connected nodes */

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Size negotiation and the resize command
+ * Size negotiation and resizing
  *
- * A device is as large as its smallest backing device allows. The resize
- * command agrees on a new size by two-phase commit (with an 8.4 peer, by
- * P_SIZES); each node then resizes and resyncs the new area with the peers that
- * the transaction assigns to it. A node that was disconnected follows when it
- * reconnects. A device also grows if a handshake finds that all disks of the
- * cluster have more space.
+ * A device is as large as its smallest backing device allows. A node that has
+ * missed a resize follows when it reconnects. A device also grows if a
+ * handshake finds that all disks of the cluster have more space.
+ *
+ * The resize command agrees on a new size by two-phase commit (with an 8.4
+ * peer, by P_SIZES); each node then resizes and resyncs the new area with the
+ * peers that the transaction assigns to it.
  */
 
 #include <linux/blkdev.h>
@@ -283,7 +284,7 @@ int drbd_send_sizes(struct drbd_peer_device *pd, unsigned int flags)
 	if (!drbd_conn_is_84(pd->conn))
 		return drbd_send_packet(pd->conn, DRBD_P_SIZES, dev->volume,
 					&body, NULL, 0);
-	/* The peer chooses the source of a new area by the role it knows. */
+	/* An 8.4 peer picks the source of a new area by the role it knows. */
 	guard(mutex)(&pd->state_mutex);
 	WRITE_ONCE(pd->sizes_primary, pd->told_primary);
 	return drbd_send_packet(pd->conn, DRBD_P_SIZES, dev->volume, &body,
@@ -716,7 +717,6 @@ enum drbd_rv drbd_resize_decide(struct drbd_resize_request *r,
 		.current_size = get_capacity(dev->disk),
 		.last_agreed = query.last_agreed,
 		.user_size = r->user_size,
-		.command = true,
 	};
 	struct drbd_size_result answer;
 	struct drbd_size_peer *peers;

@@ -4,7 +4,7 @@
  *
  * Starting a resync with a connected peer is a cluster-wide state change.
  * Without a peer, invalidation only sets bits for the next connect.
- * An online verify is started in the same way.
+ * Starting an online verify is a cluster-wide state change too.
  */
 
 #include <linux/random.h>
@@ -16,6 +16,7 @@
 #include "../state/vector_rules.h"
 #include "cluster.h"
 
+/* First protocol version that can start a resync of only the marked blocks */
 #define PROTO_KEEP_BITS	120
 
 struct repl_change {

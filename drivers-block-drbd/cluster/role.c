@@ -625,7 +625,7 @@ void drbd_openers_report(struct drbd_resource *res, struct drbd_cmd *cmd)
 /*
  * Fencing of unreachable peers (the fence-peer helper)
  *
- * The helper may query this resource, so it runs without the locks that this
+ * The helper may query this resource, so it runs without the locks that a query
  * takes. If the peer reconnects in the meantime, the result is ignored.
  */
 
@@ -820,7 +820,10 @@ bool drbd_fence_wanted(struct drbd_connection *conn, bool unknown)
 	return !drbd_fence_succeeded(fc.best_pdsk);
 }
 
-/* With @again, only if outdating it may have had no effect. */
+/*
+ * Must @conn be fenced too, because it may have been resynced from @lost? With
+ * @again, only if fencing it before may have had no effect.
+ */
 static bool drbd_peer_may_sync_from(struct drbd_connection *conn,
 				    struct drbd_connection *lost, bool again)
 {

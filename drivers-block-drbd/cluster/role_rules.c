@@ -207,6 +207,7 @@ int drbd_open_check_read(const struct drbd_read_open_input *read)
 /* Errors that do not depend on the state of the data */
 static int open_early_error(const struct drbd_open_state *open)
 {
+	/* A probe by udev would make a promotion on another node fail. */
 	if (!open->write && open->udev && !open->read.allow_oos)
 		return -EACCES;
 	if (open->write && open->read_only)

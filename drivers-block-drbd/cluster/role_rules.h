@@ -11,7 +11,7 @@ enum drbd_role_flags {
 	DRBD_ROLE_IGNORE_OPENERS = 1 << 2,	/* they get I/O errors */
 };
 
-/* What to do after an attempt to change the role; waits release res->change */
+/* What to do after an attempt to change the role */
 enum drbd_role_step {
 	DRBD_ROLE_DONE,
 	DRBD_ROLE_FAIL,
@@ -32,7 +32,7 @@ enum drbd_role_step {
 struct drbd_role_change {
 	bool primary;
 	bool force;
-	bool unused;		/* auto-demote, unless promoted by command */
+	bool unused;		/* auto-demote; skip if promoted by command */
 	unsigned int flags;	/* enum drbd_role_flags */
 	bool unpinged;		/* first attempt, made without a ping */
 	unsigned int tries;	/* failed attempts */

@@ -416,7 +416,7 @@ drbd_twopc_commit_local(struct drbd_resource *res,
 	for (d = 0; apply->confirm && d < res->st.s.ndev; d++)
 		recovers |= res->st.s.dev[d].old.disk == DRBD_D_OUTDATED &&
 			    res->st.s.dev[d].new.disk == DRBD_D_UP_TO_DATE;
-	/* On an indirectly connected node, only the members change. */
+	/* On other nodes only the members change, which can affect quorum. */
 	if (drbd_twopc_is_disconnect(msg) &&
 	    res->st.s.new.members != res->st.s.old.members)
 		chg.flags |= DRBD_CHG_FORCE_RECALC;
@@ -432,7 +432,9 @@ drbd_twopc_commit_local(struct drbd_resource *res,
 	if (rv >= DRBD_SS_SUCCESS && apply->departed)
 		drbd_twopc_drop_departed(&res->st, apply->departed);
 	drbd_md_sync_all(res);
-	/* Ahead of COMMIT, or two disks could take each other for Outdated. */
+	/*
+	 * Before the COMMIT, or two disks could take each other for Outdated.
+	 */
 	if (recovers)
 		drbd_role_send_to_peers(res, false);
 	return rv == DRBD_SS_NOTHING_TO_DO ? DRBD_SS_SUCCESS : rv;

@@ -19,7 +19,7 @@
  *
  * Nothing here blocks. Slow steps (checking, applying, waiting for readers) are
  * actions with a completion call, and the transaction stays active until then.
- * Late completions are recognized by their tid.
+ * Late check results and timers are recognized by their tid.
  */
 
 #include <linux/bitops.h>
@@ -331,7 +331,7 @@ static void twopc_initiator_apply(struct drbd_twopc *tp,
 			far &= ~tp->votes.asked;
 		apply->outdate = far && !(apply->primary_nodes & me);
 	}
-	/* A lost neighbor gets no COMMIT, and passes none on. */
+	/* Nodes behind a lost neighbor may get no COMMIT, and not outdate. */
 	if (drbd_twopc_role_value(msg) == DRBD_ROLE_PRIMARY &&
 	    !(tp->neighbors & ~near))
 		apply->far_nodes = reachable & ~near;
@@ -360,7 +360,7 @@ static u64 twopc_build_commit(struct drbd_twopc *tp)
 	return reachable;
 }
 
-/* A forced promotion makes the local data UpToDate. */
+/* For a promotion, the value from the start counts a disk forced UpToDate. */
 static bool twopc_has_data_access(const struct drbd_twopc *tp,
 				  const struct drbd_twopc_env *env)
 {
@@ -566,7 +566,7 @@ static bool twopc_target_reachable(const struct drbd_twopc *tp,
 /*
  * With 8.4 there are two nodes and no prepare phase: the peer validates and
  * applies the change and replies, then the requester applies it. A request
- * occupies the transaction slot, so it never overlaps a two-phase commit. It
+ * counts as the active transaction, so it never overlaps another change. It
  * has no timeout because it cannot be withdrawn; a dead peer is detected by
  * pings, and its state no longer matters then.
  *
@@ -868,6 +868,7 @@ void drbd_twopc_check_done(struct drbd_twopc *tp,
 			   const struct drbd_twopc_local *local,
 			   struct drbd_twopc_actions *acts)
 {
+	/* A Secondary only needs good data while it has read-only openers. */
 	bool reader =
 		local->rv == DRBD_SS_PRIMARY_READER ||
 		(local->rv == DRBD_SS_NO_UP_TO_DATE_DISK && !env->primary);
@@ -947,6 +948,7 @@ static void twopc_reject_prepare(int from, const struct drbd_twopc_msg *msg,
 	twopc_add_send(acts, drbd_node_mask(from), &reply);
 }
 
+/* Hold the packet back once, for at most @ms; after that, reply RETRY. */
 static void twopc_defer_prepare(int from, const struct drbd_twopc_msg *msg,
 				bool waited, unsigned int ms,
 				struct drbd_twopc_actions *acts)
@@ -1064,6 +1066,7 @@ static void twopc_prepare_apply(const struct drbd_twopc *tp,
 	bool far = tp->scope == DRBD_TWOPC_NOT_LOCAL;
 	bool empty = drbd_twopc_is_empty(msg);
 	bool incapable = end->flags & DRBD_TWOPC_PRI_INCAPABLE;
+	/* Take over the reachable nodes only in a partition with quorum. */
 	bool believe = end->flags & DRBD_TWOPC_HAS_REACHABLE &&
 		       (env->quorate || env->peer_quorate);
 	u64 near = far ? env->connected :
@@ -1092,10 +1095,10 @@ static void twopc_prepare_apply(const struct drbd_twopc *tp,
 		return;
 	}
 	/*
-	 * Only a Primary's own transaction settles it at once. If this node has
-	 * just lost a peer, the Primary may have voted before it knew, so the
-	 * empty transaction that follows decides. Two Primaries that have lost
-	 * each other must not both give way: the first one to commit wins.
+	 * A Primary that is not our neighbor outdates us, in two cases only by
+	 * its own transaction. If we have just lost a peer, it may have voted
+	 * before it knew, so our empty transaction decides. And of two
+	 * Primaries that have lost each other, the first to commit wins.
 	 */
 	primaries = twopc_far_primaries(end, near | drbd_node_mask(tp->me));
 	if (env->primary ? !drbd_twopc_is_connect(msg) : env->empty_pending)

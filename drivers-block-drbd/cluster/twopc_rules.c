@@ -9,8 +9,8 @@
  *
  * Data only flows between neighbors. A node that reaches a Primary only
  * indirectly is "weak" and gets none of its writes, so two Primaries that are
- * not neighbors would diverge. The exception is diskless Primaries that use the
- * same servers, which order the writes.
+ * not neighbors would diverge. The exception is diskless Primaries with common
+ * neighbors ("servers"), which order the writes.
  */
 
 #include <linux/bitops.h>
@@ -19,10 +19,10 @@
 #include "twopc_rules.h"
 
 /*
- * Handle a PREPARE for @new from @from while @active, received from @parents,
- * may be running. The initiator's next transaction can overtake the previous
- * outcome on another path, and then waits. On a parent's path nothing
- * overtakes, and waiting would block the outcome.
+ * Handle a PREPARE for @new from @from while @active may be running; @parents
+ * are the nodes that sent us the PREPARE of @active. Its initiator's next
+ * transaction can overtake the outcome on another path, and then waits. On a
+ * parent's path nothing overtakes, and waiting would block the outcome.
  */
 enum drbd_twopc_order drbd_twopc_arbitrate(int me, struct drbd_twopc_id active,
 					   u64 parents,
@@ -66,9 +66,9 @@ enum drbd_twopc_scope drbd_twopc_scope(int me, const struct drbd_twopc_msg *msg,
 
 /*
  * Does the initiator send COMMIT before it applies the change? It does for a
- * demotion, so that the peers know first, and for a connect or disconnect,
- * where COMMIT uses that connection; not for a promotion. Not valid for empty
- * transactions.
+ * demotion, attach, detach, resize, and as the source of a verify or bitmap
+ * exchange, so that the peers know first; and for a connect or disconnect,
+ * where COMMIT uses that connection. Not valid for empty transactions.
  */
 bool drbd_twopc_commit_sent_first(const struct drbd_twopc_msg *msg)
 {
@@ -253,7 +253,7 @@ enum drbd_rv drbd_twopc_verdict(const struct drbd_twopc_votes *votes)
 		return DRBD_SS_HANDSHAKE_DISCONNECT;
 	if (votes->no || votes->own_failed)
 		return DRBD_SS_CW_FAILED_BY_PEER;
-	/* Unlike DRBD_SS_HANDSHAKE_RETRY, this neither outdates nor demotes. */
+	/* Like a collision, this is retried soon. */
 	if (votes->hs_needed && votes->hs_sizes_differ)
 		return DRBD_SS_CONCURRENT_ST_CHG;
 	return DRBD_SS_SUCCESS;
@@ -290,7 +290,7 @@ bool drbd_twopc_count_reply(struct drbd_twopc_votes *votes, int from,
 	return true;
 }
 
-/* Merge a YES. Weak nodes are a complement, so unknown node ids are weak. */
+/* Merge a YES. weak_nodes is a complement, so it keeps its unused bits. */
 void drbd_twopc_merge(struct drbd_twopc_reply *sum,
 		      const struct drbd_twopc_msg *yes)
 {

@@ -150,8 +150,8 @@ struct drbd_twopc_env {
 	u64 primary_peers;
 	u64 peers_84;		/* connected with a protocol before 110 */
 	u64 members;
-	u64 diskful;			/* "bitmap yes" on some volume */
-	u64 diskless;			/* "bitmap no" on some volume */
+	u64 diskful;			/* option bitmap on, for some volume */
+	u64 diskless;			/* option bitmap off, for some volume */
 	u64 up_to_date;			/* on some volume */
 	bool primary;
 	bool empty_pending;		/* an own empty transaction follows */
@@ -161,8 +161,8 @@ struct drbd_twopc_env {
 	bool reader;			/* some volume is open read-only */
 	bool quorate;			/* on all volumes */
 	bool peer_quorate;		/* some neighbor, on all volumes */
-	bool known_volume;		/* that of a PREPARE exists here */
-	bool no_volumes;		/* and thus no handshake packets */
+	bool known_volume;		/* the volume of a PREPARE exists */
+	bool no_volumes;		/* a connect has no handshake packets */
 	unsigned int twopc_timeout;
 	unsigned int retry_timeout;
 	unsigned int auto_promote_timeout;
@@ -175,7 +175,7 @@ struct drbd_twopc_request {
 	s8 target;		/* node id, or DRBD_NO_NODE */
 	u32 mask;		/* of the state word; 0 if empty */
 	u32 value;
-	bool resume;		/* an empty transaction, applied last */
+	bool resume;		/* empty; COMMIT precedes the change here */
 	bool resize;		/* enables the next four members */
 	u64 user_size;		/* in sectors, 0 for none */
 	u16 dds_flags;

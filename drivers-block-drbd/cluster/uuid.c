@@ -133,7 +133,7 @@ static void drbd_set_peer_up_to_date(struct drbd_peer_device *pd)
 /*
  * A disk that is not UpToDate ignores the new UUID of a diskless Primary. If
  * all did, that node would distrust them for good, even after its demotion.
- * Returns the mask of the peers that a Primary has to tell of going back.
+ * Returns the mask of the peers that a Primary must send its UUIDs to.
  */
 static noinline_for_stack u64
 drbd_trust_peers_again(struct drbd_peer_device *pd, bool reverted)
@@ -207,7 +207,7 @@ bool drbd_peer_uuids_expected(struct drbd_connection *conn, bool *connecting)
 	return drbd_twopc_connects(&conn->res->cluster.tp, conn->node_id);
 }
 
-/* Handle P_CURRENT_UUID. @weak is the mask of nodes without stable data. */
+/* Handle P_CURRENT_UUID. @weak is the mask of nodes that miss the writes. */
 int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 {
 	struct drbd_device *dev = pd->dev;
@@ -675,8 +675,8 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
  */
 
 /*
- * Get the masks of participating peers. Returns -1 if a peer must be
- * disconnected first.
+ * Get the masks of the peers to tell. Returns -1 if one must be disconnected
+ * first; only the @shortcut for new disks allows Established peers.
  */
 static int drbd_new_uuid_select_peers(struct drbd_device *dev, bool shortcut,
 				      u64 *all, u64 *diskful)

@@ -29,7 +29,7 @@ static enum drbd_write_order drbd_write_order_select(struct drbd_resource *res)
 {
 	/*
 	 * A preflush does not wait for writes still in flight, so it cannot
-	 * separate epochs: never use the barrier method.
+	 * separate epochs: disk-barrier is ignored.
 	 */
 	enum drbd_write_order order = DRBD_ORDER_FLUSH;
 	struct drbd_device *dev;
@@ -68,7 +68,8 @@ void drbd_write_order_update(struct drbd_resource *res)
 /*
  * A disk that fails a flush may have lost any write since the previous one. The
  * protocol has no negative ack for an epoch, so the connection is dropped,
- * which makes the peer mark all unconfirmed writes out of sync.
+ * which makes the peer mark all unconfirmed writes out of sync. The exception
+ * is a disk with pass_on that is already Inconsistent, and so promises nothing.
  */
 static void drbd_handle_flush_error(struct drbd_peer_device *pd, int err)
 {
@@ -182,8 +183,8 @@ static void drbd_flush_plug(void)
 }
 
 /*
- * Do all that has become possible. @more: the caller knows that another packet
- * has arrived.
+ * Advance the epochs, then send the acks and submit the flushes and writes that
+ * are due. @more: the caller knows that another packet has arrived.
  */
 static void drbd_incoming_run_and_unlock(struct drbd_connection *conn,
 					 bool more)
@@ -289,7 +290,7 @@ int drbd_incoming_order_packet(struct drbd_connection *conn, u32 number)
 	case DRBD_P_DATA_REQUEST:
 		if (conn->in.async)
 			break;
-		/* With protocol C, the peer has completed none of them. */
+		/* With protocol C, no read can depend on an unacked write. */
 		if (!list_empty(&conn->in.batch))
 			drbd_incoming_commit(conn);
 		return 0;
@@ -611,7 +612,10 @@ static void drbd_compare_left_out(struct drbd_device *dev, u64 nodes)
 	}
 }
 
-/* Note the peers without a bitmap UUID that @nodes omits. */
+/*
+ * A peer without a bitmap UUID counts as in sync. If it is not in @nodes, it
+ * lacks a write although no new current UUID says so yet; remember that.
+ */
 static void drbd_note_left_out(struct drbd_device *dev, u64 nodes)
 {
 	const struct drbd_state_vector *s = &dev->res->st.s;
@@ -629,7 +633,9 @@ static void drbd_note_left_out(struct drbd_device *dev, u64 nodes)
 	}
 }
 
-/* Consecutive writes mostly have one plan. Valid under the state lock. */
+/*
+ * The last result of drbd_peer_ack_plan(); valid while the state lock is held.
+ */
 struct drbd_plan_cache {
 	const struct drbd_device *dev;
 	struct drbd_received_write write;

@@ -9,8 +9,9 @@
  * that the older one is on stable storage. Activity log extents stay active
  * until then.
  *
- * Epochs are per resource. Each sender derives from the epoch numbers of its
- * entries when a barrier is due on its connection.
+ * Epochs are per resource. Each sender derives from the epoch numbers in the
+ * transfer log when a barrier is due on its connection. An "out-of-sync entry"
+ * in that log is a write for which the peer gets P_OUT_OF_SYNC, not the data.
  */
 
 #include <linux/bits.h>
@@ -330,7 +331,7 @@ bool drbd_peer_ack_write(struct drbd_peer_ack *ack, u64 nodes, u64 dagtag,
 /**
  * drbd_peer_ack_plan() - apply P_PEER_ACK to a received write
  * @write: the write
- * @nodes: mask of the nodes that have the write, from the packet
+ * @nodes: mask of the nodes that have the write; 0 if the peer ack is lost
  * @sync_targets: mask of the node ids towards which this node is SyncSource,
  *	PausedSyncS or WFBitMapS
  * @slot_node: node id of each bitmap slot, %DRBD_NO_NODE for vacant slots
@@ -338,7 +339,7 @@ bool drbd_peer_ack_write(struct drbd_peer_ack *ack, u64 nodes, u64 dagtag,
  * @plan: result; update the bitmap atomically, then put the extents
  *
  * The sender's slot is left alone unless the sender itself lacks the write: a
- * disk that it had only briefly has no bit for it. Sync targets that missed the
+ * disk that it attaches later has no bit for it. Sync targets that missed the
  * write get P_OUT_OF_SYNC, as no other node tells them.
  *
  * Bits stay set if a resync has overwritten the write: a source that lost the

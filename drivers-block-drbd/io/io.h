@@ -96,10 +96,10 @@ struct drbd_interval *drbd_interval_next(struct drbd_device *dev, u64 sector,
  * @iv: its interval; reads and empty flushes are not inserted in the tree.
  *   @iv.id is the block_id on the wire.
  * @ex: its activity log extents
- * @hash: entry in &drbd_resource.requests
+ * @hash: entry in the hash table of all requests of the resource
  * @log: entry in the transfer log, or empty
  * @writes: entry in &drbd_resource.writes, or empty
- * @entry: entry in a device queue or in &drbd_resource.peer_acks
+ * @entry: entry in the list on which the request is waiting, if any
  * @counted: counted in &drbd_device.in_flight
  * @held: we hold references to the pages in @bvecs
  * @bounced: @local uses bounce pages, and its completion has not started
@@ -314,9 +314,9 @@ struct drbd_peer_req {
 	struct drbd_interval iv;	/* its interval */
 	struct drbd_al_ref ex;		/* its activity log extents */
 	struct list_head order;		/* entry in drbd_incoming.order */
-	struct list_head entry;		/* in its batch, held or ready */
-	struct list_head recv_ack;	/* in its recv_acks, or empty */
-	struct llist_node done;		/* in its done */
+	struct list_head entry;		/* in conn->in.batch, held or ready */
+	struct list_head recv_ack;	/* in conn->in.recv_acks, or empty */
+	struct llist_node done;		/* in conn->in.done */
 	struct work_struct work;	/* runs a discard */
 	/* payload; NULL if there is none, or once it is written */
 	struct bio *bio;

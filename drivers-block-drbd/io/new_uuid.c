@@ -122,9 +122,9 @@ static void drbd_new_uuid_diskless(struct drbd_device *dev)
 }
 
 /*
- * A connected 8.4 peer does not adopt a new current UUID, so there must be
- * none unless the peer misses writes and no bitmap UUID records that yet.
- * Returns false if so; otherwise adds such a peer to @weak.
+ * A connected 8.4 peer does not adopt a new current UUID. So allow one only if
+ * there is none yet, or if that peer misses writes and no bitmap UUID records
+ * that. The peer is added to @weak, as it is left behind.
  */
 static bool drbd_may_rotate_uuid_84(const struct drbd_uuids *ids,
 				    const struct drbd_uuid_env *env, u64 *weak)
@@ -203,7 +203,7 @@ static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
 		dev->md_dirty = true;
 		drbd_senders_close_epoch(dev->res);
 	}
-	/* Our writes must not overtake the UUID of another Primary. */
+	/* We follow another Primary; its UUID must precede our writes. */
 	if (!made && drbd_uuid_authoritative(&env))
 		unconfirmed = drbd_uuid_unconfirmed_peers(&dev->uuids);
 	spin_unlock_irq(&st->lock);
@@ -226,8 +226,8 @@ static void drbd_new_uuid_on_disk(struct drbd_device *dev, bool forced)
  * @forced: forced promotion; start one in any case
  *
  * Waits for a concurrent call to finish. If a peer or disk is lost in the
- * meantime, another generation becomes due. Without quorum or access to good
- * data, or while a peer is yet to be fenced, it stays due.
+ * meantime, another generation becomes due. Without quorum or access to
+ * UpToDate data, or while a peer is yet to be fenced, it stays due.
  *
  * Return: false if interrupted while waiting for a handshake.
  */

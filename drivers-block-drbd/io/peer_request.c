@@ -336,7 +336,9 @@ void drbd_peer_req_finish(struct drbd_peer_req *req, bool connected)
 
 	lockdep_assert_held(&req->pd->dev->res->st.lock);
 
-	/* A local write that waited for this one is numbered after the ack. */
+	/*
+	 * Ack first: a local write that this unblocks needs a higher seq_num.
+	 */
 	if (number && (repl >= DRBD_R_ESTABLISHED ||
 		       (connected && req->flags & DRBD_PEER_REQ_NO_DISK)))
 		drbd_acks_add(req, number);

@@ -21,7 +21,7 @@
 #define MAX_READS	65536
 
 struct drbd_peer_read {
-	struct drbd_send_work job;	/* first in &drbd_incoming.starved */
+	struct drbd_send_work job;	/* also links &drbd_incoming.starved */
 	struct work_struct work;	/* submits it after waiting there */
 	struct drbd_peer_device *pd;
 	struct bio *bio;

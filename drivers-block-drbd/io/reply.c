@@ -223,10 +223,10 @@ static void drbd_barrier_ack_apply(struct drbd_connection *conn,
 }
 
 /*
- * The 8.4 driver never acknowledges an epoch in which it has refused a write.
- * It does drain and flush it, so the ack of a later epoch covers both. That is
- * why a write of ours that gets P_SUPERSEDED is repeated too: there must be a
- * later epoch.
+ * The 8.4 driver never acknowledges an epoch in which it has sent P_SUPERSEDED
+ * or P_RETRY_WRITE. It does drain and flush it, so the ack of a later epoch
+ * covers both. That is why a write of ours that gets P_SUPERSEDED is repeated
+ * too: there must be a later epoch.
  */
 static bool drbd_84_skipped_barrier_ack(const struct drbd_barrier_check *check)
 {
@@ -410,11 +410,11 @@ static bool drbd_peer_ack_send_queued(struct drbd_resource *res)
 }
 
 /*
- * The oldest write without a peer ack, if the ack must not wait for its
- * completion: a SyncTarget needs it, or the write is only held for an
- * unconfirmed current UUID. The confirmation may depend on later writes, for
- * which peers need the activity log slots of this one. So may a stalled peer,
- * and the two-phase commit that ends the suspension is behind those writes.
+ * The oldest write without a peer ack, if that must not wait for its
+ * completion. A SyncTarget may need the ack. Or peers need the activity log
+ * slots of this write for later ones: those may be what confirms the current
+ * UUID for which it is held, or may stall a peer that has yet to receive the
+ * two-phase commit that ends a suspension.
  */
 static struct drbd_req *drbd_peer_ack_due_early(struct drbd_resource *res)
 {
@@ -700,7 +700,7 @@ void drbd_disk_timeout_start(struct drbd_device *dev)
 		queue_delayed_work(drbd_wq, &dev->res->timeout_work, HZ);
 }
 
-/* Suspended writes get no peer acks, and can fill the activity log of a peer. */
+/* Suspended writes get no peer acks, and can fill a peer's activity log. */
 static bool drbd_any_peer_stalled(struct drbd_resource *res)
 {
 	struct drbd_connection *conn;

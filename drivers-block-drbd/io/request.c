@@ -119,7 +119,10 @@ static void drbd_io_state_update(struct drbd_device *dev)
 	};
 	if (d < 0)
 		return;
-	/* Resumed by force: a new UUID that is due could never be created. */
+	/*
+	 * A Primary without UpToDate data that is not suspended must fail all
+	 * I/O: it would wait forever for a new UUID that no disk can store.
+	 */
 	io->error |= s->old.role == DRBD_ROLE_PRIMARY && !io->suspended &&
 		     !drbd_state_has_good_data(s, d, DRBD_OLD);
 	io->unstable = drbd_state_blocks_new_io(s, d, DRBD_OLD);
@@ -293,7 +296,10 @@ static bool drbd_req_failed_on(struct drbd_req *req, u64 peers)
 	return false;
 }
 
-/* A write has succeeded. With protocol A, no disk need have it. */
+/*
+ * A write has succeeded, so the exposed generation has data now. With protocol
+ * A, it is possible that no disk has the write yet.
+ */
 static void drbd_req_use_generation(struct drbd_req *req)
 {
 	bool acked = req->r.state & DRBD_REQ_LOCAL_OK;

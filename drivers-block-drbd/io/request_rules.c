@@ -276,7 +276,10 @@ static void req_connection_lost(struct drbd_request_change *to,
 	req_drop_peer(to);
 }
 
-/* Another peer that got the write may since have resynced from this one. */
+/*
+ * Send a write again after a reconnect. It is in doubt if another peer got it:
+ * that one may since have resynced from this peer, and lost it again.
+ */
 static void req_resend(struct drbd_request_change *to,
 		       const struct drbd_request *req, int node)
 {
@@ -685,9 +688,10 @@ static bool req_any_replica_ok(const struct drbd_request *req)
 }
 
 /*
- * Some disks have the write. If none of them is UpToDate, the next resync
- * undoes it. And without an UpToDate local disk, no resync would bring it to a
- * peer that became UpToDate while it was held.
+ * At least one disk has the write. If none of those is UpToDate, the next
+ * resync would undo it, so it is restarted. Likewise if a peer became UpToDate
+ * while the write was held: without an UpToDate local disk, no resync would
+ * bring it there.
  */
 static enum drbd_request_outcome
 req_write_outcome(const struct drbd_request *req,

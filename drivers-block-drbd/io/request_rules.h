@@ -65,7 +65,7 @@ enum drbd_request_bits {
 	DRBD_REQ_HELD = BIT(10),		/* until I/O is resumed */
 	DRBD_REQ_UNCONFIRMED = BIT(11),		/* held for a new UUID's ack */
 	DRBD_REQ_SUBMITTING = BIT(12),		/* disk or peers still to add */
-	DRBD_REQ_FINISHED = BIT(13),		/* master bio ended, retried */
+	DRBD_REQ_FINISHED = BIT(13),		/* master bio ended/retried */
 	DRBD_REQ_SETTLED = BIT(14),		/* bitmap and AL are updated */
 	DRBD_REQ_PREV_UNSETTLED = BIT(15),	/* older write is unsettled */
 	DRBD_REQ_PREV_LOGGED = BIT(16),		/* an older write is logged */
@@ -218,8 +218,8 @@ struct drbd_request_wait {
 	u64 send; /* mask of the nodes for which it is still queued */
 	u64 answer; /* mask of the nodes whose reply is outstanding */
 	/*
-	 * mask of the nodes whose barrier ack is outstanding; the application
-	 * does not wait for those
+	 * mask of the nodes whose barrier ack is outstanding; that delays
+	 * flushes, but not this request
 	 */
 	u64 stable;
 };

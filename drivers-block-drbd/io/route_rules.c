@@ -135,10 +135,9 @@ bool drbd_read_prefers_remote(enum drbd_read_policy policy, u64 sector,
  * this: a blocked request stays in the interval tree until its blockers are
  * gone.
  *
- * Application writes take precedence over resync requests in flight, but not
- * over those whose reply has arrived. Each block is delayed only once, so the
- * resync terminates. One peer's stream is ordered by itself; a write must not
- * wait for a reply from the same peer, which would be queued behind it.
+ * An application write waits for an overlapping resync request. The exception
+ * is a write from the peer of that resync, as long as the request is neither
+ * answered nor submitted: the answer would be queued behind the write.
  */
 
 static bool iv_is_app_write(const struct drbd_interval_state *i)
@@ -292,7 +291,10 @@ bool drbd_ahead_state_first(bool *out_of_sync_mode, enum drbd_epoch_entry entry)
 	return true;
 }
 
-/* An 8.4 peer signals SyncSource with P_SYNC_UUID when it leaves Ahead. */
+/*
+ * Enter or leave Behind, given the replication state that the peer reports. An
+ * 8.4 peer that leaves Ahead signals SyncSource with P_SYNC_UUID instead.
+ */
 enum drbd_behind_action drbd_behind_transition(enum drbd_repl repl,
 					       enum drbd_repl peer_repl)
 {

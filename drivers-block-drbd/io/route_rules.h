@@ -71,7 +71,7 @@ enum drbd_interval_kind {
 enum drbd_interval_flags {
 	/* no longer blocked, goes to the backing device */
 	DRBD_INTERVAL_SUBMITTED = BIT(0),
-	/* local write, completed by the backing device */
+	/* completed by the backing device */
 	DRBD_INTERVAL_BACKING_COMPLETED = BIT(1),
 	/* local write, completed to the application */
 	DRBD_INTERVAL_COMPLETED = BIT(2),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Per-connection sender, and Ahead/Behind mode
+ * Per-connection sender
  *
  * A thread sends on the data stream: first queued jobs, then the transfer log
  * in order. A separate work item sends acks on the control stream. It must not
@@ -38,13 +38,13 @@ struct drbd_send_entry {
 	struct drbd_req *req;
 	struct drbd_peer_device *pd;
 	enum drbd_epoch_entry kind;
-	bool barrier;
+	bool barrier;	/* send P_BARRIER first */
 	u32 barrier_nr;
-	bool dagtag;
+	bool dagtag;	/* send P_DAGTAG with @dagtag_before first */
 	u64 dagtag_before;
-	bool state;
-	bool out_of_sync;
-	bool more;
+	bool state;	/* send P_STATE first */
+	bool out_of_sync; /* P_OUT_OF_SYNC is not skipped */
+	bool more;	/* another packet follows at once */
 	struct drbd_wire_write write;
 	int error;
 };
@@ -801,13 +801,14 @@ void drbd_senders_close_epoch(struct drbd_resource *res)
 }
 
 /*
- * The completion of a write that had @begun at that time in jiffies has closed
- * an epoch; drbd_req_unlock() must follow.
+ * A write that was admitted at @begun (jiffies) has completed and closed an
+ * epoch; drbd_req_unlock() must follow.
  *
  * Sending the barrier at once lets peers flush during the application's think
- * time. If there was none before this write, a separate packet costs more than
- * it gains, so the barrier goes out with the next write, unless that write may
- * be waiting for the barrier to free activity log extents.
+ * time. If this write followed the previous completion at once, a separate
+ * packet costs more than it gains, so the barrier goes out with the next write,
+ * unless that write may be waiting for the barrier to free activity log
+ * extents.
  */
 void drbd_senders_barrier(struct drbd_device *dev, unsigned long begun)
 {

@@ -502,7 +502,7 @@ static void drbd_req_begin_write(struct drbd_req *req, struct bio_list *submit)
 	rcu_read_lock();
 	drbd_req_assign_dagtag_epoch(req);
 	if (req->r.size) {
-		/* A read-write remount does not reopen the device. */
+		/* Note the writer: a read-write remount does not reopen. */
 		dev->writable = dev->openers;
 		drbd_log_append(req);
 		acked = drbd_req_assign_peers(req);
@@ -515,7 +515,9 @@ static void drbd_req_begin_write(struct drbd_req *req, struct bio_list *submit)
 			       false);
 		bio_list_add(submit, req->local);
 	}
-	/* A barrier may be due. A flush does not let it wait for company. */
+	/*
+	 * Send a due barrier now: a flush waits for it, or the epoch is full.
+	 */
 	if (!req->r.size || res->epoch.nr != epoch)
 		res->senders_due = ~0ULL;
 	if (!req->r.size) {
@@ -543,7 +545,7 @@ static void drbd_submit_unlock(struct drbd_device *dev, struct bio_list *submit,
 
 	dev->res->senders_due &= ~senders;
 	drbd_req_unlock(dev->res, irq);
-	/* The network first: it takes longer, and local submission may block. */
+	/* Network first: it takes longer, and local submission may block. */
 	drbd_senders_run(dev->res, senders);
 	blk_start_plug(&plug);
 	while ((local = bio_list_pop(submit))) {
@@ -697,7 +699,7 @@ static int drbd_read_pick_peer(struct drbd_req *req, bool local)
 		if (!conn->out.up || !sp || sp->old.disk != DRBD_D_UP_TO_DATE ||
 		    !conn->conf.allow_remote_read)
 			continue;
-		/* Another Primary has left it behind; it may not know yet. */
+		/* Its data is of an older generation; it may not know yet. */
 		if (local && dev->uuids.slots[i].uuid)
 			continue;
 		if (conn->conf.wire_protocol == DRBD_PROTOCOL_A)
@@ -749,7 +751,7 @@ static void drbd_req_begin_read(struct drbd_req *req, struct bio_list *submit)
 		drbd_req_drop_local_bio(req);
 		req->r.error = -EIO;
 	} else if (peer == DRBD_NO_NODE) {
-		/* No peer is involved, so it is not really put on the log. */
+		/* Only for the flag, which lets a failed read be retried. */
 		drbd_request_mark_logged(&req->r, false, false);
 		drbd_req_event(req, DRBD_REQ_EV_LOCAL_SUBMIT, DRBD_NO_NODE,
 			       false);
@@ -881,7 +883,7 @@ static void drbd_req_alloc_local_bio(struct drbd_req *req, gfp_t gfp)
 	req->local = bio;
 }
 
-/* An old peer may have connected since @bio was split. */
+/* A peer with lower limits may have connected since @bio was split. */
 static bool drbd_bio_exceeds_limits(struct bio *bio)
 {
 	const struct queue_limits *lim = bdev_limits(bio->bi_bdev);
@@ -903,8 +905,8 @@ static void drbd_req_count_in_flight(struct drbd_device *dev, bool write)
 }
 
 /*
- * Requests are allocated before their admission, to save a critical section.
- * If that fails, @req is freed, and its bio waits for drbd_request_work().
+ * Requests are allocated before their admission, to save a critical section. If
+ * @req is not admitted, it is freed, and its bio waits for drbd_request_work().
  */
 static bool drbd_req_admit(struct drbd_req *req)
 {

@@ -5,10 +5,10 @@
  * A write is only submitted once its extents are in the activity log, and only
  * releases them once the bitmap records which peers may lack it.
  *
- * A write to an active extent takes no lock and overtakes those that wait for a
- * transaction. Only when a write finds no slot do all later ones queue behind
- * it. They could otherwise keep all slots busy, and on a Secondary for good, as
- * peer acks release extents in the order of the writes.
+ * A write to an active extent normally takes no lock, and overtakes those that
+ * wait for a transaction. Only when a write finds no slot do all later ones
+ * queue behind it. They could otherwise keep all slots busy, and on a Secondary
+ * forever, as P_PEER_ACK releases extents in the order of the writes.
  *
  * A large write keeps its extents while it waits for more. Only the heads of
  * the queues for local and peer writes do so. They need up to 66 extents, hence

@@ -126,8 +126,9 @@ int drbd_al_block_encode(void *block, const struct drbd_al_head *head,
  * An extent must be in the on-disk log before it is written to, and stay there
  * until the outcome of the write on all nodes is in the on-disk bitmap. A
  * transaction costs a flush, so idle extents stay in the log until their slot
- * is needed. A cold extent gets its slot at once, even while a transaction is
- * being written, and is then pending until a later one has recorded it.
+ * is needed. A cold extent, one that is not in the log, gets its slot at once,
+ * even while a transaction is being written, and is then pending until a later
+ * one has recorded it.
  *
  * The extent, the flags and the reference count of a slot share one word, so
  * that a single cmpxchg both validates a hit and pins the slot. For the same
@@ -167,7 +168,9 @@ static u16 *al_bucket(const struct drbd_al *al, u32 extent)
 	return &al->bucket[hash_32(extent, al->hash_bits)];
 }
 
-/* Without the lock, this can follow an evicted slot to another chain and miss. */
+/*
+ * Without the lock, this may follow an evicted slot to another chain and miss.
+ */
 static u16 al_find_slot(const struct drbd_al *al, u32 extent)
 {
 	u16 i = READ_ONCE(*al_bucket(al, extent));
@@ -429,7 +432,7 @@ static void al_plan_transaction(const struct drbd_al *al,
 	plan->head.updates = updates;
 	plan->head.slots = al->slots;
 	plan->head.start = al->start;
-	/* A rewrite drops the extents that were evicted while it was behind. */
+	/* Catching up drops extents that were evicted but are still on disk. */
 	plan->evicts = al->unwritten;
 	for (i = 0; i < updates; i++, slot = al->slot[slot].next) {
 		plan->change[i].slot = slot;
@@ -481,8 +484,8 @@ void drbd_al_tr_end(struct drbd_al *al, const struct drbd_al_plan *plan,
 }
 
 /*
- * Stop writing transactions; MDF_AL_DISABLED must be on disk already. The log
- * still limits the number of extents in use.
+ * Stop writing transactions; DRBD_MDF_AL_DISABLED must be on disk already. The
+ * log still limits the number of extents in use.
  */
 void drbd_al_disable(struct drbd_al *al)
 {
@@ -491,7 +494,7 @@ void drbd_al_disable(struct drbd_al *al)
 
 /*
  * Resume writing transactions. Write the bitmap first, as extents were evicted
- * without that. MDF_AL_DISABLED may be cleared once drbd_al_tr_begin() has
+ * without that. DRBD_MDF_AL_DISABLED may be cleared once drbd_al_tr_begin() has
  * nothing left to write.
  */
 void drbd_al_enable(struct drbd_al *al)

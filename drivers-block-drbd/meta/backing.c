@@ -2,9 +2,9 @@
 /*
  * Backing device and metadata I/O
  *
- * Metadata is written one block at a time, and each block is durable before
- * anything that depends on it: the superblock before peers are told, an
- * activity log transaction before the writes it covers. That takes
+ * Superblock and activity log are written one block at a time, and each block
+ * is durable before anything that depends on it: the superblock before peers
+ * are told, an activity log transaction before the writes it covers. That takes
  * REQ_PREFLUSH, for the data and bitmap the block relies on, and REQ_FUA.
  *
  * Bitmap pages are copied and written in batches, one at a time, so that writes

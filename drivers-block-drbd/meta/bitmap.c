@@ -2,9 +2,9 @@
 /*
  * Bitmap allocation, write-out, slot assignment and operations on whole slots
  *
- * A peer keeps its slot until it is forgotten. A new peer gets an unused slot,
- * which has tracked all changes since the metadata was created; that is exactly
- * what a peer with the day-0 UUID needs.
+ * A peer keeps its slot until the forget-peer command. A new peer gets a vacant
+ * slot, which has tracked all changes since the metadata was created; that is
+ * exactly what a peer with the day-0 UUID needs.
  *
  * Operations on whole slots may sleep, and ignore negative slot numbers. They
  * hold &drbd_device.bm_lock for DRBD_BM_STEP_BITS at a time.
@@ -69,7 +69,8 @@ fail:
 }
 
 /*
- * Write out changed bitmap pages; the caller holds a disk reference. On an I/O
+ * Write out changed bitmap pages; the caller holds a disk reference. They are
+ * also flushed if bits were set that the activity log does not cover. On an I/O
  * error, fails the disk and returns false.
  */
 bool drbd_bitmap_write(struct drbd_device *dev)
@@ -159,8 +160,8 @@ void drbd_bm_slot_fill(struct drbd_device *dev, int slot, bool set)
 }
 
 /*
- * Clear a slot if it is still obsolete; the caller holds a disk reference. That
- * follows from UUIDs and dagtags, which say nothing about a grown area.
+ * Clear a slot for as long as it is in &drbd_bitmap.obsolete, from which
+ * setting a bit removes it. The caller holds a disk reference.
  */
 void drbd_bm_clear_obsolete(struct drbd_device *dev, int slot)
 {
@@ -172,7 +173,8 @@ void drbd_bm_clear_obsolete(struct drbd_device *dev, int slot)
 /*
  * Note that the bits for @nodes mark no real difference. They are kept until
  * both disks are UpToDate and connected. If a Primary has lost a node and its
- * new current UUID has yet to arrive, conclusions from UUIDs may be stale.
+ * new current UUID has yet to arrive, conclusions from UUIDs may be stale, so
+ * nothing is marked.
  */
 void drbd_bm_mark_obsolete(struct drbd_device *dev, u64 nodes)
 {

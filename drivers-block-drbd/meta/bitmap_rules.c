@@ -182,16 +182,17 @@ struct drbd_bm_range drbd_bm_extent_pages(const struct drbd_bm_layout *layout,
  * owns the slot. The whole bitmap is in memory while a disk is attached, in its
  * on-disk layout, so bitmap I/O is plain page I/O.
  *
- * The weight of each slot is exact; zero ends a resync. Only actual changes
- * dirty a page, so writing to a block that is already out of sync is free. A
- * page in which bits were cleared is flagged as such, because the resynced data
- * must be on stable storage before the page is.
+ * The weight of each slot, its number of set bits, is kept exact, because a
+ * resync ends when it is zero. Only actual changes dirty a page, so writing to
+ * a block that is already out of sync is free. A page in which bits were
+ * cleared is flagged as such, because the resynced data must be on stable
+ * storage before the page is.
  *
  * The flags are protected by the same lock as the bits. Writeout clears them
  * when it copies the page, so a concurrent change redirties it.
  */
 
-/* Words of one slot on one page, of which the same bits are in a range */
+/* Part of a bit range: @nr words of one slot on one page, each under @mask */
 struct bm_span {
 	__le32 *words;		/* the first; they are layout.slots apart */
 	unsigned int nr;
@@ -232,6 +233,7 @@ static void bm_account(struct drbd_bitmap *bm, unsigned int slot,
 		__set_bit(page, bm->buffer.cleared);
 }
 
+/* A bit is being set, so @slot marks a real difference again. */
 static void bm_note_difference(struct drbd_bitmap *bm, unsigned int slot)
 {
 	bm->obsolete &= ~BIT(slot);
@@ -571,8 +573,8 @@ unsigned int drbd_bm_extract(const struct drbd_bitmap *bm, int slot, u64 word,
  * full sync. A released slot must therefore be made equal to the other vacant
  * slots, or be set completely if there is none to copy from.
  *
- * The day-0 UUID is kept in the entries of node ids that were never used, which
- * have neither a slot nor flags.
+ * The UUID of the day-0 data is kept in the entries of node ids that were never
+ * used, which have neither a slot nor flags.
  */
 
 /*

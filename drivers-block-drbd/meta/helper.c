@@ -17,7 +17,9 @@
 
 #define HELPER_SIZE	80
 
-/* Environment limits: a fixed part, plus two variables per volume */
+/*
+ * Number of environment variables, not counting those per volume; size of one
+ */
 #define ENV_FIXED_VARS	16
 #define ENV_VAR_SIZE	(32 + sizeof_field(struct drbd_disk_conf, backing_dev))
 

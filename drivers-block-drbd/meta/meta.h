@@ -92,7 +92,7 @@ struct drbd_backing {
 	bool flush_data;	/* disk-flushes is on */
 	struct drbd_md_area area;	/* changed under @io and @bitmap_io */
 	struct mutex io; /* superblock and activity log I/O, and @block */
-	/* a move failed halfway; log and bitmap on disk are invalid */
+	/* a resize failed halfway; log and bitmap on disk are invalid */
 	bool torn;
 	void *block;		/* DRBD_MD_BLOCK_SIZE bytes */
 	struct mutex bitmap_io;	/* one batch of bitmap writes */
@@ -159,7 +159,7 @@ int drbd_bm_write_extents(struct drbd_backing *backing, struct drbd_bitmap *bm,
 int drbd_issue_discard(struct block_device *bdev, u64 sector, u32 bytes,
 		       unsigned int flags);
 
-/* Per-volume metadata: disk references, UUIDs, the superblock and disk errors */
+/* Disk references, UUIDs, the superblock and disk errors */
 
 /**
  * struct drbd_meta_ops - calls from meta/ to the layers above
@@ -253,7 +253,7 @@ struct drbd_al_ref {
 	struct list_head entry;	/* in a wait list of struct drbd_actlog */
 	struct drbd_al_range range;
 	u32 incarnation;	/* of the log, when it was referenced */
-	bool boundary;		/* covers the start of an extent */
+	bool boundary;		/* covers the start of an extent: prefetch */
 	bool queued;		/* waits for a slot */
 	bool logged;		/* the argument for @got */
 	/*

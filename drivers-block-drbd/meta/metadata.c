@@ -53,7 +53,7 @@ u64 drbd_volume_out_of_sync(struct drbd_device *dev, int node_id)
 	return drbd_bm_weight(&dev->bm, dev->uuids.slots[node_id].bitmap_index);
 }
 
-/* Collect the state that the UUID rules depend on. */
+/* Fill @env from the committed state. */
 void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 {
 	struct drbd_resource *res = dev->res;
@@ -171,8 +171,8 @@ u64 drbd_bm_partial_nodes(const struct drbd_device *dev)
 }
 
 /*
- * Set the peer's bit in &drbd_device.settled, if applicable, before reporting
- * that we became stable; clear it after a comparison. See &struct
+ * Before reporting that we became stable, note in &drbd_device.settled whether
+ * we claim newer data than the peer. Clear that after a comparison. See &struct
  * drbd_uuid_flag_input.
  */
 void drbd_uuid_mark_settled(struct drbd_peer_device *pd, bool got_stable)
@@ -204,7 +204,7 @@ static bool drbd_both_up_to_date(const struct drbd_state_vector *s,
 	       sp->old.repl == DRBD_R_ESTABLISHED;
 }
 
-/* Update the device after a state change. */
+/* After a state change, forget why peers that are now in sync might differ. */
 void drbd_device_state_changed(struct drbd_device *dev)
 {
 	const struct drbd_state_vector *s = &dev->res->st.s;
@@ -215,7 +215,7 @@ void drbd_device_state_changed(struct drbd_device *dev)
 
 	drbd_meta_ops->schedule_resync_request(dev);
 	for (c = 0; d >= 0 && c < s->nconn; c++) {
-		/* The bitmap it has got covers the writes without peer ack. */
+		/* Its acks count again once it is resynced or in sync. */
 		if (drbd_repl_is_source(drbd_state_pd(s, d, c)->old.repl) ||
 		    drbd_both_up_to_date(s, d, c))
 			dev->forgotten &= ~drbd_node_mask(s->conn[c].node_id);
@@ -230,7 +230,7 @@ void drbd_device_state_changed(struct drbd_device *dev)
 	}
 }
 
-/* Bits were set in @slots; no state change may follow to have them checked. */
+/* Bits were set in @slots. Recheck them, even if no state change follows. */
 void drbd_device_bits_set(struct drbd_device *dev, u32 slots)
 {
 	const struct drbd_state_vector *s = &dev->res->st.s;
@@ -280,8 +280,9 @@ static u32 drbd_md_storable_flags(struct drbd_device *dev, bool *all)
 }
 
 /*
- * Before the superblock declares the bitmap sufficient on its own, the bitmap
- * on disk must cover the activity log, and what drbd_md_resync_peers() implies.
+ * Write the bitmap before DRBD_MDF_PRIMARY_IND is cleared or
+ * DRBD_MDF_CONSISTENT is set. An attach then no longer adds the bits of the
+ * activity log, or those of drbd_md_resync_peers(), respectively.
  */
 static void drbd_md_write_bitmap_before_flags(struct drbd_device *dev)
 {

@@ -206,7 +206,7 @@ enum drbd_size_change drbd_size_change(const struct drbd_size_apply *apply)
 	if (apply->size < apply->last_agreed) {
 		if (apply->user_size > apply->size)
 			return DRBD_SIZE_ERR_NO_FIT;
-		if (!apply->user_size && apply->command)
+		if (!apply->user_size)
 			return DRBD_SIZE_ERR_IMPLICIT_SHRINK;
 	}
 	return apply->size == apply->current_size ? DRBD_SIZE_UNCHANGED :
@@ -458,8 +458,8 @@ void drbd_limits_stack(const struct drbd_limits_options *options,
  *
  * Replicas must stay identical. A device only discards whole chunks, so the
  * partial chunks at both ends would differ between devices of different
- * geometry; they are zeroed instead. This is only used on devices whose whole
- * chunks read back as zeroes after a discard.
+ * geometry; they are zeroed instead. That relies on discarded chunks reading
+ * back as zeroes; where they may not, see drbd_discard_peer_flags().
  */
 
 /* In sectors; keeps the byte count within 32 bits. */
@@ -494,10 +494,7 @@ static void discard_split_off(struct drbd_discard_range *left,
 	left->sectors -= sectors;
 }
 
-/*
- * Split the next @piece off @left; false if nothing is left. A failed piece
- * fails the request but is no reason to detach.
- */
+/* Split the next @piece off @left; false if nothing is left. */
 bool drbd_discard_next(const struct drbd_discard_geometry *geometry,
 		       unsigned int flags, struct drbd_discard_range *left,
 		       struct drbd_discard_range *piece,

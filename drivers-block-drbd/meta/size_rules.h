@@ -14,7 +14,7 @@
 /* Resize flags, as in P_SIZES and P_TWOPC_PREP_RSZ */
 #define DRBD_SIZE_ASSUME_SPACE	1	/* absent peers have the space */
 #define DRBD_SIZE_NO_RESYNC	2	/* do not resync the new area */
-#define DRBD_SIZE_ASK_84	8	/* local: 8.4 peer is to resize and reply */
+#define DRBD_SIZE_ASK_84	8	/* local: ask an 8.4 peer to reply */
 
 /* Size limit of a diskless node in a resize */
 #define DRBD_SIZE_UNLIMITED	BIT_ULL(41)
@@ -94,11 +94,10 @@ struct drbd_size_apply {
 	u64 current_size;
 	u64 last_agreed;	/* 0 if none */
 	u64 user_size;	/* configured size, 0 if none */
-	bool command;	/* requested by the administrator, not by a peer */
 };
 
 void drbd_size_agree(const struct drbd_size_query *query,
-		     struct drbd_size_result *answer);
+		     struct drbd_size_result *result);
 u64 drbd_size_to_announce(const struct drbd_size_local *local,
 			  unsigned int protocol);
 u64 drbd_size_limit(enum drbd_disk disk, u64 own_max);
@@ -189,9 +188,8 @@ struct drbd_limits_peer {
  * The resulting queue limits, in bytes except @max_discard and
  * @max_write_zeroes, which are in sectors (0 if unsupported).
  *
- * Other limits are constant: stable writes are on; secure erase, zone append,
- * atomic writes, nowait and unmapping write-zeroes are off. The caller must set
- * these after stacking the disk's limits, which enables some of them.
+ * The other features are constant: stable writes are on; secure erase, zone
+ * append, atomic writes, nowait and unmapping write-zeroes are off.
  */
 struct drbd_limits {
 	u32 max_bio_size;

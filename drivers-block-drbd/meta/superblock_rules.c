@@ -30,7 +30,7 @@
 
 #include "superblock_rules.h"
 
-/* Bits per slot for a device of @sectors, rounded up */
+/* Bitmap bits per peer ("slot") for a device of @sectors, rounded up */
 u64 drbd_md_bits(u64 sectors, u32 bytes_per_bit)
 {
 	unsigned int shift = drbd_md_bit_shift(bytes_per_bit);
@@ -191,7 +191,8 @@ void drbd_md_calc_area(int idx, u64 md_capacity,
 
 /*
  * Maximum device size in sectors for a checked @layout. The bitmap limits it
- * even if none is in use, as the next attach checks the space on disk anyway.
+ * even with the option "bitmap no", as the next attach checks the space on disk
+ * anyway.
  */
 u64 drbd_md_calc_capacity(int idx, u64 backing_capacity, u64 md_capacity,
 			  const struct drbd_md_layout *layout,
@@ -211,7 +212,7 @@ u64 drbd_md_calc_capacity(int idx, u64 backing_capacity, u64 md_capacity,
 		    drbd_md_max_sectors(bytes_per_bit, bits_per_long));
 }
 
-/* Decoding has already replaced the 0/0 of old superblocks. */
+/* Old superblocks have 0 for both; the caller replaces that first. */
 bool drbd_md_striping_valid(u32 al_stripes, u32 al_stripe_size_4k)
 {
 	u64 blocks = (u64)al_stripes * al_stripe_size_4k;
@@ -220,7 +221,7 @@ bool drbd_md_striping_valid(u32 al_stripes, u32 al_stripe_size_4k)
 }
 
 /*
- * The metadata superblock, in versions 8 and 9
+ * The metadata superblock
  *
  * The superblock records which data generation a node has, what it knew about
  * its peers, and where the other metadata is. It has no checksum and relies on
@@ -229,7 +230,7 @@ bool drbd_md_striping_valid(u32 al_stripes, u32 al_stripe_size_4k)
  *
  * After a crash, drbdmeta applies the activity log to the bitmap and marks the
  * superblock clean. The kernel must never write a clean superblock, or its next
- * crash would go unnoticed; the encoders enforce that.
+ * crash would go unnoticed; encoding enforces that.
  *
  * Entries of unconfigured peers are preserved; reserved fields are zeroed.
  */
@@ -832,7 +833,10 @@ int drbd_md_check_shrink(const struct drbd_sb *sb, u64 new_size, u64 disk_size,
 			 sb->effective_size, new_size);
 }
 
-/* Was this a degraded Primary, so that degr-wfc-timeout applies? */
+/*
+ * Was this node Primary without the peer before it restarted? The tools then
+ * wait for that peer only for degr-wfc-timeout.
+ */
 bool drbd_md_degraded(u32 flags, u32 peer_flags, enum drbd_node_role role)
 {
 	return flags & DRBD_MDF_PRIMARY_IND &&
@@ -887,8 +891,9 @@ u64 drbd_md_resync_peers(const struct drbd_sb *sb)
 }
 
 /*
- * DRBD 9.1.7 to 9.1.12 set DRBD_MDF_NODE_EXISTS for all node ids. If every
- * unconfigured node has the flag, return their mask so that it can be cleared.
+ * The out-of-tree DRBD 9.1.7 to 9.1.12 set DRBD_MDF_NODE_EXISTS for all node
+ * ids. If every unconfigured node has the flag, return their mask so that it
+ * can be cleared.
  */
 u64 drbd_md_excess_nodes(const struct drbd_sb *sb, int own_node_id,
 			 u64 configured)

@@ -17,10 +17,13 @@
 #define DRBD_MD_BLOCK_SIZE	4096
 #define DRBD_MD_BLOCK_SECT	8
 
-/* Special values of meta_dev_idx; others index a slot on the device. */
+/*
+ * Special values of meta_dev_idx. A value of 0 or more selects one of the
+ * "indexed slots" on an external device that several volumes can share.
+ */
 #define DRBD_MD_IDX_INTERNAL	(-1)
-#define DRBD_MD_IDX_FLEX_EXT	(-2)
-#define DRBD_MD_IDX_FLEX_INT	(-3)
+#define DRBD_MD_IDX_FLEX_EXT	(-2)	/* all of an external device */
+#define DRBD_MD_IDX_FLEX_INT	(-3)	/* same as DRBD_MD_IDX_INTERNAL */
 
 /* An indexed slot is 128 MiB with a fixed layout. */
 #define DRBD_MD_SLOT_SECT	262144
@@ -109,16 +112,16 @@ struct drbd_md_attach {
 	u64 backing_capacity;
 	u64 md_capacity;
 	unsigned int bits_per_long;
-	bool v08_allowed;	/* DRBD 8 compatibility mode */
-	int node_id;		/* -1 if not yet known, in that mode */
+	bool v08_allowed;	/* accept the format of DRBD 8.4 */
+	int node_id;		/* local node id; -1 skips its checks */
 	bool bitmap;		/* use a bitmap */
 	u64 disk_size;		/* configured size, or 0 */
 	u64 virtual_size;	/* current size of the device, or 0 */
 	u64 peers;		/* mask of the configured peers */
 	u64 bitmap_peers;	/* those of them that need a bitmap slot */
 	bool primary;
-	u64 exposed_uuid;	/* of the data applications see, or 0 */
-	bool peer_up_to_date;
+	u64 exposed_uuid;	/* of the data last shown to openers, or 0 */
+	bool peer_up_to_date;	/* any peer has an UpToDate disk */
 };
 
 /* These return 0, or an &enum drbd_ret and fill in @info. */

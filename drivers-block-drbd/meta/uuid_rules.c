@@ -69,7 +69,8 @@ static void uuid_history_prepend(u64 *history, u64 uuid)
 /*
  * Add @uuid to the history; returns true if that changed it. A UUID that peers
  * find anyway, as current or bitmap UUID, takes no entry. The first entry is
- * made even if a slot has it: it is the day-0 UUID and must remain findable.
+ * made even if a slot has it: it is the UUID of the initial ("day 0") data,
+ * which a new node may still have.
  */
 bool drbd_uuid_push_history(struct drbd_uuids *ids, u64 uuid)
 {
@@ -297,11 +298,11 @@ bool drbd_uuid_is_day0(const struct drbd_uuids *ids)
 }
 
 /*
- * A disconnected sync target may have finished just before it was lost, and
- * adopted the current UUID. Its slot still holds its previous one. So does that
- * of a node that is not a peer, which others may have resynced at any time.
- * The metadata records a lost target as Outdated. A node that got the UUID from
- * the same Primary has it in its slot, possibly with another Primary bit.
+ * May an absent node have the current UUID although its slot does not say so? A
+ * sync target may have finished and adopted it just before it was lost; after
+ * an attach, such a node only shows as Outdated. A node that is not configured
+ * here may have been resynced by others at any time. And the slot of a node
+ * that got the UUID from the same Primary may differ in the Primary bit.
  */
 static bool absent_node_may_have_uuid(const struct drbd_uuids *ids,
 				      const struct drbd_uuid_env *env)
@@ -390,8 +391,9 @@ u64 drbd_uuid_forced_mask(const struct drbd_uuid_env *env)
 }
 
 /*
- * new-current-uuid. All slots are cleared first, including unconfigured ones: a
- * node that joins later could match one whose bitmap has been cleared.
+ * For the new-current-uuid command. All slots are cleared first, including
+ * unconfigured ones: a node that joins later could match one whose bitmap has
+ * been cleared.
  */
 bool drbd_uuid_rotate_by_admin(struct drbd_uuids *ids,
 			       const struct drbd_uuid_env *env, u64 dagtag,
@@ -468,7 +470,7 @@ void drbd_uuid_forget_peer(struct drbd_uuids *ids, int node, u32 keep)
 
 	slot->flags &= keep & ~DRBD_MDF_HAVE_BITMAP;
 	slot->bitmap_index = -1;
-	/* Other nodes may have got that generation from it. */
+	/* Keep the UUID in the history: other nodes may have that data. */
 	drbd_uuid_replace_slot(ids, node, 0, 0);
 	if (slot->flags)
 		return;
@@ -981,7 +983,7 @@ u64 drbd_uuid_own_flags(const struct drbd_uuid_flag_input *own)
 }
 
 /*
- * On becoming stable, should this node claim to have more than peer @to
+ * On becoming stable, should this node claim to have writes that peer @to lacks
  * (drbd_uuid_flag_input.settled)? @bits is drbd_bm_has_writes() for it.
  *
  * If both have bits and both claim, the direction depends on the connection,
@@ -1038,8 +1040,7 @@ u64 drbd_uuid_to_send(const struct drbd_uuids *ids,
 
 /*
  * Has the current UUID changed since it was sent to @to? Never on a diskless
- * Primary, which may send a predecessor on purpose; see
- * drbd_diskless_check_sent().
+ * Primary, which may send an earlier UUID on purpose.
  */
 bool drbd_uuid_stale(const struct drbd_uuids *ids,
 		     const struct drbd_uuid_env *env, int to)

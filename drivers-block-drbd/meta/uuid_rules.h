@@ -18,7 +18,12 @@
 /* Added to a bitmap UUID to form the sync UUID for an 8.4 peer */
 #define DRBD_UUID_SYNC_OFFSET	0x0001000000000000ULL
 
-/* Flags of P_UUIDS and P_UUIDS110 */
+/*
+ * Flags of P_UUIDS and P_UUIDS110. NEW_DATAGEN announces a new current UUID.
+ * GOT_STABLE says that the sender just became stable; the answer has RESYNC,
+ * which asks for a comparison, by disk states if DISKLESS_PRIMARY is set too.
+ * RECONNECT says that the sender has stayed up since the last connection.
+ */
 #define DRBD_UUID_FLAG_DISCARD_MY_DATA		BIT_ULL(0)
 #define DRBD_UUID_FLAG_CRASHED_PRIMARY		BIT_ULL(1)
 #define DRBD_UUID_FLAG_INCONSISTENT		BIT_ULL(2)
@@ -53,7 +58,7 @@ struct drbd_uuid_peer {
 	struct drbd_peer_uuids *uuids;	/* last received ("view"), or NULL */
 };
 
-/* The states that the UUID rules depend on */
+/* The states that rotating and comparing UUIDs depend on */
 struct drbd_uuid_env {
 	enum drbd_node_role role;
 	enum drbd_disk disk;

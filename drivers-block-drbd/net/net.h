@@ -74,7 +74,7 @@ struct drbd_packet {
 
 /* Ignore the packet if we don't have its volume. */
 #define DRBD_RX_VOLUME	BIT(0)
-/* A protocol error unless the sender is running and we have the volume. */
+/* A protocol error before authentication, or for a volume that we lack. */
 #define DRBD_RX_IO	BIT(1)
 
 /* Runs in the receiver thread; an error drops the connection. */

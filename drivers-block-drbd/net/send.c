@@ -3,8 +3,7 @@
  * Sending packets without a block payload
  *
  * The wire format is defined in proto/. A packet is built on the stack and
- * passed to the transport in one piece where possible, so that message-based
- * transports do not see fragments.
+ * passed to the transport in one piece where possible.
  */
 
 #include "../meta/meta.h"
@@ -318,12 +317,15 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 		drbd_uuid_either_attaches(sd->old.disk,
 					  drbd_state_pd(&st->s, d, c)->old.disk,
 					  pd->state.disk);
-	/* The peer takes it for Consistent, so it must not look any better. */
+	/*
+	 * The peer takes an attaching Outdated disk for Consistent, so that
+	 * disk must not send flags that would make it the source.
+	 */
 	bool outdated = attach && sd->old.disk == DRBD_D_NEGOTIATING &&
 			!(sd->md_flags & DRBD_MDF_WAS_UP_TO_DATE);
 	/*
-	 * A failed write has to be undone. An UpToDate peer overrides the
-	 * claim, and becomes the source.
+	 * Except to get a resync that undoes a failed write: an UpToDate peer
+	 * overrides our claim by its disk state, and becomes the source.
 	 */
 	bool may_claim = !outdated ||
 			 (dev->write_failed & peer &&
@@ -503,7 +505,7 @@ static int __drbd_send_state(struct drbd_peer_device *pd,
 		if (state.conn == DRBD_R_STARTING_SYNC_S ||
 		    state.conn == DRBD_R_STARTING_SYNC_T)
 			pd->resync.state_withheld = true;
-		/* It answers only the first state above Diskless. */
+		/* 8.4 answers only the first disk state above Diskless. */
 		if (state.disk == DRBD_D_ATTACHING)
 			state.disk = DRBD_D_DISKLESS;
 	}

@@ -8,7 +8,7 @@
  * All operations are called in process context without netlink locks, and may
  * run concurrently, even on the same object. A command's objects are referenced
  * until its reply is sent. They may be deleted before it gets its locks, so it
- * must recheck them.
+ * must check again that they exist.
  */
 #ifndef DRBD_COMMAND_H
 #define DRBD_COMMAND_H
@@ -18,13 +18,13 @@
 #include <linux/socket.h>
 
 #include "../state/admin.h"
+#include "../state/meta_types.h"
 #include "../state/observer.h"
 #include "../state/option_rules.h"
 
-#define DRBD_HISTORY_UUIDS	32
 #define DRBD_HELPER_NAME_SIZE	32
 
-/* All commands run through this; attach does so by &drbd_cmd.run. */
+/* attach calls this through &drbd_cmd.run, after it has opened its devices. */
 int drbd_cmd_run(struct drbd_cmd *cmd,
 		 int (*fn)(struct drbd_cmd *cmd, void *arg), void *arg);
 
@@ -45,7 +45,7 @@ struct drbd_resource_state {
 	bool susp_quorum;	/* also while waiting for a new current UUID */
 	bool fail_io;	/* I/O of current openers fails */
 	bool is_84;	/* in 8.4 mode */
-	u32 write_ordering;	/* enum drbd_write_order */
+	u32 write_ordering;	/* 0: none, 1: drain, 2: flush */
 };
 
 /*
@@ -71,9 +71,9 @@ struct drbd_device_state {
 	bool upper_blocked;
 	bool lower_blocked;
 	bool al_suspended;
-	u64 exposed_data_uuid;
+	u64 exposed_data_uuid;	/* of the data that applications have seen */
 	u64 current_uuid;	/* 0 if diskless */
-	u32 disk_flags;	/* DRBD_MDF_*; 0 if diskless */
+	u32 disk_flags;	/* flags in the metadata; 0 if diskless */
 	bool history_given;	/* @history_uuids is valid */
 	u64 history_uuids[DRBD_HISTORY_UUIDS]; /* newest first, padded with 0 */
 };
@@ -158,10 +158,10 @@ struct drbd_snapshot *drbd_snapshot_alloc(unsigned int n_connections,
  * The *_get() functions and resource_next() return a reference or NULL;
  * device_resource() and peer_device_device() take none.
  *
- * ops[] in message.c lists the objects that each command gets. It must itself
+ * A command gets the objects that it needs in &struct drbd_cmd. It must itself
  * validate new names, minors and volume numbers, and the node id of
  * forget_peer(). A command returns an enum drbd_ret, an enum drbd_rv, or a
- * negative errno below -29 (others collide with enum drbd_rv).
+ * negative errno below -28 (others collide with enum drbd_rv).
  *
  * Options are within their limits unless marked DRBD_OPTION_COMMAND, and
  * invariant ones never appear in a change. A command applies a change with
@@ -234,7 +234,7 @@ struct drbd_commands {
 	/* false if the resource is not in 8.4 mode, or has been deleted */
 	bool (*dump_84)(struct drbd_resource *resource, s32 after,
 			struct drbd_dump_84 *dump);
-	/* adds one for each resource; returns 0 or an errno */
+	/* adds a snapshot of each resource; returns 0 or an errno */
 	int (*snapshots)(struct list_head *snapshots);
 };
 

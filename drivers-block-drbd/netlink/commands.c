@@ -62,7 +62,7 @@ static bool drbd_cmd_connection_deleted(const struct drbd_cmd *cmd)
 	return conn && conn->unregistered;
 }
 
-/* The objects were looked up before res->admin was taken; recheck them. */
+/* The objects were looked up before res->admin was taken, and may be gone. */
 static int drbd_cmd_check_objects(struct drbd_cmd *cmd,
 				  const struct drbd_resource *res)
 {
@@ -211,6 +211,7 @@ static int drbd_adm_resource_options(struct drbd_cmd *cmd,
 			  DRBD_CHG_LOCAL_ONLY | DRBD_CHG_FORCE_RECALC);
 	res->opts = *opts;
 	drbd_change_cancel(&chg);
+	/* Options are read when a change begins, so this takes a second one. */
 	drbd_change_begin(&chg, &res->st,
 			  DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC);
 	chg.cause = "resource-options";
@@ -488,8 +489,9 @@ static bool drbd_requests_settled(struct drbd_device *dev)
 }
 
 /*
- * Mark a diskless device as unregistered, once its requests have ended. There
- * is no way back after that, and what resumes I/O needs res->admin too.
+ * Mark a diskless device as unregistered, once its requests have ended. That
+ * cannot be undone, so refuse if requests are suspended: waiting for them would
+ * block resume-io, which needs res->admin.
  */
 static int drbd_begin_delete_device(struct drbd_cmd *cmd,
 				    struct drbd_device *dev)
@@ -918,7 +920,7 @@ static int drbd_adm_connect_peer(struct drbd_cmd *cmd,
 		}
 	}
 	drbd_states_flush(&res->st);
-	/* With its slot, the peer has become a voter. That may cost quorum. */
+	/* Hard: a new peer counts as a voter, which may cost us quorum. */
 	drbd_change_begin(&chg, &res->st, DRBD_CHG_HARD);
 	chg.cause = "connect";
 	if (parms->discard_my_data && res->st.s.old.role == DRBD_ROLE_PRIMARY) {

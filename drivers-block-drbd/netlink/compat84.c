@@ -65,6 +65,10 @@ static void swap_device_nodes(struct drbd_device *dev)
 		swap(st->s.dev[d].slot_flags[0], st->s.dev[d].slot_flags[1]);
 	dev->crash_owed = drbd_compat84_swap_nodes(dev->crash_owed);
 	dev->orphaned = drbd_compat84_swap_nodes(dev->orphaned);
+	dev->write_failed = drbd_compat84_swap_nodes(dev->write_failed);
+	dev->left_out = drbd_compat84_swap_nodes(dev->left_out);
+	dev->forgotten = drbd_compat84_swap_nodes(dev->forgotten);
+	dev->rivals = drbd_compat84_swap_nodes(dev->rivals);
 	dev->synced = drbd_compat84_swap_nodes(dev->synced);
 	dev->settled = drbd_compat84_swap_nodes(dev->settled);
 }

@@ -158,6 +158,7 @@ static int drbd2_to_errno(struct drbd_nl_request *req, struct genl_info *info,
 	return result < 0 ? result : -EINVAL;
 }
 
+/* The uapi has no negative values: refusals are negated, successes follow. */
 static u32 drbd2_state_result(int result)
 {
 	if (result == DRBD_NO_ERROR)
@@ -269,6 +270,7 @@ static int drbd2_send_reply(struct drbd_nl_request *req, struct genl_info *info,
 	return genlmsg_reply(skb, info);
 }
 
+/* Returns NULL, or what the address lacks. */
 static const char *drbd2_get_address(struct nlattr *nest,
 				     struct drbd_address *address,
 				     struct netlink_ext_ack *extack)
@@ -1224,7 +1226,7 @@ static const struct drbd_nl_field path_info_fields[] = {
 	STATE(PATH_INFO_ESTABLISHED, BOOL, drbd_path_state, established),
 };
 
-/* Every object's nest has these two. */
+/* The state and the statistics in an object's nest */
 #define INFO(name, number)						\
 	const struct drbd_nl_nest drbd2_##name##_info_nest = {		\
 		.attr = DRBD2_A_##number##_INFO,			\

@@ -41,8 +41,9 @@ struct drbd_genlmsghdr *drbd_genl_put_dump(struct sk_buff *skb,
 }
 
 /*
- * Start a reply that echoes @context, unless that is NULL. The sender chooses
- * its size, and must get the result of a command that has run all the same.
+ * Start a reply that echoes @context, unless that is NULL. Its size is up to
+ * user space, so it gets extra room: the result of a command that has run must
+ * always fit.
  */
 struct sk_buff *drbd_genl_reply_new(struct genl_info *info,
 				    const struct nlattr *context)

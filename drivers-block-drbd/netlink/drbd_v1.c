@@ -130,6 +130,7 @@ int drbd_pre_doit(const struct genl_split_ops *ops, struct sk_buff *skb,
 	struct drbd_v1_request *v1;
 	int err = -ENOMEM;
 
+	/* Tools of any version may take a resource down, for an upgrade. */
 	if (info->genlhdr->version != DRBD_FAMILY_VERSION &&
 	    ops->cmd != DRBD_ADM_DOWN) {
 		GENL_SET_ERR_MSG(info, "wrong API version");
@@ -165,6 +166,7 @@ static int drbd_v1_doit(struct sk_buff *skb, struct genl_info *info)
 	rv = drbd_v1_resolve(v1, commands[cmd].need);
 	if (rv == DRBD_NO_ERROR && cmd != DRBD_ADM_GET_STATUS)
 		rv = drbd_v1_run(v1, commands[cmd].op);
+	/* Below the lowest enum drbd_rv, it is an errno. */
 	if (rv < DRBD_SS_HANDSHAKE_RETRY)
 		return rv;
 
@@ -442,7 +444,7 @@ struct drbd_nl_dialect drbd_nl_drbd_v1 = {
 
 static int drbd_v1_run_op(struct drbd_v1_request *v1, enum drbd_nl_op op)
 {
-	/* The previous command may still be running. */
+	/* After a fatal signal, the previous command may still be running. */
 	if (v1->req->killed)
 		return DRBD_ERR_INTR;
 	v1->req->op = op;
@@ -623,7 +625,7 @@ static int drbd_v1_del_resource(struct drbd_v1_request *v1)
 		rv = drbd_v1_run_op(v1, DRBD_NL_DEL_PEER);
 		if (!drbd_v1_succeeded(rv))
 			return rv;
-		/* The next command would find that it is gone, and fail. */
+		/* The next command would fail on the deleted connection. */
 		v1->req->commands->connection_put(cmd->connection);
 		cmd->connection = NULL;
 	}
@@ -658,8 +660,9 @@ static int drbd_v1_set_fencing(struct drbd_v1_request *v1, u32 policy)
 
 /*
  * Fencing comes first, because it decides the state in which a disk attaches.
- * The resync options cannot fail once they are read: they precede an attach,
- * which may start a resync, and follow a change, which may be refused.
+ * Setting the resync options cannot fail once they are validated. So it is done
+ * before an attach, which may start a resync, but after a change of disk
+ * options, which may be refused.
  */
 static int drbd_v1_configure_disk(struct drbd_v1_request *v1, bool attach)
 {
@@ -691,14 +694,14 @@ static int drbd_v1_configure_disk(struct drbd_v1_request *v1, bool attach)
 	if (rv == DRBD_NO_ERROR && attach)
 		rv = drbd_v1_read_and_run(v1, DRBD_NL_ATTACH,
 					  &drbd_v1_disk_conf, how);
-	/* An interrupted attach may still succeed; a concurrent one has. */
+	/* Undo it, unless an interrupted or concurrent attach may need it. */
 	if (!drbd_v1_succeeded(rv) && rv != DRBD_ERR_INTR &&
 	    rv != DRBD_ERR_DISK_CONFIGURED)
 		drbd_v1_set_fencing(v1, old);
 	return rv;
 }
 
-/* A StandAlone connection has no addresses in 8.4; others may use them. */
+/* In 8.4, a StandAlone connection frees its addresses for other resources. */
 static int drbd_v1_del_path(struct drbd_v1_request *v1)
 {
 	const struct drbd_connection_state *conn = &v1->dump.connection.state;

@@ -18,10 +18,10 @@ extern const struct drbd_nl_nest drbd_v1_fencing_conf;
 extern const struct drbd_nl_nest drbd_v1_net_conf;
 
 /**
- * enum drbd_v1_read - what becomes of the options that a request leaves out
+ * enum drbd_v1_read - what happens to options that a request omits
  * @DRBD_V1_CHANGE: they stay as they are
  * @DRBD_V1_RESET: they get their defaults
- * @DRBD_V1_CREATE: likewise, and those without a default are missed
+ * @DRBD_V1_CREATE: likewise, but a required one is an error
  */
 enum drbd_v1_read {
 	DRBD_V1_CHANGE,

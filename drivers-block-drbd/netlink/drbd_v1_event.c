@@ -6,7 +6,7 @@
 #include "../meta/superblock_rules.h"
 #include "drbd_v1.h"
 
-/* Sectors that one bit of the bitmap stands for in 8.4 */
+/* log2 of the sectors per bitmap bit in 8.4 */
 #define BIT_SECTORS_SHIFT	3
 
 static const struct drbd_connection_state no_connection;
@@ -153,7 +153,7 @@ int drbd_v1_put_state_info(struct sk_buff *skb, const struct drbd_v1_view *view,
 	    PUT_U64(AL_WRIT_CNT, dev->al_writes) ||
 	    PUT_U64(BM_WRIT_CNT, dev->bm_writes) ||
 	    PUT_U32(AP_BIO_CNT, dev->upper_pending) ||
-	    /* The sum of these two is all that is known, and all that is shown. */
+	    /* The tools only show the sum of these two. */
 	    PUT_U32(AP_PENDING_CNT, pd->pending) || PUT_U32(RS_PENDING_CNT, 0))
 		return -EMSGSIZE;
 	if (dev->history_given && put_disk_info(skb, view))
@@ -305,7 +305,9 @@ int drbd_v1_put_object(struct sk_buff *skb, const struct drbd_v1_view *view,
 	       objects[object].put(skb, view, info);
 }
 
-/* A whole message as "drbdsetup events2" reads it; @type is of NOTIFY_*. */
+/*
+ * A whole message as "drbdsetup events2" reads it; @type is a NOTIFY_* value.
+ */
 int drbd_v1_put_notification(struct sk_buff *skb,
 			     const struct drbd_v1_view *view,
 			     enum drbd_event_object object, u32 seq, u32 type)
@@ -340,7 +342,7 @@ int drbd_v1_put_notification(struct sk_buff *skb,
  * StandAlone.
  */
 
-/* Protected by the mutex that the callers hold while they send events */
+/* They start as in 8.4. Protected by notify_mutex in family.c. */
 static u32 event_seq = 2, notification_seq = 2;
 
 static void drbd_v1_multicast(struct sk_buff *skb, int err)
@@ -437,7 +439,7 @@ void drbd_v1_notify(const struct drbd_event *event)
 	}
 }
 
-/* Notifications that belong together; all but the last have NOTIFY_CONTINUES. */
+/* Related notifications; all but the last have NOTIFY_CONTINUES. */
 struct notification_group {
 	const struct drbd_path_addrs *ends;
 	struct drbd_v1_view view;

@@ -3,10 +3,10 @@
  * The generic netlink family "drbd", version 2, used by drbd-utils 9
  *
  * Each request gets exactly one reply, with the result in its fixed header.
- * Only malformed requests, such as those with an unknown nest, get an errno.
- * Unknown attributes within a nest are ignored, for tools that are newer than
- * the kernel. The policies therefore end at the nests, whose attributes are
- * validated as they are read.
+ * Requests that are not permitted or malformed, such as those with an unknown
+ * nest, get an errno instead. Unknown attributes within a nest are ignored, for
+ * tools that are newer than the kernel. The policies therefore end at the
+ * nests, whose attributes are validated as they are read.
  */
 
 #include <linux/array_size.h>

@@ -2,18 +2,20 @@
 /*
  * The family "drbd", version 2: ABI constants
  *
- * The numbers are those of drbd-utils 9. They are not generated, because a YAML
- * spec cannot describe how this family treats unknown attributes.
+ * The numbers are those of drbd-utils 9. They are not in a uapi header, as new
+ * programs should use drbd2.
  */
 #ifndef DRBD_V2_H
 #define DRBD_V2_H
 
 #define DRBD_V2_VERSION		2
 
-/* Flag in nh_type: more messages of the same change follow */
+/* Flag in DRBD_V2_NH_TYPE: more messages of the same change follow */
 #define DRBD_V2_CONTINUES	0x8000
 
-/* Set in a connection's address attributes; the tools compare raw types. */
+/*
+ * The tools expect this bit in the type of a connection's address attributes.
+ */
 #define DRBD_V2_PATH_BIT	0x4000
 
 /* Padding attribute for 64-bit values */

@@ -290,7 +290,10 @@ static bool drbd_nl_next_resource(struct drbd_nl_dump *dump)
 		if (!resource)
 			break;
 		found = commands->resource_dump(resource, &dump->parent);
-		/* If it was just renamed, its new name is not our position. */
+		/*
+		 * If it was renamed meanwhile, continuing from its new name
+		 * could skip others; look again.
+		 */
 		again = commands->resource_next(dump->resource);
 		if (again == resource)
 			strscpy(dump->resource, dump->parent.state.name);
@@ -394,7 +397,7 @@ int drbd_nl_dump_advance(struct sk_buff *skb, struct netlink_callback *cb,
 /* Held while sending events; protects the variables below. */
 static DEFINE_MUTEX(notify_mutex);
 static LIST_HEAD(dialects);
-static u32 sequence = 2;
+static u32 sequence = 2;	/* starts where the 8.4 engine does */
 
 /* Requests can arrive as soon as the family is registered. */
 int drbd_nl_register(struct drbd_nl_dialect *dialect)

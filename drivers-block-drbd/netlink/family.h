@@ -34,8 +34,8 @@ int drbd_nl_register(struct drbd_nl_dialect *dialect);
 void drbd_nl_unregister(struct drbd_nl_dialect *dialect);
 
 /*
- * What a dump lists. DRBD_NL_DUMP_STATE is an atomic snapshot of all object
- * types.
+ * What a dump lists. DRBD_NL_DUMP_STATE lists objects of all types, from one
+ * snapshot per resource.
  *
  * DRBD_NL_DUMP_84 lists the volumes of resources in 8.4 mode, and such
  * resources without a volume.

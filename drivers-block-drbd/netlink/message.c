@@ -21,8 +21,8 @@
 /*
  * Converting between structure members and attributes
  *
- * Lengths are always checked here, because one dialect must accept unknown
- * attributes and cannot use strict policies. Values that don't fit are
+ * Lengths are always checked here, because the family "drbd" must accept
+ * unknown attributes and cannot use strict policies. Values that don't fit are
  * rejected, never truncated.
  */
 
@@ -212,7 +212,7 @@ int drbd_nl_put_options(struct sk_buff *skb, const struct drbd_nl_nest *nest,
  *
  * Objects are looked up and cross-checked before the command runs. The order of
  * the checks determines which error is reported, and scripts depend on it. The
- * command must recheck under its own locks.
+ * command must check under its own locks that the objects still exist.
  */
 
 struct op {

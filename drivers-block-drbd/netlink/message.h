@@ -78,7 +78,7 @@ int drbd_nl_put_options(struct sk_buff *skb, const struct drbd_nl_nest *nest,
  * Request handling, common to all dialects
  *
  * A dialect fills in a &struct drbd_nl_request in this order: the object
- * identifiers, drbd_nl_resolve(), the parameters, drbd_nl_run().
+ * identifiers, drbd_nl_resolve(), the parameters. Then it runs the request.
  */
 
 /* Commands, named after the members of &struct drbd_commands. */
@@ -165,7 +165,7 @@ struct drbd_nl_request {
 		struct drbd_peer_device_conf peer_device_conf;
 	} conf;
 	u32 timeout_type;	/* result of DRBD_NL_TIMEOUT_TYPE */
-	/* of the caller, and of the thread of drbd_cmd_run() */
+	/* of the caller, and of the thread that runs the command */
 	refcount_t refs;
 	/* run by that thread */
 	int (*fn)(struct drbd_cmd *cmd, void *arg);

@@ -31,7 +31,7 @@ struct drbd_wire_header {
 	enum drbd_wire_format format;
 	u16 number;	/* packet type */
 	s32 vnr;	/* or DRBD_NO_VOLUME; 0 if the format has none */
-	u32 len;	/* of the payload; see drbd_wire_check_header() */
+	u32 len;	/* of the payload; not checked against the type */
 };
 
 /* Description of an invalid packet */

@@ -168,7 +168,7 @@ enum drbd_disk drbd_disk_from_84(unsigned int disk)
 	return disk >= 2 ? disk + 1 : disk;
 }
 
-/* In a request, 8.4's Failed means Detaching. 15 stays out of range. */
+/* In a request, 8.4's Failed means Detaching. 15, a full mask, is unchanged. */
 enum drbd_disk drbd_request_disk_from_84(unsigned int disk)
 {
 	return disk >= 3 && disk != 15 ? disk + 1 : disk;

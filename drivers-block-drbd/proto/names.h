@@ -70,7 +70,7 @@ enum drbd_repl {
 	DRBD_R_BEHIND = 23,		/* the peer is Ahead */
 };
 
-/* State of a local or peer disk; drbd_disk_to_84() converts it for 8.4. */
+/* State of a local or peer disk; DRBD 8.4 numbers them differently. */
 enum drbd_disk {
 	DRBD_D_DISKLESS = 0,
 	DRBD_D_ATTACHING = 1,	/* reading the metadata */
@@ -93,8 +93,7 @@ enum drbd_fencing {
 
 /*
  * Result of a state change, also in netlink messages and replies to 8.4 peers.
- * Values below DRBD_SS_SUCCESS are errors; drbd_rv_text() describes them. CW
- * means cluster-wide.
+ * Values below DRBD_SS_SUCCESS are errors. CW means cluster-wide.
  */
 enum drbd_rv {
 	DRBD_SS_CW_NO_NEED = 4,

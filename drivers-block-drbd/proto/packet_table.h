@@ -126,7 +126,7 @@ enum drbd_wire_number {
 	DRBD_P_RECV_ACK = 0x15,		/* protocol B ack */
 	DRBD_P_WRITE_ACK = 0x16,	/* protocol C ack */
 	DRBD_P_RS_WRITE_ACK = 0x17,	/* before 122 also WRITE_ACK_IN_SYNC */
-	DRBD_P_SUPERSEDED = 0x18,	/* 8.4, two Primaries: write lost */
+	DRBD_P_SUPERSEDED = 0x18,	/* 8.4: lost to a concurrent write */
 	DRBD_P_NEG_ACK = 0x19,		/* before 122 also RS_NEG_ACK */
 	DRBD_P_NEG_DREPLY = 0x1a,	/* remote read failed */
 	DRBD_P_NEG_RS_DREPLY = 0x1b,	/* resync read failed */
@@ -148,7 +148,7 @@ enum drbd_wire_number {
 	DRBD_P_PROTOCOL_UPDATE = 0x2d,	/* P_PROTOCOL while connected */
 	DRBD_P_TWOPC_PREPARE = 0x2e,	/* 2PC phase 1 */
 	DRBD_P_TWOPC_ABORT = 0x2f,
-	DRBD_P_DAGTAG = 0x30,		/* set data generation tag */
+	DRBD_P_DAGTAG = 0x30,		/* position in the stream of writes */
 	DRBD_P_TRIM = 0x31,		/* discard */
 	DRBD_P_RS_THIN_REQ = 0x32,	/* the answer may be "all zero" */
 	DRBD_P_RS_DEALLOCATED = 0x33,	/* block is all zero */
@@ -219,7 +219,7 @@ struct drbd_wire_write {
 	bool fua;
 	bool preflush;
 	u8 protocol;	/* replication protocol: 1 is A, 2 is B, 3 is C */
-	bool syncing;	/* SyncSource to PausedSyncT */
+	bool syncing;	/* a resync or verify is running or paused */
 };
 
 u32 drbd_wire_number_for(const struct drbd_wire_link *link, u32 number);

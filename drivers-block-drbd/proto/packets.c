@@ -363,6 +363,13 @@ static bool field_decode(const struct drbd_wire_field *field, const u8 *buf,
 	switch (field->kind) {
 	case DRBD_WIRE_UINT:
 		*value = load_be(buf, field->width);
+		/*
+		 * A diskless 8.4 peer refuses a discard with a size of 0 minus
+		 * that of the data-integrity-alg digest.
+		 */
+		if (field->range == DRBD_WIRE_ACKED &&
+		    *value > U32_MAX - DRBD_WIRE_MAX_DIGEST)
+			*value = 0;
 		member_set(member, field->width, *value);
 		break;
 	case DRBD_WIRE_NODE:
@@ -452,7 +459,7 @@ u32 drbd_wire_fixed_size(const struct drbd_wire_link *link,
 }
 
 /*
- * Decode the fixed part of a packet from drbd_wire_check_header(); absent
+ * Decode the fixed part of a packet whose header has been validated; absent
  * fields become zero. Returns its size, or -EPROTO with @err set if @len is
  * too short or a field is out of range.
  */

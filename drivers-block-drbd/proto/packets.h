@@ -215,8 +215,6 @@ struct drbd_wire_uuids {
 enum drbd_wire_twopc_flag {
 	DRBD_WIRE_HAS_FLAGS = 0x80000000,	/* DRBD_FF_2PC_V2 layout */
 	DRBD_WIRE_HAS_REACHABLE = 0x40000000,	/* instead of mask and value */
-	/* a Primary lacks UpToDate data */
-	DRBD_WIRE_PRI_INCAPABLE = 0x20000000,
 };
 
 /* P_TWOPC_PREPARE, _PREP_RSZ, _COMMIT, _ABORT */

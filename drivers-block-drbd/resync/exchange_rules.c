@@ -34,8 +34,8 @@
 #define WIRE_SHIFT	12
 
 /*
- * @shift and @peer_shift are log2 of the bytes per bit; the peer's defaults to
- * 12. @agreed is the protocol version.
+ * @shift and @peer_shift are log2 of the bytes per bit; 12 for a peer that does
+ * not report it. @agreed is the protocol version.
  */
 enum drbd_bm_mode drbd_bm_xfer_mode(bool use_rle, unsigned int agreed,
 				    unsigned int shift, unsigned int peer_shift)
@@ -360,7 +360,10 @@ unsigned int drbd_bm_xfer_saved(const struct drbd_bm_xfer *xfer)
  * to.
  */
 
-/* Is @peer known to have generation @uuid already, not just as a target? */
+/*
+ * Does @peer have the data of generation @uuid? A sync target announces the
+ * UUID of its source before it does.
+ */
 static bool peer_has_generation(const struct drbd_uuid_peer *peer, u64 uuid)
 {
 	if (!peer->configured || !peer->uuids ||
@@ -443,14 +446,16 @@ u64 drbd_uuid_resync_finished(struct drbd_uuids *ids,
 
 /*
  * On entering WFBitMapT: may the resync bring writes that other nodes with the
- * source's UUID lack? If so, they are added to drbd_uuid_env.owed. @role and
- * @disk are the source's; @verified: all bits are from online verify.
+ * source's UUID lack? If so, the caller adds those nodes to
+ * &drbd_uuid_env.owed. @role and @disk are the source's; @verified: all bits
+ * are from online verify.
  *
  * Disks with the same current UUID can differ in the last writes of a Primary
  * that crashed or lost quorum or its connections. A resync within one
  * generation is about such writes, unless it repairs what online verify found.
- * A Primary and its neighbors set PRIMARY_LOST_QUORUM for any bit (see
- * drbd_uuid_own_flags()), so that flag only counts from a stable Secondary.
+ * A Primary and its neighbors set DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM for any
+ * set bit (see drbd_uuid_own_flags()), so that flag only counts from a stable
+ * Secondary.
  */
 bool drbd_uuid_inherits_writes(const struct drbd_uuids *ids,
 			       const struct drbd_peer_uuids *source,
@@ -557,8 +562,9 @@ static bool same_generation(const struct drbd_uuids *ids,
 /*
  * Did either node miss the end of a resync? Called when the UUIDs of @from
  * arrive in a handshake; the result is valid until its state is processed.
- * Without any bits, the bitmap UUID is simply cleared, in @ids and @comm; peers
- * before protocol 124 still need the resync.
+ * @comm is what this node has sent. If neither has bits set, the bitmap UUID is
+ * simply cleared, in @ids and @comm; but a peer before protocol 124 expects a
+ * resync even then.
  */
 enum drbd_missed_end drbd_uuid_detect_missed(struct drbd_uuids *ids,
 					     const struct drbd_uuid_env *env,
@@ -608,8 +614,8 @@ static int uuid_find_slot(const struct drbd_uuids *ids, u64 uuid)
 
 /*
  * If @from has no complete bitmap, leave @to alone; its own has more bits set.
- * A node gets at most one copy in each of the two passes, which bounds
- * @moves->copies.
+ * A node gets at most one copy in each of the two steps of
+ * drbd_uuid_detect_finished(), which bounds @moves->copies.
  */
 static void uuid_copy_slot(struct drbd_uuids *ids, int from, int to,
 			   u64 partial, struct drbd_bitmap_moves *moves)
@@ -723,8 +729,8 @@ static void uuid_detect_slot_copies(struct drbd_uuids *ids,
  * drbd_uuid_detect_finished() - detect resyncs that ended between other nodes
  * @ids: the UUID set
  * @env: peer states
- * @from: node id of the peer whose UUIDs arrived; it is established, or has a
- *	different generation
+ * @from: node id of the peer whose UUIDs arrived; nothing is detected during a
+ *	handshake within one generation
  * @partial: mask of the nodes whose bitmaps are incomplete, because some blocks
  *	were resynced to them since their bitmap UUID was set
  * @moves: returns what changed
@@ -780,7 +786,10 @@ u64 drbd_uuid_weak_sources(const struct drbd_uuid_env *env, u64 weak)
 	return mask;
 }
 
-/* Is its node_mask the weak nodes? An unstable node's means something else. */
+/*
+ * Is @peer a Primary whose node_mask lists the weak nodes? In UUIDs that it
+ * sent while it was unstable, the mask lists its Primary neighbors instead.
+ */
 static bool node_mask_is_weak(const struct drbd_uuid_peer *peer)
 {
 	return drbd_uuid_connected(peer) && peer->role == DRBD_ROLE_PRIMARY &&
@@ -871,8 +880,8 @@ static bool repl_delivers_data(enum drbd_repl repl)
 }
 
 /*
- * A peer that is itself being resynced cannot close the gap: the resync from it
- * is dropped when the one from the unstable source ends.
+ * A peer that is itself being resynced does not count as a stable source: the
+ * resync from it is dropped when the one from the unstable source ends.
  */
 static bool peer_is_stable_source(const struct drbd_uuid_peer *peer,
 				  u64 authoritative, u64 two_primaries, int n)
@@ -890,8 +899,10 @@ static bool peer_is_stable_source(const struct drbd_uuid_peer *peer,
 }
 
 /*
- * Does another peer close the gap of unstable @source? Its UUIDs must have been
- * received. @two_primaries is the mask of peers with allow-two-primaries.
+ * An unstable @source may lack its Primary's latest writes. Do we get them
+ * anyway, because we are that Primary or from another peer? The UUIDs of
+ * @source must have been received. @two_primaries is the mask of peers with
+ * allow-two-primaries.
  */
 bool drbd_sync_stable_source(const struct drbd_uuid_env *env, int self,
 			     int source, u64 two_primaries)

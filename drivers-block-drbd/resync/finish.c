@@ -88,7 +88,7 @@ static bool drbd_resync_compute_result(struct drbd_peer_device *pd,
 		.disk = st->s.dev[d].old.disk,
 		.peer_disk = sp->old.disk,
 		.failed = r->progress.failed,
-		/* A stable resync counts until unstable data is written. */
+		/* An earlier stable resync may still count. */
 		.stable = !r->unstable || dev->resync_stable,
 		.source_crashed = r->crashed_source,
 		.source_lags = drbd_source_lags(pd) || st->s.weak,
@@ -726,7 +726,7 @@ static u64 drbd_nodes_in_sync(struct drbd_device *dev, int node,
 			!drbd_uuid_equal(pd->uuids.current_uuid, uuid);
 		peers[other].bits =
 			drbd_oos_test_range(dev, other, part->sector, bytes);
-		/* The peer may have bits that wait for its recheck. */
+		/* The peer's own bits may mark a difference in this range. */
 		if (other != node && peers[other].repl == DRBD_R_ESTABLISHED &&
 		    peers[other].disk > DRBD_D_INCONSISTENT)
 			peers[other].bits |= !!pd->uuids.dirty_bits;

@@ -117,6 +117,9 @@ void drbd_resync_tick_budget(struct drbd_resync_plan *plan,
 
 	if (plan->nr)
 		blocks4k = drbd_resync_plan_tick(plan, conf, input, &want) / 8;
+	/* A rate below one block per tick, 40 KiB/s, must not stall. */
+	if (!blocks4k && !input->in_flight)
+		blocks4k = 1;
 	*budget = (struct drbd_resync_budget) {};
 	if (room < (u64)blocks4k * 8) {
 		blocks4k = room / 8;
@@ -149,8 +152,9 @@ u32 drbd_resync_next_tick(u32 tick, u32 done, u32 number, bool cut_short)
  * tick. Returns the jiffies until the next one should start, or -EAGAIN to
  * leave the timer alone. @rate is the limit in KiB/s, or 0.
  *
- * Otherwise the disks would idle after a tick of a few small requests. Requests
- * below the maximum size, @max_kib, are weighted up for their overhead.
+ * Without this, the disks would idle after a tick of a few small requests.
+ * Requests below the maximum size, @max_kib, are weighted up for their
+ * overhead.
  */
 int drbd_resync_early_tick(u32 answered, u32 elapsed, u32 hz, u32 rate,
 			   u32 max_kib)
@@ -427,9 +431,10 @@ static u32 resync_set_dependency(struct drbd_order_device *device, bool set)
 }
 
 /*
- * @set the dependency flags after a resync started or paused, or the
- * configuration changed. Clear them after one ended or resumed, or a device was
- * removed. Returns the number of flags changed.
+ * With @set, set DRBD_PAUSE_DEPENDENCY where needed: after a resync started or
+ * paused, or the configuration changed. Otherwise clear it where possible:
+ * after one ended or resumed, or a device was removed. Returns the number of
+ * flags changed.
  */
 u32 drbd_resync_after_apply(struct drbd_order_device *devices, u32 nr,
 			    bool set)
@@ -503,7 +508,10 @@ static u32 resync_count_running(const struct drbd_order_device *devices, u32 nr)
 	return taken;
 }
 
-/* If not, the resync starts with DRBD_PAUSE_PARALLEL. @limit 0 means none. */
+/*
+ * Does @limit (0 for none) allow the device at index @device to start a resync?
+ * If not, it starts with DRBD_PAUSE_PARALLEL.
+ */
 bool drbd_resync_admit(const struct drbd_order_device *devices, u32 nr,
 		       u32 device, u32 limit)
 {
@@ -570,7 +578,7 @@ static u32 resync_next_waiting(const struct drbd_order_device *devices, u32 nr)
 }
 
 /*
- * Enforce max_parallel_resyncs (@limit, 0 for none) after it was changed, or
+ * Enforce the @limit on parallel resyncs (0 for none) after it was changed, or
  * after a resync or verify ended or paused. Only devices that can actually run
  * are resumed; a verify cannot be paused. Returns the number of flags changed.
  */
@@ -602,11 +610,10 @@ u32 drbd_resync_parallel(struct drbd_order_device *devices, u32 nr, u32 limit)
 /*
  * Progress of a resync or online verify: marks, speed and time to finish
  *
- * A ring of marks covers roughly the last half minute. User space and the
- * resync throttle compare against an old and a recent mark, which is more
- * current than the overall average and steadier than the last sample. Writes
- * can add blocks faster than the resync removes them, so differences are
- * signed.
+ * A ring of marks covers roughly the last 20 seconds. User space and the resync
+ * throttle compare against an old and a recent mark, which is more current than
+ * the overall average and steadier than the last sample. Writes can add blocks
+ * faster than the resync removes them, so differences are signed.
  */
 
 /* Above any real device; keeps the products below within 64 bits. */

@@ -91,7 +91,7 @@ bool drbd_resync_next_range(struct drbd_resync_scan *scan,
 #define DRBD_PAUSE_PEER		2	/* paused by the peer */
 #define DRBD_PAUSE_DEPENDENCY	4	/* option resync-after */
 #define DRBD_PAUSE_OTHER	8	/* resync on another connection */
-#define DRBD_PAUSE_PARALLEL	16	/* max_parallel_resyncs */
+#define DRBD_PAUSE_PARALLEL	16	/* limit on parallel resyncs */
 
 /* Option resync-after: no dependency */
 #define DRBD_NO_MINOR		(-1)

@@ -468,6 +468,7 @@ static void drbd_resync_resumed(struct drbd_peer_device *pd)
 /* In a ring of connections, passing on the same writes would never end. */
 #define MAX_RELAYS	3
 
+/* Note the other peers that will need a resync from us after this one. */
 static void drbd_resync_inherit_owed(struct drbd_peer_device *pd)
 {
 	struct drbd_device *dev = pd->dev;

@@ -164,6 +164,7 @@ int drbd_rs_target_event(struct drbd_rs_request *req, enum drbd_rs_event event,
 		return rs_req_set_state(req, DRBD_RS_WAITING, DRBD_RS_LOCK);
 	}
 	if (event == DRBD_RS_FREE && req->state == DRBD_RS_WAITING) {
+		/* Without a dagtag, the source may lack a recent write. */
 		if (!target->dagtags && target->al_active)
 			return rs_req_finish(req, DRBD_RS_UNSUCCESSFUL);
 		return rs_req_set_state(req, DRBD_RS_SENT, DRBD_RS_SEND);
@@ -433,20 +434,20 @@ bool drbd_flush_pending(const struct drbd_flush *flush)
 	return false;
 }
 
-static void resync_finish_target(const struct drbd_resync_finish_input *over,
+static void resync_finish_target(const struct drbd_resync_finish_input *in,
 				 struct drbd_resync_result *result)
 {
 	/* An unstable resync does not improve the disk state. */
-	if (!over->stable)
+	if (!in->stable)
 		return;
-	result->disk = over->source_lags ? DRBD_D_OUTDATED : over->peer_disk;
-	if (over->source_crashed)
+	result->disk = in->source_lags ? DRBD_D_OUTDATED : in->peer_disk;
+	if (in->source_crashed)
 		result->flags |= DRBD_FINISH_INHERIT;
-	if (over->peer_disk < DRBD_D_UP_TO_DATE && over->source_crashed)
+	if (in->peer_disk < DRBD_D_UP_TO_DATE && in->source_crashed)
 		result->flags |= DRBD_FINISH_CRASHED;
 	if (result->disk == DRBD_D_UP_TO_DATE)
 		result->flags |= DRBD_FINISH_END_PAUSED;
-	if (over->has_uuids)
+	if (in->has_uuids)
 		result->flags |= DRBD_FINISH_TAKE_UUIDS;
 }
 
@@ -455,44 +456,44 @@ static void resync_finish_target(const struct drbd_resync_finish_input *over,
  * and if that is this node, it told the target. An 8.4 source always clears the
  * bitmap UUID.
  */
-static bool resync_target_has_uuid(const struct drbd_resync_finish_input *over)
+static bool resync_target_has_uuid(const struct drbd_resync_finish_input *in)
 {
-	return over->protocol <= DRBD_PROTO_84_MAX ||
-	       (over->primary && over->peer_disk == DRBD_D_UP_TO_DATE);
+	return in->protocol <= DRBD_PROTO_84_MAX ||
+	       (in->primary && in->peer_disk == DRBD_D_UP_TO_DATE);
 }
 
 /* State after a resync or verify; call once the peer has answered a ping. */
-void drbd_resync_finish(const struct drbd_resync_finish_input *over,
+void drbd_resync_finish(const struct drbd_resync_finish_input *in,
 			struct drbd_resync_result *result)
 {
 	*result = (struct drbd_resync_result) {
-		.repl = over->repl,
-		.disk = over->disk,
-		.peer_disk = over->peer_disk,
+		.repl = in->repl,
+		.disk = in->disk,
+		.peer_disk = in->peer_disk,
 	};
-	if (over->repl <= DRBD_R_ESTABLISHED || over->repl == DRBD_R_BEHIND) {
+	if (in->repl <= DRBD_R_ESTABLISHED || in->repl == DRBD_R_BEHIND) {
 		result->flags = DRBD_FINISH_IGNORE;
 		return;
 	}
-	/* Wait for a flushing Primary, or for the source's own resync. */
-	if (over->target &&
-	    (over->flushing ||
-	     (over->peer_disk < DRBD_D_OUTDATED && !over->failed))) {
+	/* Wait for writes that may be missing, or the source's own resync. */
+	if (in->target &&
+	    (in->flushing ||
+	     (in->peer_disk < DRBD_D_OUTDATED && !in->failed))) {
 		result->flags = DRBD_FINISH_IGNORE;
 		return;
 	}
 	result->repl = DRBD_R_ESTABLISHED;
 	/* Differences found by a verify are left to a later resync. */
-	if (drbd_repl_is_verify(over->repl))
+	if (drbd_repl_is_verify(in->repl))
 		return;
-	if (over->failed) {
+	if (in->failed) {
 		/* Failed blocks leave the target Inconsistent. */
-		result->disk = over->target ? DRBD_D_INCONSISTENT : over->disk;
-		result->peer_disk = over->target ? over->peer_disk :
-						   DRBD_D_INCONSISTENT;
-	} else if (over->target) {
-		resync_finish_target(over, result);
-	} else if (resync_target_has_uuid(over)) {
+		result->disk = in->target ? DRBD_D_INCONSISTENT : in->disk;
+		result->peer_disk = in->target ? in->peer_disk :
+						 DRBD_D_INCONSISTENT;
+	} else if (in->target) {
+		resync_finish_target(in, result);
+	} else if (resync_target_has_uuid(in)) {
 		result->flags = DRBD_FINISH_CLEAR_SLOT;
 	}
 }
@@ -665,8 +666,8 @@ u64 drbd_in_sync_nodes(enum drbd_disk disk,
  * Adjacent results are merged, so that a damaged area does not flood the log.
  */
 
-#define PROTO_STOP	97
-#define PROTO_NO_STOP	100
+#define PROTO_STOP	97	/* first version that supports a stop sector */
+#define PROTO_NO_STOP	100	/* except for this one */
 
 static u64 verify_block_sectors(const struct drbd_verify *v)
 {
@@ -742,8 +743,9 @@ static void verify_merge_range(struct drbd_verify_range *range, u64 sector,
 }
 
 /*
- * Account for a block's result, on either side; cancelled counts as skipped.
- * @report returns what to log now. Returns true if the verify is finished.
+ * Account for a block's result, on either side and in request order; cancelled
+ * counts as skipped. @report returns what to log now. Returns true if the
+ * verify is finished.
  */
 bool drbd_verify_result(struct drbd_verify *v, u64 sector, u32 size,
 			enum drbd_verify_result result,

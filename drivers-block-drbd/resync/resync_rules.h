@@ -29,7 +29,7 @@ enum drbd_rs_action {
 	DRBD_RS_SAME = BIT(5),		/* count it as equal by checksum */
 	DRBD_RS_UNSUCCESSFUL = BIT(6),	/* drain requests before next tick */
 	DRBD_RS_STOP = BIT(7),		/* no requests until a state change */
-	DRBD_RS_UNSTABLE = BIT(8),	/* clear the device's stable mark */
+	DRBD_RS_UNSTABLE = BIT(8),	/* data from an unstable source */
 	DRBD_RS_FORWARD_OOS = BIT(9),	/* P_OUT_OF_SYNC to our own targets */
 	DRBD_RS_READ = BIT(10),		/* read, and digest if needed */
 	DRBD_RS_LOCK = BIT(11),		/* insert the interval and wait */
@@ -114,12 +114,12 @@ struct drbd_rs_source {
 	/* an activity log extent of the surrounding 128 MiB is active */
 	bool al_active;
 	bool full; /* too many of the target's requests are queued here */
-	/* drbd_rs_throttled(), for a target that is not Primary */
+	/* it has to wait, for application I/O or behind earlier requests */
 	bool throttled;
-	bool wait_dagtag;		/* drbd_rs_dagtag_waits() */
+	bool wait_dagtag; /* writes that it depends on have yet to arrive */
 	/* the request has a digest, and it matches the local data */
 	bool digest_equal;
-	bool zeroes; /* it is a thin request, and all of the data is zero */
+	bool zeroes; /* the data is all zero, and the target would discard it */
 };
 
 int drbd_rs_target_event(struct drbd_rs_request *req, enum drbd_rs_event event,
@@ -186,10 +186,7 @@ struct drbd_resync_finish_input {
 	bool source_crashed;	/* target: the source was a crashed Primary */
 	bool has_uuids;		/* target: the source's UUIDs were received */
 	unsigned int protocol;
-	/*
-	 * target: a Primary has connected since the last pass, and its earlier
-	 * writes are not known yet; see drbd_flush_pending()
-	 */
+	/* target: bits were set since the last pass, or drbd_flush_pending() */
 	bool flushing;
 	bool primary;		/* source: this node is Primary */
 	bool source_lags;	/* target: see drbd_uuid_peer_lags() */
@@ -219,7 +216,7 @@ void drbd_flush_ack(struct drbd_flush *flush, u64 sequence, int primary,
 		    int sender);
 void drbd_flush_lost(struct drbd_flush *flush, int node, bool disconnected);
 bool drbd_flush_pending(const struct drbd_flush *flush);
-void drbd_resync_finish(const struct drbd_resync_finish_input *over,
+void drbd_resync_finish(const struct drbd_resync_finish_input *in,
 			struct drbd_resync_result *result);
 enum drbd_target_report drbd_resync_target_reported(enum drbd_repl repl,
 						    enum drbd_disk peer_disk,

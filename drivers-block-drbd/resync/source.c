@@ -112,7 +112,7 @@ static bool drbd_bio_all_zero(struct bio *bio)
 	return zero;
 }
 
-/* The target sent a digest, or accepts a reply without all-zero data. */
+/* The target sent a digest, or wants no data if the block is all zero. */
 static void drbd_rs_source_check_block(struct drbd_rs *rs)
 {
 	u8 digest[DRBD_WIRE_MAX_DIGEST];

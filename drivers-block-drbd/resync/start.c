@@ -583,7 +583,8 @@ bool drbd_resync_check_grow_source(struct drbd_peer_device *pd)
 
 /*
  * A resync from a weak node is aborted as soon as it has made the disk
- * Inconsistent, and this may be the only one of its generation.
+ * Inconsistent, and this may be the only disk of its generation. So do not
+ * start one from older data.
  */
 static noinline_for_stack bool
 drbd_source_is_futile(struct drbd_peer_device *pd)
@@ -639,7 +640,7 @@ static void drbd_resync_start_state_change(struct drbd_peer_device *pd,
 	finished = !target && r->remember;
 	drbd_resync_propose_start(pd, target, admitted);
 	if (source_84) {
-		/* It will not report that, not even if the resync is paused. */
+		/* The target does not report that, even if it is paused. */
 		drbd_pd_state(pd)->new.disk = DRBD_D_INCONSISTENT;
 		drbd_sync_uuid_queue(pd);
 	}
@@ -680,7 +681,7 @@ static bool drbd_before_resync_helper(struct drbd_peer_device *pd, bool target)
 			       target ? "before-resync-target" :
 			       "before-resync-source");
 
-	/* Exit code 3 of before-resync-source is no veto. */
+	/* As in 8.4, 3 is no veto: old tools do not know this helper. */
 	if (!code || (!target && code == 3))
 		return true;
 	drbd_err(pd,
@@ -725,7 +726,7 @@ static bool drbd_resync_start_must_wait(struct drbd_peer_device *pd)
 	if (r->start_target && drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE &&
 	    pd->state.disk == DRBD_D_INCONSISTENT)
 		return true;
-	/* A peer that has already started need not wait for us. */
+	/* Let the delay pass, and the earlier requests end. */
 	return r->start_direct &&
 	       (time_before(jiffies, r->start_due) || r->outstanding ||
 		(drbd_pd_repl(pd) == DRBD_R_AHEAD &&

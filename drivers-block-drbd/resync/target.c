@@ -264,7 +264,7 @@ void drbd_rs_account_reply(struct drbd_rs *rs)
 	}
 	if (r->in_flight)
 		return;
-	/* Each tick requests a tenth of a fixed rate, so that limits too. */
+	/* Without the controller, early ticks must not exceed resync-rate. */
 	rate = READ_ONCE(pd->conf.c_max_rate);
 	if (!pd->conf.c_plan_ahead)
 		rate = min_not_zero(rate, pd->conf.resync_rate);
@@ -358,7 +358,7 @@ static void drbd_rs_target_run_actions(struct drbd_rs *rs, int actions)
 	struct drbd_peer_device *pd = rs->pd;
 	struct drbd_resync *r = &pd->resync;
 
-	/* First, or a refused request would be repeated without a pause. */
+	/* Before the accounting, which would schedule a retry at once. */
 	if (actions & DRBD_RS_UNSUCCESSFUL)
 		r->unsuccessful = true;
 	if (actions & DRBD_RS_DEC_PENDING)
@@ -627,7 +627,10 @@ static void drbd_enable_all_replication(struct drbd_device *dev)
 	drbd_change_end(&chg);
 }
 
-/* Returns true if more blocks may be requested. */
+/*
+ * End the pass, unless bits are set @ahead of the cursor or replies are due.
+ * Returns true if more blocks may be requested.
+ */
 static bool drbd_resync_pass_continue(struct drbd_peer_device *pd, bool ahead)
 {
 	struct drbd_resource *res = pd->dev->res;
@@ -824,9 +827,9 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	skip = r->stop || drbd_req_disk(pd->dev) < DRBD_D_INCONSISTENT ||
 	       stats.send_buffer_used > stats.send_buffer_size / 2;
 	/*
-	 * After a cancelled request, wait for those in flight. The source
-	 * cancels requests that conflict with writes, and would cancel an
-	 * immediate retry too.
+	 * After a cancelled request, wait for those in flight. A source without
+	 * dagtags cancels requests that conflict with writes, and would cancel
+	 * an immediate retry too.
 	 */
 	unsuccessful = r->unsuccessful;
 	drain = !skip && unsuccessful && r->outstanding;
@@ -1058,7 +1061,8 @@ void drbd_rs_discard_old(struct drbd_peer_device *pd)
 
 /*
  * No more requests will follow: submit the held discards after the last reply.
- * On the source, that one may wait for a write that waits for a held block.
+ * The time limits still apply, because the source may delay that reply for a
+ * write that in turn waits for a held block.
  */
 void drbd_rs_discard_all(struct drbd_peer_device *pd)
 {

@@ -7,7 +7,7 @@
 
 #include "admin.h"
 
-/* A message that no longer fits in the reply is dropped. */
+/* The message is dropped unless there is room for one of the maximum size. */
 void drbd_cmd_text(struct drbd_cmd *cmd, const char *format, ...)
 {
 	struct drbd_texts *texts = cmd->texts;

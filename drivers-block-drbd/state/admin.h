@@ -57,7 +57,7 @@ struct drbd_cmd {
 	struct drbd_resource *resource;
 	/* referenced; NULL if neither needed nor named */
 	struct drbd_device *device;
-	/* referenced; NULL if not needed or the peer has none */
+	/* referenced; NULL if no peer is named or it has no connection */
 	struct drbd_connection *connection;
 	/* referenced; NULL if not needed */
 	struct drbd_peer_device *peer_device;
@@ -77,7 +77,7 @@ struct drbd_cmd {
 
 /*
  * Add a human-readable message to the reply, truncated to 255 characters. Put
- * the most important one first: some dialects only send that.
+ * the most important one first: an extended ack only has room for that.
  */
 __printf(2, 3)
 void drbd_cmd_text(struct drbd_cmd *cmd, const char *format, ...);

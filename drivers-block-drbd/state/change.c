@@ -278,6 +278,7 @@ static void drbd_state_vector_replace(struct drbd_states *st,
 	swap(mem->now, st->now.e);
 	st->now.max = DRBD_EFFECTS_MAX(mem->ndev, mem->nconn);
 	swap(mem->spare, st->spare);
+	/* The worker frees a spare that is queued. */
 	if (mem->spare->queued)
 		mem->spare = NULL;
 }
@@ -462,7 +463,7 @@ static void drbd_state_change_work(struct kthread_work *work)
 	struct drbd_effects *list = &after->effects;
 	unsigned int i;
 
-	/* Wait for the change that queued us to finish setting md_dirty etc. */
+	/* Wait for the change that queued us to run its immediate effects. */
 	spin_lock_irq(&st->lock);
 	spin_unlock_irq(&st->lock);
 	if (list->e) {

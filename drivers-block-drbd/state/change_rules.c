@@ -90,7 +90,7 @@ static bool peer_negotiates(const struct drbd_state_pd *pd)
 	return pd->new.disk >= DRBD_D_NEGOTIATING && pd->new.repl != DRBD_R_OFF;
 }
 
-/* Does a Primary write to a different data generation, or out of reach? */
+/* Does a connected Primary, with or without a disk, have another UUID? */
 static bool primary_differs(const struct rule_ctx *at)
 {
 	unsigned int c;
@@ -109,9 +109,9 @@ static bool primary_differs(const struct rule_ctx *at)
 
 /*
  * Combine the UUID comparisons with all peers into a disk state; Negotiating
- * while one is pending. If the disk could not be reconciled with some peer, it
- * is detached, as both nodes would otherwise assume equal data. That peer is
- * tolerated if it is Inconsistent and this disk becomes a sync target.
+ * while one is pending. If the comparison with some peer gave no result, the
+ * disk is detached, as both nodes would otherwise assume equal data. That peer
+ * is tolerated if it is Inconsistent and this disk becomes a sync target.
  */
 static enum drbd_disk negotiated_disk(const struct rule_ctx *at)
 {
@@ -185,9 +185,9 @@ static void finish_negotiation(const struct rule_ctx *at)
 
 /*
  * Reset what is no longer known about a disconnected peer. A sync target with
- * nothing left to fetch may have become UpToDate just before. It must still
- * count as a voter, or both partitions could consider themselves the last one
- * with good data.
+ * nothing left to fetch may have become UpToDate just before. Its disk becomes
+ * DUnknown so that it still counts as a voter, or both partitions could
+ * consider themselves the last one with good data.
  */
 static void reset_lost_peer(const struct rule_ctx *at)
 {
@@ -325,7 +325,7 @@ static void update_source_pause(const struct rule_ctx *at)
 		at->pd->new.repl = DRBD_R_SYNC_SOURCE;
 }
 
-/* A full resync makes the disk Inconsistent towards all peers. */
+/* A full resync invalidates the disk, which makes it a target of all peers. */
 static void pause_other_peers(const struct rule_ctx *at)
 {
 	struct drbd_state_pd *pd;
@@ -340,7 +340,7 @@ static void pause_other_peers(const struct rule_ctx *at)
 	}
 }
 
-/* 8.4 does not allow a Consistent disk while connected. */
+/* 8.4 (protocol below 110) does not allow a Consistent disk while connected. */
 static void no_consistent_for_84(const struct rule_ctx *at)
 {
 	if (at->conn->protocol >= 110 ||
@@ -531,7 +531,8 @@ static void consume_got_stable(const struct rule_ctx *at)
 
 /*
  * An Outdated disk can get the current UUID by a resync from one Primary, and
- * go on missing the writes of another. Only the former has the bits for those.
+ * go on missing the writes of another. Only the first Primary has the bits for
+ * those, so the UUID alone does not make the disk UpToDate.
  */
 static bool outdated_beside_primary(const struct rule_ctx *at)
 {
@@ -785,7 +786,10 @@ static void hold_for_tiebreaker(const struct rule_ctx *at)
 		at->s->new.resume_held = true;
 }
 
-/* Suspend I/O until data is accessible and far-away nodes are outdated. */
+/*
+ * Suspend I/O until data is accessible and members that are not directly
+ * connected, and thus would miss writes, have been outdated.
+ */
 static void suspend_without_data(struct drbd_state_vector *s)
 {
 	bool primary = s->new.role == DRBD_ROLE_PRIMARY;
@@ -826,9 +830,9 @@ static bool no_write_missed(const struct drbd_state_vector *s, unsigned int d)
 }
 
 /*
- * A pending new current UUID must be on disk before I/O resumes. If no write
- * depends on it, it waits for the next request: another node may have taken
- * over, and an unused generation would make that a split brain.
+ * A pending new current UUID must be on disk before I/O resumes.
+ * If no write depends on it, it waits for the next request: another node may
+ * have taken over, and an unused generation would make that a split brain.
  */
 static void suspend_for_new_uuid(struct drbd_state_vector *s)
 {

@@ -58,13 +58,17 @@ void drbd_state_cluster_wide(const struct drbd_state_vector *s,
  * and drbd_state_publish(), and lists what to do before the lock is dropped.
  * drbd_state_deferred_effects() runs on a snapshot and lists what the worker
  * has to do. Both lists must be executed in order.
+ *
+ * In a flush round, a sync target sends P_FLUSH_REQUESTS and waits for the
+ * acks, which prove that it has heard of all writes that its source has
+ * received.
  */
 
 /* Upper bound for the number of effects of one state change */
 #define DRBD_EFFECTS_MAX(ndev, nconn)	(32 * ((ndev) + 1) * ((nconn) + 1))
 
 /* Values of drbd_effect.arg */
-#define DRBD_EFFECT_GOT_STABLE	1	/* UUIDs: set GOT_STABLE */
+#define DRBD_EFFECT_GOT_STABLE	1	/* say that we became stable */
 
 /* Actions that a state change triggers */
 enum drbd_effect_kind {
@@ -75,7 +79,7 @@ enum drbd_effect_kind {
 	 * writes of this Primary
 	 */
 	DRBD_DO_FLUSH_PEER_ACK,
-	/* clear the helper-done, resync-done and Behind marks */
+	/* reset what the previous resync has left behind */
 	DRBD_DO_CLEAR_SYNC_MARKS,
 	DRBD_DO_FLUSH_ROUND,	/* start a flush round for a resync as target */
 	/* expect flush acks via a Primary; arg: node mask */
@@ -89,7 +93,7 @@ enum drbd_effect_kind {
 	DRBD_DO_RESYNC_PAUSED,	/* freeze the progress marks */
 	/* initialize the counters from the bitmap weight */
 	DRBD_DO_RESYNC_INIT,
-	DRBD_DO_RESYNC_UNSTABLE,
+	DRBD_DO_RESYNC_UNSTABLE, /* it can no longer make the disk UpToDate */
 	/* set that Primary's unacked writes out of sync */
 	DRBD_DO_PEER_WRITES_OOS,
 	DRBD_DO_MD_DIRTY,
@@ -109,10 +113,10 @@ enum drbd_effect_kind {
 	/* schedule the empty "lost-peer" transaction */
 	DRBD_DO_LOST_PEER_TWOPC,
 	DRBD_DO_PRIMARY_RESUME_TWOPC,
-	DRBD_DO_RELEASE_UUIDS,	/* end the UUID hold of all handshakes */
+	DRBD_DO_RELEASE_UUIDS,	/* clear handshake_running of all peers */
 	/*
 	 * clear the peer's bitmap UUID and slot, if the current UUIDs are still
-	 * equal under the UUID lock
+	 * equal
 	 */
 	DRBD_DO_CLEAR_BITMAP,
 	DRBD_DO_SEND_UUIDS,	/* arg may be DRBD_EFFECT_GOT_STABLE */
@@ -129,10 +133,7 @@ enum drbd_effect_kind {
 	DRBD_DO_FULL_SYNC_SOURCE,
 	DRBD_DO_WRITE_BITMAP_SLOT, /* queue writing of the peer's slot */
 	DRBD_DO_WRITE_BITMAP,	/* write the whole bitmap */
-	/*
-	 * diskless node: relabel a peer that has the predecessor of the exposed
-	 * UUID
-	 */
+	/* give the peer the exposed UUID, see predecessor_armed */
 	DRBD_DO_RELABEL_PREDECESSOR,
 	DRBD_DO_VERIFY_START,	/* start online verify */
 	DRBD_DO_RESYNC_START,	/* start or resume the resync */

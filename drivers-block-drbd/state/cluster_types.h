@@ -153,12 +153,12 @@ struct drbd_twopc {
 	u64 neighbors;		/* initiator: peers connected at the start */
 	u64 gone; /* initiator: nodes of @votes.asked that were lost */
 	/*
-	 * initiator: result while settling; participant: result of a check that
+	 * initiator: result while draining; participant: result of a check that
 	 * waits for readers
 	 */
 	enum drbd_rv rv;
 	bool verdict_first; /* initiator: COMMIT precedes the local change */
-	/* initiator: drbd_twopc_env.data_access at the start */
+	/* initiator: had access to good data at the start */
 	bool data_access;
 	bool no_retry;		/* initiator: as requested */
 	unsigned int attempt;	/* initiator: as requested */
@@ -180,8 +180,8 @@ struct drbd_twopc {
 
 /**
  * enum drbd_twopc_act - actions for the caller
- * @DRBD_TWOPC_SEND: send @msg to @nodes now, and ping them if it is a PREPARE;
- *	report failures with drbd_twopc_send_failed()
+ * @DRBD_TWOPC_SEND: send @msg to @nodes now, and ping those that are slow to
+ *	answer a PREPARE; report failures with drbd_twopc_send_failed()
  * @DRBD_TWOPC_SEND_84: send the request in @msg to the 8.4 peer @node
  * @DRBD_TWOPC_CHECK: validate the change in @msg without applying it, then call
  *	drbd_twopc_check_done()
@@ -194,8 +194,8 @@ struct drbd_twopc {
  * @DRBD_TWOPC_WRITE_BITMAP: peer @node is being demoted; write the bitmap first
  * @DRBD_TWOPC_APPLY: change the state as in &struct drbd_twopc_apply, then call
  *	drbd_twopc_applied()
- * @DRBD_TWOPC_START_TIMER: (re)start @timer with @ms, counted from the arrival
- *	of the packet if there is one; on expiry call drbd_twopc_expired()
+ * @DRBD_TWOPC_START_TIMER: (re)start @timer with @ms; on expiry call
+ *	drbd_twopc_expired()
  * @DRBD_TWOPC_STOP_TIMER: stop @timer
  * @DRBD_TWOPC_DEFER: hold the packet and its stream until the active
  *	transaction ends or for @ms, then deliver it again
@@ -248,8 +248,8 @@ struct drbd_twopc_apply {
 	bool initiator;		/* this node is the initiator */
 	/*
 	 * participant: scope of the change. A connect also applies the
-	 * handshake results. With DRBD_TWOPC_NOT_LOCAL, only the other members
-	 * apply, and disks that wait for a commit become Outdated.
+	 * handshake results. With DRBD_TWOPC_NOT_LOCAL, the requested change
+	 * is skipped, and only the fields below take effect.
 	 */
 	enum drbd_twopc_scope scope;
 	u64 members;		/* new mask of members */

@@ -26,7 +26,7 @@ struct crypto_shash;
 struct drbd_connection;
 struct drbd_send_batch;
 
-/* Size of the largest control stream packet, including its header. */
+/* Upper bound for a control stream packet, including its header */
 #define DRBD_CONTROL_PACKET_MAX	128
 
 /* Bit numbers in &drbd_connection.flags */
@@ -136,7 +136,7 @@ struct drbd_incoming {
 	u32 first;	/* oldest epoch without a barrier ack */
 	u32 writing;	/* oldest epoch that is not stable */
 	u32 last;	/* epoch that is being received */
-	bool unflushed;	/* set if it is for any peer device */
+	bool unflushed;	/* drbd_incoming_device.unflushed of any volume */
 	atomic_t flushes;	/* in flight; no write starts meanwhile */
 	enum drbd_confirm confirm;
 	u64 oldest;	/* the peer's block_id of the first unconfirmed write */
@@ -176,7 +176,7 @@ struct drbd_ack_batch {
  * otherwise.
  */
 struct drbd_outgoing {
-	/* counts handshakes, to detect work for an earlier connection */
+	/* counts handshakes, for debugfs */
 	unsigned int incarnation;
 	bool up; /* set from P_PROTOCOL until cleanup */
 	/* data stream jobs; sent ahead of the transfer log */
@@ -218,7 +218,7 @@ struct drbd_outgoing {
 	u64 barrier_sent; /* when the last barrier was sent, in jiffies */
 	u32 pending;			/* writes and reads awaiting a reply */
 	u32 in_flight;			/* sectors of writes in flight */
-	/* data-integrity-alg for sent data, or NULL; used under @sending */
+	/* data-integrity-alg for sent data, or NULL; the sender changes it */
 	struct crypto_shash *integrity;
 	bool congested;			/* a congestion threshold was reached */
 	struct work_struct ahead_work;	/* applies the on-congestion policy */
@@ -311,7 +311,7 @@ struct drbd_resync {
 	unsigned long tick_jiffies; /* time of the last tick, in jiffies */
 	unsigned long tick_due;	/* time of the next tick, in jiffies */
 	u32 sync_rate;		/* rate chosen by the controller, in KiB/s */
-	struct drbd_resync_plan plan; /* controller state; owned by @work */
+	struct drbd_resync_plan plan; /* controller state */
 	/* the target's position in the bitmap; owned by @work */
 	struct drbd_resync_scan scan;
 	u64 last_weight; /* bits set after the last pass, or at the start */
@@ -336,9 +336,12 @@ struct drbd_resync {
 	bool crashed_source;	/* target: the source is a crashed Primary */
 	/* source: the target reported the end before we had started */
 	bool remember;
-	/* got a resync request with a consistent disk; not a target since */
+	/* we have been the source of the peer, and no target since */
 	bool was_source;
-	/* the peer copied our data after a crash; we were a target since */
+	/*
+	 * the peer was our target after we crashed as Primary, and we have
+	 * since become the target of another node
+	 */
 	bool copied_crashed;
 	/* replication state that starts another resync after this one, or 0 */
 	enum drbd_repl again;
@@ -471,7 +474,7 @@ struct drbd_connection {
  * @questions: UUIDs sent on becoming stable that the peer has not answered yet
  * @quorate: the peer reported that it has quorum
  * @state: state last received from the peer
- * @last_conn: connection or replication state in that packet
+ * @last_conn: connection or replication state in the last P_STATE received
  * @sizes: last P_SIZES received from the peer
  * @sizes_valid: @sizes was received on this connection
  * @sizes_count: number of its P_SIZES that have been acted on

@@ -37,7 +37,7 @@ struct drbd_actlog {
 	bool closed;		/* @al is about to be replaced */
 	bool dying;		/* no write may wait for a slot */
 	struct list_head own;	/* local writes waiting for slots */
-	struct list_head peers;	/* peer writes waiting for slots; served first */
+	struct list_head peers;	/* the same for peer writes; served first */
 	struct list_head pending;	/* writes waiting for a transaction */
 	struct list_head ready;		/* writes waiting for @start_work */
 	u32 blocked;		/* number of writes on these four lists */
@@ -88,7 +88,7 @@ struct drbd_read_counters {
  * @fencing_84: fencing policy that 8.4 tools gave the disk
  * @backing: the attached disk, until Diskless; set under [S]
  * @attaching: the disk that an attach is still reading [S]
- * @local: references to @backing
+ * @local: references to the attached disk
  * @local_idle: completed when @local is killed and has dropped to zero
  * @release_work: releases @backing once it is unused
  * @attached: time of the attach, in jiffies
@@ -130,9 +130,9 @@ struct drbd_read_counters {
  * @al_writes: activity log transactions written [S]
  * @ready: writes that no longer wait for a conflicting request [S]
  * @deferred: lockless stack of bios that are left to @ready_work
- * @ready_work: processes @waiting and @deferred
+ * @ready_work: starts the bios that drbd_submit_bio() could not
  * @unblock_work: starts the writes on @ready
- * @discards: discards, write-zeroes and write retries for the disk [S]
+ * @discards: requests whose submission sleeps, such as discards [S]
  * @discard_work: processes @discards
  * @waiting: bios waiting for admission [S]
  * @refused: bios that a peer refused while it counted as UpToDate [S]
@@ -145,7 +145,7 @@ struct drbd_read_counters {
  * @left_out: in-sync peers that a P_PEER_ACK omitted since the last new current
  *   UUID [S]
  * @forgotten: nodes whose acks may be those of a disk that was replaced [S]
- * @settled: peers we reported being settled to, see
+ * @settled: peers to which we claimed newer data on becoming stable, see
  *   &struct drbd_uuid_flag_input
  * @ask_work: requests a resync that neither side has started
  * @asked: attempts of @ask_work since the disk was last good [S]
@@ -165,7 +165,8 @@ struct drbd_read_counters {
  * @resizing: serializes size changes; long hold times
  * @bm_sending: mask of bitmap slots being sent to a peer, in which no bits are
  *   cleared; protected by @bm_lock
- * @bits_set: counts operations that set bits for a single peer
+ * @bits_set: counts updates that set bits for a single peer; the activity log
+ *   does not cover these
  * @bits_saved: @bits_set when the whole bitmap was last on stable storage
  * @busy_at: sum of @sectors when application I/O was last detected [S]
  * @resync_stable: our last resync as target ended stable, and nothing from an

@@ -5,9 +5,9 @@
  * Some effects cannot be left to the worker, because a write could slip in
  * first. After losing a peer, the current UUID must be rotated before the next
  * write is admitted; requests for a reconnected peer must be queued before the
- * sender picks up newer ones. These immediate effects are therefore derived
- * under the state lock, once the change is certain: auxiliary state and
- * metadata flags are updated here, everything else is listed for the caller.
+ * sender picks up newer ones. The stage_*() functions derive these immediate
+ * effects under the state lock, once the change is certain. They update
+ * auxiliary state and metadata flags, and list everything else for the caller.
  * The second half of this file lists the deferred effects.
  */
 
@@ -138,7 +138,8 @@ static bool lost_sync_target(const struct drbd_state_pd *pd)
 
 /*
  * With on-io-error pass_on, the peer may fail to record that its disk has
- * become Inconsistent. A sync target of a third node reports a paused resync.
+ * become Inconsistent. This is not such an error if the peer reports a paused
+ * resync: it has become the sync target of a third node.
  */
 static bool peer_passed_on_error(const struct drbd_state_pd *pd)
 {
@@ -314,7 +315,8 @@ static bool becomes_source(const struct drbd_state_pd *pd)
 /*
  * Must a resync as target first wait for a flush round? True if the device
  * becomes a sync target while all peers replicate to it, or is one when the
- * last peer starts replicating or a Primary connects.
+ * last peer starts replicating, a source becomes UpToDate or a Primary
+ * connects.
  */
 bool drbd_state_starts_flush_round(const struct drbd_state_vector *s,
 				   unsigned int d)
@@ -429,7 +431,10 @@ static bool has_stable_source(const struct drbd_state_vector *s, unsigned int d)
 	return false;
 }
 
-/* Losing a Primary makes resyncs unstable unless a source is stable. */
+/*
+ * A source may have got writes of the lost Primary that this node has not heard
+ * of. Unless one is stable, the resync cannot make the disk UpToDate.
+ */
 static void stage_unstable(const struct drbd_state_vector *s, unsigned int d,
 			   struct drbd_effects *list)
 {
@@ -549,7 +554,7 @@ static void stage_conn(struct drbd_state_conn *conn, struct drbd_effects *list)
 		effect_add_conn(list, DRBD_DO_TWOPC_LOST, conn);
 }
 
-/* Must frozen requests fail even though I/O stays suspended? */
+/* Must held ("frozen") requests fail even though I/O stays suspended? */
 static bool frozen_io_fails(const struct drbd_state_vector *s)
 {
 	unsigned int d;
@@ -652,8 +657,8 @@ void drbd_state_immediate_effects(struct drbd_state_vector *s,
  * Most effects may sleep: sending packets, writing metadata, calling helpers.
  * They are derived from a snapshot of the old and new state rather than from
  * the state at the time the worker runs, so that rapid changes lose nothing.
- * The worker rechecks before it starts anything that needs a connection or a
- * disk.
+ * The worker checks the current state before it starts anything that needs a
+ * connection or a disk.
  *
  * Order matters. UUIDs are sent before the state that relies on them, or a
  * diskless peer would distrust it. Bitmap slots are updated before anything is
@@ -907,7 +912,7 @@ static bool state_sent_by_disk_step(const struct after_ctx *at)
 		at->dev->new.disk == DRBD_D_INCONSISTENT);
 }
 
-/* At most one P_STATE, however many reasons there are. */
+/* This step sends one P_STATE, however many reasons there are. */
 static void after_send_state(const struct after_ctx *at)
 {
 	if (peer_established(at->pd) && !state_sent_by_disk_step(at) &&
@@ -1195,7 +1200,10 @@ static bool diskless_primary_demoted(const struct drbd_state_vector *s,
 	return false;
 }
 
-/* A disk may become UpToDate, or far-away nodes may have to be outdated. */
+/*
+ * A disk may become UpToDate, or members that are not directly connected may
+ * have to be outdated.
+ */
 static bool needs_lost_peer_twopc(const struct drbd_state_vector *s)
 {
 	unsigned int d;

@@ -2,8 +2,8 @@
 /*
  * Conversion between states and persistent metadata flags
  *
- * The flags preserve what is needed after a restart and are recomputed on each
- * state change:
+ * The DRBD_MDF_* flags preserve what is needed after a restart and are
+ * recomputed on each state change:
  * - CONSISTENT and WAS_UP_TO_DATE determine the disk state at the next attach.
  *   A failing or detaching disk keeps them, but loses WAS_UP_TO_DATE if a
  *   Primary continues with the data of an UpToDate peer.

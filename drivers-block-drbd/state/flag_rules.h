@@ -9,7 +9,7 @@
 
 #include "vector_rules.h"
 
-/* Device flags; bits 2, 3 and 5 are only used in version 8. */
+/* Device flags; bits 2, 3 and 5 are only used in v08 metadata. */
 #define DRBD_MDF_CONSISTENT		BIT(0)
 #define DRBD_MDF_PRIMARY_IND		BIT(1)
 #define DRBD_MDF_WAS_UP_TO_DATE		BIT(4)

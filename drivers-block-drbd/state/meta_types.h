@@ -99,7 +99,8 @@ struct drbd_bitmap {
 	u32 obsolete; /* slots whose bits are known not to mark a difference */
 	/* slots in which only online verify has marked differences */
 	u32 verified;
-	u32 grown;	/* slots that were never empty since the device grew */
+	/* slots not emptied since the device grew; never cleared as obsolete */
+	u32 grown;
 	u32 rechecked;	/* slots in which nothing was set since a recheck began */
 };
 
@@ -120,10 +121,7 @@ struct drbd_exposed_uuid {
 	u64 marks;	/* mask of the peers that have not confirmed it */
 	/* the generation started here, until a write in it succeeds */
 	u64 unused;
-	/*
-	 * a write has succeeded since @last_used, but with protocol A, and no
-	 * disk is known to have it
-	 */
+	/* a protocol A write has succeeded, but no disk is known to have it */
 	bool unacked;
 	/* the last generation before it that may contain writes */
 	u64 last_used;
@@ -158,7 +156,8 @@ struct drbd_md_layout {
 struct drbd_sb_peer {
 	/* UUID of the data that the peer had when it was last in sync */
 	u64 bitmap_uuid;
-	u64 bitmap_dagtag; /* dagtag at which @bitmap_uuid was set */
+	/* position in the write stream ("dagtag") when @bitmap_uuid was set */
+	u64 bitmap_dagtag;
 	u32 flags;		/* DRBD_MDF_PEER_* and others */
 	s32 bitmap_index;	/* slot of the bitmap, or -1 */
 };
@@ -216,7 +215,7 @@ struct drbd_uuids {
 	/* identifies the data last exposed to applications; not persistent */
 	u64 exposed;
 	u64 attached;		/* @current_uuid at the last attach */
-	int creator;		/* node id that made @current_uuid, else 0 */
+	int creator;		/* node that made @current_uuid; 0 if unknown */
 	int self;		/* local node id */
 	int max_peers;		/* number of slots in the on-disk bitmap */
 	struct drbd_uuid_slot slots[DRBD_NODES]; /* indexed by node id */
@@ -229,7 +228,10 @@ struct drbd_peer_uuids {
 	u64 current_uuid; /* its current UUID, or that of its sync source */
 	u64 dirty_bits;	/* number of out-of-sync bits for the receiver */
 	u64 flags;	/* DRBD_UUID_FLAG_* */
-	/* weak nodes, or, from an unstable node, the authoritative ones */
+	/*
+	 * nodes without a connection to a Primary ("weak"); if the data of the
+	 * sender is still changing, the nodes that it gets the changes from
+	 */
 	u64 node_mask;
 	u64 bitmap_mask; /* node ids for which @bitmap is valid */
 	/* bitmap UUIDs by node id, DRBD_UUID_UNKNOWN where not known */

@@ -9,8 +9,8 @@
 #include <linux/types.h>
 
 /*
- * A command returns an enum drbd_ret or an enum drbd_rv; the ranges do not
- * overlap. These values are netlink ABI; see drbd_result_describe().
+ * A command returns an enum drbd_ret or the result of a state change, which is
+ * 4 or less. These values are netlink ABI; see drbd_result_describe().
  */
 enum drbd_ret {
 	DRBD_NO_ERROR = 101,
@@ -82,7 +82,6 @@ enum drbd_ret {
 	DRBD_ERR_ALREADY_EXISTS = 174,
 	DRBD_ERR_APV_TOO_LOW = 175,
 	DRBD_ERR_PATH_COLLISION = 176,
-	DRBD_ERR_LAST = DRBD_ERR_PATH_COLLISION,
 };
 
 /* The netlink attribute that an error refers to */
@@ -148,15 +147,16 @@ enum drbd_protocol_abc {
 	DRBD_PROTOCOL_C,	/* when it is on the peer's disk, too */
 };
 
-/* Values of the on-suspended-primary-outdated option */
+/* What a suspended Primary does when a peer turns out to have newer data */
 enum drbd_suspended_primary_policy {
 	DRBD_SUSPENDED_PRIMARY_DISCONNECT,
 	DRBD_SUSPENDED_PRIMARY_SECONDARY,
 };
 
 /*
- * Values of the after-sb-* and rr-conflict options. The values appear in
- * P_PROTOCOL and in netlink messages.
+ * Values of the after-sb-* (after split brain) and rr-conflict options. The
+ * data of the resync target is discarded. The values appear in P_PROTOCOL and
+ * in netlink messages.
  */
 enum drbd_asb {
 	DRBD_ASB_DISCONNECT = 0,	/* leave it to the administrator */
@@ -217,10 +217,10 @@ struct drbd_res_opts {
 	u32 on_no_data;
 	bool auto_promote;	/* opening for writing promotes */
 	u32 node_id;
-	u32 peer_ack_window;	/* sectors after which a peer-ack is due */
+	u32 peer_ack_window;	/* sectors after which P_PEER_ACK is due */
 	u32 twopc_timeout;	/* two-phase commit timeout, in 1/10 s */
 	u32 twopc_retry_timeout; /* initial retry delay, in 1/10 s */
-	u32 peer_ack_delay; /* idle time after which a peer-ack is due, in ms */
+	u32 peer_ack_delay; /* idle time before P_PEER_ACK is due, in ms */
 	u32 auto_promote_timeout; /* in 1/10 s */
 	/* option max-io-depth, maximum number of requests in flight */
 	u32 nr_requests;
@@ -236,15 +236,14 @@ struct drbd_res_opts {
 struct drbd_disk_conf {
 	char backing_dev[DRBD_DEV_PATH_SIZE];
 	char meta_dev[DRBD_DEV_PATH_SIZE];
-	s32 meta_dev_idx;	/* slot on it, or DRBD_MD_IDX_* */
-	u32 max_bio_bvecs;	/* not in the table; only stored for 8.4 tools */
+	s32 meta_dev_idx;	/* index of the metadata on it; < 0: flexible */
+	u32 max_bio_bvecs;	/* not in the table; kept for 8.4 tools */
 	u64 disk_size;		/* size to use in sectors, 0 for all */
 	u32 on_io_error;	/* enum drbd_io_error_policy */
 	/* minor whose resync goes first, or DRBD_RESYNC_AFTER_NONE */
 	s32 resync_after;
 	u32 al_extents;
-	/* order writes with barriers, which are implemented as flushes */
-	bool disk_barrier;
+	bool disk_barrier;	/* same effect as @disk_flushes */
 	bool disk_flushes;
 	bool disk_drain;
 	bool md_flushes;
@@ -256,9 +255,8 @@ struct drbd_disk_conf {
 	bool discard_zeroes_if_aligned;
 	/* granularity of resync discards in bytes, 0 for none */
 	u32 rs_discard_granularity;
-	/* never use WRITE SAME, which the block layer has dropped */
-	bool disable_write_same;
-	bool bitmap;
+	bool disable_write_same; /* has no effect */
+	bool bitmap;		/* keep a bitmap and an activity log */
 };
 
 /* disk-barrier promises no less than disk-flushes, so it implies them. */
@@ -315,9 +313,9 @@ struct drbd_net_conf {
 	s32 tls_privkey;	/* key serial of the private key */
 	s32 tls_certificate;
 	s32 tls_keyring;
-	bool load_balance_paths; /* use all paths at once */
-	u32 rdma_ctrl_rcvbuf_size; /* in bytes, 0 for the default */
-	u32 rdma_ctrl_sndbuf_size; /* in bytes, 0 for the default */
+	bool load_balance_paths; /* not supported */
+	u32 rdma_ctrl_rcvbuf_size; /* not supported */
+	u32 rdma_ctrl_sndbuf_size; /* not supported */
 };
 
 struct drbd_device_conf {

@@ -7,9 +7,9 @@
  * cluster running while nodes leave one by one:
  * - Nodes that cannot take over do not vote: Outdated ones, and those that left
  *   a partition with quorum. This is how the last node standing keeps quorum.
- *   It only applies if no unreachable node is in an unknown state. The latter
- *   could connect to each other, so they count as unknown if the unreachable
- *   nodes could form a quorum.
+ *   It only applies if no unreachable node is in an unknown state. Nodes that
+ *   left could connect to each other, so they count as unknown if the
+ *   unreachable nodes could form a quorum.
  * - With an even number of voters, diskless nodes break the tie. Both halves
  *   may see the same tiebreaker one after the other, so it can only preserve
  *   quorum, never restore it.
@@ -30,8 +30,9 @@
 #include "vector_rules.h"
 
 /*
- * @restore is initialized from drbd_quorum_may_restore() on attach. It is
- * cleared once there is real quorum or the disk is no longer UpToDate.
+ * Returns the enforced quorum. @restore is set on attach if this node was the
+ * last one with quorum. It is cleared once there is real quorum or the disk is
+ * no longer UpToDate.
  */
 bool drbd_quorum_enforced(bool configured, bool real, enum drbd_disk disk,
 			  bool *restore)
@@ -200,6 +201,7 @@ void drbd_quorum_decide(const struct drbd_quorum_options *options,
 
 	unreachable = counts->votes[DRBD_VOTE_OUTDATED] + quorumless + unknown;
 	voters = unreachable + result->visible;
+	/* Nodes that left without quorum may have regained it together. */
 	if (unreachable >= drbd_quorum_votes_needed(options->quorum, voters))
 		unknown += quorumless;
 	result->voters = unknown ? voters : result->visible;

@@ -65,10 +65,10 @@ struct drbd_cluster {
 	u64 reached;
 	struct work_struct work;	/* processes @replies and @lost */
 	struct delayed_work empty_work;	/* starts empty transactions */
-	/* one is due for a lost peer; protected by the state lock */
+	/* a lost peer calls for an empty transaction; under the state lock */
 	bool empty_due;
 	bool empty_running;	/* no longer due, but not committed yet */
-	/* one is due for regained data access; protected by the state lock */
+	/* regained access to data calls for one; under the state lock */
 	bool resume_due;
 	unsigned int attempt; /* failed attempts of the empty transaction */
 };
@@ -112,7 +112,7 @@ struct drbd_debugfs {
  * @finished: bios to complete once the state lock is dropped
  * @bad_answers: mask of peers that sent an unexpected reply
  * @senders_due: mask of peers whose sender needs waking
- * @finish_work: runs drbd_req_unlock() for those who cannot
+ * @finish_work: completes @finished for code that cannot use drbd_req_unlock()
  * @epoch: current epoch of the transfer log
  * @dagtag: position in our own write stream
  * @serial: id of the last request
@@ -209,7 +209,7 @@ struct drbd_resource *drbd_resource_next(const char *after);
 void drbd_resource_put(struct drbd_resource *res);
 bool drbd_twopc_in_progress(struct drbd_resource *res);
 
-/* Whether @res is in 8.4 mode, see compat84.c. This never changes. */
+/* Is @res restricted to what DRBD 8.4 can do ("8.4 mode")? Never changes. */
 static inline bool drbd_resource_is_84(const struct drbd_resource *res)
 {
 	return res->opts.drbd8_compat_mode;

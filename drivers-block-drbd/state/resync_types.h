@@ -109,7 +109,7 @@ struct drbd_progress_mark {
 
 /* Progress of a running resync or online verify */
 struct drbd_progress {
-	u64 total; /* blocks to do; grows if blocks go out of sync meanwhile */
+	u64 total;		/* blocks to do at the start */
 	u64 failed;		/* blocks that could not be read or written */
 	u64 start;
 	u64 paused;		/* total time of the completed pauses */
@@ -153,7 +153,7 @@ struct drbd_resync_scan {
 
 /* What this node last sent to a peer */
 struct drbd_uuids_sent {
-	u64 current_uuid;	/* resolved current UUID */
+	u64 current_uuid;	/* ours, or that of our sync source */
 	u64 bitmap_uuid;	/* bitmap UUID for the peer */
 	u64 flags;		/* DRBD_UUID_FLAG_* */
 	u64 bits;		/* number of out-of-sync bits for the peer */

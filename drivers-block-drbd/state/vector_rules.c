@@ -4,7 +4,7 @@
  *
  * The state rules cross object boundaries: disk rules look at roles and
  * connections, connection rules at disks. All objects of a resource therefore
- * change state atomically. Each field has two copies. While a change is being
+ * change state atomically. Each state has two copies. While a change is being
  * prepared, the rest of the driver sees the old copy and the rules can inspect
  * the transition. Aborting needs no undo.
  *
@@ -47,8 +47,8 @@ void drbd_state_publish(struct drbd_state_vector *s)
 }
 
 /*
- * Copy the state for drbd_state_deferred_effects(), before it is published.
- * The arrays of @to must be as large as those of @from.
+ * Copy the state for deferred work, before it is published. The arrays of @to
+ * must be as large as those of @from.
  */
 void drbd_state_snapshot(struct drbd_state_vector *to,
 			 const struct drbd_state_vector *from)
@@ -330,7 +330,8 @@ bool drbd_state_must_rotate_uuid(const struct drbd_state_vector *s,
 /*
  * Must new I/O wait? During bitmap exchange or disk negotiation it is not known
  * which blocks a write would put out of sync. That includes a Negotiating peer:
- * it gets no writes yet, but may already have been found to be in sync.
+ * it gets no writes yet, but may already have been found to be in sync. From
+ * protocol 96 on, a sync source need not wait, as it can send P_OUT_OF_SYNC.
  */
 bool drbd_state_blocks_new_io(const struct drbd_state_vector *s, unsigned int d,
 			      enum drbd_state_when when)
@@ -388,8 +389,9 @@ bool drbd_state_device_stable(const struct drbd_state_vector *s, unsigned int d,
 }
 
 /*
- * Are writes replicated to this peer with their data? A target that has asked
- * for that may finish even before this node has started as its source.
+ * Are writes replicated to this peer with their data? That includes a target
+ * that has asked for them during the bitmap exchange: it may finish its resync
+ * even before this node has become SyncSource.
  */
 bool drbd_state_replicates(const struct drbd_pd_vals *pd)
 {
@@ -426,8 +428,9 @@ bool drbd_state_source_follows(const struct drbd_state_vector *s,
  *
  * UpToDate asserts that no node has a newer write. That is only safe if each
  * node that could have one is either connected or known not to have it; the
- * metadata records what was last seen of disconnected nodes. Conversely, a disk
- * must not be marked Outdated while a Primary writes to it.
+ * metadata records what was last seen of disconnected nodes. This is only
+ * enforced for peers with a fencing policy. Conversely, a disk must not be
+ * marked Outdated while a Primary writes to it.
  */
 
 #define CLAMP(_dmin, _dmax, _pmin, _pmax) {	\
@@ -482,7 +485,7 @@ bool drbd_state_foreign_primary(const struct drbd_state_vector *s,
 	return false;
 }
 
-/* True if this node, subject to fencing, cannot have newer data unnoticed. */
+/* True if peer @node_id cannot have newer data without us knowing. */
 static bool node_cannot_be_newer(const struct drbd_state_vector *s,
 				 unsigned int d, int node_id)
 {

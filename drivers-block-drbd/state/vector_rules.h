@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * The state vector of a resource, with an old and a new copy of each field
+ * The state vector of a resource, with an old and a new copy of each state
  *
  * A state change is a transaction: drbd_state_begin(), modify the new copies,
  * drbd_state_change_pending(), sanitize and validate (change_rules.h),
  * drbd_state_immediate_effects() and drbd_state_publish(). To abort, call
  * drbd_state_begin() again. The caller holds the resource's state lock
  * throughout; nothing here locks, allocates or sleeps.
+ *
+ * See Documentation/admin-guide/blockdev/drbd/design.rst for the terms. Two
+ * empty two-phase commits have names: "lost-peer" follows the loss of a member,
+ * and "primary-resume" must succeed before a Primary resumes I/O.
  */
 #ifndef DRBD_VECTOR_RULES_H
 #define DRBD_VECTOR_RULES_H
@@ -22,13 +26,13 @@
 #define DRBD_STATE_FF_RS_SKIP_UUID	0x40
 
 /* State change flags */
-#define DRBD_CHG_HARD			BIT(0)	/* cannot be refused */
+#define DRBD_CHG_HARD			BIT(0)	/* a fact, not a request */
 #define DRBD_CHG_LOCAL_ONLY		BIT(1)	/* never cluster-wide */
 #define DRBD_CHG_PREPARE		BIT(2)	/* 2PC participant: check */
 #define DRBD_CHG_PREPARED		BIT(3)	/* 2PC participant: apply */
 #define DRBD_CHG_OWN_TWOPC		BIT(4)	/* 2PC initiator: apply */
 #define DRBD_CHG_FORCE_RECALC		BIT(5)	/* even without a change */
-#define DRBD_CHG_IGN_OUTD		BIT(6)	/* don't outdate bad disk */
+#define DRBD_CHG_IGN_OUTD		BIT(6)	/* outdate only if better */
 #define DRBD_CHG_CLUSTER_WIDE		BIT(7)	/* WFBitMapS/T via 2PC */
 #define DRBD_CHG_IGN_OPENERS		BIT(8)	/* demote while open */
 #define DRBD_CHG_FORCE_UP_TO_DATE	BIT(9)	/* forced promotion */
@@ -68,7 +72,7 @@ struct drbd_conn_vals {
 	enum drbd_cstate cstate;
 	enum drbd_node_role peer_role;
 	bool susp_fen;	/* I/O suspended until this peer is fenced */
-	/* the other peers must be told that this Primary was lost */
+	/* this peer was lost as Primary; the others are yet to be told */
 	bool lost_primary_notice;
 	/* the peer was lost as Primary and has not reconnected since */
 	bool was_primary;
@@ -119,12 +123,12 @@ struct drbd_pd_vals {
 	bool replication_early;
 	/* the peer just became stable, and no bits are out of sync */
 	bool got_stable;
-	/* a reconciliation resync is due after the loss of a Primary */
+	/* a resync to agree on the last writes of a lost Primary is due */
 	bool reconcile_owed;
 	bool reconcile_running;
 	/* in WFSyncUUID: the local disk only lacks the area added by a resize */
 	bool lacks_new_area;
-	/* UUID comparison for an attach: DRBD_NEG_* or enum drbd_repl */
+	/* result of comparing UUIDs at attach: DRBD_NEG_* or enum drbd_repl */
 	s8 neg;
 };
 
@@ -194,7 +198,11 @@ struct drbd_state_pd {
 	bool replicate_next;
 	/* @new.peer_replication once this node becomes Inconsistent */
 	bool peer_replicate_next;
-	/* diskless: relabel the peer's UUID once it is UpToDate */
+	/*
+	 * on a diskless node: the peer has the predecessor of the exposed UUID
+	 * and only lacks writes that can be resent, so it is given the exposed
+	 * UUID once it is UpToDate
+	 */
 	bool predecessor_armed;
 	bool lags;		/* the peer may lack writes completed here */
 	/* the peer has the exposed data generation or a descendant of it */

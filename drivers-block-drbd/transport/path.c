@@ -97,9 +97,9 @@ EXPORT_SYMBOL_GPL(drbd_addr_clear_port);
  *
  * Both ends listen and connect at the same time, as a firewall may allow only
  * one direction. They must end up with the same two sockets. The connecting end
- * says in the first packet which stream a socket is for. The accepting end
- * always yields, so crossing sockets are all dropped, and a random delay keeps
- * that from repeating.
+ * says in the first packet which stream a socket is for. An accepted socket
+ * replaces the one held for its stream. If attempts cross, both ends do that
+ * and both sockets are lost; a random delay keeps that from repeating.
  */
 
 #define DRBD_TCP_FIRST_MAGIC	0x83740267
@@ -154,7 +154,7 @@ int drbd_tcp_map_connect_err(int err)
 	case -EHOSTUNREACH:
 	case -EAGAIN:
 		return -EAGAIN;
-	case -EINVAL:
+	case -EINVAL:	/* the route lookup rejects the local address */
 		return -EADDRNOTAVAIL;
 	}
 	return err;

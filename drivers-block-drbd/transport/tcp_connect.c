@@ -4,7 +4,7 @@
  *
  * One thread waits for everything at once: its own connect attempt, first
  * packets on accepted sockets, path changes and an abort. Every event sets one
- * flag, and the thread rechecks all of them. No step blocks, so an abort is seen
+ * flag, and the thread checks all of them. No step blocks, so an abort is seen
  * at once, and a path that drops packets does not keep us from accepting on the
  * others. It does delay our own next attempt, by up to connect-int.
  *

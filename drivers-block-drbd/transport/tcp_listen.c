@@ -3,7 +3,7 @@
  * TCP transport: listening sockets
  *
  * All paths with the same local address and port share a listener, even across
- * connections, so three nodes need only one port. An incoming connection is
+ * connections, so one port can serve all peers. An incoming connection is
  * assigned to the path with its source address, else to one that accepts any
  * source, else closed. A listener only exists while one of its paths is
  * connecting.

@@ -164,8 +164,8 @@ static void drbd_tcp_control_read(struct drbd_tcp_sock *s)
 	}
 
 	/*
-	 * TCP acks each small segment that is read immediately, for the sake of
-	 * senders that wait for it. No peer does, so use delayed acks.
+	 * When a small segment is read, TCP acks it at once, in case its sender
+	 * waits for that (Nagle). Peers use TCP_NODELAY, so delay the acks.
 	 */
 	inet_csk_enter_pingpong_mode(s->sock->sk);
 	if (tcp_read_sock(s->sock->sk, &desc, drbd_tcp_control_skb) > 0)

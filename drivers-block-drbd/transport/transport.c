@@ -459,9 +459,6 @@ EXPORT_SYMBOL_GPL(drbd_transport_recv);
  * @from: a buffer to copy, or pages
  * @flags: &enum drbd_send_flags
  *
- * A buffer holds at most %DRBD_SEND_COPY_MAX bytes: one or more whole packets
- * without their payload. Pages hold a payload, or whole packets with theirs.
- *
  * Context: May sleep. The send lock of @stream is held.
  * Return: 0 if everything was queued. After an error the stream is unusable:
  * -ENOTCONN if there is none, -EAGAIN after a timeout or if %DRBD_SEND_NOWAIT
@@ -477,7 +474,7 @@ int drbd_transport_send(struct drbd_transport *t, enum drbd_stream stream,
 }
 EXPORT_SYMBOL_GPL(drbd_transport_send);
 
-/* drbd_transport_send() of a buffer of at most DRBD_SEND_COPY_MAX bytes. */
+/* drbd_transport_send() of a buffer, which is always copied. */
 int drbd_transport_send_buf(struct drbd_transport *t, enum drbd_stream stream,
 			    const void *buf, size_t len, unsigned int flags)
 {

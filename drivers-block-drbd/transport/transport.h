@@ -54,9 +54,6 @@ struct net;
 struct seq_file;
 struct drbd_transport;
 
-/* Largest buffer that a message-based transport has to send in one piece */
-#define DRBD_SEND_COPY_MAX	4096
-
 #define DRBD_TLS_NAME_SIZE	64
 
 enum drbd_stream {

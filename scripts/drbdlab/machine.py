@@ -3,6 +3,7 @@
 import json
 import os
 import pathlib
+import re
 import shlex
 import socket
 import struct
@@ -141,7 +142,8 @@ class Machine:
             "qemu-system-x86_64", "-name", self.name, "-nodefaults", "-no-user-config",
             "-display", "none", "-no-reboot", "-machine", "q35", "-accel", accel,
             "-cpu", "host" if self.accel == "kvm" else "max,la57=off",
-            "-smp", str(self.smp), "-m", str(self.memory or MEMORY[self.kernel]),
+            # Without ACPI the kernel reads the MP table, which lists only the first core of each socket.
+            "-smp", f"{self.smp},sockets={self.smp}", "-m", str(self.memory or MEMORY[self.kernel]),
             "-kernel", str(image.kernel_image(self.kernel)),
             "-initrd", str(image.initramfs(self.kernel, self.engine)),
             "-append", "console=ttyS0 panic=-1 oops=panic nokaslr mitigations=off tsc=reliable "
@@ -192,6 +194,9 @@ class Machine:
         except ChannelLost as error:
             raise MachineError(f"{error}\nconsole ({self.console}):\n" + self._console_tail()
                                + (self.directory / "qemu.log").read_text()) from error
+        cpus = re.findall(r"Brought up 1 node, (\d+) CPU", self.console.read_text(errors="replace"))
+        if cpus and int(cpus[-1]) != self.smp:
+            raise MachineError(f"{self.name} has {cpus[-1]} CPUs instead of {self.smp}, console: {self.console}")
 
     def start(self):
         """Start and wait for the agent."""
