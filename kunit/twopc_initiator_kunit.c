@@ -136,6 +136,29 @@ static void twopc_promote_data_test(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, commit->flags & DRBD_TWOPC_PRI_INCAPABLE);
 }
 
+/* Later attempts wait longer, and none may meet the packets of an earlier one. */
+static void twopc_drain_limit_test(struct kunit *test)
+{
+	struct drbd_twopc_request req = connect_2;
+	struct bench *b = test->priv;
+
+	b->env.connecting = 4;
+	req.no_retry = true;
+	req.attempt = 3;
+	start(b, &req);
+	packet(b, 2, DRBD_TWOPC_RETRY, 1);
+	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_START_TIMER)->ms, 40);
+	drbd_twopc_expired(&b->tp, &b->env, b->tid, DRBD_TWOPC_TIMER_MAIN, &b->acts);
+	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_DONE)->ms, 500);
+
+	req.attempt = 100;
+	start(b, &req);
+	packet(b, 2, DRBD_TWOPC_RETRY, 1);
+	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_START_TIMER)->ms, 500);
+	handshake(b, 2, true);
+	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_DONE)->ms, 0);
+}
+
 /* A failed connect waits for handshake packets while they can still come. */
 static void twopc_drain_test(struct kunit *test)
 {
@@ -146,7 +169,7 @@ static void twopc_drain_test(struct kunit *test)
 	start(b, &connect_2);
 	packet(b, 0, DRBD_TWOPC_RETRY, 1);
 	KUNIT_EXPECT_EQ(test, b->acts.n, 1);
-	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_START_TIMER)->ms, 500);
+	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_START_TIMER)->ms, 10);
 	/* a lower node id waits for 1.5 * ping-timeout */
 	prepare(b, 0, 0, NONE, NOV, 0x3, 0x1);
 	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_DEFER)->ms, 750);
@@ -476,6 +499,7 @@ static struct kunit_case twopc_initiator_cases[] = {
 	KUNIT_CASE(twopc_target_test),
 	KUNIT_CASE(twopc_no_volumes_test),
 	KUNIT_CASE(twopc_promote_data_test),
+	KUNIT_CASE(twopc_drain_limit_test),
 	KUNIT_CASE(twopc_drain_test),
 	KUNIT_CASE(twopc_interrupt_test),
 	KUNIT_CASE(twopc_initiator_timeout_test),

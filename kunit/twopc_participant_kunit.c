@@ -409,6 +409,21 @@ static void twopc_connect_target_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_HS_RELEASE)->node, 0);
 }
 
+/* Node 2 must not wait for node 3, which may be waiting for node 2. */
+static void twopc_late_parent_test(struct kunit *test)
+{
+	struct bench *b = test->priv;
+
+	b->env.connected = BIT(0) | BIT(2) | BIT(3);
+	prepare(b, 0, 5, NONE, NOV, 0x3, 0x1);
+	KUNIT_ASSERT_NOT_NULL(test, sent(b, DRBD_TWOPC_PREPARE, BIT(3)));
+	prepare(b, 2, 5, NONE, NOV, 0x3, 0x1);
+	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_YES, BIT(2)));
+	KUNIT_EXPECT_EQ(test, b->acts.n, 1);
+	packet(b, 3, DRBD_TWOPC_NO, 5);
+	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_NO, BIT(0)));
+}
+
 /* The handshake can show that a Primary has stale data. */
 static void twopc_behind_test(struct kunit *test)
 {
@@ -739,6 +754,7 @@ static struct kunit_case twopc_participant_cases[] = {
 	KUNIT_CASE_PARAM(twopc_commit_test, commit_gen_params),
 	KUNIT_CASE(twopc_demote_bitmap_test),
 	KUNIT_CASE(twopc_connect_target_test),
+	KUNIT_CASE(twopc_late_parent_test),
 	KUNIT_CASE(twopc_behind_test),
 	KUNIT_CASE(twopc_lost_test),
 	KUNIT_CASE(twopc_tell_children_test),

@@ -227,6 +227,7 @@ static const struct after_row after_rows[] = {
 	  { DRBD_TWOPC_CONNECTED } },
 	{ "timeout", { DRBD_SS_TIMEOUT }, { DRBD_TWOPC_CONNECT_AGAIN, 50 } },
 	{ "concurrent", { DRBD_SS_CONCURRENT_ST_CHG }, { DRBD_TWOPC_CONNECT_AGAIN, 50 } },
+	{ "transient", { DRBD_SS_IN_TRANSIENT_STATE }, { DRBD_TWOPC_CONNECT_AGAIN, 50 } },
 	{ "reader", { DRBD_SS_PRIMARY_READER }, { DRBD_TWOPC_CONNECT_AGAIN, 100 } },
 	{ "concurrent, fifth attempt", { DRBD_SS_CONCURRENT_ST_CHG, .failures = 4 },
 	  { DRBD_TWOPC_CONNECT_AGAIN, 200 } },

@@ -164,6 +164,30 @@ def test_failed_flush_of_a_secondary(cluster, policy, state):
     finish(lab, resource)
 
 
+def test_failed_flush_of_a_sync_target(cluster):
+    """Even with pass_on it detaches: it would become UpToDate without the blocks that its cache has lost."""
+    lab, resource = bring_up(cluster)
+    # With later protocols, a sync target gets no writes at first.
+    lab[1].sh("drbdadm disconnect r0 && echo 121 > /sys/module/drbd/parameters/protocol_version_max && drbdadm connect r0")
+    in_sync(lab, resource)
+    # Paused, or the flush for a bitmap write might be the first to fail.
+    lab[1].sh("drbdsetup disk-options 0 --on-io-error=pass_on && drbdadm pause-sync r0 && drbdadm invalidate r0")
+    lab[1].wait_until("drbdsetup status r0 | grep replication:PausedSyncT")
+    lab[1].sh("echo 0 $(blockdev --getsz /dev/vda) flakey /dev/vda 0 0 1 1 error_writes | dmsetup load flushes && "
+              f"{RELEASE}")
+    lab[0].sh(f"{WRITE} conv=nocreat,fsync", 60)
+    lab[1].wait_until("dmesg | grep 'FLUSH FAILED'")
+    wait_view(resource, lab[1], lambda seen: seen[1] == ["Diskless"], "keeps its disk")
+    lab[1].dm_behave("flushes", "/dev/vda")
+    lab[1].wait_until("drbdadm attach r0")
+    lab[1].sh("drbdadm resume-sync r0")
+    in_sync(lab, resource)
+    close(resource)
+    resource.secondary(lab[0])
+    assert_identical(resource)
+    finish(lab, resource)
+
+
 def test_external_superblock_waits_for_the_data(cluster):
     """A demoted Primary is not recorded as clean while its last write is in the cache of the data disk."""
     lab, resource = bring_up(cluster)

@@ -99,7 +99,7 @@ struct drbd_local_change {
 	/* output */
 	struct drbd_state_reason why;
 	int refused_by;		/* node id, or DRBD_NO_NODE */
-	unsigned int ms;	/* with @no_retry: limit of the backoff */
+	unsigned int ms;	/* with @no_retry: see DRBD_TWOPC_DONE */
 
 	/* private to twopc.c */
 	struct drbd_twopc_request req;

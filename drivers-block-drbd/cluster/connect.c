@@ -42,13 +42,16 @@ static enum drbd_rv drbd_conn_set_cstate(struct drbd_connection *conn,
 /* Set up the layers above net/ and start the handshake. */
 static int drbd_conn_start_handshake(struct drbd_connection *conn)
 {
+	unsigned int peers;
 	int rv;
 
 	/* Later changes of the options follow in P_PROTOCOL_UPDATE. */
 	mutex_lock(&conn->res->conf);
 	drbd_outgoing_up(conn);
 	drbd_incoming_up(conn);
-	drbd_set_recv_timeout(conn, 10);
+	/* Connects are serialized, and all others may come before this one. */
+	peers = READ_ONCE(conn->res->st.s.nconn);
+	drbd_set_recv_timeout(conn, 10 * max(1U, peers * peers / 4));
 	drbd_handshake_reset(conn);
 	rv = drbd_crypto_alloc(conn);
 	rv = rv ?: drbd_integrity_begin(conn);

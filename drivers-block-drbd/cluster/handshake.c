@@ -326,8 +326,32 @@ void drbd_handshake_abort(struct drbd_connection *conn)
 	drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 }
 
+#define CONNECT_SLOT_MS	20
+
+/*
+ * All nodes of a cluster may want to connect at once, but only one transaction
+ * can run at a time, and two that meet may both fail. So each attempt is put
+ * off at random, the longer the more of them there are likely to be, and the
+ * more often it has failed.
+ */
+static void drbd_connect_later(struct drbd_connection *conn, unsigned int ms)
+{
+	const struct drbd_state_vector *s = &conn->res->st.s;
+	unsigned int c, contenders = 0;
+
+	scoped_guard(spinlock_irq, &conn->res->st.lock) {
+		for (c = 0; c < s->nconn; c++)
+			if (s->conn[c].old.cstate == DRBD_C_CONNECTING)
+				contenders += s->nconn;
+	}
+	contenders <<= min(READ_ONCE(conn->handshakes) / 2, 3U);
+	ms += get_random_u32_below(CONNECT_SLOT_MS * contenders + 1);
+	queue_delayed_work(drbd_wait_wq, &conn->connect_work,
+			   msecs_to_jiffies(ms));
+}
+
 static void drbd_connect_handle_result(struct drbd_connection *conn,
-				       enum drbd_rv rv)
+				       enum drbd_rv rv, unsigned int min_ms)
 {
 	struct drbd_resource *res = conn->res;
 	struct drbd_twopc_connect_try attempt = {
@@ -350,9 +374,7 @@ static void drbd_connect_handle_result(struct drbd_connection *conn,
 	case DRBD_TWOPC_CONNECTED:
 		break;
 	case DRBD_TWOPC_CONNECT_AGAIN:
-		queue_delayed_work(drbd_wait_wq, &conn->connect_work,
-				   msecs_to_jiffies(next.delay_ms +
-						    get_random_u32_below(20)));
+		drbd_connect_later(conn, max(next.delay_ms, min_ms));
 		break;
 	case DRBD_TWOPC_CONNECT_GIVE_UP:
 		drbd_handshake_abort(conn);
@@ -375,6 +397,7 @@ void drbd_connect_work(struct work_struct *work)
 		.modify = drbd_connect_modify,
 		.arg = conn,
 		.no_retry = true,
+		.req.attempt = READ_ONCE(conn->handshakes),
 		.cause = "connected",
 	};
 	enum drbd_rv rv;
@@ -384,16 +407,16 @@ void drbd_connect_work(struct work_struct *work)
 		drbd_84_check_attach(conn);
 		return;
 	}
-	if (down_trylock(&res->change)) {
-		queue_delayed_work(drbd_wait_wq, &conn->connect_work,
-				   msecs_to_jiffies(50));
+	/* Those that waited for a transaction would all start when it ends. */
+	if (drbd_twopc_in_progress(res) || down_trylock(&res->change)) {
+		drbd_connect_later(conn, CONNECT_SLOT_MS);
 		return;
 	}
 	connecting = drbd_conn_cstate(conn) == DRBD_C_CONNECTING;
 	rv = connecting ? drbd_change_cluster(res, &own) : DRBD_SS_SUCCESS;
 	up(&res->change);
 	if (connecting)
-		drbd_connect_handle_result(conn, rv);
+		drbd_connect_handle_result(conn, rv, own.ms);
 }
 
 /* Add the UUIDs last received from disconnected peers. */

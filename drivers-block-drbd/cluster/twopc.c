@@ -1210,6 +1210,7 @@ static bool drbd_twopc_start_attempt(struct drbd_resource *res,
 	u32 tid = get_random_u32() ?: 1;
 
 	own->again = false;
+	own->ms = 0;
 	reinit_completion(&own->done);
 	own->req = (struct drbd_twopc_request) {
 		.volume = DRBD_NO_VOLUME,

@@ -163,9 +163,13 @@ bool drbd_twopc_connects(const struct drbd_twopc *tp, int peer)
  * random delay. A lost connection fails the attempt even if that node had
  * agreed, since it drops the transaction and could not be told the outcome.
  *
- * A failed connect briefly waits for the rest of the peer's handshake packets,
- * which would otherwise be mistaken for those of the next attempt.
+ * A connect that gets RETRY waits for the rest of the peer's handshake packets,
+ * which may tell why. A peer that is busy sends none, and meanwhile no other
+ * transaction can run, so the first attempts wait only briefly. If the packets
+ * did not come, the next attempt is put off, or it could take them for its own.
  */
+
+#define DRAIN_MIN_MS	10U
 
 static void twopc_finish(struct drbd_twopc *tp,
 			 const struct drbd_twopc_env *env, enum drbd_rv rv,
@@ -183,7 +187,9 @@ static void twopc_finish(struct drbd_twopc *tp,
 					      DRBD_NO_NODE;
 		action->rv = rv;
 	}
-	if (again)
+	if (again && tp->no_retry && tp->votes.hs_needed)
+		action->ms = tp->votes.hs_complete ? 0 : env->ping_timeout * 100;
+	else if (again)
 		action->ms = drbd_twopc_backoff_ms(env->retry_timeout,
 						   connections, tp->attempt);
 	twopc_end(tp, acts);
@@ -428,7 +434,9 @@ static void twopc_initiator_evaluate(struct drbd_twopc *tp,
 		return;
 	}
 	tp->state = DRBD_TWOPC_DRAINING;
-	twopc_add_timer(acts, DRBD_TWOPC_TIMER_MAIN, env->ping_timeout * 100);
+	twopc_add_timer(acts, DRBD_TWOPC_TIMER_MAIN,
+			min(DRAIN_MIN_MS << min(tp->attempt / 2, 12U),
+			    env->ping_timeout * 100));
 }
 
 /* Abort in favor of another transaction, unless already decided. */
@@ -700,11 +708,11 @@ void drbd_twopc_interrupt(struct drbd_twopc *tp,
 /* Timeout extension while the local check is still running */
 #define CHECK_EXTEND_MS	100
 
-static void twopc_send_reply(struct drbd_twopc *tp, u64 nodes,
-			     struct drbd_twopc_actions *acts)
+static void twopc_send_reply(struct drbd_twopc *tp, enum drbd_twopc_cmd cmd,
+			     u64 nodes, struct drbd_twopc_actions *acts)
 {
 	struct drbd_twopc_msg reply = {
-		.cmd = tp->answer,
+		.cmd = cmd,
 		.resize = tp->msg.resize,
 		.initiator = tp->msg.initiator,
 		.target = tp->msg.target,
@@ -712,7 +720,7 @@ static void twopc_send_reply(struct drbd_twopc *tp, u64 nodes,
 		.tid = tp->msg.tid,
 	};
 
-	if (tp->answer == DRBD_TWOPC_YES) {
+	if (cmd == DRBD_TWOPC_YES) {
 		reply.reachable_nodes = tp->reply.reachable_nodes;
 		reply.primary_nodes = tp->reply.primary_nodes;
 		reply.weak_nodes = tp->reply.weak_nodes | tp->own_weak;
@@ -727,7 +735,7 @@ static void twopc_reply_to_parents(struct drbd_twopc *tp,
 {
 	tp->answer = cmd;
 	tp->state = DRBD_TWOPC_REPLIED;
-	twopc_send_reply(tp, tp->parents, acts);
+	twopc_send_reply(tp, cmd, tp->parents & ~tp->answered, acts);
 }
 
 static void twopc_participant_evaluate(struct drbd_twopc *tp,
@@ -918,16 +926,26 @@ static void twopc_join(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 /*
  * The same PREPARE crossed ours or came over a slower path. Its sender has
  * agreed, or it would not have forwarded it.
+ *
+ * A sender that has not got our PREPARE waits for our reply, and we may be
+ * waiting for it by way of other nodes. So it gets YES at once. The complete
+ * result still reaches the initiator through our first parent.
  */
 static void twopc_duplicate_prepare(struct drbd_twopc *tp, int from,
 				    struct drbd_twopc_actions *acts)
 {
-	tp->parents |= drbd_node_mask(from);
+	u64 node = drbd_node_mask(from);
+
+	tp->parents |= node;
 	if (tp->state == DRBD_TWOPC_COLLECTING) {
-		if (drbd_twopc_count_reply(&tp->votes, from, DRBD_TWOPC_YES))
+		if (drbd_twopc_count_reply(&tp->votes, from, DRBD_TWOPC_YES)) {
 			twopc_participant_evaluate(tp, acts);
+		} else if (tp->votes.asked && from != tp->msg.initiator) {
+			twopc_send_reply(tp, DRBD_TWOPC_YES, node, acts);
+			tp->answered |= node;
+		}
 	} else if (tp->state != DRBD_TWOPC_CHECKING) {
-		twopc_send_reply(tp, drbd_node_mask(from), acts);
+		twopc_send_reply(tp, tp->answer, node, acts);
 	}
 }
 

@@ -166,6 +166,7 @@ drbd_twopc_after_connect(const struct drbd_twopc_connect_try *attempt)
 	switch (attempt->rv) {
 	case DRBD_SS_TIMEOUT:
 	case DRBD_SS_CONCURRENT_ST_CHG:
+	case DRBD_SS_IN_TRANSIENT_STATE:
 		next.delay_ms =
 			connect_delay_ms(CONNECT_AGAIN_MS, attempt->failures);
 		return next;

@@ -70,21 +70,30 @@ void drbd_write_order_update(struct drbd_resource *res)
  * protocol has no negative ack for an epoch, so the connection is dropped,
  * which makes the peer mark all unconfirmed writes out of sync. The exception
  * is a disk with pass_on that is already Inconsistent, and so promises nothing.
+ *
+ * A sync target may also have lost blocks whose bits it has cleared. Only the
+ * bitmap on disk still has those, so it detaches whatever on-io-error says.
  */
 static void drbd_handle_flush_error(struct drbd_peer_device *pd, int err)
 {
 	struct drbd_device *dev = pd->dev;
-	bool passed_on;
+	bool passed_on, target;
 
 	drbd_err_ratelimited(dev, "local disk FLUSH FAILED with status %d\n",
 			     err);
 	/* The disk has been abandoned, and its state says so. */
 	if (READ_ONCE(dev->backing->fail_tracked))
 		return;
-	scoped_guard(spinlock_irqsave, &dev->res->st.lock)
+	scoped_guard(spinlock_irqsave, &dev->res->st.lock) {
+		target = drbd_io_state(dev)->sync_target;
 		passed_on = drbd_req_disk(dev) == DRBD_D_INCONSISTENT &&
-			dev->disk_conf.on_io_error == DRBD_IO_ERROR_PASS_ON;
-	drbd_handle_io_error(dev);
+			dev->disk_conf.on_io_error == DRBD_IO_ERROR_PASS_ON &&
+			!target;
+	}
+	if (target)
+		drbd_fail_disk(dev);
+	else
+		drbd_handle_io_error(dev);
 	if (!passed_on)
 		drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
 }

@@ -135,6 +135,7 @@ static void drbd_io_state_update(struct drbd_device *dev)
 			drbd_state_replicates(pd) ? DRBD_SEND_DATA :
 			drbd_route_write(pd->disk, pd->repl, pd->replication);
 
+		io->sync_target |= drbd_repl_is_target(pd->repl);
 		if (mode == DRBD_SEND_DATA)
 			io->send_data |= drbd_node_mask(s->conn[c].node_id);
 		else if (mode == DRBD_SEND_OUT_OF_SYNC)

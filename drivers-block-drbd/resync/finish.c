@@ -838,7 +838,7 @@ static bool drbd_in_sync_report_range(struct drbd_device *dev,
 		/* Peers will clear bits, so our data must be durable. */
 		if (!*stable && drbd_disk_flushes(&dev->disk_conf) &&
 		    drbd_data_flush(dev->backing)) {
-			drbd_rs_disk_error(dev);
+			drbd_fail_disk(dev);
 			return false;
 		}
 		*stable = true;

@@ -941,8 +941,11 @@ static void drbd_rs_discard_work(struct drbd_rs *first)
 	if (drbd_tracked_io_begin(dev->backing, &io, drbd_rs_group_fail,
 				  first)) {
 		ok = !drbd_rs_discard_range(dev, sector, bytes);
-		if (ok && drbd_oos_unsaved(dev))
-			ok = !drbd_data_flush(dev->backing);
+		if (ok && drbd_oos_unsaved(dev) &&
+		    drbd_data_flush(dev->backing)) {
+			drbd_fail_disk(dev);
+			ok = false;
+		}
 		if (drbd_tracked_io_end(dev->backing, &io))
 			drbd_rs_group_written(first, ok);
 		if (!ok)

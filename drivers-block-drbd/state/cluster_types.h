@@ -163,6 +163,7 @@ struct drbd_twopc {
 	bool no_retry;		/* initiator: as requested */
 	unsigned int attempt;	/* initiator: as requested */
 	u64 parents;		/* participant: nodes that sent PREPARE */
+	u64 answered;		/* participant: parents that got YES early */
 	enum drbd_twopc_scope scope; /* participant: scope of the change */
 	/* participant: nodes that are weak because this node is Primary */
 	u64 own_weak;
@@ -204,7 +205,8 @@ struct drbd_twopc {
  * @DRBD_TWOPC_BACK_OFF: initiator: wait for a random time below @ms, then start
  *	again
  * @DRBD_TWOPC_DONE: initiator: the result is @rv; @node refused, if any; @ms as
- *	for BACK_OFF, for callers that retry by themselves
+ *	for BACK_OFF, for callers that retry by themselves, but the shortest
+ *	delay if it is a connect
  * @DRBD_TWOPC_ENDED: no transaction is active any more; wake the waiters
  */
 enum drbd_twopc_act {

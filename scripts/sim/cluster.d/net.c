@@ -378,6 +378,14 @@ static void count_attempt(const struct life *life, int peer)
 		failure("no rest: handshakes without a pause", "from %s to n%d", life->name, peer);
 }
 
+/* Each pair of nodes needs a transaction, whose PREPARE may take every link. Up to seven nodes get one limit. */
+static u64 packets_to_connect(void)
+{
+	u64 n = max(hweight32(world.nodes), 7);
+
+	return 20000 * n * n * n / (7 * 7 * 7);
+}
+
 /* Trace and mutate the packets that begin in @c. Returns how often it is to be delivered. */
 static int chunk_inspect(struct pipe *p, struct chunk *c)
 {
@@ -394,7 +402,7 @@ static int chunk_inspect(struct pipe *p, struct chunk *c)
 							p->stream + 1, &head, &err) < 0)
 			failure("malformed packet", "%s sends no header to n%d", p->from->life->name, p->from->peer);
 		end = c->data + min(c->len, at + size + head.len);
-		if (++world.count[N_PACKETS] > 20000 + 200 * n_ios + 4 * world.sectors[0])
+		if (++world.count[N_PACKETS] > packets_to_connect() + 200 * n_ios + 4 * world.sectors[0])
 			failure("no rest: endless traffic", "%llu packets, the last from %s to n%d",
 				world.count[N_PACKETS], p->from->life->name, p->from->peer);
 		if (head.number == DRBD_P_TWOPC_PREPARE)
