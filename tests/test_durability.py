@@ -78,6 +78,28 @@ def test_fsync_does_not_wait_with_protocol_a(cluster):
     finish(lab, resource)
 
 
+@pytest.mark.parametrize("protocol", ["C", pytest.param("B", marks=long)])
+def test_slow_write_without_a_cache(cluster, protocol):
+    """Later epochs pass it only with protocol C, where the application cannot have seen it complete."""
+    lab, resource = bring_up(cluster, protocol=protocol)
+    lab[0].wait_until("drbdsetup status r0 --json | grep -q 'ap-in-flight.: 0'")
+    lab[1].sh("set -e; printf '0 8 linear /dev/mapper/flushes 0\\n8 %d linear /dev/vda 8\\n' $(($(blockdev --getsz /dev/vda) - 8)) | "
+              "dmsetup load lower; dmsetup resume lower; "
+              f"echo write through > /sys/block/$(dmsetup info -c --noheadings -o blkdevname lower)/queue/write_cache; {HOLD}")
+    later = "dd if=/dev/vda bs=4k skip=2 count=20 iflag=direct status=none | sha256sum"
+    before = lab[1].sh(later)
+    slow = lab[0].spawn(f"{WRITE} conv=nocreat")
+    wait_for_flush(lab[1])
+    lab[0].sh("dd if=/dev/urandom of=/dev/drbd0 bs=4k seek=1 count=21 oflag=direct conv=nocreat", 60)
+    assert lab[1].sh(later) == (lab[0].sh(later) if protocol == "C" else before)
+    lab[1].sh(RELEASE)
+    slow.check(60)
+    close(resource)
+    resource.secondary(lab[0])
+    assert_identical(resource)
+    finish(lab, resource)
+
+
 @long
 def test_later_epochs_are_received_during_a_flush(cluster):
     """With protocol B they complete, reach the disk only after the flush, and do so even without the Primary."""

@@ -2,10 +2,11 @@
 /*
  * Epochs of peer writes: P_BARRIER, P_CONFIRM_STABLE and P_PEER_ACK
  *
- * No write may reach a disk before the previous epoch is on stable storage. The
- * receiver does not wait for that. It queues writes, which take no part in
- * conflicts, the activity log or the dagtag until drbd_epochs_advance() starts
- * them. Other packets are handled once that queue is empty.
+ * No write may reach a disk before those of earlier epochs that it may depend
+ * on are on stable storage. The receiver does not wait for that. It queues
+ * writes, which take no part in conflicts, the activity log or the dagtag until
+ * drbd_epochs_advance() starts them. Other packets are handled once that queue
+ * is empty.
  *
  * The state lock is taken once for a batch of received writes, in
  * drbd_incoming_commit(), and once for a batch of completed ones, in
@@ -142,8 +143,26 @@ static void drbd_epoch_flush(struct drbd_connection *conn)
 }
 
 /*
- * Start the writes of the oldest epoch that is not stable. If it has ended, or
- * is to be confirmed early, drain and flush it; then go on to the next one.
+ * Must the writes in flight complete before the next epoch starts? That may
+ * only depend on writes that the Primary has completed. With protocol C we have
+ * completed those too, so unless they need a flush, they are already stable.
+ *
+ * If a write may be waiting for a slot of the activity log, later epochs must
+ * not pin the extents that would make room for it.
+ */
+static bool drbd_epoch_must_drain(struct drbd_connection *conn)
+{
+	enum drbd_write_order order = conn->res->write_order;
+	struct drbd_incoming *in = &conn->in;
+
+	return in->confirm || in->al_full ||
+	       (order != DRBD_ORDER_NONE && in->async) ||
+	       (order == DRBD_ORDER_FLUSH && in->unflushed);
+}
+
+/*
+ * Start the writes of the epoch that has its turn. If it has ended, or is to be
+ * confirmed early, drain and flush it as needed; then go on to the next one.
  * Returns 1 if the caller must call drbd_epoch_flush(), else 0 or -EPROTO.
  */
 static int drbd_epochs_advance(struct drbd_connection *conn)
@@ -158,8 +177,9 @@ static int drbd_epochs_advance(struct drbd_connection *conn)
 		rv = drbd_peer_writes_start(conn);
 		if (rv || (in->writing == in->last && !in->confirm))
 			return rv;
-		if (in->active && (order != DRBD_ORDER_NONE || in->confirm))
+		if (in->active && drbd_epoch_must_drain(conn))
 			break;
+		in->al_full = false;
 		if (in->unflushed && order == DRBD_ORDER_FLUSH) {
 			in->unflushed = false;
 			atomic_set(&in->flushes, 1);
@@ -169,7 +189,8 @@ static int drbd_epochs_advance(struct drbd_connection *conn)
 			in->confirm = DRBD_CONFIRM_DUE;
 			break;
 		}
-		WRITE_ONCE(in->writing, in->writing + 1);
+		/* Pairs with drbd_ended_epochs_stable(). */
+		smp_store_release(&in->writing, in->writing + 1);
 	}
 	return 0;
 }
@@ -274,6 +295,21 @@ int drbd_got_barrier(struct drbd_connection *conn, u32 nr)
 					DRBD_INCOMING_EPOCHS);
 }
 
+/* May be called without the state lock, by the receiver. */
+static bool drbd_ended_epochs_stable(struct drbd_incoming *in)
+{
+	u32 serial;
+
+	/* Pairs with drbd_epochs_advance(): their writes have all started. */
+	if (smp_load_acquire(&in->writing) != in->last)
+		return false;
+	for (serial = READ_ONCE(in->first); serial != in->last; serial++) {
+		if (READ_ONCE(drbd_incoming_epoch(in, serial)->active))
+			return false;
+	}
+	return true;
+}
+
 /* Wait until all ended epochs are stable, and all writes have been started. */
 int drbd_incoming_settle(struct drbd_connection *conn)
 {
@@ -281,7 +317,7 @@ int drbd_incoming_settle(struct drbd_connection *conn)
 
 	if (!list_empty(&in->batch))
 		drbd_incoming_commit(conn);
-	return drbd_incoming_wait(conn, READ_ONCE(in->writing) == in->last &&
+	return drbd_incoming_wait(conn, drbd_ended_epochs_stable(in) &&
 					!READ_ONCE(in->confirm) &&
 					list_empty(&in->held));
 }

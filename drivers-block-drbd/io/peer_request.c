@@ -651,6 +651,14 @@ static bool drbd_peer_req_survives(const struct drbd_peer_req *req)
 	       req->stage != DRBD_PEER_REQ_HELD;
 }
 
+static bool drbd_peer_req_may_fill_al(struct drbd_peer_req *req)
+{
+	struct drbd_actlog *log = &req->pd->dev->actlog;
+
+	return log->wanted + req->extents + drbd_al_used(&log->al) >
+	       log->al.slots;
+}
+
 /*
  * Extents of peer writes are only released after the peer gets a barrier ack,
  * but the barrier is behind this write in the stream. If the epoch could fill
@@ -659,12 +667,9 @@ static bool drbd_peer_req_survives(const struct drbd_peer_req *req)
  */
 static bool drbd_peer_req_needs_confirm(struct drbd_peer_req *req)
 {
-	struct drbd_actlog *log = &req->pd->dev->actlog;
-
 	return req->flags & DRBD_PEER_REQ_PEER_ACKED &&
 	       drbd_incoming_epoch(&req->pd->conn->in, req->epoch)->size &&
-	       log->wanted + req->extents + drbd_al_used(&log->al) >
-	       log->al.slots;
+	       drbd_peer_req_may_fill_al(req);
 }
 
 static void drbd_peer_req_start(struct drbd_peer_req *req)
@@ -691,6 +696,7 @@ static void drbd_peer_req_start(struct drbd_peer_req *req)
 			pd->in.unflushed = true;
 			in->unflushed = true;
 		}
+		in->al_full |= drbd_peer_req_may_fill_al(req);
 		dev->actlog.wanted += req->extents;
 		req->stage = DRBD_PEER_REQ_WAIT_CONFLICT;
 		drbd_interval_insert(dev, &req->iv);

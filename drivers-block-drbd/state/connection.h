@@ -95,7 +95,7 @@ struct drbd_read_ahead {
 };
 
 /* Maximum number of a peer's epochs that can wait for the disks at once. */
-#define DRBD_INCOMING_EPOCHS	64
+#define DRBD_INCOMING_EPOCHS	256
 
 /* An epoch of a peer's writes */
 struct drbd_incoming_epoch {
@@ -134,9 +134,10 @@ struct drbd_incoming {
 	/* ring buffer, indexed by serial number modulo its size */
 	struct drbd_incoming_epoch epochs[DRBD_INCOMING_EPOCHS];
 	u32 first;	/* oldest epoch without a barrier ack */
-	u32 writing;	/* oldest epoch that is not stable */
+	u32 writing;	/* epoch whose writes may be started */
 	u32 last;	/* epoch that is being received */
 	bool unflushed;	/* drbd_incoming_device.unflushed of any volume */
+	bool al_full;	/* an active write may have found no free slot */
 	atomic_t flushes;	/* in flight; no write starts meanwhile */
 	enum drbd_confirm confirm;
 	u64 oldest;	/* the peer's block_id of the first unconfirmed write */
