@@ -326,6 +326,16 @@ void drbd_handshake_abort(struct drbd_connection *conn)
 	drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 }
 
+/*
+ * Readers keep this node from connecting while there is a Primary. If they wait
+ * for quorum or for data, which takes that connection, they would never close.
+ */
+static void drbd_connect_blocked_by_readers(struct drbd_resource *res)
+{
+	if (!READ_ONCE(res->st.s.old.susp_user))
+		drbd_fail_suspended_readers(res);
+}
+
 static void drbd_connect_handle_result(struct drbd_connection *conn,
 				       enum drbd_rv rv)
 {
@@ -346,6 +356,8 @@ static void drbd_connect_handle_result(struct drbd_connection *conn,
 	next = drbd_twopc_after_connect(&attempt);
 	if (next.demote)
 		drbd_force_secondary(conn);
+	if (rv == DRBD_SS_PRIMARY_READER)
+		drbd_connect_blocked_by_readers(res);
 	switch (next.step) {
 	case DRBD_TWOPC_CONNECTED:
 		break;
@@ -769,6 +781,8 @@ void drbd_handshake_validate_state(struct drbd_connection *conn)
 	if (!drbd_handshake_log_suppressed(conn))
 		drbd_info(conn, "cannot connect: %s%s%s\n", drbd_rv_text(rv),
 			  chg.why.text[0] ? ": " : "", chg.why.text);
+	if (rv == DRBD_SS_PRIMARY_READER)
+		drbd_connect_blocked_by_readers(conn->res);
 	/* Other reasons are transient, such as a resync with a third node. */
 	if ((rv == DRBD_SS_NO_UP_TO_DATE_DISK || rv == DRBD_SS_TWO_PRIMARIES) &&
 	    conn->conf.rr_conflict != DRBD_ASB_RETRY_CONNECT)
@@ -1249,9 +1263,14 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	h->peer_disk = sp->old.disk;
 	h->peer_role = st->s.conn[c].old.peer_role;
 	drbd_uuid_compare_now(h, kind, &r);
-	/* The peer would wait for our bitmap forever. */
+	/*
+	 * The peer would wait for our bitmap, or ask, forever. A handshake
+	 * reports a split brain, unless it is put off because of a Primary.
+	 */
 	if (kind == DRBD_COMPARE_REQUESTED &&
-	    pd->last_conn == DRBD_R_WF_BITMAP_T &&
+	    (pd->last_conn == DRBD_R_WF_BITMAP_T ||
+	     (h->stable && h->role == DRBD_ROLE_SECONDARY &&
+	      pd->uuids.flags & DRBD_UUID_FLAG_STABLE)) &&
 	    sp->old.repl == DRBD_R_ESTABLISHED &&
 	    !drbd_strategy_determined(r.d.strategy))
 		r.reconnect = true;

@@ -405,8 +405,8 @@ static enum drbd_rv __drbd_set_role(struct drbd_resource *res,
 	}
 }
 
-/* A suspended read cannot be killed, and keeps the resource from going down. */
-static void drbd_fail_suspended_readers(struct drbd_resource *res)
+/* A suspended read cannot be killed, and keeps the device open. */
+void drbd_fail_suspended_readers(struct drbd_resource *res)
 {
 	struct drbd_state_vector *s = &res->st.s;
 	struct drbd_change chg;

@@ -432,13 +432,16 @@ drbd_twopc_commit_local(struct drbd_resource *res,
 	if (rv >= DRBD_SS_SUCCESS && apply->departed)
 		drbd_twopc_drop_departed(&res->st, apply->departed);
 	drbd_md_sync_all(res);
-	/* Ahead of COMMIT, or two disks could take each other for Outdated. */
-	if (recovers)
+	/*
+	 * Ahead of COMMIT, or two disks could take each other for Outdated.
+	 * After a failure, the peers may have applied what this node has not.
+	 */
+	if (recovers || rv < DRBD_SS_SUCCESS)
 		drbd_role_send_to_peers(res, false);
 	return rv == DRBD_SS_NOTHING_TO_DO ? DRBD_SS_SUCCESS : rv;
 }
 
-/* Returns the mask of nodes to which sending failed. */
+/* Returns the mask of nodes to which a PREPARE could not be sent. */
 static u64 drbd_twopc_send_to_nodes(struct drbd_resource *res, u64 nodes,
 				    const struct drbd_twopc_msg *msg)
 {
@@ -460,7 +463,7 @@ static u64 drbd_twopc_send_to_nodes(struct drbd_resource *res, u64 nodes,
 		if (conn)
 			drbd_connection_put(conn);
 	}
-	return unsent;
+	return msg->cmd == DRBD_TWOPC_PREPARE ? unsent : 0;
 }
 
 /*

@@ -873,6 +873,29 @@ static void drbd_outdate_if_finished(struct drbd_peer_device *pd)
 	drbd_change_end(&chg);
 }
 
+/*
+ * The slots to mark for P_OUT_OF_SYNC from a sync source. An Inconsistent one
+ * also reports what its own resync writes. Paused resyncs can form a cycle, in
+ * which that would make the running ones repeat each other's blocks forever.
+ */
+static u32 drbd_slots_for_source(struct drbd_device *dev,
+				 const struct drbd_state_pd *source)
+{
+	const struct drbd_state_pd *sp;
+	int node;
+
+	if (source->old.disk > DRBD_D_INCONSISTENT)
+		return DRBD_BM_ALL_SLOTS;
+	for (node = 0; node < DRBD_NODES; node++) {
+		int slot = dev->uuids.slots[node].bitmap_index;
+
+		sp = drbd_states_pd(&dev->res->st, node, dev->volume);
+		if (sp && sp->old.repl == DRBD_R_SYNC_TARGET)
+			return DRBD_BM_ALL_SLOTS & ~drbd_bm_slot_mask(slot);
+	}
+	return DRBD_BM_ALL_SLOTS;
+}
+
 /* Takes effect only after all earlier writes have completed. */
 static int drbd_got_out_of_sync(struct drbd_peer_device *pd,
 				const struct drbd_packet *p)
@@ -897,8 +920,8 @@ static int drbd_got_out_of_sync(struct drbd_peer_device *pd,
 	sp = drbd_states_pd(&conn->res->st, conn->node_id, pd->dev->volume);
 	if (sp && (drbd_repl_is_target(sp->old.repl) ||
 		   sp->old.repl == DRBD_R_WF_BITMAP_T))
-		drbd_oos_update(pd->dev, DRBD_BM_ALL_SLOTS, 0, w->sector,
-				w->blksize);
+		drbd_oos_update(pd->dev, drbd_slots_for_source(pd->dev, sp), 0,
+				w->sector, w->blksize);
 	pd->resync.lacks = true;
 	drbd_oos_update_peer(pd->dev, conn->node_id, w->sector, w->blksize,
 			     true);

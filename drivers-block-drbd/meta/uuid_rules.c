@@ -1037,17 +1037,19 @@ u64 drbd_uuid_to_send(const struct drbd_uuids *ids,
 }
 
 /*
- * Has the current UUID changed since it was sent to @to? Never on a diskless
- * Primary, which may send a predecessor on purpose; see
- * drbd_diskless_check_sent().
+ * Has the current UUID changed since it was sent to @to, or has the disk become
+ * stable? Never on a diskless Primary, which may send a predecessor on purpose;
+ * see drbd_diskless_check_sent().
  */
 bool drbd_uuid_stale(const struct drbd_uuids *ids,
 		     const struct drbd_uuid_env *env, int to)
 {
+	bool was_stable = env->peer[to].told_flags & DRBD_UUID_FLAG_STABLE;
 	u64 told = env->peer[to].told;
 
 	if (env->disk >= DRBD_D_NEGOTIATING)
-		return !drbd_uuid_equal(told,
+		return (!was_stable && drbd_uuid_stable(env)) ||
+		       !drbd_uuid_equal(told,
 					drbd_uuid_to_send(ids, env, to, NULL));
 	return env->role == DRBD_ROLE_SECONDARY &&
 	       !drbd_uuid_equal(told, ids->exposed);

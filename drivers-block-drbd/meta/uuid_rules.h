@@ -50,6 +50,7 @@ struct drbd_uuid_peer {
 	u8 repl;			/* enum drbd_repl */
 	u16 proto;
 	u64 told;			/* current UUID last sent to it, or 0 */
+	u64 told_flags;			/* DRBD_UUID_FLAG_* sent with it */
 	struct drbd_peer_uuids *uuids;	/* last received ("view"), or NULL */
 };
 

@@ -188,7 +188,7 @@ struct drbd_state_pd {
 	/* the initial handshake packets have been sent */
 	bool handshake_running;
 	bool uuids_received;	/* the full UUID set of the peer was received */
-	bool uuids_stale;	/* our current UUID changed since it was sent */
+	bool uuids_stale;	/* see drbd_uuid_stale() */
 	bool stable; /* the peer's last UUID packet said that it is stable */
 	/* @new.replication once the peer becomes Inconsistent */
 	bool replicate_next;

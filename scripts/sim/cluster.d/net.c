@@ -394,7 +394,8 @@ static int chunk_inspect(struct pipe *p, struct chunk *c)
 							p->stream + 1, &head, &err) < 0)
 			failure("malformed packet", "%s sends no header to n%d", p->from->life->name, p->from->peer);
 		end = c->data + min(c->len, at + size + head.len);
-		if (++world.count[N_PACKETS] > 20000 + 200 * n_ios + 4 * world.sectors[0])
+		/* Each crash may cost a resync of the whole activity log. */
+		if (++world.count[N_PACKETS] > 20000 + 200 * n_ios + (4 + world.count[N_CRASHES]) * world.sectors[0])
 			failure("no rest: endless traffic", "%llu packets, the last from %s to n%d",
 				world.count[N_PACKETS], p->from->life->name, p->from->peer);
 		if (head.number == DRBD_P_TWOPC_PREPARE)

@@ -465,9 +465,9 @@ int node_helper(char **argv, char **envp)
 		for (int tries = 0; fencing; tries++, sim_sleep(50 * MSEC))
 			if (tries == 100)
 				return FENCE_FAILED << 8;
-		fencing = true;
+		life->fencing = fencing = true;
 		code = fence_peer(life, world.node[peer]);
-		fencing = false;
+		life->fencing = fencing = false;
 		sim_sleep(draw_delay(world.helper_latency));
 	}
 	return code << 8;

@@ -589,6 +589,9 @@ static void do_replace(struct step *s)
 	struct node *n = s->node;
 	int others = hweight32(world.nodes) - 1;
 
+	/* The disk that makes this one spare is about to be outdated; see "All disks Outdated" in guarantees.rst. */
+	if (n->life && n->life->fencing)
+		return;
 	for_each_volume(v)
 		if (n->diskless || !judge_give_up(n, v, "the disk is destroyed"))
 			return;

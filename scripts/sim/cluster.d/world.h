@@ -94,6 +94,7 @@ struct life {
 	bool dead, gone;
 	bool busy;			/* in up, down and the like */
 	bool configured;
+	bool fencing;			/* its fence-peer handler is at work */
 	struct drbd_resource *res;
 	wait_queue_head_t net_wait[DRBD_NODES];
 	struct endpoint *endpoint[DRBD_NODES];
