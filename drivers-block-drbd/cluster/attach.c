@@ -872,6 +872,31 @@ static int drbd_detach_forced(struct drbd_device *dev, struct drbd_cmd *cmd)
 }
 
 /*
+ * Right after a resize, the peers of a Primary still show as UpToDate, but are
+ * about to become its sync targets.
+ */
+static bool drbd_detach_leaves_targets_only(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+	const struct drbd_state_pd *sp;
+	struct drbd_peer_device *pd;
+	bool targets = false;
+	int node;
+
+	guard(spinlock_irq)(&st->lock);
+	for (node = 0; node < DRBD_NODES; node++) {
+		sp = drbd_states_pd(st, node, dev->volume);
+		pd = drbd_device_peer(dev, node);
+		if (!sp || !pd || sp->old.disk != DRBD_D_UP_TO_DATE)
+			continue;
+		if (!pd->resync.start_direct || pd->resync.start_target)
+			return false;
+		targets = true;
+	}
+	return targets && st->s.old.role == DRBD_ROLE_PRIMARY;
+}
+
+/*
  * A new current UUID must reach the peers before the disk is left behind, or it
  * could end up as the only one of the newest generation, and Outdated.
  */
@@ -881,6 +906,8 @@ static enum drbd_rv drbd_detach_change(struct drbd_device *dev,
 	struct drbd_resource *res = dev->res;
 	enum drbd_rv rv = DRBD_SS_INTERRUPTED;
 
+	if (drbd_detach_leaves_targets_only(dev))
+		return DRBD_SS_NO_UP_TO_DATE_DISK;
 	scoped_guard(spinlock_irq, &res->st.lock)
 		drbd_device_suspend(dev);
 	if (!mutex_lock_interruptible(&dev->generation)) {

@@ -846,7 +846,7 @@ out:
 
 /*
  * Does the peer show that newer data exists, or may have existed? A resync from
- * an Outdated disk of the same generation does not.
+ * an Outdated or Consistent disk of the same generation does not.
  */
 static bool drbd_peer_may_be_newer(struct drbd_device *dev, int node,
 				   const struct drbd_pd_vals *sp)
@@ -857,7 +857,7 @@ static bool drbd_peer_may_be_newer(struct drbd_device *dev, int node,
 		return false;
 	if (!pd || !pd->uuids_valid)
 		return true;
-	if (sp->disk == DRBD_D_OUTDATED &&
+	if ((sp->disk == DRBD_D_OUTDATED || sp->disk == DRBD_D_CONSISTENT) &&
 	    drbd_uuid_equal(pd->uuids.current_uuid, dev->last_good))
 		return false;
 	return drbd_repl_disk_limits(sp->repl)->disk_max < DRBD_D_UP_TO_DATE ||
