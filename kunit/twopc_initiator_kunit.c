@@ -435,6 +435,12 @@ static void twopc_resize_test(struct kunit *test)
 	struct bench *b = test->priv;
 	const struct drbd_twopc_msg *msg;
 
+	/* a node that was not asked may lack the space */
+	start(b, &resize);
+	drbd_twopc_send_failed(&b->tp, &b->env, 1, &b->acts);
+	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_ABORT, 4));
+	KUNIT_EXPECT_NOT_NULL(test, act(b, DRBD_TWOPC_BACK_OFF));
+
 	start(b, &resize);
 	msg = sent(b, DRBD_TWOPC_PREPARE, 5);
 	KUNIT_ASSERT_NOT_NULL(test, msg);

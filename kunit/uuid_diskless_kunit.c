@@ -525,6 +525,25 @@ static void diskless_views_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_peer_behind(&f->ids, &f->view[4], &exposed, true));
 }
 
+/* The detached disk has UUID B, which did not reach peer 1. */
+static void diskless_revert_test(struct kunit *test)
+{
+	const struct drbd_exposed_uuid unused = { .unused = C, .last_used = B };
+	const struct drbd_exposed_uuid used = { .last_used = B };
+	const struct drbd_uuid_slot waits = { .confirmed = A };
+	const struct drbd_uuid_slot behind = { .uuid = A };
+	const enum drbd_node_role role = DRBD_ROLE_PRIMARY;
+	struct fixture *f = setup(test, 0, B);
+	struct drbd_peer_uuids *view = &f->view[1];
+
+	f->ids.exposed = C;
+	view->current_uuid = A;
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_may_revert(&f->ids, view, &waits, &unused, role));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_may_revert(&f->ids, view, &waits, &used, role));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_may_revert(&f->ids, view, &behind, &unused, role));
+	KUNIT_EXPECT_FALSE(test, drbd_diskless_may_revert(&f->ids, view, NULL, &unused, role));
+}
+
 static struct kunit_case diskless_cases[] = {
 	KUNIT_CASE_PARAM(diskless_bump_test, bump_gen_params),
 	KUNIT_CASE(diskless_bump_unknown_test),
@@ -539,6 +558,7 @@ static struct kunit_case diskless_cases[] = {
 	KUNIT_CASE(diskless_compares_test),
 	KUNIT_CASE(diskless_lags_test),
 	KUNIT_CASE(diskless_views_test),
+	KUNIT_CASE(diskless_revert_test),
 	KUNIT_CASE(diskless_offer_test),
 	{}
 };

@@ -284,6 +284,30 @@ static void handshake_attach_meets_target_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r.notices, 0);
 }
 
+/* The peer never got UUID a. Only an attaching disk goes back from it. */
+static void handshake_attach_unused_test(struct kunit *test)
+{
+	static const struct hs_row row = { "", "C=a H=c", "C=b B=c", .attach = true, .proto = 124,
+					   .own_disk = DRBD_D_NEGOTIATING };
+	struct drbd_handshake *h = make_handshake(test, &row);
+	struct drbd_uuids *ids = kunit_kmalloc(test, sizeof(*ids), GFP_KERNEL);
+	struct drbd_handshake_result r;
+
+	KUNIT_ASSERT_NOT_NULL(test, ids);
+	*ids = *h->c.ids;
+	h->c.ids = ids;
+	h->c.connecting = false;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.notices, SB_NOTICE);
+	ids->slots[h->c.peer].confirmed = ids->history[0];
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, RETRY);
+	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
+	h->own_disk = UTD;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_NONE);
+}
+
 static void handshake_last_disk_test(struct kunit *test)
 {
 	struct drbd_uuid_env *env = kunit_kzalloc(test, sizeof(*env), GFP_KERNEL);
@@ -786,6 +810,7 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE_PARAM(handshake_test, hs_gen_params),
 	KUNIT_CASE(handshake_peer_disk_test),
 	KUNIT_CASE(handshake_attach_meets_target_test),
+	KUNIT_CASE(handshake_attach_unused_test),
 	KUNIT_CASE(handshake_last_disk_test),
 	KUNIT_CASE(handshake_repl_test),
 	KUNIT_CASE(handshake_preference_test),

@@ -398,24 +398,27 @@ static void drbd_effect_send_state(struct drbd_peer_device *pd,
 }
 
 /*
- * If the disk has failed since, its UUIDs were not sent. Reporting it as
- * Negotiating would make the peer compare with the exposed UUID instead.
+ * If our disk has failed since, its UUIDs were not sent. Reporting it while
+ * either disk is Negotiating would make the peer compare with the exposed UUID
+ * instead.
  */
-static bool drbd_attach_has_failed(struct drbd_device *dev,
+static bool drbd_attach_has_failed(struct drbd_peer_device *pd,
 				   const struct drbd_state_vector *snap)
 {
-	struct drbd_states *st = &dev->res->st;
-	unsigned int i;
-	int d;
+	unsigned int c = 0, d = 0;
+	enum drbd_disk disk;
 
-	guard(spinlock_irq)(&st->lock);
-	d = drbd_states_dev(st, dev->volume);
-	for (i = 0; d >= 0 && i < snap->ndev; i++) {
-		if (snap->dev[i].volume == dev->volume)
-			return snap->dev[i].new.disk == DRBD_D_NEGOTIATING &&
-			       st->s.dev[d].old.disk < DRBD_D_NEGOTIATING;
-	}
-	return false;
+	while (snap->conn[c].node_id != pd->conn->node_id)
+		c++;
+	while (snap->dev[d].volume != pd->dev->volume)
+		d++;
+	disk = snap->dev[d].new.disk;
+	if (disk < DRBD_D_NEGOTIATING ||
+	    (disk > DRBD_D_NEGOTIATING &&
+	     drbd_state_pd(snap, d, c)->new.disk != DRBD_D_NEGOTIATING))
+		return false;
+	guard(spinlock_irq)(&pd->dev->res->st.lock);
+	return drbd_req_disk(pd->dev) < DRBD_D_NEGOTIATING;
 }
 
 /*
@@ -464,7 +467,7 @@ static void drbd_peer_device_effect(struct drbd_peer_device *pd,
 		drbd_send_sizes(pd, 0);
 		break;
 	case DRBD_DO_SEND_STATE:
-		if (drbd_attach_has_failed(pd->dev, snap))
+		if (drbd_attach_has_failed(pd, snap))
 			break;
 		drbd_effect_send_state(pd, snap);
 		/* An 8.4 peer does not reply to an attach that it refuses. */

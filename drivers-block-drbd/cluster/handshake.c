@@ -562,6 +562,7 @@ void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 	unsigned int notices = 0;
 	struct drbd_handshake *h;
 	enum drbd_rv rv;
+	u64 exposed;
 
 	h = kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
 	spin_lock_irq(&dev->res->st.lock);
@@ -585,10 +586,17 @@ void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 						      DRBD_DEMOTION_FAILED;
 		drbd_uuid_handshake(h, r);
 	}
+	exposed = dev->uuids.exposed;
 	if (r->d.fix)
 		drbd_uuid_compare_fix(&dev->uuids, &pd->uuids,
 				      pd->conn->node_id, r->d.fix,
 				      dev->res->dagtag.now);
+	/* An attaching disk does not hold the data that this node exposes. */
+	if (attach && r->d.fix == DRBD_FIX_REVERT_SELF) {
+		dev->uuids.exposed = exposed;
+		dev->md_dirty = true;
+		drbd_warn(dev, "reverted an unused current UUID; attach again\n");
+	}
 	spin_unlock_irq(&dev->res->st.lock);
 	drbd_log_uuid_decision(pd, h, &r->d);
 	kfree(h);
@@ -634,11 +642,14 @@ enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd,
  */
 bool drbd_exposed_revert(struct drbd_peer_device *pd, struct drbd_uuid_env *env)
 {
+	const struct drbd_uuid_slot *slot = NULL;
 	struct drbd_device *dev = pd->dev;
 	int n;
 
-	if (!drbd_diskless_may_revert(&dev->uuids, &pd->uuids, &dev->exposed,
-				      env->role))
+	if (pd->conn->conf.wire_protocol != DRBD_PROTOCOL_A)
+		slot = &dev->uuids.slots[pd->conn->node_id];
+	if (!drbd_diskless_may_revert(&dev->uuids, &pd->uuids, slot,
+				      &dev->exposed, env->role))
 		return false;
 	drbd_add_last_peer_uuids(dev, env);
 	for (n = 0; n < DRBD_NODES; n++) {

@@ -313,13 +313,14 @@ static void apply_discard_and_rr_conflict(const struct drbd_handshake *h,
 
 /*
  * A sync target reports its source's current UUID but its own old history, so
- * an attaching disk of a generation in between matches neither.
+ * an attaching disk may match neither. Nor may one that has just been reverted.
  */
-static bool attach_meets_sync_target(const struct drbd_handshake *h,
-				     enum drbd_strategy strategy)
+static bool attach_is_inconclusive(const struct drbd_handshake *h,
+				   enum drbd_strategy strategy)
 {
 	return h->attach &&
-	       (h->c.flags | h->c.view->flags) & DRBD_UUID_FLAG_SYNC_TARGET &&
+	       ((h->c.flags | h->c.view->flags) & DRBD_UUID_FLAG_SYNC_TARGET ||
+		!drbd_uuid_equal(h->c.self, h->c.ids->current_uuid)) &&
 	       (is_split_brain(strategy) || strategy == DRBD_UNRELATED_DATA);
 }
 
@@ -471,6 +472,7 @@ static bool third_disk_on_both_sides(const struct drbd_uuid_compare_input *c)
  *
  * The peer waits for that. Any other node cannot tell which of two generations
  * is the unused one; it waits too if quorum or fencing says that one must be.
+ * In an attach, only the attaching disk can go back. It takes a second attach.
  */
 static void revert_unused_generation(const struct drbd_handshake *h,
 				     struct drbd_handshake_result *r)
@@ -486,12 +488,15 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	bool took_over = drbd_strategy_is_target(r->d.strategy) &&
 			 h->role == DRBD_ROLE_PRIMARY &&
 			 h->own_disk == DRBD_D_UP_TO_DATE;
-	bool peer_quorate = h->sb.quorum && h->sb.peer_quorate;
-	bool quorate = h->sb.quorum && h->sb.quorate;
+	bool quorate = h->attach ? h->own_disk != DRBD_D_NEGOTIATING :
+				   h->sb.quorum && h->sb.quorate;
+	bool peer_quorate = h->attach ? !quorate :
+					h->sb.quorum && h->sb.peer_quorate;
 	bool guarded = h->sb.quorum || h->stonith;
 
 	if ((!guarded && (h->two_primaries || c->wire_protocol == 'A')) ||
-	    h->sb.always || h->dry_run || !c->connecting || c->proto < 124 ||
+	    h->sb.always || h->dry_run || c->proto < 124 ||
+	    !(c->connecting || (h->attach && split)) ||
 	    (c->flags | c->view->flags) & (DRBD_UUID_FLAG_DISCARD_MY_DATA |
 					   DRBD_UUID_FLAG_SYNC_TARGET) ||
 	    drbd_uuid_equal(c->self, c->view->current_uuid))
@@ -521,7 +526,7 @@ static void handshake_decide(const struct drbd_handshake *h,
 
 	drbd_uuid_compare(&h->c, &r->d);
 	drbd_uuid_missed_without_bits(&h->c, h->role, &r->d);
-	if (attach_meets_sync_target(h, r->d.strategy))
+	if (attach_is_inconclusive(h, r->d.strategy))
 		r->d.strategy = DRBD_RETRY_CONNECT;
 	revert_unused_generation(h, r);
 	if (!drbd_strategy_determined(r->d.strategy) &&

@@ -216,6 +216,28 @@ static bool twopc_is_repeated_connect(struct drbd_resource *res,
 	       drbd_handshake_log_suppressed(conn);
 }
 
+/*
+ * Our vote can overtake the P_STATE that says we are Consistent. A Primary
+ * without good data would write to this disk, which would not adopt its UUID.
+ */
+static bool twopc_promotion_too_early(struct drbd_resource *res,
+				      const struct drbd_twopc_msg *msg)
+{
+	const struct drbd_state_vector *s = &res->st.s;
+	int c = drbd_states_conn(&res->st, msg->initiator);
+	unsigned int d;
+
+	if (!res->try_up_to_date ||
+	    drbd_twopc_role_value(msg) != DRBD_ROLE_PRIMARY)
+		return false;
+	for (d = 0; d < s->ndev; d++) {
+		if (s->dev[d].old.disk == DRBD_D_CONSISTENT &&
+		    drbd_state_pd(s, d, c)->new.disk < DRBD_D_CONSISTENT)
+			return true;
+	}
+	return false;
+}
+
 static enum drbd_rv drbd_twopc_check_remote(struct drbd_resource *res,
 					    const struct drbd_twopc_msg *msg)
 {
@@ -229,6 +251,8 @@ static enum drbd_rv drbd_twopc_check_remote(struct drbd_resource *res,
 	rv = drbd_twopc_propose_remote(&res->st, msg);
 	if (rv == DRBD_SS_SUCCESS)
 		rv = drbd_change_check(&chg);
+	if (rv == DRBD_SS_SUCCESS && twopc_promotion_too_early(res, msg))
+		rv = DRBD_SS_IN_TRANSIENT_STATE;
 	if (rv < DRBD_SS_SUCCESS && !twopc_is_repeated_connect(res, msg) &&
 	    __ratelimit(&declined))
 		drbd_log_change_failed(&chg, rv, DRBD_NO_NODE);

@@ -1290,7 +1290,8 @@ void drbd_twopc_packet(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 
 /*
  * PREPARE could not be sent to @nodes, which then do not count as asked. If the
- * target of the change is among them, the transaction is aborted.
+ * target of the change is among them, the transaction is aborted. A resize is
+ * retried, as it takes every reachable node for one that has the space.
  */
 void drbd_twopc_send_failed(struct drbd_twopc *tp,
 			    const struct drbd_twopc_env *env, u64 nodes,
@@ -1301,6 +1302,8 @@ void drbd_twopc_send_failed(struct drbd_twopc *tp,
 	    tp->state != DRBD_TWOPC_COLLECTING)
 		return;
 	tp->votes.asked &= ~nodes;
+	if (tp->msg.resize)
+		tp->votes.retry |= nodes;
 	if (tp->state == DRBD_TWOPC_COLLECTING)
 		twopc_participant_evaluate(tp, acts);
 	else if (tp->msg.target != DRBD_NO_NODE &&

@@ -121,7 +121,8 @@ void drbd_volume_refresh_uuids(struct drbd_device *dev, unsigned int d)
 
 		sp->uuids_stale = view &&
 				  drbd_uuid_stale(&dev->uuids, &env, node);
-		sp->has_exposed = client && view &&
+		sp->has_exposed = (client || env.disk == DRBD_D_UP_TO_DATE) &&
+				  view &&
 				  drbd_peer_has_uuid(view, dev->uuids.exposed);
 		sp->newer_peers = client && view ?
 			drbd_diskless_newer_peers(&dev->uuids, &env, node) : 0;

@@ -790,13 +790,25 @@ static bool unused_uuid_superseded(const struct drbd_uuids *ids,
 /*
  * Does the peer have all that was completed here, and nothing from elsewhere,
  * although it lacks the exposed UUID?
+ *
+ * @slot is the peer's slot, or NULL if writes complete without waiting for it.
+ * If the last UUID of our detached disk was to reach the peer but never did, no
+ * write has completed in that generation either.
  */
 bool drbd_diskless_may_revert(const struct drbd_uuids *ids,
 			      const struct drbd_peer_uuids *view,
+			      const struct drbd_uuid_slot *slot,
 			      const struct drbd_exposed_uuid *exposed,
 			      enum drbd_node_role role)
 {
-	return exposed_is_unused(ids, exposed, role) &&
+	bool unused = exposed_is_unused(ids, exposed, role);
+
+	if (slot && !slot->uuid && slot->confirmed &&
+	    drbd_uuid_equal(view->current_uuid, slot->confirmed) &&
+	    drbd_uuid_equal(ids->current_uuid,
+			    unused ? exposed->last_used : ids->exposed))
+		return true;
+	return unused &&
 	       (drbd_uuid_equal(view->current_uuid, exposed->last_used) ||
 		(exposed_is_predecessor(exposed, view->current_uuid) &&
 		 drbd_peer_has_uuid(view, exposed->last_used)));

@@ -178,6 +178,7 @@ u64 drbd_diskless_newer_peers(const struct drbd_uuids *ids,
 			      const struct drbd_uuid_env *env, int peer);
 bool drbd_diskless_may_revert(const struct drbd_uuids *ids,
 			      const struct drbd_peer_uuids *view,
+			      const struct drbd_uuid_slot *slot,
 			      const struct drbd_exposed_uuid *exposed,
 			      enum drbd_node_role role);
 bool drbd_diskless_must_compare(enum drbd_node_role role, enum drbd_disk disk,

@@ -1079,12 +1079,30 @@ static bool exposed_data_ambiguous(const struct check_ctx *at)
 	return false;
 }
 
+/*
+ * A node that has missed both the promotion and the new UUID of a lost Primary
+ * stays UpToDate until it compares with a peer that got them.
+ */
+static bool peer_has_newer_generation(const struct check_ctx *at)
+{
+	const struct drbd_state_pd *pd;
+
+	drbd_state_for_each_pd(at->s, at->d, pd) {
+		if (pd->new.repl == DRBD_R_ESTABLISHED &&
+		    pd->new.disk >= DRBD_D_CONSISTENT && pd->has_exposed &&
+		    !drbd_uuid_equal(pd->current_uuid, at->dev->exposed_uuid))
+			return at->dev->new.disk == DRBD_D_UP_TO_DATE;
+	}
+	return false;
+}
+
 /* A Primary or a reader must keep access to UpToDate data. */
 static enum drbd_rv check_data_access(const struct check_ctx *at)
 {
 	bool before = drbd_state_has_good_data(at->s, at->d, DRBD_OLD);
 
-	if (state_promotes(at->s) && exposed_data_ambiguous(at))
+	if (state_promotes(at->s) &&
+	    (exposed_data_ambiguous(at) || peer_has_newer_generation(at)))
 		return DRBD_SS_NO_UP_TO_DATE_DISK;
 
 	if (drbd_state_has_good_data(at->s, at->d, DRBD_NEW))

@@ -16,6 +16,8 @@
 static bool diverged[VOLUMES];	/* two nodes were written independently, and were allowed to be */
 static bool new_generation_lost;	/* a Primary crashed in its first requests after a change of state */
 static bool in_minority[VOLUMES];	/* nodes have voted for a write that they did not store, and at most half of the disks have it */
+static bool used_in_minority[VOLUMES];	/* likewise for any request, completed or not, which is enough to start a generation */
+static bool forked[VOLUMES];	/* a stale node has started a generation too; only a split brain is excused by that */
 static const char *unguarded;	/* why quorum or fencing cannot keep an old node from taking over any more */
 
 /* A clock that orders all that the judge sees, even within one instant. */
@@ -192,6 +194,7 @@ static void track_who_is_behind(int vol)
 		if (good(n, vol) && !n->vol[vol].behind)
 			current_disks |= ID(n);
 	in_minority[vol] &= !majority_of_disks(current_disks);
+	used_in_minority[vol] &= !majority_of_disks(current_disks);
 }
 
 /* ---- excuses ---- */
@@ -260,6 +263,10 @@ static void observe_volume(struct node *n, int v)
 
 	if (view->disk <= DRBD_D_INCONSISTENT && view->disk != DRBD_D_ATTACHING && view->disk != DRBD_D_NEGOTIATING)
 		r->faulty = false;
+	/* The promotion of a Consistent disk starts a generation without any request. */
+	forked[v] |= r->consistent && n->view.primary && !r->primary && view->disk == DRBD_D_UP_TO_DATE && !guarded() && stale(n, v);
+	r->consistent = view->disk == DRBD_D_CONSISTENT;
+	r->primary = n->view.primary;
 	r->lowered |= r->good_since && (view->disk == DRBD_D_OUTDATED || view->disk == DRBD_D_INCONSISTENT);
 	r->good_since = good(n, v) ? r->good_since ?: moment() : 0;
 	r->no_quorum_since = view->quorum ? 0 : r->no_quorum_since ?: sim_now() + 1;
@@ -445,7 +452,7 @@ void judge_split_brain(struct node *n, int peer, bool by_policy)
 
 	judge_observe();
 	for_each_volume(v)
-		real |= diverged[v];
+		real |= diverged[v] || forked[v];
 	if (!real)
 		failure(guarded() ? "split brain despite quorum or fencing" : "false split brain",
 			"n%d reports one with n%d, but %s", n->id, peer,
@@ -477,8 +484,14 @@ static bool may_be_stale(const struct io *io)
 /* Any request on a Primary, even a read, starts a generation of its own. */
 static void note_use(const struct io *io)
 {
+	const struct node *n = io->life->node;
+
 	if (io->read_only)
 		return;
+	forked[io->vol] |= used_in_minority[io->vol] && stale(n, io->vol);
+	for_each_id(peer, world.res_opts.quorum && n->view.vol[io->vol].quorum ? n->view.connected : 0)
+		if (!world.node[peer]->diskless && !replicates_to(n, io->vol, peer))
+			used_in_minority[io->vol] |= !majority_of_disks(good_disks_of(n, io->vol));
 	if (!guarded() && !diverged[io->vol] && stale(io->life->node, io->vol)) {
 		say(1, "judge: %s is on a node that has missed writes; a split brain may follow", io_text(io));
 		diverged[io->vol] = true;
@@ -699,7 +712,7 @@ bool judge_at_rest(bool patient)
 					at, v, stamp_text(disk_stamp(first->vol[v].data, at, false)), first->id,
 					stamp_text(disk_stamp(n->vol[v].data, at, false)), n->id);
 		}
-		diverged[v] = false;
+		diverged[v] = forked[v] = false;
 	}
 	return equal;
 }

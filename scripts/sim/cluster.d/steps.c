@@ -940,10 +940,14 @@ static bool come_to_rest(bool keep_primary, const char *when)
 	say(1, "-- %s", when);
 	for (int round = 0; round < 7 && !world.split_brain; round++) {
 		unsigned long changes = 0;
+		int primaries = 0;
 
-		for_each_member(n)
-			if (keep_primary && n->life && n->life->failed)
+		/* A promotion that was still pending, across a partition, may have made a second Primary. */
+		for_each_member(n) {
+			primaries += n->view.primary;
+			if (keep_primary && ((n->life && n->life->failed) || primaries > 1))
 				return true;
+		}
 		operate(keep_primary, round >= 2 && !keep_primary);
 		why = wait_for(why_not_at_rest, round < 6 ? 8 * SEC : 60 * SEC);
 		if (world.ruined && round >= 3)

@@ -67,6 +67,7 @@ struct replica {
 	bool only_flush_failed;		/* that does not release it from its promises */
 	bool outdated;			/* by a command; only a new handshake undoes that */
 	bool lowered;			/* has gone from UpToDate to Outdated or Inconsistent */
+	bool consistent, primary;	/* when the judge last looked */
 	bool behind;			/* a Primary has written without it */
 	bool verify_found;		/* something, by a read error; the bits are for the operator */
 	u64 hit;			/* moment of the last fault or crash */
