@@ -78,6 +78,16 @@ static void policy_zero_test(struct kunit *test)
 	};
 
 	KUNIT_EXPECT_EQ(test, drbd_after_split_brain(&sb), row->verdict);
+	/* An Inconsistent disk never wins over a better one. */
+	sb.inconsistent = true;
+	KUNIT_EXPECT_EQ(test, drbd_after_split_brain(&sb),
+			row->verdict == SOURCE ? UNRESOLVED : row->verdict);
+	sb.peer_inconsistent = true;
+	KUNIT_EXPECT_EQ(test, drbd_after_split_brain(&sb), row->verdict);
+	sb.inconsistent = false;
+	KUNIT_EXPECT_EQ(test, drbd_after_split_brain(&sb),
+			row->verdict == TARGET ? UNRESOLVED : row->verdict);
+	sb.peer_inconsistent = false;
 	/* If configured, quorum decides when only one node has it. */
 	sb.quorum = true;
 	KUNIT_EXPECT_EQ(test, drbd_after_split_brain(&sb), SOURCE);

@@ -766,17 +766,26 @@ enum drbd_asb_verdict drbd_after_split_brain(const struct drbd_split_brain *sb)
 {
 	int primaries = (sb->role == DRBD_ROLE_PRIMARY) +
 			(sb->peer_role == DRBD_ROLE_PRIMARY);
+	enum drbd_asb_verdict verdict;
 
 	if (sb->quorum && sb->proto >= 113 && sb->quorate != sb->peer_quorate)
 		return asb_source_if(sb->quorate);
-	switch (primaries) {
-	case 0:
-		return asb_recover_0pri(sb);
-	case 1:
-		return asb_recover_1pri(sb);
-	default:
-		return asb_recover_2pri(sb);
-	}
+	if (!primaries)
+		verdict = asb_recover_0pri(sb);
+	else if (primaries == 1)
+		verdict = asb_recover_1pri(sb);
+	else
+		verdict = asb_recover_2pri(sb);
+	if (verdict == DRBD_ASB_BAD_POLICY ||
+	    sb->inconsistent == sb->peer_inconsistent)
+		return verdict;
+	/*
+	 * If the resync that resolves a split brain is interrupted, a policy
+	 * may decide the other way next time. That would leave no usable disk.
+	 */
+	if (sb->inconsistent == (verdict == DRBD_ASB_SOURCE))
+		return DRBD_ASB_UNRESOLVED;
+	return verdict;
 }
 
 /* The full resync in the same direction, or DRBD_SPLIT_BRAIN_DISCONNECT */

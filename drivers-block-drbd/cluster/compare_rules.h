@@ -65,6 +65,8 @@ struct drbd_split_brain {
 	int proto;
 	enum drbd_node_role role;
 	enum drbd_node_role peer_role;
+	bool inconsistent;		/* the disk is Inconsistent */
+	bool peer_inconsistent;
 	bool was_primary;		/* Primary bit of the bitmap UUID */
 	bool peer_was_primary;
 	u64 bits;			/* out of sync with the peer */

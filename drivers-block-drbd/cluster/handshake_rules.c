@@ -190,6 +190,8 @@ static bool apply_split_brain_policies(const struct drbd_handshake *h,
 	sb.resolve_conflicts = h->c.resolve_conflicts;
 	sb.role = h->role;
 	sb.peer_role = h->peer_role;
+	sb.inconsistent = h->disk == DRBD_D_INCONSISTENT;
+	sb.peer_inconsistent = h->peer_disk == DRBD_D_INCONSISTENT;
 	sb.was_primary = h->c.ids->slots[h->c.peer].uuid & DRBD_UUID_PRIMARY;
 	sb.peer_was_primary = h->c.view->bitmap[self] & DRBD_UUID_PRIMARY;
 	sb.bits = h->c.comm.bits;
