@@ -143,6 +143,7 @@ static const struct third_row thirds[] = {
 	  .syncing = true },
 	{ "not attached", A, DRBD_D_FAILED, C, 0, T, false },
 	{ "in sync", 0, DRBD_D_UP_TO_DATE, A, B, 0, false },
+	{ "got the same UUID, away", C, DRBD_D_UNKNOWN, A, B, C, false },
 	{ "in sync, away", 0, DRBD_D_UNKNOWN, A, B, 0, false },
 	{ "not known to the source", UNKNOWN, DRBD_D_UNKNOWN, A, B, 0, false },
 	{ "no peer", A, DRBD_D_DISKLESS, A, 0, T, false },

@@ -423,8 +423,14 @@ u64 drbd_uuid_resync_finished(struct drbd_uuids *ids,
 			drbd_uuid_replace_slot(ids, n, 0, dagtag);
 			continue;
 		}
-		/* In the same generation, the old bitmap UUID stays valid. */
-		if (!same || !drbd_uuid_is_valid(ids->slots[n].uuid))
+		/*
+		 * A node that may have the source's UUID takes a rotation to
+		 * be left behind. Otherwise, in the same generation, the old
+		 * bitmap UUID stays valid.
+		 */
+		if (drbd_uuid_equal(view->bitmap[n], view->current_uuid))
+			drbd_uuid_replace_slot(ids, n, view->bitmap[n], dagtag);
+		else if (!same || !drbd_uuid_is_valid(ids->slots[n].uuid))
 			drbd_uuid_replace_slot(ids, n, start, dagtag);
 		if (env->peer[n].configured &&
 		    env->peer[n].disk >= DRBD_D_CONSISTENT &&
