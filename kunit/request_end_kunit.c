@@ -481,8 +481,38 @@ static enum drbd_request_outcome thawed(bool told, bool resent)
 	return verdict.outcome;
 }
 
+/* Both peers are lost, and only N1 got the write. Who has it in the end? */
+static u64 holders(bool resent)
+{
+	struct drbd_request req;
+
+	drbd_request_init(&req, WR, 4096);
+	drbd_request_mark_logged(&req, false, false);
+	ev(&req, N1, EV(NET_WRITE_C));
+	ev(&req, N2, EV(NET_WRITE_C));
+	ev(&req, N1, EV(READY));
+	ev(&req, N2, EV(READY));
+	local(&req, EV(SUBMITTED));
+	ev(&req, N1, EV(SENT_OK));
+	ev(&req, N2, EV(SENT_OK));
+	ev(&req, N1, EV(WRITE_ACK));
+	ev(&req, N1, EV(BARRIER_ACK));
+	ev(&req, N1, EV(CONN_LOST_SUSPENDED));
+	ev(&req, N2, EV(CONN_LOST_SUSPENDED));
+	if (resent) {
+		ev(&req, N2, EV(RESEND));
+		ev(&req, N2, EV(SENT_OK));
+		ev(&req, N2, EV(WRITE_ACK));
+	} else {
+		ev(&req, N2, EV(SUSPEND_CANCEL));
+	}
+	return drbd_request_ok_nodes(&req, OWN);
+}
+
 static void request_doubt_test(struct kunit *test)
 {
+	KUNIT_EXPECT_EQ(test, holders(false), BIT_ULL(N1));
+	KUNIT_EXPECT_EQ(test, holders(true), BIT_ULL(N2));
 	KUNIT_EXPECT_EQ(test, thawed(false, false), DRBD_REQ_SUCCESS);
 	KUNIT_EXPECT_EQ(test, thawed(true, false), DRBD_REQ_RESTART);
 	KUNIT_EXPECT_EQ(test, thawed(false, true), DRBD_REQ_RESTART);

@@ -34,6 +34,7 @@ enum local { ABSENT, OUT, ENDED, ABORTED };
  * @ok: the peer has it
  * @refused: the peer sent a negative ack
  * @lost: it has data, and its connection was lost since it was last queued
+ * @away: it was lost, and has not come back without a resync
  * @ready: an out-of-sync entry that the sender may take
  * @instance: the connection instance on which it was sent
  */
@@ -46,6 +47,7 @@ struct leg {
 	bool ok;
 	bool refused;
 	bool lost;
+	bool away;
 	bool ready;
 	u32 instance;
 };
@@ -58,6 +60,7 @@ struct entry {
 	bool local_ok;
 	bool submitted;
 	bool held;
+	bool doubt;
 	bool completed;
 	bool settled;
 	bool unlogged;
@@ -205,11 +208,15 @@ static u32 model_complete(struct world *w, struct entry *e)
 static u32 settle(struct world *w, struct entry *e)
 {
 	struct entry *next = e->write ? younger_write(w, e) : NULL;
+	u64 nodes = model_nodes(w, e, false);
 	u32 fx;
 	int p;
 
-	KUNIT_EXPECT_EQ(w->test, drbd_request_ok_nodes(&e->req, OWN),
-			model_nodes(w, e, false));
+	for (p = 0; p < PEERS; p++) {
+		if (e->doubt && e->leg[p].away)
+			nodes &= ~BIT_ULL(node_of(p));
+	}
+	KUNIT_EXPECT_EQ(w->test, drbd_request_ok_nodes(&e->req, OWN), nodes);
 	fx = drbd_request_settle(&e->req);
 	KUNIT_EXPECT_FALSE(w->test, fx & FX(MISUSE));
 	e->settled = true;
@@ -443,6 +450,7 @@ static void lose(struct world *w, int p)
 		bool keep = w->suspended && (leg->proto == B || leg->proto == C);
 
 		leg->lost = is_data(leg);
+		leg->away = leg->lost;
 		if (keep && !leg->satisfied)
 			e->held = true;
 		else if (!keep && leg->proto != NONE)
@@ -470,7 +478,10 @@ static void resend(struct world *w, int p)
 	for (e = w->log; e < w->log + w->n; e++) {
 		struct leg *leg = &e->leg[p];
 
+		leg->away = false;
 		if (is_data(leg) && !leg->stable) {
+			e->doubt |= !leg->satisfied &&
+				    model_nodes(w, e, false) & ~BIT_ULL(OWN);
 			if (leg->satisfied)
 				leg->stable = true;
 			else

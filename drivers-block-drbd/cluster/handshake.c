@@ -1242,6 +1242,17 @@ int drbd_got_state(struct drbd_peer_device *pd,
 	       drbd_receive_state_connected(pd, state);
 }
 
+/* Our UUID may have been rotated since the peer's UUIDs were processed. */
+static noinline_for_stack bool drbd_uuids_crossed(struct drbd_peer_device *pd)
+{
+	struct drbd_uuid_env env;
+
+	drbd_volume_uuid_env(pd->dev, &env);
+	return env.peer[pd->conn->node_id].uuids &&
+	       drbd_uuid_crossed_promotion(&pd->dev->uuids, &env,
+					   pd->conn->node_id);
+}
+
 /* Compare UUIDs with a connected peer, and start a resync if needed. */
 void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 {
@@ -1263,7 +1274,8 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	if (c < 0 || d < 0 || !pd->uuids_valid ||
 	    st->s.dev[d].old.disk < DRBD_D_INCONSISTENT ||
 	    st->s.conn[c].old.cstate != DRBD_C_CONNECTED ||
-	    drbd_state_pd(&st->s, d, c)->old.disk < DRBD_D_INCONSISTENT) {
+	    drbd_state_pd(&st->s, d, c)->old.disk < DRBD_D_INCONSISTENT ||
+	    drbd_uuids_crossed(pd)) {
 		spin_unlock_irq(&st->lock);
 		return;
 	}

@@ -1110,7 +1110,8 @@ unsigned int drbd_uuid_received(const struct drbd_uuids *ids,
 	     peer->repl == DRBD_R_PAUSED_SYNC_T) &&
 	    !stable && !ctx->stable_source)
 		todo |= DRBD_RECV_UNSTABLE;
-	if (peer->proto >= 110 && !ctx->reconcile)
+	if (peer->proto >= 110 && !ctx->reconcile &&
+	    !drbd_uuid_crossed_promotion(ids, env, from))
 		todo |= uuids_received_requests(ids, env, from, ctx->crashed);
 	return todo;
 }

@@ -306,7 +306,8 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	if (drbd_uuid_store(&dev->uuids, &env, node, got, pd->told.current_uuid,
 			    unconfirmed))
 		dev->md_dirty = true;
-	if (!(pd->uuids.flags & DRBD_UUID_FLAG_STABLE))
+	if (!(pd->uuids.flags & DRBD_UUID_FLAG_STABLE) ||
+	    got->flags & DRBD_UUID_FLAG_NEW_DATAGEN)
 		pd->questions.n = 0;
 	pd->hs_uuids = true;
 	sp = drbd_states_pd(st, node, dev->volume);
@@ -1076,6 +1077,9 @@ void drbd_resync_request_work(struct work_struct *work)
 		if (drbd_conn_is_84(pd->conn)) {
 			drbd_84_request_resync(pd);
 		} else {
+			/* The peer decides by the disk state that it knows. */
+			if (READ_ONCE(pd->told_disk) == DRBD_D_UP_TO_DATE)
+				drbd_send_current_state(pd);
 			drbd_send_uuids(pd, DRBD_UUID_FLAG_RESYNC |
 					    DRBD_UUID_FLAG_DISKLESS_PRIMARY);
 			if (!remind)

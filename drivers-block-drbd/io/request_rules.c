@@ -266,6 +266,7 @@ static void req_connection_lost(struct drbd_request_change *to,
 	bool may_resend = to->net & (NET_EXP_RECV | NET_EXP_WRITE) &&
 			  !(to->net & NET_DONE);
 
+	to->net &= ~DRBD_REQ_NET_RETURNED;
 	if (drbd_request_net_carries(to->state, to->net))
 		to->net |= DRBD_REQ_NET_LOST;
 	if (event == DRBD_REQ_EV_CONN_LOST_SUSPENDED && may_resend) {
@@ -282,6 +283,8 @@ static void req_resend(struct drbd_request_change *to,
 {
 	int other;
 
+	if (to->net & DRBD_REQ_NET_LOST && to->net & NET_OK)
+		to->net |= DRBD_REQ_NET_RETURNED;
 	if (!drbd_request_net_unconfirmed(to->net) ||
 	    !(to->net & DRBD_REQ_NET_LOST))
 		return;
@@ -570,6 +573,14 @@ u32 drbd_request_apply(struct drbd_request *req, int node,
 	return fx;
 }
 
+/* A lost peer may have been resynced from one that lacked the write. */
+static bool req_peer_has_write(const struct drbd_request *req, u16 net)
+{
+	bool away = net & DRBD_REQ_NET_LOST && !(net & DRBD_REQ_NET_RETURNED);
+
+	return net & NET_OK && !(away && req->state & DRBD_REQ_IN_DOUBT);
+}
+
 /* Mask of the nodes that have a finished write, for P_PEER_ACK */
 u64 drbd_request_ok_nodes(const struct drbd_request *req, int own_id)
 {
@@ -577,7 +588,7 @@ u64 drbd_request_ok_nodes(const struct drbd_request *req, int own_id)
 	int node;
 
 	drbd_request_for_each_peer(req, node) {
-		if (req->net[node] & NET_OK)
+		if (req_peer_has_write(req, req->net[node]))
 			nodes |= drbd_node_mask(node);
 	}
 	if (req->state & DRBD_REQ_LOCAL_OK)
@@ -829,7 +840,8 @@ void drbd_request_bitmap_plan(const struct drbd_request *req,
 		int node = slot_node[slot];
 		u16 net = node == DRBD_NO_NODE ? 0 : req->net[node];
 
-		if (!(net & NET_OK) || !(req->state & DRBD_REQ_LOCAL_OK))
+		if (!req_peer_has_write(req, net) ||
+		    !(req->state & DRBD_REQ_LOCAL_OK))
 			plan->set |= BIT_ULL(slot);
 		else if (net & NET_IN_SYNC)
 			plan->clear |= BIT_ULL(slot);

@@ -46,6 +46,8 @@ enum drbd_req_net_bits {
 	DRBD_REQ_NET_RECEIVING = BIT(13),
 	/* still queued, but being sent; the peer may already confirm it */
 	DRBD_REQ_NET_SENDING = BIT(14),
+	/* lost, but the peer has come back and needed no resync */
+	DRBD_REQ_NET_RETURNED = BIT(15),
 	/* at least one of these is set if the request involves the peer */
 	DRBD_REQ_NET_MASK = 0xff,
 };

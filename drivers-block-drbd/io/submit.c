@@ -654,28 +654,13 @@ static bool drbd_req_prepare_write(struct drbd_req *req)
 	return drbd_req_claim_interval(req);
 }
 
+/*
+ * A clear bit does not make a block of an Inconsistent disk valid: the writes
+ * that the disk has missed may only be marked in the bitmaps of other nodes.
+ */
 static bool drbd_req_can_read_locally(struct drbd_req *req)
 {
-	struct drbd_device *dev = req->dev;
-	enum drbd_disk disk = drbd_req_disk(dev);
-	s8 slot_node[DRBD_NODES];
-
-	if (!req->local)
-		return false;
-	/* The bits then only describe what peers lack. */
-	if (disk == DRBD_D_UP_TO_DATE)
-		return true;
-	/* Another node's write can complete before its bit is set here. */
-	if (disk != DRBD_D_INCONSISTENT ||
-	    drbd_state_peer_is_primary(&dev->res->st.s))
-		return false;
-	if (!dev->disk_conf.bitmap)
-		return true;
-	/* Clear bits prove nothing unless some slot is assigned to a peer. */
-	drbd_bm_slot_to_node_map(dev, slot_node);
-	return memchr_inv(slot_node, DRBD_NO_NODE, sizeof(slot_node)) &&
-	       !drbd_oos_test_range(dev, DRBD_NO_NODE, req->sector,
-				    req->r.size);
+	return req->local && drbd_req_disk(req->dev) == DRBD_D_UP_TO_DATE;
 }
 
 /* The peer to read from, or DRBD_NO_NODE. @local: the disk could serve @req. */

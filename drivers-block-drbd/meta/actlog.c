@@ -726,19 +726,14 @@ void drbd_bm_mark_partial_nodes(struct drbd_device *dev, u64 nodes)
 	}
 }
 
-/* Is any bit of the range set for @node (DRBD_NO_NODE: for any peer)? */
+/* Is any bit of the range set for @node? */
 bool drbd_oos_test_range(struct drbd_device *dev, int node, u64 sector,
 			 u32 bytes)
 {
+	int slot = READ_ONCE(dev->uuids.slots[node].bitmap_index);
 	struct drbd_bm_range bits;
-	u32 slots = ~0U;
 
-	if (node != DRBD_NO_NODE) {
-		int slot = READ_ONCE(dev->uuids.slots[node].bitmap_index);
-
-		slots = drbd_bm_slot_mask(slot);
-	}
 	guard(spinlock_irqsave)(&dev->bm_lock);
 	bits = drbd_bm_range_outer(&dev->bm.layout, sector, bytes);
-	return drbd_bm_dirty_slots(&dev->bm, slots, bits);
+	return drbd_bm_dirty_slots(&dev->bm, drbd_bm_slot_mask(slot), bits);
 }

@@ -1026,6 +1026,24 @@ bool drbd_uuid_claims_newer(const struct drbd_uuids *ids,
 }
 
 /*
+ * Did the UUIDs of @from cross a new current UUID of this Primary? A Secondary
+ * that calls itself stable had not heard of the promotion. Without a bitmap
+ * UUID it follows into the new generation, so its old one is not compared.
+ */
+bool drbd_uuid_crossed_promotion(const struct drbd_uuids *ids,
+				 const struct drbd_uuid_env *env, int from)
+{
+	const struct drbd_uuid_peer *peer = &env->peer[from];
+
+	return env->role == DRBD_ROLE_PRIMARY &&
+	       peer->role == DRBD_ROLE_SECONDARY &&
+	       env->disk == DRBD_D_UP_TO_DATE && peer->disk == env->disk &&
+	       peer->uuids->flags & DRBD_UUID_FLAG_STABLE &&
+	       !ids->slots[from].uuid &&
+	       !drbd_uuid_equal(peer->uuids->current_uuid, ids->current_uuid);
+}
+
+/*
  * The current UUID to send to @to: that of this node's sync source, if it has
  * another one, with DRBD_UUID_FLAG_SYNC_TARGET set in @flags (may be NULL).
  * Using the local UUID would start a resync that the running one obsoletes.

@@ -244,6 +244,8 @@ bool drbd_uuid_either_attaches(enum drbd_disk disk, enum drbd_disk peer_disk,
 u64 drbd_uuid_own_flags(const struct drbd_uuid_flag_input *own);
 bool drbd_uuid_claims_newer(const struct drbd_uuids *ids,
 			    const struct drbd_uuid_env *env, int to, bool bits);
+bool drbd_uuid_crossed_promotion(const struct drbd_uuids *ids,
+				 const struct drbd_uuid_env *env, int from);
 u64 drbd_uuid_to_send(const struct drbd_uuids *ids,
 		      const struct drbd_uuid_env *env, int to, u64 *flags);
 bool drbd_uuid_stale(const struct drbd_uuids *ids,

@@ -639,14 +639,18 @@ void drbd_ov_dagtag_reached(struct drbd_rs *rs, bool lost)
 /*
  * Leave time for the resyncs and notices that follow a state change. A node
  * that has just been a target goes first, to pass on what it got. Otherwise two
- * versions of a block could chase each other around the cluster.
+ * versions of a block could chase each other around the cluster. A Primary is
+ * the source in any case, and its peer may have to take over at any time.
  */
-static unsigned long drbd_recheck_delay(struct drbd_device *dev)
+static unsigned long drbd_recheck_delay(struct drbd_device *dev, int node)
 {
 	const struct drbd_state_vector *s = &dev->res->st.s;
+	unsigned int c = drbd_states_conn(&dev->res->st, node);
 	struct drbd_peer_device *pd;
-	unsigned int c;
 
+	if (s->old.role == DRBD_ROLE_PRIMARY ||
+	    s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY)
+		return HZ / 10;
 	for (c = 0; c < s->nconn; c++) {
 		pd = drbd_device_peer(dev, s->conn[c].node_id);
 		if (pd && jiffies - pd->resync.tick_jiffies < HZ)
@@ -844,7 +848,8 @@ static bool drbd_recheck_due(struct drbd_peer_device *pd)
 		if (!drbd_volume_out_of_sync(dev, pd->conn->node_id))
 			return false;
 		*rc = (struct drbd_recheck) {
-			.due = jiffies + drbd_recheck_delay(dev),
+			.due = jiffies +
+			       drbd_recheck_delay(dev, pd->conn->node_id),
 		};
 		scoped_guard(spinlock, &dev->bm_lock)
 			dev->bm.rechecked |= drbd_recheck_slot_mask(pd);

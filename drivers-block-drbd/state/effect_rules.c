@@ -173,13 +173,23 @@ static bool peer_wants_new_uuid(const struct drbd_state_vector *s,
 	return primary && good && returns_without_data(pd);
 }
 
+/*
+ * The disk may have got the generation of another Primary that is absent, and
+ * the last rotation no longer sets the two apart.
+ */
+static bool own_disk_resynced(const struct drbd_state_vector *s, unsigned int d)
+{
+	return s->dev[d].old.disk == DRBD_D_INCONSISTENT &&
+	       s->dev[d].new.disk == DRBD_D_UP_TO_DATE && disconnected_nodes(s);
+}
+
 /* Will the replicas diverge with the next write? */
 static bool wants_new_uuid(const struct drbd_state_vector *s, unsigned int d)
 {
 	unsigned int c;
 
 	if (s->new.role == DRBD_ROLE_PRIMARY &&
-	    (s->old.role != DRBD_ROLE_PRIMARY ||
+	    (s->old.role != DRBD_ROLE_PRIMARY || own_disk_resynced(s, d) ||
 	     (own_disk_fails(&s->dev[d]) &&
 	      (drbd_state_has_good_data(s, d, DRBD_OLD) ||
 	       drbd_state_has_good_data(s, d, DRBD_NEW)))))
