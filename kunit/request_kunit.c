@@ -363,7 +363,8 @@ static void request_row_test(struct kunit *test)
 	l = req.log_refs;
 
 	fx = drbd_request_event(&req, row->event, PEER, row->hold);
-	KUNIT_EXPECT_EQ(test, req.net[PEER] & ~DRBD_REQ_NET_LOST, leg_bits(row->after));
+	KUNIT_EXPECT_EQ(test, req.net[PEER] & ~(DRBD_REQ_NET_LOST | DRBD_REQ_NET_RETURNED),
+			leg_bits(row->after));
 	KUNIT_EXPECT_EQ(test, req.state & STATE_BITS, row->state_after);
 	KUNIT_EXPECT_EQ(test, req.completion_refs - c, row->dc);
 	KUNIT_EXPECT_EQ(test, req.done_refs - d, row->dd);
