@@ -1242,7 +1242,6 @@ int drbd_got_state(struct drbd_peer_device *pd,
 	       drbd_receive_state_connected(pd, state);
 }
 
-/* Our UUID may have been rotated since the peer's UUIDs were processed. */
 static noinline_for_stack bool drbd_uuids_crossed(struct drbd_peer_device *pd)
 {
 	struct drbd_uuid_env env;

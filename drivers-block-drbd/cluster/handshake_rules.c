@@ -1071,7 +1071,7 @@ static unsigned int uuids_received_requests(const struct drbd_uuids *ids,
 
 	if ((flags & DRBD_UUID_FLAG_GOT_STABLE) &&
 	    peer->repl == DRBD_R_ESTABLISHED && may_compare_uuids(env, from) &&
-	    env_has_disk(env))
+	    env_has_disk(env) && !drbd_uuid_crossed_promotion(ids, env, from))
 		todo |= overclaims || worse_disk_could_win(ids, env, peer) ?
 			DRBD_RECV_REPLY_DISKS : DRBD_RECV_REPLY;
 	if (flags & DRBD_UUID_FLAG_RESYNC)
@@ -1110,8 +1110,7 @@ unsigned int drbd_uuid_received(const struct drbd_uuids *ids,
 	     peer->repl == DRBD_R_PAUSED_SYNC_T) &&
 	    !stable && !ctx->stable_source)
 		todo |= DRBD_RECV_UNSTABLE;
-	if (peer->proto >= 110 && !ctx->reconcile &&
-	    !drbd_uuid_crossed_promotion(ids, env, from))
+	if (peer->proto >= 110 && !ctx->reconcile)
 		todo |= uuids_received_requests(ids, env, from, ctx->crashed);
 	return todo;
 }
