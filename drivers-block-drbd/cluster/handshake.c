@@ -326,6 +326,16 @@ void drbd_handshake_abort(struct drbd_connection *conn)
 	drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 }
 
+/*
+ * Readers keep this node from connecting while there is a Primary. If they wait
+ * for quorum or for data, which takes that connection, they would never close.
+ */
+static void drbd_connect_blocked_by_readers(struct drbd_resource *res)
+{
+	if (!READ_ONCE(res->st.s.old.susp_user))
+		drbd_fail_suspended_readers(res);
+}
+
 #define CONNECT_SLOT_MS	20
 
 /*
@@ -370,6 +380,8 @@ static void drbd_connect_handle_result(struct drbd_connection *conn,
 	next = drbd_twopc_after_connect(&attempt);
 	if (next.demote)
 		drbd_force_secondary(conn);
+	if (rv == DRBD_SS_PRIMARY_READER)
+		drbd_connect_blocked_by_readers(res);
 	switch (next.step) {
 	case DRBD_TWOPC_CONNECTED:
 		break;
@@ -573,6 +585,7 @@ void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 	unsigned int notices = 0;
 	struct drbd_handshake *h;
 	enum drbd_rv rv;
+	u64 exposed;
 
 	h = kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
 	spin_lock_irq(&dev->res->st.lock);
@@ -596,10 +609,17 @@ void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 						      DRBD_DEMOTION_FAILED;
 		drbd_uuid_handshake(h, r);
 	}
+	exposed = dev->uuids.exposed;
 	if (r->d.fix)
 		drbd_uuid_compare_fix(&dev->uuids, &pd->uuids,
 				      pd->conn->node_id, r->d.fix,
 				      dev->res->dagtag.now);
+	/* An attaching disk does not hold the data that this node exposes. */
+	if (attach && r->d.fix == DRBD_FIX_REVERT_SELF) {
+		dev->uuids.exposed = exposed;
+		dev->md_dirty = true;
+		drbd_warn(dev, "reverted an unused current UUID; attach again\n");
+	}
 	spin_unlock_irq(&dev->res->st.lock);
 	drbd_log_uuid_decision(pd, h, &r->d);
 	kfree(h);
@@ -645,11 +665,14 @@ enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd,
  */
 bool drbd_exposed_revert(struct drbd_peer_device *pd, struct drbd_uuid_env *env)
 {
+	const struct drbd_uuid_slot *slot = NULL;
 	struct drbd_device *dev = pd->dev;
 	int n;
 
-	if (!drbd_diskless_may_revert(&dev->uuids, &pd->uuids, &dev->exposed,
-				      env->role))
+	if (pd->conn->conf.wire_protocol != DRBD_PROTOCOL_A)
+		slot = &dev->uuids.slots[pd->conn->node_id];
+	if (!drbd_diskless_may_revert(&dev->uuids, &pd->uuids, slot,
+				      &dev->exposed, env->role))
 		return false;
 	drbd_add_last_peer_uuids(dev, env);
 	for (n = 0; n < DRBD_NODES; n++) {
@@ -792,6 +815,8 @@ void drbd_handshake_validate_state(struct drbd_connection *conn)
 	if (!drbd_handshake_log_suppressed(conn))
 		drbd_info(conn, "cannot connect: %s%s%s\n", drbd_rv_text(rv),
 			  chg.why.text[0] ? ": " : "", chg.why.text);
+	if (rv == DRBD_SS_PRIMARY_READER)
+		drbd_connect_blocked_by_readers(conn->res);
 	/* Other reasons are transient, such as a resync with a third node. */
 	if ((rv == DRBD_SS_NO_UP_TO_DATE_DISK || rv == DRBD_SS_TWO_PRIMARIES) &&
 	    conn->conf.rr_conflict != DRBD_ASB_RETRY_CONNECT)
@@ -1240,6 +1265,16 @@ int drbd_got_state(struct drbd_peer_device *pd,
 	       drbd_receive_state_connected(pd, state);
 }
 
+static noinline_for_stack bool drbd_uuids_crossed(struct drbd_peer_device *pd)
+{
+	struct drbd_uuid_env env;
+
+	drbd_volume_uuid_env(pd->dev, &env);
+	return env.peer[pd->conn->node_id].uuids &&
+	       drbd_uuid_crossed_promotion(&pd->dev->uuids, &env,
+					   pd->conn->node_id);
+}
+
 /* Compare UUIDs with a connected peer, and start a resync if needed. */
 void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 {
@@ -1261,7 +1296,8 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	if (c < 0 || d < 0 || !pd->uuids_valid ||
 	    st->s.dev[d].old.disk < DRBD_D_INCONSISTENT ||
 	    st->s.conn[c].old.cstate != DRBD_C_CONNECTED ||
-	    drbd_state_pd(&st->s, d, c)->old.disk < DRBD_D_INCONSISTENT) {
+	    drbd_state_pd(&st->s, d, c)->old.disk < DRBD_D_INCONSISTENT ||
+	    drbd_uuids_crossed(pd)) {
 		spin_unlock_irq(&st->lock);
 		return;
 	}
@@ -1272,9 +1308,14 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	h->peer_disk = sp->old.disk;
 	h->peer_role = st->s.conn[c].old.peer_role;
 	drbd_uuid_compare_now(h, kind, &r);
-	/* The peer would wait for our bitmap forever. */
+	/*
+	 * The peer would wait for our bitmap, or ask, forever. A handshake
+	 * reports a split brain, unless it is put off because of a Primary.
+	 */
 	if (kind == DRBD_COMPARE_REQUESTED &&
-	    pd->last_conn == DRBD_R_WF_BITMAP_T &&
+	    (pd->last_conn == DRBD_R_WF_BITMAP_T ||
+	     (h->stable && h->role == DRBD_ROLE_SECONDARY &&
+	      pd->uuids.flags & DRBD_UUID_FLAG_STABLE)) &&
 	    sp->old.repl == DRBD_R_ESTABLISHED &&
 	    !drbd_strategy_determined(r.d.strategy))
 		r.reconnect = true;

@@ -190,6 +190,8 @@ static bool apply_split_brain_policies(const struct drbd_handshake *h,
 	sb.resolve_conflicts = h->c.resolve_conflicts;
 	sb.role = h->role;
 	sb.peer_role = h->peer_role;
+	sb.inconsistent = h->disk == DRBD_D_INCONSISTENT;
+	sb.peer_inconsistent = h->peer_disk == DRBD_D_INCONSISTENT;
 	sb.was_primary = h->c.ids->slots[h->c.peer].uuid & DRBD_UUID_PRIMARY;
 	sb.peer_was_primary = h->c.view->bitmap[self] & DRBD_UUID_PRIMARY;
 	sb.bits = h->c.comm.bits;
@@ -313,13 +315,14 @@ static void apply_discard_and_rr_conflict(const struct drbd_handshake *h,
 
 /*
  * A sync target reports its source's current UUID but its own old history, so
- * an attaching disk of a generation in between matches neither.
+ * an attaching disk may match neither. Nor may one that has just been reverted.
  */
-static bool attach_meets_sync_target(const struct drbd_handshake *h,
-				     enum drbd_strategy strategy)
+static bool attach_is_inconclusive(const struct drbd_handshake *h,
+				   enum drbd_strategy strategy)
 {
 	return h->attach &&
-	       (h->c.flags | h->c.view->flags) & DRBD_UUID_FLAG_SYNC_TARGET &&
+	       ((h->c.flags | h->c.view->flags) & DRBD_UUID_FLAG_SYNC_TARGET ||
+		!drbd_uuid_equal(h->c.self, h->c.ids->current_uuid)) &&
 	       (is_split_brain(strategy) || strategy == DRBD_UNRELATED_DATA);
 }
 
@@ -471,6 +474,7 @@ static bool third_disk_on_both_sides(const struct drbd_uuid_compare_input *c)
  *
  * The peer waits for that. Any other node cannot tell which of two generations
  * is the unused one; it waits too if quorum or fencing says that one must be.
+ * In an attach, only the attaching disk can go back. It takes a second attach.
  */
 static void revert_unused_generation(const struct drbd_handshake *h,
 				     struct drbd_handshake_result *r)
@@ -486,12 +490,15 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	bool took_over = drbd_strategy_is_target(r->d.strategy) &&
 			 h->role == DRBD_ROLE_PRIMARY &&
 			 h->own_disk == DRBD_D_UP_TO_DATE;
-	bool peer_quorate = h->sb.quorum && h->sb.peer_quorate;
-	bool quorate = h->sb.quorum && h->sb.quorate;
+	bool quorate = h->attach ? h->own_disk != DRBD_D_NEGOTIATING :
+				   h->sb.quorum && h->sb.quorate;
+	bool peer_quorate = h->attach ? !quorate :
+					h->sb.quorum && h->sb.peer_quorate;
 	bool guarded = h->sb.quorum || h->stonith;
 
 	if ((!guarded && (h->two_primaries || c->wire_protocol == 'A')) ||
-	    h->sb.always || h->dry_run || !c->connecting || c->proto < 124 ||
+	    h->sb.always || h->dry_run || c->proto < 124 ||
+	    !(c->connecting || (h->attach && split)) ||
 	    (c->flags | c->view->flags) & (DRBD_UUID_FLAG_DISCARD_MY_DATA |
 					   DRBD_UUID_FLAG_SYNC_TARGET) ||
 	    drbd_uuid_equal(c->self, c->view->current_uuid))
@@ -521,7 +528,7 @@ static void handshake_decide(const struct drbd_handshake *h,
 
 	drbd_uuid_compare(&h->c, &r->d);
 	drbd_uuid_missed_without_bits(&h->c, h->role, &r->d);
-	if (attach_meets_sync_target(h, r->d.strategy))
+	if (attach_is_inconclusive(h, r->d.strategy))
 		r->d.strategy = DRBD_RETRY_CONNECT;
 	revert_unused_generation(h, r);
 	if (!drbd_strategy_determined(r->d.strategy) &&
@@ -1065,7 +1072,7 @@ static unsigned int uuids_received_requests(const struct drbd_uuids *ids,
 
 	if ((flags & DRBD_UUID_FLAG_GOT_STABLE) &&
 	    peer->repl == DRBD_R_ESTABLISHED && may_compare_uuids(env, from) &&
-	    env_has_disk(env))
+	    env_has_disk(env) && !drbd_uuid_crossed_promotion(ids, env, from))
 		todo |= overclaims || worse_disk_could_win(ids, env, peer) ?
 			DRBD_RECV_REPLY_DISKS : DRBD_RECV_REPLY;
 	if (flags & DRBD_UUID_FLAG_RESYNC)

@@ -306,7 +306,8 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	if (drbd_uuid_store(&dev->uuids, &env, node, got, pd->told.current_uuid,
 			    unconfirmed))
 		dev->md_dirty = true;
-	if (!(pd->uuids.flags & DRBD_UUID_FLAG_STABLE))
+	if (!(pd->uuids.flags & DRBD_UUID_FLAG_STABLE) ||
+	    got->flags & DRBD_UUID_FLAG_NEW_DATAGEN)
 		pd->questions.n = 0;
 	pd->hs_uuids = true;
 	sp = drbd_states_pd(st, node, dev->volume);
@@ -846,7 +847,7 @@ out:
 
 /*
  * Does the peer show that newer data exists, or may have existed? A resync from
- * an Outdated disk of the same generation does not.
+ * an Outdated or Consistent disk of the same generation does not.
  */
 static bool drbd_peer_may_be_newer(struct drbd_device *dev, int node,
 				   const struct drbd_pd_vals *sp)
@@ -857,7 +858,7 @@ static bool drbd_peer_may_be_newer(struct drbd_device *dev, int node,
 		return false;
 	if (!pd || !pd->uuids_valid)
 		return true;
-	if (sp->disk == DRBD_D_OUTDATED &&
+	if ((sp->disk == DRBD_D_OUTDATED || sp->disk == DRBD_D_CONSISTENT) &&
 	    drbd_uuid_equal(pd->uuids.current_uuid, dev->last_good))
 		return false;
 	return drbd_repl_disk_limits(sp->repl)->disk_max < DRBD_D_UP_TO_DATE ||
@@ -1076,6 +1077,9 @@ void drbd_resync_request_work(struct work_struct *work)
 		if (drbd_conn_is_84(pd->conn)) {
 			drbd_84_request_resync(pd);
 		} else {
+			/* The peer decides by the disk state that it knows. */
+			if (READ_ONCE(pd->told_disk) == DRBD_D_UP_TO_DATE)
+				drbd_send_current_state(pd);
 			drbd_send_uuids(pd, DRBD_UUID_FLAG_RESYNC |
 					    DRBD_UUID_FLAG_DISKLESS_PRIMARY);
 			if (!remind)

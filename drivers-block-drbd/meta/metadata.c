@@ -87,6 +87,7 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 			.repl = sp->old.repl,
 			.proto = sc->protocol,
 			.told = pd ? pd->told.current_uuid : 0,
+			.told_flags = pd ? pd->told.flags : 0,
 			.uuids = pd && pd->uuids_valid ? &pd->uuids : NULL,
 		};
 		/* It has our UUID already, so that is no sign of a resync. */
@@ -120,7 +121,8 @@ void drbd_volume_refresh_uuids(struct drbd_device *dev, unsigned int d)
 
 		sp->uuids_stale = view &&
 				  drbd_uuid_stale(&dev->uuids, &env, node);
-		sp->has_exposed = client && view &&
+		sp->has_exposed = (client || env.disk == DRBD_D_UP_TO_DATE) &&
+				  view &&
 				  drbd_peer_has_uuid(view, dev->uuids.exposed);
 		sp->newer_peers = client && view ?
 			drbd_diskless_newer_peers(&dev->uuids, &env, node) : 0;

@@ -792,13 +792,25 @@ static bool unused_uuid_superseded(const struct drbd_uuids *ids,
 /*
  * Does the peer have all that was completed here, and nothing from elsewhere,
  * although it lacks the exposed UUID?
+ *
+ * @slot is the peer's slot, or NULL if writes complete without waiting for it.
+ * If the last UUID of our detached disk was to reach the peer but never did, no
+ * write has completed in that generation either.
  */
 bool drbd_diskless_may_revert(const struct drbd_uuids *ids,
 			      const struct drbd_peer_uuids *view,
+			      const struct drbd_uuid_slot *slot,
 			      const struct drbd_exposed_uuid *exposed,
 			      enum drbd_node_role role)
 {
-	return exposed_is_unused(ids, exposed, role) &&
+	bool unused = exposed_is_unused(ids, exposed, role);
+
+	if (slot && !slot->uuid && slot->confirmed &&
+	    drbd_uuid_equal(view->current_uuid, slot->confirmed) &&
+	    drbd_uuid_equal(ids->current_uuid,
+			    unused ? exposed->last_used : ids->exposed))
+		return true;
+	return unused &&
 	       (drbd_uuid_equal(view->current_uuid, exposed->last_used) ||
 		(exposed_is_predecessor(exposed, view->current_uuid) &&
 		 drbd_peer_has_uuid(view, exposed->last_used)));
@@ -1016,6 +1028,24 @@ bool drbd_uuid_claims_newer(const struct drbd_uuids *ids,
 }
 
 /*
+ * Did the UUIDs of @from cross a new current UUID of this Primary? A Secondary
+ * that calls itself stable had not heard of the promotion. Without a bitmap
+ * UUID it follows into the new generation, so its old one is not compared.
+ */
+bool drbd_uuid_crossed_promotion(const struct drbd_uuids *ids,
+				 const struct drbd_uuid_env *env, int from)
+{
+	const struct drbd_uuid_peer *peer = &env->peer[from];
+
+	return env->role == DRBD_ROLE_PRIMARY &&
+	       peer->role == DRBD_ROLE_SECONDARY &&
+	       env->disk == DRBD_D_UP_TO_DATE && peer->disk == env->disk &&
+	       peer->uuids->flags & DRBD_UUID_FLAG_STABLE &&
+	       !ids->slots[from].uuid &&
+	       !drbd_uuid_equal(peer->uuids->current_uuid, ids->current_uuid);
+}
+
+/*
  * The current UUID to send to @to: that of this node's sync source, if it has
  * another one, with DRBD_UUID_FLAG_SYNC_TARGET set in @flags (may be NULL).
  * Using the local UUID would start a resync that the running one obsoletes.
@@ -1039,16 +1069,19 @@ u64 drbd_uuid_to_send(const struct drbd_uuids *ids,
 }
 
 /*
- * Has the current UUID changed since it was sent to @to? Never on a diskless
- * Primary, which may send an earlier UUID on purpose.
+ * Has the current UUID changed since it was sent to @to, or has the disk become
+ * stable? Never on a diskless Primary, which may send an earlier UUID on
+ * purpose.
  */
 bool drbd_uuid_stale(const struct drbd_uuids *ids,
 		     const struct drbd_uuid_env *env, int to)
 {
+	bool was_stable = env->peer[to].told_flags & DRBD_UUID_FLAG_STABLE;
 	u64 told = env->peer[to].told;
 
 	if (env->disk >= DRBD_D_NEGOTIATING)
-		return !drbd_uuid_equal(told,
+		return (!was_stable && drbd_uuid_stable(env)) ||
+		       !drbd_uuid_equal(told,
 					drbd_uuid_to_send(ids, env, to, NULL));
 	return env->role == DRBD_ROLE_SECONDARY &&
 	       !drbd_uuid_equal(told, ids->exposed);

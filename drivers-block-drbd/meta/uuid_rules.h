@@ -55,6 +55,7 @@ struct drbd_uuid_peer {
 	u8 repl;			/* enum drbd_repl */
 	u16 proto;
 	u64 told;			/* current UUID last sent to it, or 0 */
+	u64 told_flags;			/* DRBD_UUID_FLAG_* sent with it */
 	struct drbd_peer_uuids *uuids;	/* last received ("view"), or NULL */
 };
 
@@ -182,6 +183,7 @@ u64 drbd_diskless_newer_peers(const struct drbd_uuids *ids,
 			      const struct drbd_uuid_env *env, int peer);
 bool drbd_diskless_may_revert(const struct drbd_uuids *ids,
 			      const struct drbd_peer_uuids *view,
+			      const struct drbd_uuid_slot *slot,
 			      const struct drbd_exposed_uuid *exposed,
 			      enum drbd_node_role role);
 bool drbd_diskless_must_compare(enum drbd_node_role role, enum drbd_disk disk,
@@ -247,6 +249,8 @@ bool drbd_uuid_either_attaches(enum drbd_disk disk, enum drbd_disk peer_disk,
 u64 drbd_uuid_own_flags(const struct drbd_uuid_flag_input *own);
 bool drbd_uuid_claims_newer(const struct drbd_uuids *ids,
 			    const struct drbd_uuid_env *env, int to, bool bits);
+bool drbd_uuid_crossed_promotion(const struct drbd_uuids *ids,
+				 const struct drbd_uuid_env *env, int from);
 u64 drbd_uuid_to_send(const struct drbd_uuids *ids,
 		      const struct drbd_uuid_env *env, int to, u64 *flags);
 bool drbd_uuid_stale(const struct drbd_uuids *ids,

@@ -589,6 +589,9 @@ static void do_replace(struct step *s)
 	struct node *n = s->node;
 	int others = hweight32(world.nodes) - 1;
 
+	/* The disk that makes this one spare is about to be outdated; see "All disks Outdated" in guarantees.rst. */
+	if (n->life && n->life->fencing)
+		return;
 	for_each_volume(v)
 		if (n->diskless || !judge_give_up(n, v, "the disk is destroyed"))
 			return;
@@ -937,10 +940,14 @@ static bool come_to_rest(bool keep_primary, const char *when)
 	say(1, "-- %s", when);
 	for (int round = 0; round < 7 && !world.split_brain; round++) {
 		unsigned long changes = 0;
+		int primaries = 0;
 
-		for_each_member(n)
-			if (keep_primary && n->life && n->life->failed)
+		/* A promotion that was still pending, across a partition, may have made a second Primary. */
+		for_each_member(n) {
+			primaries += n->view.primary;
+			if (keep_primary && ((n->life && n->life->failed) || primaries > 1))
 				return true;
+		}
 		operate(keep_primary, round >= 2 && !keep_primary);
 		why = wait_for(why_not_at_rest, round < 6 ? 8 * SEC : 60 * SEC);
 		if (world.ruined && round >= 3)

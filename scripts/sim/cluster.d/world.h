@@ -67,6 +67,7 @@ struct replica {
 	bool only_flush_failed;		/* that does not release it from its promises */
 	bool outdated;			/* by a command; only a new handshake undoes that */
 	bool lowered;			/* has gone from UpToDate to Outdated or Inconsistent */
+	bool consistent, primary;	/* when the judge last looked */
 	bool behind;			/* a Primary has written without it */
 	bool verify_found;		/* something, by a read error; the bits are for the operator */
 	u64 hit;			/* moment of the last fault or crash */
@@ -94,6 +95,7 @@ struct life {
 	bool dead, gone;
 	bool busy;			/* in up, down and the like */
 	bool configured;
+	bool fencing;			/* its fence-peer handler is at work */
 	struct drbd_resource *res;
 	wait_queue_head_t net_wait[DRBD_NODES];
 	struct endpoint *endpoint[DRBD_NODES];
