@@ -1,65 +1,65 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests for the routing of writes
+ * KUnit tests for the admission of application requests
  */
 
 #include <kunit/test.h>
 
 #include "../io/route_rules.h"
 
-#define DATA	DRBD_SEND_DATA
-#define OOS	DRBD_SEND_OUT_OF_SYNC
-#define NONE	DRBD_SEND_NOTHING
-
-static const struct send_row {
+struct admission_row {
 	const char *name;
-	enum drbd_disk disk;
-	enum drbd_repl repl;
-	bool replicate;
-	enum drbd_write_send_mode send;
-} sends[] = {
-	{ "UpToDate Established", DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED, 1, DATA },
-	{ "UpToDate Off", DRBD_D_UP_TO_DATE, DRBD_R_OFF, 1, DATA },
-	{ "UpToDate VerifyS", DRBD_D_UP_TO_DATE, DRBD_R_VERIFY_S, 1, DATA },
-	{ "UpToDate SyncTarget", DRBD_D_UP_TO_DATE, DRBD_R_SYNC_TARGET, 1, DATA },
-	{ "UpToDate Behind", DRBD_D_UP_TO_DATE, DRBD_R_BEHIND, 1, DATA },
-	{ "Inconsistent Established", DRBD_D_INCONSISTENT, DRBD_R_ESTABLISHED, 1, DATA },
-	{ "Inconsistent Established 0", DRBD_D_INCONSISTENT, DRBD_R_ESTABLISHED, 0, OOS },
-	{ "Inconsistent StartingSyncS", DRBD_D_INCONSISTENT, DRBD_R_STARTING_SYNC_S, 1, NONE },
-	{ "Inconsistent WFBitMapS", DRBD_D_INCONSISTENT, DRBD_R_WF_BITMAP_S, 1, OOS },
-	{ "Consistent WFBitMapS", DRBD_D_CONSISTENT, DRBD_R_WF_BITMAP_S, 1, OOS },
-	{ "Inconsistent WFBitMapT", DRBD_D_INCONSISTENT, DRBD_R_WF_BITMAP_T, 1, DATA },
-	{ "Inconsistent SyncSource", DRBD_D_INCONSISTENT, DRBD_R_SYNC_SOURCE, 1, DATA },
-	{ "Inconsistent SyncSource 0", DRBD_D_INCONSISTENT, DRBD_R_SYNC_SOURCE, 0, OOS },
-	{ "Inconsistent PausedSyncS", DRBD_D_INCONSISTENT, DRBD_R_PAUSED_SYNC_S, 1, DATA },
-	{ "Inconsistent PausedSyncT", DRBD_D_INCONSISTENT, DRBD_R_PAUSED_SYNC_T, 1, DATA },
-	{ "Inconsistent SyncTarget", DRBD_D_INCONSISTENT, DRBD_R_SYNC_TARGET, 1, DATA },
-	{ "Inconsistent Ahead", DRBD_D_INCONSISTENT, DRBD_R_AHEAD, 1, OOS },
-	{ "Consistent PausedSyncS", DRBD_D_CONSISTENT, DRBD_R_PAUSED_SYNC_S, 1, OOS },
-	{ "Consistent Ahead", DRBD_D_CONSISTENT, DRBD_R_AHEAD, 1, OOS },
-	{ "Inconsistent Behind", DRBD_D_INCONSISTENT, DRBD_R_BEHIND, 1, NONE },
-	{ "Outdated Established", DRBD_D_OUTDATED, DRBD_R_ESTABLISHED, 1, OOS },
-	{ "Outdated SyncSource", DRBD_D_OUTDATED, DRBD_R_SYNC_SOURCE, 1, OOS },
-	{ "Outdated Off", DRBD_D_OUTDATED, DRBD_R_OFF, 1, NONE },
-	{ "Inconsistent Off 0", DRBD_D_INCONSISTENT, DRBD_R_OFF, 0, NONE },
-	{ "Consistent Established", DRBD_D_CONSISTENT, DRBD_R_ESTABLISHED, 1, NONE },
-	{ "Diskless Established", DRBD_D_DISKLESS, DRBD_R_ESTABLISHED, 1, NONE },
-	{ "Failed Established", DRBD_D_FAILED, DRBD_R_ESTABLISHED, 1, NONE },
-	{ "DUnknown Off", DRBD_D_UNKNOWN, DRBD_R_OFF, 1, NONE },
+	struct drbd_admit_state admit;
+	enum drbd_admission admission;
 };
 
-KUNIT_ARRAY_PARAM_DESC(send, sends, name);
+static const struct admission_row admission_rows[] = {
+	{ "free", { .limit = 8000 }, DRBD_ADMIT },
+	{ "suspended", { .suspended = 1, .limit = 8000 }, DRBD_ADMIT_WAIT },
+	{ "error, suspended", { .io_error = 1, .suspended = 1, .limit = 8000 }, DRBD_ADMIT },
+	{ "count", { .suspend_count = 1, .limit = 8000 }, DRBD_ADMIT_WAIT },
+	{ "unstable", { .unstable = 1, .limit = 8000 }, DRBD_ADMIT_WAIT },
+	{ "new UUID", { .want_new_uuid = 1, .limit = 8000 }, DRBD_ADMIT_NEW_UUID },
+	{ "limit", { .in_flight = 8000, .limit = 8000 }, DRBD_ADMIT_WAIT },
+	{ "below the limit", { .in_flight = 7999, .limit = 8000 }, DRBD_ADMIT },
+	{ "error, new UUID", { .io_error = 1, .want_new_uuid = 1, .limit = 8000 }, DRBD_ADMIT },
+	{ "error, limit", { .io_error = 1, .in_flight = 8000, .limit = 8000 }, DRBD_ADMIT_WAIT },
+	{ "error, all others", { .io_error = 1, .suspended = 1, .suspend_count = 2, .unstable = 1,
+				 .limit = 8000 }, DRBD_ADMIT },
+	/* no rotation while suspended, as it may turn out to be unnecessary */
+	{ "suspended, new UUID", { .suspended = 1, .want_new_uuid = 1, .limit = 8000 },
+	  DRBD_ADMIT_WAIT },
+};
 
-static void route_write_test(struct kunit *test)
+KUNIT_ARRAY_PARAM_DESC(admission, admission_rows, name);
+
+static void admit_request_test(struct kunit *test)
 {
-	const struct send_row *row = test->param_value;
+	const struct admission_row *row = test->param_value;
 
-	KUNIT_EXPECT_EQ(test, drbd_route_write(row->disk, row->repl, row->replicate),
-			row->send);
+	KUNIT_EXPECT_EQ(test, drbd_admit_request(&row->admit), row->admission);
+}
+
+static void readmit_write_test(struct kunit *test)
+{
+	/* Short suspensions and the limit do not affect admitted requests. */
+	struct drbd_admit_state admit = { .suspend_count = 1, .in_flight = 8, .limit = 8 };
+
+	KUNIT_EXPECT_FALSE(test, drbd_must_readmit_write(&admit));
+	admit = (struct drbd_admit_state) { .suspended = true };
+	KUNIT_EXPECT_TRUE(test, drbd_must_readmit_write(&admit));
+	admit = (struct drbd_admit_state) { .unstable = true };
+	KUNIT_EXPECT_TRUE(test, drbd_must_readmit_write(&admit));
+	admit = (struct drbd_admit_state) { .want_new_uuid = true };
+	KUNIT_EXPECT_TRUE(test, drbd_must_readmit_write(&admit));
+	/* drbd_admit_request() would readmit it at once. */
+	admit.io_error = true;
+	KUNIT_EXPECT_FALSE(test, drbd_must_readmit_write(&admit));
 }
 
 static struct kunit_case admission_cases[] = {
-	KUNIT_CASE_PARAM(route_write_test, send_gen_params),
+	KUNIT_CASE_PARAM(admit_request_test, admission_gen_params),
+	KUNIT_CASE(readmit_write_test),
 	{}
 };
 

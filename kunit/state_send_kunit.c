@@ -95,7 +95,7 @@ static struct kunit_case tell_cases[] = {
 };
 
 static struct kunit_suite tell_suite = {
-	.name = "drbd-state-tell",
+	.name = "drbd-state-send",
 	.test_cases = tell_cases,
 };
 

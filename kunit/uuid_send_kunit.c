@@ -341,7 +341,7 @@ static void uuid_weak_consistent_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_weak_nodes(&f->env, 0), ~2ULL);
 }
 
-static struct kunit_case uuid_tell_cases[] = {
+static struct kunit_case uuid_send_cases[] = {
 	KUNIT_CASE_PARAM(own_flags_test, own_gen_params),
 	KUNIT_CASE(either_attaches_test),
 	KUNIT_CASE(claims_test),
@@ -358,9 +358,9 @@ static struct kunit_case uuid_tell_cases[] = {
 	{}
 };
 
-static struct kunit_suite uuid_tell_suite = {
-	.name = "drbd-uuid-tell",
-	.test_cases = uuid_tell_cases,
+static struct kunit_suite uuid_send_suite = {
+	.name = "drbd-uuid-send",
+	.test_cases = uuid_send_cases,
 };
 
-kunit_test_suite(uuid_tell_suite);
+kunit_test_suite(uuid_send_suite);
