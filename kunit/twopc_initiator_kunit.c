@@ -169,7 +169,7 @@ static void twopc_drain_test(struct kunit *test)
 	start(b, &connect_2);
 	packet(b, 0, DRBD_TWOPC_RETRY, 1);
 	KUNIT_EXPECT_EQ(test, b->acts.n, 1);
-	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_START_TIMER)->ms, 10);
+	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_START_TIMER)->ms, 500);
 	/* a lower node id waits for 1.5 * ping-timeout */
 	prepare(b, 0, 0, NONE, NOV, 0x3, 0x1);
 	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_DEFER)->ms, 750);

@@ -5,10 +5,8 @@
  * The order of the steps matters. Disk states override the crash heuristics,
  * split-brain policies resolve what the UUIDs leave open, discard-my-data
  * overrides both, and protecting a Primary's data comes last. Each step only
- * uses what both nodes know, so that their results mirror each other.
- *
- * The handshake modifies nothing; its result only takes effect if the connect
- * transaction commits.
+ * uses what both nodes know, so that their results mirror each other. The
+ * result only takes effect if the connect transaction commits.
  */
 
 #include <linux/bitfield.h>

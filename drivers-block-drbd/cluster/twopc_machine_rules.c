@@ -425,18 +425,20 @@ static void twopc_initiator_evaluate(struct drbd_twopc *tp,
 	bool more = tp->votes.hs_needed && !tp->votes.hs_complete &&
 		    twopc_live_participants(tp) &
 			    drbd_node_mask(tp->msg.target);
+	unsigned int ms = env->ping_timeout * 100;
 
 	if (!drbd_twopc_ready(&tp->votes))
 		return;
 	tp->rv = drbd_twopc_verdict(&tp->votes);
-	if (!more || !env->ping_timeout) {
+	if (!more || !ms) {
 		twopc_initiator_decide(tp, env, tp->rv, acts);
 		return;
 	}
 	tp->state = DRBD_TWOPC_DRAINING;
-	twopc_add_timer(acts, DRBD_TWOPC_TIMER_MAIN,
-			min(DRAIN_MIN_MS << min(tp->attempt / 2, 12U),
-			    env->ping_timeout * 100));
+	/* Only a caller that retries by itself keeps to a shortest delay. */
+	if (tp->no_retry)
+		ms = min(ms, DRAIN_MIN_MS << min(tp->attempt / 2, 12U));
+	twopc_add_timer(acts, DRBD_TWOPC_TIMER_MAIN, ms);
 }
 
 /* Abort in favor of another transaction, unless already decided. */
