@@ -346,16 +346,18 @@ static void drbd_connect_blocked_by_readers(struct drbd_resource *res)
  */
 static void drbd_connect_later(struct drbd_connection *conn, unsigned int ms)
 {
-	const struct drbd_state_vector *s = &conn->res->st.s;
-	unsigned int c, contenders = 0;
+	unsigned int links = 0, connecting = 0, window;
+	struct drbd_connection *other;
 
-	scoped_guard(spinlock_irq, &conn->res->st.lock) {
-		for (c = 0; c < s->nconn; c++)
-			if (s->conn[c].old.cstate == DRBD_C_CONNECTING)
-				contenders += s->nconn;
+	drbd_for_each_connection(conn->res, other) {
+		if (!READ_ONCE(other->out.up))
+			continue;
+		links++;
+		connecting += drbd_conn_cstate(other) == DRBD_C_CONNECTING;
 	}
-	contenders <<= min(READ_ONCE(conn->handshakes) / 2, 3U);
-	ms += get_random_u32_below(CONNECT_SLOT_MS * contenders + 1);
+	window = CONNECT_SLOT_MS * links * connecting;
+	window <<= min(READ_ONCE(conn->handshakes) / 2, 3U);
+	ms += get_random_u32_below(window + 1);
 	queue_delayed_work(drbd_wait_wq, &conn->connect_work,
 			   msecs_to_jiffies(ms));
 }

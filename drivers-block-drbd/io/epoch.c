@@ -71,9 +71,6 @@ void drbd_write_order_update(struct drbd_resource *res)
  * protocol has no negative ack for an epoch, so the connection is dropped,
  * which makes the peer mark all unconfirmed writes out of sync. The exception
  * is a disk with pass_on that is already Inconsistent, and so promises nothing.
- *
- * A sync target may also have lost blocks whose bits it has cleared. Only the
- * bitmap on disk still has those, so it detaches whatever on-io-error says.
  */
 static void drbd_handle_flush_error(struct drbd_peer_device *pd, int err)
 {
@@ -86,13 +83,16 @@ static void drbd_handle_flush_error(struct drbd_peer_device *pd, int err)
 	if (READ_ONCE(dev->backing->fail_tracked))
 		return;
 	scoped_guard(spinlock_irqsave, &dev->res->st.lock) {
-		target = drbd_io_state(dev)->sync_target;
-		passed_on = drbd_req_disk(dev) == DRBD_D_INCONSISTENT &&
-			dev->disk_conf.on_io_error == DRBD_IO_ERROR_PASS_ON &&
-			!target;
+		bool inconsistent = drbd_req_disk(dev) == DRBD_D_INCONSISTENT;
+
+		/* A resync may have ended with the connection. */
+		target = drbd_io_state(dev)->sync_target ||
+			 (inconsistent && !drbd_incoming_connected(pd->conn));
+		passed_on = inconsistent && !target &&
+			dev->disk_conf.on_io_error == DRBD_IO_ERROR_PASS_ON;
 	}
 	if (target)
-		drbd_fail_disk(dev);
+		drbd_handle_resync_flush_error(dev);
 	else
 		drbd_handle_io_error(dev);
 	if (!passed_on)
@@ -146,9 +146,6 @@ static void drbd_epoch_flush(struct drbd_connection *conn)
  * Must the writes in flight complete before the next epoch starts? That may
  * only depend on writes that the Primary has completed. With protocol C we have
  * completed those too, so unless they need a flush, they are already stable.
- *
- * If a write may be waiting for a slot of the activity log, later epochs must
- * not pin the extents that would make room for it.
  */
 static bool drbd_epoch_must_drain(struct drbd_connection *conn)
 {
@@ -179,7 +176,6 @@ static int drbd_epochs_advance(struct drbd_connection *conn)
 			return rv;
 		if (in->active && drbd_epoch_must_drain(conn))
 			break;
-		in->al_full = false;
 		if (in->unflushed && order == DRBD_ORDER_FLUSH) {
 			in->unflushed = false;
 			atomic_set(&in->flushes, 1);
@@ -450,8 +446,8 @@ static bool drbd_acks_collect(struct drbd_connection *conn,
 			req = llist_entry(*done, struct drbd_peer_req, done);
 			*done = (*done)->next;
 			drbd_peer_req_finish(req, connected);
-			if (!in->active &&
-			    (in->writing != in->last || in->confirm))
+			if (!in->active && (in->writing != in->last ||
+					    in->confirm || in->al_full))
 				drbd_incoming_kick(conn);
 		} else if (!drbd_acks_add_stable(conn, connected)) {
 			return false;

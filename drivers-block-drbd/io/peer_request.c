@@ -655,7 +655,8 @@ static bool drbd_peer_req_may_fill_al(struct drbd_peer_req *req)
 {
 	struct drbd_actlog *log = &req->pd->dev->actlog;
 
-	return log->wanted + req->extents + drbd_al_used(&log->al) >
+	return req->flags & DRBD_PEER_REQ_PEER_ACKED &&
+	       log->wanted + req->extents + drbd_al_used(&log->al) >
 	       log->al.slots;
 }
 
@@ -667,8 +668,7 @@ static bool drbd_peer_req_may_fill_al(struct drbd_peer_req *req)
  */
 static bool drbd_peer_req_needs_confirm(struct drbd_peer_req *req)
 {
-	return req->flags & DRBD_PEER_REQ_PEER_ACKED &&
-	       drbd_incoming_epoch(&req->pd->conn->in, req->epoch)->size &&
+	return drbd_incoming_epoch(&req->pd->conn->in, req->epoch)->size &&
 	       drbd_peer_req_may_fill_al(req);
 }
 
@@ -696,7 +696,6 @@ static void drbd_peer_req_start(struct drbd_peer_req *req)
 			pd->in.unflushed = true;
 			in->unflushed = true;
 		}
-		in->al_full |= drbd_peer_req_may_fill_al(req);
 		dev->actlog.wanted += req->extents;
 		req->stage = DRBD_PEER_REQ_WAIT_CONFLICT;
 		drbd_interval_insert(dev, &req->iv);
@@ -717,6 +716,7 @@ int drbd_peer_writes_start(struct drbd_connection *conn)
 	struct drbd_incoming *in = &conn->in;
 	struct drbd_peer_req *req, *next;
 
+	in->al_full = false;
 	list_for_each_entry_safe(req, next, &in->held, entry) {
 		if (req->epoch != in->writing || in->confirm)
 			break;
@@ -725,6 +725,11 @@ int drbd_peer_writes_start(struct drbd_connection *conn)
 			drbd_peer_req_drop(req);
 		} else if (connected && drbd_peer_req_needs_confirm(req)) {
 			WRITE_ONCE(in->confirm, DRBD_CONFIRM_WANTED);
+		} else if (connected && in->active &&
+			   drbd_peer_req_may_fill_al(req)) {
+			/* It could pin the slot that an older write needs. */
+			in->al_full = true;
+			break;
 		} else if (!drbd_peer_req_conflicts(req)) {
 			drbd_peer_req_start(req);
 		} else {

@@ -203,6 +203,7 @@ void drbd_md_sync_all(struct drbd_resource *res);
 void drbd_write_bitmaps(struct drbd_resource *res);
 void drbd_fail_disk(struct drbd_device *dev);
 void drbd_handle_io_error(struct drbd_device *dev);
+void drbd_handle_resync_flush_error(struct drbd_device *dev);
 bool drbd_volume_abort_disk(struct drbd_device *dev);
 void drbd_fail_hung_disk(struct drbd_device *dev);
 

@@ -472,3 +472,14 @@ void drbd_handle_io_error(struct drbd_device *dev)
 	else
 		drbd_fail_disk(dev);
 }
+
+/*
+ * A flush has failed, so resynced blocks may be lost. Only the bitmap on disk
+ * still has their bits: leave it as it is, and detach whatever on-io-error
+ * says. The caller holds a disk reference. Any context.
+ */
+void drbd_handle_resync_flush_error(struct drbd_device *dev)
+{
+	WRITE_ONCE(dev->backing->bitmap_failed, true);
+	drbd_fail_disk(dev);
+}

@@ -838,7 +838,7 @@ static bool drbd_in_sync_report_range(struct drbd_device *dev,
 		/* Peers will clear bits, so our data must be durable. */
 		if (!*stable && drbd_disk_flushes(&dev->disk_conf) &&
 		    drbd_data_flush(dev->backing)) {
-			drbd_fail_disk(dev);
+			drbd_handle_resync_flush_error(dev);
 			return false;
 		}
 		*stable = true;

@@ -943,7 +943,7 @@ static void drbd_rs_discard_work(struct drbd_rs *first)
 		ok = !drbd_rs_discard_range(dev, sector, bytes);
 		if (ok && drbd_oos_unsaved(dev) &&
 		    drbd_data_flush(dev->backing)) {
-			drbd_fail_disk(dev);
+			drbd_handle_resync_flush_error(dev);
 			ok = false;
 		}
 		if (drbd_tracked_io_end(dev->backing, &io))

@@ -137,7 +137,7 @@ struct drbd_incoming {
 	u32 writing;	/* epoch whose writes may be started */
 	u32 last;	/* epoch that is being received */
 	bool unflushed;	/* drbd_incoming_device.unflushed of any volume */
-	bool al_full;	/* an active write may have found no free slot */
+	bool al_full;	/* the next write waits for the active ones */
 	atomic_t flushes;	/* in flight; no write starts meanwhile */
 	enum drbd_confirm confirm;
 	u64 oldest;	/* the peer's block_id of the first unconfirmed write */
