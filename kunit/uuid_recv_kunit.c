@@ -216,6 +216,7 @@ static const struct received_row receiveds[] = {
 	{ "got stable, before our promotion", PRI, 9, A, SEC, 9, 10, A, GOT_STABLE,
 		DRBD_RECV_REPLY },
 	{ "got stable, before our new UUID", PRI, 9, B, SEC, 9, 10, A, GOT_STABLE, 0 },
+	{ "got stable, sent late", PRI, 9, B, SEC, 9, 10, A, DRBD_UUID_FLAG_GOT_STABLE, 0 },
 	{ "got stable, another Primary", PRI, 9, B, PRI, 9, 10, A, GOT_STABLE, DRBD_RECV_REPLY },
 	{ "resync", SEC, 9, A, SEC, 9, 10, A, RESYNC, DRBD_RECV_COMPARE },
 	{ "resync, diskless Primary", SEC, 9, A, SEC, 9, 10, A,

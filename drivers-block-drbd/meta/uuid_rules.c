@@ -1033,13 +1033,13 @@ bool drbd_uuid_claims_newer(const struct drbd_uuids *ids,
 bool drbd_uuid_crossed_promotion(const struct drbd_uuids *ids,
 				 const struct drbd_uuid_env *env, int from)
 {
+	const u64 stable = DRBD_UUID_FLAG_STABLE | DRBD_UUID_FLAG_GOT_STABLE;
 	const struct drbd_uuid_peer *peer = &env->peer[from];
 
 	return env->role == DRBD_ROLE_PRIMARY &&
 	       peer->role == DRBD_ROLE_SECONDARY &&
 	       env->disk == DRBD_D_UP_TO_DATE && peer->disk == env->disk &&
-	       peer->uuids->flags & DRBD_UUID_FLAG_STABLE &&
-	       !ids->slots[from].uuid &&
+	       peer->uuids->flags & stable && !ids->slots[from].uuid &&
 	       !drbd_uuid_equal(peer->uuids->current_uuid, ids->current_uuid);
 }
 

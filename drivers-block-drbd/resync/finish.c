@@ -907,7 +907,7 @@ int drbd_got_peers_in_sync(struct drbd_connection *conn, int volume,
 		slot = &dev->uuids.slots[node];
 		pd = drbd_device_peer(dev, node);
 		/* The sender may not know that we have resynced that disk. */
-		if (pd && pd->conn != conn && pd->resync.copied_crashed &&
+		if (pd && pd->conn != conn && pd->resync.copied_old_data &&
 		    dev->synced & drbd_node_mask(node))
 			continue;
 		if (node != conn->res->node_id &&

@@ -341,7 +341,7 @@ static void drbd_resync_stop(struct drbd_peer_device *pd)
 	r->start_direct = false;
 	r->remember = false;
 	r->was_source = false;
-	r->copied_crashed = false;
+	r->copied_old_data = false;
 	r->again = 0;
 	r->rx_open = false;
 	r->rx_done = false;

@@ -338,8 +338,8 @@ struct drbd_resync {
 	bool remember;
 	/* got a resync request with a consistent disk; not a target since */
 	bool was_source;
-	/* the peer copied our data after a crash; we were a target since */
-	bool copied_crashed;
+	/* the peer copied our data; we were a target since */
+	bool copied_old_data;
 	/* replication state that starts another resync after this one, or 0 */
 	enum drbd_repl again;
 	u64 start_uuid;		/* our current UUID at the start */
