@@ -906,7 +906,7 @@ int drbd_got_peers_in_sync(struct drbd_connection *conn, int volume,
 	for (node = 0; node < DRBD_NODES; node++) {
 		slot = &dev->uuids.slots[node];
 		pd = drbd_device_peer(dev, node);
-		/* The sender may not know that we have resynced that disk. */
+		/* The sender may not know of our resync with that disk. */
 		if (pd && pd->conn != conn && pd->resync.copied_old_data &&
 		    dev->synced & drbd_node_mask(node))
 			continue;

@@ -516,7 +516,8 @@ static void drbd_resync_init_target(struct drbd_peer_device *pd)
 		other = drbd_device_peer(dev, st->s.conn[i].node_id);
 		if (!other)
 			continue;
-		if (other != pd && other->resync.was_source)
+		if (other != pd &&
+		    (other->resync.was_source || other->resync.crashed_source))
 			other->resync.copied_old_data = true;
 		other->resync.was_source = false;
 	}

@@ -338,7 +338,7 @@ struct drbd_resync {
 	bool remember;
 	/* got a resync request with a consistent disk; not a target since */
 	bool was_source;
-	/* the peer copied our data; we were a target since */
+	/* the peer copied our data, or we its after a crash; a target since */
 	bool copied_old_data;
 	/* replication state that starts another resync after this one, or 0 */
 	enum drbd_repl again;
