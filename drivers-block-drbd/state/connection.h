@@ -340,10 +340,10 @@ struct drbd_resync {
 	/* we have been the source of the peer, and no target since */
 	bool was_source;
 	/*
-	 * the peer was our target after we crashed as Primary, and we have
-	 * since become the target of another node
+	 * the peer was our target, or our source after its crash as Primary,
+	 * and we have since become the target of another node
 	 */
-	bool copied_crashed;
+	bool copied_old_data;
 	/* replication state that starts another resync after this one, or 0 */
 	enum drbd_repl again;
 	u64 start_uuid;		/* our current UUID at the start */
