@@ -101,6 +101,8 @@ static bool drbd_open_count_dec(struct drbd_device *dev)
 	return last;
 }
 
+static void drbd_release_clear_fail_io(struct drbd_resource *res);
+
 /* Undo drbd_open_count_inc(). */
 static void drbd_open_undo_count(struct drbd_device *dev, bool first_writer)
 {
@@ -108,6 +110,9 @@ static void drbd_open_undo_count(struct drbd_device *dev, bool first_writer)
 	if (!--dev->openers || first_writer)
 		dev->writable = false;
 	spin_unlock_irq(&dev->res->st.lock);
+	/* A forced demotion may have taken us for an opener. */
+	if (!dev->res->unlinked)
+		drbd_release_clear_fail_io(dev->res);
 	wake_up_all(&dev->res->st.wait);
 	if (!dev->unregistered)
 		drbd_cluster_readers_closed(dev->res);

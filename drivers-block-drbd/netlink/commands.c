@@ -313,12 +313,14 @@ static int freeze_devices(struct drbd_cmd *cmd, struct drbd_resource *res)
 	if (suspended)
 		return DRBD_NO_ERROR;
 	drbd_for_each_device(res, dev) {
-		if (test_and_set_bit(0, &dev->frozen))
+		if (test_bit(0, &dev->frozen))
 			continue;
 		err = bdev_freeze(dev->disk->part0);
-		if (!err)
+		if (!err) {
+			/* Not earlier: resume-io thaws without res->admin. */
+			set_bit(0, &dev->frozen);
 			continue;
-		clear_bit(0, &dev->frozen);
+		}
 		drbd_cmd_text(cmd,
 			      "cannot freeze the file system on drbd%u: %d",
 			      dev->minor, err);
@@ -723,8 +725,11 @@ static int drbd_adm_outdate(struct drbd_cmd *cmd)
 	res->st.s.dev[d].new.disk = DRBD_D_OUTDATED;
 	rv = drbd_change_end(&chg);
 	drbd_cmd_add_reason(cmd, &chg.why);
-	if (rv >= DRBD_SS_SUCCESS)
-		WRITE_ONCE(cmd->device->outdated, true);
+	if (rv < DRBD_SS_SUCCESS)
+		return rv;
+	WRITE_ONCE(cmd->device->outdated, true);
+	/* A fence-peer handler relies on this surviving a crash. */
+	drbd_md_sync(cmd->device);
 	return rv;
 }
 
