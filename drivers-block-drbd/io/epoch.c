@@ -6,7 +6,7 @@
  * on are on stable storage. The receiver does not wait for that. It queues
  * writes, which take no part in conflicts, the activity log or the dagtag until
  * drbd_epochs_advance() starts them. Other packets are handled once that queue
- * is empty.
+ * is empty, except for reads with protocol C.
  *
  * The state lock is taken once for a batch of received writes, in
  * drbd_incoming_commit(), and once for a batch of completed ones, in
@@ -69,8 +69,8 @@ void drbd_write_order_update(struct drbd_resource *res)
 /*
  * A disk that fails a flush may have lost any write since the previous one. The
  * protocol has no negative ack for an epoch, so the connection is dropped,
- * which makes the peer mark all unconfirmed writes out of sync. The exception
- * is a disk with pass_on that is already Inconsistent, and so promises nothing.
+ * which makes the peer mark all unconfirmed writes out of sync. Exceptions
+ * are an abandoned disk, and one with pass_on that is already Inconsistent.
  */
 static void drbd_handle_flush_error(struct drbd_peer_device *pd, int err)
 {

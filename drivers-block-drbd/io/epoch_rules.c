@@ -332,8 +332,8 @@ bool drbd_peer_ack_write(struct drbd_peer_ack *ack, u64 nodes, u64 dagtag,
  * drbd_peer_ack_plan() - apply P_PEER_ACK to a received write
  * @write: the write
  * @nodes: mask of the nodes that have the write; 0 if the peer ack is lost
- * @sync_targets: mask of the node ids towards which this node is SyncSource,
- *	PausedSyncS or WFBitMapS
+ * @sync_targets: mask of the node ids that resync from this node, or are
+ *	about to
  * @slot_node: node id of each bitmap slot, %DRBD_NO_NODE for vacant slots
  * @slots: number of slots, at most 64
  * @plan: result; update the bitmap atomically, then put the extents

@@ -811,8 +811,9 @@ static int drbd_peer_write_receive(struct drbd_peer_device *pd,
 	struct drbd_peer_req *req;
 	struct bio *bio = NULL;
 
-	/* A misaligned bio would fail, and look like a disk error. */
-	if (p->kind->number != DRBD_P_TRIM &&
+	/* Misaligned writing or zeroing would look like a disk error. */
+	if ((p->kind->number != DRBD_P_TRIM ||
+	     !(conn->link.features & DRBD_FF_WZEROES)) &&
 	    !IS_ALIGNED(w->sector << SECTOR_SHIFT | w->size,
 			bdev_logical_block_size(drbd_data_bdev(dev->backing)))) {
 		drbd_err(pd, "%s: %llus +%u is misaligned\n", p->kind->name,
@@ -1041,7 +1042,7 @@ void drbd_incoming_destroy(struct drbd_connection *conn)
 	mempool_exit(&conn->in.pool);
 }
 
-/* Reset the receive side. Called by the receiver after the handshake. */
+/* Reset the receive side. Called by the receiver before P_PROTOCOL is sent. */
 void drbd_incoming_up(struct drbd_connection *conn)
 {
 	struct drbd_peer_device *pd;

@@ -909,7 +909,7 @@ void drbd_outgoing_destroy(struct drbd_connection *conn)
 	kfree(conn->out.batch);
 }
 
-/* Enable sending. Called by the receiver after the handshake. */
+/* Enable sending. Called by the receiver before P_PROTOCOL is sent. */
 void drbd_outgoing_up(struct drbd_connection *conn)
 {
 	struct drbd_outgoing *out = &conn->out;

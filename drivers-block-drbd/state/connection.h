@@ -457,6 +457,7 @@ struct drbd_connection {
  * @conn: the connection, referenced
  * @dev: the device, referenced
  * @conf: options; written with &drbd_resource.conf and the state lock held
+ *   (for "bitmap", &drbd_resource.admin may replace the former)
  * @debugfs: debugfs directory
  * @compare: held from a UUID comparison while Connected until the resulting
  *   state change
