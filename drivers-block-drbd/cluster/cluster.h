@@ -82,8 +82,8 @@ extern const struct drbd_states_ops drbd_resource_state_ops;
 
 /*
  * A state change initiated by this node. modify() sets the new state under the
- * state lock. It is called for each attempt, and finally with @apply set to
- * commit it.
+ * state lock. It is called for each attempt and, if the change takes a
+ * two-phase commit, once more with @apply set to commit it.
  */
 struct drbd_local_change {
 	void (*modify)(struct drbd_resource *res, struct drbd_local_change *own,

@@ -275,8 +275,12 @@ void drbd_handshake_prepare(struct drbd_resource *res, int node_id)
 		if (pd->hs_state)
 			drbd_bm_apply_handshake(pd, &pd->hs);
 	}
-	drbd_transport_set_rcvtimeo(conn->transport, DRBD_DATA_STREAM,
-				    MAX_SCHEDULE_TIMEOUT);
+	/* The COMMIT may have come through another peer. */
+	down_read(&conn->transport_sem);
+	if (!conn->unregistered)
+		drbd_transport_set_rcvtimeo(conn->transport, DRBD_DATA_STREAM,
+					    MAX_SCHEDULE_TIMEOUT);
+	up_read(&conn->transport_sem);
 	drbd_connection_put(conn);
 }
 

@@ -189,7 +189,8 @@ static void drbd_netns_release_connection(struct drbd_connection *conn)
 	struct drbd_resource *res = conn->res;
 
 	/* Wait without res->admin, which a usermode helper may need. */
-	wait_event(res->st.wait, drbd_conn_cstate(conn) == DRBD_C_STANDALONE);
+	wait_event(res->st.wait,
+		   drbd_conn_cstate(conn) != DRBD_C_DISCONNECTING);
 	mutex_lock(&res->admin);
 	/* A failed "down" may have reconnected it; the caller then retries. */
 	if (!conn->unregistered &&

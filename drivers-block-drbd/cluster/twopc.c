@@ -1471,15 +1471,15 @@ void drbd_cluster_init(struct drbd_resource *res)
 	init_waitqueue_head(&cl->wait);
 }
 
-/* @res has no connections left, and no state change is in progress. */
+/* @res has no connections left, but its state worker may still queue work. */
 void drbd_cluster_stop(struct drbd_resource *res)
 {
 	struct drbd_cluster *cl = &res->cluster;
 	struct twopc_queued_reply *reply, *next;
 
-	cancel_delayed_work_sync(&cl->empty_work);
-	cancel_delayed_work_sync(&cl->timer[DRBD_TWOPC_TIMER_MAIN]);
-	cancel_delayed_work_sync(&cl->timer[DRBD_TWOPC_TIMER_READERS]);
+	disable_delayed_work_sync(&cl->empty_work);
+	disable_delayed_work_sync(&cl->timer[DRBD_TWOPC_TIMER_MAIN]);
+	disable_delayed_work_sync(&cl->timer[DRBD_TWOPC_TIMER_READERS]);
 	cancel_work_sync(&cl->work);
 	llist_for_each_entry_safe(reply, next, llist_del_all(&cl->replies), node)
 		kfree(reply);

@@ -383,13 +383,13 @@ struct drbd_resync {
  * @probe_work: pings the peer unless it replies to a PREPARE first
  * @pings: number of P_PING_ACKs received
  * @ping_until: deadline for the outstanding P_PING_ACK, in jiffies
- * @wait: woken when @pings changes
+ * @wait: woken when @pings changes or the connection goes down
  * @buffer: receive buffer of the data stream, DRBD_WIRE_BUFFER_SIZE bytes
  * @read_ahead: of the data stream; private to the receiver
  * @control: partially received control stream packet
  * @control_len: valid bytes in @control
  * @reconcile: reconciliation state; protected by the state lock
- * @hs: handshake result; protected by &drbd_cluster.mutex
+ * @hs: handshake result; written under &drbd_cluster.mutex or the state lock
  * @handshakes: handshake attempts since the last Connected or "connect"
  * @connect_work: attempts to connect, or checks an attach with an 8.4 peer
  * @fence_work: fences the peer after it was lost
