@@ -317,7 +317,9 @@ static int drbd_invalidate_disconnected_peer(struct drbd_cmd *cmd,
 	chg.cause = "invalidate-remote";
 	chg.verbose = true;
 	sp = drbd_pd_state(pd);
-	if (!sp || st->s.old.role != DRBD_ROLE_PRIMARY) {
+	/* If the peer has reconnected meanwhile, no resync would start. */
+	if (!sp || sp->old.repl >= DRBD_R_ESTABLISHED ||
+	    st->s.old.role != DRBD_ROLE_PRIMARY) {
 		drbd_change_cancel(&chg);
 		return DRBD_SS_NEED_CONNECTION;
 	}

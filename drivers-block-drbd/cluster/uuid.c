@@ -1317,6 +1317,7 @@ static void drbd_reconcile_start(struct drbd_connection *conn,
 	drbd_for_each_peer_device(conn, pd) {
 		/* Dagtags say nothing about differences from before. */
 		if (READ_ONCE(pd->uuids_valid) &&
+		    drbd_peer_repl(pd) == DRBD_R_ESTABLISHED &&
 		    !READ_ONCE(pd->resync.recheck.differs) &&
 		    !(READ_ONCE(pd->dev->synced) &
 		      drbd_node_mask(conn->node_id)))

@@ -994,8 +994,11 @@ static bool drbd_congested(struct drbd_connection *conn,
 	if (conn->link.version < PROTO_AHEAD ||
 	    drbd_req_disk(dev) != DRBD_D_UP_TO_DATE)
 		return false;
-	xa_for_each(&conn->peer_devices, i, pd)
-		sectors += pd->resync.in_flight;
+	xa_for_each(&conn->peer_devices, i, pd) {
+		/* On a resync target, in_flight counts requests, not data. */
+		if (!list_empty(&pd->resync.sources))
+			sectors += pd->resync.in_flight;
+	}
 	if (conn->conf.cong_fill && sectors >= conn->conf.cong_fill) {
 		drbd_info(conn, "Congestion-fill threshold reached (%u >= %u)\n",
 			  sectors, conn->conf.cong_fill);

@@ -339,6 +339,7 @@ static void drbd_resync_stop(struct drbd_peer_device *pd)
 	r->todo = 0;
 	r->sync_uuid_due = false;
 	r->start_direct = false;
+	r->helper_done = false;
 	r->remember = false;
 	r->was_source = false;
 	r->copied_crashed = false;

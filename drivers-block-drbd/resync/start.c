@@ -794,6 +794,7 @@ void drbd_resync_begin(struct drbd_peer_device *pd)
 	/* Unless the start was postponed, or another one is now pending. */
 	if (!(pd->resync.todo & DRBD_RESYNC_START)) {
 		pd->resync.start_direct = false;
+		pd->resync.helper_done = false;
 		pd->resync.remember = false;
 	}
 	spin_unlock_irq(&st->lock);
