@@ -232,7 +232,7 @@ static void drbd_proc_show_states(struct seq_file *m,
 		   v->resync_susp_dependency ? 'a' : '-',
 		   v->resync_susp_peer ? 'p' : '-',
 		   v->resync_susp_user ? 'u' : '-',
-		   dev->actlog.memory && dev->actlog.al.disabled ? 's' : '-');
+		   dev->actlog.memory && !dev->disk_conf.bitmap ? 's' : '-');
 	seq_printf(m, "    ns:%llu nr:%llu dw:%llu dr:%llu al:%llu bm:%llu",
 		   pd->sent / 2, pd->received / 2,
 		   drbd_device_sectors(dev, WRITE) / 2,

@@ -296,6 +296,17 @@ static void v2_dump_paths_test(struct kunit *test)
 		n++;
 	}
 	KUNIT_EXPECT_EQ(test, n, 12);
+
+	/* Deleting paths between two parts does not move the cursor. */
+	drbd_fake.resources = 20;
+	drbd_fake.paths = DRBD_MAX_PATHS;
+	v2_dump(b, 50, NULL);
+	drbd_fake.paths = 0;
+	n = 0;
+	while ((msg = drbd_test_receive(b)) && msg->nlmsg_type == b->id)
+		n++;
+	KUNIT_EXPECT_GT(test, n, 0);
+	KUNIT_EXPECT_EQ(test, n % DRBD_MAX_PATHS, 0);
 }
 
 static void v2_dump_unknown_test(struct kunit *test)

@@ -10,6 +10,7 @@
 
 #include <linux/blkdev.h>
 #include <linux/log2.h>
+#include <linux/sched/signal.h>
 #include <linux/slab.h>
 
 #include "../io/io.h"
@@ -720,7 +721,9 @@ static int drbd_attach_run(struct drbd_cmd *cmd, void *arg)
 	enum drbd_disk disk;
 	int rv;
 
-	if (mutex_lock_interruptible(&dev->res->admin)) {
+	/* This runs in a killed caller if that could not start a thread. */
+	if (fatal_signal_pending(current) ||
+	    mutex_lock_interruptible(&dev->res->admin)) {
 		drbd_attach_ctx_free(a);
 		return DRBD_ERR_INTR;
 	}

@@ -304,7 +304,7 @@ u64 drbd_dagtag_receive(struct drbd_dagtag_received *received, u32 size)
  * @nodes: mask of the node ids that have the write
  * @dagtag: dagtag of the write
  * @al_wanted: the write held the last reference to an extent, and local writes
- *	are waiting for the activity log
+ *	are waiting for the activity log; or the pending ack is due anyway
  * @window: option peer-ack-window, in sectors
  *
  * Call in order, for non-empty writes only. One write is held back, so that a

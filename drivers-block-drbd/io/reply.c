@@ -44,7 +44,7 @@ static int drbd_req_got_ack(struct drbd_connection *conn, u32 number,
 		drbd_req_event(req, event, conn->node_id,
 			       drbd_req_awaits_uuid_ack(dev, req->epoch));
 	/* The request is already done, but the peer may lack the data. */
-	unsure = dev && !req && event == DRBD_REQ_EV_NEG_ACK && w->blksize &&
+	unsure = dev && !req && number == DRBD_P_NEG_ACK && w->blksize &&
 		 w->sector < get_capacity(dev->disk);
 	if (unsure)
 		drbd_oos_update_peer(dev, conn->node_id, w->sector, w->blksize,

@@ -445,6 +445,9 @@ static bool drbd_req_peer_ack_due(struct drbd_req *req, bool al_wanted)
 		return false;
 	req->ack = res->peer_ack;
 	res->peer_ack.sent = drbd_request_sent_nodes(&req->r);
+	/* The ack of @req does not go to a peer that only got earlier ones. */
+	if (req->ack.sent & ~res->peer_ack.sent)
+		al_wanted = true;
 	drbd_delay_peer_ack(res);
 	return drbd_peer_ack_write(&res->peer_ack, nodes, req->dagtag,
 				   al_wanted, res->opts.peer_ack_window);

@@ -286,7 +286,9 @@ static bool drbd_write_needs_state(struct drbd_req *req,
 {
 	struct drbd_state_dev *sd;
 
-	if (pd->told_disk < DRBD_D_INCONSISTENT ||
+	/* A P_STATE that still waits for the stream could be overtaken. */
+	if ((READ_ONCE(pd->told_disk) < DRBD_D_INCONSISTENT &&
+	     READ_ONCE(pd->sent_disk) < DRBD_D_INCONSISTENT) ||
 	    drbd_req_disk(req->dev) >= DRBD_D_INCONSISTENT)
 		return false;
 	sd = drbd_req_state(req->dev);

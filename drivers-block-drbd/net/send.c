@@ -488,6 +488,7 @@ static int __drbd_send_state(struct drbd_peer_device *pd,
 			     struct drbd_wire_state state)
 {
 	union drbd_wire_body body = {};
+	int rv;
 
 	lockdep_assert_held(&pd->state_mutex);
 	/*
@@ -516,8 +517,10 @@ static int __drbd_send_state(struct drbd_peer_device *pd,
 	pd->told_primary = state.role == DRBD_ROLE_PRIMARY;
 	if (state.disk == DRBD_D_NEGOTIATING)
 		wake_up_all(&pd->dev->res->st.wait);
-	return drbd_send_packet(pd->conn, DRBD_P_STATE, pd->dev->volume, &body,
-				NULL, 0);
+	rv = drbd_send_packet(pd->conn, DRBD_P_STATE, pd->dev->volume, &body,
+			      NULL, 0);
+	WRITE_ONCE(pd->sent_disk, state.disk);
+	return rv;
 }
 
 /* Send the @when side of @s as P_STATE, but with @role, which may be newer. */

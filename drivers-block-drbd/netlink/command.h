@@ -5,7 +5,7 @@
  * The front ends ("dialects") only translate messages. They reach the driver
  * through &struct drbd_commands, whose operations know nothing about netlink.
  *
- * All operations are called in process context without netlink locks, and may
+ * All operations are called in process context without genl_lock(), and may
  * run concurrently, even on the same object. A command's objects are referenced
  * until its reply is sent. They may be deleted before it gets its locks, so it
  * must check again that they exist.
@@ -80,7 +80,7 @@ struct drbd_device_state {
 
 struct drbd_path_state {
 	struct drbd_path_addrs ends;
-	bool established;	/* it is or could be in use */
+	bool established;	/* the transport is connected over it */
 };
 
 /* A connection as reported to user space */
@@ -91,7 +91,7 @@ struct drbd_connection_state {
 	u32 cstate;	/* enum drbd_cstate */
 	u32 role;	/* enum drbd_node_role of the peer */
 	bool congested;	/* the send buffer is full */
-	u64 ap_in_flight; /* unacknowledged application writes, in sectors */
+	u64 ap_in_flight; /* unacknowledged application I/O, in sectors */
 	u64 rs_in_flight;	/* unacknowledged resync data, in sectors */
 	unsigned int n_paths;
 	struct drbd_path_state paths[DRBD_MAX_PATHS]; /* in order of creation */
@@ -283,8 +283,8 @@ struct drbd_event {
 	};
 	/* for DRBD_EVENT_RENAME; @resource has the old one */
 	const char *new_name;
-	/* NULL unless in 8.4 mode, and for paths and renames */
-	const struct drbd_dump_84 *dump_84;
+	/* only set in 8.4 mode, and never for a path or a rename */
+	struct drbd_dump_84 *dump_84;
 };
 
 bool drbd_nl_has_listeners(void);

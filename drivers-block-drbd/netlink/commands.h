@@ -68,6 +68,8 @@ int drbd_compat84_change_opts(struct drbd_cmd *cmd, struct drbd_resource *res,
 			      const struct drbd_option_change *change);
 int drbd_compat84_new_peer(struct drbd_cmd *cmd, struct drbd_resource *res);
 int drbd_compat84_set_fencing(struct drbd_cmd *cmd, u32 policy);
+bool __drbd_compat84_dump(struct drbd_resource *res, s32 after,
+			  struct drbd_dump_84 *dump);
 bool drbd_compat84_dump(struct drbd_resource *res, s32 after,
 			struct drbd_dump_84 *dump);
 

@@ -181,13 +181,9 @@ static void drbd_compat84_dump_volume(struct drbd_device *dev,
 	}
 }
 
-/*
- * Describe the first volume above @after as 8.4 sees it, including the shared
- * secret. Returns false if @res is not in 8.4 mode, or has been deleted; in the
- * latter case @dump still has its name and state.
- */
-bool drbd_compat84_dump(struct drbd_resource *res, s32 after,
-			struct drbd_dump_84 *dump)
+/* Like drbd_compat84_dump(), with the state lock held. */
+bool __drbd_compat84_dump(struct drbd_resource *res, s32 after,
+			  struct drbd_dump_84 *dump)
 {
 	const struct drbd_state_vector *s = &res->st.s;
 	struct drbd_connection *conn = NULL;
@@ -198,7 +194,6 @@ bool drbd_compat84_dump(struct drbd_resource *res, s32 after,
 		return false;
 	memset(dump, 0, sizeof(*dump));
 	guard(rcu)();
-	guard(spinlock_irq)(&res->st.lock);
 	drbd_fill_resource_state(res, s, DRBD_OLD, &dump->resource.state);
 	if (READ_ONCE(res->unlinked))
 		return false;
@@ -215,4 +210,16 @@ bool drbd_compat84_dump(struct drbd_resource *res, s32 after,
 	if (dev)
 		drbd_compat84_dump_volume(dev, conn, dump);
 	return true;
+}
+
+/*
+ * Describe the first volume above @after as 8.4 sees it, including the shared
+ * secret. Returns false if @res is not in 8.4 mode, or has been deleted; in the
+ * latter case @dump still has its name and state.
+ */
+bool drbd_compat84_dump(struct drbd_resource *res, s32 after,
+			struct drbd_dump_84 *dump)
+{
+	guard(spinlock_irq)(&res->st.lock);
+	return __drbd_compat84_dump(res, after, dump);
 }

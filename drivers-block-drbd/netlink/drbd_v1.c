@@ -663,9 +663,13 @@ static int drbd_v1_set_fencing(struct drbd_v1_request *v1, u32 policy)
  * Setting the resync options cannot fail once they are validated. So it is done
  * before an attach, which may start a resync, but after a change of disk
  * options, which may be refused.
+ *
+ * Must be serialized: until the disk is attached, its fencing policy does not
+ * count when that of another volume is set.
  */
-static int drbd_v1_configure_disk(struct drbd_v1_request *v1, bool attach)
+static int drbd_v1_configure_disk(struct drbd_v1_request *v1)
 {
+	bool attach = v1->req->op == DRBD_NL_ATTACH;
 	enum drbd_v1_read how = attach ? DRBD_V1_CREATE : v1->change;
 	u32 old = attach ? DRBD_FENCING_DONT_CARE : v1->dump.fencing;
 	struct drbd_nl_request *req = v1->req;
@@ -851,7 +855,8 @@ int drbd_v1_run(struct drbd_v1_request *v1, enum drbd_nl_op op)
 		return drbd_v1_new_minor(v1);
 	case DRBD_NL_ATTACH:
 	case DRBD_NL_DISK_OPTIONS:
-		return drbd_v1_configure_disk(v1, op == DRBD_NL_ATTACH);
+		v1->req->op = op;
+		return drbd_v1_serialized(v1, drbd_v1_configure_disk);
 	case DRBD_NL_CONNECT:
 		return drbd_v1_serialized(v1, drbd_v1_connect);
 	case DRBD_NL_DISCONNECT:

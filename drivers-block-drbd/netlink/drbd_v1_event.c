@@ -338,8 +338,9 @@ int drbd_v1_put_notification(struct sk_buff *skb,
  * events2"). Version 1 announces less than the other dialects, and listeners
  * complain about gaps, so it cannot use their numbers.
  *
- * To listeners, the connection and its peer devices exist while it is not
- * StandAlone.
+ * As in 8.4, the connection and its peer devices are announced as created when
+ * it leaves StandAlone, and as destroyed when it returns there. The initial
+ * state and change notifications include them regardless.
  */
 
 /* They start as in 8.4. Protected by notify_mutex in family.c. */

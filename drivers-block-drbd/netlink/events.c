@@ -217,18 +217,24 @@ void drbd_notify_change(struct drbd_resource *res,
 }
 
 /* For &drbd_event.dump_84; to be freed with kfree_sensitive(). */
-static struct drbd_dump_84 *drbd_event_dump_84(struct drbd_resource *res,
-					       struct drbd_device *dev)
+static struct drbd_dump_84 *drbd_event_alloc_84(struct drbd_resource *res)
 {
-	struct drbd_dump_84 *dump;
-
 	if (!drbd_resource_is_84(res))
 		return NULL;
-	dump = kmalloc_obj(*dump, GFP_NOIO | __GFP_NOFAIL);
-	drbd_compat84_dump(res, dev ? dev->volume - 1 : DRBD_MAX_VOLUME, dump);
+	return kzalloc_obj(struct drbd_dump_84, GFP_NOIO | __GFP_NOFAIL);
+}
+
+static void drbd_event_dump_84(struct drbd_resource *res,
+			       struct drbd_device *dev,
+			       struct drbd_dump_84 *dump)
+{
+	lockdep_assert_held(&res->st.lock);
+	if (!dump)
+		return;
+	__drbd_compat84_dump(res, dev ? dev->volume - 1 : DRBD_MAX_VOLUME,
+			     dump);
 	if (dev && dump->device.state.volume != dev->volume)
 		dump->has_device = false;
-	return dump;
 }
 
 /* An event about one object, outside of a state change */
@@ -263,7 +269,7 @@ static void drbd_notify_single_object(struct drbd_resource *res,
 {
 	struct drbd_event event = {
 		.action = action,
-		.dump_84 = drbd_event_dump_84(res, dev),
+		.dump_84 = drbd_event_alloc_84(res),
 	};
 	struct single_event *state;
 	int c, d;
@@ -277,6 +283,7 @@ static void drbd_notify_single_object(struct drbd_resource *res,
 		spin_unlock_irq(&res->st.lock);
 		goto out;
 	}
+	drbd_event_dump_84(res, dev, event.dump_84);
 	if (pd) {
 		event.object = DRBD_EVENT_PEER_DEVICE;
 		event.peer_device = &state->peer_device;
@@ -392,9 +399,11 @@ void drbd_notify_helper(struct drbd_resource *res, struct drbd_device *dev,
 	};
 	const struct drbd_event event = {
 		.object = DRBD_EVENT_HELPER, .action = action, .helper = &helper,
-		.dump_84 = drbd_event_dump_84(res, dev),
+		.dump_84 = drbd_event_alloc_84(res),
 	};
 
+	scoped_guard(spinlock_irq, &res->st.lock)
+		drbd_event_dump_84(res, dev, event.dump_84);
 	drbd_nl_notify(&event, 1);
 	kfree_sensitive(event.dump_84);
 }

@@ -38,13 +38,15 @@ bool drbd_nl_may_dump_secrets(const struct netlink_callback *cb)
  * whatever follows them. Every object that exists throughout under one name is
  * listed exactly once.
  *
- * The initial state for event listeners must be consistent with the events, so
- * it is recorded all at once.
+ * The initial state for event listeners is recorded all at once. Events that a
+ * listener has queued may be older; applied in order, they end in the current
+ * state all the same.
  */
 
 /*
  * Each state dump pins a copy of all state. Limit those of unprivileged users,
- * so that one user can neither exhaust memory nor lock out the others.
+ * in total to bound the memory, and per UID to leave some for others. A user
+ * with many UIDs can take them all, but cannot lock out the administrator.
  */
 #define MAX_STATE_DUMPS_PER_USER	32
 #define MAX_STATE_DUMPS			256
@@ -139,7 +141,6 @@ struct drbd_nl_dump *drbd_nl_dump_new(enum drbd_nl_dump_kind kind)
 	dump->kind = kind;
 	dump->volume = -1;
 	dump->peer_node_id = -1;
-	dump->path_node = DRBD_UNSET;
 	INIT_LIST_HEAD(&dump->snapshots);
 	INIT_LIST_HEAD(&dump->user_entry);
 	return dump;
@@ -213,22 +214,20 @@ static bool drbd_nl_next_path(struct drbd_nl_dump *dump,
 {
 	struct drbd_connection_state *state = &dump->connection.state;
 
-	/* Fetch the connection again, as its paths may have changed. */
-	while (dump->commands->connection_dump(resource, dump->peer_node_id,
-					       &dump->connection)) {
-		if (dump->path_node != state->peer_node_id)
-			dump->path = 0;
-		dump->path_node = state->peer_node_id;
-		if (dump->path < state->n_paths) {
-			dump->path_event.resource = state->resource;
-			dump->path_event.peer_node_id = state->peer_node_id;
-			dump->path_event.conn_name = state->name;
-			dump->path_event.path = &state->paths[dump->path++];
-			return true;
-		}
+	/* List one copy of the paths, as deleting one renumbers the others. */
+	while (dump->peer_node_id < 0 || dump->path >= state->n_paths) {
+		if (!dump->commands->connection_dump(resource,
+						     dump->peer_node_id,
+						     &dump->connection))
+			return false;
 		dump->peer_node_id = state->peer_node_id;
+		dump->path = 0;
 	}
-	return false;
+	dump->path_event.resource = state->resource;
+	dump->path_event.peer_node_id = state->peer_node_id;
+	dump->path_event.conn_name = state->name;
+	dump->path_event.path = &state->paths[dump->path++];
+	return true;
 }
 
 /* Get the next object of a resource, and advance the cursor to it. */
@@ -305,7 +304,6 @@ static bool drbd_nl_next_resource(struct drbd_nl_dump *dump)
 	}
 	dump->volume = -1;
 	dump->peer_node_id = -1;
-	dump->path_node = DRBD_UNSET;
 	return found;
 }
 

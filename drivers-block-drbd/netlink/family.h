@@ -65,8 +65,7 @@ struct drbd_nl_dump {
 	char resource[DRBD_NAME_SIZE];	/* with the next two: the last object */
 	s32 volume;
 	s32 peer_node_id;
-	unsigned int path;	/* index of the next path */
-	u32 path_node;	/* peer node id of its connection */
+	unsigned int path;	/* index of the next path in @connection */
 	unsigned int event_index; /* next event in the first of @snapshots */
 	struct list_head snapshots;	/* resources not yet sent */
 	struct drbd_path_event path_event;

@@ -424,6 +424,7 @@ int drbd_nl_resolve_as(struct drbd_nl_request *req, enum drbd_nl_need need)
 	result = drbd_nl_resolve_peer(req, need);
 	if (result != DRBD_NO_ERROR)
 		return result;
+	/* As in 8.4, an unknown name is ignored unless a resource is needed. */
 	if (cmd->device && cmd->resource &&
 	    commands->device_resource(cmd->device) != cmd->resource)
 		return drbd_cmd_invalid(cmd, "minor exists in different resource");
@@ -580,6 +581,9 @@ int drbd_cmd_run(struct drbd_cmd *cmd,
 	/* Run it directly: the command may be what relieves memory pressure. */
 	if (IS_ERR(task)) {
 		module_put(THIS_MODULE);
+		/* The caller was killed. Only @fn can free any other @arg. */
+		if (PTR_ERR(task) == -EINTR && arg == req)
+			return DRBD_ERR_INTR;
 		return fn(cmd, arg);
 	}
 	req->fn = fn;

@@ -58,7 +58,7 @@ struct drbd_nl_nest {
 	const u8 *attrs; /* attribute numbers of @options, in their order */
 };
 
-/* Highest attribute number in any nest */
+/* Upper bound for the attribute numbers in the nests of all dialects */
 #define DRBD_NL_ATTR_MAX	44
 
 const char *drbd_nl_get_fields(struct nlattr **tb,

@@ -218,7 +218,7 @@ struct drbd_outgoing {
 	u64 unaware_since; /* see drbd_target_timeout_check(); 0 if no wait */
 	u64 barrier_sent; /* when the last barrier was sent, in jiffies */
 	u32 pending;			/* writes and reads awaiting a reply */
-	u32 in_flight;			/* sectors of writes in flight */
+	u32 in_flight; /* sectors of writes and reads in flight */
 	/* data-integrity-alg for sent data, or NULL; the sender changes it */
 	struct crypto_shash *integrity;
 	bool congested;			/* a congestion threshold was reached */
@@ -470,8 +470,11 @@ struct drbd_connection {
  * @told: UUIDs last sent to the peer
  * @told_valid: @told is valid
  * @attach_untold: either side began to attach since we last sent UUIDs
- * @told_disk: our disk state as last sent to the peer
- * @told_primary: the last P_STATE sent said that we are Primary
+ * @told_disk: our disk state in the last P_STATE, set before that is sent;
+ *   written under @state_mutex instead
+ * @sent_disk: the same, but set once the P_STATE is in the data stream
+ * @told_primary: the last P_STATE sent said that we are Primary; under
+ *   @state_mutex instead
  * @sizes_primary: @told_primary when the last P_SIZES was sent
  * @questions: UUIDs sent on becoming stable that the peer has not answered yet
  * @quorate: the peer reported that it has quorum
@@ -524,6 +527,7 @@ struct drbd_peer_device {
 	bool told_valid;
 	bool attach_untold;
 	enum drbd_disk told_disk;
+	enum drbd_disk sent_disk;
 	bool told_primary;
 	bool sizes_primary;
 	struct drbd_got_stable_queue questions;

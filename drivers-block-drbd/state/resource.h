@@ -95,7 +95,8 @@ struct drbd_debugfs {
  *   whether our disks become UpToDate again
  * @awaited_helpers: helpers of drbd_helper_call_bounded() still running
  * @unplug_watermark: net option of netlink version 1, 0 for the default
- * @v1: serializes the requests of netlink version 1 that set up the peer
+ * @v1: netlink version 1: held around the commands of connect, attach and
+ *   disk-options, the cleanup after disconnect, and re-adding a missing peer
  * @admin: serializes admin commands
  * @change: serializes locally initiated cluster-wide changes
  * @conf: protects @opts and the object lists

@@ -833,7 +833,7 @@ attribute-sets:
       -
         name: disk-barrier
         type: u8
-        doc: Allow the write ordering method bio-barrier.
+        doc: Same effect as disk-flushes; bio-barrier is never used.
       -
         name: disk-flushes
         type: u8
@@ -1676,7 +1676,7 @@ attribute-sets:
       -
         name: established
         type: u8
-        doc: The transport has connected over this path.
+        doc: The transport is connected over this path.
   -
     name: rename-parms
     doc: Parameters of a rename.
