@@ -25,6 +25,11 @@ static void read_candidate_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_read_candidate(&peers, &left), 31);
 	peers.a = 0;
 	KUNIT_EXPECT_EQ(test, drbd_read_candidate(&peers, &left), DRBD_NO_NODE);
+	/* a peer with a stronger protocol ends the round */
+	peers.a = BIT_ULL(1) | BIT_ULL(2);
+	KUNIT_EXPECT_EQ(test, drbd_read_candidate(&peers, &left), 1);
+	peers.c = BIT_ULL(3);
+	KUNIT_EXPECT_EQ(test, drbd_read_candidate(&peers, &left), 3);
 }
 
 static void read_stripe_test(struct kunit *test)

@@ -90,11 +90,11 @@ enum drbd_write_send_mode drbd_route_write(enum drbd_disk peer_disk,
  */
 int drbd_read_candidate(const struct drbd_read_peers *peers, u64 *left)
 {
-	u64 mask = *left & (peers->c | peers->b | peers->a);
+	u64 mask = peers->c ?: peers->b ?: peers->a;
 	int node;
 
-	if (!mask)
-		mask = peers->c ?: peers->b ?: peers->a;
+	if (mask & *left)
+		mask &= *left;
 	if (!mask)
 		return DRBD_NO_NODE;
 	node = __ffs64(mask);

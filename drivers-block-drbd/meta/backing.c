@@ -617,7 +617,7 @@ int drbd_bm_write_held(struct drbd_backing *backing, struct drbd_bitmap *bm,
 /*
  * Write all dirty bitmap pages; @lock protects @bm. Bits may change during the
  * write, which redirties the page. The pages are not flushed; the next metadata
- * block write does that. On return, earlier writes have completed too.
+ * write with REQ_PREFLUSH does that. On return, earlier writes are done too.
  */
 int drbd_bm_write(struct drbd_backing *backing, struct drbd_bitmap *bm,
 		  spinlock_t *lock)

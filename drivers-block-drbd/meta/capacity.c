@@ -436,7 +436,7 @@ int drbd_volume_check_limits(struct drbd_peer_device *pd,
 
 /*
  * Recompute the queue limits. The queue is not frozen: in-flight requests
- * follow the old limits, and fail if they violate the new ones.
+ * follow the old limits, and fail if they violate a new logical block size.
  */
 void drbd_update_limits(struct drbd_device *dev)
 {

@@ -285,7 +285,7 @@ static int drbd_helper_exec(struct drbd_helper_call *call)
 
 /*
  * Run the helper for the event @name and wait for it. @dev and @conn may be
- * NULL. Returns its exit code, or 0 if helpers are disabled.
+ * NULL. Returns its exit code, or 0 if it is disabled or cannot be run.
  */
 int drbd_helper(struct drbd_resource *res, struct drbd_device *dev,
 		struct drbd_connection *conn, const char *name)

@@ -361,8 +361,8 @@ bool drbd_peer_limits_valid(const struct drbd_limits_peer *peer)
 }
 
 /*
- * Check a bio against the current limits. The block layer may have used stale
- * ones, and some disks report success for requests that they cannot perform.
+ * Check a bio's alignment and size. The block layer may have used stale limits,
+ * and some disks report success for requests that they cannot perform.
  */
 bool drbd_bio_within_limits(u32 logical_block_size, u64 sector, u32 bytes)
 {
