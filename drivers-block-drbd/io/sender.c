@@ -286,7 +286,9 @@ static bool drbd_write_needs_state(struct drbd_req *req,
 {
 	struct drbd_state_dev *sd;
 
-	if (pd->told_disk < DRBD_D_INCONSISTENT ||
+	/* A P_STATE that still waits for the stream could be overtaken. */
+	if ((READ_ONCE(pd->told_disk) < DRBD_D_INCONSISTENT &&
+	     READ_ONCE(pd->sent_disk) < DRBD_D_INCONSISTENT) ||
 	    drbd_req_disk(req->dev) >= DRBD_D_INCONSISTENT)
 		return false;
 	sd = drbd_req_state(req->dev);
@@ -909,7 +911,7 @@ void drbd_outgoing_destroy(struct drbd_connection *conn)
 	kfree(conn->out.batch);
 }
 
-/* Enable sending. Called by the receiver after the handshake. */
+/* Enable sending. Called by the receiver before P_PROTOCOL is sent. */
 void drbd_outgoing_up(struct drbd_connection *conn)
 {
 	struct drbd_outgoing *out = &conn->out;
@@ -994,8 +996,11 @@ static bool drbd_congested(struct drbd_connection *conn,
 	if (conn->link.version < PROTO_AHEAD ||
 	    drbd_req_disk(dev) != DRBD_D_UP_TO_DATE)
 		return false;
-	xa_for_each(&conn->peer_devices, i, pd)
-		sectors += pd->resync.in_flight;
+	xa_for_each(&conn->peer_devices, i, pd) {
+		/* On a resync target, in_flight counts requests, not data. */
+		if (!list_empty(&pd->resync.sources))
+			sectors += pd->resync.in_flight;
+	}
 	if (conn->conf.cong_fill && sectors >= conn->conf.cong_fill) {
 		drbd_info(conn, "Congestion-fill threshold reached (%u >= %u)\n",
 			  sectors, conn->conf.cong_fill);

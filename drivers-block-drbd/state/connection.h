@@ -218,7 +218,7 @@ struct drbd_outgoing {
 	u64 unaware_since; /* see drbd_target_timeout_check(); 0 if no wait */
 	u64 barrier_sent; /* when the last barrier was sent, in jiffies */
 	u32 pending;			/* writes and reads awaiting a reply */
-	u32 in_flight;			/* sectors of writes in flight */
+	u32 in_flight; /* sectors of writes and reads in flight */
 	/* data-integrity-alg for sent data, or NULL; the sender changes it */
 	struct crypto_shash *integrity;
 	bool congested;			/* a congestion threshold was reached */
@@ -383,13 +383,13 @@ struct drbd_resync {
  * @probe_work: pings the peer unless it replies to a PREPARE first
  * @pings: number of P_PING_ACKs received
  * @ping_until: deadline for the outstanding P_PING_ACK, in jiffies
- * @wait: woken when @pings changes
+ * @wait: woken when @pings changes or the connection goes down
  * @buffer: receive buffer of the data stream, DRBD_WIRE_BUFFER_SIZE bytes
  * @read_ahead: of the data stream; private to the receiver
  * @control: partially received control stream packet
  * @control_len: valid bytes in @control
  * @reconcile: reconciliation state; protected by the state lock
- * @hs: handshake result; protected by &drbd_cluster.mutex
+ * @hs: handshake result; written under &drbd_cluster.mutex or the state lock
  * @handshakes: handshake attempts since the last Connected or "connect"
  * @connect_work: attempts to connect, or checks an attach with an 8.4 peer
  * @fence_work: fences the peer after it was lost
@@ -457,6 +457,7 @@ struct drbd_connection {
  * @conn: the connection, referenced
  * @dev: the device, referenced
  * @conf: options; written with &drbd_resource.conf and the state lock held
+ *   (for "bitmap", &drbd_resource.admin may replace the former)
  * @debugfs: debugfs directory
  * @compare: held from a UUID comparison while Connected until the resulting
  *   state change
@@ -469,8 +470,11 @@ struct drbd_connection {
  * @told: UUIDs last sent to the peer
  * @told_valid: @told is valid
  * @attach_untold: either side began to attach since we last sent UUIDs
- * @told_disk: our disk state as last sent to the peer
- * @told_primary: the last P_STATE sent said that we are Primary
+ * @told_disk: our disk state in the last P_STATE, set before that is sent;
+ *   written under @state_mutex instead
+ * @sent_disk: the same, but set once the P_STATE is in the data stream
+ * @told_primary: the last P_STATE sent said that we are Primary; under
+ *   @state_mutex instead
  * @sizes_primary: @told_primary when the last P_SIZES was sent
  * @questions: UUIDs sent on becoming stable that the peer has not answered yet
  * @quorate: the peer reported that it has quorum
@@ -523,6 +527,7 @@ struct drbd_peer_device {
 	bool told_valid;
 	bool attach_untold;
 	enum drbd_disk told_disk;
+	enum drbd_disk sent_disk;
 	bool told_primary;
 	bool sizes_primary;
 	struct drbd_got_stable_queue questions;
