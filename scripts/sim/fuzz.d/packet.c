@@ -7,7 +7,7 @@
 #include "fuzz.h"
 #include "proto/packet_table.h"
 
-/* Same but for padding, and numbers that are no verdict. */
+/* Same but for padding, numbers that are no verdict, and the negative sizes that 8.4 acks. */
 static void compare(const struct drbd_wire_link *link, const struct drbd_wire_packet *packet, const u8 *a, const u8 *b)
 {
 	for (unsigned int i = 0; i < packet->nfields; i++) {
@@ -25,7 +25,10 @@ static void compare(const struct drbd_wire_link *link, const struct drbd_wire_pa
 			CHECK(!memcmp(a, b, f->width) || get_unaligned_be64(b) == 4710);
 			break;
 		default:
-			CHECK(!memcmp(a, b, f->width));
+			if (f->range == DRBD_WIRE_ACKED && get_unaligned_be32(a) >= (u32)-DRBD_WIRE_MAX_DIGEST)
+				CHECK(!get_unaligned_be32(b));
+			else
+				CHECK(!memcmp(a, b, f->width));
 			break;
 		}
 		a += f->width;
