@@ -443,7 +443,8 @@ EXPORT_SYMBOL_GPL(drbd_transport_set_rcvtimeo);
  *
  * Context: The receiver. May sleep.
  * Return: bytes received, 0 if the peer has closed the stream, -EAGAIN if
- * nothing arrived in time, or another negative errno if the stream is broken.
+ * nothing arrived in time, or another negative errno if the stream is broken
+ * or the transport was aborted.
  */
 int drbd_transport_recv(struct drbd_transport *t, struct iov_iter *to,
 			bool wait)

@@ -14,7 +14,7 @@
  *     clear_abort > connect > start > (send, recv, ...) > close  (repeatedly)
  *   destroy
  *
- * Paths may be added and removed at any time after create.
+ * Paths may be added at any time after create, and removed unless in use.
  *
  * Contexts and locks:
  * - Only the receiver calls connect, start, recv and close. They sleep.
@@ -241,7 +241,8 @@ struct drbd_transport_class {
  * @resource: resource name, for the log
  * @name: connection name, for the log
  * @flags: %DRBD_TRANSPORT_ABORTED: see drbd_transport_abort();
- *   %DRBD_TRANSPORT_CONGESTED: the data send buffer is nearly full;
+ *   %DRBD_TRANSPORT_CONGESTED: the current data send found its buffer nearly
+ *   full;
  *   %DRBD_TRANSPORT_TIEBREAKER: set on exactly one of the nodes after connect
  * @path_lock: protects @paths, @conf and the state derived from them
  * @paths: list of &struct drbd_path; also readable under RCU
