@@ -616,7 +616,7 @@ void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 		drbd_uuid_handshake(h, r);
 	}
 	exposed = dev->uuids.exposed;
-	if (r->d.fix)
+	if (r->d.fix && !h->dry_run)
 		drbd_uuid_compare_fix(&dev->uuids, &pd->uuids,
 				      pd->conn->node_id, r->d.fix,
 				      dev->res->dagtag.now);
@@ -924,6 +924,10 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 {
 	struct drbd_connection *conn = pd->conn;
 	struct drbd_resource *res = conn->res;
+	struct drbd_handshake_result r = {
+		.outcome = DRBD_OUTCOME_CONNECT,
+		.repl = DRBD_R_ESTABLISHED,
+	};
 	enum drbd_disk disk = DRBD_D_DISKLESS;
 	bool relabel = false;
 	int d, err;
@@ -943,25 +947,26 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 	pd->state = *state;
 	pd->last_conn = state->conn;
 	pd->hs_disk = state->disk;
-	pd->hs = (struct drbd_handshake_result) {
-		.outcome = DRBD_OUTCOME_CONNECT,
-		.repl = DRBD_R_ESTABLISHED,
-	};
 	spin_unlock_irq(&res->st.lock);
 	if (disk >= DRBD_D_NEGOTIATING && state->disk >= DRBD_D_NEGOTIATING)
-		drbd_handshake_compare(pd, false, &pd->hs);
+		drbd_handshake_compare(pd, false, &r);
 	else if (!drbd_conn_is_84(conn) &&
 		 drbd_diskless_must_compare(READ_ONCE(res->st.s.old.role), disk,
 					    state->disk))
 		relabel = drbd_compare_exposed(pd);
+	/* An abort clears @pd->hs, but a reverted UUID stays reverted. */
+	spin_lock_irq(&res->st.lock);
+	if (pd->hs_uuids)
+		pd->hs = r;
+	spin_unlock_irq(&res->st.lock);
 	pd->hs_outdate = drbd_outdated_by_peer(pd);
-	if (pd->hs.outdate)
+	if (r.outdate)
 		drbd_outdate_disk(pd->dev, "peer-uuids");
 	if (drbd_handshake_peer_rebooted(pd)) {
 		drbd_info(pd, "may have lost acknowledged writes; reconnecting\n");
 		return -EAGAIN;
 	}
-	if (pd->hs.d.fix == DRBD_FIX_REVERT_SELF)
+	if (r.d.fix == DRBD_FIX_REVERT_SELF)
 		drbd_handshake_reverted(pd);
 	if (!drbd_handshake_arm_relabel(pd, relabel)) {
 		drbd_info(pd, "must be sent a different UUID; reconnecting\n");
@@ -1156,7 +1161,7 @@ static int drbd_receive_state_connected(struct drbd_peer_device *pd,
 	    sp->old.disk == DRBD_D_UP_TO_DATE)
 		sp->old.replication_early = true;
 	/* The resync after Behind does not preserve write order. */
-	if (follows)
+	if (follows && st->s.dev[d].new.disk > DRBD_D_INCONSISTENT)
 		st->s.dev[d].new.disk = DRBD_D_INCONSISTENT;
 	if (st->s.dev[d].new.disk == DRBD_D_CONSISTENT &&
 	    drbd_outdated_by_primary(pd)) {

@@ -49,10 +49,13 @@ void drbd_send_uuids_to_connected(struct drbd_device *dev, u64 nodes, u64 flags,
 		if (!pd)
 			continue;
 		if (drbd_peer_repl(pd) >= DRBD_R_ESTABLISHED) {
-			if (exposed)
+			if (exposed) {
+				/* UUIDs sampled earlier must go first. */
+				guard(mutex)(&pd->state_mutex);
 				drbd_send_current_uuid(pd, exposed, weak);
-			else
+			} else {
 				drbd_send_uuids(pd, flags);
+			}
 		}
 		drbd_peer_device_put(pd);
 	}

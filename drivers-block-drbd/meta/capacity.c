@@ -260,8 +260,8 @@ out:
 /*
  * Change the size of a device, which may be diskless. Waits for the metadata
  * writes, but not for in-flight requests. The size is unchanged after -ENOMEM,
- * -ENOSPC (disk too small) and -E2BIG (activity log too small for al-extents);
- * any other error has failed the disk.
+ * -ENOSPC (disk too small), -E2BIG (activity log too small for al-extents) and
+ * -EINVAL (invalid layout); any other error has failed the disk.
  */
 int drbd_volume_resize(struct drbd_device *dev,
 		       const struct drbd_resize_args *to)

@@ -471,8 +471,11 @@ int drbd_send_uuids(struct drbd_peer_device *pd, u64 flags)
 {
 	__be64 tail[DRBD_NODES + DRBD_HISTORY_UUIDS];
 	union drbd_wire_body body = {};
-	int n = drbd_uuids_encode(pd, flags, &body.uuids, tail);
+	int n;
 
+	/* Older UUIDs must not follow newer ones. */
+	guard(mutex)(&pd->state_mutex);
+	n = drbd_uuids_encode(pd, flags, &body.uuids, tail);
 	if (drbd_conn_is_84(pd->conn))
 		return n < 0 ? 0 : drbd_send_packet(pd->conn, DRBD_P_UUIDS,
 						    pd->dev->volume, &body,

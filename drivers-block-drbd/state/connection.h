@@ -461,7 +461,7 @@ struct drbd_connection {
  * @debugfs: debugfs directory
  * @compare: held from a UUID comparison while Connected until the resulting
  *   state change
- * @state_mutex: held while a P_STATE is built and sent
+ * @state_mutex: held while a P_STATE or UUID packet is built and sent
  *
  * The remaining members are protected by the state lock.
  *
