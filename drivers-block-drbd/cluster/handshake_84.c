@@ -120,7 +120,7 @@ void drbd_84_adopt_rates(struct drbd_peer_device *pd,
 	pd->conf.resync_rate = param->resync_rate;
 	if (pd->conn->link.version < 95)
 		return;
-	pd->conf.c_plan_ahead = param->c_plan_ahead;
+	pd->conf.c_plan_ahead = min(param->c_plan_ahead, DRBD_RESYNC_PLAN_MAX);
 	pd->conf.c_delay_target = param->c_delay_target;
 	pd->conf.c_fill_target = param->c_fill_target;
 	pd->conf.c_max_rate = param->c_max_rate;

@@ -85,7 +85,7 @@ struct drbd_read_counters {
  * @unregistered: being deleted
  * @disk: the DRBD block device
  * @conf: device options
- * @disk_conf: disk options; written under &drbd_resource.conf and [S]
+ * @disk_conf: disk options; written under [S]
  * @fencing_84: fencing policy that 8.4 tools gave the disk
  * @backing: the attached disk, until Diskless; set under [S]
  * @attaching: the disk that an attach is still reading [S]
