@@ -123,11 +123,13 @@ static void drbd_debugfs_link_minor(struct drbd_device *dev)
 
 void drbd_debugfs_rename_resource(struct drbd_resource *res)
 {
+	unsigned int noio = memalloc_noio_save();
 	struct drbd_device *dev;
 	unsigned long i;
 
 	lockdep_assert_held(&res->conf);
 	debugfs_change_name(res->debugfs.dir, "%s", res->name);
+	memalloc_noio_restore(noio);
 	xa_for_each(&res->devices, i, dev)
 		drbd_debugfs_link_minor(dev);
 }
@@ -168,7 +170,10 @@ void drbd_debugfs_add_connection(struct drbd_connection *conn)
 /* The name may be unchanged. */
 void drbd_debugfs_rename_connection(struct drbd_connection *conn)
 {
+	unsigned int noio = memalloc_noio_save();
+
 	debugfs_change_name(conn->debugfs, "%s", conn->conf.name);
+	memalloc_noio_restore(noio);
 }
 
 void drbd_debugfs_del_connection(struct drbd_connection *conn)
@@ -195,7 +200,7 @@ void drbd_debugfs_del_peer_device(struct drbd_peer_device *pd)
  *
  * There may be thousands of requests, so they are scanned in chunks to keep
  * state lock hold times short. Those old enough to be of interest are not
- * missed that way.
+ * missed that way. Of a peer's writes, only the first ENTRIES are looked at.
  */
 
 /* Number of requests shown */

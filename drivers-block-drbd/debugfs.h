@@ -4,8 +4,8 @@
  *
  * Directories are created and removed with their objects. Removal waits for
  * current readers, so these may only take spinlocks, and removal must not be
- * called under the state lock. Readers must not hold up I/O: long lists are
- * copied in chunks under the state lock, and printed without it.
+ * called under the state lock. Readers must not hold up I/O: lists of requests
+ * are copied in chunks under the state lock, and printed without it.
  */
 #ifndef DRBD_DEBUGFS_H
 #define DRBD_DEBUGFS_H

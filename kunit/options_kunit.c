@@ -482,6 +482,8 @@ static void options_device_test(struct kunit *test)
 		{ 8192, 0, "block_size not 512, 1024, 2048, or 4096" },
 		{ 4096, 512, "discard_granularity must be 0 or a multiple of block_size" },
 		{ 512, 513, "discard_granularity must be 0 or a multiple of block_size" },
+		{ 512, 128 << 20, NULL },
+		{ 512, (128 << 20) + 512, "discard_granularity must not exceed 128 MiB" },
 	};
 	unsigned int i;
 

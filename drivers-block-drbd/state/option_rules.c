@@ -269,7 +269,7 @@ static const struct drbd_option device_options[] = {
 	NUMBER(U32, drbd_device_conf, block_size, "block-size", 512, 512, 4096,
 	       .flags = DRBD_OPTION_COMMAND),
 	NUMBER(U32, drbd_device_conf, discard_granularity, "discard-granularity",
-	       DRBD_GRANULARITY_UNSET, 0, 128 << 20,
+	       DRBD_GRANULARITY_UNSET, 0, DRBD_GRANULARITY_MAX,
 	       .flags = DRBD_OPTION_COMMAND),
 };
 
@@ -478,6 +478,9 @@ const char *drbd_device_conf_check(const struct drbd_device_conf *conf)
 	if (conf->discard_granularity != DRBD_GRANULARITY_UNSET &&
 	    conf->discard_granularity % conf->block_size)
 		return "discard_granularity must be 0 or a multiple of block_size";
+	if (conf->discard_granularity != DRBD_GRANULARITY_UNSET &&
+	    conf->discard_granularity > DRBD_GRANULARITY_MAX)
+		return "discard_granularity must not exceed 128 MiB";
 	return NULL;
 }
 

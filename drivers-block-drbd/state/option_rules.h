@@ -207,8 +207,9 @@ enum drbd_read_policy {
 /* Largest request that carries data, in bytes */
 #define DRBD_MAX_BIO_SIZE	(1024U << 10)
 
-/* Default of the discard-granularity option: use that of the disk */
+/* Option discard-granularity: the default (that of the disk), and the limit */
 #define DRBD_GRANULARITY_UNSET	U32_MAX
+#define DRBD_GRANULARITY_MAX	(128U << 20)
 
 struct drbd_res_opts {
 	/* CPU affinity in bitmap_parse() format, empty for all CPUs */
@@ -301,7 +302,7 @@ struct drbd_net_conf {
 	bool use_rle;		/* compress bitmaps */
 	u32 fencing_policy;	/* enum drbd_fencing */
 	char name[DRBD_CONN_NAME_SIZE];
-	/* use csums_alg only after a crash of the source */
+	/* use csums_alg only after the crash of a Primary */
 	bool csums_after_crash_only;
 	/* timeout for checking a new socket pair, in 1/10 s */
 	u32 sock_check_timeo;

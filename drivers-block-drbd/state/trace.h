@@ -126,7 +126,7 @@ DRBD_TRACE_PEER_ANSWERS
 #define drbd_show_request_ack(event) \
 	__print_symbolic(event, DRBD_TRACE_REQUEST_ACKS)
 
-/* State changes; the events of one change are consecutive. */
+/* State changes; those of one resource do not interleave. */
 
 TRACE_EVENT(drbd_resource_change,
 	TP_PROTO(const struct drbd_resource *res,
