@@ -100,9 +100,10 @@ static int drbd_invalidate_start_resync(struct drbd_cmd *cmd,
 }
 
 /*
- * The source is a Primary, or a peer that has announced writes to us, or else
- * this node, which has the bits. If that points to a third node, or the disks
- * are of different generations, the result is Established.
+ * The source is a Primary peer with a disk, or a peer that has announced writes
+ * to us, or else this node, which has the bits. If that points to a third node
+ * or makes a Primary the target, or if the disks are of different generations,
+ * the result is Established.
  */
 static enum drbd_repl drbd_resync_differing_repl(struct drbd_peer_device *pd)
 {

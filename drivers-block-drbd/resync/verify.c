@@ -491,8 +491,8 @@ int drbd_ov_got_digest(struct drbd_connection *conn,
 }
 
 /*
- * Handle P_RS_CANCEL[_AHEAD], under the state lock. Returns false if it does
- * not refer to a verify request.
+ * Handle P_RS_CANCEL[_AHEAD] or P_NEG_RS_DREPLY, under the state lock. Returns
+ * false if it does not refer to a verify request.
  */
 bool drbd_ov_cancelled(struct drbd_peer_device *pd,
 		       const struct drbd_wire_block *b)

@@ -254,7 +254,7 @@ struct drbd_recheck {
 	struct drbd_rs *rs;	/* the request in progress, or NULL */
 	u64 bit;		/* where to go on; DRBD_BM_NONE after the end */
 	unsigned long due;	/* when to go on, in jiffies */
-	bool again;		/* a write was in the way */
+	bool again;		/* a write or lack of memory was in the way */
 	bool differs;		/* a resync is needed */
 };
 

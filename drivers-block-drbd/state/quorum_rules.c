@@ -17,10 +17,10 @@
  * A diskless node has no metadata about unconfigured nodes. It trusts UpToDate
  * peers that have quorum.
  *
- * The real quorum is computed even if the option is off. I/O is subject to the
- * enforced quorum, which is always true while the option is off, and which the
- * last node with quorum keeps across a reboot. The tiebreaker must use the real
- * one, or enabling the option would let it preserve a quorum that never was.
+ * The real quorum is the result of the vote; no votes are needed while the
+ * option is off. I/O is subject to the enforced quorum, which is always true
+ * while the option is off, and which the last node with quorum keeps across a
+ * reboot. The tiebreaker can only preserve the real one.
  */
 
 #include <linux/kernel.h>
