@@ -164,6 +164,27 @@ static void xfer_three_runs_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_bm_count(&wire->to.bm, 0, range_of(10, 13)), 3);
 }
 
+/* A write sets bit 13 after the run that ends there has been measured. */
+static u64 racing_find(const struct drbd_bitmap *bm, int slot, struct drbd_bm_range bits, bool set)
+{
+	if (bits.start == 13 && bits.end == bm->layout.bits)
+		drbd_bm_set((struct drbd_bitmap *)bm, slot, range_of(13, 14));
+	return drbd_bm_find(bm, slot, bits, set);
+}
+
+static void xfer_race_test(struct kunit *test)
+{
+	struct wire *wire = new_wire(test, 8000, 12, 12);
+
+	drbd_bm_set(&wire->from.bm, 0, range_of(10, 13));
+	drbd_bm_set(&wire->from.bm, 0, range_of(500, 600));
+	start(wire, H100, DRBD_BM_RLE);
+	wire->from.xfer.find = racing_find;
+	run(test, wire);
+	KUNIT_EXPECT_EQ(test, drbd_bm_count(&wire->to.bm, 0, range_of(500, 600)), 100);
+	KUNIT_EXPECT_EQ(test, drbd_bm_weight(&wire->to.bm, 0), 104);
+}
+
 /* 1 GiB, all set */
 static void xfer_all_set_test(struct kunit *test)
 {
@@ -638,6 +659,7 @@ static void xfer_noise_test(struct kunit *test)
 
 static struct kunit_case bitmap_xfer_cases[] = {
 	KUNIT_CASE(xfer_three_runs_test),
+	KUNIT_CASE(xfer_race_test),
 	KUNIT_CASE(xfer_all_set_test),
 	KUNIT_CASE_PARAM(xfer_plain_test, plain_gen_params),
 	KUNIT_CASE(xfer_fallback_test),

@@ -179,6 +179,9 @@ static const struct limits_row limits_rows[] = {
 	{ "peer with a coarse io_min", { MIB, 512, UNSET }, &hdd,
 	  { { 1, 1, 1, 1, 1, 0, MIB, 512, 4096, 65536 }, AWAY(512) },
 	  { 512 << 10, 512, 4096, 65536, 0, 0, D128, 1 } },
+	{ "peer with absurd hints", { MIB, 512, UNSET }, &hdd,
+	  { { 1, 1, 1, 1, 1, 0, MIB, 512, 0x80000000, U32_MAX }, AWAY(512) },
+	  { 512 << 10, 512, 512, 512, 0, 0, D128, 1 } },
 	{ "options out of range", { U32_MAX, 0, UNSET }, NULL, { AWAY(512), AWAY(512) },
 	  { MIB, 512, 512, 512, D128, 512, D128, 1 } },
 };

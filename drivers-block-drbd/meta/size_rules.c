@@ -340,6 +340,8 @@ bool drbd_grow_is_source(const struct drbd_grow_peer *p)
 
 #define SECTOR		512U
 #define BLOCK_MAX	4096U
+/* A peer's physical block size and io_min are hints; ignore absurd ones. */
+#define HINT_LIMIT	(32U << 20)
 
 /* Largest request in bytes that a protocol version allows */
 u32 drbd_protocol_max_bio(unsigned int protocol)
@@ -389,9 +391,11 @@ static void limits_stack_peer(struct drbd_limits *limits,
 	limits->max_bio_size = min(limits->max_bio_size, peer->max_bio_size);
 	limits->logical_block_size =
 		max(limits->logical_block_size, peer->logical_block_size);
-	limits->physical_block_size =
-		max(limits->physical_block_size, peer->physical_block_size);
-	limits->io_min = max(limits->io_min, peer->io_min);
+	if (peer->physical_block_size < HINT_LIMIT)
+		limits->physical_block_size = max(limits->physical_block_size,
+						  peer->physical_block_size);
+	if (peer->io_min < HINT_LIMIT)
+		limits->io_min = max(limits->io_min, peer->io_min);
 }
 
 static void limits_set_discard(struct drbd_limits *limits, u32 option,

@@ -124,8 +124,8 @@ static bool bm_xfer_encode_rle(struct drbd_bm_xfer *xfer,
 {
 	struct drbd_rle_writer writer;
 	u64 pos = xfer->pos;
+	bool set, next;
 	u64 end;
-	bool set;
 
 	end = bm_xfer_run_end(xfer, bm, slot, pos, xfer->bits, &set);
 	drbd_rle_writer_init(&writer, body, DRBD_BM_PACKET_MAX - xfer->header,
@@ -134,7 +134,14 @@ static bool bm_xfer_encode_rle(struct drbd_bm_xfer *xfer,
 		pos = end;
 		if (pos == xfer->bits)
 			break;
-		end = bm_xfer_run_end(xfer, bm, slot, pos, xfer->bits, &set);
+		end = bm_xfer_run_end(xfer, bm, slot, pos, xfer->bits, &next);
+		/*
+		 * The bit at @pos has just changed. Runs must alternate within
+		 * a packet, or the peer would invert all that follow.
+		 */
+		if (next == set)
+			break;
+		set = next;
 	}
 	if (xfer->mode == DRBD_BM_RLE_IF_SMALLER &&
 	    writer.total < 8 * drbd_rle_code_bytes(&writer))

@@ -379,7 +379,7 @@ drbd_resync_merge_discard(struct drbd_discard_merge *merge, u64 sector,
 /*
  * End of a resync: bitmap passes, flushes and the final state change
  *
- * While the sync target walks its bitmap, bits get set before the cursor: by
+ * While the sync target walks its bitmap, bits get set behind the cursor: by
  * writes that are not replicated to it, by cancelled requests, and by reports
  * from third nodes. So it makes further passes until nothing is left. Without
  * replication this may never converge, so replication is enabled when a pass
