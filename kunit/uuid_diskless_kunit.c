@@ -466,6 +466,10 @@ static void diskless_lags_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_peer_behind(&f->ids, view, &held, true));
 	view->current_uuid = A;
 	KUNIT_EXPECT_TRUE(test, drbd_diskless_peer_behind(&f->ids, view, &held, false));
+	/* The held writes of B complete, while C stays unconfirmed. */
+	held.epoch = 1;
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_release_held(&held, true, true));
+	KUNIT_EXPECT_TRUE(test, drbd_diskless_peer_behind(&f->ids, view, &held, false));
 	/* It is ahead. */
 	view->history[0] = C;
 	KUNIT_EXPECT_FALSE(test, drbd_diskless_peer_behind(&f->ids, view, &confirmed, false));

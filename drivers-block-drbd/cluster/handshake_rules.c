@@ -4,9 +4,9 @@
  *
  * The order of the steps matters. Disk states override the crash heuristics,
  * split-brain policies resolve what the UUIDs leave open, discard-my-data
- * overrides both, and protecting a Primary's data comes last. Each step only
- * uses what both nodes know, so that their results mirror each other. The
- * result only takes effect if the connect transaction commits.
+ * overrides both, and protecting a Primary's data comes last. The direction of
+ * a resync follows from what both nodes know, so that their results mirror each
+ * other. What only one of them knows may make it retry or refuse.
  */
 
 #include <linux/bitfield.h>

@@ -15,7 +15,8 @@
  * nothing about the initiator's decision and only counts as the loss of its
  * sender: a node with another parent keeps waiting, and one that is not the
  * sender's child ignores it. Treated as a real ABORT, it could overtake a
- * COMMIT on another path, and the nodes would disagree.
+ * COMMIT on another path, and the nodes would disagree. An initiator that gets
+ * it before it has decided aborts the attempt.
  *
  * Nothing here blocks. Slow steps (checking, applying, waiting for readers) are
  * actions with a completion call, and the transaction stays active until then.
@@ -681,7 +682,7 @@ void drbd_twopc_size_done(struct drbd_twopc *tp,
 
 /*
  * The requester got a signal. This has no effect once the outcome is decided,
- * or if an 8.4 peer may have applied the change.
+ * or whenever else a peer may have applied the change.
  */
 void drbd_twopc_interrupt(struct drbd_twopc *tp,
 			  const struct drbd_twopc_env *env,
@@ -1313,7 +1314,7 @@ void drbd_twopc_packet(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 
 /*
  * PREPARE could not be sent to @nodes, which then do not count as asked. If the
- * target of the change is among them, the transaction is aborted. A resize is
+ * target of the change is among them, an initiator aborts. A resize is
  * retried, as it takes every reachable node for one that has the space.
  */
 void drbd_twopc_send_failed(struct drbd_twopc *tp,

@@ -4,7 +4,7 @@
  *
  * A node takes part in one transaction at a time, and can only abort one that
  * it initiated. Priority (the lower node id) therefore only applies when a
- * node's own attempt meets another one. In all other collisions the later
+ * node's own attempt meets another one. Otherwise, another initiator's later
  * transaction gets RETRY, and randomized exponential backoff separates them.
  *
  * Data only flows between neighbors. A node that reaches a Primary only

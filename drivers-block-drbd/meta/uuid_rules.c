@@ -501,9 +501,9 @@ void drbd_uuid_forget_peer(struct drbd_uuids *ids, int node, u32 keep)
  * so that they can be resent to a peer that only has a predecessor. Only a
  * barrier ack confirms it; a UUID packet may precede the data.
  *
- * A generation without writes is never confirmed. If a peer with that UUID is
- * lost, the next write still needs a rotation, or the peer could not tell that
- * it missed the write.
+ * No barrier ack confirms a generation without writes. If a peer with that UUID
+ * is lost, the next write still needs a rotation, or the peer could not tell
+ * that it missed the write.
  */
 
 /* Do the UUIDs of peer @p say that some absent node has the same data? */
@@ -708,6 +708,7 @@ bool drbd_diskless_release_held(struct drbd_exposed_uuid *exposed, bool durable,
 	    !durable || !real_quorum)
 		return false;
 	exposed->held = exposed->epoch;
+	exposed->released = exposed->predecessors[0];
 	memset(exposed->predecessors, 0, sizeof(exposed->predecessors));
 	return true;
 }
@@ -910,9 +911,12 @@ bool drbd_diskless_peer_behind(const struct drbd_uuids *ids,
 	if (exposed_is_unused(ids, exposed, DRBD_ROLE_PRIMARY) &&
 	    drbd_peer_has_uuid(view, exposed->last_used))
 		return false;
-	return !exposed->unconfirmed || io_error ||
-	       (exposed->predecessors[0] &&
-		!exposed_is_predecessor(exposed, view->current_uuid));
+	if (!exposed->unconfirmed || io_error)
+		return true;
+	if (exposed->predecessors[0])
+		return !exposed_is_predecessor(exposed, view->current_uuid);
+	return exposed->released &&
+	       !drbd_peer_has_uuid(view, exposed->released);
 }
 
 /*
