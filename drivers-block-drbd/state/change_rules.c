@@ -9,7 +9,7 @@
  *
  * Each rule is a function. Tables define their order, and a rule sees the
  * results of earlier ones. A rule is applied to all devices and peers before
- * the next one, so the result does not depend on the order of the peers.
+ * the next one, so the order of the peers only matters within a rule.
  * Rules that upgrade the local disk because of one peer use raise_disk(), or
  * the next state change would revert the upgrade.
  *

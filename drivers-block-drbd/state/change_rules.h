@@ -145,7 +145,7 @@ enum drbd_effect_kind {
 	DRBD_DO_HELPER_UNFENCE,
 	DRBD_DO_MD_SYNC,	/* write metadata if dirty */
 	DRBD_DO_PUT_DISK,	/* put the reference of DRBD_DO_GET_DISK */
-	/* find a peer with the data of the Primary in arg */
+	/* find a peer to resync from; arg: try_resync_from */
 	DRBD_DO_RESYNC_COMPARE,
 	DRBD_DO_NEW_UUID,	/* rotate the current UUID now */
 	DRBD_DO_FLUSH_REQUESTS,	/* send the requests of a new flush round */

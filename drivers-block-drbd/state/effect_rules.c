@@ -671,9 +671,9 @@ void drbd_state_immediate_effects(struct drbd_state_vector *s,
  * connection or a disk.
  *
  * Order matters. UUIDs are sent before the state that relies on them, or a
- * diskless peer would distrust it. Bitmap slots are updated before anything is
- * sent about them. Helpers that may reset the node run before the peers are
- * informed.
+ * diskless peer would distrust it. A bitmap slot is cleared before anything is
+ * sent about it. The local-io-error helper, which may reset the node, runs
+ * before the peers are told of the failed disk.
  */
 
 /*

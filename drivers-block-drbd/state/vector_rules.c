@@ -608,8 +608,8 @@ bool drbd_state_lost_primary(const struct drbd_state_conn *conn,
 
 /*
  * After the loss of a Primary, is the local data known to be the newest? It is
- * if the Primary had no good disk and no other peer can have received a write
- * that this node missed.
+ * if the Primary had no good disk and no connected peer can have received a
+ * write that this node missed. Absent nodes are not considered.
  */
 bool drbd_state_has_newest_data(const struct drbd_state_vector *s,
 				unsigned int d, unsigned int flags)

@@ -93,7 +93,7 @@ struct drbd_dev_vals {
 	bool forced_detach;
 	/*
 	 * node id of a Diskless Primary that connected with a different UUID,
-	 * or DRBD_NO_NODE; the worker looks for a peer with its data
+	 * or DRBD_NO_NODE; the worker looks for a peer to resync from
 	 */
 	s8 try_resync_from;
 };
