@@ -101,7 +101,20 @@ static bool drbd_open_count_dec(struct drbd_device *dev)
 	return last;
 }
 
-static void drbd_release_clear_fail_io(struct drbd_resource *res);
+static void drbd_release_clear_fail_io(struct drbd_resource *res)
+{
+	struct drbd_change chg;
+	unsigned int d;
+	bool open = false;
+
+	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "release";
+	for (d = 0; d < res->st.s.ndev; d++)
+		open |= res->st.s.dev[d].open;
+	if (!open)
+		res->st.s.new.fail_io = false;
+	drbd_change_end(&chg);
+}
 
 /* Undo drbd_open_count_inc(). */
 static void drbd_open_undo_count(struct drbd_device *dev, bool first_writer)
@@ -224,21 +237,6 @@ static int drbd_bdev_open(struct gendisk *disk, blk_mode_t mode)
 	if (err)
 		drbd_device_put(dev);
 	return err;
-}
-
-static void drbd_release_clear_fail_io(struct drbd_resource *res)
-{
-	struct drbd_change chg;
-	unsigned int d;
-	bool open = false;
-
-	drbd_change_begin(&chg, &res->st, DRBD_CHG_LOCAL_ONLY);
-	chg.cause = "release";
-	for (d = 0; d < res->st.s.ndev; d++)
-		open |= res->st.s.dev[d].open;
-	if (!open)
-		res->st.s.new.fail_io = false;
-	drbd_change_end(&chg);
 }
 
 static bool drbd_should_auto_demote(struct drbd_resource *res)
