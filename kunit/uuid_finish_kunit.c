@@ -56,6 +56,11 @@ static void finish_obsolete_test(struct kunit *test)
 	f->env.owed = BIT(3);
 	f->env.role = DRBD_ROLE_SECONDARY;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), BIT(1));
+	/* An absent node may lack a write that has failed on a connected Primary. */
+	add_peer(f, 4, DRBD_D_UNKNOWN, DRBD_R_OFF);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), BIT(1) | BIT(4));
+	f->env.peer[1].role = DRBD_ROLE_PRIMARY;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), BIT(1));
 	f->env.role = DRBD_ROLE_PRIMARY;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_obsolete(&f->ids, &f->env), 0);
 }

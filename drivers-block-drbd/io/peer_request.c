@@ -672,6 +672,25 @@ static bool drbd_peer_req_needs_confirm(struct drbd_peer_req *req)
 	       drbd_peer_req_may_fill_al(req);
 }
 
+/*
+ * Has the disk declined the new current UUID of a diskless Primary? Until our
+ * P_STATE arrives there, it may count as UpToDate, and a write could complete
+ * with our ack alone. The next resync would undo that write.
+ */
+static bool drbd_disk_left_behind(struct drbd_peer_device *pd)
+{
+	enum drbd_disk disk = drbd_req_disk(pd->dev);
+	const struct drbd_state_pd *sp;
+
+	if (disk != DRBD_D_OUTDATED && disk != DRBD_D_CONSISTENT)
+		return false;
+	sp = drbd_pd_state(pd);
+	return sp && sp->old.repl == DRBD_R_ESTABLISHED &&
+	       sp->old.disk == DRBD_D_DISKLESS &&
+	       !drbd_uuid_equal(pd->uuids.current_uuid,
+				pd->dev->uuids.current_uuid);
+}
+
 static void drbd_peer_req_start(struct drbd_peer_req *req)
 {
 	struct drbd_peer_device *pd = req->pd;
@@ -683,7 +702,8 @@ static void drbd_peer_req_start(struct drbd_peer_req *req)
 	/* Pairs with drbd_got_out_of_sync(): a write is held or active. */
 	smp_wmb();
 	list_del(&req->entry);
-	if (drbd_req_disk(dev) < DRBD_D_INCONSISTENT) {
+	if (drbd_req_disk(dev) < DRBD_D_INCONSISTENT ||
+	    drbd_disk_left_behind(pd)) {
 		req->flags |= DRBD_PEER_REQ_NO_DISK;
 		req->flags &= ~DRBD_PEER_REQ_PEER_ACKED;
 		req->failed = true;

@@ -492,16 +492,21 @@ bool drbd_uuid_inherits_writes(const struct drbd_uuids *ids,
  * A sync target sets the bits of all slots for what it receives.
  * P_PEERS_IN_SYNC clears them, but is not sent for busy extents, nor about
  * nodes that are not connected to the source.
+ *
+ * A node that a Primary has lost keeps its generation until the next request.
+ * It may still lack a write that failed there, and that the resync has brought.
  */
 u64 drbd_uuid_obsolete(const struct drbd_uuids *ids,
 		       const struct drbd_uuid_env *env)
 {
+	bool primary = drbd_uuid_authoritative(env);
 	u64 mask = 0;
 	int n;
 
 	for (n = 0; n < DRBD_NODES; n++) {
 		if (ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP &&
-		    !ids->slots[n].uuid)
+		    !ids->slots[n].uuid &&
+		    (!primary || env->peer[n].disk == DRBD_D_UP_TO_DATE))
 			mask |= drbd_node_mask(n);
 	}
 	return env->role == DRBD_ROLE_PRIMARY ? 0 : mask & ~env->owed;
