@@ -353,6 +353,25 @@ static void twopc_final_check_test(struct kunit *test)
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_COMMIT, 5));
 }
 
+/* A disconnect is repeated if a disk has failed since the PREPARE. */
+static void twopc_disk_lost_test(struct kunit *test)
+{
+	const struct drbd_twopc_request disconnect = { NOV, 2, 0x1f0, 0x10 };
+	struct bench *b = test->priv;
+
+	b->env.good_disks = 2;
+	start(b, &disconnect);
+	yes(b, 0, 0, 0);
+	b->env.good_disks = 1;
+	yes(b, 2, 0, 0);
+	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_ABORT, 5));
+	KUNIT_EXPECT_NOT_NULL(test, act(b, DRBD_TWOPC_BACK_OFF));
+	start(b, &disconnect);
+	yes(b, 0, 0, 0);
+	yes(b, 2, 0, 0);
+	KUNIT_EXPECT_NOT_NULL(test, act(b, DRBD_TWOPC_APPLY));
+}
+
 /* A Primary without data access makes no node weak. */
 static void twopc_incapable_test(struct kunit *test)
 {
@@ -512,6 +531,7 @@ static struct kunit_case twopc_initiator_cases[] = {
 	KUNIT_CASE(twopc_declined_test),
 	KUNIT_CASE(twopc_apply_fails_test),
 	KUNIT_CASE(twopc_final_check_test),
+	KUNIT_CASE(twopc_disk_lost_test),
 	KUNIT_CASE(twopc_incapable_test),
 	KUNIT_CASE(twopc_resume_test),
 	KUNIT_CASE(twopc_dropped_by_peer_test),

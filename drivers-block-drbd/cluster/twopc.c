@@ -113,6 +113,7 @@ static void drbd_twopc_fill_env(struct drbd_resource *res,
 	for (d = 0; d < s->ndev; d++) {
 		env->data_access |= drbd_twopc_has_data(res, d);
 		env->have_disk |= s->dev[d].old.disk > DRBD_D_DISKLESS;
+		env->good_disks += s->dev[d].old.disk == DRBD_D_UP_TO_DATE;
 		env->reader |= s->dev[d].open && !s->dev[d].writable &&
 			       !s->old.fail_io;
 	}
@@ -129,6 +130,8 @@ static void drbd_twopc_fill_env(struct drbd_resource *res,
 				env->diskful |= node;
 			else
 				env->diskless |= node;
+			env->good_disks += drbd_state_pd(s, d, c)->old.disk ==
+					   DRBD_D_UP_TO_DATE;
 		}
 		if (!conn)
 			continue;

@@ -286,6 +286,13 @@ static enum drbd_rv twopc_final_check(struct drbd_twopc *tp,
 
 	if (twopc_resync_from_weak(tp))
 		return DRBD_SS_NO_UP_TO_DATE_DISK;
+	/*
+	 * The votes may have counted on a disk that has failed since. Ask
+	 * again, or the COMMIT could outdate the last good one.
+	 */
+	if (drbd_twopc_is_disconnect(&tp->msg) &&
+	    env->good_disks < tp->good_disks)
+		return DRBD_SS_CONCURRENT_ST_CHG;
 	if (connect || drbd_twopc_role_value(&tp->msg) == DRBD_ROLE_PRIMARY)
 		rv = drbd_twopc_check_primaries(&p);
 	if (rv == DRBD_SS_SUCCESS && connect && env->reader &&
@@ -512,6 +519,7 @@ static void twopc_init_transaction(struct drbd_twopc *tp,
 
 	twopc_begin(tp, DRBD_TWOPC_PREPARING, &msg);
 	tp->data_access = env->data_access;
+	tp->good_disks = env->good_disks;
 	tp->no_retry = req->no_retry;
 	tp->attempt = ++req->attempt;
 	tp->verdict_first = drbd_twopc_is_empty(&msg) ?

@@ -163,6 +163,8 @@ struct drbd_twopc_env {
 	bool peer_quorate;		/* some neighbor, on all volumes */
 	bool known_volume;		/* the volume of a PREPARE exists */
 	bool no_volumes;		/* a connect has no handshake packets */
+	/* UpToDate disks of this node and its neighbors, over all volumes */
+	unsigned int good_disks;
 	unsigned int twopc_timeout;
 	unsigned int retry_timeout;
 	unsigned int auto_promote_timeout;

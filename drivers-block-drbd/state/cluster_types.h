@@ -160,6 +160,8 @@ struct drbd_twopc {
 	bool verdict_first; /* initiator: COMMIT precedes the local change */
 	/* initiator: had access to good data at the start */
 	bool data_access;
+	/* initiator: &drbd_twopc_env.good_disks at the start */
+	unsigned int good_disks;
 	bool no_retry;		/* initiator: as requested */
 	unsigned int attempt;	/* initiator: as requested */
 	u64 parents;		/* participant: nodes that sent PREPARE */
