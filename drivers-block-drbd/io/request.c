@@ -337,6 +337,10 @@ static u32 drbd_req_complete(struct drbd_req *req)
 	if (req->r.state & DRBD_REQ_WRITE && req->r.state & DRBD_REQ_ON_LOG &&
 	    drbd_epoch_completed(&res->epoch, req->epoch, req->r.size))
 		drbd_senders_barrier(dev, req->begun);
+	/* A peer may have this attempt, even if a retry is never sent. */
+	if (req->r.state & DRBD_REQ_WRITE && req->r.size &&
+	    (verdict.error || verdict.outcome == DRBD_REQ_RESTART))
+		dev->write_failed = ~0ULL;
 	if (verdict.outcome == DRBD_REQ_RESTART) {
 		/* The sectors are accounted by the retry. */
 		bdev_end_io_acct(req->master->bi_bdev, bio_op(req->master), 0,
@@ -351,8 +355,6 @@ static u32 drbd_req_complete(struct drbd_req *req)
 		if (req->r.state & DRBD_REQ_WRITE && req->r.size &&
 		    !verdict.error)
 			drbd_req_use_generation(req);
-		else if (req->r.state & DRBD_REQ_WRITE && req->r.size)
-			dev->write_failed = ~0ULL;
 		if (!list_empty(&req->writes))
 			drbd_req_replace_intervals(req);
 		drbd_interval_advance(dev, &req->iv, DRBD_INTERVAL_COMPLETED);
