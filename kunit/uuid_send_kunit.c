@@ -90,7 +90,7 @@ static void uuid_stale_test(struct kunit *test)
 	add_peer(f, 1, DRBD_D_UNKNOWN, DRBD_R_OFF);
 	f->env.peer[1].told = P(C);
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_stale(&f->ids, &f->env, 1));
-	f->env.peer[1].told_flags = DRBD_UUID_FLAG_STABLE;
+	f->env.peer[1].told_stable = true;
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_stale(&f->ids, &f->env, 1));
 	add_peer(f, 2, DRBD_D_UP_TO_DATE, DRBD_R_SYNC_TARGET);
 	f->view[2].current_uuid = D;

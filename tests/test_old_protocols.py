@@ -94,8 +94,10 @@ def test_old_protocol_resyncs_under_load(cluster, version):
         for node in {0, 1, 2} - {other}:
             lab.cut(node, other)
         Fio(resource.device, MIB, offset=other * 4 * MIB, seed=other).write(lab[0])
-        for node in {0, 1, 2} - {other}:
-            lab.heal(node, other)
+        # A Secondary is no source for data near ongoing writes; see "Peers that run DRBD 9.0 or 9.1" in guarantees.rst.
+        lab.heal(0, other)
+        wait_view(resource, lab[other], lambda seen: seen[2]["node0"][2][0] in ("SyncTarget", "Established"), "not back")
+        lab.heal(3 - other, other)
         wait_writes(writer, 100)
         in_sync(lab, resource)
     writer.stop()

@@ -638,6 +638,8 @@ def test_84_volume_added_to_primary(cluster, kind, number, start):
         pair.scribble(primary, device="/dev/vdb")
     primary.sh(f"drbdadm {start} {pair.name}/1")
     pair.synced()
+    if number == 1:     # the 8.4 driver has a role for each volume
+        primary.sh("drbdsetup primary 1")
     pair.scribble(primary, seek=100, device="/dev/drbd1")
     pair.secondary(primary)
     pair.identical()

@@ -787,9 +787,9 @@ enum drbd_asb_verdict drbd_after_split_brain(const struct drbd_split_brain *sb)
 	 * If the resync that resolves a split brain is interrupted, a policy
 	 * may decide the other way next time. That would leave no usable disk.
 	 */
-	if (sb->inconsistent == (verdict == DRBD_ASB_SOURCE))
-		return DRBD_ASB_UNRESOLVED;
-	return verdict;
+	if (verdict == DRBD_ASB_SOURCE)
+		return sb->inconsistent ? DRBD_ASB_UNRESOLVED : verdict;
+	return sb->peer_inconsistent ? DRBD_ASB_UNRESOLVED : verdict;
 }
 
 /* The full resync in the same direction, or DRBD_SPLIT_BRAIN_DISCONNECT */

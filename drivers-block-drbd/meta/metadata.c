@@ -87,7 +87,8 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 			.repl = sp->old.repl,
 			.proto = sc->protocol,
 			.told = pd ? pd->told.current_uuid : 0,
-			.told_flags = pd ? pd->told.flags : 0,
+			.told_stable = pd &&
+				       (pd->told.flags & DRBD_UUID_FLAG_STABLE),
 			.uuids = pd && pd->uuids_valid ? &pd->uuids : NULL,
 		};
 		/* It has our UUID already, so that is no sign of a resync. */

@@ -1080,11 +1080,10 @@ u64 drbd_uuid_to_send(const struct drbd_uuids *ids,
 bool drbd_uuid_stale(const struct drbd_uuids *ids,
 		     const struct drbd_uuid_env *env, int to)
 {
-	bool was_stable = env->peer[to].told_flags & DRBD_UUID_FLAG_STABLE;
 	u64 told = env->peer[to].told;
 
 	if (env->disk >= DRBD_D_NEGOTIATING)
-		return (!was_stable && drbd_uuid_stable(env)) ||
+		return (!env->peer[to].told_stable && drbd_uuid_stable(env)) ||
 		       !drbd_uuid_equal(told,
 					drbd_uuid_to_send(ids, env, to, NULL));
 	return env->role == DRBD_ROLE_SECONDARY &&

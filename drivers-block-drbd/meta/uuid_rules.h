@@ -50,12 +50,12 @@ struct drbd_uuid_peer {
 	bool configured:1;		/* the rest is only valid if set */
 	bool remote_read:1;		/* reads may go to this peer */
 	bool no_bitmap:1;		/* it is intentionally diskless */
+	bool told_stable:1;		/* @told had DRBD_UUID_FLAG_STABLE */
 	u8 role;			/* enum drbd_node_role */
 	u8 disk;			/* enum drbd_disk */
 	u8 repl;			/* enum drbd_repl */
 	u16 proto;
 	u64 told;			/* current UUID last sent to it, or 0 */
-	u64 told_flags;			/* DRBD_UUID_FLAG_* sent with it */
 	struct drbd_peer_uuids *uuids;	/* last received ("view"), or NULL */
 };
 

@@ -704,7 +704,7 @@ static int drbd_adm_disk_opts(struct drbd_cmd *cmd,
 	return rv;
 }
 
-static int drbd_adm_outdate(struct drbd_cmd *cmd)
+static int drbd_outdate_disk(struct drbd_cmd *cmd)
 {
 	struct drbd_resource *res = cmd->device->res;
 	struct drbd_change chg;
@@ -725,10 +725,19 @@ static int drbd_adm_outdate(struct drbd_cmd *cmd)
 	res->st.s.dev[d].new.disk = DRBD_D_OUTDATED;
 	rv = drbd_change_end(&chg);
 	drbd_cmd_add_reason(cmd, &chg.why);
-	if (rv < DRBD_SS_SUCCESS)
-		return rv;
-	WRITE_ONCE(cmd->device->outdated, true);
-	/* A fence-peer handler relies on this surviving a crash. */
+	if (rv >= DRBD_SS_SUCCESS)
+		WRITE_ONCE(cmd->device->outdated, true);
+	return rv;
+}
+
+static int drbd_adm_outdate(struct drbd_cmd *cmd)
+{
+	int rv = drbd_outdate_disk(cmd);
+
+	/*
+	 * A fence-peer handler relies on the state surviving a crash. Other
+	 * commands need not wait for the disk, so res->admin is not held.
+	 */
 	drbd_md_sync(cmd->device);
 	return rv;
 }
