@@ -704,7 +704,7 @@ static int drbd_adm_disk_opts(struct drbd_cmd *cmd,
 	return rv;
 }
 
-static int drbd_outdate_disk(struct drbd_cmd *cmd)
+static int drbd_outdate_change(struct drbd_cmd *cmd)
 {
 	struct drbd_resource *res = cmd->device->res;
 	struct drbd_change chg;
@@ -732,7 +732,7 @@ static int drbd_outdate_disk(struct drbd_cmd *cmd)
 
 static int drbd_adm_outdate(struct drbd_cmd *cmd)
 {
-	int rv = drbd_outdate_disk(cmd);
+	int rv = drbd_outdate_change(cmd);
 
 	/*
 	 * A fence-peer handler relies on the state surviving a crash. Other
