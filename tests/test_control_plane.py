@@ -327,6 +327,41 @@ def established_paths(node, resource):
     return None
 
 
+HALF_A_PEER = """
+import socket, sys, time
+held = []
+for nic, address in enumerate(sys.argv[1:]):
+    with socket.create_server((address, 7000)) as listener:
+        held.append(listener.accept()[0])
+    assert held[-1].recv(8)
+    open(f"/run/accepted{nic}", "w").close()
+time.sleep(3600)
+"""
+
+
+def half_connected(cluster, nics):
+    """Node 0 has one of its two sockets when the first network is cut. A program accepts one on each, in turn."""
+    lab = cluster(2, engine="9", disks=DISKS, nics=nics, capture=False)
+    lab[1].write_file("/run/peer.py", HALF_A_PEER)
+    lab[1].spawn("exec /usr/bin/python3 /run/peer.py " + " ".join(lab.address(1, nic) for nic in range(nics)))
+    paths = "".join(f"drbdsetup new-path r 1 ipv4:{lab.address(0, nic)}:7000 ipv4:{lab.address(1, nic)}:7000; "
+                    for nic in range(nics))
+    lab[1].wait_until(f"grep ':{7000:04X} 00000000:0000 0A' /proc/net/tcp")
+    lab[0].sh("set -e; modprobe drbd; drbdsetup new-resource r 0; "
+              f"drbdsetup new-peer r 1 --_name=half --protocol=C --connect-int=3; {paths} drbdsetup connect r 1")
+    lab[1].wait_until("test -e /run/accepted0")
+    lab.cut(0, 1, nic=0)
+    return lab
+
+
+@long
+def test_no_socket_is_left_behind(cluster):
+    """An idle socket is closed while the peer is unreachable, so that nothing answers its FIN."""
+    lab = half_connected(cluster, 1)
+    lab[0].sh("drbdsetup disconnect --force r 1 && drbdsetup down r && modprobe -r drbd")
+    lab[0].wait_until("grep '^TCP: .* orphan 0 ' /proc/net/sockstat", 30)
+
+
 @pytest.mark.parametrize("others", [pytest.param("looking-on", marks=long), "interfering"])
 def test_many_at_once(cluster, others):
     """Four nodes in one kernel come and go, each driven by a process of its own, others look on or interfere."""

@@ -337,13 +337,11 @@ void drbd_tcp_sock_free(struct drbd_tcp_sock *s)
 	drbd_tcp_restore_callbacks(s);
 	if (drbd_tcp_has_tls(s))
 		drbd_tls_free(s);
-	kernel_sock_shutdown(s->sock, SHUT_RDWR);
 	/*
 	 * Releasing a kernel socket stops its timers, so it would wait forever
-	 * for the ack of a peer that has stopped answering. Reset it instead.
+	 * if the FIN or its ack were lost. Let a reset follow the FIN instead.
 	 */
-	if (READ_ONCE(inet_csk(s->sock->sk)->icsk_retransmits))
-		sock_no_linger(s->sock->sk);
+	drbd_tcp_drain(s, 0);
 	drbd_tcp_clear_memalloc(s->sock->sk);
 	if (s->sock->file)
 		fput(s->sock->file);
