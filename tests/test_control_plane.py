@@ -362,6 +362,14 @@ def test_no_socket_is_left_behind(cluster):
     lab[0].wait_until("grep '^TCP: .* orphan 0 ' /proc/net/sockstat", 30)
 
 
+@long
+def test_path_fails_while_connecting(cluster):
+    """The first network is cut between the two sockets of a connection. The other one gets its turn."""
+    lab = half_connected(cluster, 2)
+    lab[1].wait_until("test -e /run/accepted1", 90)
+    lab[0].sh("drbdsetup disconnect --force r 1 && drbdsetup down r && modprobe -r drbd")
+
+
 @pytest.mark.parametrize("others", [pytest.param("looking-on", marks=long), "interfering"])
 def test_many_at_once(cluster, others):
     """Four nodes in one kernel come and go, each driven by a process of its own, others look on or interfere."""

@@ -9,8 +9,8 @@
  * others. It does delay our own next attempt, by up to connect-int.
  *
  * Only one path is used. The paths are tried in turn until one has a socket;
- * then only that one, for the second socket. With both in hand, we wait a while
- * to see whether the peer has replaced and closed one of them.
+ * then only that one, until the second socket is overdue. With both in hand, we
+ * wait a while to see whether the peer has replaced and closed one of them.
  *
  * Losing a socket does not trigger an immediate retry, because a peer that is
  * not expecting us closes every socket right away.
@@ -28,6 +28,7 @@ struct drbd_tcp_setup {
 	struct drbd_tcp *tcp;
 	struct drbd_tcp_sock *held[DRBD_STREAMS];	/* candidates */
 	struct drbd_tcp_path *path;	/* of @held, referenced; or NULL */
+	unsigned long path_until;	/* no other path is tried before */
 	struct drbd_tcp_sock *attempt;	/* connect in progress, or NULL */
 	/*
 	 * path of that or the next attempt, referenced; NULL for the first path
@@ -109,6 +110,8 @@ static void tcp_setup_hold(struct drbd_tcp_setup *d, struct drbd_tcp_path *path,
 	d->held[stream] = s;
 	tcp_setup_set_path(&d->path, path);
 	tcp_setup_set_path(&d->next, path);
+	/* If only one end can connect, it does so again after connect-int. */
+	d->path_until = jiffies + 2 * READ_ONCE(conf->connect_int) * HZ;
 	if (!tcp_setup_complete(d))
 		return;
 	tcp_setup_cancel_attempt(d);
@@ -243,8 +246,9 @@ static bool tcp_setup_other_listener(struct drbd_tcp_setup *d,
 }
 
 /*
- * An attempt has failed. While no socket is held, the other paths are tried at
- * once, and we wait only after the last. A missing local address is only an
+ * An attempt has failed. The other paths are tried at once, and we wait only
+ * after the last. A held socket delays that, but not forever: it is idle, so it
+ * looks alive even if its path has failed. A missing local address is only an
  * error if there is no other usable path.
  */
 static int tcp_setup_refused(struct drbd_tcp_setup *d, const char *step,
@@ -264,7 +268,7 @@ static int tcp_setup_refused(struct drbd_tcp_setup *d, const char *step,
 		return err;
 
 	tcp_setup_attempt_later(d);
-	if (d->path)
+	if (d->path && time_before(jiffies, d->path_until))
 		return 0;
 	if (tried < list_count_nodes(&t->paths)) {
 		d->tried = tried;
