@@ -8,6 +8,7 @@
 #include <linux/kmod.h>
 #include <linux/moduleparam.h>
 #include <linux/slab.h>
+#include <linux/spinlock.h>
 #include <linux/string.h>
 #include <linux/umh.h>
 #include <linux/workqueue.h>
@@ -24,8 +25,29 @@
 #define ENV_VAR_SIZE	(32 + sizeof_field(struct drbd_disk_conf, backing_dev))
 
 static char usermode_helper[HELPER_SIZE] = "/sbin/drbdadm";
-module_param_string(usermode_helper, usermode_helper, sizeof(usermode_helper),
-		    0644);
+/* Not kernel_param_lock(): one reader holds the state lock. */
+static DEFINE_SPINLOCK(usermode_helper_lock);
+
+static int drbd_param_set_helper(const char *val, const struct kernel_param *kp)
+{
+	if (strlen(val) >= sizeof(usermode_helper))
+		return -ENOSPC;
+	guard(spinlock_irqsave)(&usermode_helper_lock);
+	strscpy(usermode_helper, val);
+	return 0;
+}
+
+static int drbd_param_get_helper(char *buf, const struct kernel_param *kp)
+{
+	guard(spinlock_irqsave)(&usermode_helper_lock);
+	return scnprintf(buf, PAGE_SIZE, "%s\n", usermode_helper);
+}
+
+static const struct kernel_param_ops helper_param_ops = {
+	.set = drbd_param_set_helper,
+	.get = drbd_param_get_helper,
+};
+module_param_cb(usermode_helper, &helper_param_ops, NULL, 0644);
 MODULE_PARM_DESC(usermode_helper, "Program to call, or \"disabled\"");
 
 /* One call of the helper; the strings of its environment follow @var. */
@@ -175,6 +197,7 @@ static u64 drbd_helper_up_to_date_nodes(struct drbd_resource *res, bool fence)
 /* The module parameter may change at any time. */
 bool drbd_helper_disabled(void)
 {
+	guard(spinlock_irqsave)(&usermode_helper_lock);
 	return sysfs_streq(usermode_helper, "disabled");
 }
 
@@ -225,7 +248,8 @@ drbd_helper_prepare(struct drbd_resource *res, struct drbd_device *dev,
 	    (!strcmp(name, "disconnected") || !strcmp(name, "quorum-lost")))
 		return NULL;
 	/* Copy the module parameter, which may change at any time. */
-	strscpy(program, usermode_helper);
+	scoped_guard(spinlock_irqsave, &usermode_helper_lock)
+		strscpy(program, usermode_helper);
 	/* Strip the newline that "echo" adds. */
 	strim(program);
 	program[strcspn(program, "\n")] = '\0';
