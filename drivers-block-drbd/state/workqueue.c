@@ -69,7 +69,7 @@ int __init drbd_check_minor_count(void)
 	return 0;
 }
 
-/* Scale the minimum size @n of a mempool with minor_count. */
+/* Scale the minimum size @n of a mempool up with minor_count, never down. */
 unsigned int drbd_mempool_size(unsigned int n)
 {
 	return n * max(minor_count, MINORS) / MINORS;
