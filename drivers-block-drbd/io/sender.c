@@ -551,10 +551,8 @@ static int drbd_sync_uuid_next(struct drbd_connection *conn, u64 position)
 		struct drbd_resync *r = &pd->resync;
 
 		if (r->sync_uuid_due &&
-		    drbd_dagtag_newer_or_equal(position, r->sync_uuid_dagtag)) {
-			r->sync_uuid_due = false;
+		    drbd_dagtag_newer_or_equal(position, r->sync_uuid_dagtag))
 			return volume;
-		}
 		waiting |= r->sync_uuid_due;
 	}
 	conn->out.sync_uuid_due = waiting;

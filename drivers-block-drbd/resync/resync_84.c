@@ -65,16 +65,20 @@ int drbd_sync_uuid_send(struct drbd_connection *conn, int volume)
 {
 	struct drbd_peer_device *pd = drbd_peer_device_find(conn, volume);
 	union drbd_wire_body body = {};
+	bool source;
 	int err = 0;
 
 	if (!pd)
 		return 0;
 	/* After a P_STATE that ends the resync, it would block the peer. */
 	mutex_lock(&pd->state_mutex);
-	scoped_guard(spinlock_irq, &conn->res->st.lock)
-		body.uuids.current_uuid =
-			pd->dev->uuids.slots[conn->node_id].uuid;
-	if (drbd_repl_is_source(drbd_peer_repl(pd)))
+	spin_lock_irq(&conn->res->st.lock);
+	body.uuids.current_uuid = pd->dev->uuids.slots[conn->node_id].uuid;
+	source = drbd_repl_is_source(drbd_pd_repl(pd));
+	/* From here on, drbd_resync_poll_84() may end an empty resync. */
+	pd->resync.sync_uuid_due = false;
+	spin_unlock_irq(&conn->res->st.lock);
+	if (source)
 		err = drbd_send_packet(conn, DRBD_P_SYNC_UUID, volume, &body,
 				       NULL, 0);
 	mutex_unlock(&pd->state_mutex);
