@@ -242,6 +242,7 @@ static void drbd_state_effect_atomic(struct drbd_states *st,
 		res->try_up_to_date = true;
 		break;
 	case DRBD_DO_RELEASE_UUIDS:
+		/* Connects are serialized, so no other handshake is running. */
 		for (i = 0; i < st->s.ndev * st->s.nconn; i++)
 			st->s.pd[i].handshake_running = false;
 		break;
