@@ -593,6 +593,37 @@ static void twopc_late_test(struct kunit *test)
 	KUNIT_EXPECT_NOT_NULL(test, act(b, DRBD_TWOPC_CHECK));
 }
 
+static void vote_for_resize(struct bench *b)
+{
+	const struct drbd_twopc_msg size = {
+		.cmd = DRBD_TWOPC_PREPARE, .resize = true, .initiator = 0, .target = NONE,
+		.volume = 5, .tid = ++b->tid, .nodes_to_reach = ~0xfULL,
+	};
+
+	drbd_twopc_packet(&b->tp, &b->env, 0, &size, false, &b->acts);
+	checked(b, DRBD_SS_SUCCESS);
+}
+
+/* A resize is in doubt if it ends without the initiator's decision. */
+static void twopc_resize_in_doubt_test(struct kunit *test)
+{
+	struct bench *b = test->priv;
+
+	b->env.connected = 0xd;
+	vote_for_resize(b);
+	packet(b, 0, DRBD_TWOPC_ABORT, 0);
+	KUNIT_EXPECT_NOT_NULL(test, act(b, DRBD_TWOPC_ENDED));
+	KUNIT_EXPECT_NULL(test, act(b, DRBD_TWOPC_IN_DOUBT));
+	vote_for_resize(b);
+	drbd_twopc_expired(&b->tp, &b->env, b->tid, DRBD_TWOPC_TIMER_MAIN, &b->acts);
+	KUNIT_EXPECT_NOT_NULL(test, act(b, DRBD_TWOPC_IN_DOUBT));
+	vote_for_resize(b);
+	b->env.connected = 0xc;
+	drbd_twopc_lost(&b->tp, &b->env, 0, &b->acts);
+	KUNIT_ASSERT_NOT_NULL(test, act(b, DRBD_TWOPC_IN_DOUBT));
+	KUNIT_EXPECT_EQ(test, act(b, DRBD_TWOPC_IN_DOUBT)->msg.volume, 5);
+}
+
 /* A resize is forwarded before it is applied. */
 static void twopc_resize_participant_test(struct kunit *test)
 {
@@ -760,6 +791,7 @@ static struct kunit_case twopc_participant_cases[] = {
 	KUNIT_CASE(twopc_tell_children_test),
 	KUNIT_CASE(twopc_abort_all_test),
 	KUNIT_CASE(twopc_late_test),
+	KUNIT_CASE(twopc_resize_in_doubt_test),
 	KUNIT_CASE(twopc_resize_participant_test),
 	KUNIT_CASE(twopc_garbage_test),
 	{}

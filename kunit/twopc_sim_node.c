@@ -87,6 +87,7 @@ static void sim_act(struct sim *sim, int i, const struct drbd_twopc_action *acti
 		break;
 	case DRBD_TWOPC_HS_RESET:
 	case DRBD_TWOPC_HS_RELEASE:
+	case DRBD_TWOPC_IN_DOUBT:
 	case DRBD_TWOPC_WRITE_BITMAP:
 		break;
 	default:

@@ -335,6 +335,15 @@ static void drbd_sizes_note_new_area(struct drbd_peer_device *pd,
 	}
 }
 
+/*
+ * Memory for a larger bitmap may be short on all nodes at once, so that must
+ * not fail the disk. The node disconnects instead, and grows in a handshake.
+ */
+static bool drbd_resize_may_wait(struct drbd_device *dev, u64 size, int err)
+{
+	return err == -ENOMEM && size > get_capacity(dev->disk);
+}
+
 static int drbd_sizes_follow_peer(struct drbd_peer_device *pd,
 				  const struct size_exchange *x)
 {
@@ -349,11 +358,14 @@ static int drbd_sizes_follow_peer(struct drbd_peer_device *pd,
 		drbd_err(pd,
 			 "cannot follow the peer to a size of %llu KiB: %d\n",
 			 to.sectors / 2, err);
-		/* Keep the disk if the new size is not in use yet. */
-		if (!x->here.handshake)
+		/* Keep the disk if the next handshake can try again. */
+		if (!x->here.handshake &&
+		    !drbd_resize_may_wait(dev, to.sectors, err))
 			drbd_fail_disk(dev);
 		return err;
 	}
+	scoped_guard(spinlock_irq, &dev->res->st.lock)
+		dev->resize_in_doubt = false;
 	if (x->here.own_max && to.sectors > x->here.current_size && !to.clean)
 		drbd_sizes_note_new_area(pd, x);
 	return 0;
@@ -410,6 +422,15 @@ static int drbd_sizes_evaluate(struct drbd_peer_device *pd,
 	};
 	drbd_sizes_sample_local(pd, own_max, &x->here);
 	x->here.handshake = handshake;
+	/*
+	 * If the peer has committed a resize that we have missed, the others
+	 * have agreed to it too. They may still be echoing each other's old
+	 * d_size.
+	 */
+	if (dev->resize_in_doubt && x->offer.has_data &&
+	    x->here.smallest_attached)
+		x->here.smallest_attached =
+			max(x->here.smallest_attached, x->offer.c_size);
 	if (x->offer.diskless && sp && sp->bitmap)
 		x->here.complete = false;
 	if (sp && sp->old.repl == DRBD_R_ESTABLISHED &&
@@ -581,8 +602,12 @@ static int drbd_sizes_evaluate_connected(struct drbd_peer_device *pd,
 {
 	struct size_exchange x;
 	bool send;
+	int err;
 
-	if (drbd_sizes_evaluate(pd, state, false, &x))
+	err = drbd_sizes_evaluate(pd, state, false, &x);
+	if (drbd_resize_may_wait(pd->dev, x.r.size, err))
+		return err;
+	if (err)
 		return 0;	/* the disk failed; the peer gets our state */
 	if (drbd_sizes_unacceptable(pd, &x)) {
 		drbd_sizes_log_refusal(pd, &x);
@@ -696,6 +721,17 @@ void drbd_resize_prepare_reply(struct drbd_resource *res, int volume,
 		drbd_device_put(dev);
 }
 
+void drbd_resize_in_doubt(struct drbd_resource *res, int volume)
+{
+	struct drbd_device *dev = drbd_device_find(res, volume);
+
+	if (!dev)
+		return;
+	scoped_guard(spinlock_irq, &res->st.lock)
+		dev->resize_in_doubt = true;
+	drbd_device_put(dev);
+}
+
 /*
  * As the initiator, choose the new @size from the replies. Returns
  * DRBD_SS_SUCCESS, DRBD_SS_NOTHING_TO_DO if the size is unchanged, or an error
@@ -770,6 +806,7 @@ static void drbd_resize_note_sizes(struct drbd_device *dev, u64 size,
 	lockdep_assert_held(&dev->res->st.lock);
 
 	dev->disk_conf.disk_size = user_size;
+	dev->resize_in_doubt = false;
 	xa_for_each(&dev->res->connections, i, conn) {
 		pd = xa_load(&conn->peer_devices, dev->volume);
 		if (!pd || !pd->sizes_valid)
@@ -805,8 +842,8 @@ static void drbd_resize_start_resyncs(struct drbd_device *dev,
 }
 
 /*
- * Commit a resize; @msg is its PREPARE. This cannot be refused, so a disk that
- * cannot follow is failed.
+ * Commit a resize; @msg is its PREPARE. This cannot be refused, so a node that
+ * cannot follow gives up its connections or its disk.
  */
 enum drbd_rv drbd_resize_apply(struct drbd_resource *res,
 			       const struct drbd_twopc_msg *msg,
@@ -817,6 +854,7 @@ enum drbd_rv drbd_resize_apply(struct drbd_resource *res,
 		.sectors = apply->size,
 		.clean = msg->dds_flags & DRBD_SIZE_NO_RESYNC,
 	};
+	struct drbd_connection *conn;
 	bool grows;
 	int err;
 
@@ -825,9 +863,15 @@ enum drbd_rv drbd_resize_apply(struct drbd_resource *res,
 	mutex_lock(&dev->resizing);
 	grows = apply->size > get_capacity(dev->disk);
 	err = drbd_volume_resize(dev, &to);
-	if (err) {
+	if (err)
 		drbd_err(dev, "cannot follow the cluster to a size of %llu KiB: %d\n",
 			 apply->size / 2, err);
+	if (drbd_resize_may_wait(dev, apply->size, err)) {
+		drbd_for_each_connection(res, conn)
+			drbd_conn_lost(conn, DRBD_C_NETWORK_FAILURE);
+		if (apply->initiator)
+			res->cluster.own->resize->err = DRBD_ERR_NOMEM_BITMAP;
+	} else if (err) {
 		drbd_fail_disk(dev);
 		set_capacity_and_notify(dev->disk, apply->size);
 	}

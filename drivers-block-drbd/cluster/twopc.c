@@ -689,6 +689,9 @@ static void drbd_twopc_run_action(struct drbd_resource *res,
 		f->rv = drbd_resize_decide(cl->own->resize, &cl->tp.reply,
 					   &f->size);
 		break;
+	case DRBD_TWOPC_IN_DOUBT:
+		drbd_resize_in_doubt(res, a->msg.volume);
+		break;
 	case DRBD_TWOPC_SEND_84:
 		drbd_send_request_84(res, a->node, &a->msg);
 		break;

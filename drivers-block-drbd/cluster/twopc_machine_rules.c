@@ -803,6 +803,16 @@ static void twopc_end_aborted(struct drbd_twopc *tp,
 	twopc_end(tp, acts);
 }
 
+/* The initiator's decision has not arrived. */
+static void twopc_end_undecided(struct drbd_twopc *tp,
+				struct drbd_twopc_actions *acts)
+{
+	if (tp->msg.resize && tp->state == DRBD_TWOPC_REPLIED &&
+	    tp->answer == DRBD_TWOPC_YES)
+		twopc_add_action(acts, DRBD_TWOPC_IN_DOUBT)->msg = tp->msg;
+	twopc_end_aborted(tp, acts);
+}
+
 static void twopc_abort_orphaned(struct drbd_twopc *tp,
 				 const struct drbd_twopc_env *env, u64 except,
 				 struct drbd_twopc_actions *acts)
@@ -811,7 +821,7 @@ static void twopc_abort_orphaned(struct drbd_twopc *tp,
 
 	end.nodes_to_reach = DRBD_TWOPC_ALL_NODES;
 	twopc_add_send(acts, env->connected & ~except, &end);
-	twopc_end_aborted(tp, acts);
+	twopc_end_undecided(tp, acts);
 }
 
 /* A Primary's verdict on the promotion of a node that is not its neighbor */
@@ -1246,7 +1256,7 @@ static void twopc_participant_expired(struct drbd_twopc *tp,
 	} else if (tp->state == DRBD_TWOPC_CHECKING) {
 		twopc_add_timer(acts, DRBD_TWOPC_TIMER_MAIN, CHECK_EXTEND_MS);
 	} else if (tp->state != DRBD_TWOPC_EXECUTING) {
-		twopc_end_aborted(tp, acts);
+		twopc_end_undecided(tp, acts);
 	}
 }
 

@@ -292,6 +292,7 @@ bool drbd_ov_cancelled(struct drbd_peer_device *pd,
 		       const struct drbd_wire_block *b);
 void drbd_recheck_restart(struct drbd_peer_device *pd);
 bool drbd_recheck_allowed(struct drbd_peer_device *pd);
+bool drbd_probe_source(struct drbd_peer_device *pd);
 void drbd_recheck_work(struct drbd_peer_device *pd);
 void drbd_recheck_end_request(struct drbd_peer_device *pd);
 int drbd_recheck_got_data(struct drbd_peer_device *pd, struct drbd_packet *p);

@@ -714,6 +714,7 @@ void drbd_resync_start_direct(struct drbd_peer_device *pd, bool target,
 	r->start_direct = true;
 	r->start_due = jiffies + msecs_to_jiffies(ms);
 	r->remember = false;
+	r->recheck.served = false;
 	drbd_resync_kick(pd, ms);
 }
 
@@ -784,8 +785,13 @@ void drbd_resync_begin(struct drbd_peer_device *pd)
 			return;
 	} while (helper);
 	/* Don't give up an UpToDate disk for a source that has died since. */
-	if (go && target && drbd_peer_repl(pd) == DRBD_R_ESTABLISHED)
+	if (go && target && drbd_peer_repl(pd) == DRBD_R_ESTABLISHED) {
+		if (!drbd_probe_source(pd)) {
+			drbd_resync_queue_task(pd, DRBD_RESYNC_START);
+			return;
+		}
 		drbd_ping_peer(pd->conn);
+	}
 	if (go && drbd_get_ldev(pd->dev)) {
 		drbd_resync_start_state_change(pd, target);
 		drbd_put_ldev(pd->dev);

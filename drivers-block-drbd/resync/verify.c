@@ -804,6 +804,12 @@ static void drbd_recheck_apply_result(struct drbd_rs *rs, bool equal)
 		drbd_bm_mark_partial_nodes(dev, drbd_node_mask(node));
 }
 
+/* Is this disk about to become the peer's target, for a grown area? */
+static bool drbd_recheck_is_probe(struct drbd_peer_device *pd)
+{
+	return pd->resync.start_direct && pd->resync.start_target;
+}
+
 /* Handle P_DATA_REPLY. Returns -EOPNOTSUPP if it is not for us. */
 int drbd_recheck_got_data(struct drbd_peer_device *pd, struct drbd_packet *p)
 {
@@ -825,6 +831,11 @@ int drbd_recheck_got_data(struct drbd_peer_device *pd, struct drbd_packet *p)
 	spin_lock_irq(&st->lock);
 	if (!IS_ERR(bio) && drbd_recheck_allowed(pd))
 		drbd_recheck_apply_result(rs, equal);
+	if (!IS_ERR(bio) && drbd_recheck_is_probe(pd) &&
+	    pd->resync.helper_done) {
+		pd->resync.recheck.served = true;
+		pd->resync.start_due = jiffies;
+	}
 	drbd_recheck_end_request(pd);
 	drbd_rs_put(rs);
 	spin_unlock_irq(&st->lock);
@@ -842,7 +853,7 @@ static bool drbd_recheck_due(struct drbd_peer_device *pd)
 	long wait;
 
 	guard(spinlock_irq)(&dev->res->st.lock);
-	if (rc->rs || !drbd_recheck_allowed(pd))
+	if (rc->rs || !drbd_recheck_allowed(pd) || drbd_recheck_is_probe(pd))
 		return false;
 	if (!(READ_ONCE(dev->bm.rechecked) & drbd_recheck_slot_mask(pd))) {
 		if (!drbd_volume_out_of_sync(dev, pd->conn->node_id))
@@ -876,6 +887,8 @@ static bool drbd_recheck_next_request(struct drbd_peer_device *pd)
 	if (rc->bit == DRBD_BM_NONE)
 		return false;
 	bits = (struct drbd_bm_range) { rc->bit + 1, rc->bit + (max >> shift) };
+	if (drbd_recheck_is_probe(pd))
+		bits.end = bits.start;
 	sector = rc->bit << (shift - SECTOR_SHIFT);
 	rc->bit = min(drbd_bm_slot_find(&dev->bm, slot, bits, false), bits.end);
 	end = min_t(u64, rc->bit << (shift - SECTOR_SHIFT),
@@ -895,6 +908,34 @@ static bool drbd_recheck_next_request(struct drbd_peer_device *pd)
 	drbd_interval_insert_verify(dev, &rs->iv);
 	drbd_rs_read(rs, drbd_recheck_read_done);
 	return true;
+}
+
+/*
+ * An UpToDate disk must not be given up for a source whose disk has failed. The
+ * P_STATE that says so follows the local-io-error handler, so have the source
+ * serve a read first. Returns false if the resync has to wait for that.
+ */
+bool drbd_probe_source(struct drbd_peer_device *pd)
+{
+	struct drbd_recheck *rc = &pd->resync.recheck;
+	bool sent;
+
+	scoped_guard(spinlock_irq, &pd->dev->res->st.lock) {
+		/* A source that has started first no longer replicates. */
+		if (rc->served || !drbd_recheck_allowed(pd) ||
+		    drbd_repl_is_source(pd->last_conn))
+			return true;
+		pd->resync.start_due = jiffies + HZ / 10;
+		if (rc->rs)
+			return false;
+		drbd_recheck_restart(pd);
+		rc->bit = 0;
+	}
+	if (!drbd_get_ldev(pd->dev))
+		return true;
+	sent = drbd_recheck_next_request(pd);
+	drbd_put_ldev(pd->dev);
+	return !sent;
 }
 
 /* The recheck part of the resync work */

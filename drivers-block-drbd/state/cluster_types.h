@@ -194,6 +194,7 @@ struct drbd_twopc {
  * @DRBD_TWOPC_HS_RELEASE: discard the handshake results for @node, and unfreeze
  *	the UUIDs
  * @DRBD_TWOPC_SIZE: determine the new size, then call drbd_twopc_size_done()
+ * @DRBD_TWOPC_IN_DOUBT: the resize @msg may have been committed elsewhere
  * @DRBD_TWOPC_WRITE_BITMAP: peer @node is being demoted; write the bitmap first
  * @DRBD_TWOPC_APPLY: change the state as in &struct drbd_twopc_apply, then call
  *	drbd_twopc_applied()
@@ -219,6 +220,7 @@ enum drbd_twopc_act {
 	DRBD_TWOPC_HS_SEND,
 	DRBD_TWOPC_HS_RELEASE,
 	DRBD_TWOPC_SIZE,
+	DRBD_TWOPC_IN_DOUBT,
 	DRBD_TWOPC_WRITE_BITMAP,
 	DRBD_TWOPC_APPLY,
 	DRBD_TWOPC_START_TIMER,

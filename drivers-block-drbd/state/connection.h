@@ -256,6 +256,7 @@ struct drbd_recheck {
 	unsigned long due;	/* when to go on, in jiffies */
 	bool again;		/* a write or lack of memory was in the way */
 	bool differs;		/* a resync is needed */
+	bool served;		/* see drbd_probe_source() */
 };
 
 /*

@@ -164,6 +164,7 @@ struct drbd_read_counters {
  * @bm_lock: protects @bm
  * @bm_size: held for reading to iterate over @bm, for writing to resize it
  * @resizing: serializes size changes; long hold times
+ * @resize_in_doubt: we agreed to a resize, but did not learn its outcome [S]
  * @bm_sending: mask of bitmap slots being sent to a peer, in which no bits are
  *   cleared; protected by @bm_lock
  * @bits_set: counts updates that set bits for a single peer; the activity log
@@ -259,6 +260,7 @@ struct drbd_device {
 	spinlock_t bm_lock; /* the bitmap */
 	struct rw_semaphore bm_size;
 	struct mutex resizing; /* changes of the size */
+	bool resize_in_doubt;
 	u32 bm_sending;
 	atomic_t bits_set;
 	u32 bits_saved;
