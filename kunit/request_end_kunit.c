@@ -354,10 +354,8 @@ static void request_oos_event_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_AHEAD, true), EV(READY));
 	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_AHEAD, false), EV(OUT_OF_SYNC_SKIP));
 
-	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_ESTABLISHED, false),
-			EV(OUT_OF_SYNC_SKIP));
-
 	/* the target's bit may be gone while this node still has its own */
+	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_ESTABLISHED, false), EV(READY));
 	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_WF_BITMAP_S, false), EV(READY));
 	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_SYNC_SOURCE, false), EV(READY));
 	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_PAUSED_SYNC_S, false), EV(READY));

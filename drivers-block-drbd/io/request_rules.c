@@ -856,11 +856,13 @@ void drbd_request_bitmap_plan(const struct drbd_request *req,
  * Send or skip P_OUT_OF_SYNC? Normally only a @newly set bit is announced. A
  * sync target is always told, as a bit may be set here but clear there: a third
  * node's P_PEERS_IN_SYNC cleared it on both, and the target's bitmap, sent
- * earlier, set it here again.
+ * earlier, set it here again. After a resize, the peer can be a target while we
+ * are still Established.
  */
 enum drbd_request_event drbd_request_oos_event(enum drbd_repl repl, bool newly)
 {
-	if (newly || repl == DRBD_R_WF_BITMAP_S || drbd_repl_is_source(repl))
+	if (newly || repl == DRBD_R_ESTABLISHED ||
+	    repl == DRBD_R_WF_BITMAP_S || drbd_repl_is_source(repl))
 		return DRBD_REQ_EV_READY;
 	return DRBD_REQ_EV_OUT_OF_SYNC_SKIP;
 }
