@@ -56,18 +56,20 @@ void drbd_volume_wait_size(struct drbd_peer_device *pd, u64 sector, u32 bytes)
 			   !drbd_twopc_in_progress(res), msecs_to_jiffies(ms));
 }
 
-/* Check that a packet's range is non-empty, aligned and within the device. */
+/*
+ * Check that a packet's range is non-empty, in whole sectors and within the
+ * device. Our logical block size does not bind the peer: a third node may have
+ * raised it while the peer's device is open with a smaller one.
+ */
 int drbd_check_packet_range(struct drbd_peer_device *pd,
 			    const struct drbd_packet *p, u64 sector, u32 bytes)
 {
 	u64 sectors = bytes >> SECTOR_SHIFT;
 	u64 capacity;
-	u32 block = queue_logical_block_size(pd->dev->disk->queue);
 
 	drbd_volume_wait_size(pd, sector, bytes);
 	capacity = get_capacity(pd->dev->disk);
-	if (bytes && !(bytes & (block - 1)) &&
-	    !(sector & ((block >> SECTOR_SHIFT) - 1)) && sector <= capacity &&
+	if (bytes && IS_ALIGNED(bytes, SECTOR_SIZE) && sector <= capacity &&
 	    sectors <= capacity - sector)
 		return 0;
 	drbd_err(pd, "%s: bad range %llu +%u, size is %llu\n", p->kind->name,

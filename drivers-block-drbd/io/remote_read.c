@@ -238,6 +238,7 @@ int drbd_got_data_request(struct drbd_connection *conn,
 {
 	const struct drbd_wire_block *w = &p->body.block;
 	struct drbd_states *st = &conn->res->st;
+	struct drbd_device *dev = pd->dev;
 
 	if (drbd_check_packet_range(pd, p, w->sector, w->blksize))
 		return -EPROTO;
@@ -246,6 +247,14 @@ int drbd_got_data_request(struct drbd_connection *conn,
 	    !drbd_peer_read_get_ldev(pd))
 		return drbd_send_neg_ack(pd, DRBD_P_NEG_DREPLY, w->sector,
 					 w->block_id, w->blksize);
+	/* A misaligned read would look like a disk error. */
+	if (!IS_ALIGNED(w->sector << SECTOR_SHIFT | w->blksize,
+			bdev_logical_block_size(drbd_data_bdev(dev->backing)))) {
+		drbd_put_ldev(dev);
+		drbd_err(pd, "%s: %llus +%u is misaligned\n", p->kind->name,
+			 w->sector, w->blksize);
+		return -EPROTO;
+	}
 	drbd_peer_read_start(pd, w);
 	return 0;
 }
