@@ -244,3 +244,32 @@ def test_crashed_primary_returns_behind_a_diskless_one(cluster, ids, written):
     resource.secondary(client)
     end_identical(lab, resource, crashed, server)
     assert server.disks[0].path.read_bytes()[4096:8192] == block
+
+
+@long
+@pytest.mark.parametrize("ids", [pytest.param((0, 1, 2), id="client-last"), pytest.param((2, 1, 0), id="client-first")])
+def test_crashed_primary_returns_without_quorum_rules(cluster, ids):
+    """With default options, too, it is resynced from the disk that the diskless Primary uses, after few handshakes."""
+    lab, resource = start(cluster, 3, ids[2:], net=IMPATIENT)
+    crashed, server, client = (lab[number] for number in ids)
+    resource.primary(crashed)
+    crashed.sh("echo old | dd of=/dev/drbd0 bs=4k conv=sync,fsync oflag=direct")
+    damage(crashed, [1])    # a last write, which no peer gets
+    crashed.kill()
+    lab.cut(crashed.number, client.number)
+    for node in server, client:
+        lost(resource, node, crashed)
+    client.wait_until("drbdadm primary r0")
+    client.sh("echo new | dd of=/dev/drbd0 bs=4k conv=sync,fsync oflag=direct")
+    server.sh("dmesg -C")
+    crashed.start()
+    resource.install([crashed])
+    resource.up([crashed])
+    server.wait_until("dmesg | grep 'resync done as source'")
+    assert not resource.differences([crashed, server])
+    assert server.sh("dmesg").count(" by rule ") < 10
+    lab.heal(crashed.number, client.number)
+    established(resource, resource.members)
+    resource.secondary(client)
+    end_identical(lab, resource, crashed, server)
+    assert crashed.disks[0].path.read_bytes()[:3] == b"new"

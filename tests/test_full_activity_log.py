@@ -8,15 +8,22 @@ from drbdlab import MIB, Resource
 
 PLACES, APART, SLOTS = 200, 4 * MIB, 67
 DISK = "/dev/mapper/sparse"
-SCATTER = (f"fio --name=scatter --filename=/dev/drbd0 --rw=write:{APART - 4096} --bs=4k --size={PLACES * APART} "
-           f"--io_size={PLACES * 4096} --verify=pattern --verify_pattern=%o --verify_state_save=0")
 
 
-def bring_up(cluster, slots, net=None, options=None):
+def scatter(places):
+    """A command that writes or verifies one block in each of so many extents."""
+    return (f"fio --name=scatter --filename=/dev/drbd0 --rw=write:{APART - 4096} --bs=4k --size={places * APART} "
+            f"--io_size={places * 4096} --verify=pattern --verify_pattern=%o --verify_state_save=0")
+
+
+SCATTER = scatter(PLACES)
+
+
+def bring_up(cluster, slots, net=None, options=None, places=PLACES):
     """Node N has an activity log of slots[N] extents, or no disk for None."""
     lab = cluster(len(slots), engine="9", disks=DISKS)
     diskful = [node for node in lab if slots[node.number]]
-    size = (PLACES + 1) * APART
+    size = (places + 1) * APART
     lab.parallel(lambda node: node.sh(
         f"truncate -s {size} /tmp/sparse && "
         f"echo 0 {size // 512} linear $(losetup -f --show /tmp/sparse) 0 | dmsetup create sparse"), diskful)
@@ -53,6 +60,20 @@ def test_scattered_writes(cluster, slots, writer):
     writer.sh(f"{SCATTER} --do_verify=0 --end_fsync=1")
     assert not losses(writer)
     writer.sh(f"{SCATTER} --verify_only --direct=1")
+    resource.secondary(writer)
+    finish(lab, resource)
+
+
+@long
+def test_scattered_writes_fill_the_default_log(cluster):
+    """The same with more extents than an activity log has by default."""
+    places = 2000
+    lab, resource = bring_up(cluster, (1237, None), places=places)
+    writer = lab[1]
+    resource.primary(writer)
+    writer.sh(f"{scatter(places)} --do_verify=0 --end_fsync=1")
+    assert not losses(writer)
+    writer.sh(f"{scatter(places)} --verify_only --direct=1")
     resource.secondary(writer)
     finish(lab, resource)
 

@@ -1,5 +1,7 @@
 """What the backing devices of all nodes mean for the queue of a device, and for requests that they reject."""
 
+import itertools
+
 import pytest
 from conftest import DISKS
 from test_control_plane import NET, disks, established, finish, long, skip_initial_sync, view
@@ -116,4 +118,39 @@ def test_larger_blocks_while_mounted(cluster, mounter, how):
     in_sync(lab, resource)
     node.sh("umount /mnt")
     resource.secondary(node)
+    finish(lab, resource)
+
+
+@long
+def test_larger_blocks_behind_a_peer(cluster):
+    """A Secondary accepts the disk that the diskless Primary refuses, and still serves the small reads of that."""
+    lab, resource = bring_up(cluster, LOOP, lambda node: node.sh(f"losetup {LOOP} /dev/vda"), nodes=3)
+    client, server, third = lab
+    third.sh(f"drbdadm down {resource.name} && losetup -b 4096 {LOOP}")
+    client.sh(f"drbdadm detach {resource.name}")
+    resource.primary(client)
+    client.sh(f"mkfs.ext4 -q -b 1024 -E nodiscard {resource.device} 4M && mount {resource.device} /mnt")
+    resource.up([third])
+    client.wait_until("dmesg | grep 'logical block size is 4096.*open with 512'")
+    server.wait_until("grep -x 4096 /sys/block/drbd0/queue/logical_block_size")
+    client.sh(f"dd if={resource.device} of=/dev/null bs=512 skip=1 count=1 iflag=direct")
+    client.sh("echo data > /mnt/file && sync /mnt/file && umount /mnt")
+    assert f"{server.name}: conn( Connected ->" not in client.sh("dmesg")
+    resource.secondary(client)
+    finish(lab, resource)
+
+
+@long
+def test_misaligned_buffer(cluster):
+    """Direct I/O with a buffer at an odd address is either done or refused as invalid, and costs no disk."""
+    lab, resource = bring_up(cluster, LOOP, lambda node: node.sh(f"losetup --direct-io=on {LOOP} /dev/vda"))
+    resource.primary(lab[0])
+    for call, size in itertools.product(("pwritev", "preadv"), (512, 65536)):
+        done = lab[0].run(f"/usr/bin/python3 -I -c 'import mmap, os; data = mmap.mmap(-1, {size + 1}); "
+                          f'data.write(os.urandom({size + 1})); fd = os.open("{resource.device}", os.O_RDWR | os.O_DIRECT); '
+                          f"os.{call}(fd, [memoryview(data)[1:]], 0)'")
+        assert not done.rc or "Invalid argument" in done.err, done.err
+    resource.secondary(lab[0])
+    assert [view(resource, node)[1] for node in lab] == [["UpToDate"]] * 2
+    assert_identical(resource)
     finish(lab, resource)

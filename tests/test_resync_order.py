@@ -1,6 +1,7 @@
 """What a resync sends, when and how fast; and what it leaves behind."""
 
 import subprocess
+import time
 
 import pytest
 from conftest import DISKS
@@ -272,6 +273,32 @@ def test_source_throttles_under_writes(cluster):
         waiting += (" P_RS_DAGTAG_REQ " in line) - (" P_RS_DATA_REPLY " in line or " P_RS_CANCEL " in line)
         most = max(most, waiting)
     assert most >= 60, "a turn has 10 requests"
+    finish(lab, resource)
+
+
+@long
+def test_target_throttles_under_writes(cluster):
+    """Above c-min-rate, a busy target stops asking. It is Primary, so its source does not throttle."""
+    lab = cluster(2, engine="9", disks=DISKS)
+    target = lab[1]
+    device = lab.parallel(lambda node: node.dm_create("data", "/dev/vda"))[0]
+    resource = start(lab, ((0, device, "/dev/vdb"),), disk={"c-plan-ahead": "0", "resync-rate": "1M", "c-min-rate": "4k"})
+    skip_initial_sync(lab, resource)
+    resource.primary(target)
+    target.dm_behave("data", "/dev/vda", "delay", write_ms=300)     # so that there is always a write in flight
+    load = target.spawn(f"exec fio --name=load --filename={resource.device} --offset=10M --size=64k --rw=write --bs=4k "
+                        "--direct=1 --thread --ioengine=libaio --iodepth=4 --time_based --runtime=900")
+    target.wait_until(f"drbdsetup status {resource.name} --statistics --verbose | grep 'upper-pending:[1-9]'")
+    target.sh(f"drbdadm invalidate {resource.name}")
+    assert any(resource.peer_devices(target)[0]["received"] for _ in target.polls(120, 0.3)), "no resync"
+    time.sleep(8)
+    assert resource.peer_devices(target)[0]["received"] < 4096, "half of what resync-rate allows"
+    load.kill(15)
+    load.done.wait(300)
+    target.dm_behave("data", "/dev/vda")
+    nothing_left(lab, resource)
+    resource.secondary(target)
+    assert_identical(resource)
     finish(lab, resource)
 
 

@@ -80,6 +80,21 @@ def test_attach_is_killed(cluster):
     recover(lab, resource, lab[1], data)
 
 
+@long
+def test_down_is_killed(cluster):
+    """It waits for the metadata of a Secondary. Another down completes it once the backing device answers."""
+    lab, resource, data = bring_up(cluster)
+    lab[1].sh(SUSPEND)
+    kill_stuck(lab[1], "down r0")
+    lab[1].sh(f"{RESUME} && drbdsetup down r0")
+    resource.up([lab[1]])
+    in_sync(lab, resource)
+    data.verify(lab[0])
+    resource.secondary(lab[0])
+    assert_identical(resource)
+    finish(lab, resource)
+
+
 @pytest.mark.parametrize("io", ["write", pytest.param("zeroes", marks=long), pytest.param("read", marks=long)])
 def test_disk_timeout_of_a_secondary(cluster, io):
     """It detaches and fails the requests of the Primary, which keeps the connection."""
