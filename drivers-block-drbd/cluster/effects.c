@@ -302,9 +302,8 @@ static void drbd_effect_clear_bitmap(struct drbd_peer_device *pd)
 	/* An 8.4 peer keeps its bits as well, for the next resync. */
 	if (drbd_conn_is_84(pd->conn))
 		return;
-	if (wait_event_interruptible(st->wait, !drbd_uuids_frozen(dev)))
+	if (!drbd_generation_lock(dev))
 		return;
-	guard(mutex)(&dev->generation);
 	spin_lock_irq(&st->lock);
 	sp = drbd_states_pd(st, pd->conn->node_id, dev->volume);
 	/* The peer may have missed a generation since the state change. */
@@ -317,6 +316,7 @@ static void drbd_effect_clear_bitmap(struct drbd_peer_device *pd)
 	spin_unlock_irq(&st->lock);
 	if (clear.clear_slot)
 		drbd_bm_apply_handshake(pd, &clear);
+	mutex_unlock(&dev->generation);
 }
 
 static void drbd_relabel_peer_generation(struct drbd_peer_device *pd)

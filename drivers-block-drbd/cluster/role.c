@@ -160,9 +160,10 @@ static void drbd_after_promote(struct drbd_resource *res, bool forced)
 	drbd_set_disks_ro(res, false);
 	drbd_for_each_connection(res, conn)
 		clear_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags);
-	if (forced) {
-		drbd_for_each_device(res, dev)
-			drbd_volume_new_uuid(dev, true);
+	drbd_for_each_device(res, dev) {
+		/* The role has changed, so a signal must not skip this. */
+		while (forced && !drbd_volume_new_uuid(dev, true))
+			wait_event(res->st.wait, !drbd_uuids_frozen(dev));
 	}
 	drbd_role_send_to_peers(res, forced);
 	drbd_md_sync_all(res);

@@ -786,11 +786,10 @@ int drbd_force_new_current_uuid(struct drbd_cmd *cmd,
 
 	if (!drbd_get_ldev(dev))
 		return DRBD_ERR_NO_DISK;
-	if (wait_event_interruptible(st->wait, !drbd_uuids_frozen(dev))) {
+	if (!drbd_generation_lock(dev)) {
 		drbd_put_ldev(dev);
 		return DRBD_ERR_INTR;
 	}
-	mutex_lock(&dev->generation);
 	spin_lock_irq(&st->lock);
 	shortcut = special && drbd_uuid_equal(dev->uuids.current_uuid,
 					      DRBD_UUID_JUST_CREATED);

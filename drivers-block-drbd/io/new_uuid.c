@@ -240,14 +240,14 @@ bool drbd_volume_new_uuid(struct drbd_device *dev, bool forced)
 	bool own_data;
 	int d;
 
-	if (wait_event_interruptible(st->wait, !drbd_uuids_frozen(dev)))
+	if (!drbd_generation_lock(dev))
 		return false;
-	guard(mutex)(&dev->generation);
 	spin_lock_irq(&st->lock);
 	d = drbd_states_dev(st, dev->volume);
 	if (d < 0 || !(forced ? drbd_state_has_good_data(&st->s, d, DRBD_OLD) :
 				drbd_state_must_rotate_uuid(&st->s, d))) {
 		spin_unlock_irq(&st->lock);
+		mutex_unlock(&dev->generation);
 		return true;
 	}
 	st->s.dev[d].old.want_new_uuid = false;
@@ -261,6 +261,7 @@ bool drbd_volume_new_uuid(struct drbd_device *dev, bool forced)
 	spin_lock_irq(&st->lock);
 	dev->generating = false;
 	spin_unlock_irq(&st->lock);
+	mutex_unlock(&dev->generation);
 	return true;
 }
 

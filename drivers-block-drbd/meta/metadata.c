@@ -267,6 +267,24 @@ bool drbd_uuids_frozen(struct drbd_device *dev)
 	return held;
 }
 
+/*
+ * Take @dev->generation while no handshake is running. One may start during the
+ * wait for the mutex, whose holder writes metadata. Returns false, without the
+ * mutex, if interrupted.
+ */
+bool drbd_generation_lock(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+
+	while (!wait_event_interruptible(st->wait, !drbd_uuids_frozen(dev))) {
+		mutex_lock(&dev->generation);
+		if (!drbd_uuids_frozen(dev))
+			return true;
+		mutex_unlock(&dev->generation);
+	}
+	return false;
+}
+
 /* The flags that may be written now; @all is false if some must wait. */
 static u32 drbd_md_storable_flags(struct drbd_device *dev, bool *all)
 {
