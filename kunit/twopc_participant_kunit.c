@@ -648,7 +648,18 @@ static void twopc_resize_participant_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, msg->size, 750);
 	KUNIT_EXPECT_EQ(test, msg->primary_nodes, 8);
 	KUNIT_EXPECT_EQ(test, msg->weak_nodes, 0);
+	size.cmd = DRBD_TWOPC_ABORT;
+	size.size = 0;
+	KUNIT_EXPECT_FALSE(test, drbd_twopc_bad_size(&b->tp, &size));
 	size.cmd = DRBD_TWOPC_COMMIT;
+	KUNIT_EXPECT_TRUE(test, drbd_twopc_bad_size(&b->tp, &size));
+	size.size = 751;
+	KUNIT_EXPECT_TRUE(test, drbd_twopc_bad_size(&b->tp, &size));
+	size.tid++;
+	KUNIT_EXPECT_FALSE(test, drbd_twopc_bad_size(&b->tp, &size));
+	size.tid--;
+	size.size = 750;
+	KUNIT_EXPECT_FALSE(test, drbd_twopc_bad_size(&b->tp, &size));
 	drbd_twopc_packet(&b->tp, &b->env, 0, &size, false, &b->acts);
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_COMMIT, 8));
 	KUNIT_EXPECT_LT(test, act_pos(b, DRBD_TWOPC_SEND), act_pos(b, DRBD_TWOPC_APPLY));

@@ -831,6 +831,12 @@ void drbd_cluster_packet(struct drbd_connection *conn,
 	do {
 		f = (struct twopc_followup) {};
 		mutex_lock(&cl->mutex);
+		if (drbd_twopc_bad_size(&cl->tp, msg)) {
+			mutex_unlock(&cl->mutex);
+			drbd_err(conn, "two-phase commit with bad size\n");
+			drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
+			return;
+		}
 		if (msg->cmd == DRBD_TWOPC_COMMIT)
 			drbd_twopc_drop_half_open(res, msg);
 		spin_lock_irq(&res->st.lock);

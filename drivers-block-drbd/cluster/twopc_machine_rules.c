@@ -1280,6 +1280,17 @@ const char *drbd_twopc_bad_field(int me, const struct drbd_twopc_msg *msg)
 	return msg->resize && msg->volume == DRBD_NO_VOLUME ? "volume" : NULL;
 }
 
+/* Does @msg commit a resize to 0, or to more than this node has agreed to? */
+bool drbd_twopc_bad_size(const struct drbd_twopc *tp,
+			 const struct drbd_twopc_msg *msg)
+{
+	return msg->cmd == DRBD_TWOPC_COMMIT &&
+	       tp->state == DRBD_TWOPC_REPLIED &&
+	       tp->answer == DRBD_TWOPC_YES &&
+	       drbd_twopc_is_resize(tp, msg->initiator, msg->tid) &&
+	       (!msg->size || msg->size > tp->reply.max_size);
+}
+
 static void twopc_got_reply(struct drbd_twopc *tp,
 			    const struct drbd_twopc_env *env, int from,
 			    const struct drbd_twopc_msg *msg,

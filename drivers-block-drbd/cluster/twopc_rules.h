@@ -203,6 +203,8 @@ void drbd_twopc_start(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 		      struct drbd_twopc_request *req, enum drbd_rv rv, u32 tid,
 		      struct drbd_twopc_actions *acts);
 const char *drbd_twopc_bad_field(int me, const struct drbd_twopc_msg *msg);
+bool drbd_twopc_bad_size(const struct drbd_twopc *tp,
+			 const struct drbd_twopc_msg *msg);
 void drbd_twopc_packet(struct drbd_twopc *tp, const struct drbd_twopc_env *env,
 		       int from, const struct drbd_twopc_msg *msg, bool waited,
 		       struct drbd_twopc_actions *acts);
