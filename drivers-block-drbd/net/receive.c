@@ -411,11 +411,25 @@ int drbd_dispatch_data_packet(struct drbd_connection *conn,
 
 static void drbd_got_ping_ack(struct drbd_connection *conn)
 {
-	clear_bit(DRBD_CONN_PING_SENT, &conn->flags);
+	if (!test_bit_acquire(DRBD_CONN_PING_SENT, &conn->flags))
+		return;
 	drbd_transport_set_rcvtimeo(conn->transport, DRBD_CONTROL_STREAM,
 				    READ_ONCE(conn->conf.ping_int) * HZ);
-	WRITE_ONCE(conn->pings, conn->pings + 1);
+	WRITE_ONCE(conn->pings, conn->pings_sent);
+	/* Fully ordered: we see a new request, or its work sees no bit. */
+	if (test_and_clear_bit(DRBD_CONN_PING_SENT, &conn->flags) &&
+	    atomic_read(&conn->pings_wanted) != conn->pings)
+		queue_work(drbd_ping_wq, &conn->ping_work);
 	wake_up_all(&conn->wait);
+}
+
+/* Have a P_PING sent from now on. Returns the number of this request. */
+static unsigned int drbd_request_ping(struct drbd_connection *conn)
+{
+	unsigned int request = atomic_inc_return(&conn->pings_wanted);
+
+	queue_work(drbd_ping_wq, &conn->ping_work);
+	return request;
 }
 
 static int drbd_dispatch_control_packet(struct drbd_connection *conn,
@@ -541,7 +555,7 @@ static void drbd_recv_control_event(struct drbd_transport *transport,
 	 * have been armed before the ping was sent.
 	 */
 	if (!test_bit_acquire(DRBD_CONN_PING_SENT, &conn->flags)) {
-		queue_work(drbd_ping_wq, &conn->ping_work);
+		drbd_request_ping(conn);
 	} else if (time_after(READ_ONCE(conn->ping_until), jiffies)) {
 		drbd_transport_timer_rearm(transport);
 	} else {
@@ -569,7 +583,7 @@ static bool drbd_send_timed_out(struct drbd_transport *transport,
 		return true;
 	drbd_info(conn, "send stalled for %u x %u.%u s\n", times,
 		  conn->conf.timeout / 10, conn->conf.timeout % 10);
-	queue_work(drbd_ping_wq, &conn->ping_work);
+	drbd_request_ping(conn);
 	return false;
 }
 
@@ -587,7 +601,10 @@ const struct drbd_transport_owner_ops drbd_transport_callbacks = {
 	.send_timed_out = drbd_send_timed_out,
 };
 
-/* Send P_PING and start the ping-timeout. */
+/*
+ * Send P_PING and start the ping-timeout. Pings carry no number, and a peer may
+ * answer several with one P_PING_ACK, so only one is outstanding at a time.
+ */
 void drbd_ping_work(struct work_struct *work)
 {
 	struct drbd_connection *conn =
@@ -595,17 +612,16 @@ void drbd_ping_work(struct work_struct *work)
 	unsigned long ticks =
 		msecs_to_jiffies(100 * READ_ONCE(conn->conf.ping_timeo));
 
-	if (drbd_conn_cstate(conn) < DRBD_C_CONNECTING)
+	if (drbd_conn_cstate(conn) < DRBD_C_CONNECTING ||
+	    test_bit_acquire(DRBD_CONN_PING_SENT, &conn->flags))
 		return;
-	/* Further pings don't extend the deadline of the first. */
-	if (!test_bit(DRBD_CONN_PING_SENT, &conn->flags)) {
-		WRITE_ONCE(conn->ping_until, jiffies + ticks);
-		drbd_transport_set_rcvtimeo(conn->transport,
-					    DRBD_CONTROL_STREAM, ticks);
-		/* Pairs with the acquire in drbd_recv_control_event(). */
-		smp_mb__before_atomic();
-		set_bit(DRBD_CONN_PING_SENT, &conn->flags);
-	}
+	conn->pings_sent = atomic_read(&conn->pings_wanted);
+	WRITE_ONCE(conn->ping_until, jiffies + ticks);
+	drbd_transport_set_rcvtimeo(conn->transport, DRBD_CONTROL_STREAM,
+				    ticks);
+	/* Pairs with test_bit_acquire() on the control stream. */
+	smp_mb__before_atomic();
+	set_bit(DRBD_CONN_PING_SENT, &conn->flags);
 	drbd_send_packet(conn, DRBD_P_PING, DRBD_NO_VOLUME, NULL, NULL, 0);
 }
 
@@ -615,7 +631,7 @@ void drbd_twopc_ping_work(struct work_struct *work)
 	struct drbd_connection *conn =
 		container_of(work, struct drbd_connection, probe_work.work);
 
-	queue_work(drbd_ping_wq, &conn->ping_work);
+	drbd_request_ping(conn);
 }
 
 void drbd_ping_ack_work(struct work_struct *work)
@@ -629,31 +645,28 @@ void drbd_ping_ack_work(struct work_struct *work)
 }
 
 static bool drbd_wait_ping_ack(struct drbd_connection *conn,
-			       unsigned int before)
+			       unsigned int request)
 {
 	return !wait_event_interruptible(conn->wait,
-					 READ_ONCE(conn->pings) != before ||
+					 (int)(READ_ONCE(conn->pings) - request) >= 0 ||
 					 drbd_conn_cstate(conn) != DRBD_C_CONNECTED);
 }
 
 /* Like drbd_ping_peers(), for one peer. */
 bool drbd_ping_peer(struct drbd_connection *conn)
 {
-	unsigned int before = READ_ONCE(conn->pings);
-
 	if (drbd_conn_cstate(conn) != DRBD_C_CONNECTED)
 		return true;
-	queue_work(drbd_ping_wq, &conn->ping_work);
-	return drbd_wait_ping_ack(conn, before);
+	return drbd_wait_ping_ack(conn, drbd_request_ping(conn));
 }
 
 /*
- * Wait until each connected peer has answered a ping or is lost. Returns false
- * if interrupted by a signal.
+ * Wait until each connected peer has answered a new ping or is lost. Returns
+ * false if interrupted by a signal.
  */
 bool drbd_ping_peers(struct drbd_resource *res)
 {
-	unsigned int before[DRBD_NODES];
+	unsigned int request[DRBD_NODES];
 	struct drbd_connection *conn;
 	bool all = true;
 	u64 asked = 0;
@@ -661,14 +674,13 @@ bool drbd_ping_peers(struct drbd_resource *res)
 	drbd_for_each_connection(res, conn) {
 		if (drbd_conn_cstate(conn) != DRBD_C_CONNECTED)
 			continue;
-		before[conn->node_id] = READ_ONCE(conn->pings);
+		request[conn->node_id] = drbd_request_ping(conn);
 		asked |= drbd_node_mask(conn->node_id);
-		queue_work(drbd_ping_wq, &conn->ping_work);
 	}
 	drbd_for_each_connection(res, conn) {
 		if (asked & drbd_node_mask(conn->node_id))
 			all = all &&
-			      drbd_wait_ping_ack(conn, before[conn->node_id]);
+			      drbd_wait_ping_ack(conn, request[conn->node_id]);
 	}
 	return all;
 }

@@ -382,7 +382,9 @@ struct drbd_resync {
  * @ping_work: sends P_PING
  * @pong_work: sends P_PING_ACK
  * @probe_work: pings the peer unless it replies to a PREPARE first
- * @pings: number of P_PING_ACKs received
+ * @pings_wanted: number of the last request for a ping
+ * @pings_sent: @pings_wanted when the last P_PING was sent
+ * @pings: @pings_sent when the last P_PING_ACK was received
  * @ping_until: deadline for the outstanding P_PING_ACK, in jiffies
  * @wait: woken when @pings changes or the connection goes down
  * @buffer: receive buffer of the data stream, DRBD_WIRE_BUFFER_SIZE bytes
@@ -426,6 +428,8 @@ struct drbd_connection {
 	struct work_struct ping_work;
 	struct work_struct pong_work;
 	struct delayed_work probe_work;
+	atomic_t pings_wanted;
+	unsigned int pings_sent;
 	unsigned int pings;
 	unsigned long ping_until;
 	wait_queue_head_t wait;
