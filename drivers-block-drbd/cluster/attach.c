@@ -831,6 +831,7 @@ void drbd_volume_release_disk(struct work_struct *work)
 	drbd_backing_unlink(backing);
 	spin_lock_irq(&dev->res->st.lock);
 	dev->backing = NULL;
+	dev->releasing = true;
 	drbd_device_reset_sectors(dev);
 	atomic64_set(&dev->resync_sectors[READ], 0);
 	atomic64_set(&dev->resync_sectors[WRITE], 0);
@@ -838,6 +839,8 @@ void drbd_volume_release_disk(struct work_struct *work)
 	spin_unlock_irq(&dev->res->st.lock);
 	drbd_write_order_update(dev->res);
 	drbd_backing_close(backing);
+	scoped_guard(spinlock_irq, &dev->res->st.lock)
+		dev->releasing = false;
 	drbd_update_limits(dev);
 	wake_up_all(&dev->res->st.wait);
 }
@@ -854,8 +857,10 @@ static void drbd_detach_modify(struct drbd_resource *res,
 
 static bool drbd_detach_done(struct drbd_device *dev)
 {
-	return drbd_get_disk_state(dev) != DRBD_D_DETACHING &&
-	       !READ_ONCE(dev->backing);
+	if (drbd_get_disk_state(dev) == DRBD_D_DETACHING)
+		return false;
+	guard(spinlock_irq)(&dev->res->st.lock);
+	return !dev->backing && !dev->releasing;
 }
 
 static int drbd_detach_forced(struct drbd_device *dev, struct drbd_cmd *cmd)

@@ -58,7 +58,6 @@ struct drbd_helper_call {
 	struct drbd_device *dev;
 	struct drbd_connection *conn;
 	const char *name;
-	bool awaited;
 	char program[HELPER_SIZE];
 	char resource[DRBD_NAME_SIZE];
 	char *text;
@@ -328,10 +327,8 @@ static void drbd_helper_work(struct work_struct *work)
 		container_of(work, struct drbd_helper_call, work);
 
 	drbd_helper_exec(call);
-	if (call->awaited) {
-		atomic_dec(&call->res->awaited_helpers);
+	if (cmpxchg(&call->res->awaited_helper, call, NULL) == call)
 		wake_up_all(&call->res->st.wait);
-	}
 	if (call->conn)
 		drbd_connection_put(call->conn);
 	if (call->dev)
@@ -351,9 +348,8 @@ static void drbd_helper_queue(struct drbd_resource *res,
 
 	if (!call)
 		return;
-	call->awaited = awaited;
 	if (awaited)
-		atomic_inc(&res->awaited_helpers);
+		WRITE_ONCE(res->awaited_helper, call);
 	kref_get(&res->refs);
 	if (dev)
 		kref_get(&dev->refs);
@@ -384,5 +380,5 @@ void drbd_helper_call_bounded(struct drbd_device *dev, const char *name)
 
 	drbd_helper_queue(res, dev, NULL, name, true);
 	wait_event_idle_timeout(res->st.wait,
-				!atomic_read(&res->awaited_helpers), 10 * HZ);
+				!READ_ONCE(res->awaited_helper), 10 * HZ);
 }

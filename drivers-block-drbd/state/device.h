@@ -92,6 +92,7 @@ struct drbd_read_counters {
  * @local: references to the attached disk
  * @local_idle: completed when @local is killed and has dropped to zero
  * @release_work: releases @backing once it is unused
+ * @releasing: @backing is NULL, but its block devices are still open [S]
  * @attached: time of the attach, in jiffies
  * @discard_my_data: parameter of that attach; applies only while Negotiating
  * @works: state changes whose deferred effects still need @backing [S]
@@ -196,6 +197,7 @@ struct drbd_device {
 	struct percpu_ref local;
 	struct completion local_idle;
 	struct work_struct release_work;
+	bool releasing;
 	u64 attached;
 	bool discard_my_data;
 	unsigned int works;
