@@ -62,6 +62,11 @@ static int drbd_try_disconnect(struct drbd_connection *conn, bool force,
 	if (force) {
 		set_bit(DRBD_CONN_FORCED, &conn->flags);
 		drbd_change_begin(&chg, &res->st, own.flags);
+		/* Without res->admin, its node id may have been reused. */
+		if (READ_ONCE(conn->unregistered)) {
+			drbd_change_cancel(&chg);
+			return DRBD_SS_ALREADY_STANDALONE;
+		}
 		chg.cause = cause;
 		drbd_disconnect_modify(res, &own, true);
 		return drbd_change_end(&chg);

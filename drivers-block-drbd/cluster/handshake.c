@@ -222,6 +222,7 @@ void drbd_connect_commit(struct drbd_connection *conn)
 	conn->connects++;
 	WRITE_ONCE(conn->handshakes, 0);
 	clear_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags);
+	clear_bit(DRBD_CONN_TENTATIVE, &conn->flags);
 	xa_for_each(&conn->peer_devices, i, pd)
 		pd->detect_due = pd->hs_state && !drbd_conn_is_84(conn);
 	xa_for_each(&conn->res->connections, i, other)
@@ -518,7 +519,7 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 						 &dev->exposed,
 						 !st->s.suspend_on_no_quorum);
 	h->last_disk = drbd_uuid_last_disk(&env);
-	h->dry_run = drbd_handshake_is_dry_run(conn);
+	h->dry_run = h->c.connecting && drbd_handshake_is_dry_run(conn);
 	h->two_primaries = conn->conf.two_primaries;
 	h->stonith = st->s.conn[c].fencing == DRBD_FENCING_RESOURCE_AND_STONITH;
 	h->other_source = DRBD_NO_NODE;
@@ -954,6 +955,10 @@ static int drbd_receive_state_handshake(struct drbd_peer_device *pd,
 		 drbd_diskless_must_compare(READ_ONCE(res->st.s.old.role), disk,
 					    state->disk))
 		relabel = drbd_compare_exposed(pd);
+	/* A dry run also ends here if there were no two disks to compare. */
+	if (r.outcome == DRBD_OUTCOME_CONNECT &&
+	    test_bit(DRBD_CONN_TENTATIVE, &conn->flags))
+		r.outcome = DRBD_OUTCOME_DISCONNECT;
 	/* An abort clears @pd->hs, but a reverted UUID stays reverted. */
 	spin_lock_irq(&res->st.lock);
 	if (pd->hs_uuids)

@@ -864,10 +864,16 @@ static int drbd_cmd_check_netns(struct drbd_cmd *cmd)
 
 static int drbd_adm_disconnect(struct drbd_cmd *cmd, bool force)
 {
-	CLASS(drbd_admin, admin)(cmd, cmd->resource);
+	struct drbd_connection *conn = cmd->connection;
 
+	/* The holder of res->admin may wait for this very peer. */
+	if (force)
+		return drbd_cmd_check_netns(cmd) ?:
+		       drbd_conn_disconnect(conn, true, "disconnect", cmd);
+
+	CLASS(drbd_admin, admin)(cmd, cmd->resource);
 	return admin.err ?: drbd_cmd_check_netns(cmd) ?:
-	       drbd_conn_disconnect(cmd->connection, force, "disconnect", cmd);
+	       drbd_conn_disconnect(conn, false, "disconnect", cmd);
 }
 
 static int delete_connection(struct drbd_connection *conn, bool force,

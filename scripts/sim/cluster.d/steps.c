@@ -335,6 +335,8 @@ static void do_expect(struct step *s)
 		why = UNREST("not as expected: still Primary", "n%d", s->node->id);
 	if (flag(s, "connected") && s->node->view.connected != s->node->peers)
 		why = UNREST("not as expected: not connected", "n%d", s->node->id);
+	if (flag(s, "alone") && s->node->view.connected)
+		why = UNREST("not as expected: connected", "n%d", s->node->id);
 	if (flag(s, "idle") && s->node->life && s->node->life->ios)
 		why = UNREST("not as expected: requests are pending", "%d on n%d", s->node->life->ios, s->node->id);
 	for_each_volume(v)
@@ -435,7 +437,7 @@ static void do_resume(struct life *life, struct step *s)
 static void do_connect(struct life *life, struct step *s)
 {
 	if (life->configured)
-		ADMIN(life, NONE, s->peer->id, connect, &(struct drbd_connect_parms){});
+		ADMIN(life, NONE, s->peer->id, connect, &(struct drbd_connect_parms){ .tentative = flag(s, "tentative") });
 }
 
 static void do_disconnect(struct life *life, struct step *s)
@@ -736,7 +738,7 @@ static const struct verb verbs[] = {
 	{ "start", " [day0] [sync]", "create, connect, and skip the initial sync, or only begin it", do_start },
 	{ "wait", "#", "ms", do_wait },
 	{ "settle", "", "wait until all is in sync, or nothing happens for 5 s", do_settle },
-	{ "expect", "n# [secondary] [connected] [idle] [good]",
+	{ "expect", "n# [secondary] [connected] [alone] [idle] [good]",
 	  "fail unless it is so after ms; idle: no request is pending; good: never outdated or resynced", do_expect },
 	{ "read", "v##", "sector and count; all requests go to each Primary, and are not waited for", do_io },
 	{ "write", "v## [fua] [preflush]", "", do_io },
@@ -751,7 +753,7 @@ static const struct verb verbs[] = {
 	{ "secondary", "N [force]", "", .command = do_secondary },
 	{ "up", "N", "drbdadm adjust", .command = do_up },
 	{ "down", "N", "", .command = do_down },
-	{ "connect", "Np", "", .command = do_connect },
+	{ "connect", "Np [tentative]", "", .command = do_connect },
 	{ "disconnect", "Np [force]", "", .command = do_disconnect },
 	{ "add-twice", "N#", "two new-peer at once for an unlinked node, then del-peer", .command = do_add_twice },
 	{ "attach", "Nv", "", .command = do_attach },
