@@ -706,9 +706,12 @@ static int drbd_adm_disk_opts(struct drbd_cmd *cmd,
 
 static int drbd_outdate_change(struct drbd_cmd *cmd)
 {
-	struct drbd_resource *res = cmd->device->res;
+	struct drbd_device *dev = cmd->device;
+	struct drbd_resource *res = dev->res;
 	struct drbd_change chg;
 	enum drbd_rv rv;
+	unsigned int c;
+	bool before;
 	int d;
 
 	CLASS(drbd_admin, admin)(cmd, res);
@@ -717,16 +720,21 @@ static int drbd_outdate_change(struct drbd_cmd *cmd)
 	drbd_change_begin(&chg, &res->st, 0);
 	chg.cause = "outdate";
 	chg.verbose = true;
-	d = drbd_states_dev(&res->st, cmd->device->volume);
+	d = drbd_states_dev(&res->st, dev->volume);
 	if (d < 0) {
 		drbd_change_cancel(&chg);
 		return DRBD_ERR_MINOR_INVALID;
 	}
 	res->st.s.dev[d].new.disk = DRBD_D_OUTDATED;
+	/* A peer that has just become stable must not undo this. */
+	for (c = 0; c < res->st.s.nconn; c++)
+		drbd_state_pd(&res->st.s, d, c)->old.got_stable = false;
+	before = dev->outdated;
+	dev->outdated = true;
 	rv = drbd_change_end(&chg);
 	drbd_cmd_add_reason(cmd, &chg.why);
-	if (rv >= DRBD_SS_SUCCESS)
-		WRITE_ONCE(cmd->device->outdated, true);
+	if (rv < DRBD_SS_SUCCESS && !before)
+		WRITE_ONCE(dev->outdated, false);
 	return rv;
 }
 
