@@ -308,6 +308,28 @@ static void handshake_attach_unused_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_NONE);
 }
 
+/* The peer never got UUID a. A fenced disk does not pass it on. */
+static void handshake_fenced_unused_test(struct kunit *test)
+{
+	static const struct hs_row row = { "", "C=a H=c", "C=c", .proto = 124,
+					   .disk = { DRBD_D_OUTDATED, DRBD_D_OUTDATED } };
+	struct drbd_handshake *h = make_handshake(test, &row);
+	struct drbd_uuids *ids = kunit_kmalloc(test, sizeof(*ids), GFP_KERNEL);
+	struct drbd_handshake_result r;
+
+	KUNIT_ASSERT_NOT_NULL(test, ids);
+	*ids = *h->c.ids;
+	h->c.ids = ids;
+	h->c.connecting = true;
+	ids->slots[h->c.peer].confirmed = ids->history[0];
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
+	/* An Inconsistent disk takes writes without adopting their UUID. */
+	h->peer_disk = DRBD_D_INCONSISTENT;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.repl, WFS);
+}
+
 static void handshake_last_disk_test(struct kunit *test)
 {
 	struct drbd_uuid_env *env = kunit_kzalloc(test, sizeof(*env), GFP_KERNEL);
@@ -812,6 +834,7 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE(handshake_peer_disk_test),
 	KUNIT_CASE(handshake_attach_meets_target_test),
 	KUNIT_CASE(handshake_attach_unused_test),
+	KUNIT_CASE(handshake_fenced_unused_test),
 	KUNIT_CASE(handshake_last_disk_test),
 	KUNIT_CASE(handshake_repl_test),
 	KUNIT_CASE(handshake_preference_test),

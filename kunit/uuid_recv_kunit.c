@@ -113,6 +113,26 @@ static void recv_keep_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->view[1].current_uuid, T);
 }
 
+/* Primary 1 has lost Primary 2, whose generation A this node follows. */
+static void recv_fork_test(struct kunit *test)
+{
+	const struct drbd_uuid_recv_ctx ctx = { .two_primaries = true };
+	struct fixture *f = setup(test, 0, A);
+	int n;
+
+	f->env.role = DRBD_ROLE_SECONDARY;
+	for (n = 1; n <= 2; n++) {
+		add_peer(f, n, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
+		f->env.peer[n].role = DRBD_ROLE_PRIMARY;
+	}
+	f->view[1].current_uuid = B;
+	f->view[1].flags = DRBD_UUID_FLAG_NEW_DATAGEN;
+	f->view[1].node_mask = BIT_ULL(2);
+	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_FORK);
+	f->env.peer[1].disk = DRBD_D_OUTDATED;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_received(&f->ids, &f->env, 1, &ctx), DRBD_RECV_FORK);
+}
+
 /*
  * Node 1 sends current UUID @told. @own is the local current or exposed UUID.
  * @todo omits DRBD_RECV_DETECT for a node with a disk; @proto defaults to 124.
@@ -698,6 +718,7 @@ static void uuid_outdated_at_connect_test(struct kunit *test)
 static struct kunit_case recv_cases[] = {
 	KUNIT_CASE(recv_store_test),
 	KUNIT_CASE_PARAM(recv_keep_test, keep_gen_params),
+	KUNIT_CASE(recv_fork_test),
 	KUNIT_CASE_PARAM(recv_received_test, received_gen_params),
 	KUNIT_CASE(recv_unstable_answer_test),
 	KUNIT_CASE(recv_new_current_test),

@@ -290,6 +290,10 @@ static void claims_test(struct kunit *test)
 		add_peer(f, n, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
 		f->view[n].current_uuid = A;
 	}
+	/* It may have bits by now, as it is a Primary's neighbor. */
+	f->view[1].flags = 0;
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, true));
+	f->view[1].flags = DRBD_UUID_FLAG_STABLE;
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, true));
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, false));
 
@@ -297,12 +301,15 @@ static void claims_test(struct kunit *test)
 	f->view[3].dirty_bits = 7;
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, true));
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 3, true));
-	/* The peer is stable and made no claim, but node 3 may make one. */
-	f->view[1].flags = DRBD_UUID_FLAG_STABLE;
+	/* The peer became stable and made no claim, but node 3 may make one. */
+	f->view[1].flags |= DRBD_UUID_FLAG_GOT_STABLE;
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, true));
 	f->view[3].dirty_bits = 0;
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, true));
 	f->view[1].flags |= LOST;
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, true));
+	/* Its claim may be in the next packet. */
+	f->view[1].flags = DRBD_UUID_FLAG_STABLE;
 	KUNIT_EXPECT_FALSE(test, drbd_uuid_claims_newer(&f->ids, &f->env, 1, true));
 }
 

@@ -42,6 +42,7 @@ static void drbd_handshake_reset_volume(struct drbd_peer_device *pd)
 	pd->hs = (struct drbd_handshake_result) {};
 	pd->lost = (struct drbd_lost_primary) {};
 	pd->questions.n = 0;
+	pd->claim_later = false;
 	pd->dev->settled &= ~drbd_node_mask(pd->conn->node_id);
 }
 

@@ -64,13 +64,11 @@ static void plan_copy_bitmap(const struct drbd_uuids *ids, int node,
 {
 	int index = drbd_uuid_free_index(ids);
 
-	if (partial) {
-		todo->op = DRBD_BITMAP_SET;
-	} else if (ids->slots[node].flags & DRBD_MDF_HAVE_BITMAP) {
+	if (!partial && ids->slots[node].flags & DRBD_MDF_HAVE_BITMAP) {
 		todo->op = DRBD_BITMAP_COPY;
 		todo->from = node;
 		todo->from_uuid = ids->slots[node].uuid;
-	} else if (index >= 0) {
+	} else if (!partial && index >= 0) {
 		todo->op = DRBD_BITMAP_COPY_FREE;
 		todo->from = index;
 	} else {
@@ -380,15 +378,13 @@ static bool would_outdate_newer_data(const struct drbd_handshake *h,
 static bool must_outdate_first(const struct drbd_handshake *h,
 			       enum drbd_strategy strategy)
 {
-	u64 flags = h->c.view->flags;
-
 	return h->c.connecting && !h->dry_run && h->stable &&
 	       strategy == DRBD_SOURCE_IF_BOTH_FAILED &&
 	       h->role == DRBD_ROLE_SECONDARY &&
 	       h->disk == DRBD_D_UP_TO_DATE &&
 	       h->peer_disk == DRBD_D_UP_TO_DATE &&
-	       !(flags & DRBD_UUID_FLAG_STABLE) &&
-	       !(flags & DRBD_UUID_FLAG_DISCARD_MY_DATA);
+	       !(h->c.view->flags & (DRBD_UUID_FLAG_STABLE |
+				     DRBD_UUID_FLAG_DISCARD_MY_DATA));
 }
 
 /* Had a lost node, when last seen, left @peer behind in generation @uuid? */
@@ -480,11 +476,14 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	const struct drbd_uuid_compare_input *c = &h->c;
 	const struct drbd_uuid_slot *own = &c->ids->slots[c->peer];
 	bool split = is_split_brain(r->d.strategy);
+	/* Others may have taken over, so do not spread the generation. */
+	bool fenced = h->role == DRBD_ROLE_SECONDARY &&
+		      h->disk == DRBD_D_OUTDATED && h->peer_disk >= h->disk;
 	/* A disk that is not good does not adopt the UUID of a Primary. */
-	bool overtaken = drbd_strategy_is_source(r->d.strategy) &&
-			 h->peer_disk > DRBD_D_OUTDATED &&
-			 (h->peer_role == DRBD_ROLE_PRIMARY ||
-			  !(c->view->flags & DRBD_UUID_FLAG_STABLE));
+	bool used = h->peer_disk > DRBD_D_OUTDATED &&
+		    (h->peer_role == DRBD_ROLE_PRIMARY ||
+		     !(c->view->flags & DRBD_UUID_FLAG_STABLE));
+	bool source = drbd_strategy_is_source(r->d.strategy);
 	bool took_over = drbd_strategy_is_target(r->d.strategy) &&
 			 h->role == DRBD_ROLE_PRIMARY &&
 			 h->own_disk == DRBD_D_UP_TO_DATE;
@@ -501,7 +500,7 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 					   DRBD_UUID_FLAG_SYNC_TARGET) ||
 	    drbd_uuid_equal(c->self, c->view->current_uuid))
 		return;
-	if ((split || overtaken) && !quorate && !own->uuid) {
+	if ((split || (source && (used || fenced))) && !quorate && !own->uuid) {
 		if (!own->confirmed ||
 		    !drbd_peer_has_uuid(c->view, own->confirmed))
 			return;
@@ -950,6 +949,7 @@ bool drbd_uuid_rotation_crossed(const struct drbd_uuids *ids,
  * Two Primaries have lost each other, and either @from or this disk has missed
  * the generation of one. The new UUID of @from, which replaces @last, is no
  * successor of ours then. Adopting it would let a resync undo completed writes.
+ * So would ignoring it, as @from goes on writing here if its disk is outdated.
  */
 static bool uuid_rotation_forks(const struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, int from,
@@ -959,7 +959,7 @@ static bool uuid_rotation_forks(const struct drbd_uuids *ids,
 	int n;
 
 	if (env->disk != DRBD_D_UP_TO_DATE ||
-	    env->peer[from].disk != DRBD_D_UP_TO_DATE ||
+	    env->peer[from].disk == DRBD_D_INCONSISTENT ||
 	    view->node_mask & drbd_node_mask(ids->self))
 		return false;
 	if (drbd_peer_has_uuid(view, ids->current_uuid))

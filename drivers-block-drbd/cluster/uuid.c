@@ -108,12 +108,9 @@ static void drbd_adopt_new_current_uuid(struct drbd_peer_device *pd, u64 uuid,
 
 static void drbd_set_exposed_uuid(struct drbd_device *dev, u64 uuid)
 {
-	struct drbd_states *st = &dev->res->st;
-
-	spin_lock_irq(&st->lock);
-	drbd_uuid_set_exposed(&dev->uuids, uuid, st->s.old.role);
+	guard(spinlock_irq)(&dev->res->st.lock);
+	drbd_uuid_set_exposed(&dev->uuids, uuid, dev->res->st.s.old.role);
 	dev->exposed_later = 0;
-	spin_unlock_irq(&st->lock);
 }
 
 static void drbd_set_peer_up_to_date(struct drbd_peer_device *pd)
@@ -649,6 +646,8 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 		drbd_cancel_new_uuid(dev);
 	if (todo & DRBD_RECV_RAISE_PEER && !connecting)
 		drbd_set_peer_up_to_date(pd);
+	if (todo & DRBD_RECV_REPLY && READ_ONCE(pd->claim_later))
+		drbd_prepare_got_stable(pd);
 	if (todo & DRBD_RECV_REPLY)
 		drbd_send_uuids(pd, DRBD_UUID_FLAG_RESYNC);
 	if (todo & (DRBD_RECV_REPLY | DRBD_RECV_COMPARE))

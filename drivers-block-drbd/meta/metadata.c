@@ -189,10 +189,14 @@ void drbd_uuid_mark_settled(struct drbd_peer_device *pd, bool got_stable)
 	if (!got_stable) {
 		dev->settled &= ~drbd_node_mask(node);
 	} else {
+		bool bits = drbd_oos_from_writes(dev, node);
+
 		drbd_volume_uuid_env(dev, &env);
-		if (drbd_uuid_claims_newer(&dev->uuids, &env, node,
-					   drbd_oos_from_writes(dev, node)))
+		pd->claim_later = false;
+		if (drbd_uuid_claims_newer(&dev->uuids, &env, node, bits))
 			dev->settled |= drbd_node_mask(node);
+		else if (!(pd->uuids.flags & DRBD_UUID_FLAG_GOT_STABLE))
+			pd->claim_later = bits && node < dev->res->node_id;
 	}
 	spin_unlock_irq(&st->lock);
 }

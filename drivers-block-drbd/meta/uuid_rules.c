@@ -1004,8 +1004,9 @@ u64 drbd_uuid_own_flags(const struct drbd_uuid_flag_input *own)
  *
  * If both have bits and both claim, the direction depends on the connection,
  * and three nodes could resync in a cycle with no good copy left. So the higher
- * node id defers, unless the other was already stable and did not claim. It
- * also defers while a third node has bits for it.
+ * node id defers, unless the other has no bits, or became stable and did not
+ * claim. A third Primary may have set bits on an unstable peer since it last
+ * reported them. A node also defers while a third node has bits for it.
  */
 bool drbd_uuid_claims_newer(const struct drbd_uuids *ids,
 			    const struct drbd_uuid_env *env, int to, bool bits)
@@ -1026,9 +1027,11 @@ bool drbd_uuid_claims_newer(const struct drbd_uuids *ids,
 		    third->uuids && third->uuids->dirty_bits)
 			return false;
 	}
-	return !peer->uuids->dirty_bits ||
-	       (peer->uuids->flags & DRBD_UUID_FLAG_STABLE &&
-		!(peer->uuids->flags & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM));
+	if (!peer->uuids->dirty_bits)
+		return peer->uuids->flags & DRBD_UUID_FLAG_STABLE ||
+		       env->role == DRBD_ROLE_PRIMARY;
+	return peer->uuids->flags & DRBD_UUID_FLAG_GOT_STABLE &&
+	       !(peer->uuids->flags & DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM);
 }
 
 /*

@@ -494,6 +494,7 @@ struct drbd_connection {
  * @size_pinned: send the current size as d_size, so that the peer shrinks to it
  * @grown: P_SIZES grew the device, and no resync with the peer has started
  *   since
+ * @claim_later: ask drbd_uuid_claims_newer() again once the peer is stable
  * @catches_up: the resync from the peer is a reconciliation resync
  * @unreconciled: another volume prevented reconciliation after losing a Primary
  * @detect_due: check for resyncs that finished while the peer was disconnected
@@ -547,6 +548,7 @@ struct drbd_peer_device {
 	unsigned int size_retries;
 	bool size_pinned;
 	bool grown;
+	bool claim_later;
 	bool catches_up;
 	bool unreconciled;
 	bool detect_due;
