@@ -193,6 +193,8 @@ static void drbd_invalidate_set_bits(struct drbd_device *dev, int node)
 	else
 		drbd_bm_slot_fill(dev, dev->uuids.slots[node].bitmap_index,
 				  true);
+	/* Request a flush; the superblock may have been written already. */
+	atomic_inc_return_release(&dev->bits_set);
 	drbd_bitmap_write(dev);
 }
 

@@ -60,7 +60,7 @@ static void req_local_event(struct drbd_request_change *to,
 		else
 			to->fx |= DRBD_REQ_FX_MISUSE;
 		break;
-	default: /* a failed readahead or discard has no consequences */
+	default: /* a failed readahead or discard has no immediate effects */
 		req_local_endio(to, false, 0);
 	}
 }

@@ -57,7 +57,7 @@ enum drbd_request_bits {
 	DRBD_REQ_LOCAL_PENDING = BIT(0),	/* the local bio is in flight */
 	DRBD_REQ_LOCAL_COMPLETED = BIT(1),
 	DRBD_REQ_LOCAL_OK = BIT(2),
-	DRBD_REQ_LOCAL_ABORTED = BIT(3),	/* by a forced detach */
+	DRBD_REQ_LOCAL_ABORTED = BIT(3),	/* forced detach or timeout */
 	DRBD_REQ_WRITE = BIT(4),
 	DRBD_REQ_BATCH = BIT(5),		/* discard or write-zeroes */
 	DRBD_REQ_READ_AHEAD = BIT(6),
@@ -78,7 +78,7 @@ enum drbd_request_bits {
 enum drbd_request_effects {
 	DRBD_REQ_FX_LOCAL_ADD = BIT(0),		/* note the submission time */
 	DRBD_REQ_FX_LOCAL_COUNT = BIT(1),	/* add to the statistics */
-	DRBD_REQ_FX_LOCAL_LOG = BIT(2),		/* log the failed write */
+	DRBD_REQ_FX_LOCAL_LOG = BIT(2),		/* log error, set all slots */
 	DRBD_REQ_FX_LOCAL_LATE = BIT(3),	/* log completion after abort */
 	DRBD_REQ_FX_ALL_OUT_OF_SYNC = BIT(4),	/* set bits in all slots */
 	DRBD_REQ_FX_PENDING_INC = BIT(5),

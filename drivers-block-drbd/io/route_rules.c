@@ -164,8 +164,9 @@ static bool iv_same_peer(const struct drbd_interval_state *a,
 }
 
 /*
- * A local write waits until the replicas agree on the order; anything else only
- * until the backing device has completed.
+ * A local write, or a peer write that yields, waits until the replicas agree on
+ * the order. A reserved verify waits until @old leaves the tree, anything else
+ * only until the backing device has completed.
  */
 static bool interval_finished(const struct drbd_interval_state *new,
 			      const struct drbd_interval_state *old)

@@ -98,8 +98,8 @@ enum drbd_conflict {
 	/* the existing one is a verify; invalidate its result */
 	DRBD_CONFLICT_MARK,
 	/*
-	 * wait for the existing one; a new verify does not wait but invalidates
-	 * its own result
+	 * wait for the existing one; a new verify that is not reserved
+	 * invalidates its own result instead
 	 */
 	DRBD_CONFLICT_WAIT,
 };

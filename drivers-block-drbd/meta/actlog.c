@@ -327,7 +327,7 @@ static int drbd_al_write_bitmap(struct drbd_device *dev)
 
 /*
  * Apply a new al-extents; the caller holds a disk reference. Returns -EBUSY if
- * writes never pause, and -EIO if the disk has failed.
+ * writes never pause, and -EIO if the bitmap cannot be written.
  */
 int drbd_actlog_resize(struct drbd_device *dev, u32 extents)
 {
@@ -394,8 +394,8 @@ static bool drbd_al_set_disabled_flag(struct drbd_device *dev, bool disabled)
 
 /*
  * Apply al-updates; the caller holds a disk reference. DRBD_MDF_AL_DISABLED is
- * set on disk whenever the log there may be incomplete. Returns -EIO if the
- * disk has failed.
+ * set on disk whenever the log there may be incomplete. Returns -EIO if a disk
+ * failure has prevented the switch.
  */
 int drbd_actlog_set_updates(struct drbd_device *dev, bool updates)
 {

@@ -359,7 +359,7 @@ static int drbd_md_block_io(struct drbd_backing *backing, u64 sector,
 	io->bio.bi_iter.bi_sector = sector;
 	bio_add_virt_nofail(&io->bio, backing->block, DRBD_MD_BLOCK_SIZE);
 	err = drbd_md_io_submit_wait(backing, io);
-	/* The disk still owns the buffer; switch to the spare. */
+	/* The disk still owns the buffer; later callers must not fill it. */
 	if (!drbd_md_io_done(&io->pending, 0) && !backing->lost) {
 		backing->lost = backing->block;
 		backing->block = backing->spare;

@@ -70,8 +70,8 @@ fail:
 
 /*
  * Write out changed bitmap pages; the caller holds a disk reference. They are
- * also flushed if bits were set that the activity log does not cover. On an I/O
- * error, fails the disk and returns false.
+ * also flushed if &drbd_device.bits_set has changed, which operations on whole
+ * slots leave to their callers. On an error, fails the disk and returns false.
  */
 bool drbd_bitmap_write(struct drbd_device *dev)
 {

@@ -446,6 +446,7 @@ void drbd_limits_stack(const struct drbd_limits_options *options,
 			continue;
 		trim = trim && peer->trim;
 		wsame = wsame && peer->wsame;
+		/* Other versions wrongly expect a digest with P_ZEROES. */
 		wzeroes = wzeroes && peer->wzeroes && !peer->integrity;
 	}
 	limits->physical_block_size = max(limits->physical_block_size,

@@ -26,7 +26,7 @@ struct drbd_size_peer {
 	bool answered;	/* it agreed to the resize in progress */
 };
 
-/* What the size of a device depends on */
+/* What the size of a device depends on; all sizes are in sectors */
 struct drbd_size_query {
 	int node_id;
 	u64 own_max;		/* of the local disk, 0 if diskless */

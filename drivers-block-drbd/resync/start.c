@@ -389,6 +389,8 @@ void drbd_resync_set_all_bits(struct drbd_peer_device *pd, bool target)
 		drbd_bm_slots_set(dev, DRBD_BM_ALL_SLOTS, DRBD_BM_ALL_BITS);
 	else
 		drbd_bm_slot_fill(dev, READ_ONCE(own->bitmap_index), true);
+	/* Request a flush; the superblock may have been written already. */
+	atomic_inc_return_release(&dev->bits_set);
 	drbd_bitmap_write(dev);
 	drbd_put_ldev(dev);
 	spin_lock_irq(&st->lock);

@@ -168,8 +168,8 @@ struct drbd_read_counters {
  * @resize_in_doubt: we agreed to a resize, but did not learn its outcome [S]
  * @bm_sending: mask of bitmap slots being sent to a peer, in which no bits are
  *   cleared; protected by @bm_lock
- * @bits_set: counts updates that set bits for a single peer; the activity log
- *   does not cover these
+ * @bits_set: counts updates that set bits which the activity log does not cover
+ *   and which drbd_bitmap_write() has to flush
  * @bits_saved: @bits_set when the whole bitmap was last on stable storage
  * @busy_at: sum of @sectors when application I/O was last detected [S]
  * @resync_stable: our last resync as target ended stable, and nothing from an

@@ -47,15 +47,15 @@ struct drbd_dagtag_received {
 	bool fresh;
 };
 
-/* Events of a request */
+/* Events of a request; drbd_request_event() depends on their order */
 enum drbd_request_event {
 	DRBD_REQ_EV_LOCAL_SUBMIT, /* the private bio is about to be submitted */
 	DRBD_REQ_EV_LOCAL_OK,
 	/* a write failed, on-io-error is applied */
 	DRBD_REQ_EV_LOCAL_WRITE_ERROR,
 	DRBD_REQ_EV_LOCAL_READ_ERROR,
-	DRBD_REQ_EV_LOCAL_READ_AHEAD_ERROR,
-	DRBD_REQ_EV_LOCAL_DISCARD_ERROR, /* a discard or write-zeroes failed */
+	DRBD_REQ_EV_LOCAL_READ_AHEAD_ERROR, /* or a read that was invalid */
+	DRBD_REQ_EV_LOCAL_DISCARD_ERROR, /* not for write-zeroes */
 	DRBD_REQ_EV_LOCAL_ABORT,	/* forced detach or disk-timeout */
 	DRBD_REQ_EV_NET_READ,		/* the peer is to serve the read */
 	DRBD_REQ_EV_NET_WRITE_A, /* data goes to the peer with protocol A */
