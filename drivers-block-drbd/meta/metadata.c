@@ -189,10 +189,14 @@ void drbd_uuid_mark_settled(struct drbd_peer_device *pd, bool got_stable)
 	if (!got_stable) {
 		dev->settled &= ~drbd_node_mask(node);
 	} else {
+		bool bits = drbd_oos_from_writes(dev, node);
+
 		drbd_volume_uuid_env(dev, &env);
-		if (drbd_uuid_claims_newer(&dev->uuids, &env, node,
-					   drbd_oos_from_writes(dev, node)))
+		pd->claim_later = false;
+		if (drbd_uuid_claims_newer(&dev->uuids, &env, node, bits))
 			dev->settled |= drbd_node_mask(node);
+		else if (!(pd->uuids.flags & DRBD_UUID_FLAG_GOT_STABLE))
+			pd->claim_later = bits && node < dev->res->node_id;
 	}
 	spin_unlock_irq(&st->lock);
 }
@@ -265,6 +269,24 @@ bool drbd_uuids_frozen(struct drbd_device *dev)
 		held |= drbd_state_pd(&st->s, d, c)->handshake_running;
 	spin_unlock_irq(&st->lock);
 	return held;
+}
+
+/*
+ * Take @dev->generation while no handshake is running. One may start during the
+ * wait for the mutex, whose holder writes metadata. Returns false, without the
+ * mutex, if interrupted.
+ */
+bool drbd_generation_lock(struct drbd_device *dev)
+{
+	struct drbd_states *st = &dev->res->st;
+
+	while (!wait_event_interruptible(st->wait, !drbd_uuids_frozen(dev))) {
+		mutex_lock(&dev->generation);
+		if (!drbd_uuids_frozen(dev))
+			return true;
+		mutex_unlock(&dev->generation);
+	}
+	return false;
 }
 
 /* The flags that may be written now; @all is false if some must wait. */

@@ -382,7 +382,9 @@ struct drbd_resync {
  * @ping_work: sends P_PING
  * @pong_work: sends P_PING_ACK
  * @probe_work: pings the peer unless it replies to a PREPARE first
- * @pings: number of P_PING_ACKs received
+ * @pings_wanted: number of the last request for a ping
+ * @pings_sent: @pings_wanted when the last P_PING was sent
+ * @pings: @pings_sent when the last P_PING_ACK was received
  * @ping_until: deadline for the outstanding P_PING_ACK, in jiffies
  * @wait: woken when @pings changes or the connection goes down
  * @buffer: receive buffer of the data stream, DRBD_WIRE_BUFFER_SIZE bytes
@@ -426,6 +428,8 @@ struct drbd_connection {
 	struct work_struct ping_work;
 	struct work_struct pong_work;
 	struct delayed_work probe_work;
+	atomic_t pings_wanted;
+	unsigned int pings_sent;
 	unsigned int pings;
 	unsigned long ping_until;
 	wait_queue_head_t wait;
@@ -490,6 +494,7 @@ struct drbd_connection {
  * @size_pinned: send the current size as d_size, so that the peer shrinks to it
  * @grown: P_SIZES grew the device, and no resync with the peer has started
  *   since
+ * @claim_later: ask drbd_uuid_claims_newer() again once the peer is stable
  * @catches_up: the resync from the peer is a reconciliation resync
  * @unreconciled: another volume prevented reconciliation after losing a Primary
  * @detect_due: check for resyncs that finished while the peer was disconnected
@@ -543,6 +548,7 @@ struct drbd_peer_device {
 	unsigned int size_retries;
 	bool size_pinned;
 	bool grown;
+	bool claim_later;
 	bool catches_up;
 	bool unreconciled;
 	bool detect_due;
