@@ -48,7 +48,7 @@ static void rules_first_encode_test(struct kunit *test)
 static void rules_connect_err_test(struct kunit *test)
 {
 	static const int again[] = {
-		ETIMEDOUT, EINPROGRESS, EINTR, ERESTARTSYS, ECONNREFUSED, ECONNRESET,
+		ETIMEDOUT, EINPROGRESS, EINTR, ERESTARTSYS, ECONNREFUSED, ECONNRESET, EPIPE,
 		ENETUNREACH, EHOSTDOWN, EHOSTUNREACH, EAGAIN, ECONNABORTED, ENETDOWN,
 	};
 	static const int fatal[] = { EADDRINUSE, EAFNOSUPPORT, EACCES, ENOMEM, EIO };

@@ -284,12 +284,13 @@ def test_target_throttles_under_writes(cluster):
     device = lab.parallel(lambda node: node.dm_create("data", "/dev/vda"))[0]
     resource = start(lab, ((0, device, "/dev/vdb"),), disk={"c-plan-ahead": "0", "resync-rate": "1M", "c-min-rate": "4k"})
     skip_initial_sync(lab, resource)
+    target.sh(f"drbdadm pause-sync {resource.name} && drbdadm invalidate {resource.name}")
     resource.primary(target)
     target.dm_behave("data", "/dev/vda", "delay", write_ms=300)     # so that there is always a write in flight
     load = target.spawn(f"exec fio --name=load --filename={resource.device} --offset=10M --size=64k --rw=write --bs=4k "
                         "--direct=1 --thread --ioengine=libaio --iodepth=4 --time_based --runtime=900")
     target.wait_until(f"drbdsetup status {resource.name} --statistics --verbose | grep 'upper-pending:[1-9]'")
-    target.sh(f"drbdadm invalidate {resource.name}")
+    target.sh(f"drbdadm resume-sync {resource.name}")
     assert any(resource.peer_devices(target)[0]["received"] for _ in target.polls(120, 0.3)), "no resync"
     time.sleep(8)
     assert resource.peer_devices(target)[0]["received"] < 4096, "half of what resync-rate allows"

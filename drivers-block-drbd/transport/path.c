@@ -147,6 +147,7 @@ int drbd_tcp_map_connect_err(int err)
 	case -ERESTARTSYS:
 	case -ECONNREFUSED:
 	case -ECONNRESET:
+	case -EPIPE:	/* a reset that follows a FIN */
 	case -ECONNABORTED:
 	case -ENETUNREACH:
 	case -ENETDOWN:
