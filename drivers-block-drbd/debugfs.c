@@ -199,8 +199,8 @@ void drbd_debugfs_del_peer_device(struct drbd_peer_device *pd)
  * debugfs: the oldest in-flight requests and what they wait for
  *
  * There may be thousands of requests, so they are scanned in chunks to keep
- * state lock hold times short. Those old enough to be of interest are not
- * missed that way. Of a peer's writes, only the first ENTRIES are looked at.
+ * state lock hold times short. Only requests that start or end during the scan
+ * can be missed. Of a peer's writes, only the first ENTRIES are looked at.
  */
 
 /* Number of requests shown */
@@ -269,6 +269,7 @@ static void oldest_requests_scan(struct drbd_resource *res, unsigned int bucket,
 	spin_lock_irq(&res->st.lock);
 	for (i = 0; i < BUCKETS; i++) {
 		hlist_for_each_entry(req, &res->requests[bucket + i], hash) {
+			/* Do not show a finished disk write as pending. */
 			drbd_req_collect_local(req);
 			if (request_matches_filter(req, dev, peer))
 				oldest_requests_insert(oldest, req);

@@ -457,6 +457,7 @@ static int tcp_setup_tls_start(struct drbd_tcp_setup *d)
 	int err = drbd_tls_start(d->held[DRBD_CONTROL_STREAM]) ?:
 		  drbd_tls_start(d->held[DRBD_DATA_STREAM]);
 
+	/* From here on, check_at is the deadline of both handshakes. */
 	d->check_at = jiffies + tcp_setup_conf(d)->timeout * HZ / 10;
 	return err ? tcp_setup_tls_failed(d, err) : 0;
 }

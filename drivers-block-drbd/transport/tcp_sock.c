@@ -158,6 +158,7 @@ static void drbd_tcp_control_read(struct drbd_tcp_sock *s)
 	read_descriptor_t desc = { .count = 1, .arg.data = t };
 
 	if (drbd_tcp_has_tls(s)) {
+		/* Only the work item delivers, and owns s->closed. */
 		s->data_ready(s->sock->sk);
 		drbd_tls_read_control(s);
 		return;

@@ -12,10 +12,11 @@
  * kTLS afterwards.
  *
  * Records cannot be decrypted in softirq context, so a work item reads the
- * control stream.
+ * control stream. These are the two exceptions to the rules in tcp_sock.c.
  */
 
 #include <linux/bvec.h>
+#include <linux/fs.h>
 #include <linux/highmem.h>
 #include <linux/key.h>
 #include <linux/module.h>
@@ -35,8 +36,6 @@ struct drbd_tls {
 	bool submitted;	/* net/handshake has accepted the request */
 	struct completion done;	/* drbd_tls_done() no longer uses this struct */
 	struct work_struct control_work;	/* reads the control stream */
-	/* expected in the certificate of the TLS server */
-	char peer_name[DRBD_TLS_NAME_SIZE];
 	u8 buf[1024];	/* receive buffer of @control_work */
 };
 
@@ -102,9 +101,10 @@ static int drbd_tls_send_copy(struct socket *sock, struct iov_iter *from,
 }
 
 /*
- * sock_sendmsg() for a kTLS socket. MSG_SPLICE_PAGES only allows referencing
- * the pages during the call. MSG_MORE is ignored for pages: unlike TCP, kTLS
- * has no timer to push an open record if nothing follows.
+ * sock_sendmsg() for a kTLS socket. MSG_SPLICE_PAGES is not passed on; it only
+ * tells us that kTLS may take references on the pages and encrypt straight from
+ * them. MSG_MORE is ignored for pages: unlike TCP, kTLS has no timer to push an
+ * open record if nothing follows.
  */
 int drbd_tls_sendmsg(struct drbd_tcp_sock *s, struct msghdr *msg)
 {
@@ -194,7 +194,7 @@ int drbd_tls_start(struct drbd_tcp_sock *s)
 	int err;
 
 	drbd_tcp_restore_callbacks(s);
-	file = sock_alloc_file(s->sock, 0, NULL);
+	file = sock_alloc_file(s->sock, 0, conf->tls_peer_name);
 	if (IS_ERR(file)) {
 		s->sock = NULL;	/* released by sock_alloc_file() */
 		return PTR_ERR(file);
@@ -208,11 +208,14 @@ int drbd_tls_start(struct drbd_tcp_sock *s)
 	tls->status = -EINPROGRESS;
 	init_completion(&tls->done);
 	INIT_WORK(&tls->control_work, drbd_tls_control_work);
-	strscpy(tls->peer_name, conf->tls_peer_name);
 	s->tls = tls;
 
 	args.ta_data = tls;
-	args.ta_peername = tls->peer_name;
+	/*
+	 * net/handshake does not copy the name, and may still read it after a
+	 * cancel. It holds the file while it does, so the name is kept there.
+	 */
+	args.ta_peername = file_dentry(file)->d_name.name;
 	if (s->accepted)
 		err = tls_server_hello_x509(&args, GFP_NOIO);
 	else
