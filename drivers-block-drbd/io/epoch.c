@@ -341,7 +341,8 @@ int drbd_incoming_order_packet(struct drbd_connection *conn, u32 number)
 
 /*
  * Get the peer to release the writes received so far, although their P_BARRIER
- * is still to come. Another write of the same epoch must follow.
+ * is still to come. Another write of the same epoch must follow, or the barrier
+ * ack would find nothing left to confirm.
  */
 int drbd_incoming_confirm(struct drbd_connection *conn)
 {
@@ -748,7 +749,7 @@ int drbd_got_peer_ack(struct drbd_connection *conn, u32 number, int volume,
 
 	spin_lock_irqsave(&st->lock, irq);
 	list_for_each_entry_safe(req, next, &conn->in.order, order) {
-		/* Not by equality: DRBD 9.3 does not count rejected writes. */
+		/* Not by equality: rejected writes do not stay on this list. */
 		if (req->stage == DRBD_PEER_REQ_HELD ||
 		    !drbd_dagtag_newer_or_equal(dagtag, req->dagtag))
 			break;

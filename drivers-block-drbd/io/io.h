@@ -318,6 +318,7 @@ struct drbd_peer_req {
 	struct list_head recv_ack;	/* in conn->in.recv_acks, or empty */
 	struct llist_node done;		/* in conn->in.done */
 	struct work_struct work;	/* runs a discard */
+	refcount_t refs;		/* the connection, and @work */
 	/* payload; NULL if there is none, or once it is written */
 	struct bio *bio;
 	u64 sector;

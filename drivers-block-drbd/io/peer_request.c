@@ -58,8 +58,8 @@ void drbd_volume_wait_size(struct drbd_peer_device *pd, u64 sector, u32 bytes)
 
 /*
  * Check that a packet's range is non-empty, in whole sectors and within the
- * device. Our logical block size does not bind the peer: a third node may have
- * raised it while the peer's device is open with a smaller one.
+ * device. The DRBD device's logical block size does not bind the peer: a third
+ * node may have raised it while the peer's device is open with a smaller one.
  */
 int drbd_check_packet_range(struct drbd_peer_device *pd,
 			    const struct drbd_packet *p, u64 sector, u32 bytes)
@@ -274,7 +274,8 @@ void drbd_peer_req_free(struct drbd_peer_req *req)
 	list_del(&req->order);
 	list_del(&req->recv_ack);
 	in->writes--;
-	mempool_free(req, &in->pool);
+	if (refcount_dec_and_test(&req->refs))
+		mempool_free(req, &in->pool);
 	drbd_device_request_done(dev);
 }
 
@@ -401,17 +402,28 @@ static void drbd_peer_req_discard_work(struct work_struct *work)
 	struct drbd_tracked_io io;
 	u64 sector = req->sector;
 	u32 bytes = req->bytes;
-	int err;
+	bool pending = false;
+	int err = 0;
 
 	if (req->flags & DRBD_PEER_REQ_TRIM)
 		flags |= DRBD_DISCARD_TRIM;
 	flags = drbd_discard_peer_flags(flags, bdev_max_discard_sectors(bdev),
 					aligned);
-	if (!drbd_tracked_io_begin(backing, &io, drbd_peer_req_discard_timeout,
-				   req))
+	/*
+	 * If the disk hangs, @req completes early. Keep its memory, or the next
+	 * work item at that address would wait for this one to return.
+	 */
+	refcount_inc(&req->refs);
+	if (drbd_tracked_io_begin(backing, &io, drbd_peer_req_discard_timeout,
+				  req)) {
+		err = drbd_issue_discard(bdev, sector, bytes, flags);
+		pending = drbd_tracked_io_end(backing, &io);
+	}
+	if (refcount_dec_and_test(&req->refs)) {
+		kmem_cache_free(write_cache, req);
 		return;
-	err = drbd_issue_discard(bdev, sector, bytes, flags);
-	if (!drbd_tracked_io_end(backing, &io))
+	}
+	if (!pending)
 		return;
 	if (err && zeroes)
 		drbd_handle_io_error(dev);
@@ -762,8 +774,8 @@ int drbd_peer_writes_start(struct drbd_connection *conn)
 }
 
 /*
- * Writes are only freed by P_PEER_ACK. If there are too many, or no memory for
- * another, ask the peer for one.
+ * The writes of a DRBD 9 peer are only freed by P_PEER_ACK. If there are too
+ * many, or no memory for another, ask the peer for one.
  */
 static struct drbd_peer_req *drbd_peer_req_alloc(struct drbd_connection *conn)
 {
@@ -800,6 +812,7 @@ static void drbd_peer_req_init(struct drbd_peer_req *req,
 					       w->dp_flags,
 					       pd->conn->conf.wire_protocol),
 		.pd = pd,
+		.refs = REFCOUNT_INIT(1),
 		.sector = w->sector,
 		.bytes = w->size,
 		.opf = REQ_OP_WRITE,

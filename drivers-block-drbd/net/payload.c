@@ -21,7 +21,7 @@
  * peer, so they cannot share one.
  */
 enum drbd_payload_use {
-	DRBD_PAYLOAD_READ,	/* read from the disk */
+	DRBD_PAYLOAD_READ,	/* read from the disk, or a retried write */
 	DRBD_PAYLOAD_WRITE,	/* received with P_DATA */
 	DRBD_PAYLOAD_RESYNC,	/* received in a resync */
 	DRBD_PAYLOAD_FLUSH,	/* no data */

@@ -125,7 +125,7 @@ struct drbd_incoming {
 	struct list_head held;	/* writes that wait for an earlier epoch */
 	struct list_head ready;	/* writes to be submitted */
 	struct list_head recv_acks; /* writes that are owed a P_RECV_ACK */
-	struct llist_head done;	/* writes that the disk has completed */
+	struct llist_head done;	/* completed by the disk; lockless */
 	mempool_t pool;		/* of struct drbd_peer_req */
 	/* starts writes and flushes on behalf of contexts that cannot */
 	struct work_struct work;
@@ -153,7 +153,8 @@ struct drbd_incoming {
 	u32 batch_bytes;
 	bool epoch_open;	/* a write came after the last P_BARRIER */
 	bool connected;		/* the connection has reached Connected */
-	bool async;		/* it has seen a write of protocol A or B */
+	/* it has seen a write of protocol A or B; @work reads this too */
+	bool async;
 
 	/* acks to be sent in one piece; protected by &drbd_outgoing.acking */
 	u32 acks_len;
