@@ -306,6 +306,17 @@ static void packet_say(const struct pipe *p, const struct drbd_wire_header *head
 	    blocked[p->to->peer][p->from->peer] ? " (cut)" : "");
 }
 
+static bool hostile_types[0x60];
+
+/* If all types were mutated alike, a connection would seldom get as far as the rare ones. */
+void net_draw_hostile_types(void)
+{
+	int one_in = 2 << draw(3);
+
+	for (int i = 0; i < ARRAY_SIZE(hostile_types); i++)
+		hostile_types[i] = !draw(one_in);
+}
+
 static u64 hostile_value(u64 value)
 {
 	static const u64 edges[] = { 0, 1, 31, 32, 511, 512, 4096, 1 << 20, 128 << 20, S32_MAX, U32_MAX, S64_MAX, U64_MAX };
@@ -343,7 +354,7 @@ static void packet_mutate(const struct drbd_wire_header *head, u8 *header, const
 		return field_mutate(header + 8, 4);	/* length */
 	case 2 ... 4:
 		for (int tries = 0; packet && tries < 200; tries++) {
-			other = drbd_wire_packet(draw(0x60));
+			other = drbd_wire_packet(draw(ARRAY_SIZE(hostile_types)));
 			if (other && other->stream & packet->stream &&
 			    drbd_wire_fixed_size(&wire_link, other) == drbd_wire_fixed_size(&wire_link, packet))
 				header[7] = other->number;
@@ -389,7 +400,7 @@ static u64 packets_to_connect(void)
 /* Trace and mutate the packets that begin in @c. Returns how often it is to be delivered. */
 static int chunk_inspect(struct pipe *p, struct chunk *c)
 {
-	bool whole = !p->payload, hostile = world.hostile && p->from->life->node->view.connected & BIT(p->from->peer);
+	bool whole = !p->payload, hostile = false;
 	size_t at = p->payload;
 
 	while (at + 8 <= c->len) {
@@ -412,7 +423,8 @@ static int chunk_inspect(struct pipe *p, struct chunk *c)
 			put_unaligned_be32(wire_link.features, c->data + at + size + 4);
 			put_unaligned_be32(wire_link.version, c->data + at + size + 8);
 		}
-		if (hostile && size == DRBD_WIRE_MAX_HEADER && draw(1000) < world.hostile) {
+		hostile = world.hostile && size == DRBD_WIRE_MAX_HEADER && hostile_types[head.number % ARRAY_SIZE(hostile_types)];
+		if (hostile && draw(1000) < world.hostile) {
 			packet_mutate(&head, c->data + at, end);
 			say(1, "    mutated, now type 0x%x:", c->data[at + 7]);
 		}

@@ -353,11 +353,11 @@ char *plan_draw(u64 seed, const struct plan_limits *limits)
 	}
 	step("seed %llu", seed);
 	draw_cluster(limits);
-	if (limits->hostile)
-		step("hostile %d", one_of(10, 50, 200));
 	primary = below(nodes);
 	step("primary %d", ids[primary]);
 	for (int events = one_of(2, 4, 6, 10, 16) * (limits->hostile ? 4 : 1); events; events--) {
+		if (limits->hostile)
+			step("hostile %d", one_of(100, 400, 900));
 		if (below(4))
 			draw_io();
 		if (below(2))

@@ -659,6 +659,7 @@ static void do_nomem(struct step *s)
 static void do_hostile(struct step *s)
 {
 	world.hostile = s->number[0];
+	net_draw_hostile_types();
 	judge_ruin("the peers are hostile");
 }
 
@@ -784,7 +785,7 @@ static const struct verb verbs[] = {
 	{ "fail", "nv# [read] [write] [flush] [meta]", "so many of the next such requests", do_fail },
 	{ "hang", "n#", "the disks, for ms", do_hang },
 	{ "nomem", "##", "per cent of allocations fail, for ms", do_nomem },
-	{ "hostile", "#", "so many packets of 1000 are mutated", do_hostile },
+	{ "hostile", "#", "draw some types of packets; so many of 1000 of those are mutated", do_hostile },
 };
 
 void schedule_list_steps(FILE *to)

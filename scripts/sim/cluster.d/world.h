@@ -236,6 +236,7 @@ void nodes_print(void);
 /* net.c */
 void net_init(void);
 void net_exit(void);
+void net_draw_hostile_types(void);
 void net_block(int from, int to, bool blocked);
 void net_stall(int from, int to, int stream, u64 ns);
 void net_reset(struct life *life, int peer);
