@@ -652,6 +652,9 @@ void drbd_flush_down(struct drbd_connection *conn)
 /* Retry interval when writes are in the way, in jiffies */
 #define IN_SYNC_RETRY	HZ
 
+/* A peer can make us queue ranges faster than they are reported. */
+#define IN_SYNC_MAX_NOTES	65536
+
 /* A range to report in P_PEERS_IN_SYNC. */
 struct drbd_in_sync_note {
 	struct list_head entry;
@@ -663,13 +666,15 @@ static void drbd_in_sync_queue_range(struct drbd_device *dev, int node,
 				     const struct drbd_in_sync_range *range,
 				     unsigned long delay)
 {
-	struct drbd_in_sync_note *note = kmalloc_obj(*note,
-						     GFP_ATOMIC | __GFP_NOWARN);
+	struct drbd_in_sync_note *note = NULL;
 
 	lockdep_assert_held(&dev->res->st.lock);
 
+	if (dev->in_sync_count < IN_SYNC_MAX_NOTES)
+		note = kmalloc_obj(*note, GFP_ATOMIC | __GFP_NOWARN);
 	if (!note)
 		return;
+	dev->in_sync_count++;
 	note->node = node;
 	note->range = *range;
 	list_add_tail(&note->entry, &dev->in_sync);
@@ -860,6 +865,7 @@ void drbd_in_sync_work(struct work_struct *work)
 
 	spin_lock_irq(&dev->res->st.lock);
 	list_splice_init(&dev->in_sync, &notes);
+	dev->in_sync_count = 0;
 	spin_unlock_irq(&dev->res->st.lock);
 	disk = drbd_get_ldev(dev);
 	go = disk;

@@ -175,6 +175,7 @@ struct drbd_read_counters {
  * @resync_stable: our last resync as target ended stable, and nothing from an
  *   unstable source was written since [S]
  * @in_sync: ranges to report in P_PEERS_IN_SYNC [S]
+ * @in_sync_count: length of @in_sync [S]
  * @in_sync_work: reports @in_sync
  * @al_histogram: activity log transactions by number of updated extents
  * @debugfs: debugfs directory
@@ -269,6 +270,7 @@ struct drbd_device {
 	s64 busy_at;
 	bool resync_stable;
 	struct list_head in_sync;
+	unsigned int in_sync_count;
 	struct delayed_work in_sync_work;
 	u32 al_histogram[DRBD_AL_UPDATES + 1];
 	struct dentry *debugfs;
