@@ -72,8 +72,8 @@ static void drbd_open_check_state(struct drbd_device *dev,
 }
 
 /*
- * Count an opener. Fails if a two-phase commit was prepared or finished since
- * @tid was sampled, as the open might conflict with it.
+ * Count an opener. Fails if the pending two-phase commit is no longer @tid, as
+ * the open might conflict with the new one or with the outcome of the old one.
  */
 static bool drbd_open_count_inc(struct drbd_device *dev, bool write, u32 tid)
 {

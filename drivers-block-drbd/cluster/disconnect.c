@@ -106,6 +106,7 @@ int drbd_conn_disconnect(struct drbd_connection *conn, bool force,
 			continue;
 		case DRBD_SS_IS_DISKLESS:
 		case DRBD_SS_LOWER_THAN_OUTDATED:
+			/* A disk is in no state to be outdated. */
 			force = true;
 			continue;
 		case DRBD_SS_NO_UP_TO_DATE_DISK:

@@ -1437,7 +1437,7 @@ static void drbd_twopc_empty_work(struct work_struct *work)
 		delay = get_random_u32_below(own.ms + 1);
 	} else {
 		cl->attempt = 0;
-		if (!own.resume)
+		if (!own.resume && !cl->empty_due)
 			res->try_up_to_date = false;
 	}
 	again = cl->empty_due || cl->resume_due;

@@ -180,7 +180,7 @@ struct drbd_ack_batch {
 struct drbd_outgoing {
 	/* counts handshakes, for debugfs */
 	unsigned int incarnation;
-	bool up; /* set from P_PROTOCOL until cleanup */
+	bool up; /* set after authentication, until cleanup */
 	/* data stream jobs; sent ahead of the transfer log */
 	struct list_head jobs;
 	struct kthread_work work;	/* sends @jobs and the transfer log */
@@ -378,8 +378,8 @@ struct drbd_resync {
  * @receiver: thread that connects and receives, or NULL; set under the state
  *   lock
  * @receiver_done: completed when @receiver exits
- * @link: negotiated protocol parameters; written by the receiver while no
- *   sender is active
+ * @link: negotiated protocol parameters; the receiver sets version and
+ *   features before @out is up
  * @ping_work: sends P_PING
  * @pong_work: sends P_PING_ACK
  * @probe_work: pings the peer unless it replies to a PREPARE first
