@@ -137,7 +137,7 @@ struct conn_row {
 static const struct conn_row conns[] = {
 	{ "Connected", 9, 9 }, { "Established", 10, 10 }, { "StartingSyncS", 11, 12 },
 	{ "StartingSyncT", 12, 11 }, { "WFBitMapS", 13, 14 }, { "WFBitMapT", 14, 13 },
-	{ "Disconnecting", 1, 7 }, { "Connecting", 8, 8 }, { "VerifyS", 18, 19 },
+	{ "Disconnecting", 1, 7 }, { "Connecting", 8, 0 }, { "VerifyS", 18, 19 },
 	{ "mask", 31, 31 }, { "SyncSource", 16, 0 }, { "SyncTarget", 17, 0 },
 	/* all others */
 	{ "StandAlone", 0, 0 }, { "Unconnected", 2, 0 }, { "TearDown", 7, 0 },

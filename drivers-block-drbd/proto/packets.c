@@ -107,7 +107,6 @@ int drbd_wire_state_decode(u32 word, u32 version, struct drbd_wire_state *state,
 /* A requested conn value as the other node sees it; 0 if not requestable */
 static const u8 mirrored_conn[CONN_MASK + 1] = {
 	[DRBD_C_DISCONNECTING] = DRBD_C_TEAR_DOWN,
-	[DRBD_C_CONNECTING] = DRBD_C_CONNECTING,
 	[DRBD_C_CONNECTED] = DRBD_C_CONNECTED,
 	[DRBD_R_ESTABLISHED] = DRBD_R_ESTABLISHED,
 	[DRBD_R_STARTING_SYNC_S] = DRBD_R_STARTING_SYNC_T,
