@@ -60,6 +60,7 @@ static int drbd_invalidate_start_resync(struct drbd_cmd *cmd,
 	struct drbd_local_change own = {
 		.modify = drbd_repl_modify,
 		.arg = &begin,
+		/* StartingSyncS and StartingSyncT are cluster-wide anyway. */
 		.flags = all ? 0 : DRBD_CHG_CLUSTER_WIDE,
 		.cause = target ? "invalidate" : "invalidate-remote",
 	};

@@ -1250,7 +1250,7 @@ drbd_reconcile_compare(struct drbd_connection *conn, struct drbd_handshake *h,
 		       s64 offset)
 {
 	enum drbd_reconcile_dir what = DRBD_RECONCILE_NONE;
-	struct drbd_volume_compare vc[2];
+	struct drbd_volume_compare vc[2]; /* the first and the current volume */
 	struct drbd_peer_device *pd;
 	unsigned long i;
 	int n = 0;

@@ -208,7 +208,7 @@ static void drbd_rs_source_delay(struct drbd_rs *rs)
 	drbd_resync_kick(rs->pd, DRBD_RESYNC_TICK_MS);
 }
 
-/* A Primary target needs the data for its own I/O: never throttle it. */
+/* A Primary target needs the data for its own I/O: don't delay it. */
 static bool drbd_rs_source_throttled(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
