@@ -294,7 +294,7 @@ static bool drbd_effect_peer_established(struct drbd_resource *res,
 
 static void drbd_effect_clear_bitmap(struct drbd_peer_device *pd)
 {
-	struct drbd_handshake_result clear = { .bitmap.op = DRBD_BITMAP_CLEAR };
+	struct drbd_handshake_result clear = { .bitmap.op = DRBD_BITMAP_KEEP };
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
 	struct drbd_state_pd *sp;
@@ -310,12 +310,12 @@ static void drbd_effect_clear_bitmap(struct drbd_peer_device *pd)
 	clear.clear_slot = sp && sp->old.repl == DRBD_R_ESTABLISHED &&
 			   drbd_uuid_equal(pd->uuids.current_uuid,
 					   dev->uuids.current_uuid);
-	/* Disks of one generation can differ, so keep such bits. */
-	if (drbd_oos_from_writes(dev, pd->conn->node_id))
-		clear.bitmap.op = DRBD_BITMAP_KEEP;
 	spin_unlock_irq(&st->lock);
-	if (clear.clear_slot)
+	if (clear.clear_slot) {
+		/* Disks of one generation can differ, so some bits stay. */
+		drbd_bm_clear_unless_written(dev, pd->conn->node_id);
 		drbd_bm_apply_handshake(pd, &clear);
+	}
 	mutex_unlock(&dev->generation);
 }
 

@@ -609,9 +609,14 @@ void drbd_handshake_compare(struct drbd_peer_device *pd, bool attach,
 	if (r->outcome == DRBD_OUTCOME_DEMOTE) {
 		notices = r->notices;
 		spin_unlock_irq(&dev->res->st.lock);
-		rv = drbd_demote_local(dev->res, false);
+		rv = h->dry_run ? DRBD_SS_SUCCESS :
+				  drbd_demote_local(dev->res, false);
 		spin_lock_irq(&dev->res->st.lock);
-		drbd_handshake_init_compare(pd, h);
+		/* A dry run only pretends to demote. */
+		if (h->dry_run)
+			h->role = DRBD_ROLE_SECONDARY;
+		else
+			drbd_handshake_init_compare(pd, h);
 		h->attach = attach;
 		h->demotion = rv >= DRBD_SS_SUCCESS ? DRBD_DEMOTION_DONE :
 						      DRBD_DEMOTION_FAILED;
@@ -884,7 +889,7 @@ static bool drbd_handshake_force_secondary(struct drbd_peer_device *pd,
 /*
  * Only unacknowledged writes are resent after a suspension. A peer that has
  * rebooted may have lost the others with its cache, and needs a resync instead.
- * Returns true if the handshake must be repeated for that.
+ * Returns true if the connection must be made anew for that.
  */
 static bool drbd_handshake_peer_rebooted(struct drbd_peer_device *pd)
 {

@@ -233,6 +233,30 @@ int drbd_volume_clear_bitmap(struct drbd_device *dev)
 }
 
 /*
+ * Clear the slot of @node, unless it has bits from writes. The check and the
+ * mark are atomic, so that a bit which a write sets meanwhile is kept.
+ */
+void drbd_bm_clear_unless_written(struct drbd_device *dev, int node)
+{
+	bool clear;
+	int slot;
+
+	if (!drbd_get_ldev(dev))
+		return;
+	slot = dev->uuids.slots[node].bitmap_index;
+	spin_lock_irq(&dev->bm_lock);
+	clear = !drbd_bm_has_writes(&dev->bm, slot);
+	if (clear)
+		dev->bm.obsolete |= drbd_bm_slot_mask(slot);
+	spin_unlock_irq(&dev->bm_lock);
+	if (clear) {
+		drbd_bm_clear_obsolete(dev, slot);
+		drbd_bitmap_write(dev);
+	}
+	drbd_put_ldev(dev);
+}
+
+/*
  * One node's slot also describes what another node lacks, unless the first has
  * been partly resynced since. Bits are then missing, so set all of them.
  */

@@ -8,8 +8,8 @@
  *
  * After a crash, there must be valid metadata in the old or the new location.
  * So activity log and bitmap are written first, and the superblock commits
- * them. If the two locations overlap, a superblock that marks both as invalid
- * is written first.
+ * them. If the two locations overlap, a superblock that disables the activity
+ * log and demands a full resync of all peers is written first.
  */
 
 #include <linux/bitmap.h>

@@ -245,6 +245,7 @@ int drbd_volume_forget_peer(struct drbd_device *dev, int node, u32 keep);
 void drbd_volume_move_bitmaps(struct drbd_device *dev,
 			      const struct drbd_bitmap_moves *moves);
 int drbd_volume_clear_bitmap(struct drbd_device *dev);
+void drbd_bm_clear_unless_written(struct drbd_device *dev, int node);
 void drbd_bm_apply_handshake(struct drbd_peer_device *pd,
 			     const struct drbd_handshake_result *r);
 
