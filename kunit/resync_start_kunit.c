@@ -15,17 +15,26 @@ static void start_refuses_test(struct kunit *test)
 {
 	const enum drbd_node_role primary = DRBD_ROLE_PRIMARY, secondary = DRBD_ROLE_SECONDARY;
 
-	KUNIT_EXPECT_TRUE(test, drbd_resync_refuse_bitmap(R(ESTABLISHED), primary, D(UP_TO_DATE)));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_refuse_bitmap(R(ESTABLISHED), primary, D(OUTDATED)));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_refuse_bitmap(R(WF_BITMAP_S), primary, D(UP_TO_DATE)));
-	KUNIT_EXPECT_FALSE(test,
-			   drbd_resync_refuse_bitmap(R(ESTABLISHED), secondary, D(UP_TO_DATE)));
-	KUNIT_EXPECT_FALSE(test, drbd_resync_refuse_bitmap(R(WF_BITMAP_T), secondary, D(OUTDATED)));
-	KUNIT_EXPECT_TRUE(test,
-			  drbd_resync_refuse_bitmap(R(SYNC_TARGET), secondary, D(INCONSISTENT)));
-	KUNIT_EXPECT_TRUE(test,
-			  drbd_resync_refuse_bitmap(R(PAUSED_SYNC_T), secondary, D(INCONSISTENT)));
-	KUNIT_EXPECT_TRUE(test, drbd_resync_refuse_bitmap(R(VERIFY_T), secondary, D(CONSISTENT)));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_refuse_bitmap(R(ESTABLISHED), primary,
+							  D(UP_TO_DATE), D(UP_TO_DATE)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_refuse_bitmap(R(ESTABLISHED), primary,
+							   D(OUTDATED), D(UP_TO_DATE)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_refuse_bitmap(R(WF_BITMAP_S), primary,
+							   D(UP_TO_DATE), D(OUTDATED)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_refuse_bitmap(R(ESTABLISHED), secondary,
+							   D(UP_TO_DATE), D(UP_TO_DATE)));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_refuse_bitmap(R(ESTABLISHED), secondary,
+							  D(UP_TO_DATE), D(OUTDATED)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_refuse_bitmap(R(ESTABLISHED), secondary,
+							   D(OUTDATED), D(OUTDATED)));
+	KUNIT_EXPECT_FALSE(test, drbd_resync_refuse_bitmap(R(WF_BITMAP_T), secondary,
+							   D(OUTDATED), D(UP_TO_DATE)));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_refuse_bitmap(R(SYNC_TARGET), secondary,
+							  D(INCONSISTENT), D(UP_TO_DATE)));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_refuse_bitmap(R(PAUSED_SYNC_T), secondary,
+							  D(INCONSISTENT), D(UP_TO_DATE)));
+	KUNIT_EXPECT_TRUE(test, drbd_resync_refuse_bitmap(R(VERIFY_T), secondary,
+							  D(CONSISTENT), D(UP_TO_DATE)));
 }
 
 static void start_repeat_test(struct kunit *test)

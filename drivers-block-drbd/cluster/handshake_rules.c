@@ -354,16 +354,16 @@ static bool would_lose_last_disk(const struct drbd_handshake *h,
 /*
  * The peer has writes that our Primary lacks. Connecting would outdate it, and
  * they would be lost without notice. Wait until that Primary is demoted, or
- * makes it a split brain. Likewise if the peer is Outdated: a resync from it
- * would take the good data away from the Primary.
+ * makes it a split brain. Likewise if the peer is Outdated or attaches: a
+ * resync from it would take the good data away from the Primary.
  */
 static bool would_outdate_newer_data(const struct drbd_handshake *h,
 				     enum drbd_strategy strategy)
 {
-	return h->c.connecting && !h->stable && h->sb.quorate &&
+	return (h->c.connecting || h->attach) && !h->stable && h->sb.quorate &&
 	       h->disk == DRBD_D_UP_TO_DATE &&
 	       h->peer_role != DRBD_ROLE_PRIMARY &&
-	       (h->peer_disk == DRBD_D_OUTDATED ||
+	       (h->attach || h->peer_disk == DRBD_D_OUTDATED ||
 		(h->peer_disk == DRBD_D_UP_TO_DATE && h->c.view->dirty_bits &&
 		 h->c.view->flags & DRBD_UUID_FLAG_STABLE)) &&
 	       drbd_strategy_is_target(strategy) &&

@@ -1310,7 +1310,8 @@ static void drbd_reconcile_start(struct drbd_connection *conn,
 	}
 	drbd_change_end(&chg);
 	kfree(h);
-	if (what != DRBD_RECONCILE_CLEAR)
+	if (what != DRBD_RECONCILE_CLEAR ||
+	    READ_ONCE(st->s.old.role) == DRBD_ROLE_PRIMARY)
 		return;
 	drbd_for_each_peer_device(conn, pd) {
 		/* Dagtags say nothing about differences from before. */

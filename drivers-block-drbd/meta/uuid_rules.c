@@ -299,10 +299,10 @@ bool drbd_uuid_is_day0(const struct drbd_uuids *ids)
 
 /*
  * May an absent node have the current UUID although its slot does not say so? A
- * sync target may have finished and adopted it just before it was lost; after
- * an attach, such a node only shows as Outdated. A node that is not configured
- * here may have been resynced by others at any time. And the slot of a node
- * that got the UUID from the same Primary may differ in the Primary bit.
+ * sync target may have finished and adopted it just before it was lost. Others
+ * may have resynced any node while this disk was detached, and one that is not
+ * configured here at any time. And the slot of a node that got the UUID from
+ * the same Primary may differ in the Primary bit.
  */
 static bool absent_node_may_have_uuid(const struct drbd_uuids *ids,
 				      const struct drbd_uuid_env *env)
@@ -320,8 +320,7 @@ static bool absent_node_may_have_uuid(const struct drbd_uuids *ids,
 		if (peer->disk == DRBD_D_INCONSISTENT ||
 		    drbd_uuid_equal(peer->told, ids->current_uuid) ||
 		    drbd_uuid_equal(ids->slots[n].uuid, ids->current_uuid) ||
-		    (peer->disk == DRBD_D_OUTDATED &&
-		     drbd_uuid_equal(ids->attached, ids->current_uuid)))
+		    drbd_uuid_equal(ids->attached, ids->current_uuid))
 			return true;
 	}
 	return false;

@@ -17,6 +17,25 @@
 const struct drbd_net_ops *drbd_net_ops __ro_after_init;
 
 /*
+ * With fencing or quorum, a Primary takes its peer for Outdated after a
+ * graceful disconnect, even if the connection fails before the COMMIT arrives.
+ */
+static void drbd_outdate_on_leave(struct drbd_state_vector *s, int c)
+{
+	const struct drbd_state_conn *sc = &s->conn[c];
+	unsigned int d;
+
+	if (s->old.role == DRBD_ROLE_PRIMARY ||
+	    sc->old.peer_role != DRBD_ROLE_PRIMARY ||
+	    (sc->fencing == DRBD_FENCING_DONT_CARE && !s->quorum_on))
+		return;
+	for (d = 0; d < s->ndev; d++) {
+		if (s->dev[d].new.disk > DRBD_D_OUTDATED)
+			s->dev[d].new.disk = DRBD_D_OUTDATED;
+	}
+}
+
+/*
  * Tear down the connection, changing to the state @why. Does nothing if it is
  * already going down: the first reason wins. Any context.
  */
@@ -33,6 +52,8 @@ void drbd_conn_lost(struct drbd_connection *conn, enum drbd_cstate why)
 		drbd_change_cancel(&chg);
 		return;
 	}
+	if (test_bit(DRBD_CONN_PEER_LEAVING, &conn->flags))
+		drbd_outdate_on_leave(&conn->res->st.s, c);
 	drbd_state_set_cstate(&conn->res->st.s, c, why);
 	drbd_change_end(&chg);
 }

@@ -19,17 +19,18 @@
 
 /*
  * Must an unexpected bitmap be refused? A Primary must not lose the data that
- * it exposes, and a verify or resync that the peer is out of step with cannot
- * be restarted. No packet can tell the peer, which would wait forever, so the
- * caller disconnects and lets the next handshake decide.
+ * it exposes, an UpToDate disk must not become the target of an Outdated one,
+ * and a verify or resync that the peer is out of step with cannot be restarted.
+ * No packet can tell the peer, which would wait forever, so the caller
+ * disconnects and lets the next handshake decide.
  */
 bool drbd_resync_refuse_bitmap(enum drbd_repl repl, enum drbd_node_role role,
-			       enum drbd_disk disk)
+			       enum drbd_disk disk, enum drbd_disk peer_disk)
 {
-	if (drbd_repl_is_target(repl) || drbd_repl_is_verify(repl))
-		return true;
-	return repl == DRBD_R_ESTABLISHED && role == DRBD_ROLE_PRIMARY &&
-	       disk >= DRBD_D_CONSISTENT;
+	if (repl != DRBD_R_ESTABLISHED)
+		return drbd_repl_is_target(repl) || drbd_repl_is_verify(repl);
+	return (role == DRBD_ROLE_PRIMARY && disk >= DRBD_D_CONSISTENT) ||
+	       (disk == DRBD_D_UP_TO_DATE && peer_disk == DRBD_D_OUTDATED);
 }
 
 /*

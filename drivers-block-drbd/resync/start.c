@@ -252,8 +252,8 @@ static void drbd_bitmap_join_resync(struct drbd_peer_device *pd)
 	chg.cause = "receive-bitmap";
 	sp = drbd_pd_state(pd);
 	disk = drbd_req_disk(pd->dev);
-	refuse = sp &&
-		 drbd_resync_refuse_bitmap(sp->old.repl, st->s.old.role, disk);
+	refuse = sp && drbd_resync_refuse_bitmap(sp->old.repl, st->s.old.role,
+						 disk, sp->old.disk);
 	if (sp && !refuse && sp->old.repl == DRBD_R_ESTABLISHED &&
 	    disk >= DRBD_D_INCONSISTENT)
 		sp->new.repl = DRBD_R_WF_BITMAP_T;
@@ -542,6 +542,7 @@ static void drbd_resync_init_target(struct drbd_peer_device *pd)
 /*
  * Has the start become pointless? Without a bitmap exchange, the target does
  * not wait for its source, which serves it anyway. It may thus have finished.
+ * A source that has gone Ahead meanwhile starts the resync again later.
  */
 static bool drbd_resync_start_obsolete(struct drbd_peer_device *pd)
 {
@@ -550,6 +551,7 @@ static bool drbd_resync_start_obsolete(struct drbd_peer_device *pd)
 
 	return r->overtaken || repl < DRBD_R_ESTABLISHED ||
 	       drbd_repl_in_resync(repl) ||
+	       (repl == DRBD_R_BEHIND && pd->state.conn == DRBD_R_AHEAD) ||
 	       drbd_pd_state(pd)->old.disk < DRBD_D_INCONSISTENT ||
 	       drbd_req_disk(pd->dev) < DRBD_D_INCONSISTENT ||
 	       (!r->start_target && repl == DRBD_R_ESTABLISHED && r->remember);

@@ -369,6 +369,8 @@ int drbd_states_add_dev(struct drbd_states *st, int volume)
 	dev->old.disk = DRBD_D_DISKLESS;
 	dev->old.have_quorum = !st->s.quorum_on;
 	dev->old.try_resync_from = DRBD_NO_NODE;
+	/* As if the volume had been there at the promotion */
+	dev->old.want_new_uuid = st->s.old.role == DRBD_ROLE_PRIMARY;
 	dev->new = dev->old;
 	for (c = 0; c < mem.nconn; c++)
 		drbd_state_init_pd(drbd_state_pd(&st->s, mem.ndev - 1, c));

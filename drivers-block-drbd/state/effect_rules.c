@@ -175,12 +175,12 @@ static bool peer_wants_new_uuid(const struct drbd_state_vector *s,
 }
 
 /*
- * The disk may have got the generation of another Primary that is absent, and
- * the last rotation no longer sets the two apart.
+ * The disk may have the generation of an absent node: that of another Primary
+ * after a resync, or the old one if the last rotation has reached no disk.
  */
-static bool own_disk_resynced(const struct drbd_state_vector *s, unsigned int d)
+static bool own_disk_recovers(const struct drbd_state_vector *s, unsigned int d)
 {
-	return s->dev[d].old.disk == DRBD_D_INCONSISTENT &&
+	return s->dev[d].old.disk != DRBD_D_UP_TO_DATE &&
 	       s->dev[d].new.disk == DRBD_D_UP_TO_DATE && disconnected_nodes(s);
 }
 
@@ -190,7 +190,7 @@ static bool wants_new_uuid(const struct drbd_state_vector *s, unsigned int d)
 	unsigned int c;
 
 	if (s->new.role == DRBD_ROLE_PRIMARY &&
-	    (s->old.role != DRBD_ROLE_PRIMARY || own_disk_resynced(s, d) ||
+	    (s->old.role != DRBD_ROLE_PRIMARY || own_disk_recovers(s, d) ||
 	     (own_disk_fails(&s->dev[d]) &&
 	      (drbd_state_has_good_data(s, d, DRBD_OLD) ||
 	       drbd_state_has_good_data(s, d, DRBD_NEW)))))
