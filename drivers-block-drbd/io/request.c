@@ -447,8 +447,13 @@ static bool drbd_req_peer_ack_due(struct drbd_req *req, bool al_wanted)
 		return false;
 	req->ack = res->peer_ack;
 	res->peer_ack.sent = drbd_request_sent_nodes(&req->r);
-	/* The ack of @req does not go to a peer that only got earlier ones. */
-	if (req->ack.sent & ~res->peer_ack.sent)
+	/*
+	 * The ack of @req does not go to a peer that only got earlier ones. But
+	 * leave out one that has lost its disk: DRBD 9.3 keeps no record of the
+	 * writes that it rejects, and disconnects if a peer ack names one.
+	 */
+	if (req->ack.sent & ~res->peer_ack.sent &
+	    drbd_io_state(req->dev)->send_oos)
 		al_wanted = true;
 	drbd_delay_peer_ack(res);
 	return drbd_peer_ack_write(&res->peer_ack, nodes, req->dagtag,

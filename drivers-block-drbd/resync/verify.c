@@ -641,15 +641,19 @@ void drbd_ov_dagtag_reached(struct drbd_rs *rs, bool lost)
  * that has just been a target goes first, to pass on what it got. Otherwise two
  * versions of a block could chase each other around the cluster. A Primary is
  * the source in any case, and its peer may have to take over at any time.
+ * But after a resize the peer may still be growing, and a read beyond its end
+ * is a protocol error.
  */
 static unsigned long drbd_recheck_delay(struct drbd_device *dev, int node)
 {
 	const struct drbd_state_vector *s = &dev->res->st.s;
+	u32 slot = drbd_bm_slot_mask(dev->uuids.slots[node].bitmap_index);
 	unsigned int c = drbd_states_conn(&dev->res->st, node);
 	struct drbd_peer_device *pd;
 
-	if (s->old.role == DRBD_ROLE_PRIMARY ||
-	    s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY)
+	if ((s->old.role == DRBD_ROLE_PRIMARY ||
+	     s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY) &&
+	    !(READ_ONCE(dev->bm.grown) & slot))
 		return HZ / 10;
 	for (c = 0; c < s->nconn; c++) {
 		pd = drbd_device_peer(dev, s->conn[c].node_id);
