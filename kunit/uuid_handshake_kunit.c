@@ -322,6 +322,11 @@ static void handshake_fenced_unused_test(struct kunit *test)
 	h->c.ids = ids;
 	h->c.connecting = true;
 	ids->slots[h->c.peer].confirmed = ids->history[0];
+	/* Without a crash, the disk may yet recover with that UUID. */
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.repl, WFS);
+	h->c.flags |= DRBD_UUID_FLAG_CRASHED_PRIMARY;
+	h->c.comm.flags = h->c.flags;
 	drbd_uuid_handshake(h, &r);
 	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
 	/* An Inconsistent disk takes writes without adopting their UUID. */

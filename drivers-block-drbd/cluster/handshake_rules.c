@@ -478,6 +478,7 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	bool split = is_split_brain(r->d.strategy);
 	/* Others may have taken over, so do not spread the generation. */
 	bool fenced = h->role == DRBD_ROLE_SECONDARY &&
+		      c->flags & DRBD_UUID_FLAG_CRASHED_PRIMARY &&
 		      h->disk == DRBD_D_OUTDATED && h->peer_disk >= h->disk;
 	/* A disk that is not good does not adopt the UUID of a Primary. */
 	bool used = h->peer_disk > DRBD_D_OUTDATED &&
