@@ -138,6 +138,8 @@ class PostgreSQL:
 
     def stop(self, node):
         node.sh(self.as_owner("pg_ctl -s -t 900 stop"), 1000)
+        # pg_ctl returns when the lock file is gone; the server then still has its working directory.
+        node.wait_until("! readlink /proc/[0-9]*/cwd | grep -q ^/mnt")
 
 
 def bring_up(cluster, load, nodes, **disk):

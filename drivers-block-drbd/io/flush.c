@@ -12,13 +12,16 @@
 #include "epoch_rules.h"
 #include "io.h"
 
-/* Take one of the nodes that are due. Returns false if there is none. */
+/*
+ * Take one of the nodes that are due. Returns false if there is none, or if the
+ * job has been queued again and must wait for its turn.
+ */
 static bool drbd_flush_take_due(struct drbd_connection *conn,
 				struct drbd_flush_job *out,
 				struct drbd_wire_flush *flush)
 {
 	guard(spinlock_irq)(&conn->res->st.lock);
-	if (!out->due)
+	if (!out->due || !list_empty(&out->job.entry))
 		return false;
 	flush->node_id = __ffs64(out->due);
 	flush->flush_sequence = out->sequence[flush->node_id];
@@ -53,7 +56,10 @@ static void drbd_flush_queue_ack(struct drbd_connection *conn, int primary,
 	out->sequence[primary] = sequence;
 	out->due |= drbd_node_mask(primary);
 	out->job.run = drbd_flush_job_run;
-	if (conn->flush.came && list_empty(&out->job.entry))
+	/* Don't overtake a P_OUT_OF_SYNC that was queued after the job. */
+	if (!list_empty(&out->job.entry))
+		list_move_tail(&out->job.entry, &conn->out.jobs);
+	else if (conn->flush.came)
 		drbd_sender_queue(conn, &out->job);
 }
 
