@@ -280,6 +280,10 @@ static bool drbd_req_untracked(struct drbd_req *req,
 			return true;
 		missed = true;
 	}
+	/* Without a disk, the new UUID is stored nowhere until a peer has it. */
+	if (missed && req->dev->exposed.unconfirmed &&
+	    !drbd_epoch_reached(req->epoch, req->dev->exposed.epoch))
+		return true;
 	sd = missed ? drbd_req_state(req->dev) : NULL;
 	return sd &&
 	       (sd->old.want_new_uuid || req->dev->generating || io->unstable);

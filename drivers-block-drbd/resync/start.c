@@ -542,7 +542,8 @@ static void drbd_resync_init_target(struct drbd_peer_device *pd)
 /*
  * Has the start become pointless? Without a bitmap exchange, the target does
  * not wait for its source, which serves it anyway. It may thus have finished.
- * A source that has gone Ahead meanwhile starts the resync again later.
+ * A source that has gone Ahead meanwhile starts the resync again later; an 8.4
+ * source, though, sends no P_STATE when it leaves Ahead.
  */
 static bool drbd_resync_start_obsolete(struct drbd_peer_device *pd)
 {
@@ -551,7 +552,8 @@ static bool drbd_resync_start_obsolete(struct drbd_peer_device *pd)
 
 	return r->overtaken || repl < DRBD_R_ESTABLISHED ||
 	       drbd_repl_in_resync(repl) ||
-	       (repl == DRBD_R_BEHIND && pd->state.conn == DRBD_R_AHEAD) ||
+	       (repl == DRBD_R_BEHIND && pd->state.conn == DRBD_R_AHEAD &&
+		!drbd_conn_is_84(pd->conn)) ||
 	       drbd_pd_state(pd)->old.disk < DRBD_D_INCONSISTENT ||
 	       drbd_req_disk(pd->dev) < DRBD_D_INCONSISTENT ||
 	       (!r->start_target && repl == DRBD_R_ESTABLISHED && r->remember);
