@@ -291,6 +291,23 @@ static void uuid_84_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.history[1], 0);
 }
 
+/* The target may have A, the sync UUID or C, however often we rotate. */
+static void uuid_rotate_after_sync_uuid_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, C);
+	u64 random[2] = { FRESH, B };
+
+	add_peer(f, 1, DRBD_D_INCONSISTENT, DRBD_R_OFF);
+	f->ids.slots[1].uuid = A;
+	drbd_uuid_start_source_84(&f->ids, 1, 3, FRESH);
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_rotate(&f->ids, &f->env, 0, 4, random));
+	random[1] = D;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_rotate(&f->ids, &f->env, 0, 5, random));
+	KUNIT_EXPECT_EQ(test, f->ids.history[0], C);
+	KUNIT_EXPECT_EQ(test, f->ids.history[1], A);
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_in_history(f->ids.history, B));
+}
+
 static void uuid_forget_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, C);
@@ -391,6 +408,7 @@ static struct kunit_case uuid_gen_cases[] = {
 	KUNIT_CASE(uuid_admin_test),
 	KUNIT_CASE(uuid_start_target_test),
 	KUNIT_CASE(uuid_84_test),
+	KUNIT_CASE(uuid_rotate_after_sync_uuid_test),
 	KUNIT_CASE(uuid_forget_test),
 	KUNIT_CASE(uuid_forget_last_test),
 	KUNIT_CASE(uuid_random_test),

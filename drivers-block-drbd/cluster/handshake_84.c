@@ -36,14 +36,15 @@ void drbd_84_rotate_uuid(struct drbd_device *dev, int node_id)
 		const struct drbd_pd_vals *peer;
 
 		if (c < 0 || d < 0 || dev->uuids.slots[node_id].uuid ||
-		    st->s.dev[d].old.disk != DRBD_D_UP_TO_DATE ||
-		    drbd_state_suspended(&st->s, DRBD_OLD))
+		    st->s.dev[d].old.disk != DRBD_D_UP_TO_DATE)
 			return;
 		peer = &drbd_state_pd(&st->s, d, c)->old;
 		for_peer = st->s.conn[c].old.peer_role == DRBD_ROLE_PRIMARY &&
 			   peer->disk <= DRBD_D_FAILED;
-		if (!for_peer && !(st->s.dev[d].old.want_new_uuid &&
-				   st->s.dev[d].old.have_quorum))
+		/* Suspending I/O here does not stop the writes of the peer. */
+		if (!for_peer && (!st->s.dev[d].old.want_new_uuid ||
+				  !st->s.dev[d].old.have_quorum ||
+				  drbd_state_suspended(&st->s, DRBD_OLD)))
 			return;
 	}
 	drbd_volume_new_uuid(dev, for_peer);

@@ -287,8 +287,8 @@ static bool drbd_write_needs_state(struct drbd_req *req,
 	struct drbd_state_dev *sd;
 
 	/* A P_STATE that still waits for the stream could be overtaken. */
-	if ((READ_ONCE(pd->told_disk) < DRBD_D_INCONSISTENT &&
-	     READ_ONCE(pd->sent_disk) < DRBD_D_INCONSISTENT) ||
+	if ((READ_ONCE(pd->told_disk) < DRBD_D_NEGOTIATING &&
+	     READ_ONCE(pd->sent_disk) < DRBD_D_NEGOTIATING) ||
 	    drbd_req_disk(req->dev) >= DRBD_D_INCONSISTENT)
 		return false;
 	sd = drbd_req_state(req->dev);
@@ -1076,6 +1076,10 @@ void drbd_ahead_work(struct work_struct *work)
 	/* The link may have drained in the meantime. */
 	action = conn->out.in_flight ? conn->conf.on_congestion :
 				       DRBD_CONGESTION_BLOCK;
+	/* An 8.4 peer may have applied a detach that relies on its disk. */
+	if (action == DRBD_CONGESTION_PULL_AHEAD && drbd_conn_is_84(conn) &&
+	    drbd_twopc_in_progress(conn->res))
+		action = DRBD_CONGESTION_BLOCK;
 	if (!conn->out.up || action != DRBD_CONGESTION_PULL_AHEAD) {
 		conn->out.congested = false;
 		if (!drbd_ahead_test_and_clear_congested(conn) || !conn->out.up)

@@ -19,6 +19,7 @@
 
 #include <linux/bitfield.h>
 #include <linux/bitops.h>
+#include <linux/minmax.h>
 #include <linux/string.h>
 
 #include "superblock_rules.h"
@@ -352,6 +353,37 @@ void drbd_uuid_mark_unconfirmed(struct drbd_uuids *ids,
 }
 
 /*
+ * An 8.4 peer sees no other slots, and only two entries of the history. After
+ * an interrupted resync it needs both: it may have finished and adopted @old,
+ * or missed P_SYNC_UUID. Later generations must not displace these two.
+ */
+static void keep_history_for_84(struct drbd_uuids *ids,
+				const struct drbd_uuid_env *env, u64 old)
+{
+	u64 *history = ids->history;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		u64 slot = ids->slots[n].uuid;
+		u64 before = slot - DRBD_UUID_SYNC_OFFSET;
+		int proto = env->peer[n].proto;
+
+		if (!env->peer[n].configured || !slot ||
+		    drbd_uuid_equal(slot, old) ||
+		    drbd_uuid_equal(history[1], before))
+			continue;
+		if (drbd_uuid_equal(history[2], before)) {
+			swap(history[0], history[1]);
+			swap(history[1], history[2]);
+		} else if (drbd_uuid_equal(history[0], before) ||
+			   (proto && proto <= DRBD_PROTO_84_MAX &&
+			    !drbd_uuid_in_history(history, old))) {
+			uuid_history_prepend(history, old & ~DRBD_UUID_PRIMARY);
+		}
+	}
+}
+
+/*
  * Rotate the current UUID; returns false if no node is left behind. @weak nodes
  * are left behind regardless of their state. The caller writes the metadata and
  * closes the epoch before it announces the new UUID.
@@ -369,6 +401,8 @@ bool drbd_uuid_rotate(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 	ids->creator = ids->self;
 	if (!got || day0)
 		drbd_uuid_push_history(ids, old);
+	if (!drbd_uuid_unset(old))
+		keep_history_for_84(ids, env, old);
 	drbd_uuid_mark_unconfirmed(ids, env, old);
 	return true;
 }

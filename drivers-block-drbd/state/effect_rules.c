@@ -166,6 +166,11 @@ static bool peer_wants_new_uuid(const struct drbd_state_vector *s,
 	if (primary && s->conn[c].protocol >= 110 && peer_passed_on_error(pd) &&
 	    drbd_state_has_good_data(s, d, DRBD_NEW))
 		return true;
+	/* An 8.4 peer stays UpToDate until it gets our reply to its request. */
+	if (primary && s->conn[c].protocol < 110 &&
+	    pd->old.repl == DRBD_R_ESTABLISHED &&
+	    pd->new.repl == DRBD_R_STARTING_SYNC_S)
+		return true;
 	/* A Secondary rotates it for an 8.4 Primary that lost its disk. */
 	if (s->conn[c].protocol < 110 &&
 	    s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY &&
