@@ -147,6 +147,9 @@ static const struct result_row results[] = {
 	{ "source pulled ahead",
 	  { true, R(BEHIND), D(INCONSISTENT), D(UP_TO_DATE), 0, true, true, true, 122 },
 	  { R(BEHIND), D(INCONSISTENT), D(UP_TO_DATE), DRBD_FINISH_IGNORE } },
+	{ "the source has gone Ahead",
+	  { false, R(AHEAD), D(UP_TO_DATE), D(UP_TO_DATE), 0, true, true, true, 101 },
+	  { R(AHEAD), D(UP_TO_DATE), D(UP_TO_DATE), DRBD_FINISH_IGNORE } },
 };
 
 KUNIT_ARRAY_PARAM_DESC(result, results, name);

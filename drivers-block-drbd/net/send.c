@@ -366,6 +366,10 @@ u64 drbd_volume_uuid_flags(struct drbd_peer_device *pd)
 
 	lockdep_assert_held(&dev->res->st.lock);
 
+	/* In protocol 118, these flags win even against a better disk. */
+	if (pd->conn->link.version == 118 && own.inconsistent)
+		flags &= ~(DRBD_UUID_FLAG_PRIMARY_LOST_QUORUM |
+			   DRBD_UUID_FLAG_RECONNECT);
 	if (!drbd_conn_is_84(pd->conn))
 		return flags;
 	/* The only way to get a resync from 8.4 within one data generation. */

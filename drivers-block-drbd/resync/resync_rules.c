@@ -472,7 +472,8 @@ void drbd_resync_finish(const struct drbd_resync_finish_input *in,
 		.disk = in->disk,
 		.peer_disk = in->peer_disk,
 	};
-	if (in->repl <= DRBD_R_ESTABLISHED || in->repl == DRBD_R_BEHIND) {
+	if (in->repl <= DRBD_R_ESTABLISHED || in->repl == DRBD_R_AHEAD ||
+	    in->repl == DRBD_R_BEHIND) {
 		result->flags = DRBD_FINISH_IGNORE;
 		return;
 	}
