@@ -359,6 +359,7 @@ static void request_oos_event_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_WF_BITMAP_S, false), EV(READY));
 	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_SYNC_SOURCE, false), EV(READY));
 	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_PAUSED_SYNC_S, false), EV(READY));
+	KUNIT_EXPECT_EQ(test, drbd_request_oos_event(DRBD_R_PAUSED_SYNC_T, false), EV(READY));
 }
 
 /* Writes settle and leave the transfer log in order. */

@@ -74,7 +74,9 @@ static int drbd_invalidate_start_resync(struct drbd_cmd *cmd,
 		begin.repl = target ? DRBD_R_WF_BITMAP_T : DRBD_R_WF_BITMAP_S;
 	if (drbd_peer_repl(pd) < DRBD_R_ESTABLISHED)
 		return DRBD_SS_NEED_CONNECTION;
-	if (drbd_peer_repl(pd) > DRBD_R_ESTABLISHED)
+	/* After a resize, the peer may be our target before we know it. */
+	if (drbd_peer_repl(pd) > DRBD_R_ESTABLISHED ||
+	    READ_ONCE(pd->resync.start_direct))
 		return DRBD_SS_RESYNC_RUNNING;
 	/* The state rules would silently drop such a resync. */
 	if (!drbd_peer_has_disk(pd))

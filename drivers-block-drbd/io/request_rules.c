@@ -857,11 +857,12 @@ void drbd_request_bitmap_plan(const struct drbd_request *req,
  * sync target is always told, as a bit may be set here but clear there: a third
  * node's P_PEERS_IN_SYNC cleared it on both, and the target's bitmap, sent
  * earlier, set it here again. After a resize, the peer can be a target while we
- * are still Established.
+ * are still Established, or PausedSyncT if our disk was invalidated then.
  */
 enum drbd_request_event drbd_request_oos_event(enum drbd_repl repl, bool newly)
 {
 	if (newly || repl == DRBD_R_ESTABLISHED ||
+	    repl == DRBD_R_PAUSED_SYNC_T ||
 	    repl == DRBD_R_WF_BITMAP_S || drbd_repl_is_source(repl))
 		return DRBD_REQ_EV_READY;
 	return DRBD_REQ_EV_OUT_OF_SYNC_SKIP;

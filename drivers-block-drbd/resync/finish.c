@@ -916,6 +916,12 @@ int drbd_got_peers_in_sync(struct drbd_connection *conn, int volume,
 		if (pd && pd->conn != conn && pd->resync.copied_old_data &&
 		    dev->synced & drbd_node_mask(node))
 			continue;
+		/*
+		 * Between UpToDate disks, a recheck decides. The sender may
+		 * have dropped its bits only because the UUIDs are equal.
+		 */
+		if (pd && pd->conn != conn && drbd_recheck_allowed(pd))
+			continue;
 		if (node != conn->res->node_id &&
 		    body->mask & drbd_node_mask(node))
 			slots |= drbd_bm_slot_mask(slot->bitmap_index);
