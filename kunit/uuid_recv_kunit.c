@@ -585,6 +585,25 @@ static void recv_current_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].flags, DRBD_MDF_NODE_EXISTS);
 }
 
+/* Node 1 has lost Primary 3, and has never had the generation of that one. */
+static void recv_current_fork_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, U);
+	u64 weak = 8;
+
+	f->env.disk = DRBD_D_UP_TO_DATE;
+	add_peer(f, 1, DRBD_D_OUTDATED, DRBD_R_ESTABLISHED);
+	add_peer(f, 3, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
+	f->env.peer[1].role = DRBD_ROLE_PRIMARY;
+	f->env.peer[3].role = DRBD_ROLE_PRIMARY;
+	f->view[1].current_uuid = B;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_received_current(&f->ids, &f->env, 1, C, &weak),
+			DRBD_RECV_FORK);
+	f->view[1].current_uuid = U;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_received_current(&f->ids, &f->env, 1, C, &weak),
+			DRBD_RECV_NEW_CURRENT);
+}
+
 /* Few distinct UUIDs, so that they collide */
 static u64 garbage_uuid(struct rnd_state *rnd)
 {
@@ -729,6 +748,7 @@ static struct kunit_case recv_cases[] = {
 	KUNIT_CASE(recv_unreached_test),
 	KUNIT_CASE(recv_while_target_test),
 	KUNIT_CASE_PARAM(recv_current_test, current_gen_params),
+	KUNIT_CASE(recv_current_fork_test),
 	KUNIT_CASE(recv_behind_test),
 	KUNIT_CASE(recv_weak_here_test),
 	KUNIT_CASE(recv_garbage_test),

@@ -957,7 +957,6 @@ static bool uuid_rotation_forks(const struct drbd_uuids *ids,
 				u64 last)
 {
 	const struct drbd_peer_uuids *view = env->peer[from].uuids;
-	int n;
 
 	if (env->disk != DRBD_D_UP_TO_DATE ||
 	    env->peer[from].disk == DRBD_D_INCONSISTENT ||
@@ -968,13 +967,8 @@ static bool uuid_rotation_forks(const struct drbd_uuids *ids,
 		       drbd_uuid_equal(view->bitmap[ids->self],
 				       ids->current_uuid);
 	/* A Primary without a good disk is weak even if @from has it. */
-	for (n = 0; n < DRBD_NODES; n++) {
-		if (view->node_mask & drbd_node_mask(n) &&
-		    env->peer[n].role == DRBD_ROLE_PRIMARY &&
-		    env->peer[n].disk == DRBD_D_UP_TO_DATE)
-			return true;
-	}
-	return ids->slots[from].uuid;
+	return view->node_mask & drbd_uuid_good_primaries(env) ||
+	       ids->slots[from].uuid;
 }
 
 /*
@@ -1285,6 +1279,11 @@ unsigned int drbd_uuid_received_current(struct drbd_uuids *ids,
 		else if (unknown && !drbd_uuid_is_behind(ids, last))
 			todo |= DRBD_RECV_OUTDATE;
 	}
+	/* It has missed the UUID of a Primary; see uuid_rotation_forks(). */
+	if (todo & DRBD_RECV_NEW_CURRENT && drbd_uuid_is_valid(last) &&
+	    !drbd_uuid_equal(last, ids->current_uuid) &&
+	    *weak & ~drbd_node_mask(from) & drbd_uuid_good_primaries(env))
+		return DRBD_RECV_FORK;
 	/* The Primary may count on this disk having adopted it. */
 	if (unknown && peer->role == DRBD_ROLE_PRIMARY &&
 	    (env->disk == DRBD_D_OUTDATED || env->disk == DRBD_D_CONSISTENT) &&

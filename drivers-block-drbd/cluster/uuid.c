@@ -237,6 +237,8 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak)
 	if (todo & DRBD_RECV_OUTDATE)
 		dev->seen_by_peer = uuid;
 	spin_unlock_irq(&st->lock);
+	if (todo & DRBD_RECV_FORK)
+		return -EAGAIN;
 	if (todo & DRBD_RECV_ABORT_WEAK)
 		drbd_abort_weak_resyncs(dev, weak);
 	if (todo & DRBD_RECV_NEW_CURRENT)
@@ -618,10 +620,8 @@ int drbd_got_uuids(struct drbd_peer_device *pd,
 			 dev->uuids.exposed);
 		return -ECONNREFUSED;
 	}
-	if (todo & DRBD_RECV_FORK) {
-		drbd_warn(pd, "new UUID does not follow ours; reconnecting\n");
+	if (todo & DRBD_RECV_FORK)
 		return -EAGAIN;
-	}
 	if (flush)
 		drbd_flush_send(dev->res);
 	if (todo & DRBD_RECV_ABORT_WEAK)

@@ -1198,6 +1198,20 @@ u64 drbd_uuid_authoritative(const struct drbd_uuid_env *env)
 	return mask;
 }
 
+/* Mask of the peers that are Primary and have an UpToDate disk */
+u64 drbd_uuid_good_primaries(const struct drbd_uuid_env *env)
+{
+	u64 mask = 0;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (env->peer[n].role == DRBD_ROLE_PRIMARY &&
+		    env->peer[n].disk == DRBD_D_UP_TO_DATE)
+			mask |= drbd_node_mask(n);
+	}
+	return mask;
+}
+
 /*
  * Mask of the nodes that do not get this node's writes: all but the reachable
  * ones with usable data. The bits of nonexistent node ids are set, up to 63.

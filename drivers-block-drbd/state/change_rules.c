@@ -532,16 +532,21 @@ static void consume_got_stable(const struct rule_ctx *at)
 /*
  * An Outdated disk can get the current UUID by a resync from one Primary, and
  * go on missing the writes of another. Only the first Primary has the bits for
- * those, so the UUID alone does not make the disk UpToDate.
+ * those, so the UUID alone does not make the disk UpToDate. Nor does that of an
+ * idle Primary, if another diskless one has moved on.
  */
 static bool outdated_beside_primary(const struct rule_ctx *at)
 {
 	unsigned int c;
 
 	for (c = 0; c < at->s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(at->s, at->d, c);
+		bool moved_on = pd->new.disk == DRBD_D_DISKLESS &&
+				!drbd_uuid_equal(pd->current_uuid,
+						 at->dev->current_uuid);
+
 		if (at->s->conn[c].old.peer_role == DRBD_ROLE_PRIMARY &&
-		    drbd_state_pd(at->s, at->d, c)->new.disk ==
-		    DRBD_D_UP_TO_DATE)
+		    (pd->new.disk == DRBD_D_UP_TO_DATE || moved_on))
 			return at->dev->new.disk == DRBD_D_OUTDATED;
 	}
 	return false;
@@ -579,10 +584,13 @@ static void follow_diskless_primary(const struct rule_ctx *at)
  */
 static bool reads_from_peers(const struct rule_ctx *at)
 {
+	bool may_lag = (at->s->new.role == DRBD_ROLE_PRIMARY &&
+			at->dev->new.disk < DRBD_D_NEGOTIATING) ||
+		       drbd_state_resync_rolls_back(at->s, at->d, at->c);
+
 	return at->dev->new.disk == DRBD_D_DISKLESS ||
 	       (at->dev->new.disk <= DRBD_D_INCONSISTENT &&
-		at->pd->old.repl >= DRBD_R_ESTABLISHED &&
-		drbd_state_resync_rolls_back(at->s, at->d, at->c));
+		at->pd->old.repl >= DRBD_R_ESTABLISHED && may_lag);
 }
 
 /* A diskless node does not trust data other than what it has exposed. */

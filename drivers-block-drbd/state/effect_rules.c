@@ -149,6 +149,19 @@ static bool peer_passed_on_error(const struct drbd_state_pd *pd)
 	       pd->new.disk == DRBD_D_INCONSISTENT && !pd->new.resync_susp_peer;
 }
 
+/*
+ * The peer has caught up, but with the generation of another Primary, so
+ * distrust_peer() keeps our writes from it. No bitmap UUID may record that.
+ */
+static bool peer_distrusted(const struct drbd_state_dev *dev,
+			    const struct drbd_state_pd *pd)
+{
+	return pd->old.repl >= DRBD_R_ESTABLISHED &&
+	       pd->old.disk < DRBD_D_CONSISTENT &&
+	       pd->new.disk == DRBD_D_CONSISTENT &&
+	       !drbd_uuid_equal(pd->current_uuid, dev->exposed_uuid);
+}
+
 static bool peer_wants_new_uuid(const struct drbd_state_vector *s,
 				unsigned int d, unsigned int c)
 {
@@ -163,7 +176,8 @@ static bool peer_wants_new_uuid(const struct drbd_state_vector *s,
 	    (drbd_state_has_good_data(s, d, DRBD_OLD) ||
 	     drbd_state_has_good_data(s, d, DRBD_NEW)))
 		return true;
-	if (primary && s->conn[c].protocol >= 110 && peer_passed_on_error(pd) &&
+	if (primary && s->conn[c].protocol >= 110 &&
+	    (peer_passed_on_error(pd) || peer_distrusted(&s->dev[d], pd)) &&
 	    drbd_state_has_good_data(s, d, DRBD_NEW))
 		return true;
 	/* An 8.4 peer stays UpToDate until it gets our reply to its request. */
