@@ -240,7 +240,8 @@ def unread_acks():
     threading.Thread(target=peer.data.sendall, args=(flood,), daemon=True).start()
 
     def held():
-        return int(sh("grep '^drbd_rs ' /proc/slabinfo").split()[1])
+        """Shrinking the cache releases the freed objects that KASAN keeps in quarantine."""
+        return int(sh("echo 1 > /sys/kernel/slab/drbd_rs/shrink && grep '^drbd_rs ' /proc/slabinfo").split()[1])
     seen = [0]
 
     def stalled():
