@@ -166,6 +166,9 @@ void drbd_role_send_to_peers(struct drbd_resource *res, bool consider_resync);
 
 int drbd_disk_conf_supported(struct drbd_cmd *cmd,
 			     const struct drbd_disk_conf *conf);
+int drbd_set_disk_state(struct drbd_device *dev, enum drbd_disk disk,
+			unsigned int flags, const char *cause,
+			struct drbd_cmd *cmd);
 int drbd_attach(struct drbd_cmd *cmd, const struct drbd_disk_conf *conf,
 		bool discard_my_data);
 int drbd_detach(struct drbd_device *dev, const struct drbd_detach_parms *parms,

@@ -1401,7 +1401,6 @@ void drbd_find_sync_source(struct drbd_device *dev)
 	struct drbd_peer_device *pd, *from = NULL;
 	struct drbd_uuid_decision with;
 	struct drbd_uuid_env env;
-	struct drbd_change chg;
 	bool follow;
 	int d, n;
 
@@ -1433,12 +1432,8 @@ void drbd_find_sync_source(struct drbd_device *dev)
 	if (!from)
 		return;
 	if (best == DRBD_NO_SYNC && follow) {
-		drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
-		chg.cause = "compare-uuids";
-		d = drbd_states_dev(st, dev->volume);
-		if (d >= 0)
-			st->s.dev[d].new.disk = DRBD_D_UP_TO_DATE;
-		drbd_change_end(&chg);
+		drbd_set_disk_state(dev, DRBD_D_UP_TO_DATE, DRBD_CHG_LOCAL_ONLY,
+				    "compare-uuids", NULL);
 	} else if (best != DRBD_NO_SYNC &&
 		   env.peer[from->conn->node_id].repl != DRBD_R_WF_BITMAP_T &&
 		   (!drbd_repl_is_target(env.peer[from->conn->node_id].repl) ||
