@@ -581,8 +581,8 @@ static void show_transports(struct seq_file *m, struct drbd_resource *res)
 		struct drbd_transport *tr = conn->transport;
 
 		seq_printf(m, "%s\t%s\t", conn->conf.name, tr->class->name);
-		if (drbd_transport_stream_ok(tr, DRBD_DATA_STREAM)) {
-			drbd_transport_stats(tr, DRBD_DATA_STREAM, &stats);
+		drbd_transport_stats(tr, DRBD_DATA_STREAM, &stats);
+		if (stats.send_buffer_size) {
 			seq_printf(m, "%u\t%u\n", stats.unread_received,
 				   stats.unacked_send);
 		} else {

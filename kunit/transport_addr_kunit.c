@@ -4,7 +4,6 @@
  */
 
 #include <kunit/test.h>
-#include <linux/errno.h>
 #include <linux/in.h>
 #include <linux/in6.h>
 #include <linux/module.h>
@@ -33,7 +32,7 @@ static int test_addr_build(const struct test_addr *a, struct sockaddr_storage *o
 
 	memset(out, 0, sizeof(*out));
 	if (a->family != AF_INET6) {
-		v4->sin_family = a->family ?: AF_INET;
+		v4->sin_family = AF_INET;
 		v4->sin_port = htons(a->port);
 		memcpy(&v4->sin_addr, a->v4, 4);
 		return sizeof(*v4);
@@ -112,8 +111,6 @@ static const struct equal_row equal_rows[] = {
 	{ "same link, other port", LINK(2, 1), LINK(2, 2), true, false },
 	{ "scope without a link", WIDE(2, 1), WIDE(3, 1), true, true },
 	{ "mapped", { .family = AF_INET6, .mapped = true, TEN1 }, { TEN1 }, false, false },
-	{ "family 27", { .family = 27, TEN1 }, { TEN1 }, false, false },
-	{ "family 27 both", { .family = 27, TEN1 }, { .family = 27, TEN1 }, true, true },
 };
 
 KUNIT_ARRAY_PARAM_DESC(equal, equal_rows, name);
@@ -131,36 +128,9 @@ static void addr_equal_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_addr_port_equal(&b, &a), row->port);
 }
 
-static void addr_check_test(struct kunit *test)
-{
-	static const struct test_addr v4 = P4(10, 0, 0, 1, 7788), v6 = P6(0xfd00, 1, 7788);
-	struct sockaddr_storage a;
-
-	test_addr_build(&v4, &a);
-	KUNIT_EXPECT_EQ(test, drbd_addr_check(&a, 16), 0);
-	KUNIT_EXPECT_EQ(test, drbd_addr_check(&a, 15), -EINVAL);
-	KUNIT_EXPECT_EQ(test, drbd_addr_check(&a, 28), -EINVAL);
-	KUNIT_EXPECT_EQ(test, drbd_addr_check(&a, 1), -EINVAL);
-	KUNIT_EXPECT_EQ(test, drbd_addr_check(&a, -1), -EINVAL);
-	drbd_addr_clear_port(&a);
-	KUNIT_EXPECT_FALSE(test, ((struct sockaddr_in *)&a)->sin_port);
-
-	test_addr_build(&v6, &a);
-	KUNIT_EXPECT_EQ(test, drbd_addr_check(&a, 28), 0);
-	KUNIT_EXPECT_EQ(test, drbd_addr_check(&a, 16), -EINVAL);
-	KUNIT_EXPECT_EQ(test, drbd_addr_check(&a, 128), -EINVAL);
-	drbd_addr_clear_port(&a);
-	KUNIT_EXPECT_FALSE(test, ((struct sockaddr_in6 *)&a)->sin6_port);
-
-	a.ss_family = 27;
-	KUNIT_EXPECT_EQ(test, drbd_addr_check(&a, 16), 0);
-	KUNIT_EXPECT_EQ(test, drbd_addr_check(&a, 28), -EINVAL);
-}
-
 static struct kunit_case addr_cases[] = {
 	KUNIT_CASE_PARAM(addr_order_test, order_gen_params),
 	KUNIT_CASE_PARAM(addr_equal_test, equal_gen_params),
-	KUNIT_CASE(addr_check_test),
 	{}
 };
 
@@ -174,4 +144,3 @@ kunit_test_suite(addr_suite);
 MODULE_DESCRIPTION("KUnit tests of DRBD's transports");
 MODULE_LICENSE("GPL");
 MODULE_IMPORT_NS("DRBD_TRANSPORT");
-MODULE_IMPORT_NS("EXPORTED_FOR_KUNIT_TESTING");

@@ -16,30 +16,18 @@ static void transport_choose_test(struct kunit *test)
 
 static void transport_register_test(struct kunit *test)
 {
-	static const struct drbd_transport_class example = {
-		.name = "kunit",
-		.transport_size = sizeof(struct drbd_transport),
-		.path_size = sizeof(struct drbd_path),
-	};
 	struct drbd_transport_class *one = kunit_kzalloc(test, sizeof(*one), GFP_KERNEL);
 	struct drbd_transport_class *two = kunit_kzalloc(test, sizeof(*two), GFP_KERNEL);
 
 	KUNIT_ASSERT_NOT_NULL(test, one);
 	KUNIT_ASSERT_NOT_NULL(test, two);
-	*one = example;
-	*two = example;
+	one->name = "kunit";
+	two->name = "kunit";
 	KUNIT_EXPECT_EQ(test, drbd_transport_register(one), 0);
 	KUNIT_EXPECT_EQ(test, drbd_transport_register(two), -EEXIST);
 	drbd_transport_unregister(one);
 	KUNIT_EXPECT_EQ(test, drbd_transport_register(two), 0);
 	drbd_transport_unregister(two);
-
-	/* a class built against different structure sizes */
-	one->transport_size--;
-	KUNIT_EXPECT_EQ(test, drbd_transport_register(one), -EINVAL);
-	*one = example;
-	one->path_size--;
-	KUNIT_EXPECT_EQ(test, drbd_transport_register(one), -EINVAL);
 }
 
 static struct kunit_case class_cases[] = {

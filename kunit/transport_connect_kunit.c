@@ -20,6 +20,14 @@ static bool established(struct test_node *node, int path)
 	return test_bit(DRBD_PATH_ESTABLISHED, &node->path[path]->flags);
 }
 
+static bool has_stream(struct test_node *node, enum drbd_stream stream)
+{
+	struct drbd_transport_stats stats;
+
+	drbd_transport_stats(node->t, stream, &stats);
+	return stats.send_buffer_size;
+}
+
 static bool listening(struct test_node *node, int path)
 {
 	return drbd_tcp_path(node->path[path])->listener;
@@ -56,7 +64,7 @@ static void connect_test(struct kunit *test)
 	drbd_pair_create(test);
 	a = drbd_pair_node(test, 0);
 	b = drbd_pair_node(test, 1);
-	KUNIT_EXPECT_FALSE(test, drbd_transport_stream_ok(a->t, DRBD_DATA_STREAM));
+	KUNIT_EXPECT_FALSE(test, has_stream(a, DRBD_DATA_STREAM));
 	drbd_pair_connect(a, b);
 	/* b has the greater address, so it accepted the control stream */
 	KUNIT_EXPECT_TRUE(test, test_bit(DRBD_TRANSPORT_TIEBREAKER, &b->t->flags));
@@ -64,8 +72,8 @@ static void connect_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, established(b, 0));
 	KUNIT_EXPECT_FALSE(test, listening(a, 0));
 	KUNIT_EXPECT_EQ(test, atomic_read(&a->path_events), 1);
-	KUNIT_EXPECT_TRUE(test, drbd_transport_stream_ok(a->t, DRBD_DATA_STREAM));
-	KUNIT_EXPECT_TRUE(test, drbd_transport_stream_ok(a->t, DRBD_CONTROL_STREAM));
+	KUNIT_EXPECT_TRUE(test, has_stream(a, DRBD_DATA_STREAM));
+	KUNIT_EXPECT_TRUE(test, has_stream(a, DRBD_CONTROL_STREAM));
 	drbd_pair_exchange(a, b);
 
 	/* not while it is in use */
@@ -73,7 +81,7 @@ static void connect_test(struct kunit *test)
 	drbd_pair_close(a);
 	KUNIT_EXPECT_FALSE(test, established(a, 0));
 	KUNIT_EXPECT_EQ(test, atomic_read(&a->path_events), 2);
-	KUNIT_EXPECT_FALSE(test, drbd_transport_stream_ok(a->t, DRBD_CONTROL_STREAM));
+	KUNIT_EXPECT_FALSE(test, has_stream(a, DRBD_CONTROL_STREAM));
 	KUNIT_EXPECT_EQ(test, drbd_pair_unpath(a, 0), 0);
 	test_wait(b, atomic_read(&b->closed) == 1);
 	KUNIT_EXPECT_EQ(test, drbd_pair_send(a, DRBD_DATA_STREAM, 0, 1), -ENOTCONN);
@@ -322,18 +330,14 @@ static void connect_abort_test(struct kunit *test)
 static void connect_errors_test(struct kunit *test)
 {
 	struct test_node *a = drbd_pair_node_create(test, 0), *b = drbd_pair_node_create(test, 1);
-	struct sockaddr_storage nowhere, peer;
+	struct sockaddr_storage nowhere, my, peer, six;
 	int len = drbd_pair_v4(&peer, 0, 2, TEST_PORT);
-	struct drbd_path *path;
 	struct socket *taken;
 
 	KUNIT_EXPECT_TRUE(test,
 			  IS_ERR(drbd_transport_create("none", NULL, &a->t->conf, "", "", NULL)));
 	drbd_pair_start(a, drbd_pair_connect_fn);
 	KUNIT_EXPECT_EQ(test, drbd_pair_join(a), -EDESTADDRREQ);
-
-	path = drbd_path_create(a->t, &init_net, &peer, len - 1, &peer, len);
-	KUNIT_EXPECT_EQ(test, PTR_ERR_OR_ZERO(path), -EINVAL);
 
 	/* 192.0.2.1 is not a local address */
 	drbd_pair_v4(&nowhere, 0, 1, TEST_PORT);
@@ -342,12 +346,17 @@ static void connect_errors_test(struct kunit *test)
 	drbd_pair_start(a, drbd_pair_connect_fn);
 	KUNIT_EXPECT_EQ(test, drbd_pair_join(a), -EADDRNOTAVAIL);
 
-	/* it does not affect another path */
+	/* connect() fails with an unusual error, as after ICMPv6 "prohibited" */
+	drbd_pair_v4(&my, 0, 1, TEST_PORT);
+	KUNIT_ASSERT_EQ(test,
+			drbd_pair_path_addr(a, &my, len, &six, drbd_pair_v6(&six, TEST_PORT)), 0);
+
+	/* neither affects another path */
 	KUNIT_ASSERT_EQ(test, drbd_pair_path(a, 0, 1, 0, 2), 0);
 	KUNIT_ASSERT_EQ(test, drbd_pair_path(b, 0, 2, 0, 1), 0);
 	drbd_pair_connect(a, b);
 	KUNIT_EXPECT_FALSE(test, established(a, 0));
-	KUNIT_EXPECT_TRUE(test, established(a, 1));
+	KUNIT_EXPECT_TRUE(test, established(a, 2));
 	close_both(a, b);
 
 	taken = drbd_pair_raw_listen(test, 2);

@@ -45,29 +45,9 @@ static void rules_first_encode_test(struct kunit *test)
 	KUNIT_EXPECT_MEMEQ(test, buf, first_rows[1].bytes, sizeof(buf));
 }
 
-static void rules_connect_err_test(struct kunit *test)
-{
-	static const int again[] = {
-		ETIMEDOUT, EINPROGRESS, EINTR, ERESTARTSYS, ECONNREFUSED, ECONNRESET, EPIPE,
-		ENETUNREACH, EHOSTDOWN, EHOSTUNREACH, EAGAIN, ECONNABORTED, ENETDOWN,
-	};
-	static const int fatal[] = { EADDRINUSE, EAFNOSUPPORT, EACCES, ENOMEM, EIO };
-	int i;
-
-	for (i = 0; i < ARRAY_SIZE(again); i++)
-		KUNIT_EXPECT_EQ_MSG(test, drbd_tcp_map_connect_err(-again[i]), -EAGAIN, "%d",
-				    again[i]);
-	for (i = 0; i < ARRAY_SIZE(fatal); i++)
-		KUNIT_EXPECT_EQ_MSG(test, drbd_tcp_map_connect_err(-fatal[i]), -fatal[i], "%d",
-				    fatal[i]);
-	KUNIT_EXPECT_EQ(test, drbd_tcp_map_connect_err(-EINVAL), -EADDRNOTAVAIL);
-	KUNIT_EXPECT_EQ(test, drbd_tcp_map_connect_err(-EADDRNOTAVAIL), -EADDRNOTAVAIL);
-}
-
 static struct kunit_case rules_cases[] = {
 	KUNIT_CASE_PARAM(rules_first_test, first_gen_params),
 	KUNIT_CASE(rules_first_encode_test),
-	KUNIT_CASE(rules_connect_err_test),
 	{}
 };
 

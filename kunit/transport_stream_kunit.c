@@ -249,11 +249,6 @@ static void stream_timeout_test(struct kunit *test)
 	KUNIT_EXPECT_GT(test, stats.send_buffer_used, 0);
 	KUNIT_EXPECT_GT(test, stats.unacked_send, 0);
 
-	/* non-blocking sends do not invoke the timeout callback */
-	drbd_transport_send_begin(a->t, DRBD_DATA_STREAM);
-	KUNIT_EXPECT_EQ(test, bulk_send(a, 0, 1, DRBD_SEND_NOWAIT), -EAGAIN);
-	drbd_transport_send_end(a->t, DRBD_DATA_STREAM);
-	KUNIT_EXPECT_EQ(test, atomic_read(&a->send_timeouts), 4);
 	/* the other stream is not blocked */
 	KUNIT_EXPECT_EQ(test, drbd_pair_send(a, DRBD_CONTROL_STREAM, 0, 16), 0);
 	test_wait(b, READ_ONCE(b->control_got) == 16);
@@ -404,8 +399,7 @@ static void stream_drop_test(struct kunit *test)
 	small_buffers(b);
 	while (!err) {
 		drbd_transport_send_begin(a->t, DRBD_DATA_STREAM);
-		err = drbd_transport_send_buf(a->t, DRBD_DATA_STREAM, page, PAGE_SIZE,
-					      DRBD_SEND_NOWAIT);
+		err = drbd_transport_send_buf(a->t, DRBD_DATA_STREAM, page, PAGE_SIZE, 0);
 		drbd_transport_send_end(a->t, DRBD_DATA_STREAM);
 		sent += PAGE_SIZE;
 	}
@@ -437,7 +431,7 @@ static struct kunit_case stream_cases[] = {
 	KUNIT_CASE_SLOW(stream_timeout_test),
 	KUNIT_CASE_SLOW(stream_patience_test),
 	KUNIT_CASE(stream_abort_test),
-	KUNIT_CASE(stream_drop_test),
+	KUNIT_CASE_SLOW(stream_drop_test),
 	KUNIT_CASE(stream_start_test),
 	KUNIT_CASE(stream_timer_test),
 	KUNIT_CASE(stream_options_test),

@@ -38,8 +38,6 @@ struct golden_row {
 };
 
 static const struct golden_row goldens[] = {
-	{ "P_INITIAL_DATA", { NEW }, D, { "83740267 fff2 0000" } },
-	{ "P_INITIAL_META", { NEW }, C, { "83740267 fff1 0000" } },
 	{ "P_CONNECTION_FEATURES", { NEW }, D,
 	  { "83740267 fffe 0048  00000056 0000000f 00000065 [60]" },
 	  .body.offer = { 86, 0x00f, 101 } },

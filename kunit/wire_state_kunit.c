@@ -41,7 +41,7 @@ static const struct word_row words[] = {
 	{ "demotion", 124, 0x00000002, { SECONDARY } },
 	{ "Failed, 8.4", 101, 0x00000400, { .disk = DRBD_D_FAILED } },
 	{ "Failed", 110, 0x00000600, { .disk = DRBD_D_FAILED } },
-	{ "Failed peer, 8.4", 109, 0x00004000, { .pdsk = DRBD_D_FAILED } },
+	{ "Failed peer, 8.4", 101, 0x00004000, { .pdsk = DRBD_D_FAILED } },
 	{ "Detaching", 124, 0x00000400, { .disk = DRBD_D_DETACHING } },
 	{ "last conn", 124, 0x170, { .conn = 23 } },
 };

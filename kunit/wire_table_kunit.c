@@ -113,8 +113,6 @@ static const struct catalogue_row catalogue[] = {
 	{ "P_FLUSH_REQUESTS_ACK", 0x57, D, CONN, 12, 12, false, 123, LAST, 0 },
 	{ "P_ENABLE_REPLICATION_NEXT", 0x58, D, VOLUME, 4, 4, false, 86, LAST, WITHOUT },
 	{ "P_ENABLE_REPLICATION", 0x59, D, VOLUME, 4, 4, false, 86, LAST, WITHOUT },
-	{ "P_INITIAL_META", 0xfff1, C, CONN, 0, 0, false, 0, 0, 0 },
-	{ "P_INITIAL_DATA", 0xfff2, D, CONN, 0, 0, false, 0, 0, 0 },
 	{ "P_CONNECTION_FEATURES", 0xfffe, D, CONN, 72, 72, false, 0, 0, 0 },
 };
 
@@ -329,7 +327,6 @@ static const struct length_row lengths[] = {
 	{ "features, short", DRBD_P_CONNECTION_FEATURES, { 0 }, H80, 71, "length" },
 	{ "features, long", DRBD_P_CONNECTION_FEATURES, { 0 }, H80, 80, "length" },
 	{ "features, again", DRBD_P_CONNECTION_FEATURES, V9, H100, 72, "version" },
-	{ "first packet, again", DRBD_P_INITIAL_DATA, V9, H100, 0, "version" },
 	{ "settings without features", DRBD_P_PROTOCOL, { 0 }, H80, 25, "version" },
 	/* DRBD 9.3.3 sends this to 8.4 */
 	{ "replication, 8.4", DRBD_P_ENABLE_REPLICATION, { 101, 0x00f }, H100, 4, "feature" },

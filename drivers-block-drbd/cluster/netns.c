@@ -96,11 +96,10 @@ int drbd_path_add(struct drbd_cmd *cmd, struct drbd_connection *conn,
 	path = drbd_path_create(conn->transport, cmd->net, &ends->local.sa,
 				ends->local.len, &ends->remote.sa,
 				ends->remote.len);
-	if (path == ERR_PTR(-ENOMEM))
+	if (!path)
 		return DRBD_ERR_NOMEM;
-	if (IS_ERR(path) || drbd_transport_add_path(conn->transport, path)) {
-		if (!IS_ERR(path))
-			drbd_path_put(path);
+	if (drbd_transport_add_path(conn->transport, path)) {
+		drbd_path_put(path);
 		return drbd_cmd_invalid(cmd, "add_path on transport failed");
 	}
 	conn->net = cmd->net;

@@ -79,18 +79,6 @@ static __printf(2, 3) void drbd_helper_setenv(struct drbd_helper_call *call,
 	va_end(args);
 }
 
-static const char *drbd_helper_af_name(const struct sockaddr_storage *addr)
-{
-	switch (addr->ss_family) {
-	case AF_INET:
-		return "ipv4";
-	case AF_INET6:
-		return "ipv6";
-	default:
-		return "ssocks";
-	}
-}
-
 static void drbd_helper_env_address(struct drbd_helper_call *call,
 				    const char *who,
 				    const struct sockaddr_storage *addr)
@@ -99,7 +87,7 @@ static void drbd_helper_env_address(struct drbd_helper_call *call,
 	const struct sockaddr_in *in4 = (const void *)addr;
 
 	drbd_helper_setenv(call, "DRBD_%s_AF=%s", who,
-			   drbd_helper_af_name(addr));
+			   addr->ss_family == AF_INET6 ? "ipv6" : "ipv4");
 	if (addr->ss_family == AF_INET6)
 		drbd_helper_setenv(call, "DRBD_%s_ADDRESS=%pI6", who,
 				   &in6->sin6_addr);

@@ -169,8 +169,6 @@ int drbd_wire_header_encode(const struct drbd_wire_header *head, u8 *buf,
  * request.
  */
 
-/* First protocol version with node ids and multiple connections */
-#define VERSION_NODES		110
 /* RESYNC_DAGTAG is broken in this version. */
 #define VERSION_EARLY_DAGTAG	121
 
@@ -213,7 +211,7 @@ enum drbd_wire_verdict drbd_wire_negotiate(const struct drbd_wire_offer *own,
 	if (agreed->version == VERSION_EARLY_DAGTAG &&
 	    agreed->features & DRBD_FF_RESYNC_DAGTAG)
 		return DRBD_WIRE_BROKEN_DAGTAG;
-	if (agreed->version < VERSION_NODES)
+	if (agreed->version <= DRBD_PROTO_84_MAX)
 		return multiple ? DRBD_WIRE_84_MULTI_PEER : DRBD_WIRE_AGREED;
 	if (peer->sender_node_id != own->receiver_node_id)
 		return DRBD_WIRE_WRONG_PEER_ID;

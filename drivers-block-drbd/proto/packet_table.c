@@ -463,26 +463,17 @@ static const struct drbd_wire_packet packets[] = {
 	P(ENABLE_REPLICATION, D, VOLUME, 86, LAST, L(enable_fields), FF_WITHOUT),
 };
 
-/* Packets with high numbers, only valid before the negotiation */
-static const struct drbd_wire_packet first_packets[] = {
-	PACKET(INITIAL_META, C, CONNECTION, DRBD_WIRE_NO_VERSION, DRBD_WIRE_NO_VERSION),
-	PACKET(INITIAL_DATA, D, CONNECTION, DRBD_WIRE_NO_VERSION, DRBD_WIRE_NO_VERSION),
-	PACKET(CONNECTION_FEATURES, D, CONNECTION, DRBD_WIRE_NO_VERSION, DRBD_WIRE_NO_VERSION,
-	       L(offer_fields)),
-};
+/* Its number is too high for the table. Only valid before the negotiation. */
+static const struct drbd_wire_packet features_packet =
+	PACKET(CONNECTION_FEATURES, D, CONNECTION, DRBD_WIRE_NO_VERSION,
+	       DRBD_WIRE_NO_VERSION, L(offer_fields));
 
 /* Look up a packet by an untrusted @number; NULL if it is unknown. */
 const struct drbd_wire_packet *drbd_wire_packet(u32 number)
 {
-	unsigned int i;
-
 	if (number < ARRAY_SIZE(packets))
 		return packets[number].name ? &packets[number] : NULL;
-	for (i = 0; i < ARRAY_SIZE(first_packets); i++) {
-		if (first_packets[i].number == number)
-			return &first_packets[i];
-	}
-	return NULL;
+	return number == DRBD_P_CONNECTION_FEATURES ? &features_packet : NULL;
 }
 
 /* Valid tail lengths: min to max in steps of unit */
@@ -515,6 +506,7 @@ static struct tail_range wire_tail_range(const struct drbd_wire_link *link,
 	case DRBD_WIRE_TAIL_NONE:
 		break;
 	case DRBD_WIRE_TAIL_DATA:
+		/* Never empty: 8.4.11 and 9 do not send a flush as P_DATA. */
 		return (struct tail_range) {
 			link->data_digest + (1 << DRBD_SECTOR_SHIFT),
 			link->data_digest + DRBD_WIRE_MAX_BIO,

@@ -180,8 +180,6 @@ enum drbd_wire_number {
 	DRBD_P_FLUSH_REQUESTS_ACK = 0x57,	/* they have been sent */
 	DRBD_P_ENABLE_REPLICATION_NEXT = 0x58,	/* from the next resync on */
 	DRBD_P_ENABLE_REPLICATION = 0x59,	/* switch replication now */
-	DRBD_P_INITIAL_META = 0xfff1,	/* first packet on the control stream */
-	DRBD_P_INITIAL_DATA = 0xfff2,	/* first packet on the data stream */
 	DRBD_P_CONNECTION_FEATURES = 0xfffe,
 };
 

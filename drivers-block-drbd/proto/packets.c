@@ -30,18 +30,15 @@
  * point of view, so a request must be mirrored before it is applied; an
  * announcement is read as it is.
  *
- * Released versions of DRBD 9 do not renumber requests, so 8.4 reads their
- * Outdated as DUnknown. Here requests are renumbered like announcements, except
- * that a requested 2 (Failed in 8.4) is received as Detaching.
+ * Requests are renumbered like announcements, with one exception: 8.4 has no
+ * Detaching and asks for Failed to detach, so that is received as Detaching.
  */
 
 #define CONN_MASK	31
-/* First protocol version with the disk state numbers of DRBD 9 */
-#define VERSION_NINE	110
 
 static bool wire_is_84(u32 version)
 {
-	return version < VERSION_NINE;
+	return version <= DRBD_PROTO_84_MAX;
 }
 
 u32 drbd_wire_state_encode(const struct drbd_wire_state *state, u32 version)
@@ -532,45 +529,34 @@ int drbd_wire_encode(const struct drbd_wire_link *link,
 /* First protocol version in which resync replies echo the block id */
 #define VERSION_IDS	122
 
-/* Packet @number replaces @older from version @since on, given @features. */
-struct successor {
-	u16 number;
-	u16 older;
-	u8 since;
-	u16 features;
-};
-
-static const struct successor successors[] = {
-	{ DRBD_P_SYNC_PARAM89, DRBD_P_SYNC_PARAM, 89 },
-	{ DRBD_P_CONN_ST_CHG_REQ, DRBD_P_STATE_CHG_REQ, 100 },
-	{ DRBD_P_CONN_ST_CHG_REPLY, DRBD_P_STATE_CHG_REPLY, 100 },
-	{ DRBD_P_UUIDS110, DRBD_P_UUIDS, 110 },
-	{ DRBD_P_RS_CANCEL_AHEAD, DRBD_P_RS_CANCEL, 115 },
-	{ DRBD_P_WRITE_ACK_IN_SYNC, DRBD_P_RS_WRITE_ACK, VERSION_IDS },
-	{ DRBD_P_RS_NEG_ACK, DRBD_P_NEG_ACK, VERSION_IDS },
-	{ DRBD_P_OV_RESULT_ID, DRBD_P_OV_RESULT, VERSION_IDS },
-	{ DRBD_P_RS_DEALLOCATED_ID, DRBD_P_RS_DEALLOCATED, VERSION_IDS },
-	{ DRBD_P_RS_DAGTAG_REQ, DRBD_P_RS_DATA_REQUEST, 0, DRBD_FF_RESYNC_DAGTAG },
-	{ DRBD_P_RS_CSUM_DAGTAG_REQ, DRBD_P_CSUM_RS_REQUEST, 0, DRBD_FF_RESYNC_DAGTAG },
-	{ DRBD_P_RS_THIN_DAGTAG_REQ, DRBD_P_RS_THIN_REQ, 0, DRBD_FF_RESYNC_DAGTAG },
-	{ DRBD_P_OV_DAGTAG_REQ, DRBD_P_OV_REQUEST, 0, DRBD_FF_RESYNC_DAGTAG },
-	{ DRBD_P_OV_DAGTAG_REPLY, DRBD_P_OV_REPLY, 0, DRBD_FF_RESYNC_DAGTAG },
-	{ DRBD_P_ZEROES, DRBD_P_TRIM, 0, DRBD_FF_WZEROES },
+/* The packet that a newer one has replaced, or 0 */
+static const u8 predecessor[] = {
+	[DRBD_P_SYNC_PARAM89] = DRBD_P_SYNC_PARAM,
+	[DRBD_P_CONN_ST_CHG_REQ] = DRBD_P_STATE_CHG_REQ,
+	[DRBD_P_CONN_ST_CHG_REPLY] = DRBD_P_STATE_CHG_REPLY,
+	[DRBD_P_UUIDS110] = DRBD_P_UUIDS,
+	[DRBD_P_RS_CANCEL_AHEAD] = DRBD_P_RS_CANCEL,
+	[DRBD_P_WRITE_ACK_IN_SYNC] = DRBD_P_RS_WRITE_ACK,
+	[DRBD_P_RS_NEG_ACK] = DRBD_P_NEG_ACK,
+	[DRBD_P_OV_RESULT_ID] = DRBD_P_OV_RESULT,
+	[DRBD_P_RS_DEALLOCATED_ID] = DRBD_P_RS_DEALLOCATED,
+	[DRBD_P_RS_DAGTAG_REQ] = DRBD_P_RS_DATA_REQUEST,
+	[DRBD_P_RS_CSUM_DAGTAG_REQ] = DRBD_P_CSUM_RS_REQUEST,
+	[DRBD_P_RS_THIN_DAGTAG_REQ] = DRBD_P_RS_THIN_REQ,
+	[DRBD_P_OV_DAGTAG_REQ] = DRBD_P_OV_REQUEST,
+	[DRBD_P_OV_DAGTAG_REPLY] = DRBD_P_OV_REPLY,
+	[DRBD_P_ZEROES] = DRBD_P_TRIM,
 };
 
 /* The packet to send on @link in place of the newest form @number */
 u32 drbd_wire_number_for(const struct drbd_wire_link *link, u32 number)
 {
-	const struct successor *s = successors;
-	const struct successor *end = s + ARRAY_SIZE(successors);
+	const struct drbd_wire_packet *packet = drbd_wire_packet(number);
 
-	for (; s < end; s++) {
-		if (s->number != number)
-			continue;
-		if (link->version < s->since || s->features & ~link->features)
-			return s->older;
-		break;
-	}
+	if (number >= ARRAY_SIZE(predecessor) || !predecessor[number])
+		return number;
+	if (link->version < packet->since || packet->features & ~link->features)
+		return predecessor[number];
 	return number;
 }
 

@@ -3,7 +3,6 @@
  * Addresses and connection rules for transports
  */
 
-#include <kunit/visibility.h>
 #include <linux/errno.h>
 #include <linux/export.h>
 #include <linux/in.h>
@@ -20,23 +19,9 @@
  *
  * Addresses are compared in three ways. An incoming connection has an unknown
  * source port, so it is matched to a path by address alone. Paths with the same
- * local address and port share a listener. And the two ends break ties by the
- * bytewise order of the addresses, which both know from their configuration.
+ * local address and port share a listener. And the bytewise order of the
+ * addresses decides with which stream an end begins.
  */
-
-/* Check that @len fits the family of the socket address @addr. */
-int drbd_addr_check(const void *addr, int len)
-{
-	sa_family_t family;
-
-	if (len < (int)sizeof(family))
-		return -EINVAL;
-	memcpy(&family, addr, sizeof(family));
-	if (family == AF_INET6)
-		return len == sizeof(struct sockaddr_in6) ? 0 : -EINVAL;
-	return len == sizeof(struct sockaddr_in) ? 0 : -EINVAL;
-}
-EXPORT_SYMBOL_IF_KUNIT(drbd_addr_check);
 
 /* Compare ignoring the port. The scope only matters for link-local IPv6. */
 bool drbd_addr_equal(const struct sockaddr_storage *a,
@@ -72,8 +57,8 @@ bool drbd_addr_port_equal(const struct sockaddr_storage *a,
 EXPORT_SYMBOL_GPL(drbd_addr_port_equal);
 
 /*
- * Bytewise comparison, so the port is more significant than the address. Never
- * true on both ends of a path.
+ * Bytewise comparison, so the port is more significant than the address. The
+ * two ends of a path get opposite results, unless NAT or a proxy is in between.
  */
 bool drbd_addr_greater(const void *my, int my_len, const void *peer,
 		       int peer_len)
@@ -81,16 +66,6 @@ bool drbd_addr_greater(const void *my, int my_len, const void *peer,
 	return memcmp(my, peer, min(my_len, peer_len)) > 0;
 }
 EXPORT_SYMBOL_GPL(drbd_addr_greater);
-
-/* Clear the port, so that bind() picks one. */
-void drbd_addr_clear_port(struct sockaddr_storage *addr)
-{
-	if (addr->ss_family == AF_INET6)
-		((struct sockaddr_in6 *)addr)->sin6_port = 0;
-	else
-		((struct sockaddr_in *)addr)->sin_port = 0;
-}
-EXPORT_SYMBOL_GPL(drbd_addr_clear_port);
 
 /*
  * Connection setup rules for TCP-based transports
@@ -133,31 +108,3 @@ int drbd_tcp_first_pkt_decode(const u8 *buf)
 	return -EPROTO;
 }
 EXPORT_SYMBOL_GPL(drbd_tcp_first_pkt_decode);
-
-/*
- * Map connect errors that are worth a retry to -EAGAIN. That includes an early
- * reset, as the peer may have picked another socket.
- */
-int drbd_tcp_map_connect_err(int err)
-{
-	switch (err) {
-	case -ETIMEDOUT:
-	case -EINPROGRESS:
-	case -EINTR:
-	case -ERESTARTSYS:
-	case -ECONNREFUSED:
-	case -ECONNRESET:
-	case -EPIPE:	/* a reset that follows a FIN */
-	case -ECONNABORTED:
-	case -ENETUNREACH:
-	case -ENETDOWN:
-	case -EHOSTDOWN:
-	case -EHOSTUNREACH:
-	case -EAGAIN:
-		return -EAGAIN;
-	case -EINVAL:	/* the route lookup rejects the local address */
-		return -EADDRNOTAVAIL;
-	}
-	return err;
-}
-EXPORT_SYMBOL_GPL(drbd_tcp_map_connect_err);

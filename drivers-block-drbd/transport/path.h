@@ -10,24 +10,18 @@
 
 #include "transport.h"
 
-/*
- * Addresses come from the configuration as opaque socket addresses. Families
- * other than AF_INET6 are assumed to have the layout of AF_INET.
- */
-int drbd_addr_check(const void *addr, int len);
+/* The addresses are AF_INET or AF_INET6. */
 bool drbd_addr_equal(const struct sockaddr_storage *a,
 		     const struct sockaddr_storage *b);
 bool drbd_addr_port_equal(const struct sockaddr_storage *a,
 			  const struct sockaddr_storage *b);
 bool drbd_addr_greater(const void *my, int my_len, const void *peer,
 		       int peer_len);
-void drbd_addr_clear_port(struct sockaddr_storage *addr);
 
 /* Size of the first packet on a socket. */
 #define DRBD_TCP_FIRST_PKT_SIZE	8
 
 void drbd_tcp_first_pkt_encode(enum drbd_stream stream, u8 *buf);
 int drbd_tcp_first_pkt_decode(const u8 *buf);
-int drbd_tcp_map_connect_err(int err);
 
 #endif

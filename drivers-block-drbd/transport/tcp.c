@@ -155,16 +155,30 @@ static bool drbd_tcp_send_broken(struct drbd_tcp_sock *s)
 }
 
 /*
- * Wait for send space. If the send failed although the buffer is not full, the
- * socket is short of memory; there is no wakeup for that, so poll.
+ * sk_write_space() is only called with SOCK_NOSPACE, and clears it. kTLS may
+ * use up the space before the sender runs, so set it again, like tcp_poll().
+ */
+static bool drbd_tcp_poll_space(struct socket *sock)
+{
+	if (sk_stream_is_writeable(sock->sk))
+		return true;
+	set_bit(SOCK_NOSPACE, &sock->flags);
+	smp_mb__after_atomic();	/* pairs with tcp_check_space() */
+	return sk_stream_is_writeable(sock->sk);
+}
+
+/*
+ * Wait for send space, which an ack may have freed already. If the send has
+ * failed @again although there is space, the socket is short of memory; there
+ * is no wakeup for that, so poll.
  */
 static int drbd_tcp_wait_space(struct drbd_tcp_sock *s, enum drbd_stream stream,
-			       unsigned long *since, unsigned int *expired)
+			       unsigned long *since, unsigned int *expired,
+			       bool again)
 {
 	struct drbd_transport *t = &s->tcp->transport;
 	unsigned long limit = READ_ONCE(t->conf.timeout) * HZ / 10;
 	unsigned long passed = jiffies - *since;
-	struct sock *sk = s->sock->sk;
 
 	if (passed >= limit) {
 		if (t->ops->send_timed_out(t, stream, ++*expired))
@@ -172,12 +186,12 @@ static int drbd_tcp_wait_space(struct drbd_tcp_sock *s, enum drbd_stream stream,
 		*since = jiffies;
 		passed = 0;
 	}
-	if (sk_stream_is_writeable(sk))
+	if (again && sk_stream_is_writeable(s->sock->sk))
 		wait_event_idle_timeout(s->tcp->wait, drbd_tcp_send_broken(s),
 					min(limit - passed, 1UL + HZ / 50));
 	else
 		wait_event_idle_timeout(s->tcp->wait,
-					sk_stream_is_writeable(sk) ||
+					drbd_tcp_poll_space(s->sock) ||
 					drbd_tcp_send_broken(s),
 					limit - passed);
 	return drbd_transport_aborted(t) ? -ECANCELED : 0;
@@ -215,6 +229,7 @@ static int drbd_tcp_send(struct drbd_transport *t, enum drbd_stream stream,
 	};
 	unsigned long since = jiffies;
 	unsigned int expired = 0;
+	bool again = false;
 	int n = 0;
 
 	if (!s)
@@ -225,16 +240,18 @@ static int drbd_tcp_send(struct drbd_transport *t, enum drbd_stream stream,
 		if (n > 0) {
 			since = jiffies;
 			expired = 0;
+			again = false;
 			continue;
 		}
 		if (!n)
 			n = -EPIPE;
-		if (n != -EAGAIN || flags & DRBD_SEND_NOWAIT)
+		if (n != -EAGAIN)
 			break;
 		drbd_tcp_check_congested(s, stream);
-		n = drbd_tcp_wait_space(s, stream, &since, &expired);
+		n = drbd_tcp_wait_space(s, stream, &since, &expired, again);
 		if (n)
 			break;
+		again = true;
 	}
 	if (n >= 0 && stream == DRBD_DATA_STREAM)
 		clear_bit(DRBD_TRANSPORT_CONGESTED, &t->flags);
@@ -258,17 +275,12 @@ static void drbd_tcp_hint(struct drbd_transport *t, enum drbd_stream stream,
 		tcp_sock_set_cork(sk, false);
 		break;
 	case DRBD_HINT_PUSH:
+		/* Setting TCP_NODELAY again flushes even a corked socket. */
 		if (READ_ONCE(tcp_sk(sk)->write_seq) !=
 		    READ_ONCE(tcp_sk(sk)->snd_nxt))
 			tcp_sock_set_nodelay(sk);
 		break;
 	}
-}
-
-static bool drbd_tcp_stream_ok(struct drbd_transport *t,
-			       enum drbd_stream stream)
-{
-	return READ_ONCE(drbd_tcp(t)->stream[stream]);
 }
 
 static void drbd_tcp_stats(struct drbd_transport *t, enum drbd_stream stream,
@@ -302,9 +314,9 @@ static void drbd_tcp_show(struct drbd_transport *t, struct seq_file *m)
 
 	seq_puts(m, "v: 0\n\n");
 	for (i = 0; i < DRBD_STREAMS; i++) {
-		if (!drbd_tcp_stream_ok(t, i))
-			continue;
 		drbd_transport_stats(t, i, &stats);
+		if (!stats.send_buffer_size)
+			continue;
 		seq_printf(m, "%s\n", names[i]);
 		seq_printf(m, "unread receive buffer: %u Byte\n",
 			   stats.unread_received);
@@ -317,7 +329,7 @@ static void drbd_tcp_show(struct drbd_transport *t, struct seq_file *m)
 	}
 }
 
-static int drbd_tcp_init(struct drbd_transport *t)
+static void drbd_tcp_init(struct drbd_transport *t)
 {
 	struct drbd_tcp *tcp = drbd_tcp(t);
 
@@ -325,7 +337,6 @@ static int drbd_tcp_init(struct drbd_transport *t)
 	spin_lock_init(&tcp->lock);
 	mutex_init(&tcp->sock_lock);
 	INIT_WORK(&tcp->abort_work, drbd_tcp_abort_work);
-	return 0;
 }
 
 static void drbd_tcp_exit(struct drbd_transport *t)
@@ -354,7 +365,6 @@ static struct drbd_transport_class drbd_tcp_class = {
 	.recv = drbd_tcp_recv,
 	.send = drbd_tcp_send,
 	.hint = drbd_tcp_hint,
-	.stream_ok = drbd_tcp_stream_ok,
 	.stats = drbd_tcp_stats,
 	.show = drbd_tcp_show,
 };

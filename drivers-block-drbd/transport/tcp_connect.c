@@ -30,16 +30,12 @@ struct drbd_tcp_setup {
 	struct drbd_tcp_path *path;	/* of @held, referenced; or NULL */
 	unsigned long path_until;	/* no other path is tried before */
 	struct drbd_tcp_sock *attempt;	/* connect in progress, or NULL */
-	/*
-	 * path of that or the next attempt, referenced; NULL for the first path
-	 */
+	/* of that or the next attempt, referenced; NULL for the first path */
 	struct drbd_tcp_path *next;
 	unsigned int tried;	/* number of paths tried in this round */
-	unsigned long attempt_until;	/* timeout of @attempt, in jiffies */
-	/* time of the next attempt, in jiffies */
-	unsigned long attempt_at;
-	/* when to check that both @held are still alive, in jiffies */
-	unsigned long check_at;
+	unsigned long attempt_until;	/* timeout of @attempt */
+	unsigned long attempt_at;	/* time of the next attempt */
+	unsigned long check_at;	/* when to check that both @held are alive */
 	bool invited;		/* the peer connected last, so we are next */
 };
 
@@ -95,7 +91,7 @@ static bool tcp_setup_complete(struct drbd_tcp_setup *d)
 
 static void tcp_setup_attempt_later(struct drbd_tcp_setup *d)
 {
-	long ticks = READ_ONCE(tcp_setup_conf(d)->connect_int) * HZ;
+	long ticks = tcp_setup_conf(d)->connect_int * HZ;
 	long jitter = get_random_u32_below(2) ? ticks / 7 : -ticks / 7;
 
 	d->tried = 0;
@@ -111,7 +107,7 @@ static void tcp_setup_hold(struct drbd_tcp_setup *d, struct drbd_tcp_path *path,
 	tcp_setup_set_path(&d->path, path);
 	tcp_setup_set_path(&d->next, path);
 	/* If only one end can connect, it does so again after connect-int. */
-	d->path_until = jiffies + 2 * READ_ONCE(conf->connect_int) * HZ;
+	d->path_until = jiffies + 2 * conf->connect_int * HZ;
 	if (!tcp_setup_complete(d))
 		return;
 	tcp_setup_cancel_attempt(d);
@@ -149,7 +145,7 @@ static int tcp_setup_recv_first(struct drbd_tcp_sock *s)
 	n = drbd_tcp_first_pkt_decode(buf);
 	if (n == -EINVAL)
 		drbd_transport_err(&s->tcp->transport,
-				   "Wrong magic value 0x%08x in receive_first_packet\n",
+				   "Wrong magic value 0x%08x in the first packet\n",
 				   get_unaligned_be32(buf));
 	return n;
 }
@@ -166,10 +162,10 @@ static void tcp_setup_connected(struct drbd_tcp_setup *d)
 	tcp_setup_attempt_later(d);
 	if (d->path && d->path != path) {
 		drbd_transport_info(&d->tcp->transport,
-				    "initial paths crossed A - fail over\n");
+				    "Reached the peer on another path\n");
 		tcp_setup_drop_all(d);
 	}
-	/* The two ends begin with different streams. */
+	/* If the ends begin with different streams, no socket is replaced. */
 	if (d->path)
 		data = !d->held[DRBD_DATA_STREAM];
 	else
@@ -199,13 +195,12 @@ static void tcp_setup_accepted(struct drbd_tcp_setup *d,
 	}
 
 	if (d->path && d->path != path) {
-		drbd_transport_info(t, "initial paths crossed P - fail over\n");
+		drbd_transport_info(t, "The peer connected on another path\n");
 		tcp_setup_drop_all(d);
 	}
 	crossed = d->held[stream];
 	if (crossed) {
-		drbd_transport_info(t, "initial packet %c crossed\n",
-				    stream == DRBD_DATA_STREAM ? 'S' : 'M');
+		drbd_transport_info(t, "Connection attempts crossed\n");
 		drbd_tcp_sock_free(d->held[stream]);
 		d->held[stream] = NULL;
 	}
@@ -245,11 +240,31 @@ static bool tcp_setup_other_listener(struct drbd_tcp_setup *d,
 	return false;
 }
 
+/* Errors of a peer that is down, or that has picked another socket */
+static bool tcp_setup_err_expected(int err)
+{
+	switch (err) {
+	case -ETIMEDOUT:
+	case -ECONNREFUSED:
+	case -ECONNRESET:
+	case -EPIPE:	/* a reset that follows a FIN */
+	case -ECONNABORTED:
+	case -ENETUNREACH:
+	case -ENETDOWN:
+	case -EHOSTDOWN:
+	case -EHOSTUNREACH:
+		return true;
+	}
+	return false;
+}
+
 /*
  * An attempt has failed. The other paths are tried at once, and we wait only
  * after the last. A held socket delays that, but not forever: it is idle, so it
- * looks alive even if its path has failed. A missing local address is only an
- * error if there is no other usable path.
+ * looks alive even if its path has failed.
+ *
+ * An ICMP message can cause many errors, and the peer may still be able to
+ * connect to us. So we only give up if no path has a usable local address.
  */
 static int tcp_setup_refused(struct drbd_tcp_setup *d, const char *step,
 			     int err)
@@ -258,14 +273,13 @@ static int tcp_setup_refused(struct drbd_tcp_setup *d, const char *step,
 	unsigned int tried = d->tried + 1;
 
 	tcp_setup_cancel_attempt(d);
-	err = drbd_tcp_map_connect_err(err);
-	if (err == -EADDRNOTAVAIL &&
-	    (d->path || tcp_setup_other_listener(d, d->next)))
-		err = -EAGAIN;
-	if (err != -EAGAIN && err != -EADDRNOTAVAIL)
+	/* -EINVAL: the route lookup rejects the local address. */
+	if (err == -EADDRNOTAVAIL || err == -EINVAL) {
+		if (!d->path && !tcp_setup_other_listener(d, d->next))
+			return -EADDRNOTAVAIL;
+	} else if (!tcp_setup_err_expected(err)) {
 		drbd_transport_err(t, "%s failed, err = %d\n", step, err);
-	if (err != -EAGAIN)
-		return err;
+	}
 
 	tcp_setup_attempt_later(d);
 	if (d->path && time_before(jiffies, d->path_until))
@@ -303,13 +317,15 @@ static int tcp_setup_start_attempt(struct drbd_tcp_setup *d)
 	drbd_tcp_set_callbacks(d->attempt, d->tcp);
 
 	my = path->my_addr;
-	drbd_addr_clear_port(&my);
+	if (my.ss_family == AF_INET6)
+		((struct sockaddr_in6 *)&my)->sin6_port = 0;
+	else
+		((struct sockaddr_in *)&my)->sin_port = 0;
 	err = kernel_bind(sock, (struct sockaddr_unsized *)&my, path->my_len);
 	if (err)
 		return tcp_setup_refused(d, "bind before connect", err);
 
-	d->attempt_until =
-		jiffies + READ_ONCE(tcp_setup_conf(d)->connect_int) * HZ;
+	d->attempt_until = jiffies + tcp_setup_conf(d)->connect_int * HZ;
 	err = kernel_connect(sock, (struct sockaddr_unsized *)&path->peer_addr,
 			     path->peer_len, O_NONBLOCK);
 	if (err == -EINPROGRESS)
@@ -560,7 +576,6 @@ static int tcp_setup_run(struct drbd_tcp_setup *d)
 	}
 }
 
-/* See drbd_transport_connect(). */
 int drbd_tcp_connect(struct drbd_transport *t)
 {
 	struct drbd_tcp_setup d = { .tcp = drbd_tcp(t), .attempt_at = jiffies };

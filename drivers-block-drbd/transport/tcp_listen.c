@@ -26,7 +26,6 @@
 /* Maximum number of sockets queued on one path */
 #define DRBD_TCP_MAX_ACCEPTED	8
 
-/* A listening socket */
 struct drbd_tcp_listener {
 	struct list_head list;	/* in drbd_tcp_listeners */
 	unsigned int users;	/* paths; under drbd_tcp_listeners_lock */
@@ -170,12 +169,6 @@ static void drbd_tcp_listener_free(struct drbd_tcp_listener *listener)
 	kfree(listener);
 }
 
-static bool drbd_tcp_listen_silent(int err)
-{
-	return err == -EAGAIN || err == -EINTR || err == -ERESTARTSYS ||
-		err == -EADDRINUSE || err == -EADDRNOTAVAIL;
-}
-
 static struct drbd_tcp_listener *
 drbd_tcp_listener_create(struct drbd_path *path)
 {
@@ -222,7 +215,7 @@ fail_sock:
 fail:
 	kfree(listener);
 log:
-	if (!drbd_tcp_listen_silent(err))
+	if (err != -EADDRINUSE && err != -EADDRNOTAVAIL)
 		drbd_transport_err(path->transport, "%s failed, err = %d\n",
 				   step, err);
 	return ERR_PTR(err);

@@ -44,6 +44,8 @@ static struct lock_class_key drbd_tcp_slock_key[2];
 /*
  * Other sockets may be locked outside the locks that writeback needs, ours are
  * locked inside them. So those that we create get their own lockdep classes.
+ * Accepted ones keep the class of kernel sockets: they are already receiving,
+ * so their locks cannot be reinitialized.
  */
 static void drbd_tcp_reclassify(struct sock *sk)
 {
@@ -95,8 +97,8 @@ void drbd_tcp_set_bufsizes(struct socket *sock, u32 sndbuf, u32 rcvbuf)
 }
 
 /*
- * Create a socket for @path. On failure, returns NULL and sets @err, and @step
- * for the log.
+ * Create a socket for @path, with path_lock held. On failure, returns NULL and
+ * sets @err, and @step for the log.
  */
 struct socket *drbd_tcp_create_socket(struct drbd_path *path, const char **step,
 				      int *err)
@@ -113,8 +115,7 @@ struct socket *drbd_tcp_create_socket(struct drbd_path *path, const char **step,
 	sock->sk->sk_allocation = GFP_NOIO;
 	sock->sk->sk_use_task_frag = false;
 	sock_set_reuseaddr(sock->sk);
-	drbd_tcp_set_bufsizes(sock, READ_ONCE(t->conf.sndbuf_size),
-			      READ_ONCE(t->conf.rcvbuf_size));
+	drbd_tcp_set_bufsizes(sock, t->conf.sndbuf_size, t->conf.rcvbuf_size);
 	return sock;
 }
 
@@ -186,7 +187,9 @@ static void drbd_tcp_data_ready(struct sock *sk)
 		drbd_tcp_control_read(s);
 	} else if (s) {
 		s->data_ready(sk);
-		drbd_tcp_event(s->tcp);
+		/* Only a connection setup waits for data outside the socket. */
+		if (!READ_ONCE(s->tcp->stream[DRBD_DATA_STREAM]))
+			drbd_tcp_event(s->tcp);
 	}
 	read_unlock_bh(&sk->sk_callback_lock);
 }
@@ -304,7 +307,8 @@ static bool drbd_tcp_drained(struct sock *sk)
 
 /*
  * Shut down @s, which may be NULL, and wait for the peer to ack all data. Give
- * up after @linger jiffies without progress; the rest is then discarded.
+ * up after @linger jiffies without progress, or if the peer sends more data,
+ * which resets the connection. The rest is then discarded.
  */
 void drbd_tcp_drain(struct drbd_tcp_sock *s, long linger)
 {

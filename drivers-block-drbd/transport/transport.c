@@ -24,7 +24,6 @@
 #include <linux/slab.h>
 #include <linux/string.h>
 
-#include "path.h"
 #include "transport.h"
 
 static LIST_HEAD(drbd_transport_classes);
@@ -41,14 +40,9 @@ static struct drbd_transport_class *drbd_transport_find(const char *name)
 	return NULL;
 }
 
-/* Returns -EINVAL for too small structure sizes, -EEXIST for a taken name. */
 int drbd_transport_register(struct drbd_transport_class *class)
 {
 	int err = 0;
-
-	if (class->transport_size < sizeof(struct drbd_transport) ||
-	    class->path_size < sizeof(struct drbd_path))
-		return -EINVAL;
 
 	mutex_lock(&drbd_transport_classes_lock);
 	if (drbd_transport_find(class->name))
@@ -75,7 +69,6 @@ void drbd_transport_unregister(struct drbd_transport_class *class)
 }
 EXPORT_SYMBOL_GPL(drbd_transport_unregister);
 
-/* Print the names of the registered classes. */
 void drbd_transport_show_classes(struct seq_file *seq)
 {
 	const struct drbd_transport_class *class;
@@ -145,7 +138,7 @@ drbd_transport_create(const char *name_of_class,
 {
 	struct drbd_transport_class *class = drbd_transport_get(name_of_class);
 	struct drbd_transport *t;
-	int i, err;
+	int i;
 
 	if (!class)
 		return ERR_PTR(-ENOENT);
@@ -171,12 +164,7 @@ drbd_transport_create(const char *name_of_class,
 	timer_setup(&t->control_timer, drbd_transport_control_timeout, 0);
 	spin_lock_init(&t->timer_lock);
 
-	err = class->init(t);
-	if (err) {
-		kfree(t);
-		module_put(class->owner);
-		return ERR_PTR(err);
-	}
+	class->init(t);
 	return t;
 }
 EXPORT_SYMBOL_GPL(drbd_transport_create);
@@ -268,8 +256,8 @@ static void drbd_transport_timer_switch(struct drbd_transport *t, bool on)
  *
  * Context: The receiver. Sleeps until connected or aborted.
  * Return: 0; -EAGAIN after drbd_transport_abort(); -EADDRNOTAVAIL if no path's
- * local address exists; -EDESTADDRREQ if there is no path. Other errors are
- * fatal.
+ * local address exists; -EDESTADDRREQ if there is no path; or another local
+ * error, such as -EADDRINUSE. Failures to reach the peer are retried.
  */
 int drbd_transport_connect(struct drbd_transport *t)
 {
@@ -296,8 +284,8 @@ EXPORT_SYMBOL_GPL(drbd_transport_start);
  * @t: the transport, connected or not
  * @linger: how long to wait, in jiffies, while unsent data makes no progress
  *
- * Waiting senders get an error. On return, there are no more callbacks and
- * nothing is retransmitted, so pages sent by reference may be reused.
+ * Waiting senders get an error. Delivery of unsent data is best effort. On
+ * return, there are no more callbacks and nothing is retransmitted.
  *
  * Context: The receiver. May sleep. No send lock may be held.
  */
@@ -333,8 +321,8 @@ void drbd_transport_clear_abort(struct drbd_transport *t)
 EXPORT_SYMBOL_GPL(drbd_transport_clear_abort);
 
 /*
- * Allocate a path with one reference, or return an ERR_PTR(). The caller must
- * check the addresses for conflicts with other paths.
+ * Allocate a path with one reference, or return NULL. The caller has validated
+ * the addresses, and checked them for conflicts with other paths.
  */
 struct drbd_path *drbd_path_create(struct drbd_transport *t, struct net *net,
 				   const void *my_addr, int my_len,
@@ -342,12 +330,9 @@ struct drbd_path *drbd_path_create(struct drbd_transport *t, struct net *net,
 {
 	struct drbd_path *path;
 
-	if (drbd_addr_check(my_addr, my_len) ||
-	    drbd_addr_check(peer_addr, peer_len))
-		return ERR_PTR(-EINVAL);
 	path = kzalloc(t->class->path_size, GFP_NOIO);
 	if (!path)
-		return ERR_PTR(-ENOMEM);
+		return NULL;
 	kref_init(&path->kref);
 	INIT_LIST_HEAD(&path->list);
 	path->transport = t;
@@ -462,8 +447,8 @@ EXPORT_SYMBOL_GPL(drbd_transport_recv);
  *
  * Context: May sleep. The send lock of @stream is held.
  * Return: 0 if everything was queued. After an error the stream is unusable:
- * -ENOTCONN if there is none, -EAGAIN after a timeout or if %DRBD_SEND_NOWAIT
- * found no space, -ECANCELED after an abort, or another negative errno.
+ * -ENOTCONN if there is none, -EAGAIN after a timeout, -ECANCELED after an
+ * abort, or another negative errno.
  */
 int drbd_transport_send(struct drbd_transport *t, enum drbd_stream stream,
 			struct iov_iter *from, unsigned int flags)
@@ -532,13 +517,6 @@ void drbd_transport_hint(struct drbd_transport *t, enum drbd_stream stream,
 	t->class->hint(t, stream, hint);
 }
 EXPORT_SYMBOL_GPL(drbd_transport_hint);
-
-/* Does the stream exist? Not for hardirq context. */
-bool drbd_transport_stream_ok(struct drbd_transport *t, enum drbd_stream stream)
-{
-	return t->class->stream_ok(t, stream);
-}
-EXPORT_SYMBOL_GPL(drbd_transport_stream_ok);
 
 /*
  * Get the buffer usage of a stream; all zero if it does not exist. Not for

@@ -23,7 +23,7 @@
  * - abort may be called in any context. It makes connect, recv and send fail
  *   until clear_abort. That only clears a flag, so the owner can call it under
  *   its state lock, where it cannot undo the abort of a later state change.
- * - set_rcvtimeo, get_rcvtimeo, stream_ok and stats work in softirq context.
+ * - set_rcvtimeo, get_rcvtimeo and stats work in softirq context.
  * - Lock order: path_lock > data send lock > control send lock. The owner's
  *   locks nest outside, except those taken by its callbacks (see &struct
  *   drbd_transport_owner_ops).
@@ -70,10 +70,8 @@ enum drbd_control_event {
 enum drbd_send_flags {
 	DRBD_SEND_MORE = 1,	/* more data follows immediately */
 	DRBD_SEND_ZEROCOPY = 2,	/* the pages may stay referenced */
-	DRBD_SEND_NOWAIT = 4,	/* fail rather than wait for buffer space */
 };
 
-/* Hints about upcoming traffic */
 enum drbd_hint {
 	DRBD_HINT_CORK,		/* batch what is sent */
 	DRBD_HINT_UNCORK,	/* send the batch and stop batching */
@@ -120,7 +118,7 @@ struct drbd_transport_stats {
 	u32 send_buffer_used;
 };
 
-/* Bit numbers in &drbd_path.flags; 16 and up are private to the transport. */
+/* Bit numbers in &drbd_path.flags */
 #define DRBD_PATH_ESTABLISHED	0
 #define DRBD_PATH_REMOVED	1
 
@@ -171,33 +169,20 @@ struct drbd_transport_owner_ops {
 			       enum drbd_stream stream, unsigned int times);
 };
 
-/**
- * struct drbd_transport_class - a transport implementation
- * @name: value of the "transport" option; the module is drbd_transport_<name>
- * @owner: module
- * @transport_size: size of the structure that begins with &struct
- *   drbd_transport
- * @path_size: size of the structure that begins with &struct drbd_path
- * @list: entry in the class registry
- * @init: initialize a transport; all but the generic part is zeroed
- * @exit: undo @init; the transport is closed and has no paths
- * @init_path: initialize a path
- * @connect: see drbd_transport_connect()
- * @start: see drbd_transport_start()
- * @close: see drbd_transport_close(); path_lock is held. Takes both send locks
- *   to unpublish the streams, but frees them without: that may wait for memory
- *   that only a send can free.
- * @abort: wake all sleepers after the abort flag was set; any context
- * @add_path: a path is about to be added; path_lock is held
- * @remove_path: a path has been unlinked; path_lock is held. Afterwards the
- *   transport may only use it with its own reference.
- * @set_conf: the options are about to change; path_lock is held
- * @recv: see drbd_transport_recv()
- * @send: see drbd_transport_send()
- * @hint: see drbd_transport_hint()
- * @stream_ok: see drbd_transport_stream_ok()
- * @stats: see drbd_transport_stats(); the structure is zeroed
- * @show: print details for debugfs; may sleep
+/*
+ * A transport implementation, in the module drbd_transport_<name>. Its
+ * instances and paths are zeroed structures of the given sizes that begin with
+ * struct drbd_transport and struct drbd_path. An operation foo has the rules of
+ * drbd_transport_foo(). In addition:
+ *
+ * - close, add_path, remove_path and set_conf are called under path_lock.
+ *   add_path and set_conf come before the change and may refuse it. remove_path
+ *   comes after it; a class that keeps the path needs its own reference.
+ * - close takes both send locks to unpublish the streams, but frees them
+ *   without: that may wait for memory that only a send can free.
+ * - abort wakes all sleepers, after the abort flag was set.
+ * - exit finds the transport closed and without paths.
+ * - show prints details for debugfs, and may sleep.
  */
 struct drbd_transport_class {
 	const char *name;
@@ -206,7 +191,7 @@ struct drbd_transport_class {
 	size_t path_size;
 	struct list_head list;
 
-	int (*init)(struct drbd_transport *t);
+	void (*init)(struct drbd_transport *t);
 	void (*exit)(struct drbd_transport *t);
 	void (*init_path)(struct drbd_path *path);
 	int (*connect)(struct drbd_transport *t);
@@ -222,7 +207,6 @@ struct drbd_transport_class {
 		    struct iov_iter *from, unsigned int flags);
 	void (*hint)(struct drbd_transport *t, enum drbd_stream stream,
 		     enum drbd_hint hint);
-	bool (*stream_ok)(struct drbd_transport *t, enum drbd_stream stream);
 	void (*stats)(struct drbd_transport *t, enum drbd_stream stream,
 		      struct drbd_transport_stats *stats);
 	void (*show)(struct drbd_transport *t, struct seq_file *m);
@@ -230,44 +214,25 @@ struct drbd_transport_class {
 
 /* Bit numbers in &drbd_transport.flags */
 #define DRBD_TRANSPORT_ABORTED		0
-#define DRBD_TRANSPORT_CONGESTED	1
-#define DRBD_TRANSPORT_TIEBREAKER	2
+#define DRBD_TRANSPORT_CONGESTED	1 /* a data send found little space */
+#define DRBD_TRANSPORT_TIEBREAKER	2 /* set at exactly one of the ends */
 
-/**
- * struct drbd_transport - the transport instance of a connection
- * @class: its implementation
- * @ops: callbacks
- * @owner: the connection, for the callbacks
- * @resource: resource name, for the log
- * @name: connection name, for the log
- * @flags: %DRBD_TRANSPORT_ABORTED: see drbd_transport_abort();
- *   %DRBD_TRANSPORT_CONGESTED: the current data send found its buffer nearly
- *   full;
- *   %DRBD_TRANSPORT_TIEBREAKER: set on exactly one of the nodes after connect
- * @path_lock: protects @paths, @conf and the state derived from them
- * @paths: list of &struct drbd_path; also readable under RCU
- * @conf: written under path_lock; single members may be read without it
- * @send_lock: one per stream
- * @rcvtimeo: receive timeout per stream, in jiffies, or %MAX_SCHEDULE_TIMEOUT
- * @control_timer: receive timeout of the control stream
- * @timer_lock: protects @timer_on and the arming of @control_timer
- * @timer_on: @control_timer may be armed
- */
+/* The transport instance of a connection */
 struct drbd_transport {
 	const struct drbd_transport_class *class;
 	const struct drbd_transport_owner_ops *ops;
 	void *owner;
-	const char *resource;
-	const char *name;
+	const char *resource;			/* for the log */
+	const char *name;			/* of the connection */
 	unsigned long flags;
-	struct mutex path_lock;			/* paths, options */
-	struct list_head paths;
-	struct drbd_transport_conf conf;
+	struct mutex path_lock;			/* protects paths and conf */
+	struct list_head paths;			/* also readable under RCU */
+	struct drbd_transport_conf conf;	/* also read without the lock */
 	struct mutex send_lock[DRBD_STREAMS];	/* orders sends */
-	long rcvtimeo[DRBD_STREAMS];
-	struct timer_list control_timer;
+	long rcvtimeo[DRBD_STREAMS];		/* in jiffies */
+	struct timer_list control_timer;	/* control stream timeout */
 	spinlock_t timer_lock;			/* protects timer_on */
-	bool timer_on;
+	bool timer_on;				/* control_timer may be armed */
 };
 
 #define drbd_transport_info(transport, fmt, ...) \
@@ -324,8 +289,6 @@ int drbd_transport_send_bio(struct drbd_transport *transport, struct bio *bio,
 			    unsigned int flags);
 void drbd_transport_hint(struct drbd_transport *transport,
 			 enum drbd_stream stream, enum drbd_hint hint);
-bool drbd_transport_stream_ok(struct drbd_transport *transport,
-			      enum drbd_stream stream);
 void drbd_transport_stats(struct drbd_transport *transport,
 			  enum drbd_stream stream,
 			  struct drbd_transport_stats *stats);

@@ -9,7 +9,8 @@ import types
 
 # What 9.3.3 does against the protocol (spec/wire.md 5.13): a packet that 8.4 does not know. It has to be refused.
 KNOWN = "FAIL P_ENABLE_REPLICATION: feature (128)"
-HANDSHAKE = ("P_INITIAL_DATA", "P_INITIAL_META", "P_CONNECTION_FEATURES")
+# The transport consumes these; proto/ does not know them.
+FIRST = ("P_INITIAL_DATA", "P_INITIAL_META")
 
 
 def load(path):
@@ -40,9 +41,11 @@ def records(tool, path):
             super().decode(message)
             header, link = message.header, message.socket.link
             side, name = link.sides[message.src[0]], message.header.name
+            if name in FIRST:
+                return
             verify, csums = link.algorithms(side, header.vnr)
             size = tool.DIGEST_SIZE
-            early = name in HANDSHAKE
+            early = name == "P_CONNECTION_FEATURES"
             # A capture may begin behind the packet that names an algorithm; the length tells then.
             length = len(message.payload)
             digests = (size.get(side.integrity_alg, (length - 24) % 512 % 65),

@@ -443,14 +443,13 @@ static int chunk_inspect(struct pipe *p, struct chunk *c)
 
 /* ---- the transport class ---- */
 
-static int net_transport_init(struct drbd_transport *t)
+static void net_transport_init(struct drbd_transport *t)
 {
 	struct endpoint *e = endpoint_of(t);
 
 	e->life = life_by_name(t->resource);
 	e->peer = atoi(t->name + 1);
 	e->life->endpoint[e->peer] = e;
-	return 0;
 }
 
 static void net_transport_exit(struct drbd_transport *t)
@@ -616,8 +615,6 @@ static int net_send(struct drbd_transport *t, enum drbd_stream stream, struct io
 		if (p->queued >= world.net_buffer) {
 			if (stream == DRBD_DATA_STREAM)
 				set_bit(DRBD_TRANSPORT_CONGESTED, &t->flags);
-			if (flags & DRBD_SEND_NOWAIT)
-				return -EAGAIN;
 			if (!wait_event_idle_timeout(wait_of(end), p->queued < world.net_buffer || send_error(t, p),
 						     t->conf.timeout * HZ / 10) &&
 			    t->ops->send_timed_out(t, stream, ++expired))
@@ -639,11 +636,6 @@ static int net_send(struct drbd_transport *t, enum drbd_stream stream, struct io
 	if (stream == DRBD_DATA_STREAM)
 		clear_bit(DRBD_TRANSPORT_CONGESTED, &t->flags);
 	return 0;
-}
-
-static bool net_stream_ok(struct drbd_transport *t, enum drbd_stream stream)
-{
-	return endpoint_of(t)->end;
 }
 
 static void net_stats(struct drbd_transport *t, enum drbd_stream stream, struct drbd_transport_stats *stats)
@@ -681,7 +673,6 @@ static struct drbd_transport_class net_class = {
 	.recv = net_recv,
 	.send = net_send,
 	.hint = net_hint,
-	.stream_ok = net_stream_ok,
 	.stats = net_stats,
 };
 
