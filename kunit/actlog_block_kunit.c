@@ -4,15 +4,11 @@
  */
 
 #include <kunit/test.h>
-#include <linux/bits.h>
-#include <linux/crc32c.h>
-#include <linux/prandom.h>
 #include <linux/string.h>
 #include <linux/unaligned.h>
 
 #include "../meta/actlog_rules.h"
 #include "../meta/superblock_rules.h"
-#include "actlog_replay.h"
 
 #define MIB 1048576U
 
@@ -29,24 +25,24 @@ struct block_row {
 };
 
 static const struct block_row blocks[] = {
-	{ "AL-1", 0x7396232e, { 0, 0, 0, 1237, 0 } },
-	{ "AL-2", 0xa619fd4b, { 1, 0, 0, 1237, 919 } },
-	{ "AL-3", 0x6532f1a3, { 2, 0, 3, 1237, 0 },
+	{ "AL-1", 0x7396232e, { 0, 0, 1237, 0 } },
+	{ "AL-2", 0xa619fd4b, { 1, 0, 1237, 919 } },
+	{ "AL-3", 0x6532f1a3, { 2, 3, 1237, 0 },
 	  { { 0, DRBD_AL_FREE, 1236 }, { 7, DRBD_AL_FREE, 1235 },
 	    { 1000, DRBD_AL_FREE, 1234 } } },
-	{ "AL-4", 0x7f1771f2, { 3, 0, 1, 1237, 919 }, { { 42, 7, 1235 } },
+	{ "AL-4", 0x7f1771f2, { 3, 1, 1237, 919 }, { { 42, 7, 1235 } },
 	  { { 1234, 1000 }, { 1235, 7 }, { 1236, 0 } } },
-	{ "AL-5", 0x96f87678, { 0, 0, 1, 67, 0 }, { { 5, DRBD_AL_FREE, 0 } } },
-	{ "AL-6", 0x6635f01a, { 0xffffffff, 0, 0, 67, 0 } },
-	{ "replay 2", 0x3ddbc52b, { 2, 0, 0, 1237, 0 } },
-	{ "replay 3", 0xe8541b4e, { 3, 0, 0, 1237, 919 } },
-	{ "replay 4", 0xef0def24, { 4, 0, 0, 1237, 0 } },
-	{ "replay 5", 0x3a823141, { 5, 0, 0, 1237, 919 } },
-	{ "replay 6", 0xa1400921, { 6, 0, 0, 1237, 0 } },
-	{ "replay 7", 0x74cfd744, { 7, 0, 0, 1237, 919 } },
-	{ "replay 8", 0x7a0e3de9, { 8, 0, 2, 1237, 0 },
+	{ "AL-5", 0x96f87678, { 0, 1, 67, 0 }, { { 5, DRBD_AL_FREE, 0 } } },
+	{ "AL-6", 0x6635f01a, { 0xffffffff, 0, 67, 0 } },
+	{ "replay 2", 0x3ddbc52b, { 2, 0, 1237, 0 } },
+	{ "replay 3", 0xe8541b4e, { 3, 0, 1237, 919 } },
+	{ "replay 4", 0xef0def24, { 4, 0, 1237, 0 } },
+	{ "replay 5", 0x3a823141, { 5, 0, 1237, 919 } },
+	{ "replay 6", 0xa1400921, { 6, 0, 1237, 0 } },
+	{ "replay 7", 0x74cfd744, { 7, 0, 1237, 919 } },
+	{ "replay 8", 0x7a0e3de9, { 8, 2, 1237, 0 },
 	  { { 0, DRBD_AL_FREE, 1236 }, { 7, DRBD_AL_FREE, 1235 } } },
-	{ "replay 9", 0x286d9f21, { 9, 0, 1, 1237, 919 }, { { 3, 7, 1235 } },
+	{ "replay 9", 0x286d9f21, { 9, 1, 1237, 919 }, { { 3, 7, 1235 } },
 	  { { 1235, 7 }, { 1236, 0 } } },
 };
 
@@ -71,20 +67,11 @@ static u32 *new_extents(struct kunit *test)
 	return extent;
 }
 
-/* Compute the checksum independently of the code under test. */
-static void seal(u8 *block)
-{
-	put_unaligned_be32(0, block + 8);
-	put_unaligned_be32(crc32c(0, block, DRBD_MD_BLOCK_SIZE), block + 8);
-}
-
 static void actlog_block_golden_test(struct kunit *test)
 {
 	const struct block_row *row = test->param_value;
 	u32 *extent = new_extents(test);
 	u8 *block = new_block(test);
-	struct drbd_al_head head;
-	u32 bad, word;
 	int i;
 
 	for (i = 0; row->context[i].slot; i++)
@@ -93,38 +80,13 @@ static void actlog_block_golden_test(struct kunit *test)
 	for (i = row->head.slots; i < DRBD_AL_EXTENTS_MAX; i++)
 		extent[i] = 1;
 	memset(block, 0x55, DRBD_MD_BLOCK_SIZE);
-	KUNIT_ASSERT_EQ(test, drbd_al_block_encode(block, &row->head, row->change, extent), 0);
+	drbd_al_block_encode(block, &row->head, row->change, extent);
 	KUNIT_EXPECT_EQ(test, get_unaligned_be32(block + 8), row->crc);
-
-	KUNIT_EXPECT_EQ(test, drbd_al_block_decode(block, &head, &bad), DRBD_AL_VALID);
-	KUNIT_EXPECT_EQ(test, bad, 0);
-	KUNIT_EXPECT_EQ(test, head.number, row->head.number);
-	KUNIT_EXPECT_EQ(test, head.type, DRBD_AL_TR_UPDATE);
-	KUNIT_EXPECT_EQ(test, head.updates, row->head.updates);
-	KUNIT_EXPECT_EQ(test, head.slots, row->head.slots);
-	KUNIT_EXPECT_EQ(test, head.start, row->head.start);
-	for (i = 0; i < DRBD_AL_UPDATES; i++) {
-		u16 slot = drbd_al_block_update(block, i, &word);
-
-		if (i < row->head.updates) {
-			KUNIT_EXPECT_EQ(test, slot, row->change[i].slot);
-			KUNIT_EXPECT_EQ(test, word, row->change[i].extent);
-		} else {
-			KUNIT_EXPECT_EQ(test, slot, 0xffff);
-			KUNIT_EXPECT_EQ(test, word, 0xffffffff);
-		}
-	}
-	for (i = 0; i < DRBD_AL_CONTEXT; i++) {
-		word = head.start + i < head.slots ? extent[head.start + i] : 0xffffffff;
-		KUNIT_EXPECT_EQ(test, drbd_al_block_context(block, i), word);
-	}
 }
 
 /* Compare reference blocks byte by byte. */
 static void actlog_block_bytes_test(struct kunit *test)
 {
-	static const u8 al0[16] = { 0x69, 0xcb, 0x65, 0xa2, 0, 0, 0, 0,
-				    0x70, 0x9c, 0xc6, 0x51, 0xff, 0xff, 0, 0 };
 	static const u8 al3[44] = { 0x69, 0xcb, 0x65, 0xa2, 0, 0, 0, 2,
 				    0x65, 0x32, 0xf1, 0xa3, 0, 0, 0, 3,
 				    0x04, 0xd5, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,
@@ -136,128 +98,16 @@ static void actlog_block_bytes_test(struct kunit *test)
 					    0xff, 0xff, 0xff, 0xff };
 	u32 *extent = new_extents(test);
 	u8 *block = new_block(test);
-	struct drbd_al_head head;
-	u32 bad;
-	int i;
 
-	memset(block, 0x55, DRBD_MD_BLOCK_SIZE);
-	drbd_al_block_init(block);
-	KUNIT_EXPECT_MEMEQ(test, block, al0, sizeof(al0));
-	for (i = 16; i < DRBD_MD_BLOCK_SIZE; i++)
-		KUNIT_EXPECT_EQ(test, block[i], 0);
-	KUNIT_EXPECT_EQ(test, drbd_al_block_decode(block, &head, &bad), DRBD_AL_VALID);
-	KUNIT_EXPECT_EQ(test, head.type, DRBD_AL_TR_INITIALIZED);
-
-	KUNIT_ASSERT_EQ(test, drbd_al_block_encode(block, &blocks[2].head, blocks[2].change,
-						   extent), 0);
+	drbd_al_block_encode(block, &blocks[2].head, blocks[2].change, extent);
 	KUNIT_EXPECT_MEMEQ(test, block, al3, sizeof(al3));
 	KUNIT_EXPECT_MEMEQ(test, block + 164, al3_extents, sizeof(al3_extents));
 
 	extent[1234] = 1000;
 	extent[1235] = 7;
 	extent[1236] = 0;
-	KUNIT_ASSERT_EQ(test, drbd_al_block_encode(block, &blocks[3].head, blocks[3].change,
-						   extent), 0);
+	drbd_al_block_encode(block, &blocks[3].head, blocks[3].change, extent);
 	KUNIT_EXPECT_MEMEQ(test, block + 1680, al4_context, sizeof(al4_context));
-}
-
-static void actlog_block_encode_refuse_test(struct kunit *test)
-{
-	struct drbd_al_head head = { .slots = 67, .updates = 1 };
-	struct drbd_al_change *change;
-	u32 *extent = new_extents(test);
-	u8 *block = new_block(test);
-	int i;
-
-	change = kunit_kcalloc(test, 65, sizeof(*change), GFP_KERNEL);
-	KUNIT_ASSERT_NOT_NULL(test, change);
-	for (i = 0; i < 65; i++)
-		change[i].slot = i;
-	head.updates = 64;
-	KUNIT_EXPECT_EQ(test, drbd_al_block_encode(block, &head, change, extent), 0);
-	head.updates = 65;
-	KUNIT_EXPECT_EQ(test, drbd_al_block_encode(block, &head, change, extent), -EINVAL);
-	head.updates = 1;
-	head.start = 66;
-	KUNIT_EXPECT_EQ(test, drbd_al_block_encode(block, &head, change, extent), 0);
-	head.start = 67;
-	KUNIT_EXPECT_EQ(test, drbd_al_block_encode(block, &head, change, extent), -EINVAL);
-	head.start = 0;
-	change[0].slot = 66;
-	KUNIT_EXPECT_EQ(test, drbd_al_block_encode(block, &head, change, extent), 0);
-	change[0].slot = 67;
-	KUNIT_EXPECT_EQ(test, drbd_al_block_encode(block, &head, change, extent), -EINVAL);
-}
-
-/*
- * A block with byte @offset set to @value; @sealed blocks get a valid CRC
- * anyway. @fault and @bad are the expected error and rejected value.
- */
-struct refuse_row {
-	const char *name;
-	unsigned int offset;
-	u8 value;
-	bool sealed;
-	enum drbd_al_fault fault;
-	u32 bad;
-};
-
-static const struct refuse_row refusals[] = {
-	{ "nothing", 0, 0x69, true, DRBD_AL_VALID, 0 },
-	{ "magic", 3, 0xa3, true, DRBD_AL_BAD_MAGIC, 0x69cb65a3 },
-	{ "magic and checksum", 0, 0, false, DRBD_AL_BAD_MAGIC, 0x00cb65a2 },
-	{ "checksum", 11, 0xa4, false, DRBD_AL_BAD_CRC, 0x6532f1a4 },
-	{ "number", 7, 3, false, DRBD_AL_BAD_CRC, 0x6532f1a3 },
-	{ "type unsealed", 12, 0xff, false, DRBD_AL_BAD_CRC, 0x6532f1a3 },
-	{ "last byte", 4095, 0, false, DRBD_AL_BAD_CRC, 0x6532f1a3 },
-	{ "type", 13, 1, true, DRBD_AL_BAD_TYPE, 1 },
-	{ "half a type", 12, 0xff, true, DRBD_AL_BAD_TYPE, 0xff00 },
-	{ "64 updates", 15, 64, true, DRBD_AL_VALID, 0 },
-	{ "65 updates", 15, 65, true, DRBD_AL_BAD_UPDATES, 65 },
-	{ "259 updates", 14, 1, true, DRBD_AL_BAD_UPDATES, 259 },
-};
-
-KUNIT_ARRAY_PARAM_DESC(refuse, refusals, name);
-
-static void actlog_block_refuse_test(struct kunit *test)
-{
-	const struct refuse_row *row = test->param_value;
-	u32 *extent = new_extents(test);
-	u8 *block = new_block(test);
-	struct drbd_al_head head;
-	u32 bad = 1;
-
-	KUNIT_ASSERT_EQ(test, drbd_al_block_encode(block, &blocks[2].head, blocks[2].change,
-						   extent), 0);
-	block[row->offset] = row->value;
-	if (row->sealed)
-		seal(block);
-	KUNIT_EXPECT_EQ(test, drbd_al_block_decode(block, &head, &bad), row->fault);
-	KUNIT_EXPECT_EQ(test, bad, row->bad);
-}
-
-/* Random single bit flips are detected. */
-static void actlog_block_flip_test(struct kunit *test)
-{
-	u32 *extent = new_extents(test);
-	u8 *block = new_block(test);
-	struct drbd_al_head head;
-	struct rnd_state rnd;
-	u32 bad;
-	int i;
-
-	prandom_seed_state(&rnd, 20261124);
-	KUNIT_ASSERT_EQ(test, drbd_al_block_encode(block, &blocks[3].head, blocks[3].change,
-						   extent), 0);
-	for (i = 0; i < 2000; i++) {
-		u32 bit = prandom_u32_state(&rnd) % (DRBD_MD_BLOCK_SIZE * 8);
-
-		block[bit / 8] ^= BIT(bit % 8);
-		KUNIT_EXPECT_NE(test, drbd_al_block_decode(block, &head, &bad),
-				DRBD_AL_VALID);
-		block[bit / 8] ^= BIT(bit % 8);
-	}
-	KUNIT_EXPECT_EQ(test, drbd_al_block_decode(block, &head, &bad), DRBD_AL_VALID);
 }
 
 /* The valid range is tested with drbd_md_striping_valid(). */
@@ -389,9 +239,6 @@ static void actlog_block_extents_test(struct kunit *test)
 static struct kunit_case actlog_block_cases[] = {
 	KUNIT_CASE_PARAM(actlog_block_golden_test, block_gen_params),
 	KUNIT_CASE(actlog_block_bytes_test),
-	KUNIT_CASE(actlog_block_encode_refuse_test),
-	KUNIT_CASE_PARAM(actlog_block_refuse_test, refuse_gen_params),
-	KUNIT_CASE(actlog_block_flip_test),
 	KUNIT_CASE(actlog_block_ring_init_test),
 	KUNIT_CASE_PARAM(actlog_block_place_test, place_gen_params),
 	KUNIT_CASE(actlog_block_ring_walk_test),

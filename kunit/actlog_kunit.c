@@ -85,8 +85,7 @@ static u32 crc_of(struct kunit *test, struct drbd_al *al, struct drbd_al_plan *p
 	u8 *block = kunit_kzalloc(test, DRBD_MD_BLOCK_SIZE, GFP_KERNEL);
 
 	KUNIT_ASSERT_NOT_NULL(test, block);
-	KUNIT_ASSERT_EQ(test, drbd_al_block_encode(block, &plan->head, plan->change, al->extent),
-			0);
+	drbd_al_block_encode(block, &plan->head, plan->change, al->extent);
 	return get_unaligned_be32(block + 8);
 }
 

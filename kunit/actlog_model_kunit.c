@@ -82,7 +82,6 @@ KUNIT_ARRAY_PARAM_DESC(config, configs, name);
  * @ring: geometry of the ring
  * @area: contents of the ring
  * @block: scratch block
- * @seen: scratch space for replays
  * @slot: slots as found by a replay
  * @hot: extents listed by the replay
  * @extent: the extents
@@ -103,7 +102,6 @@ struct model {
 	struct drbd_al_ring ring;
 	u8 *area;
 	u8 *block;
-	struct drbd_al_seen *seen;
 	u32 *slot;
 	u8 *hot;
 	struct extent_model *extent;
@@ -130,8 +128,7 @@ static void *alloc(struct kunit *test, size_t size)
 
 static void encode(struct model *m, void *block)
 {
-	KUNIT_ASSERT_EQ(m->test, drbd_al_block_encode(block, &m->plan.head, m->plan.change,
-						      m->al.extent), 0);
+	drbd_al_block_encode(block, &m->plan.head, m->plan.change, m->al.extent);
 }
 
 static struct model *new_model(struct kunit *test, u64 seed)
@@ -147,7 +144,6 @@ static struct model *new_model(struct kunit *test, u64 seed)
 	m->memory = alloc(test, drbd_al_alloc_size(row->slots));
 	m->area = alloc(test, m->ring.blocks * DRBD_MD_BLOCK_SIZE);
 	m->block = alloc(test, DRBD_MD_BLOCK_SIZE);
-	m->seen = alloc(test, m->ring.blocks * sizeof(*m->seen));
 	m->slot = alloc(test, DRBD_AL_EXTENTS_MAX * sizeof(u32));
 	m->key = alloc(test, row->slots * sizeof(u32));
 	memset(m->key, 0xff, row->slots * sizeof(u32));
@@ -176,18 +172,19 @@ static u32 model_windows(struct model *m)
 }
 
 /* Replay the ring, and return the number of transactions. */
-static int replay(struct model *m, struct drbd_al_scan *scan)
+static int replay(struct model *m, u32 *newest)
 {
-	struct drbd_al_map map;
 	u32 i;
 	int n;
 
 	memset(m->hot, 0, m->row->extents);
-	drbd_al_map_init(&map, m->slot, DRBD_AL_EXTENTS_MAX);
-	drbd_al_scan_init(scan, m->ring.blocks, m->seen);
-	n = drbd_al_replay(&map, scan, &m->ring, m->area);
+	n = drbd_al_replay(&m->ring, m->area, m->slot, DRBD_AL_EXTENTS_MAX, newest);
 	KUNIT_EXPECT_GE(m->test, n, 0);
-	KUNIT_EXPECT_EQ(m->test, scan->corrupt, scan->torn);
+	/* Only the block of the next transaction may be torn. */
+	for (i = 0; i < m->ring.blocks; i++) {
+		if (!drbd_al_block_valid(m->area + i * DRBD_MD_BLOCK_SIZE))
+			KUNIT_EXPECT_EQ(m->test, i, drbd_al_ring_block(&m->ring, m->al.number));
+	}
 	for (i = 0; i < DRBD_AL_EXTENTS_MAX; i++) {
 		u32 extent = m->slot[i];
 
@@ -203,12 +200,11 @@ static int replay(struct model *m, struct drbd_al_scan *scan)
 
 static void check_disk(struct model *m)
 {
-	struct drbd_al_scan scan;
-	u32 e;
+	u32 e, newest;
 
 	if (m->exempt)
 		return;
-	replay(m, &scan);
+	replay(m, &newest);
 	for (e = 0; e < m->row->extents; e++) {
 		if (m->extent[e].running)
 			KUNIT_ASSERT_EQ_MSG(m->test, m->hot[e], 1, "extent %u in use", e);
@@ -464,15 +460,14 @@ static void step_rewrite(struct model *m)
 /* A crash at this point would find the newest transaction in the ring. */
 static void step_crash(struct model *m)
 {
-	struct drbd_al_scan scan;
-	u32 number;
+	u32 number, newest;
 	int n;
 
 	if (m->exempt)
 		return;
 	check_disk(m);
-	n = replay(m, &scan);
-	number = n ? drbd_al_next_number(m->ring.blocks, scan.newest.number) : 0;
+	n = replay(m, &newest);
+	number = n ? drbd_al_next_number(m->ring.blocks, newest) : 0;
 	KUNIT_ASSERT_EQ(m->test, number, m->al.number);
 	m->transactions[2]++;
 }

@@ -344,10 +344,7 @@ static void bitmap_update_test(struct kunit *test)
 	changed = drbd_bm_update(bm, 0x1, range_of(60, 61), 0x1, range_of(50, 51));
 	KUNIT_EXPECT_EQ(test, changed.set, 0x1);
 	KUNIT_EXPECT_EQ(test, changed.cleared, 0);
-	KUNIT_EXPECT_EQ(test, drbd_bm_dirty_slots(bm, 0xffffffff, range_of(60, 61)), 0x1);
-	KUNIT_EXPECT_EQ(test, drbd_bm_dirty_slots(bm, 0xffffffff, range_of(15, 16)), 0x6);
-	KUNIT_EXPECT_EQ(test, drbd_bm_dirty_slots(bm, 0x5, range_of(15, 16)), 0x4);
-	KUNIT_EXPECT_EQ(test, drbd_bm_dirty_slots(bm, 0xffffffff, range_of(61, 99)), 0);
+	KUNIT_EXPECT_EQ(test, drbd_bm_count(bm, 0, range_of(50, 61)), 2);
 }
 
 /* The model, bit by bit */
@@ -448,8 +445,6 @@ static void model_find(struct kunit *test, struct box *box, unsigned int slot,
 	KUNIT_ASSERT_EQ(test, drbd_bm_find(&box->bm, slot, bits, true), set);
 	KUNIT_ASSERT_EQ(test, drbd_bm_find(&box->bm, slot, bits, false), clear);
 	KUNIT_ASSERT_EQ(test, drbd_bm_count(&box->bm, slot, bits), count);
-	KUNIT_ASSERT_EQ(test, drbd_bm_dirty_slots(&box->bm, BIT(slot), bits),
-			count ? BIT(slot) : 0);
 }
 
 /* Copy words between slots through an unaligned buffer. */

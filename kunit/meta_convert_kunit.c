@@ -72,7 +72,7 @@ static void convert_flags_test(struct kunit *test)
 	struct drbd_sb *sb = decode(test, row->disk, 0);
 
 	KUNIT_EXPECT_EQ(test, sb->flags, row->device);
-	KUNIT_EXPECT_EQ(test, sb->peers[1].flags, row->peer | DRBD_MDF_HAVE_BITMAP);
+	KUNIT_EXPECT_EQ(test, sb->peers[1].flags, row->peer);
 	KUNIT_EXPECT_EQ(test, encode(test, sb, true), row->again);
 }
 
@@ -103,7 +103,7 @@ static void expect_peer(struct kunit *test, const struct drbd_sb *sb, int node_i
 
 	KUNIT_EXPECT_EQ(test, peer->bitmap_uuid, 0x2222222222222222);
 	KUNIT_EXPECT_EQ(test, peer->bitmap_dagtag, 0);
-	KUNIT_EXPECT_EQ(test, peer->flags, 0x80000001);
+	KUNIT_EXPECT_EQ(test, peer->flags, 0x1);
 	KUNIT_EXPECT_EQ(test, peer->bitmap_index, 0);
 	for (i = 0; i < 32; i++) {
 		if (i != node_id)

@@ -176,12 +176,12 @@ static void sb_live_v09_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, sb->peers[0].bitmap_index, -1);
 	KUNIT_EXPECT_EQ(test, sb->peers[1].bitmap_uuid, 0xaabbccddeeff0010);
 	KUNIT_EXPECT_EQ(test, sb->peers[1].bitmap_dagtag, 0x123456);
-	KUNIT_EXPECT_EQ(test, sb->peers[1].flags, 0x80010011);
+	KUNIT_EXPECT_EQ(test, sb->peers[1].flags, 0x10011);
 	KUNIT_EXPECT_EQ(test, sb->peers[1].flags, DRBD_MDF_PEER_CONNECTED |
-			DRBD_MDF_PEER_DEVICE_SEEN | DRBD_MDF_NODE_EXISTS | DRBD_MDF_HAVE_BITMAP);
+			DRBD_MDF_PEER_DEVICE_SEEN | DRBD_MDF_NODE_EXISTS);
 	KUNIT_EXPECT_EQ(test, sb->peers[1].bitmap_index, 0);
 	KUNIT_EXPECT_EQ(test, sb->peers[2].bitmap_uuid, 0);
-	KUNIT_EXPECT_EQ(test, sb->peers[2].flags, 0x80000011);
+	KUNIT_EXPECT_EQ(test, sb->peers[2].flags, 0x11);
 	KUNIT_EXPECT_EQ(test, sb->peers[2].bitmap_index, 1);
 	KUNIT_EXPECT_EQ(test, sb->peers[31].bitmap_index, -1);
 	KUNIT_EXPECT_EQ(test, sb->history[0], 0x0102030405060708);
@@ -196,14 +196,12 @@ static void sb_live_v09_test(struct kunit *test)
 	for (i = 0; i < 32; i++)
 		block[0x70 + 32 * i + 19] |= DRBD_MDF_PEER_FULL_SYNC;
 	KUNIT_EXPECT_MEMEQ(test, out, block, 4096);
-	KUNIT_EXPECT_EQ(test, sb->peers[2].flags, 0x80000011);
+	KUNIT_EXPECT_EQ(test, sb->peers[2].flags, 0x11);
 
-	/* HAVE_BITMAP follows the bitmap index, not the on-disk flag */
+	/* HAVE_BITMAP is never taken from the disk */
 	put_unaligned_be32(0x80000001, block + 0x70 + 16);
-	put_unaligned_be32(0x80000001, block + 0x90 + 16);
 	drbd_sb_decode_v09(block, sb);
 	KUNIT_EXPECT_EQ(test, sb->peers[0].flags, 0x00000001);
-	KUNIT_EXPECT_EQ(test, sb->peers[1].flags, 0x80000001);
 }
 
 static void sb_live_v08_test(struct kunit *test)

@@ -175,9 +175,9 @@ static int drbd_al_write_block(struct drbd_device *dev, blk_opf_t flush)
 
 	sector += (u64)drbd_al_ring_block(&log->ring, plan->head.number) *
 		  (DRBD_MD_BLOCK_SIZE >> SECTOR_SHIFT);
-	return drbd_al_block_encode(backing->block, &plan->head, plan->change,
-				    log->al.extent) ?:
-	       drbd_md_write(backing, sector, flush);
+	drbd_al_block_encode(backing->block, &plan->head, plan->change,
+			     log->al.extent);
+	return drbd_md_write(backing, sector, flush);
 }
 
 static int drbd_al_write_evicted(struct drbd_device *dev)
@@ -735,5 +735,5 @@ bool drbd_oos_test_range(struct drbd_device *dev, int node, u64 sector,
 
 	guard(spinlock_irqsave)(&dev->bm_lock);
 	bits = drbd_bm_range_outer(&dev->bm.layout, sector, bytes);
-	return drbd_bm_dirty_slots(&dev->bm, drbd_bm_slot_mask(slot), bits);
+	return drbd_bm_find(&dev->bm, slot, bits, true) != DRBD_BM_NONE;
 }

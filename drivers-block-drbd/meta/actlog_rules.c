@@ -53,8 +53,8 @@ u32 drbd_al_ring_block(const struct drbd_al_ring *ring, u32 number)
 /*
  * If the ring size is not a power of two, wrapping to 0 would jump within the
  * ring and overwrite blocks that are still needed, so skip to the number that
- * maps to the next position. Readers order transactions by signed difference
- * and tolerate the gap.
+ * maps to the next position. drbdmeta tolerates the gap: it only compares the
+ * numbers, by signed difference, to find the oldest and the newest block.
  */
 u32 drbd_al_next_number(u32 blocks, u32 number)
 {
@@ -85,18 +85,15 @@ unsigned int drbd_al_extents(u64 sector, u32 bytes)
 
 /*
  * Encode a transaction into @block (DRBD_MD_BLOCK_SIZE bytes, u32 aligned).
- * @extent has each slot's extent before the transaction. Returns -EINVAL if
- * there are too many updates or a slot number is out of range.
+ * @extent has each slot's extent before the transaction.
  */
-int drbd_al_block_encode(void *block, const struct drbd_al_head *head,
-			 const struct drbd_al_change *change, const u32 *extent)
+void drbd_al_block_encode(void *block, const struct drbd_al_head *head,
+			  const struct drbd_al_change *change, const u32 *extent)
 {
 	struct drbd_al_disk_block *disk = block;
 	unsigned int i, n;
 
 	BUILD_BUG_ON(sizeof(*disk) != DRBD_MD_BLOCK_SIZE);
-	if (head->updates > DRBD_AL_UPDATES || head->start >= head->slots)
-		return -EINVAL;
 	/* DRBD_AL_NO_SLOT and DRBD_AL_FREE are all ones. */
 	memset(disk, 0xff, sizeof(*disk));
 	disk->magic = cpu_to_be32(DRBD_AL_MAGIC);
@@ -108,8 +105,6 @@ int drbd_al_block_encode(void *block, const struct drbd_al_head *head,
 	disk->start = cpu_to_be16(head->start);
 	memset(disk->reserved, 0, sizeof(disk->reserved));
 	for (i = 0; i < head->updates; i++) {
-		if (change[i].slot >= head->slots)
-			return -EINVAL;
 		disk->update_slot[i] = cpu_to_be16(change[i].slot);
 		disk->update_extent[i] = cpu_to_be32(change[i].extent);
 	}
@@ -117,7 +112,6 @@ int drbd_al_block_encode(void *block, const struct drbd_al_head *head,
 	for (i = 0; i < n; i++)
 		disk->context[i] = cpu_to_be32(extent[head->start + i]);
 	disk->crc32c = cpu_to_be32(crc32c(0, disk, sizeof(*disk)));
-	return 0;
 }
 
 /*
@@ -170,6 +164,7 @@ static u16 *al_bucket(const struct drbd_al *al, u32 extent)
 
 /*
  * Without the lock, this may follow an evicted slot to another chain and miss.
+ * It still ends, as al_hash_move() never makes a chain circular.
  */
 static u16 al_find_slot(const struct drbd_al *al, u32 extent)
 {
@@ -213,9 +208,9 @@ size_t drbd_al_alloc_size(unsigned int slots)
  * @al: the log
  * @slots: number of slots, usually from drbd_al_clamp_slots()
  * @blocks: size of the ring buffer, at least DRBD_AL_BLOCKS_MIN
- * @number: number of the first transaction. Use 0 for a freshly initialized
- *	ring, so that only the loss of this transaction leaves the first block
- *	invalid; when replacing another log, continue its numbering.
+ * @number: number of the first transaction. When replacing another log,
+ *	continue its numbering. Otherwise use 0: in a ring without transactions,
+ *	drbdmeta tolerates a torn block only in the first position.
  * @memory: drbd_al_alloc_size() bytes, u64 aligned, kept as long as @al
  *
  * Write all dirty bitmap pages before replacing a log: the new one does not
@@ -264,7 +259,11 @@ int drbd_al_range_init(struct drbd_al_range *range, u64 sector, u32 bytes)
 	return 0;
 }
 
-/* Reference @range if it lies in one active extent. Needs no lock. */
+/*
+ * Reference @range if it lies in one active extent. RCU is enough instead of
+ * the lock: whoever replaces the log, or relies on drbd_al_used() being 0,
+ * first stops new calls and waits for a grace period.
+ */
 bool drbd_al_try_get(struct drbd_al *al, struct drbd_al_range *range)
 {
 	u16 i = al_find_slot(al, range->first);
@@ -428,7 +427,6 @@ static void al_plan_transaction(const struct drbd_al *al,
 	unsigned int i;
 
 	plan->head.number = al->number;
-	plan->head.type = DRBD_AL_TR_UPDATE;
 	plan->head.updates = updates;
 	plan->head.slots = al->slots;
 	plan->head.start = al->start;

@@ -36,10 +36,10 @@ enum drbd_al_type {
 /* On-disk transaction block */
 struct drbd_al_disk_block {
 	__be32 magic;
-	__be32 number;				/* number of the transaction */
+	__be32 number;
 	/* of the block with this field 0; seed 0, not inverted */
 	__be32 crc32c;
-	__be16 type;				/* one of enum drbd_al_type */
+	__be16 type;				/* enum drbd_al_type */
 	__be16 updates;
 	__be16 slots;	/* number of slots of the writer, "context size" */
 	__be16 start;		/* slot of the first word of the context */
@@ -59,9 +59,9 @@ unsigned int drbd_al_max_slots(u32 blocks);
 unsigned int drbd_al_clamp_slots(unsigned int wanted, u32 blocks);
 unsigned int drbd_al_extents(u64 sector, u32 bytes);
 
-int drbd_al_block_encode(void *block, const struct drbd_al_head *head,
-			 const struct drbd_al_change *change,
-			 const u32 *extent);
+void drbd_al_block_encode(void *block, const struct drbd_al_head *head,
+			  const struct drbd_al_change *change,
+			  const u32 *extent);
 
 /*
  * The in-memory activity log

@@ -36,7 +36,6 @@ static const struct drbd_bm_range empty_range;
 int drbd_bm_layout_init(struct drbd_bm_layout *layout, u64 capacity,
 			unsigned int slots, unsigned int shift)
 {
-	unsigned int sector_shift = shift - DRBD_SECTOR_SHIFT;
 	u64 bits, words, pages;
 
 	if (slots < 1 || slots > DRBD_BM_SLOTS_MAX)
@@ -44,9 +43,7 @@ int drbd_bm_layout_init(struct drbd_bm_layout *layout, u64 capacity,
 	if (shift < DRBD_BM_SHIFT_MIN || shift > DRBD_BM_SHIFT_MAX)
 		return -EINVAL;
 
-	bits = capacity >> sector_shift;
-	if (capacity & ((1U << sector_shift) - 1))
-		bits++;
+	bits = drbd_md_bits(capacity, 1U << shift);
 	words = ALIGN(bits, 64) / 32;
 	pages = DIV_ROUND_UP_ULL(words * slots, DRBD_BM_PAGE_WORDS);
 	if (pages > DRBD_BM_PAGES_MAX)
@@ -506,24 +503,6 @@ u64 drbd_bm_find(const struct drbd_bitmap *bm, int slot,
 		}
 	}
 	return DRBD_BM_NONE;
-}
-
-/*
- * Mask of those @slots that have any of @bits set. An Inconsistent disk may be
- * read where no peer's slot has a bit set.
- */
-u32 drbd_bm_dirty_slots(const struct drbd_bitmap *bm, u32 slots,
-			struct drbd_bm_range bits)
-{
-	u32 dirty = 0;
-	int slot;
-
-	for (slot = 0; slot < bm->layout.slots; slot++) {
-		if (slots & BIT(slot) &&
-		    drbd_bm_find(bm, slot, bits, true) != DRBD_BM_NONE)
-			dirty |= BIT(slot);
-	}
-	return dirty;
 }
 
 /* OR @count unaligned __le32 words into @slot, starting at its word @word. */

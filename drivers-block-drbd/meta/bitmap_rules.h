@@ -81,7 +81,6 @@ struct drbd_bm_range drbd_bm_extent_pages(const struct drbd_bm_layout *layout,
  * Slot -1 is accepted and treated as empty. Ranges are clipped to the bitmap.
  */
 
-/* No bit found */
 #define DRBD_BM_NONE	U64_MAX
 
 /* Bits of each slot that long operations process at a time */
@@ -120,8 +119,6 @@ u64 drbd_bm_copy(struct drbd_bitmap *bm, int from, int to,
 u64 drbd_bm_weight(const struct drbd_bitmap *bm, int slot);
 u64 drbd_bm_count(const struct drbd_bitmap *bm, int slot,
 		  struct drbd_bm_range bits);
-u32 drbd_bm_dirty_slots(const struct drbd_bitmap *bm, u32 slots,
-			struct drbd_bm_range bits);
 u64 drbd_bm_find(const struct drbd_bitmap *bm, int slot,
 		 struct drbd_bm_range bits, bool set);
 

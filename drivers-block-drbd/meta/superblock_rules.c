@@ -56,7 +56,7 @@ u64 drbd_md_bits_per_slot(u64 bitmap_sectors, u32 peers)
 	return div_u64(bitmap_sectors * 64, peers) * 64;
 }
 
-/* Largest supported device; bit numbers must fit an unsigned long. */
+/* Largest supported device. On 32-bit machines, it is the same as in 8.4. */
 u64 drbd_md_max_sectors(u32 bytes_per_bit, unsigned int bits_per_long)
 {
 	if (bits_per_long > 32)
@@ -224,13 +224,12 @@ bool drbd_md_striping_valid(u32 al_stripes, u32 al_stripe_size_4k)
  * The metadata superblock
  *
  * The superblock records which data generation a node has, what it knew about
- * its peers, and where the other metadata is. It has no checksum and relies on
- * atomic 4 KiB writes, the magic and the checks on attach. It is always
- * encoded as a whole, never patched in place.
+ * its peers, and where the other metadata is. The format has neither a checksum
+ * nor a second copy, so a write that is torn between sectors goes undetected.
  *
- * After a crash, drbdmeta applies the activity log to the bitmap and marks the
- * superblock clean. The kernel must never write a clean superblock, or its next
- * crash would go unnoticed; encoding enforces that.
+ * Before each attach, drbdmeta applies the activity log to the bitmap if that
+ * is needed, and sets DRBD_MDF_AL_CLEAN. The kernel never writes that flag, or
+ * its next crash would go unnoticed.
  *
  * Entries of unconfigured peers are preserved; reserved fields are zeroed.
  */
@@ -358,16 +357,14 @@ void drbd_sb_decode_v09(const void *block, struct drbd_sb *sb)
 		peer->bitmap_dagtag = be64_to_cpu(from->bitmap_dagtag);
 		peer->bitmap_index = be32_to_cpu(from->bitmap_index);
 		peer->flags = be32_to_cpu(from->flags) & ~DRBD_MDF_HAVE_BITMAP;
-		if (peer->bitmap_index != -1)
-			peer->flags |= DRBD_MDF_HAVE_BITMAP;
 	}
 	for (i = 0; i < DRBD_HISTORY_UUIDS; i++)
 		sb->history[i] = be64_to_cpu(disk->history[i]);
 }
 
 /*
- * Without a bitmap (@have_bitmap), nothing tracks the writes that peers miss,
- * so they are marked for a full sync.
+ * @have_bitmap is false with the disk option "bitmap no", which is for a node
+ * without peers. Writes are not tracked then, so future peers need a full sync.
  */
 void drbd_sb_encode_v09(const struct drbd_sb *sb, bool have_bitmap, void *block)
 {
@@ -389,7 +386,7 @@ void drbd_sb_encode_v09(const struct drbd_sb *sb, bool have_bitmap, void *block)
 	for (i = 0; i < DRBD_NODES; i++) {
 		const struct drbd_sb_peer *peer = &sb->peers[i];
 		struct disk_peer *to = &disk->peers[i];
-		u32 flags = peer->flags & ~DRBD_MDF_HAVE_BITMAP;
+		u32 flags = peer->flags;
 
 		if (!have_bitmap)
 			flags |= DRBD_MDF_PEER_FULL_SYNC;
@@ -460,7 +457,6 @@ void drbd_sb_decode_v08(const void *block, int node_id, struct drbd_sb *sb)
 		sb->peers[i].bitmap_index = -1;
 	peer->bitmap_uuid = be64_to_cpu(disk->bitmap_uuid);
 	peer->bitmap_index = 0;
-	peer->flags = DRBD_MDF_HAVE_BITMAP;
 	if (flags & DRBD_MDF_V08_CONNECTED_IND)
 		peer->flags |= DRBD_MDF_PEER_CONNECTED;
 	if (flags & DRBD_MDF_V08_FULL_SYNC)
@@ -524,8 +520,8 @@ void drbd_sb_encode(const struct drbd_sb *sb, bool have_bitmap, void *block)
  * codes, their order and the messages follow what the tools expect; e.g. an
  * unclean superblock is reported as unclean even if its format is too old.
  *
- * The superblock has no checksum and is untrusted input. Values are either
- * checked before use or only used in wider arithmetic.
+ * The superblock is untrusted input. Values are either checked before use or
+ * only used in wider arithmetic.
  */
 
 static __printf(3, 4)
@@ -834,8 +830,8 @@ int drbd_md_check_shrink(const struct drbd_sb *sb, u64 new_size, u64 disk_size,
 }
 
 /*
- * Was this node Primary without the peer before it restarted? The tools then
- * wait for that peer only for degr-wfc-timeout.
+ * Was the device in use, here or on another node, without this peer before the
+ * restart? The tools then wait for the peer only for degr-wfc-timeout.
  */
 bool drbd_md_degraded(u32 flags, u32 peer_flags, enum drbd_node_role role)
 {
@@ -858,6 +854,7 @@ u32 drbd_md_flags_to_store(u32 stored, u32 flags, bool settled)
 /*
  * A Primary that crashed with the activity log disabled has lost out-of-sync
  * bits that were only in memory. All bits must then be considered set.
+ * DRBD_MDF_CRASHED_PRIMARY alone may be left over from an earlier crash.
  */
 bool drbd_md_bits_lost(u32 flags)
 {
@@ -868,12 +865,13 @@ bool drbd_md_bits_lost(u32 flags)
 }
 
 /*
- * Mask of the peers whose bits must be copied to all slots after a crash.
+ * Mask of the peers that may have been resync source when this node crashed.
+ * The attach merges their bits into all other slots.
  *
- * A sync target has the bits for its source on disk before the first block
- * arrives. That other peers lack the resynced blocks is only recorded when the
- * bitmap page is written, together with clearing the source's bits. Whatever is
- * still set for a peer that was connected may thus differ from all peers.
+ * A block that is resynced from peer A also gets its bit set for any peer B
+ * that lacks it, but a crash loses that bit unless the page was written. The
+ * bit for A is on disk from the start of the resync and is only cleared by the
+ * same page write, so it can stand in for the lost one.
  */
 u64 drbd_md_resync_peers(const struct drbd_sb *sb)
 {

@@ -100,7 +100,6 @@ void drbd_sb_encode(const struct drbd_sb *sb, bool have_bitmap, void *block);
 
 #define DRBD_MD_ERROR_TEXT_LEN	288
 
-/* Details of a failed check */
 struct drbd_md_error_info {
 	enum drbd_ret err;
 	char text[DRBD_MD_ERROR_TEXT_LEN];
@@ -114,7 +113,7 @@ struct drbd_md_attach {
 	unsigned int bits_per_long;
 	bool v08_allowed;	/* accept the format of DRBD 8.4 */
 	int node_id;		/* local node id; -1 skips its checks */
-	bool bitmap;		/* use a bitmap */
+	bool bitmap;		/* the disk option "bitmap" */
 	u64 disk_size;		/* configured size, or 0 */
 	u64 virtual_size;	/* current size of the device, or 0 */
 	u64 peers;		/* mask of the configured peers */

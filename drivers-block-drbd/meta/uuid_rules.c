@@ -45,7 +45,7 @@ bool drbd_uuid_in_history(const u64 *history, u64 uuid)
 	return false;
 }
 
-/* Slots of nonexistent nodes are never cleared or sent, so ignore them. */
+/* Slots of nonexistent nodes do not count: peers may not get to see them. */
 static bool uuid_in_slots(const struct drbd_uuids *ids, u64 uuid)
 {
 	int n;
@@ -151,8 +151,8 @@ void drbd_uuid_set_current(struct drbd_uuids *ids, u64 uuid,
 }
 
 /*
- * Update the Primary bit on attach or demotion. Not on promotion: the bit tells
- * who created a generation, so it is set with the next rotation.
+ * Update the Primary bit on attach or demotion. A promotion does not set it; the
+ * next rotation does.
  */
 void drbd_uuid_set_primary(struct drbd_uuids *ids, enum drbd_node_role role)
 {
@@ -219,7 +219,7 @@ int drbd_uuid_free_index(const struct drbd_uuids *ids)
 static bool uuid_peer_left_behind(const struct drbd_uuid_peer *peer,
 				  const struct drbd_uuid_slot *slot, bool weak)
 {
-	/* Connected, and never had a disk */
+	/* A connected client: there is no bitmap to go with a UUID. */
 	if (peer->disk == DRBD_D_DISKLESS &&
 	    !(slot->flags & DRBD_MDF_HAVE_BITMAP))
 		return false;
@@ -238,9 +238,11 @@ static bool uuid_peer_left_behind(const struct drbd_uuid_peer *peer,
  *
  * Slots with an older UUID keep it, since their bitmaps started with it.
  * Unconfigured node ids get one too, so that a node that joins later with the
- * day-0 data is recognized; they only count if a bitmap slot tracks them.
+ * day-0 data is recognized; they only count if a bitmap slot tracks them. A
+ * slot that differs only in DRBD_UUID_PRIMARY is kept too, for the sake of that
+ * bit.
  *
- * Return: mask of the nodes whose bitmap UUID is now the current UUID.
+ * Return: mask of the nodes that are left behind and count.
  */
 u64 drbd_uuid_save_in_slots(struct drbd_uuids *ids,
 			    const struct drbd_uuid_env *env, u64 weak,
@@ -298,13 +300,7 @@ bool drbd_uuid_is_day0(const struct drbd_uuids *ids)
 	return true;
 }
 
-/*
- * May an absent node have the current UUID although its slot does not say so? A
- * sync target may have finished and adopted it just before it was lost. Others
- * may have resynced any node while this disk was detached, and one that is not
- * configured here at any time. And the slot of a node that got the UUID from
- * the same Primary may differ in the Primary bit.
- */
+/* May an absent node have the current UUID although its slot was kept? */
 static bool absent_node_may_have_uuid(const struct drbd_uuids *ids,
 				      const struct drbd_uuid_env *env)
 {
@@ -313,15 +309,21 @@ static bool absent_node_may_have_uuid(const struct drbd_uuids *ids,
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_uuid_peer *peer = &env->peer[n];
 
+		/* Others can resync a node that is unknown here at any time. */
 		if (!peer->configured && n != ids->self &&
 		    ids->slots[n].flags & SLOT_IN_USE)
 			return true;
 		if (!peer->configured || drbd_uuid_connected(peer))
 			continue;
+		/* A sync target may have finished just before it was lost. */
 		if (peer->disk == DRBD_D_INCONSISTENT ||
-		    drbd_uuid_equal(peer->told, ids->current_uuid) ||
-		    drbd_uuid_equal(ids->slots[n].uuid, ids->current_uuid) ||
-		    drbd_uuid_equal(ids->attached, ids->current_uuid))
+		    drbd_uuid_equal(peer->told, ids->current_uuid))
+			return true;
+		/* The slot differs only in DRBD_UUID_PRIMARY. */
+		if (drbd_uuid_equal(ids->slots[n].uuid, ids->current_uuid))
+			return true;
+		/* Others may have resynced it while this disk was detached. */
+		if (drbd_uuid_equal(ids->attached, ids->current_uuid))
 			return true;
 	}
 	return false;
@@ -384,9 +386,12 @@ static void keep_history_for_84(struct drbd_uuids *ids,
 }
 
 /*
- * Rotate the current UUID; returns false if no node is left behind. @weak nodes
- * are left behind regardless of their state. The caller writes the metadata and
- * closes the epoch before it announces the new UUID.
+ * Rotate the current UUID to @random[1]; @random[0] stands in for an unset old
+ * one. @weak nodes are left behind regardless of their state. The caller writes
+ * the metadata and closes the epoch before it announces the new UUID.
+ *
+ * Returns false and keeps the UUID if no node is left behind, though the slots
+ * of unused node ids may have been filled.
  */
 bool drbd_uuid_rotate(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 		      u64 weak, u64 dagtag, const u64 random[2])
@@ -426,7 +431,7 @@ u64 drbd_uuid_forced_mask(const struct drbd_uuid_env *env)
 /*
  * For the new-current-uuid command. All slots are cleared first, including
  * unconfigured ones: a node that joins later could match one whose bitmap has
- * been cleared.
+ * been cleared. As with any rotation, the UUID stays if no node is left behind.
  */
 bool drbd_uuid_rotate_by_admin(struct drbd_uuids *ids,
 			       const struct drbd_uuid_env *env, u64 dagtag,

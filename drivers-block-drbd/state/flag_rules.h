@@ -11,8 +11,10 @@
 
 /* Device flags; bits 2, 3 and 5 are only used in v08 metadata. */
 #define DRBD_MDF_CONSISTENT		BIT(0)
+/* writes may be in flight, also from a peer: drbdmeta must apply the log */
 #define DRBD_MDF_PRIMARY_IND		BIT(1)
 #define DRBD_MDF_WAS_UP_TO_DATE		BIT(4)
+/* this node is Primary, or has crashed as one and not resynced since */
 #define DRBD_MDF_CRASHED_PRIMARY	BIT(6)
 #define DRBD_MDF_AL_CLEAN		BIT(7)
 #define DRBD_MDF_AL_DISABLED		BIT(8)
@@ -24,13 +26,14 @@
 #define DRBD_MDF_V08_FULL_SYNC		BIT(3)
 #define DRBD_MDF_V08_PEER_OUT_DATED	BIT(5)
 
-/* Peer flags; DRBD_MDF_HAVE_BITMAP exists in memory only. */
+/* Peer flags */
 #define DRBD_MDF_PEER_CONNECTED		BIT(0)
 #define DRBD_MDF_PEER_OUTDATED		BIT(1)
 #define DRBD_MDF_PEER_FENCING		BIT(2)
 #define DRBD_MDF_PEER_FULL_SYNC		BIT(3)
 #define DRBD_MDF_PEER_DEVICE_SEEN	BIT(4)
 #define DRBD_MDF_NODE_EXISTS		BIT(16)
+/* the node has a bitmap slot; derived on attach, never in struct drbd_sb */
 #define DRBD_MDF_HAVE_BITMAP		BIT(31)
 
 enum drbd_disk drbd_md_initial_disk(u32 flags, bool may_be_up_to_date);

@@ -43,13 +43,11 @@ struct drbd_al_change {
 /* Header of struct drbd_al_disk_block in CPU byte order; @number wraps. */
 struct drbd_al_head {
 	u32 number;
-	u16 type;
 	u16 updates;
 	u16 slots;
 	u16 start;
 };
 
-/* A planned transaction */
 struct drbd_al_plan {
 	struct drbd_al_head head;
 	bool evicts;	/* an extent may leave the on-disk log */
@@ -58,11 +56,9 @@ struct drbd_al_plan {
 
 /* Geometry of the on-disk ring buffer */
 struct drbd_al_ring {
-	u32 stripes;	/* number of stripes, at least 1 */
-	/* size of each stripe in blocks of 4 KiB, at least 1 */
-	u32 stripe_blocks;
-	/* product of the two, DRBD_AL_BLOCKS_MIN to DRBD_AL_BLOCKS_MAX */
-	u32 blocks;
+	u32 stripes;
+	u32 stripe_blocks;	/* of 4 KiB */
+	u32 blocks;		/* in all stripes */
 };
 
 #define DRBD_BM_SLOTS_MAX	32
@@ -76,7 +72,6 @@ struct drbd_bm_buffer {
 	unsigned long *cleared;
 };
 
-/* Geometry of a bitmap */
 struct drbd_bm_layout {
 	u64 capacity;	/* size of the device, in sectors */
 	u64 bits;	/* valid bits in each slot */
@@ -90,10 +85,14 @@ struct drbd_bm_layout {
  * The out-of-sync bitmap of a device. Setting a bit, even one that is already
  * set, removes its slot from @obsolete and @verified. Bits beyond the end are
  * undefined and are never counted, found or sent.
+ *
+ * Bits are obsolete if the UUIDs show that the peer has the same data anyway,
+ * for example after a resync from a third node. The masks are not persistent;
+ * losing them only causes a needless resync.
  */
 struct drbd_bitmap {
 	struct drbd_bm_layout layout;
-	struct drbd_bm_buffer buffer;	/* the pages and their dirty flags */
+	struct drbd_bm_buffer buffer;
 	/* for each slot, the number of bits set */
 	u64 weight[DRBD_BM_SLOTS_MAX];
 	u32 obsolete; /* slots whose bits are known not to mark a difference */
@@ -153,11 +152,8 @@ struct drbd_md_layout {
 	s32 bm_offset;
 };
 
-/* Per-peer part of the superblock */
 struct drbd_sb_peer {
-	/* UUID of the data that the peer had when it was last in sync */
 	u64 bitmap_uuid;
-	/* position in the write stream ("dagtag") when @bitmap_uuid was set */
 	u64 bitmap_dagtag;
 	u32 flags;		/* DRBD_MDF_PEER_* and others */
 	s32 bitmap_index;	/* slot of the bitmap, or -1 */
@@ -165,13 +161,14 @@ struct drbd_sb_peer {
 
 /*
  * In-memory superblock, independent of the on-disk format. Too large for the
- * stack.
+ * stack. After the attach, the UUIDs, peers and flags in it are only a copy of
+ * what was last written; the device has the current ones.
  */
 struct drbd_sb {
 	bool v08; /* the on-disk format is version 8 and must stay so */
 	/* size that all nodes agreed on, in sectors; 0 if never */
 	u64 effective_size;
-	u64 current_uuid; /* UUID of the data; bit 0: written by a Primary */
+	u64 current_uuid;
 	u64 members;		/* nodes of the partition that had quorum */
 	u64 device_uuid;	/* set by user space, not interpreted */
 	u32 flags;		/* DRBD_MDF_* */
@@ -198,7 +195,8 @@ struct drbd_uuid_slot {
 		u64 dagtag;
 		/*
 		 * otherwise: 0, or the last generation that the node has
-		 * confirmed, until it confirms the current one
+		 * confirmed, until it confirms the current one. Other DRBD
+		 * versions write 0 here, and ignore it on attach.
 		 */
 		u64 confirmed;
 	};
@@ -216,7 +214,8 @@ struct drbd_uuids {
 	/* identifies the data last exposed to applications; not persistent */
 	u64 exposed;
 	u64 attached;		/* @current_uuid at the last attach */
-	int creator;		/* node that made @current_uuid; 0 if unknown */
+	/* node that made @current_uuid, to break ties; node 0 if unknown */
+	int creator;
 	int self;		/* local node id */
 	int max_peers;		/* number of slots in the on-disk bitmap */
 	struct drbd_uuid_slot slots[DRBD_NODES]; /* indexed by node id */
@@ -241,7 +240,10 @@ struct drbd_peer_uuids {
 	u64 history[DRBD_HISTORY_UUIDS];
 };
 
-/* Set if the node was Primary when the UUID became current; not compared. */
+/*
+ * Set in a UUID that became current on a Primary, and cleared from the current
+ * UUID on demotion. The after-sb-0pri policies use it to order two Primaries.
+ */
 #define DRBD_UUID_PRIMARY	1ULL
 
 /* Compare two UUIDs, ignoring the Primary bit. */

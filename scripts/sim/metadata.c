@@ -83,8 +83,7 @@ static int show(const struct drbd_sb *sb, const struct drbd_md_area *area, const
 {
 	u8 again[DRBD_MD_BLOCK_SIZE] __attribute__((aligned(8)));
 	static u32 extent[DRBD_AL_EXTENTS_MAX];
-	struct drbd_al_map map;
-	struct drbd_al_scan scan;
+	u32 newest;
 	struct drbd_al_ring ring;
 	struct drbd_bm_layout bm;
 	void *blocks = load_ring(sb, area, &ring);
@@ -96,14 +95,8 @@ static int show(const struct drbd_sb *sb, const struct drbd_md_area *area, const
 	printf("same %d\nflags 0x%x\ncurrent %016llX\nnode_id %d\npeers %u\nbytes_per_bit %u\nsize %llu\n", ok, sb->flags,
 	       (unsigned long long)sb->current_uuid, sb->node_id, sb->layout.bm_max_peers, sb->layout.bm_bytes_per_bit,
 	       (unsigned long long)sb->effective_size);
-	drbd_al_scan_init(&scan, ring.blocks, malloc(ring.blocks * sizeof(struct drbd_al_seen)));
-	drbd_al_map_init(&map, extent, ARRAY_SIZE(extent));
-	if (drbd_al_replay(&map, &scan, &ring, blocks))
-		die("no activity log");
-	printf("transactions %u\n", scan.updates);
-	for (unsigned int i = 0; i < map.size; i++)
-		if (extent[i] != DRBD_AL_FREE)
-			printf("hot %u\n", extent[i]);
+	if (drbd_al_replay(&ring, blocks, extent, ARRAY_SIZE(extent), &newest))
+		die("the activity log is not empty");
 
 	get(area->bitmap, bitmap, area->bitmap_sectors << DRBD_SECTOR_SHIFT);
 	if (drbd_bm_layout_init(&bm, sb->effective_size ?: area->first ?: 8, sb->layout.bm_max_peers,
@@ -146,8 +139,7 @@ static void crash(struct drbd_sb *sb, const struct drbd_md_area *area, int n, ch
 		drbd_al_put(&al, &range);
 		if (!drbd_al_tr_begin(&al, &plan))
 			continue;
-		if (drbd_al_block_encode(block, &plan.head, plan.change, al.extent))
-			die("extent %s: cannot encode it", extents[i]);
+		drbd_al_block_encode(block, &plan.head, plan.change, al.extent);
 		put(area->al + (u64)drbd_al_ring_block(&ring, plan.head.number) * DRBD_MD_BLOCK_SECT, block, sizeof(block));
 		drbd_al_tr_end(&al, &plan, true);
 	}

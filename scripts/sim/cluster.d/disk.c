@@ -445,19 +445,16 @@ static void al_to_bitmap(struct node *n, int vol, const struct drbd_sb *sb, cons
 	static u32 extents[4096];
 	size_t per_extent = 128 * sb->layout.bm_max_peers, size = area->bitmap_sectors * SECTOR_SIZE;
 	struct drbd_al_ring ring;
-	struct drbd_al_scan scan;
-	struct drbd_al_map map;
+	u32 newest;
 	void *log;
 	int found;
 
 	drbd_al_ring_init(&ring, sb->layout.al_stripes, sb->layout.al_stripe_size_4k);
 	log = store_read(n->vol[vol].meta, area->al, ring.blocks * PAGE_SECTORS);
-	drbd_al_scan_init(&scan, ring.blocks, calloc(ring.blocks, sizeof(struct drbd_al_seen)));
-	drbd_al_map_init(&map, extents, ARRAY_SIZE(extents));
-	found = drbd_al_replay(&map, &scan, &ring, log);
+	found = drbd_al_replay(&ring, log, extents, ARRAY_SIZE(extents), &newest);
 	if (found < 0 && !world.ruined)
 		failure("activity log unusable", "apply-al on n%d/%d: %d", n->id, vol, found);
-	for (u32 i = 0; found > 0 && i < map.size; i++) {
+	for (u32 i = 0; found > 0 && i < ARRAY_SIZE(extents); i++) {
 		if (extents[i] == DRBD_AL_FREE || extents[i] * per_extent >= size)
 			continue;
 		say(1, "n%d/%d: apply-al marks extent %u", n->id, vol, extents[i]);

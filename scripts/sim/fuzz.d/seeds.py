@@ -105,18 +105,7 @@ def superblocks():
             seed("superblock", (block, how), superblock(how, 131072, block))
 
 
-def activity_log():
-    """AL-3 of spec/metadata.md 13.5, sealed by the target; a run of transactions."""
-    block = struct.pack(">III2H2H16x", 0x69CB65A2, 2, 0, 0, 3, 1237, 0)
-    block += struct.pack(">3H", 1236, 1235, 1234).ljust(128, b"\xff") + struct.pack(">3I", 0, 7, 1000).ljust(256, b"\xff")
-    seed("actlog", 0, bytes([12]) + struct.pack("<I", 2) + block.ljust(4096, b"\xff"))
-    runs = b"".join(struct.pack("<BBHH", 0, 0, 1237, 919 * (i % 2)) for i in range(9))
-    seed("actlog", 1, bytes([0]) + struct.pack("<I", 0) + runs)
-    seed("actlog", 2, bytes([1]) + struct.pack("<I", 0xFFFFFFFE) + runs)
-
-
 packets(sys.stdin.buffer)
 superblocks()
-activity_log()
 for name in ("bitmap_layout", "bitmap_code", "header"):
     seed(name, 0, bytes([1] * 40))
