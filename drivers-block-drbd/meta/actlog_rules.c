@@ -88,7 +88,8 @@ unsigned int drbd_al_extents(u64 sector, u32 bytes)
  * @extent has each slot's extent before the transaction.
  */
 void drbd_al_block_encode(void *block, const struct drbd_al_head *head,
-			  const struct drbd_al_change *change, const u32 *extent)
+			  const struct drbd_al_change *change,
+			  const u32 *extent)
 {
 	struct drbd_al_disk_block *disk = block;
 	unsigned int i, n;

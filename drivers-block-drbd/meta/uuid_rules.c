@@ -151,8 +151,8 @@ void drbd_uuid_set_current(struct drbd_uuids *ids, u64 uuid,
 }
 
 /*
- * Update the Primary bit on attach or demotion. A promotion does not set it; the
- * next rotation does.
+ * Update the Primary bit on attach or demotion. A promotion does not set it;
+ * the next rotation does.
  */
 void drbd_uuid_set_primary(struct drbd_uuids *ids, enum drbd_node_role role)
 {
