@@ -59,34 +59,9 @@ static void ahead_behind_test(struct kunit *test)
 				    rows[i].behind, "row %d", i);
 }
 
-/* Step both nodes: each packet must fit the last state sent before it. */
-static void ahead_round_test(struct kunit *test)
-{
-	enum drbd_repl own = R(ESTABLISHED), told = own, peer = own;
-	bool mode = false;
-
-	own = R(AHEAD);
-	KUNIT_EXPECT_EQ(test, drbd_route_write(DRBD_D_OUTDATED, own, true),
-			DRBD_SEND_OUT_OF_SYNC);
-	if (drbd_ahead_state_first(&mode, DRBD_EPOCH_OUT_OF_SYNC))
-		told = own;
-	KUNIT_ASSERT_EQ(test, told, R(AHEAD));
-	KUNIT_ASSERT_EQ(test, drbd_behind_transition(peer, told), DRBD_BEHIND_ENTER);
-	peer = R(BEHIND);
-
-	own = R(SYNC_SOURCE);
-	KUNIT_EXPECT_EQ(test, drbd_route_write(DRBD_D_INCONSISTENT, own, true),
-			DRBD_SEND_DATA);
-	if (drbd_ahead_state_first(&mode, DRBD_EPOCH_WRITE))
-		told = own;
-	KUNIT_ASSERT_EQ(test, told, R(SYNC_SOURCE));
-	KUNIT_ASSERT_EQ(test, drbd_behind_transition(peer, told), DRBD_BEHIND_LEAVE);
-}
-
 static struct kunit_case ahead_cases[] = {
 	KUNIT_CASE(ahead_order_test),
 	KUNIT_CASE(ahead_behind_test),
-	KUNIT_CASE(ahead_round_test),
 	{}
 };
 

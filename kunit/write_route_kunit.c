@@ -6,6 +6,7 @@
 #include <kunit/test.h>
 
 #include "../io/route_rules.h"
+#include "../state/vector_rules.h"
 
 #define DATA	DRBD_SEND_DATA
 #define OOS	DRBD_SEND_OUT_OF_SYNC
@@ -25,7 +26,7 @@ static const struct send_row {
 	{ "UpToDate Behind", DRBD_D_UP_TO_DATE, DRBD_R_BEHIND, 1, DATA },
 	{ "Inconsistent Established", DRBD_D_INCONSISTENT, DRBD_R_ESTABLISHED, 1, DATA },
 	{ "Inconsistent Established 0", DRBD_D_INCONSISTENT, DRBD_R_ESTABLISHED, 0, OOS },
-	{ "Inconsistent StartingSyncS", DRBD_D_INCONSISTENT, DRBD_R_STARTING_SYNC_S, 1, NONE },
+	{ "Inconsistent StartingSyncS", DRBD_D_INCONSISTENT, DRBD_R_STARTING_SYNC_S, 1, DATA },
 	{ "Inconsistent WFBitMapS", DRBD_D_INCONSISTENT, DRBD_R_WF_BITMAP_S, 1, OOS },
 	{ "Consistent WFBitMapS", DRBD_D_CONSISTENT, DRBD_R_WF_BITMAP_S, 1, OOS },
 	{ "Inconsistent WFBitMapT", DRBD_D_INCONSISTENT, DRBD_R_WF_BITMAP_T, 1, DATA },
@@ -53,9 +54,11 @@ KUNIT_ARRAY_PARAM_DESC(send, sends, name);
 static void route_write_test(struct kunit *test)
 {
 	const struct send_row *row = test->param_value;
+	struct drbd_pd_vals pd = {
+		.disk = row->disk, .repl = row->repl, .replication = row->replicate,
+	};
 
-	KUNIT_EXPECT_EQ(test, drbd_route_write(row->disk, row->repl, row->replicate),
-			row->send);
+	KUNIT_EXPECT_EQ(test, drbd_route_write(&pd), row->send);
 }
 
 static struct kunit_case write_route_cases[] = {

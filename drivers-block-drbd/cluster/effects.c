@@ -259,16 +259,12 @@ static void drbd_state_effect_atomic(struct drbd_states *st,
 			dev->synced |= e->arg;
 		break;
 	case DRBD_DO_TL_RESEND:
-		if (conn) {
+		if (conn)
 			conn->out.walk = DRBD_REQ_EV_RESEND;
-			conn->out.walk_due = true;
-		}
 		break;
 	case DRBD_DO_TL_CANCEL:
-		if (conn) {
+		if (conn)
 			conn->out.walk = DRBD_REQ_EV_SUSPEND_CANCEL;
-			conn->out.walk_due = true;
-		}
 		break;
 	case DRBD_DO_TL_RESTART:
 		res->restart_due = true;

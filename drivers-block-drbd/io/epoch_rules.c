@@ -303,8 +303,7 @@ u64 drbd_dagtag_receive(struct drbd_dagtag_received *received, u32 size)
  * @ack: the resource's pending peer ack
  * @nodes: mask of the node ids that have the write
  * @dagtag: dagtag of the write
- * @al_wanted: the write held the last reference to an extent, and local writes
- *	are waiting for the activity log; or the pending ack is due anyway
+ * @urgent: the pending ack must not wait, as when the activity log is full
  * @window: option peer-ack-window, in sectors
  *
  * Call in order, for non-empty writes only. One write is held back, so that a
@@ -314,10 +313,10 @@ u64 drbd_dagtag_receive(struct drbd_dagtag_received *received, u32 size)
  * Return: true if the previously pending peer ack must be sent now.
  */
 bool drbd_peer_ack_write(struct drbd_peer_ack *ack, u64 nodes, u64 dagtag,
-			 bool al_wanted, u32 window)
+			 bool urgent, u32 window)
 {
 	bool send = ack->pending &&
-		    (ack->nodes != nodes || al_wanted ||
+		    (ack->nodes != nodes || urgent ||
 		     drbd_dagtag_newer_or_equal(dagtag, ack->last + window));
 
 	if (send || !ack->pending)

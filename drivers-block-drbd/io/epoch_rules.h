@@ -103,7 +103,7 @@ bool drbd_dagtag_sending(struct drbd_dagtag_sent *sent, u64 dagtag, u32 size);
 u64 drbd_dagtag_receive(struct drbd_dagtag_received *received, u32 size);
 
 bool drbd_peer_ack_write(struct drbd_peer_ack *ack, u64 nodes, u64 dagtag,
-			 bool al_wanted, u32 window);
+			 bool urgent, u32 window);
 void drbd_peer_ack_plan(const struct drbd_received_write *write, u64 nodes,
 			u64 sync_targets, const s8 *slot_node,
 			unsigned int slots, struct drbd_peer_ack_plan *plan);

@@ -43,7 +43,10 @@ static int drbd_req_got_ack(struct drbd_connection *conn, u32 number,
 	if (req)
 		drbd_req_event(req, event, conn->node_id,
 			       drbd_req_awaits_uuid_ack(dev, req->epoch));
-	/* The request is already done, but the peer may lack the data. */
+	/*
+	 * P_NEG_ACK should precede the barrier ack, and so find its request. If
+	 * it does not, disconnecting would not get the block resynced.
+	 */
 	unsure = dev && !req && number == DRBD_P_NEG_ACK && w->blksize &&
 		 w->sector < get_capacity(dev->disk);
 	if (unsure)
@@ -206,7 +209,7 @@ static void drbd_barrier_ack_apply(struct drbd_connection *conn,
 			       DRBD_REQ_EV_BARRIER_ACK, peer, false);
 	xa_for_each(&res->devices, i, dev) {
 		if (dev->exposed.unacked &&
-		    (s32)(check->epoch - dev->exposed.epoch) >= 0)
+		    drbd_epoch_reached(check->epoch, dev->exposed.epoch))
 			drbd_exposed_mark_used(&dev->exposed);
 		if (dev->exposed.marks & drbd_node_mask(peer)) {
 			bool durable = drbd_exposed_writes_durable(dev, peer);
@@ -390,7 +393,6 @@ static void drbd_peer_ack_send_all(struct drbd_resource *res,
 	spin_unlock_irq(&res->st.lock);
 }
 
-/* Send the oldest queued peer ack. Returns false if there is none. */
 static bool drbd_peer_ack_send_queued(struct drbd_resource *res)
 {
 	struct drbd_req *req;
@@ -410,11 +412,14 @@ static bool drbd_peer_ack_send_queued(struct drbd_resource *res)
 }
 
 /*
- * The oldest write without a peer ack, if that must not wait for its
- * completion. A SyncTarget may need the ack. Or peers need the activity log
- * slots of this write for later ones: those may be what confirms the current
- * UUID for which it is held, or may stall a peer that has yet to receive the
- * two-phase commit that ends a suspension.
+ * A write normally gets its peer ack when it leaves the transfer log. Return
+ * the oldest one without a peer ack if waiting for that could deadlock:
+ *
+ * - I/O is suspended, and the activity log of a peer is full. That peer does
+ *   not read on to the two-phase commit that would end the suspension.
+ * - A sync target waits for the peer ack, and I/O may wait for that target.
+ * - The write is held until the peers confirm a new current UUID. That can take
+ *   later writes, which need its activity log slots on the peers.
  */
 static struct drbd_req *drbd_peer_ack_due_early(struct drbd_resource *res)
 {
@@ -450,7 +455,7 @@ static bool drbd_peer_ack_next_early(struct drbd_resource *res,
 		found = drbd_request_early_peer_ack(&req->r, res->node_id,
 						    &ack->nodes, &ack->sent);
 	}
-	/* Without a local bio, nothing else lets our own resync pass it. */
+	/* Resync must not wait for it, even if it never had a local bio. */
 	if (found)
 		drbd_interval_advance(req->dev, &req->iv,
 				      DRBD_INTERVAL_BACKING_COMPLETED);
@@ -495,7 +500,10 @@ void drbd_peer_ack_lost(struct drbd_resource *res, int node)
 		req->ack.sent &= ~drbd_node_mask(node);
 }
 
-/* Send peer acks for uncompleted writes if peers are waiting for them. */
+/*
+ * Skip peer-ack-delay if an early peer ack is due. A sync target may also wait
+ * for the pending one, whose write has left the transfer log.
+ */
 void drbd_peer_ack_kick_early(struct drbd_resource *res)
 {
 	lockdep_assert_held(&res->st.lock);
@@ -505,7 +513,7 @@ void drbd_peer_ack_kick_early(struct drbd_resource *res)
 		drbd_send_peer_ack(res);
 }
 
-/* Send the pending peer ack now. Any context. */
+/* Have the pending peer ack sent without further delay. Any context. */
 void drbd_send_peer_ack(struct drbd_resource *res)
 {
 	mod_delayed_work(drbd_ack_wq, &res->peer_ack_work, 0);
@@ -570,13 +578,12 @@ bool drbd_waits_for_other_peer(struct drbd_connection *conn)
 	return false;
 }
 
-/* timeout times ko-count, in jiffies; 0 for no limit */
+/* In jiffies; 0 for no limit */
 static u64 drbd_net_timeout(struct drbd_connection *conn)
 {
 	return div_u64((u64)conn->conf.timeout * conn->conf.ko_count * HZ, 10);
 }
 
-/* Returns true if the peer has taken too long for a request or a barrier. */
 static bool drbd_net_timeout_expired(struct drbd_connection *conn)
 {
 	u64 limit = drbd_net_timeout(conn);
@@ -599,6 +606,7 @@ static bool drbd_net_timeout_expired(struct drbd_connection *conn)
 	if (!pending && req->epoch == conn->out.epoch.nr) {
 		drbd_warn(conn, "P_BARRIER is overdue after a write to volume %d\n",
 			  req->dev->volume);
+		conn->out.since = now;
 		return false;
 	}
 	if (!pending && !time_after64(now, conn->out.barrier_sent + limit))

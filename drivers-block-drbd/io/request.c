@@ -131,9 +131,7 @@ static void drbd_io_state_update(struct drbd_device *dev)
 	io->accessible = io->disk == DRBD_D_UP_TO_DATE || ~io->stale;
 	for (c = 0; c < s->nconn; c++) {
 		const struct drbd_pd_vals *pd = &drbd_state_pd(s, d, c)->old;
-		enum drbd_write_send_mode mode =
-			drbd_state_replicates(pd) ? DRBD_SEND_DATA :
-			drbd_route_write(pd->disk, pd->repl, pd->replication);
+		enum drbd_write_send_mode mode = drbd_route_write(pd);
 
 		io->sync_target |= drbd_repl_is_target(pd->repl);
 		if (mode == DRBD_SEND_DATA)
@@ -445,27 +443,31 @@ static u32 drbd_req_done(struct drbd_req *req, bool *al_wanted)
 	return fx;
 }
 
-/* Returns true if a peer ack is due; @req then carries it. */
-static bool drbd_req_peer_ack_due(struct drbd_req *req, bool al_wanted)
+/*
+ * Make @req the newest write with a pending peer ack. Returns true if the one
+ * that was pending before must be sent now; @req then carries that.
+ */
+static bool drbd_req_peer_ack_due(struct drbd_req *req, bool urgent)
 {
 	struct drbd_resource *res = req->dev->res;
 	u64 nodes = drbd_request_ok_nodes(&req->r, res->node_id);
 
-	if (!(req->r.state & DRBD_REQ_WRITE) || !req->r.size)
+	if (!(req->r.state & DRBD_REQ_WRITE))
 		return false;
 	req->ack = res->peer_ack;
 	res->peer_ack.sent = drbd_request_sent_nodes(&req->r);
 	/*
-	 * The ack of @req does not go to a peer that only got earlier ones. But
-	 * leave out one that has lost its disk: DRBD 9.3 keeps no record of the
-	 * writes that it rejects, and disconnects if a peer ack names one.
+	 * The ack of @req covers the pending one only for the peers that got
+	 * @req. Send that now if one of its peers has moved to P_OUT_OF_SYNC.
+	 * Not if it has lost its disk: DRBD 9.3 keeps no record of the writes
+	 * that it rejects, and disconnects if a peer ack names one.
 	 */
 	if (req->ack.sent & ~res->peer_ack.sent &
 	    drbd_io_state(req->dev)->send_oos)
-		al_wanted = true;
+		urgent = true;
 	drbd_delay_peer_ack(res);
 	return drbd_peer_ack_write(&res->peer_ack, nodes, req->dagtag,
-				   al_wanted, res->opts.peer_ack_window);
+				   urgent, res->opts.peer_ack_window);
 }
 
 void drbd_req_free(struct drbd_req *req)
@@ -556,7 +558,7 @@ static void drbd_req_account_peer(struct drbd_req *req, u32 fx,
 	if (fx & DRBD_REQ_FX_WAKE_SENDER)
 		conn->res->senders_due |= drbd_node_mask(conn->node_id);
 	if (fx & DRBD_REQ_FX_AHEAD_EXIT ||
-	    (fx & DRBD_REQ_FX_FLIGHT_SUB && !conn->out.in_flight &&
+	    (fx & (DRBD_REQ_FX_FLIGHT_SUB | DRBD_REQ_FX_PENDING_DEC) &&
 	     conn->out.congested))
 		drbd_ahead_check_drained(conn);
 }
@@ -644,7 +646,7 @@ void drbd_req_event(struct drbd_req *req, enum drbd_request_event event,
 
 	lockdep_assert_held(&dev->res->st.lock);
 	trace_drbd_request_ack(req, event, node);
-	/* Replies, connection loss, and whatever else may end the request */
+	/* From here on in the enum: all that can end the wait for a peer */
 	if (event >= DRBD_REQ_EV_RECV_ACK)
 		drbd_req_collect_local(req);
 	fx = __drbd_req_event(req, event, node, hold);
@@ -913,9 +915,9 @@ void drbd_req_state_changed(struct drbd_resource *res)
 
 	rcu_read_lock();
 	drbd_for_each_connection_rcu(res, i, conn) {
-		if (conn->out.walk_due)
+		if (conn->out.walk)
 			drbd_req_walk(res, conn->out.walk, i);
-		conn->out.walk_due = false;
+		conn->out.walk = 0;
 		drbd_sender_kick(conn);
 	}
 	if (res->restart_due)

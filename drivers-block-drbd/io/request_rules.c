@@ -853,11 +853,11 @@ void drbd_request_bitmap_plan(const struct drbd_request *req,
 }
 
 /*
- * Send or skip P_OUT_OF_SYNC? Normally only a @newly set bit is announced. A
- * sync target is always told, as a bit may be set here but clear there: a third
- * node's P_PEERS_IN_SYNC cleared it on both, and the target's bitmap, sent
- * earlier, set it here again. After a resize, the peer can be a target while we
- * are still Established, or PausedSyncT if our disk was invalidated then.
+ * Send or skip P_OUT_OF_SYNC? Normally only a @newly set bit is announced. But
+ * a sync target may lack a bit that is set here: a third node's P_PEERS_IN_SYNC
+ * cleared it on both, and the target's bitmap, sent earlier, set it here again.
+ * So nothing is skipped if the peer may be our target. That includes
+ * Established and PausedSyncT, as the target of a grown area starts on its own.
  */
 enum drbd_request_event drbd_request_oos_event(enum drbd_repl repl, bool newly)
 {

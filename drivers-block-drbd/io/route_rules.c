@@ -47,28 +47,18 @@ bool drbd_must_readmit_write(const struct drbd_admit_state *state)
  * recorded in the bitmap.
  */
 
-/*
- * @replicate is false during a resync without replication. The caller closes
- * the epoch when the result changes for a peer.
- */
-enum drbd_write_send_mode drbd_route_write(enum drbd_disk peer_disk,
-					   enum drbd_repl repl, bool replicate)
+enum drbd_write_send_mode drbd_route_write(const struct drbd_pd_vals *pd)
 {
-	bool resyncs = repl >= DRBD_R_WF_BITMAP_T && repl < DRBD_R_AHEAD;
-
-	if (peer_disk == DRBD_D_UP_TO_DATE)
-		return DRBD_SEND_DATA;
-	if (peer_disk == DRBD_D_INCONSISTENT && replicate &&
-	    (repl == DRBD_R_ESTABLISHED || resyncs))
+	if (drbd_state_replicates(pd))
 		return DRBD_SEND_DATA;
 
 	/* A paused source may not know yet that its target is Inconsistent. */
-	if (repl == DRBD_R_AHEAD || repl == DRBD_R_WF_BITMAP_S ||
-	    (repl == DRBD_R_PAUSED_SYNC_S && peer_disk == DRBD_D_CONSISTENT))
+	if (pd->repl == DRBD_R_AHEAD || pd->repl == DRBD_R_WF_BITMAP_S ||
+	    (pd->repl == DRBD_R_PAUSED_SYNC_S && pd->disk == DRBD_D_CONSISTENT))
 		return DRBD_SEND_OUT_OF_SYNC;
-	if (repl >= DRBD_R_ESTABLISHED &&
-	    (peer_disk == DRBD_D_OUTDATED ||
-	     (peer_disk == DRBD_D_INCONSISTENT && !replicate)))
+	if (pd->repl >= DRBD_R_ESTABLISHED &&
+	    (pd->disk == DRBD_D_OUTDATED ||
+	     (pd->disk == DRBD_D_INCONSISTENT && !pd->replication)))
 		return DRBD_SEND_OUT_OF_SYNC;
 	return DRBD_SEND_NOTHING;
 }

@@ -41,8 +41,8 @@ enum drbd_write_send_mode {
 	DRBD_SEND_OUT_OF_SYNC,	/* only P_OUT_OF_SYNC */
 };
 
-enum drbd_write_send_mode drbd_route_write(enum drbd_disk peer_disk,
-					   enum drbd_repl repl, bool replicate);
+struct drbd_pd_vals;
+enum drbd_write_send_mode drbd_route_write(const struct drbd_pd_vals *pd);
 
 /* Node masks of the UpToDate peers with allow-remote-read, by protocol */
 struct drbd_read_peers {

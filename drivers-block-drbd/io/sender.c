@@ -264,7 +264,6 @@ static u64 drbd_sender_start_dagtag(struct drbd_connection *conn)
 	return conn->res->dagtag.now;
 }
 
-/* Is the next request ready too, so that both can be sent together? */
 static bool drbd_sender_next_ready(struct drbd_connection *conn,
 				   const struct drbd_req *req)
 {
@@ -279,20 +278,26 @@ static bool drbd_sender_next_ready(struct drbd_connection *conn,
 /*
  * Must P_STATE precede this write? A peer marks writes from a diskless node as
  * out of sync towards that node, whose activity log does not cover them. It
- * must therefore learn of the lost disk before the first write that it missed.
+ * must therefore learn of a lost disk before the first write that bypasses it.
  */
 static bool drbd_write_needs_state(struct drbd_req *req,
 				   struct drbd_peer_device *pd)
 {
 	struct drbd_state_dev *sd;
 
-	/* A P_STATE that still waits for the stream could be overtaken. */
+	/*
+	 * The peer only knows that the disk is gone if that P_STATE is in the
+	 * stream already (sent_disk), and is still the newest (told_disk).
+	 */
 	if ((READ_ONCE(pd->told_disk) < DRBD_D_NEGOTIATING &&
 	     READ_ONCE(pd->sent_disk) < DRBD_D_NEGOTIATING) ||
 	    drbd_req_disk(req->dev) >= DRBD_D_INCONSISTENT)
 		return false;
 	sd = drbd_req_state(req->dev);
-	/* A write submitted locally is in the activity log, even if failed. */
+	/*
+	 * The local-io-error helper runs before the peers are told. A write
+	 * that went to the disk is in the activity log, and need not tell them.
+	 */
 	return sd && !(sd->call_local_io_error && req->r.state &
 		       (DRBD_REQ_LOCAL_PENDING | DRBD_REQ_LOCAL_COMPLETED));
 }
@@ -428,7 +433,6 @@ static void drbd_sender_request_sent(struct drbd_connection *conn,
 	drbd_req_event(e->req, event, conn->node_id, false);
 }
 
-/* Is there a request, a barrier or a dagtag that has not been sent? */
 static bool drbd_sender_has_work(struct drbd_connection *conn)
 {
 	struct drbd_outgoing *out = &conn->out;
@@ -451,10 +455,13 @@ static int drbd_sender_send_batch(struct drbd_connection *conn, unsigned int n)
 		rv = rv ?: drbd_sender_send_request(conn, e);
 		e->error = rv;
 	}
-	/* The earlier requests count as sent, and lost in transit. */
+	/*
+	 * If this fails, the peer may still have got all but the last request.
+	 * So the others count as sent, like those left in the socket buffer.
+	 */
 	rv = drbd_send_flush_unlock(conn) ?: rv;
 	batch[n - 1].error = rv;
-	/* The peer's protocol lacks the packet; resync after a reconnect. */
+	/* drbd_send_current_state() leaves these errors to its caller. */
 	if (rv == -EOPNOTSUPP || rv == -EINVAL)
 		drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
 	spin_lock_irqsave(&conn->res->st.lock, irq);
@@ -477,7 +484,7 @@ static unsigned int drbd_sender_fill_batch(struct drbd_connection *conn,
 	struct drbd_outgoing *out = &conn->out;
 	unsigned int n;
 
-	/* Jobs go first, and P_SYNC_UUID has its place between two writes. */
+	/* Only drbd_sender_work() sends these, between two requests. */
 	if (!list_empty(&out->jobs) || out->want_dagtag || out->sync_uuid_due)
 		return 0;
 	for (n = 0; req && n < SEND_BATCH; n++, req = drbd_log_next(req)) {
@@ -757,7 +764,7 @@ bool drbd_acks_queue(struct drbd_connection *conn, struct drbd_send_work *job)
 	return true;
 }
 
-/* Schedule the work item that sends acks. Any context. */
+/* Any context. */
 void drbd_acks_kick(struct drbd_connection *conn)
 {
 	queue_work(drbd_ack_wq, &conn->out.ack_work);
@@ -805,10 +812,10 @@ void drbd_senders_close_epoch(struct drbd_resource *res)
  * epoch; drbd_req_unlock() must follow.
  *
  * Sending the barrier at once lets peers flush during the application's think
- * time. If this write followed the previous completion at once, a separate
- * packet costs more than it gains, so the barrier goes out with the next write,
- * unless that write may be waiting for the barrier to free activity log
- * extents.
+ * time. But if this write began within the jiffy of the previous completion,
+ * the next one is likely to follow as quickly. With tcp-cork, the barrier then
+ * waits up to a jiffy to share its segment, unless local writes are waiting for
+ * the activity log extents that its ack would free.
  */
 void drbd_senders_barrier(struct drbd_device *dev, unsigned long begun)
 {
@@ -1000,13 +1007,13 @@ static bool drbd_congested(struct drbd_connection *conn,
 			sectors += pd->resync.in_flight;
 	}
 	if (conn->conf.cong_fill && sectors >= conn->conf.cong_fill) {
-		drbd_info(conn, "Congestion-fill threshold reached (%u >= %u)\n",
-			  sectors, conn->conf.cong_fill);
+		drbd_info_ratelimited(conn, "Congestion-fill threshold reached (%u >= %u)\n",
+				      sectors, conn->conf.cong_fill);
 		return true;
 	}
 	if (extents >= conn->conf.cong_extents) {
-		drbd_info(conn, "Congestion-extents threshold reached (%u >= %u)\n",
-			  extents, conn->conf.cong_extents);
+		drbd_info_ratelimited(conn, "Congestion-extents threshold reached (%u >= %u)\n",
+				      extents, conn->conf.cong_extents);
 		return true;
 	}
 	return false;
@@ -1014,7 +1021,8 @@ static bool drbd_congested(struct drbd_connection *conn,
 
 /*
  * Called for each write queued for the peer. If a congestion threshold is
- * reached, schedule drbd_ahead_work(); this write is still replicated.
+ * reached, schedule drbd_ahead_work(); this write is still replicated. Until
+ * the link has drained, the other volumes follow as they are written to.
  */
 void drbd_ahead_check(struct drbd_connection *conn, struct drbd_device *dev)
 {
@@ -1026,24 +1034,11 @@ void drbd_ahead_check(struct drbd_connection *conn, struct drbd_device *dev)
 		return;
 	pd = xa_load(&conn->peer_devices, dev->volume);
 	if (!pd || pd->congested ||
-	    !(drbd_congested(conn, dev) || conn->out.congested))
+	    !(conn->out.congested || drbd_congested(conn, dev)))
 		return;
 	conn->out.congested = true;
 	pd->congested = true;
 	queue_work(drbd_wq, &conn->out.ahead_work);
-}
-
-static bool drbd_ahead_test_and_clear_congested(struct drbd_connection *conn)
-{
-	struct drbd_peer_device *pd;
-	unsigned long i;
-	bool any = false;
-
-	xa_for_each(&conn->peer_devices, i, pd) {
-		any |= pd->congested;
-		pd->congested = false;
-	}
-	return any;
 }
 
 void drbd_ahead_reset(struct drbd_connection *conn)
@@ -1054,18 +1049,18 @@ void drbd_ahead_reset(struct drbd_connection *conn)
 	lockdep_assert_held(&conn->res->st.lock);
 
 	conn->out.congested = false;
-	drbd_ahead_test_and_clear_congested(conn);
-	xa_for_each(&conn->peer_devices, i, pd)
+	xa_for_each(&conn->peer_devices, i, pd) {
+		pd->congested = false;
 		pd->ahead = false;
+	}
 }
 
-/* Apply the on-congestion policy. */
 void drbd_ahead_work(struct work_struct *work)
 {
 	struct drbd_connection *conn =
 		container_of(work, struct drbd_connection, out.ahead_work);
 	struct drbd_states *st = &conn->res->st;
-	enum drbd_congestion_policy action;
+	enum drbd_congestion_policy action = DRBD_CONGESTION_BLOCK;
 	struct drbd_peer_device *pd;
 	struct drbd_change chg;
 	enum drbd_rv rv;
@@ -1074,32 +1069,29 @@ void drbd_ahead_work(struct work_struct *work)
 	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "congestion";
 	/* The link may have drained in the meantime. */
-	action = conn->out.in_flight ? conn->conf.on_congestion :
-				       DRBD_CONGESTION_BLOCK;
+	if (conn->out.up && conn->out.congested && conn->out.in_flight)
+		action = conn->conf.on_congestion;
 	/* An 8.4 peer may have applied a detach that relies on its disk. */
 	if (action == DRBD_CONGESTION_PULL_AHEAD && drbd_conn_is_84(conn) &&
 	    drbd_twopc_in_progress(conn->res))
 		action = DRBD_CONGESTION_BLOCK;
-	if (!conn->out.up || action != DRBD_CONGESTION_PULL_AHEAD) {
-		conn->out.congested = false;
-		if (!drbd_ahead_test_and_clear_congested(conn) || !conn->out.up)
-			action = DRBD_CONGESTION_BLOCK;
+	xa_for_each(&conn->peer_devices, i, pd) {
+		struct drbd_state_pd *sp = drbd_states_pd(st, conn->node_id, i);
+
+		/* A source first has to finish the bitmap exchange. */
+		if (action == DRBD_CONGESTION_PULL_AHEAD && pd->congested &&
+		    sp && drbd_state_replicates(&sp->old) &&
+		    sp->old.repl != DRBD_R_STARTING_SYNC_S &&
+		    sp->old.repl != DRBD_R_WF_BITMAP_S)
+			sp->new.repl = DRBD_R_AHEAD;
+		pd->congested = false;
+	}
+	if (action != DRBD_CONGESTION_PULL_AHEAD) {
 		drbd_change_cancel(&chg);
 		if (action == DRBD_CONGESTION_DISCONNECT)
 			drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 		return;
 	}
-	xa_for_each(&conn->peer_devices, i, pd) {
-		struct drbd_state_pd *sp = drbd_states_pd(st, conn->node_id, i);
-
-		if (!pd->congested || !sp ||
-		    drbd_route_write(sp->old.disk, sp->old.repl,
-				     sp->old.replication) != DRBD_SEND_DATA)
-			continue;
-		sp->new.repl = DRBD_R_AHEAD;
-	}
-	conn->out.congested = true;
-	drbd_ahead_test_and_clear_congested(conn);
 	rv = drbd_change_end(&chg);
 	if (rv < DRBD_SS_SUCCESS)
 		drbd_warn_ratelimited(conn, "cannot enter Ahead: %s\n",
@@ -1117,12 +1109,13 @@ void drbd_ahead_check_drained(struct drbd_connection *conn)
 
 	lockdep_assert_held(&conn->res->st.lock);
 
+	/* Pending writes include those that are not yet sent. */
+	if (conn->out.in_flight || conn->out.pending)
+		return;
+	conn->out.congested = false;
 	xa_for_each(&conn->peer_devices, i, pd) {
-		/* Pending writes include those that are not yet sent. */
-		if (drbd_pd_repl(pd) != DRBD_R_AHEAD || conn->out.in_flight ||
-		    conn->out.pending || pd->resync.start_direct)
-			continue;
-		conn->out.congested = false;
-		drbd_io_ops->start_resync(pd, false, AHEAD_EXIT_MS);
+		if (drbd_pd_repl(pd) == DRBD_R_AHEAD &&
+		    !pd->resync.start_direct)
+			drbd_io_ops->start_resync(pd, false, AHEAD_EXIT_MS);
 	}
 }

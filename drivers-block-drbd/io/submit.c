@@ -394,6 +394,7 @@ static void drbd_req_assign_dagtag_epoch(struct drbd_req *req)
 	req->epoch = drbd_epoch_add(&res->epoch, req->r.size);
 }
 
+/* The UpToDate peers have flushed: the flush succeeds even without a disk. */
 static void drbd_req_flush_mark_peers(struct drbd_req *req)
 {
 	u64 nodes;
@@ -445,7 +446,7 @@ void drbd_release_flushes(struct drbd_resource *res)
 	list_for_each_entry_safe(req, next, &res->flushes, entry) {
 		const struct drbd_io_state *io = drbd_io_state(req->dev);
 
-		if ((s32)(unstable - req->epoch) < 0)
+		if (!drbd_epoch_reached(unstable, req->epoch))
 			break;
 		if (io->suspended && !io->accessible && !io->error)
 			continue;
@@ -515,9 +516,7 @@ static void drbd_req_begin_write(struct drbd_req *req, struct bio_list *submit)
 			       false);
 		bio_list_add(submit, req->local);
 	}
-	/*
-	 * Send a due barrier now: a flush waits for it, or the epoch is full.
-	 */
+	/* Send the barrier now if a flush waits or the epoch was closed. */
 	if (!req->r.size || res->epoch.nr != epoch)
 		res->senders_due = ~0ULL;
 	if (!req->r.size) {
@@ -525,6 +524,7 @@ static void drbd_req_begin_write(struct drbd_req *req, struct bio_list *submit)
 		drbd_release_flushes(res);
 		return;
 	}
+	/* A lockless completion would not wake an interval that waits. */
 	acked &= req->local && !dev->intervals_waiting;
 	drbd_req_event(req, DRBD_REQ_EV_SUBMITTED, DRBD_NO_NODE, false);
 	if (acked)

@@ -92,7 +92,7 @@ typedef int (*drbd_control_fn)(struct drbd_connection *conn, u32 number,
  * @data: handlers for the data stream, by packet number
  * @control: handlers for the control stream, by packet number; softirq context
  * @control_end: apply the acks that handlers have collected. Called when the
- *   received data is used up, and before any packet but an ack of a write.
+ *   received data is used up, and before all but P_WRITE_ACK and P_RECV_ACK.
  * @idle: the receiver is about to wait for data or memory; start the I/O that
  *   it has collected
  * @missed_write: did the node miss a write that is still in flight? Called

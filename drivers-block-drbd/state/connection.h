@@ -209,11 +209,10 @@ struct drbd_outgoing {
 	/* cursors of drbd_log_oldest_unconfirmed(): any protocol, and C only */
 	struct drbd_req *confirmed[2];
 	/* transfer log event to apply when the state change is published */
-	enum drbd_request_event walk;
-	bool walk_due;			/* @walk is valid */
+	enum drbd_request_event walk;	/* 0 for none */
 	/*
-	 * start of request timeouts, in jiffies: the end of the handshake, or
-	 * the last time that the peer was stalled by another one
+	 * start of request timeouts, in jiffies: when @up was set, or the last
+	 * time that a delay was found not to be the peer's fault
 	 */
 	u64 since;
 	u64 unaware_since; /* see drbd_target_timeout_check(); 0 if no wait */
@@ -222,7 +221,7 @@ struct drbd_outgoing {
 	u32 in_flight; /* sectors of writes and reads in flight */
 	/* data-integrity-alg for sent data, or NULL; the sender changes it */
 	struct crypto_shash *integrity;
-	bool congested;			/* a congestion threshold was reached */
+	bool congested;	/* a threshold was reached since the link last drained */
 	struct work_struct ahead_work;	/* applies the on-congestion policy */
 };
 
@@ -467,7 +466,7 @@ struct drbd_connection {
  * @debugfs: debugfs directory
  * @compare: held from a UUID comparison while Connected until the resulting
  *   state change
- * @state_mutex: held while a P_STATE or UUID packet is built and sent
+ * @state_mutex: held while a state, size or UUID packet is built and sent
  *
  * The remaining members are protected by the state lock.
  *
@@ -511,7 +510,7 @@ struct drbd_connection {
  * @hs_disk: handshake: the peer's disk state
  * @hs: handshake: result of the UUID comparison
  * @lost: handshake: the Primaries that either side has lost
- * @congested: about to switch to Ahead
+ * @congested: written to while congested; for drbd_ahead_work()
  * @ahead: the last thing sent to the peer was sent in Ahead mode
  * @sent: sectors sent on this connection
  * @received: sectors received on this connection

@@ -119,7 +119,7 @@ struct drbd_debugfs {
  * @serial: id of the last request
  * @peer_ack: newest write whose peer ack is still unsent
  * @peer_acks: requests that carry older, unsent peer acks
- * @peer_ack_work: sends @peer_acks
+ * @peer_ack_work: sends @peer_acks, then @peer_ack, then early peer acks
  * @timeout_work: checks request and disk timeouts
  * @covered: dagtag up to which peer acks have been sent
  * @peer_stalled: I/O is suspended, and a connected peer does not finish writes

@@ -736,15 +736,14 @@ void drbd_state_to_wire(const struct drbd_state_vector *s, unsigned int d,
 }
 
 /*
- * Does a P_STATE refer to a finished resync, so that the peer's disk stays
- * UpToDate? It reports @told and @disk; @before is the connection or
- * replication state that the peer reported last.
+ * Was this P_STATE sent during a resync that we, its source, have finished
+ * since? The peer's disk then stays UpToDate. The packet has the replication
+ * state @told and the disk state @disk; the one before it had @before.
  *
- * A source may finish while a P_STATE of its target is in flight. That must be
- * told apart from an invalidated peer, which becomes sync target of all
- * Established peers and announces this by P_STATE only. Such a peer has not
- * reported a resync before. 8.4 need not have reported one either, but has no
- * third node.
+ * A peer that was invalidated and resyncs from a third node also reports an
+ * Inconsistent disk and a running resync, and must be believed. Unlike our
+ * former target, it was no sync target @before. An 8.4 peer has no third node,
+ * so its report is always stale.
  */
 bool drbd_state_report_is_stale(const struct drbd_state_vector *s,
 				unsigned int d, unsigned int c, u8 before,
