@@ -1041,6 +1041,15 @@ void drbd_ahead_check(struct drbd_connection *conn, struct drbd_device *dev)
 	queue_work(drbd_wq, &conn->out.ahead_work);
 }
 
+static void drbd_ahead_clear_congested(struct drbd_connection *conn)
+{
+	struct drbd_peer_device *pd;
+	unsigned long i;
+
+	xa_for_each(&conn->peer_devices, i, pd)
+		pd->congested = false;
+}
+
 void drbd_ahead_reset(struct drbd_connection *conn)
 {
 	struct drbd_peer_device *pd;
@@ -1049,10 +1058,9 @@ void drbd_ahead_reset(struct drbd_connection *conn)
 	lockdep_assert_held(&conn->res->st.lock);
 
 	conn->out.congested = false;
-	xa_for_each(&conn->peer_devices, i, pd) {
-		pd->congested = false;
+	drbd_ahead_clear_congested(conn);
+	xa_for_each(&conn->peer_devices, i, pd)
 		pd->ahead = false;
-	}
 }
 
 void drbd_ahead_work(struct work_struct *work)
@@ -1075,23 +1083,23 @@ void drbd_ahead_work(struct work_struct *work)
 	if (action == DRBD_CONGESTION_PULL_AHEAD && drbd_conn_is_84(conn) &&
 	    drbd_twopc_in_progress(conn->res))
 		action = DRBD_CONGESTION_BLOCK;
-	xa_for_each(&conn->peer_devices, i, pd) {
-		struct drbd_state_pd *sp = drbd_states_pd(st, conn->node_id, i);
-
-		/* A source first has to finish the bitmap exchange. */
-		if (action == DRBD_CONGESTION_PULL_AHEAD && pd->congested &&
-		    sp && drbd_state_replicates(&sp->old) &&
-		    sp->old.repl != DRBD_R_STARTING_SYNC_S &&
-		    sp->old.repl != DRBD_R_WF_BITMAP_S)
-			sp->new.repl = DRBD_R_AHEAD;
-		pd->congested = false;
-	}
 	if (action != DRBD_CONGESTION_PULL_AHEAD) {
+		drbd_ahead_clear_congested(conn);
 		drbd_change_cancel(&chg);
 		if (action == DRBD_CONGESTION_DISCONNECT)
 			drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 		return;
 	}
+	xa_for_each(&conn->peer_devices, i, pd) {
+		struct drbd_state_pd *sp = drbd_states_pd(st, conn->node_id, i);
+
+		/* A source first has to finish the bitmap exchange. */
+		if (pd->congested && sp && drbd_state_replicates(&sp->old) &&
+		    sp->old.repl != DRBD_R_STARTING_SYNC_S &&
+		    sp->old.repl != DRBD_R_WF_BITMAP_S)
+			sp->new.repl = DRBD_R_AHEAD;
+	}
+	drbd_ahead_clear_congested(conn);
 	rv = drbd_change_end(&chg);
 	if (rv < DRBD_SS_SUCCESS)
 		drbd_warn_ratelimited(conn, "cannot enter Ahead: %s\n",
