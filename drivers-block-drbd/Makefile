@@ -192,7 +192,6 @@ drbd-y += tests/ahead_kunit.o
 drbd-y += tests/flush_request_kunit.o
 drbd-y += tests/peers_in_sync_kunit.o
 drbd-y += tests/resync_start_kunit.o
-drbd-y += tests/conn_lost_kunit.o
 drbd-y += tests/results_kunit.o
 drbd-y += tests/options_kunit.o
 drbd-y += tests/nl_fake.o

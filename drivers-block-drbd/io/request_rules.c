@@ -915,9 +915,3 @@ void drbd_request_wait(const struct drbd_request *req,
 	wait->older = finished;
 	wait->begin = !finished;
 }
-
-enum drbd_request_event drbd_lost_walk_event(bool suspended)
-{
-	return suspended ? DRBD_REQ_EV_CONN_LOST_SUSPENDED :
-			   DRBD_REQ_EV_CONN_LOST;
-}

@@ -229,6 +229,5 @@ struct drbd_request_wait {
 void drbd_request_wait(const struct drbd_request *req,
 		       struct drbd_request_wait *wait);
 
-enum drbd_request_event drbd_lost_walk_event(bool suspended);
 
 #endif

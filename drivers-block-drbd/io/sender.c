@@ -973,7 +973,8 @@ void drbd_outgoing_lost(struct drbd_connection *conn)
 		drbd_req_event(req, DRBD_REQ_EV_SEND_CANCEL, conn->node_id,
 			       false);
 	suspended = drbd_state_suspended(&res->st.s, DRBD_OLD);
-	drbd_req_walk(res, drbd_lost_walk_event(suspended), conn->node_id);
+	drbd_req_walk(res, suspended ? DRBD_REQ_EV_CONN_LOST_SUSPENDED :
+		      DRBD_REQ_EV_CONN_LOST, conn->node_id);
 	spin_unlock_irq(&res->st.lock);
 	/* A P_PEER_ACK for this connection must not go out on the next. */
 	flush_work(&res->peer_ack_work.work);
