@@ -273,3 +273,19 @@ def test_crashed_primary_returns_without_quorum_rules(cluster, ids):
     resource.secondary(client)
     end_identical(lab, resource, crashed, server)
     assert crashed.disks[0].path.read_bytes()[:3] == b"new"
+
+
+def test_refused_attach_keeps_connections(cluster):
+    """A diskless Primary is given a disk before its peer is configured for that. It can go on, and try again."""
+    lab, resource = start(cluster, 2, [0])
+    resource.primary(lab[0])
+    resource.diskless.clear()
+    resource.install()
+    resource.create_md([lab[0]])
+    assert "refused by peer" in lab[0].run("drbdadm adjust r0").err
+    disks(resource, lab[0], "Diskless")
+    write(resource, lab[0], "new")
+    assert view(resource, lab[1])[2][lab[0].name][0] == "Connected"
+    for node in lab[1], lab[0]:
+        node.sh("drbdadm adjust r0")
+    end_identical(lab, resource, *lab)

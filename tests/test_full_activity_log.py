@@ -132,3 +132,24 @@ def test_frozen_writes_fill_the_log_of_a_peer(cluster):
     writer.sh(f"{SCATTER} --verify_only --direct=1")
     resource.secondary(writer)
     finish(lab, resource)
+
+
+def test_resize_under_load(cluster):
+    """al-extents can be changed on a Primary and on a Secondary while the writes never pause."""
+    lab, resource = bring_up(cluster, (SLOTS, SLOTS))
+    resource.primary(lab[0])
+    lab.shape(0, 1, delay_ms=20)
+    load = lab[0].spawn(f"fio --name=load --filename=/dev/drbd0 --rw=randwrite --bs=4k --size={8 * APART} "
+                        "--ioengine=libaio --iodepth=16 --direct=1 --time_based --runtime=600 & "
+                        "echo $! > /run/load; wait")
+    lab[0].wait_until("awk '{ exit $5 < 100 }' /sys/block/drbd0/stat")
+    for slots in 300, SLOTS:
+        for node in lab:
+            node.sh(f"drbdsetup disk-options 0 --al-extents={slots}")
+    lab[0].sh("kill $(cat /run/load)")
+    load.check(120)
+    assert not losses(lab[0])
+    resource.secondary(lab[0])
+    written = f"dd if={DISK} bs={APART} count=8 iflag=direct | md5sum"
+    assert len(set(lab.all(written))) == 1
+    finish(lab, resource)

@@ -216,3 +216,17 @@ def test_io_error_helper_comes_first(cluster, command):
     writer.stop()
     resource.secondary(node)
     finish(lab, resource)
+
+
+def test_new_volume_fails_no_writes(cluster):
+    """A volume that is added to a Primary has no quorum at first. That is no reason to fail writes to another."""
+    lab, resource, _ = quorate_cluster(cluster, 2, options={"on-no-quorum": "io-error"})
+    resource.primary(lab[0])
+    lab[0].sh(f"drbdsetup new-minor {resource.name} 1 1")
+    data = Fio(resource.device, MIB)
+    data.write(lab[0])
+    data.verify(lab[0])
+    lab[1].sh(f"drbdsetup disconnect {resource.name} 0 --force")
+    wait_view(resource, lab[0], lambda seen: seen[2][lab[1].name][0] == "Connecting", "is still connected")
+    assert lab[0].run(f"dd if=/dev/zero of={resource.device} bs=4k count=1 oflag=direct").rc
+    finish(lab, resource)

@@ -671,7 +671,7 @@ static bool drbd_peer_req_may_fill_al(struct drbd_peer_req *req)
 
 	return req->flags & DRBD_PEER_REQ_PEER_ACKED &&
 	       log->wanted + req->extents + drbd_al_used(&log->al) >
-	       log->al.slots;
+	       (READ_ONCE(log->closed) ? 0 : log->al.slots);
 }
 
 /*

@@ -101,6 +101,21 @@ static bool drbd_target_unaware(struct drbd_device *dev, int node,
 				dev->uuids.current_uuid));
 }
 
+/*
+ * Do volume @d and all open ones have quorum? No request can depend on a volume
+ * that is not in use, such as one that is being added or removed.
+ */
+static bool drbd_io_quorate(const struct drbd_state_vector *s, int d)
+{
+	int i;
+
+	for (i = 0; i < s->ndev; i++) {
+		if (!s->dev[i].old.have_quorum && (i == d || s->dev[i].open))
+			return false;
+	}
+	return true;
+}
+
 static void drbd_io_state_update(struct drbd_device *dev)
 {
 	const struct drbd_state_vector *s = &dev->res->st.s;
@@ -113,7 +128,7 @@ static void drbd_io_state_update(struct drbd_device *dev)
 		.error = d < 0 || dev->unregistered ||
 			 drbd_state_fails_io(s, d, DRBD_OLD),
 		.suspended = drbd_state_suspended(s, DRBD_OLD),
-		.quorate = drbd_state_all_quorate(s, DRBD_OLD),
+		.quorate = drbd_io_quorate(s, d),
 		.disk = DRBD_D_DISKLESS,
 		.stale = ~0ULL,
 	};

@@ -125,7 +125,7 @@ enum drbd_request_outcome {
 /* Input and result of drbd_request_complete() */
 struct drbd_request_verdict {
 	bool error_all;				/* the device fails all I/O */
-	/* on-no-quorum is io-error, and a device of the resource has none */
+	/* on-no-quorum is io-error, and an open volume has none */
 	bool no_quorum;
 	bool stale_here; /* for a write: the local disk is not UpToDate */
 	/* for a write: mask of all nodes except the UpToDate peers */

@@ -131,7 +131,7 @@ static void drbd_al_wake_waiters(struct drbd_actlog *log)
 	lockdep_assert_held(&log->commit);
 	lockdep_assert_held(&log->lock);
 
-	if (drbd_al_grant_waiters(log, &log->peers))
+	if (!log->closed && drbd_al_grant_waiters(log, &log->peers))
 		drbd_al_grant_waiters(log, &log->own);
 	list_for_each_entry_safe(ex, next, &log->pending, entry) {
 		ex->logged = !log->error;
@@ -299,22 +299,44 @@ static void drbd_al_reopen(struct drbd_actlog *log)
 	queue_work(drbd_disk_wq, &log->work);
 }
 
-/* If no extent is in use, take @log->commit and hold back new writes. */
-static bool drbd_al_close_if_idle(struct drbd_actlog *log)
+/* Hold back all writes that do not have all of their extents yet. */
+static void drbd_al_close(struct drbd_device *dev)
 {
-	if (drbd_al_used(&log->al))
-		return false;
-	mutex_lock(&log->commit);
-	scoped_guard(spinlock_irq, &log->lock)
-		WRITE_ONCE(log->closed, true);
-	/* Wait for the lockless drbd_al_try_get(). */
-	synchronize_rcu();
-	if (drbd_al_used(&log->al)) {
+	struct drbd_actlog *log = &dev->actlog;
+	struct drbd_al_ref *ex;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	guard(spinlock)(&log->lock);
+	WRITE_ONCE(log->closed, true);
+	list_for_each_entry(ex, &log->own, entry)
+		drbd_al_put(&log->al, &ex->range);
+	list_for_each_entry(ex, &log->peers, entry)
+		drbd_al_put(&log->al, &ex->range);
+}
+
+/*
+ * Close the log and wait until no extent is in use. The release of an extent
+ * may depend on a peer write that is held back, so let those pass in between.
+ */
+static bool drbd_al_drain(struct drbd_device *dev)
+{
+	struct drbd_actlog *log = &dev->actlog;
+	unsigned long timeout, end;
+
+	for (timeout = HZ / 4; timeout <= 2 * HZ; timeout *= 2) {
+		drbd_al_close(dev);
+		/* Wait for the lockless drbd_al_try_get(). */
+		synchronize_rcu();
+		end = jiffies + timeout;
+		/* There is no wakeup when the last extent is put. */
+		while (drbd_al_used(&log->al) && time_before(jiffies, end))
+			fsleep(10000);
+		if (!drbd_al_used(&log->al))
+			return true;
 		drbd_al_reopen(log);
-		mutex_unlock(&log->commit);
-		return false;
+		flush_work(&log->work);
 	}
-	return true;
+	return false;
 }
 
 /* The new log no longer covers the old extents, so save their bits first. */
@@ -327,13 +349,12 @@ static int drbd_al_write_bitmap(struct drbd_device *dev)
 
 /*
  * Apply a new al-extents; the caller holds a disk reference. Returns -EBUSY if
- * writes never pause, and -EIO if the bitmap cannot be written.
+ * writes do not finish, and -EIO if the bitmap cannot be written.
  */
 int drbd_actlog_resize(struct drbd_device *dev, u32 extents)
 {
 	struct drbd_actlog *log = &dev->actlog;
 	unsigned int slots = drbd_al_clamp_slots(extents, log->ring.blocks);
-	unsigned int tries = 20;
 	struct drbd_al al;
 	void *memory;
 	int err;
@@ -343,14 +364,11 @@ int drbd_actlog_resize(struct drbd_device *dev, u32 extents)
 	memory = kvmalloc(drbd_al_alloc_size(slots), GFP_NOIO);
 	if (!memory)
 		return -ENOMEM;
-	while (!drbd_al_close_if_idle(log)) {
-		if (!--tries) {
-			kvfree(memory);
-			return -EBUSY;
-		}
-		/* There is no wakeup when the last extent is put. */
-		fsleep(50000);
+	if (!drbd_al_drain(dev)) {
+		kvfree(memory);
+		return -EBUSY;
 	}
+	mutex_lock(&log->commit);
 	err = drbd_al_write_bitmap(dev) ?:
 	      drbd_al_init(&al, slots, log->ring.blocks, log->al.number,
 			   memory);

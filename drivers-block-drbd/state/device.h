@@ -59,7 +59,7 @@ struct drbd_io_state {
 	bool suspended;
 	bool unstable;		/* new requests wait */
 	bool accessible;	/* our disk or that of a peer is UpToDate */
-	bool quorate;		/* all volumes have quorum */
+	bool quorate;		/* it and all open volumes have quorum */
 	bool sync_target;	/* of any peer */
 	enum drbd_disk disk;
 	u64 stale;		/* all nodes except the UpToDate peers */

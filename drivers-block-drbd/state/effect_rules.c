@@ -1068,7 +1068,9 @@ static void after_disk_failed(const struct after_ctx *at)
 		return;
 	if (fails && at->dev->call_local_io_error)
 		after_add(at, DRBD_DO_HELPER_IO_ERROR);
-	after_broadcast_state(at);
+	/* A peer that has refused the attach would disconnect. */
+	if (at->dev->old.disk != DRBD_D_ATTACHING)
+		after_broadcast_state(at);
 	after_add(at, DRBD_DO_WRITE_BITMAP);
 	after_add(at, DRBD_DO_MD_SYNC);
 	after_add(at, DRBD_DO_PUT_DISK);
