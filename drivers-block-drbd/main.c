@@ -56,10 +56,8 @@ static int check_api_version(void)
 
 static struct drbd_nl_dialect *drbd_api_dialect(void)
 {
-#ifdef CONFIG_DRBD_API_V2
-	if (drbd_api_version == 2)
+	if (IS_ENABLED(CONFIG_DRBD_API_V2) && drbd_api_version == 2)
 		return &drbd_nl_drbd_v2;
-#endif
 	return &drbd_nl_drbd_v1;
 }
 

@@ -5,6 +5,8 @@
 #ifndef DRBD_TESTS_NL_V2_H
 #define DRBD_TESTS_NL_V2_H
 
+#include <linux/in.h>
+
 #include "nl_bench.h"
 
 struct nl_options;
@@ -25,7 +27,7 @@ struct v2_header {
 };
 
 extern const struct nl_options drbd_test_v2_options;
-extern const u8 drbd_test_v2_ipv4[16];
+extern const struct sockaddr_in drbd_test_v2_ipv4;
 
 int drbd_test_v2_init(struct kunit *test);
 struct v2_header *drbd_test_v2_begin(struct nl_bench *b, u8 cmd, u32 minor);

@@ -214,7 +214,11 @@ static const struct command_row command_rows[] = {
 
 KUNIT_ARRAY_PARAM_DESC(command, command_rows, name);
 
-const u8 drbd_test_v2_ipv4[16] = { AF_INET, 0, 0x1b, 0x58, 10, 0, 0, 1 };
+const struct sockaddr_in drbd_test_v2_ipv4 = {
+	.sin_family = AF_INET,
+	.sin_port = cpu_to_be16(7000),
+	.sin_addr.s_addr = cpu_to_be32(0x0a000001),
+};
 
 /* Add the required attributes of a command. */
 static void v2_required(struct nl_bench *b, u8 cmd)
@@ -233,8 +237,8 @@ static void v2_required(struct nl_bench *b, u8 cmd)
 		break;
 	case 45:
 	case 47:
-		nla_put(b->skb, 1, 16, drbd_test_v2_ipv4);
-		nla_put(b->skb, 2, 16, drbd_test_v2_ipv4);
+		nla_put(b->skb, 1, 16, &drbd_test_v2_ipv4);
+		nla_put(b->skb, 2, 16, &drbd_test_v2_ipv4);
 		break;
 	case 49:
 		nla_put_string(b->skb, 1, "new");

@@ -500,7 +500,7 @@ static void make_event(struct objects *o, enum drbd_event_object object,
 		event->path = &o->path;
 		break;
 	case DRBD_EVENT_HELPER:
-		o->helper.name = "before-resync-target-and-a-name-that-is-too-long";
+		o->helper.name = "before-resync-target";
 		o->helper.status = action == DRBD_EVENT_RESPONSE ? 0x400 : 0;
 		o->helper.resource = "n003";
 		o->helper.minor = 301;
@@ -540,7 +540,8 @@ static void v2_event_test(struct kunit *test)
 	if (row->type == 6)
 		KUNIT_EXPECT_STREQ(test, "newname", nla_data(drbd_test_find(b, msg, 2, 32, 1)));
 	if (row->cmd == 40) {
-		KUNIT_EXPECT_EQ(test, strlen(nla_data(drbd_test_find(b, msg, 2, 24, 1))), 31);
+		KUNIT_EXPECT_STREQ(test, o->helper.name,
+				   nla_data(drbd_test_find(b, msg, 2, 24, 1)));
 		KUNIT_EXPECT_EQ(test, v2_u32(b, msg, 24, 2), row->type == 5 ? 0x400 : 0);
 	}
 	KUNIT_EXPECT_NULL(test, drbd_test_receive(b));
@@ -580,6 +581,7 @@ static void v2_change_test(struct kunit *test)
 	drbd_fake.paths = 2;
 	old = drbd_fake_snapshot(0);
 	new = drbd_fake_snapshot(0);
+	KUNIT_EXPECT_TRUE(test, old && new);
 	if (!old || !new)
 		goto out;
 	if (row->changed & 0x01)
@@ -628,6 +630,7 @@ static void v2_differences_test(struct kunit *test)
 	drbd_test_listen(b);
 	old = drbd_fake_snapshot(0);
 	new = drbd_fake_snapshot(0);
+	KUNIT_EXPECT_TRUE(test, old && new);
 	if (old && new) {
 		/* flip one bit in the first byte of each */
 		void *const members[] = {

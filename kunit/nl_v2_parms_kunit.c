@@ -112,7 +112,7 @@ static void v2_missing_test(struct kunit *test)
 		nest = drbd_test_nest(b, row->nest);
 		for (i = 1; i < row->empty; i++) {
 			if (row->nest == 28)
-				nla_put(b->skb, i, 16, drbd_test_v2_ipv4);
+				nla_put(b->skb, i, 16, &drbd_test_v2_ipv4);
 			else
 				nla_put_string(b->skb, i, "/dev/sda");
 		}
@@ -319,7 +319,7 @@ static void v2_address_test(struct kunit *test)
 		drbd_test_v2_begin(b, 45, NO_MINOR);
 		drbd_test_v2_context(b, "r", -1, 1);
 		nest = drbd_test_nest(b, 28);
-		nla_put(b->skb, 3 - end, 16, drbd_test_v2_ipv4);
+		nla_put(b->skb, 3 - end, 16, &drbd_test_v2_ipv4);
 		if (row->length >= 0)
 			nla_put(b->skb, end, row->length, address);
 		nla_nest_end(b->skb, nest);

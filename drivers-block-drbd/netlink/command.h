@@ -22,8 +22,6 @@
 #include "../state/observer.h"
 #include "../state/option_rules.h"
 
-#define DRBD_HELPER_NAME_SIZE	32
-
 /* attach calls this through &drbd_cmd.run, after it has opened its devices. */
 int drbd_cmd_run(struct drbd_cmd *cmd,
 		 int (*fn)(struct drbd_cmd *cmd, void *arg), void *arg);

@@ -454,9 +454,6 @@ static int drbd_v2_doit(struct sk_buff *skb, struct genl_info *info)
  * from port 0 and lack NLM_F_MULTI.
  */
 
-/* Fits a connection with all its paths */
-#define LARGEST_OBJECT	SZ_8K
-
 static struct genl_family drbd_v2_family;
 
 static int put_addresses(struct sk_buff *skb, int local, int remote,
@@ -569,10 +566,8 @@ static int drbd_v2_put_helper(struct sk_buff *skb,
 			      const struct drbd_helper_event *helper)
 {
 	struct nlattr *nest = nla_nest_start_noflag(skb, DRBD_V2_HELPER_INFO);
-	char name[DRBD_HELPER_NAME_SIZE];
 
-	strscpy(name, helper->name, sizeof(name));
-	if (!nest || nla_put_string(skb, DRBD_V2_HELPER_NAME, name) ||
+	if (!nest || nla_put_string(skb, DRBD_V2_HELPER_NAME, helper->name) ||
 	    nla_put_u32(skb, DRBD_V2_HELPER_STATUS, helper->status))
 		return -EMSGSIZE;
 	nla_nest_end(skb, nest);
@@ -747,7 +742,7 @@ static int drbd_v2_dump_filter(struct dump *dump, const struct genl_info *info,
 	char name[DRBD_NAME_SIZE];
 	int err;
 
-	attr = info->attrs ? info->attrs[DRBD_V2_CFG_CONTEXT] : NULL;
+	attr = info->attrs[DRBD_V2_CFG_CONTEXT];
 	if (!attr || dump->list->kind == DRBD_NL_DUMP_RESOURCES)
 		return 0;
 	err = nla_parse_nested_deprecated(tb, DRBD_V2_CTX_MAX, attr, NULL,
@@ -783,12 +778,9 @@ static int drbd_v2_dump_start(struct netlink_callback *cb)
 		dump->last = true;
 	else
 		err = drbd_v2_dump_filter(dump, info, cb->extack);
-	if (err) {
+	if (err)
 		drbd_nl_dump_free(dump->list);
-		return err;
-	}
-	cb->min_dump_alloc = LARGEST_OBJECT;
-	return 0;
+	return err;
 }
 
 static int drbd_v2_dump_done(struct netlink_callback *cb)

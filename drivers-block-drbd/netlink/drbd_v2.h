@@ -14,7 +14,8 @@
 #define DRBD_V2_CONTINUES	0x8000
 
 /*
- * The tools expect this bit in the type of a connection's address attributes.
+ * Once the "mandatory" flag of an attribute, now NLA_F_NET_BYTEORDER. In the
+ * paths of a connection, "drbdsetup show" compares the type without masking it.
  */
 #define DRBD_V2_PATH_BIT	0x4000
 
