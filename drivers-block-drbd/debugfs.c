@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * debugfs files
+ *
+ * Directories are created and removed with their objects. Removal waits for
+ * current readers, so these may only take spinlocks, and removal must not be
+ * called under the state lock.
  */
 
 #include <linux/debugfs.h>
 #include <linux/module.h>
 #include <linux/sched.h>
 #include <linux/sched/mm.h>
+#include <linux/seq_file.h>
 #include <linux/slab.h>
 #include <linux/string_choices.h>
 #include <linux/utsname.h>
@@ -23,6 +28,12 @@
 #include "resync/resync.h"
 #include "state/connection.h"
 #include "transport/transport.h"
+
+/* The private data of the seq_file is the object of the directory. */
+struct drbd_debugfs_file {
+	const char *name;
+	int (*show)(struct seq_file *m, void *unused);
+};
 
 static struct dentry *root;
 static struct dentry *resources;
@@ -85,118 +96,8 @@ static int version_show(struct seq_file *m, void *unused)
 }
 DEFINE_SHOW_ATTRIBUTE(version);
 
-void drbd_debugfs_init(void)
-{
-	root = debugfs_create_dir("drbd", NULL);
-	debugfs_create_file("version", 0444, root, NULL, &version_fops);
-	resources = debugfs_create_dir("resources", root);
-	minors = debugfs_create_dir("minors", root);
-}
-
-void drbd_debugfs_exit(void)
-{
-	debugfs_remove(root);
-}
-
-void drbd_debugfs_add_resource(struct drbd_resource *res)
-{
-	res->debugfs.dir = drbd_debugfs_add_dir(res->name, resources,
-						drbd_resource_files, res);
-	res->debugfs.volumes =
-		drbd_debugfs_add_dir("volumes", res->debugfs.dir, NULL, NULL);
-	res->debugfs.connections =
-		drbd_debugfs_add_dir("connections", res->debugfs.dir, NULL, NULL);
-}
-
-static void drbd_debugfs_link_minor(struct drbd_device *dev)
-{
-	char minor[16], target[DRBD_NAME_SIZE + 48];
-	unsigned int noio = memalloc_noio_save();
-
-	snprintf(minor, sizeof(minor), "%u", dev->minor);
-	snprintf(target, sizeof(target), "../resources/%s/volumes/%d",
-		 dev->res->name, dev->volume);
-	debugfs_lookup_and_remove(minor, minors);
-	debugfs_create_symlink(minor, minors, target);
-	memalloc_noio_restore(noio);
-}
-
-void drbd_debugfs_rename_resource(struct drbd_resource *res)
-{
-	unsigned int noio = memalloc_noio_save();
-	struct drbd_device *dev;
-	unsigned long i;
-
-	lockdep_assert_held(&res->conf);
-	debugfs_change_name(res->debugfs.dir, "%s", res->name);
-	memalloc_noio_restore(noio);
-	xa_for_each(&res->devices, i, dev)
-		drbd_debugfs_link_minor(dev);
-}
-
-void drbd_debugfs_del_resource(struct drbd_resource *res)
-{
-	debugfs_remove(res->debugfs.dir);
-}
-
-void drbd_debugfs_add_device(struct drbd_device *dev)
-{
-	char volume[16];
-
-	lockdep_assert_held(&dev->res->conf);
-	snprintf(volume, sizeof(volume), "%d", dev->volume);
-	dev->debugfs = drbd_debugfs_add_dir(volume, dev->res->debugfs.volumes,
-					    drbd_device_files, dev);
-	drbd_debugfs_link_minor(dev);
-}
-
-void drbd_debugfs_del_device(struct drbd_device *dev)
-{
-	char minor[16];
-
-	lockdep_assert_held(&dev->res->conf);
-	snprintf(minor, sizeof(minor), "%u", dev->minor);
-	debugfs_lookup_and_remove(minor, minors);
-	debugfs_remove(dev->debugfs);
-}
-
-void drbd_debugfs_add_connection(struct drbd_connection *conn)
-{
-	conn->debugfs = drbd_debugfs_add_dir(conn->conf.name,
-					     conn->res->debugfs.connections,
-					     drbd_connection_files, conn);
-}
-
-/* The name may be unchanged. */
-void drbd_debugfs_rename_connection(struct drbd_connection *conn)
-{
-	unsigned int noio = memalloc_noio_save();
-
-	debugfs_change_name(conn->debugfs, "%s", conn->conf.name);
-	memalloc_noio_restore(noio);
-}
-
-void drbd_debugfs_del_connection(struct drbd_connection *conn)
-{
-	debugfs_remove(conn->debugfs);
-}
-
-void drbd_debugfs_add_peer_device(struct drbd_peer_device *pd)
-{
-	char volume[16];
-
-	snprintf(volume, sizeof(volume), "%d", pd->dev->volume);
-	pd->debugfs = drbd_debugfs_add_dir(volume, pd->conn->debugfs,
-					   drbd_peer_device_files, pd);
-}
-
-void drbd_debugfs_del_peer_device(struct drbd_peer_device *pd)
-{
-	debugfs_remove(pd->debugfs);
-}
-
 /*
- * debugfs: the oldest in-flight requests and what they wait for
+ * The oldest in-flight requests and what they wait for
  *
  * There may be thousands of requests, so they are scanned in chunks to keep
  * state lock hold times short. Only requests that start or end during the scan
@@ -205,7 +106,7 @@ void drbd_debugfs_del_peer_device(struct drbd_peer_device *pd)
 
 /* Number of requests shown */
 #define OLDEST		20
-/* Hash buckets and list entries scanned per lock hold */
+/* Hash buckets scanned per lock hold */
 #define BUCKETS		64
 #define ENTRIES		1000
 
@@ -247,16 +148,23 @@ static void oldest_requests_insert(struct oldest_requests *oldest,
 		.r = req->r, .id = req->iv.id, .begun = req->begun, .volume = req->dev->volume,
 		.op = req->op, .sector = req->sector, .sectors = req->iv.last + 1 - req->iv.first,
 	};
+	/* Anticipate drbd_req_collect_local(), but only in the copy. */
+	if (atomic_read(&req->iv.lazy) == DRBD_LAZY_COMPLETED ||
+	    req->iv.st.flags & DRBD_INTERVAL_BACKING_COMPLETED)
+		oldest->req[i].r.state &= ~DRBD_REQ_LOCAL_PENDING;
 }
 
 static bool request_matches_filter(const struct drbd_req *req,
 				   const struct drbd_device *dev, int peer)
 {
-	u16 net = peer == DRBD_NO_NODE ? DRBD_REQ_NET_MASK : req->r.net[peer];
+	u16 net;
 
-	return (!dev || req->dev == dev) && net & DRBD_REQ_NET_MASK &&
-	       (peer == DRBD_NO_NODE || net & DRBD_REQ_NET_QUEUED ||
-		!(net & DRBD_REQ_NET_DONE));
+	if (dev && req->dev != dev)
+		return false;
+	if (peer == DRBD_NO_NODE)
+		return true;
+	net = req->r.net[peer] & DRBD_REQ_NET_MASK;
+	return net & DRBD_REQ_NET_QUEUED || (net && !(net & DRBD_REQ_NET_DONE));
 }
 
 static void oldest_requests_scan(struct drbd_resource *res, unsigned int bucket,
@@ -269,8 +177,6 @@ static void oldest_requests_scan(struct drbd_resource *res, unsigned int bucket,
 	spin_lock_irq(&res->st.lock);
 	for (i = 0; i < BUCKETS; i++) {
 		hlist_for_each_entry(req, &res->requests[bucket + i], hash) {
-			/* Do not show a finished disk write as pending. */
-			drbd_req_collect_local(req);
 			if (request_matches_filter(req, dev, peer))
 				oldest_requests_insert(oldest, req);
 		}
@@ -300,11 +206,6 @@ static void show_request_wait(struct seq_file *m, const struct drbd_request *r)
 	show_nodes(m, "stable", wait.stable);
 }
 
-static const char *op_name(blk_opf_t op)
-{
-	return blk_op_str(op & REQ_OP_MASK);
-}
-
 /*
  * Print the oldest application requests. Filter by @dev unless it is NULL, and
  * to those that @peer has not confirmed unless that is DRBD_NO_NODE.
@@ -326,8 +227,9 @@ static int show_requests(struct seq_file *m, struct drbd_resource *res,
 		const struct request_snapshot *req = &oldest->req[i];
 
 		seq_printf(m, "%llu\t%llu\t%d\t%s\t%llu\t%llu\t", req->id,
-			   age_ms(req->begun), req->volume, op_name(req->op),
-			   req->sector, req->sectors);
+			   age_ms(req->begun), req->volume,
+			   blk_op_str(req->op & REQ_OP_MASK), req->sector,
+			   req->sectors);
 		show_request_wait(m, &req->r);
 		seq_putc(m, '\n');
 	}
@@ -350,19 +252,20 @@ static const char *const stages[] = {
 	[DRBD_PEER_REQ_WAIT_CONFLICT] = "conflict",
 	[DRBD_PEER_REQ_WAIT_AL] = "activity-log",
 	[DRBD_PEER_REQ_SUBMITTED] = "disk",
-	[DRBD_PEER_REQ_WAIT_PEER_ACK] = "peer-ack",
 };
 
 /* Skip the many writes that only wait for a peer ack. */
 static unsigned int snapshot_peer_writes(struct drbd_connection *conn,
-					 struct peer_write_snapshot *seen)
+					 struct peer_write_snapshot *seen,
+					 bool *more)
 {
 	unsigned int n = 0, looked = 0;
 	struct drbd_peer_req *req;
 
 	spin_lock_irq(&conn->res->st.lock);
 	list_for_each_entry(req, &conn->in.order, order) {
-		if (n == OLDEST || looked++ == ENTRIES)
+		*more = n == OLDEST || looked++ == ENTRIES;
+		if (*more)
 			break;
 		if (req->stage == DRBD_PEER_REQ_WAIT_PEER_ACK)
 			continue;
@@ -381,25 +284,22 @@ static int show_peer_writes(struct seq_file *m, struct drbd_connection *conn)
 {
 	struct peer_write_snapshot *seen =
 		kzalloc_objs(*seen, OLDEST, GFP_NOIO);
+	bool more = false;
 	unsigned int i, n;
 
 	if (!seen)
 		return -ENOMEM;
-	n = snapshot_peer_writes(conn, seen);
+	n = snapshot_peer_writes(conn, seen, &more);
 	seq_puts(m, "writes of the peer\nid\tage_ms\tvolume\tsector\tsectors\twaits for\n");
 	for (i = 0; i < n; i++)
 		seq_printf(m, "%llu\t%llu\t%d\t%llu\t%u\t %s\n", seen[i].id,
 			   age_ms(seen[i].begun), seen[i].volume,
 			   seen[i].sector, seen[i].bytes >> SECTOR_SHIFT,
 			   stages[seen[i].stage]);
-	seq_putc(m, '\n');
+	seq_puts(m, more ? "...\n\n" : "\n");
 	kfree(seen);
 	return 0;
 }
-
-/*
- * debugfs files of a resource
- */
 
 static void show_resource(struct seq_file *m,
 			  const struct drbd_resource_state *r)
@@ -597,7 +497,6 @@ static int in_flight_summary_show(struct seq_file *m, void *unused)
 {
 	struct drbd_resource *res = m->private;
 
-	seq_puts(m, "v: 0\n\n");
 	show_devices(m, res);
 	show_transports(m, res);
 	return show_requests(m, res, NULL, DRBD_NO_NODE);
@@ -611,7 +510,7 @@ static int worker_pid_show(struct seq_file *m, void *unused)
 	return 0;
 }
 
-const struct drbd_debugfs_file drbd_resource_files[] = {
+static const struct drbd_debugfs_file drbd_resource_files[] = {
 	{ "state", resource_state_show },
 	{ "members", members_show },
 	{ "state_twopc", state_twopc_show },
@@ -620,11 +519,7 @@ const struct drbd_debugfs_file drbd_resource_files[] = {
 	{}
 };
 
-/*
- * debugfs files of a device
- */
-
-/* Entries copied per lock hold */
+/* Activity log slots copied per lock hold */
 #define SLOTS		256
 #define INTERVALS	100
 
@@ -632,7 +527,6 @@ static int device_oldest_requests_show(struct seq_file *m, void *unused)
 {
 	struct drbd_device *dev = m->private;
 
-	seq_puts(m, "v: 0\n\n");
 	return show_requests(m, dev->res, dev, DRBD_NO_NODE);
 }
 
@@ -669,7 +563,7 @@ static int act_log_extents_show(struct seq_file *m, void *unused)
 
 	if (!slots)
 		return -ENOMEM;
-	seq_puts(m, "v: 0\n\nslot\textent\treferences\n");
+	seq_puts(m, "slot\textent\treferences\n");
 	do {
 		n = snapshot_actlog_slots(dev, first, slots, &all);
 		for (i = 0; i < n; i++) {
@@ -691,7 +585,7 @@ static int act_log_histogram_show(struct seq_file *m, void *unused)
 	struct drbd_device *dev = m->private;
 	unsigned int i;
 
-	seq_puts(m, "v: 0\n\nextents\ttransactions\n");
+	seq_puts(m, "extents\ttransactions\n");
 	for (i = 0; i < ARRAY_SIZE(dev->al_histogram); i++)
 		seq_printf(m, "%u\t%u\n", i, READ_ONCE(dev->al_histogram[i]));
 	return 0;
@@ -750,7 +644,7 @@ static int io_frozen_show(struct seq_file *m, void *unused)
 	in_flight = drbd_device_in_flight(dev);
 	waiting = !bio_list_empty(&dev->waiting);
 	spin_unlock_irq(&dev->res->st.lock);
-	seq_printf(m, "v: 0\n\nsuspended: %s\nshort suspensions: %u\nin flight: %u\n",
+	seq_printf(m, "suspended: %s\nshort suspensions: %u\nin flight: %u\n",
 		   str_yes_no(suspended), suspensions, in_flight);
 	seq_printf(m, "held back: %s\n", str_yes_no(waiting));
 	return 0;
@@ -796,7 +690,7 @@ static int interval_tree_show(struct seq_file *m, void *unused)
 	     node = rb_next(node))
 		seen[n++] = *rb_entry(node, struct drbd_interval, rb);
 	spin_unlock_irq(&dev->res->st.lock);
-	seq_puts(m, "v: 0\n\nsector\tsectors\tkind\tpeer\tstate\n");
+	seq_puts(m, "sector\tsectors\tkind\tpeer\tstate\n");
 	for (i = 0; i < n; i++) {
 		const struct drbd_interval *iv = &seen[i];
 
@@ -818,7 +712,7 @@ static int md_io_show(struct seq_file *m, void *unused)
 		seq_puts(m, "no disk\n");
 		return 0;
 	}
-	seq_printf(m, "v: 0\n\nsuperblock or activity log: %s\nbitmap: %s\n",
+	seq_printf(m, "superblock or activity log: %s\nbitmap: %s\n",
 		   mutex_is_locked(&dev->backing->io) ? "in use" : "idle",
 		   mutex_is_locked(&dev->backing->bitmap_io) ? "in use" :
 							       "idle");
@@ -828,7 +722,7 @@ static int md_io_show(struct seq_file *m, void *unused)
 	return 0;
 }
 
-const struct drbd_debugfs_file drbd_device_files[] = {
+static const struct drbd_debugfs_file drbd_device_files[] = {
 	{ "oldest_requests", device_oldest_requests_show },
 	{ "act_log_extents", act_log_extents_show },
 	{ "act_log_histogram", act_log_histogram_show },
@@ -842,10 +736,6 @@ const struct drbd_debugfs_file drbd_device_files[] = {
 	{}
 };
 
-/*
- * debugfs files of connections and peer devices
- */
-
 /* Maximum number of resync requests shown per side */
 #define REQUESTS	100
 
@@ -853,7 +743,6 @@ static int connection_oldest_requests_show(struct seq_file *m, void *unused)
 {
 	struct drbd_connection *conn = m->private;
 
-	seq_puts(m, "v: 0\n\n");
 	return show_requests(m, conn->res, NULL, conn->node_id) ?:
 	       show_peer_writes(m, conn);
 }
@@ -864,7 +753,6 @@ static int transport_show(struct seq_file *m, void *unused)
 	struct drbd_transport *tr = conn->transport;
 	struct drbd_path *path;
 
-	seq_puts(m, "v: 0\n\n");
 	rcu_read_lock();
 	list_for_each_entry_rcu(path, &tr->paths, list)
 		seq_printf(m, "path: %pISpc - %pISpc%s\n", &path->my_addr, &path->peer_addr,
@@ -889,8 +777,7 @@ static int connection_debug_show(struct seq_file *m, void *unused)
 		   READ_ONCE(conn->link.version),
 		   READ_ONCE(conn->link.features));
 	guard(spinlock_irq)(&conn->res->st.lock);
-	seq_printf(m, "up: %s\nincarnation: %u\n", str_yes_no(out->up),
-		   out->incarnation);
+	seq_printf(m, "up: %s\n", str_yes_no(out->up));
 	seq_printf(m, "pending requests: %u\nsectors in flight: %u\n",
 		   out->pending, out->in_flight);
 	seq_printf(m, "epoch: %u\nwrites in it: %u\n", out->epoch.nr,
@@ -919,7 +806,7 @@ static int sender_pid_show(struct seq_file *m, void *unused)
 	return 0;
 }
 
-const struct drbd_debugfs_file drbd_connection_files[] = {
+static const struct drbd_debugfs_file drbd_connection_files[] = {
 	{ "oldest_requests", connection_oldest_requests_show },
 	{ "transport", transport_show },
 	{ "debug", connection_debug_show },
@@ -986,7 +873,7 @@ static int resync_requests_show(struct seq_file *m, void *unused)
 	n = snapshot_resync_requests(&pd->resync.sources, false, seen, n,
 				     n + REQUESTS);
 	spin_unlock_irq(&pd->dev->res->st.lock);
-	seq_puts(m, "v: 0\n\nside\tsector\tsectors\twaits for\n");
+	seq_puts(m, "side\tsector\tsectors\twaits for\n");
 	for (i = 0; i < n; i++)
 		seq_printf(m, "%s\t%llu\t%u\t%s\n",
 			   seen[i].target ? "target" : "source", seen[i].sector,
@@ -997,8 +884,132 @@ static int resync_requests_show(struct seq_file *m, void *unused)
 	return 0;
 }
 
-const struct drbd_debugfs_file drbd_peer_device_files[] = {
+static const struct drbd_debugfs_file drbd_peer_device_files[] = {
 	{ "proc_drbd", proc_drbd_show },
 	{ "resync_requests", resync_requests_show },
 	{}
 };
+
+static void drbd_debugfs_add_resource(struct drbd_resource *res)
+{
+	res->debugfs.dir = drbd_debugfs_add_dir(res->name, resources,
+						drbd_resource_files, res);
+	res->debugfs.volumes =
+		drbd_debugfs_add_dir("volumes", res->debugfs.dir, NULL, NULL);
+	res->debugfs.connections =
+		drbd_debugfs_add_dir("connections", res->debugfs.dir, NULL, NULL);
+}
+
+static void drbd_debugfs_link_minor(struct drbd_device *dev)
+{
+	char minor[16], target[DRBD_NAME_SIZE + 48];
+	unsigned int noio = memalloc_noio_save();
+
+	snprintf(minor, sizeof(minor), "%u", dev->minor);
+	snprintf(target, sizeof(target), "../resources/%s/volumes/%d",
+		 dev->res->name, dev->volume);
+	debugfs_lookup_and_remove(minor, minors);
+	debugfs_create_symlink(minor, minors, target);
+	memalloc_noio_restore(noio);
+}
+
+static void drbd_debugfs_rename_resource(struct drbd_resource *res)
+{
+	unsigned int noio = memalloc_noio_save();
+	struct drbd_device *dev;
+	unsigned long i;
+
+	lockdep_assert_held(&res->conf);
+	debugfs_change_name(res->debugfs.dir, "%s", res->name);
+	memalloc_noio_restore(noio);
+	xa_for_each(&res->devices, i, dev)
+		drbd_debugfs_link_minor(dev);
+}
+
+static void drbd_debugfs_del_resource(struct drbd_resource *res)
+{
+	debugfs_remove(res->debugfs.dir);
+}
+
+static void drbd_debugfs_add_device(struct drbd_device *dev)
+{
+	char volume[16];
+
+	lockdep_assert_held(&dev->res->conf);
+	snprintf(volume, sizeof(volume), "%d", dev->volume);
+	dev->debugfs = drbd_debugfs_add_dir(volume, dev->res->debugfs.volumes,
+					    drbd_device_files, dev);
+	drbd_debugfs_link_minor(dev);
+}
+
+static void drbd_debugfs_del_device(struct drbd_device *dev)
+{
+	char minor[16];
+
+	lockdep_assert_held(&dev->res->conf);
+	snprintf(minor, sizeof(minor), "%u", dev->minor);
+	debugfs_lookup_and_remove(minor, minors);
+	debugfs_remove(dev->debugfs);
+}
+
+static void drbd_debugfs_add_connection(struct drbd_connection *conn)
+{
+	conn->debugfs = drbd_debugfs_add_dir(conn->conf.name,
+					     conn->res->debugfs.connections,
+					     drbd_connection_files, conn);
+}
+
+/* The name may be unchanged. */
+static void drbd_debugfs_rename_connection(struct drbd_connection *conn)
+{
+	unsigned int noio = memalloc_noio_save();
+
+	debugfs_change_name(conn->debugfs, "%s", conn->conf.name);
+	memalloc_noio_restore(noio);
+}
+
+static void drbd_debugfs_del_connection(struct drbd_connection *conn)
+{
+	debugfs_remove(conn->debugfs);
+}
+
+static void drbd_debugfs_add_peer_device(struct drbd_peer_device *pd)
+{
+	char volume[16];
+
+	snprintf(volume, sizeof(volume), "%d", pd->dev->volume);
+	pd->debugfs = drbd_debugfs_add_dir(volume, pd->conn->debugfs,
+					   drbd_peer_device_files, pd);
+}
+
+static void drbd_debugfs_del_peer_device(struct drbd_peer_device *pd)
+{
+	debugfs_remove(pd->debugfs);
+}
+
+static const struct drbd_debugfs_ops debugfs_ops = {
+	.add_resource = drbd_debugfs_add_resource,
+	.rename_resource = drbd_debugfs_rename_resource,
+	.del_resource = drbd_debugfs_del_resource,
+	.add_device = drbd_debugfs_add_device,
+	.del_device = drbd_debugfs_del_device,
+	.add_connection = drbd_debugfs_add_connection,
+	.rename_connection = drbd_debugfs_rename_connection,
+	.del_connection = drbd_debugfs_del_connection,
+	.add_peer_device = drbd_debugfs_add_peer_device,
+	.del_peer_device = drbd_debugfs_del_peer_device,
+};
+
+void __init drbd_debugfs_init(void)
+{
+	drbd_debugfs_ops = &debugfs_ops;
+	root = debugfs_create_dir("drbd", NULL);
+	debugfs_create_file("version", 0444, root, NULL, &version_fops);
+	resources = debugfs_create_dir("resources", root);
+	minors = debugfs_create_dir("minors", root);
+}
+
+void drbd_debugfs_exit(void)
+{
+	debugfs_remove(root);
+}

@@ -30,19 +30,6 @@ static const struct drbd_event_ops event_ops = {
 	.helper = drbd_notify_helper,
 };
 
-static const struct drbd_debugfs_ops debugfs_ops = {
-	.add_resource = drbd_debugfs_add_resource,
-	.rename_resource = drbd_debugfs_rename_resource,
-	.del_resource = drbd_debugfs_del_resource,
-	.add_device = drbd_debugfs_add_device,
-	.del_device = drbd_debugfs_del_device,
-	.add_connection = drbd_debugfs_add_connection,
-	.rename_connection = drbd_debugfs_rename_connection,
-	.del_connection = drbd_debugfs_del_connection,
-	.add_peer_device = drbd_debugfs_add_peer_device,
-	.del_peer_device = drbd_debugfs_del_peer_device,
-};
-
 static int check_api_version(void)
 {
 	if (drbd_api_version == 1 ||
@@ -72,7 +59,6 @@ static int __init drbd_init(void)
 	if (err)
 		return err;
 	drbd_event_ops = &event_ops;
-	drbd_debugfs_ops = &debugfs_ops;
 	err = drbd_workqueues_init();
 	if (err)
 		return err;

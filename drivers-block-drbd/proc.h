@@ -5,7 +5,10 @@
 #ifndef DRBD_PROC_H
 #define DRBD_PROC_H
 
-/* The tools look at the first two components. */
+/*
+ * The out-of-tree release that the engine corresponds to. drbd-utils select
+ * their features by the first two components.
+ */
 #define DRBD_VERSION		"9.3.3"
 
 /* With this version, drbdadm and drbdsetup use version 1 of the family drbd. */

@@ -101,7 +101,7 @@ def fill_the_log(lab, resource):
     writer.sh("dd if=/dev/zero of=/dev/drbd0 bs=4k count=1 oflag=direct conv=nocreat")
     hung.sh("dmsetup suspend --nolockfs sparse")
     load = writer.spawn(f"{SCATTER} --do_verify=0 --end_fsync=1")
-    good.wait_until(f"awk 'NR > 3 && $3 > 0 {{ n++ }} END {{ exit n < {SLOTS} }}' "
+    good.wait_until(f"awk 'NR > 1 && $3 > 0 {{ n++ }} END {{ exit n < {SLOTS} }}' "
                     "/sys/kernel/debug/drbd/resources/r0/volumes/0/act_log_extents")
     return load
 

@@ -926,7 +926,6 @@ void drbd_outgoing_up(struct drbd_connection *conn)
 	out->mix = (struct drbd_epoch_mix) {};
 	out->sent = (struct drbd_dagtag_sent) {};
 	out->want_dagtag = false;
-	out->incarnation++;
 	out->since = get_jiffies_64();
 	out->barrier_sent = out->since;
 	drbd_ahead_reset(conn);

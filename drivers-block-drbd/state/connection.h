@@ -178,8 +178,6 @@ struct drbd_ack_batch {
  * otherwise.
  */
 struct drbd_outgoing {
-	/* counts handshakes, for debugfs */
-	unsigned int incarnation;
 	bool up; /* set after authentication, until cleanup */
 	/* data stream jobs; sent ahead of the transfer log */
 	struct list_head jobs;

@@ -73,7 +73,6 @@ struct drbd_cluster {
 	unsigned int attempt; /* failed attempts of the empty transaction */
 };
 
-/* Debugfs directories of a resource */
 struct drbd_debugfs {
 	struct dentry *dir;
 	struct dentry *volumes;

@@ -330,7 +330,10 @@ TRACE_EVENT(drbd_twopc_end,
 		  __entry->again ? " (to be tried again)" : "")
 );
 
-/* Application requests; the id is also their block_id on the wire. */
+/*
+ * Application requests; the id is also their block_id on the wire. Direct reads
+ * have no request, so they are off while drbd_request_queue is enabled.
+ */
 
 TRACE_EVENT(drbd_request_queue,
 	TP_PROTO(const struct drbd_req *req),

@@ -312,7 +312,6 @@ static void drbd_tcp_show(struct drbd_transport *t, struct seq_file *m)
 	struct drbd_transport_stats stats;
 	int i;
 
-	seq_puts(m, "v: 0\n\n");
 	for (i = 0; i < DRBD_STREAMS; i++) {
 		drbd_transport_stats(t, i, &stats);
 		if (!stats.send_buffer_size)

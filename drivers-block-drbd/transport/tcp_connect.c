@@ -449,6 +449,10 @@ static const char *tcp_setup_tls_reason(int err)
 		return "tlshd is not running";
 	case -ENOKEY:
 		return "a certificate is missing or not usable";
+	case -EAGAIN:
+	case -ENFILE:
+	case -ENOMEM:
+		return "too many handshakes at once, or out of memory";
 	case -ETIMEDOUT:
 		return "no answer; the peer lacks tls or tlshd, or rejects our certificate";
 	default:
@@ -483,6 +487,7 @@ static int tcp_setup_tls_finish(struct drbd_tcp_setup *d)
 	bool pending = false;
 	int i, err;
 
+	/* The option was switched off during the handshake. */
 	if (!tcp_setup_conf(d)->tls) {
 		tcp_setup_drop_all(d);
 		return 0;

@@ -337,7 +337,7 @@ void drbd_tcp_sock_free(struct drbd_tcp_sock *s)
 {
 	if (!s)
 		return;
-	if (!s->sock)
+	if (!s->sock)	/* see drbd_tls_start() */
 		goto out;
 	drbd_tcp_restore_callbacks(s);
 	if (drbd_tcp_has_tls(s))

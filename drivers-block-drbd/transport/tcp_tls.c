@@ -9,7 +9,9 @@
  * kTLS saves the socket callbacks that it finds, and restores them when the
  * socket is closed, which can be after this module was unloaded. Our callbacks
  * are therefore removed for the handshake, and installed on top of those of
- * kTLS afterwards.
+ * kTLS afterwards. If kTLS defers parsing a record to its own work item, it
+ * does not call ours again. That loses no wakeup, because recvmsg() parses what
+ * is queued by itself.
  *
  * Records cannot be decrypted in softirq context, so a work item reads the
  * control stream. These are the two exceptions to the rules in tcp_sock.c.
@@ -28,10 +30,9 @@
 
 #include "tcp.h"
 
-/* TLS state of a socket */
 struct drbd_tls {
 	struct drbd_tcp_sock *s;
-	struct drbd_tcp *tcp;
+	struct drbd_tcp *tcp;	/* s->tcp is NULL during the handshake */
 	int status;	/* -EINPROGRESS, then the result of the handshake */
 	bool submitted;	/* net/handshake has accepted the request */
 	struct completion done;	/* drbd_tls_done() no longer uses this struct */
