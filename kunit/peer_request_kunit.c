@@ -1,50 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * KUnit tests for the validation and properties of peer writes
+ * KUnit tests for the properties of peer writes
  */
 
 #include <kunit/test.h>
-#include <linux/limits.h>
 
 #include "../proto/packet_table.h"
 #include "../io/peer_request_rules.h"
 
 #define FLAG(x)		DRBD_PEER_REQ_##x
-
-static void peer_request_check_test(struct kunit *test)
-{
-	static const struct {
-		u32 packet;
-		u64 sector;
-		u32 size, dp_flags;
-		const char *field;
-	} rows[] = {
-		{ DRBD_P_DATA, 0, 4096, 0, NULL },
-		{ DRBD_P_DATA, 0, 1 << 20, 0, NULL },
-		{ DRBD_P_DATA, 0, (1 << 20) + 512, 0, "size" },
-		{ DRBD_P_DATA, 0, 513, 0, "size" },
-		{ DRBD_P_DATA, 0, 0, 0, "size" },
-		{ DRBD_P_TRIM, 0, 128 << 20, 0, NULL },
-		{ DRBD_P_ZEROES, 0, (128 << 20) + 512, 0, "size" },
-		{ DRBD_P_DATA, 0, 4096, DRBD_DP_WSAME, "dp_flags" },
-		{ DRBD_P_DATA, 999992, 4096, 0, NULL },
-		{ DRBD_P_DATA, 999993, 4096, 0, "sector" },
-		{ DRBD_P_DATA, 1000000, 512, 0, "sector" },
-		{ DRBD_P_DATA, U64_MAX, 512, 0, "sector" },
-		{ DRBD_P_DATA, U64_MAX - 7, 8192, 0, "sector" },
-	};
-	int i;
-
-	for (i = 0; i < ARRAY_SIZE(rows); i++) {
-		struct drbd_wire_data w = {
-			.sector = rows[i].sector, .size = rows[i].size,
-			.dp_flags = rows[i].dp_flags,
-		};
-		const char *field = drbd_peer_write_check(rows[i].packet, &w, 1000000);
-
-		KUNIT_EXPECT_STREQ_MSG(test, field ?: "", rows[i].field ?: "", "row %d", i);
-	}
-}
 
 /* A received write; @flags is the expected result. */
 struct flags_row {
@@ -91,7 +55,6 @@ static void peer_request_flags_test(struct kunit *test)
 }
 
 static struct kunit_case peer_request_cases[] = {
-	KUNIT_CASE(peer_request_check_test),
 	KUNIT_CASE_PARAM(peer_request_flags_test, flags_gen_params),
 	{}
 };

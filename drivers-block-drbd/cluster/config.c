@@ -3,9 +3,9 @@
  * Changing the options of connections and resources
  *
  * Some options must match on both sides at connect time. If one of them is
- * changed later, the peer adopts it from P_PROTOCOL_UPDATE. That packet also
- * marks the point in the data stream at which the payload digest changes, so it
- * goes through the sender.
+ * changed later, the peer adopts it from P_PROTOCOL_UPDATE; data-integrity-alg
+ * only for the data that it receives. That packet marks the point in the data
+ * stream at which the digest changes, so it goes through the sender.
  */
 
 #include <crypto/hash.h>
@@ -31,22 +31,20 @@ struct protocol_update {
 	char alg[DRBD_ALG_SIZE];
 };
 
-static int drbd_send_protocol_update(struct drbd_connection *conn,
-				     struct drbd_send_work *job, bool cancel)
+static void drbd_send_protocol_update(struct drbd_connection *conn,
+				      struct drbd_send_work *job, bool cancel)
 {
 	struct protocol_update *update = container_of(job, typeof(*update),
 						      job);
-	int rv = 0;
 
 	if (!cancel) {
-		rv = drbd_send_packet(conn, DRBD_P_PROTOCOL_UPDATE,
-				      DRBD_NO_VOLUME, &update->body,
-				      update->alg, strlen(update->alg) + 1);
+		drbd_send_packet(conn, DRBD_P_PROTOCOL_UPDATE,
+				 DRBD_NO_VOLUME, &update->body,
+				 update->alg, strlen(update->alg) + 1);
 		swap(conn->out.integrity, update->tfm);
 	}
 	crypto_free_shash(update->tfm);
 	kfree(update);
-	return rv;
 }
 
 static struct protocol_update *

@@ -259,6 +259,12 @@ static int drbd_rx_peer_dagtag(struct drbd_connection *conn,
 				    p->body.dagtag.dagtag);
 }
 
+static int drbd_rx_barrier(struct drbd_connection *conn,
+			   struct drbd_peer_device *pd, struct drbd_packet *p)
+{
+	return drbd_got_barrier(conn, p->body.barrier.barrier);
+}
+
 static int drbd_rx_disconnect(struct drbd_connection *conn,
 			      struct drbd_peer_device *pd,
 			      struct drbd_packet *p)
@@ -340,13 +346,13 @@ static const struct drbd_data_handler data_handlers[DRBD_NR_HANDLERS] = {
 	[DRBD_P_DISCONNECT] = { drbd_rx_disconnect },
 	[DRBD_P_PEER_DAGTAG] = { drbd_rx_peer_dagtag },
 
-	[DRBD_P_BARRIER] = { drbd_peer_write_packet, DRBD_RX_IO },
-	[DRBD_P_DAGTAG] = { drbd_peer_write_packet, DRBD_RX_IO },
-	[DRBD_P_DATA] = { drbd_peer_write_packet, DRBD_RX_IO },
-	[DRBD_P_TRIM] = { drbd_peer_write_packet, DRBD_RX_IO },
-	[DRBD_P_ZEROES] = { drbd_peer_write_packet, DRBD_RX_IO },
-	[DRBD_P_OUT_OF_SYNC] = { drbd_peer_write_packet, DRBD_RX_IO },
-	[DRBD_P_DATA_REQUEST] = { drbd_peer_write_packet, DRBD_RX_IO },
+	[DRBD_P_BARRIER] = { drbd_rx_barrier, DRBD_RX_IO },
+	[DRBD_P_DAGTAG] = { drbd_got_dagtag, DRBD_RX_IO },
+	[DRBD_P_DATA] = { drbd_got_write, DRBD_RX_IO },
+	[DRBD_P_TRIM] = { drbd_got_write, DRBD_RX_IO },
+	[DRBD_P_ZEROES] = { drbd_got_write, DRBD_RX_IO },
+	[DRBD_P_OUT_OF_SYNC] = { drbd_got_out_of_sync, DRBD_RX_IO },
+	[DRBD_P_DATA_REQUEST] = { drbd_got_data_request, DRBD_RX_IO },
 	[DRBD_P_DATA_REPLY] = { drbd_rx_data_reply, DRBD_RX_IO },
 
 	[DRBD_P_BITMAP] = { drbd_receive_bitmap, DRBD_RX_IO },

@@ -26,6 +26,7 @@
 #include "../state/vector_rules.h"
 #include "io.h"
 
+/* As in 8.4, the weakest method of any volume applies to the whole resource. */
 static enum drbd_write_order drbd_write_order_select(struct drbd_resource *res)
 {
 	/*
@@ -69,17 +70,19 @@ void drbd_write_order_update(struct drbd_resource *res)
 /*
  * A disk that fails a flush may have lost any write since the previous one. The
  * protocol has no negative ack for an epoch, so the connection is dropped,
- * which makes the peer mark all unconfirmed writes out of sync. Exceptions
- * are an abandoned disk, and one with pass_on that is already Inconsistent.
+ * which makes the peer mark all unconfirmed writes out of sync.
  */
 static void drbd_handle_flush_error(struct drbd_peer_device *pd, int err)
 {
 	struct drbd_device *dev = pd->dev;
-	bool passed_on, target;
+	bool target;
 
 	drbd_err_ratelimited(dev, "local disk FLUSH FAILED with status %d\n",
 			     err);
-	/* The disk has been abandoned, and its state says so. */
+	/*
+	 * An abandoned disk keeps these writes in its activity log, so the next
+	 * attach resyncs them. For those of an 8.4 peer, see guarantees.rst.
+	 */
 	if (READ_ONCE(dev->backing->fail_tracked))
 		return;
 	scoped_guard(spinlock_irqsave, &dev->res->st.lock) {
@@ -88,15 +91,12 @@ static void drbd_handle_flush_error(struct drbd_peer_device *pd, int err)
 		/* A resync may have ended with the connection. */
 		target = drbd_io_state(dev)->sync_target ||
 			 (inconsistent && !drbd_incoming_connected(pd->conn));
-		passed_on = inconsistent && !target &&
-			dev->disk_conf.on_io_error == DRBD_IO_ERROR_PASS_ON;
 	}
 	if (target)
 		drbd_handle_resync_flush_error(dev);
 	else
 		drbd_handle_io_error(dev);
-	if (!passed_on)
-		drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
+	drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
 }
 
 static void drbd_epoch_flush_put(struct drbd_connection *conn)
@@ -198,6 +198,7 @@ static bool drbd_barrier_ack_due(struct drbd_incoming *in)
 	       !drbd_incoming_epoch(in, in->first)->active;
 }
 
+/* Submit the plugged bios now; blk_flush_plug() is not available to modules. */
 static void drbd_flush_plug(void)
 {
 	struct blk_plug *plug = current->plug;
@@ -361,25 +362,15 @@ int drbd_incoming_confirm(struct drbd_connection *conn)
 static void drbd_acks_encode(struct drbd_connection *conn, u32 number,
 			     int volume, const union drbd_wire_body *body)
 {
-	const struct drbd_wire_packet *packet = drbd_wire_packet(number);
 	struct drbd_incoming *in = &conn->in;
-	u8 *buf = in->acks + in->acks_len;
-	struct drbd_wire_header head;
-	struct drbd_wire_error err;
-	int len, fixed;
+	int len;
 
 	lockdep_assert_held(&conn->out.acking);
 
-	if (WARN_ON_ONCE(drbd_wire_build_header(&conn->link, packet, volume, 0,
-						&head, &err)))
-		return;
-	len = drbd_wire_header_encode(&head, buf, DRBD_WIRE_MAX_HEADER);
-	if (WARN_ON_ONCE(len < 0))
-		return;
-	fixed = drbd_wire_encode(&conn->link, packet, body, buf + len,
-				 DRBD_WIRE_MAX_FIXED, &err);
-	if (!WARN_ON_ONCE(fixed < 0))
-		in->acks_len += len + fixed;
+	len = drbd_encode_packet(conn, &conn->link, number, volume, body, 0,
+				 in->acks + in->acks_len);
+	if (!WARN_ON_ONCE(len < 0))
+		in->acks_len += len;
 }
 
 /* Add the ack @number for @req to those that drbd_acks_send() collects. */
@@ -483,9 +474,7 @@ void drbd_acks_send(struct drbd_connection *conn)
 					     in->acks_len, 0);
 		drbd_transport_send_end(tr, DRBD_CONTROL_STREAM);
 		in->acks_len = 0;
-		if (rv)
-			drbd_conn_lost(conn, rv == -EAGAIN ? DRBD_C_TIMEOUT :
-					     DRBD_C_NETWORK_FAILURE);
+		drbd_send_result(conn, rv);
 	} while (more);
 }
 
@@ -581,22 +570,20 @@ struct drbd_out_of_sync_job *drbd_out_of_sync_alloc(gfp_t gfp)
 	return mempool_alloc(&oos_pool, gfp);
 }
 
-static int drbd_out_of_sync_job_run(struct drbd_connection *conn,
-				    struct drbd_send_work *job, bool cancel)
+static void drbd_out_of_sync_job_run(struct drbd_connection *conn,
+				     struct drbd_send_work *job, bool cancel)
 {
 	struct drbd_out_of_sync_job *oos =
 		container_of(job, struct drbd_out_of_sync_job, job);
 	const union drbd_wire_body body = {
 		.block = { .sector = oos->sector, .blksize = oos->bytes },
 	};
-	int rv = 0;
 
 	if (!cancel)
-		rv = drbd_send_packet(conn, DRBD_P_OUT_OF_SYNC,
-				      oos->pd->dev->volume, &body, NULL, 0);
+		drbd_send_packet(conn, DRBD_P_OUT_OF_SYNC,
+				 oos->pd->dev->volume, &body, NULL, 0);
 	drbd_peer_device_put(oos->pd);
 	mempool_free(oos, &oos_pool);
-	return rv;
 }
 
 /* Queue P_OUT_OF_SYNC for @pd, under the state lock. Consumes @oos. */

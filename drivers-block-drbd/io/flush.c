@@ -29,8 +29,8 @@ static bool drbd_flush_take_due(struct drbd_connection *conn,
 	return true;
 }
 
-static int drbd_flush_job_run(struct drbd_connection *conn,
-			      struct drbd_send_work *job, bool cancel)
+static void drbd_flush_job_run(struct drbd_connection *conn,
+			       struct drbd_send_work *job, bool cancel)
 {
 	struct drbd_flush_job *out =
 		container_of(job, struct drbd_flush_job, job);
@@ -44,7 +44,6 @@ static int drbd_flush_job_run(struct drbd_connection *conn,
 			rv = drbd_send_packet(conn, number, DRBD_NO_VOLUME,
 					      &body, NULL, 0);
 	}
-	return rv;
 }
 
 /* Acknowledge that everything from @primary has been sent to @conn. */

@@ -358,7 +358,6 @@ static inline void drbd_incoming_wake(struct drbd_connection *conn)
 })
 
 /* peer_request.c */
-void drbd_volume_wait_size(struct drbd_peer_device *pd, u64 sector, u32 bytes);
 void drbd_device_request_done(struct drbd_device *dev);
 bool drbd_incoming_connected(struct drbd_connection *conn);
 void drbd_incoming_kick(struct drbd_connection *conn);
@@ -369,14 +368,21 @@ void drbd_peer_req_finish(struct drbd_peer_req *req, bool connected);
 void drbd_peer_req_free(struct drbd_peer_req *req);
 int drbd_check_packet_range(struct drbd_peer_device *pd,
 			    const struct drbd_packet *p, u64 sector, u32 bytes);
+int drbd_check_packet_aligned(struct drbd_peer_device *pd,
+			      const struct drbd_packet *p, u64 sector,
+			      u32 bytes);
 int drbd_peer_pool_init(void);
 void drbd_peer_pool_exit(void);
 int drbd_incoming_init(struct drbd_connection *conn);
 void drbd_incoming_destroy(struct drbd_connection *conn);
 void drbd_incoming_up(struct drbd_connection *conn);
 void drbd_incoming_down(struct drbd_connection *conn);
-int drbd_peer_write_packet(struct drbd_connection *conn,
-			   struct drbd_peer_device *pd, struct drbd_packet *p);
+int drbd_got_write(struct drbd_connection *conn, struct drbd_peer_device *pd,
+		   struct drbd_packet *p);
+int drbd_got_out_of_sync(struct drbd_connection *conn,
+			 struct drbd_peer_device *pd, struct drbd_packet *p);
+int drbd_got_dagtag(struct drbd_connection *conn, struct drbd_peer_device *pd,
+		    struct drbd_packet *p);
 u32 drbd_next_seq(struct drbd_peer_device *pd);
 void drbd_seq_update(struct drbd_peer_device *pd, u32 seq);
 void drbd_seq_seen(struct drbd_connection *conn, int volume, u32 seq);
@@ -385,8 +391,7 @@ void drbd_seq_seen(struct drbd_connection *conn, int volume, u32 seq);
 int drbd_peer_read_init(void);
 void drbd_peer_read_exit(void);
 int drbd_got_data_request(struct drbd_connection *conn,
-			  struct drbd_peer_device *pd,
-			  const struct drbd_packet *p);
+			  struct drbd_peer_device *pd, struct drbd_packet *p);
 
 /* epoch.c */
 void drbd_incoming_work(struct work_struct *work);

@@ -39,10 +39,12 @@ bool drbd_incoming_connected(struct drbd_connection *conn)
 }
 
 /*
- * A peer that has already applied a resize may send I/O beyond our current
- * size. Wait for our side of that transaction.
+ * Check that a packet's range is within the device; the decoder has bounded
+ * @sector and @bytes. A peer that has already applied a resize may send I/O
+ * beyond our current size, so wait for our side of that transaction.
  */
-void drbd_volume_wait_size(struct drbd_peer_device *pd, u64 sector, u32 bytes)
+int drbd_check_packet_range(struct drbd_peer_device *pd,
+			    const struct drbd_packet *p, u64 sector, u32 bytes)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_resource *res = dev->res;
@@ -50,30 +52,33 @@ void drbd_volume_wait_size(struct drbd_peer_device *pd, u64 sector, u32 bytes)
 	unsigned int ms = 100 * READ_ONCE(res->opts.twopc_timeout);
 
 	if (end <= get_capacity(dev->disk))
-		return;
+		return 0;
 	drbd_incoming_commit(pd->conn);
 	wait_event_timeout(res->cluster.wait, end <= get_capacity(dev->disk) ||
 			   !drbd_twopc_in_progress(res), msecs_to_jiffies(ms));
+	if (end <= get_capacity(dev->disk))
+		return 0;
+	drbd_err(pd, "%s: bad range %llu +%u, size is %llu\n", p->kind->name,
+		 sector, bytes, get_capacity(dev->disk));
+	return -EPROTO;
 }
 
 /*
- * Check that a packet's range is non-empty, in whole sectors and within the
- * device. The DRBD device's logical block size does not bind the peer: a third
- * node may have raised it while the peer's device is open with a smaller one.
+ * Misaligned I/O would look like a disk error. Only the backing device counts:
+ * a third node may have raised our logical block size while the peer's device
+ * is open with a smaller one. The caller holds a disk reference.
  */
-int drbd_check_packet_range(struct drbd_peer_device *pd,
-			    const struct drbd_packet *p, u64 sector, u32 bytes)
+int drbd_check_packet_aligned(struct drbd_peer_device *pd,
+			      const struct drbd_packet *p, u64 sector,
+			      u32 bytes)
 {
-	u64 sectors = bytes >> SECTOR_SHIFT;
-	u64 capacity;
+	struct block_device *bdev = drbd_data_bdev(pd->dev->backing);
 
-	drbd_volume_wait_size(pd, sector, bytes);
-	capacity = get_capacity(pd->dev->disk);
-	if (bytes && IS_ALIGNED(bytes, SECTOR_SIZE) && sector <= capacity &&
-	    sectors <= capacity - sector)
+	if (IS_ALIGNED(sector << SECTOR_SHIFT | bytes,
+		       bdev_logical_block_size(bdev)))
 		return 0;
-	drbd_err(pd, "%s: bad range %llu +%u, size is %llu\n", p->kind->name,
-		 sector, bytes, capacity);
+	drbd_err(pd, "%s: %llus +%u is misaligned\n", p->kind->name, sector,
+		 bytes);
 	return -EPROTO;
 }
 
@@ -172,7 +177,7 @@ static int drbd_seq_wait(struct drbd_peer_device *pd, u32 seq)
 #define BATCH_MIN_BYTES	SZ_4K
 
 static struct kmem_cache *write_cache;
-/* Must make progress under memory pressure. Waits for the backing devices. */
+/* Waits for the backing devices, and for the control stream. */
 static struct workqueue_struct *write_wq;
 
 /* Schedule &drbd_incoming.work. Any context. */
@@ -483,27 +488,6 @@ static int drbd_peer_write_allowed(struct drbd_connection *conn)
 	if (cstate != DRBD_C_CONNECTING)
 		return conn->in.connected ? 0 : -ECONNRESET;
 	drbd_err(conn, "write received before the handshake completed\n");
-	return -EPROTO;
-}
-
-/* Also fills in the size of a P_DATA, which follows from its length. */
-static int drbd_peer_write_validate(struct drbd_peer_device *pd,
-				    struct drbd_packet *p)
-{
-	struct drbd_wire_data *w = &p->body.data;
-	const char *field;
-	u64 capacity;
-
-	if (p->kind->number == DRBD_P_DATA)
-		w->size = drbd_integrity_bytes(pd->conn, p);
-	drbd_volume_wait_size(pd, w->sector, w->size);
-	capacity = get_capacity(pd->dev->disk);
-	field = drbd_peer_write_check(p->kind->number, w, capacity);
-	if (!field)
-		return 0;
-	drbd_err(pd, "%s: bad %s: %llus +%u, dp_flags 0x%x, size is %llu\n",
-		 p->kind->name, field, w->sector, w->size, w->dp_flags,
-		 capacity);
 	return -EPROTO;
 }
 
@@ -842,20 +826,15 @@ static int drbd_peer_write_receive(struct drbd_peer_device *pd,
 	const struct drbd_wire_data *w = &p->body.data;
 	struct drbd_connection *conn = pd->conn;
 	struct drbd_incoming *in = &conn->in;
-	struct drbd_device *dev = pd->dev;
 	struct drbd_peer_req *req;
 	struct bio *bio = NULL;
 
-	/* Misaligned writing or zeroing would look like a disk error. */
+	/* A discard that need not zero the range may be misaligned. */
 	if ((p->kind->number != DRBD_P_TRIM ||
 	     !(conn->link.features & DRBD_FF_WZEROES)) &&
-	    !IS_ALIGNED(w->sector << SECTOR_SHIFT | w->size,
-			bdev_logical_block_size(drbd_data_bdev(dev->backing)))) {
-		drbd_err(pd, "%s: %llus +%u is misaligned\n", p->kind->name,
-			 w->sector, w->size);
+	    drbd_check_packet_aligned(pd, p, w->sector, w->size))
 		return -EPROTO;
-	}
-	if (drbd_fault(dev->minor, DRBD_FAULT_PEER_ALLOC))
+	if (drbd_fault(pd->dev->minor, DRBD_FAULT_PEER_ALLOC))
 		return -ENOMEM;
 	req = drbd_peer_req_alloc(conn);
 	if (!req)
@@ -880,14 +859,18 @@ static int drbd_peer_write_receive(struct drbd_peer_device *pd,
 	return 0;
 }
 
-static int drbd_got_write(struct drbd_peer_device *pd, struct drbd_packet *p)
+/* Handle P_DATA, P_TRIM and P_ZEROES. */
+int drbd_got_write(struct drbd_connection *conn, struct drbd_peer_device *pd,
+		   struct drbd_packet *p)
 {
-	struct drbd_connection *conn = pd->conn;
+	struct drbd_wire_data *w = &p->body.data;
 	int rv;
 
+	if (p->kind->number == DRBD_P_DATA)
+		w->size = drbd_integrity_bytes(conn, p);
 	rv = drbd_peer_write_allowed(conn) ?:
-	     drbd_seq_wait(pd, p->body.data.seq_num) ?:
-	     drbd_peer_write_validate(pd, p) ?:
+	     drbd_seq_wait(pd, w->seq_num) ?:
+	     drbd_check_packet_range(pd, p, w->sector, w->size) ?:
 	     drbd_incoming_throttle(conn);
 	if (rv)
 		return rv;
@@ -946,11 +929,10 @@ static u32 drbd_slots_for_source(struct drbd_device *dev,
 }
 
 /* Takes effect only after all earlier writes have completed. */
-static int drbd_got_out_of_sync(struct drbd_peer_device *pd,
-				const struct drbd_packet *p)
+int drbd_got_out_of_sync(struct drbd_connection *conn,
+			 struct drbd_peer_device *pd, struct drbd_packet *p)
 {
 	const struct drbd_wire_block *w = &p->body.block;
-	struct drbd_connection *conn = pd->conn;
 	const struct drbd_state_pd *sp;
 	bool good;
 
@@ -981,36 +963,15 @@ static int drbd_got_out_of_sync(struct drbd_peer_device *pd,
 	return 0;
 }
 
-static int drbd_got_dagtag(struct drbd_connection *conn, u64 dagtag)
+int drbd_got_dagtag(struct drbd_connection *conn, struct drbd_peer_device *pd,
+		    struct drbd_packet *p)
 {
 	spin_lock_irq(&conn->res->st.lock);
-	conn->in.dagtag.last = dagtag;
+	conn->in.dagtag.last = p->body.dagtag.dagtag;
 	conn->in.dagtag.fresh = true;
 	drbd_dagtag_advanced(conn);
 	spin_unlock_irq(&conn->res->st.lock);
 	return 0;
-}
-
-/* Data stream dispatch. @pd is NULL only for packets without a volume. */
-int drbd_peer_write_packet(struct drbd_connection *conn,
-			   struct drbd_peer_device *pd, struct drbd_packet *p)
-{
-	switch (p->kind->number) {
-	case DRBD_P_BARRIER:
-		return drbd_got_barrier(conn, p->body.barrier.barrier);
-	case DRBD_P_DAGTAG:
-		return drbd_got_dagtag(conn, p->body.dagtag.dagtag);
-	case DRBD_P_DATA:
-	case DRBD_P_TRIM:
-	case DRBD_P_ZEROES:
-		return drbd_got_write(pd, p);
-	case DRBD_P_OUT_OF_SYNC:
-		return drbd_got_out_of_sync(pd, p);
-	case DRBD_P_DATA_REQUEST:
-		return drbd_got_data_request(conn, pd, p);
-	default:
-		return -EOPNOTSUPP;
-	}
 }
 
 int drbd_peer_pool_init(void)

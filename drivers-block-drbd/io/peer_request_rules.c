@@ -1,38 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Validation and properties of a write received from a peer
+ * Properties of a write received from a peer
  */
 
 #include "../proto/packet_table.h"
 #include "../state/option_rules.h"
 #include "peer_request_rules.h"
 
-#define SIZE_MAX_DATA	(1024 * 1024)
-#define SIZE_MAX_BATCH	(128 * SIZE_MAX_DATA)
-
 /* Older peers do not flag which acks they want. */
 #define PROTO_ACK_FLAGS	100
 /* Older peers do not send peer acks. */
 #define PROTO_PEER_ACK	110
-
-/*
- * Validate P_DATA, P_TRIM or P_ZEROES before allocating for it. @capacity is in
- * sectors. Returns the name of an invalid field, or NULL.
- */
-const char *drbd_peer_write_check(u32 number, const struct drbd_wire_data *w,
-				  u64 capacity)
-{
-	u32 most = number == DRBD_P_DATA ? SIZE_MAX_DATA : SIZE_MAX_BATCH;
-	u64 sectors = w->size >> DRBD_SECTOR_SHIFT;
-
-	if (w->dp_flags & DRBD_DP_WSAME)
-		return "dp_flags";
-	if (!w->size || w->size & 511 || w->size > most)
-		return "size";
-	if (w->sector > capacity || sectors > capacity - w->sector)
-		return "sector";
-	return NULL;
-}
 
 /* The enum drbd_peer_request_flags that follow from the packet. */
 u32 drbd_peer_write_flags(const struct drbd_wire_link *link, u32 number,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * Validation and properties of a write received from a peer
+ * Properties of a write received from a peer
  */
 #ifndef DRBD_PEER_REQUEST_RULES_H
 #define DRBD_PEER_REQUEST_RULES_H
@@ -23,8 +23,6 @@ enum drbd_peer_request_flags {
 	DRBD_PEER_REQ_REPLACED = BIT(9),	/* overwritten by a resync */
 };
 
-const char *drbd_peer_write_check(u32 number, const struct drbd_wire_data *w,
-				  u64 capacity);
 u32 drbd_peer_write_flags(const struct drbd_wire_link *link, u32 number,
 			  u32 dp_flags, u32 wire_protocol);
 

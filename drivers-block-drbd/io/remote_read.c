@@ -72,7 +72,7 @@ static void drbd_peer_read_done(struct drbd_peer_read *rd)
 	drbd_device_request_done(pd->dev);
 }
 
-static int drbd_peer_read_send_reply(struct drbd_peer_read *rd)
+static void drbd_peer_read_send_reply(struct drbd_peer_read *rd)
 {
 	struct drbd_connection *conn = rd->pd->conn;
 	const union drbd_wire_body body = {
@@ -80,26 +80,26 @@ static int drbd_peer_read_send_reply(struct drbd_peer_read *rd)
 	};
 
 	if (rd->failed)
-		return drbd_send_neg_ack(rd->pd, DRBD_P_NEG_DREPLY, rd->sector,
-					 rd->id, rd->bytes);
-	return drbd_send_block(conn, DRBD_P_DATA_REPLY, rd->pd->dev->volume,
-			       &body, rd->bio, rd->bytes,
-			       drbd_payload_send_flags(rd->bio));
+		drbd_send_neg_ack(rd->pd, DRBD_P_NEG_DREPLY, rd->sector, rd->id,
+				  rd->bytes);
+	else
+		drbd_send_block(conn, DRBD_P_DATA_REPLY, rd->pd->dev->volume,
+				&body, rd->bio, rd->bytes,
+				drbd_payload_send_flags(rd->bio));
 }
 
-static int drbd_peer_read_reply_job(struct drbd_connection *conn,
-				    struct drbd_send_work *job, bool cancel)
+static void drbd_peer_read_reply_job(struct drbd_connection *conn,
+				     struct drbd_send_work *job, bool cancel)
 {
 	struct drbd_peer_read *rd =
 		container_of(job, struct drbd_peer_read, job);
-	int rv = 0;
 
 	if (!cancel) {
 		trace_drbd_peer_request_ack(rd->pd, rd->id, rd->sector,
 					    rd->bytes,
 					    rd->failed ? DRBD_P_NEG_DREPLY :
 					    DRBD_P_DATA_REPLY);
-		rv = drbd_peer_read_send_reply(rd);
+		drbd_peer_read_send_reply(rd);
 	}
 	if (rd->bio)
 		drbd_payload_free(rd->bio);
@@ -109,7 +109,6 @@ static int drbd_peer_read_reply_job(struct drbd_connection *conn,
 	drbd_peer_read_done(rd);
 	spin_unlock_irq(&conn->res->st.lock);
 	mempool_free(rd, read_pool);
-	return rv;
 }
 
 /* A read that has a bio also holds a disk reference. */
@@ -233,12 +232,10 @@ static void drbd_peer_read_start(struct drbd_peer_device *pd,
 
 /* Handle P_DATA_REQUEST. An error drops the connection. */
 int drbd_got_data_request(struct drbd_connection *conn,
-			  struct drbd_peer_device *pd,
-			  const struct drbd_packet *p)
+			  struct drbd_peer_device *pd, struct drbd_packet *p)
 {
 	const struct drbd_wire_block *w = &p->body.block;
 	struct drbd_states *st = &conn->res->st;
-	struct drbd_device *dev = pd->dev;
 
 	if (drbd_check_packet_range(pd, p, w->sector, w->blksize))
 		return -EPROTO;
@@ -247,12 +244,8 @@ int drbd_got_data_request(struct drbd_connection *conn,
 	    !drbd_peer_read_get_ldev(pd))
 		return drbd_send_neg_ack(pd, DRBD_P_NEG_DREPLY, w->sector,
 					 w->block_id, w->blksize);
-	/* A misaligned read would look like a disk error. */
-	if (!IS_ALIGNED(w->sector << SECTOR_SHIFT | w->blksize,
-			bdev_logical_block_size(drbd_data_bdev(dev->backing)))) {
-		drbd_put_ldev(dev);
-		drbd_err(pd, "%s: %llus +%u is misaligned\n", p->kind->name,
-			 w->sector, w->blksize);
+	if (drbd_check_packet_aligned(pd, p, w->sector, w->blksize)) {
+		drbd_put_ldev(pd->dev);
 		return -EPROTO;
 	}
 	drbd_peer_read_start(pd, w);

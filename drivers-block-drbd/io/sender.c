@@ -117,14 +117,6 @@ static int drbd_send_gathered(struct drbd_connection *conn, unsigned int flags)
 				   b->flags | flags);
 }
 
-static int drbd_send_result(struct drbd_connection *conn, int rv)
-{
-	if (rv)
-		drbd_conn_lost(conn, rv == -EAGAIN ? DRBD_C_TIMEOUT :
-			       DRBD_C_NETWORK_FAILURE);
-	return rv;
-}
-
 /* Send the gathered packets, and unlock the data stream. */
 static int drbd_send_flush_unlock(struct drbd_connection *conn)
 {
@@ -142,28 +134,22 @@ static int __drbd_send_block(struct drbd_connection *conn, u32 number,
 			     int volume, const union drbd_wire_body *body,
 			     struct bio *bio, u32 bytes, unsigned int flags)
 {
-	const struct drbd_wire_packet *packet = drbd_wire_packet(number);
 	u8 buf[DRBD_WIRE_MAX_HEADER + DRBD_WIRE_MAX_FIXED +
 	       DRBD_WIRE_MAX_DIGEST];
 	struct crypto_shash *tfm = bio ? conn->out.integrity : NULL;
 	u32 digest = tfm ? crypto_shash_digestsize(tfm) : 0;
 	struct drbd_wire_link link = conn->link;
 	struct drbd_transport *tr = conn->transport;
-	struct drbd_wire_header head;
-	struct drbd_wire_error err;
-	int len, fixed, rv;
+	int len, rv;
 
 	/* The two directions may use different digest sizes. */
 	link.data_digest = digest;
-	if (drbd_wire_build_header(&link, packet, volume, digest + bytes, &head,
-				   &err))
-		goto bad;
-	len = drbd_wire_header_encode(&head, buf, sizeof(buf));
-	fixed = len < 0 ? len : drbd_wire_encode(&link, packet, body, buf + len,
-						 sizeof(buf) - len, &err);
-	if (fixed < 0)
-		goto bad;
-	len += fixed;
+	len = drbd_encode_packet(conn, &link, number, volume, body,
+				 digest + bytes, buf);
+	if (len < 0) {
+		drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
+		return -EPROTO;
+	}
 	/* Digested data must not change before it is sent: no zero copy. */
 	if (digest || READ_ONCE(disable_sendpage))
 		flags &= ~DRBD_SEND_ZEROCOPY;
@@ -181,11 +167,6 @@ static int __drbd_send_block(struct drbd_connection *conn, u32 number,
 	if (!rv && digest)
 		drbd_integrity_recheck_tx(conn, bio, buf + len);
 	return drbd_send_result(conn, rv);
-bad:
-	drbd_err(conn, "cannot send %s: %s 0x%llx\n", err.packet, err.field,
-		 err.value);
-	drbd_conn_lost(conn, DRBD_C_PROTOCOL_ERROR);
-	return -EPROTO;
 }
 
 /*

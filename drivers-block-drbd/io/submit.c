@@ -241,7 +241,7 @@ static void drbd_req_bounce_endio(struct bio *bio)
 	drbd_req_local_complete(bio);
 }
 
-/* Discards may need partial zeroing, which sleeps: defer to a worker. */
+/* Defer to a worker what sleeps: a discard, zeroing, or a retried write. */
 static void drbd_req_queue_discard(struct drbd_req *req)
 {
 	struct drbd_device *dev = req->dev;

@@ -408,6 +408,8 @@ int drbd_volume_forget_peer(struct drbd_device *dev, int node, u32 keep)
 	if (node == dev->res->node_id)
 		goto out;
 	spin_lock_irq(&dev->res->st.lock);
+	/* Writes that retire during the copy must already mark this slot. */
+	dev->forgotten |= drbd_node_mask(node);
 	slot = dev->uuids.slots[node].bitmap_index;
 	vacant = drbd_uuid_free_index(&dev->uuids);
 	spin_unlock_irq(&dev->res->st.lock);
@@ -427,7 +429,6 @@ int drbd_volume_forget_peer(struct drbd_device *dev, int node, u32 keep)
 	}
 	spin_lock_irq(&dev->res->st.lock);
 	drbd_uuid_forget_peer(&dev->uuids, node, keep);
-	dev->forgotten |= drbd_node_mask(node);
 	drbd_set_peer_flags(dev, node, dev->uuids.slots[node].flags);
 	spin_unlock_irq(&dev->res->st.lock);
 	drbd_md_sync(dev);

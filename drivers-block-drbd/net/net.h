@@ -24,6 +24,12 @@ struct drbd_connection;
 struct drbd_device;
 struct drbd_packet;
 
+int drbd_encode_packet(struct drbd_connection *conn,
+		       const struct drbd_wire_link *link, u32 number,
+		       int volume, const union drbd_wire_body *body, u32 tail,
+		       u8 *buf);
+int drbd_send_result(struct drbd_connection *conn, int rv);
+
 /*
  * Sending packets
  *

@@ -42,38 +42,64 @@ static bool drbd_packet_is_urgent(u32 number)
 	}
 }
 
+/*
+ * Encode the header and the fixed part of a packet that @tail more bytes will
+ * follow. Returns their length, or logs an error and returns a negative errno.
+ */
+int drbd_encode_packet(struct drbd_connection *conn,
+		       const struct drbd_wire_link *link, u32 number,
+		       int volume, const union drbd_wire_body *body, u32 tail,
+		       u8 *buf)
+{
+	const struct drbd_wire_packet *packet = drbd_wire_packet(number);
+	struct drbd_wire_header head;
+	struct drbd_wire_error err;
+	int len, fixed;
+
+	if (drbd_wire_build_header(link, packet, volume, tail, &head, &err)) {
+		drbd_err(conn, "cannot send %s: %s 0x%llx\n", err.packet,
+			 err.field, err.value);
+		return -EOPNOTSUPP;
+	}
+	len = drbd_wire_header_encode(&head, buf, DRBD_WIRE_MAX_HEADER);
+	if (WARN_ON_ONCE(len < 0))
+		return len;
+	fixed = drbd_wire_encode(link, packet, body, buf + len,
+				 DRBD_WIRE_MAX_FIXED, &err);
+	if (fixed < 0) {
+		drbd_err(conn, "cannot encode %s: %s 0x%llx\n", err.packet,
+			 err.field, err.value);
+		return -EINVAL;
+	}
+	return len + fixed;
+}
+
+/* Drop the connection if the transport has returned an error @rv. */
+int drbd_send_result(struct drbd_connection *conn, int rv)
+{
+	if (rv)
+		drbd_conn_lost(conn, rv == -EAGAIN ? DRBD_C_TIMEOUT :
+						     DRBD_C_NETWORK_FAILURE);
+	return rv;
+}
+
 static int __drbd_send_packet(struct drbd_connection *conn, u32 number,
 			      int volume, const union drbd_wire_body *body,
 			      const void *tail, u32 tail_len, bool locked)
 {
 	const struct drbd_wire_packet *packet = drbd_wire_packet(number);
 	struct drbd_transport *tr = conn->transport;
-	struct drbd_wire_header head;
-	struct drbd_wire_error err;
 	enum drbd_stream stream;
 	u8 buf[PACKET_SIZE];
-	int len, fixed, rv;
+	int len, rv;
 
 	lockdep_assert_held(&conn->transport_sem);
 	if (READ_ONCE(conn->unregistered))
 		return -ENOTCONN;
-	if (drbd_wire_build_header(&conn->link, packet, volume, tail_len, &head,
-				   &err)) {
-		drbd_err(conn, "cannot send %s: %s 0x%llx\n", err.packet,
-			 err.field, err.value);
-		return -EOPNOTSUPP;
-	}
-	len = drbd_wire_header_encode(&head, buf, sizeof(buf));
-	if (WARN_ON_ONCE(len < 0))
+	len = drbd_encode_packet(conn, &conn->link, number, volume, body,
+				 tail_len, buf);
+	if (len < 0)
 		return len;
-	fixed = drbd_wire_encode(&conn->link, packet, body, buf + len,
-				 sizeof(buf) - len, &err);
-	if (fixed < 0) {
-		drbd_err(conn, "cannot encode %s: %s 0x%llx\n", err.packet,
-			 err.field, err.value);
-		return -EINVAL;
-	}
-	len += fixed;
 	/* Only bitmap parts don't fit. */
 	if (tail_len <= sizeof(buf) - len) {
 		memcpy(buf + len, tail, tail_len);
@@ -92,10 +118,7 @@ static int __drbd_send_packet(struct drbd_connection *conn, u32 number,
 		drbd_transport_hint(tr, stream, DRBD_HINT_PUSH);
 	if (!locked)
 		drbd_transport_send_end(tr, stream);
-	if (rv)
-		drbd_conn_lost(conn, rv == -EAGAIN ? DRBD_C_TIMEOUT :
-						     DRBD_C_NETWORK_FAILURE);
-	return rv;
+	return drbd_send_result(conn, rv);
 }
 
 /*

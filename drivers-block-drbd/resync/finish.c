@@ -751,17 +751,15 @@ struct in_sync_job {
 	struct completion done;
 };
 
-static int drbd_in_sync_send_job(struct drbd_connection *conn,
-				 struct drbd_send_work *job, bool cancel)
+static void drbd_in_sync_send_job(struct drbd_connection *conn,
+				  struct drbd_send_work *job, bool cancel)
 {
 	struct in_sync_job *send = container_of(job, struct in_sync_job, job);
-	int rv = 0;
 
 	if (!cancel)
-		rv = drbd_send_packet(conn, DRBD_P_PEERS_IN_SYNC, send->volume,
-				      &send->body, NULL, 0);
+		drbd_send_packet(conn, DRBD_P_PEERS_IN_SYNC, send->volume,
+				 &send->body, NULL, 0);
 	complete(&send->done);
-	return rv;
 }
 
 static void drbd_in_sync_send_to_nodes(struct drbd_device *dev, u64 nodes,

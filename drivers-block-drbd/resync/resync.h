@@ -223,10 +223,8 @@ bool drbd_rs_over_limit(struct drbd_peer_device *pd);
 int drbd_rs_send_block(struct drbd_rs *rs, u32 number, u32 seq);
 void drbd_rs_ack(struct drbd_rs *rs, u16 number);
 bool drbd_rs_queue_send(struct drbd_rs *rs,
-			int (*run)(struct drbd_connection *conn,
-				   struct drbd_send_work *job, bool cancel));
-bool drbd_rs_request_valid(struct drbd_peer_device *pd,
-			   const struct drbd_packet *p);
+			void (*run)(struct drbd_connection *conn,
+				    struct drbd_send_work *job, bool cancel));
 int drbd_rs_unexpected_reply(struct drbd_peer_device *pd, const char *packet,
 			     u64 sector);
 u64 drbd_rs_count_oos_bits(struct drbd_rs *rs);

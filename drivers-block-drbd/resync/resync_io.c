@@ -245,8 +245,8 @@ int drbd_rs_send_block(struct drbd_rs *rs, u32 number, u32 seq)
 				rs->pd->dev->volume, &body, NULL, 0);
 }
 
-static int drbd_rs_send_ack(struct drbd_connection *conn,
-			    struct drbd_send_work *job, bool cancel)
+static void drbd_rs_send_ack(struct drbd_connection *conn,
+			     struct drbd_send_work *job, bool cancel)
 {
 	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
 	int rv = 0;
@@ -259,7 +259,6 @@ static int drbd_rs_send_ack(struct drbd_connection *conn,
 	spin_lock_irq(&conn->res->st.lock);
 	drbd_rs_put(rs);
 	spin_unlock_irq(&conn->res->st.lock);
-	return rv;
 }
 
 /* Queue the control stream reply @number for @rs. */
@@ -275,30 +274,14 @@ void drbd_rs_ack(struct drbd_rs *rs, u16 number)
 
 /* Have the sender call @run, with a reference that it must drop. */
 bool drbd_rs_queue_send(struct drbd_rs *rs,
-			int (*run)(struct drbd_connection *conn,
-				   struct drbd_send_work *job, bool cancel))
+			void (*run)(struct drbd_connection *conn,
+				    struct drbd_send_work *job, bool cancel))
 {
 	rs->job.run = run;
 	if (!drbd_sender_queue(rs->pd->conn, &rs->job))
 		return false;
 	rs->refs++;
 	return true;
-}
-
-/* Check the range of a peer's request. May wait for a resize to commit. */
-bool drbd_rs_request_valid(struct drbd_peer_device *pd,
-			   const struct drbd_packet *p)
-{
-	const struct drbd_wire_block *b = &p->body.block;
-
-	drbd_volume_wait_size(pd, b->sector, b->blksize);
-	if (b->blksize <= DRBD_RESYNC_MAX_SIZE &&
-	    drbd_rs_range_valid(b->sector, b->blksize,
-				get_capacity(pd->dev->disk)))
-		return true;
-	drbd_err(pd, "%s: sector %llu, %u bytes: outside of the volume\n",
-		 p->kind->name, b->sector, b->blksize);
-	return false;
 }
 
 int drbd_rs_unexpected_reply(struct drbd_peer_device *pd, const char *packet,

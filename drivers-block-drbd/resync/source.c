@@ -143,8 +143,8 @@ static void drbd_rs_source_read(struct drbd_rs *rs)
 		drbd_rs_get_pages(rs, drbd_rs_source_submit_read);
 }
 
-static int drbd_rs_source_send_data(struct drbd_connection *conn,
-				    struct drbd_send_work *job, bool cancel)
+static void drbd_rs_source_send_data(struct drbd_connection *conn,
+				     struct drbd_send_work *job, bool cancel)
 {
 	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
 	const union drbd_wire_body body = {
@@ -166,22 +166,19 @@ static int drbd_rs_source_send_data(struct drbd_connection *conn,
 	drbd_source_event(rs, DRBD_RS_SEND_DONE);
 	drbd_rs_put(rs);
 	spin_unlock_irq(&conn->res->st.lock);
-	return rv;
 }
 
-static int drbd_rs_source_send_zeroes(struct drbd_connection *conn,
-				      struct drbd_send_work *job, bool cancel)
+static void drbd_rs_source_send_zeroes(struct drbd_connection *conn,
+				       struct drbd_send_work *job, bool cancel)
 {
 	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
-	int rv = 0;
 
 	if (!cancel)
-		rv = drbd_rs_send_block(rs, DRBD_P_RS_DEALLOCATED_ID, 0);
+		drbd_rs_send_block(rs, DRBD_P_RS_DEALLOCATED_ID, 0);
 	spin_lock_irq(&conn->res->st.lock);
 	drbd_source_event(rs, DRBD_RS_SEND_DONE);
 	drbd_rs_put(rs);
 	spin_unlock_irq(&conn->res->st.lock);
-	return rv;
 }
 
 static void drbd_rs_source_send(struct drbd_rs *rs, bool data)
@@ -337,7 +334,7 @@ int drbd_rs_got_request(struct drbd_connection *conn,
 	struct drbd_rs_source ctx;
 	struct drbd_rs *rs;
 
-	if (!drbd_rs_request_valid(pd, p))
+	if (drbd_check_packet_range(pd, p, b->sector, b->blksize))
 		return -EPROTO;
 	rs = drbd_rs_alloc(GFP_NOIO);
 	spin_lock_irq(&res->st.lock);

@@ -35,8 +35,8 @@ static struct drbd_rs_target drbd_target_context(struct drbd_rs *rs)
 	};
 }
 
-static int drbd_rs_send_request(struct drbd_connection *conn,
-				struct drbd_send_work *job, bool cancel)
+static void drbd_rs_send_request(struct drbd_connection *conn,
+				 struct drbd_send_work *job, bool cancel)
 {
 	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
 	bool dagtags = conn->link.features & DRBD_FF_RESYNC_DAGTAG;
@@ -47,7 +47,6 @@ static int drbd_rs_send_request(struct drbd_connection *conn,
 	u32 number = DRBD_P_RS_DAGTAG_REQ;
 	union drbd_wire_body body = {};
 	int volume = rs->pd->dev->volume;
-	int rv = 0;
 
 	spin_lock_irq(&res->st.lock);
 	go = !cancel && rs->r.state == DRBD_RS_SENT;
@@ -66,11 +65,10 @@ static int drbd_rs_send_request(struct drbd_connection *conn,
 		drbd_err(conn, "two Primaries write during a resync\n");
 		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
 	} else if (go) {
-		rv = drbd_send_packet(conn,
-				      drbd_wire_number_for(&conn->link, number),
-				      volume, &body, digest, digest_size);
+		drbd_send_packet(conn,
+				 drbd_wire_number_for(&conn->link, number),
+				 volume, &body, digest, digest_size);
 	}
-	return rv;
 }
 
 /* If our own block is unreadable, request it without a digest. */

@@ -337,8 +337,8 @@ static void drbd_ov_read_after_dagtag(struct drbd_rs *rs)
 }
 
 /* Send the source's request, or the target's reply with its digest. */
-static int drbd_ov_send_block(struct drbd_connection *conn,
-			      struct drbd_send_work *job, bool cancel)
+static void drbd_ov_send_block(struct drbd_connection *conn,
+			       struct drbd_send_work *job, bool cancel)
 {
 	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
 	struct drbd_resource *res = conn->res;
@@ -348,7 +348,6 @@ static int drbd_ov_send_block(struct drbd_connection *conn,
 	union drbd_wire_body body = {};
 	int volume = rs->pd->dev->volume;
 	bool known = true, go;
-	int rv = 0;
 
 	spin_lock_irq(&res->st.lock);
 	go = !cancel && !drbd_ov_request_ended(rs);
@@ -359,15 +358,13 @@ static int drbd_ov_send_block(struct drbd_connection *conn,
 	if (!known) {
 		drbd_err(conn, "two Primaries write during a verify\n");
 		drbd_conn_lost(conn, DRBD_C_DISCONNECTING);
-		rv = -EPROTO;
 	} else if (go) {
-		rv = drbd_send_packet(conn, nr, volume, &body, rs->digest,
-				      rs->own ? 0 : rs->digest_size);
+		drbd_send_packet(conn, nr, volume, &body, rs->digest,
+				 rs->own ? 0 : rs->digest_size);
 	}
 	spin_lock_irq(&res->st.lock);
 	drbd_rs_put(rs);
 	spin_unlock_irq(&res->st.lock);
-	return rv;
 }
 
 /* Verify source */
@@ -411,21 +408,19 @@ static bool drbd_ov_send_next_request(struct drbd_peer_device *pd, bool first)
 }
 
 /* Account the result only after sending, or the verify could end first. */
-static int drbd_ov_send_result(struct drbd_connection *conn,
-			       struct drbd_send_work *job, bool cancel)
+static void drbd_ov_send_result(struct drbd_connection *conn,
+				struct drbd_send_work *job, bool cancel)
 {
 	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
-	int rv = 0;
 
 	if (!cancel)
-		rv = drbd_rs_send_block(rs, DRBD_P_OV_RESULT_ID,
-					drbd_next_seq(rs->pd));
+		drbd_rs_send_block(rs, DRBD_P_OV_RESULT_ID,
+				   drbd_next_seq(rs->pd));
 	spin_lock_irq(&conn->res->st.lock);
 	if (!drbd_ov_request_ended(rs))
 		drbd_ov_request_done(rs, rs->result);
 	drbd_rs_put(rs);
 	spin_unlock_irq(&conn->res->st.lock);
-	return rv;
 }
 
 static void drbd_ov_queue_result(struct drbd_rs *rs,
@@ -569,7 +564,7 @@ int drbd_ov_got_request(struct drbd_connection *conn,
 	enum drbd_disk disk;
 	struct drbd_rs *rs;
 
-	if (!drbd_rs_request_valid(pd, p))
+	if (drbd_check_packet_range(pd, p, b->sector, b->blksize))
 		return -EPROTO;
 	rs = drbd_rs_alloc(GFP_NOIO);
 	guard(spinlock_irq)(&conn->res->st.lock);
@@ -729,8 +724,8 @@ void drbd_recheck_end_request(struct drbd_peer_device *pd)
 	drbd_resync_kick(pd, ms);
 }
 
-static int drbd_recheck_send_request(struct drbd_connection *conn,
-				     struct drbd_send_work *job, bool cancel)
+static void drbd_recheck_send_request(struct drbd_connection *conn,
+				      struct drbd_send_work *job, bool cancel)
 {
 	struct drbd_rs *rs = container_of(job, struct drbd_rs, job);
 	const union drbd_wire_body body = { .block = drbd_rs_wire_block(rs) };
@@ -740,8 +735,9 @@ static int drbd_recheck_send_request(struct drbd_connection *conn,
 	drbd_rs_set_pending(rs, true);
 	drbd_rs_put(rs);
 	spin_unlock_irq(&conn->res->st.lock);
-	return cancel ? 0 : drbd_send_packet(conn, DRBD_P_DATA_REQUEST, volume,
-					     &body, NULL, 0);
+	if (!cancel)
+		drbd_send_packet(conn, DRBD_P_DATA_REQUEST, volume, &body, NULL,
+				 0);
 }
 
 static void drbd_recheck_read_done(struct drbd_rs *rs)

@@ -64,11 +64,10 @@ struct drbd_send_work {
 	struct list_head entry;
 	/*
 	 * sends the job; may sleep and may free it. With @cancel set, the
-	 * connection is gone and it only releases the job's resources. Returns
-	 * 0, or a negative errno once the connection is being torn down.
+	 * connection is gone and it only releases the job's resources.
 	 */
-	int (*run)(struct drbd_connection *conn, struct drbd_send_work *job,
-		   bool cancel);
+	void (*run)(struct drbd_connection *conn, struct drbd_send_work *job,
+		    bool cancel);
 };
 
 /* The P_FLUSH_REQUESTS_ACK or P_FLUSH_FORWARD packets that are due */

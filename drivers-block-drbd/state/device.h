@@ -146,7 +146,8 @@ struct drbd_read_counters {
  * @relays: resyncs in a row that added to @synced, without a new cause [S]
  * @left_out: in-sync peers that a P_PEER_ACK omitted since the last new current
  *   UUID [S]
- * @forgotten: nodes whose acks may be those of a disk that was replaced [S]
+ * @forgotten: nodes whose acks may be those of a disk that was replaced, until
+ *   they resync from us or are in sync [S]
  * @settled: peers to which we claimed newer data on becoming stable, see
  *   &struct drbd_uuid_flag_input
  * @ask_work: requests a resync that neither side has started
