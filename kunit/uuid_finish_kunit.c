@@ -198,6 +198,8 @@ static void finish_split_test(struct kunit *test)
 	drbd_uuid_resync_finished(&f->ids, &f->env, 1, A, 5);
 	KUNIT_EXPECT_EQ(test, drbd_uuid_split_sources(&f->ids, &f->env), 4);
 	f->env.peer[2].repl = DRBD_R_ESTABLISHED;
+	KUNIT_EXPECT_EQ(test, drbd_uuid_split_sources(&f->ids, &f->env), 4);
+	f->env.peer[2].disk = DRBD_D_OUTDATED;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_split_sources(&f->ids, &f->env), 0);
 	f->env.peer[2].repl = DRBD_R_PAUSED_SYNC_T;
 
@@ -219,6 +221,28 @@ static void finish_split_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_split_sources(&f->ids, &f->env), 0);
 	f->view[2].current_uuid = DRBD_UUID_JUST_CREATED;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_split_sources(&f->ids, &f->env), 0);
+}
+
+/* Node 1 is UpToDate and ahead of node 0; node 2 connects. */
+static void peer_forks_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, A);
+	struct drbd_peer_uuids *view = &f->view[2];
+
+	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_ESTABLISHED);
+	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
+	f->view[1].current_uuid = B;
+	f->view[1].bitmap[0] = A;
+	view->current_uuid = C;
+	view->bitmap[0] = A;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_peer_forks(&f->ids, &f->env, view));
+	/* An older generation only matters to a Primary. */
+	f->view[1].history[0] = C;
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_peer_forks(&f->ids, &f->env, view));
+	f->env.role = DRBD_ROLE_PRIMARY;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_peer_forks(&f->ids, &f->env, view));
+	view->history[0] = B;
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_peer_forks(&f->ids, &f->env, view));
 }
 
 /*
@@ -517,6 +541,7 @@ static struct kunit_case finish_cases[] = {
 	KUNIT_CASE(finish_obsolete_test),
 	KUNIT_CASE(finish_same_test),
 	KUNIT_CASE(finish_split_test),
+	KUNIT_CASE(peer_forks_test),
 	KUNIT_CASE_PARAM(finish_third_test, third_gen_params),
 	KUNIT_CASE_PARAM(finish_missed_test, missed_gen_params),
 	KUNIT_CASE(finish_source_test),

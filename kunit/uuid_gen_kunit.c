@@ -308,6 +308,20 @@ static void uuid_rotate_after_sync_uuid_test(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, drbd_uuid_in_history(f->ids.history, B));
 }
 
+/* Without a resync, an 8.4 peer must still see the common ancestor A. */
+static void uuid_rotate_keeps_ancestor_test(struct kunit *test)
+{
+	struct fixture *f = setup(test, 0, C);
+	u64 random[2] = { FRESH, B };
+
+	add_peer(f, 1, DRBD_D_INCONSISTENT, DRBD_R_OFF);
+	f->env.peer[1].proto = DRBD_PROTO_84_MAX;
+	f->ids.slots[1].uuid = A;
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_rotate(&f->ids, &f->env, 0, 4, random));
+	KUNIT_EXPECT_EQ(test, f->ids.history[0], C);
+	KUNIT_EXPECT_EQ(test, f->ids.history[1], A);
+}
+
 static void uuid_forget_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, C);
@@ -409,6 +423,7 @@ static struct kunit_case uuid_gen_cases[] = {
 	KUNIT_CASE(uuid_start_target_test),
 	KUNIT_CASE(uuid_84_test),
 	KUNIT_CASE(uuid_rotate_after_sync_uuid_test),
+	KUNIT_CASE(uuid_rotate_keeps_ancestor_test),
 	KUNIT_CASE(uuid_forget_test),
 	KUNIT_CASE(uuid_forget_last_test),
 	KUNIT_CASE(uuid_random_test),

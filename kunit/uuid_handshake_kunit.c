@@ -574,6 +574,19 @@ static void handshake_peer_lags_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r.outcome, DRBD_OUTCOME_RETRY);
 }
 
+static void handshake_peer_forks_test(struct kunit *test)
+{
+	const struct hs_row hs = { .self = "C=a", .peer = "C=b B=a", .disk = { OUT, UTD } };
+	struct drbd_handshake *h = make_handshake(test, &hs);
+	struct drbd_handshake_result r;
+
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, DRBD_OUTCOME_CONNECT);
+	h->peer_forks = true;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, DRBD_OUTCOME_RETRY);
+}
+
 /* With a Primary connected, a Consistent peer's state is not taken. */
 static void handshake_take_disk_test(struct kunit *test)
 {
@@ -637,6 +650,10 @@ static void handshake_now_crashed_test(struct kunit *test)
 	drbd_uuid_compare_now(h, DRBD_COMPARE_AFTER_UNSTABLE, &r);
 	KUNIT_EXPECT_FALSE(test, r.reconnect);
 	KUNIT_EXPECT_EQ(test, r.repl, WFT);
+	/* Unless the two of them were enough for quorum. */
+	h->weak_quorum = true;
+	drbd_uuid_compare_now(h, DRBD_COMPARE_AFTER_UNSTABLE, &r);
+	KUNIT_EXPECT_TRUE(test, r.reconnect);
 	h->sb.quorum = false;
 
 	h->disk = DRBD_D_UP_TO_DATE;
@@ -846,6 +863,7 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE(handshake_bitmap_test),
 	KUNIT_CASE_PARAM(handshake_now_test, now_gen_params),
 	KUNIT_CASE(handshake_peer_lags_test),
+	KUNIT_CASE(handshake_peer_forks_test),
 	KUNIT_CASE(handshake_take_disk_test),
 	KUNIT_CASE(handshake_asked_test),
 	KUNIT_CASE(handshake_now_crashed_test),

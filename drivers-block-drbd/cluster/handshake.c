@@ -20,6 +20,7 @@
 #include "../meta/meta.h"
 #include "../meta/uuid_rules.h"
 #include "../net/net.h"
+#include "../resync/exchange_rules.h"
 #include "../resync/resync.h"
 #include "../resync/resync_rules.h"
 #include "../state/log.h"
@@ -519,10 +520,13 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 	h->peer_lags = drbd_diskless_peer_behind(&dev->uuids, &pd->uuids,
 						 &dev->exposed,
 						 !st->s.suspend_on_no_quorum);
+	h->peer_forks = drbd_uuid_peer_forks(&dev->uuids, &env, &pd->uuids);
 	h->last_disk = drbd_uuid_last_disk(&env);
 	h->dry_run = h->c.connecting && drbd_handshake_is_dry_run(conn);
 	h->two_primaries = conn->conf.two_primaries;
 	h->stonith = st->s.conn[c].fencing == DRBD_FENCING_RESOURCE_AND_STONITH;
+	h->weak_quorum = d >= 0 && 2 * st->s.dev[d].quorum_computed.quorum_at <=
+				   st->s.dev[d].quorum_computed.voters;
 	h->other_source = DRBD_NO_NODE;
 	for (i = 0; i < DRBD_NODES; i++) {
 		if (i != conn->node_id && env.peer[i].configured &&

@@ -199,7 +199,7 @@ static bool apply_split_brain_policies(const struct drbd_handshake *h,
 	verdict = drbd_after_split_brain(&sb);
 	if (sb.quorum && !sb.quorate && sb.peer_quorate &&
 	    sb.policy[0] == DRBD_ASB_DISCONNECT &&
-	    only_disk_of_generation(h->c.ids))
+	    (h->weak_quorum || only_disk_of_generation(h->c.ids)))
 		verdict = DRBD_ASB_UNRESOLVED;
 	if (verdict == DRBD_ASB_BAD_POLICY)
 		r->notices |= DRBD_HS_BAD_POLICY;
@@ -322,19 +322,6 @@ static bool attach_is_inconclusive(const struct drbd_handshake *h,
 	       (is_split_brain(strategy) || strategy == DRBD_UNRELATED_DATA);
 }
 
-/* Is the local disk the only UpToDate one known, with a Primary neighbor? */
-bool drbd_uuid_last_disk(const struct drbd_uuid_env *env)
-{
-	int n;
-
-	for (n = 0; n < DRBD_NODES; n++) {
-		if (drbd_uuid_connected(&env->peer[n]) &&
-		    env->peer[n].disk == DRBD_D_UP_TO_DATE)
-			return false;
-	}
-	return env->disk == DRBD_D_UP_TO_DATE && !drbd_uuid_stable(env);
-}
-
 /*
  * Connecting outdates a peer that cannot reach the Primary. With this node as
  * its target, no UpToDate disk would be left. The peer must first connect to
@@ -427,6 +414,16 @@ static bool primary_would_roll_back(const struct drbd_handshake *h,
 	       h->own_disk <= DRBD_D_INCONSISTENT &&
 	       h->peer_disk == DRBD_D_UP_TO_DATE &&
 	       (drbd_strategy_is_target(strategy) || strategy == DRBD_NO_SYNC);
+}
+
+/* Catch up with the connected peers first; that reveals the split brain. */
+static bool would_follow_fork(const struct drbd_handshake *h,
+			      const struct drbd_handshake_result *r)
+{
+	return h->peer_forks && h->c.connecting &&
+	       drbd_strategy_is_target(r->d.strategy) &&
+	       !(r->notices & DRBD_HS_INITIAL_SPLIT_BRAIN) &&
+	       !(h->c.flags & DRBD_UUID_FLAG_DISCARD_MY_DATA);
 }
 
 /*
@@ -554,7 +551,8 @@ static void handshake_decide(const struct drbd_handshake *h,
 	r->outdate = must_outdate_first(h, r->d.strategy);
 	if (r->outdate || would_lose_last_disk(h, &r->d) ||
 	    would_outdate_newer_data(h, r->d.strategy) ||
-	    primary_would_roll_back(h, r->d.strategy))
+	    primary_would_roll_back(h, r->d.strategy) ||
+	    would_follow_fork(h, r))
 		r->d.strategy = DRBD_RETRY_CONNECT;
 }
 
@@ -670,7 +668,7 @@ static bool resolve_after_unstable(const struct drbd_handshake *h,
 		d->strategy = DRBD_TARGET_USE_BITMAP;
 		loser = h->c.flags;
 		bits = h->c.comm.bits;
-		quorum = quorum && !only_disk_of_generation(h->c.ids);
+		quorum &= !h->weak_quorum && !only_disk_of_generation(h->c.ids);
 	} else if (h->disk == DRBD_D_UP_TO_DATE &&
 		   h->peer_disk < DRBD_D_UP_TO_DATE) {
 		d->strategy = DRBD_SOURCE_USE_BITMAP;
@@ -1134,7 +1132,8 @@ static bool peer_wants_uuids(const struct drbd_uuid_peer *peer, bool got_slot)
 	case DRBD_R_ESTABLISHED:
 		return true;
 	default:
-		return got_slot || peer->disk == DRBD_D_DISKLESS;
+		return got_slot || peer->disk == DRBD_D_DISKLESS ||
+		       drbd_repl_is_verify(peer->repl);
 	}
 }
 
@@ -1429,7 +1428,8 @@ int drbd_uuid_pick_source(const struct drbd_uuids *ids,
 		if (repl_awaits_resync(peer->repl) &&
 		    !source_is_target_itself(peer))
 			return DRBD_NO_NODE;
-		if (!usable_sync_source(env, ids->self, n, two_primaries))
+		if (!usable_sync_source(env, ids->self, n, two_primaries) ||
+		    drbd_uuid_report_pending(ids, env, n))
 			continue;
 		/* Next to a Primary, only a resync makes it UpToDate. */
 		if (maybe_good && peer->role != DRBD_ROLE_PRIMARY &&

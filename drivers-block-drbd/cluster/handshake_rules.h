@@ -39,11 +39,13 @@ struct drbd_handshake {
 	enum drbd_disk own_disk;	/* actual; the peer cannot mirror it */
 	bool stable;
 	bool peer_lags;			/* may lack writes completed here */
+	bool peer_forks;		/* see drbd_uuid_peer_forks() */
 	bool last_disk;			/* ours is the last UpToDate disk */
 	bool attach;			/* the nodes are connected already */
 	bool dry_run;
 	bool two_primaries;
 	bool stonith;
+	bool weak_quorum;		/* two partitions can both have it */
 	bool peer_left_behind;		/* see drbd_uuid_left_behind() */
 	enum drbd_demotion demotion;
 	int other_source;		/* third node we resync from, if any */
@@ -76,7 +78,6 @@ void drbd_strategy_bitmap(const struct drbd_handshake *h,
 			  const struct drbd_uuid_decision *d,
 			  struct drbd_bitmap_todo *todo);
 bool drbd_uuid_left_behind(const struct drbd_uuid_env *env, int peer, u64 uuid);
-bool drbd_uuid_last_disk(const struct drbd_uuid_env *env);
 void drbd_uuid_handshake(const struct drbd_handshake *h,
 			 struct drbd_handshake_result *r);
 bool drbd_uuid_superseded(const struct drbd_uuids *ids, enum drbd_disk disk,

@@ -806,7 +806,6 @@ static void drbd_resize_note_sizes(struct drbd_device *dev, u64 size,
 	lockdep_assert_held(&dev->res->st.lock);
 
 	dev->disk_conf.disk_size = user_size;
-	dev->resize_in_doubt = false;
 	xa_for_each(&dev->res->connections, i, conn) {
 		pd = xa_load(&conn->peer_devices, dev->volume);
 		if (!pd || !pd->sizes_valid)
@@ -878,6 +877,7 @@ enum drbd_rv drbd_resize_apply(struct drbd_resource *res,
 	rcu_read_lock();
 	spin_lock_irq(&res->st.lock);
 	drbd_resize_note_sizes(dev, apply->size, msg->size);
+	dev->resize_in_doubt = apply->size > get_capacity(dev->disk);
 	if (!err && grows && !to.clean)
 		drbd_resize_start_resyncs(dev, apply);
 	spin_unlock_irq(&res->st.lock);

@@ -1060,9 +1060,11 @@ void drbd_ahead_work(struct work_struct *work)
 	/* The link may have drained in the meantime. */
 	if (conn->out.up && conn->out.congested && conn->out.in_flight)
 		action = conn->conf.on_congestion;
-	/* An 8.4 peer may have applied a detach that relies on its disk. */
-	if (action == DRBD_CONGESTION_PULL_AHEAD && drbd_conn_is_84(conn) &&
-	    drbd_twopc_in_progress(conn->res))
+	/* A pending detach or invalidate may rely on the peer's disk. */
+	if (action == DRBD_CONGESTION_PULL_AHEAD &&
+	    drbd_twopc_in_progress(conn->res) &&
+	    (drbd_conn_is_84(conn) ||
+	     READ_ONCE(conn->res->cluster.tp.msg.volume) != DRBD_NO_VOLUME))
 		action = DRBD_CONGESTION_BLOCK;
 	if (action != DRBD_CONGESTION_PULL_AHEAD) {
 		drbd_ahead_clear_congested(conn);

@@ -358,6 +358,8 @@ void drbd_uuid_mark_unconfirmed(struct drbd_uuids *ids,
  * An 8.4 peer sees no other slots, and only two entries of the history. After
  * an interrupted resync it needs both: it may have finished and adopted @old,
  * or missed P_SYNC_UUID. Later generations must not displace these two.
+ * Otherwise keep the bitmap UUID in sight, or a split brain could look like
+ * unrelated data.
  */
 static void keep_history_for_84(struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, u64 old)
@@ -369,6 +371,7 @@ static void keep_history_for_84(struct drbd_uuids *ids,
 		u64 slot = ids->slots[n].uuid;
 		u64 before = slot - DRBD_UUID_SYNC_OFFSET;
 		int proto = env->peer[n].proto;
+		bool is_84 = proto && proto <= DRBD_PROTO_84_MAX;
 
 		if (!env->peer[n].configured || !slot ||
 		    drbd_uuid_equal(slot, old) ||
@@ -378,9 +381,14 @@ static void keep_history_for_84(struct drbd_uuids *ids,
 			swap(history[0], history[1]);
 			swap(history[1], history[2]);
 		} else if (drbd_uuid_equal(history[0], before) ||
-			   (proto && proto <= DRBD_PROTO_84_MAX &&
-			    !drbd_uuid_in_history(history, old))) {
+			   (is_84 && !drbd_uuid_in_history(history, old))) {
 			uuid_history_prepend(history, old & ~DRBD_UUID_PRIMARY);
+		}
+		if (is_84 && !drbd_uuid_in_history(history, before) &&
+		    !drbd_uuid_equal(history[1], slot)) {
+			uuid_history_prepend(history,
+					     slot & ~DRBD_UUID_PRIMARY);
+			swap(history[0], history[1]);
 		}
 	}
 }
@@ -1187,6 +1195,19 @@ u64 drbd_uuid_sent_mask(const struct drbd_uuids *ids, int to, int proto,
 bool drbd_uuid_stable(const struct drbd_uuid_env *env)
 {
 	return env->role == DRBD_ROLE_PRIMARY || !drbd_uuid_authoritative(env);
+}
+
+/* Is the local disk the only UpToDate one known, with a Primary neighbor? */
+bool drbd_uuid_last_disk(const struct drbd_uuid_env *env)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (drbd_uuid_connected(&env->peer[n]) &&
+		    env->peer[n].disk == DRBD_D_UP_TO_DATE)
+			return false;
+	}
+	return env->disk == DRBD_D_UP_TO_DATE && !drbd_uuid_stable(env);
 }
 
 /* Mask of the connected Primaries */

@@ -260,6 +260,7 @@ u64 drbd_uuid_slot_as_sent(const struct drbd_uuids *ids,
 u64 drbd_uuid_sent_mask(const struct drbd_uuids *ids, int to, int proto,
 			int *unalloc);
 bool drbd_uuid_stable(const struct drbd_uuid_env *env);
+bool drbd_uuid_last_disk(const struct drbd_uuid_env *env);
 u64 drbd_uuid_authoritative(const struct drbd_uuid_env *env);
 u64 drbd_uuid_good_primaries(const struct drbd_uuid_env *env);
 u64 drbd_uuid_weak_nodes(const struct drbd_uuid_env *env, int self);

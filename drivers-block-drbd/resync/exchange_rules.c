@@ -512,37 +512,73 @@ u64 drbd_uuid_obsolete(const struct drbd_uuids *ids,
 	return env->role == DRBD_ROLE_PRIMARY ? 0 : mask & ~env->owed;
 }
 
-static bool has_generation(const u64 *history, u64 current_uuid, u64 uuid)
+/* Is @uuid the local current UUID, or an ancestor of it? */
+static bool knows_generation(const struct drbd_uuids *ids, u64 uuid)
 {
-	return drbd_uuid_equal(current_uuid, uuid) ||
-	       drbd_uuid_in_history(history, uuid);
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (n != ids->self && drbd_uuid_equal(ids->slots[n].uuid, uuid))
+			return true;
+	}
+	return drbd_uuid_equal(ids->current_uuid, uuid) ||
+	       drbd_uuid_in_history(ids->history, uuid);
 }
 
 /* True if neither node knows the other's current UUID */
 static bool uuids_diverged(const struct drbd_uuids *ids,
 			   const struct drbd_peer_uuids *view)
 {
-	u64 ours = ids->current_uuid;
-	u64 theirs = view->current_uuid;
-	int n;
-
-	if (drbd_uuid_unset(ours) || drbd_uuid_unset(theirs) ||
-	    has_generation(ids->history, ours, theirs) ||
-	    has_generation(view->history, theirs, ours))
-		return false;
-	for (n = 0; n < DRBD_NODES; n++) {
-		if ((n != ids->self &&
-		     drbd_uuid_equal(ids->slots[n].uuid, theirs)) ||
-		    drbd_uuid_equal(view->bitmap[n], ours))
-			return false;
-	}
-	return true;
+	return !drbd_uuid_unset(ids->current_uuid) &&
+	       !drbd_uuid_unset(view->current_uuid) &&
+	       !knows_generation(ids, view->current_uuid) &&
+	       !drbd_peer_has_uuid(view, ids->current_uuid);
 }
 
 /*
- * Mask of the paused sync sources that this node now has a split brain with;
- * the caller disconnects them. @ids is from after drbd_uuid_resync_finished(),
- * @env from before the end of the resync.
+ * Has the node with the UUIDs @view diverged from an UpToDate peer that is
+ * ahead of this disk? A resync from it would leave two connected UpToDate disks
+ * with different data. So would one from an older generation on a Primary,
+ * which has already exposed that of the peer.
+ */
+bool drbd_uuid_peer_forks(const struct drbd_uuids *ids,
+			  const struct drbd_uuid_env *env,
+			  const struct drbd_peer_uuids *view)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		const struct drbd_peer_uuids *good = env->peer[n].uuids;
+
+		if (!good || env->peer[n].disk != DRBD_D_UP_TO_DATE ||
+		    knows_generation(ids, good->current_uuid) ||
+		    drbd_peer_has_uuid(view, good->current_uuid))
+			continue;
+		if (env->role == DRBD_ROLE_PRIMARY ||
+		    !drbd_peer_has_uuid(good, view->current_uuid))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * Has peer @node yet to report that it adopted the new UUID of this Primary?
+ * Comparing UUIDs now would make each node the source of the other.
+ */
+bool drbd_uuid_report_pending(const struct drbd_uuids *ids,
+			      const struct drbd_uuid_env *env, int node)
+{
+	const struct drbd_peer_uuids *view = env->peer[node].uuids;
+
+	return env->role == DRBD_ROLE_PRIMARY && !ids->slots[node].uuid &&
+	       !drbd_peer_has_uuid(view, ids->current_uuid) &&
+	       knows_generation(ids, view->current_uuid);
+}
+
+/*
+ * Mask of the paused sync sources and UpToDate peers that this node now has a
+ * split brain with; the caller disconnects them. @ids is from after
+ * drbd_uuid_resync_finished(), @env from before the end of the resync.
  *
  * An old disk can be the target of two nodes that have diverged from it. If it
  * resynced from both in turn, both would count as ancestors of its data, and
@@ -558,7 +594,8 @@ u64 drbd_uuid_split_sources(const struct drbd_uuids *ids,
 		const struct drbd_uuid_peer *peer = &env->peer[n];
 
 		if (peer->configured && peer->uuids &&
-		    peer->repl == DRBD_R_PAUSED_SYNC_T &&
+		    (peer->repl == DRBD_R_PAUSED_SYNC_T ||
+		     peer->disk == DRBD_D_UP_TO_DATE) &&
 		    uuids_diverged(ids, peer->uuids))
 			mask |= drbd_node_mask(n);
 	}

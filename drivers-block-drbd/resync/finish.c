@@ -160,6 +160,13 @@ static bool drbd_source_is_older(struct drbd_peer_device *pd)
 	       drbd_uuid_in_history(ids->history, pd->uuids.current_uuid);
 }
 
+/* A source does not report the end. Don't take it for started next time. */
+static void drbd_resync_forget_source(struct drbd_peer_device *pd)
+{
+	if (drbd_repl_is_source(pd->last_conn))
+		pd->last_conn = DRBD_R_ESTABLISHED;
+}
+
 static void drbd_resync_end_paused(struct drbd_device *dev, int d, u32 flags)
 {
 	struct drbd_states *st = &dev->res->st;
@@ -177,8 +184,10 @@ static void drbd_resync_end_paused(struct drbd_device *dev, int d, u32 flags)
 		if ((flags & DRBD_FINISH_TAKE_UUIDS &&
 		     drbd_source_is_older(pd)) ||
 		    (flags & DRBD_FINISH_END_PAUSED &&
-		     !drbd_source_has_more(pd)))
+		     !drbd_source_has_more(pd))) {
 			sp->new.repl = DRBD_R_ESTABLISHED;
+			drbd_resync_forget_source(pd);
+		}
 	}
 }
 
@@ -267,6 +276,7 @@ drbd_resync_finish_state_change(struct drbd_peer_device *pd, u64 outdated,
 	if (input->target) {
 		sp->new.reconcile_running = false;
 		drbd_reconcile_finished(pd);
+		drbd_resync_forget_source(pd);
 	}
 	if (input->target && !input->failed && input->stable)
 		dev->resync_stable = true;

@@ -326,7 +326,11 @@ static void drbd_ov_read_after_dagtag(struct drbd_rs *rs)
 	lockdep_assert_held(&rs->pd->dev->res->st.lock);
 
 	if (drbd_rs_dagtag_waits(rs)) {
-		list_add_tail(&rs->parked, &res->parked);
+		/* Only an UpToDate disk is sure to get them. */
+		if (drbd_req_disk(rs->pd->dev) == DRBD_D_UP_TO_DATE)
+			list_add_tail(&rs->parked, &res->parked);
+		else
+			drbd_ov_dagtag_reached(rs, true);
 		return;
 	}
 	if (!rs->own && !drbd_conn_is_84(rs->pd->conn))

@@ -166,7 +166,7 @@ struct drbd_read_counters {
  * @bm_lock: protects @bm
  * @bm_size: held for reading to iterate over @bm, for writing to resize it
  * @resizing: serializes size changes; long hold times
- * @resize_in_doubt: we agreed to a resize, but did not learn its outcome [S]
+ * @resize_in_doubt: we agreed to a resize that others may have applied [S]
  * @bm_sending: mask of bitmap slots being sent to a peer, in which no bits are
  *   cleared; protected by @bm_lock
  * @bits_set: counts updates that set bits which the activity log does not cover

@@ -344,8 +344,8 @@ static bool becomes_source(const struct drbd_state_pd *pd)
 /*
  * Must a resync as target first wait for a flush round? True if the device
  * becomes a sync target while all peers replicate to it, or is one when the
- * last peer starts replicating, a source becomes UpToDate or a Primary
- * connects.
+ * last peer starts replicating, a source becomes UpToDate or Primary, or a
+ * Primary connects.
  */
 bool drbd_state_starts_flush_round(const struct drbd_state_vector *s,
 				   unsigned int d)
@@ -366,6 +366,11 @@ bool drbd_state_starts_flush_round(const struct drbd_state_vector *s,
 		/* The Primary may already have written to the source. */
 		if (s->conn[c].old.peer_role == DRBD_ROLE_UNKNOWN &&
 		    s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY)
+			primary_comes = true;
+		/* A source replicates no writes until it has started. */
+		if (s->conn[c].old.peer_role == DRBD_ROLE_SECONDARY &&
+		    s->conn[c].new.peer_role == DRBD_ROLE_PRIMARY &&
+		    drbd_repl_is_target(pd->new.repl))
 			primary_comes = true;
 	}
 	return starts || (target && (!all_before || primary_comes));
@@ -950,6 +955,18 @@ static void after_send_state(const struct after_ctx *at)
 }
 
 /*
+ * A Primary without a good disk expects a sync target to end up with its new
+ * UUID, whatever that one reports while Inconsistent; see drbd_uuid_store().
+ */
+static void after_missed_new_uuid(const struct after_ctx *at)
+{
+	if (at->conn->new.peer_role == DRBD_ROLE_PRIMARY &&
+	    at->pd->new.disk != DRBD_D_UP_TO_DATE && peer_established(at->pd) &&
+	    any_ends_as_target(at) && disk_enters(at, DRBD_D_OUTDATED))
+		after_add(at, DRBD_DO_SEND_UUIDS);
+}
+
+/*
  * Both nodes have the same data and neither is UpToDate. If one of them is a
  * crashed Primary, each UUID comparison would start an empty resync, forever.
  * As it ignores disk states, it could also outdate the last Consistent disk.
@@ -1299,8 +1316,8 @@ void drbd_state_deferred_effects(const struct drbd_state_vector *s,
 	static const step_fn pd_steps[] = {
 		after_send_uuids, after_data_lost,
 		after_attach_or_bitmap_exchange, after_resync_dependents,
-		after_bitmap_io, after_send_state, after_got_stable,
-		after_resync_start_or_end,
+		after_bitmap_io, after_send_state, after_missed_new_uuid,
+		after_got_stable, after_resync_start_or_end,
 	};
 	static const step_fn dev_steps[] = {
 		after_demotion, after_disk_failed, after_diskless,
