@@ -139,7 +139,7 @@ static const struct effect_row effect_rows[] = {
 	  "MD_SYNC/0 NEW_UUID/0 COMPLETE" },
 	{ "a resynced peer has another generation", 2, 1,
 	  "role=Pri disk=Diskless exposed=0x1000 p0.pdsk=Inconsistent p0.peer_uuid=0x2000",
-	  "p0.pdsk=Consistent", 0, "", "want_new_uuid=1", "MD_SYNC/0 COMPLETE" },
+	  "p0.pdsk=Consistent", 0, "CLOSE_EPOCH", "want_new_uuid=1", "MD_SYNC/0 COMPLETE" },
 	{ "a UUID is due, later", 1, 1, "role=Pri want_new_uuid=1", "p0.pdsk=Outdated",
 	  0, "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@1 MD_DIRTY/0", "want_new_uuid=1",
 	  "MD_SYNC/0 COMPLETE" },

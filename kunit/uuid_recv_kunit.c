@@ -589,7 +589,7 @@ static void recv_current_test(struct kunit *test)
 static void recv_current_fork_test(struct kunit *test)
 {
 	struct fixture *f = setup(test, 0, U);
-	u64 weak = 8;
+	u64 weak = BIT(1) | BIT(3);
 
 	f->env.disk = DRBD_D_UP_TO_DATE;
 	add_peer(f, 1, DRBD_D_OUTDATED, DRBD_R_ESTABLISHED);
