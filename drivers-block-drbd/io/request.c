@@ -285,9 +285,8 @@ static bool drbd_req_untracked(struct drbd_req *req,
 
 	if ((req->op & REQ_OP_MASK) == REQ_OP_DISCARD)
 		return false;
-	/* Quorum is gone, and the local copy no longer counts towards it. */
-	if (req->r.state & local && io->disk != DRBD_D_UP_TO_DATE &&
-	    io->suspended && !io->quorate)
+	/* Quorum is gone; what it rested on may not have had this write. */
+	if (io->disk != DRBD_D_UP_TO_DATE && io->suspended && !io->quorate)
 		return true;
 	drbd_request_for_each_peer(&req->r, node) {
 		if ((req->r.net[node] & mask) != DRBD_REQ_EXP_BARRIER_ACK)

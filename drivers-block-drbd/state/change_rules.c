@@ -657,6 +657,13 @@ static void set_replication(const struct rule_ctx *at)
 	if (pd->old.disk == DRBD_D_INCONSISTENT &&
 	    pd->new.disk != DRBD_D_INCONSISTENT)
 		pd->new.replication = true;
+	/*
+	 * A target asks no Secondary to flush. It may be UpToDate by now, and
+	 * its vote may have overtaken P_ENABLE_REPLICATION.
+	 */
+	if (connected && at->s->old.role != DRBD_ROLE_PRIMARY &&
+	    at->s->new.role == DRBD_ROLE_PRIMARY)
+		pd->new.replication = true;
 	if (drbd_repl_is_source(pd->new.repl) ||
 	    (pd->new.disk != DRBD_D_INCONSISTENT &&
 	     pd->new.repl != DRBD_R_WF_BITMAP_S))
