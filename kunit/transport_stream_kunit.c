@@ -138,6 +138,17 @@ static void stream_bulk_test(struct kunit *test)
 	test_wait(b, READ_ONCE(b->control_got) == 64 * 200);
 }
 
+/* An absurdly small receive buffer must not stall the connection. */
+static void stream_tiny_buffer_test(struct kunit *test)
+{
+	struct test_node *b = drbd_pair_node(test, 1);
+	struct drbd_transport_conf conf = b->t->conf;
+
+	conf.rcvbuf_size = 1;
+	KUNIT_ASSERT_EQ(test, drbd_transport_set_conf(b->t, &conf), 0);
+	stream_bulk_test(test);
+}
+
 /* Receive into the caller's pages, and without blocking. */
 static void stream_recv_test(struct kunit *test)
 {
@@ -425,6 +436,7 @@ static void stream_drop_test(struct kunit *test)
 
 static struct kunit_case stream_cases[] = {
 	KUNIT_CASE_SLOW(stream_bulk_test),
+	KUNIT_CASE_SLOW(stream_tiny_buffer_test),
 	KUNIT_CASE(stream_recv_test),
 	KUNIT_CASE(stream_short_test),
 	KUNIT_CASE(stream_reset_test),

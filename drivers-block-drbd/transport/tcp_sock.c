@@ -86,6 +86,11 @@ void drbd_tcp_set_bufsizes(struct socket *sock, u32 sndbuf, u32 rcvbuf)
 		sk->sk_userlocks &= ~SOCK_SNDBUF_LOCK;
 	}
 	if (rcvbuf) {
+		/*
+		 * If the window of a connection shrinks below its MSS, the peer
+		 * only sends when its persist timer expires.
+		 */
+		rcvbuf = max(rcvbuf, 4U * tcp_sk(sk)->advmss);
 		WRITE_ONCE(sk->sk_rcvbuf, max_t(u32, rcvbuf, SOCK_MIN_RCVBUF));
 		sk->sk_userlocks |= SOCK_RCVBUF_LOCK;
 		if (ops->set_rcvbuf)
