@@ -282,7 +282,7 @@ static void stream_patience_test(struct kunit *test)
 	small_buffers(a);
 	small_buffers(b);
 	a->patience = INT_MAX;
-	a->bytes = 200 * 1000;
+	a->bytes = 200 * 5000;
 	drbd_pair_start(a, signalled_fn);
 	test_wait(a, atomic_read(&a->send_timeouts) >= 2);
 	for (pos = 0; pos < a->bytes; pos += 250)
