@@ -4,7 +4,6 @@ The names are read from the driver. Each needs a row, which is one of:
 
   effect(SCENARIO)        the scenario depends on the value that it sets
   refused(SCENARIO)       every value other than the default is refused, and the scenario shows that
-  read_by(PATH, MEMBER)   no scenario shows the effect; all that is checked is that PATH reads the member
   always(REASON)          the driver does what the option asks for, whatever its value
 
 A scenario has to name the option, or the word given after it, in its own text or in a definition that it uses.
@@ -29,10 +28,6 @@ def effect(scenario, word=None):
 refused = effect
 
 
-def read_by(path, member):
-    return "reader", path, member
-
-
 def always(reason):
     return "always", reason, None
 
@@ -44,11 +39,11 @@ TABLE = {
         "on-no-data-accessible": effect("test_no_data_accessible"),
         "auto-promote": effect("test_writer_is_killed"),
         "node-id": effect("test_wrong_settings"),
-        "peer-ack-window": read_by("io", "opts.peer_ack_window"),
-        "twopc-timeout": read_by("cluster", "opts.twopc_timeout"),
-        "twopc-retry-timeout": read_by("cluster", "opts.twopc_retry_timeout"),
-        "peer-ack-delay": read_by("io", "opts.peer_ack_delay"),
-        "auto-promote-timeout": read_by("cluster", "opts.auto_promote_timeout"),
+        "peer-ack-window": effect("test_peer_ack_options"),
+        "twopc-timeout": effect("test_twopc_timeouts"),
+        "twopc-retry-timeout": effect("test_twopc_timeouts"),
+        "peer-ack-delay": effect("test_peer_ack_options"),
+        "auto-promote-timeout": effect("test_auto_promote_timeout"),
         "max-io-depth": effect("test_max_io_depth"),
         "quorum": effect("test_promotion_meets_dead_peers"),
         "on-no-quorum": effect("test_detach_while_frozen"),
@@ -73,7 +68,7 @@ TABLE = {
         "read-balancing": effect("test_who_answers_reads"),
         "unplug-watermark": refused(BY_NETLINK),
         "al-updates": effect("test_write_ordering_options"),
-        "discard-zeroes-if-aligned": read_by("io", "conf.discard_zeroes_if_aligned"),
+        "discard-zeroes-if-aligned": effect("test_discard_zeroes_if_aligned"),
         "rs-discard-granularity": effect("test_thin_resync"),
         "disable-write-same": always("the block layer has no WRITE SAME"),
         "bitmap": effect("test_disk_without_bitmap"),
@@ -85,56 +80,56 @@ TABLE = {
         "verify-alg": effect("test_verify_finds_exactly_what_differs"),
         "csums-alg": effect("test_checksum_based_resync"),
         "protocol": effect("test_other_protocols"),
-        "connect-int": read_by("transport/tcp_connect.c", "connect_int"),
+        "connect-int": effect("test_connect_int"),
         "timeout": effect("test_connection_options"),
         "ping-int": effect("test_lone_survivor"),
         "ping-timeout": effect("test_lone_survivor"),
-        "sndbuf-size": read_by("transport", "conf.sndbuf_size"),
-        "rcvbuf-size": read_by("transport", "conf.rcvbuf_size"),
+        "sndbuf-size": effect("test_socket_buffers"),
+        "rcvbuf-size": effect("test_socket_buffers"),
         "ko-count": effect("test_connection_options"),
-        "max-epoch-size": read_by("io", "conf.max_epoch_size"),
+        "max-epoch-size": effect("test_batches_of_writes"),
         "after-sb-0pri": effect("test_split_brain_policies"),
         "after-sb-1pri": effect("test_split_brain_policies"),
-        "after-sb-2pri": read_by("cluster/handshake.c", "after_sb_2p"),
+        "after-sb-2pri": effect("test_split_brain_of_two_primaries"),
         "rr-conflict": effect("test_handshakes_back_off"),
         "on-congestion": effect("test_slow_link"),
         "congestion-fill": effect("test_slow_link"),
         "congestion-extents": effect("test_congestion_extents"),
         "allow-two-primaries": effect("test_two_primaries"),
-        "tcp-cork": read_by("io", "conf.tcp_cork"),
-        "always-asbp": read_by("cluster", "always_asbp"),
+        "tcp-cork": effect("test_batches_of_writes"),
+        "always-asbp": effect("test_split_brain_with_a_remote_ancestor"),
         "use-rle": effect("test_sequences.py::test_diskless_client"),
         "fencing": effect("test_lost_peer"),
         "_name": effect("test_connection_options"),
         "csums-after-crash-only": effect("test_tentative_connect"),
-        "socket-check-timeout": read_by("transport/tcp_connect.c", "sock_check_timeo"),
+        "socket-check-timeout": effect("test_socket_check_timeout"),
         "transport": refused("test_refusals", "--transport=pigeon"),
         "max-buffers": effect("test_slow_target"),
         "allow-remote-read": effect("test_connection_options"),
         "tls": effect("test_tls_replicates"),
-        "tls-privkey": read_by("transport/tcp_tls.c", "conf.tls_privkey"),
-        "tls-certificate": read_by("transport/tcp_tls.c", "conf.tls_certificate"),
-        "tls-keyring": read_by("transport/tcp_tls.c", "conf.tls_keyring"),
+        "tls-privkey": effect("test_tls_keys_from_a_keyring"),
+        "tls-certificate": effect("test_tls_keys_from_a_keyring"),
+        "tls-keyring": effect("test_tls_keys_from_a_keyring"),
         "load-balance-paths": refused(BY_NETLINK),
         "rdma-ctrl-rcvbuf-size": refused(BY_NETLINK),
         "rdma-ctrl-sndbuf-size": refused(BY_NETLINK),
     },
     "device": {
         "max-bio-size": effect("test_device_options"),
-        "diskless": read_by("cluster", "conf.intentional_diskless"),
+        "diskless": effect("test_diskless_by_intention"),
         "block-size": effect("test_device_options"),
         "discard-granularity": effect("test_device_options"),
     },
     "peer_device": {
         "resync-rate": effect("test_pauses_and_progress"),
         "c-plan-ahead": effect("test_pauses_and_progress"),
-        "c-delay-target": read_by("resync/rate_rules.c", "conf.c_delay_target"),
-        "c-fill-target": read_by("resync/rate_rules.c", "conf.c_fill_target"),
-        "c-max-rate": read_by("resync/target.c", "conf.c_max_rate"),
+        "c-delay-target": effect("test_resync_controller"),
+        "c-fill-target": effect("test_resync_controller"),
+        "c-max-rate": effect("test_resync_controller"),
         "c-min-rate": effect("test_source_throttles_under_writes"),
-        "bitmap": read_by("cluster", "pd.conf.bitmap"),
-        "resync-without-replication": read_by("resync", "conf.resync_without_replication"),
-        "peer-tiebreaker": read_by("cluster", "conf.peer_tiebreaker"),
+        "bitmap": effect("test_diskless_by_intention"),
+        "resync-without-replication": effect("test_resync_without_replication"),
+        "peer-tiebreaker": effect("test_peer_tiebreaker"),
     },
     # Members of struct drbd_nl_parms, with the name of the list of attributes that has them.
     "parameters": {
@@ -212,13 +207,9 @@ def test_every_option_has_a_row():
 
 @pytest.mark.parametrize("kind", TABLE)
 def test_rows_of_options_hold(kind):
-    """The scenario of a row exists and uses the option; a reader exists."""
+    """The scenario of a row exists and uses the option."""
     wrong = []
     for option, (how, where, word) in TABLE[kind].items():
         if how == "scenario" and (word or option) not in text_of(where):
             wrong.append(f"{option}: {where} does not use {word or option}")
-        elif how == "reader":
-            files = [DRIVER / where] if where.endswith(".c") else (DRIVER / where).glob("*.c")
-            if not any(word in file.read_text().replace("->", ".") for file in files):
-                wrong.append(f"{option}: {where} does not read {word}")
     assert not wrong, "\n".join(wrong)

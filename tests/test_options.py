@@ -9,7 +9,9 @@ from conftest import DISKS
 from test_control_plane import NET, bring_up, disks, established, finish, long, skip_initial_sync, view, wait_view
 from test_data_plane import FAST, assert_identical, in_sync
 from test_drbd2 import Ynl
+from test_quorum import quorate_cluster
 from test_report import EVENTS
+from test_resync_order import packets, start
 
 from drbdlab import MIB, Resource
 from drbdlab.workload import Fio
@@ -332,4 +334,164 @@ def test_outdated_peer_is_remembered(cluster, order):
     in_sync(lab, resource)
     resource.secondary(lab[0])
     assert_identical(resource)
+    finish(lab, resource)
+
+
+def test_socket_buffers(cluster):
+    """Both sockets of a connection have the sizes from their start, and follow a change."""
+    lab, resource = bring_up(cluster, 2, net={"sndbuf-size": "200k", "rcvbuf-size": "300k"})
+
+    def sizes():
+        return [(int(send) >> 10, int(receive) >> 10)
+                for receive, send in re.findall(r"rb(\d+),t\d+,tb(\d+)", lab[0].sh("ss -tm state established"))]
+
+    assert sizes() == [(200, 300)] * 2
+    lab[0].sh("drbdsetup net-options r0 1 --sndbuf-size=500k --rcvbuf-size=400k")
+    assert sizes() == [(500, 400)] * 2
+    finish(lab, resource)
+
+
+def test_peer_ack_options(cluster):
+    """P_PEER_ACK is sent when a window of data has been written, or after a pause."""
+    lab, resource = bring_up(cluster, 2, disk=FAST)
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
+
+    def peer_acks(window, delay, load):
+        lab[0].sh(f"drbdsetup resource-options r0 --peer-ack-window={window} --peer-ack-delay={delay}")
+        capture = lab.net.capture(lab.directory / f"{window}-{delay}.pcap", (), 0)
+        lab[0].sh(load)
+        return sum(" P_PEER_ACK " in line for line in packets(capture))
+
+    stream = "dd if=/dev/zero of=/dev/drbd0 bs=256k count=32 oflag=direct"
+    assert peer_acks("100M", 10000, stream) <= 2
+    assert peer_acks("1M", 10000, stream) >= 6
+    # The last close sends one too.
+    drops = "exec > /dev/drbd0; for n in 1 2 3 4 5 6; do dd if=/dev/zero bs=4k count=1 oflag=direct; sleep 0.3; done"
+    assert peer_acks("100M", 10000, drops) <= 2
+    assert peer_acks("100M", 1, drops) >= 3
+    finish(lab, resource)
+
+
+def test_batches_of_writes(cluster):
+    """Of writes that are submitted together, max-epoch-size share a barrier. With tcp-cork they share TCP segments."""
+    lab = cluster(2, engine="9", disks=DISKS)
+    lab.parallel(lambda node: node.dm_create("lower", "/dev/vda"))
+    # With a larger buffer, TCP would get all writes in one call.
+    resource = start(lab, ((0, "/dev/mapper/lower"),), net={"sndbuf-size": "4k"})
+    skip_initial_sync(lab, resource)
+    node = lab[0]
+    resource.primary(node)
+    write(node)
+
+    def batch(size, cork):
+        """The number of writes in the largest epoch, and of frames in which a write ends."""
+        node.sh(f"drbdsetup net-options r0 1 --max-epoch-size={size} --tcp-cork={cork}; dmsetup suspend lower")
+        capture = lab.net.capture(lab.directory / f"{size}-{cork}.pcap", (), 0)
+        writer = node.spawn(Fio(resource.device, 8 * 512, bs="512").command("--do_verify=0 --iodepth_batch_submit=8"))
+        # A write that completes closes the epoch.
+        node.wait_until("drbdsetup status r0 --statistics --verbose | grep upper-pending:8")
+        node.sh("dmsetup resume lower")
+        writer.check(120)
+        lab[1].wait_until(f"grep -x 'not released: 0' {DEBUGFS}/connections/*/debug")
+        seen = "\n".join(packets(capture))
+        return max(map(int, re.findall(r"set_size=(\d+)", seen))), len(set(re.findall(r"(?m)^(\S+) .* P_DATA ", seen)))
+
+    epoch, frames = batch(100, "no")
+    assert epoch == 8 and frames > 5
+    epoch, frames = batch(3, "yes")
+    assert epoch == 3 and frames <= 5
+    finish(lab, resource)
+
+
+def test_discard_zeroes_if_aligned(cluster):
+    """A peer passes a discard on only if its backing device is said to read as zeroes afterwards."""
+    lab, resource = bring_up(cluster, 2, disk=FAST)
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
+    lab[1].sh(f"echo 1 > {EVENTS}/events/block/block_bio_queue/enable")
+    for trusted in "yes", "no":
+        lab[1].sh(f"drbdsetup disk-options 0 --discard-zeroes-if-aligned={trusted}; echo > {EVENTS}/trace")
+        lab[0].sh(f"blkdiscard -f -o 1M -l 1M {resource.device}")
+        operation, = re.findall(r"block_bio_queue: \S+ (\w+) 2048 \+", lab[1].sh(f"cat {EVENTS}/trace"))
+        assert ("D" in operation) == (trusted == "yes")
+    finish(lab, resource)
+
+
+def test_diskless_by_intention(cluster):
+    """A minor can be a client from its start. A peer needs a bitmap slot unless it is configured without one."""
+    node = alone(cluster)
+    node.sh("drbdsetup new-minor r0 1 1 --diskless && drbdsetup new-minor r0 2 2")
+    assert [device["client"] for device in status(node)["devices"][1:]] == [True, False]
+    node.sh("set -e; drbdsetup del-minor 1; drbdsetup del-minor 2; for id in 1 2; do "
+            "drbdsetup new-peer r0 $id --_name=p$id; drbdsetup new-path r0 $id 127.0.0.1:7100 127.0.1.$id:7101; done; "
+            "drbdsetup connect r0 1")
+    connect = "drbdsetup peer-device-options r0 2 0 --bitmap=%s && drbdsetup connect r0 2"
+    assert "has none for node id 2" in node.run(connect % "yes").err
+    node.sh(connect % "no")
+    node.sh("drbdsetup down r0")
+
+
+def test_peer_tiebreaker(cluster):
+    """Two nodes with a disk lose each other. Only the one that lets the diskless node break the tie keeps quorum."""
+    lab, resource, diskful = quorate_cluster(cluster, diskless=(2,))
+    for node, allowed in zip(diskful, (1, 0)):
+        drbd2(node, ("peer-device-set", {"resource-name": "r0", "peer-node-id": 2, "volume": 0}, "peer-device-conf",
+                     {"peer-tiebreaker": allowed}))
+    lab.cut(0, 1)
+    lab.parallel(lambda node: node.sh(f"drbdsetup disconnect r0 {1 - node.number} --force"), diskful)
+    assert [status(node)["devices"][0]["quorum"] for node in diskful] == [True, False]
+    lab.heal(0, 1)
+    finish(lab, resource)
+
+
+@pytest.mark.parametrize("without", [0, 1])
+def test_resync_without_replication(cluster, without):
+    """A write ahead of the resync reaches the SyncTarget at once, or is left to the resync."""
+    lab, resource = bring_up(cluster, 2, disk={"c-plan-ahead": "0", "resync-rate": "40k"})
+    source, target = lab
+    lab.all("drbdadm disconnect r0")
+    drbd2(target, ("peer-device-set", {"resource-name": "r0", "peer-node-id": 0, "volume": 0}, "peer-device-conf",
+                   {"resync-without-replication": without}))
+    resource.primary(source, force=True)
+    for node in lab:
+        resource.reconnect(node)
+    source.wait_until("drbdsetup status r0 | grep replication:SyncSource")
+    source.sh(f"echo new | dd of={resource.device} bs=4k seek={11 * MIB // 4096} conv=sync oflag=direct")
+    assert target.disks[0].path.read_bytes()[11 * MIB:].startswith(b"new") == (not without)
+    target.sh("drbdsetup peer-device-options r0 0 0 --resync-rate=100M")
+    in_sync(lab, resource)
+    resource.secondary(source)
+    assert_identical(resource)
+    finish(lab, resource)
+
+
+@pytest.mark.parametrize("common, small, large", [
+    pytest.param("--c-fill-target=6M", "--c-max-rate=250k", "--c-max-rate=100M", id="max-rate"),
+    pytest.param("", "--c-fill-target=1M", "--c-fill-target=6M", id="fill-target"),
+    pytest.param("--c-fill-target=0", "--c-delay-target=1", "--c-delay-target=100", id="delay-target")])
+def test_resync_controller(cluster, common, small, large):
+    """Two volumes resync from disks that hang, except for one MiB. The one with the larger value asks for more.
+
+    The controller needs that one answer to estimate a rate. It is not the first one, so that something is always in
+    flight: otherwise the next turn would come early, and the estimate would depend on how early.
+    """
+    lab = cluster(2, engine="9", disks=DISKS)
+    source, target = lab
+    backing = {"small": "/dev/vda", "large": "/dev/vdb"}
+    lab.parallel(lambda node: [node.dm_create(*each) for each in backing.items()])
+    resource = start(lab, [(minor, f"/dev/mapper/{name}") for minor, name in enumerate(backing)],
+                     disk={"c-plan-ahead": "1", "resync-rate": "20M", "c-min-rate": "0"})
+    for volume, (name, disk) in enumerate(backing.items()):
+        target.sh(f"drbdsetup peer-device-options r0 0 {volume} {common} {(small, large)[volume]}")
+        source.sh(f"dmsetup load {name} && dmsetup resume {name}", stdin=(
+            f"0 2048 delay {disk} 0 600000 {disk} 0 0\n2048 2048 linear {disk} 2048\n"
+            f"4096 {DISKS[volume] // 512 - 4096} delay {disk} 4096 600000 {disk} 4096 0\n").encode())
+    resource.primary(source, force=True)
+    requested = ("awk '/^target.*reply/ { n += $3 } END { print n * 512 }' "
+                 f"{DEBUGFS}/connections/{source.name}/%d/resync_requests")
+    target.wait_until(f"[ $({requested % 1}) -ge {5 * MIB} ]")
+    assert int(target.wait_until(f"{requested % 0} | grep -vx 0")) < 4 * MIB
+    for each in backing.items():
+        source.dm_behave(*each)
     finish(lab, resource)

@@ -47,6 +47,22 @@ def diverge(lab, resource, blocks, primaries=()):
     return [resource.data_checksums(nodes=[node])[0] for node in lab]
 
 
+def diverge_at_once(lab, resource, promote):
+    """Disconnect, promote both nodes by a command, and let the first write more; returns checksums of the disks."""
+    lab.all(f"drbdadm disconnect {resource.name}")
+    for node, blocks in zip(lab, (9, 3)):
+        resource.wait(node, cstate="StandAlone")
+        node.sh(f"{promote} && dd if=/dev/urandom of={resource.device} bs=4k count={blocks} oflag=direct")
+    return resource.data_checksums()
+
+
+def connect(lab, resource, options):
+    """Change net options on both nodes, and connect them."""
+    for node in lab:
+        node.sh(f"drbdsetup net-options {resource.name} {1 - node.number} {options}")
+    lab.all(f"drbdadm connect {resource.name}")
+
+
 def follows(lab, resource, winner, before):
     """Both get the data of one, and nobody had to be asked."""
     in_sync(lab, resource)
@@ -120,6 +136,32 @@ def test_split_brain_policies(cluster):
     discard(lab, resource, lab[1])
     in_sync(lab, resource)
     assert resource.data_checksums() == [before[0]] * MEMBERS
+    finish(lab, resource)
+
+
+def test_split_brain_of_two_primaries(cluster):
+    """after-sb-2pri leaves them apart, or demotes the one that has changed less."""
+    lab, resource = prepare(cluster, net={"allow-two-primaries": "yes", "after-sb-0pri": "discard-least-changes",
+                                          "after-sb-2pri": "disconnect"})
+    before = diverge_at_once(lab, resource, "drbdadm primary r0")
+    connect(lab, resource, "")
+    standalone(lab, resource, before, [["split-brain"]] * MEMBERS)
+    connect(lab, resource, "--after-sb-2pri=call-pri-lost-after-sb")
+    follows(lab, resource, 0, before)
+    assert [view(resource, node)[0] for node in lab] == ["Primary", "Secondary"]
+    finish(lab, resource)
+
+
+def test_split_brain_with_a_remote_ancestor(cluster):
+    """If only the histories have a UUID in common, the policies apply only with always-asbp."""
+    lab, resource = prepare(cluster, net={"after-sb-0pri": "discard-least-changes"})
+    before = diverge_at_once(lab, resource, "drbdsetup new-current-uuid 0 && "
+                             "drbdsetup new-current-uuid 0 --clear-bitmap && drbdadm primary r0")
+    lab.all("drbdadm secondary r0")
+    connect(lab, resource, "--always-asbp=no")
+    standalone(lab, resource, before, [["split-brain"]] * MEMBERS)
+    connect(lab, resource, "--always-asbp=yes")
+    follows(lab, resource, 0, before)
     finish(lab, resource)
 
 

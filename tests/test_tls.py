@@ -182,3 +182,50 @@ def test_tls_refusals(cluster, authority, tmp_path):
     resource.reconnect(lab[1])
     established(resource, lab)
     finish(lab, resource)
+
+
+# Holds a keyring with the DER files that it is given, and writes the serials to /tmp/serials. Others may link the
+# keyring, but only who possesses it can read the keys.
+KEYRING = """
+import ctypes, signal, sys
+ADD_KEY, KEYCTL, SETPERM, PROCESS_KEYRING = 248, 250, 5, -2
+call = ctypes.CDLL(None).syscall
+serials = [call(ADD_KEY, b"keyring", b"drbd", None, ctypes.c_size_t(0), PROCESS_KEYRING)]
+assert call(KEYCTL, SETPERM, serials[0], 0x3f3f0000) == 0
+for path in sys.argv[1:]:
+    data = open(path, "rb").read()
+    serials.append(call(ADD_KEY, b"user", path.encode(), data, ctypes.c_size_t(len(data)), serials[0]))
+with open("/tmp/serials", "w") as out:
+    print(*serials, file=out)
+signal.pause()
+"""
+
+
+def test_tls_keys_from_a_keyring(cluster, authority, tmp_path):
+    """The files of tlshd are of a foreign authority. The good keys are used only if all three options name them."""
+    pair = Pair(cluster, **{"connect-int": "1"})
+    lab, resource = pair.lab, pair.resource
+    node = lab[1]
+    start_tlshd(lab[0], authority, authority.issue("node0"))
+    start_tlshd(node, authority, Authority(tmp_path, "other").issue("node1"))
+    for name, pem in zip(("certificate", "privkey"), authority.issue("node1")):
+        node.sh(f"grep -v ^- | base64 -d > /tmp/{name}", stdin=pem.encode())
+    node.write_file("/tmp/keyring.py", KEYRING)
+    holder = node.spawn("exec /usr/bin/python3 /tmp/keyring.py /tmp/certificate /tmp/privkey")
+    serials = dict(zip(("tls-keyring", "tls-certificate", "tls-privkey"),
+                       map(int, node.wait_until("grep . /tmp/serials").split())))
+
+    def connect(keys):
+        assert "errno" not in pair.agents[1].ask(do="connection-set", attrs={
+            "context": {"resource-name": "r0", "peer-node-id": 0}, "net-conf": keys})
+        pair.connect(1, 1)
+
+    for missing in serials:
+        node.sh("dmesg --clear")
+        connect({**serials, missing: 0})
+        assert "TLS" in node.wait_until("dmesg | grep -e 'TLS handshake failed' -e '-> Connected'"), missing
+        pair.disconnect()
+    connect(serials)
+    established(resource, lab)
+    holder.kill()
+    finish(lab, resource)
