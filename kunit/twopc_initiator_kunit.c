@@ -353,7 +353,7 @@ static void twopc_final_check_test(struct kunit *test)
 	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_COMMIT, 5));
 }
 
-/* A disconnect is repeated if a disk has failed since the PREPARE. */
+/* A disconnect is repeated if a disk or the target was lost since the PREPARE. */
 static void twopc_disk_lost_test(struct kunit *test)
 {
 	const struct drbd_twopc_request disconnect = { NOV, 2, 0x1f0, 0x10 };
@@ -370,6 +370,14 @@ static void twopc_disk_lost_test(struct kunit *test)
 	yes(b, 0, 0, 0);
 	yes(b, 2, 0, 0);
 	KUNIT_EXPECT_NOT_NULL(test, act(b, DRBD_TWOPC_APPLY));
+	drbd_twopc_applied(&b->tp, &b->env, DRBD_SS_SUCCESS, &b->acts);
+
+	start(b, &disconnect);
+	yes(b, 0, 0, 0);
+	b->env.connected = 1;
+	yes(b, 2, 0, 0);
+	KUNIT_EXPECT_NULL(test, act(b, DRBD_TWOPC_APPLY));
+	KUNIT_EXPECT_NOT_NULL(test, act(b, DRBD_TWOPC_BACK_OFF));
 }
 
 /* A Primary without data access makes no node weak. */

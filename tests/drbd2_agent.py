@@ -80,6 +80,8 @@ class World:
 
     def follow(self, seconds):
         """Take what comes until the time is over, or nothing comes any more; yields after each."""
+        # poll_ntf() does not read the socket at all if the time is over before it gets that far.
+        self.family.check_ntf()
         for event in self.family.poll_ntf(duration=seconds):
             number = event["raw"].nl.nl_seq
             if self.last is not None:

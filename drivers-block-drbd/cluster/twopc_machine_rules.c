@@ -288,10 +288,12 @@ static enum drbd_rv twopc_final_check(struct drbd_twopc *tp,
 		return DRBD_SS_NO_UP_TO_DATE_DISK;
 	/*
 	 * The votes may have counted on a disk that has failed since. Ask
-	 * again, or the COMMIT could outdate the last good one.
+	 * again, or the COMMIT could outdate the last good one. If the target
+	 * was lost since its vote, this node would not outdate itself.
 	 */
 	if (drbd_twopc_is_disconnect(&tp->msg) &&
-	    env->good_disks < tp->good_disks)
+	    (env->good_disks < tp->good_disks ||
+	     !(env->connected & drbd_node_mask(tp->msg.target))))
 		return DRBD_SS_CONCURRENT_ST_CHG;
 	if (connect || drbd_twopc_role_value(&tp->msg) == DRBD_ROLE_PRIMARY)
 		rv = drbd_twopc_check_primaries(&p);

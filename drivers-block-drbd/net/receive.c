@@ -19,6 +19,7 @@ const struct drbd_net_ops *drbd_net_ops __ro_after_init;
 /*
  * With fencing or quorum, a Primary takes its peer for Outdated after a
  * graceful disconnect, even if the connection fails before the COMMIT arrives.
+ * But there will be no COMMIT if this node is still collecting the votes.
  */
 static void drbd_outdate_on_leave(struct drbd_state_vector *s, int c)
 {
@@ -52,7 +53,8 @@ void drbd_conn_lost(struct drbd_connection *conn, enum drbd_cstate why)
 		drbd_change_cancel(&chg);
 		return;
 	}
-	if (test_bit(DRBD_CONN_PEER_LEAVING, &conn->flags))
+	if (test_bit(DRBD_CONN_PEER_LEAVING, &conn->flags) &&
+	    conn->res->cluster.tp.state != DRBD_TWOPC_PREPARING)
 		drbd_outdate_on_leave(&conn->res->st.s, c);
 	drbd_state_set_cstate(&conn->res->st.s, c, why);
 	drbd_change_end(&chg);

@@ -904,12 +904,14 @@ int drbd_got_peers_in_sync(struct drbd_connection *conn, int volume,
 	};
 	struct drbd_peer_device *pd;
 	const struct drbd_uuid_slot *slot;
+	const struct drbd_state_pd *from;
 	u32 slots = 0;
 	int node;
 
 	lockdep_assert_held(&conn->res->st.lock);
 
-	if (!dev || !drbd_states_pd(&conn->res->st, conn->node_id, volume))
+	from = drbd_states_pd(&conn->res->st, conn->node_id, volume);
+	if (!dev || !from)
 		return 0;
 	if (!drbd_rs_range_valid(body->sector, body->size,
 				 get_capacity(dev->disk))) {
@@ -929,6 +931,13 @@ int drbd_got_peers_in_sync(struct drbd_connection *conn, int volume,
 		 * have dropped its bits only because the UUIDs are equal.
 		 */
 		if (pd && pd->conn != conn && drbd_recheck_allowed(pd))
+			continue;
+		/*
+		 * A source does not know of the bits that P_PEER_ACK has set
+		 * here, and may have told the sender that we are in sync.
+		 */
+		if (pd && drbd_repl_is_target(drbd_pd_repl(pd)) &&
+		    from->old.repl != DRBD_R_SYNC_TARGET)
 			continue;
 		if (node != conn->res->node_id &&
 		    body->mask & drbd_node_mask(node))

@@ -11,7 +11,7 @@ static void announced(u32 word, u32 version)
 {
 	struct drbd_wire_state state, again;
 	struct drbd_wire_error err = {};
-	u32 known = version < 110 ? KNOWN & ~DRBD_STATE_QUORUM : KNOWN, out;
+	u32 known = version <= DRBD_PROTO_84_MAX ? KNOWN & ~DRBD_STATE_QUORUM : KNOWN, out;
 
 	if (drbd_wire_state_decode(word, version, &state, &err)) {
 		check_error(&err, "P_STATE");
