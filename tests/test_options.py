@@ -466,6 +466,7 @@ def test_resync_without_replication(cluster, without):
     finish(lab, resource)
 
 
+@long
 @pytest.mark.parametrize("common, small, large", [
     pytest.param("--c-fill-target=6M", "--c-max-rate=250k", "--c-max-rate=100M", id="max-rate"),
     pytest.param("", "--c-fill-target=1M", "--c-fill-target=6M", id="fill-target"),
