@@ -190,7 +190,7 @@ int drbd_net_options_set(struct drbd_cmd *cmd,
 		strscpy(conf->name, conn->conf.name);
 	rv = drbd_net_options_apply(cmd, conf, &algs);
 	if (rv == DRBD_NO_ERROR)
-		drbd_debugfs_call(rename_connection, conn);
+		drbd_debugfs_call(rename_connection(conn));
 	mutex_unlock(&conn->res->conf);
 	kfree_sensitive(conf);
 	if (rv != DRBD_NO_ERROR)

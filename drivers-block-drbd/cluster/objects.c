@@ -77,7 +77,7 @@ struct drbd_resource *drbd_resource_create(const char *name,
 		return ERR_PTR(err);
 	}
 	drbd_cluster_init(res);
-	drbd_debugfs_call(add_resource, res);
+	drbd_debugfs_call(add_resource(res));
 	drbd_resource_list_add(res);
 	return res;
 }
@@ -91,7 +91,7 @@ void drbd_resource_unlink(struct drbd_resource *res)
 {
 	lockdep_assert_held(&drbd_resources_mutex);
 	drbd_resource_list_del(res);
-	drbd_debugfs_call(del_resource, res);
+	drbd_debugfs_call(del_resource(res));
 	drbd_cluster_stop(res);
 	cancel_delayed_work_sync(&res->timeout_work);
 	cancel_delayed_work_sync(&res->peer_ack_work);
@@ -124,7 +124,7 @@ static int drbd_peer_device_add(struct drbd_connection *conn,
 	}
 	kref_get(&conn->refs);
 	kref_get(&dev->refs);
-	drbd_debugfs_call(add_peer_device, pd);
+	drbd_debugfs_call(add_peer_device(pd));
 	return 0;
 }
 
@@ -160,7 +160,7 @@ static void drbd_peer_device_del(struct drbd_connection *conn,
 
 	if (!pd)
 		return;
-	drbd_debugfs_call(del_peer_device, pd);
+	drbd_debugfs_call(del_peer_device(pd));
 	drbd_resync_exit(pd);
 	drbd_peer_device_put(pd);
 }
@@ -288,7 +288,7 @@ struct drbd_connection *drbd_connection_create(struct drbd_resource *res,
 	err = xa_err(xa_store(&res->connections, node_id, conn, GFP_NOIO));
 	if (err)
 		goto del_state;
-	drbd_debugfs_call(add_connection, conn);
+	drbd_debugfs_call(add_connection(conn));
 	err = drbd_peer_devices_add(res, conn, NULL);
 	if (!err)
 		return conn;
@@ -328,7 +328,7 @@ void drbd_connection_unregister(struct drbd_connection *conn)
 	conn->unregistered = true;
 	up_write(&conn->transport_sem);
 	drbd_peer_devices_del(res, conn, NULL);
-	drbd_debugfs_call(del_connection, conn);
+	drbd_debugfs_call(del_connection(conn));
 	xa_erase(&res->connections, conn->node_id);
 	drbd_states_del_conn(&res->st, conn->node_id);
 	cancel_delayed_work_sync(&conn->connect_work);
@@ -448,7 +448,7 @@ struct drbd_device *drbd_device_create(struct drbd_resource *res, u32 minor,
 	err = add_disk(dev->disk);
 	if (err)
 		goto unlist;
-	drbd_debugfs_call(add_device, dev);
+	drbd_debugfs_call(add_device(dev));
 	return dev;
 
 unlist:
@@ -495,7 +495,7 @@ void drbd_device_unregister(struct drbd_device *dev)
 	}
 	disable_delayed_work_sync(&dev->ask_work);
 	mutex_lock(&res->conf);
-	drbd_debugfs_call(del_device, dev);
+	drbd_debugfs_call(del_device(dev));
 	drbd_peer_devices_del(res, NULL, dev);
 	xa_erase(&res->devices, dev->volume);
 	/* Let softirqs that found the device finish queueing work. */

@@ -229,5 +229,4 @@ struct drbd_request_wait {
 void drbd_request_wait(const struct drbd_request *req,
 		       struct drbd_request_wait *wait);
 
-
 #endif

@@ -328,9 +328,10 @@ static bool drbd_al_drain(struct drbd_device *dev)
 		/* Wait for the lockless drbd_al_try_get(). */
 		synchronize_rcu();
 		end = jiffies + timeout;
-		/* There is no wakeup when the last extent is put. */
-		while (drbd_al_used(&log->al) && time_before(jiffies, end))
+		while (drbd_al_used(&log->al) && time_before(jiffies, end)) {
+			/* There is no wakeup when the last extent is put. */
 			fsleep(10000);
+		}
 		if (!drbd_al_used(&log->al))
 			return true;
 		drbd_al_reopen(log);

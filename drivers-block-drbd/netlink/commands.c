@@ -251,7 +251,7 @@ static int drbd_adm_rename(struct drbd_cmd *cmd, const char *new_name)
 	drbd_nl_notify(&event, 1);
 	mutex_lock(&res->conf);
 	drbd_resource_rename(res, new_name);
-	drbd_debugfs_call(rename_resource, res);
+	drbd_debugfs_call(rename_resource(res));
 	mutex_unlock(&res->conf);
 	drbd_for_each_device(res, dev)
 		kobject_uevent(&disk_to_dev(dev->disk)->kobj, KOBJ_CHANGE);

@@ -55,9 +55,9 @@ struct drbd_debugfs_ops {
 extern const struct drbd_event_ops *drbd_event_ops;
 extern const struct drbd_debugfs_ops *drbd_debugfs_ops;
 
-#define drbd_debugfs_call(op, object) do {				\
+#define drbd_debugfs_call(...) do {					\
 	if (IS_ENABLED(CONFIG_DEBUG_FS))				\
-		drbd_debugfs_ops->op(object);				\
+		drbd_debugfs_ops->__VA_ARGS__;				\
 } while (0)
 
 #endif
