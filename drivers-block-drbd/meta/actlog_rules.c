@@ -262,8 +262,8 @@ int drbd_al_range_init(struct drbd_al_range *range, u64 sector, u32 bytes)
 
 /*
  * Reference @range if it lies in one active extent. RCU is enough instead of
- * the lock: whoever replaces the log, or relies on drbd_al_used() being 0,
- * first stops new calls and waits for a grace period.
+ * the lock: before replacing the log or relying on drbd_al_used() being 0, the
+ * caller must stop new calls and wait for a grace period.
  */
 bool drbd_al_try_get(struct drbd_al *al, struct drbd_al_range *range)
 {
