@@ -136,6 +136,8 @@ static const struct tick_row ticks[] = {
 	  { { 0, 16 }, { 16, 16 }, { 32, 8 } }, 4096 },
 	{ "thin, little left", { { 0, 40 } }, 12, 12, 65536, 40,
 	  { { 0, 16 }, { 16, 16 } }, 32 },
+	{ "thin, small areas use up the budget", { { 0, 4 }, { 32, 4 }, { 64, 4 } }, 12, 12,
+	  65536, 8, { { 0, 4 }, { 32, 4 } }, 36 },
 	{ "thin, budget too small", { { 0, 40 } }, 12, 12, 65536, 2,
 	  { { 0, 16 } }, 16 },
 };
@@ -159,7 +161,7 @@ static void request_tick_test(struct kunit *test)
 	KUNIT_ASSERT_NOT_NULL(test, bitmap);
 	for (i = 0; i < ARRAY_SIZE(row->dirty); i++)
 		bitmap_set(bitmap, row->dirty[i].first, row->dirty[i].nr);
-	drbd_resync_tick_start(&tick, row->budget, &scan);
+	tick = (struct drbd_resync_tick) { .left = row->budget };
 	for (i = 0; i < ARRAY_SIZE(row->pieces) && row->pieces[i].blocks; i++) {
 		KUNIT_ASSERT_TRUE(test, drbd_resync_next_range(&scan, &tick, false, &piece));
 		KUNIT_EXPECT_EQ(test, piece.bit, row->pieces[i].bit);
@@ -185,7 +187,7 @@ static void request_interrupted_test(struct kunit *test)
 	KUNIT_ASSERT_NOT_NULL(test, bitmap);
 	bitmap_set(bitmap, 20, 1);
 	bitmap_set(bitmap, TEST_BITS - 2, 2);
-	drbd_resync_tick_start(&tick, 100, &scan);
+	tick = (struct drbd_resync_tick) { .left = 100 };
 	KUNIT_EXPECT_FALSE(test, drbd_resync_next_range(&scan, &tick, true, &piece));
 	KUNIT_EXPECT_EQ(test, scan.cursor, 20);
 	KUNIT_EXPECT_EQ(test, tick.requested, 0);
@@ -215,7 +217,7 @@ static void check_pass(struct kunit *test, struct rnd_state *rnd, unsigned long 
 	while (scan->cursor < TEST_BITS) {
 		u32 budget = 1 + prandom_u32_state(rnd) % 700;
 
-		drbd_resync_tick_start(&tick, budget, scan);
+		tick = (struct drbd_resync_tick) { .left = budget };
 		while (drbd_resync_next_range(scan, &tick, false, &piece)) {
 			blocks = (piece.size + (1U << scan->own_shift) - 1) >> scan->own_shift;
 			KUNIT_ASSERT_GE(test, piece.bit, behind);

@@ -330,8 +330,6 @@ static const struct change_row change_rows[] = {
 	{ "grew from zero, as agreed", { 3000, 0, 3000, 0 }, DRBD_SIZE_CHANGED },
 	{ "asked to shrink", { 1000, 2000, 2000, 1000 }, DRBD_SIZE_CHANGED },
 	{ "shrinks by itself", { 1000, 2000, 2000, 0 }, DRBD_SIZE_ERR_IMPLICIT_SHRINK },
-	{ "metadata too large", { 1000, 2000, 2000, 1500 }, DRBD_SIZE_ERR_NO_FIT },
-	{ "peer too small for it", { 1000, 2000, 2000, 2000 }, DRBD_SIZE_ERR_NO_FIT },
 	{ "nothing agreed", { 1000, 2000, 0, 0 }, DRBD_SIZE_CHANGED },
 	{ "no size at all", { 0, 0, 0, 0 }, DRBD_SIZE_UNCHANGED },
 };

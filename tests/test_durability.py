@@ -186,6 +186,23 @@ def test_failed_flush_of_a_secondary(cluster, policy, state):
     finish(lab, resource)
 
 
+@long
+def test_flushes_of_a_secondary_keep_failing(cluster):
+    """With pass_on, each failure costs the connection. The resync that follows ends that, by a detach."""
+    lab, resource = bring_up(cluster)
+    lab[1].sh("drbdsetup disk-options 0 --on-io-error=pass_on && echo 0 $(blockdev --getsz /dev/vda) "
+              f"flakey /dev/vda 0 0 1 1 error_writes | dmsetup load flushes && {RELEASE}")
+    lab[0].sh(f"{WRITE} conv=nocreat,fsync", 60)
+    wait_view(resource, lab[1], lambda seen: seen[1] == ["Diskless"], "keeps its disk")
+    lab[1].dm_behave("flushes", "/dev/vda")
+    lab[1].wait_until("drbdadm attach r0")
+    in_sync(lab, resource)
+    close(resource)
+    resource.secondary(lab[0])
+    assert_identical(resource)
+    finish(lab, resource)
+
+
 def test_failed_flush_of_a_sync_target(cluster):
     """Even with pass_on it detaches: it would become UpToDate without the blocks that its cache has lost."""
     lab, resource = bring_up(cluster)

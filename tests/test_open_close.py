@@ -23,6 +23,16 @@ def test_failed_writer_leaves_reader(cluster):
     finish(lab, resource)
 
 
+def test_refused_down_keeps_auto_demote(cluster):
+    """A down that fails after its demotion has ended the promotion by command all the same."""
+    lab, resource = bring_up(cluster, nodes=2, options={"auto-promote": "yes"}, disk=FAST)
+    skip_initial_sync(lab, resource)
+    resource.primary(lab[0])
+    assert "open for reading" in lab[0].run(f"drbdsetup down r0 3<{resource.device}").err
+    assert lab[0].sh(f": > {resource.device}; drbdadm role r0").strip() == "Secondary"
+    finish(lab, resource)
+
+
 def test_close_waits_for_peers(cluster):
     """With protocol A a write is complete at once, but the last close only when the peer has the data."""
     lab, resource = bring_up(cluster, nodes=2, net={"protocol": "A", "ping-timeout": "300"}, disk=FAST)

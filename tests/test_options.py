@@ -466,23 +466,25 @@ def test_resync_without_replication(cluster, without):
     finish(lab, resource)
 
 
-@long
+@pytest.mark.parametrize("late", [False, True], ids=["ready", "late"])
 @pytest.mark.parametrize("common, small, large", [
     pytest.param("--c-fill-target=6M", "--c-max-rate=250k", "--c-max-rate=100M", id="max-rate"),
     pytest.param("", "--c-fill-target=1M", "--c-fill-target=6M", id="fill-target"),
     pytest.param("--c-fill-target=0", "--c-delay-target=1", "--c-delay-target=100", id="delay-target")])
-def test_resync_controller(cluster, common, small, large):
+def test_resync_controller(cluster, common, small, large, late):
     """Two volumes resync from disks that hang, except for one MiB. The one with the larger value asks for more.
 
     The controller needs that one answer to estimate a rate. It is not the first one, so that something is always in
-    flight: otherwise the next turn would come early, and the estimate would depend on how early.
+    flight: otherwise the next turn would come early, and the estimate would depend on how early. A source that is
+    late, because of its handler, cancels the first requests; that says nothing about the rate.
     """
     lab = cluster(2, engine="9", disks=DISKS)
     source, target = lab
     backing = {"small": "/dev/vda", "large": "/dev/vdb"}
     lab.parallel(lambda node: [node.dm_create(*each) for each in backing.items()])
     resource = start(lab, [(minor, f"/dev/mapper/{name}") for minor, name in enumerate(backing)],
-                     disk={"c-plan-ahead": "1", "resync-rate": "20M", "c-min-rate": "0"})
+                     disk={"c-plan-ahead": "1", "resync-rate": "20M", "c-min-rate": "0"},
+                     handlers={"before-resync-source": '"sleep 2"'} if late else {})
     for volume, (name, disk) in enumerate(backing.items()):
         target.sh(f"drbdsetup peer-device-options r0 0 {volume} {common} {(small, large)[volume]}")
         source.sh(f"dmsetup load {name} && dmsetup resume {name}", stdin=(

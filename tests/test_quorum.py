@@ -226,6 +226,9 @@ def test_new_volume_fails_no_writes(cluster):
     data = Fio(resource.device, MIB)
     data.write(lab[0])
     data.verify(lab[0])
+    write = "dd if=/dev/zero bs=4k count=1 oflag=direct >&3"
+    assert lab[0].sh(f"exec 3>{resource.device}; {write}; echo $?; exec 4>/dev/drbd1; {write}; echo $?; "
+                     f"exec 4>&-; {write}; echo $?").split() == ["0", "1", "0"], "unless it is in use"
     lab[1].sh(f"drbdsetup disconnect {resource.name} 0 --force")
     wait_view(resource, lab[0], lambda seen: seen[2][lab[1].name][0] == "Connecting", "is still connected")
     assert lab[0].run(f"dd if=/dev/zero of={resource.device} bs=4k count=1 oflag=direct").rc

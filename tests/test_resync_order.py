@@ -21,10 +21,11 @@ def packets(capture):
                           check=True).stdout.splitlines()
 
 
-def start(lab, volumes, net=None, disk=None):
+def start(lab, volumes, net=None, disk=None, handlers=None):
     """A resource on devices that the scenario has made, Established everywhere."""
     resource = Resource(lab, volumes=volumes, options={
-        "options": {"auto-promote": "no"}, "net": {**NET, **(net or {})}, "disk": disk or FAST})
+        "options": {"auto-promote": "no"}, "net": {**NET, **(net or {})}, "disk": disk or FAST,
+        "handlers": handlers or {}})
     resource.install()
     resource.create_md()
     resource.up()

@@ -61,7 +61,8 @@ def test_auto_promote_timeout(cluster):
 
     lab[0].sh("drbdsetup resource-options r0 --auto-promote-timeout=600")
     waiting = lab[0].spawn(opener)
-    lab[0].sh("sleep 4")    # twice the default
+    lab[0].sh("sleep 15")   # one attempt, which waits for ping-timeout, and twice the default
+    assert not waiting.done.is_set()
     resource.secondary(lab[1])
     waiting.check(120)
     finish(lab, resource)

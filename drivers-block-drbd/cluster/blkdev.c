@@ -84,6 +84,8 @@ static bool drbd_open_count_inc(struct drbd_device *dev, bool write, u32 tid)
 	if (same) {
 		dev->openers++;
 		dev->writable |= write;
+		/* The quorum of an open volume concerns the others, too. */
+		dev->res->st.ops->refresh(&dev->res->st);
 	}
 	spin_unlock_irq(&dev->res->st.lock);
 	return same;

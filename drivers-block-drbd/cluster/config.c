@@ -80,6 +80,8 @@ static void drbd_net_options_change_algs(struct drbd_connection *conn)
 
 	mutex_lock(&conn->res->conf);
 	err = drbd_crypto_alloc(conn);
+	/* The peer adopts it without a reply. */
+	strscpy(conn->algs.theirs, conn->conf.verify_alg);
 	mutex_unlock(&conn->res->conf);
 	drbd_for_each_peer_device(conn, pd)
 		err = err ?: drbd_send_sync_param(pd);

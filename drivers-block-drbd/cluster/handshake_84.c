@@ -332,6 +332,9 @@ int drbd_84_got_state(struct drbd_peer_device *pd,
 	}
 	if (err)
 		return err;
+	/* 8.4 ends a resync as UpToDate even if it is Behind by then. */
+	if (now.repl == DRBD_R_AHEAD && state->conn == DRBD_R_ESTABLISHED)
+		drbd_send_current_state(pd);
 	/* The peer answers with its size if ours differs. */
 	if (now.repl == DRBD_R_OFF)
 		drbd_send_sizes(pd, 0);

@@ -1126,6 +1126,7 @@ static bool peer_wants_uuids(const struct drbd_uuid_peer *peer, bool got_slot)
 	if (!drbd_uuid_connected(peer))
 		return false;
 	switch (peer->repl) {
+	case DRBD_R_STARTING_SYNC_S:
 	case DRBD_R_WF_BITMAP_S:
 	case DRBD_R_SYNC_SOURCE:
 	case DRBD_R_PAUSED_SYNC_S:
@@ -1370,7 +1371,7 @@ bool drbd_uuid_may_upgrade_disk(const struct drbd_uuids *ids,
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_uuid_peer *peer = &env->peer[n];
 
-		if (peer->configured && drbd_uuid_connected(peer) &&
+		if (drbd_uuid_connected(peer) &&
 		    peer->role == DRBD_ROLE_PRIMARY &&
 		    (peer->disk == DRBD_D_DISKLESS ||
 		     peer->disk == DRBD_D_UP_TO_DATE) &&

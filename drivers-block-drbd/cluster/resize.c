@@ -6,9 +6,9 @@
  * missed a resize follows when it reconnects. A device also grows if a
  * handshake finds that all disks of the cluster have more space.
  *
- * The resize command agrees on a new size by two-phase commit (with an 8.4
- * peer, by P_SIZES); each node then resizes and resyncs the new area with the
- * peers that the transaction assigns to it.
+ * The resize command agrees on a new size by two-phase commit; each node then
+ * resizes and resyncs the new area with the peers that the transaction assigns
+ * to it.
  */
 
 #include <linux/blkdev.h>
@@ -784,9 +784,6 @@ enum drbd_rv drbd_resize_decide(struct drbd_resize_request *r,
 	switch (drbd_size_change(&apply)) {
 	case DRBD_SIZE_UNCHANGED:
 		return DRBD_SS_NOTHING_TO_DO;
-	case DRBD_SIZE_ERR_NO_FIT:
-		r->err = DRBD_ERR_MD_LAYOUT_NO_FIT;
-		return DRBD_SS_UNKNOWN_ERROR;
 	case DRBD_SIZE_ERR_IMPLICIT_SHRINK:
 		r->err = DRBD_ERR_IMPLICIT_SHRINK;
 		return DRBD_SS_UNKNOWN_ERROR;

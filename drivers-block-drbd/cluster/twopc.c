@@ -460,8 +460,8 @@ drbd_twopc_commit_local(struct drbd_resource *res,
 		drbd_twopc_drop_departed(&res->st, apply->departed);
 	drbd_md_sync_all(res);
 	/*
-	 * Before the COMMIT, or two disks could take each other for Outdated.
-	 * After a failure, the peers may have applied what this node has not.
+	 * Report a recovered disk before the COMMIT, or a peer would recover as
+	 * well. Report a failed change too, as the peers may have applied it.
 	 */
 	if (recovers || rv < DRBD_SS_SUCCESS)
 		drbd_role_send_to_peers(res, false);

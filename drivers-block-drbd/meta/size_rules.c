@@ -203,12 +203,8 @@ void drbd_size_receive(const struct drbd_size_remote *remote,
 
 enum drbd_size_change drbd_size_change(const struct drbd_size_apply *apply)
 {
-	if (apply->size < apply->last_agreed) {
-		if (apply->user_size > apply->size)
-			return DRBD_SIZE_ERR_NO_FIT;
-		if (!apply->user_size)
-			return DRBD_SIZE_ERR_IMPLICIT_SHRINK;
-	}
+	if (apply->size < apply->last_agreed && !apply->user_size)
+		return DRBD_SIZE_ERR_IMPLICIT_SHRINK;
 	return apply->size == apply->current_size ? DRBD_SIZE_UNCHANGED :
 						    DRBD_SIZE_CHANGED;
 }

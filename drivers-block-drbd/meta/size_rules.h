@@ -85,7 +85,6 @@ struct drbd_size_received {
 enum drbd_size_change {
 	DRBD_SIZE_UNCHANGED,
 	DRBD_SIZE_CHANGED,
-	DRBD_SIZE_ERR_NO_FIT,	/* the metadata leaves too little space */
 	DRBD_SIZE_ERR_IMPLICIT_SHRINK,	/* shrinking was not requested */
 };
 

@@ -514,6 +514,9 @@ void drbd_uuid_forget_peer(struct drbd_uuids *ids, int node, u32 keep)
 	struct drbd_uuid_slot *slot = &ids->slots[node];
 	int n;
 
+	/* A node that only gives up its disk still counts as a tiebreaker. */
+	if (slot->flags & DRBD_MDF_PEER_DEVICE_SEEN)
+		slot->flags |= DRBD_MDF_NODE_EXISTS;
 	slot->flags &= keep & ~DRBD_MDF_HAVE_BITMAP;
 	slot->bitmap_index = -1;
 	/* Keep the UUID in the history: other nodes may have that data. */
@@ -837,8 +840,8 @@ static bool unused_uuid_superseded(const struct drbd_uuids *ids,
 }
 
 /*
- * Does the peer have all that was completed here, and nothing from elsewhere,
- * although it lacks the exposed UUID?
+ * Does the peer have all that was completed here, although it lacks the exposed
+ * UUID? For a Primary, it must also have nothing from elsewhere.
  *
  * @slot is the peer's slot, or NULL if writes complete without waiting for it.
  * If the last UUID of our detached disk was to reach the peer but never did, no
@@ -859,7 +862,8 @@ bool drbd_diskless_may_revert(const struct drbd_uuids *ids,
 		return true;
 	return unused &&
 	       (drbd_uuid_equal(view->current_uuid, exposed->last_used) ||
-		(exposed_is_predecessor(exposed, view->current_uuid) &&
+		((role != DRBD_ROLE_PRIMARY ||
+		  exposed_is_predecessor(exposed, view->current_uuid)) &&
 		 drbd_peer_has_uuid(view, exposed->last_used)));
 }
 

@@ -1190,6 +1190,7 @@ static int drbd_resource_down(struct drbd_cmd *cmd, struct drbd_resource *res)
 			drbd_openers_report(res, cmd);
 		return rv;
 	}
+	res->explicit_primary = false;
 	/* The reader is most likely udev. going_down keeps out new ones. */
 	wait_event_interruptible_timeout(res->st.wait,
 					 drbd_find_dependent_reader(res) < 0, HZ);

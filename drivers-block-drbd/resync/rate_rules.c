@@ -76,8 +76,10 @@ u32 drbd_resync_plan_tick(struct drbd_resync_plan *plan,
 	u32 request;
 	int i;
 
-	if (elapsed < DRBD_RESYNC_TICK_NS)
+	if (elapsed < DRBD_RESYNC_TICK_NS) {
 		answered = div_u64(answered * DRBD_RESYNC_TICK_NS, elapsed);
+		elapsed = DRBD_RESYNC_TICK_NS;
+	}
 	answered = min_t(u64, answered, MAX_TICK_SECTORS);
 	*want = resync_target_in_flight(plan, conf, answered, in_flight,
 					elapsed);
@@ -253,15 +255,6 @@ static u32 granularity_blocks(const struct drbd_resync_scan *scan)
 	return scan->discard_granularity >> scan->own_shift;
 }
 
-/* Start a tick of @number blocks. */
-void drbd_resync_tick_start(struct drbd_resync_tick *tick, u32 number,
-			    const struct drbd_resync_scan *scan)
-{
-	*tick = (struct drbd_resync_tick) {
-		.left = max(number, granularity_blocks(scan)),
-	};
-}
-
 /* Number of units from @bit on that form one request */
 static u32 resync_request_units(const struct drbd_resync_scan *scan, u64 bit,
 				u64 budget)
@@ -302,7 +295,7 @@ bool drbd_resync_next_range(struct drbd_resync_scan *scan,
 	u32 blocks;
 	u64 bit;
 
-	if (tick->left <= 0 || tick->left < granularity_blocks(scan))
+	if (tick->left <= 0)
 		return false;
 	bit = scan->find(scan->bitmap, min(scan->cursor, bits), bits, true);
 	if (bit >= bits) {
@@ -317,8 +310,9 @@ bool drbd_resync_next_range(struct drbd_resync_scan *scan,
 	if (bit == tick->end && tick->left < tick->last_blocks)
 		return false;
 
-	blocks = resync_request_units(scan, bit, tick->left) *
-		 blocks_per_step(scan);
+	/* A discard granule is requested whole, even beyond the budget. */
+	blocks = max_t(u32, tick->left, granularity_blocks(scan));
+	blocks = resync_request_units(scan, bit, blocks) * blocks_per_step(scan);
 	range->bit = bit;
 	range->sector = bit << shift;
 	range->size = min((u64)blocks << shift,

@@ -75,8 +75,6 @@ u32 drbd_resync_align_limit(u64 step, unsigned int shift);
 u64 drbd_resync_round_budget(u64 steps);
 u32 drbd_resync_discard_granularity(u32 configured, u32 granularity,
 				    u64 max_discard);
-void drbd_resync_tick_start(struct drbd_resync_tick *tick, u32 number,
-			    const struct drbd_resync_scan *scan);
 bool drbd_resync_next_range(struct drbd_resync_scan *scan,
 			    struct drbd_resync_tick *tick, bool throttled,
 			    struct drbd_resync_range *range);

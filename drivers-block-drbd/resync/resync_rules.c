@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * State machines of a resync: start, requests, end, and online verify
+ * State machines of a resync: its start, its requests and its end
  *
  * A source with a Primary neighbor gets writes that its target does not, and is
  * called unstable. A resync from only such sources reduces the work for the
@@ -463,7 +463,7 @@ static bool resync_target_has_uuid(const struct drbd_resync_finish_input *in)
 	       (in->primary && in->peer_disk == DRBD_D_UP_TO_DATE);
 }
 
-/* State after a resync or verify; call once the peer has answered a ping. */
+/* State after a resync; call once the peer has answered a ping. */
 void drbd_resync_finish(const struct drbd_resync_finish_input *in,
 			struct drbd_resync_result *result)
 {

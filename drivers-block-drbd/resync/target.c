@@ -359,7 +359,13 @@ static void drbd_rs_target_run_actions(struct drbd_rs *rs, int actions)
 	/* Before the accounting, which would schedule a retry at once. */
 	if (actions & DRBD_RS_UNSUCCESSFUL)
 		r->unsuccessful = true;
-	if (actions & DRBD_RS_DEC_PENDING)
+	/*
+	 * A source with dagtags only cancels requests while it can serve none.
+	 * Taking that for throughput would flood the link once it can.
+	 */
+	if (actions & DRBD_RS_DEC_PENDING &&
+	    !(actions & DRBD_RS_UNSUCCESSFUL &&
+	      pd->conn->link.features & DRBD_FF_RESYNC_DAGTAG))
 		drbd_rs_account_reply(rs);
 	drbd_rs_target_update_bitmap(rs, actions);
 	if (actions & DRBD_RS_STOP)
@@ -777,12 +783,11 @@ u32 drbd_resync_controller_step(struct drbd_peer_device *pd)
 static void drbd_resync_request_blocks(struct drbd_peer_device *pd, u32 blocks,
 				       bool cut_short)
 {
+	struct drbd_resync_tick tick = { .left = blocks };
 	struct drbd_resync *r = &pd->resync;
 	struct drbd_resync_range range;
-	struct drbd_resync_tick tick;
 	u32 delay;
 
-	drbd_resync_tick_start(&tick, blocks, &r->scan);
 	while (drbd_resync_next_range(&r->scan, &tick,
 				      drbd_rs_check_throttle(pd), &range)) {
 		if (drbd_rs_make_request(pd, &range))
@@ -811,11 +816,10 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 	drbd_transport_stats(pd->conn->transport, DRBD_DATA_STREAM, &stats);
 	spin_lock_irq(&pd->dev->res->st.lock);
 	/*
-	 * The source was not ready for the first requests. Start over, as a gap
-	 * would split a discard, but with a single request until it is ready.
+	 * The source was not ready for the first requests: start over. A gap
+	 * would split a discard, so a thin resync tries with a single request.
 	 */
 	refused = r->unsuccessful && !r->outstanding &&
-		  r->scan.discard_granularity &&
 		  pd->conn->link.features & DRBD_FF_RESYNC_DAGTAG &&
 		  drbd_volume_out_of_sync(pd->dev, pd->conn->node_id) ==
 		  r->progress.total;
@@ -851,9 +855,10 @@ static void drbd_resync_make_requests(struct drbd_peer_device *pd)
 		return;
 	WRITE_ONCE(r->unsuccessful, false);
 	blocks = drbd_resync_controller_step(pd);
-	if (blocks || r->scan.discard_granularity)
-		drbd_resync_request_blocks(pd, refused ? 1 : blocks,
-					   unsuccessful);
+	if (r->scan.discard_granularity && (refused || !blocks))
+		blocks = 1;
+	if (blocks)
+		drbd_resync_request_blocks(pd, blocks, unsuccessful);
 }
 
 /* Request more blocks, or finish the resync. Runs in the resync work. */

@@ -99,7 +99,8 @@ void drbd_ov_lost(struct drbd_peer_device *pd)
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
 
-	drbd_ov_mark_requests_stale(ov);
+	/* A request may have begun the verify ahead of the state change. */
+	drbd_ov_end(pd);
 	while ((rs = list_first_entry_or_null(&ov->stale, struct drbd_rs,
 					      entry)))
 		drbd_ov_request_done(rs, DRBD_VERIFY_SKIP);
@@ -687,7 +688,8 @@ void drbd_recheck_restart(struct drbd_peer_device *pd)
 
 /*
  * What an online verify has found is left to the administrator, unless the slot
- * has other bits too.
+ * has other bits too. The metadata does not tell the two kinds apart, so that
+ * only holds until the next attach.
  */
 bool drbd_recheck_allowed(struct drbd_peer_device *pd)
 {
@@ -960,7 +962,10 @@ void drbd_recheck_work(struct drbd_peer_device *pd)
 	if (pd->resync.recheck.differs) {
 		drbd_warn(pd, "is UpToDate, but marked blocks differ\n");
 		queue_delayed_work(drbd_wait_wq, &dev->ask_work, 0);
-		/* It ignored our new UUID if it was about to be our source. */
+		/*
+		 * The resync needs equal UUIDs, but a peer that was about to be
+		 * our source has ignored our new one.
+		 */
 		if (!drbd_uuid_equal(pd->uuids.current_uuid,
 				     dev->uuids.current_uuid)) {
 			pd->resync.todo |= DRBD_RESYNC_COMPARE;
