@@ -82,6 +82,7 @@ drbd-y += cluster/handshake_84.o
 drbd-y += cluster/handshake_rules.o
 drbd-y += cluster/netns.o
 drbd-y += cluster/objects.o
+drbd-y += cluster/reconcile.o
 drbd-y += cluster/resize.o
 drbd-y += cluster/resync_cmds.o
 drbd-y += cluster/role.o

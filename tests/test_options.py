@@ -5,7 +5,7 @@ import re
 import struct
 
 import pytest
-from conftest import DISKS
+from conftest import DISKS, KERNEL
 from test_control_plane import NET, bring_up, disks, established, finish, long, skip_initial_sync, view, wait_view
 from test_data_plane import FAST, assert_identical, in_sync
 from test_drbd2 import Ynl
@@ -127,6 +127,7 @@ def test_congestion_extents(cluster):
     finish(lab, resource)
 
 
+@pytest.mark.skipif(KERNEL == "uml-leaks", reason="that kernel has one CPU")
 def test_cpu_mask(cluster):
     """All threads of a resource have the mask from their start, and follow a change though no packet wakes them."""
     node, = cluster(1, engine="9", disks=DISKS)

@@ -41,14 +41,35 @@ def test_limits_are_stacked(cluster):
 
     lab, resource = bring_up(cluster, LOWER, make)
     assert [limit(node, "optimal_io_size") for node in lab] == [2 * 128 * 512] * 2
-    for name in ("max_segments", "dma_alignment", "virt_boundary_mask"):
-        assert limit(lab[0], name) == limit(lab[0], name, "dm-0"), name
+    assert limit(lab[0], "max_segments") == limit(lab[0], "max_segments", "dm-0")
     assert "dm-0" in lab[0].sh("ls /sys/block/drbd0/slaves").split()
     assert lab[0].sh("ls /sys/block/dm-0/holders").split() == ["drbd0"]
     lab[0].sh(f"drbdadm detach {resource.name}")
     assert not lab[0].sh("ls /sys/block/drbd0/slaves; ls /sys/block/dm-0/holders").split()
     lab[1].wait_until("grep -x 131072 /sys/block/drbd0/queue/optimal_io_size")
     finish(lab, resource)
+
+
+def test_buffer_constraints_are_stacked(cluster):
+    """What the backing device demands of buffers shows above it, and a misaligned buffer harms no disk."""
+    def make(node):
+        # dm-log-writes wants buffers aligned to its blocks. The device starts 4 KiB into a stripe of 64 KiB.
+        node.sh("set -e; modprobe dm-log-writes; modprobe null_blk nr_devices=2 gb=1 bs=4096 virt_boundary=1; "
+                "echo 0 32768 log-writes /dev/nullb0 /dev/nullb1 | dmsetup create logged; "
+                "echo 0 32768 striped 2 128 /dev/mapper/logged 0 /dev/mapper/logged 16384 | dmsetup create stripes; "
+                "echo 0 16384 linear /dev/mapper/stripes 8 | dmsetup create lower")
+
+    lab, resource = bring_up(cluster, LOWER, make)
+    node = lab[0]
+    assert [limit(node, name) for name in ("dma_alignment", "virt_boundary_mask")] == [4095] * 2
+    assert limit(node, "../alignment_offset") == 60 * 1024
+    resource.primary(node)
+    write = f"fio --name=w --filename={resource.device} --direct=1 --rw=write --size=4k --iomem_align="
+    node.sh(f"{write}4096")
+    node.sh(f"{write}512 2>&1 | grep 'Invalid argument'")
+    assert view(resource, node)[1] == ["UpToDate"]
+    resource.down()
+    lab.all("dmsetup remove lower stripes logged")
 
 
 def test_rejected_requests(cluster):
@@ -153,4 +174,19 @@ def test_misaligned_buffer(cluster):
     resource.secondary(lab[0])
     assert [view(resource, node)[1] for node in lab] == [["UpToDate"]] * 2
     assert_identical(resource)
+    finish(lab, resource)
+
+
+@long
+def test_own_larger_blocks_while_open(cluster):
+    """The open device keeps its block size when the node itself is given a disk with larger blocks."""
+    lab, resource = bring_up(cluster, LOOP, lambda node: node.sh(f"losetup {LOOP} /dev/vda"))
+    node = lab[1]
+    resource.primary(node)
+    node.sh("mkfs.ext4 -q -b 1024 -E nodiscard /dev/drbd0 4M && mount /dev/drbd0 /mnt")
+    node.sh(f"drbdadm detach r0 && losetup -b 4096 {LOOP}")
+    assert node.run("drbdadm attach r0").rc
+    assert limit(node, "logical_block_size") == 512
+    node.sh("echo data > /mnt/file && sync /mnt/file && umount /mnt")
+    resource.secondary(node)
     finish(lab, resource)

@@ -146,3 +146,34 @@ def test_late_read(cluster, how):
         node.sh(RESUME)
     reading.check(60)
     recover(lab, resource, node, data)
+
+
+@long
+def test_queued_commands_are_killed(cluster):
+    """Commands that wait behind a stuck one end by SIGTERM, and status still answers."""
+    lab, resource, data = bring_up(cluster)
+    node = lab[0]
+    node.sh(SUSPEND)
+    writing = node.spawn(f"dd if=/dev/zero of={resource.device} bs=4k seek=300 count=1 conv=nocreat oflag=direct")
+    wait_pending(node)
+    for command in ("resize 0", "new-current-uuid 0", "net-options r0 1 --ko-count=9",
+                    "resource-options r0 --peer-ack-delay=50", "get-gi r0 1 0", "primary r0"):
+        node.run(f"timeout 2 drbdsetup {command}", 30)
+    node.sh("drbdsetup status r0 --statistics && drbdsetup show r0", 30)
+    node.sh("drbdsetup detach --force 0", 60)
+    writing.check(60)
+    recover(lab, resource, node, data)
+
+
+@long
+@pytest.mark.parametrize("io", ["flush", "verify", "cold-write"])
+def test_disk_timeout_covers(cluster, io):
+    """The only request at the hung disk of a Secondary is a flush, a read for a verify, or a log update."""
+    lab, resource, data = bring_up(cluster)
+    lab[1].sh("drbdsetup net-options r0 0 --verify-alg=crc32c")
+    lab[0].wait_until("drbdsetup show r0 | grep crc32c")
+    lab[1].sh(f"drbdsetup disk-options 0 --disk-timeout=30 && {SUSPEND}")
+    lab[0].sh({"flush": "dd if=/dev/zero of=/dev/drbd0 bs=4k seek=300 count=1 conv=fsync", "verify": "drbdadm verify r0",
+               "cold-write": "dd if=/dev/zero of=/dev/drbd0 bs=4k seek=2500 count=1 oflag=direct"}[io], 40)
+    wait_view(resource, lab[1], lambda seen: seen[1] != ["UpToDate"], "keeps the hung disk")
+    recover(lab, resource, lab[1], data)

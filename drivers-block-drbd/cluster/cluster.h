@@ -254,6 +254,12 @@ void drbd_handshake_validate_state(struct drbd_connection *conn);
 void drbd_find_sync_source(struct drbd_device *dev);
 void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind);
 
+/* reconcile.c */
+int drbd_send_lost_primary(struct drbd_connection *conn);
+void drbd_reconcile_peer_lost(struct drbd_connection *conn);
+void drbd_reconcile_peer_deleted(struct drbd_connection *lost);
+int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag);
+
 /* uuid.c */
 bool drbd_uuid_revise_claim(struct drbd_peer_device *pd);
 void drbd_handshake_applied(struct drbd_resource *res);
@@ -266,7 +272,9 @@ int drbd_got_current_uuid(struct drbd_peer_device *pd, u64 uuid, u64 weak);
 void drbd_resync_request_schedule(struct drbd_device *dev);
 void drbd_resync_request_recheck(struct drbd_device *dev);
 void drbd_resync_request_work(struct work_struct *work);
-int drbd_send_lost_primary(struct drbd_connection *conn);
+int drbd_force_new_current_uuid(struct drbd_cmd *cmd,
+				const struct drbd_new_uuid_parms *parms);
+bool drbd_disk_is_newest(struct drbd_device *dev);
 
 /* handshake_84.c */
 void drbd_84_rotate_uuid(struct drbd_device *dev, int node_id);
@@ -279,16 +287,6 @@ int drbd_84_got_state(struct drbd_peer_device *pd,
 		      const struct drbd_wire_state *state);
 void drbd_84_check_attach(struct drbd_connection *conn);
 void drbd_84_request_resync(struct drbd_peer_device *pd);
-
-/* UUID updates: from peers, by command, and after the loss of a Primary */
-
-void drbd_reconcile_peer_lost(struct drbd_connection *conn);
-void drbd_reconcile_peer_deleted(struct drbd_connection *lost);
-int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag);
-
-int drbd_force_new_current_uuid(struct drbd_cmd *cmd,
-				const struct drbd_new_uuid_parms *parms);
-bool drbd_disk_is_newest(struct drbd_device *dev);
 
 /* Commands that start and pause resyncs */
 

@@ -821,18 +821,17 @@ static bool peer_uuid_crossed(const struct drbd_uuids *ids,
 	       drbd_uuid_equal(told_current, ids->exposed);
 }
 
-static bool mark_existing_nodes(struct drbd_uuids *ids,
+static bool mark_existing_nodes(struct drbd_uuids *ids, u64 removed,
 				const struct drbd_peer_uuids *got)
 {
-	int unalloc = -1;
-	int n;
+	int n, unalloc = -1;
 	bool dirty = false;
 
 	if (got->flags & DRBD_UUID_FLAG_HAS_UNALLOC)
 		unalloc = FIELD_GET(DRBD_UUID_UNALLOC_NODE, got->flags);
 	for (n = 0; n < DRBD_NODES; n++) {
 		if (n == ids->self || n == unalloc ||
-		    !(got->bitmap_mask & drbd_node_mask(n)) ||
+		    !(got->bitmap_mask & ~removed & drbd_node_mask(n)) ||
 		    (ids->slots[n].flags &
 		     (DRBD_MDF_HAVE_BITMAP | DRBD_MDF_NODE_EXISTS)))
 			continue;
@@ -893,7 +892,7 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 	if (confirms)
 		slot->confirmed = 0;
 	return env_has_disk(env) && env->peer[from].proto >= 110 &&
-	       (mark_existing_nodes(ids, got) || confirms);
+	       (mark_existing_nodes(ids, env->removed, got) || confirms);
 }
 
 /* Never adopt an unset UUID; it would turn good data into none. */

@@ -69,6 +69,7 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 	env->role = s->old.role;
 	env->disk = s->dev[d].old.disk;
 	env->members = s->old.members;
+	env->removed = dev->forgotten & ~s->old.members;
 	env->owed = dev->crash_owed | dev->orphaned | dev->synced;
 	for (c = 0; c < s->nconn; c++) {
 		const struct drbd_state_conn *sc = &s->conn[c];
@@ -78,6 +79,7 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 		struct drbd_peer_device *pd =
 			conn ? xa_load(&conn->peer_devices, dev->volume) : NULL;
 
+		env->removed &= ~drbd_node_mask(sc->node_id);
 		env->peer[sc->node_id] = (struct drbd_uuid_peer) {
 			.configured = true,
 			.remote_read = sc->allow_remote_read,

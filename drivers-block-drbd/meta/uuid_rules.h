@@ -69,6 +69,8 @@ struct drbd_uuid_env {
 	 */
 	u64 owed;
 	u64 members;	/* mask of the nodes that may be online */
+	/* mask of the nodes that are forgotten, though a peer may list them */
+	u64 removed;
 	struct drbd_uuid_peer peer[DRBD_NODES];	/* by node id */
 };
 

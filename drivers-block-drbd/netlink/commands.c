@@ -155,28 +155,25 @@ static int drbd_adm_new_resource(struct drbd_cmd *cmd,
 
 static int unlink_resource(struct drbd_resource *res)
 {
-	int rv = DRBD_NO_ERROR;
+	lockdep_assert_held(&res->admin);
 
+	if (!xa_empty(&res->connections))
+		return DRBD_ERR_NET_CONFIGURED;
+	if (!xa_empty(&res->devices))
+		return DRBD_ERR_RES_IN_USE;
 	/* May wait for a backing device, so don't hold the global mutex. */
 	drbd_states_flush(&res->st);
 	mutex_lock(&drbd_resources_mutex);
 	/* The last close of a deleted device may be about to auto-demote. */
 	mutex_lock(&res->open);
 	mutex_lock(&res->conf);
-	if (!xa_empty(&res->connections))
-		rv = DRBD_ERR_NET_CONFIGURED;
-	else if (!xa_empty(&res->devices))
-		rv = DRBD_ERR_RES_IN_USE;
-	if (rv == DRBD_NO_ERROR)
-		res->unlinked = true;
+	res->unlinked = true;
 	mutex_unlock(&res->conf);
 	mutex_unlock(&res->open);
-	if (rv == DRBD_NO_ERROR) {
-		drbd_notify_object(res, NULL, NULL, DRBD_EVENT_DESTROY);
-		drbd_resource_unlink(res);
-	}
+	drbd_notify_object(res, NULL, NULL, DRBD_EVENT_DESTROY);
+	drbd_resource_unlink(res);
 	mutex_unlock(&drbd_resources_mutex);
-	return rv;
+	return DRBD_NO_ERROR;
 }
 
 static int drbd_adm_del_resource(struct drbd_cmd *cmd)

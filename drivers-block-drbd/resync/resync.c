@@ -697,16 +697,17 @@ bool drbd_resync_negotiate_replication(struct drbd_peer_device *pd)
 {
 	struct drbd_states *st = &pd->dev->res->st;
 	struct drbd_state_pd *sp;
-	bool enable;
+	bool always, enable;
 
 	spin_lock_irq(&st->lock);
-	enable = !pd->conf.resync_without_replication ||
-		 !(pd->conn->link.features &
+	always = !(pd->conn->link.features &
 		   DRBD_FF_RESYNC_WITHOUT_REPLICATION);
+	enable = always || !pd->conf.resync_without_replication;
 	sp = drbd_pd_state(pd);
 	if (sp) {
 		sp->peer_replicate_next = enable;
-		sp->replicate_next = true;
+		/* The peer's P_ENABLE_REPLICATION_NEXT may be here already. */
+		sp->replicate_next |= always;
 	}
 	spin_unlock_irq(&st->lock);
 	return enable;

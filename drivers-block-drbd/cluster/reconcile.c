@@ -1,0 +1,417 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Reconciliation after the loss of a Primary
+ *
+ * The surviving nodes have the same current UUID, but each may have received a
+ * different part of the last writes. They exchange their dagtags in
+ * P_PEER_DAGTAG, and the node that is behind resyncs from the other.
+ */
+
+#include <linux/slab.h>
+
+#include "../meta/meta.h"
+#include "../meta/uuid_rules.h"
+#include "../net/net.h"
+#include "../resync/exchange_rules.h"
+#include "../resync/resync.h"
+#include "../state/vector_rules.h"
+#include "cluster.h"
+#include "handshake_rules.h"
+
+/* Returns true if the peer has a disk to reconcile with. */
+static bool drbd_reconcile_notify_volume(struct drbd_peer_device *pd,
+					 bool is_reply)
+{
+	struct drbd_resource *res = pd->dev->res;
+	int node = pd->conn->node_id;
+	struct drbd_uuid_env env;
+	struct drbd_state_pd *sp;
+	u64 current_uuid, weak;
+	bool owed;
+
+	spin_lock_irq(&res->st.lock);
+	sp = drbd_states_pd(&res->st, node, pd->dev->volume);
+	drbd_volume_uuid_env(pd->dev, &env);
+	owed = env.disk >= DRBD_D_INCONSISTENT &&
+	       drbd_uuid_connected(&env.peer[node]) &&
+	       env.peer[node].disk >= DRBD_D_INCONSISTENT;
+	weak = drbd_uuid_weak_nodes(&env, res->node_id);
+	current_uuid = pd->dev->uuids.current_uuid;
+	/*
+	 * We don't compare during a resync; nor must the peer afterwards. An
+	 * Outdated peer is no source, and may not even know that Primary.
+	 */
+	if (is_reply)
+		owed &= env.peer[node].repl == DRBD_R_ESTABLISHED;
+	else if (owed && env.peer[node].disk != DRBD_D_OUTDATED)
+		sp->old.reconcile_owed = true;
+	spin_unlock_irq(&res->st.lock);
+	if (owed)
+		drbd_send_current_uuid(pd, current_uuid, weak);
+	return owed;
+}
+
+static void drbd_reconcile_notify_peer(struct drbd_connection *conn,
+				       struct drbd_connection *lost,
+				       bool is_reply)
+{
+	struct drbd_peer_device *pd;
+	bool told = false;
+
+	drbd_for_each_peer_device(conn, pd)
+		told |= drbd_reconcile_notify_volume(pd, is_reply);
+	if (told)
+		drbd_send_peer_dagtag(conn, lost->node_id,
+				      READ_ONCE(lost->in.dagtag.last));
+}
+
+/* Returns true if disks were waiting for this notification. */
+static bool drbd_reconcile_notify_peers(struct drbd_connection *lost)
+{
+	struct drbd_resource *res = lost->res;
+	struct drbd_connection *conn;
+	bool due;
+	int c;
+
+	spin_lock_irq(&res->st.lock);
+	c = drbd_states_conn(&res->st, lost->node_id);
+	due = c >= 0 && res->st.s.conn[c].old.lost_primary_notice;
+	spin_unlock_irq(&res->st.lock);
+	if (!due)
+		return false;
+
+	drbd_for_each_connection(res, conn) {
+		if (conn != lost)
+			drbd_reconcile_notify_peer(conn, lost, false);
+	}
+	spin_lock_irq(&res->st.lock);
+	c = drbd_states_conn(&res->st, lost->node_id);
+	if (c >= 0)
+		res->st.s.conn[c].old.lost_primary_notice = false;
+	spin_unlock_irq(&res->st.lock);
+	wake_up_all(&res->st.wait);
+	return true;
+}
+
+/* Let Consistent disks become UpToDate if no reconciliation is pending. */
+static void drbd_reconcile_check_done(struct drbd_resource *res)
+{
+	struct drbd_state_vector *s = &res->st.s;
+	unsigned int d;
+
+	lockdep_assert_held(&res->st.lock);
+
+	drbd_state_begin(s);
+	for (d = 0; d < s->ndev; d++) {
+		if (s->dev[d].old.disk == DRBD_D_CONSISTENT &&
+		    !drbd_state_hold_active(s))
+			drbd_cluster_queue_empty_twopc(res);
+	}
+}
+
+/*
+ * Called by the receiver of a lost peer, which may have been a Primary or a
+ * node to reconcile with, once all its writes are accounted for. If that ends
+ * the wait, Consistent disks may try to become UpToDate.
+ */
+void drbd_reconcile_peer_lost(struct drbd_connection *conn)
+{
+	bool released = drbd_reconcile_notify_peers(conn);
+	struct drbd_resource *res = conn->res;
+	struct drbd_state_vector *s = &res->st.s;
+	unsigned int d;
+	int c;
+
+	spin_lock_irq(&res->st.lock);
+	c = drbd_states_conn(&res->st, conn->node_id);
+	for (d = 0; c >= 0 && d < s->ndev; d++) {
+		struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+
+		released |= pd->old.reconcile_owed || pd->old.reconcile_running;
+		pd->old.reconcile_owed = false;
+		pd->old.reconcile_running = false;
+		pd->predecessor_armed = false;
+	}
+	if (released)
+		drbd_reconcile_check_done(res);
+	spin_unlock_irq(&res->st.lock);
+}
+
+/* Returns false if the volume is not connected. */
+static bool drbd_reconcile_compare_volume(struct drbd_peer_device *pd,
+					  struct drbd_handshake *h,
+					  struct drbd_volume_compare *vc)
+{
+	struct drbd_states *st = &pd->dev->res->st;
+	struct drbd_state_pd *sp =
+		drbd_states_pd(st, pd->conn->node_id, pd->dev->volume);
+	int d = drbd_states_dev(st, pd->dev->volume);
+
+	if (!sp || sp->old.repl < DRBD_R_ESTABLISHED || !pd->uuids_valid)
+		return false;
+	*vc = (struct drbd_volume_compare) {
+		.strategy = drbd_handshake_strategy(pd, h),
+		.repl = sp->old.repl,
+		/* Both sides must come to the same result. */
+		.disk = min(st->s.dev[d].old.disk, sp->old.disk),
+	};
+	return true;
+}
+
+/*
+ * Compute one result for all volumes, as the peer does. If one volume prevents
+ * reconciliation, the others are marked to be compared once both of their disks
+ * are UpToDate again.
+ */
+static enum drbd_reconcile_dir
+drbd_reconcile_compare(struct drbd_connection *conn, struct drbd_handshake *h,
+		       s64 offset)
+{
+	enum drbd_reconcile_dir what = DRBD_RECONCILE_NONE;
+	struct drbd_volume_compare vc[2]; /* the first and the current volume */
+	struct drbd_peer_device *pd;
+	unsigned long i;
+	int n = 0;
+
+	xa_for_each(&conn->peer_devices, i, pd) {
+		if (!drbd_reconcile_compare_volume(pd, h, &vc[n]))
+			continue;
+		pd->unreconciled =
+			drbd_reconcile_direction(&vc[n], 1, offset) !=
+			DRBD_RECONCILE_NONE;
+		if (!n || what != DRBD_RECONCILE_NONE)
+			what = drbd_reconcile_direction(vc, n + 1, offset);
+		n = 1;
+	}
+	return what;
+}
+
+/* The peer has the writes of @lost up to @dagtag. */
+static void drbd_reconcile_start(struct drbd_connection *conn,
+				 struct drbd_connection *lost, u64 dagtag)
+{
+	const struct drbd_handshake_result clear = {
+		.bitmap.op = DRBD_BITMAP_CLEAR,
+	};
+	struct drbd_states *st = &conn->res->st;
+	struct drbd_peer_device *pd;
+	enum drbd_reconcile_dir what;
+	struct drbd_state_pd *sp;
+	struct drbd_handshake *h;
+	struct drbd_change chg;
+	unsigned long i;
+
+	h = kmalloc_obj(*h, GFP_NOIO | __GFP_NOFAIL);
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "reconcile";
+	what = drbd_reconcile_compare(conn, h, lost->in.dagtag.last - dagtag);
+	if (what == DRBD_RECONCILE_TARGET) {
+		conn->reconcile.lost = lost->node_id;
+		conn->reconcile.dagtag = dagtag;
+	}
+	xa_for_each(&conn->peer_devices, i, pd) {
+		sp = drbd_states_pd(st, conn->node_id, pd->dev->volume);
+		if (!sp)
+			continue;
+		sp->old.reconcile_owed = false;
+		sp->new.reconcile_owed = false;
+		if (what == DRBD_RECONCILE_NONE ||
+		    sp->old.repl != DRBD_R_ESTABLISHED)
+			continue;
+		pd->unreconciled = false;
+		if (what == DRBD_RECONCILE_CLEAR)
+			continue;
+		pd->catches_up |= what == DRBD_RECONCILE_TARGET;
+		sp->new.repl = what == DRBD_RECONCILE_SOURCE ?
+			       DRBD_R_WF_BITMAP_S : DRBD_R_WF_BITMAP_T;
+		sp->new.reconcile_running = true;
+	}
+	drbd_change_end(&chg);
+	kfree(h);
+	if (what != DRBD_RECONCILE_CLEAR ||
+	    READ_ONCE(st->s.old.role) == DRBD_ROLE_PRIMARY)
+		return;
+	drbd_for_each_peer_device(conn, pd) {
+		/* Dagtags say nothing about differences from before. */
+		if (READ_ONCE(pd->uuids_valid) &&
+		    drbd_peer_repl(pd) == DRBD_R_ESTABLISHED &&
+		    !READ_ONCE(pd->resync.recheck.differs) &&
+		    !(READ_ONCE(pd->dev->synced) &
+		      drbd_node_mask(conn->node_id)))
+			drbd_bm_apply_handshake(pd, &clear);
+	}
+}
+
+enum node_status { NODE_CONNECTED, NODE_LEAVING, NODE_GONE };
+
+static enum node_status drbd_node_status(struct drbd_connection *conn)
+{
+	struct drbd_states *st = &conn->res->st;
+	enum drbd_cstate cstate;
+	int c;
+
+	guard(spinlock_irq)(&st->lock);
+	c = drbd_states_conn(st, conn->node_id);
+	if (c < 0)
+		return NODE_GONE;
+	cstate = st->s.conn[c].old.cstate;
+	if (cstate == DRBD_C_CONNECTED)
+		return NODE_CONNECTED;
+	if (st->s.conn[c].old.lost_primary_notice ||
+	    (cstate >= DRBD_C_TIMEOUT && cstate <= DRBD_C_TEAR_DOWN))
+		return NODE_LEAVING;
+	return NODE_GONE;
+}
+
+/*
+ * Have we also lost the node that @peer has lost? Ping it to be sure: if only
+ * one of the two thought so, it would wait for the other forever. Then wait for
+ * the cleanup, which accounts for that node's writes.
+ */
+static bool drbd_confirm_node_lost(struct drbd_connection *lost,
+				   struct drbd_connection *peer)
+{
+	if (!drbd_ping_peer(lost))
+		return false;
+	if (wait_event_interruptible(lost->res->st.wait,
+				     drbd_node_status(lost) != NODE_LEAVING ||
+				     drbd_node_status(peer) != NODE_CONNECTED))
+		return false;
+	return drbd_node_status(lost) == NODE_GONE;
+}
+
+/* The peer ignored our notice while it still had the Primary; repeat it. */
+static void drbd_reconcile_reply(struct drbd_connection *conn,
+				 struct drbd_connection *lost)
+{
+	u64 node = drbd_node_mask(lost->node_id);
+	bool first;
+
+	spin_lock_irq(&conn->res->st.lock);
+	first = !(conn->reconcile.answered & node);
+	conn->reconcile.answered |= node;
+	spin_unlock_irq(&conn->res->st.lock);
+	if (first)
+		drbd_reconcile_notify_peer(conn, lost, true);
+}
+
+/*
+ * In the handshake, send P_PEER_DAGTAG if we have lost a Primary. Each side may
+ * have writes from it that the other lacks, and this must be known before the
+ * UUIDs are compared.
+ */
+int drbd_send_lost_primary(struct drbd_connection *conn)
+{
+	struct drbd_states *st = &conn->res->st;
+	u64 others = 0, connected = 0, dagtags[DRBD_NODES] = {};
+	struct drbd_peer_device *pd;
+	unsigned long i;
+	unsigned int c;
+	int lost;
+
+	if (!(conn->link.features & DRBD_FF_RECONCILE_RECONNECT))
+		return 0;
+	spin_lock_irq(&st->lock);
+	for (c = 0; c < st->s.nconn; c++) {
+		const struct drbd_state_conn *sc = &st->s.conn[c];
+		struct drbd_connection *other =
+			xa_load(&conn->res->connections, sc->node_id);
+
+		if (!other || other == conn)
+			continue;
+		others |= drbd_node_mask(sc->node_id);
+		if (sc->old.cstate == DRBD_C_CONNECTED)
+			connected |= drbd_node_mask(sc->node_id);
+		dagtags[sc->node_id] = other->in.dagtag.last;
+	}
+	lost = drbd_lost_primary(others, connected, dagtags);
+	xa_for_each(&conn->peer_devices, i, pd) {
+		pd->lost.sent = lost != DRBD_NO_NODE;
+		pd->lost.sent_node = lost;
+	}
+	spin_unlock_irq(&st->lock);
+	if (lost == DRBD_NO_NODE)
+		return 0;
+	return drbd_send_peer_dagtag(conn, lost, dagtags[lost]);
+}
+
+static void drbd_handshake_note_lost_primary(struct drbd_connection *conn,
+					     struct drbd_connection *from,
+					     u64 dagtag)
+{
+	struct drbd_states *st = &conn->res->st;
+	u64 own = READ_ONCE(from->in.dagtag.last);
+	struct drbd_peer_device *pd;
+	unsigned long i;
+
+	spin_lock_irq(&st->lock);
+	xa_for_each(&conn->peer_devices, i, pd) {
+		pd->lost.received = true;
+		pd->lost.received_node = from->node_id;
+		pd->lost.offset_known = own;
+		pd->lost.offset = own - dagtag;
+	}
+	spin_unlock_irq(&st->lock);
+}
+
+/* The lost Primary has been deleted here, and its dagtag with it. */
+static void drbd_reconcile_skip(struct drbd_connection *conn)
+{
+	struct drbd_states *st = &conn->res->st;
+	unsigned int d;
+	int c;
+
+	guard(spinlock_irq)(&st->lock);
+	c = drbd_states_conn(st, conn->node_id);
+	for (d = 0; c >= 0 && d < st->s.ndev; d++)
+		drbd_state_pd(&st->s, d, c)->old.reconcile_owed = false;
+	drbd_reconcile_check_done(conn->res);
+}
+
+/* @lost is being deleted. Peers that have done so too will not answer. */
+void drbd_reconcile_peer_deleted(struct drbd_connection *lost)
+{
+	struct drbd_states *st = &lost->res->st;
+	struct drbd_connection *conn;
+
+	scoped_guard(spinlock_irq, &st->lock) {
+		int c = drbd_states_conn(st, lost->node_id);
+
+		if (c < 0 || !st->s.conn[c].old.was_primary)
+			return;
+	}
+	drbd_for_each_connection(lost->res, conn)
+		drbd_reconcile_skip(conn);
+}
+
+/*
+ * Handle P_PEER_DAGTAG: the peer has lost the Primary @lost, and has its writes
+ * up to @dagtag.
+ */
+int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag)
+{
+	struct drbd_connection *from;
+	bool connecting;
+
+	if (!drbd_peer_uuids_expected(conn, &connecting))
+		return 0;
+	from = drbd_connection_find(conn->res, lost);
+	if (from == conn)
+		goto out;
+	if (connecting) {
+		if (from)
+			drbd_handshake_note_lost_primary(conn, from, dagtag);
+	} else if (!from || (!from->connects &&
+			     conn->reconcile.answered & drbd_node_mask(lost))) {
+		drbd_reconcile_skip(conn);
+	} else if (drbd_confirm_node_lost(from, conn)) {
+		drbd_reconcile_reply(conn, from);
+		drbd_reconcile_start(conn, from, dagtag);
+		scoped_guard(spinlock_irq, &conn->res->st.lock)
+			drbd_reconcile_check_done(conn->res);
+	}
+out:
+	if (from)
+		drbd_connection_put(from);
+	return 0;
+}
