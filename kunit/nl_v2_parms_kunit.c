@@ -222,8 +222,8 @@ static void v2_overlay_test(struct kunit *test)
 	header->code = 1;
 	drbd_test_v2_context(b, "r", -1, -1);
 	nest = drbd_test_nest(b, 4);
-	nla_put_u32(b->skb, 8 | 0x4000, 7);
-	nla_put_u32(b->skb, 8, 8);
+	nla_put_u32(b->skb, 8, 7);
+	nla_put_u32(b->skb, 8 | 0x4000, 8);
 	nla_put_u8(b->skb, 3, 0);
 	nla_nest_end(b->skb, nest);
 	KUNIT_EXPECT_EQ(test, drbd_test_v2_result(b), 101);

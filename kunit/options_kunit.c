@@ -207,7 +207,7 @@ static void options_limits_test(struct kunit *test)
 	}
 }
 
-/* The table above covers every option, and the options leave no gaps. */
+/* The table above covers every option, and the sets are in member order. */
 static void options_sets_test(struct kunit *test)
 {
 	static const struct {
@@ -534,7 +534,7 @@ static void options_name_test(struct kunit *test)
 	const char *text;
 
 	KUNIT_EXPECT_EQ(test, drbd_name_check(row->name, true, &text), row->strict);
-	if (row->name[0] == '.' && row->strict == 162) {
+	if ((row->name[0] == '.' || !strcmp(row->name, "all")) && row->strict == 162) {
 		KUNIT_EXPECT_EQ(test, drbd_name_check(row->name, false, &text), row->other);
 		KUNIT_EXPECT_NOT_NULL(test, strstr(text, "reserved"));
 		return;

@@ -510,7 +510,8 @@ static u64 holders(bool resent)
 
 static void request_doubt_test(struct kunit *test)
 {
-	KUNIT_EXPECT_EQ(test, holders(false), BIT_ULL(N1));
+	/* N1 may have been resynced from N2 meanwhile. */
+	KUNIT_EXPECT_EQ(test, holders(false), 0);
 	KUNIT_EXPECT_EQ(test, holders(true), BIT_ULL(N2));
 	KUNIT_EXPECT_EQ(test, outcome_after_resume(false, false), DRBD_REQ_SUCCESS);
 	KUNIT_EXPECT_EQ(test, outcome_after_resume(true, false), DRBD_REQ_RESTART);

@@ -451,6 +451,8 @@ static void lose(struct world *w, int p)
 
 		net->lost = is_data(net);
 		net->away = net->lost;
+		for (int q = 0; net->ok && net->stable && q < PEERS; q++)
+			e->doubt |= is_data(&e->net[q]) && !e->net[q].stable;
 		if (keep && !net->satisfied)
 			e->held = true;
 		else if (!keep && net->proto != NONE)

@@ -91,7 +91,7 @@ static const struct uuid_row uuid_rows[] = {
 	{ "disk fails as Secondary", "", "disk=Failed", DRBD_CHG_HARD, false },
 	{ "bad disk detached", "role=Pri disk=Inconsistent", "disk=Detaching", 0, true },
 	{ "still Failed", "role=Pri disk=Failed", "p0.rs_susp_user=1", 0, false },
-	{ "I/O error passed on", "role=Pri", "disk=Inconsistent", DRBD_CHG_HARD, false },
+	{ "I/O error passed on", "role=Pri", "disk=Inconsistent", DRBD_CHG_HARD, true },
 	{ "resynced, a peer is absent", "role=Pri OFF0 disk=Inconsistent", "disk=UpToDate", 0,
 	  true },
 	{ "resynced, all are there", "role=Pri disk=Inconsistent", "disk=UpToDate", 0, false },

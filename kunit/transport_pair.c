@@ -406,7 +406,8 @@ struct socket *drbd_pair_raw_connect(struct kunit *test, u8 my_d, u8 peer_d)
 	do {
 		sock = test_raw(test, my_d, 0);
 		err = kernel_connect(sock, (struct sockaddr_unsized *)&addr, len, 0);
-		if (!err)
+		/* A stranger may be accepted and closed before connect() returns. */
+		if (!err || err == -EPIPE || err == -ECONNRESET)
 			return sock;
 		sock_release(sock);
 		schedule_timeout_idle(1); /* until the node listens */

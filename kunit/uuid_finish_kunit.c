@@ -82,6 +82,7 @@ static void finish_target_test(struct kunit *test)
 	f->view[2].current_uuid = A;
 	f->view[3].current_uuid = C;
 	f->ids.slots[1].uuid = B;
+	f->env.csums = true;	/* so the bits need not cover A */
 	KUNIT_EXPECT_EQ(test, drbd_uuid_resync_finished(&f->ids, &f->env, 1, T, 5), 4);
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, C);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].uuid, 0);
@@ -111,7 +112,7 @@ static void finish_target_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drbd_uuid_resync_finished(&f->ids, &f->env, 1, T, 5), 4);
 }
 
-/* Node 2, when node 0 has been synced from node 1, from generation T to C */
+/* Node 2, when node 0 has been synced from node 1, from generation T through A to C */
 struct third_row {
 	const char *name;
 	u64 told;		/* the source's bitmap UUID for it */
@@ -124,20 +125,22 @@ struct third_row {
 };
 
 static const struct third_row thirds[] = {
-	{ "behind", A, DRBD_D_UP_TO_DATE, A, 0, T, true },
-	{ "behind, Consistent", A, DRBD_D_CONSISTENT, A, 0, T, true },
-	{ "behind, Outdated", A, DRBD_D_OUTDATED, A, 0, T, false },
-	{ "behind, away", A, DRBD_D_UNKNOWN, C, 0, T, false },
+	{ "behind", A, DRBD_D_UP_TO_DATE, A, 0, A, true },
+	{ "behind, Consistent", A, DRBD_D_CONSISTENT, A, 0, A, true },
+	{ "behind, Outdated", A, DRBD_D_OUTDATED, A, 0, A, false },
+	{ "behind, away", A, DRBD_D_UNKNOWN, C, 0, A, false },
+	{ "behind, older than T", D, DRBD_D_UNKNOWN, D, 0, T, false },
+	{ "behind, as known here", B, DRBD_D_UNKNOWN, B, B, B, false },
 	{ "behind, was behind", A, DRBD_D_UNKNOWN, A, B, T, false },
 	{ "behind, but it has the generation", A, DRBD_D_UP_TO_DATE, P(C), B, 0, false },
 	{ "Inconsistent, but it has the generation", A, DRBD_D_INCONSISTENT, C, B, 0, false },
 	{ "being synced to the generation", A, DRBD_D_INCONSISTENT, C, B, T, false, true },
-	{ "not attached", A, DRBD_D_FAILED, C, 0, T, false },
+	{ "not attached", A, DRBD_D_FAILED, C, 0, A, false },
 	{ "in sync", 0, DRBD_D_UP_TO_DATE, A, B, 0, false },
 	{ "got the same UUID, away", C, DRBD_D_UNKNOWN, A, B, C, false },
 	{ "in sync, away", 0, DRBD_D_UNKNOWN, A, B, 0, false },
 	{ "not known to the source", UNKNOWN, DRBD_D_UNKNOWN, A, B, 0, false },
-	{ "no peer", A, DRBD_D_DISKLESS, A, 0, T, false },
+	{ "no peer", A, DRBD_D_DISKLESS, A, 0, A, false },
 };
 
 KUNIT_ARRAY_PARAM_DESC(third, thirds, name);
@@ -157,6 +160,7 @@ static void finish_third_test(struct kunit *test)
 	f->view[2].flags = row->syncing ? DRBD_UUID_FLAG_SYNC_TARGET : 0;
 	f->ids.slots[2].uuid = row->slot;
 	f->ids.slots[3].uuid = E;
+	f->ids.history[0] = D;
 	KUNIT_EXPECT_EQ(test, drbd_uuid_resync_finished(&f->ids, &f->env, 1, T, 5),
 			row->outdated ? 4 : 0);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, row->after);

@@ -204,6 +204,7 @@ def test_readers_under_load(cluster):
     lab, resource = bring_up(cluster, disk=FAST)
     skip_initial_sync(lab, resource)
     lab.all(f"echo 1 > {EVENTS}/events/drbd/enable")
+    lab.disturbed = True    # a disconnect under load may cut off a packet
     readers = [node.spawn(READER) for node in lab for _ in range(2)]
     deadline = time.monotonic() + SECONDS
     rounds = 0

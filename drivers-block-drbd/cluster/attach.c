@@ -296,6 +296,7 @@ static void drbd_attach_load_uuids(struct drbd_device *dev)
 
 	ids->current_uuid = sb->current_uuid;
 	ids->attached = sb->current_uuid;
+	ids->abandoned = 0;
 	ids->max_peers = sb->layout.bm_max_peers;
 	for (i = 0; i < DRBD_NODES; i++) {
 		ids->slots[i] = (struct drbd_uuid_slot) {

@@ -99,7 +99,7 @@ struct drbd_local_change {
 	/* output */
 	struct drbd_state_reason why;
 	int refused_by;		/* node id, or DRBD_NO_NODE */
-	unsigned int ms;	/* with @no_retry: see DRBD_TWOPC_DONE */
+	unsigned int ms;	/* with @no_retry: maximum backoff */
 
 	/* private to twopc.c */
 	struct drbd_twopc_request req;
@@ -264,7 +264,7 @@ int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag);
 bool drbd_uuid_revise_claim(struct drbd_peer_device *pd);
 void drbd_handshake_applied(struct drbd_resource *res);
 bool drbd_peer_uuids_expected(struct drbd_connection *conn, bool *connecting);
-void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd, bool reverted);
+void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd, bool exposed);
 void drbd_outdate_if_behind(struct drbd_device *dev);
 int drbd_got_uuids(struct drbd_peer_device *pd,
 		   const struct drbd_peer_uuids *uuids);

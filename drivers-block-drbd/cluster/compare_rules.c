@@ -92,6 +92,47 @@ bool drbd_strategy_determined(enum drbd_strategy strategy)
 	       drbd_strategy_is_target(strategy);
 }
 
+/* Who was Primary at a crash no longer matters if a node is Primary now. */
+enum drbd_repl drbd_strategy_repl(enum drbd_strategy strategy,
+				  enum drbd_node_role role,
+				  enum drbd_node_role peer_role)
+{
+	bool primary = role == DRBD_ROLE_PRIMARY;
+	bool peer_primary = peer_role == DRBD_ROLE_PRIMARY;
+
+	if ((strategy == DRBD_SOURCE_IF_BOTH_FAILED ||
+	     strategy == DRBD_TARGET_IF_BOTH_FAILED) &&
+	    (primary || peer_primary)) {
+		if (primary && peer_primary)
+			return DRBD_R_ESTABLISHED;
+		return primary ? DRBD_R_WF_BITMAP_S : DRBD_R_WF_BITMAP_T;
+	}
+	if (drbd_strategy_is_source(strategy))
+		return DRBD_R_WF_BITMAP_S;
+	if (drbd_strategy_is_target(strategy))
+		return DRBD_R_WF_BITMAP_T;
+	return DRBD_R_ESTABLISHED;
+}
+
+/* Rank of a peer as sync source: higher is better, 0 is unusable. */
+int drbd_strategy_preference(enum drbd_strategy strategy)
+{
+	switch (strategy) {
+	case DRBD_NO_SYNC:
+		return 5;
+	case DRBD_TARGET_IF_BOTH_FAILED:
+		return 4;
+	case DRBD_TARGET_USE_BITMAP:
+		return 3;
+	case DRBD_TARGET_SET_BITMAP:
+		return 2;
+	case DRBD_TARGET_CLEAR_BITMAP:
+		return 1;
+	default:
+		return 0;
+	}
+}
+
 static bool uuid_decide(struct drbd_uuid_decision *d,
 			enum drbd_strategy strategy, enum drbd_rule rule)
 {
@@ -448,6 +489,7 @@ void drbd_uuid_compare(const struct drbd_uuid_compare_input *c,
 static void uuid_revert(struct drbd_uuids *ids,
 			const struct drbd_peer_uuids *view, u64 uuid)
 {
+	u64 unused = ids->current_uuid;
 	int n;
 
 	for (n = 0; n < DRBD_NODES; n++) {
@@ -456,6 +498,7 @@ static void uuid_revert(struct drbd_uuids *ids,
 			drbd_uuid_set_slot(ids, n, 0, 0);
 	}
 	drbd_uuid_set_current(ids, uuid, DRBD_ROLE_SECONDARY);
+	ids->abandoned = unused;
 }
 
 /* Apply @fix to the local UUIDs or to the copy of the 8.4 peer's. */

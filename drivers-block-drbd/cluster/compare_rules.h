@@ -15,6 +15,10 @@ const char *drbd_rule_name(enum drbd_rule rule);
 bool drbd_strategy_is_source(enum drbd_strategy strategy);
 bool drbd_strategy_is_target(enum drbd_strategy strategy);
 bool drbd_strategy_determined(enum drbd_strategy strategy);
+enum drbd_repl drbd_strategy_repl(enum drbd_strategy strategy,
+				  enum drbd_node_role role,
+				  enum drbd_node_role peer_role);
+int drbd_strategy_preference(enum drbd_strategy strategy);
 
 struct drbd_uuid_compare_input {
 	const struct drbd_uuids *ids;

@@ -51,6 +51,7 @@ static void drbd_state_refresh_inputs(struct drbd_states *st)
 	s->suspend_on_no_quorum = res->opts.on_no_quorum ==
 				  DRBD_NO_DATA_SUSPEND_IO;
 	s->suspend_on_no_data = res->opts.on_no_data == DRBD_NO_DATA_SUSPEND_IO;
+	s->own_writes = !list_empty(&res->writes);
 	s->peer_requests = false;
 	for (c = 0; c < s->nconn; c++) {
 		struct drbd_state_conn *sc = &s->conn[c];
@@ -132,6 +133,8 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 		node->bitmap = sp->bitmap;
 		node->tiebreaker = !pd || pd->conf.peer_tiebreaker;
 		node->remote_read = st->s.conn[c].allow_remote_read;
+		node->doubted = pd && !dev->uuids.slots[conn->node_id].uuid &&
+				dev->doubted & drbd_node_mask(conn->node_id);
 		node->quorate = pd && pd->quorate;
 	}
 	drbd_quorum_count(&self, nodes, &counts);
@@ -227,8 +230,9 @@ static void drbd_state_effect_atomic(struct drbd_states *st,
 	case DRBD_DO_TWOPC_LOST:
 		if (conn) {
 			set_bit(DRBD_CONN_RECONNECT, &conn->flags);
+			res->cluster.fenced &= ~drbd_node_mask(e->node_id);
 			conn->outdated_members = drbd_outdated_peers(&st->s) &
-						 res->cluster.reached;
+				(res->cluster.reached | res->cluster.fenced);
 		}
 		drbd_cluster_conn_lost(res, e->node_id);
 		break;
@@ -445,6 +449,26 @@ static bool drbd_leave_bits_to_recheck(struct drbd_peer_device *pd,
 	       drbd_state_device_stable(snap, d, DRBD_OLD);
 }
 
+/*
+ * Consistent disks pass on the crashed-Primary flag with each resync. Two that
+ * both have it must not compare again: the loser of the tie would be resynced
+ * by two winners in turn, forever. A recheck follows once they are UpToDate.
+ */
+static bool drbd_both_crashed(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	const struct drbd_state_pd *sp;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	sp = drbd_pd_state(pd);
+	return sp && sp->old.disk == DRBD_D_CONSISTENT &&
+	       drbd_req_disk(dev) == DRBD_D_CONSISTENT &&
+	       drbd_uuid_equal(pd->uuids.current_uuid,
+			       dev->uuids.current_uuid) &&
+	       drbd_volume_uuid_flags(pd) & pd->uuids.flags &
+	       DRBD_UUID_FLAG_CRASHED_PRIMARY;
+}
+
 static void drbd_peer_device_effect(struct drbd_peer_device *pd,
 				    const struct drbd_state_vector *snap,
 				    const struct drbd_effect *e)
@@ -454,6 +478,10 @@ static void drbd_peer_device_effect(struct drbd_peer_device *pd,
 		drbd_effect_clear_bitmap(pd);
 		break;
 	case DRBD_DO_SEND_UUIDS:
+		if (drbd_both_crashed(pd)) {
+			drbd_send_uuids(pd, 0);
+			break;
+		}
 		if (e->arg == DRBD_EFFECT_GOT_STABLE &&
 		    !drbd_leave_bits_to_recheck(pd, snap))
 			drbd_prepare_got_stable(pd);

@@ -128,8 +128,13 @@ void drbd_handshake_send(struct drbd_connection *conn)
 
 	drbd_handshake_hold_uuids(conn, true);
 	rv = drbd_send_lost_primary(conn);
-	drbd_for_each_peer_device(conn, pd)
+	drbd_for_each_peer_device(conn, pd) {
+		/* A diskless peer would insist on a UUID that a crash loses. */
+		if (READ_ONCE(pd->dev->generating))
+			drbd_md_sync(pd->dev);
+		drbd_resync_identify_target(pd);
 		rv = rv ?: drbd_send_sync_param(pd) ?: drbd_send_volume(pd);
+	}
 }
 
 /*
@@ -211,6 +216,17 @@ static void drbd_connect_propose(struct drbd_connection *conn, bool apply)
 	}
 }
 
+/* The peer may have brought absent nodes up to date while we were apart. */
+static void drbd_doubt_absent_nodes(struct drbd_peer_device *pd)
+{
+	const struct drbd_state_pd *sp = drbd_pd_state(pd);
+
+	if (!sp || !sp->bitmap || sp->old.disk != DRBD_D_UNKNOWN)
+		return;
+	pd->dev->uuids.attached = pd->dev->uuids.current_uuid;
+	pd->dev->doubted = ~0ULL;
+}
+
 /* drbd_connect_propose() plus the side effects of really committing it. */
 void drbd_connect_commit(struct drbd_connection *conn)
 {
@@ -225,8 +241,10 @@ void drbd_connect_commit(struct drbd_connection *conn)
 	WRITE_ONCE(conn->handshakes, 0);
 	clear_bit(DRBD_CONN_DISCARD_MY_DATA, &conn->flags);
 	clear_bit(DRBD_CONN_TENTATIVE, &conn->flags);
-	xa_for_each(&conn->peer_devices, i, pd)
+	xa_for_each(&conn->peer_devices, i, pd) {
 		pd->detect_due = pd->hs_state && !drbd_conn_is_84(conn);
+		drbd_doubt_absent_nodes(pd);
+	}
 	xa_for_each(&conn->res->connections, i, other)
 		other->reconcile.answered &= ~drbd_node_mask(conn->node_id);
 }
@@ -683,6 +701,7 @@ enum drbd_strategy drbd_handshake_strategy(struct drbd_peer_device *pd,
 bool drbd_exposed_revert(struct drbd_peer_device *pd, struct drbd_uuid_env *env)
 {
 	const struct drbd_uuid_slot *slot = NULL;
+	u64 uuid = pd->uuids.current_uuid;
 	struct drbd_device *dev = pd->dev;
 	int n;
 
@@ -693,11 +712,21 @@ bool drbd_exposed_revert(struct drbd_peer_device *pd, struct drbd_uuid_env *env)
 		return false;
 	drbd_add_last_peer_uuids(dev, env);
 	for (n = 0; n < DRBD_NODES; n++) {
-		if (env->peer[n].uuids && !env->peer[n].no_bitmap &&
-		    drbd_peer_has_uuid(env->peer[n].uuids, dev->uuids.exposed))
+		const struct drbd_uuid_peer *peer = &env->peer[n];
+
+		if (!peer->uuids || peer->no_bitmap)
+			continue;
+		if (drbd_peer_has_uuid(peer->uuids, dev->uuids.exposed))
 			return false;
+		/* Of several unused generations, keep the newest on a disk. */
+		if (drbd_uuid_connected(peer) &&
+		    peer->disk >= DRBD_D_OUTDATED &&
+		    drbd_peer_has_uuid(peer->uuids, uuid) &&
+		    drbd_diskless_may_revert(&dev->uuids, peer->uuids, NULL,
+					     &dev->exposed, env->role))
+			uuid = peer->uuids->current_uuid;
 	}
-	drbd_uuid_set_exposed(&dev->uuids, pd->uuids.current_uuid, env->role);
+	drbd_uuid_set_exposed(&dev->uuids, uuid, env->role);
 	dev->exposed.unconfirmed = false;
 	return true;
 }
@@ -768,7 +797,7 @@ static noinline_for_stack bool drbd_compare_exposed(struct drbd_peer_device *pd)
 		break;
 	}
 	spin_unlock_irq(&st->lock);
-	if (reverted)
+	if (reverted || result == DRBD_EXPOSED_ADOPT)
 		drbd_uuids_reevaluate_state(pd, true);
 	return relabel;
 }
@@ -1047,6 +1076,9 @@ drbd_repl_from_peer_state(struct drbd_peer_device *pd, enum drbd_disk disk,
 			drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
 		return repl;
 	}
+	/* The source of a running resync has been promoted. */
+	if (drbd_repl_is_target(repl) && r.repl == DRBD_R_WF_BITMAP_T)
+		return repl;
 	drbd_bm_apply_handshake(pd, &r);
 	*neg = r.repl;
 	return r.repl;
@@ -1293,12 +1325,20 @@ int drbd_got_state(struct drbd_peer_device *pd,
 
 static noinline_for_stack bool drbd_uuids_crossed(struct drbd_peer_device *pd)
 {
+	const struct drbd_uuids *ids = &pd->dev->uuids;
+	int node = pd->conn->node_id;
 	struct drbd_uuid_env env;
 
 	drbd_volume_uuid_env(pd->dev, &env);
-	return env.peer[pd->conn->node_id].uuids &&
-	       drbd_uuid_crossed_promotion(&pd->dev->uuids, &env,
-					   pd->conn->node_id);
+	if (!env.peer[node].uuids)
+		return false;
+	/* The peer will adopt the new UUID that is on its way. */
+	if ((pd->dev->generating || pd->uuids.flags & DRBD_UUID_FLAG_STABLE ||
+	     pd->told.flags & DRBD_UUID_FLAG_NEW_DATAGEN) &&
+	    env.disk == DRBD_D_UP_TO_DATE && env.peer[node].disk == env.disk &&
+	    drbd_uuid_report_pending(ids, &env, node))
+		return true;
+	return drbd_uuid_crossed_promotion(ids, &env, node);
 }
 
 /* Compare UUIDs with a connected peer, and start a resync if needed. */
@@ -1382,7 +1422,7 @@ void drbd_compare_now(struct drbd_peer_device *pd, enum drbd_compare_kind kind)
 	sp = drbd_states_pd(st, pd->conn->node_id, dev->volume);
 	/* Don't undo fencing: the peer may be fenced too by now. */
 	if (sp && r.take_disk && !dev->outdated &&
-	    !drbd_state_misses_second_primary(&st->s))
+	    !drbd_state_misses_primary(&st->s, d))
 		st->s.dev[d].new.disk = sp->old.disk;
 	else if (sp && !r.take_disk && sp->old.repl == DRBD_R_ESTABLISHED)
 		sp->new.repl = r.repl;

@@ -10,6 +10,8 @@
  */
 
 #include <linux/bitfield.h>
+#include <linux/bitops.h>
+#include <linux/minmax.h>
 #include <linux/string.h>
 
 #include "../meta/uuid_rules.h"
@@ -17,47 +19,6 @@
 #include "../state/flag_rules.h"
 #include "../state/vector_rules.h"
 #include "handshake_rules.h"
-
-/* Who was Primary at a crash no longer matters if a node is Primary now. */
-enum drbd_repl drbd_strategy_repl(enum drbd_strategy strategy,
-				  enum drbd_node_role role,
-				  enum drbd_node_role peer_role)
-{
-	bool primary = role == DRBD_ROLE_PRIMARY;
-	bool peer_primary = peer_role == DRBD_ROLE_PRIMARY;
-
-	if ((strategy == DRBD_SOURCE_IF_BOTH_FAILED ||
-	     strategy == DRBD_TARGET_IF_BOTH_FAILED) &&
-	    (primary || peer_primary)) {
-		if (primary && peer_primary)
-			return DRBD_R_ESTABLISHED;
-		return primary ? DRBD_R_WF_BITMAP_S : DRBD_R_WF_BITMAP_T;
-	}
-	if (drbd_strategy_is_source(strategy))
-		return DRBD_R_WF_BITMAP_S;
-	if (drbd_strategy_is_target(strategy))
-		return DRBD_R_WF_BITMAP_T;
-	return DRBD_R_ESTABLISHED;
-}
-
-/* Rank of a peer as sync source: higher is better, 0 is unusable. */
-int drbd_strategy_preference(enum drbd_strategy strategy)
-{
-	switch (strategy) {
-	case DRBD_NO_SYNC:
-		return 5;
-	case DRBD_TARGET_IF_BOTH_FAILED:
-		return 4;
-	case DRBD_TARGET_USE_BITMAP:
-		return 3;
-	case DRBD_TARGET_SET_BITMAP:
-		return 2;
-	case DRBD_TARGET_CLEAR_BITMAP:
-		return 1;
-	default:
-		return 0;
-	}
-}
 
 static void plan_copy_bitmap(const struct drbd_uuids *ids, int node,
 			     bool partial, struct drbd_bitmap_todo *todo)
@@ -405,11 +366,21 @@ static bool would_vote_for_stale_peer(const struct drbd_handshake *h,
 	       (drbd_strategy_is_target(strategy) || strategy == DRBD_NO_SYNC);
 }
 
-/* This Primary would read stale data from the peer; let it catch up first. */
-static bool primary_would_roll_back(const struct drbd_handshake *h,
-				    enum drbd_strategy strategy)
+/*
+ * This Primary would read other data from the peer than it has exposed. Wait
+ * until the peer has caught up or, if that is newer, for the demotion.
+ */
+static bool primary_would_switch_data(const struct drbd_handshake *h,
+				      enum drbd_strategy strategy)
 {
-	return h->peer_lags && h->c.connecting &&
+	const struct drbd_uuids *ids = h->c.ids;
+	/* The UUID of an Inconsistent disk may be older than what was read. */
+	bool known = h->other_source != DRBD_NO_NODE ||
+		     !drbd_uuid_equal(ids->exposed, ids->current_uuid);
+	bool newer = known && !h->two_primaries &&
+		     drbd_uuid_superseded(ids, h->own_disk, h->c.view, strategy);
+
+	return (h->peer_lags || newer) && h->c.connecting &&
 	       h->role == DRBD_ROLE_PRIMARY &&
 	       h->own_disk <= DRBD_D_INCONSISTENT &&
 	       h->peer_disk == DRBD_D_UP_TO_DATE &&
@@ -427,15 +398,16 @@ static bool would_follow_fork(const struct drbd_handshake *h,
 }
 
 /*
- * A Primary makes its neighbor unstable, but a split brain with the Primary
- * itself is real. Ignoring it at attach would make the diverged disk UpToDate.
- * The policies that go by roles must not decide either: the attaching disk of
- * a Primary does not hold the data that the Primary exposes.
+ * Between Secondaries, a split brain may vanish once a Primary's writes have
+ * arrived. One with a Primary is real; ignoring it would make the diverged disk
+ * UpToDate. Policies decide once both nodes are stable, but never at attach:
+ * the attaching disk of a Primary does not hold the data that it exposes.
  */
-static bool attach_with_primary(const struct drbd_handshake *h)
+static enum drbd_strategy unstable_split_brain(const struct drbd_handshake *h)
 {
-	return h->attach && (h->role == DRBD_ROLE_PRIMARY ||
-			     h->peer_role == DRBD_ROLE_PRIMARY);
+	if (h->role != DRBD_ROLE_PRIMARY && h->peer_role != DRBD_ROLE_PRIMARY)
+		return DRBD_NO_SYNC;
+	return h->attach ? DRBD_SPLIT_BRAIN_DISCONNECT : DRBD_RETRY_CONNECT;
 }
 
 /* Do both nodes believe that the same third disk has their generation? */
@@ -533,10 +505,8 @@ static void handshake_decide(const struct drbd_handshake *h,
 	if (!h->attach)
 		drbd_uuid_reconcile(&h->c, h->disk, h->peer_disk, &h->lost,
 				    &r->d);
-	/* This may change once a Primary's writes have arrived. */
 	if (r->d.strategy == DRBD_SPLIT_BRAIN && !stable)
-		r->d.strategy = attach_with_primary(h) ?
-				DRBD_SPLIT_BRAIN_DISCONNECT : DRBD_NO_SYNC;
+		r->d.strategy = unstable_split_brain(h);
 	if (is_split_brain(r->d.strategy) &&
 	    !resolve_split_brain(h, discard, peer_discard, r)) {
 		r->outcome = DRBD_OUTCOME_DEMOTE;
@@ -551,7 +521,7 @@ static void handshake_decide(const struct drbd_handshake *h,
 	r->outdate = must_outdate_first(h, r->d.strategy);
 	if (r->outdate || would_lose_last_disk(h, &r->d) ||
 	    would_outdate_newer_data(h, r->d.strategy) ||
-	    primary_would_roll_back(h, r->d.strategy) ||
+	    primary_would_switch_data(h, r->d.strategy) ||
 	    would_follow_fork(h, r))
 		r->d.strategy = DRBD_RETRY_CONNECT;
 }
@@ -654,7 +624,7 @@ bool drbd_uuid_superseded(const struct drbd_uuids *ids, enum drbd_disk disk,
 /*
  * An apparent split brain after an unstable period: the UpToDate node has all
  * the data. But without quorum, a crashed Primary or a node with bits set may
- * have writes that no other node has; returns false in that case.
+ * have writes that no other node has. Returns false then, or if both are good.
  */
 static bool resolve_after_unstable(const struct drbd_handshake *h,
 				   struct drbd_uuid_decision *d)
@@ -664,17 +634,22 @@ static bool resolve_after_unstable(const struct drbd_handshake *h,
 
 	if (d->strategy != DRBD_SPLIT_BRAIN)
 		return true;
-	if (h->peer_disk == DRBD_D_UP_TO_DATE && h->disk < DRBD_D_UP_TO_DATE) {
+	if (h->disk == DRBD_D_UP_TO_DATE && h->peer_disk == h->disk)
+		return false;
+	if (h->peer_disk == DRBD_D_UP_TO_DATE) {
 		d->strategy = DRBD_TARGET_USE_BITMAP;
 		loser = h->c.flags;
 		bits = h->c.comm.bits;
 		quorum &= !h->weak_quorum && !only_disk_of_generation(h->c.ids);
-	} else if (h->disk == DRBD_D_UP_TO_DATE &&
-		   h->peer_disk < DRBD_D_UP_TO_DATE) {
+	} else if (h->disk == DRBD_D_UP_TO_DATE) {
 		d->strategy = DRBD_SOURCE_USE_BITMAP;
 		loser = h->c.view->flags;
 		bits = h->c.view->dirty_bits;
 	}
+	/* It has just lost its Primary, whose last writes have no bits yet. */
+	if (d->strategy != DRBD_SPLIT_BRAIN &&
+	    min(h->disk, h->peer_disk) == DRBD_D_CONSISTENT)
+		return quorum;
 	return quorum || !(bits || loser & DRBD_UUID_FLAG_CRASHED_PRIMARY);
 }
 
@@ -864,13 +839,15 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 	/*
 	 * If this packet crossed our new UUID, keep that in the view. But not
 	 * for a peer without a good disk, which does not adopt it; an
-	 * Inconsistent one only does through a resync, too late for an attach.
-	 * Nor if the peer has moved past it with another Primary.
+	 * Inconsistent one only does through a resync, which may just have
+	 * ended without it, and is too late for an attach. Nor if the peer has
+	 * moved past it with another Primary.
 	 */
 	if (!unconfirmed && disk >= DRBD_D_INCONSISTENT &&
 	    disk != DRBD_D_OUTDATED && disk != DRBD_D_CONSISTENT &&
 	    (disk != DRBD_D_INCONSISTENT ||
 	     (env->disk != DRBD_D_NEGOTIATING &&
+	      !(view->flags & ~got->flags & DRBD_UUID_FLAG_SYNC_TARGET) &&
 	      drbd_uuid_data_accessible(env))) &&
 	    !drbd_peer_has_uuid(got, ids->exposed) &&
 	    peer_uuid_crossed(ids, env, view, told_current))
@@ -1145,11 +1122,15 @@ static void follow_strong_nodes(struct drbd_uuids *ids,
 				const struct drbd_uuid_env *env, u64 uuid,
 				u64 weak, u64 dagtag)
 {
+	u64 primaries = drbd_uuid_authoritative(env);
+	const struct drbd_peer_uuids *view =
+		primaries ? env->peer[__ffs64(primaries)].uuids : NULL;
 	int n;
 
 	for (n = 0; n < DRBD_NODES; n++) {
 		if (n == ids->self || (weak & drbd_node_mask(n)) ||
 		    !ids->slots[n].uuid ||
+		    (view && drbd_uuid_is_valid(view->bitmap[n])) ||
 		    (drbd_uuid_connected(&env->peer[n]) &&
 		     env->peer[n].disk == DRBD_D_INCONSISTENT))
 			continue;
@@ -1407,8 +1388,8 @@ static bool usable_sync_source(const struct drbd_uuid_env *env, int self, int n,
  * If that state lasts for a while, the caller sends P_UUIDS110 with
  * DRBD_UUID_FLAG_RESYNC and DRBD_UUID_FLAG_DISKLESS_PRIMARY and compares with
  * DRBD_COMPARE_DISKLESS_PRIMARY. It sets drbd_uuid_flag_input.settled, which
- * makes both nodes consider disk states if the UUIDs are equal. It does not ask
- * if the administrator outdated the disk or if reconciliation is pending.
+ * makes both nodes consider disk states if the UUIDs are equal. After an outdate
+ * command, or with a reconciliation pending, it only asks for newer data.
  */
 int drbd_uuid_pick_source(const struct drbd_uuids *ids,
 			  const struct drbd_uuid_env *env, u64 two_primaries)

@@ -70,10 +70,6 @@ struct drbd_compare_now {
 	struct drbd_bitmap_todo bitmap;
 };
 
-enum drbd_repl drbd_strategy_repl(enum drbd_strategy strategy,
-				  enum drbd_node_role role,
-				  enum drbd_node_role peer_role);
-int drbd_strategy_preference(enum drbd_strategy strategy);
 void drbd_strategy_bitmap(const struct drbd_handshake *h,
 			  const struct drbd_uuid_decision *d,
 			  struct drbd_bitmap_todo *todo);

@@ -391,6 +391,7 @@ void drbd_reconcile_peer_deleted(struct drbd_connection *lost)
 int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag)
 {
 	struct drbd_connection *from;
+	struct drbd_peer_device *pd;
 	bool connecting;
 
 	if (!drbd_peer_uuids_expected(conn, &connecting))
@@ -409,6 +410,9 @@ int drbd_got_peer_dagtag(struct drbd_connection *conn, int lost, u64 dagtag)
 		drbd_reconcile_start(conn, from, dagtag);
 		scoped_guard(spinlock_irq, &conn->res->st.lock)
 			drbd_reconcile_check_done(conn->res);
+	} else {
+		drbd_for_each_peer_device(conn, pd)
+			drbd_flush_source_lost_primary(pd, lost);
 	}
 out:
 	if (from)

@@ -780,6 +780,7 @@ static bool drbd_fence_apply_exit_code(struct drbd_connection *conn, int code,
 	}
 	drbd_fence_result(code, fc.fencing, fc.best_disk, &result);
 	best = drbd_fence_propose_result(conn, &result);
+	res->cluster.fenced |= drbd_node_mask(conn->node_id);
 	rv = drbd_change_end(&chg);
 	if (result.broken || result.against_policy)
 		drbd_err(conn, "fence-peer helper returned %d (%s)\n", code,
@@ -855,9 +856,10 @@ static bool drbd_fence_code_ok(int code, const struct drbd_fence_conn *fc)
 }
 
 /*
- * An absent peer that is Inconsistent, or Outdated but still a member, cannot
- * take over. But it may have been resynced from @fenced, whose helper has just
- * returned @code. Fence it now, and return its exit code instead if that fails.
+ * An absent peer that is Inconsistent or Outdated cannot take over. But it may
+ * have been resynced from @fenced, whose helper has just returned @code. Fence
+ * it now, and return its exit code instead if that fails. An Outdated peer that
+ * has left gracefully is spared, as it may be under maintenance.
  *
  * Such peers can also resync each other, and an Inconsistent disk cannot be
  * outdated. Each round fences at least one source, so it takes one per peer.

@@ -28,13 +28,13 @@ enum drbd_role_step {
 /* Maximum failed attempts; DRBD_SS_IN_TRANSIENT_STATE does not count. */
 #define DRBD_ROLE_TRIES		4
 
-/* State of a role change; the caller sets the first three members */
+/* State of a role change; the caller sets the members before @flags */
 struct drbd_role_change {
 	bool primary;
 	bool force;
 	bool unused;		/* auto-demote; skip if promoted by command */
-	unsigned int flags;	/* enum drbd_role_flags */
 	bool unpinged;		/* first attempt, made without a ping */
+	unsigned int flags;	/* enum drbd_role_flags */
 	unsigned int tries;	/* failed attempts */
 	bool nop_seen;		/* got DRBD_SS_PRIMARY_NOP */
 	bool two_primaries_seen;

@@ -263,16 +263,6 @@ static enum drbd_rv drbd_twopc_check_remote(struct drbd_resource *res,
 	return rv == DRBD_SS_NOTHING_TO_DO ? DRBD_SS_SUCCESS : rv;
 }
 
-static void drbd_twopc_outdate_disks(struct drbd_states *st)
-{
-	unsigned int d;
-
-	for (d = 0; d < st->s.ndev; d++) {
-		if (st->s.dev[d].new.disk > DRBD_D_OUTDATED)
-			st->s.dev[d].new.disk = DRBD_D_OUTDATED;
-	}
-}
-
 static void drbd_promote_consistent_disks(struct drbd_resource *res)
 {
 	struct drbd_states *st = &res->st;
@@ -389,7 +379,7 @@ static void drbd_twopc_propose(struct drbd_resource *res,
 		drbd_twopc_outdate_peer(res, msg->initiator);
 	st->s.weak = apply->outdate;
 	if (apply->outdate)
-		drbd_twopc_outdate_disks(st);
+		drbd_state_outdate_weak_disks(&st->s);
 	else if (apply->confirm)
 		drbd_promote_consistent_disks(res);
 }
@@ -1431,7 +1421,8 @@ static void drbd_twopc_empty_work(struct work_struct *work)
 	 * the unresponsive peer.
 	 */
 	if (rv == DRBD_SS_TIMEOUT || rv == DRBD_SS_CONCURRENT_ST_CHG) {
-		cl->attempt = own.req.attempt;
+		/* I/O may be held for this one, so limit the backoff. */
+		cl->attempt = min(own.req.attempt, 1U);
 		cl->empty_due |= !own.resume;
 		cl->resume_due |= own.resume;
 		delay = get_random_u32_below(own.ms + 1);

@@ -133,7 +133,7 @@ static void drbd_set_peer_up_to_date(struct drbd_peer_device *pd)
  * Returns the mask of the peers that a Primary must send its UUIDs to.
  */
 static noinline_for_stack u64
-drbd_trust_peers_again(struct drbd_peer_device *pd, bool reverted)
+drbd_trust_peers_again(struct drbd_peer_device *pd, bool exposed)
 {
 	struct drbd_device *dev = pd->dev;
 	struct drbd_states *st = &dev->res->st;
@@ -145,7 +145,7 @@ drbd_trust_peers_again(struct drbd_peer_device *pd, bool reverted)
 	drbd_volume_uuid_env(dev, &env);
 	if (env.disk != DRBD_D_DISKLESS ||
 	    (env.role == DRBD_ROLE_PRIMARY && drbd_io_state(dev)->accessible) ||
-	    !(reverted || drbd_exposed_revert(pd, &env)))
+	    !(exposed || drbd_exposed_revert(pd, &env)))
 		return 0;
 	st->ops->refresh(st);
 	xa_for_each(&dev->res->connections, n, conn) {
@@ -154,6 +154,10 @@ drbd_trust_peers_again(struct drbd_peer_device *pd, bool reverted)
 			continue;
 		if (drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.exposed))
 			same |= drbd_node_mask(n);
+		/* Beside a Primary, only a handshake makes it UpToDate. */
+		if (same & drbd_node_mask(n) && env.role == DRBD_ROLE_PRIMARY &&
+		    pd->state.disk == DRBD_D_CONSISTENT)
+			drbd_transport_abort(conn->transport);
 		if (env.peer[n].disk == DRBD_D_CONSISTENT &&
 		    pd->state.disk == DRBD_D_UP_TO_DATE)
 			drbd_states_pd(st, n, dev->volume)->new.disk =
@@ -163,17 +167,17 @@ drbd_trust_peers_again(struct drbd_peer_device *pd, bool reverted)
 }
 
 /*
- * The new UUIDs may let a waiting disk make progress. @reverted: the caller has
- * already gone back to the peer's generation, with drbd_exposed_revert().
+ * The new UUIDs may let a waiting disk make progress. @exposed: the caller has
+ * just changed the exposed UUID, to follow this peer.
  */
-void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd, bool reverted)
+void drbd_uuids_reevaluate_state(struct drbd_peer_device *pd, bool exposed)
 {
 	struct drbd_change chg;
 	u64 tell;
 
 	drbd_change_begin(&chg, &pd->dev->res->st, DRBD_CHG_LOCAL_ONLY);
 	chg.cause = "peer-uuids";
-	tell = drbd_trust_peers_again(pd, reverted);
+	tell = drbd_trust_peers_again(pd, exposed);
 	drbd_change_end(&chg);
 	drbd_send_uuids_to_nodes(pd->dev, tell);
 	drbd_resync_request_recheck(pd->dev);
@@ -988,14 +992,18 @@ drbd_resync_request_pick_source(struct drbd_device *dev, bool *remind)
 		if (pd && pd->conn->conf.two_primaries)
 			two_primaries |= drbd_node_mask(node);
 	}
-	if (dev->outdated && env.disk == DRBD_D_OUTDATED)
-		return NULL;
 	/* With two Primaries, a resync from one would not keep us current. */
 	if (st->s.weak && drbd_uuid_authoritative(&env))
 		return NULL;
 	node = drbd_uuid_pick_source(&dev->uuids, &env, two_primaries);
 	sp = drbd_states_pd(st, node, dev->volume);
-	if (!sp || sp->old.reconcile_owed || sp->old.reconcile_running)
+	if (!sp || sp->old.reconcile_running)
+		return NULL;
+	/* A newer generation settles both reconciliation and fencing. */
+	if ((sp->old.reconcile_owed ||
+	     (dev->outdated && env.disk == DRBD_D_OUTDATED)) &&
+	    !drbd_uuid_is_behind(&dev->uuids,
+				 env.peer[node].uuids->current_uuid))
 		return NULL;
 	return drbd_device_peer(dev, node);
 }

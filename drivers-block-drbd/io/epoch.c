@@ -698,8 +698,7 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
 
 		cache->dev = dev;
 		cache->write = write;
-		drbd_bm_mark_partial_nodes(dev, nodes &
-					   ~drbd_node_mask(write.sender));
+		drbd_bm_mark_partial_nodes(dev, nodes);
 		if (acked) {
 			drbd_note_left_out(dev, nodes);
 			drbd_compare_left_out(dev, nodes);

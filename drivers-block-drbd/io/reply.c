@@ -439,6 +439,34 @@ static struct drbd_req *drbd_peer_ack_due_early(struct drbd_resource *res)
 	return NULL;
 }
 
+/*
+ * P_OUT_OF_SYNC normally waits until its write is done, and has to precede the
+ * peer ack. Send it now for suspended writes that are on the local disk.
+ * Returns true if one of these packets is still queued.
+ */
+static bool drbd_send_oos_early(struct drbd_resource *res)
+{
+	struct drbd_req *req;
+	bool queued = false;
+	int node;
+
+	list_for_each_entry(req, &res->writes, writes) {
+		if (!(req->r.state & DRBD_REQ_LOCAL_OK))
+			continue;
+		drbd_request_for_each_peer(&req->r, node) {
+			if (!(req->r.net[node] & DRBD_REQ_NET_OUT_OF_SYNC))
+				continue;
+			queued = true;
+			if (req->r.net[node] & DRBD_REQ_NET_READY)
+				continue;
+			drbd_oos_update_peer(req->dev, node, req->sector,
+					     req->r.size, true);
+			drbd_req_event(req, DRBD_REQ_EV_READY, node, false);
+		}
+	}
+	return queued;
+}
+
 static bool drbd_peer_ack_next_early(struct drbd_resource *res,
 				     struct drbd_peer_ack *ack)
 {
@@ -454,6 +482,12 @@ static bool drbd_peer_ack_next_early(struct drbd_resource *res,
 		ack->dagtag = req->dagtag;
 		found = drbd_request_early_peer_ack(&req->r, res->node_id,
 						    &ack->nodes, &ack->sent);
+		if (!found && drbd_req_suspended(req->dev) &&
+		    drbd_send_oos_early(res)) {
+			queue_work(drbd_wq, &res->finish_work);
+			queue_delayed_work(drbd_ack_wq, &res->peer_ack_work,
+					   HZ / 10);
+		}
 	}
 	/* Resync must not wait for it, even if it never had a local bio. */
 	if (found)

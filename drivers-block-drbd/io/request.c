@@ -285,7 +285,7 @@ static bool drbd_req_untracked(struct drbd_req *req,
 
 	if ((req->op & REQ_OP_MASK) == REQ_OP_DISCARD)
 		return false;
-	/* Quorum is gone; what it rested on may not have had this write. */
+	/* Quorum was lost, possibly before enough nodes had this write. */
 	if (io->disk != DRBD_D_UP_TO_DATE && io->suspended && !io->quorate)
 		return true;
 	drbd_request_for_each_peer(&req->r, node) {
@@ -397,7 +397,8 @@ static u32 drbd_req_queue_oos(struct drbd_req *req, u32 newly)
 		enum drbd_request_event event;
 		struct drbd_state_pd *sp;
 
-		if (!(req->r.net[i] & DRBD_REQ_NET_OUT_OF_SYNC))
+		if (!(req->r.net[i] & DRBD_REQ_NET_OUT_OF_SYNC) ||
+		    req->r.net[i] & DRBD_REQ_NET_READY)
 			continue;
 		sp = drbd_states_pd(&res->st, i, req->dev->volume);
 		event = drbd_request_oos_event(sp ? sp->old.repl : DRBD_R_OFF,
@@ -1029,7 +1030,8 @@ void drbd_req_mark_in_flight(struct drbd_peer_device *pd)
 
 	list_for_each_entry(req, &dev->res->writes, writes) {
 		if (req->dev == dev && req->r.size &&
-		    !(req->r.net[node] & DRBD_REQ_NET_OK))
+		    !(drbd_request_ok_nodes(&req->r, dev->res->node_id) &
+		      drbd_node_mask(node)))
 			drbd_oos_update_peer(dev, node, req->sector,
 					     req->r.size, true);
 	}

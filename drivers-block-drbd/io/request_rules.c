@@ -260,12 +260,23 @@ static void req_drop_peer(struct drbd_request_change *to)
 		to->net = (to->net & ~(NET_PENDING | NET_OK)) | NET_DONE;
 }
 
+/*
+ * Even a write that the lost peer has confirmed is in doubt while another peer
+ * lacks it: after a crash, the first may be resynced from the second.
+ */
 static void req_connection_lost(struct drbd_request_change *to,
+				const struct drbd_request *req,
 				enum drbd_request_event event)
 {
 	bool may_resend = to->net & (NET_EXP_RECV | NET_EXP_WRITE) &&
 			  !(to->net & NET_DONE);
+	int other;
 
+	drbd_request_for_each_peer(req, other) {
+		if (to->net & NET_OK && to->net & NET_DONE &&
+		    drbd_request_net_unconfirmed(req->net[other]))
+			to->state |= DRBD_REQ_IN_DOUBT;
+	}
 	to->net &= ~DRBD_REQ_NET_RETURNED;
 	if (drbd_request_net_carries(to->state, to->net))
 		to->net |= DRBD_REQ_NET_LOST;
@@ -445,7 +456,7 @@ u32 drbd_request_event(struct drbd_request *req, enum drbd_request_event event,
 	else if (event == DRBD_REQ_EV_BARRIER_ACK)
 		req_got_barrier_ack(&to);
 	else if (event <= DRBD_REQ_EV_CONN_LOST_SUSPENDED)
-		req_connection_lost(&to, event);
+		req_connection_lost(&to, req, event);
 	else if (event == DRBD_REQ_EV_SUSPEND_CANCEL)
 		req_drop_peer(&to);
 	else

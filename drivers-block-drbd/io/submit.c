@@ -200,7 +200,7 @@ static void drbd_req_local_complete(struct bio *bio)
 	    (!drbd_error_is_request_fault(error) ||
 	     drbd_req_is_replicated(req)))
 		drbd_handle_io_error(dev);
-	/* An aborted write may have put anything there. */
+	/* After an abort, this disk may lack writes that have completed. */
 	if (!op_is_write(req->op) && READ_ONCE(dev->backing->aborted))
 		error = -EIO;
 	bio_put(bio);

@@ -80,6 +80,7 @@ void drbd_volume_uuid_env(struct drbd_device *dev, struct drbd_uuid_env *env)
 			conn ? xa_load(&conn->peer_devices, dev->volume) : NULL;
 
 		env->removed &= ~drbd_node_mask(sc->node_id);
+		env->csums |= conn && conn->conf.csums_alg[0];
 		env->peer[sc->node_id] = (struct drbd_uuid_peer) {
 			.configured = true,
 			.remote_read = sc->allow_remote_read,
@@ -224,6 +225,8 @@ void drbd_device_state_changed(struct drbd_device *dev)
 
 	drbd_meta_ops->schedule_resync_request(dev);
 	for (c = 0; d >= 0 && c < s->nconn; c++) {
+		if (drbd_state_pd(s, d, c)->old.repl != DRBD_R_OFF)
+			dev->doubted &= ~drbd_node_mask(s->conn[c].node_id);
 		/* Its acks count again once it is resynced or in sync. */
 		if (drbd_repl_is_source(drbd_state_pd(s, d, c)->old.repl) ||
 		    drbd_both_up_to_date(s, d, c))

@@ -145,7 +145,13 @@ void drbd_uuid_set_exposed(struct drbd_uuids *ids, u64 uuid,
 void drbd_uuid_set_current(struct drbd_uuids *ids, u64 uuid,
 			   enum drbd_node_role role)
 {
+	bool changes = !drbd_uuid_equal(uuid, ids->current_uuid);
+
 	ids->current_uuid = uuid_with_primary_bit(uuid, role);
+	if (changes) {
+		drbd_uuid_push_history(ids, ids->abandoned);
+		ids->abandoned = 0;
+	}
 	ids->creator = 0;
 	drbd_uuid_set_exposed(ids, uuid, role);
 }
@@ -322,7 +328,7 @@ static bool absent_node_may_have_uuid(const struct drbd_uuids *ids,
 		/* The slot differs only in DRBD_UUID_PRIMARY. */
 		if (drbd_uuid_equal(ids->slots[n].uuid, ids->current_uuid))
 			return true;
-		/* Others may have resynced it while this disk was detached. */
+		/* Others may have resynced it without our knowledge. */
 		if (drbd_uuid_equal(ids->attached, ids->current_uuid))
 			return true;
 	}
@@ -465,7 +471,9 @@ void drbd_uuid_start_target(struct drbd_uuids *ids,
 {
 	u64 mine = env->peer[source].uuids->bitmap[ids->self];
 
-	if (drbd_uuid_unset(ids->current_uuid) && drbd_uuid_is_valid(mine))
+	/* A source in its own initial resync has made that UUID up. */
+	if (drbd_uuid_unset(ids->current_uuid) && drbd_uuid_is_valid(mine) &&
+	    env->peer[source].disk != DRBD_D_INCONSISTENT)
 		drbd_uuid_set_current(ids, mine, env->role);
 	drbd_uuid_save_in_slots(ids, env, 0, dagtag, fresh);
 }
@@ -519,6 +527,8 @@ void drbd_uuid_forget_peer(struct drbd_uuids *ids, int node, u32 keep)
 		slot->flags |= DRBD_MDF_NODE_EXISTS;
 	slot->flags &= keep & ~DRBD_MDF_HAVE_BITMAP;
 	slot->bitmap_index = -1;
+	/* It may have passed on the current generation to an absent node. */
+	ids->attached = ids->current_uuid;
 	/* Keep the UUID in the history: other nodes may have that data. */
 	drbd_uuid_replace_slot(ids, node, 0, 0);
 	if (slot->flags)

@@ -71,6 +71,7 @@ struct drbd_uuid_env {
 	u64 members;	/* mask of the nodes that may be online */
 	/* mask of the nodes that are forgotten, though a peer may list them */
 	u64 removed;
+	bool csums;	/* some connection has csums-alg */
 	struct drbd_uuid_peer peer[DRBD_NODES];	/* by node id */
 };
 

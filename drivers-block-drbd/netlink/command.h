@@ -266,7 +266,8 @@ struct drbd_helper_event {
 };
 
 /*
- * The object's state is ignored for DRBD_EVENT_DESTROY and DRBD_EVENT_RENAME.
+ * DRBD_EVENT_DESTROY and DRBD_EVENT_RENAME report the object's identifiers,
+ * statistics and paths, but not the rest of its state.
  */
 struct drbd_event {
 	enum drbd_event_object object;	/* selects the union member */

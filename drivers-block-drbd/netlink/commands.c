@@ -204,11 +204,8 @@ static int drbd_adm_resource_options(struct drbd_cmd *cmd,
 		rv = drbd_adm_check_res_opts(cmd, opts);
 	if (rv != DRBD_NO_ERROR)
 		return rv;
-	drbd_change_begin(&chg, &res->st,
-			  DRBD_CHG_LOCAL_ONLY | DRBD_CHG_FORCE_RECALC);
-	res->opts = *opts;
-	drbd_change_cancel(&chg);
-	/* Options are read when a change begins, so this takes a second one. */
+	scoped_guard(spinlock_irq, &res->st.lock)
+		res->opts = *opts;
 	drbd_change_begin(&chg, &res->st,
 			  DRBD_CHG_HARD | DRBD_CHG_FORCE_RECALC);
 	chg.cause = "resource-options";
@@ -245,6 +242,7 @@ static int drbd_adm_rename(struct drbd_cmd *cmd, const char *new_name)
 	}
 	drbd_info(res, "Renaming to %s\n", new_name);
 	strscpy(state.name, res->name);
+	state.write_ordering = res->write_order;
 	drbd_nl_notify(&event, 1);
 	mutex_lock(&res->conf);
 	drbd_resource_rename(res, new_name);

@@ -393,6 +393,43 @@ static bool peer_behind_source(const struct drbd_uuid_peer *peer,
 	       drbd_uuid_in_history(source->history, peer->uuids->current_uuid);
 }
 
+/* Is @uuid the local current UUID, or an ancestor of it? */
+static bool knows_generation(const struct drbd_uuids *ids, u64 uuid)
+{
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		if (n != ids->self && drbd_uuid_equal(ids->slots[n].uuid, uuid))
+			return true;
+	}
+	return drbd_uuid_equal(ids->current_uuid, uuid) ||
+	       drbd_uuid_in_history(ids->history, uuid);
+}
+
+/*
+ * Mask of the nodes for which the source's bitmap UUID is valid here too, which
+ * spares them a full resync. Either it is ours already, or it lies between our
+ * old generation and the new one. All blocks that the resync has brought are
+ * marked, but not those with an equal checksum, which may differ in between.
+ */
+static u64 slots_to_inherit(const struct drbd_uuids *ids,
+			    const struct drbd_uuid_env *env,
+			    const struct drbd_peer_uuids *view, u64 start)
+{
+	u64 mask = 0;
+	int n;
+
+	for (n = 0; n < DRBD_NODES; n++) {
+		u64 own = ids->slots[n].uuid ?: start;
+
+		if (drbd_uuid_equal(own, view->bitmap[n]) ||
+		    (!env->csums && drbd_uuid_equal(own, start) &&
+		     !knows_generation(ids, view->bitmap[n])))
+			mask |= drbd_node_mask(n);
+	}
+	return mask;
+}
+
 /**
  * drbd_uuid_resync_finished() - adopt the source's UUIDs after a resync
  * @ids: the UUID set
@@ -411,6 +448,7 @@ u64 drbd_uuid_resync_finished(struct drbd_uuids *ids,
 			      u64 start, u64 dagtag)
 {
 	struct drbd_peer_uuids *view = env->peer[source].uuids;
+	u64 inherit = slots_to_inherit(ids, env, view, start);
 	u64 behind = 0;
 	u64 outdated = 0;
 	u64 old = ids->current_uuid;
@@ -434,11 +472,12 @@ u64 drbd_uuid_resync_finished(struct drbd_uuids *ids,
 			continue;
 		}
 		/*
-		 * A node that may have the source's UUID takes a rotation to
-		 * be left behind. Otherwise, in the same generation, the old
-		 * bitmap UUID stays valid.
+		 * If the node may have the source's current UUID, record that,
+		 * so that our next rotation is not skipped. Otherwise, in the
+		 * same generation, the old bitmap UUID stays valid.
 		 */
-		if (drbd_uuid_equal(view->bitmap[n], view->current_uuid))
+		if (inherit & drbd_node_mask(n) ||
+		    drbd_uuid_equal(view->bitmap[n], view->current_uuid))
 			drbd_uuid_replace_slot(ids, n, view->bitmap[n], dagtag);
 		else if (!same || !drbd_uuid_is_valid(ids->slots[n].uuid))
 			drbd_uuid_replace_slot(ids, n, start, dagtag);
@@ -512,19 +551,6 @@ u64 drbd_uuid_obsolete(const struct drbd_uuids *ids,
 	return env->role == DRBD_ROLE_PRIMARY ? 0 : mask & ~env->owed;
 }
 
-/* Is @uuid the local current UUID, or an ancestor of it? */
-static bool knows_generation(const struct drbd_uuids *ids, u64 uuid)
-{
-	int n;
-
-	for (n = 0; n < DRBD_NODES; n++) {
-		if (n != ids->self && drbd_uuid_equal(ids->slots[n].uuid, uuid))
-			return true;
-	}
-	return drbd_uuid_equal(ids->current_uuid, uuid) ||
-	       drbd_uuid_in_history(ids->history, uuid);
-}
-
 /* True if neither node knows the other's current UUID */
 static bool uuids_diverged(const struct drbd_uuids *ids,
 			   const struct drbd_peer_uuids *view)
@@ -562,15 +588,16 @@ bool drbd_uuid_peer_forks(const struct drbd_uuids *ids,
 }
 
 /*
- * Has peer @node yet to report that it adopted the new UUID of this Primary?
- * Comparing UUIDs now would make each node the source of the other.
+ * Has peer @node yet to report that it adopted the new UUID of a Primary?
+ * Comparing UUIDs now would make this node its source.
  */
 bool drbd_uuid_report_pending(const struct drbd_uuids *ids,
 			      const struct drbd_uuid_env *env, int node)
 {
 	const struct drbd_peer_uuids *view = env->peer[node].uuids;
 
-	return env->role == DRBD_ROLE_PRIMARY && !ids->slots[node].uuid &&
+	return (env->role == DRBD_ROLE_PRIMARY || !drbd_uuid_stable(env)) &&
+	       !ids->slots[node].uuid &&
 	       !drbd_peer_has_uuid(view, ids->current_uuid) &&
 	       knows_generation(ids, view->current_uuid);
 }
@@ -967,6 +994,11 @@ bool drbd_sync_stable_source(const struct drbd_uuid_env *env, int self,
 		view->flags & DRBD_UUID_FLAG_STABLE ? 0 : view->node_mask;
 	int n;
 
+	/* Getting the writes of one of two Primaries is not enough. */
+	if (hweight64(authoritative) > 1 &&
+	    authoritative & ~drbd_uuid_authoritative(env) &
+	    ~drbd_node_mask(self))
+		return false;
 	if (authoritative & drbd_node_mask(self))
 		return true;
 	for (n = 0; n < DRBD_NODES; n++) {

@@ -115,6 +115,7 @@ static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 				    struct drbd_resync_findings *found)
 {
 	struct drbd_device *dev = pd->dev;
+	u64 partial = drbd_bm_partial_nodes(dev);
 	struct drbd_uuid_env env;
 
 	lockdep_assert_held(&pd->dev->res->st.lock);
@@ -126,6 +127,7 @@ static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 						    pd->conn->node_id,
 						    pd->resync.start_uuid,
 						    dev->res->dagtag.now);
+	drbd_bm_mark_partial_nodes(dev, partial);
 	found->split = drbd_uuid_split_sources(&dev->uuids, &env);
 	if (result->disk == DRBD_D_UP_TO_DATE &&
 	    !(result->flags & DRBD_FINISH_INHERIT))
@@ -588,6 +590,26 @@ bool drbd_flush_peer_reached(struct drbd_peer_device *pd,
 	}
 	res->flush.sequence += again;
 	return again;
+}
+
+/*
+ * The peer has lost @primary, and has accounted for its writes. If it is our
+ * source and the only good disk, that Primary starts no generation that would
+ * name it as weak, and cannot ask it to answer a round.
+ */
+void drbd_flush_source_lost_primary(struct drbd_peer_device *pd, int primary)
+{
+	struct drbd_resource *res = pd->dev->res;
+	u64 node = drbd_node_mask(pd->conn->node_id);
+	struct drbd_peer_device *other;
+
+	guard(spinlock_irq)(&res->st.lock);
+	other = drbd_device_peer(pd->dev, primary);
+	if (!other || !drbd_repl_is_target(drbd_pd_repl(pd)) ||
+	    ~drbd_io_state(pd->dev)->stale & ~node)
+		return;
+	other->uuids.node_mask |= node;
+	res->flush.pending[primary] &= ~node;
 }
 
 /* Send P_FLUSH_REQUESTS for a new round. */

@@ -12,6 +12,7 @@
 
 #include "../io/io.h"
 #include "../meta/meta.h"
+#include "../meta/uuid_rules.h"
 #include "../net/net.h"
 #include "../proto/packet_table.h"
 #include "../state/change_rules.h"
@@ -489,6 +490,9 @@ static void drbd_resync_inherit_owed(struct drbd_peer_device *pd)
 	if (sp->old.repl == DRBD_R_OFF || role == DRBD_ROLE_PRIMARY ||
 	    !drbd_uuid_equal(dev->uuids.current_uuid, pd->uuids.current_uuid))
 		dev->relays = 0;
+	/* Writes of a Primary without quorum did not start a generation. */
+	if (role == DRBD_ROLE_PRIMARY && st->s.quorum_on && !pd->state.quorum)
+		dev->synced |= ~drbd_node_mask(node);
 	if (dev->relays < MAX_RELAYS &&
 	    drbd_uuid_inherits_writes(&dev->uuids, &pd->uuids, role,
 				      sp->new.disk,
@@ -687,6 +691,26 @@ void drbd_resync_both_up_to_date(struct drbd_device *dev, int node)
 		return;
 	pd->resync.todo |= todo;
 	drbd_resync_kick(pd, 0);
+}
+
+/*
+ * A sync target reports the current UUID of its source. A peer that connects
+ * can only tell by its bitmap UUID what the disk really has, and would start a
+ * full resync without one. See also drbd_uuid_start_target().
+ */
+void drbd_resync_identify_target(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	int node = pd->conn->node_id;
+
+	guard(spinlock_irq)(&dev->res->st.lock);
+	if (dev->uuids.slots[node].uuid || !pd->conf.bitmap ||
+	    drbd_uuid_unset(dev->uuids.current_uuid) ||
+	    !drbd_any_peer_in(dev, DRBD_R_SYNC_TARGET))
+		return;
+	drbd_uuid_set_slot(&dev->uuids, node, dev->uuids.current_uuid,
+			   dev->res->dagtag.now);
+	dev->md_dirty = true;
 }
 
 /*

@@ -59,6 +59,7 @@ void drbd_resync_change_sent(struct drbd_resource *res,
 			     const struct drbd_state_vector *snap);
 void drbd_prepare_got_stable(struct drbd_peer_device *pd);
 void drbd_resync_both_up_to_date(struct drbd_device *dev, int node);
+void drbd_resync_identify_target(struct drbd_peer_device *pd);
 bool drbd_resync_negotiate_replication(struct drbd_peer_device *pd);
 void drbd_resync_progress(struct drbd_peer_device *pd, u64 left);
 void drbd_resync_kick(struct drbd_peer_device *pd, unsigned int ms);
@@ -106,6 +107,7 @@ void drbd_flush_effect(struct drbd_resource *res, const struct drbd_effect *e);
 bool drbd_flush_peer_reached(struct drbd_peer_device *pd,
 			     const struct drbd_uuid_env *env,
 			     unsigned long primaries);
+void drbd_flush_source_lost_primary(struct drbd_peer_device *pd, int primary);
 void drbd_flush_send(struct drbd_resource *res);
 int drbd_got_flush_packet(struct drbd_connection *conn,
 			  struct drbd_peer_device *pd, struct drbd_packet *p);

@@ -489,10 +489,10 @@ void drbd_resync_finish(const struct drbd_resync_finish_input *in,
 	if (drbd_repl_is_verify(in->repl))
 		return;
 	if (in->failed) {
-		/* Failed blocks leave the target Inconsistent. */
+		/* Failed blocks leave the target Inconsistent at best. */
 		result->disk = in->target ? DRBD_D_INCONSISTENT : in->disk;
-		result->peer_disk = in->target ? in->peer_disk :
-						 DRBD_D_INCONSISTENT;
+		if (!in->target && in->peer_disk > DRBD_D_INCONSISTENT)
+			result->peer_disk = DRBD_D_INCONSISTENT;
 	} else if (in->target) {
 		resync_finish_target(in, result);
 	} else if (resync_target_has_uuid(in)) {

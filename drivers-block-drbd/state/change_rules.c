@@ -104,7 +104,7 @@ static bool primary_differs(const struct rule_ctx *at)
 			return true;
 	}
 	return drbd_state_foreign_primary(at->s, at->d) ||
-	       drbd_state_misses_second_primary(at->s);
+	       drbd_state_misses_primary(at->s, at->d);
 }
 
 /*
@@ -788,16 +788,22 @@ static u64 far_members(const struct drbd_state_vector *s)
 }
 
 /*
- * A lost disk may keep quorum through the same tiebreaker, and could take over
- * without the next writes. The "lost-peer" transaction outdates it, and the
- * "primary-resume" one that follows proves that this has arrived.
+ * A lost disk may keep quorum through the same tiebreaker, or through the peer
+ * that lends it to this diskless node, and could take over without the next
+ * writes. The "lost-peer" transaction outdates it, and the "primary-resume" one
+ * that follows proves that this has arrived.
  */
-static void hold_for_tiebreaker(const struct rule_ctx *at)
+static void hold_for_lost_voter(const struct rule_ctx *at)
 {
-	if (at->s->new.role == DRBD_ROLE_PRIMARY && at->s->quorum_on &&
-	    at->dev->quorum_computed.by_tiebreaker &&
-	    at->pd->old.disk >= DRBD_D_CONSISTENT &&
-	    at->pd->new.disk == DRBD_D_UNKNOWN)
+	const struct drbd_state_pd *pd = at->pd;
+
+	if (at->s->new.role != DRBD_ROLE_PRIMARY || !at->s->quorum_on)
+		return;
+	if (at->dev->quorum_computed.by_tiebreaker &&
+	    pd->old.disk >= DRBD_D_CONSISTENT && pd->new.disk == DRBD_D_UNKNOWN)
+		at->s->new.resume_held = true;
+	if (at->dev->quorum_computed.borrowed && pd->bitmap &&
+	    pd->old.repl != DRBD_R_OFF && pd->new.repl == DRBD_R_OFF)
 		at->s->new.resume_held = true;
 }
 
@@ -882,7 +888,7 @@ void drbd_state_sanitize_io(struct drbd_state_vector *s, unsigned int flags)
 {
 	apply_rule_to_devs(s, flags, consistent_after_lost_primary);
 	apply_rule_to_devs(s, flags, enforce_quorum);
-	apply_rule_to_peers(s, flags, hold_for_tiebreaker);
+	apply_rule_to_peers(s, flags, hold_for_lost_voter);
 	suspend_without_data(s);
 	s->new.susp_quorum = s->suspend_on_no_quorum &&
 			     !drbd_state_all_quorate(s, DRBD_NEW);
@@ -1165,6 +1171,10 @@ static bool needs_fencing(const struct check_ctx *at, enum drbd_state_when when)
 
 static enum drbd_rv check_peer_fenced(const struct check_ctx *at)
 {
+	/* A detached disk cannot be outdated; it is fenced afterwards. */
+	if (at->pd->old.disk == DRBD_D_DISKLESS &&
+	    at->s->old.role == DRBD_ROLE_PRIMARY)
+		return DRBD_SS_SUCCESS;
 	if (at->conn->fencing >= DRBD_FENCING_RESOURCE_ONLY &&
 	    needs_fencing(at, DRBD_NEW) && !needs_fencing(at, DRBD_OLD))
 		return DRBD_SS_PRIMARY_NOP;

@@ -396,8 +396,8 @@ struct drbd_resync {
  * @connects: number of times we became Connected; protected by the state lock
  * @fenced: @connects when fencing was last considered; protected by the state
  *   lock
- * @outdated_members: members with an Outdated disk when the peer was lost;
- *   protected by the state lock
+ * @outdated_members: members and fenced nodes that had an Outdated disk when
+ *   the peer was lost; protected by the state lock
  * @out: send side state
  * @in: receive side state
  * @integrity: data-integrity-alg for received data, or NULL; valid from the

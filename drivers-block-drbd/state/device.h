@@ -148,6 +148,7 @@ struct drbd_read_counters {
  *   UUID [S]
  * @forgotten: nodes whose acks may be those of a disk that was replaced, until
  *   they resync from us or are in sync [S]
+ * @doubted: absent nodes that another disk may have met without us [S]
  * @settled: peers to which we claimed newer data on becoming stable, see
  *   &struct drbd_uuid_flag_input
  * @ask_work: requests a resync that neither side has started
@@ -249,6 +250,7 @@ struct drbd_device {
 	unsigned int relays;
 	u64 left_out;
 	u64 forgotten;
+	u64 doubted;
 	u64 settled;
 	struct delayed_work ask_work;
 	unsigned int asked;

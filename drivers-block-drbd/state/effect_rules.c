@@ -203,6 +203,25 @@ static bool own_disk_recovers(const struct drbd_state_vector *s, unsigned int d)
 	       s->dev[d].new.disk == DRBD_D_UP_TO_DATE && disconnected_nodes(s);
 }
 
+/*
+ * With on-io-error pass_on. The metadata may not get to say Inconsistent, and
+ * after a crash this disk would then be the source.
+ */
+static bool own_disk_passed_on_error(const struct drbd_state_vector *s,
+				     unsigned int d)
+{
+	const struct drbd_state_pd *pd;
+
+	drbd_state_for_each_pd(s, d, pd) {
+		if (pd->new.repl == DRBD_R_STARTING_SYNC_T ||
+		    drbd_repl_is_target(pd->new.repl))
+			return false;
+	}
+	return s->dev[d].old.disk == DRBD_D_UP_TO_DATE &&
+	       s->dev[d].new.disk == DRBD_D_INCONSISTENT &&
+	       drbd_state_has_good_data(s, d, DRBD_NEW);
+}
+
 /* Will the replicas diverge with the next write? */
 static bool wants_new_uuid(const struct drbd_state_vector *s, unsigned int d)
 {
@@ -210,6 +229,7 @@ static bool wants_new_uuid(const struct drbd_state_vector *s, unsigned int d)
 
 	if (s->new.role == DRBD_ROLE_PRIMARY &&
 	    (s->old.role != DRBD_ROLE_PRIMARY || own_disk_recovers(s, d) ||
+	     own_disk_passed_on_error(s, d) ||
 	     (own_disk_fails(&s->dev[d]) &&
 	      (drbd_state_has_good_data(s, d, DRBD_OLD) ||
 	       drbd_state_has_good_data(s, d, DRBD_NEW)))))

@@ -86,7 +86,7 @@ static u32 md_primary_flags(u32 flags, const struct drbd_state_vector *s,
 
 	if (primary || (peers && drbd_state_peer_is_primary(s)))
 		flags |= DRBD_MDF_PRIMARY_IND;
-	else if (!(peers && s->peer_requests) &&
+	else if (!(peers && s->peer_requests) && !s->own_writes &&
 		 (graceful || dev->disk >= DRBD_D_INCONSISTENT))
 		flags &= ~DRBD_MDF_PRIMARY_IND;
 	return md_assign_flag(flags, DRBD_MDF_CRASHED_PRIMARY,

@@ -213,7 +213,13 @@ struct drbd_uuids {
 	u64 current_uuid;	/* identifies the data on the local disk */
 	/* identifies the data last exposed to applications; not persistent */
 	u64 exposed;
-	u64 attached;		/* @current_uuid at the last attach */
+	/* @current_uuid when others may last have passed it on unseen */
+	u64 attached;
+	/*
+	 * an unused generation that was given up, or 0; other nodes may still
+	 * have it, so it enters the history with the next @current_uuid
+	 */
+	u64 abandoned;
 	/* node that made @current_uuid, to break ties; node 0 if unknown */
 	int creator;
 	int self;		/* local node id */

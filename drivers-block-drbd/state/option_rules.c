@@ -498,14 +498,12 @@ enum drbd_ret drbd_name_check(const char *name, bool strict, const char **text)
 		*text = "name missing";
 		return DRBD_ERR_MANDATORY_TAG;
 	}
-	if (!strcmp(name, ".") || !strcmp(name, "..")) {
-		*text = "invalid name (\".\" and \"..\" are reserved)";
+	if (!strcmp(name, ".") || !strcmp(name, "..") || !strcmp(name, "all")) {
+		*text = "invalid name (\".\", \"..\" and \"all\" are reserved)";
 		return DRBD_ERR_INVALID_REQUEST;
 	}
 	*text = strict ? "invalid name (strict_names=1 allows only [0-9A-Za-z+._-])" :
 			"invalid name (disallowed: ascii control, space, slash)";
-	if (!strcmp(name, "all"))
-		return DRBD_ERR_INVALID_REQUEST;
 	for (c = name; *c; c++) {
 		unsigned char byte = *c;
 

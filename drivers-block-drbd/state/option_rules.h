@@ -172,13 +172,19 @@ enum drbd_asb {
 	/* as after-sb-0pri, unless the Primary would be the target */
 	DRBD_ASB_CONSENSUS = 7,
 	DRBD_ASB_DISCARD_SECONDARY = 8,
-	/* follow after-sb-0pri; a Primary must be demoted to lose */
+	/*
+	 * after-sb-*: follow after-sb-0pri; a Primary must be demoted to lose.
+	 * rr-conflict: call the pri-lost helper and disconnect.
+	 */
 	DRBD_ASB_CALL_HELPER = 9,
-	/* follow after-sb-0pri, even against a Primary */
+	/* follow after-sb-0pri or the UUIDs, even against a Primary */
 	DRBD_ASB_VIOLENTLY = 10,
 	/* retry until the Primary has been demoted */
 	DRBD_ASB_RETRY_CONNECT = 11,
-	/* reverse the resync if a crashed Primary would be the source */
+	/*
+	 * reverse the resync if a crashed Primary would be the source;
+	 * otherwise like DRBD_ASB_VIOLENTLY
+	 */
 	DRBD_ASB_AUTO_DISCARD = 12,
 };
 
@@ -230,8 +236,8 @@ struct drbd_res_opts {
 	/* required number of UpToDate nodes, or DRBD_QUORUM_* */
 	s32 quorum_min_redundancy;
 	u32 on_susp_primary_outdated; /* enum drbd_suspended_primary_policy */
-	bool drbd8_compat_mode;	/* configured by DRBD 8.4 tools */
-	bool explicit_drbd8_compat; /* report the resource in the 8.4 format */
+	bool drbd8_compat_mode;	/* 8.4 mode, as for the 8.4 tools */
+	bool explicit_drbd8_compat; /* asks for @drbd8_compat_mode */
 };
 
 struct drbd_disk_conf {

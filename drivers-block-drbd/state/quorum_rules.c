@@ -139,7 +139,8 @@ enum drbd_vote drbd_quorum_vote(const struct drbd_quorum_self *self,
 	if (intentional)
 		return DRBD_VOTE_MISSING;
 	if (node->configured && node->disk <= DRBD_D_OUTDATED)
-		return DRBD_VOTE_OUTDATED;
+		return node->doubted && !diskless ? DRBD_VOTE_QUORUMLESS :
+						    DRBD_VOTE_OUTDATED;
 	if (!diskless && node->outdated)
 		return DRBD_VOTE_OUTDATED;
 	if (self->had_quorum && !(self->members & drbd_node_mask(node_id)))
@@ -210,9 +211,16 @@ void drbd_quorum_decide(const struct drbd_quorum_options *options,
 		drbd_quorum_votes_needed(options->quorum, result->voters);
 	result->redundancy_at =
 		drbd_quorum_votes_needed(options->redundancy, result->voters);
-	result->real = counts->quorate_peers ||
-		       (result->visible >= result->quorum_at &&
-			result->up_to_date >= result->redundancy_at);
+	result->real = result->visible >= result->quorum_at &&
+		       result->up_to_date >= result->redundancy_at;
+	if (!result->real && counts->quorate_peers) {
+		/* Unless the other half needs this very node to break the tie */
+		result->borrowed = !quorum_kept_by_tiebreaker(counts, result) ||
+				   counts->votes[DRBD_VOTE_UNKNOWN] > 1 ||
+				   counts->votes[DRBD_VOTE_DISKLESS] +
+				   counts->votes[DRBD_VOTE_MISSING] > 2;
+		result->real = true;
+	}
 	if (!result->real && had_real_quorum &&
 	    options->quorum != DRBD_QUORUM_ALL &&
 	    quorum_kept_by_tiebreaker(counts, result)) {

@@ -63,6 +63,8 @@ struct drbd_cluster {
 	u64 lost;
 	/* mask of nodes that the last commit reached; under the state lock */
 	u64 reached;
+	/* peers fenced since they were last connected; under the state lock */
+	u64 fenced;
 	struct work_struct work;	/* processes @replies and @lost */
 	struct delayed_work empty_work;	/* starts empty transactions */
 	/* a lost peer calls for an empty transaction; under the state lock */

@@ -585,12 +585,58 @@ bool drbd_state_outdated_by_resize(const struct drbd_state_dev *dev,
 }
 
 /*
- * A Primary counts as stable even if it gets the writes of another one. While
- * that one is out of reach, having the same data as a peer proves nothing.
+ * Is a Primary out of reach, but still connected to one of our peers? Having
+ * the same data as another peer then proves nothing. A peer that is Primary too
+ * counts as stable even if it gets the writes of the other one.
  */
-bool drbd_state_misses_second_primary(const struct drbd_state_vector *s)
+bool drbd_state_misses_primary(const struct drbd_state_vector *s,
+			       unsigned int d)
 {
+	const struct drbd_state_pd *pd;
+
+	drbd_state_for_each_pd(s, d, pd) {
+		if (pd->new.disk == DRBD_D_UP_TO_DATE && !pd->stable)
+			return s->weak;
+	}
 	return s->weak && drbd_state_peer_is_primary(s);
+}
+
+/* Is it known that no other member has good data on device @d? */
+static bool only_good_disk(const struct drbd_state_vector *s, unsigned int d)
+{
+	u64 others = s->new.members & ~drbd_node_mask(s->node_id);
+	unsigned int c;
+
+	for (c = 0; c < s->nconn; c++) {
+		const struct drbd_state_pd *pd = drbd_state_pd(s, d, c);
+		enum drbd_repl repl = pd->new.repl;
+
+		if (!pd->bitmap || repl == DRBD_R_WF_BITMAP_S ||
+		    pd->new.disk == DRBD_D_INCONSISTENT ||
+		    pd->new.disk == DRBD_D_OUTDATED ||
+		    (pd->new.disk <= DRBD_D_FAILED && repl != DRBD_R_OFF))
+			others &= ~drbd_node_mask(s->conn[c].node_id);
+	}
+	return !others;
+}
+
+/*
+ * Outdate the disks for a Primary that is out of reach. It has data on some
+ * volume, but cannot write to those whose only good disk is here. These are
+ * spared, or no UpToDate disk would be left. The others prevent a takeover.
+ */
+void drbd_state_outdate_weak_disks(struct drbd_state_vector *s)
+{
+	bool all = true;
+	unsigned int d;
+
+	for (d = 0; d < s->ndev; d++)
+		all = all && only_good_disk(s, d);
+	for (d = 0; d < s->ndev; d++) {
+		if (s->dev[d].new.disk > DRBD_D_OUTDATED &&
+		    (all || !only_good_disk(s, d)))
+			s->dev[d].new.disk = DRBD_D_OUTDATED;
+	}
 }
 
 /* Does this change lose a Primary other than by a graceful disconnect? */

@@ -141,6 +141,7 @@ struct drbd_quorum_result {
 	unsigned int up_to_date; /* how many of those are UpToDate */
 	bool real;		/* there is quorum */
 	bool by_tiebreaker;	/* quorum was preserved by tiebreakers */
+	bool borrowed;		/* it rests on what a peer has last reported */
 };
 
 /* A connection in the state vector */
@@ -227,6 +228,8 @@ struct drbd_state_vector {
 	bool suspend_on_no_data;
 	/* peer writes are in flight or unacked, and not yet in the bitmap */
 	bool peer_requests;
+	/* likewise for local ones, which outlast a demotion while suspended */
+	bool own_writes;
 	bool weak;	/* the last commit had a Primary out of reach */
 };
 
@@ -334,7 +337,9 @@ bool drbd_state_may_be_outdated(const struct drbd_state_vector *s,
 				unsigned int d);
 bool drbd_state_outdated_by_resize(const struct drbd_state_dev *dev,
 				   const struct drbd_state_pd *pd);
-bool drbd_state_misses_second_primary(const struct drbd_state_vector *s);
+void drbd_state_outdate_weak_disks(struct drbd_state_vector *s);
+bool drbd_state_misses_primary(const struct drbd_state_vector *s,
+			       unsigned int d);
 bool drbd_state_lost_primary(const struct drbd_state_conn *conn,
 			     unsigned int flags);
 bool drbd_state_has_newest_data(const struct drbd_state_vector *s,

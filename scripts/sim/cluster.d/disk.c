@@ -340,9 +340,14 @@ static int meta_index(const struct node *n)
 	return n->external ? DRBD_MD_IDX_FLEX_EXT : DRBD_MD_IDX_FLEX_INT;
 }
 
+/* An internal bitmap covers the metadata too. With any more room, the device would be larger than on other nodes. */
 static u64 meta_sectors(u64 data_sectors)
 {
-	return 72 + drbd_md_bitmap_sectors(data_sectors + 2048, world.slots, PAGE_SIZE);
+	u64 meta = 72;
+
+	while (meta < 72 + drbd_md_bitmap_sectors(data_sectors + meta, world.slots, PAGE_SIZE))
+		meta += PAGE_SECTORS;
+	return meta;
 }
 
 static bool sb_read(const struct node *n, int vol, u64 capacity, struct drbd_sb *sb, struct drbd_md_area *area)

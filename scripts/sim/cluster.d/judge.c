@@ -446,6 +446,14 @@ void judge_replace(struct node *n)
 	}
 }
 
+/* An 8.4 peer may have agreed before the link failed; see "Peers that run DRBD 8.4" in guarantees.rst. */
+void judge_detach_ended(struct node *n, int vol)
+{
+	judge_observe();
+	forked[vol] |= world.max_protocol <= DRBD_PROTO_84_MAX && n->view.primary && !n->view.connected &&
+		       n->view.vol[vol].disk == DRBD_D_UP_TO_DATE;
+}
+
 void judge_split_brain(struct node *n, int peer, bool by_policy)
 {
 	bool real = world.ruined || (new_generation_lost && (!guarded() || world.max_protocol < 124));
@@ -625,7 +633,8 @@ void judge_complete(struct io *io, bool ok, const u8 *data)
 	if (!ok)
 		return;
 	for_each_member(m)
-		if (!io->read_only && m->diskless && m->view.primary && m != io->life->node &&
+		if (!io->read_only && m->view.primary && m != io->life->node &&
+		    (m->diskless || m->view.vol[io->vol].disk == DRBD_D_INCONSISTENT) &&
 		    !(m->view.connected & ID(io->life->node)))
 			m->life->overtaken = true;
 	if (io->kind == IO_READ)

@@ -183,6 +183,20 @@ bool node_out_of_sync(struct node *n, int vol, int peer, u64 *sectors)
 	return *sectors;
 }
 
+/* Sectors, from all peers */
+u64 node_received(struct node *n, int vol)
+{
+	u64 sectors = 0;
+
+	for_each_id(peer, n->peers) {
+		struct drbd_peer_device_dump dump = {};
+
+		drbd_nl_commands()->peer_device_dump(n->life->res, vol, peer - 1, &dump);
+		sectors += dump.state.received;
+	}
+	return sectors;
+}
+
 void nodes_print(void)
 {
 	for_each_member(n) {

@@ -14,7 +14,7 @@
 	F(discard, 20) F(flush, 50) F(roles, 70) F(auto, 15) F(cut, 45) F(reset, 30) F(stall, 20)	\
 	F(crash, 45) F(blackout, 15) F(admin, 25) F(detach, 15) F(invalidate, 8) F(verify, 10)		\
 	F(pause, 10) F(resize, 8) F(replace, 8) F(ioerror, 15) F(hang, 12) F(nomem, 8) F(reckless, 3)	\
-	F(kill, 10) F(autosb, 8) F(old, 0) F(v84, 0)
+	F(kill, 10) F(autosb, 8) F(split, 15) F(crawl, 15) F(old, 0) F(v84, 0)
 
 #define AS_ENUM(name, chance)	F_##name,
 #define AS_ROW(name, chance)	{ #name, chance },
@@ -165,6 +165,9 @@ static void draw_cluster(const struct plan_limits *limits)
 		step("world protocol %d", one_of(118, 120, 121, 122, 123));
 	if (has(tuning))
 		draw_tuning();
+	/* At the usual rate, a resync is over before the next fault. */
+	if (has(crawl) && kib == 1024 && !has(resize))
+		step("option c-plan-ahead 0\noption resync-rate 200");
 	draw_policies();
 	if (has(torn))
 		step("allow torn");
@@ -207,6 +210,26 @@ static void draw_takeover(int index)
 	primary = index;
 }
 
+/* Two partitions, which then meet again one link at a time, or only in part */
+static void draw_split(void)
+{
+	u32 side = 1 + below(BIT(min(nodes, 16)) - 2);
+
+	for_each_id(i, side)
+		for_each_id(j, ~side & GENMASK(nodes - 1, 0))
+			step("cut %d %d", ids[i], ids[j]);
+	for (int rounds = 1 + below(4); rounds; rounds--) {
+		int i = below(nodes), j = (i + 1 + below(nodes - 1)) % nodes;
+
+		if (below(3))
+			draw_io();
+		step("wait %d", one_of(700, 3000, 12000));
+		if (has(roles) && !below(3))
+			draw_takeover(below(nodes));
+		step("mend %d %d", ids[i], ids[j]);
+	}
+}
+
 /* A step of @feature, and often what undoes it. Returns false if it has no steps. */
 static bool draw_event(int feature)
 {
@@ -233,6 +256,9 @@ static bool draw_event(int feature)
 			step("cut %d %d%s", a, b, maybe(3, "one-way"));
 		below(3) ? then("heal") : then("mend %d %d", a, b);
 		takeover = true;
+		break;
+	case F_split:
+		draw_split();
 		break;
 	case F_reset:
 		step("reset %d %d", a, b);

@@ -342,6 +342,8 @@ static void do_expect(struct step *s)
 	for_each_volume(v)
 		if (flag(s, "good") && s->node->vol[v].lowered)
 			why = UNREST("not as expected: a good disk was outdated", "n%d/%d", s->node->id, v);
+	if (flag(s, "partial") && node_received(s->node, 0) >= world.sectors[0])
+		why = UNREST("not as expected: a full resync", "n%d", s->node->id);
 	if (why)
 		unrest_failure(why, s->text);
 }
@@ -483,7 +485,11 @@ static void do_attach(struct life *life, struct step *s)
 
 static void do_detach(struct life *life, struct step *s)
 {
+	bool connected = s->node->view.connected;
+
 	GIVE_UP(life, s->node, s->vol, NONE, detach, &(struct drbd_detach_parms){ .force = flag(s, "force") });
+	if (connected)
+		judge_detach_ended(s->node, s->vol);
 }
 
 static void do_outdate(struct life *life, struct step *s)
@@ -739,8 +745,9 @@ static const struct verb verbs[] = {
 	{ "start", " [day0] [sync]", "create, connect, and skip the initial sync, or only begin it", do_start },
 	{ "wait", "#", "ms", do_wait },
 	{ "settle", "", "wait until all is in sync, or nothing happens for 5 s", do_settle },
-	{ "expect", "n# [secondary] [connected] [alone] [idle] [good]",
-	  "fail unless it is so after ms; idle: no request is pending; good: never outdated or resynced", do_expect },
+	{ "expect", "n# [secondary] [connected] [alone] [idle] [good] [partial]",
+	  "fail unless it is so after ms; idle: no request is pending; good: never outdated or resynced; "
+	  "partial: has received less than the size of volume 0", do_expect },
 	{ "read", "v##", "sector and count; all requests go to each Primary, and are not waited for", do_io },
 	{ "write", "v## [fua] [preflush]", "", do_io },
 	{ "zero", "v##", "", do_io },
@@ -1051,6 +1058,15 @@ static const char *why_not_gone(void)
 	return NULL;
 }
 
+/* A promotion outdates the disks that the node has no link to, which may leave too few for any request. */
+static bool may_lack_redundancy(const struct node *n)
+{
+	for_each_member(other)
+		if (other != n && !other->diskless && !(n->peers & BIT(other->id)))
+			return world.res_opts.quorum_min_redundancy;
+	return false;
+}
+
 static void finish(void)
 {
 	int primaries = 0, pick = draw(hweight32(world.nodes));
@@ -1083,13 +1099,14 @@ static void finish(void)
 	if (world.split_brain)
 		fine = resolve_split_brain();
 	for_each_member(n) {
-		if (!fine || pick--)
+		if (!fine || pick-- > 0 || may_lack_redundancy(n))
 			continue;
 		say(1, "-- n%d reads back", n->id);
 		job_start(n->life, "primary", audit_job, NULL);
 		why = wait_for(why_busy, 60 * SEC);
 		if (why)
 			unrest_failure(why, "reading back");
+		pick = DRBD_NODES;
 	}
 	say(1, "-- the end");
 	for_each_member(n) {

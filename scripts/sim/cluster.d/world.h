@@ -104,7 +104,7 @@ struct life {
 	int ios, closing;
 	int tenure;			/* changes with the role */
 	bool failed;			/* a request has, in this tenure */
-	bool overtaken;			/* diskless, and a Primary that it could not see was used, in this tenure */
+	bool overtaken;			/* diskless or Inconsistent, and a Primary that it could not see was used, in this tenure */
 	bool used[VOLUMES];		/* in this tenure */
 	unsigned long changes_at_ack[VOLUMES];	/* the state in which the last write completed */
 };
@@ -229,6 +229,7 @@ void node_crash(struct node *n);
 void node_up(struct life *life, void *unused);
 void node_down(struct life *life, void *unused);
 int node_attach(struct life *life, int vol);
+u64 node_received(struct node *n, int vol);
 bool node_out_of_sync(struct node *n, int vol, int peer, u64 *sectors);
 int node_helper(char **argv, char **envp);
 void nodes_print(void);
@@ -280,6 +281,7 @@ bool judge_give_up(struct node *n, int vol, const char *how);
 void judge_replace(struct node *n);
 void judge_discard(void);
 void judge_ruin(const char *why);
+void judge_detach_ended(struct node *n, int vol);
 void judge_split_brain(struct node *n, int peer, bool by_policy);
 bool judge_is_stale(const struct node *n);
 bool judge_at_rest(bool patient);
