@@ -53,23 +53,23 @@ def test_limits_are_stacked(cluster):
 def test_buffer_constraints_are_stacked(cluster):
     """What the backing device demands of buffers shows above it, and a misaligned buffer harms no disk."""
     def make(node):
-        # dm-log-writes wants buffers aligned to its blocks. The device starts 4 KiB into a stripe of 64 KiB.
-        node.sh("set -e; modprobe dm-log-writes; modprobe null_blk nr_devices=2 gb=1 bs=4096 virt_boundary=1; "
-                "echo 0 32768 log-writes /dev/nullb0 /dev/nullb1 | dmsetup create logged; "
-                "echo 0 32768 striped 2 128 /dev/mapper/logged 0 /dev/mapper/logged 16384 | dmsetup create stripes; "
-                "echo 0 16384 linear /dev/mapper/stripes 8 | dmsetup create lower")
+        # dm-log-writes wants buffers aligned to its blocks. dm-ebs has eight sectors in a physical block.
+        table = "ebs /dev/nullb0 0 1 8" if node.number else "log-writes /dev/nullb0 /dev/nullb1"
+        node.sh("set -e; modprobe -a dm-log-writes dm-ebs; modprobe null_blk nr_devices=2 gb=1 bs=4096 virt_boundary=1; "
+                f"echo 0 32768 {table} | dmsetup create below; "
+                f"echo 0 16384 linear /dev/mapper/below {node.number} | dmsetup create lower")
 
     lab, resource = bring_up(cluster, LOWER, make)
     node = lab[0]
     assert [limit(node, name) for name in ("dma_alignment", "virt_boundary_mask")] == [4095] * 2
-    assert limit(node, "../alignment_offset") == 60 * 1024
+    assert limit(lab[1], "../alignment_offset") == 7 * 512
     resource.primary(node)
     write = f"fio --name=w --filename={resource.device} --direct=1 --rw=write --size=4k --iomem_align="
     node.sh(f"{write}4096")
     node.sh(f"{write}512 2>&1 | grep 'Invalid argument'")
     assert view(resource, node)[1] == ["UpToDate"]
     resource.down()
-    lab.all("dmsetup remove lower stripes logged")
+    lab.all("dmsetup remove lower below")
 
 
 def test_rejected_requests(cluster):

@@ -133,7 +133,8 @@ static void drbd_state_compute_quorum(struct drbd_states *st, unsigned int d,
 		node->bitmap = sp->bitmap;
 		node->tiebreaker = !pd || pd->conf.peer_tiebreaker;
 		node->remote_read = st->s.conn[c].allow_remote_read;
-		node->doubted = pd && !dev->uuids.slots[conn->node_id].uuid &&
+		node->doubted = dev && pd &&
+				!dev->uuids.slots[conn->node_id].uuid &&
 				dev->doubted & drbd_node_mask(conn->node_id);
 		node->quorate = pd && pd->quorate;
 	}

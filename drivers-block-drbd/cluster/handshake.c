@@ -1077,7 +1077,8 @@ drbd_repl_from_peer_state(struct drbd_peer_device *pd, enum drbd_disk disk,
 		return repl;
 	}
 	/* The source of a running resync has been promoted. */
-	if (drbd_repl_is_target(repl) && r.repl == DRBD_R_WF_BITMAP_T)
+	if (drbd_repl_is_target(repl) && r.repl == DRBD_R_WF_BITMAP_T &&
+	    r.bitmap.op == DRBD_BITMAP_KEEP)
 		return repl;
 	drbd_bm_apply_handshake(pd, &r);
 	*neg = r.repl;
