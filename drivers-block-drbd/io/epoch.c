@@ -99,11 +99,14 @@ static void drbd_handle_flush_error(struct drbd_peer_device *pd, int err)
 	drbd_conn_lost(pd->conn, DRBD_C_NETWORK_FAILURE);
 }
 
+/* In &drbd_incoming.flushes: resume drbd_epochs_advance() after the last. */
+#define FLUSH_AWAITED	BIT(30)
+
 static void drbd_epoch_flush_put(struct drbd_connection *conn)
 {
 	/* See drbd_incoming_destroy(). */
 	guard(rcu)();
-	if (atomic_dec_and_test(&conn->in.flushes))
+	if (atomic_dec_return(&conn->in.flushes) == FLUSH_AWAITED)
 		drbd_incoming_kick(conn);
 }
 
@@ -158,6 +161,19 @@ static bool drbd_epoch_must_drain(struct drbd_connection *conn)
 }
 
 /*
+ * An application that waits for each write ends an epoch with each. Flush while
+ * the ack and the P_BARRIER travel, rather than in front of the next write.
+ */
+static bool drbd_epoch_flush_early(struct drbd_connection *conn)
+{
+	struct drbd_incoming *in = &conn->in;
+
+	return in->serial && !in->active && in->unflushed &&
+	       conn->res->write_order == DRBD_ORDER_FLUSH &&
+	       drbd_incoming_epoch(in, in->writing)->size == 1;
+}
+
+/*
  * Start the writes of the epoch that has its turn. If it has ended, or is to be
  * confirmed early, drain and flush it as needed; then go on to the next one.
  * Returns 1 if the caller must call drbd_epoch_flush(), else 0 or -EPROTO.
@@ -166,25 +182,29 @@ static int drbd_epochs_advance(struct drbd_connection *conn)
 {
 	enum drbd_write_order order = conn->res->write_order;
 	struct drbd_incoming *in = &conn->in;
+	bool open;
 	int rv;
 
 	lockdep_assert_held(&conn->res->st.lock);
 
-	while (!atomic_read_acquire(&in->flushes)) {
+	while (!(atomic_fetch_or(FLUSH_AWAITED, &in->flushes) &
+		 ~FLUSH_AWAITED)) {
 		rv = drbd_peer_writes_start(conn);
-		if (rv || (in->writing == in->last && !in->confirm))
+		open = in->writing == in->last && !in->confirm;
+		if (rv || (open && !drbd_epoch_flush_early(conn)))
 			return rv;
 		if (in->active && drbd_epoch_must_drain(conn))
 			break;
 		if (in->unflushed && order == DRBD_ORDER_FLUSH) {
 			in->unflushed = false;
-			atomic_set(&in->flushes, 1);
+			atomic_set(&in->flushes, open ? 1 : 1 | FLUSH_AWAITED);
 			return 1;
 		}
 		if (in->confirm) {
 			in->confirm = DRBD_CONFIRM_DUE;
 			break;
 		}
+		in->serial = drbd_incoming_epoch(in, in->writing)->size == 1;
 		/* Pairs with drbd_ended_epochs_stable(). */
 		smp_store_release(&in->writing, in->writing + 1);
 	}
@@ -439,7 +459,8 @@ static bool drbd_acks_collect(struct drbd_connection *conn,
 			*done = (*done)->next;
 			drbd_peer_req_finish(req, connected);
 			if (!in->active && (in->writing != in->last ||
-					    in->confirm || in->al_full))
+					    in->confirm || in->al_full ||
+					    drbd_epoch_flush_early(conn)))
 				drbd_incoming_kick(conn);
 		} else if (!drbd_acks_add_stable(conn, connected)) {
 			return false;

@@ -177,7 +177,10 @@ static int drbd_seq_wait(struct drbd_peer_device *pd, u32 seq)
 #define BATCH_MIN_BYTES	SZ_4K
 
 static struct kmem_cache *write_cache;
-/* Waits for the backing devices, and for the control stream. */
+/*
+ * Waits for the backing devices, and for the control stream. Like drbd_ack_wq,
+ * it is per CPU, so that one worker takes a completion through both.
+ */
 static struct workqueue_struct *write_wq;
 
 /* Schedule &drbd_incoming.work. Any context. */
@@ -979,7 +982,7 @@ int drbd_peer_pool_init(void)
 	write_cache = KMEM_CACHE(drbd_peer_req, 0);
 	if (!write_cache)
 		return -ENOMEM;
-	write_wq = alloc_workqueue("drbd_peer", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
+	write_wq = alloc_workqueue("drbd_peer", WQ_PERCPU | WQ_MEM_RECLAIM, 0);
 	if (!write_wq)
 		goto destroy_cache;
 	if (!drbd_out_of_sync_pool_init() && !drbd_peer_read_init())

@@ -1214,12 +1214,12 @@ static bool drbd_plug_write(struct drbd_device *dev, struct bio_list *bios)
 }
 
 /*
- * A stream of small writes without a plug would cost a critical section and a
+ * A stream of writes without a plug would cost a critical section and a
  * packet for each. Let them gather for as long as it takes to wake the worker.
  */
-static bool drbd_write_can_gather(struct drbd_device *dev, struct bio *bio)
+static bool drbd_write_can_gather(struct drbd_device *dev)
 {
-	return !current->plug && bio->bi_iter.bi_size <= BATCH_BYTES / 4 &&
+	return !current->plug &&
 	       READ_ONCE(dev->in_flight[WRITE]) >= BUSY_WRITES &&
 	       READ_ONCE(dev->io.send_data);
 }
@@ -1241,7 +1241,7 @@ void drbd_submit_bio(struct bio *bio)
 	bio_list_add(&bios, bio);
 	if (write && drbd_plug_write(dev, &bios))
 		return;
-	if (!write || !drbd_write_can_gather(dev, bio))
+	if (!write || !drbd_write_can_gather(dev))
 		drbd_submit_batch(dev, &bios, false);
 	drbd_submit_defer(dev, &bios);
 }

@@ -137,7 +137,9 @@ struct drbd_incoming {
 	u32 last;	/* epoch that is being received */
 	bool unflushed;	/* drbd_incoming_device.unflushed of any volume */
 	bool al_full;	/* the next write waits for the active ones */
-	atomic_t flushes;	/* in flight; no write starts meanwhile */
+	bool serial;	/* the epoch before @writing had a single write */
+	/* in flight, plus FLUSH_AWAITED; no write starts meanwhile */
+	atomic_t flushes;
 	enum drbd_confirm confirm;
 	u64 oldest;	/* the peer's block_id of the first unconfirmed write */
 	u64 youngest;	/* and of the last one */

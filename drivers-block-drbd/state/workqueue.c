@@ -39,7 +39,7 @@ static const struct {
 	/* the control socket; a late P_PING_ACK drops the connection */
 	{ &drbd_ping_wq, "drbd_ping", WQ_MEM_RECLAIM | WQ_HIGHPRI },
 	/* the control socket */
-	{ &drbd_ack_wq, "drbd_ack", WQ_MEM_RECLAIM },
+	{ &drbd_ack_wq, "drbd_ack", WQ_MEM_RECLAIM | WQ_PERCPU },
 	/* the backing device */
 	{ &drbd_disk_wq, "drbd_disk", WQ_MEM_RECLAIM },
 	/* &drbd_cluster.mutex, held across sends and metadata writes */
@@ -86,9 +86,10 @@ int __init drbd_workqueues_init(void)
 	unsigned int i;
 
 	for (i = 0; i < ARRAY_SIZE(workqueues); i++) {
-		unsigned int wq_flags = WQ_UNBOUND | WQ_SYSFS;
+		unsigned int wq_flags = workqueues[i].flags | WQ_SYSFS;
 
-		wq_flags |= workqueues[i].flags;
+		if (!(wq_flags & WQ_PERCPU))
+			wq_flags |= WQ_UNBOUND;
 		*workqueues[i].wq = alloc_workqueue("%s", wq_flags,
 						    WQ_UNBOUND_MAX_ACTIVE,
 						    workqueues[i].name);

@@ -244,7 +244,7 @@ class Machine:
         self.stop()
         self.start()
 
-    def _qmp(self, command):
+    def _qmp(self, command, arguments=None):
         if not self.qmp:
             self.qmp = socket.socket(socket.AF_UNIX)
             self.qmp.settimeout(60)
@@ -252,7 +252,7 @@ class Machine:
             self.qmp_file = self.qmp.makefile("r")
             self.qmp_file.readline()
             self._qmp("qmp_capabilities")
-        self.qmp.sendall(json.dumps({"execute": command}).encode() + b"\n")
+        self.qmp.sendall(json.dumps({"execute": command, "arguments": arguments or {}}).encode() + b"\n")
         while True:
             answer = json.loads(self.qmp_file.readline())
             if "error" in answer:
@@ -263,6 +263,11 @@ class Machine:
     def instructions(self):
         """How many the machine has carried out so far; only with accel="icount"."""
         return self._qmp("query-replay")["icount"]
+
+    def program_counters(self):
+        """Where the processors are that are not halted."""
+        registers = self._qmp("human-monitor-command", {"command-line": "info registers -a"})
+        return [int(address, 16) for address in re.findall(r"RIP=(\w+).*HLT=0", registers)]
 
     def pause(self):
         """Stop the machine's processors (it neither answers nor notices)."""
