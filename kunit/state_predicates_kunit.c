@@ -113,6 +113,7 @@ struct outdate_row {
 static const struct outdate_row outdate_rows[] = {
 	{ "no node is Primary", "", "", true },
 	{ "a peer is Primary", "c0.peer=Pri", "", false },
+	{ "another Primary is out of reach", "c0.peer=Pri weak=1", "", true },
 	{ "Primary peer without this volume", "c0.peer=Pri p0.repl=Off", "", true },
 	{ "resync from it", "c0.peer=Pri", "p0.repl=SyncTarget", true },
 	{ "resync from another", "c0.peer=Pri", "p1.repl=StartingSyncT", true },

@@ -66,6 +66,7 @@ static const struct rows_field rows_fields[] = {
 	ROWS_CONF("quorum_on", 'R', 'B', drbd_state_vector, quorum_on),
 	ROWS_CONF("no_quorum_susp", 'R', 'B', drbd_state_vector, suspend_on_no_quorum),
 	ROWS_CONF("no_data_susp", 'R', 'B', drbd_state_vector, suspend_on_no_data),
+	ROWS_CONF("weak", 'R', 'B', drbd_state_vector, weak),
 	ROWS_CONF("peer_requests", 'R', 'B', drbd_state_vector, peer_requests),
 	ROWS_VAL("cs", 'C', 'C', drbd_conn_vals, cstate),
 	ROWS_VAL("peer", 'C', 'R', drbd_conn_vals, peer_role),

@@ -239,14 +239,15 @@ static void peer_forks_test(struct kunit *test)
 	f->view[1].bitmap[0] = A;
 	view->current_uuid = C;
 	view->bitmap[0] = A;
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_peer_forks(&f->ids, &f->env, view));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_peer_forks(&f->ids, &f->env, view, false));
 	/* An older generation only matters to a Primary. */
 	f->view[1].history[0] = C;
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_peer_forks(&f->ids, &f->env, view));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_peer_forks(&f->ids, &f->env, view, false));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_peer_forks(&f->ids, &f->env, view, true));
 	f->env.role = DRBD_ROLE_PRIMARY;
-	KUNIT_EXPECT_TRUE(test, drbd_uuid_peer_forks(&f->ids, &f->env, view));
+	KUNIT_EXPECT_TRUE(test, drbd_uuid_peer_forks(&f->ids, &f->env, view, false));
 	view->history[0] = B;
-	KUNIT_EXPECT_FALSE(test, drbd_uuid_peer_forks(&f->ids, &f->env, view));
+	KUNIT_EXPECT_FALSE(test, drbd_uuid_peer_forks(&f->ids, &f->env, view, false));
 }
 
 /*
@@ -422,6 +423,13 @@ static void finish_elsewhere_primary_test(struct kunit *test)
 	f->ids.slots[2].uuid = B;
 	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
 	KUNIT_EXPECT_EQ(test, moves.clear, 4);
+
+	/* The sender may differ from this disk, and so may node 2. */
+	f->view[1].dirty_bits = 1;
+	f->ids.slots[2].uuid = B;
+	drbd_uuid_detect_finished(&f->ids, &f->env, 1, 0, &moves);
+	KUNIT_EXPECT_EQ(test, moves.clear, 0);
+	f->view[1].dirty_bits = 0;
 
 	/* The sender has lost the Primary. */
 	f->env.peer[1].disk = DRBD_D_OUTDATED;

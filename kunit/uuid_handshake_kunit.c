@@ -308,6 +308,22 @@ static void handshake_attach_unused_test(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_NONE);
 }
 
+/* Likewise if the Primary that has taken over has no generation of its own yet. */
+static void handshake_attach_idle_primary_test(struct kunit *test)
+{
+	static const struct hs_row row = { "", "C=a H=c", "C=c", .attach = true, .proto = 124,
+					   .own_disk = DRBD_D_NEGOTIATING, .role = { SEC, PRI } };
+	struct drbd_handshake *h = make_handshake(test, &row);
+	struct drbd_uuids *ids = (struct drbd_uuids *)h->c.ids;
+	struct drbd_handshake_result r;
+
+	h->c.connecting = false;
+	ids->slots[h->c.peer].confirmed = ids->history[0];
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, RETRY);
+	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
+}
+
 /* The peer never got UUID a. A fenced disk does not pass it on. */
 static void handshake_fenced_unused_test(struct kunit *test)
 {
@@ -577,9 +593,18 @@ static void handshake_peer_lags_test(struct kunit *test)
 static void handshake_peer_forks_test(struct kunit *test)
 {
 	const struct hs_row hs = { .self = "C=a", .peer = "C=b B=a", .disk = { OUT, UTD } };
+	const struct hs_row same = { .self = "C=a", .peer = "C=a", .disk = { OUT, UTD } };
 	struct drbd_handshake *h = make_handshake(test, &hs);
 	struct drbd_handshake_result r;
 
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, DRBD_OUTCOME_CONNECT);
+	h->peer_forks = true;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.outcome, DRBD_OUTCOME_RETRY);
+
+	/* Likewise for a peer with the old data of this disk */
+	h = make_handshake(test, &same);
 	drbd_uuid_handshake(h, &r);
 	KUNIT_EXPECT_EQ(test, r.outcome, DRBD_OUTCOME_CONNECT);
 	h->peer_forks = true;
@@ -645,8 +670,12 @@ static void handshake_now_crashed_test(struct kunit *test)
 	h->sb.quorum = true;
 	drbd_uuid_compare_now(h, DRBD_COMPARE_AFTER_UNSTABLE, &r);
 	KUNIT_EXPECT_TRUE(test, r.reconnect);
-	/* If one does, it cannot have written alone. */
+	/* Nor if a majority has confirmed it. */
 	((struct drbd_uuids *)h->c.ids)->slots[4].flags = DRBD_MDF_HAVE_BITMAP;
+	drbd_uuid_compare_now(h, DRBD_COMPARE_AFTER_UNSTABLE, &r);
+	KUNIT_EXPECT_TRUE(test, r.reconnect);
+	/* Otherwise it cannot have written alone. */
+	((struct drbd_uuids *)h->c.ids)->slots[4].confirmed = 0x1000;
 	drbd_uuid_compare_now(h, DRBD_COMPARE_AFTER_UNSTABLE, &r);
 	KUNIT_EXPECT_FALSE(test, r.reconnect);
 	KUNIT_EXPECT_EQ(test, r.repl, WFT);
@@ -856,6 +885,7 @@ static struct kunit_case handshake_cases[] = {
 	KUNIT_CASE(handshake_peer_disk_test),
 	KUNIT_CASE(handshake_attach_meets_target_test),
 	KUNIT_CASE(handshake_attach_unused_test),
+	KUNIT_CASE(handshake_attach_idle_primary_test),
 	KUNIT_CASE(handshake_fenced_unused_test),
 	KUNIT_CASE(handshake_last_disk_test),
 	KUNIT_CASE(handshake_repl_test),

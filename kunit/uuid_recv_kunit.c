@@ -59,6 +59,12 @@ static void recv_store_test(struct kunit *test)
 	drbd_uuid_store(&f->ids, &f->env, 1, got, 0, false);
 	KUNIT_EXPECT_EQ(test, f->view[2].bitmap[1], E);
 
+	/* Node 2 has left the generation of this report behind. */
+	f->view[1].bitmap[2] = D;
+	f->view[2].bitmap[1] = got->current_uuid;
+	drbd_uuid_store(&f->ids, &f->env, 1, got, 0, false);
+	KUNIT_EXPECT_EQ(test, f->view[2].bitmap[1], got->current_uuid);
+
 	/* An 8.4 peer reports no other nodes and is always stable. */
 	got = packet(f, B, 1 | BIT_ULL(9));
 	got->flags = 0xffff;
@@ -454,7 +460,10 @@ static void recv_while_target_test(struct kunit *test)
 	add_peer(f, 6, DRBD_D_INCONSISTENT, DRBD_R_SYNC_SOURCE);
 	f->env.peer[3].uuids = NULL;
 	f->env.disk = DRBD_D_INCONSISTENT;
-	drbd_uuid_received_new_current(&f->ids, &f->env, A, ~1ULL, 9, FRESH, &result);
+	/* A weak source does not get the new generation. */
+	drbd_uuid_received_new_current(&f->ids, &f->env, A, ~3ULL, 9, FRESH, &result);
+	KUNIT_EXPECT_EQ(test, f->view[2].current_uuid, 0);
+	drbd_uuid_received_new_current(&f->ids, &f->env, A, ~7ULL, 9, FRESH, &result);
 	KUNIT_EXPECT_TRUE(test, result.views_only);
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, U);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[4].uuid, 0);
@@ -469,12 +478,12 @@ static void recv_while_target_test(struct kunit *test)
 	f = setup(test, 0, U);
 	add_peer(f, 1, DRBD_D_UP_TO_DATE, DRBD_R_WF_BITMAP_T);
 	f->env.disk = DRBD_D_OUTDATED;
-	drbd_uuid_received_new_current(&f->ids, &f->env, A, ~1ULL, 9, FRESH, &result);
+	drbd_uuid_received_new_current(&f->ids, &f->env, A, ~3ULL, 9, FRESH, &result);
 	KUNIT_EXPECT_TRUE(test, result.views_only);
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, U);
 	KUNIT_EXPECT_EQ(test, f->view[1].current_uuid, A);
 	f->env.peer[1].repl = DRBD_R_STARTING_SYNC_T;
-	drbd_uuid_received_new_current(&f->ids, &f->env, B, ~1ULL, 9, FRESH, &result);
+	drbd_uuid_received_new_current(&f->ids, &f->env, B, ~3ULL, 9, FRESH, &result);
 	KUNIT_EXPECT_EQ(test, f->view[1].history[0], A);
 	KUNIT_EXPECT_TRUE(test, result.views_only);
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, U);

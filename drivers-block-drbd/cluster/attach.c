@@ -295,6 +295,8 @@ static void drbd_attach_load_uuids(struct drbd_device *dev)
 	lockdep_assert_held(&dev->res->st.lock);
 
 	ids->current_uuid = sb->current_uuid;
+	/* The metadata does not tell whom the absent nodes may have met. */
+	dev->doubted = ~0ULL;
 	ids->attached = sb->current_uuid;
 	ids->abandoned = 0;
 	ids->max_peers = sb->layout.bm_max_peers;

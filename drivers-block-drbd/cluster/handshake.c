@@ -538,7 +538,8 @@ static void drbd_handshake_init_compare(struct drbd_peer_device *pd,
 	h->peer_lags = drbd_diskless_peer_behind(&dev->uuids, &pd->uuids,
 						 &dev->exposed,
 						 !st->s.suspend_on_no_quorum);
-	h->peer_forks = drbd_uuid_peer_forks(&dev->uuids, &env, &pd->uuids);
+	h->peer_forks = drbd_uuid_peer_forks(&dev->uuids, &env, &pd->uuids,
+					     h->peer_role == DRBD_ROLE_PRIMARY);
 	h->last_disk = drbd_uuid_last_disk(&env);
 	h->dry_run = h->c.connecting && drbd_handshake_is_dry_run(conn);
 	h->two_primaries = conn->conf.two_primaries;

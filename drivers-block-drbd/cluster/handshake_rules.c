@@ -120,19 +120,26 @@ static bool is_split_brain(enum drbd_strategy strategy)
 }
 
 /*
- * Is this the only disk of its generation? Writes may then have completed with
- * the votes of nodes that did not store them, and that now vote for others.
+ * May writes have completed in this generation, although another one has
+ * quorum? If no other disk has it, they may have had the votes of nodes that
+ * did not store them. If a majority has confirmed it, the other side counts
+ * different voters, as in a partial mesh or after disks were replaced.
  */
-static bool only_disk_of_generation(const struct drbd_uuids *ids)
+static bool generation_may_be_used(const struct drbd_handshake *h)
 {
-	int n;
+	const struct drbd_uuids *ids = h->c.ids;
+	bool alone = true;
+	int n, lead = 1;
 
 	for (n = 0; n < DRBD_NODES; n++) {
-		if (n != ids->self && !ids->slots[n].uuid &&
-		    ids->slots[n].flags & DRBD_MDF_HAVE_BITMAP)
-			return false;
+		const struct drbd_uuid_slot *slot = &ids->slots[n];
+
+		if (n == ids->self || !(slot->flags & DRBD_MDF_HAVE_BITMAP))
+			continue;
+		alone &= !!slot->uuid;
+		lead += slot->uuid || slot->confirmed ? -1 : 1;
 	}
-	return true;
+	return h->weak_quorum || alone || (lead > 0 && h->c.proto >= 124);
 }
 
 /* Returns false if this node must be demoted first. */
@@ -159,8 +166,7 @@ static bool apply_split_brain_policies(const struct drbd_handshake *h,
 
 	verdict = drbd_after_split_brain(&sb);
 	if (sb.quorum && !sb.quorate && sb.peer_quorate &&
-	    sb.policy[0] == DRBD_ASB_DISCONNECT &&
-	    (h->weak_quorum || only_disk_of_generation(h->c.ids)))
+	    sb.policy[0] == DRBD_ASB_DISCONNECT && generation_may_be_used(h))
 		verdict = DRBD_ASB_UNRESOLVED;
 	if (verdict == DRBD_ASB_BAD_POLICY)
 		r->notices |= DRBD_HS_BAD_POLICY;
@@ -392,7 +398,8 @@ static bool would_follow_fork(const struct drbd_handshake *h,
 			      const struct drbd_handshake_result *r)
 {
 	return h->peer_forks && h->c.connecting &&
-	       drbd_strategy_is_target(r->d.strategy) &&
+	       (drbd_strategy_is_target(r->d.strategy) ||
+		r->d.strategy == DRBD_NO_SYNC) &&
 	       !(r->notices & DRBD_HS_INITIAL_SPLIT_BRAIN) &&
 	       !(h->c.flags & DRBD_UUID_FLAG_DISCARD_MY_DATA);
 }
@@ -465,7 +472,7 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 
 	if ((!guarded && (h->two_primaries || c->wire_protocol == 'A')) ||
 	    h->sb.always || h->dry_run || c->proto < 124 ||
-	    !(c->connecting || (h->attach && split)) ||
+	    !(c->connecting || h->attach) ||
 	    (c->flags | c->view->flags) & (DRBD_UUID_FLAG_DISCARD_MY_DATA |
 					   DRBD_UUID_FLAG_SYNC_TARGET) ||
 	    drbd_uuid_equal(c->self, c->view->current_uuid))
@@ -640,7 +647,7 @@ static bool resolve_after_unstable(const struct drbd_handshake *h,
 		d->strategy = DRBD_TARGET_USE_BITMAP;
 		loser = h->c.flags;
 		bits = h->c.comm.bits;
-		quorum &= !h->weak_quorum && !only_disk_of_generation(h->c.ids);
+		quorum &= !generation_may_be_used(h);
 	} else if (h->disk == DRBD_D_UP_TO_DATE) {
 		d->strategy = DRBD_SOURCE_USE_BITMAP;
 		loser = h->c.view->flags;
@@ -796,6 +803,12 @@ static bool peer_uuid_crossed(const struct drbd_uuids *ids,
 	       drbd_uuid_equal(told_current, ids->exposed);
 }
 
+static bool drbd_peer_is_past(const struct drbd_uuid_peer *peer, u64 uuid)
+{
+	return peer->uuids && drbd_peer_has_uuid(peer->uuids, uuid) &&
+	       !drbd_uuid_equal(peer->uuids->current_uuid, uuid);
+}
+
 static bool mark_existing_nodes(struct drbd_uuids *ids, u64 removed,
 				const struct drbd_peer_uuids *got)
 {
@@ -855,9 +868,13 @@ bool drbd_uuid_store(struct drbd_uuids *ids, const struct drbd_uuid_env *env,
 	for (n = 0; n < DRBD_NODES; n++) {
 		const struct drbd_uuid_peer *other = &env->peer[n];
 
-		/* Only a real UUID that becomes 0 means a finished resync. */
+		/*
+		 * Only a real UUID that becomes 0 means a finished resync. The
+		 * other node may have left the sender behind again since.
+		 */
 		if (drbd_uuid_is_valid(view->bitmap[n]) && !got->bitmap[n] &&
-		    n != from && other->configured && other->uuids)
+		    n != from && other->configured && other->uuids &&
+		    !drbd_peer_is_past(other, got->current_uuid))
 			other->uuids->bitmap[from] = 0;
 	}
 	*view = *got;
@@ -887,12 +904,6 @@ static unsigned int uuids_received_with_disk(const struct drbd_uuids *ids,
 	if (peer->uuids->flags & DRBD_UUID_FLAG_NEW_DATAGEN)
 		todo |= DRBD_RECV_NEW_CURRENT;
 	return todo;
-}
-
-static bool drbd_peer_is_past(const struct drbd_uuid_peer *peer, u64 uuid)
-{
-	return peer->uuids && drbd_peer_has_uuid(peer->uuids, uuid) &&
-	       !drbd_uuid_equal(peer->uuids->current_uuid, uuid);
 }
 
 /*
@@ -1172,7 +1183,7 @@ void drbd_uuid_received_new_current(struct drbd_uuids *ids,
 		if (!is_sync_target_of(&env->peer[n]))
 			continue;
 		result->views_only = true;
-		if (env->peer[n].uuids)
+		if (env->peer[n].uuids && !(weak & drbd_node_mask(n)))
 			drbd_peer_uuids_advance(env->peer[n].uuids, uuid);
 	}
 	if (!result->views_only) {

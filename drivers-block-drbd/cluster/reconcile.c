@@ -235,7 +235,6 @@ static void drbd_reconcile_start(struct drbd_connection *conn,
 		/* Dagtags say nothing about differences from before. */
 		if (READ_ONCE(pd->uuids_valid) &&
 		    drbd_peer_repl(pd) == DRBD_R_ESTABLISHED &&
-		    !READ_ONCE(pd->resync.recheck.differs) &&
 		    !(READ_ONCE(pd->dev->synced) &
 		      drbd_node_mask(conn->node_id)))
 			drbd_bm_apply_handshake(pd, &clear);

@@ -316,6 +316,13 @@ static unsigned int drbd_store_peer_uuids(struct drbd_peer_device *pd,
 	sp = drbd_states_pd(st, node, dev->volume);
 	if (!sp || d < 0)
 		return 0;
+	/*
+	 * The peer may have got our generation from a third node. A write must
+	 * not miss it between the comparison and the end of the handshake.
+	 */
+	if (connecting && env.role == DRBD_ROLE_PRIMARY &&
+	    drbd_uuid_equal(got->current_uuid, dev->uuids.exposed))
+		st->s.dev[d].old.want_new_uuid = true;
 	ctx.due = st->s.dev[d].old.want_new_uuid;
 	ctx.two_primaries = pd->conn->conf.two_primaries;
 	ctx.twopc = dev->res->cluster.tp.state != DRBD_TWOPC_IDLE;
@@ -475,7 +482,8 @@ bool drbd_uuid_revise_claim(struct drbd_peer_device *pd)
 	     !test_bit(DRBD_CONN_RECONNECT, &pd->conn->flags))) {
 		if (pd->uuids.dirty_bits)
 			dev->synced &= ~drbd_node_mask(node);
-	} else if (drbd_follow_same_primary(&env, node)) {
+	} else if (!pd->resync.recheck.differs &&
+		   drbd_follow_same_primary(&env, node)) {
 		drbd_bm_mark_obsolete(dev, drbd_node_mask(node));
 	}
 	return flags != drbd_volume_uuid_flags(pd);

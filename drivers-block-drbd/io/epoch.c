@@ -834,24 +834,31 @@ void drbd_peer_writes_set_oos(struct drbd_resource *res, int node, int volume)
 }
 
 /*
- * Mark the completed peer writes that a resync write is about to overwrite.
- * Uncompleted ones wait for the resync write.
+ * Mask of the nodes with completed writes in the range that have no peer ack
+ * yet. With @replace, mark these writes: a resync write is about to overwrite
+ * them. Uncompleted ones wait for the resync write.
  */
-void drbd_peer_writes_replaced(struct drbd_device *dev, u64 sector, u32 bytes)
+u64 drbd_peer_writes_in_range(struct drbd_device *dev, u64 sector, u32 bytes,
+			      bool replace)
 {
 	struct drbd_connection *conn;
 	struct drbd_peer_req *req;
 	unsigned long node;
+	u64 nodes = 0;
 
 	lockdep_assert_held(&dev->res->st.lock);
 
 	xa_for_each(&dev->res->connections, node, conn) {
 		list_for_each_entry(req, &conn->in.order, order) {
-			if (req->pd->dev == dev &&
-			    req->stage == DRBD_PEER_REQ_WAIT_PEER_ACK &&
-			    req->sector < sector + (bytes >> SECTOR_SHIFT) &&
-			    sector < req->sector + (req->bytes >> SECTOR_SHIFT))
+			if (req->pd->dev != dev ||
+			    req->stage != DRBD_PEER_REQ_WAIT_PEER_ACK ||
+			    req->sector >= sector + (bytes >> SECTOR_SHIFT) ||
+			    sector >= req->sector + (req->bytes >> SECTOR_SHIFT))
+				continue;
+			nodes |= drbd_node_mask(node);
+			if (replace)
 				req->flags |= DRBD_PEER_REQ_REPLACED;
 		}
 	}
+	return nodes;
 }

@@ -413,7 +413,8 @@ void drbd_out_of_sync_queue(struct drbd_out_of_sync_job *oos,
 int drbd_got_peer_ack(struct drbd_connection *conn, u32 number, int volume,
 		      const union drbd_wire_body *body);
 void drbd_peer_writes_set_oos(struct drbd_resource *res, int node, int volume);
-void drbd_peer_writes_replaced(struct drbd_device *dev, u64 sector, u32 bytes);
+u64 drbd_peer_writes_in_range(struct drbd_device *dev, u64 sector, u32 bytes,
+			      bool replace);
 void drbd_write_order_update(struct drbd_resource *res);
 
 #endif

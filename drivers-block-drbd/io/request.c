@@ -264,6 +264,21 @@ static void drbd_req_replace_intervals(struct drbd_req *req)
 	}
 }
 
+/* With protocol A, it is not known whether a peer has the write yet. */
+static bool drbd_req_peer_acked(struct drbd_req *req)
+{
+	int node;
+
+	drbd_request_for_each_peer(&req->r, node) {
+		u16 net = req->r.net[node];
+
+		if (net & DRBD_REQ_NET_OK &&
+		    net & (DRBD_REQ_EXP_RECV_ACK | DRBD_REQ_EXP_WRITE_ACK))
+			return true;
+	}
+	return false;
+}
+
 /*
  * Has a disk missed this write without being left behind in an older generation
  * yet? After a crash, it could be the source of a resync that undoes the write.
@@ -285,8 +300,9 @@ static bool drbd_req_untracked(struct drbd_req *req,
 
 	if ((req->op & REQ_OP_MASK) == REQ_OP_DISCARD)
 		return false;
-	/* Quorum was lost, possibly before enough nodes had this write. */
-	if (io->disk != DRBD_D_UP_TO_DATE && io->suspended && !io->quorate)
+	/* The nodes that have quorum now may lack this write, or undo it. */
+	if (io->suspended && !io->quorate &&
+	    (io->disk != DRBD_D_UP_TO_DATE || drbd_req_peer_acked(req)))
 		return true;
 	drbd_request_for_each_peer(&req->r, node) {
 		if ((req->r.net[node] & mask) != DRBD_REQ_EXP_BARRIER_ACK)
@@ -317,22 +333,10 @@ static bool drbd_req_failed_on(struct drbd_req *req, u64 peers)
 	return false;
 }
 
-/*
- * A write has succeeded, so the exposed generation has data now. With protocol
- * A, it is possible that no disk has the write yet.
- */
+/* A write has succeeded, so the exposed generation has data now. */
 static void drbd_req_use_generation(struct drbd_req *req)
 {
-	bool acked = req->r.state & DRBD_REQ_LOCAL_OK;
-	int node;
-
-	drbd_request_for_each_peer(&req->r, node) {
-		u16 net = req->r.net[node];
-
-		acked |= net & DRBD_REQ_NET_OK &&
-			 net & (DRBD_REQ_EXP_RECV_ACK | DRBD_REQ_EXP_WRITE_ACK);
-	}
-	if (acked)
+	if (req->r.state & DRBD_REQ_LOCAL_OK || drbd_req_peer_acked(req))
 		drbd_exposed_mark_used(&req->dev->exposed);
 	else
 		req->dev->exposed.unacked = true;

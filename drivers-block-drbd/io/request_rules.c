@@ -289,14 +289,11 @@ static void req_connection_lost(struct drbd_request_change *to,
 }
 
 /*
- * Send a write again after a reconnect. It is in doubt if another peer got it:
- * that one may since have resynced from this peer, and lost it again.
+ * Send a write again after a reconnect. It is in doubt: until I/O resumes, a
+ * peer that has got it may be resynced from one that has not.
  */
-static void req_resend(struct drbd_request_change *to,
-		       const struct drbd_request *req, int node)
+static void req_resend(struct drbd_request_change *to)
 {
-	int other;
-
 	if (to->net & DRBD_REQ_NET_LOST && to->net & NET_OK)
 		to->net |= DRBD_REQ_NET_RETURNED;
 	if (!drbd_request_net_unconfirmed(to->net) ||
@@ -309,10 +306,7 @@ static void req_resend(struct drbd_request_change *to,
 	to->net &= ~(NET_SENT | DRBD_REQ_NET_LOST);
 	to->net |= NET_QUEUED | NET_READY;
 	to->fx |= DRBD_REQ_FX_WAKE_SENDER;
-	drbd_request_for_each_peer(req, other) {
-		if (other != node && req->net[other] & NET_OK)
-			to->state |= DRBD_REQ_IN_DOUBT;
-	}
+	to->state |= DRBD_REQ_IN_DOUBT;
 }
 
 static void req_state_event(struct drbd_request_change *to,
@@ -460,7 +454,7 @@ u32 drbd_request_event(struct drbd_request *req, enum drbd_request_event event,
 	else if (event == DRBD_REQ_EV_SUSPEND_CANCEL)
 		req_drop_peer(&to);
 	else
-		req_resend(&to, req, node);
+		req_resend(&to);
 
 	return drbd_request_apply(req, node, &to);
 }

@@ -565,11 +565,12 @@ static bool uuids_diverged(const struct drbd_uuids *ids,
  * Has the node with the UUIDs @view diverged from an UpToDate peer that is
  * ahead of this disk? A resync from it would leave two connected UpToDate disks
  * with different data. So would one from an older generation on a Primary,
- * which has already exposed that of the peer.
+ * which has already exposed that of the peer. If the older node is @primary, it
+ * would outdate the peer, and go on without its writes.
  */
 bool drbd_uuid_peer_forks(const struct drbd_uuids *ids,
 			  const struct drbd_uuid_env *env,
-			  const struct drbd_peer_uuids *view)
+			  const struct drbd_peer_uuids *view, bool primary)
 {
 	int n;
 
@@ -580,7 +581,7 @@ bool drbd_uuid_peer_forks(const struct drbd_uuids *ids,
 		    knows_generation(ids, good->current_uuid) ||
 		    drbd_peer_has_uuid(view, good->current_uuid))
 			continue;
-		if (env->role == DRBD_ROLE_PRIMARY ||
+		if (primary || env->role == DRBD_ROLE_PRIMARY ||
 		    !drbd_peer_has_uuid(good, view->current_uuid))
 			return true;
 	}
@@ -730,7 +731,8 @@ static bool reported_in_sync(const struct drbd_peer_uuids *view, int from,
  * must stay if they may stand for differences within the generation: a
  * Primary's writes since it lost the node, the last writes of a crashed
  * Primary, or parts that an Inconsistent or Outdated disk lacks. The same goes
- * for a sender that has lost the Primary, and for nodes synced from it.
+ * for a sender that has lost the Primary or has bits for us, and for nodes
+ * synced from it.
  */
 static void uuid_node_resynced(struct drbd_uuids *ids,
 			       const struct drbd_uuid_env *env, int from, int n,
@@ -746,6 +748,7 @@ static void uuid_node_resynced(struct drbd_uuids *ids,
 		    env->disk > DRBD_D_OUTDATED &&
 		    env->peer[from].disk != DRBD_D_OUTDATED &&
 		    env->peer[from].disk != DRBD_D_CONSISTENT &&
+		    !env->peer[from].uuids->dirty_bits &&
 		    !(env->owed & drbd_node_mask(n)))
 			moves->clear |= drbd_node_mask(n);
 		if (n == from && env->role != DRBD_ROLE_PRIMARY &&

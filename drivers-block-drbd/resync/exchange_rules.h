@@ -72,7 +72,7 @@ u64 drbd_uuid_obsolete(const struct drbd_uuids *ids,
 		       const struct drbd_uuid_env *env);
 bool drbd_uuid_peer_forks(const struct drbd_uuids *ids,
 			  const struct drbd_uuid_env *env,
-			  const struct drbd_peer_uuids *view);
+			  const struct drbd_peer_uuids *view, bool primary);
 bool drbd_uuid_report_pending(const struct drbd_uuids *ids,
 			      const struct drbd_uuid_env *env, int node);
 u64 drbd_uuid_split_sources(const struct drbd_uuids *ids,

@@ -238,6 +238,7 @@ bool drbd_rs_extent_in_al(struct drbd_rs *rs);
 struct drbd_wire_block drbd_rs_wire_block(const struct drbd_rs *rs);
 void drbd_rs_want_dagtag(struct drbd_rs *rs, const struct drbd_wire_block *b);
 void drbd_rs_disk_error(struct drbd_device *dev);
+u64 drbd_rs_writers(struct drbd_rs *rs);
 bool drbd_rs_take_dagtag(struct drbd_rs *rs);
 bool drbd_rs_dagtag_waits(const struct drbd_rs *rs);
 

@@ -464,6 +464,30 @@ void drbd_rs_disk_error(struct drbd_device *dev)
 }
 
 /*
+ * On a Primary: the nodes with recent writes in the range of @rs that the peer
+ * may not have yet. Returns 0 unless a third node is among them.
+ */
+u64 drbd_rs_writers(struct drbd_rs *rs)
+{
+	struct drbd_device *dev = rs->pd->dev;
+	struct drbd_interval *iv = NULL;
+	u64 nodes;
+
+	lockdep_assert_held(&dev->res->st.lock);
+
+	if (dev->res->st.s.old.role != DRBD_ROLE_PRIMARY)
+		return 0;
+	nodes = drbd_peer_writes_in_range(dev, rs->iv.first, rs->bytes, false) &
+		~drbd_node_mask(rs->pd->conn->node_id);
+	while (nodes &&
+	       (iv = drbd_interval_next(dev, rs->iv.first, rs->bytes, iv))) {
+		if (iv->st.kind == DRBD_INTERVAL_LOCAL_WRITE)
+			return nodes | drbd_node_mask(dev->res->node_id);
+	}
+	return nodes;
+}
+
+/*
  * Determine the dagtag that the peer must have reached before it answers @rs.
  * Call after inserting the interval, so that later writes conflict with it.
  * Returns false if there is none because two Primaries are writing.
@@ -474,11 +498,20 @@ bool drbd_rs_take_dagtag(struct drbd_rs *rs)
 	const struct drbd_state_vector *s = &res->st.s;
 	int device = drbd_states_dev(&res->st, rs->pd->dev->volume);
 	int source = drbd_states_conn(&res->st, rs->pd->conn->node_id);
+	u64 others = drbd_rs_writers(rs) & ~drbd_node_mask(res->node_id);
 	unsigned int c;
 
 	lockdep_assert_held(&res->st.lock);
 
 	rs->dagtag = 0;
+	if (others) {
+		struct drbd_connection *conn =
+			xa_load(&res->connections, __ffs64(others));
+
+		rs->dagtag_node = conn->node_id;
+		rs->dagtag = conn->in.dagtag.last;
+		return true;
+	}
 	if (s->old.role == DRBD_ROLE_PRIMARY) {
 		rs->dagtag_node = res->node_id;
 		if (device >= 0 && source >= 0 &&

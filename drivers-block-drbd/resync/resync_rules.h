@@ -96,7 +96,7 @@ struct drbd_rs_request {
 struct drbd_rs_target {
 	bool csums;	/* the resync is checksum-based */
 	bool has_disk;	/* there is a local disk */
-	bool dagtags;	/* DRBD_FF_RESYNC_DAGTAG was agreed */
+	bool dagtags;	/* the request can name a dagtag to wait for */
 	bool al_active;	/* an activity log extent of the range is active */
 	bool source_stable;
 };

@@ -7,6 +7,7 @@
  * its data is written, which orders it against application writes.
  */
 
+#include <linux/bitops.h>
 #include <linux/blkdev.h>
 
 #include "../io/io.h"
@@ -20,6 +21,13 @@
 #include "resync.h"
 #include "resync_rules.h"
 
+/* A request can only name the dagtag of one node. */
+static bool drbd_rs_dagtag_suffices(struct drbd_rs *rs)
+{
+	return rs->pd->conn->link.features & DRBD_FF_RESYNC_DAGTAG &&
+	       hweight64(drbd_rs_writers(rs)) <= 1;
+}
+
 static struct drbd_rs_target drbd_target_context(struct drbd_rs *rs)
 {
 	struct drbd_peer_device *pd = rs->pd;
@@ -27,7 +35,8 @@ static struct drbd_rs_target drbd_target_context(struct drbd_rs *rs)
 	return (struct drbd_rs_target) {
 		.csums = pd->resync.csums,
 		.has_disk = drbd_req_disk(pd->dev) >= DRBD_D_INCONSISTENT,
-		.dagtags = pd->conn->link.features & DRBD_FF_RESYNC_DAGTAG,
+		.dagtags = rs->r.state == DRBD_RS_WAITING &&
+			   drbd_rs_dagtag_suffices(rs),
 		.al_active = drbd_actlog_in_use(pd->dev, rs->iv.first,
 						rs->bytes),
 		.source_stable = pd->uuids_valid &&
@@ -114,7 +123,7 @@ static void drbd_rs_target_unblocked(struct drbd_interval *iv)
 	struct drbd_rs *rs = container_of(iv, struct drbd_rs, iv);
 
 	if (rs->r.state == DRBD_RS_WAITING &&
-	    (!(rs->pd->conn->link.features & DRBD_FF_RESYNC_DAGTAG) ||
+	    (!drbd_rs_dagtag_suffices(rs) ||
 	     !drbd_repl_is_target(drbd_pd_repl(rs->pd))))
 		drbd_rs_work(rs, drbd_rs_target_recheck);
 	else
@@ -187,7 +196,7 @@ static void drbd_rs_submit_write(struct drbd_rs *rs)
 static void drbd_rs_target_write(struct drbd_rs *rs)
 {
 	drbd_interval_advance(rs->pd->dev, &rs->iv, DRBD_INTERVAL_SUBMITTED);
-	drbd_peer_writes_replaced(rs->pd->dev, rs->iv.first, rs->bytes);
+	drbd_peer_writes_in_range(rs->pd->dev, rs->iv.first, rs->bytes, true);
 	if (rs->zeroes) {
 		rs->held = true;
 		if (!rs->pd->resync.held++)

@@ -803,6 +803,9 @@ static void drbd_recheck_apply_result(struct drbd_rs *rs, bool equal)
 	if (!(dev->bm.rechecked & ~dev->bm_sending & drbd_recheck_slot_mask(pd)))
 		return;
 	pd->resync.recheck.differs |= !equal;
+	/* Unlike that result, this outlasts state changes. */
+	if (!equal)
+		dev->synced |= drbd_node_mask(node);
 	if (equal &&
 	    drbd_bm_clear(&dev->bm, dev->uuids.slots[node].bitmap_index,
 			  drbd_bm_range_inner(&dev->bm.layout, rs->iv.first,

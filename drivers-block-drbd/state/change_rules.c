@@ -325,7 +325,10 @@ static void update_source_pause(const struct rule_ctx *at)
 		at->pd->new.repl = DRBD_R_SYNC_SOURCE;
 }
 
-/* A full resync invalidates the disk, which makes it a target of all peers. */
+/*
+ * A full resync invalidates the disk, which makes it a target of all peers. Not
+ * of those with a worse disk, which could take it back to an older generation.
+ */
 static void pause_other_peers(const struct rule_ctx *at)
 {
 	struct drbd_state_pd *pd;
@@ -334,7 +337,7 @@ static void pause_other_peers(const struct rule_ctx *at)
 	    at->pd->old.repl == DRBD_R_STARTING_SYNC_T)
 		return;
 	drbd_state_for_each_pd(at->s, at->d, pd) {
-		if (pd != at->pd && pd->new.disk >= DRBD_D_INCONSISTENT &&
+		if (pd != at->pd && pd->new.disk >= at->pd->old.disk &&
 		    pd->new.repl == DRBD_R_ESTABLISHED)
 			pd->new.repl = DRBD_R_PAUSED_SYNC_T;
 	}

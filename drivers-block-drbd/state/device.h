@@ -142,7 +142,8 @@ struct drbd_read_counters {
  * @crash_owed: peers that may differ because we crashed as Primary [S]
  * @orphaned: peers that may lack writes of a lost Primary [S]
  * @write_failed: peers that may differ in a write that has failed here [S]
- * @synced: peers that may lack data we got by resync or wrote as Primary [S]
+ * @synced: peers that may lack data we got by resync or wrote as Primary, or
+ *	in which a recheck has found a difference [S]
  * @relays: resyncs in a row that added to @synced, without a new cause [S]
  * @left_out: in-sync peers that a P_PEER_ACK omitted since the last new current
  *   UUID [S]

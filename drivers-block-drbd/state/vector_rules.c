@@ -538,7 +538,8 @@ static bool repl_outdates(enum drbd_repl repl)
 
 /*
  * A disk may not become Outdated while a Primary writes to it, other than for a
- * resync. Only with an 8.4 peer can a Primary invalidate its own disk.
+ * resync, or because it misses the writes of another one. Only with an 8.4 peer
+ * can a Primary invalidate its own disk.
  */
 bool drbd_state_may_be_outdated(const struct drbd_state_vector *s,
 				unsigned int d)
@@ -569,7 +570,7 @@ bool drbd_state_may_be_outdated(const struct drbd_state_vector *s,
 		    pd->new.repl == DRBD_R_ESTABLISHED)
 			return true;
 	}
-	return !primary && (!neighbor || target);
+	return !primary && (!neighbor || target || s->weak);
 }
 
 /*

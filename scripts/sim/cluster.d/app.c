@@ -114,6 +114,7 @@ static void transfer(struct io *io, struct block_device *bdev)
 	if (!io->life->dead && n_ios < MAX_IOS && !collides(io) && io->sector + io->count <= get_capacity(bdev->bd_disk)) {
 		ios[n_ios++] = io;
 		io->id = n_ios;
+		io->split = t.n_pages > bdev_limits(bdev)->max_segments || io->count > bdev_limits(bdev)->max_sectors;
 		for (u64 i = 0; t.n_pages && i < io->count; i++)
 			stamp_fill(page_address(t.pages[i / 8]) + i % 8 * SECTOR_SIZE,
 				   io->kind == IO_WRITE ? io->id : STAMP_GARBAGE, io->sector + i);

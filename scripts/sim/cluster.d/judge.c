@@ -223,9 +223,9 @@ static bool never_arrived(const struct io *w)
 		return false;
 	for_each_id(id, w->expected | (PROTOCOL == DRBD_PROTOCOL_A ? w->offered & ~ID(writer) : 0)) {
 		const struct node *n = world.node[id];
-		u64 since = net_alive_since(writer, n);
+		u64 since = net_alive_since(writer, n), sent = w->split ? w->start : w->end;
 
-		if ((n->vol[w->vol].hit > w->start || (PROTOCOL == DRBD_PROTOCOL_A && (!since || since > w->end))) &&
+		if ((n->vol[w->vol].hit > w->start || (PROTOCOL == DRBD_PROTOCOL_A && (!since || since > sent))) &&
 		    !has(n, w))
 			return true;
 	}

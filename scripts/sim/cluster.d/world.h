@@ -122,6 +122,7 @@ struct io {
 	u64 start, end;			/* moments */
 	u64 start_time;
 	bool acked, flushed;
+	bool split;			/* into several requests, which complete one by one */
 	bool may_be_stale;		/* of a read */
 	const char *excuse;		/* why this write may be lost */
 	u32 offered;			/* nodes with a good disk when it was submitted */
