@@ -254,8 +254,10 @@ static void uuid_start_target_test(struct kunit *test)
 	add_peer(f, 2, DRBD_D_UNKNOWN, DRBD_R_OFF);
 	f->view[1].current_uuid = A;
 	f->view[1].bitmap[0] = B;
+	f->ids.exposed = A;
 	drbd_uuid_start_target(&f->ids, &f->env, 1, 3, FRESH);
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, B);
+	KUNIT_EXPECT_EQ(test, f->ids.exposed, A);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[2].uuid, B);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[1].uuid, 0);
 	/* An existing current UUID is kept. */
@@ -269,6 +271,14 @@ static void uuid_start_target_test(struct kunit *test)
 	drbd_uuid_start_target(&f->ids, &f->env, 1, 3, FRESH);
 	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, 4);
 	KUNIT_EXPECT_EQ(test, f->ids.slots[9].uuid, FRESH);
+	/* A second source has a UUID for it, which only that one knows. */
+	add_peer(f, 2, DRBD_D_UP_TO_DATE, DRBD_R_PAUSED_SYNC_T);
+	f->view[2].current_uuid = A;
+	f->view[2].bitmap[0] = B;
+	drbd_uuid_start_target(&f->ids, &f->env, 2, 3, FRESH);
+	KUNIT_EXPECT_EQ(test, f->ids.current_uuid, B);
+	KUNIT_EXPECT_EQ(test, f->ids.slots[1].uuid, B);
+	KUNIT_EXPECT_EQ(test, f->ids.slots[9].uuid, B);
 }
 
 static void uuid_84_test(struct kunit *test)

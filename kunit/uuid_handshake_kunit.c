@@ -345,6 +345,11 @@ static void handshake_fenced_unused_test(struct kunit *test)
 	h->c.comm.flags = h->c.flags;
 	drbd_uuid_handshake(h, &r);
 	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
+	/* Nor does the vote of a third node keep it from going back. */
+	h->sb.quorum = true;
+	h->sb.quorate = true;
+	drbd_uuid_handshake(h, &r);
+	KUNIT_EXPECT_EQ(test, r.d.fix, DRBD_FIX_REVERT_SELF);
 	/* An Inconsistent disk takes writes without adopting their UUID. */
 	h->peer_disk = DRBD_D_INCONSISTENT;
 	drbd_uuid_handshake(h, &r);

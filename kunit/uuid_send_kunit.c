@@ -220,6 +220,14 @@ static void uuid_packet_test(struct kunit *test)
 	drbd_uuid_build_packet(&f->ids, &f->env, 2, 0, 0, &f->out);
 	KUNIT_EXPECT_EQ(test, f->out.flags, 0x0300000000001020ULL);
 	KUNIT_EXPECT_EQ(test, f->out.node_mask, 0);
+
+	/* Only a client is told of a UUID that was reverted. */
+	f->ids.abandoned = A;
+	drbd_uuid_build_packet(&f->ids, &f->env, 2, 0, 0, &f->out);
+	KUNIT_EXPECT_FALSE(test, drbd_peer_has_uuid(&f->out, A));
+	f->env.peer[2].no_bitmap = true;
+	drbd_uuid_build_packet(&f->ids, &f->env, 2, 0, 0, &f->out);
+	KUNIT_EXPECT_TRUE(test, drbd_peer_has_uuid(&f->out, A));
 }
 
 struct own_row {

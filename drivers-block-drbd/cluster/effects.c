@@ -451,9 +451,10 @@ static bool drbd_leave_bits_to_recheck(struct drbd_peer_device *pd,
 }
 
 /*
- * Consistent disks pass on the crashed-Primary flag with each resync. Two that
- * both have it must not compare again: the loser of the tie would be resynced
- * by two winners in turn, forever. A recheck follows once they are UpToDate.
+ * Consistent and Outdated disks pass on the crashed-Primary flag with each
+ * resync. Two that both have it must not compare again: the loser of the tie
+ * would be resynced by two winners in turn, forever. A recheck follows once
+ * they are UpToDate.
  */
 static bool drbd_both_crashed(struct drbd_peer_device *pd)
 {
@@ -462,8 +463,9 @@ static bool drbd_both_crashed(struct drbd_peer_device *pd)
 
 	guard(spinlock_irq)(&dev->res->st.lock);
 	sp = drbd_pd_state(pd);
-	return sp && sp->old.disk == DRBD_D_CONSISTENT &&
-	       drbd_req_disk(dev) == DRBD_D_CONSISTENT &&
+	return sp && sp->old.disk == drbd_req_disk(dev) &&
+	       (sp->old.disk == DRBD_D_CONSISTENT ||
+		sp->old.disk == DRBD_D_OUTDATED) &&
 	       drbd_uuid_equal(pd->uuids.current_uuid,
 			       dev->uuids.current_uuid) &&
 	       drbd_volume_uuid_flags(pd) & pd->uuids.flags &

@@ -464,10 +464,12 @@ static void revert_unused_generation(const struct drbd_handshake *h,
 	bool took_over = drbd_strategy_is_target(r->d.strategy) &&
 			 h->role == DRBD_ROLE_PRIMARY &&
 			 h->own_disk == DRBD_D_UP_TO_DATE;
+	/* An Outdated disk cannot use the quorum that its neighbors give it. */
 	bool quorate = h->attach ? h->own_disk != DRBD_D_NEGOTIATING :
-				   h->sb.quorum && h->sb.quorate;
+		h->sb.quorum && h->sb.quorate && h->disk != DRBD_D_OUTDATED;
 	bool peer_quorate = h->attach ? !quorate :
-					h->sb.quorum && h->sb.peer_quorate;
+		h->sb.quorum && h->sb.peer_quorate &&
+		h->peer_disk != DRBD_D_OUTDATED;
 	bool guarded = h->sb.quorum || h->stonith;
 
 	if ((!guarded && (h->two_primaries || c->wire_protocol == 'A')) ||

@@ -344,6 +344,32 @@ static bool drbd_resize_may_wait(struct drbd_device *dev, u64 size, int err)
 	return err == -ENOMEM && size > get_capacity(dev->disk);
 }
 
+/*
+ * Resize together with the peers. A bitmap has no end mark, so the receiver of
+ * one that is on its way would wait for the rest of the new size forever.
+ */
+static int drbd_resize_connected(struct drbd_device *dev,
+				 const struct drbd_resize_args *to)
+{
+	u64 before = get_capacity(dev->disk);
+	int node, err = drbd_volume_resize(dev, to);
+
+	if (err || to->sectors == before)
+		return err;
+	guard(rcu)();
+	guard(spinlock_irq)(&dev->res->st.lock);
+	for (node = 0; node < DRBD_NODES; node++) {
+		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+		if (!pd || (drbd_pd_repl(pd) != DRBD_R_WF_BITMAP_S &&
+			    drbd_pd_repl(pd) != DRBD_R_WF_BITMAP_T))
+			continue;
+		drbd_warn(pd, "resized during the bitmap exchange; reconnecting\n");
+		drbd_transport_abort(pd->conn->transport);
+	}
+	return 0;
+}
+
 static int drbd_sizes_follow_peer(struct drbd_peer_device *pd,
 				  const struct size_exchange *x)
 {
@@ -352,7 +378,7 @@ static int drbd_sizes_follow_peer(struct drbd_peer_device *pd,
 		.clean = pd->sizes.dds_flags & DRBD_SIZE_NO_RESYNC,
 	};
 	struct drbd_device *dev = pd->dev;
-	int err = drbd_volume_resize(dev, &to);
+	int err = drbd_resize_connected(dev, &to);
 
 	if (err) {
 		drbd_err(pd,
@@ -858,7 +884,7 @@ enum drbd_rv drbd_resize_apply(struct drbd_resource *res,
 		return DRBD_SS_SUCCESS;
 	mutex_lock(&dev->resizing);
 	grows = apply->size > get_capacity(dev->disk);
-	err = drbd_volume_resize(dev, &to);
+	err = drbd_resize_connected(dev, &to);
 	if (err)
 		drbd_err(dev, "cannot follow the cluster to a size of %llu KiB: %d\n",
 			 apply->size / 2, err);

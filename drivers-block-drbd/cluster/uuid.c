@@ -1071,9 +1071,39 @@ drbd_resync_request_get_source(struct drbd_device *dev, bool *remind)
 	if (!pd || !kref_get_unless_zero(&pd->refs))
 		return NULL;
 	dev->asked++;
-	/* Makes both sides take the disk states into account. */
-	dev->settled |= drbd_node_mask(pd->conn->node_id);
+	/*
+	 * Makes both sides take the disk states into account. Before protocol
+	 * 119 they do not, and the claim would make this disk the source.
+	 */
+	if (pd->conn->link.version >= 119)
+		dev->settled |= drbd_node_mask(pd->conn->node_id);
 	return pd;
+}
+
+/*
+ * With equal UUIDs, protocol 118 only resyncs an Inconsistent disk. Without
+ * bits, the comparison makes the disk UpToDate instead.
+ */
+static void drbd_resync_request_invalidate(struct drbd_peer_device *pd)
+{
+	struct drbd_device *dev = pd->dev;
+	struct drbd_states *st = &dev->res->st;
+	const struct drbd_state_pd *sp;
+	struct drbd_change chg;
+
+	drbd_change_begin(&chg, st, DRBD_CHG_LOCAL_ONLY);
+	chg.cause = "resync-request";
+	sp = drbd_pd_state(pd);
+	if (sp && sp->old.repl == DRBD_R_ESTABLISHED &&
+	    sp->old.disk == DRBD_D_UP_TO_DATE &&
+	    (sp->oos_bits || pd->uuids.dirty_bits) &&
+	    drbd_req_disk(dev) == DRBD_D_OUTDATED &&
+	    drbd_uuid_equal(pd->uuids.current_uuid, dev->uuids.current_uuid))
+		st->s.dev[drbd_states_dev(st, dev->volume)].new.disk =
+			DRBD_D_INCONSISTENT;
+	drbd_change_end(&chg);
+	drbd_md_sync(dev);
+	drbd_send_current_state(pd);
 }
 
 void drbd_resync_request_work(struct work_struct *work)
@@ -1091,6 +1121,8 @@ void drbd_resync_request_work(struct work_struct *work)
 		if (drbd_conn_is_84(pd->conn)) {
 			drbd_84_request_resync(pd);
 		} else {
+			if (pd->conn->link.version < 119 && !remind)
+				drbd_resync_request_invalidate(pd);
 			/* The peer decides by the disk state that it knows. */
 			if (READ_ONCE(pd->told_disk) == DRBD_D_UP_TO_DATE)
 				drbd_send_current_state(pd);

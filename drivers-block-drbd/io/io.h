@@ -284,6 +284,7 @@ void drbd_acks_throttle(struct drbd_connection *conn);
 void drbd_sender_kick(struct drbd_connection *conn);
 void drbd_senders_close_epoch(struct drbd_resource *res);
 void drbd_senders_barrier(struct drbd_device *dev, unsigned long begun);
+void drbd_sender_skip_write(struct drbd_connection *conn, u64 dagtag);
 void drbd_senders_wake(struct drbd_resource *res, u64 nodes);
 void drbd_senders_run(struct drbd_resource *res, u64 nodes);
 int drbd_send_block(struct drbd_connection *conn, u32 number, int volume,

@@ -84,18 +84,25 @@ struct drbd_state_dev *drbd_req_state(struct drbd_device *dev)
 }
 
 /*
- * Could this sync target pass for UpToDate after a crash? It has our current
- * UUID, and has not reported yet that it knows of the resync.
+ * Could this sync target pass for UpToDate without a write that it misses now?
+ * It could after a crash, if it has our current UUID and has not reported yet
+ * that it knows of the resync. And without P_FLUSH_REQUESTS, it ends an empty
+ * resync at once, before P_OUT_OF_SYNC gets there.
  */
 static bool drbd_target_unaware(struct drbd_device *dev, int node,
-				enum drbd_repl repl)
+				const struct drbd_state_pd *sp)
 {
 	struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+	enum drbd_repl repl = sp->old.repl;
 
-	return (repl == DRBD_R_STARTING_SYNC_S || repl == DRBD_R_WF_BITMAP_S ||
-		drbd_repl_is_source(repl)) &&
-	       pd && !drbd_conn_is_84(pd->conn) &&
-	       pd->state.disk >= DRBD_D_CONSISTENT &&
+	if (!pd || drbd_conn_is_84(pd->conn) ||
+	    !(repl == DRBD_R_STARTING_SYNC_S || repl == DRBD_R_WF_BITMAP_S ||
+	      drbd_repl_is_source(repl)))
+		return false;
+	if (pd->conn->link.version < DRBD_PROTO_FLUSH && !sp->oos_bits &&
+	    (repl == DRBD_R_WF_BITMAP_S || repl == DRBD_R_SYNC_SOURCE))
+		return true;
+	return pd->state.disk >= DRBD_D_CONSISTENT &&
 	       (!dev->uuids.slots[node].uuid ||
 		drbd_uuid_equal(pd->uuids.current_uuid,
 				dev->uuids.current_uuid));
@@ -145,7 +152,8 @@ static void drbd_io_state_update(struct drbd_device *dev)
 	io->stale = drbd_state_stale_peers(s, d);
 	io->accessible = io->disk == DRBD_D_UP_TO_DATE || ~io->stale;
 	for (c = 0; c < s->nconn; c++) {
-		const struct drbd_pd_vals *pd = &drbd_state_pd(s, d, c)->old;
+		const struct drbd_state_pd *sp = drbd_state_pd(s, d, c);
+		const struct drbd_pd_vals *pd = &sp->old;
 		enum drbd_write_send_mode mode = drbd_route_write(pd);
 
 		io->sync_target |= drbd_repl_is_target(pd->repl);
@@ -155,7 +163,7 @@ static void drbd_io_state_update(struct drbd_device *dev)
 			io->send_oos |= drbd_node_mask(s->conn[c].node_id);
 		if (mode != DRBD_SEND_DATA &&
 		    s->old.role == DRBD_ROLE_PRIMARY &&
-		    drbd_target_unaware(dev, s->conn[c].node_id, pd->repl))
+		    drbd_target_unaware(dev, s->conn[c].node_id, sp))
 			io->unaware |= drbd_node_mask(s->conn[c].node_id);
 	}
 	if (io->unaware) {

@@ -232,6 +232,29 @@ static struct drbd_req *drbd_sender_peek(struct drbd_connection *conn)
 	return out->next;
 }
 
+/*
+ * The peer does not get the write that ends at @dagtag. If it gets those of
+ * another volume, resync requests may wait there for that position.
+ */
+void drbd_sender_skip_write(struct drbd_connection *conn, u64 dagtag)
+{
+	u64 node = drbd_node_mask(conn->node_id);
+	struct drbd_device *dev;
+	unsigned long i;
+
+	lockdep_assert_held(&conn->res->st.lock);
+
+	if (!conn->out.sent.known)
+		return;
+	xa_for_each(&conn->res->devices, i, dev) {
+		if (drbd_io_state(dev)->send_data & node) {
+			conn->out.sent.newest = dagtag;
+			conn->res->senders_due |= node;
+			return;
+		}
+	}
+}
+
 /* The dagtag at which the peer's write stream starts; reads have none. */
 static u64 drbd_sender_start_dagtag(struct drbd_connection *conn)
 {

@@ -389,6 +389,8 @@ static void drbd_req_assign_dagtag_epoch(struct drbd_req *req)
 			if (conn->out.up && data & drbd_node_mask(i))
 				drbd_epoch_close_before_data(&res->epoch,
 							     &conn->out.mix);
+			else if (conn->out.up)
+				drbd_sender_skip_write(conn, req->dagtag);
 		}
 	}
 	req->epoch = drbd_epoch_add(&res->epoch, req->r.size);

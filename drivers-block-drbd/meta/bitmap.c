@@ -429,6 +429,9 @@ int drbd_volume_forget_peer(struct drbd_device *dev, int node, u32 keep)
 	}
 	spin_lock_irq(&dev->res->st.lock);
 	drbd_uuid_forget_peer(&dev->uuids, node, keep);
+	/* It may have had newer data than an Outdated disk. */
+	if (dev->last_good)
+		dev->rivals = 0;
 	drbd_set_peer_flags(dev, node, dev->uuids.slots[node].flags);
 	spin_unlock_irq(&dev->res->st.lock);
 	drbd_md_sync(dev);

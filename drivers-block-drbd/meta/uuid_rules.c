@@ -469,12 +469,25 @@ void drbd_uuid_start_target(struct drbd_uuids *ids,
 			    const struct drbd_uuid_env *env, int source,
 			    u64 dagtag, u64 fresh)
 {
-	u64 mine = env->peer[source].uuids->bitmap[ids->self];
+	const struct drbd_peer_uuids *view = env->peer[source].uuids;
+	u64 mine = view->bitmap[ids->self];
+	u64 exposed = ids->exposed;
+	int n;
 
 	/* A source in its own initial resync has made that UUID up. */
 	if (drbd_uuid_unset(ids->current_uuid) && drbd_uuid_is_valid(mine) &&
-	    env->peer[source].disk != DRBD_D_INCONSISTENT)
+	    env->peer[source].disk != DRBD_D_INCONSISTENT) {
 		drbd_uuid_set_current(ids, mine, env->role);
+		/* Applications see the source's data, which is newer. */
+		ids->exposed = exposed;
+		/* Other nodes need not know it; see uuid_in_first_resync(). */
+		for (n = 0; n < DRBD_NODES; n++) {
+			if (n != ids->self && n != source &&
+			    !drbd_uuid_equal(mine, view->current_uuid))
+				drbd_uuid_set_slot(ids, n, ids->current_uuid,
+						   dagtag);
+		}
+	}
 	drbd_uuid_save_in_slots(ids, env, 0, dagtag, fresh);
 }
 
@@ -1338,6 +1351,10 @@ void drbd_uuid_build_packet(const struct drbd_uuids *ids,
 			 FIELD_PREP(DRBD_UUID_UNALLOC_NODE, (u64)unalloc);
 	out->flags = flags;
 	memcpy(out->history, ids->history, sizeof(out->history));
+	/* A client that got a reverted UUID would accept no other data. */
+	if (env->peer[to].no_bitmap && ids->abandoned)
+		uuid_history_prepend(out->history,
+				     ids->abandoned & ~DRBD_UUID_PRIMARY);
 }
 
 /*

@@ -123,6 +123,9 @@ static void drbd_resync_adopt_uuids(struct drbd_peer_device *pd,
 	drbd_volume_uuid_env(dev, &env);
 	dev->md_dirty = true;
 	dev->synced &= ~drbd_node_mask(pd->conn->node_id);
+	/* An outdate command was about the old generation. */
+	dev->outdated &= drbd_uuid_equal(dev->uuids.current_uuid,
+					 pd->uuids.current_uuid);
 	found->outdated = drbd_uuid_resync_finished(&dev->uuids, &env,
 						    pd->conn->node_id,
 						    pd->resync.start_uuid,

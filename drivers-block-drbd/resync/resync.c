@@ -513,6 +513,7 @@ static void drbd_resync_effect_atomic(struct drbd_peer_device *pd,
 		r->remember = false;
 		r->rx_open = false;
 		r->rx_done = false;
+		r->exchanged = drbd_pd_repl(pd) == DRBD_R_WF_BITMAP_S;
 		r->overtaken = true;
 		r->helper_done = false;
 		r->start_direct = false;

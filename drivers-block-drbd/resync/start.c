@@ -724,6 +724,21 @@ void drbd_resync_start_direct(struct drbd_peer_device *pd, bool target,
 	drbd_resync_kick(pd, ms);
 }
 
+/* Is this disk the source of a resync that began with a bitmap exchange? */
+static bool drbd_serves_bitmap_resync(struct drbd_device *dev)
+{
+	int node;
+
+	for (node = 0; node < DRBD_NODES; node++) {
+		struct drbd_peer_device *pd = drbd_device_peer(dev, node);
+
+		if (pd && pd->resync.exchanged &&
+		    drbd_pd_repl(pd) == DRBD_R_SYNC_SOURCE)
+			return true;
+	}
+	return drbd_any_peer_in(dev, DRBD_R_WF_BITMAP_S);
+}
+
 /* Must a resync without a bitmap exchange (Ahead/Behind, resize) wait? */
 static bool drbd_resync_start_must_wait(struct drbd_peer_device *pd)
 {
@@ -731,7 +746,9 @@ static bool drbd_resync_start_must_wait(struct drbd_peer_device *pd)
 
 	/* The source may be waiting for a resync that depends on our disk. */
 	if (r->start_target && drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE &&
-	    pd->state.disk == DRBD_D_INCONSISTENT)
+	    (pd->state.disk == DRBD_D_INCONSISTENT ||
+	     (drbd_pd_repl(pd) == DRBD_R_ESTABLISHED &&
+	      drbd_serves_bitmap_resync(pd->dev))))
 		return true;
 	/* Let the delay pass, and the earlier requests end. */
 	return r->start_direct &&

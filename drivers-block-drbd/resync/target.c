@@ -415,13 +415,14 @@ int drbd_target_event(struct drbd_rs *rs, enum drbd_rs_event event)
 }
 
 /*
- * An 8.4 source drops requests without an answer once it knows that our disk
- * is gone. So they are cancelled then, and answers that still come are ignored.
+ * A source without dagtags drops requests without an answer once it knows that
+ * our disk is gone. So they are cancelled then, and answers that still come are
+ * ignored.
  */
-static bool drbd_rs_abandoned_84(struct drbd_peer_device *pd)
+static bool drbd_rs_abandoned(struct drbd_peer_device *pd)
 {
 	lockdep_assert_held(&pd->dev->res->st.lock);
-	return drbd_conn_is_84(pd->conn) &&
+	return !(pd->conn->link.features & DRBD_FF_RESYNC_DAGTAG) &&
 	       drbd_req_disk(pd->dev) < DRBD_D_INCONSISTENT;
 }
 
@@ -438,7 +439,7 @@ void drbd_rs_cancel_waiting(struct drbd_peer_device *pd)
 		list_move_tail(&rs->entry, &pd->resync.targets);
 		if (!rs->over &&
 		    (rs->r.state == DRBD_RS_WAITING ||
-		     (rs->r.state == DRBD_RS_SENT && drbd_rs_abandoned_84(pd))))
+		     (rs->r.state == DRBD_RS_SENT && drbd_rs_abandoned(pd))))
 			drbd_target_event(rs, DRBD_RS_LOST);
 	}
 }
@@ -482,7 +483,7 @@ static int drbd_rs_refuse_data(struct drbd_peer_device *pd,
 			       struct drbd_packet *p, u64 sector, u32 bytes)
 {
 	scoped_guard(spinlock_irq, &pd->dev->res->st.lock) {
-		if (!drbd_rs_abandoned_84(pd))
+		if (!drbd_rs_abandoned(pd))
 			return drbd_rs_unexpected_reply(pd, p->kind->name,
 							sector);
 	}
@@ -569,7 +570,7 @@ int drbd_rs_got_reply(struct drbd_peer_device *pd, enum drbd_rs_event event,
 
 	if (drbd_rs_awaits_reply(rs) && drbd_target_event(rs, event) >= 0)
 		drbd_rs_merge(pd);
-	else if (!drbd_rs_abandoned_84(pd))
+	else if (!drbd_rs_abandoned(pd))
 		return drbd_rs_unexpected_reply(pd, "reply", b->sector);
 	return 0;
 }

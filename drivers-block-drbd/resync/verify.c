@@ -755,6 +755,7 @@ static void drbd_recheck_read_done(struct drbd_rs *rs)
 	guard(spinlock_irq)(&pd->dev->res->st.lock);
 	drbd_rs_put_pages(rs);
 	pd->resync.recheck.again |= reserve;
+	pd->resync.recheck.unsettled |= rs->failed;
 	rs->job.run = drbd_recheck_send_request;
 	if (!rs->failed && !reserve && drbd_recheck_allowed(pd) &&
 	    drbd_sender_queue(pd->conn, &rs->job))
@@ -782,6 +783,7 @@ bool drbd_recheck_refused(struct drbd_peer_device *pd,
 {
 	if (!drbd_recheck_take_reply(pd, b->sector, b->blksize, b->block_id))
 		return false;
+	pd->resync.recheck.unsettled = true;
 	drbd_recheck_end_request(pd);
 	return true;
 }
@@ -803,7 +805,8 @@ static void drbd_recheck_apply_result(struct drbd_rs *rs, bool equal)
 	if (!(dev->bm.rechecked & ~dev->bm_sending & drbd_recheck_slot_mask(pd)))
 		return;
 	pd->resync.recheck.differs |= !equal;
-	/* Unlike that result, this outlasts state changes. */
+	pd->resync.recheck.unsettled |= !equal;
+	/* Unlike those results, this outlasts state changes. */
 	if (!equal)
 		dev->synced |= drbd_node_mask(node);
 	if (equal &&
@@ -947,9 +950,27 @@ bool drbd_probe_source(struct drbd_peer_device *pd)
 	return !sent;
 }
 
+/*
+ * A read may succeed next time, and a difference may be a write that had only
+ * reached one of the disks. The delay doubles, up to about an hour.
+ */
+static void drbd_recheck_repeat_later(struct drbd_peer_device *pd)
+{
+	struct drbd_recheck *rc = &pd->resync.recheck;
+	unsigned int ms = MSEC_PER_SEC << rc->repeats;
+
+	rc->repeats = min(rc->repeats + 1, 12);
+	rc->unsettled = false;
+	rc->again = false;
+	rc->bit = 0;
+	rc->due = jiffies + msecs_to_jiffies(ms);
+	drbd_resync_kick(pd, ms);
+}
+
 /* The recheck part of the resync work */
 void drbd_recheck_work(struct drbd_peer_device *pd)
 {
+	struct drbd_recheck *rc = &pd->resync.recheck;
 	struct drbd_device *dev = pd->dev;
 	bool more;
 
@@ -962,7 +983,8 @@ void drbd_recheck_work(struct drbd_peer_device *pd)
 	drbd_resync_write_bitmap(dev);
 	drbd_event_ops->peer_device(pd);
 	guard(spinlock_irq)(&dev->res->st.lock);
-	if (pd->resync.recheck.differs) {
+	rc->differs &= rc->unsettled || rc->again;
+	if (rc->differs) {
 		drbd_warn(pd, "is UpToDate, but marked blocks differ\n");
 		queue_delayed_work(drbd_wait_wq, &dev->ask_work, 0);
 		/*
@@ -974,7 +996,9 @@ void drbd_recheck_work(struct drbd_peer_device *pd)
 			pd->resync.todo |= DRBD_RESYNC_COMPARE;
 			drbd_resync_kick(pd, 0);
 		}
-	} else if (pd->resync.recheck.again) {
-		drbd_recheck_restart(pd);
 	}
+	if (rc->unsettled || rc->differs)
+		drbd_recheck_repeat_later(pd);
+	else if (rc->again)
+		drbd_recheck_restart(pd);
 }

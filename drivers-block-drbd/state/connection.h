@@ -255,6 +255,8 @@ struct drbd_recheck {
 	unsigned long due;	/* when to go on, in jiffies */
 	bool again;		/* a write or lack of memory was in the way */
 	bool differs;		/* a resync is needed */
+	bool unsettled;		/* a read has failed or differed in this pass */
+	u8 repeats;		/* of the pass, because of that */
 	bool served;		/* see drbd_probe_source() */
 };
 
@@ -354,6 +356,7 @@ struct drbd_resync {
 	bool rx_open; /* part of the peer's bitmap has been received */
 	/* all of it has been received, the resync has not started */
 	bool rx_done;
+	bool exchanged;		/* we became the source from WFBitMapS */
 	struct drbd_online_verify verify;
 	struct drbd_recheck recheck;
 	bool lacks;	/* bits may be from P_OUT_OF_SYNC: the peer has more */

@@ -1019,14 +1019,27 @@ static bool peer_was_sync_source(const struct after_ctx *at)
 	return drbd_repl_is_target(pd->old.repl);
 }
 
+/*
+ * A former Primary has our data, unless we have followed a second Primary into
+ * a generation that it has missed.
+ */
+static bool peer_was_current_primary(const struct after_ctx *at)
+{
+	const struct drbd_state_pd *pd = at->pd;
+
+	return at->conn->old.peer_role == DRBD_ROLE_PRIMARY &&
+	       !(pd->new.disk == DRBD_D_UP_TO_DATE && pd->bitmap_uuid &&
+		 drbd_uuid_equal(pd->bitmap_uuid, pd->current_uuid) &&
+		 !drbd_uuid_equal(at->dev->current_uuid, pd->current_uuid));
+}
+
 /* A node that has become stable prompts its peers to compare UUIDs again. */
 static void after_got_stable(const struct after_ctx *at)
 {
-	bool was_primary = at->conn->old.peer_role == DRBD_ROLE_PRIMARY;
 	const struct drbd_state_pd *pd;
 	bool target_no_more = false;
 
-	if (!peer_established(at->pd) || was_primary ||
+	if (!peer_established(at->pd) || peer_was_current_primary(at) ||
 	    peer_was_sync_source(at) || at->dev->new.disk < DRBD_D_OUTDATED ||
 	    !drbd_state_device_stable(at->s, at->d, DRBD_NEW))
 		return;

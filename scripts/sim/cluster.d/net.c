@@ -407,14 +407,17 @@ static int chunk_inspect(struct pipe *p, struct chunk *c)
 		int size = drbd_wire_header_size(c->data + at);
 		struct drbd_wire_header head;
 		struct drbd_wire_error err;
+		u64 sectors = 0;
 		const u8 *end;
 
 		if (size < 0 || drbd_wire_header_decode(c->data + at, c->len - at, size == 8 ? 0 : wire_link.version,
 							p->stream + 1, &head, &err) < 0)
 			failure("malformed packet", "%s sends no header to n%d", p->from->life->name, p->from->peer);
 		end = c->data + min(c->len, at + size + head.len);
-		/* Each crash may cost a resync of the whole activity log. */
-		if (++world.count[N_PACKETS] > packets_to_connect() + 200 * n_ios + (4 + world.count[N_CRASHES]) * world.sectors[0])
+		/* Each crash may cost a resync of the whole activity log, of each volume. */
+		for_each_volume(v)
+			sectors += world.sectors[v];
+		if (++world.count[N_PACKETS] > packets_to_connect() + 200 * n_ios + (4 + world.count[N_CRASHES]) * sectors)
 			failure("no rest: endless traffic", "%llu packets, the last from %s to n%d",
 				world.count[N_PACKETS], p->from->life->name, p->from->peer);
 		if (head.number == DRBD_P_TWOPC_PREPARE)
