@@ -482,8 +482,7 @@ static void resend(struct world *w, int p)
 
 		net->away = false;
 		if (is_data(net) && !net->stable) {
-			e->doubt |= !net->satisfied &&
-				    model_nodes(w, e, false) & ~BIT_ULL(OWN);
+			e->doubt |= !net->satisfied;
 			if (net->satisfied)
 				net->stable = true;
 			else

@@ -478,6 +478,10 @@ static const struct effect_row effect_rows[] = {
 	  "CLOSE_EPOCH CANCEL_FLUSH_WAIT/0@2 RESYNC_UNSTABLE/0@1 MD_DIRTY/0\n"
 	  "CANCEL_FLUSH_WAIT@2 RESTART_RECEIVER@2 TWOPC_LOST@2 LOST_PEER_TWOPC", "c1.notice=1",
 	  "SEND_UUIDS/0@1 MD_SYNC/0 COMPLETE" },
+	{ "demoted Primary is behind", 1, 1,
+	  "c0.peer=Pri p0.peer_uuid=0x2000 p0.bitmap_uuid=0x2000", "c0.peer=Sec", 0,
+	  "MD_DIRTY/0", "",
+	  "SEND_UUIDS/0@1 SEND_UUIDS/0@1=1 WRITE_BITMAP/0 MD_SYNC/0 COMPLETE" },
 	{ "Secondary lost by a target", 2, 1, "disk=Inconsistent p0.repl=SyncTarget\n"
 	  "p0.resync_active=1 p1.rs_susp_other_c=1 p0.stable=0 c0.peer=Pri",
 	  "c1.cs=NetworkFailure p1.repl=Off", DRBD_CHG_HARD,

@@ -61,6 +61,22 @@ static void twopc_wait_for_verdict_test(struct kunit *test)
 	KUNIT_EXPECT_NOT_NULL(test, act(b, DRBD_TWOPC_CHECK));
 }
 
+static void twopc_lost_quorum_test(struct kunit *test)
+{
+	struct bench *b = test->priv;
+
+	b->env.primary_peers = 1;
+	b->env.quorate = false;
+	b->env.empty_pending = true;
+	prepare(b, 0, 0, NONE, NOV, 0, 0);
+	KUNIT_EXPECT_NOT_NULL(test, sent(b, DRBD_TWOPC_RETRY, 1));
+	b->env.empty_pending = false;
+	b->tid++;
+	prepare(b, 0, 0, NONE, NOV, 0, 0);
+	KUNIT_EXPECT_NULL(test, sent(b, DRBD_TWOPC_RETRY, 1));
+	KUNIT_EXPECT_NE(test, b->tp.state, DRBD_TWOPC_IDLE);
+}
+
 static void twopc_readers_test(struct kunit *test)
 {
 	struct bench *b = test->priv;
@@ -788,6 +804,7 @@ static void twopc_garbage_test(struct kunit *test)
 static struct kunit_case twopc_participant_cases[] = {
 	KUNIT_CASE_PARAM(twopc_bad_packet_test, bad_gen_params),
 	KUNIT_CASE(twopc_wait_for_verdict_test),
+	KUNIT_CASE(twopc_lost_quorum_test),
 	KUNIT_CASE(twopc_readers_test),
 	KUNIT_CASE(twopc_transient_test),
 	KUNIT_CASE(twopc_refuse_test),

@@ -1000,6 +1000,19 @@ static void twopc_defer_prepare(int from, const struct drbd_twopc_msg *msg,
 		twopc_add_action(acts, DRBD_TWOPC_DEFER)->ms = ms;
 }
 
+/*
+ * A diskless Primary relies on our quorum, and resumes I/O after an empty
+ * transaction. Our vote could overtake the P_STATE that reports the loss of
+ * quorum. Our own empty transaction follows that packet, so it goes first.
+ */
+static bool twopc_vote_too_early(const struct drbd_twopc_env *env,
+				 const struct drbd_twopc_msg *msg)
+{
+	return env->empty_pending && !env->quorate && env->have_disk &&
+	       !env->primary && drbd_twopc_is_empty(msg) &&
+	       env->primary_peers & drbd_node_mask(msg->initiator);
+}
+
 static void twopc_participant_prepare(struct drbd_twopc *tp,
 				      const struct drbd_twopc_env *env,
 				      int from,
@@ -1015,6 +1028,11 @@ static void twopc_participant_prepare(struct drbd_twopc *tp,
 
 	if (done) {
 		twopc_reject_prepare(from, msg, done->answer, acts);
+		return;
+	}
+	if (!twopc_is_active(tp, msg->initiator, msg->tid) &&
+	    twopc_vote_too_early(env, msg)) {
+		twopc_reject_prepare(from, msg, DRBD_TWOPC_RETRY, acts);
 		return;
 	}
 	switch (drbd_twopc_arbitrate(tp->me, drbd_twopc_active(tp), tp->parents,

@@ -748,6 +748,7 @@ static bool drbd_resync_start_must_wait(struct drbd_peer_device *pd)
 	if (r->start_target && drbd_req_disk(pd->dev) == DRBD_D_UP_TO_DATE &&
 	    (pd->state.disk == DRBD_D_INCONSISTENT ||
 	     (drbd_pd_repl(pd) == DRBD_R_ESTABLISHED &&
+	      !drbd_repl_is_source(pd->last_conn) &&
 	      drbd_serves_bitmap_resync(pd->dev))))
 		return true;
 	/* Let the delay pass, and the earlier requests end. */
