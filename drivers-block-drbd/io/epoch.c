@@ -683,6 +683,26 @@ static void drbd_note_left_out(struct drbd_device *dev, u64 nodes)
 	}
 }
 
+/* The slot of the source of the running resync, or else of the paused ones */
+static u32 drbd_sync_source_slots(struct drbd_device *dev)
+{
+	const struct drbd_state_vector *s = &dev->res->st.s;
+	int d = drbd_states_dev(&dev->res->st, dev->volume);
+	unsigned int c;
+	u32 slots = 0;
+
+	for (c = 0; d >= 0 && c < s->nconn; c++) {
+		enum drbd_repl repl = drbd_state_pd(s, d, c)->old.repl;
+		int slot = dev->uuids.slots[s->conn[c].node_id].bitmap_index;
+
+		if (repl == DRBD_R_SYNC_TARGET)
+			return drbd_bm_slot_mask(slot);
+		if (repl == DRBD_R_PAUSED_SYNC_T)
+			slots |= drbd_bm_slot_mask(slot);
+	}
+	return slots;
+}
+
 /*
  * The last result of drbd_peer_ack_plan(); valid while the state lock is held.
  */
@@ -728,6 +748,14 @@ static void drbd_peer_req_update_bitmap(struct drbd_peer_req *req, bool acked,
 		drbd_peer_ack_plan(&write, nodes & ~dev->forgotten, targets,
 				   slot_node, dev->bm.layout.slots, plan);
 		plan->clear &= ~drbd_peer_ack_kept_slots(req->pd, targets);
+		/*
+		 * Our source lacks the write, so its other targets may lose it
+		 * again, and one of them may finish this resync in its place.
+		 */
+		if (plan->set && plan->set & drbd_sync_source_slots(dev)) {
+			plan->set = DRBD_BM_ALL_SLOTS;
+			plan->clear = 0;
+		}
 	}
 	if (plan->set | plan->clear)
 		set = drbd_oos_update(dev, plan->set, plan->clear, req->sector,

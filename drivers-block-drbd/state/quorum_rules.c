@@ -138,9 +138,10 @@ enum drbd_vote drbd_quorum_vote(const struct drbd_quorum_self *self,
 	}
 	if (intentional)
 		return DRBD_VOTE_MISSING;
+	/* Without a bitmap, there is no telling whether it has caught up. */
 	if (node->configured && node->disk <= DRBD_D_OUTDATED)
-		return node->doubted && !diskless ? DRBD_VOTE_QUORUMLESS :
-						    DRBD_VOTE_OUTDATED;
+		return node->doubted || diskless ? DRBD_VOTE_QUORUMLESS :
+						   DRBD_VOTE_OUTDATED;
 	if (!diskless && node->outdated)
 		return DRBD_VOTE_OUTDATED;
 	if (self->had_quorum && !(self->members & drbd_node_mask(node_id)))
